@@ -3,7 +3,7 @@
 # VARIANT (asan, tsan, fuzz: the same program with a sanitizer, in build/VARIANT; static: see "make static"), WITH_TLS (1, or empty for a netflock
 # without rediss://; by default 1 if OpenSSL 3 is there to be compiled with), T (arguments of tests/run, or the targets of
 # fuzz), FUZZ_SECONDS and FUZZ_CC.
-VERSION    := 0.1.0
+VERSION    := 1.0.0
 PREFIX     ?= /usr/local
 BINDIR     ?= $(PREFIX)/bin
 DATADIR    ?= $(PREFIX)/share

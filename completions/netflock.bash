@@ -204,7 +204,7 @@ _netflock()
 			[[ $name == "$cur"* && ${takers[$name]} == *" ${word:-run} "* ]] && COMPREPLY+=("$name")
 		done
 	elif [[ $word == help ]]; then
-		_netflock_offer "$cur" "${commands[@]}"
+		_netflock_offer "$cur" "${commands[@]}" all
 	elif [[ -z $word || $word == run ]] || ((${most[$word]} < 0 || ${most[$word]} > 0 && names == 0)); then
 		[[ -n $word || -n $ended ]] || _netflock_offer "$cur" "${commands[@]}"
 		_netflock_names "$cur"

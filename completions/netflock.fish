@@ -153,3 +153,4 @@ command -q $program; and $program --dump-options 2>/dev/null | while read -l -d 
     test -n "$kind"; and set -a __netflock_values $names
     test $group = Connection; and set -a __netflock_connection $names
 end
+complete -c netflock -n '__netflock_in help' -a all -d 'List all options'

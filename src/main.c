@@ -21,30 +21,48 @@ static const struct options_command commands[] = {
 	{ .word = "run", .main = cmd_run,
 	    .synopsis = "[run] [OPTION]... NAME [--] COMMAND [ARG]...\n"
 			"[run] [OPTION]... NAME -c 'SHELL COMMAND'",
-	    .brief = "Run COMMAND while holding the lock NAME, which lives in "
-		     "Redis or Valkey and is\nshared by all hosts that use "
-		     "the same server.",
+	    .brief = "Run COMMAND while holding the lock NAME.",
+	    .more = "The lock is kept in Redis or Valkey.  All hosts that use "
+		"that server share it.",
+	    .example = "# From cron on many hosts: one runs the backup, the "
+		"others skip it.\n"
+		"netflock -n -E 0 --min-hold 5m nightly -- "
+		"/usr/local/bin/backup --full",
+	    .manual = "netflock",
 	    .groups = OPTIONS_OF_RUN | OPTIONS_CHOOSING,
 	    .operands = OPTIONS_COMMAND },
 	{ .word = "status", .main = cmd_status,
 	    .synopsis = "status [OPTION]... [NAME]...",
-	    .brief = "Show all locks, or all about these.",
-	    .more = "A NAME with *, ? or [ that no lock has stands for all "
-		    "locks that match.",
+	    .brief = "Show who holds each lock, and who waits for it.",
+	    .more = "With NAME it shows the details.  NAME may be a pattern "
+		"with *, ? or [.",
+	    .success = "the locks were shown; with -q: all of them are held",
+	    .no = "only with -q: a lock is not held",
+	    .example = "netflock status 'prod/*'",
+	    .manual = "netflock-status",
 	    .groups = OPTIONS_OUTPUT | OPTIONS_LOOKING | OPTIONS_MATCHING |
 		      OPTIONS_CONNECTION | OPTIONS_MESSAGES,
 	    .operands = OPTIONS_NAMES, .most = SIZE_MAX, .globs = true },
 	{ .word = "reset", .main = cmd_reset,
 	    .synopsis = "reset [OPTION]... NAME...",
-	    .brief = "Take locks away from whoever has them.",
-	    .more = "The command that runs under a lock is stopped, on "
-		    "whatever host, and the lock is\nfree when that is done.",
+	    .brief = "Take locks away from their holders.",
+	    .more = "The holder's command is stopped, on whatever host it "
+		"runs.  The lock is free\nwhen that command has ended.",
+	    .success = "the locks were taken away",
+	    .no = "a lock was not held",
+	    .example = "netflock reset -w 1m --reason 'it hangs' nightly",
+	    .manual = "netflock-status",
 	    .groups = OPTIONS_PATIENCE | OPTIONS_TAKING | OPTIONS_CHOOSING |
 		      OPTIONS_FREEING | OPTIONS_CONNECTION | OPTIONS_MESSAGES,
 	    .operands = OPTIONS_NAMES, .least = 1, .most = SIZE_MAX },
 	{ .word = "reset-all", .main = cmd_reset_all,
 	    .synopsis = "reset-all [OPTION]...",
-	    .brief = "Take all locks away, or those that match.",
+	    .brief = "Take all locks away, or those that match a pattern.",
+	    .more = "It asks first.  Without a terminal it needs --force.",
+	    .success = "the locks were taken away, or there were none",
+	    .no = "the answer to its question was no",
+	    .example = "netflock reset-all --dry-run --match 'prod/*'",
+	    .manual = "netflock-status",
 	    .groups = OPTIONS_PATIENCE | OPTIONS_TAKING | OPTIONS_MATCHING |
 		      OPTIONS_SWEEPING | OPTIONS_FREEING |
 		      OPTIONS_CONNECTION | OPTIONS_MESSAGES,
@@ -52,13 +70,13 @@ static const struct options_command commands[] = {
 	{ .word = "acquire", .main = cmd_acquire,
 	    .synopsis = "acquire [OPTION]... NAME",
 	    .brief = "Take a lock for a script, and print its token.",
-	    .more =
-		"It is held until 'netflock release', or until --ttl is over: "
-		"nobody renews it\n"
-		"but 'netflock renew'.  With --pid it is renewed as long as "
-		"that process lives;\n"
-		"if it is lost, that process is stopped, as \"When it must "
-		"stop\" says.",
+	    .more = "With --pid the lock is renewed while that process lives, "
+		"and that process is\nstopped if the lock is lost.  Without "
+		"--pid nobody renews it: the lock is held\nuntil --ttl is "
+		"over, unless you run 'netflock renew' or 'netflock release'.",
+	    .success = "the lock is held, and its token was printed",
+	    .example = "token=$(netflock acquire -n --pid $$ import) || exit",
+	    .manual = "netflock-scripts",
 	    .groups = OPTIONS_GETTING | OPTIONS_PATIENCE | OPTIONS_LEASE |
 		      OPTIONS_STOPPING | OPTIONS_KEEPING | OPTIONS_FENCING |
 		      OPTIONS_CHOOSING | OPTIONS_FREEING | OPTIONS_CONNECTION |
@@ -67,39 +85,58 @@ static const struct options_command commands[] = {
 	    .operands = OPTIONS_NAME, .least = 1, .most = 1 },
 	{ .word = "renew", .main = cmd_renew,
 	    .synopsis = "renew [OPTION]... NAME TOKEN",
-	    .brief = "Extend the lease of the lock that has this token.",
-	    .more = "The status is 1 if the token has the lock no more.",
+	    .brief = "Extend the lease of a lock that a script holds.",
+	    .success = "the lease was extended",
+	    .no = "this token does not hold the lock",
+	    .example = "netflock renew --ttl 5m import \"$token\" || exit",
+	    .manual = "netflock-scripts",
 	    .groups = OPTIONS_LEASE | OPTIONS_EXTENDING | OPTIONS_CONNECTION |
 		      OPTIONS_MESSAGES,
 	    .operands = OPTIONS_HOLDER, .most = 2 },
 	{ .word = "release", .main = cmd_release,
 	    .synopsis = "release [OPTION]... NAME TOKEN",
-	    .brief = "Give the lock that has this token back.",
-	    .more = "The status is 1 if the token had the lock no more.",
+	    .brief = "Release a lock that a script holds.",
+	    .success = "the lock was released",
+	    .no = "this token did not hold the lock",
+	    .example = "netflock release import \"$token\"",
+	    .manual = "netflock-scripts",
 	    .groups = OPTIONS_FREEING | OPTIONS_CONNECTION | OPTIONS_MESSAGES,
 	    .operands = OPTIONS_HOLDER, .most = 2 },
 	{ .word = "held", .main = cmd_held,
 	    .synopsis = "held [OPTION]... NAME TOKEN",
-	    .brief = "Tell by the status whether this token still has the lock.",
-	    .more = "0: it has. 1: it has not.",
+	    .brief = "Check that a script still holds its lock.",
+	    .success = "this token holds the lock",
+	    .no = "this token does not hold the lock",
+	    .example = "netflock held import \"$token\" || exit",
+	    .manual = "netflock-scripts",
 	    .groups = OPTIONS_FENCING | OPTIONS_CONNECTION | OPTIONS_MESSAGES,
 	    .operands = OPTIONS_HOLDER, .most = 2 },
 	{ .word = "doctor", .main = cmd_doctor,
 	    .synopsis = "doctor [OPTION]... [NAME]",
-	    .brief = "Examine the server, and what we may do there.",
+	    .brief = "Check the server and your permissions, and say what to fix.",
+	    .success = "no problem was found; there may be warnings",
+	    .no = "a problem was found, or the server cannot be reached",
+	    .example = "netflock doctor --url redis://locks.example.com",
+	    .manual = "netflock-doctor",
 	    .groups = OPTIONS_EXAMINING | OPTIONS_OUTPUT |
 		      OPTIONS_CONNECTION | OPTIONS_MESSAGES,
 	    .reads = OPTIONS_OF_RUN,
 	    .operands = OPTIONS_NAMES, .most = 1 },
 	{ .word = "history", .main = cmd_history,
 	    .synopsis = "history [OPTION]... [NAME]",
-	    .brief = "Show the last runs, of all locks or under one, newest first.",
+	    .brief = "Show the last runs, and how they ended.",
+	    .success = "the runs were shown, or there are none",
+	    .example = "netflock history nightly",
+	    .manual = "netflock-status",
 	    .groups = OPTIONS_OUTPUT | OPTIONS_CONNECTION | OPTIONS_MESSAGES,
 	    .needs = LOCK_HAS_MEMORY,
 	    .operands = OPTIONS_NAMES, .most = 1, .globs = true },
 	{ .word = "help", .main = cmd_help,
-	    .synopsis = "help [COMMAND]",
-	    .brief = "Print this help, or that of COMMAND.",
+	    .synopsis = "help [SUBCOMMAND | " OPTIONS_HELP_ALL "]",
+	    .brief = "Explain a subcommand, or list all options.",
+	    .success = "the help was printed",
+	    .example = "netflock help status",
+	    .manual = "netflock",
 	    .groups = OPTIONS_MESSAGES,
 	    .operands = OPTIONS_NAMES, .most = 1 },
 	{ .word = NULL },

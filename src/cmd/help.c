@@ -11,93 +11,138 @@
 #include "cmd/print.h"
 #include "run/signals.h"
 
-static const char durations[] =
-    "\nDurations: 500ms, 30s, 5m, 1h30m, 2d, 1w; a bare number is seconds.\n";
+/* A subcommand can end with those of whose GROUPS of options it takes one. */
+static const struct {
+	int number;
+	unsigned groups;
+	const char *meaning;
+} statuses[] = {
+	{ STATUS_USAGE, OPTIONS_MESSAGES, "the command line is wrong" },
+	{ STATUS_UNAVAILABLE, OPTIONS_CONNECTION,
+	    "the server cannot be reached, or cannot be used now" },
+	{ STATUS_INTERNAL, OPTIONS_CONNECTION,
+	    "an internal error, or a process of netflock was killed" },
+	{ STATUS_OS, OPTIONS_MESSAGES,
+	    "the operating system refused (processes, memory, files)" },
+	{ STATUS_BUSY, OPTIONS_GETTING,
+	    "busy: the lock was not acquired (-E changes it; flock has 1)" },
+	{ STATUS_BUSY, OPTIONS_TAKING,
+	    "a lock was still held when the time of --wait was over" },
+	{ STATUS_LOST, OPTIONS_GETTING,
+	    "the lock was lost, or may have been lost" },
+	{ STATUS_REFUSED, OPTIONS_CONNECTION,
+	    "the password, a permission or a certificate was refused" },
+	{ STATUS_CONFIG, OPTIONS_CONNECTION,
+	    "the URL or a configuration file is wrong, or a key is not a lock" },
+	{ STATUS_TIMEOUT, OPTIONS_RUNNING,
+	    "COMMAND was stopped by --max-runtime" },
+	{ STATUS_NOEXEC, OPTIONS_RUNNING, "COMMAND cannot be executed" },
+	{ STATUS_NOTFOUND, OPTIONS_RUNNING, "COMMAND was not found" },
+};
 
-static const char statuses[] =
-    "\nExit status: that of COMMAND, but\n"
-    "   64  wrong usage\n"
-    "   69  no usable server before COMMAND was started\n"
-    "   70  internal error, or a process of netflock was killed\n"
-    "   71  the operating system refused (fork, memory, descriptors)\n"
-    "   75  busy: the lock was not acquired (-E changes it; flock has 1)\n"
-    "   76  lock lost, or not provably held all the time\n"
-    "   77  the server refused: authentication, permission, TLS\n"
-    "   78  configuration: bad URL or file, key of another type\n"
-    "  124  --max-runtime is over\n"
-    "  126  COMMAND cannot be executed\n"
-    "  127  COMMAND was not found\n";
+static const char connection[] =
+    "\nDUR is a duration: 500ms, 30s, 5m, 1h30m, 2d, 1w, or a number of "
+    "seconds.\n"
+    "The server is the first of: --url, $NETFLOCK_URL, $REDIS_URL, url in\n"
+    "netflock.conf, redis://127.0.0.1:6379.\n";
 
-static const char examples[] =
-    "\nExamples:\n"
-    "  netflock -n -E 0 --min-hold 5m nightly -- /usr/local/bin/backup --full\n"
-    "      from cron on many hosts: one of them runs it, the others skip\n"
-    "  netflock migrate -- ./manage.py migrate\n"
-    "      one after the other\n"
-    "  netflock -w 10m -T 1h report -c 'make-report | mail -s report ops'\n"
-    "      wait 10 minutes at most for the lock, run an hour at most\n"
-    "\nThe server: --url, $NETFLOCK_URL, $REDIS_URL, url in netflock.conf,\n"
-    "redis://127.0.0.1:6379.  Its password: in the URL, --password-file, or\n"
-    "$REDISCLI_AUTH.  More: man netflock.\n";
-
-/* "Usage: netflock ..." and "   or: netflock ..." for each form. */
+/* Each line of TEXT: the first one behind LEAD, the others behind NEXT. */
 static void
-print_usage(const struct options_command *c, const char **lead)
+print_lines(const char *text, const char *lead, const char *next)
 {
-	const char *p;
 	size_t len;
 
-	for (p = c->synopsis; *p != '\0'; p += len + (p[len] == '\n')) {
-		len = strcspn(p, "\n");
-		printf("%s netflock %.*s\n", *lead, (int)len, p);
-		*lead = "   or:";
+	for (; *text != '\0'; text += len + (text[len] == '\n'), lead = next) {
+		len = strcspn(text, "\n");
+		printf("%s%.*s\n", lead, (int)len, text);
 	}
+}
+
+/* What stands before the options of C. */
+static void
+print_head(const struct options_command *c)
+{
+	print_lines(c->synopsis, "Usage: netflock ", "   or: netflock ");
+	printf("\n%s\n", c->brief);
+	if (c->more != NULL)
+		printf("%s\n", c->more);
+}
+
+static void
+print_statuses(const struct options_command *c)
+{
+	bool examines = (c->groups & OPTIONS_EXAMINING) != 0;
+
+	if (c->success == NULL)
+		puts("\nExit status: that of COMMAND, or");
+	else
+		printf("\nExit status:\n%5d  %s\n", STATUS_OK, c->success);
+	if (c->no != NULL)
+		printf("%5d  %s\n", CMD_NO, c->no);
+	for (size_t i = 0; i < sizeof(statuses) / sizeof(statuses[0]); i++) {
+		int n = statuses[i].number;
+
+		/* For doctor these two are findings, and its status is 1. */
+		if (examines && (n == STATUS_UNAVAILABLE || n == STATUS_REFUSED))
+			continue;
+		if ((statuses[i].groups & c->groups) != 0)
+			printf("%5d  %s\n", n, statuses[i].meaning);
+	}
+}
+
+/* What stands behind them. */
+static void
+print_foot(const struct options_command *c)
+{
+	if ((c->groups & OPTIONS_CONNECTION) != 0)
+		fputs(connection, stdout);
+	print_statuses(c);
+	puts("\nExample:");
+	print_lines(c->example, "  ", "  ");
+	printf("\nThe manual: man %s\n", c->manual);
 }
 
 static void
 print_one(const struct options_command *c)
 {
-	const char *lead = "Usage:";
-
-	print_usage(c, &lead);
-	printf("\n%s\n", c->brief);
-	if (c->more != NULL)
-		printf("%s\n", c->more);
+	print_head(c);
 	options_show_help(c);
-	if ((c->groups & OPTIONS_CONNECTION) != 0)
-		fputs(durations, stdout);
+	print_foot(c);
 }
 
-/* What "netflock --help" shows: the default command, and what else there is. */
+/* "netflock --help": RUN, the first of the commands, and a list of the rest. */
 static void
-print_all(const struct options_command *commands)
+print_overview(const struct options_command *run)
 {
-	const struct options_command *c;
-	const char *lead = "Usage:";
+	print_head(run);
+	puts("\nThe main options ('netflock --help all' shows all options):");
+	options_show_main(run);
+	puts("\nSubcommands ('netflock help SUBCOMMAND' explains one):");
+	for (const struct options_command *c = run + 1; c->word != NULL; c++)
+		printf("  %-10s %s\n", c->word, c->brief);
+	print_foot(run);
+}
 
-	for (c = commands; c->word != NULL; c++) {
-		if (c->main != NULL)
-			print_usage(c, &lead);
+/* "netflock --help all" */
+static void
+print_all(const struct options_command *run)
+{
+	print_head(run);
+	options_show_help(run);
+	puts("\nThe subcommands take some of these options, and their own:");
+	for (const struct options_command *c = run + 1; c->word != NULL; c++) {
+		printf("\nnetflock %s\n  %s\n", c->synopsis, c->brief);
+		options_show_groups(c, c->groups & ~run->groups);
 	}
-	printf("       netflock --version\n\n%s\n", commands->brief);
-	options_show_help(commands);
-	for (c = commands + 1, lead = "\nOther commands:\n"; c->word; c++) {
-		if (c->main == NULL)
-			continue;
-		printf("%s  %-10s %s\n", lead, c->word, c->brief);
-		lead = "";
-	}
+	print_foot(run);
 }
 
 static int
-refuse(const struct options_command *commands, const struct options_command *c,
-    const char *word)
+refuse(const struct options_command *commands, const char *word)
 {
 	const char *near = options_hint_command(commands, word);
 
-	if (c != NULL)
-		message_always(NULL, "'%s' comes in a later release", word);
-	else if (near != NULL)
+	if (near != NULL)
 		message_always(NULL,
 		    "there is no command '%s' (did you mean '%s'?)", word,
 		    near);
@@ -109,24 +154,17 @@ refuse(const struct options_command *commands, const struct options_command *c,
 static int
 print_help(const struct options *o)
 {
-	const struct options_command *c = o->subject;
+	const char *word = o->name_count > 0 ? o->names[0] : o->subject;
+	const struct options_command *c;
 
-	if (c == NULL && o->name_count > 0) {
-		c = options_find_command(o->commands, o->names[0]);
-		if (c == NULL || c->main == NULL) {
-			return refuse(o->commands, c, o->names[0]);
-		}
-	}
-	if (c == NULL)
+	if (word == NULL)
+		print_overview(o->commands);
+	else if (strcmp(word, OPTIONS_HELP_ALL) == 0)
 		print_all(o->commands);
-	else
+	else if ((c = options_find_command(o->commands, word)) != NULL)
 		print_one(c);
-	if (c == NULL || c == o->commands) {
-		if (c == NULL)
-			fputs(durations, stdout);
-		fputs(statuses, stdout);
-		fputs(examples, stdout);
-	}
+	else
+		return refuse(o->commands, word);
 	return STATUS_OK;
 }
 

@@ -92,7 +92,10 @@ asks_for_help(struct options *o, const struct options_memory *m)
 		o->show = OPTIONS_SHOW_DUMP;
 	else
 		return false;
-	o->subject = m->word != NULL ? o->command : NULL;
+	o->subject = m->word;
+	if (m->word == NULL && m->at < m->argc &&
+	    strcmp(m->argv[m->at], OPTIONS_HELP_ALL) == 0)
+		o->subject = OPTIONS_HELP_ALL;
 	o->command = options_find_command(o->commands, "help");
 	o->name_count = 0;
 	return true;

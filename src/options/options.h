@@ -65,10 +65,14 @@ struct options;
 /* One row per subcommand; main has the table of them. */
 struct options_command {
 	const char *word; /* "run" */
-	int (*main)(const struct options *); /* NULL: in a later release */
+	int (*main)(const struct options *);
 	const char *synopsis; /* what follows "netflock", one form per line */
 	const char *brief;    /* what it does, in one line */
 	const char *more;     /* what its help says besides; or NULL */
+	const char *success;  /* what status 0 means; NULL: it is COMMAND's */
+	const char *no;	      /* what status 1 means; NULL: it has none */
+	const char *example;  /* lines for a shell: tests/cli/help.bats */
+	const char *manual;   /* the page that describes it */
 	unsigned groups;      /* of options: OPTIONS_GETTING | ... */
 	unsigned reads; /* groups that it does not take, but heeds in files */
 	enum options_operands operands;
@@ -84,6 +88,7 @@ enum options_show {
 	OPTIONS_SHOW_DUMP /* the tables, for programs */
 };
 
+#define OPTIONS_HELP_ALL "all"
 #define OPTIONS_WITH_MAX 99
 
 struct options {
@@ -173,7 +178,7 @@ struct options {
 
 	/* help */
 	enum options_show show;
-	const struct options_command *subject; /* WORD --help; or NULL */
+	const char *subject; /* a subcommand, OPTIONS_HELP_ALL, or NULL */
 
 	void *tables;		  /* the family's own: options/inner.h */
 };
@@ -203,13 +208,15 @@ bool options_setting(
 
 /* On stdout: the options of C under their titles. */
 void options_show_help(const struct options_command *c);
+/* Without titles: those in GROUPS; the ten that most people need. */
+void options_show_groups(const struct options_command *c, unsigned groups);
+void options_show_main(const struct options_command *c);
 /*
  * All there is, for programs: completions and tests.  A line for each option
  * in each subcommand that takes it, and one for each subcommand; the fields
  * are separated by tabs:
  *     option   -w,--wait  group  subcommand  help  value  what it is  choices
  *     command  its word  how many words it takes (-1: any)  what it does
- *     later    its word: it is reserved
  */
 void options_show_table(const struct options_command *commands);
 

@@ -6,34 +6,54 @@
 
 #include "options/inner.h"
 
+/* The line of help that the option has in the subcommand WORD. */
+static void
+show_line(enum options_id id, const char *word)
+{
+	const struct options_row *row = &options_table[id];
+	char help[80];
+	struct arg_hdr end = { .flag = ARG_TERMINATOR };
+	struct arg_hdr hdr = { .shortopts = row->letters,
+		.longopts = row->words,
+		.datatype = row->value,
+		.glossary = options_table_help(id, word, help, sizeof(help)),
+		.flag = row->value != NULL ? ARG_HASVALUE : 0 };
+	void *table[] = { &hdr, &end };
+
+	arg_print_glossary(stdout, table,
+	    row->letters ? "  %-27s %s\n" : "      %-23s %s\n");
+}
+
+void
+options_show_main(const struct options_command *c)
+{
+	static const enum options_id ids[] = { OPTION_URL, OPTION_NONBLOCK,
+		OPTION_WAIT, OPTION_CONFLICT, OPTION_MIN_HOLD, OPTION_ONCE_PER,
+		OPTION_SLOTS, OPTION_MAX_RUNTIME, OPTION_TTL, OPTION_VERBOSE };
+
+	for (size_t i = 0; i < sizeof(ids) / sizeof(ids[0]); i++)
+		show_line(ids[i], c->word);
+}
+
+void
+options_show_groups(const struct options_command *c, unsigned groups)
+{
+	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
+		if ((options_table[id].group & groups) != 0 &&
+		    options_table[id].help != NULL)
+			show_line(id, c->word);
+	}
+}
+
 void
 options_show_help(const struct options_command *c)
 {
-	const struct options_title *t;
-	struct arg_end *end = arg_end(2);
-	char help[80];
-
-	for (t = options_titles; end != NULL && t->title != NULL; t++) {
+	for (const struct options_title *t = options_titles; t->title; t++) {
 		if ((c->groups & t->group) == 0)
 			continue;
 		printf("\n%s:\n", t->title);
-		for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
-			const struct options_row *row = &options_table[id];
-			struct arg_hdr hdr = { .shortopts = row->letters,
-				.longopts = row->words,
-				.datatype = row->value,
-				.flag = row->value != NULL ? ARG_HASVALUE : 0 };
-			void *table[] = { &hdr, end };
-
-			if (row->group != t->group || row->help == NULL)
-				continue;
-			hdr.glossary =
-			    options_table_help(id, c->word, help, sizeof(help));
-			arg_print_glossary(stdout, table,
-			    row->letters ? "  %-27s %s\n" : "      %-23s %s\n");
-		}
+		options_show_groups(c, t->group);
 	}
-	arg_freetable((void **)&end, 1);
 }
 
 /* What the option is in the subcommand WORD. */
@@ -74,12 +94,9 @@ options_show_table(const struct options_command *commands)
 		}
 	}
 	for (c = commands; c->word != NULL; c++) {
-		if (c->main == NULL)
-			printf("later\t%s\n", c->word);
-		else
-			printf("command\t%s\t%d\t%.*s\n", c->word,
-			    c->most == SIZE_MAX ? -1 : (int)c->most,
-			    (int)strcspn(c->brief, ".,\n"), c->brief);
+		printf("command\t%s\t%d\t%.*s\n", c->word,
+		    c->most == SIZE_MAX ? -1 : (int)c->most,
+		    (int)strcspn(c->brief, ".,\n"), c->brief);
 	}
 }
 

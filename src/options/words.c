@@ -187,11 +187,6 @@ read_command(struct options *o, struct options_memory *m)
 		return 0;
 	o->command = c;
 	m->word = c->word;
-	if (c->main == NULL)
-		return options_refuse(m,
-		    "'%s' comes in a later release; for a lock of that name: "
-		    "netflock run %s COMMAND",
-		    c->word, c->word);
 	m->at++;
 	return read_options(o, m);
 }

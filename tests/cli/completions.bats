@@ -14,7 +14,7 @@ TIMES='500ms 2s 10s 30s 5m 1h'
 	offers 'netflock ' run help status history reset reset-all acquire renew release held doctor
 	offers 'netflock res' reset reset-all
 	offers 'netflock re' reset reset-all renew release
-	offers 'netflock help ' run help status history reset reset-all acquire renew release held doctor
+	offers 'netflock help ' all run help status history reset reset-all acquire renew release held doctor
 	completes 'netflock stat' 'netflock status '
 	in_every_shell
 }

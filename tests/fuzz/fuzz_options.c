@@ -92,7 +92,6 @@ static const struct options_command commands[] = {
 	    .operands = OPTIONS_NAMES,
 	    .least = 1,
 	    .most = SIZE_MAX },
-	{ .word = "doctor" },
 	{ .word = "help",
 	    .main = nothing,
 	    .groups = OPTIONS_MESSAGES,

@@ -66,7 +66,6 @@ static const struct options_command commands[] = {
 		      OPTIONS_CONNECTION | OPTIONS_MESSAGES,
 	    .operands = OPTIONS_HOLDER,
 	    .most = 2 },
-	{ .word = "doctor" },
 	{ .word = "help",
 	    .main = nothing,
 	    .groups = OPTIONS_MESSAGES,
@@ -350,8 +349,8 @@ a_lock_may_be_called_like_a_subcommand(void **state)
 	assert_int_equal(PARSE("run", "look", "c"), 0);
 	assert_string_equal(o.command->word, "run");
 	assert_string_equal(o.name, "look");
-	assert_int_equal(PARSE("--", "doctor", "c"), 0);
-	assert_string_equal(o.name, "doctor");
+	assert_int_equal(PARSE("--", "look", "c"), 0);
+	assert_string_equal(o.name, "look");
 	assert_int_equal(PARSE("-n", "--", "look", "--", "c"), 0);
 	assert_string_equal(o.name, "look");
 	assert_int_equal(PARSE("run", "--", "help", "c"), 0);
@@ -439,10 +438,10 @@ help_and_version_come_before_everything_else(void **state)
 	assert_string_equal(o.command->word, "help");
 	assert_int_equal(PARSE("look", "n", "--help"), 0);
 	assert_string_equal(o.command->word, "help");
-	assert_string_equal(o.subject->word, "look");
+	assert_string_equal(o.subject, "look");
 	assert_int_equal(o.name_count, 0);
 	assert_int_equal(PARSE("--help", "look"), 0);
-	assert_string_equal(o.subject->word, "look");
+	assert_string_equal(o.subject, "look");
 	assert_int_equal(PARSE("help", "look"), 0);
 	assert_string_equal(o.command->word, "help");
 	assert_string_equal(o.names[0], "look");
@@ -854,22 +853,6 @@ all_names_together_have_4096_bytes_at_most(void **state)
 	assert_int_equal(parse(argv), 64);
 	assert_string_equal(printed(), "netflock: --with: the names of all "
 				       "locks have 4097 bytes: at most 4096\n");
-}
-
-static void
-a_word_of_a_later_release_is_refused_with_a_way_out(void **state)
-{
-	static const char line[] =
-	    "netflock: 'doctor' comes in a later release; for a lock of that "
-	    "name: netflock run doctor COMMAND\n";
-
-	(void)state;
-	assert_int_equal(PARSE("doctor"), 64);
-	assert_string_equal(printed(), line);
-	assert_int_equal(PARSE("-n", "doctor", "c"), 64);
-	assert_string_equal(printed(), line);
-	assert_int_equal(PARSE("doctor", "--help"), 64);
-	assert_string_equal(printed(), line);
 }
 
 static void
@@ -1702,8 +1685,6 @@ main(void)
 		options_test(
 		    with_takes_names_of_512_bytes_and_99_of_them),
 		options_test(all_names_together_have_4096_bytes_at_most),
-		options_test(
-		    a_word_of_a_later_release_is_refused_with_a_way_out),
 		options_test(usage_errors_are_said_even_if_quiet),
 		options_test(messages_are_as_loud_as_was_asked_for),
 		options_test(

@@ -4,7 +4,7 @@
 # usage: demo.sh     (make demo; environment: NETFLOCK, REDIS_SERVER)
 set -eu
 here=$(cd "$(dirname "$0")/.." && pwd)
-netflock=${NETFLOCK:-$here/build/netflock}
+netflock=$(realpath "$(command -v "${NETFLOCK:-$here/build/netflock}")")
 dir=$(mktemp -d "${TMPDIR:-/tmp}/netflock-demo.XXXXXX")
 log=$dir/log
 server=
@@ -59,7 +59,7 @@ start_server() {
 write_job() {
 	cat >"$dir/job.sh" <<-EOF
 	#!/bin/sh
-	echo "\$(date +%s%N) \$1 begins: fence \$NETFLOCK_FENCE, waited \$NETFLOCK_WAITED_MS ms" >>"$log"
+	echo "\$(date +%s%N) \$1 begins (it waited \$NETFLOCK_WAITED_MS ms)" >>"$log"
 	echo "\$\$" >"$dir/\$1.pid"
 	sleep "\$2"
 	echo "\$(date +%s%N) \$1 ends" >>"$log"
@@ -69,7 +69,8 @@ write_job() {
 
 # A job in the background.
 begin() {
-	"$netflock" backup -- "$dir/job.sh" "$@" &
+	show "netflock backup -- ./job.sh $* &"
+	"$netflock" backup -- ./job.sh "$@" 2>>"$dir/said" &
 	pids="$pids $!"
 }
 
@@ -113,29 +114,27 @@ between() {
 # -------------------------------------------------------------------------------------------------------------- acts
 
 take_turns() {
-	title 'Two hosts start the same job. They run it one after the other, in order of arrival.'
-	show netflock backup -- ./job.sh db1
+	title 'Two jobs want the same lock. They run one after the other, in order of arrival.'
 	begin db1 1
 	wait_for 'db1 begins'
-	show netflock backup -- ./job.sh db2
 	begin db2 1
 	wait_for 'db2 ends'
-	say "    from the end of one to the start of the other: $(between 'db1 ends' 'db2 begins'), with the shell's own start"
+	say "    from the end of one to the start of the other: $(between 'db1 ends' 'db2 begins')"
 }
 
 skip() {
-	title 'Cron starts one that had better not wait: -n. Status 75 is "busy", and it says who has the lock.'
+	title 'With -n a job does not wait, and status 75 means "busy". With -E 0 it is skipped silently.'
 	begin db3 1
 	wait_for 'db3 begins'
-	show netflock -n backup -- ./job.sh
-	try -n backup -- "$dir/job.sh" nobody 1
-	show netflock -n -E 0 backup -- ./job.sh
-	try -n -E 0 backup -- "$dir/job.sh" nobody 1
+	show netflock -n backup -- ./job.sh cron 1
+	try -n backup -- ./job.sh cron 1
+	show netflock -n -E 0 backup -- ./job.sh cron 1
+	try -n -E 0 backup -- ./job.sh cron 1
 	wait_for 'db3 ends'
 }
 
 kill_holder() {
-	title 'Somebody kills netflock itself with -9. Its command goes too, and the next one runs at once.'
+	title 'Somebody kills netflock itself with -9. Its command is killed too, and the next job runs at once.'
 	begin db4 60
 	victim=$!
 	wait_for 'db4 begins'
@@ -155,17 +154,19 @@ kill_holder() {
 }
 
 look_and_reset() {
-	title 'Who has it, and who waits? And take it away: its command is stopped, and the next one runs.'
+	title '"status" shows the holder. "reset" stops its command, and the next job runs.'
+	: >"$dir/said"
 	begin db6 60
+	victim=$!
 	wait_for 'db6 begins'
 	begin db7 1
 	sleep 0.3 # so that it waits
-	for words in 'status' 'status backup' 'reset backup'; do
+	for words in 'status' 'reset backup'; do
 		show "netflock $words"
 		# shellcheck disable=SC2086  # words
 		"$netflock" $words | sed 's/^/            /'
 	done
-	wait_for 'db7 begins'
+	wait "$victim" || sed 's/^/            /' "$dir/said"
 	wait_for 'db7 ends'
 }
 
@@ -175,10 +176,11 @@ pass_through() {
 	try backup -- sh -c 'echo "            hello"; exit 3'
 }
 
+cd "$dir"
 : >"$log"
 write_job
 start_server
-say "a private server on $dir/s"
+echo "A private server listens on $dir/s. 'job.sh NAME N' works for N seconds."
 take_turns
 skip
 kill_holder

@@ -195,6 +195,8 @@ soft() {
 uses "$build"/obj/*.o "$build"/obj/*/*.o >"$tmp/uses"
 if [ "$(wc -l <"$tmp/uses")" -lt 100 ]; then check "there are objects to look at" "none in $build/obj"; fi
 check_layers
+check "the picture of the layers shows the includes (make pictures T=layers)" \
+	"$(python3 -B docs/pictures/draw.py layers 2>&1 | diff docs/pictures/layers.svg -)"
 check "only session, reply and version include hiredis" \
 	"$(grep -l '#include <hiredis' src/*/*.[ch] | grep -vE '/(session|reply|version)\.c$')"
 check "only options include argtable2" "$(grep -l '#include <argtable' src/*/*.[ch] | grep -v '/options/')"

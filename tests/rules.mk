@@ -67,3 +67,8 @@ bench: $B/netflock build/bench build/bench-etcd build/node
 	@build/bench $B/netflock $(T)
 bench-plots:
 	@python3 -B tests/bench/plots.py
+# T=demo or T=layers picks.
+.PHONY: pictures
+pictures: $B/netflock
+	@for name in $(or $(T),demo layers); do \
+		python3 -B docs/pictures/draw.py $$name >build/$$name.svg && mv build/$$name.svg docs/pictures || exit; done

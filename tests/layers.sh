@@ -75,7 +75,7 @@ layers() {
 	echo 'run      getting a lock; the processes that run a command under it'
 	echo 'options  the command line, the environment, configuration files'
 	echo 'doctor   whether a server is fit for locks, and we may use it'
-	echo 'lock     a lock for who wants it and for who looks after it; the protocols'
+	echo 'lock     a lock as its holder and an operator see it; the lock protocols'
 	echo 'redis    one connection: URL, names, TLS, requests and replies'
 	echo 'base     text, numbers, time, messages'
 }

@@ -84,7 +84,7 @@ int
 cmd_refuse_untold(const char *name)
 {
 	message_error(name,
-	    "held by a netflock whose token is not known: it could write "
-	    "nothing beside the file");
+	    "held by a netflock whose token is not known: it could not set "
+	    "the file's extended attribute");
 	return STATUS_UNAVAILABLE;
 }

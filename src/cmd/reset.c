@@ -49,8 +49,8 @@ reset_name(struct revoke *r, const char *name, struct failure *f)
 		else if (r->gone == 0)
 			message_error(name, "was not held%s",
 			    lock.hold_ms > 0
-				? ": the server forgot who did, and waits for "
-				  "him to come back"
+				? ": the server forgot the holder, and waits "
+				  "for it to come back"
 			    : cmd_is_glob(name)
 				? "; for all that match: netflock reset-all "
 				  "--match"

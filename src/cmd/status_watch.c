@@ -185,7 +185,7 @@ show(struct watch *w, enum result result, const struct failure *f)
 
 	if (!w->tty) {
 		if (result != RESULT_OK)
-			message_error(NULL, "%s; trying on", f->text);
+			message_error(NULL, "%s; still trying", f->text);
 		else if (l->status != -1)
 			w->status = l->status;
 		return;

@@ -526,7 +526,7 @@ compare_servers(struct visit *all, const struct doctor_facts *a,
 {
 	struct doctor_finding f = { .check = "server",
 		.level = DOCTOR_PROBLEM,
-		.advice = "it has but one vote: name another one" };
+		.advice = "it has only one vote: name another one" };
 
 	if (a->run_id[0] == '\0' || strcmp(a->run_id, b->run_id) != 0)
 		return;

@@ -210,8 +210,8 @@ file_warning(const struct lock *lock)
 	const struct file *p = (const struct file *)lock;
 
 	if (lock->want.name[0] == '/')
-		return "this name is a path, which makes its file another one: "
-		       "NAME is what stands behind the directory";
+		return "this NAME is a path, but that file is not the one "
+		       "that is locked: put the directory into --url";
 	return message_verbose() && file_wait_is_remote(p->directory)
 	    ? "its file is on a network file system: see 'netflock doctor'"
 	    : NULL;

@@ -360,7 +360,7 @@ explain_slots(const struct netflock *n, enum result result, struct failure *f)
 		return RESULT_FAILED;
 	} else {
 		failure_set(f, f->status,
-		    "%s (the lock is on its way there)", f->text);
+		    "%s (the lock is being moved to that node)", f->text);
 	}
 	return result;
 }

@@ -99,7 +99,7 @@ understand(struct quorum_node *n, const struct reply *reply)
 		if (strcmp(word, words[i].word) == 0)
 			return words[i].vote;
 	if (strcmp(word, "wrongtype") != 0)
-		return fail(n, STATUS_UNAVAILABLE, "gives no answer of use");
+		return fail(n, STATUS_UNAVAILABLE, "sent an invalid reply");
 	snprintf(what, sizeof(what), "has a %s there, not such a lock (choose "
 	    "another name)", reply_field(reply, "type", NULL));
 	return fail(n, STATUS_CONFIG, what);

@@ -257,7 +257,7 @@ check_urls(const struct url *urls, int count, bool here, struct failure *f)
 		for (int j = 0; j < i; j++)
 			if (strcmp(urls[i].endpoint, urls[j].endpoint) == 0)
 				return failure_set(f, STATUS_CONFIG,
-				    "'%s' is named twice: it has but one vote",
+				    "'%s' is named twice: it has only one vote",
 				    urls[i].endpoint);
 	if (count % 2 == 0)
 		return failure_set(f, STATUS_CONFIG,

@@ -36,7 +36,7 @@ static const struct meaning codes[] = {
 	{ "LOADING", { NOT_NOW },
 	    "it has just been started: wait until it has read its data" },
 	{ "BUSY", { NOT_NOW },
-	    "somebody's script keeps it from all else: SCRIPT KILL ends it" },
+	    "a Lua script blocks the server: SCRIPT KILL ends it" },
 	{ "TRYAGAIN", { NOT_NOW }, NULL },
 	{ "CLUSTERDOWN", { ELSEWHERE },
 	    "nodes of its cluster are missing: see CLUSTER INFO" },

@@ -116,7 +116,8 @@ session_garbage(const struct session *s, struct failure *f)
 	quote(s, said, line, strlen(line));
 	if (s->spoke)
 		failure_set(f, STATUS_UNAVAILABLE,
-		    "'%s' sent what is no reply: '%s'", session_endpoint(s), said);
+		    "'%s' sent an invalid reply: '%s'", session_endpoint(s),
+		    said);
 	else
 		failure_set(f, STATUS_UNAVAILABLE,
 		    "'%s' is not a Redis server: it said '%s'%s", session_endpoint(s),

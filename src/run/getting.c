@@ -131,8 +131,8 @@ say_outage(void *arg, const struct lock *lock, const struct failure *f)
 	    talk->o->if_unreachable == UNREACHABLE_WAIT);
 	if (!talk->outage)
 		return;
-	message_tell(MESSAGE_OUTAGE, lock->want.name, &facts, "%s; trying on",
-	    f->text);
+	message_tell(MESSAGE_OUTAGE, lock->want.name, &facts,
+	    "%s; still trying", f->text);
 	notify_status(talk->o->notify, f->text);
 	talk->again_at = 0;	/* what is waited for, once that is over */
 }
@@ -372,9 +372,9 @@ rise(const struct options *o, struct job *job)
 	if ((o->argv != NULL || o->pid > 0) &&
 	    scheduling_rise(&job->scheduling) == -1)
 		message_say(MESSAGE_WARNING, o->name,
-		    "ours cannot be above the command's real-time priority %d: "
-		    "if it never sleeps it may outlive the lock; give it a "
-		    "lower one, or allow a higher one (ulimit -r)",
+		    "netflock may not run above the command's real-time "
+		    "priority %d: if it never sleeps it may outlive the lock; "
+		    "give it a lower one, or allow a higher one (ulimit -r)",
 		    job->scheduling.priority);
 }
 

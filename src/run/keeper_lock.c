@@ -213,9 +213,9 @@ warn_if_slow(struct keeper *k)
 	char enough[24];
 
 	if (ttl > 0 && !k->slow)
-		keeper_say(k, MESSAGE_WARNING, "if it stays so the %s cannot "
-		    "be stopped in time: it is too large, or the host too "
-		    "busy; --ttl %s would be enough", k->work->kind->noun,
+		keeper_say(k, MESSAGE_WARNING, "if the lock is lost, the %s "
+		    "cannot be stopped in time: it is too large, or the host "
+		    "too busy; --ttl %s would be enough", k->work->kind->noun,
 		    duration_format(enough, sizeof(enough), ttl));
 	k->slow = ttl > 0;
 }
@@ -254,7 +254,7 @@ keeper_hear_renewal(struct keeper *k)
 			return;
 		case RENEWAL_FAILED:
 			keeper_say(k, MESSAGE_OUTAGE, "cannot renew the lock: "
-			    "%s; trying on, %s", f.text, say_end(k, end));
+			    "%s; still trying, %s", f.text, say_end(k, end));
 			warn_if_slow(k);
 			break;
 		case RENEWAL_RECOVERED:
@@ -303,7 +303,8 @@ keeper_check_renewal(struct keeper *k, int64_t now)
 		k->renewing = renewal_start(k->renewal, &f) == 0;
 		k->renewal_at = now + START_AGAIN;
 		if (!k->renewing && !k->threadless)
-			keeper_say(k, MESSAGE_WARNING, "%s; trying on", f.text);
+			keeper_say(k, MESSAGE_WARNING, "%s; still trying",
+			    f.text);
 		k->threadless = !k->renewing;
 	}
 	if (now >= alone_at(k)) {

@@ -1019,7 +1019,7 @@ servers_that_cannot_decide_are_refused(void **state)
 		{ "redis://a redis://b", "most of 2 servers decide who has a "
 		    "lock: name an odd number of them, 3 at least" },
 		{ "redis://a redis://b redis://me:pw@a/1", "'a:6379' is named "
-		    "twice: it has but one vote" },
+		    "twice: it has only one vote" },
 		{ "redis://a redis://b file:/c", "the directory '/c' cannot be "
 		    "one of several servers" },
 		{ "/1 /2 /3 /4 /5 /6 /7 /8 /9", "more than 7 servers" },

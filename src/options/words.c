@@ -274,6 +274,8 @@ check_holder(const struct options *o, struct options_memory *m)
 {
 	const char *word = o->command->word;
 
+	if (o->name_count == 1 && m->dashes)
+		return refuse_running(o, m);
 	if (o->name_count < 2)
 		return options_refuse(m,
 		    "'%s' needs a NAME and a TOKEN, which acquire prints",

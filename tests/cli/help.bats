@@ -34,6 +34,12 @@ example_of() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')";
 	assert_output all
 }
 
+@test "a job whose lock is called 'release' is told how to use that name" {
+	try release -- true
+	assert_status 64
+	assert_said_only command-behind command=release
+}
+
 @test "no line of help is longer than 80 columns, and each help names a page of the manual that exists" {
 	local word
 	for word in '' all $(subcommands); do

@@ -126,16 +126,20 @@ lint: build/script.c
 
 # --- install ----------------------------------------------------------------------------------------------------
 # From the tree, to where it goes; what does not exist yet is left out.
-manuals := $(wildcard man/*.1)
+manuals := $(notdir $(wildcard man/*.[1-8]))
+# The folder of a page, and its other names (under NAME), which become links to it.
+man_dir   = $(MANDIR)/man$(subst .,,$(suffix $1))
+man_links = $(filter-out $1,$(addsuffix $(suffix $1),$(shell awk '/^\.Nd/ { exit } /^\.Nm/ { print $$2 }' man/$1)))
 place    = $(INSTALL) -d '$(DESTDIR)$(2)' && $(INSTALL) -m $(3) $(1) '$(DESTDIR)$(2)/'
 install: $(if $(built),,$B/netflock)
 	$(call place,$B/netflock,$(BINDIR),755)
-	$(if $(manuals),$(call place,$(manuals),$(MANDIR)/man1,644))
+	$(foreach m,$(manuals),$(call place,man/$m,$(call man_dir,$m),644) && \
+	    $(foreach l,$(call man_links,$m),ln -sf $m '$(DESTDIR)$(call man_dir,$m)/$l' &&)) :
 	$(if $(wildcard completions/netflock.bash),$(call place,completions/netflock.bash,$(BASHDIR),644))
 	$(if $(wildcard completions/_netflock),$(call place,completions/_netflock,$(ZSHDIR),644))
 	$(if $(wildcard completions/netflock.fish),$(call place,completions/netflock.fish,$(FISHDIR),644))
 uninstall:
-	rm -f '$(DESTDIR)$(BINDIR)/netflock' $(patsubst man/%,'$(DESTDIR)$(MANDIR)/man1/%',$(manuals)) \
+	rm -f '$(DESTDIR)$(BINDIR)/netflock' $(foreach m,$(manuals),$(foreach l,$m $(call man_links,$m),'$(DESTDIR)$(call man_dir,$m)/$l')) \
 	    '$(DESTDIR)$(BASHDIR)/netflock.bash' '$(DESTDIR)$(ZSHDIR)/_netflock' '$(DESTDIR)$(FISHDIR)/netflock.fish'
 clean:
 	rm -rf build

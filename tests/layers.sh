@@ -261,5 +261,5 @@ for job, file, begin in ("model", "tests/model/check.sh", "\n"), ("protocols/var
 }
 check "the proofs of a short run are there" "$(lost_proofs)"
 check_finds "one that is not there is found" "$(lost_proofs 'no such proof')"
-check "the manual is clean mdoc" "$(mandoc -T lint -W warning man/*.1 2>&1)"
+check "the manual is clean mdoc" "$(mandoc -T lint -W warning man/*.[1-8] 2>&1)"
 echo "1..$number"

@@ -32,7 +32,7 @@ scripts() {
 	run cppcheck --quiet --std=c11 --enable=warning,portability,performance --inline-suppr --error-exitcode=1 \
 		--suppress=missingIncludeSystem --suppress=checkersReport --suppress=ctuuninitvar --suppress=ctunullpointer -Isrc src tests/tools tests/bench
 	run shellcheck $(scripts) $(find tests -name '*.bash' -o -name '*.bats')
-	run mandoc -T lint -W warning man/*.1
+	run mandoc -T lint -W warning man/*.[1-8]
 }
 rm -f build/lint.out build/lint.err
 exit "$bad"

@@ -157,8 +157,8 @@ doctor_judge_login(const struct doctor_facts *facts, struct doctor_finding *f)
 		    "user '%s', without a password: who reaches the server "
 		    "can take any lock",
 		    facts->user);
-		advise(f, "give the server users with passwords (SECURITY in "
-			  "the manual)");
+		advise(f, "give the server users with passwords (see man "
+			  "netflock-security)");
 	}
 }
 

@@ -45,7 +45,7 @@ static const char *const commands[DOCTOR_COMMANDS] = { "run", "status",
 	"end end return 0"
 
 /*
- * As the manual has them (SECURITY); a test holds the two together.  What is
+ * As netflock-security(7) has them; a test holds the two together.  What is
  * only good to have is not NEEDED: see there what it costs.
  */
 static const struct right {

@@ -5,8 +5,6 @@
 load common
 load rights
 
-MANUAL=$HERE/man/netflock.1
-
 setup() {
 	common_setup
 	$R FLUSHALL >/dev/null

@@ -27,6 +27,7 @@ export LC_ALL=C.UTF-8 # for $EPOCHREALTIME's point
 export NETFLOCK=${NETFLOCK:-$HERE/build/netflock}
 export TOOLS=$HERE/build/tools
 export TESTS=$HERE/tests
+MAN=$HERE/man # the pages of the manual
 PATIENCE=${PATIENCE:-30} # seconds on an idle machine; spent only when something fails
 
 # ---------------------------------------------------------------------------------------------------- files and tests

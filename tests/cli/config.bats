@@ -250,7 +250,7 @@ refused() {
 }
 
 @test "the manual's file is right" {
-	cut_example '.\\" file: netflock.conf' '^\.Ed' <"$MANUAL" | sed "s|rediss://locks.example.com|$NETFLOCK_URL|; /cacert/d; s|/etc/netflock.pw|$BATS_TEST_TMPDIR/pw|" >"$file"
+	manual_example netflock.conf | sed "s|rediss://locks.example.com|$NETFLOCK_URL|; /cacert/d; s|/etc/netflock.pw|$BATS_TEST_TMPDIR/pw|" >"$file"
 	assert_equal "$(grep -c = "$file")" 3 "lines of the manual's file"
 	(umask 077 && echo s3cret >"$BATS_TEST_TMPDIR/pw")
 	$R CONFIG SET requirepass s3cret >/dev/null

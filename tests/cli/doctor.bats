@@ -346,7 +346,7 @@ use_tls() { NETFLOCK_URL=rediss://127.0.0.1:$TLS_PORT; }
 # Those whose line the manual has; the lines for the locks of libraries are no subcommand's.
 subcommands_with_rights() {
 	local words
-	words=$(sed -n 's/^redis-cli ACL SETUSER nf-\([a-z-]*\) .*/\1/p' "$MANUAL" | grep -vx -e python -e portalocker)
+	words=$(sed -n 's/^redis-cli ACL SETUSER nf-\([a-z-]*\) .*/\1/p' "$MAN/netflock-security.7" | grep -vx -e python -e portalocker)
 	[ "$(wc -w <<<"$words")" -ge 4 ] || fail "the manual's lines are not understood" >&2
 	echo $words
 }
@@ -402,6 +402,15 @@ finding() { sed -nE "s/^([a-z]+) +$1: /\1 /p" <<<"$output"; }
 		assert_finding $word ok
 	done
 	assert_equal "$bad" 0 "rights that were not told"
+}
+
+@test "the manual's example prints what the manual shows" {
+	local text
+	examples_setup
+	text=$(manual_example doctor)
+	$R ACL SETUSER jobs on '>PASSWORD' resetkeys '~netflock:*' '&*' +@all -hset >/dev/null
+	REDISCLI_AUTH=PASSWORD as_shell "$(sed -n '1s/^\$ //p' <<<"$text")"
+	assert_output "$(sed 1d <<<"$text" | paste -sd ' ')"
 }
 
 @test "rights: what run cannot do without is a problem, the rest is a warning" {

@@ -2,20 +2,19 @@
 # shellcheck shell=bash disable=SC2154,SC2016
 # Examples out of the documents, and a place to run them in:   load common; load examples
 #
-#   manual_example NAME    the display after the comment  .\" example: NAME  in the manual, as it is shown
+#   manual_example NAME    the display after the comment  .\" example: NAME  on any page of the manual, as it is shown
 #   readme_example NAME    the block after  <!-- example: NAME -->  in README.md
 #   here TEXT              the same with this file's server and stubs instead of the places that it names
 #   stub NAME [BODY]       a program on the example's PATH that notes "NAME ARG..." in $NOTES, then does BODY
 #   as_cron CRONTAB        run its last line as cron would
 
-MANUAL=$HERE/man/netflock.1
 README=$HERE/README.md
 
 # Text on stdin from the line after the marker $1 to a line that matches $2; what roff and lists add is taken away.
 cut_example() {
 	awk -v marker="$1" -v end="$2" '$0 == marker { on = 1; next } on && $0 ~ end { exit } on && !/^\.Bd/'
 }
-manual_example() { cut_example ".\\\\\" example: $1" '^\.Ed' <"$MANUAL" | sed 's/^\\&//; s/\\e/\\/g; s/\\-/-/g'; }
+manual_example() { cut_example ".\\\\\" example: $1" '^\.Ed' <<<"$(cat "$MAN"/*.[1-8])" | sed 's/^\\&//; s/\\e/\\/g; s/\\-/-/g'; }
 readme_example() {
 	local text
 	text=$(cut_example "<!-- example: $1 -->" '^[^ ]' <"$README" | sed 's/^    //; /./,$!d')

@@ -66,7 +66,7 @@ object() { python3 -c 'import json, sys; r = json.load(sys.stdin); print(eval(sy
 @test "the JSON keys are those of the manual" {
 	netflock "$lock" -- true
 	try history --json "$lock"
-	assert_equal "$(sed -n '/^\.Sh LAST RUNS/,/^\.Sh/p' "$HERE/man/netflock.1" | sed -n 's/^\.Li //p' | tr -d ' .' | tr ',' '\n' | sed '/^$/d' | sort | xargs)" \
+	assert_equal "$(sed -n '/^\.Ss Runs/,/^\.Sh/p' "$MAN/netflock-status.1" | sed -n 's/^\.Li //p' | tr -d ' .' | tr ',' '\n' | sed '/^$/d' | sort | xargs)" \
 		"$(object "' '.join(sorted(r[0]))")"
 }
 

@@ -87,7 +87,7 @@ ended None $output 3"
 }
 
 @test "--log json: the manual has every event, and no other" {
-	assert_equal "$(sed -n '/^The event is one of/,/^\.El/s/^\.It Cm //p' "$HERE/man/netflock.1" | sort)" \
+	assert_equal "$(sed -n '/^\.Ss Events/,/^\.El/s/^\.It Cm //p' "$MAN/netflock-logs.7" | sort)" \
 		"$(sed -nE 's/^\t\[MESSAGE_[A-Z_]+\] = \{ "([a-z_]+)".*/\1/p' "$HERE/src/base/message.c" | sort -u)"
 }
 

@@ -9,51 +9,90 @@ load examples
 # The names of locks are the examples' own: each test begins with an empty server.
 setup() { common_setup && examples_setup && $R FLUSHALL; }
 
-EXAMPLES='crontab daily nightly.service nightly.timer leader.service migrate report deploy import rotate stop running'
+PAGES=("$MAN"/*.[1-8])
 
-@test "every display in EXAMPLES has a name, and a test here" {
-	local section name
-	section=$(sed -n '/^\.Sh EXAMPLES/,/^\.Sh WHAT/p' "$MANUAL")
-	assert_equal "$(sed -n 's/^\.\\" example: //p' "$MANUAL" | xargs)" "$EXAMPLES"
-	assert_equal "$(grep -c '^\.Bd' <<<"$section")" "$(wc -w <<<"$EXAMPLES")" displays
-	assert_equal "$(grep -A 1 '^\.\\" example:' "$MANUAL" | grep -c '^\.Bd -literal')" "$(wc -w <<<"$EXAMPLES")" "named displays"
-	for name in $EXAMPLES; do
+@test "every display in the manual has a name, and a test that runs it" {
+	local names name
+	assert_equal "$(awk '/^\.(Bd|Dl|D1)/ != named { print FILENAME ":" FNR } { named = /^\.\\" example: / }' "${PAGES[@]}")" "" \
+		"displays without a name, or names without a display"
+	names=$(sed -n 's/^\.\\" example: //p' "${PAGES[@]}")
+	assert_equal "$(sort <<<"$names" | uniq -d)" "" "names that are used twice"
+	for name in $names; do
 		[ -n "$(manual_example "$name")" ] || fail "$name: empty"
-		grep -v ^EXAMPLES "$BATS_TEST_FILENAME" | grep -qE "(unit_text|manual_example) $name\b" || fail "$name: no test"
+		# "rule" and "grant" run the ACL commands.
+		grep -qE "^[^#]*\b(manual_example|rule|grant) $name([ )]|$)" "$TESTS"/*/*.bats || fail "$name: no test"
 	done
 }
 
-@test "the manual is well-formed" {
-	run mandoc -T lint -W warning "$MANUAL"
+@test "every page is well-formed, and fits into 80 columns" {
+	local page text
+	run mandoc -T lint -W warning "${PAGES[@]}"
 	assert_status 0
 	assert_output ""
-	# A macro that quotes all that follows it has such behind "or".
-	assert_equal "$(mandoc -T utf8 "$MANUAL" | sed 's/.\x08//g' | tr -s '\n ' ' ' | grep -o '‘[^’]*‘')" "" "quotes within quotes"
-	if command -v groff >/dev/null; then assert_equal "$(groff -mdoc -Tutf8 -wall "$MANUAL" 2>&1 >/dev/null)" "" groff; fi
+	for page in "${PAGES[@]}"; do
+		text=$(mandoc -T utf8 -O width=78 "$page" | sed 's/.\x08//g')
+		# A macro that quotes all that follows it has such behind "or".
+		assert_equal "$(tr -s '\n ' ' ' <<<"$text" | grep -o '‘[^’]*‘')" "" "$page: quotes within quotes"
+		# A line of a crontab cannot be continued.
+		assert_equal "$(grep -vF ' * * * netflock ' <<<"$text" | grep -E '^.{81}')" "" "$page: long lines"
+		if command -v groff >/dev/null; then assert_equal "$(groff -mdoc -Tutf8 -wall -z "$page" 2>&1)" "" groff; fi
+	done
+}
+
+# "netflock-reset 1": the names of all pages, and the references to our pages in these files.
+page_names() { awk '$1 == ".Dt" { section = $3 } $1 == ".Sh" { on = $2 == "NAME" } on && $1 == ".Nm" { print $2, section }' "${PAGES[@]}"; }
+references() { grep -ohE '\bXr netflock[^ ]* [^ ]+' "$@" | cut -d ' ' -f 2-; }
+
+@test "every cross reference leads somewhere, and netflock(1) lists all other pages" {
+	local page
+	assert_equal "$(references "${PAGES[@]}" | grep -vxFf <(page_names))" "" "pages that do not exist"
+	for page in "${PAGES[@]}"; do
+		assert_equal "$(sed -nE 's/( [).,;:])+$//; s/^\.(.* )?Sx //p' "$page" | grep -vxFf <(sed -n 's/^\.S[hs] //p' "$page"))" "" \
+			"$page: sections that do not exist"
+	done
+	assert_equal "$(sed -n '/^\.Sh SEE ALSO/,$p' "$MAN/netflock.1" | references | tr ' ' . | sort)" \
+		"$(printf '%s\n' "${PAGES[@]##*/}" | grep -vxF netflock.1 | sort)" "SEE ALSO"
+	assert_equal "$(grep -rohE '\bnetflock[a-z.-]*\([1-8]\)' "$HERE"/*.md "$HERE"/{docs,src,contrib} | tr '(' ' ' | tr -d ')' |
+		grep -vxFf <(page_names))" "" "pages that other documents name"
+}
+
+# Only the copying: -o, and a stand-in for the program, so that nothing is built.
+make_into() { env -u MAKEFLAGS -u VARIANT make -s -C "$HERE" B="$STUBS" -o "$STUBS/netflock" "$2" DESTDIR="$1" MANDIR=/man 3>&- 4>&-; }
+
+@test "after make install, man netflock-SUBCOMMAND is the page of that subcommand; make uninstall removes the links" {
+	local root=$BATS_TEST_TMPDIR/root words word
+	make_into "$root" install
+	words=$(netflock --dump-options | awk -F '\t' '$1 == "command" { print $2 }' | grep -vx -e run -e help)
+	for word in $words; do
+		grep -qxF ".Nm netflock Cm $word" "$root/man/man1/netflock-$word.1" || fail "netflock-$word(1) is not about $word"
+	done
+	make_into "$root" uninstall
+	assert_equal "$(find "$root/man" ! -type d)" ""
 }
 
 @test "cron: one host runs the job, the next one skips it silently" {
 	local text
 	stub backup
-	stub date 'echo Sat'
-	text=$(here "$(manual_example crontab)")
+	text=$(here "$(manual_example same-minute)")
 	as_cron "$text"
 	assert_status 0
 	assert_silent
 	as_cron "$text"
 	assert_status 0
 	assert_silent
-	assert_notes "$(printf '%s\n' 'date +%a' 'backup --day Sat' 'date +%a')"
+	assert_notes "backup --full"
 }
 
 @test "cron: without its PATH line nothing is found, and a bare % ends the command" {
 	local text
 	stub backup
-	text=$(here "$(manual_example crontab)")
+	text=$(here "$(manual_example same-minute)")
 	as_cron "$(sed '/^PATH=/d' <<<"$text")"
 	assert_status 127
-	as_cron "${text/\\%/%}"
+	as_cron "$text '5%'"
 	refute_run
+	as_cron "$text '5\\%'"
+	assert_notes "backup --full 5%"
 }
 refute_run() {
 	assert_notes ""
@@ -63,7 +102,7 @@ refute_run() {
 @test "cron: without -E 0 a skipped run is one line and 75" {
 	local text
 	stub backup
-	text=$(here "$(manual_example crontab)")
+	text=$(here "$(manual_example same-minute)")
 	text=${text/-E 0 /}
 	as_cron "$text"
 	as_cron "$text"
@@ -78,7 +117,7 @@ later() { netflock reset -q "$1" || :; }
 @test "cron: once a day means once, and again after a failure, but not by all hosts in the same minute" {
 	local text
 	stub report 'exit "$(wc -l <"'"$NOTES"'" | sed "s/1/3/; s/2/0/")"'
-	text=$(here "$(manual_example daily)")
+	text=$(here "$(manual_example once-a-day)")
 	as_cron "$text"
 	assert_status 3
 	for host in b c d; do
@@ -96,71 +135,6 @@ later() { netflock reset -q "$1" || :; }
 	assert_notes "$(printf '%s\n' report report)"
 	run --separate-stderr netflock history daily
 	assert_equal "$(awk 'NR > 1 { print $6 }' <<<"$output" | xargs)" "0 3"
-}
-
-# The unit as systemd would run it: its environment, its ExecStart, words at blanks.
-unit_text() { here "$(manual_example "$1")" | sed ':a; /\\$/ { N; s/\\\n */ /; ba }'; }
-UNIT=nightly.service
-unit_value() { unit_text "$UNIT" | sed -n "s/^$1=//p"; }
-exec_start() {
-	local words
-	read -ra words <<<"$(unit_value ExecStart)"
-	cron_environment "$(unit_value Environment)" "$@" "${words[@]}"
-}
-
-@test "systemd: the service runs the job once, and skips with a status that the unit accepts" {
-	stub backup
-	run --separate-stderr exec_start
-	assert_status 0
-	run --separate-stderr exec_start
-	assert_status 75
-	assert_equal "$(unit_value SuccessExitStatus)" TEMPFAIL
-	assert_notes "backup --full"
-}
-
-@test "systemd: a host that was off, and starts the service when it is up again, does not do the job a second time" {
-	assert_matches "$(unit_text nightly.timer)" "Persistent=true"
-	stub backup
-	run --separate-stderr exec_start
-	later nightly
-	run --separate-stderr exec_start
-	assert_status 75
-	assert_notes "backup --full"
-}
-
-@test "systemd: the service that waits for its turn is ready when its command runs" {
-	local UNIT=leader.service
-	stub worker 'exit 3'
-	background python3 -c 'import socket, sys
-s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
-s.bind(sys.argv[1])
-while s.recv(65536) != b"READY=1":
-    pass' "$BATS_TEST_TMPDIR/manager"
-	wait_until test -S "$BATS_TEST_TMPDIR/manager"
-	run --separate-stderr exec_start NOTIFY_SOCKET="$BATS_TEST_TMPDIR/manager"
-	assert_status 3
-	finish
-	assert_status 0
-	assert_notes worker
-	assert_equal "$(unit_value Type)" notify
-}
-
-@test "systemd: all units are what systemd-analyze accepts, where there is one" {
-	local unit dir=$BATS_TEST_TMPDIR/units
-	stub backup
-	stub worker
-	mkdir "$dir"
-	here "$(manual_example nightly.service)" >"$dir/nightly.service"
-	here "$(manual_example nightly.timer)" >"$dir/nightly.timer"
-	here "$(manual_example leader.service)" >"$dir/leader.service"
-	for unit in "$dir"/*; do
-		assert_equal "$(grep -cvE '^(\[[A-Z][a-z]+\]|[A-Z][A-Za-z]+=.+| +.+|)$' "$unit")" 0 "lines of $unit that are none"
-	done
-	if command -v systemd-analyze >/dev/null; then
-		XDG_RUNTIME_DIR=$dir run --separate-stderr systemd-analyze verify "$dir"/*
-		assert_status 0
-		assert_equal "$(grep -F "$dir" <<<"$stderr")" "" "systemd-analyze"
-	fi
 }
 
 # A job that takes SIGTERM, notes it, and ends when it is told to; its child does nothing of the kind.
@@ -239,11 +213,20 @@ heard_is() { [ "$(heard)" = "$1" ]; }
 	$R DEL "netflock:{$lock}"
 }
 
-@test "scripts: containers migrate one after the other" {
-	stub manage.py
+@test "migrate: a container waits for the lock, and serves only after a success, outside the lock" {
+	stub serve '! netflock status -q migrate'
+	stub manage.py 'exit 3'
 	as_shell "$(manual_example migrate)"
-	assert_status 0
+	assert_status 3
+	stub manage.py
+	hold migrate
+	background in_place sh -c "$(manual_example migrate)"
+	wait_for_waiters 1 migrate
 	assert_notes "manage.py migrate"
+	release_holder
+	finish
+	assert_status 0
+	assert_notes "$(printf '%s\n' 'manage.py migrate' 'manage.py migrate' serve)"
 }
 
 @test "scripts: a report is made and mailed" {

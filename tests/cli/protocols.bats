@@ -8,8 +8,6 @@ load process
 load proxy
 load rights
 
-MANUAL=$HERE/man/netflock.1
-
 setup_file() { common_setup_file; }
 setup() { common_setup; }
 teardown() {

@@ -59,7 +59,9 @@ readme_here() {
 	[ -x "$HERE/build/netflock" ] || skip "no plain build"
 	install_with install
 	assert_equal "$(cd "$root" && find . -type f | sort)" "$(printf './usr/local/%s\n' bin/netflock \
-		share/bash-completion/completions/netflock.bash share/fish/vendor_completions.d/netflock.fish share/man/man1/netflock.1 \
+		share/bash-completion/completions/netflock.bash share/fish/vendor_completions.d/netflock.fish \
+		share/man/man1/netflock{-doctor,-scripts,-status,}.1 share/man/man5/netflock.conf.5 \
+		share/man/man7/netflock-{failures,files,logs,python,security,servers}.7 \
 		share/zsh/site-functions/_netflock)"
 	"$root/usr/local/bin/netflock" --version | grep -q '^netflock '
 	install_with uninstall

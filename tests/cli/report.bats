@@ -36,7 +36,7 @@ KEYS='acquired began command ended exit_status fallback fence held_ms holder hos
 }
 
 @test "the keys are those of the manual" {
-	assert_equal "$(sed -n '/^\.Sh REPORTS/,/^\.Sh/p' "$HERE/man/netflock.1" | sed -n 's/^\.It Li //p' | tr -d ' ' | tr ',' '\n' | sort | xargs)" "$KEYS"
+	assert_equal "$(sed -n '/^\.Sh REPORTS/,/^\.Sh/p' "$MAN/netflock-logs.7" | sed -n 's/^\.It Li //p' | tr -d ' ' | tr ',' '\n' | sort | xargs)" "$KEYS"
 }
 
 @test "a command that a signal ends, and netflock with it" {

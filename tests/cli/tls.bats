@@ -6,6 +6,7 @@ load common
 load process
 load certificates
 load several
+load examples
 
 # What is said of the certificate "elsewhere", with host=...
 FOR_DB2=(not-trusted whose=its fault=@for-another names="'db2.example', '192.0.2.2'")
@@ -56,6 +57,15 @@ clients_are() { [ "$($R CLIENT LIST | grep -c '^id=.* addr=127.0.0.1\|^id=.* add
 	assert_output "$lock"
 	assert_equal "$stderr" ""
 	assert_free
+}
+
+@test "the manual's example runs its command" {
+	examples_setup
+	stub backup
+	as_shell "$(manual_example tls | sed "s|db1|localhost:$TLS_PORT|; s|/etc/ssl/redis-ca.pem|$CERTS/ca.pem|")"
+	assert_status 0
+	assert_silent
+	assert_notes backup
 }
 
 @test "valkey:// and valkeys:// lead to the same locks as redis:// and rediss://" {

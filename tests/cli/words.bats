@@ -6,7 +6,6 @@
 load common
 load shells
 
-MANUAL=$HERE/man/netflock.1
 README=$HERE/README.md
 
 setup() { common_setup && shells_setup; }
@@ -22,35 +21,46 @@ assert_same() {
 dump() { "$NETFLOCK" --dump-options; }
 # "NAME<tab>METAVAR<tab>GROUP", one line for each way to write an option.
 table() { dump | awk -F '\t' '$1 == "option" { n = split($2, names, ","); for (i = 1; i <= n; i++) print names[i] "\t" $6 "\t" $3 }'; }
-# The words of the subcommands there are, and of those reserved.
+# The words of the subcommands.
 subcommands() { dump | awk -F '\t' '$1 == "command" { print $2 }'; }
-reserved() { dump | awk -F '\t' '$1 != "option" { print $2 }'; }
 # The options of a subcommand.
 options_of() { dump | awk -F '\t' -v word="$1" '$1 == "option" && $4 == word { gsub(",", "\n", $2); print $2 }'; }
 
-# A part of the manual without its markup: from the line $1 to the next that begins with $2.
-part() { awk -v from="$1" -v to="$2" 'on && index($0, to) == 1 { exit } on { print } $0 == from { on = 1 }' "$MANUAL"; }
-# "NAME<tab>METAVAR<tab>GROUP" as the manual has it: .It Fl t , Fl -ttl Ar DUR below .Ss GROUP
+# A part of netflock(1), or of the page $3: from the line $1 to the next that begins with $2.
+part() { awk -v from="$1" -v to="$2" 'on && index($0, to) == 1 { exit } on { print } $0 == from { on = 1 }' "$MAN/${3:-netflock.1}"; }
+# The section with this title, of all pages.
+sections() { awk -v title=".Sh $1" '/^\.Sh/ { on = $0 == title } on' "$MAN"/*.[1-8]; }
+manual_subcommands() { part '.Ss Subcommands' '.El' | sed -n 's/^\.It Cm //p' | grep -oE '[a-z-]+'; }
+# "NAME<tab>METAVAR<tab>PAGE" as the manual has it: .It Fl t , Fl -ttl Ar DUR
 manual_table() {
-	part '.Sh OPTIONS' '.Sh' | awk '
-		/^\.Ss / { group = substr($0, 5) }
-		/^\.It Fl / {
-			value = ""
-			if (match($0, /(Ar|Cm) .*/)) { value = substr($0, RSTART + 3); sub(/ , .*/, "", value); gsub(/ /, "", value) }
-			for (i = 2; i < NF; i++) if ($i == "Fl") print "-" $(i + 1) "\t" value "\t" group
-		}'
+	(cd "$MAN" && awk '/^\.It Fl / {
+		value = ""
+		if (match($0, /(Ar|Cm) .*/)) { value = substr($0, RSTART + 3); sub(/ , .*/, "", value); gsub(/ /, "", value) }
+		for (i = 2; i < NF; i++) if ($i == "Fl") print "-" $(i + 1) "\t" value "\t" FILENAME
+	}' netflock*.[1-8])
+}
+# The same from the program.  An option belongs on the page of the first subcommand that has it; those in the group of
+# --url belong in netflock.conf(5).
+table_with_pages() {
+	(cd "$MAN" && dump | awk -F '\t' -v connection="$(table | awk -F '\t' '$1 == "--url" { print $3; exit }')" '
+		BEGIN { page["run"] = "netflock.1" }
+		sub(/^\.Nm netflock Cm /, "") { page[$0] = FILENAME }
+		$1 == "option" && NF > 1 && !seen[$2]++ {
+			n = split($2, names, ",")
+			for (i = 1; i <= n; i++) print names[i] "\t" $6 "\t" ($3 == connection ? "netflock.conf.5" : page[$4])
+		}' netflock*.1 -)
 }
 # The text of the option's item in the manual, on one line, without macros.
 manual_item() {
-	part '.Sh OPTIONS' '.Sh' | awk -v name="${1#-}" '
+	sections OPTIONS | awk -v name="${1#-}" '
 		/^\.(It|El|Ss)/ { on = 0 }
 		/^\.It Fl / { for (i = 2; i <= NF; i++) if ($i == name && $(i - 1) == "Fl") on = 1; next }
 		on { sub(/^\.[A-Z][a-z] /, ""); printf "%s ", $0 }' | sed -E 's/ +([.,;])/\1/g'
 }
 
-@test "options: the manual has every one, in its group, with its value" {
-	assert_same "$(table)" "$(manual_table)" options "the program" "the manual"
-	assert_equal "$(part '.Sh OPTIONS' '.Sh' | sed -n 's/^\.Ss //p')" "$(dump | awk -F '\t' '$1 == "option" && !seen[$3]++ { print $3 }')" "order of groups"
+@test "options: the manual has every one once, on the page of its subcommand, with its value" {
+	assert_same "$(table_with_pages)" "$(manual_table)" options "the program" "the manual"
+	assert_equal "$(manual_table | cut -f 1 | sort | uniq -d)" "" "options that are described twice"
 }
 
 @test "options: --help has every one, with its value" {
@@ -75,19 +85,22 @@ manual_item() {
 }
 
 @test "options: the subcommands' own are said to be theirs in the manual" {
-	local option
-	for option in $(options_of status | grep -vxFf <(options_of run)); do { part '.Ss Output' '.Ss'; part '.Ss Looking at locks' '.Ss'; part '.Ss Which locks' '.Ss'; } | grep -qw -- "Fl ${option#-}" || fail "$option"; done
-	for option in $(options_of doctor | grep -vxFf <(options_of run)); do
-		[[ $(manual_item "$option") == *doctor* ]] || fail "$option: whose is it?"
-	done
-	for option in $(options_of reset-all | grep -vxFf <(options_of run)); do
-		[[ $(manual_item "$option") == *"With reset"* ]] || fail "$option: whose is it?"
+	local option word
+	for word in $(subcommands); do
+		for option in $(options_of "$word" | grep -vxFf <(options_of run)); do
+			[[ $(manual_item "$option") == *" $word"[,\ ]* ]] || fail "$option: its item does not name $word"
+		done
 	done
 }
 
 @test "defaults: the manual says those of --help" {
 	local option default checked=0
 	while IFS=$'\t' read -r option default; do
+		# Two defaults are no values but phrases, which the manual spells out.
+		case $default in
+		'for ever' | forever) default='to wait forever' ;;
+		'as its library') default='the interval of the library' ;;
+		esac
 		[[ $(manual_item "$option") == *"default is $default"[.,\;\ ]* ]] || fail "$option: '$default' in --help; in the manual: $(manual_item "$option")"
 		checked=$((checked + 1))
 	done < <(for word in $(subcommands); do "$NETFLOCK" help "$word"; done | sed -nE 's/^ +(-[a-zA-Z], )*(--[a-z-]+).*\(default: (.*)\)$/\2\t\3/p' | sort -u)
@@ -185,9 +198,8 @@ fish_options() { grep -oE -e ' -(s [a-zA-Z]|l [a-z-]+)' | sed 's/ -s /-/; s/ -l 
 @test "subcommands: help, the manual and each completion have those that there are, and the text says each" {
 	local shell
 	assert_same "$(subcommands)" "$("$NETFLOCK" --help | sed -n '/^Subcommands/,/^$/s/^  \([a-z-]*\) .*/\1/p'; echo run)" subcommands "the table" --help
-	assert_same "$(subcommands)" "$(part '.Ss Subcommands' '.Ss' | sed -nE 's/^\.It Cm ([a-z-]+).*/\1/p')" subcommands "the table" "the manual's list"
-	assert_same "$(reserved)" "$(part '.Ss Subcommands' 'The list is fixed' | grep '^\.Cm' | grep -oE '\b[a-z-]{3,}')" "reserved words" "the table" "the manual"
-	assert_same "$(subcommands)" "$(part '.Sh SYNOPSIS' '.Sh' | grep -oE '\bCm [a-z-]+' | cut -d ' ' -f 2)" subcommands "the table" "the manual's SYNOPSIS"
+	assert_same "$(subcommands)" "$(manual_subcommands)" subcommands "the table" "the manual's list"
+	assert_same "$(subcommands)" "$(sections SYNOPSIS | grep -oE '\bCm [a-z-]+' | cut -d ' ' -f 2)" subcommands "the table" "the manual's SYNOPSIS"
 	for shell in $SHELLS; do
 		complete_in "$shell" 'netflock help '
 		assert_same "$(subcommands; echo all)" "$output" subcommands "the table" "the completion of $shell"
@@ -232,7 +244,7 @@ variables_changed() { sed -nE '/ pids\[\] = /,/;/p' "$HERE/src/run/environment.c
 
 @test "variables: the manual's ENVIRONMENT has those that are read, and those that are given" {
 	local read_here given said
-	said=$(part '.Sh ENVIRONMENT' '.Sh' | sed -n 's/^\.It Ev //p' | grep -oE '[A-Z_]{4,}')
+	said=$(sections ENVIRONMENT | sed -n 's/^\.It Ev //p' | grep -oE '[A-Z_]{4,}')
 	assert_equal "$(grep -lE '\b(secure_)?getenv *\(' "$HERE"/src/*/*.c)" "$HERE/src/options/values.c" "who calls getenv"
 	assert_equal "$(grep -cE '\bgetenv *\(' "$HERE/src/options/values.c")" 1 "calls of getenv besides options_variable()"
 	assert_same "$(variables_read; variables_given; variables_changed)" "$said" variables "the program" "the manual"
@@ -260,7 +272,7 @@ print(*v, sep="\n")' "$@"; }
 	assert_same "$(keys 0 queue 0 <<<"$json")" "$(json_item queue)" "keys of a waiter" status "the manual"
 	assert_same "$("$NETFLOCK" status --json "$lock" | keys 0 last_run)" "$(json_item last_run)" "keys of the last run" status "the manual"
 }
-json_part() { part '.Sh LOOKING AT LOCKS' '.Sh' | awk '/^\.It Li name$/ { on = 1 } on && /^\.El/ { exit } on'; }
+json_part() { part '.Ss Locks' '.El' netflock-status.1; }
 json_list() { json_part | sed -nE "s/$1/\\1/p" | tr -d ' ' | tr , '\n'; }
 json_item() {
 	json_part | awk -v key="$1" '/^\.It/ { on = $0 == ".It Li " key; next } on && /^\.Li/ { sub(/^\.Li /, ""); gsub(/[ .]/, ""); print }' | tr , '\n'

@@ -7,8 +7,6 @@ load ../cli/process
 load ../cli/rights
 load ../cli/several
 
-MANUAL=$HERE/man/netflock.1
-
 setup_file() {
 	common_setup_file
 	in_cluster

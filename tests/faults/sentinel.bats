@@ -5,6 +5,7 @@
 load ../cli/common
 load ../cli/process
 load ../cli/several
+load ../cli/examples
 
 setup() {
 	common_setup
@@ -40,6 +41,16 @@ all_go_on_at_the_new_master() {
 	assert_status 75
 	three_run_in_turn
 	assert_equal "$(holder_stderr)" ""
+}
+
+@test "the manual's example runs its command when both replicas have the lock" {
+	examples_setup
+	stub backup "for port in $(port b) $(port c); do $(command -v redis-cli) -p \$port EXISTS 'netflock:{nightly}'; done"
+	# On a busy machine the replicas may be too late for the first attempt.
+	(umask 077 && printf '%s\n' 'if-unreachable = wait' "wait = $(stretch 30000)ms" >"$BATS_TEST_TMPDIR/conf")
+	NETFLOCK_CONFIG=$BATS_TEST_TMPDIR/conf as_shell "$(manual_example sentinel | sed "s|s1,s2,s3/locks|$(addresses x y z)/db|")"
+	assert_status 0
+	assert_output "$(printf '%s\n' 1 1)"
 }
 
 nobody_replicates() {

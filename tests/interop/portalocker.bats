@@ -9,8 +9,6 @@ PROTOCOL=portalocker
 load peers
 PEER_PY=$HERE/tests/interop/subscriber.py
 
-MANUAL=$HERE/man/netflock.1
-
 python() { python3 "$PEER_PY" "$1" "$2" "$lock" "${@:3}" 3>&- 4>&-; }
 
 # One of GENERATION in the background ($PEER) that wants the lock; peer_has: it has it by now; python_end: it gives it back.

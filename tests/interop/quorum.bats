@@ -347,7 +347,7 @@ node_is_alone() { [ "$(on "$1" CLIENT LIST | grep -c '')" = 1 ]; }
 
 @test "the manual's file for several servers is one" {
 	export NETFLOCK_CONFIG=$BATS_TEST_TMPDIR/conf
-	cut_example '.\\" file: several servers' '^\.Ed' <"$MANUAL" |
+	manual_example quorum |
 		sed -E "s|redis://a[^ ]*|unix://$NODES_DIR/1/s|; s|redis://b[^ ]*|unix://$NODES_DIR/2/s|; s|redis://c[^ ]*|unix://$NODES_DIR/3/s|" >"$NETFLOCK_CONFIG"
 	unset NETFLOCK_URL
 	hold "$lock"

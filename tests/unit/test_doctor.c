@@ -80,7 +80,7 @@ no_password_is_a_warning_on_an_open_network_only(void **state)
 	is(DOCTOR_WARNING, "login",
 	    "user 'default', without a password: who reaches the server can "
 	    "take any lock",
-	    "give the server users with passwords (SECURITY in the manual)");
+	    "give the server users with passwords (see man netflock-security)");
 	k.tls = true;
 	SET(user, "jobs");
 	doctor_judge_login(&k, &f);

@@ -14,6 +14,8 @@ server='redis-tools'
 suite="$server openssl bats jq libcmocka-dev python3 python3-redis python3-portalocker spin mandoc mount procps strace iproute2 nftables zsh fish bash-completion musl-tools dpkg-dev"
 # For 32 bits: there is one on amd64 only.
 if [ "$(dpkg --print-architecture 2>/dev/null)" = amd64 ]; then suite="$suite gcc-multilib"; fi
+# For systemd-analyze. The package does not change the init system, but apt would remove elogind for it.
+have systemd-analyze || have loginctl || suite="$suite systemd"
 if asked demo; then packages="$packages $server"; fi
 if asked static; then packages="$packages musl-tools dpkg-dev"; fi
 if asked bench; then packages="$packages $server daemontools python3-redis python3-portalocker nodejs"; fi

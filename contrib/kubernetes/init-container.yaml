@@ -1,0 +1,28 @@
+# SPDX-License-Identifier: MIT
+# One migrates, the others wait and go on
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: app
+spec:
+  replicas: 3
+  selector:
+    matchLabels:
+      app: app
+  template:
+    metadata:
+      labels:
+        app: app
+    spec:
+      initContainers:
+        - name: migrate
+          image: registry.example.com/app:1.0
+          command: ["netflock", "-w", "30m", "migrate", "--"]
+          args: ["./manage.py", "migrate"]
+          env:
+            - name: NETFLOCK_URL
+              value: redis://locks.example.com
+      containers:
+        - name: serve
+          image: registry.example.com/app:1.0
+          command: ["./serve"]

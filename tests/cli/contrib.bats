@@ -1,0 +1,234 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# The files in contrib for cron, systemd, containers and Kubernetes are the recipes, and they work.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
+load common
+load clock
+load examples
+load recipes
+load process
+
+contrib() { here "$(<"$HERE/contrib/$1")"; }
+# The command in the crontab of a recipe.
+command_in() { block "$1" | tail -n 1 | cut -d' ' -f6-; }
+
+@test "every file for cron, systemd and Kubernetes has a test here" {
+	local file
+	for file in "$HERE"/contrib/{cron.d,systemd,kubernetes}/*; do
+		grep -qE "(contrib cron.d/|setting |pod_command )${file##*/}" "$BATS_TEST_FILENAME" || fail "$file: no test"
+	done
+}
+
+@test "cron.d: the file is the first two recipes with a user, and each job runs once" {
+	local text other
+	stub backup
+	stub report
+	text=$(contrib cron.d/netflock | sed -nE '/^[A-Z_]+=/p; s/^(([^ ]+ ){5})root /\1/p')
+	assert_equal "$(sed 4d <<<"$text")" "$(block same-minute)"
+	assert_equal "$(sed 3d <<<"$text")" "$(block once-a-day)"
+	for other in 4 3 4 3; do
+		as_cron "$(sed "${other}d" <<<"$text")"
+		assert_status 0
+		assert_silent
+	done
+	assert_ran 'backup --full' report
+}
+
+setting() { contrib "systemd/$1" | sed -n "s/^$2=//p"; }
+# start_unit HOST UNIT: only the unit names the server.
+start_unit() { NETFLOCK_URL='' start "$1" "$(setting "$2" Environment) exec $(setting "$2" ExecStart)"; }
+unit_ends() { start_unit a "$1" && ends a "$2"; }
+
+@test "systemd: systemd-analyze verify has nothing to say about the units" {
+	local name dir=$BATS_TEST_TMPDIR/units
+	mkdir "$dir" "$dir.system"
+	for name in "$HERE"/contrib/systemd/*; do
+		sed "s|^ExecStart=netflock |ExecStart=$STUBS/netflock |" "$name" >"$dir/${name##*/}"
+	done
+	# The units of this machine are left out, with any warnings about them.
+	echo '[Unit]' >"$dir.system/sysinit.target"
+	SYSTEMD_UNIT_PATH=$dir:$dir.system TMPDIR=$BATS_TEST_TMPDIR run --separate-stderr systemd-analyze verify "$dir"/*
+	assert_status 0
+	assert_equal "$(grep -E 'daily|nightly|leader' <<<"$output$stderr")" ""
+}
+
+@test "systemd: the units have the times and commands of the recipes, and no timer starts a missed job" {
+	local minute hours unit
+	read -r minute hours _ < <(block same-minute | tail -n 1)
+	assert_equal "$(setting nightly.timer OnCalendar)" "*-*-* 0$hours:$minute"
+	read -r minute hours _ < <(block once-a-day | tail -n 1)
+	assert_equal "$(setting daily.timer OnCalendar)" "*-*-* 0${hours/-/..0}:0$minute"
+	assert_equal "$(setting nightly.service ExecStart)" "$(command_in same-minute | sed 's/ -E 0//')"
+	assert_equal "$(setting daily.service ExecStart)" "$(command_in once-a-day | sed 's/ -E 0//')"
+	for unit in nightly daily; do assert_equal "$(setting $unit.timer Persistent)" ""; done
+	for unit in nightly daily leader; do assert_equal "$(setting $unit.service KillMode)" mixed; done
+	assert_equal "$(setting nightly.service Restart)" ""
+}
+
+@test "systemd: a service runs its job once, and skips with a status that the unit accepts" {
+	local unit
+	stub backup
+	stub report
+	for unit in nightly.service daily.service; do
+		unit_ends "$unit" 0
+		unit_ends "$unit" 75
+		assert_equal "$(setting "$unit" SuccessExitStatus)" TEMPFAIL
+	done
+	assert_ran 'backup --full' report
+}
+
+@test "systemd: a restart after a failure runs the job, and a host that was off does not run it again" {
+	local delay
+	assert_equal "$(setting daily.service Restart)" on-failure
+	delay=$(setting daily.service RestartSec)
+	stub report 'exit 3'
+	unit_ends daily.service 3
+	stub report
+	unit_ends daily.service 75
+	at 0 0 "${delay%min}"
+	unit_ends daily.service 0
+	at 0 6 0
+	unit_ends daily.service 75
+	assert_ran report report
+}
+
+@test "systemd: the daily service starts only in the hours of its timer" {
+	local condition hour hours=()
+	condition=$(setting daily.service ExecCondition)
+	stub date 'exec /bin/date -ud "$HOUR:30" "$@"'
+	for hour in {0..23}; do
+		if HOUR=$hour in_place sh -c "${condition//%%/%}"; then hours+=("$hour"); fi
+	done
+	assert_equal "${hours[*]}" '3 4 5 6 7 8 9'
+}
+
+# Host a is the leader. Its worker notes each SIGTERM and goes on, and it has a child.
+leading() {
+	lock=worker
+	slow worker 'trap "echo TERM >>heard" TERM; sleep 1000 & echo $! >"$HOST.child"'
+	start_unit a leader.service
+	runs a
+	CHILD=$(<"$STUBS/a.child")
+}
+heard() { [ "$(grep -c TERM "$STUBS/heard")" = "$1" ]; }
+
+@test "leader: a waiter tells systemd the holder, and takes over when the worker and its child have ended" {
+	local manager
+	leading
+	background python3 -c 'import socket, sys
+s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+s.bind(sys.argv[1])
+print(s.recv(65536).decode())' "$BATS_TEST_TMPDIR/manager"
+	manager=$OUT
+	wait_until test -S "$BATS_TEST_TMPDIR/manager"
+	NOTIFY_SOCKET=$BATS_TEST_TMPDIR/manager start_unit b leader.service
+	wait_for_line "$manager" "^STATUS=waiting: held by .* pid ${HOSTS[a]} "
+	assert_ran worker
+	let_go a 3
+	runs b
+	process_gone "$CHILD" || fail "the child of the old leader lives"
+	ends a 3
+	completes b
+	assert_equal "$(setting leader.service Restart) $(setting leader.service NotifyAccess)" 'always main'
+}
+
+@test "systemctl stop, KillMode=mixed: the command gets one signal, its child is killed, and the lock is released" {
+	leading
+	kill -TERM "$PID"
+	wait_until heard 1
+	completes a 3
+	heard 1
+	process_gone "$CHILD" || fail "its child lives"
+	assert_free
+}
+
+@test "systemctl stop, KillMode=mixed: a command that dies of the signal takes its children with it" {
+	stub backup 'sleep 1000 & echo $! >child; wait'
+	start a "exec netflock $lock -- backup"
+	wait_until test -s "$STUBS/child"
+	kill -TERM "$PID"
+	ends a 143
+	process_gone "$(<"$STUBS/child")" || fail "its child lives"
+	assert_free
+}
+
+@test "systemctl stop, KillMode=control-group: the command gets two signals, and holds the lock until it ends" {
+	leading
+	# The front is last. Two signals that are pending together would count as one.
+	kill -TERM "$(keeper_of "$PID")" "$(command_of "$PID")" "$CHILD"
+	wait_until heard 1
+	kill -TERM "$PID"
+	wait_until heard 2
+	held || fail "the lock is gone"
+	completes a 4
+	assert_free
+}
+
+@test "systemctl stop, after TimeoutStopSec, or a host that dies: the lock stays until its lease ends" {
+	leading
+	kill -TERM "$PID"
+	wait_until heard 1
+	power_off a
+	held || fail "the lock is free"
+	step 30000
+	start_unit b leader.service
+	completes b
+}
+
+# start_container HOST COMMAND: the command is process 1.
+start_container() { start "$1" "exec unshare --pid --fork --mount-proc $2"; }
+stop_container() { kill -TERM "$(process_tree "${HOSTS[$1]}" | sed -n 2p)"; }
+
+@test "entrypoint: a container serves as process 1, and not after a failure or a stop" {
+	local n
+	assert_equal "$(contrib entrypoint.sh | grep ^netflock)& exec ./serve" "$(block migrate)"
+	slow manage.py 'trap "echo TERM >>heard" TERM'
+	stub serve 'echo "process $$, $# argument"'
+	for n in 1 2 3 4; do
+		start_container "$n" "'$HERE/contrib/entrypoint.sh' ./serve 'host $n'"
+		runs 1
+		wait_for_waiters $((n - 1)) migrate
+	done
+	stop_container 2
+	wait_for_waiters 2 migrate
+	ends 2 143
+	stop_container 1
+	wait_until heard 1
+	let_go 1
+	ends 1 143
+	completes 3 5
+	completes 4
+	assert_equal "$(grep serve "$NOTES"): $(<"$OUT")" 'serve host 4: process 1, 1 argument'
+}
+
+# The command and the arguments of the first container in a manifest.
+pod_command() { contrib "kubernetes/$1" | sed -nE 's/^ *(command|args): //p' | jq -rs '.[0] + .[1] | join(" ")'; }
+start_pod() {
+	local variable
+	variable=$(contrib "kubernetes/$2" | awk '$2 == "name:" { name = $3 } $1 == "value:" { print name "=" $2 }')
+	NETFLOCK_URL='' start_container "$1" "env $variable $(pod_command "$2")"
+}
+
+@test "Kubernetes: the CronJob is the second recipe, and its pods succeed once" {
+	local hour
+	assert_equal "$(contrib kubernetes/cronjob.yaml | sed -n 's/^  schedule: "\(.*\)"/\1/p') $(pod_command cronjob.yaml)" \
+		"$(block once-a-day | tail -n 1)"
+	stub report '[ "$HOST" != 3 ]'
+	for hour in 3 4 5; do
+		at 1 "$hour" 7
+		start_pod "$hour" cronjob.yaml
+		ends "$hour" $((hour == 3))
+	done
+	assert_ran report report
+}
+
+@test "Kubernetes: the init container is the third recipe, and the next pod migrates after a failure" {
+	assert_equal "$(pod_command init-container.yaml) && exec ./serve" "$(block migrate)"
+	slow manage.py
+	start_pod a init-container.yaml
+	runs a
+	start_pod b init-container.yaml
+	wait_for_waiters 1 migrate
+	completes a 3
+	completes b
+}

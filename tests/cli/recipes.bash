@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: MIT
+# shellcheck shell=bash disable=SC2154,SC2016,SC2034
+# For the tests of docs/recipes.md, docs/moving.md and their files in contrib:
+#   load common; load clock; load examples; load recipes
+#
+#   block NAME           the example NAME of $PAGE, with this test's server and stubs
+#   at DAY HOUR MINUTE   set the server's clock; a test begins at 0 0 0
+#   start HOST TEXT      a shell runs TEXT in the background, with $HOST set; ends HOST [STATUS] waits for it
+#   slow NAME [BODY]     a stub that does BODY and then waits: "runs HOST" waits until it has got there,
+#                        and "let_go HOST [STATUS]" ends it
+
+PAGE=$HERE/docs/recipes.md
+
+setup_file() { clock_setup_file; }
+# The examples have their own lock names, so each test begins with an empty server.
+setup() {
+	common_setup
+	examples_setup
+	declare -gA HOSTS=()
+	BEGAN=$EPOCHSECONDS
+	step 0
+	$R FLUSHALL
+}
+
+shown() { README=$PAGE readme_example "$1"; }
+block() { here "$(shown "$1")"; }
+at() { step $((((($1 * 24 + $2) * 60 + $3) * 60 - (EPOCHSECONDS - BEGAN)) * 1000)); }
+assert_ran() { assert_notes "$(printf '%s\n' "$@")"; }
+
+on_host() { cd "$STUBS" && HOST=$1 PATH=$STUBS:/usr/bin:/bin exec sh -c "$2"; }
+start() {
+	background on_host "$1" "$2"
+	HOSTS[$1]=$PID
+}
+ends() {
+	finish "${HOSTS[$1]}"
+	assert_equal "$status" "${2:-0}" "the status of host $1"
+}
+slow() {
+	stub "$1" "${2:-}"'
+mkfifo "$HOST.go"; exec 8<>"$HOST.go"; : >"$HOST.runs"
+until read -r status <&8; do :; done
+rm "$HOST.go" "$HOST.runs"; exit "$status"'
+}
+runs() { wait_for_file "$STUBS/$1.runs"; }
+let_go() { runs "$1" && echo "${2:-0}" >"$STUBS/$1.go"; }
+completes() { let_go "$@" && ends "$@"; }
+
+# The only host dies. It is cut off first: a process that outlives another for a moment would release the lock.
+power_off() {
+	local tree
+	mapfile -t tree < <(process_tree "${HOSTS[$1]}")
+	mv "$SERVER_DIR/s" "$SERVER_DIR/away"
+	printf 'CLIENT KILL TYPE %s\n' normal pubsub | redis-cli -s "$SERVER_DIR/away"
+	kill -KILL "${tree[@]}" || : # a command dies with its parent
+	wait_until processes_gone "${tree[@]}"
+	mv "$SERVER_DIR/away" "$SERVER_DIR/s"
+	ends "$1" 137
+}
+
+# Each block of $PAGE has a name. It shows a file of contrib, or this bats file uses it.
+assert_all_blocks_are_tested() {
+	local name
+	assert_equal "$(awk '/^<!-- example: / { named = 1; next } /^[^ \t]/ { named = 0 }
+		/^(    |\t)/ && !named || /```|~~~|`netflock /' "$PAGE")" "" "commands outside a named block"
+	assert_equal "$(grep '^<!-- example: ' "$PAGE" | sort | uniq -d)" "" "names that are used twice"
+	while read -r name; do
+		case $name in
+		contrib/*) assert_equal "$(shown "$name")" "$(grep -v SPDX "$HERE/$name")" "$name" ;;
+		*) grep -qF "(block $name)" "$BATS_TEST_FILENAME" || fail "$name: no test" ;;
+		esac
+	done < <(sed -n 's/^<!-- example: \(.*\) -->$/\1/p' "$PAGE")
+}

@@ -1,0 +1,337 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# The commands of docs/recipes.md do what the page says. contrib.bats runs the files that it shows.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
+load common
+load clock
+load examples
+load recipes
+
+@test "every block of the page has a test, or is equal to its file in contrib" {
+	assert_all_blocks_are_tested
+}
+
+# use_crontab TEXT [OLD [NEW]]: all hosts have this crontab, with OLD replaced in its command.
+use_crontab() {
+	local name
+	mapfile -t SETTINGS < <(sed '$d' <<<"$1")
+	read -r MINUTE HOURS _ _ _ JOB <<<"${1##*$'\n'}"
+	JOB=${JOB/"${2:-}"/${3:-}}
+	RUNS=$BATS_TEST_TMPDIR/runs MAIL_FILE=$BATS_TEST_TMPDIR/mail
+	for name in backup report; do stub "$name" 'echo "$WHEN=$RESULT" >>'"$RUNS"'; exit "$RESULT"'; done
+}
+# tick DAY HOUR LATE COUNT [RESULT]: COUNT hosts, LATE minutes late, start the job together. It ends with RESULT.
+tick() {
+	local i pids=()
+	at "$1" "$2" $((MINUTE + $3))
+	for ((i = 0; i < $4; i++)); do
+		{ cron_environment "${SETTINGS[@]}" WHEN="$1/$2" RESULT="${5:-0}" sh -c "$JOB" || echo "status $?"; } >>"$MAIL_FILE" 2>&1 &
+		pids+=("$!")
+	done
+	wait "${pids[@]}"
+}
+# all_hosts DAY HOUR [RESULT]: three hosts are on time, and one is three minutes late.
+all_hosts() { tick "$1" "$2" 0 3 "${3:-0}" && tick "$1" "$2" 3 1 "${3:-0}"; }
+# morning DAY ON GOOD: the hosts are off before the hour ON, and the job fails before the hour GOOD.
+morning() {
+	local hour
+	for ((hour = ${HOURS%-*}; hour <= ${HOURS#*-}; hour++)); do
+		[ "$hour" -lt "$2" ] || all_hosts "$1" "$hour" $((hour < $3))
+	done
+}
+# All runs so far, each as DAY/HOUR=STATUS.
+assert_runs() { assert_equal "$(xargs <"$RUNS")" "$*" runs; }
+# All that the hosts have printed, and each status except 0.
+assert_mail() { assert_equal "$(<"$MAIL_FILE")" "$1" mail; }
+
+@test "same minute: one attempt a day, with late clocks, jitter, a failure and hosts that were off" {
+	use_crontab "$(block same-minute)"
+	morning 1 0 0
+	assert_ran 'backup --full'
+	use_crontab "$(block same-minute)" ' -n ' ' -n --jitter 30ms '
+	morning 2 0 24
+	tick 3 3 3 1 # only the late host is on
+	morning 4 4 0
+	morning 5 0 0
+	assert_runs 1/3=0 2/3=1 3/3=0 5/3=0
+	assert_mail 'status 1'
+}
+
+@test "same minute: a late host runs the job again without --min-hold, or if its delay is longer" {
+	use_crontab "$(block same-minute)" ' --min-hold 5m'
+	tick 1 3 0 1
+	tick 1 3 3 1
+	use_crontab "$(block same-minute)"
+	tick 2 3 0 1
+	tick 2 3 7 1
+	assert_runs 1/3=0 1/3=0 2/3=0 2/3=0
+}
+
+@test "same minute: without -n the next host waits and runs the job again" {
+	use_crontab "$(block same-minute)" ' -n ' ' '
+	tick 1 3 0 1
+	WHEN=later RESULT=0 start b "$JOB"
+	wait_for_waiters 1 nightly
+	netflock reset -q nightly # ends the five minutes, which the waiter counts on its own clock
+	ends b
+	assert_runs 1/3=0 later=0
+}
+
+@test "same minute: if the holder's host dies, the job does not run again until the next day" {
+	use_crontab "$(block same-minute)"
+	slow backup
+	at 1 3 15
+	start a "exec $JOB"
+	runs a
+	power_off a
+	use_crontab "$(block same-minute)"
+	tick 1 3 3 1
+	tick 2 3 0 1
+	assert_runs 2/3=0
+}
+
+@test "same minute: after a reset, a late host starts the job again" {
+	use_crontab "$(block same-minute)"
+	slow backup
+	start a "$JOB"
+	runs a
+	netflock reset -q nightly
+	ends a 76
+	start b "$JOB"
+	completes b
+}
+
+@test "same minute, once a day: without -E 0 each skipped run is a mail" {
+	local text
+	for text in "$(block same-minute)" "$(block once-a-day)"; do
+		use_crontab "$text" ' -E 0'
+		all_hosts 1 3
+		assert_equal "$(grep -c '^netflock: ' "$MAIL_FILE") $(grep -c '^status 75' "$MAIL_FILE")" '3 3'
+		rm "$MAIL_FILE"
+	done
+}
+
+@test "once a day: one success a day, with late clocks, jitter, failures and hosts that were off" {
+	use_crontab "$(block once-a-day)"
+	morning 1 0 5
+	as_shell "$(block history)"
+	assert_equal "$(awk 'NR > 1 { print $6 }' <<<"$output" | xargs)" '0 1 1' history
+	use_crontab "$(block once-a-day)" ' -n ' ' -n --jitter 30ms '
+	morning 2 9 0
+	morning 3 0 0
+	morning 4 0 0
+	assert_runs 1/3=1 1/4=1 1/5=0 2/9=0 3/5=0 4/3=0
+	assert_mail $'status 1\nstatus 1'
+}
+
+@test "once a day: without --once-per it runs every hour, and without --min-hold a late host repeats a failure" {
+	use_crontab "$(block once-a-day)" ' --once-per 1d'
+	morning 1 8 0
+	use_crontab "$(block once-a-day)" ' --min-hold 5m'
+	tick 2 3 0 1 1
+	tick 2 3 3 1 1
+	assert_runs 1/8=0 1/9=0 2/3=1 2/3=1
+}
+
+@test "once a day: without -n waiters pile up behind a job that hangs" {
+	use_crontab "$(block once-a-day)"
+	slow report
+	start a "$JOB"
+	runs a
+	start b "$JOB"
+	ends b
+	start b "exec ${JOB/ -n / }"
+	start c "exec ${JOB/ -n / }"
+	wait_for_waiters 2 daily
+	kill "${HOSTS[b]}" "${HOSTS[c]}"
+	ends b 143
+	ends c 143
+	completes a
+}
+
+@test "once a day: a start at 23:30 is a second run, and the next morning is skipped" {
+	use_crontab "$(block once-a-day)"
+	tick 1 3 0 1
+	tick 1 22 23 1
+	tick 1 23 23 1
+	tick 2 9 0 1
+	assert_runs 1/3=0 1/23=0
+}
+
+# Host a is in the middle of a migration, started by TEXT. The file "migrated" is the database.
+migrating() {
+	slow work
+	stub manage.py '[ -e migrated ] || { ./work "$HOST" && : >migrated; }'
+	stub serve 'echo $$ >"$HOST.pid"; [ -e migrated ] || exit 42'
+	start a "$1"
+	runs a
+}
+
+@test "migrate: the next host tries after a failure, all others wait and serve, and so does a host that was off" {
+	local text host
+	text=$(block migrate)
+	migrating "$text"
+	start b "$text"
+	wait_for_waiters 1 migrate
+	for host in c d e; do start "$host" "${text/ -w / --jitter 30ms -w }"; done
+	wait_for_waiters 4 migrate
+	completes a 3
+	runs b
+	assert_ran 'manage.py migrate' 'work a' 'manage.py migrate' 'work b'
+	completes b
+	for host in c d e; do ends "$host"; done
+	at 1 0 0
+	start f "$text; exit" # some shells exec their last command anyway
+	ends f
+	assert_equal "$(grep -c work "$NOTES") $(grep -c serve "$NOTES")" '2 5' "migrations and servers"
+	assert_equal "$(<"$STUBS/f.pid")" "${HOSTS[f]}" "the process of the server"
+}
+
+@test "migrate: it goes wrong without the lock, -w, && or exec, and with -n -E 0" {
+	local text short
+	text=$(block migrate)
+	short=${text/-w 30m/-w 0}
+	migrating "$text"
+	start for_ever "${text/-w 30m/}"
+	wait_for_waiters 1 migrate
+	start b "$short"
+	ends b 75
+	start b "${short/&&/;}"
+	ends b 42
+	start b "${text/-w 30m/-n -E 0}"
+	ends b 42
+	start b "${text#* -- }"
+	completes b 3 # it migrates while host a does
+	waiters_are 1 migrate
+	completes a
+	ends for_ever
+	start c "${text/exec /}; exit"
+	ends c
+	[ "$(<"$STUBS/c.pid")" != "${HOSTS[c]}" ]
+}
+
+@test "migrate: --once-per skips the next release, and nothing starts without a lock server" {
+	local text
+	text=$(block migrate)
+	migrating "${text/ -w / --once-per 1d -w }"
+	completes a
+	rm "$STUBS/migrated"
+	start b "${text/ -w / --once-per 1d -w }"
+	ends b 75
+	NETFLOCK_URL=unix:///nonexistent start b "${text/ -w / --connect-timeout 100ms -w }"
+	ends b 69
+	assert_ran 'manage.py migrate' 'work a' serve
+}
+
+@test "deploy queue: in order of arrival, a waiter names the reason, and a deployment that hangs is stopped" {
+	local text n
+	text=$(block deploy)
+	slow deploy
+	for n in 1 2 3; do
+		VERSION=$n start "$n" "$text"
+		runs 1
+		wait_for_waiters $((n - 1)) deploy
+	done
+	wait_for_line "$ERR" 'version 1'
+	for n in 1 2 3; do completes "$n"; done
+	assert_ran 'deploy 1' 'deploy 2' 'deploy 3'
+	start 4 "${text/20m/100ms}"
+	ends 4 124
+}
+
+@test "deploy queue: one waiter is enough for the newest version" {
+	slow deploy
+	start a "$(block deploy-newest)"
+	runs a
+	start b "$(block deploy-newest)"
+	wait_for_waiters 1 deploy
+	start c "$(block deploy-newest)"
+	ends c
+	completes a
+	completes b
+	assert_ran 'deploy newest' 'deploy newest'
+}
+
+@test "database migration: it waits for the running jobs, and later jobs wait for it" {
+	local host
+	slow import-orders
+	slow manage.py
+	for host in a b; do
+		start "$host" "$(block schema-job)"
+		runs "$host"
+	done
+	start migration "$(block schema-change)"
+	wait_for_waiters 1 schema
+	start c "$(block schema-job)"
+	wait_for_waiters 2 schema
+	for host in a b migration c; do completes "$host"; done
+	assert_ran import-orders import-orders 'manage.py migrate' import-orders
+}
+
+@test "GPU slots: four jobs have four numbers, the fifth gets the free one, and another host has its own" {
+	local job
+	stub uname 'echo "${HOST%?}"'
+	slow train 'echo "$CUDA_VISIBLE_DEVICES" >"$HOST.gpu"'
+	for job in a1 a2 a3 a4 b1; do start "$job" "$(block gpu)"; done
+	for job in a1 a2 a3 a4 b1; do runs "$job"; done
+	start a5 "$(block gpu)"
+	wait_for_waiters 1 gpu/a
+	assert_equal "$(sort "$STUBS"/a?.gpu | xargs)" '0 1 2 3'
+	for job in a3 a5 a1 a2 a4 b1; do completes "$job"; done
+	cmp "$STUBS/a3.gpu" "$STUBS/a5.gpu"
+}
+
+@test "licences: a fourth job waits, even if the program goes into the background" {
+	local host
+	slow work
+	stub solver './work &'
+	for host in a b c; do
+		start "$host" "$(block licences)"
+		runs "$host"
+	done
+	start d "$(block licences)"
+	wait_for_waiters 1 licence/solver
+	for host in b d a c; do completes "$host"; done
+}
+
+@test "maintenance pause: it waits for the job, and lasts until it is ended or its time is over" {
+	use_crontab "$(block same-minute)"
+	hold nightly
+	start a "$(block pause)"
+	wait_for_waiters 1 nightly
+	release_holder
+	ends a
+	tick 0 1 0 1
+	tick 0 2 0 1
+	at 1 0 0
+	in_place sh -c "$(block pause)"
+	in_place sh -c "$(block pause-longer)"
+	tick 1 2 0 1
+	assert_runs 0/2=0
+	in_place sh -c "$(block pause-end)"
+	tick 1 2 1 1
+	assert_runs 0/2=0 1/2=0
+	assert_mail ''
+}
+
+@test "script: two steps have the lock, and it does not go on if a step fails or the lock is busy or lost" {
+	local name
+	for name in fetch-orders import-orders mail-report; do stub "$name" 'netflock status -q import; echo $?'; done
+	as_script "$(block script)"
+	assert_status 0
+	assert_output $'0\n0\n1'
+	stub fetch-orders 'exit 3'
+	as_script "$(block script)"
+	assert_status 3
+	hold import -w 20s # sooner than the lease would end
+	as_script "$(block script)"
+	assert_status 75
+	release_holder
+	stub fetch-orders 'netflock reset -q import; exec sleep 1000'
+	as_script "$(block script)"
+	assert_status 143
+	wait_until assert_free import
+	stub fetch-orders "$R FLUSHALL" # no message tells the holder of this
+	as_script "$(block script)"
+	assert_ran fetch-orders import-orders mail-report fetch-orders fetch-orders fetch-orders
+}

@@ -1,0 +1,104 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# The commands of docs/moving.md do what the page says. For flock, the old command passes the same test.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
+load common
+load clock
+load examples
+load recipes
+
+PAGE=$HERE/docs/moving.md
+
+@test "every block of the page has a test" {
+	assert_all_blocks_are_tested
+}
+
+private() { printf '%s\n' "${1//\/run\/lock/$BATS_TEST_TMPDIR}"; }
+# excludes FIRST SECOND STATUS: while FIRST runs, SECOND ends with STATUS and does not run the job.
+excludes() {
+	: >"$NOTES"
+	slow sync
+	start a "$(private "$1")"
+	runs a
+	start b "$(private "$2")"
+	ends b "$3"
+	completes a
+	assert_equal "$(grep -cx sync "$NOTES")" 1 runs
+}
+
+@test "flock: before and after, a background process keeps the lock, and busy is status 1" {
+	local text
+	slow work
+	stub sync 'echo $$ >pid; ./work &'
+	for text in "$(block flock-before)" "$(block flock-after)" "$(block flock-file)"; do
+		start a "$(private "$text")"
+		runs a
+		wait_until process_gone "$(<"$STUBS/pid")"
+		start b "$(private "$text")"
+		ends b 1
+		completes a
+		flock "$BATS_TEST_TMPDIR/sync" true # the background process has ended
+	done
+	assert_ran sync work sync work sync work
+}
+
+@test "flock: it and netflock exclude each other on the same file" {
+	excludes "$(block flock-before)" "$(block flock-file)" 1
+	excludes "$(block flock-file)" "$(block flock-before)" 1
+}
+
+@test "flock 9: before and after, only the first step is locked, and the second one always runs" {
+	local text
+	stub mail-report "flock -n $BATS_TEST_TMPDIR/sync netflock -n sync true || exit 42"
+	for text in "$(block descriptor-before)" "$(block descriptor-after)"; do
+		excludes "$text" "$text" 42
+		assert_ran sync mail-report mail-report
+	done
+}
+
+@test "run-one: a second run is refused, or it replaces the first" {
+	excludes "$(block run-one)" "$(block run-one)" 1
+	start a "$(block run-one)"
+	runs a
+	start b "$(block run-this-one)"
+	completes b
+	ends a 76
+}
+
+@test "solo: a second run is skipped silently, except on another host" {
+	excludes "$(block solo)" "$(block solo)" 0
+	assert_equal "$(cat "$OUT" "$ERR")" ""
+	stub uname 'echo "$HOST"'
+	start a "$(block solo)"
+	runs a
+	start b "$(block solo)"
+	completes b
+	completes a
+}
+
+@test "cronlock: a second run has status 200, also for a while after the first" {
+	excludes "$(block cronlock)" "$(block cronlock)" 200
+	stub sync
+	at 0 10 0
+	as_shell "$(block cronlock)"
+	assert_status 0
+	at 0 10 0
+	as_shell "$(block cronlock)"
+	assert_status 200
+}
+
+@test "consul lock: two run in a shell, the third waits, and input and status are passed on" {
+	local host
+	slow sync
+	stub mail-report 'echo "$NETFLOCK_HELD $(cat)"'
+	for host in a b; do
+		start "$host" "$(block consul)"
+		runs "$host"
+	done
+	start c "echo input | $(block consul)"
+	wait_for_waiters 1 service/sync
+	completes a 3
+	completes c
+	completes b 4
+	assert_equal "$(<"$OUT")" '1 input'
+}

@@ -1,9 +1,8 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# The manual's examples are run as they stand there, and what it says of systemctl stop is what happens.
+# The manual's examples are run as they stand there.  What it says of systemctl stop is tested in contrib.bats.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2046,SC2086,SC1112
 load common
-load process
 load examples
 
 # The names of locks are the examples' own: each test begins with an empty server.
@@ -70,17 +69,12 @@ make_into() { env -u MAKEFLAGS -u VARIANT make -s -C "$HERE" B="$STUBS" -o "$STU
 	assert_equal "$(find "$root/man" ! -type d)" ""
 }
 
-@test "cron: one host runs the job, the next one skips it silently" {
-	local text
-	stub backup
-	text=$(here "$(manual_example same-minute)")
-	as_cron "$text"
-	assert_status 0
-	assert_silent
-	as_cron "$text"
-	assert_status 0
-	assert_silent
-	assert_notes "backup --full"
+# recipes.bats runs those of docs/recipes.md with several hosts, and contrib.bats holds the files of contrib to them.
+@test "the three recipes are those of docs/recipes.md" {
+	local README=$HERE/docs/recipes.md
+	assert_equal "$(manual_example same-minute)" "$(readme_example same-minute)"
+	assert_equal "$(manual_example once-a-day)" "$(readme_example once-a-day)"
+	assert_equal "$(manual_example migrate)" "$(readme_example migrate)"
 }
 
 @test "cron: without its PATH line nothing is found, and a bare % ends the command" {
@@ -97,136 +91,6 @@ make_into() { env -u MAKEFLAGS -u VARIANT make -s -C "$HERE" B="$STUBS" -o "$STU
 refute_run() {
 	assert_notes ""
 	[ "$status" != 0 ] || fail "status 0"
-}
-
-@test "cron: without -E 0 a skipped run is one line and 75" {
-	local text
-	stub backup
-	text=$(here "$(manual_example same-minute)")
-	text=${text/-E 0 /}
-	as_cron "$text"
-	as_cron "$text"
-	assert_status 75
-	assert_equal "$output" ""
-	assert_stderr_lines 1
-}
-
-# The time of --min-hold is over.
-later() { netflock reset -q "$1" || :; }
-
-@test "cron: once a day means once, and again after a failure, but not by all hosts in the same minute" {
-	local text
-	stub report 'exit "$(wc -l <"'"$NOTES"'" | sed "s/1/3/; s/2/0/")"'
-	text=$(here "$(manual_example once-a-day)")
-	as_cron "$text"
-	assert_status 3
-	for host in b c d; do
-		as_cron "$text"
-		assert_status 0
-		assert_silent
-	done
-	assert_notes report
-	for hour in 4 5 6; do
-		later daily
-		as_cron "$text"
-		assert_status 0
-		assert_silent
-	done
-	assert_notes "$(printf '%s\n' report report)"
-	run --separate-stderr netflock history daily
-	assert_equal "$(awk 'NR > 1 { print $6 }' <<<"$output" | xargs)" "0 3"
-}
-
-# A job that takes SIGTERM, notes it, and ends when it is told to; its child does nothing of the kind.
-start_job() {
-	JOB=$BATS_TEST_TMPDIR/job
-	mkfifo "$JOB.go"
-	stub backup 'trap "echo TERM >>'"$JOB"'.heard" TERM
-sleep 1000 & echo $! >'"$JOB"'.child
-exec 9<>'"$JOB"'.go
-: >'"$JOB"'.up
-until read -r status <&9; do :; done
-exit "$status"'
-	background "$@"
-	wait_for_file "$JOB.up"
-}
-in_front() { PATH=$STUBS:$PATH exec "$NETFLOCK" "$@"; }
-heard() { grep -cs TERM "$JOB.heard" || :; }
-heard_is() { [ "$(heard)" = "$1" ]; }
-
-@test "systemctl stop, KillMode=mixed: the command hears it once, its children are killed before the lock is given back" {
-	start_job in_front --kill-all -k 0 "$lock" -- backup
-	kill -TERM "$PID"
-	wait_until heard_is 1
-	echo 3 >"$JOB.go"
-	finish
-	assert_status 3
-	assert_equal "$(heard)" 1 "TERM was heard"
-	process_gone "$(cat "$JOB.child")" || fail "its child lives"
-	assert_free
-}
-
-@test "systemctl stop, KillMode=mixed: a command that it ends takes its children with it" {
-	stub backup 'sleep 1000 & echo $! >'"$BATS_TEST_TMPDIR"'/child; wait'
-	background in_front "$lock" -- backup
-	wait_until test -s "$BATS_TEST_TMPDIR/child"
-	kill -TERM "$PID"
-	finish
-	assert_status 143
-	process_gone "$(cat "$BATS_TEST_TMPDIR/child")" || fail "its child lives"
-	assert_free
-}
-
-@test "systemctl stop, KillMode=control-group: the command hears it twice, the lock is kept until it ends, and given back" {
-	local tree
-	start_job in_front "$lock" -- backup
-	tree=$(process_tree "$PID")
-	# The front last: else both signals can be pending at once, which is one.
-	kill -TERM $(keeper_of) $(command_of) "$(cat "$JOB.child")"
-	wait_until heard_is 1
-	kill -TERM "$PID"
-	wait_until heard_is 2
-	held || fail "the lock is gone"
-	echo 4 >"$JOB.go"
-	finish
-	assert_status 4
-	wait_until processes_gone $tree
-	assert_free
-}
-
-@test "systemctl stop, after TimeoutStopSec: all are dead, the lock stays until its lease ends" {
-	local tree
-	start_job in_front "$lock" -- backup
-	kill -TERM "$PID"
-	wait_until heard_is 1
-	tree=$(process_tree "$PID")
-	# At the same instant: whoever is stopped cannot act on the death of the other.
-	kill -STOP "$PID"
-	wait_until is_stopped "$PID"
-	kill -STOP "$(keeper_of)"
-	wait_until is_stopped "$(keeper_of)"
-	kill -KILL $tree
-	finish
-	assert_status 137
-	wait_until processes_gone $tree
-	held || fail "the lock is free"
-	$R DEL "netflock:{$lock}"
-}
-
-@test "migrate: a container waits for the lock, and serves only after a success, outside the lock" {
-	stub serve '! netflock status -q migrate'
-	stub manage.py 'exit 3'
-	as_shell "$(manual_example migrate)"
-	assert_status 3
-	stub manage.py
-	hold migrate
-	background in_place sh -c "$(manual_example migrate)"
-	wait_for_waiters 1 migrate
-	assert_notes "manage.py migrate"
-	release_holder
-	finish
-	assert_status 0
-	assert_notes "$(printf '%s\n' 'manage.py migrate' 'manage.py migrate' serve)"
 }
 
 @test "scripts: a report is made and mailed" {

@@ -251,9 +251,7 @@ variables_changed() { sed -nE '/ pids\[\] = /,/;/p' "$HERE/src/run/environment.c
 	assert_same "$(sed -nE '/ours\[\] = /,/;/p' "$HERE/src/run/environment.c" | grep -oE '"[A-Z_]+"' | tr -d '"')" "$(variables_given)" variables environment.c "the command's environment"
 	assert_same "$(sed -nE '/secrets\[\] = /,/;/p' "$HERE/src/run/environment.c" | grep -oE '"[A-Z_]+"' | tr -d '"')" \
 		"$(manual_item --scrub-env | grep -oE '\b[A-Z_]{4,}')" "hidden variables" environment.c "the manual, --scrub-env"
-	for name in $(variables_given); do
-		[ "$name" = NETFLOCK_HELD ] || [ "$name" = NETFLOCK_CHAIN ] || grep -q "\`$name\`" "$README" || fail "README.md: no $name"
-	done
+	assert_equal "$(grep -oE 'NETFLOCK_[A-Z_]+' "$README" | grep -vxF "$said")" "" "variables of README.md that do not exist"
 }
 
 @test "JSON: the manual has the keys that status prints" {

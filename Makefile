@@ -138,9 +138,14 @@ install: $(if $(built),,$B/netflock)
 	$(if $(wildcard completions/netflock.bash),$(call place,completions/netflock.bash,$(BASHDIR),644))
 	$(if $(wildcard completions/_netflock),$(call place,completions/_netflock,$(ZSHDIR),644))
 	$(if $(wildcard completions/netflock.fish),$(call place,completions/netflock.fish,$(FISHDIR),644))
+	$(call place,$(scripts),$(DATADIR)/netflock/lua,644)
+# For clients in other languages: docs/protocol.md.
+scripts := $(patsubst %,build/lua/%.lua,acquire renew release reset)
+install: $(scripts)
 uninstall:
 	rm -f '$(DESTDIR)$(BINDIR)/netflock' $(foreach m,$(manuals),$(foreach l,$m $(call man_links,$m),'$(DESTDIR)$(call man_dir,$m)/$l')) \
 	    '$(DESTDIR)$(BASHDIR)/netflock.bash' '$(DESTDIR)$(ZSHDIR)/_netflock' '$(DESTDIR)$(FISHDIR)/netflock.fish'
+	rm -f $(patsubst build/%,'$(DESTDIR)$(DATADIR)/netflock/%',$(scripts))
 clean:
 	rm -rf build
 help:

@@ -54,7 +54,7 @@ setup() { common_setup && examples_setup && $R FLUSHALL; }
 		share/bash-completion/completions/netflock.bash share/fish/vendor_completions.d/netflock.fish \
 		share/man/man1/netflock{-doctor,-scripts,-status,}.1 share/man/man5/netflock.conf.5 \
 		share/man/man7/netflock-{failures,files,logs,python,security,servers}.7 \
-		share/zsh/site-functions/_netflock)"
+		share/netflock/lua/{acquire,release,renew,reset}.lua share/zsh/site-functions/_netflock)"
 	"$root/usr/local/bin/netflock" --version | grep -q '^netflock '
 	install_with uninstall
 	assert_equal "$(find "$root" -type f)" ""

@@ -62,7 +62,7 @@ class Lock:
             raise ValueError("ttl is too short for this grace and timeout")
         if os.getpid() == 1:
             raise LockError("process 1 cannot kill itself: start the container with an init process")
-        self.server = redis.Redis.from_url(url, socket_timeout=timeout / 1000, socket_connect_timeout=timeout / 1000)
+        self.server = redis.Redis.from_url(url, socket_timeout=timeout / 1000)  # It also limits connecting.
         scripts = scripts or next(filter(os.path.isdir, SCRIPTS), SCRIPTS[0])
         self.scripts = {script: self.server.register_script(Path(scripts, script + ".lua").read_bytes())
                         for script in ("acquire", "renew", "release")}

@@ -242,6 +242,8 @@ netflock() { "$NETFLOCK" "$@" 3>&- 4>&-; }
 
 # For a test that has a library loaded before the others, or one of glibc's own calls fail.
 needs_glibc() { case $NETFLOCK in */static/*) skip "a static program has all its libraries in it" ;; esac; }
+# For other users, disks and priorities: to be root in a user namespace, as tests/run arranges it, is not enough.
+needs_root() { [ "$UID${PRETENDED_ROOT:-}" = 0 ] || skip "needs the real root"; }
 # For one that loads it with LD_PRELOAD, before all others.
 needs_preload() {
 	needs_glibc

@@ -197,6 +197,7 @@ refused() {
 }
 
 @test "a file that is another user's or that others can write is refused" {
+	needs_root
 	write "$file" 'ttl = 30s'
 	chmod 664 "$file"
 	refused unfit kind=configuration file="$file" fault=@open-to-write
@@ -210,7 +211,7 @@ refused() {
 }
 
 @test "a file that is there and cannot be read is no missing one, but in a directory that is closed to us" {
-	[ "$(id -u)" = 0 ] || skip "only root can become somebody else"
+	needs_root
 	local open
 	# Where anybody may go, unlike $TMPDIR and perhaps this checkout.
 	open=$(mktemp -d /tmp/netflock.XXXXXX)

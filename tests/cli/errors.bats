@@ -96,7 +96,7 @@ without_url() { env -u NETFLOCK_URL "$NETFLOCK" "$@" "$lock" / 3>&- 4>&-; }
 }
 
 @test "the socket may not be used" {
-	[ "$(id -u)" = 0 ] || skip
+	needs_root
 	chmod 711 "$BATS_RUN_TMPDIR" "$BATS_FILE_TMPDIR" 2>/dev/null || :
 	run --separate-stderr setpriv --reuid 65534 --clear-groups "$NETFLOCK" --connect-timeout 200ms "$lock" -- echo ran
 	assert_status 69

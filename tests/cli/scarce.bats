@@ -174,6 +174,7 @@ realtime() { chrt -f 10 true 2>/dev/null || { echo "real-time policies are not a
 priority() { chrt -p "$1" | sed -n 's/.*priority: //p'; }
 
 @test "under a real-time policy ours are one step above the command" {
+	needs_root
 	realtime || return 0
 	background chrt -r 10 "$NETFLOCK" "$lock" -- sleep 600
 	wait_until held
@@ -186,6 +187,7 @@ command_sleeps() { grep -qx sleep "/proc/$(command_of)/comm"; }
 
 # bats test_tags=long
 @test "a real-time command that never sleeps is dead before the lease ends" {
+	needs_root
 	realtime || return 0
 	local processor
 	processor=$(taskset -cp $$ | sed 's/.*[-, ]//')

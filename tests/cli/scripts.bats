@@ -1019,7 +1019,7 @@ renewal_thread() {
 has_renewal_thread() { [ -n "$(renewal_thread)" ]; }
 
 @test "--pid of another user's process is refused, unless nobody is to signal it" {
-	[ "$(id -u)" = 0 ] || return 0 # then there is nobody to be
+	needs_root
 	as_nobody() { run --separate-stderr setpriv --reuid 65534 --clear-groups env NETFLOCK_URL=unix:///nonexistent/s "$NETFLOCK" "$@" 3>&- 4>&-; }
 	as_nobody acquire --pid $$ x
 	assert_status 64

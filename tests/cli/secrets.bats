@@ -77,7 +77,7 @@ works() {
 }
 
 @test "the group may read a file of root, but not a file of ours" {
-	[ "$(id -u)" = 0 ] || skip
+	needs_root
 	chmod 440 "$file"
 	works
 	# They cannot walk to the file, but open its descriptor anew.
@@ -130,10 +130,11 @@ works() {
 }
 
 @test "a password through a symbolic link, a pipe, a named pipe" {
+	needs_root
 	ln -s password "$BATS_TEST_TMPDIR/link"
 	works "$BATS_TEST_TMPDIR/link"
 	works <(printf '%s\n' "$SECRET")
-	[ "$(id -u)" != 0 ] || run --separate-stderr setpriv --reuid 65534 --regid 65534 --clear-groups bash -c \
+	run --separate-stderr setpriv --reuid 65534 --regid 65534 --clear-groups bash -c \
 		'"$1" -u "$2" --user ops --password-file <(printf "%s\n" "$3") "$4" -- echo ran' - "$NETFLOCK" "$SERVER_TCP" "$SECRET" "$lock" 3>&- 4>&-
 	assert_status 0
 	assert_output ran
@@ -383,7 +384,7 @@ cores() { compgen -G 'core*' >/dev/null; }
 }
 
 @test "no process of the user can look into the front or the keeper, only into the command" {
-	[ "$(id -u)" = 0 ] || skip "only root can become somebody else"
+	needs_root
 	[ -z "${VARIANT:-}" ] || skip "a sanitizer wants its processes to be traced"
 	local open keeper
 	open=$(mktemp -d /tmp/netflock.XXXXXX)
@@ -402,7 +403,7 @@ cores() { compgen -G 'core*' >/dev/null; }
 command_runs() { [ "$(cat "/proc/$(command_of)/comm")" = sleep ]; } 2>/dev/null
 
 @test "it refuses to run set-uid, so that nobody borrows the files of another user" {
-	[ "$(id -u)" = 0 ] || skip "only root can give a file away"
+	needs_root
 	[ -z "${VARIANT:-}" ] || skip "a sanitizer does not work set-uid"
 	local copy=$BATS_TEST_TMPDIR/netflock
 	cp "$NETFLOCK" "$copy"

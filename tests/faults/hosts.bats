@@ -12,8 +12,6 @@ setup() {
 	TREE='trap "" TERM; sleep 61 & setsid sleep 62 & (setsid sh -c "sleep 63 & sleep 64" &); echo up; while :; do sleep 65; done'
 }
 
-# As root in namespaces of its own, or not at all.
-needs_root() { [ "$(id -u)" = 0 ] || skip "needs root: namespaces"; }
 
 # The hosts: each runs "$@" there.
 no_children() { env LD_PRELOAD="$TOOLS/childlessshim.so" "$@"; }
@@ -50,7 +48,6 @@ hidepid() {
 
 # A namespace of pids whose first process is $SPACE and does SCRIPT: space SCRIPT.  space_ends: with all that is in it.
 space() {
-	needs_root
 	MARK=none setpriv --pdeathsig KILL -- unshare --pid --fork --kill-child --mount-proc -- sh -c "$1" 3>&- 4>&- &
 	UNSHARE=$!
 	wait_until space_is_there

@@ -229,6 +229,7 @@ holder_listens() { $R PUBSUB CHANNELS "netflock:{$lock}:*" | grep -q .; }
 # He may search all directories: the program may be in one that is closed.
 SUDO_BEAT='setpriv --reuid 0 --inh-caps -all --ambient-caps -all -- "$TOOLS/beat" -t "$BEATS"'
 as_user() {
+	needs_root
 	[ -n "${SERVER_PORT:-}" ] || server_tcp
 	: >"$BEATS"
 	export BEATS lock

@@ -8,6 +8,8 @@ import re
 NOT_FETCHED = "# skip not fetched: "
 # Nor does what an old server cannot do, if that server was asked for by name.
 NOT_ON_THIS_SERVER = "# skip not on this server: "
+# Nor does what only root can do, if another user runs the tests.
+NEEDS_ROOT = "# skip needs the real root"
 
 
 class Verdict:
@@ -20,7 +22,8 @@ class Verdict:
 
 
 def is_excused(skip):
-    return NOT_FETCHED in skip or (NOT_ON_THIS_SERVER in skip and "REDIS_SERVER" in os.environ)
+    return (NOT_FETCHED in skip or (NOT_ON_THIS_SERVER in skip and "REDIS_SERVER" in os.environ)
+            or (NEEDS_ROOT in skip and "PRETENDED_ROOT" in os.environ))
 
 
 def read_tap(text, skips_allowed):

@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: MIT
-# netflock: "make help" lists the targets.  From outside: CC CFLAGS CPPFLAGS LDFLAGS DESTDIR PREFIX BINDIR MANDIR
-# VARIANT (asan, tsan, fuzz: the same program with a sanitizer, in build/VARIANT; static: see "make static"), WITH_TLS (1, or empty for a netflock
-# without rediss://; by default 1 if OpenSSL 3 is there to be compiled with), T (arguments of tests/run, or the targets of
-# fuzz), FUZZ_SECONDS and FUZZ_CC.
+# netflock: "make help" lists the targets, and docs/install.md the variables for building and installing.  For development:
+# VARIANT (asan, tsan, fuzz: the same program with a sanitizer, in build/VARIANT; static: see "make static"), T (arguments of
+# tests/run, or the targets of fuzz), FUZZ_SECONDS and FUZZ_CC.
 VERSION    := 1.0.0
 PREFIX     ?= /usr/local
 BINDIR     ?= $(PREFIX)/bin
@@ -60,9 +59,13 @@ endif
 ifeq ($(origin WITH_TLS),undefined)
 WITH_TLS   := $(shell $(PKG_CONFIG) --exists 'openssl >= 3' && echo 1)
 endif
-# OpenSSL's headers only: the library is loaded when it is needed (-ldl: glibc before 2.34).
+ifneq ($(filter-out 1 link,$(WITH_TLS)),)
+$(error WITH_TLS is 1, link or empty, not '$(WITH_TLS)')
+endif
+# Unless it is linked, OpenSSL is loaded when it is needed (-ldl: glibc before 2.34).
+linked     := $(or $(static),$(filter link,$(WITH_TLS)))
 pkg_cflags := $(patsubst -I%,-isystem %,$(shell $(PKG_CONFIG) --cflags $(PACKAGES) $(if $(WITH_TLS),openssl)))
-pkg_libs   := $(shell $(PKG_CONFIG) --libs $(PACKAGES)) $(if $(WITH_TLS),$(if $(static),$(shell $(PKG_CONFIG) --libs openssl),-ldl))
+pkg_libs   := $(shell $(PKG_CONFIG) --libs $(PACKAGES)) $(if $(WITH_TLS),$(if $(linked),$(shell $(PKG_CONFIG) --libs openssl),-ldl))
 openssl    := $(if $(WITH_TLS),$(shell $(PKG_CONFIG) --modversion openssl))
 tls        := $(if $(static),$(openssl),$(firstword $(subst ., ,$(openssl))))
 accepts     = $(shell printf 'int main(void){return 0;}' | \
@@ -86,14 +89,15 @@ else
 $(error VARIANT is empty, asan, tsan, fuzz or static, not '$(VARIANT)')
 endif
 compile = $(CC) -std=c11 -D_GNU_SOURCE -DNETFLOCK_VERSION='"$(VERSION)"' \
-	$(if $(openssl),-DNETFLOCK_TLS='"$(tls)"') $(if $(static),-DNETFLOCK_STATIC) $(pkg_cflags) $(warnings) $(CPPFLAGS) \
+	$(if $(openssl),-DNETFLOCK_TLS='"$(tls)"') $(if $(linked),-DNETFLOCK_TLS_LINKED) $(if $(static),-DNETFLOCK_STATIC) \
+	$(pkg_cflags) $(warnings) $(CPPFLAGS) \
 	$(CFLAGS) $(harden) -fPIE -pthread -ffile-prefix-map=$(CURDIR)=. -MMD -MP
 # To be put anywhere in memory costs a static program with OpenSSL in it a fifth more time at each start.
 link    = $(CC) $(CFLAGS) $(harden) -pthread $(if $(static),-static -no-pie -s -Wl$(comma)--gc-sections,-pie) -Wl,-z,relro,-z,now,-z,noexecstack,-z,separate-code \
 	-Wl,-O1,--hash-style=gnu,--as-needed $(LDFLAGS)
 
 # --- the program ------------------------------------------------------------------------------------------------
-secure  := $(addprefix src/redis/tls,$(if $(WITH_TLS),.c _context.c _library.c _errors.c $(if $(static),_static.c,_dynamic.c),_none.c))
+secure  := $(addprefix src/redis/tls,$(if $(WITH_TLS),.c _context.c _library.c _errors.c $(if $(linked),_linked.c,_dynamic.c),_none.c))
 sources := $(filter-out $(filter-out $(secure),$(wildcard src/redis/tls*.c)),$(wildcard src/*/*.c))
 objects := $(sources:src/%.c=$B/obj/%.o) $B/obj/script.o
 

@@ -41,7 +41,7 @@ rules() {
 	echo 'options/.* ; arg_.*|getopt.* ; argtable2 and getopt'
 	echo 'options/.* ; getenv|secure_getenv ; the environment'
 	echo 'redis/tls_dynamic ; dlopen|dlsym ; libraries that are loaded'
-	echo 'nobody ; SSL_.*|BIO_.*|X509_.*|EVP_.*|ERR_.*|OPENSSL_.* ; OpenSSL, but by a table of pointers'
+	echo 'redis/tls_linked ; SSL_.*|BIO_.*|X509_.*|EVP_.*|ERR_.*|OPENSSL_.* ; OpenSSL, but by a table of pointers'
 	echo 'redis/transport|redis/resolve|base/syslog|run/notify ; socket|connect|getaddrinfo|getnameinfo|setsockopt|getsockopt|sendto|sendmsg|recvfrom ; sockets'
 	echo 'run/script|redis/transport ; shutdown ; the end of a link'
 	echo 'run/renewal|lock/file_wait|redis/resolve ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; threads'

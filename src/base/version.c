@@ -11,6 +11,8 @@
 
 #if defined(NETFLOCK_TLS) && defined(NETFLOCK_STATIC)
 #define TLS "TLS: OpenSSL " NETFLOCK_TLS ", built in\n"
+#elif defined(NETFLOCK_TLS) && defined(NETFLOCK_TLS_LINKED)
+#define TLS "TLS: OpenSSL " NETFLOCK_TLS ", linked\n"
 #elif defined(NETFLOCK_TLS)
 #define TLS "TLS: OpenSSL " NETFLOCK_TLS ", loaded on demand\n"
 #else

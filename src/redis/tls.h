@@ -10,7 +10,8 @@
  *     tls.c          handshake, sending, receiving
  *     tls_context.c  what to trust and who we are: the files
  *     tls_errors.c   what went wrong, in words
- *     tls_library.c  loading OpenSSL
+ *     tls_library.c  starting OpenSSL
+ *     tls_dynamic.c  loading it; tls_linked.c in a build that links it
  *     tls_none.c     all of it, in a build without TLS
  */
 #ifndef TLS_H

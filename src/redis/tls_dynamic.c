@@ -11,6 +11,23 @@
 #include "base/status.h"
 #include "redis/tls_inner.h"
 
+#define LIBCRYPTO "libcrypto.so." TLS_VERSION
+#define LIBSSL "libssl.so." TLS_VERSION
+
+#define NOTE_TYPE 0x407c0c0a /* NT_FDO_DLOPEN_METADATA */
+#define NOTE_ENTRY(soname)                                  \
+	"{\"soname\":[\"" soname "\"],\"feature\":\"tls\"," \
+	"\"description\":\"rediss://\",\"priority\":\"recommended\"}"
+#define NOTE_TEXT "[" NOTE_ENTRY(LIBCRYPTO) "," NOTE_ENTRY(LIBSSL) "]"
+
+/* An ELF note that tells packaging tools which libraries are loaded. */
+static const struct {
+	uint32_t owner_size, text_size, type;
+	char owner[sizeof("FDO")], text[sizeof(NOTE_TEXT)];
+} note __attribute__((used, section(".note.dlopen"), aligned(4))) = {
+	sizeof(note.owner), sizeof(note.text), NOTE_TYPE, "FDO", NOTE_TEXT
+};
+
 struct tls_calls tls_lib;
 
 /* Returns the name of what is missing, or NULL. */
@@ -45,11 +62,10 @@ int
 tls_find(struct failure *f)
 {
 	const char *missing;
-	void *ssl = NULL,
-	     *crypto = dlopen("libcrypto.so." TLS_VERSION, RTLD_NOW | RTLD_LOCAL);
+	void *ssl = NULL, *crypto = dlopen(LIBCRYPTO, RTLD_NOW | RTLD_LOCAL);
 
 	if (crypto != NULL)
-		ssl = dlopen("libssl.so." TLS_VERSION, RTLD_NOW | RTLD_LOCAL);
+		ssl = dlopen(LIBSSL, RTLD_NOW | RTLD_LOCAL);
 	if (ssl == NULL)
 		return failure_set(f, STATUS_CONFIG,
 		    "rediss:// needs OpenSSL " TLS_VERSION ", which cannot be "

@@ -496,8 +496,15 @@ connected() { readlink /proc/"$1"/fd/* | grep -q socket; }
 
 # ------------------------------------------------------------------------------------------------------- loading
 
+assert_linked() { assert_matches "$(readelf -dW "$NETFLOCK")" 'NEEDED.*libssl\.so\.3.*libcrypto\.so\.3'; }
+
 @test "OpenSSL is loaded for rediss:// only" {
 	local maps
+	# Except after "make WITH_TLS=link".
+	if grep -qsx 'WITH_TLS := link' "${NETFLOCK%/*}/given"; then
+		assert_linked
+		return
+	fi
 	hold "$lock" -u "$PLAIN"
 	maps=$(cat "/proc/$HOLDER/maps" 2>/dev/null || :)
 	release_holder
@@ -508,14 +515,42 @@ connected() { readlink /proc/"$1"/fd/* | grep -q socket; }
 
 @test "--version says that there is TLS" {
 	try --version
-	assert_answered with-tls version~'3, loaded on demand|3\.[0-9.]+, built in'
+	assert_answered with-tls version~'3, loaded on demand|3, linked|3\.[0-9.]+, built in'
+}
+
+@test "an ELF note tells packaging tools what is loaded" {
+	local object=$BATS_TEST_TMPDIR/note.o note=$BATS_TEST_TMPDIR/note
+	cc -O2 -I"$HERE/src" -c -o "$object" "$HERE/src/redis/tls_dynamic.c"
+	run --separate-stderr readelf -nW "$object"
+	assert_matches "$output" 'FDO .*(0x407c0c0a|DLOPEN_METADATA)'
+	assert_equal "$stderr" ""
+	objcopy --dump-section .note.dlopen="$note" "$object"
+	assert_equal "$(tail -c +17 "$note" | tr -d '\0' | jq -c 'map(.soname)')" '[["libcrypto.so.3"],["libssl.so.3"]]'
+}
+
+# build_with VALUE: from here on, the test runs a netflock that is built with WITH_TLS=VALUE.
+build_with() {
+	local b=$BATS_TEST_TMPDIR/b
+	make -s -C "$HERE" VARIANT= B="$b" WITH_TLS="$1" CFLAGS=-O0 "$b/netflock" >"$BATS_TEST_TMPDIR/log" 2>&1 || fail "$(cat "$BATS_TEST_TMPDIR/log")"
+	NETFLOCK=$b/netflock
+}
+
+# bats test_tags=long
+@test "a build that links OpenSSL says so, and speaks TLS" {
+	build_with link
+	assert_linked
+	try --version
+	assert_answered with-tls version='3, linked'
+	try "${CA[@]}" "$lock" -- echo ran
+	assert_status 0
+	assert_output ran
+	try "$lock" -- echo ran
+	assert_status 77
 }
 
 # bats test_tags=long
 @test "a build without TLS says so, and refuses rediss:// with 78" {
-	local b=$BATS_TEST_TMPDIR/b
-	make -s -C "$HERE" VARIANT= B="$b" WITH_TLS= CFLAGS=-O0 "$b/netflock" >"$BATS_TEST_TMPDIR/log" 2>&1 || fail "$(cat "$BATS_TEST_TMPDIR/log")"
-	NETFLOCK=$b/netflock
+	build_with ''
 	try --version
 	assert_answered without-tls
 	fails_at_once 78 built-without --

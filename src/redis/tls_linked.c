@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * "make static": OpenSSL is part of the program.  It costs nothing before it is
- * started: its pages are not read.
+ * "make WITH_TLS=link" and "make static": the linker fills the table of
+ * OpenSSL's functions.
  */
 #include "redis/tls_inner.h"
 

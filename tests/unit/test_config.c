@@ -247,8 +247,10 @@ remove_file(void **state)
 static int
 read_file(const char *bytes, size_t len, mode_t mode)
 {
-	int fd = open(path, O_WRONLY | O_TRUNC), result;
+	int fd, result;
 
+	assert_int_equal(chmod(path, 0600), 0);
+	fd = open(path, O_WRONLY | O_TRUNC);
 	assert_int_equal(write(fd, bytes, len), len);
 	fchmod(fd, mode);
 	close(fd);

@@ -1,0 +1,8 @@
+# SPDX-License-Identifier: MIT
+# After "make static", run: docker build -t netflock -f contrib/packages/Dockerfile build/static
+# The image has no CA certificates.  For rediss://, mount them as /etc/ssl/cert.pem.
+FROM scratch
+COPY --chmod=755 netflock /netflock
+USER 65534:65534
+ENTRYPOINT ["/netflock"]
+CMD ["--help"]

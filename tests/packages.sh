@@ -1,0 +1,164 @@
+#!/bin/bash
+# SPDX-License-Identifier: MIT
+# The Debian package and the container, in minimal systems that mmdebstrap(1) makes.  Needs root and a Debian mirror.
+# usage: packages.sh VERSION     (make check-packages; environment: DEBIAN_MIRROR; RELEASES, by default 'bookworm trixie';
+#                                 CACHE, by default build/packages, which keeps the systems and what apt has downloaded)
+# shellcheck disable=SC2317,SC2016  # the steps are called by name; text for other shells
+set -u
+version=$1
+tree=/srv/netflock-$version
+
+# --- steps: each runs inside a system, in the unpacked tarball, and fails with its first command that fails -----------
+
+get() { apt-get install -y -qq --no-install-recommends "$@"; }
+as_nobody=(setpriv --reuid=65534 --regid=65534 --clear-groups)
+
+bootstrap_makes_the_package() {
+	sh bootstrap.sh deb
+	cmp "build/netflock-$version.tar.gz" "$tree.tar.gz"
+	cp build/netflock_"$version"-1_*.deb /srv
+}
+
+a_user_without_network_makes_the_same_bytes() {
+	cd /tmp || return
+	umask 077
+	"${as_nobody[@]}" tar -xmf "$tree.tar.gz"
+	unshare -n "${as_nobody[@]}" sh "netflock-$version/bootstrap.sh" deb
+	cmp "netflock-$version"/build/*.deb /srv/*.deb
+}
+
+lintian_finds_nothing() {
+	get lintian
+	# netflock has no public address.  One Standards-Version cannot be the newest in two releases.
+	"${as_nobody[@]}" lintian --pedantic --display-info --fail-on error,warning,info,pedantic \
+		--suppress-tags no-homepage-field,debian-watch-file-is-missing,out-of-date-standards-version build/deb/*.changes
+}
+
+the_package_installs_and_brings_what_it_needs() {
+	apt-get update -qq
+	get /srv/*.deb
+	dpkg-query -W -f '${Depends}\n' netflock | grep libssl3
+	netflock --version | grep 'loaded on demand'
+	sh tests/smoke.sh netflock
+}
+
+# It ends with the step.
+start_server() {
+	get redis-tools openssl ca-certificates
+	CERTS=$(mktemp -d)
+	# shellcheck source=tests/cli/certificates.bash
+	. tests/cli/certificates.bash
+	certificates_ca ca
+	certificates_make db subjectAltName=IP:127.0.0.1
+	port=$((20000 + RANDOM % 10000))
+	plain=unix://$CERTS/socket secure=rediss://127.0.0.1:$port
+	tests/tools/redis-server.sh --port 0 --unixsocket "$CERTS/socket" --bind 127.0.0.1 --save '' --tls-port "$port" \
+		--tls-cert-file "$CERTS/db.pem" --tls-key-file "$CERTS/db.key" --tls-auth-clients no &
+	timeout 60 sh -c 'until redis-cli -s "$0" PING; do sleep 0.1; done' "$CERTS/socket"
+}
+is_refused() { "$@" 2>&1 | grep 'unknown CA'; }
+
+it_locks_on_a_server_with_and_without_tls() {
+	start_server
+	sh tests/smoke.sh netflock "$plain"
+	is_refused netflock status --url "$secure"
+	cp "$CERTS/ca.pem" /usr/local/share/ca-certificates/test.crt
+	update-ca-certificates
+	sh tests/smoke.sh netflock "$secure"
+	sh tests/smoke.sh /srv/static/netflock "$secure"
+}
+
+shells_and_man_find_their_files() {
+	local page
+	get bash-completion zsh fish man-db
+	bash -c '. /usr/share/bash-completion/bash_completion; __load_completion netflock; complete -p netflock' | grep _netflock
+	zsh -fc 'autoload compinit; compinit -D; echo $_comps[netflock]' | grep -x _netflock
+	fish -c 'complete -C "netflock --min-h"' | grep -e --min-hold
+	for page in man/*.[1-8]; do man -w "${page##*.}" "$(basename "${page%.*}")"; done
+	diff -r docs /usr/share/doc/netflock/docs
+}
+
+purge_leaves_nothing() {
+	apt-get purge -y -qq netflock
+	[ -z "$(find /etc /usr /var/lib -name '*netflock*')" ]
+}
+
+the_container_locks_with_tls() {
+	local run=(buildah run --tty=false)
+	export BUILDAH_ISOLATION=chroot STORAGE_DRIVER=vfs
+	get buildah netavark
+	start_server
+	buildah build -t netflock -f contrib/packages/Dockerfile /srv/static
+	buildah from --name it netflock
+	is_refused "${run[@]}" it /netflock status --url "$secure"
+	"${run[@]}" -v "$CERTS/ca.pem:/etc/ssl/cert.pem:ro" -e NETFLOCK_URL="$secure" it /netflock job -- /netflock status -q job
+	{ echo 'FROM scratch' && grep '^ *COPY --from' docs/install.md; } >/tmp/Dockerfile
+	buildah build -t other -f /tmp/Dockerfile /srv/static
+	"${run[@]}" "$(buildah from other)" /usr/local/bin/netflock --version
+}
+
+if [ $# = 2 ]; then
+	set -ex
+	cd "$tree"
+	"$2"
+	exit
+fi
+
+# --- outside ----------------------------------------------------------------------------------------------------------
+
+cd "$(dirname "$0")/.." || exit 1
+[ "$(id -u)" = 0 ] || { echo 'check-packages: only root can run this' >&2; exit 1; }
+umask 022
+cache=$(realpath -m "${CACHE:-build/packages}")
+mkdir -p build/packages "$cache/archives"
+work=$(mktemp -d "$PWD/build/packages/work.XXXXXX") || exit
+trap 'rm -rf --one-file-system "$work"' EXIT
+failed=0
+
+# A bare system of $release in $work/system.
+new_system() {
+	if [ ! -e "$cache/$release.tar" ]; then
+		mmdebstrap --quiet --variant=apt --dpkgopt=force-unsafe-io --aptopt='Acquire::Check-Valid-Until "false"' \
+			"$release" "$work/new.tar" "${DEBIAN_MIRROR:-http://deb.debian.org/debian}" || exit
+		mv "$work/new.tar" "$cache/$release.tar"
+	fi
+	rm -rf --one-file-system "$work/system"
+	mkdir "$work/system"
+	tar -xf "$cache/$release.tar" -C "$work/system" || exit
+	cp /etc/resolv.conf "$work/system/etc"
+}
+
+# step NAME: its mounts and processes end with it.  $work/$release is /srv there.
+step() {
+	local log=build/packages/$release.$1.log
+	local enter='mount --bind "$1" "$1" && cd "$1" && mount -t proc proc proc && mount --rbind /dev dev && mount --rbind /sys sys &&
+		mount --bind "$2" srv && mount --bind "$3" var/cache/apt/archives && shift 3 && exec chroot . "$@"'
+	if env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/tmp DEBIAN_FRONTEND=noninteractive unshare -mpf --kill-child \
+		sh -c "$enter" sh "$work/system" "$work/$release" "$cache/archives" bash "$tree/tests/packages.sh" "$version" "$1" \
+		>"$log" 2>&1 </dev/null; then
+		echo "ok - $release: ${1//_/ }"
+	else
+		echo "not ok - $release: ${1//_/ } ($log)"
+		tail -n 15 "$log" | sed 's/^/# /'
+		failed=1
+		return 1
+	fi
+}
+
+for release in ${RELEASES:-bookworm trixie}; do
+	install -D -t "$work/$release/static" build/static/netflock
+	install -m 644 "build/netflock-$version.tar.gz" "$work/$release"
+	tar -xmf "build/netflock-$version.tar.gz" -C "$work/$release"
+	new_system
+	step bootstrap_makes_the_package || continue
+	install -D -m 644 -t "build/packages/$release" "$work/$release"/*.deb
+	step a_user_without_network_makes_the_same_bytes
+	step lintian_finds_nothing
+	new_system
+	step the_package_installs_and_brings_what_it_needs || continue
+	step it_locks_on_a_server_with_and_without_tls
+	step shells_and_man_find_their_files
+	step purge_leaves_nothing
+	step the_container_locks_with_tls
+done
+exit "$failed"

@@ -3,17 +3,10 @@
 # VARIANT (asan, tsan, fuzz: the same program with a sanitizer, in build/VARIANT; static: see "make static"), T (arguments of
 # tests/run, or the targets of fuzz), FUZZ_SECONDS and FUZZ_CC.
 VERSION    := 1.0.0
-PREFIX     ?= /usr/local
-BINDIR     ?= $(PREFIX)/bin
-DATADIR    ?= $(PREFIX)/share
-MANDIR     ?= $(DATADIR)/man
-BASHDIR    ?= $(DATADIR)/bash-completion/completions
-ZSHDIR     ?= $(DATADIR)/zsh/site-functions
-FISHDIR    ?= $(DATADIR)/fish/vendor_completions.d
-INSTALL    ?= install
-PKG_CONFIG ?= pkg-config
 PACKAGES   := hiredis argtable2
-VARIANT    ?=
+# "make install" takes the variant that the last "make" or "make static" has built.
+last       := build/last
+VARIANT    ?= $(if $(filter-out install uninstall,$(or $(MAKECMDGOALS),all)),,$(shell cat $(last) 2>/dev/null))
 CHAOS_SECONDS ?= 3600
 static     := $(filter static,$(VARIANT))
 comma      := ,
@@ -22,21 +15,33 @@ OPS        := acquire renew release reset inspect \
               key_acquire key_renew key_release key_inspect portalocker_look portalocker_inspect
 
 # What "make" was given holds for what comes after it, as "make check" and "make install", which may be given less.
-given      := CC CFLAGS CPPFLAGS LDFLAGS WITH_TLS
-ifeq ($(filter all,$(or $(MAKECMDGOALS),all)),)
+given      := CC CFLAGS CPPFLAGS LDFLAGS WITH_TLS AR PKG_CONFIG INSTALL \
+              PREFIX BINDIR DATADIR MANDIR DOCDIR BASHDIR ZSHDIR FISHDIR
+ifeq ($(filter all static,$(or $(MAKECMDGOALS),all)),)
 -include $B/given
 endif
 CFLAGS     ?= -O2 -g
+PREFIX     ?= /usr/local
+BINDIR     ?= $(PREFIX)/bin
+DATADIR    ?= $(PREFIX)/share
+MANDIR     ?= $(DATADIR)/man
+DOCDIR     ?= $(DATADIR)/doc/netflock
+BASHDIR    ?= $(DATADIR)/bash-completion/completions
+ZSHDIR     ?= $(DATADIR)/zsh/site-functions
+FISHDIR    ?= $(DATADIR)/fish/vendor_completions.d
+INSTALL    ?= install
+PKG_CONFIG ?= pkg-config
 
 .SUFFIXES:
 .DELETE_ON_ERROR:
 .PHONY: all static suite check check-long check-servers check-trixie fuzz install uninstall clean lint asan tsan valgrind bench bench-plots demo mutants soak sweep help FORCE
 all: $B/netflock
 	@: $(file >$B/given,$(foreach v,$(given),$(if $(filter command environment,$(firstword $(origin $v))),$(call keep,$v))))
+	@echo '$(VARIANT)' >$(last)
 # One file for any Linux of its processor: with musl, and libraries of its own.
 static:
-	sh contrib/static.sh build/static
-	PKG_CONFIG_LIBDIR=build/static/lib/pkgconfig $(MAKE) VARIANT=static CC=musl-gcc all
+	MAKEFLAGS= sh contrib/static.sh build/static
+	$(MAKE) VARIANT=static CC=musl-gcc PKG_CONFIG='env PKG_CONFIG_LIBDIR=build/static/lib/pkgconfig $(PKG_CONFIG)' all
 
 hash := \#
 define keep
@@ -50,8 +55,12 @@ endef
 # Goals that compile nothing need neither libraries nor a compiler; so "install", after "make".
 ifeq ($(MAKECMDGOALS),install)
 built := $(if $(wildcard $B/netflock),$(if $(shell find src -type f -newer $B/netflock),,yes))
+else ifeq ($(sort $(filter install static,$(MAKECMDGOALS))),install static)
+built := yes
+install: static
+install: B := build/static
 endif
-ifneq ($(if $(built),,$(filter-out check-trixie clean help uninstall,$(or $(MAKECMDGOALS),all))),)
+ifneq ($(if $(built),,$(filter-out check-packages check-trixie clean deb dist help static uninstall,$(or $(MAKECMDGOALS),all))),)
 ifneq ($(shell $(PKG_CONFIG) --exists $(PACKAGES) 2>/dev/null && echo ok),ok)
 $(error hiredis, argtable2 or pkg-config is missing: apt install pkg-config libhiredis-dev libargtable2-dev \
 	(or: sh bootstrap.sh, which does it))
@@ -128,6 +137,29 @@ demo: $B/netflock
 lint: build/script.c
 	@CC='$(CC)' COMPILE='-std=c11 -D_GNU_SOURCE -Isrc $(pkg_cflags)' sh tests/lint.sh
 
+# --- packages ---------------------------------------------------------------------------------------------------
+released = $(or $(shell sed -n 's/^$(hash)$(hash) $(VERSION) (\([0-9-]*\))$$/\1/p' CHANGES.md),$(error CHANGES.md has no date for $(VERSION)))
+.PHONY: dist deb check-quick check-packages
+dist:
+	sh contrib/packages/dist.sh $(VERSION) $(released)
+deb: dist
+	sh contrib/packages/deb.sh $(VERSION) $(released)
+
+# --- documents --------------------------------------------------------------------------------------------------
+# The documents and examples keep their paths, so that the links between them work.
+documents = README.md CHANGES.md CONTRIBUTING.md COPYING docs/*.md docs/*/*.svg tests/*/README.md \
+	contrib/cron.d/* contrib/systemd/* contrib/kubernetes/* contrib/entrypoint.sh contrib/client.py
+document_files   = $(wildcard $(documents))
+document_folders = $(filter-out ./,$(sort $(dir $(document_files))))
+.PHONY: install-documents uninstall-documents
+install: install-documents
+uninstall: uninstall-documents
+install-documents:
+	for file in $(document_files); do $(INSTALL) -D -m 644 $$file '$(DESTDIR)$(DOCDIR)/'$$file || exit; done
+uninstall-documents:
+	if cd '$(DESTDIR)$(DOCDIR)' 2>/dev/null; then rm -f $(document_files) && \
+	    { rmdir -p $(document_folders) || :; rmdir "$$PWD" || :; } 2>/dev/null; fi
+
 # --- install ----------------------------------------------------------------------------------------------------
 # From the tree, to where it goes; what does not exist yet is left out.
 manuals := $(notdir $(wildcard man/*.[1-8]))
@@ -160,6 +192,8 @@ help:
 # help: check-long the long proofs: model, histories, broken variants, chaos, completions in three shells; T=--all for both in one
 # help: check-servers the suite on every Redis, Valkey and Redict of Debian's archive, nothing installed (500 MB; as long as "check" for each); SERVERS and T pick
 # help: check-trixie the suite with the compilers and libraries of Debian 13 and sid, nothing installed (400 MB; twice "check" and some minutes); RELEASES and T pick
+# help: check-quick for packagers: unit tests and a few runs of the program, without server, network or root
+# help: check-packages builds, lints, installs and removes the .deb in bare Debian 12 and 13, and tries the container (as root); RELEASES picks
 # help: asan tsan  the same suite with the address and undefined, or the thread sanitizer
 # help: fuzz       every fuzz target for FUZZ_SECONDS (60), with clang; T='reply url' picks
 # help: valgrind   unit and command line tests under valgrind
@@ -171,6 +205,8 @@ help:
 # help: demo       two jobs, one lock, a private server: 15 seconds
 # help: lint       clang-tidy, cppcheck, shellcheck, mandoc: silent when clean
 # help: install    to DESTDIR/PREFIX (/usr/local); uninstall takes it away again
+# help: dist       build/netflock-VERSION.tar.gz: the source, always the same bytes
+# help: deb        build/netflock_VERSION-1_ARCH.deb, for the release of Debian that runs here
 # help: clean      removes build/
 
 -include $(wildcard $B/obj/*.d $B/obj/*/*.d $B/unit/*.d $B/targets/*.d)

@@ -34,6 +34,13 @@ check-servers: suite
 	@NETFLOCK=$(CURDIR)/$B/netflock NETFLOCK_BUILD=$(CURDIR)/$B tests/servers.sh $(T)
 check-trixie:
 	@tests/releases.sh $(T)
+# For packagers.  test_session is left out: it uses the loopback interface and measures time.
+check-quick: $B/netflock $(filter-out %/test_session,$(units))
+	@for unit in $(filter $(units),$^); do $$unit >$$unit.log 2>&1 || { cat $$unit.log; exit 1; }; echo "ok - $$unit"; done
+	@sh tests/smoke.sh $B/netflock
+check-packages: dist
+	@$(MAKE) -s static last=/dev/null
+	@bash tests/packages.sh $(VERSION)
 asan tsan:
 	@$(MAKE) --no-print-directory VARIANT=$@ check
 # Each target for FUZZ_SECONDS; T='reply url' picks.

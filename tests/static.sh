@@ -27,8 +27,8 @@ wait_for() { for _ in {1..3000}; do "$@" >"$tmp/waited" 2>&1 && return 0; sleep 
 if [ "${1:-}" != inside ]; then
 	tmp=$(mktemp -d "${TMPDIR:-/tmp}/static.XXXXXX")
 	trap 'rm -rf "$tmp"' EXIT
-	# Other tests run beside it, and measure time.
-	if ! nice -n 19 make static >"$tmp/log" 2>&1; then
+	# Other tests run beside it, and measure time.  "last": a later "make install" must not take this build.
+	if ! nice -n 19 make static last=/dev/null >"$tmp/log" 2>&1; then
 		# The only reason that is not ours: a server without sources.
 		echo "## static: not built, so not tested: $(grep -a '^E: ' "$tmp/log" | tail -n 1)"
 		check "a source that cannot be had is named" grep -q '^static.sh: .*: no source to be had$' "$tmp/log"

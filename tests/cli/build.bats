@@ -8,7 +8,7 @@ setup() {
 	common_setup
 	tree=$BATS_TEST_TMPDIR/tree
 	mkdir "$tree" "$tree/tests"
-	cp -r "$HERE"/{Makefile,src,man,completions} "$tree"
+	cp -r "$HERE"/{Makefile,README.md,src,man,completions} "$tree"
 	cp -r "$HERE/tests/rules.mk" "$tree/tests"
 	cat >"$tree/cc" <<-'END'
 		#!/bin/sh
@@ -66,4 +66,41 @@ assert_installs_what_was_built() {
 	make_it CC=./other-cc
 	assert_matches "$(built)" '^built with: .*'
 	[[ $(built) != *-static* ]] || fail "$(built)"
+}
+
+@test "make install and uninstall: the folders are those that make was given, unless they are given again" {
+	local root=$BATS_TEST_TMPDIR/root
+	make_it CC=./cc PREFIX='/my place' DATADIR=/data
+	make_it install DESTDIR="$root"
+	ls "$root/my place/bin/netflock" "$root"/data/{man/man1/netflock.1,doc/netflock/README.md}
+	make_it uninstall DESTDIR="$root"
+	assert_equal "$(find "$root" -name '*netflock*')" ""
+	make_it CC=./cc BINDIR=/b MANDIR=/m DOCDIR=/d BASHDIR=/bash ZSHDIR=/zsh FISHDIR=/fish
+	make_it install DESTDIR="$root"
+	ls "$root"/{b/netflock,m/man1/netflock.1,d/README.md,bash/netflock.bash,zsh/_netflock,fish/netflock.fish}
+	make_it install DESTDIR="$root" BINDIR=/other
+	ls "$root/other/netflock"
+}
+
+@test "make install: after make static it installs the static file, and after make the usual one" {
+	local root=$BATS_TEST_TMPDIR/root PATH=$tree/bin:$PATH name
+	mkdir -p "$tree"/{bin,contrib,build/static/lib/pkgconfig}
+	ln -s ../cc "$tree/bin/musl-gcc"
+	: >"$tree/contrib/static.sh"
+	for name in hiredis argtable2; do
+		printf 'Name: x\nDescription: x\nVersion: 0\nLibs: -lmusl-%s\n' $name >"$tree/build/static/lib/pkgconfig/$name.pc"
+	done
+	make_it static install PREFIX=/opt DESTDIR="$root"
+	assert_matches "$(cat "$root/opt/bin/netflock")" ' -static .* -lmusl-hiredis'
+	rm -r "$root" "$tree/build/static/netflock"
+	make_it install DESTDIR="$root"
+	assert_matches "$(cat "$root/opt/bin/netflock")" ' -static .* -lmusl-hiredis'
+	make_it CC=./cc
+	assert_installs_what_was_built
+}
+
+@test "make: an unknown value of WITH_TLS is refused" {
+	run make_it CC=./cc WITH_TLS=0
+	assert_status 2
+	assert_matches "$output" 'WITH_TLS is 1, link or empty'
 }

@@ -59,8 +59,8 @@ setup() { common_setup && examples_setup && $R FLUSHALL; }
 	install_with uninstall
 	assert_equal "$(find "$root" -type f)" ""
 }
-# Only the copying: the build is there.
-install_with() { env -u MAKEFLAGS -u VARIANT make -s -C "$HERE" -o build/netflock "$1" DESTDIR="$root" 3>&- 4>&-; }
+# Only the copying: the build is there.  The documents go next to $root: packages.bats looks at them.
+install_with() { env -u MAKEFLAGS -u VARIANT make -s -C "$HERE" -o build/netflock "$1" DESTDIR="$root" VARIANT= PREFIX=/usr/local DOCDIR=/../doc 3>&- 4>&-; }
 
 @test "use: each command runs" {
 	stub rsync

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # What "make static" links: hiredis, argtable2 and OpenSSL, built with musl from the distribution's own source packages, which apt
 # verifies.  What is there already is not built again.   usage: static.sh DIRECTORY    (gets lib, include, source)
-# shellcheck disable=SC2086,SC1091  # lists of words; /etc/os-release
+# shellcheck disable=SC2086  # lists of words
 set -eu
 mkdir -p "$1/source/apt/lists/partial" "$1/source/apt/cache/archives/partial" "$1/source/apt/sources.list.d" "$1/lib/pkgconfig" "$1/include"
 to=$(cd "$1" && pwd)
@@ -11,9 +11,11 @@ options='-Os -ffunction-sections -fdata-sections -fstack-protector-strong'
 
 say() { echo "static.sh: $*" >&2; }
 
-# The machine's own servers and keys, asked for sources; its lists stay as they are.
+# The machine's own servers and keys, asked for sources; its lists stay as they are.   usage: apt get|cache ARG...
 apt() {
-	apt-get -qq -o Dir::Etc::sourcelist="$PWD/apt/sources.list" -o Dir::Etc::sourceparts="$PWD/apt/sources.list.d" \
+	tool=apt-$1
+	shift
+	"$tool" -qq -o Dir::Etc::sourcelist="$PWD/apt/sources.list" -o Dir::Etc::sourceparts="$PWD/apt/sources.list.d" \
 		-o Dir::State::lists="$PWD/apt/lists" -o Dir::Cache="$PWD/apt/cache" -o APT::Sandbox::User="$(id -un)" "$@"
 }
 prepare_apt() {
@@ -21,7 +23,7 @@ prepare_apt() {
 	for file in /etc/apt/sources.list /etc/apt/sources.list.d/*; do
 		[ ! -f "$file" ] || sed -e 's/^deb /deb-src /' -e 's/^Types: deb$/Types: deb-src/' "$file" >"apt/${file#/etc/apt/}"
 	done
-	apt update || say 'not every server has sources'
+	apt get update || say 'not every server has sources'
 	: >apt/ready
 }
 
@@ -30,11 +32,11 @@ get() {
 	say "$1: getting its source"
 	prepare_apt
 	rm -rf "$1" "$1"[-_][0-9]*
-	apt --only-source ${2:+"$2"} source "$1" >/dev/null || {
-		release=$(. /etc/os-release && echo "$VERSION_CODENAME")
-		say "$1: the newest source is not to be had; taking that of $release as it came out"
-		apt --only-source ${2:+"$2"} source "$1/$release" >/dev/null || { say "$1: no source to be had"; exit 69; }
-	}
+	for version in $(apt cache --only-source showsrc "$1" | sed -n 's/^Version: //p' | sort -urV) ''; do
+		[ -n "$version" ] || { say "$1: no source to be had"; exit 69; }
+		if apt get --only-source ${2:+"$2"} source "$1=$version" >/dev/null; then break; fi
+		say "$1: the server does not have $version; trying an older version"
+	done
 	[ -z "${2:-}" ] || tar -xf "$1"_*.orig.tar.*
 	mv "$1"-*/ "$1"
 	say "$1: compiling it"

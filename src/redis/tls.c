@@ -95,13 +95,13 @@ tls_new(struct where *where, int fd, struct failure *f)
 		if (prepare(tls, where_tls(where, f)))
 			return tls;
 	}
-	tls_free(tls);
+	tls_drop(tls);
 	failure_set(f, STATUS_OS, "cannot prepare TLS: out of memory");
 	return NULL;
 }
 
 void
-tls_free(struct tls *tls)
+tls_drop(struct tls *tls)
 {
 	if (tls != NULL && tls->ssl != NULL)
 		tls_lib.SSL_free(tls->ssl);

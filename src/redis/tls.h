@@ -5,7 +5,7 @@
  *
  * Steps of use: tls_context_new() once, before connecting; for every connection
  * tls_new(), tls_shake_hands() until it gives something else than
- * RESULT_PENDING, send and receive, tls_free().
+ * RESULT_PENDING, send and receive, tls_drop().
  *
  *     tls.c          handshake, sending, receiving
  *     tls_context.c  what to trust and who we are: the files
@@ -43,9 +43,9 @@ void tls_context_free(struct ssl_ctx_st *context);
 struct tls *tls_new(struct where *where, int fd, struct failure *f);
 /*
  * Forget the connection.  Nothing is written: another process may go on with
- * it.  tls_free(NULL) is fine.
+ * it.  tls_drop(NULL) is fine.
  */
-void tls_free(struct tls *tls);
+void tls_drop(struct tls *tls);
 
 /*
  * Agree on TLS, and verify whom we talk to.  RESULT_PENDING: call again when

@@ -27,7 +27,7 @@ tls_new(struct where *where, int fd, struct failure *f)
 }
 
 void
-tls_free(struct tls *tls)
+tls_drop(struct tls *tls)
 {
 }
 

@@ -344,7 +344,7 @@ void
 transport_shut(struct transport *t)
 {
 	resolve_stop(&t->helper);
-	tls_free(t->tls);
+	tls_drop(t->tls);
 	t->tls = NULL;
 	close_socket(t);
 	t->opening = false;

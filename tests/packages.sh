@@ -84,17 +84,18 @@ purge_leaves_nothing() {
 }
 
 the_container_locks_with_tls() {
-	local run=(buildah run --tty=false)
+	# Without --ulimit, buildah raises the limits, which not every host allows.
+	local run=(buildah run --tty=false) from=(buildah from --ulimit nofile=1024:1024 --ulimit nproc=1024:1024)
 	export BUILDAH_ISOLATION=chroot STORAGE_DRIVER=vfs
 	get buildah netavark
 	start_server
 	buildah build -t netflock -f contrib/packages/Dockerfile /srv/static
-	buildah from --name it netflock
+	"${from[@]}" --name it netflock
 	is_refused "${run[@]}" it /netflock status --url "$secure"
 	"${run[@]}" -v "$CERTS/ca.pem:/etc/ssl/cert.pem:ro" -e NETFLOCK_URL="$secure" it /netflock job -- /netflock status -q job
 	{ echo 'FROM scratch' && grep '^ *COPY --from' docs/install.md; } >/tmp/Dockerfile
 	buildah build -t other -f /tmp/Dockerfile /srv/static
-	"${run[@]}" "$(buildah from other)" /usr/local/bin/netflock --version
+	"${run[@]}" "$("${from[@]}" other)" /usr/local/bin/netflock --version
 }
 
 if [ $# = 2 ]; then

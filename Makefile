@@ -139,7 +139,7 @@ lint: build/script.c
 
 # --- packages ---------------------------------------------------------------------------------------------------
 released = $(or $(shell sed -n 's/^$(hash)$(hash) $(VERSION) (\([0-9-]*\))$$/\1/p' CHANGES.md),$(error CHANGES.md has no date for $(VERSION)))
-.PHONY: dist deb check-quick check-packages
+.PHONY: dist deb check-offline check-packages
 dist:
 	sh contrib/packages/dist.sh $(VERSION) $(released)
 deb: dist
@@ -182,6 +182,7 @@ uninstall:
 	rm -f '$(DESTDIR)$(BINDIR)/netflock' $(foreach m,$(manuals),$(foreach l,$m $(call man_links,$m),'$(DESTDIR)$(call man_dir,$m)/$l')) \
 	    '$(DESTDIR)$(BASHDIR)/netflock.bash' '$(DESTDIR)$(ZSHDIR)/_netflock' '$(DESTDIR)$(FISHDIR)/netflock.fish'
 	rm -f $(patsubst build/%,'$(DESTDIR)$(DATADIR)/netflock/%',$(scripts))
+	rmdir '$(DESTDIR)$(DATADIR)/netflock/lua' '$(DESTDIR)$(DATADIR)/netflock' 2>/dev/null || :
 clean:
 	rm -rf build
 help:
@@ -192,7 +193,7 @@ help:
 # help: check-long the long proofs: model, histories, broken variants, chaos, completions in three shells; T=--all for both in one
 # help: check-servers the suite on every Redis, Valkey and Redict of Debian's archive, nothing installed (500 MB; as long as "check" for each); SERVERS and T pick
 # help: check-trixie the suite with the compilers and libraries of Debian 13 and sid, nothing installed (400 MB; twice "check" and some minutes); RELEASES and T pick
-# help: check-quick for packagers: unit tests and a few runs of the program, without server, network or root
+# help: check-offline for packagers: unit tests and a few runs of the program, without server, network or root
 # help: check-packages builds, lints, installs and removes the .deb in bare Debian 12 and 13, and tries the container (as root); RELEASES picks
 # help: asan tsan  the same suite with the address and undefined, or the thread sanitizer
 # help: fuzz       every fuzz target for FUZZ_SECONDS (60), with clang; T='reply url' picks

@@ -18,7 +18,7 @@ if [ "$(dpkg --print-architecture 2>/dev/null)" = amd64 ]; then suite="$suite gc
 have systemd-analyze || have loginctl || suite="$suite systemd"
 if asked demo; then packages="$packages $server"; fi
 if asked static; then packages="$packages musl-tools dpkg-dev"; fi
-if asked check-quick; then packages="$packages libcmocka-dev"; fi
+if asked check-offline; then packages="$packages libcmocka-dev"; fi
 if asked deb; then packages="$packages build-essential debhelper libcmocka-dev"; fi
 if asked check-packages; then packages="$packages musl-tools dpkg-dev mmdebstrap mount"; fi
 if asked bench; then packages="$packages $server daemontools python3-redis python3-portalocker nodejs"; fi

@@ -35,7 +35,7 @@ check-servers: suite
 check-trixie:
 	@tests/releases.sh $(T)
 # For packagers.  test_session is left out: it uses the loopback interface and measures time.
-check-quick: $B/netflock $(filter-out %/test_session,$(units))
+check-offline: $B/netflock $(filter-out %/test_session,$(units))
 	@for unit in $(filter $(units),$^); do $$unit >$$unit.log 2>&1 || { cat $$unit.log; exit 1; }; echo "ok - $$unit"; done
 	@sh tests/smoke.sh $B/netflock
 check-packages: dist

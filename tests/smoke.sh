@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
 # A few runs of a built or installed netflock.  Without a URL it locks a file, and needs no server, network or root.
-# usage: smoke.sh PROGRAM [URL]     (make check-quick)
+# usage: smoke.sh PROGRAM [URL]     (make check-offline)
 # shellcheck disable=SC2016  # for the shell that netflock starts
 set -u
 netflock=$1

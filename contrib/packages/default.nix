@@ -43,7 +43,7 @@ stdenv.mkDerivation {
   ];
   enableParallelBuilding = true;
   doCheck = true;
-  checkTarget = "check-quick";
+  checkTarget = "check-offline";
 
   meta = {
     description = "Run a command under a lock that many machines share";

@@ -56,7 +56,7 @@ dead_links() {
 	assert_equal "$(ls doc)" mine
 }
 
-@test "make check-quick: its runs pass with netflock, and fail with another program" {
+@test "make check-offline: its runs pass with netflock, and fail with another program" {
 	sh "$TESTS/smoke.sh" "$NETFLOCK" 3>&- 4>&-
 	run sh "$TESTS/smoke.sh" true
 	assert_status 1

@@ -45,9 +45,8 @@ setup() { common_setup && examples_setup && $R FLUSHALL; }
 @test "install: all goes where it says, and away again" {
 	local root=$BATS_TEST_TMPDIR/root text
 	text=$(readme_example install)
-	assert_equal "$(sed 1d <<<"$text")" "$(printf '%s\n' make 'make install')"
-	assert_equal "$(sed -n '1s/apt install //p' <<<"$text" | tr ' ' '\n' | grep -vxFf <(sed -n "s/^packages='\(.*\)'/\1/p" "$HERE/bootstrap.sh" | tr ' ' '\n'))" "" \
-		"packages that bootstrap.sh does not install"
+	# The package and the static file take minutes: tests/packages.sh and tests/static.sh build and try them.
+	assert_equal "$(sed 's/ *#.*//; $!s/ &&.*//' <<<"$text")" "$(printf 'sh bootstrap.sh %s\n' deb static '&& make install')"
 	[ -x "$HERE/build/netflock" ] || skip "no plain build"
 	install_with install
 	assert_equal "$(cd "$root" && find . -type f | sort)" "$(printf './usr/local/%s\n' bin/netflock \

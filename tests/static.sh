@@ -42,9 +42,11 @@ fi
 
 # --- inside --------------------------------------------------------------------------------------------------------
 tmp=$2 jail=$2/jail
-small() { [ "$(stat -c %s "$program")" -le 4000000 ] || stat "$program"; }
+# OpenSSL 3.5 of Debian 13 is 1.4 MB larger than 3.0.
+if "$program" --version | grep -qF 'OpenSSL 3.0.'; then megabytes=4; else megabytes=5; fi
+small() { stat "$program" && [ "$(stat -c %s "$program")" -le $((megabytes * 1000000)) ]; }
 alone() { ! readelf -lW "$program" | grep INTERP && ! readelf -dW "$program" | grep NEEDED; }
-check "it has at most 4 MB" small
+check "it has at most $megabytes MB" small
 check "it needs no library and no loader" alone
 
 ip link set lo up

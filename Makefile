@@ -187,27 +187,31 @@ clean:
 	rm -rf build
 help:
 	@sed -n "s/^# help: //p" Makefile
-# help: all        the program: build/netflock
-# help: static     build/static/netflock: one file for any Linux of this processor, TLS included (2 minutes; Debian, Ubuntu)
-# help: check      the test suite, 4 minutes; T='-v cli/' picks and explains (tests/run --help)
-# help: check-long the long proofs: model, histories, broken variants, chaos, completions in three shells; T=--all for both in one
-# help: check-servers the suite on every Redis, Valkey and Redict of Debian's archive, nothing installed (500 MB; as long as "check" for each); SERVERS and T pick
-# help: check-trixie the suite with the compilers and libraries of Debian 13 and sid, nothing installed (400 MB; twice "check" and some minutes); RELEASES and T pick
-# help: check-offline for packagers: unit tests and a few runs of the program, without server, network or root
-# help: check-packages builds, lints, installs and removes the .deb in bare Debian 12 and 13, and tries the container (as root); RELEASES picks
-# help: asan tsan  the same suite with the address and undefined, or the thread sanitizer
-# help: fuzz       every fuzz target for FUZZ_SECONDS (60), with clang; T='reply url' picks
-# help: valgrind   unit and command line tests under valgrind
-# help: mutants    wounds to the program: each makes the test fail that is there for it (5 minutes)
-# help: sweep      every system call of ours killed, failed, stalled: nobody survives (half an hour; "check" has a sample)
-# help: soak       long random histories against a real server, then chaos for CHAOS_SECONDS (3600)
-# help: bench      speed, as ratios to flock(1); also in build/bench.json; T=full is longer, T=quick rough
-# help: bench-plots draws what the last full "make bench" measured, in docs/plots
-# help: demo       two jobs, one lock, a private server: 15 seconds
-# help: lint       clang-tidy, cppcheck, shellcheck, mandoc: silent when clean
-# help: install    to DESTDIR/PREFIX (/usr/local); uninstall takes it away again
-# help: dist       build/netflock-VERSION.tar.gz: the source, always the same bytes
-# help: deb        build/netflock_VERSION-1_ARCH.deb, for the release of Debian that runs here
-# help: clean      removes build/
+# help: Build and install (docs/install.md has the variables):
+# help:   all             build/netflock
+# help:   static          build/static/netflock, which needs no libraries
+# help:   install         install what was built last; uninstall removes it
+# help:   dist            build/netflock-VERSION.tar.gz, always the same bytes
+# help:   deb             build/netflock_VERSION-1_ARCH.deb
+# help:   demo            show jobs that compete for a lock, on a private server
+# help:   clean           remove build/
+# help: Test (T='cli/help -v' chooses tests; see tests/run --help):
+# help:   check           the quick tests; T=--all runs all tests, as CI does
+# help:   check-long      only the long proofs: model, histories, variants, chaos
+# help:   check-offline   for packagers: needs no server, no network and no root
+# help:   check-packages  the .deb and the container in bare Debian 12 and 13 (as root)
+# help:   check-servers   the tests on each server of Debian's archive (SERVERS chooses)
+# help:   check-trixie    the tests on Debian 13 and sid (RELEASES chooses)
+# help:   lint            clang-tidy, cppcheck, shellcheck and mandoc
+# help:   asan, tsan      the tests with the address or the thread sanitizer
+# help:   valgrind        the unit and command line tests under valgrind
+# help:   fuzz            each fuzz target for FUZZ_SECONDS (60), with clang
+# help:   mutants         put faults into the program, and see that tests catch them
+# help:   sweep           kill, fail and delay each system call (half an hour)
+# help:   soak            long random histories, then chaos for CHAOS_SECONDS (3600)
+# help: Measure and draw:
+# help:   bench           the speed next to flock(1); also T=quick and T=full
+# help:   bench-plots     draw the results of the last full "make bench"
+# help:   pictures        record the demo and draw the layers, in docs/pictures
 
 -include $(wildcard $B/obj/*.d $B/obj/*/*.d $B/unit/*.d $B/targets/*.d)

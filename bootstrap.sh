@@ -57,4 +57,7 @@ if [ -n "$missing" ]; then
 	# shellcheck disable=SC2086  # a list of words
 	$sudo env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $missing >/dev/null
 fi
-exec make "$@"
+# Several targets, such as "clean all", must not run at the same time.
+[ $# -gt 1 ] || set -- -j "$(nproc)" "$@"
+echo "bootstrap.sh: make -s $*" >&2
+exec make -s "$@"

@@ -25,7 +25,7 @@ build/lua build/tools $B/obj $B/unit $B/targets:
 # What "check" runs, built.
 suite: $B/netflock $(units) $(fuzzers) $(tools) build/node
 check: suite
-	@NETFLOCK=$(CURDIR)/$B/netflock NETFLOCK_BUILD=$(CURDIR)/$B VARIANT=$(VARIANT) tests/run $(T)
+	@NETFLOCK=$(CURDIR)/$B/netflock NETFLOCK_BUILD=$(CURDIR)/$B VARIANT=$(VARIANT) tests/run $(or $(T),$(if $(VARIANT),,--quick))
 # The long proofs in full.
 check-long:
 	@$(MAKE) --no-print-directory check T='--long $(T)'

@@ -118,6 +118,7 @@ manual_item() {
 	release_holder
 }
 
+# bats test_tags=long
 @test "options: each shell's completion offers those of the subcommand, and no other" {
 	local shell word texts=() i
 	for word in $(subcommands) ''; do texts+=("netflock $word -" "netflock $word --"); done

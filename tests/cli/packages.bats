@@ -22,6 +22,7 @@ make_in() { env -i PATH="$PATH" TZ="${TZ:-UTC}" make -s -C "$@" 3>&- 4>&-; }
 	[ -x "$name/tests/run" ]
 	mkdir "$name/tests/__pycache__"
 	touch "$name/tests/__pycache__/x.pyc" "$name/notes"
+	[ "$UID${PRETENDED_ROOT:-}" != 0 ] || chown -R 65534:65534 "$name"
 	TZ=EAST-13 make_in "$name" dist
 	cmp {first,"$name"}/"build/$name.tar.gz"
 	assert_equal "$(tar -tvf "$name/build/$name.tar.gz" | cut -d ' ' -f 2 | sort -u)" 0/0 owners

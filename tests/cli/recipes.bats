@@ -331,7 +331,8 @@ migrating() {
 	as_script "$(block script)"
 	assert_status 143
 	wait_until assert_free import
-	stub fetch-orders "$R FLUSHALL" # no message tells the holder of this
+	# As lose_lock does it: no message tells the holder, and no renewal can restore the lock.
+	stub fetch-orders "$R SET 'netflock:{import}' '2 n 9000000000000000 0 0 - - 0 1 0 - 0 1 '"
 	as_script "$(block script)"
 	assert_ran fetch-orders import-orders mail-report fetch-orders fetch-orders fetch-orders
 }

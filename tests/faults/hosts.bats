@@ -42,7 +42,6 @@ short_of_memory() {
 	env LD_PRELOAD="$BATS_TEST_TMPDIR/short.so" "$@"
 }
 hidepid() {
-	needs_root
 	unshare -m -- sh -c 'mount -t proc -o hidepid=2 proc /proc && exec setpriv --reuid 65534 --regid 65534 --clear-groups -- "$@"' sh "$@"
 }
 
@@ -110,6 +109,7 @@ survives() {
 }
 
 @test "/proc hides the processes of others (hidepid=2), and netflock is run by a user" {
+	needs_root
 	server_tcp # the socket is in a directory of ours
 	export NETFLOCK_URL=$SERVER_TCP
 	survives hidepid

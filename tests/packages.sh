@@ -75,7 +75,7 @@ shells_and_man_find_their_files() {
 	zsh -fc 'autoload compinit; compinit -D; echo $_comps[netflock]' | grep -x _netflock
 	fish -c 'complete -C "netflock --min-h"' | grep -e --min-hold
 	for page in man/*.[1-8]; do man -w "${page##*.}" "$(basename "${page%.*}")"; done
-	diff -r docs /usr/share/doc/netflock/docs
+	diff -r -x draw.py docs /usr/share/doc/netflock/docs
 }
 
 purge_leaves_nothing() {

@@ -46,7 +46,7 @@ setup() { common_setup && examples_setup && $R FLUSHALL; }
 	local root=$BATS_TEST_TMPDIR/root text
 	text=$(readme_example install)
 	# The package and the static file take minutes: tests/packages.sh and tests/static.sh build and try them.
-	assert_equal "$(sed 's/ *#.*//; $!s/ &&.*//' <<<"$text")" "$(printf 'sh bootstrap.sh %s\n' deb static '&& make install')"
+	assert_equal "$(sed 's/ *#.*//; $!s/ &&.*//' <<<"$text")" "$(printf 'sh bootstrap.sh %s\n' deb static '&& sudo make install')"
 	[ -x "$HERE/build/netflock" ] || skip "no plain build"
 	install_with install
 	assert_equal "$(cd "$root" && find . -type f | sort)" "$(printf './usr/local/%s\n' bin/netflock \
@@ -71,7 +71,7 @@ install_with() { env -u MAKEFLAGS -u VARIANT make -s -C "$HERE" -o build/netfloc
 	assert_output_line 'ok +role: master'
 	assert_output_line 'slot 0'
 	assert_notes "$(printf '%s\n' 'rsync -a /srv backup:'{,,} 'pg_dump app' ffmpeg)"
-	assert_equal "$(gzip -dc "$STUBS/app.gz")" data
+	assert_equal "$(cat "$STUBS/app.sql")" data
 }
 
 @test "use: -n is busy with 75 if it is held" {

@@ -11,7 +11,7 @@
 #include "cmd/print.h"
 #include "run/signals.h"
 
-/* A subcommand can end with those of whose GROUPS of options it takes one. */
+/* A subcommand has a status if it takes one of these GROUPS of options. */
 static const struct {
 	int number;
 	unsigned groups;

@@ -241,10 +241,12 @@ server_end() {
 
 netflock() { "$NETFLOCK" "$@" 3>&- 4>&-; }
 
+subcommands() { netflock --dump-options | awk -F '\t' '$1 == "command" { print $2 }'; }
 # For a test that has a library loaded before the others, or one of glibc's own calls fail.
 needs_glibc() { case $NETFLOCK in */static/*) skip "a static program has all its libraries in it" ;; esac; }
 # For other users, disks and priorities: to be root in a user namespace, as tests/run arranges it, is not enough.
-needs_root() { [ "$UID${PRETENDED_ROOT:-}" = 0 ] || skip "needs the real root"; }
+is_root() { [ "$UID${PRETENDED_ROOT:-}" = 0 ]; }
+needs_root() { is_root || skip "needs the real root"; }
 # For one that loads it with LD_PRELOAD, before all others.
 needs_preload() {
 	needs_glibc

@@ -7,7 +7,6 @@ load examples
 
 setup() { common_setup && examples_setup && $R FLUSHALL; }
 
-subcommands() { netflock --dump-options | awk -F '\t' '$1 == "command" { print $2 }'; }
 # Of the help on stdin: the first way to write each option.
 options_shown() { sed -nE 's/^ +(--?[a-zA-Z][a-z-]*).*/\1/p'; }
 example_of() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')"; }

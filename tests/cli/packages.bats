@@ -22,7 +22,7 @@ make_in() { env -i PATH="$PATH" TZ="${TZ:-UTC}" make -s -C "$@" 3>&- 4>&-; }
 	[ -x "$name/tests/run" ]
 	mkdir "$name/tests/__pycache__"
 	touch "$name/tests/__pycache__/x.pyc" "$name/notes"
-	[ "$UID${PRETENDED_ROOT:-}" != 0 ] || chown -R 65534:65534 "$name"
+	if is_root; then chown -R 65534:65534 "$name"; fi
 	TZ=EAST-13 make_in "$name" dist
 	cmp {first,"$name"}/"build/$name.tar.gz"
 	assert_equal "$(tar -tvf "$name/build/$name.tar.gz" | cut -d ' ' -f 2 | sort -u)" 0/0 owners
@@ -39,13 +39,7 @@ make_in() { env -i PATH="$PATH" TZ="${TZ:-UTC}" make -s -C "$@" 3>&- 4>&-; }
 }
 
 # The relative links of the Markdown files below $1 that lead nowhere.
-dead_links() {
-	local file link
-	grep -roE --include='*.md' '(\]\(|src=")[^)":# ]+[)"#]' "$1" | sed -E 's/:(\]\(|src=")/:/; s/.$//' |
-		while IFS=: read -r file link; do
-			[ -e "${file%/*}/$link" ] || echo "$file: $link"
-		done
-}
+dead_links() { find "$1" -name '*.md' -exec python3 "$TESTS/tools/links.py" {} + 2>&1; }
 
 @test "make install: the links of the installed documents work, and uninstall removes only what is ours" {
 	make_in "$HERE" install DESTDIR="$PWD" DOCDIR=/doc B="${NETFLOCK_BUILD:-build}" built=yes

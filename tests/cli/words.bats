@@ -21,8 +21,6 @@ assert_same() {
 dump() { "$NETFLOCK" --dump-options; }
 # "NAME<tab>METAVAR<tab>GROUP", one line for each way to write an option.
 table() { dump | awk -F '\t' '$1 == "option" { n = split($2, names, ","); for (i = 1; i <= n; i++) print names[i] "\t" $6 "\t" $3 }'; }
-# The words of the subcommands.
-subcommands() { dump | awk -F '\t' '$1 == "command" { print $2 }'; }
 # The options of a subcommand.
 options_of() { dump | awk -F '\t' -v word="$1" '$1 == "option" && $4 == word { gsub(",", "\n", $2); print $2 }'; }
 

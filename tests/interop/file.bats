@@ -219,7 +219,7 @@ for _ in range(40):
 }
 
 @test "a directory that is not there, or is closed to us, is said before anything runs" {
-	local as=()
+	local as=(setpriv --reuid 65534 --clear-groups)
 	needs_root
 	try -u "file:$DIR/none" "$lock" -- true
 	assert_status 78
@@ -227,16 +227,14 @@ for _ in range(40):
 	assert_equal "$(ls "$DIR")" ""
 	: >"$FILE"
 	chmod 0 "$FILE"
-	as=(setpriv --reuid 65534 --clear-groups)
 	run --separate-stderr "${as[@]}" "$NETFLOCK" "$lock" -- true
 	assert_status 77
 	assert_said cannot-lock "file=$FILE" "why=Permission denied"
 }
 
 @test "a lock that cannot be looked at is not called free" {
-	local verb as=()
+	local verb as=(setpriv --reuid 65534 --clear-groups)
 	needs_root
-	as=(setpriv --reuid 65534 --clear-groups)
 	for verb in status reset; do
 		try $verb -u "file:$DIR/none" "$lock"
 		assert_status 78

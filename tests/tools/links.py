@@ -12,7 +12,7 @@ def anchors(page):
 
 
 for page in map(Path, sys.argv[1:]):
-    for link in re.findall(r"\]\(([^):\s]+)\)", page.read_text(encoding="utf-8")):
+    for link in re.findall(r'(?:\]\(|src=")([^)":\s]+)[)"]', page.read_text(encoding="utf-8")):
         name, _, anchor = link.partition("#")
         target = page.parent / name if name else page
         if not target.exists() or anchor and anchor not in anchors(target):

@@ -11,7 +11,7 @@ CHAOS_SECONDS ?= 3600
 static     := $(filter static,$(VARIANT))
 comma      := ,
 B          := build$(if $(VARIANT),/$(VARIANT))
-OPS        := acquire renew release reset inspect \
+OPS        := acquire renew release reset inspect migrate \
               key_acquire key_renew key_release key_inspect portalocker_look portalocker_inspect
 
 # What "make" was given holds for what comes after it, as "make check" and "make install", which may be given less.

@@ -11,6 +11,7 @@
 #include "base/limits.h"
 #include "base/number.h"
 #include "base/status.h"
+#include "lock/migrate.h"
 #include "lock/record.h"
 
 /* A server that floods a channel must not keep us from our deadlines. */
@@ -225,9 +226,18 @@ begin_request(struct netflock *n, enum session_kind kind,
 		.nkeys = n->key_count, .argc = n->words.count,
 		.argv = n->words.at, .lens = n->words.lens,
 		.deadline = n->deadline,
-		.lasting = script != &script_release };
+		.lasting = n->original != &script_release };
 
+	n->script = script;
 	session_begin(n->requests, &q);
+}
+
+static enum result
+redirect(struct netflock *n)
+{
+	begin_request(n, SESSION_CALL,
+	    migrate_redirect(n->script, n->original, &n->words));
+	return RESULT_PENDING;
 }
 
 static void
@@ -235,7 +245,8 @@ ask(struct netflock *n)
 {
 	n->stage = NETFLOCK_ASKING;
 	n->sent = deadline_now();
-	begin_request(n, SESSION_CALL, netflock_ask(n));
+	n->original = netflock_ask(n);
+	begin_request(n, SESSION_CALL, n->original);
 }
 
 /*
@@ -247,7 +258,8 @@ static void
 leave(struct netflock *n, enum session_kind kind)
 {
 	netflock_ask_to_leave(n);
-	begin_request(n, kind, &script_release);
+	n->original = &script_release;
+	begin_request(n, kind, n->original);
 }
 
 static void
@@ -438,6 +450,8 @@ advance(struct netflock *n, struct failure *f)
 		return result;
 	if (n->stage == NETFLOCK_UNDOING)
 		result = n->result;
+	else if (result == RESULT_OK && migrate_redirects(n->script, reply))
+		result = redirect(n);
 	else if (result == RESULT_OK && reply != NULL)
 		result = again(n, netflock_answer(n, reply, f));
 	else if (result != RESULT_OK)

@@ -7,6 +7,7 @@
  *     netflock_reply.c     what they answer
  *     netflock_operator.c  looking at locks, and taking them away
  *     netflock_snapshot.c  what "inspect" answers, as a snapshot
+ *     migrate.c            requests for locks in format 1
  *     record.c             the text of a lock, of a waiter, of a run
  *
  * docs/protocol.md says what goes over the wire.
@@ -22,7 +23,7 @@
 /* When who waits asks again, where the server does not say, and at the latest. */
 #define NETFLOCK_ASK_AGAIN_MS 30000
 #define NETFLOCK_ASK_LATEST_MS 60000
-#define NETFLOCK_ARGUMENTS 8
+#define NETFLOCK_ARGUMENTS 8 /* release has 7, and migrate adds one */
 #define NETFLOCK_NUMBER 24 /* a number, and NUL */
 
 /* Keys and arguments of one script. */
@@ -73,6 +74,7 @@ struct netflock {
 		NETFLOCK_ASKING, NETFLOCK_UNDOING } stage;
 	enum result result;   /* while undoing: how it will have ended */
 	struct netflock_words words;
+	const struct script *script, *original; /* sent last and first (migrate.h) */
 };
 
 /* Fill n->words for the operation; returns the script that takes them. */
@@ -95,6 +97,6 @@ extern const struct lock_operator netflock_operator;
 
 /* The scripts of lua/, embedded at build. */
 extern const struct script script_acquire, script_renew, script_release,
-    script_reset, script_inspect;
+    script_reset, script_inspect, script_migrate;
 
 #endif

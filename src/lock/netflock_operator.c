@@ -16,6 +16,7 @@
 #include "base/failure.h"
 #include "base/limits.h"
 #include "base/status.h"
+#include "lock/migrate.h"
 #include "lock/netflock.h"
 #include "lock/netflock_snapshot.h"
 #include "lock/operator.h"
@@ -34,6 +35,26 @@ make_key(char key[static KEY_SIZE], const struct operator *a, const char *name)
 	    LIMIT_NAME, name);
 }
 
+/* Send Q with the keys and arguments W, whichever format the lock has. */
+static enum result
+call(struct operator *a, struct session_request q, struct netflock_words *w,
+    struct reply **r, struct failure *f)
+{
+	const struct script *original = q.script;
+	enum result result;
+
+	q.argv = w->at;
+	q.lens = w->lens;
+	for (;;) {
+		q.argc = w->count;
+		result = walk_call(a, &q, r, f);
+		if (result != RESULT_OK || !migrate_redirects(q.script, *r))
+			return result;
+		reply_free(*r);
+		q.script = migrate_redirect(q.script, original, w);
+	}
+}
+
 /* Ask SCRIPT about the lock NAME, with COUNT ARGUMENTS. */
 static enum result
 ask(struct operator *a, const struct script *script, const char *name,
@@ -41,14 +62,15 @@ ask(struct operator *a, const struct script *script, const char *name,
     struct failure *f)
 {
 	char key[KEY_SIZE];
-	const char *argv[1 + NETFLOCK_ARGUMENTS] = { key };
-	struct session_request q = { .script = script, .nkeys = 1,
-		.argc = 1 + count, .argv = argv };
+	struct netflock_words w = { .count = 0 };
+	struct session_request q = { .script = script, .nkeys = 1 };
 	enum result result;
 
 	make_key(key, a, name);
-	memcpy(argv + 1, arguments, count * sizeof(*arguments));
-	result = walk_call(a, &q, r, f);
+	netflock_add_word(&w, key, strlen(key));
+	for (size_t i = 0; i < count; i++)
+		netflock_add_word(&w, arguments[i], strlen(arguments[i]));
+	result = call(a, q, &w, r, f);
 	if (result == RESULT_OK && script != &script_inspect &&
 	    strcmp(reply_word(*r), "foreign") == 0) {
 		result = netflock_foreign(*r, f);
@@ -136,6 +158,11 @@ reset(struct operator *a, struct operator_removal *removal, struct failure *f)
 	/* It may have changed since it was looked at. */
 	if (removal->count > 0)
 		removal->runs = *state == 'h' || *state == 'r';
+	if (result == RESULT_OK && reply_integer(reply_at(r, 4), 0) > 0) {
+		failure_set(f, STATUS_UNAVAILABLE, "cannot cancel waiters that "
+		    "run netflock 0.1: stop them on their hosts");
+		result = RESULT_BUSY;
+	}
 	reply_free(r);
 	return result;
 }
@@ -149,8 +176,7 @@ renew(struct operator *a, const struct snapshot_holder *h, const char *key,
     struct operator_extension *e, struct failure *f)
 {
 	struct netflock_words w = { .count = 0 };
-	struct session_request q = { .script = &script_renew, .argv = w.at,
-		.lens = w.lens, .lasting = true };
+	struct session_request q = { .script = &script_renew, .lasting = true };
 	struct snapshot_text keys = h->names.list;
 	struct text tail = { 0 };
 	struct reply *r;
@@ -170,8 +196,7 @@ renew(struct operator *a, const struct snapshot_holder *h, const char *key,
 	netflock_add_word(&w, text_string(&tail), tail.len);
 	netflock_add_word(&w, fence, strlen(fence));
 	netflock_add_word(&w, "-", 1);
-	q.argc = w.count;
-	result = walk_call(a, &q, &r, f);
+	result = call(a, q, &w, &r, f);
 	text_free(&tail);
 	if (result != RESULT_OK)
 		return result;
@@ -225,7 +250,8 @@ struct batch {
 	struct candidate *candidates;
 	size_t count;
 	const char *argv[4 * BATCH];
-	const struct candidate *asked[BATCH];
+	struct candidate *asked[BATCH];
+	const struct script *script; /* that ASKED were sent to */
 	struct reply *text; /* of the one whose queue is counted next */
 	char most[16];
 	int64_t now_ms; /* the server's clock */
@@ -321,11 +347,16 @@ static void
 take_closely(void *arg, size_t i, struct reply *reply)
 {
 	struct batch *b = arg;
-	const struct candidate *c = b->asked[i];
+	struct candidate *c = b->asked[i];
 	struct operator_walk *walk = b->walk;
 	struct snapshot_runs runs;
 	struct snapshot in;
 
+	c->close = migrate_redirects(b->script, reply);
+	if (c->close) {
+		reply_free(reply);
+		return;
+	}
 	if (walk->runs != NULL) {
 		if (netflock_snapshot_runs(&runs, reply) == -1)
 			b->bad = true;
@@ -360,12 +391,15 @@ many(struct batch *b, const struct session_batch *batch, struct failure *f)
 
 /* Look at the candidates whose text is not enough. */
 static enum result
-look_closely(struct batch *b, struct failure *f)
+look_closely(struct batch *b, const struct script *script, struct failure *f)
 {
 	const char **v = b->argv;
-	struct session_batch batch = { .script = &script_inspect, .nkeys = 1,
-		.argc = 3, .argv = b->argv, .each = take_closely, .arg = b };
+	bool migrate = script == &script_migrate;
+	struct session_batch batch = { .script = script, .nkeys = 1,
+		.argc = migrate ? 4 : 3, .argv = b->argv, .each = take_closely,
+		.arg = b };
 
+	b->script = script;
 	for (size_t i = 0; i < b->count; i++) {
 		if (!b->candidates[i].close)
 			continue;
@@ -374,6 +408,8 @@ look_closely(struct batch *b, struct failure *f)
 		*v++ = b->most;
 		*v++ = b->walk->runs != NULL ? HISTORY
 		    : b->walk->waiters > 0   ? "1" : "0";
+		if (migrate)
+			*v++ = script_inspect.name;
 	}
 	return many(b, &batch, f);
 }
@@ -406,7 +442,12 @@ look(struct batch *b, struct failure *f)
 	reply_free(b->text);
 	b->text = NULL;
 	if (result == RESULT_OK)
-		result = look_closely(b, f);
+		result = look_closely(b, &script_inspect, f);
+	/* Locks in format 1, then those that were migrated in between. */
+	if (result == RESULT_OK)
+		result = look_closely(b, &script_migrate, f);
+	if (result == RESULT_OK)
+		result = look_closely(b, &script_inspect, f);
 	b->count = 0;
 	return result;
 }

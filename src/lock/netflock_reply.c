@@ -173,11 +173,7 @@ netflock_foreign(const struct reply *r, struct failure *f)
 	const char *key = reply_text(reply_at(r, 1));
 	const char *type = reply_text(reply_at(r, 2));
 
-	if (strcmp(type, "hash") == 0)
-		failure_set(f, STATUS_CONFIG, "'%s' is a lock of an older "
-		    "netflock: use the same version everywhere, or another "
-		    "--prefix", key);
-	else if (strcmp(type, "string") == 0 || *type == '\0')
+	if (strcmp(type, "string") == 0 || *type == '\0')
 		failure_set(f, STATUS_CONFIG, "'%s' is a lock of another "
 		    "version of netflock, or none at all: use the same version "
 		    "everywhere, or another name or --prefix", key);

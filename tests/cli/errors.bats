@@ -340,7 +340,7 @@ second_busy() { [[ $($RS PING 2>&1) == *BUSY* ]]; }
 @test "a lock of another version of netflock: 78, one sentence, and it is left alone" {
 	local text
 	$R HSET "netflock:{$lock}" born 1 fence 2 >/dev/null
-	fails 78 older-lock key="netflock:{$lock}" -- "$lock"
+	fails 78 no-lock key="netflock:{$lock}" type=hash -- "$lock"
 	assert_equal "$($R HGET "netflock:{$lock}" born)" 1
 	for text in mine '3 h 17 later'; do
 		$R SET "netflock:{$lock}" "$text" >/dev/null

@@ -15,7 +15,7 @@ others() {
 
 case $1 in
 key_*) cat key.lua "$1.lua" ;;
-inspect | portalocker_*) cat "$1.lua" ;;
+inspect | migrate | portalocker_*) cat "$1.lua" ;;
 acquire)
 	cat lock.lua take.lua
 	others sharers.lua line.lua acquire.others.lua

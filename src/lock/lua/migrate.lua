@@ -1,0 +1,412 @@
+-- SPDX-License-Identifier: MIT
+--
+-- migrate: serve a request that another script refused because the lock is a
+-- format 1 hash.  docs/upgrading.md describes that format and the rules.
+--
+-- KEYS and ARGV are those of the refused request, followed by the name of its
+-- script.  The reply is one that the named script could give, or {'migrated'},
+-- which tells the client to repeat the request.
+
+local WEEK_MS = 604800000
+local QUEUE_TTL_MS = 600000
+-- How long an unresponsive waiter may delay the others.
+local GRACE_MS = 5000
+-- A release wakes the head of the queue; polling finds an expired lease.
+local POLL_MS = 500
+local MAX_LISTED = 500
+local FIELDS = {born = true, fence = true, order = true, granted = true,
+  hold = true, heard = true, last = true, done = true, kept = true,
+  freed = true}
+local STATES = {pending = 'p', held = 'h', revoked = 'r', cooling = 'n'}
+local NOBODY = '- 0 1 0 - 0 1 '
+
+local operation = table.remove(ARGV)
+local time = redis.call('TIME')
+local now_us = time[1] * 1000000 + time[2]
+local now = math.floor(now_us / 1000)
+
+local function number(value)
+  return tonumber(value) or 0
+end
+
+local function decimal(value)
+  return string.format('%.0f', number(value))
+end
+
+-- Reading format 1
+
+-- The JSON object in TEXT, or nil for anything else, such as a format 2 record.
+local function decode(text)
+  local ok, object = pcall(cjson.decode, text)
+  return ok and type(object) == 'table' and object or nil
+end
+
+-- The same for a holder or a waiter.
+local function decode_client(text, token)
+  local client = decode(text)
+  if client and type(client.id) == 'string' and type(client.names) == 'table'
+      and client.names[1] then
+    client.token = token
+    return client
+  end
+end
+
+-- The lock in KEY, or nil and a description of the key.  HGET comes first so
+-- that an application's hash needs no further permission and is not read whole.
+local function read_lock(key)
+  local born = redis.call('HGET', key, 'born') or ''
+  if #born ~= 16 or string.find(born, '%D') then return nil, 'hash' end
+  local lock = {key = key, holders = {}, last_end = 0}
+  local flat = redis.pcall('HGETALL', key)
+  -- The usual ACL lines lack this command, and one lock must not fail a listing.
+  if flat.err and operation == 'inspect' then
+    return nil, 'hash of netflock 0.1 (reading it needs +hgetall)'
+  end
+  if flat.err then redis.call('HGETALL', key) end
+  for i = 1, #flat, 2 do
+    local token = string.match(flat[i], '^h:(.*)$')
+    local holder = token and decode_client(flat[i + 1], token)
+    if FIELDS[flat[i]] then
+      lock[flat[i]] = flat[i + 1]
+    elseif not token then
+      return nil, 'hash'
+    elseif holder and STATES[holder.state] then
+      lock.last_end = math.max(lock.last_end, number(holder.ends))
+      if number(holder.ends) > now then table.insert(lock.holders, holder) end
+    end
+  end
+  return lock
+end
+
+local function find_holder(lock, field, value)
+  for _, holder in ipairs(lock.holders) do
+    if holder[field] == value then return holder end
+  end
+end
+
+local function key_ttl(lock)
+  return WEEK_MS + math.max(now, number(lock.kept), lock.last_end) - now
+end
+
+local function channel(client)
+  return client.names[1] .. ':' .. client.token
+end
+
+local function subscribed(client)
+  local count = redis.pcall('PUBSUB', 'NUMSUB', channel(client))
+  return count.err ~= nil or count[2] > 0
+end
+
+local function notify(client, message)
+  redis.pcall('PUBLISH', channel(client), message)
+end
+
+-- Translating to format 2 records
+
+-- The TAIL of a holder, a waiter or a finished run.
+local function tail(from)
+  local names = from.names or {}
+  local text = table.concat({from.id or '-', decimal(from.ttl),
+    decimal(from.limit or 1), decimal(from.state == 'cooling' and from.ttl),
+    from.handback and '-' or '1000', '0', math.max(#names, 1), ''}, ' ')
+  if #names > 1 then text = text .. table.concat(names, '\0') .. '\0' end
+  local kind = not from.handback and 'c' or subscribed(from) and 's' or 'l'
+  text = text .. (from.token or '') .. '\0' .. kind .. '\0'
+  for _, field in ipairs({'user', 'host', 'pid', 'command', 'reason'}) do
+    text = text .. string.gsub(tostring(from[field] or ''), '%z', ' ') .. '\0'
+  end
+  if from.state == 'revoked' then
+    text = text .. 'b' .. (from.by or '') .. '\0'
+  end
+  return text
+end
+
+local function record(r)
+  return table.concat({'2', r.state, decimal(r.fence), decimal(r.ends),
+    decimal(r.kept), r.shared or '-', r.tail or NOBODY}, ' ')
+end
+
+local function holder_record(holder)
+  local cooling = holder.state == 'cooling'
+  return record({state = STATES[holder.state], fence = holder.fence,
+    ends = cooling and now or holder.ends, kept = cooling and holder.ends,
+    tail = tail(holder)})
+end
+
+local function run_record(run, kept)
+  return record({state = 'e', fence = run.fence, ends = run.ended, kept = kept,
+    tail = tail(run) .. 'r' .. decimal(run.status) .. ' ' .. decimal(run.ran)
+      .. ' ' .. decimal(run.waited) .. '\0'})
+end
+
+local function lock_record(lock, shared)
+  local held_back = number(lock.hold) > now
+  return record({state = held_back and 'b' or 'n', fence = lock.fence,
+    ends = held_back and lock.hold, shared = shared})
+end
+
+-- The runs up to the list index LAST, newest first.
+local function history(lock, last)
+  local key = lock.key .. ':history'
+  local kind = redis.call('TYPE', key).ok
+  if kind ~= 'list' and kind ~= 'none' then return {} end
+  local runs = redis.call('LRANGE', key, 0, last)
+  -- Format 1 has the last run even where it keeps no history.
+  runs[1] = runs[1] or lock.last
+  for i, text in ipairs(runs) do
+    local run = decode(text)
+    if run then runs[i] = run_record(run) end
+  end
+  return runs
+end
+
+-- The queue.  Both formats use the same keys and channels.  Format 1 does not
+-- pass a subscribed waiter whose record it cannot read, and wakes it instead,
+-- so one queue orders the clients of both.
+
+-- The waiters up to the index LAST; only those of format 2 have a `record`.
+local function waiters(key, last)
+  local flat = redis.call('ZRANGE', key .. ':queue', 0, last, 'WITHSCORES')
+  local list = {}
+  for i = 1, #flat, 2 do
+    local text = redis.call('HGET', key .. ':waiters', flat[i]) or ''
+    local count, first =
+      string.match(text, '^' .. string.rep('%S+ ', 8) .. '(%d+) (%Z*)')
+    local waiter = decode_client(text, flat[i]) or {token = flat[i],
+      names = {number(count) > 1 and first or key}, record = text}
+    waiter.order = flat[i + 1]
+    table.insert(list, waiter)
+  end
+  return list
+end
+
+local function dequeue(key, token)
+  redis.call('ZREM', key .. ':queue', token)
+  redis.call('HDEL', key .. ':waiters', token)
+end
+
+-- The first waiter that is subscribed; those before it are removed.
+local function head(key)
+  local waiter = waiters(key, 0)[1]
+  if not waiter or subscribed(waiter) then return waiter end
+  dequeue(key, waiter.token)
+  return head(key)
+end
+
+local function wake(waiter)
+  if waiter then notify(waiter, 'head 0') end
+end
+
+-- Returns the waiter's position.
+local function enqueue(key, order, request)
+  local id = string.match(request, '^%S+')
+  redis.call('ZADD', key .. ':queue', order, id)
+  redis.call('PEXPIRE', key .. ':queue', QUEUE_TTL_MS)
+  local text = decimal(now + GRACE_MS) .. ' 0: ' .. request
+  redis.call('HSET', key .. ':waiters', id, text)
+  redis.call('PEXPIRE', key .. ':waiters', QUEUE_TTL_MS)
+  return redis.call('ZRANK', key .. ':queue', id) + 1
+end
+
+-- Migration
+
+-- Store the holders that --min-hold keeps; returns the record for the lock.
+local function convert_holders(lock, ttl)
+  local holders, leases = lock.key .. ':holders', lock.key .. ':leases'
+  local counts, limits = {}, ''
+  redis.call('DEL', holders, leases)
+  for _, holder in ipairs(lock.holders) do
+    local limit = decimal(holder.limit)
+    if limit == '1' then return holder_record(holder) end
+    counts[limit] = (counts[limit] or 0) + 1
+    redis.call('HSET', holders, holder.id, holder_record(holder))
+    redis.call('ZADD', leases, holder.ends, holder.id)
+  end
+  redis.call('PEXPIRE', holders, ttl)
+  redis.call('PEXPIRE', leases, ttl)
+  for limit, count in pairs(counts) do
+    limits = limits .. ',' .. limit .. '=' .. count
+  end
+  return lock_record(lock, limits ~= '' and '0:0:' .. limits .. ':')
+end
+
+-- Redis does not roll a script back.  Format 1 data is therefore replaced
+-- last, with commands that the server has already allowed once.
+local function convert(lock)
+  local key, ttl = lock.key, decimal(key_ttl(lock))
+  local runs, done = history(lock, -1), decode(lock.done)
+  -- Changes nothing, but fails without the permission or on a full server.
+  redis.call('SET', key, '', 'NX')
+  if #runs > 0 then redis.call('LTRIM', key .. ':history', 0, -1) end
+  local text = convert_holders(lock, ttl)
+  if done then
+    local success = decimal(done.since) .. ' ' .. run_record(done, now + ttl)
+    redis.call('SET', key .. ':done', success, 'PX', ttl)
+  end
+  for _, waiter in ipairs(waiters(key, -1)) do
+    if not waiter.record then dequeue(key, waiter.token) end
+    wake(waiter)
+  end
+  for i = #runs, 1, -1 do redis.call('LPUSH', key .. ':history', runs[i]) end
+  if #runs > 0 then
+    redis.call('LTRIM', key .. ':history', 0, #runs - 1)
+    redis.call('PEXPIRE', key .. ':history', ttl)
+  end
+  redis.call('SET', key, text, 'PX', ttl)
+  return {'migrated'}
+end
+
+-- While format 1 clients use the lock: the RECORD and OTHERS of a busy reply.
+local function in_use(lock)
+  local first, running = head(lock.key), {}
+  for _, holder in ipairs(lock.holders) do
+    if holder.state ~= 'cooling' then table.insert(running, holder) end
+  end
+  if running[1] then return holder_record(running[1]), #running - 1 end
+  if number(lock.hold) > now then return lock_record(lock), 0 end
+  if first and not first.record
+      and now < math.max(lock.last_end, number(lock.hold)) + GRACE_MS then
+    return lock.holders[1] and holder_record(lock.holders[1]) or '', 0
+  end
+end
+
+-- Operations: arguments and replies are those of the scripts with these names.
+
+-- Write a changed holder back to each of its locks.  The keeper of a lease that
+-- was RELEASED learns that from `freed` if it misses the message.
+local function update(holder, released)
+  for _, key in ipairs(holder.names) do
+    local lock = redis.pcall('TYPE', key).ok == 'hash' and read_lock(key)
+    if lock and find_holder(lock, 'id', holder.id) then
+      lock.last_end = math.max(lock.last_end, number(holder.ends))
+      -- First, since a full server allows it (rules.md: a full server).
+      redis.call('PEXPIRE', key, decimal(key_ttl(lock)))
+      redis.call('HSET', key, 'h:' .. holder.token, cjson.encode(holder))
+      if released then
+        local freed = holder.id .. ' ' .. (lock.freed or '')
+        redis.call('HSET', key, 'freed', string.sub(freed, 1, 1024))
+      end
+      wake(head(key))
+    end
+  end
+end
+
+-- Returns how many were cancelled, and how many of format 1 cannot be.
+local function cancel_waiters(key, by)
+  local cancelled, remaining = 0, 0
+  for _, waiter in ipairs(waiters(key, -1)) do
+    if waiter.record then
+      local last = decimal(math.max(now_us, number(waiter.order)))
+      dequeue(key, waiter.token)
+      redis.call('SET', key .. ':home', last .. ' ' .. by, 'PX', QUEUE_TTL_MS)
+      wake(waiter)
+      cancelled = cancelled + 1
+    elseif subscribed(waiter) then
+      remaining = remaining + 1
+    end
+  end
+  return cancelled, remaining
+end
+
+local operations = {}
+
+function operations.acquire(lock, request, order, knew)
+  local holder, others = in_use(lock)
+  if not holder then return convert(lock) end
+  if not tonumber(order) then
+    local ahead = redis.call('ZCARD', lock.key .. ':queue')
+    return {'busy', ahead, '', lock.index, holder, others, now}
+  end
+  local home = redis.call('GET', lock.key .. ':home') or ''
+  local cancelled, by = string.match(home, '^(%d+) (.*)$')
+  if order == '0' then
+    order = decimal(math.max(now_us, number(cancelled) + 1))
+  elseif number(order) <= number(cancelled) then
+    return {'home', lock.index, by}
+  end
+  return {'queued', order, enqueue(lock.key, order, request), POLL_MS, knew,
+    lock.index, holder, others, now}
+end
+
+-- A format 2 holder only gets here after the server has lost its record.
+function operations.release(lock, request, fence)
+  if fence ~= '0' then return {'lost', lock.index, '', 0} end
+  for _, key in ipairs(KEYS) do
+    dequeue(key, string.match(request, '^%S+'))
+    wake(head(key))
+  end
+  return {'ok', 0, 0}
+end
+
+function operations.renew(lock, request)
+  local id, ttl = string.match(request, '^(%S+) (%d+)')
+  local holder = find_holder(lock, 'id', id)
+  if not holder or holder.state ~= 'held' then
+    return {'lost', lock.index, '', 0}
+  end
+  local left = holder.ends - now
+  if number(ttl) > left then
+    holder.ends, holder.ttl = decimal(now + ttl), ttl
+    update(holder)
+  end
+  return {'ok', left, 0}
+end
+
+function operations.reset(lock, ...)
+  local id, force, by, cancel, back = ...
+  if number(cancel) > 0 then
+    return {'ok', '', 0, cancel_waiters(lock.key, by)}
+  end
+  local holder = find_holder(lock, 'id', id)
+  if not holder then return {'ok', '', 0, 0} end
+  local reply = {'ok', STATES[holder.state], holder.ends - now, 0}
+  local running = holder.state == 'held' or holder.state == 'revoked'
+  if back == '1' then
+    if not running then return reply end
+    local kept = holder.state == 'held'
+      and math.min(number(holder.since), now) + number(holder.handback)
+    holder.ends = decimal(math.max(kept or 0, now))
+    holder.state, holder.ttl = 'cooling', decimal(holder.ends - now)
+  else
+    holder.state, holder.by = 'revoked', holder.by or by
+    if force == '1' or not running then holder.ends = decimal(now) end
+  end
+  update(holder, back == '1')
+  notify(holder, (back == '1' and 'released ' or 'revoked ') .. id)
+  return reply
+end
+
+function operations.inspect(lock, waiter_count, run_count, token)
+  local holders, queue = {}, {}
+  local only = find_holder(lock, 'token', token)
+  for i, holder in ipairs(only and {only} or lock.holders) do
+    if i > MAX_LISTED then break end
+    holders[i] = {holder.id, holder_record(holder),
+      subscribed(holder) and 1 or 0}
+  end
+  if number(waiter_count) > 0 then
+    for i, waiter in ipairs(waiters(lock.key, waiter_count - 1)) do
+      queue[i] = {waiter.token, waiter.record or '0 0: ' .. tail(waiter),
+        subscribed(waiter) and 1 or 0, waiter.order}
+    end
+  end
+  local waiting = redis.call('ZCARD', lock.key .. ':queue')
+  return {'lock', now, lock_record(lock), holders, #lock.holders, queue,
+    waiting, number(run_count) > 0 and history(lock, run_count - 1) or {}, 0}
+end
+
+for index, key in ipairs(KEYS) do
+  if redis.call('TYPE', key).ok == 'hash' then
+    local lock, what = read_lock(key)
+    if not lock then return {'foreign', key, what} end
+    for part, expected in pairs({[':queue'] = 'zset', [':waiters'] = 'hash'}) do
+      local kind = redis.call('TYPE', key .. part).ok
+      if kind ~= 'none' and kind ~= expected then
+        return {'foreign', key .. part, kind}
+      end
+    end
+    lock.index = index
+    return operations[operation](lock, unpack(ARGV))
+  end
+end
+return {'migrated'}

@@ -1,0 +1,77 @@
+# SPDX-License-Identifier: MIT
+# shellcheck shell=bash disable=SC2154,SC2016
+# Helpers for tests against a released commit, which "make suite" builds from git.
+
+# use_release COMMIT: $RELEASED is its tree and $OLD its program.
+use_release() {
+	RELEASED=$HERE/build/released/$1
+	OLD=$RELEASED/build/netflock
+	export TURNS=$BATS_TEST_TMPDIR/turns
+	[ -x "$OLD" ] || fail "$OLD is missing: run 'make suite' in a clone that has commit $1"
+}
+
+# Run a helper with the released program or the current one: "old try -n ...", "new hold ...".
+old() { NETFLOCK=$OLD "$@"; }
+new() { "$@"; }
+
+# take_turn LABEL [OPTION]...: in the background, append "FENCE LABEL" to $TURNS under the lock.
+take_turn() {
+	background "$NETFLOCK" "${@:2}" "$lock" -- sh -c 'exec >>"$TURNS"
+		flock -n 1 || echo 0 OVERLAP
+		echo "$NETFLOCK_FENCE $0"
+		sleep 0.02' "$1"
+}
+
+# The turns had these labels in this order, rising fences and no overlap.
+assert_turns() {
+	assert_equal "$(cut -d' ' -f2 "$TURNS" | xargs)" "$*" turns
+	sort -cnu "$TURNS"
+}
+
+assert_exits() { # STATUS PID...
+	local pid
+	for pid in "${@:2}"; do
+		wait_until process_gone "$pid"
+		finish "$pid"
+		assert_status "$1"
+	done
+}
+
+# assert_json_kept OLD NEW [FIELD]...: NEW has every value of OLD at the same path; for each FIELD, one of the same type.
+assert_json_kept() {
+	local changed
+	changed=$(jq -cn --argjson old "$1" --argjson new "$2" '
+		def leaves: [tostream | select(length == 2) | if .[0][-1] | IN($ARGS.positional[]) then .[1] |= type else . end];
+		if $old == [] then "nothing to compare" else ($old | leaves) - ($new | leaves) end' --args "${@:3}")
+	assert_equal "$changed" "[]" "missing in $2"
+}
+
+# assert_same_json ARG...: both programs report the same, except for what depends on the present time.
+assert_same_json() {
+	assert_json_kept "$(old netflock "$@" --json)" "$(netflock "$@" --json)" held_ms lease_ms waiting_ms
+}
+
+# Create the ACL users that the released manual PAGE documents.
+create_released_users() {
+	create_users "$(sed 's/\\e$/\\/' "$RELEASED/man/$1" |
+		awk '/^redis-cli ACL SETUSER nf-/ { on = 1 } on { print } !/\\$/ { on = 0 }')"
+}
+create_users() { assert_equal "$(bash -c "${1//redis-cli/$R}" | sort -u)" OK "ACL SETUSER"; }
+as_user() { REDISCLI_AUTH=PASSWORD netflock --user "$@"; }
+
+# With those users: queue behind a holder, inspect the lock, and take it over with each kind of reset.
+exercise_users() { # old|new: the holder's program
+	local reset lock
+	for reset in reset reset-all; do
+		lock=acl-$reset
+		"$1" netflock "$lock" -- true
+		"$1" hold "$lock"
+		background as_user nf-run --slots 2 "$lock" -- true
+		wait_for_waiters 1
+		assert_equal "$(as_user nf-status status --json | jq -c 'map([.state, .waiters])')" '[["held",1]]'
+		assert_equal "$(as_user nf-history history --json "$lock" | jq -c 'map(.status)')" '[null,0]'
+		if [ $reset = reset ]; then as_user nf-reset reset "$lock"; else as_user nf-reset-all reset-all --force; fi
+		assert_exits 76 "$HOLDER"
+		assert_exits 0 "$PID"
+	done
+}

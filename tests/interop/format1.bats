@@ -101,6 +101,19 @@ connected() { netflock status --json "$lock" | jq -e '.[0].holders | all(.connec
 	assert_free
 }
 
+@test "a refused waiter of 0.1 does not stay in the queues of its other locks" {
+	old hold "$lock"
+	take_turn new
+	first=$PID
+	wait_for_waiters 1
+	old take_turn old --with other
+	wait_for_waiters 2
+	release_holder
+	assert_exits 0 "$first"
+	assert_exits 78 "$PID"
+	assert_equal "$(state other)" free
+}
+
 @test "clients that arrive together migrate once" {
 	local pids=()
 	old netflock "$lock" -- true

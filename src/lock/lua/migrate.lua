@@ -197,6 +197,11 @@ local function wake(waiter)
   if waiter then notify(waiter, 'head 0') end
 end
 
+local function leave(key, token)
+  dequeue(key, token)
+  wake(head(key))
+end
+
 -- Returns the waiter's position.
 local function enqueue(key, order, request)
   local id = string.match(request, '^%S+')
@@ -244,7 +249,11 @@ local function convert(lock)
     redis.call('SET', key .. ':done', success, 'PX', ttl)
   end
   for _, waiter in ipairs(waiters(key, -1)) do
-    if not waiter.record then dequeue(key, waiter.token) end
+    -- A format 1 waiter is about to be refused, and then cannot leave by itself.
+    -- Its other locks may be forbidden to this user.
+    for _, name in ipairs(waiter.record and {} or waiter.names) do
+      pcall(leave, name, waiter.token)
+    end
     wake(waiter)
   end
   for i = #runs, 1, -1 do redis.call('LPUSH', key .. ':history', runs[i]) end
@@ -331,10 +340,7 @@ end
 -- A format 2 holder only gets here after the server has lost its record.
 function operations.release(lock, request, fence)
   if fence ~= '0' then return {'lost', lock.index, '', 0} end
-  for _, key in ipairs(KEYS) do
-    dequeue(key, string.match(request, '^%S+'))
-    wake(head(key))
-  end
+  for _, key in ipairs(KEYS) do leave(key, string.match(request, '^%S+')) end
   return {'ok', 0, 0}
 end
 

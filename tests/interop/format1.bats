@@ -114,6 +114,19 @@ connected() { netflock status --json "$lock" | jq -e '.[0].holders | all(.connec
 	assert_equal "$(state other)" free
 }
 
+@test "an unresponsive waiter of 0.1 keeps its turn for five seconds, and then loses it" {
+	old netflock acquire -t 1h "$lock"
+	old take_turn old
+	wait_for_waiters 1
+	kill -STOP "$PID"
+	began=$(now)
+	netflock reset --now "$lock"
+	netflock "$lock" -- true
+	[ $(($(now) - began)) -ge 4950 ]
+	kill -CONT "$PID"
+	assert_exits 78 "$PID"
+}
+
 @test "clients that arrive together migrate once" {
 	local pids=()
 	old netflock "$lock" -- true

@@ -17,6 +17,18 @@
 #define OLDEST 6 /* version of Redis: the first one with users and their rights */
 #define FULL_SOON 90 /* percent */
 
+/*
+ * A restart undoes CONFIG SET.  CONFIG REWRITE needs a configuration file, and
+ * flags override that file; the server does not report whether it has flags.
+ */
+#define MAKE_PERMANENT "CONFIG REWRITE (if flags configure it, change those)"
+#define NOEVICTION_EFFECT                                                   \
+	"a full server then refuses writes, so if this one is a cache, use " \
+	"another for locks instead"
+#define SET_NOEVICTION                                                 \
+	"CONFIG SET maxmemory-policy noeviction, then " MAKE_PERMANENT \
+	"; " NOEVICTION_EFFECT
+
 static void __attribute__((format(printf, 4, 5)))
 judge(struct doctor_finding *f, const char *check, enum doctor_level level,
     const char *format, ...)
@@ -158,7 +170,8 @@ doctor_judge_login(const struct doctor_facts *facts, struct doctor_finding *f)
 		    "can take any lock",
 		    facts->user);
 		advise(f, "give the server users with passwords (see man "
-			  "netflock-security)");
+			  "netflock-security); its other clients then need "
+			  "one too");
 	}
 }
 
@@ -340,19 +353,19 @@ doctor_judge_eviction(
 	if (facts->policy[0] == '\0') {
 		judge(f, "eviction", DOCTOR_UNKNOWN,
 		    "user '%s' may not ask (CONFIG GET, INFO)", facts->user);
-		advise(f, "maxmemory-policy must be noeviction");
+		advise(f,
+		    "maxmemory-policy must be noeviction; " NOEVICTION_EFFECT);
 	} else if (strcmp(facts->policy, "noeviction") == 0) {
 		judge(f, "eviction", DOCTOR_OK, "noeviction");
 	} else if (facts->memory_limit == 0) {
 		judge(f, "eviction", DOCTOR_WARNING,
 		    "%s, though without a limit of memory yet", facts->policy);
-		advise(f, "CONFIG SET maxmemory-policy noeviction");
+		advise(f, SET_NOEVICTION);
 	} else {
 		judge(f, "eviction", DOCTOR_PROBLEM,
 		    "%s: the server may forget who holds a lock",
 		    facts->policy);
-		advise(f, "CONFIG SET maxmemory-policy noeviction, or a server "
-			  "of its own for locks");
+		advise(f, SET_NOEVICTION);
 	}
 }
 
@@ -374,16 +387,20 @@ doctor_judge_persistence(
 	if (facts->append_only[0] == '\0' || !facts->save_known) {
 		judge(f, "persistence", DOCTOR_UNKNOWN,
 		    "user '%s' may not ask (CONFIG GET)", facts->user);
-		advise(f, "without appendonly a restart forgets locks");
+		advise(f, "without appendonly a restart forgets locks; read "
+			  "man netflock-doctor before you enable it");
 		return;
 	}
 	judge(f, "persistence", DOCTOR_WARNING,
 	    facts->save[0] != '\0'
 		? "snapshots only: a restart forgets the latest locks"
 		: "none: a restart forgets who holds and who waits");
+	/* A server that starts with appendonly but has no log yet is empty. */
 	advise(f,
-	    "CONFIG SET appendonly yes; else two commands may overlap "
-	    "for %s then",
+	    "two commands may then overlap for %s; in this order, or a restart "
+	    "can erase all data: CONFIG SET appendonly yes, wait until INFO "
+	    "shows aof_rewrite_in_progress:0 and aof_rewrite_scheduled:0, "
+	    "then " MAKE_PERMANENT,
 	    duration_format(overlap, sizeof(overlap), overlap_ms));
 }
 

@@ -80,7 +80,8 @@ no_password_is_a_warning_on_an_open_network_only(void **state)
 	is(DOCTOR_WARNING, "login",
 	    "user 'default', without a password: who reaches the server can "
 	    "take any lock",
-	    "give the server users with passwords (see man netflock-security)");
+	    "give the server users with passwords (see man netflock-security); "
+	    "its other clients then need one too");
 	k.tls = true;
 	SET(user, "jobs");
 	doctor_judge_login(&k, &f);
@@ -222,7 +223,8 @@ what_is_logged_is_kept(void **state)
 	is(DOCTOR_UNKNOWN, "persistence",
 	    "user 'jobs' may not ask (CONFIG "
 	    "GET)",
-	    "without appendonly a restart forgets locks");
+	    "without appendonly a restart forgets locks; read man "
+	    "netflock-doctor before you enable it");
 }
 
 static void

@@ -36,7 +36,8 @@ static const struct meaning codes[] = {
 	{ "LOADING", { NOT_NOW },
 	    "it has just been started: wait until it has read its data" },
 	{ "BUSY", { NOT_NOW },
-	    "a Lua script blocks the server: SCRIPT KILL ends it" },
+	    "a Lua script blocks the server: SCRIPT KILL ends it; "
+	    "SHUTDOWN NOSAVE loses unsaved data" },
 	{ "TRYAGAIN", { NOT_NOW }, NULL },
 	{ "CLUSTERDOWN", { ELSEWHERE },
 	    "nodes of its cluster are missing: see CLUSTER INFO" },

@@ -11,7 +11,8 @@ targets=${*:-all}
 packages='gcc make pkg-config libc6-dev libhiredis-dev libargtable2-dev libssl-dev'
 # redis-tools holds the server too (redis-check-rdb is the same program), and no daemon is installed and started.
 server='redis-tools'
-suite="$server openssl bats jq libcmocka-dev python3 python3-redis python3-portalocker spin mandoc mount procps strace iproute2 nftables zsh fish bash-completion musl-tools dpkg-dev"
+quick="$server bats jq libcmocka-dev python3 python3-redis python3-portalocker mandoc procps strace"
+suite="$quick openssl spin mount iproute2 nftables zsh fish bash-completion musl-tools dpkg-dev"
 # For 32 bits: there is one on amd64 only.
 if [ "$(dpkg --print-architecture 2>/dev/null)" = amd64 ]; then suite="$suite gcc-multilib"; fi
 # For systemd-analyze. The package does not change the init system, but apt would remove elogind for it.
@@ -24,7 +25,14 @@ if asked check-packages; then packages="$packages musl-tools dpkg-dev mmdebstrap
 if asked bench; then packages="$packages $server daemontools python3-redis python3-portalocker nodejs"; fi
 # It comes with nodejs where that is not Debian's, which then conflicts with Debian's npm.
 if asked bench && ! have npm; then packages="$packages npm"; fi
-if asked suite || asked check || asked check-long || asked soak; then packages="$packages $suite"; fi
+if asked check; then
+	# T and VARIANT can select any test.
+	case " $targets ${T:+T=} ${VARIANT:+VARIANT=}" in
+	*" T="* | *" VARIANT="*) packages="$packages $suite" ;;
+	*) packages="$packages $quick" ;;
+	esac
+fi
+if asked suite || asked check-long || asked soak; then packages="$packages $suite"; fi
 if asked asan || asked tsan; then packages="$packages $suite libasan8 libubsan1 libtsan2"; fi
 if asked valgrind; then packages="$packages $suite valgrind libc6-dbg"; fi
 if asked fuzz; then packages="$packages clang"; fi

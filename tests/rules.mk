@@ -22,10 +22,13 @@ build/bench: $(wildcard tests/bench/*.c) tests/bench/bench.h build/libnetflock.a
 build/lua build/tools $B/obj $B/unit $B/targets:
 	@mkdir -p $@
 
-# What "check" runs, built.
-suite: $B/netflock $(units) $(fuzzers) $(tools) build/node
-check: suite
-	@NETFLOCK=$(CURDIR)/$B/netflock NETFLOCK_BUILD=$(CURDIR)/$B VARIANT=$(VARIANT) tests/run $(or $(T),$(if $(VARIANT),,--quick))
+# "programs" is what the quick tests need.  "suite" adds what needs more than the source tree.
+.PHONY: programs
+programs: $B/netflock $(units) $(fuzzers) $(tools)
+suite: programs build/node
+selection := $(or $(T),$(if $(VARIANT),,--quick))
+check: $(if $(filter --quick,$(selection)),programs,suite)
+	@NETFLOCK=$(CURDIR)/$B/netflock NETFLOCK_BUILD=$(CURDIR)/$B VARIANT=$(VARIANT) tests/run $(selection)
 # The long proofs in full.
 check-long:
 	@$(MAKE) --no-print-directory check T='--long $(T)'

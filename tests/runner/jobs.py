@@ -21,10 +21,11 @@ SHORT = {
     "static": None,
 }
 # The jobs of "make check" begin with one of these. With installing and building they must take less than five minutes on two processors.
-QUICK = ("unit/", "fuzz/", "layers", "model", "protocols/directed", "protocols/histories", "protocols/page", "faults/chaos", "faults/matrix",
-         "interop/python_doc", "cli/config", "cli/deaths", "cli/help", "cli/history", "cli/holding", "cli/manual", "cli/names", "cli/once",
+# They may use only the packages of $quick in bootstrap.sh.
+QUICK = ("unit/", "fuzz/", "layers", "protocols/directed", "protocols/histories", "protocols/page", "faults/chaos", "faults/matrix",
+         "interop/python_doc", "cli/config", "cli/deaths", "cli/help", "cli/history", "cli/holding", "cli/names", "cli/once",
          "cli/readme", "cli/recipes", "cli/report", "cli/reset", "cli/shared", "cli/signals", "cli/status", "cli/transparency",
-         "cli/troubleshooting", "cli/words")
+         "cli/troubleshooting")
 TAG = "# bats test_tags=long"
 # A bats file with such a line is run once for each of these words, which it finds in that variable of the environment.
 FOR_EACH = re.compile(r"^# for each ([A-Z]+): (.*)$", re.MULTILINE)

@@ -11,8 +11,11 @@ targets=${*:-all}
 packages='gcc make pkg-config libc6-dev libhiredis-dev libargtable2-dev libssl-dev'
 # redis-tools holds the server too (redis-check-rdb is the same program), and no daemon is installed and started.
 server='redis-tools'
+# npm comes with nodejs where that is not Debian's, which then conflicts with Debian's npm.
+node='nodejs'
+have npm || node="$node npm"
 quick="$server bats jq libcmocka-dev python3 python3-redis python3-portalocker mandoc procps strace"
-suite="$quick openssl spin mount iproute2 nftables zsh fish bash-completion musl-tools dpkg-dev"
+suite="$quick openssl spin mount iproute2 nftables zsh fish bash-completion musl-tools dpkg-dev $node"
 # For 32 bits: there is one on amd64 only.
 if [ "$(dpkg --print-architecture 2>/dev/null)" = amd64 ]; then suite="$suite gcc-multilib"; fi
 # For systemd-analyze. The package does not change the init system, but apt would remove elogind for it.
@@ -22,9 +25,7 @@ if asked static; then packages="$packages musl-tools dpkg-dev"; fi
 if asked check-offline; then packages="$packages libcmocka-dev"; fi
 if asked deb; then packages="$packages build-essential debhelper libcmocka-dev"; fi
 if asked check-packages; then packages="$packages musl-tools dpkg-dev mmdebstrap mount"; fi
-if asked bench; then packages="$packages $server daemontools python3-redis python3-portalocker nodejs"; fi
-# It comes with nodejs where that is not Debian's, which then conflicts with Debian's npm.
-if asked bench && ! have npm; then packages="$packages npm"; fi
+if asked bench; then packages="$packages $server daemontools python3-redis python3-portalocker $node"; fi
 if asked check; then
 	# T and VARIANT can select any test.
 	case " $targets ${T:+T=} ${VARIANT:+VARIANT=}" in

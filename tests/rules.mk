@@ -65,11 +65,11 @@ sweep: $B/netflock $(tools)
 mutants: $B/netflock $(tools)
 	@COMPILE='$(filter-out -MMD -MP,$(compile))' LINK='$(link)' LIBS='$(pkg_libs)' NETFLOCK_BUILD=$(CURDIR)/$B \
 		python3 -B tests/mutants/mutants.py $(T)
-# Peers that are not installed: Debian's etcd-server would start a daemon, and its npm is some 400 packages.  Without a network, or npm, the
-# benchmark and the suite do without them.
+# Peers that are not installed: Debian's etcd-server would start a daemon.  If a fetch fails, the benchmark omits that peer and the
+# test that needs it fails.
 build/node:
-	@(rm -rf $@.new && timeout 30 npm install --prefix $@.new --cache $@.new/cache --fetch-retries 0 --fetch-timeout 10000 --ignore-scripts \
-		--no-audit redlock@4.2.0 ioredis@5.11.1 && mv $@.new $@) >/dev/null 2>&1 || :
+	@(rm -rf $@.new && timeout 120 npm install --prefix $@.new --cache $@.new/cache --fetch-retries 2 --fetch-timeout 10000 --ignore-scripts \
+		--no-audit redlock@4.2.0 ioredis@5.11.1 && mv $@.new $@) >/dev/null || echo '$@: npm install failed, so the node-redlock test will fail' >&2
 build/bench-etcd:
 	@(rm -rf $@.new && mkdir -p $@.new/deb && cd $@.new/deb && timeout 60 apt-get download etcd-server etcd-client && \
 		for package in *; do dpkg -x "$$package" .. || exit; done && mv ../../$(@F).new ../../$(@F)) >/dev/null 2>&1 || :

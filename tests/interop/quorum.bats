@@ -419,10 +419,7 @@ node_is_alone() { [ "$(on "$1" CLIENT LIST | grep -c '')" = 1 ]; }
 
 # ------------------------------------------------------------------------------------------------------- node-redlock
 
-needs_redlock() {
-	local why="redlock, since there is no npm here, or its registry was out of reach"
-	[ -d "$HERE/build/node" ] || { echo "## not tested with $why" >&3; skip "not fetched: $why"; }
-}
+needs_redlock() { [ -d "$HERE/build/node" ] || fail "node-redlock is missing: 'sh bootstrap.sh suite' fetches it with npm"; }
 node_redlock() { command node "$TESTS/interop/redlock.js" "$@" 3>&- 4>&-; }
 
 @test "node-redlock and netflock keep each other out on three servers and on five, and each has the lock when the other gives it back" {

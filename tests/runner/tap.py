@@ -4,11 +4,9 @@
 import os
 import re
 
-# What Debian does not have comes from elsewhere, and may be missing: such a skip is told, and fails nothing.
-NOT_FETCHED = "# skip not fetched: "
-# Nor does what an old server cannot do, if that server was asked for by name.
+# A test of what an old server cannot do may be skipped, if that server was asked for by name.
 NOT_ON_THIS_SERVER = "# skip not on this server: "
-# Nor does what only root can do, if another user runs the tests.
+# So may a test of what only root can do, if another user runs the tests.
 NEEDS_ROOT = "# skip needs the real root"
 
 
@@ -22,7 +20,7 @@ class Verdict:
 
 
 def is_excused(skip):
-    return (NOT_FETCHED in skip or (NOT_ON_THIS_SERVER in skip and "REDIS_SERVER" in os.environ)
+    return ((NOT_ON_THIS_SERVER in skip and "REDIS_SERVER" in os.environ)
             or (NEEDS_ROOT in skip and "PRETENDED_ROOT" in os.environ))
 
 

@@ -15,7 +15,7 @@ server='redis-tools'
 node='nodejs'
 have npm || node="$node npm"
 quick="$server bats jq libcmocka-dev python3 python3-redis python3-portalocker mandoc procps strace"
-suite="$quick openssl spin mount iproute2 nftables zsh fish bash-completion musl-tools dpkg-dev $node"
+suite="$quick git openssl spin mount iproute2 nftables zsh fish bash-completion musl-tools dpkg-dev $node"
 # For 32 bits: there is one on amd64 only.
 if [ "$(dpkg --print-architecture 2>/dev/null)" = amd64 ]; then suite="$suite gcc-multilib"; fi
 # For systemd-analyze. The package does not change the init system, but apt would remove elogind for it.

@@ -19,13 +19,19 @@ build/tools/%.so: tests/tools/%.c | build/tools
 	$(CC) -std=c11 -D_GNU_SOURCE -O2 $(warnings) -shared -fPIC -o $@ $<
 build/bench: $(wildcard tests/bench/*.c) tests/bench/bench.h build/libnetflock.a | build/tools
 	$(CC) -std=c11 -D_GNU_SOURCE -O2 $(warnings) -Isrc -o $@ $(filter %.c %.a,$^) $(LDFLAGS) $(pkg_libs)
+# A released commit for the compatibility tests, built by its own Makefile with the default settings.
+build/released/%/build/netflock:
+	@if [ -e .git ] && git cat-file -e '$*^{commit}' 2>/dev/null; then \
+		rm -rf build/released/$* && mkdir -p build/released/$* && git archive $* | tar -xm -C build/released/$* && \
+		env $(addprefix -u ,MAKEFLAGS MAKELEVEL VARIANT $(given)) make -s -C build/released/$*; \
+	else echo 'build/released: git cannot find commit $*, so its compatibility tests will fail; use a full clone' >&2; fi
 build/lua build/tools $B/obj $B/unit $B/targets:
 	@mkdir -p $@
 
 # "programs" is what the quick tests need.  "suite" adds what needs more than the source tree.
 .PHONY: programs
 programs: $B/netflock $(units) $(fuzzers) $(tools)
-suite: programs build/node
+suite: programs build/node $(patsubst %,build/released/%/build/netflock,a1bdf3a 02ab648)
 selection := $(or $(T),$(if $(VARIANT),,--quick))
 check: $(if $(filter --quick,$(selection)),programs,suite)
 	@NETFLOCK=$(CURDIR)/$B/netflock NETFLOCK_BUILD=$(CURDIR)/$B VARIANT=$(VARIANT) tests/run $(selection)

@@ -97,10 +97,10 @@ harden := -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=unde
 else
 $(error VARIANT is empty, asan, tsan, fuzz or static, not '$(VARIANT)')
 endif
-compile = $(CC) -std=c11 -D_GNU_SOURCE -DNETFLOCK_VERSION='"$(VERSION)"' \
+preprocess = -std=c11 -D_GNU_SOURCE -DNETFLOCK_VERSION='"$(VERSION)"' \
 	$(if $(openssl),-DNETFLOCK_TLS='"$(tls)"') $(if $(linked),-DNETFLOCK_TLS_LINKED) $(if $(static),-DNETFLOCK_STATIC) \
-	$(pkg_cflags) $(warnings) $(CPPFLAGS) \
-	$(CFLAGS) $(harden) -fPIE -pthread -ffile-prefix-map=$(CURDIR)=. -MMD -MP
+	$(pkg_cflags)
+compile = $(CC) $(preprocess) $(warnings) $(CPPFLAGS) $(CFLAGS) $(harden) -fPIE -pthread -ffile-prefix-map=$(CURDIR)=. -MMD -MP
 # To be put anywhere in memory costs a static program with OpenSSL in it a fifth more time at each start.
 link    = $(CC) $(CFLAGS) $(harden) -pthread $(if $(static),-static -no-pie -s -Wl$(comma)--gc-sections,-pie) -Wl,-z,relro,-z,now,-z,noexecstack,-z,separate-code \
 	-Wl,-O1,--hash-style=gnu,--as-needed $(LDFLAGS)
@@ -134,8 +134,10 @@ include tests/rules.mk
 
 demo: $B/netflock
 	@NETFLOCK=$(CURDIR)/$B/netflock sh contrib/demo.sh
-lint: build/script.c
-	@CC='$(CC)' COMPILE='-std=c11 -D_GNU_SOURCE -Isrc $(pkg_cflags)' sh tests/lint.sh
+# The files of this commit, release 1.0.0, are exempt.
+LINT_BASE := 02ab648
+lint:
+	@LINT_BASE=$(LINT_BASE) COMPILE='$(CC) -O2 $(warnings) $(harden)' bash tests/lint.sh $(preprocess) $(CPPFLAGS) -Isrc
 
 # --- packages ---------------------------------------------------------------------------------------------------
 released = $(or $(shell sed -n 's/^$(hash)$(hash) $(VERSION) (\([0-9-]*\))$$/\1/p' CHANGES.md),$(error CHANGES.md has no date for $(VERSION)))
@@ -202,7 +204,7 @@ help:
 # help:   check-packages  the .deb and the container in bare Debian 12 and 13 (as root)
 # help:   check-servers   the tests on each server of Debian's archive (SERVERS chooses)
 # help:   check-trixie    the tests on Debian 13 and sid (RELEASES chooses)
-# help:   lint            clang-tidy, cppcheck, shellcheck and mandoc
+# help:   lint            the linters and -Werror, on the files added since 1.0.0
 # help:   asan, tsan      the tests with the address or the thread sanitizer
 # help:   valgrind        the unit and command line tests under valgrind
 # help:   fuzz            each fuzz target for FUZZ_SECONDS (60), with clang

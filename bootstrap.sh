@@ -15,7 +15,8 @@ server='redis-tools'
 node='nodejs'
 have npm || node="$node npm"
 quick="$server bats jq libcmocka-dev python3 python3-redis python3-portalocker mandoc procps strace"
-suite="$quick git openssl spin mount iproute2 nftables zsh fish bash-completion musl-tools dpkg-dev $node"
+lint='git libcmocka-dev clang clang-format clang-tidy cppcheck shellcheck lua-check flake8 mypy'
+suite="$quick $lint openssl spin mount iproute2 nftables zsh fish bash-completion musl-tools dpkg-dev $node"
 # For 32 bits: there is one on amd64 only.
 if [ "$(dpkg --print-architecture 2>/dev/null)" = amd64 ]; then suite="$suite gcc-multilib"; fi
 # For systemd-analyze. The package does not change the init system, but apt would remove elogind for it.
@@ -37,7 +38,7 @@ if asked suite || asked check-long || asked soak; then packages="$packages $suit
 if asked asan || asked tsan; then packages="$packages $suite libasan8 libubsan1 libtsan2"; fi
 if asked valgrind; then packages="$packages $suite valgrind libc6-dbg"; fi
 if asked fuzz; then packages="$packages clang"; fi
-if asked lint; then packages="$packages clang clang-tidy cppcheck shellcheck mandoc"; fi
+if asked lint; then packages="$packages $lint"; fi
 
 if ! have dpkg-query || ! have apt-get; then
 	if have make && have pkg-config && pkg-config --exists hiredis argtable2; then exec make "$@"; fi
@@ -47,6 +48,7 @@ if ! have dpkg-query || ! have apt-get; then
 	    apk add      build-base pkgconf hiredis-dev argtable2-dev openssl-dev openssl redis bats jq cmocka-dev python3 py3-redis py3-portalocker spin mandoc strace iproute2 nftables zsh fish bash-completion
 	    brew install make pkg-config hiredis argtable openssl@3 redis bats-core jq cmocka python3 spin mandoc zsh fish bash-completion
 	                 and, for the tests, what pip calls redis and portalocker
+	The full test suite also needs git, npm and the linters that CONTRIBUTING.md lists.
 	EOF
 	exit 1
 fi

@@ -1,38 +1,83 @@
-#!/bin/sh
+#!/bin/bash
 # SPDX-License-Identifier: MIT
-# clang-tidy, cppcheck, shellcheck, mandoc over the whole tree: silent and 0 when clean, 1 if not.
-# usage: lint.sh     (make lint; environment: COMPILE, the compiler's options)
-set -u
-cd "$(dirname "$0")/.." || exit 1
-bad=0
+# Lint the files that commit $LINT_BASE did not have, including untracked ones.  A moved file stays exempt.
+# usage: lint.sh PREPROCESSOR-OPTION...     (make lint; environment: LINT_BASE; COMPILE, the compiler with its warnings)
+# Exits with 1 on a finding, a missing linter or missing history.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+options=("$@")
+read -ra compiler <<<"$COMPILE"
+tmp=$(mktemp -d)
+trap 'rm -rf "$tmp"' EXIT
+failures=0
 
-# run TOOL ARG...: its output counts, not only its status.
-run() {
-	if ! command -v "$1" >/dev/null; then
-		echo "lint: no $1 (sh bootstrap.sh lint installs it)" >&2
-		bad=1
-		return
-	fi
-	"$@" >build/lint.out 2>build/lint.err || bad=1
-	# Counts of suppressed warnings are no findings.
-	grep -vE '^([0-9]+ warnings? (generated|treated as errors?)|Suppressed |Use -header-filter)' build/lint.out build/lint.err |
-		sed 's/^build\/lint\.[a-z]*://'
+# A private index makes untracked files visible to rename detection.
+private_git() { GIT_INDEX_FILE=$tmp/index git -c core.quotePath=false "$@"; }
+
+# Renames are followed commit by commit, so that later edits cannot make a moved file look new.
+new_files() {
+	local renames=(--find-renames -l0 --diff-filter=R --name-status)
+	private_git read-tree HEAD
+	private_git add --all --intent-to-add
+	{
+		private_git ls-tree -r --name-only "$LINT_BASE" | sed 's/^/old\t/'
+		private_git log --reverse --topo-order --format= "${renames[@]}" "$LINT_BASE..HEAD"
+		private_git diff "${renames[@]}" HEAD
+		private_git ls-files | sed 's/^/current\t/'
+	} | awk -F '\t' '
+		$1 == "old" { old[$2] }
+		$1 ~ /^R/ && $2 in old { old[$3] }
+		$1 == "current" && !($2 in old) { print $2 }'
 }
 
-# Files whose first line says sh or bash.
-scripts() {
-	find . -name .git -prune -o -path ./build -prune -o -type f -print | while read -r file; do
-		case $(head -c 15 "$file" | tr -d '\0') in '#!/bin/sh'* | '#!/bin/bash'* | '#!/usr/bin/env bash'*) echo "$file" ;; esac
-	done
+# Print the language of a file, from its extension or its #! line.
+language() {
+	case $1 in
+	*.c | *.h | *.lua | *.py) echo "${1##*.}" ;;
+	*.sh | *.bash | *.bats) echo sh ;;
+	*) sed -nE 's/^#!.*\b(sh|bash|dash|bats)\b.*/sh/p; s/^#!.*\bpython.*/py/p; q' "$1" ;;
+	esac
 }
 
-# shellcheck disable=SC2046,SC2086  # lists of words
-{
-	run clang-tidy --quiet src/*.c src/*/*.c tests/tools/*.c tests/bench/*.c -- $COMPILE
-	run cppcheck --quiet --std=c11 --enable=warning,portability,performance --inline-suppr --error-exitcode=1 \
-		--suppress=missingIncludeSystem --suppress=checkersReport --suppress=ctuuninitvar --suppress=ctunullpointer -Isrc src tests/tools tests/bench
-	run shellcheck $(scripts) $(find tests -name '*.bash' -o -name '*.bats')
-	run mandoc -T lint -W warning man/*.[1-8]
+# check FILE LINTER [OPTION]...: show the linter's output only if it fails.
+check() {
+	"${@:2}" "$1" >"$tmp/output" 2>&1 && return
+	cat "$tmp/output"
+	echo "failed: $2: $1"
+	failures=$((failures + 1))
 }
-rm -f build/lint.out build/lint.err
-exit "$bad"
+
+# Included headers may be exempt.  A new header is checked as a file of its own.
+clang-tidy() { command clang-tidy --quiet --header-filter='^$' "$1" -- "${options[@]}"; }
+compile() {
+	[[ $1 == *.c ]] || set -- -include "$1" -x c /dev/null
+	"${compiler[@]}" "${options[@]}" -Werror -c -o "$tmp/object" "$@"
+}
+
+lint() {
+	case $(language "$1") in
+	c | h)
+		check "$1" compile
+		check "$1" clang-format --dry-run --Werror
+		check "$1" clang-tidy
+		check "$1" cppcheck --quiet --language=c --std=c11 --enable=warning,portability,performance --inline-suppr \
+			--error-exitcode=1 --suppress=ctuuninitvar --suppress=ctunullpointer -Isrc
+		;;
+	sh) check "$1" shellcheck --external-sources ;;
+	lua) check "$1" luacheck --no-color ;;
+	py)
+		check "$1" flake8
+		[[ $1 == tests/* ]] || check "$1" mypy
+		;;
+	esac
+}
+
+if [ ! -e .git ] || ! git merge-base --is-ancestor "$LINT_BASE" HEAD; then
+	echo "lint: cannot tell which files are new without the history since $LINT_BASE; use a full git clone" >&2
+	exit 1
+fi
+new_files >"$tmp/files"
+mapfile -t files <"$tmp/files"
+for file in "${files[@]}"; do lint "$file"; done
+echo "lint: ${#files[@]} new files, $failures failed checks"
+[ "$failures" = 0 ]

@@ -11,8 +11,8 @@ trap 'rm -f "build/$name.files" "build/$name.tar"' EXIT
 
 # In a clone, a file that git does not know stays out.
 if ! { [ -e .git ] && git ls-files -z 2>/dev/null; }; then
-	find .ci .clang-format .clang-tidy .gitignore CHANGES.md CONTRIBUTING.md COPYING Makefile README.md bootstrap.sh \
-		completions contrib docs man src tests -name __pycache__ -prune -o ! -type d -print0
+	find .ci .clang-format .clang-tidy .flake8 .gitignore .luacheckrc .mypy.ini CHANGES.md CONTRIBUTING.md COPYING \
+		Makefile README.md bootstrap.sh completions contrib docs man src tests -name __pycache__ -prune -o ! -type d -print0
 fi >"build/$name.files"
 # In the format ustar, tar 1.34 and 1.35 write different headers.
 sort -z "build/$name.files" | tar -cf "build/$name.tar" --format=gnu --hard-dereference --transform="s|^|$name/|S" \

@@ -1,0 +1,3 @@
+-- The environment of a Redis script.
+std = "lua51"
+read_globals = { "redis", "cjson", "KEYS", "ARGV" }

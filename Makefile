@@ -90,6 +90,8 @@ ifeq ($(VARIANT:static=),)
 harden := -fstack-protector-strong $(probed) $(if $(filter -O0,$(CFLAGS)),,-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3)
 else ifeq ($(VARIANT),asan)
 harden := -fsanitize=address,undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer
+# With gcc's shared runtimes UBSan ignores log_path, and the keeper has no stderr.  clang links them statically anyway.
+harden += $(call accepts,-static-libasan -static-libubsan)
 else ifeq ($(VARIANT),tsan)
 harden := -fsanitize=thread -fno-omit-frame-pointer
 else ifeq ($(VARIANT),fuzz)
@@ -206,6 +208,7 @@ help:
 # help:   check-trixie    the tests on Debian 13 and sid (RELEASES chooses)
 # help:   lint            the linters and -Werror, on the files added since 1.0.0
 # help:   asan, tsan      the tests with the address or the thread sanitizer
+# help:                   (asan includes UBSan; CI runs asan T=--sanitizers)
 # help:   valgrind        the unit and command line tests under valgrind
 # help:   fuzz            each fuzz target for FUZZ_SECONDS (60), with clang
 # help:   mutants         put faults into the program, and see that tests catch them

@@ -13,6 +13,8 @@ $B/unit/%: tests/unit/%.c $B/libnetflock.a | $B/unit
 	$(compile) -Isrc -o $@ $< -pie $B/libnetflock.a $(LDFLAGS) $(pkg_libs) -lcmocka
 $B/targets/%: tests/fuzz/fuzz_%.c tests/fuzz/fuzz.c tests/fuzz/fuzz.h tests/fuzz/replay.c $B/libnetflock.a | $B/targets
 	$(compile) -Isrc -MF $@.d -o $@ $< tests/fuzz/fuzz.c $(driver) -pie $B/libnetflock.a $(LDFLAGS) $(pkg_libs)
+$B/faulty-netflock: tests/sanitizers/fault.c $B/obj/main.o $B/libnetflock.a
+	$(link) -Wl,--wrap=descriptors_null -o $@ $^ $(pkg_libs)
 build/tools/%: tests/tools/%.c | build/tools
 	$(CC) -std=c11 -D_GNU_SOURCE -O2 $(warnings) -o $@ $<
 build/tools/%.so: tests/tools/%.c | build/tools
@@ -30,10 +32,10 @@ build/lua build/tools $B/obj $B/unit $B/targets:
 
 # "programs" is what the quick tests need.  "suite" adds what needs more than the source tree.
 .PHONY: programs
-programs: $B/netflock $(units) $(fuzzers) $(tools)
+programs: $B/netflock $(units) $(fuzzers) $(tools) $(if $(filter asan,$(VARIANT)),$B/faulty-netflock)
 suite: programs build/node $(patsubst %,build/released/%/build/netflock,a1bdf3a 02ab648)
 selection := $(or $(T),$(if $(VARIANT),,--quick))
-check: $(if $(filter --quick,$(selection)),programs,suite)
+check: $(if $(filter --quick --sanitizers,$(selection)),programs,suite)
 	@NETFLOCK=$(CURDIR)/$B/netflock NETFLOCK_BUILD=$(CURDIR)/$B VARIANT=$(VARIANT) tests/run $(selection)
 # The long proofs in full.
 check-long:

@@ -26,6 +26,8 @@ QUICK = ("unit/", "fuzz/", "layers", "protocols/directed", "protocols/histories"
          "interop/python_doc", "cli/config", "cli/deaths", "cli/help", "cli/history", "cli/holding", "cli/names", "cli/once",
          "cli/readme", "cli/recipes", "cli/report", "cli/reset", "cli/shared", "cli/signals", "cli/status", "cli/transparency",
          "cli/troubleshooting")
+# The jobs of "make asan T=--sanitizers" begin with one of these.
+SANITIZED = ("unit/", "sanitizers/backends", "sanitizers/reports")
 TAG = "# bats test_tags=long"
 # A bats file with such a line is run once for each of these words, which it finds in that variable of the environment.
 FOR_EACH = re.compile(r"^# for each ([A-Z]+): (.*)$", re.MULTILINE)
@@ -87,7 +89,8 @@ def find_proofs(short, long):
 
 
 def find_bats(short, long):
-    for group in ("faults", "interop", "cli"):
+    asan_only = ["sanitizers"] if os.environ.get("VARIANT") == "asan" else []
+    for group in ("faults", "interop", "cli", *asan_only):
         for path in sorted(glob.glob(f"{ROOT}/tests/{group}/*.bats"), key=os.path.getsize, reverse=True):
             text = text_of(path)
             tagged = TAG in text

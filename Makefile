@@ -200,7 +200,7 @@ help:
 # help:   demo            show jobs that compete for a lock, on a private server
 # help:   clean           remove build/
 # help: Test (T='cli/help -v' chooses tests; see tests/run --help):
-# help:   check           the quick tests; T=--all runs all tests, as CI does
+# help:   check           the quick tests; T=--all runs all tests
 # help:   check-long      only the long proofs: model, histories, variants, chaos
 # help:   check-offline   for packagers: needs no server, no network and no root
 # help:   check-packages  the .deb and the container in bare Debian 12 and 13 (as root)

@@ -69,6 +69,8 @@ if [ -n "$missing" ]; then
 	$sudo env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $missing >/dev/null
 fi
 # Several targets, such as "clean all", must not run at the same time.
-[ $# -gt 1 ] || set -- -j "$(nproc)" "$@"
+goals=0
+for word; do case $word in *=*) ;; *) goals=$((goals + 1)) ;; esac; done
+[ "$goals" -gt 1 ] || set -- -j "$(nproc)" "$@"
 echo "bootstrap.sh: make -s $*" >&2
 exec make -s "$@"

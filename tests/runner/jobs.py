@@ -14,7 +14,7 @@ EXPECTED = ("protocols/directed", "protocols/histories", "protocols/variants", "
 SHORT = {
     "model": ["lose-lock", "limits-late", "lease-prompt", "NOHOLD", "LIMITS_OWN", "LEASE_FRONT"],
     "protocols/variants": ["renew does not look at the attempt", "a restore although somebody", "nobody holds back", "a reset frees a held lock at once"],
-    "protocols/histories": ["100", "1"],
+    "protocols/histories": ["100", "1", "2"],  # seed 2: the full run has seeds 0 and 1
     "protocols/agree": ["250"],
     "faults/chaos": ["--seconds", "11"],
     "builds": None,

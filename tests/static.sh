@@ -29,9 +29,7 @@ if [ "${1:-}" != inside ]; then
 	trap 'rm -rf "$tmp"' EXIT
 	# Other tests run beside it, and measure time.  "last": a later "make install" must not take this build.
 	if ! nice -n 19 make static last=/dev/null >"$tmp/log" 2>&1; then
-		# The only reason that is not ours: a server without sources.
-		echo "## static: not built, so not tested: $(grep -a '^E: ' "$tmp/log" | tail -n 1)"
-		check "a source that cannot be had is named" grep -q '^static.sh: .*: no source to be had$' "$tmp/log"
+		check "make static succeeds" false
 		sed 's/^/# /' "$tmp/log" | tail -n 20
 		echo "1..$number"
 		exit

@@ -25,9 +25,9 @@ SHORT = {
 QUICK = ("unit/", "fuzz/", "layers", "protocols/directed", "protocols/histories", "protocols/page", "faults/chaos", "faults/matrix",
          "interop/python_doc", "cli/config", "cli/deaths", "cli/help", "cli/history", "cli/holding", "cli/names", "cli/once",
          "cli/readme", "cli/recipes", "cli/report", "cli/reset", "cli/shared", "cli/signals", "cli/status", "cli/transparency",
-         "cli/troubleshooting")
+         "cli/troubleshooting", "cli/advice", "cli/migrate")
 # The jobs of "make asan T=--sanitizers" begin with one of these.
-SANITIZED = ("unit/", "sanitizers/backends", "sanitizers/reports")
+SANITIZED = ("unit/", "sanitizers/backends", "sanitizers/reports", "cli/migrate")
 TAG = "# bats test_tags=long"
 # A bats file with such a line is run once for each of these words, which it finds in that variable of the environment.
 FOR_EACH = re.compile(r"^# for each ([A-Z]+): (.*)$", re.MULTILINE)

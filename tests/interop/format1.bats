@@ -167,6 +167,44 @@ connected() { netflock status --json "$lock" | jq -e '.[0].holders | all(.connec
 	current=$NETFLOCK
 	old try "$lock" -- "$current" "$lock" -- true
 	assert_status 64
+	old netflock acquire -t 1h --shared "$lock"
+	old try --shared "$lock" -- "$current" -w 5 "$lock" -- true
+	assert_status 64
+}
+
+@test "a run that --once-per skips does not replace a holder of 0.1" {
+	old netflock --once-per 1d "$lock" -- true
+	old netflock --once-per 1d other -- true
+	old hold "$lock"
+	for names in "$lock" "--with $lock other"; do
+		try --replace --once-per 1d $names -- true
+		assert_status 75
+		assert_stderr_matches skipped
+	done
+	release_holder
+	assert_status 0
+}
+
+@test "a waiter of 0.1 keeps its turn on a free lock while it waits for another" {
+	old hold other
+	old take_turn old --with other
+	first=$PID
+	wait_for_waiters 1
+	take_turn new
+	wait_for_waiters 2
+	release_holder
+	assert_exits 0 "$first" "$PID"
+	assert_turns old new
+}
+
+@test "reset names only what it frees when one lock of a --min-hold is migrated" {
+	old netflock --min-hold 1h --with b --with c a -- true
+	try -n a -- true
+	assert_equal "$(netflock status --json a b | jq -c 'map(.holders[0].names)')" '[["a"],["b","c"]]'
+	netflock reset a
+	assert_equal "$(state a) $(old state b) $(old state c)" "free cooling cooling"
+	netflock reset b
+	netflock -n --with b --with c a -- true
 }
 
 @test "reset and --replace stop a holder of 0.1" {

@@ -78,6 +78,11 @@ local function read_lock(key)
   return lock
 end
 
+-- A lock that a record names: it may be migrated, or forbidden to this user.
+local function related_lock(key)
+  return redis.pcall('TYPE', key).ok == 'hash' and read_lock(key)
+end
+
 local function find_holder(lock, field, value)
   for _, holder in ipairs(lock.holders) do
     if holder[field] == value then return holder end
@@ -137,6 +142,11 @@ local function run_record(run, kept)
   return record({state = 'e', fence = run.fence, ends = run.ended, kept = kept,
     tail = tail(run) .. 'r' .. decimal(run.status) .. ' ' .. decimal(run.ran)
       .. ' ' .. decimal(run.waited) .. '\0'})
+end
+
+-- The value of KEY:done.
+local function success_record(run, kept)
+  return decimal(run.since) .. ' ' .. run_record(run, kept)
 end
 
 local function lock_record(lock, shared)
@@ -213,7 +223,36 @@ local function enqueue(key, order, request)
   return redis.call('ZRANK', key .. ':queue', id) + 1
 end
 
+-- Write a changed holder back to each of its locks.  The keeper of a lease that
+-- was RELEASED learns that from `freed` if it misses the message.
+local function update(holder, released)
+  for _, key in ipairs(holder.names) do
+    local lock = related_lock(key)
+    if lock and find_holder(lock, 'id', holder.id) then
+      lock.last_end = math.max(lock.last_end, number(holder.ends))
+      -- First, since a full server allows it (rules.md: a full server).
+      redis.call('PEXPIRE', key, decimal(key_ttl(lock)))
+      redis.call('HSET', key, 'h:' .. holder.token, cjson.encode(holder))
+      if released then
+        local freed = holder.id .. ' ' .. (lock.freed or '')
+        redis.call('HSET', key, 'freed', string.sub(freed, 1, 1024))
+      end
+      wake(head(key))
+    end
+  end
+end
+
 -- Migration
+
+-- Locks are migrated one at a time, and neither format can reset the other.  A
+-- --min-hold on several locks therefore becomes a separate one for KEY.
+local function detach(holder, key)
+  for i = #holder.names, 1, -1 do
+    if holder.names[i] == key then table.remove(holder.names, i) end
+  end
+  update(holder)
+  holder.names = {key}
+end
 
 -- Store the holders that --min-hold keeps; returns the record for the lock.
 local function convert_holders(lock, ttl)
@@ -222,6 +261,7 @@ local function convert_holders(lock, ttl)
   redis.call('DEL', holders, leases)
   for _, holder in ipairs(lock.holders) do
     local limit = decimal(holder.limit)
+    detach(holder, lock.key)
     if limit == '1' then return holder_record(holder) end
     counts[limit] = (counts[limit] or 0) + 1
     redis.call('HSET', holders, holder.id, holder_record(holder))
@@ -245,7 +285,7 @@ local function convert(lock)
   if #runs > 0 then redis.call('LTRIM', key .. ':history', 0, -1) end
   local text = convert_holders(lock, ttl)
   if done then
-    local success = decimal(done.since) .. ' ' .. run_record(done, now + ttl)
+    local success = success_record(done, now + ttl)
     redis.call('SET', key .. ':done', success, 'PX', ttl)
   end
   for _, waiter in ipairs(waiters(key, -1)) do
@@ -273,32 +313,16 @@ local function in_use(lock)
   end
   if running[1] then return holder_record(running[1]), #running - 1 end
   if number(lock.hold) > now then return lock_record(lock), 0 end
-  if first and not first.record
-      and now < math.max(lock.last_end, number(lock.hold)) + GRACE_MS then
-    return lock.holders[1] and holder_record(lock.holders[1]) or '', 0
+  -- A format 1 waiter keeps its turn until all its locks have been free a while.
+  for _, key in ipairs(first and not first.record and first.names or {}) do
+    local other = related_lock(key) or {last_end = 0}
+    if now < math.max(other.last_end, number(other.hold)) + GRACE_MS then
+      return lock.holders[1] and holder_record(lock.holders[1]) or '', 0
+    end
   end
 end
 
 -- Operations: arguments and replies are those of the scripts with these names.
-
--- Write a changed holder back to each of its locks.  The keeper of a lease that
--- was RELEASED learns that from `freed` if it misses the message.
-local function update(holder, released)
-  for _, key in ipairs(holder.names) do
-    local lock = redis.pcall('TYPE', key).ok == 'hash' and read_lock(key)
-    if lock and find_holder(lock, 'id', holder.id) then
-      lock.last_end = math.max(lock.last_end, number(holder.ends))
-      -- First, since a full server allows it (rules.md: a full server).
-      redis.call('PEXPIRE', key, decimal(key_ttl(lock)))
-      redis.call('HSET', key, 'h:' .. holder.token, cjson.encode(holder))
-      if released then
-        local freed = holder.id .. ' ' .. (lock.freed or '')
-        redis.call('HSET', key, 'freed', string.sub(freed, 1, 1024))
-      end
-      wake(head(key))
-    end
-  end
-end
 
 -- Returns how many were cancelled, and how many of format 1 cannot be.
 local function cancel_waiters(key, by)
@@ -317,11 +341,40 @@ local function cancel_waiters(key, by)
   return cancelled, remaining
 end
 
+-- The reply if --once-per skips the run.  Only the first lock counts, and it may
+-- have been migrated already.
+local function already_succeeded(lock, once, wanted)
+  if not tonumber(once) then return nil end
+  local run = lock.index == 1 and decode(lock.done)
+  local text = run and success_record(run)
+    or redis.call('GET', KEYS[1] .. ':done') or ''
+  local since = tonumber(string.match(text, '^(%d+) 2 '))
+  if not since then return nil end
+  local apart = now - number(wanted) - since
+  return (since > now and -apart or apart) < number(once) and {'done', text, now}
+end
+
+-- The reply if an ancestor process holds the lock, so waiting would deadlock.
+local function nested(lock, chain)
+  for token in string.gmatch(chain or '', '[^,]+') do
+    local holder = find_holder(lock, 'token', token)
+    if holder and holder.state ~= 'cooling' then
+      return {'nested', lock.index, holder_record(holder)}
+    end
+  end
+end
+
 local operations = {}
 
-function operations.acquire(lock, request, order, knew)
+function operations.acquire(lock, ...)
+  local request, order, knew, chain, once, wanted = ...
   local holder, others = in_use(lock)
   if not holder then return convert(lock) end
+  local refusal = already_succeeded(lock, once, wanted) or nested(lock, chain)
+  if refusal then
+    operations.release(lock, request, '0')
+    return refusal
+  end
   if not tonumber(order) then
     local ahead = redis.call('ZCARD', lock.key .. ':queue')
     return {'busy', ahead, '', lock.index, holder, others, now}

@@ -98,9 +98,9 @@ class Metronome:
             for line in lines:
                 self.late.append(tuple(float(word) for word in line.split()))
 
-    def absences(self):
-        """When the machine was away for as long as a reply may take: [(begin, end)]"""
-        return [(at - late, at) for at, late in self.late if late >= IO_MS / 4e3]
+    def stalls(self, least_ms=0):
+        """The stalls that lasted at least LEAST_MS: [(begin, end)]"""
+        return [(at - late, at) for at, late in self.late if late >= least_ms / 1e3]
 
     def worst(self, begin, end):
         """How late a wake-up was that was due or came between these."""
@@ -588,7 +588,8 @@ def judge(scene, forgets, metronome, tap):
     amnesia = scene.amnesia if forgets else checker.Amnesia()
     if forgets:
         amnesia.epoch = time.time() - boottime()
-        amnesia.outages += metronome.absences()
+        amnesia.stalls = metronome.stalls(IO_MS / 4)
+        amnesia.outages += metronome.stalls(IO_MS)  # long enough to make a request time out
     pairs = checker.overlaps(runs)
     counted = [p for p in pairs if (over := checker.excess(p, amnesia)) > 0 and not excused(metronome, over, p[2])]
     ran = [r for r in runs if r.ran]

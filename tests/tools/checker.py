@@ -86,6 +86,7 @@ class Amnesia:
     kill: float = 0.0
     lease: float = 0.0
     epoch: float = 0.0  # the real time at which CLOCK_BOOTTIME was 0: a fence is the server's real time
+    stalls: list = dataclasses.field(default_factory=list)  # of the machine: (begin, end)
 
     def granted(self, run):
         return run.fence / 1e6 - self.epoch if self.epoch else run.first
@@ -93,12 +94,16 @@ class Amnesia:
     def answered(self, since, then=0.0):
         """
         By when a holder has had an answer that is newer than SINCE, and THEN seconds more: a renewal interval and an I/O timeout
-        later.  A server that is away in the meantime cannot answer: so long after it is back.
+        later.  A server that is away in the meantime cannot answer: so long after it is back.  A stall adds its own length.
         """
         end = since + self.renew + self.io + then
-        for begin, back in sorted(self.outages):
+        counted = since  # two processors may report the same stall
+        for begin, back in sorted(self.outages + self.stalls):
             if begin < end and back > since:
-                end = max(end, back + self.renew + self.io + then)
+                end += max(0.0, back - max(begin, counted))
+                counted = max(counted, back)
+                if (begin, back) in self.outages:
+                    end = max(end, back + self.renew + self.io + then)
         return end
 
     def again(self, later):
@@ -143,6 +148,7 @@ def story(overlap, amnesia):
     _, earlier, later = overlap
     events = [(instant, "the server has forgotten") for instant in amnesia.forgot.get(later.lock, [])]
     events += [(begin, f"no answers for {(back - begin) * 1e3:.0f} ms") for begin, back in amnesia.outages]
+    events += [(begin, f"a stall of {(back - begin) * 1e3:.0f} ms") for begin, back in amnesia.stalls]
     for run in earlier, later:
         own = [(run.first, "runs"), (run.last, "runs no more"), (run.ended, f"status {run.status} ({run.said})"), *run.faults]
         events += [(instant, f"{run.name} {what}") for instant, what in own]
@@ -264,8 +270,8 @@ def self_test():
     long = [sample("a", 1, 0.0, 0.1, 1.9, 5), sample("a", 2, 0.9, 1.0, 2.3, 6)]
     lost = [pair[0], dataclasses.replace(pair[1], status=76)]
 
-    def amnesia(*forgot, outages=()):
-        return Amnesia({"a": [1.0 - 0.01, *forgot]}, {}, list(outages), 0.4, 0.1, 0.15, 1.2)
+    def amnesia(*forgot, outages=(), stalls=()):
+        return Amnesia({"a": [1.0 - 0.01, *forgot]}, {}, list(outages), 0.4, 0.1, 0.15, 1.2, stalls=list(stalls))
 
     # The second one was granted the lock when the first one had not begun yet.
     behind = [sample("a", 1, 0.0, 1.5, 1.7, 1_200_000), sample("a", 2, 0.9, 1.4, 1.6, 1_300_000)]
@@ -283,6 +289,8 @@ def self_test():
         "but not if that came later": bool(too_long(long, 1.7)),
         "allows one that lasts longer since the server was away": not too_long(long, outages=[(1.2, 1.4)]),
         "but not if that was before": bool(too_long(long, outages=[(0.5, 0.9)])),
+        "allows one that stalls cover": not too_long(long, stalls=[(1.1, 1.19), (1.3, 1.39), (1.7, 1.79)]),
+        "but not one that is longer than they were": bool(too_long(long, stalls=[(1.5, 1.59)] * 3)),
         "allows a command to begin late if its lock was taken away meanwhile": rising(1.1, 1.25) and rising(1.1, 1.6),
         "but not if that was before, or after": not rising(1.0, 1.1) and not rising(1.55, 1.6),
         "finds a success after forgetting": bool(silent_successes(pair, amnesia())),

@@ -25,7 +25,8 @@ Known, and no findings: who kills all of our processes at once leaves what the c
 the grant and the fork of the keeper leaves the lock idle until its lease ends.  Who is stopped with nobody left to continue it
 stays so: it is continued when the lock has passed on, and must end well then.
 
-What is found counts if it is seen again with hardly anything beside it: a busy machine kills late.  A line that begins with "##" is shown by tests/run.
+Every case runs once, and one finding fails the sweep.  An overlap is excused only if a stall that was measured during the same case
+covers both the overlap and the slack before the end of the lease.  A line that begins with "##" is shown by tests/run.
 """
 
 import argparse
@@ -60,11 +61,8 @@ STALL = 1300
 WORK = 1700  # longer than a lease after the first renewals
 STOPPED = 3000  # until we continue whom we have stopped: the lock must have passed on
 LIMIT = 12000  # for a run and its competitor
-LATE = 5  # a machine that is twice as slow as an idle one may kill that much too late; three times: twice that
 # Who gets no token lives for a while, and is not to be hurt.
 SCRIPT = 'read -r word && "$0" "$1" "$2"; exit 0'
-FEW = 4  # so many at a time disturb nobody
-AGAIN = 4  # what is suspected is tried so often: the Nth call is not always the same one
 ALIVE = 42  # the competitor's status if the first one's tree lives
 ROLES = {"run": "front,keeper", "waiting": "front,keeper", "reset": "front,keeper",
          "acquire": "acquire,front,keeper", "revoke": "acquire,front,keeper"}
@@ -104,11 +102,12 @@ class Run:
     count = 0
     guard = threading.Lock()
 
-    def __init__(self, case, directory):
+    def __init__(self, case, directory, metronome):
         with Run.guard:
             Run.count += 1
             self.lock = f"l{Run.count}"
-        self.case = case
+        self.case, self.metronome = case, metronome
+        self.began = self.ended = chaos.boottime()
         self.files = {kind: os.path.join(directory, f"{self.lock}.{kind}") for kind in ("out", "err", "token", "lock", "rival")}
         self.processes, self.calls, self.timers = [], [], []
         self.competitor = self.script = self.status = self.struck = None
@@ -194,6 +193,8 @@ class Run:
 
     def proceed(self):
         """A script that is stopped while it asks for its token keeps the lock; nobody else does."""
+        with contextlib.suppress(subprocess.TimeoutExpired):  # time that was lost to stalls does not count
+            self.competitor.wait(sum(end - begin for begin, end in self.metronome.stalls() if end > self.began))
         if self.competitor.poll() is None and self.case.role != "acquire":
             self.hung = "the lock does not pass on while it is stopped"
         with contextlib.suppress(ProcessLookupError):
@@ -224,23 +225,27 @@ class Run:
         self.said, self.did = self.read("err"), self.read("out").split()
         late = re.match(r"late (\d+)", self.read("rival") if self.competitor else "")
         self.late = int(late[1]) if late else 0
-        self.alive = self.competitor and (self.competitor.returncode == ALIVE or self.late > (pace.factor() - 1) * LATE)
+        self.alive = self.competitor and self.competitor.returncode == ALIVE
+        self.ended = chaos.boottime()
         for path in self.files.values():
             if os.path.exists(path):
                 os.unlink(path)
 
     # --------------------------------------------------------------------------------------------------- the verdict
 
+    def stall_ms(self):
+        return self.metronome.worst(self.began, self.ended) * 1e3
+
     def findings(self):
         """[(kind, what was seen)]"""
         began, whole = "began" in self.did, "whole" in self.did
-        if self.alive or "overlap" in self.did:
+        if self.alive or "overlap" in self.did or (self.late and self.stall_ms() < chaos.SLACK_MS + self.late):
             yield "survivor", "something of it lives while the next one has the lock"
+        if self.status == 0 and not (self.token if self.script else whole):
+            yield "silent zero", "no token" if self.script else "the command was killed" if began else "nothing ran"
         if self.hung:
             yield "hang", self.hung
             return
-        if self.status == 0 and not (self.token if self.script else whole):
-            yield "silent zero", "no token" if self.script else "the command was killed" if began else "nothing ran"
         if self.status in (124, 76) and not began and not self.script and "lock lost" not in self.said:
             yield "wrong word", "nothing ran"
         # What was printed is the script's, whether it has come to read it or not.
@@ -259,6 +264,7 @@ class Run:
     def describe(self, kind, what):
         said = self.said.strip().replace("\n", " / ")
         did = " ".join(self.did) or "not begun"
+        what += f"; overlap {self.late} ms, longest stall {self.stall_ms():.0f} ms"
         return f"{self.case} ({self.call()}): {kind}: {what}; status {self.status}, {did}, '{said}'; --only '{self.case}'"
 
 
@@ -275,14 +281,14 @@ def lines(descriptor, until):
 
 
 class Sweep:
-    def __init__(self, options, directory):
-        self.options, self.directory = options, directory
+    def __init__(self, options, directory, metronome):
+        self.options, self.directory, self.metronome = options, directory, metronome
         self.runs = self.missed = self.late = 0
         self.findings = {}  # {(kind, case): what was seen}
 
     def cases(self, scenario):
         """By the calls of a run in which nothing goes wrong, from main() on."""
-        calls = Run(Case(scenario, "", 0, ""), self.directory).play().calls
+        calls = self.play(Case(scenario, "", 0, "")).calls
         calls = [(role, number, call_names().get(call, "")) for role, number, call in calls]
         names = [name for _, _, name in calls]
         # The last that the loader does is to give back what it knows of libraries.
@@ -309,28 +315,21 @@ class Sweep:
         random.Random(self.options.seed).shuffle(found)
         return found if self.options.all else found[:self.options.sample]
 
-    def play(self, cases, jobs):
-        """Those that did not go well: [(run, [(kind, what was seen)])]"""
-        with concurrent.futures.ThreadPoolExecutor(jobs) as pool:
-            for run in pool.map(lambda case: Run(case, self.directory).play(), cases):
-                self.runs += 1
-                self.missed += run.struck is None
-                self.late = max(self.late, run.late)
-                found = list(run.findings())
-                if found:
-                    yield run, found
+    def play(self, case):
+        run = Run(case, self.directory, self.metronome).play()
+        for kind, what in run.findings():
+            self.findings[kind, case] = run.describe(kind, what)
+            print("# found: " + self.findings[kind, case], flush=True)
+        return run
 
     def go(self):
         cases = self.chosen()
         print(f"# {len(cases)} cases", flush=True)
-        suspects = []
-        for run, found in self.play(cases, self.options.jobs):
-            suspects.append(run.case)
-            for kind, what in found:
-                print("# suspected: " + run.describe(kind, what), flush=True)
-        for run, found in self.play(suspects * AGAIN, FEW):
-            for kind, what in found:
-                self.findings.setdefault((kind, run.case), run.describe(kind, what))
+        with concurrent.futures.ThreadPoolExecutor(self.options.jobs) as pool:
+            for run in pool.map(self.play, cases):
+                self.runs += 1
+                self.missed += run.struck is None
+                self.late = max(self.late, run.late)
 
     def report(self):
         counts = []
@@ -372,16 +371,18 @@ def main():
         if variable not in ("NETFLOCK_JOB",):
             del os.environ[variable]
     print(f"# seed {options.seed}", flush=True)
+    metronome = chaos.Metronome()
     with tempfile.TemporaryDirectory(prefix="sweep") as directory:
         if not pace.FILE:
             keep_pace(directory)
         server = chaos.Server(directory)
         os.environ.update(NETFLOCK_URL="unix://" + server.socket, NETFLOCK_CONFIG="/dev/null")
-        sweep = Sweep(options, directory)
+        sweep = Sweep(options, directory, metronome)
         try:
             sweep.go()
         finally:
             server.stop()
+            metronome.stop()
     sweep.report()
     return 1 if sweep.findings else 0
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 """How slow this machine is just now, next to the idle one on which every bound holds as it stands.
 
-    pace = Pace(file, scale)     measures; pace.factor is 1 there, more elsewhere, times SCALE (a sanitizer's)
+    pace = Pace(file, scale)     measures; pace.factor is 1 there, up to CAP elsewhere, times SCALE (a sanitizer's)
     pace.look()                  call it often: it measures again every few seconds
 
 FILE holds the greatest factor of the last WINDOW seconds, so that a test that asks for a bound after the fact gets one for what the
@@ -9,6 +9,9 @@ machine has needed meanwhile; and what it is made of: how much longer work takes
 and since the beginning: what must live through the next time needs room for that.
 Others' load counts, and so does what the suite itself does to the machine: that is allowed for.
 A job in Python asks factor(); one in bash "stretch" or "lasting" (tests/cli/common.bash).
+
+The factor is for time bounds, and never excuses an overlap.  FILE.stalls gets a line for each stall: the ms by which it exceeded
+a usual late wake-up.
 """
 
 import contextlib
@@ -21,6 +24,7 @@ import time
 # to be woken for a round trip: bounds leave room for that much.
 IDLE = {"fork and exec": 0.6, "assertion": 0.4, "round trip": 0.5, "late wake-up": 8.0}
 OWN_LOAD = 2.0  # so much longer everything takes while the suite runs, on the idle machine, too
+CAP = 16.0  # the greatest factor before SCALE: what a stall of about 300 ms yields
 WINDOW = 15.0
 PERIOD = 2.0
 FILE, FIRST = os.environ.get("NETFLOCK_TIME_FACTOR_FILE"), float(os.environ.get("NETFLOCK_TIME_FACTOR", "1"))
@@ -101,9 +105,9 @@ class Pace:
         now = time.monotonic()
         # What is hardly more than 1 is the measuring.
         self.seen = [one for one in self.seen if now - one[0] < WINDOW] + [
-            (now, slow if slow > 1.3 else 1.0, late if lateness(late) > 1.3 else 0)]
+            (now, min(slow, CAP) if slow > 1.3 else 1.0, late if lateness(late) > 1.3 else 0)]
         slow, late = (max(one[i] for one in self.seen) for i in (1, 2))
-        self.factor = max(slow, lateness(late)) * self.scale
+        self.factor = max(slow, min(lateness(late), CAP)) * self.scale
         self.worst, self.stall = max(self.worst, self.factor / self.scale), max(self.stall, late)
         with open(self.file + ".new", "w", encoding="ascii") as f:
             f.write(f"{self.factor:.2f} {slow * self.scale:.2f} {late:.0f} {self.stall:.0f}\n")
@@ -114,6 +118,9 @@ class Pace:
         with contextlib.suppress(OSError):  # until the file's directory is gone
             while True:
                 late = timed(lambda: time.sleep(0.02)) - 20
+                if lateness(late) > 1:
+                    with open(self.file + ".stalls", "a", encoding="ascii") as f:
+                        print(round(late - IDLE["late wake-up"]), file=f)
                 if lateness(late) > 1.3 and late > self.seen[-1][2]:
                     self.add(1.0, late)
 

@@ -15,6 +15,7 @@
 #   terms TTL [KILL_AFTER [IO_TIMEOUT]]   $TERMS, options for a short lease; when what is due under it
 #   server_stop _cont _kill _restart [OPTION]... ; server_start [OPTION]... (in setup_file); server_tcp; server_set NAME VALUE...
 #   assert_status, assert_output, assert_stderr, ... : below
+#   assert_took MS MIN MAX    a time bound, the only failure that may be retried; for safety bounds: assert_between, stall_ms
 #   assert_said MESSAGE [WORD=VALUE]...    stderr has this line of tests/messages.txt; assert_said_only: and no other;
 #                             assert_answered: stdout has it (without the "netflock: " of a message);
 #                             holder_said, assert_holder_said, file_said FILE, assert_said_in FILE: of others
@@ -60,7 +61,7 @@ common_teardown_file() {
 }
 
 common_setup() {
-	STOOD=$(longest_stall)
+	EARLIER_STALLS=$(stall_log | wc -l) MISSED_BOUNDS=$BATS_FILE_TMPDIR/missed.$BASHPID
 	# bats notes the line of each command, which takes longer than the command: for those of the test it may, not for ours.
 	set +T
 	declare -ft "$BATS_TEST_NAME"
@@ -73,14 +74,7 @@ common_setup() {
 common_teardown() {
 	local left bad=0
 	server_cont 2>/dev/null
-	if [ -z "${BATS_TEST_COMPLETED:-}" ]; then
-		PATIENCE=1 # it has failed already
-		# The machine stood still for longer than ever before: no lease had room for that.  Those of another try have.
-		if [ "$(longest_stall)" -ge $((STOOD + 300)) ]; then
-			BATS_TEST_RETRIES=1
-			echo "## $BATS_TEST_DESCRIPTION: the machine stood still for $(longest_stall) ms meanwhile" >&3
-		fi
-	fi
+	[ -n "${BATS_TEST_COMPLETED:-}" ] || PATIENCE=1 # it has failed already
 	if ! wait_until no_process_left; then
 		left=$(processes_left)
 		echo "processes left behind by this test:" >&2
@@ -98,6 +92,16 @@ common_teardown() {
 		bad=1
 	fi
 	no_report_left || bad=1
+	if [ -e "$MISSED_BOUNDS" ]; then
+		cat "$MISSED_BOUNDS" >&2
+		# Retry once if nothing else went wrong, and a stall was longer than "stretch" makes up for.
+		if [ $bad = 0 ] && [ -n "${BATS_TEST_COMPLETED:-}" ] && [ "$(stall_ms)" -ge 300 ]; then
+			BATS_TEST_RETRIES=1
+			echo "## $BATS_TEST_DESCRIPTION: missed a time bound after a stall of $(stall_ms) ms" >&3
+		fi
+		rm "$MISSED_BOUNDS"
+		bad=1
+	fi
 	return $bad
 }
 
@@ -400,7 +404,14 @@ longest_stall() {
 # The runner's limit for a test is from when the job began; bats' clock starts when this file has been read.
 [ -z "${BATS_TEST_TIMEOUT:-}" ] || [ "$BATS_TEST_TIMEOUT" -ge "$(stretch 120)" ] || BATS_TEST_TIMEOUT=$(stretch 120)
 # How much later than on an idle machine somebody may be woken up: 0 there.
-lag() { echo $(($(stretch 20) - 20)); }
+# Unless there was a stall, it stays within the 50 ms between $KILL_AT and the end of the lease.
+lag() {
+	local ms=$(($(stretch 20) - 20)) limit=$((40 + $(stall_ms)))
+	echo $((ms < limit ? ms : limit))
+}
+# The longest stall that the runner has measured during this test.  Nothing else may extend a bound on an overlap.
+stall_ms() { stall_log | awk -v earlier="$EARLIER_STALLS" 'NR > earlier && $1 > ms { ms = $1 } END { print ms + 0 }'; }
+stall_log() { cat "${NETFLOCK_TIME_FACTOR_FILE:-/dev/null}.stalls" 2>/dev/null || :; }
 # Options for a lease of TTL ms, and in ms from its renewal on: the next one ($RENEWAL), TERM, KILL, the end.  They have room for
 # a machine that is four times slower, and for one that stands still for as long as it has already; where that is not enough they are
 # longer.  (src/base/deadline.h has the formulas.)
@@ -491,6 +502,15 @@ assert_silent() {
 # MIN <= VALUE <= MAX
 assert_between() {
 	[ "$1" -ge "$2" ] && [ "$1" -le "$3" ] || fail "${4:-value}: $1, expected: $2 to $3"
+}
+# As assert_between, for a duration that safety does not depend on.  If it is too long, the test fails only in common_teardown:
+# its remaining checks still run, so that a retry cannot hide what they would find.
+assert_took() {
+	if [ "$1" -gt "$3" ]; then
+		echo "line $(caller): ${4:-ms}: $1, expected: $2 to $3" >>"$MISSED_BOUNDS"
+	else
+		assert_between "$@"
+	fi
 }
 # What the server keeps of a lock, as words (docs/protocol.md): lock_text [NAME]; ... | lock_word N
 lock_text() { $R GET "netflock:{${1:-$lock}}" | tr '\0' '\n' | tr -d '\r'; }

@@ -141,7 +141,7 @@ TIMES='500ms 2s 10s 30s 5m 1h'
 		complete_in "$shell" 'netflock status n'
 		assert_output ''
 		# Besides, the shell's own start and end.
-		assert_between $(($(now) - began)) 300 "$(stretch 4000)" "$shell: ms"
+		assert_took $(($(now) - began)) 300 "$(stretch 4000)" "$shell: ms"
 		grep -qi 'netflock:' "$DOT/terminal" && fail "$shell: $(cat -v "$DOT/terminal")"
 	done
 	server_cont
@@ -160,7 +160,7 @@ TIMES='500ms 2s 10s 30s 5m 1h'
 	server_stop
 	began=$(now)
 	run timeout 0.3 "$NETFLOCK" status --names --connect-timeout 300ms 3>&- 4>&-
-	assert_between $(($(now) - began)) 250 "$(stretch 400)" ms
+	assert_took $(($(now) - began)) 250 "$(stretch 400)" ms
 	server_cont
 	for file in netflock.bash _netflock netflock.fish; do
 		grep -q 'timeout 0\.3 .* status --names' "$HERE/completions/$file" || fail "$file"

@@ -38,7 +38,7 @@ below_gone_within() {
 	kill -KILL "$FRONT"
 	finish "$PID"
 	assert_status 0
-	assert_between $(($(cat "$OUT") - BEGIN)) 0 "$(stretch 200)"
+	assert_took $(($(cat "$OUT") - BEGIN)) 0 "$(stretch 200)"
 	below_gone_within 1000
 	finish "$FRONT"
 	assert_status 137
@@ -61,7 +61,7 @@ below_gone_within() {
 	BEGIN=$(now)
 	kill -KILL "$KEEPER"
 	finish "$PID"
-	assert_between $(($(cat "$OUT") - BEGIN)) 0 "$(stretch 200)"
+	assert_took $(($(cat "$OUT") - BEGIN)) 0 "$(stretch 200)"
 	finish "$FRONT"
 	assert_status 70
 	below_gone_within 1000
@@ -206,7 +206,7 @@ crowd() {
 	finish
 	server_cont
 	assert_status 76
-	assert_between $((LEASE_END - dead / 1000000)) $((-$(lag))) "$TTL" "ms from the last one's death to the lease's end"
+	assert_between $((LEASE_END - dead / 1000000)) $((-$(stall_ms))) "$TTL" "ms from the last one's death to the lease's end"
 }
 
 @test "a command that takes too long to find for its lease: when renewals fail the ttl that would do is named" {

@@ -107,14 +107,14 @@ without_url() { env -u NETFLOCK_URL "$NETFLOCK" "$@" "$lock" / 3>&- 4>&-; }
 	local began
 	began=$(now)
 	fails 69 unreachable server~"'no-such-host\.invalid.*" -- --connect-timeout 500ms -u redis://no-such-host.invalid "$lock"
-	assert_between $(($(now) - began)) 0 $((500 + $(stretch 500))) ms
+	assert_took $(($(now) - began)) 0 $((500 + $(stretch 500))) ms
 }
 
 @test "--connect-timeout is the total, retries included" {
 	local began
 	began=$(now)
 	fails 69 unreachable -- --connect-timeout 700ms -u unix:///nonexistent/s "$lock"
-	assert_between $(($(now) - began)) 600 $((700 + $(stretch 200))) ms
+	assert_took $(($(now) - began)) 600 $((700 + $(stretch 200))) ms
 }
 
 @test "a server that accepts and never answers: within the connect timeout" {
@@ -122,7 +122,7 @@ without_url() { env -u NETFLOCK_URL "$NETFLOCK" "$@" "$lock" / 3>&- 4>&-; }
 	server_stop
 	began=$(now)
 	fails 69 lock-not-run trouble=@no-reply time=400ms -- --connect-timeout 400ms "$lock"
-	assert_between $(($(now) - began)) 400 $((400 + $(stretch 200))) ms
+	assert_took $(($(now) - began)) 400 $((400 + $(stretch 200))) ms
 	server_cont
 	wait_until lock_is_free
 }
@@ -400,7 +400,7 @@ second_busy() { [[ $($RS PING 2>&1) == *BUSY* ]]; }
 	assert_status 69
 	assert_output ""
 	assert_stderr_lines 1
-	assert_between $(($(now) - began)) 0 $((400 + $(stretch 1000))) ms
+	assert_took $(($(now) - began)) 0 $((400 + $(stretch 1000))) ms
 }
 
 @test "a reply that trickles in does not stretch the time" {
@@ -408,7 +408,7 @@ second_busy() { [[ $($RS PING 2>&1) == *BUSY* ]]; }
 	listen sh -c 'while printf "*"; do sleep 0.05; done'
 	began=$(now)
 	fails 69 lock-not-run trouble=@no-reply -- --connect-timeout 400ms -u "redis://127.0.0.1:$PORT" "$lock"
-	assert_between $(($(now) - began)) 0 $((400 + $(stretch 300))) ms
+	assert_took $(($(now) - began)) 0 $((400 + $(stretch 300))) ms
 }
 
 @test "a reply that announces more than it may have" {

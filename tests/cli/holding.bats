@@ -19,7 +19,7 @@ fence() { netflock "$lock" -- sh -c 'echo $NETFLOCK_FENCE'; }
 	assert_said_only busy-with rival=@kept-for 'time~[0-9.ms]+' 'holder~.* \(true\)'
 	try "$lock" -- true
 	assert_status 0
-	assert_between $(($(now) - began)) $((ms - 10)) $((ms + $(stretch 300))) "ms until the next one had run"
+	assert_took $(($(now) - began)) $((ms - 10)) $((ms + $(stretch 300))) "ms until the next one had run"
 	assert_free
 }
 
@@ -176,7 +176,7 @@ warned() { holder_said lost-unstopped; }
 	began=$(now)
 	try --jitter 200ms "$lock" -- true
 	assert_status 0
-	assert_between $(($(now) - began)) 0 $((200 + $(stretch 500))) ms
+	assert_took $(($(now) - began)) 0 $((200 + $(stretch 500))) ms
 	assert_silent
 	try -v --jitter 20ms "$lock" -- true
 	assert_said late-start

@@ -47,7 +47,7 @@ server_stop_under_lease() {
 }
 # The last beat in FILE lies before that, and not long before.
 assert_beat_until_lease_end() {
-	assert_between "$(last_beat "$1")" $((LEASE_END - TTL + TERM_AT - $(stretch 100))) $((LEASE_END + $(lag))) "last beat, and when it was due; ms"
+	assert_between "$(last_beat "$1")" $((LEASE_END - TTL + TERM_AT - $(stretch 100))) $((LEASE_END + $(stall_ms))) "last beat, and when it was due; ms"
 }
 
 # The last beat in FILE, in ms of CLOCK_BOOTTIME; a line that was being written is none.

@@ -91,7 +91,7 @@ killed_in_line() {
 	assert_status 0
 	finish "${WAITER[$3]}"
 	assert_status 0
-	assert_between $(($(now) - began)) 0 "$(stretch 1000)" "ms until both had run"
+	assert_took $(($(now) - began)) 0 "$(stretch 1000)" "ms until both had run"
 	assert_equal "$(cat "$LOG")" "$(expect_runs "$2" "$3")"
 	assert_free
 }
@@ -106,7 +106,7 @@ killed_in_line() {
 	release_holder
 	finish "${WAITER[10]}"
 	assert_status 0
-	assert_between $(($(now) - began)) 0 "$(stretch 500)" ms
+	assert_took $(($(now) - began)) 0 "$(stretch 500)" ms
 	assert_equal "$(cat "$LOG")" "$(expect_runs 10)"
 	assert_free
 }
@@ -124,7 +124,7 @@ killed_in_line() {
 	finish "${WAITER[1]}"
 	finish "${WAITER[2]}"
 	assert_status 0
-	assert_between $(($(now) - began)) 4500 $((5000 + $(stretch 1000))) ms
+	assert_took $(($(now) - began)) 4500 $((5000 + $(stretch 1000))) ms
 	assert_equal "$(cat "$LOG")" "$(expect_runs 2)"
 	assert_free
 }
@@ -139,7 +139,7 @@ granted() { lock_text | grep -q '^2 p'; }
 	release_holder
 	finish "${WAITER[2]}"
 	assert_status 0
-	assert_between $(($(now) - began)) 4500 $((5000 + $(stretch 1000))) ms
+	assert_took $(($(now) - began)) 4500 $((5000 + $(stretch 1000))) ms
 	kill -CONT "${WAITER[1]}"
 	finish "${WAITER[1]}"
 	assert_status 0
@@ -179,7 +179,7 @@ granted() { lock_text | grep -q '^2 p'; }
 		assert_output ""
 		assert_stderr_lines 1
 		assert_said gave-up "rival~held by .* pid $HOLDER for [0-9.ms]+ \(the nightly dump\)"
-		assert_between "$took" "$ms" $((ms + plain + $(stretch 50))) "ms for -w ${ms}ms"
+		assert_took "$took" "$ms" $((ms + plain + $(stretch 50))) "ms for -w ${ms}ms"
 		assert_equal "$(queue_length)" 0
 	done
 	release_holder
@@ -255,7 +255,7 @@ granted() { lock_text | grep -q '^2 p'; }
 	kill -CONT "${WAITER[1]}"
 	finish "${WAITER[2]}"
 	assert_status 0
-	assert_between $(($(now) - began)) 0 "$(stretch 500)" ms
+	assert_took $(($(now) - began)) 0 "$(stretch 500)" ms
 	finish "${WAITER[1]}"
 	assert_status 143
 	assert_equal "$(cat "$LOG")" "$(expect_runs 2)"
@@ -350,7 +350,7 @@ passed() { [ "$(now)" -ge "$1" ]; }
 	finish "${WAITER[1]}"
 	took=$(($(now) - began))
 	assert_status 0
-	assert_between "$took" $((TTL * 3 / 5)) $((TTL + $(stretch 500))) "ms until the lease ended"
+	assert_took "$took" $((TTL * 3 / 5)) $((TTL + $(stretch 500))) "ms until the lease ended"
 	# shellcheck disable=SC2046
 	kill -KILL $(process_tree "$HOLDER")
 	finish "$HOLDER"
@@ -365,7 +365,7 @@ passed() { [ "$(now)" -ge "$1" ]; }
 	kill -KILL "$HOLDER"
 	finish "${WAITER[1]}"
 	assert_status 0
-	assert_between $(($(now) - began)) 0 "$(stretch 500)" ms
+	assert_took $(($(now) - began)) 0 "$(stretch 500)" ms
 	finish "$HOLDER"
 	assert_free
 }
@@ -501,7 +501,7 @@ others_gone() {
 	began=$(now)
 	finish
 	assert_status 0
-	assert_between $(($(now) - began)) 0 $((TTL + $(stretch 3000))) ms
+	assert_took $(($(now) - began)) 0 $((TTL + $(stretch 3000))) ms
 	finish "$HOLDER"
 }
 
@@ -515,5 +515,5 @@ others_gone() {
 	began=$(now)
 	finish
 	assert_status 0
-	assert_between $(($(now) - began)) 0 "$(stretch 5000)" ms
+	assert_took $(($(now) - began)) 0 "$(stretch 5000)" ms
 }

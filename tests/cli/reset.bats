@@ -457,7 +457,7 @@ reset_goes_on() {
 		try reset -u "$url" "$lock"
 		finish
 		assert_equal "$status" 76
-		assert_between "$(told_after "$start")" 0 "$(stretch $TOLD_MS)" "milliseconds over $url"
+		assert_took "$(told_after "$start")" 0 "$(stretch $TOLD_MS)" "milliseconds over $url"
 	done
 }
 
@@ -472,7 +472,7 @@ reset_goes_on() {
 	finish
 	proxy_end
 	assert_equal "$status" 76
-	assert_between "$(told_after "$start")" 0 "$(stretch $TOLD_MS)" milliseconds
+	assert_took "$(told_after "$start")" 0 "$(stretch $TOLD_MS)" milliseconds
 }
 
 @test "told at once during a reconnect of the holder" {
@@ -486,5 +486,5 @@ reset_goes_on() {
 	assert_status 0
 	finish
 	assert_equal "$status" 76
-	assert_between "$(told_after "$start")" 0 "$(stretch $TOLD_MS)" milliseconds
+	assert_took "$(told_after "$start")" 0 "$(stretch $TOLD_MS)" milliseconds
 }

@@ -209,7 +209,7 @@ command_sleeps() { grep -qx sleep "/proc/$(command_of)/comm"; }
 	began=$(now)
 	run slack -w 200ms "$lock" true
 	assert_status 75
-	assert_between $(($(now) - began)) 200 $((200 + $(stretch 1000))) ms
+	assert_took $(($(now) - began)) 200 $((200 + $(stretch 1000))) ms
 	release_holder
 	run slack "$lock" cat /proc/self/timerslack_ns
 	assert_output 20000000000

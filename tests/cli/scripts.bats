@@ -69,7 +69,7 @@ let_go() { : >"$S.go"; }
 	kill -KILL "$victim"
 	finish
 	assert_status 0
-	assert_between $(($(cat "$OUT") - began)) 0 "$(stretch $NETFLOCK_RELEASED_MS)" ms
+	assert_took $(($(cat "$OUT") - began)) 0 "$(stretch $NETFLOCK_RELEASED_MS)" ms
 	wait_until none_of_ours
 }
 
@@ -268,7 +268,7 @@ subprocess.call([os.environ["TOOLS"] + "/beat", "-t", os.environ["S"] + ".beat"]
 	netflock reset -q "$lock"
 	finish
 	assert_status 5
-	assert_between $(($(now) - began)) 0 "$(stretch 3000)" "ms: nobody waited for KILL"
+	assert_took $(($(now) - began)) 0 "$(stretch 3000)" "ms: nobody waited for KILL"
 	wait_until assert_free
 }
 
@@ -280,7 +280,7 @@ subprocess.call([os.environ["TOOLS"] + "/beat", "-t", os.environ["S"] + ".beat"]
 	finish
 	server_cont
 	netflock "$lock" -- true # the lease is over
-	assert_between "$(last_beat "$S.beat")" $((LEASE_END - TTL / 2)) $((LEASE_END + $(lag))) "last beat"
+	assert_between "$(last_beat "$S.beat")" $((LEASE_END - TTL / 2)) $((LEASE_END + $(stall_ms))) "last beat"
 }
 
 @test "a script that ignores TERM is killed after the grace" {
@@ -304,7 +304,7 @@ subprocess.call([os.environ["TOOLS"] + "/beat", "-t", os.environ["S"] + ".beat"]
 	assert_status 137
 	server_cont
 	[ -e "$S.term" ] || fail "no TERM"
-	assert_between $(($(cat "$S.beat") / 1000000)) $((LEASE_END - TTL + TERM_AT - $(stretch 100))) $((LEASE_END + $(lag))) "last beat"
+	assert_between $(($(cat "$S.beat") / 1000000)) $((LEASE_END - TTL + TERM_AT - $(stretch 100))) $((LEASE_END + $(stall_ms))) "last beat"
 	wait_until none_of_ours
 	$R DEL "netflock:{$lock}"
 }
@@ -491,7 +491,7 @@ no_room() {
 	finish
 	assert_status 137
 	netflock "$lock" -- true # the lease is over
-	assert_between "$(last_beat "$S.beat")" $((LEASE_END - TTL / 2)) $((LEASE_END + $(lag))) "last beat"
+	assert_between "$(last_beat "$S.beat")" $((LEASE_END - TTL / 2)) $((LEASE_END + $(stall_ms))) "last beat"
 }
 
 @test "a keeper that is stopped is continued, or replaced: the lease does not run out" {

@@ -338,7 +338,7 @@ listens() { [ "$($R CLIENT LIST | grep -c user=ops)" = 2 ]; }
 	began=$(now)
 	$R CLIENT KILL USER ops >/dev/null
 	wait_until holder_said not-renewed trouble=@refuses-user user=ops why=@wrong-password error~'WRONGPASS .*'
-	assert_between $(($(now) - began)) 0 $((700 + $(stretch 400))) "ms until it is told"
+	assert_took $(($(now) - began)) 0 $((700 + $(stretch 400))) "ms until it is told"
 	# The default user may do everything here: what it is let do in our name must not give the lock to another.
 	try -w 500ms "$lock" -- echo overlap
 	assert_status 75

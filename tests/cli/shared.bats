@@ -304,7 +304,7 @@ slot_of() {
 	release_holder
 	finish "$waiter"
 	assert_status 0
-	assert_between $(($(now) - began)) 0 "$(stretch 1000)" "ms until it had run"
+	assert_took $(($(now) - began)) 0 "$(stretch 1000)" "ms until it had run"
 	assert_free "$lock.a"
 	assert_free "$lock.b"
 }

@@ -247,7 +247,7 @@ has_command() { [ -n "$(command_of)" ]; }
 	finish
 	assert_status 7
 	grep -qx TERM "$GOT"
-	assert_between $(($(now) - begin)) "$ms" $((ms + $(stretch 700)))
+	assert_took $(($(now) - begin)) "$ms" $((ms + $(stretch 700)))
 	assert_free
 }
 
@@ -264,7 +264,7 @@ has_command() { [ -n "$(command_of)" ]; }
 		begin=$(now)
 		release_holder
 		netflock "$lock" true
-		assert_between $(($(now) - begin)) 0 "$(stretch 300)"
+		assert_took $(($(now) - begin)) 0 "$(stretch 300)"
 	done
 	assert_free
 }

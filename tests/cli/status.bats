@@ -237,7 +237,7 @@ beta held ops@db3:4711 DUR DUR 0 FENCE pg_dump"
 	print(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss)
 	PY
 	# Under 2 s on a machine that has nothing else to do: 1 s, and the suite runs in parallel.
-	assert_between $(($(now) - start)) 0 "$(stretch 6000)" "milliseconds"
+	assert_took $(($(now) - start)) 0 "$(stretch 6000)" "milliseconds"
 	if [ -z "${VARIANT:-}" ]; then assert_between "$(cat "$most")" 1 16000 "KiB"; fi
 	$R FLUSHALL >/dev/null
 }
@@ -594,7 +594,7 @@ refute_escape() {
 	try status --connect-timeout 300ms
 	server_cont
 	assert_status 69
-	assert_between $(($(now) - start)) 300 "$(stretch 600)" milliseconds
+	assert_took $(($(now) - start)) 300 "$(stretch 600)" milliseconds
 }
 
 @test "bash completes the names of the locks that there are, and is silent without a server" {

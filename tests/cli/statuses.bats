@@ -246,7 +246,7 @@ no_key() { assert_equal "$($R EXISTS "netflock:{$lock}")" 0 "keys of the lock"; 
 	assert_status 124
 	assert_output ""
 	assert_said_only ran-longer time=200ms
-	assert_between $(($(now) - begin)) 200 $((200 + $(stretch 400)))
+	assert_took $(($(now) - begin)) 200 $((200 + $(stretch 400)))
 	assert_free
 	try -T 5m "$lock" sh -c 'exit 4'
 	assert_status 4
@@ -259,7 +259,7 @@ no_key() { assert_equal "$($R EXISTS "netflock:{$lock}")" 0 "keys of the lock"; 
 	begin=$(now)
 	try -T 100ms -k 200ms "$lock" sh -c 'trap "" TERM; while :; do sleep 600; done'
 	assert_status 124
-	assert_between $(($(now) - begin)) 300 $((300 + $(stretch 400)))
+	assert_took $(($(now) - begin)) 300 $((300 + $(stretch 400)))
 	assert_free
 	try -T 100ms "$lock" bash -c 'trap "exit 0" TERM; sleep 600 & wait'
 	assert_status 124

@@ -274,7 +274,7 @@ at_prompt() { [ "$(tail -n 1 "$OUT")" = "> " ]; }
 	finish
 	[ "$status" = 0 ] || cat "$OUT" "$ERR" >&2
 	assert_status 0
-	assert_between $(($(now) - begin)) 0 "$(stretch 300)"
+	assert_took $(($(now) - begin)) 0 "$(stretch 300)"
 	finish "$played"
 	assert_free
 }

@@ -45,7 +45,7 @@ fails_at_once() {
 	local began
 	began=$(now)
 	fails "$@" --connect-timeout 20s "$lock"
-	assert_between $(($(now) - began)) 0 $((2000 + $(stretch 3000))) ms
+	assert_took $(($(now) - began)) 0 $((2000 + $(stretch 3000))) ms
 }
 clients_are() { [ "$($R CLIENT LIST | grep -c '^id=.* addr=127.0.0.1\|^id=.* addr=\[::1\]')" = "$1" ]; }
 
@@ -435,7 +435,7 @@ assert_silent_but() { assert_output "$1" && assert_equal "$stderr" "" stderr; }
 	began=$(now)
 	fails 69 is-it-tls trouble=@no-tls server="127.0.0.1:$SERVER_PORT" -- "${CA[@]}" --connect-timeout 500ms \
 		-u "rediss://127.0.0.1:$SERVER_PORT" "$lock"
-	assert_between $(($(now) - began)) 400 $((500 + $(stretch 300))) ms
+	assert_took $(($(now) - began)) 400 $((500 + $(stretch 300))) ms
 }
 
 @test "a TLS port that is spoken to in plain" {
@@ -460,7 +460,7 @@ while True:
 	server_stop
 	began=$(now)
 	fails 69 is-it-tls trouble=@no-tls why=@handshake-late -- "${CA[@]}" --connect-timeout "${ms}ms" "$lock"
-	assert_between $(($(now) - began)) "$ms" $((ms + $(stretch 300))) ms
+	assert_took $(($(now) - began)) "$ms" $((ms + $(stretch 300))) ms
 	background "$NETFLOCK" "${CA[@]}" --connect-timeout 60s "$lock" -- echo ran
 	wait_until connected "$PID"
 	kill -TERM "$PID"

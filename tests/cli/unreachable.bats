@@ -44,7 +44,7 @@ nowhere() { try -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 200ms "$@
 	began=$(now)
 	nowhere --if-unreachable run -T 100ms -k 100ms "$lock" -- sh -c 'trap "" TERM; while :; do sleep 0.02; done'
 	assert_status 124
-	assert_between $(($(now) - began)) 400 $((400 + $(stretch 2000))) ms
+	assert_took $(($(now) - began)) 400 $((400 + $(stretch 2000))) ms
 	nowhere --if-unreachable run --kill-all "$lock" -- sh -c 'sleep 1000 & echo $!'
 	assert_status 0
 	wait_until process_gone "$output"
@@ -101,7 +101,7 @@ nowhere() { try -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 200ms "$@
 	began=$(now)
 	nowhere --if-unreachable wait -w 700ms "$lock" -- true
 	assert_status 69
-	assert_between $(($(now) - began)) 700 $((700 + $(stretch 800))) ms
+	assert_took $(($(now) - began)) 700 $((700 + $(stretch 800))) ms
 	assert_stderr_lines 1
 	background "$NETFLOCK" -v -u "unix://$SERVER_DIR/soon" --connect-timeout 100ms --if-unreachable wait "$lock" -- echo ran
 	wait_for_line "$ERR" "$(sentence outage)"

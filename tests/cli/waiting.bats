@@ -153,7 +153,7 @@ wait_on_terminal() {
 		began=$(now)
 		kill -s "$signal" "$PID"
 		finish
-		assert_between $(($(now) - began)) 0 "$(stretch 500)" ms
+		assert_took $(($(now) - began)) 0 "$(stretch 500)" ms
 		assert_status $((128 + $(kill -l "$signal")))
 		assert_equal "$($R EXISTS "netflock:{$lock}:queue")" 0 "the queue"
 	done

@@ -71,7 +71,7 @@ beat() {
 	began=$(now)
 	try "$lock" -- true
 	assert_status 0
-	assert_between $(($(now) - began)) 0 $((TTL + $(stretch 700))) ms
+	assert_took $(($(now) - began)) 0 $((TTL + $(stretch 700))) ms
 	kill -KILL $tree
 	finish "$HOLDER"
 	step 0

@@ -48,7 +48,7 @@ fail_over() {
 	finish
 	assert_status 0
 	# It asks by itself every 30 s only.
-	assert_between $(($(now) - began)) 0 $((1000 + $(stretch 4000))) "ms until the next one ran"
+	assert_took $(($(now) - began)) 0 $((1000 + $(stretch 4000))) "ms until the next one ran"
 }
 
 @test "who holds it hears of a reset on the new server" {

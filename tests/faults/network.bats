@@ -77,7 +77,7 @@ fails() {
 	take_message "${@:2}"
 	began=$(now)
 	try "${ARGS[@]}" "$lock" -- echo ran
-	assert_between $(($(now) - began)) 0 $(($1 + $(stretch 700))) ms
+	assert_took $(($(now) - began)) 0 $(($1 + $(stretch 700))) ms
 	assert_status 69
 	assert_output ""
 	assert_said_only "${MESSAGE[@]}"
@@ -345,7 +345,7 @@ fails() {
 	partition
 	finish
 	assert_status 69
-	assert_between $(($(now) - began)) $((ms - 50)) $((ms + $(stretch 300))) ms
+	assert_took $(($(now) - began)) $((ms - 50)) $((ms + $(stretch 300))) ms
 	# By then it may have given up the connection, and tried to make a new one.
 	file_said "$ERR" lock-not-run trouble=@no-reply || assert_said_in "$ERR" unreachable 'server~.* timed out after .*'
 	network_whole

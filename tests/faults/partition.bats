@@ -108,7 +108,7 @@ only_a_on_the_left() { if [ "$1" = a ]; then left; else right; fi; }
 	begin_on_both_sides queued
 	partition
 	waiters_are_done
-	first_was_stopped_in_time --bound $((2 * NODE_TIMEOUT + $(lag)))
+	first_was_stopped_in_time --bound $((2 * NODE_TIMEOUT + $(stall_ms)))
 }
 
 # redis-cli takes the masters from different hosts.

@@ -273,7 +273,7 @@ lock_was_evicted() { $R SET x y >/dev/null 2>&1; [ "$($R EXISTS "netflock:{$lock
 	assert_status 76
 	file_said "$err" lost-to why=@robbed || assert_said_in "$err" lost why=@robbed
 	# Renewal interval, I/O timeout, grace (rules.md: no long overlap).
-	assert_between $(($(last_beat "$BEATS") - evicted)) 0 $((RENEWAL + IO_TIMEOUT + $(stretch 200))) "ms that it ran on"
+	assert_between $(($(last_beat "$BEATS") - evicted)) 0 $((RENEWAL + IO_TIMEOUT + KILL_AFTER + $(stall_ms))) "ms that it ran on"
 	assert_free
 }
 

@@ -28,7 +28,7 @@ teardown() {
 	try -u "$PROXY" --connect-timeout 300ms "$lock" -- echo ran
 	assert_status 69
 	assert_output ""
-	assert_between $(($(now) - began)) 300 $((300 + $(stretch 200))) ms
+	assert_took $(($(now) - began)) 300 $((300 + $(stretch 200))) ms
 	assert_said_only lock-not-run trouble=@no-reply
 	wait_until lock_is_free
 	try -n "$lock" -- true
@@ -69,7 +69,7 @@ patient_terms() {
 	wait_until asked_at_least acquire 2
 	began=$(now)
 	wait_until lock_is_free
-	assert_between $(($(now) - began)) 0 "$(stretch 1500)" ms
+	assert_took $(($(now) - began)) 0 "$(stretch 1500)" ms
 	finish
 	assert_status 69
 	assert_equal "$(cat "$OUT")" ""
@@ -200,7 +200,7 @@ patient_terms() {
 	first=$(head -1 "$BATS_TEST_TMPDIR/beats" | cut -d' ' -f3)
 	last=$(tail -1 "$BATS_TEST_TMPDIR/beats" | cut -d' ' -f3)
 	# The first renewal is sent 100 ms after the start, 250 at most.
-	assert_between $(((last - first) / 1000000)) $((KILL_AT - $(stretch 200))) $((KILL_AT + 100 + $(stretch 150))) "ms that the command ran"
+	assert_between $(((last - first) / 1000000)) $((KILL_AT - $(stretch 200))) $((KILL_AT + 250 + $(stall_ms))) "ms that the command ran"
 }
 
 @test "the reply to the release is lost: the command's status, without a word" {
@@ -302,7 +302,7 @@ two_listen() { [ "$($R PUBSUB CHANNELS "netflock:*" | wc -l)" -ge 3 ]; }
 	wait_for_waiters 1
 	kill -STOP "$PROXY_PID"
 	finish
-	assert_between $(($(now) - began)) $((ms - 50)) $((ms + $(stretch 100))) ms
+	assert_took $(($(now) - began)) $((ms - 50)) $((ms + $(stretch 100))) ms
 	# It asked once more before it gave up: nobody knows whether the lock is busy.
 	assert_status 69
 	assert_equal "$(times_said "$ERR" lock-not-run trouble=@no-reply)" 1

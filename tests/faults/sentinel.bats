@@ -88,7 +88,7 @@ nobody_replicates() {
 	run python3 "$TESTS/tools/overlap.py" "$BEATS"
 	assert_output_matches "2 sections, 1 faults"
 	# Renewal interval, I/O timeout, grace (rules.md: no long overlap).
-	run python3 "$TESTS/tools/overlap.py" --bound $((10000 + 2000 + $(stretch 200))) "$BEATS"
+	run python3 "$TESTS/tools/overlap.py" --bound $((10000 + 2000 + 200 + $(stall_ms))) "$BEATS"
 	assert_status 0
 }
 

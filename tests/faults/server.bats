@@ -152,7 +152,7 @@ settled_after_restart() { lock_is_held && [ "$($R INFO commandstats | grep -c ev
 	taken=$("$TOOLS/boottime")
 	finish "$job"
 	assert_status 76
-	assert_between $((($(last_beat) - taken) / 1000000)) $((-5 - $(lag))) $((RENEWAL + IO_TIMEOUT + KILL_AFTER + $(stretch 100))) "ms of overlap"
+	assert_between $((($(last_beat) - taken) / 1000000)) $((-5 - $(lag))) $((RENEWAL + IO_TIMEOUT + KILL_AFTER + 100 + $(stall_ms))) "ms of overlap"
 	assert_equal "$(times_said "$ERR" lost-to "holder~.* pid $HOLDER")" 1 "times said: $(cat "$ERR")"
 	release_holder
 	assert_status 0

@@ -44,7 +44,7 @@ suspendable() {
 	began=$(now)
 	suspend 31000
 	finish
-	assert_between $(($(now) - began)) 0 "$(stretch 1000)" "ms: no grace, whatever the command ignores"
+	assert_between $(($(now) - began)) 0 $((1000 + $(stall_ms))) "ms: no grace, whatever the command ignores"
 	assert_status 76
 	assert_said_in "$ERR" lost why=@overdue
 }
@@ -59,7 +59,7 @@ suspendable() {
 	began=$(now)
 	suspend $((TTL * 5 / 9))
 	wait_until lease_is_not "$before"
-	assert_between $(($(now) - began)) 0 "$(stretch 1000)" "ms until it is renewed"
+	assert_took $(($(now) - began)) 0 "$(stretch 1000)" "ms until it is renewed"
 	kill -TERM "$PID"
 	finish
 	assert_status 143
@@ -72,7 +72,7 @@ suspendable() {
 	try -T 1s -k 5s "$lock" -- bash -c 'trap "echo heard; exit 3" TERM; kill -STOP $$; echo on; sleep 600'
 	assert_status 124
 	assert_matches "$output" heard
-	assert_between $(($(now) - began)) 1000 "$(stretch 4000)" "ms: it did not need KILL"
+	assert_took $(($(now) - began)) 1000 "$(stretch 4000)" "ms: it did not need KILL"
 }
 
 @test "front and keeper wake up after the lease: a command that ignores TERM is killed without a grace" {
@@ -90,7 +90,7 @@ suspendable() {
 	began=$(now)
 	kill -CONT "$keeper"
 	wait_until process_gone "$command"
-	assert_between $(($(now) - began)) 0 "$(stretch 700)" "ms until it is dead"
+	assert_between $(($(now) - began)) 0 $((700 + $(stall_ms))) "ms until it is dead"
 	finish
 	assert_status 76
 }

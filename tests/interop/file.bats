@@ -142,7 +142,7 @@ for _ in range(40):
 	other_flock
 	began=$(now)
 	try -w 300ms "$lock" -- true
-	assert_between $(($(now) - began)) 300 "$(stretch 400)" "ms waited"
+	assert_took $(($(now) - began)) 300 "$(stretch 400)" "ms waited"
 	assert_status 75
 	assert_said gave-up time=300ms
 	background "$NETFLOCK" "$lock" -- true
@@ -499,7 +499,7 @@ nowhere() { try -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 100ms --f
 	began=$(now)
 	nowhere -w 400ms "$lock" -- true
 	assert_status 75
-	assert_between $(($(now) - began)) 400 "$(stretch 500)" "ms waited"
+	assert_took $(($(now) - began)) 400 "$(stretch 500)" "ms waited"
 	other_ends
 }
 

@@ -41,7 +41,7 @@ connections() { $R CLIENT LIST TYPE pubsub | sed -nE 's/^id=([0-9]+) .*/\1/p'; }
 		python_end
 		finish
 		assert_status 0
-		assert_between $(($(cat "$OUT") - released)) 0 "$(stretch 700)" "ms until netflock had it"
+		assert_took $(($(cat "$OUT") - released)) 0 "$(stretch 700)" "ms until netflock had it"
 	done
 	wait_until subscribers_are 0
 }

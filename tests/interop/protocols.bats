@@ -22,7 +22,7 @@ load peers
 	assert_equal "$status $output" "0 released"
 	finish
 	assert_status 0
-	assert_between $(($(cat "$OUT") - released)) 0 "$(stretch 500)" "ms until netflock had it"
+	assert_took $(($(cat "$OUT") - released)) 0 "$(stretch 500)" "ms until netflock had it"
 	assert_nothing_left
 }
 
@@ -37,7 +37,7 @@ load peers
 	assert_status 0
 	assert_equal "$(holder_stderr)" ""
 	wait_until peer_has
-	assert_between $(($(now) - released)) 0 "$(stretch 500)" "ms until Python had it"
+	assert_took $(($(now) - released)) 0 "$(stretch 500)" "ms until Python had it"
 	peer_end
 	assert_equal "$status $output" "0 released"
 	assert_nothing_left
@@ -54,7 +54,7 @@ load peers
 	ends=$(($(now) + $($R PTTL "$KEY")))
 	finish
 	assert_status 0
-	assert_between $(($(cat "$OUT") - ends)) -50 "$(stretch 500)" "ms until netflock had it"
+	assert_took $(($(cat "$OUT") - ends)) -50 "$(stretch 500)" "ms until netflock had it"
 	assert_nothing_left
 }
 
@@ -66,7 +66,7 @@ load peers
 		killed=$(now)
 		kill -KILL "$($victim "$HOLDER")"
 		wait_until peer_has
-		assert_between $(($(now) - killed)) 0 "$(stretch 1000)" "ms until Python had it"
+		assert_took $(($(now) - killed)) 0 "$(stretch 1000)" "ms until Python had it"
 		peer_end
 		assert_equal "$status $output" "0 released"
 		finish "$HOLDER"
@@ -230,7 +230,7 @@ reset_there() {
 		try $verb "$lock" $AS
 		assert_status 0
 		wait_until peer_has
-		assert_between $(($(now) - began)) 0 "$(stretch 1000)" "ms until the next one had it"
+		assert_took $(($(now) - began)) 0 "$(stretch 1000)" "ms until the next one had it"
 		peer_end "$holder"
 		assert_equal "$status $output" "76 lost"
 		peer_end

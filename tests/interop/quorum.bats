@@ -153,7 +153,7 @@ has_asked_often() { [ "$(on 1 INFO commandstats | sed -nE 's/^cmdstat_pttl:calls
 	release_holder
 	assert_status 0
 	wait_until grep -q whole "$BATS_TEST_TMPDIR"/background.*.out
-	assert_between $(($(now) - began)) 0 "$(stretch 700)" "ms until the next one had run"
+	assert_took $(($(now) - began)) 0 "$(stretch 700)" "ms until the next one had run"
 	for pid in "${waiters[@]}"; do
 		finish "$pid"
 		assert_status 0
@@ -171,7 +171,7 @@ passed() { [ $(($(now) - $1)) -ge "$2" ]; }
 	release_holder
 	assert_status 0
 	# It would be 2 s for one request, and 5 s for a connection.
-	assert_between $(($(now) - began)) 0 "$(stretch 700)" "ms"
+	assert_took $(($(now) - began)) 0 "$(stretch 700)" "ms"
 }
 
 @test "one server refuses at once and another is slow: the others are enough" {
@@ -247,16 +247,19 @@ node_is_alone() { [ "$(on "$1" CLIENT LIST | grep -c '')" = 1 ]; }
 # ------------------------------------------------------------------------------------------------------- most servers
 
 @test "most servers are killed or hang: the command is dead before anybody else could get the lock" {
-	local began how
+	local began how gone dead
 	terms 2000
 	for how in kill stop; do
 		background "$NETFLOCK" $TERMS "$lock" -- "$TOOLS/exclusive" "$BATS_TEST_TMPDIR/file" 60000
 		wait_for_line "$OUT" began
 		began=$(now)
 		nodes_$how 1 2 3
+		gone=$("$TOOLS/boottime")
+		dead=$(flock "$BATS_TEST_TMPDIR/file" "$TOOLS/boottime" 3>&- 4>&-)
 		finish
 		assert_status 76
-		assert_between $(($(now) - began)) 0 $((LEASE + $(stretch 300))) "ms until it was stopped"
+		assert_between $(((dead - gone) / 1000000)) 0 $((LEASE + $(stall_ms))) "ms until the command was dead"
+		assert_took $(($(now) - began)) 0 $((LEASE + $(stretch 300))) "ms until it was stopped"
 		[ $how = stop ] || nodes_restart 1 2 3
 		nodes_cont 1 2 3
 		age 3600000 1 2 3
@@ -278,7 +281,7 @@ node_is_alone() { [ "$(on "$1" CLIENT LIST | grep -c '')" = 1 ]; }
 	first=$(head -1 "$BATS_TEST_TMPDIR/beats" | cut -d' ' -f3)
 	last=$(tail -1 "$BATS_TEST_TMPDIR/beats" | cut -d' ' -f3)
 	# The first renewal is sent 100 ms after the start, 250 at most.
-	assert_between $(((last - first) / 1000000)) $((KILL_AT - $(stretch 200))) $((KILL_AT + 100 + $(stretch 150))) "ms that the command ran"
+	assert_between $(((last - first) / 1000000)) $((KILL_AT - $(stretch 200))) $((KILL_AT + 250 + $(stall_ms))) "ms that the command ran"
 }
 
 @test "most servers forget the lock at the same time: it is lost" {

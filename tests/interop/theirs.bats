@@ -226,7 +226,7 @@ load peers
 	began=$(now)
 	try $AS --poll 1h -w 200ms "$lock" -- true
 	assert_status 75
-	assert_between $(($(now) - began)) 190 "$(stretch 500)" "ms that it waited"
+	assert_took $(($(now) - began)) 190 "$(stretch 500)" "ms that it waited"
 	peer_end
 }
 

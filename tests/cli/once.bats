@@ -74,7 +74,8 @@ job() { "$NETFLOCK" "$@" "$lock" -- sh -c 'echo >>"$0/ran"; exit "${STATUS:-0}"'
 	done
 	finish
 	assert_status 0
-	[ -e "$BATS_TEST_TMPDIR/right" ] && [ ! -e "$BATS_TEST_TMPDIR/wrong" ]
+	[ -e "$BATS_TEST_TMPDIR/right" ]
+	[ ! -e "$BATS_TEST_TMPDIR/wrong" ]
 	assert_free
 }
 

@@ -506,7 +506,7 @@ assert_linked() { assert_matches "$(readelf -dW "$NETFLOCK")" 'NEEDED.*libssl\.s
 		return
 	fi
 	hold "$lock" -u "$PLAIN"
-	maps=$(cat "/proc/$HOLDER/maps" 2>/dev/null || :)
+	maps=$(cat "/proc/$HOLDER/maps")
 	release_holder
 	[[ $maps != *libssl* && $maps != *libcrypto* ]]
 	ldd "$NETFLOCK" >"$BATS_TEST_TMPDIR/ldd" 2>&1 || skip

@@ -365,12 +365,12 @@ def main():
             group[1].append(f"{case.name}: {'; '.join(wrong)}: {results[case][3][-200:]!r}")
         if "-v" in sys.argv:
             print(f"# {case.name}: {results[case][2]} {results[case][3][-100:]!r}")
-    print(f"1..{len(groups) + 1}")
+    print(f"1..{len(groups)}")
     for n, (name, (count, wrong)) in enumerate(groups.items(), 1):
         print(f"{'not ok' if wrong else 'ok'} {n} - {name}: {count} hostile answers")
         for line in wrong:
             print("#", line)
-    print(f"ok {len(groups) + 1} - the largest: {largest[0]} KiB ({largest[1]}), the longest: {longest[0]} ms ({longest[1]})")
+    print(f"# the largest: {largest[0]} KiB ({largest[1]}), the longest: {longest[0]} ms ({longest[1]})")
     return 1 if any(wrong for _, wrong in groups.values()) else 0
 
 

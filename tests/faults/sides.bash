@@ -22,8 +22,10 @@ sides_begin() {
 	export WHY_NOT
 	[ -z "$WHY_NOT" ] || return 0
 	export LEFT RIGHT IN_LEFT IN_RIGHT
-	namespace -n && LEFT=$PID
-	namespace -nm && RIGHT=$PID
+	namespace -n
+	LEFT=$PID
+	namespace -nm
+	RIGHT=$PID
 	IN_LEFT="nsenter -t $LEFT -n"
 	IN_RIGHT="nsenter -t $RIGHT -n -m --root" # else it would leave a chroot
 	in_left ip link add cable type veth peer name cable netns "$RIGHT"

@@ -16,7 +16,9 @@ setup_file() {
 	export PYTHONPATH=$HERE/tests/interop/libraries:$HERE/tests/interop PYTHONDONTWRITEBYTECODE=1
 }
 setup() {
-	common_setup && examples_setup && $R FLUSHALL
+	common_setup
+	examples_setup
+	$R FLUSHALL
 	REPORT=$BATS_TEST_TMPDIR/report LOCKS=$BATS_TEST_TMPDIR/locks
 	mkdir "$LOCKS"
 	mkfifo "$REPORT"

@@ -572,7 +572,7 @@ class Tap:
         print(f"{'ok' if good else 'not ok'} {self.count} {name}")
         for fault in list(faults)[:12] if not good else []:
             print("# " + str(fault))
-        if not good:
+        if not good and self.seed is not None:
             print(f"# CHAOS_SEED={self.seed}")
         sys.stdout.flush()
 

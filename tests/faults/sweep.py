@@ -113,6 +113,7 @@ class Run:
         self.competitor = self.script = self.status = self.struck = None
         self.token, self.hung, self.hurt = "", "", False
         self.said, self.did, self.late, self.alive = "", [], 0, False
+        self.executed = False  # a command may be killed after exec, but before it prints "began"
         self.slow = max(1.0, pace.factor() / ROOM)
 
     def ms(self, least):
@@ -171,6 +172,8 @@ class Run:
                 self.later(self.proceed)
         elif more[0] == "keeper" and self.case.scenario in ("reset", "revoke"):
             self.start("sh", "-c", 'sleep "$0"; exec "$1" reset "$2"', str(self.ms(400) / 1e3), chaos.NETFLOCK, self.lock, stderr=subprocess.DEVNULL)
+        elif word == "executed":
+            self.executed = True
         elif word == "ended":
             self.status = int(more[0])
             if self.script:
@@ -238,7 +241,7 @@ class Run:
 
     def findings(self):
         """[(kind, what was seen)]"""
-        began, whole = "began" in self.did, "whole" in self.did
+        began, whole = self.executed or "began" in self.did, "whole" in self.did
         if self.alive or "overlap" in self.did or (self.late and self.stall_ms() < chaos.SLACK_MS + self.late):
             yield "survivor", "something of it lives while the next one has the lock"
         if self.status == 0 and not (self.token if self.script else whole):

@@ -25,17 +25,28 @@ sleep_ms(long ms)
 	nanosleep(&time, NULL);
 }
 
+static long long
+now_ms(void)
+{
+	struct timespec time;
+
+	clock_gettime(CLOCK_BOOTTIME, &time);
+	return time.tv_sec * 1000LL + time.tv_nsec / 1000000;
+}
+
 int
 main(int argc, char **argv)
 {
 	int fd = argc >= 3 ? open(argv[1], O_RDWR | O_CREAT, 0666) : -1;
 	long patience = argc == 4 ? atol(argv[3]) : 0, late = 0;
+	long long began = now_ms(), tried = began;
 	pid_t child;
 
 	if (fd == -1)
 		return 64;
-	for (; flock(fd, LOCK_EX | LOCK_NB) == -1; late++) {
-		if (late >= patience) {
+	for (; flock(fd, LOCK_EX | LOCK_NB) == -1; tried = now_ms()) {
+		late = (long)(tried - began) + 1;
+		if (late > patience) {
 			dprintf(STDOUT_FILENO, "overlap\n");
 			return 42;
 		}

@@ -20,6 +20,7 @@
  * What happens is written to the descriptor EVENTS, a line each: "born ROLE",
  * "call ROLE NUMBER SYSCALL", "struck PID SYSCALL", "ended STATUS" (of COMMAND,
  * as a shell has it).  The last process of ours that ends is the end of it.
+ * "executed command" reports that the exec of the command has succeeded.
  */
 #include <elf.h>
 #include <errno.h>
@@ -263,6 +264,7 @@ see_stop(struct task *t, int event, int signal)
 		return;
 	case PTRACE_EVENT_EXEC:
 		if (strcmp(t->role, "command") == 0) {
+			dprintf(events, "executed command\n");
 			ptrace(PTRACE_DETACH, t->pid, NULL, NULL);
 			t->pid = 0;
 			return;

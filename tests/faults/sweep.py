@@ -55,7 +55,7 @@ import pace  # noqa: E402
 TOOLS = os.path.join(HERE, "..", "..", "build", "tools")
 INJECT, EXCLUSIVE = os.path.join(TOOLS, "inject"), os.path.join(TOOLS, "exclusive")
 # Milliseconds, with room for a machine that is ROOM times slower than an idle one; on a slower one all of them are longer.
-ROOM = 16
+ROOM = 2
 TTL = 1050  # 1 s is too short for netflock
 STALL = 1300
 WORK = 1700  # longer than a lease after the first renewals

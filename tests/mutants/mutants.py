@@ -600,18 +600,15 @@ def main():
                 print("".join(f"# {line}\n" for line in more.splitlines()), end="")
             sys.stdout.flush()
 
-    # What is not as it should be is tried once more, alone: the machine may have been busy with the others.
+    # A surviving mutant is tried once more, alone: the machine may have been busy with the others.
     again = []
 
-    def sound(test, alone=False):
+    def sound(test):
         try:
             good, found = passes(test, whole, base)
         except Failure as e:
             good, found = False, str(e)
-        if good or alone:
-            tap(good, "the program as it is passes " + test, found)
-        else:
-            again.append((sound, test))
+        tap(good, "the program as it is passes " + test, found)
 
     def fight(number, mutant, program, test, alone=False):
         try:
@@ -619,7 +616,7 @@ def main():
         except Failure as e:
             survived, found = True, str(e)
         if survived and not alone:
-            again.append((fight, number, mutant, program, test))
+            again.append((number, mutant, program, test))
             return
         table.append((number, mutant[0], test, not survived))
         tap(not survived, f"killed: {mutant[0]} -> {test}", "survived: " + found)
@@ -640,8 +637,8 @@ def main():
             # Mostly they wait: two for each processor.  The longest first.
             list(pool.map(sound, sorted(tests, key=lambda t: not t.startswith("chaos"))))
             list(pool.map(hunt, range(len(chosen)), sorted(chosen, key=lambda m: not m[5][-1].startswith("chaos"))))
-        for check, *what in again:
-            check(*what, alone=True)
+        for what in again:
+            fight(*what, alone=True)
     finally:
         shutil.rmtree(base, ignore_errors=True)
     print(f"1..{count}")

@@ -247,6 +247,8 @@ make_json(char *line, size_t size, enum message_event event, const char *name,
 		json_string(&j, "name", name);
 		json_text(&j, "message", what, len);
 		put_facts(&j, facts);
+		/* Log consumers written for 0.1 read this key. */
+		json_text(&j, "text", what, len);
 		json_close(&j, '{');
 		if (text.len < size || (len == 0 && facts == NULL))
 			break;

@@ -10,7 +10,8 @@ objects() {
 	python3 -c 'import json, sys
 for line in open(sys.argv[1]):
     o = json.loads(line)
-    assert list(o) == ["time", "level", "event", "pid", "name", "message", "holder", "waited_ms", "held_ms", "status", "fence"], o
+    assert list(o) == ["time", "level", "event", "pid", "name", "message", "holder", "waited_ms", "held_ms", "status", "fence", "text"], o
+    assert o["text"] == o["message"], o
     assert o["time"].endswith("Z") and o["pid"] > 1, o
     print(*([o[key] for key in sys.argv[2:]] or [o["level"], o["event"], (o["name"] + ": " if o["name"] else "") + o["message"]]))' "$@"
 }

@@ -207,7 +207,8 @@ a_message_can_be_an_object_on_one_line(void **state)
 	assert_non_null(strstr(text,
 	    ",\"name\":\"a\\\"b\",\"message\":\"one\\u000atwo 3\","
 	    "\"holder\":null,\"waited_ms\":null,\"held_ms\":null,"
-	    "\"status\":null,\"fence\":null}\n{"));
+	    "\"status\":null,\"fence\":null,"
+	    "\"text\":\"one\\u000atwo 3\"}\n{"));
 	assert_non_null(strstr(text, "\"level\":\"error\""));
 	assert_non_null(strstr(text, ",\"name\":null,\"message\":\"it\","));
 }
@@ -230,7 +231,8 @@ an_object_that_would_be_too_long_has_a_shorter_text(void **state)
 	message_error(name, "%s", what);
 	text = printed();
 	is_between((long long)strlen(text), 3200, 4096);
-	assert_string_equal(text + strlen(text) - 14, "\"fence\":null}\n");
+	assert_non_null(strstr(text, "\"fence\":null,\"text\":\"\\u0002"));
+	assert_string_equal(text + strlen(text) - 9, "\\u0002\"}\n");
 	/* Who it is goes only when no room is left for the text. */
 	message_tell(MESSAGE_BUSY, "x", &facts, "%s", what);
 	text = printed();

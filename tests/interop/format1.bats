@@ -274,8 +274,14 @@ connected() { netflock status --json "$lock" | jq -e '.[0].holders | all(.connec
 	exercise_users new
 }
 
-@test "every option of 0.1 still exists" {
-	options() { netflock --dump-options | awk -F '\t' '$1 == "option" { print $2 }' | tr , '\n' | sort -u; }
-	old options | grep -xe --once-per
-	assert_equal "$(comm -23 <(old options) <(options))" ""
+@test "every subcommand keeps the options of 0.1" {
+	# 0.1 lists each option with its group, and then the groups of each subcommand.
+	before=$(old netflock --dump-options | awk -F '\t' '
+		$1 == "option" { members[$4] = members[$4] $2 "," }
+		$1 == "command" {
+			split($3, groups, ";")
+			for (g in groups) for (n = split(members[groups[g]], names, ",") - 1; n > 0; n--) print $2, names[n]
+		}' | sort -u)
+	grep -x 'run --once-per' <<<"$before"
+	assert_equal "$(options | cut -d' ' -f1,2 | sort -u | comm -13 - <(echo "$before"))" ""
 }

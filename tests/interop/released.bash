@@ -51,6 +51,17 @@ assert_same_json() {
 	assert_json_kept "$(old netflock "$@" --json)" "$(netflock "$@" --json)" held_ms lease_ms waiting_ms
 }
 
+# One line for each subcommand, spelling of an option, and suggested value.
+options() {
+	netflock --dump-options | awk -F '\t' '$1 == "option" {
+		split($2, names, ","); split($8, values, " ")
+		for (n in names) {
+			print $4, names[n], ($6 == "" ? "flag" : "value")
+			for (v in values) print $4, names[n], "=" values[v]
+		}
+	}' | sort
+}
+
 # Create the ACL users that the released manual PAGE documents.
 create_released_users() {
 	create_users "$(sed 's/\\e$/\\/' "$RELEASED/man/$1" |

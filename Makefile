@@ -212,7 +212,7 @@ help:
 # help:   valgrind        the unit and command line tests under valgrind
 # help:   fuzz            each fuzz target for FUZZ_SECONDS (60), with clang
 # help:   mutants         put faults into the program, and see that tests catch them
-# help:   sweep           kill, fail and delay each system call (half an hour)
+# help:   sweep           kill, fail and delay each system call (20 minutes)
 # help:   soak            long random histories, then chaos for CHAOS_SECONDS (3600)
 # help: Measure and draw:
 # help:   bench           the speed next to flock(1); also T=quick and T=full

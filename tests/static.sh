@@ -78,6 +78,7 @@ built_in() { netflock --version | grep 'OpenSSL 3.*built in'; }
 untrusted() { SSL_CERT_FILE=/none netflock status 2>&1 | grep -i certificate; }
 status_of_command() { netflock job -- /netflock no-such-command; [ $? = 64 ]; }
 is_held() { netflock status -q "$1"; }
+has_waiter() { netflock status --json "$1" | grep '"waiters":1'; }
 check "it says what is in it" built_in
 check "a name is looked up, TLS is spoken, the certificate is verified" wait_for netflock status
 check "a certificate that nobody vouches for is refused" untrusted
@@ -88,6 +89,8 @@ netflock acquire --ttl 1h other >"$tmp/token"
 chroot "$jail" /netflock -t 10m job -- /netflock other -- /netflock --version >"$tmp/first" 2>&1 &
 first=$!
 check "status shows who holds a lock" wait_for is_held job
+# Until the command has started, there may be no keeper to release the lock.
+check "status shows that its command waits" wait_for has_waiter other
 kill -9 "$first"
 check "kill -9: the next one runs" netflock -w 5m job -- /netflock --version
 echo "1..$number"

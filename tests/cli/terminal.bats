@@ -162,9 +162,10 @@ stopped_job() { # HOW STATUS
 	[ "$1" != STOP ] || key='expect:.{0}'
 	echo "rm -f beats; setsid $TOOLS/beat beats & until [ -s beats ]; do sleep 0.05; done; echo ready; read x" >"$BATS_TEST_TMPDIR/job"
 	cd "$BATS_TEST_TMPDIR" || return
+	# Until bash has reaped the job, its "wait" may still take it for stopped and return at once.
 	background_pty 'expect:^> ' "send:$NETFLOCK $lock sh job\n" 'expect:^ready' "$key" 'expect:Stopped' 'expect:^> ' \
-		'expect:netflock: .*command' "send:wait %1; echo s''tatus \$?\n" "expect:^status $2" 'expect:^> ' 'send:exit 0\n' \
-		-- "${PLAIN[@]}" ${SHELLS[0]}
+		'expect:netflock: .*command' "send:while kill -0 %1 2>/dev/null; do :; done; wait %1; echo s''tatus \$?\n" \
+		"expect:^status $2" 'expect:^> ' 'send:exit 0\n' -- "${PLAIN[@]}" ${SHELLS[0]}
 	wait_for_line "$OUT" '^ready'
 	TREE=$(process_tree "$(the_front)")
 	[ "$1" != STOP ] || kill -STOP -- "-$(the_front)"

@@ -109,13 +109,13 @@ link    = $(CC) $(CFLAGS) $(harden) -pthread $(if $(static),-static -no-pie -s -
 
 # --- the program ------------------------------------------------------------------------------------------------
 secure  := $(addprefix src/redis/tls,$(if $(WITH_TLS),.c _context.c _library.c _errors.c $(if $(linked),_linked.c,_dynamic.c),_none.c))
-sources := $(filter-out $(filter-out $(secure),$(wildcard src/redis/tls*.c)),$(wildcard src/*/*.c))
+sources := $(filter-out $(filter-out $(secure),$(wildcard src/redis/tls*.c)),$(wildcard src/*/*.c src/*/*/*.c))
 objects := $(sources:src/%.c=$B/obj/%.o) $B/obj/script.o
 
 $B/netflock: $B/obj/main.o $B/libnetflock.a
 	$(link) -o $@ $^ $(pkg_libs)
 $B/libnetflock.a: $(objects)
-	@rm -f $@ $(filter-out $^,$(wildcard $B/obj/*/*.o)) # of sources that are gone
+	@rm -f $@ $(filter-out $^,$(wildcard $B/obj/*/*.o $B/obj/*/*/*.o)) # of sources that are gone
 	$(AR) qcs $@ $^
 $B/obj/%.o: src/%.c $B/flags
 	@mkdir -p $(@D)
@@ -127,9 +127,9 @@ $B/flags: FORCE | $B/obj
 	@echo '$(subst ','\'',$(compile) $(link))' | cmp -s - $@ || echo '$(subst ','\'',$(compile) $(link))' >$@
 
 # The scripts go to the server without comments, indentation and empty lines.
-build/lua/%.lua: src/lock/lua/assemble.sh $(wildcard src/lock/lua/*.lua) | build/lua
+build/lua/%.lua: src/lock/assemble.sh $(wildcard src/lock/*/lua/*.lua) | build/lua
 	sh $< $* >$@
-build/script.c: src/lock/lua/embed.sh $(OPS:%=build/lua/%.lua)
+build/script.c: src/lock/embed.sh $(OPS:%=build/lua/%.lua)
 	sh $^ >$@
 
 include tests/rules.mk
@@ -219,4 +219,4 @@ help:
 # help:   bench-plots     draw the results of the last full "make bench"
 # help:   pictures        record the demo and draw the layers, in docs/pictures
 
--include $(wildcard $B/obj/*.d $B/obj/*/*.d $B/unit/*.d $B/targets/*.d)
+-include $(wildcard $B/obj/*.d $B/obj/*/*.d $B/obj/*/*/*.d $B/unit/*.d $B/targets/*.d)

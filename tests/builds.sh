@@ -38,7 +38,7 @@ build() {
 	local dir=$1 source name
 	shift
 	mkdir "$dir"
-	for source in src/*.c src/*/*.c build/script.c; do
+	for source in src/*.c src/*/*.c src/*/*/*.c build/script.c; do
 		name=${source%.c} name=${name//\//.}
 		"$@" "${options[@]}" -c -o "$dir/$name.o" "$source" || echo "$source does not compile"
 	done >"$dir/said" 2>&1

@@ -9,6 +9,8 @@ build=${NETFLOCK_BUILD:-build}
 tmp=$(mktemp -d "${TMPDIR:-/tmp}/layers.XXXXXX")
 trap 'rm -rf "$tmp"' EXIT
 number=0
+objects=("$build"/obj/*.o "$build"/obj/*/*.o "$build"/obj/*/*/*.o)
+sources=(src/*.c src/*/*.[ch] src/*/*/*.[ch])
 
 # check TITLE FINDINGS: passes if there are none.
 check() {
@@ -28,7 +30,7 @@ check_finds() {
 # ------------------------------------------------------------------------------------------------- who may call what
 
 # "MODULE SYMBOL", for every symbol that an object uses of others, or has for others.  Fortified names are as they were written
-# (__read_chk: read); script.o is made of src/lock/lua.
+# (__read_chk: read); script.o is made of the Lua scripts.
 uses() { symbols -u "$@" | sed -e 's/@.*//' -e 's/ __isoc[0-9]*_/ /' -e 's/ __\(.*\)_chk$/ \1/'; }
 exports() { symbols -g --defined-only "$@"; }
 symbols() { nm -A "$@" | sed -e 's|^.*/obj/\(.*\)\.o:[^ ]* *[A-Za-z] *|\1 |' -e 's|^script |lock/script |'; }
@@ -44,11 +46,11 @@ rules() {
 	echo 'redis/tls_linked ; SSL_.*|BIO_.*|X509_.*|EVP_.*|ERR_.*|OPENSSL_.* ; OpenSSL, but by a table of pointers'
 	echo 'redis/transport|redis/resolve|base/syslog|run/notify ; socket|connect|getaddrinfo|getnameinfo|setsockopt|getsockopt|sendto|sendmsg|recvfrom ; sockets'
 	echo 'run/script|redis/transport ; shutdown ; the end of a link'
-	echo 'run/renewal|lock/file_wait|redis/resolve ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; threads'
+	echo 'run/renewal|lock/file/file_wait|redis/resolve ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; threads'
 	echo 'run/command|redis/resolve|run/front|run/front_lock|run/stand_in|run/background ; fork|vfork|_Fork|clone|posix_spawn.* ; processes'
 	echo 'redis/resolve|run/scheduling|run/script|run/signals|run/tree|run/workload ; syscall ; system calls by their number'
 	echo 'run/command ; exec[lv].* ; exec'
-	echo 'run/command|run/workload|run/tree|redis/resolve|run/front|run/stand_in|run/signals|lock/file_operator ; kill|killpg|pidfd_send_signal|tgkill ; signals to others'
+	echo 'run/command|run/workload|run/tree|redis/resolve|run/front|run/stand_in|run/signals|lock/file/file_operator ; kill|killpg|pidfd_send_signal|tgkill ; signals to others'
 	echo 'cmd/.*|options/.*|base/message ; printf|fprintf|vprintf|vfprintf|puts|fputs|putchar|putc|fputc|fwrite|perror|stdout|stderr|dprintf|vdprintf ; the terminal'
 	echo 'run/scheduling ; sched_.*|setpriority|nice ; policies and priorities'
 	echo 'main ; setlocale ; a locale (118 system calls)'
@@ -102,7 +104,7 @@ circles() {
 
 check_layers() {
 	local file
-	calls "$build"/obj/*.o "$build"/obj/*/*.o >"$tmp/calls"
+	calls "${objects[@]}" >"$tmp/calls"
 	check "every file of src belongs to a layer" "$(homeless src)"
 	check "includes go down only" "$(includes src | upward)"
 	check "calls go down only" "$(upward <"$tmp/calls")"
@@ -120,7 +122,7 @@ check_layers() {
 
 # "foo.c" exports "foo_*" or "foo"; files of a family (options/scan.c) may use the family's name.
 strangers() {
-	exports "$@" | awk '{ split($1, part, "/"); split(part[2], family, "_") }
+	exports "$@" | awk '{ last = split($1, part, "/"); split(part[last], family, "_") }
 		$1 != "main" && $2 !~ "^(__|(" part[1] "|" family[1] ")(_|$))" { print "src/" $1 ".c exports " $2 }'
 }
 
@@ -148,9 +150,9 @@ wrong_scripts() {
 	{
 		echo '#include <stdio.h>'
 		echo '#include <string.h>'
-		echo '#include "lock/key.h"'
-		echo '#include "lock/netflock.h"'
-		echo '#include "lock/portalocker.h"'
+		echo '#include "lock/key/key.h"'
+		echo '#include "lock/native/netflock.h"'
+		echo '#include "lock/portalocker/portalocker.h"'
 		echo 'int main(int argc, char *argv[]) { const struct script *all[] = {'
 		printf '&script_%s, ' "$@"
 		echo '}; (void)argc; for (unsigned i = 0; i < sizeof all / sizeof *all; i++)'
@@ -192,18 +194,18 @@ soft() {
 
 # ------------------------------------------------------------------------------------------------------------ the run
 
-uses "$build"/obj/*.o "$build"/obj/*/*.o >"$tmp/uses"
+uses "${objects[@]}" >"$tmp/uses"
 if [ "$(wc -l <"$tmp/uses")" -lt 100 ]; then check "there are objects to look at" "none in $build/obj"; fi
 check_layers
 check "the picture of the layers shows the includes (make pictures T=layers)" \
 	"$(python3 -B docs/pictures/draw.py layers 2>&1 | diff docs/pictures/layers.svg -)"
 check "only session, reply and version include hiredis" \
-	"$(grep -l '#include <hiredis' src/*/*.[ch] | grep -vE '/(session|reply|version)\.c$')"
-check "only options include argtable2" "$(grep -l '#include <argtable' src/*/*.[ch] | grep -v '/options/')"
-check "only renewal, file_wait and resolve include pthread.h" "$(grep -l '#include <pthread.h>' src/*/*.[ch] | grep -vE '/(renewal|file_wait|resolve)\.c')"
-check "foo.c exports foo_* only" "$(strangers "$build"/obj/*.o "$build"/obj/*/*.o)"
+	"$(grep -l '#include <hiredis' "${sources[@]}" | grep -vE '/(session|reply|version)\.c$')"
+check "only options include argtable2" "$(grep -l '#include <argtable' "${sources[@]}" | grep -v '/options/')"
+check "only renewal, file_wait and resolve include pthread.h" "$(grep -l '#include <pthread.h>' "${sources[@]}" | grep -vE '/(renewal|file_wait|resolve)\.c')"
+check "foo.c exports foo_* only" "$(strangers "${objects[@]}")"
 check_rules
-check "no function is longer than 60 lines" "$(long_functions src/*.c src/*/*.c)"
+check "no function is longer than 60 lines" "$(long_functions "${sources[@]}")"
 { echo '{'; yes ';' | head -70; echo '}'; } >"$tmp/long.c"
 check_finds "a long function is found" "$(long_functions "$tmp/long.c")"
 check "every file states its licence" "$(without_licence)"
@@ -220,9 +222,9 @@ check_finds "a name that stands there twice is found" "$(repeated "$tmp/messages
 check "no paths of one machine, no unfinished marks" "$(private_paths .)"
 echo 'cd /ho''me/somebody' >"$tmp/private"
 check_finds "a path of one machine is found" "$(private_paths "$tmp/private")"
-operations=$(for file in src/lock/lua/*.lua; do basename "$file" .lua; done | grep -vE "^(lock|take|sharers|line|claim|key)$|others$")
+operations=$(for file in src/lock/*/lua/*.lua; do basename "$file" .lua; done | grep -vE "^(lock|take|sharers|line|claim|key)$|others$")
 # shellcheck disable=SC2086  # a list of words
-check "every script of src/lock/lua is embedded, with its sha1" "$(wrong_scripts $operations 2>&1)"
+check "every Lua script is embedded, with its sha1" "$(wrong_scripts $operations 2>&1)"
 check "the tests that docs/security.md quotes are there" "$(missing_tests docs/security.md)"
 # shellcheck disable=SC2016
 echo '`cli/secrets: there is no such test`' >"$tmp/quotes"

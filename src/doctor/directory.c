@@ -8,8 +8,8 @@
 
 #include "base/text.h"
 #include "doctor/inner.h"
-#include "lock/file_name.h"
-#include "lock/file_wait.h"
+#include "lock/file/file_name.h"
+#include "lock/file/file_wait.h"
 #include "redis/session.h"
 #include "redis/url.h"
 

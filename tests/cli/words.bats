@@ -244,7 +244,7 @@ variables_changed() { sed -nE '/ pids\[\] = /,/;/p' "$HERE/src/run/environment.c
 @test "variables: the manual's ENVIRONMENT has those that are read, and those that are given" {
 	local read_here given said
 	said=$(sections ENVIRONMENT | sed -n 's/^\.It Ev //p' | grep -oE '[A-Z_]{4,}')
-	assert_equal "$(grep -lE '\b(secure_)?getenv *\(' "$HERE"/src/*/*.c)" "$HERE/src/options/values.c" "who calls getenv"
+	assert_equal "$(grep -lE '\b(secure_)?getenv *\(' "$HERE"/src/*/*.c "$HERE"/src/*/*/*.c)" "$HERE/src/options/values.c" "who calls getenv"
 	assert_equal "$(grep -cE '\bgetenv *\(' "$HERE/src/options/values.c")" 1 "calls of getenv besides options_variable()"
 	assert_same "$(variables_read; variables_given; variables_changed)" "$said" variables "the program" "the manual"
 	assert_same "$(sed -nE '/ours\[\] = /,/;/p' "$HERE/src/run/environment.c" | grep -oE '"[A-Z_]+"' | tr -d '"')" "$(variables_given)" variables environment.c "the command's environment"

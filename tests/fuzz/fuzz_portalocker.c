@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "fuzz.h"
-#include "lock/portalocker.h"
+#include "lock/portalocker/portalocker.h"
 
 /* Whatever was read can be said again. */
 static void

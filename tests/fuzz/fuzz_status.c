@@ -6,7 +6,7 @@
 #include "base/table.h"
 #include "cmd/status.h"
 #include "fuzz.h"
-#include "lock/netflock_snapshot.h"
+#include "lock/native/netflock_snapshot.h"
 #include "lock/snapshot.h"
 #include "redis/reply.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "lock/file_name.h"
+#include "lock/file/file_name.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

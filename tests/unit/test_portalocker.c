@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "lock/portalocker.h"
+#include "lock/portalocker/portalocker.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,0 +1,274 @@
+/* SPDX-License-Identifier: MIT */
+#include "lock/file/file_holder.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <sys/xattr.h>
+#include <unistd.h>
+
+#include "base/deadline.h"
+#include "lock/lock.h"
+
+/* ------------------------------------------------------------------ */
+/* What a netflock says of itself. */
+
+#define PROCESS "netflock" /* whatever name it was started by */
+#define ATTRIBUTE "user.netflock."
+#define ATTRIBUTE_SIZE 40
+/* Its token, since when, and who it is: strings, each with its end. */
+#define SIGNATURE_SIZE (TOKEN_ROOM + 24 + sizeof(struct owner))
+
+/* Several may have the file at a time: each has its own. */
+static const char *
+attribute(char dst[static ATTRIBUTE_SIZE], pid_t pid)
+{
+	snprintf(dst, ATTRIBUTE_SIZE, ATTRIBUTE "%ld", (long)pid);
+	return dst;
+}
+
+/* What is left of those who were killed, or of a host that was switched off. */
+static void
+erase_all(int fd)
+{
+	char names[4096];
+	ssize_t len = flistxattr(fd, names, sizeof(names));
+
+	for (const char *at = names; at < names + len; at += strlen(at) + 1)
+		if (strncmp(at, ATTRIBUTE, strlen(ATTRIBUTE)) == 0)
+			(void)fremovexattr(fd, at);
+}
+
+void
+file_holder_sign(int fd, pid_t pid, const struct lock *lock)
+{
+	const struct owner *o = lock->want.owner;
+	char name[ATTRIBUTE_SIZE], text[SIGNATURE_SIZE];
+	int len =
+	    snprintf(text, sizeof(text), "%s%c%" PRId64 "%c%s%c%s%c%s%c%s",
+		lock->token, 0, deadline_now() / DEADLINE_MS, 0, o->user, 0,
+		o->host, 0, o->reason, 0, o->command);
+
+	prctl(PR_SET_NAME, PROCESS);
+	if (lock->want.limit == 1)
+		erase_all(fd);
+	/* If that cannot be, /proc says enough. */
+	(void)fsetxattr(fd, attribute(name, pid), text, (size_t)len, 0);
+}
+
+void
+file_holder_erase(int fd, pid_t pid)
+{
+	char name[ATTRIBUTE_SIZE];
+
+	(void)fremovexattr(fd, attribute(name, pid));
+}
+
+/* The next string into DST. */
+static void
+take(const char **at, char *dst, size_t size)
+{
+	snprintf(dst, size, "%s", *at);
+	*at += strlen(*at) + 1;
+}
+
+static void
+read_signature(struct file_holder *h, const char *path)
+{
+	/* Behind its end are as many empty strings as anybody asks for. */
+	char name[ATTRIBUTE_SIZE], text[SIGNATURE_SIZE + 8] = "", since[24];
+	const char *at = text;
+
+	if (getxattr(path, attribute(name, h->pid), text, SIGNATURE_SIZE) <= 0)
+		return;
+	take(&at, h->token, sizeof(h->token));
+	take(&at, since, sizeof(since));
+	h->for_ms = deadline_now() / DEADLINE_MS - strtoll(since, NULL, 10);
+	take(&at, h->owner.user, sizeof(h->owner.user));
+	take(&at, h->owner.host, sizeof(h->owner.host));
+	take(&at, h->owner.reason, sizeof(h->owner.reason));
+	take(&at, h->owner.command, sizeof(h->owner.command));
+}
+
+/* ------------------------------------------------------------------ */
+/* What /proc says. */
+
+/* Returns DST, "" if there is no such process. */
+static char *
+read_proc(pid_t pid, const char *file, char *dst, size_t size)
+{
+	char path[64];
+	ssize_t len = 0;
+	int fd;
+
+	snprintf(path, sizeof(path), "/proc/%ld/%s", (long)pid, file);
+	fd = open(path, O_RDONLY | O_CLOEXEC);
+	if (fd != -1) {
+		len = read(fd, dst, size - 1);
+		close(fd);
+	}
+	dst[len > 0 ? len : 0] = '\0';
+	return dst;
+}
+
+/* The Nth number of what /proc/PID/stat says, from the 4th on; or -1. */
+static int64_t
+number(const char *stat, int n)
+{
+	const char *at = strrchr(stat, ')');
+
+	for (int i = 2; i < n && at != NULL; i++)
+		at = strchr(at + 1, ' ');
+	return at == NULL ? -1 : strtoll(at, NULL, 10);
+}
+
+/* Whether we run below process PID. */
+static bool
+is_ancestor(pid_t pid)
+{
+	char stat[1024];
+	int64_t up = getppid();
+
+	while (up > 0 && up != pid)
+		up = number(read_proc((pid_t)up, "stat", stat, sizeof(stat)),
+		    4);
+	return up > 0;
+}
+
+/*
+ * Whether process PID has FILE open: it may have left the lock to others, or be
+ * another one, which has its number now.  Who may not see that believes the
+ * kernel, which says that PID locked it.
+ */
+static bool
+has_open(pid_t pid, const struct stat *file)
+{
+	char path[48];
+	const struct dirent *entry;
+	struct stat one;
+	bool found = false;
+	DIR *fds;
+
+	snprintf(path, sizeof(path), "/proc/%ld/fd", (long)pid);
+	fds = opendir(path);
+	if (fds == NULL)
+		return errno == EACCES;
+	while (!found && (entry = readdir(fds)) != NULL)
+		found = fstatat(dirfd(fds), entry->d_name, &one, 0) == -1
+		    ? errno == EACCES
+		    : one.st_dev == file->st_dev && one.st_ino == file->st_ino;
+	closedir(fds);
+	return found;
+}
+
+static void
+read_process(struct file_holder *h, const struct stat *file)
+{
+	char text[2048];
+	const char *uid;
+	int64_t began;
+
+	owner_self(&h->owner, NULL, NULL, NULL);	/* for the host */
+	owner_process(&h->owner, h->pid);
+	snprintf(h->token, sizeof(h->token), "%s", h->owner.pid);
+	began = number(read_proc(h->pid, "stat", text, sizeof(text)), 22);
+	h->for_ms = began == -1 ? -1 : deadline_now() / DEADLINE_MS -
+	    began * 1000 / sysconf(_SC_CLK_TCK);
+	h->gone = !has_open(h->pid, file);
+	h->ours = !h->gone && strcmp(read_proc(h->pid, "comm", text,
+	    sizeof(text)), PROCESS "\n") == 0;
+	h->runs_us = h->ours && is_ancestor(h->pid);
+	uid = strstr(read_proc(h->pid, "status", text, sizeof(text)), "\nUid:");
+	if (uid != NULL)
+		owner_user(&h->owner, (uid_t)strtoul(uid + 5, NULL, 10), NULL);
+	else
+		snprintf(h->owner.user, sizeof(h->owner.user), "somebody");
+}
+
+/*
+ * What /proc/locks calls the device of FILE, which is at PATH: that of its mount.
+ * Some file systems (btrfs, overlayfs) have others for stat(2).
+ */
+static dev_t
+find_device(const char *path, const struct stat *file)
+{
+	char name[32], text[256], *line = NULL;
+	const char *at;
+	unsigned long mount;
+	unsigned id, high, low;
+	size_t size = 0;
+	dev_t device = file->st_dev;
+	int fd = open(path, O_PATH | O_CLOEXEC);
+	FILE *mounts = fopen("/proc/self/mountinfo", "re");
+
+	snprintf(name, sizeof(name), "fdinfo/%d", fd);
+	at = strstr(read_proc(getpid(), name, text, sizeof(text)), "mnt_id:");
+	mount = at != NULL ? strtoul(at + strlen("mnt_id:"), NULL, 10) : 0;
+	while (mounts != NULL && getline(&line, &size, mounts) != -1)
+		if (sscanf(line, "%u %*u %u:%u", &id, &high, &low) == 3 &&
+		    id == mount)
+			device = makedev(high, low);
+	free(line);
+	if (mounts != NULL)
+		fclose(mounts);
+	if (fd != -1)
+		close(fd);
+	return device;
+}
+
+/*
+ * "1: -> FLOCK  ADVISORY  WRITE 4711 08:01:1234 0 EOF", with an arrow if it
+ * waits.
+ */
+static bool
+parse(struct file_holder *h, const char *line, const char *path,
+    const struct stat *file)
+{
+	const char *at = strstr(line, "FLOCK ");
+	unsigned high, low;
+	unsigned long long inode;
+	char mode[8];
+	int pid;
+
+	if (at == NULL || sscanf(at, "FLOCK %*s %7s %d %x:%x:%llu", mode, &pid,
+	    &high, &low, &inode) != 5 || inode != file->st_ino ||
+	    makedev(high, low) != find_device(path, file))
+		return false;
+	*h = (struct file_holder){ .pid = pid,
+		.waits = strstr(line, "->") != NULL,
+		.shared = strcmp(mode, "READ") == 0 };
+	return true;
+}
+
+struct file_holder *
+file_holder_find(const char *path, size_t *count)
+{
+	struct file_holder *all = NULL, *more, one;
+	struct stat file;
+	char line[256];
+	FILE *locks = stat(path, &file) == 0 ? fopen("/proc/locks", "re") : NULL;
+
+	*count = 0;
+	while (locks != NULL && fgets(line, sizeof(line), locks) != NULL) {
+		if (!parse(&one, line, path, &file))
+			continue;
+		more = reallocarray(all, *count + 1, sizeof(*all));
+		if (more == NULL)
+			break;
+		all = more;
+		read_process(&one, &file);
+		if (!one.waits)
+			read_signature(&one, path);
+		all[(*count)++] = one;
+	}
+	if (locks != NULL)
+		fclose(locks);
+	return all;
+}

@@ -1,0 +1,213 @@
+/* SPDX-License-Identifier: MIT */
+#include "lock/file/file_operator.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/failure.h"
+#include "base/status.h"
+#include "base/text.h"
+#include "lock/file/file_holder.h"
+#include "lock/file/file_name.h"
+#include "lock/snapshot.h"
+#include "redis/url.h"
+
+static struct snapshot_text
+text_of(const char *string)
+{
+	return (struct snapshot_text){ string, strlen(string) };
+}
+
+static struct snapshot_owner
+owner_of(const struct owner *o)
+{
+	return (struct snapshot_owner){ text_of(o->user), text_of(o->host),
+		text_of(o->pid), text_of(o->command), text_of(o->reason) };
+}
+
+static void
+add_holder(struct snapshot *in, const struct file_holder *h)
+{
+	in->exists = true;
+	in->holder_total++;
+	in->holders[in->holder_count++] = (struct snapshot_holder){
+		.token = text_of(h->token), .id = text_of(h->owner.pid),
+		.state = SNAPSHOT_HELD, .kind = SNAPSHOT_COMMAND,
+		.by = text_of(""), .why = text_of(""),
+		.owner = owner_of(&h->owner),
+		.held_ms = h->for_ms, .lease_ms = -1, .ttl_ms = -1,
+		.fence = -1, .limit = !h->shared,
+		.names = { .list = text_of("") }, .live = true,
+		.foreign = !h->ours };
+}
+
+static void
+add_waiter(struct snapshot *in, const struct file_holder *h)
+{
+	in->waiting++;
+	in->waiters[in->waiter_count++] = (struct snapshot_waiter){
+		.token = text_of(h->token), .owner = owner_of(&h->owner),
+		.waiting_ms = h->for_ms, .limit = !h->shared,
+		.names = { .list = text_of("") }, .live = true };
+}
+
+/* A lock without a file is free, if we can see that there is none. */
+static enum result
+check(const struct operator *a, const char *path, struct failure *f)
+{
+	static const char locks[] = "/proc/locks";
+	struct stat file;
+
+	if (access(locks, R_OK) == -1)
+		return file_name_refuse("read", locks, errno, f);
+	if (stat(path, &file) == -1 &&
+	    (errno != ENOENT || access(a->url->directory, F_OK) == -1))
+		return file_name_refuse("look at", path, errno, f);
+	return RESULT_OK;
+}
+
+static enum result
+look(const struct operator *a, const char *name, struct snapshot *in,
+    struct failure *f)
+{
+	struct file_holder *all;
+	struct timespec now;
+	size_t count;
+
+	clock_gettime(CLOCK_REALTIME, &now);
+	snapshot_begin(in, name, strlen(name), NULL);
+	file_name_path(&in->path, a->url->directory, name);
+	in->memory = all = file_holder_find(text_string(&in->path), &count);
+	in->holders = calloc(count + 1, sizeof(*in->holders));
+	in->waiters = calloc(count + 1, sizeof(*in->waiters));
+	in->holder_total = 0;
+	in->now_ms = (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+	if (in->holders == NULL || in->waiters == NULL || in->path.failed) {
+		snapshot_free(in);
+		failure_set(f, STATUS_OS, "out of memory");
+		return RESULT_FAILED;
+	}
+	for (size_t i = 0; i < count; i++) {
+		const struct file_holder *h = &all[i];
+
+		if (h->waits) {
+			add_waiter(in, h);
+			continue;
+		}
+		if (h->ours && strcmp(h->token, h->owner.pid) == 0) {
+			in->untold = true;
+			in->runs_us |= h->runs_us;
+		}
+		if (a->token == NULL || strcmp(a->token, h->token) == 0)
+			add_holder(in, h);
+	}
+	return RESULT_OK;
+}
+
+static enum result
+inspect(struct operator *a, const char *name, int waiters, struct snapshot *in,
+    struct failure *f)
+{
+	enum result result = look(a, name, in, f);
+
+	(void)waiters; /* they are few, and all are known */
+	if (result == RESULT_OK)
+		result = check(a, text_string(&in->path), f);
+	if (result != RESULT_OK)
+		snapshot_free(in);
+	return result;
+}
+
+/*
+ * A netflock that is told to end tells its command, and keeps the lock until that
+ * has ended.  What other programs do then nobody knows: they are left alone.
+ */
+static enum result
+stop(const struct file_holder *h, struct operator_removal *removal,
+    struct failure *f)
+{
+	char who[256];
+
+	if (removal->now) {
+		failure_set(f, STATUS_USAGE, "--now is not possible with --url "
+		    "file: the lock is free when its command has ended");
+		return RESULT_FAILED;
+	}
+	if (!h->ours) {
+		failure_set(f, STATUS_UNAVAILABLE, "held by %s (%s), which is "
+		    "no netflock: end it yourself",
+		    owner_format(who, sizeof(who), &h->owner),
+		    h->gone ? "and has left it to others" : h->owner.command);
+		return RESULT_BUSY;
+	}
+	if (removal->dry)
+		return RESULT_OK;
+	if (kill(h->pid, SIGTERM) == -1 && errno != ESRCH) {
+		failure_set(f, STATUS_REFUSED, "cannot tell %s to end: %s",
+		    owner_format(who, sizeof(who), &h->owner), strerror(errno));
+		return RESULT_BUSY;
+	}
+	removal->count++;
+	return RESULT_OK;
+}
+
+/* Who has it is looked at once more just before: pids are used again. */
+static enum result
+reset(struct operator *a, struct operator_removal *removal, struct failure *f)
+{
+	struct text path = { 0 };
+	struct file_holder *all;
+	enum result result = RESULT_OK;
+	size_t count;
+
+	file_name_path(&path, a->url->directory, removal->name);
+	all = file_holder_find(text_string(&path), &count);
+	for (size_t i = 0; i < count && result == RESULT_OK; i++)
+		if (!all[i].waits && strcmp(all[i].owner.pid, removal->id) == 0)
+			result = stop(&all[i], removal, f);
+	free(all);
+	text_free(&path);
+	return result;
+}
+
+static enum result
+list(struct operator *a, struct operator_walk *walk, struct failure *f)
+{
+	DIR *directory = opendir(a->url->directory);
+	const struct dirent *entry;
+	enum result result;
+	struct text name = { 0 };
+	struct snapshot in;
+
+	walk->done = true;
+	if (directory == NULL)
+		return file_name_refuse("read", a->url->directory, errno, f);
+	/* One file that we cannot look at does not hide the others. */
+	result = check(a, a->url->directory, f);
+	while (result == RESULT_OK && (entry = readdir(directory)) != NULL) {
+		text_empty(&name);
+		if (!file_name_lock(&name, entry->d_name))
+			continue;
+		result = look(a, text_string(&name), &in, f);
+		if (result != RESULT_OK)
+			break;
+		if (in.exists && !walk->found(walk->arg, &in)) {
+			snapshot_free(&in);
+			break;
+		}
+		snapshot_free(&in);
+	}
+	closedir(directory);
+	text_free(&name);
+	return result;
+}
+
+const struct lock_operator file_operator = {
+	.inspect = inspect, .reset = reset, .list = list
+};

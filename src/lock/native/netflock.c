@@ -1,0 +1,528 @@
+/* SPDX-License-Identifier: MIT */
+#include "lock/native/netflock.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/failure.h"
+#include "base/limits.h"
+#include "base/number.h"
+#include "base/status.h"
+#include "lock/native/migrate.h"
+#include "lock/native/record.h"
+
+/* A server that floods a channel must not keep us from our deadlines. */
+#define MESSAGES_MAX 100
+/* "revoked", and who did it and why. */
+#define MESSAGE_SIZE 640
+/* Who hears that the lock is free asks so much later for each one before it. */
+#define ASK_APART (20 * DEADLINE_MS)
+/* How long to wait for what the server may still say to who hangs up. */
+#define PARTING_TIME (30 * DEADLINE_MS)
+/* Who becomes the head has seen the holder change, and asks who it is. */
+#define ASK_WHO_MS 1000
+
+/* ------------------------------------------------------------------ */
+/* Making and closing */
+
+static int
+make_keys(struct netflock *n)
+{
+	const struct lock_request *want = &n->lock.want;
+	size_t names = want->with_count + 1;
+
+	n->keys = calloc(names, sizeof(*n->keys));
+	for (size_t i = 0; n->keys != NULL && i < names; i++) {
+		if (asprintf(&n->keys[i], "%s:{%s}", want->prefix,
+			i == 0 ? want->name : want->with[i - 1]) == -1)
+			return -1;
+		n->key_count++;
+	}
+	return n->keys != NULL ? 0 : -1;
+}
+
+static void
+netflock_close(struct lock *lock)
+{
+	struct netflock *n = (struct netflock *)lock;
+
+	session_free(n->messages);
+	session_free(n->requests);
+	for (size_t i = 0; i < n->key_count; i++)
+		free(n->keys[i]);
+	free(n->keys);
+	text_free(&n->tail);
+}
+
+static int
+netflock_open(struct lock *lock, const struct session_settings *settings)
+{
+	struct netflock *n = (struct netflock *)lock;
+
+	n->wanted = deadline_now();
+	n->requests = session_new(settings);
+	n->messages = session_new(settings);
+	if (n->requests == NULL || n->messages == NULL)
+		return -1;
+	session_share(n->messages, n->requests);
+	return make_keys(n);
+}
+
+/* A random token is the id: who knows the one knows the other. */
+static int
+netflock_start(struct lock *lock)
+{
+	struct netflock *n = (struct netflock *)lock;
+
+	n->confirmed = n->unanswered = lock->listens = false;
+	session_close(n->messages);	/* its channel has the id's name */
+	if (lock->want.token == NULL)
+		snprintf(n->id, sizeof(n->id), "%.*s", TOKEN_SIZE - 1,
+		    lock->token);
+	else if (token_random(n->id) == -1)
+		return -1;
+	lock->mark = n->id;
+	snprintf(n->channel, sizeof(n->channel), "%s:%s", n->keys[0], n->id);
+	record_tail(&n->tail, lock, n->id, n->keys, n->key_count);
+	errno = ENOMEM;
+	return n->tail.failed ? -1 : 0;
+}
+
+static void
+netflock_abandon(struct lock *lock)
+{
+	struct netflock *n = (struct netflock *)lock;
+
+	session_close(n->requests);
+	session_close(n->messages);
+	lock->connected = lock->listens = false;
+}
+
+/* ------------------------------------------------------------------ */
+/* Messages */
+
+/* Whether TEXT is WORD, a blank and a *NUMBER. */
+static bool
+message_is(const char *text, const char *word, int64_t *number)
+{
+	size_t len = strlen(word);
+
+	if (strncmp(text, word, len) != 0 || text[len] != ' ')
+		return false;
+	text += len + 1;
+	*number = number_parse(text, strlen(text), LIMIT_NUMBER);
+	return *number >= 0;
+}
+
+/* What follows the WORD that TEXT begins with; else NULL. */
+static const char *
+message_tells(const char *text, const char *word)
+{
+	size_t len = strlen(word);
+
+	return strncmp(text, word, len) == 0 &&
+	       (text[len] == '\0' || text[len] == ' ') ? text + len : NULL;
+}
+
+/* To who waits: GRANTED, or WAITING. */
+static enum result
+hear_waiting(struct netflock *n, const char *text)
+{
+	struct lock *lock = &n->lock;
+	int64_t number;
+
+	if (message_is(text, "granted", &number)) {
+		lock->fence = number;
+		return RESULT_GRANTED;
+	}
+	if (message_is(text, "head", &number)) {
+		number = deadline_min(number, NETFLOCK_ASK_AGAIN_MS);
+		if (lock->holder.ahead > 0)
+			number = deadline_min(number, ASK_WHO_MS);
+		lock->holder.ahead = 0;
+		lock->ask_again = deadline_min(n->ask_latest,
+		    deadline_now() + (number + 1) * DEADLINE_MS);
+	} else if (message_tells(text, "free")) {
+		/* The server may have lost the queue. */
+		lock->ask_again = deadline_min(lock->ask_again,
+		    deadline_now() + n->position * ASK_APART);
+	}
+	return RESULT_WAITING;
+}
+
+/* To who holds it: LOST, or OK. */
+static enum result
+hear_holding(struct netflock *n, const char *text, struct failure *f)
+{
+	const char *by = message_tells(text, "revoked");
+	char who[MESSAGE_SIZE];
+
+	if (by != NULL) {
+		by += *by != '\0';
+		failure_set(f, STATUS_LOST, "it was reset%s",
+		    record_reset_by(who, sizeof(who),
+			(struct snapshot_text){ by, strlen(by) }));
+		n->lock.reset = true;
+	} else if (message_tells(text, "displaced")) {
+		failure_set(f, STATUS_LOST, "the server lost it, and whoever "
+		    "got it since has it back");
+	} else if (n->lock.want.handback &&
+	    message_tells(text, "released")) {
+		failure_set(f, STATUS_LOST, "it was given back");
+		n->lock.returned = true;
+	} else {
+		return RESULT_OK;
+	}
+	return RESULT_LOST;
+}
+
+/* Whether a connection that we had has ended. */
+static bool
+is_broken(struct netflock *n)
+{
+	return (n->lock.connected && !session_check(n->requests)) ||
+	    (n->lock.listens && !session_is_open(n->messages));
+}
+
+/* Take what has come. */
+static enum result
+hear(struct netflock *n, struct failure *f)
+{
+	bool waiting = n->operation == LOCK_HEAR;
+	enum result result = waiting ? RESULT_WAITING : RESULT_OK;
+	char text[MESSAGE_SIZE];
+	int count = 0;
+
+	for (int i = 0; i < MESSAGES_MAX && !n->deaf; i++) {
+		enum result one;
+
+		count = session_message(n->messages, text, sizeof(text));
+		if (count != 1)
+			break;
+		one = waiting ? hear_waiting(n, text)
+			      : hear_holding(n, text, f);
+		if (one == RESULT_LOST)
+			return one;
+		if (one == RESULT_GRANTED)
+			result = one;
+	}
+	if (result == RESULT_GRANTED || (count != -1 && !is_broken(n)))
+		return result;
+	failure_set(f, STATUS_UNAVAILABLE, "the server closed the connection");
+	return RESULT_BROKEN;
+}
+
+/* ------------------------------------------------------------------ */
+/* Operations */
+
+static void
+begin_request(struct netflock *n, enum session_kind kind,
+    const struct script *script)
+{
+	struct session_request q = { .kind = kind, .script = script,
+		.nkeys = n->key_count, .argc = n->words.count,
+		.argv = n->words.at, .lens = n->words.lens,
+		.deadline = n->deadline,
+		.lasting = n->original != &script_release };
+
+	n->script = script;
+	session_begin(n->requests, &q);
+}
+
+static enum result
+redirect(struct netflock *n)
+{
+	begin_request(n, SESSION_CALL,
+	    migrate_redirect(n->script, n->original, &n->words));
+	return RESULT_PENDING;
+}
+
+static void
+ask(struct netflock *n)
+{
+	n->stage = NETFLOCK_ASKING;
+	n->sent = deadline_now();
+	n->original = netflock_ask(n);
+	begin_request(n, SESSION_CALL, n->original);
+}
+
+/*
+ * A request whose reply has not come may be executed yet: only what is written
+ * behind it, on the same connection, undoes it for certain.  If that is gone, a
+ * new one has to do.
+ */
+static void
+leave(struct netflock *n, enum session_kind kind)
+{
+	netflock_ask_to_leave(n);
+	n->original = &script_release;
+	begin_request(n, kind, n->original);
+}
+
+static void
+begin_leaving(struct netflock *n)
+{
+	bool outstanding = n->unanswered || n->stage == NETFLOCK_ASKING ||
+	    n->stage == NETFLOCK_UNDOING;
+	bool known = n->cut_off || n->confirmed || n->order > 0 ||
+	    session_is_open(n->requests);
+
+	n->stage = NETFLOCK_ASKING;
+	leave(n, outstanding || !known ? SESSION_GOODBYE : SESSION_CALL);
+}
+
+/*
+ * The last request got no reply in time.  It may be done yet: what it brings us
+ * is given back, and we go on as another attempt (rules.md: who goes says so).
+ */
+static void
+part(struct netflock *n)
+{
+	int64_t deadline = n->deadline;
+
+	n->stage = NETFLOCK_PARTING;
+	n->deadline = deadline_min(deadline, deadline_now() + PARTING_TIME);
+	leave(n, SESSION_GOODBYE);
+	n->deadline = deadline;
+}
+
+/*
+ * Only the server that answers our requests counts us among those who listen:
+ * a connection that was made anew may lead to another one.
+ */
+static void
+subscribe(struct netflock *n)
+{
+	struct session_request q = { .kind = SESSION_SUBSCRIBE,
+		.argc = 1 + n->key_count, .argv = n->words.at,
+		.deadline = n->deadline };
+
+	n->words.at[0] = n->channel;
+	memcpy(n->words.at + 1, n->keys, n->key_count * sizeof(*n->keys));
+	n->stage = NETFLOCK_SUBSCRIBING;
+	session_begin(n->messages, &q);
+}
+
+/* To be heard of the lock one must listen before asking for a place. */
+static void
+begin_asking(struct netflock *n)
+{
+	/* If that has ended, so has the subscription (where.h). */
+	session_check(n->requests);
+	if (n->operation == LOCK_TRY || session_is_open(n->messages))
+		ask(n);
+	else
+		subscribe(n);
+}
+
+static void
+netflock_begin(struct lock *lock, enum lock_operation operation,
+    int64_t deadline)
+{
+	struct netflock *n = (struct netflock *)lock;
+
+	n->operation = operation;
+	n->deadline = deadline;
+	switch (operation) {
+	case LOCK_LEAVE:
+		begin_leaving(n);
+		break;
+	case LOCK_TRY:
+	case LOCK_QUEUE:
+		if (n->unanswered)
+			part(n);
+		else
+			begin_asking(n);
+		break;
+	case LOCK_LISTEN:
+		n->stage = NETFLOCK_IDLE;
+		if (!lock->listens)
+			subscribe(n);
+		break;
+	case LOCK_HEAR:
+		n->stage = NETFLOCK_IDLE;
+		break;
+	default:
+		ask(n);
+	}
+}
+
+/*
+ * Keys that a cluster has on different nodes: say what to do.  Returns RESULT, or
+ * FAILED for what is no matter of time.
+ */
+static enum result
+explain_slots(const struct netflock *n, enum result result, struct failure *f)
+{
+	if (f == NULL)
+		return result;
+	if (strstr(f->text, "CROSSSLOT") != NULL) {
+		failure_set(f, STATUS_CONFIG,
+		    "%s (on a cluster the names of --with must begin with a "
+		    "common {tag}: '{app}a' and '{app}b')", f->text);
+	} else if (strstr(f->text, "non local key") == NULL) {
+		return result;
+	} else if (n->lock.want.name[0] == '}') {
+		failure_set(f, STATUS_CONFIG,
+		    "%s (on a cluster the NAME cannot begin with '}')",
+		    f->text);
+		return RESULT_FAILED;
+	} else {
+		failure_set(f, f->status,
+		    "%s (the lock is being moved to that node)", f->text);
+	}
+	return result;
+}
+
+/*
+ * AUTH or SELECT failed, yet the script RAN, since the default user may do
+ * it: take it back there.  But never a lock that was ours already: its
+ * command may be running, and nobody else must get it before its lease ends.
+ */
+static enum result
+fail(struct netflock *n, enum result result, bool ran, struct failure *f)
+{
+	result = explain_slots(n, result, f);
+	if (!ran || n->confirmed || n->operation == LOCK_LEAVE)
+		return result;
+	n->stage = NETFLOCK_UNDOING;
+	n->result = result;
+	leave(n, SESSION_UNDO);
+	return RESULT_PENDING;
+}
+
+/* Before the request itself: RESULT_OK when that is on its way. */
+static enum result
+prepare(struct netflock *n, struct failure *f)
+{
+	struct reply *reply = NULL;
+	enum result result;
+
+	if (n->stage == NETFLOCK_PARTING) {
+		if (session_step(n->requests, &reply, NULL) == RESULT_PENDING)
+			return RESULT_PENDING;
+		if (lock_start_over(&n->lock, f) == -1)
+			return RESULT_FAILED;
+		begin_asking(n);
+	}
+	if (n->stage == NETFLOCK_SUBSCRIBING) {
+		result = session_step(n->messages, &reply, f);
+		/* rules.md: a full server; from Redis 8.6 on it refuses this. */
+		n->deaf = result == RESULT_RETRY && n->operation == LOCK_QUEUE;
+		if (result != RESULT_OK && !n->deaf)
+			return result;
+		if (n->operation == LOCK_LISTEN)
+			n->stage = NETFLOCK_IDLE;
+		else
+			ask(n);
+	}
+	return RESULT_OK;
+}
+
+/* One script removes only some of the dead: to ask once more goes on. */
+static enum result
+again(struct netflock *n, enum result result)
+{
+	if (result == RESULT_PENDING && n->operation == LOCK_TRY)
+		ask(n);
+	else if (result == RESULT_PENDING)
+		leave(n, SESSION_CALL);
+	return result;
+}
+
+static enum result
+advance(struct netflock *n, struct failure *f)
+{
+	struct reply *reply = NULL;
+	enum result result = prepare(n, f);
+
+	if (result != RESULT_OK)
+		return result;
+	if (n->stage == NETFLOCK_IDLE)
+		return hear(n, f);
+	if (n->stage == NETFLOCK_UNDOING)
+		f = NULL;	/* it is set already */
+	result = session_step(n->requests, &reply, f);
+	if (result == RESULT_PENDING)
+		return result;
+	if (n->stage == NETFLOCK_UNDOING)
+		result = n->result;
+	else if (result == RESULT_OK && migrate_redirects(n->script, reply))
+		result = redirect(n);
+	else if (result == RESULT_OK && reply != NULL)
+		result = again(n, netflock_answer(n, reply, f));
+	else if (result != RESULT_OK)
+		result = fail(n, result, reply != NULL, f);
+	reply_free(reply);
+	return result;
+}
+
+/* What becomes of a request that got no reply is not known. */
+static void
+note_silence(struct netflock *n, enum result result)
+{
+	if (n->stage != NETFLOCK_ASKING || n->confirmed)
+		return;
+	n->unanswered = result == RESULT_TIMEOUT;
+	n->cut_off |= result == RESULT_BROKEN;
+}
+
+static enum result
+netflock_step(struct lock *lock, struct failure *f)
+{
+	struct netflock *n = (struct netflock *)lock;
+	enum result result = advance(n, f);
+
+	if (result == RESULT_PENDING)
+		return result;
+	note_silence(n, result);
+	n->stage = NETFLOCK_IDLE;
+	lock->connected = session_is_open(n->requests);
+	lock->listens = session_is_open(n->messages);
+	if (!lock->listens)
+		session_close(n->messages);	/* where nobody tells us more */
+	lock->reached = session_answered(n->requests);
+	if (n->operation == LOCK_RELEASE &&
+	    lock_result(result, f) == RESULT_RETRY)
+		lock->maybe_released = true;
+	/* It had to connect anew: listen there, and ask again. */
+	if (result == RESULT_WAITING && !lock->listens && !n->deaf)
+		lock->ask_again = deadline_now();
+	n->deaf = n->deaf && result == RESULT_WAITING;
+	return result;
+}
+
+static int
+netflock_watch(const struct lock *lock, struct pollfd *fds, int64_t *wake_at)
+{
+	const struct netflock *n = (const struct netflock *)lock;
+	int count = 0;
+
+	if ((n->stage == NETFLOCK_IDLE && !n->deaf) ||
+	    n->stage == NETFLOCK_SUBSCRIBING)
+		*wake_at = session_watch(n->messages, &fds[count++]);
+	if (n->stage != NETFLOCK_SUBSCRIBING)
+		*wake_at = deadline_min(*wake_at,
+		    session_watch(n->requests, &fds[count++]));
+	return count;
+}
+
+const struct lock_backend lock_netflock = {
+	.name = "netflock",
+	.can = LOCK_HAS_FENCE | LOCK_HAS_QUEUE | LOCK_HAS_SHARES |
+	       LOCK_HAS_SLOTS | LOCK_HAS_SEVERAL | LOCK_HAS_MEMORY |
+	       LOCK_HAS_OWNERS | LOCK_HAS_HANDBACK | LOCK_HAS_REST |
+	       LOCK_HAS_REPLICAS | LOCK_HAS_NODES | LOCK_HAS_KEEPER,
+	.size = sizeof(struct netflock),
+	.open = netflock_open,
+	.close = netflock_close,
+	.start = netflock_start,
+	.begin = netflock_begin,
+	.step = netflock_step,
+	.watch = netflock_watch,
+	.abandon = netflock_abandon,
+	.operator = &netflock_operator,
+};

@@ -1,0 +1,344 @@
+/* SPDX-License-Identifier: MIT */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/failure.h"
+#include "base/limits.h"
+#include "base/number.h"
+#include "base/status.h"
+#include "lock/native/netflock.h"
+#include "lock/native/record.h"
+#include "lock/walk.h"
+
+#define MESSAGE_BY 600
+#define LEAST_PAUSE 10 /* ms, whatever the server says */
+
+/* Places of the words in replies: docs/protocol.md. */
+enum { HELD_FENCE = 1, HELD_SLOT };
+enum { BUSY_AHEAD = 1, BUSY_KNEW };
+enum { QUEUED_ORDER = 1, QUEUED_POSITION, QUEUED_AGAIN, QUEUED_KNEW };
+/* Behind KNEW: */
+enum { WHO_NAME = 1, WHO_TEXT, WHO_OTHERS, WHO_NOW };
+enum { RENEWED_LEFT = 1, RENEWED_RESTORED };
+enum { LOST_NAME = 1, LOST_TEXT, LOST_FREED };
+enum { OK_MORE = 2 };
+
+static int64_t
+number_at(const struct reply *r, size_t i)
+{
+	const struct reply *word = reply_at(r, i);
+
+	if (reply_kind(word) == REPLY_INTEGER)
+		return reply_integer(word, -1);
+	return number_parse(reply_text(word), reply_length(word), LIMIT_NUMBER);
+}
+
+static void
+copy(char *dst, size_t size, struct snapshot_text text)
+{
+	size_t len = text.len < size ? text.len : size - 1;
+
+	memcpy(dst, text.data, len);
+	dst[len] = '\0';
+}
+
+/* Which of our names a reply is about. */
+static const char *
+name_of(const struct lock_request *want, int64_t place)
+{
+	if (place < 2 || place > (int64_t)want->with_count + 1)
+		return want->name;
+	return want->with[place - 2];
+}
+
+/* "'b': " in front of what is said about another name than the first. */
+static const char *
+about(char *dst, size_t size, const struct lock *lock, const char *verb)
+{
+	dst[0] = '\0';
+	if (lock->holder.name != lock->want.name)
+		snprintf(dst, size, "'%.200s'%s ", lock->holder.name, verb);
+	return dst;
+}
+
+static void
+take_owner(struct owner *o, const struct snapshot_owner *from)
+{
+	copy(o->user, sizeof(o->user), from->user);
+	copy(o->host, sizeof(o->host), from->host);
+	copy(o->pid, sizeof(o->pid), from->pid);
+	copy(o->command, sizeof(o->command), from->command);
+	copy(o->reason, sizeof(o->reason), from->reason);
+}
+
+/* Who has the name I, as TEXT says; nobody if that is no record. */
+static void
+take_holder(struct lock *lock, int64_t i, struct snapshot_text text,
+    int64_t now_ms)
+{
+	struct lock_holder *holder = &lock->holder;
+	struct record r;
+
+	holder->name = name_of(&lock->want, i);
+	holder->learned = deadline_now();
+	holder->token[0] = '\0';
+	holder->state = SNAPSHOT_FREE;
+	holder->since_ms = 0;
+	holder->ends_ms = -1;
+	holder->known = record_parse(&r, text) && r.state != 'b';
+	if (text.len > 0 && r.state == 'b') {
+		holder->state = SNAPSHOT_FORGOTTEN;
+		holder->ends_ms = r.ends - now_ms;
+	}
+	if (!holder->known)
+		return;
+	take_owner(&holder->owner, &r.owner);
+	copy(holder->token, sizeof(holder->token), r.token);
+	holder->state = record_state(&r, now_ms);
+	holder->since_ms = now_ms - r.fence / 1000;
+	holder->ends_ms = (r.ends > r.kept ? r.ends : r.kept) - now_ms;
+	if (holder->since_ms < 0)
+		holder->since_ms = 0;
+}
+
+static enum result
+nested(struct lock *lock, struct failure *f)
+{
+	char holder[256], name[256];
+
+	owner_format(holder, sizeof(holder), &lock->holder.owner);
+	failure_set(f, STATUS_USAGE,
+	    "%sheld by %s, which runs this command: it would wait for itself",
+	    about(name, sizeof(name), lock, " is"), holder);
+	return RESULT_FAILED;
+}
+
+/*
+ * What stands behind KNEW, which is the ITH word: who keeps us out.  Scripts may
+ * list the tokens of those they run under, which the server does not know.
+ */
+static enum result
+take_busy(struct netflock *n, const struct reply *r, size_t i, int64_t ahead,
+    enum result result, struct failure *f)
+{
+	struct lock *lock = &n->lock;
+
+	copy(n->knew, sizeof(n->knew), record_at(r, i));
+	take_holder(lock, number_at(r, i + WHO_NAME), record_at(r, i + WHO_TEXT),
+	    number_at(r, i + WHO_NOW));
+	lock->holder.ahead = ahead;
+	lock->holder.also = number_at(r, i + WHO_OTHERS);
+	lock->holder.holders = lock->holder.known + lock->holder.also;
+	/* Another one may leave before, and --min-hold ends by itself. */
+	if (lock->holder.known && lock->holder.also == 0 &&
+	    lock->holder.state != SNAPSHOT_COOLING &&
+	    lock->want.chain[0] != '\0' &&
+	    token_is_listed(lock->want.chain, lock->holder.token))
+		return nested(lock, f);
+	return result;
+}
+
+/* Ours, for a whole ttl. */
+static enum result
+take_lease(struct netflock *n, const struct reply *r)
+{
+	n->lock.fence = number_at(r, HELD_FENCE);
+	n->lock.slot = number_at(r, HELD_SLOT);
+	n->lock.lease_end = deadline_lease(&n->lock.want.terms, n->sent);
+	n->confirmed = true;
+	return RESULT_OK;
+}
+
+/* In the queue: when to ask again if no message comes. */
+static enum result
+take_place(struct netflock *n, const struct reply *r, struct failure *f)
+{
+	int64_t again = number_at(r, QUEUED_AGAIN), now = deadline_now();
+
+	n->order = number_at(r, QUEUED_ORDER);
+	n->position = number_at(r, QUEUED_POSITION);
+	if (again < 0 || again > NETFLOCK_ASK_LATEST_MS)
+		again = NETFLOCK_ASK_AGAIN_MS;
+	if (again < LEAST_PAUSE)
+		again = LEAST_PAUSE;
+	n->lock.ask_again = now + (again + 1) * DEADLINE_MS;
+	n->ask_latest = n->lock.ask_again;
+	return take_busy(n, r, QUEUED_KNEW, n->position - 1, RESULT_WAITING, f);
+}
+
+enum result
+netflock_foreign(const struct reply *r, struct failure *f)
+{
+	const char *key = reply_text(reply_at(r, 1));
+	const char *type = reply_text(reply_at(r, 2));
+
+	if (strcmp(type, "string") == 0 || *type == '\0')
+		failure_set(f, STATUS_CONFIG, "'%s' is a lock of another "
+		    "version of netflock, or none at all: use the same version "
+		    "everywhere, or another name or --prefix", key);
+	else
+		failure_set(f, STATUS_CONFIG, "key '%s' is a %s, not a lock of "
+		    "netflock (choose another name or --prefix)", key, type);
+	return RESULT_FAILED;
+}
+
+/* A run that makes ours needless: "WANTED TEXT". */
+static enum result
+take_done(struct lock *lock, const struct reply *r)
+{
+	struct snapshot_text run = record_at(r, 1);
+	const char *blank = memchr(run.data, ' ', run.len);
+	size_t skip = blank != NULL ? (size_t)(blank - run.data) + 1 : run.len;
+	int64_t now_ms = number_at(r, 2), wanted;
+	struct snapshot_text text = { run.data + skip, run.len - skip };
+
+	wanted = skip > 0 ? number_parse(run.data, skip - 1, LIMIT_NUMBER) : -1;
+	take_holder(lock, 1, text, now_ms);
+	lock->holder.since_ms = wanted >= 0 && wanted < now_ms ? now_ms - wanted
+								 : 0;
+	return RESULT_NEEDLESS;
+}
+
+static enum result
+answer_acquire(struct netflock *n, const struct reply *r, struct failure *f)
+{
+	const char *word = reply_word(r);
+	struct lock *lock = &n->lock;
+
+	if (strcmp(word, "held") == 0 && number_at(r, HELD_FENCE) >= 0)
+		return take_lease(n, r);
+	if (strcmp(word, "busy") == 0 && n->operation == LOCK_TRY)
+		return take_busy(n, r, BUSY_KNEW, number_at(r, BUSY_AHEAD),
+		    RESULT_BUSY, f);
+	if (strcmp(word, "more") == 0 && n->operation == LOCK_TRY)
+		return RESULT_PENDING;
+	if (strcmp(word, "queued") == 0 && n->operation != LOCK_TRY) {
+		enum result result = take_place(n, r, f);
+
+		/* It was told that it has the lock, but that was long ago. */
+		return n->operation == LOCK_RENEW && result == RESULT_WAITING
+		    ? RESULT_LOST : result;
+	}
+	if (strcmp(word, "done") == 0 && lock->want.once_ms > 0)
+		return take_done(lock, r);
+	if (strcmp(word, "home") == 0) {
+		record_reset_by(
+		    lock->sent_by, sizeof(lock->sent_by), record_at(r, 2));
+		return RESULT_SENT_HOME;
+	}
+	if (strcmp(word, "nested") == 0) {
+		take_holder(lock, number_at(r, 1), record_at(r, 2), 0);
+		return nested(lock, f);
+	}
+	return walk_unexpected(word, f);
+}
+
+/*
+ * Why a renewal or a release was refused, in words for the user: from what the
+ * lock says now, which may be of a later holder.
+ */
+static const char *
+explain(struct netflock *n, const struct record *now, bool known, bool freed)
+{
+	struct lock *lock = &n->lock;
+	bool own = known && now->id.len == strlen(n->id) &&
+	    memcmp(now->id.data, n->id, now->id.len) == 0;
+
+	lock->reset = own && now->state == 'r';
+	lock->returned = lock->want.handback &&
+	    (freed || (own && (now->state == 'n' || now->state == 'e')));
+	if (lock->returned)
+		return "it was given back";
+	if (lock->reset)
+		return "it was reset";
+	if (own && now->fence != lock->fence)
+		return "the server went back to older data and granted it anew";
+	if (known && now->fence > lock->fence)
+		return "it was given to somebody else";
+	return "the server no longer has it (deleted or expired)";
+}
+
+static enum result
+lose(struct netflock *n, const struct reply *r, struct failure *f)
+{
+	struct lock *lock = &n->lock;
+	struct record now;
+	struct snapshot_text text = record_at(r, LOST_TEXT);
+	bool known = record_parse(&now, text);
+	bool freed = n->operation == LOCK_RENEW &&
+	    number_at(r, LOST_FREED) == 1;
+	const char *why = explain(n, &now, known, freed);
+	char holder[256], name[256], by[MESSAGE_BY] = "";
+
+	if (lock->reset)
+		record_reset_by(by, sizeof(by), (struct snapshot_text){
+		    now.by.data, now.by.len + (now.why.len > 0) + now.why.len });
+	take_holder(lock, number_at(r, LOST_NAME), text, 0);
+	/* Our own record is nobody else's, and who has had it has it no more. */
+	if (lock->reset || !known || now.state != 'h')
+		lock->holder.known = false;
+	owner_format(holder, sizeof(holder), &lock->holder.owner);
+	failure_set(f, STATUS_LOST, "%s%s%s%s%s",
+	    about(name, sizeof(name), lock, ":"), why, by,
+	    lock->holder.known ? ", now held by " : "",
+	    lock->holder.known ? holder : "");
+	/* We had asked to keep it until the command is dead: it is gone. */
+	if (n->operation == LOCK_RENEW && lock->stopping)
+		lock->reset = false;
+	return RESULT_LOST;
+}
+
+static enum result
+answer_renewal(struct netflock *n, const struct reply *r, struct failure *f)
+{
+	struct lock *lock = &n->lock;
+
+	if (strcmp(reply_word(r), "lost") == 0)
+		return lose(n, r, f);
+	if (strcmp(reply_word(r), "ok") != 0)
+		return walk_unexpected(reply_word(r), f);
+	lock->lease_end = deadline_lease(&lock->want.terms, n->sent);
+	lock->server_left_ms = number_at(r, RENEWED_LEFT);
+	lock->restored = number_at(r, RENEWED_RESTORED) == 1;
+	return RESULT_OK;
+}
+
+/* Part of the work for others is left: to ask once more goes on with it. */
+static bool
+has_more(const struct reply *r)
+{
+	return strcmp(reply_word(r), "ok") == 0 && number_at(r, OK_MORE) == 1;
+}
+
+static enum result
+answer_release(struct netflock *n, const struct reply *r, struct failure *f)
+{
+	const char *word = reply_word(r);
+
+	if (has_more(r))
+		return RESULT_PENDING;
+	if (strcmp(word, "ok") == 0)
+		return RESULT_OK;
+	if (strcmp(word, "lost") != 0)
+		return walk_unexpected(word, f);
+	return lose(n, r, f);
+}
+
+enum result
+netflock_answer(struct netflock *n, const struct reply *r, struct failure *f)
+{
+	if (strcmp(reply_word(r), "foreign") == 0)
+		return netflock_foreign(r, f);
+	switch (n->operation) {
+	case LOCK_RENEW:
+		return netflock_confirms(n) ? answer_acquire(n, r, f)
+					    : answer_renewal(n, r, f);
+	case LOCK_RELEASE:
+		return answer_release(n, r, f);
+	case LOCK_LEAVE:
+		return has_more(r) ? RESULT_PENDING : RESULT_OK;
+	default:
+		return answer_acquire(n, r, f);
+	}
+}

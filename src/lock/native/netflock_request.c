@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: MIT */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/status.h"
+#include "lock/native/netflock.h"
+
+void
+netflock_add_word(struct netflock_words *w, const char *bytes, size_t len)
+{
+	if (w->count >= sizeof(w->at) / sizeof(*w->at))
+		abort();	/* its size is too small a constant */
+	w->lens[w->count] = len;
+	w->at[w->count++] = bytes;
+}
+
+static void
+add(struct netflock_words *w, const char *word)
+{
+	netflock_add_word(w, word, strlen(word));
+}
+
+static void
+add_number(struct netflock_words *w, int64_t number)
+{
+	char *text = w->numbers[w->used++];
+
+	snprintf(text, NETFLOCK_NUMBER, "%" PRId64, number);
+	add(w, text);
+}
+
+/* The keys, and who we are. */
+static void
+add_asker(struct netflock *n)
+{
+	struct netflock_words *w = &n->words;
+
+	w->count = w->used = 0;
+	for (size_t i = 0; i < n->key_count; i++)
+		add(w, n->keys[i]);
+	netflock_add_word(w, n->tail.data, n->tail.len);
+}
+
+void
+netflock_ask_to_leave(struct netflock *n)
+{
+	add_asker(n);
+	add(&n->words, "0");
+	add(&n->words, "n");
+	add(&n->words, "");
+	add(&n->words, "0");
+}
+
+/*
+ * How recent a success makes this run needless.  What counts is when a run was
+ * started: neither --jitter nor the wait for the lock may cost tomorrow's.
+ */
+static void
+add_once(struct netflock *n)
+{
+	if (n->lock.want.once_ms == 0)
+		return;
+	add_number(&n->words, n->lock.want.once_ms);
+	add_number(&n->words, (deadline_now() - n->wanted) / DEADLINE_MS);
+}
+
+/* To wait if it WAITS.  Most need not say more than who they are. */
+static void
+add_place(struct netflock *n, bool waits)
+{
+	struct netflock_words *w = &n->words;
+	const struct lock_request *want = &n->lock.want;
+
+	if (!waits && want->chain[0] == '\0' && want->once_ms == 0)
+		return;
+	if (waits)
+		add_number(w, n->order);
+	else
+		add(w, "");
+	add(w, n->knew);
+	add(w, want->chain);
+	add_once(n);
+}
+
+/* It is ours, even if the server has forgotten it. */
+static void
+add_claim(struct netflock *n)
+{
+	const struct lock *lock = &n->lock;
+
+	add_number(&n->words, lock->fence);
+	if (lock->want.limit > 1)
+		add_number(&n->words, lock->slot);
+	else
+		add(&n->words, "-");
+	if (lock->stopping)
+		add(&n->words, "1");
+}
+
+/* How the run ended, if there was one. */
+static void
+add_end(struct netflock *n)
+{
+	const struct lock_run *run = n->lock.run;
+	struct netflock_words *w = &n->words;
+	bool ran = run != NULL && run->status >= 0;
+	bool started = run != NULL && run->status != STATUS_NOEXEC &&
+	    run->status != STATUS_NOTFOUND;
+	int len = 0;
+
+	add_number(w, n->lock.fence);
+	add(w, ran ? "e" : "n");
+	if (ran)
+		len = snprintf(w->note, sizeof(w->note),
+		    "r%d %" PRId64 " %" PRId64, run->status, run->ran_ms,
+		    n->lock.waited_ms) + 1;
+	netflock_add_word(w, w->note, (size_t)len);
+	/* --min-hold is for what has run. */
+	add(w, started && !run->lost ? "1" : "0");
+	if (ran && run->status == STATUS_OK && !run->lost)
+		add_once(n);
+}
+
+bool
+netflock_confirms(const struct netflock *n)
+{
+	return !n->confirmed && n->order > 0;
+}
+
+const struct script *
+netflock_ask(struct netflock *n)
+{
+	add_asker(n);
+	switch (n->operation) {
+	case LOCK_RENEW:
+		if (netflock_confirms(n)) {
+			add_place(n, true);
+			return &script_acquire;
+		}
+		add_claim(n);
+		return &script_renew;
+	case LOCK_RELEASE:
+		add_end(n);
+		return &script_release;
+	default:
+		add_place(n, n->operation == LOCK_QUEUE);
+		return &script_acquire;
+	}
+}

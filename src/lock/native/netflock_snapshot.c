@@ -1,0 +1,335 @@
+/* SPDX-License-Identifier: MIT */
+#include "lock/native/netflock_snapshot.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/limits.h"
+#include "base/number.h"
+#include "lock/native/record.h"
+#include "redis/reply.h"
+
+/* The reply of "inspect": see lua/inspect.lua. */
+enum { NOW = 1, TEXT, SHARERS, SHARER_COUNT, WAITERS, WAITER_COUNT, RUNS, LIVE };
+/* ... and of each who shares or waits. */
+enum { ONE_ID, ONE_RECORD, ONE_LIVE, ONE_PLACE };
+
+/* How many there are: COUNTED is what the server says, LISTED are here. */
+static int64_t
+count_of(const struct reply *counted, const struct reply *listed)
+{
+	int64_t count = reply_integer(counted, 0);
+	int64_t least = (int64_t)reply_count(listed);
+
+	return count > least ? count : least;
+}
+
+/* ------------------------------------------------------------------ */
+/* Holders */
+
+/* Whether R has the lock, or keeps others out of it. */
+static bool
+holds(const struct record *r, int64_t now_ms)
+{
+	bool over = r->state == 'e' || r->state == 'n' || r->state == 'b';
+
+	return (!over && r->ends > now_ms) || r->kept > now_ms;
+}
+
+static int64_t
+positive(int64_t number)
+{
+	return number > 0 ? number : 0;
+}
+
+static void
+fill_holder(struct snapshot_holder *h, const struct record *r, bool live,
+    int64_t now_ms)
+{
+	*h = (struct snapshot_holder){ .token = r->token,
+		.id = r->id,
+		.tail = r->tail,
+		.state = record_state(r, now_ms),
+		.kind = r->kind,
+		.by = r->by,
+		.why = r->why,
+		.owner = r->owner,
+		/* A fence is the instant of its grant, in microseconds. */
+		.held_ms = positive(now_ms - r->fence / 1000),
+		.lease_ms = (r->ends > r->kept ? r->ends : r->kept) - now_ms,
+		.ttl_ms = r->ttl,
+		.fence = r->fence,
+		.limit = r->limit,
+		.names = r->names,
+		.live = live };
+	if (h->state == SNAPSHOT_COOLING)
+		h->lease_ms = r->kept - now_ms;
+}
+
+/* Who has had it longest comes first. */
+static int
+by_fence(const void *a, const void *b)
+{
+	int64_t x = ((const struct snapshot_holder *)a)->fence;
+	int64_t y = ((const struct snapshot_holder *)b)->fence;
+
+	return (x > y) - (x < y);
+}
+
+static void
+take_sharers(struct snapshot *in, const struct reply *list)
+{
+	size_t count = 0;
+	struct record r;
+
+	for (size_t i = 0; i < reply_count(list); i++) {
+		const struct reply *one = reply_at(list, i);
+
+		if (!record_parse(&r, record_at(one, ONE_RECORD)) ||
+		    !holds(&r, in->now_ms))
+			continue;
+		fill_holder(&in->holders[count++], &r,
+		    reply_integer(reply_at(one, ONE_LIVE), 0) == 1, in->now_ms);
+	}
+	/* Those whose lease is over are there until somebody wants the lock. */
+	in->holder_total -= (int64_t)(in->holder_count - count);
+	in->holder_count = count;
+	qsort(in->holders, count, sizeof(*in->holders), by_fence);
+}
+
+/* ------------------------------------------------------------------ */
+/* Waiters */
+
+/* A record of one who waits is "DUE KNEW TAIL". */
+static void
+take_waiters(struct snapshot *in, const struct reply *list)
+{
+	for (size_t i = 0; i < in->waiter_count; i++) {
+		const struct reply *one = reply_at(list, i);
+		struct snapshot_text place = record_at(one, ONE_PLACE);
+		struct snapshot_text text = record_at(one, ONE_RECORD);
+		struct snapshot_waiter *w = &in->waiters[i];
+		int64_t since = number_parse(place.data, place.len, LIMIT_NUMBER);
+		struct record r;
+
+		w->token = record_at(one, ONE_ID);
+		w->live = reply_integer(reply_at(one, ONE_LIVE), 0) == 1;
+		for (int word = 0; word < 2; word++) {
+			const char *end = memchr(text.data, ' ', text.len);
+			size_t skip = end ? (size_t)(end - text.data) + 1 : 0;
+
+			text.data += skip;
+			text.len -= skip;
+		}
+		if (!record_parse_tail(&r, text))
+			continue;
+		w->token = r.token;
+		w->owner = r.owner;
+		w->limit = r.limit;
+		w->names = r.names;
+		w->waiting_ms = positive(in->now_ms - since / 1000);
+	}
+}
+
+/* ------------------------------------------------------------------ */
+/* Runs */
+
+/* Whether R tells of a run; it goes on if its lease does. */
+static bool
+fill_run(struct snapshot_run *run, const struct record *r, int64_t now_ms)
+{
+	bool over = r->state == 'e' || r->ends <= now_ms;
+
+	if (r->keep < 1 || strchr("her", r->state) == NULL)
+		return false;
+	*run = (struct snapshot_run){ .known = true,
+		.owner = r->owner,
+		.status = r->status,
+		.ran_ms = r->ran_ms,
+		.began = r->fence / 1000,
+		.ended = over ? r->ends : -1,
+		.end = SNAPSHOT_ENDED,
+		.reset = r->reset,
+		.waited_ms = r->waited_ms,
+		.fence = r->fence,
+		.by = r->by,
+		.why = r->why };
+	if (!over)
+		run->end = SNAPSHOT_RUNNING;
+	else if (r->status < 0)
+		run->end = SNAPSHOT_VANISHED;
+	else if (r->state != 'e')
+		run->end = SNAPSHOT_LOST;
+	if (run->end == SNAPSHOT_RUNNING)
+		run->ran_ms = positive(now_ms - run->began);
+	return true;
+}
+
+/* A, and what B says of the same run: one knows how it ended, one who reset it. */
+static void
+join_runs(struct snapshot_run *a, const struct snapshot_run *b)
+{
+	const struct snapshot_run reset = a->reset ? *a : *b;
+
+	if (a->status < 0 && b->status >= 0)
+		*a = *b;
+	if (!reset.reset)
+		return;
+	a->reset = true;
+	a->by = reset.by;
+	a->why = reset.why;
+	if (a->end == SNAPSHOT_LOST)
+		a->end = SNAPSHOT_ENDED;
+}
+
+/* Who comes back late tells how he ended what others told of before. */
+static void
+add_run(struct snapshot_runs *runs, struct snapshot_text text)
+{
+	struct snapshot_run *run = &runs->runs[runs->count];
+	struct record r;
+
+	if (!record_parse(&r, text) || !fill_run(run, &r, runs->now_ms))
+		return;
+	for (size_t i = 0; i < runs->count; i++) {
+		struct snapshot_run *late = &runs->runs[i];
+
+		if (late->fence != run->fence)
+			continue;
+		join_runs(late, run);
+		return;
+	}
+	runs->count++;
+}
+
+/* The run that is over and was the last one: the lock's own, or one before. */
+static void
+take_last(struct snapshot *in, const struct record *own,
+    const struct reply *history)
+{
+	struct record r;
+
+	if (own != NULL && fill_run(&in->last, own, in->now_ms) &&
+	    in->last.end != SNAPSHOT_RUNNING)
+		return;
+	in->last = (struct snapshot_run){ .status = -1 };
+	if (reply_count(history) > 0 && record_parse(&r, record_at(history, 0)))
+		(void)fill_run(&in->last, &r, in->now_ms);
+}
+
+/* ------------------------------------------------------------------ */
+/* The whole of it. */
+
+/* What the lock's own record R says; true if it has a holder alone. */
+static bool
+take_lock(struct snapshot *in, const struct record *r)
+{
+	in->fence = r->fence;
+	if (r->state == 'b' && r->ends > in->now_ms)
+		in->hold_ms = r->ends - in->now_ms;
+	return holds(r, in->now_ms);
+}
+
+int
+netflock_snapshot(
+    struct snapshot *in, const char *name, struct reply *reply)
+{
+	const char *word = reply_word(reply);
+	const struct reply *sharers = reply_at(reply, SHARERS);
+	const struct reply *waiters = reply_at(reply, WAITERS);
+	struct snapshot_text text = record_at(reply, TEXT);
+	struct record r;
+	bool known = text.len > 0, alone;
+
+	snapshot_begin(in, name, strlen(name), NULL);
+	in->reply = reply;
+	if (strcmp(word, "foreign") == 0) {
+		in->bad_key = record_at(reply, 1);
+		in->bad_type = record_at(reply, 2);
+		in->holder_total = 0;
+		return 0;
+	}
+	in->now_ms = reply_integer(reply_at(reply, NOW), 0);
+	in->waiting = count_of(reply_at(reply, WAITER_COUNT), waiters);
+	in->holder_count = reply_count(sharers) + 1;
+	in->waiter_count = reply_count(waiters);
+	if (strcmp(word, "lock") != 0 || snapshot_room(in) == -1) {
+		snapshot_free(in);
+		return -1;
+	}
+	in->exists = known;
+	known = known && record_parse(&r, text);
+	alone = known && take_lock(in, &r);
+	in->holder_total = count_of(reply_at(reply, SHARER_COUNT), sharers);
+	in->holder_count = reply_count(sharers);
+	take_sharers(in, sharers);
+	if (alone) {
+		in->holder_count = 1;
+		in->holder_total = 1;
+		fill_holder(&in->holders[0], &r,
+		    reply_integer(reply_at(reply, LIVE), 0) == 1, in->now_ms);
+	}
+	take_waiters(in, waiters);
+	take_last(in, known ? &r : NULL, reply_at(reply, RUNS));
+	return 0;
+}
+
+int
+netflock_snapshot_text(struct snapshot *in, const char *name,
+    struct reply *reply, int64_t waiting, int64_t now_ms, bool *whole)
+{
+	struct snapshot_text text = { reply_text(reply), reply_length(reply) };
+	struct record r;
+
+	snapshot_begin(in, name, strlen(name), NULL);
+	in->reply = reply;
+	in->now_ms = now_ms;
+	in->waiting = waiting;
+	in->exists = text.len > 0;
+	in->holder_total = 0;
+	in->holder_count = 1;
+	if (snapshot_room(in) == -1) {
+		snapshot_free(in);
+		return -1;
+	}
+	in->holder_count = 0;
+	*whole = true;
+	if (!in->exists)
+		return 0;
+	*whole = record_parse(&r, text) &&
+	    (r.shared.len <= 1 || memchr(r.shared.data, ',', r.shared.len) == NULL);
+	if (*whole && take_lock(in, &r)) {
+		in->holder_count = 1;
+		in->holder_total = 1;
+		fill_holder(&in->holders[0], &r, false, now_ms);
+	}
+	return 0;
+}
+
+int
+netflock_snapshot_runs(struct snapshot_runs *runs, struct reply *reply)
+{
+	const struct reply *sharers = reply_at(reply, SHARERS);
+	const struct reply *history = reply_at(reply, RUNS);
+	size_t most = reply_count(sharers) + reply_count(history) + 1;
+
+	*runs = (struct snapshot_runs){ .reply = reply };
+	runs->runs = calloc(most, sizeof(*runs->runs));
+	if (runs->runs == NULL || (strcmp(reply_word(reply), "lock") != 0 &&
+	    strcmp(reply_word(reply), "foreign") != 0)) {
+		snapshot_runs_free(runs);
+		return -1;
+	}
+	if (strcmp(reply_word(reply), "foreign") == 0) {
+		runs->bad_key = record_at(reply, 1);
+		runs->bad_type = record_at(reply, 2);
+		return 0;
+	}
+	runs->now_ms = reply_integer(reply_at(reply, NOW), 0);
+	add_run(runs, record_at(reply, TEXT));
+	for (size_t i = 0; i < reply_count(sharers); i++)
+		add_run(runs, record_at(reply_at(sharers, i), ONE_RECORD));
+	for (size_t i = 0; i < reply_count(history); i++)
+		add_run(runs, record_at(history, i));
+	return 0;
+}

@@ -1,0 +1,212 @@
+/* SPDX-License-Identifier: MIT */
+#include "lock/native/record.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/limits.h"
+#include "base/number.h"
+#include "lock/lock.h"
+#include "redis/reply.h"
+
+/* ------------------------------------------------------------------ */
+/* Reading: each step takes something off the front of what is left. */
+
+#define TEXT_MAX 256 /* no client writes longer ones of people */
+
+static struct snapshot_text
+take_until(struct snapshot_text *left, char end)
+{
+	const char *at = memchr(left->data, end, left->len);
+	struct snapshot_text taken = { left->data,
+		at != NULL ? (size_t)(at - left->data) : left->len };
+	size_t used = taken.len + (at != NULL);
+
+	left->data += used;
+	left->len -= used;
+	return taken;
+}
+
+static int64_t
+take_number(struct snapshot_text *left)
+{
+	struct snapshot_text word = take_until(left, ' ');
+
+	return number_parse(word.data, word.len, LIMIT_NUMBER);
+}
+
+/* The keys of all the locks, if there are several. */
+static void
+take_names(struct snapshot_names *names, struct snapshot_text *left)
+{
+	names->list = (struct snapshot_text){ left->data, 0 };
+	for (int64_t i = 0; i < names->count && names->count > 1; i++)
+		(void)take_until(left, '\0');
+	if (left->data > names->list.data)
+		names->list.len = (size_t)(left->data - names->list.data) - 1;
+}
+
+/* "bTEXT", "rSTATUS RAN WAITED"; others may come to be. */
+static void
+take_notes(struct record *r, struct snapshot_text *left)
+{
+	while (left->len > 0) {
+		struct snapshot_text note = take_until(left, '\0');
+		char kind = note.len > 0 ? note.data[0] : '\0';
+
+		note.data += kind != '\0';
+		note.len -= kind != '\0';
+		if (kind == 'b') {
+			r->reset = true;
+			r->by = take_until(&note, '\n');
+			r->why = note;
+		} else if (kind == 'r') {
+			r->status = take_number(&note);
+			r->ran_ms = take_number(&note);
+			r->waited_ms = take_number(&note);
+		}
+	}
+}
+
+static enum snapshot_kind
+as_kind(struct snapshot_text text)
+{
+	char kind = text.len == 1 ? text.data[0] : 'c';
+
+	return kind == 's'   ? SNAPSHOT_SCRIPT
+	       : kind == 'l' ? SNAPSHOT_LEASE
+			     : SNAPSHOT_COMMAND;
+}
+
+struct snapshot_text
+record_at(const struct reply *r, size_t i)
+{
+	const struct reply *word = reply_at(r, i);
+
+	return (struct snapshot_text){ reply_text(word), reply_length(word) };
+}
+
+bool
+record_parse_tail(struct record *r, struct snapshot_text left)
+{
+	struct snapshot_text *const owner[] = { &r->owner.user, &r->owner.host,
+		&r->owner.pid, &r->owner.command, &r->owner.reason };
+	int64_t hold;
+
+	r->tail = left;
+	r->by = r->why = (struct snapshot_text){ "", 0 };
+	r->reset = false;
+	r->status = r->ran_ms = r->waited_ms = -1;
+	r->id = take_until(&left, ' ');
+	r->ttl = take_number(&left);
+	r->limit = take_number(&left);
+	r->cool = take_number(&left);
+	r->keep = take_number(&left);
+	hold = take_number(&left);
+	r->names.count = take_number(&left);
+	take_names(&r->names, &left);
+	r->token = take_until(&left, '\0');
+	if (r->token.len == 0)
+		r->token = r->id;
+	r->kind = as_kind(take_until(&left, '\0'));
+	for (size_t i = 0; i < sizeof(owner) / sizeof(*owner); i++) {
+		*owner[i] = take_until(&left, '\0');
+		if (owner[i]->len > TEXT_MAX)
+			owner[i]->len = TEXT_MAX;
+	}
+	take_notes(r, &left);
+	return r->id.len > 0 && r->ttl >= 0 && r->limit >= 0 && r->cool >= 0 &&
+	       hold >= 0 && r->names.count > 0;
+}
+
+bool
+record_parse(struct record *r, struct snapshot_text left)
+{
+	struct snapshot_text edition = take_until(&left, ' '), state;
+
+	state = take_until(&left, ' ');
+	r->state = state.len == 1 ? state.data[0] : '\0';
+	r->fence = take_number(&left);
+	r->ends = take_number(&left);
+	r->kept = take_number(&left);
+	r->shared = take_until(&left, ' ');
+	return edition.len == strlen(RECORD_EDITION) &&
+	       memcmp(edition.data, RECORD_EDITION, edition.len) == 0 &&
+	       r->state != '\0' && r->fence >= 0 && r->ends >= 0 &&
+	       r->kept >= 0 && record_parse_tail(r, left);
+}
+
+enum snapshot_state
+record_state(const struct record *r, int64_t now_ms)
+{
+	if (r->ends <= now_ms || r->state == 'e' || r->state == 'n')
+		return SNAPSHOT_COOLING;
+	return r->state == 'p'   ? SNAPSHOT_GRANTED
+	       : r->state == 'r' ? SNAPSHOT_REVOKED
+				 : SNAPSHOT_HELD;
+}
+
+char *
+record_reset_by(char *dst, size_t size, struct snapshot_text why)
+{
+	struct snapshot_text by = take_until(&why, '\n');
+
+	dst[0] = '\0';
+	if (by.len > 0)
+		snprintf(dst, size, why.len > 0 ? " by %.*s (%.*s)" : " by %.*s",
+		    (int)by.len, by.data, (int)why.len, why.data);
+	return dst;
+}
+
+/* ------------------------------------------------------------------ */
+/* Writing */
+
+/* A text and the NUL that ends it. */
+static void
+put(struct text *t, const char *string)
+{
+	text_add(t, string, strlen(string) + 1);
+}
+
+void
+record_tail(struct text *t, const struct lock *lock, const char *id,
+    char *const *keys, size_t key_count)
+{
+	const struct lock_request *want = &lock->want;
+	const struct deadline_terms *terms = &want->terms;
+	const struct owner *o = want->owner;
+	/* 0: nobody renews it, and so nobody comes back with it. */
+	int64_t hold = want->renewed ? terms->renew + terms->io : 0;
+
+	text_empty(t);
+	text_format(t, "%s %" PRId64 " %d %" PRId64 " ", id,
+	    terms->ttl / DEADLINE_MS, want->limit, want->min_hold_ms);
+	/* What a script does under its lock is no run. */
+	if (want->handback)
+		text_put(t, "-");
+	else
+		text_format(t, "%d", want->keep_history);
+	text_format(t, " %" PRId64 " %zu ", hold / DEADLINE_MS, key_count);
+	for (size_t i = 0; i < key_count && key_count > 1; i++)
+		put(t, keys[i]);
+	put(t, strcmp(lock->token, id) == 0 ? "" : lock->token);
+	put(t, !want->handback ? "c" : want->renewed ? "s" : "l");
+	put(t, o->user);
+	put(t, o->host);
+	put(t, o->pid);
+	put(t, o->command);
+	put(t, o->reason);
+}
+
+void
+record_tail_for(struct text *t, struct snapshot_text tail, int64_t ttl_ms)
+{
+	struct snapshot_text id = take_until(&tail, ' ');
+
+	(void)take_until(&tail, ' ');
+	text_empty(t);
+	text_add(t, id.data, id.len);
+	text_format(t, " %" PRId64 " ", ttl_ms);
+	text_add(t, tail.data, tail.len);
+}

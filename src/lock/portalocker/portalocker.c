@@ -1,0 +1,306 @@
+/* SPDX-License-Identifier: MIT */
+#include "lock/portalocker/portalocker.h"
+
+#include <poll.h>
+#include <stdio.h>
+
+#include "base/failure.h"
+#include "base/status.h"
+
+/* The name becomes part of a connection's, too. */
+static const char *
+portalocker_unfit(const char *name)
+{
+	for (; *name > ' ' && *name < 0x7f; name++)
+		;
+	return *name == '\0' ? NULL : "its names are of ASCII, without blanks";
+}
+
+static void
+portalocker_close(struct lock *lock)
+{
+	struct portalocker *p = (struct portalocker *)lock;
+
+	for (int i = 0; i < 2; i++)
+		session_free(p->seats[i]);
+	session_free(p->answers);
+	session_free(p->requests);
+	text_free(&p->ping_text);
+	text_free(&p->answer_text);
+}
+
+static int
+portalocker_open(struct lock *lock, const struct session_settings *settings)
+{
+	struct portalocker *p = (struct portalocker *)lock;
+
+	lock->fence = -1;
+	p->settings = *settings;
+	p->requests = session_new(settings);
+	p->answers = session_new(settings);
+	if (p->requests == NULL || p->answers == NULL)
+		return -1;
+	session_share(p->answers, p->requests);
+	return 0;
+}
+
+/*
+ * A portalocker that gets no answer kills connections, but only those that are
+ * named as its own ones are.  By our names a reset finds them.
+ */
+static int
+portalocker_start(struct lock *lock)
+{
+	struct portalocker *p = (struct portalocker *)lock;
+	struct session_settings settings = p->settings;
+	char name[sizeof("netflock//") + TOKEN_MAX + LIMIT_NAME];
+
+	snprintf(
+	    name, sizeof(name), "netflock/%s/%s", lock->token, lock->want.name);
+	settings.client_name = name;
+	for (int i = 0; i < 2; i++) {
+		session_free(p->seats[i]);
+		p->seats[i] = session_new(&settings);
+		if (p->seats[i] == NULL)
+			return -1;
+		session_share(p->seats[i], p->requests);
+		session_cap(p->seats[i], PORTALOCKER_LONGEST);
+		session_keep(p->seats[i]);
+	}
+	p->taken = 0;
+	snprintf(p->ping.message, sizeof(p->ping.message), "ping");
+	return portalocker_name_answers(&p->ping, lock->want.name);
+}
+
+static void
+portalocker_begin(
+    struct lock *lock, enum lock_operation operation, int64_t deadline)
+{
+	struct portalocker *p = (struct portalocker *)lock;
+
+	if (p->asked != NULL)
+		session_close(p->asked);
+	p->asked = NULL;
+	p->answering = p->looking = p->leaving = p->proven = false;
+	p->operation = operation;
+	p->deadline = deadline;
+	/* That one is not to wait; but to answer takes a moment. */
+	if (operation == LOCK_HEAR)
+		p->deadline = deadline_now() + lock->want.terms.io;
+	p->wake_at = 0;
+	p->decide_by = 0;
+}
+
+/* What was asked has been answered, or never will be. */
+static enum result
+take_reply(struct portalocker *p, struct failure *f)
+{
+	struct session *s = p->asked;
+	struct reply *reply = NULL;
+	/* Whoever gets no answer of ours asks again. */
+	enum result result = session_step(s, &reply, p->answering ? NULL : f);
+
+	if (result == RESULT_PENDING)
+		return result;
+	p->asked = NULL;
+	if (p->answering)
+		result = RESULT_OK;
+	else if (result == RESULT_OK && s == p->requests) {
+		p->round.others = reply_integer(reply, 0) - p->taken;
+		p->counted = deadline_now();
+	} else if (result == RESULT_OK && s != p->answers)
+		p->taken++;
+	p->answering = false;
+	reply_free(reply);
+	return result;
+}
+
+/* Somebody else may have it by now (rules.md: never again). */
+static enum result
+lost(struct portalocker *p, struct failure *f)
+{
+	if (p->operation == LOCK_RELEASE && p->lock.maybe_released)
+		return RESULT_OK;
+	failure_set(f, STATUS_LOST, "the server ended the subscription");
+	return RESULT_LOST;
+}
+
+static enum result
+lose(struct portalocker *p, struct failure *f)
+{
+	bool held = p->held;
+
+	for (int i = 0; i < 2; i++)
+		session_close(p->seats[i]);
+	p->taken = 0;
+	p->held = p->entering = false;
+	return held ? lost(p, f) : RESULT_BROKEN;
+}
+
+static enum result
+give_back(struct portalocker *p)
+{
+	enum result result = portalocker_leave(p);
+
+	if (result != RESULT_OK || p->waiter[0] == '\0' || p->unfair)
+		return result;
+	portalocker_tell(p);
+	return RESULT_PENDING;
+}
+
+/* What an operator, or the script that we hold it for, has said. */
+static enum result
+obey(struct portalocker *p, struct failure *f)
+{
+	struct lock *lock = &p->lock;
+
+	if (lock->returned) {
+		enum result result = give_back(p);
+
+		failure_set(f, STATUS_LOST, "it was given back");
+		return result == RESULT_OK ? RESULT_LOST : result;
+	}
+	if (!lock->reset || lock->stopping)
+		return RESULT_OK;
+	failure_set(f, STATUS_LOST, "it was reset%s", p->by);
+	return RESULT_LOST;
+}
+
+/* Ours for another ttl if our own ping comes back to us. */
+static enum result
+renew(struct portalocker *p, struct failure *f)
+{
+	struct lock *lock = &p->lock;
+
+	if (!p->held)
+		return lost(p, f);
+	if (!p->looking) {
+		portalocker_look(p);
+		return RESULT_PENDING;
+	}
+	if (portalocker_is_alive(p)) {
+		lock->lease_end = deadline_lease(&lock->want.terms, p->sent);
+		return RESULT_OK;
+	}
+	p->wake_at = p->deadline;
+	if (deadline_now() < p->deadline)
+		return RESULT_PENDING;
+	failure_set(f, STATUS_UNAVAILABLE,
+	    "the server did not send us our own message");
+	return RESULT_TIMEOUT;
+}
+
+static enum result
+release(struct portalocker *p, struct failure *f)
+{
+	if (!p->proven && !p->copied) {
+		enum result result = renew(p, f);
+
+		if (result != RESULT_OK)
+			return result;
+		p->proven = true;
+	}
+	return give_back(p);
+}
+
+/* When no request is under way. */
+static enum result
+go_on(struct portalocker *p, struct failure *f)
+{
+	enum lock_operation operation = p->operation;
+	enum result result = RESULT_OK;
+
+	if (!p->leaving && operation != LOCK_LEAVE)
+		result = portalocker_hear(p, f);
+	if (result != RESULT_OK)
+		return result == RESULT_BROKEN ? lose(p, f) : result;
+	switch (operation) {
+	case LOCK_HEAR:
+		if (p->freed)
+			p->lock.ask_again = 0;
+		return RESULT_WAITING;
+	case LOCK_LISTEN:
+	case LOCK_RENEW:
+		result = obey(p, f);
+		return result == RESULT_OK && operation == LOCK_RENEW
+			   ? renew(p, f)
+			   : result;
+	case LOCK_RELEASE:
+		return release(p, f);
+	case LOCK_LEAVE:
+		return portalocker_leave(p);
+	default:
+		return portalocker_get(p, f);
+	}
+}
+
+static enum result
+portalocker_step(struct lock *lock, struct failure *f)
+{
+	struct portalocker *p = (struct portalocker *)lock;
+	enum result result = p->asked != NULL ? take_reply(p, f) : RESULT_OK;
+
+	if (result == RESULT_OK)
+		result = go_on(p, f);
+	if (result != RESULT_PENDING)
+		p->wake_at = DEADLINE_NEVER;
+	lock->connected = session_is_open(p->requests);
+	lock->reached = session_answered(p->requests);
+	lock->listens = p->taken > 0;
+	return result;
+}
+
+/* Messages wait in their connections while a request is under way. */
+static int
+portalocker_watch(const struct lock *lock, struct pollfd *fds, int64_t *wake_at)
+{
+	const struct portalocker *p = (const struct portalocker *)lock;
+	int n = 0;
+
+	*wake_at = p->wake_at;
+	if (p->asked != NULL) {
+		*wake_at = session_watch(p->asked, fds);
+		return 1;
+	}
+	for (; n < p->taken; n++) {
+		*wake_at =
+		    deadline_min(*wake_at, session_watch(p->seats[n], &fds[n]));
+		if (portalocker_is_deaf(p))
+			fds[n].events = POLLRDHUP;
+	}
+	if (session_is_open(p->answers))
+		*wake_at = deadline_min(
+		    *wake_at, session_watch(p->answers, &fds[n++]));
+	return n;
+}
+
+/*
+ * Our copies of the seats stay: so the lock is not free before our process has
+ * given it up, too, and if it has to it can go on with them.
+ */
+static void
+portalocker_abandon(struct lock *lock)
+{
+	struct portalocker *p = (struct portalocker *)lock;
+
+	session_close(p->requests);
+	session_close(p->answers);
+	lock->connected = false;
+	p->copied = true;
+}
+
+const struct lock_backend lock_portalocker = {
+	.name = "portalocker",
+	.can = LOCK_HAS_SHARES | LOCK_HAS_OWNERS | LOCK_HAS_HANDBACK |
+	       LOCK_HAS_KEEPER | LOCK_HAS_POLLING,
+	.size = sizeof(struct portalocker),
+	.unfit = portalocker_unfit,
+	.open = portalocker_open,
+	.close = portalocker_close,
+	.start = portalocker_start,
+	.begin = portalocker_begin,
+	.step = portalocker_step,
+	.watch = portalocker_watch,
+	.abandon = portalocker_abandon,
+	.operator = &portalocker_operator,
+};

@@ -1,0 +1,251 @@
+/* SPDX-License-Identifier: MIT */
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/failure.h"
+#include "base/status.h"
+#include "lock/portalocker/portalocker.h"
+#include "redis/url.h"
+
+static void
+ask(struct portalocker *p, struct session *s, struct session_request q)
+{
+	q.argv = p->words;
+	q.deadline = p->deadline;
+	p->asked = s;
+	session_begin(s, &q);
+}
+
+static void
+subscribe(struct portalocker *p, struct session *s, const char *channel)
+{
+	p->words[0] = channel;
+	ask(p, s,
+	    (struct session_request){ .kind = SESSION_SUBSCRIBE, .argc = 1 });
+}
+
+void
+portalocker_sit_down(struct portalocker *p)
+{
+	subscribe(p, p->seats[p->taken], p->lock.want.name);
+}
+
+/* Another channel each time: no answer to an earlier ping will come there. */
+enum result
+portalocker_await_answers(struct portalocker *p, struct failure *f)
+{
+	if (portalocker_name_answers(&p->ping, p->lock.want.name) == -1) {
+		failure_set(f, STATUS_OS, "no random numbers");
+		return RESULT_FAILED;
+	}
+	subscribe(p, p->answers, p->ping.response);
+	return RESULT_PENDING;
+}
+
+void
+portalocker_look(struct portalocker *p)
+{
+	bool quiet = p->taken == 0 && !session_is_open(p->answers);
+
+	p->ping.number++;
+	portalocker_put_ping(&p->ping_text, &p->ping);
+	memset(&p->round, 0, sizeof(p->round));
+	p->heard = 0;
+	p->freed = false;
+	p->looking = true;
+	p->sent = deadline_now();
+	p->words[0] = p->lock.want.name;
+	p->words[1] = quiet ? "" : text_string(&p->ping_text);
+	ask(p, p->requests,
+	    (struct session_request){ .kind = SESSION_CALL,
+		.script = &script_portalocker_look,
+		.nkeys = 1,
+		.argc = 2 });
+}
+
+bool
+portalocker_is_deaf(const struct portalocker *p)
+{
+	return p->copied && p->settings.url->tls;
+}
+
+bool
+portalocker_is_alive(const struct portalocker *p)
+{
+	if (portalocker_is_deaf(p))
+		return p->round.others >= 0;
+	return p->heard == (1 << p->taken) - 1;
+}
+
+static void
+publish(struct portalocker *p, const char *channel, const char *text)
+{
+	p->words[0] = "PUBLISH";
+	p->words[1] = channel;
+	p->words[2] = text;
+	p->answering = true;
+	ask(p, p->requests,
+	    (struct session_request){ .kind = SESSION_ASK, .argc = 3 });
+}
+
+void
+portalocker_tell(struct portalocker *p)
+{
+	memcpy(p->told, p->waiter, sizeof(p->told));
+	p->waiter[0] = '\0';
+	p->waiter_number = 0;
+	publish(p, p->told, PORTALOCKER_FREE);
+}
+
+/* Who we are, to whoever asks seat I. */
+static void
+answer(struct portalocker *p, int i)
+{
+	const struct lock_request *want = &p->lock.want;
+	int64_t now = deadline_now();
+	struct portalocker_answer a = { .mode = p->mode,
+		.elected = !p->held && p->mode != PORTALOCKER_SHARED,
+		.claims = !p->held && p->mode == PORTALOCKER_EXCLUSIVE,
+		.revoked = p->lock.reset,
+		.script = want->handback,
+		.owner = *want->owner,
+		.held_ms = (now - p->since) / DEADLINE_MS,
+		.lease_ms =
+		    p->held ? (p->lock.lease_end - now) / DEADLINE_MS : -1,
+		.ttl_ms = want->terms.ttl / DEADLINE_MS };
+
+	snprintf(a.id, sizeof(a.id), "%.*s%s", TOKEN_MAX, p->lock.token,
+	    i > 0 ? PORTALOCKER_GUARD : "");
+	portalocker_put_answer(&p->answer_text, &a);
+	publish(p, p->told, text_string(&p->answer_text));
+}
+
+/* What others answer to our ping, or say later. */
+static void
+take_answers(struct portalocker *p)
+{
+	struct portalocker_stand stand = { .id = p->lock.token,
+		.owner = p->lock.want.owner,
+		.inside = p->taken > 0 };
+	struct portalocker_answer a;
+	char text[PORTALOCKER_MESSAGE];
+
+	while (session_message(p->answers, text, sizeof(text)) == 1) {
+		if (strcmp(text, PORTALOCKER_FREE) == 0) {
+			p->freed = true;
+			continue;
+		}
+		portalocker_read_answer(text, &a);
+		portalocker_count(&p->round, &stand, &a);
+	}
+}
+
+/* An operator's (portalocker_operator.c), or a script's that has the token. */
+static void
+take_order(struct portalocker *p, const struct portalocker_ping *ping)
+{
+	struct lock *lock = &p->lock;
+
+	if (!p->held || strcmp(ping->id, lock->token) != 0)
+		return;
+	if (strcmp(ping->message, "release") == 0 && lock->want.handback) {
+		lock->returned = true;
+		p->unfair = false;
+	} else if (strcmp(ping->message, "ping") != 0) {
+		lock->reset = true;
+		memcpy(p->by, ping->by, sizeof(p->by));
+	}
+}
+
+/* Returns whether TEXT, which came to seat I, is to be answered. */
+static bool
+take_ping(struct portalocker *p, int i, const char *text)
+{
+	struct portalocker_ping ping;
+
+	if (strcmp(text, text_string(&p->ping_text)) == 0) {
+		p->heard |= 1 << i;
+		return false;
+	}
+	if (!portalocker_read_ping(text, p->lock.want.name, &ping))
+		return false;
+	/* Who must find it out for himself would come too late every time. */
+	p->unfair |= ping.number == 0;
+	memcpy(p->told, ping.response, sizeof(p->told));
+	if (ping.number > p->waiter_number) {
+		p->waiter_number = ping.number;
+		memcpy(p->waiter, ping.response, sizeof(p->waiter));
+	}
+	take_order(p, &ping);
+	/* However many ask, and however slow it is, the lock comes first. */
+	if (p->operation == LOCK_RELEASE ||
+	    (p->operation == LOCK_RENEW &&
+		deadline_now() > p->deadline - p->lock.want.terms.io / 2))
+		return false;
+	answer(p, i);
+	return true;
+}
+
+/* As session_message(); who is deaf only notices the end. */
+static int
+next_message(const struct portalocker *p, int i, char *text, size_t size)
+{
+	struct pollfd fd;
+
+	if (!portalocker_is_deaf(p))
+		return session_message(p->seats[i], text, size);
+	session_watch(p->seats[i], &fd);
+	fd.events = POLLRDHUP;
+	return poll(&fd, 1, 0) == 0 ? 0 : -1;
+}
+
+enum result
+portalocker_hear(struct portalocker *p, struct failure *f)
+{
+	char text[PORTALOCKER_MESSAGE];
+
+	/* Others may ask faster than we can answer. */
+	if (deadline_now() >= p->deadline)
+		return RESULT_OK;
+	for (int i = 0; i < p->taken; i++) {
+		int n;
+
+		do {
+			n = next_message(p, i, text, sizeof(text));
+			if (n == 1 && take_ping(p, i, text))
+				return RESULT_PENDING;
+		} while (n == 1);
+		if (n == -1) {
+			failure_set(f, STATUS_UNAVAILABLE,
+			    "the server ended the subscription");
+			return RESULT_BROKEN;
+		}
+	}
+	take_answers(p);
+	return RESULT_OK;
+}
+
+enum result
+portalocker_leave(struct portalocker *p)
+{
+	char text[PORTALOCKER_MESSAGE];
+	int left = 0;
+
+	for (int i = 0; i < p->taken; i++) {
+		if (!p->leaving)
+			session_hang_up(p->seats[i]);
+		while (session_message(p->seats[i], text, sizeof(text)) == 1)
+			;
+		if (deadline_now() >= p->deadline)
+			session_close(p->seats[i]);
+		left += session_is_open(p->seats[i]);
+	}
+	p->leaving = left > 0;
+	p->wake_at = p->deadline;
+	if (left > 0)
+		return RESULT_PENDING;
+	p->taken = 0;
+	p->held = p->looking = p->entering = false;
+	return RESULT_OK;
+}

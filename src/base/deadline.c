@@ -2,6 +2,7 @@
 #include "base/deadline.h"
 
 #include <limits.h>
+#include <poll.h>
 #include <string.h>
 #include <sys/timerfd.h>
 #include <time.h>
@@ -42,6 +43,16 @@ deadline_poll_ms(int64_t at, int64_t now)
 		return 0;
 	ms = (at - now - 1) / DEADLINE_MS + 1;	/* rounded up */
 	return ms > INT_MAX ? INT_MAX : (int)ms;
+}
+
+int
+deadline_poll(struct pollfd *fds, int count, int interrupt_fd, int64_t until)
+{
+	fds[count] = (struct pollfd){ interrupt_fd, POLLIN, 0 };
+	if (poll(fds, (nfds_t)count + 1,
+	    deadline_poll_ms(until, deadline_now())) <= 0)
+		return 0;
+	return fds[count].revents != 0 ? -1 : 1;
 }
 
 void

@@ -21,6 +21,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+struct pollfd;
+
 #define DEADLINE_MS	INT64_C(1000000)
 #define DEADLINE_NEVER	INT64_MAX
 
@@ -39,6 +41,12 @@ int64_t deadline_now(void);
 int64_t deadline_after_ms(int64_t ms);
 /* Milliseconds from NOW to AT for poll(2), rounded up; -1: never, 0: past. */
 int deadline_poll_ms(int64_t at, int64_t now);
+/*
+ * poll(2) for COUNT of FDS until the instant UNTIL; FDS has room for one more.
+ * Returns -1 if INTERRUPT_FD is readable, else whether one of FDS is ready.
+ */
+int deadline_poll(struct pollfd *fds, int count, int interrupt_fd,
+    int64_t until);
 /*
  * Make TIMER (timerfd_create(2), CLOCK_BOOTTIME) readable at the instant AT:
  * at once if that is past, not at all if it is DEADLINE_NEVER.

@@ -2,7 +2,6 @@
 #include "cmd/revoke.h"
 
 #include <inttypes.h>
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -16,8 +15,8 @@
 #include "lock/seen.h"
 
 #define WAITERS_AT_A_TIME 500
-#define FIRST_PAUSE_MS 10
-#define LAST_PAUSE_MS 500
+#define FIRST_PAUSE (10 * DEADLINE_MS)
+#define LAST_PAUSE (500 * DEADLINE_MS)
 
 /* ------------------------------------------------------------------ */
 /* What is said. */
@@ -343,8 +342,8 @@ ask(struct operator *server, const struct loser *who, bool *holds,
 static int
 wait_for(struct operator *server, const struct loser *who, int64_t until)
 {
-	struct pollfd fd = { server->interrupt_fd, POLLIN, 0 };
-	int64_t pause = FIRST_PAUSE_MS, now;
+	struct backoff backoff = backoff_start(FIRST_PAUSE, LAST_PAUSE);
+	int64_t now;
 	struct failure f;
 	enum result result;
 	bool holds;
@@ -354,12 +353,9 @@ wait_for(struct operator *server, const struct loser *who, int64_t until)
 		now = deadline_now();
 		if (result != RESULT_OK || !holds || now >= until)
 			break;
-		if (poll(&fd, 1,
-			deadline_poll_ms(
-			    deadline_min(until, now + pause * DEADLINE_MS),
-			    now)) > 0)
+		if (!operator_sleep(server,
+			deadline_min(until, now + backoff_next(&backoff))))
 			return -1;
-		pause = 2 * pause < LAST_PAUSE_MS ? 2 * pause : LAST_PAUSE_MS;
 	}
 	if (result == RESULT_INTERRUPTED)
 		return -1;

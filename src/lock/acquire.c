@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /* Getting a lock: attempts, the queue, and when to give up. */
+#include "base/backoff.h"
 #include "base/failure.h"
 #include "base/status.h"
 #include "lock/backend.h"
 
-#define BACK_OFF_FIRST (20 * DEADLINE_MS)
-#define BACK_OFF_LAST  (1000 * DEADLINE_MS)
 /* How long a waiter that gives up may take to say so (-w is exact). */
 #define LEAVE_TIME (30 * DEADLINE_MS)
 /* A request that had less time than this proves nothing by failing. */
@@ -31,7 +30,7 @@ struct pursuit {
 	int64_t failing;   /* no usable answer since then; 0: there was one */
 	bool outage;	   /* and that has been said */
 	int refusals;	   /* confirmations refused in a row */
-	int64_t back_off;
+	struct backoff backoff;
 	int64_t answer_at; /* when the last usable one came */
 	int64_t notice_at;
 };
@@ -89,9 +88,8 @@ out_of_time(struct pursuit *p)
 static enum result
 back_off(struct pursuit *p)
 {
-	int64_t until = deadline_now() + p->back_off;
+	int64_t until = deadline_now() + backoff_next(&p->backoff);
 
-	p->back_off = deadline_min(2 * p->back_off, BACK_OFF_LAST);
 	if (lock_sleep(p->lock, deadline_min(until, limit(p)), false) ==
 	    LOCK_SIGNALLED)
 		return interrupted(p);
@@ -143,7 +141,7 @@ confirm(struct pursuit *p)
 		/* Ask again: at once, and then after a second. */
 		if (p->refusals++ == 0)
 			return RESULT_RETRY;
-		p->back_off = BACK_OFF_LAST;
+		p->backoff.delay = p->backoff.limit;
 		return back_off(p);
 	case RESULT_NEEDLESS:
 		return RESULT_NEEDLESS;
@@ -197,8 +195,8 @@ wait_turn(struct pursuit *p)
 		if (now >= limit(p))
 			return out_of_time(p);
 		/* A server that hangs up after each answer is not hammered. */
-		if (now - p->answer_at >= BACK_OFF_LAST)
-			p->back_off = BACK_OFF_FIRST;
+		if (now - p->answer_at >= p->backoff.limit)
+			backoff_reset(&p->backoff);
 		if (event == LOCK_READABLE) {
 			enum result heard =
 			    lock_do(lock, LOCK_HEAR, now, p->f);
@@ -336,7 +334,7 @@ lock_acquire(struct lock *lock, const struct lock_patience *patience,
 		.patience = patience,
 		.f = f,
 		.begin = deadline_now(),
-		.back_off = BACK_OFF_FIRST,
+		.backoff = backoff_start(LOCK_RETRY_FIRST, LOCK_RETRY_LIMIT),
 	};
 	enum result result;
 

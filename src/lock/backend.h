@@ -21,6 +21,10 @@
 
 struct lock_operator;
 
+/* The delays between attempts to reach a server. */
+#define LOCK_RETRY_FIRST (20 * DEADLINE_MS)
+#define LOCK_RETRY_LIMIT (1000 * DEADLINE_MS)
+
 enum lock_operation {
 	/* One attempt, without queueing: OK, GRANTED, BUSY, NEEDLESS. */
 	LOCK_TRY,

@@ -8,14 +8,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/backoff.h"
 #include "base/failure.h"
 #include "base/status.h"
 #include "base/text.h"
 #include "lock/backend.h"
-
-/* Between two attempts to give it back. */
-#define BACK_OFF_FIRST (20 * DEADLINE_MS)
-#define BACK_OFF_LAST  (1000 * DEADLINE_MS)
 
 /* Begin an attempt.  Returns 0, or -1 (errno). */
 static int
@@ -134,12 +131,11 @@ lock_sleep(const struct lock *lock, int64_t until, bool listening)
 {
 	struct pollfd fds[LOCK_WATCH_MAX + 1];
 	int64_t wake_at = DEADLINE_NEVER;
-	int count = listening ? lock_watch(lock, fds, &wake_at) : 0, ready;
+	int count = listening ? lock_watch(lock, fds, &wake_at) : 0;
+	int ready = deadline_poll(fds, count, lock->interrupt_fd,
+	    deadline_min(until, wake_at));
 
-	fds[count] = (struct pollfd){ lock->interrupt_fd, POLLIN, 0 };
-	ready = poll(fds, (nfds_t)count + 1,
-	    deadline_poll_ms(deadline_min(until, wake_at), deadline_now()));
-	if (ready > 0 && fds[count].revents != 0)
+	if (ready == -1)
 		return LOCK_SIGNALLED;
 	return ready > 0 || wake_at < until ? LOCK_READABLE : LOCK_SLEPT;
 }
@@ -195,7 +191,8 @@ enum result
 lock_release(struct lock *lock, const struct lock_run *run, int64_t deadline,
     struct failure *f)
 {
-	int64_t pause = BACK_OFF_FIRST;
+	struct backoff backoff =
+	    backoff_start(LOCK_RETRY_FIRST, LOCK_RETRY_LIMIT);
 	enum result result;
 
 	lock->run = run;
@@ -204,10 +201,10 @@ lock_release(struct lock *lock, const struct lock_run *run, int64_t deadline,
 		int64_t one = deadline_min(now + lock->want.terms.io, deadline);
 
 		result = lock_do(lock, LOCK_RELEASE, one, f);
-		if (result != RESULT_RETRY || deadline_now() + pause >= deadline)
+		now = deadline_now();
+		if (result != RESULT_RETRY || now + backoff.delay >= deadline)
 			return result;
-		lock_sleep(lock, deadline_now() + pause, false);
-		pause = deadline_min(2 * pause, BACK_OFF_LAST);
+		lock_sleep(lock, now + backoff_next(&backoff), false);
 	}
 }
 

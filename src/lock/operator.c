@@ -12,9 +12,6 @@
 #include "redis/nodes.h"
 #include "redis/session.h"
 
-#define BACK_OFF_FIRST (20 * DEADLINE_MS)
-#define BACK_OFF_LAST (500 * DEADLINE_MS)
-
 int
 operator_open(struct operator *a, const struct session_settings *settings,
     struct failure *f)
@@ -46,13 +43,12 @@ operator_close(struct operator *a)
 	a->session = NULL;
 }
 
-static bool
-interrupted_within(const struct operator *a, int64_t time)
+bool
+operator_sleep(const struct operator *a, int64_t until)
 {
-	struct pollfd fd = { a->interrupt_fd, POLLIN, 0 };
-	int64_t now = deadline_now();
+	struct pollfd fd;
 
-	return poll(&fd, 1, deadline_poll_ms(now + time, now)) > 0;
+	return deadline_poll(&fd, 0, a->interrupt_fd, until) != -1;
 }
 
 /*
@@ -67,20 +63,20 @@ must_ask(struct operator *a, enum result *result)
 		a->until = deadline_now() + a->connect_ns;
 		if (a->answered)
 			a->until += a->io_ns;
-		a->pause = BACK_OFF_FIRST;
+		a->backoff =
+		    backoff_start(LOCK_RETRY_FIRST, LOCK_RETRY_LIMIT / 2);
 	} else {
+		int64_t retry_at = deadline_now() + backoff_next(&a->backoff);
+
 		*result = lock_result(*result, NULL);
 		if (*result == RESULT_OK)
 			a->answered = true;
-		else if (*result == RESULT_RETRY &&
-		    deadline_now() + a->pause >= a->until)
+		else if (*result == RESULT_RETRY && retry_at >= a->until)
 			*result = RESULT_FAILED;
-		else if (*result == RESULT_RETRY &&
-		    interrupted_within(a, a->pause))
+		else if (*result == RESULT_RETRY && !operator_sleep(a, retry_at))
 			*result = RESULT_INTERRUPTED;
 		if (*result != RESULT_RETRY)
 			return false;
-		a->pause = deadline_min(2 * a->pause, BACK_OFF_LAST);
 	}
 	a->deadline = a->until;
 	if (a->answered && session_is_open(a->session))

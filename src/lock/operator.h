@@ -15,6 +15,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/backoff.h"
 #include "base/result.h"
 
 struct failure;
@@ -43,7 +44,7 @@ struct operator {
 	/* The call under way: */
 	int64_t until;	  /* time for all its requests */
 	int64_t deadline; /* of the present one */
-	int64_t pause;	  /* before the next one */
+	struct backoff backoff;
 };
 
 /* Whole pages of SCAN, whole queues, and the history, which is 3 MB at most. */
@@ -55,6 +56,9 @@ int operator_open(struct operator *a, const struct session_settings *settings,
 void operator_close(struct operator *a);
 /* Calls end when FD is readable; -1 for never. */
 void operator_interrupt(struct operator *a, int fd);
+
+/* Sleep until the instant UNTIL.  Returns false if interrupted. */
+bool operator_sleep(const struct operator *a, int64_t until);
 
 /* Look at NAME, which must outlive IN; snapshot_free(IN) if it was OK. */
 enum result operator_inspect(struct operator *a, const char *name, int waiters,

@@ -12,6 +12,7 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
+#include "base/backoff.h"
 #include "base/deadline.h"
 #include "base/status.h"
 #include "lock/lock.h"
@@ -38,12 +39,12 @@ struct renewal {
 	/* the thread's own: */
 	int timer;	  /* CLOCK_BOOTTIME; -1: there is none to be had */
 	int64_t due;	  /* of the next renewal */
-	int64_t back_off;
+	struct backoff backoff;
 	bool failed;	  /* the last attempt */
 	bool failing;	  /* and said so */
 	bool listening;
 	int64_t listen_at; /* if not: when to try again ... */
-	int64_t listen_back_off;
+	struct backoff listen_backoff;
 };
 
 struct news {
@@ -137,7 +138,7 @@ renewed(struct renewal *r, int64_t old_end, int64_t sent)
 		r->listen_at = 0;
 	}
 	r->failed = r->failing = false;
-	r->back_off = BACK_OFF_FIRST;
+	backoff_reset(&r->backoff);
 	r->due = sent + r->lock->want.terms.renew;
 	return true;
 }
@@ -158,11 +159,8 @@ failed(struct renewal *r, int64_t deadline, const struct failure *f)
 	}
 	r->failed = true;
 	/* The less time is left, the sooner: no wait is to cost the lock. */
-	r->due = now + deadline_min(r->back_off,
+	r->due = now + deadline_min(backoff_next(&r->backoff),
 	    left / 2 > BACK_OFF_LEAST ? left / 2 : BACK_OFF_LEAST);
-	/* A server that is back is asked soon (rules.md: no long overlap). */
-	r->back_off = deadline_min(2 * r->back_off,
-	    deadline_min(BACK_OFF_LAST, r->lock->want.terms.renew));
 }
 
 /* No request outlives the moment when the command must be stopped. */
@@ -217,7 +215,7 @@ listen_to_resets(struct renewal *r)
 	switch (lock_listen(r->lock, listen_deadline(r), &f)) {
 	case RESULT_OK:
 		r->listening = true;
-		r->listen_back_off = BACK_OFF_FIRST;
+		backoff_reset(&r->listen_backoff);
 		if (!before)
 			r->due = 0;	/* a reset may have gone unheard */
 		return true;
@@ -228,9 +226,7 @@ listen_to_resets(struct renewal *r)
 	default:
 		/* It may never be allowed: renewing matters more. */
 		r->listening = false;
-		r->listen_at = deadline_now() + r->listen_back_off;
-		r->listen_back_off = deadline_min(2 * r->listen_back_off,
-		    r->lock->want.terms.renew);
+		r->listen_at = deadline_now() + backoff_next(&r->listen_backoff);
 		return true;
 	}
 }
@@ -328,7 +324,11 @@ renewal_new(struct lock *lock, struct deadline_cell *lease, bool patient,
 	r->lock = lock;
 	r->lease = lease;
 	r->patient = patient;
-	r->back_off = r->listen_back_off = BACK_OFF_FIRST;
+	/* A server that is back is asked soon (rules.md: no long overlap). */
+	r->backoff = backoff_start(BACK_OFF_FIRST,
+	    deadline_min(BACK_OFF_LAST, lock->want.terms.renew));
+	r->listen_backoff =
+	    backoff_start(BACK_OFF_FIRST, lock->want.terms.renew);
 	r->due = deadline_cell_renew_at(lease);
 	r->stop = eventfd(0, EFD_CLOEXEC);
 	if (r->stop != -1 && pipe2(r->news, O_CLOEXEC | O_NONBLOCK) == 0)

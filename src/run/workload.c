@@ -9,6 +9,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/backoff.h"
 #include "lock/lock.h"
 #include "run/tree.h"
 
@@ -144,7 +145,7 @@ static int
 kill_all(struct workload *w, int timeout_ms)
 {
 	int64_t end = deadline_after_ms(timeout_ms);
-	struct timespec pause = { 0, 100000 };
+	struct backoff backoff = backoff_start(100000, 5 * DEADLINE_MS);
 	int empty = 0, left;
 
 	if (!w->kind->adopted)
@@ -161,9 +162,8 @@ kill_all(struct workload *w, int timeout_ms)
 			continue;
 		if (deadline_now() >= end)
 			return left;
-		nanosleep(&pause, NULL);
-		if (pause.tv_nsec < 5000000)
-			pause.tv_nsec *= 2;
+		nanosleep(&(struct timespec){ 0, (long)backoff_next(&backoff) },
+		    NULL);
 	}
 }
 

@@ -16,6 +16,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/backoff.h"
 #include "base/status.h"
 #include "lock/backend.h"
 
@@ -42,7 +43,7 @@ struct quorum {
 	int64_t deadline, sent;
 	int64_t patience; /* until when to wait for the last ones */
 	int64_t resume;	  /* 0, or when to ask again after a split vote */
-	int64_t pause;
+	struct backoff backoff;
 	int tries;
 	enum result outcome; /* PENDING, or what is said once all have been told */
 	bool looks;	/* who has it, before asking for it */
@@ -229,7 +230,7 @@ begin(struct lock *lock, enum lock_operation operation, int64_t deadline)
 	p->tries = 0;
 	p->resume = 0;
 	p->outcome = RESULT_PENDING;
-	p->pause = PAUSE_FIRST;
+	p->backoff = backoff_start(PAUSE_FIRST, PAUSE_LAST);
 	/*
 	 * Many who wait would have the key of a server that forgot the lock, one
 	 * after the other, and its holder could not tell it again.
@@ -269,7 +270,7 @@ must_wait(struct quorum *p)
 	    (p->nodes.count - silent - failed >= most ||
 		failed > p->nodes.count - most))
 		p->patience = deadline_min(p->deadline,
-		    now + 2 * (now - p->sent) + GRACE + p->pause);
+		    now + 2 * (now - p->sent) + GRACE + p->backoff.delay);
 	return silent > 0 && now < p->patience;
 }
 
@@ -382,7 +383,7 @@ judge(struct quorum *p, struct failure *f)
 		return quorum_complain(&p->nodes, f);
 	if (young > 0 && young + count(p, QUORUM_YES) >= most)
 		return busy_with_nobody(p);
-	if (++p->tries == TRIES || deadline_now() + p->pause >= p->deadline)
+	if (++p->tries == TRIES || deadline_now() + p->backoff.delay >= p->deadline)
 		return busy_with(p, rival, f);
 	return RESULT_PENDING;
 }
@@ -394,10 +395,8 @@ not_taken(struct quorum *p, struct failure *f)
 
 	p->outcome = judge(p, f);
 	let_go(p);
-	if (p->outcome == RESULT_PENDING) {
-		p->resume = now + now % p->pause;
-		p->pause = deadline_min(2 * p->pause, PAUSE_LAST);
-	}
+	if (p->outcome == RESULT_PENDING)
+		p->resume = now + now % backoff_next(&p->backoff);
 	p->patience = now + 2 * (now - p->sent) + GRACE;
 	return RESULT_PENDING;
 }

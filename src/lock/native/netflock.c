@@ -13,9 +13,8 @@
 #include "base/status.h"
 #include "lock/native/migrate.h"
 #include "lock/native/record.h"
+#include "redis/subscription.h"
 
-/* A server that floods a channel must not keep us from our deadlines. */
-#define MESSAGES_MAX 100
 /* "revoked", and who did it and why. */
 #define MESSAGE_SIZE 640
 /* Who hears that the lock is free asks so much later for each one before it. */
@@ -187,30 +186,37 @@ is_broken(struct netflock *n)
 	    (n->lock.listens && !session_is_open(n->messages));
 }
 
+/* The messages of one operation, and what they amount to. */
+struct inbox {
+	struct netflock *n;
+	struct failure *f;
+	enum result result;
+};
+
+static bool
+handle_message(void *arg, const char *text)
+{
+	struct inbox *in = arg;
+
+	if (in->n->operation != LOCK_HEAR)
+		in->result = hear_holding(in->n, text, in->f);
+	else if (hear_waiting(in->n, text) == RESULT_GRANTED)
+		in->result = RESULT_GRANTED;
+	return in->result != RESULT_LOST;
+}
+
 /* Take what has come. */
 static enum result
 hear(struct netflock *n, struct failure *f)
 {
-	bool waiting = n->operation == LOCK_HEAR;
-	enum result result = waiting ? RESULT_WAITING : RESULT_OK;
-	char text[MESSAGE_SIZE];
-	int count = 0;
+	struct inbox in = { n, f,
+		n->operation == LOCK_HEAR ? RESULT_WAITING : RESULT_OK };
+	bool closed = !n->deaf &&
+	    subscription_receive(n->messages, handle_message, &in) == -1;
 
-	for (int i = 0; i < MESSAGES_MAX && !n->deaf; i++) {
-		enum result one;
-
-		count = session_message(n->messages, text, sizeof(text));
-		if (count != 1)
-			break;
-		one = waiting ? hear_waiting(n, text)
-			      : hear_holding(n, text, f);
-		if (one == RESULT_LOST)
-			return one;
-		if (one == RESULT_GRANTED)
-			result = one;
-	}
-	if (result == RESULT_GRANTED || (count != -1 && !is_broken(n)))
-		return result;
+	if (in.result == RESULT_GRANTED || in.result == RESULT_LOST ||
+	    (!closed && !is_broken(n)))
+		return in.result;
 	failure_set(f, STATUS_UNAVAILABLE, "the server closed the connection");
 	return RESULT_BROKEN;
 }
@@ -296,14 +302,11 @@ part(struct netflock *n)
 static void
 subscribe(struct netflock *n)
 {
-	struct session_request q = { .kind = SESSION_SUBSCRIBE,
-		.argc = 1 + n->key_count, .argv = n->words.at,
-		.deadline = n->deadline };
-
 	n->words.at[0] = n->channel;
 	memcpy(n->words.at + 1, n->keys, n->key_count * sizeof(*n->keys));
 	n->stage = NETFLOCK_SUBSCRIBING;
-	session_begin(n->messages, &q);
+	subscription_begin(n->messages, n->words.at, 1 + n->key_count,
+	    n->deadline);
 }
 
 /* To be heard of the lock one must listen before asking for a place. */
@@ -409,7 +412,7 @@ prepare(struct netflock *n, struct failure *f)
 		begin_asking(n);
 	}
 	if (n->stage == NETFLOCK_SUBSCRIBING) {
-		result = session_step(n->messages, &reply, f);
+		result = subscription_step(n->messages, f);
 		/* rules.md: a full server; from Redis 8.6 on it refuses this. */
 		n->deaf = result == RESULT_RETRY && n->operation == LOCK_QUEUE;
 		if (result != RESULT_OK && !n->deaf)

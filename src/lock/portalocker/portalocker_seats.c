@@ -6,6 +6,7 @@
 #include "base/failure.h"
 #include "base/status.h"
 #include "lock/portalocker/portalocker.h"
+#include "redis/subscription.h"
 #include "redis/url.h"
 
 static void
@@ -21,8 +22,8 @@ static void
 subscribe(struct portalocker *p, struct session *s, const char *channel)
 {
 	p->words[0] = channel;
-	ask(p, s,
-	    (struct session_request){ .kind = SESSION_SUBSCRIBE, .argc = 1 });
+	p->asked = s;
+	subscription_begin(s, p->words, 1, p->deadline);
 }
 
 void
@@ -122,23 +123,22 @@ answer(struct portalocker *p, int i)
 }
 
 /* What others answer to our ping, or say later. */
-static void
-take_answers(struct portalocker *p)
+static bool
+take_answer(void *arg, const char *text)
 {
+	struct portalocker *p = arg;
 	struct portalocker_stand stand = { .id = p->lock.token,
 		.owner = p->lock.want.owner,
 		.inside = p->taken > 0 };
 	struct portalocker_answer a;
-	char text[PORTALOCKER_MESSAGE];
 
-	while (session_message(p->answers, text, sizeof(text)) == 1) {
-		if (strcmp(text, PORTALOCKER_FREE) == 0) {
-			p->freed = true;
-			continue;
-		}
+	if (strcmp(text, PORTALOCKER_FREE) == 0) {
+		p->freed = true;
+	} else {
 		portalocker_read_answer(text, &a);
 		portalocker_count(&p->round, &stand, &a);
 	}
+	return true;
 }
 
 /* An operator's (portalocker_operator.c), or a script's that has the token. */
@@ -158,18 +158,25 @@ take_order(struct portalocker *p, const struct portalocker_ping *ping)
 	}
 }
 
-/* Returns whether TEXT, which came to seat I, is to be answered. */
+struct seat {
+	struct portalocker *p;
+	int index;
+};
+
+/* Handle a message to a seat.  Returns false while an answer is being sent. */
 static bool
-take_ping(struct portalocker *p, int i, const char *text)
+take_ping(void *arg, const char *text)
 {
+	const struct seat *seat = arg;
+	struct portalocker *p = seat->p;
 	struct portalocker_ping ping;
 
 	if (strcmp(text, text_string(&p->ping_text)) == 0) {
-		p->heard |= 1 << i;
-		return false;
+		p->heard |= 1 << seat->index;
+		return true;
 	}
 	if (!portalocker_read_ping(text, p->lock.want.name, &ping))
-		return false;
+		return true;
 	/* Who must find it out for himself would come too late every time. */
 	p->unfair |= ping.number == 0;
 	memcpy(p->told, ping.response, sizeof(p->told));
@@ -182,19 +189,20 @@ take_ping(struct portalocker *p, int i, const char *text)
 	if (p->operation == LOCK_RELEASE ||
 	    (p->operation == LOCK_RENEW &&
 		deadline_now() > p->deadline - p->lock.want.terms.io / 2))
-		return false;
-	answer(p, i);
-	return true;
+		return true;
+	answer(p, seat->index);
+	return false;
 }
 
-/* As session_message(); who is deaf only notices the end. */
+/* As subscription_receive(); who is deaf only notices the end. */
 static int
-next_message(const struct portalocker *p, int i, char *text, size_t size)
+receive(struct portalocker *p, int i)
 {
+	struct seat seat = { p, i };
 	struct pollfd fd;
 
 	if (!portalocker_is_deaf(p))
-		return session_message(p->seats[i], text, size);
+		return subscription_receive(p->seats[i], take_ping, &seat);
 	session_watch(p->seats[i], &fd);
 	fd.events = POLLRDHUP;
 	return poll(&fd, 1, 0) == 0 ? 0 : -1;
@@ -203,40 +211,31 @@ next_message(const struct portalocker *p, int i, char *text, size_t size)
 enum result
 portalocker_hear(struct portalocker *p, struct failure *f)
 {
-	char text[PORTALOCKER_MESSAGE];
-
 	/* Others may ask faster than we can answer. */
 	if (deadline_now() >= p->deadline)
 		return RESULT_OK;
 	for (int i = 0; i < p->taken; i++) {
-		int n;
-
-		do {
-			n = next_message(p, i, text, sizeof(text));
-			if (n == 1 && take_ping(p, i, text))
-				return RESULT_PENDING;
-		} while (n == 1);
-		if (n == -1) {
+		if (receive(p, i) == -1) {
 			failure_set(f, STATUS_UNAVAILABLE,
 			    "the server ended the subscription");
 			return RESULT_BROKEN;
 		}
+		if (p->asked != NULL)
+			return RESULT_PENDING;
 	}
-	take_answers(p);
+	subscription_receive(p->answers, take_answer, p);
 	return RESULT_OK;
 }
 
 enum result
 portalocker_leave(struct portalocker *p)
 {
-	char text[PORTALOCKER_MESSAGE];
 	int left = 0;
 
 	for (int i = 0; i < p->taken; i++) {
 		if (!p->leaving)
 			session_hang_up(p->seats[i]);
-		while (session_message(p->seats[i], text, sizeof(text)) == 1)
-			;
+		subscription_receive(p->seats[i], NULL, NULL);
 		if (deadline_now() >= p->deadline)
 			session_close(p->seats[i]);
 		left += session_is_open(p->seats[i]);

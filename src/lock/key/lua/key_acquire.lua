@@ -1,6 +1,9 @@
 -- SPDX-License-Identifier: MIT
 -- key_acquire: take the lock for ARGV[2] ms, or for ever if that is "".
 
+local lock = require('key')
+
+local key, token = KEYS[1], ARGV[1]
 local ttl, taken = ARGV[2]
 
 -- ARGV[4]: tell for how many seconds this server has been up.  What it knew before that it may have forgotten.
@@ -18,7 +21,7 @@ end
 if taken then return ok() end
 local kind = redis.call('TYPE', key).ok
 if kind ~= 'string' then return {'wrongtype', 'type', kind} end
-local who = holder()
+local who = lock.holder(key)
 -- ARGV[3]: nobody else has this token.  So it was taken before, and the reply to that never came.
 if ARGV[3] == '1' and who == token then
   if ttl ~= '' then redis.call('PEXPIRE', key, ttl) end

@@ -1,11 +1,14 @@
 -- SPDX-License-Identifier: MIT
 -- key_renew: the lock is to last ARGV[2] ms from now on, or longer if it does already.  If that is "", only look.
 
+local lock = require('key')
+
+local key, token = KEYS[1], ARGV[1]
 local ttl = ARGV[2]
-local who = holder()
-if who and who ~= token then return lost() end
+local who = lock.holder(key)
+if who and who ~= token then return lock.lost(key) end
 if not who then
-  -- As in lost().
+  -- As in lock.lost().
   redis.call('DEL', key)
   return {'gone'}
 end

@@ -12,7 +12,7 @@ static     := $(filter static,$(VARIANT))
 comma      := ,
 B          := build$(if $(VARIANT),/$(VARIANT))
 OPS        := acquire renew release reset inspect migrate \
-              key_acquire key_renew key_release key_inspect portalocker_look portalocker_inspect
+              key_acquire key_renew key_release key_inspect portalocker_look
 
 # What "make" was given holds for what comes after it, as "make check" and "make install", which may be given less.
 given      := CC CFLAGS CPPFLAGS LDFLAGS WITH_TLS AR PKG_CONFIG INSTALL \

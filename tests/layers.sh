@@ -150,7 +150,7 @@ wrong_scripts() {
 	{
 		echo '#include <stdio.h>'
 		echo '#include <string.h>'
-		echo '#include "lock/key/key.h"'
+		echo '#include "lock/key/key_client.h"'
 		echo '#include "lock/native/netflock.h"'
 		echo '#include "lock/portalocker/portalocker.h"'
 		echo 'int main(int argc, char *argv[]) { const struct script *all[] = {'

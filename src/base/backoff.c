@@ -6,9 +6,8 @@
 struct backoff
 backoff_start(int64_t first, int64_t limit)
 {
-	return (struct backoff){
-		.delay = first, .first = first, .limit = limit
-	};
+	return (
+	    struct backoff){ .delay = first, .first = first, .limit = limit };
 }
 
 int64_t

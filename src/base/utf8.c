@@ -112,6 +112,19 @@ utf8_decode(const char *text, size_t len, uint32_t *character)
 	return n;
 }
 
+size_t
+utf8_encode(char dst[static 4], uint32_t character)
+{
+	static const unsigned char lead[] = { 0, 0xc0, 0xe0, 0xf0 };
+	size_t last = character < 0x80 ? 0 : character < 0x800 ? 1
+	    : character < 0x10000 ? 2 : 3;
+
+	for (size_t i = last; i > 0; i--, character >>= 6)
+		dst[i] = (char)(0x80 | (character & 0x3f));
+	dst[0] = (char)(lead[last] | character);
+	return last + 1;
+}
+
 bool
 utf8_hidden(uint32_t character)
 {

@@ -16,6 +16,8 @@
  * not well-formed UTF-8.  *CHARACTER is its number.
  */
 size_t utf8_decode(const char *s, size_t len, uint32_t *character);
+/* The bytes of CHARACTER, at most U+10FFFF, into DST.  Returns how many. */
+size_t utf8_encode(char dst[static 4], uint32_t character);
 /* Whether it could forge what a terminal or a reader sees: controls, bidi. */
 bool utf8_hidden(uint32_t character);
 /*

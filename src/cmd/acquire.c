@@ -51,12 +51,11 @@ static int
 hand_over(const struct options *o, struct job *job)
 {
 	struct lock *lock = job->lock;
-	struct failure f;
 	int status = tell(o, job);
 
 	if (status != STATUS_OK)
 		lock_release(
-		    lock, NULL, deadline_now() + lock->want.terms.io, &f);
+		    lock, NULL, deadline_now() + lock->want.terms.io, NULL);
 	return status;
 }
 

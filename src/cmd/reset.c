@@ -41,7 +41,7 @@ reset_name(struct revoke *r, const char *name, struct failure *f)
 		text_put(&r->out, ": taken with another lock of its holder\n");
 	} else if (r->taken == 0 && r->sent_home == 0) {
 		status = CMD_NO;
-		if (r->o->token != NULL && lock.untold)
+		if (r->o->token != NULL && snapshot_has_anonymous(&lock))
 			status = cmd_refuse_untold(name);
 		else if (r->gone == 0 && r->o->token != NULL)
 			message_error(

@@ -119,6 +119,12 @@ before(const struct snapshot *lock, int64_t ms)
 	return lock->now_ms >= 0 && ms >= 0 ? lock->now_ms - ms : -1;
 }
 
+static bool
+is_stored_in(const struct snapshot *lock, enum snapshot_medium medium)
+{
+	return lock->location_count > 0 && lock->locations[0].medium == medium;
+}
+
 #define INDENT "           " /* behind "  last run  ", one less */
 
 static void
@@ -184,7 +190,7 @@ put_holder(struct text *out, const struct snapshot *lock,
 	text_format(out, "\n" INDENT "%s ",
 	    h->state == SNAPSHOT_COOLING ? "got it" : "held for");
 	print_duration(out, h->held_ms);
-	if (lock->path.len > 0) {	/* a process has it, and no lease */
+	if (h->endless) {	/* a process has it, and no lease */
 		text_put(out, "\n");
 		put_line(out, "command", h->owner.command);
 		put_line(out, "reason", h->owner.reason);
@@ -264,16 +270,16 @@ put_last(struct text *out, const struct snapshot *lock)
 static void
 put_servers(struct text *out, const struct snapshot *lock)
 {
-	for (size_t i = 0; i < lock->server_count; i++) {
-		const struct snapshot_server *s = &lock->servers[i];
-		const char *says = s->trouble[0] != '\0' ? s->trouble
-				   : s->token[0] != '\0' ? s->token : "free";
+	for (size_t i = 0; i < lock->location_count; i++) {
+		const struct snapshot_location *s = &lock->locations[i];
 
 		text_put(out, i == 0 ? "  servers  " : INDENT);
-		text_escape(out, s->endpoint, strlen(s->endpoint));
+		print_text(out, s->address);
 		text_put(out, ": ");
-		text_escape(out, says, strlen(says));
-		if (s->token[0] != '\0' && s->lease_ms >= 0) {
+		if (s->problem.len == 0 && s->token.len == 0)
+			text_put(out, "free");
+		print_text(out, s->problem.len > 0 ? s->problem : s->token);
+		if (s->token.len > 0 && s->lease_ms >= 0) {
 			text_put(out, " for ");
 			print_duration(out, s->lease_ms);
 		}
@@ -298,9 +304,9 @@ status_lock_details(
 		print_problem(out, lock);
 	}
 	text_put(out, "\n");
-	if (lock->path.len > 0) {
+	if (is_stored_in(lock, SNAPSHOT_FILE)) {
 		text_put(out, "  file     ");
-		text_escape(out, lock->path.data, lock->path.len);
+		print_text(out, lock->locations[0].address);
 		text_put(out, "\n");
 	}
 	for (size_t i = 0; i < lock->holder_count; i++)
@@ -313,7 +319,8 @@ status_lock_details(
 	if (lock->waiting > (int64_t)lock->waiter_count)
 		text_format(out, INDENT "and %" PRId64 " more\n",
 		    lock->waiting - (int64_t)lock->waiter_count);
-	put_servers(out, lock);
+	if (is_stored_in(lock, SNAPSHOT_SERVER))
+		put_servers(out, lock);
 	if (lock->hold_ms > 0) {
 		text_put(out, INDENT "the server forgot who held it: free in ");
 		print_duration(out, lock->hold_ms);
@@ -414,20 +421,19 @@ json_problem(struct json *j, const struct snapshot *lock)
 static void
 json_servers(struct json *j, const struct snapshot *lock)
 {
-	if (lock->server_count == 0) {
+	if (!is_stored_in(lock, SNAPSHOT_SERVER)) {
 		json_null(j, "servers");
 		return;
 	}
 	json_open(j, "servers", '[');
-	for (size_t i = 0; i < lock->server_count; i++) {
-		const struct snapshot_server *s = &lock->servers[i];
+	for (size_t i = 0; i < lock->location_count; i++) {
+		const struct snapshot_location *s = &lock->locations[i];
 
 		json_open(j, NULL, '{');
-		json_string(j, "server", s->endpoint);
-		json_string(j, "token", s->token[0] != '\0' ? s->token : NULL);
+		print_json_text(j, "server", s->address);
+		print_json_text(j, "token", s->token);
 		json_number(j, "lease_ms", s->lease_ms);
-		json_string(j, "problem", s->trouble[0] != '\0' ? s->trouble
-								: NULL);
+		print_json_text(j, "problem", s->problem);
 		json_close(j, '{');
 	}
 	json_close(j, '[');
@@ -439,14 +445,13 @@ status_lock_json(struct json *j, const struct snapshot *lock)
 	json_text(j, "name", lock->name, lock->name_len);
 	json_hex(j, "name_hex", lock->name, lock->name_len);
 	json_string(j, "state", snapshot_word(lock));
-	if (lock->path.len > 0)
-		json_text(j, "file", lock->path.data, lock->path.len);
+	if (is_stored_in(lock, SNAPSHOT_FILE))
+		print_json_text(j, "file", lock->locations[0].address);
 	else
 		json_null(j, "file");
 	json_servers(j, lock);
 	json_number(j, "limit", snapshot_limit(lock));
-	json_number(j, "holder_count",
-	    lock->holder_total >= 0 ? lock->holder_total : 0);
+	json_number(j, "holder_count", lock->holder_total);
 	json_open(j, "holders", '[');
 	for (size_t i = 0; i < lock->holder_count; i++)
 		json_holder(j, lock, &lock->holders[i]);

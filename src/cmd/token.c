@@ -48,7 +48,7 @@ ask(struct lookup *l)
 static bool
 has_token(const struct snapshot_holder *holder, const char *token)
 {
-	return holder->state != SNAPSHOT_BROKEN &&
+	return holder->state != SNAPSHOT_BROKEN && !holder->partial &&
 	       cmd_equal(holder->token, token) && holder->id.len < TOKEN_ROOM;
 }
 
@@ -79,9 +79,7 @@ is_held(const struct lookup *l)
 
 	if (l->holder == NULL || l->holder->state != SNAPSHOT_HELD)
 		return false;
-	/* Those of libraries may have no end, and files have none. */
-	if (l->holder->lease_ms < 0 &&
-	    (l->holder->kind == SNAPSHOT_PROGRAM || l->lock.path.len > 0))
+	if (l->holder->endless)
 		return true;
 	deadline_terms(&left, l->holder->lease_ms, -1, -1);
 	return deadline_now() < deadline_lease(&left, l->asked);
@@ -94,7 +92,7 @@ refuse(const struct lookup *l)
 	const char *why = "not held by this token (never, or not any more)";
 	struct text by = { 0 };
 
-	if (l->holder == NULL && l->lock.untold)
+	if (l->holder == NULL && snapshot_has_anonymous(&l->lock))
 		return cmd_refuse_untold(l->o->name);
 	if (l->holder != NULL && l->holder->state == SNAPSHOT_REVOKED)
 		why = "not held by this token any more: it was reset";
@@ -157,13 +155,13 @@ renew(struct lookup *l)
 	if (!is_held(l))
 		return refuse(l);
 	extension.fence = l->holder->fence;
-	extension.ttl_ms = wanted_ms(o, l->holder);
+	extension.lease_ms = wanted_ms(o, l->holder);
 	if (operator_extend(&l->server, &extension, &f) != RESULT_OK)
 		return cmd_fail(o->name, &f);
 	if (!extension.ours)
 		return refuse(l);
 	if (!o->ttl_given && o->add_ms < 0 &&
-	    l->holder->lease_ms > extension.ttl_ms)
+	    l->holder->lease_ms > extension.lease_ms)
 		say_unchanged(o, l->holder->lease_ms);
 	return STATUS_OK;
 }
@@ -213,8 +211,10 @@ held(struct lookup *l)
 	int status = STATUS_OK;
 
 	/* Whoever we run under has the lock, and one of them the token. */
-	if (l->lock.runs_us && token_is_listed(l->o->chain, l->o->token))
-		return status;
+	for (size_t i = 0; i < l->lock.holder_count; i++)
+		if (l->lock.holders[i].ancestor &&
+		    token_is_listed(l->o->chain, l->o->token))
+			return status;
 	if (!is_held(l))
 		return refuse(l);
 	if (l->o->fence) {

@@ -41,24 +41,27 @@ take_and_return(const struct doctor *doctor, const struct lock_request *request,
 		.wait_until = DEADLINE_NEVER,
 		.connect_ns = doctor->connect_ns };
 	struct lock *lock = lock_new(request, doctor->settings, f);
+	struct lock_outcome out;
 	enum result result;
-	bool done;
+	bool reached;
 
 	if (lock == NULL)
 		return -1;
-	result = lock_acquire(lock, &patience, f);
+	result = lock_acquire(lock, &patience, &out);
+	reached = out.reached;
+	if (result == RESULT_OK)
+		result = lock_release(
+		    lock, NULL, deadline_now() + doctor->terms.io, &out);
+	*f = out.failure;
 	/* Nobody else knows its name. */
 	if (result == RESULT_BUSY)
 		failure_set(f, STATUS_UNAVAILABLE, "most servers have been "
 		    "started less than a lease ago, and may have forgotten who "
 		    "holds a lock: until then nobody gets one");
-	done = result == RESULT_OK &&
-	       lock_release(lock, NULL, deadline_now() + doctor->terms.io, f) ==
-		   RESULT_OK;
-	if (lock->reached && (request->backend->can & LOCK_HAS_MEMORY) != 0)
+	if (reached && (request->backend->can & LOCK_HAS_MEMORY) != 0)
 		clean_up(doctor->settings, request, doctor->terms.io);
 	lock_free(lock);
-	return done ? 0 : -1;
+	return result == RESULT_OK ? 0 : -1;
 }
 
 /*
@@ -71,11 +74,13 @@ try_named(const struct doctor *doctor, const struct lock_request *request,
     struct failure *f)
 {
 	struct lock *lock = lock_new(request, doctor->settings, f);
+	struct lock_outcome out;
 	enum result result;
 
 	if (lock == NULL)
 		return -1;
-	result = lock_renew(lock, deadline_now() + doctor->terms.io, f);
+	result = lock_renew(lock, deadline_now() + doctor->terms.io, false, &out);
+	*f = out.failure;
 	lock_free(lock);
 	return result == RESULT_LOST ? 0 : -1;
 }

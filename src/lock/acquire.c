@@ -20,8 +20,9 @@
 struct pursuit {
 	struct lock *lock;
 	const struct lock_patience *patience;
-	struct failure *f;
-	bool reasoned;	   /* F has been set */
+	struct lock_outcome *out; /* the caller's: the sum of all operations */
+	bool ready;	   /* no connection has to be made first */
+	int64_t ask_again;
 	int64_t begin;
 	bool answered;	   /* the server has given a usable answer ... */
 	bool unanswered;   /* ... but not to the last request */
@@ -56,30 +57,53 @@ request_deadline(const struct pursuit *p)
 	if (!p->answered)
 		return deadline_min(limit(p),
 		    deadline_now() + p->patience->connect_ns);
-	if (!p->lock->connected || !p->lock->listens)
+	if (!p->ready)
 		time += p->patience->connect_ns;
 	return deadline_min(deadline_now() + time, limit(p));
 }
 
+/* One operation.  F gets its failure, if it has one. */
+static enum result
+perform(struct pursuit *p, enum lock_operation operation, int64_t deadline,
+    struct failure *f)
+{
+	const struct lock_call call = { .operation = operation,
+		.deadline = deadline };
+	struct lock_outcome out;
+	enum result result = lock_do(p->lock, &call, &out);
+
+	p->ready = out.connected && out.subscribed;
+	p->out->reached |= out.reached;
+	if (out.holder.name != NULL)
+		p->out->holder = out.holder;
+	if (out.first_in_queue)
+		p->out->holder.ahead = 0;
+	if (result == RESULT_WAITING)
+		p->ask_again = out.ask_again;
+	if (out.failure.status != 0 && f != NULL)
+		*f = out.failure;
+	return result;
+}
+
 /* What the server has of us is not to keep others out. */
 static void
-leave(struct lock *lock, int64_t time)
+leave(struct pursuit *p, int64_t time)
 {
-	lock->interrupt_fd = -1;
-	lock_do(lock, LOCK_LEAVE, deadline_now() + time, NULL);
+	p->lock->interrupt_fd = -1;
+	perform(p, LOCK_LEAVE, deadline_now() + time, NULL);
 }
 
 static enum result
 interrupted(struct pursuit *p)
 {
-	leave(p->lock, 10 * LEAVE_TIME);
+	leave(p, 10 * LEAVE_TIME);
 	return RESULT_INTERRUPTED;
 }
 
 static enum result
 out_of_time(struct pursuit *p)
 {
-	leave(p->lock, LEAVE_TIME);
+	leave(p, LEAVE_TIME);
 	if (p->unanswered || !p->answered)
 		return RESULT_FAILED;	/* F still holds the last reason */
 	return RESULT_BUSY;
@@ -109,18 +133,20 @@ accept(struct pursuit *p)
 
 	if (deadline_may_start(&lock->want.terms, lock->lease_end, now))
 		return RESULT_OK;
-	lock_do(lock, LOCK_LEAVE, now + lock->want.terms.io, NULL);
-	failure_set(p->f, STATUS_UNAVAILABLE,
+	perform(p, LOCK_LEAVE, now + lock->want.terms.io, NULL);
+	failure_set(&p->out->failure, STATUS_UNAVAILABLE,
 	    "acquired too late: the reply took longer than the lease allows");
 	p->unanswered = true;
-	return lock_start_over(lock, p->f) == 0 ? back_off(p) : RESULT_FAILED;
+	p->ready = false;
+	return lock_start_over(lock, &p->out->failure) == 0 ? back_off(p)
+							    : RESULT_FAILED;
 }
 
 /* No use going on; what the server has of us is not to keep others out. */
 static enum result
 give_up(struct pursuit *p)
 {
-	leave(p->lock, LEAVE_TIME);
+	leave(p, LEAVE_TIME);
 	return RESULT_FAILED;
 }
 
@@ -134,7 +160,7 @@ confirm(struct pursuit *p)
 	/* What is granted at the last moment can still be confirmed. */
 	if (deadline < least)
 		deadline = least;
-	switch (lock_renew(p->lock, deadline, p->f)) {
+	switch (perform(p, LOCK_RENEW, deadline, &p->out->failure)) {
 	case RESULT_OK:
 		return accept(p);
 	case RESULT_LOST:
@@ -146,8 +172,7 @@ confirm(struct pursuit *p)
 	case RESULT_NEEDLESS:
 		return RESULT_NEEDLESS;
 	case RESULT_SENT_HOME:
-		p->lock->sent_home = true;
-		return RESULT_BUSY;
+		return RESULT_SENT_HOME;
 	case RESULT_FAILED:
 		return give_up(p);
 	case RESULT_INTERRUPTED:
@@ -165,8 +190,8 @@ next_ask(const struct pursuit *p)
 	int64_t end = limit(p);
 
 	if (end == DEADLINE_NEVER || end - LAST_ASK <= p->answer_at)
-		return p->lock->ask_again;
-	return deadline_min(p->lock->ask_again, end - LAST_ASK);
+		return p->ask_again;
+	return deadline_min(p->ask_again, end - LAST_ASK);
 }
 
 /*
@@ -179,7 +204,7 @@ wait_turn(struct pursuit *p)
 {
 	struct lock *lock = p->lock;
 
-	if (p->patience->alone && !p->placed && lock->holder.ahead > 0) {
+	if (p->patience->alone && !p->placed && p->out->holder.ahead > 0) {
 		give_up(p);
 		return RESULT_CROWDED;
 	}
@@ -199,7 +224,7 @@ wait_turn(struct pursuit *p)
 			backoff_reset(&p->backoff);
 		if (event == LOCK_READABLE) {
 			enum result heard =
-			    lock_do(lock, LOCK_HEAR, now, p->f);
+			    perform(p, LOCK_HEAR, now, &p->out->failure);
 
 			if (heard == RESULT_GRANTED)
 				return confirm(p);
@@ -208,7 +233,8 @@ wait_turn(struct pursuit *p)
 		}
 		if (now >= p->notice_at)
 			p->notice_at = p->patience->waiting != NULL &&
-			    p->patience->waiting(p->patience->waiting_arg, lock)
+			    p->patience->waiting(p->patience->waiting_arg,
+				&p->out->holder)
 			    ? now + NOTICE_TIME : DEADLINE_NEVER;
 		if (now >= next_ask(p))
 			return RESULT_RETRY;
@@ -234,15 +260,15 @@ watch_outage(struct pursuit *p, enum result result, int64_t begin)
 	p->outage = p->failing != 0 &&
 	    deadline_now() - p->failing >= NOTICE_TIME;
 	if (p->outage != before && patience->outage != NULL)
-		patience->outage(patience->waiting_arg, p->lock,
-		    p->outage ? p->f : NULL);
+		patience->outage(patience->waiting_arg,
+		    p->outage ? &p->out->failure : NULL);
 }
 
 static enum result
 busy(struct pursuit *p)
 {
 	enum result result =
-	    p->patience->busy(p->patience->waiting_arg, p->f);
+	    p->patience->busy(p->patience->waiting_arg, &p->out->failure);
 
 	return result == RESULT_INTERRUPTED ? interrupted(p) : result;
 }
@@ -255,7 +281,7 @@ answer(struct pursuit *p, enum result result)
 	p->unanswered = !usable;
 	if (usable) {
 		p->answered = true;
-		p->lock->answered |= result != RESULT_FAILED &&
+		p->out->answered |= result != RESULT_FAILED &&
 		    result != RESULT_INTERRUPTED;
 		p->answer_at = deadline_now();
 	}
@@ -267,7 +293,7 @@ answer(struct pursuit *p, enum result result)
 	case RESULT_BUSY:
 		if (p->patience->nonblock)
 			return RESULT_BUSY;
-		if (p->patience->alone && p->lock->holder.ahead > 0)
+		if (p->patience->alone && p->out->holder.ahead > 0)
 			return RESULT_CROWDED;
 		if (deadline_now() >= limit(p))
 			return out_of_time(p);
@@ -279,8 +305,7 @@ answer(struct pursuit *p, enum result result)
 	case RESULT_NEEDLESS:
 		return RESULT_NEEDLESS;
 	case RESULT_SENT_HOME:
-		p->lock->sent_home = true;
-		return RESULT_BUSY;
+		return RESULT_SENT_HOME;
 	case RESULT_INTERRUPTED:
 		return interrupted(p);
 	case RESULT_RETRY:
@@ -312,32 +337,31 @@ attempt(struct pursuit *p)
 	int64_t deadline = request_deadline(p);
 	int64_t begin = deadline_now();
 	struct failure f = { .status = 0 };
-	enum result result = lock_do(p->lock, p->queued ? LOCK_QUEUE : LOCK_TRY,
+	enum result result = perform(p, p->queued ? LOCK_QUEUE : LOCK_TRY,
 	    deadline, &f);
 	bool cut = result == RESULT_RETRY && !was_fair(p, deadline - begin) &&
-	    (p->answered || p->reasoned);
+	    (p->answered || p->out->failure.status != 0);
 
-	if (f.status != 0 && !cut) {
-		*p->f = f;
-		p->reasoned = true;
-	}
+	if (f.status != 0 && !cut)
+		p->out->failure = f;
 	watch_outage(p, result, begin);
 	return cut ? back_off(p) : answer(p, result);
 }
 
 enum result
 lock_acquire(struct lock *lock, const struct lock_patience *patience,
-    struct failure *f)
+    struct lock_outcome *out)
 {
 	struct pursuit p = {
 		.lock = lock,
 		.patience = patience,
-		.f = f,
+		.out = out,
 		.begin = deadline_now(),
 		.backoff = backoff_start(LOCK_RETRY_FIRST, LOCK_RETRY_LIMIT),
 	};
 	enum result result;
 
+	*out = (struct lock_outcome){ .holder.name = lock->want.name };
 	p.notice_at = p.begin + NOTICE_TIME;
 	do {
 		result = attempt(&p);

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * What a kind of lock must offer: one const table in one file each, and a line
- * in backends.c.  lock.c drives them and knows nothing of their keys.
+ * What a kind of lock must offer: a const table in a folder of its own, and a
+ * line in backends.c.  lock.c drives them and knows nothing of their keys.
  *
  * A backend's own struct begins with struct lock, whose members are for all to
- * read (lock.h): its operations keep them up to date.
+ * read (lock.h).  An operation takes a struct lock_call, and fills a struct
+ * lock_outcome: the same one in each of its steps.
  *
  * Steps of use (lock.c): open(); then any number of operations, one at a time:
  * begin(), and step() until it gives something else than RESULT_PENDING; in
@@ -30,7 +31,7 @@ enum lock_operation {
 	LOCK_TRY,
 	/*
 	 * Enter the queue, or ask whether it is our turn: WAITING, and
-	 * lock->ask_again says until when; GRANTED, SENT_HOME, NEEDLESS.
+	 * its ask_again says until when; GRANTED, SENT_HOME, NEEDLESS.
 	 */
 	LOCK_QUEUE,
 	/*
@@ -50,7 +51,14 @@ enum lock_operation {
 	/* Want it no more, whether we wait, hold it, or do not know: OK. */
 	LOCK_LEAVE
 };
-/* All may also end as the first part of the list in result.h says, with F set. */
+/* All may also end as the first part of the list in result.h says, with a failure. */
+
+struct lock_call {
+	enum lock_operation operation;
+	int64_t deadline;
+	bool stopping;		    /* RENEW, LISTEN: see lock_renew() */
+	const struct lock_run *run; /* RELEASE: how it ended, or NULL */
+};
 
 /* What a backend can do; options that need more are refused (options/check.c). */
 enum lock_ability {
@@ -94,8 +102,10 @@ struct lock_backend {
 	 * Returns 0, or -1 (errno).  NULL: the token is enough for that.
 	 */
 	int (*start)(struct lock *);
-	void (*begin)(struct lock *, enum lock_operation, int64_t deadline);
-	enum result (*step)(struct lock *, struct failure *);
+	/* What identifies this attempt, if the token does not.  May be NULL. */
+	const char *(*mark)(const struct lock *);
+	void (*begin)(struct lock *, const struct lock_call *);
+	enum result (*step)(struct lock *, struct lock_outcome *);
 	/*
 	 * Fill FDS, of LOCK_WATCH_MAX, and return how many; *WAKE_AT is when to
 	 * step at the latest, whatever they do.  Between two operations: what
@@ -120,8 +130,8 @@ extern const struct lock_backend *const lock_backends[];
  * One operation from its beginning to its end, for whoever wants to wait for it.
  * The many ways to fail become two: RETRY and FAILED.
  */
-enum result lock_do(struct lock *lock, enum lock_operation operation,
-    int64_t deadline, struct failure *f);
+enum result lock_do(struct lock *lock, const struct lock_call *call,
+    struct lock_outcome *out);
 /*
  * Sleep until UNTIL, or until something has come for the lock (if LISTENING) or
  * a signal.

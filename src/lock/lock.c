@@ -35,9 +35,7 @@ lock_new(const struct lock_request *request,
 	if (lock != NULL) {
 		lock->backend = request->backend;
 		lock->want = *request;
-		lock->holder.name = request->name;
 		lock->interrupt_fd = -1;
-		lock->server_left_ms = -1;
 		if (lock->backend->open(lock, settings) == 0 &&
 		    start(lock) == 0)
 			return lock;
@@ -90,8 +88,8 @@ lock_mark(const struct lock *lock, char mark[static LOCK_MARK])
 	bool chosen = lock->want.token != NULL &&
 		      (lock->backend->can & LOCK_HAS_ANY_TOKEN) != 0;
 
-	if (lock->mark != NULL)
-		return lock->mark;
+	if (lock->backend->mark != NULL)
+		return lock->backend->mark(lock);
 	if (!chosen && token_is_plain(lock->token, strlen(lock->token)))
 		return lock->token;
 	make_mark(lock, lock->token, mark);
@@ -159,53 +157,85 @@ lock_result(enum result r, const struct failure *f)
 }
 
 enum result
-lock_do(struct lock *lock, enum lock_operation operation, int64_t deadline,
-    struct failure *f)
+lock_do(struct lock *lock, const struct lock_call *call,
+    struct lock_outcome *out)
 {
 	enum lock_event event = LOCK_SLEPT;
 	enum result result;
 
-	lock->backend->begin(lock, operation, deadline);
-	while ((result = lock->backend->step(lock, f)) == RESULT_PENDING) {
+	*out = (struct lock_outcome){ .server_left_ms = -1 };
+	lock->backend->begin(lock, call);
+	while ((result = lock->backend->step(lock, out)) == RESULT_PENDING) {
 		/* What had come by then counts. */
 		if (event == LOCK_SIGNALLED)
 			return RESULT_INTERRUPTED;
 		event = lock_sleep(lock, DEADLINE_NEVER, true);
 	}
-	return lock_result(result, f);
+	return lock_result(result, &out->failure);
 }
 
 enum result
-lock_renew(struct lock *lock, int64_t deadline, struct failure *f)
+lock_renew(struct lock *lock, int64_t deadline, bool stopping,
+    struct lock_outcome *out)
 {
-	return lock_do(lock, LOCK_RENEW, deadline, f);
+	const struct lock_call call = { LOCK_RENEW, deadline, stopping, NULL };
+
+	return lock_do(lock, &call, out);
 }
 
 enum result
-lock_listen(struct lock *lock, int64_t deadline, struct failure *f)
+lock_listen(struct lock *lock, int64_t deadline, bool stopping,
+    struct lock_outcome *out)
 {
-	return lock_do(lock, LOCK_LISTEN, deadline, f);
+	const struct lock_call call = { LOCK_LISTEN, deadline, stopping, NULL };
+
+	return lock_do(lock, &call, out);
 }
 
-enum result
-lock_release(struct lock *lock, const struct lock_run *run, int64_t deadline,
-    struct failure *f)
+/*
+ * REPEATED: an earlier release may have succeeded.  Then only a backend that
+ * remembers releases can tell that from a loss.
+ */
+static enum result
+release(struct lock *lock, const struct lock_run *run, int64_t deadline,
+    bool repeated, struct lock_outcome *out)
 {
 	struct backoff backoff =
 	    backoff_start(LOCK_RETRY_FIRST, LOCK_RETRY_LIMIT);
+	struct lock_call call = { .operation = LOCK_RELEASE, .run = run };
+	struct lock_outcome unwanted;
 	enum result result;
 
-	lock->run = run;
+	if (out == NULL)
+		out = &unwanted;
 	for (;;) {
 		int64_t now = deadline_now();
-		int64_t one = deadline_min(now + lock->want.terms.io, deadline);
 
-		result = lock_do(lock, LOCK_RELEASE, one, f);
+		call.deadline = deadline_min(now + lock->want.terms.io, deadline);
+		result = lock_do(lock, &call, out);
+		if (result == RESULT_LOST && repeated &&
+		    (lock->backend->can & LOCK_HAS_MEMORY) == 0)
+			return RESULT_OK;
+		repeated |= out->uncertain;
 		now = deadline_now();
 		if (result != RESULT_RETRY || now + backoff.delay >= deadline)
 			return result;
 		lock_sleep(lock, now + backoff_next(&backoff), false);
 	}
+}
+
+enum result
+lock_release(struct lock *lock, const struct lock_run *run, int64_t deadline,
+    struct lock_outcome *out)
+{
+	return release(lock, run, deadline, false, out);
+}
+
+enum result
+lock_release_again(struct lock *lock, const struct lock_run *run,
+    int64_t deadline, struct lock_outcome *out)
+{
+	return release(lock, run, deadline, true, out);
 }
 
 void

@@ -27,13 +27,13 @@
 #include <stdint.h>
 
 #include "base/deadline.h"
+#include "base/failure.h"
 #include "base/limits.h"
 #include "base/owner.h"
 #include "base/result.h"
 #include "base/token.h"
 #include "lock/snapshot.h"
 
-struct failure;
 struct lock_backend;
 struct pollfd;
 struct session_settings;
@@ -70,6 +70,7 @@ struct lock_holder {
 	struct owner owner;
 	bool known;	   /* the owner is */
 	char token[TOKEN_MAX + 1]; /* all that some kinds tell of him; cut */
+	bool data;	   /* a stored value that is no token is in the way */
 	int64_t learned;   /* when: the instant of the reply */
 	int64_t since_ms;  /* held for, then */
 	int64_t ends_ms;   /* lease left; -1 unknown */
@@ -81,44 +82,45 @@ struct lock_holder {
 
 struct lock_run {
 	int status;	 /* as a shell would give it; -1: not known */
-	int64_t ran_ms;
+	int64_t ran_ms, waited_ms;
 	bool lost;	 /* nothing is kept for --min-hold */
 };
 
-/* What everybody may read; a backend's own struct begins with it. */
+/* A lock's identity and its lease.  A backend's own struct begins with it. */
 struct lock {
 	const struct lock_backend *backend;
 	struct lock_request want;
 	char token[TOKEN_ROOM];
-	const char *mark;    /* what tells it from all others; NULL: the token */
-	int interrupt_fd;    /* ends every call when readable; -1: none */
-	bool reached;	     /* there is a server, even if it refuses */
-	bool answered;	     /* it has given a usable answer */
-	bool connected;	     /* false: the next request must connect first */
-	bool listens;	     /* a message would reach us */
-	/* once held: */
-	int64_t fence;	     /* -1: it has none */
-	int64_t slot;	     /* --slots: which one, from 0 on */
-	int64_t lease_end;   /* D of the last successful request */
-	int64_t server_left_ms; /* what the last renewal says was left before
-				   it; -1 unknown */
-	bool restored;	     /* the last renewal restored a forgotten record */
-	const char *news;    /* what its user should know, once, or NULL */
-	bool reset;	     /* LOST: taken away; its record may be there yet */
-	bool returned;	     /* LOST: the script itself gave it back */
-	const struct lock_run *run; /* while it is released: how what ran under
-				       it has ended, or NULL */
-	/* while waiting: */
-	struct lock_holder holder;
-	int64_t ask_again;   /* instant of the next request */
-	int64_t waited_ms;   /* told by the caller, for the lock's history */
-	char sent_by[512];   /* SENT_HOME: " by ..." of whose reset it was */
-	bool sent_home;	     /* BUSY: by a reset, whoever has the lock */
-	/* what the caller may tell: */
-	bool maybe_released; /* a release may have been done whose reply never
-				came, or by another process */
-	bool stopping;	     /* keep it though it was reset: what runs under it
-				has been told to stop, and has not ended */
+	int interrupt_fd;  /* ends every call when readable; -1: none */
+	int64_t fence;	   /* -1: it has none */
+	int64_t slot;	   /* --slots: which one, from 0 on */
+	int64_t lease_end; /* D of the last successful request */
+};
+
+enum lock_loss {
+	LOCK_LOSS_GONE,	   /* expired, deleted, or held by another client */
+	LOCK_LOSS_RESET,   /* by an operator; it may still exclude others */
+	LOCK_LOSS_RELEASED /* by the script that it was held for */
+};
+
+/* What one call found out.  Each call clears it first. */
+struct lock_outcome {
+	struct failure failure; /* its status is 0 if there is nothing to say */
+	enum lock_loss loss;	/* RESULT_LOST: the cause */
+	bool reached;		/* there is a server, even if it refuses */
+	bool answered;		/* lock_acquire(): it gave a usable answer */
+	bool connected;		/* false: the next request must connect first */
+	bool subscribed;	/* a notification would reach us */
+	/* While it is not ours: */
+	struct lock_holder holder; /* its name is NULL if nothing was learned */
+	bool first_in_queue;	   /* a notification says so */
+	int64_t ask_again;	   /* RESULT_WAITING: instant of the next request */
+	/* Of a renewal: */
+	int64_t server_left_ms; /* the lease before it, by the server; or -1 */
+	bool restored;		/* the server had forgotten the lock */
+	const char *warning;	/* for the user, or NULL; the lock owns it */
+	/* Of a release that failed: */
+	bool uncertain; /* the server may have executed it */
 };
 
 struct lock_patience {
@@ -131,7 +133,7 @@ struct lock_patience {
 	 * Called when a wait exceeds a second, and every second from then on
 	 * as long as it returns true; may be NULL.
 	 */
-	bool (*waiting)(void *arg, const struct lock *lock);
+	bool (*waiting)(void *arg, const struct lock_holder *holder);
 	/*
 	 * Called once, when the lock turns out to be somebody else's, before we
 	 * queue: RETRY to go on, else what ends it; may be NULL.
@@ -141,8 +143,7 @@ struct lock_patience {
 	 * Called when there has been no usable answer for a second, with the
 	 * reason, and with NULL when that is over; may be NULL.
 	 */
-	void (*outage)(void *arg, const struct lock *lock,
-	    const struct failure *f);
+	void (*outage)(void *arg, const struct failure *f);
 	void *waiting_arg; /* for all of them */
 };
 
@@ -168,19 +169,25 @@ int lock_start_over(struct lock *lock, struct failure *f);
 const char *lock_mark(const struct lock *lock, char mark[static LOCK_MARK]);
 
 /*
- * Get it.  OK: lease_end leaves room to start a command (deadline_may_start).
- * BUSY: not in time; lock->holder says who has it.  CROWDED: others wait already
- * (patience.alone).  NEEDLESS: lock->holder says who did it.
+ * Acquire it.  OK: lease_end leaves room to start a command (deadline_may_start).
+ * BUSY: not in time; the outcome says who holds it.  CROWDED: others wait already
+ * (patience.alone).  NEEDLESS: the outcome's holder did it.  SENT_HOME: a reset
+ * cancelled the wait, and the failure says whose.  The callbacks may read OUT.
  */
 enum result lock_acquire(struct lock *lock,
-    const struct lock_patience *patience, struct failure *f);
-/* OK (lease_end moved), LOST, RETRY, FAILED, INTERRUPTED. */
-enum result lock_renew(struct lock *lock, int64_t deadline, struct failure *f);
+    const struct lock_patience *patience, struct lock_outcome *out);
+/*
+ * OK (lease_end moved), LOST, RETRY, FAILED, INTERRUPTED.  STOPPING: keep it
+ * though it was reset, because what runs under it has not ended yet.
+ */
+enum result lock_renew(struct lock *lock, int64_t deadline, bool stopping,
+    struct lock_outcome *out);
 /*
  * Make sure that a reset would be heard, and take what has come: OK.  LOST if
  * there was one.  RETRY: a connection has ended; renew at once.
  */
-enum result lock_listen(struct lock *lock, int64_t deadline, struct failure *f);
+enum result lock_listen(struct lock *lock, int64_t deadline, bool stopping,
+    struct lock_outcome *out);
 /*
  * What to poll(2) for while nothing is asked: fills FDS, of LOCK_WATCH_MAX, and
  * returns how many.  When one is readable, or at *WAKE_AT: lock_listen().
@@ -188,11 +195,14 @@ enum result lock_listen(struct lock *lock, int64_t deadline, struct failure *f);
 int lock_watch(const struct lock *lock, struct pollfd *fds, int64_t *wake_at);
 #define LOCK_WATCH_MAX (LIMIT_SERVERS + 1) /* all of them, and an ear */
 /*
- * Give it back: OK (was ours to the end), LOST, RETRY/FAILED (F says why; it
- * runs out by itself).  Retries until DEADLINE.
+ * Give it back: OK (was ours to the end), LOST, RETRY/FAILED (it runs out by
+ * itself).  Retries until DEADLINE.  RUN is NULL if nothing ran; OUT may be NULL.
  */
 enum result lock_release(struct lock *lock, const struct lock_run *run,
-    int64_t deadline, struct failure *f);
+    int64_t deadline, struct lock_outcome *out);
+/* The same, if another of our processes may have released it already. */
+enum result lock_release_again(struct lock *lock, const struct lock_run *run,
+    int64_t deadline, struct lock_outcome *out);
 /* Another process goes on with the connections: close our copies only. */
 void lock_abandon(struct lock *lock);
 

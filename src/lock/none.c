@@ -15,13 +15,14 @@ none_open(struct lock *lock, const struct session_settings *settings)
 }
 
 static void
-none_begin(struct lock *lock, enum lock_operation operation, int64_t deadline)
+none_begin(struct lock *lock, const struct lock_call *call)
 {
 }
 
 static enum result
-none_step(struct lock *lock, struct failure *f)
+none_step(struct lock *lock, struct lock_outcome *out)
 {
+	out->connected = out->subscribed = true;
 	return RESULT_OK;
 }
 

@@ -23,7 +23,6 @@ struct snapshot;
 struct snapshot_runs;
 struct lock_backend;
 struct nodes;
-struct quorum_nodes;
 struct seen;
 struct session;
 struct session_settings;
@@ -34,11 +33,11 @@ struct operator {
 	const char *prefix;
 	int64_t connect_ns, io_ns;
 	int64_t signal_ms; /* how long a sign that a lock is free lasts */
-	const char *token; /* see the holders of this token only; NULL: all */
+	const char *token; /* only holders with this token matter; NULL: all */
 
 	const struct url *url;
 	struct session *session;
-	struct quorum_nodes *servers; /* of locks on several; or NULL */
+	void *state; /* private to the backend */
 	int interrupt_fd;
 	bool answered; /* the server has given a usable answer */
 	/* The call under way: */
@@ -93,13 +92,21 @@ enum result operator_reset(
 struct operator_extension {
 	const char *name, *token, *id;
 	int64_t fence;
-	int64_t ttl_ms; /* at least as long from now on */
+	int64_t lease_ms; /* at least as long from now on */
 	/* the result: */
 	bool ours; /* it is held still */
 };
 
 enum result operator_extend(
     struct operator *a, struct operator_extension *extension, struct failure *f);
+
+/* Why a key that a walk finds among an application's keys is not reported. */
+enum operator_skip {
+	OPERATOR_SKIP_TOKEN, /* a lock with a chosen token, or data */
+	OPERATOR_SKIP_DATA,  /* plainly data, or not a string */
+	OPERATOR_SKIP_NAME,  /* no lock can have such a name */
+	OPERATOR_SKIPS
+};
 
 /*
  * Walk over everything under the prefix, in no order, each lock once: held,
@@ -119,6 +126,8 @@ struct operator_walk {
 	 * those, too, of which nothing else is remembered.
 	 */
 	bool (*runs)(void *arg, const char *name, struct snapshot_runs *runs);
+	void (*skipped)(void *arg, const char *name, size_t len,
+	    enum operator_skip why); /* may be NULL */
 	void *arg;
 	/* the walk's own */
 	char cursor[24];

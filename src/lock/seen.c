@@ -125,7 +125,14 @@ seen_add(struct seen *s, const char *bytes, size_t len)
 bool
 seen_has(const struct seen *s, const char *bytes, size_t len)
 {
-	return *exact_place(s->marks, s->size, mark_of(s, bytes, len)) != 0;
+	uint64_t mark = mark_of(s, bytes, len);
+
+	if (s->exact)
+		return *exact_place(s->marks, s->size, mark) != 0;
+	for (size_t i = 0; i < PLACES; i++)
+		if (s->marks[mark % BUCKETS * PLACES + i] == mark)
+			return true;
+	return false;
 }
 
 bool

@@ -27,7 +27,7 @@ struct seen;
 struct seen *seen_new(bool exact);
 /* Remember these bytes; whether they are new. */
 bool seen_add(struct seen *s, const char *bytes, size_t len);
-/* Whether they were added.  Only for exact ones. */
+/* Whether they were added, and not forgotten since. */
 bool seen_has(const struct seen *s, const char *bytes, size_t len);
 /* Out of memory: S is NULL, or exact and lacks something that was added. */
 bool seen_failed(const struct seen *s);

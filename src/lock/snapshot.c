@@ -5,12 +5,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
-#include "base/limits.h"
-#include "base/number.h"
-#include "redis/session.h"
-
-#define INDEX_MAX 1000000 /* far more than a reply has room for */
+#include "base/failure.h"
+#include "base/owner.h"
+#include "redis/reply.h"
 
 static const char *const state_words[] = {
 	[SNAPSHOT_FREE] = "free",
@@ -24,224 +23,117 @@ static const char *const state_words[] = {
 };
 
 /* ------------------------------------------------------------------ */
-/* What the fields of a reply fill. */
+/* Building it. */
 
-enum type { TEXT, NUMBER, TRUTH, STATE, KIND };
+#define EMPTY	 { "", 0 }
+#define NO_OWNER { EMPTY, EMPTY, EMPTY, EMPTY, EMPTY }
 
-struct member {
-	const char *field; /* NULL ends them */
-	enum type type;
-	size_t at;
+const struct snapshot_holder snapshot_new_holder = { .token = EMPTY,
+	.id = EMPTY, .state = SNAPSHOT_HELD, .by = EMPTY, .why = EMPTY,
+	.owner = NO_OWNER, .held_ms = -1, .lease_ms = -1, .ttl_ms = -1,
+	.fence = -1, .limit = -1, .names = { EMPTY, -1 }, .note = EMPTY };
+
+const struct snapshot_waiter snapshot_new_waiter = { .token = EMPTY,
+	.owner = NO_OWNER, .waiting_ms = -1, .limit = -1,
+	.names = { EMPTY, -1 } };
+
+struct snapshot_block {
+	struct snapshot_block *next;
+	char data[];
 };
 
-#define OWNER(whose)                                       \
-	{ "user", TEXT, offsetof(whose, owner.user) },       \
-	{ "host", TEXT, offsetof(whose, owner.host) },       \
-	{ "pid", TEXT, offsetof(whose, owner.pid) },         \
-	{ "command", TEXT, offsetof(whose, owner.command) }, \
-	{ "reason", TEXT, offsetof(whose, owner.reason) }
-#define NAMES(whose)                                       \
-	{ "names", TEXT, offsetof(whose, names.list) },      \
-	{ "named", NUMBER, offsetof(whose, names.count) }
-
-static const struct member holder_members[] = {
-	OWNER(struct snapshot_holder),
-	NAMES(struct snapshot_holder),
-	{ "token", TEXT, offsetof(struct snapshot_holder, token) },
-	{ "id", TEXT, offsetof(struct snapshot_holder, id) },
-	{ "state", STATE, offsetof(struct snapshot_holder, state) },
-	{ "kind", KIND, offsetof(struct snapshot_holder, kind) },
-	{ "by", TEXT, offsetof(struct snapshot_holder, by) },
-	{ "why", TEXT, offsetof(struct snapshot_holder, why) },
-	{ "ends", NUMBER, offsetof(struct snapshot_holder, lease_ms) },
-	{ "since", NUMBER, offsetof(struct snapshot_holder, held_ms) },
-	{ "limit", NUMBER, offsetof(struct snapshot_holder, limit) },
-	{ "ttl", NUMBER, offsetof(struct snapshot_holder, ttl_ms) },
-	{ "fence", NUMBER, offsetof(struct snapshot_holder, fence) },
-	{ "live", TRUTH, offsetof(struct snapshot_holder, live) },
-	{ NULL, TEXT, 0 },
-};
-
-static const struct member waiter_members[] = {
-	OWNER(struct snapshot_waiter),
-	NAMES(struct snapshot_waiter),
-	{ "token", TEXT, offsetof(struct snapshot_waiter, token) },
-	{ "since", NUMBER, offsetof(struct snapshot_waiter, waiting_ms) },
-	{ "limit", NUMBER, offsetof(struct snapshot_waiter, limit) },
-	{ "live", TRUTH, offsetof(struct snapshot_waiter, live) },
-	{ NULL, TEXT, 0 },
-};
-
-static enum snapshot_state
-as_state(const char *word)
-{
-	/* The server's word for it is "pending". */
-	if (strcmp(word, "pending") == 0)
-		return SNAPSHOT_GRANTED;
-	for (int s = SNAPSHOT_HELD; s <= SNAPSHOT_REVOKED; s++) {
-		if (strcmp(word, state_words[s]) == 0)
-			return (enum snapshot_state)s;
-	}
-	return SNAPSHOT_BROKEN;
-}
-
-static enum snapshot_kind
-as_kind(const char *word)
-{
-	return strcmp(word, "lease") == 0    ? SNAPSHOT_LEASE
-	       : strcmp(word, "script") == 0 ? SNAPSHOT_SCRIPT
-	       : strcmp(word, "program") == 0 ? SNAPSHOT_PROGRAM
-					     : SNAPSHOT_COMMAND;
-}
-
-/*
- * Fill the one of the members M of STRUCTURE that FIELD is for; all of them if
- * FIELD is NULL.  Without a VALUE it becomes "", -1 or whatever else says that
- * it is not known.
- */
-static void
-take(void *structure, const struct member *m, const char *field,
-    const struct reply *value)
-{
-	const struct snapshot_text text = { reply_text(value),
-		reply_length(value) };
-	int64_t number = number_parse(text.data, text.len, LIMIT_NUMBER);
-
-	for (; m->field != NULL; m++) {
-		void *member = (char *)structure + m->at;
-
-		if (field != NULL && strcmp(field, m->field) != 0)
-			continue;
-		switch (m->type) {
-		case TEXT:
-			*(struct snapshot_text *)member = text;
-			break;
-		case NUMBER:
-			*(int64_t *)member = number;
-			break;
-		case TRUTH:
-			*(bool *)member = number == 1;
-			break;
-		case STATE:
-			*(enum snapshot_state *)member = as_state(text.data);
-			break;
-		case KIND:
-			*(enum snapshot_kind *)member = as_kind(text.data);
-		}
-	}
-}
-
-/* ------------------------------------------------------------------ */
-/* The whole of it. */
-
-/* "token.12" into "token" and 12; 0 for a field without a number. */
-static size_t
-split(char word[static 16], const struct reply *field)
-{
-	const char *text = reply_text(field), *dot = strrchr(text, '.');
-	size_t len = dot ? (size_t)(dot - text) : strlen(text);
-	int64_t index;
-
-	snprintf(word, 16, "%.*s", len < 15 ? (int)len : 15, text);
-	if (dot == NULL)
-		return 0;
-	index = number_parse(dot + 1, strlen(dot + 1), INDEX_MAX);
-	return index > 0 ? (size_t)index : 0;
-}
-
-/* How many holders and waiters it tells of: never more than it has values. */
-static void
-count(struct snapshot *in, const struct reply *r)
-{
-	size_t most = reply_count(r) / 2, index;
-	char word[16];
-
-	for (size_t i = 1; i + 1 < reply_count(r); i += 2) {
-		index = split(word, reply_at(r, i));
-		if (index > most)
-			continue;
-		if (strcmp(word, "token") == 0 && index > in->holder_count)
-			in->holder_count = index;
-		if (strcmp(word, "wtoken") == 0 && index > in->waiter_count)
-			in->waiter_count = index;
-	}
-}
-
-static void
-take_pair(
-    struct snapshot *in, const struct reply *field, const struct reply *value)
-{
-	char word[16];
-	size_t index = split(word, field);
-
-	if (index > 0 && word[0] == 'w' && index <= in->waiter_count) {
-		take(&in->waiters[index - 1], waiter_members, word + 1, value);
-	} else if (index > 0 && index <= in->holder_count) {
-		take(&in->holders[index - 1], holder_members, word, value);
-	}
-}
-
-int
-snapshot_room(struct snapshot *in)
-{
-	in->holders = calloc(in->holder_count + 1, sizeof(*in->holders));
-	in->waiters = calloc(in->waiter_count + 1, sizeof(*in->waiters));
-	if (in->holders == NULL || in->waiters == NULL)
-		return -1;
-	for (size_t i = 0; i < in->holder_count; i++)
-		take(&in->holders[i], holder_members, NULL, NULL);
-	for (size_t i = 0; i < in->waiter_count; i++)
-		take(&in->waiters[i], waiter_members, NULL, NULL);
-	return 0;
-}
-
-static struct snapshot_text
-text_of(const struct reply *r, const char *field)
-{
-	size_t len = 0;
-	const char *data = reply_field(r, field, &len);
-
-	return (struct snapshot_text){ data != NULL ? data : "", len };
-}
-
-/* What REPLY, which may be NULL, says of the lock itself. */
 void
-snapshot_begin(
-    struct snapshot *in, const char *name, size_t len, struct reply *reply)
+snapshot_begin(struct snapshot *in, const char *name)
 {
-	*in = (struct snapshot){ .name = name,
-		.name_len = len,
-		.bad_key = text_of(reply, "key"),
-		.bad_type = text_of(reply, "type"),
-		.exists = reply_number(reply, "exists", 0) == 1,
-		.now_ms = reply_number(reply, "now", -1),
-		.waiting = reply_number(reply, "waiting", 0),
-		.fence = reply_number(reply, "fence", -1),
-		.hold_ms = reply_number(reply, "hold", -1),
-		.holder_total = reply_number(reply, "holders", -1),
-		.reply = reply };
-	in->last.status = in->last.ran_ms = -1;
+	struct timespec now;
+
+	clock_gettime(CLOCK_REALTIME, &now);
+	*in = (struct snapshot){ .name = name, .name_len = strlen(name),
+		.bad_key = EMPTY, .bad_type = EMPTY,
+		.now_ms = (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000,
+		.fence = -1, .hold_ms = -1,
+		.last = { .status = -1, .ran_ms = -1 } };
 }
 
-int
-snapshot_take(struct snapshot *in, const char *name, struct reply *reply)
+/* Append ITEM to ARRAY, whose capacity doubles.  Returns the array. */
+static void *
+append(struct snapshot *in, void *array, size_t *count, const void *item,
+    size_t size)
 {
-	const char *word = reply_word(reply);
+	bool full = (*count & (*count - 1)) == 0;
+	char *grown = full ? reallocarray(array, 2 * *count + 1, size) : array;
 
-	snapshot_begin(in, name, strlen(name), reply);
-	count(in, reply);
-	if ((strcmp(word, "ok") != 0 && strcmp(word, "wrongtype") != 0) ||
-	    snapshot_room(in) == -1) {
-		snapshot_free(in);
-		return -1;
+	if (grown == NULL) {
+		in->failed = true;
+		return array;
 	}
-	for (size_t i = 1; i + 1 < reply_count(reply); i += 2)
-		take_pair(in, reply_at(reply, i), reply_at(reply, i + 1));
-	if (in->waiting < (int64_t)in->waiter_count)
-		in->waiting = (int64_t)in->waiter_count;
-	if (in->holder_total < (int64_t)in->holder_count)
-		in->holder_total = (int64_t)in->holder_count;
-	return 0;
+	memcpy(grown + (*count)++ * size, item, size);
+	return grown;
+}
+
+void
+snapshot_add_holder(struct snapshot *in, const struct snapshot_holder *h)
+{
+	in->holders = append(in, in->holders, &in->holder_count, h, sizeof(*h));
+	in->holder_total++;
+	in->exists = true;
+}
+
+void
+snapshot_add_waiter(struct snapshot *in, const struct snapshot_waiter *w)
+{
+	in->waiters = append(in, in->waiters, &in->waiter_count, w, sizeof(*w));
+	in->waiting++;
+}
+
+void
+snapshot_add_location(
+    struct snapshot *in, const struct snapshot_location *location)
+{
+	in->locations = append(in, in->locations, &in->location_count, location,
+	    sizeof(*location));
+}
+
+struct snapshot_text
+snapshot_copy(struct snapshot *in, const char *data, size_t len)
+{
+	struct snapshot_block *block = malloc(sizeof(*block) + len + 1);
+
+	if (block == NULL) {
+		in->failed = true;
+		return (struct snapshot_text)EMPTY;
+	}
+	memcpy(block->data, data, len);
+	block->data[len] = '\0';
+	block->next = in->copies;
+	in->copies = block;
+	return (struct snapshot_text){ block->data, len };
+}
+
+struct snapshot_text
+snapshot_string(struct snapshot *in, const char *string)
+{
+	return snapshot_copy(in, string, strlen(string));
+}
+
+struct snapshot_owner
+snapshot_owner(struct snapshot *in, const struct owner *owner)
+{
+	return (struct snapshot_owner){ snapshot_string(in, owner->user),
+		snapshot_string(in, owner->host),
+		snapshot_string(in, owner->pid),
+		snapshot_string(in, owner->command),
+		snapshot_string(in, owner->reason) };
+}
+
+enum result
+snapshot_end(struct snapshot *in, struct failure *f)
+{
+	if (!in->failed)
+		return RESULT_OK;
+	snapshot_free(in);
+	failure_set(f, STATUS_OS, "out of memory");
+	return RESULT_FAILED;
 }
 
 void
@@ -257,7 +149,8 @@ snapshot_runs_free(struct snapshot_runs *runs)
 void
 snapshot_foreign(struct snapshot *in, const char *key, size_t len)
 {
-	snapshot_begin(in, key, len, NULL);
+	snapshot_begin(in, key);
+	in->name_len = len;
 	in->foreign = true;
 	in->bad_key = (struct snapshot_text){ key, len };
 }
@@ -265,19 +158,17 @@ snapshot_foreign(struct snapshot *in, const char *key, size_t len)
 void
 snapshot_free(struct snapshot *in)
 {
+	while (in->copies != NULL) {
+		struct snapshot_block *next = in->copies->next;
+
+		free(in->copies);
+		in->copies = next;
+	}
 	reply_free(in->reply);
 	free(in->holders);
 	free(in->waiters);
-	free(in->memory);
-	text_free(&in->path);
-	in->reply = NULL;
-	in->memory = NULL;
-	in->servers = NULL;
-	in->server_count = 0;
-	in->holders = NULL;
-	in->waiters = NULL;
-	in->holder_count = 0;
-	in->waiter_count = 0;
+	free(in->locations);
+	*in = (struct snapshot){ .name = in->name, .name_len = in->name_len };
 }
 
 /* ------------------------------------------------------------------ */
@@ -303,6 +194,16 @@ snapshot_name(
 		name->data = begin + 1;
 	}
 	return true;
+}
+
+bool
+snapshot_has_anonymous(const struct snapshot *in)
+{
+	for (size_t i = 0; i < in->holder_count; i++) {
+		if (in->holders[i].anonymous)
+			return true;
+	}
+	return false;
 }
 
 const struct snapshot_holder *

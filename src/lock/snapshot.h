@@ -4,8 +4,9 @@
  * texts are raw bytes, numbers are within 0..2^53, or -1 if they were not
  * told or were none.
  *
- * Steps of use: snapshot_take() or snapshot_foreign() fills it; read;
- * snapshot_free().  The texts belong to the reply, which it owns.
+ * Steps of use: a backend calls snapshot_begin(), adds holders, waiters and
+ * locations, and calls snapshot_end(); anybody reads; snapshot_free().  Texts
+ * are constants, copies (snapshot_copy()), or part of the reply, which it owns.
  */
 #ifndef SNAPSHOT_H
 #define SNAPSHOT_H
@@ -14,9 +15,13 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/result.h"
 #include "base/text.h"
 
+struct failure;
+struct owner;
 struct reply;
+struct snapshot_block;
 
 enum snapshot_state {
 	SNAPSHOT_FREE,
@@ -54,7 +59,6 @@ struct snapshot_names {
 
 struct snapshot_holder {
 	struct snapshot_text token, id;
-	struct snapshot_text tail; /* what its client keeps on the server */
 	enum snapshot_state state; /* GRANTED, HELD, COOLING, REVOKED, BROKEN */
 	enum snapshot_kind kind;
 	struct snapshot_text by, why; /* REVOKED: "ann@web1", for what reason */
@@ -64,6 +68,11 @@ struct snapshot_holder {
 	struct snapshot_names names;
 	bool live;     /* somebody listens on its channel */
 	bool foreign;  /* a process that no reset ends */
+	bool endless;  /* it has no lease that could expire */
+	bool partial;  /* it keeps others out, but does not hold the lock */
+	bool data;     /* a stored value that is no token: never print it */
+	bool anonymous; /* a netflock whose token is unknown ... */
+	bool ancestor;	/* ... and this process runs below it */
 	struct snapshot_text note; /* for people; or zero */
 };
 
@@ -95,12 +104,13 @@ struct snapshot_run {
 	struct snapshot_text by, why; /* ... by whom, and for what reason */
 };
 
-/* One of several servers that have the lock. */
-struct snapshot_server {
-	const char *endpoint;
-	const char *token;   /* of who has it there, "" if nobody */
+/* Where a lock is stored, if its name and the URL do not say that. */
+struct snapshot_location {
+	enum snapshot_medium { SNAPSHOT_FILE, SNAPSHOT_SERVER } medium;
+	struct snapshot_text address;
+	struct snapshot_text token; /* of the holder there; "" if none */
 	int64_t lease_ms;
-	const char *trouble; /* why it does not say, "" if it does */
+	struct snapshot_text problem; /* why the token is unknown, or "" */
 };
 
 struct snapshot {
@@ -118,30 +128,33 @@ struct snapshot {
 	struct snapshot_waiter *waiters; /* in order */
 	size_t waiter_count;		/* of those here; all: waiting */
 	struct snapshot_run last;
+	struct snapshot_location *locations;
+	size_t location_count;
 	struct reply *reply;
-	/* Of a file: */
-	struct text path; /* for flock(1); "" for all others */
-	void *memory;	  /* that the texts are in */
-	/* Of a lock on several servers: all of them. */
-	const struct snapshot_server *servers;
-	size_t server_count;
-	bool untold;	  /* a netflock has it whose token is not known ... */
-	bool runs_us;	  /* ... and we are below its command */
+	struct snapshot_block *copies;
+	bool failed; /* out of memory */
 };
 
-/* A free lock, and nothing known of it; REPLY may be NULL. */
-void snapshot_begin(
-    struct snapshot *in, const char *name, size_t len, struct reply *reply);
-/*
- * Fill IN from the reply of the script "inspect"; takes REPLY over in any
- * case.  Returns 0; -1 for a reply that is none, or if out of memory.
- */
-int snapshot_take(struct snapshot *in, const char *name, struct reply *reply);
-/*
- * Make room for as many holders and waiters as are counted in IN; all is unknown
- * of them.  Returns 0, or -1 if out of memory.
- */
-int snapshot_room(struct snapshot *in);
+/* Templates for the functions below: nothing is known of them. */
+extern const struct snapshot_holder snapshot_new_holder;
+extern const struct snapshot_waiter snapshot_new_waiter;
+
+/* A free lock, at the time of this host's clock.  NAME outlives IN. */
+void snapshot_begin(struct snapshot *in, const char *name);
+/* Append a copy of the struct, and count it in the total. */
+void snapshot_add_holder(struct snapshot *in, const struct snapshot_holder *h);
+void snapshot_add_waiter(struct snapshot *in, const struct snapshot_waiter *w);
+void snapshot_add_location(
+    struct snapshot *in, const struct snapshot_location *location);
+/* Copies that live as long as IN. */
+struct snapshot_text snapshot_copy(
+    struct snapshot *in, const char *data, size_t len);
+struct snapshot_text snapshot_string(struct snapshot *in, const char *string);
+struct snapshot_owner snapshot_owner(
+    struct snapshot *in, const struct owner *owner);
+/* RESULT_OK; or RESULT_FAILED if memory ran out: F is set, and IN is freed. */
+enum result snapshot_end(struct snapshot *in, struct failure *f);
+
 /* The last runs of one lock, newest first. */
 struct snapshot_runs {
 	struct snapshot_text bad_key, bad_type; /* of another type; "" if not */
@@ -164,6 +177,8 @@ bool snapshot_name(
 enum snapshot_state snapshot_state(const struct snapshot *in);
 /* Somebody has it, or had it just now: not free, waiting, broken. */
 bool snapshot_is_held(const struct snapshot *in);
+/* Whether the token of a holder is unknown. */
+bool snapshot_has_anonymous(const struct snapshot *in);
 /* The first holder that is not broken, or NULL. */
 const struct snapshot_holder *snapshot_first(const struct snapshot *in);
 /* How many may hold it at a time: 0 any number, -1 if nobody does. */

@@ -97,8 +97,7 @@ background_start(struct job *job, struct failure *f)
 	}
 	/* If our processes were not killed they give it back, too. */
 	background_cancel(job);
-	job->lock->maybe_released = true;
-	lock_release(job->lock, NULL,
+	lock_release_again(job->lock, NULL,
 	    deadline_now() + job->lock->want.terms.io, NULL);
 	return -1;
 }

@@ -92,7 +92,7 @@ add_ours(struct environment *e, const struct job *job)
 	if (!lock->want.endless)
 		add(e, "NETFLOCK_TTL_MS=%lld",
 		    (long long)(lock->want.terms.ttl / DEADLINE_MS));
-	add(e, "NETFLOCK_WAITED_MS=%lld", (long long)lock->waited_ms);
+	add(e, "NETFLOCK_WAITED_MS=%lld", (long long)job->waited_ms);
 	add(e, "NETFLOCK_HELD=%d", held);
 	add(e, "NETFLOCK_FALLBACK=%d", job->fallback);
 	add(e, "NETFLOCK_CHAIN=%s%s%s", job->chain,

@@ -25,13 +25,14 @@ renew(struct lock *lock, struct keeper_page *page)
 	struct deadline_cell *lease = &page->lease;
 	int64_t until = deadline_min(deadline_now() + lease->terms.io,
 	    deadline_cell_term_at(lease));
-	struct failure f = { .text = "renewed too late" };
-	enum result result = lock_renew(lock, until, &f);
+	struct lock_outcome out;
+	enum result result = lock_renew(lock, until, false, &out);
 
 	if (result != RESULT_LOST && (result != RESULT_OK ||
 	    deadline_cell_extend(lease, lock->lease_end, deadline_now())))
 		return true;	/* the front sees when it is too late */
-	failure_set(&page->result.failure, STATUS_LOST, "lock lost: %s", f.text);
+	failure_set(&page->result.failure, STATUS_LOST, "lock lost: %s",
+	    result == RESULT_LOST ? out.failure.text : "renewed too late");
 	atomic_store(&page->lost, true);
 	return false;
 }
@@ -68,14 +69,22 @@ release(const struct front *front, const struct lock_run *run,
 	struct lock *lock = front->job->lock;
 	int64_t io = lock->want.terms.io, now = deadline_now();
 	int64_t end = deadline_cell_end(&front->page->lease);
+	/* Then the keeper may have done it, by a request of which we know nothing. */
+	bool again = atomic_load(&front->page->phase) == KEEPER_OVER;
+	struct lock_outcome out;
+	enum result result;
 
+	lock->lease_end = end;	/* our copy has not seen the renewals */
 	if (atomic_load(&front->page->lost))
 		end = now + io;
 	if (now >= end) {
 		failure_set(f, STATUS_LOST, "it has run out");
 		return RESULT_RETRY;
 	}
-	return lock_release(lock, run, deadline_min(end, now + 2 * io), f);
+	result = (again ? lock_release_again : lock_release)(lock, run,
+	    deadline_min(end, now + 2 * io), &out);
+	*f = out.failure;
+	return result;
 }
 
 static void
@@ -119,6 +128,7 @@ clean_up(const struct front *front, struct front_result *result)
 	bool ran = began(front), over = !ran || kill_rest(front);
 	struct lock_run run = { .lost = true,
 		.status = lost ? STATUS_LOST : STATUS_INTERNAL,
+		.waited_ms = front->job->waited_ms,
 		.ran_ms = (deadline_now() - result->started) / DEADLINE_MS };
 
 	result->ran_ms = result->started > 0 ? run.ran_ms : -1;
@@ -144,14 +154,11 @@ static void
 finish(const struct front *front, struct front_result *result,
     struct failure *unsaid)
 {
-	struct lock *lock = front->job->lock;
 	bool told = result->outcome == FRONT_ENDED ||
 	    result->outcome == FRONT_TIMED_OUT;
 	struct failure f = { .status = 0 };
 	enum result released;
 
-	/* It may have been done, by a request of which we know nothing. */
-	lock->maybe_released = true;
 	released = release(front, told ? &front->page->run : NULL, &f);
 	if (released == RESULT_OK)
 		return;

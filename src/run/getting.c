@@ -68,7 +68,10 @@ describe(char *dst, size_t size, const struct lock_holder *r, const char *name)
 	}
 	if (!r->known) {
 		/* Some kinds of lock tell no more than that there is one. */
-		if (r->token[0] != '\0')
+		if (r->data)
+			snprintf(dst, size, "its key holds data, not a lock "
+			    "(choose another name)");
+		else if (r->token[0] != '\0')
 			snprintf(dst, size, "held by token %s, %s%s%s",
 			    r->token, r->ends_ms < 0 ? "which has no end (if "
 			    "its program is gone: netflock reset)"
@@ -102,6 +105,7 @@ struct talk {
 	const struct job *job;
 	char holder[256]; /* whom we named last ... */
 	int64_t again_at; /* ... and when to do so again */
+	bool answered;	  /* the server has, before a signal interrupted us */
 	bool outage;	  /* we told of an outage that is not over */
 };
 
@@ -118,16 +122,18 @@ watched(void)
  * did not.
  */
 static void
-say_outage(void *arg, const struct lock *lock, const struct failure *f)
+say_outage(void *arg, const struct failure *f)
 {
 	struct talk *talk = arg;
+	const struct lock *lock = talk->job->lock;
+	bool answered = talk->answered || talk->job->outcome.answered;
 	struct message_facts facts = job_facts(talk->job, -1);
 
 	if (f == NULL && talk->outage)
 		message_tell(MESSAGE_RECOVERED, lock->want.name, &facts,
 		    "the server answers again");
 	talk->outage = f != NULL && (watched() ||
-	    (lock->answered && !talk->o->nonblock) ||
+	    (answered && !talk->o->nonblock) ||
 	    talk->o->if_unreachable == UNREACHABLE_WAIT);
 	if (!talk->outage)
 		return;
@@ -142,9 +148,8 @@ say_outage(void *arg, const struct lock *lock, const struct failure *f)
  * so it has whole seconds.
  */
 static bool
-draw(const struct lock *lock)
+draw(const struct lock *lock, struct lock_holder r)
 {
-	struct lock_holder r = lock->holder;
 	int64_t age = (deadline_now() - r.learned) / DEADLINE_MS;
 	char who[960], ahead[40] = "", text[1600];
 
@@ -178,18 +183,19 @@ is_news(struct talk *talk, const struct lock_holder *r)
 
 /* On a terminal this is one line that is kept up to date. */
 static bool
-say_waiting(void *arg, const struct lock *lock)
+say_waiting(void *arg, const struct lock_holder *holder)
 {
 	struct talk *talk = arg;
+	const struct lock *lock = talk->job->lock;
 	const struct options *o = talk->o;
 	struct message_facts facts = job_facts(talk->job, -1);
 	char rival[960], text[1000];
-	bool drawn = watched() && !o->dumb && draw(lock);
+	bool drawn = watched() && !o->dumb && draw(lock, *holder);
 
-	if (!is_news(talk, &lock->holder))
+	if (!is_news(talk, holder))
 		return true;
 	snprintf(text, sizeof(text), "waiting: %s",
-	    describe(rival, sizeof(rival), &lock->holder, lock->want.name));
+	    describe(rival, sizeof(rival), holder, lock->want.name));
 	notify_status(o->notify, text);
 	if (watched() && !drawn)
 		message_tell(MESSAGE_WAITING, lock->want.name, &facts, "%s",
@@ -225,7 +231,7 @@ say_given_up(
     const struct options *o, const struct job *job, enum result result)
 {
 	const struct lock *lock = job->lock;
-	const struct lock_holder *h = &lock->holder;
+	const struct lock_holder *h = &job->outcome.holder;
 	char who[256] = "somebody", rival[960], wait[24], text[1100];
 
 	/* With -E 0 this is no news, unless all is to be told. */
@@ -242,17 +248,17 @@ say_given_up(
 	else if (result == RESULT_CROWDED)
 		snprintf(text, sizeof(text),
 		    "skipped: somebody waits already: %s", rival);
-	else if (lock->sent_home)
-		snprintf(text, sizeof(text), "sent home%s after %s",
-		    lock->sent_by,
-		    duration_format(wait, sizeof(wait), lock->waited_ms));
+	else if (result == RESULT_SENT_HOME)
+		snprintf(text, sizeof(text), "%s after %s",
+		    job->outcome.failure.text,
+		    duration_format(wait, sizeof(wait), job->waited_ms));
 	else if (o->nonblock)
 		snprintf(text, sizeof(text), "busy: %s", rival);
 	else
 		snprintf(text, sizeof(text), "gave up after %s: %s",
 		    duration_format(wait, sizeof(wait), o->wait_ms), rival);
-	say_not_run(o, job, result == RESULT_BUSY ? MESSAGE_BUSY
-	    : MESSAGE_SKIPPED, o->conflict_status, text);
+	say_not_run(o, job, result == RESULT_BUSY || result == RESULT_SENT_HOME
+	    ? MESSAGE_BUSY : MESSAGE_SKIPPED, o->conflict_status, text);
 }
 
 /* Returns the signal that ended it, or 0. */
@@ -296,13 +302,13 @@ reap_strangers(bool by_kernel)
 
 /* A signal may have come together with the lock: then nothing is started. */
 static enum result
-check_signals(struct lock *lock, struct signals *signals, struct failure *f)
+check_signals(struct lock *lock, struct signals *signals)
 {
 	struct pollfd fd = { signals->fd, POLLIN, 0 };
 
 	if (poll(&fd, 1, 0) <= 0)
 		return RESULT_OK;
-	lock_release(lock, NULL, deadline_now() + lock->want.terms.io, f);
+	lock_release(lock, NULL, deadline_now() + lock->want.terms.io, NULL);
 	return RESULT_INTERRUPTED;
 }
 
@@ -349,19 +355,23 @@ pursue(const struct options *o, struct job *job, struct failure *f)
 		.waiting_arg = &talk,
 	};
 	enum result result;
+	bool reached = false;
 
 	say_warning(lock);
 	do {
 		lock->interrupt_fd = job->signals.fd;
-		result = lock_acquire(lock, &patience, f);
+		result = lock_acquire(lock, &patience, &job->outcome);
+		talk.answered |= job->outcome.answered;
+		reached = job->outcome.reached |= reached;
+		*f = job->outcome.failure;
 		lock->interrupt_fd = -1;
 		if (result == RESULT_OK)
-			result = check_signals(lock, &job->signals, f);
+			result = check_signals(lock, &job->signals);
 		if (result == RESULT_INTERRUPTED)
 			job->ended_by = signals_ending(&job->signals);
 	} while (result == RESULT_INTERRUPTED && job->ended_by == 0 &&
 	    lock_start_over(lock, f) == 0);
-	lock->waited_ms = (deadline_now() - job->began) / DEADLINE_MS;
+	job->waited_ms = (deadline_now() - job->began) / DEADLINE_MS;
 	return result;
 }
 
@@ -388,7 +398,7 @@ is_unreachable(const struct job *job, enum result result,
 {
 	bool directory = job->fallback && job->lock->backend == &lock_file;
 
-	return result == RESULT_FAILED && !job->lock->reached &&
+	return result == RESULT_FAILED && !job->outcome.reached &&
 	       (f->status == STATUS_UNAVAILABLE || directory);
 }
 
@@ -420,7 +430,6 @@ runs_anyway(const struct options *o, struct job *job, struct failure *f)
 	if (none == NULL)
 		return false;
 	memcpy(none->token, wanted->token, sizeof(none->token));
-	none->waited_ms = wanted->waited_ms;
 	lock_free(wanted);
 	job->lock = none;
 	job->fallback = false;
@@ -456,12 +465,13 @@ getting_acquire(const struct options *o, struct job *job, int *status,
 			    (long long)lock->fence);
 		message_tell(MESSAGE_ACQUIRED, o->name, &facts,
 		    "locked after %s%s",
-		    duration_format(waited, sizeof(waited), lock->waited_ms),
+		    duration_format(waited, sizeof(waited), job->waited_ms),
 		    fence);
 		notify_status(o->notify, "the lock is held");
 		rise(o, job);
 		return RESULT_OK;
 	case RESULT_BUSY:
+	case RESULT_SENT_HOME:
 	case RESULT_CROWDED:
 	case RESULT_NEEDLESS:
 		say_given_up(o, job, result);

@@ -185,13 +185,13 @@ job_facts(const struct job *job, int status)
 	struct message_facts facts = { NULL, -1, -1, -1, status };
 
 	if (job->acquired != 0) {
-		facts.waited_ms = lock->waited_ms;
+		facts.waited_ms = job->waited_ms;
 		facts.held_ms = (now - job->acquired) / DEADLINE_MS;
 		facts.fence = lock->fence;
 	} else if (job->began != 0) {
 		facts.waited_ms = (now - job->began) / DEADLINE_MS;
-		if (lock->holder.known)
-			facts.holder = &lock->holder.owner;
+		if (job->outcome.holder.known)
+			facts.holder = &job->outcome.holder.owner;
 	}
 	return facts;
 }

@@ -16,12 +16,12 @@
 
 #include "base/message.h"
 #include "base/owner.h"
+#include "lock/lock.h"
 #include "run/scheduling.h"
 #include "run/signals.h"
 #include "run/workload.h"
 
 struct failure;
-struct lock;
 struct options;
 struct session_settings;
 
@@ -51,6 +51,8 @@ struct job {
 	bool wait_all, kill_all;
 
 	/* Set by getting_acquire(), for the report, too: */
+	struct lock_outcome outcome; /* of the last lock_acquire() */
+	int64_t waited_ms;
 	int ended_by;		/* the signal that ended the wait; 0: none */
 	int64_t began;		/* an instant; 0: never */
 	int64_t acquired;	/* ditto; 0: it may run, but without the lock */

@@ -252,6 +252,7 @@ finish(struct keeper *k, bool ran)
 	/* A command that was stopped has had no success, whatever it says. */
 	page->run.status = k->timed_out ? STATUS_TIMEOUT
 	    : shell_status(k->work->wstatus);
+	page->run.waited_ms = k->job->waited_ms;
 	page->run.ran_ms = (deadline_now() - k->started) / DEADLINE_MS;
 	page->result.ran_ms = page->result.started > 0 ? page->run.ran_ms : -1;
 	page->result.outcome = !ran ? FRONT_NOT_STARTED

@@ -344,7 +344,7 @@ keeper_release(struct keeper *k, bool ran)
 	struct lock *lock = k->job->lock;
 	struct lock_run *run = &k->page->run;
 	enum result result;
-	struct failure f = { .status = 0 };
+	struct lock_outcome out;
 	char end[END_SIZE];
 
 	if (k->returned)
@@ -360,7 +360,7 @@ keeper_release(struct keeper *k, bool ran)
 	run->lost = k->lock_lost;
 	if (k->lock_lost && run->status >= 0)
 		run->status = STATUS_LOST;
-	result = lock_release(lock, ran ? run : NULL, patience(k), &f);
+	result = lock_release(lock, ran ? run : NULL, patience(k), &out);
 	if (k->lock_lost || result == RESULT_OK)
 		return;
 	/* Nothing has run, and the user knows why: the lock does not matter. */
@@ -368,12 +368,12 @@ keeper_release(struct keeper *k, bool ran)
 	    deadline_now() >= deadline_cell_end(&k->page->lease)))
 		return;
 	if (result == RESULT_LOST) {
-		set_lost(k, f.text);
-		say_lost_at_end(k,
-		    lock->reset ? MESSAGE_RESET : MESSAGE_LOST, f.text);
+		set_lost(k, out.failure.text);
+		say_lost_at_end(k, out.loss == LOCK_LOSS_RESET ? MESSAGE_RESET
+		    : MESSAGE_LOST, out.failure.text);
 		return;
 	}
 	keeper_say(k, MESSAGE_WARNING, "cannot release the lock: %s; %s%s",
-	    f.text, say_end(k, end), is_once(k)
+	    out.failure.text, say_end(k, end), is_once(k)
 		? ", and --once-per does not know of this run" : "");
 }

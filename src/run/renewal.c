@@ -42,6 +42,7 @@ struct renewal {
 	struct backoff backoff;
 	bool failed;	  /* the last attempt */
 	bool failing;	  /* and said so */
+	bool stopping;	  /* it was reset, and is kept until the command ends */
 	bool listening;
 	int64_t listen_at; /* if not: when to try again ... */
 	struct backoff listen_backoff;
@@ -66,20 +67,25 @@ tell(struct renewal *r, enum renewal_news kind, const struct failure *f)
 		;
 }
 
-/* Returns whether to go on. */
+/* Returns whether to go on.  FINAL: the server does not keep it for us. */
 static bool
-tell_lost(struct renewal *r, const struct failure *f)
+tell_lost(struct renewal *r, const struct lock_outcome *out, bool final)
 {
-	if (r->patient && r->lock->reset) {
-		if (!r->lock->stopping)
-			tell(r, RENEWAL_RESET_STOPPING, f);
+	static const enum renewal_news news[] = {
+		[LOCK_LOSS_GONE] = RENEWAL_LOST,
+		[LOCK_LOSS_RESET] = RENEWAL_RESET_GONE,
+		[LOCK_LOSS_RELEASED] = RENEWAL_RETURNED,
+	};
+
+	if (r->patient && out->loss == LOCK_LOSS_RESET && !final) {
+		if (!r->stopping)
+			tell(r, RENEWAL_RESET_STOPPING, &out->failure);
 		/* With --now it is gone already: the server knows. */
-		r->lock->stopping = true;
+		r->stopping = true;
 		r->due = 0;
 		return true;
 	}
-	tell(r, r->lock->returned ? RENEWAL_RETURNED
-	    : r->lock->reset	  ? RENEWAL_RESET_GONE : RENEWAL_LOST, f);
+	tell(r, news[out->loss], &out->failure);
 	return false;
 }
 
@@ -89,35 +95,23 @@ tell_lost(struct renewal *r, const struct failure *f)
  * shortened the lease of a Python program's lock.
  */
 static void
-check_clock(struct renewal *r, int64_t old_end, int64_t now)
+check_clock(struct renewal *r, int64_t server_left_ms, int64_t expected)
 {
-	int64_t left = r->lock->server_left_ms * DEADLINE_MS;
 	struct failure f;
 
-	if (r->lock->server_left_ms < 0 || left >= old_end - now)
+	if (server_left_ms < 0 || server_left_ms >= expected / DEADLINE_MS)
 		return;
 	failure_set(&f, STATUS_LOST,
 	    "the lease had %lld ms less left than it should have: the "
 	    "server's clock ran ahead, or somebody shortened it",
-	    (long long)((old_end - now - left) / DEADLINE_MS));
-	tell(r, RENEWAL_WARNING, &f);
-}
-
-static void
-tell_news(struct renewal *r)
-{
-	struct failure f;
-
-	if (r->lock->news == NULL)
-		return;
-	failure_set(&f, STATUS_UNAVAILABLE, "%s", r->lock->news);
-	r->lock->news = NULL;
+	    (long long)(expected / DEADLINE_MS - server_left_ms));
 	tell(r, RENEWAL_WARNING, &f);
 }
 
 /* Returns whether the lock is still ours. */
 static bool
-renewed(struct renewal *r, int64_t old_end, int64_t sent)
+renewed(struct renewal *r, const struct lock_outcome *out, int64_t old_end,
+    int64_t sent)
 {
 	int64_t now = deadline_now();
 	struct failure f;
@@ -127,13 +121,16 @@ renewed(struct renewal *r, int64_t old_end, int64_t sent)
 		tell(r, RENEWAL_LOST, &f);
 		return false;
 	}
-	check_clock(r, old_end, now);
-	tell_news(r);
-	if (r->lock->restored)
+	check_clock(r, out->server_left_ms, old_end - now);
+	if (out->warning != NULL) {
+		failure_set(&f, STATUS_UNAVAILABLE, "%s", out->warning);
+		tell(r, RENEWAL_WARNING, &f);
+	}
+	if (out->restored)
 		tell(r, RENEWAL_RESTORED, NULL);
 	else if (r->failing)
 		tell(r, RENEWAL_RECOVERED, NULL);
-	if (r->listening && !r->lock->listens) {
+	if (r->listening && !out->subscribed) {
 		r->listening = false;
 		r->listen_at = 0;
 	}
@@ -177,17 +174,17 @@ renew(struct renewal *r)
 	int64_t sent = deadline_now();
 	int64_t deadline = request_deadline(r, sent);
 	int64_t old_end = deadline_cell_end(r->lease);
-	struct failure f = { .status = 0 };
+	struct lock_outcome out;
 
-	switch (lock_renew(r->lock, deadline, &f)) {
+	switch (lock_renew(r->lock, deadline, r->stopping, &out)) {
 	case RESULT_OK:
-		return renewed(r, old_end, sent);
+		return renewed(r, &out, old_end, sent);
 	case RESULT_LOST:
-		return tell_lost(r, &f);
+		return tell_lost(r, &out, r->stopping);
 	case RESULT_INTERRUPTED:
 		return false;
 	default:
-		failed(r, deadline, &f);
+		failed(r, deadline, &out.failure);
 		return true;
 	}
 }
@@ -209,10 +206,10 @@ listen_deadline(const struct renewal *r)
 static bool
 listen_to_resets(struct renewal *r)
 {
-	struct failure f = { .status = 0 };
+	struct lock_outcome out;
 	bool before = r->listening;
 
-	switch (lock_listen(r->lock, listen_deadline(r), &f)) {
+	switch (lock_listen(r->lock, listen_deadline(r), r->stopping, &out)) {
 	case RESULT_OK:
 		r->listening = true;
 		backoff_reset(&r->listen_backoff);
@@ -220,7 +217,7 @@ listen_to_resets(struct renewal *r)
 			r->due = 0;	/* a reset may have gone unheard */
 		return true;
 	case RESULT_LOST:
-		return tell_lost(r, &f);
+		return tell_lost(r, &out, false);
 	case RESULT_INTERRUPTED:
 		return false;
 	default:

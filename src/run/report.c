@@ -70,7 +70,8 @@ report_given_up(struct report *r, enum result result)
 {
 	r->signal = r->job->ended_by;
 	r->outcome = r->signal != 0 ? "interrupted"
-	    : result == RESULT_BUSY   ? "busy" : "skipped";
+	    : result == RESULT_BUSY || result == RESULT_SENT_HOME ? "busy"
+								  : "skipped";
 }
 
 /* ------------------------------------------------------------------ */
@@ -166,7 +167,6 @@ static void
 put_times(struct json *j, const struct report *r)
 {
 	const struct job *job = r->job;
-	const struct lock *lock = job->lock;
 	bool began = job->began != 0, ran = r->result != NULL;
 	bool held = ran && job->acquired != 0;
 	int64_t now = deadline_now();
@@ -175,7 +175,7 @@ put_times(struct json *j, const struct report *r)
 	put_instant(j, "acquired", job->acquired);
 	put_instant(j, "started", ran ? r->result->started : 0);
 	put_instant(j, "ended", now);
-	json_number(j, "waited_ms", began && lock ? lock->waited_ms : -1);
+	json_number(j, "waited_ms", began ? job->waited_ms : -1);
 	json_number(j, "held_ms",
 	    held ? (now - job->acquired) / DEADLINE_MS : -1);
 	json_number(j, "ran_ms", ran ? r->result->ran_ms : -1);
@@ -186,6 +186,7 @@ static void
 put_all(struct json *j, const struct report *r)
 {
 	const struct lock *lock = r->job->lock;
+	const struct lock_holder *holder = &r->job->outcome.holder;
 	bool held = r->job->acquired != 0;
 	const struct lock *had = held ? lock : NULL;
 
@@ -202,8 +203,7 @@ put_all(struct json *j, const struct report *r)
 	json_string(j, "token", had != NULL ? had->token : NULL);
 	json_number(j, "fence", had != NULL ? had->fence : -1);
 	put_times(j, r);
-	owner_json(j, "holder", lock != NULL && lock->holder.known && !held
-	    ? &lock->holder.owner : NULL);
+	owner_json(j, "holder", holder->known && !held ? &holder->owner : NULL);
 	json_close(j, '{');
 }
 

@@ -178,16 +178,20 @@ workload_kill(struct workload *w, const struct deadline_cell *lease)
 
 /* Returns whether the lock is still ours, as far as we know. */
 static bool
-renew(struct workload_lock *l)
+renew(struct workload_lock *l, bool first)
 {
 	const struct deadline_terms *terms = &l->lock->want.terms;
 	int64_t end = deadline_cell_end(l->lease), now = deadline_now();
+	struct lock_outcome out;
+	enum result result;
 
 	/* The first time at once: the server may know better than we do. */
-	if (l->lock->stopping && now < deadline_cell_renew_at(l->lease))
+	if (!first && now < deadline_cell_renew_at(l->lease))
 		return true;
-	l->lock->stopping = true;
-	switch (lock_renew(l->lock, now + terms->io, &l->failure)) {
+	result = lock_renew(l->lock, now + terms->io, true, &out);
+	if (result != RESULT_OK)
+		l->failure = out.failure;
+	switch (result) {
 	case RESULT_OK:
 		deadline_cell_move(l->lease, l->lock->lease_end);
 		return true;
@@ -234,13 +238,13 @@ workload_outlast(struct workload *w, struct workload_lock *l)
 	int left, fewest = INT_MAX;
 
 	while ((left = kill_all(w, 0)) > 0) {
-		bool stuck;
+		bool stuck, first = fewest == INT_MAX;
 
 		if (left < fewest)
 			stuck_at = deadline_after_ms(PATIENCE_MS);
 		fewest = left < fewest ? left : fewest;
 		stuck = left == w->denied || deadline_now() >= stuck_at;
-		if (kept && !renew(l)) {
+		if (kept && !renew(l, first)) {
 			kept = said = false;
 			continue;	/* are there any still? */
 		}

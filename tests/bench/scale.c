@@ -38,21 +38,32 @@ new_lock(const char *name)
 	return lock;
 }
 
+#define CALL(what) (&(struct lock_call){ .operation = (what), .deadline = deadline_now() + TIME })
+
+/* *ASK_AGAIN: when a waiter is to send its next request. */
+static enum result
+perform(struct lock *lock, enum lock_operation operation, int64_t *ask_again)
+{
+	struct lock_outcome out;
+	enum result r = lock_do(lock, CALL(operation), &out);
+
+	if (r == RESULT_FAILED || r == RESULT_RETRY)
+		die("scale: %s", out.failure.text);
+	*ask_again = out.ask_again;
+	return r;
+}
+
 static enum result
 act(struct lock *lock, enum lock_operation operation)
 {
-	struct failure f = { .status = 0 };
-	enum result r = lock_do(lock, operation, deadline_now() + TIME, &f);
-
-	if (r == RESULT_FAILED || r == RESULT_RETRY)
-		die("scale: %s", f.text);
-	return r;
+	return perform(lock, operation, &(int64_t){ 0 });
 }
 
 /* ------------------------------------------------------------------ one lock, and a crowd */
 
 struct crowd {
 	struct lock **all;
+	int64_t *ask_again; /* of each */
 	int count, holder;
 	int epoll;	    /* of what those who wait are told */
 	int64_t look_again; /* who should ask again (rules.md: everybody asks again) */
@@ -67,7 +78,7 @@ queue_up(struct crowd *c, int number)
 
 	lock_free(c->all[number]);
 	c->all[number] = new_lock("scale");
-	if (act(c->all[number], LOCK_QUEUE) != RESULT_WAITING)
+	if (perform(c->all[number], LOCK_QUEUE, &c->ask_again[number]) != RESULT_WAITING)
 		die("scale: a lock that is held was given to another one");
 	lock_watch(c->all[number], fds, &wake_at);
 	epoll_ctl(c->epoll, EPOLL_CTL_ADD, fds[0].fd, &event);
@@ -82,7 +93,8 @@ ask_again(struct crowd *c)
 	if (now < c->look_again)
 		return -1;
 	for (int i = 0; i < c->count; i++)
-		if (i != c->holder && c->all[i]->ask_again <= now && act(c->all[i], LOCK_QUEUE) == RESULT_GRANTED)
+		if (i != c->holder && c->ask_again[i] <= now &&
+		    perform(c->all[i], LOCK_QUEUE, &c->ask_again[i]) == RESULT_GRANTED)
 			return i;
 	c->look_again = now + 100 * DEADLINE_MS;
 	return -1;
@@ -96,7 +108,7 @@ next_holder(struct crowd *c)
 
 	do {
 		if (epoll_wait(c->epoll, &event, 1, 100) == 1 &&
-		    act(c->all[event.data.u32], LOCK_HEAR) == RESULT_GRANTED)
+		    perform(c->all[event.data.u32], LOCK_HEAR, &c->ask_again[event.data.u32]) == RESULT_GRANTED)
 			return (int)event.data.u32;
 		who = ask_again(c);
 	} while (who == -1);
@@ -111,6 +123,7 @@ hand_over(int waiting)
 	int64_t times[TURNS], begin;
 
 	c.all = calloc((size_t)c.count, sizeof(*c.all));
+	c.ask_again = calloc((size_t)c.count, sizeof(*c.ask_again));
 	c.all[0] = new_lock("scale");
 	if (act(c.all[0], LOCK_TRY) != RESULT_OK)
 		die("scale: the lock is not free");
@@ -132,6 +145,7 @@ hand_over(int waiting)
 		lock_free(c.all[i]);
 	}
 	free(c.all);
+	free(c.ask_again);
 	close(c.epoll);
 	return median_us(times, TURNS);
 }
@@ -153,22 +167,22 @@ throughput(int seconds)
 		snprintf(names[i], sizeof(names[i]), "scale%d", i);
 		locks[i] = new_lock(names[i]);
 		doing[i] = LOCK_TRY;
-		lock_netflock.begin(locks[i], LOCK_TRY, deadline_now() + TIME);
+		lock_netflock.begin(locks[i], CALL(LOCK_TRY));
 	}
 	while (now_ns() < end) {
 		nfds_t count = 0;
 
 		for (int i = 0; i < LOCKS; i++) {
-			struct failure f = { .status = 0 };
-			enum result r = lock_netflock.step(locks[i], &f);
+			struct lock_outcome out = { 0 };
+			enum result r = lock_netflock.step(locks[i], &out);
 
 			if (r != RESULT_PENDING && r != RESULT_OK)
-				die("scale: %s", f.text);
+				die("scale: %s", out.failure.text);
 			if (r == RESULT_OK) {
 				done += doing[i] == LOCK_RELEASE;
 				doing[i] = doing[i] == LOCK_TRY ? LOCK_RELEASE : LOCK_TRY;
-				lock_netflock.begin(locks[i], doing[i], deadline_now() + TIME);
-				lock_netflock.step(locks[i], &f);
+				lock_netflock.begin(locks[i], CALL(doing[i]));
+				lock_netflock.step(locks[i], &out);
 			}
 			count += (nfds_t)lock_watch(locks[i], fds + count, &wake_at);
 		}

@@ -12,36 +12,6 @@
 
 #define CAP 4096
 
-static void
-put(struct text *out, const char *bytes, size_t len)
-{
-	text_format(out, "$%zu\r\n", len);
-	text_add(out, bytes, len);
-	text_put(out, "\r\n");
-}
-
-/* "field=value", one per line, as the reply that says so. */
-static void
-encode(struct fuzz_input *in, struct text *out)
-{
-	struct text body = { 0 };
-	size_t len, n, count = 1;
-
-	for (; in->size > 0 && count < 400; count += 2) {
-		char *field = fuzz_word(in, '=', &len);
-		char *value = fuzz_word(in, '\n', &n);
-
-		put(&body, field, len);
-		put(&body, value, n);
-		free(field);
-		free(value);
-	}
-	text_format(out, "*%zu\r\n", count);
-	text_put(out, "$2\r\nok\r\n");
-	text_add(out, text_string(&body), body.len);
-	text_free(&body);
-}
-
 static struct reply *
 make_reply(const char *bytes, size_t len)
 {
@@ -103,27 +73,16 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct fuzz_input in = { data, size };
 	uint8_t how = fuzz_byte(&in), width = fuzz_byte(&in);
-	struct text made = { 0 };
 	struct snapshot look;
 	struct reply *r;
 	size_t len;
 	char *name = fuzz_word(&in, '\n', &len);
 
-	if (how & 1)
-		encode(&in, &made);
-	else
-		text_add(&made, (const char *)in.data, in.size);
-	r = make_reply(text_string(&made), made.len);
-	if (r != NULL && snapshot_take(&look, name, r) == 0) {
-		show(&look, how & 2, width);
-		snapshot_free(&look);
-	}
-	r = make_reply(text_string(&made), made.len);
+	r = make_reply((const char *)in.data, in.size);
 	if (r != NULL && netflock_snapshot(&look, name, r) == 0) {
 		show(&look, how & 2, width);
 		snapshot_free(&look);
 	}
-	text_free(&made);
 	snapshot_foreign(&look, name, len);
 	show(&look, how & 2, width);
 	snapshot_free(&look);

@@ -49,25 +49,22 @@ file_open(struct lock *lock, const struct session_settings *settings)
 	p->fd = -1;
 	lock->fence = -1;
 	lock->lease_end = DEADLINE_NEVER;
-	/* There is no server that could be out of reach; a directory may be. */
-	lock->reached = lock->connected = lock->listens = true;
 	p->directory = settings->url->directory;
 	file_name_path(&p->path, p->directory, lock->want.name);
 	return p->path.failed ? -1 : 0;
 }
 
 static void
-file_begin(struct lock *lock, enum lock_operation operation, int64_t deadline)
+file_begin(struct lock *lock, const struct lock_call *call)
 {
-	(void)deadline;
-	((struct file *)lock)->operation = operation;
+	((struct file *)lock)->operation = call->operation;
 }
 
 /* Returns false if this is the command of one who has it. */
 static bool
-learn_holder(struct file *p, struct failure *f)
+learn_holder(struct file *p, struct lock_outcome *out)
 {
-	struct lock_holder *holder = &p->lock.holder;
+	struct lock_holder *holder = &out->holder;
 	size_t count;
 	struct file_holder *all =
 	    file_holder_find(text_string(&p->path), &count);
@@ -85,7 +82,7 @@ learn_holder(struct file *p, struct failure *f)
 			holder->known = true;
 		}
 		if (all[i].runs_us) {
-			lock_refuse_ancestor(&all[i].owner, f);
+			lock_refuse_ancestor(&all[i].owner, &out->failure);
 			itself = true;
 		}
 	}
@@ -103,7 +100,7 @@ take(struct file *p, enum result result)
 }
 
 static enum result
-ask(struct file *p, struct failure *f)
+ask(struct file *p, struct lock_outcome *out)
 {
 	struct lock *lock = &p->lock;
 	int how = lock->want.limit == 1 ? LOCK_EX : LOCK_SH;
@@ -112,18 +109,18 @@ ask(struct file *p, struct failure *f)
 		p->fd = file_wait_lock(text_string(&p->path), how | LOCK_NB);
 		if (p->fd != -1)
 			return take(p, RESULT_OK);
-		lock->reached = errno != ENOENT;
+		out->reached = errno != ENOENT;
 		if (errno != EWOULDBLOCK)
-			return file_name_refuse(
-			    "lock", text_string(&p->path), errno, f);
+			return file_name_refuse("lock", text_string(&p->path),
+			    errno, &out->failure);
 	}
-	if (!learn_holder(p, f))
+	if (!learn_holder(p, out))
 		return RESULT_FAILED;
 	if (p->operation == LOCK_TRY)
 		return RESULT_BUSY;
 	if (p->wait == NULL)
 		p->wait = file_wait_new(text_string(&p->path), how);
-	lock->ask_again = deadline_now() +
+	out->ask_again = deadline_now() +
 	    (p->wait != NULL ? LOOK_AGAIN : ASK_AGAIN);
 	return RESULT_WAITING;
 }
@@ -137,15 +134,11 @@ hear(struct file *p)
 	return p->fd != -1 ? take(p, RESULT_GRANTED) : RESULT_BROKEN;
 }
 
-/*
- * For all our processes at once.  If another one may have done it before, the
- * lock may be somebody else's by now.
- */
+/* For all our processes at once. */
 static enum result
 release(struct file *p, struct failure *f)
 {
-	bool lost = !p->lock.maybe_released && p->fd != -1 &&
-	    !file_wait_is_at(p->fd, text_string(&p->path));
+	bool lost = p->fd != -1 && !file_wait_is_at(p->fd, text_string(&p->path));
 
 	if (p->fd != -1) {
 		file_holder_erase(p->fd, p->pid);
@@ -159,24 +152,32 @@ release(struct file *p, struct failure *f)
 	return RESULT_LOST;
 }
 
+static void
+leave(struct file *p)
+{
+	p->fd = p->fd != -1 ? p->fd : file_wait_end(p->wait);
+	p->wait = NULL;
+	release(p, NULL);
+}
+
 static enum result
-file_step(struct lock *lock, struct failure *f)
+file_step(struct lock *lock, struct lock_outcome *out)
 {
 	struct file *p = (struct file *)lock;
 
+	/* There is no server that could be out of reach; a directory may be. */
+	out->reached = out->connected = out->subscribed = true;
 	switch (p->operation) {
 	case LOCK_TRY:
 	case LOCK_QUEUE:
-		return ask(p, f);
+		return ask(p, out);
 	case LOCK_HEAR:
 		return hear(p);
 	case LOCK_LEAVE:
-		p->fd = p->fd != -1 ? p->fd : file_wait_end(p->wait);
-		p->wait = NULL;
-		release(p, NULL);
+		leave(p);
 		return RESULT_OK;
 	case LOCK_RELEASE:
-		return release(p, f);
+		return release(p, &out->failure);
 	default:
 		return RESULT_OK;
 	}
@@ -222,8 +223,7 @@ file_close(struct lock *lock)
 {
 	struct file *p = (struct file *)lock;
 
-	file_begin(lock, LOCK_LEAVE, 0);
-	file_step(lock, NULL);
+	leave(p);
 	text_free(&p->path);
 }
 

@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "base/failure.h"
@@ -18,43 +17,35 @@
 #include "lock/snapshot.h"
 #include "redis/url.h"
 
-static struct snapshot_text
-text_of(const char *string)
+static void
+add_holder(struct snapshot *in, const struct file_holder *process)
 {
-	return (struct snapshot_text){ string, strlen(string) };
-}
+	struct snapshot_holder h = snapshot_new_holder;
 
-static struct snapshot_owner
-owner_of(const struct owner *o)
-{
-	return (struct snapshot_owner){ text_of(o->user), text_of(o->host),
-		text_of(o->pid), text_of(o->command), text_of(o->reason) };
+	h.token = snapshot_string(in, process->token);
+	h.owner = snapshot_owner(in, &process->owner);
+	h.id = h.owner.pid;
+	h.held_ms = process->for_ms;
+	h.limit = !process->shared;
+	h.live = h.endless = true;
+	h.foreign = !process->ours;
+	h.anonymous =
+	    process->ours && strcmp(process->token, process->owner.pid) == 0;
+	h.ancestor = h.anonymous && process->runs_us;
+	snapshot_add_holder(in, &h);
 }
 
 static void
-add_holder(struct snapshot *in, const struct file_holder *h)
+add_waiter(struct snapshot *in, const struct file_holder *process)
 {
-	in->exists = true;
-	in->holder_total++;
-	in->holders[in->holder_count++] = (struct snapshot_holder){
-		.token = text_of(h->token), .id = text_of(h->owner.pid),
-		.state = SNAPSHOT_HELD, .kind = SNAPSHOT_COMMAND,
-		.by = text_of(""), .why = text_of(""),
-		.owner = owner_of(&h->owner),
-		.held_ms = h->for_ms, .lease_ms = -1, .ttl_ms = -1,
-		.fence = -1, .limit = !h->shared,
-		.names = { .list = text_of("") }, .live = true,
-		.foreign = !h->ours };
-}
+	struct snapshot_waiter w = snapshot_new_waiter;
 
-static void
-add_waiter(struct snapshot *in, const struct file_holder *h)
-{
-	in->waiting++;
-	in->waiters[in->waiter_count++] = (struct snapshot_waiter){
-		.token = text_of(h->token), .owner = owner_of(&h->owner),
-		.waiting_ms = h->for_ms, .limit = !h->shared,
-		.names = { .list = text_of("") }, .live = true };
+	w.token = snapshot_string(in, process->token);
+	w.owner = snapshot_owner(in, &process->owner);
+	w.waiting_ms = process->for_ms;
+	w.limit = !process->shared;
+	w.live = true;
+	snapshot_add_waiter(in, &w);
 }
 
 /* A lock without a file is free, if we can see that there is none. */
@@ -76,38 +67,22 @@ static enum result
 look(const struct operator *a, const char *name, struct snapshot *in,
     struct failure *f)
 {
+	struct snapshot_location file = { .medium = SNAPSHOT_FILE };
+	struct text path = { 0 };
 	struct file_holder *all;
-	struct timespec now;
 	size_t count;
 
-	clock_gettime(CLOCK_REALTIME, &now);
-	snapshot_begin(in, name, strlen(name), NULL);
-	file_name_path(&in->path, a->url->directory, name);
-	in->memory = all = file_holder_find(text_string(&in->path), &count);
-	in->holders = calloc(count + 1, sizeof(*in->holders));
-	in->waiters = calloc(count + 1, sizeof(*in->waiters));
-	in->holder_total = 0;
-	in->now_ms = (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-	if (in->holders == NULL || in->waiters == NULL || in->path.failed) {
-		snapshot_free(in);
-		failure_set(f, STATUS_OS, "out of memory");
-		return RESULT_FAILED;
-	}
-	for (size_t i = 0; i < count; i++) {
-		const struct file_holder *h = &all[i];
-
-		if (h->waits) {
-			add_waiter(in, h);
-			continue;
-		}
-		if (h->ours && strcmp(h->token, h->owner.pid) == 0) {
-			in->untold = true;
-			in->runs_us |= h->runs_us;
-		}
-		if (a->token == NULL || strcmp(a->token, h->token) == 0)
-			add_holder(in, h);
-	}
-	return RESULT_OK;
+	snapshot_begin(in, name);
+	file_name_path(&path, a->url->directory, name);
+	in->failed = path.failed;
+	file.address = snapshot_string(in, text_string(&path));
+	snapshot_add_location(in, &file);
+	all = file_holder_find(text_string(&path), &count);
+	for (size_t i = 0; i < count; i++)
+		(all[i].waits ? add_waiter : add_holder)(in, &all[i]);
+	free(all);
+	text_free(&path);
+	return snapshot_end(in, f);
 }
 
 static enum result
@@ -118,7 +93,7 @@ inspect(struct operator *a, const char *name, int waiters, struct snapshot *in,
 
 	(void)waiters; /* they are few, and all are known */
 	if (result == RESULT_OK)
-		result = check(a, text_string(&in->path), f);
+		result = check(a, in->locations[0].address.data, f);
 	if (result != RESULT_OK)
 		snapshot_free(in);
 	return result;

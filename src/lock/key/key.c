@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: MIT */
-#include "lock/key/key.h"
+/* The backend for a key lock on one server. */
+#include "lock/key/key_lock.h"
 
-#include <inttypes.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "base/failure.h"
-#include "base/status.h"
+#include "redis/subscription.h"
+
+/* A notification can be lost, and a key without an expiry can be deleted. */
+#define ASK_LATEST_MS 10000
 
 void
 key_close(struct lock *lock)
@@ -15,299 +17,332 @@ key_close(struct lock *lock)
 	struct key_lock *p = (struct key_lock *)lock;
 
 	session_free(p->ear.session);
-	session_free(p->news);
-	session_free(p->requests);
+	session_free(p->releases);
+	session_free(p->client.session);
 }
 
 int
 key_open(struct lock *lock, const struct session_settings *settings)
 {
 	struct key_lock *p = (struct key_lock *)lock;
+	const struct key_kind *kind = lock->backend->kind;
+	struct session *requests = session_new(settings);
 
-	lock->fence = -1;
-	p->kind = lock->backend->kind;
-	if (p->kind->signal == NULL)
-		p->patience.poll_ms = p->kind->poll_ms;
-	p->requests = p->ear.requests = session_new(settings);
-	p->ear.session = session_new(settings);
-	p->news = session_new(settings);
-	if (p->requests == NULL || p->ear.session == NULL || p->news == NULL)
+	if (requests == NULL)
 		return -1;
-	session_share(p->ear.session, p->requests);
-	session_share(p->news, p->requests);
-	snprintf(p->key, sizeof(p->key), "%s%s", p->kind->key, lock->want.name);
-	if (p->kind->signal != NULL)
-		snprintf(p->signal, sizeof(p->signal), "%s%s", p->kind->signal,
-		    lock->want.name);
-	return 0;
-}
-
-/* Nobody else has such a one (rules.md: a token that was chosen). */
-static bool
-is_random(const struct key_lock *p)
-{
-	return p->lock.want.token == NULL;
+	lock->fence = -1;
+	key_client_init(
+	    &p->client, kind, requests, settings->url, lock->want.signal_ms);
+	p->wait.poll_ms = kind->signal == NULL ? kind->poll_ms : 0;
+	p->ear.requests = requests;
+	p->ear.session = session_another(requests);
+	p->releases = session_another(requests);
+	return p->ear.session != NULL && p->releases != NULL ? 0 : -1;
 }
 
 int
 key_start(struct lock *lock)
 {
 	struct key_lock *p = (struct key_lock *)lock;
+	const struct key_kind *kind = p->client.kind;
 	char random[TOKEN_SIZE];
 
-	p->held = p->uncertain = p->queued = false;
-	p->patience.since = 0;
-	if (!is_random(p) || p->kind->token == NULL)
+	p->held = p->granted = p->blocked = p->released = false;
+	p->client.claim = KEY_NOT_OURS;
+	p->wait.since = 0;
+	session_close(p->releases); /* its channel is named after the token */
+	if (lock->want.token != NULL || kind->token == NULL)
 		return 0;
 	memcpy(random, lock->token, sizeof(random));
-	snprintf(lock->token, sizeof(lock->token), "%s%s:%s", p->kind->token,
+	snprintf(lock->token, sizeof(lock->token), "%s%s:%s", kind->token,
 	    lock->want.name, random);
 	return 0;
 }
 
+/* Whether it is renewed for a script, which may release it by its token. */
+static bool
+has_keeper(const struct key_lock *p)
+{
+	return p->lock.want.handback && p->lock.want.renewed;
+}
+
+static bool
+acquires(const struct key_lock *p)
+{
+	return p->call.operation == LOCK_TRY || p->call.operation == LOCK_QUEUE;
+}
+
 /* ------------------------------------------------------------------ */
-/* Questions. */
+/* Requests */
 
 static void
-ask(struct key_lock *p, enum session_kind kind, const struct script *script,
-    const char *token)
+request(struct key_lock *p, enum key_operation operation)
 {
-	const struct lock_request *want = &p->lock.want;
-	bool release = script == &script_key_release;
-	struct session_request q = { .kind = kind, .script = script,
-		.nkeys = 1, .argv = p->words, .deadline = p->deadline,
-		.lasting = !release };
-	/* Whoever hears that it was touched only looks: a write may be heard, too. */
-	bool looks = !release && (want->endless || p->operation == LOCK_LISTEN);
+	struct key_request q =
+	    key_client_request(&p->lock, operation, p->call.deadline);
 
-	snprintf(p->number, sizeof(p->number), "%" PRId64,
-	    release ? want->signal_ms : want->terms.ttl / DEADLINE_MS);
-	p->words[0] = p->key;
-	/* In a cluster a server that has not both must say so in time. */
-	if (script != &script_key_renew && p->kind->signal != NULL)
-		p->words[q.nkeys++] = p->signal;
-	q.argc = q.nkeys;
-	p->words[q.argc++] = token;
-	p->words[q.argc++] = looks ? "" : p->number;
-	p->words[q.argc++] =
-	    script == &script_key_acquire && is_random(p) ? "1" : "0";
-	p->stage = KEY_ASKING;
+	/* A write in answer to a notification could cause another one. */
+	if (p->call.operation == LOCK_LISTEN)
+		q.ttl_ms = 0;
+	if (p->call.operation == LOCK_LEAVE) {
+		/* A request without a reply is undone by what is sent behind
+		 * it. */
+		if (p->client.busy || !session_is_open(p->client.session))
+			q.kind = SESSION_GOODBYE;
+		if (!key_client_owns(&p->client, &p->lock))
+			q.token = NULL;
+	}
+	p->stage = KEY_REQUESTING;
 	p->sent = deadline_now();
-	session_begin(p->requests, &q);
+	key_client_begin(&p->client, &q);
 }
 
-/*
- * Whatever the server has of us (rules.md: a signal is passed on).  What it
- * perhaps still executes of a request without a reply is undone by what is
- * written behind it (SESSION_GOODBYE).
- */
+/* Send the operation's request, if it needs one. */
 static void
-leave(struct key_lock *p, bool idle)
+begin_request(struct key_lock *p)
 {
-	bool ours = p->held || (p->uncertain && is_random(p));
-
-	if (ours || p->queued)
-		ask(p, idle ? SESSION_CALL : SESSION_GOODBYE,
-		    &script_key_release, ours ? p->lock.token : "");
-}
-
-static void
-ask_for_operation(struct key_lock *p)
-{
-	bool idle = p->stage != KEY_ASKING && session_is_open(p->requests);
-	const char *token = p->lock.token;
-
 	p->stage = KEY_IDLE;
-	switch (p->operation) {
+	switch (p->call.operation) {
 	case LOCK_TRY:
 	case LOCK_QUEUE:
-		p->uncertain = true;
-		ask(p, SESSION_CALL, &script_key_acquire, token);
+		if (!p->granted)
+			request(p, KEY_ACQUIRE);
 		break;
 	case LOCK_RENEW:
-		ask(p, SESSION_CALL, &script_key_renew, token);
+		request(p, KEY_RENEW);
 		break;
 	case LOCK_RELEASE:
-		/* Somebody else may have chosen the same token, and the lock. */
-		if (p->held || is_random(p))
-			ask(p, SESSION_CALL, &script_key_release, token);
+		if (key_client_may_release(&p->lock, p->held))
+			request(p, KEY_RELEASE);
 		break;
 	case LOCK_LEAVE:
-		leave(p, idle);
+		/* rules.md: a signal is passed on */
+		if (p->blocked || key_client_owns(&p->client, &p->lock))
+			request(p, KEY_RELEASE);
 		break;
 	default:
 		break;
 	}
 }
 
-/* Who holds it for a script is told when the script gives it back. */
+static void
+begin_notifications(struct key_lock *p)
+{
+	enum lock_operation operation = p->call.operation;
+
+	p->stage = KEY_PREPARING;
+	if (operation != LOCK_QUEUE && operation != LOCK_LISTEN &&
+	    p->ear.state != EAR_BLOCKED)
+		begin_request(p);
+	else if (p->client.kind->signal != NULL && operation != LOCK_LISTEN)
+		key_ear_settle(&p->ear, p->call.deadline);
+	else
+		key_ear_track(&p->ear, p->call.deadline);
+}
+
 static void
 subscribe(struct key_lock *p)
 {
-	struct session_request q = { .kind = SESSION_SUBSCRIBE, .argc = 1,
-		.argv = p->words, .deadline = p->deadline };
-
-	snprintf(p->channel, sizeof(p->channel), "%s:%s", p->key,
-	    p->lock.token);
-	p->words[0] = p->channel;
-	p->stage = KEY_NEWS;
-	session_begin(p->news, &q);
-}
-
-static void
-open_ear(struct key_lock *p)
-{
-	p->stage = KEY_EAR;
-	if (p->kind->signal != NULL && p->operation != LOCK_LISTEN)
-		key_ear_settle(&p->ear, p->deadline);
-	else
-		key_ear_track(&p->ear, p->deadline);
-}
-
-static void
-go_on(struct key_lock *p)
-{
-	if (p->operation == LOCK_QUEUE || p->operation == LOCK_LISTEN ||
-	    p->ear.state == EAR_BLOCKED)
-		open_ear(p);
-	else
-		ask_for_operation(p);
+	snprintf(p->channel, sizeof(p->channel), "%s%s:%s", p->client.kind->key,
+	    p->lock.want.name, p->lock.token);
+	p->channels[0] = p->channel;
+	p->stage = KEY_SUBSCRIBING;
+	subscription_begin(p->releases, p->channels, 1, p->call.deadline);
 }
 
 void
-key_begin(struct lock *lock, enum lock_operation operation, int64_t deadline)
+key_begin(struct lock *lock, const struct lock_call *call)
 {
 	struct key_lock *p = (struct key_lock *)lock;
-	const struct lock_request *want = &lock->want;
+	bool listens = call->operation == LOCK_LISTEN;
+	bool confirms = call->operation == LOCK_RENEW && p->granted;
 
-	p->operation = operation;
-	p->deadline = deadline;
-	if (operation == LOCK_QUEUE)
-		p->patience.until = deadline;
-	/* Who does not hear any more, though he did, is told so. */
-	if (operation == LOCK_HEAR || (operation == LOCK_LISTEN &&
-		lock->listens && !session_check(p->requests)))
+	p->call = *call;
+	if (call->operation == LOCK_QUEUE)
+		p->wait.until = call->deadline;
+	/* A lost connection is reported before another one is made. */
+	if (call->operation == LOCK_HEAR ||
+	    (listens && p->subscribed && !session_check(p->client.session)))
 		p->stage = KEY_IDLE;
-	else if (want->handback && want->renewed &&
-		 !session_is_open(p->news) &&
-		 (operation == LOCK_TRY || operation == LOCK_QUEUE ||
-		     operation == LOCK_LISTEN))
+	else if (has_keeper(p) && !session_is_open(p->releases) &&
+		 (acquires(p) || confirms || listens))
 		subscribe(p);
 	else
-		go_on(p);
+		begin_notifications(p);
 }
 
 /* ------------------------------------------------------------------ */
-/* Answers. */
+/* Replies */
 
-/* AUTH failed, yet the default user may do it, and has: take it back. */
-static enum result
-undo(struct key_lock *p, enum result why, const struct reply *reply)
+static bool
+note_release(void *arg, const char *message)
 {
-	if ((p->operation != LOCK_TRY && p->operation != LOCK_QUEUE) ||
-	    strcmp(reply_word(reply), "ok") != 0)
-		return why;
-	ask(p, SESSION_UNDO, &script_key_release, p->lock.token);
-	p->stage = KEY_UNDOING;
-	p->result = why;
-	return RESULT_PENDING;
-}
+	struct key_lock *p = arg;
 
-/* Its two keys are on different nodes of a cluster, unless it has a {tag}. */
-static void
-explain_slots(const struct key_lock *p, struct failure *f)
-{
-	const char *name = p->lock.want.name;
-	size_t tag = strcspn(name, "}"); /* it ends at the first one */
-
-	if (f != NULL && f->status == STATUS_CONFIG &&
-	    strstr(f->text, "CROSSSLOT") != NULL)
-		failure_set(f, STATUS_CONFIG,
-		    "%s (on a cluster its name must have a tag: '{%.*s}')",
-		    f->text, tag < 60 ? (int)tag : 60, name);
+	p->released |= p->held && key_client_is_release(&p->client, message);
+	return true;
 }
 
 static enum result
-hear_reply(struct key_lock *p, struct failure *f)
+lost(struct key_lock *p, enum key_verdict verdict, struct lock_outcome *out)
 {
-	struct reply *reply = NULL;
-	bool undoing = p->stage == KEY_UNDOING;
-	enum result result =
-	    session_step(p->requests, &reply, undoing ? NULL : f);
+	subscription_receive(p->releases, note_release, p);
+	p->held = p->granted = false;
+	out->loss = p->released ? LOCK_LOSS_RELEASED : LOCK_LOSS_GONE;
+	failure_set(&out->failure, STATUS_LOST,
+	    p->released ? "it was given back"
+	    : verdict == KEY_TAKEN
+		? "somebody else has it now"
+		: "the server no longer has it (deleted or expired)");
+	return RESULT_LOST;
+}
+
+static enum result
+refused(struct key_lock *p, const struct key_reply *holder,
+    struct lock_outcome *out)
+{
+	const struct key_kind *kind = p->client.kind;
+	enum result result = key_wait_blocked(
+	    &p->wait, &p->lock, p->call.operation, holder, out);
+	int64_t delay_ms = key_wait_delay(ASK_LATEST_MS, holder->ttl_ms);
+
+	if (result != RESULT_WAITING)
+		return result;
+	if (kind->signal != NULL) {
+		p->blocked = true;
+		key_ear_block(&p->ear, p->client.signal, delay_ms);
+	}
+	if (!key_ear_hears(&p->ear))
+		delay_ms = key_wait_delay(
+		    lock_poll_ms(&p->lock, kind->poll_ms), holder->ttl_ms);
+	p->wait.ask_again = deadline_after_ms(delay_ms);
+	return result;
+}
+
+/* The key is ours.  LEFT_MS was its time to live before the request. */
+static enum result
+confirmed(struct key_lock *p, int64_t left_ms, struct lock_outcome *out)
+{
+	struct lock *lock = &p->lock;
+
+	/*
+	 * The release of an earlier holder with the same token may still be on
+	 * its way to this subscription.  It cannot reach a new one.
+	 */
+	p->granted = acquires(p) && has_keeper(p) && lock->want.token != NULL;
+	if (p->granted) {
+		session_close(p->releases);
+		return RESULT_GRANTED;
+	}
+	p->held = true;
+	if (lock->want.endless) {
+		lock->lease_end = DEADLINE_NEVER;
+	} else if (p->call.operation != LOCK_LISTEN) {
+		lock->lease_end = deadline_lease(&lock->want.terms, p->sent);
+		out->server_left_ms = left_ms;
+	} else if (deadline_after_ms(left_ms) < lock->lease_end) {
+		/* This failure makes the caller renew at once. */
+		failure_set(&out->failure, STATUS_UNAVAILABLE,
+		    "its lease was shortened");
+		return RESULT_BROKEN;
+	}
+	return RESULT_OK;
+}
+
+static enum result
+receive_reply(struct key_lock *p, struct lock_outcome *out)
+{
+	struct key_reply reply;
+	enum result result = key_client_step(&p->client, &reply, &out->failure);
 
 	if (result == RESULT_PENDING)
 		return result;
 	p->stage = KEY_IDLE;
-	if (result != RESULT_OK && !undoing)
-		explain_slots(p, f);
-	if (undoing)
-		result = p->result;
-	else if (result == RESULT_OK)
-		result = key_answer(p, reply, f);
-	else if (reply != NULL)
-		result = undo(p, result, reply);
-	else if (p->operation == LOCK_RELEASE)
-		p->lock.maybe_released = true;
-	reply_free(reply);
-	return result;
+	out->uncertain = result != RESULT_OK;
+	if (result != RESULT_OK || p->call.operation == LOCK_LEAVE)
+		return result;
+	if (reply.verdict == KEY_WRONG_TYPE) {
+		failure_set(&out->failure, STATUS_CONFIG,
+		    "key '%s' is a %.40s, not such a lock (choose another "
+		    "name)",
+		    p->client.key, reply.value);
+		return RESULT_FAILED;
+	}
+	if (reply.verdict != KEY_DONE)
+		return acquires(p) ? refused(p, &reply, out)
+				   : lost(p, reply.verdict, out);
+	return p->call.operation == LOCK_RELEASE
+		   ? RESULT_OK
+		   : confirmed(p, reply.ttl_ms, out);
 }
 
-/* While nothing is asked (rules.md: a touched key is asked for). */
+/* While no request is under way (rules.md: a touched key is asked for). */
 static enum result
-listen(struct key_lock *p, struct failure *f)
+receive_notifications(struct key_lock *p, struct lock_outcome *out)
 {
+	bool listens = p->call.operation == LOCK_LISTEN;
 	enum result heard = key_ear_heard(&p->ear);
-	bool returned = key_is_returned(p);
+	int releases = subscription_receive(p->releases, note_release, p);
 
-	if (heard == RESULT_BROKEN || !session_check(p->requests) ||
-	    (p->operation == LOCK_LISTEN && !p->ear.denied &&
-		!key_ear_hears(&p->ear)) ||
-	    (p->channel[0] != '\0' && !session_is_open(p->news))) {
-		failure_set(f, STATUS_UNAVAILABLE,
+	if (heard == RESULT_BROKEN || !session_check(p->client.session) ||
+	    (listens && !p->ear.denied && !key_ear_hears(&p->ear)) ||
+	    (has_keeper(p) && releases == -1)) {
+		failure_set(&out->failure, STATUS_UNAVAILABLE,
 		    "the server closed the connection");
 		return RESULT_BROKEN;
 	}
-	if (p->operation == LOCK_HEAR) {
+	if (!listens) {
 		if (heard == RESULT_GRANTED)
-			key_ask_soon(&p->lock, &p->patience);
+			key_wait_notified(&p->wait);
 		return RESULT_WAITING;
 	}
-	if (heard != RESULT_GRANTED && !returned)
+	if (heard != RESULT_GRANTED && releases <= 0)
 		return RESULT_OK;
-	ask(p, SESSION_CALL, &script_key_renew, p->lock.token);
+	request(p, KEY_RENEW);
 	return RESULT_PENDING;
 }
 
-enum result
-key_step(struct lock *lock, struct failure *f)
+static enum result
+advance(struct key_lock *p, struct lock_outcome *out)
 {
-	struct key_lock *p = (struct key_lock *)lock;
-	enum result result = RESULT_OK;
-	struct reply *none;
+	if (p->stage == KEY_SUBSCRIBING) {
+		enum result result =
+		    subscription_step(p->releases, &out->failure);
 
-	if (p->stage == KEY_NEWS) {
-		result = session_step(p->news, &none, f);
 		if (result != RESULT_OK)
 			return result;
-		go_on(p);
+		begin_notifications(p);
 	}
-	if (p->stage == KEY_EAR) {
+	if (p->stage == KEY_PREPARING) {
 		if (key_ear_step(&p->ear) == RESULT_PENDING)
 			return RESULT_PENDING;
-		ask_for_operation(p);
+		begin_request(p);
 	}
-	if (p->stage != KEY_IDLE)
-		result = hear_reply(p, f);
-	else if (p->operation == LOCK_RELEASE)
-		result = key_lost(p, "lost", f);
-	else if (p->operation != LOCK_LEAVE)
-		result = listen(p, f);
+	if (p->stage == KEY_REQUESTING)
+		return receive_reply(p, out);
+	if (acquires(p))
+		return RESULT_GRANTED;
+	if (p->call.operation == LOCK_RELEASE)
+		return lost(p, KEY_TAKEN, out);
+	if (p->call.operation == LOCK_LEAVE)
+		return RESULT_OK;
+	return receive_notifications(p, out);
+}
+
+enum result
+key_step(struct lock *lock, struct lock_outcome *out)
+{
+	struct key_lock *p = (struct key_lock *)lock;
+	enum result result = advance(p, out);
+
 	if (result == RESULT_PENDING)
 		return result;
-	lock->connected = session_is_open(p->requests);
-	lock->listens = lock->connected &&
-	    (p->ear.denied || p->ear.state == EAR_TRACKED);
-	lock->reached = session_answered(p->requests);
+	p->stage = KEY_IDLE;
+	out->reached = session_answered(p->client.session);
+	out->connected = session_is_open(p->client.session);
+	out->subscribed = p->subscribed =
+	    out->connected && (p->ear.denied || p->ear.state == EAR_TRACKED);
+	out->ask_again = p->wait.ask_again;
 	return result;
 }
 
@@ -316,17 +351,17 @@ key_watch(const struct lock *lock, struct pollfd *fds, int64_t *wake_at)
 {
 	const struct key_lock *p = (const struct key_lock *)lock;
 
-	if (p->stage == KEY_NEWS)
-		*wake_at = session_watch(p->news, fds);
-	else if (p->stage == KEY_EAR)
+	if (p->stage == KEY_SUBSCRIBING)
+		*wake_at = session_watch(p->releases, fds);
+	else if (p->stage == KEY_PREPARING)
 		*wake_at = key_ear_watch(&p->ear, fds);
 	else
-		*wake_at = session_watch(p->requests, fds);
+		*wake_at = session_watch(p->client.session, fds);
 	if (p->stage != KEY_IDLE)
 		return 1;
-	*wake_at = deadline_min(
-	    *wake_at, session_watch(p->ear.session, &fds[1]));
-	*wake_at = deadline_min(*wake_at, session_watch(p->news, &fds[2]));
+	*wake_at =
+	    deadline_min(*wake_at, session_watch(p->ear.session, &fds[1]));
+	*wake_at = deadline_min(*wake_at, session_watch(p->releases, &fds[2]));
 	return 3;
 }
 
@@ -335,11 +370,11 @@ key_abandon(struct lock *lock)
 {
 	struct key_lock *p = (struct key_lock *)lock;
 
-	session_close(p->requests);
+	session_close(p->client.session);
 	session_close(p->ear.session);
-	session_close(p->news);
+	session_close(p->releases);
 	p->ear.state = EAR_CLOSED;
-	lock->connected = lock->listens = false;
+	p->subscribed = false;
 }
 
 const char *
@@ -348,7 +383,8 @@ key_warning(const struct lock *lock)
 	const struct key_kind *kind = lock->backend->kind;
 
 	if (lock->want.endless)
-		return "with --ttl none this lock stays if its host dies, until "
+		return "with --ttl none this lock stays if its host dies, "
+		       "until "
 		       "'netflock reset'";
 	return kind->warning != NULL ? kind->warning(lock->want.name) : NULL;
 }

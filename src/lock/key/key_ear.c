@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: MIT */
+#include "lock/key/key_ear.h"
+
 #include <inttypes.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "lock/key/key.h"
+#include "base/deadline.h"
+#include "redis/subscription.h"
 
 #define WORDS 6
-#define MESSAGES_MAX 100 /* at a time: nobody is to keep us busy */
 #define UNKNOWN_MAX 3
 
 /* Which connection the question of a state goes to. */
@@ -111,17 +113,17 @@ is_refusal(struct key_ear *ear, enum result r, const struct reply *reply)
 static void
 advance(struct key_ear *ear, enum result r, const struct reply *reply)
 {
+	static const char *const channel = "__redis__:invalidate";
 	bool answered = r == RESULT_OK && reply_kind(reply) != REPLY_ERROR;
 
 	switch (ear->state) {
 	case EAR_NUMBERING:
 		snprintf(ear->number, sizeof(ear->number), "%" PRId64,
 		    reply_integer(reply, 0));
+		ear->state = ear->tracks ? EAR_SUBSCRIBING : EAR_READY;
 		if (answered && ear->tracks)
-			ASK(ear, EAR_SUBSCRIBING, SESSION_SUBSCRIBE,
-			    "__redis__:invalidate");
-		else if (answered)
-			ear->state = EAR_READY;
+			subscription_begin(
+			    ear->session, &channel, 1, ear->deadline);
 		break;
 	case EAR_SUBSCRIBING:
 		if (answered)
@@ -174,21 +176,12 @@ key_ear_watch(const struct key_ear *ear, struct pollfd *fd)
 static enum result
 messages(struct key_ear *ear)
 {
-	enum result r = RESULT_OK;
-	char text[8];
+	int count = subscription_receive(ear->session, NULL, NULL);
 
-	for (int i = 0; i < MESSAGES_MAX; i++) {
-		int count = session_message(ear->session, text, sizeof(text));
-
-		if (count == 0)
-			return r;
-		if (count == -1) {
-			hang_up(ear);
-			return RESULT_BROKEN;
-		}
-		r = RESULT_GRANTED;
-	}
-	return r;
+	if (count == -1)
+		hang_up(ear);
+	return count == -1 ? RESULT_BROKEN
+	    : count > 0	   ? RESULT_GRANTED : RESULT_OK;
 }
 
 enum result

@@ -1,180 +1,322 @@
 /* SPDX-License-Identifier: MIT */
-/* Locks that are one key each, as operators use them. */
-#include <inttypes.h>
+/* Key locks for operators.  With a quorum, the operator's state is its nodes.
+ */
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "base/failure.h"
-#include "base/status.h"
-#include "lock/key/key.h"
+#include "lock/key/quorum.h"
 #include "lock/seen.h"
-#include "lock/snapshot.h"
 #include "lock/walk.h"
+#include "redis/nodes.h"
 
-#define ARGUMENTS 4
-
-/* A script about the lock NAME, with its arguments; R's owner is the caller. */
+/* Send REQUEST to the server, or to all of a quorum, and wait for the reply. */
 static enum result
-ask(struct operator *a, const struct script *script, const char *name,
-    const char *const arguments[ARGUMENTS], struct reply **r,
+call(struct operator *a, struct key_request request, struct key_reply *reply,
     struct failure *f)
 {
-	const struct key_kind *kind = a->backend->kind;
-	char key[LIMIT_NAME + 32], signal[LIMIT_NAME + 32];
-	const char *argv[2 + ARGUMENTS] = { key };
-	struct session_request q = { .script = script, .nkeys = 1,
-		.lasting = script == &script_key_renew,
-		.argv = argv };
+	struct key_client client;
+	struct pollfd fds[2];
+	enum result result;
 
-	snprintf(key, sizeof(key), "%s%s", kind->key, name);
-	if (script == &script_key_release && kind->signal != NULL) {
-		snprintf(signal, sizeof(signal), "%s%s", kind->signal, name);
-		argv[q.nkeys++] = signal;
+	request.deadline = a->deadline;
+	if (a->state != NULL)
+		return quorum_operator_call(a, &request, reply, f);
+	key_client_init(
+	    &client, a->backend->kind, a->session, a->url, a->signal_ms);
+	key_client_begin(&client, &request);
+	do
+		result = key_client_step(&client, reply, f);
+	while (result == RESULT_PENDING &&
+	       deadline_poll(fds, 1, a->interrupt_fd,
+		   session_watch(a->session, fds)) != -1);
+	if (result != RESULT_OK)
+		session_close(a->session);
+	return result == RESULT_PENDING ? RESULT_INTERRUPTED : result;
+}
+
+static bool
+is_generated(const struct key_kind *kind, const char *name,
+    const struct key_reply *reply)
+{
+	return kind->is_token == NULL ||
+	       kind->is_token(
+		   name, &(struct snapshot_text){ reply->value, reply->len });
+}
+
+static void
+add_holder(const struct operator *a, const struct key_reply *reply,
+    struct snapshot *in)
+{
+	struct snapshot_holder h = snapshot_new_holder;
+	bool named = a->token != NULL && strlen(a->token) == reply->len &&
+		     memcmp(a->token, reply->value, reply->len) == 0;
+
+	if (!reply->data || named)
+		h.token = snapshot_copy(in, reply->value, reply->len);
+	h.id = snapshot_string(in, reply->id);
+	h.kind = SNAPSHOT_PROGRAM;
+	h.limit = 1;
+	h.lease_ms = reply->ttl_ms;
+	h.endless = reply->ttl_ms < 0;
+	h.data = reply->data;
+	if (!h.data && !is_generated(a->backend->kind, in->name, reply))
+		h.note = snapshot_string(in, "its program chose the token, or "
+					     "this key is data and no lock");
+	snapshot_add_holder(in, &h);
+}
+
+static enum result
+describe(const struct operator *a, const char *name,
+    const struct key_reply *reply, struct snapshot *in, struct failure *f)
+{
+	const struct key_kind *kind = a->backend->kind;
+	char key[KEY_SIZE];
+
+	snapshot_begin(in, name);
+	if (reply->verdict == KEY_TAKEN)
+		add_holder(a, reply, in);
+	if (reply->verdict == KEY_WRONG_TYPE) {
+		snprintf(key, sizeof(key), "%s%s", kind->key, name);
+		in->bad_key = snapshot_string(in, key);
+		in->bad_type = snapshot_string(in, reply->value);
 	}
-	q.argc = q.nkeys;
-	for (int i = 0; i < ARGUMENTS; i++)
-		argv[q.argc++] = arguments[i];
-	return walk_call(a, &q, r, f);
+	if (a->state != NULL)
+		quorum_operator_describe(a->state, in);
+	return snapshot_end(in, f);
+}
+
+static enum result
+fetch(struct operator *a, const char *name, struct key_reply *reply,
+    struct failure *f)
+{
+	return call(a,
+	    (struct key_request){ .operation = KEY_INSPECT, .name = name },
+	    reply, f);
 }
 
 static enum result
 inspect(struct operator *a, const char *name, int waiters, struct snapshot *in,
     struct failure *f)
 {
-	const char *const arguments[ARGUMENTS] = {
-		a->token != NULL ? a->token : "", "", "", "" };
-	static const char chosen[] = "its program chose the token, or this "
-				     "key is data and no lock";
-	const struct key_kind *kind = a->backend->kind;
-	struct reply *r;
-	enum result result =
-	    ask(a, &script_key_inspect, name, arguments, &r, f);
+	struct key_reply reply;
+	enum result result = fetch(a, name, &reply, f);
 
-	(void)waiters; /* nobody knows them */
-	if (result != RESULT_OK)
-		return result;
-	if (snapshot_take(in, name, r) == -1)
-		return walk_unexpected("inspect", f);
-	if (in->holder_count > 0 && kind->is_lock != NULL &&
-	    !kind->is_lock(name, &in->holders[0].token))
-		in->holders[0].note = (struct snapshot_text){ chosen,
-			sizeof(chosen) - 1 };
-	return RESULT_OK;
+	(void)waiters; /* the server does not know them */
+	return result == RESULT_OK ? describe(a, name, &reply, in, f) : result;
 }
 
-/* It is free at once: nothing there can keep it until a command has ended. */
+/* The lock is free at once: a key cannot wait until a command has ended. */
 static enum result
 reset(struct operator *a, struct operator_removal *removal, struct failure *f)
 {
-	char signal[24];
-	const char *const arguments[ARGUMENTS] = {
-		removal->release ? removal->token : "", signal,
-		removal->release ? "1" : "0", removal->id };
-	struct reply *r;
-	enum result result;
+	const struct key_request request = { .operation = KEY_RELEASE,
+		.name = removal->name,
+		.token = removal->release ? removal->token : NULL,
+		.id = removal->id,
+		.external = removal->release };
+	struct key_reply reply;
+	enum result result = call(a, request, &reply, f);
 
 	removal->now = true;
-	snprintf(signal, sizeof(signal), "%" PRId64, a->signal_ms);
-	result = ask(a, &script_key_release, removal->name, arguments, &r, f);
-	if (result != RESULT_OK)
-		return result;
-	removal->count = strcmp(reply_word(r), "ok") == 0;
-	reply_free(r);
-	return RESULT_OK;
+	removal->count = result == RESULT_OK && reply.verdict == KEY_DONE;
+	return result;
 }
 
 static enum result
 extend(struct operator *a, struct operator_extension *e, struct failure *f)
 {
-	char ttl[24];
-	const char *const arguments[ARGUMENTS] = { e->token, ttl, "1", "" };
-	struct reply *r;
-	enum result result;
+	const struct key_request request = { .operation = KEY_RENEW,
+		.name = e->name,
+		.token = e->token,
+		.ttl_ms = e->lease_ms > 0 ? e->lease_ms : 1,
+		.external = true };
+	struct key_reply reply;
+	enum result result = call(a, request, &reply, f);
 
-	snprintf(ttl, sizeof(ttl), "%" PRId64, e->ttl_ms);
-	result = ask(a, &script_key_renew, e->name, arguments, &r, f);
-	if (result != RESULT_OK)
+	e->ours = result == RESULT_OK && reply.verdict == KEY_DONE;
+	if (result != RESULT_OK || reply.verdict != KEY_NO_EXPIRY)
 		return result;
-	e->ours = strcmp(reply_word(r), "ok") == 0;
-	if (strcmp(reply_word(r), "endless") == 0) {
-		failure_set(f, STATUS_USAGE, "this lock has no end that could "
-		    "be moved (--ttl none)");
-		result = RESULT_FAILED;
-	}
-	reply_free(r);
-	return result;
+	failure_set(f, STATUS_USAGE,
+	    "this lock has no end that could be moved (--ttl none)");
+	return RESULT_FAILED;
 }
 
 /* ------------------------------------------------------------------ */
-/* The walk. */
+/* Listing */
 
-/*
- * What SCAN is to look for: all keys that MATCH may mean, which the caller looks
- * at again.  What stands in brackets means something else to a server.
- */
 static void
-make_pattern(char *dst, size_t size, const char *key, const char *match)
+skip(struct operator_walk *walk, const char *name, size_t len,
+    enum operator_skip why)
 {
-	int simple = (int)strcspn(match, "[\\");
-
-	snprintf(dst, size, "%s%.*s%s", key, simple, match,
-	    match[simple] != '\0' ? "*" : "");
+	if (seen_add(walk->seen, name, len) && walk->skipped != NULL)
+		walk->skipped(walk->arg, name, len, why);
 }
 
+/* Report the lock of KEY, which SCAN has found, or why it is skipped. */
 static enum result
-look(struct operator *a, struct operator_walk *walk, const struct reply *key,
+visit(struct operator *a, struct operator_walk *walk, const struct reply *key,
     struct failure *f)
 {
 	const struct key_kind *kind = a->backend->kind;
-	const char *name = reply_text(key) + strlen(kind->key);
-	const struct snapshot_holder *h;
+	size_t prefix = strlen(kind->key), len = reply_length(key) - prefix;
+	const char *name = reply_text(key);
+	struct key_reply reply;
 	struct snapshot lock;
 	enum result result;
 
-	/* No name of a lock is like that. */
-	if (strncmp(reply_text(key), kind->key, strlen(kind->key)) != 0 ||
-	    strlen(reply_text(key)) != reply_length(key) ||
-	    strlen(name) > LIMIT_NAME)
+	if (strncmp(name, kind->key, prefix) != 0)
+		return RESULT_OK;
+	name += prefix;
+	if (strlen(name) != len || len > LIMIT_NAME) {
+		skip(walk, name, len, OPERATOR_SKIP_NAME);
+		return RESULT_OK;
+	}
+	if (seen_has(walk->seen, name, len))
 		return RESULT_OK;
 	a->deadline = deadline_now() + a->io_ns;
-	result = inspect(a, name, 0, &lock, f);
-	if (result != RESULT_OK)
+	result = fetch(a, name, &reply, f);
+	if (result != RESULT_OK || reply.verdict == KEY_FREE)
 		return result;
-	h = snapshot_first(&lock);
-	if (h != NULL &&
-	    (kind->is_lock == NULL || kind->is_lock(name, &h->token)) &&
-	    seen_add(walk->seen, name, strlen(name)))
+	if (reply.verdict == KEY_WRONG_TYPE || reply.data) {
+		skip(walk, name, len, OPERATOR_SKIP_DATA);
+	} else if (!is_generated(kind, name, &reply)) {
+		skip(walk, name, len, OPERATOR_SKIP_TOKEN);
+	} else if ((result = describe(a, name, &reply, &lock, f)) ==
+		   RESULT_OK) {
+		seen_add(walk->seen, name, len);
 		walk->done = !walk->found(walk->arg, &lock);
-	snapshot_free(&lock);
-	return RESULT_OK;
+		snapshot_free(&lock);
+	}
+	return result;
+}
+
+/* SCAN for all keys that the walk's glob may match; the caller filters them. */
+static enum result
+scan(struct operator *a, struct operator_walk *walk, struct reply **page,
+    struct failure *f)
+{
+	const struct key_kind *kind = a->backend->kind;
+	const char *glob = walk->match != NULL ? walk->match : "*";
+	/* Brackets and backslashes mean something else to a server. */
+	int simple = (int)strcspn(glob, "[\\");
+	char pattern[KEY_SIZE];
+
+	snprintf(pattern, sizeof(pattern), "%s%.*s%s", kind->key, simple, glob,
+	    glob[simple] != '\0' ? "*" : "");
+	return walk_scan(a, walk, pattern, page, f);
+}
+
+static enum result
+visit_page(struct operator *a, struct operator_walk *walk,
+    const struct reply *page, struct failure *f)
+{
+	const struct reply *keys = reply_at(page, 1);
+	enum result result = RESULT_OK;
+
+	for (size_t i = 0;
+	     i < reply_count(keys) && result == RESULT_OK && !walk->done; i++)
+		result = visit(a, walk, reply_at(keys, i), f);
+	return result;
 }
 
 static enum result
 list(struct operator *a, struct operator_walk *walk, struct failure *f)
 {
 	const struct key_kind *kind = a->backend->kind;
-	char pattern[LIMIT_NAME + 32];
 	struct reply *page;
 	enum result result;
 
 	if (kind->needs_match && walk->match == NULL) {
 		failure_set(f, STATUS_USAGE,
 		    "with --protocol %s any key may be a lock: say which, with "
-		    "--match or by their names", a->backend->name);
+		    "--match or by their names",
+		    a->backend->name);
 		return RESULT_FAILED;
 	}
-	make_pattern(pattern, sizeof(pattern), kind->key,
-	    walk->match != NULL ? walk->match : "*");
-	result = walk_scan(a, walk, pattern, &page, f);
-	for (size_t i = 0; i < reply_count(reply_at(page, 1)) &&
-	     result == RESULT_OK && !walk->done; i++)
-		result = look(a, walk, reply_at(reply_at(page, 1), i), f);
+	result = scan(a, walk, &page, f);
+	if (result == RESULT_OK)
+		result = visit_page(a, walk, page, f);
 	if (result == RESULT_OK && !walk->done)
 		result = walk_advance(walk, page, f);
 	reply_free(page);
 	return result;
 }
 
+/*
+ * Visit the keys on the server of N.  Whether its SCAN worked becomes the vote
+ * of TALLY; the result is that of the visits.
+ */
+static enum result
+list_node(struct operator *a, struct operator_walk *walk, struct quorum_node *n,
+    struct quorum_node *tally, struct failure *f)
+{
+	struct operator server = *a;
+	struct operator_walk cursor = { .match = walk->match, .cursor = "0" };
+	enum result scanned = RESULT_OK, result = RESULT_OK;
+
+	server.session = n->client.session;
+	session_interrupt(server.session, a->interrupt_fd);
+	while (scanned == RESULT_OK && result == RESULT_OK && !cursor.done &&
+	       !walk->done) {
+		struct reply *page;
+
+		n->client.busy = false; /* SCAN replaces a late request */
+		server.deadline = deadline_now() + a->io_ns;
+		scanned = scan(&server, &cursor, &page, &tally->why);
+		if (scanned == RESULT_OK)
+			scanned = walk_advance(&cursor, page, &tally->why);
+		if (scanned == RESULT_OK)
+			result = visit_page(a, walk, page, f);
+		reply_free(page);
+	}
+	nodes_free(cursor.nodes);
+	tally->vote = QUORUM_YES;
+	if (scanned != RESULT_OK)
+		quorum_fail(tally, scanned);
+	return scanned == RESULT_INTERRUPTED ? scanned : result;
+}
+
+/* A lock is on a majority of the servers, so any majority lists all locks. */
+static enum result
+list_quorum(struct operator *a, struct operator_walk *walk, struct failure *f)
+{
+	struct quorum *q = a->state, tally;
+	struct key_reply reply;
+	enum result result = RESULT_OK;
+
+	if (walk->match == NULL) {
+		failure_set(f, STATUS_USAGE,
+		    "with several servers any key may "
+		    "be a lock: say which, with --match or by their names");
+		return RESULT_FAILED;
+	}
+	/* Any request shows which servers are down, and not worth a SCAN. */
+	if (fetch(a, walk->match, &reply, NULL) == RESULT_INTERRUPTED)
+		return RESULT_INTERRUPTED;
+	tally = *q;
+	for (int i = 0; i < q->count && result == RESULT_OK; i++) {
+		struct quorum_node *n = &tally.all[i];
+
+		if (n->vote != QUORUM_SILENT &&
+		    (n->vote != QUORUM_FAILED || n->permanent))
+			result = list_node(a, walk, &q->all[i], n, f);
+	}
+	if (result == RESULT_OK && quorum_is_down(&tally))
+		result = quorum_complain(&tally, f);
+	walk->done |= result == RESULT_OK;
+	return result;
+}
+
 const struct lock_operator key_operator = {
 	.inspect = inspect, .reset = reset, .extend = extend, .list = list
+};
+
+const struct lock_operator key_quorum_operator = {
+	.open = quorum_operator_open,
+	.close = quorum_operator_close,
+	.inspect = inspect,
+	.reset = reset,
+	.extend = extend,
+	.list = list_quorum,
 };

@@ -1,106 +1,94 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * Locks on several servers that know nothing of each other (Redlock): who has
- * the key on most of them has the lock.  On each it is the key of redis-py's
- * class Lock (redis_py.c), so that other programs with Redlock agree with us.
+ * Locks on several independent servers (Redlock): the holder is whoever has the
+ * key on a majority.  Each key is that of redis-py's Lock, so other Redlock
+ * clients agree with us.
  *
- *     quorum.c           getting such a lock, renewing it, giving it back
- *     quorum_node.c      one of the servers, and what it says; counting
- *     quorum_ear.c       hearing from one of them that the lock may be free
- *     quorum_operator.c  looking at such locks, taking them away
+ *     quorum_node.c      the fan-out: one request to all servers; their votes
+ *     quorum_ear.c       notifications from one of them, for a waiter
+ *     quorum.c           the backend
+ *     quorum_operator.c  one answer out of all replies, for key_operator.c
+ *
+ * Steps of use: quorum_open(); quorum_broadcast(); quorum_advance() for each
+ * node, and poll for quorum_watch(), while quorum_must_wait(); count the votes;
+ * quorum_close().
  */
 #ifndef QUORUM_H
 #define QUORUM_H
 
-#include <stdbool.h>
-#include <stdint.h>
+#include "lock/key/key_ear.h"
+#include "lock/key/key_wait.h"
 
-#include "base/failure.h"
-#include "base/limits.h"
-#include "base/result.h"
-#include "base/token.h"
-#include "lock/key/key.h"
-#include "redis/session.h"
+struct operator;
 
-struct pollfd;
-struct url;
-
-/* What a server says to the last question that was put to all. */
+/* A server's answer to the last broadcast. */
 enum quorum_vote {
-	QUORUM_SILENT, /* nothing yet */
-	QUORUM_FAILED, /* nothing of use: "why" */
-	QUORUM_YES,    /* taken, renewed, given back */
-	QUORUM_YOUNG,  /* taken, but it has forgotten who had it, or may have */
-	QUORUM_OTHER,  /* somebody else has it */
-	QUORUM_GONE,   /* nobody has it */
-	QUORUM_VOTES
+	QUORUM_SILENT, /* none yet */
+	QUORUM_FAILED, /* none of use: see "why" */
+	QUORUM_YES,    /* acquired, renewed or released */
+	QUORUM_YOUNG,  /* acquired, but it may have forgotten another holder */
+	QUORUM_OTHER,  /* another client holds it */
+	QUORUM_GONE    /* nobody holds it */
 };
-
-#define QUORUM_WORDS 5 /* the key, and the arguments of the scripts key_*.lua */
 
 struct quorum_node {
-	const struct url *url;
-	struct session *session;
+	struct key_client client;
 	enum quorum_vote vote;
-	struct reply *reply; /* that the vote is from, or NULL */
-	struct failure why;  /* FAILED ... */
-	bool lasting;	     /* ... and to ask again would not help */
-	bool ours;	     /* our key is there, or may be */
-	bool cut;	     /* the connection ended instead of a reply */
-	bool due;	     /* it is to be asked what the others were asked */
-	/* The request under way: */
-	const struct script *asked; /* NULL: there is none */
-	bool aside;		    /* its reply is no vote */
-	bool late;		    /* a goodbye: nobody waits for that */
-	const char *words[QUORUM_WORDS];
-	char token[TOKEN_ROOM];	    /* the second of them */
+	struct key_reply reply; /* that the vote is from */
+	struct failure why;	/* QUORUM_FAILED: the reason ... */
+	bool permanent;		/* ... and a retry would not help */
+	bool cut;		/* the connection ended instead of a reply */
+	bool due;		/* the broadcast is still to be sent to it */
+	bool votes;		/* the reply under way counts as its vote */
 };
 
-struct quorum_nodes {
+struct quorum {
 	struct quorum_node all[LIMIT_SERVERS];
-	int count;
+	int count, majority;
+	struct key_request request; /* the last broadcast */
+	int64_t sent;		    /* before its first byte */
+	int64_t patience;	    /* when to stop waiting for stragglers */
 };
 
-/* One for each URL from SETTINGS' on.  Returns 0, or -1 (out of memory). */
-int quorum_open(
-    struct quorum_nodes *nodes, const struct session_settings *settings);
-void quorum_close(struct quorum_nodes *nodes);
+/* A node for each URL of SETTINGS.  Returns 0, or -1 (out of memory). */
+int quorum_open(struct quorum *q, const struct session_settings *settings);
+void quorum_close(struct quorum *q);
 
 /*
- * Begin a request, instead of one that is under way.  WORDS are copied, and so is
- * the token among them; what the others point to is not.  ASIDE: whatever comes of
- * it, the vote stays.
+ * Make REQUEST due on all nodes; its strings must stay valid while it is.  A
+ * node sends it once its previous request has ended.
  */
-void quorum_ask(struct quorum_node *n, enum session_kind kind,
-    const struct script *script, const char *const words[QUORUM_WORDS],
-    int64_t deadline, bool aside);
-/* Go on with it.  Returns whether nothing is under way (any more). */
-bool quorum_hear(struct quorum_node *n);
+void quorum_broadcast(struct quorum *q, const struct key_request *request);
+/* Send REQUEST to N alone, at once.  Its reply is no vote. */
+void quorum_send(struct quorum_node *n, const struct key_request *request);
+/* Go on without blocking.  Returns whether N is idle. */
+bool quorum_advance(struct quorum *q, struct quorum_node *n);
+/*
+ * Whether votes are missing, and worth waiting for.  Once a majority has
+ * answered, the others get twice as long as that took, plus GRACE.
+ */
+bool quorum_must_wait(struct quorum *q, int64_t grace);
 /* What to poll(2) for: as a backend's watch(). */
-int quorum_watch(
-    const struct quorum_nodes *nodes, struct pollfd *fds, int64_t *wake_at);
+int quorum_watch(const struct quorum *q, struct pollfd *fds, int64_t *wake_at);
 
-/* How many servers are most of them. */
-int quorum_most(const struct quorum_nodes *nodes);
-int quorum_count(const struct quorum_nodes *nodes, enum quorum_vote vote);
-/* Whether a request is under way that is worth waiting for. */
-bool quorum_is_busy(const struct quorum_nodes *nodes);
-/* The token of who has the lock there, or "". */
-const char *quorum_holder(const struct quorum_node *n);
-/* Whether both say that somebody else has it, and the same one. */
+int quorum_count(const struct quorum *q, enum quorum_vote vote);
+/* Whether COUNT nodes leave no majority for the rest. */
+bool quorum_blocks(const struct quorum *q, int count);
+/* Whether so many have failed or are silent that nothing can be decided. */
+bool quorum_is_down(const struct quorum *q);
+/* Whether both nodes name the same other holder. */
 bool quorum_agree(const struct quorum_node *a, const struct quorum_node *b);
-/*
- * Of those who have the lock somewhere: a server of the one who has it on most of
- * them, *COUNT; or NULL.
- */
-const struct quorum_node *quorum_rival(
-    const struct quorum_nodes *nodes, int *count);
-/* Too many have failed, or are silent: says so; returns RETRY or FAILED. */
-enum result quorum_complain(struct quorum_nodes *nodes, struct failure *f);
+/* A node that names the holder with most votes (*VOTES), or NULL. */
+const struct quorum_node *quorum_rival(const struct quorum *q, int *votes);
+/* Record RESULT, whose reason is in N->why, as a failed vote. */
+void quorum_fail(struct quorum_node *n, enum result result);
+/* Describe the failed and silent nodes in F.  Returns RETRY or FAILED. */
+enum result quorum_complain(struct quorum *q, struct failure *f);
 
 /*
- * An ear (key.h) on one server, for who waits: it names the holder as most do, and
- * not all who wait have the same one (rules.md: one tells, all are asked).
+ * An ear (key_ear.h) on one server, for who waits: it names the holder as most
+ * do, and not all who wait have the same one (rules.md: one tells, all are
+ * asked).
  *
  * Steps of use: quorum_ear_place() each time before all are asked;
  * quorum_ear_borrows() before each request; quorum_ear_hear() while nothing is
@@ -112,18 +100,25 @@ struct quorum_ear {
 };
 
 void quorum_ear_place(
-    struct quorum_ear *e, struct quorum_nodes *nodes, int64_t deadline);
+    struct quorum_ear *e, struct quorum *nodes, int64_t deadline);
 /* Whether it needs the connection of N first, for one request. */
 bool quorum_ear_borrows(struct quorum_ear *e, const struct quorum_node *n);
-/* Has the key been touched?  Then LOCK is soon asked for again. */
-void quorum_ear_hear(struct quorum_ear *e, struct lock *lock,
-    const struct key_patience *patience);
+/* Has the key been touched?  Then it is soon asked for again. */
+void quorum_ear_hear(struct quorum_ear *e, struct key_wait *wait);
 /* What to poll(2) for: as a backend's watch().  IDLE: nothing is asked. */
 int quorum_ear_watch(const struct quorum_ear *e, bool idle, struct pollfd *fds,
     int64_t *wake_at);
 bool quorum_ear_is_of_use(const struct quorum_ear *e);
 void quorum_ear_drop(struct quorum_ear *e);
 
-extern const struct lock_operator quorum_operator;
+/* For operators, whose state is a struct quorum. */
+int quorum_operator_open(struct operator *a, const struct session_settings *s);
+void quorum_operator_close(struct operator *a);
+/* Broadcast REQUEST and wait.  REPLY is what one server would have said. */
+enum result quorum_operator_call(struct operator *a,
+    const struct key_request *request, struct key_reply *reply,
+    struct failure *f);
+/* Add to IN what each server said to the last KEY_INSPECT. */
+void quorum_operator_describe(const struct quorum *q, struct snapshot *in);
 
 #endif

@@ -14,7 +14,7 @@ quorum_ear_drop(struct quorum_ear *e)
 
 void
 quorum_ear_place(
-    struct quorum_ear *e, struct quorum_nodes *nodes, int64_t deadline)
+    struct quorum_ear *e, struct quorum *nodes, int64_t deadline)
 {
 	int64_t next = deadline_now() % nodes->count;
 	int votes;
@@ -28,11 +28,11 @@ quorum_ear_place(
 	if (n == e->at)
 		return;
 	quorum_ear_drop(e);
-	e->ear.session = session_another(n->session);
+	e->ear.session = session_another(n->client.session);
 	if (e->ear.session == NULL)
 		return;
 	e->at = n;
-	e->ear.requests = n->session;
+	e->ear.requests = n->client.session;
 	key_ear_track(&e->ear, deadline);
 }
 
@@ -44,8 +44,7 @@ quorum_ear_borrows(struct quorum_ear *e, const struct quorum_node *n)
 }
 
 void
-quorum_ear_hear(struct quorum_ear *e, struct lock *lock,
-    const struct key_patience *patience)
+quorum_ear_hear(struct quorum_ear *e, struct key_wait *wait)
 {
 	bool before = e->ear.state == EAR_TRACKED;
 
@@ -53,17 +52,17 @@ quorum_ear_hear(struct quorum_ear *e, struct lock *lock,
 		return;
 	session_check(e->ear.requests);
 	if (key_ear_heard(&e->ear) == RESULT_GRANTED)
-		key_ask_soon(lock, patience);
+		key_wait_notified(wait);
 	/* It is told of what is read from now on. */
 	else if (e->ear.state == EAR_TRACKED && !before)
-		lock->ask_again = 0;
+		wait->ask_again = 0;
 }
 
 bool
 quorum_ear_is_of_use(const struct quorum_ear *e)
 {
 	return e->at != NULL && e->ear.state != EAR_CLOSED &&
-	       e->at->asked == NULL;
+	       !e->at->client.busy;
 }
 
 int
@@ -74,10 +73,10 @@ quorum_ear_watch(const struct quorum_ear *e, bool idle, struct pollfd *fds,
 	if (e->at == NULL || (!idle && e->ear.state != EAR_TRACKING))
 		return 0;
 	*wake_at = deadline_min(*wake_at, key_ear_watch(&e->ear, &fds[0]));
-	if (!idle || e->ear.state != EAR_TRACKED || e->at->asked != NULL)
+	if (!idle || e->ear.state != EAR_TRACKED || e->at->client.busy)
 		return 1;
 	/* When the connection ends that reads the key, so does the tracking. */
-	*wake_at =
-	    deadline_min(*wake_at, session_watch(e->at->session, &fds[1]));
+	*wake_at = deadline_min(*wake_at,
+	    session_watch(e->at->client.session, &fds[1]));
 	return 2;
 }

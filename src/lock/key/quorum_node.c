@@ -1,275 +1,261 @@
 /* SPDX-License-Identifier: MIT */
 #include <poll.h>
-#include <stdio.h>
 #include <string.h>
 
-#include "base/deadline.h"
-#include "base/status.h"
 #include "base/text.h"
 #include "lock/key/quorum.h"
 #include "redis/url.h"
 
+/* How long a release waits for the reply to a node's previous request. */
+#define RELEASE_GRACE (5 * DEADLINE_MS)
+
 int
-quorum_open(struct quorum_nodes *nodes, const struct session_settings *settings)
+quorum_open(struct quorum *q, const struct session_settings *settings)
 {
 	const struct url *url = settings->url;
 
-	for (; url != NULL && nodes->count < LIMIT_SERVERS; url = url->next) {
-		struct quorum_node *n = &nodes->all[nodes->count];
+	for (; url != NULL && q->count < LIMIT_SERVERS; url = url->next) {
 		struct session_settings own = *settings;
+		struct session *session;
 
-		own.url = n->url = url;
+		own.url = url;
 		if (url->has_password)
 			own.password = url->password;
-		n->session = session_new(&own);
-		if (n->session == NULL)
+		session = session_new(&own);
+		if (session == NULL)
 			return -1;
-		nodes->count++;
+		key_client_init(&q->all[q->count++].client, &redis_py_kind,
+		    session, url, 0);
 	}
+	q->majority = q->count / 2 + 1;
 	return 0;
 }
 
 void
-quorum_close(struct quorum_nodes *nodes)
+quorum_close(struct quorum *q)
 {
-	for (int i = 0; i < nodes->count; i++) {
-		session_free(nodes->all[i].session);
-		reply_free(nodes->all[i].reply);
-	}
-	nodes->count = 0;
+	while (q->count > 0)
+		session_free(q->all[--q->count].client.session);
 }
 
 /* ------------------------------------------------------------------ */
-/* Votes. */
+/* The fan-out */
 
-static enum quorum_vote
-fail(struct quorum_node *n, int status, const char *what)
+void
+quorum_fail(struct quorum_node *n, enum result result)
 {
-	failure_set(&n->why, status, "'%s' %s", n->url->endpoint, what);
-	n->lasting = status != STATUS_UNAVAILABLE;
-	return QUORUM_FAILED;
+	n->vote = QUORUM_FAILED;
+	n->permanent = result == RESULT_REFUSED || result == RESULT_FAILED;
 }
 
-static enum quorum_vote
+static void
 give_up(struct quorum_node *n)
 {
 	failure_set(&n->why, STATUS_UNAVAILABLE, "no reply from '%s'",
-	    n->url->endpoint);
-	n->lasting = false;
-	return QUORUM_FAILED;
+	    n->client.url->endpoint);
+	quorum_fail(n, RESULT_TIMEOUT);
 }
 
 void
-quorum_ask(struct quorum_node *n, enum session_kind kind,
-    const struct script *script, const char *const words[QUORUM_WORDS],
-    int64_t deadline, bool aside)
+quorum_broadcast(struct quorum *q, const struct key_request *request)
 {
-	const struct session_request q = { .kind = kind, .script = script,
-		.nkeys = 1, .argc = QUORUM_WORDS, .argv = n->words,
-		.deadline = deadline };
-
-	if (words[1] != n->token)
-		snprintf(n->token, sizeof(n->token), "%s", words[1]);
-	memmove(n->words, words, sizeof(n->words));
-	n->words[1] = n->token;
-	n->asked = script;
-	n->aside = aside;
-	n->ours |= script == &script_key_acquire;
-	n->late = kind == SESSION_GOODBYE;
-	if (!aside)
-		n->vote = n->late ? give_up(n) : QUORUM_SILENT;
-	session_begin(n->session, &q);
+	q->request = *request;
+	q->sent = deadline_now();
+	q->patience = request->deadline;
+	for (struct quorum_node *n = q->all; n < q->all + q->count; n++) {
+		n->due = true;
+		n->votes = false;
+		n->vote = QUORUM_SILENT;
+		n->reply.verdict = KEY_NO_REPLY;
+	}
 }
 
-static enum quorum_vote
-understand(struct quorum_node *n, const struct reply *reply)
+void
+quorum_send(struct quorum_node *n, const struct key_request *request)
 {
-	static const struct {
-		const char *word;
-		enum quorum_vote vote;
-	} words[] = { { "ok", QUORUM_YES }, { "busy", QUORUM_OTHER },
-		{ "lost", QUORUM_OTHER }, { "gone", QUORUM_GONE } };
-	const char *word = reply_word(reply);
-	char what[128];
-
-	if (n->asked == &script_key_inspect && strcmp(word, "ok") == 0)
-		return reply_field(reply, "token.1", NULL) != NULL
-			   ? QUORUM_OTHER : QUORUM_GONE;
-	for (size_t i = 0; i < sizeof(words) / sizeof(*words); i++)
-		if (strcmp(word, words[i].word) == 0)
-			return words[i].vote;
-	if (strcmp(word, "wrongtype") != 0)
-		return fail(n, STATUS_UNAVAILABLE, "sent an invalid reply");
-	snprintf(what, sizeof(what), "has a %s there, not such a lock (choose "
-	    "another name)", reply_field(reply, "type", NULL));
-	return fail(n, STATUS_CONFIG, what);
+	n->due = n->votes = false;
+	key_client_begin(&n->client, request);
 }
 
-/* Whether our key may be there now, of which the reply says VOTE. */
-static bool
-may_be_ours(const struct quorum_node *n, enum quorum_vote vote)
-{
-	if (vote == QUORUM_OTHER || vote == QUORUM_GONE)
-		return false;
-	if (n->asked == &script_key_release)
-		return n->ours && vote == QUORUM_FAILED;
-	return n->ours || vote == QUORUM_YES;
-}
-
-/* The request has ended with R. */
 static void
-end(struct quorum_node *n, enum result r, struct reply *reply)
+count_vote(struct quorum_node *n)
 {
-	const struct script *asked = n->asked;
-	bool executed = r != RESULT_OK && reply != NULL;
-	struct failure why = n->why;
-	enum quorum_vote vote = QUORUM_FAILED;
+	static const enum quorum_vote votes[] = {
+		[KEY_DONE] = QUORUM_YES,
+		[KEY_TAKEN] = QUORUM_OTHER,
+		[KEY_FREE] = QUORUM_GONE,
+		[KEY_NO_EXPIRY] = QUORUM_YES,
+		[KEY_WRONG_TYPE] = QUORUM_FAILED,
+	};
 
-	if (r == RESULT_OK && reply != NULL)
-		vote = understand(n, reply);
-	else if (r != RESULT_OK)
-		n->lasting = r == RESULT_REFUSED || r == RESULT_FAILED;
-	n->ours = may_be_ours(n, vote);
-	n->cut = r == RESULT_BROKEN;
-	n->asked = NULL;
-	if (n->aside || n->late) {
-		n->why = why;
-		reply_free(reply);
-	} else {
-		reply_free(n->reply);
-		n->reply = reply;
-		n->vote = vote;
-	}
-	/* AUTH failed, yet the default user may do it, and has: take it back. */
-	if (executed && asked == &script_key_acquire)
-		quorum_ask(n, SESSION_UNDO, &script_key_release, n->words,
-		    deadline_now() + 1000 * DEADLINE_MS, true);
+	n->vote = votes[n->reply.verdict];
+	if (n->reply.verdict != KEY_WRONG_TYPE)
+		return;
+	failure_set(&n->why, STATUS_CONFIG,
+	    "'%s' has a %.40s there, not such a lock (choose another name)",
+	    n->client.url->endpoint, n->reply.value);
+	quorum_fail(n, RESULT_FAILED);
 }
 
-bool
-quorum_hear(struct quorum_node *n)
+/* Go on with the request under way.  Returns whether there is none. */
+static bool
+receive(struct quorum_node *n)
 {
-	struct reply *reply;
-	enum result r;
+	struct key_reply ignored;
+	enum result result;
 
-	while (n->asked != NULL) {
-		r = session_step(n->session, &reply, n->aside ? NULL : &n->why);
-		if (r == RESULT_PENDING)
-			return false;
-		end(n, r, reply);
-	}
+	if (!n->client.busy)
+		return true;
+	result = key_client_step(&n->client, n->votes ? &n->reply : &ignored,
+	    n->votes ? &n->why : NULL);
+	if (result == RESULT_PENDING)
+		return false;
+	n->cut = result == RESULT_BROKEN;
+	if (n->votes && result == RESULT_OK)
+		count_vote(n);
+	else if (n->votes)
+		quorum_fail(n, result);
 	return true;
 }
 
+/* When a due request is sent though the previous one has had no reply. */
+static int64_t
+overtake_at(const struct quorum *q, const struct quorum_node *n)
+{
+	return n->due && q->request.operation == KEY_RELEASE
+		   ? q->sent + RELEASE_GRACE
+		   : DEADLINE_NEVER;
+}
+
+bool
+quorum_advance(struct quorum *q, struct quorum_node *n)
+{
+	struct key_request request = q->request;
+	bool idle = receive(n);
+
+	if (!n->due || (!idle && deadline_now() < overtake_at(q, n)))
+		return idle;
+	/* What a stalled server still executes is undone by what follows it. */
+	if (!idle) {
+		request.kind = SESSION_GOODBYE;
+		give_up(n);
+	}
+	quorum_send(n, &request);
+	n->votes = idle;
+	return receive(n);
+}
+
+bool
+quorum_must_wait(struct quorum *q, int64_t grace)
+{
+	int silent = quorum_count(q, QUORUM_SILENT);
+	int failed = quorum_count(q, QUORUM_FAILED);
+	int64_t now = deadline_now();
+
+	/* A server that refuses at once is no measure for the others. */
+	if (q->patience == q->request.deadline &&
+	    (q->count - silent - failed >= q->majority ||
+		quorum_blocks(q, failed)))
+		q->patience = deadline_min(
+		    q->patience, now + 2 * (now - q->sent) + grace);
+	return silent > 0 && now < q->patience;
+}
+
 int
-quorum_watch(
-    const struct quorum_nodes *nodes, struct pollfd *fds, int64_t *wake_at)
+quorum_watch(const struct quorum *q, struct pollfd *fds, int64_t *wake_at)
 {
 	int count = 0;
 
-	for (int i = 0; i < nodes->count; i++)
-		if (nodes->all[i].asked != NULL)
-			*wake_at = deadline_min(*wake_at, session_watch(
-			    nodes->all[i].session, &fds[count++]));
+	for (const struct quorum_node *n = q->all; n < q->all + q->count; n++) {
+		*wake_at = deadline_min(*wake_at, overtake_at(q, n));
+		if (n->client.busy)
+			*wake_at = deadline_min(*wake_at,
+			    session_watch(n->client.session, &fds[count++]));
+	}
 	return count;
 }
 
 /* ------------------------------------------------------------------ */
-/* Counting. */
+/* Counting */
 
 int
-quorum_most(const struct quorum_nodes *nodes)
-{
-	return nodes->count / 2 + 1;
-}
-
-int
-quorum_count(const struct quorum_nodes *nodes, enum quorum_vote vote)
+quorum_count(const struct quorum *q, enum quorum_vote vote)
 {
 	int count = 0;
 
-	for (int i = 0; i < nodes->count; i++)
-		count += nodes->all[i].vote == vote;
+	for (int i = 0; i < q->count; i++)
+		count += q->all[i].vote == vote;
 	return count;
 }
 
 bool
-quorum_is_busy(const struct quorum_nodes *nodes)
+quorum_blocks(const struct quorum *q, int count)
 {
-	bool busy = false;
-
-	for (int i = 0; i < nodes->count; i++)
-		busy |= nodes->all[i].asked != NULL && !nodes->all[i].late;
-	return busy;
+	return count > q->count - q->majority;
 }
 
-const char *
-quorum_holder(const struct quorum_node *n)
+bool
+quorum_is_down(const struct quorum *q)
 {
-	const char *token = reply_field(n->reply, "token", NULL);
-
-	if (token == NULL)
-		token = reply_field(n->reply, "token.1", NULL);
-	return token != NULL ? token : "";
+	return quorum_blocks(
+	    q, quorum_count(q, QUORUM_FAILED) + quorum_count(q, QUORUM_SILENT));
 }
 
 bool
 quorum_agree(const struct quorum_node *a, const struct quorum_node *b)
 {
 	return a->vote == QUORUM_OTHER && b->vote == QUORUM_OTHER &&
-	       strcmp(quorum_holder(a), quorum_holder(b)) == 0;
+	       a->reply.len == b->reply.len &&
+	       memcmp(a->reply.value, b->reply.value, a->reply.len) == 0;
 }
 
 const struct quorum_node *
-quorum_rival(const struct quorum_nodes *nodes, int *count)
+quorum_rival(const struct quorum *q, int *votes)
 {
 	const struct quorum_node *rival = NULL;
 
-	*count = 0;
-	for (int i = 0; i < nodes->count; i++) {
+	*votes = 0;
+	for (int i = 0; i < q->count; i++) {
 		int same = 0;
 
-		for (int j = 0; j < nodes->count; j++)
-			same += quorum_agree(&nodes->all[i], &nodes->all[j]);
-		if (same > *count) {
-			*count = same;
-			rival = &nodes->all[i];
+		for (int j = 0; j < q->count; j++)
+			same += quorum_agree(&q->all[i], &q->all[j]);
+		if (same > *votes) {
+			*votes = same;
+			rival = &q->all[i];
 		}
 	}
 	return rival;
 }
 
 enum result
-quorum_complain(struct quorum_nodes *nodes, struct failure *f)
+quorum_complain(struct quorum *q, struct failure *f)
 {
 	struct text all = { 0 };
-	int failed = 0, lasting = 0, status = STATUS_UNAVAILABLE;
-	int gone = quorum_count(nodes, QUORUM_GONE);
+	int failed = 0, permanent = 0, status = STATUS_UNAVAILABLE;
+	int gone = quorum_count(q, QUORUM_GONE);
 	bool refuse;
 
-	for (int i = 0; i < nodes->count; i++) {
-		struct quorum_node *n = &nodes->all[i];
-
+	for (struct quorum_node *n = q->all; n < q->all + q->count; n++) {
 		if (n->vote == QUORUM_SILENT)
-			n->vote = give_up(n);
-		lasting += n->vote == QUORUM_FAILED && n->lasting;
+			give_up(n);
+		permanent += n->vote == QUORUM_FAILED && n->permanent;
 	}
-	refuse = lasting > nodes->count - quorum_most(nodes);
-	for (int i = 0; i < nodes->count; i++) {
-		const struct quorum_node *n = &nodes->all[i];
-
-		if (n->vote != QUORUM_FAILED || (refuse && !n->lasting))
+	refuse = quorum_blocks(q, permanent);
+	for (struct quorum_node *n = q->all; n < q->all + q->count; n++) {
+		if (n->vote != QUORUM_FAILED || (refuse && !n->permanent))
 			continue;
-		text_format(&all, "%s%s", failed++ > 0 ? "; " : "", n->why.text);
+		text_format(
+		    &all, "%s%s", failed++ > 0 ? "; " : "", n->why.text);
 		if (refuse)
 			status = n->why.status;
 	}
-	if (gone > 0)
+	if (gone > 0 && q->request.operation != KEY_INSPECT)
 		text_format(&all, "; %d forgot the lock", gone);
-	failure_set(f, status, "%d of %d servers %s: %s", failed, nodes->count,
+	failure_set(f, status, "%d of %d servers %s: %s", failed, q->count,
 	    refuse	  ? "refuse"
-		: failed == 1 ? "does not answer"
-			      : "do not answer",
+	    : failed == 1 ? "does not answer"
+			  : "do not answer",
 	    text_string(&all));
 	text_free(&all);
 	return refuse ? RESULT_FAILED : RESULT_RETRY;

@@ -6,13 +6,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lock/key/key.h"
-#include "lock/snapshot.h"
+#include "lock/key/key_lock.h"
 
 #define TOKEN "_LOCK:"
 
 static bool
-is_lock(const char *name, const struct snapshot_text *token)
+is_token(const char *name, const struct snapshot_text *token)
 {
 	char start[TOKEN_ROOM];
 	int len = snprintf(start, sizeof(start), TOKEN "%s:", name);
@@ -32,7 +31,8 @@ warning(const char *name)
 
 static const struct key_kind kind = { .key = "",
 	.token = TOKEN,
-	.is_lock = is_lock,
+	.is_token = is_token,
+	.always_expires = true,
 	.poll_ms = 250,
 	.warning = warning };
 

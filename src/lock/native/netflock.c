@@ -76,18 +76,23 @@ netflock_start(struct lock *lock)
 {
 	struct netflock *n = (struct netflock *)lock;
 
-	n->confirmed = n->unanswered = lock->listens = false;
+	n->confirmed = n->unanswered = n->subscribed = false;
 	session_close(n->messages);	/* its channel has the id's name */
 	if (lock->want.token == NULL)
 		snprintf(n->id, sizeof(n->id), "%.*s", TOKEN_SIZE - 1,
 		    lock->token);
 	else if (token_random(n->id) == -1)
 		return -1;
-	lock->mark = n->id;
 	snprintf(n->channel, sizeof(n->channel), "%s:%s", n->keys[0], n->id);
 	record_tail(&n->tail, lock, n->id, n->keys, n->key_count);
 	errno = ENOMEM;
 	return n->tail.failed ? -1 : 0;
+}
+
+static const char *
+netflock_mark(const struct lock *lock)
+{
+	return ((const struct netflock *)lock)->id;
 }
 
 static void
@@ -97,7 +102,7 @@ netflock_abandon(struct lock *lock)
 
 	session_close(n->requests);
 	session_close(n->messages);
-	lock->connected = lock->listens = false;
+	n->connected = n->subscribed = false;
 }
 
 /* ------------------------------------------------------------------ */
@@ -128,25 +133,24 @@ message_tells(const char *text, const char *word)
 
 /* To who waits: GRANTED, or WAITING. */
 static enum result
-hear_waiting(struct netflock *n, const char *text)
+hear_waiting(struct netflock *n, const char *text, struct lock_outcome *out)
 {
-	struct lock *lock = &n->lock;
 	int64_t number;
 
 	if (message_is(text, "granted", &number)) {
-		lock->fence = number;
+		n->lock.fence = number;
 		return RESULT_GRANTED;
 	}
 	if (message_is(text, "head", &number)) {
 		number = deadline_min(number, NETFLOCK_ASK_AGAIN_MS);
-		if (lock->holder.ahead > 0)
+		if (!n->first)
 			number = deadline_min(number, ASK_WHO_MS);
-		lock->holder.ahead = 0;
-		lock->ask_again = deadline_min(n->ask_latest,
+		n->first = out->first_in_queue = true;
+		n->ask_again = deadline_min(n->ask_latest,
 		    deadline_now() + (number + 1) * DEADLINE_MS);
 	} else if (message_tells(text, "free")) {
 		/* The server may have lost the queue. */
-		lock->ask_again = deadline_min(lock->ask_again,
+		n->ask_again = deadline_min(n->ask_again,
 		    deadline_now() + n->position * ASK_APART);
 	}
 	return RESULT_WAITING;
@@ -154,8 +158,9 @@ hear_waiting(struct netflock *n, const char *text)
 
 /* To who holds it: LOST, or OK. */
 static enum result
-hear_holding(struct netflock *n, const char *text, struct failure *f)
+hear_holding(struct netflock *n, const char *text, struct lock_outcome *out)
 {
+	struct failure *f = &out->failure;
 	const char *by = message_tells(text, "revoked");
 	char who[MESSAGE_SIZE];
 
@@ -164,14 +169,14 @@ hear_holding(struct netflock *n, const char *text, struct failure *f)
 		failure_set(f, STATUS_LOST, "it was reset%s",
 		    record_reset_by(who, sizeof(who),
 			(struct snapshot_text){ by, strlen(by) }));
-		n->lock.reset = true;
+		out->loss = LOCK_LOSS_RESET;
 	} else if (message_tells(text, "displaced")) {
 		failure_set(f, STATUS_LOST, "the server lost it, and whoever "
 		    "got it since has it back");
 	} else if (n->lock.want.handback &&
 	    message_tells(text, "released")) {
 		failure_set(f, STATUS_LOST, "it was given back");
-		n->lock.returned = true;
+		out->loss = LOCK_LOSS_RELEASED;
 	} else {
 		return RESULT_OK;
 	}
@@ -182,14 +187,14 @@ hear_holding(struct netflock *n, const char *text, struct failure *f)
 static bool
 is_broken(struct netflock *n)
 {
-	return (n->lock.connected && !session_check(n->requests)) ||
-	    (n->lock.listens && !session_is_open(n->messages));
+	return (n->connected && !session_check(n->requests)) ||
+	    (n->subscribed && !session_is_open(n->messages));
 }
 
 /* The messages of one operation, and what they amount to. */
 struct inbox {
 	struct netflock *n;
-	struct failure *f;
+	struct lock_outcome *out;
 	enum result result;
 };
 
@@ -198,26 +203,27 @@ handle_message(void *arg, const char *text)
 {
 	struct inbox *in = arg;
 
-	if (in->n->operation != LOCK_HEAR)
-		in->result = hear_holding(in->n, text, in->f);
-	else if (hear_waiting(in->n, text) == RESULT_GRANTED)
+	if (in->n->call.operation != LOCK_HEAR)
+		in->result = hear_holding(in->n, text, in->out);
+	else if (hear_waiting(in->n, text, in->out) == RESULT_GRANTED)
 		in->result = RESULT_GRANTED;
 	return in->result != RESULT_LOST;
 }
 
 /* Take what has come. */
 static enum result
-hear(struct netflock *n, struct failure *f)
+hear(struct netflock *n, struct lock_outcome *out)
 {
-	struct inbox in = { n, f,
-		n->operation == LOCK_HEAR ? RESULT_WAITING : RESULT_OK };
+	struct inbox in = { n, out,
+		n->call.operation == LOCK_HEAR ? RESULT_WAITING : RESULT_OK };
 	bool closed = !n->deaf &&
 	    subscription_receive(n->messages, handle_message, &in) == -1;
 
 	if (in.result == RESULT_GRANTED || in.result == RESULT_LOST ||
 	    (!closed && !is_broken(n)))
 		return in.result;
-	failure_set(f, STATUS_UNAVAILABLE, "the server closed the connection");
+	failure_set(&out->failure, STATUS_UNAVAILABLE,
+	    "the server closed the connection");
 	return RESULT_BROKEN;
 }
 
@@ -231,7 +237,7 @@ begin_request(struct netflock *n, enum session_kind kind,
 	struct session_request q = { .kind = kind, .script = script,
 		.nkeys = n->key_count, .argc = n->words.count,
 		.argv = n->words.at, .lens = n->words.lens,
-		.deadline = n->deadline,
+		.deadline = n->call.deadline,
 		.lasting = n->original != &script_release };
 
 	n->script = script;
@@ -287,12 +293,12 @@ begin_leaving(struct netflock *n)
 static void
 part(struct netflock *n)
 {
-	int64_t deadline = n->deadline;
+	int64_t deadline = n->call.deadline;
 
 	n->stage = NETFLOCK_PARTING;
-	n->deadline = deadline_min(deadline, deadline_now() + PARTING_TIME);
+	n->call.deadline = deadline_min(deadline, deadline_now() + PARTING_TIME);
 	leave(n, SESSION_GOODBYE);
-	n->deadline = deadline;
+	n->call.deadline = deadline;
 }
 
 /*
@@ -306,7 +312,7 @@ subscribe(struct netflock *n)
 	memcpy(n->words.at + 1, n->keys, n->key_count * sizeof(*n->keys));
 	n->stage = NETFLOCK_SUBSCRIBING;
 	subscription_begin(n->messages, n->words.at, 1 + n->key_count,
-	    n->deadline);
+	    n->call.deadline);
 }
 
 /* To be heard of the lock one must listen before asking for a place. */
@@ -315,21 +321,19 @@ begin_asking(struct netflock *n)
 {
 	/* If that has ended, so has the subscription (where.h). */
 	session_check(n->requests);
-	if (n->operation == LOCK_TRY || session_is_open(n->messages))
+	if (n->call.operation == LOCK_TRY || session_is_open(n->messages))
 		ask(n);
 	else
 		subscribe(n);
 }
 
 static void
-netflock_begin(struct lock *lock, enum lock_operation operation,
-    int64_t deadline)
+netflock_begin(struct lock *lock, const struct lock_call *call)
 {
 	struct netflock *n = (struct netflock *)lock;
 
-	n->operation = operation;
-	n->deadline = deadline;
-	switch (operation) {
+	n->call = *call;
+	switch (call->operation) {
 	case LOCK_LEAVE:
 		begin_leaving(n);
 		break;
@@ -342,7 +346,7 @@ netflock_begin(struct lock *lock, enum lock_operation operation,
 		break;
 	case LOCK_LISTEN:
 		n->stage = NETFLOCK_IDLE;
-		if (!lock->listens)
+		if (!n->subscribed)
 			subscribe(n);
 		break;
 	case LOCK_HEAR:
@@ -360,8 +364,6 @@ netflock_begin(struct lock *lock, enum lock_operation operation,
 static enum result
 explain_slots(const struct netflock *n, enum result result, struct failure *f)
 {
-	if (f == NULL)
-		return result;
 	if (strstr(f->text, "CROSSSLOT") != NULL) {
 		failure_set(f, STATUS_CONFIG,
 		    "%s (on a cluster the names of --with must begin with a "
@@ -389,7 +391,7 @@ static enum result
 fail(struct netflock *n, enum result result, bool ran, struct failure *f)
 {
 	result = explain_slots(n, result, f);
-	if (!ran || n->confirmed || n->operation == LOCK_LEAVE)
+	if (!ran || n->confirmed || n->call.operation == LOCK_LEAVE)
 		return result;
 	n->stage = NETFLOCK_UNDOING;
 	n->result = result;
@@ -414,10 +416,10 @@ prepare(struct netflock *n, struct failure *f)
 	if (n->stage == NETFLOCK_SUBSCRIBING) {
 		result = subscription_step(n->messages, f);
 		/* rules.md: a full server; from Redis 8.6 on it refuses this. */
-		n->deaf = result == RESULT_RETRY && n->operation == LOCK_QUEUE;
+		n->deaf = result == RESULT_RETRY && n->call.operation == LOCK_QUEUE;
 		if (result != RESULT_OK && !n->deaf)
 			return result;
-		if (n->operation == LOCK_LISTEN)
+		if (n->call.operation == LOCK_LISTEN)
 			n->stage = NETFLOCK_IDLE;
 		else
 			ask(n);
@@ -429,7 +431,7 @@ prepare(struct netflock *n, struct failure *f)
 static enum result
 again(struct netflock *n, enum result result)
 {
-	if (result == RESULT_PENDING && n->operation == LOCK_TRY)
+	if (result == RESULT_PENDING && n->call.operation == LOCK_TRY)
 		ask(n);
 	else if (result == RESULT_PENDING)
 		leave(n, SESSION_CALL);
@@ -437,15 +439,16 @@ again(struct netflock *n, enum result result)
 }
 
 static enum result
-advance(struct netflock *n, struct failure *f)
+advance(struct netflock *n, struct lock_outcome *out)
 {
+	struct failure *f = &out->failure;
 	struct reply *reply = NULL;
 	enum result result = prepare(n, f);
 
 	if (result != RESULT_OK)
 		return result;
 	if (n->stage == NETFLOCK_IDLE)
-		return hear(n, f);
+		return hear(n, out);
 	if (n->stage == NETFLOCK_UNDOING)
 		f = NULL;	/* it is set already */
 	result = session_step(n->requests, &reply, f);
@@ -456,7 +459,7 @@ advance(struct netflock *n, struct failure *f)
 	else if (result == RESULT_OK && migrate_redirects(n->script, reply))
 		result = redirect(n);
 	else if (result == RESULT_OK && reply != NULL)
-		result = again(n, netflock_answer(n, reply, f));
+		result = again(n, netflock_answer(n, reply, out));
 	else if (result != RESULT_OK)
 		result = fail(n, result, reply != NULL, f);
 	reply_free(reply);
@@ -474,26 +477,24 @@ note_silence(struct netflock *n, enum result result)
 }
 
 static enum result
-netflock_step(struct lock *lock, struct failure *f)
+netflock_step(struct lock *lock, struct lock_outcome *out)
 {
 	struct netflock *n = (struct netflock *)lock;
-	enum result result = advance(n, f);
+	enum result result = advance(n, out);
 
 	if (result == RESULT_PENDING)
 		return result;
 	note_silence(n, result);
 	n->stage = NETFLOCK_IDLE;
-	lock->connected = session_is_open(n->requests);
-	lock->listens = session_is_open(n->messages);
-	if (!lock->listens)
+	out->connected = n->connected = session_is_open(n->requests);
+	out->subscribed = n->subscribed = session_is_open(n->messages);
+	if (!n->subscribed)
 		session_close(n->messages);	/* where nobody tells us more */
-	lock->reached = session_answered(n->requests);
-	if (n->operation == LOCK_RELEASE &&
-	    lock_result(result, f) == RESULT_RETRY)
-		lock->maybe_released = true;
+	out->reached = session_answered(n->requests);
 	/* It had to connect anew: listen there, and ask again. */
-	if (result == RESULT_WAITING && !lock->listens && !n->deaf)
-		lock->ask_again = deadline_now();
+	if (result == RESULT_WAITING && !n->subscribed && !n->deaf)
+		n->ask_again = deadline_now();
+	out->ask_again = n->ask_again;
 	n->deaf = n->deaf && result == RESULT_WAITING;
 	return result;
 }
@@ -523,6 +524,7 @@ const struct lock_backend lock_netflock = {
 	.open = netflock_open,
 	.close = netflock_close,
 	.start = netflock_start,
+	.mark = netflock_mark,
 	.begin = netflock_begin,
 	.step = netflock_step,
 	.watch = netflock_watch,

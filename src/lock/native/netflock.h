@@ -59,16 +59,18 @@ struct netflock {
 	int64_t wanted;	      /* the instant since which it is */
 	int64_t order;	      /* our place in the queue; 0: none yet */
 	int64_t position;     /* the first one is 1 */
+	int64_t ask_again;    /* instant of the next request */
 	int64_t ask_latest;   /* no message may put the next request off longer */
 	bool confirmed;	      /* it was ours once, for certain */
 	bool unanswered;      /* a request got no reply in time: it may be done
 				 yet, and its connection is there still ... */
 	bool cut_off;	      /* ... or that was broken meanwhile */
 	bool deaf;	      /* who waits may ask, but not listen */
+	bool first;	      /* in the queue, as far as we know */
 	struct session *requests, *messages;
+	bool connected, subscribed; /* they were, after the last operation */
 	/* The operation under way: */
-	enum lock_operation operation;
-	int64_t deadline;
+	struct lock_call call;
 	int64_t sent;	      /* before its first byte */
 	enum { NETFLOCK_IDLE, NETFLOCK_PARTING, NETFLOCK_SUBSCRIBING,
 		NETFLOCK_ASKING, NETFLOCK_UNDOING } stage;
@@ -85,11 +87,11 @@ bool netflock_confirms(const struct netflock *n);
 void netflock_ask_to_leave(struct netflock *n);
 
 /*
- * What REPLY says about the operation; sets F unless it is as was asked for.
+ * What REPLY says about the operation; fills OUT.
  * PENDING: there is more to do, ask the same again.
  */
 enum result netflock_answer(struct netflock *n, const struct reply *reply,
-    struct failure *f);
+    struct lock_outcome *out);
 /* REPLY is that a key is no lock of ours: sets F, returns RESULT_FAILED. */
 enum result netflock_foreign(const struct reply *reply, struct failure *f);
 

@@ -79,22 +79,6 @@ ask(struct operator *a, const struct script *script, const char *name,
 	return result;
 }
 
-static void
-keep_token(struct snapshot *in, const char *token)
-{
-	size_t count = 0;
-
-	for (size_t i = 0; i < in->holder_count && token != NULL; i++) {
-		const struct snapshot_holder *h = &in->holders[i];
-
-		if (h->token.len == strlen(token) &&
-		    memcmp(h->token.data, token, h->token.len) == 0)
-			in->holders[count++] = *h;
-	}
-	if (token != NULL)
-		in->holder_total = (int64_t)(in->holder_count = count);
-}
-
 static enum result
 inspect(struct operator *a, const char *name, int waiters, struct snapshot *in,
     struct failure *f)
@@ -112,7 +96,9 @@ inspect(struct operator *a, const char *name, int waiters, struct snapshot *in,
 		return result;
 	if (netflock_snapshot(in, name, r) == -1)
 		return walk_unexpected("inspect", f);
-	keep_token(in, a->token);
+	/* The reply has all holders with this token. */
+	if (a->token != NULL)
+		in->holder_total = (int64_t)in->holder_count;
 	return RESULT_OK;
 }
 
@@ -172,7 +158,7 @@ reset(struct operator *a, struct operator_removal *removal, struct failure *f)
 
 /* All keys of the request that H made, and its tail for another ttl. */
 static enum result
-renew(struct operator *a, const struct snapshot_holder *h, const char *key,
+renew(struct operator *a, const struct record *h, const char *key,
     struct operator_extension *e, struct failure *f)
 {
 	struct netflock_words w = { .count = 0 };
@@ -191,7 +177,7 @@ renew(struct operator *a, const struct snapshot_holder *h, const char *key,
 	if (w.count == 0)
 		netflock_add_word(&w, key, strlen(key));
 	q.nkeys = w.count;
-	record_tail_for(&tail, h->tail, e->ttl_ms);
+	record_tail_for(&tail, h->tail, e->lease_ms);
 	snprintf(fence, sizeof(fence), "%" PRId64, e->fence);
 	netflock_add_word(&w, text_string(&tail), tail.len);
 	netflock_add_word(&w, fence, strlen(fence));
@@ -211,20 +197,19 @@ static enum result
 extend(struct operator *a, struct operator_extension *e, struct failure *f)
 {
 	char key[KEY_SIZE];
-	struct snapshot in;
-	enum result result = inspect(a, e->name, 0, &in, f);
+	const char *const arguments[] = { "0", "0", e->id };
+	struct record holder;
+	struct reply *r;
+	enum result result =
+	    ask(a, &script_inspect, e->name, arguments, 3, &r, f);
 
 	if (result != RESULT_OK)
 		return result;
 	e->ours = false;
 	make_key(key, a, e->name);
-	for (size_t i = 0; i < in.holder_count; i++) {
-		const struct snapshot_holder *h = &in.holders[i];
-
-		if (h->fence == e->fence && h->state == SNAPSHOT_HELD)
-			result = renew(a, h, key, e, f);
-	}
-	snapshot_free(&in);
+	if (netflock_snapshot_find(&holder, r, e->fence))
+		result = renew(a, &holder, key, e, f);
+	reply_free(r);
 	return result;
 }
 

@@ -54,11 +54,12 @@ name_of(const struct lock_request *want, int64_t place)
 
 /* "'b': " in front of what is said about another name than the first. */
 static const char *
-about(char *dst, size_t size, const struct lock *lock, const char *verb)
+about(char *dst, size_t size, const struct lock *lock, const char *name,
+    const char *verb)
 {
 	dst[0] = '\0';
-	if (lock->holder.name != lock->want.name)
-		snprintf(dst, size, "'%.200s'%s ", lock->holder.name, verb);
+	if (name != lock->want.name)
+		snprintf(dst, size, "'%.200s'%s ", name, verb);
 	return dst;
 }
 
@@ -72,20 +73,15 @@ take_owner(struct owner *o, const struct snapshot_owner *from)
 	copy(o->reason, sizeof(o->reason), from->reason);
 }
 
-/* Who has the name I, as TEXT says; nobody if that is no record. */
+/* Who has NAME, as TEXT says; nobody if that is no record. */
 static void
-take_holder(struct lock *lock, int64_t i, struct snapshot_text text,
-    int64_t now_ms)
+take_holder(struct lock_holder *holder, const char *name,
+    struct snapshot_text text, int64_t now_ms)
 {
-	struct lock_holder *holder = &lock->holder;
 	struct record r;
 
-	holder->name = name_of(&lock->want, i);
-	holder->learned = deadline_now();
-	holder->token[0] = '\0';
-	holder->state = SNAPSHOT_FREE;
-	holder->since_ms = 0;
-	holder->ends_ms = -1;
+	*holder = (struct lock_holder){ .name = name, .learned = deadline_now(),
+		.state = SNAPSHOT_FREE, .ends_ms = -1 };
 	holder->known = record_parse(&r, text) && r.state != 'b';
 	if (text.len > 0 && r.state == 'b') {
 		holder->state = SNAPSHOT_FORGOTTEN;
@@ -103,14 +99,14 @@ take_holder(struct lock *lock, int64_t i, struct snapshot_text text,
 }
 
 static enum result
-nested(struct lock *lock, struct failure *f)
+nested(const struct lock *lock, struct lock_outcome *out)
 {
 	char holder[256], name[256];
 
-	owner_format(holder, sizeof(holder), &lock->holder.owner);
-	failure_set(f, STATUS_USAGE,
+	owner_format(holder, sizeof(holder), &out->holder.owner);
+	failure_set(&out->failure, STATUS_USAGE,
 	    "%sheld by %s, which runs this command: it would wait for itself",
-	    about(name, sizeof(name), lock, " is"), holder);
+	    about(name, sizeof(name), lock, out->holder.name, " is"), holder);
 	return RESULT_FAILED;
 }
 
@@ -120,23 +116,25 @@ nested(struct lock *lock, struct failure *f)
  */
 static enum result
 take_busy(struct netflock *n, const struct reply *r, size_t i, int64_t ahead,
-    enum result result, struct failure *f)
+    struct lock_outcome *out)
 {
 	struct lock *lock = &n->lock;
 
 	copy(n->knew, sizeof(n->knew), record_at(r, i));
-	take_holder(lock, number_at(r, i + WHO_NAME), record_at(r, i + WHO_TEXT),
-	    number_at(r, i + WHO_NOW));
-	lock->holder.ahead = ahead;
-	lock->holder.also = number_at(r, i + WHO_OTHERS);
-	lock->holder.holders = lock->holder.known + lock->holder.also;
+	take_holder(&out->holder,
+	    name_of(&lock->want, number_at(r, i + WHO_NAME)),
+	    record_at(r, i + WHO_TEXT), number_at(r, i + WHO_NOW));
+	out->holder.ahead = ahead;
+	n->first = ahead <= 0;
+	out->holder.also = number_at(r, i + WHO_OTHERS);
+	out->holder.holders = out->holder.known + out->holder.also;
 	/* Another one may leave before, and --min-hold ends by itself. */
-	if (lock->holder.known && lock->holder.also == 0 &&
-	    lock->holder.state != SNAPSHOT_COOLING &&
+	if (out->holder.known && out->holder.also == 0 &&
+	    out->holder.state != SNAPSHOT_COOLING &&
 	    lock->want.chain[0] != '\0' &&
-	    token_is_listed(lock->want.chain, lock->holder.token))
-		return nested(lock, f);
-	return result;
+	    token_is_listed(lock->want.chain, out->holder.token))
+		return nested(lock, out);
+	return n->call.operation == LOCK_TRY ? RESULT_BUSY : RESULT_WAITING;
 }
 
 /* Ours, for a whole ttl. */
@@ -152,7 +150,8 @@ take_lease(struct netflock *n, const struct reply *r)
 
 /* In the queue: when to ask again if no message comes. */
 static enum result
-take_place(struct netflock *n, const struct reply *r, struct failure *f)
+take_place(struct netflock *n, const struct reply *r,
+    struct lock_outcome *out)
 {
 	int64_t again = number_at(r, QUEUED_AGAIN), now = deadline_now();
 
@@ -162,9 +161,9 @@ take_place(struct netflock *n, const struct reply *r, struct failure *f)
 		again = NETFLOCK_ASK_AGAIN_MS;
 	if (again < LEAST_PAUSE)
 		again = LEAST_PAUSE;
-	n->lock.ask_again = now + (again + 1) * DEADLINE_MS;
-	n->ask_latest = n->lock.ask_again;
-	return take_busy(n, r, QUEUED_KNEW, n->position - 1, RESULT_WAITING, f);
+	n->ask_again = now + (again + 1) * DEADLINE_MS;
+	n->ask_latest = n->ask_again;
+	return take_busy(n, r, QUEUED_KNEW, n->position - 1, out);
 }
 
 enum result
@@ -185,7 +184,8 @@ netflock_foreign(const struct reply *r, struct failure *f)
 
 /* A run that makes ours needless: "WANTED TEXT". */
 static enum result
-take_done(struct lock *lock, const struct reply *r)
+take_done(const struct lock *lock, const struct reply *r,
+    struct lock_outcome *out)
 {
 	struct snapshot_text run = record_at(r, 1);
 	const char *blank = memchr(run.data, ' ', run.len);
@@ -194,44 +194,48 @@ take_done(struct lock *lock, const struct reply *r)
 	struct snapshot_text text = { run.data + skip, run.len - skip };
 
 	wanted = skip > 0 ? number_parse(run.data, skip - 1, LIMIT_NUMBER) : -1;
-	take_holder(lock, 1, text, now_ms);
-	lock->holder.since_ms = wanted >= 0 && wanted < now_ms ? now_ms - wanted
+	take_holder(&out->holder, lock->want.name, text, now_ms);
+	out->holder.since_ms = wanted >= 0 && wanted < now_ms ? now_ms - wanted
 								 : 0;
 	return RESULT_NEEDLESS;
 }
 
 static enum result
-answer_acquire(struct netflock *n, const struct reply *r, struct failure *f)
+answer_acquire(struct netflock *n, const struct reply *r,
+    struct lock_outcome *out)
 {
 	const char *word = reply_word(r);
 	struct lock *lock = &n->lock;
 
 	if (strcmp(word, "held") == 0 && number_at(r, HELD_FENCE) >= 0)
 		return take_lease(n, r);
-	if (strcmp(word, "busy") == 0 && n->operation == LOCK_TRY)
+	if (strcmp(word, "busy") == 0 && n->call.operation == LOCK_TRY)
 		return take_busy(n, r, BUSY_KNEW, number_at(r, BUSY_AHEAD),
-		    RESULT_BUSY, f);
-	if (strcmp(word, "more") == 0 && n->operation == LOCK_TRY)
+		    out);
+	if (strcmp(word, "more") == 0 && n->call.operation == LOCK_TRY)
 		return RESULT_PENDING;
-	if (strcmp(word, "queued") == 0 && n->operation != LOCK_TRY) {
-		enum result result = take_place(n, r, f);
+	if (strcmp(word, "queued") == 0 && n->call.operation != LOCK_TRY) {
+		enum result result = take_place(n, r, out);
 
 		/* It was told that it has the lock, but that was long ago. */
-		return n->operation == LOCK_RENEW && result == RESULT_WAITING
+		return n->call.operation == LOCK_RENEW && result == RESULT_WAITING
 		    ? RESULT_LOST : result;
 	}
 	if (strcmp(word, "done") == 0 && lock->want.once_ms > 0)
-		return take_done(lock, r);
+		return take_done(lock, r, out);
 	if (strcmp(word, "home") == 0) {
-		record_reset_by(
-		    lock->sent_by, sizeof(lock->sent_by), record_at(r, 2));
+		char by[MESSAGE_BY];
+
+		failure_set(&out->failure, STATUS_BUSY, "sent home%s",
+		    record_reset_by(by, sizeof(by), record_at(r, 2)));
 		return RESULT_SENT_HOME;
 	}
 	if (strcmp(word, "nested") == 0) {
-		take_holder(lock, number_at(r, 1), record_at(r, 2), 0);
-		return nested(lock, f);
+		take_holder(&out->holder, name_of(&lock->want, number_at(r, 1)),
+		    record_at(r, 2), 0);
+		return nested(lock, out);
 	}
-	return walk_unexpected(word, f);
+	return walk_unexpected(word, &out->failure);
 }
 
 /*
@@ -239,19 +243,22 @@ answer_acquire(struct netflock *n, const struct reply *r, struct failure *f)
  * lock says now, which may be of a later holder.
  */
 static const char *
-explain(struct netflock *n, const struct record *now, bool known, bool freed)
+explain(struct netflock *n, const struct record *now, bool known, bool freed,
+    enum lock_loss *loss)
 {
 	struct lock *lock = &n->lock;
 	bool own = known && now->id.len == strlen(n->id) &&
 	    memcmp(now->id.data, n->id, now->id.len) == 0;
 
-	lock->reset = own && now->state == 'r';
-	lock->returned = lock->want.handback &&
-	    (freed || (own && (now->state == 'n' || now->state == 'e')));
-	if (lock->returned)
+	if (lock->want.handback &&
+	    (freed || (own && (now->state == 'n' || now->state == 'e')))) {
+		*loss = LOCK_LOSS_RELEASED;
 		return "it was given back";
-	if (lock->reset)
+	}
+	if (own && now->state == 'r') {
+		*loss = LOCK_LOSS_RESET;
 		return "it was reset";
+	}
 	if (own && now->fence != lock->fence)
 		return "the server went back to older data and granted it anew";
 	if (known && now->fence > lock->fence)
@@ -260,47 +267,46 @@ explain(struct netflock *n, const struct record *now, bool known, bool freed)
 }
 
 static enum result
-lose(struct netflock *n, const struct reply *r, struct failure *f)
+lose(struct netflock *n, const struct reply *r, struct lock_outcome *out)
 {
 	struct lock *lock = &n->lock;
 	struct record now;
 	struct snapshot_text text = record_at(r, LOST_TEXT);
 	bool known = record_parse(&now, text);
-	bool freed = n->operation == LOCK_RENEW &&
+	bool freed = n->call.operation == LOCK_RENEW &&
 	    number_at(r, LOST_FREED) == 1;
-	const char *why = explain(n, &now, known, freed);
+	const char *why = explain(n, &now, known, freed, &out->loss);
 	char holder[256], name[256], by[MESSAGE_BY] = "";
 
-	if (lock->reset)
+	if (out->loss == LOCK_LOSS_RESET)
 		record_reset_by(by, sizeof(by), (struct snapshot_text){
 		    now.by.data, now.by.len + (now.why.len > 0) + now.why.len });
-	take_holder(lock, number_at(r, LOST_NAME), text, 0);
+	take_holder(&out->holder, name_of(&lock->want, number_at(r, LOST_NAME)),
+	    text, 0);
 	/* Our own record is nobody else's, and who has had it has it no more. */
-	if (lock->reset || !known || now.state != 'h')
-		lock->holder.known = false;
-	owner_format(holder, sizeof(holder), &lock->holder.owner);
-	failure_set(f, STATUS_LOST, "%s%s%s%s%s",
-	    about(name, sizeof(name), lock, ":"), why, by,
-	    lock->holder.known ? ", now held by " : "",
-	    lock->holder.known ? holder : "");
-	/* We had asked to keep it until the command is dead: it is gone. */
-	if (n->operation == LOCK_RENEW && lock->stopping)
-		lock->reset = false;
+	if (!known || now.state != 'h')
+		out->holder.known = false;
+	owner_format(holder, sizeof(holder), &out->holder.owner);
+	failure_set(&out->failure, STATUS_LOST, "%s%s%s%s%s",
+	    about(name, sizeof(name), lock, out->holder.name, ":"), why, by,
+	    out->holder.known ? ", now held by " : "",
+	    out->holder.known ? holder : "");
 	return RESULT_LOST;
 }
 
 static enum result
-answer_renewal(struct netflock *n, const struct reply *r, struct failure *f)
+answer_renewal(struct netflock *n, const struct reply *r,
+    struct lock_outcome *out)
 {
 	struct lock *lock = &n->lock;
 
 	if (strcmp(reply_word(r), "lost") == 0)
-		return lose(n, r, f);
+		return lose(n, r, out);
 	if (strcmp(reply_word(r), "ok") != 0)
-		return walk_unexpected(reply_word(r), f);
+		return walk_unexpected(reply_word(r), &out->failure);
 	lock->lease_end = deadline_lease(&lock->want.terms, n->sent);
-	lock->server_left_ms = number_at(r, RENEWED_LEFT);
-	lock->restored = number_at(r, RENEWED_RESTORED) == 1;
+	out->server_left_ms = number_at(r, RENEWED_LEFT);
+	out->restored = number_at(r, RENEWED_RESTORED) == 1;
 	return RESULT_OK;
 }
 
@@ -312,7 +318,8 @@ has_more(const struct reply *r)
 }
 
 static enum result
-answer_release(struct netflock *n, const struct reply *r, struct failure *f)
+answer_release(struct netflock *n, const struct reply *r,
+    struct lock_outcome *out)
 {
 	const char *word = reply_word(r);
 
@@ -321,24 +328,25 @@ answer_release(struct netflock *n, const struct reply *r, struct failure *f)
 	if (strcmp(word, "ok") == 0)
 		return RESULT_OK;
 	if (strcmp(word, "lost") != 0)
-		return walk_unexpected(word, f);
-	return lose(n, r, f);
+		return walk_unexpected(word, &out->failure);
+	return lose(n, r, out);
 }
 
 enum result
-netflock_answer(struct netflock *n, const struct reply *r, struct failure *f)
+netflock_answer(struct netflock *n, const struct reply *r,
+    struct lock_outcome *out)
 {
 	if (strcmp(reply_word(r), "foreign") == 0)
-		return netflock_foreign(r, f);
-	switch (n->operation) {
+		return netflock_foreign(r, &out->failure);
+	switch (n->call.operation) {
 	case LOCK_RENEW:
-		return netflock_confirms(n) ? answer_acquire(n, r, f)
-					    : answer_renewal(n, r, f);
+		return netflock_confirms(n) ? answer_acquire(n, r, out)
+					    : answer_renewal(n, r, out);
 	case LOCK_RELEASE:
-		return answer_release(n, r, f);
+		return answer_release(n, r, out);
 	case LOCK_LEAVE:
 		return has_more(r) ? RESULT_PENDING : RESULT_OK;
 	default:
-		return answer_acquire(n, r, f);
+		return answer_acquire(n, r, out);
 	}
 }

@@ -95,7 +95,7 @@ add_claim(struct netflock *n)
 		add_number(&n->words, lock->slot);
 	else
 		add(&n->words, "-");
-	if (lock->stopping)
+	if (n->call.stopping)
 		add(&n->words, "1");
 }
 
@@ -103,7 +103,7 @@ add_claim(struct netflock *n)
 static void
 add_end(struct netflock *n)
 {
-	const struct lock_run *run = n->lock.run;
+	const struct lock_run *run = n->call.run;
 	struct netflock_words *w = &n->words;
 	bool ran = run != NULL && run->status >= 0;
 	bool started = run != NULL && run->status != STATUS_NOEXEC &&
@@ -115,7 +115,7 @@ add_end(struct netflock *n)
 	if (ran)
 		len = snprintf(w->note, sizeof(w->note),
 		    "r%d %" PRId64 " %" PRId64, run->status, run->ran_ms,
-		    n->lock.waited_ms) + 1;
+		    run->waited_ms) + 1;
 	netflock_add_word(w, w->note, (size_t)len);
 	/* --min-hold is for what has run. */
 	add(w, started && !run->lost ? "1" : "0");
@@ -133,7 +133,7 @@ const struct script *
 netflock_ask(struct netflock *n)
 {
 	add_asker(n);
-	switch (n->operation) {
+	switch (n->call.operation) {
 	case LOCK_RENEW:
 		if (netflock_confirms(n)) {
 			add_place(n, true);
@@ -145,7 +145,7 @@ netflock_ask(struct netflock *n)
 		add_end(n);
 		return &script_release;
 	default:
-		add_place(n, n->operation == LOCK_QUEUE);
+		add_place(n, n->call.operation == LOCK_QUEUE);
 		return &script_acquire;
 	}
 }

@@ -14,14 +14,14 @@ enum { NOW = 1, TEXT, SHARERS, SHARER_COUNT, WAITERS, WAITER_COUNT, RUNS, LIVE }
 /* ... and of each who shares or waits. */
 enum { ONE_ID, ONE_RECORD, ONE_LIVE, ONE_PLACE };
 
-/* How many there are: COUNTED is what the server says, LISTED are here. */
+/* How many are left out: COUNTED is what the server says, LISTED are here. */
 static int64_t
-count_of(const struct reply *counted, const struct reply *listed)
+unlisted(const struct reply *counted, const struct reply *listed)
 {
 	int64_t count = reply_integer(counted, 0);
 	int64_t least = (int64_t)reply_count(listed);
 
-	return count > least ? count : least;
+	return count > least ? count - least : 0;
 }
 
 /* ------------------------------------------------------------------ */
@@ -43,12 +43,11 @@ positive(int64_t number)
 }
 
 static void
-fill_holder(struct snapshot_holder *h, const struct record *r, bool live,
-    int64_t now_ms)
+add_holder(struct snapshot *in, const struct record *r, bool live)
 {
-	*h = (struct snapshot_holder){ .token = r->token,
+	int64_t now_ms = in->now_ms;
+	struct snapshot_holder h = { .token = r->token,
 		.id = r->id,
-		.tail = r->tail,
 		.state = record_state(r, now_ms),
 		.kind = r->kind,
 		.by = r->by,
@@ -62,8 +61,10 @@ fill_holder(struct snapshot_holder *h, const struct record *r, bool live,
 		.limit = r->limit,
 		.names = r->names,
 		.live = live };
-	if (h->state == SNAPSHOT_COOLING)
-		h->lease_ms = r->kept - now_ms;
+
+	if (h.state == SNAPSHOT_COOLING)
+		h.lease_ms = r->kept - now_ms;
+	snapshot_add_holder(in, &h);
 }
 
 /* Who has had it longest comes first. */
@@ -76,25 +77,41 @@ by_fence(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
+/* Those whose lease is over are there until somebody wants the lock. */
 static void
 take_sharers(struct snapshot *in, const struct reply *list)
 {
-	size_t count = 0;
 	struct record r;
 
 	for (size_t i = 0; i < reply_count(list); i++) {
 		const struct reply *one = reply_at(list, i);
 
-		if (!record_parse(&r, record_at(one, ONE_RECORD)) ||
-		    !holds(&r, in->now_ms))
-			continue;
-		fill_holder(&in->holders[count++], &r,
-		    reply_integer(reply_at(one, ONE_LIVE), 0) == 1, in->now_ms);
+		if (record_parse(&r, record_at(one, ONE_RECORD)) &&
+		    holds(&r, in->now_ms))
+			add_holder(in, &r,
+			    reply_integer(reply_at(one, ONE_LIVE), 0) == 1);
 	}
-	/* Those whose lease is over are there until somebody wants the lock. */
-	in->holder_total -= (int64_t)(in->holder_count - count);
-	in->holder_count = count;
-	qsort(in->holders, count, sizeof(*in->holders), by_fence);
+	if (in->holder_count > 1)
+		qsort(in->holders, in->holder_count, sizeof(*in->holders),
+		    by_fence);
+}
+
+bool
+netflock_snapshot_find(
+    struct record *r, const struct reply *reply, int64_t fence)
+{
+	const struct reply *sharers = reply_at(reply, SHARERS);
+	int64_t now_ms = reply_integer(reply_at(reply, NOW), 0);
+
+	for (size_t i = 0; i <= reply_count(sharers); i++) {
+		struct snapshot_text text = i == 0 ? record_at(reply, TEXT)
+		    : record_at(reply_at(sharers, i - 1), ONE_RECORD);
+
+		if (record_parse(r, text) && r->fence == fence &&
+		    holds(r, now_ms) && record_state(r, now_ms) == SNAPSHOT_HELD)
+			return true;
+	}
+	return false;
 }
 
 /* ------------------------------------------------------------------ */
@@ -104,16 +121,16 @@ take_sharers(struct snapshot *in, const struct reply *list)
 static void
 take_waiters(struct snapshot *in, const struct reply *list)
 {
-	for (size_t i = 0; i < in->waiter_count; i++) {
+	for (size_t i = 0; i < reply_count(list); i++) {
 		const struct reply *one = reply_at(list, i);
 		struct snapshot_text place = record_at(one, ONE_PLACE);
 		struct snapshot_text text = record_at(one, ONE_RECORD);
-		struct snapshot_waiter *w = &in->waiters[i];
+		struct snapshot_waiter w = snapshot_new_waiter;
 		int64_t since = number_parse(place.data, place.len, LIMIT_NUMBER);
 		struct record r;
 
-		w->token = record_at(one, ONE_ID);
-		w->live = reply_integer(reply_at(one, ONE_LIVE), 0) == 1;
+		w.token = record_at(one, ONE_ID);
+		w.live = reply_integer(reply_at(one, ONE_LIVE), 0) == 1;
 		for (int word = 0; word < 2; word++) {
 			const char *end = memchr(text.data, ' ', text.len);
 			size_t skip = end ? (size_t)(end - text.data) + 1 : 0;
@@ -121,13 +138,14 @@ take_waiters(struct snapshot *in, const struct reply *list)
 			text.data += skip;
 			text.len -= skip;
 		}
-		if (!record_parse_tail(&r, text))
-			continue;
-		w->token = r.token;
-		w->owner = r.owner;
-		w->limit = r.limit;
-		w->names = r.names;
-		w->waiting_ms = positive(in->now_ms - since / 1000);
+		if (record_parse_tail(&r, text)) {
+			w.token = r.token;
+			w.owner = r.owner;
+			w.limit = r.limit;
+			w.names = r.names;
+			w.waiting_ms = positive(in->now_ms - since / 1000);
+		}
+		snapshot_add_waiter(in, &w);
 	}
 }
 
@@ -239,39 +257,32 @@ netflock_snapshot(
 	const struct reply *waiters = reply_at(reply, WAITERS);
 	struct snapshot_text text = record_at(reply, TEXT);
 	struct record r;
-	bool known = text.len > 0, alone;
+	bool known = record_parse(&r, text);
 
-	snapshot_begin(in, name, strlen(name), NULL);
+	snapshot_begin(in, name);
 	in->reply = reply;
 	if (strcmp(word, "foreign") == 0) {
 		in->bad_key = record_at(reply, 1);
 		in->bad_type = record_at(reply, 2);
-		in->holder_total = 0;
 		return 0;
 	}
-	in->now_ms = reply_integer(reply_at(reply, NOW), 0);
-	in->waiting = count_of(reply_at(reply, WAITER_COUNT), waiters);
-	in->holder_count = reply_count(sharers) + 1;
-	in->waiter_count = reply_count(waiters);
-	if (strcmp(word, "lock") != 0 || snapshot_room(in) == -1) {
+	if (strcmp(word, "lock") != 0) {
 		snapshot_free(in);
 		return -1;
 	}
-	in->exists = known;
-	known = known && record_parse(&r, text);
-	alone = known && take_lock(in, &r);
-	in->holder_total = count_of(reply_at(reply, SHARER_COUNT), sharers);
-	in->holder_count = reply_count(sharers);
-	take_sharers(in, sharers);
-	if (alone) {
-		in->holder_count = 1;
-		in->holder_total = 1;
-		fill_holder(&in->holders[0], &r,
-		    reply_integer(reply_at(reply, LIVE), 0) == 1, in->now_ms);
+	in->now_ms = reply_integer(reply_at(reply, NOW), 0);
+	if (known && take_lock(in, &r)) {
+		add_holder(in, &r, reply_integer(reply_at(reply, LIVE), 0) == 1);
+	} else {
+		in->holder_total =
+		    unlisted(reply_at(reply, SHARER_COUNT), sharers);
+		take_sharers(in, sharers);
 	}
+	in->exists = text.len > 0;
+	in->waiting = unlisted(reply_at(reply, WAITER_COUNT), waiters);
 	take_waiters(in, waiters);
 	take_last(in, known ? &r : NULL, reply_at(reply, RUNS));
-	return 0;
+	return snapshot_end(in, NULL) == RESULT_OK ? 0 : -1;
 }
 
 int
@@ -281,29 +292,19 @@ netflock_snapshot_text(struct snapshot *in, const char *name,
 	struct snapshot_text text = { reply_text(reply), reply_length(reply) };
 	struct record r;
 
-	snapshot_begin(in, name, strlen(name), NULL);
+	snapshot_begin(in, name);
 	in->reply = reply;
 	in->now_ms = now_ms;
 	in->waiting = waiting;
 	in->exists = text.len > 0;
-	in->holder_total = 0;
-	in->holder_count = 1;
-	if (snapshot_room(in) == -1) {
-		snapshot_free(in);
-		return -1;
-	}
-	in->holder_count = 0;
 	*whole = true;
 	if (!in->exists)
 		return 0;
 	*whole = record_parse(&r, text) &&
 	    (r.shared.len <= 1 || memchr(r.shared.data, ',', r.shared.len) == NULL);
-	if (*whole && take_lock(in, &r)) {
-		in->holder_count = 1;
-		in->holder_total = 1;
-		fill_holder(&in->holders[0], &r, false, now_ms);
-	}
-	return 0;
+	if (*whole && take_lock(in, &r))
+		add_holder(in, &r, false);
+	return snapshot_end(in, NULL) == RESULT_OK ? 0 : -1;
 }
 
 int

@@ -5,6 +5,7 @@
 
 #include "lock/snapshot.h"
 
+struct record;
 struct reply;
 
 /*
@@ -22,5 +23,12 @@ int netflock_snapshot_runs(struct snapshot_runs *runs, struct reply *reply);
  */
 int netflock_snapshot_text(struct snapshot *in, const char *name,
     struct reply *reply, int64_t waiting, int64_t now_ms, bool *whole);
+
+/*
+ * Find the record of the holder with FENCE in a reply of "inspect", which stays
+ * the caller's.  Returns false if that holder does not hold the lock.
+ */
+bool netflock_snapshot_find(
+    struct record *r, const struct reply *reply, int64_t fence);
 
 #endif

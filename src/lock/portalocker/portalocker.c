@@ -73,8 +73,7 @@ portalocker_start(struct lock *lock)
 }
 
 static void
-portalocker_begin(
-    struct lock *lock, enum lock_operation operation, int64_t deadline)
+portalocker_begin(struct lock *lock, const struct lock_call *call)
 {
 	struct portalocker *p = (struct portalocker *)lock;
 
@@ -82,11 +81,10 @@ portalocker_begin(
 		session_close(p->asked);
 	p->asked = NULL;
 	p->answering = p->looking = p->leaving = p->proven = false;
-	p->operation = operation;
-	p->deadline = deadline;
+	p->call = *call;
 	/* That one is not to wait; but to answer takes a moment. */
-	if (operation == LOCK_HEAR)
-		p->deadline = deadline_now() + lock->want.terms.io;
+	if (call->operation == LOCK_HEAR)
+		p->call.deadline = deadline_now() + lock->want.terms.io;
 	p->wake_at = 0;
 	p->decide_by = 0;
 }
@@ -117,16 +115,17 @@ take_reply(struct portalocker *p, struct failure *f)
 
 /* Somebody else may have it by now (rules.md: never again). */
 static enum result
-lost(struct portalocker *p, struct failure *f)
+lost(struct portalocker *p, struct lock_outcome *out)
 {
-	if (p->operation == LOCK_RELEASE && p->lock.maybe_released)
-		return RESULT_OK;
-	failure_set(f, STATUS_LOST, "the server ended the subscription");
+	out->loss = p->returned ? LOCK_LOSS_RELEASED
+	    : p->revoked	? LOCK_LOSS_RESET : LOCK_LOSS_GONE;
+	failure_set(&out->failure, STATUS_LOST,
+	    "the server ended the subscription");
 	return RESULT_LOST;
 }
 
 static enum result
-lose(struct portalocker *p, struct failure *f)
+lose(struct portalocker *p, struct lock_outcome *out)
 {
 	bool held = p->held;
 
@@ -134,7 +133,7 @@ lose(struct portalocker *p, struct failure *f)
 		session_close(p->seats[i]);
 	p->taken = 0;
 	p->held = p->entering = false;
-	return held ? lost(p, f) : RESULT_BROKEN;
+	return held ? lost(p, out) : RESULT_BROKEN;
 }
 
 static enum result
@@ -150,30 +149,30 @@ give_back(struct portalocker *p)
 
 /* What an operator, or the script that we hold it for, has said. */
 static enum result
-obey(struct portalocker *p, struct failure *f)
+obey(struct portalocker *p, struct lock_outcome *out)
 {
-	struct lock *lock = &p->lock;
-
-	if (lock->returned) {
+	if (p->returned) {
 		enum result result = give_back(p);
 
-		failure_set(f, STATUS_LOST, "it was given back");
+		out->loss = LOCK_LOSS_RELEASED;
+		failure_set(&out->failure, STATUS_LOST, "it was given back");
 		return result == RESULT_OK ? RESULT_LOST : result;
 	}
-	if (!lock->reset || lock->stopping)
+	if (!p->revoked || p->call.stopping)
 		return RESULT_OK;
-	failure_set(f, STATUS_LOST, "it was reset%s", p->by);
+	out->loss = LOCK_LOSS_RESET;
+	failure_set(&out->failure, STATUS_LOST, "it was reset%s", p->by);
 	return RESULT_LOST;
 }
 
 /* Ours for another ttl if our own ping comes back to us. */
 static enum result
-renew(struct portalocker *p, struct failure *f)
+renew(struct portalocker *p, struct lock_outcome *out)
 {
 	struct lock *lock = &p->lock;
 
 	if (!p->held)
-		return lost(p, f);
+		return lost(p, out);
 	if (!p->looking) {
 		portalocker_look(p);
 		return RESULT_PENDING;
@@ -182,19 +181,19 @@ renew(struct portalocker *p, struct failure *f)
 		lock->lease_end = deadline_lease(&lock->want.terms, p->sent);
 		return RESULT_OK;
 	}
-	p->wake_at = p->deadline;
-	if (deadline_now() < p->deadline)
+	p->wake_at = p->call.deadline;
+	if (deadline_now() < p->call.deadline)
 		return RESULT_PENDING;
-	failure_set(f, STATUS_UNAVAILABLE,
+	failure_set(&out->failure, STATUS_UNAVAILABLE,
 	    "the server did not send us our own message");
 	return RESULT_TIMEOUT;
 }
 
 static enum result
-release(struct portalocker *p, struct failure *f)
+release(struct portalocker *p, struct lock_outcome *out)
 {
 	if (!p->proven && !p->copied) {
-		enum result result = renew(p, f);
+		enum result result = renew(p, out);
 
 		if (result != RESULT_OK)
 			return result;
@@ -205,48 +204,50 @@ release(struct portalocker *p, struct failure *f)
 
 /* When no request is under way. */
 static enum result
-go_on(struct portalocker *p, struct failure *f)
+go_on(struct portalocker *p, struct lock_outcome *out)
 {
-	enum lock_operation operation = p->operation;
+	enum lock_operation operation = p->call.operation;
 	enum result result = RESULT_OK;
 
 	if (!p->leaving && operation != LOCK_LEAVE)
-		result = portalocker_hear(p, f);
+		result = portalocker_hear(p, &out->failure);
 	if (result != RESULT_OK)
-		return result == RESULT_BROKEN ? lose(p, f) : result;
+		return result == RESULT_BROKEN ? lose(p, out) : result;
 	switch (operation) {
 	case LOCK_HEAR:
 		if (p->freed)
-			p->lock.ask_again = 0;
+			p->ask_again = 0;
 		return RESULT_WAITING;
 	case LOCK_LISTEN:
 	case LOCK_RENEW:
-		result = obey(p, f);
+		result = obey(p, out);
 		return result == RESULT_OK && operation == LOCK_RENEW
-			   ? renew(p, f)
+			   ? renew(p, out)
 			   : result;
 	case LOCK_RELEASE:
-		return release(p, f);
+		return release(p, out);
 	case LOCK_LEAVE:
 		return portalocker_leave(p);
 	default:
-		return portalocker_get(p, f);
+		return portalocker_get(p, out);
 	}
 }
 
 static enum result
-portalocker_step(struct lock *lock, struct failure *f)
+portalocker_step(struct lock *lock, struct lock_outcome *out)
 {
 	struct portalocker *p = (struct portalocker *)lock;
-	enum result result = p->asked != NULL ? take_reply(p, f) : RESULT_OK;
+	enum result result =
+	    p->asked != NULL ? take_reply(p, &out->failure) : RESULT_OK;
 
 	if (result == RESULT_OK)
-		result = go_on(p, f);
+		result = go_on(p, out);
 	if (result != RESULT_PENDING)
 		p->wake_at = DEADLINE_NEVER;
-	lock->connected = session_is_open(p->requests);
-	lock->reached = session_answered(p->requests);
-	lock->listens = p->taken > 0;
+	out->connected = session_is_open(p->requests);
+	out->reached = session_answered(p->requests);
+	out->subscribed = p->taken > 0;
+	out->ask_again = p->ask_again;
 	return result;
 }
 
@@ -285,7 +286,6 @@ portalocker_abandon(struct lock *lock)
 
 	session_close(p->requests);
 	session_close(p->answers);
-	lock->connected = false;
 	p->copied = true;
 }
 

@@ -25,14 +25,15 @@
 #include "base/text.h"
 #include "lock/backend.h"
 #include "redis/session.h"
+#include "redis/subscription.h"
 
 #define PORTALOCKER_CHANNEL (LIMIT_NAME + sizeof("-") + TOKEN_SIZE)
-#define PORTALOCKER_MESSAGE 4096 /* far more than anybody has to say ... */
-#define PORTALOCKER_LONGEST ((size_t)4 * 1024 * 1024) /* ... but may */
+/* Anybody may publish a message this long without costing us the lock. */
+#define PORTALOCKER_LONGEST ((size_t)4 * 1024 * 1024)
 
 /*
  * Behind the id of who answers by his second subscription; no token that can be
- * chosen has it.  portalocker_inspect.lua knows it, too.
+ * chosen has it.
  */
 #define PORTALOCKER_GUARD "/guard"
 
@@ -64,7 +65,8 @@ struct portalocker_answer {
 	bool known;   /* it says who it is: netflock's, too */
 	struct owner owner;
 	int64_t held_ms; /* -1: not told */
-	/* Only written, for portalocker_inspect.lua: */
+	/* For operators: */
+	bool guard; /* from the second subscription of a netflock */
 	bool revoked, script;
 	int64_t lease_ms, ttl_ms;
 };
@@ -135,18 +137,19 @@ struct portalocker {
 	char waiter[PORTALOCKER_CHANNEL];
 	int waiter_number; /* its last ping's: the highest has waited longest */
 	bool unfair;
+	bool revoked, returned; /* by an operator; by its script */
 	char by[256]; /* whose reset it was */
 	enum portalocker_mode mode;
 	bool held;
 	bool copied;   /* the seats are another process's as well */
 	int64_t since; /* when the mode began */
 	/* The operation under way: */
-	enum lock_operation operation;
-	int64_t deadline;
+	struct lock_call call;
 	struct session *asked; /* a request is under way there */
 	bool answering;	       /* and it is an answer of ours, or "free" */
 	bool entering, leaving;
 	bool proven;	   /* RELEASE: it was ours to the end */
+	int64_t ask_again; /* of who waits */
 	int64_t wake_at;   /* when to go on if nothing comes */
 	int64_t decide_by; /* of TRY and QUEUE */
 	/* The last ping: */
@@ -186,11 +189,11 @@ enum result portalocker_leave(struct portalocker *p);
 /* portalocker_getting.c ----------------------------------------------- */
 
 /* The next step of TRY and QUEUE. */
-enum result portalocker_get(struct portalocker *p, struct failure *f);
+enum result portalocker_get(struct portalocker *p, struct lock_outcome *out);
 
 /* ------------------------------------------------------------------ */
 
 extern const struct lock_operator portalocker_operator;
-extern const struct script script_portalocker_look, script_portalocker_inspect;
+extern const struct script script_portalocker_look;
 
 #endif

@@ -38,23 +38,23 @@ pause(struct portalocker *p, int64_t until)
 static int64_t
 decide_by(const struct portalocker *p, int64_t time)
 {
-	return deadline_min(p->deadline - ASK_LEAST, deadline_now() + time);
+	return deadline_min(p->call.deadline - ASK_LEAST, deadline_now() + time);
 }
 
 /* Somebody else has it, or goes first. */
 static enum result
-busy(struct portalocker *p)
+busy(struct portalocker *p, struct lock_outcome *out)
 {
 	struct lock *lock = &p->lock;
 	const struct portalocker_answer *a = &p->round.holder;
 	int64_t now = deadline_now();
 
-	lock->holder = (struct lock_holder){ .name = lock->want.name,
+	out->holder = (struct lock_holder){ .name = lock->want.name,
 		.owner = a->owner, .known = a->known, .learned = now,
 		.since_ms = a->held_ms, .ends_ms = -1, .state = SNAPSHOT_HELD };
-	lock->ask_again =
+	p->ask_again =
 	    p->freed ? now : now + lock_poll_ms(lock, POLL_MS) * DEADLINE_MS;
-	return p->operation == LOCK_TRY ? RESULT_BUSY : RESULT_WAITING;
+	return p->call.operation == LOCK_TRY ? RESULT_BUSY : RESULT_WAITING;
 }
 
 static void
@@ -108,37 +108,37 @@ take(struct portalocker *p)
 }
 
 static enum result
-wait_outside(struct portalocker *p)
+wait_outside(struct portalocker *p, struct lock_outcome *out)
 {
 	enum result result = portalocker_leave(p);
 
-	return result == RESULT_OK ? busy(p) : result;
+	return result == RESULT_OK ? busy(p, out) : result;
 }
 
 /* Readers have it. */
 static enum result
-queue(struct portalocker *p)
+queue(struct portalocker *p, struct lock_outcome *out)
 {
-	if (p->operation == LOCK_TRY)
-		return wait_outside(p);
+	if (p->call.operation == LOCK_TRY)
+		return wait_outside(p, out);
 	say(p, PORTALOCKER_PENDING);
-	return p->taken > 0 ? busy(p) : enter(p);
+	return p->taken > 0 ? busy(p, out) : enter(p);
 }
 
 static enum result
-unsure(struct portalocker *p)
+unsure(struct portalocker *p, struct lock_outcome *out)
 {
 	int64_t now = deadline_now();
 
-	if (now >= p->decide_by || (p->taken == 0 && p->operation != LOCK_TRY))
-		return wait_outside(p);
+	if (now >= p->decide_by || (p->taken == 0 && p->call.operation != LOCK_TRY))
+		return wait_outside(p, out);
 	if (p->mode == PORTALOCKER_PENDING && p->round.readers == 0)
 		say(p, PORTALOCKER_EXCLUSIVE);
 	return pause(p, now + LOOK_AGAIN);
 }
 
 static enum result
-decide(struct portalocker *p, struct failure *f)
+decide(struct portalocker *p, struct lock_outcome *out)
 {
 	struct portalocker_stand stand = { .id = p->lock.token,
 		.shared = p->lock.want.limit == 0,
@@ -150,22 +150,23 @@ decide(struct portalocker *p, struct failure *f)
 	if (p->taken > 0 && p->round.answers < p->round.others)
 		session_close(p->answers); /* the rest may come later */
 	if (!portalocker_is_alive(p)) {
-		failure_set(f, STATUS_UNAVAILABLE,
+		failure_set(&out->failure, STATUS_UNAVAILABLE,
 		    "the server did not send us our own message");
 		return RESULT_BROKEN;
 	}
 	if (p->round.holder.known &&
 	    lock_is_ancestor(&p->lock, p->round.holder.id))
-		return lock_refuse_ancestor(&p->round.holder.owner, f);
+		return lock_refuse_ancestor(&p->round.holder.owner,
+		    &out->failure);
 	switch (portalocker_decide(&p->round, &stand)) {
 	case PORTALOCKER_TAKE:
 		return take(p);
 	case PORTALOCKER_UNSURE:
-		return unsure(p);
+		return unsure(p, out);
 	case PORTALOCKER_QUEUE:
-		return queue(p);
+		return queue(p, out);
 	default:
-		return wait_outside(p);
+		return wait_outside(p, out);
 	}
 }
 
@@ -174,14 +175,14 @@ static int64_t
 look_until(const struct portalocker *p)
 {
 	if (!portalocker_is_alive(p))
-		return p->deadline;
+		return p->call.deadline;
 	if (p->round.answers >= p->round.others)
 		return 0;
 	return p->counted + ANSWERS + 2 * (p->counted - p->sent);
 }
 
 enum result
-portalocker_get(struct portalocker *p, struct failure *f)
+portalocker_get(struct portalocker *p, struct lock_outcome *out)
 {
 	int64_t now = deadline_now();
 
@@ -189,7 +190,7 @@ portalocker_get(struct portalocker *p, struct failure *f)
 		p->decide_by =
 		    decide_by(p, p->taken > 0 ? DECIDE_INSIDE : DECIDE_OUTSIDE);
 	if (p->leaving)
-		return wait_outside(p);
+		return wait_outside(p, out);
 	if (p->entering)
 		return enter(p);
 	if (!p->looking) {
@@ -200,9 +201,9 @@ portalocker_get(struct portalocker *p, struct failure *f)
 	if (p->round.others > 0 && !session_is_open(p->answers)) {
 		p->looking = false;
 		p->wake_at = 0;
-		return portalocker_await_answers(p, f);
+		return portalocker_await_answers(p, &out->failure);
 	}
 	if (now < look_until(p))
 		return pause(p, look_until(p));
-	return decide(p, f);
+	return decide(p, out);
 }

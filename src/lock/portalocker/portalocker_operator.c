@@ -20,8 +20,10 @@
 /* Who has not answered by then is told of as such. */
 #define ANSWERS (400 * DEADLINE_MS)
 #define TRIES 3
-#define ANSWERS_MAX 500
-#define ID_NETFLOCK "netflock/" /* as in portalocker_inspect.lua */
+/* A holder's id is the part of its connection's name that is not the lock's. */
+#define ID_NETFLOCK "netflock/"
+#define ID_PYTHON "lock"
+#define ID_MUTE "mute" /* all subscribers that do not answer */
 
 /* ------------------------------------------------------------------ */
 /* Asking the subscribers. */
@@ -31,19 +33,28 @@ struct inquiry {
 	const char *name;
 	struct portalocker_ping ping;
 	struct session *answers;
+	struct snapshot *in; /* takes the answers; NULL: they do not matter */
 	int64_t count; /* so many got the ping */
+	int64_t answered;
+	bool freed;    /* PORTALOCKER_FREE has arrived */
 	int64_t until; /* for the answers */
 };
+
+/* Wait for the answers' connection.  Returns false if interrupted. */
+static bool
+await_event(const struct inquiry *i, int64_t until)
+{
+	struct pollfd fds[2];
+
+	until = deadline_min(until, session_watch(i->answers, fds));
+	return deadline_poll(fds, 1, i->a->interrupt_fd, until) != -1;
+}
 
 static enum result
 begin(struct inquiry *i, struct failure *f)
 {
 	const char *const channel[] = { i->ping.response };
-	struct session_request q = { .kind = SESSION_SUBSCRIBE,
-		.argc = 1,
-		.argv = channel,
-		.deadline = i->a->deadline };
-	struct reply *none;
+	enum result result;
 
 	session_free(i->answers);
 	i->answers = session_another(i->a->session);
@@ -52,7 +63,11 @@ begin(struct inquiry *i, struct failure *f)
 		failure_set(f, STATUS_OS, "out of memory");
 		return RESULT_FAILED;
 	}
-	return session_call(i->answers, &q, &none, f);
+	subscription_begin(i->answers, channel, 1, i->a->deadline);
+	while ((result = subscription_step(i->answers, f)) == RESULT_PENDING)
+		if (!await_event(i, DEADLINE_NEVER))
+			return RESULT_INTERRUPTED;
+	return result;
 }
 
 static enum result
@@ -73,106 +88,141 @@ ask(struct inquiry *i, struct failure *f)
 	argv[1] = text_string(&text);
 	result = walk_call(i->a, &q, &r, f);
 	i->count = reply_integer(r, 0);
+	i->answered = 0;
 	i->until = deadline_now() + ANSWERS;
 	reply_free(r);
 	text_free(&text);
 	return result;
 }
 
-/* The next answer: OK, or TIMEOUT if there will be none. */
-static enum result
-hear(struct inquiry *i, char text[static PORTALOCKER_MESSAGE])
-{
-	struct pollfd fds[2] = { [1] = { i->a->interrupt_fd, POLLIN, 0 } };
-
-	for (;;) {
-		int n = session_message(i->answers, text, PORTALOCKER_MESSAGE);
-		int64_t now = deadline_now();
-
-		if (n == 1)
-			return RESULT_OK;
-		if (n == -1 || now >= i->until)
-			return RESULT_TIMEOUT;
-		session_watch(i->answers, &fds[0]);
-		if (poll(fds, 2, deadline_poll_ms(i->until, now)) > 0 &&
-		    fds[1].revents != 0)
-			return RESULT_INTERRUPTED;
-	}
-}
-
 /* ------------------------------------------------------------------ */
 /* Looking. */
 
-/* The COUNT answers of TEXTS, each ended by NUL, as a snapshot. */
-static enum result
-take(struct inquiry *i, const struct text *texts, int64_t count,
-    struct snapshot *in, struct failure *f)
+static void
+add_holder(struct snapshot *in, const struct portalocker_answer *a,
+    const char *id)
 {
-	const char *argv[2 + ANSWERS_MAX], *at = text_string(texts);
-	struct session_request q = { .script = &script_portalocker_inspect,
-		.argc = 2 + (size_t)count,
-		.argv = argv };
-	struct reply *r;
-	char mute[24];
-	enum result result;
+	struct snapshot_holder h = snapshot_new_holder;
 
-	snprintf(mute, sizeof(mute), "%" PRId64, i->count - count);
-	argv[0] = i->a->token != NULL ? i->a->token : "";
-	argv[1] = mute;
-	for (int64_t n = 0; n < count; n++, at += strlen(at) + 1)
-		argv[2 + n] = at;
-	i->a->deadline = deadline_now() + i->a->io_ns;
-	result = walk_call(i->a, &q, &r, f);
-	if (result == RESULT_OK && snapshot_take(in, i->name, r) == -1)
-		return walk_unexpected("inspect", f);
-	return result;
+	h.token = snapshot_string(in, a->id);
+	h.id = snapshot_string(in, id);
+	h.state = a->claims ? SNAPSHOT_GRANTED
+	    : a->revoked    ? SNAPSHOT_REVOKED : SNAPSHOT_HELD;
+	h.kind = !a->known ? SNAPSHOT_PROGRAM
+	    : a->script	   ? SNAPSHOT_SCRIPT : SNAPSHOT_COMMAND;
+	h.owner = snapshot_owner(in, &a->owner);
+	h.held_ms = a->held_ms;
+	h.lease_ms = a->lease_ms;
+	h.ttl_ms = a->ttl_ms;
+	h.limit = a->mode != PORTALOCKER_SHARED;
+	h.live = true;
+	h.endless = !a->known;
+	snapshot_add_holder(in, &h);
 }
 
-/* Ask once: the answers, and how many.  TIMEOUT: they are not all. */
-static enum result
-gather(struct inquiry *i, struct text *texts, int64_t *count, struct failure *f)
+/* A holder that does not identify itself; WHAT is shown as its command. */
+static void
+add_unknown(struct snapshot *in, const char *id, const char *what)
 {
-	char text[PORTALOCKER_MESSAGE];
+	struct portalocker_answer a = { .id = "unknown",
+		.mode = PORTALOCKER_EXCLUSIVE,
+		.held_ms = -1, .lease_ms = -1, .ttl_ms = -1 };
+
+	snprintf(a.owner.command, sizeof(a.owner.command), "%s", what);
+	add_holder(in, &a, id);
+}
+
+static void
+add_subscriber(struct snapshot *in, const struct portalocker_answer *a)
+{
+	struct snapshot_waiter w = snapshot_new_waiter;
+	char id[sizeof(ID_NETFLOCK) + sizeof(a->id)];
+
+	snprintf(id, sizeof(id), "%s%s", a->known ? ID_NETFLOCK : ID_PYTHON "-",
+	    a->id);
+	if (a->id[0] == '\0') {
+		add_unknown(in, ID_PYTHON, "portalocker before 4.0");
+	} else if (a->mode != PORTALOCKER_PENDING) {
+		add_holder(in, a, id);
+	} else {
+		w.token = snapshot_string(in, a->id);
+		w.owner = snapshot_owner(in, &a->owner);
+		w.waiting_ms = a->held_ms;
+		w.limit = 1;
+		w.live = true;
+		snapshot_add_waiter(in, &w);
+	}
+}
+
+static bool
+take_answer(void *arg, const char *text)
+{
+	struct inquiry *i = arg;
+	struct portalocker_answer a;
+
+	/* Who has just gone tells whoever asked. */
+	if (strcmp(text, PORTALOCKER_FREE) == 0) {
+		i->freed = true;
+	} else if (i->in != NULL && i->answered < i->count) {
+		i->answered++;
+		portalocker_read_answer(text, &a);
+		if (!a.guard)
+			add_subscriber(i->in, &a);
+	}
+	return true;
+}
+
+/* Receive answers, or wait for some.  TIMEOUT: there will be no more. */
+static enum result
+receive(struct inquiry *i)
+{
+	int count = subscription_receive(i->answers, take_answer, i);
+
+	if (count == -1 || deadline_now() >= i->until)
+		return RESULT_TIMEOUT;
+	return count > 0 || await_event(i, i->until) ? RESULT_OK
+						     : RESULT_INTERRUPTED;
+}
+
+/* Ask once, and begin a snapshot of the answers.  TIMEOUT: some are missing. */
+static enum result
+gather(struct inquiry *i, struct failure *f)
+{
 	enum result result = ask(i, f);
 
-	text_empty(texts);
-	*count = 0;
+	snapshot_begin(i->in, i->name);
 	if (result != RESULT_OK)
 		return result == RESULT_TIMEOUT ? RESULT_BROKEN : result;
-	if (i->count > ANSWERS_MAX)
-		i->count = ANSWERS_MAX;
-	while (result == RESULT_OK && *count < i->count) {
-		result = hear(i, text);
-		if (result != RESULT_OK)
-			break;
-		/* Who has just gone tells whoever asked. */
-		if (strcmp(text, PORTALOCKER_FREE) == 0)
-			continue;
-		text_add(texts, text, strlen(text) + 1);
-		++*count;
-	}
-	return result;
+	while (result == RESULT_OK && i->answered < i->count)
+		result = receive(i);
+	return i->answered < i->count ? result : RESULT_OK;
 }
 
 static enum result
 inspect(struct operator *a, const char *name, int waiters, struct snapshot *in,
     struct failure *f)
 {
-	struct inquiry i = { .a = a, .name = name,
+	struct inquiry i = { .a = a, .name = name, .in = in,
 		.ping = { .message = "ping", .number = 1 } };
-	struct text texts = { 0 };
-	int64_t count = 0;
-	enum result result = RESULT_TIMEOUT;
+	enum result result = gather(&i, f);
+	char mute[48];
 
 	(void)waiters;
 	/* Who is about to renew, or to go, may have had no time for it. */
-	for (int n = 0; n < TRIES && result == RESULT_TIMEOUT; n++)
-		result = gather(&i, &texts, &count, f);
-	if (result == RESULT_OK || result == RESULT_TIMEOUT)
-		result = take(&i, &texts, count, in, f);
-	text_free(&texts);
+	for (int n = 1; n < TRIES && result == RESULT_TIMEOUT; n++) {
+		snapshot_free(in);
+		result = gather(&i, f);
+	}
 	session_free(i.answers);
-	return result;
+	if (result != RESULT_OK && result != RESULT_TIMEOUT) {
+		snapshot_free(in);
+		return result;
+	}
+	snprintf(mute, sizeof(mute), "%" PRId64 " without an answer",
+	    i.count - i.answered);
+	if (result == RESULT_TIMEOUT && a->token == NULL)
+		add_unknown(in, ID_MUTE, mute);
+	return snapshot_end(in, f);
 }
 
 /* ------------------------------------------------------------------ */
@@ -182,7 +232,7 @@ struct client {
 	int64_t number;
 	char text[LIMIT_NAME + 192];
 	const char *lock,
-	    *id; /* in it; the id is as portalocker_inspect.lua has it */
+	    *id; /* in it; as in a snapshot */
 };
 
 static bool
@@ -279,7 +329,6 @@ tell(struct operator *a, struct operator_removal *removal, struct failure *f)
 {
 	struct inquiry i = { .a = a, .name = removal->name };
 	struct portalocker_ping *p = &i.ping;
-	char text[PORTALOCKER_MESSAGE] = "";
 	enum result result;
 
 	snprintf(p->message, sizeof(p->message), "%s",
@@ -293,9 +342,8 @@ tell(struct operator *a, struct operator_removal *removal, struct failure *f)
 		    removal->by, removal->why);
 	result = ask(&i, f);
 	removal->count = i.count > 0;
-	while (result == RESULT_OK && i.count > 0 && removal->release &&
-	       strcmp(text, PORTALOCKER_FREE) != 0)
-		result = hear(&i, text);
+	while (result == RESULT_OK && i.count > 0 && removal->release && !i.freed)
+		result = receive(&i);
 	session_free(i.answers);
 	/* A command takes its time to end. */
 	return result == RESULT_TIMEOUT && i.count > 0 ? RESULT_OK : result;
@@ -311,7 +359,7 @@ is_meant(
 {
 	if (strcmp(c->lock, removal->name) != 0)
 		return false;
-	return strcmp(removal->id, "mute") == 0
+	return strcmp(removal->id, ID_MUTE) == 0
 		   ? !told || !is_netflock(c->id)
 		   : strcmp(c->id, removal->id) == 0;
 }

@@ -13,7 +13,7 @@ static void
 ask(struct portalocker *p, struct session *s, struct session_request q)
 {
 	q.argv = p->words;
-	q.deadline = p->deadline;
+	q.deadline = p->call.deadline;
 	p->asked = s;
 	session_begin(s, &q);
 }
@@ -23,7 +23,7 @@ subscribe(struct portalocker *p, struct session *s, const char *channel)
 {
 	p->words[0] = channel;
 	p->asked = s;
-	subscription_begin(s, p->words, 1, p->deadline);
+	subscription_begin(s, p->words, 1, p->call.deadline);
 }
 
 void
@@ -108,7 +108,7 @@ answer(struct portalocker *p, int i)
 	struct portalocker_answer a = { .mode = p->mode,
 		.elected = !p->held && p->mode != PORTALOCKER_SHARED,
 		.claims = !p->held && p->mode == PORTALOCKER_EXCLUSIVE,
-		.revoked = p->lock.reset,
+		.revoked = p->revoked,
 		.script = want->handback,
 		.owner = *want->owner,
 		.held_ms = (now - p->since) / DEADLINE_MS,
@@ -150,10 +150,10 @@ take_order(struct portalocker *p, const struct portalocker_ping *ping)
 	if (!p->held || strcmp(ping->id, lock->token) != 0)
 		return;
 	if (strcmp(ping->message, "release") == 0 && lock->want.handback) {
-		lock->returned = true;
+		p->returned = true;
 		p->unfair = false;
 	} else if (strcmp(ping->message, "ping") != 0) {
-		lock->reset = true;
+		p->revoked = true;
 		memcpy(p->by, ping->by, sizeof(p->by));
 	}
 }
@@ -186,9 +186,9 @@ take_ping(void *arg, const char *text)
 	}
 	take_order(p, &ping);
 	/* However many ask, and however slow it is, the lock comes first. */
-	if (p->operation == LOCK_RELEASE ||
-	    (p->operation == LOCK_RENEW &&
-		deadline_now() > p->deadline - p->lock.want.terms.io / 2))
+	if (p->call.operation == LOCK_RELEASE ||
+	    (p->call.operation == LOCK_RENEW &&
+		deadline_now() > p->call.deadline - p->lock.want.terms.io / 2))
 		return true;
 	answer(p, seat->index);
 	return false;
@@ -212,7 +212,7 @@ enum result
 portalocker_hear(struct portalocker *p, struct failure *f)
 {
 	/* Others may ask faster than we can answer. */
-	if (deadline_now() >= p->deadline)
+	if (deadline_now() >= p->call.deadline)
 		return RESULT_OK;
 	for (int i = 0; i < p->taken; i++) {
 		if (receive(p, i) == -1) {
@@ -236,12 +236,12 @@ portalocker_leave(struct portalocker *p)
 		if (!p->leaving)
 			session_hang_up(p->seats[i]);
 		subscription_receive(p->seats[i], NULL, NULL);
-		if (deadline_now() >= p->deadline)
+		if (deadline_now() >= p->call.deadline)
 			session_close(p->seats[i]);
 		left += session_is_open(p->seats[i]);
 	}
 	p->leaving = left > 0;
-	p->wake_at = p->deadline;
+	p->wake_at = p->call.deadline;
 	if (left > 0)
 		return RESULT_PENDING;
 	p->taken = 0;

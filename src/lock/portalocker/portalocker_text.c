@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/json.h"
 #include "base/number.h"
+#include "base/utf8.h"
 #include "lock/portalocker/portalocker.h"
 
 static const char *const modes[] = {
@@ -73,7 +75,7 @@ struct member {
 	const char *key;
 	char *value; /* "" if there is none, or it is too long */
 	size_t size;
-	bool quoted;
+	enum { BARE, STRING, PROSE } type; /* PROSE is truncated, not dropped */
 };
 
 static const char *
@@ -82,25 +84,64 @@ skip(const char *at, const char *bytes)
 	return at + strspn(at, bytes);
 }
 
+/* The UTF-16 code unit that "\uXXXX" at AT stands for, or -1. */
+static long
+code_unit(const char *at)
+{
+	char digits[5] = "";
+
+	if (strncmp(at, "\\u", 2) != 0 ||
+	    strspn(at + 2, "0123456789abcdefABCDEF") < 4)
+		return -1;
+	memcpy(digits, at + 2, 4);
+	return strtol(digits, NULL, 16);
+}
+
+/* Decode the escape at *AT, and advance behind it.  Returns the character. */
+static uint32_t
+read_escape(const char **at)
+{
+	static const char letters[] = "bfnrt";
+	const char *letter = strchr(letters, (*at)[1]);
+	long high = code_unit(*at), low;
+
+	if (high == -1) {
+		*at += 2;
+		return (unsigned char)(letter != NULL
+		    ? "\b\f\n\r\t"[letter - letters] : (*at)[-1]);
+	}
+	*at += 6;
+	low = code_unit(*at);
+	if (high >> 10 != 0x36 || low >> 10 != 0x37)
+		return high == 0 || high >> 11 == 0x1b ? 0xfffd : (uint32_t)high;
+	*at += 6;
+	return (uint32_t)(0x10000 + ((high & 0x3ff) << 10) + (low & 0x3ff));
+}
+
 /*
- * The string that begins at AT into DST.  Returns what follows it, or NULL.
- * Only what would end it too early is decoded: nothing else is escaped in the
- * names that matter.
+ * Decode the string at AT into DST, which stays empty if it is too small.
+ * Returns what follows the string, or NULL.
  */
 static const char *
 read_string(const char *at, char *dst, size_t size)
 {
 	size_t n = 0;
 
-	if (*at != '"')
+	if (*at++ != '"')
 		return NULL;
-	for (at++; *at != '"'; at++) {
-		if (at[0] == '\\' && (at[1] == '"' || at[1] == '\\'))
-			at++;
-		if (*at == '\0')
+	while (*at != '"') {
+		char bytes[4] = { *at };
+		size_t len = 1;
+
+		if (*at == '\0' || (*at == '\\' && at[1] == '\0'))
 			return NULL;
-		if (n < size)
-			dst[n++] = *at;
+		if (*at == '\\')
+			len = utf8_encode(bytes, read_escape(&at));
+		else
+			at++;
+		if (n + len < size)
+			memcpy(dst + n, bytes, len);
+		n += len;
 	}
 	dst[n < size ? n : 0] = '\0';
 	return at + 1;
@@ -119,7 +160,7 @@ read_word(const char *at, char *dst, size_t size)
 static const char *
 read_member(const char *at, const struct member *members)
 {
-	char key[32], value[PORTALOCKER_MESSAGE];
+	char key[32], value[SUBSCRIPTION_MESSAGE];
 	bool quoted;
 
 	at = read_string(skip(at, " \t\r\n"), key, sizeof(key));
@@ -131,8 +172,9 @@ read_member(const char *at, const struct member *members)
 		    : read_word(at, value, sizeof(value));
 	for (; at != NULL && members->key != NULL; members++)
 		if (strcmp(members->key, key) == 0 &&
-		    members->quoted == quoted && strlen(value) < members->size)
-			memcpy(members->value, value, strlen(value) + 1);
+		    (members->type != BARE) == quoted &&
+		    (members->type == PROSE || strlen(value) < members->size))
+			snprintf(members->value, members->size, "%s", value);
 	return at != NULL ? skip(at, " \t\r\n") : NULL;
 }
 
@@ -158,13 +200,13 @@ portalocker_read_ping(
 {
 	char number[16];
 	const struct member members[] = {
-		{ "message", ping->message, sizeof(ping->message), true },
+		{ "message", ping->message, sizeof(ping->message), STRING },
 		{ "response_channel", ping->response, sizeof(ping->response),
-		    true },
-		{ "number", number, sizeof(number), false },
-		{ "holder_id", ping->id, sizeof(ping->id), true },
-		{ "by", ping->by, sizeof(ping->by), true },
-		{ NULL, NULL, 0, false },
+		    STRING },
+		{ "number", number, sizeof(number), BARE },
+		{ "holder_id", ping->id, sizeof(ping->id), STRING },
+		{ "by", ping->by, sizeof(ping->by), STRING },
+		{ NULL, NULL, 0, BARE },
 	};
 	size_t len = strlen(name);
 	bool read = read_object(text, members);
@@ -185,20 +227,25 @@ void
 portalocker_read_answer(const char *text, struct portalocker_answer *a)
 {
 	char mode[16], protocol[16], elected[8], claims[8], held[24], *at;
+	char revoked[8], kind[16], lease[24], ttl[24];
 	struct owner *o = &a->owner;
 	const struct member members[] = {
-		{ "holder_id", a->id, sizeof(a->id), true },
-		{ "mode", mode, sizeof(mode), true },
-		{ "protocol", protocol, sizeof(protocol), false },
-		{ "elected", elected, sizeof(elected), false },
-		{ "claims", claims, sizeof(claims), false },
-		{ "held", held, sizeof(held), false },
-		{ "user", o->user, sizeof(o->user), true },
-		{ "host", o->host, sizeof(o->host), true },
-		{ "pid", o->pid, sizeof(o->pid), false },
-		{ "command", o->command, sizeof(o->command), true },
-		{ "reason", o->reason, sizeof(o->reason), true },
-		{ NULL, NULL, 0, false },
+		{ "holder_id", a->id, sizeof(a->id), STRING },
+		{ "mode", mode, sizeof(mode), STRING },
+		{ "protocol", protocol, sizeof(protocol), BARE },
+		{ "elected", elected, sizeof(elected), BARE },
+		{ "claims", claims, sizeof(claims), BARE },
+		{ "held", held, sizeof(held), BARE },
+		{ "revoked", revoked, sizeof(revoked), BARE },
+		{ "kind", kind, sizeof(kind), STRING },
+		{ "lease", lease, sizeof(lease), BARE },
+		{ "ttl", ttl, sizeof(ttl), BARE },
+		{ "user", o->user, sizeof(o->user), PROSE },
+		{ "host", o->host, sizeof(o->host), PROSE },
+		{ "pid", o->pid, sizeof(o->pid), BARE },
+		{ "command", o->command, sizeof(o->command), PROSE },
+		{ "reason", o->reason, sizeof(o->reason), PROSE },
+		{ NULL, NULL, 0, BARE },
 	};
 	bool read = read_object(text, members);
 
@@ -214,10 +261,15 @@ portalocker_read_answer(const char *text, struct portalocker_answer *a)
 	/* The second subscription of a netflock says what the first one does.
 	 */
 	at = strstr(a->id, PORTALOCKER_GUARD);
-	if (at != NULL)
+	a->guard = at != NULL;
+	if (a->guard)
 		*at = '\0';
 	a->elected = !a->legacy && strcmp(elected, "true") == 0;
 	a->claims = !a->legacy && strcmp(claims, "true") == 0;
 	a->known = !a->legacy && o->user[0] != '\0';
 	a->held_ms = number_parse(held, strlen(held), LIMIT_NUMBER);
+	a->revoked = strcmp(revoked, "true") == 0;
+	a->script = strcmp(kind, "script") == 0;
+	a->lease_ms = number_parse(lease, strlen(lease), LIMIT_NUMBER);
+	a->ttl_ms = number_parse(ttl, strlen(ttl), LIMIT_NUMBER);
 }

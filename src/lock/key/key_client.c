@@ -1,0 +1,216 @@
+/* SPDX-License-Identifier: MIT */
+#include "lock/key/key_client.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "lock/key/key_value.h"
+#include "redis/url.h"
+
+/* Channels are shared by all databases, so ours follows.  1.0.0 omits it. */
+#define RELEASED "returned"
+
+/* The elements of every reply; trailing ones may be missing. */
+enum { WORD, TTL, VALUE, EXTRA };
+
+void
+key_client_init(struct key_client *c, const struct key_kind *kind,
+    struct session *session, const struct url *url, int64_t signal_ms)
+{
+	*c = (struct key_client){ .kind = kind,
+		.session = session,
+		.url = url,
+		.signal_ms = signal_ms };
+	snprintf(c->released, sizeof(c->released), RELEASED " %d", url->db);
+}
+
+struct key_request
+key_client_request(
+    const struct lock *lock, enum key_operation operation, int64_t deadline)
+{
+	const struct lock_request *want = &lock->want;
+
+	return (struct key_request){ .operation = operation,
+		.name = want->name,
+		.token = lock->token,
+		.ttl_ms = want->endless ? 0 : want->terms.ttl / DEADLINE_MS,
+		.unique = want->token == NULL,
+		.deadline = deadline };
+}
+
+/* Send OPERATION for the key and the token that are in C. */
+static void
+send_script(
+    struct key_client *c, enum key_operation operation, enum session_kind kind)
+{
+	static const struct script *const scripts[] = {
+		[KEY_ACQUIRE] = &script_key_acquire,
+		[KEY_RENEW] = &script_key_renew,
+		[KEY_RELEASE] = &script_key_release,
+		[KEY_INSPECT] = &script_key_inspect,
+	};
+	const struct key_request *r = &c->request;
+	bool acquires = operation == KEY_ACQUIRE;
+	bool releases = operation == KEY_RELEASE;
+	struct session_request q = { .kind = kind,
+		.script = scripts[operation],
+		.argv = c->argv,
+		.deadline = r->deadline,
+		.lasting = acquires || operation == KEY_RENEW };
+
+	snprintf(c->number, sizeof(c->number), "%" PRId64,
+	    releases ? c->signal_ms : r->ttl_ms);
+	c->argv[q.nkeys++] = c->key;
+	/* A cluster that has the two keys on two nodes must refuse at once. */
+	if (c->kind->signal != NULL && (acquires || releases))
+		c->argv[q.nkeys++] = c->signal;
+	q.argc = q.nkeys;
+	c->argv[q.argc++] = c->token;
+	c->argv[q.argc++] = c->number;
+	if (releases) {
+		c->argv[q.argc++] = r->external ? c->released : "";
+		c->argv[q.argc++] = c->id;
+	} else {
+		c->argv[q.argc++] =
+		    (acquires ? r->unique : r->external) ? "1" : "";
+		c->argv[q.argc++] = r->uptime ? "1" : "";
+	}
+	c->busy = true;
+	session_begin(c->session, &q);
+}
+
+void
+key_client_begin(struct key_client *c, const struct key_request *r)
+{
+	c->request = *r;
+	c->undone = RESULT_OK;
+	snprintf(c->key, sizeof(c->key), "%s%s", c->kind->key, r->name);
+	if (c->kind->signal != NULL)
+		snprintf(c->signal, sizeof(c->signal), "%s%s", c->kind->signal,
+		    r->name);
+	snprintf(c->token, sizeof(c->token), "%s", r->token ? r->token : "");
+	snprintf(c->id, sizeof(c->id), "%s", r->id ? r->id : "");
+	if (r->operation == KEY_ACQUIRE ||
+	    (r->operation == KEY_RELEASE && c->claim == KEY_OURS))
+		c->claim = KEY_MAYBE_OURS;
+	send_script(c, r->operation, r->kind);
+}
+
+/* KEY_NO_REPLY if OPERATION has no reply that begins with WORD. */
+static enum key_verdict
+verdict_of(enum key_operation operation, const char *word)
+{
+	static const char *const words[][KEY_WRONG_TYPE + 1] = {
+		/* In the order of enum key_verdict. */
+		[KEY_ACQUIRE] = { NULL, "ok", "busy", NULL, NULL, "wrongtype" },
+		[KEY_RENEW] = { NULL, "ok", "lost", "gone", "endless" },
+		[KEY_RELEASE] = { NULL, "ok", "lost", "gone" },
+		[KEY_INSPECT] = { NULL, NULL, "busy", "gone", NULL,
+		    "wrongtype" },
+	};
+
+	for (int v = KEY_DONE; v <= KEY_WRONG_TYPE; v++)
+		if (words[operation][v] != NULL &&
+		    strcmp(words[operation][v], word) == 0)
+			return (enum key_verdict)v;
+	return KEY_NO_REPLY;
+}
+
+static enum result
+decode(struct key_client *c, const struct reply *raw, struct key_reply *reply)
+{
+	enum key_operation operation = c->request.operation;
+	const struct reply *value = reply_at(raw, VALUE);
+	int64_t ttl_ms = reply_integer(reply_at(raw, TTL), -1);
+
+	reply->verdict = verdict_of(operation, reply_word(raw));
+	if (reply->verdict == KEY_NO_REPLY) {
+		failure_set(&c->why, STATUS_UNAVAILABLE,
+		    "'%s' sent an invalid reply", c->url->endpoint);
+		return RESULT_RETRY;
+	}
+	reply->ttl_ms = ttl_ms >= 0 ? ttl_ms : -1;
+	reply->uptime_s = reply_integer(reply_at(raw, EXTRA), -1);
+	reply->len = reply_length(value) < KEY_VALUE_MAX ? reply_length(value)
+							 : KEY_VALUE_MAX;
+	memcpy(reply->value, reply_text(value), reply->len);
+	snprintf(reply->id, sizeof(reply->id), "%s",
+	    reply_text(reply_at(raw, EXTRA)));
+	reply->data = reply->verdict == KEY_TAKEN && ttl_ms < 0 &&
+		      key_value_is_data(c->kind, c->request.name,
+			  &(struct snapshot_text){ reply->value, reply->len });
+	if (operation != KEY_INSPECT)
+		c->claim =
+		    reply->verdict == KEY_DONE && operation != KEY_RELEASE
+			? KEY_OURS
+			: KEY_NOT_OURS;
+	return RESULT_OK;
+}
+
+/* The key and its signal list need a common hash tag in a cluster. */
+static void
+explain_slots(struct key_client *c)
+{
+	const char *name = c->request.name;
+	size_t tag = strcspn(name, "}"); /* it ends at the first one */
+
+	if (c->why.status == STATUS_CONFIG &&
+	    strstr(c->why.text, "CROSSSLOT") != NULL)
+		failure_set(&c->why, STATUS_CONFIG,
+		    "%s (on a cluster its name must have a tag: '{%.*s}')",
+		    c->why.text, tag < 60 ? (int)tag : 60, name);
+}
+
+enum result
+key_client_step(
+    struct key_client *c, struct key_reply *reply, struct failure *f)
+{
+	bool undoing = c->undone != RESULT_OK;
+	struct reply *raw;
+	enum result result =
+	    session_step(c->session, &raw, undoing ? NULL : &c->why);
+
+	if (result == RESULT_PENDING)
+		return result;
+	c->busy = false;
+	*reply = (struct key_reply){ .ttl_ms = -1, .uptime_s = -1 };
+	if (undoing) {
+		result = c->undone;
+	} else if (result == RESULT_OK) {
+		result = raw != NULL ? decode(c, raw, reply) : result;
+	} else if (c->request.operation == KEY_ACQUIRE &&
+		   verdict_of(KEY_ACQUIRE, reply_word(raw)) == KEY_DONE) {
+		/* AUTH, SELECT or WAIT failed, but the script set the key. */
+		c->undone = result;
+		send_script(c, KEY_RELEASE, SESSION_UNDO);
+		result = RESULT_PENDING;
+	} else {
+		explain_slots(c);
+	}
+	reply_free(raw);
+	if (result != RESULT_OK && result != RESULT_PENDING && f != NULL)
+		*f = c->why;
+	return result;
+}
+
+bool
+key_client_owns(const struct key_client *c, const struct lock *lock)
+{
+	return c->claim == KEY_OURS ||
+	       (c->claim == KEY_MAYBE_OURS && lock->want.token == NULL);
+}
+
+bool
+key_client_may_release(const struct lock *lock, bool held)
+{
+	return lock->want.token == NULL ||
+	       (held && deadline_now() < lock->lease_end);
+}
+
+bool
+key_client_is_release(const struct key_client *c, const char *message)
+{
+	return strcmp(message, c->released) == 0 ||
+	       strcmp(message, RELEASED) == 0;
+}

@@ -57,8 +57,9 @@ print_holder(struct text *out, const struct snapshot_holder *h)
 		print_who(out, &h->owner);
 		return;
 	}
-	text_put(out, "token ");
-	print_text(out, h->token);
+	text_put(out, h->data ? "a key that holds data" : "token ");
+	if (!h->data)
+		print_text(out, h->token);
 }
 
 void

@@ -93,6 +93,7 @@ cmd_reset(const struct options *o)
 	signals_ignore_writing();
 	status = revoke_begin(&r, o);
 	if (status == STATUS_OK) {
+		r.server.token = o->token;
 		status = reset_names(&r, &f);
 		waited = revoke_wait(&r);
 		status = waited > status ? waited : status;

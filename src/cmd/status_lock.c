@@ -167,6 +167,8 @@ put_program(struct text *out, const struct snapshot_holder *h)
 	if (h->live) {
 		text_put(out, "held as long as it is connected\n");
 		put_line(out, "command", h->owner.command);
+	} else if (h->data) {
+		text_put(out, "it has no expiry, and its value is no token\n");
 	} else if (h->lease_ms >= 0) {
 		text_put(out, "lease ends in ");
 		print_duration(out, h->lease_ms);

@@ -69,8 +69,7 @@ describe(char *dst, size_t size, const struct lock_holder *r, const char *name)
 	if (!r->known) {
 		/* Some kinds of lock tell no more than that there is one. */
 		if (r->data)
-			snprintf(dst, size, "its key holds data, not a lock "
-			    "(choose another name)");
+			snprintf(dst, size, MESSAGE_HOLDS_DATA);
 		else if (r->token[0] != '\0')
 			snprintf(dst, size, "held by token %s, %s%s%s",
 			    r->token, r->ends_ms < 0 ? "which has no end (if "

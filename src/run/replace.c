@@ -70,8 +70,8 @@ spare_others(const struct snapshot *in, int64_t limit, struct failure *f)
 
 		if (!runs(h) || !(h->foreign || h->kind == SNAPSHOT_PROGRAM))
 			continue;
-		failure_set(f, STATUS_UNAVAILABLE,
-		    "held by %s, which is no netflock: end it yourself",
+		failure_set(f, STATUS_UNAVAILABLE, h->data ? MESSAGE_HOLDS_DATA
+		    : "held by %s, which is no netflock: end it yourself",
 		    describe(who, sizeof(who), h));
 		return RESULT_FAILED;
 	}

@@ -80,6 +80,31 @@ cmd_refuse_key(const char *name, struct snapshot_text key,
 	return STATUS_CONFIG;
 }
 
+void
+cmd_warn_skipped(const size_t counts[static OPERATOR_SKIPS])
+{
+	static const char *const reasons[] = {
+		[OPERATOR_SKIP_TOKEN] = "with a chosen token or data (use the "
+					"exact name for such a lock)",
+		[OPERATOR_SKIP_DATA] = "with data",
+		[OPERATOR_SKIP_NAME] = "with a name that no lock can have",
+	};
+	struct text why = { 0 };
+	size_t total = 0;
+
+	for (int i = 0; i < OPERATOR_SKIPS; i++) {
+		if (counts[i] > 0)
+			text_format(&why, "%s%zu %s", total > 0 ? ", " : "",
+			    counts[i], reasons[i]);
+		total += counts[i];
+	}
+	if (total > 0)
+		message_say(MESSAGE_WARNING, NULL,
+		    "skipped %zu matching key%s: %s", total,
+		    total == 1 ? "" : "s", text_string(&why));
+	text_free(&why);
+}
+
 int
 cmd_refuse_untold(const char *name)
 {

@@ -10,11 +10,11 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "lock/operator.h"
 #include "lock/snapshot.h"
 #include "options/options.h"
 
 struct failure;
-struct operator;
 
 /* Exit status if the answer is no: not held, not fit, not confirmed. */
 #define CMD_NO 1
@@ -45,8 +45,10 @@ int cmd_refuse_key(const char *name, struct snapshot_text key,
     struct snapshot_text type, const char *what);
 /* Who we are, for whoever loses a lock: "ann@web1".  Returns DST. */
 char *cmd_by(char *dst, size_t size, const struct options *o);
-/* The same for the lock NAME, which is "untold" (lock/snapshot.h). */
+/* The same for the lock NAME, which is held anonymously (lock/snapshot.h). */
 int cmd_refuse_untold(const char *name);
+/* Warn of the keys that a walk skipped, if any; COUNTS is by reason. */
+void cmd_warn_skipped(const size_t counts[static OPERATOR_SKIPS]);
 /* Whether TEXT, which a server sent, is STRING. */
 bool cmd_equal(struct snapshot_text text, const char *string);
 /* Whether NAME, if no lock is called so, stands for those that match. */

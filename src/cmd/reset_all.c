@@ -31,6 +31,7 @@ struct sweep {
 	struct revoke revoke;	/* ... this one has a connection of its own */
 	struct seen *holders; /* those that the first walk found */
 	size_t total, done, untouched, gone;
+	size_t skipped[OPERATOR_SKIPS]; /* by the first walk */
 	struct text key;
 	int64_t progress_at;
 	bool progress_shown;
@@ -137,6 +138,15 @@ count(void *arg, const struct snapshot *lock)
 	return false;
 }
 
+static void
+count_skipped(void *arg, const char *name, size_t len, enum operator_skip why)
+{
+	struct sweep *s = arg;
+
+	s->skipped[why] +=
+	    s->o->match == NULL || cmd_matches(s->o->match, name, len);
+}
+
 /* The second walk; a dry run only prints. */
 static bool
 take(void *arg, const struct snapshot *lock)
@@ -175,7 +185,8 @@ static enum result
 walk(struct sweep *s, bool (*found)(void *, const struct snapshot *))
 {
 	struct operator_walk w = { .found = found, .arg = s, .exact = true,
-		.match = s->o->match };
+		.match = s->o->match,
+		.skipped = found == count ? count_skipped : NULL };
 	enum result result;
 
 	s->result = RESULT_OK;
@@ -315,6 +326,8 @@ sweep(struct sweep *s)
 
 	if (result != RESULT_OK)
 		s->total = 0;
+	else
+		cmd_warn_skipped(s->skipped);
 	if (s->total == 0)
 		return conclude(s, result);
 	if (!confirmed(s)) {

@@ -35,6 +35,8 @@ list_once(struct operator *server, const struct options *o)
 
 	if (status_list_print(&l, &f) != RESULT_OK)
 		l.status = cmd_fail(NULL, &f);
+	else
+		cmd_warn_skipped(l.skipped);
 	text_free(&l.out);
 	return l.status != -1 ? l.status : STATUS_OK;
 }

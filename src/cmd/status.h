@@ -16,9 +16,9 @@
 #include "base/json.h"
 #include "base/result.h"
 #include "base/text.h"
+#include "lock/operator.h"
 
 struct failure;
-struct operator;
 struct options;
 struct snapshot;
 struct table;
@@ -46,6 +46,7 @@ struct status_list {
 	size_t shown;	 /* locks, or rows of the table, that were written */
 	bool has_header; /* the table's was written */
 	size_t left_out; /* rows beyond rows_max */
+	size_t skipped[OPERATOR_SKIPS]; /* matching keys that are not shown */
 	int status;	 /* -1, or why it ended early */
 };
 

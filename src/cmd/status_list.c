@@ -2,6 +2,7 @@
 #include "cmd/status.h"
 
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "base/table.h"
@@ -91,17 +92,26 @@ show_text(struct status_list *l, const struct snapshot *lock)
 
 /* All are wanted if there are neither names nor patterns. */
 static bool
-is_wanted(struct status_list *l, const struct snapshot *lock)
+is_wanted(struct status_list *l, const char *name, size_t len, bool shown)
 {
 	bool wanted = l->o->match == NULL ? l->o->name_count == 0
-					  : cmd_matches(l->o->match, lock->name,
-						lock->name_len);
+					  : cmd_matches(l->o->match, name, len);
 
 	for (size_t i = 0; i < l->glob_count; i++) {
-		if (cmd_matches(l->globs[i].text, lock->name, lock->name_len))
-			wanted = l->globs[i].matched = true;
+		if (!cmd_matches(l->globs[i].text, name, len))
+			continue;
+		l->globs[i].matched |= shown;
+		wanted = true;
 	}
 	return wanted;
+}
+
+static void
+skipped(void *arg, const char *name, size_t len, enum operator_skip why)
+{
+	struct status_list *l = arg;
+
+	l->skipped[why] += is_wanted(l, name, len, false);
 }
 
 /* operator_list() calls it for each lock. */
@@ -111,7 +121,8 @@ found(void *arg, const struct snapshot *lock)
 	struct status_list *l = arg;
 
 	if (snapshot_state(lock) == SNAPSHOT_FREE ||
-	    (l->o->names_only && lock->foreign) || !is_wanted(l, lock))
+	    (l->o->names_only && lock->foreign) ||
+	    !is_wanted(l, lock->name, lock->name_len, true))
 		return true;
 	if (l->o->json || l->o->names_only)
 		show_text(l, lock);
@@ -176,6 +187,7 @@ status_list_print(struct status_list *l, struct failure *f)
 	struct operator_walk walk = { .waiters = l->o->json ? WAITERS_MAX : 0,
 		.match = l->o->match,
 		.found = found,
+		.skipped = skipped,
 		.arg = l };
 	enum result result = RESULT_OK;
 
@@ -184,6 +196,7 @@ status_list_print(struct status_list *l, struct failure *f)
 	l->globs = calloc(l->o->name_count + 1, sizeof(*l->globs));
 	l->out.failed = l->table == NULL || l->globs == NULL;
 	l->glob_count = l->shown = l->left_out = 0;
+	memset(l->skipped, 0, sizeof(l->skipped));
 	l->has_header = false;
 	l->status = -1;
 	if (!l->out.failed) { /* else print() says so */

@@ -19,6 +19,11 @@
 #include "lock/operator.h"
 #include "run/signals.h"
 
+/* A longer lease counts as this long, which does not overflow in ns. */
+#define CENTURY_MS (INT64_C(100) * 365 * 24 * 3600 * 1000)
+/* A server adds its clock to a lease, and the sum must fit into 63 bits. */
+#define LEASE_MAX_MS (INT64_MAX - 10 * CENTURY_MS)
+
 struct lookup {
 	const struct options *o;
 	struct operator server;
@@ -81,7 +86,8 @@ is_held(const struct lookup *l)
 		return false;
 	if (l->holder->endless)
 		return true;
-	deadline_terms(&left, l->holder->lease_ms, -1, -1);
+	deadline_terms(&left, deadline_min(l->holder->lease_ms, CENTURY_MS), -1,
+	    -1);
 	return deadline_now() < deadline_lease(&left, l->asked);
 }
 
@@ -127,7 +133,8 @@ static int64_t
 wanted_ms(const struct options *o, const struct snapshot_holder *holder)
 {
 	if (o->add_ms >= 0)
-		return holder->lease_ms + o->add_ms;
+		return deadline_min(holder->lease_ms, LEASE_MAX_MS - o->add_ms) +
+		    o->add_ms;
 	return o->ttl_given || holder->ttl_ms < 0 ? o->ttl_ms : holder->ttl_ms;
 }
 

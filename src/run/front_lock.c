@@ -126,8 +126,10 @@ clean_up(const struct front *front, struct front_result *result)
 	struct failure f = { .status = 0 };
 	bool lost = front->overdue || atomic_load(&front->page->lost);
 	bool ran = began(front), over = !ran || kill_rest(front);
-	struct lock_run run = { .lost = true,
-		.status = lost ? STATUS_LOST : STATUS_INTERNAL,
+	/* It may have died before it could note that the command started. */
+	struct lock_run run = { .lost = atomic_load(&front->page->lost),
+		.status = result->started == 0 ? -1
+		    : lost ? STATUS_LOST : STATUS_INTERNAL,
 		.waited_ms = front->job->waited_ms,
 		.ran_ms = (deadline_now() - result->started) / DEADLINE_MS };
 
@@ -142,8 +144,7 @@ clean_up(const struct front *front, struct front_result *result)
 	    over ? "" : ", but not all of it died: the lock runs out by itself");
 	if (!over)
 		return;
-	if (release(front, result->started > 0 ? &run : NULL, &f) ==
-	    RESULT_OK || lost)
+	if (release(front, ran ? &run : NULL, &f) == RESULT_OK || lost)
 		return;
 	failure_set(&result->failure, result->failure.status,
 	    "%s; the lock was not released: %s", result->failure.text, f.text);

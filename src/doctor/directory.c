@@ -73,17 +73,20 @@ judge_run(const char *directory, struct doctor_finding *f)
 static void
 judge_lock(const char *directory, const char *name, struct doctor_finding *f)
 {
-	struct text path = { 0 };
+	struct file_names names;
 
 	f->check = "lock";
-	file_name_path(&path, directory, name);
-	snprintf(f->text, sizeof(f->text), "'%.300s'", text_string(&path));
-	if (access(text_string(&path), R_OK) == -1 && errno != ENOENT) {
+	(void)file_name_all(&names, directory, name);
+	for (int i = 0; i < names.count && f->level != DOCTOR_PROBLEM; i++) {
+		const char *path = names.paths[i];
+
+		snprintf(f->text, sizeof(f->text), "'%.300s'", path);
+		if (access(path, R_OK) == 0 || errno == ENOENT)
+			continue;
 		f->level = DOCTOR_PROBLEM;
 		snprintf(f->text, sizeof(f->text), "cannot open '%.300s': %s",
-		    text_string(&path), strerror(errno));
+		    path, strerror(errno));
 	}
-	text_free(&path);
 }
 
 enum doctor_level

@@ -17,7 +17,6 @@
 #include "base/failure.h"
 #include "base/message.h"
 #include "base/status.h"
-#include "base/text.h"
 #include "lock/backend.h"
 #include "lock/file/file_holder.h"
 #include "lock/file/file_name.h"
@@ -35,8 +34,8 @@ struct file {
 	struct lock lock;
 	enum lock_operation operation;
 	const char *directory;
-	struct text path;
-	int fd;			/* has the lock; or -1 */
+	struct file_names names;
+	struct file_locks locks;
 	pid_t pid;		/* of the process that locked it */
 	struct file_wait *wait; /* while we are in the queue; or NULL */
 };
@@ -46,12 +45,11 @@ file_open(struct lock *lock, const struct session_settings *settings)
 {
 	struct file *p = (struct file *)lock;
 
-	p->fd = -1;
+	p->locks = FILE_LOCKS_NONE;
 	lock->fence = -1;
 	lock->lease_end = DEADLINE_NEVER;
 	p->directory = settings->url->directory;
-	file_name_path(&p->path, p->directory, lock->want.name);
-	return p->path.failed ? -1 : 0;
+	return file_name_all(&p->names, p->directory, lock->want.name);
 }
 
 static void
@@ -66,8 +64,7 @@ learn_holder(struct file *p, struct lock_outcome *out)
 {
 	struct lock_holder *holder = &out->holder;
 	size_t count;
-	struct file_holder *all =
-	    file_holder_find(text_string(&p->path), &count);
+	struct file_holder *all = file_holder_find(&p->names, &count);
 	bool itself = false;
 
 	*holder = (struct lock_holder){ .name = p->lock.want.name,
@@ -95,7 +92,9 @@ static enum result
 take(struct file *p, enum result result)
 {
 	p->pid = getpid();
-	file_holder_sign(p->fd, p->pid, &p->lock);
+	for (int i = 0; i < FILE_NAMES_MAX; i++)
+		if (p->locks.fds[i] != -1)
+			file_holder_sign(p->locks.fds[i], p->pid, &p->lock);
 	return result;
 }
 
@@ -106,20 +105,22 @@ ask(struct file *p, struct lock_outcome *out)
 	int how = lock->want.limit == 1 ? LOCK_EX : LOCK_SH;
 
 	if (p->wait == NULL) {
-		p->fd = file_wait_lock(text_string(&p->path), how | LOCK_NB);
-		if (p->fd != -1)
+		const char *path =
+		    file_wait_lock_all(&p->names, how | LOCK_NB, &p->locks);
+
+		if (path == NULL)
 			return take(p, RESULT_OK);
 		out->reached = errno != ENOENT;
 		if (errno != EWOULDBLOCK)
-			return file_name_refuse("lock", text_string(&p->path),
-			    errno, &out->failure);
+			return file_name_refuse(
+			    "lock", path, errno, &out->failure);
 	}
 	if (!learn_holder(p, out))
 		return RESULT_FAILED;
 	if (p->operation == LOCK_TRY)
 		return RESULT_BUSY;
 	if (p->wait == NULL)
-		p->wait = file_wait_new(text_string(&p->path), how);
+		p->wait = file_wait_new(&p->names, how);
 	out->ask_again = deadline_now() +
 	    (p->wait != NULL ? LOOK_AGAIN : ASK_AGAIN);
 	return RESULT_WAITING;
@@ -129,23 +130,27 @@ ask(struct file *p, struct lock_outcome *out)
 static enum result
 hear(struct file *p)
 {
-	p->fd = file_wait_end(p->wait);
+	p->locks = file_wait_end(p->wait);
 	p->wait = NULL;
-	return p->fd != -1 ? take(p, RESULT_GRANTED) : RESULT_BROKEN;
+	return file_wait_is_held(&p->locks) ? take(p, RESULT_GRANTED)
+					    : RESULT_BROKEN;
 }
 
 /* For all our processes at once. */
 static enum result
 release(struct file *p, struct failure *f)
 {
-	bool lost = p->fd != -1 && !file_wait_is_at(p->fd, text_string(&p->path));
+	bool lost = false;
 
-	if (p->fd != -1) {
-		file_holder_erase(p->fd, p->pid);
-		flock(p->fd, LOCK_UN);
-		close(p->fd);
-		p->fd = -1;
+	for (int i = 0; i < FILE_NAMES_MAX; i++) {
+		int fd = p->locks.fds[i];
+
+		if (fd == -1)
+			continue;
+		lost |= !file_wait_is_at(fd, p->names.paths[i]);
+		file_holder_erase(fd, p->pid);
 	}
+	file_wait_unlock(&p->locks);
 	if (!lost)
 		return RESULT_OK;
 	failure_set(f, STATUS_LOST, "its file was deleted or replaced");
@@ -155,7 +160,8 @@ release(struct file *p, struct failure *f)
 static void
 leave(struct file *p)
 {
-	p->fd = p->fd != -1 ? p->fd : file_wait_end(p->wait);
+	if (p->wait != NULL)
+		p->locks = file_wait_end(p->wait);
 	p->wait = NULL;
 	release(p, NULL);
 }
@@ -221,10 +227,7 @@ file_warning(const struct lock *lock)
 static void
 file_close(struct lock *lock)
 {
-	struct file *p = (struct file *)lock;
-
-	leave(p);
-	text_free(&p->path);
+	leave((struct file *)lock);
 }
 
 const struct lock_backend lock_file = {

@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "base/deadline.h"
+#include "lock/file/file_name.h"
 #include "lock/lock.h"
 
 /* ------------------------------------------------------------------ */
@@ -247,17 +248,28 @@ parse(struct file_holder *h, const char *line, const char *path,
 	return true;
 }
 
-struct file_holder *
-file_holder_find(const char *path, size_t *count)
+static bool
+is_listed(const struct file_holder *all, size_t count, pid_t pid)
 {
-	struct file_holder *all = NULL, *more, one;
+	for (size_t i = 0; i < count; i++)
+		if (all[i].pid == pid)
+			return true;
+	return false;
+}
+
+/* Append those of the file PATH to ALL, unless they are there already. */
+static struct file_holder *
+add_file(struct file_holder *all, size_t *count, const char *path)
+{
+	struct file_holder *more, one;
+	size_t before = *count;
 	struct stat file;
 	char line[256];
 	FILE *locks = stat(path, &file) == 0 ? fopen("/proc/locks", "re") : NULL;
 
-	*count = 0;
 	while (locks != NULL && fgets(line, sizeof(line), locks) != NULL) {
-		if (!parse(&one, line, path, &file))
+		if (!parse(&one, line, path, &file) ||
+		    is_listed(all, before, one.pid))
 			continue;
 		more = reallocarray(all, *count + 1, sizeof(*all));
 		if (more == NULL)
@@ -270,5 +282,16 @@ file_holder_find(const char *path, size_t *count)
 	}
 	if (locks != NULL)
 		fclose(locks);
+	return all;
+}
+
+struct file_holder *
+file_holder_find(const struct file_names *names, size_t *count)
+{
+	struct file_holder *all = NULL;
+
+	*count = 0;
+	for (int i = 0; i < names->count; i++)
+		all = add_file(all, count, names->paths[i]);
 	return all;
 }

@@ -15,6 +15,7 @@
 #include "base/owner.h"
 #include "base/token.h"
 
+struct file_names;
 struct lock;
 
 struct file_holder {
@@ -29,8 +30,9 @@ struct file_holder {
 	char token[TOKEN_ROOM]; /* its pid if it has told none */
 };
 
-/* All of the file PATH, which the caller frees; NULL if there are none. */
-struct file_holder *file_holder_find(const char *path, size_t *count);
+/* All of these files, once each; the caller frees them.  NULL: there are none. */
+struct file_holder *file_holder_find(
+    const struct file_names *names, size_t *count);
 
 /* FD is locked by process PID, which wants LOCK; and it will be no more. */
 void file_holder_sign(int fd, pid_t pid, const struct lock *lock);

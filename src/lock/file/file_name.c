@@ -28,6 +28,25 @@ file_name_path(struct text *t, const char *directory, const char *name)
 			text_add(t, c, 1);
 }
 
+int
+file_name_all(struct file_names *names, const char *directory, const char *name)
+{
+	struct text encoded = { 0 };
+	bool literal = strchr(name, '/') == NULL && strcmp(name, ".") != 0 &&
+	    strcmp(name, "..") != 0;
+	int result;
+
+	/* What is truncated here is too long for open(2) as well. */
+	file_name_path(&encoded, directory, name);
+	snprintf(names->paths[0], PATH_MAX + 1, "%s", text_string(&encoded));
+	snprintf(names->paths[1], PATH_MAX + 1, "%s/%s", directory, name);
+	names->count =
+	    literal && strcmp(names->paths[0], names->paths[1]) != 0 ? 2 : 1;
+	result = encoded.failed ? -1 : 0;
+	text_free(&encoded);
+	return result;
+}
+
 /* The character that AT encodes, or '\0'. */
 static char
 decode(const char *at, bool first)

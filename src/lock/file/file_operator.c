@@ -14,6 +14,7 @@
 #include "base/text.h"
 #include "lock/file/file_holder.h"
 #include "lock/file/file_name.h"
+#include "lock/seen.h"
 #include "lock/snapshot.h"
 #include "redis/url.h"
 
@@ -68,20 +69,18 @@ look(const struct operator *a, const char *name, struct snapshot *in,
     struct failure *f)
 {
 	struct snapshot_location file = { .medium = SNAPSHOT_FILE };
-	struct text path = { 0 };
+	struct file_names names;
 	struct file_holder *all;
 	size_t count;
 
 	snapshot_begin(in, name);
-	file_name_path(&path, a->url->directory, name);
-	in->failed = path.failed;
-	file.address = snapshot_string(in, text_string(&path));
+	in->failed = file_name_all(&names, a->url->directory, name) == -1;
+	file.address = snapshot_string(in, names.paths[names.count - 1]);
 	snapshot_add_location(in, &file);
-	all = file_holder_find(text_string(&path), &count);
+	all = file_holder_find(&names, &count);
 	for (size_t i = 0; i < count; i++)
 		(all[i].waits ? add_waiter : add_holder)(in, &all[i]);
 	free(all);
-	text_free(&path);
 	return snapshot_end(in, f);
 }
 
@@ -136,18 +135,18 @@ stop(const struct file_holder *h, struct operator_removal *removal,
 static enum result
 reset(struct operator *a, struct operator_removal *removal, struct failure *f)
 {
-	struct text path = { 0 };
+	struct file_names names;
 	struct file_holder *all;
 	enum result result = RESULT_OK;
 	size_t count;
 
-	file_name_path(&path, a->url->directory, removal->name);
-	all = file_holder_find(text_string(&path), &count);
+	if (file_name_all(&names, a->url->directory, removal->name) == -1)
+		return file_name_refuse("look at", names.paths[1], ENOMEM, f);
+	all = file_holder_find(&names, &count);
 	for (size_t i = 0; i < count && result == RESULT_OK; i++)
 		if (!all[i].waits && strcmp(all[i].owner.pid, removal->id) == 0)
 			result = stop(&all[i], removal, f);
 	free(all);
-	text_free(&path);
 	return result;
 }
 
@@ -167,7 +166,11 @@ list(struct operator *a, struct operator_walk *walk, struct failure *f)
 	result = check(a, a->url->directory, f);
 	while (result == RESULT_OK && (entry = readdir(directory)) != NULL) {
 		text_empty(&name);
-		if (!file_name_lock(&name, entry->d_name))
+		if (!file_name_lock(&name, entry->d_name)) {
+			text_empty(&name);
+			text_put(&name, entry->d_name);
+		}
+		if (!seen_add(walk->seen, text_string(&name), name.len))
 			continue;
 		result = look(a, text_string(&name), &in, f);
 		if (result != RESULT_OK)

@@ -7,7 +7,6 @@
 #include <stdatomic.h>
 #include <stdint.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/eventfd.h>
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -47,6 +46,12 @@ file_wait_is_at(int fd, const char *path)
 
 	return fstat(fd, &ours) == 0 && stat(path, &there) == 0 &&
 	    ours.st_dev == there.st_dev && ours.st_ino == there.st_ino;
+}
+
+bool
+file_wait_is_held(const struct file_locks *locks)
+{
+	return locks->fds[0] != -1 || locks->fds[1] != -1;
 }
 
 bool
@@ -92,15 +97,58 @@ file_wait_lock(const char *path, int how)
 	}
 }
 
+void
+file_wait_unlock(struct file_locks *locks)
+{
+	/* The first file last: waiters that it wakes find the other one free. */
+	for (int i = FILE_NAMES_MAX - 1; i >= 0; i--) {
+		if (locks->fds[i] == -1)
+			continue;
+		flock(locks->fds[i], LOCK_UN);
+		close(locks->fds[i]);
+	}
+	*locks = FILE_LOCKS_NONE;
+}
+
+/* Never blocks on one file while it holds the other, so it cannot deadlock. */
+const char *
+file_wait_lock_all(
+    const struct file_names *names, int how, struct file_locks *locks)
+{
+	*locks = FILE_LOCKS_NONE;
+	for (int first = 0;; first = !first) {
+		const char *other = names->paths[!first];
+		int error;
+
+		locks->fds[first] = file_wait_lock(names->paths[first], how);
+		if (locks->fds[first] == -1)
+			return names->paths[first];
+		/* One name may be a link to the other. */
+		if (names->count == 1 || file_wait_is_at(locks->fds[first], other))
+			return NULL;
+		locks->fds[!first] = file_wait_lock(other, how | LOCK_NB);
+		error = errno;
+		/* A literal file that we may not create is nobody's lock yet. */
+		if (locks->fds[!first] != -1 || (first == 0 &&
+		    (error == EACCES || error == EROFS) && access(other, F_OK) == -1))
+			return NULL;
+		file_wait_unlock(locks);
+		errno = error;
+		if (error != EWOULDBLOCK || (how & LOCK_NB) != 0)
+			return other;
+	}
+}
+
 /* ------------------------------------------------------------------ */
 
 enum { WAITING, LOCKED, UNWANTED };
 
 struct file_wait {
 	_Atomic int state; /* UNWANTED: it is the thread's to free */
-	int how, fd;
+	int how;
+	struct file_locks locks;
 	int event;	   /* eventfd: LOCKED, or it failed */
-	char path[];
+	struct file_names names;
 };
 
 static void
@@ -117,7 +165,7 @@ wait_thread(void *arg)
 	const uint64_t one = 1;
 	int state = WAITING;
 
-	w->fd = file_wait_lock(w->path, w->how);
+	(void)file_wait_lock_all(&w->names, w->how, &w->locks);
 	if (atomic_compare_exchange_strong(&w->state, &state, LOCKED)) {
 		while (write(w->event, &one, sizeof(one)) == -1 &&
 		    errno == EINTR)
@@ -125,10 +173,7 @@ wait_thread(void *arg)
 		return NULL;	/* W may be gone by now */
 	}
 	/* A process that was forked meanwhile may have the descriptor, too. */
-	if (w->fd != -1) {
-		flock(w->fd, LOCK_UN);
-		close(w->fd);
-	}
+	file_wait_unlock(&w->locks);
 	discard(w);
 	return NULL;
 }
@@ -149,14 +194,13 @@ start(struct file_wait *w)
 }
 
 struct file_wait *
-file_wait_new(const char *path, int how)
+file_wait_new(const struct file_names *names, int how)
 {
-	size_t size = strlen(path) + 1;
-	struct file_wait *w = calloc(1, sizeof(*w) + size);
+	struct file_wait *w = calloc(1, sizeof(*w));
 
 	if (w == NULL)
 		return NULL;
-	memcpy(w->path, path, size);
+	w->names = *names;
 	w->how = how;
 	w->event = eventfd(0, EFD_CLOEXEC);
 	if (w->event != -1 && start(w) == 0)
@@ -171,19 +215,20 @@ file_wait_fd(const struct file_wait *w)
 	return w->event;
 }
 
-int
+struct file_locks
 file_wait_end(struct file_wait *w)
 {
-	int state = WAITING, fd;
+	struct file_locks locks;
+	int state = WAITING;
 	uint64_t one;
 
 	if (w == NULL ||
 	    atomic_compare_exchange_strong(&w->state, &state, UNWANTED))
-		return -1;
+		return FILE_LOCKS_NONE;
 	/* The thread's last act is to write this. */
 	while (read(w->event, &one, sizeof(one)) == -1 && errno == EINTR)
 		;
-	fd = w->fd;
+	locks = w->locks;
 	discard(w);
-	return fd;
+	return locks;
 }

@@ -50,7 +50,7 @@ rules() {
 	echo 'run/command|redis/resolve|run/front|run/front_lock|run/stand_in|run/background ; fork|vfork|_Fork|clone|posix_spawn.* ; processes'
 	echo 'redis/resolve|run/scheduling|run/script|run/signals|run/tree|run/workload ; syscall ; system calls by their number'
 	echo 'run/command ; exec[lv].* ; exec'
-	echo 'run/command|run/workload|run/tree|redis/resolve|run/front|run/stand_in|run/signals|lock/file/file_operator ; kill|killpg|pidfd_send_signal|tgkill ; signals to others'
+	echo 'run/command|run/workload|run/tree|redis/resolve|run/front|run/stand_in|run/signals|lock/file/file_operator ; kill|sigqueue|killpg|pidfd_send_signal|tgkill ; signals to others'
 	echo 'cmd/.*|options/.*|base/message ; printf|fprintf|vprintf|vfprintf|puts|fputs|putchar|putc|fputc|fwrite|perror|stdout|stderr|dprintf|vdprintf ; the terminal'
 	echo 'run/scheduling ; sched_.*|setpriority|nice ; policies and priorities'
 	echo 'main ; setlocale ; a locale (118 system calls)'

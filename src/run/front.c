@@ -206,13 +206,13 @@ stop(struct front *front, int number)
 static void
 pass_on(struct front *front, const struct signals_event *event)
 {
-	int number = event->number;
+	int number = event->reset ? KEEPER_RESET : event->number;
 
-	if ((!event->told_to_all && event->sender != front->keeper) ||
+	if (event->reset || (!event->told_to_all && event->sender != front->keeper) ||
 	    sigismember(&front->early, number) == 1)
 		send(front->channel, &number, sizeof(number),
 		    MSG_NOSIGNAL | MSG_DONTWAIT);
-	sigdelset(&front->early, number);
+	sigdelset(&front->early, event->number);
 	if (number == SIGTSTP || number == SIGTTIN || number == SIGTTOU)
 		stop(front, number);
 }

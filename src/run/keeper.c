@@ -118,6 +118,10 @@ hear_front(struct keeper *k)
 
 	while ((n = recv(k->channel, &number, sizeof(number), 0)) ==
 	    (ssize_t)sizeof(number)) {
+		if (number == KEEPER_RESET) {
+			keeper_hear_reset(k);
+			continue;
+		}
 		/* The shell's "fg" has continued the command already. */
 		if (number == SIGCONT && k->stage == RUNNING &&
 		    !k->work->stopped)
@@ -242,6 +246,19 @@ watch(struct keeper *k)
 /* ------------------------------------------------------------------ */
 /* From the fork to the exit. */
 
+static enum front_outcome
+outcome(const struct keeper *k, bool ran)
+{
+	/* Release 1.0.0 documents this status for the reset of a file lock. */
+	bool terminated = k->reset_by_signal &&
+	    shell_status(k->work->wstatus) == 128 + SIGTERM;
+
+	return !ran			  ? FRONT_NOT_STARTED
+	    : k->lock_lost && !terminated ? FRONT_LOST
+	    : k->timed_out		  ? FRONT_TIMED_OUT
+					  : FRONT_ENDED;
+}
+
 /* The result comes first: if we die later the front needs it. */
 static _Noreturn void
 finish(struct keeper *k, bool ran)
@@ -255,15 +272,11 @@ finish(struct keeper *k, bool ran)
 	page->run.waited_ms = k->job->waited_ms;
 	page->run.ran_ms = (deadline_now() - k->started) / DEADLINE_MS;
 	page->result.ran_ms = page->result.started > 0 ? page->run.ran_ms : -1;
-	page->result.outcome = !ran ? FRONT_NOT_STARTED
-		: k->lock_lost	    ? FRONT_LOST
-		: k->timed_out	    ? FRONT_TIMED_OUT
-				    : FRONT_ENDED;
+	page->result.outcome = outcome(k, ran);
 	page->released = !k->in_use && !k->returned;
 	atomic_store(&page->phase, KEEPER_OVER);
 	keeper_release(k, ran);
-	if (ran && k->lock_lost)
-		page->result.outcome = FRONT_LOST;
+	page->result.outcome = outcome(k, ran);
 	atomic_store(&page->phase, KEEPER_DONE);
 	_exit(0);
 }

@@ -57,11 +57,13 @@ struct keeper_page {
 	struct lock_run run; /* what the server is told then */
 };
 
-/* From the keeper to the front; what comes back is the number of a signal. */
+/* From the keeper to the front; what comes back is the number of a signal ... */
 struct keeper_message {
 	char event; /* enum message_event */
 	char text[700];
 };
+
+#define KEEPER_RESET (-1) /* ... or this: the lock of a file was reset */
 
 /* CHANNEL: our end; the front's must be closed already. */
 _Noreturn void keeper_main(struct job *job, struct keeper_page *page,

@@ -47,6 +47,7 @@ struct keeper {
 	bool slow;	    /* we cannot stop it in time, and said so */
 	bool lock_lost;	    /* after a reset it is still renewed until all ended */
 	bool lease_lost;    /* that, too: others may have the lock */
+	bool reset_by_signal; /* a file lock's */
 	bool returned;	    /* the script itself gave the lock back */
 	bool in_use;	    /* not to be given back: something still runs */
 };
@@ -75,6 +76,8 @@ void keeper_check_renewal(struct keeper *k, int64_t now);
 int64_t keeper_next_renewal(const struct keeper *k);
 /* Act on what the thread has told us. */
 void keeper_hear_renewal(struct keeper *k);
+/* The front has got a reset of a file lock. */
+void keeper_hear_reset(struct keeper *k);
 /* Give the lock back.  RAN: something has run under it. */
 void keeper_release(struct keeper *k, bool ran);
 

@@ -164,6 +164,17 @@ obey_reset(struct keeper *k, const char *why)
 		keeper_stop_gently(k);
 }
 
+void
+keeper_hear_reset(struct keeper *k)
+{
+	if (k->stage == ENDED)
+		return;
+	/* The lock has no lease: only the command's end can free it. */
+	k->job->warn_only = false;
+	k->reset_by_signal = true;
+	obey_reset(k, "it was reset");
+}
+
 /* Returns false if the thread hangs beyond UNTIL: then it has our lock. */
 static bool
 stop_renewal(struct keeper *k, int64_t until)

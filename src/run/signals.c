@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include "base/signal_names.h"
 #include "run/signals.h"
 
 #include <fcntl.h>
@@ -129,6 +130,8 @@ signals_watch_children(struct signals *s)
 int
 signals_watch_stops(struct signals *s)
 {
+	/* A reset counts even if SIGTERM is ignored: see signals_next(). */
+	sigaddset(&s->watched, SIGTERM);
 	return show(s, job_control);
 }
 
@@ -178,7 +181,11 @@ signals_next(struct signals *s, struct signals_event *event)
 	do {
 		if (read(s->fd, &info, sizeof(info)) != sizeof(info))
 			return false;
-	} while (raised_by_us(&info) || (info.ssi_signo >= FIRST_REALTIME &&
+		event->reset = info.ssi_signo == SIGTERM &&
+		    info.ssi_code == SI_QUEUE &&
+		    info.ssi_int == SIGNAL_RESET_VALUE;
+	} while (raised_by_us(&info) || ((info.ssi_signo >= FIRST_REALTIME ||
+	    (info.ssi_signo == SIGTERM && !event->reset)) &&
 	    ignored((int)info.ssi_signo)));
 	event->number = (int)info.ssi_signo;
 	event->told_to_all = told_to_all(&info);

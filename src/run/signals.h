@@ -32,6 +32,7 @@ struct signals_event {
 	int number;
 	/* As with Ctrl-C: the command has got it, too, or need not. */
 	bool told_to_all;
+	bool reset;		/* of a file lock (base/signal_names.h) */
 	pid_t sender;		/* 0: the kernel */
 };
 

@@ -9,6 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/signal_names.h"
 #include "lock/lock.h"
 #include "run/job.h"
 #include "run/signals.h"
@@ -57,7 +58,9 @@ pass_on(const struct job *job, pid_t front, const struct signals_event *event)
 	if (event->number == SIGCHLD || event->told_to_all ||
 	    (event->number == SIGCONT && !follow(front)))
 		return;
-	if (event->sender != front)
+	if (event->reset)
+		sigqueue(front, SIGTERM, SIGNAL_RESET);
+	else if (event->sender != front)
 		kill(front, event->number);
 	else if (event->number == STAND_IN_READY)
 		job_ready(job);

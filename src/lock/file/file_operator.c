@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "base/failure.h"
+#include "base/signal_names.h"
 #include "base/status.h"
 #include "base/text.h"
 #include "lock/file/file_holder.h"
@@ -122,7 +123,7 @@ stop(const struct file_holder *h, struct operator_removal *removal,
 	}
 	if (removal->dry)
 		return RESULT_OK;
-	if (kill(h->pid, SIGTERM) == -1 && errno != ESRCH) {
+	if (sigqueue(h->pid, SIGTERM, SIGNAL_RESET) == -1 && errno != ESRCH) {
 		failure_set(f, STATUS_REFUSED, "cannot tell %s to end: %s",
 		    owner_format(who, sizeof(who), &h->owner), strerror(errno));
 		return RESULT_BUSY;

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/failure.h"
 #include "base/message.h"
+#include "base/seen.h"
 #include "cmd/cmd.h"
 #include "cmd/print.h"
 #include "cmd/revoke.h"
-#include "lock/seen.h"
 #include "run/signals.h"
 
 static bool

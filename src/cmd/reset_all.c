@@ -16,9 +16,9 @@
 #include "base/deadline.h"
 #include "base/failure.h"
 #include "base/message.h"
+#include "base/seen.h"
 #include "cmd/print.h"
 #include "cmd/revoke.h"
-#include "lock/seen.h"
 #include "run/signals.h"
 
 #define PROGRESS_AFTER (1000 * DEADLINE_MS)

@@ -9,10 +9,10 @@
 #include "base/duration.h"
 #include "base/failure.h"
 #include "base/message.h"
+#include "base/seen.h"
 #include "base/token.h"
 #include "cmd/cmd.h"
 #include "cmd/print.h"
-#include "lock/seen.h"
 
 #define WAITERS_AT_A_TIME 500
 #define FIRST_PAUSE (10 * DEADLINE_MS)

@@ -6,9 +6,9 @@
 
 #include "base/deadline.h"
 #include "base/failure.h"
+#include "base/seen.h"
 #include "base/status.h"
 #include "lock/backend.h"
-#include "lock/seen.h"
 #include "redis/nodes.h"
 #include "redis/session.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "lock/seen.h"
+#include "base/seen.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -10,12 +10,12 @@
 #include <unistd.h>
 
 #include "base/failure.h"
+#include "base/seen.h"
 #include "base/signal_names.h"
 #include "base/status.h"
 #include "base/text.h"
 #include "lock/file/file_holder.h"
 #include "lock/file/file_name.h"
-#include "lock/seen.h"
 #include "lock/snapshot.h"
 #include "redis/url.h"
 

@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/seen.h"
 #include "lock/key/quorum.h"
-#include "lock/seen.h"
 #include "lock/walk.h"
 #include "redis/nodes.h"
 

@@ -11,9 +11,9 @@
 
 #include "base/failure.h"
 #include "base/number.h"
+#include "base/seen.h"
 #include "base/status.h"
 #include "lock/portalocker/portalocker.h"
-#include "lock/seen.h"
 #include "lock/snapshot.h"
 #include "lock/walk.h"
 

@@ -1,17 +1,37 @@
 /* SPDX-License-Identifier: MIT */
 /* The backend for a key lock on one server. */
-#include "lock/key/key_lock.h"
-
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "lock/key/key_ear.h"
+#include "lock/key/key_wait.h"
 #include "redis/subscription.h"
 
 /* A notification can be lost, and a key without an expiry can be deleted. */
 #define ASK_LATEST_MS 10000
 
-void
+struct key_lock {
+	struct lock lock;
+	struct key_client client;
+	struct key_ear ear;
+	struct key_wait wait;
+	/* A keeper subscribes to "KEY:TOKEN" for the release by its script. */
+	struct session *releases;
+	char channel[KEY_SIZE + TOKEN_ROOM];
+	const char *channels[1];
+	bool released;	 /* the script has announced its release */
+	bool subscribed; /* after the last operation */
+	bool granted;	 /* acquired, and still to be confirmed */
+	bool held;
+	bool blocked; /* BLPOP may have taken a signal that others need */
+	/* The operation under way: */
+	struct lock_call call;
+	enum { KEY_IDLE, KEY_SUBSCRIBING, KEY_PREPARING, KEY_REQUESTING } stage;
+	int64_t sent;
+};
+
+static void
 key_close(struct lock *lock)
 {
 	struct key_lock *p = (struct key_lock *)lock;
@@ -21,7 +41,7 @@ key_close(struct lock *lock)
 	session_free(p->client.session);
 }
 
-int
+static int
 key_open(struct lock *lock, const struct session_settings *settings)
 {
 	struct key_lock *p = (struct key_lock *)lock;
@@ -40,7 +60,7 @@ key_open(struct lock *lock, const struct session_settings *settings)
 	return p->ear.session != NULL && p->releases != NULL ? 0 : -1;
 }
 
-int
+static int
 key_start(struct lock *lock)
 {
 	struct key_lock *p = (struct key_lock *)lock;
@@ -150,7 +170,7 @@ subscribe(struct key_lock *p)
 	subscription_begin(p->releases, p->channels, 1, p->call.deadline);
 }
 
-void
+static void
 key_begin(struct lock *lock, const struct lock_call *call)
 {
 	struct key_lock *p = (struct key_lock *)lock;
@@ -329,7 +349,7 @@ advance(struct key_lock *p, struct lock_outcome *out)
 	return receive_notifications(p, out);
 }
 
-enum result
+static enum result
 key_step(struct lock *lock, struct lock_outcome *out)
 {
 	struct key_lock *p = (struct key_lock *)lock;
@@ -346,7 +366,7 @@ key_step(struct lock *lock, struct lock_outcome *out)
 	return result;
 }
 
-int
+static int
 key_watch(const struct lock *lock, struct pollfd *fds, int64_t *wake_at)
 {
 	const struct key_lock *p = (const struct key_lock *)lock;
@@ -365,7 +385,7 @@ key_watch(const struct lock *lock, struct pollfd *fds, int64_t *wake_at)
 	return 3;
 }
 
-void
+static void
 key_abandon(struct lock *lock)
 {
 	struct key_lock *p = (struct key_lock *)lock;
@@ -377,7 +397,7 @@ key_abandon(struct lock *lock)
 	p->subscribed = false;
 }
 
-const char *
+static const char *
 key_warning(const struct lock *lock)
 {
 	const struct key_kind *kind = lock->backend->kind;
@@ -386,5 +406,22 @@ key_warning(const struct lock *lock)
 		return "with --ttl none this lock stays if its host dies, "
 		       "until "
 		       "'netflock reset'";
-	return kind->warning != NULL ? kind->warning(lock->want.name) : NULL;
+	return strchr(lock->want.name, ':') != NULL ? kind->colon_warning : NULL;
 }
+
+#define KEY_BACKEND(protocol, dialect, abilities) \
+	{ .name = (protocol), .kind = &(dialect), \
+	.can = (abilities) | LOCK_HAS_HANDBACK | LOCK_HAS_ANY_TOKEN | \
+	    LOCK_HAS_REST | LOCK_HAS_REPLICAS | LOCK_HAS_NODES | LOCK_HAS_KEEPER, \
+	.size = sizeof(struct key_lock), .open = key_open, \
+	.close = key_close, .start = key_start, .begin = key_begin, \
+	.step = key_step, .watch = key_watch, .abandon = key_abandon, \
+	.warning = key_warning, .operator = &key_operator }
+
+const struct lock_backend lock_redis_py = KEY_BACKEND(
+    "redis-py", key_kind_redis_py, LOCK_HAS_POLLING | LOCK_HAS_NO_END);
+const struct lock_backend lock_redilock =
+    KEY_BACKEND("redilock", key_kind_redilock, LOCK_HAS_POLLING);
+const struct lock_backend lock_python_redis_lock =
+    KEY_BACKEND("python-redis-lock", key_kind_python_redis_lock,
+	LOCK_HAS_SIGNAL | LOCK_HAS_NO_END);

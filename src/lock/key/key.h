@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * Key locks: a string whose value is the holder's token, and which expires by
- * itself.  Several libraries lock this way.  Each has a dialect, a struct
- * key_kind in a file of its own.  The quorum is redis-py's on several servers.
+ * itself.  Several libraries lock this way, each in a dialect of its own.  The
+ * quorum is redis-py's dialect on several servers.
  *
+ *     key_kind.c      the dialects, and which values are tokens
  *     key_client.c    requests to one server, and their replies (lua/)
- *     key_value.c     which values are data, and not tokens
  *     key_ear.c       notifications that a key has changed
  *     key_wait.c      what a waiter reports, and when it asks again
- *     key.c           the backend for one server (key_lock.h)
+ *     key.c           the backend for one server
  *     quorum*.c       the backend for several servers (quorum.h)
  *     key_operator.c  status, reset and listing, for both
  */
@@ -31,11 +31,20 @@ struct key_kind {
 	bool always_expires; /* so a key without an expiry is no lock */
 	bool needs_match; /* any key may be a lock: a search needs a pattern */
 	int64_t poll_ms;  /* how often to ask without notifications */
-	/* What Python programs cannot do with the lock NAME, or NULL. */
-	const char *(*warning)(const char *name);
+	const char *colon_warning; /* about a name with a colon, or NULL */
 };
 
-extern const struct key_kind redis_py_kind;
+extern const struct key_kind key_kind_redis_py, key_kind_redilock,
+    key_kind_python_redis_lock;
+
+/*
+ * Whether the key of the lock NAME, which has no expiry, plainly holds data: a
+ * number, JSON, binary, or a text that is empty or longer than any token.  A
+ * NUL follows the bytes of VALUE.
+ */
+bool key_kind_is_data(const struct key_kind *kind, const char *name,
+    const struct snapshot_text *value);
+
 extern const struct lock_operator key_operator, key_quorum_operator;
 
 #endif

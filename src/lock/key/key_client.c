@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lock/key/key_value.h"
 #include "redis/url.h"
 
 /* Channels are shared by all databases, so ours follows.  1.0.0 omits it. */
@@ -138,7 +137,7 @@ decode(struct key_client *c, const struct reply *raw, struct key_reply *reply)
 	snprintf(reply->id, sizeof(reply->id), "%s",
 	    reply_text(reply_at(raw, EXTRA)));
 	reply->data = reply->verdict == KEY_TAKEN && ttl_ms < 0 &&
-		      key_value_is_data(c->kind, c->request.name,
+		      key_kind_is_data(c->kind, c->request.name,
 			  &(struct snapshot_text){ reply->value, reply->len });
 	if (operation != KEY_INSPECT)
 		c->claim =

@@ -486,7 +486,7 @@ const struct lock_backend lock_quorum = {
 	.can = LOCK_HAS_POLLING | LOCK_HAS_ANY_TOKEN | LOCK_HAS_HANDBACK |
 	       LOCK_HAS_REST,
 	.size = sizeof(struct quorum_lock),
-	.kind = &redis_py_kind,
+	.kind = &key_kind_redis_py,
 	.open = open_all,
 	.close = close_all,
 	.begin = begin,

@@ -86,9 +86,8 @@ void quorum_fail(struct quorum_node *n, enum result result);
 enum result quorum_complain(struct quorum *q, struct failure *f);
 
 /*
- * An ear (key_ear.h) on one server, for who waits: it names the holder as most
- * do, and not all who wait have the same one (rules.md: one tells, all are
- * asked).
+ * Notifications (key_ear.h) from one server, chosen at random among those that
+ * name the majority's holder (rules.md: one tells, all are asked).
  *
  * Steps of use: quorum_ear_place() each time before all are asked;
  * quorum_ear_borrows() before each request; quorum_ear_hear() while nothing is

@@ -24,7 +24,7 @@ quorum_open(struct quorum *q, const struct session_settings *settings)
 		session = session_new(&own);
 		if (session == NULL)
 			return -1;
-		key_client_init(&q->all[q->count++].client, &redis_py_kind,
+		key_client_init(&q->all[q->count++].client, &key_kind_redis_py,
 		    session, url, 0);
 	}
 	q->majority = q->count / 2 + 1;

@@ -156,11 +156,13 @@ confirm(struct pursuit *p)
 {
 	int64_t deadline = request_deadline(p);
 	int64_t least = deadline_now() + LEAVE_TIME;
+	enum result result;
 
 	/* What is granted at the last moment can still be confirmed. */
 	if (deadline < least)
 		deadline = least;
-	switch (perform(p, LOCK_RENEW, deadline, &p->out->failure)) {
+	result = perform(p, LOCK_RENEW, deadline, &p->out->failure);
+	switch (result) {
 	case RESULT_OK:
 		return accept(p);
 	case RESULT_LOST:
@@ -170,9 +172,8 @@ confirm(struct pursuit *p)
 		p->backoff.delay = p->backoff.limit;
 		return back_off(p);
 	case RESULT_NEEDLESS:
-		return RESULT_NEEDLESS;
 	case RESULT_SENT_HOME:
-		return RESULT_SENT_HOME;
+		return result;
 	case RESULT_FAILED:
 		return give_up(p);
 	case RESULT_INTERRUPTED:
@@ -303,9 +304,8 @@ answer(struct pursuit *p, enum result result)
 		p->refusals = 0;
 		return wait_turn(p);
 	case RESULT_NEEDLESS:
-		return RESULT_NEEDLESS;
 	case RESULT_SENT_HOME:
-		return RESULT_SENT_HOME;
+		return result;
 	case RESULT_INTERRUPTED:
 		return interrupted(p);
 	case RESULT_RETRY:

@@ -143,8 +143,9 @@ enum lock_event lock_sleep(const struct lock *lock, int64_t until,
 int64_t lock_poll_ms(const struct lock *lock, int64_t usual);
 /* Whether one of our ancestors has TOKEN: he waits for us. */
 bool lock_is_ancestor(const struct lock *lock, const char *token);
-/* Such a one has the lock: sets F, returns RESULT_FAILED. */
-enum result lock_refuse_ancestor(const struct owner *holder, struct failure *f);
+/* OUT's holder is an ancestor, so waiting would deadlock.  Returns FAILED. */
+enum result lock_refuse_ancestor(
+    const struct lock *lock, struct lock_outcome *out);
 /* RETRY or FAILED for the other ways to fail, else R itself. */
 enum result lock_result(enum result r, const struct failure *f);
 

@@ -107,13 +107,17 @@ lock_is_ancestor(const struct lock *lock, const char *token)
 }
 
 enum result
-lock_refuse_ancestor(const struct owner *holder, struct failure *f)
+lock_refuse_ancestor(const struct lock *lock, struct lock_outcome *out)
 {
-	char who[256];
+	const struct lock_holder *h = &out->holder;
+	char who[256], name[256] = "";
 
-	failure_set(f, STATUS_USAGE,
-	    "held by %s, which runs this command: it would wait for itself",
-	    owner_format(who, sizeof(who), holder));
+	if (h->name != lock->want.name)
+		snprintf(name, sizeof(name), "'%.200s' is ", h->name);
+	failure_set(&out->failure, STATUS_USAGE, h->known
+	    ? "%sheld by %s, which runs this command: it would wait for itself"
+	    : "%sheld by the command that runs this one: it would wait for itself",
+	    name, owner_format(who, sizeof(who), &h->owner));
 	return RESULT_FAILED;
 }
 

@@ -73,15 +73,12 @@ learn_holder(struct file *p, struct lock_outcome *out)
 		if (all[i].waits || all[i].gone)
 			continue;
 		holder->also += holder->known;
-		if (!holder->known) {
+		if (!holder->known || all[i].runs_us) {
 			holder->owner = all[i].owner;
 			holder->since_ms = all[i].for_ms;
 			holder->known = true;
 		}
-		if (all[i].runs_us) {
-			lock_refuse_ancestor(&all[i].owner, &out->failure);
-			itself = true;
-		}
+		itself |= all[i].runs_us;
 	}
 	free(all);
 	return !itself;
@@ -116,7 +113,7 @@ ask(struct file *p, struct lock_outcome *out)
 			    "lock", path, errno, &out->failure);
 	}
 	if (!learn_holder(p, out))
-		return RESULT_FAILED;
+		return lock_refuse_ancestor(lock, out);
 	if (p->operation == LOCK_TRY)
 		return RESULT_BUSY;
 	if (p->wait == NULL)

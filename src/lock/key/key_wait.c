@@ -11,17 +11,13 @@ key_wait_blocked(struct key_wait *w, const struct lock *lock,
 	struct lock_holder *h = &out->holder;
 	unsigned sum = 0;
 
-	if (holder->len > 0 && lock_is_ancestor(lock, holder->value)) {
-		failure_set(&out->failure, STATUS_USAGE,
-		    "held by the command that runs this one: it would wait for "
-		    "itself");
-		return RESULT_FAILED;
-	}
 	*h = (struct lock_holder){ .name = lock->want.name,
 		.learned = deadline_now(),
 		.ends_ms = holder->ttl_ms,
 		.state = SNAPSHOT_HELD,
 		.data = holder->data };
+	if (holder->len > 0 && lock_is_ancestor(lock, holder->value))
+		return lock_refuse_ancestor(lock, out);
 	if (!holder->data)
 		snprintf(h->token, sizeof(h->token), "%.*s", TOKEN_MAX,
 		    holder->value);

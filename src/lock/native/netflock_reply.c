@@ -52,17 +52,6 @@ name_of(const struct lock_request *want, int64_t place)
 	return want->with[place - 2];
 }
 
-/* "'b': " in front of what is said about another name than the first. */
-static const char *
-about(char *dst, size_t size, const struct lock *lock, const char *name,
-    const char *verb)
-{
-	dst[0] = '\0';
-	if (name != lock->want.name)
-		snprintf(dst, size, "'%.200s'%s ", name, verb);
-	return dst;
-}
-
 static void
 take_owner(struct owner *o, const struct snapshot_owner *from)
 {
@@ -98,18 +87,6 @@ take_holder(struct lock_holder *holder, const char *name,
 		holder->since_ms = 0;
 }
 
-static enum result
-nested(const struct lock *lock, struct lock_outcome *out)
-{
-	char holder[256], name[256];
-
-	owner_format(holder, sizeof(holder), &out->holder.owner);
-	failure_set(&out->failure, STATUS_USAGE,
-	    "%sheld by %s, which runs this command: it would wait for itself",
-	    about(name, sizeof(name), lock, out->holder.name, " is"), holder);
-	return RESULT_FAILED;
-}
-
 /*
  * What stands behind KNEW, which is the ITH word: who keeps us out.  Scripts may
  * list the tokens of those they run under, which the server does not know.
@@ -133,7 +110,7 @@ take_busy(struct netflock *n, const struct reply *r, size_t i, int64_t ahead,
 	    out->holder.state != SNAPSHOT_COOLING &&
 	    lock->want.chain[0] != '\0' &&
 	    token_is_listed(lock->want.chain, out->holder.token))
-		return nested(lock, out);
+		return lock_refuse_ancestor(lock, out);
 	return n->call.operation == LOCK_TRY ? RESULT_BUSY : RESULT_WAITING;
 }
 
@@ -233,7 +210,7 @@ answer_acquire(struct netflock *n, const struct reply *r,
 	if (strcmp(word, "nested") == 0) {
 		take_holder(&out->holder, name_of(&lock->want, number_at(r, 1)),
 		    record_at(r, 2), 0);
-		return nested(lock, out);
+		return lock_refuse_ancestor(lock, out);
 	}
 	return walk_unexpected(word, &out->failure);
 }
@@ -276,7 +253,7 @@ lose(struct netflock *n, const struct reply *r, struct lock_outcome *out)
 	bool freed = n->call.operation == LOCK_RENEW &&
 	    number_at(r, LOST_FREED) == 1;
 	const char *why = explain(n, &now, known, freed, &out->loss);
-	char holder[256], name[256], by[MESSAGE_BY] = "";
+	char holder[256], name[256] = "", by[MESSAGE_BY] = "";
 
 	if (out->loss == LOCK_LOSS_RESET)
 		record_reset_by(by, sizeof(by), (struct snapshot_text){
@@ -286,9 +263,11 @@ lose(struct netflock *n, const struct reply *r, struct lock_outcome *out)
 	/* Our own record is nobody else's, and who has had it has it no more. */
 	if (!known || now.state != 'h')
 		out->holder.known = false;
+	if (out->holder.name != lock->want.name)
+		snprintf(name, sizeof(name), "'%.200s': ", out->holder.name);
 	owner_format(holder, sizeof(holder), &out->holder.owner);
 	failure_set(&out->failure, STATUS_LOST, "%s%s%s%s%s",
-	    about(name, sizeof(name), lock, out->holder.name, ":"), why, by,
+	    name, why, by,
 	    out->holder.known ? ", now held by " : "",
 	    out->holder.known ? holder : "");
 	return RESULT_LOST;

@@ -155,9 +155,10 @@ decide(struct portalocker *p, struct lock_outcome *out)
 		return RESULT_BROKEN;
 	}
 	if (p->round.holder.known &&
-	    lock_is_ancestor(&p->lock, p->round.holder.id))
-		return lock_refuse_ancestor(&p->round.holder.owner,
-		    &out->failure);
+	    lock_is_ancestor(&p->lock, p->round.holder.id)) {
+		busy(p, out);
+		return lock_refuse_ancestor(&p->lock, out);
+	}
 	switch (portalocker_decide(&p->round, &stand)) {
 	case PORTALOCKER_TAKE:
 		return take(p);

@@ -46,15 +46,15 @@ judge_reach(const char *directory, struct doctor_finding *f)
 static void
 judge_run(const char *directory, struct doctor_finding *f)
 {
-	struct text path = { 0 };
+	struct file_names names;
 	char random[TOKEN_SIZE] = "", name[TOKEN_SIZE + 16];
 	int fd = -1;
 
 	f->check = "run";
 	if (token_random(random) == 0) {
 		snprintf(name, sizeof(name), "netflock.%s", random);
-		file_name_path(&path, directory, name);
-		fd = file_wait_lock(text_string(&path), LOCK_EX | LOCK_NB);
+		file_name_all(&names, directory, name);
+		fd = file_wait_lock(names.paths[0], LOCK_EX | LOCK_NB);
 	}
 	if (fd == -1) {
 		f->level = DOCTOR_PROBLEM;
@@ -63,10 +63,9 @@ judge_run(const char *directory, struct doctor_finding *f)
 	} else {
 		snprintf(f->text, sizeof(f->text),
 		    "a new file was locked there, and deleted");
-		unlink(text_string(&path));
+		unlink(names.paths[0]);
 		close(fd);
 	}
-	text_free(&path);
 }
 
 /* Without a lock of that name there is nothing that could be closed to us. */
@@ -76,7 +75,7 @@ judge_lock(const char *directory, const char *name, struct doctor_finding *f)
 	struct file_names names;
 
 	f->check = "lock";
-	(void)file_name_all(&names, directory, name);
+	file_name_all(&names, directory, name);
 	for (int i = 0; i < names.count && f->level != DOCTOR_PROBLEM; i++) {
 		const char *path = names.paths[i];
 

@@ -9,21 +9,17 @@
 
 #include <cmocka.h>
 
-#include "base/text.h"
-
 /* NAME has that FILE, which is of no other lock. */
 static void
 both_ways(const char *name, const char *file)
 {
-	struct text path = { 0 }, back = { 0 };
+	struct file_names names;
+	char back[NAME_MAX + 1];
 
-	file_name_path(&path, "/d", name);
-	assert_memory_equal(text_string(&path), "/d/", 3);
-	assert_string_equal(text_string(&path) + 3, file);
-	assert_true(file_name_lock(&back, file));
-	assert_string_equal(text_string(&back), name);
-	text_free(&path);
-	text_free(&back);
+	file_name_all(&names, "/d", name);
+	assert_memory_equal(names.paths[0], "/d/", 3);
+	assert_string_equal(names.paths[0] + 3, file);
+	assert_string_equal(file_name_lock(back, file), name);
 }
 
 static void
@@ -49,16 +45,38 @@ what_no_file_can_be_called_is_encoded(void **state)
 }
 
 static void
-other_files_are_no_locks(void **state)
+other_files_stand_for_their_own_name(void **state)
 {
 	static const char *const files[] = { ".", "..", ".hidden", "100%",
 		"a%2fb", "%41", "a%2Eb", "%2", "%" };
-	struct text name = { 0 };
+	char name[NAME_MAX + 1];
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
-		assert_false(file_name_lock(&name, files[i]));
-	text_free(&name);
+		assert_string_equal(file_name_lock(name, files[i]), files[i]);
+}
+
+/* The file that flock(1) is to be given for NAME. */
+static void
+last_file_is(const char *name, int count, const char *path)
+{
+	struct file_names names;
+
+	file_name_all(&names, "/d", name);
+	assert_int_equal(names.count, count);
+	assert_string_equal(names.paths[count - 1], path);
+}
+
+static void
+an_encoded_name_has_its_literal_file_too_if_there_can_be_one(void **state)
+{
+	(void)state;
+	last_file_is("backup", 1, "/d/backup");
+	last_file_is(".app.lock", 2, "/d/.app.lock");
+	last_file_is("50%", 2, "/d/50%");
+	last_file_is("...", 2, "/d/...");
+	last_file_is("..", 1, "/d/%2E.");
+	last_file_is(".a/b", 1, "/d/%2Ea%2Fb");
 }
 
 int
@@ -67,7 +85,9 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(usual_names_are_names_of_files),
 		cmocka_unit_test(what_no_file_can_be_called_is_encoded),
-		cmocka_unit_test(other_files_are_no_locks),
+		cmocka_unit_test(other_files_stand_for_their_own_name),
+		cmocka_unit_test(
+		    an_encoded_name_has_its_literal_file_too_if_there_can_be_one),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

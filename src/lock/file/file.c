@@ -20,7 +20,6 @@
 #include "lock/backend.h"
 #include "lock/file/file_holder.h"
 #include "lock/file/file_name.h"
-#include "lock/file/file_operator.h"
 #include "lock/file/file_wait.h"
 #include "redis/session.h"
 #include "redis/url.h"
@@ -29,6 +28,8 @@
 #define LOOK_AGAIN (10000 * DEADLINE_MS)
 /* How often to ask if there can be no thread that waits. */
 #define ASK_AGAIN (100 * DEADLINE_MS)
+
+extern const struct lock_operator file_operator;
 
 struct file {
 	struct lock lock;
@@ -49,7 +50,8 @@ file_open(struct lock *lock, const struct session_settings *settings)
 	lock->fence = -1;
 	lock->lease_end = DEADLINE_NEVER;
 	p->directory = settings->url->directory;
-	return file_name_all(&p->names, p->directory, lock->want.name);
+	file_name_all(&p->names, p->directory, lock->want.name);
+	return 0;
 }
 
 static void

@@ -2,12 +2,12 @@
 #include "lock/file/file_name.h"
 
 #include <errno.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "base/failure.h"
-#include "base/status.h"
-#include "base/text.h"
+#include "base/limits.h"
 
 /* Whether C, at the beginning if FIRST, must be encoded. */
 static bool
@@ -17,34 +17,17 @@ is_special(char c, bool first)
 }
 
 void
-file_name_path(struct text *t, const char *directory, const char *name)
-{
-	text_put(t, directory);
-	text_put(t, "/");
-	for (const char *c = name; *c != '\0'; c++)
-		if (is_special(*c, c == name))
-			text_format(t, "%%%02X", (unsigned char)*c);
-		else
-			text_add(t, c, 1);
-}
-
-int
 file_name_all(struct file_names *names, const char *directory, const char *name)
 {
-	struct text encoded = { 0 };
+	char encoded[3 * LIMIT_NAME + 1] = "", *at = encoded;
 	bool literal = strchr(name, '/') == NULL && strcmp(name, ".") != 0 &&
 	    strcmp(name, "..") != 0;
-	int result;
 
-	/* What is truncated here is too long for open(2) as well. */
-	file_name_path(&encoded, directory, name);
-	snprintf(names->paths[0], PATH_MAX + 1, "%s", text_string(&encoded));
+	for (const char *c = name; *c != '\0' && c < name + LIMIT_NAME; c++)
+		at += snprintf(at, 4, is_special(*c, c == name) ? "%%%02X" : "%c", *c);
+	snprintf(names->paths[0], PATH_MAX + 1, "%s/%s", directory, encoded);
 	snprintf(names->paths[1], PATH_MAX + 1, "%s/%s", directory, name);
-	names->count =
-	    literal && strcmp(names->paths[0], names->paths[1]) != 0 ? 2 : 1;
-	result = encoded.failed ? -1 : 0;
-	text_free(&encoded);
-	return result;
+	names->count = literal && strcmp(encoded, name) != 0 ? 2 : 1;
 }
 
 /* The character that AT encodes, or '\0'. */
@@ -62,22 +45,21 @@ decode(const char *at, bool first)
 	return '\0';
 }
 
-bool
-file_name_lock(struct text *t, const char *file)
+const char *
+file_name_lock(char name[static NAME_MAX + 1], const char *file)
 {
-	char c;
+	size_t len = 0;
 
-	for (const char *at = file; *at != '\0'; at++) {
-		c = *at;
-		if (is_special(c, at == file)) {
-			c = decode(at, at == file);
-			if (c == '\0')
-				return false;
-			at += 2;
-		}
-		text_add(t, &c, 1);
+	for (const char *at = file; *at != '\0' && len < NAME_MAX; len++) {
+		bool special = is_special(*at, at == file);
+
+		name[len] = special ? decode(at, at == file) : *at;
+		if (name[len] == '\0')
+			return file;
+		at += special ? 3 : 1;
 	}
-	return true;
+	name[len] = '\0';
+	return name;
 }
 
 enum result

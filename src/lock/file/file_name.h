@@ -10,12 +10,10 @@
 #define FILE_NAME_H
 
 #include <limits.h>
-#include <stdbool.h>
 
 #include "base/result.h"
 
 struct failure;
-struct text;
 
 #define FILE_NAMES_MAX 2
 
@@ -25,16 +23,11 @@ struct file_names {
 	char paths[FILE_NAMES_MAX][PATH_MAX + 1];
 };
 
-/* The files of the lock NAME.  Returns 0, or -1 (out of memory). */
-int file_name_all(
+/* The files of the lock NAME.  A path that is too long fails in open(2). */
+void file_name_all(
     struct file_names *names, const char *directory, const char *name);
-/* The encoded path of the lock NAME, behind what T has. */
-void file_name_path(struct text *t, const char *directory, const char *name);
-/*
- * The same way back: the lock of FILE, a file's name without its directory.
- * Returns false if it is the encoding of no name.
- */
-bool file_name_lock(struct text *t, const char *file);
+/* The lock whose encoded name is FILE; or, if there is none, FILE itself. */
+const char *file_name_lock(char name[static NAME_MAX + 1], const char *file);
 
 /* "cannot VERB 'PATH': ..." because of ERROR.  Returns RESULT_FAILED. */
 enum result file_name_refuse(

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "lock/file/file_operator.h"
-
+/* File locks (file.c) for operators: no server is asked. */
 #include <dirent.h>
 #include <errno.h>
 #include <signal.h>
@@ -13,9 +12,9 @@
 #include "base/seen.h"
 #include "base/signal_names.h"
 #include "base/status.h"
-#include "base/text.h"
 #include "lock/file/file_holder.h"
 #include "lock/file/file_name.h"
+#include "lock/operator.h"
 #include "lock/snapshot.h"
 #include "redis/url.h"
 
@@ -75,7 +74,7 @@ look(const struct operator *a, const char *name, struct snapshot *in,
 	size_t count;
 
 	snapshot_begin(in, name);
-	in->failed = file_name_all(&names, a->url->directory, name) == -1;
+	file_name_all(&names, a->url->directory, name);
 	file.address = snapshot_string(in, names.paths[names.count - 1]);
 	snapshot_add_location(in, &file);
 	all = file_holder_find(&names, &count);
@@ -141,8 +140,7 @@ reset(struct operator *a, struct operator_removal *removal, struct failure *f)
 	enum result result = RESULT_OK;
 	size_t count;
 
-	if (file_name_all(&names, a->url->directory, removal->name) == -1)
-		return file_name_refuse("look at", names.paths[1], ENOMEM, f);
+	file_name_all(&names, a->url->directory, removal->name);
 	all = file_holder_find(&names, &count);
 	for (size_t i = 0; i < count && result == RESULT_OK; i++)
 		if (!all[i].waits && strcmp(all[i].owner.pid, removal->id) == 0)
@@ -157,7 +155,7 @@ list(struct operator *a, struct operator_walk *walk, struct failure *f)
 	DIR *directory = opendir(a->url->directory);
 	const struct dirent *entry;
 	enum result result;
-	struct text name = { 0 };
+	bool more = true;
 	struct snapshot in;
 
 	walk->done = true;
@@ -165,25 +163,19 @@ list(struct operator *a, struct operator_walk *walk, struct failure *f)
 		return file_name_refuse("read", a->url->directory, errno, f);
 	/* One file that we cannot look at does not hide the others. */
 	result = check(a, a->url->directory, f);
-	while (result == RESULT_OK && (entry = readdir(directory)) != NULL) {
-		text_empty(&name);
-		if (!file_name_lock(&name, entry->d_name)) {
-			text_empty(&name);
-			text_put(&name, entry->d_name);
-		}
-		if (!seen_add(walk->seen, text_string(&name), name.len))
+	while (result == RESULT_OK && more &&
+	    (entry = readdir(directory)) != NULL) {
+		char decoded[NAME_MAX + 1];
+		const char *name = file_name_lock(decoded, entry->d_name);
+
+		if (!seen_add(walk->seen, name, strlen(name)))
 			continue;
-		result = look(a, text_string(&name), &in, f);
-		if (result != RESULT_OK)
-			break;
-		if (in.exists && !walk->found(walk->arg, &in)) {
-			snapshot_free(&in);
-			break;
-		}
+		result = look(a, name, &in, f);
+		more = result == RESULT_OK &&
+		    (!in.exists || walk->found(walk->arg, &in));
 		snapshot_free(&in);
 	}
 	closedir(directory);
-	text_free(&name);
 	return result;
 }
 

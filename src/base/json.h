@@ -39,4 +39,22 @@ void json_null(struct json *j, const char *key);
 /* The same without quotes, for people; "" if negative.  32 bytes. */
 char *json_time_text(char *dst, size_t size, int64_t ms);
 
+/* A member that json_read_object() looks for. */
+struct json_member {
+	const char *key; /* NULL ends a list */
+	char *value;	 /* "" if it is missing, of another type, or too long */
+	size_t size;
+	enum json_type {
+		JSON_BARE, /* a number, true, false or null */
+		JSON_STRING,
+		JSON_PROSE /* a string that is truncated if it is too long */
+	} type;
+};
+
+/*
+ * Fill MEMBERS from TEXT, and skip its other members.  Returns whether TEXT is
+ * one object that has members, but neither objects nor arrays, in it.
+ */
+bool json_read_object(const char *text, const struct json_member *members);
+
 #endif

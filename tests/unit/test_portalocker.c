@@ -95,6 +95,18 @@ answers_say_who_it_is_and_what_he_has(void **state)
 }
 
 static void
+escapes_in_an_answer_are_decoded(void **state)
+{
+	struct portalocker_answer a = answer("{\"command\": "
+	    "\"a\\n\\\"\\/\\u00e9\\u202e\\ud83d\\ude00\\ud800\\u0000z\"}");
+
+	(void)state;
+	assert_string_equal(a.owner.command, "a\n\"/\xc3\xa9\xe2\x80\xae"
+	    "\xf0\x9f\x98\x80\xef\xbf\xbd\xef\xbf\xbdz");
+	assert_string_equal(answer("{\"command\": \"a\\").owner.command, "");
+}
+
+static void
 what_is_not_understood_counts_as_somebody_who_has_it(void **state)
 {
 	static const char *const texts[] = { "1795198851.3015952", "", "{}", "[1]",
@@ -229,6 +241,7 @@ main(void)
 		cmocka_unit_test(our_own_pings_come_back_as_they_were),
 		cmocka_unit_test(what_is_no_ping_is_not_answered),
 		cmocka_unit_test(answers_say_who_it_is_and_what_he_has),
+		cmocka_unit_test(escapes_in_an_answer_are_decoded),
 		cmocka_unit_test(what_is_not_understood_counts_as_somebody_who_has_it),
 		cmocka_unit_test(who_wants_it_alone),
 		cmocka_unit_test(of_those_who_want_it_the_lowest_goes_first),

@@ -234,9 +234,9 @@ reply_word(const struct reply *r)
 
 /* Of the pairs that begin at the element FROM. */
 static const struct reply *
-find_value(const struct reply *r, size_t from, const char *field)
+find_value(const struct reply *r, const char *field)
 {
-	for (size_t i = from; i + 1 < reply_count(r); i += 2) {
+	for (size_t i = 0; i + 1 < reply_count(r); i += 2) {
 		const struct reply *name = reply_at(r, i);
 
 		if (has_text(name) && strcmp(reply_text(name), field) == 0)
@@ -248,30 +248,5 @@ find_value(const struct reply *r, size_t from, const char *field)
 const char *
 reply_hello(const struct reply *r, const char *field)
 {
-	return reply_text(find_value(r, 0, field));
-}
-
-const char *
-reply_field(const struct reply *r, const char *field, size_t *len)
-{
-	const struct reply *value = find_value(r, 1, field);
-
-	if (!has_text(value))
-		return NULL;
-	if (len != NULL)
-		*len = reply_length(value);
-	return reply_text(value);
-}
-
-int64_t
-reply_number(const struct reply *r, const char *field, int64_t otherwise)
-{
-	size_t len;
-	const char *text = reply_field(r, field, &len);
-	int64_t n;
-
-	if (text == NULL)
-		return otherwise;
-	n = number_parse(text, len, LIMIT_NUMBER);
-	return n != -1 || strcmp(text, "-1") == 0 ? n : otherwise;
+	return reply_text(find_value(r, field));
 }

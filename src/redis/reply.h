@@ -43,16 +43,8 @@ int64_t reply_integer(const struct reply *r, int64_t otherwise);
 /* Value of FIELD in the reply {field, value, ...} to HELLO, or "". */
 const char *reply_hello(const struct reply *r, const char *field);
 
-/* For our scripts' replies {word, field, value, ...}: */
-const char *reply_word(const struct reply *r); /* first element, or "" */
-/* Value of FIELD, or NULL; LEN (may be NULL) its length. */
-const char *reply_field(const struct reply *r, const char *field, size_t *len);
-/*
- * Decimal value of FIELD within 0..2^53-1 (or -1 if the text is "-1"), else
- * OTHERWISE.
- */
-int64_t reply_number(
-    const struct reply *r, const char *field, int64_t otherwise);
+/* The first element of a script's reply, or "". */
+const char *reply_word(const struct reply *r);
 
 /* ------------------------------------------------------------------ */
 /* Errors: TEXT begins with its code ("OOM command ..."). */

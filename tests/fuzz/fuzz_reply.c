@@ -12,7 +12,6 @@
 static void
 walk(const struct reply *r, int depth)
 {
-	static const char *const fields[] = { "fence", "ends", "", "a" };
 	enum reply_kind kind = reply_kind(r);
 
 	REQUIRE(depth <= REPLY_DEPTH + 1);
@@ -21,15 +20,7 @@ walk(const struct reply *r, int depth)
 	REQUIRE(kind == REPLY_INTEGER || reply_integer(r, 77) == 77);
 	REQUIRE(reply_at(r, reply_count(r)) == NULL);
 	REQUIRE(reply_word(r) != NULL);
-	for (size_t i = 0; i < sizeof(fields) / sizeof(*fields); i++) {
-		size_t len = 0;
-		const char *text = reply_field(r, fields[i], &len);
-		int64_t n = reply_number(r, fields[i], -9);
-
-		REQUIRE(text == NULL || text[len] == '\0');
-		REQUIRE(n == -9 || (n >= -1 && n <= INT64_C(1) << 53));
-		REQUIRE(text != NULL || n == -9);
-	}
+	REQUIRE(reply_hello(r, "a") != NULL);
 	for (size_t i = 0; i < reply_count(r); i++)
 		walk(reply_at(r, i), depth + 1);
 }

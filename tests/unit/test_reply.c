@@ -387,61 +387,15 @@ pairs_are_found_by_name(void **state)
 	    "*10\r\n$4\r\nheld\r\n$1\r\na\r\n$3\r\nxyz\r\n"
 	    "$1\r\nb\r\n$-1\r\n$1\r\nc\r\n:7\r\n$1\r\nd\r\n*0\r\n"
 	    "$3\r\nodd\r\n");
-	size_t len = 99;
 
 	(void)state;
 	assert_string_equal(reply_word(r), "held");
-	assert_string_equal(reply_field(r, "a", &len), "xyz");
-	assert_int_equal(len, 3);
-	len = 99;
-	assert_null(reply_field(r, "d", NULL));
-	assert_null(reply_field(r, "b", &len));
-	assert_null(reply_field(r, "c", &len));
-	assert_null(reply_field(r, "odd", &len));
-	assert_null(reply_field(r, "held", &len));
-	assert_int_equal(len, 99);
 	assert_null(reply_at(r, 10));
 	assert_int_equal(reply_integer(reply_at(r, 6), -3), 7);
 	assert_int_equal(reply_integer(reply_at(r, 5), -3), -3);
 	assert_int_equal(reply_kind(reply_at(r, 4)), REPLY_NIL);
 	reply_free(r);
 	reply_forget(&reader);
-}
-
-static void
-number_is(const char *text, int64_t want)
-{
-	struct redisReader *reader = NULL;
-	char raw[100];
-	struct reply *r;
-
-	snprintf(raw, sizeof(raw), "*3\r\n+w\r\n+n\r\n$%zu\r\n%s\r\n",
-	    strlen(text), text);
-	r = parsed(&reader, raw);
-	if (reply_number(r, "n", -7) != want)
-		fail_msg(
-		    "'%s' is %lld", text, (long long)reply_number(r, "n", -7));
-	reply_free(r);
-	reply_forget(&reader);
-}
-
-static void
-numbers_are_plain_and_below_2_to_the_53(void **state)
-{
-	(void)state;
-	number_is("0", 0);
-	number_is("12", 12);
-	number_is("-1", -1);
-	number_is("9007199254740992", 9007199254740992);
-	number_is("9007199254740993", -7);
-	number_is("99999999999999999999", -7);
-	number_is("", -7);
-	number_is("-2", -7);
-	number_is("+1", -7);
-	number_is(" 1", -7);
-	number_is("1.5", -7);
-	number_is("1e3", -7);
-	number_is("0x1", -7);
 }
 
 static void
@@ -455,8 +409,6 @@ accessors_give_nothing_for_what_is_not_there(void **state)
 	assert_int_equal(reply_length(NULL), 0);
 	assert_int_equal(reply_count(NULL), 0);
 	assert_string_equal(reply_word(NULL), "");
-	assert_null(reply_field(NULL, "a", NULL));
-	assert_int_equal(reply_number(NULL, "a", 5), 5);
 	assert_int_equal(reply_integer(NULL, 5), 5);
 	reply_free(NULL);
 	assert_string_equal(reply_word(r), "");
@@ -543,7 +495,6 @@ main(void)
 		cmocka_unit_test(a_command_that_the_server_has_not_is_named),
 		cmocka_unit_test(what_tells_of_no_right_gives_none),
 		cmocka_unit_test(pairs_are_found_by_name),
-		cmocka_unit_test(numbers_are_plain_and_below_2_to_the_53),
 		cmocka_unit_test(accessors_give_nothing_for_what_is_not_there),
 		cmocka_unit_test(no_bytes_do_harm),
 		cmocka_unit_test(arrays_nest_seven_deep),

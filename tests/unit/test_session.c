@@ -785,7 +785,7 @@ a_request_that_passed_without_its_greeting_is_undone(void **state)
 	assert_false(session_is_open(s));
 	assert_int_equal(call(s, SESSION_UNDO, &mark, 2, args, &r),
 	    RESULT_OK);
-	assert_int_equal(reply_number(r, "n", -1), 1);
+	assert_string_equal(reply_text(reply_at(r, 2)), "1");
 	reply_free(r);
 	session_close(s);
 	assert_int_equal(call(s, SESSION_UNDO, &mark, 2, args, &r),

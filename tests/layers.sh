@@ -96,6 +96,12 @@ upward() {
 		floor[used[1]] < floor[user[1]] { print "src/" $1 " uses " $3 ", which is above it" }' <(layers) -
 }
 
+# Those of such lines that lead from elsewhere in src/lock into the folder of a backend.
+across() {
+	awk '{ split($1, user, "/") }
+		split($2, used, "/") == 3 && user[1] == "lock" && user[2] != used[2] && user[2] != "backends.c" { print "src/" $1 " uses " $3 }'
+}
+
 # Files that use each other, perhaps by way of others: a line for each circle.
 circles() {
 	cut -d ' ' -f 1,2 | sort -u | tsort 2>&1 >/dev/null |
@@ -109,6 +115,8 @@ check_layers() {
 	check "includes go down only" "$(includes src | upward)"
 	check "calls go down only" "$(upward <"$tmp/calls")"
 	check "no files call each other in a circle" "$(circles <"$tmp/calls")"
+	check "no backend uses another, and only backends.c names one" "$({ includes src && cat "$tmp/calls"; } | across)"
+	check_finds "a backend that uses another is found" "$(echo lock/key/a.c lock/file/b.h b.h | across)"
 	mkdir -p "$tmp"/{src,obj}/{base,run} "$tmp/src/new"
 	touch "$tmp/src/new/file.c" "$tmp/src/run/high.h"
 	printf '#include "run/high.h"\nvoid run_high(void);\nvoid base_low(void) { run_high(); }\n' >"$tmp/src/base/low.c"

@@ -6,7 +6,6 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "base/limits.h"
 #include "base/number.h"
 
 /* The shortest value, "+" and CRLF: no reply has more values than this. */

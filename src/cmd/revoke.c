@@ -359,7 +359,7 @@ wait_for(struct operator *server, const struct loser *who, int64_t until)
 		now = deadline_now();
 		if (result != RESULT_OK || !holds || now >= until)
 			break;
-		if (!operator_sleep(server,
+		if (!operator_sleep(server, NULL,
 			deadline_min(until, now + backoff_next(&backoff))))
 			return -1;
 	}

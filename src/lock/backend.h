@@ -94,7 +94,7 @@ struct lock_backend {
 	 * (errno): then close() is called, too.
 	 */
 	int (*open)(struct lock *, const struct session_settings *);
-	/* Free what the struct holds, not itself. */
+	/* Free what the struct holds, not itself.  May be NULL. */
 	void (*close)(struct lock *);
 	/*
 	 * An attempt begins, the first one or another, whose token is there: what
@@ -109,10 +109,10 @@ struct lock_backend {
 	/*
 	 * Fill FDS, of LOCK_WATCH_MAX, and return how many; *WAKE_AT is when to
 	 * step at the latest, whatever they do.  Between two operations: what
-	 * HEAR or LISTEN are to be begun for.
+	 * HEAR or LISTEN are to be begun for.  May be NULL.
 	 */
 	int (*watch)(const struct lock *, struct pollfd *fds, int64_t *wake_at);
-	/* Another process goes on with it: close our copies only. */
+	/* Another process goes on with it: close our copies.  May be NULL. */
 	void (*abandon)(struct lock *);
 	/* What its user should know before he has it, or NULL.  May be NULL. */
 	const char *(*warning)(const struct lock *);

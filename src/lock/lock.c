@@ -48,7 +48,7 @@ lock_new(const struct lock_request *request,
 void
 lock_free(struct lock *lock)
 {
-	if (lock != NULL)
+	if (lock != NULL && lock->backend->close != NULL)
 		lock->backend->close(lock);
 	free(lock);
 }
@@ -125,7 +125,8 @@ int
 lock_watch(const struct lock *lock, struct pollfd *fds, int64_t *wake_at)
 {
 	*wake_at = DEADLINE_NEVER;
-	return lock->backend->watch(lock, fds, wake_at);
+	return lock->backend->watch != NULL
+	    ? lock->backend->watch(lock, fds, wake_at) : 0;
 }
 
 enum lock_event
@@ -245,6 +246,7 @@ lock_release_again(struct lock *lock, const struct lock_run *run,
 void
 lock_abandon(struct lock *lock)
 {
-	lock->backend->abandon(lock);
+	if (lock->backend->abandon != NULL)
+		lock->backend->abandon(lock);
 	lock->interrupt_fd = -1;
 }

@@ -26,25 +26,10 @@ none_step(struct lock *lock, struct lock_outcome *out)
 	return RESULT_OK;
 }
 
-static int
-none_watch(const struct lock *lock, struct pollfd *fds, int64_t *wake_at)
-{
-	return 0;
-}
-
-/* There is nothing to free, nor for another process to go on with. */
-static void
-none_close(struct lock *lock)
-{
-}
-
 const struct lock_backend lock_none = {
 	.name = "none",
 	.size = sizeof(struct lock),
 	.open = none_open,
-	.close = none_close,
 	.begin = none_begin,
 	.step = none_step,
-	.watch = none_watch,
-	.abandon = none_close,
 };

@@ -44,11 +44,13 @@ operator_close(struct operator *a)
 }
 
 bool
-operator_sleep(const struct operator *a, int64_t until)
+operator_sleep(const struct operator *a, const struct session *s, int64_t until)
 {
-	struct pollfd fd;
+	struct pollfd fds[2];
 
-	return deadline_poll(&fd, 0, a->interrupt_fd, until) != -1;
+	if (s != NULL)
+		until = deadline_min(until, session_watch(s, fds));
+	return deadline_poll(fds, s != NULL, a->interrupt_fd, until) != -1;
 }
 
 /*
@@ -73,7 +75,8 @@ must_ask(struct operator *a, enum result *result)
 			a->answered = true;
 		else if (*result == RESULT_RETRY && retry_at >= a->until)
 			*result = RESULT_FAILED;
-		else if (*result == RESULT_RETRY && !operator_sleep(a, retry_at))
+		else if (*result == RESULT_RETRY &&
+		    !operator_sleep(a, NULL, retry_at))
 			*result = RESULT_INTERRUPTED;
 		if (*result != RESULT_RETRY)
 			return false;

@@ -56,8 +56,9 @@ void operator_close(struct operator *a);
 /* Calls end when FD is readable; -1 for never. */
 void operator_interrupt(struct operator *a, int fd);
 
-/* Sleep until the instant UNTIL.  Returns false if interrupted. */
-bool operator_sleep(const struct operator *a, int64_t until);
+/* Sleep until UNTIL, or until S (if not NULL) is ready.  False: interrupted. */
+bool operator_sleep(
+    const struct operator *a, const struct session *s, int64_t until);
 
 /* Look at NAME, which must outlive IN; snapshot_free(IN) if it was OK. */
 enum result operator_inspect(struct operator *a, const char *name, int waiters,

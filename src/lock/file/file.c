@@ -200,16 +200,6 @@ file_watch(const struct lock *lock, struct pollfd *fds, int64_t *wake_at)
 	return 1;
 }
 
-/*
- * Each of our processes keeps the lock, until one of them gives it back
- * (rules.md: a file's lock is shared).
- */
-static void
-file_abandon(struct lock *lock)
-{
-	(void)lock;
-}
-
 static const char *
 file_warning(const struct lock *lock)
 {
@@ -238,7 +228,7 @@ const struct lock_backend lock_file = {
 	.begin = file_begin,
 	.step = file_step,
 	.watch = file_watch,
-	.abandon = file_abandon,
+	/* No abandon() (rules.md: a file's lock is shared). */
 	.warning = file_warning,
 	.operator = &file_operator,
 };

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Key locks for operators.  With a quorum, the operator's state is its nodes.
- */
-#include <poll.h>
+/* Key locks for operators.  With a quorum, their state is a struct quorum. */
 #include <stdio.h>
 #include <string.h>
 
@@ -16,7 +14,6 @@ call(struct operator *a, struct key_request request, struct key_reply *reply,
     struct failure *f)
 {
 	struct key_client client;
-	struct pollfd fds[2];
 	enum result result;
 
 	request.deadline = a->deadline;
@@ -28,8 +25,7 @@ call(struct operator *a, struct key_request request, struct key_reply *reply,
 	do
 		result = key_client_step(&client, reply, f);
 	while (result == RESULT_PENDING &&
-	       deadline_poll(fds, 1, a->interrupt_fd,
-		   session_watch(a->session, fds)) != -1);
+	       operator_sleep(a, a->session, DEADLINE_NEVER));
 	if (result != RESULT_OK)
 		session_close(a->session);
 	return result == RESULT_PENDING ? RESULT_INTERRUPTED : result;

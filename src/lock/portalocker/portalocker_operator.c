@@ -5,7 +5,6 @@
  * told, and keeps the lock until its command has ended.
  */
 #include <inttypes.h>
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -40,16 +39,6 @@ struct inquiry {
 	int64_t until; /* for the answers */
 };
 
-/* Wait for the answers' connection.  Returns false if interrupted. */
-static bool
-await_event(const struct inquiry *i, int64_t until)
-{
-	struct pollfd fds[2];
-
-	until = deadline_min(until, session_watch(i->answers, fds));
-	return deadline_poll(fds, 1, i->a->interrupt_fd, until) != -1;
-}
-
 static enum result
 begin(struct inquiry *i, struct failure *f)
 {
@@ -65,7 +54,7 @@ begin(struct inquiry *i, struct failure *f)
 	}
 	subscription_begin(i->answers, channel, 1, i->a->deadline);
 	while ((result = subscription_step(i->answers, f)) == RESULT_PENDING)
-		if (!await_event(i, DEADLINE_NEVER))
+		if (!operator_sleep(i->a, i->answers, DEADLINE_NEVER))
 			return RESULT_INTERRUPTED;
 	return result;
 }
@@ -180,8 +169,8 @@ receive(struct inquiry *i)
 
 	if (count == -1 || deadline_now() >= i->until)
 		return RESULT_TIMEOUT;
-	return count > 0 || await_event(i, i->until) ? RESULT_OK
-						     : RESULT_INTERRUPTED;
+	return count > 0 || operator_sleep(i->a, i->answers, i->until)
+	    ? RESULT_OK : RESULT_INTERRUPTED;
 }
 
 /* Ask once, and begin a snapshot of the answers.  TIMEOUT: some are missing. */

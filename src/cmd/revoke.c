@@ -13,6 +13,7 @@
 #include "base/token.h"
 #include "cmd/cmd.h"
 #include "cmd/print.h"
+#include "cmd/state.h"
 
 #define WAITERS_AT_A_TIME 500
 #define FIRST_PAUSE (10 * DEADLINE_MS)
@@ -116,7 +117,7 @@ put_dry(struct text *out, const struct snapshot *lock,
 		text_put(out, " after ");
 		print_holder(out, h);
 	} else {
-		text_format(out, "%s by ", snapshot_state_word(h->state));
+		text_format(out, "%s by ", state_name(h->state));
 		print_holder(out, h);
 		if (h->held_ms >= 0) {
 			text_put(out, " for ");

@@ -4,6 +4,7 @@
 
 #include "base/table.h"
 #include "cmd/print.h"
+#include "cmd/state.h"
 #include "cmd/status.h"
 #include "lock/snapshot.h"
 
@@ -75,9 +76,9 @@ fill_holder(struct table_cell *row, const struct snapshot *lock,
 		text_put(&row[LEASE].text, "none");
 	else
 		print_duration(&row[LEASE].text, h->lease_ms);
-	if (snapshot_held(lock) > 1)
+	if (state_held(lock) > 1)
 		text_format(&row[HOLDER].text, " +%" PRId64,
-		    snapshot_held(lock) - 1);
+		    state_held(lock) - 1);
 	print_duration(&row[HELD_FOR].text, h->held_ms);
 	if (h->fence >= 0)
 		text_format(&row[FENCE].text, "%" PRId64, h->fence);
@@ -95,7 +96,7 @@ status_lock_row(struct table *t, const struct snapshot *lock)
 		return -1;
 	text_escape(&row[NAME].text, lock->name, lock->name_len);
 	text_put(&row[STATE].text,
-	    snapshot_state_text(state, sizeof(state), lock));
+	    state_text(state, sizeof(state), lock));
 	row[STATE].colour = state_colour(lock);
 	if (snapshot_state(lock) == SNAPSHOT_BROKEN) {
 		print_text(&row[COMMAND].text, lock->bad_type);
@@ -299,7 +300,7 @@ status_lock_details(
 	text_escape(out, lock->name, lock->name_len);
 	text_format(out, ": %s%s%s", colour ? "\x1b[" : "",
 	    colour ? colour : "", colour ? "m" : "");
-	text_put(out, snapshot_state_text(state, sizeof(state), lock));
+	text_put(out, state_text(state, sizeof(state), lock));
 	text_put(out, colour ? "\x1b[0m" : "");
 	if (lock->bad_key.len > 0) {
 		text_put(out, ": ");
@@ -356,7 +357,7 @@ json_holder(struct json *j, const struct snapshot *lock,
 {
 	json_open(j, NULL, '{');
 	print_json_text(j, "token", h->token);
-	json_string(j, "state", snapshot_state_word(h->state));
+	json_string(j, "state", state_name(h->state));
 	print_json_owner(j, &h->owner);
 	print_json_text(j, "reason", h->owner.reason);
 	json_time(j, "since", before(lock, h->held_ms));
@@ -446,13 +447,13 @@ status_lock_json(struct json *j, const struct snapshot *lock)
 {
 	json_text(j, "name", lock->name, lock->name_len);
 	json_hex(j, "name_hex", lock->name, lock->name_len);
-	json_string(j, "state", snapshot_word(lock));
+	json_string(j, "state", state_word(lock));
 	if (is_stored_in(lock, SNAPSHOT_FILE))
 		print_json_text(j, "file", lock->locations[0].address);
 	else
 		json_null(j, "file");
 	json_servers(j, lock);
-	json_number(j, "limit", snapshot_limit(lock));
+	json_number(j, "limit", state_limit(lock));
 	json_number(j, "holder_count", lock->holder_total);
 	json_open(j, "holders", '[');
 	for (size_t i = 0; i < lock->holder_count; i++)

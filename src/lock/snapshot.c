@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "lock/snapshot.h"
 
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -10,17 +8,6 @@
 #include "base/failure.h"
 #include "base/owner.h"
 #include "redis/reply.h"
-
-static const char *const state_words[] = {
-	[SNAPSHOT_FREE] = "free",
-	[SNAPSHOT_WAITING] = "waiting",
-	[SNAPSHOT_FORGOTTEN] = "forgotten",
-	[SNAPSHOT_GRANTED] = "granted",
-	[SNAPSHOT_HELD] = "held",
-	[SNAPSHOT_COOLING] = "cooling",
-	[SNAPSHOT_REVOKED] = "revoked",
-	[SNAPSHOT_BROKEN] = "broken",
-};
 
 /* ------------------------------------------------------------------ */
 /* Building it. */
@@ -237,67 +224,4 @@ snapshot_is_held(const struct snapshot *in)
 {
 	return !in->foreign && in->bad_key.len == 0 &&
 	       (snapshot_first(in) != NULL || in->hold_ms > 0);
-}
-
-const char *
-snapshot_state_word(enum snapshot_state state)
-{
-	return state_words[state];
-}
-
-int64_t
-snapshot_limit(const struct snapshot *in)
-{
-	int64_t limit = -1;
-
-	for (size_t i = 0; i < in->holder_count; i++) {
-		const struct snapshot_holder *h = &in->holders[i];
-
-		if (h->state == SNAPSHOT_BROKEN || h->limit < 0)
-			continue;
-		if (limit <= 0 || (h->limit > 0 && h->limit < limit))
-			limit = h->limit;
-	}
-	return limit;
-}
-
-int64_t
-snapshot_held(const struct snapshot *in)
-{
-	int64_t held = 0;
-
-	for (size_t i = 0; i < in->holder_count; i++)
-		held += in->holders[i].state != SNAPSHOT_BROKEN;
-	/* Those that did not fit into the reply hold it as well. */
-	return held + in->holder_total - (int64_t)in->holder_count;
-}
-
-const char *
-snapshot_word(const struct snapshot *in)
-{
-	enum snapshot_state state = snapshot_state(in);
-	int64_t limit = snapshot_limit(in), held;
-
-	if (in->foreign)
-		return "foreign";
-	held = in->bad_key.len > 0 ? 0 : snapshot_held(in);
-	if (state == SNAPSHOT_BROKEN || held == 0 || limit == 1 ||
-	    (held == 1 && state != SNAPSHOT_HELD))
-		return state_words[state];
-	return limit == 0 ? "shared" : "slots";
-}
-
-char *
-snapshot_state_text(char *dst, size_t size, const struct snapshot *in)
-{
-	const char *word = snapshot_word(in);
-
-	if (strcmp(word, "shared") == 0)
-		snprintf(dst, size, "shared %" PRId64, snapshot_held(in));
-	else if (strcmp(word, "slots") == 0)
-		snprintf(dst, size, "slots %" PRId64 "/%" PRId64,
-		    snapshot_held(in), snapshot_limit(in));
-	else
-		snprintf(dst, size, "%s", word);
-	return dst;
 }

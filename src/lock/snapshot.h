@@ -181,14 +181,5 @@ bool snapshot_is_held(const struct snapshot *in);
 bool snapshot_has_anonymous(const struct snapshot *in);
 /* The first holder that is not broken, or NULL. */
 const struct snapshot_holder *snapshot_first(const struct snapshot *in);
-/* How many may hold it at a time: 0 any number, -1 if nobody does. */
-int64_t snapshot_limit(const struct snapshot *in);
-/* How many do. */
-int64_t snapshot_held(const struct snapshot *in);
-/* "held", "shared", "slots", "foreign", ... */
-const char *snapshot_word(const struct snapshot *in);
-/* "held", "shared 3", "slots 2/4", ... into DST; returns it.  48 bytes. */
-char *snapshot_state_text(char *dst, size_t size, const struct snapshot *in);
-const char *snapshot_state_word(enum snapshot_state state);
 
 #endif

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/table.h"
+#include "cmd/state.h"
 #include "cmd/status.h"
 #include "fuzz.h"
 #include "lock/native/netflock_snapshot.h"
@@ -32,9 +33,9 @@ check_numbers(const struct snapshot *in)
 
 	REQUIRE(in->waiting >= (int64_t)in->waiter_count);
 	REQUIRE(in->foreign || in->holder_total >= (int64_t)in->holder_count);
-	REQUIRE(snapshot_limit(in) >= -1);
+	REQUIRE(state_limit(in) >= -1);
 	REQUIRE((unsigned)snapshot_state(in) <= SNAPSHOT_BROKEN);
-	snapshot_state_text(state, sizeof(state), in);
+	state_text(state, sizeof(state), in);
 	REQUIRE(strlen(state) + 1 < sizeof(state));
 }
 

@@ -368,6 +368,8 @@ keeper_release(struct keeper *k, bool ran)
 	}
 	if (k->in_use)
 		return;
+	/* An earlier keeper, or the deputy, may have renewed it. */
+	lock->lease_end = deadline_cell_end(&k->page->lease);
 	run->lost = k->lock_lost;
 	if (k->lock_lost && run->status >= 0)
 		run->status = STATUS_LOST;

@@ -28,7 +28,6 @@ struct key_lock {
 	/* The operation under way: */
 	struct lock_call call;
 	enum { KEY_IDLE, KEY_SUBSCRIBING, KEY_PREPARING, KEY_REQUESTING } stage;
-	int64_t sent;
 };
 
 static void
@@ -102,8 +101,10 @@ request(struct key_lock *p, enum key_operation operation)
 	    key_client_request(&p->lock, operation, p->call.deadline);
 
 	/* A write in answer to a notification could cause another one. */
-	if (p->call.operation == LOCK_LISTEN)
+	if (p->call.operation == LOCK_LISTEN) {
 		q.ttl_ms = 0;
+		q.lease_end = p->lock.lease_end;
+	}
 	if (p->call.operation == LOCK_LEAVE) {
 		/* A request without a reply is undone by what is sent behind
 		 * it. */
@@ -113,7 +114,6 @@ request(struct key_lock *p, enum key_operation operation)
 			q.token = NULL;
 	}
 	p->stage = KEY_REQUESTING;
-	p->sent = deadline_now();
 	key_client_begin(&p->client, &q);
 }
 
@@ -125,6 +125,7 @@ begin_request(struct key_lock *p)
 	switch (p->call.operation) {
 	case LOCK_TRY:
 	case LOCK_QUEUE:
+		p->granted &= deadline_now() < p->lock.lease_end;
 		if (!p->granted)
 			request(p, KEY_ACQUIRE);
 		break;
@@ -245,6 +246,12 @@ confirmed(struct key_lock *p, int64_t left_ms, struct lock_outcome *out)
 {
 	struct lock *lock = &p->lock;
 
+	/* After our lease, the token may be another client's. */
+	if (p->granted && deadline_now() >= lock->lease_end) {
+		p->client.claim = KEY_NOT_OURS;
+		return lost(p, KEY_FREE, out);
+	}
+	lock->lease_end = p->client.lease_end;
 	/*
 	 * The release of an earlier holder with the same token may still be on
 	 * its way to this subscription.  It cannot reach a new one.
@@ -255,18 +262,14 @@ confirmed(struct key_lock *p, int64_t left_ms, struct lock_outcome *out)
 		return RESULT_GRANTED;
 	}
 	p->held = true;
-	if (lock->want.endless) {
-		lock->lease_end = DEADLINE_NEVER;
-	} else if (p->call.operation != LOCK_LISTEN) {
-		lock->lease_end = deadline_lease(&lock->want.terms, p->sent);
-		out->server_left_ms = left_ms;
-	} else if (deadline_after_ms(left_ms) < lock->lease_end) {
-		/* This failure makes the caller renew at once. */
-		failure_set(&out->failure, STATUS_UNAVAILABLE,
-		    "its lease was shortened");
-		return RESULT_BROKEN;
-	}
-	return RESULT_OK;
+	out->server_left_ms = lock->want.endless ? -1 : left_ms;
+	if (p->call.operation != LOCK_LISTEN ||
+	    deadline_after_ms(out->server_left_ms) >= lock->lease_end)
+		return RESULT_OK;
+	/* This failure makes the caller renew at once. */
+	failure_set(
+	    &out->failure, STATUS_UNAVAILABLE, "its lease was shortened");
+	return RESULT_BROKEN;
 }
 
 static enum result

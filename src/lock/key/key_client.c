@@ -35,6 +35,9 @@ key_client_request(
 		.token = lock->token,
 		.ttl_ms = want->endless ? 0 : want->terms.ttl / DEADLINE_MS,
 		.unique = want->token == NULL,
+		.lease_end = want->endless
+				 ? DEADLINE_NEVER
+				 : deadline_lease(&want->terms, deadline_now()),
 		.deadline = deadline };
 }
 
@@ -139,6 +142,8 @@ decode(struct key_client *c, const struct reply *raw, struct key_reply *reply)
 	reply->data = reply->verdict == KEY_TAKEN && ttl_ms < 0 &&
 		      key_kind_is_data(c->kind, c->request.name,
 			  &(struct snapshot_text){ reply->value, reply->len });
+	if (reply->verdict == KEY_DONE)
+		c->lease_end = c->request.lease_end;
 	if (operation != KEY_INSPECT)
 		c->claim =
 		    reply->verdict == KEY_DONE && operation != KEY_RELEASE
@@ -179,7 +184,9 @@ key_client_step(
 	} else if (result == RESULT_OK) {
 		result = raw != NULL ? decode(c, raw, reply) : result;
 	} else if (c->request.operation == KEY_ACQUIRE &&
-		   verdict_of(KEY_ACQUIRE, reply_word(raw)) == KEY_DONE) {
+		   verdict_of(KEY_ACQUIRE, reply_word(raw)) == KEY_DONE &&
+		   (c->request.unique ||
+		       deadline_now() < c->request.lease_end)) {
 		/* AUTH, SELECT or WAIT failed, but the script set the key. */
 		c->undone = result;
 		send_script(c, KEY_RELEASE, SESSION_UNDO);
@@ -196,8 +203,9 @@ key_client_step(
 bool
 key_client_owns(const struct key_client *c, const struct lock *lock)
 {
-	return c->claim == KEY_OURS ||
-	       (c->claim == KEY_MAYBE_OURS && lock->want.token == NULL);
+	if (lock->want.token == NULL)
+		return c->claim != KEY_NOT_OURS;
+	return c->claim == KEY_OURS && deadline_now() < c->lease_end;
 }
 
 bool

@@ -30,6 +30,7 @@ struct key_request {
 	bool unique;	   /* no other client has this token */
 	bool uptime;	   /* ACQUIRE: report the server's */
 	bool external;	   /* by a token command, not by the holder */
+	int64_t lease_end; /* of the lease that it asks for */
 	int64_t deadline;
 };
 
@@ -59,6 +60,7 @@ struct key_client {
 	int64_t signal_ms; /* how long the signal of a release lasts */
 	bool busy;	   /* a request is under way */
 	enum { KEY_NOT_OURS, KEY_MAYBE_OURS, KEY_OURS } claim;
+	int64_t lease_end; /* until when KEY_OURS is certain */
 	struct key_request request;
 	enum result
 	    undone; /* not RESULT_OK: the failure that is being undone */
@@ -84,7 +86,7 @@ enum result key_client_step(
 
 /*
  * Whether a key with our token may be ours, and so may be deleted.  A chosen
- * token proves nothing (rules.md: a token that was chosen).
+ * token proves that only during our lease (rules.md: a token that was chosen).
  */
 bool key_client_owns(const struct key_client *c, const struct lock *lock);
 /* The same for the release of LOCK, which was HELD as far as we know. */

@@ -20,9 +20,9 @@ struct key_lock {
 	struct session *releases;
 	char channel[KEY_SIZE + TOKEN_ROOM];
 	const char *channels[1];
-	bool released;	 /* the script has announced its release */
-	bool subscribed; /* after the last operation */
-	bool granted;	 /* acquired, and still to be confirmed */
+	enum key_notice notice; /* of a release by the script */
+	bool subscribed;	/* after the last operation */
+	bool granted;		/* acquired, and still to be confirmed */
 	bool held;
 	bool blocked; /* BLPOP may have taken a signal that others need */
 	/* The operation under way: */
@@ -66,7 +66,7 @@ key_start(struct lock *lock)
 	const struct key_kind *kind = p->client.kind;
 	char random[TOKEN_SIZE];
 
-	p->held = p->granted = p->blocked = p->released = false;
+	p->held = p->granted = p->blocked = false;
 	p->client.claim = KEY_NOT_OURS;
 	p->wait.since = 0;
 	session_close(p->releases); /* its channel is named after the token */
@@ -89,6 +89,25 @@ static bool
 acquires(const struct key_lock *p)
 {
 	return p->call.operation == LOCK_TRY || p->call.operation == LOCK_QUEUE;
+}
+
+static bool
+note_release(void *arg, const char *message)
+{
+	struct key_lock *p = arg;
+	enum key_notice notice = key_client_notice(&p->client, message);
+
+	if (p->held && notice > p->notice)
+		p->notice = notice;
+	return true;
+}
+
+/* If so, a key with our token is a later holder's, and is not to be touched. */
+static bool
+is_released(struct key_lock *p)
+{
+	subscription_receive(p->releases, note_release, p);
+	return p->notice == KEY_RELEASED;
 }
 
 /* ------------------------------------------------------------------ */
@@ -130,10 +149,12 @@ begin_request(struct key_lock *p)
 			request(p, KEY_ACQUIRE);
 		break;
 	case LOCK_RENEW:
-		request(p, KEY_RENEW);
+		if (!is_released(p))
+			request(p, KEY_RENEW);
 		break;
 	case LOCK_RELEASE:
-		if (key_client_may_release(&p->lock, p->held))
+		if (!is_released(p) &&
+		    key_client_may_release(&p->lock, p->held))
 			request(p, KEY_RELEASE);
 		break;
 	case LOCK_LEAVE:
@@ -195,23 +216,15 @@ key_begin(struct lock *lock, const struct lock_call *call)
 /* ------------------------------------------------------------------ */
 /* Replies */
 
-static bool
-note_release(void *arg, const char *message)
-{
-	struct key_lock *p = arg;
-
-	p->released |= p->held && key_client_is_release(&p->client, message);
-	return true;
-}
-
 static enum result
 lost(struct key_lock *p, enum key_verdict verdict, struct lock_outcome *out)
 {
-	subscription_receive(p->releases, note_release, p);
+	bool released = is_released(p) || p->notice == KEY_MAYBE_RELEASED;
+
 	p->held = p->granted = false;
-	out->loss = p->released ? LOCK_LOSS_RELEASED : LOCK_LOSS_GONE;
+	out->loss = released ? LOCK_LOSS_RELEASED : LOCK_LOSS_GONE;
 	failure_set(&out->failure, STATUS_LOST,
-	    p->released ? "it was given back"
+	    released ? "it was given back"
 	    : verdict == KEY_TAKEN
 		? "somebody else has it now"
 		: "the server no longer has it (deleted or expired)");
@@ -307,6 +320,8 @@ receive_notifications(struct key_lock *p, struct lock_outcome *out)
 	enum result heard = key_ear_heard(&p->ear);
 	int releases = subscription_receive(p->releases, note_release, p);
 
+	if (p->notice == KEY_RELEASED)
+		return lost(p, KEY_FREE, out);
 	if (heard == RESULT_BROKEN || !session_check(p->client.session) ||
 	    (listens && !p->ear.denied && !key_ear_hears(&p->ear)) ||
 	    (has_keeper(p) && releases == -1)) {
@@ -345,7 +360,8 @@ advance(struct key_lock *p, struct lock_outcome *out)
 		return receive_reply(p, out);
 	if (acquires(p))
 		return RESULT_GRANTED;
-	if (p->call.operation == LOCK_RELEASE)
+	if (p->call.operation == LOCK_RELEASE ||
+	    p->call.operation == LOCK_RENEW)
 		return lost(p, KEY_TAKEN, out);
 	if (p->call.operation == LOCK_LEAVE)
 		return RESULT_OK;
@@ -409,17 +425,21 @@ key_warning(const struct lock *lock)
 		return "with --ttl none this lock stays if its host dies, "
 		       "until "
 		       "'netflock reset'";
-	return strchr(lock->want.name, ':') != NULL ? kind->colon_warning : NULL;
+	return strchr(lock->want.name, ':') != NULL ? kind->colon_warning
+						    : NULL;
 }
 
-#define KEY_BACKEND(protocol, dialect, abilities) \
-	{ .name = (protocol), .kind = &(dialect), \
-	.can = (abilities) | LOCK_HAS_HANDBACK | LOCK_HAS_ANY_TOKEN | \
-	    LOCK_HAS_REST | LOCK_HAS_REPLICAS | LOCK_HAS_NODES | LOCK_HAS_KEEPER, \
-	.size = sizeof(struct key_lock), .open = key_open, \
-	.close = key_close, .start = key_start, .begin = key_begin, \
-	.step = key_step, .watch = key_watch, .abandon = key_abandon, \
-	.warning = key_warning, .operator = &key_operator }
+#define KEY_BACKEND(protocol, dialect, abilities)                             \
+	{                                                                     \
+		.name = (protocol), .kind = &(dialect),                       \
+		.can = (abilities) | LOCK_HAS_HANDBACK | LOCK_HAS_ANY_TOKEN | \
+		       LOCK_HAS_REST | LOCK_HAS_REPLICAS | LOCK_HAS_NODES |   \
+		       LOCK_HAS_KEEPER,                                       \
+		.size = sizeof(struct key_lock), .open = key_open,            \
+		.close = key_close, .start = key_start, .begin = key_begin,   \
+		.step = key_step, .watch = key_watch, .abandon = key_abandon, \
+		.warning = key_warning, .operator = &key_operator             \
+	}
 
 const struct lock_backend lock_redis_py = KEY_BACKEND(
     "redis-py", key_kind_redis_py, LOCK_HAS_POLLING | LOCK_HAS_NO_END);

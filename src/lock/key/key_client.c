@@ -215,9 +215,11 @@ key_client_may_release(const struct lock *lock, bool held)
 	       (held && deadline_now() < lock->lease_end);
 }
 
-bool
-key_client_is_release(const struct key_client *c, const char *message)
+enum key_notice
+key_client_notice(const struct key_client *c, const char *message)
 {
-	return strcmp(message, c->released) == 0 ||
-	       strcmp(message, RELEASED) == 0;
+	if (strcmp(message, c->released) == 0)
+		return KEY_RELEASED;
+	return strcmp(message, RELEASED) == 0 ? KEY_MAYBE_RELEASED
+					      : KEY_NOT_RELEASED;
 }

@@ -68,6 +68,7 @@ key_start(struct lock *lock)
 
 	p->held = p->granted = p->blocked = false;
 	p->client.claim = KEY_NOT_OURS;
+	p->notice = KEY_NOT_RELEASED;
 	p->wait.since = 0;
 	session_close(p->releases); /* its channel is named after the token */
 	if (lock->want.token != NULL || kind->token == NULL)

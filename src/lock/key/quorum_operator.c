@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <poll.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "lock/key/quorum.h"
 #include "lock/operator.h"
@@ -118,6 +119,11 @@ quorum_operator_call(struct operator *a, const struct key_request *request,
 		found = find_verdict(q, KEY_NO_EXPIRY, 1);
 	*reply =
 	    found != NULL ? *found : (struct key_reply){ .verdict = KEY_FREE };
+	/* A reset would delete this value on all servers. */
+	for (int i = 0; i < q->count && reply->verdict == KEY_TAKEN; i++)
+		reply->data |= q->all[i].vote == QUORUM_OTHER &&
+			       q->all[i].reply.data &&
+			       strcmp(q->all[i].reply.id, reply->id) == 0;
 	return RESULT_OK;
 }
 
@@ -131,7 +137,9 @@ quorum_operator_describe(const struct quorum *q, struct snapshot *in)
 		in->holders[0].partial = votes < q->majority;
 	for (const struct quorum_node *n = q->all; n < q->all + q->count; n++) {
 		bool taken = n->vote == QUORUM_OTHER;
-		bool data = taken && n->reply.data;
+		bool data =
+		    taken && (n->reply.data ||
+				 (in->holder_count > 0 && in->holders[0].data));
 		const char *problem = n->vote == QUORUM_SILENT	 ? "no answer"
 				      : n->vote == QUORUM_FAILED ? n->why.text
 				      : data ? "the key holds data"

@@ -107,6 +107,12 @@ def each_of(name, text):
     return [(f"{name}/{word}", {each[1]: word}) for word in each[2].split()] if each else [(name, {})]
 
 
+def find_contract():
+    """One job for each backend in the table of the contract."""
+    for name in re.findall(r"^[a-z][a-z-]*", text_of(f"{ROOT}/tests/contract/backends.txt"), re.MULTILINE):
+        yield Job(f"contract/{name}", [f"{ROOT}/tests/contract/run", name, "--tap", "-T"], 300)
+
+
 def find_programs(build):
     under = VALGRIND if os.environ.get("VARIANT") == "valgrind" else []
     yield Job("layers", ["bash", f"{ROOT}/tests/layers.sh"], 120)
@@ -120,10 +126,11 @@ def find_programs(build):
 
 def find_jobs(build, short, long):
     """The jobs of a SHORT run, of a LONG one, or of both in one; and what should be there but is not."""
-    jobs = [*find_proofs(short, long), *find_bats(short, long), *(find_programs(build) if short else [])]
+    jobs = [*find_proofs(short, long), *(find_contract() if short else []), *find_bats(short, long),
+            *(find_programs(build) if short else [])]
 
     names = [j.name for j in jobs]
-    groups = ("unit", "cli", "faults", "interop", "fuzz") if short else ()
+    groups = ("unit", "cli", "contract", "faults", "interop", "fuzz") if short else ()
     lost = [f"{e}: there is no such test" for e in EXPECTED if e not in names and (short or e in SHORT)]
     lost += [f"{g}/: there are no tests" for g in groups if not any(n.startswith(g) for n in names)]
     return sorted(jobs, key=lambda j: SLOW.index(j.name) if j.name in SLOW else len(SLOW)), lost

@@ -1,0 +1,59 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# A server that refuses, is down or holds something else gives an error: no command runs, and no lock is called free.
+# shellcheck disable=SC2154,SC2086,SC2016,SC2034  # the helpers set variables; $AS and $TERMS are lists of words
+load contract
+
+VERBS="run status reset held renew release"
+
+# try_verb VERB OPTION...: try this subcommand on $lock.
+try_verb() {
+	case $1 in
+	run) try "$@" -n "$lock" -- echo ran ;;
+	held | renew | release) try "$@" "$lock" web1 ;;
+	*) try "$@" "$lock" ;;
+	esac
+}
+
+# assert_all_fail STATUS OPTION...: each of $VERBS ends with STATUS, and says why.
+assert_all_fail() {
+	local verb
+	for verb in $VERBS; do
+		try_verb $verb "${@:2}"
+		assert_equal "$status" "$1" "stdout: $output; stderr: $stderr; status of $verb"
+		assert_stderr_matches '^netflock: '
+		[[ $output != ran && $output != *": free"* ]] || fail "$verb printed: $output"
+	done
+}
+
+# bats test_tags=server
+@test "without a server every subcommand exits 69" {
+	assert_all_fail 69 $(as_with_urls /s /nobody) --connect-timeout 50ms
+}
+
+# bats test_tags=server
+@test "with a wrong password every subcommand exits 77, and the holder keeps the lock" {
+	hold "$lock" $AS
+	restricted_user guest
+	assert_all_fail 77 ${AS_USER//secret/wrong}
+	assert_busy
+	release_holder
+	assert_status 0
+}
+
+# bats test_tags=lease
+@test "a user who may not run scripts gets status 77, and the holder keeps the lock" {
+	hold "$lock" $AS
+	restricted_user guest -@scripting
+	assert_all_fail 77 $AS_USER
+	assert_busy
+	release_holder
+	assert_status 0
+}
+
+# bats test_tags=lease
+@test "a key of another type is not a lock: status 78, and the key stays" {
+	each_server RPUSH "$KEY" value
+	VERBS="run reset" assert_all_fail 78 $AS
+	assert_equal "$(ask LRANGE "$KEY" 0 -1)" value
+}

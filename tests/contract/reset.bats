@@ -1,0 +1,62 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# reset, reset-all and --replace take a lock from its holder, and from nobody else.
+# shellcheck disable=SC2154,SC2086,SC2016,SC2034  # the helpers set variables; $AS and $TERMS are lists of words
+load contract
+
+# A quorum notices a reset only at its next renewal, hence the short leases.
+
+@test "reset stops the holder, and a waiter acquires the lock" {
+	terms 1500
+	hold "$lock" $AS $TERMS
+	start_waiter $TERMS
+	try reset $AS "$lock"
+	assert_status 0
+	assert_output_matches "^$lock: taken from "
+	assert_waiter_ran
+	finish "$HOLDER"
+	assert_matches "$status" '^(76|143)$'
+	try reset $AS "$lock"
+	assert_status 1
+}
+
+@test "reset --token stops only the holder with that token" {
+	terms 1500
+	hold "$lock" $AS $TERMS --token web1
+	try reset $AS --token web2 "$lock"
+	assert_status 1
+	assert_busy
+	try reset $AS --token web1 "$lock"
+	assert_status 0
+	finish "$HOLDER"
+	assert_matches "$status" '^(76|143)$'
+	assert_available
+}
+
+@test "reset-all stops the holders of the locks that match, and none with --dry-run" {
+	local other
+	terms 1500
+	hold "other.$lock" $AS
+	other=$HOLDER
+	hold "$lock" $AS $TERMS
+	try reset-all $AS --dry-run --match "$lock*"
+	assert_status 0
+	assert_answered would-reset count=1 "locks=1 lock"
+	assert_busy
+	try reset-all $AS --force --match "$lock*"
+	assert_status 0
+	assert_answered reset-all count=1 "locks=1 lock"
+	finish "$HOLDER"
+	assert_matches "$status" '^(76|143)$'
+	release_holder "$other"
+	assert_status 0
+}
+
+# bats test_tags=owners
+@test "--replace runs its command after that of the holder has ended" {
+	start_job 'echo $$; exec sleep 1000'
+	try run $AS --replace "$lock" -- sh -c '! kill -0 "$0" && echo ran' "$(<"$JOB_OUT")"
+	assert_equal "$status $output" "0 ran"
+	finish "$JOB"
+	assert_matches "$status" '^(76|143)$'
+}

@@ -1,0 +1,101 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# acquire, held, renew and release work by token, also when a token is used again.
+# shellcheck disable=SC2154,SC2086,SC2016,SC2034  # the helpers set variables; $AS and $TERMS are lists of words
+load contract
+
+# Acquire $lock for $SCRIPT, with --pid where the backend needs it; the token is in $output.
+acquire() {
+	if can lease; then try acquire $AS "$@" "$lock"; else try acquire $AS --pid "$SCRIPT" "$@" "$lock"; fi
+}
+
+@test "held and renew accept the token of a running command, and no other" {
+	local verb
+	hold "$lock" $AS --token web1
+	for verb in held renew; do
+		try $verb $AS "$lock" web1
+		assert_status 0
+		try $verb $AS "$lock" web2
+		assert_status 1
+		assert_said unknown-token
+	done
+	release_holder
+	assert_status 0
+	try held $AS "$lock" web1
+	assert_status 1
+}
+
+# bats test_tags=server
+@test "a script holds the lock from acquire to release, and another token cannot release it" {
+	local token verb
+	start_script
+	acquire
+	assert_status 0
+	token=$output
+	try release $AS "$lock" other
+	assert_status 1
+	try held $AS "$lock" "$token"
+	assert_status 0
+	start_waiter
+	try release $AS "$lock" "$token"
+	assert_status 0
+	assert_waiter_ran
+	for verb in held renew release; do
+		try $verb $AS "$lock" "$token"
+		assert_status 1
+	done
+	end_script
+}
+
+# bats test_tags=lease
+@test "renew --ttl sets the lease, and renew --add extends it" {
+	acquire -t 30s --token web1
+	assert_lease 1 30000
+	try renew $AS -t 10m "$lock" web1
+	assert_status 0
+	assert_lease 500000 600000
+	try renew $AS --add 10m "$lock" web1
+	assert_status 0
+	assert_lease 1100000 1200000
+}
+
+# bats test_tags=pid
+@test "acquire --pid releases the lock when the script ends" {
+	start_script
+	acquire --pid "$SCRIPT"
+	assert_status 0
+	start_waiter
+	end_script
+	assert_waiter_ran
+}
+
+# bats test_tags=pid
+@test "acquire --pid stops the script after a reset, but not after its own release" {
+	start_script
+	acquire --pid "$SCRIPT" --token web1
+	assert_status 0
+	try release $AS "$lock" web1
+	assert_status 0
+	wait_until no_keeper
+	if process_gone "$SCRIPT"; then fail "the script was stopped"; fi
+	acquire --pid "$SCRIPT" --token web1
+	assert_status 0
+	try reset $AS "$lock"
+	assert_status 0
+	wait_until process_gone "$SCRIPT"
+	finish "$SCRIPT"
+	assert_status 143
+}
+no_keeper() { [ -z "$(the_keeper)" ]; }
+
+@test "a second run with the holder's token is kept out, and may use that token after the holder" {
+	hold "$lock" $AS --token web1
+	assert_busy --token web1
+	start_waiter --token web1
+	assert_busy
+	assert_equal "$(<"$OUT")" "" "what ran beside the holder"
+	release_holder
+	assert_status 0
+	assert_waiter_ran
+	assert_available --token web1
+}

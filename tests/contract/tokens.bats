@@ -99,3 +99,28 @@ no_keeper() { [ -z "$(the_keeper)" ]; }
 	assert_waiter_ran
 	assert_available --token web1
 }
+
+# bats test_tags=pid
+@test "a script that waited behind a holder with the same token is stopped when it loses the lock" {
+	local first cause
+	terms 1500
+	for cause in reset vanish; do
+		start_script
+		first=$SCRIPT
+		acquire --token web1
+		assert_status 0
+		start_script
+		background "$NETFLOCK" acquire $AS $TERMS --token web1 --pid "$SCRIPT" "$lock"
+		wait_until "$WAITING"
+		try release $AS "$lock" web1
+		assert_status 0
+		finish
+		assert_equal "$status $(<"$OUT")" "0 web1"
+		if [ $cause = reset ]; then netflock reset $AS "$lock"; else vanish; fi
+		wait_until process_gone "$SCRIPT"
+		finish "$SCRIPT"
+		assert_status 143
+		SCRIPT=$first end_script
+		wait_until no_keeper
+	done
+}

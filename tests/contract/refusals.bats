@@ -57,3 +57,17 @@ assert_all_fail() {
 	VERBS="run reset" assert_all_fail 78 $AS
 	assert_equal "$(ask LRANGE "$KEY" 0 -1)" value
 }
+
+# The server rejects AUTH, but still runs the commands that were sent behind it as the default user.
+# bats test_tags=server
+@test "a contender with a left-over password and the holder's token deletes nothing" {
+	hold "$lock" $AS --token web1
+	REDISCLI_AUTH=left-over try run $AS -n --token web1 "$lock" -- echo ran
+	assert_equal "$status $output" "77 "
+	try held $AS "$lock" web1
+	assert_status 0
+	if can key; then assert_equal "$(ask GET "$KEY")" web1; fi
+	assert_busy
+	release_holder
+	assert_status 0
+}

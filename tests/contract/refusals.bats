@@ -54,7 +54,7 @@ assert_all_fail() {
 # bats test_tags=lease
 @test "a key of another type is not a lock: status 78, and the key stays" {
 	each_server RPUSH "$KEY" value
-	VERBS="run reset" assert_all_fail 78 $AS
+	VERBS="run reset held renew release" assert_all_fail 78 $AS
 	assert_equal "$(ask LRANGE "$KEY" 0 -1)" value
 }
 
@@ -70,4 +70,38 @@ assert_all_fail() {
 	assert_busy
 	release_holder
 	assert_status 0
+}
+
+# bats test_tags=server
+@test "a search that the server refuses is an error, not an empty list" {
+	local words
+	hold "$lock" $AS
+	restricted_user guest -scan -pubsub
+	for words in status "reset-all --force"; do
+		try $words $AS_USER --match "$lock*"
+		assert_status 77
+		assert_stderr_matches '^netflock: '
+	done
+	release_holder
+	assert_status 0
+}
+
+# bats test_tags=key
+@test "renew of a key without expiry is refused, and gives it none" {
+	each_server SET "$KEY" web1
+	try renew $AS "$lock" web1
+	assert_status 64
+	assert_equal "$(ask PTTL "$KEY")" -1
+}
+
+# bats test_tags=majority
+@test "a key of another type gives the same status on several servers as on one" {
+	local verb expected
+	each_server RPUSH "$KEY" value
+	for verb in $VERBS "status --quiet"; do
+		try_verb $verb --protocol redis-py --url "unix://${SOCKETS##* }"
+		expected=$status
+		try_verb $verb $AS
+		assert_equal "$status" "$expected" "stderr: $stderr; status of $verb"
+	done
 }

@@ -15,7 +15,7 @@ load contract
 	assert_output_matches "^$lock: taken from "
 	assert_waiter_ran
 	finish "$HOLDER"
-	assert_matches "$status" '^(76|143)$'
+	assert_status 76
 	try reset $AS "$lock"
 	assert_status 1
 }
@@ -29,7 +29,7 @@ load contract
 	try reset $AS --token web1 "$lock"
 	assert_status 0
 	finish "$HOLDER"
-	assert_matches "$status" '^(76|143)$'
+	assert_status 76
 	assert_available
 }
 
@@ -47,7 +47,7 @@ load contract
 	assert_status 0
 	assert_answered reset-all count=1 "locks=1 lock"
 	finish "$HOLDER"
-	assert_matches "$status" '^(76|143)$'
+	assert_status 76
 	release_holder "$other"
 	assert_status 0
 }
@@ -58,5 +58,40 @@ load contract
 	try run $AS --replace "$lock" -- sh -c '! kill -0 "$0" && echo ran' "$(<"$JOB_OUT")"
 	assert_equal "$status $output" "0 ran"
 	finish "$JOB"
-	assert_matches "$status" '^(76|143)$'
+	assert_status 76
+}
+
+# The ways to interrupt a holder that this backend has.
+interruptions() {
+	echo reset
+	if can owners; then echo replace; fi
+}
+interrupt() {
+	if [ "$1" = reset ]; then try reset $AS "$lock"; else try run $AS --replace -w "$(stretch 10000)ms" "$lock" -- true; fi
+	assert_status 0
+}
+
+@test "reset and --replace stop the command with its --signal, and the run exits 76 though the command exits 0" {
+	local how
+	terms 1500
+	for how in $(interruptions); do
+		start_job 'trap "echo USR1; exit 0" USR1; trap "echo TERM; exit 0" TERM; sleep 1000 & echo up; wait' \
+			$TERMS --signal USR1 --stop-timeout 1m
+		interrupt "$how"
+		finish_job 76
+		assert_equal "$(<"$JOB_OUT")" $'up\nUSR1' "the command's output after $how"
+	done
+}
+
+@test "reset and --replace kill a command that ignores the signal after its -k" {
+	local how began
+	terms 1500
+	for how in $(interruptions); do
+		start_job 'trap "" TERM; echo up; exec sleep 1000' $TERMS
+		began=$(now)
+		interrupt "$how"
+		finish_job 76
+		# "now" counts in steps of 10 ms.
+		assert_took $(($(now) - began)) $((KILL_AFTER - 10)) $((RENEWAL + KILL_AFTER + $(stretch 700))) "ms until it was killed"
+	done
 }

@@ -114,3 +114,18 @@ load contract
 	can lease || TTL=0
 	assert_took $(($(now) - killed)) 0 $((TTL + $(stretch 700))) "ms until the next run had ended"
 }
+
+# bats test_tags=memory
+@test "--min-hold outlasts kill -9 of the front, the keeper or the command" {
+	local victim tree name=$lock
+	for victim in echo keeper_of command_of; do
+		lock=$name.$victim
+		start_job 'echo up; exec sleep 1000' --min-hold 5m
+		tree=$(process_tree "$JOB")
+		kill -KILL "$($victim "$JOB")"
+		wait_until processes_gone $tree
+		finish "$JOB"
+		assert_busy
+		assert_stderr_matches "kept by --min-hold for (4m|5m)"
+	done
+}

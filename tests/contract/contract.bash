@@ -119,6 +119,7 @@ as_with_urls() {
 	[[ $options == *--url* ]] || options+=" --url $NETFLOCK_URL"
 	echo "${options//"$1"/"$2"}"
 }
+as_without_servers() { as_with_urls unix:// "unix://$BATS_TEST_TMPDIR/nobody"; }
 # Create this user with the password "secret" and all rights but these; $AS_USER is $AS for that user.
 restricted_user() {
 	each_server ACL SETUSER "$1" reset on '>secret' '~*' '&*' +@all "${@:2}"

@@ -28,7 +28,7 @@ assert_all_fail() {
 
 # bats test_tags=server
 @test "without a server every subcommand exits 69" {
-	assert_all_fail 69 $(as_with_urls /s /nobody) --connect-timeout 50ms
+	assert_all_fail 69 $(as_without_servers) --connect-timeout 50ms
 }
 
 # bats test_tags=server

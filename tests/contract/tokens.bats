@@ -124,3 +124,17 @@ no_keeper() { [ -z "$(the_keeper)" ]; }
 		wait_until no_keeper
 	done
 }
+
+# bats test_tags=lease
+@test "renew --add does not change the length of later renewals" {
+	local left
+	acquire -t 30s --token web1
+	try renew $AS --add 10m "$lock" web1
+	assert_status 0
+	left=$(leases_left | sort -n | tail -n 1)
+	# A renewal for 30 s leaves the end where it is. One for the added time would undo this pause.
+	pause 400
+	try renew $AS "$lock" web1
+	assert_status 0
+	assert_lease 1 $((left - 390))
+}

@@ -138,3 +138,63 @@ no_keeper() { [ -z "$(the_keeper)" ]; }
 	assert_status 0
 	assert_lease 1 $((left - 390))
 }
+
+# bats test_tags=slots
+@test "held, renew, release and reset --token find a token among more than 500 holders" {
+	local verb
+	seq 500 | xargs -P 2 -I {} "$NETFLOCK" acquire $AS --slots 1000 -t 10m --token 'other{}' "$lock" >/dev/null
+	# These leases end last, so a list of the first 500 holders does not have them.
+	acquire --slots 1000 -t 20m --token web1
+	assert_status 0
+	acquire --slots 1000 -t 20m --token web2
+	assert_status 0
+	for verb in held renew release; do
+		try $verb $AS "$lock" web1
+		assert_status 0
+	done
+	try reset $AS --now --token web2 "$lock"
+	assert_status 0
+	try status $AS --json "$lock"
+	assert_equal "$(jq '.[].holder_count' <<<"$output")" 500 "holders left"
+}
+
+# In ms, they overflow 64 bits of nanoseconds, the 14 digits that Lua prints, and nearly Redis' own clock.
+# bats test_tags=key
+@test "the token commands, status and a waiter work with any expiry that Redis accepts" {
+	local ms hour=3600000
+	for ms in 9999999999000 200000000000000 9000000000000000000; do
+		each_server SET "$KEY" web1 PX $ms
+		try held $AS "$lock" web1
+		assert_status 0
+		try renew $AS "$lock" web1
+		assert_status 0
+		assert_lease $((ms - hour)) $ms
+		try renew $AS --add 2h "$lock" web1
+		assert_status 0
+		assert_lease $((ms + hour)) $((ms + 3 * hour))
+		try status $AS "$lock"
+		assert_output_line "$lock: held"
+		assert_output_matches "lease ends in [^-]"
+		assert_busy
+		assert_stderr_matches "lease ends in [^-]"
+		start_waiter
+		try release $AS "$lock" web1
+		assert_status 0
+		assert_waiter_ran
+	done
+}
+
+# bats test_tags=lease
+@test "the token commands work with the longest --ttl, and with as much added" {
+	local verb year=$((365 * 24 * 3600000))
+	acquire -t 30s --token web1
+	try renew $AS -t 365d "$lock" web1
+	assert_status 0
+	try renew $AS --add 365d "$lock" web1
+	assert_status 0
+	assert_lease $((2 * year - 600000)) $((2 * year))
+	for verb in held release; do
+		try $verb $AS "$lock" web1
+		assert_status 0
+	done
+}

@@ -49,3 +49,30 @@ load contract
 	assert_stderr_matches "pid $HOLDER for .* \(backup\)"
 	release_holder
 }
+
+# bats test_tags=bare-key
+@test "a search says how many matching keys it skipped and why, and nothing if it skipped none" {
+	local words expected
+	netflock acquire $AS -t 10m "$lock.random" >/dev/null
+	for words in "status --names" "reset-all --dry-run"; do
+		each_server DEL "$lock.a" "$lock.b"
+		try $words $AS --match "$lock.*"
+		assert_status 0
+		assert_stderr ""
+		expected=$(cut -d' ' -f1 <<<"$output")
+		each_server SET "$lock.a" web1 EX 600
+		each_server SET "$lock.b" web2 EX 600
+		try $words $AS --match "$lock.*"
+		assert_status 0
+		assert_equal "$(cut -d' ' -f1 <<<"$output")" "$expected" "first words of stdout"
+		assert_stderr_matches 'skipped 2 matching keys.+[a-z]'
+		assert_stderr_lines 1
+	done
+	each_server DEL "$lock.b"
+	try reset-all $AS --force --match "$lock.*"
+	assert_status 0
+	assert_answered reset-all count=1 "locks=1 lock"
+	assert_stderr_matches 'skipped 1 matching key.+[a-z]'
+	assert_stderr_lines 1
+	assert_equal "$(ask KEYS '*')" "$lock.a" "keys left"
+}

@@ -68,7 +68,7 @@ probe() {
 @test "the lock is stored where the table says" {
 	hold "$lock" $AS
 	if can server; then
-		assert_equal "$(ask EXISTS "$KEY")" "$(can lease && echo 1 || echo 0)" "keys called '$KEY'"
+		assert_equal "$(ask_majority EXISTS "$KEY")" "$(can lease && echo 1 || echo 0)" "keys called '$KEY'"
 	fi
 	assert_equal "$(can bare-key && echo yes)" "$([ "$KEY" != "$lock" ] || echo yes)" bare-key
 	assert_equal "$(can flock && echo yes)" "$([ ! -e "${DIR:-}/$lock" ] || echo yes)" flock

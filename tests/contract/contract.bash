@@ -8,6 +8,7 @@
 #   $KEY                      the key of $lock; key_of NAME prints that of another lock
 #   can CAPABILITY            whether the backend has it
 #   each_server COMMAND...    redis-cli on every server; ask COMMAND... prints the answer, which must be the same on all
+#   ask_majority COMMAND...   the answer of a majority, which is all that a holder waits for
 #   signal_servers SIGNAL     STOP or CONT
 #   vanish                    take $lock from its holder behind netflock's back
 #   start_waiter [OPTION]...  a run in the background ($PID) that waits for $lock; its command prints "ran"
@@ -17,7 +18,9 @@
 
 load ../cli/common
 load ../cli/process
+usual_patience=$PATIENCE
 load ../cli/several
+PATIENCE=$usual_patience # that file raises it for Sentinels
 
 read_backend() {
 	local name
@@ -89,7 +92,7 @@ directory() {
 vanish() { "$VANISH"; }
 # Deleting the key would not do: the holder restores a record that the server has forgotten.
 end_record() { lose_lock "$lock" $(($(lock_fence "$lock") + 1)); }
-delete_key() { assert_equal "$(ask DEL "$KEY")" 1 "keys deleted"; }
+delete_key() { assert_equal "$(ask_majority DEL "$KEY")" 1 "keys deleted"; }
 unsubscribe() { each_server CLIENT KILL TYPE pubsub; }
 delete_file() { rm "$DIR/$lock"; }
 
@@ -109,30 +112,25 @@ answers() {
 	for socket in ${SOCKETS:-}; do redis-cli -e -s "$socket" "$@" || return; done
 }
 ask() { answers "$@" | uniq; }
+ask_majority() { answers "$@" | sort -n | awk '{ line[NR] = $0 } END { print line[(NR + 1) / 2] }'; }
+key_is_gone() { [ "$(ask EXISTS "$KEY")" = 0 ]; }
 signal_servers() {
 	local socket
 	for socket in ${SOCKETS:-}; do kill -"$1" "$(<"${socket%/s}/pid")"; done
 }
-# $AS with another URL for each server: as_with_urls OLD NEW
-as_with_urls() {
+# $AS for servers that are not there.
+as_without_servers() {
 	local options=$AS
 	[[ $options == *--url* ]] || options+=" --url $NETFLOCK_URL"
-	echo "${options//"$1"/"$2"}"
+	echo "${options//"unix://"/"unix://$SERVER_DIR/none"}"
 }
-as_without_servers() { as_with_urls unix:// "unix://$BATS_TEST_TMPDIR/nobody"; }
-# Create this user with the password "secret" and all rights but these; $AS_USER is $AS for that user.
-restricted_user() {
-	each_server ACL SETUSER "$1" reset on '>secret' '~*' '&*' +@all "${@:2}"
-	AS_USER=$(as_with_urls unix:// "unix://$1:secret@")
+# The user "guest" has the password "secret", and all rights but these.
+add_guest() { each_server ACL SETUSER guest reset on '>secret' '~*' '&*' +@all "$@"; }
+
+lease_left() {
+	if can key; then ask_majority PTTL "$KEY"; else echo $(($(lease_end) - ${EPOCHREALTIME/./} / 1000)); fi
 }
-assert_lease() {
-	local ms
-	for ms in $(leases_left); do assert_between "$ms" "$1" "$2" "ms left of the lease" || return; done
-	[ -n "${ms:-}" ] || fail "the lock has no lease"
-}
-leases_left() {
-	if can key; then answers PTTL "$KEY"; else echo $(($(lease_end) - ${EPOCHREALTIME/./} / 1000)); fi
-}
+assert_lease() { assert_between "$(lease_left)" "$1" "$2" "ms left of the lease"; }
 
 # ---------------------------------------------------------------------------------------------------------- processes
 

@@ -34,7 +34,7 @@ try_on_data() {
 		assert_status 64
 		try reset $AS --token "$value" "$lock"
 		assert_status 0
-		assert_equal "$(ask EXISTS "$KEY")" 0
+		wait_until key_is_gone
 	done
 }
 
@@ -61,7 +61,7 @@ assert_is_reset() {
 	each_server SET "$KEY" "$@"
 	try reset $AS "$lock"
 	assert_status 0
-	assert_equal "$(ask EXISTS "$KEY")" 0
+	wait_until key_is_gone
 }
 
 # bats test_tags=key

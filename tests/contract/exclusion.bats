@@ -30,7 +30,6 @@ load contract
 	assert_output_line "$lock: free"
 	if can key; then wait_until key_is_gone; fi
 }
-key_is_gone() { [ "$(ask EXISTS "$KEY")" = 0 ]; }
 
 @test "the command is told that it holds the lock, and its fence if there is one" {
 	try run $AS "$lock" -- sh -c 'echo "$NETFLOCK_HELD ${NETFLOCK_FENCE-none}"'

@@ -23,17 +23,18 @@ cpu_ms() {
 	echo $((ticks * 10))
 }
 
-# A process that spins gets more than the bound even on a crowded machine; one that sleeps needs a hundredth of it.
+# A process that spins gets more than the bound even on a crowded machine. Only a sanitizer or valgrind needs a higher one.
 assert_all_idle() {
-	local pid trees=() before=() after bad=0
+	local pid trees=() before=() after bad=0 bound=100
 	for pid in "${!IDLERS[@]}"; do
 		trees[pid]=$(process_tree "$pid")
 		before[pid]=$(cpu_ms ${trees[pid]})
 	done
-	sleep "$(lasting 1000)e-3"
+	sleep 1
+	[ -z "${VARIANT:-}" ] || bound=$(stretch $bound)
 	for pid in "${!IDLERS[@]}"; do
 		after=$(cpu_ms ${trees[pid]})
-		assert_between $((after - before[pid])) 0 "$(lasting 100)" "${IDLERS[pid]}: ms of processor time" || bad=1
+		assert_between $((after - before[pid])) 0 "$bound" "${IDLERS[pid]}: ms of processor time" || bad=1
 	done
 	# A waiter may acquire the lock and end meanwhile.
 	kill "${!IDLERS[@]}" 2>/dev/null || :

@@ -74,5 +74,6 @@ load contract
 	assert_answered reset-all count=1 "locks=1 lock"
 	assert_stderr_matches 'skipped 1 matching key.+[a-z]'
 	assert_stderr_lines 1
-	assert_equal "$(ask KEYS '*')" "$lock.a" "keys left"
+	assert_equal "$(ask GET "$lock.a")" web1
+	KEY=$lock.random wait_until key_is_gone
 }

@@ -34,8 +34,8 @@ assert_all_fail() {
 # bats test_tags=server
 @test "with a wrong password every subcommand exits 77, and the holder keeps the lock" {
 	hold "$lock" $AS
-	restricted_user guest
-	assert_all_fail 77 ${AS_USER//secret/wrong}
+	add_guest
+	REDISCLI_AUTH=wrong assert_all_fail 77 $AS --user guest
 	assert_busy
 	release_holder
 	assert_status 0
@@ -44,8 +44,8 @@ assert_all_fail() {
 # bats test_tags=lease
 @test "a user who may not run scripts gets status 77, and the holder keeps the lock" {
 	hold "$lock" $AS
-	restricted_user guest -@scripting
-	assert_all_fail 77 $AS_USER
+	add_guest -@scripting
+	REDISCLI_AUTH=secret assert_all_fail 77 $AS --user guest
 	assert_busy
 	release_holder
 	assert_status 0
@@ -66,7 +66,7 @@ assert_all_fail() {
 	assert_equal "$status $output" "77 "
 	try held $AS "$lock" web1
 	assert_status 0
-	if can key; then assert_equal "$(ask GET "$KEY")" web1; fi
+	if can key; then assert_equal "$(ask_majority GET "$KEY")" web1; fi
 	assert_busy
 	release_holder
 	assert_status 0
@@ -76,9 +76,9 @@ assert_all_fail() {
 @test "a search that the server refuses is an error, not an empty list" {
 	local words
 	hold "$lock" $AS
-	restricted_user guest -scan -pubsub
+	add_guest -scan -pubsub
 	for words in status "reset-all --force"; do
-		try $words $AS_USER --match "$lock*"
+		REDISCLI_AUTH=secret try $words $AS --user guest --match "$lock*"
 		assert_status 77
 		assert_stderr_matches '^netflock: '
 	done

@@ -131,7 +131,7 @@ no_keeper() { [ -z "$(the_keeper)" ]; }
 	acquire -t 30s --token web1
 	try renew $AS --add 10m "$lock" web1
 	assert_status 0
-	left=$(leases_left | sort -n | tail -n 1)
+	left=$(lease_left)
 	# A renewal for 30 s leaves the end where it is. One for the added time would undo this pause.
 	pause 400
 	try renew $AS "$lock" web1

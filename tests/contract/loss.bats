@@ -103,9 +103,9 @@ load contract
 	terms 1200
 	start_job 'echo $$; trap "" TERM; exec sleep 1000' $TERMS
 	keeper=$(keeper_of "$JOB")
-	# Stopped first, so that neither can clean up after the other.
-	kill -STOP "$keeper" "$JOB"
-	kill -KILL "$keeper" "$JOB"
+	# The keeper is stopped first, so that it cannot clean up after the front.
+	kill -STOP "$keeper"
+	kill -KILL "$JOB" "$keeper"
 	killed=$(now)
 	finish_job 137
 	wait_until process_gone "$(<"$JOB_OUT")"

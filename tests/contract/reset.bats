@@ -6,6 +6,13 @@ load contract
 
 # A quorum notices a reset only at its next renewal, hence the short leases.
 
+# assert_was_reset PID: a run whose command died of SIGTERM. A lock in a file gives 143 for that, as in release 1.0.0.
+assert_was_reset() {
+	wait_until process_gone "$1"
+	finish "$1"
+	if can flock; then assert_status 143; else assert_status 76; fi
+}
+
 @test "reset stops the holder, and a waiter acquires the lock" {
 	terms 1500
 	hold "$lock" $AS $TERMS
@@ -14,8 +21,7 @@ load contract
 	assert_status 0
 	assert_output_matches "^$lock: taken from "
 	assert_waiter_ran
-	finish "$HOLDER"
-	assert_status 76
+	assert_was_reset "$HOLDER"
 	try reset $AS "$lock"
 	assert_status 1
 }
@@ -28,8 +34,7 @@ load contract
 	assert_busy
 	try reset $AS --token web1 "$lock"
 	assert_status 0
-	finish "$HOLDER"
-	assert_status 76
+	assert_was_reset "$HOLDER"
 	assert_available
 }
 
@@ -46,8 +51,7 @@ load contract
 	try reset-all $AS --force --match "$lock*"
 	assert_status 0
 	assert_answered reset-all count=1 "locks=1 lock"
-	finish "$HOLDER"
-	assert_status 76
+	assert_was_reset "$HOLDER"
 	release_holder "$other"
 	assert_status 0
 }
@@ -57,8 +61,7 @@ load contract
 	start_job 'echo $$; exec sleep 1000'
 	try run $AS --replace "$lock" -- sh -c '! kill -0 "$0" && echo ran' "$(<"$JOB_OUT")"
 	assert_equal "$status $output" "0 ran"
-	finish "$JOB"
-	assert_status 76
+	assert_was_reset "$JOB"
 }
 
 # The ways to interrupt a holder that this backend has.

@@ -258,7 +258,7 @@ for _ in range(40):
 	try reset-all --force
 	assert_status 0
 	finish "$HOLDER"
-	assert_status 76
+	assert_status 143
 }
 
 @test "a relative directory is for the command line only" {
@@ -343,7 +343,7 @@ is_free() { flock -n "$FILE" true; }
 	assert_status 0
 	assert_answered taken "when=free when its command has ended"
 	finish "$HOLDER"
-	assert_status 76
+	assert_status 143
 	try reset "$lock"
 	assert_status 1
 	other_flock
@@ -372,7 +372,7 @@ is_free() { flock -n "$FILE" true; }
 	assert_said foreign-holder
 	assert_output_matches "reset 1 of 2 locks"
 	finish "$HOLDER"
-	assert_status 76
+	assert_status 143
 	other_ends
 }
 
@@ -433,7 +433,7 @@ is_free() { flock -n "$FILE" true; }
 	try reset "$lock"
 	assert_status 0
 	finish
-	assert_status 76
+	assert_status 143
 }
 
 @test "a file of another file system is another one, though it has the same number" {
@@ -602,5 +602,5 @@ nowhere() { try -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 100ms --f
 	try $conf --replace "$lock" -- true
 	assert_status 0
 	finish "$HOLDER"
-	assert_status 76
+	assert_status 143
 }

@@ -37,6 +37,20 @@ probe() {
 	BACKGROUND=$((BACKGROUND + 1))
 }
 
+# assert_refusal VERB [OPTION]...: the message names what is refused, and what chose the backend.
+assert_refusal() {
+	local kind=$AS
+	if can flock; then kind="--url file:"; fi
+	if can majority; then kind="--url given several times"; fi
+	if [ "${2:-}" = --token ]; then
+		assert_stderr_matches "^netflock: --token: invalid token "
+	elif [ "$*" = acquire ] && can pid; then
+		assert_said needs-pid-always protocol="$BACKEND"
+	else
+		assert_stderr_matches "^netflock: ('$1'|${2:-}|${*:2}) is not possible with $kind(\$|: )"
+	fi
+}
+
 @test "an option that the backend lacks is refused before anything is locked" {
 	local capability words count=0
 	start_script
@@ -44,7 +58,7 @@ probe() {
 		if can "$capability"; then continue; fi
 		probe $words
 		assert_equal "$status" 64 "stderr: $stderr; status of '$words'"
-		assert_stderr_matches "^netflock: .*(is not possible with --(protocol|url) |needs --pid|invalid token)"
+		assert_refusal $words
 		assert_stderr_lines 1
 		count=$((count + 1))
 	done < <(probes)
@@ -65,7 +79,8 @@ probe() {
 	end_script
 }
 
-@test "the lock is stored where the table says" {
+@test "the table says where the lock is stored, and has every protocol of the program" {
+	local protocol protocols
 	hold "$lock" $AS
 	if can server; then
 		assert_equal "$(ask_majority EXISTS "$KEY")" "$(can lease && echo 1 || echo 0)" "keys called '$KEY'"
@@ -75,10 +90,6 @@ probe() {
 	assert_equal "$(can majority && echo yes)" "$([ "$(wc -w <<<"${SOCKETS:-}")" -lt 3 ] || echo yes)" majority
 	release_holder
 	assert_status 0
-}
-
-@test "every protocol of the program is in the table" {
-	local protocol protocols
 	protocols=$(netflock --dump-options | awk -F '\t' '$2 == "--protocol" && $4 == "run" { print $NF }')
 	assert_matches "$protocols" '^netflock ' protocols
 	for protocol in $protocols; do

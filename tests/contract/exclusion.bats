@@ -31,8 +31,9 @@ load contract
 	if can key; then wait_until key_is_gone; fi
 }
 
-@test "the command is told that it holds the lock, and its fence if there is one" {
-	try run $AS "$lock" -- sh -c 'echo "$NETFLOCK_HELD ${NETFLOCK_FENCE-none}"'
+@test "the command is told that it holds the lock, its fence if there is one, and a token that held and renew accept" {
+	try run $AS "$lock" -- sh -c 'echo "$NETFLOCK_HELD ${NETFLOCK_FENCE-none}"
+		"$NETFLOCK" held "$@" "$NETFLOCK_TOKEN" && "$NETFLOCK" renew "$@" "$NETFLOCK_TOKEN"' sh $AS "$lock"
 	assert_status 0
 	if can fence; then assert_output_matches '^1 [0-9]+$'; else assert_output "1 none"; fi
 }

@@ -63,18 +63,17 @@ load contract
 }
 
 # bats test_tags=server
-@test "when the servers stop answering, the command is dead before the lease ends" {
-	local command began took
+@test "when the servers stop answering, the command is dead before the lease ends, even if it ignores TERM" {
+	local stopped beats=$BATS_TEST_TMPDIR/beats
 	terms 1200
-	start_job 'trap "" TERM; echo $$; exec sleep 1000' $TERMS
-	command=$(<"$JOB_OUT")
+	start_job "echo \$\$; exec '$TOOLS/beat' -t '$beats'" $TERMS
+	wait_until beats "$beats"
 	signal_servers STOP
-	began=$(now)
-	wait_until process_gone "$command"
-	took=$(($(now) - began))
+	stopped=$(boottime_ms)
+	wait_until process_gone "$(<"$JOB_OUT")"
 	signal_servers CONT
 	finish_job 76
-	assert_between "$took" 0 $((LEASE + $(stall_ms))) "ms until the command was dead"
+	assert_between "$(last_beat "$beats")" 0 $((stopped + KILL_AT + $(lag))) "the command's last sign of life, in ms since boot"
 }
 
 @test "--max-runtime stops the command with --signal, kills it after -k, and releases the lock" {
@@ -87,7 +86,7 @@ load contract
 @test "after kill -9 of the front, the keeper or the command, a waiter runs at once, but not beside the command" {
 	local victim killed
 	for victim in echo keeper_of command_of; do
-		start_job 'echo $$; trap "" TERM; exec sleep 1000'
+		start_job 'trap "" TERM; echo $$; exec sleep 1000'
 		background "$NETFLOCK" run $AS "$lock" -- sh -c '! kill -0 "$0" && echo ran' "$(<"$JOB_OUT")"
 		wait_until "$WAITING"
 		killed=$(now)

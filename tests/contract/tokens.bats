@@ -48,15 +48,20 @@ acquire() {
 }
 
 # bats test_tags=lease
-@test "renew --ttl sets the lease, and renew --add extends it" {
+@test "renew --ttl sets the lease and renew --add extends it, up to the longest times that they take" {
+	local verb year=$((365 * 24 * 3600000))
 	acquire -t 30s --token web1
 	assert_lease 1 30000
-	try renew $AS -t 10m "$lock" web1
+	try renew $AS -t 365d "$lock" web1
 	assert_status 0
-	assert_lease 500000 600000
-	try renew $AS --add 10m "$lock" web1
+	assert_lease $((year - 100000)) $year
+	try renew $AS --add 365d "$lock" web1
 	assert_status 0
-	assert_lease 1100000 1200000
+	assert_lease $((2 * year - 100000)) $((2 * year))
+	for verb in held release; do
+		try $verb $AS "$lock" web1
+		assert_status 0
+	done
 }
 
 # bats test_tags=pid
@@ -181,20 +186,5 @@ no_keeper() { [ -z "$(the_keeper)" ]; }
 		try release $AS "$lock" web1
 		assert_status 0
 		assert_waiter_ran
-	done
-}
-
-# bats test_tags=lease
-@test "the token commands work with the longest --ttl, and with as much added" {
-	local verb year=$((365 * 24 * 3600000))
-	acquire -t 30s --token web1
-	try renew $AS -t 365d "$lock" web1
-	assert_status 0
-	try renew $AS --add 365d "$lock" web1
-	assert_status 0
-	assert_lease $((2 * year - 600000)) $((2 * year))
-	for verb in held release; do
-		try $verb $AS "$lock" web1
-		assert_status 0
 	done
 }

@@ -36,30 +36,6 @@ python() { # python acquire|release: with the token "theirs"
 	assert_equal "$(python acquire)" OK
 }
 
-@test "redis-py: who waits gets it soon after it is free, and the command can tell what it has" {
-	python acquire
-	# shellcheck disable=SC2016
-	background "$NETFLOCK" --protocol redis-py "$lock" -- sh -c 'echo "$NETFLOCK_HELD ${NETFLOCK_FENCE-none}"'
-	wait_until is_asked_for
-	python release
-	finish
-	assert_status 0
-	assert_equal "$(cat "$OUT")" "1 none"
-	assert_equal "$($R EXISTS "$lock")" 0
-}
-is_asked_for() { $R INFO commandstats | grep -q 'cmdstat_eval:calls=[3-9]'; }
-
-@test "redis-py: it is renewed as long as the command runs, and lost if somebody else has it then" {
-	terms 2400
-	hold "$lock" --protocol redis-py $TERMS
-	sleep "$((TTL + 200))e-3"
-	assert_between "$($R PTTL "$lock")" 1 "$TTL" "ms left"
-	$R SET "$lock" theirs PX 30000
-	finish "$HOLDER"
-	assert_status 76
-	assert_equal "$($R GET "$lock")" theirs
-}
-
 @test "redis-py: a reply that is lost costs nobody the lock" {
 	proxy eval:1:cut eval:3:cut
 	try -u "$PROXY" --protocol redis-py "$lock" -- true
@@ -102,14 +78,6 @@ is_told_of() { $R CLIENT LIST | grep -qE " name=netflock-$1 .*( sub=1 | cmd=blpo
 	assert_status 0
 	assert_equal "$($R ACL LOG)" ""
 	$R ACL DELUSER near
-}
-
-@test "a lock without an end that is taken away stops its command, too" {
-	hold "$lock" --protocol redis-py --ttl none
-	assert_equal "$($R PTTL "$lock")" -1
-	$R DEL "$lock"
-	finish "$HOLDER"
-	assert_status 76
 }
 
 @test "a lock without an end that cannot be given back is said to stay" {
@@ -217,16 +185,6 @@ is_tracked() { $R INFO clients | grep -q '^tracking_clients:1'; }
 	done
 	release_holder
 	assert_status 0
-}
-
-@test "what a kind of lock cannot do is refused before anything is locked" {
-	try --protocol redis-py --slots 2 "$lock" -- true
-	assert_status 64
-	try --protocol redis-py --replace "$lock" -- true
-	assert_status 64
-	try history --protocol redis-py "$lock"
-	assert_status 64
-	assert_equal "$($R EXISTS "$lock")" 0
 }
 
 @test "the connection that listens ends while it is set up: the holder makes another one" {

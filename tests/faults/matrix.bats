@@ -10,7 +10,7 @@
 		file=${reference%%: *} name=${reference#*: }
 		count=$((count + 1))
 		grep '^@test "' "$file.bats" | grep -qF -e "$name" || { echo "no such test: $reference"; bad=1; }
-	done < <(grep -oE '`(cli|faults|interop)/[a-z-]+: [^`]*`' faults/README.md | tr -d '`')
+	done < <(grep -oE '`(cli|contract|faults|interop)/[a-z-]+: [^`]*`' faults/README.md | tr -d '`')
 	[ "$count" -gt 100 ]
 	[ "$bad" = 0 ]
 }

@@ -154,20 +154,6 @@ for _ in range(40):
 	other_ends
 }
 
-@test "whichever process of ours is killed, the command is dead before the lock is free, and that is at once" {
-	local victim pid
-	for victim in the_front the_keeper; do
-		background "$NETFLOCK" "$lock" -- sh -c 'echo $$; trap "" TERM; sleep 1000; exit 1'
-		wait_for_line "$OUT" .
-		pid=$(cat "$OUT")
-		background flock "$FILE" sh -c '! kill -0 "$0"' "$pid"
-		wait_for_file_waiters 1
-		kill -KILL "$($victim)"
-		finish
-		assert_status 0
-	done
-}
-
 @test "a lock whose file is deleted meanwhile is lost, and who waits for it takes the new one" {
 	hold "$lock"
 	background "$NETFLOCK" "$lock" -- true
@@ -273,14 +259,10 @@ for _ in range(40):
 	assert_equal "$(ls)" "$lock"
 }
 
-@test "what needs a server is refused" {
-	local options
-	for options in "--with b" "--min-hold 1s" "--once-per 1h" "--protocol netflock" "--prefix x" "--slots 2" "--if-waiting skip"; do
-		# shellcheck disable=SC2086
-		try $options "$lock" -- true
-		assert_status 64
-		assert_said not-with "option=${options%% *}" "kind=--url file:"
-	done
+@test "--protocol is refused" {
+	try --protocol netflock "$lock" -- true
+	assert_status 64
+	assert_said not-with option=--protocol "kind=--url file:"
 	assert_equal "$(ls "$DIR")" ""
 }
 
@@ -374,14 +356,6 @@ is_free() { flock -n "$FILE" true; }
 	finish "$HOLDER"
 	assert_status 143
 	other_ends
-}
-
-@test "the token that a command has tells whether the lock is held" {
-	try "$lock" -- sh -c '"$0" held "$1" "$NETFLOCK_TOKEN" && "$0" renew "$1" "$NETFLOCK_TOKEN" && "$0" held "$1" other' "$NETFLOCK" "$lock"
-	assert_status 1
-	assert_said unknown-token
-	try acquire "$lock"
-	assert_status 64
 }
 
 @test "where nothing can be written beside the file the command can still tell that it has the lock, and nobody claims that it has not" {

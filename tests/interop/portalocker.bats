@@ -167,20 +167,6 @@ journal_has() { [ "$($R LLEN "journal:$lock")" -ge "$1" ]; }
 	assert_equal "$(holder_stderr)" ""
 }
 
-@test "the server does not answer any more: the command is dead before the lease has ended" {
-	local command began took
-	terms 2400
-	hold "$lock" $AS $TERMS
-	command=$(command_of "$HOLDER") began=$(now)
-	server_stop
-	wait_until process_gone "$command"
-	took=$(($(now) - began))
-	finish "$HOLDER"
-	server_cont
-	assert_status 76
-	assert_between "$took" 0 "$((KILL_AT + $(lag)))" "ms until the command was dead"
-}
-
 @test "a command that is stopped keeps the lock, and others get their answers" {
 	hold "$lock" $AS
 	kill -STOP "$(command_of "$HOLDER")"
@@ -271,15 +257,6 @@ server.publish(json.loads(ping["data"])["response_channel"], "free")' "$lock"
 		# Its main thread hears of it when it does something.
 		peer_end
 	done
-}
-
-@test "--replace stops netflock's command, and takes its place" {
-	hold "$lock" $AS
-	try $AS --replace "$lock" -- echo ran
-	assert_status 0
-	assert_output ran
-	finish "$HOLDER"
-	assert_status 76
 }
 
 @test "--replace leaves a Python program alone, and stops nobody beside it" {

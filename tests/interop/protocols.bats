@@ -3,6 +3,7 @@
 # for each PROTOCOL: redis-py python-redis-lock redilock
 # What must hold between netflock and a Python program, whatever library that uses.  tests/run runs this file once for each
 # of them; by hand: PROTOCOL=redilock bats tests/interop/protocols.bats
+# What holds between two netflocks is in tests/contract.
 # shellcheck disable=SC2154,SC2034,SC2086,SC2016,SC2153
 load ../cli/common
 load ../cli/process
@@ -155,21 +156,6 @@ while True:
 scripts_called() { $R INFO commandstats | sed -nE 's/^cmdstat_evalsha:calls=([0-9]+).*/\1/p'; }
 has_room() { [ "$($R CONFIG SET maxclients 1000)" = OK ]; }
 
-@test "the key is something else now, and the server may be full: the lock is lost, and that key stays" {
-	local memory
-	for memory in 0 1; do
-		hold "$lock" $AS
-		$R RPUSH "$lock.list" value
-		$R CONFIG SET maxmemory "$memory"
-		$R RENAME "$lock.list" "$KEY"
-		finish "$HOLDER"
-		$R CONFIG SET maxmemory 0
-		assert_status 76
-		assert_equal "$($R TYPE "$KEY")" list
-		$R DEL "$KEY"
-	done
-}
-
 @test "somebody shortens the lease: it is renewed at once" {
 	hold "$lock" $AS -t 60s
 	$R PEXPIRE "$KEY" "$(stretch 1000)"
@@ -245,14 +231,6 @@ reset_there() {
 	peer_end
 	assert_equal "$status $output" "0 released"
 	assert_nothing_left
-}
-
-@test "a key that is something else is no lock, and stays what it is" {
-	$R RPUSH "$KEY" value
-	try $AS "$lock" -- true
-	assert_status 78
-	try reset $AS "$lock"
-	assert_equal "$($R LPOP "$KEY")" value
 }
 
 @test "a script keeps Python out from acquire to release" {

@@ -22,27 +22,6 @@ teardown() {
 
 # ------------------------------------------------------------------------------------------------------ one at a time
 
-@test "of many who ask at the same moment one has the lock, and the others are told who" {
-	local i pids=() statuses=''
-	mkfifo "$BATS_TEST_TMPDIR/end"
-	for i in {1..20}; do
-		background "$NETFLOCK" -n "$lock" -- sh -c 'read -r _ <"$0"' "$BATS_TEST_TMPDIR/end"
-		pids+=("$PID")
-	done
-	wait_until all_but_one_gone "${pids[@]}"
-	echo 1<>"$BATS_TEST_TMPDIR/end" >&1
-	for i in "${pids[@]}"; do
-		finish "$i"
-		statuses+="$status "
-	done
-	assert_equal "$(tr ' ' '\n' <<<"$statuses" | sort | uniq -c | xargs)" "1 1 0 19 75"
-}
-all_but_one_gone() {
-	local pid left=0
-	for pid; do process_gone "$pid" || left=$((left + 1)); done
-	[ "$left" = 1 ]
-}
-
 @test "who wants it has it one after the other, beside programs with Redlock" {
 	local i pids=()
 	for i in {1..10}; do
@@ -359,13 +338,10 @@ node_is_alone() { [ "$(on "$1" CLIENT LIST | grep -c '')" = 1 ]; }
 	assert_equal "$status $(holder_stderr)" "0 "
 }
 
-@test "what such a lock cannot do is refused, and so is an even number of servers" {
-	local option
-	for option in --shared "--slots 2" "--with b" "--once-per 1h" "--min-hold 1s" "--protocol redilock" "--prefix x" --replace; do
-		try $option "$lock" true
-		assert_status 64
-		assert_said_only servers-cannot option="${option% *}"
-	done
+@test "--protocol is refused, and so is an even number of servers" {
+	try --protocol redilock "$lock" true
+	assert_status 64
+	assert_said_only servers-cannot option=--protocol
 	try -u "unix://$NODES_DIR/1/s" -u "unix://$NODES_DIR/2/s" "$lock" true
 	assert_status 78
 	assert_said_only servers-even count=2

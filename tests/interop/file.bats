@@ -184,7 +184,7 @@ for _ in range(40):
 		try "$name" -- true
 		assert_status 0
 	done
-	assert_equal "$(find "$DIR" -type f -printf '%f\n' | LC_ALL=C sort | paste -sd ' ')" "%2E %2E. %2Ex 100%25 a%2Fb two words é"
+	assert_equal "$(find "$DIR" -type f -printf '%f\n' | LC_ALL=C sort | paste -sd ' ')" "%2E %2E. %2Ex .x 100% 100%25 a%2Fb two words é"
 	try "$(printf 'x%.0s' {1..256})" -- true
 	assert_status 78
 }

@@ -33,6 +33,7 @@ can() { [[ " $CAPABILITIES " == *" $1 "* ]]; }
 key_of() { printf "$KEY_FORMAT" "$1"; }
 
 setup_file() {
+	set +T # as in common_setup: bats' note of each command takes longer than the command
 	read_backend
 	export AS SOCKETS DIR
 	"$SET_UP"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # netflock sleeps while it holds a lock, waits for one, or runs without one.
-# shellcheck disable=SC2154,SC2086,SC2016,SC2034  # the helpers set variables; $AS and $TERMS are lists of words
+# shellcheck disable=SC2154,SC2086,SC2016,SC2034,SC2030,SC2031  # the helpers set variables; $AS and $TERMS are lists of words
 load contract
 
 # To save time, the processes of a test are watched during the same second. IDLERS maps their pids to descriptions.

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # A server that refuses, is down or holds something else gives an error: no command runs, and no lock is called free.
-# shellcheck disable=SC2154,SC2086,SC2016,SC2034  # the helpers set variables; $AS and $TERMS are lists of words
+# shellcheck disable=SC2154,SC2086,SC2016,SC2034,SC2046  # the helpers set variables; $AS and $TERMS are lists of words
 load contract
 
 VERBS="run status reset held renew release"

@@ -2,7 +2,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154,SC2086,SC2119,SC2120,SC2059  # bats sets status; $AS is a list of words
 # What every file of the contract begins with:   load contract
 #
-# It sets up $BACKEND as backends.txt says, and adds these helpers to those of cli/common.bash:
+# It reads the row of $BACKEND in backends.txt, and adds these helpers to those of cli/common.bash:
 #
 #   $AS                       the options that choose the backend: try status $AS "$lock"
 #   $KEY                      the key of $lock; key_of NAME prints that of another lock
@@ -18,9 +18,6 @@
 
 load ../cli/common
 load ../cli/process
-usual_patience=$PATIENCE
-load ../cli/several
-PATIENCE=$usual_patience # that file raises it for Sentinels
 
 read_backend() {
 	local name
@@ -32,16 +29,9 @@ read_backend() {
 can() { [[ " $CAPABILITIES " == *" $1 "* ]]; }
 key_of() { printf "$KEY_FORMAT" "$1"; }
 
-setup_file() {
-	set +T # as in common_setup: bats' note of each command takes longer than the command
-	read_backend
-	export AS SOCKETS DIR
-	"$SET_UP"
-}
-teardown_file() {
-	nodes_end
-	common_teardown_file
-}
+# The servers are shared by all files: see setup_suite.bash.
+setup_file() { :; }
+teardown_file() { :; }
 setup() {
 	local tag
 	common_setup
@@ -59,33 +49,6 @@ teardown() {
 	each_server FLUSHALL
 	[ -z "${DIR:-}" ] || find "$DIR" -mindepth 1 -delete
 	return $bad
-}
-
-# ------------------------------------------------------------------------------------------------ the column "set-up"
-
-one_server() {
-	common_setup_file
-	AS="--protocol $BACKEND" SOCKETS=$SERVER_DIR/s
-}
-
-# A server that has just started does not vote, so their clocks are moved ahead by an hour.
-three_servers() {
-	local n clock=$BATS_FILE_TMPDIR/clock
-	common_setup_file
-	echo 0 >"$clock"
-	for n in 1 2 3; do
-		SERVER_PRELOAD=$TOOLS/clockshim.so CLOCKSHIM=$clock node $n
-		AS+="${AS:+ }--url unix://$NODES_DIR/$n/s" SOCKETS+=" $NODES_DIR/$n/s"
-	done
-	echo 3600000 >"$clock.new"
-	mv "$clock.new" "$clock"
-}
-
-directory() {
-	common_setup_file
-	DIR=$BATS_FILE_TMPDIR/locks
-	AS="--url file:$DIR"
-	mkdir "$DIR"
 }
 
 # ------------------------------------------------------------------------------------------------ the column "vanish"

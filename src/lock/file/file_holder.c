@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "base/deadline.h"
+#include "base/text.h"
 #include "lock/file/file_name.h"
 #include "lock/lock.h"
 
@@ -248,50 +249,69 @@ parse(struct file_holder *h, const char *line, const char *path,
 	return true;
 }
 
-static bool
-is_listed(const struct file_holder *all, size_t count, pid_t pid)
+/*
+ * Each read(2) is consistent, but returns a page at most, and lines move while
+ * other locks come and go.  So a long list, in which a line may have been
+ * skipped, is appended several times.
+ */
+static void
+read_locks(struct text *t)
 {
-	for (size_t i = 0; i < count; i++)
-		if (all[i].pid == pid)
-			return true;
-	return false;
+	char page[8192];
+	ssize_t len;
+
+	for (int pass = 0; pass == 0 || (pass < 5 && t->len > 2048); pass++) {
+		int fd = open("/proc/locks", O_RDONLY | O_CLOEXEC);
+
+		if (fd == -1)
+			return;
+		while ((len = read(fd, page, sizeof(page))) > 0)
+			text_add(t, page, (size_t)len);
+		close(fd);
+	}
+	for (size_t i = 0; i < t->len; i++)
+		t->data[i] = t->data[i] == '\n' ? '\0' : t->data[i];
 }
 
-/* Append those of the file PATH to ALL, unless they are there already. */
+/* Append ONE, which has the file PATH, to ALL unless it is there already. */
 static struct file_holder *
-add_file(struct file_holder *all, size_t *count, const char *path)
+add(struct file_holder *all, size_t *count, struct file_holder one,
+    const char *path, const struct stat *file)
 {
-	struct file_holder *more, one;
-	size_t before = *count;
-	struct stat file;
-	char line[256];
-	FILE *locks = stat(path, &file) == 0 ? fopen("/proc/locks", "re") : NULL;
+	struct file_holder *more;
 
-	while (locks != NULL && fgets(line, sizeof(line), locks) != NULL) {
-		if (!parse(&one, line, path, &file) ||
-		    is_listed(all, before, one.pid))
-			continue;
-		more = reallocarray(all, *count + 1, sizeof(*all));
-		if (more == NULL)
-			break;
-		all = more;
-		read_process(&one, &file);
-		if (!one.waits)
-			read_signature(&one, path);
-		all[(*count)++] = one;
-	}
-	if (locks != NULL)
-		fclose(locks);
-	return all;
+	for (size_t i = 0; i < *count; i++)
+		if (all[i].pid == one.pid && all[i].waits == one.waits)
+			return all;
+	more = reallocarray(all, *count + 1, sizeof(*all));
+	if (more == NULL)
+		return all;
+	read_process(&one, file);
+	if (!one.waits)
+		read_signature(&one, path);
+	more[(*count)++] = one;
+	return more;
 }
 
 struct file_holder *
 file_holder_find(const struct file_names *names, size_t *count)
 {
-	struct file_holder *all = NULL;
+	struct file_holder *all = NULL, one;
+	struct text locks = { 0 };
+	struct stat file;
 
 	*count = 0;
-	for (int i = 0; i < names->count; i++)
-		all = add_file(all, count, names->paths[i]);
+	read_locks(&locks);
+	for (int i = 0; i < names->count; i++) {
+		const char *path = names->paths[i];
+
+		if (stat(path, &file) == -1)
+			continue;
+		for (size_t at = 0; at < locks.len;
+		     at += strlen(locks.data + at) + 1)
+			if (parse(&one, locks.data + at, path, &file))
+				all = add(all, count, one, path, &file);
+	}
+	text_free(&locks);
 	return all;
 }

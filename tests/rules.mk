@@ -64,12 +64,15 @@ fuzzers: $(fuzzers)
 # Slow: the unit tests, and the command line tests whose time does not matter.
 valgrind: $B/netflock $(units) $(fuzzers) $(tools)
 	@NETFLOCK=$(CURDIR)/tests/tools/valgrind.sh NETFLOCK_BUILD=$(CURDIR)/$B VARIANT=valgrind tests/run $(or $(T),unit/ cli/)
+# BACKEND is a row of tests/faults/backends.py.
+BACKEND ?= netflock
 soak: $B/netflock $(tools)
 	python3 -B tests/protocols/histories.py 3600 20
-	@NETFLOCK=$(CURDIR)/$B/netflock NETFLOCK_BUILD=$(CURDIR)/$B CHAOS_SECONDS=$(CHAOS_SECONDS) tests/run --long -v faults/chaos
+	@NETFLOCK=$(CURDIR)/$B/netflock NETFLOCK_BUILD=$(CURDIR)/$B CHAOS_SECONDS=$(CHAOS_SECONDS) CHAOS_BACKEND=$(BACKEND) \
+		tests/run --long -v faults/chaos
 # T="--only 'run keeper'" picks.
 sweep: $B/netflock $(tools)
-	@NETFLOCK=$(CURDIR)/$B/netflock python3 -B tests/faults/sweep.py --all $(T)
+	@NETFLOCK=$(CURDIR)/$B/netflock python3 -B tests/faults/sweep.py --all --backend $(BACKEND) $(T)
 mutants: $B/netflock $(tools)
 	@COMPILE='$(filter-out -MMD -MP,$(compile))' LINK='$(link)' LIBS='$(pkg_libs)' NETFLOCK_BUILD=$(CURDIR)/$B \
 		python3 -B tests/mutants/mutants.py $(T)

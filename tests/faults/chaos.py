@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 """Twelve contenders on four locks, while whoever holds one is stopped, killed, cut off or robbed (TAP).
 
-usage: chaos.py [--seconds S] [--seed N] [--only SCENE]...       (also: CHAOS_SECONDS, CHAOS_SEED)
+usage: chaos.py [--backend NAME] [--seconds S] [--seed N] [--only SCENE]...       (also: CHAOS_BACKEND, CHAOS_SECONDS, CHAOS_SEED)
 
 The scenes, one after the other, each with a private server behind a proxy of its own:
 
@@ -13,6 +13,9 @@ The scenes, one after the other, each with a private server behind a proxy of it
              take them: two at once no longer than renewal + I/O timeout + grace, and nobody who was run into calls it a success
              (checker.py says what cannot be known if the server forgets again before it was asked)
 
+This describes the native backend.  For the others, backends.py says which faults and checks apply.  A fault that frees a held
+lock at once, such as the reset of a key, occurs only in "forgets".
+
 The leases are short (TTL_MS), so a fault of a second is longer than one.  Faults are aimed at holders: the server's record
 says whose front it is.  What the scheduler cannot do is not held against netflock: two metronomes, one on each of two
 processors, note when they were woken late; an overlap counts unless one of them was as late just then.  A line that begins with
@@ -21,6 +24,7 @@ processors, note when they were woken late; an overlap counts unless one of them
 
 import argparse
 import asyncio
+import collections
 import json
 import math
 import os
@@ -39,7 +43,9 @@ sys.path[:0] = [os.path.join(HERE, "..", "tools"), os.path.join(HERE, "..", "run
 import checker  # noqa: E402
 import pace  # noqa: E402
 import proxy  # noqa: E402
-from server import Server, die_with_parent  # noqa: E402
+from backends import BACKENDS  # noqa: E402
+from server import die_with_parent  # noqa: E402
+from store import Store  # noqa: E402
 
 BUILD = os.path.join(HERE, "..", "..", "build")
 NETFLOCK = os.environ.get("NETFLOCK", os.path.join(BUILD, "netflock"))
@@ -50,6 +56,7 @@ TTL_MS, KILL_MS, IO_MS, SLACK_MS = 1200, 150, 100, 50  # the slack follows from 
 OPTIONS = ["-t", f"{TTL_MS}ms", "-k", f"{KILL_MS}ms", "--io-timeout", f"{IO_MS}ms"]
 RENEW_MS = TTL_MS / 3
 OVERLAP = (RENEW_MS + IO_MS + KILL_MS) / 1e3  # seconds (rules.md: no long overlap)
+WAIT = 10  # seconds: the -w of a contender
 ROUND = 120  # seconds: a longer run is several, with the seeds that follow
 MARK = f"CHAOS={os.getpid()}.{time.time_ns()}"
 
@@ -109,28 +116,32 @@ class Metronome:
 class Nuisance(proxy.Proxy):
     """The proxy of the other tests, but what it does to a request is drawn."""
 
-    def __init__(self, server, log, lua, seed):
+    def __init__(self, server, log, lua, seed, disconnects):
         super().__init__(server, log, lua, [])
-        self.random = random.Random(seed)
+        self.random, self.disconnects = random.Random(seed), disconnects
 
     def action(self, name):
+        action = self.draw(name)
+        return action if self.disconnects or action not in ("cut", "refuse") else ""
+
+    def draw(self, name):
         p = self.random.random()
         if name == "subscribe":  # lost is lost for 30 s there: not in so short a run
             return "cut" if p < 0.03 else ""
-        if name == "acquire" and p < 0.01:
+        if name.endswith("acquire") and p < 0.01:
             return f"delay={TTL_MS}"  # too late to begin
         if p < 0.06:
             return f"delay={self.random.randint(5, 3 * IO_MS)}"
         return "cut" if p < 0.08 else "lose" if p < 0.09 else "refuse" if p < 0.10 else ""
 
 
-def run_proxy(listen, server, seed):
+def run_proxy(listen, server, seed, disconnects):
     """In a process of its own; returns its pid."""
     pid = os.fork()
     if pid:
         return pid
     die_with_parent()
-    made = Nuisance(server, os.devnull, os.path.join(BUILD, "lua"), seed)
+    made = Nuisance(server, os.devnull, os.path.join(BUILD, "lua"), seed, disconnects)
 
     async def serve():
         await made.load_scripts()
@@ -195,8 +206,9 @@ class Contender(threading.Thread):
             ms = self.random.randint(5, 60) if self.random.random() < 0.6 else self.random.randint(200, 2000)
             file = os.path.join(self.scene.directory, f"{self.lock}.{self.number}.{count}")
             options, job = self.job(file, ms)
-            options += ["-n"] if self.newcomer else ["-w", "10s"]
-            env = dict(os.environ, NETFLOCK_URL="unix://" + self.scene.socket)
+            options += ["-n"] if self.newcomer else ["-w", f"{WAIT}s"]
+            options += self.scene.backend.options
+            env = dict(os.environ, NETFLOCK_URL=self.scene.url)
             env.update([MARK.split("=")])
             with open(file + ".err", "w+", encoding="utf-8") as err:
                 began = boottime()
@@ -215,18 +227,25 @@ class Contender(threading.Thread):
 
 
 class Scene:
-    def __init__(self, name, seconds, seed, faults, nuisance):
-        self.name, self.seconds, self.seed, self.faults = name, seconds, seed, faults
-        self.random = random.Random(f"{seed}.{name}")
+    def __init__(self, backend, plan, seconds, seed):
+        self.backend, self.seconds, self.seed = backend, seconds, seed
+        self.name, self.forgets = plan.name, plan.forgets
+        self.faults = [fault for fault in plan.faults if applies(backend, fault, plan.forgets)]
+        # Whether a fault may end a subscription.
+        self.disconnects = plan.forgets or not backend.ends_with_connection
+        self.random = random.Random(f"{seed}.{plan.name}")
         self.directory = tempfile.mkdtemp(prefix="c", dir=os.environ.get("TMPDIR", "/tmp"))
-        self.proxy_socket = os.path.join(self.directory, "p")
-        self.server = Server(self.directory)
+        self.store = Store(backend, self.directory)
         # Without interference nothing stands between: what is to be exact is not to depend on a proxy's speed.
-        self.proxy = run_proxy(self.proxy_socket, self.server.socket, self.seed) if nuisance else None
-        self.socket = self.proxy_socket if nuisance else self.server.socket
+        proxied = self.store.servers if plan.nuisance else []
+        self.proxy_sockets = [server.socket + ".proxy" for server in proxied]
+        self.proxies = [run_proxy(path, server.socket, seed + (n << 32), self.disconnects)
+                        for n, (path, server) in enumerate(zip(self.proxy_sockets, proxied))]
+        self.url = self.store.url(self.proxy_sockets)
         self.over, self.guard = threading.Event(), threading.Lock()
         self.runs, self.living, self.events, self.newcomers = [], {}, [], []
-        self.amnesia = checker.Amnesia(renew=RENEW_MS / 1e3, io=IO_MS / 1e3, kill=KILL_MS / 1e3, lease=TTL_MS / 1e3)
+        self.amnesia = checker.Amnesia(renew=RENEW_MS / 1e3, io=IO_MS / 1e3, kill=KILL_MS / 1e3, lease=TTL_MS / 1e3,
+                                       restores=backend.restores)
         self.began = self.ended = 0.0
 
     def add(self, run):
@@ -239,17 +258,28 @@ class Scene:
             if self.living.get(run.pid) is run:
                 del self.living[run.pid]
 
+    def candidates(self, lock):
+        """The fronts that may hold LOCK.  One that does has a keeper with a command."""
+        if self.backend.records_holder:
+            return [front for front, state in self.store.servers[0].holders(lock) if state == "h"]
+        with self.guard:
+            return [run.pid for run in self.living.values() if run.lock == lock]
+
     # Whom to hit: (front, keeper, [command and what is below it]) of somebody who holds a lock.
     def victim(self):
         locks = list(LOCKS)
         self.random.shuffle(locks)
         for lock in locks:
-            for front, state in self.server.holders(lock):
+            for front in self.candidates(lock):
                 keeper = children(front)[:1]
                 command = children(keeper[0]) if keeper else []
-                if state == "h" and command and front in self.living:
-                    return self.living[front], front, keeper[0], command
+                if command and (run := self.living.get(front)):
+                    return run, front, keeper[0], command
         return None
+
+    def some(self, nodes):
+        """The servers or proxies that a fault hits: usually one, and sometimes a majority."""
+        return self.random.sample(nodes, self.random.choice([1, 1, len(nodes) // 2 + 1]))
 
     def hit(self, run, kind):
         run.faults.append((boottime(), kind))
@@ -321,7 +351,7 @@ class Scene:
             long = self.random.random() < 0.6
             self.send(signal.SIGSTOP, front, keeper, *below)
             time.sleep(TTL_MS / 1e3 * (self.random.uniform(1.1, 1.5) if long else self.random.uniform(0.1, 0.3)))
-            self.send(signal.SIGCONT, keeper, front, *([] if long else below))
+            self.send(signal.SIGCONT, keeper, front, *([] if long and self.backend.lease else below))
         self.aimed("freeze", act)
 
     def do_waiter(self):
@@ -342,38 +372,60 @@ class Scene:
 
     def do_connections(self):
         self.happen("connections cut")
-        self.server.ask("CLIENT", "KILL", "TYPE", self.random.choice(["normal", "pubsub"]))
+        begin, kind = boottime(), self.random.choice(["normal", "pubsub"] if self.disconnects else ["normal"])
+        for server in self.some(self.store.servers):
+            server.ask("CLIENT", "KILL", "TYPE", kind)
+        if kind == "pubsub" and self.backend.ends_with_connection:
+            self.forgotten(begin, *LOCKS)
 
     def do_network(self):
         self.happen("network away")
-        self.send(signal.SIGSTOP, self.proxy)
+        proxies = self.some(self.proxies)
+        self.send(signal.SIGSTOP, *proxies)
         self.pause(0.1, 2.0)
-        self.send(signal.SIGCONT, self.proxy)
+        self.send(signal.SIGCONT, *proxies)
 
     def do_server_stop(self):
         self.happen("server stopped")
-        pid, begin = self.server.pid(), boottime()
-        self.send(signal.SIGSTOP, pid)
+        servers, begin = self.some(self.store.servers), boottime()
+        pids = [server.pid() for server in servers]
+        self.send(signal.SIGSTOP, *pids)
         self.pause(0.1, 1.6)
-        self.send(signal.SIGCONT, pid)
-        self.server.wait()
+        self.send(signal.SIGCONT, *pids)
+        for server in servers:
+            server.wait()
         self.amnesia.outages.append((begin, boottime()))
 
     def do_restart(self):
         self.happen("server restarted")
-        self.server.restart(self.random.uniform(0.0, 0.7), forget=False)
+        for server in self.some(self.store.servers):
+            server.restart(self.random.uniform(0.0, 0.7), forget=False)
+
+    def do_restart_empty(self):
+        self.happen("server restarted empty")
+        for server in self.some(self.store.servers):
+            server.restart(0.0, forget=True)
 
     def netflock(self, *words):
-        subprocess.run([NETFLOCK, *words, "-u", "unix://" + self.server.socket], stdin=subprocess.DEVNULL,
-                       stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, check=False, timeout=60)
+        subprocess.run([NETFLOCK, *words, *self.backend.options], env=dict(os.environ, NETFLOCK_URL=self.store.url()),
+                       stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, check=False, timeout=60)
 
     def do_reset(self):
-        def reset(lock):
-            self.netflock("reset", lock)
         victim = self.victim()
-        if victim:
-            self.hit(victim[0], "reset")
-            threading.Thread(target=reset, args=(victim[0].lock,), daemon=True).start()
+        if not victim:
+            return
+        self.hit(victim[0], "reset")
+        lock, begin = victim[0].lock, boottime()
+        if not self.backend.reset_waits:
+            self.netflock("reset", lock)
+            self.taken(begin, lock)
+        elif self.backend.reset_sends_term:
+            self.netflock("reset", lock)
+            for run in list(self.runs):  # the lock may have had another holder by then
+                if run.lock == lock and not 0 < run.ended < begin:
+                    run.faults.append((begin, "term"))
+        else:
+            threading.Thread(target=self.netflock, args=("reset", lock), daemon=True).start()
 
     def do_reset_now(self):
         victim = self.victim()
@@ -405,10 +457,12 @@ class Scene:
         self.settled()
         self.happen("all is forgotten")
         begin = boottime()
-        if self.random.random() < 0.5:
-            self.server.ask("FLUSHALL")
+        if self.backend.key and self.random.random() < 0.5:
+            for server in self.store.servers:
+                server.ask("FLUSHALL")
         else:
-            self.server.restart(self.random.uniform(0.0, 0.3), forget=True)
+            for server in self.store.servers:
+                server.restart(self.random.uniform(0.0, 0.3), forget=True)
             self.amnesia.outages.append((begin, boottime()))
         self.forgotten(begin, *LOCKS)
 
@@ -418,15 +472,16 @@ class Scene:
         if victim:
             self.hit(victim[0], "lock deleted")
             begin = boottime()
-            self.server.ask("DEL", f"netflock:{{{victim[0].lock}}}")
+            self.store.delete(victim[0].lock)
             self.forgotten(begin, victim[0].lock)
 
     # ------------------------------------------------------------------------------------------------ from start to end
 
     def play(self):
         until = time.monotonic() + 20
-        while not os.path.exists(self.socket) and time.monotonic() < until:
+        while not all(map(os.path.exists, self.proxy_sockets)) and time.monotonic() < until:
             time.sleep(0.01)
+        self.store.wait_until_usable(NETFLOCK, TTL_MS)
         contenders = [Contender(self, n) for n in range(CONTENDERS)]
         self.began = boottime()
         for contender in contenders:
@@ -434,7 +489,8 @@ class Scene:
             time.sleep(0.02)
         end = time.monotonic() + self.seconds
         bag = []
-        while time.monotonic() < end:
+        # On a busy machine, all faults of a short scene may miss.
+        while time.monotonic() < end or (self.faults and time.monotonic() < end + 20 and not self.has_hit()):
             if not self.faults:
                 time.sleep(0.05)
                 continue
@@ -451,23 +507,28 @@ class Scene:
         self.left = marked()
         self.send(signal.SIGCONT, *self.left)
         self.send(signal.SIGKILL, *self.left)
-        for run in self.runs:
+        self.read_beats()
+        self.keys = self.left_keys()
+        for pid in self.proxies:
+            self.send(signal.SIGKILL, pid)
+            os.waitpid(pid, 0)
+        self.store.stop()
+        shutil.rmtree(self.directory, ignore_errors=True)
+
+    def read_beats(self):
+        for run in list(self.runs):
             path = os.path.join(self.directory, run.name)
             run.beats = checker.read_beats(path) if os.path.exists(path) else []
-        self.keys = self.left_keys()
-        if self.proxy:
-            self.send(signal.SIGKILL, self.proxy)
-            os.waitpid(self.proxy, 0)
-        self.server.stop()
-        shutil.rmtree(self.directory, ignore_errors=True)
+
+    def has_hit(self):
+        self.read_beats()
+        return any(self.hits().values())
 
     def left_keys(self):
         """What is there after the last lease: nobody holds, nobody waits."""
         until = time.monotonic() + TTL_MS / 1e3 + 1
         while True:
-            left = [lock for lock in LOCKS if self.server.holders(lock)]
-            keys = self.server.ask("KEYS", "netflock:*:*") or []
-            left += [key.decode() for key in keys if key.endswith((b":queue", b":waiters", b":leases", b":holders"))]
+            left = self.store.leftovers(LOCKS)
             if not left or time.monotonic() > until:
                 return left
             time.sleep(0.05)
@@ -506,20 +567,47 @@ def excused(metronome, seconds, later):
     return late >= SLACK_MS / 1e3 + seconds
 
 
-def judge(scene, forgets, metronome, tap):
+def judge_overlaps(scene, amnesia, metronome, tap):
+    """Returns all overlaps, and those that are findings."""
+    def excess(pair):
+        if not checker.follows_removal(pair, amnesia):
+            return checker.excess(pair, checker.Amnesia())
+        return checker.excess(pair, amnesia) if scene.backend.lease else 0.0
+
+    pairs = checker.overlaps(scene.runs)
+    counted = [p for p in pairs if (over := excess(p)) > 0 and not excused(metronome, over, p[2])]
+    bound = f" for longer than {OVERLAP * 1e3:.0f} ms" if scene.backend.lease else " unless the lock was deleted"
+    tap.check(not counted, f"{scene.name}: never two at once" + (bound if scene.forgets else ""),
+              [f"{p[0] * 1e3:.1f} ms: {checker.story(p, amnesia)}" for p in counted])
+    return pairs, counted
+
+
+def judge_calm(scene, metronome, tap):
+    if scene.backend.queue:
+        overtaken = checker.order(scene.runs, 0.3 * pace.factor() + metronome.worst(scene.began, scene.ended))
+        tap.check(not overtaken, "calm: first come, first served", overtaken)
+    # Without a queue, a waiter may be overtaken until its -w runs out.
+    starved = [] if scene.backend.queue else [r for r in scene.runs if r.status == 75 and r.ended - r.began >= WAIT]
+    # A machine that is away for as long as a request may take can cost a lease.
+    odd = [f"{r.name}: {r.status} {r.said}" for r in scene.runs
+           if r.status != 0 and r not in starved and metronome.worst(r.began, r.ended) < IO_MS / 1e3]
+    tap.check(not odd, "calm: everybody succeeds, without a word", odd)
+
+
+def judge(scene, metronome, tap):
     runs, name = scene.runs, scene.name
-    amnesia = scene.amnesia if forgets else checker.Amnesia()
-    if forgets:
-        amnesia.epoch = time.time() - boottime()
+    amnesia = scene.amnesia if scene.forgets else checker.Amnesia()
+    if scene.forgets:
+        amnesia.epoch = time.time() - boottime() if scene.backend.fences else 0.0
         amnesia.stalls = metronome.stalls(IO_MS / 4)
         amnesia.outages += metronome.stalls(IO_MS)  # long enough to make a request time out
-    pairs = checker.overlaps(runs)
-    counted = [p for p in pairs if (over := checker.excess(p, amnesia)) > 0 and not excused(metronome, over, p[2])]
+    pairs, counted = judge_overlaps(scene, amnesia, metronome, tap)
     ran = [r for r in runs if r.ran]
-    tap.check(not counted, f"{name}: never two at once" + (f" for longer than {OVERLAP * 1e3:.0f} ms" if forgets else ""),
-              [f"{p[0] * 1e3:.1f} ms: {checker.story(p, amnesia)}" for p in counted])
+    if scene.backend.fences:
+        fallen = checker.fences(runs, amnesia)
+        tap.check(not fallen, f"{name}: fences rise", fallen)
     for what, faults in (("who was run into never says success", checker.silent_successes(runs, amnesia)),
-                         ("fences rise", checker.fences(runs, amnesia)), ("every attempt has a token of its own", checker.tokens(runs)),
+                         ("every attempt has a token of its own", checker.tokens(runs)),
                          ("every exit status has its reason", checker.statuses(runs)), ("everybody ends", scene.stuck),
                          ("no process is left", [f"{p} {c}" for p, c in scene.left.items()]),
                          ("nobody holds a lock or waits for one at the end", scene.keys)):
@@ -528,7 +616,8 @@ def judge(scene, forgets, metronome, tap):
     tap.check(not late, f"{name}: a command is dead 0.1 s after its front or keeper", late)
     gaps = checker.idle(runs, scene.ended)
     longest = max((g[0] for g in gaps.values()), default=0.0)
-    allowed = 0.5 * pace.factor() + metronome.worst(scene.began, scene.ended) if name == "calm" else 30.0 + 5 * pace.factor()
+    hand_over = scene.backend.poll + 0.5 * pace.factor() + metronome.worst(scene.began, scene.ended)
+    allowed = hand_over if name == "calm" else 30.0 + 5 * pace.factor()
     tap.check(longest <= allowed, f"{name}: no lock is idle for more than {allowed:.1f} s while somebody waits",
               [f"{lock}: {gap:.2f} s before {at - scene.began:.2f} s" for lock, (gap, at) in gaps.items()])
     # A fault costs a lock two leases at most, and comes more seldom than once a second; the machine may be slow.
@@ -536,12 +625,7 @@ def judge(scene, forgets, metronome, tap):
     few = {lock: n for lock in LOCKS if (n := sum(r.lock == lock for r in ran)) < floor}
     tap.check(not few, f"{name}: every lock is got at least {floor} times", [few])
     if name == "calm":
-        overtaken = checker.order(runs, 0.3 * pace.factor() + metronome.worst(scene.began, scene.ended))
-        tap.check(not overtaken, "calm: first come, first served", overtaken)
-        # A machine that is away for as long as a request may take can cost a lease.
-        odd = [f"{r.name}: {r.status} {r.said}" for r in runs
-               if r.status != 0 and metronome.worst(r.began, r.ended) < IO_MS / 1e3]
-        tap.check(not odd, "calm: everybody succeeds, without a word", odd)
+        judge_calm(scene, metronome, tap)
     else:
         hits = scene.hits()
         tap.check(sum(hits.values()) > 0, f"{name}: faults hit holders", [hits])
@@ -556,34 +640,48 @@ def judge(scene, forgets, metronome, tap):
 
 
 SAFE = ["kill_front", "kill_keeper", "kill_command", "term", "stop_front", "stop_keeper", "stop_command", "freeze", "waiter",
-        "waiter", "connections", "network", "server_stop", "restart", "reset", "reset"]
+        "waiter", "connections", "network", "server_stop", "restart", "restart_empty", "reset", "reset"]
 FORGETFUL = ["kill_front", "kill_keeper", "stop_front", "stop_command", "connections", "server_stop", "reset", "forget", "forget",
              "delete", "reset_now", "reset_now"]
-# name, share of the time, faults, whether a proxy interferes, whether the server forgets
-SCENES = [("calm", 1, [], False, False), ("faults", 5, SAFE, True, False), ("forgets", 5, FORGETFUL, False, True)]
+# Its name, its share of the time, its faults, whether a proxy interferes, and whether held locks may be freed.
+Plan = collections.namedtuple("Plan", "name share faults nuisance forgets")
+SCENES = [Plan("calm", 1, [], False, False), Plan("faults", 5, SAFE, True, False), Plan("forgets", 5, FORGETFUL, False, True)]
+
+
+def applies(backend, fault, forgets):
+    """Whether BACKEND can have FAULT.  One that frees a held lock at once is allowed only in a scene that FORGETS."""
+    if fault in ("connections", "network", "server_stop", "restart", "forget") and not backend.servers:
+        return False
+    return {"restart": forgets or not backend.ends_with_connection,
+            "restart_empty": backend.distrusts_restarts,
+            "reset": forgets or backend.reset_waits,
+            "reset_now": backend.reset_now,
+            "delete": not backend.ends_with_connection}.get(fault, True)
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter, usage=argparse.SUPPRESS)
+    parser.add_argument("--backend", choices=BACKENDS, default=os.environ.get("CHAOS_BACKEND") or "netflock")
     parser.add_argument("--seconds", type=float, default=float(os.environ.get("CHAOS_SECONDS") or 66))
     parser.add_argument("--seed", type=int, default=int(os.environ.get("CHAOS_SEED") or random.SystemRandom().randrange(1 << 31)))
-    parser.add_argument("--only", action="append", choices=[s[0] for s in SCENES])
+    parser.add_argument("--only", action="append", choices=[s.name for s in SCENES])
     options = parser.parse_args()
     for variable in [v for v in os.environ if v.startswith("NETFLOCK_") or v in ("REDIS_URL", "REDISCLI_AUTH")]:
         if variable not in ("NETFLOCK_JOB", "NETFLOCK_CONFIG"):
             del os.environ[variable]
-    print(f"## seed {options.seed}, {options.seconds:.0f} s: --seed {options.seed} --seconds {options.seconds:.0f} draws the same again")
+    print(f"## seed {options.seed}, {options.seconds:.0f} s: --backend {options.backend} --seed {options.seed} "
+          f"--seconds {options.seconds:.0f} draws the same again")
     tap, metronome = Tap(options.seed), Metronome()
     for sentence, good in checker.self_test():
         tap.check(good, sentence)
-    scenes = [s for s in SCENES if not options.only or s[0] in options.only]
-    share = sum(s[1] for s in scenes)
+    scenes = [s for s in SCENES if not options.only or s.name in options.only]
+    share = sum(s.share for s in scenes)
     rounds = math.ceil(options.seconds / ROUND)
     for n in range(rounds):
-        for name, part, faults, nuisance, forgets in scenes:
-            scene = Scene(name, options.seconds / rounds * part / share, options.seed + n, faults, nuisance)
+        for plan in scenes:
+            scene = Scene(BACKENDS[options.backend], plan, options.seconds / rounds * plan.share / share, options.seed + n)
             scene.play()
-            judge(scene, forgets, metronome, tap)
+            judge(scene, metronome, tap)
     metronome.stop()
     print(f"1..{tap.count}")
     return 1 if tap.failed else 0

@@ -78,7 +78,8 @@ class Server:
         # "2 STATE FENCE ENDS ..."; the process is the first text that is a number.
         held = [text for text in texts if text[2:3] in (b"h", b"p", b"r")
                 and int(text.split(b" ")[3]) > time.time() * 1000]
-        return [(int(next(part for part in text.split(b"\0")[1:] if part.isdigit())), text[2:3].decode()) for text in held]
+        return [(int(next(part for part in text.split(b"\0")[1:] if part.isdigit())), text[2:3].decode())
+                for text in held]
 
     def stop(self):
         os.kill(self.pid(), signal.SIGCONT)

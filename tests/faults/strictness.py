@@ -48,7 +48,7 @@ def check_retries(tap, directory):
         tap.check(f"{'ok' if passes else 'not ok'} {number} {name}" in output, name, output)
 
 
-def sweep_findings(stalls=(), **first_run):
+def sweep_findings(stalls=(), backend="netflock", scenario="run", **first_run):
     """The kinds of findings of a sweep whose first run ends as FIRST_RUN says. Any further run would be clean."""
     outcomes = [first_run]
 
@@ -59,8 +59,10 @@ def sweep_findings(stalls=(), **first_run):
 
     metronome = chaos.Metronome.__new__(chaos.Metronome)  # without its processes
     metronome.late = stalls
-    subject = sweep.Sweep(SimpleNamespace(only=["run keeper 1 kill"], jobs=1), "unused", metronome)
-    with mock.patch.object(sweep.Run, "play", play), contextlib.redirect_stdout(io.StringIO()):
+    options = SimpleNamespace(backend=backend, only=[f"{scenario} keeper 1 kill"], jobs=1)
+    subject = sweep.Sweep(options, "unused", metronome)
+    with mock.patch.object(sweep.Run, "play", play), mock.patch.object(sweep, "slowness", lambda: 1), \
+            contextlib.redirect_stdout(io.StringIO()):
         subject.go()
     return [kind for kind, _ in subject.findings]
 
@@ -76,6 +78,21 @@ def check_sweep(tap):
         ("a stall in another run excuses nothing", sweep_findings([(9, 5)], late=1), ["survivor"]),
     ]:
         tap.check(found == expected, "sweep: " + name, found)
+
+
+def check_backends(tap):
+    """Only the reset of a key allows an overlap, and only for one lease."""
+    keys = {"redis-py", "redilock", "python-redis-lock", "quorum"}
+    for name, scenario, late, expected in [
+        ("without a reset, an overlap of 1 ms fails on every backend", "run", 1, set()),
+        ("after a reset, an overlap passes only on a key", "reset", 1, keys),
+        ("after a reset, an overlap beyond the lease fails on every backend", "reset", sweep.TTL + 1, set()),
+    ]:
+        passing = {backend for backend in sweep.BACKENDS if not sweep_findings((), backend, scenario, late=late)}
+        tap.check(passing == expected, "sweep: " + name, passing)
+    native = sweep.BACKENDS["netflock"]
+    omitted = [fault for plan in chaos.SCENES for fault in plan.faults if not chaos.applies(native, fault, plan.forgets)]
+    tap.check(omitted == ["restart_empty"], "chaos: the native backend gets every fault but that of a quorum", omitted)
 
 
 def check_cap(tap, directory):
@@ -112,6 +129,7 @@ def main():
         check_retries(tap, pathlib.Path(directory))
         check_cap(tap, pathlib.Path(directory))
     check_sweep(tap)
+    check_backends(tap)
     check_assertions(tap)
     print(f"1..{tap.count}")
     return 1 if tap.failed else 0

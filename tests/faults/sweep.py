@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 """Every system call of every process of netflock goes wrong once, while somebody else waits for the lock (TAP).
 
-usage: sweep.py [--all | --sample N] [--seed S] [--jobs N] [--only 'SCENARIO [ROLE [NUMBER [ACTION]]]']...
+usage: sweep.py [--backend NAME] [--all | --sample N] [--seed S] [--jobs N] [--only 'SCENARIO [ROLE [NUMBER [ACTION]]]']...
 
 At the Nth call of a role (tests/tools/inject.c) the process is killed or stopped, the call fails, or it takes longer than the
 lease, before or after it was executed.  The scenarios:
@@ -24,6 +24,9 @@ one's work lives has a file locked.  What else is a finding:
 Known, and no findings: who kills all of our processes at once leaves what the command has started; a front that is killed between
 the grant and the fork of the keeper leaves the lock idle until its lease ends.  Who is stopped with nobody left to continue it
 stays so: it is continued when the lock has passed on, and must end well then.
+
+This describes the native backend.  For the others, backends.py says which scenarios apply.  Where a reset frees the lock at once,
+the first one's work may outlive it by one lease.  Where a lock does not expire, a stopped process may keep it.
 
 Every case runs once, and one finding fails the sweep.  An overlap is excused only if a stall that was measured during the same case
 covers both the overlap and the slack before the end of the lease.  A line that begins with "##" is shown by tests/run.
@@ -51,6 +54,8 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path[:0] = [HERE, os.path.join(HERE, "..", "tools"), os.path.join(HERE, "..", "runner")]
 import chaos  # noqa: E402
 import pace  # noqa: E402
+from backends import BACKENDS  # noqa: E402
+from store import Store  # noqa: E402
 
 TOOLS = os.path.join(HERE, "..", "..", "build", "tools")
 INJECT, EXCLUSIVE = os.path.join(TOOLS, "inject"), os.path.join(TOOLS, "exclusive")
@@ -66,6 +71,7 @@ SCRIPT = 'read -r word && "$0" "$1" "$2"; exit 0'
 ALIVE = 42  # the competitor's status if the first one's tree lives
 ROLES = {"run": "front,keeper", "waiting": "front,keeper", "reset": "front,keeper",
          "acquire": "acquire,front,keeper", "revoke": "acquire,front,keeper"}
+RESETS, SCRIPTS = ("reset", "revoke"), ("acquire", "revoke")
 ERRORS = ("ENOMEM", "EMFILE", "EINTR", "EIO", "EPERM")
 STALLS = ("stop", "before", "after")
 # What never returns; and a command that is stopped keeps its lock.
@@ -96,17 +102,21 @@ def call_names():
     return {int(number): name for name, number in re.findall(r"#define __NR_(\w+) (\d+)$", text, re.MULTILINE)}
 
 
+def slowness():
+    return max(1.0, pace.factor() / ROOM)
+
+
 class Run:
     """One of them, from start to end."""
 
     count = 0
     guard = threading.Lock()
 
-    def __init__(self, case, directory, metronome):
+    def __init__(self, backend, case, directory, metronome):
         with Run.guard:
             Run.count += 1
             self.lock = f"l{Run.count}"
-        self.case, self.metronome = case, metronome
+        self.backend, self.case, self.metronome = backend, case, metronome
         self.began = self.ended = chaos.boottime()
         self.files = {kind: os.path.join(directory, f"{self.lock}.{kind}") for kind in ("out", "err", "token", "lock", "rival")}
         self.processes, self.calls, self.timers = [], [], []
@@ -114,7 +124,9 @@ class Run:
         self.token, self.hung, self.hurt = "", "", False
         self.said, self.did, self.late, self.alive = "", [], 0, False
         self.executed = False  # a command may be killed after exec, but before it prints "began"
-        self.slow = max(1.0, pace.factor() / ROOM)
+        self.slow = slowness()
+        # The injected fault may keep the holder from noticing the reset, so the bound is the end of its lease.
+        self.allowed_overlap_ms = self.ms(TTL) if case.scenario in RESETS and not backend.reset_waits else 0
 
     def ms(self, least):
         return int(least * self.slow)
@@ -123,6 +135,10 @@ class Run:
         process = subprocess.Popen(argv, stdout=more.pop("stdout", subprocess.DEVNULL), **more)
         self.processes.append(process)
         return process
+
+    def netflock(self, *words):
+        """The command line for WORDS and this run's lock."""
+        return [chaos.NETFLOCK, *words, *self.backend.options, self.lock]
 
     def read(self, kind):
         with open(self.files[kind], encoding="utf-8", errors="replace") as f:
@@ -139,28 +155,33 @@ class Run:
     def begin(self):
         """Returns where the events come from."""
         case, ttl = self.case, f"{self.ms(TTL)}ms"
-        argv = [chaos.NETFLOCK, "-t", ttl, self.lock, "--", *self.work(WORK)]
+        argv = [*self.netflock("-t", ttl), "--", *self.work(WORK)]
         if case.scenario == "waiting":
-            holder = self.start(chaos.NETFLOCK, self.lock, "--", "sh", "-c", "echo; sleep 0.2", stdout=subprocess.PIPE)
+            holder = self.start(*self.netflock(*self.rival_terms()), "--", "sh", "-c", "echo; sleep 0.2", stdout=subprocess.PIPE)
             holder.stdout.readline()
             holder.stdout.close()
         read, write = os.pipe()
         with open(self.files["out"], "wb") as out, open(self.files["err"], "wb") as err, open(self.files["token"], "wb") as token:
-            if case.scenario in ("acquire", "revoke"):
+            if case.scenario in SCRIPTS:
                 self.script = self.start("sh", "-c", SCRIPT, *self.work(WORK), stdin=subprocess.PIPE, bufsize=0, stdout=out,
                                          stderr=subprocess.DEVNULL)
-                argv = [chaos.NETFLOCK, "acquire", "-t", ttl, "--pid", str(self.script.pid), self.lock]
+                argv = self.netflock("acquire", "-t", ttl, "--pid", str(self.script.pid))
             self.start(INJECT, str(write), ROLES[case.scenario], self.fault(), *argv, stdin=subprocess.DEVNULL,
                        stdout=token if self.script else out, stderr=err, pass_fds=[write])
         os.close(write)
         return read
 
+    def rival_terms(self):
+        """The default lease of 30 s is longer than a case.  That matters where a waiter may have to wait it out."""
+        return ["-t", f"{self.ms(TTL)}ms"] if self.backend.distrusts_restarts or self.backend.wakes_one else []
+
     def compete(self):
         """Who was stalled may start too late: whoever has the lock keeps it for as long."""
         stay = 400 if self.case.action in STALLS else 0
-        patience = "1000"  # what was too late is judged at the end
+        patience = str(self.allowed_overlap_ms + 1000)  # what was too late is judged at the end
         with open(self.files["rival"], "wb") as rival:
-            self.competitor = self.start(chaos.NETFLOCK, self.lock, "--", *self.work(stay), patience, stdout=rival, stderr=subprocess.DEVNULL)
+            self.competitor = self.start(*self.netflock(*self.rival_terms()), "--", *self.work(stay), patience, stdout=rival,
+                                         stderr=subprocess.DEVNULL)
 
     def hear(self, word, *more):
         if word == "call":
@@ -170,8 +191,8 @@ class Run:
             self.struck = [int(n) for n in more]
             if self.case.action == "stop":
                 self.later(self.proceed)
-        elif more[0] == "keeper" and self.case.scenario in ("reset", "revoke"):
-            self.start("sh", "-c", 'sleep "$0"; exec "$1" reset "$2"', str(self.ms(400) / 1e3), chaos.NETFLOCK, self.lock, stderr=subprocess.DEVNULL)
+        elif more[0] == "keeper" and self.case.scenario in RESETS:
+            self.start("sh", "-c", 'sleep "$0"; exec "$@"', str(self.ms(400) / 1e3), *self.netflock("reset"), stderr=subprocess.DEVNULL)
         elif word == "executed":
             self.executed = True
         elif word == "ended":
@@ -198,7 +219,7 @@ class Run:
         """A script that is stopped while it asks for its token keeps the lock; nobody else does."""
         with contextlib.suppress(subprocess.TimeoutExpired):  # time that was lost to stalls does not count
             self.competitor.wait(sum(end - begin for begin, end in self.metronome.stalls() if end > self.began))
-        if self.competitor.poll() is None and self.case.role != "acquire":
+        if self.competitor.poll() is None and self.case.role != "acquire" and self.backend.expires:
             self.hung = "the lock does not pass on while it is stopped"
         with contextlib.suppress(ProcessLookupError):
             os.kill(self.struck[0], signal.SIGCONT)
@@ -242,7 +263,10 @@ class Run:
     def findings(self):
         """[(kind, what was seen)]"""
         began, whole = self.executed or "began" in self.did, "whole" in self.did
-        if self.alive or "overlap" in self.did or (self.late and self.stall_ms() < chaos.SLACK_MS + self.late):
+        excess = self.late - self.allowed_overlap_ms
+        # A command that starts after its lock was freed finds the competitor at work.
+        intruded = "overlap" in self.did and not self.allowed_overlap_ms
+        if self.alive or intruded or (excess > 0 and self.stall_ms() < chaos.SLACK_MS + excess):
             yield "survivor", "something of it lives while the next one has the lock"
         if self.status == 0 and not (self.token if self.script else whole):
             yield "silent zero", "no token" if self.script else "the command was killed" if began else "nothing ran"
@@ -255,10 +279,12 @@ class Run:
         told = self.token and self.status in (0, 137)
         if self.script and not told and (self.hurt or self.script.returncode != 0):
             yield "wrong word", "a script without a token was killed"
-        if self.status in (132, 134, 135, 136, 139):
+        # glibc aborts if rseq fails in a new thread.  With a file, the front waits in such a thread.
+        if self.status in (132, 134, 135, 136, 139) and "glibc error: rseq" not in self.said:
             yield "wrong word", "a crash"
+        terminated = self.status == 143 and self.case.scenario in RESETS and self.backend.reset_sends_term
         # Unless it was just what would have written it.
-        if self.status not in (0, 137) and not self.said and not (self.case.role == "front" and self.call() in ("poll", "write")):
+        if self.status not in (0, 137) and not terminated and not self.said and not (self.case.role == "front" and self.call() in ("poll", "write")):
             yield "wrong word", "no word about it"
 
     def call(self):
@@ -268,7 +294,7 @@ class Run:
         said = self.said.strip().replace("\n", " / ")
         did = " ".join(self.did) or "not begun"
         what += f"; overlap {self.late} ms, longest stall {self.stall_ms():.0f} ms"
-        return f"{self.case} ({self.call()}): {kind}: {what}; status {self.status}, {did}, '{said}'; --only '{self.case}'"
+        return f"{self.case} ({self.call()}): {kind}: {what}; status {self.status}, {did}, '{said}'; --backend {self.backend.name} --only '{self.case}'"
 
 
 def lines(descriptor, until):
@@ -286,6 +312,7 @@ def lines(descriptor, until):
 class Sweep:
     def __init__(self, options, directory, metronome):
         self.options, self.directory, self.metronome = options, directory, metronome
+        self.backend = BACKENDS[options.backend]
         self.runs = self.missed = self.late = 0
         self.findings = {}  # {(kind, case): what was seen}
 
@@ -295,7 +322,7 @@ class Sweep:
         calls = [(role, number, call_names().get(call, "")) for role, number, call in calls]
         names = [name for _, _, name in calls]
         # The last that the loader does is to give back what it knows of libraries.
-        loaded, asked = (names.index(name) if name in names else 0 for name in ("munmap", "connect"))
+        loaded, asked = (names.index(name) if name in names else 0 for name in ("munmap", "connect" if self.backend.servers else "flock"))
         found = []
         for place, (role, number, name) in enumerate(calls[loaded + 1:], loaded + 1):
             actions = ["kill"] + [e for e in ERRORS if name not in FAITHFUL]
@@ -303,7 +330,7 @@ class Sweep:
             # Before the lock is asked for a stall is a later start, and the scenarios are the same: but what was prepared
             # badly shows only where something must be killed.
             if place < asked:
-                actions = [a for a in actions if a not in STALLS and scenario in ("reset", "revoke")]
+                actions = [a for a in actions if a not in STALLS and scenario in RESETS]
             found += [Case(scenario, role, number, action) for action in actions]
         return found
 
@@ -311,15 +338,16 @@ class Sweep:
         only = self.options.only
         if only and all(len(words.split()) == 4 for words in only):
             return [Case(w[0], w[1], int(w[2]), w[3]) for w in (words.split() for words in only)]
-        with concurrent.futures.ThreadPoolExecutor(len(ROLES)) as pool:
-            found = [case for cases in pool.map(self.cases, ROLES) for case in cases]
+        scenarios = [scenario for scenario in ROLES if self.backend.scripts or scenario not in SCRIPTS]
+        with concurrent.futures.ThreadPoolExecutor(len(scenarios)) as pool:
+            found = [case for cases in pool.map(self.cases, scenarios) for case in cases]
         if only:
             return [c for c in found if any(f"{c} ".startswith(words + " ") for words in only)]
         random.Random(self.options.seed).shuffle(found)
         return found if self.options.all else found[:self.options.sample]
 
     def play(self, case):
-        run = Run(case, self.directory, self.metronome).play()
+        run = Run(self.backend, case, self.directory, self.metronome).play()
         for kind, what in run.findings():
             self.findings[kind, case] = run.describe(kind, what)
             print("# found: " + self.findings[kind, case], flush=True)
@@ -343,7 +371,7 @@ class Sweep:
             for text in found:
                 print("# " + text)
             if found and not self.options.all and not self.options.only:
-                print(f"# --sample {self.options.sample} --seed {self.options.seed}: the same again")
+                print(f"# --backend {self.backend.name} --sample {self.options.sample} --seed {self.options.seed}: the same again")
         print(f"1..{len(KINDS)}\n# {self.missed} calls were not reached; the latest was dead {self.late} ms after the next one had the lock")
         print(f"## {self.runs} runs, {', '.join(counts)}")
 
@@ -364,6 +392,7 @@ def keep_pace(directory):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter, usage=argparse.SUPPRESS)
+    parser.add_argument("--backend", choices=BACKENDS, default="netflock")
     parser.add_argument("--all", action="store_true")
     parser.add_argument("--sample", type=int, default=150)
     parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(1 << 31))
@@ -378,13 +407,14 @@ def main():
     with tempfile.TemporaryDirectory(prefix="sweep") as directory:
         if not pace.FILE:
             keep_pace(directory)
-        server = chaos.Server(directory)
-        os.environ.update(NETFLOCK_URL="unix://" + server.socket, NETFLOCK_CONFIG="/dev/null")
+        store = Store(BACKENDS[options.backend], directory)
+        os.environ.update(NETFLOCK_URL=store.url(), NETFLOCK_CONFIG="/dev/null")
         sweep = Sweep(options, directory, metronome)
         try:
+            store.wait_until_usable(chaos.NETFLOCK, int(TTL * slowness()))
             sweep.go()
         finally:
-            server.stop()
+            store.stop()
             metronome.stop()
     sweep.report()
     return 1 if sweep.findings else 0

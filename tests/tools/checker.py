@@ -87,6 +87,7 @@ class Amnesia:
     lease: float = 0.0
     epoch: float = 0.0  # the real time at which CLOCK_BOOTTIME was 0: a fence is the server's real time
     stalls: list = dataclasses.field(default_factory=list)  # of the machine: (begin, end)
+    restores: bool = True  # a holder puts back a lock that was forgotten
 
     def granted(self, run):
         return run.fence / 1e6 - self.epoch if self.epoch else run.first
@@ -108,11 +109,33 @@ class Amnesia:
 
     def again(self, later):
         """When the server forgot, again and again, that LATER had got the lock, before anybody else could hear of it."""
+        if not self.restores:
+            return []
         found = [self.granted(later)]
         for instant in sorted(self.forgot.get(later.lock, [])):
             if found[0] <= instant <= min(self.answered(found[-1]), found[-1] + self.lease):
                 found.append(instant)
         return found[1:]
+
+
+def removed_between(holder, successor, amnesia):
+    """Whether the lock was taken away after HOLDER may have acquired it, and before the command of SUCCESSOR started."""
+    return any(holder.began <= end and begin <= successor.first for begin, end in amnesia.taken.get(holder.lock, []))
+
+
+def may_be_reversed(overlap, amnesia):
+    """
+    Without fences, the order of two holders is that of their first beats.  That order is wrong if the first holder lost its
+    lock before its command started.  The run that seems to be the later one must then have failed.
+    """
+    _, earlier, later = overlap
+    return not later.fence and later.status != 0 and removed_between(later, earlier, amnesia)
+
+
+def follows_removal(overlap, amnesia):
+    """Whether the lock may have been taken away from the earlier holder.  No other overlap is allowed, however short."""
+    _, earlier, later = overlap
+    return removed_between(earlier, later, amnesia) or may_be_reversed(overlap, amnesia)
 
 
 def excess(overlap, amnesia):
@@ -160,7 +183,8 @@ def silent_successes(runs, amnesia=Amnesia()):
     """rules.md: no false success.  Who could not ask at the end says so, and that is all he can."""
     return [f"{o[1].name} ended with 0 although {o[2].name} ran beside it: {story(o, amnesia)}"
             for o in overlaps(runs)
-            if o[1].status == 0 and "cannot release the lock" not in o[1].said and not unknowable(o, amnesia)]
+            if o[1].status == 0 and "cannot release the lock" not in o[1].said and not unknowable(o, amnesia)
+            and not may_be_reversed(o, amnesia)]
 
 
 def fences(runs, amnesia=Amnesia()):
@@ -282,7 +306,23 @@ def self_test():
     def too_long(runs, *more, **outages):
         return [o for o in overlaps(runs) if excess(o, amnesia(*more, **outages)) > 0]
 
+    def unfenced(began, status, *taken):
+        """An overlap without fences, and the removals of its lock.  The run with the first beat began at 0.5."""
+        runs = [sample("a", 1, 0.5, 0.6, 1.7, 0), sample("a", 2, began, 1.0, 1.3, 0, status)]
+        return runs, Amnesia(taken={"a": list(taken)}, restores=False)
+
+    def explained(runs, removals):
+        return follows_removal(overlaps(runs)[0], removals)
+
     more = {
+        "allows an overlap only after a removal": explained(*unfenced(0.9, 0, (0.8, 0.85)))
+        and not explained(*unfenced(0.9, 0, (0.1, 0.2), (1.1, 1.2))),
+        "allows a success without fences if the other run may have lost the lock before it started":
+        explained(*unfenced(0.0, 76, (0.1, 0.2))) and not silent_successes(*unfenced(0.0, 76, (0.1, 0.2))),
+        "but not if both succeeded": bool(silent_successes(*unfenced(0.0, 0, (0.1, 0.2)))),
+        "nor if the removal came after the first beat": bool(silent_successes(*unfenced(0.0, 76, (0.8, 0.85)))),
+        "counts no second forgetting if locks are not restored":
+        excess(overlaps(long)[0], dataclasses.replace(amnesia(1.3), restores=False)) > 0,
         "finds an overlap after forgetting that is too long": bool(too_long(long)),
         "allows one that is not": not too_long(pair),
         "allows one that lasts longer since the server forgot again": not too_long(long, 1.3),

@@ -56,7 +56,7 @@ def integer(n):
 
 
 def reply(raw):
-    return [("reply", "".join(f"\\x{b:02x}" for b in raw) + "\\c")]
+    return [("reply", "\\x" + raw.hex(" ").replace(" ", "\\x") + "\\c")]
 
 
 def again(first, raw):

@@ -6,6 +6,7 @@ usage: hostile.py [-v] [--all] [PART OF A NAME]...
 
 Every request that netflock sends is answered by everything a server should not say, and every field of every proper
 answer by every value that it should not have.  Nothing raw comes out of it on stdout or stderr either.
+The other backends get only the replies that are a proper answer to nothing.
 """
 
 import concurrent.futures
@@ -25,6 +26,7 @@ sys.path[:0] = [os.path.join(ROOT, "tests", "tools"), os.path.join(ROOT, "tests"
 sys.dont_write_bytecode = True
 import fakeredis  # noqa: E402
 import pace  # noqa: E402
+from backends import BACKENDS  # noqa: E402
 
 NETFLOCK = os.environ.get("NETFLOCK", os.path.join(ROOT, "build", "netflock"))
 RSS = os.path.join(ROOT, "build", "tools", "rss")
@@ -162,9 +164,9 @@ SHA = {op: sha(op) for op in ("acquire", "renew", "release", "inspect", "reset")
 class Ask:
     """A request, the proper answers before it, how netflock comes to send it, and when it must have ended (ms)."""
 
-    def __init__(self, argv, ends, before, proper, statuses):
+    def __init__(self, argv, ends, before, proper, statuses, servers=1):
         self.argv, self.ends, self.before, self.proper = argv, ends, before, proper
-        self.statuses = statuses
+        self.statuses, self.servers = statuses, servers
 
 
 RUN = ["-t", "1100ms", "--io-timeout", "100ms", "--connect-timeout", "300ms"]
@@ -247,6 +249,17 @@ def cases():
                             yield Case(f"{name}: {answer}: {what} as {field} of {word}", ask,
                                        rules(ask, op, reply(made(proper, word, hurt={field: value}))))
     yield from odd_cases()
+    yield from backend_cases()
+
+
+def backend_cases():
+    """Every request gets the same reply, so these cases do not depend on what a backend sends."""
+    for backend in (b for b in BACKENDS.values() if b.servers and b.name != "netflock"):
+        for name, words in (("run", [*RUN, *backend.options, "-n", "x", "--", "/bin/true"]),
+                            ("status", ["status", *LOOKING, *backend.options, "x"])):
+            ask = Ask(words, 700, {}, [], {69}, backend.servers)
+            for what, actions in replies():
+                yield Case(f"{backend.name} {name}: {what}", ask, [rule("first", actions)])
 
 
 def odd_cases():
@@ -291,17 +304,17 @@ class Worker:
     """A server of its own, whose rules are those of the case at hand."""
 
     def __init__(self, path):
-        self.path = path
         self.server = fakeredis.Server(types.SimpleNamespace(forward=None, rule=[], log=None))
-        listener, _ = fakeredis.listen(path)
-        threading.Thread(target=self.server.serve, args=(listener,), daemon=True).start()
+        self.paths = [f"{path}.{n}" for n in range(max(backend.servers for backend in BACKENDS.values()))]
+        for listener, _ in map(fakeredis.listen, self.paths):
+            threading.Thread(target=self.server.serve, args=(listener,), daemon=True).start()
 
     def run(self, case):
         self.server.rules = case.rules
         by = max(1.0, pace.factor(for_spent_time=True) / 4)  # they have room for a machine that is four times slower
         argv = slower(case.ask.argv, by)
         at = 1 if argv[0] in ("status", "reset", "reset-all", "history") else 0
-        argv = [*argv[:at], "-u", "unix://" + self.path, *argv[at:]]
+        argv[at:at] = ["--url=unix://" + path for path in self.paths[:case.ask.servers]]
         with tempfile.TemporaryFile() as out, tempfile.TemporaryFile() as err:
             subprocess.run([RSS, str(int(20 * by)), NETFLOCK, *argv], stdin=subprocess.DEVNULL, stdout=out, stderr=err, check=False)
             out.seek(0)

@@ -36,8 +36,8 @@ class Backend(NamedTuple):
     reset_waits: bool = True
     # "reset --now" is accepted.
     reset_now: bool = True
-    # A reset is a SIGTERM to the holder, which ends with the status of that signal.
-    reset_sends_term: bool = False
+    # After a reset, the holder may end with the status of SIGTERM instead of 76.
+    reset_looks_like_term: bool = False
     # "acquire --pid" is accepted.
     scripts: bool = True
 
@@ -55,6 +55,6 @@ BACKENDS = {backend.name: backend for backend in (
     Backend("python-redis-lock", "python-redis-lock", key="lock:{}", wakes_one=True, **KEY),
     Backend("quorum", servers=3, key="{}", poll=0.5, distrusts_restarts=True, scripts=False, **KEY),
     Backend("portalocker", "portalocker", key="", poll=0.1, expires=False, ends_with_connection=True, **FOREIGN),
-    Backend("file", servers=0, key="", lease=False, expires=False, reset_now=False, reset_sends_term=True,
+    Backend("file", servers=0, key="", lease=False, expires=False, reset_now=False, reset_looks_like_term=True,
             scripts=False, **FOREIGN),
 )}

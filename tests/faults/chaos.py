@@ -419,7 +419,7 @@ class Scene:
         if not self.backend.reset_waits:
             self.netflock("reset", lock)
             self.taken(begin, lock)
-        elif self.backend.reset_sends_term:
+        elif self.backend.reset_looks_like_term:
             self.netflock("reset", lock)
             for run in list(self.runs):  # the lock may have had another holder by then
                 if run.lock == lock and not 0 < run.ended < begin:

@@ -282,7 +282,7 @@ class Run:
         # glibc aborts if rseq fails in a new thread.  With a file, the front waits in such a thread.
         if self.status in (132, 134, 135, 136, 139) and "glibc error: rseq" not in self.said:
             yield "wrong word", "a crash"
-        terminated = self.status == 143 and self.case.scenario in RESETS and self.backend.reset_sends_term
+        terminated = self.status == 143 and self.case.scenario in RESETS and self.backend.reset_looks_like_term
         # Unless it was just what would have written it.
         if self.status not in (0, 137) and not terminated and not self.said and not (self.case.role == "front" and self.call() in ("poll", "write")):
             yield "wrong word", "no word about it"

@@ -404,7 +404,8 @@ def main():
             del os.environ[variable]
     print(f"# seed {options.seed}", flush=True)
     metronome = chaos.Metronome()
-    with tempfile.TemporaryDirectory(prefix="sweep") as directory:
+    # The threads of keep_pace() may write a file while the directory is being removed.
+    with tempfile.TemporaryDirectory(prefix="sweep", ignore_cleanup_errors=True) as directory:
         if not pace.FILE:
             keep_pace(directory)
         store = Store(BACKENDS[options.backend], directory)

@@ -91,7 +91,8 @@ def check_backends(tap):
         passing = {backend for backend in sweep.BACKENDS if not sweep_findings((), backend, scenario, late=late)}
         tap.check(passing == expected, "sweep: " + name, passing)
     native = sweep.BACKENDS["netflock"]
-    omitted = [fault for plan in chaos.SCENES for fault in plan.faults if not chaos.applies(native, fault, plan.forgets)]
+    omitted = [fault for plan in chaos.SCENES for fault in plan.faults
+               if not chaos.applies(native, fault, plan.forgets)]
     tap.check(omitted == ["restart_empty"], "chaos: the native backend gets every fault but that of a quorum", omitted)
 
 

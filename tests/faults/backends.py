@@ -54,7 +54,8 @@ BACKENDS = {backend.name: backend for backend in (
     Backend("redilock", "redilock", key="{}", poll=0.25, **KEY),
     Backend("python-redis-lock", "python-redis-lock", key="lock:{}", wakes_one=True, **KEY),
     Backend("quorum", servers=3, key="{}", poll=0.5, distrusts_restarts=True, scripts=False, **KEY),
-    Backend("portalocker", "portalocker", key="", poll=0.1, expires=False, ends_with_connection=True, **FOREIGN),
+    # A waiter polls every 100 ms, waits as long for the other subscribers to answer, and checks again after 20 ms.
+    Backend("portalocker", "portalocker", key="", poll=0.22, expires=False, ends_with_connection=True, **FOREIGN),
     Backend("file", servers=0, key="", lease=False, expires=False, reset_now=False, reset_looks_like_term=True,
             scripts=False, **FOREIGN),
 )}

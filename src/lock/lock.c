@@ -219,8 +219,11 @@ release(struct lock *lock, const struct lock_run *run, int64_t deadline,
 		call.deadline = deadline_min(now + lock->want.terms.io, deadline);
 		result = lock_do(lock, &call, out);
 		if (result == RESULT_LOST && repeated &&
-		    (lock->backend->can & LOCK_HAS_MEMORY) == 0)
+		    (lock->backend->can & LOCK_HAS_MEMORY) == 0) {
+			out->warning = "it was gone at the second attempt, so "
+				       "it may have been lost";
 			return RESULT_OK;
+		}
 		repeated |= out->uncertain;
 		now = deadline_now();
 		if (result != RESULT_RETRY || now + backoff.delay >= deadline)

@@ -118,9 +118,9 @@ struct lock_outcome {
 	/* Of a renewal: */
 	int64_t server_left_ms; /* the lease before it, by the server; or -1 */
 	bool restored;		/* the server had forgotten the lock */
-	const char *warning;	/* for the user, or NULL; the lock owns it */
-	/* Of a release that failed: */
-	bool uncertain; /* the server may have executed it */
+	/* Of a renewal or a release: */
+	const char *warning; /* RESULT_OK: for the user, or NULL */
+	bool uncertain;	     /* it failed, but may have been executed */
 };
 
 struct lock_patience {

@@ -84,7 +84,10 @@ release(const struct front *front, const struct lock_run *run,
 	result = (again ? lock_release_again : lock_release)(lock, run,
 	    deadline_min(end, now + 2 * io), &out);
 	*f = out.failure;
-	return result;
+	if (out.warning == NULL)
+		return result;
+	failure_set(f, STATUS_UNAVAILABLE, "%s", out.warning);
+	return RESULT_FAILED;
 }
 
 static void

@@ -374,6 +374,9 @@ keeper_release(struct keeper *k, bool ran)
 	if (k->lock_lost && run->status >= 0)
 		run->status = STATUS_LOST;
 	result = lock_release(lock, ran ? run : NULL, patience(k), &out);
+	if (ran && !k->lock_lost && out.warning != NULL)
+		keeper_say(k, MESSAGE_WARNING, "cannot release the lock: %s",
+		    out.warning);
 	if (k->lock_lost || result == RESULT_OK)
 		return;
 	/* Nothing has run, and the user knows why: the lock does not matter. */

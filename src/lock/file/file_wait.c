@@ -167,9 +167,9 @@ wait_thread(void *arg)
 
 	(void)file_wait_lock_all(&w->names, w->how, &w->locks);
 	if (atomic_compare_exchange_strong(&w->state, &state, LOCKED)) {
-		while (write(w->event, &one, sizeof(one)) == -1 &&
-		    errno == EINTR)
-			;
+		/* Nothing else wakes the waiter, and the lock is its by now. */
+		while (write(w->event, &one, sizeof(one)) == -1)
+			usleep(10000);
 		return NULL;	/* W may be gone by now */
 	}
 	/* A process that was forked meanwhile may have the descriptor, too. */

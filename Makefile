@@ -214,6 +214,7 @@ help:
 # help:   mutants         put faults into the program, and see that tests catch them
 # help:   sweep           kill, fail and delay each system call (20 minutes)
 # help:   soak            long random histories, then chaos for CHAOS_SECONDS (3600)
+# help:                   (BACKEND=NAME chooses the backend of sweep and soak)
 # help: Measure and draw:
 # help:   bench           the speed next to flock(1); also T=quick and T=full
 # help:   bench-plots     draw the results of the last full "make bench"

@@ -14,6 +14,7 @@ ours() {
 }
 named() { for pid in $(ours); do if grep -qsx "$1" "/proc/$pid/comm"; then echo "$pid"; fi; done; }
 the_keeper() { named lock-keeper; }
+no_keeper() { [ -z "$(the_keeper)" ]; }
 the_front() { named netflock; }
 state_of() { sed 's/.*) //; s/ .*//' "/proc/$1/stat"; }
 is_stopped() { [ "$(state_of "$1")" = T ]; }

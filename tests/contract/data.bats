@@ -73,3 +73,12 @@ assert_is_reset() {
 	# That library's own ids have been 16 random bytes.
 	if [ "$BACKEND" = python-redis-lock ]; then assert_is_reset $'\x01\xff\x80\x02abcdefghijk\xfe'; fi
 }
+
+# bats test_tags=majority
+@test "a value that is data on one server is kept on all of them" {
+	each_server SET "$KEY" $MARKER EX 600
+	redis-cli -s "${SOCKETS##* }" PERSIST "$KEY"
+	try_on_data $MARKER status "$lock"
+	try_on_data $MARKER reset "$lock"
+	assert_status 78
+}

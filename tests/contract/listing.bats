@@ -77,3 +77,22 @@ load contract
 	assert_equal "$(ask GET "$lock.a")" web1
 	KEY=$lock.random wait_until key_is_gone
 }
+
+# bats test_tags=flock
+@test "status finds a holder while other file locks on the host come and go" {
+	local others
+	hold "$lock" $AS
+	background python3 -c 'import fcntl, os, sys
+files = [os.open(f"{sys.argv[1]}/other{i}", os.O_CREAT) for i in range(30)]
+print("up", flush=True)
+while True:
+    for how in fcntl.LOCK_EX, fcntl.LOCK_UN:
+        for file in files:
+            fcntl.flock(file, how)' "$DIR"
+	others=$PID
+	wait_for_line "$OUT" up
+	for _ in {1..150}; do netflock status -q $AS "$lock"; done
+	kill "$others"
+	finish "$others"
+	release_holder
+}

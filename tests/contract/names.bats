@@ -51,3 +51,11 @@ load ../interop/released
 		assert_output "$name"
 	done
 }
+
+# bats test_tags=flock
+@test "a link from one of the two files to the other does not make a run wait for itself" {
+	ln -s .app.lock "$DIR/%2Eapp.lock"
+	touch "$DIR/.app.lock"
+	try run $AS -n .app.lock -- flock -n -E 9 "$DIR/.app.lock" true
+	assert_status 9
+}

@@ -98,3 +98,13 @@ interrupt() {
 		assert_took $(($(now) - began)) $((KILL_AFTER - 10)) $((RENEWAL + KILL_AFTER + $(stretch 700))) "ms until it was killed"
 	done
 }
+
+@test "reset stops a holder that was started with TERM ignored" {
+	background env --ignore-signal=TERM "$NETFLOCK" run $AS --signal USR1 "$lock" -- sh -c 'echo up; exec sleep 1000'
+	wait_for_line "$OUT" up
+	try reset $AS "$lock"
+	assert_status 0
+	wait_until process_gone "$PID"
+	finish
+	assert_status 76
+}

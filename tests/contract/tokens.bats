@@ -91,8 +91,6 @@ acquire() {
 	finish "$SCRIPT"
 	assert_status 143
 }
-no_keeper() { [ -z "$(the_keeper)" ]; }
-
 @test "a second run with the holder's token is kept out, and may use that token after the holder" {
 	hold "$lock" $AS --token web1
 	assert_busy --token web1

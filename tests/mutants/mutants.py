@@ -34,7 +34,7 @@ CHAOS = "--seed 7 --seconds 20 --only"
 CHAOS_LIMIT = 120
 
 # What it is; file and function; what to replace by what; the tests that must notice: "FILE.bats: part of the test's name",
-# "interop/protocols/PROTOCOL: part of the test's name", "unit/NAME", or "chaos SCENE: the check that must fail".
+# the same with "interop/protocols/PROTOCOL" or "contract/FILE/BACKEND", "unit/NAME", or "chaos SCENE: the check that must fail".
 MUTANTS = [
     # The lease.
     ("the lease counts from the reply to the first request", "lock/native/netflock_reply.c", "take_lease",
@@ -76,15 +76,16 @@ MUTANTS = [
      "if (r == RESULT_PENDING && s->phase == PHASE_HEAR)\n\t\ts->deadline = deadline_now() + 400 * DEADLINE_MS;\n\treturn r == RESULT_PENDING ?", ["cli/errors: a reply that trickles in"]),
 
     # Losing it.
-    ("a refused renewal is taken for a failed one", "run/renewal.c", "renew", "return tell_lost(r, &f)",
-     "failed(r, deadline, &f);\n\t\treturn true", ["faults/server: 76 within a renewal interval"]),
+    ("a refused renewal is taken for a failed one", "run/renewal.c", "renew", "return tell_lost(r, &out, r->stopping)",
+     "failed(r, deadline, &out.failure);\n\t\treturn true", ["faults/server: 76 within a renewal interval"]),
     ("a lost lock does not stop the command", "run/keeper_lock.c", "lose", "if (!k->job->warn_only)", "if (false)",
      ["faults/server: 76 within a renewal interval", "chaos forgets: never two at once"]),
     ("a lost lock is reported as the command's status", "run/report.c", "report_ended", "r->status = STATUS_LOST", "r->status = WEXITSTATUS(result->wstatus)",
      ["faults/replies: the release finds the lock deleted"]),
-    ("what the release finds out is not said", "run/keeper.c", "finish", "if (ran && k->lock_lost)", "if (false)",
+    ("what the release finds out is not said", "run/keeper.c", "finish", "keeper_release(k, ran); page->result.outcome = outcome(k, ran)",
+     "keeper_release(k, ran)",
      ["faults/replies: the release finds the lock deleted", "chaos forgets: who was run into never says success"]),
-    ("a renewal that fails is the last one", "run/renewal.c", "renew", "failed(r, deadline, &f);\n\t\treturn true", "failed(r, deadline, &f);\n\t\treturn false",
+    ("a renewal that fails is the last one", "run/renewal.c", "renew", "failed(r, deadline, &out.failure);\n\t\treturn true", "failed(r, deadline, &out.failure);\n\t\treturn false",
      ["faults/replies: renewals are refused for a while"]),
     ("a renewal that failed is tried again no sooner as the end comes near", "run/renewal.c", "failed",
      "left / 2 > BACK_OFF_LEAST ? left / 2 : BACK_OFF_LEAST", "DEADLINE_NEVER", ["faults/server: is in time"]),
@@ -100,10 +101,10 @@ MUTANTS = [
      ["cli/reset: told at once, over a unix socket"]),
     ("no renewal after the subscription", "run/renewal.c", "listen_to_resets", "r->due = 0;", ";",
      ["cli/reset: a reset before the holder listens"]),
-    ("the server's clock is not compared", "run/renewal.c", "check_clock", "left >= old_end - now", "true",
+    ("the server's clock is not compared", "run/renewal.c", "check_clock", "server_left_ms >= expected / DEADLINE_MS", "true",
      ["faults/clock: the server's clock runs ahead within the lease"]),
 
-    ("a refused renewal is taken for a renewal", "lock/native/netflock_reply.c", "answer_renewal", 'if (strcmp(reply_word(r), "lost") == 0)\n\t\treturn lose(n, r, f);\n\tif (strcmp(reply_word(r), "ok") != 0)',
+    ("a refused renewal is taken for a renewal", "lock/native/netflock_reply.c", "answer_renewal", 'if (strcmp(reply_word(r), "lost") == 0)\n\t\treturn lose(n, r, out);\n\tif (strcmp(reply_word(r), "ok") != 0)',
      'if (false)', ["faults/server: 76 within a renewal interval"]),
     ("a lock found lost at the command's end is not said", "run/keeper_lock.c", "tell_lost", "say_lost_at_end(k, event, why)", "(void)0",
      ["faults/stopping: lost at the moment when the command ends"]),
@@ -117,7 +118,7 @@ MUTANTS = [
      ["faults/network: the name server does not answer"]),
     ("the first address has all the time there is", "redis/transport.c", "open_addresses", "(t->deadline - now) / (count - t->tried)", "(t->deadline - now)",
      ["faults/network: the first of several addresses is dead"]),
-    ("no connection is made anew", "run/renewal.c", "renew", "failed(r, deadline, &f);\n\t\treturn true", "failed(r, deadline, &f);\n\t\tr->due = DEADLINE_NEVER;\n\t\treturn true",
+    ("no connection is made anew", "run/renewal.c", "renew", "failed(r, deadline, &out.failure);\n\t\treturn true", "failed(r, deadline, &out.failure);\n\t\tr->due = DEADLINE_NEVER;\n\t\treturn true",
      ["faults/network: the command does not notice", "faults/refusals: too few replicas for a while"]),
     ("the thread that renews keeps the deadline, and hangs with its request", "run/keeper_lock.c", "keeper_check_lease", "if (k->lease_lost ||",
      "if (true ||", ["faults/network: the name server hangs while the lock is held"]),
@@ -127,19 +128,19 @@ MUTANTS = [
      "n = (ssize_t)sizeof(memset(bytes, 7, sizeof(bytes)) ? bytes : bytes)", ["unit/test_token"]),
     ("tokens have 32 random bits", "base/token.c", "token_random", "bytes[i])", "bytes[i % 4])", ["unit/test_token"]),
     ("nothing is given back when the wait is over", "lock/acquire.c", "out_of_time",
-     "leave(p->lock, LEAVE_TIME)", "(void)0", ["faults/replies: 69 in time, and no lock is left behind"]),
+     "leave(p, LEAVE_TIME)", "(void)0", ["faults/replies: 69 in time, and no lock is left behind"]),
     ("nothing is given back when a signal ends the wait", "lock/acquire.c", "interrupted",
-     "leave(p->lock, 10 * LEAVE_TIME)", "(void)0", ["faults/replies: TERM while the reply"]),
-    ("nothing is given back when the grant is too late", "lock/acquire.c", "accept", "lock_do(lock, LOCK_LEAVE, now + lock->want.terms.io, NULL)",
+     "leave(p, 10 * LEAVE_TIME)", "(void)0", ["faults/replies: TERM while the reply"]),
+    ("nothing is given back when the grant is too late", "lock/acquire.c", "accept", "perform(p, LOCK_LEAVE, now + lock->want.terms.io, NULL)",
      "(void)0", ["faults/replies: given back long before it would run out"]),
     ("the token is used again after a late grant", "lock/acquire.c", "accept",
-     "lock_start_over(lock, p->f) == 0", "true",
+     "lock_start_over(lock, &p->out->failure) == 0", "true",
      ["faults/replies: netflock asks under another token"]),
     ("a script that the server does not know is an error", "redis/session_request.c", "judge_error", '"NOSCRIPT", 8) == 0', '"NOSCRIPT", 8) == 1',
      ["cli/deaths: command killed: its status"]),
-    ("a grant is believed, not confirmed", "lock/acquire.c", "confirm", "switch (lock_renew(p->lock, deadline, p->f)) {",
+    ("a grant is believed, not confirmed", "lock/acquire.c", "confirm", "result = perform(p, LOCK_RENEW, deadline, &p->out->failure);",
      "p->lock->lease_end = deadline_lease(&p->lock->want.terms, deadline_now());\n"
-     "\tswitch (deadline > 0 ? RESULT_OK : RESULT_LOST) {", ["cli/queue: costs the others five seconds, and runs later"]),
+     "\tresult = deadline > 0 ? RESULT_OK : RESULT_LOST;", ["cli/queue: costs the others five seconds, and runs later"]),
     ("a waiter loses its place when the server forgets", "lock/native/netflock_request.c", "add_place", "add_number(w, n->order)", "add_number(w, 0)",
      ["faults/server: the holder keeps the lock, they keep their order"]),
     ("a shared lock is exclusive", "options/check.c", "read_limit", "o->limit = shared ? 0", "o->limit = shared ? 1",
@@ -152,7 +153,7 @@ MUTANTS = [
     ("a reset of several names takes one from its next holder", "cmd/revoke.c", "came_since", "return seen_has(", "return false && seen_has(",
      ["cli/shared: leaves alone who got one of them"]),
     ("a reset forgets what it took along", "cmd/revoke.c", "remember_others", "seen_add(", "(void)(", ["cli/shared: a reset of one name is a reset of all"]),
-    ("a release is tried once", "lock/lock.c", "lock_release", "if (result != RESULT_RETRY ||", "if (true ||",
+    ("a release is tried once", "lock/lock.c", "release", "if (result != RESULT_RETRY ||", "if (true ||",
      ["faults/replies: the reply to the release never comes"]),
     ("a replica's refusal ends the search at once", "redis/reply_errors.c", "reply_judge", "if (m != NULL)",
      "if (m != NULL && strncmp(text, \"READONLY\", 8) != 0)", ["unit/test_reply"]),
@@ -209,14 +210,14 @@ MUTANTS = [
     ("a lock that ran out before anything ran is complained of", "run/keeper_lock.c", "keeper_release", "if (!ran && (", "if (false && (",
      ["faults/stopping: the host dawdles until somebody else has the lock"]),
     ("what a dead keeper leaves is not killed", "run/front_lock.c", "kill_rest", "workload_kill(&job->work, l.lease) ||", "true ||", ["cli/deaths: keeper killed: the whole tree is dead", "chaos faults: never two at once"]),
-    ("what a dead keeper held is not released", "run/front_lock.c", "clean_up", "if (release(front, result->started > 0 ? &run : NULL, &f) == RESULT_OK || lost)",
+    ("what a dead keeper held is not released", "run/front_lock.c", "clean_up", "if (release(front, ran ? &run : NULL, &f) == RESULT_OK || lost)",
      "if (run.lost || lost)",
      ["cli/deaths: keeper killed: the whole tree is dead"]),
     ("what cannot be killed does not keep the lock", "run/keeper_lock.c", "keeper_kill", "!workload_outlast(k->work, &l)", "true",
      ["faults/stopping: a process that we may not kill (sudo)"]),
     ("what a dead keeper leaves and cannot be killed does not keep the lock", "run/front_lock.c", "kill_rest", "|| workload_outlast(&job->work, &l)", "",
      ["faults/stopping: the front keeps the lock"]),
-    ("what cannot be killed does not keep a lock that was reset", "lock/native/netflock_request.c", "add_claim", "if (lock->stopping)", "if (false)",
+    ("what cannot be killed does not keep a lock that was reset", "lock/native/netflock_request.c", "add_claim", "if (n->call.stopping)", "if (false)",
      ["faults/stopping: nobody gets the lock before it ends"]),
     ("whoever got the number of one of ours is ours", "run/tree.c", "place", "&& t->known[i].started == p->started", "", ["unit/test_tree"]),
     ("a parent's number leads to a stranger", "run/tree.c", "tree_climb", "sight.started > young", "false", ["unit/test_tree"]),
@@ -263,7 +264,7 @@ MUTANTS = [
      ["cli/scripts: --on-lost warn: the script is left alone"]),
     ("a lock is kept for a script that was not told its token", "run/keeper_lock.c", "end_link", "if (!told)", "if (false)",
      ["cli/scripts: a token that cannot be written"]),
-    ("a script that gives its lock back is stopped", "run/renewal.c", "tell_lost", "r->lock->returned ?", "false ?",
+    ("a script that gives its lock back is stopped", "run/renewal.c", "tell_lost", "= RENEWAL_RETURNED", "= RENEWAL_LOST",
      ["cli/scripts: release by the script: free at once", "cli/scripts: the keeper does not hear of it"]),
     ("of a script only the shell is stopped", "run/workload.c", "workload_signal_all", "for (size_t i = 1; signal != 0 &&",
      "for (size_t i = 1; signal != 0 && w->kind->adopted &&", ["cli/scripts: what the script runs in the foreground is dead"]),
@@ -281,18 +282,19 @@ MUTANTS = [
      ["cli/scripts: as it hears that the script has its token"]),
 
     # Locks of other programs.
-    ("who waits for a key does not hear that it is free", "lock/key/key_ear.c", "messages", "r = RESULT_GRANTED", "r = RESULT_OK",
+    ("who waits for a key does not hear that it is free", "lock/key/key_ear.c", "messages", "? RESULT_GRANTED", "? RESULT_OK",
      ["interop/protocols/redis-py: Python has the lock", "interop/protocols/redilock: Python has the lock"]),
-    ("who waits for a key sleeps on when its ttl is over", "lock/key/key_answer.c", "busy", "left >= 0 ?", "false ?",
+    ("who waits for a key sleeps on when its ttl is over", "lock/key/key_wait.c", "key_wait_delay", "ttl_ms >= 0 &&", "false &&",
      ["interop/protocols/python-redis-lock: a Python program is killed"]),
-    ("who gives up keeps the signal that he was sent", "lock/key/key.c", "leave", "if (ours || p->queued)", "if (ours)",
+    ("who gives up keeps the signal that he was sent", "lock/key/key.c", "begin_request", "p->blocked ||", "",
      ["interop/protocols/python-redis-lock: who waits here and is told to end"]),
-    ("a key is given back whoever has it", "lock/key/key_answer.c", "key_answer", 'if (strcmp(word, "ok") != 0)', 'if (strcmp(word, "wrongtype") == 0)',
+    ("a key is given back whoever has it", "lock/key/key.c", "receive_reply", "if (reply.verdict != KEY_DONE)",
+     "if (reply.verdict != KEY_DONE && acquires(p))",
      ["interop/protocols/redis-py: somebody there takes the lock away"]),
     ("portalocker's programs get no answer", "lock/portalocker/portalocker_seats.c", "answer", "publish(p, p->told, text_string(&p->answer_text))", "(void)0",
      ["interop/portalocker: a command that is stopped keeps the lock"]),
-    ("a subscription that was ended is taken again", "lock/portalocker/portalocker.c", "lose", "return held ? lost(p, f) : RESULT_BROKEN",
-     "return held && f == NULL ? lost(p, f) : RESULT_BROKEN", ["interop/portalocker: a subscription is ended"]),
+    ("a subscription that was ended is taken again", "lock/portalocker/portalocker.c", "lose", "return held ? lost(p, out) : RESULT_BROKEN",
+     "return held && out == NULL ? lost(p, out) : RESULT_BROKEN", ["interop/portalocker: a subscription is ended"]),
     ("who has subscribed first has the lock, whatever others say", "lock/portalocker/portalocker_decide.c", "portalocker_decide",
      "if (round->answers < round->others)", "if (false)", ["unit/test_portalocker", "interop/portalocker: somebody has subscribed who is no portalocker"]),
     ("a file that was deleted is a lock still", "lock/file/file_wait.c", "file_wait_is_at", "return fstat(", "return true || fstat(",
@@ -303,25 +305,48 @@ MUTANTS = [
      "o->fallback != NULL && result != RESULT_OK", ["interop/file: a server that answers is the only one"]),
 
     # Several servers.
-    ("one of several servers is enough for a lock", "lock/key/quorum_node.c", "quorum_most", "nodes->count / 2 + 1", "1",
+    ("one of several servers is enough for a lock", "lock/key/quorum_node.c", "quorum_open", "q->count / 2 + 1", "1",
      ["interop/quorum: redis-py's Lock on most servers", "interop/quorum: most servers are killed"]),
-    ("on several servers the lease counts from the last reply", "lock/key/quorum.c", "renew", "p->sent", "deadline_now()",
+    ("on several servers the lease counts from the last reply", "lock/key/quorum.c", "renew", "p->nodes.request.lease_end",
+     "deadline_lease(&p->lock.want.terms, deadline_now())",
      ["interop/quorum: not from the last reply"]),
-    ("a server that forgot the lock is not told of it", "lock/key/quorum.c", "advance", "n->vote == QUORUM_GONE && p->confirmed", "false",
+    ("a server that forgot the lock is not told of it", "lock/key/quorum.c", "advance_all", "n->vote == QUORUM_GONE && p->renewed", "false",
      ["interop/quorum: one after the other all servers forget"]),
-    ("most servers forgot the lock, and get it back", "lock/key/quorum.c", "advance", "n->vote == QUORUM_GONE && p->confirmed",
-     "n->vote == QUORUM_GONE && p->operation == LOCK_RENEW", ["interop/quorum: most servers forget the lock at the same time"]),
+    ("most servers forgot the lock, and get it back", "lock/key/quorum.c", "advance_all", "n->vote == QUORUM_GONE && p->renewed",
+     "n->vote == QUORUM_GONE && p->call.operation == LOCK_RENEW", ["interop/quorum: most servers forget the lock at the same time"]),
     ("a server that has just been started is believed", "lock/key/quorum.c", "doubt_the_young", "youth(p, n) > 0", "false",
      ["interop/quorum: started a moment ago"]),
-    ("what a server has not answered yet is not taken back", "lock/key/quorum.c", "advance", "hangs(p, n)", "false",
+    ("what a server has not answered yet is not taken back", "lock/key/quorum_node.c", "overtake_at", "n->due &&", "false &&",
      ["interop/quorum: still grants is taken back"]),
-    ("the last of several servers is waited for", "lock/key/quorum.c", "must_wait", "now < p->patience", "now < p->deadline",
+    ("the last of several servers is waited for", "lock/key/quorum_node.c", "quorum_must_wait", "now < q->patience",
+     "now < q->request.deadline",
      ["interop/quorum: a server that hangs costs nothing"]),
-    ("who waits for most servers does not hear that the lock is free", "lock/key/quorum_ear.c", "quorum_ear_hear", "key_ask_soon(lock, patience);", ";",
+    ("who waits for most servers does not hear that the lock is free", "lock/key/quorum_ear.c", "quorum_ear_hear", "key_wait_notified(wait);", ";",
      ["interop/quorum: who waits is told"]),
     ("a server that does not say how old it is passes", "doctor/doctor.c", "tell_proof", "v->votes && !v->facts.age_known", "false",
      ["interop/quorum: what happens without +info"]),
     ("who got too few servers keeps them", "lock/key/quorum.c", "not_taken", "let_go(p);", "", ["interop/quorum: redis-py's Lock on most servers"]),
+
+    # The contract of the backends, and chosen tokens.
+    ("the release of an earlier holder counts as ours", "lock/key/key.c", "note_release", "p->held &&", "",
+     ["contract/tokens/redis-py: waited behind a holder with the same token"]),
+    ("a release in another database counts as ours", "lock/key/key_client.c", "key_client_notice", "strcmp(message, c->released) == 0",
+     "strncmp(message, c->released, 8) == 0", ["faults/tokens: in another database"]),
+    ("a refused contender undoes what it did not do", "lock/key/key_client.c", "key_client_step",
+     "verdict_of(KEY_ACQUIRE, reply_word(raw)) == KEY_DONE", "raw != NULL", ["contract/refusals/quorum: left-over password"]),
+    ("a chosen token is ours after the lease", "lock/key/key_client.c", "key_client_owns", "deadline_now() < c->lease_end", "true",
+     ["faults/tokens: a reply that comes after the lease"]),
+    ("a grant is confirmed after the lease", "lock/key/key.c", "confirmed", "p->granted && deadline_now() >= lock->lease_end", "false",
+     ["faults/tokens: a confirmation that comes after the lease"]),
+    ("a keeper releases by the first lease's end", "run/keeper_lock.c", "keeper_release", "lock->lease_end = deadline_cell_end(&k->page->lease);", "",
+     ["faults/tokens: a keeper that replaces another one"]),
+    ("a failed listing on a quorum is an empty one", "lock/key/key_operator.c", "list_quorum", "quorum_is_down(&tally)", "false",
+     ["contract/refusals/quorum: a search that the server refuses"]),
+    ("reset deletes data", "cmd/revoke.c", "take_from", "h->data &&", "false &&", ["contract/data/redis-py: deleted only by reset --token"]),
+    ("a file lock has its encoded file only", "lock/file/file_name.c", "file_name_all", "? 2 : 1", "? 1 : 1",
+     ["contract/names/file: excludes flock(1) on that file"]),
+    ("--min-hold ends with the keeper", "run/front_lock.c", "clean_up", ".lost = atomic_load(&front->page->lost)", ".lost = true",
+     ["contract/loss/netflock: --min-hold outlasts kill -9"]),
 
     # Schedules, settings, messages.
     ("who is granted the lock does not ask whether it was done meanwhile", "lock/native/netflock_request.c", "add_place", "add_once(n);",
@@ -333,7 +358,7 @@ MUTANTS = [
     ("a command's name is a word to the service manager", "run/notify.c", "notify_status",
      "utf8_escape(line + begin, sizeof(line) - begin, text, strlen(text))", 'snprintf(line + begin, sizeof(line) - begin, "%s", text)',
      ["cli/notify: what others call their command"]),
-    ("it runs without the lock though the server has answered", "run/getting.c", "is_unreachable", "!job->lock->reached", "true",
+    ("it runs without the lock though the server has answered", "run/getting.c", "is_unreachable", "!job->outcome.reached", "true",
      ["cli/unreachable: answer"]),
     ("the subscription stays where the requests went before", "redis/session.c", "session_is_open", "s->generation == s->where->generation", "true",
      ["faults/failover: who waits hears"]),
@@ -355,7 +380,7 @@ MUTANTS = [
      ["faults/cluster: the node that has the lock dies"]),
     ("a subscription that breaks costs the requests their connection", "redis/session.c", "session_note_loss",
      "if (s->where == &s->own)", "if (true)", ["faults/replies: leaves the connection alone that renews"]),
-    ("a subscription that has become useless is looked at without a pause", "lock/native/netflock.c", "netflock_step", "if (!lock->listens)", "if (false)",
+    ("a subscription that has become useless is looked at without a pause", "lock/native/netflock.c", "netflock_step", "if (!n->subscribed)", "if (false)",
      ["faults/replies: not without a pause"]),
     ("a reset whose reply was lost has taken nothing", "lock/operator.c", "operator_reset", "before = true", "before = false",
      ["faults/replies: it is said who has lost the lock"]),
@@ -540,7 +565,7 @@ def passes(test, program, directory):
         status = 1 if lines else 0 if re.search(r"^1\.\.", text, re.MULTILINE) else -1
     else:
         file, protocol = bats(kind)
-        words = ["env", f"PROTOCOL={protocol}"] if protocol else []
+        words = ["env", f"PROTOCOL={protocol}", f"BACKEND={protocol}"] if protocol else []
         status, text = run([*words, "bats", "--tap", "-f", re.escape(name), file], program, directory)
         lines = [line for line in text.splitlines() if line.startswith("not ok")]
         if status != -1 and not lines and not re.search(r"^ok 1 ", text, re.MULTILINE):
@@ -557,7 +582,10 @@ def wounds(mutant):
 
 
 def bats(kind):
-    """(file, protocol) of "cli/reset" or "interop/protocols/redis-py"."""
+    """(file, protocol) of "cli/reset", "interop/protocols/redis-py" or "contract/loss/quorum"."""
+    if kind.startswith("contract/"):
+        file, _, backend = kind.rpartition("/")
+        return f"tests/{file}.bats", backend
     file, _, protocol = kind.partition("/protocols/")
     return f"tests/{file}{'/protocols' if protocol else ''}.bats", protocol
 

@@ -350,8 +350,7 @@ take(struct quorum_lock *p, struct lock_outcome *out)
 	/* A lease that nobody renews should reach all servers that answer. */
 	if (count(p, QUORUM_YES) >= p->nodes.majority &&
 	    (p->lock.want.renewed || !wait)) {
-		p->lock.lease_end =
-		    deadline_lease(&p->lock.want.terms, p->nodes.sent);
+		p->lock.lease_end = p->nodes.request.lease_end;
 		p->held = true;
 		return RESULT_OK;
 	}
@@ -401,7 +400,7 @@ renew(struct quorum_lock *p, struct lock_outcome *out)
 
 	if (result != RESULT_OK)
 		return result;
-	p->lock.lease_end = deadline_lease(&p->lock.want.terms, p->nodes.sent);
+	p->lock.lease_end = p->nodes.request.lease_end;
 	if (p->degraded.status != 0 && !p->warned)
 		out->warning = p->degraded.text;
 	p->warned = p->degraded.status != 0;

@@ -8,33 +8,23 @@
 #
 # A module is a file in the same folder.  Its last statement is a `return` at
 # the start of a line.  Redis has no require(), and runs the whole script for
-# each request, so every function definition costs time.  Therefore:
+# each request, so every function and table entry costs time.  Therefore:
 #
 #     local x = require('x')   at the start of a line: x runs before this file
 #     require('x')             anywhere else: x runs when this is first reached
+#     NAME = 'text',           on a line of its own in the table that x returns:
+#                              a constant; the text replaces each x.NAME
 set -eu
 cd "$(dirname "$0")"
 
 if [ "${1:?usage: assemble.sh NAME}" = --list ]; then
 	for file in */lua/*.lua; do
+		[ -f "$file" ] || continue
 		name=$(basename "$file" .lua)
 		grep -qF "require('$name')" "${file%/*}"/*.lua || echo "$name"
 	done
 	exit
 fi
-
-# The native scripts are not modules yet.
-others() { echo 'local function others(w)'; cat "$@"; echo end; }
-case $1 in
-acquire | renew | release | reset)
-	cd native/lua
-	case $1 in
-	acquire) cat lock.lua take.lua; others sharers.lua line.lua acquire.others.lua ;;
-	reset) cat lock.lua take.lua sharers.lua line.lua ;;
-	*) cat lock.lua; others take.lua sharers.lua line.lua claim.lua "$1.others.lua" ;;
-	esac | cat - "$1.lua" | sed -e 's/^[[:space:]]*//' -e '/^--/d' -e '/^$/d'
-	exit ;;
-esac
 
 set -- "$1" ./*/lua/"$1".lua
 if [ $# != 2 ] || [ ! -f "$2" ]; then
@@ -55,21 +45,42 @@ function required(line) {
 }
 
 # Read NAME and all that it requires into text[], and list them in found[].
-function read(name,    file, line, status, i) {
+function read(name,    file, line, status, returning, word, quoted, other, i) {
 	if (name in size) return
 	file = folder "/" name ".lua"
 	size[name] = 0
 	found[++found_count] = name
-	while ((status = (getline line <file)) > 0)
-		if (line !~ /^[ \t]*(--|$)/) text[name, ++size[name]] = line
+	while ((status = (getline line <file)) > 0) {
+		if (line ~ /^return /) returning = 1
+		if (returning && line ~ "^ +[A-Z_]+ = " q "[^" q "]*" q ",( +--.*)?$") {
+			split(line, word, " ")
+			split(line, quoted, q)
+			has_constants[name] = 1
+			constant[name "." word[1]] = q quoted[2] q
+		} else if (line !~ /^[ \t]*(--|$)/) {
+			text[name, ++size[name]] = line
+		}
+	}
 	if (status < 0) fail("cannot read " file)
 	close(file)
 	for (i = 1; i <= size[name]; i++)
-		for (line = text[name, i]; required(line) != "";) {
-			file = required(line)
+		for (line = text[name, i]; (other = required(line)) != "";) {
 			line = substr(line, RSTART + RLENGTH)
-			read(file)
+			read(other)
+			if (other in has_constants &&
+			    text[name, i] != "local " other " = require(" q other q ")")
+				fail(file ": " other " has constants, so it must keep its name")
 		}
+}
+
+# LINE with the values of its constants.
+function expand(line,    done, name) {
+	while (match(line, /[a-z0-9_]+[.][A-Z_]+/)) {
+		name = substr(line, RSTART, RLENGTH)
+		done = done substr(line, 1, RSTART - 1) (name in constant ? constant[name] : name)
+		line = substr(line, RSTART + RLENGTH)
+	}
+	return done line
 }
 
 # List in order[] what must run before NAME, and then NAME.
@@ -84,12 +95,15 @@ function sort(name,    i) {
 	order[++order_count] = name
 }
 
-# Print NAME.  A module that has run already is in the variable module_NAME.
-function emit(name,    i, j, line) {
+# Print NAME, with its final return as an assignment to RESULT, if there is one.
+function emit(name, result,    i, j, line, body, other) {
+	for (i = 1; i <= size[name]; i++) body = body "\n" expand(text[name, i])
 	for (i = 1; i <= size[name]; i++) {
-		line = text[name, i]
-		if (name in eager && name != script)
-			sub(/^return /, "module_" name " = ", line)
+		line = expand(text[name, i])
+		# A module that gave only constants needs no variable.
+		other = required(line)
+		if (other in has_constants && !index(body, other ".")) continue
+		if (result != "") sub(/^return /, result " = ", line)
 		for (j = 1; j < order_count; j++)
 			gsub("require[(]" q order[j] q "[)]", "module_" order[j], line)
 		sub(/^[ \t]+/, "", line)
@@ -102,15 +116,16 @@ function emit_lazy(    i) {
 	print "local modules"
 	print "local function require(module_name)"
 	print "modules = modules or {}"
-	print "modules[module_name] = modules[module_name] or (function()"
+	print "local module = modules[module_name]"
+	print "if module then return module"
 	for (i = 1; i <= found_count; i++) {
 		if (found[i] in eager) continue
-		print "if module_name == " q found[i] q " then"
-		emit(found[i])
-		print "end"
+		print "elseif module_name == " q found[i] q " then"
+		emit(found[i], "module")
 	}
-	print "end)()"
-	print "return modules[module_name]"
+	print "end"
+	print "modules[module_name] = module"
+	print "return module"
 	print "end"
 }
 
@@ -121,8 +136,8 @@ BEGIN {
 	if (found_count > order_count) emit_lazy()
 	for (n = 1; n < order_count; n++) {
 		print "do"
-		emit(order[n])
+		emit(order[n], "module_" order[n])
 		print "end"
 	}
-	emit(script)
+	emit(script, "")
 }'

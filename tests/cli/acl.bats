@@ -282,7 +282,7 @@ history_life() {
 
 @test "the line for run has every command that the scripts call, and no other" {
 	local asked
-	asked=$(sed 's/--.*//' "$HERE"/src/lock/native/lua/[!hikmp]*.lua | grep -o "call('[A-Z]*'" | tr -d "('" | sed 's/^call//' | tr '[:upper:]' '[:lower:]' | sort -u)
+	asked=$(sed 's/--.*//' "$HERE"/build/lua/{acquire,renew,release,reset}.lua | grep -o "call('[A-Z]*'" | tr -d "('" | sed 's/^call//' | tr '[:upper:]' '[:lower:]' | sort -u)
 	assert_equal "$(rights_of nf-run | sed -n 's/^+\([a-z]*\).*/\1/p' | grep -vxE 'eval|evalsha|subscribe|client')" \
 		"$(rights_of nf-run | sed -n 's/^+\([a-z]*\).*/\1/p' | grep -xF "$asked")"
 	assert_equal "$(rights_of nf-run | grep -cE '^[+]')" $(($(wc -l <<<"$asked") + 4))

@@ -8,7 +8,7 @@ setup() {
 	common_setup
 	mkdir -p "$BATS_TEST_TMPDIR/tree/src/a/b"
 	cd "$HERE" || return
-	cp --parents Makefile tests/{rules.mk,lint.sh} .{clang-format,clang-tidy,flake8,gitignore,luacheckrc,mypy.ini} \
+	cp --parents Makefile src/lock/assemble.sh tests/{rules.mk,lint.sh} .{clang-format,clang-tidy,flake8,gitignore,luacheckrc,mypy.ini} \
 		"$BATS_TEST_TMPDIR/tree"
 	cd "$BATS_TEST_TMPDIR/tree" || return
 	seq -f 'old%g = 1' 20 >src/old.lua
@@ -54,6 +54,19 @@ assert_rejected() {
 	assert_rejected 'compile: src/a/b/warning.'{c,h} 'clang-format: tests/format.c' 'clang-tidy: src/a/b/macro.h' \
 		'cppcheck: src/modulo.h' 'luacheck: src/a/b/global.lua' 'shellcheck: tests/'{quote.{sh,bash,bats},'a script'} \
 		'flake8: tests/long.py' 'mypy: untyped'
+}
+
+@test "a Lua script is also checked after it is assembled" {
+	mkdir -p src/lock/a/lua
+	printf 'return {\n  ONE = %s,\n  two = 2,\n}\n' "'1'" >src/lock/a/lua/numbers.lua
+	printf "local numbers = require('numbers')\nreturn numbers.ONE + numbers.two\n" >src/lock/a/lua/good.lua
+	assert_rejected
+	# Each file is clean, but the first has a name that the assembler uses.
+	printf "local numbers = require('numbers')\nlocal module_numbers = numbers.two\nreturn module_numbers\n" \
+		>src/lock/a/lua/clash.lua
+	echo "return require('absent')" >src/lock/a/lua/incomplete.lua
+	printf "local other = require('numbers')\nreturn other.ONE\n" >src/lock/a/lua/renamed.lua
+	assert_rejected 'assembled: '{clash,incomplete,renamed}
 }
 
 @test "an old file stays exempt when it is moved and edited, but a copy is new" {

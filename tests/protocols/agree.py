@@ -498,11 +498,11 @@ WANTED = ('acquire held', 'acquire busy', 'acquire queued', 'renew ok',
 # Wounds to the scripts that this test must find by itself: name, what to
 # replace by what.
 WOUNDS = (
-    ('whose attempt it is does not count', 'if s.id == id then return s end',
-     'if true then return s end'),
+    ('whose attempt it is does not count', 'if lock.id == id then return lock end',
+     'if true then return lock end'),
     ('nobody is granted the lock at a release',
-     'serve_all(KEYS)\nlocal more', 'local more'),
-    ('an earlier holder comes back', 'return tonumber(s.fence) < fence end',
+     'scheduler.serve(ctx, KEYS)\nlocal more', 'local more'),
+    ('an earlier holder comes back', 'return tonumber(lock.fence) < fence end',
      'return true end'),
 )
 

@@ -1,33 +1,34 @@
 -- SPDX-License-Identifier: MIT
---
--- acquire: get a lock, or all of several.  Who is told that it is granted, or did
--- not hear the reply, asks once more: then it is his for certain.
---
--- ARGV: TAIL, ORDER (to wait: his place, 0 for none yet; else ''), KNEW (as the
--- last reply had it), CHAIN, ONCE, WANTED; all but the first may be missing.
+-- acquire TAIL [ORDER KNEW CHAIN ONCE WANTED]: acquire all KEYS, or wait for them.
+-- docs/protocol.md has the arguments and replies of all scripts, and docs/rules.md the reasons.
 
-local id, ttl, limit, cool, keep = string.match(ARGV[1], TAIL)
-local w = {id = id, ttl = tonumber(ttl), limit = tonumber(limit),
-  cool = tonumber(cool), keep = keep, tail = ARGV[1], names = KEYS}
-if not id or w.ttl == 0 or w.ttl + w.cool > 1e13 or #KEYS == 0 or #KEYS > 100
-    or #w.tail > 16384 then
+local grant = require('grant')
+local now = require('clock').now
+local record = require('record')
+local store = require('store')
+
+local id, ttl, limit, min_hold, keep = record.split_tail(ARGV[1])
+local request = id and {id = id, ttl = tonumber(ttl), limit = tonumber(limit), keep = keep,
+  min_hold = tonumber(min_hold), tail = ARGV[1], keys = KEYS}
+if not request or request.ttl == 0 or request.ttl + request.min_hold > 1e13 or #KEYS == 0
+    or #KEYS > 100 or #request.tail > 16384 then
   return redis.error_reply('NETFLOCK bad request')
 end
 
--- Whether nobody else is concerned: then this is all.
-local alone = w.limit == 1 and (ARGV[2] or '') == '' and (ARGV[5] or '') == ''
-for _, name in ipairs(KEYS) do
-  local s = lock(name)
-  if not s then return {'foreign', name, redis.call('TYPE', name).ok} end
-  alone = alone and free(s) and s.shared == '-'
-    and redis.call('ZCARD', name .. ':queue') == 0
+-- Fast path: a single exclusive try, and all locks are free and have no waiters.
+local locks = {}
+local fast = request.limit == 1 and (ARGV[2] or '') == '' and (ARGV[5] or '') == ''
+for i = 1, #KEYS do
+  local lock = store.read(locks, KEYS[i])
+  if not lock then return {'foreign', KEYS[i], redis.call('TYPE', KEYS[i]).ok} end
+  fast = fast and store.is_free(lock) and lock.shared == '-'
+    and redis.call('ZCARD', lock.key .. ':queue') == 0
 end
-if alone then
-  local fence = next_fence(w)
-  for i, name in ipairs(fence and KEYS or {}) do
-    local refused = take(lock(name), w, 'h', fence, now + w.ttl, i == 1)
-    if refused then return refused end
-  end
-  if fence then return {'held', fence, 0} end
+local fence = fast and grant.next_fence(locks, request)
+if not fence then return require('acquire_slow').run(locks, request, unpack(ARGV, 2, 6)) end
+local lease = {state = record.HELD, fence = fence, ends = now + request.ttl}
+for i = 1, #KEYS do
+  local refused = grant.exclusive(locks[KEYS[i]], request, lease, i == 1)
+  if refused then return refused end
 end
-return others(w)
+return {'held', fence, 0}

@@ -1,65 +1,59 @@
 -- SPDX-License-Identifier: MIT
+-- inspect WAITERS RUNS [ID]: describe one lock at one moment, without writing.  WAITERS and RUNS
+-- say how many to list.  If the sharer ID exists, it is the only one listed.
 --
--- inspect: look at one lock at one moment; writes nothing.
---
--- ARGV: how many who wait are to be told of, how many runs of the history, and an
--- id, if of those who share the lock only that one matters.
---
--- Reply: the server's clock; the lock's text; those who share it, each as {id,
--- text, whether somebody listens on his channel}, and how many; those who wait, the
--- same with their places in front, and how many; runs that are over; whether
--- somebody listens on the channel of who has it alone.
+-- Reply: 'lock', the time, the main record, the sharers, their number, the waiters, their number,
+-- the runs, and whether the exclusive holder is subscribed.  A sharer or a waiter is
+-- {id, stored text, subscribed, score}.
 
-local TAIL = '(%S+) %d+ %d+ %d+ %S+ %d+ (%d+) (%Z*)'
-local HOLDER, WAITER = '^2 %a %d+ %d+ %d+ %S+ ' .. TAIL, '^%d+ %S+ ' .. TAIL
+local now = require('clock').now
+local parts = require('parts')
+local queue = require('queue')
+local record = require('record')
+local tails = require('tails')
 
-local key = KEYS[1]
-local time = redis.call('TIME')
+local MAX_LISTED = 500
+local key, waiter_count, run_count, id = KEYS[1], tonumber(ARGV[1]), tonumber(ARGV[2]), ARGV[3]
 
--- He does so on the channel of the first lock that he asked for.
-local function listens(text, pattern)
-  local id, count, first = string.match(text, pattern)
-  if not id then return 0 end
-  local n = redis.pcall('PUBSUB', 'NUMSUB',
-    (count == '1' and key or first) .. ':' .. id)
-  return not n.err and n[2] > 0 and 1 or 0
+local function holder_in(text)
+  local holder = record.decode(text)
+  return holder and tails.client(holder.tail, key)
 end
 
--- The first COUNT of a sorted set, with their records.
-local function some(set, records, count, pattern)
-  if count < 1 then return {} end
-  local flat = redis.call('ZRANGE', key .. set, 0, count - 1, 'WITHSCORES')
-  local list = {}
-  for i = 1, #flat, 2 do
-    local text = redis.call('HGET', key .. records, flat[i]) or ''
-    list[#list + 1] = {flat[i], text, listens(text, pattern), flat[i + 1]}
+local function waiter_in(text)
+  local _, _, tail = queue.decode(text)
+  return tail and tails.client(tail, key)
+end
+
+local function subscribed(client)
+  return client and queue.subscribed(client) and 1 or 0
+end
+
+local function describe(list, client_in)
+  for i, one in ipairs(list) do
+    list[i] = {one.id, one.text, subscribed(client_in(one.text)), one.score}
   end
   return list
 end
 
 local function sharers()
-  local text = ARGV[3] and redis.call('HGET', key .. ':holders', ARGV[3])
-  return text and {{ARGV[3], text, listens(text, HOLDER), ''}}
-    or some(':leases', ':holders', 500, HOLDER)
+  local text = id and redis.call('HGET', key .. ':holders', id)
+  return text and {{id = id, text = text, score = ''}}
+    or parts.list(key .. ':leases', key .. ':holders', MAX_LISTED - 1)
 end
 
-local count = tonumber(ARGV[2])
-local parts = {'', 'string', ':leases', 'zset', ':holders', 'hash', ':queue', 'zset',
-  ':waiters', 'hash', ':history', 'list'}
-for i = 1, #parts, 2 do
-  local kind = redis.call('TYPE', key .. parts[i]).ok
-  if kind ~= 'none' and kind ~= parts[i + 1] then
-    -- For want of the last run alone no lock is out of reach.
-    if i < #parts - 1 or count > 1 then return {'foreign', key .. parts[i], kind} end
-    count = 0
-  end
-end
+local foreign = parts.foreign(key, {'', ':leases', ':holders', ':queue', ':waiters'})
+if foreign then return foreign end
+-- A damaged history fails only a request for more than the last run.
+foreign = parts.foreign(key, {':history'})
+if foreign and run_count > 1 then return foreign end
 local text = redis.call('GET', key)
-if text and not string.find(text, HOLDER) then return {'foreign', key, 'string'} end
-text = text or ''
-return {'lock', time[1] * 1000 + math.floor(time[2] / 1000), text,
-  sharers(), redis.call('ZCARD', key .. ':leases'),
-  some(':queue', ':waiters', tonumber(ARGV[1]), WAITER),
-  redis.call('ZCARD', key .. ':queue'),
-  count > 0 and redis.call('LRANGE', key .. ':history', 0, count - 1) or {},
-  listens(text, HOLDER)}
+local holder = text and holder_in(text)
+if text and not holder then return {'foreign', key, 'string'} end
+local waiters = waiter_count >= 1
+  and parts.list(key .. ':queue', key .. ':waiters', waiter_count - 1)
+return {'lock', now, text or '',
+  describe(sharers(), holder_in), redis.call('ZCARD', key .. ':leases'),
+  describe(waiters or {}, waiter_in), redis.call('ZCARD', key .. ':queue'),
+  run_count > 0 and not foreign and redis.call('LRANGE', key .. ':history', 0, run_count - 1) or {},
+  subscribed(holder)}

@@ -1,5 +1,4 @@
 -- SPDX-License-Identifier: MIT
---
 -- migrate: serve a request that another script refused because the lock is a
 -- format 1 hash.  docs/upgrading.md describes that format and the rules.
 --
@@ -7,23 +6,25 @@
 -- script.  The reply is one that the named script could give, or {'migrated'},
 -- which tells the client to repeat the request.
 
+local clock = require('clock')
+local parts = require('parts')
+local queue = require('queue')
+local record = require('record')
+local success = require('success')
+local summary = require('summary')
+local tails = require('tails')
+
 local WEEK_MS = 604800000
-local QUEUE_TTL_MS = 600000
--- How long an unresponsive waiter may delay the others.
-local GRACE_MS = 5000
 -- A release wakes the head of the queue; polling finds an expired lease.
 local POLL_MS = 500
 local MAX_LISTED = 500
 local FIELDS = {born = true, fence = true, order = true, granted = true,
   hold = true, heard = true, last = true, done = true, kept = true,
   freed = true}
-local STATES = {pending = 'p', held = 'h', revoked = 'r', cooling = 'n'}
-local NOBODY = '- 0 1 0 - 0 1 '
+local STATES = {pending = record.GRANTED, held = record.HELD, revoked = record.RESET,
+  cooling = record.VACANT}
 
-local operation = table.remove(ARGV)
-local time = redis.call('TIME')
-local now_us = time[1] * 1000000 + time[2]
-local now = math.floor(now_us / 1000)
+local now, operation = clock.now, table.remove(ARGV)
 
 local function number(value)
   return tonumber(value) or 0
@@ -93,28 +94,17 @@ local function key_ttl(lock)
   return WEEK_MS + math.max(now, number(lock.kept), lock.last_end) - now
 end
 
-local function channel(client)
-  return client.names[1] .. ':' .. client.token
-end
-
 local function subscribed(client)
-  local count = redis.pcall('PUBSUB', 'NUMSUB', channel(client))
-  return count.err ~= nil or count[2] > 0
-end
-
-local function notify(client, message)
-  redis.pcall('PUBLISH', channel(client), message)
+  return queue.subscribed(client) ~= false
 end
 
 -- Translating to format 2 records
 
 -- The TAIL of a holder, a waiter or a finished run.
 local function tail(from)
-  local names = from.names or {}
-  local text = table.concat({from.id or '-', decimal(from.ttl),
-    decimal(from.limit or 1), decimal(from.state == 'cooling' and from.ttl),
-    from.handback and '-' or '1000', '0', math.max(#names, 1), ''}, ' ')
-  if #names > 1 then text = text .. table.concat(names, '\0') .. '\0' end
+  local text = tails.encode({id = from.id, ttl = number(from.ttl), limit = number(from.limit or 1),
+    min_hold = number(from.state == 'cooling' and from.ttl), keep = not from.handback and '1000',
+    keys = from.names})
   local kind = not from.handback and 'c' or subscribed(from) and 's' or 'l'
   text = text .. (from.token or '') .. '\0' .. kind .. '\0'
   for _, field in ipairs({'user', 'host', 'pid', 'command', 'reason'}) do
@@ -126,22 +116,18 @@ local function tail(from)
   return text
 end
 
-local function record(r)
-  return table.concat({'2', r.state, decimal(r.fence), decimal(r.ends),
-    decimal(r.kept), r.shared or '-', r.tail or NOBODY}, ' ')
-end
-
 local function holder_record(holder)
   local cooling = holder.state == 'cooling'
-  return record({state = STATES[holder.state], fence = holder.fence,
-    ends = cooling and now or holder.ends, kept = cooling and holder.ends,
+  return record.encode({state = STATES[holder.state], fence = decimal(holder.fence),
+    ends = decimal(cooling and now or holder.ends), kept = decimal(cooling and holder.ends),
     tail = tail(holder)})
 end
 
 local function run_record(run, kept)
-  return record({state = 'e', fence = run.fence, ends = run.ended, kept = kept,
-    tail = tail(run) .. 'r' .. decimal(run.status) .. ' ' .. decimal(run.ran)
-      .. ' ' .. decimal(run.waited) .. '\0'})
+  local note = string.format('r%.0f %.0f %.0f', number(run.status), number(run.ran),
+    number(run.waited))
+  return record.encode({state = record.ENDED, fence = decimal(run.fence), ends = decimal(run.ended),
+    kept = decimal(kept), tail = tail(run) .. note .. '\0'})
 end
 
 -- The value of KEY:done.
@@ -151,16 +137,15 @@ end
 
 local function lock_record(lock, shared)
   local held_back = number(lock.hold) > now
-  return record({state = held_back and 'b' or 'n', fence = lock.fence,
-    ends = held_back and lock.hold, shared = shared})
+  return record.encode({state = held_back and record.HELD_BACK or record.VACANT,
+    fence = decimal(lock.fence), ends = decimal(held_back and lock.hold), shared = shared,
+    tail = record.NOBODY})
 end
 
 -- The runs up to the list index LAST, newest first.
 local function history(lock, last)
-  local key = lock.key .. ':history'
-  local kind = redis.call('TYPE', key).ok
-  if kind ~= 'list' and kind ~= 'none' then return {} end
-  local runs = redis.call('LRANGE', key, 0, last)
+  if parts.foreign(lock.key, {':history'}) then return {} end
+  local runs = redis.call('LRANGE', lock.key .. ':history', 0, last)
   -- Format 1 has the last run even where it keeps no history.
   runs[1] = runs[1] or lock.last
   for i, text in ipairs(runs) do
@@ -176,51 +161,31 @@ end
 
 -- The waiters up to the index LAST; only those of format 2 have a `record`.
 local function waiters(key, last)
-  local flat = redis.call('ZRANGE', key .. ':queue', 0, last, 'WITHSCORES')
-  local list = {}
-  for i = 1, #flat, 2 do
-    local text = redis.call('HGET', key .. ':waiters', flat[i]) or ''
-    local count, first =
-      string.match(text, '^' .. string.rep('%S+ ', 8) .. '(%d+) (%Z*)')
-    local waiter = decode_client(text, flat[i]) or {token = flat[i],
-      names = {number(count) > 1 and first or key}, record = text}
-    waiter.order = flat[i + 1]
-    table.insert(list, waiter)
+  local list = parts.list(key .. ':queue', key .. ':waiters', last)
+  for i, one in ipairs(list) do
+    local client = tails.client(select(3, queue.decode(one.text)) or '', key)
+    list[i] = decode_client(one.text, one.id)
+      or {token = one.id, names = client and client.keys or {key}, record = one.text}
+    list[i].order = one.score
   end
   return list
-end
-
-local function dequeue(key, token)
-  redis.call('ZREM', key .. ':queue', token)
-  redis.call('HDEL', key .. ':waiters', token)
 end
 
 -- The first waiter that is subscribed; those before it are removed.
 local function head(key)
   local waiter = waiters(key, 0)[1]
   if not waiter or subscribed(waiter) then return waiter end
-  dequeue(key, waiter.token)
+  queue.remove(key, waiter.token)
   return head(key)
 end
 
 local function wake(waiter)
-  if waiter then notify(waiter, 'head 0') end
+  if waiter then queue.notify(waiter, 'head 0') end
 end
 
 local function leave(key, token)
-  dequeue(key, token)
+  queue.remove(key, token)
   wake(head(key))
-end
-
--- Returns the waiter's position.
-local function enqueue(key, order, request)
-  local id = string.match(request, '^%S+')
-  redis.call('ZADD', key .. ':queue', order, id)
-  redis.call('PEXPIRE', key .. ':queue', QUEUE_TTL_MS)
-  local text = decimal(now + GRACE_MS) .. ' 0: ' .. request
-  redis.call('HSET', key .. ':waiters', id, text)
-  redis.call('PEXPIRE', key .. ':waiters', QUEUE_TTL_MS)
-  return redis.call('ZRANK', key .. ':queue', id) + 1
 end
 
 -- Write a changed holder back to each of its locks.  The keeper of a lease that
@@ -257,22 +222,19 @@ end
 -- Store the holders that --min-hold keeps; returns the record for the lock.
 local function convert_holders(lock, ttl)
   local holders, leases = lock.key .. ':holders', lock.key .. ':leases'
-  local counts, limits = {}, ''
+  local sum = {alone = 0, born = 0, limits = ''}
   redis.call('DEL', holders, leases)
   for _, holder in ipairs(lock.holders) do
     local limit = decimal(holder.limit)
     detach(holder, lock.key)
     if limit == '1' then return holder_record(holder) end
-    counts[limit] = (counts[limit] or 0) + 1
+    summary.count(sum, limit, 1)
     redis.call('HSET', holders, holder.id, holder_record(holder))
     redis.call('ZADD', leases, holder.ends, holder.id)
   end
   redis.call('PEXPIRE', holders, ttl)
   redis.call('PEXPIRE', leases, ttl)
-  for limit, count in pairs(counts) do
-    limits = limits .. ',' .. limit .. '=' .. count
-  end
-  return lock_record(lock, limits ~= '' and '0:0:' .. limits .. ':')
+  return lock_record(lock, sum.limits ~= '' and summary.encode(sum))
 end
 
 -- Redis does not roll a script back.  Format 1 data is therefore replaced
@@ -284,10 +246,7 @@ local function convert(lock)
   redis.call('SET', key, '', 'NX')
   if #runs > 0 then redis.call('LTRIM', key .. ':history', 0, -1) end
   local text = convert_holders(lock, ttl)
-  if done then
-    local success = success_record(done, now + ttl)
-    redis.call('SET', key .. ':done', success, 'PX', ttl)
-  end
+  if done then redis.call('SET', key .. ':done', success_record(done, now + ttl), 'PX', ttl) end
   for _, waiter in ipairs(waiters(key, -1)) do
     -- A format 1 waiter is about to be refused, and then cannot leave by itself.
     -- Its other locks may be forbidden to this user.
@@ -316,7 +275,7 @@ local function in_use(lock)
   -- A format 1 waiter keeps its turn until all its locks have been free a while.
   for _, key in ipairs(first and not first.record and first.names or {}) do
     local other = related_lock(key) or {last_end = 0}
-    if now < math.max(other.last_end, number(other.hold)) + GRACE_MS then
+    if now < math.max(other.last_end, number(other.hold)) + queue.GRACE_MS then
       return lock.holders[1] and holder_record(lock.holders[1]) or '', 0
     end
   end
@@ -329,9 +288,8 @@ local function cancel_waiters(key, by)
   local cancelled, remaining = 0, 0
   for _, waiter in ipairs(waiters(key, -1)) do
     if waiter.record then
-      local last = decimal(math.max(now_us, number(waiter.order)))
-      dequeue(key, waiter.token)
-      redis.call('SET', key .. ':home', last .. ' ' .. by, 'PX', QUEUE_TTL_MS)
+      queue.remove(key, waiter.token)
+      queue.cancel(key, math.max(clock.now_us, number(waiter.order)), by)
       wake(waiter)
       cancelled = cancelled + 1
     elseif subscribed(waiter) then
@@ -346,12 +304,8 @@ end
 local function already_succeeded(lock, once, wanted)
   if not tonumber(once) then return nil end
   local run = lock.index == 1 and decode(lock.done)
-  local text = run and success_record(run)
-    or redis.call('GET', KEYS[1] .. ':done') or ''
-  local since = tonumber(string.match(text, '^(%d+) 2 '))
-  if not since then return nil end
-  local apart = now - number(wanted) - since
-  return (since > now and -apart or apart) < number(once) and {'done', text, now}
+  local text = run and success_record(run) or redis.call('GET', KEYS[1] .. ':done')
+  return success.reply(text, once, wanted)
 end
 
 -- The reply if an ancestor process holds the lock, so waiting would deadlock.
@@ -379,26 +333,27 @@ function operations.acquire(lock, ...)
     local ahead = redis.call('ZCARD', lock.key .. ':queue')
     return {'busy', ahead, '', lock.index, holder, others, now}
   end
-  local home = redis.call('GET', lock.key .. ':home') or ''
-  local cancelled, by = string.match(home, '^(%d+) (.*)$')
+  local id, cancelled, by = record.split_tail(request), queue.cancelled(lock.key)
   if order == '0' then
-    order = decimal(math.max(now_us, number(cancelled) + 1))
-  elseif number(order) <= number(cancelled) then
+    order = decimal(math.max(clock.now_us, cancelled + 1))
+  elseif number(order) <= cancelled then
     return {'home', lock.index, by}
   end
-  return {'queued', order, enqueue(lock.key, order, request), POLL_MS, knew,
-    lock.index, holder, others, now}
+  queue.insert(lock.key, order, id)
+  queue.save(lock.key, {id = id, due = now + queue.GRACE_MS, tail = request})
+  local position = redis.call('ZRANK', lock.key .. ':queue', id) + 1
+  return {'queued', order, position, POLL_MS, knew, lock.index, holder, others, now}
 end
 
 -- A format 2 holder only gets here after the server has lost its record.
 function operations.release(lock, request, fence)
   if fence ~= '0' then return {'lost', lock.index, '', 0} end
-  for _, key in ipairs(KEYS) do leave(key, string.match(request, '^%S+')) end
+  for _, key in ipairs(KEYS) do leave(key, (record.split_tail(request))) end
   return {'ok', 0, 0}
 end
 
 function operations.renew(lock, request)
-  local id, ttl = string.match(request, '^(%S+) (%d+)')
+  local id, ttl = record.split_tail(request)
   local holder = find_holder(lock, 'id', id)
   if not holder or holder.state ~= 'held' then
     return {'lost', lock.index, '', 0}
@@ -431,12 +386,12 @@ function operations.reset(lock, ...)
     if force == '1' or not running then holder.ends = decimal(now) end
   end
   update(holder, back == '1')
-  notify(holder, (back == '1' and 'released ' or 'revoked ') .. id)
+  queue.notify(holder, (back == '1' and 'released ' or 'revoked ') .. id)
   return reply
 end
 
 function operations.inspect(lock, waiter_count, run_count, token)
-  local holders, queue = {}, {}
+  local holders, listed = {}, {}
   local only = find_holder(lock, 'token', token)
   for i, holder in ipairs(only and {only} or lock.holders) do
     if i > MAX_LISTED then break end
@@ -445,12 +400,12 @@ function operations.inspect(lock, waiter_count, run_count, token)
   end
   if number(waiter_count) > 0 then
     for i, waiter in ipairs(waiters(lock.key, waiter_count - 1)) do
-      queue[i] = {waiter.token, waiter.record or '0 0: ' .. tail(waiter),
+      listed[i] = {waiter.token, waiter.record or queue.encode({due = 0, tail = tail(waiter)}),
         subscribed(waiter) and 1 or 0, waiter.order}
     end
   end
   local waiting = redis.call('ZCARD', lock.key .. ':queue')
-  return {'lock', now, lock_record(lock), holders, #lock.holders, queue,
+  return {'lock', now, lock_record(lock), holders, #lock.holders, listed,
     waiting, number(run_count) > 0 and history(lock, run_count - 1) or {}, 0}
 end
 
@@ -458,12 +413,8 @@ for index, key in ipairs(KEYS) do
   if redis.call('TYPE', key).ok == 'hash' then
     local lock, what = read_lock(key)
     if not lock then return {'foreign', key, what} end
-    for part, expected in pairs({[':queue'] = 'zset', [':waiters'] = 'hash'}) do
-      local kind = redis.call('TYPE', key .. part).ok
-      if kind ~= 'none' and kind ~= expected then
-        return {'foreign', key .. part, kind}
-      end
-    end
+    local foreign = parts.foreign(key, {':waiters', ':queue'})
+    if foreign then return foreign end
     lock.index = index
     return operations[operation](lock, unpack(ARGV))
   end

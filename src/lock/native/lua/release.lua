@@ -1,31 +1,30 @@
 -- SPDX-License-Identifier: MIT
---
--- release: who held it, waited for it, or does not know whether he got it, wants
--- it no more.
---
--- ARGV: TAIL; FENCE (0: whatever there is of him); STATE ('e': a run has ended,
--- 'n': there was none); NOTE (how it ended, to be put behind the tail); COOLS
--- ('1': --min-hold counts); ONCE, WANTED (of a success with --once-per, else
--- missing).
+-- release TAIL FENCE STATE NOTE COOLS [ONCE WANTED]: end a lease; with FENCE 0, also a wait.
 
-local id = string.match(ARGV[1], TAIL)
-if not id or not string.find(ARGV[2], '^%d+$') then
+local now = require('clock').now
+local record = require('record')
+local store = require('store')
+
+local fence, state, note, cools, once = ARGV[2], ARGV[3], ARGV[4], ARGV[5], ARGV[6]
+local id = record.split_tail(ARGV[1])
+if not id or not string.find(fence, '^%d+$') then
   return redis.error_reply('NETFLOCK bad request')
 end
-local alone = not ARGV[6]
-for _, name in ipairs(KEYS) do
-  local s = lock(name)
-  if not s then return {'foreign', name, redis.call('TYPE', name).ok} end
-  alone = alone and s.id == id and s.fence == ARGV[2] and s.state == 'h'
-    and s.ends > now and redis.call('ZCARD', name .. ':queue') == 0
+
+-- Fast path: the client holds all locks exclusively, and they have no waiters.
+local locks, fast = {}, not once
+for i = 1, #KEYS do
+  local lock = store.read(locks, KEYS[i])
+  if not lock then return {'foreign', KEYS[i], redis.call('TYPE', KEYS[i]).ok} end
+  fast = fast and lock.id == id and lock.fence == fence and lock.state == record.HELD
+    and lock.ends > now and redis.call('ZCARD', lock.key .. ':queue') == 0
 end
-if not alone then return others() end
-for _, name in ipairs(KEYS) do
-  local s = lock(name)
-  s.state, s.ends, s.tail = ARGV[3], now, s.tail .. ARGV[4]
-  if ARGV[5] ~= '1' then s.kept = 0 end
-  write(s)
-  -- Who waits although the server lost his place hears this.
-  redis.pcall('PUBLISH', name, 'free')
+if not fast then return require('release_slow').run(locks, unpack(ARGV, 1, 7)) end
+for i = 1, #KEYS do
+  local lock = locks[KEYS[i]]
+  lock.state, lock.ends, lock.tail = state, now, lock.tail .. note
+  if cools ~= '1' then lock.kept = 0 end
+  store.write(lock)
+  redis.pcall('PUBLISH', lock.key, 'free')  -- rules.md: free is said aloud
 end
 return {'ok', 0, 0}

@@ -1,28 +1,30 @@
 -- SPDX-License-Identifier: MIT
---
--- renew: a lease goes on for another whole ttl; one that the server forgot comes
--- back.
---
--- ARGV: TAIL, FENCE, SLOT ('-' if it has none), KILLED ('1': keep it though it was
--- reset).
+-- renew TAIL FENCE SLOT [KILLED]: extend a lease, or restore one that the server has lost.
 
-local id, ttl = string.match(ARGV[1], TAIL)
-if not id or not string.find(ARGV[2], '^%d+$') then
+local now = require('clock').now
+local record = require('record')
+local store = require('store')
+
+local tail, fence = ARGV[1], ARGV[2]
+local id, ttl = record.split_tail(tail)
+if not id or not string.find(fence, '^%d+$') then
   return redis.error_reply('NETFLOCK bad request')
 end
-local till, left, ours = now + ttl, math.huge, true
-for _, name in ipairs(KEYS) do
-  local s = lock(name)
-  if not s then return {'foreign', name, redis.call('TYPE', name).ok} end
-  ours = ours and s.id == id and s.fence == ARGV[2] and s.state == 'h'
-    and s.ends > now
-  left = math.min(left, s.ends - now)
+
+-- Fast path: the client holds all locks exclusively, and its lease has not ended.
+local locks, ends, left, fast = {}, now + ttl, math.huge, true
+for i = 1, #KEYS do
+  local lock = store.read(locks, KEYS[i])
+  if not lock then return {'foreign', KEYS[i], redis.call('TYPE', KEYS[i]).ok} end
+  fast = fast and lock.id == id and lock.fence == fence and lock.state == record.HELD
+    and lock.ends > now
+  left = math.min(left, lock.ends - now)
 end
-if not ours then return others() end
-for _, name in ipairs(KEYS) do
-  local s = lock(name)
-  -- Never shorter: others may have made it longer (rules.md: by token).
-  if s.ends < till then s.ends, s.tail = till, ARGV[1] end
-  write(s)
+if not fast then return require('renew_slow').run(locks, ends, unpack(ARGV, 1, 4)) end
+for i = 1, #KEYS do
+  local lock = locks[KEYS[i]]
+  -- Never shorten it: another process may have extended it (rules.md: by token).
+  if lock.ends < ends then lock.ends, lock.tail = ends, tail end
+  store.write(lock)
 end
 return {'ok', left, 0}

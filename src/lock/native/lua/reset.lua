@@ -1,73 +1,75 @@
 -- SPDX-License-Identifier: MIT
---
--- reset: take a lock away from one who has it (rules.md: a reset waits); or give a
--- script's lease back for it (rules.md: by token); or send home who waits.
---
--- ARGV: ID ('' for nobody), NOW ('1': free at once), BY (who does it, a newline,
--- and why), WAITERS (so many are sent home, at most), BACK ('1': it is
--- the script that gives it back).
+-- reset ID FORCE BY WAITERS BACK: revoke a lease (rules.md: a reset waits), release a script's
+-- lease for it (rules.md: by token), or cancel the waiters.
 
-local s = lock(KEYS[1])
-if not s then return {'foreign', KEYS[1], redis.call('TYPE', KEYS[1]).ok} end
-local r = ARGV[1] ~= '' and holder(s, ARGV[1])
-if r and math.max(r.ends, r.kept) <= now then r = nil end
-local state, left = r and r.state or '', r and r.ends - now or 0
+local clock = require('clock')
+local context = require('context')
+local holders = require('holders')
+local parts = require('parts')
+local queue = require('queue')
+local record = require('record')
+local scheduler = require('scheduler')
+local store = require('store')
+local tails = require('tails')
 
--- In one of its names.
-local function take(t, own)
-  local runs = own.state == 'h' or own.state == 'r'
-  if ARGV[5] == '1' and not runs then return end
-  if ARGV[5] == '1' then
-    give_back(t, own, 'n', own.state == 'h' and own.kept or 0, own.tail)
-  elseif not runs then
-    give_back(t, own, own.state == 'e' and 'e' or 'n', 0, own.tail)
+local now = clock.now
+local id, force, by, most, back = ARGV[1], ARGV[2] == '1', ARGV[3], ARGV[4], ARGV[5] == '1'
+
+local function end_lease(holder)
+  local state = holder.state
+  if not holders.may_run(holder) then
+    if back then return end
+    holders.release(holder, state == record.ENDED and state or record.VACANT, 0)
+  elseif back then
+    holders.release(holder, record.VACANT, state == record.HELD and holder.kept or 0)
   else
-    local tail = own.state == 'r' and own.tail or own.tail .. 'b' .. ARGV[3] .. '\0'
-    if ARGV[2] == '1' or own.ends <= now then
-      give_back(t, own, 'r', 0, tail)
-    else
-      own.state, own.kept, own.tail = 'r', 0, tail
-      write(own)
-    end
+    if state == record.HELD then holder.tail = holder.tail .. 'b' .. by .. '\0' end
+    if force or holder.ends <= now then return holders.release(holder, record.RESET, 0) end
+    holder.state, holder.kept = record.RESET, 0
+    store.write(holder)
   end
 end
 
-local changed_names = {KEYS[1]}
-if r then
-  local w = request(r.tail, s.key) or {names = {s.key}, id = r.id, ttl = 60000}
-  for _, name in ipairs(w.names) do
-    local t = lock(name)
-    local own = t and holder(t, w.id)
-    if own and own.fence == r.fence then take(t, own) end
+-- End the lease of HOLDER in all its locks, and return their keys.
+local function revoke(ctx, holder)
+  local request = tails.request(holder.tail, holder.key)
+    or {keys = {holder.key}, id = holder.id, ttl = 60000}
+  local running = holders.may_run(holder)
+  for _, key in ipairs(request.keys) do
+    local own = ctx:lock(key) and holders.find(ctx:lock(key), request.id)
+    if own and own.fence == holder.fence then end_lease(own) end
   end
-  changed_names = w.names
-  if state == 'h' or state == 'r' then
-    tell(w, ARGV[5] == '1' and 'released' or 'revoked ' .. ARGV[3])
+  if running then queue.notify(request, back and 'released' or 'revoked ' .. by) end
+  for _, key in ipairs(back and request.keys or {}) do
+    -- For a keeper that misses the message.
+    redis.call('SET', key .. ':freed:' .. request.id, '', 'PX', string.format('%.0f', request.ttl))
   end
-  for _, name in ipairs(ARGV[5] == '1' and w.names or {}) do
-    -- Its keeper may not hear of it.
-    redis.call('SET', name .. ':freed:' .. w.id, '', 'PX',
-      string.format('%.0f', w.ttl))
-  end
+  return request.keys
 end
 
--- Whoever asks again for a place from before this moment is sent home: so also
--- who does not hear it.
-local home = 0
-local most = tonumber(ARGV[4]) or 0
-if most > 0 then
-  local last = redis.call('ZRANGE', s.key .. ':queue', -1, -1, 'WITHSCORES')[2]
-  last = math.max(time[1] * 1000000 + time[2], tonumber(last) or 0)
-  redis.call('PEXPIRE', s.key .. ':queue', QUEUE_KEPT)  -- rules.md: a full server
-  redis.call('SET', s.key .. ':home', string.format('%.0f ', last) .. ARGV[3],
-    'PX', QUEUE_KEPT)
-  while home < most do
-    local w = first(s)
-    if not w then break end
-    tell(w, 'head 0')
-    unqueue(w)
-    home = home + 1
+-- Cancel all waiters, and wake up to COUNT of them.  Returns how many were woken.
+local function cancel_waiters(ctx, key, count)
+  local last, woken = math.max(clock.now_us, parts.score(key .. ':queue', -1)), 0
+  queue.touch(key)
+  queue.cancel(key, last, by)
+  while woken < count do
+    local head = scheduler.head(ctx, key)
+    if not head then break end
+    queue.notify(head, 'head 0')
+    scheduler.dequeue(ctx, head)
+    woken = woken + 1
   end
+  return woken
 end
-serve_all(changed_names)
-return {'ok', state, left, home}
+
+local ctx, key = context.new({}), KEYS[1]
+local lock = store.read(ctx.locks, key)
+if not lock then return {'foreign', key, redis.call('TYPE', key).ok} end
+local holder, state, left, keys = id ~= '' and holders.find(lock, id), '', 0, {key}
+if holder and math.max(holder.ends, holder.kept) > now then
+  state, left = holder.state, holder.ends - now
+  keys = revoke(ctx, holder)
+end
+local woken = (tonumber(most) or 0) > 0 and cancel_waiters(ctx, key, tonumber(most)) or 0
+scheduler.serve(ctx, keys)
+return {'ok', state, left, woken}

@@ -1,0 +1,32 @@
+-- SPDX-License-Identifier: MIT
+-- The keys beside a lock's main key, named by their suffixes (docs/protocol.md, "Keys").
+
+local TYPES = {[''] = 'string', [':queue'] = 'zset', [':waiters'] = 'hash', [':leases'] = 'zset',
+  [':holders'] = 'hash', [':history'] = 'list'}
+
+local parts = {}
+
+-- The reply 'foreign' if a part has the wrong type.  The default is all that a decision needs.
+function parts.foreign(key, suffixes)
+  for _, suffix in ipairs(suffixes or {':queue', ':waiters', ':leases', ':holders'}) do
+    local kind = redis.call('TYPE', key .. suffix).ok
+    if kind ~= 'none' and kind ~= TYPES[suffix] then return {'foreign', key .. suffix, kind} end
+  end
+end
+
+-- The score at INDEX of a sorted set, or 0.
+function parts.score(set, index)
+  return tonumber(redis.call('ZRANGE', set, index, index, 'WITHSCORES')[2]) or 0
+end
+
+-- The members of SET up to the index LAST, each with its text from HASH.
+function parts.list(set, hash, last)
+  local flat, list = redis.call('ZRANGE', set, 0, last, 'WITHSCORES'), {}
+  for i = 1, #flat, 2 do
+    local text = redis.call('HGET', hash, flat[i]) or ''
+    list[#list + 1] = {id = flat[i], score = flat[i + 1], text = text}
+  end
+  return list
+end
+
+return parts

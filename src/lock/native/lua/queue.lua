@@ -1,0 +1,68 @@
+-- SPDX-License-Identifier: MIT
+-- How a queue is stored, and its clients' channels.  ':queue' has the ids, sorted by ORDER, and
+-- ':waiters' has 'DUE KNEW TAIL' for each.  A waiter asks again before DUE, or counts as dead.
+
+local KEPT_MS = '600000'
+-- GRACE_MS: how long an unresponsive waiter may delay the others.
+local queue = {GRACE_MS = 5000}
+
+-- A client of format 1 has `names` and `token` in place of `keys` and `id`.
+local function channel(client)
+  return (client.keys or client.names)[1] .. ':' .. (client.token or client.id)
+end
+
+-- Whether the message was sent; the user may lack the permission.
+function queue.notify(client, message)
+  return type(redis.pcall('PUBLISH', channel(client), message)) == 'number'
+end
+
+-- Whether CLIENT is subscribed; nil if the user may not ask.
+function queue.subscribed(client)
+  local reply = redis.pcall('PUBSUB', 'NUMSUB', channel(client))
+  if not reply.err then return reply[2] > 0 end
+end
+
+-- DUE, KNEW and TAIL, or nil.
+function queue.decode(text)
+  return string.match(text, '^(%d+) (%S+) (.*)$')
+end
+
+function queue.encode(waiter)
+  return waiter.due .. ' ' .. (waiter.knew or '0:') .. ' ' .. waiter.tail
+end
+
+function queue.save(key, waiter)
+  redis.call('HSET', key .. ':waiters', waiter.id, queue.encode(waiter))
+  redis.call('PEXPIRE', key .. ':waiters', KEPT_MS)
+end
+
+-- Keep the queue.  A full server allows this, and then all writes (rules.md: a full server).
+function queue.touch(key)
+  redis.call('PEXPIRE', key .. ':queue', KEPT_MS)
+end
+
+function queue.insert(key, order, id)
+  redis.call('ZADD', key .. ':queue', order, id)
+  queue.touch(key)
+end
+
+-- Returns whether ID was queued.  Errors are ignored if the queue is OPTIONAL.
+function queue.remove(key, id, optional)
+  local call = optional and redis.pcall or redis.call
+  local removed = call('ZREM', key .. ':queue', id) == 1
+  call('HDEL', key .. ':waiters', id)
+  return removed
+end
+
+-- Cancel all waiters up to ORDER.  Each learns it when it asks again, even without a message.
+function queue.cancel(key, order, by)
+  redis.call('SET', key .. ':home', string.format('%.0f ', order) .. by, 'PX', KEPT_MS)
+end
+
+-- The highest ORDER that is cancelled, or 0; and who did it.
+function queue.cancelled(key)
+  local order, by = string.match(redis.call('GET', key .. ':home') or '', '^(%d+) (.*)$')
+  return tonumber(order) or 0, by
+end
+
+return queue

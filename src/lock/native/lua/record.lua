@@ -1,0 +1,33 @@
+-- SPDX-License-Identifier: MIT
+-- The codec of a record, '2 STATE FENCE ENDS KEPT SHARED TAIL', which describes a lock, a sharer
+-- or a finished run.  docs/protocol.md defines the fields and the states.
+
+-- The record in TEXT, or nil.  The fence stays a string (rules.md: numbers are text).
+local function decode(text, key)
+  local state, fence, ends, kept, shared, tail, id =
+    string.match(text, '^2 (%a) (%d+) (%d+) (%d+) (%S+) ((%S+) .*)$')
+  return state and {key = key, text = text, state = state, fence = fence, ends = tonumber(ends),
+    kept = kept == '0' and 0 or tonumber(kept), shared = shared, tail = tail, id = id}
+end
+
+local function encode(r)
+  local kept = r.kept ~= 0 and r.kept or '0'  -- formatting a number is slow
+  return '2 ' .. r.state .. ' ' .. r.fence .. ' ' .. r.ends .. ' ' .. kept .. ' '
+    .. (r.shared or '-') .. ' ' .. r.tail
+end
+
+-- ID, TTL, LIMIT, COOL, KEEP, HOLD and COUNT as strings, and the position of the rest; or nil.
+local function split_tail(tail)
+  return string.match(tail, '^(%S+) (%d+) (%d+) (%d+) (%S+) (%d+) (%d+) ()')
+end
+
+return {
+  HELD = 'h',
+  GRANTED = 'p',  -- to a waiter that has not asked again yet
+  RESET = 'r',
+  ENDED = 'e',  -- released after a run
+  VACANT = 'n',
+  HELD_BACK = 'b',
+  NOBODY = '- 0 1 0 - 0 1 ',  -- the TAIL of a lock without an exclusive holder
+  decode = decode, encode = encode, split_tail = split_tail,
+}

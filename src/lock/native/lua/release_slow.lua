@@ -1,0 +1,106 @@
+-- SPDX-License-Identifier: MIT
+-- release, if a lock has other clients or does not show the lease, or with --once-per.
+
+local context = require('context')
+local grant = require('grant')
+local history = require('history')
+local holders = require('holders')
+local now = require('clock').now
+local parts = require('parts')
+local queue = require('queue')
+local record = require('record')
+local scheduler = require('scheduler')
+local store = require('store')
+
+-- Whether LOCK has lost the lease and has had no later holder, so that CLAIM held it until now
+-- (rules.md: the highest fence).  If so, the release is recorded.
+local function release_forgotten(ctx, lock, claim, own)
+  if claim.limit ~= 1 and lock.shared ~= '-' then
+    return holders.still_shares(ctx, lock, claim, own)
+  end
+  if tonumber(lock.fence) >= tonumber(claim.fence) then return false end
+  -- An earlier holder that has come back must stop before the next one starts.
+  local last_end, alone = parts.score(lock.key .. ':leases', -1), lock.fence
+  local till = lock.shared ~= '-' and last_end or 0
+  if holders.may_run(lock) then
+    till = lock.ends
+    queue.notify({keys = {lock.key}, id = lock.id}, 'displaced')
+  end
+  grant.exclusive(lock, claim, {state = claim.state, fence = claim.fence, ends = now})
+  if claim.limit ~= 1 then
+    -- The other sharers may come back.
+    holders.share_anew(lock, alone)
+    till = math.max(till, now + claim.hold)
+  end
+  if till > now then
+    history.add(lock.key, lock, claim.keep)
+    lock.state, lock.ends, lock.kept = record.HELD_BACK, till, 0
+    store.write(lock)
+  end
+  return true
+end
+
+-- Release one lock, and note in OUTCOME what was found.  Returns false if the lock was lost.
+local function release(ctx, lock, claim, outcome)
+  local own, fence = holders.find(lock, claim.id), tonumber(claim.fence)
+  if holders.lasts(own) and tonumber(own.fence) >= fence then
+    local reset = own.state == record.RESET
+    outcome.reset = outcome.reset or reset
+    own.ends = math.max(own.ends, now)
+    holders.release(own, claim.state, claim.cools and not reset and own.kept or 0, claim.note)
+    -- A server that went back has granted it anew, and others may have held it in between.
+    return fence == 0 or own.fence == claim.fence
+  elseif own and own.fence == claim.fence
+      and (own.state == record.ENDED or own.state == record.VACANT) then
+    outcome.repeated = true  -- rules.md: a lost reply
+  elseif fence > 0 then
+    -- A server that went back may have the client in a queue.
+    outcome.queued = true
+    if not redis.call('GET', lock.key .. ':freed:' .. claim.id) then
+      return release_forgotten(ctx, lock, claim, own)
+    end
+    outcome.repeated = true
+  end
+  return true
+end
+
+-- Store a success for PERIOD ms, unless the stored one wanted the lock later.
+local function store_success(lock, claim, period, wanted)
+  local key = lock.key .. ':done'
+  local last, run = require('success').decode(redis.pcall('GET', key))
+  local known = run and run.state == record.ENDED
+  if known and last > wanted and last <= now then return end
+  -- A week more, since a client that waits long checks only then.
+  lock.needed = math.max(known and run.kept or 0, now + period + store.WEEK)
+  local life = string.format('%.0f', lock.needed - now)
+  local text = record.encode({state = record.ENDED, fence = claim.fence, ends = now,
+    kept = lock.needed, tail = claim.tail})
+  redis.pcall('SET', key, wanted .. ' ' .. text, 'PX', life)
+  redis.pcall('PEXPIRE', lock.key .. ':history', life)
+  store.write(lock)
+end
+
+local function run(locks, ...)
+  local ctx, tail, fence, state, note, cools, once, waited = context.new(locks), ...
+  local claim, outcome, lost = holders.claim(tail, fence), {queued = tonumber(fence) == 0}, nil
+  claim.tail, claim.state, claim.note, claim.cools = tail .. note, state, note, cools == '1'
+  if not claim.cools then claim.min_hold = 0 end
+  for i, key in ipairs(KEYS) do
+    if not release(ctx, locks[key], claim, outcome) then lost = lost or i end
+  end
+  if outcome.queued or lost then scheduler.dequeue(ctx, claim) end
+  if once and not lost and not outcome.reset and not outcome.repeated then
+    store_success(locks[KEYS[1]], claim, once, now - tonumber(waited))
+  end
+  local text = lost and locks[KEYS[lost]].text or ''
+  if lost and state == record.ENDED then
+    -- Nobody else knows how the run ended that lost its lock.
+    local lost_run = {state = record.HELD, fence = fence, ends = now, tail = claim.tail}
+    history.add(KEYS[lost], lost_run, claim.keep)
+  end
+  scheduler.serve(ctx, KEYS)
+  local more = ctx.queue_budget <= 0 and 1 or 0
+  return lost and {'lost', lost, text, more} or {'ok', outcome.reset and 1 or 0, more}
+end
+
+return {run = run}

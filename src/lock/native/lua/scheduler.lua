@@ -1,0 +1,144 @@
+-- SPDX-License-Identifier: MIT
+-- Decide whose turn it is, remove dead waiters, and grant locks to the live ones.
+
+local grant = require('grant')
+local holders = require('holders')
+local knew = require('knew')
+local now = require('clock').now
+local parts = require('parts')
+local queue = require('queue')
+local record = require('record')
+local store = require('store')
+local tails = require('tails')
+
+local LATEST_DUE_MS = 45000  -- no waiter promises to ask again later than this
+local scheduler = {}
+
+-- Replace a lost waiter record with one that has ttl 0 and so gets no grant.  Tell the waiter to
+-- ask again, and the next one to ask in case it does not.
+local function replace_lost(key, id)
+  local waiter = {id = id, keys = {key}, limit = 1, ttl = 0, due = now + queue.GRACE_MS,
+    knew = '0:', tail = tails.encode({id = id})}
+  queue.touch(key)
+  queue.save(key, waiter)
+  queue.notify(waiter, 'head 0')
+  local second = redis.call('ZRANGE', key .. ':queue', 1, 1)[1]
+  if second then queue.notify({id = second, keys = {key}}, 'head ' .. queue.GRACE_MS) end
+  return waiter
+end
+
+local function read_waiter(ctx, key, id)
+  if ctx.waiters[id] then return ctx.waiters[id] end
+  local due, known, tail = queue.decode(redis.call('HGET', key .. ':waiters', id) or '')
+  local waiter = due and tails.request(tail, key)
+  if not waiter or waiter.id ~= id then return replace_lost(key, id) end
+  waiter.due, waiter.knew = tonumber(due), known
+  if waiter.due > now + LATEST_DUE_MS then
+    waiter.due = now + LATEST_DUE_MS  -- rules.md: a clock set back
+    queue.save(key, waiter)
+  end
+  ctx.waiters[id] = waiter
+  return waiter
+end
+
+-- Remove WAITER from the queues of all its keys.
+function scheduler.dequeue(ctx, waiter)
+  ctx.blocked = {}
+  for _, key in ipairs(waiter.keys) do
+    if queue.remove(key, waiter.id, not ctx:lock(key)) and key ~= ctx.serving then
+      ctx.changed[key] = true
+    end
+  end
+end
+
+-- The first live waiter; the dead before it are removed (rules.md: live or dead).
+function scheduler.head(ctx, key)
+  while true do
+    local id = redis.call('ZRANGE', key .. ':queue', 0, 0)[1]
+    if not id then return nil end
+    local waiter = read_waiter(ctx, key, id)
+    if id == ctx.caller or waiter.due >= now and queue.subscribed(waiter) ~= false then
+      return waiter
+    end
+    if ctx.queue_budget <= 0 then return nil end
+    ctx.queue_budget = ctx.queue_budget - #waiter.keys
+    scheduler.dequeue(ctx, waiter)
+  end
+end
+
+-- Whether all locks of REQUEST admit it, with no live waiter ahead (rules.md: all names or none).
+function scheduler.is_next(ctx, request)
+  if ctx.blocked[request.id] then return false end
+  ctx.blocked[request.id] = true
+  for i, key in ipairs(request.keys) do
+    local lock = ctx:lock(key)
+    -- In this order, since counting the sharers may hold the lock back.
+    if not lock or not holders.has_room(ctx, lock, request.limit) or holders.is_taken(lock) then
+      return false
+    end
+    local head = scheduler.head(ctx, key)
+    if head and head.id ~= request.id then return false end
+    if ctx.queue_budget <= 0 or knew.hold_back(lock, request, i) then return false end
+  end
+  ctx.blocked[request.id] = nil
+  return true
+end
+
+-- Give REQUEST all its locks and dequeue it.  Returns the error of a REFUSABLE first write.
+function scheduler.admit(ctx, request, lease, refusable)
+  local add = request.limit == 1 and grant.exclusive or holders.join
+  for i, key in ipairs(request.keys) do
+    local refused = add(ctx:lock(key), request, lease, refusable and i == 1)
+    if refused then return refused end
+  end
+  scheduler.dequeue(ctx, request)
+end
+
+-- In how many ms a lock of WAITER can change without a request.
+function scheduler.next_change(ctx, waiter)
+  if ctx.queue_budget <= 0 or ctx.unfinished then return 1 end
+  local soonest = 30000
+  for _, key in ipairs(waiter.keys) do
+    local lock = ctx:lock(key)
+    -- The waiter may be allowed to read what this user is not.
+    if not lock then return 1 end
+    local till = store.is_free(lock) and 0 or math.max(lock.ends, lock.kept)
+    if till <= now and lock.shared ~= '-' then till = parts.score(key .. ':leases', 0) end
+    if till > now then soonest = math.min(soonest, till - now) end
+  end
+  return soonest
+end
+
+-- Grant LOCK to all whose turn it is, and tell the next when to ask (rules.md: the head watches).
+local function serve(ctx, lock)
+  local head = scheduler.head(ctx, lock.key)
+  if not head and not holders.is_taken(lock) then
+    redis.pcall('PUBLISH', lock.key, 'free')  -- rules.md: free is said aloud
+  end
+  while head and head.id ~= ctx.caller and head.ttl > 0 do
+    if not scheduler.is_next(ctx, head) then
+      queue.notify(head, 'head ' .. scheduler.next_change(ctx, head))
+      return
+    end
+    local fence = grant.next_fence(ctx.locks, head)
+    -- rules.md: tell, then grant
+    if not fence or not queue.notify(head, 'granted ' .. fence) then return end
+    local ends = now + math.min(queue.GRACE_MS, head.ttl)
+    scheduler.admit(ctx, head, {state = record.GRANTED, fence = fence, ends = ends})
+    ctx.queue_budget = ctx.queue_budget - 5 * #head.keys
+    head = scheduler.head(ctx, lock.key)
+  end
+end
+
+-- Serve the queues of KEYS, and every queue that has changed (rules.md: grant at once).
+function scheduler.serve(ctx, keys)
+  for _, key in ipairs(keys) do ctx.changed[key] = true end
+  ctx.serving = next(ctx.changed)
+  while ctx.serving do
+    ctx.changed[ctx.serving] = nil
+    if ctx:lock(ctx.serving) then serve(ctx, ctx:lock(ctx.serving)) end
+    ctx.serving = next(ctx.changed)
+  end
+end
+
+return scheduler

@@ -1,0 +1,40 @@
+-- SPDX-License-Identifier: MIT
+-- The parts of a TAIL that the fast paths do not need (docs/protocol.md, "The TAIL").
+
+local record = require('record')
+
+local tails = {}
+
+-- The request in a TAIL stored under KEY, with all its keys; nil if it is invalid.  Stored data
+-- can lead a script to other keys, but only to locks with the same prefix.
+function tails.request(tail, key)
+  local id, ttl, limit, min_hold, keep, hold, count, at = record.split_tail(tail)
+  local request = id and {id = id, ttl = tonumber(ttl), limit = tonumber(limit), keep = keep,
+    min_hold = tonumber(min_hold), hold = tonumber(hold), tail = tail, keys = {key}}
+  if not request or count == '1' then return request end
+  local prefix, found = string.match(key, '^[^{]*{'), false
+  for i = 1, math.min(tonumber(count), 100) do
+    local other, after = string.match(tail, '^(%Z+)%z()', at)
+    if not other or string.sub(other, 1, #prefix) ~= prefix or string.sub(other, -1) ~= '}' then
+      return nil
+    end
+    request.keys[i], at, found = other, after, found or other == key
+  end
+  return found and request or nil
+end
+
+-- Only the id and the first key, unchecked: enough to find the client's channel.
+function tails.client(tail, key)
+  local id, _, _, _, _, _, count, at = record.split_tail(tail)
+  return id and {id = id, keys = {count == '1' and key or string.match(tail, '^%Z*', at)}}
+end
+
+-- A TAIL up to its TOKEN.
+function tails.encode(request)
+  local keys = request.keys or {}
+  return (request.id or '-') .. string.format(' %.0f %.0f %.0f %s %.0f %d ', request.ttl or 0,
+    request.limit or 1, request.min_hold or 0, request.keep or '-', request.hold or 0,
+    math.max(#keys, 1)) .. (#keys > 1 and table.concat(keys, '\0') .. '\0' or '')
+end
+
+return tails

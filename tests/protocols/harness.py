@@ -6,6 +6,7 @@ What the files in operations/ are made of is at the end: @test, World, Party.
 
 import atexit
 import ctypes
+import json
 import mmap
 import os
 import shutil
@@ -22,7 +23,7 @@ sys.path.insert(0, os.path.join(HERE, '..', 'runner'))
 import pace  # noqa: E402
 
 SOURCES = os.path.join(HERE, '..', '..', 'src', 'lock')
-OPERATIONS = ('acquire', 'renew', 'release', 'reset')
+OPERATIONS = ('acquire', 'renew', 'release', 'reset', 'inspect', 'migrate')
 PATIENCE = 10  # seconds: a script that never ends is a failure, not a hang
 START_US = 1_700_000_000_000_000
 PR_SET_PDEATHSIG = 1
@@ -418,7 +419,8 @@ class Party:
         f = dict(self.fields, **more)
         word, *rest = self.call(
             'renew', self.tail(**more), more.get('fence', self.fence),
-            more.get('slot', self.slot), more.get('killed', ''))
+            more.get('slot', self.slot), more.get('killed', ''),
+            *([more['lease']] if 'lease' in more else []))
         if word == 'ok':
             return word, {'left': rest[0], 'restored': rest[1]}
         return word, self.why(rest)
@@ -477,6 +479,22 @@ class World:
             note, waiters, back)
         equal(word, 'ok')
         return dict(zip(('state', 'left', 'home'), rest))
+
+    def inspect(self, name='a', token='', format1=False):
+        """The records of the holders that inspect lists."""
+        reply = self.do('EVALSHA', self.server.sha['migrate' if format1 else 'inspect'], 1,
+                        key_of(name), 0, 0, token, *(['inspect'] if format1 else []))
+        equal(reply[0], 'lock')
+        records = [Record(text) for text in [reply[2]] + [one[1] for one in reply[3]] if text]
+        return [r for r in records if r.id != '-']
+
+    def format1_holder(self, id, token, *names, limit=1):
+        """A holder as netflock 0.1 stores it."""
+        keys = [key_of(name) for name in names or ('a',)]
+        holder = {'id': id, 'names': keys, 'state': 'held', 'limit': limit, 'ttl': str(TTL),
+                  'fence': str(self.server.us), 'ends': str(self.server.now_ms() + TTL)}
+        for key in keys:
+            self.do('HSET', key, 'born', self.server.us, 'h:' + token, json.dumps(holder))
 
     def record(self, name='a'):
         """The lock's own; None if there is none."""

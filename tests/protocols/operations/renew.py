@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: MIT
 """A lease goes on; what the server forgot comes back by its holder."""
 
-from harness import HOLD, TTL, equal, key_of, test
+import json
+
+from harness import HOLD, TTL, equal, key_of, refused, test
 
 
 def lose(w, *names):
@@ -19,6 +21,68 @@ def _(w):
         w.pass_ms(12000)
         equal(t1.renew(), ('ok', {'left': 18000, 'restored': 0}))
         equal(w.left(), TTL)
+
+
+@test('LEASE sets the length of one lease, and the next renewal has the ttl again')
+def _(w):
+    for limit, names in ((1, 'a'), (0, 'a'), (2, 'a'), (1, 'ab'), (0, 'ab')):
+        w.do('FLUSHALL')
+        t1 = w.party('t1', *names, limit=limit, reason='t5').held()
+        for lease, left in ((1000, TTL), (3 * TTL, 3 * TTL), (2 * TTL, 3 * TTL), ('', 3 * TTL)):
+            equal(t1.renew(lease=lease)[0], 'ok')
+            for name in names:
+                equal(w.left(name), left)
+                equal([(r.ttl, r.owner['reason'], r.notes) for r in w.inspect(name)], [(TTL, 't5', [])])
+        w.pass_ms(3 * TTL - 1)
+        t1.renew(lease=1000)
+        equal((w.left(), w.records()[0].ttl), (1000, TTL))
+        t1.renew()
+        equal((w.left(), w.records()[0].ttl), (TTL, TTL))
+
+
+@test('a LEASE beyond the ttl is not cut as if the clock had been set back')
+def _(w):
+    for limit in (1, 0):
+        w.do('FLUSHALL')
+        t1 = w.party('t1', limit=limit).held()
+        t1.renew(lease=3 * TTL)
+        equal((w.records()[0].ttl, w.records()[0].notes), (3 * TTL, ['t%d' % TTL]))
+        for _ in range(3):
+            equal(w.party('t2').acquire()[0], 'busy')
+            w.pass_ms(TTL)
+        w.party('t2').held()
+
+
+@test('LEASE counts for a lease that is restored, but does not undo a reset')
+def _(w):
+    t1 = w.party('t1').held()
+    lose(w)
+    equal(t1.renew(lease=2 * TTL), ('ok', {'left': -1, 'restored': 1}))
+    equal(w.left(), 2 * TTL)
+    w.reset('t1', note='eve')
+    equal([(r.ttl, r.notes) for r in w.inspect()], [(TTL, ['beve'])])
+    equal(t1.renew(lease=3 * TTL)[0], 'lost')
+
+
+@test('a LEASE that is not a time is refused')
+def _(w):
+    t1 = w.party('t1').held()
+    for lease in ('x', -1, 1.5, '1e5', 10 ** 13 + 1):
+        refused(lambda: t1.renew(lease=lease), 'NETFLOCK bad request')
+
+
+@test('LEASE sets the length of one lease in format 1 too')
+def _(w):
+    w.format1_holder('t1', 'token', 'a', 'b')
+    t1 = w.party('t1', 'a', 'b')
+    # Format 1 cuts a lease to the stored ttl.
+    for passed, more, left, stored in ((0, ['', 3 * TTL], 3 * TTL, 3 * TTL), (0, ['', 1000], 3 * TTL, 3 * TTL),
+                                       (3 * TTL - 1, [], TTL, TTL), (1, [''], TTL, TTL), (1, ['', ''], TTL, TTL)):
+        w.pass_ms(passed)
+        equal(t1.call('migrate', t1.tail(), 1, '-', *more, 'renew')[0], 'ok')
+        for name in 'ab':
+            equal([(r.ends - w.server.now_ms(), r.ttl) for r in w.inspect(name, format1=True)], [(left, TTL)])
+            equal(json.loads(w.do('HGET', key_of(name), 'h:token'))['ttl'], str(stored))
 
 
 @test('no renewal shortens a lease')

@@ -4,7 +4,7 @@
 --
 -- Reply: 'lock', the time, the main record, the sharers, their number, the waiters, their number,
 -- the runs, and whether the exclusive holder is subscribed.  A sharer or a waiter is
--- {id, stored text, subscribed, score}.
+-- {id, text, subscribed, score}.
 
 local now = require('clock').now
 local parts = require('parts')
@@ -15,14 +15,17 @@ local tails = require('tails')
 local MAX_LISTED = 500
 local key, waiter_count, run_count, id = KEYS[1], tonumber(ARGV[1]), tonumber(ARGV[2]), ARGV[3]
 
+-- The client in the record TEXT, and TEXT with the TAIL that it requested (see tails.stored).
 local function holder_in(text)
   local holder = record.decode(text)
-  return holder and tails.client(holder.tail, key)
+  if not holder then return nil, text end
+  local head = string.sub(text, 1, -#holder.tail - 1)
+  return tails.client(holder.tail, key), head .. tails.requested(holder.tail)
 end
 
 local function waiter_in(text)
   local _, _, tail = queue.decode(text)
-  return tail and tails.client(tail, key)
+  return tail and tails.client(tail, key), text
 end
 
 local function subscribed(client)
@@ -31,7 +34,8 @@ end
 
 local function describe(list, client_in)
   for i, one in ipairs(list) do
-    list[i] = {one.id, one.text, subscribed(client_in(one.text)), one.score}
+    local client, text = client_in(one.text)
+    list[i] = {one.id, text, subscribed(client), one.score}
   end
   return list
 end
@@ -47,12 +51,12 @@ if foreign then return foreign end
 -- A damaged history fails only a request for more than the last run.
 foreign = parts.foreign(key, {':history'})
 if foreign and run_count > 1 then return foreign end
-local text = redis.call('GET', key)
-local holder = text and holder_in(text)
-if text and not holder then return {'foreign', key, 'string'} end
+local stored = redis.call('GET', key)
+local holder, text = holder_in(stored or '')
+if stored and not holder then return {'foreign', key, 'string'} end
 local waiters = waiter_count >= 1
   and parts.list(key .. ':queue', key .. ':waiters', waiter_count - 1)
-return {'lock', now, text or '',
+return {'lock', now, text,
   describe(sharers(), holder_in), redis.call('ZCARD', key .. ':leases'),
   describe(waiters or {}, waiter_in), redis.call('ZCARD', key .. ':queue'),
   run_count > 0 and not foreign and redis.call('LRANGE', key .. ':history', 0, run_count - 1) or {},

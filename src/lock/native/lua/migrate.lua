@@ -102,9 +102,9 @@ end
 
 -- The TAIL of a holder, a waiter or a finished run.
 local function tail(from)
-  local text = tails.encode({id = from.id, ttl = number(from.ttl), limit = number(from.limit or 1),
-    min_hold = number(from.state == 'cooling' and from.ttl), keep = not from.handback and '1000',
-    keys = from.names})
+  local text = tails.encode({id = from.id, ttl = number(from.requested_ttl or from.ttl),
+    limit = number(from.limit or 1), min_hold = number(from.state == 'cooling' and from.ttl),
+    keep = not from.handback and '1000', keys = from.names})
   local kind = not from.handback and 'c' or subscribed(from) and 's' or 'l'
   text = text .. (from.token or '') .. '\0' .. kind .. '\0'
   for _, field in ipairs({'user', 'host', 'pid', 'command', 'reason'}) do
@@ -352,15 +352,18 @@ function operations.release(lock, request, fence)
   return {'ok', 0, 0}
 end
 
-function operations.renew(lock, request)
+function operations.renew(lock, request, ...)
   local id, ttl = record.split_tail(request)
+  local lease = tonumber((select(4, ...))) or number(ttl)
   local holder = find_holder(lock, 'id', id)
   if not holder or holder.state ~= 'held' then
     return {'lost', lock.index, '', 0}
   end
   local left = holder.ends - now
-  if number(ttl) > left then
-    holder.ends, holder.ttl = decimal(now + ttl), ttl
+  if lease > left then
+    holder.ends, holder.ttl = decimal(now + lease), decimal(math.max(lease, ttl))
+    -- Format 1 also cuts a lease to its `ttl` (see tails.stored).
+    holder.requested_ttl = lease > number(ttl) and ttl or nil
     update(holder)
   end
   return {'ok', left, 0}

@@ -1,15 +1,17 @@
 -- SPDX-License-Identifier: MIT
--- renew TAIL FENCE SLOT [KILLED]: extend a lease, or restore one that the server has lost.
+-- renew TAIL FENCE SLOT [KILLED LEASE]: extend a lease, or restore one that the server has lost.
 
 local now = require('clock').now
 local record = require('record')
 local store = require('store')
 
-local tail, fence = ARGV[1], ARGV[2]
+local tail, fence, lease = ARGV[1], ARGV[2], ARGV[5] ~= '' and ARGV[5]
 local id, ttl = record.split_tail(tail)
-if not id or not string.find(fence, '^%d+$') then
+if not id or not string.find(fence, '^%d+$')
+    or lease and (not string.find(lease, '^%d+$') or tonumber(lease) > 1e13) then
   return redis.error_reply('NETFLOCK bad request')
 end
+if lease then tail, ttl = require('tails').stored(tail, lease), lease end
 
 -- Fast path: the client holds all locks exclusively, and its lease has not ended.
 local locks, ends, left, fast = {}, now + ttl, math.huge, true
@@ -20,7 +22,7 @@ for i = 1, #KEYS do
     and lock.ends > now
   left = math.min(left, lock.ends - now)
 end
-if not fast then return require('renew_slow').run(locks, ends, unpack(ARGV, 1, 4)) end
+if not fast then return require('renew_slow').run(locks, ends, tail, unpack(ARGV, 2, 4)) end
 for i = 1, #KEYS do
   local lock = locks[KEYS[i]]
   -- Never shorten it: another process may have extended it (rules.md: by token).

@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: MIT
--- inspect WAITERS RUNS [ID]: describe one lock at one moment, without writing.  WAITERS and RUNS
--- say how many to list.  If the sharer ID exists, it is the only one listed.
+-- inspect WAITERS RUNS [TOKEN]: describe one lock at one moment, without writing.  WAITERS and RUNS
+-- say how many to list.  With a TOKEN, only the sharers with that id or token are listed.
 --
 -- Reply: 'lock', the time, the main record, the sharers, their number, the waiters, their number,
 -- the runs, and whether the exclusive holder is subscribed.  A sharer or a waiter is
@@ -13,7 +13,7 @@ local record = require('record')
 local tails = require('tails')
 
 local MAX_LISTED = 500
-local key, waiter_count, run_count, id = KEYS[1], tonumber(ARGV[1]), tonumber(ARGV[2]), ARGV[3]
+local key, waiter_count, run_count, token = KEYS[1], tonumber(ARGV[1]), tonumber(ARGV[2]), ARGV[3]
 
 -- The client in the record TEXT, and TEXT with the TAIL that it requested (see tails.stored).
 local function holder_in(text)
@@ -41,9 +41,22 @@ local function describe(list, client_in)
 end
 
 local function sharers()
-  local text = id and redis.call('HGET', key .. ':holders', id)
-  return text and {{id = id, text = text, score = ''}}
-    or parts.list(key .. ':leases', key .. ':holders', MAX_LISTED - 1)
+  local leases, holders = key .. ':leases', key .. ':holders'
+  if (token or '') == '' then return parts.list(leases, holders, MAX_LISTED - 1) end
+  local by_id = redis.call('HGET', holders, token)
+  local found = {by_id and {id = token, text = by_id, score = ''} or nil}
+  -- Chosen tokens have no index.  An id, the usual token, must not cost a search of all sharers.
+  local ids = redis.call('ZRANGE', leases, by_id and -MAX_LISTED or 0, -1)
+  -- The latest lease first, so that expired ones cannot fill the list.
+  for i = #ids, 1, -1 do
+    local text = ids[i] ~= token and redis.call('HGET', holders, ids[i])
+    local holder = text and string.find(text, token, 1, true) and record.decode(text)
+    if holder and tails.token(holder.tail) == token then
+      found[#found + 1] = {id = ids[i], text = text, score = ''}
+      if #found == MAX_LISTED then break end
+    end
+  end
+  return found
 end
 
 local foreign = parts.foreign(key, {'', ':leases', ':holders', ':queue', ':waiters'})

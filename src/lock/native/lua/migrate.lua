@@ -395,11 +395,11 @@ end
 
 function operations.inspect(lock, waiter_count, run_count, token)
   local holders, listed = {}, {}
-  local only = find_holder(lock, 'token', token)
-  for i, holder in ipairs(only and {only} or lock.holders) do
-    if i > MAX_LISTED then break end
-    holders[i] = {holder.id, holder_record(holder),
-      subscribed(holder) and 1 or 0}
+  for _, holder in ipairs(lock.holders) do
+    if (token or '') == '' or holder.token == token or holder.id == token then
+      table.insert(holders, {holder.id, holder_record(holder), subscribed(holder) and 1 or 0})
+      if #holders == MAX_LISTED then break end
+    end
   end
   if number(waiter_count) > 0 then
     for i, waiter in ipairs(waiters(lock.key, waiter_count - 1)) do

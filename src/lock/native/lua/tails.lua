@@ -39,6 +39,12 @@ local function skip(tail, fields)
   return at
 end
 
+-- The token that the user chose, '' or nil.
+function tails.token(tail)
+  local at = skip(tail, 0)
+  return at and string.match(tail, '^%Z*', at)
+end
+
 -- TAIL as it is stored with a lease of MS.  The scripts of all releases cut a lease to its TTL
 -- (rules.md: a clock set back), so TTL must cover it, and the note 't' keeps the requested one.
 function tails.stored(tail, ms)
@@ -49,7 +55,7 @@ end
 
 -- The reverse of tails.stored().
 function tails.requested(tail)
-  local notes = skip(tail, 7)
+  local notes = string.find(tail, '\0t', 1, true) and skip(tail, 7)
   local ttl, rest = string.match(notes and string.sub(tail, notes) or '', '^t(%d+)%z(.*)$')
   if not ttl then return tail end
   return string.gsub(string.sub(tail, 1, notes - 1), ' %d+', ' ' .. ttl, 1) .. rest

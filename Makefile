@@ -127,9 +127,9 @@ $B/flags: FORCE | $B/obj
 	@echo '$(subst ','\'',$(compile) $(link))' | cmp -s - $@ || echo '$(subst ','\'',$(compile) $(link))' >$@
 
 # The scripts go to the server without comments, indentation and empty lines.
-build/lua/%.lua: src/lock/assemble.sh $(wildcard src/lock/*/lua/*.lua) | build/lua
+build/lua/%.lua: src/assemble.sh $(wildcard src/lock/*/lua/*.lua) | build/lua
 	sh $< $* >$@
-build/script.c: src/lock/embed.sh $(OPS:%=build/lua/%.lua)
+build/script.c: src/embed.sh $(OPS:%=build/lua/%.lua)
 	sh $^ >$@
 
 include tests/rules.mk

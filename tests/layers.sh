@@ -230,7 +230,7 @@ check_finds "a name that stands there twice is found" "$(repeated "$tmp/messages
 check "no paths of one machine, no unfinished marks" "$(private_paths .)"
 echo 'cd /ho''me/somebody' >"$tmp/private"
 check_finds "a path of one machine is found" "$(private_paths "$tmp/private")"
-operations=$(sh src/lock/assemble.sh --list)
+operations=$(sh src/assemble.sh --list)
 # shellcheck disable=SC2086  # a list of words
 check "every Lua script is embedded, with its sha1" "$(wrong_scripts $operations 2>&1)"
 check "the tests that docs/security.md quotes are there" "$(missing_tests docs/security.md)"

@@ -53,7 +53,7 @@ compile() {
 	[[ $1 == *.c ]] || set -- -include "$1" -x c /dev/null
 	"${compiler[@]}" "${options[@]}" -Werror -c -o "$tmp/object" "$@"
 }
-assembled() { sh src/lock/assemble.sh "$1" | luacheck --no-color --filename "build/lua/$1.lua" -; }
+assembled() { sh src/assemble.sh "$1" | luacheck --no-color --filename "build/lua/$1.lua" -; }
 
 lint() {
 	case $(language "$1") in
@@ -81,7 +81,7 @@ new_files >"$tmp/files"
 mapfile -t files <"$tmp/files"
 for file in "${files[@]}"; do lint "$file"; done
 # A script is checked as the server gets it too, whatever the age of its modules.
-scripts=$(sh src/lock/assemble.sh --list)
+scripts=$(sh src/assemble.sh --list)
 for name in $scripts; do check "$name" assembled; done
 echo "lint: ${#files[@]} new files, $failures failed checks"
 [ "$failures" = 0 ]

@@ -6,9 +6,9 @@ load common
 
 setup() {
 	common_setup
-	mkdir -p "$BATS_TEST_TMPDIR/tree/src/a/b"
+	mkdir -p "$BATS_TEST_TMPDIR/tree/src/"{a/b,lock}
 	cd "$HERE" || return
-	cp --parents Makefile src/lock/assemble.sh tests/{rules.mk,lint.sh} .{clang-format,clang-tidy,flake8,gitignore,luacheckrc,mypy.ini} \
+	cp --parents Makefile src/assemble.sh tests/{rules.mk,lint.sh} .{clang-format,clang-tidy,flake8,gitignore,luacheckrc,mypy.ini} \
 		"$BATS_TEST_TMPDIR/tree"
 	cd "$BATS_TEST_TMPDIR/tree" || return
 	seq -f 'old%g = 1' 20 >src/old.lua

@@ -22,7 +22,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(HERE, '..', 'runner'))
 import pace  # noqa: E402
 
-SOURCES = os.path.join(HERE, '..', '..', 'src', 'lock')
+SOURCES = os.path.join(HERE, '..', '..', 'src')
 OPERATIONS = ('acquire', 'renew', 'release', 'reset', 'inspect', 'migrate')
 PATIENCE = 10  # seconds: a script that never ends is a failure, not a hang
 START_US = 1_700_000_000_000_000

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
-# Print the script */lua/NAME.lua with the modules that it requires, as it goes
+# Print lock/*/lua/NAME.lua with the modules that it requires, as it goes
 # to the server: without comments, indentation and empty lines.
 #
 # usage: assemble.sh NAME
@@ -15,7 +15,7 @@
 #     NAME = 'text',           on a line of its own in the table that x returns:
 #                              a constant; the text replaces each x.NAME
 set -eu
-cd "$(dirname "$0")"
+cd "$(dirname "$0")/lock"
 
 if [ "${1:?usage: assemble.sh NAME}" = --list ]; then
 	for file in */lua/*.lua; do

@@ -5,7 +5,7 @@
 set -eu
 export LC_ALL=C
 
-echo '/* Made by src/lock/embed.sh from the Lua scripts; do not edit. */'
+echo '/* Made by src/embed.sh from the Lua scripts; do not edit. */'
 echo '#include "lock/key/key_client.h"'
 echo '#include "lock/native/netflock.h"'
 echo '#include "lock/portalocker/portalocker.h"'

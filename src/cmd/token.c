@@ -155,7 +155,8 @@ renew(struct lookup *l)
 {
 	const struct options *o = l->o;
 	struct operator_extension extension = {
-		.name = o->name, .token = o->token, .id = l->id
+		.name = o->name, .token = o->token, .id = l->id,
+		.once = o->add_ms >= 0
 	};
 	struct failure f;
 

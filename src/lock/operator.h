@@ -94,6 +94,7 @@ struct operator_extension {
 	const char *name, *token, *id;
 	int64_t fence;
 	int64_t lease_ms; /* at least as long from now on */
+	bool once;	  /* later renewals keep their length */
 	/* the result: */
 	bool ours; /* it is held still */
 };

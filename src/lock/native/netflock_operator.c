@@ -166,7 +166,7 @@ renew(struct operator *a, const struct record *h, const char *key,
 	struct snapshot_text keys = h->names.list;
 	struct text tail = { 0 };
 	struct reply *r;
-	char fence[NETFLOCK_NUMBER];
+	char fence[NETFLOCK_NUMBER], lease[NETFLOCK_NUMBER];
 	enum result result;
 
 	for (size_t at = 0, len; at < keys.len && w.count < LOCK_NAMES_MAX;
@@ -177,11 +177,14 @@ renew(struct operator *a, const struct record *h, const char *key,
 	if (w.count == 0)
 		netflock_add_word(&w, key, strlen(key));
 	q.nkeys = w.count;
-	record_tail_for(&tail, h->tail, e->lease_ms);
+	record_tail_for(&tail, h->tail, e->once ? h->ttl : e->lease_ms);
+	snprintf(lease, sizeof(lease), "%" PRId64, e->lease_ms);
 	snprintf(fence, sizeof(fence), "%" PRId64, e->fence);
 	netflock_add_word(&w, text_string(&tail), tail.len);
 	netflock_add_word(&w, fence, strlen(fence));
 	netflock_add_word(&w, "-", 1);
+	netflock_add_word(&w, "", 0);
+	netflock_add_word(&w, lease, strlen(lease));
 	result = call(a, q, &w, &r, f);
 	text_free(&tail);
 	if (result != RESULT_OK)

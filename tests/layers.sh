@@ -83,7 +83,7 @@ layers() {
 }
 
 # Files below DIRECTORY that belong to no layer.
-homeless() { find "$1" -type f | sed "s|^$1/||" | grep -vE "^(main\.c$|($(layers | cut -d ' ' -f 1 | paste -sd '|'))/)"; }
+homeless() { find "$1" -type f | sed "s|^$1/||" | grep -vE "^(main\.c$|(assemble|embed)\.sh$|($(layers | cut -d ' ' -f 1 | paste -sd '|'))/)"; }
 
 # "FILE FILE WHAT", for each thing that a file uses of another one: headers, below DIRECTORY; functions and variables of OBJECTS.
 includes() { (cd "$1" && grep -ro '^#include "[^"]*' .) | sed 's|^\./\(.*\):.*"\(.*\)|\1 \2 \2|'; }

@@ -56,7 +56,8 @@ enum message_event {
 
 /* What ends a run before its command was started says so, in cron's mail. */
 #define MESSAGE_NOT_RUN "; the command was not run"
-#define MESSAGE_HOLDS_DATA "its key holds data, not a lock (choose another name)"
+#define MESSAGE_HOLDS_DATA \
+	"its key holds data, not a lock (choose another name)"
 
 /* What --log json tells besides; -1 or NULL is unknown. */
 struct message_facts {

@@ -197,7 +197,8 @@ take_from(struct revoke *r, const struct snapshot *lock,
 	/* Its token is known only if --token has named it. */
 	if (h->data && h->token.len == 0) {
 		failure_set(f, STATUS_CONFIG, "its key holds data, not a lock: "
-		    "left alone (if the value is a token, name it with --token)");
+		    "left alone (if the value is a token, name it with "
+		    "--token)");
 		return RESULT_BUSY;
 	}
 	if (r->o->dry_run && !h->foreign) {

@@ -133,8 +133,8 @@ static int64_t
 wanted_ms(const struct options *o, const struct snapshot_holder *holder)
 {
 	if (o->add_ms >= 0)
-		return deadline_min(holder->lease_ms, LEASE_MAX_MS - o->add_ms) +
-		    o->add_ms;
+		return o->add_ms +
+		    deadline_min(holder->lease_ms, LEASE_MAX_MS - o->add_ms);
 	return o->ttl_given || holder->ttl_ms < 0 ? o->ttl_ms : holder->ttl_ms;
 }
 

@@ -79,7 +79,8 @@ try_named(const struct doctor *doctor, const struct lock_request *request,
 
 	if (lock == NULL)
 		return -1;
-	result = lock_renew(lock, deadline_now() + doctor->terms.io, false, &out);
+	result =
+	    lock_renew(lock, deadline_now() + doctor->terms.io, false, &out);
 	*f = out.failure;
 	lock_free(lock);
 	return result == RESULT_LOST ? 0 : -1;

@@ -51,7 +51,7 @@ enum lock_operation {
 	/* Want it no more, whether we wait, hold it, or do not know: OK. */
 	LOCK_LEAVE
 };
-/* All may also end as the first part of the list in result.h says, with a failure. */
+/* All may also end with a failure, as the first part of result.h says. */
 
 struct lock_call {
 	enum lock_operation operation;

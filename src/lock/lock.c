@@ -116,7 +116,8 @@ lock_refuse_ancestor(const struct lock *lock, struct lock_outcome *out)
 		snprintf(name, sizeof(name), "'%.200s' is ", h->name);
 	failure_set(&out->failure, STATUS_USAGE, h->known
 	    ? "%sheld by %s, which runs this command: it would wait for itself"
-	    : "%sheld by the command that runs this one: it would wait for itself",
+	    : "%sheld by the command that runs this one: it would wait for "
+	      "itself",
 	    name, owner_format(who, sizeof(who), &h->owner));
 	return RESULT_FAILED;
 }
@@ -216,7 +217,8 @@ release(struct lock *lock, const struct lock_run *run, int64_t deadline,
 	for (;;) {
 		int64_t now = deadline_now();
 
-		call.deadline = deadline_min(now + lock->want.terms.io, deadline);
+		call.deadline =
+		    deadline_min(now + lock->want.terms.io, deadline);
 		result = lock_do(lock, &call, out);
 		if (result == RESULT_LOST && repeated &&
 		    (lock->backend->can & LOCK_HAS_MEMORY) == 0) {

@@ -114,7 +114,7 @@ struct lock_outcome {
 	/* While it is not ours: */
 	struct lock_holder holder; /* its name is NULL if nothing was learned */
 	bool first_in_queue;	   /* a notification says so */
-	int64_t ask_again;	   /* RESULT_WAITING: instant of the next request */
+	int64_t ask_again;	   /* RESULT_WAITING: when to ask next */
 	/* Of a renewal: */
 	int64_t server_left_ms; /* the lease before it, by the server; or -1 */
 	bool restored;		/* the server had forgotten the lock */
@@ -169,8 +169,8 @@ int lock_start_over(struct lock *lock, struct failure *f);
 const char *lock_mark(const struct lock *lock, char mark[static LOCK_MARK]);
 
 /*
- * Acquire it.  OK: lease_end leaves room to start a command (deadline_may_start).
- * BUSY: not in time; the outcome says who holds it.  CROWDED: others wait already
+ * OK: lease_end leaves room to start a command (deadline_may_start).  BUSY: not
+ * in time; the outcome says who holds it.  CROWDED: others wait already
  * (patience.alone).  NEEDLESS: the outcome's holder did it.  SENT_HOME: a reset
  * cancelled the wait, and the failure says whose.  The callbacks may read OUT.
  */
@@ -196,7 +196,7 @@ int lock_watch(const struct lock *lock, struct pollfd *fds, int64_t *wake_at);
 #define LOCK_WATCH_MAX (LIMIT_SERVERS + 1) /* all of them, and an ear */
 /*
  * Give it back: OK (was ours to the end), LOST, RETRY/FAILED (it runs out by
- * itself).  Retries until DEADLINE.  RUN is NULL if nothing ran; OUT may be NULL.
+ * itself).  Retries until DEADLINE.  RUN (nothing ran) and OUT may be NULL.
  */
 enum result lock_release(struct lock *lock, const struct lock_run *run,
     int64_t deadline, struct lock_outcome *out);

@@ -208,7 +208,8 @@ pass_on(struct front *front, const struct signals_event *event)
 {
 	int number = event->reset ? KEEPER_RESET : event->number;
 
-	if (event->reset || (!event->told_to_all && event->sender != front->keeper) ||
+	if (event->reset ||
+	    (!event->told_to_all && event->sender != front->keeper) ||
 	    sigismember(&front->early, number) == 1)
 		send(front->channel, &number, sizeof(number),
 		    MSG_NOSIGNAL | MSG_DONTWAIT);

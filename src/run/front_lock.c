@@ -69,7 +69,7 @@ release(const struct front *front, const struct lock_run *run,
 	struct lock *lock = front->job->lock;
 	int64_t io = lock->want.terms.io, now = deadline_now();
 	int64_t end = deadline_cell_end(&front->page->lease);
-	/* Then the keeper may have done it, by a request of which we know nothing. */
+	/* The keeper may have released it just before it died. */
 	bool again = atomic_load(&front->page->phase) == KEEPER_OVER;
 	struct lock_outcome out;
 	enum result result;

@@ -57,7 +57,7 @@ struct keeper_page {
 	struct lock_run run; /* what the server is told then */
 };
 
-/* From the keeper to the front; what comes back is the number of a signal ... */
+/* From the keeper to the front; what comes back is a signal's number ... */
 struct keeper_message {
 	char event; /* enum message_event */
 	char text[700];

@@ -223,7 +223,8 @@ listen_to_resets(struct renewal *r)
 	default:
 		/* It may never be allowed: renewing matters more. */
 		r->listening = false;
-		r->listen_at = deadline_now() + backoff_next(&r->listen_backoff);
+		r->listen_at =
+		    deadline_now() + backoff_next(&r->listen_backoff);
 		return true;
 	}
 }

@@ -30,7 +30,7 @@ struct file_holder {
 	char token[TOKEN_ROOM]; /* its pid if it has told none */
 };
 
-/* All of these files, once each; the caller frees them.  NULL: there are none. */
+/* Those of these files, once each, or NULL.  The caller frees them. */
 struct file_holder *file_holder_find(
     const struct file_names *names, size_t *count);
 

@@ -24,7 +24,8 @@ file_name_all(struct file_names *names, const char *directory, const char *name)
 	    strcmp(name, "..") != 0;
 
 	for (const char *c = name; *c != '\0' && c < name + LIMIT_NAME; c++)
-		at += snprintf(at, 4, is_special(*c, c == name) ? "%%%02X" : "%c", *c);
+		at += snprintf(
+		    at, 4, is_special(*c, c == name) ? "%%%02X" : "%c", *c);
 	snprintf(names->paths[0], PATH_MAX + 1, "%s/%s", directory, encoded);
 	snprintf(names->paths[1], PATH_MAX + 1, "%s/%s", directory, name);
 	names->count = literal && strcmp(encoded, name) != 0 ? 2 : 1;

@@ -100,7 +100,7 @@ file_wait_lock(const char *path, int how)
 void
 file_wait_unlock(struct file_locks *locks)
 {
-	/* The first file last: waiters that it wakes find the other one free. */
+	/* The first file last, so that its waiters find the other one free. */
 	for (int i = FILE_NAMES_MAX - 1; i >= 0; i--) {
 		if (locks->fds[i] == -1)
 			continue;
@@ -124,13 +124,15 @@ file_wait_lock_all(
 		if (locks->fds[first] == -1)
 			return names->paths[first];
 		/* One name may be a link to the other. */
-		if (names->count == 1 || file_wait_is_at(locks->fds[first], other))
+		if (names->count == 1 ||
+		    file_wait_is_at(locks->fds[first], other))
 			return NULL;
 		locks->fds[!first] = file_wait_lock(other, how | LOCK_NB);
 		error = errno;
-		/* A literal file that we may not create is nobody's lock yet. */
+		/* A literal file that we may not create excludes nobody. */
 		if (locks->fds[!first] != -1 || (first == 0 &&
-		    (error == EACCES || error == EROFS) && access(other, F_OK) == -1))
+		    (error == EACCES || error == EROFS) &&
+		    access(other, F_OK) == -1))
 			return NULL;
 		file_wait_unlock(locks);
 		errno = error;

@@ -296,7 +296,8 @@ part(struct netflock *n)
 	int64_t deadline = n->call.deadline;
 
 	n->stage = NETFLOCK_PARTING;
-	n->call.deadline = deadline_min(deadline, deadline_now() + PARTING_TIME);
+	n->call.deadline =
+	    deadline_min(deadline, deadline_now() + PARTING_TIME);
 	leave(n, SESSION_GOODBYE);
 	n->call.deadline = deadline;
 }
@@ -416,7 +417,8 @@ prepare(struct netflock *n, struct failure *f)
 	if (n->stage == NETFLOCK_SUBSCRIBING) {
 		result = subscription_step(n->messages, f);
 		/* rules.md: a full server; from Redis 8.6 on it refuses this. */
-		n->deaf = result == RESULT_RETRY && n->call.operation == LOCK_QUEUE;
+		n->deaf =
+		    result == RESULT_RETRY && n->call.operation == LOCK_QUEUE;
 		if (result != RESULT_OK && !n->deaf)
 			return result;
 		if (n->call.operation == LOCK_LISTEN)

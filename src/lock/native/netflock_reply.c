@@ -195,8 +195,8 @@ answer_acquire(struct netflock *n, const struct reply *r,
 		enum result result = take_place(n, r, out);
 
 		/* It was told that it has the lock, but that was long ago. */
-		return n->call.operation == LOCK_RENEW && result == RESULT_WAITING
-		    ? RESULT_LOST : result;
+		return n->call.operation == LOCK_RENEW &&
+		    result == RESULT_WAITING ? RESULT_LOST : result;
 	}
 	if (strcmp(word, "done") == 0 && lock->want.once_ms > 0)
 		return take_done(lock, r, out);

@@ -108,7 +108,8 @@ netflock_snapshot_find(
 		    : record_at(reply_at(sharers, i - 1), ONE_RECORD);
 
 		if (record_parse(r, text) && r->fence == fence &&
-		    holds(r, now_ms) && record_state(r, now_ms) == SNAPSHOT_HELD)
+		    holds(r, now_ms) &&
+		    record_state(r, now_ms) == SNAPSHOT_HELD)
 			return true;
 	}
 	return false;
@@ -272,7 +273,8 @@ netflock_snapshot(
 	}
 	in->now_ms = reply_integer(reply_at(reply, NOW), 0);
 	if (known && take_lock(in, &r)) {
-		add_holder(in, &r, reply_integer(reply_at(reply, LIVE), 0) == 1);
+		add_holder(in, &r,
+		    reply_integer(reply_at(reply, LIVE), 0) == 1);
 	} else {
 		in->holder_total =
 		    unlisted(reply_at(reply, SHARER_COUNT), sharers);

@@ -38,7 +38,8 @@ pause(struct portalocker *p, int64_t until)
 static int64_t
 decide_by(const struct portalocker *p, int64_t time)
 {
-	return deadline_min(p->call.deadline - ASK_LEAST, deadline_now() + time);
+	return deadline_min(
+	    p->call.deadline - ASK_LEAST, deadline_now() + time);
 }
 
 /* Somebody else has it, or goes first. */
@@ -130,7 +131,8 @@ unsure(struct portalocker *p, struct lock_outcome *out)
 {
 	int64_t now = deadline_now();
 
-	if (now >= p->decide_by || (p->taken == 0 && p->call.operation != LOCK_TRY))
+	if (now >= p->decide_by ||
+	    (p->taken == 0 && p->call.operation != LOCK_TRY))
 		return wait_outside(p, out);
 	if (p->mode == PORTALOCKER_PENDING && p->round.readers == 0)
 		say(p, PORTALOCKER_EXCLUSIVE);

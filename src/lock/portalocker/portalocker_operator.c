@@ -331,7 +331,8 @@ tell(struct operator *a, struct operator_removal *removal, struct failure *f)
 		    removal->by, removal->why);
 	result = ask(&i, f);
 	removal->count = i.count > 0;
-	while (result == RESULT_OK && i.count > 0 && removal->release && !i.freed)
+	while (result == RESULT_OK && i.count > 0 && removal->release &&
+	    !i.freed)
 		result = receive(&i);
 	session_free(i.answers);
 	/* A command takes its time to end. */

@@ -74,7 +74,8 @@ portalocker_read_ping(
 {
 	char number[16];
 	const struct json_member members[] = {
-		{ "message", ping->message, sizeof(ping->message), JSON_STRING },
+		{ "message", ping->message, sizeof(ping->message),
+		    JSON_STRING },
 		{ "response_channel", ping->response, sizeof(ping->response),
 		    JSON_STRING },
 		{ "number", number, sizeof(number), JSON_BARE },

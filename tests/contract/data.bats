@@ -8,7 +8,9 @@ load contract
 MARKER=48151623
 
 data_values() {
-	VALUES=("$MARKER" "{\"pin\":$MARKER}" $'\x01\xff'"$MARKER")
+	VALUES=("$MARKER" "{\"pin\":$MARKER}")
+	# Older versions of python-redis-lock have binary ids.
+	[ "$BACKEND" = python-redis-lock ] || VALUES+=($'\x01\xff'"$MARKER")
 	# Every lock of python-redilock has an expiry.
 	[ "$BACKEND" != redilock ] || VALUES+=("web$MARKER")
 }
@@ -70,7 +72,6 @@ assert_is_reset() {
 	data_values
 	for value in "${VALUES[@]}"; do assert_is_reset "$value" EX 600; done
 	if [ "$BACKEND" != redilock ]; then assert_is_reset web1; fi
-	# That library's own ids have been 16 random bytes.
 	if [ "$BACKEND" = python-redis-lock ]; then assert_is_reset $'\x01\xff\x80\x02abcdefghijk\xfe'; fi
 }
 

@@ -27,7 +27,7 @@ struct key_kind {
 	 * the prefix of the key shows that it is a lock.
 	 */
 	bool (*is_token)(const char *name, const struct snapshot_text *value);
-	size_t binary_token; /* length of generated binary tokens; 0: none */
+	bool binary_tokens;  /* the library has generated such tokens */
 	bool always_expires; /* so a key without an expiry is no lock */
 	bool needs_match; /* any key may be a lock: a search needs a pattern */
 	int64_t poll_ms;  /* how often to ask without notifications */

@@ -46,7 +46,7 @@ const struct key_kind key_kind_redilock = { .key = "",
 /* python-redis-lock.  Its older versions do not encode their random id. */
 const struct key_kind key_kind_python_redis_lock = { .key = "lock:",
 	.signal = "lock-signal:",
-	.binary_token = 16,
+	.binary_tokens = true,
 	.poll_ms = 100 };
 
 static bool
@@ -98,6 +98,6 @@ key_kind_is_data(const struct key_kind *kind, const char *name,
 	if (kind->is_token != NULL && kind->is_token(name, value))
 		return false;
 	if (is_binary(value))
-		return value->len != kind->binary_token;
+		return !kind->binary_tokens;
 	return is_number(value->data) || is_json(value->data);
 }

@@ -42,7 +42,7 @@ overtake() {
 }
 
 @test "a confirmation that comes after the lease does not take the next holder's key for ours" {
-	proxy "key_renew:1:until=$GO"
+	proxy "subscribe:2:until=$GO"
 	background "$NETFLOCK" acquire -u "$PROXY" $AS $TERMS -n --pid "$SCRIPT" "$lock"
 	overtake
 	assert_status 75

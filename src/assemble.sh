@@ -14,6 +14,9 @@
 #     require('x')             anywhere else: x runs when this is first reached
 #     NAME = 'text',           on a line of its own in the table that x returns:
 #                              a constant; the text replaces each x.NAME
+#
+# All files share one variable for x, so a file that does not require x must not
+# use that name either.  "make lint" reports such a clash.
 set -eu
 cd "$(dirname "$0")/lock"
 
@@ -44,6 +47,11 @@ function required(line) {
 	return substr(line, RSTART + 9, RLENGTH - 11)
 }
 
+# Whether LINE requires NAME under its own name.
+function imports(line, name) {
+	return line ~ "^ *local " name " = require[(]" q name q "[)]$"
+}
+
 # Read NAME and all that it requires into text[], and list them in found[].
 function read(name,    file, line, status, returning, word, quoted, other, i) {
 	if (name in size) return
@@ -67,8 +75,9 @@ function read(name,    file, line, status, returning, word, quoted, other, i) {
 		for (line = text[name, i]; (other = required(line)) != "";) {
 			line = substr(line, RSTART + RLENGTH)
 			read(other)
-			if (other in has_constants &&
-			    text[name, i] != "local " other " = require(" q other q ")")
+			if (imports(text[name, i], other))
+				named[other] = 1
+			else if (other in has_constants)
 				fail(file ": " other " has constants, so it must keep its name")
 		}
 }
@@ -95,49 +104,71 @@ function sort(name,    i) {
 	order[++order_count] = name
 }
 
-# Print NAME, with its final return as an assignment to RESULT, if there is one.
-function emit(name, result,    i, j, line, body, other) {
-	for (i = 1; i <= size[name]; i++) body = body "\n" expand(text[name, i])
+# The one variable that all files share for module NAME.
+function variable(name) {
+	return name in named ? name : "module_" name
+}
+
+# The fields that NAME adds to its table.  A table that grows is copied.
+function fields(name,    i, word, list) {
+	for (i = 1; i <= size[name]; i++)
+		if (split(text[name, i], word, /[ .(]/) > 3 && word[1] == "function" && word[2] == name)
+			list = list "\n" word[3] " = nil,"
+	return list
+}
+
+# Print NAME.  The final return of a module sets its variable.
+function emit(name,    i, j, line, other) {
 	for (i = 1; i <= size[name]; i++) {
 		line = expand(text[name, i])
-		# A module that gave only constants needs no variable.
 		other = required(line)
-		if (other in has_constants && !index(body, other ".")) continue
-		if (result != "") sub(/^return /, result " = ", line)
+		if (imports(line, other)) {
+			if (!(other in eager)) print "if not " other " then require(" q other q ") end"
+			continue
+		}
+		if (index(line, "local " name " = {") == 1) {
+			sub(/[{]/, "{" fields(name) "\n", line)
+			if (name in named) sub(/^local /, "", line)
+		}
+		if (name in named && line == "return " name) continue
+		if (name != script) sub(/^return /, variable(name) " = ", line)
 		for (j = 1; j < order_count; j++)
-			gsub("require[(]" q order[j] q "[)]", "module_" order[j], line)
+			gsub("require[(]" q order[j] q "[)]", variable(order[j]), line)
 		sub(/^[ \t]+/, "", line)
 		print line
 	}
 }
 
-# All lazy modules share one function, so that together they cost one closure.
+# Until the first of them is required, all lazy modules together cost one
+# closure: that call makes their variables, and then replaces require().
 function emit_lazy(    i) {
-	print "local modules"
-	print "local function require(module_name)"
-	print "modules = modules or {}"
-	print "local module = modules[module_name]"
-	print "if module then return module"
+	print "local function require(first_module)"
+	for (i = 1; i <= found_count; i++)
+		if (!(found[i] in eager)) print "local " variable(found[i])
+	print "require = function(module_name)"
 	for (i = 1; i <= found_count; i++) {
 		if (found[i] in eager) continue
-		print "elseif module_name == " q found[i] q " then"
-		emit(found[i], "module")
+		print "if module_name == " q found[i] q " then"
+		print "if not " variable(found[i]) " then"
+		emit(found[i])
+		print "end"
+		print "return " variable(found[i])
+		print "end"
 	}
 	print "end"
-	print "modules[module_name] = module"
-	print "return module"
+	print "return require(first_module)"
 	print "end"
 }
 
 BEGIN {
 	read(script)
 	sort(script)
-	for (n = 1; n < order_count; n++) print "local module_" order[n]
+	for (n = 1; n < order_count; n++) print "local " variable(order[n])
 	if (found_count > order_count) emit_lazy()
 	for (n = 1; n < order_count; n++) {
 		print "do"
-		emit(order[n], "module_" order[n])
+		emit(order[n])
 		print "end"
 	}
-	emit(script, "")
+	emit(script)
 }'

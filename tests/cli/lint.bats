@@ -61,12 +61,13 @@ assert_rejected() {
 	printf 'return {\n  ONE = %s,\n  two = 2,\n}\n' "'1'" >src/lock/a/lua/numbers.lua
 	printf "local numbers = require('numbers')\nreturn numbers.ONE + numbers.two\n" >src/lock/a/lua/good.lua
 	assert_rejected
-	# Each file is clean, but the first has a name that the assembler uses.
-	printf "local numbers = require('numbers')\nlocal module_numbers = numbers.two\nreturn module_numbers\n" \
-		>src/lock/a/lua/clash.lua
+	# Each file is clean, but the first two have a name that the assembler uses.
+	echo 'return {}' >src/lock/a/lua/empty.lua
+	printf "local module_empty = require('empty')\nreturn module_empty\n" >src/lock/a/lua/clash.lua
+	printf "local numbers = require('good')\nreturn numbers\n" >src/lock/a/lua/hides.lua
 	echo "return require('absent')" >src/lock/a/lua/incomplete.lua
 	printf "local other = require('numbers')\nreturn other.ONE\n" >src/lock/a/lua/renamed.lua
-	assert_rejected 'assembled: '{clash,incomplete,renamed}
+	assert_rejected 'assembled: '{clash,hides,incomplete,renamed}
 }
 
 @test "an old file stays exempt when it is moved and edited, but a copy is new" {

@@ -25,7 +25,7 @@ for i = 1, #KEYS do
     and redis.call('ZCARD', lock.key .. ':queue') == 0
 end
 local fence = fast and grant.next_fence(locks, request)
-if not fence then return require('acquire_slow').run(locks, request, unpack(ARGV, 2, 6)) end
+if not fence then return require('acquire_slow')(locks, request, unpack(ARGV, 2, 6)) end
 local lease = {state = record.HELD, fence = fence, ends = now + request.ttl}
 for i = 1, #KEYS do
   local refused = grant.exclusive(locks[KEYS[i]], request, lease, i == 1)

@@ -191,7 +191,7 @@ local function refusal(ctx, request)
   return {'busy', ahead, request.knew, i, text, others, now}
 end
 
-local function run(locks, request, ...)
+return function(locks, request, ...)
   local ctx, order, known, chain, once, wanted = context.new(locks, request.id), ...
   request.waits, request.knew, request.chain = (order or '') ~= '', known or '', chain or ''
   -- Before the first write, since Redis does not roll a script back.
@@ -221,5 +221,3 @@ local function run(locks, request, ...)
   if request.waits or next(ctx.changed) then scheduler.serve(ctx, KEYS) end
   return {'held', fence, request.slot or 0}
 end
-
-return {run = run}

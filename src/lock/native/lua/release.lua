@@ -19,7 +19,7 @@ for i = 1, #KEYS do
   fast = fast and lock.id == id and lock.fence == fence and lock.state == record.HELD
     and lock.ends > now and redis.call('ZCARD', lock.key .. ':queue') == 0
 end
-if not fast then return require('release_slow').run(locks, unpack(ARGV, 1, 7)) end
+if not fast then return require('release_slow')(locks, unpack(ARGV, 1, 7)) end
 for i = 1, #KEYS do
   local lock = locks[KEYS[i]]
   lock.state, lock.ends, lock.tail = state, now, lock.tail .. note

@@ -80,7 +80,7 @@ local function store_success(lock, claim, period, wanted)
   store.write(lock)
 end
 
-local function run(locks, ...)
+return function(locks, ...)
   local ctx, tail, fence, state, note, cools, once, waited = context.new(locks), ...
   local claim, outcome, lost = holders.claim(tail, fence), {queued = tonumber(fence) == 0}, nil
   claim.tail, claim.state, claim.note, claim.cools = tail .. note, state, note, cools == '1'
@@ -102,5 +102,3 @@ local function run(locks, ...)
   local more = ctx.queue_budget <= 0 and 1 or 0
   return lost and {'lost', lost, text, more} or {'ok', outcome.reset and 1 or 0, more}
 end
-
-return {run = run}

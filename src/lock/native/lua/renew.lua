@@ -22,7 +22,7 @@ for i = 1, #KEYS do
     and lock.ends > now
   left = math.min(left, lock.ends - now)
 end
-if not fast then return require('renew_slow').run(locks, ends, tail, unpack(ARGV, 2, 4)) end
+if not fast then return require('renew_slow')(locks, ends, tail, unpack(ARGV, 2, 4)) end
 for i = 1, #KEYS do
   local lock = locks[KEYS[i]]
   -- Never shorten it: another process may have extended it (rules.md: by token).

@@ -55,7 +55,7 @@ local function extend(own, claim, ends)
   store.write(own)
 end
 
-local function run(locks, ends, ...)
+return function(locks, ends, ...)
   local ctx, tail, fence, slot, killed = context.new(locks), ...
   local claim, left, restored = holders.claim(tail, fence), math.huge, false
   claim.slot, claim.killed = tonumber(slot), killed == '1'
@@ -79,5 +79,3 @@ local function run(locks, ends, ...)
   require('scheduler').dequeue(ctx, claim)
   return {'ok', -1, 1}
 end
-
-return {run = run}

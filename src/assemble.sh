@@ -122,10 +122,10 @@ function emit(name,    i, j, line, other) {
 	for (i = 1; i <= size[name]; i++) {
 		line = expand(text[name, i])
 		other = required(line)
-		if (imports(line, other)) {
-			if (!(other in eager)) print "if not " other " then require(" q other q ") end"
-			continue
-		}
+		if (imports(line, other) && other in eager) continue
+		# Only lazy modules see the variables of lazy modules.
+		if (imports(line, other) && !(name in eager))
+			line = "if not " other " then require(" q other q ") end"
 		if (index(line, "local " name " = {") == 1) {
 			sub(/[{]/, "{" fields(name) "\n", line)
 			if (name in named) sub(/^local /, "", line)

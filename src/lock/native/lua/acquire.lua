@@ -3,10 +3,10 @@
 -- docs/protocol.md has the arguments and replies of all scripts, and docs/rules.md the reasons.
 
 local grant = require('grant')
-local now = require('clock').now
 local record = require('record')
 local store = require('store')
 
+local now = store.now
 local id, ttl, limit, min_hold, keep = record.split_tail(ARGV[1])
 local request = id and {id = id, ttl = tonumber(ttl), limit = tonumber(limit), keep = keep,
   min_hold = tonumber(min_hold), tail = ARGV[1], keys = KEYS}

@@ -1,11 +1,8 @@
 -- SPDX-License-Identifier: MIT
 -- acquire, if the request waits, shares or has --once-per, or if the lock has other clients.
 
-local clock = require('clock')
-local context = require('context')
 local grant = require('grant')
 local holders = require('holders')
-local knew = require('knew')
 local parts = require('parts')
 local queue = require('queue')
 local record = require('record')
@@ -13,7 +10,7 @@ local scheduler = require('scheduler')
 local store = require('store')
 local tails = require('tails')
 
-local now, GRACE_MS = clock.now, queue.GRACE_MS
+local now, GRACE_MS = store.now, queue.GRACE_MS
 
 -- The record of REQUEST in its first lock, if it has all its locks already.
 local function granted(ctx, request)
@@ -41,7 +38,7 @@ local function release_partial(ctx, request)
   for _, key in ipairs(KEYS) do
     local own = holders.find(ctx:lock(key), request.id)
     if own and own.ends > now and (own.state == record.HELD or own.state == record.GRANTED) then
-      holders.release(own, record.VACANT, 0)
+      scheduler.release(own, record.VACANT, 0)
       ctx.changed[key] = true
     end
   end
@@ -80,10 +77,10 @@ end
 
 -- An ORDER after all others, except those more than a day ahead (rules.md: numbers only rise).
 local function new_order()
-  local order = clock.now_us
+  local order = store.now_us
   for _, key in ipairs(KEYS) do
-    local last = parts.score(key .. ':queue', -1)
-    if last < clock.now_us + 86400000000 then order = math.max(order, last + 1) end
+    local last = parts.score(key .. ':queue', '-1')
+    if last < store.now_us + 86400000000 then order = math.max(order, last + 1) end
     order = math.max(order, queue.cancelled(key) + 1)
   end
   return order
@@ -120,7 +117,7 @@ local function enqueue(ctx, request, order)
   for _, key in ipairs(KEYS) do queue.insert(key, request.order, request.id) end
   request.again = select(2, position(ctx, request))
   request.due = now + request.again + GRACE_MS - 1000
-  knew.update(ctx, request)
+  require('knew').update(ctx, request)
   for _, key in ipairs(KEYS) do queue.save(key, request) end
 end
 
@@ -128,7 +125,7 @@ end
 local function withdraw(ctx, request, reply)
   for _, key in ipairs(KEYS) do
     local own = holders.find(ctx:lock(key), request.id)
-    if own and own.ends > now then holders.release(own, record.VACANT, 0) end
+    if own and own.ends > now then scheduler.release(own, record.VACANT, 0) end
   end
   scheduler.dequeue(ctx, request)
   ctx.caller = nil
@@ -143,7 +140,7 @@ local function admissible(ctx, request)
   for i, key in ipairs(KEYS) do
     local head = scheduler.head(ctx, key)
     if head and head.id ~= request.id and scheduler.is_next(ctx, head)
-        and not knew.hold_back(ctx:lock(key), request, i) then
+        and not require('knew').hold_back(ctx:lock(key), request, i) then
       scheduler.serve(ctx, KEYS)
       return scheduler.is_next(ctx, request)
     end
@@ -155,10 +152,10 @@ local function obstacle(ctx, request)
   local behind = 1
   for i, key in ipairs(KEYS) do
     local lock = ctx:lock(key)
-    local room = holders.has_room(ctx, lock, request.limit)
+    local room = scheduler.has_room(ctx, lock, request)
     if holders.is_taken(lock) then return i, lock.text, 0 end
     if not room then
-      local id = redis.call('ZRANGE', key .. ':leases', -1, -1)[1]
+      local id = redis.call('ZRANGE', key .. ':leases', '-1', '-1')[1]
       local holder = id and holders.find(lock, id)
       return i, holder and holder.text or '', redis.call('ZCARD', key .. ':leases') - 1
     end
@@ -181,7 +178,7 @@ local function refusal(ctx, request)
   if (ctx.queue_budget <= 0 or ctx.unfinished) and not holders.is_taken(ctx:lock(KEYS[i])) then
     return {'more'}
   end
-  knew.update(ctx, request)
+  require('knew').update(ctx, request)
   local ahead = 0
   for _, key in ipairs(KEYS) do
     if scheduler.head(ctx, key) then
@@ -192,7 +189,7 @@ local function refusal(ctx, request)
 end
 
 return function(locks, request, ...)
-  local ctx, order, known, chain, once, wanted = context.new(locks, request.id), ...
+  local ctx, order, known, chain, once, wanted = store.context(locks, request.id), ...
   request.waits, request.knew, request.chain = (order or '') ~= '', known or '', chain or ''
   -- Before the first write, since Redis does not roll a script back.
   for _, key in ipairs(KEYS) do
@@ -201,7 +198,7 @@ return function(locks, request, ...)
   end
   local own = granted(ctx, request)
   local done = (once or '') ~= '' and (not own or own.state == record.GRANTED)
-    and require('success').reply(redis.pcall('GET', KEYS[1] .. ':done'), once, wanted)
+    and parts.already_succeeded(redis.pcall('GET', KEYS[1] .. ':done'), once, wanted)
   if done then return withdraw(ctx, request, done) end
   if own then
     confirm(ctx, request)

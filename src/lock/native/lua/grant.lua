@@ -1,41 +1,63 @@
 -- SPDX-License-Identifier: MIT
--- Give a lock to a new holder.  A lease is {state, fence, ends}.
+-- Give a lock to a new holder, and archive the previous one.  A lease is {state, fence, ends}.
 
-local clock = require('clock')
-local history = require('history')
 local record = require('record')
 local store = require('store')
 
+local grant = {}
+
+-- Add RUN, a record that is being replaced, to the history.  KEEP counts its successor too.  An
+-- error here never fails the request.
+function grant.archive(key, run, keep)
+  local list, state = key .. ':history', run.state
+  if state == record.ENDED then
+    -- Its release may be repeated (rules.md: a lost reply).
+    local id, ttl = record.split_tail(run.tail)
+    if id then redis.pcall('SET', key .. ':freed:' .. id, '', 'PX', ttl) end
+  end
+  if keep == '0' or keep == '1' then
+    redis.pcall('DEL', list)
+  elseif state == record.ENDED or state == record.HELD or state == record.RESET then
+    local text = run.text or record.encode(run)
+    local count = redis.pcall('LPUSH', list, text)
+    if type(count) ~= 'number' then return end
+    -- A client accepts a reply of 4 MiB at most.
+    local most = math.min(tonumber(keep) or 1000, 1000, math.floor(3000000 / #text)) - 1
+    if count > most then redis.pcall('LTRIM', list, '0', most - 1) end
+    redis.pcall('PEXPIRE', list, '604800000')
+  end
+end
+
 -- KEPT for a new record in STATE: an unconfirmed grant does not count (rules.md: min-hold).
-local function kept(request, state)
-  return state ~= record.GRANTED and request.min_hold > 0 and clock.now + request.min_hold or 0
+function grant.kept(request, state)
+  return state ~= record.GRANTED and request.min_hold > 0 and store.now + request.min_hold or 0
 end
 
 -- Make REQUEST the exclusive holder.  Returns the error of a REFUSABLE write.
-local function exclusive(lock, request, lease, refusable)
+function grant.exclusive(lock, request, lease, refusable)
   local previous = {state = lock.state, tail = lock.tail, text = lock.text}
   lock.state, lock.fence, lock.ends = lease.state, lease.fence, lease.ends
-  lock.kept, lock.shared = kept(request, lease.state), '-'
+  lock.kept, lock.shared = grant.kept(request, lease.state), '-'
   lock.tail, lock.id = request.tail, request.id
   local refused = store.write(lock, refusable)
   if refused then return refused end
-  history.add(lock.key, previous, request.keep)
+  grant.archive(lock.key, previous, request.keep)
 end
 
 -- The highest fence whose holder LOCK was held back for, or 0.  It is stored as HOLD.
-local function awaited_fence(lock)
+function grant.awaited_fence(lock)
   return lock.state == record.HELD_BACK and tonumber((select(6, record.split_tail(lock.tail)))) or 0
 end
 
 -- The fence for REQUEST, or false if it would reach 2^53 (rules.md: numbers only rise).
-local function next_fence(locks, request)
-  local fence = clock.now_us
+function grant.next_fence(locks, request)
+  local fence = store.now_us
   for i = 1, #request.keys do
     local lock = locks[request.keys[i]]
-    local last = math.max(tonumber(lock.fence), awaited_fence(lock))
+    local last = math.max(tonumber(lock.fence), grant.awaited_fence(lock))
     if last >= fence then fence = last + 1 end
   end
   return fence < 9007199254740992 and string.format('%.0f', fence)
 end
 
-return {kept = kept, exclusive = exclusive, awaited_fence = awaited_fence, next_fence = next_fence}
+return grant

@@ -6,7 +6,7 @@
 -- the runs, and whether the exclusive holder is subscribed.  A sharer or a waiter is
 -- {id, text, subscribed, score}.
 
-local now = require('clock').now
+local now = require('store').now
 local parts = require('parts')
 local queue = require('queue')
 local record = require('record')

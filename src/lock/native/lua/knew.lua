@@ -3,15 +3,13 @@
 -- KNEW is 'HOLD:FENCE/ENDS,...': for each key the latest holder, which renews within HOLD ms.
 
 local grant = require('grant')
-local history = require('history')
 local holders = require('holders')
-local now = require('clock').now
 local parts = require('parts')
 local record = require('record')
 local store = require('store')
-local summary = require('summary')
 local tails = require('tails')
 
+local now = store.now
 local knew = {}
 
 -- A list of {FENCE, ENDS}.
@@ -29,7 +27,7 @@ function knew.update(ctx, request)
   for i, key in ipairs(request.keys) do
     local lock, fence, ends = ctx:lock(key), unpack(list[i] or {})
     local shared = lock.shared ~= '-'
-    local last = shared and parts.score(key .. ':leases', -1) or lock.ends
+    local last = shared and parts.score(key .. ':leases', '-1') or lock.ends
     local later = tonumber(lock.fence) - (tonumber(fence) or 0)
     local newer = later > 0 or later == 0 and last > tonumber(ends or 0)
     if shared then
@@ -56,11 +54,13 @@ function knew.hold_back(lock, waiter, i)
     return false
   end
   if fence > last then
-    history.add(lock.key, lock, '-')
-  elseif lock.ends == 0 or ends <= lock.ends or summary.of(lock).limits ~= '' then
+    grant.archive(lock.key, lock, '-')
+  elseif lock.ends == 0 or ends <= lock.ends then
     return false
   elseif lock.shared ~= '-' then
-    holders.share_anew(lock, summary.of(lock).alone)
+    local sharers = require('sharers')
+    if sharers.summary(lock).limits ~= '' then return false end
+    sharers.restart(lock, sharers.summary(lock).alone)
   elseif holders.lasts(lock)
       -- A longer lease is from before the clock was set back.
       and ends <= now + (tails.request(lock.tail, lock.key) or waiter).ttl then

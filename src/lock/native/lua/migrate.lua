@@ -6,15 +6,13 @@
 -- script.  The reply is one that the named script could give, or {'migrated'},
 -- which tells the client to repeat the request.
 
-local clock = require('clock')
 local parts = require('parts')
 local queue = require('queue')
 local record = require('record')
-local success = require('success')
-local summary = require('summary')
+local sharers = require('sharers')
+local store = require('store')
 local tails = require('tails')
 
-local WEEK_MS = 604800000
 -- A release wakes the head of the queue; polling finds an expired lease.
 local POLL_MS = 500
 local MAX_LISTED = 500
@@ -24,7 +22,7 @@ local FIELDS = {born = true, fence = true, order = true, granted = true,
 local STATES = {pending = record.GRANTED, held = record.HELD, revoked = record.RESET,
   cooling = record.VACANT}
 
-local now, operation = clock.now, table.remove(ARGV)
+local now, operation = store.now, table.remove(ARGV)
 
 local function number(value)
   return tonumber(value) or 0
@@ -91,7 +89,7 @@ local function find_holder(lock, field, value)
 end
 
 local function key_ttl(lock)
-  return WEEK_MS + math.max(now, number(lock.kept), lock.last_end) - now
+  return store.WEEK + math.max(now, number(lock.kept), lock.last_end) - now
 end
 
 local function subscribed(client)
@@ -221,20 +219,20 @@ end
 
 -- Store the holders that --min-hold keeps; returns the record for the lock.
 local function convert_holders(lock, ttl)
-  local holders, leases = lock.key .. ':holders', lock.key .. ':leases'
+  local records, leases = lock.key .. ':holders', lock.key .. ':leases'
   local sum = {alone = 0, born = 0, limits = ''}
-  redis.call('DEL', holders, leases)
+  redis.call('DEL', records, leases)
   for _, holder in ipairs(lock.holders) do
     local limit = decimal(holder.limit)
     detach(holder, lock.key)
     if limit == '1' then return holder_record(holder) end
-    summary.count(sum, limit, 1)
-    redis.call('HSET', holders, holder.id, holder_record(holder))
+    sharers.count(sum, limit, 1)
+    redis.call('HSET', records, holder.id, holder_record(holder))
     redis.call('ZADD', leases, holder.ends, holder.id)
   end
-  redis.call('PEXPIRE', holders, ttl)
+  redis.call('PEXPIRE', records, ttl)
   redis.call('PEXPIRE', leases, ttl)
-  return lock_record(lock, sum.limits ~= '' and summary.encode(sum))
+  return lock_record(lock, sum.limits ~= '' and sharers.encode(sum))
 end
 
 -- Redis does not roll a script back.  Format 1 data is therefore replaced
@@ -289,7 +287,7 @@ local function cancel_waiters(key, by)
   for _, waiter in ipairs(waiters(key, -1)) do
     if waiter.record then
       queue.remove(key, waiter.token)
-      queue.cancel(key, math.max(clock.now_us, number(waiter.order)), by)
+      queue.cancel(key, math.max(store.now_us, number(waiter.order)), by)
       wake(waiter)
       cancelled = cancelled + 1
     elseif subscribed(waiter) then
@@ -305,7 +303,7 @@ local function already_succeeded(lock, once, wanted)
   if not tonumber(once) then return nil end
   local run = lock.index == 1 and decode(lock.done)
   local text = run and success_record(run) or redis.call('GET', KEYS[1] .. ':done')
-  return success.reply(text, once, wanted)
+  return parts.already_succeeded(text, once, wanted)
 end
 
 -- The reply if an ancestor process holds the lock, so waiting would deadlock.
@@ -335,7 +333,7 @@ function operations.acquire(lock, ...)
   end
   local id, cancelled, by = record.split_tail(request), queue.cancelled(lock.key)
   if order == '0' then
-    order = decimal(math.max(clock.now_us, cancelled + 1))
+    order = decimal(math.max(store.now_us, cancelled + 1))
   elseif number(order) <= cancelled then
     return {'home', lock.index, by}
   end
@@ -394,11 +392,11 @@ function operations.reset(lock, ...)
 end
 
 function operations.inspect(lock, waiter_count, run_count, token)
-  local holders, listed = {}, {}
+  local active, listed = {}, {}
   for _, holder in ipairs(lock.holders) do
     if (token or '') == '' or holder.token == token or holder.id == token then
-      table.insert(holders, {holder.id, holder_record(holder), subscribed(holder) and 1 or 0})
-      if #holders == MAX_LISTED then break end
+      table.insert(active, {holder.id, holder_record(holder), subscribed(holder) and 1 or 0})
+      if #active == MAX_LISTED then break end
     end
   end
   if number(waiter_count) > 0 then
@@ -408,7 +406,7 @@ function operations.inspect(lock, waiter_count, run_count, token)
     end
   end
   local waiting = redis.call('ZCARD', lock.key .. ':queue')
-  return {'lock', now, lock_record(lock), holders, #lock.holders, listed,
+  return {'lock', now, lock_record(lock), active, #lock.holders, listed,
     waiting, number(run_count) > 0 and history(lock, run_count - 1) or {}, 0}
 end
 

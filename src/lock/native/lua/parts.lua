@@ -1,6 +1,9 @@
 -- SPDX-License-Identifier: MIT
 -- The keys beside a lock's main key, named by their suffixes (docs/protocol.md, "Keys").
 
+local now = require('store').now
+local record = require('record')
+
 local TYPES = {[''] = 'string', [':queue'] = 'zset', [':waiters'] = 'hash', [':leases'] = 'zset',
   [':holders'] = 'hash', [':history'] = 'list'}
 
@@ -14,7 +17,7 @@ function parts.foreign(key, suffixes)
   end
 end
 
--- The score at INDEX of a sorted set, or 0.
+-- The score at INDEX of a sorted set, or 0.  INDEX is a string: formatting a number is slow.
 function parts.score(set, index)
   return tonumber(redis.call('ZRANGE', set, index, index, 'WITHSCORES')[2]) or 0
 end
@@ -27,6 +30,21 @@ function parts.list(set, hash, last)
     list[#list + 1] = {id = flat[i], score = flat[i + 1], text = text}
   end
   return list
+end
+
+-- When the last success for --once-per wanted the lock, and its record, from the TEXT of ':done'.
+function parts.success(text)
+  local wanted, run = string.match(type(text) == 'string' and text or '', '^(%d+) (2 .*)$')
+  return tonumber(wanted), run and record.decode(run)
+end
+
+-- The reply 'done' if TEXT makes a run unnecessary that has wanted the lock for WAITED ms.  A time
+-- in the future means that the clock was set back (rules.md: once per period).
+function parts.already_succeeded(text, period, waited)
+  local wanted = parts.success(text)
+  if not wanted then return nil end
+  local apart = now - (tonumber(waited) or 0) - wanted
+  return (wanted > now and -apart or apart) < tonumber(period) and {'done', text, now}
 end
 
 return parts

@@ -2,7 +2,11 @@
 -- How a queue is stored, and its clients' channels.  ':queue' has the ids, sorted by ORDER, and
 -- ':waiters' has 'DUE KNEW TAIL' for each.  A waiter asks again before DUE, or counts as dead.
 
+local now = require('store').now
+local tails = require('tails')
+
 local KEPT_MS = '600000'
+local LATEST_DUE_MS = 45000  -- no waiter promises to ask again later than this
 -- GRACE_MS: how long an unresponsive waiter may delay the others.
 local queue = {GRACE_MS = 5000}
 
@@ -44,6 +48,33 @@ end
 function queue.insert(key, order, id)
   redis.call('ZADD', key .. ':queue', order, id)
   queue.touch(key)
+end
+
+-- Replace a lost waiter record with one that has ttl 0 and so gets no grant.  Tell the waiter to
+-- ask again, and the next one to ask in case it does not.
+local function replace_lost(key, id)
+  local waiter = {id = id, keys = {key}, limit = 1, ttl = 0, due = now + queue.GRACE_MS,
+    knew = '0:', tail = tails.encode({id = id})}
+  queue.touch(key)
+  queue.save(key, waiter)
+  queue.notify(waiter, 'head 0')
+  local second = redis.call('ZRANGE', key .. ':queue', '1', '1')[1]
+  if second then queue.notify({id = second, keys = {key}}, 'head ' .. queue.GRACE_MS) end
+  return waiter
+end
+
+function queue.read(ctx, key, id)
+  if ctx.waiters[id] then return ctx.waiters[id] end
+  local due, known, tail = queue.decode(redis.call('HGET', key .. ':waiters', id) or '')
+  local waiter = due and tails.request(tail, key)
+  if not waiter or waiter.id ~= id then return replace_lost(key, id) end
+  waiter.due, waiter.knew = tonumber(due), known
+  if waiter.due > now + LATEST_DUE_MS then
+    waiter.due = now + LATEST_DUE_MS  -- rules.md: a clock set back
+    queue.save(key, waiter)
+  end
+  ctx.waiters[id] = waiter
+  return waiter
 end
 
 -- Returns whether ID was queued.  Errors are ignored if the queue is OPTIONAL.

@@ -11,8 +11,9 @@ local function decode(text, key)
 end
 
 local function encode(r)
-  local kept = r.kept ~= 0 and r.kept or '0'  -- formatting a number is slow
-  return '2 ' .. r.state .. ' ' .. r.fence .. ' ' .. r.ends .. ' ' .. kept .. ' '
+  -- Formatting a number is slow.
+  local ends, kept = r.ends ~= 0 and r.ends or '0', r.kept ~= 0 and r.kept or '0'
+  return '2 ' .. r.state .. ' ' .. r.fence .. ' ' .. ends .. ' ' .. kept .. ' '
     .. (r.shared or '-') .. ' ' .. r.tail
 end
 

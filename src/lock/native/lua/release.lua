@@ -1,10 +1,10 @@
 -- SPDX-License-Identifier: MIT
 -- release TAIL FENCE STATE NOTE COOLS [ONCE WANTED]: end a lease; with FENCE 0, also a wait.
 
-local now = require('clock').now
 local record = require('record')
 local store = require('store')
 
+local now = store.now
 local fence, state, note, cools, once = ARGV[2], ARGV[3], ARGV[4], ARGV[5], ARGV[6]
 local id = record.split_tail(ARGV[1])
 if not id or not string.find(fence, '^%d+$') then

@@ -1,39 +1,37 @@
 -- SPDX-License-Identifier: MIT
 -- release, if a lock has other clients or does not show the lease, or with --once-per.
 
-local context = require('context')
 local grant = require('grant')
-local history = require('history')
 local holders = require('holders')
-local now = require('clock').now
 local parts = require('parts')
-local queue = require('queue')
 local record = require('record')
 local scheduler = require('scheduler')
 local store = require('store')
+
+local now = store.now
 
 -- Whether LOCK has lost the lease and has had no later holder, so that CLAIM held it until now
 -- (rules.md: the highest fence).  If so, the release is recorded.
 local function release_forgotten(ctx, lock, claim, own)
   if claim.limit ~= 1 and lock.shared ~= '-' then
-    return holders.still_shares(ctx, lock, claim, own)
+    return require('sharers').still_shares(ctx, lock, claim, own)
   end
   if tonumber(lock.fence) >= tonumber(claim.fence) then return false end
   -- An earlier holder that has come back must stop before the next one starts.
-  local last_end, alone = parts.score(lock.key .. ':leases', -1), lock.fence
+  local last_end, alone = parts.score(lock.key .. ':leases', '-1'), lock.fence
   local till = lock.shared ~= '-' and last_end or 0
   if holders.may_run(lock) then
     till = lock.ends
-    queue.notify({keys = {lock.key}, id = lock.id}, 'displaced')
+    require('queue').notify({keys = {lock.key}, id = lock.id}, 'displaced')
   end
   grant.exclusive(lock, claim, {state = claim.state, fence = claim.fence, ends = now})
   if claim.limit ~= 1 then
     -- The other sharers may come back.
-    holders.share_anew(lock, alone)
+    require('sharers').restart(lock, alone)
     till = math.max(till, now + claim.hold)
   end
   if till > now then
-    history.add(lock.key, lock, claim.keep)
+    grant.archive(lock.key, lock, claim.keep)
     lock.state, lock.ends, lock.kept = record.HELD_BACK, till, 0
     store.write(lock)
   end
@@ -47,7 +45,7 @@ local function release(ctx, lock, claim, outcome)
     local reset = own.state == record.RESET
     outcome.reset = outcome.reset or reset
     own.ends = math.max(own.ends, now)
-    holders.release(own, claim.state, claim.cools and not reset and own.kept or 0, claim.note)
+    scheduler.release(own, claim.state, claim.cools and not reset and own.kept or 0, claim.note)
     -- A server that went back has granted it anew, and others may have held it in between.
     return fence == 0 or own.fence == claim.fence
   elseif own and own.fence == claim.fence
@@ -67,7 +65,7 @@ end
 -- Store a success for PERIOD ms, unless the stored one wanted the lock later.
 local function store_success(lock, claim, period, wanted)
   local key = lock.key .. ':done'
-  local last, run = require('success').decode(redis.pcall('GET', key))
+  local last, run = parts.success(redis.pcall('GET', key))
   local known = run and run.state == record.ENDED
   if known and last > wanted and last <= now then return end
   -- A week more, since a client that waits long checks only then.
@@ -81,7 +79,7 @@ local function store_success(lock, claim, period, wanted)
 end
 
 return function(locks, ...)
-  local ctx, tail, fence, state, note, cools, once, waited = context.new(locks), ...
+  local ctx, tail, fence, state, note, cools, once, waited = store.context(locks), ...
   local claim, outcome, lost = holders.claim(tail, fence), {queued = tonumber(fence) == 0}, nil
   claim.tail, claim.state, claim.note, claim.cools = tail .. note, state, note, cools == '1'
   if not claim.cools then claim.min_hold = 0 end
@@ -96,7 +94,7 @@ return function(locks, ...)
   if lost and state == record.ENDED then
     -- Nobody else knows how the run ended that lost its lock.
     local lost_run = {state = record.HELD, fence = fence, ends = now, tail = claim.tail}
-    history.add(KEYS[lost], lost_run, claim.keep)
+    grant.archive(KEYS[lost], lost_run, claim.keep)
   end
   scheduler.serve(ctx, KEYS)
   local more = ctx.queue_budget <= 0 and 1 or 0

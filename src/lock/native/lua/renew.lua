@@ -1,10 +1,10 @@
 -- SPDX-License-Identifier: MIT
 -- renew TAIL FENCE SLOT [KILLED LEASE]: extend a lease, or restore one that the server has lost.
 
-local now = require('clock').now
 local record = require('record')
 local store = require('store')
 
+local now = store.now
 local tail, fence, lease = ARGV[1], ARGV[2], ARGV[5] ~= '' and ARGV[5]
 local id, ttl = record.split_tail(tail)
 if not id or not string.find(fence, '^%d+$')

@@ -1,14 +1,14 @@
 -- SPDX-License-Identifier: MIT
 -- renew, if a lock is shared, was reset, has another holder, or has lost the lease.
 
-local context = require('context')
 local grant = require('grant')
 local holders = require('holders')
-local now = require('clock').now
 local record = require('record')
+local sharers = require('sharers')
 local store = require('store')
-local summary = require('summary')
 local tails = require('tails')
+
+local now = store.now
 
 -- Whether the record OWN confirms CLAIM.
 local function confirms(own, claim)
@@ -22,26 +22,25 @@ local function restorable(ctx, lock, claim, own)
   local fence = tonumber(claim.fence)
   if own and tonumber(own.fence) >= fence then return false end
   if claim.limit == 1 or lock.shared == '-' then return tonumber(lock.fence) < fence end
-  return holders.still_shares(ctx, lock, claim, own) and holders.has_room(ctx, lock, claim.limit)
-    and not (claim.slot and lock.key == claim.keys[1]
-      and summary.used_since(summary.of(lock), claim.slot))
+  return sharers.still_shares(ctx, lock, claim, own) and sharers.has_room(ctx, lock, claim.limit)
+    and not (claim.slot and lock.key == claim.keys[1] and sharers.used_since(lock, claim.slot))
 end
 
 local function restore(lock, claim, ends)
   local own = holders.find(lock, claim.id)
-  if own and own.lock then holders.remove(lock, own) end
+  if own and own.lock then sharers.remove(lock, own) end
   if claim.limit == 1 or lock.shared == '-' then
     -- The current holder has an earlier fence, so it loses the lock.
     if lock.ends > now and lock.state ~= record.HELD_BACK then
       local earlier = tails.request(lock.tail, lock.key) or {keys = {lock.key}, id = lock.id}
       require('queue').notify(earlier, 'displaced')
     end
-    holders.remove_sharers(lock)
+    sharers.remove_all(lock)
   end
   local lease = {state = record.HELD, fence = claim.fence, ends = ends}
   if claim.limit == 1 then return grant.exclusive(lock, claim, lease) end
-  if lock.shared == '-' then holders.share_anew(lock, lock.fence) end
-  holders.join(lock, claim, lease)
+  if lock.shared == '-' then sharers.restart(lock, lock.fence) end
+  sharers.join(lock, claim, lease)
   -- The other sharers may come back too.
   holders.hold_back(lock, claim.hold)
 end
@@ -56,7 +55,7 @@ local function extend(own, claim, ends)
 end
 
 return function(locks, ends, ...)
-  local ctx, tail, fence, slot, killed = context.new(locks), ...
+  local ctx, tail, fence, slot, killed = store.context(locks), ...
   local claim, left, restored = holders.claim(tail, fence), math.huge, false
   claim.slot, claim.killed = tonumber(slot), killed == '1'
   for i, key in ipairs(KEYS) do

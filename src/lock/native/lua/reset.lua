@@ -2,8 +2,6 @@
 -- reset ID FORCE BY WAITERS BACK: revoke a lease (rules.md: a reset waits), release a script's
 -- lease for it (rules.md: by token), or cancel the waiters.
 
-local clock = require('clock')
-local context = require('context')
 local holders = require('holders')
 local parts = require('parts')
 local queue = require('queue')
@@ -12,19 +10,19 @@ local scheduler = require('scheduler')
 local store = require('store')
 local tails = require('tails')
 
-local now = clock.now
+local now = store.now
 local id, force, by, most, back = ARGV[1], ARGV[2] == '1', ARGV[3], ARGV[4], ARGV[5] == '1'
 
 local function end_lease(holder)
   local state = holder.state
   if not holders.may_run(holder) then
     if back then return end
-    holders.release(holder, state == record.ENDED and state or record.VACANT, 0)
+    scheduler.release(holder, state == record.ENDED and state or record.VACANT, 0)
   elseif back then
-    holders.release(holder, record.VACANT, state == record.HELD and holder.kept or 0)
+    scheduler.release(holder, record.VACANT, state == record.HELD and holder.kept or 0)
   else
     if state == record.HELD then holder.tail = holder.tail .. 'b' .. by .. '\0' end
-    if force or holder.ends <= now then return holders.release(holder, record.RESET, 0) end
+    if force or holder.ends <= now then return scheduler.release(holder, record.RESET, 0) end
     holder.state, holder.kept = record.RESET, 0
     store.write(holder)
   end
@@ -49,7 +47,7 @@ end
 
 -- Cancel all waiters, and wake up to COUNT of them.  Returns how many were woken.
 local function cancel_waiters(ctx, key, count)
-  local last, woken = math.max(clock.now_us, parts.score(key .. ':queue', -1)), 0
+  local last, woken = math.max(store.now_us, parts.score(key .. ':queue', '-1')), 0
   queue.touch(key)
   queue.cancel(key, last, by)
   while woken < count do
@@ -62,7 +60,7 @@ local function cancel_waiters(ctx, key, count)
   return woken
 end
 
-local ctx, key = context.new({}), KEYS[1]
+local ctx, key = store.context({}), KEYS[1]
 local lock = store.read(ctx.locks, key)
 if not lock then return {'foreign', key, redis.call('TYPE', key).ok} end
 local holder, state, left, keys = id ~= '' and holders.find(lock, id), '', 0, {key}

@@ -1,51 +1,21 @@
 -- SPDX-License-Identifier: MIT
--- Decide whose turn it is, remove dead waiters, and grant locks to the live ones.
+-- Decide whose turn it is, remove dead waiters, and grant locks to the live ones.  The modules for
+-- waiters and sharers are required late, since loading them costs more than a request without any.
 
 local grant = require('grant')
 local holders = require('holders')
-local knew = require('knew')
-local now = require('clock').now
 local parts = require('parts')
-local queue = require('queue')
 local record = require('record')
 local store = require('store')
-local tails = require('tails')
 
-local LATEST_DUE_MS = 45000  -- no waiter promises to ask again later than this
+local now = store.now
 local scheduler = {}
-
--- Replace a lost waiter record with one that has ttl 0 and so gets no grant.  Tell the waiter to
--- ask again, and the next one to ask in case it does not.
-local function replace_lost(key, id)
-  local waiter = {id = id, keys = {key}, limit = 1, ttl = 0, due = now + queue.GRACE_MS,
-    knew = '0:', tail = tails.encode({id = id})}
-  queue.touch(key)
-  queue.save(key, waiter)
-  queue.notify(waiter, 'head 0')
-  local second = redis.call('ZRANGE', key .. ':queue', 1, 1)[1]
-  if second then queue.notify({id = second, keys = {key}}, 'head ' .. queue.GRACE_MS) end
-  return waiter
-end
-
-local function read_waiter(ctx, key, id)
-  if ctx.waiters[id] then return ctx.waiters[id] end
-  local due, known, tail = queue.decode(redis.call('HGET', key .. ':waiters', id) or '')
-  local waiter = due and tails.request(tail, key)
-  if not waiter or waiter.id ~= id then return replace_lost(key, id) end
-  waiter.due, waiter.knew = tonumber(due), known
-  if waiter.due > now + LATEST_DUE_MS then
-    waiter.due = now + LATEST_DUE_MS  -- rules.md: a clock set back
-    queue.save(key, waiter)
-  end
-  ctx.waiters[id] = waiter
-  return waiter
-end
 
 -- Remove WAITER from the queues of all its keys.
 function scheduler.dequeue(ctx, waiter)
   ctx.blocked = {}
   for _, key in ipairs(waiter.keys) do
-    if queue.remove(key, waiter.id, not ctx:lock(key)) and key ~= ctx.serving then
+    if require('queue').remove(key, waiter.id, not ctx:lock(key)) and key ~= ctx.serving then
       ctx.changed[key] = true
     end
   end
@@ -54,9 +24,10 @@ end
 -- The first live waiter; the dead before it are removed (rules.md: live or dead).
 function scheduler.head(ctx, key)
   while true do
-    local id = redis.call('ZRANGE', key .. ':queue', 0, 0)[1]
+    local id = redis.call('ZRANGE', key .. ':queue', '0', '0')[1]
     if not id then return nil end
-    local waiter = read_waiter(ctx, key, id)
+    local queue = require('queue')
+    local waiter = queue.read(ctx, key, id)
     if id == ctx.caller or waiter.due >= now and queue.subscribed(waiter) ~= false then
       return waiter
     end
@@ -66,6 +37,10 @@ function scheduler.head(ctx, key)
   end
 end
 
+function scheduler.has_room(ctx, lock, request)
+  return lock.shared == '-' or require('sharers').has_room(ctx, lock, request.limit)
+end
+
 -- Whether all locks of REQUEST admit it, with no live waiter ahead (rules.md: all names or none).
 function scheduler.is_next(ctx, request)
   if ctx.blocked[request.id] then return false end
@@ -73,12 +48,13 @@ function scheduler.is_next(ctx, request)
   for i, key in ipairs(request.keys) do
     local lock = ctx:lock(key)
     -- In this order, since counting the sharers may hold the lock back.
-    if not lock or not holders.has_room(ctx, lock, request.limit) or holders.is_taken(lock) then
+    if not lock or not scheduler.has_room(ctx, lock, request) or holders.is_taken(lock) then
       return false
     end
     local head = scheduler.head(ctx, key)
     if head and head.id ~= request.id then return false end
-    if ctx.queue_budget <= 0 or knew.hold_back(lock, request, i) then return false end
+    if ctx.queue_budget <= 0 then return false end
+    if request.knew ~= '' and require('knew').hold_back(lock, request, i) then return false end
   end
   ctx.blocked[request.id] = nil
   return true
@@ -86,12 +62,30 @@ end
 
 -- Give REQUEST all its locks and dequeue it.  Returns the error of a REFUSABLE first write.
 function scheduler.admit(ctx, request, lease, refusable)
-  local add = request.limit == 1 and grant.exclusive or holders.join
+  local add = request.limit == 1 and grant.exclusive or require('sharers').join
   for i, key in ipairs(request.keys) do
     local refused = add(ctx:lock(key), request, lease, refusable and i == 1)
     if refused then return refused end
   end
   scheduler.dequeue(ctx, request)
+end
+
+-- End a lease in STATE, with NOTE added to its TAIL.  --min-hold keeps the lock until KEPT.
+function scheduler.release(holder, state, kept, note)
+  local lock = holder.lock
+  -- A waiter may know this lease end, and must not conclude that data was lost (see knew.lua).
+  if lock and lock.state ~= record.HELD_BACK then lock.ends = math.max(lock.ends, holder.ends) end
+  holder.state, holder.ends, holder.kept = state, math.min(holder.ends, now), kept
+  holder.tail = holder.tail .. (note or '')
+  if not lock or kept > now then
+    store.write(holder)
+  else
+    holder.text =
+      record.encode({state = state, fence = holder.fence, ends = holder.ends, tail = holder.tail})
+    local sum = require('sharers').remove(lock, holder)
+    if lock.state ~= record.HELD_BACK and sum.limits == '' then lock.ends = 0 end
+  end
+  if lock then store.write(lock) end
 end
 
 -- In how many ms a lock of WAITER can change without a request.
@@ -103,7 +97,7 @@ function scheduler.next_change(ctx, waiter)
     -- The waiter may be allowed to read what this user is not.
     if not lock then return 1 end
     local till = store.is_free(lock) and 0 or math.max(lock.ends, lock.kept)
-    if till <= now and lock.shared ~= '-' then till = parts.score(key .. ':leases', 0) end
+    if till <= now and lock.shared ~= '-' then till = parts.score(key .. ':leases', '0') end
     if till > now then soonest = math.min(soonest, till - now) end
   end
   return soonest
@@ -116,6 +110,7 @@ local function serve(ctx, lock)
     redis.pcall('PUBLISH', lock.key, 'free')  -- rules.md: free is said aloud
   end
   while head and head.id ~= ctx.caller and head.ttl > 0 do
+    local queue = require('queue')
     if not scheduler.is_next(ctx, head) then
       queue.notify(head, 'head ' .. scheduler.next_change(ctx, head))
       return

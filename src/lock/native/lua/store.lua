@@ -1,14 +1,16 @@
 -- SPDX-License-Identifier: MIT
--- Read and write records.  A lock is the record in its main key; its `text` is nil while that key
--- does not exist.  A sharer's record points to its lock with `lock`.
+-- The server's time and records, as one request sees them.  A lock is the record in its main key;
+-- its `text` is nil while that key does not exist.  A sharer's record has its lock in `lock`.
 
-local now = require('clock').now
 local record = require('record')
 
 local WEEK = 604800000
+local time = redis.call('TIME')
+local now_us = time[1] * 1000000 + time[2]
+local now = (now_us - now_us % 1000) / 1000  -- in ms
 
--- The lock in KEY, cached in LOCKS; false if the key holds something else.  A key that this user
--- may not read is an error, unless it is OPTIONAL.
+-- The lock in KEY, cached in LOCKS; false if the key holds something else.  A key that only stored
+-- data names is OPTIONAL: it may be forbidden or damaged, and that must not fail the request.
 local function read(locks, key, optional)
   if locks[key] ~= nil then return locks[key] end
   local text, lock = redis.pcall('GET', key), false
@@ -20,8 +22,24 @@ local function read(locks, key, optional)
   elseif not optional and not string.find(text.err, '^WRONGTYPE') then
     redis.call('GET', key)  -- raises the same error
   end
-  locks[key] = lock
-  return lock
+  locks[key] = lock and not (optional and require('parts').foreign(key)) and lock
+  return locks[key]
+end
+
+-- All mutable state of a request that has left the fast path.  LOCKS has the locks of all KEYS.
+-- CALLER is the id of the client that sent an acquire.
+local function context(locks, caller)
+  return {
+    lock = function(_, key) return read(locks, key, true) end, locks = locks, caller = caller,
+    waiters = {},  -- by id: the waiters that have been read
+    blocked = {},  -- by id: those that must wait, until somebody leaves a queue
+    changed = {},  -- by key: the locks whose queue must be served
+    serving = false,  -- the key whose queue is being served
+    -- The work that is left for other clients (rules.md: a little at a time).
+    queue_budget = 500,  -- per key, a dead waiter costs 1 and a grant 5
+    expiry_budget = 100000,  -- an expired sharer costs 1000 and the length of SHARED
+    unfinished = false,  -- some sharers are left for the next request to check
+  }
 end
 
 -- Whether LOCK has no exclusive holder, and neither --min-hold nor a hold-back keeps it.
@@ -37,7 +55,7 @@ local function write(r, refusable)
   local till = math.max(r.ends, r.kept, r.needed or 0)
   if r.lock or r.shared ~= '-' then
     local lock = r.lock or r
-    till = math.max(till, lock.last_end or require('parts').score(r.key .. ':leases', -1))
+    till = math.max(till, lock.last_end or require('parts').score(r.key .. ':leases', '-1'))
     lock.last_end = till
   end
   local life = till - now > WEEK and string.format('%.0f', math.min(till - now, 1e15))
@@ -58,4 +76,5 @@ local function write(r, refusable)
   redis.call('SET', r.key, r.text, 'PX', life)
 end
 
-return {WEEK = WEEK, read = read, is_free = is_free, write = write}
+return {WEEK = WEEK, now = now, now_us = now_us, read = read, context = context, is_free = is_free,
+  write = write}

@@ -4,13 +4,12 @@
 local grant = require('grant')
 local holders = require('holders')
 local parts = require('parts')
-local queue = require('queue')
 local record = require('record')
 local scheduler = require('scheduler')
 local store = require('store')
 local tails = require('tails')
 
-local now, GRACE_MS = store.now, queue.GRACE_MS
+local now = store.now
 
 -- The record of REQUEST in its first lock, if it has all its locks already.
 local function granted(ctx, request)
@@ -81,7 +80,7 @@ local function new_order()
   for _, key in ipairs(KEYS) do
     local last = parts.score(key .. ':queue', '-1')
     if last < store.now_us + 86400000000 then order = math.max(order, last + 1) end
-    order = math.max(order, queue.cancelled(key) + 1)
+    order = math.max(order, require('queue').cancelled(key) + 1)
   end
   return order
 end
@@ -95,12 +94,13 @@ local function position(ctx, request)
   end
   local change = scheduler.next_change(ctx, request)
   if last == 1 or change == 1 then return last, change end
-  return last,
-    math.min(change + GRACE_MS * (last - 1), GRACE_MS * last, 30000 + 100 * math.min(last, 100))
+  local grace = require('queue').GRACE_MS
+  return last, math.min(change + grace * (last - 1), grace * last, 30000 + 100 * math.min(last, 100))
 end
 
 -- Put REQUEST in all its queues with one ORDER.  Returns the reply if a reset has cancelled it.
 local function enqueue(ctx, request, order)
+  local queue = require('queue')
   local stored, everywhere = 0, true
   for _, key in ipairs(KEYS) do
     local score = redis.call('ZSCORE', key .. ':queue', request.id)
@@ -116,7 +116,7 @@ local function enqueue(ctx, request, order)
   request.order = string.format('%.0f', order)
   for _, key in ipairs(KEYS) do queue.insert(key, request.order, request.id) end
   request.again = select(2, position(ctx, request))
-  request.due = now + request.again + GRACE_MS - 1000
+  request.due = now + request.again + queue.GRACE_MS - 1000
   require('knew').update(ctx, request)
   for _, key in ipairs(KEYS) do queue.save(key, request) end
 end

@@ -15,12 +15,30 @@ local tails = require('tails')
 local MAX_LISTED = 500
 local key, waiter_count, run_count, token = KEYS[1], tonumber(ARGV[1]), tonumber(ARGV[2]), ARGV[3]
 
--- The client in the record TEXT, and TEXT with the TAIL that it requested (see tails.stored).
+-- The position in TAIL after its keys and FIELDS further fields, or nil.
+local function skip(tail, fields)
+  local count, at = select(7, record.split_tail(tail))
+  for _ = 1, at and fields + (count == '1' and 0 or count) or 0 do
+    at = string.match(tail, '^%Z*%z()', at)
+    if not at then break end
+  end
+  return at
+end
+
+-- TAIL as it was requested: the reverse of tails.stored().
+local function requested(tail)
+  local notes = string.find(tail, '\0t', 1, true) and skip(tail, 7)
+  local ttl, rest = string.match(notes and string.sub(tail, notes) or '', '^t(%d+)%z(.*)$')
+  if not ttl then return tail end
+  return string.gsub(string.sub(tail, 1, notes - 1), ' %d+', ' ' .. ttl, 1) .. rest
+end
+
+-- The client in the record TEXT, and TEXT with the TAIL that it requested.
 local function holder_in(text)
   local holder = record.decode(text)
   if not holder then return nil, text end
   local head = string.sub(text, 1, -#holder.tail - 1)
-  return tails.client(holder.tail, key), head .. tails.requested(holder.tail)
+  return tails.client(holder.tail, key), head .. requested(holder.tail)
 end
 
 local function waiter_in(text)
@@ -51,7 +69,8 @@ local function sharers()
   for i = #ids, 1, -1 do
     local text = ids[i] ~= token and redis.call('HGET', holders, ids[i])
     local holder = text and string.find(text, token, 1, true) and record.decode(text)
-    if holder and tails.token(holder.tail) == token then
+    local at = holder and skip(holder.tail, 0)
+    if at and string.match(holder.tail, '^%Z*', at) == token then
       found[#found + 1] = {id = ids[i], text = text, score = ''}
       if #found == MAX_LISTED then break end
     end

@@ -16,9 +16,8 @@ local tails = require('tails')
 -- A release wakes the head of the queue; polling finds an expired lease.
 local POLL_MS = 500
 local MAX_LISTED = 500
-local FIELDS = {born = true, fence = true, order = true, granted = true,
-  hold = true, heard = true, last = true, done = true, kept = true,
-  freed = true}
+local FIELDS = {born = true, fence = true, order = true, granted = true, hold = true, heard = true,
+  last = true, done = true, kept = true, freed = true}
 local STATES = {pending = record.GRANTED, held = record.HELD, revoked = record.RESET,
   cooling = record.VACANT}
 
@@ -89,7 +88,7 @@ local function find_holder(lock, field, value)
 end
 
 local function key_ttl(lock)
-  return store.WEEK + math.max(now, number(lock.kept), lock.last_end) - now
+  return decimal(store.WEEK + math.max(now, number(lock.kept), lock.last_end) - now)
 end
 
 local function subscribed(client)
@@ -108,9 +107,7 @@ local function tail(from)
   for _, field in ipairs({'user', 'host', 'pid', 'command', 'reason'}) do
     text = text .. string.gsub(tostring(from[field] or ''), '%z', ' ') .. '\0'
   end
-  if from.state == 'revoked' then
-    text = text .. 'b' .. (from.by or '') .. '\0'
-  end
+  if from.state == 'revoked' then text = text .. 'b' .. (from.by or '') .. '\0' end
   return text
 end
 
@@ -173,7 +170,7 @@ end
 local function head(key)
   local waiter = waiters(key, 0)[1]
   if not waiter or subscribed(waiter) then return waiter end
-  queue.remove(key, waiter.token)
+  parts.dequeue(key, waiter.token)
   return head(key)
 end
 
@@ -182,7 +179,7 @@ local function wake(waiter)
 end
 
 local function leave(key, token)
-  queue.remove(key, token)
+  parts.dequeue(key, token)
   wake(head(key))
 end
 
@@ -194,7 +191,7 @@ local function update(holder, released)
     if lock and find_holder(lock, 'id', holder.id) then
       lock.last_end = math.max(lock.last_end, number(holder.ends))
       -- First, since a full server allows it (rules.md: a full server).
-      redis.call('PEXPIRE', key, decimal(key_ttl(lock)))
+      redis.call('PEXPIRE', key, key_ttl(lock))
       redis.call('HSET', key, 'h:' .. holder.token, cjson.encode(holder))
       if released then
         local freed = holder.id .. ' ' .. (lock.freed or '')
@@ -238,7 +235,7 @@ end
 -- Redis does not roll a script back.  Format 1 data is therefore replaced
 -- last, with commands that the server has already allowed once.
 local function convert(lock)
-  local key, ttl = lock.key, decimal(key_ttl(lock))
+  local key, ttl = lock.key, key_ttl(lock)
   local runs, done = history(lock, -1), decode(lock.done)
   -- Changes nothing, but fails without the permission or on a full server.
   redis.call('SET', key, '', 'NX')
@@ -286,7 +283,7 @@ local function cancel_waiters(key, by)
   local cancelled, remaining = 0, 0
   for _, waiter in ipairs(waiters(key, -1)) do
     if waiter.record then
-      queue.remove(key, waiter.token)
+      parts.dequeue(key, waiter.token)
       queue.cancel(key, math.max(store.now_us, number(waiter.order)), by)
       wake(waiter)
       cancelled = cancelled + 1
@@ -354,9 +351,7 @@ function operations.renew(lock, request, ...)
   local id, ttl = record.split_tail(request)
   local lease = tonumber((select(4, ...))) or number(ttl)
   local holder = find_holder(lock, 'id', id)
-  if not holder or holder.state ~= 'held' then
-    return {'lost', lock.index, '', 0}
-  end
+  if not holder or holder.state ~= 'held' then return {'lost', lock.index, '', 0} end
   local left = holder.ends - now
   if lease > left then
     holder.ends, holder.ttl = decimal(now + lease), decimal(math.max(lease, ttl))
@@ -369,9 +364,7 @@ end
 
 function operations.reset(lock, ...)
   local id, force, by, cancel, back = ...
-  if number(cancel) > 0 then
-    return {'ok', '', 0, cancel_waiters(lock.key, by)}
-  end
+  if number(cancel) > 0 then return {'ok', '', 0, cancel_waiters(lock.key, by)} end
   local holder = find_holder(lock, 'id', id)
   if not holder then return {'ok', '', 0, 0} end
   local reply = {'ok', STATES[holder.state], holder.ends - now, 0}

@@ -32,6 +32,14 @@ function parts.list(set, hash, last)
   return list
 end
 
+-- Remove ID from a queue; returns whether it was there.  Errors are ignored if KEY is OPTIONAL.
+function parts.dequeue(key, id, optional)
+  local call = optional and redis.pcall or redis.call
+  local removed = call('ZREM', key .. ':queue', id) == 1
+  call('HDEL', key .. ':waiters', id)
+  return removed
+end
+
 -- When the last success for --once-per wanted the lock, and its record, from the TEXT of ':done'.
 function parts.success(text)
   local wanted, run = string.match(type(text) == 'string' and text or '', '^(%d+) (2 .*)$')

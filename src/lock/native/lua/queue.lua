@@ -77,14 +77,6 @@ function queue.read(ctx, key, id)
   return waiter
 end
 
--- Returns whether ID was queued.  Errors are ignored if the queue is OPTIONAL.
-function queue.remove(key, id, optional)
-  local call = optional and redis.pcall or redis.call
-  local removed = call('ZREM', key .. ':queue', id) == 1
-  call('HDEL', key .. ':waiters', id)
-  return removed
-end
-
 -- Cancel all waiters up to ORDER.  Each learns it when it asks again, even without a message.
 function queue.cancel(key, order, by)
   redis.call('SET', key .. ':home', string.format('%.0f ', order) .. by, 'PX', KEPT_MS)

@@ -15,7 +15,7 @@ local scheduler = {}
 function scheduler.dequeue(ctx, waiter)
   ctx.blocked = {}
   for _, key in ipairs(waiter.keys) do
-    if require('queue').remove(key, waiter.id, not ctx:lock(key)) and key ~= ctx.serving then
+    if parts.dequeue(key, waiter.id, not ctx:lock(key)) and key ~= ctx.serving then
       ctx.changed[key] = true
     end
   end

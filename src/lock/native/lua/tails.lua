@@ -29,36 +29,12 @@ function tails.client(tail, key)
   return id and {id = id, keys = {count == '1' and key or string.match(tail, '^%Z*', at)}}
 end
 
--- The position in TAIL after its keys and FIELDS further fields, or nil.
-local function skip(tail, fields)
-  local count, at = select(7, record.split_tail(tail))
-  for _ = 1, at and fields + (count == '1' and 0 or count) or 0 do
-    at = string.match(tail, '^%Z*%z()', at)
-    if not at then break end
-  end
-  return at
-end
-
--- The token that the user chose, '' or nil.
-function tails.token(tail)
-  local at = skip(tail, 0)
-  return at and string.match(tail, '^%Z*', at)
-end
-
 -- TAIL as it is stored with a lease of MS.  The scripts of all releases cut a lease to its TTL
 -- (rules.md: a clock set back), so TTL must cover it, and the note 't' keeps the requested one.
 function tails.stored(tail, ms)
   local id, ttl = record.split_tail(tail)
   if tonumber(ms) <= tonumber(ttl) then return tail end
   return id .. ' ' .. ms .. string.sub(tail, #id + #ttl + 2) .. 't' .. ttl .. '\0'
-end
-
--- The reverse of tails.stored().
-function tails.requested(tail)
-  local notes = string.find(tail, '\0t', 1, true) and skip(tail, 7)
-  local ttl, rest = string.match(notes and string.sub(tail, notes) or '', '^t(%d+)%z(.*)$')
-  if not ttl then return tail end
-  return string.gsub(string.sub(tail, 1, notes - 1), ' %d+', ' ' .. ttl, 1) .. rest
 end
 
 -- A TAIL up to its TOKEN.

@@ -1,7 +1,6 @@
 -- SPDX-License-Identifier: MIT
 -- The holders of a lock.  The record of an exclusive holder is the lock itself.
 
-local grant = require('grant')
 local record = require('record')
 local store = require('store')
 local tails = require('tails')
@@ -33,7 +32,7 @@ end
 
 -- Reserve LOCK for MS for its earlier holders, up to FENCE (rules.md: hold back).
 function holders.hold_back(lock, ms, fence)
-  fence = math.max(fence or tonumber(lock.fence), grant.awaited_fence(lock))
+  fence = math.max(fence or tonumber(lock.fence), require('grant').awaited_fence(lock))
   lock.ends = math.max(store.is_free(lock) and 0 or lock.ends, now + ms)
   lock.state, lock.kept = record.HELD_BACK, 0
   lock.tail, lock.id = tails.encode({ttl = lock.ends - now, hold = fence}), '-'

@@ -2,7 +2,6 @@
 -- The keys beside a lock's main key, named by their suffixes (docs/protocol.md, "Keys").
 
 local now = require('store').now
-local record = require('record')
 
 local TYPES = {[''] = 'string', [':queue'] = 'zset', [':waiters'] = 'hash', [':leases'] = 'zset',
   [':holders'] = 'hash', [':history'] = 'list'}
@@ -40,10 +39,11 @@ function parts.dequeue(key, id, optional)
   return removed
 end
 
--- When the last success for --once-per wanted the lock, and its record, from the TEXT of ':done'.
+-- When the last success for --once-per wanted the lock, and the text of its record.
+-- TEXT is the reply to a GET of ':done'.
 function parts.success(text)
   local wanted, run = string.match(type(text) == 'string' and text or '', '^(%d+) (2 .*)$')
-  return tonumber(wanted), run and record.decode(run)
+  return tonumber(wanted), run
 end
 
 -- The reply 'done' if TEXT makes a run unnecessary that has wanted the lock for WAITED ms.  A time

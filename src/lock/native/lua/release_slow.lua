@@ -1,7 +1,6 @@
 -- SPDX-License-Identifier: MIT
 -- release, if a lock has other clients or does not show the lease, or with --once-per.
 
-local grant = require('grant')
 local holders = require('holders')
 local parts = require('parts')
 local record = require('record')
@@ -17,6 +16,7 @@ local function release_forgotten(ctx, lock, claim, own)
     return require('sharers').still_shares(ctx, lock, claim, own)
   end
   if tonumber(lock.fence) >= tonumber(claim.fence) then return false end
+  local grant = require('grant')
   -- An earlier holder that has come back must stop before the next one starts.
   local last_end, alone = parts.score(lock.key .. ':leases', '-1'), lock.fence
   local till = lock.shared ~= '-' and last_end or 0
@@ -65,7 +65,8 @@ end
 -- Store a success for PERIOD ms, unless the stored one wanted the lock later.
 local function store_success(lock, claim, period, wanted)
   local key = lock.key .. ':done'
-  local last, run = parts.success(redis.pcall('GET', key))
+  local last, stored = parts.success(redis.pcall('GET', key))
+  local run = stored and record.decode(stored)
   local known = run and run.state == record.ENDED
   if known and last > wanted and last <= now then return end
   -- A week more, since a client that waits long checks only then.
@@ -94,7 +95,7 @@ return function(locks, ...)
   if lost and state == record.ENDED then
     -- Nobody else knows how the run ended that lost its lock.
     local lost_run = {state = record.HELD, fence = fence, ends = now, tail = claim.tail}
-    grant.archive(KEYS[lost], lost_run, claim.keep)
+    require('grant').archive(KEYS[lost], lost_run, claim.keep)
   end
   scheduler.serve(ctx, KEYS)
   local more = ctx.queue_budget <= 0 and 1 or 0

@@ -1,8 +1,7 @@
 -- SPDX-License-Identifier: MIT
--- Decide whose turn it is, remove dead waiters, and grant locks to the live ones.  The modules for
--- waiters and sharers are required late, since loading them costs more than a request without any.
+-- Decide whose turn it is, remove dead waiters, and grant locks to the live ones.  Modules that some
+-- requests do not need are required late, since loading one costs as much as several commands.
 
-local grant = require('grant')
 local holders = require('holders')
 local parts = require('parts')
 local record = require('record')
@@ -62,7 +61,7 @@ end
 
 -- Give REQUEST all its locks and dequeue it.  Returns the error of a REFUSABLE first write.
 function scheduler.admit(ctx, request, lease, refusable)
-  local add = request.limit == 1 and grant.exclusive or require('sharers').join
+  local add = request.limit == 1 and require('grant').exclusive or require('sharers').join
   for i, key in ipairs(request.keys) do
     local refused = add(ctx:lock(key), request, lease, refusable and i == 1)
     if refused then return refused end
@@ -115,7 +114,7 @@ local function serve(ctx, lock)
       queue.notify(head, 'head ' .. scheduler.next_change(ctx, head))
       return
     end
-    local fence = grant.next_fence(ctx.locks, head)
+    local fence = require('grant').next_fence(ctx.locks, head)
     -- rules.md: tell, then grant
     if not fence or not queue.notify(head, 'granted ' .. fence) then return end
     local ends = now + math.min(queue.GRACE_MS, head.ttl)

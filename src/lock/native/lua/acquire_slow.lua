@@ -7,7 +7,6 @@ local parts = require('parts')
 local record = require('record')
 local scheduler = require('scheduler')
 local store = require('store')
-local tails = require('tails')
 
 local now = store.now
 
@@ -49,7 +48,7 @@ local function blocking_ancestor(lock, request, limit)
   for id in string.gmatch(request.chain, '[^,]+') do
     local holder = holders.find(lock, id)
     local theirs = holder and id ~= request.id and holder.ends > now
-      and tails.request(holder.tail, lock.key)
+      and require('tails').request(holder.tail, lock.key)
     if theirs then
       count, found = count + 1, holder.text
       if theirs.limit > 0 then lowest = math.min(lowest, theirs.limit) end

@@ -3,7 +3,6 @@
 
 local record = require('record')
 local store = require('store')
-local tails = require('tails')
 
 local now = store.now
 -- RETURN_MS: how long sharers may need to renew after the server has lost them.
@@ -35,13 +34,13 @@ function holders.hold_back(lock, ms, fence)
   fence = math.max(fence or tonumber(lock.fence), require('grant').awaited_fence(lock))
   lock.ends = math.max(store.is_free(lock) and 0 or lock.ends, now + ms)
   lock.state, lock.kept = record.HELD_BACK, 0
-  lock.tail, lock.id = tails.encode({ttl = lock.ends - now, hold = fence}), '-'
+  lock.tail, lock.id = require('tails').encode({ttl = lock.ends - now, hold = fence}), '-'
   store.write(lock)
 end
 
 -- Cut a lease that is longer than its ttl; true if it was (rules.md: a clock set back).
 function holders.shorten(holder)
-  local request = tails.request(holder.tail, holder.key)
+  local request = require('tails').request(holder.tail, holder.key)
   if not request then return false end
   local ends, kept = now + request.ttl, now + request.min_hold
   if holder.ends <= ends and holder.kept <= kept then return false end
@@ -60,7 +59,7 @@ end
 -- The request of a client that says it got the lock with FENCE.  A fence is also the time of its
 -- grant, so `min_hold` is cut to what is left of it.
 function holders.claim(tail, fence)
-  local claim = tails.request(tail, KEYS[1])
+  local claim = require('tails').request(tail, KEYS[1])
   local over = math.floor(fence / 1000) + claim.min_hold
   claim.fence, claim.min_hold = fence, math.max(0, math.min(claim.min_hold, over - now))
   return claim

@@ -7,7 +7,6 @@ local grant = require('grant')
 local holders = require('holders')
 local record = require('record')
 local store = require('store')
-local tails = require('tails')
 
 local FORGOTTEN, TAKEN, FREED = '0', '1', '2'  -- the digits of SLOTS
 local now = store.now
@@ -40,7 +39,7 @@ end
 -- Move a sharer to the history, mark its slot with DIGIT, and return the summary.  The caller
 -- writes LOCK.
 function sharers.remove(lock, holder, digit)
-  local sum, request = sharers.summary(lock), tails.request(holder.tail, lock.key)
+  local sum, request = sharers.summary(lock), require('tails').request(holder.tail, lock.key)
   redis.call('ZREM', lock.key .. ':leases', holder.id)
   redis.call('HDEL', lock.key .. ':holders', holder.id)
   if not request then return sum end

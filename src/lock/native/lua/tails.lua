@@ -10,7 +10,8 @@ local tails = {}
 function tails.request(tail, key)
   local id, ttl, limit, min_hold, keep, hold, count, at = record.split_tail(tail)
   local request = id and {id = id, ttl = tonumber(ttl), limit = tonumber(limit), keep = keep,
-    min_hold = tonumber(min_hold), hold = tonumber(hold), tail = tail, keys = {key}}
+    min_hold = tonumber(min_hold), hold = tonumber(hold), tail = tail, keys = {key},
+    fence = nil}  -- makes room for the callers' fields: a table that grows is copied
   if not request or count == '1' then return request end
   local prefix, found = string.match(key, '^[^{]*{'), false
   for i = 1, math.min(tonumber(count), 100) do

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/owner.h"
 
-#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -9,6 +8,7 @@
 #include "base/json.h"
 #include "base/limits.h"
 #include "base/number.h"
+#include "base/proc.h"
 
 /* Copy TEXT to DST; what does not fit becomes "...".  SIZE is above 4. */
 static void
@@ -70,25 +70,18 @@ owner_self(
 void
 owner_process(struct owner *o, pid_t pid)
 {
-	char path[48], line[1024];
-	ssize_t n = 0;
-	int fd;
+	char line[1024];
+	size_t n = proc_read(pid, "cmdline", line, sizeof(line));
 
 	snprintf(o->pid, sizeof(o->pid), "%ld", (long)pid);
-	snprintf(path, sizeof(path), "/proc/%ld/cmdline", (long)pid);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd != -1) {
-		n = read(fd, line, sizeof(line) - 1);
-		close(fd);
-	}
 	while (n > 0 && line[n - 1] == '\0')
 		n--;
-	if (n <= 0) {
+	if (n == 0) {
 		copy_short(o->command, sizeof(o->command), "a script");
 		return;
 	}
 	line[n] = '\0';
-	for (ssize_t i = 0; i < n; i++)
+	for (size_t i = 0; i < n; i++)
 		if (line[i] == '\0')
 			line[i] = ' ';
 	copy_short(o->command, sizeof(o->command), line);

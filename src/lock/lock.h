@@ -75,7 +75,6 @@ struct lock_holder {
 	int64_t since_ms;  /* held for, then */
 	int64_t ends_ms;   /* lease left; -1 unknown */
 	int64_t ahead;	   /* waiters before us */
-	int64_t holders;   /* in all our names */
 	int64_t also;	   /* that many more have it besides him */
 	enum snapshot_state state; /* FREE: nobody is known to have it */
 };

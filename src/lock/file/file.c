@@ -131,8 +131,9 @@ hear(struct file *p)
 {
 	p->locks = file_wait_end(p->wait);
 	p->wait = NULL;
-	return file_wait_is_held(&p->locks) ? take(p, RESULT_GRANTED)
-					    : RESULT_BROKEN;
+	if (p->locks.fds[0] == -1 && p->locks.fds[1] == -1)
+		return RESULT_BROKEN;
+	return take(p, RESULT_GRANTED);
 }
 
 /* For all our processes at once. */

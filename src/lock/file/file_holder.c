@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "base/deadline.h"
+#include "base/proc.h"
 #include "base/text.h"
 #include "lock/file/file_name.h"
 #include "lock/lock.h"
@@ -102,48 +103,6 @@ read_signature(struct file_holder *h, const char *path)
 /* ------------------------------------------------------------------ */
 /* What /proc says. */
 
-/* Returns DST, "" if there is no such process. */
-static char *
-read_proc(pid_t pid, const char *file, char *dst, size_t size)
-{
-	char path[64];
-	ssize_t len = 0;
-	int fd;
-
-	snprintf(path, sizeof(path), "/proc/%ld/%s", (long)pid, file);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd != -1) {
-		len = read(fd, dst, size - 1);
-		close(fd);
-	}
-	dst[len > 0 ? len : 0] = '\0';
-	return dst;
-}
-
-/* The Nth number of what /proc/PID/stat says, from the 4th on; or -1. */
-static int64_t
-number(const char *stat, int n)
-{
-	const char *at = strrchr(stat, ')');
-
-	for (int i = 2; i < n && at != NULL; i++)
-		at = strchr(at + 1, ' ');
-	return at == NULL ? -1 : strtoll(at, NULL, 10);
-}
-
-/* Whether we run below process PID. */
-static bool
-is_ancestor(pid_t pid)
-{
-	char stat[1024];
-	int64_t up = getppid();
-
-	while (up > 0 && up != pid)
-		up = number(read_proc((pid_t)up, "stat", stat, sizeof(stat)),
-		    4);
-	return up > 0;
-}
-
 /*
  * Whether process PID has FILE open: it may have left the lock to others, or be
  * another one, which has its number now.  Who may not see that believes the
@@ -180,14 +139,15 @@ read_process(struct file_holder *h, const struct stat *file)
 	owner_self(&h->owner, NULL, NULL, NULL);	/* for the host */
 	owner_process(&h->owner, h->pid);
 	snprintf(h->token, sizeof(h->token), "%s", h->owner.pid);
-	began = number(read_proc(h->pid, "stat", text, sizeof(text)), 22);
+	began = proc_stat(h->pid, PROC_START_TICKS);
 	h->for_ms = began == -1 ? -1 : deadline_now() / DEADLINE_MS -
 	    began * 1000 / sysconf(_SC_CLK_TCK);
 	h->gone = !has_open(h->pid, file);
-	h->ours = !h->gone && strcmp(read_proc(h->pid, "comm", text,
-	    sizeof(text)), PROCESS "\n") == 0;
-	h->runs_us = h->ours && is_ancestor(h->pid);
-	uid = strstr(read_proc(h->pid, "status", text, sizeof(text)), "\nUid:");
+	proc_read(h->pid, "comm", text, sizeof(text));
+	h->ours = !h->gone && strcmp(text, PROCESS "\n") == 0;
+	h->runs_us = h->ours && proc_is_ancestor(h->pid);
+	proc_read(h->pid, "status", text, sizeof(text));
+	uid = strstr(text, "\nUid:");
 	if (uid != NULL)
 		owner_user(&h->owner, (uid_t)strtoul(uid + 5, NULL, 10), NULL);
 	else
@@ -211,7 +171,8 @@ find_device(const char *path, const struct stat *file)
 	FILE *mounts = fopen("/proc/self/mountinfo", "re");
 
 	snprintf(name, sizeof(name), "fdinfo/%d", fd);
-	at = strstr(read_proc(getpid(), name, text, sizeof(text)), "mnt_id:");
+	proc_read(getpid(), name, text, sizeof(text));
+	at = strstr(text, "mnt_id:");
 	mount = at != NULL ? strtoul(at + strlen("mnt_id:"), NULL, 10) : 0;
 	while (mounts != NULL && getline(&line, &size, mounts) != -1)
 		if (sscanf(line, "%u %*u %u:%u", &id, &high, &low) == 3 &&

@@ -49,12 +49,6 @@ file_wait_is_at(int fd, const char *path)
 }
 
 bool
-file_wait_is_held(const struct file_locks *locks)
-{
-	return locks->fds[0] != -1 || locks->fds[1] != -1;
-}
-
-bool
 file_wait_is_remote(const char *path)
 {
 	struct statfs fs;

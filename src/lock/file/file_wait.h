@@ -33,7 +33,6 @@ int file_wait_lock(const char *path, int how);
  */
 const char *file_wait_lock_all(
     const struct file_names *names, int how, struct file_locks *locks);
-bool file_wait_is_held(const struct file_locks *locks);
 /* Unlock for all processes that share the descriptors, and close them. */
 void file_wait_unlock(struct file_locks *locks);
 /* Whether the file that FD has open is still that at PATH. */

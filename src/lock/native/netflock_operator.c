@@ -158,15 +158,15 @@ reset(struct operator *a, struct operator_removal *removal, struct failure *f)
 
 /* All keys of the request that H made, and its tail for another ttl. */
 static enum result
-renew(struct operator *a, const struct record *h, const char *key,
-    struct operator_extension *e, struct failure *f)
+renew(struct operator *a, const struct record *h, struct operator_extension *e,
+    struct failure *f)
 {
 	struct netflock_words w = { .count = 0 };
 	struct session_request q = { .script = &script_renew, .lasting = true };
 	struct snapshot_text keys = h->names.list;
 	struct text tail = { 0 };
 	struct reply *r;
-	char fence[NETFLOCK_NUMBER], lease[NETFLOCK_NUMBER];
+	char key[KEY_SIZE], fence[NETFLOCK_NUMBER], lease[NETFLOCK_NUMBER];
 	enum result result;
 
 	for (size_t at = 0, len; at < keys.len && w.count < LOCK_NAMES_MAX;
@@ -174,6 +174,7 @@ renew(struct operator *a, const struct record *h, const char *key,
 		len = strnlen(keys.data + at, keys.len - at);
 		netflock_add_word(&w, keys.data + at, len);
 	}
+	make_key(key, a, e->name);
 	if (w.count == 0)
 		netflock_add_word(&w, key, strlen(key));
 	q.nkeys = w.count;
@@ -199,7 +200,6 @@ renew(struct operator *a, const struct record *h, const char *key,
 static enum result
 extend(struct operator *a, struct operator_extension *e, struct failure *f)
 {
-	char key[KEY_SIZE];
 	const char *const arguments[] = { "0", "0", e->id };
 	struct record holder;
 	struct reply *r;
@@ -209,9 +209,8 @@ extend(struct operator *a, struct operator_extension *e, struct failure *f)
 	if (result != RESULT_OK)
 		return result;
 	e->ours = false;
-	make_key(key, a, e->name);
 	if (netflock_snapshot_find(&holder, r, e->fence))
-		result = renew(a, &holder, key, e, f);
+		result = renew(a, &holder, e, f);
 	reply_free(r);
 	return result;
 }

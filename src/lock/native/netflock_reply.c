@@ -104,7 +104,6 @@ take_busy(struct netflock *n, const struct reply *r, size_t i, int64_t ahead,
 	out->holder.ahead = ahead;
 	n->first = ahead <= 0;
 	out->holder.also = number_at(r, i + WHO_OTHERS);
-	out->holder.holders = out->holder.known + out->holder.also;
 	/* Another one may leave before, and --min-hold ends by itself. */
 	if (out->holder.known && out->holder.also == 0 &&
 	    out->holder.state != SNAPSHOT_COOLING &&

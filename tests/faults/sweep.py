@@ -348,7 +348,12 @@ class Sweep:
 
     def play(self, case):
         run = Run(self.backend, case, self.directory, self.metronome).play()
+        # Call numbers drift between runs, so an error can hit a call that has none.  libc takes an error from brk for an
+        # address, and crashes.  All other findings still count.
+        impossible = case.action in ERRORS and run.call() in FAITHFUL
         for kind, what in run.findings():
+            if impossible and kind == "wrong word":
+                continue
             self.findings[kind, case] = run.describe(kind, what)
             print("# found: " + self.findings[kind, case], flush=True)
         return run

@@ -11,6 +11,7 @@
 #include "base/deadline.h"
 #include "base/failure.h"
 #include "base/status.h"
+#include "redis/sentinel.h"
 #include "redis/session.h"
 #include "redis/url.h"
 #include "redis/where.h"
@@ -20,6 +21,17 @@
  * after the first that did, and for half of the time at most.
  */
 #define SETTLE_NS (1000 * DEADLINE_MS)
+/*
+ * Only the Sentinel that leads a failover reports it, so after a majority the
+ * others are waited for this long, and for a quarter of the time at most.
+ */
+#define STRAGGLER_NS (250 * DEADLINE_MS)
+/* A Sentinel that was too late is not waited for again this soon. */
+#define SKIP_NS (1000 * DEADLINE_MS)
+/* In less time than this, silence does not show that the Sentinels are gone. */
+#define SILENCE_NS (10 * DEADLINE_MS)
+/* Between two rounds of questions during a failover. */
+#define REPEAT_NS (50 * DEADLINE_MS)
 
 /* One of the hosts, and what it says. */
 struct asked {
@@ -31,6 +43,12 @@ struct asked {
 	char host[256];	 /* the master, as it says; "" for none */
 	char port[6];
 	char data[41];	 /* what tells a master's data from all others' */
+	/* Of a Sentinel: */
+	struct sentinel_view view;
+	const char *words[3];
+	bool address_only; /* it is being asked GET-MASTER-ADDR-BY-NAME ... */
+	bool restricted;   /* ... since SENTINEL MASTER is not permitted */
+	int64_t skip_until;
 };
 
 struct discovery {
@@ -40,7 +58,9 @@ struct discovery {
 	bool elsewhere;	 /* whoever led us here was wrong */
 	bool comparing;	 /* some are masters: are they the same one? */
 	int64_t until;	    /* ... which who has not answered is waited for */
-	const char *words[3]; /* what they are asked */
+	int64_t began, deadline; /* of this round of questions */
+	int64_t repeat_at;	 /* when the next one begins, in a failover */
+	int64_t epoch;		 /* of the configuration that "found" is from */
 	int epoll;	    /* one descriptor for all their connections */
 	int64_t wake_at;
 	enum result result; /* why nobody is named, and in words */
@@ -61,11 +81,23 @@ stop(struct where *w)
 	if (d == NULL)
 		return;
 	for (int i = 0; i < d->count; i++)
-		session_close(d->asked[i].session);
+		if (!d->asked[i].ended)
+			session_close(d->asked[i].session);
 	if (d->epoll != -1)
 		(void)close(d->epoll);
 	d->epoll = -1;
 	d->running = d->comparing = false;
+	d->repeat_at = 0;
+}
+
+static void
+discovery_close(struct where *w)
+{
+	struct discovery *d = w->search;
+
+	stop(w);
+	for (int i = 0; d != NULL && i < d->count; i++)
+		session_close(d->asked[i].session);
 }
 
 static void
@@ -123,35 +155,65 @@ discovery_new(struct where *w, const struct session_settings *settings)
 /* Asking */
 
 static void
+ask_sentinel(const struct discovery *d, struct asked *a, bool address_only)
+{
+	const struct session_request q = {
+		.kind = address_only ? SESSION_CALL : SESSION_ASK,
+		.argc = 3, .argv = a->words, .deadline = d->deadline };
+
+	a->words[1] = address_only ? "GET-MASTER-ADDR-BY-NAME" : "MASTER";
+	a->address_only = address_only;
+	session_begin(a->session, &q);
+}
+
+/* Whether there is a master to fall back on if no Sentinel answers. */
+static bool
+has_fallback(const struct where *w)
+{
+	const struct discovery *d = w->search;
+
+	return where_has_sentinels(w) && d->found.host[0] != '\0';
+}
+
+/* Wait for those who have not answered for MOST, or a SHARE of the time left. */
+static void
+shorten(struct discovery *d, int64_t most, int share)
+{
+	int64_t now = deadline_now();
+
+	d->until = deadline_min(d->until,
+	    now + deadline_min(most, (d->deadline - now) / share));
+}
+
+static void
 begin(struct where *w, int64_t deadline)
 {
+	static const char *const hello[] = { "HELLO", "2" };
+	static const char *const info[] = { "INFO", "replication" };
 	struct discovery *d = w->search;
-	const char *service = w->url->several.service;
-	struct session_request q = { .argc = 2, .argv = d->words,
-		.deadline = deadline };
+	const struct session_request q = { .argc = 2,
+		.argv = d->comparing ? info : hello, .deadline = deadline };
 
-	d->words[0] = "HELLO";
-	d->words[1] = "2";
-	if (service[0] != '\0') {
-		q.argc = 3;
-		d->words[0] = "SENTINEL";
-		d->words[1] = "GET-MASTER-ADDR-BY-NAME";
-		d->words[2] = service;
-	} else if (d->comparing) {
-		d->words[0] = "INFO";
-		d->words[1] = "replication";
-	}
 	d->running = true;
 	d->heard = d->named = false;
 	d->elsewhere = w->doubtful;
-	d->until = deadline;
+	d->began = deadline_now();
+	d->until = d->deadline = deadline;
 	d->result = RESULT_OK;
+	if (has_fallback(w))
+		shorten(d, SETTLE_NS, 2);
 	for (int i = 0; i < d->count; i++) {
 		struct asked *a = &d->asked[i];
 
 		a->ended = a->certain = false;
 		a->host[0] = a->data[0] = '\0';
-		session_begin(a->session, &q);
+		a->view = SENTINEL_UNKNOWN;
+		a->words[0] = "SENTINEL";
+		a->words[2] = w->url->several.service;
+		if (where_has_sentinels(w))
+			ask_sentinel(d, a, a->restricted);
+		else
+			session_begin(a->session, &q);
 	}
 }
 
@@ -193,6 +255,7 @@ read_answer(struct discovery *d, struct asked *a, const char *service,
 {
 	const char *role = reply_hello(reply, "role");
 	bool cluster = strcmp(reply_hello(reply, "mode"), "cluster") == 0;
+	const char *host, *port;
 	struct failure f;
 
 	a->certain = cluster && !(d->elsewhere && a->was_tried);
@@ -203,11 +266,9 @@ read_answer(struct discovery *d, struct asked *a, const char *service,
 		    "such a lock: name one server",
 		    a->url.endpoint);
 		note(d, RESULT_FAILED, &f);
-	} else if (service[0] != '\0' && reply_count(reply) == 2) {
-		snprintf(a->host, sizeof(a->host), "%s",
-		    reply_text(reply_at(reply, 0)));
-		snprintf(a->port, sizeof(a->port), "%s",
-		    reply_text(reply_at(reply, 1)));
+	} else if (service[0] != '\0' && sentinel_address(reply, &host, &port)) {
+		snprintf(a->host, sizeof(a->host), "%s", host);
+		snprintf(a->port, sizeof(a->port), "%s", port);
 	} else if (service[0] != '\0') {
 		failure_set(&f, STATUS_CONFIG,
 		    "the Sentinel '%s' knows no master called '%s'",
@@ -222,17 +283,33 @@ read_answer(struct discovery *d, struct asked *a, const char *service,
 	}
 }
 
+/* Take the REPLY to SENTINEL MASTER.  Returns whether it lacks the address. */
+static bool
+needs_address(struct asked *a, const struct reply *reply)
+{
+	a->view = sentinel_read(reply);
+	a->restricted = strncmp(reply_text(reply), "NOPERM", 6) == 0;
+	return reply_kind(reply) == REPLY_ERROR ||
+	       a->view.failover == SENTINEL_PROMOTED;
+}
+
 static void
 hear(struct discovery *d, struct asked *a, const char *service)
 {
 	struct reply *reply;
 	struct failure f;
 	enum result r = session_step(a->session, &reply, &f);
-	int64_t now = deadline_now();
 
+	if (r == RESULT_OK && service[0] != '\0' && !a->address_only &&
+	    needs_address(a, reply)) {
+		reply_free(reply);
+		ask_sentinel(d, a, true);
+		r = session_step(a->session, &reply, &f);
+	}
 	if (r == RESULT_PENDING)
 		return;
 	a->ended = true;
+	a->skip_until = 0;
 	if (r == RESULT_OK && d->comparing)
 		compare(a, reply);
 	else if (r == RESULT_OK)
@@ -241,12 +318,12 @@ hear(struct discovery *d, struct asked *a, const char *service)
 		note(d, r, &f);
 	reply_free(reply);
 	d->heard |= session_answered(a->session);
-	session_close(a->session);
+	if (service[0] == '\0' || r != RESULT_OK)
+		session_close(a->session);
 	if (a->host[0] == '\0' || d->named)
 		return;
 	d->named = true;
-	d->until = deadline_min(d->until,
-	    now + deadline_min(SETTLE_NS, (d->until - now) / 2));
+	shorten(d, SETTLE_NS, 2);
 }
 
 /* ------------------------------------------------------------------ */
@@ -258,6 +335,52 @@ agree(const struct asked *a, const struct asked *b)
 	if (a->data[0] != '\0')
 		return strcmp(a->data, b->data) == 0;
 	return strcmp(a->host, b->host) == 0 && strcmp(a->port, b->port) == 0;
+}
+
+static bool
+is_found(const struct discovery *d, const struct asked *a)
+{
+	return strcmp(d->found.host, a->host) == 0 &&
+	       strcmp(d->found.port, a->port) == 0;
+}
+
+/*
+ * Discard what Sentinels report from an outdated configuration.  The one that we
+ * know counts while its master works: Sentinels that were set up anew begin at 0.
+ */
+static void
+discard_outdated(struct discovery *d)
+{
+	int64_t latest = -1;
+
+	for (int i = 0; i < d->count; i++)
+		if (d->asked[i].view.epoch > latest)
+			latest = d->asked[i].view.epoch;
+	for (int i = 0; i < d->count; i++) {
+		struct asked *a = &d->asked[i];
+		bool superseded = !d->elsewhere && !is_found(d, a) &&
+				  a->view.epoch < d->epoch;
+
+		if (a->ended && a->view.epoch >= 0 &&
+		    (a->view.epoch < latest || superseded)) {
+			a->host[0] = '\0';
+			a->view = SENTINEL_UNKNOWN;
+		}
+	}
+}
+
+static bool
+is_promoting(const struct discovery *d)
+{
+	for (int i = 0; i < d->count; i++) {
+		const struct asked *a = &d->asked[i];
+
+		/* Without its second answer the new address is missing. */
+		if (a->view.failover == SENTINEL_PROMOTING ||
+		    (a->view.failover == SENTINEL_PROMOTED && a->host[0] == '\0'))
+			return true;
+	}
+	return false;
 }
 
 /* Who is named most often; *RIVAL is another one named as often, or NULL. */
@@ -319,18 +442,54 @@ static enum result
 found(struct where *w, const struct asked *best, struct failure *f)
 {
 	struct discovery *d = w->search;
-	bool same = strcmp(d->found.host, best->host) == 0 &&
-		    strcmp(d->found.port, best->port) == 0;
+	bool same = is_found(d, best);
 
 	if (!url_elsewhere(w->url, best->host, best->port, &d->found)) {
 		failure_set(f, STATUS_UNAVAILABLE,
 		    "'%s': the master has an odd address", w->url->endpoint);
 		return RESULT_BROKEN;
 	}
-	for (int i = 0; i < d->count; i++)
-		d->asked[i].was_tried = &d->asked[i] == best;
+	for (int i = 0; i < d->count; i++) {
+		struct asked *a = &d->asked[i];
+
+		a->was_tried = a == best;
+		if (a->view.down_after_ms > w->down_after_ms)
+			w->down_after_ms = a->view.down_after_ms;
+	}
+	d->epoch = best->view.epoch;
+	w->confirmed_at = d->began;
 	where_found(w, &d->found, same);
 	return RESULT_OK;
+}
+
+/* No Sentinel names a master (rules.md: the Sentinels confirm). */
+static enum result
+keep_found(struct where *w, struct failure *f)
+{
+	struct discovery *d = w->search;
+
+	if (d->until - d->began < SILENCE_NS)
+		return fail(w, NULL, NULL, f);
+	w->confirmed_at = d->began;
+	where_found(w, &d->found, true);
+	return RESULT_OK;
+}
+
+/* Ask again soon, if there is time. */
+static enum result
+await_promotion(struct where *w, struct failure *f)
+{
+	struct discovery *d = w->search;
+
+	d->wake_at = deadline_now() + REPEAT_NS;
+	if (d->wake_at + REPEAT_NS < d->deadline) {
+		d->repeat_at = d->wake_at;
+		return RESULT_PENDING;
+	}
+	failure_set(f, STATUS_UNAVAILABLE,
+	    "cannot find the master of '%s': a failover is in progress",
+	    w->url->endpoint);
+	return RESULT_RETRY;
 }
 
 /* One descriptor that is readable when a connection has something. */
@@ -356,18 +515,42 @@ watch_all(struct discovery *d)
 	return RESULT_PENDING;
 }
 
-/* Take what has come; returns whether that is all. */
+/* Take what has come; returns whether that is all that is to be waited for. */
 static bool
-hear_all(struct discovery *d, const char *service)
+hear_all(struct where *w)
 {
+	struct discovery *d = w->search;
 	bool all = true;
 
-	for (int i = 0; i < d->count; i++) {
+	for (int i = 0; i < d->count; i++)
 		if (!d->asked[i].ended)
-			hear(d, &d->asked[i], service);
-		all = all && d->asked[i].ended;
-	}
+			hear(d, &d->asked[i], w->url->several.service);
+	for (int i = 0; i < d->count; i++)
+		all = all && (d->asked[i].ended || (has_fallback(w) &&
+		    d->began < d->asked[i].skip_until));
 	return all;
+}
+
+/* The round of questions is over.  BEST and RIVAL are as elect() gives them. */
+static enum result
+conclude(struct where *w, const struct asked *best, const struct asked *rival,
+    struct failure *f)
+{
+	struct discovery *d = w->search;
+	bool promoting = is_promoting(d);
+
+	for (int i = 0; i < d->count; i++)
+		if (!d->asked[i].ended && d->began >= d->asked[i].skip_until &&
+		    d->until - d->began >= STRAGGLER_NS / 4)
+			d->asked[i].skip_until = deadline_now() + SKIP_NS;
+	w->advised |= d->heard;
+	stop(w);
+	if (promoting)
+		return await_promotion(w, f);
+	if (best == NULL && has_fallback(w))
+		return keep_found(w, f);
+	return best != NULL && rival == NULL ? found(w, best, f)
+					     : fail(w, best, rival, f);
 }
 
 static enum result
@@ -375,7 +558,7 @@ step(struct where *w, const struct session_settings *settings,
     int64_t deadline, struct failure *f)
 {
 	struct discovery *d = w->search;
-	const char *service = w->url->several.service;
+	bool sentinels = where_has_sentinels(w);
 	const struct asked *best, *rival;
 	int votes;
 	bool all;
@@ -384,21 +567,23 @@ step(struct where *w, const struct session_settings *settings,
 		failure_set(f, STATUS_OS, "out of memory");
 		return RESULT_FAILED;
 	}
+	if (deadline_now() < d->repeat_at)
+		return RESULT_PENDING;
 	if (!d->running)
 		begin(w, deadline);
-	all = hear_all(d, service);
+	all = hear_all(w);
+	discard_outdated(d);
 	best = elect(d, &rival, &votes);
-	if (!all && 2 * votes <= d->count && deadline_now() < d->until)
+	if (2 * votes > d->count)
+		shorten(d, sentinels ? STRAGGLER_NS : 0, 4);
+	if (!all && deadline_now() < d->until)
 		return watch_all(d);
-	if (rival != NULL && service[0] == '\0' && !d->comparing) {
+	if (rival != NULL && !sentinels && !d->comparing) {
 		d->comparing = true;
 		begin(w, deadline);
 		return step(w, settings, deadline, f);
 	}
-	w->advised |= d->heard;
-	stop(w);
-	return best != NULL && rival == NULL ? found(w, best, f)
-					     : fail(w, best, rival, f);
+	return conclude(w, best, rival, f);
 }
 
 static int64_t
@@ -411,5 +596,6 @@ watch(const struct where *w, struct pollfd *fd)
 }
 
 const struct where_finder discovery = {
-	.step = step, .watch = watch, .stop = stop, .free = discovery_free
+	.step = step, .watch = watch, .stop = stop, .close = discovery_close,
+	.free = discovery_free
 };

@@ -2,9 +2,13 @@
 /*
  * Which server is the master, of a URL that names several hosts: they are asked
  * all at once, Sentinels for the name of the master, servers whether they are
- * it.  Who does not answer costs nothing as long as more than half of them agree,
+ * it.  Who does not answer costs little as long as more than half of them agree,
  * and a moment otherwise.  If two are named equally often there is no master now:
  * to guess could give a lock to two.
+ *
+ * Among Sentinels only the latest configuration counts, and a search waits while
+ * any of them promotes a replica.  If none answers, the master that was found
+ * before stays.  Their connections are kept for the next search.
  *
  * Steps of use: settings.finder = &discovery, for sessions (session.h).
  */

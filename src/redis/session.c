@@ -82,6 +82,12 @@ session_keep(struct session *s)
 }
 
 void
+session_route(struct session *s, const char *key)
+{
+	s->route = key;
+}
+
+void
 session_interrupt(struct session *s, int fd)
 {
 	s->interrupt = fd;
@@ -101,15 +107,30 @@ session_forget_held(struct session *s)
 }
 
 void
+session_stop_search(struct session *s)
+{
+	if ((s->phase == PHASE_FIND || s->phase == PHASE_CONFIRM) &&
+	    s->where->finder != NULL)
+		s->where->finder->stop(s->where);
+}
+
+void
 session_close(struct session *s)
 {
-	if (s->phase == PHASE_FIND)
-		s->where->finder->stop(s->where);
+	session_stop_search(s);
 	transport_shut(s->transport);
 	session_wipe(s);
 	session_forget_held(s);
 	s->state = SESSION_CLOSED;
 	s->phase = PHASE_NONE;
+}
+
+void
+session_abandon(struct session *s)
+{
+	session_close(s);
+	if (s->where->finder != NULL)
+		s->where->finder->close(s->where);
 }
 
 void
@@ -151,6 +172,18 @@ const struct transport *
 session_transport(const struct session *s)
 {
 	return s->transport;
+}
+
+bool
+session_is_down(const struct session *s)
+{
+	return s->where->down;
+}
+
+bool
+session_has_sentinels(const struct session *s)
+{
+	return where_has_sentinels(s->where);
 }
 
 bool

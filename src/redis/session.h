@@ -81,6 +81,11 @@ void session_share(struct session *s, struct session *with);
  * that it shares with.
  */
 void session_keep(struct session *s);
+/*
+ * Before it is used: in a cluster S must reach the node that has KEY, even if one
+ * address leads to several nodes.  KEY outlives S; "" is no key.
+ */
+void session_route(struct session *s, const char *key);
 /* Before it is used: it has the files of TLS that W has, which outlives it. */
 void session_trust(struct session *s, struct where *w);
 /*
@@ -139,6 +144,11 @@ struct session_request {
 	 * (settings).  It got something if the reply begins with "held" or "ok".
 	 */
 	bool lasting;
+	/*
+	 * A script that takes a lock.  It is delayed briefly if the server may
+	 * have just lost its data (rules.md: holders first).
+	 */
+	bool acquires;
 };
 
 /*
@@ -152,6 +162,9 @@ struct session_request {
  * reply and the connection stays open: the caller must undo what it did
  * (SESSION_UNDO).  So it is when too few replicas have what it did.  In all other failures *REPLY is NULL.  A refused
  * CLIENT SETNAME is no failure.
+ *
+ * Sentinels must name the server as their master before and after a script.  If
+ * they stop doing so, its reply counts as lost: RESULT_BROKEN.
  */
 enum result session_call(struct session *s, const struct session_request *q,
     struct reply **reply, struct failure *f);
@@ -209,6 +222,10 @@ void session_hang_up(struct session *s);
 /* How it is connected, to be looked at. */
 const struct transport *session_transport(const struct session *s);
 
+/* Whether the server was unreachable or loading, and has run no script since. */
+bool session_is_down(const struct session *s);
+bool session_has_sentinels(const struct session *s);
+
 bool session_is_open(const struct session *s);
 /*
  * Whether there ever was an answer, of whatever kind, from whomever, here or in a
@@ -225,5 +242,7 @@ bool session_check(struct session *s);
  * nothing: another process that has the descriptor, too, may go on with it.
  */
 void session_close(struct session *s);
+/* The same, and close the connections to Sentinels, too. */
+void session_abandon(struct session *s);
 
 #endif

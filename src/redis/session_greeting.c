@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "redis/cluster.h"
 #include "redis/session_inner.h"
 #include "redis/url.h"
 
@@ -54,6 +55,11 @@ session_greet(struct session *s)
 	if (s->where->finder != NULL)
 		bad |= greet(
 		    s, TOPIC_ROLE, 2, (const char *[]){ "HELLO", "2" });
+	/* Any command with a key gets MOVED from the wrong node. */
+	if (s->route != NULL && *s->route != '\0' &&
+	    s->where->server != s->where->redirected)
+		bad |= greet(
+		    s, TOPIC_ROUTE, 2, (const char *[]){ "TYPE", s->route });
 	return bad;
 }
 
@@ -67,7 +73,7 @@ greeting_failed(enum session_topic topic, const struct reply *reply)
 {
 	const char *text = reply_text(reply);
 
-	if (reply_kind(reply) != REPLY_ERROR)
+	if (reply_kind(reply) != REPLY_ERROR || topic == TOPIC_ROUTE)
 		return false;
 	return topic < TOPIC_NAME ||
 	       (reply_judge(text).result != RESULT_FAILED &&
@@ -80,6 +86,7 @@ judge_greeting(struct session *s, enum session_topic topic,
     const struct reply *reply)
 {
 	const char *role = reply_hello(reply, "role");
+	bool cluster = strcmp(reply_hello(reply, "mode"), "cluster") == 0;
 
 	if (greeting_failed(topic, reply))
 		return session_judge(s, reply_text(reply), topic, &s->why)
@@ -88,9 +95,10 @@ judge_greeting(struct session *s, enum session_topic topic,
 	if (topic == TOPIC_ASKING && reply_kind(reply) == REPLY_ERROR)
 		snprintf(s->asking_error, sizeof(s->asking_error), "%s",
 		    reply_text(reply));
+	s->where->cluster |= cluster;
 	/* A replica in a cluster knows who has the keys. */
 	if (topic != TOPIC_ROLE || *role == '\0' || strcmp(role, "master") == 0 ||
-	    strcmp(reply_hello(reply, "mode"), "cluster") == 0)
+	    cluster)
 		return RESULT_OK;
 	where_elsewhere(s->where, s->generation);
 	(void)session_broken(s, &s->why, "is not the master any more");
@@ -110,7 +118,13 @@ session_hear_greetings(struct session *s)
 		topic = s->greetings[s->greetings_heard++];
 		if (s->verdict == RESULT_OK)
 			s->verdict = judge_greeting(s, topic, reply);
+		if (topic == TOPIC_ROUTE && s->verdict == RESULT_OK &&
+		    strncmp(reply_text(reply), "MOVED ", 6) == 0 &&
+		    cluster_redirect(s->where, reply_text(reply)))
+			r = RESULT_RETRY;
 		reply_free(reply);
+		if (r != RESULT_OK)
+			return r;
 	}
 	return RESULT_OK;
 }

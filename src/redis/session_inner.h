@@ -3,6 +3,7 @@
  * What the files of a session share, and nobody else sees:
  *
  *     session_request.c  requests, from one phase to the next
+ *     session_restart.c  acquiring after the server may have lost its data
  *     session_greeting.c what is said in front of the first one
  *     session.c          the connection's life, and messages
  *     session_bytes.c    what is sent, and replies out of what is received
@@ -39,6 +40,8 @@ enum session_phase {
 	PHASE_BEGIN,
 	PHASE_FIND, /* who is the right server? */
 	PHASE_CONNECT,
+	PHASE_YIELD,   /* holders may be restoring their locks */
+	PHASE_CONFIRM, /* it has answered: is it still the right server? */
 	PHASE_SEND,
 	PHASE_HEAR
 };
@@ -47,6 +50,7 @@ enum session_phase {
 enum session_question {
 	QUESTION_REQUEST, /* itself; a script by its sha1 ... */
 	QUESTION_SCRIPT, /* ... or as a whole, if the server has forgotten it */
+	QUESTION_PROBE,	 /* whether it is up, and may have lost data */
 	QUESTION_ROLE,	 /* whether a server without a command is a Sentinel */
 	QUESTION_REPLICAS /* how many have what was written */
 };
@@ -57,6 +61,7 @@ enum session_topic {
 	TOPIC_SELECT,
 	TOPIC_NAME,
 	TOPIC_ROLE,
+	TOPIC_ROUTE,
 	TOPIC_ASKING,
 	TOPIC_REQUEST
 };
@@ -77,6 +82,7 @@ struct session {
 	enum session_state state;
 	unsigned generation; /* of the connection, see where.h */
 	bool kept;	     /* it does not matter for a subscription */
+	const char *route;   /* see session_route(); or NULL */
 	/* One of each, and one more in front of a goodbye. */
 	enum session_topic greetings[TOPIC_REQUEST + 1];
 	int greeting_count, greetings_heard;
@@ -91,6 +97,9 @@ struct session {
 	struct session_request request;
 	int redirects;	  /* how often we were sent elsewhere for it */
 	char asking_error[400]; /* what a node said against ASKING, or "" */
+	bool probed;	  /* QUESTION_PROBE has been answered ... */
+	bool uncached;	  /* ... and the server lacks the script */
+	int64_t resume_at; /* the end of PHASE_YIELD */
 	size_t awaited;	  /* replies to it that have not come */
 	int64_t began;	  /* for "within 2s" */
 	int64_t deadline; /* of the question */
@@ -98,8 +107,18 @@ struct session {
 	/* What the request comes to, whatever is heard later; or RESULT_OK. */
 	enum result verdict;
 	struct failure why;
-	struct reply *held; /* its reply, while replicas are asked */
+	struct reply *held; /* its reply, while replicas or Sentinels are asked */
 };
+
+/* session_restart.c (rules.md: holders first) ------------------------ */
+
+/* Whether QUESTION_PROBE must come before the request, and that question. */
+bool session_must_probe(const struct session *s);
+struct session_request session_probe(const struct session *s);
+/* Take note of any REPLY to a script. */
+void session_note_reply(struct session *s, const struct reply *reply);
+/* The instant before which the request must not be sent. */
+int64_t session_yield_until(const struct session *s);
 
 /* session_greeting.c ------------------------------------------------- */
 
@@ -107,7 +126,10 @@ struct session {
 int session_greet(struct session *s);
 /* Also that we were sent there, which a node forgets after each request. */
 int session_greet_node(struct session *s);
-/* RESULT_OK when the next reply is that to the request. */
+/*
+ * RESULT_OK when the next reply is that to the request.  RESULT_RETRY: the
+ * connection leads to the wrong node, and s->where has the right one.
+ */
 enum result session_hear_greetings(struct session *s);
 
 /* session.c ---------------------------------------------------------- */
@@ -118,6 +140,8 @@ enum result session_hear_greetings(struct session *s);
  */
 enum result session_drop(struct session *s, enum result r);
 void session_forget_held(struct session *s);
+/* Stop the finder, if the request under way waits for it. */
+void session_stop_search(struct session *s);
 /* The connection was lost: other sessions must not trust theirs any more. */
 void session_note_loss(const struct session *s);
 

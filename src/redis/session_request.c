@@ -14,6 +14,8 @@
 #include "redis/url.h"
 
 #define ROLE_TIME (500 * DEADLINE_MS)
+/* A Sentinel takes longer than this from its decision to the promotion. */
+#define CONFIRMED_TIME (100 * DEADLINE_MS)
 #define REDIRECTS_MAX 5
 #define DAY_MS (24 * 60 * 60 * 1000)
 
@@ -39,6 +41,8 @@ ask(struct session *s, enum session_question question)
 	struct session_request q = s->request;
 	int bad = 0;
 
+	if (question == QUESTION_PROBE)
+		q = session_probe(s);
 	if (question == QUESTION_ROLE)
 		q = (struct session_request){ .argc = 1, .argv = role };
 	if (question == QUESTION_REPLICAS) {
@@ -50,7 +54,7 @@ ask(struct session *s, enum session_question question)
 		s->awaited = 1;
 	bad = session_greet_node(s);
 	for (size_t i = 0; i < s->awaited && bad == 0; i++) {
-		bad = session_put(s, &q, question == QUESTION_SCRIPT);
+		bad = session_put(s, &q, question != QUESTION_REQUEST);
 		q.argv += q.argc;
 	}
 	s->question = question;
@@ -58,6 +62,35 @@ ask(struct session *s, enum session_question question)
 	if (bad == 0)
 		return RESULT_OK;
 	return session_drop(s, session_no_memory(&s->why));
+}
+
+/* Send the request on the open connection, or what has to come before it. */
+static enum result
+proceed(struct session *s)
+{
+	if (session_must_probe(s))
+		return ask(s, QUESTION_PROBE);
+	if (s->phase != PHASE_YIELD)
+		s->resume_at = session_yield_until(s);
+	s->phase = PHASE_YIELD;
+	if (deadline_now() < s->resume_at)
+		return RESULT_PENDING;
+	return ask(s, s->uncached ? QUESTION_SCRIPT : QUESTION_REQUEST);
+}
+
+/* Whether the request counts only if the Sentinels confirm the server. */
+static bool
+is_guarded(const struct session *s)
+{
+	return s->request.script != NULL && s->request.kind <= SESSION_ASK &&
+	       where_has_sentinels(s->where);
+}
+
+static bool
+is_unconfirmed(const struct session *s)
+{
+	return is_guarded(s) &&
+	       s->began - s->where->confirmed_at > CONFIRMED_TIME;
 }
 
 /*
@@ -89,9 +122,10 @@ begin(struct session *s)
 			return ask(s, QUESTION_REQUEST);
 		return session_broken(s, &s->why, "is not connected any more");
 	}
-	if (session_check(s) && s->state == SESSION_READY)
-		return ask(s, QUESTION_REQUEST);
-	session_close(s);
+	if (!session_check(s) || s->state != SESSION_READY)
+		session_close(s);
+	else if (!is_unconfirmed(s))
+		return proceed(s);
 	s->generation = s->where->generation;
 	s->phase = PHASE_FIND;
 	return RESULT_OK;
@@ -112,11 +146,15 @@ find_first(struct session *s)
 {
 	enum result r = RESULT_OK;
 
-	if (where_is_sought(s->where))
+	if (where_is_sought(s->where) || is_unconfirmed(s))
 		r = s->where->finder->step(
 		    s->where, &s->settings, connected_until(s), &s->why);
+	s->where->down |= r != RESULT_OK && r != RESULT_PENDING;
 	if (r != RESULT_OK)
 		return r;
+	if (session_is_open(s))
+		return proceed(s);
+	session_close(s);
 	s->generation = s->where->generation;
 	s->attempt_ends = s->deadline;
 	if (s->where->finder != NULL && s->settings.attempt_ns > 0)
@@ -133,7 +171,7 @@ connect_first(struct session *s)
 	    deadline_min(connected_until(s), s->attempt_ends), &s->why);
 
 	if (r != RESULT_OK && r != RESULT_PENDING)
-		s->where->doubtful = true;
+		s->where->doubtful = s->where->down = true;
 	if (r != RESULT_OK)
 		return r;
 	s->deadline = s->attempt_ends;
@@ -141,8 +179,9 @@ connect_first(struct session *s)
 	s->spoke = false;
 	s->in.start = s->in.end = 0;
 	memset(&s->scan, 0, sizeof(s->scan));
+	s->probed = s->uncached = false;
 	if (session_greet(s) == 0)
-		return ask(s, QUESTION_REQUEST);
+		return proceed(s);
 	return session_drop(s, session_no_memory(&s->why));
 }
 
@@ -180,8 +219,9 @@ judge_error(struct session *s, const char *text)
 
 	if (s->question == QUESTION_REQUEST && s->request.script != NULL &&
 	    strncmp(text, "NOSCRIPT", 8) == 0) {
+		s->uncached = true;
 		if (s->awaited == 0)
-			return ask(s, QUESTION_SCRIPT);
+			return proceed(s);
 		return session_drop(
 		    s, session_broken(s, &s->why, "forgot a script"));
 	}
@@ -221,6 +261,8 @@ judge(struct session *s, const struct reply *reply)
 		return session_drop(s, s->verdict);
 	if (reply_kind(reply) == REPLY_ERROR)
 		return judge_error(s, reply_text(reply));
+	if (s->question == QUESTION_PROBE)
+		return proceed(s);
 	s->state = SESSION_SUBSCRIBED;
 	if (strcmp(reply_word(reply), "subscribe") == 0)
 		return RESULT_OK;
@@ -228,28 +270,35 @@ judge(struct session *s, const struct reply *reply)
 	    s, session_broken(s, &s->why, "did not confirm the subscription"));
 }
 
+/* Begin the request again at the node that s->where has been sent to. */
+static enum result
+start_over(struct session *s)
+{
+	session_close(s);
+	s->redirects++;
+	s->awaited = 1;
+	s->phase = PHASE_FIND;
+	return RESULT_OK;
+}
+
 /* Another server has the keys, says this one: ask that, in the same time. */
 static bool
 follow(struct session *s, const struct reply *reply)
 {
 	if (reply_kind(reply) != REPLY_ERROR || s->verdict != RESULT_OK ||
-	    s->question > QUESTION_SCRIPT ||
+	    s->question > QUESTION_PROBE ||
 	    s->request.kind > SESSION_ASK || s->awaited > 0 ||
 	    s->redirects == REDIRECTS_MAX ||
 	    !cluster_redirect(s->where, reply_text(reply)))
 		return false;
-	session_close(s);
-	s->redirects++;
-	s->awaited = 1;
-	s->phase = PHASE_FIND;
-	return true;
+	return start_over(s) == RESULT_OK;
 }
 
 /* Whether REPLY is what the caller has asked for. */
 static bool
 is_answer(const struct session *s, const struct reply *reply)
 {
-	if (s->question == QUESTION_ROLE ||
+	if (s->question == QUESTION_ROLE || s->question == QUESTION_PROBE ||
 	    s->request.kind == SESSION_SUBSCRIBE)
 		return false;
 	if (s->question == QUESTION_REPLICAS)
@@ -292,6 +341,35 @@ answer(struct session *s, struct reply **reply)
 		*reply = NULL;
 		return ask(s, QUESTION_REPLICAS);
 	}
+	if (s->verdict == RESULT_OK && s->awaited == 0 && is_guarded(s)) {
+		s->held = *reply;
+		*reply = NULL;
+		s->phase = PHASE_CONFIRM;
+		session_stop_search(s); /* only later answers count */
+	}
+	return RESULT_OK;
+}
+
+/* rules.md: the Sentinels confirm */
+static enum result
+confirm(struct session *s, struct reply **reply)
+{
+	enum result r = s->where->finder->step(
+	    s->where, &s->settings, s->deadline, &s->why);
+
+	if (r == RESULT_PENDING)
+		return r;
+	if (r == RESULT_OK && !session_is_open(s)) {
+		failure_set(&s->why, STATUS_UNAVAILABLE,
+		    "the master of '%s' changed during the request",
+		    s->where->url->endpoint);
+		r = RESULT_BROKEN;
+	}
+	if (r != RESULT_OK)
+		return session_drop(s, RESULT_BROKEN);
+	*reply = s->held;
+	s->held = NULL;
+	s->phase = PHASE_NONE;
 	return RESULT_OK;
 }
 
@@ -301,10 +379,16 @@ hear(struct session *s, struct reply **reply)
 	enum session_kind kind = s->request.kind;
 	enum result r = session_hear_greetings(s);
 
+	if (r == RESULT_RETRY)
+		return start_over(s);
 	if (r == RESULT_OK)
 		r = session_take(s, reply, session_reason(s));
+	/* A proxy accepts connections while its server is down. */
+	s->where->down |= r == RESULT_BROKEN && !s->spoke;
 	if (r != RESULT_OK)
 		return r == RESULT_PENDING ? r : session_drop(s, r);
+	if (s->request.script != NULL)
+		session_note_reply(s, *reply);
 	if (--s->awaited == 0)
 		s->phase = PHASE_NONE;
 	else
@@ -343,10 +427,11 @@ give_up(struct session *s, enum result r)
 		s->where->lost = true;
 	}
 	session_forget_held(s);
+	session_stop_search(s);
 	/* Half a request is never executed, nothing to undo. */
 	if (s->phase == PHASE_HEAR && s->verdict == RESULT_OK)
 		s->state = SESSION_STALE;
-	else
+	else if (s->phase != PHASE_FIND && s->phase != PHASE_CONFIRM)
 		session_close(s);
 	return r;
 }
@@ -383,6 +468,7 @@ session_begin(struct session *s, const struct session_request *q)
 	s->request = *q;
 	s->awaited = 1;
 	s->redirects = 0;
+	s->probed = s->uncached = false;
 	s->asking_error[0] = '\0';
 	s->began = deadline_now();
 	s->deadline = q->deadline;
@@ -400,9 +486,11 @@ session_step(struct session *s, struct reply **reply, struct failure *f)
 		r = s->phase == PHASE_BEGIN	? begin(s)
 		    : s->phase == PHASE_FIND	? find_first(s)
 		    : s->phase == PHASE_CONNECT ? connect_first(s)
+		    : s->phase == PHASE_YIELD	? proceed(s)
+		    : s->phase == PHASE_CONFIRM ? confirm(s, reply)
 		    : s->phase == PHASE_SEND	? deliver(s)
 						: hear(s, reply);
-	if (r == RESULT_PENDING && s->phase > PHASE_CONNECT &&
+	if (r == RESULT_PENDING && s->phase >= PHASE_SEND &&
 	    deadline_now() >= s->deadline)
 		r = give_up(s, RESULT_TIMEOUT);
 	return r == RESULT_PENDING ? r : finish(s, r, reply, f);
@@ -415,8 +503,12 @@ session_watch(const struct session *s, struct pollfd *fd)
 
 	if (s->phase == PHASE_BEGIN)
 		return 0;
-	if (s->phase == PHASE_FIND)
+	if (s->phase == PHASE_FIND || s->phase == PHASE_CONFIRM)
 		return s->where->finder->watch(s->where, fd);
+	if (s->phase == PHASE_YIELD) {
+		fd->fd = -1;
+		return s->resume_at;
+	}
 	if (s->phase != PHASE_NONE)
 		return deadline_min(at, s->deadline);
 	if (s->state == SESSION_READY || s->state == SESSION_SUBSCRIBED)

@@ -183,7 +183,7 @@ find_addresses(struct transport *t, const char **why)
 	struct where *w = t->where;
 	enum result r = RESULT_OK;
 
-	if (w->addresses.count == 0 || w->doubtful) {
+	if (w->addresses.count == 0 || w->doubtful || w->unresolved) {
 		r = resolve_url(&t->helper, w->server, &t->addresses, why);
 		if (r == RESULT_PENDING && deadline_now() < t->until)
 			return pending(t, t->helper.fd, POLLIN, t->until);
@@ -192,7 +192,7 @@ find_addresses(struct transport *t, const char **why)
 		resolve_stop(&t->helper);
 		if (r == RESULT_OK) {
 			w->addresses = t->addresses;
-			w->doubtful = false;
+			w->doubtful = w->unresolved = false;
 		}
 	}
 	t->addresses = w->addresses;

@@ -47,6 +47,12 @@ where_is_sought(struct where *w)
 	return w->finder != NULL;
 }
 
+bool
+where_has_sentinels(const struct where *w)
+{
+	return w->finder != NULL && w->url->several.service[0] != '\0';
+}
+
 void
 where_found(struct where *w, const struct url *server, bool same)
 {
@@ -65,7 +71,7 @@ where_lost(struct where *w, unsigned generation)
 	if (generation != w->generation)
 		return;
 	w->generation++;
-	w->lost = true;
+	w->lost = w->unresolved = true;
 }
 
 void
@@ -101,6 +107,7 @@ where_redirect(struct where *w, const char *host, const char *port, bool asking)
 	where_found(w, w->redirected, false);
 	w->doubtful = false;
 	w->asking = asking;
+	w->cluster = true;
 	return true;
 }
 

@@ -28,6 +28,7 @@ struct where {
 	struct resolve_list addresses; /* none before the first connection */
 	bool lost;     /* the connection was: who is the right one now? */
 	bool doubtful; /* they failed, or led to a wrong server: look again */
+	bool unresolved; /* a connection was lost: the name may have moved */
 	unsigned generation; /* rises when a connection is lost: then all that
 				were made before count as closed */
 	struct ssl_ctx_st *tls; /* the files of TLS; NULL until they are read */
@@ -36,6 +37,12 @@ struct where {
 	bool advised;  /* somebody who was asked for it has answered, ever */
 	struct url *redirected; /* where a server has sent us, if not NULL */
 	bool asking; /* ... for as long as keys are on their way there */
+	bool cluster;	       /* the server is known to be a node of one */
+	int64_t down_after_ms; /* as the Sentinels report it; 0: unknown */
+	int64_t confirmed_at;  /* when the Sentinels last named the server */
+	/* rules.md: holders first */
+	bool down; /* unreachable or loading, and it has run no script since */
+	int64_t yield_until; /* no lock is acquired before */
 	const struct where_finder *finder; /* NULL: the URL names the server */
 	void *search; /* the finder's own; NULL: not yet */
 };
@@ -56,6 +63,8 @@ struct where_finder {
 	int64_t (*watch)(const struct where *w, struct pollfd *fd);
 	/* Give it up; it may begin anew. */
 	void (*stop)(struct where *w);
+	/* The same, and close the connections that it keeps in between. */
+	void (*close)(struct where *w);
 	void (*free)(struct where *w);
 };
 
@@ -70,6 +79,7 @@ struct ssl_ctx_st *where_tls(struct where *w, struct failure *f);
  * forgotten if it led nowhere.
  */
 bool where_is_sought(struct where *w);
+bool where_has_sentinels(const struct where *w);
 /* It is SERVER from now on, which outlives W. */
 void where_found(struct where *w, const struct url *server, bool same);
 /*

@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: MIT */
+#include "redis/failover.h"
+
+#include <string.h>
+
+#include "base/number.h"
+#include "redis/session_inner.h"
+
+#define SETTING_MAX_MS INT32_MAX
+
+/* The defaults of Redis and Valkey. */
+#define DOWN_AFTER_MS 30000
+#define NODE_TIMEOUT_MS 15000
+
+/* A ping period, an election and a promotion, then our own retry. */
+#define SENTINEL_EXTRA_MS 5000
+/* An election, then our own retry. */
+#define CLUSTER_EXTRA_MS 2000
+
+static struct failover
+from_setting(const char *name, int64_t ms, int64_t default_ms)
+{
+	bool assumed = ms <= 0 || ms > SETTING_MAX_MS;
+
+	return (struct failover){ .setting = name,
+		.setting_ms = assumed ? default_ms : ms,
+		.assumed = assumed };
+}
+
+static struct failover
+node_timeout(struct session *s, int64_t deadline)
+{
+	static const char *const argv[] = { "CONFIG", "GET",
+		"cluster-node-timeout" };
+	const struct session_request request = { .kind = SESSION_ASK,
+		.argc = 3,
+		.argv = argv,
+		.deadline = deadline };
+	struct reply *reply = NULL;
+	const char *text;
+	int64_t ms;
+
+	(void)session_call(s, &request, &reply, NULL);
+	text = reply_hello(reply, argv[2]);
+	ms = number_parse(text, strlen(text), SETTING_MAX_MS);
+	reply_free(reply);
+	return from_setting(argv[2], ms, NODE_TIMEOUT_MS);
+}
+
+struct failover
+failover_estimate(struct session *s, int64_t deadline)
+{
+	const struct where *where = s->where;
+	struct failover f = { 0 };
+
+	if (where_has_sentinels(where)) {
+		f = from_setting("down-after-milliseconds",
+		    where->down_after_ms, DOWN_AFTER_MS);
+		f.outage_ms = f.setting_ms + SENTINEL_EXTRA_MS;
+	} else if (where->cluster) {
+		/*
+		 * Up to half a timeout passes before a hung node is pinged, and
+		 * another half before a majority has heard of the failure.
+		 */
+		f = node_timeout(s, deadline);
+		f.outage_ms = 2 * f.setting_ms + CLUSTER_EXTRA_MS;
+	}
+	return f;
+}

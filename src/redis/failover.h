@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: MIT */
+/* How long an automatic failover leaves a session without a master. */
+#ifndef FAILOVER_H
+#define FAILOVER_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct session;
+
+struct failover {
+	int64_t outage_ms;   /* at most; 0: no automatic failover is known */
+	const char *setting; /* of the servers, that it follows from ... */
+	int64_t setting_ms;  /* ... and its value */
+	bool assumed;	     /* the value is not readable: it is the default */
+};
+
+/*
+ * What the requests of S so far reveal.  In a cluster this takes one request,
+ * which is waited for until DEADLINE.
+ */
+struct failover failover_estimate(struct session *s, int64_t deadline);
+
+#endif

@@ -15,6 +15,12 @@
 /* One wake-up may be later than another. */
 #define LATENESS 4
 
+/* With 3 s a holder with the default lease survives an outage of 21 s. */
+#define RENEW_LEAST (3000 * DEADLINE_MS)
+#define RENEW_MOST  (10000 * DEADLINE_MS)
+/* A dead host blocks its locks for a whole lease. */
+#define COVER_MOST  (300000 * DEADLINE_MS)
+
 int64_t
 deadline_now(void)
 {
@@ -81,16 +87,23 @@ max64(int64_t a, int64_t b)
 	return a > b ? a : b;
 }
 
+static void
+set_ttl(struct deadline_terms *t, int64_t ttl)
+{
+	t->ttl = ttl;
+	t->drift = ttl / 100 + 2 * DEADLINE_MS;
+	t->slack = max64(50 * DEADLINE_MS, ttl / 100);
+}
+
 void
 deadline_terms(struct deadline_terms *t, int64_t ttl_ms, int64_t kill_after_ms,
     int64_t io_ms)
 {
 	int64_t ttl = ttl_ms * DEADLINE_MS;
 
-	t->ttl = ttl;
-	t->drift = ttl / 100 + 2 * DEADLINE_MS;
-	t->slack = max64(50 * DEADLINE_MS, ttl / 100);
-	t->renew = deadline_min(ttl / 3, 10000 * DEADLINE_MS);
+	set_ttl(t, ttl);
+	t->renew = deadline_min(ttl / 3,
+	    deadline_min(max64(ttl / 10, RENEW_LEAST), RENEW_MOST));
 	t->kill_after = kill_after_ms >= 0
 	    ? kill_after_ms * DEADLINE_MS
 	    : deadline_min(ttl / 6, 5000 * DEADLINE_MS);
@@ -134,6 +147,23 @@ deadline_smallest_ttl_ms(int64_t kill_after_ms, int64_t io_ms)
 			low = middle;
 	}
 	return high;
+}
+
+int64_t
+deadline_outage(const struct deadline_terms *t)
+{
+	return deadline_term_at(t, deadline_lease(t, 0)) - t->renew;
+}
+
+bool
+deadline_terms_cover(struct deadline_terms *t, int64_t outage_ms)
+{
+	int64_t before = t->ttl;
+
+	while (deadline_outage(t) / DEADLINE_MS < outage_ms &&
+	    t->ttl < COVER_MOST)
+		set_ttl(t, t->ttl + 1000 * DEADLINE_MS);
+	return t->ttl != before;
 }
 
 int64_t

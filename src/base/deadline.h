@@ -32,7 +32,7 @@ struct deadline_terms {
 	int64_t slack;	    /* max(50 ms, ttl/100) */
 	int64_t kill_after; /* between TERM and KILL */
 	int64_t io;	    /* one request and its reply */
-	int64_t renew;	    /* min(ttl/3, 10 s) */
+	int64_t renew;	    /* ttl/10 within 3 to 10 s; ttl/3 at most */
 };
 
 /* Now, in nanoseconds of CLOCK_BOOTTIME. */
@@ -65,6 +65,17 @@ void deadline_terms(struct deadline_terms *t, int64_t ttl_ms,
 bool deadline_terms_fit(const struct deadline_terms *t);
 /* The smallest ttl in ms that fits these kill_after and io (-1: defaults). */
 int64_t deadline_smallest_ttl_ms(int64_t kill_after_ms, int64_t io_ms);
+
+/*
+ * The longest outage of the server that a holder survives, even if it begins
+ * just before a renewal.
+ */
+int64_t deadline_outage(const struct deadline_terms *t);
+/*
+ * Lengthen the ttl, in whole seconds and to 5 minutes at most, until a holder
+ * survives OUTAGE_MS.  Returns whether T has changed.
+ */
+bool deadline_terms_cover(struct deadline_terms *t, int64_t outage_ms);
 
 /* D of a lease whose request was sent at SENT. */
 int64_t deadline_lease(const struct deadline_terms *t, int64_t sent);

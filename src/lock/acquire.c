@@ -4,6 +4,8 @@
 #include "base/failure.h"
 #include "base/status.h"
 #include "lock/backend.h"
+#include "redis/failover.h"
+#include "redis/session.h"
 
 /* How long a waiter that gives up may take to say so (-w is exact). */
 #define LEAVE_TIME (30 * DEADLINE_MS)
@@ -15,6 +17,8 @@
  * before the end, if the last answer is older than that.
  */
 #define LAST_ASK (500 * DEADLINE_MS)
+/* A master that Sentinels have replaced does not notify its waiters. */
+#define SENTINEL_ASK (2000 * DEADLINE_MS)
 
 /* One lock_acquire() on its way. */
 struct pursuit {
@@ -121,6 +125,27 @@ back_off(struct pursuit *p)
 }
 
 /*
+ * Lengthen a default lease so that its holder survives a failover.  If that
+ * renewal gets no answer the shorter lease still holds, and the next renewal is
+ * due at once.
+ */
+static enum result
+cover_failover(struct pursuit *p)
+{
+	struct lock *lock = p->lock;
+	struct failover failover;
+
+	if (!lock->want.default_ttl || lock->session == NULL)
+		return RESULT_OK;
+	session_interrupt(lock->session, lock->interrupt_fd);
+	failover = failover_estimate(lock->session, request_deadline(p));
+	session_interrupt(lock->session, -1);
+	if (!deadline_terms_cover(&lock->want.terms, failover.outage_ms))
+		return RESULT_OK;
+	return perform(p, LOCK_RENEW, request_deadline(p), NULL);
+}
+
+/*
  * Ours, and time enough left to run something: if not, give it back.  A
  * reply can be late because it, or we, were held up.  That release may be held up
  * as well: only a new identity is safe from it when it arrives at last.
@@ -129,13 +154,18 @@ static enum result
 accept(struct pursuit *p)
 {
 	struct lock *lock = p->lock;
+	enum result covered = cover_failover(p);
 	int64_t now = deadline_now();
 
-	if (deadline_may_start(&lock->want.terms, lock->lease_end, now))
+	if (covered == RESULT_INTERRUPTED)
+		return interrupted(p);
+	if (covered != RESULT_LOST &&
+	    deadline_may_start(&lock->want.terms, lock->lease_end, now))
 		return RESULT_OK;
 	perform(p, LOCK_LEAVE, now + lock->want.terms.io, NULL);
-	failure_set(&p->out->failure, STATUS_UNAVAILABLE,
-	    "acquired too late: the reply took longer than the lease allows");
+	failure_set(&p->out->failure, STATUS_UNAVAILABLE, covered == RESULT_LOST
+	    ? "the lock was lost before anything ran"
+	    : "acquired too late: the reply took longer than the lease allows");
 	p->unanswered = true;
 	p->ready = false;
 	return lock_start_over(lock, &p->out->failure) == 0 ? back_off(p)
@@ -188,11 +218,14 @@ confirm(struct pursuit *p)
 static int64_t
 next_ask(const struct pursuit *p)
 {
-	int64_t end = limit(p);
+	const struct session *session = p->lock->session;
+	int64_t end = limit(p), at = p->ask_again;
 
+	if (session != NULL && session_has_sentinels(session))
+		at = deadline_min(at, p->answer_at + SENTINEL_ASK);
 	if (end == DEADLINE_NEVER || end - LAST_ASK <= p->answer_at)
-		return p->ask_again;
-	return deadline_min(p->ask_again, end - LAST_ASK);
+		return at;
+	return deadline_min(at, end - LAST_ASK);
 }
 
 /*

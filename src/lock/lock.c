@@ -13,6 +13,7 @@
 #include "base/status.h"
 #include "base/text.h"
 #include "lock/backend.h"
+#include "redis/session.h"
 
 /* Begin an attempt.  Returns 0, or -1 (errno). */
 static int
@@ -177,6 +178,7 @@ lock_do(struct lock *lock, const struct lock_call *call,
 			return RESULT_INTERRUPTED;
 		event = lock_sleep(lock, DEADLINE_NEVER, true);
 	}
+	out->down = lock->session != NULL && session_is_down(lock->session);
 	return lock_result(result, &out->failure);
 }
 
@@ -253,5 +255,7 @@ lock_abandon(struct lock *lock)
 {
 	if (lock->backend->abandon != NULL)
 		lock->backend->abandon(lock);
+	if (lock->session != NULL)
+		session_abandon(lock->session);
 	lock->interrupt_fd = -1;
 }

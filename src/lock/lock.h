@@ -6,7 +6,7 @@
  * Steps of use:
  *   1. fill struct lock_request, lock_new()
  *   2. lock_acquire(): RESULT_OK, or why not
- *   3. (in the keeper) lock_renew() after a third of the ttl; poll for
+ *   3. (in the keeper) lock_renew() every want.terms.renew; poll for
  *      lock_watch(), and lock_listen() when there is something: a reset
  *   4. lock_release() once nothing runs under it any more
  *   5. lock_free()
@@ -36,6 +36,7 @@
 
 struct lock_backend;
 struct pollfd;
+struct session;
 struct session_settings;
 
 #define LOCK_NAMES_MAX 100 /* the scripts take no more */
@@ -53,6 +54,7 @@ struct lock_request {
 	bool renewed;		/* by us, as long as it is needed */
 	const struct owner *owner;
 	struct deadline_terms terms;
+	bool default_ttl;	/* lock_acquire() may lengthen it */
 	int limit;		/* 1 exclusive, N slots, 0 shared */
 	int64_t min_hold_ms;
 	int64_t once_ms;	/* needless if a run succeeded that was wanted
@@ -90,6 +92,7 @@ struct lock {
 	const struct lock_backend *backend;
 	struct lock_request want;
 	char token[TOKEN_ROOM];
+	struct session *session; /* the backend's, if it has one server */
 	int interrupt_fd;  /* ends every call when readable; -1: none */
 	int64_t fence;	   /* -1: it has none */
 	int64_t slot;	   /* --slots: which one, from 0 on */
@@ -109,6 +112,7 @@ struct lock_outcome {
 	bool reached;		/* there is a server, even if it refuses */
 	bool answered;		/* lock_acquire(): it gave a usable answer */
 	bool connected;		/* false: the next request must connect first */
+	bool down;		/* the server is unreachable, or still loading */
 	bool subscribed;	/* a notification would reach us */
 	/* While it is not ours: */
 	struct lock_holder holder; /* its name is NULL if nothing was learned */

@@ -113,6 +113,7 @@ struct options {
 	const char **with;	  /* further names of --with */
 	size_t with_count;
 	int64_t ttl_ms;
+	bool default_ttl;	  /* neither an option nor a file sets it */
 	bool endless;		  /* --ttl none */
 	struct deadline_terms terms; /* from -t, -k, --io-timeout: they fit */
 	int replicas;		  /* --wait-replicas N; 0: none ... */

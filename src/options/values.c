@@ -315,6 +315,7 @@ options_values_take(struct options *o, const struct options_memory *m)
 	/* In a file it is about messages, not about what a command does. */
 	o->quiet = options_given_here(m, OPTION_QUIET);
 	o->ttl_given = options_given_here(m, OPTION_TTL);
+	o->default_ttl = !options_given(m, OPTION_TTL);
 }
 
 bool

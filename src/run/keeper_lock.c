@@ -346,7 +346,7 @@ patience(const struct keeper *k)
 
 	if (k->lock_lost || now >= end)
 		return now + k->terms->io;
-	return deadline_min(end, now + (is_once(k) ? 6 : 2) * k->terms->io);
+	return is_once(k) ? end : deadline_min(end, now + 2 * k->terms->io);
 }
 
 void

@@ -20,6 +20,8 @@
 #define BACK_OFF_LEAST (10 * DEADLINE_MS)
 #define BACK_OFF_FIRST (50 * DEADLINE_MS)
 #define BACK_OFF_LAST  (1000 * DEADLINE_MS)
+/* While the server is down (rules.md: holders first). */
+#define BACK_OFF_DOWN  (75 * DEADLINE_MS)
 /*
  * For a name server and TLS.  It would be as large as ours may be (ulimit -s),
  * which may be far too little.
@@ -145,18 +147,19 @@ renewed(struct renewal *r, const struct lock_outcome *out, int64_t old_end,
  * came until DEADLINE, or the next attempt fails as well, that is trouble.
  */
 static void
-failed(struct renewal *r, int64_t deadline, const struct failure *f)
+failed(struct renewal *r, int64_t deadline, const struct lock_outcome *out)
 {
 	int64_t now = deadline_now();
 	int64_t left = deadline_cell_term_at(r->lease) - now;
+	int64_t delay = out->down ? BACK_OFF_DOWN : backoff_next(&r->backoff);
 
 	if (!r->failing && (r->failed || now >= deadline)) {
-		tell(r, RENEWAL_FAILED, f);
+		tell(r, RENEWAL_FAILED, &out->failure);
 		r->failing = true;
 	}
 	r->failed = true;
 	/* The less time is left, the sooner: no wait is to cost the lock. */
-	r->due = now + deadline_min(backoff_next(&r->backoff),
+	r->due = now + deadline_min(delay,
 	    left / 2 > BACK_OFF_LEAST ? left / 2 : BACK_OFF_LEAST);
 }
 
@@ -184,7 +187,7 @@ renew(struct renewal *r)
 	case RESULT_INTERRUPTED:
 		return false;
 	default:
-		failed(r, deadline, &out.failure);
+		failed(r, deadline, &out);
 		return true;
 	}
 }

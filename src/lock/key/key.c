@@ -50,13 +50,17 @@ key_open(struct lock *lock, const struct session_settings *settings)
 	if (requests == NULL)
 		return -1;
 	lock->fence = -1;
+	lock->session = requests;
 	key_client_init(
 	    &p->client, kind, requests, settings->url, lock->want.signal_ms);
 	p->wait.poll_ms = kind->signal == NULL ? kind->poll_ms : 0;
 	p->ear.requests = requests;
 	p->ear.session = session_another(requests);
 	p->releases = session_another(requests);
-	return p->ear.session != NULL && p->releases != NULL ? 0 : -1;
+	if (p->ear.session == NULL || p->releases == NULL)
+		return -1;
+	session_route(p->ear.session, p->client.key);
+	return 0;
 }
 
 static int

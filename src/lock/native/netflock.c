@@ -66,8 +66,12 @@ netflock_open(struct lock *lock, const struct session_settings *settings)
 	n->messages = session_new(settings);
 	if (n->requests == NULL || n->messages == NULL)
 		return -1;
+	lock->session = n->requests;
 	session_share(n->messages, n->requests);
-	return make_keys(n);
+	if (make_keys(n) == -1)
+		return -1;
+	session_route(n->messages, n->keys[0]);
+	return 0;
 }
 
 /* A random token is the id: who knows the one knows the other. */
@@ -238,7 +242,11 @@ begin_request(struct netflock *n, enum session_kind kind,
 		.nkeys = n->key_count, .argc = n->words.count,
 		.argv = n->words.at, .lens = n->words.lens,
 		.deadline = n->call.deadline,
-		.lasting = n->original != &script_release };
+		.acquires = n->original == &script_acquire,
+		/* A lost record of success would let the job run again. */
+		.lasting = n->original != &script_release ||
+		    (n->call.operation == LOCK_RELEASE &&
+			n->lock.want.once_ms > 0 && n->call.run != NULL) };
 
 	n->script = script;
 	session_begin(n->requests, &q);
@@ -257,6 +265,8 @@ ask(struct netflock *n)
 {
 	n->stage = NETFLOCK_ASKING;
 	n->sent = deadline_now();
+	/* A default ttl may have been lengthened. */
+	record_tail(&n->tail, &n->lock, n->id, n->keys, n->key_count);
 	n->original = netflock_ask(n);
 	begin_request(n, SESSION_CALL, n->original);
 }
@@ -451,6 +461,10 @@ advance(struct netflock *n, struct lock_outcome *out)
 		return result;
 	if (n->stage == NETFLOCK_IDLE)
 		return hear(n, out);
+	if (n->tail.failed) {
+		failure_set(f, STATUS_OS, "out of memory");
+		return RESULT_FAILED;
+	}
 	if (n->stage == NETFLOCK_UNDOING)
 		f = NULL;	/* it is set already */
 	result = session_step(n->requests, &reply, f);

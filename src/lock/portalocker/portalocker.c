@@ -40,6 +40,7 @@ portalocker_open(struct lock *lock, const struct session_settings *settings)
 	p->answers = session_new(settings);
 	if (p->requests == NULL || p->answers == NULL)
 		return -1;
+	lock->session = p->requests;
 	session_share(p->answers, p->requests);
 	return 0;
 }

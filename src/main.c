@@ -118,7 +118,7 @@ static const struct options_command commands[] = {
 	    .no = "a problem was found, or the server cannot be reached",
 	    .example = "netflock doctor --url redis://locks.example.com",
 	    .manual = "netflock-doctor",
-	    .groups = OPTIONS_EXAMINING | OPTIONS_OUTPUT |
+	    .groups = OPTIONS_EXAMINING | OPTIONS_LEASE | OPTIONS_OUTPUT |
 		      OPTIONS_CONNECTION | OPTIONS_MESSAGES,
 	    .reads = OPTIONS_OF_RUN,
 	    .operands = OPTIONS_NAMES, .most = 1 },

@@ -94,6 +94,8 @@ examine(struct printing *p)
 		.url_from = setting_from(o, "url", &url),
 		.connect_ns = o->connect_ms * DEADLINE_MS,
 		.terms = o->terms,
+		.default_ttl = o->default_ttl,
+		.endless = o->endless,
 		.found = found,
 		.arg = p };
 

@@ -334,6 +334,8 @@ note_info(struct doctor_facts *facts, const char *info)
 		note_number(&facts->clients_limit, text);
 	if (doctor_info(info, "connected_clients", INTO(text)))
 		note_number(&facts->clients, text);
+	if (doctor_info(info, "connected_slaves", INTO(text)))
+		note_number(&facts->replicas, text);
 	if (facts->policy[0] == '\0')
 		doctor_info(info, "maxmemory_policy", INTO(facts->policy));
 	if (facts->append_only[0] == '\0' &&
@@ -462,7 +464,26 @@ note_ourselves(struct visit *v)
 	v->facts.password = s->password != NULL && *s->password != '\0';
 	v->facts.several = s->url->several.hosts[0] != '\0';
 	v->facts.terms = v->doctor->terms;
+	v->facts.default_ttl = v->doctor->default_ttl;
+	v->facts.endless = v->doctor->endless;
+	v->facts.needs_connection = !(v->doctor->backend->can & LOCK_HAS_REST);
+	v->facts.wait_replicas = s->replicas;
 	v->facts.now_s = realtime_us() / 1000000;
+}
+
+static void
+tell_availability(struct visit *v)
+{
+	int64_t deadline = deadline_now() + v->doctor->terms.io;
+
+	v->facts.sentinels = session_has_sentinels(v->session);
+	v->facts.failover = doctor_is_cluster(&v->facts)
+	    ? failover_of_cluster(v->session, deadline)
+	    : failover_estimate(v->session, deadline);
+	if (!v->votes)
+		tell_judged(v, doctor_judge_outage);
+	if (v->facts.wait_replicas > 0)
+		tell_judged(v, doctor_judge_replicas);
 }
 
 /* All questions, then all answers; -1 if there was an end to them. */
@@ -491,6 +512,7 @@ examine(struct visit *v)
 	tell_judged(v, doctor_judge_clients);
 	tell_judged(v, doctor_judge_eviction);
 	tell_judged(v, doctor_judge_persistence);
+	tell_availability(v);
 	(ours ? tell_rights : tell_proof)(v, proved);
 	return 0;
 }
@@ -561,6 +583,8 @@ visit_servers(const struct doctor *doctor)
 		for (int i = 0; i < count; i++)
 			compare_servers(&all, &facts[i], &facts[count]);
 	}
+	note_ourselves(&all);
+	tell_judged(&all, doctor_judge_outage);
 	snprintf(INTO(f.text), "a lock on most of %d servers was taken and "
 	    "given back", count);
 	if (doctor_lock(doctor, &all.f) == 0)

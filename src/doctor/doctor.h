@@ -10,6 +10,7 @@
  *
  *     doctor.c  asks the server, and tells what was found
  *     judge.c   what facts mean: pure functions
+ *     outage.c  the same for outages and failovers
  *     trial.c   the proof
  *     rights.c  which rights a user needs, and has
  *     directory.c  the same for a directory, whose locks are files
@@ -47,6 +48,7 @@ struct doctor {
 	const char *url_from; /* where the URL was said: "default" */
 	int64_t connect_ns;   /* until the first reply */
 	struct deadline_terms terms; /* of run */
+	bool default_ttl, endless;   /* as in a struct lock_request */
 	void (*found)(void *arg, const struct doctor_finding *finding);
 	void *arg;
 };

@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "base/token.h"
 #include "doctor/doctor.h"
+#include "redis/failover.h"
 
 struct failure;
 struct reply;
@@ -52,6 +53,12 @@ struct doctor_facts {
 	bool save_known;
 
 	struct deadline_terms terms;
+	bool default_ttl, endless;
+	bool needs_connection; /* the lock is a subscription */
+	bool sentinels;
+	struct failover failover;
+	int wait_replicas;
+	int64_t replicas; /* that are connected */
 };
 
 /* All unknown. */
@@ -70,6 +77,9 @@ bool doctor_is_cluster(const struct doctor_facts *facts);
 bool doctor_is_loopback(const char *address);
 /* The line "FIELD:value" of what INFO says; false if there is none. */
 bool doctor_info(const char *info, const char *field, char *dst, size_t size);
+
+/* outage.c */
+doctor_judge doctor_judge_outage, doctor_judge_replicas;
 
 /* ------------------------------------------------------------------ */
 /* trial.c */

@@ -68,6 +68,7 @@ doctor_facts_init(struct doctor_facts *facts)
 	*facts = (struct doctor_facts){ .user = "default",
 		.expires_s = -1,
 		.nodes = -1,
+		.replicas = -1,
 		.median_us = -1,
 		.most_us = -1,
 		.memory_limit = -1,

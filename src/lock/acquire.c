@@ -125,9 +125,8 @@ back_off(struct pursuit *p)
 }
 
 /*
- * Lengthen a default lease so that its holder survives a failover.  If that
- * renewal gets no answer the shorter lease still holds, and the next renewal is
- * due at once.
+ * rules.md: a default lease covers a failover.  If this renewal gets no answer
+ * the shorter lease still holds, and the next renewal is due at once.
  */
 static enum result
 cover_failover(struct pursuit *p)

@@ -37,7 +37,7 @@ enum options_group {
 	OPTIONS_TAKING = 32,   /* reset, reset-all */
 	OPTIONS_CHOOSING = 64, /* reset */
 	OPTIONS_SWEEPING = 128, /* reset-all */
-	OPTIONS_LEASE = 256,	/* run, acquire, renew */
+	OPTIONS_LEASE = 256,	/* run, acquire, renew, doctor */
 	OPTIONS_STOPPING = 512, /* run, acquire */
 	OPTIONS_KEEPING = 1024, /* acquire */
 	OPTIONS_EXTENDING = 2048, /* renew */

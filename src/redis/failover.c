@@ -27,8 +27,8 @@ from_setting(const char *name, int64_t ms, int64_t default_ms)
 		.assumed = assumed };
 }
 
-static struct failover
-node_timeout(struct session *s, int64_t deadline)
+struct failover
+failover_of_cluster(struct session *s, int64_t deadline)
 {
 	static const char *const argv[] = { "CONFIG", "GET",
 		"cluster-node-timeout" };
@@ -37,6 +37,7 @@ node_timeout(struct session *s, int64_t deadline)
 		.argv = argv,
 		.deadline = deadline };
 	struct reply *reply = NULL;
+	struct failover f;
 	const char *text;
 	int64_t ms;
 
@@ -44,26 +45,26 @@ node_timeout(struct session *s, int64_t deadline)
 	text = reply_hello(reply, argv[2]);
 	ms = number_parse(text, strlen(text), SETTING_MAX_MS);
 	reply_free(reply);
-	return from_setting(argv[2], ms, NODE_TIMEOUT_MS);
+	f = from_setting(argv[2], ms, NODE_TIMEOUT_MS);
+	/*
+	 * Up to half a timeout passes before a hung node is pinged, and another
+	 * half before a majority has heard of the failure.
+	 */
+	f.outage_ms = 2 * f.setting_ms + CLUSTER_EXTRA_MS;
+	return f;
 }
 
 struct failover
 failover_estimate(struct session *s, int64_t deadline)
 {
-	const struct where *where = s->where;
 	struct failover f = { 0 };
 
-	if (where_has_sentinels(where)) {
+	if (session_has_sentinels(s)) {
 		f = from_setting("down-after-milliseconds",
-		    where->down_after_ms, DOWN_AFTER_MS);
+		    s->where->down_after_ms, DOWN_AFTER_MS);
 		f.outage_ms = f.setting_ms + SENTINEL_EXTRA_MS;
-	} else if (where->cluster) {
-		/*
-		 * Up to half a timeout passes before a hung node is pinged, and
-		 * another half before a majority has heard of the failure.
-		 */
-		f = node_timeout(s, deadline);
-		f.outage_ms = 2 * f.setting_ms + CLUSTER_EXTRA_MS;
+	} else if (s->where->cluster) {
+		f = failover_of_cluster(s, deadline);
 	}
 	return f;
 }

@@ -20,5 +20,7 @@ struct failover {
  * which is waited for until DEADLINE.
  */
 struct failover failover_estimate(struct session *s, int64_t deadline);
+/* The same, if the caller knows that the server is a node of a cluster. */
+struct failover failover_of_cluster(struct session *s, int64_t deadline);
 
 #endif

@@ -116,6 +116,8 @@ session_hear_greetings(struct session *s)
 		if (r != RESULT_OK)
 			return r;
 		topic = s->greetings[s->greetings_heard++];
+		if (reply_kind(reply) == REPLY_ERROR)
+			session_note_reply(s, reply);
 		if (s->verdict == RESULT_OK)
 			s->verdict = judge_greeting(s, topic, reply);
 		if (topic == TOPIC_ROUTE && s->verdict == RESULT_OK &&

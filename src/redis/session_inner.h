@@ -3,8 +3,8 @@
  * What the files of a session share, and nobody else sees:
  *
  *     session_request.c  requests, from one phase to the next
- *     session_restart.c  acquiring after the server may have lost its data
  *     session_greeting.c what is said in front of the first one
+ *     session_restart.c  acquiring after the server may have lost its data
  *     session.c          the connection's life, and messages
  *     session_bytes.c    what is sent, and replies out of what is received
  *     session_errors.c   what went wrong, in words
@@ -115,7 +115,7 @@ struct session {
 /* Whether QUESTION_PROBE must come before the request, and that question. */
 bool session_must_probe(const struct session *s);
 struct session_request session_probe(const struct session *s);
-/* Take note of any REPLY to a script. */
+/* Take note of any REPLY to a script, or of an error to a greeting. */
 void session_note_reply(struct session *s, const struct reply *reply);
 /* The instant before which the request must not be sent. */
 int64_t session_yield_until(const struct session *s);

@@ -56,9 +56,9 @@ levels() { awk '{ print $1 }' <<<"$output" | sort | uniq -c | awk '{ print $2 $1
 	doctor
 	assert_status 0
 	assert_equal "$stderr" ""
-	assert_equal "$(levels)" "ok15 warning1"
+	assert_equal "$(levels)" "ok16 warning1"
 	assert_equal "$(sed -E 's/^[a-z]+ +([a-z-]+): .*/\1/' <<<"$output" | xargs)" \
-		"reach tls login server role latency clock memory clients eviction persistence run status reset reset-all history"
+		"reach tls login server role latency clock memory clients eviction persistence outage run status reset reset-all history"
 	assert_finding reach warning not-shared finding=@reached server="$SERVER_DIR/s"
 	assert_finding tls ok no-tls-needed
 	assert_finding login ok login-without-password user=default
@@ -70,6 +70,7 @@ levels() { awk '{ print $1 }' <<<"$output" | sort | uniq -c | awk '{ print $2 $1
 	assert_finding clients ok clients count~'[0-9]+' most~'[0-9]+'
 	assert_finding eviction ok evicts-nothing
 	assert_finding persistence ok logs-every-change when=everysec
+	assert_finding outage ok survives time=21s lease=30s
 	assert_finding run ok has-all-rights user=default
 	assert_finding reset-all ok has-all-rights user=default
 }
@@ -275,10 +276,10 @@ assert_run_and_doctor_agree() {
 	$R CONFIG SET appendonly no >/dev/null
 	doctor
 	assert_status 0
-	assert_finding persistence warning may-overlap finding=@saves-nothing time=17s
+	assert_finding persistence warning may-overlap finding=@saves-nothing time=10s
 	$R CONFIG SET save '3600 1' >/dev/null
 	doctor
-	assert_finding persistence warning may-overlap finding=@saves-snapshots time=17s
+	assert_finding persistence warning may-overlap finding=@saves-snapshots time=10s
 }
 
 @test "the server's clock is ahead or behind: told, and no problem" {
@@ -484,7 +485,7 @@ finding() { sed -nE "s/^([a-z]+) +$1: /\1 /p" <<<"$output"; }
 		import json, sys
 		findings = json.loads(sys.argv[1])
 		assert [f["check"] for f in findings] == ["reach", "tls", "login", "server", "role", "latency", "clock", "memory", "clients", "eviction",
-		    "persistence", "run", "status", "reset", "reset-all", "history"], findings
+		    "persistence", "outage", "run", "status", "reset", "reset-all", "history"], findings
 		assert all(list(f) == ["check", "level", "finding", "advice"] for f in findings)
 		assert {f["level"] for f in findings} == {"ok", "warning"}
 		assert all((f["advice"] is None) == (f["level"] == "ok") for f in findings), findings
@@ -519,7 +520,7 @@ finding() { sed -nE "s/^([a-z]+) +$1: /\1 /p" <<<"$output"; }
 	doctor a b
 	assert_status 64
 	assert_said_only too-many-words command=doctor word=b
-	doctor --ttl 5s
+	doctor --slots 2
 	assert_status 64
 	assert_said_only no-such-option command=doctor option=--ttl
 	run --separate-stderr bash -c '"$NETFLOCK" doctor 3>&- 4>&- >/dev/full'

@@ -114,3 +114,20 @@ fails() {
 	fails 64 replicas-too-long -- -u "redis://$(address a)" --wait-replicas 1:3s
 	fails 64 needs-replicas -- --protocol portalocker --wait-replicas 1
 }
+
+@test "--wait-replicas: doctor warns if every replica is required" {
+	try doctor -u "redis://$(address a)" --wait-replicas 1
+	assert_status 0
+	assert_output_matches "warning +replicas: --wait-replicas requires 1; 1 connected; [^;]*running jobs are stopped"
+	try doctor -u "redis://$(address a)"
+	[[ $output != *replicas:* ]] || fail "$output"
+}
+
+@test "--wait-replicas: the release that records a --once-per success waits for them, and other releases do not" {
+	NETFLOCK_URL=redis://$(address a)
+	runs
+	on a CONFIG RESETSTAT >/dev/null
+	runs --wait-replicas 1 -t 10m
+	runs --wait-replicas 1 -t 10m --once-per 1d
+	assert_matches "$(on a INFO commandstats)" 'cmdstat_wait:calls=3,'
+}

@@ -52,7 +52,7 @@ fail_over() {
 }
 
 @test "who holds it hears of a reset on the new server" {
-	hold "$lock"
+	hold "$lock" -t 10m
 	wait_until listened_to
 	fail_over normal
 	wait_until second_is_listened_to 1
@@ -77,3 +77,20 @@ listened_to() { [ -n "$($R PUBSUB CHANNELS "netflock:{$lock}:*")" ]; }
 	finish
 	assert_status 0
 }
+
+@test "a load balancer sends the subscription to another node of a cluster: the waiter subscribes where the lock is" {
+	local socket=$BATS_TEST_TMPDIR/balancer balancer
+	# Its second connection plays the wrong node.
+	background python3 "$TESTS/tools/fakeredis.py" "$socket" --forward "$SERVER_DIR/s" \
+		"@2 type => reply -MOVED 1 127.0.0.1:$SERVER_PORT" '@2 subscribe => reply *3\r\n$9\r\nsubscribe\r\n$1\r\nx\r\n:1'
+	balancer=$PID
+	wait_for_line "$OUT" balancer
+	hold "$lock"
+	background "$NETFLOCK" -u "unix://$socket" "$lock" -- true
+	wait_until subscribers_are 2
+	release_holder
+	finish
+	assert_status 0
+	kill "$balancer"
+}
+subscribers_are() { [ "$($R PUBSUB CHANNELS "netflock:{$lock}:*" | grep -c .)" = "$1" ]; }

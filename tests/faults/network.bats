@@ -291,6 +291,27 @@ fails() {
 	second_end
 }
 
+@test "the name leads to a promoted replica, and the old master hangs: the holder and the waiter follow the name" {
+	local SERVER_IN=$IN_LEFT
+	$R CONFIG SET bind 10.9.0.1 >/dev/null
+	second_server --replicaof 10.9.0.1 6379 --bind 10.9.0.2 --port 6379 --protected-mode no --repl-diskless-sync-delay 0
+	wait_until second_follows
+	terms 4000 200 200
+	hold "$lock" -u redis://db $TERMS
+	background "$NETFLOCK" -u redis://db $TERMS "$lock" -- true
+	wait_for_waiters 1
+	$RS REPLICAOF NO ONE >/dev/null
+	printf '10.9.0.2 db\n' >"$BATS_FILE_TMPDIR/hosts"
+	server_stop
+	wait_until second_is_listened_to 2 || { server_cont; return 1; }
+	server_cont
+	release_holder
+	assert_status 0
+	finish
+	assert_status 0
+	$R CONFIG SET bind 0.0.0.0 >/dev/null
+}
+
 @test "connections that only the client still has, while it waits: it finds out by asking, and gets its turn" {
 	# It asks when the holder's lease may end.
 	terms 2000

@@ -36,6 +36,17 @@ CHAOS_LIMIT = 120
 # What it is; file and function; what to replace by what; the tests that must notice: "FILE.bats: part of the test's name",
 # the same with "interop/protocols/PROTOCOL" or "contract/FILE/BACKEND", "unit/NAME", or "chaos SCENE: the check that must fail".
 MUTANTS = [
+    # Planned failovers and restarts.
+    ("a reply counts without the Sentinels' confirmation", "redis/session_request.c", "answer", "is_guarded(s)", "false",
+     ["faults/switchover: a grant does not count if the failover begins"]),
+    ("a promotion is not waited for", "redis/discovery.c", "conclude", "if (promoting)", "if (false && promoting)",
+     ["faults/switchover: no lock is acquired while a Sentinel promotes"]),
+    ("a majority of Sentinels is enough", "redis/discovery.c", "step", "sentinels ? STRAGGLER_NS : 0", "0",
+     ["faults/switchover: the only Sentinel that knows of the failover"]),
+    ("an outdated Sentinel has a vote", "redis/discovery.c", "discard_outdated", "a->view.epoch < latest", "false",
+     ["faults/switchover: outvotes two that have not heard"]),
+    ("nobody yields after a restart", "redis/session_restart.c", "session_note_reply", "YIELD_TIME", "0",
+     ["faults/restart: the first run yields"]),
     # The lease.
     ("the lease counts from the reply to the first request", "lock/native/netflock_reply.c", "take_lease",
      "n->sent", "n->operation == LOCK_TRY ? deadline_now() : n->sent",
@@ -48,7 +59,7 @@ MUTANTS = [
      ["faults/stopping: suspended for longer than the lease"]),
     ("a renewal that sleeps on after a suspend", "run/renewal.c", "rest", "if (r->timer != -1)", "if (false)",
      ["faults/stopping: wakes up when a renewal is overdue"]),
-    ("no look at the clock after the reply", "lock/acquire.c", "accept", "if (deadline_may_start(", "if (true || deadline_may_start(",
+    ("no look at the clock after the reply", "lock/acquire.c", "accept", "deadline_may_start(&lock->want.terms, lock->lease_end, now)", "true",
      ["faults/replies: then one in time: the command runs"]),
     ("no look at the clock before the start", "run/command.c", "become", "if (deadline_now() < deadline_cell_term_at(&s->page->lease))",
      "if (true)", ["faults/stopping: the host dawdles"]),
@@ -77,7 +88,7 @@ MUTANTS = [
 
     # Losing it.
     ("a refused renewal is taken for a failed one", "run/renewal.c", "renew", "return tell_lost(r, &out, r->stopping)",
-     "failed(r, deadline, &out.failure);\n\t\treturn true", ["faults/server: 76 within a renewal interval"]),
+     "failed(r, deadline, &out);\n\t\treturn true", ["faults/server: 76 within a renewal interval"]),
     ("a lost lock does not stop the command", "run/keeper_lock.c", "lose", "if (!k->job->warn_only)", "if (false)",
      ["faults/server: 76 within a renewal interval", "chaos forgets: never two at once"]),
     ("a lost lock is reported as the command's status", "run/report.c", "report_ended", "r->status = STATUS_LOST", "r->status = WEXITSTATUS(result->wstatus)",
@@ -85,7 +96,7 @@ MUTANTS = [
     ("what the release finds out is not said", "run/keeper.c", "finish", "keeper_release(k, ran); page->result.outcome = outcome(k, ran)",
      "keeper_release(k, ran)",
      ["faults/replies: the release finds the lock deleted", "chaos forgets: who was run into never says success"]),
-    ("a renewal that fails is the last one", "run/renewal.c", "renew", "failed(r, deadline, &out.failure);\n\t\treturn true", "failed(r, deadline, &out.failure);\n\t\treturn false",
+    ("a renewal that fails is the last one", "run/renewal.c", "renew", "failed(r, deadline, &out);\n\t\treturn true", "failed(r, deadline, &out);\n\t\treturn false",
      ["faults/replies: renewals are refused for a while"]),
     ("a renewal that failed is tried again no sooner as the end comes near", "run/renewal.c", "failed",
      "left / 2 > BACK_OFF_LEAST ? left / 2 : BACK_OFF_LEAST", "DEADLINE_NEVER", ["faults/server: is in time"]),
@@ -118,7 +129,7 @@ MUTANTS = [
      ["faults/network: the name server does not answer"]),
     ("the first address has all the time there is", "redis/transport.c", "open_addresses", "(t->deadline - now) / (count - t->tried)", "(t->deadline - now)",
      ["faults/network: the first of several addresses is dead"]),
-    ("no connection is made anew", "run/renewal.c", "renew", "failed(r, deadline, &out.failure);\n\t\treturn true", "failed(r, deadline, &out.failure);\n\t\tr->due = DEADLINE_NEVER;\n\t\treturn true",
+    ("no connection is made anew", "run/renewal.c", "renew", "failed(r, deadline, &out);\n\t\treturn true", "failed(r, deadline, &out);\n\t\tr->due = DEADLINE_NEVER;\n\t\treturn true",
      ["faults/network: the command does not notice", "faults/refusals: too few replicas for a while"]),
     ("the thread that renews keeps the deadline, and hangs with its request", "run/keeper_lock.c", "keeper_check_lease", "if (k->lease_lost ||",
      "if (true ||", ["faults/network: the name server hangs while the lock is held"]),

@@ -25,11 +25,30 @@ the_defaults_are_those_of_the_manual(void **state)
 	struct deadline_terms t = terms_of(30000);
 
 	(void)state;
-	assert_int_equal(t.renew, 10000 * MS);
+	assert_int_equal(t.renew, 3000 * MS);
+	assert_int_equal(terms_of(6000).renew, 2000 * MS);
+	assert_int_equal(terms_of(60000).renew, 6000 * MS);
+	assert_int_equal(terms_of(600000).renew, 10000 * MS);
 	assert_int_equal(t.io, 2000 * MS);
 	assert_int_equal(t.kill_after, 5000 * MS);
 	assert_int_equal(t.slack, 300 * MS);
 	assert_int_equal(t.drift, 302 * MS);
+}
+
+static void
+the_default_lease_survives_20_seconds_and_grows_for_more(void **state)
+{
+	struct deadline_terms t = terms_of(30000);
+
+	(void)state;
+	assert_int_equal(deadline_outage(&t), 21398 * MS);
+	assert_false(deadline_terms_cover(&t, 20000));
+	assert_true(deadline_terms_cover(&t, 35000));
+	assert_int_equal(t.ttl, 44000 * MS);
+	assert_int_equal(t.drift, 442 * MS);
+	assert_int_equal(t.renew, 3000 * MS);
+	assert_true(deadline_terms_cover(&t, INT64_MAX));
+	assert_int_equal(t.ttl, 300000 * MS);
 }
 
 static void
@@ -283,6 +302,8 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_defaults_are_those_of_the_manual),
+		cmocka_unit_test(
+		    the_default_lease_survives_20_seconds_and_grows_for_more),
 		cmocka_unit_test(
 		    the_lease_counts_from_the_send_and_ends_before_the_servers),
 		cmocka_unit_test(

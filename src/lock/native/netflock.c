@@ -234,6 +234,16 @@ hear(struct netflock *n, struct lock_outcome *out)
 /* ------------------------------------------------------------------ */
 /* Operations */
 
+/* If such a release is lost in a failover, the job runs again. */
+static bool
+records_once(const struct netflock *n)
+{
+	const struct lock_run *run = n->call.run;
+
+	return n->lock.want.once_ms > 0 && run != NULL &&
+	    run->status == STATUS_OK && !run->lost;
+}
+
 static void
 begin_request(struct netflock *n, enum session_kind kind,
     const struct script *script)
@@ -243,10 +253,7 @@ begin_request(struct netflock *n, enum session_kind kind,
 		.argv = n->words.at, .lens = n->words.lens,
 		.deadline = n->call.deadline,
 		.acquires = n->original == &script_acquire,
-		/* A lost record of success would let the job run again. */
-		.lasting = n->original != &script_release ||
-		    (n->call.operation == LOCK_RELEASE &&
-			n->lock.want.once_ms > 0 && n->call.run != NULL) };
+		.lasting = n->original != &script_release || records_once(n) };
 
 	n->script = script;
 	session_begin(n->requests, &q);

@@ -1,0 +1,98 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# After a restart the holders restore their locks before anybody else acquires one (rules.md: holders first).
+# shellcheck disable=SC2154,SC2034,SC2016
+load ../cli/common
+load ../cli/proxy
+
+YIELD=250
+
+setup() {
+	common_setup
+	server_restart_empty
+}
+teardown() {
+	proxy_end
+	common_teardown
+}
+
+# waited [OPTION]...: how many ms a run takes to acquire the lock.
+waited() { netflock -n "$@" "$lock" -- sh -c 'echo "$NETFLOCK_WAITED_MS"'; }
+assert_yielded() { [ "$1" -ge "$YIELD" ] || fail "it acquired the lock after $1 ms"; }
+restart_from_snapshot() {
+	$R SET app data >/dev/null
+	$R SAVE >/dev/null
+	server_restart
+}
+# A slow machine can delay any run, but one that yields is never this fast.
+acquires_at_once() { [ "$(waited)" -lt "$YIELD" ]; }
+empty_server_grants_at_once() {
+	$R FLUSHALL >/dev/null
+	$R SCRIPT FLUSH >/dev/null
+	acquires_at_once
+}
+
+@test "after a restart from a snapshot the first run yields, with every protocol that has keys" {
+	local protocol
+	for protocol in netflock redis-py python-redis-lock; do
+		restart_from_snapshot
+		assert_yielded "$(waited --protocol "$protocol")"
+	done
+}
+
+@test "later runs do not yield" {
+	restart_from_snapshot
+	netflock "$lock" -- true
+	$R CONFIG RESETSTAT >/dev/null
+	wait_until acquires_at_once
+	assert_equal "$($R INFO commandstats | grep -c '^cmdstat_eval:')" 0 "probes"
+}
+
+@test "a new, empty server grants at once" {
+	wait_until empty_server_grants_at_once
+}
+
+@test "a run that saw the server loading yields, although the script is cached by then" {
+	proxy 'acquire:1:say=-LOADING Redis is loading the dataset in memory'
+	assert_yielded "$(waited -u "$PROXY")"
+}
+
+@test "a run that saw the server down yields, although it comes back empty" {
+	local began
+	server_kill
+	background "$NETFLOCK" -v --if-unreachable wait "$lock" -- true
+	wait_for_line "$ERR" "still trying"
+	kill -STOP "$PID"
+	server_restart
+	began=${EPOCHREALTIME/./}
+	kill -CONT "$PID"
+	finish
+	assert_status 0
+	# The fence is the time of the grant in microseconds.
+	assert_yielded $((($(lock_fence) - began) / 1000))
+}
+
+@test "a user who may not call INFO yields too, and leaves no denial in the ACL LOG" {
+	$R ACL SETUSER jobs on nopass '~*' allchannels +@all -info >/dev/null || skip "not on this server: it has no rules for channels"
+	assert_yielded "$(REDISCLI_AUTH=any waited --user jobs)"
+	if [ "$($R EVAL 'return redis.acl_check_cmd and 1' 0)" = 1 ]; then
+		assert_equal "$($R ACL LOG)" "" "the ACL LOG"
+	fi
+}
+
+@test "a wait that is shorter than the yield still gets the lock" {
+	restart_from_snapshot
+	wait_until netflock -w 200ms "$lock" -- true
+}
+
+@test "a holder keeps asking a loading server about ten times a second" {
+	local began
+	proxy 'renew:1+:say=-LOADING Redis is loading the dataset in memory'
+	hold "$lock" -u "$PROXY" -t 10m
+	wait_until asked_at_least renew 1
+	began=$(now)
+	wait_until asked_at_least renew 21
+	assert_took $(($(now) - began)) 1000 $((1500 + $(stretch 800))) "ms for 20 attempts"
+	release_holder
+	assert_status 0
+}

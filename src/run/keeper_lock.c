@@ -346,7 +346,8 @@ patience(const struct keeper *k)
 
 	if (k->lock_lost || now >= end)
 		return now + k->terms->io;
-	return is_once(k) ? end : deadline_min(end, now + 2 * k->terms->io);
+	return is_once(k) ? end
+	    : deadline_min(end, now + lock_release_time(k->job->lock));
 }
 
 void

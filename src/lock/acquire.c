@@ -136,9 +136,7 @@ cover_failover(struct pursuit *p)
 
 	if (!lock->want.default_ttl || lock->session == NULL)
 		return RESULT_OK;
-	session_interrupt(lock->session, lock->interrupt_fd);
 	failover = failover_estimate(lock->session, request_deadline(p));
-	session_interrupt(lock->session, -1);
 	if (!deadline_terms_cover(&lock->want.terms, failover.outage_ms))
 		return RESULT_OK;
 	return perform(p, LOCK_RENEW, request_deadline(p), NULL);
@@ -400,5 +398,7 @@ lock_acquire(struct lock *lock, const struct lock_patience *patience,
 		if (result == RESULT_RETRY && deadline_now() >= limit(&p))
 			result = out_of_time(&p);
 	} while (result == RESULT_RETRY);
+	if (result == RESULT_OK && lock->session != NULL)
+		session_hold(lock->session);
 	return result;
 }

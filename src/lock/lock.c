@@ -181,7 +181,8 @@ lock_do(struct lock *lock, const struct lock_call *call,
 			return RESULT_INTERRUPTED;
 		event = lock_sleep(lock, DEADLINE_NEVER, true);
 	}
-	out->down = lock->session != NULL && session_is_down(lock->session);
+	out->unsettled =
+	    lock->session != NULL && session_is_unsettled(lock->session);
 	return lock_result(result, &out->failure);
 }
 
@@ -233,9 +234,10 @@ release(struct lock *lock, const struct lock_run *run, int64_t deadline,
 		}
 		repeated |= out->uncertain;
 		now = deadline_now();
-		if (result != RESULT_RETRY || now + backoff.delay >= deadline)
+		if (result != RESULT_RETRY || now + backoff.delay >= deadline ||
+		    lock_sleep(lock, now + backoff_next(&backoff), false) ==
+			LOCK_SIGNALLED)
 			return result;
-		lock_sleep(lock, now + backoff_next(&backoff), false);
 	}
 }
 

@@ -112,7 +112,7 @@ struct lock_outcome {
 	bool reached;		/* there is a server, even if it refuses */
 	bool answered;		/* lock_acquire(): it gave a usable answer */
 	bool connected;		/* false: the next request must connect first */
-	bool down;		/* the server is unreachable, or still loading */
+	bool unsettled;		/* see session_is_unsettled() */
 	bool subscribed;	/* a notification would reach us */
 	/* While it is not ours: */
 	struct lock_holder holder; /* its name is NULL if nothing was learned */
@@ -124,6 +124,7 @@ struct lock_outcome {
 	/* Of a renewal or a release: */
 	const char *warning; /* RESULT_OK: for the user, or NULL */
 	bool uncertain;	     /* it failed, but may have been executed */
+	bool unreplicated;   /* it failed only for want of replicas */
 };
 
 struct lock_patience {
@@ -199,7 +200,7 @@ int lock_watch(const struct lock *lock, struct pollfd *fds, int64_t *wake_at);
 #define LOCK_WATCH_MAX (LIMIT_SERVERS + 1) /* all of them, and an ear */
 /*
  * Give it back: OK (was ours to the end), LOST, RETRY/FAILED (it runs out by
- * itself).  Retries until DEADLINE.  RUN (nothing ran) and OUT may be NULL.
+ * itself).  Retries until DEADLINE or an interrupt.  RUN (nothing ran) and OUT may be NULL.
  */
 enum result lock_release(struct lock *lock, const struct lock_run *run,
     int64_t deadline, struct lock_outcome *out);

@@ -13,6 +13,7 @@
 #include "base/status.h"
 #include "redis/sentinel.h"
 #include "redis/session.h"
+#include "redis/transport.h"
 #include "redis/url.h"
 #include "redis/where.h"
 
@@ -30,6 +31,13 @@
 #define SKIP_NS (1000 * DEADLINE_MS)
 /* In less time than this, silence does not show that the Sentinels are gone. */
 #define SILENCE_NS (10 * DEADLINE_MS)
+/*
+ * A promotion takes 1 or 2 s.  If the replica hangs, the Sentinel waits for its
+ * failover-timeout, 3 minutes by default, and then keeps the old master.
+ */
+#define STALLED_NS (10000 * DEADLINE_MS)
+/* How long a Sentinel that is too late may go on connecting and answering. */
+#define LATE_NS (10000 * DEADLINE_MS)
 /* Between two rounds of questions during a failover. */
 #define REPEAT_NS (50 * DEADLINE_MS)
 
@@ -48,6 +56,7 @@ struct asked {
 	const char *words[3];
 	bool address_only; /* it is being asked GET-MASTER-ADDR-BY-NAME ... */
 	bool restricted;   /* ... since SENTINEL MASTER is not permitted */
+	bool late;	   /* it has yet to answer in an earlier round */
 	int64_t skip_until;
 };
 
@@ -60,6 +69,7 @@ struct discovery {
 	int64_t until;	    /* ... which who has not answered is waited for */
 	int64_t began, deadline; /* of this round of questions */
 	int64_t repeat_at;	 /* when the next one begins, in a failover */
+	int64_t promoting_since; /* 0: the last round showed no promotion */
 	int64_t epoch;		 /* of the configuration that "found" is from */
 	int epoll;	    /* one descriptor for all their connections */
 	int64_t wake_at;
@@ -80,9 +90,16 @@ stop(struct where *w)
 
 	if (d == NULL)
 		return;
-	for (int i = 0; i < d->count; i++)
-		if (!d->asked[i].ended)
-			session_close(d->asked[i].session);
+	for (int i = 0; i < d->count && d->running; i++) {
+		struct asked *a = &d->asked[i];
+
+		/* A distant Sentinel needs several rounds for its handshake. */
+		a->late = !a->ended && where_has_sentinels(w) &&
+		    transport_stage(session_transport(a->session)) !=
+			TRANSPORT_NOWHERE;
+		if (!a->ended && !a->late)
+			session_close(a->session);
+	}
 	if (d->epoll != -1)
 		(void)close(d->epoll);
 	d->epoll = -1;
@@ -96,8 +113,10 @@ discovery_close(struct where *w)
 	struct discovery *d = w->search;
 
 	stop(w);
-	for (int i = 0; d != NULL && i < d->count; i++)
+	for (int i = 0; d != NULL && i < d->count; i++) {
 		session_close(d->asked[i].session);
+		d->asked[i].late = false;
+	}
 }
 
 static void
@@ -157,10 +176,13 @@ discovery_new(struct where *w, const struct session_settings *settings)
 static void
 ask_sentinel(const struct discovery *d, struct asked *a, bool address_only)
 {
-	const struct session_request q = {
+	struct session_request q = {
 		.kind = address_only ? SESSION_CALL : SESSION_ASK,
 		.argc = 3, .argv = a->words, .deadline = d->deadline };
 
+	if (d->found.host[0] != '\0')
+		q.deadline = deadline_now() + LATE_NS;
+	a->late = false;
 	a->words[1] = address_only ? "GET-MASTER-ADDR-BY-NAME" : "MASTER";
 	a->address_only = address_only;
 	session_begin(a->session, &q);
@@ -210,10 +232,10 @@ begin(struct where *w, int64_t deadline)
 		a->view = SENTINEL_UNKNOWN;
 		a->words[0] = "SENTINEL";
 		a->words[2] = w->url->several.service;
-		if (where_has_sentinels(w))
-			ask_sentinel(d, a, a->restricted);
-		else
+		if (!where_has_sentinels(w))
 			session_begin(a->session, &q);
+		else if (!a->late)
+			ask_sentinel(d, a, a->restricted);
 	}
 }
 
@@ -300,10 +322,10 @@ hear(struct discovery *d, struct asked *a, const char *service)
 	struct failure f;
 	enum result r = session_step(a->session, &reply, &f);
 
-	if (r == RESULT_OK && service[0] != '\0' && !a->address_only &&
-	    needs_address(a, reply)) {
+	while (r != RESULT_PENDING && (a->late || (r == RESULT_OK &&
+	    service[0] != '\0' && !a->address_only && needs_address(a, reply)))) {
 		reply_free(reply);
-		ask_sentinel(d, a, true);
+		ask_sentinel(d, a, !a->late || a->restricted);
 		r = session_step(a->session, &reply, &f);
 	}
 	if (r == RESULT_PENDING)
@@ -545,7 +567,11 @@ conclude(struct where *w, const struct asked *best, const struct asked *rival,
 			d->asked[i].skip_until = deadline_now() + SKIP_NS;
 	w->advised |= d->heard;
 	stop(w);
-	if (promoting)
+	if (!promoting || d->promoting_since == 0)
+		d->promoting_since = promoting ? d->began : 0;
+	w->unsettled = promoting && w->holding &&
+	    d->began - d->promoting_since > STALLED_NS;
+	if (promoting && !w->unsettled)
 		return await_promotion(w, f);
 	if (best == NULL && has_fallback(w))
 		return keep_found(w, f);

@@ -88,6 +88,12 @@ session_route(struct session *s, const char *key)
 }
 
 void
+session_hold(struct session *s)
+{
+	s->where->holding = true;
+}
+
+void
 session_interrupt(struct session *s, int fd)
 {
 	s->interrupt = fd;
@@ -175,9 +181,9 @@ session_transport(const struct session *s)
 }
 
 bool
-session_is_down(const struct session *s)
+session_is_unsettled(const struct session *s)
 {
-	return s->where->down;
+	return s->where->down || s->where->unsettled;
 }
 
 bool

@@ -56,6 +56,7 @@ struct session_settings {
 	/* For a URL with several hosts: discovery.h.  NULL: its first host. */
 	const struct where_finder *finder;
 	bool no_cluster;     /* its nodes do not share what it is for */
+	bool detects_cluster; /* even if the URL names one host (failover.h) */
 	int replicas;	     /* that many must have what is LASTING ... */
 	int64_t replicas_ms; /* ... after that long */
 };
@@ -95,6 +96,11 @@ void session_trust(struct session *s, struct where *w);
 bool session_redirect(struct session *s, const char *host, const char *port);
 /* The host that its server means by HOST: where_host(). */
 const char *session_host(const struct session *s, const char *host);
+/*
+ * Its owner has acquired a lock.  A promotion that stalls no longer blocks its
+ * requests (rules.md: the Sentinels confirm).
+ */
+void session_hold(struct session *s);
 /* FD readable: session_call() returns RESULT_INTERRUPTED; -1 for never. */
 void session_interrupt(struct session *s, int fd);
 /* The longest reply accepted, in bytes; SESSION_CAP until then. */
@@ -222,8 +228,11 @@ void session_hang_up(struct session *s);
 /* How it is connected, to be looked at. */
 const struct transport *session_transport(const struct session *s);
 
-/* Whether the server was unreachable or loading, and has run no script since. */
-bool session_is_down(const struct session *s);
+/*
+ * Whether a server that lacks the latest locks may take over at any moment: this
+ * one is unreachable or loading, or a replica is being promoted.
+ */
+bool session_is_unsettled(const struct session *s);
 bool session_has_sentinels(const struct session *s);
 
 bool session_is_open(const struct session *s);

@@ -52,7 +52,9 @@ session_greet(struct session *s)
 		bad |= greet(s, TOPIC_NAME, 3,
 		    (const char *[]){ "CLIENT", "SETNAME", name });
 	/* Who found it may be behind the times. */
-	if (s->where->finder != NULL)
+	if (s->where->finder != NULL ||
+	    (s->settings.detects_cluster && s->where == &s->own &&
+		!s->settings.url->unix_socket))
 		bad |= greet(
 		    s, TOPIC_ROLE, 2, (const char *[]){ "HELLO", "2" });
 	/* Any command with a key gets MOVED from the wrong node. */
@@ -98,7 +100,7 @@ judge_greeting(struct session *s, enum session_topic topic,
 	s->where->cluster |= cluster;
 	/* A replica in a cluster knows who has the keys. */
 	if (topic != TOPIC_ROLE || *role == '\0' || strcmp(role, "master") == 0 ||
-	    cluster)
+	    cluster || s->where->finder == NULL)
 		return RESULT_OK;
 	where_elsewhere(s->where, s->generation);
 	(void)session_broken(s, &s->why, "is not the master any more");

@@ -50,7 +50,7 @@ ask(struct session *s, enum session_question question)
 		snprintf(ms, sizeof(ms), "%" PRId64, replicas_ms(s));
 		q = (struct session_request){ .argc = 3, .argv = wait };
 	}
-	if (question != QUESTION_REQUEST)
+	if (question != QUESTION_REQUEST || s->probed)
 		s->awaited = 1;
 	bad = session_greet_node(s);
 	for (size_t i = 0; i < s->awaited && bad == 0; i++) {
@@ -171,7 +171,8 @@ connect_first(struct session *s)
 	    deadline_min(connected_until(s), s->attempt_ends), &s->why);
 
 	if (r != RESULT_OK && r != RESULT_PENDING)
-		s->where->doubtful = s->where->down = true;
+		s->where->doubtful = true;
+	s->where->down |= r == RESULT_BROKEN;
 	if (r != RESULT_OK)
 		return r;
 	s->deadline = s->attempt_ends;

@@ -40,6 +40,8 @@ struct where {
 	bool cluster;	       /* the server is known to be a node of one */
 	int64_t down_after_ms; /* as the Sentinels report it; 0: unknown */
 	int64_t confirmed_at;  /* when the Sentinels last named the server */
+	bool holding;	       /* see session_hold() */
+	bool unsettled;	       /* they confirmed it despite a stalled promotion */
 	/* rules.md: holders first */
 	bool down; /* unreachable or loading, and it has run no script since */
 	int64_t yield_until; /* no lock is acquired before */

@@ -108,13 +108,14 @@ make_lock(const struct job *job, const struct options *o, struct failure *f)
 		.owner = &job->owner, .terms = o->terms, .limit = limit(o),
 		.token = o->token, .handback = o->argv == NULL,
 		.renewed = o->argv != NULL || o->pid > 0,
-		.default_ttl = o->default_ttl && (o->argv != NULL || o->pid > 0),
 		.min_hold_ms = o->min_hold_ms,
 		.once_ms = job_once_window(o->once_ms),
 		.keep_history = o->keep_history,
 		.endless = o->endless, .poll_ms = o->poll_ms,
 		.signal_ms = o->signal_ms };
 
+	request.default_ttl = o->default_ttl && request.renewed;
+	settings.detects_cluster = request.default_ttl && !settings.no_cluster;
 	snprintf(name, sizeof(name), "netflock-%d", (int)getpid());
 	return lock_new(&request, &settings, f);
 }

@@ -19,6 +19,8 @@
 
 /* When to try again if the renewal thread could not be made. */
 #define START_AGAIN (750 * DEADLINE_MS)
+/* Longer than a failover with the servers' defaults. */
+#define ONCE_TIME (60000 * DEADLINE_MS)
 
 void
 keeper_say(struct keeper *k, enum message_event event, const char *format, ...)
@@ -346,8 +348,32 @@ patience(const struct keeper *k)
 
 	if (k->lock_lost || now >= end)
 		return now + k->terms->io;
-	return is_once(k) ? end
-	    : deadline_min(end, now + lock_release_time(k->job->lock));
+	return deadline_min(end,
+	    now + (is_once(k) ? 3 : 1) * lock_release_time(k->job->lock));
+}
+
+/*
+ * The record of a success must outlast a failover, so its release is tried for
+ * longer: but only until a signal comes, or the front dies.
+ */
+static enum result
+release(struct keeper *k, const struct lock_run *run, struct lock_outcome *out)
+{
+	struct lock *lock = k->job->lock;
+	int64_t until =
+	    deadline_min(lock->lease_end, deadline_now() + ONCE_TIME);
+	enum result result = lock_release(lock, run, patience(k), out);
+	struct lock_outcome first = *out;
+
+	if (result != RESULT_RETRY || !is_once(k) || out->unreplicated ||
+	    k->channel == -1 || until - deadline_now() < k->terms->io)
+		return result;
+	lock->interrupt_fd = k->channel;
+	result = lock_release_again(lock, run, until, out);
+	lock->interrupt_fd = -1;
+	if (result == RESULT_INTERRUPTED)
+		*out = first;
+	return result;
 }
 
 void
@@ -374,7 +400,7 @@ keeper_release(struct keeper *k, bool ran)
 	run->lost = k->lock_lost;
 	if (k->lock_lost && run->status >= 0)
 		run->status = STATUS_LOST;
-	result = lock_release(lock, ran ? run : NULL, patience(k), &out);
+	result = release(k, ran ? run : NULL, &out);
 	if (ran && !k->lock_lost && out.warning != NULL)
 		keeper_say(k, MESSAGE_WARNING, "cannot release the lock: %s",
 		    out.warning);
@@ -390,7 +416,12 @@ keeper_release(struct keeper *k, bool ran)
 		    : MESSAGE_LOST, out.failure.text);
 		return;
 	}
-	keeper_say(k, MESSAGE_WARNING, "cannot release the lock: %s; %s%s",
-	    out.failure.text, say_end(k, end), is_once(k)
-		? ", and --once-per does not know of this run" : "");
+	if (out.unreplicated)
+		keeper_say(k, MESSAGE_WARNING, "the lock is released, but %s; "
+		    "after a failover --once-per may not know of this run",
+		    out.failure.text);
+	else
+		keeper_say(k, MESSAGE_WARNING, "cannot release the lock: %s; "
+		    "%s%s", out.failure.text, say_end(k, end), is_once(k)
+			? ", and --once-per does not know of this run" : "");
 }

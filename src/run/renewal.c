@@ -20,8 +20,8 @@
 #define BACK_OFF_LEAST (10 * DEADLINE_MS)
 #define BACK_OFF_FIRST (50 * DEADLINE_MS)
 #define BACK_OFF_LAST  (1000 * DEADLINE_MS)
-/* While the server is down (rules.md: holders first). */
-#define BACK_OFF_DOWN  (75 * DEADLINE_MS)
+/* While the server is unsettled (rules.md: holders first). */
+#define RENEW_SOON     (75 * DEADLINE_MS)
 /*
  * For a name server and TLS.  It would be as large as ours may be (ulimit -s),
  * which may be far too little.
@@ -138,7 +138,8 @@ renewed(struct renewal *r, const struct lock_outcome *out, int64_t old_end,
 	}
 	r->failed = r->failing = false;
 	backoff_reset(&r->backoff);
-	r->due = sent + r->lock->want.terms.renew;
+	r->due = out->unsettled ? now + RENEW_SOON
+				: sent + r->lock->want.terms.renew;
 	return true;
 }
 
@@ -151,7 +152,7 @@ failed(struct renewal *r, int64_t deadline, const struct lock_outcome *out)
 {
 	int64_t now = deadline_now();
 	int64_t left = deadline_cell_term_at(r->lease) - now;
-	int64_t delay = out->down ? BACK_OFF_DOWN : backoff_next(&r->backoff);
+	int64_t delay = out->unsettled ? RENEW_SOON : backoff_next(&r->backoff);
 
 	if (!r->failing && (r->failed || now >= deadline)) {
 		tell(r, RENEWAL_FAILED, &out->failure);

@@ -55,6 +55,7 @@ empty_server_grants_at_once() {
 @test "a run that saw the server loading yields, although the script is cached by then" {
 	proxy 'acquire:1:say=-LOADING Redis is loading the dataset in memory'
 	assert_yielded "$(waited -u "$PROXY")"
+	assert_equal "$(asked acquire)" 2 "requests to acquire"
 }
 
 @test "a run that saw the server down yields, although it comes back empty" {

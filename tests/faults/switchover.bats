@@ -149,6 +149,21 @@ lease() { netflock "$@" "$lock" -- sh -c 'echo "$NETFLOCK_TTL_MS"'; }
 }
 old_ran_scripts() { on old INFO commandstats | grep -qE '^cmdstat_evalsha:calls=([2-9]|[0-9]{2})'; }
 
+# bats test_tags=long
+@test "a promotion that never ends stops no job, and lets no new one begin" {
+	local gate=$BATS_TEST_TMPDIR/gate
+	# Two questions come before the command starts.
+	scripted "sentinel#3+ => hold $gate; $(names old 0 wait_promotion)" "sentinel => $(names old 0)"
+	hold "$lock" -t 10m
+	: >"$gate"
+	wait_until holder_said renewed
+	try -n --connect-timeout "$(stretch 300)ms" other -- echo ran
+	assert_status 69
+	release_holder
+	assert_status 0
+	at old -n "$lock" -- true
+}
+
 @test "the default lease covers the Sentinels' failover time, and a configured one stays" {
 	scripted "sentinel => $(DOWN_AFTER=30000 names old 0)"
 	assert_equal "$(lease)" 44000

@@ -39,7 +39,7 @@ MUTANTS = [
     # Planned failovers and restarts.
     ("a reply counts without the Sentinels' confirmation", "redis/session_request.c", "answer", "is_guarded(s)", "false",
      ["faults/switchover: a grant does not count if the failover begins"]),
-    ("a promotion is not waited for", "redis/discovery.c", "conclude", "if (promoting)", "if (false && promoting)",
+    ("a promotion is not waited for", "redis/discovery.c", "conclude", "if (promoting && !w->unsettled)", "if (false)",
      ["faults/switchover: no lock is acquired while a Sentinel promotes"]),
     ("a majority of Sentinels is enough", "redis/discovery.c", "step", "sentinels ? STRAGGLER_NS : 0", "0",
      ["faults/switchover: the only Sentinel that knows of the failover"]),

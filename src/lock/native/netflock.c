@@ -485,6 +485,8 @@ advance(struct netflock *n, struct lock_outcome *out)
 		result = again(n, netflock_answer(n, reply, out));
 	else if (result != RESULT_OK)
 		result = fail(n, result, reply != NULL, f);
+	out->unreplicated = result == RESULT_RETRY && reply != NULL &&
+	    strcmp(reply_word(reply), "ok") == 0;
 	reply_free(reply);
 	return result;
 }

@@ -400,5 +400,7 @@ lock_acquire(struct lock *lock, const struct lock_patience *patience,
 	} while (result == RESULT_RETRY);
 	if (result == RESULT_OK && lock->session != NULL)
 		session_hold(lock->session);
+	if (result == RESULT_BUSY && out->holder.unavailable)
+		return RESULT_FAILED;
 	return result;
 }

@@ -73,6 +73,8 @@ struct lock_holder {
 	bool known;	   /* the owner is */
 	char token[TOKEN_MAX + 1]; /* all that some kinds tell of him; cut */
 	bool data;	   /* a stored value that is no token is in the way */
+	bool unavailable;  /* no holder is in the way, but the servers cannot
+			      grant it yet: the failure says why */
 	int64_t learned;   /* when: the instant of the reply */
 	int64_t since_ms;  /* held for, then */
 	int64_t ends_ms;   /* lease left; -1 unknown */
@@ -177,6 +179,7 @@ const char *lock_mark(const struct lock *lock, char mark[static LOCK_MARK]);
  * in time; the outcome says who holds it.  CROWDED: others wait already
  * (patience.alone).  NEEDLESS: the outcome's holder did it.  SENT_HOME: a reset
  * cancelled the wait, and the failure says whose.  The callbacks may read OUT.
+ * A wait that ends with holder.unavailable is FAILED, not BUSY.
  */
 enum result lock_acquire(struct lock *lock,
     const struct lock_patience *patience, struct lock_outcome *out);

@@ -65,3 +65,6 @@ votes() {
 	echo "$count"
 }
 votes_are() { [ "$(votes "$1")" = "$2" ]; }
+# calls N COMMAND: how often server N has executed it, also in scripts.
+calls() { on "$1" INFO commandstats | awk -F '[:=,]' -v name="cmdstat_$2" '$1 == name { n = $3 } END { print n + 0 }'; }
+called_at_least() { [ "$(calls "$1" "$2")" -ge "$3" ]; }

@@ -277,10 +277,62 @@ node_is_alone() { [ "$(on "$1" CLIENT LIST | grep -c '')" = 1 ]; }
 	assert_status 0
 	nodes_restart 3
 	try -n "$lock" -- true
-	assert_status 75
-	assert_said_only servers-young
+	assert_status 69
+	assert_said_only servers-young count=3 all=5
 	age 40000 3
 	try -n "$lock" -- true
+	assert_status 0
+}
+
+@test "servers that started too recently are not a busy lock: nothing runs, the status is 69, and a waiter gets the lock later" {
+	local options
+	NETFLOCK_URL=$THREE
+	nodes_restart 1 2 3
+	age 200000 1
+	age 100000 2
+	for options in -n '-n -E 0' "-w $(lasting 200)ms -E 0" '-n --if-unreachable run' "-n --fallback file:$BATS_TEST_TMPDIR"; do
+		try -t 5m $options "$lock" -- echo ran
+		assert_equal "$status $output" "69 " "with $options"
+		# The second oldest server completes the majority.
+		assert_said_only servers-young count=3 all=3 time~'[23]m[0-9]*s?'
+	done
+	try acquire -n -t 5m "$lock"
+	assert_status 69
+	assert_said_only servers-young-for-script
+	# Another contender would take such a key for a holder's.
+	assert_equal "$(calls 1 set) $(calls 2 set) $(calls 3 set)" "0 0 0" "keys that were stored"
+	on 1 CONFIG RESETSTAT
+	background "$NETFLOCK" -t 5m "$lock" -- echo ran
+	wait_until called_at_least 1 evalsha 2
+	age 300000 1 2
+	finish
+	assert_equal "$status $(cat "$OUT" "$ERR")" "0 ran"
+}
+
+@test "a young server gets the key of a lock that the others granted, and that lock is busy" {
+	local mine
+	nodes_restart 1
+	mine=$(netflock acquire -t 30s "$lock")
+	wait_until votes_are "$mine" 5
+	nodes_restart 2 3
+	try -n "$lock" -- true
+	assert_status 75
+}
+
+@test "a key on a minority is not a busy lock while the server that would decide is down" {
+	NETFLOCK_URL=$THREE
+	on 1 SET "$lock" leftover PX 600000
+	nodes_kill 3
+	try -n -E 0 "$lock" -- echo ran
+	assert_equal "$status $output" "69 "
+	assert_said_only servers-split taken=1 count=1 all=3
+}
+
+@test "a slow server is waited for if its vote decides" {
+	terms 2000 300 600
+	nodes_restart 2
+	on 3 CLIENT PAUSE "$(lasting 200)"
+	NETFLOCK_URL=$THREE try -n $TERMS "$lock" -- true
 	assert_status 0
 }
 

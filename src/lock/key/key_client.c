@@ -78,7 +78,9 @@ send_script(
 	} else {
 		c->argv[q.argc++] =
 		    (acquires ? r->unique : r->external) ? "1" : "";
-		c->argv[q.argc++] = r->uptime ? "1" : "";
+		snprintf(
+		    c->uptime, sizeof(c->uptime), "%" PRId64, r->min_uptime_s);
+		c->argv[q.argc++] = r->vote ? c->uptime : "";
 	}
 	c->busy = true;
 	session_begin(c->session, &q);
@@ -105,16 +107,17 @@ key_client_begin(struct key_client *c, const struct key_request *r)
 static enum key_verdict
 verdict_of(enum key_operation operation, const char *word)
 {
-	static const char *const words[][KEY_WRONG_TYPE + 1] = {
+	static const char *const words[][KEY_VERDICTS] = {
 		/* In the order of enum key_verdict. */
-		[KEY_ACQUIRE] = { NULL, "ok", "busy", NULL, NULL, "wrongtype" },
+		[KEY_ACQUIRE] = { NULL, "ok", "busy", NULL, NULL, "wrongtype",
+		    "young" },
 		[KEY_RENEW] = { NULL, "ok", "lost", "gone", "endless" },
 		[KEY_RELEASE] = { NULL, "ok", "lost", "gone" },
 		[KEY_INSPECT] = { NULL, NULL, "busy", "gone", NULL,
 		    "wrongtype" },
 	};
 
-	for (int v = KEY_DONE; v <= KEY_WRONG_TYPE; v++)
+	for (int v = KEY_DONE; v < KEY_VERDICTS; v++)
 		if (words[operation][v] != NULL &&
 		    strcmp(words[operation][v], word) == 0)
 			return (enum key_verdict)v;
@@ -129,13 +132,14 @@ decode(struct key_client *c, const struct reply *raw, struct key_reply *reply)
 	int64_t ttl_ms = reply_integer(reply_at(raw, TTL), -1);
 
 	reply->verdict = verdict_of(operation, reply_word(raw));
+	if (reply->verdict > KEY_WRONG_TYPE && !c->request.vote)
+		reply->verdict = KEY_NO_REPLY;
 	if (reply->verdict == KEY_NO_REPLY) {
 		failure_set(&c->why, STATUS_UNAVAILABLE,
 		    "'%s' sent an invalid reply", c->url->endpoint);
 		return RESULT_RETRY;
 	}
 	reply->ttl_ms = ttl_ms >= 0 ? ttl_ms : -1;
-	reply->uptime_s = reply_integer(reply_at(raw, EXTRA), -1);
 	reply->len = reply_length(value) < KEY_VALUE_MAX ? reply_length(value)
 							 : KEY_VALUE_MAX;
 	memcpy(reply->value, reply_text(value), reply->len);
@@ -180,7 +184,7 @@ key_client_step(
 	if (result == RESULT_PENDING)
 		return result;
 	c->busy = false;
-	*reply = (struct key_reply){ .ttl_ms = -1, .uptime_s = -1 };
+	*reply = (struct key_reply){ .ttl_ms = -1 };
 	if (undoing) {
 		result = c->undone;
 	} else if (result == RESULT_OK) {

@@ -28,10 +28,12 @@ struct key_request {
 	const char *id;	   /* RELEASE: the holder's, in place of its token */
 	int64_t ttl_ms;	   /* 0: ACQUIRE without expiry, RENEW only checks */
 	bool unique;	   /* no other client has this token */
-	bool uptime;	   /* ACQUIRE: report the server's */
 	bool external;	   /* by a token command, not by the holder */
 	int64_t lease_end; /* of the lease that it asks for */
 	int64_t deadline;
+	/* For a member of a quorum: */
+	bool vote;	      /* ACQUIRE: check the server first */
+	int64_t min_uptime_s; /* a server with less answers KEY_YOUNG */
 };
 
 enum key_verdict {
@@ -40,13 +42,15 @@ enum key_verdict {
 	KEY_TAKEN,     /* another token is there; for INSPECT, any token */
 	KEY_FREE,      /* there is no such key */
 	KEY_NO_EXPIRY, /* an external RENEW found none to extend */
-	KEY_WRONG_TYPE /* the value is the name of the type */
+	KEY_WRONG_TYPE, /* the value is the name of the type */
+	/* Only for a vote; nothing was written: */
+	KEY_YOUNG, /* ttl_ms is the time until the server has min_uptime_s */
+	KEY_VERDICTS
 };
 
 struct key_reply {
 	enum key_verdict verdict;
 	int64_t ttl_ms;	  /* before the request; -1: none, or unknown */
-	int64_t uptime_s; /* -1: unknown */
 	char value[KEY_VALUE_MAX + 1];
 	size_t len;
 	char id[KEY_ID_SIZE]; /* INSPECT: names a value that is not text */
@@ -66,7 +70,8 @@ struct key_client {
 	    undone; /* not RESULT_OK: the failure that is being undone */
 	struct failure why;
 	char key[KEY_SIZE], signal[KEY_SIZE], token[TOKEN_ROOM];
-	char id[KEY_ID_SIZE], number[24], released[KEY_RELEASED_SIZE];
+	char id[KEY_ID_SIZE], number[24], uptime[24];
+	char released[KEY_RELEASED_SIZE];
 	const char *argv[6];
 };
 

@@ -14,6 +14,7 @@
 #include <poll.h>
 
 #include "base/backoff.h"
+#include "base/duration.h"
 
 #define POLL_MS 100
 /* With notifications, which come from one server and so may be missing. */
@@ -43,6 +44,7 @@ struct quorum_lock {
 	int tries;
 	struct backoff backoff;
 	int64_t resume;	     /* 0, or when to retry after a split vote */
+	int64_t overtime;    /* 0, or how long to wait for a deciding vote */
 	enum result decided; /* PENDING, or the result once all is released */
 };
 
@@ -111,6 +113,13 @@ advance_all(struct quorum_lock *p)
 	}
 }
 
+/* rules.md: the young do not count.  The uptime may be a second too high. */
+static int64_t
+min_uptime_s(const struct lock *lock)
+{
+	return (lock->want.terms.ttl / DEADLINE_MS + 999) / 1000 + 1;
+}
+
 static void
 broadcast(struct quorum_lock *p, enum key_operation operation)
 {
@@ -123,7 +132,8 @@ broadcast(struct quorum_lock *p, enum key_operation operation)
 	 */
 	if (operation == KEY_ACQUIRE && p->used && request.unique)
 		(void)token_random(p->lock.token);
-	request.uptime = operation == KEY_ACQUIRE;
+	request.vote = operation == KEY_ACQUIRE;
+	request.min_uptime_s = min_uptime_s(&p->lock);
 	p->used |= operation == KEY_ACQUIRE;
 	p->resume = 0;
 	p->renewed = false;
@@ -169,7 +179,7 @@ begin(struct lock *lock, const struct lock_call *call)
 	p->call = *call;
 	p->active = true;
 	p->tries = 0;
-	p->resume = 0;
+	p->resume = p->overtime = 0;
 	p->decided = RESULT_PENDING;
 	p->backoff = backoff_start(PAUSE_FIRST, PAUSE_LAST);
 	switch (call->operation) {
@@ -215,26 +225,6 @@ must_wait(struct quorum_lock *p)
 	return quorum_must_wait(&p->nodes, GRACE + p->backoff.delay);
 }
 
-/* For how many more ms a restarted server may have forgotten a holder. */
-static int64_t
-youth(const struct quorum_lock *p, const struct quorum_node *n)
-{
-	int64_t up_s = deadline_min(n->reply.uptime_s, INT32_MAX);
-
-	/* It counts whole seconds. */
-	return up_s >= 0
-		   ? p->lock.want.terms.ttl / DEADLINE_MS + 1000 - up_s * 1000
-		   : 0;
-}
-
-static void
-doubt_the_young(struct quorum_lock *p)
-{
-	FOR_EACH_NODE (n, p)
-		if (n->vote == QUORUM_YES && youth(p, n) > 0)
-			n->vote = QUORUM_YOUNG;
-}
-
 /* Undo a failed attempt. */
 static void
 let_go(struct quorum_lock *p)
@@ -272,26 +262,78 @@ blocked_by(struct quorum_lock *p, const struct quorum_node *rival,
 	    &p->wait, &p->lock, p->call.operation, &rival->reply, out);
 }
 
-/* A majority has agreed, but some of it has only just been started. */
+/* The time until enough of the young servers count for a majority. */
+static int64_t
+youth_ms(struct quorum_lock *p)
+{
+	int64_t soonest = min_uptime_s(&p->lock) * 1000;
+
+	FOR_EACH_NODE (n, p) {
+		int votes = count(p, QUORUM_YES);
+
+		FOR_EACH_NODE (other, p)
+			votes += other->vote == QUORUM_YOUNG &&
+				 other->reply.ttl_ms <= n->reply.ttl_ms;
+		if (n->vote == QUORUM_YOUNG && votes >= p->nodes.majority)
+			soonest = deadline_min(soonest, n->reply.ttl_ms);
+	}
+	return soonest;
+}
+
+/* A majority is free, but some of it has only just been started. */
 static enum result
 blocked_by_youth(struct quorum_lock *p, struct lock_outcome *out)
 {
-	struct key_reply nobody = { .ttl_ms = 0 };
-	enum result result;
-
-	FOR_EACH_NODE (n, p)
-		if (n->vote == QUORUM_YOUNG && youth(p, n) > nobody.ttl_ms)
-			nobody.ttl_ms = youth(p, n);
-	result = key_wait_blocked(
+	struct key_reply nobody = { .ttl_ms = youth_ms(p) };
+	enum result result = key_wait_blocked(
 	    &p->wait, &p->lock, p->call.operation, &nobody, out);
+	char left[24];
+
 	out->holder.state = SNAPSHOT_FORGOTTEN;
+	out->holder.unavailable = true;
+	failure_set(&out->failure, STATUS_UNAVAILABLE,
+	    "%d of %d servers started too recently and may have forgotten a "
+	    "holder: a majority counts in %s",
+	    count(p, QUORUM_YOUNG), p->nodes.count,
+	    duration_format(left, sizeof(left), nobody.ttl_ms));
 	p->contended = false;
 	p->wait.ask_again = deadline_after_ms(
 	    key_wait_delay(lock_poll_ms(&p->lock, POLL_MS), nobody.ttl_ms));
 	return result;
 }
 
-/* Why the attempt failed.  PENDING: a split vote, to be retried. */
+/* Only the failed servers know whether RIVAL is a holder or a leftover. */
+static enum result
+blocked_by_outage(struct quorum_lock *p, const struct quorum_node *rival,
+    struct lock_outcome *out)
+{
+	enum result result = blocked_by(p, rival, out);
+
+	if (result == RESULT_FAILED)
+		return result;
+	out->holder.unavailable = true;
+	(void)quorum_complain(&p->nodes, &out->failure);
+	failure_set(&out->failure, STATUS_UNAVAILABLE,
+	    "no majority: another client has the key on %d, and %s",
+	    count(p, QUORUM_OTHER), out->failure.text);
+	return result;
+}
+
+/* Whether to try again, because the RIVAL may be a contender that lost too. */
+static bool
+retries_split_vote(struct quorum_lock *p, const struct quorum_node *rival)
+{
+	int unusable = count(p, QUORUM_YOUNG) + count(p, QUORUM_FAILED);
+
+	return rival != NULL && !quorum_blocks(&p->nodes, unusable) &&
+	       ++p->tries < TRIES &&
+	       deadline_now() + p->backoff.delay < p->call.deadline;
+}
+
+/*
+ * Why the attempt failed (rules.md: busy means held).  PENDING: a split vote,
+ * to be retried.
+ */
 static enum result
 judge(struct quorum_lock *p, struct lock_outcome *out)
 {
@@ -302,13 +344,14 @@ judge(struct quorum_lock *p, struct lock_outcome *out)
 		return blocked_by(p, rival, out);
 	if (quorum_is_down(&p->nodes))
 		return quorum_complain(&p->nodes, &out->failure);
+	if (retries_split_vote(p, rival))
+		return RESULT_PENDING;
+	if (quorum_blocks(&p->nodes, count(p, QUORUM_OTHER)))
+		return blocked_by(p, rival, out);
 	if (rival == NULL ||
 	    count(p, QUORUM_YOUNG) + count(p, QUORUM_YES) >= p->nodes.majority)
 		return blocked_by_youth(p, out);
-	if (++p->tries == TRIES ||
-	    deadline_now() + p->backoff.delay >= p->call.deadline)
-		return blocked_by(p, rival, out);
-	return RESULT_PENDING;
+	return blocked_by_outage(p, rival, out);
 }
 
 static enum result
@@ -341,23 +384,58 @@ look(struct quorum_lock *p, struct lock_outcome *out)
 	return RESULT_PENDING;
 }
 
+/*
+ * Until when to wait for stragglers whose votes would give somebody a majority,
+ * or 0.  A split vote is retried first, which is faster if a server hangs.
+ */
+static int64_t
+overtime(const struct quorum_lock *p)
+{
+	int votes, yes = count(p, QUORUM_YES);
+	bool split = quorum_rival(&p->nodes, &votes) != NULL;
+	bool last = p->call.operation == LOCK_TRY && p->tries == TRIES - 1;
+	int missing = p->nodes.majority - (votes > yes ? votes : yes);
+	int64_t until = deadline_min(
+	    p->call.deadline, p->nodes.sent + p->lock.want.terms.io);
+
+	if (missing <= 0 || missing > count(p, QUORUM_SILENT) ||
+	    (split && !last))
+		return 0;
+	return deadline_now() < until ? until : 0;
+}
+
+/* A majority has granted the lock: now the young servers get the key too. */
+static enum result
+taken(struct quorum_lock *p)
+{
+	int64_t now = deadline_now();
+
+	p->lock.lease_end = p->nodes.request.lease_end;
+	p->held = true;
+	if (count(p, QUORUM_YOUNG) == 0)
+		return RESULT_OK;
+	FOR_EACH_NODE (n, p)
+		if (n->vote == QUORUM_YOUNG)
+			send_aside(p, n, KEY_ACQUIRE, SESSION_CALL);
+	p->decided = RESULT_OK;
+	p->nodes.patience = now + 2 * (now - p->nodes.sent) + GRACE;
+	return RESULT_PENDING;
+}
+
 static enum result
 take(struct quorum_lock *p, struct lock_outcome *out)
 {
 	bool wait = must_wait(p);
 
-	doubt_the_young(p);
+	p->overtime = wait ? 0 : overtime(p);
 	/* A lease that nobody renews should reach all servers that answer. */
 	if (count(p, QUORUM_YES) >= p->nodes.majority &&
-	    (p->lock.want.renewed || !wait)) {
-		p->lock.lease_end = p->nodes.request.lease_end;
-		p->held = true;
-		return RESULT_OK;
-	}
-	return wait ? RESULT_PENDING : not_taken(p, out);
+	    (p->lock.want.renewed || !wait))
+		return taken(p);
+	return wait || p->overtime != 0 ? RESULT_PENDING : not_taken(p, out);
 }
 
-/* Whether a release after a failed attempt is still worth waiting for. */
+/* Whether the requests that follow an attempt are still worth waiting for. */
 static bool
 is_letting_go(struct quorum_lock *p)
 {
@@ -475,7 +553,9 @@ watch(const struct lock *lock, struct pollfd *fds, int64_t *wake_at)
 	int count;
 
 	if (p->active)
-		*wake_at = p->resume != 0 ? p->resume : p->nodes.patience;
+		*wake_at = p->resume != 0     ? p->resume
+			   : p->overtime != 0 ? p->overtime
+					      : p->nodes.patience;
 	count = quorum_ear_watch(&p->ear, !p->active, fds, wake_at);
 	return count + quorum_watch(&p->nodes, fds + count, wake_at);
 }

@@ -26,7 +26,7 @@ enum quorum_vote {
 	QUORUM_SILENT, /* none yet */
 	QUORUM_FAILED, /* none of use: see "why" */
 	QUORUM_YES,    /* acquired, renewed or released */
-	QUORUM_YOUNG,  /* acquired, but it may have forgotten another holder */
+	QUORUM_YOUNG,  /* free, but it may have forgotten a holder */
 	QUORUM_OTHER,  /* another client holds it */
 	QUORUM_GONE    /* nobody holds it */
 };

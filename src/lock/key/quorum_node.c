@@ -86,6 +86,7 @@ count_vote(struct quorum_node *n)
 		[KEY_FREE] = QUORUM_GONE,
 		[KEY_NO_EXPIRY] = QUORUM_YES,
 		[KEY_WRONG_TYPE] = QUORUM_FAILED,
+		[KEY_YOUNG] = QUORUM_YOUNG,
 	};
 
 	n->vote = votes[n->reply.verdict];

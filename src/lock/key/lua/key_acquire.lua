@@ -1,10 +1,21 @@
 -- SPDX-License-Identifier: MIT
 -- ARGV: TOKEN, TTL ('0': no expiry), UNIQUE ('1': no other client has this
--- token), UPTIME ('1': report the server's, in seconds).
+-- token), MIN_UPTIME (for a vote in a quorum, in seconds; else '').
 
 local lock = require('key')
 
 local key, token, ttl = KEYS[1], ARGV[1], ARGV[2]
+local info = ARGV[4] ~= '' and redis.pcall('INFO', 'server')
+local uptime = type(info) == 'string'
+  and tonumber(info:match('uptime_in_seconds:(%d+)'))
+-- A server whose vote does not count stores nothing.  Other contenders would
+-- take the key for a holder's, and the real holder could not restore its own.
+if uptime and uptime < tonumber(ARGV[4]) then
+  local value, kind = lock.holder(key)
+  if value then return lock.busy(key, value, kind) end
+  redis.call('DEL', key)  -- a replica refuses this, as in lock.lost()
+  return {'young', (tonumber(ARGV[4]) - uptime) * 1000}
+end
 local created
 if ttl == '0' then
   created = redis.call('SET', key, token, 'NX')
@@ -17,6 +28,4 @@ if not created then
   -- An earlier request acquired it, and its reply was lost.
   if ttl ~= '0' then redis.call('PEXPIRE', key, ttl) end
 end
-local info = ARGV[4] == '1' and redis.pcall('INFO', 'server')
-local uptime = type(info) == 'string' and info:match('uptime_in_seconds:(%d+)')
-return {'ok', -1, '', tonumber(uptime) or -1}
+return {'ok'}

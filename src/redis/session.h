@@ -57,6 +57,7 @@ struct session_settings {
 	const struct where_finder *finder;
 	bool no_cluster;     /* its nodes do not share what it is for */
 	bool detects_cluster; /* even if the URL names one host (failover.h) */
+	bool no_redirects;   /* MOVED and ASK are errors like others */
 	int replicas;	     /* that many must have what is LASTING ... */
 	int64_t replicas_ms; /* ... after that long */
 };

@@ -289,7 +289,7 @@ follow(struct session *s, const struct reply *reply)
 	if (reply_kind(reply) != REPLY_ERROR || s->verdict != RESULT_OK ||
 	    s->question > QUESTION_PROBE ||
 	    s->request.kind > SESSION_ASK || s->awaited > 0 ||
-	    s->redirects == REDIRECTS_MAX ||
+	    s->redirects == REDIRECTS_MAX || s->settings.no_redirects ||
 	    !cluster_redirect(s->where, reply_text(reply)))
 		return false;
 	return start_over(s) == RESULT_OK;

@@ -402,6 +402,47 @@ node_is_alone() { [ "$(on "$1" CLIENT LIST | grep -c '')" = 1 ]; }
 	assert_stderr_matches "'a,b' cannot be one of several servers"
 }
 
+@test "a node of a cluster among the servers is refused before anything runs, with the manual's rights and without a key left" {
+	local words command
+	mapfile -t words < <(rule nf-python)
+	nodes_kill 5
+	node_back 5 --cluster-enabled yes
+	on 5 "${words[@]}"
+	on 5 CLUSTER ADDSLOTS {0..16383}
+	# A master waits 2 s before it accepts writes.
+	wait_until serves_slots_later 5
+	NETFLOCK_URL="unix://$NODES_DIR/1/s unix://$NODES_DIR/2/s unix://nf-python:PASSWORD@$NODES_DIR/5/s"
+	# The others must not have decided long before it answers.
+	on 1 CLIENT PAUSE "$(lasting 100)"
+	for command in "$lock echo ran" "status $lock" "status --match $lock" "reset $lock"; do
+		try $command
+		assert_equal "$status $output" "78 " "netflock $command"
+		assert_stderr_matches "^netflock: [^;]*/5/s' is a node of a Redis Cluster and cannot vote"
+	done
+	assert_equal "$(votes "")" 5 "servers without the key"
+	nodes_kill 5
+}
+serves_slots_later() { age 1000 "$1" && on "$1" CLUSTER INFO | grep -q cluster_state:ok; }
+
+@test "a node of a cluster that redirects or has no slots is refused, too" {
+	local error
+	nodes_kill 2
+	for error in "MOVED 1 $(address 3)" "CLUSTERDOWN Hash slot not served"; do
+		fake "evalsha => reply -$error"
+		NETFLOCK_URL="unix://$NODES_DIR/1/s unix://$NODES_DIR/2/s $FAKE" try -n "$lock" -- echo ran
+		assert_equal "$status $output" "78 "
+		assert_said_only servers-cluster
+		fake_ends
+	done
+}
+
+@test "one server under two URLs is refused before anything runs" {
+	nodes_kill 2
+	try -u "unix://$NODES_DIR/1/s" -u "redis://$(address 1)" -u "unix://$NODES_DIR/2/s" "$lock" -- echo ran
+	assert_equal "$status $output $(token 1)" "78  "
+	assert_said_only servers-same one="$NODES_DIR/1/s" other="$(address 1)"
+}
+
 @test "doctor looks at each server, and takes a lock on all of them" {
 	try doctor
 	assert_status 0
@@ -418,7 +459,8 @@ node_is_alone() { [ "$(on "$1" CLIENT LIST | grep -c '')" = 1 ]; }
 	try doctor -u "unix://$NODES_DIR/1/s" -u "redis://$(address 1)" -u "redis://$(address 2)"
 	assert_status 1
 	assert_output_line "problem +server: $(answer same-server one="$NODES_DIR/1/s" other="$(address 1)")"
-	assert_equal "$(grep -c 'same server' <<<"$output")" 1 "servers that are named twice"
+	assert_equal "$(grep -c 'server: .*same server' <<<"$output")" 1 "servers that are named twice"
+	assert_output_line "problem +run: .* are the same server: it has only one vote"
 }
 
 @test "the manual's rights for Python programs' locks are enough, and doctor says what happens without +info" {

@@ -329,6 +329,8 @@ MUTANTS = [
      ["interop/quorum: started a moment ago"]),
     ("servers that have just been started are a busy lock", "lock/key/quorum.c", "blocked_by_youth", "unavailable = true", "unavailable = false",
      ["interop/quorum: too recently are not a busy lock"]),
+    ("a node of a cluster, or one server twice, may vote", "lock/key/quorum.c", "take", "!quorum_is_misconfigured(&p->nodes, NULL)", "true",
+     ["interop/quorum: a node of a cluster", "interop/quorum: one server under two URLs"]),
     ("what a server has not answered yet is not taken back", "lock/key/quorum_node.c", "overtake_at", "n->due &&", "false &&",
      ["interop/quorum: still grants is taken back"]),
     ("the last of several servers is waited for", "lock/key/quorum_node.c", "quorum_must_wait", "now < q->patience",

@@ -110,11 +110,11 @@ verdict_of(enum key_operation operation, const char *word)
 	static const char *const words[][KEY_VERDICTS] = {
 		/* In the order of enum key_verdict. */
 		[KEY_ACQUIRE] = { NULL, "ok", "busy", NULL, NULL, "wrongtype",
-		    "young" },
+		    "young", "cluster" },
 		[KEY_RENEW] = { NULL, "ok", "lost", "gone", "endless" },
 		[KEY_RELEASE] = { NULL, "ok", "lost", "gone" },
 		[KEY_INSPECT] = { NULL, NULL, "busy", "gone", NULL,
-		    "wrongtype" },
+		    "wrongtype", NULL, "cluster" },
 	};
 
 	for (int v = KEY_DONE; v < KEY_VERDICTS; v++)

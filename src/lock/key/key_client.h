@@ -32,7 +32,7 @@ struct key_request {
 	int64_t lease_end; /* of the lease that it asks for */
 	int64_t deadline;
 	/* For a member of a quorum: */
-	bool vote;	      /* ACQUIRE: check the server first */
+	bool vote;	      /* ACQUIRE, INSPECT: check the server first */
 	int64_t min_uptime_s; /* a server with less answers KEY_YOUNG */
 };
 
@@ -45,6 +45,7 @@ enum key_verdict {
 	KEY_WRONG_TYPE, /* the value is the name of the type */
 	/* Only for a vote; nothing was written: */
 	KEY_YOUNG, /* ttl_ms is the time until the server has min_uptime_s */
+	KEY_CLUSTER, /* the server is a node of a cluster */
 	KEY_VERDICTS
 };
 
@@ -53,7 +54,8 @@ struct key_reply {
 	int64_t ttl_ms;	  /* before the request; -1: none, or unknown */
 	char value[KEY_VALUE_MAX + 1];
 	size_t len;
-	char id[KEY_ID_SIZE]; /* INSPECT: names a value that is not text */
+	char id[KEY_ID_SIZE]; /* TAKEN: names a value that is not text;
+				 a vote's DONE, YOUNG: the server's run id */
 	bool data;	      /* the value is not a token: never print it */
 };
 

@@ -290,6 +290,8 @@ list_quorum(struct operator *a, struct operator_walk *walk, struct failure *f)
 	/* Any request shows which servers are down, and not worth a SCAN. */
 	if (fetch(a, walk->match, &reply, NULL) == RESULT_INTERRUPTED)
 		return RESULT_INTERRUPTED;
+	if (quorum_is_misconfigured(q, f))
+		return RESULT_FAILED;
 	tally = *q;
 	for (int i = 0; i < q->count && result == RESULT_OK; i++) {
 		struct quorum_node *n = &tally.all[i];

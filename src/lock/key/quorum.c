@@ -21,6 +21,8 @@
 #define POLL_NOTIFIED_MS 500
 /* For quorum_must_wait(): a stalled server must delay nobody. */
 #define GRACE (5 * DEADLINE_MS)
+/* The same in the first attempt, whose votes show a misconfigured server. */
+#define GRACE_FIRST (50 * DEADLINE_MS)
 /* After a split vote all contenders release, and retry after a random delay. */
 #define TRIES 12
 #define PAUSE_FIRST (1 * DEADLINE_MS)
@@ -222,7 +224,10 @@ count(const struct quorum_lock *p, enum quorum_vote vote)
 static bool
 must_wait(struct quorum_lock *p)
 {
-	return quorum_must_wait(&p->nodes, GRACE + p->backoff.delay);
+	bool first = p->call.operation == LOCK_TRY && p->tries == 0;
+
+	return quorum_must_wait(
+	    &p->nodes, first ? GRACE_FIRST : GRACE + p->backoff.delay);
 }
 
 /* Undo a failed attempt. */
@@ -340,6 +345,8 @@ judge(struct quorum_lock *p, struct lock_outcome *out)
 	int votes;
 	const struct quorum_node *rival = quorum_rival(&p->nodes, &votes);
 
+	if (quorum_is_misconfigured(&p->nodes, &out->failure))
+		return RESULT_FAILED;
 	if (votes >= p->nodes.majority)
 		return blocked_by(p, rival, out);
 	if (quorum_is_down(&p->nodes))
@@ -364,6 +371,9 @@ not_taken(struct quorum_lock *p, struct lock_outcome *out)
 	if (p->decided == RESULT_PENDING)
 		p->resume = now + now % backoff_next(&p->backoff);
 	p->nodes.patience = now + 2 * (now - p->nodes.sent) + GRACE;
+	/* Nothing follows, and the releases may have to load their script. */
+	if (p->decided == RESULT_FAILED)
+		p->nodes.patience = p->call.deadline;
 	return RESULT_PENDING;
 }
 
@@ -426,11 +436,12 @@ static enum result
 take(struct quorum_lock *p, struct lock_outcome *out)
 {
 	bool wait = must_wait(p);
+	/* A lease that nobody renews should reach all servers that answer. */
+	bool at_once = p->call.operation == LOCK_QUEUE && p->lock.want.renewed;
 
 	p->overtime = wait ? 0 : overtime(p);
-	/* A lease that nobody renews should reach all servers that answer. */
-	if (count(p, QUORUM_YES) >= p->nodes.majority &&
-	    (p->lock.want.renewed || !wait))
+	if (count(p, QUORUM_YES) >= p->nodes.majority && (at_once || !wait) &&
+	    !quorum_is_misconfigured(&p->nodes, NULL))
 		return taken(p);
 	return wait || p->overtime != 0 ? RESULT_PENDING : not_taken(p, out);
 }

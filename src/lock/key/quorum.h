@@ -37,6 +37,7 @@ struct quorum_node {
 	struct key_reply reply; /* that the vote is from */
 	struct failure why;	/* QUORUM_FAILED: the reason ... */
 	bool permanent;		/* ... and a retry would not help */
+	bool clustered;		/* ... because it is a node of a cluster */
 	bool cut;		/* the connection ended instead of a reply */
 	bool due;		/* the broadcast is still to be sent to it */
 	bool votes;		/* the reply under way counts as its vote */
@@ -82,6 +83,11 @@ bool quorum_agree(const struct quorum_node *a, const struct quorum_node *b);
 const struct quorum_node *quorum_rival(const struct quorum *q, int *votes);
 /* Record RESULT, whose reason is in N->why, as a failed vote. */
 void quorum_fail(struct quorum_node *n, enum result result);
+/*
+ * Whether the votes so far show a node of a cluster, or one server twice
+ * (rules.md: independent servers).  Then F, which may be NULL, is set.
+ */
+bool quorum_is_misconfigured(const struct quorum *q, struct failure *f);
 /* Describe the failed and silent nodes in F.  Returns RETRY or FAILED. */
 enum result quorum_complain(struct quorum *q, struct failure *f);
 

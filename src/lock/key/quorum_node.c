@@ -19,6 +19,7 @@ quorum_open(struct quorum *q, const struct session_settings *settings)
 		struct session *session;
 
 		own.url = url;
+		own.no_redirects = true;
 		if (url->has_password)
 			own.password = url->password;
 		session = session_new(&own);
@@ -64,7 +65,7 @@ quorum_broadcast(struct quorum *q, const struct key_request *request)
 	q->patience = request->deadline;
 	for (struct quorum_node *n = q->all; n < q->all + q->count; n++) {
 		n->due = true;
-		n->votes = false;
+		n->votes = n->clustered = false;
 		n->vote = QUORUM_SILENT;
 		n->reply.verdict = KEY_NO_REPLY;
 	}
@@ -77,6 +78,31 @@ quorum_send(struct quorum_node *n, const struct key_request *request)
 	key_client_begin(&n->client, request);
 }
 
+/* Whether only a node of a cluster sends the error that WHY quotes. */
+static bool
+is_cluster_error(const struct failure *why)
+{
+	static const char *const signs[] = { ": MOVED ", ": ASK ",
+		": CLUSTERDOWN ", " in cluster mode" };
+
+	for (size_t i = 0; i < sizeof(signs) / sizeof(*signs); i++)
+		if (strstr(why->text, signs[i]) != NULL)
+			return true;
+	return false;
+}
+
+static void
+reject_cluster(struct quorum_node *n)
+{
+	failure_set(&n->why, STATUS_CONFIG,
+	    "'%s' is a node of a Redis Cluster and cannot vote: name "
+	    "independent servers, or the cluster in one URL "
+	    "(redis://HOST,HOST)",
+	    n->client.url->endpoint);
+	quorum_fail(n, RESULT_FAILED);
+	n->clustered = true;
+}
+
 static void
 count_vote(struct quorum_node *n)
 {
@@ -87,9 +113,12 @@ count_vote(struct quorum_node *n)
 		[KEY_NO_EXPIRY] = QUORUM_YES,
 		[KEY_WRONG_TYPE] = QUORUM_FAILED,
 		[KEY_YOUNG] = QUORUM_YOUNG,
+		[KEY_CLUSTER] = QUORUM_FAILED,
 	};
 
 	n->vote = votes[n->reply.verdict];
+	if (n->reply.verdict == KEY_CLUSTER)
+		reject_cluster(n);
 	if (n->reply.verdict != KEY_WRONG_TYPE)
 		return;
 	failure_set(&n->why, STATUS_CONFIG,
@@ -114,6 +143,8 @@ receive(struct quorum_node *n)
 	n->cut = result == RESULT_BROKEN;
 	if (n->votes && result == RESULT_OK)
 		count_vote(n);
+	else if (n->votes && is_cluster_error(&n->why))
+		reject_cluster(n);
 	else if (n->votes)
 		quorum_fail(n, result);
 	return true;
@@ -227,6 +258,37 @@ quorum_rival(const struct quorum *q, int *votes)
 		}
 	}
 	return rival;
+}
+
+/* Some compatible servers have no run id, or report zeros. */
+static bool
+has_run_id(const struct quorum_node *n)
+{
+	return (n->vote == QUORUM_YES || n->vote == QUORUM_YOUNG) &&
+	       strlen(n->reply.id) == KEY_ID_SIZE - 1 &&
+	       strspn(n->reply.id, "0") < KEY_ID_SIZE - 1;
+}
+
+bool
+quorum_is_misconfigured(const struct quorum *q, struct failure *f)
+{
+	for (const struct quorum_node *n = q->all; n < q->all + q->count; n++) {
+		if (n->clustered) {
+			failure_set(f, STATUS_CONFIG, "%s", n->why.text);
+			return true;
+		}
+		for (const struct quorum_node *m = q->all; m < n; m++) {
+			if (!has_run_id(m) || !has_run_id(n) ||
+			    strcmp(m->reply.id, n->reply.id) != 0)
+				continue;
+			failure_set(f, STATUS_CONFIG,
+			    "'%s' and '%s' are the same server: it has only "
+			    "one vote",
+			    m->client.url->endpoint, n->client.url->endpoint);
+			return true;
+		}
+	}
+	return false;
 }
 
 enum result

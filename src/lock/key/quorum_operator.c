@@ -101,11 +101,15 @@ quorum_operator_call(struct operator *a, const struct key_request *request,
     struct key_reply *reply, struct failure *f)
 {
 	struct quorum *q = a->state;
+	struct key_request vote = *request;
 	const struct key_reply *found;
 
-	quorum_broadcast(q, request);
+	vote.vote = request->operation == KEY_INSPECT;
+	quorum_broadcast(q, &vote);
 	if (!collect_votes(q, a->interrupt_fd))
 		return RESULT_INTERRUPTED;
+	if (quorum_is_misconfigured(q, f))
+		return RESULT_FAILED;
 	found = find_verdict(q, KEY_WRONG_TYPE, q->count - q->majority + 1);
 	if (found == NULL && quorum_is_down(q))
 		return quorum_complain(q, f);

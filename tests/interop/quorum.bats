@@ -210,6 +210,48 @@ node_is_alone() { [ "$(on "$1" CLIENT LIST | grep -c '')" = 1 ]; }
 	assert_equal "$status $(cat "$OUT")" "0 ran"
 }
 
+@test "a holder survives a rolling restart without waiting for its next renewal, and without a warning" {
+	local n mine began
+	NETFLOCK_URL=$THREE
+	hold "$lock" -t 5m
+	mine=$(token 1)
+	for n in 1 2 3; do
+		nodes_restart "$n"
+		began=$(now)
+		wait_until has_token "$n" "$mine"
+		assert_took $(($(now) - began)) 0 "$(stretch 500)" "ms until server $n had the key again"
+	done
+	try -n "$lock" -- true
+	assert_status 75
+	release_holder
+	assert_equal "$status $(holder_stderr)" "0 "
+}
+has_token() { [ "$(token "$1")" = "$2" ]; }
+
+@test "a restart does not revive a lock that was reset" {
+	NETFLOCK_URL=$THREE
+	hold "$lock" -t 5m
+	try reset "$lock"
+	nodes_restart 1
+	finish "$HOLDER"
+	assert_status 76
+	assert_equal "$(calls 1 set)" 0 "keys that were stored"
+}
+
+@test "a holder asks a server that keeps failing ten times a second at most, and does not ask the others more often" {
+	local began before
+	proxy key_renew:1+:refuse
+	NETFLOCK_URL="unix://$NODES_DIR/1/s unix://$NODES_DIR/2/s $PROXY" hold "$lock" -t 5m
+	wait_until asked_at_least key_renew 2
+	began=$(now)
+	before=$(calls 1 evalsha)
+	wait_until asked_at_least key_renew $(($(asked key_renew) + 4))
+	assert_between $(($(now) - began)) 200 "$((PATIENCE * 1000))" "ms for four probes"
+	assert_between $(($(calls 1 evalsha) - before)) 0 1 "requests to a healthy server"
+	release_holder
+	assert_status 0
+}
+
 @test "a server whose clock runs ahead, and one that agrees to everything, let nobody else in" {
 	terms 2000
 	fake 'evalsha => reply *1\r\n$2\r\nok'

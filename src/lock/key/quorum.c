@@ -27,6 +27,8 @@
 #define TRIES 12
 #define PAUSE_FIRST (1 * DEADLINE_MS)
 #define PAUSE_LAST (64 * DEADLINE_MS)
+/* A server that is back this soon, or in a third of the ttl, was restarted. */
+#define QUIET_LIMIT (10000 * DEADLINE_MS)
 
 struct quorum_lock {
 	struct lock lock;
@@ -142,12 +144,24 @@ broadcast(struct quorum_lock *p, enum key_operation operation)
 	quorum_broadcast(&p->nodes, &request);
 }
 
+/* Whether a server failed the last request, and not just for a restart. */
+static bool
+is_degraded(const struct quorum_lock *p)
+{
+	int64_t quiet = deadline_min(p->lock.want.terms.ttl / 3, QUIET_LIMIT);
+
+	for (int i = 0; i < p->nodes.count; i++)
+		if (p->nodes.all[i].vote == QUORUM_FAILED &&
+		    quorum_repair_is_overdue(&p->nodes.all[i], quiet))
+			return true;
+	return false;
+}
+
 static void
 begin_renewal(struct quorum_lock *p)
 {
 	/* A node that failed last time has had a whole interval to answer. */
-	if (p->degraded.status == 0 &&
-	    quorum_count(&p->nodes, QUORUM_FAILED) > 0)
+	if (p->degraded.status == 0 && is_degraded(p))
 		(void)quorum_complain(&p->nodes, &p->degraded);
 	/* Cancel what is left of the acquisition, whose deadline may be far. */
 	if (deadline_now() - p->nodes.sent >= p->lock.want.terms.io)
@@ -498,6 +512,33 @@ renew(struct quorum_lock *p, struct lock_outcome *out)
 	return result;
 }
 
+/* Whether the lock is in the hands of the thread that renews it. */
+static bool
+is_kept(const struct quorum_lock *p)
+{
+	return p->held && (p->call.operation == LOCK_RENEW ||
+			      p->call.operation == LOCK_LISTEN);
+}
+
+/*
+ * Probe the servers that may lack the key.  Returns whether one of them is back
+ * without it.  A probe never creates the key: only a renewal can allow that.
+ */
+static bool
+repair(struct quorum_lock *p)
+{
+	bool forgotten = false;
+
+	FOR_EACH_NODE (n, p) {
+		enum quorum_need need;
+
+		while ((need = quorum_repair_step(n)) == QUORUM_NEEDS_PROBE)
+			send_aside(p, n, KEY_RENEW, SESSION_CALL);
+		forgotten |= need == QUORUM_NEEDS_KEY;
+	}
+	return forgotten;
+}
+
 static enum result
 decide(struct quorum_lock *p, struct lock_outcome *out)
 {
@@ -540,6 +581,9 @@ step(struct lock *lock, struct lock_outcome *out)
 	if (result == RESULT_PENDING)
 		return result;
 	p->active = false;
+	/* RETRY makes the caller of lock_listen() renew at once. */
+	if (is_kept(p) && repair(p) && p->call.operation == LOCK_LISTEN)
+		result = RESULT_RETRY;
 	if (result != RESULT_WAITING || !quorum_ear_is_of_use(&p->ear))
 		quorum_ear_drop(&p->ear);
 	/* Without notifications, the next request chooses a server for them. */
@@ -568,6 +612,8 @@ watch(const struct lock *lock, struct pollfd *fds, int64_t *wake_at)
 			   : p->overtime != 0 ? p->overtime
 					      : p->nodes.patience;
 	count = quorum_ear_watch(&p->ear, !p->active, fds, wake_at);
+	if (!p->active && is_kept(p))
+		count += quorum_repair_watch(&p->nodes, fds + count, wake_at);
 	return count + quorum_watch(&p->nodes, fds + count, wake_at);
 }
 

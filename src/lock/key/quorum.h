@@ -6,6 +6,7 @@
  *
  *     quorum_node.c      the fan-out: one request to all servers; their votes
  *     quorum_ear.c       notifications from one of them, for a waiter
+ *     quorum_repair.c    which of them lack a holder's key, and when to probe
  *     quorum.c           the backend
  *     quorum_operator.c  one answer out of all replies, for key_operator.c
  *
@@ -31,6 +32,19 @@ enum quorum_vote {
 	QUORUM_GONE    /* nobody holds it */
 };
 
+/* What a holder knows about its key on one server. */
+struct quorum_repair {
+	enum {
+		REPAIR_UNKNOWN,	  /* left to the next renewal */
+		REPAIR_HEALTHY,	  /* confirmed, on a connection that is open */
+		REPAIR_SCHEDULED, /* missing: see probe_at */
+		REPAIR_PROBING
+	} state;
+	int64_t since;	/* when it went missing */
+	int64_t healed; /* when it last became healthy; 0: never */
+	int64_t probe_at;
+};
+
 struct quorum_node {
 	struct key_client client;
 	enum quorum_vote vote;
@@ -41,6 +55,10 @@ struct quorum_node {
 	bool cut;		/* the connection ended instead of a reply */
 	bool due;		/* the broadcast is still to be sent to it */
 	bool votes;		/* the reply under way counts as its vote */
+	/* Of the last request, whether it was a vote or not: */
+	enum key_verdict last;
+	bool refused; /* it failed, and a retry would not help */
+	struct quorum_repair repair;
 };
 
 struct quorum {
@@ -115,6 +133,26 @@ int quorum_ear_watch(const struct quorum_ear *e, bool idle, struct pollfd *fds,
     int64_t *wake_at);
 bool quorum_ear_is_of_use(const struct quorum_ear *e);
 void quorum_ear_drop(struct quorum_ear *e);
+
+/*
+ * A holder watches its connections between renewals, and probes a server that
+ * may lack the key (rules.md: a restart is repaired).
+ *
+ * Steps of use: quorum_repair_step() for each node after quorum_advance(), and
+ * again after each probe that was sent; poll for quorum_repair_watch().
+ */
+enum quorum_need {
+	QUORUM_NEEDS_NOTHING,
+	QUORUM_NEEDS_PROBE, /* send KEY_RENEW to this node alone */
+	QUORUM_NEEDS_KEY    /* it answered the probe, and has no key */
+};
+
+enum quorum_need quorum_repair_step(struct quorum_node *n);
+/* What to poll(2) for on the nodes that quorum_watch() leaves out. */
+int quorum_repair_watch(
+    const struct quorum *q, struct pollfd *fds, int64_t *wake_at);
+/* Whether N refuses, never had the key, or has lacked it for QUIET ns. */
+bool quorum_repair_is_overdue(const struct quorum_node *n, int64_t quiet);
 
 /* For operators, whose state is a struct quorum. */
 int quorum_operator_open(struct operator *a, const struct session_settings *s);

@@ -42,11 +42,17 @@ quorum_close(struct quorum *q)
 /* ------------------------------------------------------------------ */
 /* The fan-out */
 
+static bool
+is_permanent(enum result result)
+{
+	return result == RESULT_REFUSED || result == RESULT_FAILED;
+}
+
 void
 quorum_fail(struct quorum_node *n, enum result result)
 {
 	n->vote = QUORUM_FAILED;
-	n->permanent = result == RESULT_REFUSED || result == RESULT_FAILED;
+	n->permanent = is_permanent(result);
 }
 
 static void
@@ -83,7 +89,7 @@ static bool
 is_cluster_error(const struct failure *why)
 {
 	static const char *const signs[] = { ": MOVED ", ": ASK ",
-		": CLUSTERDOWN ", " in cluster mode" };
+		": CLUSTERDOWN ", "cluster mode" };
 
 	for (size_t i = 0; i < sizeof(signs) / sizeof(*signs); i++)
 		if (strstr(why->text, signs[i]) != NULL)
@@ -131,16 +137,17 @@ count_vote(struct quorum_node *n)
 static bool
 receive(struct quorum_node *n)
 {
-	struct key_reply ignored;
+	struct key_reply aside, *reply = n->votes ? &n->reply : &aside;
 	enum result result;
 
 	if (!n->client.busy)
 		return true;
-	result = key_client_step(&n->client, n->votes ? &n->reply : &ignored,
-	    n->votes ? &n->why : NULL);
+	result = key_client_step(&n->client, reply, n->votes ? &n->why : NULL);
 	if (result == RESULT_PENDING)
 		return false;
 	n->cut = result == RESULT_BROKEN;
+	n->last = reply->verdict;
+	n->refused = is_permanent(result) || n->last == KEY_WRONG_TYPE;
 	if (n->votes && result == RESULT_OK)
 		count_vote(n);
 	else if (n->votes && is_cluster_error(&n->why))

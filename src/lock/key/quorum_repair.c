@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: MIT */
+#include "lock/key/quorum.h"
+
+#include <poll.h>
+
+/*
+ * A server is probed after 1 % of the time that it has been missing, within
+ * these limits: a restart is noticed at once, and a long outage costs little.
+ */
+#define PROBE_FIRST (100 * DEADLINE_MS)
+#define PROBE_LIMIT LOCK_RETRY_LIMIT
+#define PROBE_SHARE 100
+
+static int64_t
+probe_delay(int64_t missing_for)
+{
+	int64_t delay = deadline_min(missing_for / PROBE_SHARE, PROBE_LIMIT);
+
+	return delay > PROBE_FIRST ? delay : PROBE_FIRST;
+}
+
+static void
+schedule_probe(struct quorum_repair *r, int64_t now)
+{
+	/* A server that disconnects after each reply has not recovered. */
+	if (r->state == REPAIR_UNKNOWN ||
+	    (r->state == REPAIR_HEALTHY && now - r->healed > PROBE_LIMIT))
+		r->since = now;
+	r->state = REPAIR_SCHEDULED;
+	r->probe_at = now + probe_delay(now - r->since);
+}
+
+enum quorum_need
+quorum_repair_step(struct quorum_node *n)
+{
+	struct quorum_repair *r = &n->repair;
+	int64_t now = deadline_now();
+	bool forgot = r->state == REPAIR_PROBING && n->last == KEY_FREE;
+
+	if (n->client.busy)
+		return QUORUM_NEEDS_NOTHING;
+	if (session_check(n->client.session) && n->last == KEY_DONE) {
+		if (r->state != REPAIR_HEALTHY)
+			r->healed = now;
+		r->state = REPAIR_HEALTHY;
+	} else if (n->refused) {
+		r->state = REPAIR_UNKNOWN;
+	} else if (r->state != REPAIR_SCHEDULED) {
+		schedule_probe(r, now);
+	} else if (now >= r->probe_at) {
+		r->state = REPAIR_PROBING;
+		return QUORUM_NEEDS_PROBE;
+	}
+	return forgot ? QUORUM_NEEDS_KEY : QUORUM_NEEDS_NOTHING;
+}
+
+int
+quorum_repair_watch(
+    const struct quorum *q, struct pollfd *fds, int64_t *wake_at)
+{
+	int count = 0;
+
+	for (const struct quorum_node *n = q->all; n < q->all + q->count; n++) {
+		if (n->client.busy)
+			continue;
+		if (n->repair.state == REPAIR_SCHEDULED)
+			*wake_at = deadline_min(*wake_at, n->repair.probe_at);
+		else if (n->repair.state == REPAIR_HEALTHY)
+			*wake_at = deadline_min(*wake_at,
+			    session_watch(n->client.session, &fds[count++]));
+	}
+	return count;
+}
+
+bool
+quorum_repair_is_overdue(const struct quorum_node *n, int64_t quiet)
+{
+	const struct quorum_repair *r = &n->repair;
+
+	if (r->state == REPAIR_HEALTHY)
+		return false;
+	return n->refused || r->healed == 0 ||
+	       deadline_now() - r->since >= quiet;
+}

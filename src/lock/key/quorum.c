@@ -449,15 +449,16 @@ taken(struct quorum_lock *p)
 static enum result
 take(struct quorum_lock *p, struct lock_outcome *out)
 {
+	/* Even with a majority: a straggler may be young, or misconfigured. */
 	bool wait = must_wait(p);
-	/* A lease that nobody renews should reach all servers that answer. */
-	bool at_once = p->call.operation == LOCK_QUEUE && p->lock.want.renewed;
 
 	p->overtime = wait ? 0 : overtime(p);
-	if (count(p, QUORUM_YES) >= p->nodes.majority && (at_once || !wait) &&
+	if (wait || p->overtime != 0)
+		return RESULT_PENDING;
+	if (count(p, QUORUM_YES) >= p->nodes.majority &&
 	    !quorum_is_misconfigured(&p->nodes, NULL))
 		return taken(p);
-	return wait || p->overtime != 0 ? RESULT_PENDING : not_taken(p, out);
+	return not_taken(p, out);
 }
 
 /* Whether the requests that follow an attempt are still worth waiting for. */

@@ -40,8 +40,8 @@ struct quorum_repair {
 		REPAIR_SCHEDULED, /* missing: see probe_at */
 		REPAIR_PROBING
 	} state;
-	int64_t since;	/* when it went missing */
-	int64_t healed; /* when it last became healthy; 0: never */
+	int64_t since;	/* when it went missing; 0: never */
+	int64_t healed; /* when it last became healthy */
 	int64_t probe_at;
 };
 
@@ -58,6 +58,8 @@ struct quorum_node {
 	/* Of the last request, whether it was a vote or not: */
 	enum key_verdict last;
 	bool refused; /* it failed, and a retry would not help */
+
+	bool had_key; /* some request has succeeded */
 	struct quorum_repair repair;
 };
 

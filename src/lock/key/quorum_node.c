@@ -147,6 +147,7 @@ receive(struct quorum_node *n)
 		return false;
 	n->cut = result == RESULT_BROKEN;
 	n->last = reply->verdict;
+	n->had_key |= n->last == KEY_DONE;
 	n->refused = is_permanent(result) || n->last == KEY_WRONG_TYPE;
 	if (n->votes && result == RESULT_OK)
 		count_vote(n);

@@ -23,7 +23,7 @@ static void
 schedule_probe(struct quorum_repair *r, int64_t now)
 {
 	/* A server that disconnects after each reply has not recovered. */
-	if (r->state == REPAIR_UNKNOWN ||
+	if (r->since == 0 ||
 	    (r->state == REPAIR_HEALTHY && now - r->healed > PROBE_LIMIT))
 		r->since = now;
 	r->state = REPAIR_SCHEDULED;
@@ -79,6 +79,6 @@ quorum_repair_is_overdue(const struct quorum_node *n, int64_t quiet)
 
 	if (r->state == REPAIR_HEALTHY)
 		return false;
-	return n->refused || r->healed == 0 ||
-	       deadline_now() - r->since >= quiet;
+	return n->refused || !n->had_key ||
+	       (r->since != 0 && deadline_now() - r->since >= quiet);
 }

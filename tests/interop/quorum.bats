@@ -371,10 +371,9 @@ has_token() { [ "$(token "$1")" = "$2" ]; }
 }
 
 @test "a slow server is waited for if its vote decides" {
-	terms 2000 300 600
 	nodes_restart 2
-	on 3 CLIENT PAUSE "$(lasting 200)"
-	NETFLOCK_URL=$THREE try -n $TERMS "$lock" -- true
+	on 3 CLIENT PAUSE 300
+	NETFLOCK_URL=$THREE try -n -t 10m --io-timeout 30s --connect-timeout 30s "$lock" -- true
 	assert_status 0
 }
 

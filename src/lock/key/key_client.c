@@ -113,8 +113,8 @@ verdict_of(enum key_operation operation, const char *word)
 		    "young", "cluster" },
 		[KEY_RENEW] = { NULL, "ok", "lost", "gone", "endless" },
 		[KEY_RELEASE] = { NULL, "ok", "lost", "gone" },
-		[KEY_INSPECT] = { NULL, NULL, "busy", "gone", NULL,
-		    "wrongtype", NULL, "cluster" },
+		[KEY_INSPECT] = { NULL, NULL, "busy", "gone", NULL, "wrongtype",
+		    NULL, "cluster" },
 	};
 
 	for (int v = KEY_DONE; v < KEY_VERDICTS; v++)

@@ -37,21 +37,21 @@ struct key_request {
 };
 
 enum key_verdict {
-	KEY_NO_REPLY,  /* a failure, or SESSION_GOODBYE */
-	KEY_DONE,      /* acquired, renewed or released */
-	KEY_TAKEN,     /* another token is there; for INSPECT, any token */
-	KEY_FREE,      /* there is no such key */
-	KEY_NO_EXPIRY, /* an external RENEW found none to extend */
+	KEY_NO_REPLY,	/* a failure, or SESSION_GOODBYE */
+	KEY_DONE,	/* acquired, renewed or released */
+	KEY_TAKEN,	/* another token is there; for INSPECT, any token */
+	KEY_FREE,	/* there is no such key */
+	KEY_NO_EXPIRY,	/* an external RENEW found none to extend */
 	KEY_WRONG_TYPE, /* the value is the name of the type */
 	/* Only for a vote; nothing was written: */
-	KEY_YOUNG, /* ttl_ms is the time until the server has min_uptime_s */
+	KEY_YOUNG,   /* ttl_ms is the time until the server has min_uptime_s */
 	KEY_CLUSTER, /* the server is a node of a cluster */
 	KEY_VERDICTS
 };
 
 struct key_reply {
 	enum key_verdict verdict;
-	int64_t ttl_ms;	  /* before the request; -1: none, or unknown */
+	int64_t ttl_ms; /* before the request; -1: none, or unknown */
 	char value[KEY_VALUE_MAX + 1];
 	size_t len;
 	char id[KEY_ID_SIZE]; /* TAKEN: names a value that is not text;

@@ -1,0 +1,198 @@
+# SPDX-License-Identifier: MIT
+"""Private Redis servers on TCP ports, for programs in Python.  tests/cli/several.bash is the counterpart for bats.
+
+    with Servers(directory) as servers:
+        master = servers.start("appendonly yes")
+        master.call("PING")
+        url(master)
+"""
+
+import asyncio
+import contextlib
+import os
+import socket
+import subprocess
+import threading
+import time
+
+import redis
+
+HOST = "127.0.0.1"
+SLOTS = 16384
+BUS_OFFSET = 10000  # a cluster node also listens this far above its port
+SERVER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "redis-server.sh")
+# The kernel kills the program when the thread that started it ends.
+DIE_WITH_PARENT = ["setpriv", "--pdeathsig", "KILL", "--"]
+
+
+class ServerError(Exception):
+    """The servers did not reach the expected state."""
+
+
+def wait_until(condition, what, seconds=60):
+    """Poll CONDITION and return its first true value.  An error from a server counts as false."""
+    deadline, reason = time.monotonic() + seconds, ""
+    while time.monotonic() < deadline:
+        try:
+            if value := condition():
+                return value
+        except redis.RedisError as error:
+            reason = f" ({error})"
+        time.sleep(0.1)
+    raise ServerError(f"waited {seconds:.0f} s in vain until {what}{reason}")
+
+
+def url(*servers, scheme="redis"):
+    return f"{scheme}://" + ",".join(f"{HOST}:{server.public}" for server in servers)
+
+
+class Link:
+    """A proxy that delays every byte by half of RTT_MS in each direction.  Connecting takes no time."""
+
+    def __init__(self, rtt_ms):
+        self.delay = rtt_ms / 2000
+        self.loop = asyncio.new_event_loop()
+        threading.Thread(target=self.loop.run_forever, daemon=True).start()
+
+    def to(self, port):
+        """Return another port, which leads to PORT."""
+
+        async def serve(reader, writer):
+            with contextlib.closing(writer), contextlib.suppress(ConnectionError):
+                far_reader, far_writer = await asyncio.open_connection(HOST, port)
+                await asyncio.gather(self.carry(reader, far_writer), self.carry(far_reader, writer))
+
+        listener = asyncio.run_coroutine_threadsafe(asyncio.start_server(serve, HOST, 0), self.loop).result()
+        return listener.sockets[0].getsockname()[1]
+
+    async def carry(self, reader, writer):
+        with contextlib.suppress(ConnectionError):
+            while data := await reader.read(1 << 16):
+                self.loop.call_later(self.delay, writer.write, data)
+        await asyncio.sleep(self.delay)
+        writer.close()
+
+
+class Server:
+    """A server or a Sentinel.  It listens on .port, and netflock is to use .public."""
+
+    def __init__(self, directory, port, public, environment):
+        self.directory, self.port, self.public = directory, port, public
+        self.environment = environment
+        self.process = None
+
+    def start(self, *options):
+        self.process = subprocess.Popen([*DIE_WITH_PARENT, SERVER, os.path.join(self.directory, "conf"), *options],
+                                        cwd=self.directory, env=self.environment, stdin=subprocess.DEVNULL)
+        wait_until(lambda: not self.is_running() or self.call("PING"), "the server answers")
+        if not self.is_running():
+            raise ServerError(f"the server exited with status {self.process.returncode} at its start")
+
+    def is_running(self):
+        return self.process.poll() is None
+
+    def kill(self):
+        if self.process:
+            self.process.kill()
+            self.process.wait()
+
+    def shut_down(self):
+        with contextlib.suppress(redis.ConnectionError):
+            self.call("SHUTDOWN")
+        wait_until(lambda: not self.is_running(), "the server exits")
+
+    def call(self, *words):
+        """Return the unparsed reply.  Each call has its own connection, because restarts and failovers close them."""
+        connection = redis.Connection(host=HOST, port=self.port, socket_timeout=30, decode_responses=True)
+        try:
+            connection.send_command(*words)
+            return connection.read_response()
+        finally:
+            connection.disconnect()
+
+    def info(self, section):
+        return dict(line.split(":", 1) for line in self.call("INFO", section).splitlines() if ":" in line)
+
+    def is_master(self):
+        return self.info("replication")["role"] == "master"
+
+    def follows(self, master):
+        state = self.info("replication")
+        return state.get("master_port") == str(master.port) and state["master_link_status"] == "up"
+
+
+class Servers(contextlib.ExitStack):
+    """Starts servers in DIRECTORY, behind LINK if there is one, and kills them on exit."""
+
+    def __init__(self, directory, link=None):
+        super().__init__()
+        self.directory, self.link = os.path.abspath(directory), link
+
+    def reserve(self, port):
+        """Bind without listening: the server can still bind the port, but the kernel assigns it to nobody else."""
+        reservation = self.enter_context(socket.socket())
+        reservation.bind((HOST, port))
+        reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        return reservation.getsockname()[1]
+
+    def reserve_with_bus(self):
+        while True:
+            port = self.reserve(0)
+            with contextlib.suppress(OSError, OverflowError):
+                self.reserve(port + BUS_OFFSET)
+                return port
+
+    def start(self, *lines, options=(), environment=None):
+        """Start a server with these LINES in its configuration file."""
+        port = self.reserve_with_bus()
+        directory = os.path.join(self.directory, str(port))
+        os.mkdir(directory)
+        with open(os.path.join(directory, "conf"), "w", encoding="utf-8") as conf:
+            print(f"bind {HOST}", f"port {port}", "logfile log", 'save ""', *lines, sep="\n", file=conf)
+        server = Server(directory, port, self.link.to(port) if self.link else port, environment)
+        self.callback(server.kill)
+        server.start(*options)
+        return server
+
+    def replicated(self, replicas):
+        """Return a master and its replicas."""
+        master = self.start("repl-diskless-sync-delay 0")
+        others = [self.start("repl-diskless-sync-delay 0", f"replicaof {HOST} {master.port}") for _ in range(replicas)]
+        wait_until(lambda: all(other.follows(master) for other in others), "the replicas follow the master")
+        return [master, *others]
+
+    def sentinels(self, master, *lines):
+        """Return three Sentinels that watch MASTER under the name "db"."""
+        monitor = f"sentinel monitor db {HOST} {master.public} 2"
+        return [self.start(monitor, *lines, options=["--sentinel"]) for _ in range(3)]
+
+    def cluster(self, *lines, replicated=False):
+        """Return three masters in the order of their slots, and then a replica of each if REPLICATED."""
+        lines = ("cluster-enabled yes", "repl-diskless-sync-delay 0", *lines)
+        nodes = [self.start(*lines) for _ in range(6 if replicated else 3)]
+        for i, node in enumerate(nodes):
+            node.call("CONFIG", "SET", "cluster-announce-port", node.public)
+            node.call("CLUSTER", "SET-CONFIG-EPOCH", i + 1)
+        for i, node in enumerate(nodes[:3]):
+            node.call("CLUSTER", "ADDSLOTS", *range(i * SLOTS // 3, (i + 1) * SLOTS // 3))
+        for i, node in enumerate(nodes):
+            for other in nodes[:i]:
+                node.call("CLUSTER", "MEET", HOST, other.port)
+        for master, replica in zip(nodes, nodes[3:]):
+            name = master.call("CLUSTER", "MYID")
+            wait_until(lambda: replica.call("CLUSTER", "REPLICATE", name), "the replica knows its master")
+        wait_until(lambda: cluster_is_up(nodes), "the cluster is up")
+        return nodes
+
+
+def cluster_is_up(nodes):
+    """Whether all nodes know each other's roles, suspect no failure, and have their replication links up."""
+    for node in nodes:
+        flags = [line.split()[2].replace("myself,", "") for line in node.call("CLUSTER", "NODES").splitlines()]
+        if sorted(flags) != ["master"] * 3 + ["slave"] * (len(nodes) - 3):
+            return False
+        if "cluster_state:ok" not in node.call("CLUSTER", "INFO"):
+            return False
+        if node.info("replication").get("master_link_status") == "down":
+            return False
+    return True

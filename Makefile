@@ -34,7 +34,7 @@ PKG_CONFIG ?= pkg-config
 
 .SUFFIXES:
 .DELETE_ON_ERROR:
-.PHONY: all static suite check check-long check-servers check-trixie fuzz install uninstall clean lint asan tsan valgrind bench bench-plots demo mutants soak sweep help FORCE
+.PHONY: all static suite check check-long check-servers check-trixie fuzz install uninstall clean lint asan tsan valgrind bench bench-plots demo drill mutants soak sweep help FORCE
 all: $B/netflock
 	@: $(file >$B/given,$(foreach v,$(given),$(if $(filter command environment,$(firstword $(origin $v))),$(call keep,$v))))
 	@echo '$(VARIANT)' >$(last)
@@ -215,6 +215,8 @@ help:
 # help:   sweep           kill, fail and delay each system call (20 minutes)
 # help:   soak            long random histories, then chaos for CHAOS_SECONDS (3600)
 # help:                   (BACKEND=NAME chooses the backend of sweep and soak)
+# help:   drill           failovers, restarts and reshards under load, ROUNDS (20) of each
+# help:                   (T chooses operations; see make drill T=--help)
 # help: Measure and draw:
 # help:   bench           the speed next to flock(1); also T=quick and T=full
 # help:   bench-plots     draw the results of the last full "make bench"

@@ -73,6 +73,10 @@ soak: $B/netflock $(tools)
 # T="--only 'run keeper'" picks.
 sweep: $B/netflock $(tools)
 	@NETFLOCK=$(CURDIR)/$B/netflock python3 -B tests/faults/sweep.py --all --backend $(BACKEND) $(T)
+# T='reshard failover' picks.  The system's python3 comes first, as in tests/run: it has redis-py.
+drill: $(if $(NETFLOCK),,$B/netflock) build/tools/clockshim.so
+	@PATH="/usr/bin:$$PATH" NETFLOCK='$(or $(NETFLOCK),$B/netflock)' tests/drill/drill.py \
+		$(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(PARALLEL),--parallel $(PARALLEL)) $(T)
 mutants: $B/netflock $(tools)
 	@COMPILE='$(filter-out -MMD -MP,$(compile))' LINK='$(link)' LIBS='$(pkg_libs)' NETFLOCK_BUILD=$(CURDIR)/$B \
 		python3 -B tests/mutants/mutants.py $(T)

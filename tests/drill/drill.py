@@ -1,0 +1,126 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""Do routine maintenance on real servers while jobs run with netflock's default settings, and count the damage.
+
+A planned operation fails on any overlap, double run or killed job, and on a stall of 5 s.  An unplanned one fails on a
+killed job, and on an overlap or a double run that no lost write explains.  The status is 1 if any round fails.
+
+    runs           commands that started during or after the operation
+    refused        newcomers that gave up while no lock could be granted, which is allowed
+    overlaps       commands that found the local flock of their lock or slot taken
+    double runs    --once-per and --min-hold jobs that ran again
+    killed         jobs with an unexpected exit status, whether or not their command had started
+    errors         rounds in which the operation itself failed, or nothing ran
+    longest stall  the longest time in which a lock was wanted and had room, but no command started
+
+environment: NETFLOCK (the program; default: build/netflock), REDIS_SERVER (default: the installed server)
+"""
+
+import argparse
+import concurrent.futures
+import multiprocessing
+import os
+import shutil
+import signal
+import sys
+import tempfile
+import time
+
+sys.dont_write_bytecode = True
+sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+import report  # noqa: E402
+from clusters import ClusterDeath, ClusterFailover, Reshard, ReshardKeyByKey  # noqa: E402
+from failovers import Failover, SentinelDeath, SentinelFailover  # noqa: E402
+from faults.server import die_with_parent  # noqa: E402
+from restarts import CleanRestart, CrashRestart, RollingRestart  # noqa: E402
+from rounds import run_rounds  # noqa: E402
+from runner.jobs import ROOT  # noqa: E402
+from runner.processes import adopt_orphans, kill_all, living  # noqa: E402
+
+# The slowest come first, so that none of them runs alone at the end.
+OPERATIONS = {kind.name: kind for kind in (
+    SentinelFailover, SentinelDeath, ClusterDeath, CrashRestart, RollingRestart, Reshard, ReshardKeyByKey,
+    ClusterFailover, Failover, CleanRestart)}
+SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+
+
+def positive(text):
+    if int(text) < 1:
+        raise ValueError(text)
+    return int(text)
+
+
+def parse_arguments():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("operations", nargs="*", metavar="OPERATION", help=", ".join(OPERATIONS) + " (default: all)")
+    parser.add_argument("-r", "--rounds", type=positive, default=20, help="rounds of each operation (default: 20)")
+    parser.add_argument("-j", "--parallel", type=positive, default=7, help="operations at the same time (default: 7)")
+    parser.add_argument("--default-timeouts", action="store_true",
+                        help="detect a dead master after 30 s (Sentinel) or 15 s (Cluster), instead of 2 s")
+    parser.add_argument("--patience", type=positive, default=45, metavar="SECONDS",
+                        help="abandon the jobs of a round after this time without progress (default: 45)")
+    parser.add_argument("--tap", action="store_true", help="print TAP for tests/run, and no progress")
+    parser.add_argument("-v", "--verbose", action="store_true", help="show all findings, also those not judged")
+    settings = parser.parse_args()
+    for name in settings.operations:
+        if name not in OPERATIONS:
+            parser.error(f"unknown operation '{name}': choose from {', '.join(OPERATIONS)}")
+    settings.netflock = os.path.abspath(os.environ.get("NETFLOCK") or os.path.join(ROOT, "build", "netflock"))
+    for program in filter(None, (settings.netflock, os.environ.get("REDIS_SERVER"))):
+        if not shutil.which(program):
+            parser.error(f"cannot execute '{program}'")
+    return settings
+
+
+def start_worker():
+    die_with_parent()
+    for number in SIGNALS:
+        signal.signal(number, signal.SIG_DFL)
+
+
+def run_operations(settings):
+    """Each operation has a process of its own, so that a busy one does not delay the timestamps of the others."""
+    kinds = [kind for name, kind in OPERATIONS.items() if name in (settings.operations or OPERATIONS)]
+    pool = concurrent.futures.ProcessPoolExecutor(
+        min(settings.parallel, len(kinds)), multiprocessing.get_context("fork"), start_worker)
+    futures = {kind: pool.submit(run_rounds, kind, settings) for kind in kinds}
+    outcomes = {kind: future.result() for kind, future in futures.items()}
+    pool.shutdown()
+    return outcomes
+
+
+def interrupted(number, _frame):
+    sys.exit(128 + number)
+
+
+def clean_up(directory):
+    for number in SIGNALS:
+        signal.signal(number, signal.SIG_IGN)
+    while descendants := living():
+        kill_all(descendants)
+        time.sleep(0.02)
+    shutil.rmtree(directory)
+
+
+def main():
+    settings = parse_arguments()
+    os.environ.pop("REDISCLI_AUTH", None)
+    if server := os.environ.get("REDIS_SERVER"):
+        os.environ["REDIS_SERVER"] = os.path.abspath(shutil.which(server))
+    adopt_orphans()
+    for number in SIGNALS:
+        signal.signal(number, interrupted)
+    settings.directory = tempfile.mkdtemp(prefix="drill.")
+    try:
+        outcomes = run_operations(settings)
+    finally:
+        clean_up(settings.directory)
+    if settings.tap:
+        report.print_tap(outcomes, settings.verbose)
+    else:
+        print("", *report.table(outcomes), sep="\n")
+    return 1 if any(map(report.failed_rounds, outcomes.values())) else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,76 @@
+# SPDX-License-Identifier: MIT
+"""One run of netflock, and the record of what happened to it."""
+
+import contextlib
+import dataclasses
+import select
+import subprocess
+import threading
+import time
+
+from tools.topology import DIE_WITH_PARENT
+
+# Before Python 3.11.5, vfork() blocks all threads until the child runs, which delays their timestamps under load.
+subprocess._USE_VFORK = False
+
+# The command tries a local flock, reports the result, and keeps the flock until its standard input is closed.
+COMMAND = 'exec 9>>"{file}"; if flock -n {mode} 9; then echo alone; else echo overlap; fi; read -r _; exit 0'
+
+
+@dataclasses.dataclass(frozen=True)
+class Lock:
+    name: str
+    options: tuple = ()  # every job of this lock has them
+    slots: int = 1
+    once: bool = False  # a second run is a double run
+    spanned: bool = False  # its holders run during the whole operation
+
+
+class Job:
+    """The times are those of time.monotonic(), or None if the event has not happened."""
+
+    def __init__(self, lock, options, seconds, may_be_busy):
+        self.lock, self.options = lock, (*lock.options, *options)
+        self.seconds = seconds  # how long the command runs; None: until end_command()
+        self.may_be_busy = may_be_busy
+        self.arrived = self.started = self.ended = self.exited = None
+        self.overlapped = self.abandoned = False
+        self.process = self.status = None
+        self.stderr = ""
+        self.launched = threading.Event()
+
+    def __str__(self):
+        return " ".join(("netflock", *self.options, self.lock.name))
+
+    @property
+    def waits(self):
+        return "-n" not in self.options
+
+    def run(self, netflock, directory, environment):
+        """Return when netflock has exited."""
+        file = self.lock.name + (".$NETFLOCK_SLOT" if self.lock.slots > 1 else "")
+        command = COMMAND.format(file=file, mode="-s" if "--shared" in self.options else "-x")
+        self.arrived = time.monotonic()
+        self.process = subprocess.Popen(
+            [*DIE_WITH_PARENT, netflock, *self.options, self.lock.name, "--", "sh", "-c", command],
+            cwd=directory, env=environment, start_new_session=True, text=True, errors="replace",
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+        self.launched.set()
+        with self.process:
+            if report := self.process.stdout.readline():
+                self.started, self.overlapped = time.monotonic(), report != "alone\n"
+                # The output becomes readable early if the command is killed.
+                select.select([self.process.stdout], [], [], self.seconds)
+                self.end_command()
+            self.stderr = self.process.stderr.read()
+        self.status, self.exited = self.process.returncode, time.monotonic()
+
+    def end_command(self):
+        self.ended = self.ended or time.monotonic()
+        with contextlib.suppress(OSError):
+            self.process.stdin.close()
+
+    def abandon(self):
+        self.abandoned = True
+        self.launched.wait()
+        self.process.kill()

@@ -1,0 +1,131 @@
+# SPDX-License-Identifier: MIT
+"""Judge the records of a round.  Nothing here does I/O."""
+
+import collections
+import dataclasses
+import math
+
+UNAVAILABLE, BUSY = 69, 75
+OVERLAP, DOUBLE_RUN, KILLED, STALL, OTHER = "overlap", "double run", "killed", "stall", "error"
+# A job that arrives this shortly before an outage may not have reached the server yet.
+CONNECT_SECONDS = 0.5
+STALL_BOUND_SECONDS = 5  # also the default of --connect-timeout
+
+
+@dataclasses.dataclass
+class Timeline:
+    """What the operation did to the servers, in the times of time.monotonic()."""
+
+    planned: bool
+    began: float = math.inf
+    durable: float = math.inf  # Redis guarantees to keep only what was written before this time
+    embargo: tuple = (math.inf, math.inf)  # a quorum must not grant locks in this interval
+    stall_bound: float = STALL_BOUND_SECONDS  # longer on a slow machine
+
+
+@dataclasses.dataclass
+class Finding:
+    kind: str
+    text: str
+    fails: bool = True  # False: Redis cannot prevent it, so it is only reported
+
+
+@dataclasses.dataclass
+class Result:
+    """The outcome of one round."""
+
+    findings: list
+    runs: int = 0  # commands that started after the operation had begun
+    refused: int = 0  # newcomers that were rightly turned away during an outage
+    stall: float = 0.0
+
+
+def describe(job, timeline):
+    events = (("arrived", job.arrived), ("started", job.started), ("ended", job.ended), ("exited", job.exited))
+    times = ", ".join(f"{event} {at - timeline.began:+.1f} s" for event, at in events if at)
+    status = "abandoned" if job.abandoned else f"status {job.status}"
+    return f"{job}: {times}, {status}" + "".join(f"\n  {line}" for line in job.stderr.splitlines())
+
+
+def is_refused(job, timeline):
+    """Whether the job is a newcomer that gave up while no lock could be granted."""
+    if job.started:
+        return False
+    is_newcomer = job.arrived > timeline.began - CONNECT_SECONDS * timeline.stall_bound / STALL_BOUND_SECONDS
+    if timeline.planned:
+        begin, end = timeline.embargo
+        in_embargo = not job.waits and job.exited > begin and job.arrived < end
+        # On a slow machine, a stall that is still allowed can outlast --connect-timeout.
+        timed_out = is_newcomer and STALL_BOUND_SECONDS <= job.exited - job.arrived < timeline.stall_bound
+        return job.status == UNAVAILABLE and (in_embargo or timed_out)
+    # After a loss of data, a newcomer may also yield to a holder that has not come back yet.
+    gave_up = job.status == UNAVAILABLE or (job.status == BUSY and not job.waits and not job.may_be_busy)
+    return gave_up and is_newcomer
+
+
+def has_expected_status(job):
+    return job.status == 0 if job.started else job.status == BUSY and job.may_be_busy
+
+
+def find_killed(jobs, timeline):
+    for job in jobs:
+        if job.abandoned:
+            # A lost release blocks a lock for one lease, but the spanning holders release after the recovery.
+            fails = timeline.planned or job.lock.spanned or bool(job.started)
+            yield Finding(STALL, describe(job, timeline), fails)
+        elif not has_expected_status(job) and not is_refused(job, timeline):
+            yield Finding(KILLED, describe(job, timeline))
+
+
+def find_conflicts(jobs, timeline):
+    """Find the overlaps and the double runs among the JOBS of one lock."""
+    runs = sorted((job for job in jobs if job.started), key=lambda job: job.started)
+    for job in runs:
+        if job.overlapped:
+            others = [other for other in runs
+                      if other is not job and other.started < job.ended and other.ended > job.started]
+            durable = timeline.planned or any(other.started < timeline.durable for other in others)
+            yield Finding(OVERLAP, "\n".join(describe(each, timeline) for each in [job, *others[:2]]), durable)
+    # A run that was killed is not a success, so it may be repeated.
+    if len(runs) > 1 and runs[0].lock.once and runs[0].status == 0:
+        text = "\n".join(describe(job, timeline) for job in runs)
+        yield Finding(DOUBLE_RUN, text, runs[0].exited < timeline.durable)
+
+
+def longest_stall(jobs, timeline):
+    """Return the length and the start of the longest time in which the lock of JOBS was wanted and had room."""
+    changes = [(timeline.embargo[0], "embargo", 1), (timeline.embargo[1], "embargo", -1)]
+    for job in jobs:
+        changes += [(job.arrived, "waiting", 1), (job.started or job.exited, "waiting", -1)]
+        if job.started:
+            changes += [(job.started, "running", 1), (job.ended, "running", -1)]
+    count, since, longest = collections.Counter(), None, (0.0, timeline.began)
+    for at, state, step in sorted(changes):
+        if since is not None:
+            longest = max(longest, (at - since, since))
+        count[state] += step
+        if count["embargo"] or not count["waiting"] or count["running"] >= jobs[0].lock.slots:
+            since = None
+        elif since is None or (state, step) == ("running", 1):
+            since = at
+    return longest
+
+
+def judge(jobs, timeline):
+    result = Result(list(find_killed(jobs, timeline)))
+    result.runs = sum(job.started > timeline.began for job in jobs if job.started)
+    result.refused = sum(is_refused(job, timeline) for job in jobs)
+    by_lock = collections.defaultdict(list)
+    for job in jobs:
+        by_lock[job.lock].append(job)
+    for its_jobs in by_lock.values():
+        result.findings += find_conflicts(its_jobs, timeline)
+        seconds, since = longest_stall(its_jobs, timeline)
+        result.stall = max(result.stall, seconds)
+        if timeline.planned and seconds >= timeline.stall_bound:
+            lines = [f"{seconds:.1f} s from {since - timeline.began:+.1f} s; the bound is {timeline.stall_bound:.1f} s"]
+            lines += [describe(job, timeline) for job in its_jobs if job.arrived <= since <= job.exited]
+            result.findings.append(Finding(STALL, "\n".join(lines)))
+    if not result.runs:
+        result.findings.append(Finding(OTHER, "no command started after the operation had begun"))
+    return result

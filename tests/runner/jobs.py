@@ -19,6 +19,7 @@ SHORT = {
     "faults/chaos": ["--seconds", "11"],
     "builds": None,
     "static": None,
+    "drill": None,
 }
 # The jobs of "make check" begin with one of these. With installing and building they must take less than five minutes on two processors.
 # They may use only the packages of $quick in bootstrap.sh.
@@ -32,7 +33,7 @@ TAG = "# bats test_tags=long"
 # A bats file with such a line is run once for each of these words, which it finds in that variable of the environment.
 FOR_EACH = re.compile(r"^# for each ([A-Z]+): (.*)$", re.MULTILINE)
 # These take longest: they begin first, so that none of them is alone at the end.
-SLOW = ("static", "protocols/variants", "model", "protocols/histories", "faults/chaos", "faults/sweep", "cli/completions", "cli/scripts", "cli/doctor",
+SLOW = ("static", "drill", "protocols/variants", "model", "protocols/histories", "faults/chaos", "faults/sweep", "cli/completions", "cli/scripts", "cli/doctor",
         "faults/stopping", "cli/reset", "cli/acl", "faults/replies", "cli/reset-all", "faults/refusals", "faults/network", "cli/waiting")
 
 
@@ -67,6 +68,9 @@ def proofs():
     if not os.environ.get("VARIANT"):
         found.append(("builds", ["bash", f"{ROOT}/tests/builds.sh"], 120))
         found.append(("static", ["bash", f"{ROOT}/tests/static.sh"], 600))
+        # One round of each operation, all at once: they mostly wait.  "make drill" runs twenty.
+        one_round = ["--tap", "--rounds", "1", "--parallel", "10", "--patience", "15"]
+        found.append(("drill", [f"{ROOT}/tests/drill/drill.py", *one_round], 300))
     longest = 420 + float(os.environ.get("CHAOS_SECONDS") or 0)
     for group in ("protocols", "faults"):
         for path in sorted(glob.glob(f"{ROOT}/tests/{group}/*.py")):

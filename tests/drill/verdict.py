@@ -8,7 +8,7 @@ import math
 UNAVAILABLE, BUSY = 69, 75
 OVERLAP, DOUBLE_RUN, KILLED, STALL, OTHER = "overlap", "double run", "killed", "stall", "error"
 # A job that arrives this shortly before an outage may not have reached the server yet.
-CONNECT_SECONDS = 0.5
+CONNECT_SECONDS = 1.0
 STALL_BOUND_SECONDS = 5  # also the default of --connect-timeout
 
 
@@ -51,7 +51,9 @@ def is_refused(job, timeline):
     """Whether the job is a newcomer that gave up while no lock could be granted."""
     if job.started:
         return False
-    is_newcomer = job.arrived > timeline.began - CONNECT_SECONDS * timeline.stall_bound / STALL_BOUND_SECONDS
+    slowness = timeline.stall_bound / STALL_BOUND_SECONDS
+    is_newcomer = job.exited > timeline.began and (
+        not job.waits or job.arrived > timeline.began - CONNECT_SECONDS * slowness)
     if timeline.planned:
         begin, end = timeline.embargo
         in_embargo = not job.waits and job.exited > begin and job.arrived < end

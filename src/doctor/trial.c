@@ -55,9 +55,8 @@ take_and_return(const struct doctor *doctor, const struct lock_request *request,
 	*f = out.failure;
 	/* Nobody else knows its name. */
 	if (result == RESULT_BUSY)
-		failure_set(f, STATUS_UNAVAILABLE, "most servers have been "
-		    "started less than a lease ago, and may have forgotten who "
-		    "holds a lock: until then nobody gets one");
+		failure_set(f, STATUS_UNAVAILABLE,
+		    "a lock with a random name is reported as busy");
 	if (reached && (request->backend->can & LOCK_HAS_MEMORY) != 0)
 		clean_up(doctor->settings, request, doctor->terms.io);
 	lock_free(lock);

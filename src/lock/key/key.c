@@ -124,6 +124,7 @@ request(struct key_lock *p, enum key_operation operation)
 	struct key_request q =
 	    key_client_request(&p->lock, operation, p->call.deadline);
 
+	q.yields = true;
 	/* A write in answer to a notification could cause another one. */
 	if (p->call.operation == LOCK_LISTEN) {
 		q.ttl_ms = 0;

@@ -59,8 +59,7 @@ send_script(
 		.script = scripts[operation],
 		.argv = c->argv,
 		.deadline = r->deadline,
-		/* A quorum has its own rule (rules.md: the young do not count). */
-		.acquires = acquires && !r->uptime,
+		.acquires = acquires && r->yields,
 		.lasting = acquires || operation == KEY_RENEW };
 
 	snprintf(c->number, sizeof(c->number), "%" PRId64,

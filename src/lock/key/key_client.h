@@ -28,6 +28,7 @@ struct key_request {
 	const char *id;	   /* RELEASE: the holder's, in place of its token */
 	int64_t ttl_ms;	   /* 0: ACQUIRE without expiry, RENEW only checks */
 	bool unique;	   /* no other client has this token */
+	bool yields;	   /* ACQUIRE (rules.md: holders first) */
 	bool external;	   /* by a token command, not by the holder */
 	int64_t lease_end; /* of the lease that it asks for */
 	int64_t deadline;

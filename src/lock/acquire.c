@@ -17,8 +17,8 @@
  * before the end, if the last answer is older than that.
  */
 #define LAST_ASK (500 * DEADLINE_MS)
-/* A master that Sentinels have replaced does not notify its waiters. */
-#define SENTINEL_ASK (2000 * DEADLINE_MS)
+/* rules.md: waiters look again */
+#define MOVED_ASK (2000 * DEADLINE_MS)
 
 /* One lock_acquire() on its way. */
 struct pursuit {
@@ -218,8 +218,8 @@ next_ask(const struct pursuit *p)
 	const struct session *session = p->lock->session;
 	int64_t end = limit(p), at = p->ask_again;
 
-	if (session != NULL && session_has_sentinels(session))
-		at = deadline_min(at, p->answer_at + SENTINEL_ASK);
+	if (session != NULL && session_may_move(session))
+		at = deadline_min(at, p->answer_at + MOVED_ASK);
 	if (end == DEADLINE_NEVER || end - LAST_ASK <= p->answer_at)
 		return at;
 	return deadline_min(at, end - LAST_ASK);

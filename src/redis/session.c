@@ -187,6 +187,12 @@ session_is_unsettled(const struct session *s)
 }
 
 bool
+session_may_move(const struct session *s)
+{
+	return s->where->finder != NULL || s->where->cluster;
+}
+
+bool
 session_has_sentinels(const struct session *s)
 {
 	return where_has_sentinels(s->where);

@@ -235,6 +235,8 @@ const struct transport *session_transport(const struct session *s);
  */
 bool session_is_unsettled(const struct session *s);
 bool session_has_sentinels(const struct session *s);
+/* Whether other servers are known that can take the place of this one. */
+bool session_may_move(const struct session *s);
 
 bool session_is_open(const struct session *s);
 /*

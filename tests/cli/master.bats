@@ -131,3 +131,17 @@ fails() {
 	runs --wait-replicas 1 -t 10m --once-per 1d
 	assert_matches "$(on a INFO commandstats)" 'cmdstat_wait:calls=3,'
 }
+
+@test "with several hosts a waiter asks every 2 s, since a replaced master would not notify it" {
+	local began
+	NETFLOCK_URL=redis://$(addresses a b)
+	netflock acquire -t 10m "$lock" >/dev/null
+	background "$NETFLOCK" "$lock" -- true
+	wait_until waiting_at a 1
+	began=$(now)
+	on a DEL "netflock:{$lock}:queue" "netflock:{$lock}:waiters" >/dev/null
+	wait_until waiting_at a 1
+	assert_took $(($(now) - began)) 0 $((2000 + $(stretch 1000))) "ms until it asked again"
+	kill "$PID"
+	finish
+}

@@ -459,6 +459,23 @@ fail(const struct where *w, const struct asked *one, const struct asked *other,
 	return d->result;
 }
 
+/*
+ * A Sentinel that has just started, or that led the failover, understates the
+ * master's age.  So the earliest estimate for EPOCH counts.
+ */
+static void
+note_promotion(struct where *w, int64_t epoch)
+{
+	const struct discovery *d = w->search;
+	int64_t now = deadline_now();
+
+	if (epoch != d->epoch)
+		w->promoted_at = epoch > 0 ? now : 0;
+	for (int i = 0; i < d->count && epoch > 0; i++)
+		w->promoted_at = deadline_min(w->promoted_at,
+		    now - d->asked[i].view.age_ms * DEADLINE_MS);
+}
+
 /* BEST is named. */
 static enum result
 found(struct where *w, const struct asked *best, struct failure *f)
@@ -478,6 +495,7 @@ found(struct where *w, const struct asked *best, struct failure *f)
 		if (a->view.down_after_ms > w->down_after_ms)
 			w->down_after_ms = a->view.down_after_ms;
 	}
+	note_promotion(w, best->view.epoch);
 	d->epoch = best->view.epoch;
 	w->confirmed_at = d->began;
 	where_found(w, &d->found, same);

@@ -3,9 +3,13 @@
 
 #include <string.h>
 
+#include "base/deadline.h"
 #include "base/limits.h"
 #include "base/number.h"
 #include "redis/reply.h"
+
+/* An age must not overflow in nanoseconds. */
+#define AGE_MAX_MS INT32_MAX
 
 static int64_t
 number_field(const struct reply *reply, const char *name)
@@ -21,13 +25,16 @@ sentinel_read(const struct reply *reply)
 	const char *state = reply_hello(reply, "failover-state");
 	struct sentinel_view view = { SENTINEL_STABLE,
 		number_field(reply, "config-epoch"),
-		number_field(reply, "down-after-milliseconds") };
+		number_field(reply, "down-after-milliseconds"), 0 };
+	int64_t age_ms = number_field(reply, "role-reported-time");
 
 	if (strcmp(state, "reconf_slaves") == 0 ||
 	    strcmp(state, "update_config") == 0)
 		view.failover = SENTINEL_PROMOTED;
 	else if (strstr(reply_hello(reply, "flags"), "failover_in_progress"))
 		view.failover = SENTINEL_PROMOTING;
+	else if (age_ms > 0) /* in a failover it is that of the old master */
+		view.age_ms = deadline_min(age_ms, AGE_MAX_MS);
 	return view;
 }
 

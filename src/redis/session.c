@@ -198,6 +198,18 @@ session_has_sentinels(const struct session *s)
 	return where_has_sentinels(s->where);
 }
 
+int64_t
+session_promoted_at(const struct session *s)
+{
+	return s->where->promoted_at;
+}
+
+unsigned
+session_server_id(const struct session *s)
+{
+	return s->where->changes;
+}
+
 bool
 session_is_open(const struct session *s)
 {

@@ -237,6 +237,13 @@ bool session_is_unsettled(const struct session *s);
 bool session_has_sentinels(const struct session *s);
 /* Whether other servers are known that can take the place of this one. */
 bool session_may_move(const struct session *s);
+/*
+ * When the Sentinels promoted the master, at the latest.  0 or less if they never
+ * did, do not report it, or there are none.
+ */
+int64_t session_promoted_at(const struct session *s);
+/* A number that changes whenever requests begin to go to another server. */
+unsigned session_server_id(const struct session *s);
 
 bool session_is_open(const struct session *s);
 /*

@@ -61,6 +61,7 @@ where_found(struct where *w, const struct url *server, bool same)
 	if (same)
 		return;
 	w->addresses.count = 0;
+	w->changes++;
 	w->generation++;
 }
 
@@ -78,6 +79,7 @@ void
 where_elsewhere(struct where *w, unsigned generation)
 {
 	w->doubtful = true;
+	w->changes++; /* the same name may lead to another server now */
 	where_lost(w, generation);
 }
 

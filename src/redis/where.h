@@ -42,6 +42,8 @@ struct where {
 	int64_t confirmed_at;  /* when the Sentinels last named the server */
 	bool holding;	       /* see session_hold() */
 	bool unsettled;	       /* they confirmed it despite a stalled promotion */
+	int64_t promoted_at;   /* see session_promoted_at() */
+	unsigned changes;      /* how often the server became another one */
 	/* rules.md: holders first */
 	bool down; /* unreachable or loading, and it has run no script since */
 	int64_t yield_until; /* no lock is acquired before */

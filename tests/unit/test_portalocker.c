@@ -233,6 +233,21 @@ who_wants_it_with_others(void **state)
 	    PORTALOCKER_WAIT);
 }
 
+/* While exec is slow, two of its processes may follow a new master. */
+static void
+a_holder_does_not_conflict_with_itself(void **state)
+{
+	static const struct owner owner;
+	const struct portalocker_stand holder = { .id = "5", .owner = &owner,
+	    .inside = true, .held = true };
+
+	(void)state;
+	assert_int_not_equal(decide(&holder, 1, WHO("5 exclusive")),
+	    PORTALOCKER_WAIT);
+	assert_int_equal(decide(&holder, 1, WHO("9 exclusive")),
+	    PORTALOCKER_WAIT);
+}
+
 int
 main(void)
 {
@@ -247,6 +262,7 @@ main(void)
 		cmocka_unit_test(of_those_who_want_it_the_lowest_goes_first),
 		cmocka_unit_test(of_two_with_the_same_token_one_goes_first),
 		cmocka_unit_test(who_wants_it_with_others),
+		cmocka_unit_test(a_holder_does_not_conflict_with_itself),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

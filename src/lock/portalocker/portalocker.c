@@ -21,8 +21,10 @@ portalocker_close(struct lock *lock)
 {
 	struct portalocker *p = (struct portalocker *)lock;
 
-	for (int i = 0; i < 2; i++)
+	for (int i = 0; i < 2; i++) {
 		session_free(p->seats[i]);
+		session_free(p->former[i]);
+	}
 	session_free(p->answers);
 	session_free(p->requests);
 	text_free(&p->ping_text);
@@ -42,6 +44,24 @@ portalocker_open(struct lock *lock, const struct session_settings *settings)
 		return -1;
 	lock->session = p->requests;
 	session_share(p->answers, p->requests);
+	if (session_has_sentinels(p->requests))
+		lock->want.terms.renew =
+		    deadline_min(lock->want.terms.renew, PORTALOCKER_RENEW);
+	return 0;
+}
+
+/* Replace *S by a new session for a subscription.  Returns 0, or -1 (errno). */
+static int
+replace_session(const struct portalocker *p, struct session **s,
+    const struct session_settings *settings)
+{
+	session_free(*s);
+	*s = session_new(settings);
+	if (*s == NULL)
+		return -1;
+	session_share(*s, p->requests);
+	session_cap(*s, PORTALOCKER_LONGEST);
+	session_keep(*s);
 	return 0;
 }
 
@@ -59,16 +79,12 @@ portalocker_start(struct lock *lock)
 	snprintf(
 	    name, sizeof(name), "netflock/%s/%s", lock->token, lock->want.name);
 	settings.client_name = name;
-	for (int i = 0; i < 2; i++) {
-		session_free(p->seats[i]);
-		p->seats[i] = session_new(&settings);
-		if (p->seats[i] == NULL)
+	for (int i = 0; i < 2; i++)
+		if (replace_session(p, &p->seats[i], &settings) == -1 ||
+		    replace_session(p, &p->former[i], &settings) == -1)
 			return -1;
-		session_share(p->seats[i], p->requests);
-		session_cap(p->seats[i], PORTALOCKER_LONGEST);
-		session_keep(p->seats[i]);
-	}
 	p->taken = 0;
+	p->moving = false;
 	snprintf(p->ping.message, sizeof(p->ping.message), "ping");
 	return portalocker_name_answers(&p->ping, lock->want.name);
 }
@@ -107,8 +123,10 @@ take_reply(struct portalocker *p, struct failure *f)
 	else if (result == RESULT_OK && s == p->requests) {
 		p->round.others = reply_integer(reply, 0) - p->taken;
 		p->counted = deadline_now();
-	} else if (result == RESULT_OK && s != p->answers)
-		p->taken++;
+	} else if (result == RESULT_OK && s != p->answers) {
+		if (p->taken++ == 0)
+			p->server_id = session_server_id(s);
+	}
 	p->answering = false;
 	reply_free(reply);
 	return result;
@@ -132,6 +150,7 @@ lose(struct portalocker *p, struct lock_outcome *out)
 
 	for (int i = 0; i < 2; i++)
 		session_close(p->seats[i]);
+	portalocker_drop_former(p);
 	p->taken = 0;
 	p->held = p->entering = false;
 	return held ? lost(p, out) : RESULT_BROKEN;
@@ -142,6 +161,7 @@ give_back(struct portalocker *p)
 {
 	enum result result = portalocker_leave(p);
 
+	portalocker_drop_former(p);
 	if (result != RESULT_OK || p->waiter[0] == '\0' || p->unfair)
 		return result;
 	portalocker_tell(p);
@@ -174,11 +194,20 @@ renew(struct portalocker *p, struct lock_outcome *out)
 
 	if (!p->held)
 		return lost(p, out);
+	if (portalocker_is_stranded(p))
+		portalocker_begin_move(p);
+	if (p->moving) {
+		enum result result = portalocker_move(p, out);
+
+		if (result != RESULT_OK)
+			return result;
+	}
 	if (!p->looking) {
 		portalocker_look(p);
 		return RESULT_PENDING;
 	}
 	if (portalocker_is_alive(p)) {
+		p->renewed_at = p->sent;
 		lock->lease_end = deadline_lease(&lock->want.terms, p->sent);
 		return RESULT_OK;
 	}

@@ -4,6 +4,7 @@
  *
  *     portalocker.c           operations, one after another
  *     portalocker_getting.c   getting it, step by step
+ *     portalocker_failover.c  following a new master
  *     portalocker_seats.c     our subscriptions, and what comes on them
  *     portalocker_operator.c  looking at locks, and taking them away
  *     portalocker_decide.c    what the answers of others mean for us
@@ -96,6 +97,7 @@ struct portalocker_stand {
 	bool shared; /* that is what we want */
 	bool inside; /* we are subscribed, and have said so before we asked */
 	bool proven; /* ... "exclusive", so long ago that all act on it */
+	bool held;   /* so an answer in our name is from our own processes */
 };
 
 /* One ping, and what came of it. */
@@ -130,6 +132,11 @@ struct portalocker {
 	/* The lock; both if it is exclusive (rules.md: two subscriptions). */
 	struct session *seats[2];
 	int taken; /* of the seats */
+	unsigned server_id; /* where they are: session_server_id() */
+	/* The subscriptions on the previous master, until they end. */
+	struct session *former[2];
+	int64_t renewed_at; /* when the last ping that came back was sent */
+	bool moving; /* held, but not yet verified on the new master */
 	struct session *answers;
 	bool freed;			/* PORTALOCKER_FREE has come there */
 	char told[PORTALOCKER_CHANNEL]; /* who gets an answer just now */
@@ -185,6 +192,24 @@ enum result portalocker_hear(struct portalocker *p, struct failure *f);
 void portalocker_tell(struct portalocker *p);
 /* Give up the seats: PENDING until the server has let go of them, then OK. */
 enum result portalocker_leave(struct portalocker *p);
+
+/* portalocker_failover.c (rules.md: subscriptions follow the master) --- */
+
+/* How often a holder behind Sentinels renews, at least. */
+#define PORTALOCKER_RENEW (1000 * DEADLINE_MS)
+
+/* Whether our subscriptions are on a server that is not the master any more. */
+bool portalocker_is_stranded(const struct portalocker *p);
+/* A count of subscribers from before this instant may have missed a holder. */
+int64_t portalocker_settled_at(const struct portalocker *p);
+/* Begin to move a stranded holder's subscriptions to the new master. */
+void portalocker_begin_move(struct portalocker *p);
+/* The next step of that: PENDING, OK when it is done, LOST, or a failure. */
+enum result portalocker_move(struct portalocker *p, struct lock_outcome *out);
+/* End the subscriptions on the previous master, for all of our processes. */
+void portalocker_drop_former(struct portalocker *p);
+/* End all subscriptions likewise, without waiting for the server. */
+void portalocker_drop_all(struct portalocker *p);
 
 /* portalocker_getting.c ----------------------------------------------- */
 

@@ -4,8 +4,8 @@
 #include "lock/portalocker/portalocker.h"
 
 /* Two may have chosen the same token. */
-static bool
-is_lower(
+static int
+compare(
     const struct portalocker_answer *a, const struct portalocker_stand *stand)
 {
 	int order = strcmp(a->id, stand->id);
@@ -14,16 +14,19 @@ is_lower(
 		order = strcmp(a->owner.host, stand->owner->host);
 	if (order == 0)
 		order = strcmp(a->owner.pid, stand->owner->pid);
-	return order < 0;
+	return order;
 }
 
 void
 portalocker_count(struct portalocker_round *round,
     const struct portalocker_stand *stand, const struct portalocker_answer *a)
 {
-	bool lower = is_lower(a, stand);
+	int order = compare(a, stand);
+	bool lower = order < 0;
 
 	round->answers++;
+	if (stand->held && order == 0)
+		return;
 	if (a->mode == PORTALOCKER_PENDING || a->claims) {
 		/*
 		 * Who is outside lets everybody go first who is about to get

@@ -85,6 +85,29 @@ enter(struct portalocker *p)
 	return pause(p, deadline_now() + SETTLE);
 }
 
+/*
+ * The master is new, so a holder may not have arrived yet
+ * (rules.md: subscriptions follow the master).  A first attempt waits that out:
+ * "busy" would skip a job whose lock is free.
+ */
+static enum result
+hold_off(struct portalocker *p, struct lock_outcome *out)
+{
+	int64_t until = portalocker_settled_at(p);
+
+	portalocker_drop_all(p);
+	if (p->call.operation != LOCK_TRY)
+		return busy(p, out);
+	if (until > p->call.deadline - ASK_LEAST) {
+		failure_set(&out->failure, STATUS_UNAVAILABLE,
+		    "the master has just changed, and a holder may still follow");
+		return RESULT_RETRY;
+	}
+	p->decide_by = deadline_min(
+	    p->call.deadline - ASK_LEAST, until + DECIDE_OUTSIDE);
+	return pause(p, until);
+}
+
 static enum result
 take(struct portalocker *p)
 {
@@ -104,6 +127,7 @@ take(struct portalocker *p)
 	session_close(p->answers);
 	p->held = true;
 	p->since = deadline_now();
+	p->renewed_at = p->sent;
 	lock->lease_end = deadline_lease(&lock->want.terms, p->sent);
 	return RESULT_OK;
 }
@@ -163,7 +187,8 @@ decide(struct portalocker *p, struct lock_outcome *out)
 	}
 	switch (portalocker_decide(&p->round, &stand)) {
 	case PORTALOCKER_TAKE:
-		return take(p);
+		return p->sent < portalocker_settled_at(p) ? hold_off(p, out)
+							   : take(p);
 	case PORTALOCKER_UNSURE:
 		return unsure(p, out);
 	case PORTALOCKER_QUEUE:
@@ -194,6 +219,10 @@ portalocker_get(struct portalocker *p, struct lock_outcome *out)
 		    decide_by(p, p->taken > 0 ? DECIDE_INSIDE : DECIDE_OUTSIDE);
 	if (p->leaving)
 		return wait_outside(p, out);
+	if (portalocker_is_stranded(p)) {
+		portalocker_drop_all(p);
+		p->wake_at = 0;
+	}
 	if (p->entering)
 		return enter(p);
 	if (!p->looking) {

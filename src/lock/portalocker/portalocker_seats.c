@@ -129,7 +129,8 @@ take_answer(void *arg, const char *text)
 	struct portalocker *p = arg;
 	struct portalocker_stand stand = { .id = p->lock.token,
 		.owner = p->lock.want.owner,
-		.inside = p->taken > 0 };
+		.inside = p->taken > 0,
+		.held = p->held };
 	struct portalocker_answer a;
 
 	if (strcmp(text, PORTALOCKER_FREE) == 0) {

@@ -1,0 +1,135 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# --protocol portalocker in a planned failover.  Its locks are subscriptions, which stay behind on the old master.
+# shellcheck disable=SC2086,SC2154,SC2034,SC2016
+load ../cli/common
+load ../cli/process
+load ../cli/several
+
+AS='--protocol portalocker'
+TOO_LATE="the master changed, and the subscription could not follow in time"
+
+teardown() {
+	nodes_end
+	common_teardown
+}
+
+failover_begins() { [ "$(on x SENTINEL FAILOVER db)" = OK ]; }
+fail_over() {
+	wait_until failover_begins
+	wait_until master_is_not a
+}
+# subscribed NODE NAME COUNT
+subscribed() { [ "$(on "$1" PUBSUB NUMSUB "$2" | tail -n 1)" = "$3" ]; }
+assert_busy() {
+	try $AS -n "$@" -- echo ran
+	assert_status 75
+}
+assert_undisturbed() {
+	release_holder "$1"
+	assert_status 0
+	assert_equal "$(holder_stderr "$1")" ""
+}
+assert_stopped() {
+	PATIENCE=10 wait_until process_gone "$HOLDER"
+	finish "$HOLDER"
+	assert_status 76
+	assert_holder_said lost why="$1"
+}
+# The front comes first, or it would continue its keeper.
+freeze_holder() {
+	FROZEN="$HOLDER $(keeper_of "$HOLDER")"
+	kill -STOP $FROZEN
+}
+
+@test "SENTINEL FAILOVER: exclusive and shared holders keep their locks, and waiters run after them" {
+	local writer reader waiter ran=$BATS_TEST_TMPDIR/ran
+	with_replicas
+	hold "$lock" $AS -t 10m
+	writer=$HOLDER
+	hold "$lock.s" $AS -s
+	reader=$HOLDER
+	hold "$lock.s" $AS -s
+	background "$NETFLOCK" $AS "$lock.s" -- touch "$ran"
+	waiter=$PID
+	wait_until subscribed a "$lock.s" 4
+
+	fail_over
+	assert_busy "$lock"
+	assert_busy -s "$lock"
+	assert_busy "$lock.s"
+	wait_until subscribed "$(master)" "$lock.s" 4
+	on a CLIENT KILL TYPE pubsub # as the Sentinels do after 10 s
+	assert_busy "$lock"
+
+	assert_undisturbed "$writer"
+	assert_undisturbed "$reader"
+	[ ! -e "$ran" ] || fail "the waiter ran beside a holder"
+	assert_undisturbed "$HOLDER"
+	finish "$waiter"
+	assert_status 0
+	try $AS -n "$lock" -- true
+	assert_status 0
+}
+
+# bats test_tags=long
+@test "SENTINEL FAILOVER: a newcomer waits for a holder that is late, which then gets 76 although the lock is free again" {
+	local began
+	with_replicas
+	hold "$lock" $AS
+	freeze_holder
+	began=$(now)
+	fail_over
+	try $AS -n --connect-timeout "$(stretch 5000)ms" "$lock" -- true
+	assert_status 0
+	[ $(($(now) - began)) -ge 2500 ] || fail "the newcomer did not wait"
+	kill -CONT $FROZEN
+	assert_stopped "$TOO_LATE"
+}
+
+# bats test_tags=long
+@test "SENTINEL FAILOVER: a Python program is first on the new master, and the command is stopped with 76" {
+	local fifo=$BATS_TEST_TMPDIR/fifo url
+	with_replicas
+	hold "$lock" $AS
+	mkfifo "$fifo"
+	freeze_holder
+	wait_until failover_begins
+	wait_until promoted
+	url=unix://$NODES_DIR/$(promoted)/s
+	NETFLOCK_URL=$url background sh -c 'exec "$@" <>"$0"' "$fifo" /usr/bin/python3 "$TESTS/interop/subscriber.py" 4 hold "$lock"
+	wait_for_line "$OUT" ^held
+	kill -CONT $FROZEN
+	assert_stopped "somebody else has it now"
+	echo 1<>"$fifo" >&1
+	finish "$PID"
+}
+# The replica that has become a master, a second before the Sentinels say so.
+promoted() {
+	local name
+	for name in b c; do
+		if on "$name" ROLE | grep -qx master; then
+			echo "$name"
+			return
+		fi
+	done
+	return 1
+}
+
+# The old master becomes a replica, which passes the holder's own messages on to it.
+@test "FAILOVER without Sentinels: the command is stopped with 76, whether the URL has two hosts or a name that moves" {
+	local link first
+	node a --repl-diskless-sync-delay 0
+	node b --replicaof "$(host a)" "$(port a)"
+	wait_until followed_by 1 a
+	link=$NODES_DIR/master
+	ln -s a/s "$link"
+	terms 3000
+	hold "$lock" $AS $TERMS -u "redis://$(addresses a b)"
+	first=$HOLDER
+	hold "$lock.2" $AS $TERMS -u "unix://$link"
+	ln -sf b/s "$link"
+	on a FAILOVER
+	lock=$lock.2 assert_stopped "$TOO_LATE"
+	HOLDER=$first assert_stopped "$TOO_LATE"
+}

@@ -74,7 +74,8 @@ doctor_judge_outage(const struct doctor_facts *facts, struct doctor_finding *f)
 		f->level = DOCTOR_WARNING;
 		snprintf(f->advice, sizeof(f->advice),
 		    "it would stop running jobs: use --ttl %s, or lower %s",
-		    format_time(ttl, sufficient_ttl(&terms, failover->outage_ms)),
+		    format_time(
+			ttl, sufficient_ttl(&terms, failover->outage_ms)),
 		    failover->setting);
 	} else if (failover->assumed && facts->sentinels) {
 		f->level = DOCTOR_WARNING;

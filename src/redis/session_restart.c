@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * A server that has restarted or been promoted may lack its latest locks.  Their
+ * A server that has restarted or been promoted may lack its latest locks. Their
  * holders restore them within about 100 ms, and new requests yield to that if
  *
  *   - this process has seen the server down or loading, or
@@ -21,11 +21,12 @@
  * it checks the permission first, to keep a denial out of the ACL LOG.
  */
 static const struct script probe = { .name = "probe",
-	.source = "local checked, allowed = pcall(redis.acl_check_cmd, 'INFO')\n"
-		  "if checked and not allowed then return 1 end\n"
-		  "local info = redis.pcall('INFO', 'keyspace')\n"
-		  "if type(info) ~= 'string' then return 1 end\n"
-		  "return string.find(info, 'keys=', 1, true) and 1 or 0\n" };
+	.source =
+	    "local checked, allowed = pcall(redis.acl_check_cmd, 'INFO')\n"
+	    "if checked and not allowed then return 1 end\n"
+	    "local info = redis.pcall('INFO', 'keyspace')\n"
+	    "if type(info) ~= 'string' then return 1 end\n"
+	    "return string.find(info, 'keys=', 1, true) and 1 or 0\n" };
 
 bool
 session_must_probe(const struct session *s)

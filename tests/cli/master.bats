@@ -132,6 +132,20 @@ fails() {
 	assert_matches "$(on a INFO commandstats)" 'cmdstat_wait:calls=3,'
 }
 
+@test "--wait-replicas: a success that only the master has recorded is reported as that" {
+	NETFLOCK_URL=redis://$(address a)
+	terms 4000 200 200
+	# shellcheck disable=SC2086  # a list of words
+	hold "$lock" $TERMS --wait-replicas 1 --once-per 1d
+	kill -STOP "$(node_pid b)"
+	release_holder
+	kill -CONT "$(node_pid b)"
+	assert_status 0
+	assert_matches "$(holder_stderr)" "the lock is released, but only 0 of 1 replicas"
+	try -n --once-per 1d "$lock" -- echo ran
+	assert_status 75
+}
+
 @test "with several hosts a waiter asks every 2 s, since a replaced master would not notify it" {
 	local began
 	NETFLOCK_URL=redis://$(addresses a b)

@@ -86,6 +86,24 @@ empty_server_grants_at_once() {
 	wait_until netflock -w 200ms "$lock" -- true
 }
 
+@test "the release of a --once-per success is repeated for longer than others, until a signal comes" {
+	local began io
+	io=$(lasting 100)
+	hold "$lock" -t 10m --io-timeout "${io}ms" --once-per 1d
+	server_kill
+	began=$(now)
+	echo 0 1<>"${HOLD_FILES[$HOLDER]}.fifo" >&1
+	wait_until has_passed "$began" $((10 * io))
+	! process_gone "$HOLDER" || fail "it gave up: $(holder_stderr)"
+	kill "$HOLDER"
+	finish "$HOLDER"
+	server_restart
+	assert_status 0
+	assert_holder_said not-recorded
+	assert_took $(($(now) - began)) 0 $((10 * io + $(stretch 2000))) "ms until it ended"
+}
+has_passed() { [ $(($(now) - $1)) -ge "$2" ]; }
+
 @test "a holder keeps asking a loading server about ten times a second" {
 	local began
 	proxy 'renew:1+:say=-LOADING Redis is loading the dataset in memory'

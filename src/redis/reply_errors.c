@@ -68,6 +68,9 @@ static const struct meaning phrases[] = {
 	{ EXECUTING, { REFUSED }, NULL },
 	/* Its slot is on the way to another node, and so are some of its keys. */
 	{ "non local key", { NOT_NOW }, NULL },
+	{ "accessed during rehashing", { NOT_NOW }, NULL },
+	/* Atomic slot migration: the old owner deletes its copy. */
+	{ "slot being trimmed", { NOT_NOW }, NULL },
 };
 
 static const struct meaning *

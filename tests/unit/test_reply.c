@@ -183,6 +183,13 @@ errors_inside_scripts_are_found(void **state)
 	means("ERR Script attempted to access a non local key in a cluster "
 	      "node script: 6b1b, on @user_script:1.",
 	    RESULT_RETRY, STATUS_UNAVAILABLE, false);
+	means("ERR Unable to execute command 'del' in script because "
+	      "undeclared keys were accessed during rehashing of the slot "
+	      "script: 6b1b, on @user_script:1.",
+	    RESULT_RETRY, STATUS_UNAVAILABLE, false);
+	means("ERR Script attempted to access a slot being trimmed script: "
+	      "6b1b, on @user_script:1.",
+	    RESULT_RETRY, STATUS_UNAVAILABLE, false);
 	means("ERR user_script:1: Script attempted to access nonexistent "
 	      "global variable 'x' script: 6b1b, on @user_script:1.",
 	    RESULT_FAILED, STATUS_UNAVAILABLE, false);

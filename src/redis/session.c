@@ -75,6 +75,15 @@ session_trust(struct session *s, struct where *w)
 	s->own.trusting = w;
 }
 
+bool
+session_stop_asking(struct session *s)
+{
+	bool asking = s->where->asking;
+
+	s->where->asking = false;
+	return asking;
+}
+
 void
 session_keep(struct session *s)
 {

@@ -99,6 +99,10 @@ key_client_begin(struct key_client *c, const struct key_request *r)
 	if (r->operation == KEY_ACQUIRE ||
 	    (r->operation == KEY_RELEASE && c->claim == KEY_OURS))
 		c->claim = KEY_MAYBE_OURS;
+	/* A renewal keeps its route: redirects would end the subscriptions. */
+	c->old_route = r->operation == KEY_RENEW;
+	if (!c->old_route && r->kind == SESSION_CALL)
+		(void)session_stop_asking(c->session);
 	send_script(c, r->operation, r->kind);
 }
 
@@ -171,6 +175,18 @@ explain_slots(struct key_client *c)
 		    c->why.text, tag < 60 ? (int)tag : 60, name);
 }
 
+/*
+ * An importing node may lack the key because the slot's owner still has it.
+ * Only an ASK for this request rules that out (rules.md: a moving slot).
+ */
+static bool
+must_ask_owner(struct key_client *c, const struct reply *raw)
+{
+	return c->old_route &&
+	       verdict_of(KEY_RENEW, reply_word(raw)) == KEY_FREE &&
+	       session_stop_asking(c->session);
+}
+
 enum result
 key_client_step(
     struct key_client *c, struct key_reply *reply, struct failure *f)
@@ -186,6 +202,10 @@ key_client_step(
 	*reply = (struct key_reply){ .ttl_ms = -1 };
 	if (undoing) {
 		result = c->undone;
+	} else if (result == RESULT_OK && must_ask_owner(c, raw)) {
+		c->old_route = false;
+		send_script(c, KEY_RENEW, c->request.kind);
+		result = RESULT_PENDING;
 	} else if (result == RESULT_OK) {
 		result = raw != NULL ? decode(c, raw, reply) : result;
 	} else if (c->request.operation == KEY_ACQUIRE &&

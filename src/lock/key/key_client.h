@@ -66,6 +66,7 @@ struct key_client {
 	const struct url *url;
 	int64_t signal_ms; /* how long the signal of a release lasts */
 	bool busy;	   /* a request is under way */
+	bool old_route;	   /* it may follow the ASK of an earlier request */
 	enum { KEY_NOT_OURS, KEY_MAYBE_OURS, KEY_OURS } claim;
 	int64_t lease_end; /* until when KEY_OURS is certain */
 	struct key_request request;

@@ -17,8 +17,11 @@ if value and message ~= '' then
   redis.pcall('PUBLISH', key .. ':' .. token, message)
 end
 if signal then
-  redis.call('DEL', signal)
-  redis.call('LPUSH', signal, '1')
+  -- A node whose slot is migrating could not create the list again.
+  if redis.call('TYPE', signal).ok ~= 'list' then
+    redis.call('DEL', signal)
+    redis.call('LPUSH', signal, '1')
+  end
   redis.call('PEXPIRE', signal, ARGV[2])
 end
 return {redis.call('DEL', key) == 1 and 'ok' or 'gone'}

@@ -19,3 +19,11 @@ cluster_redirect(struct where *w, const char *text)
 	snprintf(host, sizeof(host), "%.*s", (int)(colon - at) - 1, at + 1);
 	return where_redirect(w, where_host(w, host), colon + 1, asking);
 }
+
+bool
+cluster_is_moving(const char *text)
+{
+	return strstr(text, "TRYAGAIN ") != NULL ||
+	       strstr(text, "non local key") != NULL ||
+	       strstr(text, "during rehashing") != NULL;
+}

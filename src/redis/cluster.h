@@ -12,5 +12,7 @@ struct where;
 
 /* Go where the error TEXT sends us.  False if it is no such one, or odd. */
 bool cluster_redirect(struct where *w, const char *text);
+/* Whether TEXT quotes an error about keys in a slot that is being moved. */
+bool cluster_is_moving(const char *text);
 
 #endif

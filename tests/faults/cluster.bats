@@ -158,7 +158,7 @@ names_are_known() {
 	done
 }
 
-# move SLOT FROM TO: as "redis-cli --cluster reshard" does, but one key at a time, with a look in between.
+# move SLOT FROM TO: as "redis-cli --cluster reshard" does, but one key at a time.
 move() {
 	local slot=$1 from=$2 to=$3 key name ids=()
 	ids=("$(on "$from" CLUSTER MYID)" "$(on "$to" CLUSTER MYID)")
@@ -166,12 +166,11 @@ move() {
 	on "$from" CLUSTER SETSLOT "$slot" MIGRATING "${ids[1]}"
 	for key in $(on "$from" CLUSTER GETKEYSINSLOT "$slot" 100); do
 		on "$from" MIGRATE 127.0.0.1 "$(port "$to")" "$key" 0 5000
-		try status "$4"
 	done
 	for name in "$to" "$from"; do on "$name" CLUSTER SETSLOT "$slot" NODE "${ids[1]}"; done
 }
 
-@test "a lock that moves to another node, and one that is new there, go on" {
+@test "a lock that moves to another node goes on" {
 	local waiter slot
 	lock=$(lock_of a)
 	hold "$lock"
@@ -179,23 +178,12 @@ move() {
 	waiter=$PID
 	wait_until waiting_at a 1
 	slot=$(on a CLUSTER KEYSLOT "{$lock}")
-	move "$slot" a b "$lock" >"$BATS_TEST_TMPDIR/moved"
+	move "$slot" a b >"$BATS_TEST_TMPDIR/moved"
 	wait_until waiting_at b 1
 	release_holder
 	assert_status 0
 	finish "$waiter"
 	assert_status 0
-	# Its slot is about to move again, and nothing is left of it: a new lock is made where it will be.
-	on b FLUSHALL >/dev/null
-	on a CLUSTER SETSLOT "$slot" IMPORTING "$(on b CLUSTER MYID)" >/dev/null
-	on b CLUSTER SETSLOT "$slot" MIGRATING "$(on a CLUSTER MYID)" >/dev/null
-	hold "$lock"
-	try -n "$lock" true
-	assert_status 75
-	assert_equal "$(on b EXISTS "netflock:{$lock}")" "ASK $slot $(address a)"
-	release_holder
-	assert_status 0
-	for node in a b; do on "$node" CLUSTER SETSLOT "$slot" STABLE >/dev/null; done
 }
 
 replica_of() {

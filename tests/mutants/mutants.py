@@ -47,6 +47,13 @@ MUTANTS = [
      ["faults/switchover: outvotes two that have not heard"]),
     ("nobody yields after a restart", "redis/session_restart.c", "session_note_reply", "YIELD_TIME", "0",
      ["faults/restart: the first run yields"]),
+    # A moving slot.
+    ("a split renewal leaves out the sharers' keys", "lock/native/split.c", "split_begin", "shared ?", "false ?",
+     ["faults/reshard: holders of every kind outlast their lease", "faults/reshard: leases are renewed by their token"]),
+    ("status does not declare the key that detects a moving slot", "lock/native/netflock_operator.c", "make_probe",
+     "name[0] != '}'", "false", ["faults/reshard: no command reports on half a lock"]),
+    ("an ASK for one key lock counts for the next", "lock/key/key_client.c", "key_client_begin", "!c->old_route &&", "false &&",
+     ["faults/reshard: a key that has not moved yet is not taken for free"]),
     # The lease.
     ("the lease counts from the reply to the first request", "lock/native/netflock_reply.c", "take_lease",
      "n->sent", "n->operation == LOCK_TRY ? deadline_now() : n->sent",
@@ -394,7 +401,7 @@ MUTANTS = [
     ("a server that did not find the master is asked again and again", "redis/where.c", "where_found", "w->lost = w->asking = false;", "w->asking = false;",
      ["faults/cluster: whatever node has a lock"]),
     ("where a node sends us is forgotten with the first connection", "redis/where.c", "where_redirect", "w->asking = asking;", "w->asking = false;",
-     ["faults/cluster: one that is new there"]),
+     ["faults/reshard: holders of every kind outlast their lease"]),
     ("who may not follow a slot is told that the nodes disagree", "redis/session_greeting.c", "judge_greeting", "topic == TOPIC_ASKING", "false",
      ["faults/cluster: a user who may not follow a slot"]),
     ("an attempt without enough time hides what the server said", "lock/acquire.c", "was_fair", "!ran_out", "true",

@@ -15,7 +15,8 @@ import sys
 sys.dont_write_bytecode = True
 from harness import HERE, OPERATIONS, Tap, make_temp_dir, scripts  # noqa: E402
 
-# Name, what to replace by what.  The text is that of build/lua/, which has the values of constants.
+# Name, what to replace by what, and the tests if they are not directed.py.  The text is that of build/lua/, which has
+# the values of constants.
 VARIANTS = [
     ('renew does not look at the attempt',
      "fast = fast and lock.id == id and lock.fence == fence and lock.state == 'h'\n"
@@ -200,6 +201,21 @@ VARIANTS = [
      'lock = {',
      "if type(text) ~= 'string' then\n"
      'lock = {'),
+    ('a full server accepts new requests',
+     'local full = resharding.out_of_memory()',
+     'local full = nil'),
+    ('an importing slot counts as stable',
+     " or string.find(absent, '^[^{]*{}') then return nil end",
+     " or redis.pcall('TYPE', absent).ok then return nil end", 'resharding.py'),
+    ('a success is released in a moving slot',
+     'if not held then return moving end',
+     '', 'resharding.py'),
+    ('a renewal in a moving slot creates the sorted set of leases',
+     'if not score then return nil end',
+     'score = score or ends', 'resharding.py'),
+    ('a renewal in a moving slot leaves the score',
+     'math.max(score, ends)',
+     'score', 'resharding.py'),
 ]
 
 
@@ -250,13 +266,13 @@ def main():
             tap.line(False, 'there is no variant: ' + word)
     sound, found = passes(directory, 'directed.py')
     tap.line(sound, 'the scripts as they are pass', found)
-    for name, old, new in VARIANTS:
+    for name, old, new, *program in VARIANTS:
         if words and not any(word in name for word in words):
             continue
         if not wound(directory, old, new):
             tap.line(False, name, 'not found in the scripts: ' + flat(old))
             continue
-        survived, found = passes(directory, 'directed.py')
+        survived, found = passes(directory, *program or ['directed.py'])
         tap.line(not survived, 'broken variant is caught: ' + name, found)
     tap.finish()
 

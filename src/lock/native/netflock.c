@@ -48,6 +48,7 @@ netflock_close(struct lock *lock)
 {
 	struct netflock *n = (struct netflock *)lock;
 
+	session_free(n->parts);
 	session_free(n->messages);
 	session_free(n->requests);
 	for (size_t i = 0; i < n->key_count; i++)
@@ -64,7 +65,8 @@ netflock_open(struct lock *lock, const struct session_settings *settings)
 	n->wanted = deadline_now();
 	n->requests = session_new(settings);
 	n->messages = session_new(settings);
-	if (n->requests == NULL || n->messages == NULL)
+	n->parts = session_new(settings);
+	if (n->requests == NULL || n->messages == NULL || n->parts == NULL)
 		return -1;
 	lock->session = n->requests;
 	session_share(n->messages, n->requests);
@@ -106,6 +108,7 @@ netflock_abandon(struct lock *lock)
 
 	session_close(n->requests);
 	session_close(n->messages);
+	session_close(n->parts);
 	n->connected = n->subscribed = false;
 }
 
@@ -244,16 +247,23 @@ records_once(const struct netflock *n)
 	    run->status == STATUS_OK && !run->lost;
 }
 
-static void
-begin_request(struct netflock *n, enum session_kind kind,
+static struct session_request
+request_for(const struct netflock *n, enum session_kind kind,
     const struct script *script)
 {
-	struct session_request q = { .kind = kind, .script = script,
+	return (struct session_request){ .kind = kind, .script = script,
 		.nkeys = n->key_count, .argc = n->words.count,
 		.argv = n->words.at, .lens = n->words.lens,
 		.deadline = n->call.deadline,
 		.acquires = n->original == &script_acquire,
 		.lasting = n->original != &script_release || records_once(n) };
+}
+
+static void
+begin_request(struct netflock *n, enum session_kind kind,
+    const struct script *script)
+{
+	struct session_request q = request_for(n, kind, script);
 
 	n->script = script;
 	session_begin(n->requests, &q);
@@ -351,6 +361,8 @@ netflock_begin(struct lock *lock, const struct lock_call *call)
 	struct netflock *n = (struct netflock *)lock;
 
 	n->call = *call;
+	if (n->stage == NETFLOCK_SPLIT)
+		session_close(n->parts);
 	switch (call->operation) {
 	case LOCK_LEAVE:
 		begin_leaving(n);
@@ -457,6 +469,47 @@ again(struct netflock *n, enum result result)
 	return result;
 }
 
+/* Send the next part of a split renewal; false if there is none. */
+static bool
+renew_part(struct netflock *n)
+{
+	struct session_request q;
+
+	if (!split_next(&n->split, n->parts, &q))
+		return false;
+	n->stage = NETFLOCK_SPLIT;
+	session_begin(n->parts, &q);
+	return true;
+}
+
+/* Whether the request that failed with F goes on as a split renewal. */
+static bool
+begin_split(struct netflock *n, const struct failure *f)
+{
+	struct session_request q = request_for(n, SESSION_CALL, n->script);
+
+	return n->script == &script_renew &&
+	    split_begin(&n->split, &q, n->lock.want.limit != 1, f) &&
+	    renew_part(n);
+}
+
+static enum result
+advance_split(struct netflock *n, struct lock_outcome *out)
+{
+	struct reply *reply = NULL;
+	enum result result = session_step(n->parts, &reply, &out->failure);
+
+	if (result == RESULT_OK && strcmp(reply_word(reply), "ok") == 0 &&
+	    renew_part(n))
+		result = RESULT_PENDING;
+	else if (result == RESULT_OK)
+		result = netflock_answer(n, reply, out);
+	if (result != RESULT_PENDING)
+		session_close(n->parts);
+	reply_free(reply);
+	return result;
+}
+
 static enum result
 advance(struct netflock *n, struct lock_outcome *out)
 {
@@ -472,6 +525,8 @@ advance(struct netflock *n, struct lock_outcome *out)
 		failure_set(f, STATUS_OS, "out of memory");
 		return RESULT_FAILED;
 	}
+	if (n->stage == NETFLOCK_SPLIT)
+		return advance_split(n, out);
 	if (n->stage == NETFLOCK_UNDOING)
 		f = NULL;	/* it is set already */
 	result = session_step(n->requests, &reply, f);
@@ -483,6 +538,8 @@ advance(struct netflock *n, struct lock_outcome *out)
 		result = redirect(n);
 	else if (result == RESULT_OK && reply != NULL)
 		result = again(n, netflock_answer(n, reply, out));
+	else if (result == RESULT_RETRY && begin_split(n, f))
+		result = RESULT_PENDING;
 	else if (result != RESULT_OK)
 		result = fail(n, result, reply != NULL, f);
 	out->unreplicated = result == RESULT_RETRY && reply != NULL &&
@@ -530,6 +587,10 @@ netflock_watch(const struct lock *lock, struct pollfd *fds, int64_t *wake_at)
 	const struct netflock *n = (const struct netflock *)lock;
 	int count = 0;
 
+	if (n->stage == NETFLOCK_SPLIT) {
+		*wake_at = session_watch(n->parts, fds);
+		return 1;
+	}
 	if ((n->stage == NETFLOCK_IDLE && !n->deaf) ||
 	    n->stage == NETFLOCK_SUBSCRIBING)
 		*wake_at = session_watch(n->messages, &fds[count++]);

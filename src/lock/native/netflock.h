@@ -8,6 +8,7 @@
  *     netflock_operator.c  looking at locks, and taking them away
  *     netflock_snapshot.c  what "inspect" answers, as a snapshot
  *     migrate.c            requests for locks in format 1
+ *     split.c              renewals in a half-moved slot of a cluster
  *     record.c             the text of a lock, of a waiter, of a run
  *
  * docs/protocol.md says what goes over the wire.
@@ -18,6 +19,7 @@
 #include "base/limits.h"
 #include "base/text.h"
 #include "lock/backend.h"
+#include "lock/native/split.h"
 #include "redis/session.h"
 
 /* When who waits asks again, where the server does not say, and at the latest. */
@@ -68,15 +70,18 @@ struct netflock {
 	bool deaf;	      /* who waits may ask, but not listen */
 	bool first;	      /* in the queue, as far as we know */
 	struct session *requests, *messages;
+	/* For a split renewal: its redirects must not end the subscription. */
+	struct session *parts;
 	bool connected, subscribed; /* they were, after the last operation */
 	/* The operation under way: */
 	struct lock_call call;
 	int64_t sent;	      /* before its first byte */
 	enum { NETFLOCK_IDLE, NETFLOCK_PARTING, NETFLOCK_SUBSCRIBING,
-		NETFLOCK_ASKING, NETFLOCK_UNDOING } stage;
+		NETFLOCK_ASKING, NETFLOCK_UNDOING, NETFLOCK_SPLIT } stage;
 	enum result result;   /* while undoing: how it will have ended */
 	struct netflock_words words;
 	const struct script *script, *original; /* sent last and first (migrate.h) */
+	struct split split;
 };
 
 /* Fill n->words for the operation; returns the script that takes them. */

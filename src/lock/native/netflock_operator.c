@@ -23,9 +23,10 @@
 #include "lock/operator.h"
 #include "lock/native/record.h"
 #include "lock/walk.h"
+#include "redis/cluster.h"
 #include "redis/session.h"
 
-#define KEY_SIZE (LIMIT_PREFIX + LIMIT_NAME + sizeof(":{}:queue"))
+#define KEY_SIZE (LIMIT_PREFIX + LIMIT_NAME + sizeof(":{}:holders"))
 #define HISTORY "1000" /* runs; no more are ever kept */
 
 static void
@@ -33,6 +34,20 @@ make_key(char key[static KEY_SIZE], const struct operator *a, const char *name)
 {
 	snprintf(key, KEY_SIZE, "%.*s:{%.*s}", LIMIT_PREFIX, a->prefix,
 	    LIMIT_NAME, name);
+}
+
+/*
+ * The second key for inspect.lua.  It never exists, so a cluster refuses the
+ * request while the slot moves.  After an empty hash tag it would be in another
+ * slot.
+ */
+static void
+make_probe(char probe[static KEY_SIZE], const struct operator *a,
+    const char *name)
+{
+	make_key(probe, a, name);
+	if (name[0] != '}')
+		memcpy(probe + strlen(probe), ":freed:", sizeof(":freed:"));
 }
 
 /* Send Q with the keys and arguments W, whichever format the lock has. */
@@ -61,13 +76,17 @@ ask(struct operator *a, const struct script *script, const char *name,
     const char *const *arguments, size_t count, struct reply **r,
     struct failure *f)
 {
-	char key[KEY_SIZE];
+	char key[KEY_SIZE], probe[KEY_SIZE];
 	struct netflock_words w = { .count = 0 };
-	struct session_request q = { .script = script, .nkeys = 1 };
+	struct session_request q = { .script = script };
 	enum result result;
 
 	make_key(key, a, name);
 	netflock_add_word(&w, key, strlen(key));
+	make_probe(probe, a, name);
+	if (script == &script_inspect)
+		netflock_add_word(&w, probe, strlen(probe));
+	q.nkeys = w.count;
 	for (size_t i = 0; i < count; i++)
 		netflock_add_word(&w, arguments[i], strlen(arguments[i]));
 	result = call(a, q, &w, r, f);
@@ -77,6 +96,33 @@ ask(struct operator *a, const struct script *script, const char *name,
 		reply_free(*r);
 	}
 	return result;
+}
+
+/*
+ * Ask for the holders that have TOKEN.  While the slot moves, only the key with
+ * the holder's record is read, so that its lease can still be renewed.
+ */
+static enum result
+find_holder(struct operator *a, const char *name, const char *token,
+    struct reply **r, struct failure *f)
+{
+	char key[KEY_SIZE];
+	const char *const argv[] = { key, "0", "0", token, "1" };
+	struct session_request q = { .script = &script_inspect, .nkeys = 1,
+		.argc = 5, .argv = argv };
+	enum result result = ask(a, &script_inspect, name, argv + 1, 3, r, f);
+
+	if (result != RESULT_RETRY || !cluster_is_moving(f->text))
+		return result;
+	make_key(key, a, name);
+	(void)session_stop_asking(a->session);
+	result = walk_call(a, &q, r, f);
+	if (result != RESULT_OK || strcmp(reply_word(*r), "shared") != 0)
+		return result;
+	reply_free(*r);
+	memcpy(key + strlen(key), ":holders", sizeof(":holders"));
+	(void)session_stop_asking(a->session);
+	return walk_call(a, &q, r, f);
 }
 
 static enum result
@@ -91,7 +137,9 @@ inspect(struct operator *a, const char *name, int waiters, struct snapshot *in,
 	enum result result;
 
 	snprintf(most, sizeof(most), "%d", waiters);
-	result = ask(a, &script_inspect, name, arguments, 3, &r, f);
+	result = waiters == 0 && a->token != NULL
+	    ? find_holder(a, name, a->token, &r, f)
+	    : ask(a, &script_inspect, name, arguments, 3, &r, f);
 	if (result != RESULT_OK)
 		return result;
 	if (netflock_snapshot(in, name, r) == -1)
@@ -156,6 +204,24 @@ reset(struct operator *a, struct operator_removal *removal, struct failure *f)
 /* ------------------------------------------------------------------ */
 /* Another end for a lease, by who knows its token. */
 
+/* Send the requests of a split renewal; *R is the reply that counts. */
+static enum result
+renew_parts(struct operator *a, struct split *split, struct reply **r,
+    struct failure *f)
+{
+	struct session_request q;
+	enum result result = RESULT_OK;
+
+	*r = NULL;
+	while (split_next(split, a->session, &q)) {
+		reply_free(*r);
+		result = walk_call(a, &q, r, f);
+		if (result != RESULT_OK || strcmp(reply_word(*r), "ok") != 0)
+			break;
+	}
+	return result;
+}
+
 /* All keys of the request that H made, and its tail for another ttl. */
 static enum result
 renew(struct operator *a, const struct record *h, struct operator_extension *e,
@@ -165,6 +231,7 @@ renew(struct operator *a, const struct record *h, struct operator_extension *e,
 	struct session_request q = { .script = &script_renew, .lasting = true };
 	struct snapshot_text keys = h->names.list;
 	struct text tail = { 0 };
+	struct split split;
 	struct reply *r;
 	char key[KEY_SIZE], fence[NETFLOCK_NUMBER], lease[NETFLOCK_NUMBER];
 	enum result result;
@@ -186,7 +253,12 @@ renew(struct operator *a, const struct record *h, struct operator_extension *e,
 	netflock_add_word(&w, "-", 1);
 	netflock_add_word(&w, "", 0);
 	netflock_add_word(&w, lease, strlen(lease));
+	q.argc = w.count;
+	q.argv = w.at;
+	q.lens = w.lens;
 	result = call(a, q, &w, &r, f);
+	if (result == RESULT_RETRY && split_begin(&split, &q, h->limit != 1, f))
+		result = renew_parts(a, &split, &r, f);
 	text_free(&tail);
 	if (result != RESULT_OK)
 		return result;
@@ -200,11 +272,9 @@ renew(struct operator *a, const struct record *h, struct operator_extension *e,
 static enum result
 extend(struct operator *a, struct operator_extension *e, struct failure *f)
 {
-	const char *const arguments[] = { "0", "0", e->id };
 	struct record holder;
 	struct reply *r;
-	enum result result =
-	    ask(a, &script_inspect, e->name, arguments, 3, &r, f);
+	enum result result = find_holder(a, e->name, e->id, &r, f);
 
 	if (result != RESULT_OK)
 		return result;
@@ -227,6 +297,7 @@ struct candidate {
 	enum part part;
 	bool close; /* its text is not all there is to look at */
 	char name[LIMIT_NAME + 1], lock[KEY_SIZE], queue[KEY_SIZE];
+	char probe[KEY_SIZE];
 };
 
 #define BATCH 256 /* locks that are asked for in one write */
@@ -236,7 +307,7 @@ struct batch {
 	struct operator_walk *walk;
 	struct candidate *candidates;
 	size_t count;
-	const char *argv[4 * BATCH];
+	const char *argv[5 * BATCH];
 	struct candidate *asked[BATCH];
 	const struct script *script; /* that ASKED were sent to */
 	struct reply *text; /* of the one whose queue is counted next */
@@ -310,6 +381,8 @@ take(void *arg, size_t i, struct reply *reply)
 
 	if (i % 2 == 0) {
 		b->text = reply;
+		/* The queue need not have moved with the text. */
+		(void)session_stop_asking(b->operator->session);
 		return;
 	}
 	c->close = reply_kind(reply) != REPLY_INTEGER ||
@@ -382,8 +455,8 @@ look_closely(struct batch *b, const struct script *script, struct failure *f)
 {
 	const char **v = b->argv;
 	bool migrate = script == &script_migrate;
-	struct session_batch batch = { .script = script, .nkeys = 1,
-		.argc = migrate ? 4 : 3, .argv = b->argv, .each = take_closely,
+	struct session_batch batch = { .script = script, .nkeys = 2,
+		.argc = migrate ? 5 : 4, .argv = b->argv, .each = take_closely,
 		.arg = b };
 
 	b->script = script;
@@ -392,6 +465,7 @@ look_closely(struct batch *b, const struct script *script, struct failure *f)
 			continue;
 		b->asked[batch.count++] = &b->candidates[i];
 		*v++ = b->candidates[i].lock;
+		*v++ = b->candidates[i].probe;
 		*v++ = b->most;
 		*v++ = b->walk->runs != NULL ? HISTORY
 		    : b->walk->waiters > 0   ? "1" : "0";
@@ -416,6 +490,7 @@ look(struct batch *b, struct failure *f)
 		struct candidate *c = &b->candidates[i];
 
 		make_key(c->lock, b->operator, c->name);
+		make_probe(c->probe, b->operator, c->name);
 		snprintf(c->queue, KEY_SIZE, "%.*s:queue", (int)KEY_SIZE - 7,
 		    c->lock);
 		c->close = closely;

@@ -328,4 +328,4 @@ def _(w):
             cost.append(commands(w))
         costs.append(cost)
     equal(costs[1], costs[0])
-    assert max(costs[0]) < 40, costs
+    assert max(costs[0]) < 43, costs

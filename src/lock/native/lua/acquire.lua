@@ -4,6 +4,7 @@
 
 local grant = require('grant')
 local record = require('record')
+local resharding = require('resharding')
 local store = require('store')
 
 local now = store.now
@@ -15,20 +16,25 @@ if not request or request.ttl == 0 or request.ttl + request.min_hold > 1e13 or #
   return redis.error_reply('NETFLOCK bad request')
 end
 
--- Fast path: a single exclusive try, and all locks are free and have no waiters.
 local locks = {}
-local fast = request.limit == 1 and (ARGV[2] or '') == '' and (ARGV[5] or '') == ''
 for i = 1, #KEYS do
-  local lock = store.read(locks, KEYS[i])
-  if not lock then return {'foreign', KEYS[i], redis.call('TYPE', KEYS[i]).ok} end
+  if not store.read(locks, KEYS[i]) then
+    return {'foreign', KEYS[i], redis.call('TYPE', KEYS[i]).ok}
+  end
+end
+local full = resharding.out_of_memory()
+local moving = resharding.refusal()
+if moving then return moving end
+
+-- Fast path: a single exclusive try, and all locks are free and have no waiters.
+local fast = request.limit == 1 and (ARGV[2] or '') == '' and (ARGV[5] or '') == '' and not full
+for i = 1, #KEYS do
+  local lock = locks[KEYS[i]]
   fast = fast and store.is_free(lock) and lock.shared == '-'
     and redis.call('ZCARD', lock.key .. ':queue') == 0
 end
 local fence = fast and grant.next_fence(locks, request)
-if not fence then return require('acquire_slow')(locks, request, unpack(ARGV, 2, 6)) end
+if not fence then return require('acquire_slow')(locks, request, full, unpack(ARGV, 2, 6)) end
 local lease = {state = record.HELD, fence = fence, ends = now + request.ttl}
-for i = 1, #KEYS do
-  local refused = grant.exclusive(locks[KEYS[i]], request, lease, i == 1)
-  if refused then return refused end
-end
+for i = 1, #KEYS do grant.exclusive(locks[KEYS[i]], request, lease) end
 return {'held', fence, 0}

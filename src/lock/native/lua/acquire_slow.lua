@@ -97,7 +97,13 @@ local function position(ctx, request)
   return last, math.min(change + grace * (last - 1), grace * last, 30000 + 100 * math.min(last, 100))
 end
 
--- Put REQUEST in all its queues with one ORDER.  Returns the reply if a reset has cancelled it.
+-- The error of a full server for a new request (rules.md: a full server).  A request that has
+-- removed or served other clients goes on, since an error would leave that work unfinished.
+local function out_of_memory(ctx, request)
+  return ctx.queue_budget == store.QUEUE_BUDGET and not next(ctx.changed) and request.full
+end
+
+-- Put REQUEST in all its queues with one ORDER.  Returns the reply if it is cancelled or refused.
 local function enqueue(ctx, request, order)
   local queue = require('queue')
   local stored, everywhere = 0, true
@@ -109,8 +115,7 @@ local function enqueue(ctx, request, order)
     local cancelled, by = queue.cancelled(key)
     if order <= cancelled then return {'home', i, by} end
   end
-  -- Only a new waiter may be refused (rules.md: a full server).
-  if order > 0 or stored > 0 then queue.touch(KEYS[1]) end
+  if order == 0 and stored == 0 and out_of_memory(ctx, request) then return request.full end
   if order == 0 then order = stored > 0 and stored or new_order() end
   request.order = string.format('%.0f', order)
   for _, key in ipairs(KEYS) do queue.insert(key, request.order, request.id) end
@@ -187,9 +192,11 @@ local function refusal(ctx, request)
   return {'busy', ahead, request.knew, i, text, others, now}
 end
 
-return function(locks, request, ...)
+-- FULL is the error reply of a server that is out of memory.
+return function(locks, request, full, ...)
   local ctx, order, known, chain, once, wanted = store.context(locks, request.id), ...
   request.waits, request.knew, request.chain = (order or '') ~= '', known or '', chain or ''
+  request.full = full
   -- Before the first write, since Redis does not roll a script back.
   for _, key in ipairs(KEYS) do
     local foreign = parts.foreign(key)
@@ -207,13 +214,12 @@ return function(locks, request, ...)
   -- In this order, since the waiters ahead are known only after the enqueue.
   local final = request.waits and enqueue(ctx, request, tonumber(order))
     or request.chain ~= '' and nested(ctx, request, request, {seen = {}, steps = 150})
-  if final then return withdraw(ctx, request, final) end
+  if final then return final.err and final or withdraw(ctx, request, final) end
   if not admissible(ctx, request) then return refusal(ctx, request) end
   local fence = grant.next_fence(locks, request)
   if not fence then return redis.error_reply('NETFLOCK fence is used up: delete the lock') end
-  local lease = {state = record.HELD, fence = fence, ends = now + request.ttl}
-  local refused = scheduler.admit(ctx, request, lease, not request.waits)
-  if refused then return refused end
+  if not request.waits and out_of_memory(ctx, request) then return full end
+  scheduler.admit(ctx, request, {state = record.HELD, fence = fence, ends = now + request.ttl})
   if request.waits or next(ctx.changed) then scheduler.serve(ctx, KEYS) end
   return {'held', fence, request.slot or 0}
 end

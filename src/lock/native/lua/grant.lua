@@ -33,14 +33,13 @@ function grant.kept(request, state)
   return state ~= record.GRANTED and request.min_hold > 0 and store.now + request.min_hold or 0
 end
 
--- Make REQUEST the exclusive holder.  Returns the error of a REFUSABLE write.
-function grant.exclusive(lock, request, lease, refusable)
+-- Make REQUEST the exclusive holder.
+function grant.exclusive(lock, request, lease)
   local previous = {state = lock.state, tail = lock.tail, text = lock.text}
   lock.state, lock.fence, lock.ends = lease.state, lease.fence, lease.ends
   lock.kept, lock.shared = grant.kept(request, lease.state), '-'
   lock.tail, lock.id = request.tail, request.id
-  local refused = store.write(lock, refusable)
-  if refused then return refused end
+  store.write(lock)
   grant.archive(lock.key, previous, request.keep)
 end
 

@@ -29,6 +29,20 @@ function holders.may_run(holder)
   return holder.state == record.HELD or holder.state == record.RESET
 end
 
+-- Whether the record OWN confirms CLAIM.
+function holders.confirms(own, claim)
+  return holders.lasts(own) and own.fence == claim.fence
+    and (own.state ~= record.RESET or claim.killed)
+end
+
+-- Make the lease in OWN last until ENDS at least.  The caller writes it.
+function holders.extend(own, claim, ends)
+  if own.ends < ends then
+    -- The TAIL of a lease that was reset says who did it.
+    own.ends, own.tail = ends, own.state == record.RESET and own.tail or claim.tail
+  end
+end
+
 -- Reserve LOCK for MS for its earlier holders, up to FENCE (rules.md: hold back).
 function holders.hold_back(lock, ms, fence)
   fence = math.max(fence or tonumber(lock.fence), require('grant').awaited_fence(lock))

@@ -1,6 +1,9 @@
 -- SPDX-License-Identifier: MIT
--- inspect WAITERS RUNS [TOKEN]: describe one lock at one moment, without writing.  WAITERS and RUNS
--- say how many to list.  With a TOKEN, only the sharers with that id or token are listed.
+-- inspect WAITERS RUNS [TOKEN PART]: describe one lock at one moment, without writing.  WAITERS and
+-- RUNS say how many to list.  With a TOKEN, only the sharers with that id or token are listed.
+--
+-- The user may lack DEL, so resharding.refusal() is not available.  Instead the client declares a
+-- second key that never exists, and the server refuses the request (rules.md: a moving slot).
 --
 -- Reply: 'lock', the time, the main record, the sharers, their number, the waiters, their number,
 -- the runs, and whether the exclusive holder is subscribed.  A sharer or a waiter is
@@ -78,6 +81,21 @@ local function sharers()
   return found
 end
 
+-- While the slot moves: the holder in the one key KEYS[1], which is a main key or ':holders'.  The
+-- reply 'shared' tells the client to ask the latter.
+local function part()
+  local lock_key, suffix = string.match(key, '^(.*})(.*)$')
+  local text = suffix ~= '' and redis.call('HGET', key, token)
+    or redis.call('TYPE', key).ok == 'string' and redis.call('GET', key)
+  local found = text and record.decode(text)
+  if not found then return require('resharding').try_again() end
+  if suffix == '' and found.shared ~= '-' then return {'shared'} end
+  key = lock_key
+  local holder, shown = holder_in(text)
+  return {'lock', now, shown, {}, 0, {}, 0, {}, subscribed(holder)}
+end
+
+if ARGV[4] == '1' then return part() end
 local foreign = parts.foreign(key, {'', ':leases', ':holders', ':queue', ':waiters'})
 if foreign then return foreign end
 -- A damaged history fails only a request for more than the last run.

@@ -9,6 +9,7 @@
 local parts = require('parts')
 local queue = require('queue')
 local record = require('record')
+local resharding = require('resharding')
 local sharers = require('sharers')
 local store = require('store')
 local tails = require('tails')
@@ -22,6 +23,7 @@ local STATES = {pending = record.GRANTED, held = record.HELD, revoked = record.R
   cooling = record.VACANT}
 
 local now, operation = store.now, table.remove(ARGV)
+local full = operation == 'acquire' and resharding.out_of_memory()
 
 local function number(value)
   return tonumber(value) or 0
@@ -235,9 +237,10 @@ end
 -- Redis does not roll a script back.  Format 1 data is therefore replaced
 -- last, with commands that the server has already allowed once.
 local function convert(lock)
+  if full then return full end
   local key, ttl = lock.key, key_ttl(lock)
   local runs, done = history(lock, -1), decode(lock.done)
-  -- Changes nothing, but fails without the permission or on a full server.
+  -- Changes nothing, but fails without the permission.
   redis.call('SET', key, '', 'NX')
   if #runs > 0 then redis.call('LTRIM', key .. ':history', 0, -1) end
   local text = convert_holders(lock, ttl)
@@ -330,6 +333,7 @@ function operations.acquire(lock, ...)
   end
   local id, cancelled, by = record.split_tail(request), queue.cancelled(lock.key)
   if order == '0' then
+    if full then return full end
     order = decimal(math.max(store.now_us, cancelled + 1))
   elseif number(order) <= cancelled then
     return {'home', lock.index, by}
@@ -407,6 +411,9 @@ for index, key in ipairs(KEYS) do
   if redis.call('TYPE', key).ok == 'hash' then
     local lock, what = read_lock(key)
     if not lock then return {'foreign', key, what} end
+    -- The server has checked that for inspect (see inspect.lua).
+    local moving = operation ~= 'inspect' and resharding.refusal()
+    if moving then return moving end
     local foreign = parts.foreign(key, {':waiters', ':queue'})
     if foreign then return foreign end
     lock.index = index

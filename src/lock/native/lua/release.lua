@@ -12,14 +12,21 @@ if not id or not string.find(fence, '^%d+$') then
 end
 
 -- Fast path: the client holds all locks exclusively, and they have no waiters.
-local locks, fast = {}, not once
+local locks, held, fast = {}, not once, true
 for i = 1, #KEYS do
   local lock = store.read(locks, KEYS[i])
   if not lock then return {'foreign', KEYS[i], redis.call('TYPE', KEYS[i]).ok} end
-  fast = fast and lock.id == id and lock.fence == fence and lock.state == record.HELD
-    and lock.ends > now and redis.call('ZCARD', lock.key .. ':queue') == 0
+  held = held and lock.id == id and lock.fence == fence and lock.state == record.HELD
+    and lock.ends > now
+  fast = fast and held and redis.pcall('ZCARD', lock.key .. ':queue') == 0
 end
-if not fast then return require('release_slow')(locks, unpack(ARGV, 1, 7)) end
+-- In a moving slot the queue is unknown.  The fast path is still correct: it writes only KEYS, and
+-- its message makes all waiters ask again (rules.md: a moving slot).
+if not fast then
+  local moving = require('resharding').refusal()
+  if not moving then return require('release_slow')(locks, unpack(ARGV, 1, 7)) end
+  if not held then return moving end
+end
 for i = 1, #KEYS do
   local lock = locks[KEYS[i]]
   lock.state, lock.ends, lock.tail = state, now, lock.tail .. note

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- renew TAIL FENCE SLOT [KILLED LEASE]: extend a lease, or restore one that the server has lost.
+-- renew TAIL FENCE SLOT [KILLED LEASE PART]: extend a lease, or restore one that the server lost.
 
 local record = require('record')
 local store = require('store')
@@ -12,6 +12,7 @@ if not id or not string.find(fence, '^%d+$')
   return redis.error_reply('NETFLOCK bad request')
 end
 if lease then tail, ttl = require('tails').stored(tail, lease), lease end
+if ARGV[6] == '1' then return require('renew_parts')(now + ttl, true, tail, unpack(ARGV, 2, 4)) end
 
 -- Fast path: the client holds all locks exclusively, and its lease has not ended.
 local locks, ends, left, fast = {}, now + ttl, math.huge, true
@@ -22,7 +23,12 @@ for i = 1, #KEYS do
     and lock.ends > now
   left = math.min(left, lock.ends - now)
 end
-if not fast then return require('renew_slow')(locks, ends, tail, unpack(ARGV, 2, 4)) end
+if not fast then
+  if require('resharding').refusal() then
+    return require('renew_parts')(ends, false, tail, unpack(ARGV, 2, 4))
+  end
+  return require('renew_slow')(locks, ends, tail, unpack(ARGV, 2, 4))
+end
 for i = 1, #KEYS do
   local lock = locks[KEYS[i]]
   -- Never shorten it: another process may have extended it (rules.md: by token).

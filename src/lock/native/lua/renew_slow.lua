@@ -10,12 +10,6 @@ local tails = require('tails')
 
 local now = store.now
 
--- Whether the record OWN confirms CLAIM.
-local function confirms(own, claim)
-  return holders.lasts(own) and own.fence == claim.fence
-    and (own.state ~= record.RESET or claim.killed)
-end
-
 -- Whether LOCK has lost the lease and has had no later holder (rules.md: the highest fence).
 -- A sharer needs only room, its slot, and no later exclusive holder.
 local function restorable(ctx, lock, claim, own)
@@ -46,10 +40,7 @@ local function restore(lock, claim, ends)
 end
 
 local function extend(own, claim, ends)
-  if own.ends < ends then
-    -- The TAIL of a lease that was reset says who did it.
-    own.ends, own.tail = ends, own.state == record.RESET and own.tail or claim.tail
-  end
+  holders.extend(own, claim, ends)
   if own.state == record.GRANTED then own.state, own.kept = record.HELD, grant.kept(claim) end
   store.write(own)
 end
@@ -60,7 +51,7 @@ return function(locks, ends, ...)
   claim.slot, claim.killed = tonumber(slot), killed == '1'
   for i, key in ipairs(KEYS) do
     local own = holders.find(locks[key], claim.id)
-    if confirms(own, claim) then
+    if holders.confirms(own, claim) then
       left = math.min(left, own.ends - now)
     elseif not restorable(ctx, locks[key], claim, own) then
       local freed = redis.call('GET', key .. ':freed:' .. claim.id)
@@ -69,7 +60,7 @@ return function(locks, ends, ...)
   end
   for _, key in ipairs(KEYS) do
     local own = holders.find(locks[key], claim.id)
-    local confirmed = confirms(own, claim)
+    local confirmed = holders.confirms(own, claim)
     restored = restored or not confirmed or own.ends <= now
     if confirmed then extend(own, claim, ends) else restore(locks[key], claim, ends) end
   end

@@ -63,6 +63,8 @@ end
 local ctx, key = store.context({}), KEYS[1]
 local lock = store.read(ctx.locks, key)
 if not lock then return {'foreign', key, redis.call('TYPE', key).ok} end
+local moving = require('resharding').refusal()
+if moving then return moving end
 local holder, state, left, keys = id ~= '' and holders.find(lock, id), '', 0, {key}
 if holder and math.max(holder.ends, holder.kept) > now then
   state, left = holder.state, holder.ends - now

@@ -31,6 +31,8 @@ function scheduler.head(ctx, key)
       return waiter
     end
     if ctx.queue_budget <= 0 then return nil end
+    -- It may still be subscribed on the node that had the slot before.  Messages reach all nodes.
+    if waiter.due >= now then queue.notify(waiter, 'free') end
     ctx.queue_budget = ctx.queue_budget - #waiter.keys
     scheduler.dequeue(ctx, waiter)
   end
@@ -59,13 +61,10 @@ function scheduler.is_next(ctx, request)
   return true
 end
 
--- Give REQUEST all its locks and dequeue it.  Returns the error of a REFUSABLE first write.
-function scheduler.admit(ctx, request, lease, refusable)
+-- Give REQUEST all its locks and dequeue it.
+function scheduler.admit(ctx, request, lease)
   local add = request.limit == 1 and require('grant').exclusive or require('sharers').join
-  for i, key in ipairs(request.keys) do
-    local refused = add(ctx:lock(key), request, lease, refusable and i == 1)
-    if refused then return refused end
-  end
+  for _, key in ipairs(request.keys) do add(ctx:lock(key), request, lease) end
   scheduler.dequeue(ctx, request)
 end
 

@@ -115,8 +115,8 @@ function sharers.has_room(ctx, lock, limit)
   return false
 end
 
--- Add REQUEST as a sharer, in its earlier slot or the lowest free one.  As grant.exclusive().
-function sharers.join(lock, request, lease, refusable)
+-- Add REQUEST as a sharer, in its earlier slot or the lowest free one.
+function sharers.join(lock, request, lease)
   local previous = {state = lock.state, tail = lock.tail, text = lock.text}
   local first, sum, slot = lock.shared == '-', sharers.summary(lock), '-'
   -- A new key has forgotten nobody since this grant.
@@ -132,8 +132,7 @@ function sharers.join(lock, request, lease, refusable)
   if tonumber(lease.fence) > tonumber(lock.fence) then lock.fence = lease.fence end
   sharers.count(sum, request.limit, 1)
   lock.shared = sharers.encode(sum)
-  local refused = store.write(lock, refusable)
-  if refused then return refused end
+  store.write(lock)
   -- They may be left over from a main key that was lost.
   if first then sharers.remove_all(lock) end
   grant.archive(lock.key, previous, request.keep)

@@ -4,7 +4,7 @@
 
 local record = require('record')
 
-local WEEK = 604800000
+local WEEK, QUEUE_BUDGET = 604800000, 500
 local time = redis.call('TIME')
 local now_us = time[1] * 1000000 + time[2]
 local now = (now_us - now_us % 1000) / 1000  -- in ms
@@ -36,7 +36,7 @@ local function context(locks, caller)
     changed = {},  -- by key: the locks whose queue must be served
     serving = false,  -- the key whose queue is being served
     -- The work that is left for other clients (rules.md: a little at a time).
-    queue_budget = 500,  -- per key, a dead waiter costs 1 and a grant 5
+    queue_budget = QUEUE_BUDGET,  -- per key, a dead waiter costs 1 and a grant 5
     expiry_budget = 100000,  -- an expired sharer costs 1000 and the length of SHARED
     unfinished = false,  -- some sharers are left for the next request to check
   }
@@ -49,9 +49,9 @@ local function is_free(lock)
 end
 
 -- Write a lock (rules.md: one text) or a sharer.  The keys last a week, or as long as a lease or
--- `needed` requires.  If a full server refuses a REFUSABLE write, the error is returned; any other
--- write begins with a command that it still allows (rules.md: a full server).
-local function write(r, refusable)
+-- `needed` requires.  On a full server, the write begins with a command that it still allows
+-- (rules.md: a full server).
+local function write(r)
   local till = math.max(r.ends, r.kept, r.needed or 0)
   if r.lock or r.shared ~= '-' then
     local lock = r.lock or r
@@ -69,12 +69,10 @@ local function write(r, refusable)
     redis.call('PEXPIRE', r.key .. ':leases', life)
     return
   end
-  local reply = redis.pcall('SET', r.key, r.text, 'PX', life)
-  if not reply.err then return end
-  if refusable and string.find(reply.err, 'OOM', 1, true) then return reply end
+  if not redis.pcall('SET', r.key, r.text, 'PX', life).err then return end
   redis.call('PEXPIRE', r.key, life)
   redis.call('SET', r.key, r.text, 'PX', life)
 end
 
 return {WEEK = WEEK, now = now, now_us = now_us, read = read, context = context, is_free = is_free,
-  write = write}
+  write = write, QUEUE_BUDGET = QUEUE_BUDGET}

@@ -1,0 +1,192 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# A slot that is moved from the node a to the node b, and stays half-moved for a while (rules.md: a moving slot).
+# tests/protocols/resharding.py tries the scripts with every subset of moved keys.
+# shellcheck disable=SC2154,SC2034,SC2016,SC2086  # $TERMS is a list of words
+load ../cli/common
+load ../cli/several
+
+setup_file() {
+	local name
+	common_setup_file
+	for name in a b; do node "$name" --cluster-enabled yes; done
+	# shellcheck disable=SC2046  # a list of words
+	on a CLUSTER ADDSLOTS $(seq 16383)
+	on b CLUSTER ADDSLOTS 0
+	on a CLUSTER MEET 127.0.0.1 "$(port b)"
+	for name in a b; do wait_until is_up "$name"; done
+	NETFLOCK_URL=redis://$(address a)
+}
+is_up() { on "$1" CLUSTER INFO | grep -q cluster_state:ok; }
+# Locks whose name begins with $lock, and keys that begin with $plain, are in $SLOT.  No earlier test has moved it.
+setup() {
+	common_setup
+	lock="{$BATS_TEST_NUMBER.$BATS_TEST_TRY_NUMBER}"
+	plain="{$lock}"
+	SLOT=$(on a CLUSTER KEYSLOT "$plain")
+}
+teardown_file() {
+	nodes_end
+	common_teardown_file
+}
+
+ok() { assert_equal "$(on "$@")" OK "$*"; }
+# begin_move FROM TO [KEY]...
+begin_move() {
+	local key
+	ok "$2" CLUSTER SETSLOT "$SLOT" IMPORTING "$(on "$1" CLUSTER MYID)"
+	ok "$1" CLUSTER SETSLOT "$SLOT" MIGRATING "$(on "$2" CLUSTER MYID)"
+	for key in "${@:3}"; do ok "$1" MIGRATE 127.0.0.1 "$(port "$2")" "$key" 0 5000; done
+}
+# end_move FROM TO: fails, as redis-cli does, if a key is on both nodes.
+end_move() {
+	local key name
+	for key in $(on "$1" CLUSTER GETKEYSINSLOT "$SLOT" 100); do ok "$1" MIGRATE 127.0.0.1 "$(port "$2")" "$key" 0 5000; done
+	for name in "$2" "$1"; do ok "$name" CLUSTER SETSLOT "$SLOT" NODE "$(on "$2" CLUSTER MYID)"; done
+}
+key() { echo "netflock:{$lock$1}${2:-}"; }
+server_ms() { on a TIME | { read -r s && read -r us && echo $((s * 1000 + us / 1000)); }; }
+is_past() { [ "$(server_ms)" -gt "$1" ]; }
+holder_is_at() { on "$1" CLIENT LIST | grep -q 'cmd=eval'; }
+scripts_at() { on "$1" INFO commandstats | sed -n 's/^cmdstat_evalsha:calls=\([0-9]*\).*/\1/p'; }
+
+@test "holders of every kind outlast their lease in a half-moved slot" {
+	local holders=() pid before
+	terms 1500
+	start() {
+		hold "$@" $TERMS
+		holders+=("$HOLDER")
+	}
+	start "$lock.alone"
+	start "$lock.shared" --shared
+	start "$lock.slots" --slots 2
+	start "$lock.first" --with "$lock.second"
+	start "$plain" --protocol redis-py
+	begin_move a b "$(key .alone)" "$(key .shared)" "$(key .slots :leases)" "$(key .second)" "$plain"
+	before=$(scripts_at b)
+	wait_until is_past $(($(server_ms) + TTL))
+	assert_between $(($(scripts_at b) - ${before:-0})) 5 100 "scripts that the holders have sent"
+	end_move a b
+	try -n "$lock.shared" true
+	assert_status 75
+	for pid in "${holders[@]}"; do
+		release_holder "$pid"
+		assert_status 0
+	done
+}
+
+@test "leases are renewed by their token in a half-moved slot" {
+	local alone shared name
+	alone=$(netflock acquire -t 1m --with "$lock.second" "$lock.first")
+	shared=$(netflock acquire -t 1m --shared "$lock.shared")
+	begin_move a b "$(key .second)" "$(key .shared :holders)"
+	try renew -t 1h "$lock.first" "$alone"
+	assert_status 0
+	try renew -t 1h "$lock.shared" "$shared"
+	assert_status 0
+	end_move a b
+	for name in first second shared; do
+		try status --json "$lock.$name"
+		assert_matches "$output" '"lease_ms": ?3[0-9]{6}\b' "$name"
+	done
+}
+
+@test "a holder that missed its reset learns of it in a half-moved slot" {
+	local record
+	terms 1500
+	hold "$lock" --shared $TERMS
+	begin_move a b "$(key '')"
+	record='local id, text = unpack(redis.call("HGETALL", KEYS[1])); return redis.call("HSET", KEYS[1], id, "2 r" .. text:sub(4))'
+	on a EVAL "$record" 1 "$(key '' :holders)"
+	finish "$HOLDER"
+	assert_status 76
+	assert_matches "$(holder_stderr)" "it was reset" stderr
+	end_move a b
+}
+
+@test "in a half-moved slot no job runs twice, no command reports on half a lock, and the move can be finished" {
+	local command words soon
+	soon=$(lasting 150)ms
+	netflock --once-per 1d "$lock" true
+	netflock "$lock" true
+	netflock acquire --shared "$lock.shared" # a list of all locks needs its holders
+	begin_move a b "$(key '')" "$(key .shared)"
+	for words in "run -n --once-per 1d $lock true" "run -n $lock true" "status $lock" status "history $lock" "reset $lock" \
+		"reset-all --force"; do
+		read -r command words <<<"$words"
+		try "$command" --connect-timeout "$soon" --io-timeout "$soon" $words
+		assert_equal "$status" 69 "$command $words"
+	done
+	redis-cli --cluster fix "$(address a)" --cluster-yes
+	try --once-per 1d "$lock" echo ran
+	assert_status 75
+	assert_output ""
+}
+
+@test "a lock is released in a half-moved slot, and its waiter gets it when the move is over" {
+	local begin
+	hold "$lock" -t 10m
+	background "$NETFLOCK" "$lock" -- echo mine
+	wait_until waiting_at a 1
+	begin_move a b "$(key '' :queue)"
+	release_holder
+	assert_status 0
+	assert_equal "$(holder_stderr)" ""
+	end_move a b
+	begin=$(server_ms)
+	finish
+	assert_equal "$status $(cat "$OUT")" "0 mine"
+	assert_took $(($(server_ms) - begin)) 0 "$(stretch 3000)"
+}
+
+@test "a waiter that is still subscribed on the old node is woken when it is passed over" {
+	local first
+	hold "$lock" -t 10m
+	background "$NETFLOCK" "$lock" true
+	first=$PID
+	wait_until waiting_at a 1
+	begin_move a b
+	end_move a b
+	background "$NETFLOCK" "$lock" true
+	PATIENCE=10 wait_until waiting_at b 2 # by itself it would ask after 30 s
+	release_holder
+	finish
+	finish "$first"
+	assert_status 0
+}
+
+@test "redis-py: a key that has not moved yet is not taken for free" {
+	hold "$plain.here" --protocol redis-py
+	begin_move a b
+	try status --protocol redis-py "$plain.absent" "$plain.here"
+	assert_output_line ".*[.]here: held"
+	end_move a b
+	release_holder
+	assert_status 0
+}
+
+@test "redis-py: a holder keeps its lock when a move is undone and begun again" {
+	local token
+	terms 1500
+	hold "$plain" --protocol redis-py $TERMS
+	token=$(on a GET "$plain")
+	begin_move a b "$plain"
+	wait_until holder_is_at b
+	# The node b goes on importing, so it serves a client that still sends ASKING.
+	printf '%s\n' "CLUSTER SETSLOT $SLOT STABLE" "SET $plain $token PX $TTL" | on a
+	printf '%s\n' ASKING "DEL $plain" | on b
+	wait_until is_past $(($(server_ms) + TTL))
+	release_holder
+	assert_status 0
+	ok b CLUSTER SETSLOT "$SLOT" STABLE
+}
+
+@test "python-redis-lock: a release on the old node keeps its signal" {
+	hold "$plain" --protocol python-redis-lock
+	on a LPUSH "lock-signal:$plain" 1
+	begin_move a b
+	release_holder
+	assert_status 0
+	assert_equal "$(holder_stderr)$(on a CLUSTER GETKEYSINSLOT "$SLOT" 9)" "lock-signal:$plain"
+	end_move a b
+}

@@ -215,10 +215,9 @@ confirm(struct pursuit *p)
 static int64_t
 next_ask(const struct pursuit *p)
 {
-	const struct session *session = p->lock->session;
 	int64_t end = limit(p), at = p->ask_again;
 
-	if (session != NULL && session_may_move(session))
+	if (lock_may_move(p->lock))
 		at = deadline_min(at, p->answer_at + MOVED_ASK);
 	if (end == DEADLINE_NEVER || end - LAST_ASK <= p->answer_at)
 		return at;

@@ -15,9 +15,6 @@
 #include "lock/backend.h"
 #include "redis/session.h"
 
-/* Requests wait while a Sentinel promotes a replica: 1 to 2 s, and a reserve. */
-#define PROMOTION_TIME (4000 * DEADLINE_MS)
-
 /* Begin an attempt.  Returns 0, or -1 (errno). */
 static int
 start(struct lock *lock)
@@ -248,21 +245,17 @@ lock_release(struct lock *lock, const struct lock_run *run, int64_t deadline,
 	return release(lock, run, deadline, false, out);
 }
 
-int64_t
-lock_release_time(const struct lock *lock)
-{
-	int64_t time = 2 * lock->want.terms.io;
-	bool sentinels =
-	    lock->session != NULL && session_has_sentinels(lock->session);
-
-	return sentinels && time < PROMOTION_TIME ? PROMOTION_TIME : time;
-}
-
 enum result
 lock_release_again(struct lock *lock, const struct lock_run *run,
     int64_t deadline, struct lock_outcome *out)
 {
 	return release(lock, run, deadline, true, out);
+}
+
+bool
+lock_may_move(const struct lock *lock)
+{
+	return lock->session != NULL && session_may_move(lock->session);
 }
 
 void

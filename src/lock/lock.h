@@ -207,11 +207,11 @@ int lock_watch(const struct lock *lock, struct pollfd *fds, int64_t *wake_at);
  */
 enum result lock_release(struct lock *lock, const struct lock_run *run,
     int64_t deadline, struct lock_outcome *out);
-/* How long to try that, if the only gain is that others go on sooner. */
-int64_t lock_release_time(const struct lock *lock);
-/* lock_release(), if another of our processes may have released it already. */
+/* The same, if another of our processes may have released it already. */
 enum result lock_release_again(struct lock *lock, const struct lock_run *run,
     int64_t deadline, struct lock_outcome *out);
+/* Whether a failover or a reshard can move it to another server. */
+bool lock_may_move(const struct lock *lock);
 /* Another process goes on with the connections: close our copies only. */
 void lock_abandon(struct lock *lock);
 

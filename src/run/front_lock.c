@@ -82,7 +82,7 @@ release(const struct front *front, const struct lock_run *run,
 		return RESULT_RETRY;
 	}
 	result = (again ? lock_release_again : lock_release)(lock, run,
-	    deadline_min(end, now + lock_release_time(lock)), &out);
+	    deadline_min(end, now + 2 * io), &out);
 	*f = out.failure;
 	if (out.warning == NULL)
 		return result;

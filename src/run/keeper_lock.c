@@ -20,7 +20,7 @@
 /* When to try again if the renewal thread could not be made. */
 #define START_AGAIN (750 * DEADLINE_MS)
 /* Longer than a failover with the servers' defaults. */
-#define ONCE_TIME (60000 * DEADLINE_MS)
+#define FAILOVER_TIME (60000 * DEADLINE_MS)
 
 void
 keeper_say(struct keeper *k, enum message_event event, const char *format, ...)
@@ -348,24 +348,25 @@ patience(const struct keeper *k)
 
 	if (k->lock_lost || now >= end)
 		return now + k->terms->io;
-	return deadline_min(end,
-	    now + (is_once(k) ? 3 : 1) * lock_release_time(k->job->lock));
+	return deadline_min(end, now + (is_once(k) ? 6 : 2) * k->terms->io);
 }
 
 /*
- * The record of a success must outlast a failover, so its release is tried for
- * longer: but only until a signal comes, or the front dies.
+ * A failover or a reshard can take longer than that.  Then a lost release would
+ * stall the queue for a lease, or let a --once-per job run again.  So it is
+ * tried on, but only until a signal comes or the front dies.
  */
 static enum result
 release(struct keeper *k, const struct lock_run *run, struct lock_outcome *out)
 {
 	struct lock *lock = k->job->lock;
 	int64_t until =
-	    deadline_min(lock->lease_end, deadline_now() + ONCE_TIME);
+	    deadline_min(lock->lease_end, deadline_now() + FAILOVER_TIME);
 	enum result result = lock_release(lock, run, patience(k), out);
 	struct lock_outcome first = *out;
 
-	if (result != RESULT_RETRY || !is_once(k) || out->unreplicated ||
+	if (result != RESULT_RETRY || out->unreplicated || k->lock_lost ||
+	    !(is_once(k) || lock_may_move(lock)) ||
 	    k->channel == -1 || until - deadline_now() < k->terms->io)
 		return result;
 	lock->interrupt_fd = k->channel;

@@ -73,6 +73,17 @@ teardown_file() {
 	BEGINS='warning  ' assert_answered server-of-a-cluster
 }
 
+@test "the default lease covers a failover of the cluster, also if the URL names only the node that has the lock" {
+	local url
+	lock=$(lock_of b)
+	on b CONFIG SET cluster-node-timeout 15000 >/dev/null
+	for url in "$NETFLOCK_URL" "redis://$(address a)" "redis://$(address b)"; do
+		netflock -u "$url" "$lock" -- sh -c 'echo "$NETFLOCK_TTL_MS"'
+	done >"$BATS_TEST_TMPDIR/leases"
+	on b CONFIG SET cluster-node-timeout "$(on a CONFIG GET cluster-node-timeout | tail -1)" >/dev/null
+	assert_equal "$(xargs <"$BATS_TEST_TMPDIR/leases")" "41000 41000 41000"
+}
+
 @test "a URL that names a replica is good for run, and so for doctor" {
 	try -u "redis://$(address d)" "$lock" -- echo ran
 	assert_output ran

@@ -11,7 +11,7 @@
 #include "base/deadline.h"
 #include "base/failure.h"
 #include "base/status.h"
-#include "redis/sentinel.h"
+#include "redis/discovery_inner.h"
 #include "redis/session.h"
 #include "redis/transport.h"
 #include "redis/url.h"
@@ -22,63 +22,8 @@
  * after the first that did, and for half of the time at most.
  */
 #define SETTLE_NS (1000 * DEADLINE_MS)
-/*
- * Only the Sentinel that leads a failover reports it, so after a majority the
- * others are waited for this long, and for a quarter of the time at most.
- */
-#define STRAGGLER_NS (250 * DEADLINE_MS)
-/* A Sentinel that was too late is not waited for again this soon. */
-#define SKIP_NS (1000 * DEADLINE_MS)
 /* In less time than this, silence does not show that the Sentinels are gone. */
 #define SILENCE_NS (10 * DEADLINE_MS)
-/*
- * A promotion takes 1 or 2 s.  If the replica hangs, the Sentinel waits for its
- * failover-timeout, 3 minutes by default, and then keeps the old master.
- */
-#define STALLED_NS (10000 * DEADLINE_MS)
-/* How long a Sentinel that is too late may go on connecting and answering. */
-#define LATE_NS (10000 * DEADLINE_MS)
-/* Between two rounds of questions during a failover. */
-#define REPEAT_NS (50 * DEADLINE_MS)
-
-/* One of the hosts, and what it says. */
-struct asked {
-	struct url url;
-	struct session *session;
-	bool ended;
-	bool was_tried;	 /* it led us here the last time */
-	bool certain;	 /* of a cluster any node will do */
-	char host[256];	 /* the master, as it says; "" for none */
-	char port[6];
-	char data[41];	 /* what tells a master's data from all others' */
-	/* Of a Sentinel: */
-	struct sentinel_view view;
-	const char *words[3];
-	bool address_only; /* it is being asked GET-MASTER-ADDR-BY-NAME ... */
-	bool restricted;   /* ... since SENTINEL MASTER is not permitted */
-	bool late;	   /* it has yet to answer in an earlier round */
-	int64_t skip_until;
-};
-
-struct discovery {
-	bool running;
-	bool heard, named; /* one of them has answered, or named somebody */
-	bool no_cluster; /* as in the settings */
-	bool elsewhere;	 /* whoever led us here was wrong */
-	bool comparing;	 /* some are masters: are they the same one? */
-	int64_t until;	    /* ... which who has not answered is waited for */
-	int64_t began, deadline; /* of this round of questions */
-	int64_t repeat_at;	 /* when the next one begins, in a failover */
-	int64_t promoting_since; /* 0: the last round showed no promotion */
-	int64_t epoch;		 /* of the configuration that "found" is from */
-	int epoll;	    /* one descriptor for all their connections */
-	int64_t wake_at;
-	enum result result; /* why nobody is named, and in words */
-	struct failure why;
-	struct url found;   /* where->server, once it is known */
-	int count;
-	struct asked asked[URL_HOSTS_MAX];
-};
 
 /* ------------------------------------------------------------------ */
 /* Making and closing */
@@ -173,30 +118,6 @@ discovery_new(struct where *w, const struct session_settings *settings)
 /* ------------------------------------------------------------------ */
 /* Asking */
 
-static void
-ask_sentinel(const struct discovery *d, struct asked *a, bool address_only)
-{
-	struct session_request q = {
-		.kind = address_only ? SESSION_CALL : SESSION_ASK,
-		.argc = 3, .argv = a->words, .deadline = d->deadline };
-
-	if (d->found.host[0] != '\0')
-		q.deadline = deadline_now() + LATE_NS;
-	a->late = false;
-	a->words[1] = address_only ? "GET-MASTER-ADDR-BY-NAME" : "MASTER";
-	a->address_only = address_only;
-	session_begin(a->session, &q);
-}
-
-/* Whether there is a master to fall back on if no Sentinel answers. */
-static bool
-has_fallback(const struct where *w)
-{
-	const struct discovery *d = w->search;
-
-	return where_has_sentinels(w) && d->found.host[0] != '\0';
-}
-
 /* Wait for those who have not answered for MOST, or a SHARE of the time left. */
 static void
 shorten(struct discovery *d, int64_t most, int share)
@@ -222,20 +143,17 @@ begin(struct where *w, int64_t deadline)
 	d->began = deadline_now();
 	d->until = d->deadline = deadline;
 	d->result = RESULT_OK;
-	if (has_fallback(w))
+	if (discovery_has_fallback(w))
 		shorten(d, SETTLE_NS, 2);
 	for (int i = 0; i < d->count; i++) {
 		struct asked *a = &d->asked[i];
 
 		a->ended = a->certain = false;
 		a->host[0] = a->data[0] = '\0';
-		a->view = SENTINEL_UNKNOWN;
-		a->words[0] = "SENTINEL";
-		a->words[2] = w->url->several.service;
-		if (!where_has_sentinels(w))
+		if (where_has_sentinels(w))
+			discovery_ask_sentinel(w, a);
+		else
 			session_begin(a->session, &q);
-		else if (!a->late)
-			ask_sentinel(d, a, a->restricted);
 	}
 }
 
@@ -305,29 +223,15 @@ read_answer(struct discovery *d, struct asked *a, const char *service,
 	}
 }
 
-/* Take the REPLY to SENTINEL MASTER.  Returns whether it lacks the address. */
-static bool
-needs_address(struct asked *a, const struct reply *reply)
-{
-	a->view = sentinel_read(reply);
-	a->restricted = strncmp(reply_text(reply), "NOPERM", 6) == 0;
-	return reply_kind(reply) == REPLY_ERROR ||
-	       a->view.failover == SENTINEL_PROMOTED;
-}
-
 static void
 hear(struct discovery *d, struct asked *a, const char *service)
 {
 	struct reply *reply;
 	struct failure f;
-	enum result r = session_step(a->session, &reply, &f);
+	enum result r = service[0] != '\0'
+	    ? discovery_step_sentinel(d, a, &reply, &f)
+	    : session_step(a->session, &reply, &f);
 
-	while (r != RESULT_PENDING && (a->late || (r == RESULT_OK &&
-	    service[0] != '\0' && !a->address_only && needs_address(a, reply)))) {
-		reply_free(reply);
-		ask_sentinel(d, a, !a->late || a->restricted);
-		r = session_step(a->session, &reply, &f);
-	}
 	if (r == RESULT_PENDING)
 		return;
 	a->ended = true;
@@ -357,52 +261,6 @@ agree(const struct asked *a, const struct asked *b)
 	if (a->data[0] != '\0')
 		return strcmp(a->data, b->data) == 0;
 	return strcmp(a->host, b->host) == 0 && strcmp(a->port, b->port) == 0;
-}
-
-static bool
-is_found(const struct discovery *d, const struct asked *a)
-{
-	return strcmp(d->found.host, a->host) == 0 &&
-	       strcmp(d->found.port, a->port) == 0;
-}
-
-/*
- * Discard what Sentinels report from an outdated configuration.  The one that we
- * know counts while its master works: Sentinels that were set up anew begin at 0.
- */
-static void
-discard_outdated(struct discovery *d)
-{
-	int64_t latest = -1;
-
-	for (int i = 0; i < d->count; i++)
-		if (d->asked[i].view.epoch > latest)
-			latest = d->asked[i].view.epoch;
-	for (int i = 0; i < d->count; i++) {
-		struct asked *a = &d->asked[i];
-		bool superseded = !d->elsewhere && !is_found(d, a) &&
-				  a->view.epoch < d->epoch;
-
-		if (a->ended && a->view.epoch >= 0 &&
-		    (a->view.epoch < latest || superseded)) {
-			a->host[0] = '\0';
-			a->view = SENTINEL_UNKNOWN;
-		}
-	}
-}
-
-static bool
-is_promoting(const struct discovery *d)
-{
-	for (int i = 0; i < d->count; i++) {
-		const struct asked *a = &d->asked[i];
-
-		/* Without its second answer the new address is missing. */
-		if (a->view.failover == SENTINEL_PROMOTING ||
-		    (a->view.failover == SENTINEL_PROMOTED && a->host[0] == '\0'))
-			return true;
-	}
-	return false;
 }
 
 /* Who is named most often; *RIVAL is another one named as often, or NULL. */
@@ -459,45 +317,22 @@ fail(const struct where *w, const struct asked *one, const struct asked *other,
 	return d->result;
 }
 
-/*
- * A Sentinel that has just started, or that led the failover, understates the
- * master's age.  So the earliest estimate for EPOCH counts.
- */
-static void
-note_promotion(struct where *w, int64_t epoch)
-{
-	const struct discovery *d = w->search;
-	int64_t now = deadline_now();
-
-	if (epoch != d->epoch)
-		w->promoted_at = epoch > 0 ? now : 0;
-	for (int i = 0; i < d->count && epoch > 0; i++)
-		w->promoted_at = deadline_min(w->promoted_at,
-		    now - d->asked[i].view.age_ms * DEADLINE_MS);
-}
-
 /* BEST is named. */
 static enum result
 found(struct where *w, const struct asked *best, struct failure *f)
 {
 	struct discovery *d = w->search;
-	bool same = is_found(d, best);
+	bool same = discovery_is_found(d, best);
 
 	if (!url_elsewhere(w->url, best->host, best->port, &d->found)) {
 		failure_set(f, STATUS_UNAVAILABLE,
 		    "'%s': the master has an odd address", w->url->endpoint);
 		return RESULT_BROKEN;
 	}
-	for (int i = 0; i < d->count; i++) {
-		struct asked *a = &d->asked[i];
-
-		a->was_tried = a == best;
-		if (a->view.down_after_ms > w->down_after_ms)
-			w->down_after_ms = a->view.down_after_ms;
-	}
-	note_promotion(w, best->view.epoch);
-	d->epoch = best->view.epoch;
-	w->confirmed_at = d->began;
+	for (int i = 0; i < d->count; i++)
+		d->asked[i].was_tried = &d->asked[i] == best;
+	if (where_has_sentinels(w))
+		discovery_adopt(w, best->view.epoch);
 	where_found(w, &d->found, same);
 	return RESULT_OK;
 }
@@ -513,23 +348,6 @@ keep_found(struct where *w, struct failure *f)
 	w->confirmed_at = d->began;
 	where_found(w, &d->found, true);
 	return RESULT_OK;
-}
-
-/* Ask again soon, if there is time. */
-static enum result
-await_promotion(struct where *w, struct failure *f)
-{
-	struct discovery *d = w->search;
-
-	d->wake_at = deadline_now() + REPEAT_NS;
-	if (d->wake_at + REPEAT_NS < d->deadline) {
-		d->repeat_at = d->wake_at;
-		return RESULT_PENDING;
-	}
-	failure_set(f, STATUS_UNAVAILABLE,
-	    "cannot find the master of '%s': a failover is in progress",
-	    w->url->endpoint);
-	return RESULT_RETRY;
 }
 
 /* One descriptor that is readable when a connection has something. */
@@ -566,7 +384,7 @@ hear_all(struct where *w)
 		if (!d->asked[i].ended)
 			hear(d, &d->asked[i], w->url->several.service);
 	for (int i = 0; i < d->count; i++)
-		all = all && (d->asked[i].ended || (has_fallback(w) &&
+		all = all && (d->asked[i].ended || (discovery_has_fallback(w) &&
 		    d->began < d->asked[i].skip_until));
 	return all;
 }
@@ -577,21 +395,14 @@ conclude(struct where *w, const struct asked *best, const struct asked *rival,
     struct failure *f)
 {
 	struct discovery *d = w->search;
-	bool promoting = is_promoting(d);
+	enum result r;
 
-	for (int i = 0; i < d->count; i++)
-		if (!d->asked[i].ended && d->began >= d->asked[i].skip_until &&
-		    d->until - d->began >= STRAGGLER_NS / 4)
-			d->asked[i].skip_until = deadline_now() + SKIP_NS;
 	w->advised |= d->heard;
 	stop(w);
-	if (!promoting || d->promoting_since == 0)
-		d->promoting_since = promoting ? d->began : 0;
-	w->unsettled = promoting && w->holding &&
-	    d->began - d->promoting_since > STALLED_NS;
-	if (promoting && !w->unsettled)
-		return await_promotion(w, f);
-	if (best == NULL && has_fallback(w))
+	r = where_has_sentinels(w) ? discovery_end_round(w, f) : RESULT_OK;
+	if (r != RESULT_OK)
+		return r;
+	if (best == NULL && discovery_has_fallback(w))
 		return keep_found(w, f);
 	return best != NULL && rival == NULL ? found(w, best, f)
 					     : fail(w, best, rival, f);
@@ -616,7 +427,8 @@ step(struct where *w, const struct session_settings *settings,
 	if (!d->running)
 		begin(w, deadline);
 	all = hear_all(w);
-	discard_outdated(d);
+	if (sentinels)
+		discovery_discard_outdated(d);
 	best = elect(d, &rival, &votes);
 	if (2 * votes > d->count)
 		shorten(d, sentinels ? STRAGGLER_NS : 0, 4);

@@ -151,6 +151,7 @@ session_abandon(struct session *s)
 void
 session_note_loss(const struct session *s)
 {
+	s->where->unresolved = true;
 	/* Requests get on without messages, which others may be denied. */
 	if (s->where == &s->own)
 		where_lost(s->where, s->generation);

@@ -72,7 +72,7 @@ where_lost(struct where *w, unsigned generation)
 	if (generation != w->generation)
 		return;
 	w->generation++;
-	w->lost = w->unresolved = true;
+	w->lost = true;
 }
 
 void

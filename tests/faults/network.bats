@@ -312,6 +312,23 @@ fails() {
 	$R CONFIG SET bind 0.0.0.0 >/dev/null
 }
 
+@test "the name changes only after a waiter has failed to subscribe at the hung server: it follows the name" {
+	local SERVER_IN=$IN_LEFT
+	$R CONFIG SET bind 10.9.0.1 >/dev/null
+	second_server --bind 10.9.0.2 --port 6379 --protected-mode no
+	netflock acquire -u redis://db -t "$(stretch 1500)ms" "$lock" >/dev/null
+	background "$NETFLOCK" -u redis://db --io-timeout "$(lasting 100)ms" --connect-timeout "$(lasting 200)ms" "$lock" -- true
+	wait_for_waiters 1
+	server_stop
+	wait_until grep -q "still trying" "$ERR" || { server_cont; return 1; }
+	printf '10.9.0.2 db\n' >"$BATS_FILE_TMPDIR/hosts"
+	wait_until process_gone "$PID" || { server_cont; return 1; }
+	server_cont
+	finish
+	assert_status 0
+	$R CONFIG SET bind 0.0.0.0 >/dev/null
+}
+
 @test "connections that only the client still has, while it waits: it finds out by asking, and gets its turn" {
 	# It asks when the holder's lease may end.
 	terms 2000

@@ -83,6 +83,13 @@ lease() { netflock "$@" "$lock" -- sh -c 'echo "$NETFLOCK_TTL_MS"'; }
 	assert_goes_to_new
 }
 
+@test "a Sentinel that falls silent while it promotes a replica does not let the others decide" {
+	scripted "sentinel => $(names old 0)"
+	scripted "sentinel => $(names old 0)"
+	scripted "sentinel#1 => $(names old 0 wait_promotion)" "sentinel#2 => delay 400; $(names new 1)" "sentinel => $(names new 1)"
+	assert_goes_to_new
+}
+
 @test "a run waits for the end of a failover, without a message" {
 	scripted "sentinel#4+ => $(names new 1)" "sentinel => $(names old 0 wait_promotion)"
 	try -n "$lock" -- true

@@ -39,11 +39,11 @@ MUTANTS = [
     # Planned failovers and restarts.
     ("a reply counts without the Sentinels' confirmation", "redis/session_request.c", "answer", "is_guarded(s)", "false",
      ["faults/switchover: a grant does not count if the failover begins"]),
-    ("a promotion is not waited for", "redis/discovery.c", "conclude", "if (promoting && !w->unsettled)", "if (false)",
+    ("a promotion is not waited for", "redis/discovery_sentinels.c", "discovery_end_round", "if (!promoting || w->unsettled)", "if (true)",
      ["faults/switchover: no lock is acquired while a Sentinel promotes"]),
     ("a majority of Sentinels is enough", "redis/discovery.c", "step", "sentinels ? STRAGGLER_NS : 0", "0",
      ["faults/switchover: the only Sentinel that knows of the failover"]),
-    ("an outdated Sentinel has a vote", "redis/discovery.c", "discard_outdated", "a->view.epoch < latest", "false",
+    ("an outdated Sentinel has a vote", "redis/discovery_sentinels.c", "discovery_discard_outdated", "a->view.epoch < latest", "false",
      ["faults/switchover: outvotes two that have not heard"]),
     ("nobody yields after a restart", "redis/session_restart.c", "session_note_reply", "YIELD_TIME", "0",
      ["faults/restart: the first run yields"]),

@@ -104,6 +104,18 @@ empty_server_grants_at_once() {
 }
 has_passed() { [ $(($(now) - $1)) -ge "$2" ]; }
 
+@test "a waiter does not sleep beside a free lock if the server forgot a lease that nobody renews" {
+	local began
+	netflock acquire -t 10m "$lock" >/dev/null
+	background "$NETFLOCK" "$lock" -- true
+	wait_for_waiters 1
+	server_restart_empty
+	began=$(now)
+	finish
+	assert_status 0
+	assert_took $(($(now) - began)) 0 $((1500 + $(stretch 1000))) "ms until it ran"
+}
+
 @test "a holder keeps asking a loading server about ten times a second" {
 	local began
 	proxy 'renew:1+:say=-LOADING Redis is loading the dataset in memory'

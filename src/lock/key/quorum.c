@@ -428,7 +428,10 @@ overtime(const struct quorum_lock *p)
 	return deadline_now() < until ? until : 0;
 }
 
-/* A majority has granted the lock: now the young servers get the key too. */
+/*
+ * A majority has granted the lock: now the young servers get the key too.  So do
+ * those where a release was still under way: a bare majority survives no restart.
+ */
 static enum result
 taken(struct quorum_lock *p)
 {
@@ -436,10 +439,10 @@ taken(struct quorum_lock *p)
 
 	p->lock.lease_end = p->nodes.request.lease_end;
 	p->held = true;
-	if (count(p, QUORUM_YOUNG) == 0)
+	if (count(p, QUORUM_YOUNG) + count(p, QUORUM_OTHER) == 0)
 		return RESULT_OK;
 	FOR_EACH_NODE (n, p)
-		if (n->vote == QUORUM_YOUNG)
+		if (n->vote == QUORUM_YOUNG || n->vote == QUORUM_OTHER)
 			send_aside(p, n, KEY_ACQUIRE, SESSION_CALL);
 	p->decided = RESULT_OK;
 	p->nodes.patience = now + 2 * (now - p->nodes.sent) + GRACE;

@@ -70,7 +70,8 @@ function knew.hold_back(lock, waiter, i)
     return false
   end
   local hold = tonumber(string.match(waiter.knew, '^%d+')) or 0
-  holders.hold_back(lock, math.min(hold, 3600000), fence)
+  -- Never 0: the waiter asks again when the time ends, and for a free lock only after 30 s.
+  holders.hold_back(lock, math.max(1, math.min(hold, 3600000)), fence)
   return true
 end
 

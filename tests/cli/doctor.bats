@@ -522,7 +522,7 @@ finding() { sed -nE "s/^([a-z]+) +$1: /\1 /p" <<<"$output"; }
 	assert_said_only too-many-words command=doctor word=b
 	doctor --slots 2
 	assert_status 64
-	assert_said_only no-such-option command=doctor option=--ttl
+	assert_said_only no-such-option command=doctor option=--slots
 	run --separate-stderr bash -c '"$NETFLOCK" doctor 3>&- 4>&- >/dev/full'
 	assert_status 71
 	assert_said_only unwritable why='No space left on device'

@@ -153,7 +153,7 @@ beta held ops@db3:4711 DUR DUR 0 FENCE pg_dump"
 }
 
 @test "a server that forgot who shared a lock gives it to nobody for a while: that is said, and no state is free" {
-	hold "$lock" --shared
+	hold "$lock" --shared -t 10m
 	$R FLUSHALL >/dev/null
 	release_holder
 	assert_status 0

@@ -230,6 +230,9 @@ release(struct lock *lock, const struct lock_run *run, int64_t deadline,
 			return RESULT_OK;
 		}
 		repeated |= out->uncertain;
+		if (out->unsettled)
+			backoff.delay =
+			    deadline_min(backoff.delay, LOCK_RETRY_SOON);
 		now = deadline_now();
 		if (result != RESULT_RETRY || now + backoff.delay >= deadline ||
 		    lock_sleep(lock, now + backoff_next(&backoff), false) ==

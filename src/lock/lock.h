@@ -107,6 +107,9 @@ enum lock_loss {
 	LOCK_LOSS_RELEASED /* by the script that it was held for */
 };
 
+/* A holder's delay while the server is unsettled (rules.md: holders first). */
+#define LOCK_RETRY_SOON (75 * DEADLINE_MS)
+
 /* What one call found out.  Each call clears it first. */
 struct lock_outcome {
 	struct failure failure; /* its status is 0 if there is nothing to say */

@@ -20,8 +20,6 @@
 #define BACK_OFF_LEAST (10 * DEADLINE_MS)
 #define BACK_OFF_FIRST (50 * DEADLINE_MS)
 #define BACK_OFF_LAST  (1000 * DEADLINE_MS)
-/* While the server is unsettled (rules.md: holders first). */
-#define RENEW_SOON     (75 * DEADLINE_MS)
 /*
  * For a name server and TLS.  It would be as large as ours may be (ulimit -s),
  * which may be far too little.
@@ -138,7 +136,7 @@ renewed(struct renewal *r, const struct lock_outcome *out, int64_t old_end,
 	}
 	r->failed = r->failing = false;
 	backoff_reset(&r->backoff);
-	r->due = out->unsettled ? now + RENEW_SOON
+	r->due = out->unsettled ? now + LOCK_RETRY_SOON
 				: sent + r->lock->want.terms.renew;
 	return true;
 }
@@ -152,7 +150,8 @@ failed(struct renewal *r, int64_t deadline, const struct lock_outcome *out)
 {
 	int64_t now = deadline_now();
 	int64_t left = deadline_cell_term_at(r->lease) - now;
-	int64_t delay = out->unsettled ? RENEW_SOON : backoff_next(&r->backoff);
+	int64_t delay = out->unsettled ? LOCK_RETRY_SOON
+				       : backoff_next(&r->backoff);
 
 	if (!r->failing && (r->failed || now >= deadline)) {
 		tell(r, RENEWAL_FAILED, &out->failure);

@@ -127,3 +127,16 @@ has_passed() { [ $(($(now) - $1)) -ge "$2" ]; }
 	release_holder
 	assert_status 0
 }
+
+@test "a release is repeated as often, so that no newcomer comes before it" {
+	local rules=() began i
+	for i in {1..15}; do rules+=("release:$i:say=-LOADING Redis is loading the dataset in memory"); done
+	proxy "${rules[@]}"
+	hold "$lock" -u "$PROXY" -t 10m --io-timeout "$(stretch 1000)ms"
+	wait_until asked_at_least renew 1
+	began=$(now)
+	release_holder
+	assert_status 0
+	assert_equal "$(holder_stderr)" ""
+	assert_took $(($(now) - began)) 0 $((1200 + $(stretch 800))) "ms for 15 attempts"
+}

@@ -16,8 +16,9 @@ from tools.topology import DIE_WITH_PARENT, HOST, SLOTS, Link, cluster_is_up, ur
 NODE_TIMEOUT_MS = 15000  # the default
 USED_SLOTS = range(6)
 # On loopback a slot moves too fast to meet a request.  With this latency between redis-cli and the source, and
-# this many MIGRATEs, it takes about 0.5 s.
-RESHARD_RTT_MS = 15
+# this many MIGRATEs besides those of the locks, it takes up to a second.  No lock is granted in that time, so it
+# must stay well below the bound for a stall.
+RESHARD_RTT_MS = 5
 BATCHES_PER_SLOT = 10
 
 

@@ -92,6 +92,13 @@ nobody_replicates() {
 	assert_status 0
 }
 
+# A Sentinel can accept the command and then abort the failover.  While one is under way it refuses another.
+replace_master() {
+	[ "$(master)" = "$1" ] || return 0
+	on x SENTINEL FAILOVER db >/dev/null
+	return 1
+}
+
 sections() { cut -d ' ' -f 2 "$BEATS" | sort -u | wc -l; }
 more_sections() { [ "$(sections)" -gt $(($1 + 5)) ]; }
 
@@ -108,7 +115,7 @@ more_sections() { [ "$(sections)" -gt $(($1 + 5)) ]; }
 	for how in KILL STOP planned; do
 		wait_until more_sections "$(sections)"
 		old=$(master)
-		if [ "$how" = planned ]; then on x SENTINEL FAILOVER db; else kill "-$how" "$(node_pid "$old")"; fi
+		if [ "$how" = planned ]; then wait_until replace_master "$old"; else kill "-$how" "$(node_pid "$old")"; fi
 		wait_until master_is_not "$old"
 		case $how in
 		KILL) node_back "$old" --repl-diskless-sync-delay 0 ;;

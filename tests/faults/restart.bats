@@ -74,7 +74,8 @@ empty_server_grants_at_once() {
 }
 
 @test "a user who may not call INFO yields too, and leaves no denial in the ACL LOG" {
-	$R ACL SETUSER jobs on nopass '~*' allchannels +@all -info >/dev/null || skip "not on this server: it has no rules for channels"
+	needs_setting acl-pubsub-default
+	assert_equal "$($R ACL SETUSER jobs on nopass '~*' allchannels +@all -info)" OK "ACL SETUSER"
 	assert_yielded "$(REDISCLI_AUTH=any waited --user jobs)"
 	if [ "$($R EVAL 'return redis.acl_check_cmd and 1' 0)" = 1 ]; then
 		assert_equal "$($R ACL LOG)" "" "the ACL LOG"

@@ -237,16 +237,6 @@ hear(struct netflock *n, struct lock_outcome *out)
 /* ------------------------------------------------------------------ */
 /* Operations */
 
-/* If such a release is lost in a failover, the job runs again. */
-static bool
-records_once(const struct netflock *n)
-{
-	const struct lock_run *run = n->call.run;
-
-	return n->lock.want.once_ms > 0 && run != NULL &&
-	    run->status == STATUS_OK && !run->lost;
-}
-
 static struct session_request
 request_for(const struct netflock *n, enum session_kind kind,
     const struct script *script)
@@ -256,7 +246,9 @@ request_for(const struct netflock *n, enum session_kind kind,
 		.argv = n->words.at, .lens = n->words.lens,
 		.deadline = n->call.deadline,
 		.acquires = n->original == &script_acquire,
-		.lasting = n->original != &script_release || records_once(n) };
+		/* If a success is lost in a failover, the job runs again. */
+		.lasting = n->original != &script_release ||
+		    netflock_records_success(n) };
 }
 
 static void

@@ -88,6 +88,8 @@ struct netflock {
 const struct script *netflock_ask(struct netflock *n);
 /* Whether a renewal has to confirm a grant first: by asking again. */
 bool netflock_confirms(const struct netflock *n);
+/* Whether the operation is a release that records a success for --once-per. */
+bool netflock_records_success(const struct netflock *n);
 /* Words that give up whatever the server has of us: place, grant or lock. */
 void netflock_ask_to_leave(struct netflock *n);
 

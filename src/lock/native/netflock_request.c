@@ -99,6 +99,15 @@ add_claim(struct netflock *n)
 		add(&n->words, "1");
 }
 
+bool
+netflock_records_success(const struct netflock *n)
+{
+	const struct lock_run *run = n->call.run;
+
+	return n->lock.want.once_ms > 0 && run != NULL &&
+	    run->status == STATUS_OK && !run->lost;
+}
+
 /* How the run ended, if there was one. */
 static void
 add_end(struct netflock *n)
@@ -119,7 +128,7 @@ add_end(struct netflock *n)
 	netflock_add_word(w, w->note, (size_t)len);
 	/* --min-hold is for what has run. */
 	add(w, started && !run->lost ? "1" : "0");
-	if (ran && run->status == STATUS_OK && !run->lost)
+	if (netflock_records_success(n))
 		add_once(n);
 }
 

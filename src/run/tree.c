@@ -2,15 +2,15 @@
 #include "run/tree.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <signal.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
-#include <sys/syscall.h>
 #include <unistd.h>
+
+#include "run/procfs.h"
 
 /*
  * A walk needs two at the same time, for a directory and a file in it.  As many
@@ -25,28 +25,6 @@
 #define KERNEL_THREAD 0x200000u
 
 static int spares[SPARES] = { -1, -1, -1, -1 };
-
-/*
- * All paths are below this one.  It is opened once, by the first look: the
- * command may unmount /proc.
- */
-static int
-proc(void)
-{
-	static int fd = -1;
-
-	if (fd == -1)
-		fd = open("/proc", O_PATH | O_DIRECTORY | O_CLOEXEC);
-	return fd;
-}
-
-static int
-open_below(const char *path, int flags)
-{
-	int dir = proc();
-
-	return dir == -1 ? -1 : openat(dir, path, flags | O_CLOEXEC);
-}
 
 int
 tree_reserve(void)
@@ -77,81 +55,6 @@ unclear(int error)
 }
 
 /*
- * Read a small /proc file whole; returns its length, -1 (errno) if it is not
- * there.
- */
-static ssize_t
-slurp(const char *path, char *buf, size_t size)
-{
-	size_t used = 0;
-	ssize_t n = 0;
-	int fd = open_below(path, O_RDONLY), error;
-
-	if (fd == -1)
-		return -1;
-	while (used < size - 1 &&
-	    ((n = read(fd, buf + used, size - 1 - used)) > 0 ||
-	    (n == -1 && errno == EINTR)))
-		used += n > 0 ? (size_t)n : 0;
-	buf[used] = '\0';
-	error = errno;
-	close(fd);
-	errno = error;
-	return n == -1 ? -1 : (ssize_t)used;
-}
-
-/* As the kernel has it: libcs have different names for it and its call. */
-struct entry {
-	uint64_t inode;
-	int64_t offset;
-	unsigned short size;
-	unsigned char type;
-	char name[];
-};
-
-/*
- * The entries of a /proc directory that are numbers, without malloc(3).
- * There is one buffer: no two at the same time.
- */
-struct listing {
-	int fd;
-	ssize_t filled, at;
-};
-
-static _Alignas(8) char entries[16384];
-
-/* Returns whether it is there (errno). */
-static bool
-list(struct listing *l, const char *path)
-{
-	l->fd = open_below(path, O_RDONLY | O_DIRECTORY);
-	l->filled = l->at = 0;
-	return l->fd != -1;
-}
-
-/* The next number, 0 at the end. */
-static pid_t
-next(struct listing *l)
-{
-	const struct entry *entry;
-	long pid;
-
-	do {
-		if (l->at >= l->filled) {
-			l->filled = syscall(SYS_getdents64, l->fd, entries,
-			    sizeof(entries));
-			l->at = 0;
-			if (l->filled <= 0)
-				return 0;
-		}
-		entry = (const void *)(entries + l->at);
-		l->at += entry->size;
-		pid = strtol(entry->name, NULL, 10);
-	} while (pid <= 0);
-	return (pid_t)pid;
-}
-
-/*
  * A tree_look.  A main thread that has ended looks like a zombie although
  * others of its process run.
  */
@@ -167,7 +70,7 @@ look(pid_t pid, struct tree_sight *sight)
 
 	memset(sight, 0, sizeof(*sight));
 	snprintf(path, sizeof(path), "%d/stat", (int)pid);
-	if (slurp(path, text, sizeof(text)) == -1 && unclear(errno)) {
+	if (procfs_read(path, text, sizeof(text)) == -1 && unclear(errno)) {
 		sight->state = TREE_UNSURE;
 		return;
 	}
@@ -311,7 +214,7 @@ add_children(struct tree *t, pid_t parent, pid_t thread)
 
 	snprintf(path, sizeof(path), "%d/task/%d/children", (int)parent,
 	    (int)thread);
-	if (slurp(path, text, sizeof(text)) == -1) {
+	if (procfs_read(path, text, sizeof(text)) == -1) {
 		t->incomplete |= unclear(errno);
 		return;
 	}
@@ -325,19 +228,18 @@ add_children(struct tree *t, pid_t parent, pid_t thread)
 static void
 add_threads(struct tree *t, pid_t pid)
 {
-	struct listing threads;
+	struct procfs_listing threads;
 	char path[64];
 	pid_t thread;
 
 	snprintf(path, sizeof(path), "%d/task", (int)pid);
-	if (!list(&threads, path)) {
+	if (!procfs_list(&threads, path)) {
 		t->incomplete |= unclear(errno);
 		return;
 	}
-	while ((thread = next(&threads)) != 0)
+	while ((thread = procfs_next(&threads)) != -1)
 		add_children(t, pid, thread);
-	t->incomplete |= threads.filled == -1;
-	close(threads.fd);
+	t->incomplete |= !procfs_end(&threads);
 }
 
 /*
@@ -386,21 +288,20 @@ has_known_parent(struct tree *t, pid_t pid)
 static void
 add_all(struct tree *t)
 {
-	struct listing all;
+	struct procfs_listing all;
 	size_t before;
 	pid_t pid;
 
 	do {
 		before = t->count;
-		if (!list(&all, ".")) {
+		if (!procfs_list(&all, ".")) {
 			t->incomplete |= unclear(errno);
 			return;
 		}
-		while ((pid = next(&all)) != 0)
+		while ((pid = procfs_next(&all)) != -1)
 			if (has_known_parent(t, pid))
 				consider(t, pid, false);
-		t->incomplete |= all.filled == -1;
-		close(all.fd);
+		t->incomplete |= !procfs_end(&all);
 	} while (t->count > before);
 }
 
@@ -411,19 +312,16 @@ has_children_files(void)
 
 	snprintf(path, sizeof(path), "self/task/%d/children",
 	    (int)getpid());
-	return faccessat(proc(), path, F_OK, 0) == 0;
+	return procfs_exists(path);
 }
 
 bool
 tree_visible(void)
 {
 	char text[32];
-	ssize_t n = readlinkat(proc(), "self", text, sizeof(text) - 1);
 
-	if (n <= 0)
-		return false;
-	text[n] = '\0';
-	return strtol(text, NULL, 10) == getpid();
+	return procfs_link("self", text, sizeof(text)) > 0 &&
+	    strtol(text, NULL, 10) == getpid();
 }
 
 bool

@@ -99,7 +99,7 @@ harden := -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=unde
 else
 $(error VARIANT is empty, asan, tsan, fuzz or static, not '$(VARIANT)')
 endif
-preprocess = -std=c11 -D_GNU_SOURCE -DNETFLOCK_VERSION='"$(VERSION)"' \
+preprocess = -std=c11 -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -DNETFLOCK_VERSION='"$(VERSION)"' \
 	$(if $(openssl),-DNETFLOCK_TLS='"$(tls)"') $(if $(linked),-DNETFLOCK_TLS_LINKED) $(if $(static),-DNETFLOCK_STATIC) \
 	$(pkg_cflags)
 compile = $(CC) $(preprocess) $(warnings) $(CPPFLAGS) $(CFLAGS) $(harden) -fPIE -pthread -ffile-prefix-map=$(CURDIR)=. -MMD -MP

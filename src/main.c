@@ -4,6 +4,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 #include <sys/auxv.h>
 #include <sys/prctl.h>
 #include <unistd.h>
@@ -13,6 +14,17 @@
 #include "cmd/cmd.h"
 #include "lock/backend.h"
 
+#define WITHOUT_COMMAND \
+	((OPTIONS_OF_RUN & ~OPTIONS_RUNNING) | OPTIONS_CHOOSING | OPTIONS_FILES)
+
+/* These two have no subcommand word; messages use theirs. */
+static const struct options_command descriptor_form = { .word = "netflock FD",
+	.main = cmd_descriptor, .groups = WITHOUT_COMMAND,
+	.needs = LOCK_HAS_HANDBACK, .operands = OPTIONS_FD };
+static const struct options_command flock_form = { .word = "flock",
+	.main = cmd_flock, .groups = WITHOUT_COMMAND,
+	.needs = LOCK_HAS_HANDBACK, .operands = OPTIONS_FD };
+
 /*
  * The first operand is a subcommand if it is exactly one of these words.  The
  * list is frozen for 1.x: a lock of that name must not change its meaning.
@@ -20,17 +32,19 @@
 static const struct options_command commands[] = {
 	{ .word = "run", .main = cmd_run,
 	    .synopsis = "[run] [OPTION]... NAME [--] COMMAND [ARG]...\n"
-			"[run] [OPTION]... NAME -c 'SHELL COMMAND'",
+			"[run] [OPTION]... NAME -c 'SHELL COMMAND'\n"
+			"[run] [OPTION]... FD",
 	    .brief = "Run COMMAND while holding the lock NAME.",
 	    .more = "The lock is kept in Redis or Valkey.  All hosts that use "
-		"that server share it.",
+		"that server share it.\nWith FD, it locks the path of that "
+		"descriptor until its last copy is closed.",
 	    .example = "# From cron on many hosts: one runs the backup, the "
 		"others skip it.\n"
 		"netflock -n -E 0 --min-hold 5m nightly -- "
 		"/usr/local/bin/backup --full",
 	    .manual = "netflock",
-	    .groups = OPTIONS_OF_RUN | OPTIONS_CHOOSING,
-	    .operands = OPTIONS_COMMAND },
+	    .groups = OPTIONS_OF_RUN | OPTIONS_CHOOSING | OPTIONS_FILES,
+	    .operands = OPTIONS_COMMAND, .with_fd = &descriptor_form },
 	{ .word = "status", .main = cmd_status,
 	    .synopsis = "status [OPTION]... [NAME]...",
 	    .brief = "Show who holds each lock, and who waits for it.",
@@ -187,6 +201,18 @@ prepare(struct options *o)
 	return STATUS_OK;
 }
 
+static void
+choose_command_line(struct options *o, const char *program)
+{
+	const char *slash = strrchr(program, '/');
+
+	if (strcmp(slash != NULL ? slash + 1 : program, flock_form.word) != 0)
+		return;
+	o->flock.called = true;
+	o->command = &flock_form;
+	message_program(flock_form.word);
+}
+
 int
 main(int argc, char **argv)
 {
@@ -195,6 +221,8 @@ main(int argc, char **argv)
 		.command = commands };
 	int status = prepare(&o);
 
+	if (argc > 0)
+		choose_command_line(&o, argv[0]);
 	if (status != STATUS_OK)
 		return status;
 	if (options_parse(&o, argc, argv, &status) == OPTIONS_RUN)

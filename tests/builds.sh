@@ -17,7 +17,7 @@ ln -s /usr/include/openssl/*.h "/usr/include/$(cc -print-multiarch)"/openssl/*.h
 
 # With the warnings that the program is built with.
 mapfile -t options < <(grep -oE -- ' -W[a-z][^ ]*' "$build/flags" | grep -v -- -Wl, | tr -d ' ' | sort -u)
-options+=(-O0 -std=c11 -D_GNU_SOURCE '-DNETFLOCK_VERSION="test"' '-DNETFLOCK_TLS="3"' -Isrc -isystem tests/tools -isystem "$tmp/include")
+options+=(-O0 -std=c11 -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 '-DNETFLOCK_VERSION="test"' '-DNETFLOCK_TLS="3"' -Isrc -isystem tests/tools -isystem "$tmp/include")
 
 # check TITLE FILE: passes if nothing is in it.
 check() {

@@ -20,7 +20,7 @@ build/tools/%: tests/tools/%.c | build/tools
 build/tools/%.so: tests/tools/%.c | build/tools
 	$(CC) -std=c11 -D_GNU_SOURCE -O2 $(warnings) -shared -fPIC -o $@ $<
 build/bench: $(wildcard tests/bench/*.c) tests/bench/bench.h build/libnetflock.a | build/tools
-	$(CC) -std=c11 -D_GNU_SOURCE -O2 $(warnings) -Isrc -o $@ $(filter %.c %.a,$^) $(LDFLAGS) $(pkg_libs)
+	$(CC) -std=c11 -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -O2 $(warnings) -Isrc -o $@ $(filter %.c %.a,$^) $(LDFLAGS) $(pkg_libs)
 # A released commit for the compatibility tests, built by its own Makefile with the default settings.
 build/released/%/build/netflock:
 	@if [ -e .git ] && git cat-file -e '$*^{commit}' 2>/dev/null; then \

@@ -57,11 +57,18 @@ static const struct {
 	[MESSAGE_ENDED] = { "ended", &info, MESSAGE_VERBOSE },
 };
 
+static const char *program = "netflock";
 static enum message_level level = MESSAGE_NORMAL;
 static bool json, to_syslog;
 static bool live; /* the cursor stands behind the line of message_live() */
 /* How long we still wait for who reads stderr; all of it once he has read. */
 static int64_t patience_ms = MESSAGE_PATIENCE_MS;
+
+void
+message_program(const char *name)
+{
+	program = name;
+}
 
 void
 message_level(enum message_level new_level)
@@ -203,7 +210,7 @@ message_live(const char *text)
 		return true;
 	if (ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == -1 || size.ws_col < 2)
 		size.ws_col = 80;
-	len = (size_t)snprintf(line, sizeof(line), "%snetflock: ", erase);
+	len = (size_t)snprintf(line, sizeof(line), "%s%s: ", erase, program);
 	utf8_escape(line + len, sizeof(line) - len, text, strlen(text));
 	/* In the last column a line may wrap. */
 	len = utf8_fit(line + begin, strlen(line + begin), size.ws_col - 1U);
@@ -287,7 +294,7 @@ message_tell(enum message_event event, const char *name,
 
 	if (level < events[event].from)
 		return;
-	n = snprintf(text, sizeof(text), "netflock: %.*s%s", LIMIT_NAME,
+	n = snprintf(text, sizeof(text), "%s: %.*s%s", program, LIMIT_NAME,
 	    name ? name : "", name ? ": " : "");
 	errno = saved; /* for %m */
 	va_start(args, format);

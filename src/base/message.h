@@ -66,6 +66,8 @@ struct message_facts {
 	int status; /* that netflock will exit with */
 };
 
+/* What lines begin with instead of "netflock". */
+void message_program(const char *name);
 void message_level(enum message_level level);
 void message_form(bool json, bool to_syslog);
 bool message_verbose(void);

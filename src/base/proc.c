@@ -25,6 +25,13 @@ proc_read(pid_t pid, const char *file, char *dst, size_t size)
 	return (size_t)len;
 }
 
+const char *
+proc_fd_path(char path[static PROC_FD_PATH], int fd)
+{
+	snprintf(path, PROC_FD_PATH, "/proc/self/fd/%d", fd);
+	return path;
+}
+
 int64_t
 proc_stat(pid_t pid, enum proc_field field)
 {

@@ -14,6 +14,10 @@
  */
 size_t proc_read(pid_t pid, const char *file, char *dst, size_t size);
 
+#define PROC_FD_PATH 32
+/* The path of descriptor FD of this process in /proc.  Returns PATH. */
+const char *proc_fd_path(char path[static PROC_FD_PATH], int fd);
+
 /* Fields of /proc/PID/stat, numbered as in proc(5). */
 enum proc_field { PROC_PARENT = 4, PROC_START_TICKS = 22 };
 /* Returns -1 if there is no such process. */

@@ -9,9 +9,12 @@
 enum {
 	STATUS_OK = 0,
 	STATUS_USAGE = 64,	  /* bad options or operands */
+	STATUS_DATA = 65,	  /* as flock: the descriptor cannot be locked */
+	STATUS_NOINPUT = 66,	  /* as flock: the file cannot be opened */
 	STATUS_UNAVAILABLE = 69,  /* no usable server before the command */
 	STATUS_INTERNAL = 70,	  /* a bug, or a process of ours was killed */
 	STATUS_OS = 71,		  /* fork, memory, descriptors */
+	STATUS_CANTCREAT = 73,	  /* as flock: the file cannot be created */
 	STATUS_BUSY = 75,	  /* not acquired; -E changes it */
 	STATUS_LOST = 76,	  /* lock lost, or not provably held */
 	STATUS_REFUSED = 77,	  /* authentication, ACL, TLS verification */

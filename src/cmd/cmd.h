@@ -21,6 +21,8 @@ struct failure;
 
 /* Each returns the exit status, or dies of the signal that ended it. */
 int cmd_run(const struct options *o);
+int cmd_descriptor(const struct options *o);
+int cmd_flock(const struct options *o);
 int cmd_status(const struct options *o);
 int cmd_history(const struct options *o);
 int cmd_reset(const struct options *o);

@@ -49,7 +49,7 @@ limit(const struct pursuit *p)
 {
 	int64_t first = p->begin + p->patience->connect_ns;
 
-	if (p->patience->nonblock)
+	if (p->patience->nonblock || (p->patience->full_attempt && !p->queued))
 		return first;
 	return p->answered || p->patience->persistent ? p->patience->wait_until
 			   : deadline_min(first, p->patience->wait_until);
@@ -328,9 +328,9 @@ answer(struct pursuit *p, enum result result)
 			return RESULT_BUSY;
 		if (p->patience->alone && p->out->holder.ahead > 0)
 			return RESULT_CROWDED;
+		p->queued = true;
 		if (deadline_now() >= limit(p))
 			return out_of_time(p);
-		p->queued = true;
 		return p->patience->busy != NULL ? busy(p) : RESULT_RETRY;
 	case RESULT_WAITING:
 		p->refusals = 0;

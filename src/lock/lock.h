@@ -72,6 +72,7 @@ struct lock_holder {
 	bool known;	   /* the owner is */
 	char token[TOKEN_MAX + 1]; /* all that some kinds tell of him; cut */
 	bool data;	   /* a stored value that is no token is in the way */
+	bool local;	   /* it has the file of a descriptor locked on this host */
 	bool unavailable;  /* no holder is in the way, but the servers cannot
 			      grant it yet: the failure says why */
 	int64_t learned;   /* when: the instant of the reply */
@@ -134,6 +135,7 @@ struct lock_outcome {
 
 struct lock_patience {
 	bool nonblock;		/* one attempt */
+	bool full_attempt;	/* wait_until does not cut the first one short */
 	bool alone;		/* wait only if nobody else does */
 	bool persistent;	/* connect_ns is for each attempt, not for all */
 	int64_t wait_until;	/* total budget, DEADLINE_NEVER for ever */

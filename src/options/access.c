@@ -41,7 +41,7 @@ options_access_url_wins(
 	return rank(m, url) < rank(m, id);
 }
 
-/* The keeper of acquire --pid rereads *PATH after it has changed to "/". */
+/* A background keeper rereads *PATH after it has changed to "/". */
 static int
 anchor(const struct access *a, const char **path)
 {
@@ -49,7 +49,7 @@ anchor(const struct access *a, const char **path)
 	char directory[PATH_MAX];
 	size_t size;
 
-	if (a->o->pid == 0 || *path == NULL || **path == '/' ||
+	if (!options_in_background(a->o) || *path == NULL || **path == '/' ||
 	    getcwd(directory, sizeof(directory)) == NULL)
 		return 0;
 	size = strlen(directory) + strlen(*path) + sizeof("/");

@@ -150,11 +150,13 @@ read_limit(struct options *o, struct options_memory *m)
 static int
 check_script(struct options *o, struct options_memory *m)
 {
-	if ((o->command->groups & OPTIONS_KEEPING) == 0)
+	if (o->command->operands == OPTIONS_COMMAND)
 		return 0;
 	/* In a file that is meant for those who run commands. */
 	if (o->conflict_status == 0 && !options_given_here(m, OPTION_CONFLICT))
 		o->conflict_status = STATUS_BUSY;
+	if ((o->command->groups & OPTIONS_KEEPING) == 0)
+		return 0;
 	if (o->conflict_status == 0)
 		return options_refuse(m,
 		    "--conflict-exit-code 0 would tell the script that it has "
@@ -412,8 +414,8 @@ check_url_option(struct options_memory *m)
 	if (url->letter != '\0' && strpbrk(url->text, ".:/") == NULL &&
 	    strcmp(url->text, "localhost") != 0)
 		return options_refuse(m,
-		    "option '-u' takes the server's URL; there is nothing to "
-		    "unlock by hand: the lock goes when its command ends");
+		    "option '-u' takes the server's URL; to unlock a "
+		    "descriptor: netflock --unlock FD");
 	return 0;
 }
 

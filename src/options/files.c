@@ -194,6 +194,9 @@ read_file(const struct options *o, struct options_memory *m, const char *path,
 	/* How long runs wait, and why there are, is not about a reset. */
 	if ((groups & OPTIONS_TAKING) != 0)
 		groups &= ~(unsigned)OPTIONS_PATIENCE;
+	/* A file must not change the meaning of flock's command line. */
+	if (o->flock.called)
+		groups &= ~(unsigned)(OPTIONS_GETTING | OPTIONS_PATIENCE);
 	apply_file(m, file, groups);
 	return 0;
 }

@@ -5,10 +5,12 @@
  *
  *     options.c  options_parse(): the steps, one after another
  *     words.c    what is an option, the subcommand, an operand
+ *     flock.c    the same for the command line of flock(1)
  *     values.c   what options take: how it is read, from whom it is
  *     files.c    configuration files, and what counts of them
  *     syntax.c   the lines of one such file
  *     check.c    what does not go together, and what gives way
+ *     descriptor.c  the file of a descriptor, and its name
  *     server.c   which servers, and the timeouts in their URLs
  *     urls.c     lists of URLs as text, and the passwords in them
  *     access.c   the user, the password, TLS
@@ -78,6 +80,7 @@ struct options_memory {
 	/* A file's url that another URL replaces, and what goes with it. */
 	const struct options_value *discarded[OPTIONS_ROWS];
 	char *shell_argv[4]; /* /bin/sh -c STRING */
+	char path[PATH_MAX]; /* of the descriptor */
 	struct failure failure;
 	struct password password, sentinel_password; /* of their files */
 	struct options_path *paths;	     /* made absolute */
@@ -107,6 +110,23 @@ struct options_memory {
 int options_words_read(struct options *o, struct options_memory *m);
 /* Its operands: o->name, o->argv, o->token, or whether o->names will do. */
 int options_words_operands(struct options *o, struct options_memory *m);
+/* Whether WORD is -c or --command. */
+bool options_words_is_shell(const char *word);
+/* The next words are -c STRING: o->argv runs it with SHELL; NULL: /bin/sh. */
+int options_words_shell(
+    struct options *o, struct options_memory *m, const char *shell);
+
+/* options/flock.c ---------------------------------------------------- */
+
+/* All of the command line; opens FILE.  Returns 1 for --help and --version. */
+int options_flock_read(struct options *o, struct options_memory *m);
+
+/* options/descriptor.c ----------------------------------------------- */
+
+/* Whether o->fd can be locked.  Its path is the default of o->name. */
+int options_descriptor_check(struct options *o, struct options_memory *m);
+/* Warn if the NAME of another form looks as if flock(1) were meant. */
+void options_descriptor_warn(const struct options *o);
 
 /* options/values.c --------------------------------------------------- */
 

@@ -140,20 +140,28 @@ read_environment(struct options *o, struct options_memory *m)
 	return 0;
 }
 
+/* Returns 1 if help is wanted, which a broken configuration must not prevent. */
+static int
+read_command_line(struct options *o, struct options_memory *m)
+{
+	if (o->flock.called)
+		return options_flock_read(o, m);
+	if (options_words_read(o, m) == -1)
+		return -1;
+	return asks_for_help(o, m) ? 1 : read_arguments(m);
+}
+
 static int
 parse(struct options *o, struct options_memory *m)
 {
-	bool connects;
+	int result = read_command_line(o, m);
+	bool connects = (o->command->groups & OPTIONS_CONNECTION) != 0 &&
+			!options_given(m, OPTION_UNLOCK);
 
-	if (options_words_read(o, m) == -1)
-		return -1;
-	/* Help is there for those whose configuration is broken, too. */
-	if (asks_for_help(o, m))
-		return 0;
-	if (read_arguments(m) == -1)
-		return -1;
-	connects = (o->command->groups & OPTIONS_CONNECTION) != 0;
-	options_server_find(m);
+	if (result != 0)
+		return result == 1 ? 0 : -1;
+	if (connects)
+		options_server_find(m);
 	if (connects && options_files_read(o, m) == -1)
 		return -1;
 	set_level(m);
@@ -166,6 +174,7 @@ parse(struct options *o, struct options_memory *m)
 	if (read_environment(o, m) == -1 || options_server_read(o, m) == -1)
 		return -1;
 	options_ignored_warn(o);
+	options_descriptor_warn(o);
 	return 0;
 }
 
@@ -197,6 +206,7 @@ options_parse(struct options *o, int argc, char **argv, int *status)
 		return OPTIONS_DONE;
 	}
 	o->tables = m;
+	o->fd = -1;
 	o->search = options_variable("PATH");
 	m->argc = argc;
 	m->argv = argv;

@@ -47,6 +47,7 @@ enum options_group {
 	OPTIONS_PATIENCE = 32768, /* run, acquire, reset, reset-all */
 	OPTIONS_MATCHING = 65536, /* status, reset-all */
 	OPTIONS_FREEING = 131072, /* whatever gives or takes a lock back */
+	OPTIONS_FILES = 262144,	  /* the descriptor form of run */
 	/* All of run: a configuration file may have them. */
 	OPTIONS_OF_RUN = OPTIONS_GETTING | OPTIONS_FREEING | OPTIONS_PATIENCE |
 	    OPTIONS_LEASE | OPTIONS_RUNNING | OPTIONS_STOPPING |
@@ -55,6 +56,7 @@ enum options_group {
 
 enum options_operands {
 	OPTIONS_COMMAND, /* NAME [--] COMMAND...: options only before NAME */
+	OPTIONS_FD,	 /* the number of a descriptor: o->fd, o->name */
 	OPTIONS_NAMES,	 /* words, with options anywhere: o->names */
 	OPTIONS_NAME,	 /* one of them: o->name */
 	OPTIONS_HOLDER	 /* NAME and TOKEN: o->name, o->token */
@@ -79,6 +81,8 @@ struct options_command {
 	size_t least, most; /* how many o->names it takes */
 	bool globs;	    /* a name that no lock has may be a pattern */
 	unsigned needs; /* what the lock must be able to do: LOCK_HAS_... */
+	/* What it becomes if its only operand is a number; or NULL. */
+	const struct options_command *with_fd;
 };
 
 /* What the command "help" is to print. */
@@ -96,6 +100,11 @@ struct options {
 	const struct options_command *commands; /* ends with a NULL word; the
 		first one is the default, "help" is among them */
 	unsigned closed_fds; /* bit N: descriptor N (0-2) was closed */
+	struct {
+		/* With util-linux's command line; the caller sets command. */
+		bool called;
+		bool close, no_fork, verbose;
+	} flock;
 
 	const struct options_command *command;
 
@@ -134,6 +143,10 @@ struct options {
 	const char *reason;	  /* or NULL */
 	const char *report;	  /* a path, or NULL */
 	int keep_history;	  /* runs */
+
+	/* the descriptor form */
+	int fd;			  /* -1: another form, or flock --help */
+	bool unlock;		  /* no server is configured then */
 
 	/* connection */
 	struct url url;		  /* with the login and TLS in effect */
@@ -188,6 +201,9 @@ enum options_result {
 enum options_result options_parse(struct options *o, int argc, char **argv,
     int *status);
 void options_free(struct options *o);
+
+/* Whether a keeper in the background is to renew the lock. */
+bool options_in_background(const struct options *o);
 
 /* A value that is in force, and where it was said; no secrets. */
 struct options_setting {

@@ -123,9 +123,12 @@ const struct options_row options_table[OPTIONS_ROWS] = {
 	[OPTION_NO_FORK] = { OPTIONS_RUNNING, "F", "no-fork", .refusal =
 	    "is not possible: netflock has to stay, to renew the lock while "
 	    "the command runs" },
-	[OPTION_UNLOCK] = { OPTIONS_RUNNING, NULL, "unlock", .refusal =
-	    "is not needed: the lock goes when its command ends; to take it "
-	    "away from others: netflock reset NAME" },
+
+	[OPTION_NAME] = { OPTIONS_FILES, NULL, "name",
+	    "name of the lock, instead of the file's path", TAKES("NAME", NAME),
+	    .most = LIMIT_NAME, FILLS(name) },
+	[OPTION_UNLOCK] = { OPTIONS_FILES, NULL, "unlock",
+	    "release the lock of FD", FILLS(unlock) },
 
 	[OPTION_KILL_AFTER] = { OPTIONS_STOPPING, "k", "kill-after",
 	    "between TERM and KILL (default: %s)", TAKES("DUR", DURATION),
@@ -275,6 +278,7 @@ const struct options_title options_titles[] = {
 	{ OPTIONS_LEASE, "The lease" },
 	{ OPTIONS_FREEING, "When it is free" },
 	{ OPTIONS_RUNNING, "Running the command" },
+	{ OPTIONS_FILES, "Locking a descriptor" },
 	{ OPTIONS_STOPPING, "When it must stop" },
 	{ OPTIONS_KEEPING, "Keeping the lock for a script" },
 	{ OPTIONS_EXTENDING, "Extending the lease" },

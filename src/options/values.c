@@ -342,6 +342,12 @@ options_given_here(const struct options_memory *m, enum options_id id)
 	return options_given(m, id) && m->values[id].file == NULL;
 }
 
+bool
+options_in_background(const struct options *o)
+{
+	return o->pid > 0 || o->fd != -1;
+}
+
 const char *
 options_variable(const char *name)
 {

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/number.h"
 #include "lock/backend.h"
 #include "options/inner.h"
 
@@ -221,6 +222,9 @@ refuse_option(
 	const char *name = name_option(m, id), *word = name + 1;
 	unsigned among = o->command->groups;
 
+	if (o->command->operands == OPTIONS_FD)
+		return options_refuse(
+		    m, "option '%s' is not possible with a descriptor", name);
 	/* A letter leads to nothing that does harm. */
 	if (*word != '-')
 		among &= ~(unsigned)OPTIONS_TAKING;
@@ -313,11 +317,18 @@ check_names(const struct options *o, struct options_memory *m)
 	return 0;
 }
 
-/* NAME -c STRING: LEFT counts the words from "-c" on. */
-static int
-read_shell(struct options *o, struct options_memory *m, int left)
+bool
+options_words_is_shell(const char *word)
 {
-	static char shell[] = "/bin/sh", option[] = "-c";
+	return strcmp(word, "-c") == 0 || strcmp(word, "--command") == 0;
+}
+
+int
+options_words_shell(
+    struct options *o, struct options_memory *m, const char *shell)
+{
+	static char option[] = "-c";
+	int left = m->argc - m->at;
 
 	if (left < 2)
 		return options_refuse(
@@ -327,7 +338,7 @@ read_shell(struct options *o, struct options_memory *m, int left)
 		    "option '%s' takes exactly one argument, but '%.60s' "
 		    "follows: quote the whole shell command",
 		    m->argv[m->at], m->argv[m->at + 2]);
-	m->shell_argv[0] = shell;
+	m->shell_argv[0] = (char *)(uintptr_t)(shell != NULL ? shell : "/bin/sh");
 	m->shell_argv[1] = option;
 	m->shell_argv[2] = m->argv[m->at + 1];
 	o->argv = m->shell_argv;
@@ -366,6 +377,14 @@ read_run(struct options *o, struct options_memory *m)
 {
 	char **next;
 
+	if (o->unlock)
+		return options_refuse(m,
+		    "option '--unlock' needs a descriptor: netflock --unlock "
+		    "FD; to take a lock away from others: netflock reset NAME");
+	if (o->name != NULL)
+		return options_refuse(m,
+		    "option '--name' needs a descriptor: netflock --name NAME "
+		    "FD; with a command: netflock NAME COMMAND");
 	if (m->at >= m->argc)
 		return options_refuse(
 		    m, "the NAME of the lock is missing, see netflock --help");
@@ -376,8 +395,8 @@ read_run(struct options *o, struct options_memory *m)
 	if (*next == NULL)
 		return refuse_command(o, m, NULL);
 	/* As flock has it. */
-	if (strcmp(*next, "-c") == 0 || strcmp(*next, "--command") == 0)
-		return read_shell(o, m, m->argc - m->at);
+	if (options_words_is_shell(*next))
+		return options_words_shell(o, m, NULL);
 	o->argv = next;
 	if (strcmp(*next, "--") == 0) {
 		o->argv++;
@@ -393,6 +412,17 @@ read_run(struct options *o, struct options_memory *m)
 	return *o->argv != NULL ? 0 : refuse_command(o, m, NULL);
 }
 
+/* Returns whether the only operand of run is a number. */
+static bool
+read_fd(struct options *o, const struct options_memory *m)
+{
+	char *const *rest = m->argv + m->at;
+
+	if (o->command->with_fd != NULL && m->at == m->argc - 1)
+		o->fd = (int)number_parse(*rest, strlen(*rest), INT_MAX);
+	return o->fd != -1;
+}
+
 int
 options_words_read(struct options *o, struct options_memory *m)
 {
@@ -400,6 +430,8 @@ options_words_read(struct options *o, struct options_memory *m)
 		return -1;
 	if (o->command->operands != OPTIONS_COMMAND && read_names(o, m) == -1)
 		return -1;
+	if (read_fd(o, m))
+		o->command = o->command->with_fd;
 	return check_groups(o, m);
 }
 
@@ -408,6 +440,9 @@ options_words_operands(struct options *o, struct options_memory *m)
 {
 	if (o->command->operands == OPTIONS_COMMAND)
 		return read_run(o, m);
+	if (o->command->operands == OPTIONS_FD)
+		return options_descriptor_check(o, m) == -1 ? -1
+		    : o->unlock ? 0 : check_name(o, m, o->name);
 	if (check_names(o, m) == -1)
 		return -1;
 	if (o->command->operands != OPTIONS_NAMES)

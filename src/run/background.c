@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/failure.h"
@@ -13,6 +14,8 @@
 #include "run/descriptors.h"
 #include "run/front.h"
 #include "run/job.h"
+#include "run/keeper.h"
+#include "run/ping.h"
 #include "run/script.h"
 
 /* In the child.  If there is no keeper to say that it is ready we say why. */
@@ -21,12 +24,14 @@ keep(struct job *job)
 {
 	struct front_result result;
 
+	if (job->detached && fork() != 0)
+		_exit(STATUS_OK);
 	setsid();
 	/* Or we would keep a file system from being unmounted. */
 	if (chdir("/") == -1)
 		_exit(STATUS_OS);
 	descriptors_close_inherited();
-	descriptors_null();
+	descriptors_null(job->attended ? 2 : 3);
 	script_spare(&job->work, 0);
 	front_run(job, &result);
 	if (result.failure.status != 0)
@@ -77,7 +82,8 @@ background_start(struct job *job, struct failure *f)
 	int ends[2];
 	pid_t pid = -1;
 
-	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) == 0) {
+	if (front_share(job) == 0 &&
+	    socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) == 0) {
 		job->link = ends[1];
 		pid = fork();
 		if (pid == 0) {
@@ -92,6 +98,8 @@ background_start(struct job *job, struct failure *f)
 		    strerror(errno));
 	} else {
 		lock_abandon(job->lock);
+		if (job->detached)
+			waitpid(pid, NULL, 0);
 		if (hear(job, f) == 0)
 			return 0;
 	}
@@ -106,10 +114,24 @@ int
 background_confirm(struct job *job)
 {
 	const char byte = 0;
-	bool heard = send(job->link, &byte, 1, MSG_NOSIGNAL) == 1;
 
-	background_cancel(job);
-	return heard ? 0 : -1;
+	return send(job->link, &byte, 1, MSG_NOSIGNAL) == 1 ? 0 : -1;
+}
+
+int
+background_finish(struct job *job)
+{
+	const struct keeper_page *page = job->page;
+	const struct lock_request *want = &job->lock->want;
+	struct failure f;
+	bool lost;
+
+	ping_keepers(want->name, deadline_now() + want->terms.io, -1);
+	lost = atomic_load(&page->lost);
+	if (lost || atomic_load(&page->phase) >= KEEPER_OVER)
+		while (recv(job->link, &f, sizeof(f), 0) > 0)
+			;
+	return lost || page->result.outcome == FRONT_LOST ? -1 : 0;
 }
 
 void

@@ -9,6 +9,10 @@
  * background_start(); tell the script its token; background_confirm(), or
  * background_cancel() if it could not be told.  If we die before that, the lock
  * is given back, too.
+ *
+ * The holders of a descriptor take the place of the script in the same way.  If
+ * the job is attended, the front prints to the caller's stderr until the caller
+ * has ended, and the caller ends with background_finish().
  */
 #ifndef BACKGROUND_H
 #define BACKGROUND_H
@@ -24,6 +28,11 @@ struct job;
 int background_start(struct job *job, struct failure *f);
 /* Returns 0, or -1: it was lost meanwhile, and nobody keeps it. */
 int background_confirm(struct job *job);
+/*
+ * The caller has closed the descriptor.  Wait for the release if that was the
+ * last copy, or if the job is being stopped.  Returns -1 if the lock was lost.
+ */
+int background_finish(struct job *job);
 /* The lock is given back. */
 void background_cancel(struct job *job);
 

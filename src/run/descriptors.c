@@ -10,11 +10,11 @@
 #define BLIND_MAX 4096
 
 void
-descriptors_null(void)
+descriptors_null(int count)
 {
 	int fd = open("/dev/null", O_RDWR | O_CLOEXEC);
 
-	for (int i = 0; i < 3; i++)
+	for (int i = 0; i < count; i++)
 		if (fd == -1)
 			close(i);
 		else

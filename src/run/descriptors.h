@@ -6,8 +6,8 @@
 #ifndef DESCRIPTORS_H
 #define DESCRIPTORS_H
 
-/* Put 0 to 2 on /dev/null; close them if that cannot be opened. */
-void descriptors_null(void);
+/* Put the first COUNT on /dev/null; close them if that cannot be opened. */
+void descriptors_null(int count);
 /* Close all of them above 2. */
 void descriptors_close_inherited(void);
 

@@ -14,6 +14,7 @@
 
 #include "base/message.h"
 #include "base/status.h"
+#include "run/descriptors.h"
 #include "run/front_inner.h"
 #include "run/job.h"
 #include "run/stand_in.h"
@@ -28,6 +29,20 @@
 /* How long it may take to exit: time(1) counts only what we have reaped. */
 #define EXIT_TIME	 (1000 * DEADLINE_MS)
 
+int
+front_share(struct job *job)
+{
+	void *page = job->page;
+
+	if (page == NULL)
+		page = mmap(NULL, sizeof(*job->page), PROT_READ | PROT_WRITE,
+		    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	if (page == MAP_FAILED)
+		return -1;
+	job->page = page;
+	return 0;
+}
+
 /* Make what every keeper needs.  Returns 0, or -1 with F set. */
 static int
 prepare(struct front *front, struct failure *f)
@@ -40,14 +55,13 @@ prepare(struct front *front, struct failure *f)
 	if (tree_reserve() == -1)	/* the keeper inherits them */
 		return failure_set(f, STATUS_OS, "cannot keep descriptors to "
 		    "stop the command with: %s", strerror(errno));
-	front->page = mmap(NULL, sizeof(*front->page), PROT_READ | PROT_WRITE,
-	    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	/* If the keeper dies, what the command leaves becomes our child. */
-	if (front->page == MAP_FAILED ||
+	if (front_share(job) == -1 ||
 	    signals_watch_children(&job->signals) == -1 ||
 	    prctl(PR_SET_CHILD_SUBREAPER, 1) == -1)
 		return failure_set(f, STATUS_OS, "cannot prepare to fork: %s",
 		    strerror(errno));
+	front->page = job->page;
 	deadline_cell_init(&front->page->lease, &job->lock->want.terms,
 	    job->lock->lease_end);
 	front->page->front = getpid();
@@ -290,20 +304,25 @@ static void
 watch(struct front *front)
 {
 	while (!front->gone) {
-		struct pollfd fds[3] = {
+		struct pollfd fds[4] = {
 			{ front->job->signals.fd, POLLIN, 0 },
 			{ front->closed ? -1 : front->channel,
 			    front->blocked ? 0 : POLLIN, 0 },
 			{ front->blocked ? STDERR_FILENO : -1, POLLOUT, 0 },
+			{ front->job->attended ? front->job->link : -1, 0, 0 },
 		};
 
-		poll(fds, 3, deadline_poll_ms(deadline_min(overdue_at(front),
+		poll(fds, 4, deadline_poll_ms(deadline_min(overdue_at(front),
 		    deputy_at(front)), deadline_now()));
 		check_time(front);
 		if ((fds[1].revents & POLLIN) || fds[2].revents != 0)
 			print_messages(front);
 		if (fds[0].revents != 0)
 			take_signals(front);
+		if (fds[3].revents != 0) {	/* flock has ended */
+			front->job->attended = false;
+			descriptors_null(3);
+		}
 		if (fds[1].revents & (POLLHUP | POLLERR)) {
 			front->closed = true;	/* the keeper exits */
 			front->ending = deadline_now();

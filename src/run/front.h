@@ -34,6 +34,12 @@ struct front_result {
 };
 
 /*
+ * Map JOB->page, unless it exists.  A process that does so before it forks the
+ * front can follow the keeper, too.  Returns 0, or -1 (errno).
+ */
+int front_share(struct job *job);
+
+/*
  * Run JOB's command under its lock, which must be held, until both are over.
  * The lock is given back, or runs out by itself; the caller frees it.
  */

@@ -18,6 +18,7 @@
 #include "options/options.h"
 #include "run/job.h"
 #include "run/notify.h"
+#include "run/ping.h"
 #include "run/replace.h"
 #include "run/scheduling.h"
 #include "run/signals.h"
@@ -51,6 +52,11 @@ describe(char *dst, size_t size, const struct lock_holder *r, const char *name)
 	const char *what = r->owner.reason[0] != '\0' ? r->owner.reason
 						      : r->owner.command;
 
+	if (r->local) {
+		snprintf(dst, size, "its file is locked by another process on "
+		    "this host");
+		return dst;
+	}
 	describe_others(ahead, sizeof(ahead), r);
 	if (r->name != name)
 		n = snprintf(dst, size, "'%.200s'%s ", r->name,
@@ -108,11 +114,14 @@ struct talk {
 	bool outage;	  /* we told of an outage that is not over */
 };
 
-/* Whether somebody looks on.  Cron's mail is only for what ends badly. */
+/*
+ * Whether somebody looks on.  Cron's mail is only for what ends badly, and
+ * flock(1) waits silently.
+ */
 static bool
-watched(void)
+watched(const struct options *o)
 {
-	return message_verbose() || isatty(STDERR_FILENO);
+	return !o->flock.called && (message_verbose() || isatty(STDERR_FILENO));
 }
 
 /*
@@ -131,7 +140,7 @@ say_outage(void *arg, const struct failure *f)
 	if (f == NULL && talk->outage)
 		message_tell(MESSAGE_RECOVERED, lock->want.name, &facts,
 		    "the server answers again");
-	talk->outage = f != NULL && (watched() ||
+	talk->outage = f != NULL && (watched(talk->o) ||
 	    (answered && !talk->o->nonblock) ||
 	    talk->o->if_unreachable == UNREACHABLE_WAIT);
 	if (!talk->outage)
@@ -189,17 +198,17 @@ say_waiting(void *arg, const struct lock_holder *holder)
 	const struct options *o = talk->o;
 	struct message_facts facts = job_facts(talk->job, -1);
 	char rival[960], text[1000];
-	bool drawn = watched() && !o->dumb && draw(lock, *holder);
+	bool drawn = watched(o) && !o->dumb && draw(lock, *holder);
 
 	if (!is_news(talk, holder))
 		return true;
 	snprintf(text, sizeof(text), "waiting: %s",
 	    describe(rival, sizeof(rival), holder, lock->want.name));
 	notify_status(o->notify, text);
-	if (watched() && !drawn)
+	if (watched(o) && !drawn)
 		message_tell(MESSAGE_WAITING, lock->want.name, &facts, "%s",
 		    text);
-	return watched() || o->notify != NULL;
+	return watched(o) || o->notify != NULL;
 }
 
 /* --replace */
@@ -235,6 +244,8 @@ say_given_up(
 
 	/* With -E 0 this is no news, unless all is to be told. */
 	if (o->conflict_status == 0 && !message_verbose())
+		return;
+	if (o->flock.called && result == RESULT_BUSY)
 		return;
 	describe(rival, sizeof(rival), h, lock->want.name);
 	if (h->known)
@@ -343,6 +354,7 @@ pursue(const struct options *o, struct job *job, struct failure *f)
 	int64_t until = deadline_after_ms(o->wait_ms);
 	struct lock_patience patience = {
 		.nonblock = o->nonblock,
+		.full_attempt = o->fd != -1,
 		.alone = o->skip_waiting,
 		.persistent = o->if_unreachable == UNREACHABLE_WAIT,
 		.wait_until = until == DEADLINE_NEVER ? until
@@ -357,6 +369,9 @@ pursue(const struct options *o, struct job *job, struct failure *f)
 	bool reached = false;
 
 	say_warning(lock);
+	if (o->nonblock || o->fd != -1)	/* rules.md: ping before -n */
+		ping_keepers(o->name, deadline_now() + o->terms.io,
+		    job->signals.fd);
 	do {
 		lock->interrupt_fd = job->signals.fd;
 		result = lock_acquire(lock, &patience, &job->outcome);
@@ -374,11 +389,11 @@ pursue(const struct options *o, struct job *job, struct failure *f)
 	return result;
 }
 
-/* Without a command and without --pid none of our processes goes on. */
+/* Without a command or a background keeper none of our processes goes on. */
 static void
 rise(const struct options *o, struct job *job)
 {
-	if ((o->argv != NULL || o->pid > 0) &&
+	if ((o->argv != NULL || options_in_background(o)) &&
 	    scheduling_rise(&job->scheduling) == -1)
 		message_say(MESSAGE_WARNING, o->name,
 		    "netflock may not run above the command's real-time "
@@ -449,11 +464,14 @@ getting_acquire(const struct options *o, struct job *job, int *status,
 	job->ended_by = sleep_jitter(o, &job->signals);
 	job->began = deadline_now();
 	if (job->ended_by == 0)
-		result = pursue(o, job, f);
+		result = o->fd != -1 ? fdlock_acquire(o, job, pursue, f)
+				     : pursue(o, job, f);
 	if (o->fallback != NULL && is_unreachable(job, result, f))
 		result = fall_back(o, job, f);
 	reap_strangers(false);
 	message_live(NULL);
+	if (job->fdlock.repeated)
+		return result;
 	lock = job->lock;
 	switch (result) {
 	case RESULT_OK:

@@ -13,7 +13,8 @@ struct job;
 struct options;
 
 /*
- * Get JOB's lock.  RESULT_OK: go on; but if JOB->acquired is 0, without it.
+ * Get JOB's lock.  RESULT_OK: go on; but if JOB->acquired is 0, without it, or
+ * under the lock that the descriptor already had.
  * Otherwise *STATUS is the exit status; F->status is 0 if all has been said,
  * else F is still to be printed.  RESULT_INTERRUPTED: the queue has been left,
  * and the caller is to die of JOB->ended_by.

@@ -15,6 +15,7 @@
 #include "redis/discovery.h"
 #include "redis/session.h"
 #include "run/command.h"
+#include "run/holders.h"
 #include "run/notify.h"
 #include "run/script.h"
 
@@ -39,7 +40,10 @@ take_options(struct job *job, const struct options *o)
 	job->argv = o->argv;
 	job->closed_fds = o->closed_fds;
 	job->link = -1;
-	job->work.pidfd = job->work.wstatus = -1;
+	job->detached = o->flock.no_fork && o->argv != NULL;
+	job->attended = o->flock.called && !o->flock.no_fork && o->argv != NULL;
+	job->work.pidfd = job->work.event_fd = job->work.wstatus = -1;
+	job->work.reap_at = DEADLINE_NEVER;
 	owner_self(&job->owner, o->login, o->argv, o->reason);
 }
 
@@ -104,8 +108,8 @@ make_lock(const struct job *job, const struct options *o, struct failure *f)
 		.name = o->name, .prefix = o->prefix, .chain = o->chain,
 		.with = o->with, .with_count = o->with_count,
 		.owner = &job->owner, .terms = o->terms, .limit = limit(o),
-		.token = o->token, .handback = o->argv == NULL,
-		.renewed = o->argv != NULL || o->pid > 0,
+		.token = o->token, .handback = o->argv == NULL && o->fd == -1,
+		.renewed = o->argv != NULL || options_in_background(o),
 		.min_hold_ms = o->min_hold_ms,
 		.once_ms = job_once_window(o->once_ms),
 		.keep_history = o->keep_history,
@@ -152,6 +156,16 @@ find_script(struct job *job, const struct options *o, struct failure *f)
 	return 0;
 }
 
+/* Others see the command of flock, or else whoever has started us. */
+static int
+find_holders(struct job *job, const struct options *o, struct failure *f)
+{
+	if (fdlock_open(&job->fdlock, o->fd, f) == -1 ||
+	    holders_prepare(&job->work, &job->fdlock.marker, f) == -1)
+		return -1;
+	return o->argv == NULL ? find_script(job, o, f) : 0;
+}
+
 int
 job_prepare(struct job *job, const struct options *o, struct failure *f)
 {
@@ -160,8 +174,11 @@ job_prepare(struct job *job, const struct options *o, struct failure *f)
 	if (signals_take(&job->signals) == -1)
 		return failure_set(f, STATUS_OS, "cannot take signals: %s",
 		    strerror(errno));
-	if ((o->argv != NULL ? find_command : find_script)(job, o, f) == -1)
+	if ((o->fd != -1 ? find_holders : o->argv != NULL ? find_command
+	    : find_script)(job, o, f) == -1)
 		return -1;
+	if (o->unlock)
+		return 0;
 	job->lock = make_lock(job, o, f);
 	return job->lock != NULL ? 0 : -1;
 }

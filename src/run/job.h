@@ -3,7 +3,8 @@
  * One job: what to run, under which lock, and how to stop it.  Made by
  * cmd_run from the options; then front and keeper work on it.  That of
  * cmd_acquire has no command: the lock is for a script that runs already, and
- * is kept as long as that lives, if its process is known.
+ * is kept as long as that lives, if its process is known.  That of the
+ * descriptor form is kept as long as the descriptor is open.
  *
  * Steps of use: job_prepare(), before anything is locked; the lock is
  * acquired (getting.h); front_run().  Its memory is the process's.
@@ -17,11 +18,13 @@
 #include "base/message.h"
 #include "base/owner.h"
 #include "lock/lock.h"
+#include "run/fdlock.h"
 #include "run/scheduling.h"
 #include "run/signals.h"
 #include "run/workload.h"
 
 struct failure;
+struct keeper_page;
 struct options;
 struct session_settings;
 
@@ -42,6 +45,11 @@ struct job {
 	pid_t stand_in;		/* ... by that process of ours; 0: this one */
 	/* A script: */
 	int link;		/* to whoever waits for the keeper (script.h), or -1 */
+	/* A descriptor: */
+	struct fdlock fdlock;
+	bool attended;		/* flock waits for the command (background.h) */
+	bool detached;		/* flock execs it: it must not inherit the front */
+	struct keeper_page *page; /* see front_share() */
 
 	/* How the keeper stops it: */
 	int stop_signal;
@@ -61,8 +69,8 @@ struct job {
 
 /*
  * Fill JOB from O, which must outlive it: the command is found, or the script's
- * process; signals are taken, the lock is made but not asked for.  Returns 0,
- * or -1 with F set.
+ * process; signals are taken, the lock is made (except for --unlock) but not
+ * asked for.  Returns 0, or -1 with F set.
  */
 int job_prepare(struct job *job, const struct options *o, struct failure *f);
 /*

@@ -8,7 +8,6 @@
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/timerfd.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/duration.h"
@@ -16,6 +15,7 @@
 #include "run/descriptors.h"
 #include "run/job.h"
 #include "run/keeper_inner.h"
+#include "run/ping.h"
 #include "run/renewal.h"
 
 /* Not "netflock": then "killall -9 netflock" leaves one of us to clean up. */
@@ -34,19 +34,11 @@
 /* ------------------------------------------------------------------ */
 /* While it runs. */
 
-/* As a shell gives it; -1: not known. */
-static int
-shell_status(int wstatus)
-{
-	return wstatus == -1 ? -1 : WIFSIGNALED(wstatus)
-		? 128 + WTERMSIG(wstatus) : WEXITSTATUS(wstatus);
-}
-
 /* Whether a signal that we passed on is what ended the command. */
 static bool
 ended_by_forwarded(const struct keeper *k)
 {
-	int status = shell_status(k->work->wstatus);
+	int status = workload_status(k->work->wstatus);
 
 	return status > 128 && status - 128 < NSIG &&
 	    sigismember(&k->forwarded, status - 128) == 1;
@@ -196,6 +188,7 @@ next_event(const struct keeper *k)
 	int64_t at = deadline_min(keeper_next_renewal(k),
 	    k->stage == STOPPING ? k->kill_at : k->stop_at);
 
+	at = deadline_min(at, k->work->reap_at);
 	if (!k->lease_lost)
 		at = deadline_min(at, deadline_min(k->rehearse_at,
 		    deadline_cell_term_at(&k->page->lease)));
@@ -205,26 +198,35 @@ next_event(const struct keeper *k)
 }
 
 static void
+close_pings(struct keeper *k)
+{
+	if (k->pings != -1)
+		close(k->pings);
+	k->pings = -1;
+}
+
+static void
 watch(struct keeper *k)
 {
 	const struct workload *w = k->work;
 	struct signals_event event;
 
 	while (k->stage != ENDED) {
-		struct pollfd fds[6] = {
+		struct pollfd fds[7] = {
 			{ k->job->signals.fd, POLLIN, 0 },
 			{ k->channel, POLLIN, 0 },
 			{ k->timer, POLLIN, 0 },
 			{ k->renewal != NULL ? renewal_fd(k->renewal) : -1,
 			    POLLIN, 0 },
-			{ w->ended ? -1 : w->pidfd, POLLIN, 0 },
+			{ w->ended ? -1 : w->event_fd, POLLIN, 0 },
 			{ k->job->link, POLLIN, 0 },
+			{ k->pings, POLLIN, 0 },
 		};
 		int64_t next = next_event(k);
 
 		/* poll(2) does not count suspend; but the timer can fail. */
 		deadline_arm(k->timer, next);
-		poll(fds, 6, deadline_poll_ms(next, deadline_now()));
+		poll(fds, 7, deadline_poll_ms(next, deadline_now()));
 		check_time(k);	/* first of all: the host may have slept */
 		if (fds[0].revents != 0)
 			while (signals_next(&k->job->signals, &event))
@@ -238,6 +240,10 @@ watch(struct keeper *k)
 			keeper_hear_renewal(k);
 		if (fds[5].revents != 0 && k->job->link != -1)
 			keeper_hear_link(k);
+		/* This ping came before reap(), which found no end. */
+		if (fds[6].revents != 0 && k->stage != ENDED &&
+		    !ping_answer(k->pings))
+			close_pings(k);
 		if (k->stage == STOPPING && deadline_now() >= k->kill_at)
 			keeper_kill(k);
 	}
@@ -251,7 +257,7 @@ outcome(const struct keeper *k, bool ran)
 {
 	/* Release 1.0.0 documents this status for the reset of a file lock. */
 	bool terminated = k->reset_by_signal &&
-	    shell_status(k->work->wstatus) == 128 + SIGTERM;
+	    workload_status(k->work->wstatus) == 128 + SIGTERM;
 
 	return !ran			  ? FRONT_NOT_STARTED
 	    : k->lock_lost && !terminated ? FRONT_LOST
@@ -268,7 +274,7 @@ finish(struct keeper *k, bool ran)
 	page->result.wstatus = k->work->wstatus;
 	/* A command that was stopped has had no success, whatever it says. */
 	page->run.status = k->timed_out ? STATUS_TIMEOUT
-	    : shell_status(k->work->wstatus);
+	    : workload_status(k->work->wstatus);
 	page->run.waited_ms = k->job->waited_ms;
 	page->run.ran_ms = (deadline_now() - k->started) / DEADLINE_MS;
 	page->result.ran_ms = page->result.started > 0 ? page->run.ran_ms : -1;
@@ -278,6 +284,7 @@ finish(struct keeper *k, bool ran)
 	keeper_release(k, ran);
 	page->result.outcome = outcome(k, ran);
 	atomic_store(&page->phase, KEEPER_DONE);
+	close_pings(k);
 	_exit(0);
 }
 
@@ -345,6 +352,7 @@ keeper_main(struct job *job, struct keeper_page *page, int channel)
 		.page = page,
 		.terms = &job->lock->want.terms,
 		.channel = channel,
+		.pings = -1,
 	};
 	bool ready;
 
@@ -356,7 +364,7 @@ keeper_main(struct job *job, struct keeper_page *page, int channel)
 	if (!ready || !begin(&k))
 		finish(&k, false);
 	/* The command has 0 to 2: nobody is to wait for us to close them. */
-	descriptors_null();
+	descriptors_null(3);
 	watch(&k);
 	finish(&k, true);
 }

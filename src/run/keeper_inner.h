@@ -30,6 +30,7 @@ struct keeper {
 	const struct deadline_terms *terms;
 	int channel;	    /* to the front; -1 when that is gone */
 	int timer;	    /* CLOCK_BOOTTIME: counts suspend */
+	int pings;	    /* of a background keeper (ping.h); or -1 */
 	sigset_t forwarded; /* signals that were passed on to the command */
 	enum keeper_stage stage;
 	int64_t started;

@@ -14,6 +14,7 @@
 #include "base/status.h"
 #include "run/job.h"
 #include "run/keeper_inner.h"
+#include "run/ping.h"
 #include "run/tree.h"
 
 /* If a call fails so often that is no accident. */
@@ -41,7 +42,7 @@ script_find(struct workload *w, pid_t pid, bool signalled, struct failure *f)
 {
 	w->kind = &script_kind;
 	w->pid = pid;
-	w->pidfd = (int)syscall(SYS_pidfd_open, pid, 0);
+	w->event_fd = w->pidfd = (int)syscall(SYS_pidfd_open, pid, 0);
 	if (w->pidfd == -1 || (signalled && syscall(SYS_pidfd_send_signal,
 	    w->pidfd, 0, NULL, 0) == -1))
 		return not_found(f, pid, errno);
@@ -85,17 +86,18 @@ script_told_in_time(int link)
 }
 
 /*
- * A workload_kind's begin().  If the script has its token already, we replace a
- * keeper that was killed; then we must go on, however late it is.
+ * If the script has its token already, we replace a keeper that was killed; then
+ * we must go on, however late it is.
  */
-static bool
-begin(struct keeper *k)
+bool
+script_begin(struct keeper *k)
 {
 	const struct failure none = { .status = 0 };
 	struct keeper_page *page = k->page;
 
 	setsid();
 	script_spare(k->work, 1);
+	k->pings = ping_listen(k->job->lock->want.name);
 	if (!atomic_load(&page->begun) &&
 	    deadline_now() >= deadline_cell_term_at(&page->lease)) {
 		failure_set(&page->result.failure, STATUS_UNAVAILABLE,
@@ -108,8 +110,8 @@ begin(struct keeper *k)
 	return true;
 }
 
-static struct tree *
-known(const struct workload *w)
+struct tree *
+script_tree(const struct workload *w)
 {
 	return w->known;
 }
@@ -128,7 +130,7 @@ reap(struct workload *w)
 
 const struct workload_kind script_kind = {
 	.noun = "script",
-	.begin = begin,
-	.tree = known,
+	.begin = script_begin,
+	.tree = script_tree,
 	.reap = reap,
 };

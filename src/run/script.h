@@ -18,10 +18,15 @@
 #include <sys/types.h>
 
 struct failure;
+struct keeper;
+struct tree;
 struct workload;
 struct workload_kind;
 
 extern const struct workload_kind script_kind;
+/* Its begin() and tree(), which fit any workload of a background keeper. */
+bool script_begin(struct keeper *k);
+struct tree *script_tree(const struct workload *w);
 
 /*
  * Make W the script whose process is PID.  Its exit status stays unknown.

@@ -110,6 +110,12 @@ place(const struct tree *t, const struct tree_process *p)
 	return -1;
 }
 
+bool
+tree_has(const struct tree *t, const struct tree_process *p)
+{
+	return place(t, p) != -1;
+}
+
 void
 tree_add(struct tree *t, const struct tree_process *p)
 {
@@ -325,16 +331,24 @@ tree_visible(void)
 }
 
 bool
-tree_begin(struct tree *t, pid_t root)
+tree_identify(pid_t pid, struct tree_process *p)
 {
 	struct tree_sight sight = { .state = TREE_UNSURE };
 
 	for (int i = 0; i < LOOKS && (sight.state == TREE_UNSURE ||
 	    sight.state == TREE_HIDDEN); i++)
-		look(root, &sight);
-	t->known[0] = (struct tree_process){ root, sight.started, false };
-	keep_first(t, 1);
+		look(pid, &sight);
+	*p = (struct tree_process){ pid, sight.started, false };
 	return sight.state != TREE_UNSURE;
+}
+
+bool
+tree_begin(struct tree *t, pid_t root)
+{
+	bool seen = tree_identify(root, &t->known[0]);
+
+	keep_first(t, 1);
+	return seen;
 }
 
 static bool
@@ -396,9 +410,10 @@ tree_walk(struct tree *t, tree_found *found, void *arg)
 bool
 tree_lives(const struct tree_process *p)
 {
-	struct tree_sight sight;
+	struct tree_sight sight = { .state = TREE_GONE };
 
-	look(p->pid, &sight);
+	if (p->pid != 0)
+		look(p->pid, &sight);
 	return is(p, &sight);
 }
 

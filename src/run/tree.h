@@ -30,7 +30,7 @@ struct tree {
 	pid_t spared[2]; /* not these, nor what is below them; 0: nobody */
 	size_t count;
 	bool incomplete; /* something could not be seen now: walk again */
-	struct tree_process known[TREE_MAX]; /* the root first, dead or not */
+	struct tree_process known[TREE_MAX]; /* the root (pid 0: none), dead or not */
 	uint16_t slots[2 * TREE_MAX]; /* hashed by pid: place in known + 1 */
 };
 
@@ -65,6 +65,10 @@ bool tree_visible(void);
 
 /* P belongs to T from now on, if there is room. */
 void tree_add(struct tree *t, const struct tree_process *p);
+/* Whether P is known to belong to T. */
+bool tree_has(const struct tree *t, const struct tree_process *p);
+/* Fill P for process PID.  Returns false if /proc cannot be read. */
+bool tree_identify(pid_t pid, struct tree_process *p);
 /* T is ROOT alone.  Returns false if /proc cannot be read. */
 bool tree_begin(struct tree *t, pid_t root);
 

@@ -6,6 +6,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <sys/syscall.h>
+#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -19,6 +20,13 @@
 #define PATIENCE_MS 2000
 /* For such a short time nobody asks the server to keep the lock. */
 #define LEAST_MS 20
+
+int
+workload_status(int wstatus)
+{
+	return wstatus == -1 ? -1 : WIFSIGNALED(wstatus)
+		? 128 + WTERMSIG(wstatus) : WEXITSTATUS(wstatus);
+}
 
 int
 workload_signal(const struct workload *w, int signal)
@@ -111,7 +119,7 @@ workload_signal_all(struct workload *w, int signal)
 	}
 	/* The root is not among those that a walk finds: a script, or we. */
 	left = (int)t->count - 1;
-	if (t->known[0].pid == w->pid && !w->ended) {
+	if (w->pid != 0 && t->known[0].pid == w->pid && !w->ended) {
 		r.reached = true;
 		left++;
 		w->denied += workload_signal(w, signal) == EPERM;
@@ -121,6 +129,11 @@ workload_signal_all(struct workload *w, int signal)
 	w->unseen = t->incomplete;
 	if (w->unseen && !r.reached)
 		workload_signal(w, signal);
+	/* Those that a search finds cannot escape by forking: no freeze. */
+	if (w->kind->search != NULL && signal != SIGSTOP)
+		left += w->kind->search(w, deliver, &r);
+	if (w->waiter.pid != 0 && signal != 0)
+		signal_checked(&w->waiter, SIGCONT);
 	tree_reserve();		/* for the next walk */
 	return left + (w->unseen ? 1 : 0);
 }

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * What runs under the lock, with every process that it has started: a command
- * that we start, or a script that runs already and for which "acquire --pid"
- * keeps a lock.  All that differs between the two stands in one table each
- * (command.c, script.c).  It is chosen when the job is made; nobody else asks
- * which of the two it is.
+ * that we start, a script that runs already and for which "acquire --pid" keeps
+ * a lock, or the holders of a descriptor.  All that differs between them stands
+ * in one table each (command.c, script.c, holders.c).  It is chosen when the job
+ * is made; nobody else asks which one it is.
  *
  * The processes are found in /proc (tree.h).  Each is signalled through a
  * pidfd, after a check that it is the one that was found.
@@ -13,14 +13,16 @@
 #define WORKLOAD_H
 
 #include <stdbool.h>
+#include <stdint.h>
 #include <sys/types.h>
 
 #include "base/failure.h"
+#include "run/tree.h"
 
 struct deadline_cell;
+struct holders;
 struct keeper;
 struct lock;
-struct tree;
 struct workload;
 
 struct workload_kind {
@@ -45,6 +47,11 @@ struct workload_kind {
 	 * Who belongs to it, as far as is known.  NULL: /proc cannot be read.
 	 */
 	struct tree *(*tree)(const struct workload *w);
+	/*
+	 * Call FOUND for its processes outside that tree, and return how many
+	 * there are.  Sets "unseen" if some are hidden.  May be NULL.
+	 */
+	int (*search)(struct workload *w, tree_found *found, void *arg);
 	/* Set the members below that say what has ended or stopped. */
 	void (*reap)(struct workload *w);
 };
@@ -52,16 +59,24 @@ struct workload_kind {
 struct workload {
 	const struct workload_kind *kind;
 	pid_t pid;	/* the command, or the script; 0: there is none yet */
-	int pidfd;	/* of a script, readable when it has ended; else -1 */
-	struct tree *known; /* of a script: shared by all our processes */
+	int pidfd;	/* of a script; else -1 */
+	int event_fd;	/* readable when reap() is due; or -1 */
+	int64_t reap_at; /* when it is due at the latest */
+	struct tree *known; /* if not adopted: shared by all our processes */
+	struct holders *holders; /* of a descriptor; else NULL */
+	/* flock, waiting for its command: it is continued, but not stopped. */
+	struct tree_process waiter;
 	bool stopped;
 	int change;	/* what has stopped it, SIGCONT: it goes on; 0: no news */
-	bool ended;	/* PID has ended ... */
+	bool ended;	/* PID has ended, or the descriptor is closed ... */
 	int wstatus;	/* ... with this status, see wait(2); -1: not known */
 	bool empty;	/* no process of it is left */
 	int denied;	/* in the last walk: we may not signal so many of them */
 	bool unseen;	/* in the last walk: /proc did not show all of them */
 };
+
+/* The status that a shell gives for WSTATUS; -1 if that is not known. */
+int workload_status(int wstatus);
 
 /* Send SIGNAL to PID alone, if it has not ended.  Returns 0, or errno. */
 int workload_signal(const struct workload *w, int signal);

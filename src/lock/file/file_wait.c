@@ -48,23 +48,35 @@ file_wait_is_at(int fd, const char *path)
 	    ours.st_dev == there.st_dev && ours.st_ino == there.st_ino;
 }
 
-bool
-file_wait_is_remote(const char *path)
+/* 0 if it is unknown. */
+static uint32_t
+file_system(const char *path)
 {
 	struct statfs fs;
 
-	if (statfs(path, &fs) == -1)
-		return false;
-	switch ((unsigned long)fs.f_type & 0xffffffff) {
+	return statfs(path, &fs) == -1 ? 0 : (uint32_t)fs.f_type;
+}
+
+bool
+file_wait_is_emulated(const char *path)
+{
+	switch (file_system(path)) {
 	case 0x6969:		/* nfs */
 	case 0x517b:		/* smb */
 	case 0xff534d42:	/* cifs */
 	case 0xfe534d42:	/* smb2 */
-	case 0x00c36400:	/* ceph */
 		return true;
 	default:
 		return false;
 	}
+}
+
+bool
+file_wait_is_remote(const char *path)
+{
+	const uint32_t ceph = 0x00c36400;
+
+	return file_wait_is_emulated(path) || file_system(path) == ceph;
 }
 
 int

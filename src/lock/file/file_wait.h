@@ -38,6 +38,8 @@ void file_wait_unlock(struct file_locks *locks);
 /* Whether the file that FD has open is still that at PATH. */
 bool file_wait_is_at(int fd, const char *path);
 
+/* Whether the file system of PATH emulates flock(2) by a byte-range lock. */
+bool file_wait_is_emulated(const char *path);
 /* Whether PATH is on a file system that other hosts may have, too. */
 bool file_wait_is_remote(const char *path);
 

@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: MIT */
+/* Files as locks: the name of a descriptor, and paths that are used as names.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/message.h"
+#include "base/proc.h"
+#include "options/inner.h"
+
+/* What the kernel appends to the path of a file that was unlinked. */
+#define DELETED " (deleted)"
+
+static bool
+is_open(const struct options *o, struct stat *st)
+{
+	bool was_closed = o->fd <= 2 && (o->closed_fds >> o->fd & 1) != 0;
+
+	return !was_closed && fstat(o->fd, st) == 0 &&
+	       (fcntl(o->fd, F_GETFL) & O_PATH) == 0;
+}
+
+/* A file can also have DELETED in its real name. */
+static void
+strip_deleted(char *path, const struct stat *file)
+{
+	size_t len = strlen(path), suffix = strlen(DELETED);
+	struct stat st;
+
+	if (len > suffix && strcmp(path + len - suffix, DELETED) == 0 &&
+	    (stat(path, &st) == -1 || st.st_dev != file->st_dev ||
+		st.st_ino != file->st_ino))
+		path[len - suffix] = '\0';
+}
+
+/* An unlinked file keeps its name, so that it excludes its successor. */
+static int
+read_path(struct options *o, struct options_memory *m, const struct stat *st)
+{
+	char link[PROC_FD_PATH];
+	ssize_t n =
+	    readlink(proc_fd_path(link, o->fd), m->path, sizeof(m->path) - 1);
+
+	if (n == -1)
+		return failure_set(&m->failure, STATUS_OS,
+		    "cannot find the path of descriptor %d in /proc: %m",
+		    o->fd);
+	m->path[n] = '\0';
+	strip_deleted(m->path, st);
+	return 0;
+}
+
+int
+options_descriptor_check(struct options *o, struct options_memory *m)
+{
+	struct stat st;
+
+	if (!is_open(o, &st))
+		return o->flock.called
+			   ? failure_set(&m->failure, STATUS_DATA, "%d: %s",
+				 o->fd, strerror(EBADF))
+			   : options_refuse(m,
+				 "descriptor %d is not open: redirect it to "
+				 "the lock file, or give a COMMAND",
+				 o->fd);
+	if (read_path(o, m, &st) == -1)
+		return -1;
+	if (S_ISFIFO(st.st_mode) || m->path[0] != '/')
+		return failure_set(&m->failure,
+		    o->flock.called ? STATUS_DATA : STATUS_USAGE,
+		    "cannot lock descriptor %d: it is %s, not a file or a "
+		    "directory",
+		    o->fd,
+		    S_ISFIFO(st.st_mode)   ? "a pipe"
+		    : S_ISSOCK(st.st_mode) ? "a socket"
+					   : m->path);
+	if (o->name == NULL)
+		o->name = m->path;
+	return 0;
+}
+
+void
+options_descriptor_warn(const struct options *o)
+{
+	bool acquires = (o->command->groups & OPTIONS_GETTING) != 0;
+
+	if (acquires && o->fd == -1 && o->name[0] != '/' &&
+	    strchr(o->name, '/') != NULL && access(o->name, F_OK) == 0)
+		message_say(MESSAGE_WARNING, o->name,
+		    "this NAME is a relative path, and another spelling of "
+		    "that path is another lock: use the absolute path");
+}

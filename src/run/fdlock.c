@@ -1,0 +1,239 @@
+/* SPDX-License-Identifier: MIT */
+#include "run/fdlock.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <string.h>
+#include <sys/file.h>
+
+#include "base/backoff.h"
+#include "base/failure.h"
+#include "base/text.h"
+#include "options/options.h"
+#include "run/job.h"
+#include "run/local.h"
+
+/*
+ * How long even -n waits where flock(2) would have succeeded: for a concurrent
+ * call on the same description, and for a conversion to a shared lock.
+ */
+#define GRACE_MS 1000
+/* An unreachable server must not delay --unlock until the lease ends. */
+#define RELEASE_TIME (5000 * DEADLINE_MS)
+#define POLL_FIRST (1 * DEADLINE_MS)
+#define POLL_LIMIT (20 * DEADLINE_MS)
+
+/* The low bits of a tag: 0 shared, 1 exclusive, 2 slots. */
+#define MODES 4U
+
+static uint32_t
+tag_of(const struct options *o)
+{
+	uint64_t hash = text_hash(TEXT_HASH, o->name, strlen(o->name) + 1);
+
+	for (size_t i = 0; i < o->with_count; i++)
+		hash = text_hash(hash, o->with[i], strlen(o->with[i]) + 1);
+	return (uint32_t)(hash * MODES +
+			  (o->limit > 1 ? 2U : (unsigned)o->limit)) &
+	       ((1U << MARKER_TAG_BITS) - 1);
+}
+
+/* Returns false if a signal is pending on INTERRUPT_FD. */
+static bool
+pause_for(int64_t time, int interrupt_fd)
+{
+	struct pollfd fds[1];
+
+	return deadline_poll(fds, 0, interrupt_fd, deadline_now() + time) != -1;
+}
+
+/* Remove the marker of an earlier call, and wait until its keeper has ended. */
+static void
+release(const struct marker *held)
+{
+	struct backoff backoff = backoff_start(POLL_FIRST, POLL_LIMIT);
+	int64_t until = deadline_now() + RELEASE_TIME;
+
+	marker_remove(held);
+	marker_notify(held);
+	while (marker_state(held) != MARKER_STALE && deadline_now() < until)
+		pause_for(backoff_next(&backoff), -1);
+}
+
+/*
+ * The description has a lock already.  As with flock(2), a conversion is not
+ * atomic.  The local lock is downgraded in place, so that no waiter on this
+ * host gets in between.  RETRY: the old lock is released.
+ */
+static enum result
+convert(const struct options *o, struct fdlock *l, const struct marker *held,
+    struct failure *f)
+{
+	if (marker_tag(held) / MODES != tag_of(o) / MODES) {
+		failure_set(f, STATUS_USAGE,
+		    "descriptor %d holds a lock of another name: unlock it "
+		    "first",
+		    o->fd);
+		return RESULT_FAILED;
+	}
+	l->repeated = marker_tag(held) == tag_of(o);
+	if (l->repeated)
+		return RESULT_OK;
+	l->local = o->limit != 1 && local_try(o->fd, LOCK_SH, f) == RESULT_OK;
+	if (!l->local)
+		local_unlock(o->fd);
+	release(held);
+	return RESULT_RETRY;
+}
+
+/* OK: the marker is the only one, or the call is repeated.  BUSY, RETRY. */
+static enum result
+try_marking(const struct options *o, struct fdlock *l, struct failure *f)
+{
+	struct marker other;
+	enum marker_state state;
+
+	if (marker_place(&l->marker, tag_of(o)) == -1)
+		return errno == EAGAIN ? RESULT_BUSY : local_refuse(errno, f);
+	state = marker_find(&l->marker, &other);
+	if (state == MARKER_STALE)
+		return RESULT_OK;
+	marker_remove(&l->marker);
+	return state == MARKER_HELD ? convert(o, l, &other, f) : RESULT_BUSY;
+}
+
+/* The instant at which -n or -w gives up, but not before LEAST_MS. */
+static int64_t
+wait_until(const struct options *o, const struct job *job, int64_t least_ms)
+{
+	int64_t ms = o->nonblock ? 0 : o->wait_ms;
+
+	if (ms < 0)
+		return DEADLINE_NEVER;
+	return job->began + (ms > least_ms ? ms : least_ms) * DEADLINE_MS;
+}
+
+/* Two concurrent calls may both withdraw, so their pauses differ. */
+static enum result
+mark(const struct options *o, struct job *job, struct failure *f)
+{
+	struct backoff backoff = backoff_start(POLL_FIRST, POLL_LIMIT);
+	struct fdlock *l = &job->fdlock;
+
+	for (;;) {
+		enum result result = try_marking(o, l, f);
+
+		if (result == RESULT_RETRY)
+			continue;
+		if (result != RESULT_BUSY ||
+		    deadline_now() >= wait_until(o, job, GRACE_MS))
+			return result;
+		if (!pause_for(
+			l->marker.offset % backoff_next(&backoff) + POLL_FIRST,
+			job->signals.fd) &&
+		    (job->ended_by = signals_ending(&job->signals)) != 0)
+			return RESULT_INTERRUPTED;
+	}
+}
+
+/* Another program has the file locked.  Other hosts must not wait for it. */
+static enum result
+wait_locally(
+    const struct options *o, struct job *job, int operation, struct failure *f)
+{
+	enum result result;
+
+	lock_release(job->lock, NULL, deadline_now() + o->terms.io, NULL);
+	job->outcome.holder = (struct lock_holder){ .local = true };
+	if (job_change_lock(job, o, f) == -1)
+		return RESULT_FAILED;
+	do
+		result = local_wait(o->fd, operation, wait_until(o, job, 0),
+		    job->signals.fd, f);
+	while (result == RESULT_INTERRUPTED &&
+	       (job->ended_by = signals_ending(&job->signals)) == 0);
+	return result;
+}
+
+/* rules.md: the server first */
+static enum result
+acquire(const struct options *o, struct job *job, fdlock_request *request,
+    struct failure *f)
+{
+	int operation = o->limit == 1 ? LOCK_EX : LOCK_SH;
+	enum result result = request(o, job, f);
+
+	if (result != RESULT_OK)
+		return result;
+	result = local_try(o->fd, operation, f);
+	job->fdlock.local = result == RESULT_OK;
+	if (result == RESULT_FAILED)
+		lock_release(
+		    job->lock, NULL, deadline_now() + o->terms.io, NULL);
+	if (result != RESULT_BUSY)
+		return result;
+	result = wait_locally(o, job, operation, f);
+	job->fdlock.local = result == RESULT_OK;
+	return result == RESULT_OK ? request(o, job, f) : result;
+}
+
+int
+fdlock_open(struct fdlock *l, int fd, struct failure *f)
+{
+	if (marker_open(&l->marker, fd) == 0)
+		return 0;
+	return failure_set(f, errno == EACCES ? STATUS_REFUSED : STATUS_OS,
+	    "cannot reopen the file of descriptor %d to watch it: %s", fd,
+	    strerror(errno));
+}
+
+enum result
+fdlock_acquire(const struct options *o, struct job *job,
+    fdlock_request *request, struct failure *f)
+{
+	struct fdlock *l = &job->fdlock;
+	struct options patient;
+	enum result result = mark(o, job, f);
+
+	job->outcome.holder.local = result == RESULT_BUSY;
+	/* After a downgrade, a waiter of this host has the lock for a moment.
+	 */
+	if (l->local && wait_until(o, job, 0) < wait_until(o, job, GRACE_MS)) {
+		patient = *o;
+		patient.nonblock = false;
+		patient.wait_ms = GRACE_MS;
+		o = &patient;
+	}
+	if (result == RESULT_OK && !l->repeated)
+		result = acquire(o, job, request, f);
+	if (result != RESULT_OK)
+		fdlock_cancel(l);
+	return result;
+}
+
+void
+fdlock_confirm(struct fdlock *l)
+{
+	marker_set_held(&l->marker);
+	marker_close(&l->marker);
+}
+
+void
+fdlock_cancel(struct fdlock *l)
+{
+	if (l->local)
+		local_unlock(l->marker.fd);
+	marker_remove(&l->marker);
+}
+
+void
+fdlock_unlock(struct fdlock *l)
+{
+	struct marker held;
+	enum marker_state state = marker_find(&l->marker, &held);
+
+	/* First, so that the next holder on the server finds the file free. */
+	local_unlock(l->marker.fd);
+	if (state == MARKER_HELD)
+		release(&held);
+}

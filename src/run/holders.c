@@ -1,0 +1,158 @@
+/* SPDX-License-Identifier: MIT */
+#include "run/holders.h"
+
+#include <errno.h>
+#include <stdatomic.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include "base/backoff.h"
+#include "base/deadline.h"
+#include "base/failure.h"
+#include "run/marker.h"
+#include "run/procfs.h"
+#include "run/script.h"
+#include "run/tree.h"
+#include "run/workload.h"
+
+/*
+ * Closing an inotify descriptor takes the kernel about 10 ms, so a lock is only
+ * polled at first.  Most locks are released by then.
+ */
+#define WATCH_AFTER (100 * DEADLINE_MS)
+#define POLL_EARLY (2 * DEADLINE_MS)
+/* A user has only 128 inotify instances by default. */
+#define POLL_UNWATCHED (50 * DEADLINE_MS)
+/* The kernel reports a close just before it removes the marker. */
+#define RECHECK_FIRST (1 * DEADLINE_MS)
+#define RECHECK_LIMIT (1000 * DEADLINE_MS)
+
+/* Shared by the caller, the front and the keeper. */
+struct holders {
+	struct tree command;
+	const struct marker *marker;
+	_Atomic int wstatus;
+	int64_t watch_at; /* when to turn to inotify; 0: not begun */
+	struct backoff recheck;
+};
+
+/* The second test rules out that another process has reused the pid. */
+static bool
+is_holder(const struct workload *w, pid_t pid, struct tree_process *p)
+{
+	const struct marker *marker = w->holders->marker;
+
+	return marker_is_in(marker, pid) && tree_identify(pid, p) &&
+	       marker_is_in(marker, pid) && !tree_has(w->known, p) &&
+	       (pid != w->waiter.pid || p->started != w->waiter.started);
+}
+
+static int
+search(struct workload *w, tree_found *found, void *arg)
+{
+	struct procfs_listing all;
+	struct tree_process p;
+	int count = 0;
+	pid_t pid;
+
+	if (w->ended)
+		return 0;
+	if (procfs_list(&all, ".")) {
+		while ((pid = procfs_next(&all)) != -1) {
+			if (!is_holder(w, pid, &p))
+				continue;
+			found(arg, &p);
+			count++;
+		}
+		procfs_end(&all);
+	}
+	/* /proc hides the descriptors of other users and of set-uid programs.
+	 */
+	w->unseen |= count == 0 && w->known->count == 1 &&
+		     marker_exists(w->holders->marker);
+	return count;
+}
+
+/* Returns the time until the marker must be tested again. */
+static int64_t
+watch(struct workload *w, int64_t now)
+{
+	struct holders *h = w->holders;
+	char events[4096];
+
+	if (h->watch_at == 0)
+		h->watch_at = now + WATCH_AFTER;
+	if (now < h->watch_at)
+		return POLL_EARLY;
+	if (w->event_fd == -1) {
+		w->event_fd = marker_watch(h->marker);
+		backoff_reset(&h->recheck);
+	}
+	if (w->event_fd == -1)
+		return POLL_UNWATCHED;
+	if (read(w->event_fd, events, sizeof(events)) > 0)
+		backoff_reset(&h->recheck);
+	return backoff_next(&h->recheck);
+}
+
+static void
+reap(struct workload *w)
+{
+	int64_t now = deadline_now();
+
+	w->ended = w->ended || !marker_exists(w->holders->marker);
+	w->reap_at = w->ended ? DEADLINE_NEVER : now + watch(w, now);
+	w->wstatus = atomic_load(&w->holders->wstatus);
+	w->empty = w->ended; /* the result if /proc shows nothing */
+	if (w->ended)
+		w->empty = workload_signal_all(w, 0) == 0;
+}
+
+static const struct workload_kind holders_kind = {
+	.noun = "job",
+	.begin = script_begin,
+	.tree = script_tree,
+	.search = search,
+	.reap = reap,
+};
+
+int
+holders_prepare(
+    struct workload *w, const struct marker *marker, struct failure *f)
+{
+	struct holders *h = mmap(NULL, sizeof(*h), PROT_READ | PROT_WRITE,
+	    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+
+	if (h == MAP_FAILED)
+		return failure_set(f, STATUS_OS, "cannot prepare to fork: %s",
+		    strerror(errno));
+	h->command.count = 1; /* it has no root */
+	h->marker = marker;
+	atomic_init(&h->wstatus, -1);
+	h->recheck = backoff_start(RECHECK_FIRST, RECHECK_LIMIT);
+	w->kind = &holders_kind;
+	w->holders = h;
+	w->known = &h->command;
+	w->reap_at = 0;
+	return 0;
+}
+
+int
+holders_add_command(struct workload *w, pid_t pid, struct failure *f)
+{
+	struct tree_process command;
+
+	if (!tree_identify(pid, &command) ||
+	    (pid != getpid() && !tree_identify(getpid(), &w->waiter)))
+		return failure_set(f, STATUS_OS, "cannot watch process %d: %s",
+		    (int)pid, strerror(EIO));
+	tree_add(w->known, &command);
+	return 0;
+}
+
+void
+holders_report(struct workload *w, int wstatus)
+{
+	atomic_store(&w->holders->wstatus, wstatus);
+}

@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * The workload of the descriptor form: the processes that have a copy of a
+ * marked descriptor (marker.h).  It ends when the marker is gone.  The keeper
+ * runs in the background, as it does for a script (script.h).
+ *
+ * The command of flock(1) and its descendants also belong to the workload,
+ * because they may have closed the descriptor that their parent holds for them.
+ *
+ * Steps of use: holders_prepare(); place the marker and acquire the lock;
+ * holders_add_command() if there is one; background_start().
+ */
+#ifndef HOLDERS_H
+#define HOLDERS_H
+
+#include <sys/types.h>
+
+struct failure;
+struct marker;
+struct workload;
+
+/* MARKER must outlive W.  Returns 0, or -1 with F set. */
+int holders_prepare(
+    struct workload *w, const struct marker *marker, struct failure *f);
+/*
+ * PID is the command.  Unless that is the calling process, the caller waits for
+ * it and is not stopped.  Returns 0, or -1 with F set.
+ */
+int holders_add_command(struct workload *w, pid_t pid, struct failure *f);
+/* Give the keeper the command's wait status, before closing the descriptor. */
+void holders_report(struct workload *w, int wstatus);
+
+#endif

@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: MIT */
+#include "run/launch.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/failure.h"
+#include "base/message.h"
+#include "options/options.h"
+#include "run/job.h"
+
+/* As util-linux does, leave SIGCHLD at its default. */
+static void
+restore_caller(const struct job *job)
+{
+	scheduling_give_back(&job->scheduling);
+	signals_give_back(&job->signals);
+	signal(SIGCHLD, SIG_DFL);
+}
+
+static _Noreturn void
+execute(const struct launch *l)
+{
+	const struct options *o = l->o;
+	int error;
+
+	if (o->flock.close)
+		close(o->fd);
+	for (int fd = 0; fd < 3; fd++)
+		if (o->closed_fds & (1U << fd))
+			close(fd);
+	restore_caller(l->job);
+	execvp(o->argv[0], o->argv);
+	error = errno;
+	message_always(NULL, "failed to execute %s: %m", o->argv[0]);
+	_exit(error == ENOMEM ? STATUS_OS : STATUS_UNAVAILABLE);
+}
+
+int
+launch_prepare(struct launch *l, struct failure *f)
+{
+	int ends[2];
+	char byte;
+
+	l->pid = getpid();
+	if (l->o->flock.no_fork)
+		return 0;
+	/* Not close-on-exec: the front closes only those that are not. */
+	if (socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == -1 ||
+	    (l->pid = fork()) == -1)
+		return failure_set(
+		    f, STATUS_OS, "cannot fork: %s", strerror(errno));
+	if (l->pid == 0) {
+		close(ends[1]);
+		if (read(ends[0], &byte, 1) != 1)
+			_exit(STATUS_OS);
+		close(ends[0]);
+		execute(l);
+	}
+	close(ends[0]);
+	l->start = ends[1];
+	return 0;
+}
+
+int
+launch_run(const struct launch *l)
+{
+	int wstatus = STATUS_OS << 8; /* that exit status */
+
+	if (l->o->flock.no_fork)
+		execute(l);
+	restore_caller(l->job);
+	send(l->start, "", 1, MSG_NOSIGNAL);
+	close(l->start);
+	while (waitpid(l->pid, &wstatus, 0) == -1 && errno == EINTR)
+		;
+	return wstatus;
+}

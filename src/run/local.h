@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * flock(2) on a descriptor of the caller.  OPERATION is LOCK_EX or LOCK_SH.
+ *
+ * NFS and SMB emulate flock(2) with a byte-range lock of the whole file, which
+ * would conflict with the marker (marker.h).  Nothing is locked there: the
+ * marker conflicts with the locks of other programs instead.
+ */
+#ifndef LOCAL_H
+#define LOCAL_H
+
+#include <stdint.h>
+
+#include "base/result.h"
+
+struct failure;
+
+/* OK, BUSY, or FAILED with F set. */
+enum result local_try(int fd, int operation, struct failure *f);
+/*
+ * The same, but wait until the instant UNTIL.  INTERRUPTED: INTERRUPT_FD is
+ * readable, and the lock is not held.
+ */
+enum result local_wait(
+    int fd, int operation, int64_t until, int interrupt_fd, struct failure *f);
+void local_unlock(int fd);
+
+/* Report that the file cannot be locked because of ERROR.  Returns FAILED. */
+enum result local_refuse(int error, struct failure *f);
+
+#endif

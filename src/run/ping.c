@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: MIT */
+#include "run/ping.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <poll.h>
+#include <stddef.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include "base/deadline.h"
+#include "base/text.h"
+
+#define KEEPERS_MAX 1024
+/* A client stops after this many unused indexes in a row. */
+#define GAP_MAX 8
+
+struct address {
+	struct sockaddr_un un;
+	socklen_t len;
+};
+
+static struct address
+address_of(const char *name, int index)
+{
+	struct address a = { .un.sun_family = AF_UNIX };
+	int n = snprintf(a.un.sun_path + 1, sizeof(a.un.sun_path) - 1,
+	    "netflock/%016" PRIx64 "/%d",
+	    text_hash(TEXT_HASH, name, strlen(name)), index);
+
+	a.len =
+	    (socklen_t)(offsetof(struct sockaddr_un, sun_path) + 1 + (size_t)n);
+	return a;
+}
+
+static int
+new_socket(void)
+{
+	return socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+}
+
+int
+ping_listen(const char *name)
+{
+	int fd = new_socket();
+
+	if (fd == -1)
+		return -1;
+	for (int index = 0; index < KEEPERS_MAX; index++) {
+		struct address a = address_of(name, index);
+
+		if (bind(fd, (struct sockaddr *)&a.un, a.len) == 0 &&
+		    listen(fd, SOMAXCONN) == 0)
+			return fd;
+		if (errno != EADDRINUSE)
+			break;
+	}
+	close(fd);
+	return -1;
+}
+
+bool
+ping_answer(int listener)
+{
+	int fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
+
+	if (fd == -1)
+		return errno == EAGAIN || errno == EINTR;
+	close(fd);
+	return true;
+}
+
+void
+ping_keepers(const char *name, int64_t until, int interrupt_fd)
+{
+	int fd = new_socket(), gap = 0;
+
+	for (int index = 0; fd != -1 && gap < GAP_MAX; index++) {
+		struct address a = address_of(name, index);
+		struct pollfd fds[2] = { { fd, POLLIN, 0 } };
+		bool answered;
+
+		gap++;
+		if (connect(fd, (struct sockaddr *)&a.un, a.len) == -1)
+			continue;
+		gap = 0;
+		answered = deadline_poll(fds, 1, interrupt_fd, until) == 1;
+		close(fd);
+		fd = answered && index < KEEPERS_MAX ? new_socket() : -1;
+	}
+	if (fd != -1)
+		close(fd);
+}

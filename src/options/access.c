@@ -49,7 +49,7 @@ anchor(const struct access *a, const char **path)
 	char directory[PATH_MAX];
 	size_t size;
 
-	if (!options_in_background(a->o) || *path == NULL || **path == '/' ||
+	if (!a->o->background || *path == NULL || **path == '/' ||
 	    getcwd(directory, sizeof(directory)) == NULL)
 		return 0;
 	size = strlen(directory) + strlen(*path) + sizeof("/");

@@ -145,6 +145,7 @@ struct options {
 	int keep_history;	  /* runs */
 
 	/* the descriptor form */
+	bool background;	  /* a keeper renews it there; also with --pid */
 	int fd;			  /* -1: another form, or flock --help */
 	bool unlock;		  /* no server is configured then */
 
@@ -201,9 +202,6 @@ enum options_result {
 enum options_result options_parse(struct options *o, int argc, char **argv,
     int *status);
 void options_free(struct options *o);
-
-/* Whether a keeper in the background is to renew the lock. */
-bool options_in_background(const struct options *o);
 
 /* A value that is in force, and where it was said; no secrets. */
 struct options_setting {

@@ -327,6 +327,7 @@ options_values_take(struct options *o, const struct options_memory *m)
 	/* In a file it is about messages, not about what a command does. */
 	o->quiet = options_given_here(m, OPTION_QUIET);
 	o->ttl_given = options_given_here(m, OPTION_TTL);
+	o->background = o->pid > 0 || o->fd != -1;
 	o->default_ttl = !options_given(m, OPTION_TTL);
 }
 
@@ -340,12 +341,6 @@ bool
 options_given_here(const struct options_memory *m, enum options_id id)
 {
 	return options_given(m, id) && m->values[id].file == NULL;
-}
-
-bool
-options_in_background(const struct options *o)
-{
-	return o->pid > 0 || o->fd != -1;
 }
 
 const char *

@@ -177,16 +177,6 @@ acquire(const struct options *o, struct job *job, fdlock_request *request,
 	return result == RESULT_OK ? request(o, job, f) : result;
 }
 
-int
-fdlock_open(struct fdlock *l, int fd, struct failure *f)
-{
-	if (marker_open(&l->marker, fd) == 0)
-		return 0;
-	return failure_set(f, errno == EACCES ? STATUS_REFUSED : STATUS_OS,
-	    "cannot reopen the file of descriptor %d to watch it: %s", fd,
-	    strerror(errno));
-}
-
 enum result
 fdlock_acquire(const struct options *o, struct job *job,
     fdlock_request *request, struct failure *f)

@@ -4,8 +4,8 @@
  * parts: a marker on the description (marker.h), the lock on the server, and
  * flock(2) itself, which excludes the other programs of this host.
  *
- * Steps of use: fdlock_open(); fdlock_acquire(); start the keeper; then
- * fdlock_confirm() or fdlock_cancel().  Or fdlock_open() and fdlock_unlock().
+ * Steps of use: marker_open(); fdlock_acquire(); start the keeper; then
+ * fdlock_confirm() or fdlock_cancel().  Or marker_open() and fdlock_unlock().
  */
 #ifndef FDLOCK_H
 #define FDLOCK_H
@@ -29,8 +29,6 @@ struct fdlock {
 typedef enum result fdlock_request(
     const struct options *o, struct job *job, struct failure *f);
 
-/* Returns 0, or -1 with F set. */
-int fdlock_open(struct fdlock *l, int fd, struct failure *f);
 /*
  * Acquire all parts of JOB->fdlock, or none; the result is as for REQUEST.  A
  * lock of the other mode is released first.  If "repeated" is set afterwards,

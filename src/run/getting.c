@@ -393,7 +393,7 @@ pursue(const struct options *o, struct job *job, struct failure *f)
 static void
 rise(const struct options *o, struct job *job)
 {
-	if ((o->argv != NULL || options_in_background(o)) &&
+	if ((o->argv != NULL || o->background) &&
 	    scheduling_rise(&job->scheduling) == -1)
 		message_say(MESSAGE_WARNING, o->name,
 		    "netflock may not run above the command's real-time "

@@ -109,7 +109,7 @@ make_lock(const struct job *job, const struct options *o, struct failure *f)
 		.with = o->with, .with_count = o->with_count,
 		.owner = &job->owner, .terms = o->terms, .limit = limit(o),
 		.token = o->token, .handback = o->argv == NULL && o->fd == -1,
-		.renewed = o->argv != NULL || options_in_background(o),
+		.renewed = o->argv != NULL || o->background,
 		.min_hold_ms = o->min_hold_ms,
 		.once_ms = job_once_window(o->once_ms),
 		.keep_history = o->keep_history,
@@ -160,7 +160,7 @@ find_script(struct job *job, const struct options *o, struct failure *f)
 static int
 find_holders(struct job *job, const struct options *o, struct failure *f)
 {
-	if (fdlock_open(&job->fdlock, o->fd, f) == -1 ||
+	if (marker_open(&job->fdlock.marker, o->fd, f) == -1 ||
 	    holders_prepare(&job->work, &job->fdlock.marker, f) == -1)
 		return -1;
 	return o->argv == NULL ? find_script(job, o, f) : 0;

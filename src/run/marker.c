@@ -10,6 +10,7 @@
 #include <sys/random.h>
 #include <unistd.h>
 
+#include "base/failure.h"
 #include "base/proc.h"
 #include "run/procfs.h"
 
@@ -70,10 +71,14 @@ reopen(int fd)
 }
 
 int
-marker_open(struct marker *m, int fd)
+marker_open(struct marker *m, int fd, struct failure *f)
 {
 	*m = (struct marker){ .fd = fd, .probe = reopen(fd) };
-	return m->probe == -1 ? -1 : 0;
+	if (m->probe != -1)
+		return 0;
+	return failure_set(f, errno == EACCES ? STATUS_REFUSED : STATUS_OS,
+	    "cannot reopen the file of descriptor %d to watch it: %s", fd,
+	    strerror(errno));
 }
 
 void

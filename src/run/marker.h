@@ -22,6 +22,8 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+struct failure;
+
 #define MARKER_TAG_BITS 30
 
 struct marker {
@@ -36,8 +38,8 @@ enum marker_state {
 	MARKER_HELD
 };
 
-/* Returns 0, or -1 (errno) if the file cannot be opened a second time. */
-int marker_open(struct marker *m, int fd);
+/* Open the probe.  Returns 0, or -1 with F set. */
+int marker_open(struct marker *m, int fd, struct failure *f);
 void marker_close(struct marker *m);
 
 /*

@@ -3,6 +3,8 @@
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -36,6 +38,17 @@ strip_deleted(char *path, const struct stat *file)
 		path[len - suffix] = '\0';
 }
 
+/* A path can be longer than a name: its end is replaced by a hash. */
+static void
+shorten(char *path)
+{
+	size_t len = strlen(path), size = sizeof("...0123456789abcdef");
+
+	if (len > LIMIT_NAME)
+		snprintf(path + LIMIT_NAME + 1 - size, size, "...%016" PRIx64,
+		    text_hash(TEXT_HASH, path, len));
+}
+
 /* An unlinked file keeps its name, so that it excludes its successor. */
 static int
 read_path(struct options *o, struct options_memory *m, const struct stat *st)
@@ -50,6 +63,7 @@ read_path(struct options *o, struct options_memory *m, const struct stat *st)
 		    o->fd);
 	m->path[n] = '\0';
 	strip_deleted(m->path, st);
+	shorten(m->path);
 	return 0;
 }
 

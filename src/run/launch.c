@@ -40,11 +40,27 @@ execute(const struct launch *l)
 	_exit(error == ENOMEM ? STATUS_OS : STATUS_UNAVAILABLE);
 }
 
+/* In the child.  If the socket just closes, the parent has reported why. */
+static void
+await_start(const struct launch *l, int fd)
+{
+	char byte;
+	ssize_t n;
+
+	do
+		n = read(fd, &byte, 1);
+	while (n == -1 && errno == EINTR);
+	if (n == -1)
+		message_always(NULL, "cannot start '%s': %m", l->o->argv[0]);
+	if (n != 1)
+		_exit(STATUS_OS);
+	close(fd);
+}
+
 int
 launch_prepare(struct launch *l, struct failure *f)
 {
 	int ends[2];
-	char byte;
 
 	l->pid = getpid();
 	if (l->o->flock.no_fork)
@@ -56,9 +72,7 @@ launch_prepare(struct launch *l, struct failure *f)
 		    f, STATUS_OS, "cannot fork: %s", strerror(errno));
 	if (l->pid == 0) {
 		close(ends[1]);
-		if (read(ends[0], &byte, 1) != 1)
-			_exit(STATUS_OS);
-		close(ends[0]);
+		await_start(l, ends[0]);
 		execute(l);
 	}
 	close(ends[0]);

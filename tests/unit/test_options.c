@@ -38,7 +38,7 @@ static const struct options_command commands[] = {
 	{ .word = "run",
 	    .main = nothing,
 	    .groups = OPTIONS_GETTING | OPTIONS_PATIENCE | OPTIONS_LEASE |
-		      OPTIONS_RUNNING | OPTIONS_STOPPING |
+		      OPTIONS_RUNNING | OPTIONS_STOPPING | OPTIONS_FILES |
 		      OPTIONS_CONNECTION | OPTIONS_MESSAGES,
 	    .operands = OPTIONS_COMMAND },
 	{ .word = "look",
@@ -665,8 +665,11 @@ static const struct refusal {
 	    "option '-c' stands right after NAME: netflock NAME -c 'SHELL "
 	    "COMMAND'" },
 	{ { "--unlock", "n" },
-	    "option '--unlock' is not needed: the lock goes when its command "
-	    "ends; to take it away from others: netflock reset NAME" },
+	    "option '--unlock' needs a descriptor: netflock --unlock FD; to "
+	    "take a lock away from others: netflock reset NAME" },
+	{ { "--name", "n", "c" },
+	    "option '--name' needs a descriptor: netflock --name NAME FD; with "
+	    "a command: netflock NAME COMMAND" },
 	{ { "n", "-c", "ls", "-l" },
 	    "option '-c' takes exactly one argument, but '-l' follows: quote "
 	    "the whole shell command" },
@@ -685,8 +688,8 @@ static const struct refusal {
 	    "option '--no-fork' is not possible: netflock has to stay, to "
 	    "renew the lock while the command runs" },
 	{ { "-u", "9" },
-	    "option '-u' takes the server's URL; there is nothing to unlock "
-	    "by hand: the lock goes when its command ends" },
+	    "option '-u' takes the server's URL; to unlock a descriptor: "
+	    "netflock --unlock FD" },
 
 	{ { "-n", "look", "a" },
 	    "'look' takes no option '-n', see netflock help look" },

@@ -123,14 +123,12 @@ background_finish(struct job *job)
 {
 	const struct keeper_page *page = job->page;
 	const struct lock_request *want = &job->lock->want;
-	struct failure f;
 	bool lost;
 
 	ping_keepers(want->name, deadline_now() + want->terms.io, -1);
 	lost = atomic_load(&page->lost);
 	if (lost || atomic_load(&page->phase) >= KEEPER_OVER)
-		while (recv(job->link, &f, sizeof(f), 0) > 0)
-			;
+		waitpid(page->front, NULL, 0);
 	return lost || page->result.outcome == FRONT_LOST ? -1 : 0;
 }
 

@@ -9,6 +9,7 @@
 #include "cmd/cmd.h"
 #include "run/background.h"
 #include "run/getting.h"
+#include "run/holders.h"
 #include "run/job.h"
 
 /* A caller must be able to tell a failure from a conflict. */
@@ -65,6 +66,7 @@ descriptor_keep(struct descriptor_call *call)
 
 	if (job->acquired == 0)
 		return true;
+	holders_check(call->o->name);
 	if (start_keeper(job, &f) == -1) {
 		fdlock_cancel(&job->fdlock);
 		return fail(call, &f);

@@ -10,6 +10,7 @@
 #include "base/backoff.h"
 #include "base/deadline.h"
 #include "base/failure.h"
+#include "base/message.h"
 #include "run/marker.h"
 #include "run/procfs.h"
 #include "run/script.h"
@@ -136,6 +137,15 @@ holders_prepare(
 	w->known = &h->command;
 	w->reap_at = 0;
 	return 0;
+}
+
+void
+holders_check(const char *name)
+{
+	if (!tree_visible())
+		message_say(MESSAGE_WARNING, name,
+		    "/proc belongs to another PID namespace: if the lock is "
+		    "lost, the job cannot be stopped");
 }
 
 int

@@ -22,6 +22,8 @@ struct workload;
 /* MARKER must outlive W.  Returns 0, or -1 with F set. */
 int holders_prepare(
     struct workload *w, const struct marker *marker, struct failure *f);
+/* Warn, about the lock NAME, if the holders could not be stopped. */
+void holders_check(const char *name);
 /*
  * PID is the command.  Unless that is the calling process, the caller waits for
  * it and is not stopped.  Returns 0, or -1 with F set.

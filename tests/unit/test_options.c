@@ -50,7 +50,8 @@ static const struct options_command commands[] = {
 	{ .word = "operate",
 	    .main = nothing,
 	    .groups = ~(unsigned)(OPTIONS_GETTING | OPTIONS_PATIENCE |
-		      OPTIONS_LEASE | OPTIONS_RUNNING | OPTIONS_STOPPING),
+		      OPTIONS_LEASE | OPTIONS_RUNNING | OPTIONS_STOPPING |
+		      OPTIONS_FILES),
 	    .operands = OPTIONS_NAMES,
 	    .most = 3 },
 	{ .word = "take",
@@ -1201,7 +1202,8 @@ each_way_to_write_an_option_is_taken(void **state)
 							   : "-v";
 		const char *value;
 
-		if (row->refusal != NULL)
+		/* Those of the descriptor form take no command. */
+		if (row->refusal != NULL || row->group == OPTIONS_FILES)
 			continue;
 		value = row->value != NULL ? sample(id) : NULL;
 		for (const char *l = row->letters; l && *l != '\0'; l++) {

@@ -2,6 +2,7 @@
 #include "run/holders.h"
 
 #include <errno.h>
+#include <signal.h>
 #include <stdatomic.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -49,18 +50,31 @@ is_holder(const struct workload *w, pid_t pid, struct tree_process *p)
 	       (pid != w->waiter.pid || p->started != w->waiter.started);
 }
 
+/*
+ * A search reads all descriptors of the host, so it ends with the marker.  But
+ * a signal that stops the job must not wait for a file system that hangs.
+ */
+static bool
+is_pointless(const struct workload *w, int signal)
+{
+	return (signal == 0 || signal == SIGCONT) &&
+	       !marker_exists(w->holders->marker);
+}
+
 static int
-search(struct workload *w, tree_found *found, void *arg)
+search(struct workload *w, int signal, tree_found *found, void *arg)
 {
 	struct procfs_listing all;
 	struct tree_process p;
 	int count = 0;
 	pid_t pid;
 
-	if (w->ended)
+	/* No freeze is needed: the child of a holder can always be found. */
+	if (w->ended || signal == SIGSTOP)
 		return 0;
 	if (procfs_list(&all, ".")) {
-		while ((pid = procfs_next(&all)) != -1) {
+		while ((pid = procfs_next(&all)) != -1 &&
+		       !is_pointless(w, signal)) {
 			if (!is_holder(w, pid, &p))
 				continue;
 			found(arg, &p);

@@ -129,9 +129,8 @@ workload_signal_all(struct workload *w, int signal)
 	w->unseen = t->incomplete;
 	if (w->unseen && !r.reached)
 		workload_signal(w, signal);
-	/* Those that a search finds cannot escape by forking: no freeze. */
-	if (w->kind->search != NULL && signal != SIGSTOP)
-		left += w->kind->search(w, deliver, &r);
+	if (w->kind->search != NULL)
+		left += w->kind->search(w, signal, deliver, &r);
 	if (w->waiter.pid != 0 && signal != 0)
 		signal_checked(&w->waiter, SIGCONT);
 	tree_reserve();		/* for the next walk */

@@ -48,10 +48,12 @@ struct workload_kind {
 	 */
 	struct tree *(*tree)(const struct workload *w);
 	/*
-	 * Call FOUND for its processes outside that tree, and return how many
-	 * there are.  Sets "unseen" if some are hidden.  May be NULL.
+	 * Call FOUND for the processes outside that tree that are to get SIGNAL,
+	 * and return how many there are.  Sets "unseen" if some are hidden.  May
+	 * be NULL.
 	 */
-	int (*search)(struct workload *w, tree_found *found, void *arg);
+	int (*search)(struct workload *w, int signal, tree_found *found,
+	    void *arg);
 	/* Set the members below that say what has ended or stopped. */
 	void (*reap)(struct workload *w);
 };

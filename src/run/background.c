@@ -30,6 +30,9 @@ keep(struct job *job)
 	/* Or we would keep a file system from being unmounted. */
 	if (chdir("/") == -1)
 		_exit(STATUS_OS);
+	/* The listing can fail, and our copy would keep the lock for ever. */
+	if (job->work.holders != NULL)
+		close(job->fdlock.marker.fd);
 	descriptors_close_inherited();
 	descriptors_null(job->attended ? 2 : 3);
 	script_spare(&job->work, 0);

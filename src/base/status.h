@@ -24,4 +24,16 @@ enum {
 	STATUS_NOTFOUND = 127	  /* command not found */
 };
 
+/*
+ * The status of a failure in the descriptor form.  A script must not take it for
+ * CONFLICT, the status of -E.
+ */
+static inline int
+status_unlike(int status, int conflict)
+{
+	if (status != conflict)
+		return status;
+	return status != STATUS_INTERNAL ? STATUS_INTERNAL : STATUS_OS;
+}
+
 #endif

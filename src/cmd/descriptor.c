@@ -12,7 +12,6 @@
 #include "run/holders.h"
 #include "run/job.h"
 
-/* A caller must be able to tell a failure from a conflict. */
 static bool
 fail(struct descriptor_call *call, const struct failure *f)
 {
@@ -20,9 +19,7 @@ fail(struct descriptor_call *call, const struct failure *f)
 
 	if (call->job->ended_by != 0)
 		signals_die(call->job->ended_by);
-	if (f->status == call->o->conflict_status)
-		reported.status =
-		    f->status != STATUS_INTERNAL ? STATUS_INTERNAL : STATUS_OS;
+	reported.status = status_unlike(f->status, call->o->conflict_status);
 	call->status = getting_refuse(call->o, call->job, &reported);
 	return false;
 }

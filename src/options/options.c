@@ -220,8 +220,11 @@ options_parse(struct options *o, int argc, char **argv, int *status)
 	if (parse(o, m) == 0)
 		return OPTIONS_RUN;
 
-	*status = m->failure.status;
 	say_why(o, &m->failure);
+	*status = m->failure.status;
+	if (o->fd != -1 && *status == STATUS_CONFIG)
+		*status = status_unlike(
+		    *status, (int)m->values[OPTION_CONFLICT].number);
 	return OPTIONS_DONE;
 }
 

@@ -91,7 +91,8 @@ options_descriptor_check(struct options *o, struct options_memory *m)
 		    S_ISFIFO(st.st_mode)   ? "a pipe"
 		    : S_ISSOCK(st.st_mode) ? "a socket"
 					   : m->path);
-	if (o->name == NULL)
+	o->name_given = o->name != NULL;
+	if (!o->name_given)
 		o->name = m->path;
 	return 0;
 }

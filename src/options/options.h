@@ -147,6 +147,7 @@ struct options {
 	/* the descriptor form */
 	bool background;	  /* a keeper renews it there; also with --pid */
 	int fd;			  /* -1: another form, or flock --help */
+	bool name_given;	  /* by --name; otherwise it is the path */
 	bool unlock;		  /* no server is configured then */
 
 	/* connection */

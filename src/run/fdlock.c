@@ -26,16 +26,24 @@
 /* The low bits of a tag: 0 shared, 1 exclusive, 2 slots. */
 #define MODES 4U
 
+/* A path is left out, because the file may be renamed between two calls. */
 static uint32_t
 tag_of(const struct options *o)
 {
-	uint64_t hash = text_hash(TEXT_HASH, o->name, strlen(o->name) + 1);
+	const char *name = o->name_given ? o->name : "";
+	uint64_t hash = text_hash(TEXT_HASH, name, strlen(name) + 1);
 
 	for (size_t i = 0; i < o->with_count; i++)
 		hash = text_hash(hash, o->with[i], strlen(o->with[i]) + 1);
 	return (uint32_t)(hash * MODES +
 			  (o->limit > 1 ? 2U : (unsigned)o->limit)) &
 	       ((1U << MARKER_TAG_BITS) - 1);
+}
+
+static int
+operation_of(const struct options *o)
+{
+	return o->limit == 1 ? LOCK_EX : LOCK_SH;
 }
 
 /* Returns false if a signal is pending on INTERRUPT_FD. */
@@ -76,7 +84,9 @@ convert(const struct options *o, struct fdlock *l, const struct marker *held,
 		    o->fd);
 		return RESULT_FAILED;
 	}
-	l->repeated = marker_tag(held) == tag_of(o);
+	/* util-linux's flock -u may have removed the local lock. */
+	l->repeated = marker_tag(held) == tag_of(o) &&
+		      local_try(o->fd, operation_of(o), f) == RESULT_OK;
 	if (l->repeated)
 		return RESULT_OK;
 	l->local = o->limit != 1 && local_try(o->fd, LOCK_SH, f) == RESULT_OK;
@@ -138,8 +148,7 @@ mark(const struct options *o, struct job *job, struct failure *f)
 
 /* Another program has the file locked.  Other hosts must not wait for it. */
 static enum result
-wait_locally(
-    const struct options *o, struct job *job, int operation, struct failure *f)
+wait_locally(const struct options *o, struct job *job, struct failure *f)
 {
 	enum result result;
 
@@ -148,8 +157,8 @@ wait_locally(
 	if (job_change_lock(job, o, f) == -1)
 		return RESULT_FAILED;
 	do
-		result = local_wait(o->fd, operation, wait_until(o, job, 0),
-		    job->signals.fd, f);
+		result = local_wait(o->fd, operation_of(o),
+		    wait_until(o, job, 0), job->signals.fd, f);
 	while (result == RESULT_INTERRUPTED &&
 	       (job->ended_by = signals_ending(&job->signals)) == 0);
 	return result;
@@ -160,19 +169,18 @@ static enum result
 acquire(const struct options *o, struct job *job, fdlock_request *request,
     struct failure *f)
 {
-	int operation = o->limit == 1 ? LOCK_EX : LOCK_SH;
 	enum result result = request(o, job, f);
 
 	if (result != RESULT_OK)
 		return result;
-	result = local_try(o->fd, operation, f);
+	result = local_try(o->fd, operation_of(o), f);
 	job->fdlock.local = result == RESULT_OK;
 	if (result == RESULT_FAILED)
 		lock_release(
 		    job->lock, NULL, deadline_now() + o->terms.io, NULL);
 	if (result != RESULT_BUSY)
 		return result;
-	result = wait_locally(o, job, operation, f);
+	result = wait_locally(o, job, f);
 	job->fdlock.local = result == RESULT_OK;
 	return result == RESULT_OK ? request(o, job, f) : result;
 }

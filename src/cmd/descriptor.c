@@ -63,7 +63,7 @@ descriptor_keep(struct descriptor_call *call)
 
 	if (job->acquired == 0)
 		return true;
-	holders_check(call->o->name);
+	holders_begin(&job->work, call->o->name);
 	if (start_keeper(job, &f) == -1) {
 		fdlock_cancel(&job->fdlock);
 		return fail(call, &f);

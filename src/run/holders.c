@@ -12,6 +12,7 @@
 #include "base/deadline.h"
 #include "base/failure.h"
 #include "base/message.h"
+#include "base/proc.h"
 #include "run/marker.h"
 #include "run/procfs.h"
 #include "run/script.h"
@@ -33,55 +34,80 @@
 /* Shared by the caller, the front and the keeper. */
 struct holders {
 	struct tree command;
+	/* Known holders and their descendants, which are searched first. */
+	struct tree likely;
 	const struct marker *marker;
 	_Atomic int wstatus;
 	int64_t watch_at; /* when to turn to inotify; 0: not begun */
 	struct backoff recheck;
 };
 
-/* The second test rules out that another process has reused the pid. */
+/* P was identified before this test, so its pid cannot have been reused. */
 static bool
-is_holder(const struct workload *w, pid_t pid, struct tree_process *p)
+is_target(const struct workload *w, const struct tree_process *p)
 {
-	const struct marker *marker = w->holders->marker;
+	return !tree_has(w->known, p) &&
+	       (p->pid != w->waiter.pid || p->started != w->waiter.started) &&
+	       marker_is_in(w->holders->marker, p->pid);
+}
 
-	return marker_is_in(marker, pid) && tree_identify(pid, p) &&
-	       marker_is_in(marker, pid) && !tree_has(w->known, p) &&
-	       (pid != w->waiter.pid || p->started != w->waiter.started);
+/* Returns whether PID is a holder that was not known as a likely one. */
+static bool
+discover(struct holders *h, pid_t pid, struct tree_process *p)
+{
+	if (!marker_is_in(h->marker, pid) || !tree_identify(pid, p) ||
+	    tree_has(&h->likely, p))
+		return false;
+	tree_add(&h->likely, p);
+	return true;
 }
 
 /*
- * A search reads all descriptors of the host, so it ends with the marker.  But
- * a signal that stops the job must not wait for a file system that hangs.
+ * Read every descriptor of the host, which can take long.  A rehearsal ends
+ * with the marker, but a real signal must not wait for a file system that
+ * hangs.
  */
-static bool
-is_pointless(const struct workload *w, int signal)
-{
-	return (signal == 0 || signal == SIGCONT) &&
-	       !marker_exists(w->holders->marker);
-}
-
 static int
-search(struct workload *w, int signal, tree_found *found, void *arg)
+search_host(struct workload *w, int signal, tree_found *found, void *arg)
 {
 	struct procfs_listing all;
 	struct tree_process p;
 	int count = 0;
 	pid_t pid;
 
+	if (!procfs_list(&all, "."))
+		return 0;
+	while ((pid = procfs_next(&all)) != -1 &&
+	       (signal != 0 || marker_exists(w->holders->marker))) {
+		if (!discover(w->holders, pid, &p) || !is_target(w, &p))
+			continue;
+		found(arg, &p);
+		count++;
+	}
+	procfs_end(&all);
+	return count;
+}
+
+static int
+search(struct workload *w, int signal, tree_found *found, void *arg)
+{
+	struct tree *likely = &w->holders->likely;
+	int count = 0;
+
 	/* No freeze is needed: the child of a holder can always be found. */
 	if (w->ended || signal == SIGSTOP)
 		return 0;
-	if (procfs_list(&all, ".")) {
-		while ((pid = procfs_next(&all)) != -1 &&
-		       !is_pointless(w, signal)) {
-			if (!is_holder(w, pid, &p))
-				continue;
-			found(arg, &p);
-			count++;
-		}
-		procfs_end(&all);
+	tree_walk(likely, NULL, NULL);
+	for (size_t i = 1; i < likely->count; i++) {
+		if (!is_target(w, &likely->known[i]))
+			continue;
+		found(arg, &likely->known[i]);
+		count++;
 	}
+	/* CONT follows a signal whose search has just found all holders. */
+	if (signal == SIGCONT)
+		return count;
+	count += search_host(w, signal, found, arg);
 	/* /proc hides the descriptors of other users and of set-uid programs.
 	 */
 	w->unseen |= count == 0 && w->known->count == 1 &&
@@ -142,7 +168,7 @@ holders_prepare(
 	if (h == MAP_FAILED)
 		return failure_set(f, STATUS_OS, "cannot prepare to fork: %s",
 		    strerror(errno));
-	h->command.count = 1; /* it has no root */
+	h->command.count = h->likely.count = 1; /* they have no root */
 	h->marker = marker;
 	atomic_init(&h->wstatus, -1);
 	h->recheck = backoff_start(RECHECK_FIRST, RECHECK_LIMIT);
@@ -154,8 +180,13 @@ holders_prepare(
 }
 
 void
-holders_check(const char *name)
+holders_begin(struct workload *w, const char *name)
 {
+	struct tree_process p;
+	int64_t pid = getppid();
+
+	while (pid > 0 && discover(w->holders, (pid_t)pid, &p))
+		pid = proc_stat((pid_t)pid, PROC_PARENT);
 	if (!tree_visible())
 		message_say(MESSAGE_WARNING, name,
 		    "/proc belongs to another PID namespace: if the lock is "

@@ -8,7 +8,7 @@
  * because they may have closed the descriptor that their parent holds for them.
  *
  * Steps of use: holders_prepare(); place the marker and acquire the lock;
- * holders_add_command() if there is one; background_start().
+ * holders_add_command() if there is one; holders_begin(); background_start().
  */
 #ifndef HOLDERS_H
 #define HOLDERS_H
@@ -22,8 +22,11 @@ struct workload;
 /* MARKER must outlive W.  Returns 0, or -1 with F set. */
 int holders_prepare(
     struct workload *w, const struct marker *marker, struct failure *f);
-/* Warn, about the lock NAME, if the holders could not be stopped. */
-void holders_check(const char *name);
+/*
+ * Note the ancestors that are holders.  Warn, about the lock NAME, if holders
+ * could not be stopped.
+ */
+void holders_begin(struct workload *w, const char *name);
 /*
  * PID is the command.  Unless that is the calling process, the caller waits for
  * it and is not stopped.  Returns 0, or -1 with F set.

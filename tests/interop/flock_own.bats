@@ -1,0 +1,248 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# netflock called as "flock", where util-linux 2.38 is no reference: the server, the configuration, resets, later options and
+# the known differences.  flock.bash explains the format of "compare".
+# shellcheck disable=SC2016,SC2030,SC2031,SC2034,SC2154  # words for inner shells; what bats and common.bash set
+load ../cli/common
+load ../cli/process
+load flock
+
+setup() {
+	common_setup
+	cd "$BATS_TEST_TMPDIR" || return
+	FILE=$(pwd -P)/f
+}
+
+try_flock() { run --separate-stderr "$OURS/flock" "$@" 3>&- 4>&-; }
+assert_flock_said() { BEGINS='flock: ' assert_said "$@" "lock=$FILE"; }
+
+# assert_failure STATUS REGEX: one message, and no output from the command.
+assert_failure() {
+	assert_status "$1"
+	assert_output ''
+	assert_stderr_matches "^flock: .*$2"
+	assert_stderr_lines 1
+}
+
+@test "an unreachable server gives a message, and never the status of a conflict" {
+	echo 'connect-timeout = 50ms' >conf
+	local NETFLOCK_URL=unix://$PWD/nobody NETFLOCK_CONFIG=conf
+	try_flock f echo ran
+	assert_failure 69 'cannot connect'
+	try_flock -n 9 9>f
+	assert_failure 69 'cannot connect'
+	try_flock -n -E 0 f echo ran
+	assert_failure 69 'cannot connect'
+	try_flock -n -E 69 f echo ran
+	assert_failure 70 'cannot connect'
+	try_flock -w .007 -E 69 9 9>f
+	assert_failure 70 'cannot connect'
+}
+
+@test "a server that refuses the login gives a message, and never the status of a conflict" {
+	printf '%s\n' 'user = nobody' "password-file = $PWD/password" >conf
+	(umask 077 && echo wrong >password)
+	NETFLOCK_CONFIG=conf try_flock -n f echo ran
+	assert_failure 77 WRONGPASS
+	NETFLOCK_CONFIG=conf try_flock -n -E 77 f echo ran
+	assert_failure 70 WRONGPASS
+}
+
+@test "a server that does not answer gives a message, and never the status of a conflict" {
+	printf '%s\n' 'connect-timeout = 100ms' 'io-timeout = 100ms' >conf
+	server_stop
+	NETFLOCK_CONFIG=conf try_flock -w .007 f echo ran
+	assert_failure 69 .
+}
+
+@test "a wrong configuration gives a message, and never the status of a conflict" {
+	echo 'unknown = yes' >conf
+	NETFLOCK_CONFIG=conf try_flock -n f echo ran
+	assert_failure 78 unknown
+	NETFLOCK_CONFIG=conf try_flock -n -E 78 f echo ran
+	assert_failure 70 unknown
+}
+
+@test "a failure leaves the file unlocked on this host" {
+	echo 'connect-timeout = 50ms' >conf
+	exec 9>f
+	NETFLOCK_URL=unix://$PWD/nobody NETFLOCK_CONFIG=conf try_flock 9
+	assert_status 69
+	"$THEIRS/flock" -n f true
+	try_flock -n f echo ran
+	exec 9>&-
+	assert_output ran
+}
+
+@test "the configuration file names the server" {
+	echo "url = $NETFLOCK_URL" >conf
+	# Without a network, the default server cannot answer instead.
+	run --separate-stderr unshare --net env -u NETFLOCK_URL NETFLOCK_CONFIG=conf "$OURS/flock" f "$NETFLOCK" status "$FILE" 3>&- 4>&-
+	assert_stderr ''
+	assert_output_matches "$FILE.*held"
+}
+
+@test "the configuration file does not change the meaning of the command line" {
+	printf '%s\n' 'nonblock = yes' 'shared = yes' 'conflict-exit-code = 3' 'min-hold = 1h' 'close = yes' >conf
+	printf '%s\n' 'wait = 1ms' 'slots = 2' 'max-runtime = 1ms' 'once-per = 1d' >conf2
+	export CONFIGS="$PWD/conf $PWD/conf2"
+	compare ours <<-'EOF'
+		for NETFLOCK_CONFIG in $CONFIGS; do
+			flock f -c 'stay holder &'; started
+			try -n f echo ran
+			try -sn f echo ran
+			flock f echo waiter runs & queued
+			leave holder; wait
+		done
+		---
+		-n f echo ran: 1
+		-sn f echo ran: 1
+		holder ends
+		waiter runs
+		-n f echo ran: 1
+		-sn f echo ran: 1
+		holder ends
+		waiter runs
+	EOF
+}
+
+@test "flock and netflock exclude each other through the canonical path" {
+	hold "$FILE"
+	try_flock -n ./f echo ran
+	assert_status 1
+	assert_silent
+	release_holder
+	try_flock f "$NETFLOCK" -n "$FILE" echo ran
+	assert_status 75
+}
+
+@test "the options for byte ranges are refused" {
+	local option
+	for option in --fcntl --start=0 '--start 0' --length=1 '--length 1'; do
+		# shellcheck disable=SC2086  # one or two words
+		try_flock $option f echo ran
+		assert_failure 64 "'${option% *}' is not supported: .*byte-range"
+	done
+	[ ! -e f ]
+}
+
+@test "--fd runs a command under the lock of a descriptor, which stays locked" {
+	compare ours <<-'EOF'
+		exec 9<>f
+		flock -n --fd 9 echo '1 2 3'
+		state afterwards
+		flock --fd 9 -c 'flock -n --fd 9 true; echo "inherited: $?"'
+		flock --close --fd=9 --command 'flock -n --fd 9 true 2>/dev/null; echo "closed: $?"'
+		try -n --fd 8 echo ran 8<f
+		flock -u --fd 9 flock -n f echo unlocked
+		refused --fd 9
+		refused --fd x true
+		---
+		1 2 3
+		afterwards: exclusive
+		inherited: 0
+		closed: 65
+		-n --fd 8 echo ran: 1
+		unlocked
+		--fd 9: 64
+		--fd x true: 64
+	EOF
+}
+
+@test "--help lists every option of util-linux's, and --version names netflock" {
+	local option NETFLOCK_URL=wrong
+	try_flock --help
+	assert_status 0
+	assert_stderr ''
+	for option in $("$THEIRS/flock" --help | grep -oE -e ' --?[a-zA-Z][a-z-]*'); do
+		assert_output_matches " ${option}[ ,]"
+	done
+	assert_equal "$("$OURS/flock" -h)" "$output"
+	try_flock --version
+	assert_status 0
+	assert_output_line "flock from $(netflock --version | head -1)"
+	assert_equal "$("$OURS/flock" -V)" "$output"
+}
+
+is_subscribed() { [ -n "$($R PUBSUB CHANNELS "netflock:{$FILE}:*")" ]; }
+
+# reset_job OPTION: reset the lock of a command that has a child, and a grandchild in another session.  Both have closed the
+# descriptor.  All must have ended when the next holder runs.  Sets $status and $stderr.
+reset_job() {
+	cat >job <<-'EOF'
+		sleep 600 3>&- &
+		echo $$ $! >>pids
+		setsid sh -c 'sleep 600 & echo $$ $! >>pids; : >up; wait' 3>&- &
+		wait
+	EOF
+	background "$OURS/flock" "$1" f sh job
+	wait_for_file up
+	wait_until is_subscribed
+	try reset "$FILE"
+	assert_status 0
+	try_flock f sh -c 'for pid in $(cat pids); do grep -s "^State:.[^ZX]" /proc/$pid/status; done; wc -w <pids'
+	assert_output 4
+	finish
+	stderr=$(cat "$ERR")
+}
+
+@test "a reset stops the command and its descendants, with status 76 and a message" {
+	reset_job -x
+	assert_status 76
+	assert_flock_said lost why=@was-reset-by
+}
+
+@test "a reset stops the command and its descendants with -o" {
+	reset_job -o
+	assert_status 76
+	assert_flock_said lost why=@was-reset-by
+}
+
+@test "a reset stops the command and its descendants with -F, where the status is the command's" {
+	reset_job -F
+	assert_status 143
+}
+
+@test "flock prints nothing on a terminal while it waits" {
+	hold "$FILE"
+	TERM=xterm background python3 "$TESTS/tools/pty.py" expect:ran -- "$OURS/flock" f echo ran
+	local silent=$PID screen=$OUT
+	wait_for_waiters 1 "$FILE"
+	# netflock itself begins later, so flock would have shown the wait by the time that netflock does.
+	TERM=xterm pty expect:waiting signal:TERM -- "$NETFLOCK" "$FILE" true
+	assert_status 143
+	release_holder
+	finish "$silent"
+	assert_status 0
+	assert_equal "$(tr -d '\r' <"$screen")" ran
+}
+
+@test "unlike util-linux's, it refuses a pipe and a negative timeout" {
+	try_flock 9 9< <(:)
+	assert_failure 65 pipe
+	try_flock -w -1 f echo ran
+	assert_failure 64 'invalid timeout'
+}
+
+@test "unlike util-linux's, it does not let a reader pass a waiting writer" {
+	compare ours <<-'EOF'
+		flock -s f stay reader & started
+		flock f echo writer runs & queued
+		try -sn f echo ran
+		leave reader; wait
+		---
+		-sn f echo ran: 1
+		reader ends
+		writer runs
+	EOF
+}
+
+@test "unlike with util-linux's, removing the file does not free the lock" {
+	compare ours <<-'EOF'
+		exec 9>f; flock 9
+		rm f
+		try -n f echo ran
+		---
+		-n f echo ran: 1
+	EOF
+}

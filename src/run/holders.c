@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <signal.h>
 #include <stdatomic.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
@@ -42,13 +43,44 @@ struct holders {
 	struct backoff recheck;
 };
 
+/* Whether P is neither flock nor a process of its command. */
+static bool
+is_other(const struct workload *w, const struct tree_process *p)
+{
+	return !tree_has(w->known, p) &&
+	       (p->pid != w->waiter.pid || p->started != w->waiter.started);
+}
+
 /* P was identified before this test, so its pid cannot have been reused. */
 static bool
 is_target(const struct workload *w, const struct tree_process *p)
 {
-	return !tree_has(w->known, p) &&
-	       (p->pid != w->waiter.pid || p->started != w->waiter.started) &&
-	       marker_is_in(w->holders->marker, p->pid);
+	return is_other(w, p) && marker_is_in(w->holders->marker, p->pid);
+}
+
+/*
+ * The descriptor is still open, but no holder is visible.  /proc hides those of
+ * another user and those that are not dumpable, such as a netflock that waits
+ * for a second lock.  So the hidden descendants of holders are killed, except
+ * session leaders, which are daemons or the keepers of other locks.
+ */
+static void
+kill_hidden(const struct workload *w, tree_found *found, void *arg)
+{
+	const struct tree *likely = &w->holders->likely;
+
+	for (size_t i = 1; i < likely->count; i++) {
+		const struct tree_process *p = &likely->known[i];
+		struct procfs_listing fds;
+		char path[32];
+
+		snprintf(path, sizeof(path), "%d/fd", (int)p->pid);
+		if (procfs_list(&fds, path))
+			procfs_end(&fds);
+		else if (errno == EACCES && is_other(w, p) &&
+			 getsid(p->pid) != p->pid)
+			found(arg, p);
+	}
 }
 
 /* Returns whether PID is a holder that was not known as a likely one. */
@@ -108,11 +140,13 @@ search(struct workload *w, int signal, tree_found *found, void *arg)
 	if (signal == SIGCONT)
 		return count;
 	count += search_host(w, signal, found, arg);
-	/* /proc hides the descriptors of other users and of set-uid programs.
-	 */
-	w->unseen |= count == 0 && w->known->count == 1 &&
-		     marker_exists(w->holders->marker);
-	return count;
+	if (count > 0 || w->known->count > 1 ||
+	    !marker_exists(w->holders->marker))
+		return count;
+	w->unseen = true;
+	if (signal == SIGKILL)
+		kill_hidden(w, found, arg);
+	return 0;
 }
 
 /* Returns the time until the marker must be tested again. */

@@ -212,7 +212,7 @@ fdlock_acquire(const struct options *o, struct job *job,
 void
 fdlock_confirm(struct fdlock *l)
 {
-	marker_set_held(&l->marker);
+	marker_advance(&l->marker, MARKER_HELD);
 	marker_close(&l->marker);
 }
 
@@ -232,6 +232,6 @@ fdlock_unlock(struct fdlock *l)
 
 	/* First, so that the next holder on the server finds the file free. */
 	local_unlock(l->marker.fd);
-	if (state == MARKER_HELD)
+	if (state >= MARKER_HELD)
 		release(&held);
 }

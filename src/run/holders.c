@@ -184,11 +184,19 @@ reap(struct workload *w)
 		w->empty = workload_signal_all(w, 0) == 0;
 }
 
+/* A repeated call must not report success any more. */
+static void
+lost(const struct workload *w)
+{
+	marker_advance(w->holders->marker, MARKER_LOST);
+}
+
 static const struct workload_kind holders_kind = {
 	.noun = "job",
 	.begin = script_begin,
 	.tree = script_tree,
 	.search = search,
+	.lost = lost,
 	.reap = reap,
 };
 

@@ -125,6 +125,8 @@ tell_lost(struct keeper *k, enum message_event event, const char *why)
 		return;
 	set_lost(k, why);
 	atomic_store(&k->page->lost, true);
+	if (k->work->kind->lost != NULL)
+		k->work->kind->lost(k->work);
 	/* A script that has no token yet runs without the lock. */
 	if (k->job->link != -1)
 		end_link(k, script_told_in_time(k->job->link));

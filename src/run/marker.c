@@ -20,8 +20,6 @@ _Static_assert(sizeof(off_t) == 8, "compile with _FILE_OFFSET_BITS=64");
 #define RANDOM_BITS 30
 #define FIRST (INT64_C(1) << 62)
 #define RANGE (INT64_C(1) << (MARKER_TAG_BITS + RANDOM_BITS))
-#define ATTENDED RANGE
-#define HELD (2 * RANGE)
 
 static struct flock
 range(int type, int64_t start, int64_t length)
@@ -30,6 +28,12 @@ range(int type, int64_t start, int64_t length)
 		.l_whence = SEEK_SET,
 		.l_start = start,
 		.l_len = length };
+}
+
+static int64_t
+state_byte(const struct marker *m, enum marker_state state)
+{
+	return m->offset + state * RANGE;
 }
 
 /* The type of the lock must match the access mode of FD. */
@@ -99,7 +103,7 @@ marker_place(struct marker *m, uint32_t tag)
 	m->offset = FIRST + ((int64_t)tag << RANDOM_BITS) +
 		    (random >> (32 - RANDOM_BITS));
 	/* In this order, so that the marker never looks stale. */
-	if (lock_byte(m->probe, m->offset + ATTENDED) == 0 &&
+	if (lock_byte(m->probe, state_byte(m, MARKER_PENDING)) == 0 &&
 	    lock_byte(m->fd, m->offset) == 0) {
 		/* A read lock of the whole file would hide the marker. */
 		if (!is_locked(m->fd, m->offset))
@@ -113,16 +117,16 @@ marker_place(struct marker *m, uint32_t tag)
 }
 
 void
-marker_set_held(const struct marker *m)
+marker_advance(const struct marker *m, enum marker_state state)
 {
-	(void)lock_byte(m->probe, m->offset + HELD);
+	(void)lock_byte(m->probe, state_byte(m, state));
 }
 
 void
 marker_remove(const struct marker *m)
 {
 	unlock_byte(m->fd, m->offset);
-	unlock_byte(m->probe, m->offset + ATTENDED);
+	unlock_byte(m->probe, state_byte(m, MARKER_PENDING));
 }
 
 void
@@ -143,10 +147,12 @@ marker_tag(const struct marker *m)
 enum marker_state
 marker_state(const struct marker *m)
 {
-	if (!is_locked(m->probe, m->offset + ATTENDED))
-		return MARKER_STALE;
-	return is_locked(m->probe, m->offset + HELD) ? MARKER_HELD
-						     : MARKER_PENDING;
+	enum marker_state state = MARKER_LOST;
+
+	while (
+	    state > MARKER_STALE && !is_locked(m->probe, state_byte(m, state)))
+		state--;
+	return state;
 }
 
 struct search {

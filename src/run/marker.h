@@ -6,14 +6,13 @@
  * (rules.md: a marker is the sensor).
  *
  * The probe is a second description of the same file.  It tests the marker
- * without keeping it alive.  It also locks two bytes that show the state of the
- * marker to later calls: one says that a process of netflock looks after the
- * marker, the other that the server has granted the lock.
+ * without keeping it alive.  It also locks one more byte for each state that
+ * the marker has reached, so that later calls can read that state.
  *
  * Steps of use: marker_open(); marker_place(); marker_find(), because another
  * call may have marked the same description; acquire the lock; fork the
  * keeper, which closes its copy of the descriptor and polls marker_exists();
- * marker_set_held(); marker_close().
+ * marker_advance(); marker_close().
  */
 #ifndef MARKER_H
 #define MARKER_H
@@ -35,7 +34,8 @@ struct marker {
 enum marker_state {
 	MARKER_STALE,	/* no process of netflock looks after it */
 	MARKER_PENDING, /* a call is acquiring the lock */
-	MARKER_HELD
+	MARKER_HELD,
+	MARKER_LOST /* the keeper is stopping the holders */
 };
 
 /* Open the probe.  Returns 0, or -1 with F set. */
@@ -47,14 +47,15 @@ void marker_close(struct marker *m);
  * (errno); EAGAIN means that an fcntl(2) lock of another program is in the way.
  */
 int marker_place(struct marker *m, uint32_t tag);
-void marker_set_held(const struct marker *m);
+/* Advance to MARKER_HELD or MARKER_LOST. */
+void marker_advance(const struct marker *m, enum marker_state state);
 /* Undo marker_place(), or remove a marker that marker_find() returned. */
 void marker_remove(const struct marker *m);
 /* Make the keeper look at its marker at once. */
 void marker_notify(const struct marker *m);
 
 /*
- * Find another marker on the description of M, preferably a held one, and
+ * Find another marker on the description of M, the most advanced one, and
  * remove those that are stale.  *OTHER is valid unless the result is
  * MARKER_STALE; it borrows the descriptors of M.
  */

@@ -54,6 +54,8 @@ struct workload_kind {
 	 */
 	int (*search)(struct workload *w, int signal, tree_found *found,
 	    void *arg);
+	/* The lock is lost; called before any signal is sent.  May be NULL. */
+	void (*lost)(const struct workload *w);
 	/* Set the members below that say what has ended or stopped. */
 	void (*reap)(struct workload *w);
 };

@@ -128,7 +128,9 @@ background_finish(struct job *job)
 	const struct lock_request *want = &job->lock->want;
 	bool lost;
 
-	ping_keepers(want->name, deadline_now() + want->terms.io, -1);
+	ping_keepers(&(struct ping){ .name = want->name,
+	    .first = page->ping_index,
+	    .until = deadline_now() + want->terms.io, .interrupt_fd = -1 });
 	lost = atomic_load(&page->lost);
 	if (lost || atomic_load(&page->phase) >= KEEPER_OVER)
 		waitpid(page->front, NULL, 0);

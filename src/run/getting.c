@@ -345,6 +345,19 @@ say_warning(const struct lock *lock)
 		message_say(MESSAGE_WARNING, lock->want.name, "%s", text);
 }
 
+/*
+ * rules.md: ping before -n.  Keepers that shared the lock leave gaps between the
+ * indexes.  Each unused index costs a system call, which a plain run would notice.
+ */
+static void
+ping(const struct options *o, const struct job *job)
+{
+	ping_keepers(&(struct ping){ .name = o->name,
+	    .gap = o->background ? 128 : 8,
+	    .until = deadline_now() + o->terms.io,
+	    .interrupt_fd = job->signals.fd });
+}
+
 /* A signal that does not end us only interrupts: then we ask again. */
 static enum result
 pursue(const struct options *o, struct job *job, struct failure *f)
@@ -369,9 +382,8 @@ pursue(const struct options *o, struct job *job, struct failure *f)
 	bool reached = false;
 
 	say_warning(lock);
-	if (o->nonblock || o->fd != -1)	/* rules.md: ping before -n */
-		ping_keepers(o->name, deadline_now() + o->terms.io,
-		    job->signals.fd);
+	if (o->nonblock || o->fd != -1)
+		ping(o, job);
 	do {
 		lock->interrupt_fd = job->signals.fd;
 		result = lock_acquire(lock, &patience, &job->outcome);

@@ -50,6 +50,7 @@ struct keeper_page {
 	 */
 	_Atomic int state;
 	pid_t front;
+	int ping_index; /* of a background keeper (ping.h) */
 	/* Its start and its failure are valid as soon as they are known. */
 	struct front_result result;
 	bool said;	     /* the user has been told of the failure */

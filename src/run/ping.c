@@ -15,8 +15,6 @@
 #include "base/text.h"
 
 #define KEEPERS_MAX 1024
-/* A client stops after this many unused indexes in a row. */
-#define GAP_MAX 8
 
 struct address {
 	struct sockaddr_un un;
@@ -43,14 +41,14 @@ new_socket(void)
 }
 
 int
-ping_listen(const char *name)
+ping_listen(const char *name, int *index)
 {
 	int fd = new_socket();
 
 	if (fd == -1)
 		return -1;
-	for (int index = 0; index < KEEPERS_MAX; index++) {
-		struct address a = address_of(name, index);
+	for (*index = 0; *index < KEEPERS_MAX; ++*index) {
+		struct address a = address_of(name, *index);
 
 		if (bind(fd, (struct sockaddr *)&a.un, a.len) == 0 &&
 		    listen(fd, SOMAXCONN) == 0)
@@ -74,20 +72,20 @@ ping_answer(int listener)
 }
 
 void
-ping_keepers(const char *name, int64_t until, int interrupt_fd)
+ping_keepers(const struct ping *ping)
 {
-	int fd = new_socket(), gap = 0;
+	int fd = new_socket(), last = ping->first + ping->gap;
 
-	for (int index = 0; fd != -1 && gap < GAP_MAX; index++) {
-		struct address a = address_of(name, index);
+	for (int index = ping->first; fd != -1 && index <= last; index++) {
+		struct address a = address_of(ping->name, index);
 		struct pollfd fds[2] = { { fd, POLLIN, 0 } };
 		bool answered;
 
-		gap++;
 		if (connect(fd, (struct sockaddr *)&a.un, a.len) == -1)
 			continue;
-		gap = 0;
-		answered = deadline_poll(fds, 1, interrupt_fd, until) == 1;
+		last = index + ping->gap;
+		answered =
+		    deadline_poll(fds, 1, ping->interrupt_fd, ping->until) == 1;
 		close(fd);
 		fd = answered && index < KEEPERS_MAX ? new_socket() : -1;
 	}

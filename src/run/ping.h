@@ -16,17 +16,22 @@
 #include <stdint.h>
 
 /*
- * Returns a socket that is readable while a ping is pending, or -1.  Closing it
- * answers all pings.
+ * Returns a socket that is readable while a ping is pending, and sets *INDEX;
+ * or returns -1.  Closing the socket answers all pings.
  */
-int ping_listen(const char *name);
+int ping_listen(const char *name, int *index);
 /* Answer the oldest ping.  Returns false if LISTENER must be closed instead. */
 bool ping_answer(int listener);
 
-/*
- * Ping the keepers of NAME, and wait for their answers until the instant UNTIL,
- * or until INTERRUPT_FD (-1: none) is readable.
- */
-void ping_keepers(const char *name, int64_t until, int interrupt_fd);
+struct ping {
+	const char *name;
+	int first;	  /* the index to begin with */
+	int gap;	  /* stop after this many unused ones; 0: only FIRST */
+	int64_t until;	  /* or at this instant */
+	int interrupt_fd; /* or when this is readable; -1: none */
+};
+
+/* Ping keepers one after another, and wait for each answer. */
+void ping_keepers(const struct ping *ping);
 
 #endif

@@ -97,7 +97,7 @@ script_begin(struct keeper *k)
 
 	setsid();
 	script_spare(k->work, 1);
-	k->pings = ping_listen(k->job->lock->want.name);
+	k->pings = ping_listen(k->job->lock->want.name, &page->ping_index);
 	if (!atomic_load(&page->begun) &&
 	    deadline_now() >= deadline_cell_term_at(&page->lease)) {
 		failure_set(&page->result.failure, STATUS_UNAVAILABLE,

@@ -94,7 +94,7 @@ run_command(struct job *job, const struct launch *launch)
 	holders_report(&job->work, wstatus);
 	close(job->fdlock.marker.fd);
 	if (job->acquired != 0 && background_finish(job) == -1)
-		return STATUS_LOST;
+		return status_unlike(STATUS_LOST, launch->o->conflict_status);
 	return workload_status(wstatus);
 }
 

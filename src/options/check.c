@@ -150,7 +150,8 @@ read_limit(struct options *o, struct options_memory *m)
 static int
 check_script(struct options *o, struct options_memory *m)
 {
-	if (o->command->operands == OPTIONS_COMMAND)
+	if ((o->command->groups & OPTIONS_GETTING) == 0 ||
+	    o->command->operands == OPTIONS_COMMAND)
 		return 0;
 	/* In a file that is meant for those who run commands. */
 	if (o->conflict_status == 0 && !options_given_here(m, OPTION_CONFLICT))

@@ -54,8 +54,7 @@ hand_over(const struct options *o, struct job *job)
 	int status = tell(o, job);
 
 	if (status != STATUS_OK)
-		lock_release(
-		    lock, NULL, deadline_now() + lock->want.terms.io, NULL);
+		lock_release_unused(lock);
 	return status;
 }
 

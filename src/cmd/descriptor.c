@@ -79,8 +79,7 @@ descriptor_abort(struct descriptor_call *call, const struct failure *f)
 
 	if (job->acquired != 0) {
 		fdlock_cancel(&job->fdlock);
-		lock_release(
-		    job->lock, NULL, deadline_now() + call->o->terms.io, NULL);
+		lock_release_unused(job->lock);
 	}
 	return fail(call, f);
 }

@@ -258,6 +258,12 @@ lock_release_again(struct lock *lock, const struct lock_run *run,
 	return release(lock, run, deadline, true, out);
 }
 
+void
+lock_release_unused(struct lock *lock)
+{
+	lock_release(lock, NULL, deadline_now() + lock->want.terms.io, NULL);
+}
+
 bool
 lock_may_move(const struct lock *lock)
 {

@@ -215,6 +215,8 @@ enum result lock_release(struct lock *lock, const struct lock_run *run,
 /* The same, if another of our processes may have released it already. */
 enum result lock_release_again(struct lock *lock, const struct lock_run *run,
     int64_t deadline, struct lock_outcome *out);
+/* Release a lock under which nothing ran, within one I/O timeout. */
+void lock_release_unused(struct lock *lock);
 /* Whether a failover or a reshard can move it to another server. */
 bool lock_may_move(const struct lock *lock);
 /* Another process goes on with the connections: close our copies only. */

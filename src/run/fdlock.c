@@ -152,7 +152,7 @@ wait_locally(const struct options *o, struct job *job, struct failure *f)
 {
 	enum result result;
 
-	lock_release(job->lock, NULL, deadline_now() + o->terms.io, NULL);
+	lock_release_unused(job->lock);
 	job->outcome.holder = (struct lock_holder){ .local = true };
 	if (job_change_lock(job, o, f) == -1)
 		return RESULT_FAILED;
@@ -176,8 +176,7 @@ acquire(const struct options *o, struct job *job, fdlock_request *request,
 	result = local_try(o->fd, operation_of(o), f);
 	job->fdlock.local = result == RESULT_OK;
 	if (result == RESULT_FAILED)
-		lock_release(
-		    job->lock, NULL, deadline_now() + o->terms.io, NULL);
+		lock_release_unused(job->lock);
 	if (result != RESULT_BUSY)
 		return result;
 	result = wait_locally(o, job, f);

@@ -367,8 +367,7 @@ front_run(struct job *job, struct front_result *result)
 	if (prepare(&front, &result->failure) == -1 ||
 	    fork_keeper(&front, &result->failure) == -1) {
 		result->outcome = FRONT_NOT_STARTED;
-		lock_release(job->lock, NULL,
-		    deadline_now() + job->lock->want.terms.io, NULL);
+		lock_release_unused(job->lock);
 		return;
 	}
 	lock_abandon(job->lock);	/* the keeper's from here on */

@@ -318,7 +318,7 @@ check_signals(struct lock *lock, struct signals *signals)
 
 	if (poll(&fd, 1, 0) <= 0)
 		return RESULT_OK;
-	lock_release(lock, NULL, deadline_now() + lock->want.terms.io, NULL);
+	lock_release_unused(lock);
 	return RESULT_INTERRUPTED;
 }
 

@@ -16,13 +16,14 @@ OPS        := acquire renew release reset inspect migrate \
 
 # What "make" was given holds for what comes after it, as "make check" and "make install", which may be given less.
 given      := CC CFLAGS CPPFLAGS LDFLAGS WITH_TLS AR PKG_CONFIG INSTALL \
-              PREFIX BINDIR DATADIR MANDIR DOCDIR BASHDIR ZSHDIR FISHDIR
+              PREFIX BINDIR LIBEXECDIR DATADIR MANDIR DOCDIR BASHDIR ZSHDIR FISHDIR
 ifeq ($(filter all static,$(or $(MAKECMDGOALS),all)),)
 -include $B/given
 endif
 CFLAGS     ?= -O2 -g
 PREFIX     ?= /usr/local
 BINDIR     ?= $(PREFIX)/bin
+LIBEXECDIR ?= $(PREFIX)/libexec
 DATADIR    ?= $(PREFIX)/share
 MANDIR     ?= $(DATADIR)/man
 DOCDIR     ?= $(DATADIR)/doc/netflock
@@ -42,6 +43,7 @@ all: $B/netflock
 static:
 	MAKEFLAGS= sh contrib/static.sh build/static
 	$(MAKE) VARIANT=static CC=musl-gcc PKG_CONFIG='env PKG_CONFIG_LIBDIR=build/static/lib/pkgconfig $(PKG_CONFIG)' all
+	$(call link_flock,build/static,build/static/libexec/netflock)
 
 hash := \#
 define keep
@@ -171,8 +173,13 @@ manuals := $(notdir $(wildcard man/*.[1-8]))
 man_dir   = $(MANDIR)/man$(subst .,,$(suffix $1))
 man_links = $(filter-out $1,$(addsuffix $(suffix $1),$(shell awk '/^\.Nd/ { exit } /^\.Nm/ { print $$2 }' man/$1)))
 place    = $(INSTALL) -d '$(DESTDIR)$(2)' && $(INSTALL) -m $(3) $(1) '$(DESTDIR)$(2)/'
+# A relative link $2/flock to $1/netflock.  The ln of busybox has no -r.
+link_flock = $(INSTALL) -d '$2' && to=$$(CDPATH= cd -P '$1' && pwd)/netflock && from=$$(CDPATH= cd -P '$2' && pwd) && up= && \
+	while [ "$${to$(hash)"$$from"/}" = "$$to" ]; do from=$${from%/*} up=../$$up; done && \
+	ln -sf "$$up$${to$(hash)"$$from"/}" '$2/flock'
 install: $(if $(built),,$B/netflock)
 	$(call place,$B/netflock,$(BINDIR),755)
+	$(call link_flock,$(DESTDIR)$(BINDIR),$(DESTDIR)$(LIBEXECDIR)/netflock)
 	$(foreach m,$(manuals),$(call place,man/$m,$(call man_dir,$m),644) && \
 	    $(foreach l,$(call man_links,$m),ln -sf $m '$(DESTDIR)$(call man_dir,$m)/$l' &&)) :
 	$(if $(wildcard completions/netflock.bash),$(call place,completions/netflock.bash,$(BASHDIR),644))
@@ -185,8 +192,8 @@ install: $(scripts)
 uninstall:
 	rm -f '$(DESTDIR)$(BINDIR)/netflock' $(foreach m,$(manuals),$(foreach l,$m $(call man_links,$m),'$(DESTDIR)$(call man_dir,$m)/$l')) \
 	    '$(DESTDIR)$(BASHDIR)/netflock.bash' '$(DESTDIR)$(ZSHDIR)/_netflock' '$(DESTDIR)$(FISHDIR)/netflock.fish'
-	rm -f $(patsubst build/%,'$(DESTDIR)$(DATADIR)/netflock/%',$(scripts))
-	rmdir '$(DESTDIR)$(DATADIR)/netflock/lua' '$(DESTDIR)$(DATADIR)/netflock' 2>/dev/null || :
+	rm -f $(patsubst build/%,'$(DESTDIR)$(DATADIR)/netflock/%',$(scripts)) '$(DESTDIR)$(LIBEXECDIR)/netflock/flock'
+	rmdir '$(DESTDIR)$(DATADIR)/netflock/lua' '$(DESTDIR)$(DATADIR)/netflock' '$(DESTDIR)$(LIBEXECDIR)/netflock' 2>/dev/null || :
 clean:
 	rm -rf build
 help:

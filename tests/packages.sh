@@ -40,6 +40,8 @@ the_package_installs_and_brings_what_it_needs() {
 	dpkg-query -W -f '${Depends}\n' netflock | grep libssl3
 	netflock --version | grep 'loaded on demand'
 	sh tests/smoke.sh netflock
+	flock --version | grep util-linux
+	PATH=/usr/libexec/netflock:$PATH flock --version | grep netflock
 }
 
 # It ends with the step.
@@ -61,6 +63,7 @@ is_refused() { "$@" 2>&1 | grep 'unknown CA'; }
 it_locks_on_a_server_with_and_without_tls() {
 	start_server
 	sh tests/smoke.sh netflock "$plain"
+	NETFLOCK_URL=$plain /usr/libexec/netflock/flock /run/job netflock status -q /run/job
 	is_refused netflock status --url "$secure"
 	cp "$CERTS/ca.pem" /usr/local/share/ca-certificates/test.crt
 	update-ca-certificates
@@ -93,9 +96,12 @@ the_container_locks_with_tls() {
 	"${from[@]}" --name it netflock
 	is_refused "${run[@]}" it /netflock status --url "$secure"
 	"${run[@]}" -v "$CERTS/ca.pem:/etc/ssl/cert.pem:ro" -e NETFLOCK_URL="$secure" it /netflock job -- /netflock status -q job
+	"${run[@]}" it /libexec/netflock/flock --version | grep '^flock from'
 	{ echo 'FROM scratch' && grep '^ *COPY --from' docs/install.md; } >/tmp/Dockerfile
 	buildah build -t other -f /tmp/Dockerfile /srv/static
-	"${run[@]}" "$("${from[@]}" other)" /usr/local/bin/netflock --version
+	"${from[@]}" --name yours other
+	"${run[@]}" yours /usr/local/bin/netflock --version
+	"${run[@]}" yours /usr/local/libexec/netflock/flock --version | grep '^flock from'
 }
 
 if [ $# = 2 ]; then
@@ -148,6 +154,7 @@ step() {
 
 for release in ${RELEASES:-bookworm trixie}; do
 	install -D -t "$work/$release/static" build/static/netflock
+	cp -RP build/static/libexec "$work/$release/static"
 	install -m 644 "build/netflock-$version.tar.gz" "$work/$release"
 	tar -xmf "build/netflock-$version.tar.gz" -C "$work/$release"
 	new_system

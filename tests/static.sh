@@ -46,6 +46,8 @@ small() { stat "$program" && [ "$(stat -c %s "$program")" -le $((megabytes * 100
 alone() { ! readelf -lW "$program" | grep INTERP && ! readelf -dW "$program" | grep NEEDED; }
 check "it has at most $megabytes MB" small
 check "it needs no library and no loader" alone
+has_link() { build/static/libexec/netflock/flock --version | grep '^flock from'; }
+check "the link for the container has flock's command line" has_link
 
 ip link set lo up
 mkdir "$jail" "$tmp/server"

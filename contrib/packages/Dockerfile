@@ -3,6 +3,8 @@
 # The image has no CA certificates.  For rediss://, mount them as /etc/ssl/cert.pem.
 FROM scratch
 COPY --chmod=755 netflock /netflock
+# The link /libexec/netflock/flock.
+COPY libexec /libexec
 USER 65534:65534
 ENTRYPOINT ["/netflock"]
 CMD ["--help"]

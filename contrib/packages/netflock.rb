@@ -19,5 +19,6 @@ class Netflock < Formula
   test do
     ENV["NETFLOCK_URL"] = "file:#{testpath}"
     assert_equal "job\n", shell_output("#{bin}/netflock job -- printenv NETFLOCK_NAME")
+    assert_match "flock from netflock", shell_output("#{libexec}/netflock/flock --version")
   end
 end

@@ -82,6 +82,25 @@ assert_installs_what_was_built() {
 	ls "$root/other/netflock"
 }
 
+@test "make install: flock is a relative link in a folder of its own, wherever the program is" {
+	local root=$BATS_TEST_TMPDIR/root
+	# assert_link FOLDER TARGET VARIABLE...
+	assert_link() {
+		make_it install DESTDIR="$root" MANDIR=/man "${@:3}"
+		assert_equal "$(find "$root" -name flock -o -name 'flock.*')" "$root$1/flock"
+		assert_equal "$(readlink "$root$1/flock")" "$2"
+		cmp "$root$1/flock" "$tree/build/netflock"
+		make_it uninstall DESTDIR="$root" MANDIR=/man "${@:3}"
+		assert_equal "$(find "$root" -name '*flock*')" ""
+	}
+	make_it CC=./cc
+	assert_link /usr/local/libexec/netflock ../../bin/netflock
+	assert_link '/my [place]/libexec/netflock' '../../../my [place]2/netflock' PREFIX='/my [place]' BINDIR='/my [place]2/'
+	ln -s usr/local "$root/short"
+	make_it CC=./cc LIBEXECDIR=/short/lib
+	assert_link /usr/local/lib/netflock ../../bin/netflock
+}
+
 @test "make install: after make static it installs the static file, and after make the usual one" {
 	local root=$BATS_TEST_TMPDIR/root PATH=$tree/bin:$PATH name
 	mkdir -p "$tree"/{bin,contrib,build/static/lib/pkgconfig}
@@ -92,6 +111,7 @@ assert_installs_what_was_built() {
 	done
 	make_it static install PREFIX=/opt DESTDIR="$root"
 	assert_matches "$(cat "$root/opt/bin/netflock")" ' -static .* -lmusl-hiredis'
+	assert_equal "$(readlink "$tree/build/static/libexec/netflock/flock")" ../../netflock "the link for the container"
 	rm -r "$root" "$tree/build/static/netflock"
 	make_it install DESTDIR="$root"
 	assert_matches "$(cat "$root/opt/bin/netflock")" ' -static .* -lmusl-hiredis'

@@ -87,6 +87,7 @@ TIMES='500ms 2s 10s 30s 5m 1h'
 	offers 'netflock held nightly n' ''
 	offers 'netflock -n n' nightly
 	offers 'netflock --with n' nightly
+	offers 'netflock --name n' nightly
 	offers 'netflock -s --with=other --with n' nightly
 	offers 'netflock reset-all n' ''
 	in_every_shell

@@ -39,6 +39,11 @@ assert_notes() { assert_equal "$(notes)" "$1" "what was run"; }
 
 here() {
 	local text=$1
+	if [[ $text == */usr/local/libexec/netflock* ]]; then
+		mkdir -p "$STUBS/libexec"
+		ln -sf "$NETFLOCK" "$STUBS/libexec/flock"
+	fi
+	text=${text//'/usr/local/libexec/netflock'/$STUBS/libexec}
 	text=${text//'/usr/local/bin'/$STUBS}
 	text=${text//'redis://locks.example.com'/$NETFLOCK_URL}
 	printf '%s\n' "$text"

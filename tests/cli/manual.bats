@@ -137,6 +137,27 @@ refute_run() {
 	release_holder
 }
 
+@test "scripts: a subshell holds the lock of its descriptor, and only until it ends" {
+	local file
+	file=$(realpath "$BATS_TEST_TMPDIR")/sync
+	stub sync-files "netflock status -q $file"
+	as_shell "$(manual_example descriptor | sed "s|/run/lock/sync|$file|") && netflock -n $file true"
+	assert_status 0
+	assert_silent
+	assert_notes sync-files
+}
+
+@test "flock: the crontab locks on the server, and the page that flock --help names exists" {
+	local file
+	file=$(realpath "$BATS_TEST_TMPDIR")/sync
+	stub sync-files "$NETFLOCK status -q $file"
+	as_cron "$(here "$(manual_example flock-crontab)" | sed "s|/run/lock/sync|$file|")"
+	assert_status 0
+	assert_silent
+	assert_notes sync-files
+	[ -f "$MAN/$("$STUBS/libexec/flock" --help | sed -n 's/^The manual: man //p').1" ]
+}
+
 @test "scripts: one whose lock is lost does not go on" {
 	local shell
 	# A child of it that ignores TERM: the output is read until that is dead, too.

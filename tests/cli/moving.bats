@@ -26,6 +26,45 @@ excludes() {
 	assert_equal "$(grep -cx sync "$NOTES")" 1 runs
 }
 
+@test "flock without edits: the crontab locks the path on the server, and the file on this host" {
+	local file text
+	file=$(realpath "$BATS_TEST_TMPDIR")/sync
+	text=$(private "$(block flock-path)")
+	text=${text/.\/sync/$STUBS/sync}
+	stub sync "$NETFLOCK status -q $file && ! /usr/bin/flock -n $file true"
+	as_cron "$text"
+	assert_status 0
+	hold "$file"
+	as_cron "$text"
+	assert_status 1
+	assert_silent
+	assert_ran sync
+	release_holder
+}
+
+@test "flock: the differences in the table are real" {
+	local option
+	cd "$STUBS"
+	stub shell
+	SHELL=$STUBS/shell netflock job -c true
+	[ ! -e job ] || fail "netflock created the file"
+	SHELL=$STUBS/shell flock job -c true
+	assert_ran 'shell -c true'
+	run flock ./job flock -n "$PWD/job" true
+	assert_status 1
+	try ./job "$NETFLOCK" -n "$PWD/job" flock -n job true
+	assert_status 0
+	assert_said_only relative-name lock=./job
+	run flock job ./none
+	assert_status 69
+	run -127 netflock job ./none
+	for option in -F --nonbl; do
+		flock "$option" job true
+		try "$option" job true
+		assert_status 64
+	done
+}
+
 @test "flock: before and after, a background process keeps the lock, and busy is status 1" {
 	local text
 	slow work
@@ -36,6 +75,7 @@ excludes() {
 		wait_until process_gone "$(<"$STUBS/pid")"
 		start b "$(private "$text")"
 		ends b 1
+		assert_equal "$(cat "$OUT" "$ERR")" ""
 		completes a
 		flock "$BATS_TEST_TMPDIR/sync" true # the background process has ended
 	done
@@ -49,11 +89,12 @@ excludes() {
 
 @test "flock 9: before and after, only the first step is locked, and the second one always runs" {
 	local text
-	stub mail-report "flock -n $BATS_TEST_TMPDIR/sync netflock -n sync true || exit 42"
+	stub mail-report "netflock -n 9 9>$BATS_TEST_TMPDIR/sync || exit 42"
 	for text in "$(block descriptor-before)" "$(block descriptor-after)"; do
 		excludes "$text" "$text" 42
 		assert_ran sync mail-report mail-report
 	done
+	excludes "$(block descriptor-after)" "$(block flock-before)" 1
 }
 
 @test "run-one: a second run is refused, or it replaces the first" {

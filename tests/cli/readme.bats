@@ -51,12 +51,13 @@ setup() { common_setup && examples_setup && $R FLUSHALL; }
 	install_with install
 	assert_equal "$(cd "$root" && find . -type f | sort)" "$(printf './usr/local/%s\n' bin/netflock \
 		share/bash-completion/completions/netflock.bash share/fish/vendor_completions.d/netflock.fish \
-		share/man/man1/netflock{-doctor,-scripts,-status,}.1 share/man/man5/netflock.conf.5 \
+		share/man/man1/netflock{-doctor,-flock,-scripts,-status,}.1 share/man/man5/netflock.conf.5 \
 		share/man/man7/netflock-{failures,files,logs,python,security,servers}.7 \
 		share/netflock/lua/{acquire,release,renew,reset}.lua share/zsh/site-functions/_netflock)"
 	"$root/usr/local/bin/netflock" --version | grep -q '^netflock '
+	PATH=$root/usr/local/libexec/netflock:$PATH flock "$root" "$NETFLOCK" status -q "$(realpath "$root")" 3>&- 4>&-
 	install_with uninstall
-	assert_equal "$(find "$root" -type f)" ""
+	assert_equal "$(find "$root" ! -type d)" ""
 }
 # Only the copying: the build is there.  The documents go next to $root: packages.bats looks at them.
 install_with() { env -u MAKEFLAGS -u VARIANT make -s -C "$HERE" -o build/netflock "$1" DESTDIR="$root" VARIANT= PREFIX=/usr/local DOCDIR=/../doc 3>&- 4>&-; }
@@ -79,6 +80,22 @@ install_with() { env -u MAKEFLAGS -u VARIANT make -s -C "$HERE" -o build/netfloc
 	hold nightly
 	as_shell "$(readme_example use | grep -e '-n nightly')"
 	assert_status 75
+	release_holder
+}
+
+@test "descriptor: the script holds the lock of the path until it ends, and a second one is busy" {
+	local file text
+	file=$(realpath "$BATS_TEST_TMPDIR")/sync
+	text=$(readme_example descriptor | sed "s|/run/lock/sync|$file|")
+	stub sync "netflock status -q $file"
+	as_shell "$text"
+	assert_status 0
+	as_shell "$text"
+	assert_status 0
+	hold "$file"
+	as_shell "$text"
+	assert_status 75
+	assert_notes $'sync\nsync'
 	release_holder
 }
 

@@ -123,6 +123,21 @@ shows() { [[ $(netflock status nightly) =~ $1 ]]; }
 	assert_status 0
 }
 
+@test "a descriptor or the command line of flock is wrong, or the file is busy" {
+	as_flock() { run --separate-stderr "$BATS_TEST_TMPDIR/flock" "${@:2}" 3>&- 4>&- && assert_entry "$1"; }
+	cd "$BATS_TEST_TMPDIR"
+	ln -s "$NETFLOCK" flock
+	provoke 'The descriptor cannot be locked' 9 9>&-
+	provoke 'The descriptor cannot be locked' 9 9< <(:)
+	provoke 'An option does not fit the descriptor form' -T 1m 9 9>file
+	provoke 'The name is a relative path' ./file true
+	{ flock 8 && provoke 'The file is busy' -n 9 9<file; } 8<file
+	cured -n 9 9<file
+	as_flock 'flock cannot open the file or run the command' none/file true
+	as_flock 'flock cannot open the file or run the command' file ./none
+	as_flock 'The command line of flock is wrong' -w 1m file true
+}
+
 @test "there is no server" {
 	local none=(-n -u "$BATS_TEST_TMPDIR/none" --connect-timeout 100ms)
 	provoke 'The server cannot be reached' "${none[@]}" nightly true

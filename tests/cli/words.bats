@@ -222,8 +222,8 @@ fish_options() { grep -oE -e ' -(s [a-zA-Z]|l [a-z-]+)' | sed 's/ -s /-/; s/ -l 
 	done < <(grep -oE '`--[a-z-]+` \([^)]*\)' "$README" | sed -E 's/`(.*)` \((.*)\)/\1\t\2/')
 }
 
-# "NUMBER", one per line.
-status_h() { sed -nE 's/^\tSTATUS_[A-Z]+ = ([0-9]+),?.*/\1/p' "$HERE/src/base/status.h" | grep -vx 0; }
+# "NUMBER", one per line; without those that only the name flock has.
+status_h() { sed -nE '/as flock:/d; s/^\tSTATUS_[A-Z]+ = ([0-9]+),?.*/\1/p' "$HERE/src/base/status.h" | grep -vx 0; }
 
 @test "exit statuses: status.h, the manual, --help and README have the same ones" {
 	local help
@@ -232,6 +232,11 @@ status_h() { sed -nE 's/^\tSTATUS_[A-Z]+ = ([0-9]+),?.*/\1/p' "$HERE/src/base/st
 	assert_same "$(status_h)" "$(part '.Sh EXIT STATUS' '.Sh' | sed -nE 's/^\.It ([0-9]+)$/\1/p')" "exit statuses" status.h "the manual"
 	assert_same "$(status_h)" "$(sed -nE 's/^ +([0-9]+)  .*/\1/p' <<<"$help")" "exit statuses" status.h --help
 	assert_same "$(status_h)" "$(sed -nE '/^## Exit status/,/^## /s/^\| ([0-9, ]+) \|.*/\1/p' "$README" | tr -d ' ' | tr , '\n')" "exit statuses" status.h README.md
+}
+
+@test "exit statuses: netflock-flock(1) has 1 and all of status.h below 124, except for 75" {
+	assert_same "$(echo 1; sed -nE 's/^\tSTATUS_[A-Z]+ = ([67][0-9]),.*/\1/p' "$HERE/src/base/status.h" | grep -vx 75)" \
+		"$(part '.Sh EXIT STATUS' '.Sh' netflock-flock.1 | sed -nE 's/^\.It ([0-9]+)$/\1/p')" "exit statuses" status.h "the manual"
 }
 
 # What the program reads, by "options_variable()", and what it gives the command.

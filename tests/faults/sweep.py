@@ -7,11 +7,17 @@ usage: sweep.py [--backend NAME] [--all | --sample N] [--seed S] [--jobs N] [--o
 At the Nth call of a role (tests/tools/inject.c) the process is killed or stopped, the call fails, or it takes longer than the
 lease, before or after it was executed.  The scenarios:
 
-    run       netflock runs a command that has a child in a session of its own
-    waiting   the same, but somebody holds the lock at first
-    reset     the lock is reset while the command runs
-    acquire   netflock acquire --pid keeps the lock for a script that has such a child
-    revoke    the same, but that lock is reset
+    run           netflock runs a command that has a child in a session of its own
+    waiting       the same, but somebody holds the lock at first
+    reset         the lock is reset while the command runs
+    acquire       netflock acquire --pid keeps the lock for a script that has such a child
+    revoke        the same, but that lock is reset
+    fd            netflock 9 locks a descriptor of such a script
+    fd-reset      the same, but that lock is reset
+    flock         flock FILE COMMAND runs the command of "run"
+    flock-reset   the same, but that lock is reset
+
+The keeper of a descriptor polls, and searches all of /proc.  Of such loops only the first round is swept.
 
 A competitor, an ordinary netflock, gets the lock next.  It looks for a survivor (tests/tools/exclusive.c): whatever of the first
 one's work lives has a file locked.  What else is a finding:
@@ -36,6 +42,7 @@ import argparse
 import concurrent.futures
 import contextlib
 import errno
+import fcntl
 import functools
 import os
 import random
@@ -68,10 +75,18 @@ STOPPED = 3000  # until we continue whom we have stopped: the lock must have pas
 LIMIT = 12000  # for a run and its competitor
 # Who gets no token lives for a while, and is not to be hurt.
 SCRIPT = 'read -r word && "$0" "$1" "$2"; exit 0'
+# The script opens the lock file itself: if this process ever had the descriptor, netflock might stop it as a holder.
+# Its arguments: the work (3), the lock file, the file for stderr, and the command line of inject.
+FD_SCRIPT = 'exec 9>"$3"; "${@:5}" </dev/null 2>"$4" & events=$6; exec {events}>&-; ' + SCRIPT
 ALIVE = 42  # the competitor's status if the first one's tree lives
 ROLES = {"run": "front,keeper", "waiting": "front,keeper", "reset": "front,keeper",
-         "acquire": "acquire,front,keeper", "revoke": "acquire,front,keeper"}
-RESETS, SCRIPTS = ("reset", "revoke"), ("acquire", "revoke")
+         "acquire": "acquire,front,keeper", "revoke": "acquire,front,keeper",
+         "fd": "caller,front,keeper", "fd-reset": "caller,front,keeper",
+         "flock": "flock,front,keeper", "flock-reset": "flock,front,keeper"}
+RESETS, SCRIPTS = ("reset", "revoke", "fd-reset", "flock-reset"), ("acquire", "revoke")
+FDS, FLOCKS = ("fd", "fd-reset"), ("flock", "flock-reset")
+# These roles are part of the work, so they keep the lock while they are stopped.
+WORKERS = ("acquire", "caller", "flock")
 ERRORS = ("ENOMEM", "EMFILE", "EINTR", "EIO", "EPERM")
 STALLS = ("stop", "before", "after")
 # What never returns; and a command that is stopped keeps its lock.
@@ -118,7 +133,10 @@ class Run:
             self.lock = f"l{Run.count}"
         self.backend, self.case, self.metronome = backend, case, metronome
         self.began = self.ended = chaos.boottime()
-        self.files = {kind: os.path.join(directory, f"{self.lock}.{kind}") for kind in ("out", "err", "token", "lock", "rival")}
+        self.files = {kind: os.path.join(directory, f"{self.lock}.{kind}") for kind in ("out", "err", "token", "lock", "rival", "name", "conf")}
+        self.flock = os.path.join(directory, "flock")
+        if case.scenario in FDS + FLOCKS:
+            self.lock = os.path.realpath(self.files["name"])
         self.processes, self.calls, self.timers = [], [], []
         self.competitor = self.script = self.status = self.struck = None
         self.token, self.hung, self.hurt = "", "", False
@@ -160,16 +178,32 @@ class Run:
             holder = self.start(*self.netflock(*self.rival_terms()), "--", "sh", "-c", "echo; sleep 0.2", stdout=subprocess.PIPE)
             holder.stdout.readline()
             holder.stdout.close()
-        read, write = os.pipe()
+        read, low = os.pipe()
+        write = fcntl.fcntl(low, fcntl.F_DUPFD_CLOEXEC, 10)  # 9 is for the lock
+        os.close(low)
+        inject, environment = [INJECT, str(write), ROLES[case.scenario], self.fault()], None
+        if case.scenario in FLOCKS:
+            argv, environment = [self.flock, self.lock, *self.work(WORK)], self.configure(ttl)
         with open(self.files["out"], "wb") as out, open(self.files["err"], "wb") as err, open(self.files["token"], "wb") as token:
             if case.scenario in SCRIPTS:
                 self.script = self.start("sh", "-c", SCRIPT, *self.work(WORK), stdin=subprocess.PIPE, bufsize=0, stdout=out,
                                          stderr=subprocess.DEVNULL)
                 argv = self.netflock("acquire", "-t", ttl, "--pid", str(self.script.pid))
-            self.start(INJECT, str(write), ROLES[case.scenario], self.fault(), *argv, stdin=subprocess.DEVNULL,
-                       stdout=token if self.script else out, stderr=err, pass_fds=[write])
+            if case.scenario in FDS:
+                self.script = self.start("bash", "-c", FD_SCRIPT, *self.work(WORK), self.lock, self.files["err"], *inject,
+                                         chaos.NETFLOCK, "-t", ttl, *self.backend.options, "9", stdin=subprocess.PIPE,
+                                         bufsize=0, stdout=out, stderr=subprocess.DEVNULL, pass_fds=[write])
+            else:
+                self.start(*inject, *argv, stdin=subprocess.DEVNULL, stdout=token if self.script else out, stderr=err,
+                           pass_fds=[write], env=environment)
         os.close(write)
         return read
+
+    def configure(self, ttl):
+        """The environment for flock, which has no options for the lease and the protocol."""
+        with open(self.files["conf"], "w", encoding="utf-8") as f:
+            f.write(f"ttl = {ttl}\nprotocol = {self.backend.protocol or 'netflock'}\n")
+        return {**os.environ, "NETFLOCK_CONFIG": self.files["conf"]}
 
     def rival_terms(self):
         """The default lease of 30 s is longer than a case.  That matters where a waiter may have to wait it out."""
@@ -207,7 +241,9 @@ class Run:
         self.timers[-1].start()
 
     def hand_over(self):
-        self.token = self.read("token").strip()
+        # The descriptor form prints no token.  If it is killed, nobody knows whether the descriptor is locked.
+        marked = self.case.scenario in FDS and self.status in (0, 137, 143)
+        self.token = "descriptor" if marked else self.read("token").strip()
         self.hurt = self.script.poll() is not None
         if self.status == 0 and self.token and not self.hurt:
             with contextlib.suppress(BrokenPipeError):  # killed just now
@@ -219,10 +255,13 @@ class Run:
         """A script that is stopped while it asks for its token keeps the lock; nobody else does."""
         with contextlib.suppress(subprocess.TimeoutExpired):  # time that was lost to stalls does not count
             self.competitor.wait(sum(end - begin for begin, end in self.metronome.stalls() if end > self.began))
-        if self.competitor.poll() is None and self.case.role != "acquire" and self.backend.expires:
+        if self.competitor.poll() is None and self.case.role not in WORKERS and not self.is_command() and self.backend.expires:
             self.hung = "the lock does not pass on while it is stopped"
         with contextlib.suppress(ProcessLookupError):
             os.kill(self.struck[0], signal.SIGCONT)
+
+    def is_command(self):
+        return self.case.scenario in FLOCKS and self.case.role == "command"
 
     def play(self):
         until = time.monotonic() + self.ms(LIMIT) / 1e3
@@ -230,6 +269,8 @@ class Run:
         with open(events, "rb") as file:
             for line in lines(file.fileno(), until):
                 self.hear(*line.split())
+        if time.monotonic() >= until and self.case.scenario in FDS:  # inject is a child of the script
+            self.hung = self.hung or "netflock does not end"
         self.end(until)
         return self
 
@@ -276,13 +317,15 @@ class Run:
         if self.status in (124, 76) and not began and not self.script and "lock lost" not in self.said:
             yield "wrong word", "nothing ran"
         # What was printed is the script's, whether it has come to read it or not.
-        told = self.token and self.status in (0, 137)
+        told = self.token and (self.status in (0, 137) or self.case.scenario in FDS)
         if self.script and not told and (self.hurt or self.script.returncode != 0):
             yield "wrong word", "a script without a token was killed"
         # glibc aborts if rseq fails in a new thread.  With a file, the front waits in such a thread.
         if self.status in (132, 134, 135, 136, 139) and "glibc error: rseq" not in self.said:
             yield "wrong word", "a crash"
         terminated = self.status == 143 and self.case.scenario in RESETS and self.backend.reset_looks_like_term
+        # A caller that is late is still a holder of the descriptor, and is stopped with the others.
+        terminated |= self.status == 143 and self.case.role == "caller"
         # Unless it was just what would have written it.
         if self.status not in (0, 137) and not terminated and not self.said and not (self.case.role == "front" and self.call() in ("poll", "write")):
             yield "wrong word", "no word about it"
@@ -309,6 +352,17 @@ def lines(descriptor, until):
             return
 
 
+def repetitions(calls):
+    """{(role, number)} of the calls that their role has made before, after the same three calls."""
+    seen, recent, found = set(), {}, set()
+    for role, number, name in calls:
+        recent[role] = (*recent.get(role, ())[-3:], name)
+        if (role, recent[role]) in seen:
+            found.add((role, number))
+        seen.add((role, recent[role]))
+    return found
+
+
 class Sweep:
     def __init__(self, options, directory, metronome):
         self.options, self.directory, self.metronome = options, directory, metronome
@@ -323,8 +377,10 @@ class Sweep:
         names = [name for _, _, name in calls]
         # The last that the loader does is to give back what it knows of libraries.
         loaded, asked = (names.index(name) if name in names else 0 for name in ("munmap", "connect" if self.backend.servers else "flock"))
-        found = []
+        found, repeated = [], repetitions(calls) if scenario in FDS + FLOCKS else ()
         for place, (role, number, name) in enumerate(calls[loaded + 1:], loaded + 1):
+            if (role, number) in repeated:
+                continue
             actions = ["kill"] + [e for e in ERRORS if name not in FAITHFUL]
             actions += [s for s in STALLS if (s, name) not in POINTLESS]
             # Before the lock is asked for a stall is a later start, and the scenarios are the same: but what was prepared
@@ -339,6 +395,7 @@ class Sweep:
         if only and all(len(words.split()) == 4 for words in only):
             return [Case(w[0], w[1], int(w[2]), w[3]) for w in (words.split() for words in only)]
         scenarios = [scenario for scenario in ROLES if self.backend.scripts or scenario not in SCRIPTS]
+        scenarios = [scenario for scenario in scenarios if self.backend.servers or scenario not in FDS + FLOCKS]
         with concurrent.futures.ThreadPoolExecutor(len(scenarios)) as pool:
             found = [case for cases in pool.map(self.cases, scenarios) for case in cases]
         if only:
@@ -413,6 +470,7 @@ def main():
     with tempfile.TemporaryDirectory(prefix="sweep", ignore_cleanup_errors=True) as directory:
         if not pace.FILE:
             keep_pace(directory)
+        os.symlink(os.path.abspath(chaos.NETFLOCK), os.path.join(directory, "flock"))
         store = Store(BACKENDS[options.backend], directory)
         os.environ.update(NETFLOCK_URL=store.url(), NETFLOCK_CONFIG="/dev/null")
         sweep = Sweep(options, directory, metronome)

@@ -5,22 +5,23 @@
  * usage: inject EVENTS ROLES FAULT COMMAND [ARG]...
  *
  * ROLES names the processes, each the child of the one before: "front,keeper".
- * A thread is called "renewal", a child of vfork(2) "command"; whoever is the
- * second of its name has a 2 behind it.  Each counts its own system calls, from
- * its exec or fork on; what it executes itself is let go.  FAULT is what
- * becomes of the Nth one:
+ * A thread is called "renewal", a child of vfork(2) "command", and so is the
+ * first child of the role "flock"; whoever is the second of its name has a 2
+ * behind it.  Each counts its own system calls, from its exec or fork on; what
+ * it executes itself is let go.  FAULT is what becomes of the Nth one:
  *
  *     "keeper 37 kill 0"       its process is killed before it
  *     "keeper 37 stop 0"       ... gets SIGSTOP, and nobody continues it
  *     "keeper 37 fail ERRNO"   it is not executed, and fails
  *     "keeper 37 before MS"    the thread stands still before it, for so long
  *     "keeper 37 after MS"     ... when it has been executed
- *     ""                       nothing: each call is told instead
+ *     ""                       nothing: the first LISTED calls are told instead
  *
  * What happens is written to the descriptor EVENTS, a line each: "born ROLE",
  * "call ROLE NUMBER SYSCALL", "struck PID SYSCALL", "ended STATUS" (of COMMAND,
  * as a shell has it).  The last process of ours that ends is the end of it.
  * "executed command" reports that the exec of the command has succeeded.
+ * Only COMMAND keeps descriptor 9, so that it can be the descriptor of a lock.
  */
 #include <elf.h>
 #include <errno.h>
@@ -40,7 +41,10 @@
 #include <time.h>
 #include <unistd.h>
 
-#define TASKS 64
+#define TASKS	64
+#define LOCK_FD 9
+/* A search of all of /proc, if traced to its end, would outlast the lease. */
+#define LISTED 1000
 /* Whoever started us may have died: nothing is left hanging then. */
 #define LIMIT 120 /* seconds */
 #define OPTIONS                                                             \
@@ -53,6 +57,7 @@ struct task {
 	char role[16]; /* "": its parent has not told us yet */
 	bool stands;   /* and it waits for that */
 	long calls;
+	int children;
 	bool hit;	   /* the fault is in the call under way */
 	int64_t resume_at; /* ms; 0: it is not being delayed */
 };
@@ -97,7 +102,7 @@ find(pid_t pid)
 static bool
 counts(const struct task *t)
 {
-	return fault.role[0] == '\0' || t->hit ||
+	return (fault.role[0] == '\0' && t->calls < LISTED) || t->hit ||
 	       (!fault.over && strcmp(t->role, fault.role) == 0);
 }
 
@@ -117,7 +122,8 @@ name_of_child(const struct task *parent, int event)
 {
 	if (event == PTRACE_EVENT_CLONE)
 		return "renewal";
-	if (event == PTRACE_EVENT_VFORK)
+	if (event == PTRACE_EVENT_VFORK ||
+	    (strcmp(parent->role, "flock") == 0 && parent->children == 0))
 		return "command";
 	for (int i = 0; i < 3 && roles[i] != NULL; i++)
 		if (strncmp(parent->role, roles[i], strlen(roles[i])) == 0 &&
@@ -138,6 +144,7 @@ give_name(struct task *parent, int event)
 
 	ptrace(PTRACE_GETEVENTMSG, parent->pid, NULL, &pid);
 	child = find((pid_t)pid);
+	parent->children++;
 	for (i = 0; i < TASKS - 1 && names[i][0] != '\0'; i++)
 		count += strcmp(names[i], name) == 0;
 	snprintf(names[i], sizeof(names[i]), "%s", name);
@@ -340,6 +347,8 @@ start(char **argv)
 	first = find(pid);
 	snprintf(first->role, sizeof(first->role), "%.15s", roles[0]);
 	first->calls = -1000; /* until its exec */
+	if (events != LOCK_FD && gate[0] != LOCK_FD && gate[1] != LOCK_FD)
+		close(LOCK_FD);
 	close(gate[0]);
 	ptrace(PTRACE_INTERRUPT, pid, NULL, NULL);
 	close(gate[1]);

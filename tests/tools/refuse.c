@@ -18,6 +18,7 @@ static const struct {
 	const char *name;
 	unsigned number;
 } calls[] = {
+	{ "inotify_init1", SYS_inotify_init1 },
 	{ "pidfd_open", SYS_pidfd_open },
 	{ "pidfd_send_signal", SYS_pidfd_send_signal },
 };

@@ -1,0 +1,181 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# "netflock FD": on a loss the holders of the descriptor are stopped before the lock passes on, and no others are.
+# shellcheck disable=SC2154,SC2086,SC2016,SC2034  # the helpers set variables; $TERMS is a list of words
+load common
+load process
+load descriptor
+
+setup_file() {
+	common_setup_file
+	server_tcp # for other users
+}
+setup() {
+	common_setup
+	use_file
+}
+
+AS_NOBODY="setpriv --reuid 65534 --regid 65534 --clear-groups"
+
+# start_sleep COMMAND: COMMAND starts a sleep in the background of $SH, and prints its pid.
+start_sleep() {
+	in_shell "$1"
+	CHILD=$output
+	wait_until runs_sleep "$CHILD"
+}
+
+# $HOLDERS have a copy of the descriptor of $SH. $OTHERS do not, though they descend from $SH or have the file open.
+start_processes() {
+	HOLDERS=$SH OTHERS=
+	start_sleep '(trap "" TERM; exec sleep 1000) & echo $!'
+	HOLDERS+=" $CHILD"
+	start_sleep '(setsid sleep 1000 20>&9 9>&- & echo $!)'
+	HOLDERS+=" $CHILD"
+	start_sleep 'sleep 1000 9>&- & echo $!'
+	OTHERS+=" $CHILD"
+	start_sleep 'sleep 1000 9>>"$FILE" & echo $!'
+	OTHERS+=" $CHILD"
+}
+
+# The waiter prints which of these processes run when it has the lock.
+start_waiter() {
+	background "$NETFLOCK" "$lock" -- "${PRINT_RUNNING[@]}" "$@"
+	wait_for_waiters 1
+}
+assert_waiter_saw() {
+	finish
+	assert_status 0
+	assert_equal "$(xargs <"$OUT")" "$*" "processes that ran beside the next holder"
+}
+end_others() {
+	local pid
+	wait_until no_keeper
+	for pid in $OTHERS; do
+		! process_gone "$pid" || fail "process $pid was stopped, but is no holder"
+	done
+	kill $OTHERS
+}
+
+@test "reset stops exactly the holders, before the next one starts" {
+	lock_shell -k 200ms
+	start_processes
+	start_waiter $HOLDERS $OTHERS
+	try reset "$lock"
+	assert_status 0
+	assert_waiter_saw $OTHERS
+	end_others
+	finish "$SH"
+	assert_status 143
+}
+
+@test "when the server stops, exactly the holders are dead before the lease ends" {
+	local beats=$BATS_TEST_TMPDIR/beats
+	terms 1500
+	lock_shell $TERMS
+	start_processes
+	spawn "'$TOOLS/beat' -t '$beats'"
+	wait_until beats "$beats"
+	server_stop_under_lease
+	wait_until processes_gone $HOLDERS "$CHILD"
+	assert_beat_until_lease_end "$beats"
+	server_cont
+	end_others
+}
+
+@test "reset --token stops the holders of one shared lock, and not those of the other" {
+	local first
+	lock_shell -s --token first
+	first=$SH
+	lock_shell -s --token second
+	try reset --token first "$lock"
+	assert_status 0
+	wait_until process_gone "$first"
+	wait_until one_keeper
+	in_shell 'netflock held "$FILE" second'
+	assert_status 0
+	close_shell
+}
+one_keeper() { [ "$(the_keeper | wc -l)" = 1 ]; }
+
+@test "after --unlock, a reset of the next holder leaves the descriptor's processes alone" {
+	local first
+	lock_shell
+	first=$SH
+	in_shell 'netflock --unlock 9'
+	lock_shell -n
+	try reset "$lock"
+	assert_status 0
+	wait_until process_gone "$SH"
+	wait_until no_keeper
+	SH=$first close_shell
+}
+
+@test "a user other than root locks a file that it can only read, and a reset stops its holders" {
+	needs_root
+	NETFLOCK_URL=$SERVER_TCP background $AS_NOBODY sh -c '"$NETFLOCK" 9 && exec sleep 1000' 9<"$FILE"
+	wait_until runs_sleep "$PID"
+	start_waiter "$PID"
+	try reset "$lock"
+	assert_status 0
+	assert_waiter_saw
+}
+
+@test "a holder of another user cannot be stopped, and keeps the lock until it ends" {
+	needs_root
+	terms 1200
+	open_shell
+	in_shell "$AS_NOBODY \"\$NETFLOCK\" --url $SERVER_TCP $TERMS 9"
+	assert_status 0
+	try reset "$lock"
+	assert_status 0
+	try -w "$((TTL + RENEWAL))ms" "$lock" true
+	assert_status 75
+	start_waiter "$SH"
+	close_shell
+	assert_waiter_saw
+}
+
+@test "a file that cannot be opened a second time is refused" {
+	needs_root
+	chmod 600 "$FILE"
+	script_of "$AS_NOBODY \"\$NETFLOCK\" --url $SERVER_TCP 9 9>\"\$FILE\""
+	assert_status 77
+	assert_stderr_matches ": cannot reopen the file of descriptor 9 to watch it: [Pp]ermission denied\$"
+	assert_free
+}
+
+@test "after kill -9 of the keeper or the front, the lock is renewed, and a reset stops the holders" {
+	local victim pid
+	for victim in the_keeper the_front; do
+		terms 1500
+		lock_shell $TERMS
+		wait_for_renewal
+		pid=$($victim)
+		kill -KILL "$pid"
+		wait_until process_gone "$pid"
+		wait_for_renewal
+		wait_for_renewal
+		in_shell true
+		start_waiter "$SH"
+		try reset "$lock"
+		assert_status 0
+		assert_waiter_saw
+		wait_until no_process_left
+	done
+}
+
+@test "--on-lost warn leaves the holders alone, and a repeated call then acquires the lock anew" {
+	lock_shell --on-lost warn
+	try reset --now "$lock"
+	assert_status 0
+	wait_until none_of_ours
+	hold "$lock"
+	in_shell 'netflock -n 9'
+	assert_status 75
+	release_holder
+	in_shell 'netflock -n 9'
+	assert_status 0
+	lock_is_held
+	close_shell
+}
+none_of_ours() { [ -z "$(ours)" ]; }

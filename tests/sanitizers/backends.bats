@@ -3,6 +3,7 @@
 # One short scenario per backend: acquire, wait, renew, inspect, hand over and release.
 # shellcheck disable=SC2154,SC2086  # the helpers set variables; $TERMS is a list of words
 load ../cli/common
+load ../cli/descriptor
 load ../cli/several
 load ../interop/quorum
 
@@ -55,4 +56,20 @@ scenario() {
 
 @test "file" {
 	scenario --url "file:$BATS_TEST_TMPDIR"
+}
+
+@test "a descriptor is locked, converted, unlocked and reset" {
+	local words
+	use_file
+	lock_shell -s
+	for words in 9 "-n 9" "--unlock 9" "-n 9"; do
+		in_shell "netflock $words"
+		assert_status 0
+	done
+	background "$NETFLOCK" "$lock" -- "${PRINT_RUNNING[@]}" "$SH"
+	wait_for_waiters 1
+	try reset "$lock"
+	assert_status 0
+	finish "$PID"
+	assert_equal "$status $(cat "$OUT")" "0 "
 }

@@ -152,9 +152,11 @@ os.execv(sys.argv[1], sys.argv[1:])" "$NETFLOCK" 9'
 
 @test "a failure never has the status of -E, and leaves the file unlocked" {
 	open_shell
-	in_shell "netflock --url unix://$PWD/none -n -E 69 9"
+	in_shell 'REDISCLI_AUTH=wrong netflock --user nobody -n 9'
+	assert_status 77
+	in_shell 'REDISCLI_AUTH=wrong netflock --user nobody -n -E 77 9'
 	assert_status 70
-	assert_stderr_matches "cannot connect"
+	assert_stderr_lines 1
 	file_is_unlocked
 	close_shell
 }

@@ -70,14 +70,17 @@ end_others() {
 
 @test "when the server stops, exactly the holders are dead before the lease ends" {
 	local beats=$BATS_TEST_TMPDIR/beats
-	terms 1500
-	lock_shell $TERMS
+	open_shell
 	start_processes
 	spawn "'$TOOLS/beat' -t '$beats'"
 	wait_until beats "$beats"
+	terms 2000
+	in_shell "netflock $TERMS 9"
+	assert_status 0
 	server_stop_under_lease
 	wait_until processes_gone $HOLDERS "$CHILD"
-	assert_beat_until_lease_end "$beats"
+	# There is no exact lower bound: the longer a search of /proc takes, the earlier netflock begins.
+	assert_between "$(last_beat "$beats")" $((LEASE_END - TTL)) $((LEASE_END + $(stall_ms))) "last beat; ms"
 	server_cont
 	end_others
 }

@@ -37,7 +37,7 @@ CHAOS_LIMIT = 120
 # the same with "interop/protocols/PROTOCOL" or "contract/FILE/BACKEND", "unit/NAME", or "chaos SCENE: the check that must fail".
 MUTANTS = [
     # The descriptor form.
-    ("descriptor: its holders are not searched", "run/workload.c", "workload_signal_all", "w->kind->search != NULL &&", "false &&",
+    ("descriptor: its holders are not searched", "run/workload.c", "workload_signal_all", "w->kind->search != NULL", "false",
      ["cli/descriptor_loss: reset stops exactly the holders", "cli/descriptor_loss: when the server stops"]),
     # $FILE is the lock file of these tests.  Descriptor 9 leaves out netflock's own processes.
     ("descriptor: all users of the file are stopped", "run/marker.c", "has_line", "if (procfs_link(path, text, 2) == 1 && text[0] != '/')",

@@ -314,7 +314,7 @@ class Run:
         if self.hung:
             yield "hang", self.hung
             return
-        if self.status in (124, 76) and not began and not self.script and "lock lost" not in self.said:
+        if self.status in (124, 76) and not began and not self.script and not re.search("lock (was )?lost", self.said):
             yield "wrong word", "nothing ran"
         # What was printed is the script's, whether it has come to read it or not.
         told = self.token and (self.status in (0, 137) or self.case.scenario in FDS)

@@ -40,6 +40,12 @@ execute(const struct launch *l)
 	_exit(error == ENOMEM ? STATUS_OS : STATUS_UNAVAILABLE);
 }
 
+static void
+report_not_started(const struct launch *l)
+{
+	message_always(NULL, "cannot start '%s': %m", l->o->argv[0]);
+}
+
 /* In the child.  If the socket just closes, the parent has reported why. */
 static void
 await_start(const struct launch *l, int fd)
@@ -51,7 +57,7 @@ await_start(const struct launch *l, int fd)
 		n = read(fd, &byte, 1);
 	while (n == -1 && errno == EINTR);
 	if (n == -1)
-		message_always(NULL, "cannot start '%s': %m", l->o->argv[0]);
+		report_not_started(l);
 	if (n != 1)
 		_exit(STATUS_OS);
 	close(fd);
@@ -84,13 +90,20 @@ int
 launch_run(const struct launch *l)
 {
 	int wstatus = STATUS_OS << 8; /* that exit status */
+	pid_t pid;
 
 	if (l->o->flock.no_fork)
 		execute(l);
 	restore_caller(l->job);
-	send(l->start, "", 1, MSG_NOSIGNAL);
+	/* EPIPE: the child was killed, as its status will show. */
+	if (send(l->start, "", 1, MSG_NOSIGNAL) == -1 && errno != EPIPE)
+		report_not_started(l);
 	close(l->start);
-	while (waitpid(l->pid, &wstatus, 0) == -1 && errno == EINTR)
-		;
+	do
+		pid = waitpid(l->pid, &wstatus, 0);
+	while (pid == -1 && errno == EINTR);
+	if (pid == -1)
+		message_always(
+		    NULL, "cannot watch process %d: %m", (int)l->pid);
 	return wstatus;
 }

@@ -93,6 +93,43 @@ assert_name() {
 	close_shell
 }
 
+@test "a repeated call succeeds after a rename, and restores a local lock that flock(1) has removed" {
+	lock_shell
+	in_shell 'mv "$FILE" "$FILE.1" && netflock -n 9'
+	assert_status 0
+	assert_held
+	in_shell 'flock -u 9 && netflock -n 9'
+	assert_status 0
+	run flock -n "$FILE.1" true
+	assert_status 1
+	close_shell
+}
+
+@test "-n waits for a slow keeper that has outlasted many other shared holders" {
+	local shells=() pids pid
+	for _ in {0..11}; do
+		lock_shell -s -t 10m
+		shells+=("$SH")
+	done
+	for SH in "${shells[@]::11}"; do close_shell; done
+	wait_until two_of_ours
+	# The front first, since it would continue the keeper.
+	pids="$(the_front) $(the_keeper)"
+	for pid in $pids; do
+		kill -STOP "$pid"
+		wait_until is_stopped "$pid"
+	done
+	SH=${shells[11]} close_shell
+	background sh -c '"$NETFLOCK" -t 10m --io-timeout 1m -n 9 9>"$FILE"'
+	wait_until pinged_or_gone "$PID"
+	kill -CONT "${pids#* }" "${pids% *}"
+	finish
+	assert_status 0
+}
+two_of_ours() { [ "$(ours | wc -l)" = 2 ]; }
+# A pending connection has the address of the listener.
+pinged_or_gone() { [ "$(grep -c '@netflock/.*/11$' /proc/net/unix)" -ge 2 ] || process_gone "$1"; }
+
 @test "run and acquire warn if NAME is a relative path with a slash to a file that exists" {
 	local name warning="this NAME is a relative path, and another spelling of that path is another lock: use the absolute path"
 	try ./file echo ran

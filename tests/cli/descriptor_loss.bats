@@ -138,6 +138,49 @@ one_keeper() { [ "$(the_keeper | wc -l)" = 1 ]; }
 	assert_waiter_saw
 }
 
+# netflock is not dumpable, so /proc hides its descriptors from its own user.
+@test "without root, a reset also stops a netflock that waits for a second lock and has the descriptor" {
+	needs_root
+	local script waiter
+	hold second
+	NETFLOCK_URL=$SERVER_TCP background $AS_NOBODY sh -c '"$NETFLOCK" -k 100ms 9 || exit
+		"$NETFLOCK" second true & echo $!; wait' 9<"$FILE"
+	script=$PID
+	wait_for_waiters 1 second
+	wait_until test -s "$OUT"
+	waiter=$(<"$OUT")
+	start_waiter "$script" "$waiter"
+	try reset "$lock"
+	assert_status 0
+	assert_waiter_saw
+	release_holder
+}
+
+@test "a repeated call fails after a loss, and --unlock then saves the script from KILL" {
+	local go=$BATS_TEST_TMPDIR/go
+	mkfifo "$go"
+	background bash -c 'exec 8<>"$0" 9>"$FILE"
+		"$NETFLOCK" -t 10m -k 2m 9 || exit
+		trap "lost=1" TERM
+		echo locked
+		until [ -n "$lost" ]; do read -r -t 0.05 <&8; done
+		trap "" TERM
+		"$NETFLOCK" -q -n 9
+		echo "again: $?"
+		"$NETFLOCK" --unlock 9
+		echo unlocked
+		read -r <&8' "$go"
+	wait_for_line "$OUT" locked
+	try reset --now "$lock"
+	assert_status 0
+	wait_for_line "$OUT" unlocked
+	wait_until none_of_ours
+	echo 1<>"$go"
+	finish
+	assert_status 0
+	assert_equal "$(xargs <"$OUT")" "locked again: 75 unlocked"
+}
+
 @test "a file that cannot be opened a second time is refused" {
 	needs_root
 	chmod 600 "$FILE"

@@ -589,7 +589,7 @@ load flock
 		flock -n f true; echo "exclusive: $?"
 		echo closing
 		exec 9>&-
-		wait
+		wait # in the inner shell
 		---
 		-s 9: 0
 		exclusive: 1

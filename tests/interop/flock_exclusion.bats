@@ -102,7 +102,7 @@ compare_all() { compare theirs ours ours-theirs theirs-ours hosts; }
 		$OTHER flock --timeout 600 --conflict-exit-code 5 f echo writer runs & queued
 		leave reader
 		wait $!; echo "timeout: $?"
-		wait
+		wait # in the inner shell
 		---
 		non-blocking: 123
 		no fork: 123
@@ -466,7 +466,7 @@ compare_all() { compare theirs ours ours-theirs theirs-ours hosts; }
 		job='mkdir "$SYNC/inside" && echo >>"$SYNC/count" && rmdir "$SYNC/inside"'
 		loop='for round in 1 2 3; do flock f -c "$0"; (flock 9 && eval "$0") 9>f; done'
 		for party in "" "" "$OTHER" "$OTHER"; do $party "$SHELL" -c "$loop" "$job" & done
-		wait
+		wait # in the inner shell
 		wc -l <"$SYNC/count"
 		---
 		24

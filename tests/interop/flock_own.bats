@@ -173,7 +173,7 @@ reset_job() {
 		sleep 600 3>&- &
 		echo $$ $! >>pids
 		setsid sh -c 'sleep 600 & echo $$ $! >>pids; : >up; wait' 3>&- &
-		wait
+		wait # in the inner shell
 	EOF
 	background "$OURS/flock" "$1" f sh job
 	wait_for_file up

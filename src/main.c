@@ -219,10 +219,10 @@ main(int argc, char **argv)
 	/* It goes with the process: to free it would cost time at each end. */
 	static struct options o = { .commands = commands,
 		.command = commands };
-	int status = prepare(&o);
+	int status;
 
-	if (argc > 0)
-		choose_command_line(&o, argv[0]);
+	choose_command_line(&o, argc > 0 ? argv[0] : "");
+	status = prepare(&o);
 	if (status != STATUS_OK)
 		return status;
 	if (options_parse(&o, argc, argv, &status) == OPTIONS_RUN)

@@ -193,8 +193,7 @@ fdlock_acquire(const struct options *o, struct job *job,
 	enum result result = mark(o, job, f);
 
 	job->outcome.holder.local = result == RESULT_BUSY;
-	/* After a downgrade, a waiter of this host has the lock for a moment.
-	 */
+	/* After a downgrade, a local waiter has the lock for a moment. */
 	if (l->local && wait_until(o, job, 0) < wait_until(o, job, GRACE_MS)) {
 		patient = *o;
 		patient.nonblock = false;

@@ -111,7 +111,7 @@ assert_name() {
 		lock_shell -s -t 10m
 		shells+=("$SH")
 	done
-	for SH in "${shells[@]::11}"; do close_shell; done
+	for pid in "${shells[@]::11}"; do SH=$pid close_shell; done
 	wait_until two_of_ours
 	# The front first, since it would continue the keeper.
 	pids="$(the_front) $(the_keeper)"

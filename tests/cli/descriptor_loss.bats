@@ -16,6 +16,8 @@ setup() {
 }
 
 AS_NOBODY="setpriv --reuid 65534 --regid 65534 --clear-groups"
+# nobody_runs SCRIPT: in the background, with $FILE as descriptor 9. $0 is netflock, whose folder may be closed to that user.
+nobody_runs() { NETFLOCK_URL=$SERVER_TCP background $AS_NOBODY sh -c "$1" /proc/self/fd/7 7<"$NETFLOCK" 9<"$FILE"; }
 
 # start_sleep COMMAND: COMMAND starts a sleep in the background of $SH, and prints its pid.
 start_sleep() {
@@ -115,7 +117,7 @@ one_keeper() { [ "$(the_keeper | wc -l)" = 1 ]; }
 
 @test "a user other than root locks a file that it can only read, and a reset stops its holders" {
 	needs_root
-	NETFLOCK_URL=$SERVER_TCP background $AS_NOBODY sh -c '"$NETFLOCK" 9 && exec sleep 1000' 9<"$FILE"
+	nobody_runs '"$0" 9 && exec sleep 1000'
 	wait_until runs_sleep "$PID"
 	start_waiter "$PID"
 	try reset "$lock"
@@ -143,8 +145,7 @@ one_keeper() { [ "$(the_keeper | wc -l)" = 1 ]; }
 	needs_root
 	local script waiter
 	hold second
-	NETFLOCK_URL=$SERVER_TCP background $AS_NOBODY sh -c '"$NETFLOCK" -k 100ms 9 || exit
-		"$NETFLOCK" second true & echo $!; wait' 9<"$FILE"
+	nobody_runs '"$0" -k 100ms 9 || exit; "$0" second true & echo $!; wait'
 	script=$PID
 	wait_for_waiters 1 second
 	wait_until test -s "$OUT"

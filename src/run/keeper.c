@@ -145,7 +145,7 @@ rehearse(struct keeper *k, int64_t woken)
 	now = deadline_now();
 	took = now - k->rehearse_at;
 	deadline_cell_rehearsed(&k->page->lease, woken - k->rehearse_at,
-	    now - woken);
+	    now - woken + k->work->skipped);
 	left = deadline_cell_term_at(&k->page->lease) - now;
 	k->rehearse_at = now + (left / 4 > took + REHEARSALS_APART ? left / 2
 	    : left > REHEARSALS_APART ? left : REHEARSALS_APART);

@@ -77,6 +77,7 @@ struct workload {
 	bool empty;	/* no process of it is left */
 	int denied;	/* in the last walk: we may not signal so many of them */
 	bool unseen;	/* in the last walk: /proc did not show all of them */
+	int64_t skipped; /* in the last walk: the time that a rehearsal saved */
 };
 
 /* The status that a shell gives for WSTATUS; -1 if that is not known. */

@@ -129,7 +129,7 @@ let_go() { : >"$S.go"; }
 	kill -STOP "$front" "$keeper"
 	wait_until is_stopped "$keeper"
 	$R DEL "netflock:{$lock}"
-	try acquire -n "$lock"
+	try acquire "$lock" # -n would wait for the stopped keeper
 	assert_status 0
 	kill -CONT "$keeper" "$front"
 	finish

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/failure.h"
+#include "base/message.h"
 #include "base/status.h"
 #include "lock/lock.h"
 #include "run/descriptors.h"
@@ -126,6 +127,7 @@ background_finish(struct job *job)
 {
 	const struct keeper_page *page = job->page;
 	const struct lock_request *want = &job->lock->want;
+	int wstatus = 0;
 	bool lost;
 
 	ping_keepers(&(struct ping){ .name = want->name,
@@ -133,8 +135,12 @@ background_finish(struct job *job)
 	    .until = deadline_now() + want->terms.io, .interrupt_fd = -1 });
 	lost = atomic_load(&page->lost);
 	if (lost || atomic_load(&page->phase) >= KEEPER_OVER)
-		waitpid(page->front, NULL, 0);
-	return lost || page->result.outcome == FRONT_LOST ? -1 : 0;
+		waitpid(page->front, &wstatus, 0);
+	if (!lost && page->result.outcome != FRONT_LOST)
+		return 0;
+	if (WIFSIGNALED(wstatus))	/* the front may not have printed it */
+		message_error(want->name, "%s", page->result.failure.text);
+	return -1;
 }
 
 void

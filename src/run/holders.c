@@ -7,7 +7,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "base/backoff.h"
@@ -32,8 +31,6 @@
 /* The kernel reports a close just before it removes the marker. */
 #define RECHECK_FIRST (1 * DEADLINE_MS)
 #define RECHECK_LIMIT (1000 * DEADLINE_MS)
-/* Rehearsals search the host for a thousandth of the time at most. */
-#define SEARCH_SHARE 1000
 
 /* Shared by the caller, the front and the keeper. */
 struct holders {
@@ -44,8 +41,6 @@ struct holders {
 	_Atomic int wstatus;
 	int64_t watch_at; /* when to turn to inotify; 0: not begun */
 	struct backoff recheck;
-	int64_t search_cost; /* processor time of the last search of the host */
-	int64_t search_at;   /* when a rehearsal may do the next one */
 };
 
 /* Whether P is neither flock nor a process of its command. */
@@ -99,44 +94,32 @@ discover(struct holders *h, pid_t pid, struct tree_process *p)
 	return true;
 }
 
-static int64_t
-processor_time(void)
+/* KILL must not wait for a file system that hangs, so it skips the probe. */
+static bool
+may_search(const struct workload *w, int signal)
 {
-	struct timespec t = { 0, 0 };
-
-	clock_gettime(CLOCK_THREAD_CPUTIME_ID, &t);
-	return (int64_t)t.tv_sec * 1000 * DEADLINE_MS + t.tv_nsec;
+	return signal == SIGKILL || (deadline_now() < w->search_until &&
+					marker_exists(w->holders->marker));
 }
 
-/*
- * Read every descriptor of the host, which can take long.  A rehearsal ends
- * with the marker, but a real signal must not wait for a file system that
- * hangs.
- */
+/* Read every descriptor of the host, which can take long. */
 static int
 search_host(struct workload *w, int signal, tree_found *found, void *arg)
 {
-	struct holders *h = w->holders;
 	struct procfs_listing all;
 	struct tree_process p;
-	int64_t began = processor_time();
 	int count = 0;
 	pid_t pid;
 
-	w->skipped =
-	    signal == 0 && deadline_now() < h->search_at ? h->search_cost : 0;
-	if (w->skipped > 0 || !procfs_list(&all, "."))
+	if (!procfs_list(&all, "."))
 		return 0;
-	while ((pid = procfs_next(&all)) != -1 &&
-	       (signal != 0 || marker_exists(h->marker))) {
-		if (!discover(h, pid, &p) || !is_target(w, &p))
+	while (may_search(w, signal) && (pid = procfs_next(&all)) != -1) {
+		if (!discover(w->holders, pid, &p) || !is_target(w, &p))
 			continue;
 		found(arg, &p);
 		count++;
 	}
 	procfs_end(&all);
-	h->search_cost = processor_time() - began;
-	h->search_at = deadline_now() + SEARCH_SHARE * h->search_cost;
 	return count;
 }
 
@@ -156,9 +139,6 @@ search(struct workload *w, int signal, tree_found *found, void *arg)
 		found(arg, &likely->known[i]);
 		count++;
 	}
-	/* CONT follows a signal whose search has just found all holders. */
-	if (signal == SIGCONT)
-		return count;
 	count += search_host(w, signal, found, arg);
 	if (count > 0 || w->known->count > 1 ||
 	    !marker_exists(w->holders->marker))

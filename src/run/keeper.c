@@ -139,13 +139,18 @@ hear_front(struct keeper *k)
 static void
 rehearse(struct keeper *k, int64_t woken)
 {
+	const struct deadline_cell *lease = &k->page->lease;
 	int64_t now, took, left;
 
+	/* A search is costly, so it is rehearsed only if a renewal is overdue. */
+	k->work->search_until =
+	    woken < deadline_cell_renew_at(lease) + k->terms->io
+	    ? 0 : deadline_cell_term_at(lease);
 	workload_signal_all(k->work, 0);
 	now = deadline_now();
 	took = now - k->rehearse_at;
 	deadline_cell_rehearsed(&k->page->lease, woken - k->rehearse_at,
-	    now - woken + k->work->skipped);
+	    now - woken);
 	left = deadline_cell_term_at(&k->page->lease) - now;
 	k->rehearse_at = now + (left / 4 > took + REHEARSALS_APART ? left / 2
 	    : left > REHEARSALS_APART ? left : REHEARSALS_APART);

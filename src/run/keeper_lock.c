@@ -70,7 +70,9 @@ keeper_stop(struct keeper *k, int64_t kill_at)
 	k->kill_at = kill_at;
 	if (deadline_now() >= kill_at)
 		return;
+	k->work->search_until = kill_at;
 	workload_signal_all(k->work, k->job->stop_signal);
+	k->work->search_until = 0;
 	/* A process that is stopped does nothing before it gets this. */
 	workload_signal_all(k->work, SIGCONT);
 }

@@ -67,6 +67,7 @@ struct workload {
 	int event_fd;	/* readable when reap() is due; or -1 */
 	int64_t reap_at; /* when it is due at the latest */
 	struct tree *known; /* if not adopted: shared by all our processes */
+	int64_t search_until; /* limits search(), except for KILL */
 	struct holders *holders; /* of a descriptor; else NULL */
 	/* flock, waiting for its command: it is continued, but not stopped. */
 	struct tree_process waiter;
@@ -77,7 +78,6 @@ struct workload {
 	bool empty;	/* no process of it is left */
 	int denied;	/* in the last walk: we may not signal so many of them */
 	bool unseen;	/* in the last walk: /proc did not show all of them */
-	int64_t skipped; /* in the last walk: the time that a rehearsal saved */
 };
 
 /* The status that a shell gives for WSTATUS; -1 if that is not known. */

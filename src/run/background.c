@@ -38,6 +38,8 @@ keep(struct job *job)
 	descriptors_null(job->attended ? 2 : 3);
 	script_spare(&job->work, 0);
 	front_run(job, &result);
+	if (job->attended && result.outcome == FRONT_FAILED)
+		message_error(job->lock->want.name, "%s", result.failure.text);
 	if (result.failure.status != 0)
 		send(job->link, &result.failure, sizeof(result.failure),
 		    MSG_NOSIGNAL);

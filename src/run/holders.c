@@ -2,6 +2,7 @@
 #include "run/holders.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdio.h>
@@ -14,6 +15,7 @@
 #include "base/failure.h"
 #include "base/message.h"
 #include "base/proc.h"
+#include "run/local.h"
 #include "run/marker.h"
 #include "run/procfs.h"
 #include "run/script.h"
@@ -37,7 +39,10 @@ struct holders {
 	struct tree command;
 	/* Known holders and their descendants, which are searched first. */
 	struct tree likely;
+	/* At first the oldest known holder; then where a search was cut. */
+	pid_t search_from;
 	const struct marker *marker;
+	bool remote; /* a test of the marker can hang */
 	_Atomic int wstatus;
 	int64_t watch_at; /* when to turn to inotify; 0: not begun */
 	struct backoff recheck;
@@ -94,33 +99,61 @@ discover(struct holders *h, pid_t pid, struct tree_process *p)
 	return true;
 }
 
-/* KILL must not wait for a file system that hangs, so it skips the probe. */
 static bool
 may_search(const struct workload *w, int signal)
 {
-	return signal == SIGKILL || (deadline_now() < w->search_until &&
-					marker_exists(w->holders->marker));
+	if (signal != SIGKILL && deadline_now() >= w->search_until)
+		return false;
+	/* KILL must not wait for a file server. */
+	return (signal == SIGKILL && w->holders->remote) ||
+	       marker_exists(w->holders->marker);
+}
+
+struct host_search {
+	struct workload *work;
+	int signal;
+	tree_found *found;
+	void *arg;
+	int count;
+};
+
+/* Search the pids from FIRST to LAST.  Returns false if it ended early. */
+static bool
+search_pids(struct host_search *s, pid_t first, pid_t last)
+{
+	struct holders *h = s->work->holders;
+	struct procfs_listing all;
+	struct tree_process p;
+	pid_t pid;
+
+	if (!may_search(s->work, s->signal) || !procfs_list(&all, "."))
+		return false;
+	while ((pid = procfs_next(&all)) != -1) {
+		if (pid < first || pid > last)
+			continue;
+		if (!may_search(s->work, s->signal)) {
+			h->search_from = pid;
+			break;
+		}
+		if (discover(h, pid, &p) && is_target(s->work, &p)) {
+			s->found(s->arg, &p);
+			s->count++;
+		}
+	}
+	procfs_end(&all);
+	return pid == -1;
 }
 
 /* Read every descriptor of the host, which can take long. */
 static int
 search_host(struct workload *w, int signal, tree_found *found, void *arg)
 {
-	struct procfs_listing all;
-	struct tree_process p;
-	int count = 0;
-	pid_t pid;
+	struct host_search s = { w, signal, found, arg, 0 };
+	pid_t from = w->holders->search_from;
 
-	if (!procfs_list(&all, "."))
-		return 0;
-	while (may_search(w, signal) && (pid = procfs_next(&all)) != -1) {
-		if (!discover(w->holders, pid, &p) || !is_target(w, &p))
-			continue;
-		found(arg, &p);
-		count++;
-	}
-	procfs_end(&all);
-	return count;
+	if (search_pids(&s, from, INT_MAX))
+		search_pids(&s, 1, from - 1);
+	return s.count;
 }
 
 static int
@@ -224,11 +257,16 @@ holders_prepare(
 void
 holders_begin(struct workload *w, const char *name)
 {
+	struct holders *h = w->holders;
 	struct tree_process p;
 	int64_t pid = getppid();
 
-	while (pid > 0 && discover(w->holders, (pid_t)pid, &p))
-		pid = proc_stat((pid_t)pid, PROC_PARENT);
+	h->remote = local_is_emulated(h->marker->fd);
+	h->search_from = getpid();
+	while (pid > 0 && discover(h, (pid_t)pid, &p)) {
+		h->search_from = p.pid;
+		pid = proc_stat(p.pid, PROC_PARENT);
+	}
 	if (!tree_visible())
 		message_say(MESSAGE_WARNING, name,
 		    "/proc belongs to another PID namespace: if the lock is "

@@ -16,8 +16,8 @@
 #include "base/proc.h"
 #include "lock/file/file_wait.h"
 
-static bool
-is_emulated(int fd)
+bool
+local_is_emulated(int fd)
 {
 	char path[PROC_FD_PATH];
 
@@ -35,7 +35,7 @@ local_refuse(int error, struct failure *f)
 enum result
 local_try(int fd, int operation, struct failure *f)
 {
-	if (is_emulated(fd) || flock(fd, operation | LOCK_NB) == 0)
+	if (local_is_emulated(fd) || flock(fd, operation | LOCK_NB) == 0)
 		return RESULT_OK;
 	return errno == EWOULDBLOCK ? RESULT_BUSY : local_refuse(errno, f);
 }
@@ -95,6 +95,6 @@ local_wait(
 void
 local_unlock(int fd)
 {
-	if (!is_emulated(fd))
+	if (!local_is_emulated(fd))
 		flock(fd, LOCK_UN);
 }

@@ -9,11 +9,15 @@
 #ifndef LOCAL_H
 #define LOCAL_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/result.h"
 
 struct failure;
+
+/* Whether the file of FD is on NFS or SMB. */
+bool local_is_emulated(int fd);
 
 /* OK, BUSY, or FAILED with F set. */
 enum result local_try(int fd, int operation, struct failure *f);

@@ -62,7 +62,7 @@ MUTANTS = [
      ["cli/descriptor_loss: a repeated call then acquires the lock anew"]),
     ("descriptor: a lock of another name counts as a repeated call", "run/fdlock.c", "tag_of", "strlen(name) + 1", "0",
      ["cli/descriptor: a call with another name is refused"]),
-    ("descriptor: the local lock is not taken", "run/local.c", "local_try", "is_emulated(fd)", "true",
+    ("descriptor: the local lock is not taken", "run/local.c", "local_try", "local_is_emulated(fd)", "true",
      ["cli/descriptor: flock(1) finds the file locked"]),
     ("descriptor: the server's lock is kept while waiting for the file", "run/fdlock.c", "wait_locally",
      "lock_release_unused(job->lock);", "",

@@ -7,17 +7,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-void __real_descriptors_null(void);
-void __wrap_descriptors_null(void);
+void __real_descriptors_null(int count);
+void __wrap_descriptors_null(int count);
 
 void
-__wrap_descriptors_null(void)
+__wrap_descriptors_null(int count)
 {
 	const char *fault = getenv("FAULT");
 	volatile int number = INT_MAX;
 	volatile int *volatile past_end = &number + 1;
 
-	__real_descriptors_null();
+	__real_descriptors_null(count);
 	if (fault == NULL)
 		return;
 	if (strcmp(fault, "undefined") == 0)

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Files as locks: the name of a descriptor, and paths that are used as names.
- */
+/* The name of a descriptor's lock, and paths that are used as names. */
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -11,6 +10,7 @@
 
 #include "base/message.h"
 #include "base/proc.h"
+#include "lock/file/file_wait.h"
 #include "options/inner.h"
 
 /* What the kernel appends to the path of a file that was unlinked. */
@@ -27,14 +27,12 @@ is_open(const struct options *o, struct stat *st)
 
 /* A file can also have DELETED in its real name. */
 static void
-strip_deleted(char *path, const struct stat *file)
+strip_deleted(char *path, int fd)
 {
 	size_t len = strlen(path), suffix = strlen(DELETED);
-	struct stat st;
 
 	if (len > suffix && strcmp(path + len - suffix, DELETED) == 0 &&
-	    (stat(path, &st) == -1 || st.st_dev != file->st_dev ||
-		st.st_ino != file->st_ino))
+	    !file_wait_is_at(fd, path))
 		path[len - suffix] = '\0';
 }
 
@@ -51,7 +49,7 @@ shorten(char *path)
 
 /* An unlinked file keeps its name, so that it excludes its successor. */
 static int
-read_path(struct options *o, struct options_memory *m, const struct stat *st)
+read_path(struct options *o, struct options_memory *m)
 {
 	char link[PROC_FD_PATH];
 	ssize_t n =
@@ -62,7 +60,7 @@ read_path(struct options *o, struct options_memory *m, const struct stat *st)
 		    "cannot find the path of descriptor %d in /proc: %m",
 		    o->fd);
 	m->path[n] = '\0';
-	strip_deleted(m->path, st);
+	strip_deleted(m->path, o->fd);
 	shorten(m->path);
 	return 0;
 }
@@ -80,7 +78,7 @@ options_descriptor_check(struct options *o, struct options_memory *m)
 				 "descriptor %d is not open: redirect it to "
 				 "the lock file, or give a COMMAND",
 				 o->fd);
-	if (read_path(o, m, &st) == -1)
+	if (read_path(o, m) == -1)
 		return -1;
 	if (S_ISFIFO(st.st_mode) || m->path[0] != '/')
 		return failure_set(&m->failure,

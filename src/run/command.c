@@ -14,6 +14,7 @@
 #include "base/deadline.h"
 #include "base/search.h"
 #include "base/status.h"
+#include "run/descriptors.h"
 #include "run/environment.h"
 #include "run/job.h"
 #include "run/keeper_inner.h"
@@ -88,9 +89,7 @@ become(const struct start *s, const char *path, char *const argv[],
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
 	if (getppid() != parent)	/* it died before the prctl */
 		_exit(STATUS_NOTFOUND);
-	for (int fd = 0; fd < 3; fd++)
-		if (s->job->closed_fds & (1U << fd))
-			close(fd);
+	descriptors_close_standard(s->job->closed_fds);
 	for (int i = 0; i < s->pid_count; i++)
 		put_pid(s->envp[i], getpid());
 	/* They are blocked still: one that we have got, too, comes once. */

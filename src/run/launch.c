@@ -11,6 +11,7 @@
 #include "base/failure.h"
 #include "base/message.h"
 #include "options/options.h"
+#include "run/descriptors.h"
 #include "run/job.h"
 
 /* As util-linux does, leave SIGCHLD at its default. */
@@ -30,9 +31,7 @@ execute(const struct launch *l)
 
 	if (o->flock.close)
 		close(o->fd);
-	for (int fd = 0; fd < 3; fd++)
-		if (o->closed_fds & (1U << fd))
-			close(fd);
+	descriptors_close_standard(o->closed_fds);
 	restore_caller(l->job);
 	execvp(o->argv[0], o->argv);
 	error = errno;

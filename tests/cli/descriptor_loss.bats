@@ -89,7 +89,8 @@ end_others() {
 
 @test "reset --token stops the holders of one shared lock, and not those of the other" {
 	local first
-	lock_shell -s --token first
+	lock_shell -s --token first -k 500ms
+	in_shell 'trap "" TERM' # or the search could end before it reaches the other shell
 	first=$SH
 	lock_shell -s --token second
 	try reset --token first "$lock"

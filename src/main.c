@@ -51,11 +51,11 @@ static const struct options_command commands[] = {
 	    .more = "With NAME it shows the details.  NAME may be a pattern "
 		"with *, ? or [.",
 	    .success = "the locks were shown; with -q: all of them are held",
-	    .no = "only with -q: a lock is not held",
+	    .no = "with -q: a lock is not held; with --max-age: a job is stale",
 	    .example = "netflock status 'prod/*'",
 	    .manual = "netflock-status",
-	    .groups = OPTIONS_OUTPUT | OPTIONS_LOOKING | OPTIONS_MATCHING |
-		      OPTIONS_CONNECTION | OPTIONS_MESSAGES,
+	    .groups = OPTIONS_OUTPUT | OPTIONS_LOOKING | OPTIONS_HEALTH |
+		      OPTIONS_MATCHING | OPTIONS_CONNECTION | OPTIONS_MESSAGES,
 	    .operands = OPTIONS_NAMES, .most = SIZE_MAX, .globs = true },
 	{ .word = "reset", .main = cmd_reset,
 	    .synopsis = "reset [OPTION]... NAME...",
@@ -142,7 +142,8 @@ static const struct options_command commands[] = {
 	    .success = "the runs were shown, or there are none",
 	    .example = "netflock history nightly",
 	    .manual = "netflock-status",
-	    .groups = OPTIONS_OUTPUT | OPTIONS_CONNECTION | OPTIONS_MESSAGES,
+	    .groups = OPTIONS_OUTPUT | OPTIONS_FILTERING | OPTIONS_CONNECTION |
+		      OPTIONS_MESSAGES,
 	    .needs = LOCK_HAS_MEMORY,
 	    .operands = OPTIONS_NAMES, .most = 1, .globs = true },
 	{ .word = "help", .main = cmd_help,

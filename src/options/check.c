@@ -70,6 +70,11 @@ check_pairs(struct options_memory *m)
 		{ OPTION_WAIT_ALL, OPTION_KILL_ALL },
 		{ OPTION_TTL, OPTION_ADD },
 		{ OPTION_JSON, OPTION_NAMES },
+		{ OPTION_PROMETHEUS, OPTION_JSON },
+		{ OPTION_PROMETHEUS, OPTION_NAMES },
+		{ OPTION_PROMETHEUS, OPTION_WATCH },
+		{ OPTION_PROMETHEUS, OPTION_MAX_AGE },
+		{ OPTION_MAX_AGE, OPTION_WATCH },
 	};
 
 	for (size_t i = 0; i < sizeof(pairs) / sizeof(pairs[0]); i++) {
@@ -104,17 +109,18 @@ check_looking(const struct options *o, struct options_memory *m)
 		    options_table_name(options_server_kind(o)), o->backend->name);
 		return OPTIONS_BLAME(m, OPTION_WAIT, options_server_kind(o));
 	}
-	if (o->quiet && o->match != NULL && o->name_count > 0)
-		return options_refuse(
-		    m, "--quiet tells about names: --match excludes it");
 	if (options_given(m, OPTION_INTERVAL) && !o->watch)
 		return options_refuse(m, "--interval %.60s needs --watch",
 		    m->values[OPTION_INTERVAL].text);
-	if (!o->quiet || (o->command->groups & OPTIONS_LOOKING) == 0)
+	if (!o->quiet || (o->command->groups & OPTIONS_LOOKING) == 0 ||
+	    o->max_age_ms > 0)
 		return 0;
-	if (o->watch)
+	if (o->match != NULL && o->name_count > 0)
 		return options_refuse(
-		    m, "--quiet and --watch exclude each other");
+		    m, "--quiet tells about names: --match excludes it");
+	if (o->watch || o->all || o->prometheus)
+		return options_refuse(m, "--quiet and %s exclude each other",
+		    o->watch ? "--watch" : o->all ? "--all" : "--prometheus");
 	if (o->name_count > 0)
 		return 0;
 	return options_refuse(m,
@@ -351,7 +357,8 @@ check_backend(const struct options *o, struct options_memory *m,
 		    !is_about(m, id, chosen))
 			continue;
 		/* A run without the server is missing in its history. */
-		if (chosen == OPTION_FALLBACK && id == OPTION_KEEP_HISTORY)
+		if (chosen == OPTION_FALLBACK &&
+		    (id == OPTION_KEEP_HISTORY || id == OPTION_KEEP_SUMMARY))
 			continue;
 		options_refuse(m, "%s is not possible with %s %s",
 		    options_table_name(id), by, backend->name);

@@ -48,6 +48,8 @@ enum options_group {
 	OPTIONS_MATCHING = 65536, /* status, reset-all */
 	OPTIONS_FREEING = 131072, /* whatever gives or takes a lock back */
 	OPTIONS_FILES = 262144,	  /* the descriptor form of run */
+	OPTIONS_HEALTH = 524288,  /* status */
+	OPTIONS_FILTERING = 1048576, /* history */
 	/* All of run: a configuration file may have them. */
 	OPTIONS_OF_RUN = OPTIONS_GETTING | OPTIONS_FREEING | OPTIONS_PATIENCE |
 	    OPTIONS_LEASE | OPTIONS_RUNNING | OPTIONS_STOPPING |
@@ -143,6 +145,7 @@ struct options {
 	const char *reason;	  /* or NULL */
 	const char *report;	  /* a path, or NULL */
 	int keep_history;	  /* runs */
+	int64_t keep_summary_ms;
 
 	/* the descriptor form */
 	bool background;	  /* a keeper renews it there; also with --pid */
@@ -172,6 +175,10 @@ struct options {
 	bool quiet;		  /* -q; messages know it already */
 	bool json, watch, names_only;
 	int64_t interval_ms;	  /* of --watch */
+	bool all, prometheus;
+	int64_t max_age_ms;	  /* 0: not given */
+	bool failed;		  /* history --failed */
+	int64_t since_ms;	  /* history --since; 0: not given */
 	bool now;		  /* --now: free at once */
 	bool waiters;		  /* --waiters: they go, too */
 	const char *token;	  /* --token, or the operand TOKEN; or NULL */

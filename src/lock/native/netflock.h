@@ -6,6 +6,7 @@
  *     netflock_request.c   what the scripts of lua/ are asked
  *     netflock_reply.c     what they answer
  *     netflock_operator.c  looking at locks, and taking them away
+ *     netflock_walk.c      listing all locks
  *     netflock_snapshot.c  what "inspect" answers, as a snapshot
  *     migrate.c            requests for locks in format 1
  *     split.c              renewals in a half-moved slot of a cluster
@@ -101,6 +102,26 @@ enum result netflock_answer(struct netflock *n, const struct reply *reply,
     struct lock_outcome *out);
 /* REPLY is that a key is no lock of ours: sets F, returns RESULT_FAILED. */
 enum result netflock_foreign(const struct reply *reply, struct failure *f);
+
+/* Room for a key of a lock, with any suffix that an operator reads. */
+#define NETFLOCK_KEY (LIMIT_PREFIX + LIMIT_NAME + 32)
+#define NETFLOCK_RUNS "1000" /* no history is longer */
+
+struct operator;
+struct operator_walk;
+
+/* The main key of the lock NAME. */
+void netflock_key(char key[static NETFLOCK_KEY], const struct operator *a,
+    const char *name);
+/*
+ * The second key for inspect.lua.  It never exists, so a cluster refuses the
+ * request while the slot moves.
+ */
+void netflock_probe(char probe[static NETFLOCK_KEY], const struct operator *a,
+    const char *name);
+/* The member "list" of netflock_operator. */
+enum result netflock_list(
+    struct operator *a, struct operator_walk *walk, struct failure *f);
 
 extern const struct lock_operator netflock_operator;
 

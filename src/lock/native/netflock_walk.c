@@ -1,0 +1,343 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * The walk over all locks of the default protocol.
+ *
+ * SCAN finds several keys of a lock.  Its text stands for it; where that is
+ * missing, its queue does.  So each lock is reported for one key only, and a
+ * key of another type for itself.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/deadline.h"
+#include "base/failure.h"
+#include "base/limits.h"
+#include "base/seen.h"
+#include "base/status.h"
+#include "lock/native/migrate.h"
+#include "lock/native/netflock.h"
+#include "lock/native/netflock_snapshot.h"
+#include "lock/operator.h"
+#include "lock/walk.h"
+#include "redis/session.h"
+
+enum part { LOCK, QUEUE, PAST, OTHER };
+
+/* A key that SCAN returned, and the lock it belongs to. */
+struct candidate {
+	const char *key;
+	size_t key_len;
+	enum part part;
+	bool close; /* its text is not all there is to look at */
+	char name[LIMIT_NAME + 1], lock[NETFLOCK_KEY], queue[NETFLOCK_KEY];
+	char probe[NETFLOCK_KEY];
+};
+
+#define BATCH 256 /* locks that are asked for in one write */
+
+struct batch {
+	struct operator* operator;
+	struct operator_walk *walk;
+	struct candidate *candidates;
+	size_t count;
+	const char *argv[5 * BATCH];
+	struct candidate *asked[BATCH];
+	const struct script *script; /* that ASKED were sent to */
+	struct reply *text; /* of the one whose queue is counted next */
+	char most[16];
+	int64_t now_ms; /* the server's clock */
+	bool bad;	/* a reply was none */
+};
+
+/* Which part of which lock KEY is; false if it is none. */
+static bool
+parse_key(struct candidate *c, const char *prefix, const char *key, size_t len)
+{
+	static const char *const parts[] = { "", ":queue", ":history",
+		":waiters", ":leases", ":holders", ":done", ":home" };
+	size_t start = strlen(prefix) + 2, name_len;
+	const char *end;
+
+	if (len <= start || strlen(key) != len)
+		return false;
+	/* A name may have braces, too: the last one counts. */
+	end = strrchr(key, '}');
+	if (end == NULL || end <= key + start)
+		return false;
+	name_len = (size_t)(end - key) - start;
+	c->part = strncmp(end, "}:freed:", 8) == 0 ? OTHER : LOCK;
+	for (size_t i = 0; c->part == LOCK; i++) {
+		if (i == sizeof(parts) / sizeof(*parts))
+			return false;
+		if (strcmp(end + 1, parts[i]) == 0) {
+			c->part = i < OTHER ? (enum part)i : OTHER;
+			break;
+		}
+	}
+	if (name_len > LIMIT_NAME)
+		return false;
+	memcpy(c->name, key + start, name_len);
+	c->name[name_len] = '\0';
+	c->key = key;
+	c->key_len = len;
+	c->close = false;
+	return true;
+}
+
+static void
+report(struct operator_walk *walk, const char *key, size_t len,
+    const struct snapshot *in)
+{
+	if (in->bad_key.len > 0) {
+		key = in->bad_key.data;
+		len = in->bad_key.len;
+	}
+	if (!walk->done && seen_add(walk->seen, key, len))
+		walk->done = !walk->found(walk->arg, in);
+}
+
+/* Whether C is the key that the lock is reported for. */
+static bool
+stands_for(const struct candidate *c, const struct snapshot *in)
+{
+	return in->bad_key.len > 0 || c->part == (in->exists ? LOCK : QUEUE);
+}
+
+/* Two replies for each: its text, and how many wait. */
+static void
+take(void *arg, size_t i, struct reply *reply)
+{
+	struct batch *b = arg;
+	struct candidate *c = &b->candidates[i / 2];
+	struct snapshot in;
+	bool whole;
+
+	if (i % 2 == 0) {
+		b->text = reply;
+		/* The queue need not have moved with the text. */
+		(void)session_stop_asking(b->operator->session);
+		return;
+	}
+	c->close = reply_kind(reply) != REPLY_INTEGER ||
+		   reply_kind(b->text) == REPLY_ERROR;
+	if (c->close) {
+		reply_free(b->text);
+	} else if (netflock_snapshot_text(&in, c->name, b->text,
+		       reply_integer(reply, 0), b->now_ms, &whole) == -1) {
+		b->bad = true;
+	} else {
+		c->close = !whole;
+		if (whole && stands_for(c, &in))
+			report(b->walk, c->key, c->key_len, &in);
+		snapshot_free(&in);
+	}
+	b->text = NULL;
+	reply_free(reply);
+}
+
+/* One reply for each: all that is to be known of it. */
+static void
+take_closely(void *arg, size_t i, struct reply *reply)
+{
+	struct batch *b = arg;
+	struct candidate *c = b->asked[i];
+	struct operator_walk *walk = b->walk;
+	struct snapshot_runs runs;
+	struct snapshot in;
+
+	c->close = migrate_redirects(b->script, reply);
+	if (c->close) {
+		reply_free(reply);
+		return;
+	}
+	if (walk->runs != NULL) {
+		if (netflock_snapshot_runs(&runs, reply) == -1)
+			b->bad = true;
+		else if (walk->done ||
+			 !seen_add(walk->seen, c->name, strlen(c->name)))
+			snapshot_runs_free(&runs);
+		else
+			walk->done = !walk->runs(walk->arg, c->name, &runs);
+		return;
+	}
+	if (netflock_snapshot(&in, c->name, reply) == -1) {
+		b->bad = true;
+		return;
+	}
+	if (stands_for(c, &in))
+		report(walk, c->key, c->key_len, &in);
+	snapshot_free(&in);
+}
+
+static enum result
+many(struct batch *b, const struct session_batch *batch, struct failure *f)
+{
+	/* The server has answered: each batch has a time of its own. */
+	enum result result = batch->count == 0
+				 ? RESULT_OK
+				 : session_many(b->operator->session, batch,
+				       deadline_now() + b->operator->io_ns, f);
+
+	if (result == RESULT_OK && b->bad)
+		return walk_unexpected("inspect", f);
+	return result;
+}
+
+/* Look at the candidates whose text is not enough. */
+static enum result
+look_closely(struct batch *b, const struct script *script, struct failure *f)
+{
+	const char **v = b->argv;
+	bool migrate = script == &script_migrate;
+	struct session_batch batch = { .script = script,
+		.nkeys = 2,
+		.argc = migrate ? 5 : 4,
+		.argv = b->argv,
+		.each = take_closely,
+		.arg = b };
+
+	b->script = script;
+	for (size_t i = 0; i < b->count; i++) {
+		if (!b->candidates[i].close)
+			continue;
+		b->asked[batch.count++] = &b->candidates[i];
+		*v++ = b->candidates[i].lock;
+		*v++ = b->candidates[i].probe;
+		*v++ = b->most;
+		*v++ = b->walk->runs != NULL  ? NETFLOCK_RUNS
+		       : b->walk->waiters > 0 ? "1"
+					      : "0";
+		if (migrate)
+			*v++ = script_inspect.name;
+	}
+	return many(b, &batch, f);
+}
+
+/* Look at the candidates that have come together. */
+static enum result
+look(struct batch *b, struct failure *f)
+{
+	const char **v = b->argv;
+	struct session_batch batch = { .kind = SESSION_ASK,
+		.argc = 2,
+		.argv = b->argv,
+		.each = take,
+		.arg = b };
+	/* To tell of each who waits, and of runs, takes more than one text. */
+	bool closely = b->walk->runs != NULL || b->walk->waiters > 0;
+	enum result result;
+
+	for (size_t i = 0; i < b->count; i++) {
+		struct candidate *c = &b->candidates[i];
+
+		netflock_key(c->lock, b->operator, c->name);
+		netflock_probe(c->probe, b->operator, c->name);
+		snprintf(c->queue, NETFLOCK_KEY, "%.*s:queue",
+		    (int)NETFLOCK_KEY - 7, c->lock);
+		c->close = closely;
+		*v++ = "GET";
+		*v++ = c->lock;
+		*v++ = "ZCARD";
+		*v++ = c->queue;
+	}
+	batch.count = closely ? 0 : 2 * b->count;
+	result = many(b, &batch, f);
+	reply_free(b->text);
+	b->text = NULL;
+	if (result == RESULT_OK)
+		result = look_closely(b, &script_inspect, f);
+	/* Locks in format 1, then those that were migrated in between. */
+	if (result == RESULT_OK)
+		result = look_closely(b, &script_migrate, f);
+	if (result == RESULT_OK)
+		result = look_closely(b, &script_inspect, f);
+	b->count = 0;
+	return result;
+}
+
+static enum result
+add_key(struct batch *b, const struct reply *key, struct failure *f)
+{
+	struct candidate *c = &b->candidates[b->count];
+	const char *text = reply_text(key);
+	size_t len = reply_length(key);
+	bool ours = parse_key(c, b->operator->prefix, text, len);
+	enum part other = b->walk->runs != NULL ? PAST : QUEUE;
+	struct snapshot in;
+
+	if (!ours && b->walk->runs == NULL) {
+		snapshot_foreign(&in, text, len);
+		report(b->walk, text, len, &in);
+	}
+	if (ours && (c->part == LOCK || c->part == other))
+		b->count++;
+	return b->count < BATCH ? RESULT_OK : look(b, f);
+}
+
+/* The server's clock, which the instants in the texts are of. */
+static enum result
+ask_time(struct batch *b, struct failure *f)
+{
+	static const char *const argv[] = { "TIME" };
+	struct session_request q = { .argc = 1, .argv = argv };
+	struct reply *r;
+	enum result result = walk_call(b->operator, & q, &r, f);
+
+	if (result != RESULT_OK)
+		return result;
+	b->now_ms = strtoll(reply_text(reply_at(r, 0)), NULL, 10) * 1000 +
+		    strtoll(reply_text(reply_at(r, 1)), NULL, 10) / 1000;
+	reply_free(r);
+	return RESULT_OK;
+}
+
+static enum result
+list_page(struct batch *b, struct failure *f)
+{
+	struct operator_walk *walk = b->walk;
+	char match[LIMIT_PREFIX + 8];
+	const struct reply *keys;
+	struct reply *r;
+	enum result result;
+
+	snprintf(b->most, sizeof(b->most), "%d", walk->waiters);
+	/* The prefix has no character that means something to MATCH. */
+	snprintf(
+	    match, sizeof(match), "%.*s:{*", LIMIT_PREFIX, b->operator->prefix);
+	result = walk_scan(b->operator, walk, match, &r, f);
+	if (result == RESULT_OK)
+		result = ask_time(b, f);
+	keys = reply_at(r, 1);
+	for (size_t i = 0; i < reply_count(keys); i++) {
+		if (result != RESULT_OK || walk->done)
+			break;
+		result = add_key(b, reply_at(keys, i), f);
+	}
+	if (result == RESULT_OK && !walk->done && b->count > 0)
+		result = look(b, f);
+	if (result == RESULT_OK && !walk->done)
+		result = walk_advance(walk, r, f);
+	reply_free(r);
+	return result;
+}
+
+enum result
+netflock_list(struct operator* a, struct operator_walk *walk, struct failure *f)
+{
+	struct batch *b = calloc(1, sizeof(*b));
+	enum result result = RESULT_FAILED;
+
+	if (b != NULL)
+		b->candidates = malloc(BATCH * sizeof(*b->candidates));
+	if (b == NULL || b->candidates == NULL) {
+		failure_set(f, STATUS_OS, "out of memory");
+	} else {
+		b->operator= a;
+		b->walk = walk;
+		result = list_page(b, f);
+		free(b->candidates);
+	}
+	free(b);
+	return result;
+}

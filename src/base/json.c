@@ -71,20 +71,6 @@ json_text(struct json *j, const char *key, const char *bytes, size_t len)
 	text_put(j->out, "\"");
 }
 
-static bool
-is_valid(const char *bytes, size_t len)
-{
-	uint32_t c = 0;
-	size_t n;
-
-	for (; len > 0; bytes += n, len -= n) {
-		n = utf8_decode(bytes, len, &c);
-		if (n == 0)
-			return false;
-	}
-	return true;
-}
-
 void
 json_string(struct json *j, const char *key, const char *text)
 {
@@ -97,7 +83,7 @@ json_string(struct json *j, const char *key, const char *text)
 void
 json_hex(struct json *j, const char *key, const char *bytes, size_t len)
 {
-	if (is_valid(bytes, len)) {
+	if (utf8_is_valid(bytes, len)) {
 		json_null(j, key);
 		return;
 	}

@@ -138,6 +138,20 @@ utf8_encode(char dst[static 4], uint32_t character)
 }
 
 bool
+utf8_is_valid(const char *bytes, size_t len)
+{
+	uint32_t c = 0;
+	size_t n;
+
+	for (; len > 0; bytes += n, len -= n) {
+		n = utf8_decode(bytes, len, &c);
+		if (n == 0)
+			return false;
+	}
+	return true;
+}
+
+bool
 utf8_hidden(uint32_t character)
 {
 	return is_among(hidden, COUNT(hidden), character);

@@ -18,6 +18,7 @@
 size_t utf8_decode(const char *s, size_t len, uint32_t *character);
 /* The bytes of CHARACTER, at most U+10FFFF, into DST.  Returns how many. */
 size_t utf8_encode(char dst[static 4], uint32_t character);
+bool utf8_is_valid(const char *bytes, size_t len);
 /* Whether it could forge what a terminal or a reader sees: controls, bidi. */
 bool utf8_hidden(uint32_t character);
 /*

@@ -38,7 +38,9 @@ list_once(struct operator *server, const struct options *o)
 	else
 		cmd_warn_skipped(l.skipped);
 	text_free(&l.out);
-	return l.status != -1 ? l.status : STATUS_OK;
+	if (l.status > STATUS_OK)
+		return l.status;
+	return l.stale ? CMD_NO : STATUS_OK;
 }
 
 int
@@ -52,7 +54,8 @@ cmd_status(const struct options *o)
 	signals_ignore_writing();
 	status = cmd_open(&server, o);
 	if (status == STATUS_OK)
-		status = (o->quiet ? all_held : list_once)(&server, o);
+		status = (o->quiet && o->max_age_ms == 0 ? all_held
+							 : list_once)(&server, o);
 	operator_close(&server);
 	return status;
 }

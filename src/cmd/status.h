@@ -6,6 +6,7 @@
  *     status_watch.c  --watch: again and again, on one screen
  *     status_list.c   asks the server, and lists the locks that it tells of
  *     status_lock.c   one lock: as a row, in detail, or as JSON
+ *     status_job.c    its summary: as a row, as a stale job, or as JSON
  */
 #ifndef CMD_STATUS_H
 #define CMD_STATUS_H
@@ -16,10 +17,12 @@
 #include "base/json.h"
 #include "base/result.h"
 #include "base/text.h"
+#include "cmd/metrics.h"
 #include "lock/operator.h"
 
 struct failure;
 struct options;
+struct seen;
 struct snapshot;
 struct table;
 
@@ -43,6 +46,10 @@ struct status_list {
 	struct table *table;
 	struct status_glob *globs; /* room for all names */
 	size_t glob_count;
+	struct seen *named; /* jobs that were listed by their exact names */
+	struct metrics metrics;
+	size_t matched;	 /* locks that the walk selected */
+	bool stale;	 /* --max-age: the answer is no */
 	size_t shown;	 /* locks, or rows of the table, that were written */
 	bool has_header; /* the table's was written */
 	size_t left_out; /* rows beyond rows_max */
@@ -60,5 +67,15 @@ void status_lock_details(
     struct text *out, const struct snapshot *lock, bool in_colour);
 /* Into an object that is open. */
 void status_lock_json(struct json *j, const struct snapshot *lock);
+
+/* The same for one job, whose snapshot has its summary. */
+struct table *status_job_table(void);
+int status_job_row(struct table *t, const struct snapshot *lock);
+void status_job_json(struct json *j, const struct snapshot *lock);
+/* Whether LOCK is a job's, as opposed to a script's or nobody's. */
+bool status_job_is_known(const struct snapshot *lock);
+bool status_job_is_stale(const struct snapshot *lock, int64_t max_age_ms);
+/* One line that says what is known of a stale job. */
+void status_job_stale(struct text *out, const struct snapshot *lock);
 
 #endif

@@ -5,6 +5,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/message.h"
+#include "base/seen.h"
 #include "base/table.h"
 #include "cmd/cmd.h"
 #include "cmd/print.h"
@@ -18,9 +20,18 @@
 /* ------------------------------------------------------------------ */
 /* One lock at a time. */
 
+/* Whether the list is of jobs and their results, not of locks in use. */
+static bool
+is_of_jobs(const struct options *o)
+{
+	return o->all || o->max_age_ms > 0 || o->prometheus;
+}
+
 static void
 print(struct status_list *l)
 {
+	if (l->o->quiet)
+		text_empty(&l->out);
 	if (l->rows_max == 0 && l->status == -1)
 		print_out(&l->out, &l->status);
 }
@@ -61,7 +72,7 @@ show_row(struct status_list *l, const struct snapshot *lock)
 		write_block(l);
 		print(l);
 	}
-	if (status_lock_row(l->table, lock) == -1)
+	if ((l->o->all ? status_job_row : status_lock_row)(l->table, lock) == -1)
 		l->out.failed = true;
 }
 
@@ -71,7 +82,7 @@ show_text(struct status_list *l, const struct snapshot *lock)
 	if (l->o->json) {
 		struct json j = print_json_object(&l->out, l->shown);
 
-		status_lock_json(&j, lock);
+		(is_of_jobs(l->o) ? status_job_json : status_lock_json)(&j, lock);
 		json_close(&j, '{');
 	} else if (l->o->names_only) {
 		/* A program gets a name as it is; a terminal might obey it. */
@@ -80,6 +91,8 @@ show_text(struct status_list *l, const struct snapshot *lock)
 		else
 			text_add(&l->out, lock->name, lock->name_len);
 		text_put(&l->out, "\n");
+	} else if (l->o->max_age_ms > 0) {
+		status_job_stale(&l->out, lock);
 	} else {
 		if (l->shown > 0)
 			text_put(&l->out, "\n");
@@ -88,6 +101,59 @@ show_text(struct status_list *l, const struct snapshot *lock)
 	l->shown++;
 	if (l->out.len >= FLUSH)
 		print(l);
+}
+
+/* A lock that was NAMED is taken for a job, even if nothing is known of it. */
+static void
+show(struct status_list *l, const struct snapshot *lock, bool named)
+{
+	const struct options *o = l->o;
+
+	if (o->prometheus) {
+		l->out.failed |= metrics_add(&l->metrics, lock,
+		    named || status_job_is_known(lock)) == -1;
+	} else if (o->max_age_ms > 0) {
+		if (!status_job_is_stale(lock, o->max_age_ms))
+			return;
+		l->stale = true;
+		show_text(l, lock);
+	} else if (o->json || o->names_only || (named && !o->all)) {
+		show_text(l, lock);
+	} else {
+		show_row(l, lock);
+	}
+}
+
+/* A PATTERN, or the whole server if it is NULL, has nothing to show. */
+static void
+show_no_match(struct status_list *l, const char *pattern)
+{
+	const struct options *o = l->o;
+
+	l->stale = o->max_age_ms > 0;
+	if (o->json || o->names_only || o->prometheus) {
+		if (l->stale)
+			message_error(pattern, "no job matches");
+		return;
+	}
+	if (pattern != NULL) {
+		text_escape(&l->out, pattern, strlen(pattern));
+		text_put(&l->out, ": ");
+	}
+	text_put(&l->out, is_of_jobs(o) ? "no job matches\n"
+					: "no lock in use matches\n");
+	l->shown++;
+}
+
+/* Whether a walk lists LOCK if its name matches. */
+static bool
+is_listed(const struct options *o, const struct snapshot *lock)
+{
+	if (is_of_jobs(o) && status_job_is_known(lock))
+		return true;
+	if (o->max_age_ms > 0 || snapshot_state(lock) == SNAPSHOT_FREE)
+		return false;
+	return !lock->foreign || !(o->names_only || is_of_jobs(o));
 }
 
 /* All are wanted if there are neither names nor patterns. */
@@ -120,23 +186,34 @@ found(void *arg, const struct snapshot *lock)
 {
 	struct status_list *l = arg;
 
-	if (snapshot_state(lock) == SNAPSHOT_FREE ||
-	    (l->o->names_only && lock->foreign) ||
+	if (!is_listed(l->o, lock) ||
 	    !is_wanted(l, lock->name, lock->name_len, true))
 		return true;
-	if (l->o->json || l->o->names_only)
-		show_text(l, lock);
-	else
-		show_row(l, lock);
+	l->matched += l->o->match == NULL ||
+	    cmd_matches(l->o->match, lock->name, lock->name_len);
+	if (!seen_has(l->named, lock->name, lock->name_len))
+		show(l, lock, false);
 	return l->status == -1;
 }
 
 /* ------------------------------------------------------------------ */
 /* All of them. */
 
+/*
+ * "a*" is a pattern, unless a lock of that name is in use or has had a run.  An
+ * acquire that was meant as a pattern must not hide the jobs from their checks.
+ */
+static bool
+is_pattern(const struct options *o, const struct snapshot *lock)
+{
+	if (!cmd_is_glob(lock->name) || status_job_is_known(lock))
+		return false;
+	return is_of_jobs(o) ||
+	    (snapshot_state(lock) == SNAPSHOT_FREE && !lock->last.known);
+}
+
 static enum result
-list_name(struct status_list *l, const char *name, bool may_be_glob,
-    struct failure *f)
+list_name(struct status_list *l, const char *name, struct failure *f)
 {
 	enum result result;
 	struct snapshot lock;
@@ -144,13 +221,11 @@ list_name(struct status_list *l, const char *name, bool may_be_glob,
 	result = operator_inspect(l->server, name, WAITERS_MAX, &lock, f);
 	if (result != RESULT_OK)
 		return result;
-	/* Only if no lock is called "a*" this is a pattern. */
-	if (may_be_glob && !lock.exists && lock.waiting == 0 &&
-	    lock.bad_key.len == 0 && cmd_is_glob(name))
+	if (is_pattern(l->o, &lock))
 		l->globs[l->glob_count++] =
 		    (struct status_glob){ .text = name };
-	else
-		show_text(l, &lock);
+	else if (!is_of_jobs(l->o) || seen_add(l->named, name, lock.name_len))
+		show(l, &lock, true);
 	snapshot_free(&lock);
 	return result;
 }
@@ -163,7 +238,7 @@ list_names(struct status_list *l, struct operator_walk *walk, struct failure *f)
 	enum result result = RESULT_OK;
 
 	for (size_t i = 0; i < o->name_count; i++) {
-		result = list_name(l, o->names[i], true, f);
+		result = list_name(l, o->names[i], f);
 		if (result != RESULT_OK || l->status != -1)
 			return result;
 	}
@@ -176,15 +251,40 @@ list_names(struct status_list *l, struct operator_walk *walk, struct failure *f)
 		write_block(l);
 	for (size_t i = 0; i < l->glob_count && result == RESULT_OK; i++) {
 		if (!l->globs[i].matched)
-			result = list_name(l, l->globs[i].text, false, f);
+			show_no_match(l, l->globs[i].text);
 	}
 	return result;
+}
+
+/* What follows the last lock of a list that is complete. */
+static void
+finish(struct status_list *l)
+{
+	const struct options *o = l->o;
+
+	if (o->max_age_ms > 0 && l->matched == 0 &&
+	    (o->match != NULL || o->name_count == 0))
+		show_no_match(l, o->match);
+	while (o->prometheus && l->status == -1 &&
+	    metrics_next(&l->metrics, &l->out)) {
+		if (l->out.len >= FLUSH)
+			print(l);
+	}
+	if (o->json)
+		print_json_last(&l->out, l->shown);
+	/* For people only: programs count lines. */
+	else if (l->shown == 0 && !o->names_only && !o->prometheus &&
+		 o->max_age_ms == 0 && isatty(STDOUT_FILENO))
+		text_put(&l->out, o->all ? "no jobs\n" : "no locks\n");
 }
 
 enum result
 status_list_print(struct status_list *l, struct failure *f)
 {
-	struct operator_walk walk = { .waiters = l->o->json ? WAITERS_MAX : 0,
+	bool jobs = is_of_jobs(l->o);
+	struct operator_walk walk = {
+		.waiters = l->o->json && !jobs ? WAITERS_MAX : 0,
+		.exact = jobs,
 		.match = l->o->match,
 		.found = found,
 		.skipped = skipped,
@@ -192,10 +292,13 @@ status_list_print(struct status_list *l, struct failure *f)
 	enum result result = RESULT_OK;
 
 	text_empty(&l->out);
-	l->table = status_lock_table();
+	l->server->summaries = jobs;
+	l->metrics.for_terminal = isatty(STDOUT_FILENO);
+	l->named = seen_new(true);
+	l->table = jobs ? status_job_table() : status_lock_table();
 	l->globs = calloc(l->o->name_count + 1, sizeof(*l->globs));
-	l->out.failed = l->table == NULL || l->globs == NULL;
-	l->glob_count = l->shown = l->left_out = 0;
+	l->out.failed = l->table == NULL || l->globs == NULL || l->named == NULL;
+	l->glob_count = l->matched = l->shown = l->left_out = 0;
 	memset(l->skipped, 0, sizeof(l->skipped));
 	l->has_header = false;
 	l->status = -1;
@@ -206,13 +309,11 @@ status_list_print(struct status_list *l, struct failure *f)
 		write_block(l);
 	}
 	/* After a failure the array stays open: it must not look complete. */
-	if (l->o->json && result == RESULT_OK)
-		print_json_last(&l->out, l->shown);
-	/* For people only: programs count lines. */
-	else if (l->shown == 0 && !l->o->names_only && result == RESULT_OK &&
-		 isatty(STDOUT_FILENO))
-		text_put(&l->out, "no locks\n");
+	if (result == RESULT_OK)
+		finish(l);
 	print(l);
+	metrics_free(&l->metrics);
+	seen_free(l->named);
 	table_free(l->table);
 	free(l->globs);
 	return result;

@@ -41,6 +41,7 @@ struct pursuit {
 	struct backoff backoff;
 	int64_t answer_at; /* when the last usable one came */
 	int64_t notice_at;
+	const char *skip;  /* why it gives up, for the summary; or NULL */
 };
 
 /* Until when all this may take. */
@@ -69,13 +70,22 @@ request_deadline(const struct pursuit *p)
 	return deadline_min(deadline_now() + time, limit(p));
 }
 
+static const char *
+skip_reason(const struct pursuit *p, enum lock_operation operation)
+{
+	if (operation != LOCK_TRY)
+		return p->skip;
+	return p->patience->nonblock ? "busy"
+	    : p->patience->alone     ? "waiters" : NULL;
+}
+
 /* One operation.  F gets its failure, if it has one. */
 static enum result
 perform(struct pursuit *p, enum lock_operation operation, int64_t deadline,
     struct failure *f)
 {
 	const struct lock_call call = { .operation = operation,
-		.deadline = deadline };
+		.deadline = deadline, .skip = skip_reason(p, operation) };
 	struct lock_outcome out;
 	enum result result = lock_do(p->lock, &call, &out);
 
@@ -110,10 +120,12 @@ interrupted(struct pursuit *p)
 static enum result
 out_of_time(struct pursuit *p)
 {
+	bool busy = p->answered && !p->unanswered;
+
+	p->skip = busy ? "timeout" : NULL;
 	leave(p, LEAVE_TIME);
-	if (p->unanswered || !p->answered)
-		return RESULT_FAILED;	/* F still holds the last reason */
-	return RESULT_BUSY;
+	/* If it has failed, F still holds the last reason. */
+	return busy ? RESULT_BUSY : RESULT_FAILED;
 }
 
 static enum result
@@ -238,6 +250,7 @@ wait_turn(struct pursuit *p)
 	struct lock *lock = p->lock;
 
 	if (p->patience->alone && !p->placed && p->out->holder.ahead > 0) {
+		p->skip = "waiters";
 		give_up(p);
 		return RESULT_CROWDED;
 	}

@@ -58,6 +58,11 @@ struct lock_call {
 	int64_t deadline;
 	bool stopping;		    /* RENEW, LISTEN: see lock_renew() */
 	const struct lock_run *run; /* RELEASE: how it ended, or NULL */
+	/*
+	 * The reason for the summary, or NULL.  LEAVE: why the client gives up.
+	 * TRY: "busy" or "waiters", if it gives up when it finds that.
+	 */
+	const char *skip;
 };
 
 /* What a backend can do; options that need more are refused (options/check.c). */
@@ -66,7 +71,8 @@ enum lock_ability {
 	LOCK_HAS_QUEUE = 2,	/* --skip-waiting: it knows who waits */
 	LOCK_HAS_SHARES = 4,	/* --shared */
 	LOCK_HAS_SEVERAL = 8,	/* --with: several names, all or none */
-	LOCK_HAS_MEMORY = 16,	/* --once-per, --keep-history, --min-hold */
+	LOCK_HAS_MEMORY = 16,	/* --once-per, --keep-history, --min-hold,
+				   the summary */
 	LOCK_HAS_OWNERS = 32,	/* --reason, and status: it tells who has it;
 				   reset --wait: until he has stopped */
 	LOCK_HAS_HANDBACK = 64, /* acquire: given back by another process */

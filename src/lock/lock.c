@@ -190,7 +190,8 @@ enum result
 lock_renew(struct lock *lock, int64_t deadline, bool stopping,
     struct lock_outcome *out)
 {
-	const struct lock_call call = { LOCK_RENEW, deadline, stopping, NULL };
+	const struct lock_call call = { .operation = LOCK_RENEW,
+		.deadline = deadline, .stopping = stopping };
 
 	return lock_do(lock, &call, out);
 }
@@ -199,7 +200,8 @@ enum result
 lock_listen(struct lock *lock, int64_t deadline, bool stopping,
     struct lock_outcome *out)
 {
-	const struct lock_call call = { LOCK_LISTEN, deadline, stopping, NULL };
+	const struct lock_call call = { .operation = LOCK_LISTEN,
+		.deadline = deadline, .stopping = stopping };
 
 	return lock_do(lock, &call, out);
 }

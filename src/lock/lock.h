@@ -59,6 +59,7 @@ struct lock_request {
 	int64_t once_ms;	/* needless if a run succeeded that was wanted
 				   less before ours */
 	int keep_history;	/* runs that the server remembers */
+	int64_t summary_ms;	/* --keep-summary; -1: it is no job */
 	bool endless;		/* it never runs out */
 	int64_t poll_ms;	/* how often to ask where nobody tells us that it
 				   is free; -1: as is usual for its kind */

@@ -24,6 +24,8 @@ const struct snapshot_waiter snapshot_new_waiter = { .token = EMPTY,
 	.owner = NO_OWNER, .waiting_ms = -1, .limit = -1,
 	.names = { EMPTY, -1 } };
 
+const struct snapshot_event snapshot_no_event = { 0, -1, -1, -1 };
+
 struct snapshot_block {
 	struct snapshot_block *next;
 	char data[];
@@ -39,7 +41,9 @@ snapshot_begin(struct snapshot *in, const char *name)
 		.bad_key = EMPTY, .bad_type = EMPTY,
 		.now_ms = (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000,
 		.fence = -1, .hold_ms = -1,
-		.last = { .status = -1, .ran_ms = -1 } };
+		.last = { .status = -1, .ran_ms = -1 },
+		.summary = { false, snapshot_no_event, snapshot_no_event,
+		    snapshot_no_event, EMPTY, EMPTY } };
 }
 
 /* Append ITEM to ARRAY, whose capacity doubles.  Returns the array. */
@@ -224,4 +228,12 @@ snapshot_is_held(const struct snapshot *in)
 {
 	return !in->foreign && in->bad_key.len == 0 &&
 	       (snapshot_first(in) != NULL || in->hold_ms > 0);
+}
+
+const struct snapshot_event *
+snapshot_last_run(const struct snapshot_summary *s)
+{
+	if (s->success.at > s->failure.at)
+		return &s->success;
+	return s->failure.count > 0 ? &s->failure : NULL;
 }

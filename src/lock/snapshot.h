@@ -104,6 +104,21 @@ struct snapshot_run {
 	struct snapshot_text by, why; /* ... by whom, and for what reason */
 };
 
+/* The successes, the failures or the skips of a job. */
+struct snapshot_event {
+	int64_t count;
+	/* Of the last one: */
+	int64_t at; /* its end, in ms since 1970 by the server's clock */
+	int64_t ran_ms, status;
+};
+
+struct snapshot_summary {
+	bool known; /* the lock is a job's, even if its first run goes on */
+	struct snapshot_event success, failure, skip;
+	struct snapshot_text reason; /* of the last skip */
+	struct snapshot_text host;   /* of the last run, else of the last skip */
+};
+
 /* Where a lock is stored, if its name and the URL do not say that. */
 struct snapshot_location {
 	enum snapshot_medium { SNAPSHOT_FILE, SNAPSHOT_SERVER } medium;
@@ -128,6 +143,7 @@ struct snapshot {
 	struct snapshot_waiter *waiters; /* in order */
 	size_t waiter_count;		/* of those here; all: waiting */
 	struct snapshot_run last;
+	struct snapshot_summary summary; /* if it was asked for (operator.h) */
 	struct snapshot_location *locations;
 	size_t location_count;
 	struct reply *reply;
@@ -138,6 +154,7 @@ struct snapshot {
 /* Templates for the functions below: nothing is known of them. */
 extern const struct snapshot_holder snapshot_new_holder;
 extern const struct snapshot_waiter snapshot_new_waiter;
+extern const struct snapshot_event snapshot_no_event;
 
 /* A free lock, at the time of this host's clock.  NAME outlives IN. */
 void snapshot_begin(struct snapshot *in, const char *name);
@@ -181,5 +198,7 @@ bool snapshot_is_held(const struct snapshot *in);
 bool snapshot_has_anonymous(const struct snapshot *in);
 /* The first holder that is not broken, or NULL. */
 const struct snapshot_holder *snapshot_first(const struct snapshot *in);
+/* The success or the failure of S, whichever is later; NULL if it has neither. */
+const struct snapshot_event *snapshot_last_run(const struct snapshot_summary *s);
 
 #endif

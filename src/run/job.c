@@ -113,6 +113,8 @@ make_lock(const struct job *job, const struct options *o, struct failure *f)
 		.min_hold_ms = o->min_hold_ms,
 		.once_ms = job_once_window(o->once_ms),
 		.keep_history = o->keep_history,
+		/* Without a command there is no exit status to record. */
+		.summary_ms = o->argv != NULL ? o->keep_summary_ms : -1,
 		.endless = o->endless, .poll_ms = o->poll_ms,
 		.signal_ms = o->signal_ms };
 

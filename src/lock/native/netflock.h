@@ -10,6 +10,7 @@
  *     netflock_snapshot.c  what "inspect" answers, as a snapshot
  *     migrate.c            requests for locks in format 1
  *     split.c              renewals in a half-moved slot of a cluster
+ *     summary.c            the last success, failure and skip of a job
  *     record.c             the text of a lock, of a waiter, of a run
  *
  * docs/protocol.md says what goes over the wire.
@@ -26,7 +27,7 @@
 /* When who waits asks again, where the server does not say, and at the latest. */
 #define NETFLOCK_ASK_AGAIN_MS 30000
 #define NETFLOCK_ASK_LATEST_MS 60000
-#define NETFLOCK_ARGUMENTS 8 /* release has 7, and migrate adds one */
+#define NETFLOCK_ARGUMENTS 8 /* acquire has 7, and migrate adds one */
 #define NETFLOCK_NUMBER 24 /* a number, and NUL */
 
 /* Keys and arguments of one script. */
@@ -36,7 +37,7 @@ struct netflock_words {
 	size_t count;
 	char numbers[NETFLOCK_ARGUMENTS][NETFLOCK_NUMBER];
 	size_t used;
-	char note[3 * NETFLOCK_NUMBER]; /* how a run ended */
+	char note[3 * NETFLOCK_NUMBER]; /* how a run or a wait ended */
 };
 
 /* BYTES outlive W. */

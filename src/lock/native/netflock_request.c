@@ -46,11 +46,16 @@ add_asker(struct netflock *n)
 void
 netflock_ask_to_leave(struct netflock *n)
 {
+	struct netflock_words *w = &n->words;
+	int len = 0;
+
+	if (n->call.operation == LOCK_LEAVE && n->call.skip != NULL)
+		len = snprintf(w->note, sizeof(w->note), "s%s", n->call.skip) + 1;
 	add_asker(n);
-	add(&n->words, "0");
-	add(&n->words, "n");
-	add(&n->words, "");
-	add(&n->words, "0");
+	add(w, "0");
+	add(w, "n");
+	netflock_add_word(w, w->note, (size_t)len);
+	add(w, "0");
 }
 
 /*
@@ -72,8 +77,10 @@ add_place(struct netflock *n, bool waits)
 {
 	struct netflock_words *w = &n->words;
 	const struct lock_request *want = &n->lock.want;
+	const char *skip = waits ? NULL : n->call.skip;
 
-	if (!waits && want->chain[0] == '\0' && want->once_ms == 0)
+	if (!waits && want->chain[0] == '\0' && want->once_ms == 0 &&
+	    skip == NULL)
 		return;
 	if (waits)
 		add_number(w, n->order);
@@ -82,6 +89,13 @@ add_place(struct netflock *n, bool waits)
 	add(w, n->knew);
 	add(w, want->chain);
 	add_once(n);
+	if (skip == NULL)
+		return;
+	if (want->once_ms == 0) {
+		add(w, "");
+		add(w, "");
+	}
+	add(w, skip);
 }
 
 /* It is ours, even if the server has forgotten it. */

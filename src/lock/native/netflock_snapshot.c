@@ -7,10 +7,12 @@
 #include "base/limits.h"
 #include "base/number.h"
 #include "lock/native/record.h"
+#include "lock/native/summary.h"
 #include "redis/reply.h"
 
 /* The reply of "inspect": see lua/inspect.lua. */
-enum { NOW = 1, TEXT, SHARERS, SHARER_COUNT, WAITERS, WAITER_COUNT, RUNS, LIVE };
+enum { NOW = 1, TEXT, SHARERS, SHARER_COUNT, WAITERS, WAITER_COUNT, RUNS, LIVE,
+	SUMMARY };
 /* ... and of each who shares or waits. */
 enum { ONE_ID, ONE_RECORD, ONE_LIVE, ONE_PLACE };
 
@@ -239,6 +241,31 @@ take_last(struct snapshot *in, const struct record *own,
 /* ------------------------------------------------------------------ */
 /* The whole of it. */
 
+/* Add the record in TEXT, if it is one; returns as summary_add(). */
+static bool
+summarize(struct snapshot *in, struct snapshot_text text)
+{
+	struct record r;
+
+	return !record_parse(&r, text) ||
+	    summary_add(&in->summary, &r, in->now_ms);
+}
+
+static void
+take_summary(struct snapshot *in, const struct reply *reply)
+{
+	const struct reply *sharers = reply_at(reply, SHARERS);
+	const struct reply *history = reply_at(reply, RUNS);
+	bool more;
+
+	summary_parse(&in->summary, record_at(reply, SUMMARY));
+	more = summarize(in, record_at(reply, TEXT));
+	for (size_t i = 0; i < reply_count(sharers); i++)
+		(void)summarize(in, record_at(reply_at(sharers, i), ONE_RECORD));
+	for (size_t i = 0; more && i < reply_count(history); i++)
+		more = summarize(in, record_at(history, i));
+}
+
 /* What the lock's own record R says; true if it has a holder alone. */
 static bool
 take_lock(struct snapshot *in, const struct record *r)
@@ -284,6 +311,7 @@ netflock_snapshot(
 	in->waiting = unlisted(reply_at(reply, WAITER_COUNT), waiters);
 	take_waiters(in, waiters);
 	take_last(in, known ? &r : NULL, reply_at(reply, RUNS));
+	take_summary(in, reply);
 	return snapshot_end(in, NULL) == RESULT_OK ? 0 : -1;
 }
 
@@ -307,6 +335,20 @@ netflock_snapshot_text(struct snapshot *in, const char *name,
 	if (*whole && take_lock(in, &r))
 		add_holder(in, &r, false);
 	return snapshot_end(in, NULL) == RESULT_OK ? 0 : -1;
+}
+
+bool
+netflock_snapshot_summary(struct snapshot *in, const struct reply *summary)
+{
+	struct record r;
+	struct snapshot_text text = { reply_text(in->reply),
+		reply_length(in->reply) };
+
+	summary_parse(&in->summary, (struct snapshot_text){
+	    reply_text(summary), reply_length(summary) });
+	return record_parse(&r, text) &&
+	    (!summary_add(&in->summary, &r, in->now_ms) ||
+		(r.state == 'e' && r.ends == in->summary.success.at));
 }
 
 int

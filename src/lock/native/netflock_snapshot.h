@@ -23,6 +23,12 @@ int netflock_snapshot_runs(struct snapshot_runs *runs, struct reply *reply);
  */
 int netflock_snapshot_text(struct snapshot *in, const char *name,
     struct reply *reply, int64_t waiting, int64_t now_ms, bool *whole);
+/*
+ * Add the stored SUMMARY, which must outlive IN, to such a snapshot.  Returns
+ * false if the history may have a later success.
+ */
+bool netflock_snapshot_summary(
+    struct snapshot *in, const struct reply *summary);
 
 /*
  * Find the record of the holder with FENCE in a reply of "inspect", which stays

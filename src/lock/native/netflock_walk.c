@@ -4,7 +4,8 @@
  *
  * SCAN finds several keys of a lock.  Its text stands for it; where that is
  * missing, its queue does.  So each lock is reported for one key only, and a
- * key of another type for itself.
+ * key of another type for itself.  A job outlives both, so in a walk with
+ * summaries the first key that is found stands for the lock.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,11 +19,24 @@
 #include "lock/native/migrate.h"
 #include "lock/native/netflock.h"
 #include "lock/native/netflock_snapshot.h"
+#include "lock/native/summary.h"
 #include "lock/operator.h"
 #include "lock/walk.h"
 #include "redis/session.h"
 
 enum part { LOCK, QUEUE, PAST, OTHER };
+
+/* The plain commands for one lock; the last two only with summaries. */
+enum { READ_TEXT, READ_QUEUE, READ_SUMMARY, READ_HISTORY, READS };
+
+static const struct {
+	const char *command, *suffix;
+} reads[READS] = {
+	[READ_TEXT] = { "GET", "" },
+	[READ_QUEUE] = { "ZCARD", ":queue" },
+	[READ_SUMMARY] = { "GET", SUMMARY_SUFFIX },
+	[READ_HISTORY] = { "TYPE", ":history" },
+};
 
 /* A key that SCAN returned, and the lock it belongs to. */
 struct candidate {
@@ -30,21 +44,21 @@ struct candidate {
 	size_t key_len;
 	enum part part;
 	bool close; /* its text is not all there is to look at */
-	char name[LIMIT_NAME + 1], lock[NETFLOCK_KEY], queue[NETFLOCK_KEY];
+	char name[LIMIT_NAME + 1], keys[READS][NETFLOCK_KEY];
 	char probe[NETFLOCK_KEY];
 };
 
 #define BATCH 256 /* locks that are asked for in one write */
 
 struct batch {
-	struct operator* operator;
+	struct operator* server;
 	struct operator_walk *walk;
 	struct candidate *candidates;
 	size_t count;
-	const char *argv[5 * BATCH];
+	const char *argv[2 * READS * BATCH];
 	struct candidate *asked[BATCH];
-	const struct script *script; /* that ASKED were sent to */
-	struct reply *text; /* of the one whose queue is counted next */
+	const struct script *script;  /* that ASKED were sent to */
+	struct reply *replies[READS]; /* so far, for one candidate */
 	char most[16];
 	int64_t now_ms; /* the server's clock */
 	bool bad;	/* a reply was none */
@@ -97,43 +111,78 @@ report(struct operator_walk *walk, const char *key, size_t len,
 		walk->done = !walk->found(walk->arg, in);
 }
 
-/* Whether C is the key that the lock is reported for. */
-static bool
-stands_for(const struct candidate *c, const struct snapshot *in)
+/* Report the lock IN, if C is the key that stands for it. */
+static void
+report_lock(
+    const struct batch *b, const struct candidate *c, const struct snapshot *in)
 {
-	return in->bad_key.len > 0 || c->part == (in->exists ? LOCK : QUEUE);
+	if (b->server->summaries)
+		report(b->walk, c->keys[READ_TEXT], strlen(c->keys[READ_TEXT]),
+		    in);
+	else if (in->bad_key.len > 0 || c->part == (in->exists ? LOCK : QUEUE))
+		report(b->walk, c->key, c->key_len, in);
 }
 
-/* Two replies for each: its text, and how many wait. */
+static size_t
+read_count(const struct batch *b)
+{
+	return b->server->summaries ? READS : READ_SUMMARY;
+}
+
+static void
+free_replies(struct batch *b)
+{
+	for (size_t i = 0; i < READS; i++) {
+		reply_free(b->replies[i]);
+		b->replies[i] = NULL;
+	}
+}
+
+/* Report C from the plain reads.  Returns false if they are not enough. */
+static bool
+report_plainly(struct batch *b, const struct candidate *c)
+{
+	struct reply **r = b->replies;
+	struct reply *text = r[READ_TEXT];
+	struct snapshot in;
+	bool whole;
+
+	for (size_t i = 0; i < read_count(b); i++) {
+		if (reply_kind(r[i]) == REPLY_ERROR)
+			return false;
+	}
+	if (reply_kind(r[READ_QUEUE]) != REPLY_INTEGER)
+		return false;
+	r[READ_TEXT] = NULL; /* the snapshot takes it over */
+	if (netflock_snapshot_text(&in, c->name, text,
+		reply_integer(r[READ_QUEUE], 0), b->now_ms, &whole) == -1) {
+		b->bad = true;
+		return true;
+	}
+	if (whole && b->server->summaries)
+		whole = netflock_snapshot_summary(&in, r[READ_SUMMARY]) ||
+			strcmp(reply_text(r[READ_HISTORY]), "none") == 0;
+	if (whole)
+		report_lock(b, c, &in);
+	snapshot_free(&in);
+	return whole;
+}
+
 static void
 take(void *arg, size_t i, struct reply *reply)
 {
 	struct batch *b = arg;
-	struct candidate *c = &b->candidates[i / 2];
-	struct snapshot in;
-	bool whole;
+	size_t count = read_count(b);
+	struct candidate *c = &b->candidates[i / count];
 
-	if (i % 2 == 0) {
-		b->text = reply;
-		/* The queue need not have moved with the text. */
-		(void)session_stop_asking(b->operator->session);
+	b->replies[i % count] = reply;
+	if (i % count < count - 1) {
+		/* The other keys need not have moved with this one. */
+		(void)session_stop_asking(b->server->session);
 		return;
 	}
-	c->close = reply_kind(reply) != REPLY_INTEGER ||
-		   reply_kind(b->text) == REPLY_ERROR;
-	if (c->close) {
-		reply_free(b->text);
-	} else if (netflock_snapshot_text(&in, c->name, b->text,
-		       reply_integer(reply, 0), b->now_ms, &whole) == -1) {
-		b->bad = true;
-	} else {
-		c->close = !whole;
-		if (whole && stands_for(c, &in))
-			report(b->walk, c->key, c->key_len, &in);
-		snapshot_free(&in);
-	}
-	b->text = NULL;
-	reply_free(reply);
+	c->close = !report_plainly(b, c);
+	free_replies(b);
 }
 
 /* One reply for each: all that is to be known of it. */
@@ -165,8 +214,7 @@ take_closely(void *arg, size_t i, struct reply *reply)
 		b->bad = true;
 		return;
 	}
-	if (stands_for(c, &in))
-		report(walk, c->key, c->key_len, &in);
+	report_lock(b, c, &in);
 	snapshot_free(&in);
 }
 
@@ -176,8 +224,8 @@ many(struct batch *b, const struct session_batch *batch, struct failure *f)
 	/* The server has answered: each batch has a time of its own. */
 	enum result result = batch->count == 0
 				 ? RESULT_OK
-				 : session_many(b->operator->session, batch,
-				       deadline_now() + b->operator->io_ns, f);
+				 : session_many(b->server->session, batch,
+				       deadline_now() + b->server->io_ns, f);
 
 	if (result == RESULT_OK && b->bad)
 		return walk_unexpected("inspect", f);
@@ -202,10 +250,11 @@ look_closely(struct batch *b, const struct script *script, struct failure *f)
 		if (!b->candidates[i].close)
 			continue;
 		b->asked[batch.count++] = &b->candidates[i];
-		*v++ = b->candidates[i].lock;
+		*v++ = b->candidates[i].keys[READ_TEXT];
 		*v++ = b->candidates[i].probe;
 		*v++ = b->most;
-		*v++ = b->walk->runs != NULL  ? NETFLOCK_RUNS
+		*v++ = b->walk->runs != NULL || b->server->summaries
+			   ? NETFLOCK_RUNS
 		       : b->walk->waiters > 0 ? "1"
 					      : "0";
 		if (migrate)
@@ -231,20 +280,23 @@ look(struct batch *b, struct failure *f)
 	for (size_t i = 0; i < b->count; i++) {
 		struct candidate *c = &b->candidates[i];
 
-		netflock_key(c->lock, b->operator, c->name);
-		netflock_probe(c->probe, b->operator, c->name);
-		snprintf(c->queue, NETFLOCK_KEY, "%.*s:queue",
-		    (int)NETFLOCK_KEY - 7, c->lock);
+		netflock_probe(c->probe, b->server, c->name);
 		c->close = closely;
-		*v++ = "GET";
-		*v++ = c->lock;
-		*v++ = "ZCARD";
-		*v++ = c->queue;
+		for (size_t n = 0; n < read_count(b); n++) {
+			size_t len = strlen(c->keys[READ_TEXT]);
+
+			if (n != READ_TEXT) {
+				memcpy(c->keys[n], c->keys[READ_TEXT], len);
+				memcpy(c->keys[n] + len, reads[n].suffix,
+				    strlen(reads[n].suffix) + 1);
+			}
+			*v++ = reads[n].command;
+			*v++ = c->keys[n];
+		}
 	}
-	batch.count = closely ? 0 : 2 * b->count;
+	batch.count = closely ? 0 : read_count(b) * b->count;
 	result = many(b, &batch, f);
-	reply_free(b->text);
-	b->text = NULL;
+	free_replies(b);
 	if (result == RESULT_OK)
 		result = look_closely(b, &script_inspect, f);
 	/* Locks in format 1, then those that were migrated in between. */
@@ -256,21 +308,33 @@ look(struct batch *b, struct failure *f)
 	return result;
 }
 
+static bool
+is_needed(const struct batch *b, const struct candidate *c)
+{
+	const char *lock = c->keys[READ_TEXT];
+
+	if (b->server->summaries)
+		return !seen_has(b->walk->seen, lock, strlen(lock));
+	return c->part == LOCK ||
+	       c->part == (b->walk->runs != NULL ? PAST : QUEUE);
+}
+
 static enum result
 add_key(struct batch *b, const struct reply *key, struct failure *f)
 {
 	struct candidate *c = &b->candidates[b->count];
 	const char *text = reply_text(key);
 	size_t len = reply_length(key);
-	bool ours = parse_key(c, b->operator->prefix, text, len);
-	enum part other = b->walk->runs != NULL ? PAST : QUEUE;
+	bool ours = parse_key(c, b->server->prefix, text, len);
 	struct snapshot in;
 
 	if (!ours && b->walk->runs == NULL) {
 		snapshot_foreign(&in, text, len);
 		report(b->walk, text, len, &in);
 	}
-	if (ours && (c->part == LOCK || c->part == other))
+	if (ours)
+		netflock_key(c->keys[READ_TEXT], b->server, c->name);
+	if (ours && is_needed(b, c))
 		b->count++;
 	return b->count < BATCH ? RESULT_OK : look(b, f);
 }
@@ -282,7 +346,7 @@ ask_time(struct batch *b, struct failure *f)
 	static const char *const argv[] = { "TIME" };
 	struct session_request q = { .argc = 1, .argv = argv };
 	struct reply *r;
-	enum result result = walk_call(b->operator, & q, &r, f);
+	enum result result = walk_call(b->server, &q, &r, f);
 
 	if (result != RESULT_OK)
 		return result;
@@ -304,8 +368,8 @@ list_page(struct batch *b, struct failure *f)
 	snprintf(b->most, sizeof(b->most), "%d", walk->waiters);
 	/* The prefix has no character that means something to MATCH. */
 	snprintf(
-	    match, sizeof(match), "%.*s:{*", LIMIT_PREFIX, b->operator->prefix);
-	result = walk_scan(b->operator, walk, match, &r, f);
+	    match, sizeof(match), "%.*s:{*", LIMIT_PREFIX, b->server->prefix);
+	result = walk_scan(b->server, walk, match, &r, f);
 	if (result == RESULT_OK)
 		result = ask_time(b, f);
 	keys = reply_at(r, 1);
@@ -333,7 +397,7 @@ netflock_list(struct operator* a, struct operator_walk *walk, struct failure *f)
 	if (b == NULL || b->candidates == NULL) {
 		failure_set(f, STATUS_OS, "out of memory");
 	} else {
-		b->operator= a;
+		b->server = a;
 		b->walk = walk;
 		result = list_page(b, f);
 		free(b->candidates);

@@ -15,8 +15,8 @@
 
 #define TEXT_MAX 256 /* no client writes longer ones of people */
 
-static struct snapshot_text
-take_until(struct snapshot_text *left, char end)
+struct snapshot_text
+record_until(struct snapshot_text *left, char end)
 {
 	const char *at = memchr(left->data, end, left->len);
 	struct snapshot_text taken = { left->data,
@@ -28,10 +28,10 @@ take_until(struct snapshot_text *left, char end)
 	return taken;
 }
 
-static int64_t
-take_number(struct snapshot_text *left)
+int64_t
+record_number(struct snapshot_text *left)
 {
-	struct snapshot_text word = take_until(left, ' ');
+	struct snapshot_text word = record_until(left, ' ');
 
 	return number_parse(word.data, word.len, LIMIT_NUMBER);
 }
@@ -42,29 +42,31 @@ take_names(struct snapshot_names *names, struct snapshot_text *left)
 {
 	names->list = (struct snapshot_text){ left->data, 0 };
 	for (int64_t i = 0; i < names->count && names->count > 1; i++)
-		(void)take_until(left, '\0');
+		(void)record_until(left, '\0');
 	if (left->data > names->list.data)
 		names->list.len = (size_t)(left->data - names->list.data) - 1;
 }
 
-/* "bTEXT", "rSTATUS RAN WAITED"; others may come to be. */
+/* "bTEXT", "kMS", "rSTATUS RAN WAITED"; others may come to be. */
 static void
 take_notes(struct record *r, struct snapshot_text *left)
 {
 	while (left->len > 0) {
-		struct snapshot_text note = take_until(left, '\0');
+		struct snapshot_text note = record_until(left, '\0');
 		char kind = note.len > 0 ? note.data[0] : '\0';
 
 		note.data += kind != '\0';
 		note.len -= kind != '\0';
 		if (kind == 'b') {
 			r->reset = true;
-			r->by = take_until(&note, '\n');
+			r->by = record_until(&note, '\n');
 			r->why = note;
+		} else if (kind == 'k') {
+			r->summary_ms = record_number(&note);
 		} else if (kind == 'r') {
-			r->status = take_number(&note);
-			r->ran_ms = take_number(&note);
-			r->waited_ms = take_number(&note);
+			r->status = record_number(&note);
+			r->ran_ms = record_number(&note);
+			r->waited_ms = record_number(&note);
 		}
 	}
 }
@@ -98,20 +100,21 @@ record_parse_tail(struct record *r, struct snapshot_text left)
 	r->by = r->why = (struct snapshot_text){ "", 0 };
 	r->reset = false;
 	r->status = r->ran_ms = r->waited_ms = -1;
-	r->id = take_until(&left, ' ');
-	r->ttl = take_number(&left);
-	r->limit = take_number(&left);
-	r->cool = take_number(&left);
-	r->keep = take_number(&left);
-	hold = take_number(&left);
-	r->names.count = take_number(&left);
+	r->summary_ms = INT64_MAX;
+	r->id = record_until(&left, ' ');
+	r->ttl = record_number(&left);
+	r->limit = record_number(&left);
+	r->cool = record_number(&left);
+	r->keep = record_number(&left);
+	hold = record_number(&left);
+	r->names.count = record_number(&left);
 	take_names(&r->names, &left);
-	r->token = take_until(&left, '\0');
+	r->token = record_until(&left, '\0');
 	if (r->token.len == 0)
 		r->token = r->id;
-	r->kind = as_kind(take_until(&left, '\0'));
+	r->kind = as_kind(record_until(&left, '\0'));
 	for (size_t i = 0; i < sizeof(owner) / sizeof(*owner); i++) {
-		*owner[i] = take_until(&left, '\0');
+		*owner[i] = record_until(&left, '\0');
 		if (owner[i]->len > TEXT_MAX)
 			owner[i]->len = TEXT_MAX;
 	}
@@ -123,14 +126,14 @@ record_parse_tail(struct record *r, struct snapshot_text left)
 bool
 record_parse(struct record *r, struct snapshot_text left)
 {
-	struct snapshot_text edition = take_until(&left, ' '), state;
+	struct snapshot_text edition = record_until(&left, ' '), state;
 
-	state = take_until(&left, ' ');
+	state = record_until(&left, ' ');
 	r->state = state.len == 1 ? state.data[0] : '\0';
-	r->fence = take_number(&left);
-	r->ends = take_number(&left);
-	r->kept = take_number(&left);
-	r->shared = take_until(&left, ' ');
+	r->fence = record_number(&left);
+	r->ends = record_number(&left);
+	r->kept = record_number(&left);
+	r->shared = record_until(&left, ' ');
 	return edition.len == strlen(RECORD_EDITION) &&
 	       memcmp(edition.data, RECORD_EDITION, edition.len) == 0 &&
 	       r->state != '\0' && r->fence >= 0 && r->ends >= 0 &&
@@ -150,7 +153,7 @@ record_state(const struct record *r, int64_t now_ms)
 char *
 record_reset_by(char *dst, size_t size, struct snapshot_text why)
 {
-	struct snapshot_text by = take_until(&why, '\n');
+	struct snapshot_text by = record_until(&why, '\n');
 
 	dst[0] = '\0';
 	if (by.len > 0)
@@ -197,14 +200,20 @@ record_tail(struct text *t, const struct lock *lock, const char *id,
 	put(t, o->pid);
 	put(t, o->command);
 	put(t, o->reason);
+	if (want->handback)
+		return;
+	if (want->summary_ms < 0)
+		put(t, "k-");
+	else
+		text_format(t, "k%" PRId64 "%c", want->summary_ms, '\0');
 }
 
 void
 record_tail_for(struct text *t, struct snapshot_text tail, int64_t ttl_ms)
 {
-	struct snapshot_text id = take_until(&tail, ' ');
+	struct snapshot_text id = record_until(&tail, ' ');
 
-	(void)take_until(&tail, ' ');
+	(void)record_until(&tail, ' ');
 	text_empty(t);
 	text_add(t, id.data, id.len);
 	text_format(t, " %" PRId64 " ", ttl_ms);

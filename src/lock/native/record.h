@@ -32,10 +32,15 @@ struct record {
 	bool reset;
 	struct snapshot_text by, why; /* who did it, and for what reason; or "" */
 	int64_t status, ran_ms, waited_ms; /* -1: it did not say how it ended */
+	int64_t summary_ms; /* --keep-summary; -1: no job; INT64_MAX: not stated */
 };
 
 /* The Ith word of a reply, a record for instance; "" if there is none. */
 struct snapshot_text record_at(const struct reply *r, size_t i);
+
+/* Take the field before END, or a number before a space, off LEFT. */
+struct snapshot_text record_until(struct snapshot_text *left, char end);
+int64_t record_number(struct snapshot_text *left);
 
 /* Text and all members of *R are the caller's.  False: this is no record. */
 bool record_parse(struct record *r, struct snapshot_text text);

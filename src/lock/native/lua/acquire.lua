@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- acquire TAIL [ORDER KNEW CHAIN ONCE WANTED]: acquire all KEYS, or wait for them.
+-- acquire TAIL [ORDER KNEW CHAIN ONCE WANTED SKIP]: acquire all KEYS, or wait for them.
 -- docs/protocol.md has the arguments and replies of all scripts, and docs/rules.md the reasons.
 
 local grant = require('grant')
@@ -34,7 +34,7 @@ for i = 1, #KEYS do
     and redis.call('ZCARD', lock.key .. ':queue') == 0
 end
 local fence = fast and grant.next_fence(locks, request)
-if not fence then return require('acquire_slow')(locks, request, full, unpack(ARGV, 2, 6)) end
+if not fence then return require('acquire_slow')(locks, request, full, unpack(ARGV, 2, 7)) end
 local lease = {state = record.HELD, fence = fence, ends = now + request.ttl}
 for i = 1, #KEYS do grant.exclusive(locks[KEYS[i]], request, lease) end
 return {'held', fence, 0}

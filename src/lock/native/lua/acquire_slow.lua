@@ -193,7 +193,7 @@ local function refusal(ctx, request)
 end
 
 -- FULL is the error reply of a server that is out of memory.
-return function(locks, request, full, ...)
+local function acquire(locks, request, full, ...)
   local ctx, order, known, chain, once, wanted = store.context(locks, request.id), ...
   request.waits, request.knew, request.chain = (order or '') ~= '', known or '', chain or ''
   request.full = full
@@ -222,4 +222,20 @@ return function(locks, request, full, ...)
   scheduler.admit(ctx, request, {state = record.HELD, fence = fence, ends = now + request.ttl})
   if request.waits or next(ctx.changed) then scheduler.serve(ctx, KEYS) end
   return {'held', fence, request.slot or 0}
+end
+
+-- Why the client gives up after REPLY, if it does.  SKIP says when it does after 'busy'.
+local function skip_reason(reply, skip)
+  if reply[1] == 'done' then return 'once-per' end
+  if reply[1] == 'home' then return 'cancelled' end
+  if reply[1] ~= 'busy' then return nil end
+  if skip == 'waiters' then return reply[2] > 0 and skip end
+  if skip == 'busy' then return string.find(reply[5], '^2 [en] ') and 'min-hold' or skip end
+end
+
+return function(locks, request, ...)
+  local reply = acquire(locks, request, ...)
+  local reason = skip_reason(reply, (select(7, ...)))
+  if reason then require('summary').skipped(request.tail, reason) end
+  return reply
 end

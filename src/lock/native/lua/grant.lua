@@ -6,10 +6,17 @@ local store = require('store')
 
 local grant = {}
 
--- Add RUN, a record that is being replaced, to the history.  KEEP counts its successor too.  An
--- error here never fails the request.
+local function was_reset(tail)
+  local notes = string.find(tail, '\0b', 1, true) and record.skip(tail, 7)
+  return notes and string.find(tail, '\0b', notes - 1, true)
+end
+
+-- Add RUN, a record that is being replaced, to the history and the summary.  KEEP counts its
+-- successor too.  An error here never fails the request.
 function grant.archive(key, run, keep)
   local list, state = key .. ':history', run.state
+  local ran = state == record.ENDED or state == record.HELD or state == record.RESET
+  if ran then require('summary').archived(key, run) end
   if state == record.ENDED then
     -- Its release may be repeated (rules.md: a lost reply).
     local id, ttl = record.split_tail(run.tail)
@@ -17,7 +24,7 @@ function grant.archive(key, run, keep)
   end
   if keep == '0' or keep == '1' then
     redis.pcall('DEL', list)
-  elseif state == record.ENDED or state == record.HELD or state == record.RESET then
+  elseif ran or was_reset(run.tail) then
     local text = run.text or record.encode(run)
     local count = redis.pcall('LPUSH', list, text)
     if type(count) ~= 'number' then return end
@@ -35,7 +42,7 @@ end
 
 -- Make REQUEST the exclusive holder.
 function grant.exclusive(lock, request, lease)
-  local previous = {state = lock.state, tail = lock.tail, text = lock.text}
+  local previous = record.copy(lock)
   lock.state, lock.fence, lock.ends = lease.state, lease.fence, lease.ends
   lock.kept, lock.shared = grant.kept(request, lease.state), '-'
   lock.tail, lock.id = request.tail, request.id

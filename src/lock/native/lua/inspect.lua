@@ -6,8 +6,8 @@
 -- second key that never exists, and the server refuses the request (rules.md: a moving slot).
 --
 -- Reply: 'lock', the time, the main record, the sharers, their number, the waiters, their number,
--- the runs, and whether the exclusive holder is subscribed.  A sharer or a waiter is
--- {id, text, subscribed, score}.
+-- the runs, whether the exclusive holder is subscribed, and the summary if RUNS is more than 1.
+-- A sharer or a waiter is {id, text, subscribed, score}.
 
 local now = require('store').now
 local parts = require('parts')
@@ -18,19 +18,10 @@ local tails = require('tails')
 local MAX_LISTED = 500
 local key, waiter_count, run_count, token = KEYS[1], tonumber(ARGV[1]), tonumber(ARGV[2]), ARGV[3]
 
--- The position in TAIL after its keys and FIELDS further fields, or nil.
-local function skip(tail, fields)
-  local count, at = select(7, record.split_tail(tail))
-  for _ = 1, at and fields + (count == '1' and 0 or count) or 0 do
-    at = string.match(tail, '^%Z*%z()', at)
-    if not at then break end
-  end
-  return at
-end
-
 -- TAIL as it was requested: the reverse of tails.stored().
 local function requested(tail)
-  local notes = string.find(tail, '\0t', 1, true) and skip(tail, 7)
+  local notes = string.find(tail, '\0t', 1, true) and record.skip(tail, 7)
+  notes = notes and (string.match(tail, '^k%Z*%z()', notes) or notes)
   local ttl, rest = string.match(notes and string.sub(tail, notes) or '', '^t(%d+)%z(.*)$')
   if not ttl then return tail end
   return string.gsub(string.sub(tail, 1, notes - 1), ' %d+', ' ' .. ttl, 1) .. rest
@@ -72,8 +63,7 @@ local function sharers()
   for i = #ids, 1, -1 do
     local text = ids[i] ~= token and redis.call('HGET', holders, ids[i])
     local holder = text and string.find(text, token, 1, true) and record.decode(text)
-    local at = holder and skip(holder.tail, 0)
-    if at and string.match(holder.tail, '^%Z*', at) == token then
+    if holder and tails.has_token(holder.tail, token) then
       found[#found + 1] = {id = ids[i], text = text, score = ''}
       if #found == MAX_LISTED then break end
     end
@@ -110,4 +100,4 @@ return {'lock', now, text,
   describe(sharers(), holder_in), redis.call('ZCARD', key .. ':leases'),
   describe(waiters or {}, waiter_in), redis.call('ZCARD', key .. ':queue'),
   run_count > 0 and not foreign and redis.call('LRANGE', key .. ':history', 0, run_count - 1) or {},
-  subscribed(holder)}
+  subscribed(holder), run_count > 1 and require('summary').text(key) or ''}

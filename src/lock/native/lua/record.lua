@@ -17,9 +17,24 @@ local function encode(r)
     .. (r.shared or '-') .. ' ' .. r.tail
 end
 
+-- What the history and the summary need of R, before it is overwritten.
+local function copy(r)
+  return {state = r.state, fence = r.fence, ends = r.ends, tail = r.tail, text = r.text}
+end
+
 -- ID, TTL, LIMIT, COOL, KEEP, HOLD and COUNT as strings, and the position of the rest; or nil.
 local function split_tail(tail)
   return string.match(tail, '^(%S+) (%d+) (%d+) (%d+) (%S+) (%d+) (%d+) ()')
+end
+
+-- The position in TAIL after its keys and FIELDS further fields, or nil.
+local function skip(tail, fields)
+  local count, at = select(7, split_tail(tail))
+  for _ = 1, at and fields + (count == '1' and 0 or count) or 0 do
+    at = string.match(tail, '^%Z*%z()', at)
+    if not at then break end
+  end
+  return at
 end
 
 return {
@@ -30,5 +45,5 @@ return {
   VACANT = 'n',
   HELD_BACK = 'b',
   NOBODY = '- 0 1 0 - 0 1 ',  -- the TAIL of a lock without an exclusive holder
-  decode = decode, encode = encode, split_tail = split_tail,
+  decode = decode, encode = encode, copy = copy, split_tail = split_tail, skip = skip,
 }

@@ -20,7 +20,7 @@ for i = 1, #KEYS do
     and lock.ends > now
   fast = fast and held and redis.pcall('ZCARD', lock.key .. ':queue') == 0
 end
--- In a moving slot the queue is unknown.  The fast path is still correct: it writes only KEYS, and
+-- In a moving slot the queue is unknown.  The fast path is still correct: it creates no key, and
 -- its message makes all waiters ask again (rules.md: a moving slot).
 if not fast then
   local moving = require('resharding').refusal()
@@ -32,6 +32,8 @@ for i = 1, #KEYS do
   lock.state, lock.ends, lock.tail = state, now, lock.tail .. note
   if cools ~= '1' then lock.kept = 0 end
   store.write(lock)
+  lock.needed = state == record.ENDED and require('summary').released(lock.key, lock)
+  if lock.needed then store.write(lock) end
   redis.pcall('PUBLISH', lock.key, 'free')  -- rules.md: free is said aloud
 end
 return {'ok', 0, 0}

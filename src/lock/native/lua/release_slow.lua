@@ -45,6 +45,7 @@ local function release(ctx, lock, claim, outcome)
     local reset = own.state == record.RESET
     outcome.reset = outcome.reset or reset
     own.ends = math.max(own.ends, now)
+    if claim.state == record.ENDED then require('summary').released(lock.key, claim) end
     scheduler.release(own, claim.state, claim.cools and not reset and own.kept or 0, claim.note)
     -- A server that went back has granted it anew, and others may have held it in between.
     return fence == 0 or own.fence == claim.fence
@@ -55,7 +56,9 @@ local function release(ctx, lock, claim, outcome)
     -- A server that went back may have the client in a queue.
     outcome.queued = true
     if not redis.call('GET', lock.key .. ':freed:' .. claim.id) then
-      return release_forgotten(ctx, lock, claim, own)
+      local held = release_forgotten(ctx, lock, claim, own)
+      if held and claim.state == record.ENDED then require('summary').late(lock.key, claim) end
+      return held
     end
     outcome.repeated = true
   end
@@ -83,6 +86,7 @@ return function(locks, ...)
   local ctx, tail, fence, state, note, cools, once, waited = store.context(locks), ...
   local claim, outcome, lost = holders.claim(tail, fence), {queued = tonumber(fence) == 0}, nil
   claim.tail, claim.state, claim.note, claim.cools = tail .. note, state, note, cools == '1'
+  claim.ends = now
   if not claim.cools then claim.min_hold = 0 end
   for i, key in ipairs(KEYS) do
     if not release(ctx, locks[key], claim, outcome) then lost = lost or i end
@@ -99,5 +103,8 @@ return function(locks, ...)
   end
   scheduler.serve(ctx, KEYS)
   local more = ctx.queue_budget <= 0 and 1 or 0
+  -- With more to do, the client sends this request again.
+  local reason = fence == '0' and more == 0 and #note < 20 and string.match(note, '^s([%l-]+)%z$')
+  if reason then require('summary').skipped(tail, reason) end
   return lost and {'lost', lost, text, more} or {'ok', outcome.reset and 1 or 0, more}
 end

@@ -117,7 +117,7 @@ end
 
 -- Add REQUEST as a sharer, in its earlier slot or the lowest free one.
 function sharers.join(lock, request, lease)
-  local previous = {state = lock.state, tail = lock.tail, text = lock.text}
+  local previous = record.copy(lock)
   local first, sum, slot = lock.shared == '-', sharers.summary(lock), '-'
   -- A new key has forgotten nobody since this grant.
   if first and not lock.text then sum.born = lease.fence end

@@ -30,6 +30,12 @@ function tails.client(tail, key)
   return id and {id = id, keys = {count == '1' and key or string.match(tail, '^%Z*', at)}}
 end
 
+-- Whether TOKEN is the id or the chosen token of TAIL.
+function tails.has_token(tail, token)
+  local at = record.skip(tail, 0)
+  return at and (record.split_tail(tail) == token or string.match(tail, '^%Z*', at) == token)
+end
+
 -- TAIL as it is stored with a lease of MS.  The scripts of all releases cut a lease to its TTL
 -- (rules.md: a clock set back), so TTL must cover it, and the note 't' keeps the requested one.
 function tails.stored(tail, ms)

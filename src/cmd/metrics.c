@@ -1,0 +1,206 @@
+/* SPDX-License-Identifier: MIT */
+#include "cmd/metrics.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/text.h"
+#include "base/utf8.h"
+#include "lock/snapshot.h"
+
+#define ABSENT INT64_MIN
+
+enum series {
+	LAST_SUCCESS,
+	LAST_STATUS,
+	LAST_DURATION,
+	SUCCESSES,
+	FAILURES,
+	SKIPS,
+	HOLDERS,
+	WAITERS,
+	HELD,
+	SERIES
+};
+
+static const struct {
+	const char *name;
+	const char *type, *help; /* NULL: it continues the metric before it */
+	const char *result;	 /* the value of that label, or NULL */
+	bool ms;		 /* kept in ms, written in seconds */
+} series[SERIES] = {
+	[LAST_SUCCESS] = { "last_success_timestamp_seconds", "gauge",
+	    "When the last successful run ended; 0 if none is known.", NULL,
+	    true },
+	[LAST_STATUS] = { "last_status", "gauge",
+	    "Exit status of the last run; -1 if it reported none." },
+	[LAST_DURATION] = { "last_duration_seconds", "gauge",
+	    "How long the last run took.", NULL, true },
+	[SUCCESSES] = { "runs_total", "counter", "Runs by result.", "success" },
+	[FAILURES] = { "runs_total", NULL, NULL, "failure" },
+	[SKIPS] = { "runs_total", NULL, NULL, "skipped" },
+	[HOLDERS] = { "holders", "gauge", "Current holders of the lock." },
+	[WAITERS] = { "waiters", "gauge", "Clients that wait for the lock." },
+	[HELD] = { "held_seconds", "gauge",
+	    "How long the oldest current holder has had the lock.", NULL,
+	    true },
+};
+
+struct metrics_lock {
+	char *labels;
+	int64_t values[SERIES];
+};
+
+static void
+put_label(struct text *out, const char *key, const char *value, size_t len)
+{
+	text_format(out, "%s=\"", key);
+	for (size_t i = 0; i < len; i++) {
+		if (value[i] == '\\' || value[i] == '"' || value[i] == '\n')
+			text_put(out, "\\");
+		text_add(out, value[i] == '\n' ? "n" : &value[i], 1);
+	}
+	text_put(out, "\"");
+}
+
+/*
+ * One value that is not UTF-8 would fail the whole scrape.  Such a name is
+ * escaped as for a terminal, and a second label tells it from a name that has
+ * those backslashes itself.  NULL: out of memory.
+ */
+static char *
+make_labels(const struct metrics *m, const struct snapshot *lock)
+{
+	struct text out = { 0 }, escaped = { 0 };
+	bool valid = utf8_is_valid(lock->name, lock->name_len);
+	char *labels;
+
+	if (valid && !m->for_terminal) {
+		put_label(&out, "lock", lock->name, lock->name_len);
+	} else {
+		text_escape(&escaped, lock->name, lock->name_len);
+		put_label(&out, "lock", text_string(&escaped), escaped.len);
+	}
+	if (!valid)
+		text_put(&out, ",escaped=\"true\"");
+	labels = out.failed || escaped.failed ? NULL : strdup(out.data);
+	text_free(&escaped);
+	text_free(&out);
+	return labels;
+}
+
+static void
+fill_runs(int64_t *values, const struct snapshot_summary *s)
+{
+	const struct snapshot_event *run = snapshot_last_run(s);
+
+	values[LAST_SUCCESS] = s->success.count > 0 ? s->success.at : 0;
+	if (run != NULL)
+		values[LAST_STATUS] = run->status;
+	if (run != NULL && run->ran_ms >= 0)
+		values[LAST_DURATION] = run->ran_ms;
+	values[SUCCESSES] = s->success.count;
+	values[FAILURES] = s->failure.count;
+	values[SKIPS] = s->skip.count;
+}
+
+/* A lock that --min-hold keeps has been released. */
+static void
+fill_holders(int64_t *values, const struct snapshot *lock)
+{
+	values[HOLDERS] = lock->holder_total;
+	values[WAITERS] = lock->waiting;
+	values[HELD] = 0;
+	for (size_t i = 0; i < lock->holder_count; i++) {
+		const struct snapshot_holder *h = &lock->holders[i];
+
+		if (h->state == SNAPSHOT_COOLING)
+			values[HOLDERS]--;
+		else if (h->held_ms > values[HELD])
+			values[HELD] = h->held_ms;
+	}
+}
+
+int
+metrics_add(struct metrics *m, const struct snapshot *lock, bool job)
+{
+	struct metrics_lock *one;
+
+	if (m->count == m->size) {
+		size_t size = 2 * m->size + 64;
+
+		one = reallocarray(m->locks, size, sizeof(*one));
+		if (one == NULL)
+			return -1;
+		m->locks = one;
+		m->size = size;
+	}
+	one = &m->locks[m->count];
+	one->labels = make_labels(m, lock);
+	if (one->labels == NULL)
+		return -1;
+	for (size_t i = 0; i < SERIES; i++)
+		one->values[i] = ABSENT;
+	if (job)
+		fill_runs(one->values, &lock->summary);
+	fill_holders(one->values, lock);
+	m->count++;
+	return 0;
+}
+
+static int
+by_labels(const void *a, const void *b)
+{
+	return strcmp(((const struct metrics_lock *)a)->labels,
+	    ((const struct metrics_lock *)b)->labels);
+}
+
+static void
+put_sample(struct text *out, const struct metrics_lock *lock, size_t i)
+{
+	int64_t value = lock->values[i];
+
+	if (value == ABSENT)
+		return;
+	text_format(out, "netflock_%s{%s", series[i].name, lock->labels);
+	if (series[i].result != NULL)
+		text_format(out, ",result=\"%s\"", series[i].result);
+	if (series[i].ms && value > 0)
+		text_format(out, "} %" PRId64 ".%03d\n", value / 1000,
+		    (int)(value % 1000));
+	else
+		text_format(out, "} %" PRId64 "\n", value);
+}
+
+bool
+metrics_next(struct metrics *m, struct text *out)
+{
+	size_t i = m->series;
+
+	if (i == SERIES)
+		return false;
+	if (i == 0 && m->next == 0 && m->count > 1)
+		qsort(m->locks, m->count, sizeof(*m->locks), by_labels);
+	if (m->next == 0 && series[i].help != NULL)
+		text_format(out,
+		    "# HELP netflock_%s %s\n# TYPE netflock_%s %s\n",
+		    series[i].name, series[i].help, series[i].name,
+		    series[i].type);
+	if (m->next < m->count) {
+		put_sample(out, &m->locks[m->next++], i);
+	} else {
+		m->series++;
+		m->next = 0;
+	}
+	return true;
+}
+
+void
+metrics_free(struct metrics *m)
+{
+	for (size_t i = 0; i < m->count; i++)
+		free(m->locks[i].labels);
+	free(m->locks);
+	*m = (struct metrics){ 0 };
+}

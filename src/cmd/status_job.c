@@ -1,0 +1,204 @@
+/* SPDX-License-Identifier: MIT */
+#include <inttypes.h>
+#include <string.h>
+
+#include "base/duration.h"
+#include "base/table.h"
+#include "cmd/print.h"
+#include "cmd/state.h"
+#include "cmd/status.h"
+#include "lock/snapshot.h"
+
+enum column { NAME, STATE, RESULT, HOST, RAN, SUCCESS, SKIP, COLUMNS };
+
+static const struct table_column columns[COLUMNS] = {
+	[NAME] = { .title = "NAME", .least = 8, .yields = 1, .stays = true },
+	[STATE] = { .title = "STATE", .yields = 2 },
+	[RESULT] = { .title = "LAST RESULT" },
+	[HOST] = { .title = "HOST", .yields = 3 },
+	[RAN] = { .title = "RAN", .right = true, .yields = 4 },
+	[SUCCESS] = { .title = "LAST SUCCESS", .right = true },
+	[SKIP] = { .title = "LAST SKIP", .yields = 5 },
+};
+
+struct table *
+status_job_table(void)
+{
+	return table_new(columns, COLUMNS);
+}
+
+bool
+status_job_is_known(const struct snapshot *lock)
+{
+	/* A damaged job must not vanish from the checks. */
+	return lock->summary.known || (lock->bad_key.len > 0 && !lock->foreign);
+}
+
+/* -1 if there is no such event.  The clock may have been set back since. */
+static int64_t
+age_ms(const struct snapshot *lock, const struct snapshot_event *e)
+{
+	if (e->count == 0)
+		return -1;
+	return lock->now_ms > e->at ? lock->now_ms - e->at : 0;
+}
+
+bool
+status_job_is_stale(const struct snapshot *lock, int64_t max_age_ms)
+{
+	int64_t age = age_ms(lock, &lock->summary.success);
+
+	return age < 0 || age > max_age_ms;
+}
+
+/* The word for the last result, or NULL. */
+static const char *
+result_word(const struct snapshot_summary *s)
+{
+	const struct snapshot_event *run = snapshot_last_run(s);
+
+	if (run == NULL)
+		return s->skip.count > 0 ? "skipped" : NULL;
+	return run == &s->success ? "success" : "failure";
+}
+
+/* "success", "failure 2", "failure, vanished", "skipped" or "-". */
+static void
+put_result(struct text *out, const struct snapshot_summary *s)
+{
+	const char *word = result_word(s);
+
+	text_put(out, word != NULL ? word : "-");
+	if (snapshot_last_run(s) != &s->failure)
+		return;
+	if (s->failure.status >= 0)
+		text_format(out, " %" PRId64, s->failure.status);
+	else
+		text_put(out, ", vanished");
+}
+
+static void
+put_age(struct text *out, const struct snapshot *lock,
+    const struct snapshot_event *e)
+{
+	print_duration(out, age_ms(lock, e));
+	text_put(out, " ago");
+}
+
+static void
+put_skip(struct text *out, const struct snapshot *lock)
+{
+	put_age(out, lock, &lock->summary.skip);
+	text_put(out, " (");
+	print_text(out, lock->summary.reason);
+	text_put(out, ")");
+}
+
+int
+status_job_row(struct table *t, const struct snapshot *lock)
+{
+	const struct snapshot_summary *s = &lock->summary;
+	const struct snapshot_event *run = snapshot_last_run(s);
+	struct table_cell *row = table_row(t);
+	char state[48];
+
+	if (row == NULL)
+		return -1;
+	text_escape(&row[NAME].text, lock->name, lock->name_len);
+	text_put(&row[STATE].text, state_text(state, sizeof(state), lock));
+	put_result(&row[RESULT].text, s);
+	if (run != NULL)
+		row[RESULT].colour = run == &s->success ? "32" : "31";
+	print_text(&row[HOST].text, s->host);
+	if (run != NULL)
+		print_duration(&row[RAN].text, run->ran_ms);
+	if (s->success.count > 0)
+		put_age(&row[SUCCESS].text, lock, &s->success);
+	else if (s->known)
+		text_put(&row[SUCCESS].text, "never");
+	if (s->skip.count > 0)
+		put_skip(&row[SKIP].text, lock);
+	for (size_t i = 0; i < COLUMNS; i++) {
+		if (row[i].text.len == 0)
+			text_put(&row[i].text, "-");
+	}
+	return 0;
+}
+
+void
+status_job_stale(struct text *out, const struct snapshot *lock)
+{
+	const struct snapshot_summary *s = &lock->summary;
+	char state[48];
+
+	text_escape(out, lock->name, lock->name_len);
+	text_put(out, ": ");
+	if (lock->bad_key.len > 0) {
+		print_problem(out, lock);
+	} else if (s->success.count > 0) {
+		text_put(out, "last success ");
+		put_age(out, lock, &s->success);
+	} else {
+		text_put(out, s->known ? "no success is known" : "unknown job");
+	}
+	if (snapshot_last_run(s) == &s->failure) {
+		text_put(out, "; ");
+		put_result(out, s);
+		text_put(out, " on ");
+		print_text(out, s->host);
+		text_put(out, " ");
+		put_age(out, lock, &s->failure);
+	}
+	if (s->skip.at > s->success.at) {
+		text_put(out, "; skipped ");
+		put_skip(out, lock);
+	}
+	if (snapshot_is_held(lock))
+		text_format(
+		    out, "; now %s", state_text(state, sizeof(state), lock));
+	text_put(out, "\n");
+}
+
+static void
+json_event(struct json *j, const char *key, const struct snapshot *lock,
+    const struct snapshot_event *e)
+{
+	if (e->count == 0) {
+		json_null(j, key);
+		return;
+	}
+	json_open(j, key, '{');
+	json_time(j, "time", e->at);
+	json_number(j, "epoch", e->at / 1000);
+	json_number(j, "age_ms", age_ms(lock, e));
+	if (e == &lock->summary.skip) {
+		print_json_text(j, "reason", lock->summary.reason);
+	} else {
+		json_number(j, "ran_ms", e->ran_ms);
+		json_number(j, "status", e->status);
+	}
+	json_close(j, '{');
+}
+
+void
+status_job_json(struct json *j, const struct snapshot *lock)
+{
+	const struct snapshot_summary *s = &lock->summary;
+	const struct snapshot_event *run = snapshot_last_run(s);
+
+	json_text(j, "name", lock->name, lock->name_len);
+	json_hex(j, "name_hex", lock->name, lock->name_len);
+	json_string(j, "state", state_word(lock));
+	json_number(j, "holder_count", lock->holder_total);
+	json_number(j, "waiters", lock->waiting);
+	json_string(j, "last_result", result_word(s));
+	print_json_text(j, "host", s->host);
+	json_number(j, "ran_ms", run != NULL ? run->ran_ms : -1);
+	json_number(j, "status", run != NULL ? run->status : -1);
+	json_event(j, "last_success", lock, &s->success);
+	json_event(j, "last_failure", lock, &s->failure);
+	json_event(j, "last_skip", lock, &s->skip);
+	json_number(j, "successes", s->success.count);
+	json_number(j, "failures", s->failure.count);
+	json_number(j, "skips", s->skip.count);
+}

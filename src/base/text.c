@@ -52,12 +52,15 @@ void
 text_format(struct text *t, const char *format, ...)
 {
 	va_list args, again;
+	char small[256];
 	int n;
 
 	va_start(args, format);
 	va_copy(again, args);
-	n = vsnprintf(NULL, 0, format, args);
-	if (n >= 0 && reserve(t, (size_t)n)) {
+	n = vsnprintf(small, sizeof(small), format, args);
+	if (n >= 0 && (size_t)n < sizeof(small)) {
+		text_add(t, small, (size_t)n);
+	} else if (n >= 0 && reserve(t, (size_t)n)) {
 		vsnprintf(t->data + t->len, (size_t)n + 1, format, again);
 		t->len += (size_t)n;
 	}
@@ -77,7 +80,11 @@ text_escape(struct text *t, const char *bytes, size_t len)
 void
 text_pad(struct text *t, size_t columns)
 {
-	text_format(t, "%*s", (int)columns, "");
+	if (!reserve(t, columns))
+		return;
+	memset(t->data + t->len, ' ', columns);
+	t->len += columns;
+	t->data[t->len] = '\0';
 }
 
 void

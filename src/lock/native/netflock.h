@@ -111,9 +111,6 @@ enum result netflock_foreign(const struct reply *reply, struct failure *f);
 struct operator;
 struct operator_walk;
 
-/* The main key of the lock NAME. */
-void netflock_key(char key[static NETFLOCK_KEY], const struct operator *a,
-    const char *name);
 /*
  * The second key for inspect.lua.  It never exists, so a cluster refuses the
  * request while the slot moves.

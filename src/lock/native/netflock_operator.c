@@ -19,8 +19,8 @@
 #include "redis/cluster.h"
 #include "redis/session.h"
 
-void
-netflock_key(char key[static NETFLOCK_KEY], const struct operator *a,
+static void
+make_key(char key[static NETFLOCK_KEY], const struct operator *a,
     const char *name)
 {
 	snprintf(key, NETFLOCK_KEY, "%.*s:{%.*s}", LIMIT_PREFIX, a->prefix,
@@ -31,7 +31,7 @@ void
 netflock_probe(char probe[static NETFLOCK_KEY], const struct operator *a,
     const char *name)
 {
-	netflock_key(probe, a, name);
+	make_key(probe, a, name);
 	/* After an empty hash tag it would be in another slot. */
 	if (name[0] != '}')
 		memcpy(probe + strlen(probe), ":freed:", sizeof(":freed:"));
@@ -68,7 +68,7 @@ ask(struct operator *a, const struct script *script, const char *name,
 	struct session_request q = { .script = script };
 	enum result result;
 
-	netflock_key(key, a, name);
+	make_key(key, a, name);
 	netflock_add_word(&w, key, strlen(key));
 	netflock_probe(probe, a, name);
 	if (script == &script_inspect)
@@ -101,7 +101,7 @@ find_holder(struct operator *a, const char *name, const char *token,
 
 	if (result != RESULT_RETRY || !cluster_is_moving(f->text))
 		return result;
-	netflock_key(key, a, name);
+	make_key(key, a, name);
 	(void)session_stop_asking(a->session);
 	result = walk_call(a, &q, r, f);
 	if (result != RESULT_OK || strcmp(reply_word(*r), "shared") != 0)
@@ -229,7 +229,7 @@ renew(struct operator *a, const struct record *h, struct operator_extension *e,
 		len = strnlen(keys.data + at, keys.len - at);
 		netflock_add_word(&w, keys.data + at, len);
 	}
-	netflock_key(key, a, e->name);
+	make_key(key, a, e->name);
 	if (w.count == 0)
 		netflock_add_word(&w, key, strlen(key));
 	q.nkeys = w.count;

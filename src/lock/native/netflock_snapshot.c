@@ -251,19 +251,25 @@ summarize(struct snapshot *in, struct snapshot_text text)
 	    summary_add(&in->summary, &r, in->now_ms);
 }
 
+void
+netflock_snapshot_history(struct snapshot *in, const struct reply *history)
+{
+	for (size_t i = 0; i < reply_count(history); i++) {
+		if (!summarize(in, record_at(history, i)))
+			break;
+	}
+}
+
 static void
 take_summary(struct snapshot *in, const struct reply *reply)
 {
 	const struct reply *sharers = reply_at(reply, SHARERS);
-	const struct reply *history = reply_at(reply, RUNS);
-	bool more;
 
 	summary_parse(&in->summary, record_at(reply, SUMMARY));
-	more = summarize(in, record_at(reply, TEXT));
 	for (size_t i = 0; i < reply_count(sharers); i++)
 		(void)summarize(in, record_at(reply_at(sharers, i), ONE_RECORD));
-	for (size_t i = 0; more && i < reply_count(history); i++)
-		more = summarize(in, record_at(history, i));
+	if (summarize(in, record_at(reply, TEXT)))
+		netflock_snapshot_history(in, reply_at(reply, RUNS));
 }
 
 /* What the lock's own record R says; true if it has a holder alone. */
@@ -340,15 +346,10 @@ netflock_snapshot_text(struct snapshot *in, const char *name,
 bool
 netflock_snapshot_summary(struct snapshot *in, const struct reply *summary)
 {
-	struct record r;
-	struct snapshot_text text = { reply_text(in->reply),
-		reply_length(in->reply) };
-
-	summary_parse(&in->summary, (struct snapshot_text){
-	    reply_text(summary), reply_length(summary) });
-	return record_parse(&r, text) &&
-	    (!summary_add(&in->summary, &r, in->now_ms) ||
-		(r.state == 'e' && r.ends == in->summary.success.at));
+	summary_parse(&in->summary,
+	    snapshot_copy(in, reply_text(summary), reply_length(summary)));
+	return !summarize(in, (struct snapshot_text){ reply_text(in->reply),
+	    reply_length(in->reply) });
 }
 
 int

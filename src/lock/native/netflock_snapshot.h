@@ -24,11 +24,13 @@ int netflock_snapshot_runs(struct snapshot_runs *runs, struct reply *reply);
 int netflock_snapshot_text(struct snapshot *in, const char *name,
     struct reply *reply, int64_t waiting, int64_t now_ms, bool *whole);
 /*
- * Add the stored SUMMARY, which must outlive IN, to such a snapshot.  Returns
- * false if the history may have a later success.
+ * Add the stored SUMMARY to such a snapshot.  Returns false if it needs the
+ * HISTORY too, which must outlive the use of IN.  Both stay the caller's.
  */
 bool netflock_snapshot_summary(
     struct snapshot *in, const struct reply *summary);
+void netflock_snapshot_history(
+    struct snapshot *in, const struct reply *history);
 
 /*
  * Find the record of the holder with FENCE in a reply of "inspect", which stays

@@ -26,17 +26,11 @@
 
 enum part { LOCK, QUEUE, PAST, OTHER };
 
-/* The plain commands for one lock; the last two only with summaries. */
+/* The keys that are read plainly; the last two only with summaries. */
 enum { READ_TEXT, READ_QUEUE, READ_SUMMARY, READ_HISTORY, READS };
 
-static const struct {
-	const char *command, *suffix;
-} reads[READS] = {
-	[READ_TEXT] = { "GET", "" },
-	[READ_QUEUE] = { "ZCARD", ":queue" },
-	[READ_SUMMARY] = { "GET", SUMMARY_SUFFIX },
-	[READ_HISTORY] = { "TYPE", ":history" },
-};
+static const char *const suffixes[READS] = { "", ":queue", SUMMARY_SUFFIX,
+	":history" };
 
 /* A key that SCAN returned, and the lock it belongs to. */
 struct candidate {
@@ -46,6 +40,7 @@ struct candidate {
 	bool close; /* its text is not all there is to look at */
 	char name[LIMIT_NAME + 1], keys[READS][NETFLOCK_KEY];
 	char probe[NETFLOCK_KEY];
+	struct snapshot in; /* from the plain reads, until it is reported */
 };
 
 #define BATCH 256 /* locks that are asked for in one write */
@@ -57,6 +52,7 @@ struct batch {
 	size_t count;
 	const char *argv[2 * READS * BATCH];
 	struct candidate *asked[BATCH];
+	size_t asked_count;	      /* while their histories are read */
 	const struct script *script;  /* that ASKED were sent to */
 	struct reply *replies[READS]; /* so far, for one candidate */
 	char most[16];
@@ -93,9 +89,12 @@ parse_key(struct candidate *c, const char *prefix, const char *key, size_t len)
 		return false;
 	memcpy(c->name, key + start, name_len);
 	c->name[name_len] = '\0';
+	memcpy(c->keys[READ_TEXT], key, start + name_len + 1);
+	c->keys[READ_TEXT][start + name_len + 1] = '\0';
 	c->key = key;
 	c->key_len = len;
 	c->close = false;
+	c->in = (struct snapshot){ 0 };
 	return true;
 }
 
@@ -126,7 +125,7 @@ report_lock(
 static size_t
 read_count(const struct batch *b)
 {
-	return b->server->summaries ? READS : READ_SUMMARY;
+	return b->server->summaries ? READ_SUMMARY + 1 : READ_QUEUE + 1;
 }
 
 static void
@@ -138,34 +137,23 @@ free_replies(struct batch *b)
 	}
 }
 
-/* Report C from the plain reads.  Returns false if they are not enough. */
+/* Fill c->in from the plain reads.  Returns false if they are not enough. */
 static bool
-report_plainly(struct batch *b, const struct candidate *c)
+read_plainly(struct batch *b, struct candidate *c)
 {
 	struct reply **r = b->replies;
 	struct reply *text = r[READ_TEXT];
-	struct snapshot in;
-	bool whole;
+	bool whole = false;
 
-	for (size_t i = 0; i < read_count(b); i++) {
-		if (reply_kind(r[i]) == REPLY_ERROR)
-			return false;
-	}
-	if (reply_kind(r[READ_QUEUE]) != REPLY_INTEGER)
+	if (reply_kind(text) == REPLY_ERROR ||
+	    reply_kind(r[READ_QUEUE]) != REPLY_INTEGER ||
+	    (b->server->summaries &&
+		reply_kind(r[READ_SUMMARY]) == REPLY_ERROR))
 		return false;
 	r[READ_TEXT] = NULL; /* the snapshot takes it over */
-	if (netflock_snapshot_text(&in, c->name, text,
-		reply_integer(r[READ_QUEUE], 0), b->now_ms, &whole) == -1) {
-		b->bad = true;
-		return true;
-	}
-	if (whole && b->server->summaries)
-		whole = netflock_snapshot_summary(&in, r[READ_SUMMARY]) ||
-			strcmp(reply_text(r[READ_HISTORY]), "none") == 0;
-	if (whole)
-		report_lock(b, c, &in);
-	snapshot_free(&in);
-	return whole;
+	b->bad |= netflock_snapshot_text(&c->in, c->name, text,
+		      reply_integer(r[READ_QUEUE], 0), b->now_ms, &whole) == -1;
+	return whole && !b->bad;
 }
 
 static void
@@ -181,8 +169,31 @@ take(void *arg, size_t i, struct reply *reply)
 		(void)session_stop_asking(b->server->session);
 		return;
 	}
-	c->close = !report_plainly(b, c);
+	c->close = !read_plainly(b, c);
+	if (!c->close && b->server->summaries &&
+	    !netflock_snapshot_summary(&c->in, b->replies[READ_SUMMARY])) {
+		b->asked[b->asked_count++] = c;
+	} else {
+		if (!c->close)
+			report_lock(b, c, &c->in);
+		snapshot_free(&c->in);
+	}
 	free_replies(b);
+}
+
+/* The history of a job whose summary may lack its last success. */
+static void
+take_history(void *arg, size_t i, struct reply *reply)
+{
+	struct batch *b = arg;
+	struct candidate *c = b->asked[i];
+
+	c->close = reply_kind(reply) == REPLY_ERROR;
+	if (!c->close) {
+		netflock_snapshot_history(&c->in, reply);
+		report_lock(b, c, &c->in);
+	}
+	reply_free(reply);
 }
 
 /* One reply for each: all that is to be known of it. */
@@ -250,6 +261,8 @@ look_closely(struct batch *b, const struct script *script, struct failure *f)
 		if (!b->candidates[i].close)
 			continue;
 		b->asked[batch.count++] = &b->candidates[i];
+		netflock_probe(
+		    b->candidates[i].probe, b->server, b->candidates[i].name);
 		*v++ = b->candidates[i].keys[READ_TEXT];
 		*v++ = b->candidates[i].probe;
 		*v++ = b->most;
@@ -263,40 +276,78 @@ look_closely(struct batch *b, const struct script *script, struct failure *f)
 	return many(b, &batch, f);
 }
 
-/* Look at the candidates that have come together. */
+static const char *
+key_of(struct candidate *c, size_t read)
+{
+	const char *suffix = suffixes[read];
+	size_t len = strlen(c->keys[READ_TEXT]);
+
+	memmove(c->keys[read], c->keys[READ_TEXT], len);
+	memcpy(c->keys[read] + len, suffix, strlen(suffix) + 1);
+	return c->keys[read];
+}
+
 static enum result
-look(struct batch *b, struct failure *f)
+look_at_histories(struct batch *b, struct failure *f)
+{
+	const char **v = b->argv;
+	struct session_batch batch = { .kind = SESSION_ASK,
+		.argc = 4,
+		.argv = b->argv,
+		.count = b->asked_count,
+		.each = take_history,
+		.arg = b };
+
+	for (size_t i = 0; i < batch.count; i++) {
+		*v++ = "LRANGE";
+		*v++ = key_of(b->asked[i], READ_HISTORY);
+		*v++ = "0";
+		*v++ = NETFLOCK_RUNS;
+	}
+	return many(b, &batch, f);
+}
+
+/* Plain commands cost the server a twentieth of what inspect.lua does. */
+static enum result
+look_plainly(struct batch *b, struct failure *f)
 {
 	const char **v = b->argv;
 	struct session_batch batch = { .kind = SESSION_ASK,
 		.argc = 2,
 		.argv = b->argv,
+		.count = read_count(b) * b->count,
 		.each = take,
 		.arg = b };
-	/* To tell of each who waits, and of runs, takes more than one text. */
-	bool closely = b->walk->runs != NULL || b->walk->waiters > 0;
 	enum result result;
 
 	for (size_t i = 0; i < b->count; i++) {
-		struct candidate *c = &b->candidates[i];
-
-		netflock_probe(c->probe, b->server, c->name);
-		c->close = closely;
-		for (size_t n = 0; n < read_count(b); n++) {
-			size_t len = strlen(c->keys[READ_TEXT]);
-
-			if (n != READ_TEXT) {
-				memcpy(c->keys[n], c->keys[READ_TEXT], len);
-				memcpy(c->keys[n] + len, reads[n].suffix,
-				    strlen(reads[n].suffix) + 1);
-			}
-			*v++ = reads[n].command;
-			*v++ = c->keys[n];
+		for (size_t read = 0; read < read_count(b); read++) {
+			*v++ = read == READ_QUEUE ? "ZCARD" : "GET";
+			*v++ = key_of(&b->candidates[i], read);
 		}
 	}
-	batch.count = closely ? 0 : read_count(b) * b->count;
+	b->asked_count = 0;
 	result = many(b, &batch, f);
 	free_replies(b);
+	if (result == RESULT_OK)
+		result = look_at_histories(b, f);
+	for (size_t i = 0; i < b->asked_count; i++)
+		snapshot_free(&b->asked[i]->in);
+	return result;
+}
+
+/* Look at the candidates that have come together. */
+static enum result
+look(struct batch *b, struct failure *f)
+{
+	/* To tell of each who waits, and of runs, takes more than one text. */
+	bool closely = b->walk->runs != NULL || b->walk->waiters > 0;
+	enum result result = RESULT_OK;
+
+	for (size_t i = 0; i < b->count; i++)
+		b->candidates[i].close = closely;
+	if (!closely)
+		result = look_plainly(b, f);
 	if (result == RESULT_OK)
 		result = look_closely(b, &script_inspect, f);
 	/* Locks in format 1, then those that were migrated in between. */
@@ -332,8 +383,6 @@ add_key(struct batch *b, const struct reply *key, struct failure *f)
 		snapshot_foreign(&in, text, len);
 		report(b->walk, text, len, &in);
 	}
-	if (ours)
-		netflock_key(c->keys[READ_TEXT], b->server, c->name);
 	if (ours && is_needed(b, c))
 		b->count++;
 	return b->count < BATCH ? RESULT_OK : look(b, f);

@@ -51,8 +51,10 @@ summary_add(struct snapshot_summary *s, const struct record *r, int64_t now_ms)
 	if (r->summary_ms == 0 || now_ms - r->ends >= r->summary_ms)
 		return false;
 	/* After the clock was set back, an older record has the later end. */
-	if (r->ends <= e->at || r->ends > now_ms)
+	if (r->ends > now_ms)
 		return true;
+	if (r->ends <= e->at)
+		return status != 0;
 	if (last == NULL || r->ends > last->at)
 		s->host = r->owner.host;
 	*e = (struct snapshot_event){ .count = e->count > 0 ? e->count : 1,
@@ -60,5 +62,5 @@ summary_add(struct snapshot_summary *s, const struct record *r, int64_t now_ms)
 		.ran_ms = r->ran_ms,
 		.status = status };
 	s->known = true;
-	return true;
+	return status != 0;
 }

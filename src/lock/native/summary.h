@@ -20,8 +20,8 @@ struct record;
 /* An empty or damaged TEXT gives an empty summary. */
 void summary_parse(struct snapshot_summary *s, struct snapshot_text text);
 /*
- * Add what R says, if S does not have it.  Returns false if the job was to be
- * forgotten by NOW_MS: then older records must not be added.
+ * Add what R says, if S does not have it.  Returns whether older records
+ * matter: they do not before a success, or if the job is forgotten by NOW_MS.
  */
 bool summary_add(
     struct snapshot_summary *s, const struct record *r, int64_t now_ms);

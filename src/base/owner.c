@@ -7,8 +7,12 @@
 
 #include "base/json.h"
 #include "base/limits.h"
+#include "base/mask.h"
 #include "base/number.h"
 #include "base/proc.h"
+
+/* Far more than is kept: only the '@' after it identifies a URL's password. */
+#define COMMAND_LINE_SIZE (2 * LIMIT_PASSWORD)
 
 /* Copy TEXT to DST; what does not fit becomes "...".  SIZE is above 4. */
 static void
@@ -25,17 +29,34 @@ copy_short(char *dst, size_t size, const char *text)
 	snprintf(dst, size, "%.*s%s", (int)len, text, end);
 }
 
+/* The same without passwords.  TEXT and LEN are as for mask_secrets(). */
+static void
+copy_masked(char *dst, size_t size, const char *text, size_t len)
+{
+	/* Room beyond SIZE, so that copy_short() sees what was too much. */
+	char line[sizeof(((struct owner *)NULL)->command) + 1];
+
+	copy_short(dst, size, mask_secrets(line, sizeof(line), text, len));
+}
+
 static void
 join_words(char *dst, size_t size, char *const *words)
 {
-	/* Room beyond SIZE, so that copy_short() sees what was too much. */
-	char line[1024] = "";
+	char line[COMMAND_LINE_SIZE];
 	size_t len = 0;
 
-	for (; words != NULL && *words != NULL && len < size; words++)
-		len += (size_t)snprintf(line + len, sizeof(line) - len, "%s%s",
-		    len > 0 ? " " : "", *words);
-	copy_short(dst, size, line);
+	for (; words != NULL && *words != NULL && len + 1 < sizeof(line);
+	    words++) {
+		size_t n;
+
+		if (len > 0)
+			line[len++] = '\0';
+		n = strnlen(*words, sizeof(line) - 1 - len);
+		memcpy(line + len, *words, n);
+		len += n;
+	}
+	line[len] = '\0';
+	copy_masked(dst, size, line, len);
 }
 
 /*
@@ -64,13 +85,14 @@ owner_self(
 	o->host[sizeof(o->host) - 1] = '\0';
 	snprintf(o->pid, sizeof(o->pid), "%ld", (long)getpid());
 	join_words(o->command, sizeof(o->command), argv);
-	copy_short(o->reason, sizeof(o->reason), reason ? reason : "");
+	reason = reason != NULL ? reason : "";
+	copy_masked(o->reason, sizeof(o->reason), reason, strlen(reason));
 }
 
 void
 owner_process(struct owner *o, pid_t pid)
 {
-	char line[1024];
+	char line[COMMAND_LINE_SIZE];
 	size_t n = proc_read(pid, "cmdline", line, sizeof(line));
 
 	snprintf(o->pid, sizeof(o->pid), "%ld", (long)pid);
@@ -80,11 +102,7 @@ owner_process(struct owner *o, pid_t pid)
 		copy_short(o->command, sizeof(o->command), "a script");
 		return;
 	}
-	line[n] = '\0';
-	for (size_t i = 0; i < n; i++)
-		if (line[i] == '\0')
-			line[i] = ' ';
-	copy_short(o->command, sizeof(o->command), line);
+	copy_masked(o->command, sizeof(o->command), line, n);
 }
 
 char *

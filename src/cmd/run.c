@@ -11,6 +11,7 @@
 #include "base/duration.h"
 #include "base/failure.h"
 #include "base/message.h"
+#include "cmd/guess.h"
 #include "lock/lock.h"
 #include "run/front.h"
 #include "run/getting.h"
@@ -29,20 +30,37 @@ say_ended(const struct report *r)
 	    duration_format(ran, sizeof(ran), r->result->ran_ms), r->status);
 }
 
+/* Like other usage errors, this is printed even with -q. */
+static void
+refuse_guess(struct report *r, const struct failure *f)
+{
+	struct message_facts facts = job_facts(r->job, f->status);
+
+	message_tell(MESSAGE_ALWAYS, r->name, &facts, "%s", f->text);
+	r->status = f->status;
+	report_refused(r, f);
+}
+
 int
 cmd_run(const struct options *o)
 {
 	static struct job job; /* as long as the process */
+	struct options rest = *o; /* with the time that guess_refuses() leaves */
 	struct front_result result;
 	struct failure f = { .status = STATUS_INTERNAL };
 	struct report r = { .name = o->name, .job = &job };
 	enum result got = RESULT_FAILED;
 	bool reported = report_check(o->report, &f) == 0;
-
 	/* The command, the signals, who we are: before anything is locked. */
-	if (reported && job_prepare(&job, o, &f) == 0)
-		got = getting_acquire(o, &job, &r.status, &f);
-	if (got == RESULT_OK) {
+	bool prepared = reported && job_prepare(&job, o, &f) == 0;
+	bool guessed = (prepared || f.status == STATUS_NOTFOUND) &&
+	    guess_refuses(&rest, job.signals.fd, &f);
+
+	if (prepared && !guessed)
+		got = getting_acquire(&rest, &job, &r.status, &f);
+	if (guessed) {
+		refuse_guess(&r, &f);
+	} else if (got == RESULT_OK) {
 		/* Ours: a keeper runs the command and gives the lock back. */
 		front_run(&job, &result);
 		if (report_ended(&r, &result))

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * What somebody perhaps meant.  Any word may be the NAME of a lock, so nothing
- * is refused for its looks: hints come with a failure only.
+ * is refused for its looks: hints come with a failure only, or if the command
+ * names a lock that is held (cmd/guess.h).
  */
 #include <ctype.h>
 #include <stdio.h>
@@ -102,14 +103,25 @@ options_hint_option(const char *word, unsigned groups, char *dst, size_t size)
 /* Of a subcommand's word: less may be the start of anything. */
 #define LEAST_LETTERS 3
 
+/* What other programs call a subcommand. */
+static const struct {
+	const char *meant, *words;
+} guesses[] = {
+	{ "status", "list,ls,locks,show,ps,info,inspect,describe,check,query,"
+		    "get,who,holders,waiters,queue,top,watch,health" },
+	{ "history", "log,logs,last,tail" },
+	{ "reset", "unlock,force-unlock,kill,stop,cancel,abort,terminate,break,"
+		   "clear,free,remove,rm,delete,del,revoke" },
+	{ "acquire", "lock,pause,disable" },
+	{ "release", "resume,unpause,enable" },
+	{ "renew", "extend,refresh" },
+	{ "run", "start,restart,exec" },
+	{ "--version", "version" },
+};
+
 const char *
 options_hint_command(const struct options_command *commands, const char *word)
 {
-	static const char *const others[][2] = { { "list", "status" },
-		{ "ls", "status" }, { "locks", "status" }, { "show", "status" },
-		{ "ps", "status" }, { "log", "history" },
-		{ "unlock", "release" }, { "kill", "reset" },
-		{ "version", "--version" } };
 	size_t len = strlen(word);
 
 	for (const struct options_command *c = commands; c->word; c++) {
@@ -119,11 +131,25 @@ options_hint_command(const struct options_command *commands, const char *word)
 			strcmp(word, c->word) != 0))
 			return c->word;
 	}
-	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
-		if (strcasecmp(word, others[i][0]) == 0)
-			return others[i][1];
+	for (size_t i = 0; i < sizeof(guesses) / sizeof(guesses[0]); i++) {
+		const char *w = guesses[i].words;
+		size_t n = 0;
+
+		while ((w = options_table_next(w, &n)) != NULL)
+			if (n == len && strncasecmp(word, w, n) == 0)
+				return guesses[i].meant;
 	}
 	return NULL;
+}
+
+const char *
+options_hint_guess(const struct options *o)
+{
+	const struct options_memory *m = o->tables;
+
+	if (m->word != NULL || m->dashes || o->separated || o->argv[1] != NULL)
+		return NULL;
+	return options_hint_command(o->commands, o->name);
 }
 
 static bool
@@ -161,6 +187,10 @@ options_hint(const struct options *o, int status, char *dst, size_t size)
 		    " (if '%.60s' is the COMMAND, the NAME of the lock is "
 		    "missing: netflock NAME %.60s ...)",
 		    o->name, o->name);
+	/* Only who has the token can release a lock. */
+	else if (strcasecmp(o->name, "unlock") == 0)
+		snprintf(dst, size,
+		    " (did you mean 'netflock reset' or 'netflock release'?)");
 	else if (near != NULL)
 		snprintf(dst, size, " (did you mean 'netflock %s'?)", near);
 	else if (o->argv == NULL && is_for_shell(o->name))

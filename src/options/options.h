@@ -268,5 +268,10 @@ const char *options_hint(
  */
 const char *options_hint_command(
     const struct options_command *commands, const char *word);
+/*
+ * The same for the NAME of the run O, if O may be "netflock SUBCOMMAND NAME":
+ * its command is one word, and it has no "run", "--" or -c.  Else NULL.
+ */
+const char *options_hint_guess(const struct options *o);
 
 #endif

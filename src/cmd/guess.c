@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: MIT */
+#include "cmd/guess.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/deadline.h"
+#include "base/failure.h"
+#include "base/limits.h"
+#include "base/token.h"
+#include "cmd/cmd.h"
+#include "lock/backend.h"
+
+/* The check may use a quarter of the run's time limits. */
+#define SHARE 4
+
+/* Whether NAME can be a lock, and is not one that the run itself acquires. */
+static bool
+is_other_lock(const struct options *o, const char *name)
+{
+	for (size_t i = 0; i < o->with_count; i++)
+		if (strcmp(name, o->with[i]) == 0)
+			return false;
+	return strcmp(name, o->name) != 0 && name[0] != '\0' &&
+	       strlen(name) <= LIMIT_NAME &&
+	       (o->backend->unfit == NULL || o->backend->unfit(name) == NULL);
+}
+
+static bool
+is_in_chain(const struct options *o, struct snapshot_text text)
+{
+	const struct lock lock = { .want.name = o->name,
+		.want.chain = o->chain };
+	char token[TOKEN_ROOM];
+
+	snprintf(token, sizeof(token), "%.*s", (int)text.len, text.data);
+	return text.len > 0 && lock_is_ancestor(&lock, token);
+}
+
+/* Under "netflock backup -- netflock log backup" the job has its lock. */
+static bool
+is_held_by_others(const struct options *o, const struct snapshot *lock)
+{
+	for (size_t i = 0; i < lock->holder_count; i++) {
+		const struct snapshot_holder *h = &lock->holders[i];
+
+		if (h->data || h->ancestor || is_in_chain(o, h->id) ||
+		    is_in_chain(o, h->token))
+			return false;
+	}
+	return snapshot_is_held(lock);
+}
+
+/* RESULT_BUSY if others hold the lock O->name, RESULT_OK if not; or a failure.
+ */
+static enum result
+inspect(const struct options *o, int interrupt_fd)
+{
+	enum result result = RESULT_FAILED;
+	struct operator server;
+	struct snapshot lock;
+	struct failure ignored;
+
+	if (cmd_open(&server, o) == STATUS_OK) {
+		operator_interrupt(&server, interrupt_fd);
+		result = operator_inspect(&server, o->name, 0, &lock, &ignored);
+	}
+	if (result == RESULT_OK) {
+		result = is_held_by_others(o, &lock) ? RESULT_BUSY : RESULT_OK;
+		snapshot_free(&lock);
+	}
+	operator_close(&server);
+	return result;
+}
+
+/* O for a look at the lock that its command names. */
+static struct options
+make_query(const struct options *o)
+{
+	struct options query = *o;
+	int64_t limit_ms = o->wait_ms > 0 && o->wait_ms < o->connect_ms
+			       ? o->wait_ms
+			       : o->connect_ms;
+
+	query.name = o->argv[0];
+	query.with_count = 0;
+	query.connect_ms = limit_ms / SHARE;
+	if (o->io_ms < 0 || o->io_ms > query.connect_ms)
+		query.io_ms = query.connect_ms;
+	return query;
+}
+
+bool
+guess_refuses(struct options *o, int interrupt_fd, struct failure *f)
+{
+	const char *meant = options_hint_guess(o);
+	const struct options_command *c;
+	struct options query;
+	enum result result;
+	int64_t began, spent_ms;
+	bool takes_name;
+
+	if (meant == NULL || !is_other_lock(o, o->argv[0]))
+		return false;
+	query = make_query(o);
+	began = deadline_now();
+	result = inspect(&query, interrupt_fd);
+	if (result != RESULT_OK && result != RESULT_BUSY) {
+		spent_ms = deadline_min(
+		    (deadline_now() - began) / DEADLINE_MS, query.connect_ms);
+		o->connect_ms -= spent_ms;
+		o->wait_ms -= o->wait_ms > 0 ? spent_ms : 0;
+	}
+	if (result != RESULT_BUSY)
+		return false;
+	c = options_find_command(o->commands, meant);
+	takes_name = c != NULL && c->most > 0;
+	failure_set(f, STATUS_USAGE,
+	    "not a subcommand, and the lock '%.200s' is held (did you mean "
+	    "'netflock %s%s%.200s'?); to run it under this name, put -- before "
+	    "it",
+	    query.name, meant, takes_name ? " " : "",
+	    takes_name ? query.name : "");
+	return true;
+}

@@ -1,0 +1,40 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# "netflock stop JOB" must not start a second copy of JOB, and nobody sees the passwords of a command.
+# shellcheck disable=SC2154,SC2086,SC2016  # the helpers set variables; $AS is a list of words
+load contract
+
+# The program $lock, which prints "ran".  The long timeout keeps the check from giving up on a slow machine.
+make_job() {
+	printf '#!/bin/sh\necho ran\n' >"$BATS_TEST_TMPDIR/$lock"
+	chmod +x "$BATS_TEST_TMPDIR/$lock"
+	PATH=$BATS_TEST_TMPDIR:$PATH
+	PATIENT="$AS --connect-timeout 2m"
+}
+
+@test "a guessed subcommand is refused while the job's lock is held, and is a lock's name otherwise" {
+	make_job
+	hold "$lock" $AS
+	try $PATIENT stop "$lock"
+	assert_equal "$status $output" "64 "
+	assert_said_only guessed-verb lock=stop job="$lock" hint="netflock reset $lock"
+	release_holder
+	assert_status 0
+	try $PATIENT stop "$lock"
+	assert_equal "$status $output" "0 ran"
+}
+
+@test "a job may run itself under a second lock that looks like a subcommand" {
+	make_job
+	try $AS "$lock" -- "$NETFLOCK" $PATIENT log "$lock"
+	assert_equal "$status $output" "0 ran"
+}
+
+# bats test_tags=owners
+@test "status shows a holder's command and reason without their passwords" {
+	try $AS --reason 'load postgres://app:hunter2@db' "$lock" -- env PGPASSWORD=hunter2 "$NETFLOCK" status $AS --json "$lock"
+	assert_status 0
+	[[ $output == *'env PGPASSWORD=*** '* ]] || fail "command: $output"
+	[[ $output == *'load postgres://app:***@db'* ]] || fail "reason: $output"
+	[[ $output != *hunter2* ]] || fail "the password is shown: $output"
+}

@@ -4,11 +4,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/abbreviate.h"
 #include "base/text.h"
 #include "base/utf8.h"
 
 #define COLUMNS_MAX 12
-#define ELLIPSIS "\xe2\x80\xa6" /* one column */
 
 struct row {
 	struct table_cell cells[COLUMNS_MAX];
@@ -24,6 +24,7 @@ struct table {
 /* How wide each column is to be; 0: left out. */
 struct layout {
 	size_t widths[COLUMNS_MAX];
+	size_t wanted[COLUMNS_MAX]; /* to show all of its text */
 	size_t gap, last; /* the last one that is not left out */
 };
 
@@ -99,6 +100,55 @@ total(const struct table *t, const struct layout *l)
 	return sum > l->gap ? sum - l->gap : 0;
 }
 
+static void
+measure(const struct table *t, struct layout *l, size_t column)
+{
+	size_t wanted = strlen(t->columns[column].title), n;
+
+	for (size_t row = 0; row < t->used; row++) {
+		n = columns_of(&t->rows[row].cells[column]);
+		wanted = n > wanted ? n : wanted;
+	}
+	l->widths[column] = l->wanted[column] = wanted;
+}
+
+static void
+drop_part(struct table_cell *c, size_t part)
+{
+	struct table_part p = c->optional[part];
+
+	if (p.len == 0 || p.at + p.len > c->text.len)
+		return;
+	c->text.len -= p.len;
+	memmove(c->text.data + p.at, c->text.data + p.at + p.len,
+	    c->text.len - p.at + 1);
+	c->optional[part].len = 0;
+	for (size_t i = 0; i < TABLE_PARTS; i++)
+		if (c->optional[i].at > p.at)
+			c->optional[i].at -= p.len;
+}
+
+static int
+first_turn(const struct table_column *c)
+{
+	return c->trims > c->yields ? c->trims : c->yields;
+}
+
+/* Those whose TURN it is drop optional parts until the line fits. */
+static void
+trim(struct table *t, struct layout *l, size_t width, int turn)
+{
+	for (size_t part = 0; part < TABLE_PARTS; part++) {
+		for (size_t i = 0; i < t->count && total(t, l) > width; i++) {
+			if (first_turn(&t->columns[i]) != turn)
+				continue;
+			for (size_t row = 0; row < t->used; row++)
+				drop_part(&t->rows[row].cells[i], part);
+			measure(t, l, i);
+		}
+	}
+}
+
 /* Those whose TURN it is shrink, the widest first, until the line fits. */
 static void
 shrink(const struct table *t, struct layout *l, size_t width, int turn)
@@ -134,8 +184,7 @@ leave_out(const struct table *t, struct layout *l, size_t width, int turn)
 
 /* Give the room that is left, evenly, to those that want more. */
 static void
-grow(const struct table *t, struct layout *l, const size_t *wanted,
-    size_t width)
+grow(const struct table *t, struct layout *l, size_t width)
 {
 	size_t room = total(t, l);
 	bool grown = true;
@@ -144,7 +193,7 @@ grow(const struct table *t, struct layout *l, const size_t *wanted,
 	while (room > 0 && grown) {
 		grown = false;
 		for (size_t i = 0; i < t->count && room > 0; i++) {
-			if (l->widths[i] == 0 || l->widths[i] >= wanted[i])
+			if (l->widths[i] == 0 || l->widths[i] >= l->wanted[i])
 				continue;
 			l->widths[i]++;
 			room--;
@@ -154,30 +203,24 @@ grow(const struct table *t, struct layout *l, const size_t *wanted,
 }
 
 static void
-lay_out(const struct table *t, size_t width, struct layout *l)
+lay_out(struct table *t, size_t width, struct layout *l)
 {
-	size_t wanted[COLUMNS_MAX], n;
-	const struct table_column *c;
 	int turns = 0;
 
 	l->gap = 2;
 	for (size_t i = 0; i < t->count; i++) {
-		c = &t->columns[i];
-		wanted[i] = strlen(c->title);
-		for (size_t row = 0; row < t->used; row++) {
-			n = columns_of(&t->rows[row].cells[i]);
-			wanted[i] = n > wanted[i] ? n : wanted[i];
-		}
-		l->widths[i] = wanted[i];
-		turns = c->yields > turns ? c->yields : turns;
+		measure(t, l, i);
+		if (first_turn(&t->columns[i]) > turns)
+			turns = first_turn(&t->columns[i]);
 	}
 	if (total(t, l) > width)
 		l->gap = 1;
 	for (int turn = turns; turn > 0 && total(t, l) > width; turn--) {
+		trim(t, l, width, turn);
 		shrink(t, l, width, turn);
 		leave_out(t, l, width, turn);
 	}
-	grow(t, l, wanted, width);
+	grow(t, l, width);
 	l->last = 0;
 	for (size_t i = 0; i < t->count; i++)
 		if (l->widths[i] > 0)
@@ -187,49 +230,43 @@ lay_out(const struct table *t, size_t width, struct layout *l)
 /* ------------------------------------------------------------------ */
 /* Writing. */
 
-/* What has no room in WIDTH columns is cut. */
-static void
-put_short(
-    struct text *out, const struct table_cell *c, size_t width, bool middle)
+/* Cut the cells of COLUMN to WIDTH.  Returns 0, or -1 without memory. */
+static int
+cut_column(struct table *t, size_t column, size_t width)
 {
-	const char *text = text_string(&c->text);
-	size_t len = c->text.len, head, tail;
+	struct text **texts;
+	int result;
 
-	if (columns_of(c) <= width) {
-		text_add(out, text, len);
-		return;
+	if (!t->columns[column].middle) {
+		for (size_t row = 0; row < t->used; row++)
+			abbreviate_end(&t->rows[row].cells[column].text, width);
+		return 0;
 	}
-	head = utf8_fit(text, len, middle ? (width - 1) / 2 : width - 1);
-	text_add(out, text, head);
-	text_put(out, ELLIPSIS);
-	if (!middle)
-		return;
-	/* From the end: as much as fits. */
-	width -= utf8_columns(text, head) + 1;
-	tail = utf8_fit(text, len, columns_of(c) - width);
-	while (tail < len && (utf8_columns(text + tail, len - tail) > width ||
-				 ((unsigned char)text[tail] & 0xc0) == 0x80))
-		tail++;
-	text_add(out, text + tail, len - tail);
+	texts = calloc(t->used + 1, sizeof(struct text *));
+	if (texts == NULL)
+		return -1;
+	for (size_t row = 0; row < t->used; row++)
+		texts[row] = &t->rows[row].cells[column].text;
+	result = abbreviate_middles(texts, t->used, width);
+	free(texts);
+	return result;
 }
 
 static void
 put_cell(struct text *out, const struct table_column *column,
     const struct table_cell *c, size_t width, bool colour)
 {
-	size_t wanted = columns_of(c), at;
+	size_t used = columns_of(c), pad = used < width ? width - used : 0;
 
-	if (column->right && wanted < width)
-		text_pad(out, width - wanted);
+	if (column->right)
+		text_pad(out, pad);
 	if (colour && c->colour != NULL)
 		text_format(out, "\x1b[%sm", c->colour);
-	at = out->len;
-	put_short(out, c, width, column->middle);
-	width -= utf8_columns(text_string(out) + at, out->len - at);
+	text_add(out, text_string(&c->text), c->text.len);
 	if (colour && c->colour != NULL)
 		text_put(out, "\x1b[0m");
 	if (!column->right)
-		text_pad(out, width);
+		text_pad(out, pad);
 }
 
 static void
@@ -250,21 +287,25 @@ put_row(const struct table *t, const struct layout *l, const struct row *row,
 }
 
 void
-table_write(
-    const struct table *t, const struct table_style *style, struct text *out)
+table_write(struct table *t, const struct table_style *style, struct text *out)
 {
 	struct row header = { 0 };
 	struct layout l = { .gap = 0 };
 
 	lay_out(t, style->width, &l);
-	for (size_t i = 0; i < t->count; i++)
-		header.cells[i] = (struct table_cell){
-			.text = { .data = (char *)t->columns[i].title,
-			    .len = strlen(t->columns[i].title) },
-			.colour = "1",
-		};
+	for (size_t i = 0; i < t->count; i++) {
+		header.cells[i].colour = "1";
+		text_put(&header.cells[i].text, t->columns[i].title);
+		if (l.widths[i] == 0 || l.widths[i] == l.wanted[i])
+			continue;
+		abbreviate_end(&header.cells[i].text, l.widths[i]);
+		if (cut_column(t, i, l.widths[i]) == -1)
+			out->failed = true;
+	}
 	if (style->header)
 		put_row(t, &l, &header, style->colour, out);
+	for (size_t i = 0; i < t->count; i++)
+		text_free(&header.cells[i].text);
 	for (size_t i = 0; i < t->used && i < style->most; i++)
 		put_row(t, &l, &t->rows[i], style->colour, out);
 }

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * Rows and columns for a terminal.  Columns are as wide as what is in them.
- * When the line is too long they make room one after another: each shrinks to
- * what it can bear, and is then left out, until the others fit.
+ * When the line is too long they make room one after another: each drops the
+ * optional parts of its cells, shrinks to what it can bear, and is then left
+ * out, until the others fit.
  *
  * Steps of use: table_new(); table_row() any number of times; table_write();
  * table_empty(), and again; table_free().
@@ -21,14 +22,24 @@ struct table_column {
 	const char *title;
 	size_t least; /* what it shrinks to; 0: it does not */
 	bool right;   /* aligned to the right */
-	bool middle;  /* what is too long loses its middle, not its end */
+	bool middle;  /* cut by abbreviate_middles(), not at the end */
 	int yields;   /* who makes room first: the highest; 0: never */
 	bool stays;   /* it shrinks, but is not left out */
+	int trims;    /* its turn to drop optional parts, if before "yields" */
+};
+
+#define TABLE_PARTS 2
+
+/* Bytes of a cell's text. */
+struct table_part {
+	size_t at, len;
 };
 
 struct table_cell {
 	struct text text;   /* ready to show: escaped */
 	const char *colour; /* SGR parameters, "1;31"; or NULL */
+	/* Dropped in this order, from all cells of the column at once. */
+	struct table_part optional[TABLE_PARTS];
 };
 
 struct table_style {
@@ -48,8 +59,9 @@ struct table_cell *table_row(struct table *t);
 size_t table_rows(const struct table *t);
 /* By the first column. */
 void table_sort(struct table *t);
+/* Shortens the cells that do not fit, in place. */
 void table_write(
-    const struct table *t, const struct table_style *style, struct text *out);
+    struct table *t, const struct table_style *style, struct text *out);
 void table_empty(struct table *t);
 void table_free(struct table *t);
 

@@ -13,6 +13,7 @@
 #include "base/message.h"
 #include "base/number.h"
 #include "base/status.h"
+#include "base/table.h"
 #include "cmd/cmd.h"
 
 #define WIDTH 80 /* of a terminal that does not tell */
@@ -77,13 +78,41 @@ print_reset_by(struct text *out, const struct snapshot_holder *h)
 }
 
 void
+print_host_cell(struct table_cell *cell, struct snapshot_text host)
+{
+	size_t at = cell->text.len, label;
+	const char *name;
+
+	print_text(&cell->text, host);
+	name = text_string(&cell->text) + at;
+	label = strcspn(name, ".");
+	/* An IPv4 or IPv6 address has no domain. */
+	if (strspn(name, "0123456789") < label && strchr(name, ':') == NULL)
+		cell->optional[0] =
+		    (struct table_part){ at + label, strlen(name + label) };
+}
+
+void
+print_who_cell(struct table_cell *cell, const struct snapshot_owner *who)
+{
+	size_t at;
+
+	print_text(&cell->text, who->user);
+	text_put(&cell->text, "@");
+	print_host_cell(cell, who->host);
+	at = cell->text.len;
+	text_put(&cell->text, ":");
+	print_text(&cell->text, who->pid);
+	cell->optional[1] = (struct table_part){ at, cell->text.len - at };
+}
+
+void
 print_who_short(struct text *out, const struct snapshot_owner *who)
 {
-	print_text(out, who->user);
-	text_put(out, "@");
-	print_text(out, who->host);
-	text_put(out, ":");
-	print_text(out, who->pid);
+	struct table_cell cell = { .text = *out };
+
+	print_who_cell(&cell, who);
+	*out = cell.text;
 }
 
 bool
@@ -179,6 +208,8 @@ static const char *const end_words[] = {
 void
 print_end(struct text *out, const struct snapshot_run *run)
 {
+	size_t start = out->len;
+
 	if (run->end == SNAPSHOT_RUNNING && run->reset) {
 		text_put(out, "stopping");
 		return;
@@ -186,10 +217,10 @@ print_end(struct text *out, const struct snapshot_run *run)
 	if (run->status >= 0)
 		text_format(out, "%" PRId64, run->status);
 	if (run->end != SNAPSHOT_ENDED)
-		text_format(out, "%s%s", run->status >= 0 ? " " : "",
+		text_format(out, "%s%s", out->len > start ? " " : "",
 		    end_words[run->end]);
 	if (run->reset)
-		text_put(out, " reset");
+		text_format(out, "%sreset", out->len > start ? " " : "");
 }
 
 void

@@ -12,6 +12,7 @@
 #include "lock/snapshot.h"
 
 struct options;
+struct table_cell;
 
 /* "ops@db3 pid 4711", escaped. */
 void print_who(struct text *out, const struct snapshot_owner *who);
@@ -19,7 +20,11 @@ void print_who(struct text *out, const struct snapshot_owner *who);
 void print_holder(struct text *out, const struct snapshot_holder *h);
 /* " by ann@web1 (why)", as far as it is known who took the lock from H. */
 void print_reset_by(struct text *out, const struct snapshot_holder *h);
-/* "ops@db3:4711" */
+/* HOST, escaped.  A narrow table drops its domain. */
+void print_host_cell(struct table_cell *cell, struct snapshot_text host);
+/* "ops@db3:4711".  A narrow table drops the domain, then the pid. */
+void print_who_cell(struct table_cell *cell, const struct snapshot_owner *who);
+/* The same as plain text. */
 void print_who_short(struct text *out, const struct snapshot_owner *who);
 /*
  * The names that are not LOCK's, if there are any: LEAD, and "b, c and 2 more",
@@ -36,7 +41,7 @@ void print_json_text(
     struct json *j, const char *key, struct snapshot_text what);
 /*
  * How a run ended: "0", "76 lost", "76 reset", "running", "stopping", "vanished
- * reset"; and as "state", "status" and "reset".
+ * reset", "reset"; and as "state", "status" and "reset".
  */
 void print_end(struct text *out, const struct snapshot_run *run);
 void print_json_end(struct json *j, const struct snapshot_run *run);

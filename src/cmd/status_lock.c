@@ -21,18 +21,23 @@ enum column {
 };
 
 static const struct table_column columns[COLUMNS] = {
-	[NAME] = { .title = "NAME", .least = 8, .yields = 3, .stays = true },
-	[STATE] = { .title = "STATE", .least = 12, .yields = 3, .stays = true },
-	[HOLDER] = { .title = "HOLDER",
-	    .least = 10,
+	[NAME] = { .title = "NAME",
+	    .least = 8,
 	    .middle = true,
-	    .yields = 3,
+	    .yields = 1,
 	    .stays = true },
-	[HELD_FOR] = { .title = "HELD FOR", .right = true, .yields = 2 },
-	[LEASE] = { .title = "LEASE", .right = true, .yields = 4 },
-	[WAITERS] = { .title = "WAITERS", .right = true, .yields = 1 },
-	[FENCE] = { .title = "FENCE", .right = true, .yields = 6 },
-	[COMMAND] = { .title = "COMMAND", .least = 7, .yields = 5 },
+	[STATE] = { .title = "STATE", .least = 12, .yields = 1, .stays = true },
+	[HOLDER] = { .title = "HOLDER",
+	    .least = 16,
+	    .middle = true,
+	    .trims = 5,
+	    .yields = 2,
+	    .stays = true },
+	[HELD_FOR] = { .title = "HELD FOR", .right = true, .yields = 4 },
+	[LEASE] = { .title = "LEASE", .right = true, .yields = 6 },
+	[WAITERS] = { .title = "WAITERS", .right = true, .yields = 3 },
+	[FENCE] = { .title = "FENCE", .right = true, .yields = 8 },
+	[COMMAND] = { .title = "COMMAND", .least = 7, .yields = 7 },
 };
 
 struct table *
@@ -71,7 +76,7 @@ fill_holder(struct table_cell *row, const struct snapshot *lock,
 	if (h->kind == SNAPSHOT_PROGRAM)
 		print_text(&row[HOLDER].text, h->token);
 	else
-		print_who_short(&row[HOLDER].text, &h->owner);
+		print_who_cell(&row[HOLDER], &h->owner);
 	if (h->kind == SNAPSHOT_PROGRAM && h->lease_ms < 0)
 		text_put(&row[LEASE].text, "none");
 	else

@@ -81,26 +81,43 @@ beta held ops@db3:4711 DUR DUR 0 FENCE pg_dump"
 	for columns in 60 100 200; do
 		COLUMNS=$columns try status
 		assert_between "$(longest_line <<<"$output")" $((columns / 2)) $columns "at $columns"
-		assert_output_matches ":4711"
+		assert_output_matches " ops@db3"
 	done
 }
 
-@test "in a narrow table FENCE makes room first, then COMMAND, then LEASE, and NAME and HOLDER after them" {
-	local width heading
+@test "in a narrow table FENCE makes room first, then COMMAND, then LEASE, the domain and the pid, and NAME last" {
+	local width holder heading
 	put_holder a-name-of-26-letters-or-so t1 host db3.example.com command "/usr/local/sbin/backup --full"
-	while read -r width heading; do
+	while read -r width holder heading; do
 		COLUMNS=$width try status
 		assert_equal "$(head -n 1 <<<"$output" | tr -s ' ')" "$heading" "the heading at $width"
-		[ "$width" -lt 76 ] || assert_output_line "a-name-of-26-letters-or-so .*ops@db3.example.com:4711 .*"
+		assert_output_line "a-name-of-26-letters-or-so +held +$holder( .*)?"
 	done <<-END
-		130 NAME STATE HOLDER HELD FOR LEASE WAITERS FENCE COMMAND
-		115 NAME STATE HOLDER HELD FOR LEASE WAITERS COMMAND
-		90 NAME STATE HOLDER HELD FOR LEASE WAITERS COMMAND
-		84 NAME STATE HOLDER HELD FOR LEASE WAITERS
-		76 NAME STATE HOLDER HELD FOR WAITERS
-		60 NAME STATE HOLDER HELD FOR WAITERS
-		40 NAME STATE HOLDER WAITERS
+		130 ops@db3.example.com:4711 NAME STATE HOLDER HELD FOR LEASE WAITERS FENCE COMMAND
+		115 ops@db3.example.com:4711 NAME STATE HOLDER HELD FOR LEASE WAITERS COMMAND
+		90 ops@db3.example.com:4711 NAME STATE HOLDER HELD FOR LEASE WAITERS COMMAND
+		84 ops@db3.example.com:4711 NAME STATE HOLDER HELD FOR LEASE WAITERS
+		76 ops@db3.example.com:4711 NAME STATE HOLDER HELD FOR WAITERS
+		62 ops@db3:4711 NAME STATE HOLDER HELD FOR WAITERS
+		60 ops@db3 NAME STATE HOLDER HELD FOR WAITERS
+		50 ops@db3 NAME STATE HOLDER WAITERS
+		40 ops@db3 NAME STATE HOLDER
 	END
+}
+
+@test "a narrow table keeps an IP address whole" {
+	put_holder a-name-of-26-letters-or-so t1 host 10.1.2.3
+	put_holder b t1 host ::ffff:1.2.3.4
+	COLUMNS=51 try status
+	assert_equal "$(awk '{ print $3 }' <<<"$output" | xargs)" "HOLDER ops@10.1.2.3 ops@::ffff:1.2.3.4"
+}
+
+@test "names that must be cut still differ, wherever the difference is" {
+	local name
+	for name in {eu-1,eu-2}/production/billing/{acme,zeta}/invoices/monthly/{export,import}; do put_holder "$name" t1; done
+	COLUMNS=40 try status
+	assert_between "$(longest_line <<<"$output")" 30 40
+	assert_equal "$(awk 'NR > 1 { print $1 }' <<<"$output" | sort -u | wc -l)" 8 "different names in: $output"
 }
 
 @test "the states: held, waiting, cooling, granted, shared, slots, revoked" {

@@ -130,6 +130,39 @@ no_line_is_longer_than_asked_for(void **state)
 }
 
 static void
+optional_parts_are_dropped_before_a_name_is_cut(void **state)
+{
+	static const struct {
+		size_t width;
+		const char *want;
+	} cases[] = {
+		{ 30, "abcdefghij ops@db3.lan:47 +1 1\n" },
+		{ 29, "abcdefghij ops@db3:47 +1 1\n" },
+		{ 25, "abcdefghij ops@db3 +1 1\n" },
+		{ 22, "abcdefgh" ELLIPSIS " ops@db3 +1 1\n" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		struct table *t = table_new(columns, 3);
+		struct table_cell *row = table_row(t);
+		struct table_style style = { .width = cases[i].width,
+			.most = 1 };
+		struct text out = { 0 };
+
+		text_put(&row[0].text, "abcdefghij");
+		text_put(&row[1].text, "ops@db3.lan:47 +1");
+		row[1].optional[0] = (struct table_part){ 7, 4 };
+		row[1].optional[1] = (struct table_part){ 11, 3 };
+		text_put(&row[2].text, "1");
+		table_write(t, &style, &out);
+		assert_string_equal(text_string(&out), cases[i].want);
+		text_free(&out);
+		table_free(t);
+	}
+}
+
+static void
 colour_takes_no_room(void **state)
 {
 	(void)state;
@@ -148,6 +181,7 @@ main(void)
 		cmocka_unit_test(what_matters_least_is_left_out),
 		cmocka_unit_test(wide_characters_are_counted),
 		cmocka_unit_test(no_line_is_longer_than_asked_for),
+		cmocka_unit_test(optional_parts_are_dropped_before_a_name_is_cut),
 		cmocka_unit_test(colour_takes_no_room),
 	};
 

@@ -7,6 +7,7 @@
 
 #include "base/failure.h"
 #include "base/limits.h"
+#include "base/message.h"
 #include "base/table.h"
 #include "cmd/print.h"
 #include "lock/operator.h"
@@ -28,21 +29,19 @@ struct list {
 	const struct options *o;
 	const char *name; /* of the one lock; NULL: several */
 	const char *glob; /* which of them; NULL: all */
-	/* Room for another lock's runs when there are twice as many as shown. */
-	struct row rows[3 * LIMIT_RUNS];
+	struct row rows[2 * LIMIT_RUNS]; /* pruned whenever it is full */
 	size_t count;
+	size_t matches; /* runs that passed the filters, shown or not */
 	bool resets; /* somebody took a lock away from one of them */
-	bool failed;
+	bool no_memory;
 };
 
 /* ------------------------------------------------------------------ */
 /* Which runs. */
 
 static void
-drop_row(struct list *l)
+release_source(struct source *s)
 {
-	struct source *s = l->rows[--l->count].source;
-
 	if (--s->used > 0)
 		return;
 	snapshot_runs_free(&s->runs);
@@ -72,7 +71,24 @@ prune(struct list *l)
 {
 	qsort(l->rows, l->count, sizeof(*l->rows), newest_first);
 	while (l->count > LIMIT_RUNS)
-		drop_row(l);
+		release_source(l->rows[--l->count].source);
+}
+
+static bool
+has_failed(const struct snapshot_run *run)
+{
+	return run->end != SNAPSHOT_RUNNING && run->status != 0;
+}
+
+/* Apply --failed and --since.  NOW_MS is the server's clock. */
+static bool
+is_wanted(
+    const struct options *o, const struct snapshot_run *run, int64_t now_ms)
+{
+	if (o->failed && !has_failed(run))
+		return false;
+	return o->since_ms == 0 || run->end == SNAPSHOT_RUNNING ||
+	       run->ended >= now_ms - o->since_ms;
 }
 
 /* Takes over RUNS.  Returns false if there is no memory for them. */
@@ -83,23 +99,27 @@ add_runs(void *arg, const char *name, struct snapshot_runs *runs)
 	size_t len = strlen(name);
 	struct source *s = NULL;
 
-	if (runs->count > 0 &&
-	    (l->glob == NULL || cmd_matches(l->glob, name, len))) {
+	if (l->glob == NULL || cmd_matches(l->glob, name, len)) {
 		s = malloc(sizeof(*s) + len + 1);
-		l->failed = s == NULL;
+		l->no_memory = s == NULL;
 	}
 	if (s == NULL) {
 		snapshot_runs_free(runs);
-		return !l->failed;
+		return !l->no_memory;
 	}
 	memcpy(s->name, name, len + 1);
 	s->runs = *runs;
-	/* Our scripts tell of no more; whatever else does gets no more room. */
-	s->used = runs->count < LIMIT_RUNS ? runs->count : LIMIT_RUNS;
-	for (size_t i = 0; i < s->used; i++)
+	s->used = 1; /* by this loop, so that prune() does not free it */
+	for (size_t i = 0; i < s->runs.count; i++) {
+		if (!is_wanted(l->o, &s->runs.runs[i], s->runs.now_ms))
+			continue;
+		if (l->count == sizeof(l->rows) / sizeof(*l->rows))
+			prune(l);
 		l->rows[l->count++] = (struct row){ &s->runs.runs[i], s };
-	if (l->count > (size_t)2 * LIMIT_RUNS)
-		prune(l);
+		l->matches++;
+		s->used++;
+	}
+	release_source(s);
 	return true;
 }
 
@@ -111,20 +131,32 @@ static const struct table_column columns[] = {
 	{ .title = "NAME",
 	    .least = 8,
 	    .middle = true,
-	    .yields = 2,
-	    .stays = true },
-	{ .title = "BEGAN (UTC)" },
-	{ .title = "WHO",
-	    .least = 10,
-	    .middle = true,
 	    .yields = 1,
 	    .stays = true },
-	{ .title = "WAITED", .right = true, .yields = 6 },
-	{ .title = "RAN", .right = true, .yields = 3 },
+	{ .title = "BEGAN (UTC)", .trims = 2 },
+	{ .title = "WHO",
+	    .least = 12,
+	    .middle = true,
+	    .trims = 5,
+	    .yields = 3,
+	    .stays = true },
+	{ .title = "WAITED", .right = true, .yields = 8 },
+	{ .title = "RAN", .right = true, .yields = 4 },
 	{ .title = "STATUS" },
-	{ .title = "COMMAND", .least = 7, .yields = 5 },
-	{ .title = "RESET BY", .least = 8, .yields = 4, .stays = true },
+	{ .title = "COMMAND", .least = 7, .yields = 7 },
+	{ .title = "RESET BY", .least = 8, .yields = 6, .stays = true },
 };
+
+/* A narrow table drops the seconds, then the year. */
+static void
+put_began(struct table_cell *cell, int64_t ms)
+{
+	print_time(&cell->text, ms);
+	if (cell->text.len != strlen("2026-11-21 09:41:38"))
+		return;
+	cell->optional[0] = (struct table_part){ cell->text.len - 3, 3 };
+	cell->optional[1] = (struct table_part){ 0, 5 };
+}
 
 /* Fill the cells of a row, one after the other. */
 static void
@@ -135,11 +167,11 @@ put_row(struct table_cell *cell, const struct row *r, bool named)
 
 	if (named)
 		text_escape(&cell++->text, name, strlen(name));
-	print_time(&cell++->text, run->began);
-	print_who_short(&cell++->text, &run->owner);
+	put_began(cell++, run->began);
+	print_who_cell(cell++, &run->owner);
 	print_duration(&cell++->text, run->waited_ms);
 	print_duration(&cell++->text, run->ran_ms);
-	if (run->status > 0 || run->reset || run->end == SNAPSHOT_VANISHED)
+	if (has_failed(run) || run->reset)
 		cell->colour = "31";
 	print_end(&cell++->text, run);
 	print_text(&cell++->text, run->owner.command);
@@ -148,6 +180,32 @@ put_row(struct table_cell *cell, const struct row *r, bool named)
 		text_put(&cell->text, ": ");
 		print_text(&cell->text, run->why);
 	}
+}
+
+static void
+show_none(const struct list *l, struct text *out)
+{
+	const struct options *o = l->o;
+
+	if (l->name != NULL) {
+		text_escape(out, l->name, strlen(l->name));
+		text_put(out, ": ");
+	}
+	text_put(out, l->glob != NULL || o->failed || o->since_ms > 0
+			  ? "no run matches"
+			  : "no run is remembered");
+	if (l->glob != NULL) {
+		text_put(out, " the pattern '");
+		text_escape(out, l->glob, strlen(l->glob));
+		text_put(out, o->failed || o->since_ms > 0 ? "' and" : "'");
+	}
+	if (o->failed)
+		text_put(out, " --failed");
+	if (o->since_ms > 0) {
+		text_put(out, " --since ");
+		print_duration(out, o->since_ms);
+	}
+	text_put(out, "\n");
 }
 
 static void
@@ -170,12 +228,8 @@ show_table(const struct list *l, struct text *out)
 	}
 	if (l->count > 0 && !out->failed)
 		table_write(t, &style, out);
-	if (l->count == 0 && l->o->name_count > 0) {
-		text_escape(out, l->o->names[0], strlen(l->o->names[0]));
-		text_put(out, ": ");
-	}
 	if (l->count == 0)
-		text_put(out, "no run is remembered\n");
+		show_none(l, out);
 	table_free(t);
 }
 
@@ -208,16 +262,27 @@ show_json(const struct list *l, struct text *out)
 
 /* ------------------------------------------------------------------ */
 
+static void
+warn_left_out(size_t count)
+{
+	message_say(MESSAGE_WARNING, NULL,
+	    "%zu older run%s not shown; narrow the list with a NAME, --failed "
+	    "or --since",
+	    count, count == 1 ? " is" : "s are");
+}
+
 static int
 show(struct list *l)
 {
-	struct text out = { .failed = l->failed };
+	struct text out = { .failed = l->no_memory };
 	int status = STATUS_OK;
 
+	prune(l);
 	for (size_t i = 0; i < l->count; i++)
 		l->resets = l->resets || l->rows[i].run->by.len > 0;
 	(l->o->json ? show_json : show_table)(l, &out);
-	print_out(&out, &status);
+	if (print_out(&out, &status) == 0 && l->matches > l->count)
+		warn_left_out(l->matches - l->count);
 	text_free(&out);
 	return status;
 }
@@ -231,7 +296,6 @@ gather_all(struct list *l, struct operator *server)
 
 	if (operator_list(server, &walk, &f) != RESULT_OK)
 		return cmd_fail(NULL, &f);
-	prune(l);
 	return STATUS_OK;
 }
 
@@ -277,6 +341,6 @@ cmd_history(const struct options *o)
 		status = show(&l);
 	operator_close(&server);
 	while (l.count > 0)
-		drop_row(&l);
+		release_source(l.rows[--l.count].source);
 	return status;
 }

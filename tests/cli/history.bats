@@ -188,7 +188,7 @@ me() { echo "$(id -un)@$(hostname)"; }
 	try history "$lock.[ab]"
 	assert_equal "$(column 1)" "$lock.b $lock.a $lock.a"
 	try history 'nothing.*'
-	assert_answered_only no-runs-of lock='nothing.*'
+	assert_output "no run matches the pattern 'nothing.*'"
 	release_holder
 }
 
@@ -199,6 +199,71 @@ me() { echo "$(id -un)@$(hostname)"; }
 	try history --json
 	assert_equal "$(object "(len(r), r[0]['name'], r[0]['ended'][-5:], r[999]['name'], r == sorted(r, key=lambda x: x['ended'], reverse=True))")" \
 		"(1000, 'l30', '.930Z', 'l21', True)"
+	assert_said_only history-cut count=2000
+}
+
+# put_runs NAME COUNT STATUS AGE: so many runs that ended AGE ms ago by the server's clock.
+put_runs() {
+	$R EVAL 'local ended = redis.call("TIME")[1] * 1000 - ARGV[3]
+		for i = 1, ARGV[1] do redis.call("RPUSH", KEYS[1], string.format("2 e %.0f %.0f 0 - i 0 1 0 20 0 1 \0c\0u\0h\0001\0c\0\0r%d 0 0\0",
+			(ended - i) * 1000, ended, ARGV[2])) end' 1 "netflock:{$1}:history" "${@:2}" >/dev/null
+}
+
+@test "an old failure behind a thousand successes is counted as left out, and --failed finds it" {
+	put_runs "$lock.often" 1000 0 0
+	try history "$lock.*"
+	assert_equal "$stderr" ""
+	put_runs "$lock.nightly" 1 3 3600000
+	try history "$lock.*"
+	assert_status 0
+	assert_equal "$stderr" "netflock: 1 older run is not shown; narrow the list with a NAME, --failed or --since"
+	try history -q "$lock.*"
+	assert_equal "$stderr" ""
+	try history --failed "$lock.*"
+	assert_equal "$(column 1) $(column 7)" "$lock.nightly 3"
+	assert_equal "$stderr" ""
+}
+
+@test "--failed shows what ended without success, and no run that goes on" {
+	netflock "$lock" -- true
+	try "$lock" -- false
+	hold "$lock"
+	netflock reset "$lock" >/dev/null
+	finish "$HOLDER"
+	$R EVAL 'redis.call("RPUSH", KEYS[1], "2 h 1000 2 0 - i 0 1 0 20 0 1 \0c\0u\0h\0001\0c\0\0")' 1 "netflock:{$lock}:history" >/dev/null
+	hold "$lock"
+	try history --failed --json "$lock"
+	assert_equal "$(object "[(run['state'], run['status']) for run in r]")" "[('ended', 76), ('ended', 1), ('vanished', None)]"
+	release_holder
+}
+
+@test "--since shows the runs that ended in that time or go on, and combines with --failed" {
+	put_runs "$lock" 1 0 3600000
+	put_runs "$lock" 1 2 $((3 * 3600000))
+	hold "$lock"
+	try history --since 1ms "$lock"
+	assert_equal "$(column 6)" running
+	try history --since 2h "$lock"
+	assert_equal "$(column 6)" "running 0"
+	try history --since 4h --failed "$lock"
+	assert_equal "$(column 6)" 2
+	try history --since 2h --failed "$lock"
+	assert_status 0
+	assert_output "$lock: no run matches --failed --since 2h"
+	try history --since 2h --failed --json "$lock"
+	assert_output "[]"
+	release_holder
+}
+
+@test "a narrow table drops other things before it cuts names, and cut names differ" {
+	$R FLUSHALL >/dev/null
+	put_runs production/billing/invoice-export 2 0 0
+	put_runs production/billing/invoice-import 1 0 60000
+	COLUMNS=60 try history
+	assert_equal "$(column 1)" "$(echo production/billing/invoice-{export,export,import})"
+	assert_output_line '[^ ]+ [0-9]{2}-[0-9]{2} [0-9]{2}:[0-9]{2} u@h 0'
+	COLUMNS=40 try history
+	assert_equal "$(column 1)" "producti…e-export producti…e-export producti…e-import"
 }
 
 @test "what others wrote is escaped" {
@@ -210,7 +275,9 @@ me() { echo "$(id -un)@$(hostname)"; }
 	try history --json "$lock"
 	assert_equal "$(object "(len(r), r[0]['user'], r[0]['ran_ms'], r[0]['status'])")" "(1, '\\x1b[31m', None, None)"
 	try history $'never\e[1m'
-	assert_output 'never\x1b[1m: no run is remembered'
+	assert_output "no run matches the pattern 'never\x1b[1m'"
+	try history $'never\ec'
+	assert_output 'never\x1bc: no run is remembered'
 }
 
 @test "a key of another type is named, status 78" {

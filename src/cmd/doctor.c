@@ -6,13 +6,16 @@
 
 #include "base/status.h"
 #include "base/utf8.h"
+#include "base/wrap.h"
 #include "cmd/print.h"
 #include "doctor/doctor.h"
 #include "redis/session.h"
 #include "run/job.h"
 #include "run/signals.h"
 
+#define LEVEL_WIDTH 7
 #define VALUE_WIDTH 30
+#define FROM_WIDTH 12 /* "command line" */
 
 struct printing {
 	const struct options *o;
@@ -48,14 +51,17 @@ put_finding_json(struct printing *p, const struct doctor_finding *f)
 static void
 put_finding(struct printing *p, const struct doctor_finding *f)
 {
-	text_format(
-	    &p->out, "%-7s  %s: ", doctor_level_word(f->level), f->check);
-	text_escape(&p->out, f->text, strlen(f->text));
+	struct text line = { 0 };
+
+	text_format(&line, "%-*s  %s: ", LEVEL_WIDTH,
+	    doctor_level_word(f->level), f->check);
+	text_escape(&line, f->text, strlen(f->text));
 	if (f->advice[0] != '\0') {
-		text_put(&p->out, "; ");
-		text_escape(&p->out, f->advice, strlen(f->advice));
+		text_put(&line, "; ");
+		text_escape(&line, f->advice, strlen(f->advice));
 	}
-	text_put(&p->out, "\n");
+	wrap_line(&p->out, &line, print_width(p->o), LEVEL_WIDTH + 2);
+	text_free(&line);
 }
 
 /* doctor_run() calls it for each finding, as soon as it is known. */
@@ -146,7 +152,9 @@ examine(struct printing *p)
 static void
 show_setting(struct printing *p, const struct options_setting *s, size_t width)
 {
-	size_t at, columns;
+	size_t room = print_width(p->o), indent = width + 2;
+	size_t end = indent + VALUE_WIDTH, columns;
+	struct text line = { 0 };
 
 	if (p->o->json) {
 		struct json j = print_json_object(&p->out, p->shown++);
@@ -159,19 +167,21 @@ show_setting(struct printing *p, const struct options_setting *s, size_t width)
 		json_close(&j, '{');
 		return;
 	}
-	text_format(&p->out, "%-*s  ", (int)width, s->key);
-	at = p->out.len;
-	text_escape(&p->out, s->value, strlen(s->value));
-	columns = utf8_columns(text_string(&p->out) + at, p->out.len - at);
-	text_pad(&p->out, columns < VALUE_WIDTH ? VALUE_WIDTH - columns : 0);
-	text_put(&p->out, "  ");
-	text_escape(&p->out, s->from, strlen(s->from));
+	/* On a narrow terminal the last column moves to the left. */
+	if (end + 2 + FROM_WIDTH > room)
+		end = room > 2 + FROM_WIDTH ? room - 2 - FROM_WIDTH : 0;
+	text_format(&line, "%-*s", (int)indent, s->key);
+	text_escape(&line, s->value, strlen(s->value));
+	columns = utf8_columns(text_string(&line), line.len);
+	text_pad(&line, 2 + (columns < end ? end - columns : 0));
+	text_escape(&line, s->from, strlen(s->from));
 	if (s->note[0] != '\0') {
-		text_put(&p->out, " (");
-		text_escape(&p->out, s->note, strlen(s->note));
-		text_put(&p->out, ")");
+		text_put(&line, " (");
+		text_escape(&line, s->note, strlen(s->note));
+		text_put(&line, ")");
 	}
-	text_put(&p->out, "\n");
+	wrap_line(&p->out, &line, room, indent);
+	text_free(&line);
 }
 
 static void

@@ -359,6 +359,23 @@ as() {
 # "LEVEL TEXT" of CHECK.
 finding() { sed -nE "s/^([a-z]+) +$1: /\1 /p" <<<"$output"; }
 
+@test "lines are wrapped at the width, except in a pipe and in JSON" {
+	local whole
+	$R CONFIG SET appendonly no >/dev/null
+	doctor
+	whole=$(grep persistence: <<<"$output")
+	assert_between "${#whole}" 200 1000
+	COLUMNS=60 doctor
+	assert_between "$(grep -vF "$SERVER_DIR" <<<"$output" | wc -L)" 50 60
+	assert_equal "$(grep -cvE '^([a-z]+ +[a-z-]+:| {9}[^ ])' <<<"$output")" 0 "lines without a level or an indent"
+	assert_equal "$(sed -z 's/\n \{9\}/ /g' <<<"$output" | grep persistence:)" "$whole"
+	COLUMNS=60 doctor --json
+	assert_equal "$(grep -cvE '^([][]| \{.*\},?)$' <<<"$output")" 0 "lines that are no whole object"
+	COLUMNS=60 doctor --show-config
+	assert_between "$(grep -vF "$SERVER_DIR" <<<"$output" | wc -L)" 50 60
+	assert_output_line 'ttl +30s +default'
+}
+
 @test "rights: who has a line of the manual has all that his subcommand needs" {
 	local word words
 	for word in $(subcommands_with_rights); do

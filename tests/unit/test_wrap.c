@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: MIT */
+#include "base/wrap.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+static void
+check(const char *text, size_t width, const char *want)
+{
+	struct text line = { 0 }, out = { 0 };
+
+	text_put(&line, text);
+	wrap_line(&out, &line, width, 4);
+	assert_string_equal(text_string(&out), want);
+	text_free(&line);
+	text_free(&out);
+}
+
+static void
+a_line_that_fits_is_unchanged(void **state)
+{
+	(void)state;
+	check("ok  a:  b ", 10, "ok  a:  b \n");
+	check("ok  redis-cli ACL SAVE", SIZE_MAX, "ok  redis-cli ACL SAVE\n");
+}
+
+static void
+lines_break_between_words_with_a_hanging_indent(void **state)
+{
+	(void)state;
+	check("ok  it's one and it's two", 12,
+	    "ok  it's one\n    and it's\n    two\n");
+}
+
+static void
+a_path_is_never_broken(void **state)
+{
+	(void)state;
+	check("ok  /var/lock/netflock is", 12,
+	    "ok  /var/lock/netflock\n    is\n");
+	check("ok  in '/my old locks': no", 12,
+	    "ok  in\n    '/my old locks':\n    no\n");
+}
+
+static void
+a_shell_command_is_continued_with_backslashes(void **state)
+{
+	(void)state;
+	check("ok  redis-cli ACL SETUSER jobs +get", 18,
+	    "ok  redis-cli \\\n    ACL SETUSER \\\n    jobs +get\n");
+	check("ok  (redis-cli ACL SAVE) and more", 16,
+	    "ok  (redis-cli \\\n    ACL SAVE)\n    and more\n");
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_line_that_fits_is_unchanged),
+		cmocka_unit_test(
+		    lines_break_between_words_with_a_hanging_indent),
+		cmocka_unit_test(a_path_is_never_broken),
+		cmocka_unit_test(a_shell_command_is_continued_with_backslashes),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

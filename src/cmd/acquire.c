@@ -7,6 +7,7 @@
  */
 #include "cmd/cmd.h"
 
+#include <fnmatch.h>
 #include <stdio.h>
 
 #include "base/failure.h"
@@ -16,6 +17,26 @@
 #include "run/getting.h"
 #include "run/job.h"
 #include "run/signals.h"
+
+/*
+ * status and history take patterns, so a pattern here looks like a way to pause
+ * many jobs.  A subscript, as in "cache[eu]", is an ordinary name.
+ */
+static void
+warn_of_pattern(const char *name)
+{
+	static const char *const patterns[] = { "*[*?]*", "[[]*]*",
+		"*[/:._-][[]*]*", "*[[]?-?]*" };
+
+	for (size_t i = 0; i < sizeof(patterns) / sizeof(patterns[0]); i++) {
+		if (fnmatch(patterns[i], name, 0) != 0)
+			continue;
+		message_say(MESSAGE_WARNING, name,
+		    "this is one lock with a literal name, not a pattern: jobs "
+		    "whose names match it are not paused");
+		return;
+	}
+}
 
 /* The token, and nothing else unless it was asked for.  Returns 0 or -1. */
 static int
@@ -84,6 +105,9 @@ cmd_acquire(const struct options *o)
 	struct failure f = { .status = STATUS_INTERNAL };
 	int status = STATUS_INTERNAL;
 
+	warn_of_pattern(o->name);
+	for (size_t i = 0; i < o->with_count; i++)
+		warn_of_pattern(o->with[i]);
 	if (job_prepare(&job, o, &f) == 0 &&
 	    getting_acquire(o, &job, &status, &f) == RESULT_OK)
 		status = (o->pid > 0 ? keep_and_hand_over : hand_over)(o, &job);

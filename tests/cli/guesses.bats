@@ -1,0 +1,110 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# Guessed subcommands, and patterns where a name is literal.  contract/guesses.bats has what holds for every backend.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2086
+load common
+
+# The program $lock prints "ran".  The long timeout keeps the check from giving up on a slow machine.
+setup() {
+	common_setup
+	printf '#!/bin/sh\necho ran\n' >"$BATS_TEST_TMPDIR/$lock"
+	chmod +x "$BATS_TEST_TMPDIR/$lock"
+	PATH=$BATS_TEST_TMPDIR:$PATH
+	PATIENT='--connect-timeout 2m'
+}
+
+assert_ran() { assert_equal "$status $output" "0 ran" "$stderr"; }
+
+@test "each guess is refused with the subcommand that was meant, even with -q" {
+	local pair
+	hold "$lock"
+	for pair in unlock:reset kill:reset Cancel:reset show:status stauts:status logs:history hist:history pause:acquire; do
+		try -q $PATIENT "${pair%:*}" "$lock"
+		assert_equal "$status $output" "64 "
+		assert_said_only guessed-verb lock="${pair%:*}" job="$lock" hint="netflock ${pair#*:} $lock"
+	done
+	rm "$BATS_TEST_TMPDIR/$lock"
+	try $PATIENT stop "$lock"
+	assert_status 64
+	release_holder
+}
+
+@test "the report tells of a refused guess" {
+	hold "$lock"
+	try $PATIENT --report "$BATS_TEST_TMPDIR/report" stop "$lock"
+	assert_status 64
+	run python3 -c 'import json, sys; r = json.load(open(sys.argv[1]))
+print(r["name"], r["outcome"], r["exit_status"], r["locked"], r["started"], r["command"], r["message"][:16])' \
+		"$BATS_TEST_TMPDIR/report"
+	assert_output "stop failed 64 False None $lock not a subcommand"
+	release_holder
+}
+
+@test "with run, --, -c, an argument or an ordinary name the command runs although its lock is held" {
+	local words
+	hold "$lock"
+	for words in "run stop $lock" "stop -- $lock" "-- stop $lock" "stop -c $lock" "stop $lock now" "nightly $lock"; do
+		try $words
+		assert_ran
+	done
+	release_holder
+}
+
+@test "a run that asks for the job's lock itself is not a guess" {
+	hold "$lock"
+	try -n --with "$lock" stop "$lock"
+	assert_status 75
+	release_holder
+	cp "$BATS_TEST_TMPDIR/$lock" "$BATS_TEST_TMPDIR/cancel"
+	hold cancel
+	try -n cancel cancel
+	assert_status 75
+	release_holder
+}
+
+@test "a user who may not look at the job's lock runs the command as before" {
+	hold "$lock"
+	$R ACL SETUSER narrow on '>pw' '~netflock:{stop}*' '&*' +@all
+	NETFLOCK_URL=unix://narrow:pw@$SERVER_DIR/s try stop "$lock"
+	assert_ran
+	assert_stderr ""
+	release_holder
+}
+
+@test "without a server a guess takes no longer than another run, and --fallback and --if-unreachable work" {
+	local began down="-u unix://$BATS_TEST_TMPDIR/none"
+	try $down --connect-timeout 100ms --fallback "file:$BATS_TEST_TMPDIR" stop "$lock"
+	assert_ran
+	try $down --connect-timeout 100ms --if-unreachable run stop "$lock"
+	assert_ran
+	server_stop
+	began=$(now)
+	try --connect-timeout "$(lasting 1000)ms" stop "$lock"
+	assert_took $(($(now) - began)) $(($(lasting 1000) * 9 / 10)) $(($(lasting 1000) * 17 / 10))
+	assert_status 69
+}
+
+@test "the hint for unlock names reset and release" {
+	run -127 --separate-stderr netflock unlock no-such-command
+	assert_said_only cannot-run-word lock=unlock word="reset' or 'netflock release"
+}
+
+@test "acquire warns that a pattern is a literal name, and acquires it" {
+	local name
+	for name in "$lock/*" "$lock?" "$lock/[ab]" "${lock}[1-3]"; do
+		try acquire --ttl 1m --token pause "$name"
+		assert_equal "$status $output" "0 pause"
+		assert_said_only literal-name lock="$name"
+		netflock release "$name" pause
+	done
+	try acquire --ttl 1m --with "$lock/*" "$lock"
+	assert_status 0
+	assert_said_only literal-name lock="$lock/*"
+}
+
+@test "acquire does not warn with -q, or of a name like cache[eu]" {
+	try acquire -q --ttl 1m "$lock/*"
+	assert_equal "$status $stderr" "0 "
+	try acquire --ttl 1m "${lock}[eu]"
+	assert_equal "$status $stderr" "0 "
+}

@@ -85,8 +85,7 @@ owner_self(
 	o->host[sizeof(o->host) - 1] = '\0';
 	snprintf(o->pid, sizeof(o->pid), "%ld", (long)getpid());
 	join_words(o->command, sizeof(o->command), argv);
-	reason = reason != NULL ? reason : "";
-	copy_masked(o->reason, sizeof(o->reason), reason, strlen(reason));
+	copy_short(o->reason, sizeof(o->reason), reason ? reason : "");
 }
 
 void

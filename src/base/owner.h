@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * Who asks for a lock: what status shows and what messages name.  Text from
- * the server about somebody else has the same form.  The command and the reason
- * that these functions fill in have their passwords masked (mask.h).
+ * the server about somebody else has the same form.  The command that these
+ * functions fill in has its passwords masked (mask.h).
  */
 #ifndef OWNER_H
 #define OWNER_H

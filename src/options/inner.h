@@ -81,6 +81,7 @@ struct options_memory {
 	const struct options_value *discarded[OPTIONS_ROWS];
 	char *shell_argv[4]; /* /bin/sh -c STRING */
 	char path[PATH_MAX]; /* of the descriptor */
+	char reason[256];    /* --reason without its passwords */
 	struct failure failure;
 	struct password password, sentinel_password; /* of their files */
 	struct options_path *paths;	     /* made absolute */

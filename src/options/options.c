@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/mask.h"
 #include "base/message.h"
 #include "options/inner.h"
 
@@ -166,6 +167,9 @@ parse(struct options *o, struct options_memory *m)
 		return -1;
 	set_level(m);
 	options_values_take(o, m);
+	if (o->reason != NULL)
+		o->reason = mask_secrets(
+		    m->reason, sizeof(m->reason), o->reason, strlen(o->reason));
 	if (options_check(o, m) == -1 || options_words_operands(o, m) == -1 ||
 	    options_check_with(o, m) == -1)
 		return -1;

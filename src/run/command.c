@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/deadline.h"
+#include "base/mask.h"
 #include "base/search.h"
 #include "base/status.h"
 #include "run/descriptors.h"
@@ -26,7 +27,10 @@ static int
 not_started(struct failure *f, const char *file, int error)
 {
 	bool missing = error == ENOENT || error == ENOTDIR;
+	char masked[sizeof(f->text)];
 
+	/* Without -c, FILE may be a whole shell command. */
+	file = mask_secrets(masked, sizeof(masked), file, strlen(file));
 	if (error == ETIME)
 		return failure_set(f, STATUS_UNAVAILABLE,
 		    "acquired too late to start '%s' safely", file);

@@ -46,3 +46,17 @@ assert_masked() {
 	run flock "$BATS_TEST_TMPDIR/$lock" env "U=$URL" "$NETFLOCK" status -u "file:$BATS_TEST_TMPDIR" --json "$lock"
 	assert_masked "$output"
 }
+
+@test "the reason of a reset is masked" {
+	hold "$lock"
+	try reset --reason "moved to $URL" "$lock"
+	assert_status 0
+	finish "$HOLDER"
+	assert_masked "$(holder_stderr)"
+	assert_masked "$(netflock history --json "$lock")"
+}
+
+@test "a shell command that was given without -c is masked in the error" {
+	run -127 netflock "$lock" "psql $URL"
+	assert_masked "$output"
+}

@@ -106,15 +106,6 @@ print_who_cell(struct table_cell *cell, const struct snapshot_owner *who)
 	cell->optional[1] = (struct table_part){ at, cell->text.len - at };
 }
 
-void
-print_who_short(struct text *out, const struct snapshot_owner *who)
-{
-	struct table_cell cell = { .text = *out };
-
-	print_who_cell(&cell, who);
-	*out = cell.text;
-}
-
 bool
 print_others(struct text *out, const char *lead, const struct snapshot *lock,
     const struct snapshot_names *names)

@@ -12,10 +12,14 @@
 enum column { NAME, STATE, RESULT, HOST, RAN, SUCCESS, SKIP, COLUMNS };
 
 static const struct table_column columns[COLUMNS] = {
-	[NAME] = { .title = "NAME", .least = 8, .yields = 1, .stays = true },
+	[NAME] = { .title = "NAME",
+	    .least = 8,
+	    .middle = true,
+	    .yields = 1,
+	    .stays = true },
 	[STATE] = { .title = "STATE", .yields = 2 },
 	[RESULT] = { .title = "LAST RESULT" },
-	[HOST] = { .title = "HOST", .yields = 3 },
+	[HOST] = { .title = "HOST", .trims = 6, .yields = 3 },
 	[RAN] = { .title = "RAN", .right = true, .yields = 4 },
 	[SUCCESS] = { .title = "LAST SUCCESS", .right = true },
 	[SKIP] = { .title = "LAST SKIP", .yields = 5 },
@@ -109,7 +113,7 @@ status_job_row(struct table *t, const struct snapshot *lock)
 	put_result(&row[RESULT].text, s);
 	if (run != NULL)
 		row[RESULT].colour = run == &s->success ? "32" : "31";
-	print_text(&row[HOST].text, s->host);
+	print_host_cell(&row[HOST], s->host);
 	if (run != NULL)
 		print_duration(&row[RAN].text, run->ran_ms);
 	if (s->success.count > 0)

@@ -155,14 +155,18 @@ take_waiters(struct snapshot *in, const struct reply *list)
 /* ------------------------------------------------------------------ */
 /* Runs */
 
-/* Whether R tells of a run; it goes on if its lease does. */
 static bool
+is_run(const struct record *r)
+{
+	return r->keep >= 1 && strchr("her", r->state) != NULL;
+}
+
+/* The run that R tells of; it goes on if its lease does. */
+static void
 fill_run(struct snapshot_run *run, const struct record *r, int64_t now_ms)
 {
-	bool over = r->state == 'e' || r->ends <= now_ms;
+	bool over = r->state == 'e' || r->state == 'n' || r->ends <= now_ms;
 
-	if (r->keep < 1 || strchr("her", r->state) == NULL)
-		return false;
 	*run = (struct snapshot_run){ .known = true,
 		.owner = r->owner,
 		.status = r->status,
@@ -177,13 +181,14 @@ fill_run(struct snapshot_run *run, const struct record *r, int64_t now_ms)
 		.why = r->why };
 	if (!over)
 		run->end = SNAPSHOT_RUNNING;
+	else if (!is_run(r))
+		run->ran_ms = positive(r->ends - run->began);
 	else if (r->status < 0)
 		run->end = SNAPSHOT_VANISHED;
 	else if (r->state != 'e')
 		run->end = SNAPSHOT_LOST;
 	if (run->end == SNAPSHOT_RUNNING)
 		run->ran_ms = positive(now_ms - run->began);
-	return true;
 }
 
 /* A, and what B says of the same run: one knows how it ended, one who reset it. */
@@ -210,8 +215,10 @@ add_run(struct snapshot_runs *runs, struct snapshot_text text)
 	struct snapshot_run *run = &runs->runs[runs->count];
 	struct record r;
 
-	if (!record_parse(&r, text) || !fill_run(run, &r, runs->now_ms))
+	/* A script's lock is no run, but only the history says who reset it. */
+	if (!record_parse(&r, text) || !(is_run(&r) || (r.reset && r.keep != 0)))
 		return;
+	fill_run(run, &r, runs->now_ms);
 	for (size_t i = 0; i < runs->count; i++) {
 		struct snapshot_run *late = &runs->runs[i];
 
@@ -230,12 +237,14 @@ take_last(struct snapshot *in, const struct record *own,
 {
 	struct record r;
 
-	if (own != NULL && fill_run(&in->last, own, in->now_ms) &&
-	    in->last.end != SNAPSHOT_RUNNING)
+	if (own != NULL && is_run(own))
+		fill_run(&in->last, own, in->now_ms);
+	if (in->last.known && in->last.end != SNAPSHOT_RUNNING)
 		return;
 	in->last = (struct snapshot_run){ .status = -1 };
-	if (reply_count(history) > 0 && record_parse(&r, record_at(history, 0)))
-		(void)fill_run(&in->last, &r, in->now_ms);
+	if (reply_count(history) > 0 && record_parse(&r, record_at(history, 0)) &&
+	    is_run(&r))
+		fill_run(&in->last, &r, in->now_ms);
 }
 
 /* ------------------------------------------------------------------ */

@@ -24,8 +24,6 @@ void print_reset_by(struct text *out, const struct snapshot_holder *h);
 void print_host_cell(struct table_cell *cell, struct snapshot_text host);
 /* "ops@db3:4711".  A narrow table drops the domain, then the pid. */
 void print_who_cell(struct table_cell *cell, const struct snapshot_owner *who);
-/* The same as plain text. */
-void print_who_short(struct text *out, const struct snapshot_owner *who);
 /*
  * The names that are not LOCK's, if there are any: LEAD, and "b, c and 2 more",
  * escaped.  Returns whether there are.

@@ -44,8 +44,8 @@ reset_name(struct revoke *r, const char *name, struct failure *f)
 		if (r->o->token != NULL && snapshot_has_anonymous(&lock))
 			status = cmd_refuse_untold(name);
 		else if (r->gone == 0 && r->o->token != NULL)
-			message_error(
-			    name, "was not held by token '%s'", r->o->token);
+			message_error(name, "was not held%s by token '%s'",
+			    r->o->waiters ? " or waited for" : "", r->o->token);
 		else if (r->gone == 0)
 			message_error(name, "was not held%s",
 			    lock.hold_ms > 0

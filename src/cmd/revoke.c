@@ -225,7 +225,8 @@ take_from(struct revoke *r, const struct snapshot *lock,
 	}
 	remember_others(r, lock, &h->names);
 	put_taken(&r->out, lock, h);
-	put_when(&r->out, r->o->waiters ? 0 : lock->waiting, h, &removal);
+	put_when(&r->out, r->o->waiters && r->o->token == NULL ? 0
+	    : lock->waiting - r->sent_home, h, &removal);
 	if (removal.token != NULL)
 		remember(r, &removal);
 	r->taken++;

@@ -33,7 +33,7 @@ struct operator {
 	const char *prefix;
 	int64_t connect_ns, io_ns;
 	int64_t signal_ms; /* how long a sign that a lock is free lasts */
-	const char *token; /* only holders with this token matter; NULL: all */
+	const char *token; /* only clients with this token matter; NULL: all */
 	bool summaries; /* fill them in; a walk then finds each known job, too */
 
 	const struct url *url;

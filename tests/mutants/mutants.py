@@ -101,7 +101,7 @@ MUTANTS = [
     # A moving slot.
     ("a split renewal leaves out the sharers' keys", "lock/native/split.c", "split_begin", "shared ?", "false ?",
      ["faults/reshard: holders of every kind outlast their lease", "faults/reshard: leases are renewed by their token"]),
-    ("status does not declare the key that detects a moving slot", "lock/native/netflock_operator.c", "netflock_probe",
+    ("status does not declare the key that detects a moving slot", "lock/native/netflock_request.c", "netflock_probe",
      "name[0] != '}'", "false", ["faults/reshard: no command reports on half a lock"]),
     ("an ASK for one key lock counts for the next", "lock/key/key_client.c", "key_client_begin", "!c->old_route &&", "false &&",
      ["faults/reshard: a key that has not moved yet is not taken for free"]),

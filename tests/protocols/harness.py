@@ -273,7 +273,7 @@ class Tail:
             fields['keep'], fields['hold'], len(keys))) + ' ' + (
                 ''.join(key + '\0' for key in keys) if len(keys) > 1 else '')
         self.rest = ''.join(str(fields[f]) + '\0' for f in (
-            'token', 'kind', 'user', 'host', 'pid', 'command', 'reason'))
+            'token', 'kind', 'user', 'host', 'pid', 'command', 'reason')) + fields.get('notes', '')
 
     def text(self):
         return self.head + self.rest
@@ -471,10 +471,10 @@ class World:
         self.parties.append(p)
         return p
 
-    def reset(self, id='', name='a', now='', note='', waiters=0, back=''):
+    def reset(self, id='', name='a', now='', note='', waiters=0, back='', token=''):
         word, *rest = self.do(
             'EVALSHA', self.server.sha['reset'], 1, key_of(name), id, now,
-            note, waiters, back)
+            note, waiters, back, token)
         equal(word, 'ok')
         return dict(zip(('state', 'left', 'home'), rest))
 

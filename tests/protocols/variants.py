@@ -19,6 +19,18 @@ RESHARDING = 'resharding.py'
 # Name, what to replace by what, and the test that catches it: part of a sentence of directed.py, or RESHARDING.
 # The text is that of build/lua/, which has the values of constants.
 VARIANTS = [
+    ('a summary is created in a moving slot',
+     "if type(text) == 'table' or not text and ",
+     "if type(text) == 'table' or false and ",
+     RESHARDING),
+    ('a run is counted again when it is archived',
+     'if time_of(entries[kind]) > event.unless_after then return true end',
+     '',
+     'a repeated release is counted once'),
+    ('cancelling one waiter cancels the earlier ones',
+     'tonumber(all or order)',
+     'tonumber(order)',
+     'TOKEN cancels only its waiters'),
     ('renew does not look at the attempt',
      "fast = fast and lock.id == id and lock.fence == fence and lock.state == 'h'\n"
      'and lock.ends > now\n',

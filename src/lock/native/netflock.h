@@ -112,10 +112,10 @@ struct operator;
 struct operator_walk;
 
 /*
- * The second key for inspect.lua.  It never exists, so a cluster refuses the
- * request while the slot moves.
+ * The second key for inspect.lua, after KEY.  It never exists, so a cluster
+ * refuses the request while the slot moves.
  */
-void netflock_probe(char probe[static NETFLOCK_KEY], const struct operator *a,
+void netflock_probe(char probe[static NETFLOCK_KEY], const char *key,
     const char *name);
 /* The member "list" of netflock_operator. */
 enum result netflock_list(

@@ -27,16 +27,6 @@ make_key(char key[static NETFLOCK_KEY], const struct operator *a,
 	    LIMIT_NAME, name);
 }
 
-void
-netflock_probe(char probe[static NETFLOCK_KEY], const struct operator *a,
-    const char *name)
-{
-	make_key(probe, a, name);
-	/* After an empty hash tag it would be in another slot. */
-	if (name[0] != '}')
-		memcpy(probe + strlen(probe), ":freed:", sizeof(":freed:"));
-}
-
 /* Send Q with the keys and arguments W, whichever format the lock has. */
 static enum result
 call(struct operator *a, struct session_request q, struct netflock_words *w,
@@ -70,7 +60,7 @@ ask(struct operator *a, const struct script *script, const char *name,
 
 	make_key(key, a, name);
 	netflock_add_word(&w, key, strlen(key));
-	netflock_probe(probe, a, name);
+	netflock_probe(probe, key, name);
 	if (script == &script_inspect)
 		netflock_add_word(&w, probe, strlen(probe));
 	q.nkeys = w.count;
@@ -159,7 +149,7 @@ reset(struct operator *a, struct operator_removal *removal, struct failure *f)
 	bool somebody = removal->id != NULL && strcmp(removal->id, "-") != 0;
 	const char *const arguments[] = { somebody ? removal->id : "",
 		removal->now ? "1" : "", by, waiters,
-		removal->release ? "1" : "" };
+		removal->release ? "1" : "", a->token != NULL ? a->token : "" };
 	struct reply *r;
 	const char *state;
 	enum result result;
@@ -168,7 +158,7 @@ reset(struct operator *a, struct operator_removal *removal, struct failure *f)
 	if (removal->by != NULL)
 		snprintf(by, sizeof(by), "%s\n%s", removal->by,
 		    removal->why != NULL ? removal->why : "");
-	result = ask(a, &script_reset, removal->name, arguments, 5, &r, f);
+	result = ask(a, &script_reset, removal->name, arguments, 6, &r, f);
 	if (result != RESULT_OK)
 		return result;
 	if (strcmp(reply_word(r), "ok") != 0)

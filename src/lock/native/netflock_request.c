@@ -16,6 +16,15 @@ netflock_add_word(struct netflock_words *w, const char *bytes, size_t len)
 	w->at[w->count++] = bytes;
 }
 
+void
+netflock_probe(char probe[static NETFLOCK_KEY], const char *key,
+    const char *name)
+{
+	/* After an empty hash tag it would be in another slot. */
+	snprintf(probe, NETFLOCK_KEY, "%s%s", key,
+	    name[0] != '}' ? ":freed:" : "");
+}
+
 static void
 add(struct netflock_words *w, const char *word)
 {

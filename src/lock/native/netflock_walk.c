@@ -261,8 +261,8 @@ look_closely(struct batch *b, const struct script *script, struct failure *f)
 		if (!b->candidates[i].close)
 			continue;
 		b->asked[batch.count++] = &b->candidates[i];
-		netflock_probe(
-		    b->candidates[i].probe, b->server, b->candidates[i].name);
+		netflock_probe(b->candidates[i].probe,
+		    b->candidates[i].keys[READ_TEXT], b->candidates[i].name);
 		*v++ = b->candidates[i].keys[READ_TEXT];
 		*v++ = b->candidates[i].probe;
 		*v++ = b->most;

@@ -60,7 +60,7 @@ def _(w):
     equal(w.party('t3').acquire()[1]['ahead'], 0)
     w.pass_ms(TTL)
     equal(w.party('t3').acquire()[0], 'held')
-    equal(w.do('KEYS', '*'), ['netflock:{a}'])
+    equal(sorted(w.do('KEYS', '*')), ['netflock:{a}', 'netflock:{a}:freed:#summary'])
 
 
 @test('the asker counts as live, subscribed or not')

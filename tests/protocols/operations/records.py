@@ -189,7 +189,8 @@ def _(w):
         t1.release(status=0)
         assert t2.heard()[-1].startswith('granted ')
         equal(sorted(w.do('KEYS', '*')), sorted([
-            key_of(name), key_of('other'), key_of(name) + ':freed:t1']))
+            key_of(name), key_of('other'), key_of(name) + ':freed:t1',
+            key_of(name) + ':freed:#summary', key_of('other') + ':freed:#summary']))
         t2.ear.close()
 
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Taking a lock away from who has it."""
 
-from harness import TTL, equal, test
+from harness import TTL, equal, key_of, test
 
 
 @test('reset revokes a holder: told at once, never renewed, freed by its '
@@ -181,3 +181,43 @@ def _(w):
         t1.renew(killed=1)
         t1.release(status=76)
         equal(w.history()[0].notes, ['bann\nwhy', 'r76 0 0'])
+
+
+@test('TOKEN cancels only its waiters, even if an earlier one loses its position later')
+def _(w):
+    w.party('t1').held()
+    first, by_id, chosen, last = w.party('t2'), w.party('t3'), w.party('t4', token='x'), w.party('t5')
+    for t in (first, by_id, chosen, last):
+        w.pass_ms(1)
+        t.waits()
+    equal(w.reset(note='eve', waiters=9, token='x')['home'], 1)
+    equal(w.reset(note='eve', waiters=9, token='t3')['home'], 1)
+    equal(w.reset(note='eve', waiters=9, token='t')['home'], 0)
+    equal(w.line(), ['t2', 't5'])
+    equal(chosen.heard(), ['head 0'])
+    w.do('DEL', key_of('a') + ':queue')
+    equal([t.queue()[0] for t in (first, by_id, chosen, last)], ['queued', 'home', 'home', 'queued'])
+    equal(chosen.queue()[1], [1, 'eve'])
+
+
+@test('cancelling one waiter does not undo an earlier cancellation of all')
+def _(w):
+    w.party('t1').held()
+    t2, t3 = w.party('t2'), w.party('t3')
+    t2.waits()
+    w.reset(waiters=9)
+    w.pass_ms(1)
+    t3.waits()
+    w.reset(waiters=9, token='t3')
+    equal([t2.queue()[0], t3.queue()[0]], ['home', 'home'])
+
+
+@test("a script's lock enters the history only if it was reset")
+def _(w):
+    w.party('t1', keep='-', user='bob').held().release()
+    t2 = w.party('t2', keep='-').held()
+    w.reset('t2', note='eve\nticket')
+    t2.release()
+    w.party('t3', keep=9).held()
+    texts = w.do('LRANGE', key_of('a') + ':history', 0, -1)
+    equal([text.split('\0')[-2] for text in texts], ['beve\nticket'])

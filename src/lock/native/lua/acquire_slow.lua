@@ -112,8 +112,8 @@ local function enqueue(ctx, request, order)
     stored, everywhere = math.max(stored, tonumber(score) or 0), everywhere and score
   end
   for i, key in ipairs(not everywhere and order > 0 and KEYS or {}) do
-    local cancelled, by = queue.cancelled(key)
-    if order <= cancelled then return {'home', i, by} end
+    local by = queue.cancelled_by(key, order)
+    if by then return {'home', i, by} end
   end
   if order == 0 and stored == 0 and out_of_memory(ctx, request) then return request.full end
   if order == 0 then order = stored > 0 and stored or new_order() end

@@ -281,16 +281,22 @@ end
 
 -- Operations: arguments and replies are those of the scripts with these names.
 
--- Returns how many were cancelled, and how many of format 1 cannot be.
-local function cancel_waiters(key, by)
+-- Returns how many were cancelled, and how many of format 1 cannot be.  TOKEN may select some.
+local function cancel_waiters(key, by, token)
   local cancelled, remaining = 0, 0
   for _, waiter in ipairs(waiters(key, -1)) do
-    if waiter.record then
+    local chosen = not token or waiter.token == token
+      or tails.has_token(select(3, queue.decode(waiter.record or '')) or '', token)
+    if chosen and waiter.record then
       parts.dequeue(key, waiter.token)
-      queue.cancel(key, math.max(store.now_us, number(waiter.order)), by)
+      if token then
+        queue.cancel_one(key, number(waiter.order), by)
+      else
+        queue.cancel(key, math.max(store.now_us, number(waiter.order)), by)
+      end
       wake(waiter)
       cancelled = cancelled + 1
-    elseif subscribed(waiter) then
+    elseif chosen and subscribed(waiter) then
       remaining = remaining + 1
     end
   end
@@ -331,11 +337,13 @@ function operations.acquire(lock, ...)
     local ahead = redis.call('ZCARD', lock.key .. ':queue')
     return {'busy', ahead, '', lock.index, holder, others, now}
   end
-  local id, cancelled, by = record.split_tail(request), queue.cancelled(lock.key)
+  local id = record.split_tail(request)
+  local by = order ~= '0' and not redis.call('ZSCORE', lock.key .. ':queue', id)
+    and queue.cancelled_by(lock.key, number(order))
   if order == '0' then
     if full then return full end
-    order = decimal(math.max(store.now_us, cancelled + 1))
-  elseif number(order) <= cancelled then
+    order = decimal(math.max(store.now_us, queue.cancelled(lock.key) + 1))
+  elseif by then
     return {'home', lock.index, by}
   end
   queue.insert(lock.key, order, id)
@@ -367,8 +375,10 @@ function operations.renew(lock, request, ...)
 end
 
 function operations.reset(lock, ...)
-  local id, force, by, cancel, back = ...
-  if number(cancel) > 0 then return {'ok', '', 0, cancel_waiters(lock.key, by)} end
+  local id, force, by, cancel, back, token = ...
+  if number(cancel) > 0 then
+    return {'ok', '', 0, cancel_waiters(lock.key, by, token ~= '' and token)}
+  end
   local holder = find_holder(lock, 'id', id)
   if not holder then return {'ok', '', 0, 0} end
   local reply = {'ok', STATES[holder.state], holder.ends - now, 0}

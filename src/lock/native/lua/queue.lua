@@ -82,10 +82,25 @@ function queue.cancel(key, order, by)
   redis.call('SET', key .. ':home', string.format('%.0f ', order) .. by, 'PX', KEPT_MS)
 end
 
--- The highest ORDER that is cancelled, or 0; and who did it.
+-- The highest ORDER that is cancelled, or 0; who did it; the ORDER up to which all are; and the
+-- later ones that are, each between spaces.
 function queue.cancelled(key)
-  local order, by = string.match(redis.call('GET', key .. ':home') or '', '^(%d+) (.*)$')
-  return tonumber(order) or 0, by
+  local order, by, rest = string.match(redis.call('GET', key .. ':home') or '', '^(%d+) (%Z*)(.*)$')
+  local all, single = string.match(rest or '', '^%z(%d+)( .*)$')
+  return tonumber(order) or 0, by, tonumber(all or order) or 0, single or ' '
+end
+
+-- Cancel only the waiter with ORDER.  The scripts of 1.0.0 read the highest ORDER alone, but only
+-- for a waiter that is not in the queue.
+function queue.cancel_one(key, order, by)
+  local highest, _, all, single = queue.cancelled(key)
+  queue.cancel(key, math.max(highest, order), by .. '\0' .. string.format('%.0f%s%.0f ', all, single, order))
+end
+
+-- Who has cancelled the waiter with ORDER, or nil.
+function queue.cancelled_by(key, order)
+  local _, by, all, single = queue.cancelled(key)
+  return (order <= all or string.find(single, string.format(' %.0f ', order), 1, true)) and by
 end
 
 return queue

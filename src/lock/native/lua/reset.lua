@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- reset ID FORCE BY WAITERS BACK: revoke a lease (rules.md: a reset waits), release a script's
+-- reset ID FORCE BY WAITERS BACK [TOKEN]: revoke a lease (rules.md: a reset waits), release a script's
 -- lease for it (rules.md: by token), or cancel the waiters.
 
 local holders = require('holders')
@@ -60,6 +60,22 @@ local function cancel_waiters(ctx, key, count)
   return woken
 end
 
+-- Cancel and wake up to COUNT waiters that have TOKEN.  Returns how many.
+local function cancel_token(ctx, key, count, token)
+  local woken = 0
+  for _, one in ipairs(parts.list(key .. ':queue', key .. ':waiters', -1)) do
+    local tail = string.find(one.text, token, 1, true) and select(3, queue.decode(one.text))
+    local waiter = tail and tails.has_token(tail, token) and tails.request(tail, key)
+    if waiter and woken < count then
+      queue.cancel_one(key, tonumber(one.score), by)
+      queue.notify(waiter, 'head 0')
+      scheduler.dequeue(ctx, waiter)
+      woken = woken + 1
+    end
+  end
+  return woken
+end
+
 local ctx, key = store.context({}), KEYS[1]
 local lock = store.read(ctx.locks, key)
 if not lock then return {'foreign', key, redis.call('TYPE', key).ok} end
@@ -70,6 +86,7 @@ if holder and math.max(holder.ends, holder.kept) > now then
   state, left = holder.state, holder.ends - now
   keys = revoke(ctx, holder)
 end
-local woken = (tonumber(most) or 0) > 0 and cancel_waiters(ctx, key, tonumber(most)) or 0
+local cancel = (ARGV[6] or '') ~= '' and cancel_token or cancel_waiters
+local woken = (tonumber(most) or 0) > 0 and cancel(ctx, key, tonumber(most), ARGV[6]) or 0
 scheduler.serve(ctx, keys)
 return {'ok', state, left, woken}

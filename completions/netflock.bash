@@ -1,6 +1,6 @@
 # bash completion for netflock(1)                          -*- shell-script -*-
 # SPDX-License-Identifier: MIT
-# shellcheck shell=bash disable=SC2207,SC2034,SC2154
+# shellcheck shell=bash disable=SC2034,SC2154
 # What there is, the program itself tells: netflock --dump-options.
 
 # Sets $commands and, for each of them, ${most[...]} words that it takes; $options and, for each way to write one, ${takers[...]}, the
@@ -23,23 +23,65 @@ _netflock_load()
 	done < <("$program" --dump-options 2>/dev/null)
 }
 
-# A word of the command line without its quotes; nothing in it is evaluated.
-_netflock_unquoted()
+# Read the typed text $1 without evaluating it.  Sets $plain, the text without its quoting; $quote, the quote that is still open
+# (", ' or $'); and $unsure, if the shell would expand a part of it, or if it ends in the middle of an escape.
+_netflock_unquote()
 {
-	local text=$1
+	local rest=$1 piece escape='^\\(x[[:xdigit:]]{1,2}|[0-7]{1,3}|[abeEfnrtv])'
 
-	case $text in
-	\"*) text=${text#\"} text=${text%\"} ;;
-	\'*) text=${text#\'} text=${text%\'} ;;
-	*) text=${text//\\/} ;;
-	esac
-	printf '%s' "$text"
+	plain='' quote='' unsure=''
+	while [[ -n $rest ]]; do
+		piece=${rest:0:1}
+		case $quote:$rest in
+		:\$\'*) piece=\$\' quote=$piece ;;
+		:[\"\']*) quote=$piece ;;
+		\":\"* | \':\'* | \$\':\'*) quote='' ;;
+		\':*) plain+=$piece ;;
+		:\\ | \":\\ | \$\':\\) unsure=1 ;;
+		:\\* | \":\\[\$\`\"\\]* | \$\':\\[\'\"\\]*) piece=${rest:0:2} plain+=${rest:1:1} ;;
+		\$\':\\*)
+			[[ $rest =~ $escape ]] && piece=${BASH_REMATCH[0]}
+			printf -v plain '%s%b' "$plain" "$piece"
+			;;
+		:[\$\`\!*?[\{~\(\<\>\&]* | \":[\$\`\!]*) plain+=$piece unsure=1 ;;
+		*) plain+=$piece ;;
+		esac
+		rest=${rest:${#piece}}
+	done
+}
+
+# Sets $quoted to the text $1, written so that it stays text after the open $quote, which it leaves open.
+_netflock_quote()
+{
+	local i char
+
+	quoted=$1
+	[[ $1 == *[![:alnum:]_./:=@+-]* ]] || return
+	if [[ -z $quote && $1 != *[![:print:]]* ]]; then
+		printf -v quoted %q "$1"
+		return
+	fi
+	quoted=''
+	for ((i = 0; i < ${#1}; i++)); do
+		char=${1:i:1}
+		case $quote:$char in
+		:* | *:[![:print:]] | \":\! | \':\' | \$\':[\'\\!])
+			printf -v char %q "$char"
+			char=${quote: -1}$char$quote
+			;;
+		\":[\$\`\"\\]) char=\\$char ;;
+		esac
+		quoted+=$char
+	done
 }
 
 # Remember option $1, and $2 if there is its value, if it says which server to ask.
 _netflock_remember()
 {
-	[[ ${groups[$1]} == Connection ]] && server+=("$1" ${2+"$(_netflock_unquoted "$2")"})
+	local plain quote unsure
+
+	_netflock_unquote "${2-}"
+	[[ ${groups[$1]} == Connection ]] && server+=("$1" ${2+"$plain"})
 }
 
 # An option in the word $1: sets $pending if its value is the next word.
@@ -90,65 +132,103 @@ _netflock_scan()
 	done
 }
 
-# Offer the words behind $1 that begin with it.
+# Add those of the arguments to $offers that begin with $begin.
 _netflock_offer()
 {
-	local begin=$1
+	local offer
 
-	shift
-	COMPREPLY+=($(compgen -W "$*" -- "$begin"))
-}
-
-# readline replaces only what follows the last ":" or "=" of the word $1.
-_netflock_trim()
-{
-	local i last
-
-	[[ $1 == [\"\']* ]] && return
-	last=${1##*["${COMP_WORDBREAKS//[^:=]/}"]}
-	[[ $COMP_WORDBREAKS == *[:=]* ]] || return
-	for i in "${!COMPREPLY[@]}"; do
-		COMPREPLY[i]=${COMPREPLY[i]#"${1%"$last"}"}
+	for offer; do
+		[[ $offer == "$begin"* ]] && offers+=("$offer")
 	done
 }
 
-# The value $2 of option $1.
+# Make COMPREPLY of $offers.  readline inserts a reply as it is, in place of $1: the part of the word that follows an open quote or
+# a character of COMP_WORDBREAKS.  $lead is the "--option=" before a value.
+_netflock_reply()
+{
+	local plain quote unsure quoted offer common=$lead${offers[0]} end
+
+	[[ $cur == *"$1" ]] || return
+	_netflock_unquote "${cur%"$1"}"
+	[[ -z $unsure ]] || return
+	end=${quote: -1}
+	for offer in "${offers[@]}"; do
+		offer=$lead$offer
+		[[ $offer == "$plain"* ]] || continue
+		while [[ $offer != "$common"* ]]; do common=${common%?}; done
+		_netflock_quote "${offer#"$plain"}"
+		# readline takes a quote at the start of a reply for the opening one, and a quote at its end for the closing one.
+		[[ -n $end && $quoted == "$end"* ]] && quoted=$end$quoted
+		[[ -n $end && $quoted == *"$end" ]] && quoted+=$end
+		COMPREPLY+=("$quoted")
+	done
+	# TAB inserts what the replies have in common.  One more reply keeps that from ending in the middle of an escape.
+	((${#COMPREPLY[@]} > 1 && COMP_TYPE == 9)) || return
+	_netflock_quote "${common#"$plain"}"
+	[[ -n $end && $quoted == "$end"* ]] && quoted=$end$quoted
+	for offer in "${COMPREPLY[@]}"; do
+		[[ $offer == "$quoted"[\\\$\"\']* ]] || return
+	done
+	COMPREPLY+=("$quoted")
+}
+
+# Files that begin with $begin, which was typed as $1.  A leading ~, ~user or $VARIABLE is replaced with its value.
+_netflock_files()
+{
+	local file root='^(~[[:alnum:]_.-]*)/|^"?(\$[[:alpha:]_][[:alnum:]_]*|\$\{[[:alpha:]_][[:alnum:]_]*\})/' begin=$begin
+
+	[[ $1 =~ $root ]] && eval "begin=${BASH_REMATCH[1]}${BASH_REMATCH[2]}/\${begin#*/}"
+	# The options for globs are set in a subshell.
+	while IFS= read -r -d '' file; do
+		[[ -d $file ]] && file+=/
+		_netflock_offer "$file"
+	done < <(set +f; shopt -u failglob; shopt -s nullglob dotglob; for file in "$begin"*; do printf '%s\0' "$file"; done)
+	[[ ${#offers[@]} == 1 && ${offers[0]} == */ ]] && compopt -o nospace
+}
+
+# The value of option $1, which was typed as $2.
 _netflock_value()
 {
 	case ${kinds[$1]} in
 	duration)
-		if [[ $2 =~ ^[0-9]+$ ]]; then
-			_netflock_offer "$2" "$2"{ms,s,m,h,d,w}
+		if [[ $begin =~ ^[0-9]+$ ]]; then
+			_netflock_offer "$begin"{ms,s,m,h,d,w}
 		else
-			_netflock_offer "$2" 500ms 2s 10s 30s 5m 1h
+			_netflock_offer 500ms 2s 10s 30s 5m 1h
 		fi
 		;;
-	'name of a lock') _netflock_names "$2" ;;
+	'name of a lock') _netflock_names value ;;
 	path | URL)
-		if [[ ${kinds[$1]} == path || $2 == /* ]]; then
-			compopt -o filenames
-			COMPREPLY=($(compgen -f -- "$2"))
+		if [[ ${kinds[$1]} == path || $begin == /* ]]; then
+			_netflock_files "$2"
 		else
 			compopt -o nospace
-			_netflock_offer "$2" redis:// rediss:// unix:///
+			_netflock_offer redis:// rediss:// unix:///
 		fi
 		;;
-	*) _netflock_offer "$2" "${choices[$1]}" ;;
+	*)
+		# shellcheck disable=SC2086  # a list of words
+		_netflock_offer ${choices[$1]}
+		;;
 	esac
 }
 
-# Names of the locks that there are, that begin with $1: asks the server,
-# silently, and for 300 ms at most.
+# The sorted lines of "status --names": asks the server, silently, and for 300 ms at most.
+_netflock_ask()
+{
+	timeout 0.3 "$program" status --names "${server[@]}" "$@" --connect-timeout 300ms 2>/dev/null | LC_ALL=C sort
+}
+
+# Names of the locks that there are.  One that looks like an option is offered only if $1 is not empty.  The lines of a name that
+# contains a newline are not names, so they are subtracted.
 _netflock_names()
 {
-	local name begin
+	local name lines
 
-	begin=$(_netflock_unquoted "$1")
-	while IFS= read -r name; do
-		[[ $name == "$begin"* ]] || continue
-		[[ $1 == [\"\']* ]] || printf -v name %q "$name"
-		COMPREPLY+=("$name")
-	done < <(timeout 0.3 "$program" status --names "${server[@]}" --connect-timeout 300ms 2>/dev/null)
+	mapfile -t lines < <(LC_ALL=C comm -23 <(_netflock_ask) <(_netflock_ask --match $'*\n*'))
+	for name in "${lines[@]}"; do
+		[[ $name == "$begin"* && (-n $1 || $name != -*) ]] && offers+=("$name")
+	done
 }
 
 # The wrapped command, from word $1 on: its own completion.  COMP_WORDS has
@@ -173,7 +253,7 @@ _netflock_behind()
 	local first=$((operand + 1))
 
 	if ((cword == first)) && [[ $cur == -* ]]; then
-		_netflock_offer "$cur" -c --
+		_netflock_offer -c --
 	elif [[ ${words[first]} == -- ]]; then
 		_netflock_command $((first + 1))
 	elif [[ ${words[first]} != -c ]]; then
@@ -185,30 +265,33 @@ _netflock()
 {
 	local cur prev words cword name IFS=$' \t\n'
 	local program word='' operand=0 names=0 pending='' ended='' server=() commands=() options=()
+	local plain quote unsure begin lead='' offers=()
 	local -A most=() takers=() groups=() kinds=() choices=()
 
-	_init_completion -n := || return
+	_init_completion -n :=@ || return
 	program=${words[0]/#\~/$HOME}
 	_netflock_load
 	_netflock_scan
+	_netflock_unquote "$cur"
+	begin=$plain
 	if ((operand > 0)); then
 		_netflock_behind
 	elif [[ -n $pending ]]; then
 		_netflock_value "$pending" "$cur"
-		_netflock_trim "$cur"
 	elif [[ -z $ended && $cur == --*=* ]]; then
+		lead=${cur%%=*}= begin=${begin#*=}
 		_netflock_value "${cur%%=*}" "${cur#*=}"
-		_netflock_trim "${cur#*=}"
 	elif [[ -z $ended && $cur == -* ]]; then
 		for name in "${options[@]}"; do
-			[[ $name == "$cur"* && ${takers[$name]} == *" ${word:-run} "* ]] && COMPREPLY+=("$name")
+			[[ ${takers[$name]} == *" ${word:-run} "* ]] && _netflock_offer "$name"
 		done
 	elif [[ $word == help ]]; then
-		_netflock_offer "$cur" "${commands[@]}" all
+		_netflock_offer "${commands[@]}" all
 	elif [[ -z $word || $word == run ]] || ((${most[$word]} < 0 || ${most[$word]} > 0 && names == 0)); then
-		[[ -n $word || -n $ended ]] || _netflock_offer "$cur" "${commands[@]}"
-		_netflock_names "$cur"
-		_netflock_trim "$cur"
+		[[ -n $word || -n $ended ]] || _netflock_offer "${commands[@]}"
+		_netflock_names "$ended"
 	fi
+	((${#offers[@]} == 0)) || _netflock_reply "${2-$cur}"
+	return 0
 } &&
 	complete -F _netflock netflock

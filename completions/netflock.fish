@@ -79,11 +79,24 @@ function __netflock_in_command
     and test "$argv" != first -o (count $rest) = 0
 end
 
-# Names of the locks that there are: asks the server, silently, and for 300 ms
-# at most.
-function __netflock_names
+# The lines of "status --names": asks the server, silently, and for 300 ms at most.
+function __netflock_ask
     set -l found (__netflock_scan)
-    timeout 0.3 netflock status --names $found[3..] --connect-timeout 300ms 2>/dev/null
+    timeout 0.3 netflock status --names $found[3..] $argv --connect-timeout 300ms 2>/dev/null
+end
+
+# Names of the locks that there are.  One that looks like an option is offered only with the argument "value" or after "--".
+function __netflock_names
+    set -l names (__netflock_ask)
+    set -q names[1]; or return
+    # The lines of a name that contains a newline are not names.
+    for line in (__netflock_ask --match \*\n\*)
+        set -l at (contains -i -- $line $names); and set -e names[$at]
+    end
+    # fish would insert a leading "~", control characters and invalid UTF-8 unescaped, and cut a name at a tab.
+    set -l unsafe '^~|\p{C}'
+    test "$argv" = value; or contains -- -- (commandline -opc); or set unsafe "^-|$unsafe"
+    set -q names[1]; and string match -rv -- $unsafe $names
 end
 
 # A number may be of any unit.
@@ -137,7 +150,7 @@ command -q $program; and $program --dump-options 2>/dev/null | while read -l -d 
         case duration
             set -a spec -x -a '(__netflock_durations)'
         case 'name of a lock'
-            set -a spec -x -a '(__netflock_names)'
+            set -a spec -x -a '(__netflock_names value)'
         case process
             set -a spec -x -a '(__fish_complete_pids)'
         case '*'

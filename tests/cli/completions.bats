@@ -32,6 +32,17 @@ TIMES='500ms 2s 10s 30s 5m 1h'
 }
 
 # bats test_tags=long
+@test "the options for job health and history, and their values" {
+	offers 'netflock status --al' --all
+	offers 'netflock status --prom' --prometheus
+	offers 'netflock history --fai' --failed
+	offers 'netflock status --max-age ' $TIMES
+	offers 'netflock history --since 5' $UNITS
+	offers 'netflock --keep-summary 5' $UNITS
+	in_every_shell
+}
+
+# bats test_tags=long
 @test "values: signals, what to do, statuses" {
 	offers 'netflock --signal U' USR1 USR2
 	offers 'netflock --signal SIGU' SIGUSR1 SIGUSR2

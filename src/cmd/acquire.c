@@ -7,7 +7,6 @@
  */
 #include "cmd/cmd.h"
 
-#include <fnmatch.h>
 #include <stdio.h>
 
 #include "base/failure.h"
@@ -18,24 +17,14 @@
 #include "run/job.h"
 #include "run/signals.h"
 
-/*
- * status and history take patterns, so a pattern here looks like a way to pause
- * many jobs.  A subscript, as in "cache[eu]", is an ordinary name.
- */
+/* status and history take patterns, so one looks like a way to pause jobs. */
 static void
 warn_of_pattern(const char *name)
 {
-	static const char *const patterns[] = { "*[*?]*", "[[]*]*",
-		"*[/:._-][[]*]*", "*[[]?-?]*" };
-
-	for (size_t i = 0; i < sizeof(patterns) / sizeof(patterns[0]); i++) {
-		if (fnmatch(patterns[i], name, 0) != 0)
-			continue;
+	if (cmd_is_surely_glob(name))
 		message_say(MESSAGE_WARNING, name,
 		    "this is one lock with a literal name, not a pattern: jobs "
 		    "whose names match it are not paused");
-		return;
-	}
 }
 
 /* The token, and nothing else unless it was asked for.  Returns 0 or -1. */

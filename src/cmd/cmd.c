@@ -53,6 +53,19 @@ cmd_is_glob(const char *name)
 	return strpbrk(name, "*?[") != NULL;
 }
 
+bool
+cmd_is_surely_glob(const char *name)
+{
+	static const char *const forms[] = { "*[*?]*", "[[]*]*",
+		"*[/:._-][[]*]*", "*[[]?-?]*" };
+
+	for (size_t i = 0; i < sizeof(forms) / sizeof(*forms); i++) {
+		if (fnmatch(forms[i], name, 0) == 0)
+			return true;
+	}
+	return false;
+}
+
 /* Glob characters mean bytes: we have no locale. */
 bool
 cmd_matches(const char *glob, const char *name, size_t len)

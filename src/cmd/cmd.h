@@ -55,6 +55,8 @@ void cmd_warn_skipped(const size_t counts[static OPERATOR_SKIPS]);
 bool cmd_equal(struct snapshot_text text, const char *string);
 /* Whether NAME, if no lock is called so, stands for those that match. */
 bool cmd_is_glob(const char *name);
+/* The same, but not for what may be a subscript, as in "cache[eu]". */
+bool cmd_is_surely_glob(const char *name);
 /* Whether GLOB matches the whole NAME of LEN bytes, as in a shell. */
 bool cmd_matches(const char *glob, const char *name, size_t len);
 

@@ -51,8 +51,7 @@ is_held_by_others(const struct options *o, const struct snapshot *lock)
 	return snapshot_is_held(lock);
 }
 
-/* RESULT_BUSY if others hold the lock O->name, RESULT_OK if not; or a failure.
- */
+/* RESULT_BUSY if others hold O->name, RESULT_OK if not; or a failure. */
 static enum result
 inspect(const struct options *o, int interrupt_fd)
 {

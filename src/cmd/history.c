@@ -266,9 +266,9 @@ static void
 warn_left_out(size_t count)
 {
 	message_say(MESSAGE_WARNING, NULL,
-	    "%zu older run%s not shown; narrow the list with a NAME, --failed "
+	    "%zu older run%s %s not shown; narrow the list with a NAME, --failed "
 	    "or --since",
-	    count, count == 1 ? " is" : "s are");
+	    count, count == 1 ? "" : "s", count == 1 ? "is" : "are");
 }
 
 static int

@@ -213,7 +213,8 @@ is_pattern(const struct options *o, const struct snapshot *lock)
 }
 
 static enum result
-list_name(struct status_list *l, const char *name, struct failure *f)
+list_name(struct status_list *l, const char *name, bool may_be_glob,
+    struct failure *f)
 {
 	enum result result;
 	struct snapshot lock;
@@ -221,7 +222,7 @@ list_name(struct status_list *l, const char *name, struct failure *f)
 	result = operator_inspect(l->server, name, WAITERS_MAX, &lock, f);
 	if (result != RESULT_OK)
 		return result;
-	if (is_pattern(l->o, &lock))
+	if (may_be_glob && is_pattern(l->o, &lock))
 		l->globs[l->glob_count++] =
 		    (struct status_glob){ .text = name };
 	else if (!is_of_jobs(l->o) || seen_add(l->named, name, lock.name_len))
@@ -238,7 +239,7 @@ list_names(struct status_list *l, struct operator_walk *walk, struct failure *f)
 	enum result result = RESULT_OK;
 
 	for (size_t i = 0; i < o->name_count; i++) {
-		result = list_name(l, o->names[i], f);
+		result = list_name(l, o->names[i], true, f);
 		if (result != RESULT_OK || l->status != -1)
 			return result;
 	}
@@ -250,8 +251,12 @@ list_names(struct status_list *l, struct operator_walk *walk, struct failure *f)
 	if (result == RESULT_OK)
 		write_block(l);
 	for (size_t i = 0; i < l->glob_count && result == RESULT_OK; i++) {
-		if (!l->globs[i].matched)
-			show_no_match(l, l->globs[i].text);
+		const struct status_glob *glob = &l->globs[i];
+
+		if (!glob->matched && cmd_is_surely_glob(glob->text))
+			show_no_match(l, glob->text);
+		else if (!glob->matched)
+			result = list_name(l, glob->text, false, f);
 	}
 	return result;
 }

@@ -316,3 +316,26 @@ put_runs() {
 	assert_status 69
 	assert_said_only no-connection
 }
+
+@test "it shows who reset a script's lock and why, and no script that released its own" {
+	local rows='[.[] | [.state, .status, .reset, .reset_reason]]' token
+	token=$(netflock acquire "$lock")
+	netflock release "$lock" "$token"
+	netflock acquire "$lock"
+	netflock reset --now --reason lease "$lock"
+	background sleep 1000
+	netflock acquire --pid "$PID" "$lock"
+	netflock reset -w "$PATIENCE" --reason keeper "$lock"
+	finish
+	# shellcheck disable=SC2016
+	background bash -c 'exec 9>"$1"; "$0" --name "$2" 9 && : >"$1.up" && exec sleep 1000' "$NETFLOCK" "$BATS_TEST_TMPDIR/f" "$lock"
+	wait_for_file "$BATS_TEST_TMPDIR/f.up"
+	netflock reset -w "$PATIENCE" --reason descriptor "$lock"
+	finish
+	netflock "$lock" -- true
+	assert_equal "$(netflock history --json "$lock" | jq -c "$rows")" \
+		'[["ended",0,false,null],["ended",null,true,"descriptor"],["ended",null,true,"keeper"],["ended",null,true,"lease"]]'
+	try history --failed "$lock"
+	assert_output_line '.* reset +.*@.*: keeper'
+	assert_equal "$(netflock status --all --json "$lock" | jq -c '.[0] | [.successes, .failures]')" '[1,0]'
+}

@@ -488,3 +488,27 @@ reset_goes_on() {
 	assert_equal "$status" 76
 	assert_took "$(told_after "$start")" 0 "$(stretch $TOLD_MS)" milliseconds
 }
+
+@test "--waiters with --token cancels only that waiter, and leaves the holder alone" {
+	local pids=() token
+	hold "$lock"
+	for token in first bad last; do
+		background "$NETFLOCK" --token "$token" "$lock" -- true
+		pids+=("$PID")
+		wait_for_waiters ${#pids[@]}
+	done
+	try reset --waiters --token nobody "$lock"
+	assert_status 1
+	assert_stderr "netflock: $lock: was not held or waited for by token 'nobody'"
+	try reset --waiters --token bad "$lock"
+	assert_status 0
+	assert_answered_only sent waiters="1 waiter"
+	finish "${pids[1]}"
+	assert_status 75
+	assert_equal "$(netflock status --json "$lock" | jq -r '.[0] | .state, .queue[].token' | xargs)" "held first last"
+	release_holder
+	for token in 0 2; do
+		finish "${pids[token]}"
+		assert_status 0
+	done
+}

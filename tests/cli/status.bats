@@ -345,7 +345,15 @@ last_run_is() { netflock status "$lock" | grep -A 1 '^  last run' | grep -q "UTC
 	try status 'prod/*' test/a
 	assert_equal "$(grep -oE '^(test/a: held|NAME|prod/.)' <<<"$output" | xargs)" "test/a: held NAME prod/a prod/b"
 	try status 'none/*'
-	assert_output "none/*: free"
+	assert_output "none/*: no lock in use matches"
+	try status --json 'none/*'
+	assert_output "[]"
+	try status 'cache[eu]'
+	assert_output "cache[eu]: free"
+	# A pause that was meant as a pattern does not hide the locks once it is over.
+	netflock acquire -q --token pause 'prod/*'
+	netflock release 'prod/*' pause
+	assert_equal "$(netflock status --names 'prod/*' | sort | xargs)" "prod/a prod/b"
 	try status --match 'none/*'
 	assert_silent
 	try status -q --match 'prod/*' x

@@ -104,6 +104,8 @@ shows() { [[ $(netflock status nightly) =~ $1 ]]; }
 	typed 'netflock status nightly'
 	assert_output_line 'nightly: cooling'
 	provoke 'The job has run already' -n nightly true
+	typed 'netflock status --all'
+	assert_output_line 'nightly +cooling .* ago \(min-hold\)'
 	typed 'netflock reset nightly'
 	cured -n --once-per 1d nightly true
 	provoke 'The job has run already' -n --once-per 1d nightly true

@@ -241,6 +241,20 @@ connected() { netflock status --json "$lock" | jq -e '.[0].holders | all(.connec
 	assert_exits 0 "$first"
 }
 
+@test "reset --waiters --token cancels only that waiter of a lock of 0.1" {
+	old hold "$lock"
+	take_turn good
+	first=$PID
+	wait_for_waiters 1
+	background "$NETFLOCK" --token bad "$lock" -- true
+	wait_for_waiters 2
+	try reset --waiters --token bad "$lock"
+	assert_status 0
+	assert_exits 75 "$PID"
+	release_holder
+	assert_exits 0 "$first"
+}
+
 @test "a script keeps its token when the program is upgraded under it" {
 	background sleep 1000
 	for keeper in "" "--pid $PID"; do

@@ -112,6 +112,22 @@ turn_by() { if [ "$1" = python ]; then python_turn "$2"; else "$1" take_turn "$2
 	assert_exits 0 "$PID"
 }
 
+@test "reset --waiters --token cancels only that waiter if all of them run the old program" {
+	local pids=() token
+	old hold "$lock"
+	for token in first bad last; do
+		background "$RELEASED/build/netflock" --token "$token" "$lock" -- true
+		pids+=("$PID")
+		wait_for_waiters ${#pids[@]}
+	done
+	netflock reset --waiters --token bad --reason why "$lock"
+	assert_exits 75 "${pids[1]}"
+	assert_matches "$(cat "$BATS_TEST_TMPDIR"/background.2.err)" '\(why\) after'
+	release_holder
+	assert_exits 0 "${pids[0]}"
+	assert_exits 0 "${pids[2]}"
+}
+
 @test "the documented ACL lines suffice" {
 	create_released_users netflock-security.7
 	exercise_users new

@@ -19,7 +19,8 @@ import sys
 
 REPORTS = re.compile(r"\b(failure_set|options_refuse|url_bad|keeper_say|message_(error|always|say|tell))\(|\.refusal\b")
 # These files make the standard output (help, tables, findings).  There, only a statement that reports counts.
-OUTPUT = re.compile(r"cmd/(?!token)|doctor/|main\.c|options/(table|show)\.c|base/version\.c")
+# mask.c has lists of words.
+OUTPUT = re.compile(r"cmd/(?!token)|doctor/|main\.c|options/(table|show)\.c|base/(version|mask)\.c")
 # Statements whose strings are not for the user: what is searched in a reply, a script, or told to the compiler or to systemd.
 SILENT = re.compile(r"\b(strstr|_Static_assert|notify_status)\(|REPLY_RIGHT_|\.source =|^\s*@,\s*$")
 

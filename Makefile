@@ -154,7 +154,7 @@ deb: dist
 # --- documents --------------------------------------------------------------------------------------------------
 # The documents and examples keep their paths, so that the links between them work.
 documents = README.md CHANGES.md CONTRIBUTING.md COPYING docs/*.md docs/*/*.svg tests/*/README.md tests/bench/compare.sh \
-	contrib/cron.d/* contrib/systemd/* contrib/kubernetes/* contrib/entrypoint.sh contrib/client.py
+	contrib/cron.d/* contrib/systemd/* contrib/kubernetes/* contrib/prometheus/* contrib/entrypoint.sh contrib/client.py
 document_files   = $(wildcard $(documents))
 document_folders = $(filter-out ./,$(sort $(dir $(document_files))))
 .PHONY: install-documents uninstall-documents
@@ -225,7 +225,7 @@ help:
 # help:   drill           failovers, restarts and reshards under load, ROUNDS (20) of each
 # help:                   (T chooses operations; see make drill T=--help)
 # help: Measure and draw:
-# help:   bench           the speed next to flock(1); also T=quick and T=full
+# help:   bench           the speed next to flock(1); also T=quick, T=full and T=jobs
 # help:   bench-plots     draw the results of the last full "make bench"
 # help:   pictures        record the demo and draw the layers, in docs/pictures
 

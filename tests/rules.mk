@@ -27,13 +27,15 @@ build/released/%/build/netflock:
 		rm -rf build/released/$* && mkdir -p build/released/$* && git archive $* | tar -xm -C build/released/$* && \
 		env $(addprefix -u ,MAKEFLAGS MAKELEVEL VARIANT $(given)) make -s -C build/released/$*; \
 	else echo 'build/released: git cannot find commit $*, so its compatibility tests will fail; use a full clone' >&2; fi
+build/promtool:
+	@sh tests/tools/promtool.sh $@ || echo '$@: cannot fetch promtool, so cli/prometheus will fail; put one on PATH' >&2
 build/lua build/tools $B/obj $B/unit $B/targets:
 	@mkdir -p $@
 
 # "programs" is what the quick tests need.  "suite" adds what needs more than the source tree.
 .PHONY: programs
 programs: $B/netflock $(units) $(fuzzers) $(tools) $(if $(filter asan,$(VARIANT)),$B/faulty-netflock)
-suite: programs build/node $(patsubst %,build/released/%/build/netflock,a1bdf3a 02ab648)
+suite: programs build/node build/promtool $(patsubst %,build/released/%/build/netflock,a1bdf3a 02ab648)
 selection := $(or $(T),$(if $(VARIANT),,--quick))
 check: $(if $(filter --quick --sanitizers,$(selection)),programs,suite)
 	@NETFLOCK=$(CURDIR)/$B/netflock NETFLOCK_BUILD=$(CURDIR)/$B VARIANT=$(VARIANT) tests/run $(selection)
@@ -88,7 +90,7 @@ build/node:
 build/bench-etcd:
 	@(rm -rf $@.new && mkdir -p $@.new/deb && cd $@.new/deb && timeout 60 apt-get download etcd-server etcd-client && \
 		for package in *; do dpkg -x "$$package" .. || exit; done && mv ../../$(@F).new ../../$(@F)) >/dev/null 2>&1 || :
-bench: $B/netflock build/bench build/bench-etcd build/node
+bench: $B/netflock build/bench build/tools/rss $(if $(filter jobs,$(T)),,build/bench-etcd build/node)
 	@build/bench $B/netflock $(T)
 bench-plots:
 	@python3 -B tests/bench/plots.py

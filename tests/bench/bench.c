@@ -4,7 +4,7 @@
  * Absolute times move from machine to machine, so the goals are ratios; the two
  * programs take turns and medians are shown.  A table goes to stdout, the same as JSON to build/bench.json.
  *
- * usage: bench NETFLOCK [full | quick]
+ * usage: bench NETFLOCK [full | quick | jobs]
  *        bench --stamp FILE ID [OLD]    the command that is run under the locks: its start and end go to FILE
  */
 #include <errno.h>
@@ -143,6 +143,13 @@ context(void)
 }
 
 static void
+many_jobs(bool quick)
+{
+	heading("job health: a tenth of the jobs is held and a tenth is failing, medians");
+	bench_by_script("tests/bench/jobs.py", quick ? 1 : 3);
+}
+
+static void
 all_goals(bool full, bool quick)
 {
 	size_t batches = quick ? 1 : RATIOS_MAX;
@@ -164,6 +171,7 @@ all_goals(bool full, bool quick)
 	heading("what locks cost the server");
 	bench_scripts(quick ? 50 : 400);
 	bench_scale(quick ? 500 : 10000, quick ? 1 : 3);
+	many_jobs(quick);
 	heading("killed with SIGKILL, vanished");
 	bench_kill(quick ? 3 : 15);
 	bench_vanish(quick ? 1 : 5);
@@ -190,18 +198,22 @@ main(int argc, char *argv[])
 {
 	bool full = argc == 3 && strcmp(argv[2], "full") == 0;
 	bool quick = argc == 3 && strcmp(argv[2], "quick") == 0;
+	bool jobs = argc == 3 && strcmp(argv[2], "jobs") == 0;
 
 	if (argc >= 4 && strcmp(argv[1], "--stamp") == 0)
 		return stamp(argc, argv);
-	if (argc < 2 || argc > 3 || (argc == 3 && !full && !quick)) {
-		fputs("usage: bench NETFLOCK [full | quick]\n", stderr);
+	if (argc < 2 || argc > 3 || (argc == 3 && !full && !quick && !jobs)) {
+		fputs("usage: bench NETFLOCK [full | quick | jobs]\n", stderr);
 		return 64;
 	}
 	setvbuf(stdout, NULL, _IOLBF, 0);
 	set_up(argv[1]);
 	context();
 	show_load("load average before");
-	all_goals(full, quick);
+	if (jobs)
+		many_jobs(false);
+	else
+		all_goals(full, quick);
 	heading("disturbance");
 	show_load("load average after");
 	close_results();

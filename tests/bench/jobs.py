@@ -1,0 +1,87 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""P8: the time and memory of status --all and --prometheus for 100,000 jobs, next to plain status.
+
+usage: jobs.py NETFLOCK ROUNDS    it empties the benchmark's server, whose socket $NETFLOCK_URL names
+
+The jobs are copies of three real ones, each with a summary and a history.
+A tenth is failing, and a tenth is held.
+"""
+
+import os
+import subprocess
+import sys
+from statistics import median
+
+import redis
+
+JOBS = 100_000
+MODELS = ["held", "failing"] + 8 * ["good"]
+GOAL_SECONDS, GOAL_MB = 3, 64
+# An option of status, how each of its lines for a lock begins, and the number of those lines.
+FORMS = [("", b"job/", JOBS // len(MODELS)), ("--all", b"job/", JOBS), ("--prometheus", b"netflock_", 9 * JOBS)]
+
+
+def dump(server, name):
+    """{suffix: (ms to live, value)} for the keys of a lock."""
+    key = f"netflock:{{{name}}}"
+    return {each.decode()[len(key):]: (server.pttl(each), server.dump(each)) for each in server.keys(key + "*")}
+
+
+def run_models(netflock, server):
+    for name in set(MODELS):
+        for status in (0, 0, 0, int(name == "failing")):
+            if subprocess.call([netflock, "run", name, "--", "sh", "-c", f"exit {status}"]) != status:
+                sys.exit(f"{name}: the job did not run")
+    with subprocess.Popen([netflock, "run", "-t", "1h", "held", "--", "sh", "-c", "echo; exec cat"],
+                          stdin=subprocess.PIPE, stdout=subprocess.PIPE) as holder:
+        holder.stdout.readline()
+        return {name: dump(server, name) for name in set(MODELS)}
+
+
+def copy_models(server, models):
+    pipe = server.pipeline(transaction=False)
+    for number in range(JOBS):
+        for suffix, (ttl, value) in models[MODELS[number % len(MODELS)]].items():
+            pipe.restore(f"netflock:{{job/{number:06}/nightly-backup}}{suffix}", ttl, value)
+        if len(pipe) >= 3000:
+            pipe.execute()
+    pipe.execute()
+
+
+def measure(netflock, form, path):
+    """(seconds, MB) of one run that writes to PATH.  Its output must be complete."""
+    option, start, expected = form
+    command = ["/bin/sh", "-c", 'exec "$0" status $1 >"$2"', netflock, option, path]
+    report = subprocess.check_output(["build/tools/rss", "300", *command])
+    status, kib, ms = map(int, report.split())
+    with open(path, "rb") as output:
+        lines = sum(line.startswith(start) for line in output)
+    if status != 0 or lines != expected:
+        sys.exit(f"status {option}: exit status {status}, {lines} of {expected} lines")
+    return ms / 1000, kib * 1024 / 1e6
+
+
+def row(what, value, unit, goal=None):
+    print(f"P8|{what}|{value:.3f}|{unit}|{f'<={goal}' if goal else ''}", flush=True)
+
+
+def main(netflock, rounds):
+    socket = os.environ["NETFLOCK_URL"][len("unix://"):]
+    server = redis.Redis(unix_socket_path=socket)
+    models = run_models(netflock, server)
+    server.flushall()
+    copy_models(server, models)
+    results = [[measure(netflock, form, socket + ".out") for form in FORMS] for _ in range(rounds)]
+    server.flushall()
+    plain = median(each[0][0] for each in results)
+    row(f"status, {JOBS:,} jobs", plain, "s")
+    for (option, _, _), runs in list(zip(FORMS, zip(*results)))[1:]:
+        seconds = median(took for took, _ in runs)
+        row(f"status {option}, {JOBS:,} jobs", seconds, "s", GOAL_SECONDS)
+        row(f"status {option} / status", seconds / plain, "x")
+        row(f"status {option}, peak memory", max(mb for _, mb in runs), "MB", GOAL_MB)
+
+
+if __name__ == "__main__":
+    main(sys.argv[1], int(sys.argv[2]))

@@ -1,0 +1,239 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# status --prometheus, the alert rules in contrib/prometheus, and the recipe for the textfile collector.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
+load common
+load clock
+load examples
+load recipes
+
+promtool() {
+	[ -x "$HERE/build/promtool" ] || fail "promtool is missing: 'sh bootstrap.sh suite' fetches it" || return
+	TMPDIR=$BATS_TEST_TMPDIR "$HERE/build/promtool" "$@" 3>&- 4>&-
+}
+
+# scrape [ARG]...: $METRICS is the output and $SAMPLES its samples.  promtool has no remark, and no series is repeated.
+scrape() {
+	METRICS=$BATS_TEST_TMPDIR/metrics
+	netflock status --prometheus "$@" >"$METRICS" 2>"$METRICS.err"
+	assert_equal "$(<"$METRICS.err")" "" stderr
+	run promtool check metrics <"$METRICS"
+	assert_status 0
+	assert_output ""
+	SAMPLES=$(sed '/^#/d' "$METRICS")
+	# promtool does not look for these.
+	assert_equal "$(sed '/^#/d; s/ [^ ]*$//' "$METRICS" | LC_ALL=C sort | LC_ALL=C uniq -d)" "" "repeated series"
+}
+
+# assert_samples LAST_SUCCESS STATUS DURATION SUCCESSES FAILURES SKIPS HOLDERS WAITERS HELD: those of $lock, and no others.
+# "-" stands for a sample that is absent.
+assert_samples() {
+	local name expected=()
+	for name in last_success_timestamp_seconds last_status last_duration_seconds \
+		runs_total,result=\"{success,failure,skipped}\" holders waiters held_seconds; do
+		[ "$1" = - ] || expected+=("netflock_${name%%,*}{lock=\"$lock\"${name#"${name%%,*}"}} $1")
+		shift
+	done
+	assert_equal "$SAMPLES" "$(printf '%s\n' "${expected[@]}")" samples
+}
+
+# The label sets of all exported locks.
+assert_locks() {
+	assert_equal "$(sed -n 's/^netflock_holders{\(.*\)} [0-9]*$/\1/p' "$METRICS" | LC_ALL=C sort)" \
+		"$(printf '%s\n' "$@" | LC_ALL=C sort)" locks
+}
+
+seconds() { if [ "$1" = 0 ]; then echo 0; else printf '%d.%03d\n' $(($1 / 1000)) $(($1 % 1000)); fi; }
+# A word of the stored summary (docs/protocol.md), in seconds.
+stored() { seconds "$($R GET "netflock:{$lock}:freed:#summary" | cut -d' ' -f"$1")"; }
+success_at() { stored 2; }
+success_took() { stored 3; }
+failure_took() { stored 7; }
+server_ms() { $R TIME | { read -r s && read -r us && echo $((s * 1000 + us / 1000)); }; }
+# assert_seconds VALUE MIN_MS MAX_MS
+assert_seconds() { assert_between $((10#${1/./})) "$2" "$3" "$1 s in ms"; }
+# The time held, which goes on while the test looks.
+held() { sed -n 's/^netflock_held_seconds{.*} //p' "$METRICS"; }
+
+@test "an empty server gives the name and type of each metric, and no sample" {
+	scrape
+	assert_equal "$SAMPLES" ""
+	assert_equal "$(sed -n 's/^# TYPE netflock_//p' "$METRICS")" "$(printf '%s\n' \
+		{last_success_timestamp_seconds,last_status,last_duration_seconds}' gauge' 'runs_total counter' \
+		{holders,waiters,held_seconds}' gauge')"
+}
+
+@test "a job that never ran is exported if it is named, so that it can be stale" {
+	scrape "$lock" 'none/*'
+	assert_samples 0 - - 0 0 0 0 0 0
+}
+
+@test "a success sets the timestamp, and later failures leave it alone" {
+	local before after at
+	before=$(server_ms)
+	netflock "$lock" true
+	netflock "$lock" sleep 0.05
+	after=$(server_ms) at=$(success_at)
+	scrape
+	assert_samples "$at" 0 "$(success_took)" 2 0 0 0 0 0
+	assert_seconds "$at" $((before + 50)) "$after"
+	assert_seconds "$(success_took)" 50 $((after - before + 1))
+	step 60000
+	try "$lock" false
+	try "$lock" sh -c 'exit 3'
+	scrape
+	assert_samples "$at" 3 "$(failure_took)" 2 2 0 0 0 0
+}
+
+@test "times are seconds with three decimals, and large counts are whole numbers" {
+	$R SET "netflock:{$lock}:freed:#summary" '12345678901 1700000000005 90061020 0 7 1600000000000 1 255 9 1 - busy host'
+	scrape "$lock"
+	assert_samples 1700000000.005 0 90061.020 12345678901 7 9 0 0 0
+}
+
+@test "a job that has only failed has the timestamp 0" {
+	try "$lock" sh -c 'exit 255'
+	scrape
+	assert_samples 0 255 "$(failure_took)" 0 1 0 0 0 0
+}
+
+@test "a holder that vanished is a failure with status -1 and no duration, and is counted once" {
+	slow job
+	start a "exec netflock -t 1h $lock job"
+	runs a
+	power_off a
+	step 7200000
+	scrape
+	assert_samples 0 -1 - 0 1 0 0 0 0
+	netflock "$lock" true
+	scrape
+	assert_samples "$(success_at)" 0 "$(success_took)" 1 1 0 0 0 0
+}
+
+@test "a script's lock is no job, and a job that was only skipped has no last run" {
+	local token before
+	before=$(server_ms)
+	token=$(netflock acquire -t 1d "$lock")
+	step 3600000
+	scrape
+	assert_samples - - - - - - 1 0 "$(held)"
+	assert_seconds "$(held)" 3600000 $(($(server_ms) - before))
+	netflock -n -E 0 "$lock" true
+	netflock -n -E 0 "$lock" true
+	netflock release "$lock" "$token"
+	scrape
+	assert_samples 0 - - 0 0 2 0 0 0
+}
+
+@test "a held lock has one holder, its waiters and the time held" {
+	local before first
+	before=$(server_ms)
+	hold "$lock" -t 1d
+	step 3600000
+	background netflock "$lock" true
+	first=$PID
+	background netflock "$lock" true
+	wait_for_waiters 2
+	scrape
+	assert_samples 0 - - 0 0 0 1 2 "$(held)"
+	assert_seconds "$(held)" 3600000 $(($(server_ms) - before))
+	release_holder
+	finish "$first"
+	finish
+	scrape
+	assert_samples "$(success_at)" 0 "$(success_took)" 3 0 0 0 0 0
+}
+
+@test "a shared lock counts each holder, and has the time of the oldest" {
+	local before first
+	before=$(server_ms)
+	hold "$lock" -s -t 1d
+	first=$HOLDER
+	step 3600000
+	hold "$lock" -s -t 1d
+	scrape
+	assert_samples 0 - - 0 0 0 2 0 "$(held)"
+	assert_seconds "$(held)" 3600000 $(($(server_ms) - before))
+	release_holder "$first"
+	scrape
+	assert_samples "$(success_at)" 0 "$(success_took)" 1 0 0 1 0 "$(held)"
+	assert_seconds "$(held)" 0 $(($(server_ms) - before - 3600000))
+	release_holder
+}
+
+@test "a lock that only --min-hold keeps has no holder and no time held" {
+	netflock --min-hold 1d "$lock" true
+	step 3600000
+	netflock -n -E 0 "$lock" true
+	scrape
+	assert_samples "$(success_at)" 0 "$(success_took)" 1 0 1 0 0 0
+}
+
+@test "awkward names are valid labels, and no two of them share a series" {
+	local name long names
+	printf -v long '%512s' ''
+	names=('say "hi"' 'a\b' "end\\" $'two\nlines' 'two\nlines' $'cr\rx' $'tab\tx' '{a}' 'a",b="c"} 1' '# HELP x' 'größe/日本'
+		$'bad\xff' 'bad\xff' $'bad\\xff\xfe' $'bad\xff\\xfe' $'bad\xff\xfe' $'\xed\xa0\x80' $'\xc0\xaf' "${long// /\"}" "${long// /$'\xff'}")
+	for name in "${names[@]}"; do netflock run -- "$name" true; done
+	scrape
+	assert_locks 'lock="say \"hi\""' 'lock="a\\b"' 'lock="end\\"' 'lock="two\nlines"' 'lock="two\\nlines"' \
+		$'lock="cr\rx"' $'lock="tab\tx"' 'lock="{a}"' 'lock="a\",b=\"c\"} 1"' 'lock="# HELP x"' 'lock="größe/日本"' \
+		'lock="bad\\xff",escaped="true"' 'lock="bad\\xff"' 'lock="bad\\\\xff\\xfe",escaped="true"' \
+		'lock="bad\\xff\\\\xfe",escaped="true"' 'lock="bad\\xff\\xfe",escaped="true"' \
+		'lock="\\xed\\xa0\\x80",escaped="true"' 'lock="\\xc0\\xaf",escaped="true"' \
+		"lock=\"${long// /'\"'}\"" "lock=\"${long// /'\\xff'}\",escaped=\"true\""
+	mv "$METRICS" "$METRICS.all"
+	scrape -- "${names[@]}"
+	cmp "$METRICS" "$METRICS.all"
+}
+
+@test "a lock that is named twice or matched twice is exported once" {
+	local name
+	for name in prod/a prod/b test/a other; do netflock "$name" true; done
+	scrape prod/a prod/a new new 'prod/*' 'prod/*' '*/a' --match 'prod/?'
+	assert_locks 'lock="'{prod/a,prod/b,test/a,new}'"'
+}
+
+@test "when the server is down, the status is 69 and nothing is printed" {
+	try status --prometheus --connect-timeout 100ms --url "unix://$BATS_TEST_TMPDIR/down"
+	assert_status 69
+	assert_output ""
+	assert_stderr_matches 'cannot connect'
+	try status --prometheus --connect-timeout 100ms --url "unix://$BATS_TEST_TMPDIR/down" "$lock" 'prod/*'
+	assert_status 69
+	assert_output ""
+}
+
+@test "the alert rules pass their test cases, and use only metrics that netflock prints" {
+	local name rules=$HERE/contrib/prometheus
+	run promtool test rules "$rules/alerts_test.yml"
+	assert_status 0
+	netflock "$lock" true
+	scrape
+	run grep -ohE '\bnetflock_\w+' "$rules"/*
+	assert_status 0
+	for name in "${lines[@]}"; do
+		grep -q "^$name{lock=" "$METRICS" || fail "$name: netflock does not print it"
+	done
+}
+
+@test "the recipe replaces the collector's file at once, and keeps the old one when the server is down" {
+	local text dir=$BATS_TEST_TMPDIR/collector
+	mkdir "$dir"
+	echo old >"$dir/netflock.prom"
+	ln "$dir/netflock.prom" "$dir.old"
+	text=$(block prometheus)
+	text=${text//'/var/lib/prometheus/node-exporter'/$dir}
+	assert_matches "$text" "$dir" "the example 'prometheus' in docs/recipes.md"
+	netflock "$lock" true
+	scrape
+	as_cron "$text"
+	assert_status 0
+	assert_silent
+	cmp "$dir/netflock.prom" "$METRICS"
+	assert_equal "$(<"$dir.old")" old "what a reader of the old file sees"
+	text=${text/ --prometheus / --prometheus --connect-timeout 100ms }
+	as_cron "${text/"$NETFLOCK_URL"/unix://$BATS_TEST_TMPDIR/down}"
+	assert_status 69
+	assert_equal "$(cat "$dir"/*.prom)" "$(<"$METRICS")" "what the collector reads"
+}

@@ -23,9 +23,10 @@ FORMS = [("", b"job/", JOBS // len(MODELS)), ("--all", b"job/", JOBS), ("--prome
 
 
 def dump(server, name):
-    """{suffix: (ms to live, value)} for the keys of a lock."""
+    """{suffix: (ms to live, value)} for the lasting keys of a lock.  Those that mark a recent release are left out."""
     key = f"netflock:{{{name}}}"
-    return {each.decode()[len(key):]: (server.pttl(each), server.dump(each)) for each in server.keys(key + "*")}
+    suffixes = ("", ":history", ":freed:#summary")
+    return {suffix: (server.pttl(key + suffix), server.dump(key + suffix)) for suffix in suffixes}
 
 
 def run_models(netflock, server):

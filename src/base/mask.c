@@ -23,7 +23,8 @@ static const char secret_parts[] =
     "authorization- cookie-$ apikey- api-key- access-key- account-key- "
     "private-key- encryption-key- license-key- master-key- signing-key- "
     "-pass-$ -pw-$ -pwd-$ -auth-$ -passin- -passout- dbpass- pgpass-$ sshpass- "
-    "storepass- keypass- requirepass- masterauth-";
+    "storepass- keypass- requirepass- masterauth- secretkey- accesskey- "
+    "adminpass- rootpw- ^-sig-$ -signature-$";
 static const char harmless_parts[] =
     "^-no- ^-ask- ^-skip- ^-without- -file-$ -path-$ -dir-$ "
     "-stdin-$ -fd-$ -env-$ -command-$ -cmd-$ -prompt-$ -name-$ -type-$ -url-$ "
@@ -37,10 +38,10 @@ static const struct program {
 	bool attached_only; /* the next argument is not its value */
 	const char *until; /* programs that it starts, with their own options */
 } programs[] = {
-	{ "mysql* mariadb* 7z 7za", "-p", .attached_only = true },
+	{ "mysql* mariadb* xtrabackup 7z 7za", "-p", .attached_only = true },
 	{ "redis-cli valkey-cli redis-benchmark", "-a", .until = NULL },
-	{ "mongo mongosh mongodump mongorestore mongoexport mongoimport", "-p",
-	    .until = NULL },
+	{ "mongo mongosh mongodump mongorestore mongoexport mongoimport cqlsh",
+	    "-p", .until = NULL },
 	{ "login", "-p", .until = NULL }, /* "docker login" and the like */
 	{ "sshpass", "-p", .until = "ssh scp sftp rsync ssh-copy-id" },
 	{ "sqlcmd bcp ipmitool zip unzip", "-P", .until = NULL },
@@ -237,7 +238,9 @@ find_by_name(const struct scan *s, struct span name)
 		v.at = after + 2 + strspn(after + 2, " ");
 		v.stop = ',';
 	} else if (after[0] == ':' && s->one_word &&
-		   (after[1] == ' ' || isupper((unsigned char)name.at[0]))) {
+		   (after[1] == ' ' || isupper((unsigned char)name.at[0]) ||
+		       span_is(name, "authorization") ||
+		       span_is(name, "x-api-key"))) {
 		v.at = after + 1 + strspn(after + 1, " ");
 		v.has_blanks = true;
 	} else if (name.at[0] == '-') {

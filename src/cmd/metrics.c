@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/number.h"
 #include "base/text.h"
 #include "base/utf8.h"
 #include "lock/snapshot.h"
@@ -53,9 +54,9 @@ struct metrics_lock {
 };
 
 static void
-put_label(struct text *out, const char *key, const char *value, size_t len)
+put_label(struct text *out, const char *value, size_t len)
 {
-	text_format(out, "%s=\"", key);
+	text_put(out, "lock=\"");
 	for (size_t i = 0; i < len; i++) {
 		if (value[i] == '\\' || value[i] == '"' || value[i] == '\n')
 			text_put(out, "\\");
@@ -77,10 +78,10 @@ make_labels(const struct metrics *m, const struct snapshot *lock)
 	char *labels;
 
 	if (valid && !m->for_terminal) {
-		put_label(&out, "lock", lock->name, lock->name_len);
+		put_label(&out, lock->name, lock->name_len);
 	} else {
 		text_escape(&escaped, lock->name, lock->name_len);
-		put_label(&out, "lock", text_string(&escaped), escaped.len);
+		put_label(&out, text_string(&escaped), escaped.len);
 	}
 	if (!valid)
 		text_put(&out, ",escaped=\"true\"");
@@ -157,20 +158,39 @@ by_labels(const void *a, const void *b)
 }
 
 static void
+put_value(struct text *out, int64_t value, bool ms)
+{
+	char digits[20];
+	uint64_t n = (uint64_t)imaxabs(value);
+
+	text_put(out, value < 0 ? "-" : "");
+	text_add(out, digits, number_format(digits, ms ? n / 1000 : n));
+	if (!ms || n == 0)
+		return;
+	/* The leading 1 keeps the zeros, and becomes the point. */
+	number_format(digits, 1000 + n % 1000);
+	digits[0] = '.';
+	text_add(out, digits, 4);
+}
+
+/* printf would take a fifth of the whole time. */
+static void
 put_sample(struct text *out, const struct metrics_lock *lock, size_t i)
 {
-	int64_t value = lock->values[i];
-
-	if (value == ABSENT)
+	if (lock->values[i] == ABSENT)
 		return;
-	text_format(out, "netflock_%s{%s", series[i].name, lock->labels);
-	if (series[i].result != NULL)
-		text_format(out, ",result=\"%s\"", series[i].result);
-	if (series[i].ms && value > 0)
-		text_format(out, "} %" PRId64 ".%03d\n", value / 1000,
-		    (int)(value % 1000));
-	else
-		text_format(out, "} %" PRId64 "\n", value);
+	text_put(out, "netflock_");
+	text_put(out, series[i].name);
+	text_put(out, "{");
+	text_put(out, lock->labels);
+	if (series[i].result != NULL) {
+		text_put(out, ",result=\"");
+		text_put(out, series[i].result);
+		text_put(out, "\"");
+	}
+	text_put(out, "} ");
+	put_value(out, lock->values[i], series[i].ms);
+	text_put(out, "\n");
 }
 
 bool
@@ -187,6 +207,9 @@ metrics_next(struct metrics *m, struct text *out)
 		    "# HELP netflock_%s %s\n# TYPE netflock_%s %s\n",
 		    series[i].name, series[i].help, series[i].name,
 		    series[i].type);
+	/* In sorted order, each name is a cache miss. */
+	if (m->next + 8 < m->count)
+		__builtin_prefetch(m->locks[m->next + 8].labels);
 	if (m->next < m->count) {
 		put_sample(out, &m->locks[m->next++], i);
 	} else {

@@ -50,9 +50,11 @@ age_ms(const struct snapshot *lock, const struct snapshot_event *e)
 bool
 status_job_is_stale(const struct snapshot *lock, int64_t max_age_ms)
 {
-	int64_t age = age_ms(lock, &lock->summary.success);
+	const struct snapshot_event *success = &lock->summary.success;
 
-	return age < 0 || age > max_age_ms;
+	/* A time far ahead, from a wrong clock, proves nothing. */
+	return success->count == 0 ||
+	       imaxabs(lock->now_ms - success->at) > max_age_ms;
 }
 
 /* The word for the last result, or NULL. */

@@ -199,17 +199,14 @@ found(void *arg, const struct snapshot *lock)
 /* ------------------------------------------------------------------ */
 /* All of them. */
 
-/*
- * "a*" is a pattern, unless a lock of that name is in use or has had a run.  An
- * acquire that was meant as a pattern must not hide the jobs from their checks.
- */
+/* Whether a name that may be a pattern is that of LOCK. */
 static bool
-is_pattern(const struct options *o, const struct snapshot *lock)
+is_literal(const struct options *o, const struct snapshot *lock)
 {
 	if (!cmd_is_glob(lock->name) || status_job_is_known(lock))
-		return false;
-	return is_of_jobs(o) ||
-	    (snapshot_state(lock) == SNAPSHOT_FREE && !lock->last.known);
+		return true;
+	return !is_of_jobs(o) &&
+	       (snapshot_state(lock) != SNAPSHOT_FREE || lock->last.known);
 }
 
 static enum result
@@ -218,17 +215,32 @@ list_name(struct status_list *l, const char *name, bool may_be_glob,
 {
 	enum result result;
 	struct snapshot lock;
+	bool literal;
 
 	result = operator_inspect(l->server, name, WAITERS_MAX, &lock, f);
 	if (result != RESULT_OK)
 		return result;
-	if (may_be_glob && is_pattern(l->o, &lock))
+	literal = !may_be_glob || is_literal(l->o, &lock);
+	/* A lock that is called "a*" must not hide jobs from a check. */
+	if (!literal || (is_of_jobs(l->o) && cmd_is_surely_glob(name)))
 		l->globs[l->glob_count++] =
-		    (struct status_glob){ .text = name };
-	else if (!is_of_jobs(l->o) || seen_add(l->named, name, lock.name_len))
+		    (struct status_glob){ .text = name, .matched = literal };
+	if (literal && is_of_jobs(l->o))
+		seen_add(l->named, name, lock.name_len);
+	if (literal)
 		show(l, &lock, true);
 	snapshot_free(&lock);
 	return result;
+}
+
+static bool
+is_repeated(const struct options *o, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		if (strcmp(o->names[i], o->names[n]) == 0)
+			return true;
+	}
+	return false;
 }
 
 /* Names in detail, then the table of those that match. */
@@ -239,6 +251,8 @@ list_names(struct status_list *l, struct operator_walk *walk, struct failure *f)
 	enum result result = RESULT_OK;
 
 	for (size_t i = 0; i < o->name_count; i++) {
+		if (is_of_jobs(o) && is_repeated(o, i))
+			continue;
 		result = list_name(l, o->names[i], true, f);
 		if (result != RESULT_OK || l->status != -1)
 			return result;

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/number.h"
 #include "redis/session_inner.h"
 
 #define READ_SIZE ((size_t)4096)
@@ -50,8 +51,10 @@ put_count(struct session_buffer *b, char sign, size_t count)
 {
 	if (buffer_room(b, FRAME_SIZE) != 0)
 		return -1;
-	b->end += (size_t)snprintf(
-	    b->data + b->end, FRAME_SIZE, "%c%zu\r\n", sign, count);
+	b->data[b->end++] = sign;
+	b->end += number_format(b->data + b->end, count);
+	b->data[b->end++] = '\r';
+	b->data[b->end++] = '\n';
 	return 0;
 }
 

@@ -58,7 +58,7 @@ power_off() {
 	ends "$1" 137
 }
 
-# Each block of $PAGE has a name. It shows a file of contrib, or this bats file uses it.
+# Each block of $PAGE has a name. It shows a file of contrib, or this bats file or prometheus.bats uses it.
 assert_all_blocks_are_tested() {
 	local name
 	assert_equal "$(awk '/^<!-- example: / { named = 1; next } /^[^ \t]/ { named = 0 }
@@ -67,7 +67,7 @@ assert_all_blocks_are_tested() {
 	while read -r name; do
 		case $name in
 		contrib/*) assert_equal "$(shown "$name")" "$(grep -v SPDX "$HERE/$name")" "$name" ;;
-		*) grep -qF "(block $name)" "$BATS_TEST_FILENAME" || fail "$name: no test" ;;
+		*) grep -qF "(block $name)" "$BATS_TEST_FILENAME" "$TESTS/cli/prometheus.bats" || fail "$name: no test" ;;
 		esac
 	done < <(sed -n 's/^<!-- example: \(.*\) -->$/\1/p' "$PAGE")
 }

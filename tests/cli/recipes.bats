@@ -336,3 +336,17 @@ migrating() {
 	as_script "$(block script)"
 	assert_ran fetch-orders import-orders mail-report fetch-orders fetch-orders fetch-orders
 }
+
+@test "max-age: cron gets no output while the jobs succeed, and their names after 26 hours" {
+	netflock nightly true
+	netflock prod/a true
+	at 1 1 0
+	netflock prod/b true
+	as_cron "$(block max-age)"
+	assert_status 0
+	assert_silent
+	at 1 3 0
+	as_cron "$(block max-age)"
+	assert_status 1
+	assert_equal "$(cut -d: -f1 <<<"$output" | xargs)" "nightly prod/a"
+}

@@ -81,6 +81,8 @@ values_of_secret_names_are_masked(void **state)
 	check("psql~host=db password = <'a \\' b'> user=app");
 	check("x~Server=db;User Id=app;Pwd=<a b>;Database=shop");
 	check("curl~-H~Authorization: <Bearer abc>~-H~X-Api-Key:<k>~url");
+	check("curl~-H~authorization:<Bearer abc>~https://h/f?sig=<s>&sv=1");
+	check("tool~--secretkey~<s>~--rootpw=<p>");
 	check("curl~-d~{\"password\": <\"a, b\">,\"user\":\"app\"}");
 }
 

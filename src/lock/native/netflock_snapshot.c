@@ -254,10 +254,17 @@ take_last(struct snapshot *in, const struct record *own,
 static bool
 summarize(struct snapshot *in, struct snapshot_text text)
 {
+	struct snapshot_text job;
 	struct record r;
+	size_t at = 0;
 
-	return !record_parse(&r, text) ||
-	    summary_add(&in->summary, &r, in->now_ms);
+	if (!record_parse(&r, text))
+		return true;
+	/* Of several locks, the first one names the job. */
+	if (snapshot_name(&r.names, &at, &job) && (job.len != in->name_len ||
+	    memcmp(job.data, in->name, job.len) != 0))
+		return true;
+	return summary_add(&in->summary, &r, in->now_ms);
 }
 
 void

@@ -190,7 +190,7 @@ def _(w):
         assert t2.heard()[-1].startswith('granted ')
         equal(sorted(w.do('KEYS', '*')), sorted([
             key_of(name), key_of('other'), key_of(name) + ':freed:t1',
-            key_of(name) + ':freed:#summary', key_of('other') + ':freed:#summary']))
+            key_of(name) + ':freed:#summary']))
         t2.ear.close()
 
 

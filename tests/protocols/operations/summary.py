@@ -58,7 +58,7 @@ def _(w):
     for _ in range(2):
         w.pass_ms(5)
         equal(t1.release(status=0)[0], 'lost')
-    equal(counts(w), [0, 1, 0])
+    equal(stored(w), '0 0 - - 1 %d 0 76 0 0 - - h-t1' % (w.server.now_ms() - 5))
 
 
 @test('sharers that die together are a failure each')
@@ -167,5 +167,25 @@ def _(w):
 def _(w):
     w.do('SET', KEY, '525600 {0} 59999 0 9999 {0} 59999 255 999999 {0} - busy h'.format(w.server.now_ms()))
     w.party('t1', host='h' * 255).held().release(status=0, ran=59999)
-    equal(stored(w).split(' ')[12], 'h' * 64)
+    equal(stored(w).split(' ')[12], 'h' * 48)
     assert w.do('MEMORY', 'USAGE', KEY) <= 250
+
+
+@test('a job does not count for the further locks that it takes')
+def _(w):
+    w.party('t1', 'b', 'a').held().release(status=0)
+    w.party('t2', 'b', 'a').held()
+    equal(try_once(w.party('t3', 'b', 'a'), 'busy'), 'busy')
+    w.pass_ms(TTL)
+    w.party('t4').held()
+    equal(stored(w), None)
+    equal(w.do('GET', key_of('b') + ':freed:#summary').split(' ')[0:12:4], ['1', '0', '1'])
+
+
+@test('the record of a dead holder lasts as long as the summary, that of a released one a week')
+def _(w):
+    t1 = w.party('t1', notes='k%d\0' % (40 * DAY)).held()
+    t1.renew()
+    equal(w.do('PTTL', key_of('a')), TTL + 40 * DAY)
+    t1.release(status=0)
+    equal(w.do('PTTL', key_of('a')), WEEK)

@@ -414,7 +414,8 @@ function operations.inspect(lock, waiter_count, run_count, token)
   end
   local waiting = redis.call('ZCARD', lock.key .. ':queue')
   return {'lock', now, lock_record(lock), active, #lock.holders, listed,
-    waiting, number(run_count) > 0 and history(lock, run_count - 1) or {}, 0}
+    waiting, number(run_count) > 0 and history(lock, run_count - 1) or {}, 0,
+    number(run_count) > 1 and require('summary').text(lock.key) or ''}
 end
 
 for index, key in ipairs(KEYS) do

@@ -94,7 +94,9 @@ end
 -- for a waiter that is not in the queue.
 function queue.cancel_one(key, order, by)
   local highest, _, all, single = queue.cancelled(key)
-  queue.cancel(key, math.max(highest, order), by .. '\0' .. string.format('%.0f%s%.0f ', all, single, order))
+  local list = string.format('%.0f%s%.0f ', all, single, order)
+  -- After the newline, 1.0.0 would take the list for a reason.
+  queue.cancel(key, math.max(highest, order), string.gsub(by, '\n$', '') .. '\0' .. list)
 end
 
 -- Who has cancelled the waiter with ORDER, or nil.

@@ -56,6 +56,9 @@ end
 -- (rules.md: a full server).
 local function write(r)
   local till = math.max(r.ends, r.kept, r.needed or 0)
+  -- If the holder dies, only this record tells the summary.
+  local kept_ms = r.state == record.HELD and not r.lock and string.match(r.tail, '%zk(%d+)%z$')
+  if kept_ms then till = math.max(till, r.ends + kept_ms) end
   if r.lock or r.shared ~= '-' then
     local lock = r.lock or r
     till = math.max(till, lock.last_end or require('parts').score(r.key .. ':leases', '-1'))

@@ -25,6 +25,7 @@ struct options;
 struct seen;
 struct snapshot;
 struct table;
+struct table_cell;
 
 int status_watch(const struct options *o);
 
@@ -63,6 +64,9 @@ enum result status_list_print(struct status_list *l, struct failure *f);
 /* One lock.  A row: 0, or -1 without memory; the table is new, or NULL. */
 struct table *status_lock_table(void);
 int status_lock_row(struct table *t, const struct snapshot *lock);
+/* A new row with its first two cells, the name and the state; or NULL. */
+struct table_cell *status_lock_begin_row(
+    struct table *t, const struct snapshot *lock);
 void status_lock_details(
     struct text *out, const struct snapshot *lock, bool in_colour);
 /* Into an object that is open. */

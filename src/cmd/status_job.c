@@ -105,13 +105,10 @@ status_job_row(struct table *t, const struct snapshot *lock)
 {
 	const struct snapshot_summary *s = &lock->summary;
 	const struct snapshot_event *run = snapshot_last_run(s);
-	struct table_cell *row = table_row(t);
-	char state[48];
+	struct table_cell *row = status_lock_begin_row(t, lock);
 
 	if (row == NULL)
 		return -1;
-	text_escape(&row[NAME].text, lock->name, lock->name_len);
-	text_put(&row[STATE].text, state_text(state, sizeof(state), lock));
 	put_result(&row[RESULT].text, s);
 	if (run != NULL)
 		row[RESULT].colour = run == &s->success ? "32" : "31";

@@ -90,19 +90,29 @@ fill_holder(struct table_cell *row, const struct snapshot *lock,
 	print_text(&row[COMMAND].text, h->owner.command);
 }
 
-int
-status_lock_row(struct table *t, const struct snapshot *lock)
+struct table_cell *
+status_lock_begin_row(struct table *t, const struct snapshot *lock)
 {
-	const struct snapshot_holder *h = snapshot_first(lock);
 	struct table_cell *row = table_row(t);
 	char state[48];
 
 	if (row == NULL)
-		return -1;
+		return NULL;
 	text_escape(&row[NAME].text, lock->name, lock->name_len);
 	text_put(&row[STATE].text,
 	    state_text(state, sizeof(state), lock));
 	row[STATE].colour = state_colour(lock);
+	return row;
+}
+
+int
+status_lock_row(struct table *t, const struct snapshot *lock)
+{
+	const struct snapshot_holder *h = snapshot_first(lock);
+	struct table_cell *row = status_lock_begin_row(t, lock);
+
+	if (row == NULL)
+		return -1;
 	if (snapshot_state(lock) == SNAPSHOT_BROKEN) {
 		print_text(&row[COMMAND].text, lock->bad_type);
 		return 0;

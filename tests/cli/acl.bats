@@ -3,6 +3,7 @@
 # The lines of ACL SETUSER in the manual: each gives all that its subcommand needs, and nothing that it does not.
 # shellcheck disable=SC2154,SC2034,SC2314,SC2016,SC2086
 load common
+load health
 load rights
 
 setup() {
@@ -229,6 +230,32 @@ subscribed() { [ -n "$($R PUBSUB CHANNELS "netflock:{$lock}:*")" ]; }
 
 @test "the line for status: without any right of it something is refused by that name" {
 	each_is_needed nf-status status_life
+}
+
+@test "the lines for run and status are enough for the health of jobs, also if limited to one job" {
+	local keys words user operand
+	for keys in 'netflock:*' "netflock:{$lock}*"; do
+		for user in nf-run nf-status; do
+			mapfile -t words < <(rule $user)
+			assert_equal "$($R "${words[@]/netflock:\*/$keys}")" OK
+		done
+		$R FLUSHALL
+		$R ACL LOG RESET
+		as nf-run --keep-summary 0 "$lock" true
+		as nf-run "$lock" true
+		run as nf-run --shared "$lock" false
+		hold "$lock"
+		as nf-run -n -E 0 "$lock" true
+		as nf-run -w 50ms -E 0 "$lock" true
+		release_holder "$HOLDER" 3
+		assert_job 'failure 3 1 2 2'
+		for operand in "$lock" --match="$lock"; do
+			as nf-status status --max-age 1h "$operand"
+			assert_equal "$(as nf-status status --all --json "$operand" | jq -c 'map(.skips)')" '[2]'
+			assert_matches "$(as nf-status status --prometheus "$operand")" 'result="skipped"} 2'
+		done
+		assert_equal "$($R ACL LOG)" "" "refusals with $keys"
+	done
 }
 
 history_life() {

@@ -3,6 +3,7 @@
 # A cluster: three masters, which have some of the locks each, and a replica for each of them.
 # shellcheck disable=SC2154,SC2034,SC2016
 load ../cli/common
+load ../cli/health
 load ../cli/process
 load ../cli/rights
 load ../cli/several
@@ -47,6 +48,20 @@ teardown_file() {
 	done
 	try history --json
 	for name in "${locks[@]}"; do assert_matches "$output" "\"$name\"" history; done
+}
+
+@test "the jobs of all nodes are listed and checked" {
+	local name jobs=()
+	for name in a b c; do
+		jobs+=("$(lock_of "$name")")
+		netflock "${jobs[-1]}" true
+		assert_job 'success 0 1 0 0' "${jobs[-1]}"
+	done
+	try status --max-age 1h "${jobs[@]}" "$lock*"
+	assert_status 0
+	try status --max-age 1ms --names "$lock*"
+	assert_status 1
+	assert_equal "$(sort <<<"$output")" "$(printf '%s\n' "${jobs[@]}" | sort)" "stale jobs"
 }
 
 @test "locks in different slots are refused with a way out; python-redis-lock, whose lock has two keys, too" {

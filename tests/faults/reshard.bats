@@ -4,6 +4,7 @@
 # tests/protocols/resharding.py tries the scripts with every subset of moved keys.
 # shellcheck disable=SC2154,SC2034,SC2016,SC2086  # $TERMS is a list of words
 load ../cli/common
+load ../cli/health
 load ../cli/several
 
 setup_file() {
@@ -137,6 +138,47 @@ scripts_at() { on "$1" INFO commandstats | sed -n 's/^cmdstat_evalsha:calls=\([0
 	finish
 	assert_equal "$status $(cat "$OUT")" "0 mine"
 	assert_took $(($(server_ms) - begin)) 0 "$(stretch 3000)"
+}
+
+@test "a run that ends in a half-moved slot puts no key on both nodes, and its success is kept" {
+	local holders=() name pid
+	for name in summary lock; do try "$lock.$name" false; done
+	for name in first summary lock; do
+		hold "$lock.$name" -t 10m
+		holders+=("$HOLDER")
+	done
+	begin_move a b "$(summary_key "$lock.summary")" "$(key .lock)"
+	for pid in "${holders[@]}"; do
+		release_holder "$pid"
+		assert_status 0
+	done
+	end_move a b
+	try status --max-age 1h "$lock".{first,summary,lock}
+	assert_status 0
+	for name in first summary lock; do netflock -n "$lock.$name" true; done
+	assert_job 'success 0 2 0 0' "$lock.first"
+	assert_job 'success 0 2 1 0' "$lock.summary"
+	assert_job 'success 0 2 1 0' "$lock.lock"
+}
+
+@test "a run that is skipped in a half-moved slot puts no key on both nodes, and the job is not taken for stale" {
+	local name soon
+	soon=$(lasting 150)ms
+	for name in summary lock; do
+		netflock "$lock.$name" true
+		netflock acquire -t 1h "$lock.$name"
+	done
+	begin_move a b "$(summary_key "$lock.summary")" "$(key .lock)"
+	for name in summary lock; do
+		try -n --connect-timeout "$soon" --io-timeout "$soon" "$lock.$name" true
+		assert_matches "$status" '^(69|75)$' "a run of $name"
+		for operand in "$lock.$name" "$lock.$name*"; do
+			try status --connect-timeout "$soon" --io-timeout "$soon" --max-age 1h "$operand"
+			assert_matches "$status" '^(0|69)$' "the check of $operand: $output"
+		done
+	done
+	end_move a b
+	for name in summary lock; do assert_equal "$(job '.successes, .failures' "$lock.$name")" '1 0'; done
 }
 
 @test "a waiter that is still subscribed on the old node is woken when it is passed over" {

@@ -1,0 +1,136 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# The summaries of jobs on a server that released programs use, too.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2086
+load ../cli/common
+load ../cli/health
+load released
+
+setup() {
+	common_setup
+	$R FLUSHALL
+	use_release 02ab648
+}
+
+assert_healthy() {
+	for operand in "$lock" --match='*'; do
+		try status --max-age 1h "$operand"
+		assert_status 0
+		assert_silent
+	done
+}
+# The commands that clients have sent for ARG..., without those that scripts call.
+requests() {
+	local log
+	"$@" || : # the server learns the scripts
+	background $R MONITOR
+	log=$OUT
+	wait_for_line "$log" OK
+	"$@" || :
+	$R ECHO finished >/dev/null
+	wait_for_line "$log" finished
+	kill "$PID"
+	finish
+	grep -v ' lua\] ' "$log" | cut -s -d'"' -f2 | xargs
+}
+
+@test "1.0.0 sees nothing foreign in a summary, and its reset-all leaves it alone" {
+	netflock "$lock" true
+	netflock expired true
+	$R DEL 'netflock:{expired}'
+	old try status
+	assert_status 0
+	assert_silent
+	old try status --json
+	assert_output '[]'
+	old try history --json
+	assert_equal "$(jq -c 'map(.name)' <<<"$output")$stderr" "[\"$lock\"]"
+	assert_same_json history "$lock"
+	before=$($R FLUSHALL >/dev/null; old netflock reset-all --force 2>&1)
+	netflock "$lock" true
+	assert_equal "$(old netflock reset-all --force 2>&1)" "$before"
+	assert_job 'success 0 1 0 0'
+}
+
+@test "a run, a failure and a skip take the same requests as with 1.0.0" {
+	netflock acquire -t 1h busy
+	for args in "$lock true" "$lock false" "--shared $lock true" "--with other $lock true" "-n busy true"; do
+		expected=$(requests old netflock $args)
+		assert_matches "$expected" EVALSHA
+		assert_equal "$(requests netflock $args)" "$expected" "$args"
+	done
+}
+
+@test "a success under 1.0.0 counts, also after its later failure and while it holds the lock" {
+	old netflock "$lock" true
+	assert_healthy
+	assert_job 'success 0 1 0 0'
+	old try "$lock" false
+	assert_healthy
+	assert_job 'failure 1 1 1 0'
+	old hold "$lock"
+	assert_healthy
+	release_holder "$HOLDER" 1
+}
+
+@test "a success under 1.0.0 counts with --shared, --slots, --min-hold and --once-per" {
+	for options in --shared '--slots 2' '--min-hold 1h' '--once-per 1h'; do
+		$R FLUSHALL
+		old netflock $options "$lock" true
+		assert_healthy
+		assert_job 'success 0 1 0 0'
+	done
+}
+
+@test "a success under 1.0.0 is not lost when the job then fails under this version" {
+	old netflock "$lock" true
+	success=$(job .last_success.time)
+	for _ in 1 2 3; do try --keep-history 1 "$lock" false; done
+	assert_job 'failure 1 1 3 0'
+	assert_healthy
+	assert_equal "$(job .last_success.time)" "$success"
+}
+
+@test "runs of both versions in turn are each counted once" {
+	for side in new old new old new; do $side netflock "$lock" true; done
+	assert_job 'success 0 5 0 0'
+	hold "$lock"
+	background "$OLD" "$lock" true
+	wait_for_waiters 1
+	release_holder
+	finish
+	netflock "$lock" true
+	assert_job 'success 0 8 0 0'
+}
+
+@test "a success counts if 1.0.0 hands the lock over to a run that fails" {
+	old hold "$lock"
+	background "$NETFLOCK" "$lock" false
+	wait_for_waiters 1
+	release_holder
+	finish
+	assert_healthy
+	assert_equal "$(job '.successes, .failures, .skips')" '1 1 0'
+}
+
+@test "a lock that 1.0.0 acquires for a script is no job" {
+	old netflock release "$lock" "$(old netflock acquire "$lock")"
+	try status --all --names
+	assert_silent
+}
+
+@test "jobs that last ran under 0.1 are listed and checked" {
+	use_release a1bdf3a
+	old netflock good true
+	old try bad false
+	old hold running
+	try status --all --json
+	assert_equal "$(jq -r 'sort_by(.name)[] | "\(.name) \(.state) \(.last_result)"' <<<"$output" | xargs)" \
+		'bad free failure good free success running held null'
+	try status --max-age 1h --names good bad
+	assert_status 1
+	assert_output bad
+	release_holder
+	assert_status 0
+	old netflock good true
+}

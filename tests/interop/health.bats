@@ -32,6 +32,7 @@ requests() {
 	kill "$PID"
 	finish
 	grep -v ' lua\] ' "$log" | cut -s -d'"' -f2 | xargs
+	rm "$log" # the next call has the same file, and must not find these lines
 }
 
 @test "1.0.0 sees nothing foreign in a summary, and its reset-all leaves it alone" {

@@ -161,7 +161,7 @@ os.execv(sys.argv[2], sys.argv[2:])' "$host" "$NETFLOCK" "$lock" true 3>&- 4>&-
 		netflock -n $options "$lock" true
 		assert_job 'success 0 1 1 0'
 	done
-	assert_job 'success 0 1 1 0' other
+	assert_equal "$(all_jobs)" "$lock"
 }
 
 @test "a run that is reset is one failure with status 76" {
@@ -179,15 +179,16 @@ os.execv(sys.argv[2], sys.argv[2:])' "$host" "$NETFLOCK" "$lock" true 3>&- 4>&-
 	done
 }
 
-@test "reset --now leaves status 76 with a shared run, and with each lock of --with" {
+@test "reset --now leaves status 76 with a shared run, and with one that has several locks" {
 	hold shared --shared
 	netflock reset --now shared
 	finish "$HOLDER"
 	hold first --with second
 	netflock reset --now first
 	finish "$HOLDER"
-	netflock --with second --with shared first true
-	assert_equal "$(job .last_failure.status '*' | xargs)" '76 76 76'
+	netflock first true
+	netflock shared true
+	assert_equal "$(job .last_failure.status '*' | xargs)" '76 76'
 }
 
 @test "a run that is reset while another one waits is one failure" {
@@ -240,14 +241,18 @@ os.execv(sys.argv[2], sys.argv[2:])' "$host" "$NETFLOCK" "$lock" true 3>&- 4>&-
 	done
 }
 
-@test "each lock of --with gets the run and the skip" {
+@test "a run or a skip does not count for the locks of --with" {
+	exits 3 second -c 'exit 3'
 	netflock --with second first true
 	token=$(netflock acquire second)
 	exits 75 -n --with second first true
 	netflock release second "$token"
 	exits 1 --with second first false
+	netflock --with first --with second third true
 	assert_job 'failure 1 1 1 1' first
-	assert_job 'failure 1 1 1 1' second
+	assert_job 'failure 3 0 1 0' second
+	exits 1 status --max-age 1h --names
+	assert_output second
 }
 
 @test "flock FILE COMMAND is a job; acquire and a descriptor are not" {
@@ -352,7 +357,25 @@ three_jobs() {
 	assert_equal "$(all_jobs 'prod/*')" 'prod/bad prod/good'
 }
 
+@test "a job that is called 'prod/*' does not hide the jobs that match" {
+	three_jobs
+	netflock 'prod/*' true
+	exits 1 status --max-age 1h --names 'prod/*'
+	assert_output prod/bad
+	assert_equal "$(all_jobs 'prod/*')" 'prod/* prod/bad prod/good'
+}
+
 # ---------------------------------------------------------------------------------------------------------- --max-age
+
+@test "a success under a clock that was 300 days ahead does not keep the job healthy" {
+	step $((300 * DAY))
+	netflock "$lock" true
+	step 0
+	exits 1 status --max-age 26h --names
+	assert_output "$lock"
+	netflock -n "$lock" true
+	exits 0 status --max-age 26h
+}
 
 @test "--max-age is silent until the last success is too old; failures and skips do not renew it" {
 	netflock "$lock" true

@@ -135,3 +135,13 @@ requests() {
 	assert_status 0
 	old netflock good true
 }
+
+@test "a job keeps its summary when 0.1 has made its lock anew" {
+	use_release a1bdf3a
+	netflock "$lock" true
+	$R DEL "netflock:{$lock}" "netflock:{$lock}:history"
+	old hold "$lock"
+	assert_job 'success 0 1 0 0'
+	assert_healthy
+	release_holder
+}

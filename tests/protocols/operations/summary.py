@@ -108,7 +108,7 @@ def _(w):
 @test('if the summary cannot be written, the release succeeds and its record lasts instead')
 def _(w):
     w.do('LPUSH', KEY, 'foreign')
-    equal(w.party('t1').held().release(status=0)[0], 'ok')
+    equal(w.party('t1', notes='k%d\0' % (40 * DAY)).held().release(status=0)[0], 'ok')
     equal(w.do('LRANGE', KEY, 0, -1), ['foreign'])
     equal(w.do('PTTL', key_of('a')), 40 * DAY)
     w.do('SET', KEY, 'damaged')

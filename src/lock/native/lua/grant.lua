@@ -16,7 +16,9 @@ end
 function grant.archive(key, run, keep)
   local list, state = key .. ':history', run.state
   local ran = state == record.ENDED or state == record.HELD or state == record.RESET
-  if ran then require('summary').archived(key, run) end
+  -- The usual case: its release has counted it.  1.0.0 has no note k, and release.lua may add u.
+  local counted = state == record.ENDED and string.find(run.tail, '%zk%d+%zr[%d ]+%z$')
+  if ran and not counted then require('summary').archived(key, run) end
   if state == record.ENDED then
     -- Its release may be repeated (rules.md: a lost reply).
     local id, ttl = record.split_tail(run.tail)

@@ -33,7 +33,10 @@ for i = 1, #KEYS do
   if cools ~= '1' then lock.kept = 0 end
   store.write(lock)
   lock.needed = state == record.ENDED and require('summary').released(lock.key, lock)
-  if lock.needed then store.write(lock) end
+  if lock.needed then
+    lock.tail = lock.tail .. 'u\0'
+    store.write(lock)
+  end
   redis.pcall('PUBLISH', lock.key, 'free')  -- rules.md: free is said aloud
 end
 return {'ok', 0, 0}

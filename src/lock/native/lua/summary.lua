@@ -8,60 +8,56 @@ local store = require('store')
 local now = store.now
 local SUFFIX = ':freed:#summary'  -- 1.0.0 reports a key with any other suffix as foreign
 local DEFAULT_MS = 3456000000  -- 40 days
-local SUCCESS, FAILURE, SKIP = 1, 2, 3
-local EMPTY, FORMAT = '0 0 - - 0 0 - - 0 0 - - ', '^' .. string.rep('(%d+ %d+ %S+ %S+) ', 3) .. '(.*)$'
+-- The fields of FORMAT.  Each entry has three: COUNT, TIME, and RAN with DETAIL.
+local SUCCESS, FAILURE, SKIP, HOST = 1, 4, 7, 10
+local FORMAT = '^(%d+) (%d+) (%S+ %S+) (%d+) (%d+) (%S+ %S+) (%d+) (%d+) (%S+ %S+) (.*)$'
 local summary = {}
 
 -- HOST, how long to keep the summary, and the notes after a NUL; nil if TAIL is not of the job KEY.
 -- Its further locks are those of other jobs, whose failures it must not hide.
 local function job(key, tail)
-  local history, _, count, keys = select(5, record.split_tail(tail))
-  local at = tonumber(history) and (count == '1' or string.match(tail, '^%Z*', keys) == key)
-    and record.skip(tail, 3)
-  local host, notes = string.match(at and string.sub(tail, at) or '', '^(%Z*)%z%Z*%z%Z*%z%Z*(%z.*)$')
+  local _, _, _, _, history, _, count, at = record.split_tail(tail)
+  if count ~= '1' then at = at and string.match(tail, '^%Z*', at) == key and record.skip(tail, 0) end
+  if not at or history == '-' then return nil end
+  local host, notes = string.match(tail, '^%Z*%z%Z*%z%Z*%z(%Z*)%z%Z*%z%Z*%z%Z*(%z.*)$', at)
   local keep = host and tonumber(string.match(notes, '%zk(%Z*)') or DEFAULT_MS)
   if keep then return string.sub(host, 1, 48), math.min(keep, 1e13), notes end
 end
 
--- The three entries and the host; nil if KEY cannot be written.  Only a stable slot shows that the
--- key is absent, and not on another node (rules.md: a moving slot).
+-- The fields; nil if KEY cannot be written.  Only a stable slot shows that the key is absent, and
+-- not on another node (rules.md: a moving slot).
 local function read(key)
   local text = redis.pcall('GET', key)
   if type(text) == 'table' or not text and select(2, pcall(require('resharding').refusal)) then
     return nil
   end
-  local entries = {string.match(text or EMPTY, FORMAT)}
-  return entries[1] and entries or {string.match(EMPTY, FORMAT)}
+  local fields = {string.match(text or '', FORMAT)}
+  return fields[1] and fields or {'0', '0', '- -', '0', '0', '- -', '0', '0', '- -', ''}
 end
 
--- The time of ENTRY.  One in the future must not hide new ones (rules.md: a clock set back).
-local function time_of(entry)
-  local at = tonumber(string.match(entry, ' (%d+)'))
-  return at > now and now - 1 or at
+-- The TIME of ENTRY.  One in the future must not hide new ones (rules.md: a clock set back).
+local function time_of(fields, entry)
+  local at = tonumber(fields[entry + 1])
+  if at > now then at, fields[entry + 1] = now - 1, now - 1 end
+  return at
 end
 
--- Count EVENT, unless its entry is later than `event.unless_after`.  False if KEY is unavailable.
-local function add(key, kind, event)
-  local entries = read(key .. SUFFIX)
-  if not entries then return false end
-  local counted = time_of(entries[kind]) > event.unless_after
-  -- A run that was taken for vanished may still report how it ended.
-  if counted and not (event.status and string.sub(entries[kind], -1) == '-') then return true end
-  local times, counts, rest = {}, {}, {}
-  for i = SUCCESS, SKIP do
-    times[i], counts[i], rest[i] = time_of(entries[i]), string.match(entries[i], '^(%d+) %d+(.*)$')
+-- Count EVENT, unless ENTRY is later than `event.unless_after`.  False if KEY is unavailable.
+local function add(key, entry, event)
+  local fields = read(key .. SUFFIX)
+  if not fields then return false end
+  local last = time_of(fields, entry)
+  if last <= event.unless_after then
+    fields[entry] = fields[entry] + 1
+  elseif fields[entry + 2] ~= '- -' then  -- else a vanished run may still report how it ended
+    return true
   end
-  local last_run = math.max(times[SUCCESS], times[FAILURE])
-  if kind == SKIP and last_run == 0 or kind ~= SKIP and event.at >= last_run then
-    entries[4] = event.host
-  end
-  if not counted then counts[kind] = counts[kind] + 1 end
-  if event.at >= times[kind] then times[kind], rest[kind] = event.at, event.rest end
-  for i = SUCCESS, SKIP do entries[i] = string.format('%.0f %.0f%s', counts[i], times[i], rest[i]) end
-  local life = math.max(unpack(times)) + event.keep - now
+  if event.at >= last then fields[entry + 1], fields[entry + 2] = event.at, event.details end
+  local last_run = math.max(time_of(fields, SUCCESS), time_of(fields, FAILURE))
+  if last_run == 0 or entry ~= SKIP and event.at >= last_run then fields[HOST] = event.host end
+  local life = math.max(last_run, time_of(fields, SKIP)) + event.keep - now
   if life <= 0 then return type(redis.pcall('DEL', key .. SUFFIX)) == 'number' end
-  return not redis.pcall('SET', key .. SUFFIX, table.concat(entries, ' '), 'PX',
-    string.format('%.0f', life)).err
+  return not redis.pcall('SET', key .. SUFFIX, table.concat(fields, ' '), 'PX', life .. '').err
 end
 
 -- Count RUN, a record that has ended, unless its entry is later than UNLESS_AFTER.  If the summary
@@ -72,7 +68,7 @@ local function add_run(key, run, unless_after)
   local status, ran = string.match(notes, '%zr(%d%d?%d?) (%d+)')
   if status and run.state ~= record.ENDED then status = '76' end
   local event = {at = math.min(run.ends, now), host = host, keep = keep, unless_after = unless_after,
-    status = status, rest = ' ' .. string.sub(ran or '-', 1, 13) .. ' ' .. (status or '-')}
+    details = string.sub(ran or '-', 1, 13) .. ' ' .. (status or '-')}
   if not add(key, status == '0' and SUCCESS or FAILURE, event) then return event.at + keep end
 end
 
@@ -102,7 +98,7 @@ end
 function summary.skipped(tail, reason)
   local host, keep = job(KEYS[1], tail)
   if not host then return end
-  add(KEYS[1], SKIP, {at = now, host = host, keep = keep, unless_after = now, rest = ' - ' .. reason})
+  add(KEYS[1], SKIP, {at = now, host = host, keep = keep, unless_after = now, details = '- ' .. reason})
 end
 
 -- The stored text; empty if there is none, or it cannot be read.

@@ -42,7 +42,7 @@ copy_masked(char *dst, size_t size, const char *text, size_t len)
 static void
 join_words(char *dst, size_t size, char *const *words)
 {
-	char line[COMMAND_LINE_SIZE];
+	static char line[COMMAND_LINE_SIZE]; /* the stack may be small */
 	size_t len = 0;
 
 	for (; words != NULL && *words != NULL && len + 1 < sizeof(line);
@@ -91,7 +91,7 @@ owner_self(
 void
 owner_process(struct owner *o, pid_t pid)
 {
-	char line[COMMAND_LINE_SIZE];
+	static char line[COMMAND_LINE_SIZE]; /* the stack may be small */
 	size_t n = proc_read(pid, "cmdline", line, sizeof(line));
 
 	snprintf(o->pid, sizeof(o->pid), "%ld", (long)pid);

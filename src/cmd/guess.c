@@ -73,20 +73,21 @@ inspect(const struct options *o, int interrupt_fd)
 }
 
 /* O for a look at the lock that its command names. */
-static struct options
+static const struct options *
 make_query(const struct options *o)
 {
-	struct options query = *o;
+	static struct options query; /* the stack may be small */
 	int64_t limit_ms = o->wait_ms > 0 && o->wait_ms < o->connect_ms
 			       ? o->wait_ms
 			       : o->connect_ms;
 
+	query = *o;
 	query.name = o->argv[0];
 	query.with_count = 0;
 	query.connect_ms = limit_ms / SHARE;
 	if (o->io_ms < 0 || o->io_ms > query.connect_ms)
 		query.io_ms = query.connect_ms;
-	return query;
+	return &query;
 }
 
 bool
@@ -94,7 +95,7 @@ guess_refuses(struct options *o, int interrupt_fd, struct failure *f)
 {
 	const char *meant = options_hint_guess(o);
 	const struct options_command *c;
-	struct options query;
+	const struct options *query;
 	enum result result;
 	int64_t began, spent_ms;
 	bool takes_name;
@@ -103,10 +104,10 @@ guess_refuses(struct options *o, int interrupt_fd, struct failure *f)
 		return false;
 	query = make_query(o);
 	began = deadline_now();
-	result = inspect(&query, interrupt_fd);
+	result = inspect(query, interrupt_fd);
 	if (result != RESULT_OK && result != RESULT_BUSY) {
 		spent_ms = deadline_min(
-		    (deadline_now() - began) / DEADLINE_MS, query.connect_ms);
+		    (deadline_now() - began) / DEADLINE_MS, query->connect_ms);
 		o->connect_ms -= spent_ms;
 		o->wait_ms -= o->wait_ms > 0 ? spent_ms : 0;
 	}
@@ -118,7 +119,7 @@ guess_refuses(struct options *o, int interrupt_fd, struct failure *f)
 	    "not a subcommand, and the lock '%.200s' is held (did you mean "
 	    "'netflock %s%s%.200s'?); to run it under this name, put -- before "
 	    "it",
-	    query.name, meant, takes_name ? " " : "",
-	    takes_name ? query.name : "");
+	    query->name, meant, takes_name ? " " : "",
+	    takes_name ? query->name : "");
 	return true;
 }

@@ -45,7 +45,7 @@ int
 cmd_run(const struct options *o)
 {
 	static struct job job; /* as long as the process */
-	struct options rest = *o; /* with the time that guess_refuses() leaves */
+	static struct options rest; /* with the time that a guess leaves */
 	struct front_result result;
 	struct failure f = { .status = STATUS_INTERNAL };
 	struct report r = { .name = o->name, .job = &job };
@@ -53,9 +53,11 @@ cmd_run(const struct options *o)
 	bool reported = report_check(o->report, &f) == 0;
 	/* The command, the signals, who we are: before anything is locked. */
 	bool prepared = reported && job_prepare(&job, o, &f) == 0;
-	bool guessed = (prepared || f.status == STATUS_NOTFOUND) &&
-	    guess_refuses(&rest, job.signals.fd, &f);
+	bool guessed;
 
+	rest = *o;
+	guessed = (prepared || f.status == STATUS_NOTFOUND) &&
+	    guess_refuses(&rest, job.signals.fd, &f);
 	if (prepared && !guessed)
 		got = getting_acquire(&rest, &job, &r.status, &f);
 	if (guessed) {

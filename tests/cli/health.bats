@@ -134,16 +134,16 @@ all_jobs() { netflock status --all --names "$@" | sort | paste -sd ' '; }
 	assert_job 'failure 1 1 1 0'
 }
 
-@test "a summary takes at most 250 bytes, with the longest host name and large counts" {
+@test "a summary takes at most 250 bytes, with the longest host name and a year of runs each minute" {
 	lock=prod/nightly-backup
 	printf -v host 'h%063d' 0
 	at=$(($(now) - HOUR))
-	$R SET "$(summary_key)" "999999998 $at 86400000 0 999999999 $at 86400000 255 999999999 $at - cancelled x"
+	$R SET "$(summary_key)" "525599 $at 59999 0 9999 $at 59999 255 999999 $at - cancelled x"
 	unshare --map-root-user --uts python3 -c 'import os, socket, sys
 socket.sethostname(sys.argv[1])
 os.execv(sys.argv[2], sys.argv[2:])' "$host" "$NETFLOCK" "$lock" true 3>&- 4>&-
-	assert_job 'success 0 999999999 999999999 999999999'
-	assert_matches "$(job .host)" '^h0{15,63}$' host
+	assert_job 'success 0 525600 9999 999999'
+	assert_equal "$(job .host)" "$host" host
 	assert_between "$($R MEMORY USAGE "$(summary_key)")" 1 250 bytes
 }
 

@@ -30,7 +30,7 @@ names() {
 		assert_stderr_lines 1
 		! grep -q $'[\001-\010\013-\037\177]' <<<"$stderr" || fail "control characters: $stderr"
 	done
-	assert_equal "$($R --raw KEYS 'netflock:*' | tr '\n' ' ' | grep -o 'netflock:{' | wc -l)" ${#NAMES[@]} locks
+	assert_equal "$($R --raw KEYS 'netflock:*' | tr '\n' ' ' | grep -o 'netflock:{' | wc -l)" $((2 * ${#NAMES[@]})) "locks and summaries"
 	exec 9<>"$BATS_TEST_TMPDIR/go"
 	for i in "${pids[@]}"; do echo x >&9; done
 	for i in "${pids[@]}"; do finish "$i"; assert_status 0; done

@@ -331,7 +331,8 @@ passed() { [ "$(now)" -ge "$1" ]; }
 	line_up 1
 	assert_between "$($R PTTL "netflock:{$lock}:queue")" 590000 600000 "the queue's expiry"
 	assert_between "$($R PTTL "netflock:{$lock}:waiters")" 590000 600000 "the waiters' expiry"
-	assert_between "$($R PTTL "netflock:{$lock}")" 604700000 604800000 "the lock's expiry"
+	# Should the holder die, its record lasts as long as the job's summary.
+	assert_between "$($R PTTL "netflock:{$lock}")" 3455900000 3456030000 "the held lock's expiry"
 	release_holder
 	finish "${WAITER[1]}"
 	assert_free

@@ -106,9 +106,9 @@ VARIANTS = [
      'if true then',
      'once per day: a success that is told again counts only once'),
     ('a release wakes nobody',
-     'store.write(lock)\n'
+     'store.write(lock)\nend\n'
      "redis.pcall('PUBLISH', lock.key, 'free')",
-     'store.write(lock)',
+     'store.write(lock)\nend',
      'who waits although the server lost his place hears when the lock is free'),
     ('--min-hold does not count after a release',
      "if cools ~= '1' then lock.kept = 0 end",
@@ -173,7 +173,7 @@ VARIANTS = [
      '',
      'one release grants to all readers at the head'),
     ('who was sent home comes back',
-     "if order <= cancelled then return {'home', i, by} end",
+     "if by then return {'home', i, by} end",
      '',
      'reset can send home who waits'),
     ('who waits is not told of a new head',

@@ -53,10 +53,12 @@ summary_add(struct snapshot_summary *s, const struct record *r, int64_t now_ms)
 	/* After the clock was set back, an older record has the later end. */
 	if (r->ends > now_ms)
 		return true;
+	/* The stored host may be cut. */
+	if (last == NULL || r->ends > last->at ||
+	    (e == last && r->ends == e->at))
+		s->host = r->owner.host;
 	if (r->ends <= e->at)
 		return status != 0;
-	if (last == NULL || r->ends > last->at)
-		s->host = r->owner.host;
 	*e = (struct snapshot_event){ .count = e->count > 0 ? e->count : 1,
 		.at = r->ends,
 		.ran_ms = r->ran_ms,

@@ -167,7 +167,7 @@ def _(w):
 def _(w):
     w.do('SET', KEY, '525600 {0} 59999 0 9999 {0} 59999 255 999999 {0} - busy h'.format(w.server.now_ms()))
     w.party('t1', host='h' * 255).held().release(status=0, ran=59999)
-    equal(stored(w).split(' ')[12], 'h' * 48)
+    equal(stored(w).split(' ')[12], 'h' * 32)
     assert w.do('MEMORY', 'USAGE', KEY) <= 250
 
 

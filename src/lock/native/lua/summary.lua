@@ -21,7 +21,7 @@ local function job(key, tail)
   if not at or history == '-' then return nil end
   local host, notes = string.match(tail, '^%Z*%z%Z*%z%Z*%z(%Z*)%z%Z*%z%Z*%z%Z*(%z.*)$', at)
   local keep = host and tonumber(string.match(notes, '%zk(%Z*)') or DEFAULT_MS)
-  if keep then return string.sub(host, 1, 48), math.min(keep, 1e13), notes end
+  if keep then return string.sub(host, 1, 32), math.min(keep, 1e13), notes end
 end
 
 -- The fields; nil if KEY cannot be written.  Only a stable slot shows that the key is absent, and

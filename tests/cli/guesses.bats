@@ -72,15 +72,16 @@ print(r["name"], r["outcome"], r["exit_status"], r["locked"], r["started"], r["c
 }
 
 @test "without a server a guess takes no longer than another run, and --fallback and --if-unreachable work" {
-	local began down="-u unix://$BATS_TEST_TMPDIR/none"
+	local began limit down="-u unix://$BATS_TEST_TMPDIR/none"
 	try $down --connect-timeout 100ms --fallback "file:$BATS_TEST_TMPDIR" stop "$lock"
 	assert_ran
 	try $down --connect-timeout 100ms --if-unreachable run stop "$lock"
 	assert_ran
 	server_stop
+	limit=$(lasting 1000)
 	began=$(now)
-	try --connect-timeout "$(lasting 1000)ms" stop "$lock"
-	assert_took $(($(now) - began)) $(($(lasting 1000) * 9 / 10)) $(($(lasting 1000) * 17 / 10))
+	try --connect-timeout "${limit}ms" stop "$lock"
+	assert_took $(($(now) - began)) $((limit * 9 / 10)) $((limit + $(stretch 700)))
 	assert_status 69
 }
 

@@ -128,11 +128,7 @@ add_runs(void *arg, const char *name, struct snapshot_runs *runs)
 
 /* The first one is for several locks, the last one if there was a reset. */
 static const struct table_column columns[] = {
-	{ .title = "NAME",
-	    .least = 8,
-	    .middle = true,
-	    .yields = 1,
-	    .stays = true },
+	PRINT_NAME_COLUMN,
 	{ .title = "BEGAN (UTC)", .trims = 2 },
 	{ .title = "WHO",
 	    .least = 12,

@@ -20,6 +20,10 @@ void print_who(struct text *out, const struct snapshot_owner *who);
 void print_holder(struct text *out, const struct snapshot_holder *h);
 /* " by ann@web1 (why)", as far as it is known who took the lock from H. */
 void print_reset_by(struct text *out, const struct snapshot_holder *h);
+/* The struct table_column of lock names: it makes room last, and stays. */
+#define PRINT_NAME_COLUMN                                           \
+	{ .title = "NAME", .least = 8, .middle = true, .yields = 1, \
+		.stays = true }
 /* HOST, escaped.  A narrow table drops its domain. */
 void print_host_cell(struct table_cell *cell, struct snapshot_text host);
 /* "ops@db3:4711".  A narrow table drops the domain, then the pid. */

@@ -12,11 +12,7 @@
 enum column { NAME, STATE, RESULT, HOST, RAN, SUCCESS, SKIP, COLUMNS };
 
 static const struct table_column columns[COLUMNS] = {
-	[NAME] = { .title = "NAME",
-	    .least = 8,
-	    .middle = true,
-	    .yields = 1,
-	    .stays = true },
+	[NAME] = PRINT_NAME_COLUMN,
 	[STATE] = { .title = "STATE", .yields = 2 },
 	[RESULT] = { .title = "LAST RESULT" },
 	[HOST] = { .title = "HOST", .trims = 6, .yields = 3 },

@@ -21,11 +21,7 @@ enum column {
 };
 
 static const struct table_column columns[COLUMNS] = {
-	[NAME] = { .title = "NAME",
-	    .least = 8,
-	    .middle = true,
-	    .yields = 1,
-	    .stays = true },
+	[NAME] = PRINT_NAME_COLUMN,
 	[STATE] = { .title = "STATE", .least = 12, .yields = 1, .stays = true },
 	[HOLDER] = { .title = "HOLDER",
 	    .least = 16,

@@ -6,6 +6,7 @@
 
 #include "base/limits.h"
 #include "base/number.h"
+#include "base/span.h"
 #include "lock/native/record.h"
 #include "lock/native/summary.h"
 #include "redis/reply.h"
@@ -158,7 +159,7 @@ take_waiters(struct snapshot *in, const struct reply *list)
 static bool
 is_run(const struct record *r)
 {
-	return r->keep >= 1 && strchr("her", r->state) != NULL;
+	return r->keep >= 1 && record_has_begun(r);
 }
 
 /* The run that R tells of; it goes on if its lease does. */
@@ -261,8 +262,8 @@ summarize(struct snapshot *in, struct snapshot_text text)
 	if (!record_parse(&r, text))
 		return true;
 	/* Of several locks, the first one names the job. */
-	if (snapshot_name(&r.names, &at, &job) && (job.len != in->name_len ||
-	    memcmp(job.data, in->name, job.len) != 0))
+	if (snapshot_name(&r.names, &at, &job) &&
+	    !span_is((struct span){ job.data, job.len }, in->name))
 		return true;
 	return summary_add(&in->summary, &r, in->now_ms);
 }

@@ -140,6 +140,12 @@ record_parse(struct record *r, struct snapshot_text left)
 	       r->kept >= 0 && record_parse_tail(r, left);
 }
 
+bool
+record_has_begun(const struct record *r)
+{
+	return strchr("her", r->state) != NULL;
+}
+
 enum snapshot_state
 record_state(const struct record *r, int64_t now_ms)
 {

@@ -50,6 +50,8 @@ bool record_parse(struct record *r, struct snapshot_text text);
  */
 char *record_reset_by(char *dst, size_t size, struct snapshot_text by);
 
+/* Whether its state is that of a run: held, reset, or released after one. */
+bool record_has_begun(const struct record *r);
 /* What became of it by the instant NOW_MS; not for those that are held back. */
 enum snapshot_state record_state(const struct record *r, int64_t now_ms);
 

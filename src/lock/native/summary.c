@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "lock/native/summary.h"
 
-#include <string.h>
-
 #include "base/limits.h"
 #include "base/number.h"
 #include "base/status.h"
@@ -42,7 +40,7 @@ summary_add(struct snapshot_summary *s, const struct record *r, int64_t now_ms)
 	struct snapshot_event *e = status == 0 ? &s->success : &s->failure;
 	const struct snapshot_event *last = snapshot_last_run(s);
 
-	if (r->keep < 0 || r->summary_ms < 0 || strchr("her", r->state) == NULL)
+	if (r->keep < 0 || r->summary_ms < 0 || !record_has_begun(r))
 		return true;
 	if (!released && r->ends > now_ms) {
 		s->known = s->known || r->summary_ms > 0;

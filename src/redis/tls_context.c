@@ -191,6 +191,13 @@ set_protocol(SSL_CTX *context, const struct url_tls *use, struct failure *f)
 		   : unusable("parameter", "ssl_ciphers", reason(), f);
 }
 
+/* OpenSSL also completes the chain of a client certificate from them. */
+static bool
+needs_cas(const struct url_tls *use)
+{
+	return !use->insecure || use->cert != NULL;
+}
+
 static int
 set_trust(SSL_CTX *context, const struct url_tls *use,
     const struct pem_cache_file *cacert, struct failure *f)
@@ -206,8 +213,9 @@ set_trust(SSL_CTX *context, const struct url_tls *use,
 	if (use->capath != NULL &&
 	    (why = add_directory(context, use->capath)) != NULL)
 		return unusable("CA directory", use->capath, why, f);
-	if (cacert == NULL && use->cadata == NULL && use->capath == NULL)
-		(void)tls_lib.SSL_CTX_set_default_verify_paths(context);
+	if (cacert == NULL && use->cadata == NULL && use->capath == NULL &&
+	    needs_cas(use))
+		tls_trust_system(context, use->bundle);
 	tls_lib.ERR_clear_error();
 	return 0;
 }
@@ -294,7 +302,7 @@ same_context(const struct url_tls *a, const struct url_tls *b)
 	       same_text(a->key, b->key) &&
 	       same_text(a->passphrase, b->passphrase) &&
 	       same_text(a->ciphers, b->ciphers) &&
-	       a->min_version == b->min_version;
+	       a->min_version == b->min_version && a->insecure == b->insecure;
 }
 
 static struct cached_context *

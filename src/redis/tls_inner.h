@@ -22,7 +22,9 @@
 	CALL(SSL_CTX_load_verify_dir)            \
 	CALL(SSL_CTX_new)                        \
 	CALL(SSL_CTX_set_cipher_list)            \
+	CALL(SSL_CTX_set_default_verify_dir)     \
 	CALL(SSL_CTX_set_default_verify_paths)   \
+	CALL(SSL_CTX_set_default_verify_store)   \
 	CALL(SSL_CTX_set_options)                \
 	CALL(SSL_CTX_use_PrivateKey)             \
 	CALL(SSL_CTX_use_certificate)            \
@@ -46,47 +48,70 @@
 	CALL(SSL_set_verify)                     \
 	CALL(SSL_write)                          \
 	CALL(TLS_client_method)
-#define TLS_CRYPTO(CALL)                     \
-	CALL(ASN1_STRING_get0_data)          \
-	CALL(ASN1_STRING_length)             \
-	CALL(ASN1_TIME_to_tm)                \
-	CALL(BIO_clear_flags)                \
-	CALL(BIO_free)                       \
-	CALL(BIO_get_data)                   \
-	CALL(BIO_get_new_index)              \
-	CALL(BIO_meth_new)                   \
-	CALL(BIO_meth_set_ctrl)              \
-	CALL(BIO_meth_set_read)              \
-	CALL(BIO_meth_set_write)             \
-	CALL(BIO_new)                        \
-	CALL(BIO_new_mem_buf)                \
-	CALL(BIO_set_data)                   \
-	CALL(BIO_set_flags)                  \
-	CALL(BIO_set_init)                   \
-	CALL(ERR_clear_error)                \
-	CALL(ERR_peek_error)                 \
-	CALL(ERR_reason_error_string)        \
-	CALL(EVP_PKEY_free)                  \
-	CALL(GENERAL_NAMES_free)             \
-	CALL(OPENSSL_init_crypto)            \
-	CALL(OPENSSL_sk_num)                 \
-	CALL(OPENSSL_sk_value)               \
-	CALL(PEM_read_bio_PrivateKey)        \
-	CALL(PEM_read_bio_X509_AUX)          \
-	CALL(X509_NAME_get_text_by_NID)      \
-	CALL(X509_STORE_CTX_get0_cert)       \
-	CALL(X509_STORE_CTX_get_error)       \
-	CALL(X509_STORE_CTX_get_error_depth) \
-	CALL(X509_STORE_CTX_get_ex_data)     \
-	CALL(X509_STORE_CTX_set_error)       \
-	CALL(X509_STORE_add_cert)            \
-	CALL(X509_VERIFY_PARAM_set1_ip_asc)  \
-	CALL(X509_check_host)                \
-	CALL(X509_free)                      \
-	CALL(X509_get0_notAfter)             \
-	CALL(X509_get_ext_d2i)               \
-	CALL(X509_get_subject_name)          \
-	CALL(X509_verify_cert_error_string)
+#define TLS_CRYPTO(CALL)                          \
+	CALL(ASN1_STRING_get0_data)               \
+	CALL(ASN1_STRING_length)                  \
+	CALL(ASN1_STRING_to_UTF8)                 \
+	CALL(ASN1_TIME_to_tm)                     \
+	CALL(ASN1_get_object)                     \
+	CALL(BIO_clear_flags)                     \
+	CALL(BIO_free)                            \
+	CALL(BIO_get_data)                        \
+	CALL(BIO_get_new_index)                   \
+	CALL(BIO_meth_new)                        \
+	CALL(BIO_meth_set_ctrl)                   \
+	CALL(BIO_meth_set_read)                   \
+	CALL(BIO_meth_set_write)                  \
+	CALL(BIO_new)                             \
+	CALL(BIO_new_mem_buf)                     \
+	CALL(BIO_set_data)                        \
+	CALL(BIO_set_flags)                       \
+	CALL(BIO_set_init)                        \
+	CALL(CRYPTO_free)                         \
+	CALL(ERR_clear_error)                     \
+	CALL(ERR_peek_error)                      \
+	CALL(ERR_reason_error_string)             \
+	CALL(EVP_DecodeBlock)                     \
+	CALL(EVP_PKEY_free)                       \
+	CALL(GENERAL_NAMES_free)                  \
+	CALL(OPENSSL_init_crypto)                 \
+	CALL(OPENSSL_sk_num)                      \
+	CALL(OPENSSL_sk_value)                    \
+	CALL(PEM_read_bio_PrivateKey)             \
+	CALL(PEM_read_bio_X509_AUX)               \
+	CALL(X509_LOOKUP_get_method_data)         \
+	CALL(X509_LOOKUP_get_store)               \
+	CALL(X509_LOOKUP_meth_new)                \
+	CALL(X509_LOOKUP_meth_set_free)           \
+	CALL(X509_LOOKUP_meth_set_get_by_subject) \
+	CALL(X509_LOOKUP_set_method_data)         \
+	CALL(X509_NAME_ENTRY_get_data)            \
+	CALL(X509_NAME_cmp)                       \
+	CALL(X509_NAME_free)                      \
+	CALL(X509_NAME_get_entry)                 \
+	CALL(X509_NAME_get_index_by_NID)          \
+	CALL(X509_NAME_get_text_by_NID)           \
+	CALL(X509_OBJECT_get0_X509)               \
+	CALL(X509_OBJECT_retrieve_by_subject)     \
+	CALL(X509_OBJECT_set1_X509)               \
+	CALL(X509_STORE_CTX_get0_cert)            \
+	CALL(X509_STORE_CTX_get_error)            \
+	CALL(X509_STORE_CTX_get_error_depth)      \
+	CALL(X509_STORE_CTX_get_ex_data)          \
+	CALL(X509_STORE_CTX_set_error)            \
+	CALL(X509_STORE_add_cert)                 \
+	CALL(X509_STORE_add_lookup)               \
+	CALL(X509_STORE_get0_objects)             \
+	CALL(X509_VERIFY_PARAM_set1_ip_asc)       \
+	CALL(X509_check_host)                     \
+	CALL(X509_free)                           \
+	CALL(X509_get0_notAfter)                  \
+	CALL(X509_get_default_cert_file)          \
+	CALL(X509_get_ext_d2i)                    \
+	CALL(X509_get_subject_name)               \
+	CALL(X509_verify_cert_error_string)       \
+	CALL(d2i_X509)                            \
+	CALL(d2i_X509_NAME)
 
 struct tls_calls {
 #define CALL(name) __typeof__(name) *(name);
@@ -130,6 +155,12 @@ extern struct tls_calls tls_lib;
  * belongs to the cache, and is valid until the next call.
  */
 SSL_CTX *tls_context(const struct url_tls *use, struct failure *f);
+
+/*
+ * Have CONTEXT trust what SSL_CTX_set_default_verify_paths() would.  PATH is
+ * $SSL_CERT_FILE, or NULL.  A file that cannot be used adds no CA.
+ */
+void tls_trust_system(SSL_CTX *context, const char *path);
 
 /* The name the certificate must be for. */
 const char *tls_name(const struct url *url);

@@ -1,0 +1,306 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * The system's bundle of CAs, parsed on demand.  OpenSSL parses all of its
+ * certificates at once, which takes several times as long as the rest of a run,
+ * although a handshake needs one of them.
+ *
+ * The bundle is an X509_LOOKUP in front of the hashed directory.  It adds every
+ * certificate with the wanted subject to the store, so it takes precedence over
+ * the directory as it does when OpenSSL loads it.  Asking the directory first
+ * would accept a CA that the bundle rejects or replaces.
+ *
+ * Only a regular file of plain certificates is read here.  Trust settings,
+ * other PEM types and damaged framing are left to OpenSSL.
+ */
+#include <ctype.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "base/span.h"
+#include "redis/tls_inner.h"
+
+#define BEGIN "-----BEGIN CERTIFICATE-----"
+#define END "-----END CERTIFICATE-----"
+/* OpenSSL treats a longer line as several. */
+#define LINE_SIZE 255
+/* The tag of a certificate's version, which is optional. */
+#define VERSION_TAG (V_ASN1_CONTEXT_SPECIFIC | V_ASN1_CONSTRUCTED)
+/* The serial number, the signature algorithm, the issuer and the validity. */
+#define FIELDS_BEFORE_SUBJECT 4
+
+/* DER bytes that have not been consumed yet. */
+struct der {
+	const unsigned char *at;
+	long len;
+};
+
+/* The certificates in DER, one after the other. */
+struct bundle {
+	size_t len, size;
+	unsigned char data[];
+};
+
+/* ------------------------------------------------------------------ */
+/* Finding the subject without parsing the certificate */
+
+/* Remove the first element of FROM.  Returns its contents; len -1: invalid. */
+static struct der
+take(struct der *from)
+{
+	struct der contents = { from->at, -1 };
+	int tag, class, flags = -1;
+
+	if (from->len > 0)
+		flags = tls_lib.ASN1_get_object(
+		    &contents.at, &contents.len, &tag, &class, from->len);
+	if ((flags & ~V_ASN1_CONSTRUCTED) != 0)
+		return *from = (struct der){ from->at, -1 };
+	from->len -= contents.at + contents.len - from->at;
+	from->at = contents.at + contents.len;
+	return contents;
+}
+
+/* Remove the first certificate of FROM.  Returns its subject, with the tag. */
+static struct der
+take_certificate(struct der *from)
+{
+	struct der certificate = take(from);
+	struct der fields = take(&certificate);
+	const unsigned char *subject;
+
+	if (fields.len > 0 && fields.at[0] == VERSION_TAG)
+		(void)take(&fields);
+	for (int i = 0; i < FIELDS_BEFORE_SUBJECT; i++)
+		(void)take(&fields);
+	subject = fields.at;
+	if (take(&fields).len == -1)
+		return fields;
+	return (struct der){ subject, fields.at - subject };
+}
+
+/* ------------------------------------------------------------------ */
+/* Reading the file */
+
+/* Read a line, without its ending.  Returns false if there is no whole one. */
+static bool
+read_line(FILE *file, char buffer[LINE_SIZE], struct span *line)
+{
+	if (fgets(buffer, LINE_SIZE, file) == NULL)
+		return false;
+	*line = span_of(buffer);
+	while (line->len > 0 && isspace((unsigned char)buffer[line->len - 1]))
+		line->len--;
+	return buffer[line->len] != '\0' || feof(file);
+}
+
+/* Append a line of base64.  Returns false if it is not one. */
+static bool
+decode_line(struct bundle *bundle, struct span line, bool *padded)
+{
+	int len;
+
+	if (*padded || line.len == 0 || line.len > bundle->size - bundle->len)
+		return false;
+	len = tls_lib.EVP_DecodeBlock(bundle->data + bundle->len,
+	    (const unsigned char *)line.at, (int)line.len);
+	if (len <= 0 || (size_t)len != line.len / 4 * 3)
+		return false;
+	/* The decoder counts padding as bytes, and accepts it anywhere. */
+	for (int i = 0; i < 2 && line.at[line.len - 1] == '='; i++) {
+		*padded = true;
+		line.len--;
+		len--;
+	}
+	bundle->len += (size_t)len;
+	return !span_has(line, '=') && !span_has(line, '-');
+}
+
+/* Append what follows a BEGIN line.  Returns whether it is one certificate. */
+static bool
+read_certificate(struct bundle *bundle, FILE *file)
+{
+	struct der der = { bundle->data + bundle->len, 0 };
+	char buffer[LINE_SIZE];
+	bool padded = false;
+	struct span line;
+
+	do {
+		if (!read_line(file, buffer, &line))
+			return false;
+	} while (!span_is(line, END) && decode_line(bundle, line, &padded));
+	der.len = bundle->data + bundle->len - der.at;
+	return span_is(line, END) && take_certificate(&der).len != -1 &&
+	       der.len == 0;
+}
+
+/* Returns whether FILE has nothing but certificates and comments. */
+static bool
+read_certificates(struct bundle *bundle, FILE *file)
+{
+	char buffer[LINE_SIZE];
+	struct span line;
+
+	while (read_line(file, buffer, &line))
+		if (span_is(line, BEGIN) ? !read_certificate(bundle, file)
+					 : strstr(buffer, "-----BEGIN") != NULL)
+			return false;
+	return feof(file) && !ferror(file);
+}
+
+/* NULL if OpenSSL has to read PATH.  A pipe must be left unopened for it. */
+static struct bundle *
+read_bundle(const char *path)
+{
+	struct bundle *bundle = NULL;
+	FILE *file = NULL;
+	struct stat st;
+
+	if (stat(path, &st) == 0 && S_ISREG(st.st_mode) && st.st_size < INT_MAX)
+		file = fopen(path, "re");
+	if (file == NULL)
+		return NULL;
+	bundle = malloc(sizeof(*bundle) + (size_t)st.st_size);
+	if (bundle != NULL)
+		*bundle = (struct bundle){ .size = (size_t)st.st_size };
+	if (bundle != NULL && !read_certificates(bundle, file)) {
+		free(bundle);
+		bundle = NULL;
+	}
+	(void)fclose(file);
+	return bundle;
+}
+
+/* ------------------------------------------------------------------ */
+/* The lookup */
+
+/* The common name in UTF-8, for CRYPTO_free(); NULL if there is none. */
+static unsigned char *
+common_name(const X509_NAME *name)
+{
+	int at = tls_lib.X509_NAME_get_index_by_NID(name, NID_commonName, -1);
+	unsigned char *text = NULL;
+
+	if (at >= 0)
+		(void)tls_lib.ASN1_STRING_to_UTF8(
+		    &text, tls_lib.X509_NAME_ENTRY_get_data(
+			       tls_lib.X509_NAME_get_entry(name, at)));
+	return text;
+}
+
+/*
+ * Whether the ASCII letters and digits of TEXT occur in SUBJECT in that order.
+ * Names that are equal can differ in string type, case and spaces, but not in
+ * this.  It spares parsing most of the subjects.
+ */
+static bool
+may_contain(struct der subject, const unsigned char *text)
+{
+	long at = 0;
+
+	for (; text != NULL && *text != '\0'; text++) {
+		if (!isalnum(*text))
+			continue;
+		while (at < subject.len &&
+		       tolower(subject.at[at]) != tolower(*text))
+			at++;
+		if (at++ == subject.len)
+			return false;
+	}
+	return true;
+}
+
+static bool
+is_name(struct der subject, const X509_NAME *name)
+{
+	X509_NAME *parsed =
+	    tls_lib.d2i_X509_NAME(NULL, &subject.at, subject.len);
+	bool same = parsed != NULL && tls_lib.X509_NAME_cmp(parsed, name) == 0;
+
+	tls_lib.X509_NAME_free(parsed);
+	return same;
+}
+
+static void
+add_certificates(
+    X509_STORE *store, const struct bundle *bundle, const X509_NAME *name)
+{
+	struct der rest = { bundle->data, (long)bundle->len };
+	unsigned char *text = common_name(name);
+
+	while (rest.len > 0) {
+		struct der start = rest, subject = take_certificate(&rest);
+		X509 *certificate = NULL;
+
+		if (may_contain(subject, text) && is_name(subject, name))
+			certificate =
+			    tls_lib.d2i_X509(NULL, &start.at, start.len);
+		if (certificate != NULL)
+			(void)tls_lib.X509_STORE_add_cert(store, certificate);
+		tls_lib.X509_free(certificate);
+	}
+	tls_lib.CRYPTO_free(text, __FILE__, __LINE__);
+}
+
+/* OpenSSL calls this if the store has no certificate for NAME yet. */
+static int
+find_by_subject(X509_LOOKUP *lookup, X509_LOOKUP_TYPE type,
+    const X509_NAME *name, X509_OBJECT *result)
+{
+	X509_STORE *store = tls_lib.X509_LOOKUP_get_store(lookup);
+	X509 *found;
+
+	if (type != X509_LU_X509)
+		return 0;
+	add_certificates(
+	    store, tls_lib.X509_LOOKUP_get_method_data(lookup), name);
+	found = tls_lib.X509_OBJECT_get0_X509(
+	    tls_lib.X509_OBJECT_retrieve_by_subject(
+		tls_lib.X509_STORE_get0_objects(store), type, name));
+	if (found == NULL || tls_lib.X509_OBJECT_set1_X509(result, found) != 1)
+		return 0;
+	/* OpenSSL expects RESULT to borrow the store's reference. */
+	tls_lib.X509_free(found);
+	return 1;
+}
+
+static void
+free_bundle(X509_LOOKUP *lookup)
+{
+	free(tls_lib.X509_LOOKUP_get_method_data(lookup));
+}
+
+static X509_LOOKUP *
+add_lookup(SSL_CTX *context)
+{
+	static X509_LOOKUP_METHOD *method; /* as long as the process */
+
+	if (method == NULL)
+		method = tls_lib.X509_LOOKUP_meth_new("netflock's bundle");
+	if (method == NULL)
+		return NULL;
+	(void)tls_lib.X509_LOOKUP_meth_set_free(method, free_bundle);
+	(void)tls_lib.X509_LOOKUP_meth_set_get_by_subject(
+	    method, find_by_subject);
+	return tls_lib.X509_STORE_add_lookup(
+	    tls_lib.SSL_CTX_get_cert_store(context), method);
+}
+
+void
+tls_trust_system(SSL_CTX *context, const char *path)
+{
+	struct bundle *bundle = read_bundle(
+	    path != NULL ? path : tls_lib.X509_get_default_cert_file());
+	X509_LOOKUP *lookup = bundle != NULL ? add_lookup(context) : NULL;
+
+	if (lookup == NULL) {
+		free(bundle);
+		(void)tls_lib.SSL_CTX_set_default_verify_paths(context);
+		return;
+	}
+	(void)tls_lib.X509_LOOKUP_set_method_data(lookup, bundle);
+	(void)tls_lib.SSL_CTX_set_default_verify_dir(context);
+	(void)tls_lib.SSL_CTX_set_default_verify_store(context);
+}

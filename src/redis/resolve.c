@@ -13,6 +13,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/number.h"
+#include "redis/localhost.h"
 #include "redis/url.h"
 
 #define STACK_SIZE     1048576
@@ -74,16 +76,25 @@ look_up_name(const struct url *url, struct answer *a)
 	a->system = errno;
 }
 
+/* Returns false unless the addresses are known without a name server. */
+static bool
+look_up_at_once(const struct url *url, struct resolve_list *list)
+{
+	int64_t port = number_parse(url->port, strlen(url->port), UINT16_MAX);
+
+	if (strcmp(url->host, "localhost") == 0)
+		return localhost_find(_PATH_HOSTS, (uint16_t)port, list);
+	return look_up(url, AI_NUMERICHOST, list) == 0;
+}
+
 static _Noreturn void
 help(const struct url *url, int out, pid_t parent)
 {
 	struct answer a = { 0 };
-	sigset_t none;
+	sigset_t all;
 
-	for (int i = 1; i < NSIG; i++)
-		(void)signal(i, SIG_DFL);
-	(void)sigemptyset(&none);
-	(void)sigprocmask(SIG_SETMASK, &none, NULL);
+	(void)sigfillset(&all);
+	(void)sigprocmask(SIG_SETMASK, &all, NULL);
 	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
 	if (getppid() != parent)
 		_exit(1);
@@ -233,7 +244,7 @@ resolve_url(struct resolve_helper *helper, const struct url *url,
 		*why = "the name could not be looked up";
 		if (n != (ssize_t)sizeof(a))
 			return RESULT_BROKEN;
-	} else if (look_up(url, AI_NUMERICHOST, list) == 0) {
+	} else if (look_up_at_once(url, list)) {
 		return RESULT_OK;
 	} else if (!ask(helper, url, &a)) {
 		return RESULT_PENDING;

@@ -154,6 +154,22 @@ verified(int ok, X509_STORE_CTX *x)
 	return 0;
 }
 
+/*
+ * Resuming skips verification.  So the session must come from a connection that
+ * is still open, to the same server, and made with the same files.
+ */
+static void
+offer_session(struct tls *tls, const SSL_CTX *context)
+{
+	const struct tls *other = tls->where->resumable;
+
+	tls->where->resumable = NULL;
+	tls->offered = other != NULL && other->generation == tls->generation &&
+		       tls_lib.SSL_get_SSL_CTX(other->ssl) == context &&
+		       tls_lib.SSL_set_session(
+			   tls->ssl, tls_lib.SSL_get_session(other->ssl)) == 1;
+}
+
 static bool
 prepare(struct tls *tls, SSL_CTX *context)
 {
@@ -170,11 +186,12 @@ prepare(struct tls *tls, SSL_CTX *context)
 	tls_lib.SSL_set_verify(tls->ssl,
 	    insecure ? SSL_VERIFY_NONE : SSL_VERIFY_PEER,
 	    insecure ? NULL : verified);
+	offer_session(tls, context);
 	return tls_lib.SSL_set_ex_data(tls->ssl, 0, tls) == 1 && set_name(tls);
 }
 
 struct tls *
-tls_new(const struct where *where, struct failure *f)
+tls_new(struct where *where, struct failure *f)
 {
 	SSL_CTX *context = tls_context(&where->server->use, f);
 	struct tls *tls;
@@ -184,6 +201,7 @@ tls_new(const struct where *where, struct failure *f)
 	tls = malloc(sizeof(*tls));
 	if (tls != NULL) {
 		*tls = (struct tls){ .where = where,
+			.generation = where->generation,
 			.url = where->server,
 			.fd = -1,
 			.alert = -1,
@@ -199,7 +217,11 @@ tls_new(const struct where *where, struct failure *f)
 void
 tls_drop(struct tls *tls)
 {
-	if (tls != NULL && tls->ssl != NULL)
+	if (tls == NULL)
+		return;
+	if (tls->where->resumable == tls)
+		tls->where->resumable = NULL;
+	if (tls->ssl != NULL)
 		tls_lib.SSL_free(tls->ssl);
 	free(tls);
 }
@@ -226,6 +248,8 @@ tls_shake_hands(struct tls *tls, int fd, short *want, struct failure *f)
 	tls->fd = fd;
 	tls_lib.ERR_clear_error();
 	done = tls_lib.SSL_connect(tls->ssl);
+	if (done == 1 && !tls->offered)
+		tls->where->resumable = tls;
 	if (done == 1)
 		return RESULT_OK;
 	*want = wanted(tls, done);
@@ -233,6 +257,12 @@ tls_shake_hands(struct tls *tls, int fd, short *want, struct failure *f)
 		return RESULT_PENDING;
 	tls_note_alert(tls);
 	return tls_failed(tls, f);
+}
+
+bool
+tls_offered_session(const struct tls *tls)
+{
+	return tls->offered;
 }
 
 /* ------------------------------------------------------------------ */

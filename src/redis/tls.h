@@ -34,11 +34,14 @@ struct where;
  * have changed are read again.  If they cannot be used, the last good ones are.
  * NULL with F set (STATUS_CONFIG, STATUS_OS) if there never were good ones.
  *
+ * A connection that is opened beside another one to the same server offers to
+ * resume the session that the other has verified.
+ *
  * The connections of a process share a cache without a mutex.  So only the
  * thread that owns the sessions may call, and the strings of the URL's struct
  * url_tls must stay valid until the last call.
  */
-struct tls *tls_new(const struct where *where, struct failure *f);
+struct tls *tls_new(struct where *where, struct failure *f);
 /*
  * Forget the connection.  Nothing is written: another process may go on with
  * it.  tls_drop(NULL) is fine.
@@ -53,6 +56,9 @@ void tls_drop(struct tls *tls);
  */
 enum result tls_shake_hands(
     struct tls *tls, int fd, short *want, struct failure *f);
+
+/* Whether it offered a session.  If that fails, the next one offers none. */
+bool tls_offered_session(const struct tls *tls);
 
 /* As send(2) and recv(2); on EAGAIN, *WANT is what to poll for. */
 ssize_t tls_send(struct tls *tls, const void *buf, size_t len, short *want);

@@ -33,10 +33,12 @@
 	CALL(SSL_free)                           \
 	CALL(SSL_get0_param)                     \
 	CALL(SSL_get1_peer_certificate)          \
+	CALL(SSL_get_SSL_CTX)                    \
 	CALL(SSL_get_current_cipher)             \
 	CALL(SSL_get_error)                      \
 	CALL(SSL_get_ex_data)                    \
 	CALL(SSL_get_ex_data_X509_STORE_CTX_idx) \
+	CALL(SSL_get_session)                    \
 	CALL(SSL_get_version)                    \
 	CALL(SSL_new)                            \
 	CALL(SSL_pending)                        \
@@ -45,6 +47,7 @@
 	CALL(SSL_set_bio)                        \
 	CALL(SSL_set_ex_data)                    \
 	CALL(SSL_set_hostflags)                  \
+	CALL(SSL_set_session)                    \
 	CALL(SSL_set_verify)                     \
 	CALL(SSL_write)                          \
 	CALL(TLS_client_method)
@@ -124,7 +127,8 @@ struct tls_calls {
 #define TLS_NAME_SIZE 256
 
 struct tls {
-	const struct where *where;
+	struct where *where;
+	unsigned generation;   /* of WHERE, when it was made */
 	const struct url *url; /* its own */
 	SSL *ssl;
 	int fd;		 /* not owned */
@@ -134,6 +138,7 @@ struct tls {
 	int verdict;	 /* of verification: X509_V_... */
 	int depth;	 /* of the certificate that failed; 0: the server's */
 	char names[200]; /* whom the certificate is for, if not for the host */
+	bool offered;	 /* the session of another connection */
 	bool announced;	 /* a server named this one, and the URL does not */
 	/* The URL's host names, if the certificate may be for one of them. */
 	char aliases[URL_HOSTS_MAX][TLS_NAME_SIZE];

@@ -8,7 +8,7 @@
 #pragma GCC diagnostic ignored "-Wunused-parameter"
 
 struct tls *
-tls_new(const struct where *where, struct failure *f)
+tls_new(struct where *where, struct failure *f)
 {
 	failure_set(f, STATUS_CONFIG,
 	    "rediss:// is not possible: this netflock was built without TLS");
@@ -24,6 +24,12 @@ enum result
 tls_shake_hands(struct tls *tls, int fd, short *want, struct failure *f)
 {
 	return RESULT_REFUSED;
+}
+
+bool
+tls_offered_session(const struct tls *tls)
+{
+	return false;
 }
 
 ssize_t

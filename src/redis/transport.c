@@ -281,6 +281,11 @@ open_tls(struct transport *t, struct failure *f)
 	short want = 0;
 	enum result r = tls_shake_hands(t->tls, t->fd, &want, f);
 
+	/* Redis fails like this with "tls-session-caching no". */
+	if (r == RESULT_BROKEN && tls_offered_session(t->tls)) {
+		t->opening = false;
+		return pending(t, -1, 0, 0);
+	}
 	if (r != RESULT_PENDING)
 		return r;
 	if (deadline_now() < t->deadline)
@@ -288,7 +293,7 @@ open_tls(struct transport *t, struct failure *f)
 	return explain(t, RESULT_TIMEOUT, 0, NULL, f);
 }
 
-/* A bad file is found before anybody is asked. */
+/* A bad file is found before the server is contacted. */
 static enum result
 begin(struct transport *t, struct where *where, int64_t deadline,
     struct failure *f)
@@ -306,8 +311,11 @@ begin(struct transport *t, struct where *where, int64_t deadline,
 	t->addresses.count = 0;
 	t->tried = 0;
 	t->secure = false;
-	if (where->server->tls)
+	if (where->server->tls) {
+		/* The name is looked up while OpenSSL starts. */
+		(void)find_addresses(t, &(const char *){ NULL });
 		t->tls = tls_new(where, f);
+	}
 	t->opening = !where->server->tls || t->tls != NULL;
 	return t->opening ? RESULT_OK : RESULT_REFUSED;
 }

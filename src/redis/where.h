@@ -19,6 +19,7 @@
 struct failure;
 struct pollfd;
 struct session_settings;
+struct tls;
 struct url;
 
 struct where {
@@ -47,6 +48,8 @@ struct where {
 	/* session_login.c */
 	unsigned skipped_password; /* for this version, send the previous one */
 	int64_t refused_at;	   /* the first of AUTH's latest refusals, or 0 */
+	/* tls.c: an open connection whose session the next one may resume. */
+	const struct tls *resumable;
 	const struct where_finder *finder; /* NULL: the URL names the server */
 	void *search; /* the finder's own; NULL: not yet */
 };

@@ -148,17 +148,19 @@ cases() {
 	gives trusted
 }
 
-@test "SSL_CERT_DIR may name a file, and its files may be DER or have a gap in their numbers" {
+@test "SSL_CERT_DIR may name a file, and its files may be DER or have a gap in their numbers, if OpenSSL allows it" {
 	local hash
 	hash=$(openssl x509 -in ca.pem -noout -hash)
-	SSL_CERT_DIR=$CERTS/ca.pem gives trusted
+	SSL_CERT_DIR=$CERTS/ca.pem agrees_with_openssl
 	SSL_CERT_DIR=$BATS_TEST_TMPDIR
 	cp der.pem "$SSL_CERT_DIR/$hash.0"
-	gives trusted
+	agrees_with_openssl
 	rm "$SSL_CERT_DIR/$hash.0"
 	cp ca.pem "$SSL_CERT_DIR/$hash.1"
-	gives trusted
+	agrees_with_openssl
 }
+# For cases that depend on the version: OpenSSL 3.0.19 trusts these, and 3.5.9 does not.
+agrees_with_openssl() { if openssl verify good.pem; then gives trusted; else gives unknown-ca; fi; }
 
 @test "the bundle may be a pipe" {
 	SSL_CERT_FILE=/dev/fd/9 gives trusted 9< <(cat many.pem ca.pem)

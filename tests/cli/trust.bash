@@ -46,7 +46,8 @@ trust_chains() {
 	trust_ca other-key stranger /CN=ca
 	trust_expired ca-expired ca ca
 	trust_expired issuer-expired issuer ca
-	openssl req -new -key ca.key -subj /CN=ca | openssl x509 -req -key ca.key -days 30 -out version-1.pem 2>version-1.log
+	# OpenSSL 3.0 has no -x509v1, and makes version 1 if there are no extensions.
+	trust_ca version-1 ca /CN=ca -config /dev/null -x509v1 2>version-1.log || trust_ca version-1 ca /CN=ca -config /dev/null
 	openssl x509 -in ca.pem -addreject serverAuth -out rejected.pem
 	openssl x509 -in ca.pem -addtrust serverAuth -out for-servers.pem
 	openssl x509 -in ca.pem -addtrust emailProtection -out for-mail.pem

@@ -26,12 +26,10 @@
 #define END "-----END CERTIFICATE-----"
 /* OpenSSL treats a longer line as several. */
 #define LINE_SIZE 255
-/* The tag of a certificate's version, which is optional. */
-#define VERSION_TAG (V_ASN1_CONTEXT_SPECIFIC | V_ASN1_CONSTRUCTED)
-/* The serial number, the signature algorithm, the issuer and the validity. */
-#define FIELDS_BEFORE_SUBJECT 4
+#define SEQUENCE (V_ASN1_SEQUENCE | V_ASN1_CONSTRUCTED)
+#define VERSION (V_ASN1_CONTEXT_SPECIFIC | V_ASN1_CONSTRUCTED)
 
-/* DER bytes that have not been consumed yet. */
+/* DER bytes that have not been consumed yet; LEN is -1 after an error. */
 struct der {
 	const unsigned char *at;
 	long len;
@@ -46,39 +44,54 @@ struct bundle {
 /* ------------------------------------------------------------------ */
 /* Finding the subject without parsing the certificate */
 
-/* Remove the first element of FROM.  Returns its contents; len -1: invalid. */
-static struct der
-take(struct der *from)
+static bool
+begins_with(const struct der *der, int tag)
 {
-	struct der contents = { from->at, -1 };
-	int tag, class, flags = -1;
+	return der->len > 0 && der->at[0] == tag;
+}
 
-	if (from->len > 0)
-		flags = tls_lib.ASN1_get_object(
-		    &contents.at, &contents.len, &tag, &class, from->len);
-	if ((flags & ~V_ASN1_CONSTRUCTED) != 0)
-		return *from = (struct der){ from->at, -1 };
+/* Remove the first element of FROM, which must have TAG.  Returns its contents.
+ */
+static struct der
+take(struct der *from, int tag)
+{
+	struct der contents = *from;
+	int number, class;
+
+	if (!begins_with(from, tag) ||
+	    tls_lib.ASN1_get_object(&contents.at, &contents.len, &number,
+		&class, from->len) != (tag & V_ASN1_CONSTRUCTED)) {
+		from->len = -1;
+		return *from;
+	}
 	from->len -= contents.at + contents.len - from->at;
 	from->at = contents.at + contents.len;
 	return contents;
 }
 
-/* Remove the first certificate of FROM.  Returns its subject, with the tag. */
+/* Remove the first certificate (RFC 5280, 4.1) of FROM.  Returns its subject.
+ */
 static struct der
 take_certificate(struct der *from)
 {
-	struct der certificate = take(from);
-	struct der fields = take(&certificate);
-	const unsigned char *subject;
+	struct der certificate = take(from, SEQUENCE);
+	struct der fields = take(&certificate, SEQUENCE), subject;
 
-	if (fields.len > 0 && fields.at[0] == VERSION_TAG)
-		(void)take(&fields);
-	for (int i = 0; i < FIELDS_BEFORE_SUBJECT; i++)
-		(void)take(&fields);
-	subject = fields.at;
-	if (take(&fields).len == -1)
-		return fields;
-	return (struct der){ subject, fields.at - subject };
+	if (begins_with(&fields, VERSION))
+		(void)take(&fields, VERSION);
+	(void)take(&fields, V_ASN1_INTEGER); /* serial number */
+	(void)take(&fields, SEQUENCE);	     /* signature algorithm */
+	(void)take(&fields, SEQUENCE);	     /* issuer */
+	(void)take(&fields, SEQUENCE);	     /* validity */
+	subject = fields;
+	(void)take(&fields, SEQUENCE);
+	subject.len = fields.at - subject.at;
+	(void)take(&fields, SEQUENCE);		     /* public key */
+	(void)take(&certificate, SEQUENCE);	     /* signature algorithm */
+	(void)take(&certificate, V_ASN1_BIT_STRING); /* signature */
+	if (fields.len == -1 || certificate.len != 0)
+		from->len = -1;
+	return subject;
 }
 
 /* ------------------------------------------------------------------ */
@@ -132,8 +145,8 @@ read_certificate(struct bundle *bundle, FILE *file)
 			return false;
 	} while (!span_is(line, END) && decode_line(bundle, line, &padded));
 	der.len = bundle->data + bundle->len - der.at;
-	return span_is(line, END) && take_certificate(&der).len != -1 &&
-	       der.len == 0;
+	(void)take_certificate(&der);
+	return span_is(line, END) && der.len == 0;
 }
 
 /* Returns whether FILE has nothing but certificates and comments. */

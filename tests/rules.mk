@@ -19,8 +19,12 @@ build/tools/%: tests/tools/%.c | build/tools
 	$(CC) -std=c11 -D_GNU_SOURCE -O2 $(warnings) -o $@ $<
 build/tools/%.so: tests/tools/%.c | build/tools
 	$(CC) -std=c11 -D_GNU_SOURCE -O2 $(warnings) -shared -fPIC -o $@ $<
-build/bench: $(wildcard tests/bench/*.c) tests/bench/bench.h build/libnetflock.a | build/tools
+build/bench: $(filter-out %/floor.c,$(wildcard tests/bench/*.c)) tests/bench/bench.h build/libnetflock.a | build/tools
 	$(CC) -std=c11 -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -O2 $(warnings) -Isrc -o $@ $(filter %.c %.a,$^) $(LDFLAGS) $(pkg_libs)
+build/bench-floor: tests/bench/floor.c | build/tools
+	$(CC) -std=c11 -D_GNU_SOURCE -O2 $(warnings) -o $@ $<
+build/bench-floor-static: tests/bench/floor.c | build/tools
+	musl-gcc -std=c11 -D_GNU_SOURCE -O2 $(warnings) -static -no-pie -s -o $@ $<
 # A released commit for the compatibility tests, built by its own Makefile with the default settings.
 build/released/%/build/netflock:
 	@if [ -e .git ] && git cat-file -e '$*^{commit}' 2>/dev/null; then \
@@ -90,7 +94,8 @@ build/node:
 build/bench-etcd:
 	@(rm -rf $@.new && mkdir -p $@.new/deb && cd $@.new/deb && timeout 60 apt-get download etcd-server etcd-client && \
 		for package in *; do dpkg -x "$$package" .. || exit; done && mv ../../$(@F).new ../../$(@F)) >/dev/null 2>&1 || :
-bench: $B/netflock build/bench build/tools/rss $(if $(filter jobs,$(T)),,build/bench-etcd build/node)
+bench: $B/netflock build/bench build/bench-floor $(if $(wildcard build/static/netflock),build/bench-floor-static) build/tools/rss \
+		$(if $(filter start hand-over jobs,$(T)),,build/bench-etcd build/node)
 	@build/bench $B/netflock $(T)
 bench-plots:
 	@python3 -B tests/bench/plots.py

@@ -112,46 +112,37 @@ heading(const char *text)
 	printf("\n%s\n", text);
 }
 
-static void
-show(const char *goal_name, const char *what, double value, const char *unit,
-    double ratio, double goal, bool at_least)
+void
+show_row(const struct row *row)
 {
-	double judged = ratio > 0 ? ratio : value;
-	bool miss = goal >= 0 && (at_least ? judged < goal : judged > goal);
+	double judged = row->against != NULL ? row->relative : row->ratio > 0 ? row->ratio : row->value;
+	bool miss = judged > row->goal;
 
-	printf("%-3s %-54s %9.*f %-4s", goal_name, what, value < 10 ? 3 : 1, value, unit);
-	if (ratio > 0)
-		printf(" %6.3f x flock", ratio);
-	else
-		printf("%15s", "");
-	if (goal >= 0)
-		printf("  goal %s %.2f  %s", at_least ? ">=" : "<=", goal, miss ? "MISSED" : "ok");
-	putchar('\n');
-	fprintf(json, "%s\n  {\"goal\": \"%s\", \"what\": \"%s\", \"value\": %.3f, \"unit\": \"%s\"",
-	    items++ > 0 ? "," : "", goal_name, what, value, unit);
-	if (ratio > 0)
-		fprintf(json, ", \"ratio\": %.3f", ratio);
-	if (goal >= 0) {
-		fprintf(json, ", \"%s\": %.2f, \"reached\": %s",
-		    at_least ? "at_least" : "at_most", goal, miss ? "false" : "true");
+	printf("%-10s %-54s %9.*f %-4s", row->name, row->what, row->value < 10 ? 3 : 1, row->value, row->unit);
+	fprintf(json, "%s\n  {\"name\": \"%s\", \"what\": \"%s\", \"value\": %.3f, \"unit\": \"%s\"",
+	    items++ > 0 ? "," : "", row->name, row->what, row->value, row->unit);
+	if (row->ratio > 0) {
+		printf(" %6.3f x flock", row->ratio);
+		fprintf(json, ", \"ratio\": %.3f", row->ratio);
+	}
+	if (row->against != NULL) {
+		printf("  %.3f x '%s'", row->relative, row->against);
+		fprintf(json, ", \"against\": \"%s\", \"relative\": %.3f", row->against, row->relative);
+	}
+	if (row->goal >= 0) {
+		printf("  goal <= %.2f  %s", row->goal, miss ? "MISSED" : "ok");
+		fprintf(json, ", \"at_most\": %.2f, \"reached\": %s", row->goal, miss ? "false" : "true");
 		goals++;
 		missed += miss;
 	}
+	putchar('\n');
 	fputs("}", json);
 }
 
 void
-result(const char *goal_name, const char *what, double value, const char *unit,
-    double ratio, double goal)
+result(const char *name, const char *what, double value, const char *unit, double goal)
 {
-	show(goal_name, what, value, unit, ratio, goal, false);
-}
-
-void
-result_at_least(const char *goal_name, const char *what, double value,
-    const char *unit, double ratio, double goal)
-{
-	show(goal_name, what, value, unit, ratio, goal, true);
+	show_row(&(struct row){ .name = name, .what = what, .value = value, .unit = unit, .goal = goal });
 }
 
 /* A clean environment: PATH, the server, and the locale's variable. */
@@ -196,14 +187,20 @@ start(char *const envp[], const char *const argv[])
 	return spawn(envp, argv, STDOUT_FILENO, STDOUT_FILENO);
 }
 
-pid_t
-start_quietly(char *const envp[], const char *const argv[])
+static int
+dev_null(void)
 {
 	static int null = -1;
 
 	if (null == -1)
 		null = open("/dev/null", O_WRONLY | O_CLOEXEC);
-	return spawn(envp, argv, STDERR_FILENO, null);
+	return null;
+}
+
+pid_t
+start_quietly(char *const envp[], const char *const argv[])
+{
+	return spawn(envp, argv, STDERR_FILENO, dev_null());
 }
 
 pid_t
@@ -217,8 +214,8 @@ int64_t
 timed(char *const envp[], const char *const argv[])
 {
 	int64_t begin = now_ns();
-	pid_t pid = start(envp, argv);
-	int status;
+	pid_t pid = start_into(envp, argv, dev_null());
+	int status = -1;
 
 	waitpid(pid, &status, 0);
 	if (status != 0)

@@ -4,7 +4,7 @@
  * Absolute times move from machine to machine, so the goals are ratios; the two
  * programs take turns and medians are shown.  A table goes to stdout, the same as JSON to build/bench.json.
  *
- * usage: bench NETFLOCK [full | quick | jobs]
+ * usage: bench NETFLOCK [MODE]           the modes are in the table above main()
  *        bench --stamp FILE ID [OLD]    the command that is run under the locks: its start and end go to FILE
  */
 #include <errno.h>
@@ -23,7 +23,8 @@
 
 const char *netflock, *self;
 char dir[64], flock_file[96], log_file[96], hold_fifo[96];
-char unix_url[128], tcp_url[64];
+char socket_file[96], ca_file[96];
+char unix_url[128], tcp_url[64], localhost_url[64], tls_url[64];
 
 /* Whatever is left of what was started ends up as a child of this process. */
 static void
@@ -128,7 +129,7 @@ show_load(const char *when)
 	double load[3] = { 0, 0, 0 };
 
 	if (getloadavg(load, 3) > 0)
-		result("-", when, load[0], "", 0, NO_GOAL);
+		result("machine", when, load[0], "", NO_GOAL);
 }
 
 static void
@@ -142,36 +143,59 @@ context(void)
 	    version != NULL ? (int)strcspn(version + 9, "\r") : 1, version != NULL ? version + 9 : "?");
 }
 
-static void
-many_jobs(bool quick)
+enum effort { QUICK, NORMAL, FULL };
+
+static size_t
+batches(enum effort effort)
 {
-	heading("job health: a tenth of the jobs is held and a tenth is failing, medians");
-	bench_by_script("tests/bench/jobs.py", quick ? 1 : 3);
+	return effort == QUICK ? 1 : RATIOS_MAX;
 }
 
 static void
-all_goals(bool full, bool quick)
+start_rows(enum effort effort)
 {
-	size_t batches = quick ? 1 : RATIOS_MAX;
+	bench_start(batches(effort));
+	bench_start_without_locale(batches(effort));
+}
 
-	bench_start("LANG=C.UTF-8", 1.20, batches);
-	bench_start("LC_ALL=C", 1.35, batches);
-	bench_size();
+static void
+hand_over_rows(enum effort effort)
+{
+	const double goal = 1.40;
+	bool quick = effort == QUICK;
+
 	heading("hand-over: from the end of one command to the start of the next, LANG=C.UTF-8");
-	bench_hand_over(1, quick ? 5 : 120);
-	bench_hand_over(10, quick ? 1 : 12);
-	bench_hand_over(50, quick ? 1 : 8);
+	bench_hand_over(1, quick ? 5 : 120, NO_GOAL);
+	bench_hand_over(20, quick ? 1 : 12, goal);
+	bench_hand_over(50, quick ? 1 : 8, goal);
 	if (!quick)
-		bench_hand_over(200, 4);
-	if (full)
-		bench_hand_over(1000, 1);
+		bench_hand_over(200, 4, goal);
+	if (effort == FULL)
+		bench_hand_over(1000, 1, NO_GOAL);
+	bench_hand_over_tls(20, quick ? 1 : 8);
+}
+
+static void
+job_rows(enum effort effort)
+{
+	heading("job health: a tenth of the jobs is held and a tenth is failing, medians");
+	bench_by_script("tests/bench/jobs.py", effort == QUICK ? 1 : 3);
+}
+
+static void
+all_rows(enum effort effort)
+{
+	bool quick = effort == QUICK;
+
+	start_rows(effort);
+	hand_over_rows(effort);
 	bench_link(quick ? 3 : 9);
 	heading("requests: round trips, and commands (several travel in one write)");
 	bench_requests();
 	heading("what locks cost the server");
 	bench_scripts(quick ? 50 : 400);
 	bench_scale(quick ? 500 : 10000, quick ? 1 : 3);
-	many_jobs(quick);
+	job_rows(effort);
 	heading("killed with SIGKILL, vanished");
 	bench_kill(quick ? 3 : 15);
 	bench_vanish(quick ? 1 : 5);
@@ -184,7 +208,7 @@ all_goals(bool full, bool quick)
 	bench_waiting("1200ms", quick ? 3 : 10);
 	bench_waiting("30s", quick ? 3 : 20);
 	heading("a busy lock, -n");
-	bench_busy(batches);
+	bench_busy(batches(effort));
 	heading("peers, in turn with netflock");
 	bench_by_script("tests/bench/peers.py", quick ? 3 : 15);
 	heading("Python libraries: what they cost, and netflock with their locks");
@@ -193,27 +217,48 @@ all_goals(bool full, bool quick)
 	bench_by_script("tests/bench/topologies.py", quick ? 3 : 15);
 }
 
+static const struct mode {
+	const char *name;
+	void (*measure)(enum effort);
+	enum effort effort;
+} modes[] = {
+	{ "all", all_rows, NORMAL }, /* the default */
+	{ "quick", all_rows, QUICK },
+	{ "full", all_rows, FULL },
+	{ "start", start_rows, NORMAL },
+	{ "hand-over", hand_over_rows, NORMAL },
+	{ "jobs", job_rows, NORMAL },
+	{ .name = NULL },
+};
+
+/* Exits if the arguments are wrong. */
+static const struct mode *
+chosen_mode(int argc, char *argv[])
+{
+	if (argc == 2)
+		return modes;
+	for (const struct mode *mode = modes; argc == 3 && mode->name != NULL; mode++)
+		if (strcmp(argv[2], mode->name) == 0)
+			return mode;
+	fputs("usage: bench NETFLOCK [", stderr);
+	for (const struct mode *mode = modes; mode->name != NULL; mode++)
+		fprintf(stderr, "%s%s", mode->name, mode[1].name != NULL ? " | " : "]\n");
+	exit(64);
+}
+
 int
 main(int argc, char *argv[])
 {
-	bool full = argc == 3 && strcmp(argv[2], "full") == 0;
-	bool quick = argc == 3 && strcmp(argv[2], "quick") == 0;
-	bool jobs = argc == 3 && strcmp(argv[2], "jobs") == 0;
+	const struct mode *mode;
 
 	if (argc >= 4 && strcmp(argv[1], "--stamp") == 0)
 		return stamp(argc, argv);
-	if (argc < 2 || argc > 3 || (argc == 3 && !full && !quick && !jobs)) {
-		fputs("usage: bench NETFLOCK [full | quick | jobs]\n", stderr);
-		return 64;
-	}
+	mode = chosen_mode(argc, argv);
 	setvbuf(stdout, NULL, _IOLBF, 0);
 	set_up(argv[1]);
 	context();
 	show_load("load average before");
-	if (jobs)
-		many_jobs(false);
-	else
-		all_goals(full, quick);
+	mode->measure(mode->effort);
 	heading("disturbance");
 	show_load("load average after");
 	close_results();

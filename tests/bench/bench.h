@@ -14,7 +14,8 @@
 
 extern const char *netflock, *self;
 extern char dir[64], flock_file[96], log_file[96], hold_fifo[96];
-extern char unix_url[128], tcp_url[64];
+extern char socket_file[96], ca_file[96];
+extern char unix_url[128], tcp_url[64], localhost_url[64], tls_url[64];
 
 /* --- base.c: results, processes */
 int64_t now_ns(void);
@@ -35,14 +36,23 @@ void say_unsettled(struct ratios *r);
 void open_results(void);
 void close_results(void);
 void heading(const char *text);
-/* One number. RATIO to flock(1), 0: none; the GOAL is for the ratio if there is one, else for the value. */
-void result(const char *goal_name, const char *what, double value, const char *unit, double ratio, double goal);
-void result_at_least(const char *goal_name, const char *what, double value, const char *unit, double ratio, double goal);
+/* One line of the table.  The goal is an upper limit: for RELATIVE if the row is compared with another one, else for the ratio if
+ * there is one, else for the value. */
+struct row {
+	const char *name, *what, *unit;
+	double value;
+	double ratio;	     /* to flock(1); 0: none */
+	const char *against; /* WHAT of the other row, or NULL */
+	double relative;     /* to that row */
+	double goal;	     /* or NO_GOAL */
+};
+void show_row(const struct row *row);
+void result(const char *name, const char *what, double value, const char *unit, double goal); /* a row without ratios */
 char *const *environment(const char *url, const char *locale); /* overwritten by the next call */
 pid_t start(char *const envp[], const char *const argv[]);
 pid_t start_quietly(char *const envp[], const char *const argv[]);
 pid_t start_into(char *const envp[], const char *const argv[], int fd); /* its standard output */
-int64_t timed(char *const envp[], const char *const argv[]); /* ns */
+int64_t timed(char *const envp[], const char *const argv[]); /* ns; dies unless the exit status is 0; discards standard output */
 
 /* --- server.c: the server, the slow link */
 void start_server(void);
@@ -65,6 +75,7 @@ struct line {
 struct how {
 	bool by_flock;
 	const char *url;   /* NULL: the unix socket */
+	const char *cacert; /* NULL: none */
 	const char *ttl;   /* NULL: the default */
 };
 
@@ -79,12 +90,12 @@ void let_go(int holders); /* of those called "hold" */
 pid_t first_child(pid_t pid);
 
 /* --- the goals */
-/* GOAL: of the program as it is over a unix socket. */
-void bench_start(const char *locale, double goal, size_t batches);
-void bench_size(void); /* of the static program, if it was made */
+void bench_start(size_t batches);
+void bench_start_without_locale(size_t batches);
 void bench_by_script(const char *script, size_t rounds);
 void bench_busy(size_t batches);
-void bench_hand_over(int waiters, int rounds);
+void bench_hand_over(int waiters, int rounds, double goal);
+void bench_hand_over_tls(int waiters, int rounds);
 void bench_fairness(int contenders, int seconds);
 void bench_link(int rounds);
 void bench_requests(void);

@@ -125,6 +125,10 @@ contend(const struct how *how, const char *id, int old)
 		argv[n++] = "-t";
 		argv[n++] = how->ttl;
 	}
+	if (how->cacert != NULL) {
+		argv[n++] = "--cacert";
+		argv[n++] = how->cacert;
+	}
 	argv[n++] = how->by_flock ? flock_file : "bench";
 	argv[n++] = self;
 	argv[n++] = "--stamp";

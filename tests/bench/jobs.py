@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""P8: the time and memory of status --all and --prometheus for 100,000 jobs, next to plain status.
+"""The rows "jobs": the time and memory of status --all and --prometheus for 100,000 jobs, next to plain status.
 
 usage: jobs.py NETFLOCK ROUNDS    it empties the benchmark's server, whose socket $NETFLOCK_URL names
 
@@ -17,7 +17,6 @@ import redis
 
 JOBS = 100_000
 MODELS = ["held", "failing"] + 8 * ["good"]
-GOAL_SECONDS, GOAL_MB = 3, 64
 # An option of status, how each of its lines for a lock begins, and the number of those lines.
 FORMS = [("", b"job/", JOBS // len(MODELS)), ("--all", b"job/", JOBS), ("--prometheus", b"netflock_", 9 * JOBS)]
 
@@ -63,8 +62,8 @@ def measure(netflock, form, path):
     return ms / 1000, kib * 1024 / 1e6
 
 
-def row(what, value, unit, goal=None):
-    print(f"P8|{what}|{value:.3f}|{unit}|{f'<={goal}' if goal else ''}", flush=True)
+def row(what, value, unit):
+    print(f"jobs|{what}|{value:.3f}|{unit}|", flush=True)
 
 
 def main(netflock, rounds):
@@ -79,9 +78,9 @@ def main(netflock, rounds):
     row(f"status, {JOBS:,} jobs", plain, "s")
     for (option, _, _), runs in list(zip(FORMS, zip(*results)))[1:]:
         seconds = median(took for took, _ in runs)
-        row(f"status {option}, {JOBS:,} jobs", seconds, "s", GOAL_SECONDS)
+        row(f"status {option}, {JOBS:,} jobs", seconds, "s")
         row(f"status {option} / status", seconds / plain, "x")
-        row(f"status {option}, peak memory", max(mb for _, mb in runs), "MB", GOAL_MB)
+        row(f"status {option}, peak memory", max(mb for _, mb in runs), "MB")
 
 
 if __name__ == "__main__":

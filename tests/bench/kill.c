@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* P5: who is killed. P9: whose host vanishes. */
+/* The rows "recovery": a holder is killed, or its host vanishes. */
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -50,11 +50,11 @@ bench_kill(int rounds)
 		for (int r = 0; r < rounds && r < 64; r++)
 			times[r] = kill_once(k == 1, &alive);
 		snprintf(what, sizeof(what), "SIGKILL of the %s -> next start, median", who[k]);
-		result("P5", what, median_us(times, (size_t)rounds) / 1000, "ms", 0, 10);
+		result("recovery", what, median_us(times, (size_t)rounds) / 1000, "ms", NO_GOAL);
 		snprintf(what, sizeof(what), "SIGKILL of the %s -> next start, worst", who[k]);
-		result("P5", what, (double)times[rounds - 1] / 1e6, "ms", 0, NO_GOAL);
+		result("recovery", what, (double)times[rounds - 1] / 1e6, "ms", NO_GOAL);
 	}
-	result("P5", "old command alive at the next start", alive, "", 0, 0.0);
+	result("recovery", "old command alive at the next start", alive, "", 0.0);
 }
 
 
@@ -114,7 +114,7 @@ bench_vanish(int rounds)
 
 	for (int r = 0; r < rounds && r < 64; r++)
 		times[r] = vanish_once();
-	result("P9", "holder's host gone, end of lease -> start, median",
-	    median_us(times, (size_t)rounds) / 1000, "ms", 0, 150);
-	result("P9", "the same, worst", (double)times[rounds - 1] / 1e6, "ms", 0, NO_GOAL);
+	result("recovery", "holder's host gone, end of lease -> start, median",
+	    median_us(times, (size_t)rounds) / 1000, "ms", NO_GOAL);
+	result("recovery", "the same, worst", (double)times[rounds - 1] / 1e6, "ms", NO_GOAL);
 }

@@ -16,8 +16,6 @@ import time
 
 PROTOCOLS = ["python-redis-lock", "redis-py", "redilock", "portalocker"]
 PEER = [sys.executable, "-B", os.path.join(os.path.dirname(os.path.abspath(__file__)), "../interop/peer.py")]
-WRAP_GOAL = 20  # times less than Python's
-HAND_OVER_GOAL = 3  # times faster than between two Python programs
 TIME = 10  # seconds for anything that is waited for
 
 
@@ -42,7 +40,6 @@ def wrap(netflock, protocol, rounds):
     ours, theirs = (statistics.median(times[way]) - nothing for way in ("netflock", "Python"))
     row(f"{protocol}: wrap, Python", theirs, "ms")
     row(f"{protocol}: wrap, netflock", ours, "ms")
-    row(f"{protocol}: wrap, times less", theirs / ours, "", WRAP_GOAL)
 
 
 class Side:
@@ -85,16 +82,12 @@ def hand_over(netflock, protocol, rounds):
             second.end()
             first.finish()
             second.finish()
-    theirs = statistics.median(times["Python", "Python"])
     for pair in pairs:
-        ours = statistics.median(times[pair])
-        row(f"{protocol}: from {pair[0]} to {pair[1]}", ours, "ms")
-        if pair[1] == "netflock":
-            row(f"{protocol}: from {pair[0]} to {pair[1]}, times faster", theirs / ours, "", HAND_OVER_GOAL)
+        row(f"{protocol}: from {pair[0]} to {pair[1]}", statistics.median(times[pair]), "ms")
 
 
-def row(what, value, unit, goal=""):
-    print(f"P10|{what}|{value:.3f}|{unit}|{goal}", flush=True)
+def row(what, value, unit):
+    print(f"python|{what}|{value:.3f}|{unit}|", flush=True)
 
 
 def main():

@@ -184,22 +184,22 @@ def in_turn(peers, measure):
             peer.kill()
 
 
-def rows(goal, peers, what, unit, values):
+def rows(peers, what, unit, values):
     for peer in peers:
-        print(f"{goal}|{peer.name}, {what}|{values(peer):.3f}|{unit}|", flush=True)
+        print(f"peers|{peer.name}, {what}|{values(peer):.3f}|{unit}|", flush=True)
 
 
 def measure_all(peers, rounds):
     for _ in range(rounds):
         in_turn(peers, wrap)
-    rows("P1", peers, "/bin/true", "ms", lambda peer: statistics.median(peer.times))
+    rows(peers, "/bin/true", "ms", lambda peer: statistics.median(peer.times))
     for _ in range(1 + rounds // 10):
         in_turn(peers, hand_over)
-    rows("P2", peers, f"{WAITERS} waiting, median", "ms", lambda peer: statistics.median(peer.gaps))
-    rows("P2", peers, f"{WAITERS} waiting, out of order", "%", lambda peer: 100 * statistics.mean(peer.swaps))
+    rows(peers, f"{WAITERS} waiting, median", "ms", lambda peer: statistics.median(peer.gaps))
+    rows(peers, f"{WAITERS} waiting, out of order", "%", lambda peer: 100 * statistics.mean(peer.swaps))
     if rounds >= 10:  # else it is to be quick
         in_turn(peers, compete)
-        rows("P6", peers, f"{CONTENDERS} contenders of 0.1 s, max/median", "", lambda peer: peer.unfairness)
+        rows(peers, f"{CONTENDERS} contenders of 0.1 s, max/median", "", lambda peer: peer.unfairness)
 
 
 # ------------------------------------------------------------------ the run

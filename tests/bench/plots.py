@@ -90,18 +90,21 @@ def hand_over(curves):
 
 def main():
     with open("build/bench.json") as file:
-        rows = {row["what"]: row["value"] for row in json.load(file)}
+        rows = json.load(file)
+
+    def named(name):
+        return {row["what"]: row["value"] for row in rows if row.get("name") == name}
 
     def those(end):
-        return {what[: -len(end)]: value for what, value in rows.items() if what.endswith(end)}
+        return {what[: -len(end)]: value for what, value in named("peers").items() if what.endswith(end)}
 
     curves = {who: {} for who in COLORS}
-    for what, value in rows.items():
+    for what, value in named("hand-over").items():
         if found := re.fullmatch(r"(netflock|flock\(1\)), (\d+) waiting", what):
             curves[found[1]][int(found[2])] = value / 1000
     peers, waits = those(", /bin/true"), those(" contenders of 0.1 s, max/median")
     if not waits:
-        sys.exit("build/bench.json is of a quick run: make bench")
+        sys.exit("build/bench.json is not of a complete run: make bench")
     hand_over(curves)
     overhead(peers)
     fairness({who.split(",")[0]: value for who, value in waits.items()})

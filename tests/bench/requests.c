@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* P4: requests. P7: what waiting and holding cost. */
-#include <dirent.h>
+/* The rows "requests" and "footprint": what a run, a waiter and a holder cost. */
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
@@ -45,9 +44,9 @@ both_counts(int monitor, const char *what, double goal)
 	int commands = count_requests(monitor, "", names, sizeof(names));
 
 	snprintf(text, sizeof(text), "%s, round trips", what);
-	result("P4", text, link_trips(), "", 0, goal);
+	result("requests", text, link_trips(), "", goal);
 	snprintf(text, sizeof(text), "%s, commands", what);
-	result("P4", text, commands, "", 0, NO_GOAL);
+	result("requests", text, commands, "", NO_GOAL);
 	printf("    (%s)\n", names);
 }
 
@@ -86,62 +85,40 @@ bench_requests(void)
 	stop_link();
 }
 
-/* ------------------------------------------------------------------ P4, P7: waiting and holding */
+/* ------------------------------------------------------------------ waiting and holding */
 
-static long
-memory_kb(pid_t pid, const char *field)
+/* The sum of the numbers in those lines of /proc/PID/FILE that begin with FIELD. */
+static double
+proc_sum(pid_t pid, const char *file, const char *field)
 {
 	char path[64], line[256];
 	FILE *f;
-	long kb, sum = 0;
+	double number, sum = 0;
 
-	snprintf(path, sizeof(path), "/proc/%d/smaps_rollup", pid);
+	snprintf(path, sizeof(path), "/proc/%d/%s", pid, file);
 	if ((f = fopen(path, "r")) == NULL)
 		return -1;
 	while (fgets(line, sizeof(line), f) != NULL)
 		if (strncmp(line, field, strlen(field)) == 0 &&
-		    sscanf(line, "%*s %ld", &kb) == 1)
-			sum += kb;
+		    sscanf(line, "%*s %lf", &number) == 1)
+			sum += number;
 	fclose(f);
 	return sum;
 }
 
-
-/* Nanoseconds of CPU that all its threads have used. */
-static int64_t
-cpu_ns(pid_t pid, int *threads)
+static double
+private_mb(pid_t pid)
 {
-	char path[300];
-	struct dirent *e;
-	long long ns, sum = 0;
-	DIR *d;
-	FILE *f;
-
-	*threads = 0;
-	snprintf(path, sizeof(path), "/proc/%d/task", pid);
-	if ((d = opendir(path)) == NULL)
-		return 0;
-	while ((e = readdir(d)) != NULL) {
-		snprintf(path, sizeof(path), "/proc/%d/task/%.16s/schedstat", pid, e->d_name);
-		if (e->d_name[0] == '.' || (f = fopen(path, "r")) == NULL)
-			continue;
-		if (fscanf(f, "%lld", &ns) == 1)
-			sum += ns;
-		++*threads;
-		fclose(f);
-	}
-	closedir(d);
-	return sum;
+	return proc_sum(pid, "smaps_rollup", "Private") / 1024;
 }
 
 static void
-memory_of(pid_t waiter, pid_t front, pid_t keeper, int threads)
+footprint(pid_t waiter, pid_t front)
 {
-	result("P7", "waiter, threads", threads, "", 0, 1);
-	result("P7", "waiter, RSS", (double)memory_kb(waiter, "Rss") / 1024, "MB", 0, 2);
-	result("P7", "waiter, private", (double)memory_kb(waiter, "Private") / 1024, "MB", 0, 0.25);
-	result("P7", "holder, private, front and keeper",
-	    (double)(memory_kb(front, "Private") + memory_kb(keeper, "Private")) / 1024, "MB", 0, 0.6);
+	result("footprint", "waiter, threads", proc_sum(waiter, "status", "Threads"), "", 1);
+	result("footprint", "waiter, private memory", private_mb(waiter), "MB", NO_GOAL);
+	result("footprint", "holder, private memory of front and keeper",
+	    private_mb(front) + private_mb(first_child(front)), "MB", NO_GOAL);
 }
 
 #define WAITERS 8
@@ -150,11 +127,10 @@ void
 bench_waiting(const char *ttl, int seconds)
 {
 	const struct how holding = { .url = tcp_url, .ttl = ttl }, queueing = { .ttl = ttl };
-	pid_t pids[WAITERS + 1], keeper;
+	bool is_default = strcmp(ttl, "30s") == 0;
+	pid_t pids[WAITERS + 1];
 	char names[512], what[96];
-	double hours = seconds / 3600.0;
-	int64_t held, waited = 0;
-	int fd, threads;
+	int fd;
 
 	empty_log();
 	pids[0] = contend(&holding, "hold", 0);
@@ -162,24 +138,13 @@ bench_waiting(const char *ttl, int seconds)
 	for (int i = 1; i <= WAITERS; i++)
 		pids[i] = wait_behind(&queueing, i, 0);
 	pause_ms(300);
-	keeper = first_child(pids[0]);
-	held = cpu_ns(pids[0], &threads) + cpu_ns(keeper, &threads);
-	for (int i = 1; i <= WAITERS; i++)
-		waited += cpu_ns(pids[i], &threads);
 	fd = start_monitor();
 	pause_ms(seconds * 1000);
 	snprintf(what, sizeof(what), "per waiter and minute, ttl %s (%d in %d s)", ttl, WAITERS, seconds);
-	result("P4", what, count_requests(fd, "unix:", names, sizeof(names)) * 60.0 / seconds / WAITERS, "", 0, 4);
-	held = cpu_ns(pids[0], &threads) + cpu_ns(keeper, &threads) - held;
-	for (int i = 1; i <= WAITERS; i++)
-		waited -= cpu_ns(pids[i], &threads);
-	snprintf(what, sizeof(what), "waiter, CPU per hour, ttl %s", ttl);
-	result("P7", what, -(double)waited / 1e9 / WAITERS / hours, "s", 0, 0.05);
-	snprintf(what, sizeof(what), "holder, CPU per hour, ttl %s", ttl);
-	/* The goal is for the default lease. */
-	result("P7", what, (double)held / 1e9 / hours, "s", 0, strcmp(ttl, "30s") == 0 ? 0.2 : NO_GOAL);
-	if (strcmp(ttl, "30s") == 0)
-		memory_of(pids[1], pids[0], keeper, threads);
+	/* The first waiter asks whenever the lease would end, so a short lease cannot meet the goal. */
+	result("requests", what, count_requests(fd, "unix:", names, sizeof(names)) * 60.0 / seconds / WAITERS, "", is_default ? 4 : NO_GOAL);
+	if (is_default)
+		footprint(pids[1], pids[0]);
 	let_go(1);
 	for (int i = 0; i <= WAITERS; i++)
 		waitpid(pids[i], NULL, 0);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* P8: thousands who wait for one lock, and many locks at a time.  All are in this process, and speak as netflock does. */
+/* The rows "scale": thousands who wait for one lock, and many locks at a time.  All are in this process, and speak as netflock does. */
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
@@ -198,17 +198,19 @@ throughput(int seconds)
 void
 bench_scale(int waiting, int seconds)
 {
+	const char *one = "hand-over without processes, 1 waiting";
 	double few = hand_over(1), many;
 	struct rlimit files;
 	char text[64];
 
-	result("P8", "hand-over without processes, 1 waiting", few, "us", 0, NO_GOAL);
+	result("scale", one, few, "us", NO_GOAL);
 	/* Two connections for each, here and at the server. */
 	if (getrlimit(RLIMIT_NOFILE, &files) == 0 && (rlim_t)waiting * 2 + 200 > files.rlim_cur)
 		waiting = (int)(files.rlim_cur - 200) / 2;
 	many = hand_over(waiting);
 	snprintf(text, sizeof(text), "hand-over without processes, %d waiting", waiting);
-	result("P8", text, many, "us", 0, 2 * few);
+	show_row(&(struct row){ .name = "scale", .what = text, .value = many, .unit = "us",
+	    .against = one, .relative = many / few, .goal = 2 });
 	snprintf(text, sizeof(text), "locks taken and given back, %d at a time", LOCKS);
-	result("P8", text, throughput(seconds), "1/s", 0, NO_GOAL);
+	result("scale", text, throughput(seconds), "1/s", NO_GOAL);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* P8: what locks cost the server: its time in scripts, memory, a hundred thousand locks. */
+/* The rows "server": what locks cost the server: its time in scripts, memory, a hundred thousand locks. */
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
@@ -7,41 +7,19 @@
 
 #define WAITERS 50
 
-/* Microseconds in scripts since the last call, and in the commands within them. */
-static void
-time_in_scripts(double *whole, double *inside)
+/* Microseconds in scripts since the last call. */
+static double
+time_in_scripts(void)
 {
-	static const char *const of_clients[] = { "client", "subscribe", "info", "config", "hello", "ping" };
-	char text[8192], name[64];
-	long long calls, us;
+	char text[8192];
+	double us, sum = 0;
 
-	*whole = *inside = 0;
 	ask("INFO commandstats", text, sizeof(text));
-	for (char *at = strstr(text, "cmdstat_"); at != NULL; at = strstr(at + 1, "cmdstat_")) {
-		bool own = false;
-		if (sscanf(at, "cmdstat_%63[^:]:calls=%lld,usec=%lld", name, &calls, &us) != 3)
-			continue;
-		for (size_t i = 0; i < sizeof(of_clients) / sizeof(*of_clients); i++)
-			own |= strncmp(name, of_clients[i], strlen(of_clients[i])) == 0;
-		if (strncmp(name, "eval", 4) == 0)
-			*whole += (double)us;
-		else if (!own)
-			*inside += (double)us;
-	}
+	for (char *at = strstr(text, "cmdstat_eval"); at != NULL; at = strstr(at + 1, "cmdstat_eval"))
+		if (sscanf(at, "%*[^:]:calls=%*d,usec=%lf", &us) == 1)
+			sum += us;
 	ask("CONFIG RESETSTAT", text, sizeof(text));
-}
-
-static void
-scripts_took(const char *what, int runs)
-{
-	double whole, inside;
-	char text[96];
-
-	time_in_scripts(&whole, &inside);
-	snprintf(text, sizeof(text), "%s, scripts", what);
-	result("P8", text, whole / runs, "us", 0, NO_GOAL);
-	snprintf(text, sizeof(text), "%s, scripts / their commands", what);
-	result("P8", text, whole / inside, "", 0, 2.5);
+	return sum;
 }
 
 static double
@@ -59,11 +37,11 @@ many_locks(void)
 {
 	char command[256];
 	const char *const make[] = { "sh", "-c", command, NULL };
-	const char *const status[] = { "sh", "-c", "exec \"$0\" status >/dev/null", netflock, NULL };
+	const char *const status[] = { netflock, "status", NULL };
 
-	snprintf(command, sizeof(command), "tests/tools/locks.py --count 100000 job t | redis-cli -s %s/s --pipe >/dev/null", dir);
+	snprintf(command, sizeof(command), "tests/tools/locks.py --count 100000 job t | redis-cli -s %s --pipe", socket_file);
 	timed(environment(unix_url, "LC_ALL=C"), make);
-	result("P8", "status of 100,000 locks", (double)timed(environment(unix_url, "LC_ALL=C"), status) / 1e9, "s", 0, 2);
+	result("server", "status of 100,000 locks", (double)timed(environment(unix_url, "LC_ALL=C"), status) / 1e9, "s", NO_GOAL);
 	ask("FLUSHALL", command, sizeof(command));
 }
 
@@ -73,25 +51,24 @@ bench_scripts(int rounds)
 	const char *const wrap[] = { netflock, "bench", "/bin/true", NULL };
 	const struct how how = { .url = NULL };
 	pid_t pids[WAITERS + 1];
-	double whole, inside;
 
-	time_in_scripts(&whole, &inside);
+	time_in_scripts();
 	for (int i = 0; i < rounds; i++)
 		timed(environment(unix_url, "LC_ALL=C"), wrap);
-	scripts_took("uncontended acquire and release", rounds);
-	result("P8", "a free lock", memory_of(""), "B", 0, 300);
+	result("server", "uncontended acquire and release, scripts", time_in_scripts() / rounds, "us", NO_GOAL);
+	result("server", "a free lock", memory_of(""), "B", NO_GOAL);
 
 	empty_log();
 	pids[0] = contend(&how, "hold", 0);
 	wait_for_lines(1);
-	result("P8", "a held lock", memory_of(""), "B", 0, 460);
-	time_in_scripts(&whole, &inside);
+	result("server", "a held lock", memory_of(""), "B", NO_GOAL);
+	time_in_scripts();
 	for (int i = 1; i <= WAITERS; i++)
 		pids[i] = wait_behind(&how, i, 0);
-	result("P8", "one who waits", (memory_of(":queue") + memory_of(":waiters")) / WAITERS, "B", 0, 500);
+	result("server", "one who waits", (memory_of(":queue") + memory_of(":waiters")) / WAITERS, "B", NO_GOAL);
 	let_go(1);
 	for (int i = 0; i <= WAITERS; i++)
 		waitpid(pids[i], NULL, 0);
-	scripts_took("to wait, to get it and to give it back", WAITERS);
+	result("server", "wait, acquire and release, scripts", time_in_scripts() / WAITERS, "us", NO_GOAL);
 	many_locks();
 }

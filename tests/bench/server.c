@@ -23,7 +23,7 @@ connected(void)
 	struct sockaddr_un a = { .sun_family = AF_UNIX };
 	int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
 
-	snprintf(a.sun_path, sizeof(a.sun_path), "%s/s", dir);
+	snprintf(a.sun_path, sizeof(a.sun_path), "%s", socket_file);
 	if (fd != -1 && connect(fd, (struct sockaddr *)&a, sizeof(a)) == -1) {
 		close(fd);
 		return -1;
@@ -71,21 +71,33 @@ free_port(void)
 void
 start_server(void)
 {
-	const char *argv[] = { "setpriv", "--pdeathsig", "KILL", "--", "bash",
-		"tests/tools/server.sh", dir, "--port", NULL, "--bind",
-		"127.0.0.1", "--maxclients", "24000", NULL };
-	char port[16];
+	char port[16], tls_port[16], cert_file[96], key_file[96];
+	const char *const certify[] = { "bash", "tests/bench/certificates.sh", dir, NULL };
+	const char *const argv[] = { "setpriv", "--pdeathsig", "KILL", "--", "bash",
+		"tests/tools/server.sh", dir, "--port", port, "--bind",
+		"127.0.0.1", "--maxclients", "24000", "--tls-port", tls_port,
+		"--tls-cert-file", cert_file, "--tls-key-file", key_file,
+		"--tls-ca-cert-file", ca_file, "--tls-auth-clients", "no", NULL };
 	int fd, waited = 0;
 
+	timed(environment("", "LC_ALL=C"), certify);
+	snprintf(ca_file, sizeof(ca_file), "%s/ca.pem", dir);
+	snprintf(cert_file, sizeof(cert_file), "%s/server.pem", dir);
+	snprintf(key_file, sizeof(key_file), "%s/server.key", dir);
+	snprintf(socket_file, sizeof(socket_file), "%s/s", dir);
 	snprintf(port, sizeof(port), "%d", free_port());
-	argv[8] = port;
-	snprintf(unix_url, sizeof(unix_url), "unix://%s/s", dir);
+	do
+		snprintf(tls_port, sizeof(tls_port), "%d", free_port());
+	while (strcmp(tls_port, port) == 0);
+	snprintf(unix_url, sizeof(unix_url), "unix://%s", socket_file);
 	snprintf(tcp_url, sizeof(tcp_url), "redis://127.0.0.1:%s", port);
+	snprintf(localhost_url, sizeof(localhost_url), "redis://localhost:%s", port);
+	snprintf(tls_url, sizeof(tls_url), "rediss://localhost:%s", tls_port);
 	server = start(environment("", "LC_ALL=C"), argv);
 	while ((fd = connected()) == -1) {
 		pause_ms(10);
 		if ((waited += 10) > 10000)
-			die("the server does not start (Debian: redis-tools)");
+			die("the server does not start, or has no TLS (Debian: redis-tools)");
 	}
 	close(fd);
 }

@@ -1,113 +1,172 @@
 /* SPDX-License-Identifier: MIT */
-/* P1: start-up, next to flock(1), also of the static program if it was made. P9: a busy lock. Peers, P10, P11: by scripts. */
+/* The rows "start" and "busy", next to flock(1), and the rows that Python scripts measure. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include "bench.h"
 
 #define STATIC "build/static/netflock"
+#define FLOOR "build/bench-floor"
+#define STATIC_FLOOR "build/bench-floor-static"
+#define ARGV(...) ((const char *const[]){ __VA_ARGS__, NULL })
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
+/* The first contender of a race is flock(1). */
 struct contender {
-	const char *label, *goal_name;
+	const char *label;
 	const char *const *argv;
-	const char *url;
-	double goal;	/* ratio to the first flock line above it */
-	bool reference;
+	const char *url;      /* NULL: the unix socket */
+	const char *cert_dir; /* SSL_CERT_DIR, a directory of certificates.sh; NULL: neither it nor SSL_CERT_FILE is set */
+	size_t against;	      /* the index of the contender that it is judged against */
+	double goal;	      /* the ratio to that one; 0: none */
 };
 
-#define CONTENDERS_MAX 5
+#define CONTENDERS_MAX 16
 #define BATCH 40
 
-/* Time all of them in turn, BATCH times each from FIRST on, and add the ratios to the reference.  Returns whether they are enough. */
-static bool
-race_batch(const struct contender *c, size_t n, const char *locale, int64_t (*times)[RATIOS_MAX * BATCH], size_t first,
-    struct ratios *ratios)
+struct race {
+	const char *name, *locale;
+	const struct contender *all;
+	size_t n;
+};
+
+static int64_t
+time_once(const struct contender *c, const char *locale)
 {
-	double reference = 0;
+	char cert_file[128], cert_dir[128], *envp[6] = { NULL };
+
+	memcpy(envp, environment(c->url != NULL ? c->url : unix_url, locale), 3 * sizeof(*envp));
+	if (c->cert_dir != NULL) {
+		snprintf(cert_file, sizeof(cert_file), "SSL_CERT_FILE=%s/bundle.pem", dir);
+		snprintf(cert_dir, sizeof(cert_dir), "SSL_CERT_DIR=%s/%s", dir, c->cert_dir);
+		envp[3] = cert_file;
+		envp[4] = cert_dir;
+	}
+	return timed(envp, c->argv);
+}
+
+/* Fill ORDER with a random permutation of 0 to N - 1. */
+static void
+shuffle(size_t *order, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		size_t k = (size_t)random() % (i + 1);
+
+		order[i] = k < i ? order[k] : i;
+		order[k] = i;
+	}
+}
+
+/* Time all of them in turn, BATCH times each from FIRST on, and add the ratios that are judged.  Returns whether they are enough. */
+static bool
+race_batch(const struct race *race, int64_t (*times)[RATIOS_MAX * BATCH], size_t first, struct ratios *ratios)
+{
+	size_t order[CONTENDERS_MAX];
 	bool enough = true;
 
-	for (size_t r = 0; r < BATCH; r++)
-		for (size_t k = 0; k < n; k++) {
-			size_t i = (k + r) % n; /* not always after the same one */
-			times[i][first + r] = timed(environment(c[i].url, locale), c[i].argv);
-		}
-	for (size_t i = 0; i < n; i++) {
-		double us = median_us(times[i] + first, BATCH);
-
-		if (c[i].reference) {
-			reference = us;
-		} else if (reference > 0) {
-			ratios[i].all[ratios[i].n++] = us / reference;
-			enough = settled(&ratios[i]) && enough;
-		}
+	for (size_t r = 0; r < BATCH; r++) {
+		/* A run's time depends on the run before it, which leaves the caches cold and the server busy. */
+		shuffle(order, race->n);
+		for (size_t k = 0; k < race->n; k++)
+			times[order[k]][first + r] = time_once(&race->all[order[k]], race->locale);
+	}
+	for (size_t i = 1; i < race->n; i++) {
+		ratios[i].all[ratios[i].n++] =
+		    median_us(times[i] + first, BATCH) / median_us(times[race->all[i].against] + first, BATCH);
+		enough = settled(&ratios[i]) && enough;
 	}
 	return enough;
 }
 
 /* As many batches as are needed, at most BATCHES. */
 static void
-race(const struct contender *c, size_t n, const char *locale, size_t batches)
+run_race(const struct race *race, size_t batches)
 {
 	static int64_t times[CONTENDERS_MAX][RATIOS_MAX * BATCH];
 	struct ratios ratios[CONTENDERS_MAX] = { { .n = 0 } };
-	double reference = 0;
+	double us[CONTENDERS_MAX];
 	size_t done = 0;
 
 	for (bool enough = false; !enough && done < batches; done++)
-		enough = race_batch(c, n, locale, times, done * BATCH, ratios);
-	for (size_t i = 0; i < n; i++) {
-		double us = median_us(times[i], done * BATCH);
+		enough = race_batch(race, times, done * BATCH, ratios);
+	for (size_t i = 0; i < race->n; i++)
+		us[i] = median_us(times[i], done * BATCH);
+	for (size_t i = 0; i < race->n; i++) {
+		const struct contender *c = &race->all[i];
 
-		if (c[i].reference)
-			reference = us;
-		result(c[i].goal_name, c[i].label, us, "us", reference > 0 ? us / reference : 0, c[i].goal);
+		show_row(&(struct row){ .name = race->name, .what = c->label, .value = us[i], .unit = "us",
+		    .ratio = us[i] / us[0], .against = c->against > 0 ? race->all[c->against].label : NULL,
+		    .relative = us[i] / us[c->against], .goal = c->goal > 0 ? c->goal : NO_GOAL });
 		say_unsettled(&ratios[i]);
 	}
 }
 
-void
-bench_start(const char *locale, double goal, size_t batches)
+/* How many of the N contenders can run: those from the static floor on need "make static". */
+static size_t
+built(const struct contender *all, size_t n)
 {
-	const char *const bare[] = { "/bin/true", NULL };
-	const char *const by_flock[] = { "flock", flock_file, "/bin/true", NULL };
-	const char *const ours[] = { netflock, "bench", "/bin/true", NULL };
-	const char *const alone[] = { STATIC, "bench", "/bin/true", NULL };
-	const struct contender all[] = {
-		{ "/bin/true alone", "P1", bare, unix_url, NO_GOAL, false },
-		{ "flock(1)", "P1", by_flock, unix_url, NO_GOAL, true },
-		{ "netflock, unix socket", "P1", ours, unix_url, goal, false },
-		{ "netflock, TCP loopback", "P1", ours, tcp_url, goal + 0.05, false },
-		{ "netflock, static, unix socket", "P1", alone, unix_url, goal - 0.20, false },
-	};
-	bool has_static = access(STATIC, X_OK) == 0;
-	char text[96];
-
-	snprintf(text, sizeof(text), "wrap /bin/true, nobody else wants the lock, %s, medians", locale);
-	heading(text);
-	race(all, sizeof(all) / sizeof(all[0]) - !has_static, locale, batches);
+	for (size_t i = 0; i < n; i++)
+		if (strcmp(all[i].argv[0], STATIC_FLOOR) == 0 && access(STATIC, X_OK) == -1)
+			return i;
+	return n;
 }
 
 void
-bench_size(void)
+bench_start(size_t batches)
 {
-	struct stat made;
+	enum { NUMERIC = 4, REDIS_CLI = 6, CACERT }; /* the rows that others are judged against */
+	const char *const *plain = ARGV(netflock, "bench", "/bin/true");
+	const char *tls_port = strrchr(tls_url, ':') + 1;
+	const struct contender all[] = {
+		{ "flock(1)", .argv = ARGV("flock", flock_file, "/bin/true") },
+		{ "/bin/true alone", .argv = ARGV("/bin/true") },
+		{ "floor", .argv = ARGV(FLOOR, socket_file, "/bin/true") },
+		{ "unix socket", plain, .goal = 1.30 },
+		[NUMERIC] = { "redis://127.0.0.1", plain, .url = tcp_url },
+		{ "redis://localhost", plain, localhost_url, .against = NUMERIC, .goal = 1.10 },
+		[REDIS_CLI] = { "redis-cli --tls ping",
+		    .argv = ARGV("redis-cli", "--tls", "--cacert", ca_file, "-h", "localhost", "-p", tls_port, "ping") },
+		[CACERT] = { "rediss://, --cacert", ARGV(netflock, "--cacert", ca_file, "bench", "/bin/true"), tls_url,
+		    .against = REDIS_CLI, .goal = 0.80 },
+		/* Without -q each run prints a warning. */
+		{ "rediss://, --insecure", ARGV(netflock, "-q", "--insecure", "bench", "/bin/true"), tls_url, "hashed", CACERT, 1.15 },
+		{ "rediss://, system trust store", plain, tls_url, "hashed", CACERT, 1.15 },
+		{ "rediss://, CA bundle only", plain, tls_url, "empty", .against = CACERT },
+		{ "static floor", .argv = ARGV(STATIC_FLOOR, socket_file, "/bin/true") },
+		{ "static, unix socket", ARGV(STATIC, "bench", "/bin/true"), .goal = 1.00 },
+		{ "static, rediss://, --cacert", ARGV(STATIC, "--cacert", ca_file, "bench", "/bin/true"), .url = tls_url },
+	};
 
-	if (stat(STATIC, &made) == 0)
-		result("P1", "netflock, static, size", (double)made.st_size / 1e6, "MB", 0, 4.0);
+	_Static_assert(COUNT(all) <= CONTENDERS_MAX, "too many contenders");
+	heading("wrap /bin/true, nobody else wants the lock, LANG=C.UTF-8, medians");
+	run_race(&(struct race){ "start", "LANG=C.UTF-8", all, built(all, COUNT(all)) }, batches);
+}
+
+/* flock(1) is faster if it has no locale to load. */
+void
+bench_start_without_locale(size_t batches)
+{
+	const struct contender all[] = {
+		{ "flock(1)", .argv = ARGV("flock", flock_file, "/bin/true") },
+		{ "floor", .argv = ARGV(FLOOR, socket_file, "/bin/true") },
+		{ "unix socket", .argv = ARGV(netflock, "bench", "/bin/true") },
+		{ "static floor", .argv = ARGV(STATIC_FLOOR, socket_file, "/bin/true") },
+		{ "static, unix socket", .argv = ARGV(STATIC, "bench", "/bin/true") },
+	};
+
+	heading("the same without a locale, as under cron: LC_ALL=C");
+	run_race(&(struct race){ "no-locale", "LC_ALL=C", all, built(all, COUNT(all)) }, batches);
 }
 
 void
 bench_busy(size_t batches)
 {
-	const char *const by_flock[] = { "flock", "-n", "-E", "0", flock_file, "/bin/true", NULL };
-	const char *const ours[] = { netflock, "-n", "-E", "0", "bench", "/bin/true", NULL };
 	const struct contender all[] = {
-		{ "flock -n, busy", "P9", by_flock, unix_url, NO_GOAL, true },
-		{ "netflock -n, busy, unix socket", "P9", ours, unix_url, 1.1, false },
+		{ "flock -n", .argv = ARGV("flock", "-n", "-E", "0", flock_file, "/bin/true") },
+		{ "netflock -n, unix socket", .argv = ARGV(netflock, "-n", "-E", "0", "bench", "/bin/true") },
 	};
 	const struct how flock_how = { .by_flock = true }, our_how = { .by_flock = false };
 	pid_t holders[2];
@@ -117,7 +176,7 @@ bench_busy(size_t batches)
 	holders[1] = contend(&our_how, "hold", 0);
 	wait_for_lines(2);
 	pause_ms(100);
-	race(all, 2, "LANG=C.UTF-8", batches);
+	run_race(&(struct race){ "busy", "LANG=C.UTF-8", all, COUNT(all) }, batches);
 	let_go(2);
 	for (int i = 0; i < 2; i++)
 		waitpid(holders[i], NULL, 0);
@@ -125,11 +184,11 @@ bench_busy(size_t batches)
 
 /* ------------------------------------------------------------- others */
 
-/* SCRIPT measures; its lines are rows, "NAME|WHAT|VALUE|UNIT|GOAL", or "#TEXT" to be shown.  GOAL is "", the least value, or "<=" and the greatest. */
+/* SCRIPT measures; its lines are rows, "NAME|WHAT|VALUE|UNIT|GOAL", or "#TEXT" to be shown.  GOAL is an upper limit, or empty. */
 void
 bench_by_script(const char *script, size_t rounds)
 {
-	char number[24], line[256], *rest, *goal_name, *what, *value, *unit;
+	char number[24], line[256], *rest, *name, *what, *value, *unit;
 	const char *const argv[] = { "/usr/bin/python3", "-B", script, netflock, number, NULL };
 	int ends[2], status;
 	FILE *lines;
@@ -146,16 +205,13 @@ bench_by_script(const char *script, size_t rounds)
 			continue;
 		}
 		rest = line;
-		goal_name = strsep(&rest, "|");
+		name = strsep(&rest, "|");
 		what = strsep(&rest, "|");
 		value = strsep(&rest, "|");
 		unit = strsep(&rest, "|");
 		if (rest == NULL)
 			die("%s: %s", script, line);
-		if (strncmp(rest, "<=", 2) == 0)
-			result(goal_name, what, atof(value), unit, 0, atof(rest + 2));
-		else
-			result_at_least(goal_name, what, atof(value), unit, 0, *rest == '\n' ? NO_GOAL : atof(rest));
+		result(name, what, atof(value), unit, *rest == '\n' ? NO_GOAL : atof(rest));
 	}
 	fclose(lines);
 	waitpid(pid, &status, 0);

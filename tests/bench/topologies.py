@@ -43,8 +43,8 @@ def repeat(ways, measure, rounds):
         sys.exit(1)
 
 
-def row(what, value, unit, most=None):
-    print(f"P11|{what}|{value:.3f}|{unit}|{f'<={most}' if most else ''}", flush=True)
+def row(what, value, unit, most=""):
+    print(f"topologies|{what}|{value:.3f}|{unit}|{most}", flush=True)
 
 
 def on_this_machine(ways, rounds):

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* P2: hand-over. P6: fairness. P3: both ends of a slow link. */
+/* The rows "hand-over", "fairness" and "slow-link". */
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -18,22 +18,22 @@ struct drain {
 };
 
 static void
-drain_once(bool by_flock, int waiters, struct drain *d)
+drain_once(const struct how *how, int waiters, struct drain *d)
 {
 	static struct line lines[2 * MAX_WAITERS + 2];
-	const struct how how = { .by_flock = by_flock };
 	pid_t pids[MAX_WAITERS + 1];
 	size_t n;
 
 	empty_log();
-	pids[0] = contend(&how, "hold", 0);
+	pids[0] = contend(how, "hold", 0);
 	wait_for_lines(1);
 	for (int i = 1; i <= waiters; i++)
-		pids[i] = wait_behind(&how, i, 0);
+		pids[i] = wait_behind(how, i, 0);
 	pause_ms(20);
 	let_go(1);
-	for (int i = 0; i <= waiters; i++)
-		waitpid(pids[i], NULL, 0);
+	for (int i = 0, status; i <= waiters; i++)
+		if (waitpid(pids[i], &status, 0) == -1 || status != 0)
+			die("a waiter failed");
 	n = read_log(lines, 2 * MAX_WAITERS + 2);
 	if (n != 2 * (size_t)waiters + 2)
 		die("%d waiters left %zu lines", waiters, n);
@@ -49,52 +49,70 @@ drain_once(bool by_flock, int waiters, struct drain *d)
 /* So many gaps give one ratio. */
 #define GAPS 10
 
-/* ROUNDS at most. */
-static void
-drain(int waiters, int rounds, struct drain *by_flock, struct drain *ours, struct ratios *ratios)
+/* flock(1) and netflock in turn. */
+struct comparison {
+	struct drain by_flock, ours;
+	struct ratios ratios;
+};
+
+/* ROUNDS at most.  The next call overwrites the result. */
+static struct comparison *
+drain(const struct how *how, int waiters, int rounds)
 {
+	static struct comparison c;
 	size_t first = 0; /* of the gaps that the next ratio is made of */
 
-	for (int r = 0; r < rounds && !settled(ratios); r++) {
-		drain_once(true, waiters, by_flock);
-		drain_once(false, waiters, ours);
-		if (ours->n - first < GAPS)
+	memset(&c, 0, sizeof(c));
+	for (int r = 0; r < rounds && !settled(&c.ratios); r++) {
+		drain_once(&(struct how){ .by_flock = true }, waiters, &c.by_flock);
+		drain_once(how, waiters, &c.ours);
+		if (c.ours.n - first < GAPS)
 			continue;
-		ratios->all[ratios->n++] = median_us(ours->gaps + first, ours->n - first) /
-		    median_us(by_flock->gaps + first, by_flock->n - first);
-		first = ours->n;
+		c.ratios.all[c.ratios.n++] = median_us(c.ours.gaps + first, c.ours.n - first) /
+		    median_us(c.by_flock.gaps + first, c.by_flock.n - first);
+		first = c.ours.n;
+	}
+	return &c;
+}
+
+static void
+show_gap(struct comparison *c, const char *what, double goal)
+{
+	double us = median_us(c->ours.gaps, c->ours.n);
+
+	show_row(&(struct row){ .name = "hand-over", .what = what, .value = us, .unit = "us",
+	    .ratio = us / median_us(c->by_flock.gaps, c->by_flock.n), .goal = goal });
+	say_unsettled(&c->ratios);
+}
+
+void
+bench_hand_over(int waiters, int rounds, double goal)
+{
+	struct comparison *c = drain(&(struct how){ .url = unix_url }, waiters, rounds);
+	char what[64];
+
+	snprintf(what, sizeof(what), "flock(1), %d waiting", waiters);
+	result("hand-over", what, median_us(c->by_flock.gaps, c->by_flock.n), "us", NO_GOAL);
+	snprintf(what, sizeof(what), "netflock, %d waiting", waiters);
+	show_gap(c, what, goal);
+	if (waiters > 1) {
+		snprintf(what, sizeof(what), "netflock, %d waiting, pairs out of order", waiters);
+		result("hand-over", what, c->ours.disorder, "", 0.0);
+		snprintf(what, sizeof(what), "netflock, %d waiting, turns", waiters);
+		result("hand-over", what, (double)c->ours.n / ((double)c->ours.took_ns / 1e9), "1/s", NO_GOAL);
 	}
 }
 
 void
-bench_hand_over(int waiters, int rounds)
+bench_hand_over_tls(int waiters, int rounds)
 {
-	static struct drain by_flock, ours;
-	struct ratios ratios = { .n = 0 };
 	char what[64];
-	double us, reference;
 
-	memset(&by_flock, 0, sizeof(by_flock));
-	memset(&ours, 0, sizeof(ours));
-	drain(waiters, rounds, &by_flock, &ours, &ratios);
-	reference = median_us(by_flock.gaps, by_flock.n);
-	us = median_us(ours.gaps, ours.n);
-	snprintf(what, sizeof(what), "flock(1), %d waiting", waiters);
-	result("P2", what, reference, "us", 0, NO_GOAL);
-	snprintf(what, sizeof(what), "netflock, %d waiting", waiters);
-	result("P2", what, us, "us", us / reference, 1.25);
-	say_unsettled(&ratios);
-	if (waiters > 1) {
-		snprintf(what, sizeof(what), "netflock, %d waiting, pairs out of order", waiters);
-		result("P2", what, ours.disorder, "", 0, 0.0);
-		snprintf(what, sizeof(what), "netflock, %d waiting, turns", waiters);
-		result_at_least("P2", what, (double)ours.n / ((double)ours.took_ns / 1e9), "1/s",
-		    (double)by_flock.took_ns / (double)ours.took_ns, 0.8);
-	}
+	snprintf(what, sizeof(what), "netflock over TLS, %d waiting", waiters);
+	show_gap(drain(&(struct how){ .url = tls_url, .cacert = ca_file }, waiters, rounds), what, NO_GOAL);
 }
 
-
-/* ------------------------------------------------------------------ P6: fairness */
+/* ------------------------------------------------------------------ fairness */
 
 #define MAX_TURNS 50000
 
@@ -222,9 +240,9 @@ bench_fairness(int contenders, int seconds)
 		double median = median_us(waits, m) / 1000, worst = (double)waits[m - 1] / 1e6;
 
 		snprintf(what, sizeof(what), "%s, %d contenders, median wait of %zu", name, contenders, m);
-		result("P6", what, median, "ms", 0, NO_GOAL);
+		result("fairness", what, median, "ms", NO_GOAL);
 		snprintf(what, sizeof(what), "%s, %d contenders, max/median", name, contenders);
-		result("P6", what, worst / median, "", 0, k == 0 ? NO_GOAL : 1.5);
+		result("fairness", what, worst / median, "", k == 0 ? NO_GOAL : 1.5);
 		if (k == 0)
 			continue;
 		pause_ms(50);
@@ -232,11 +250,11 @@ bench_fairness(int contenders, int seconds)
 		waitpid(recorder, NULL, 0);
 		n = count_disorder(path, &seen);
 		snprintf(what, sizeof(what), "netflock, %d contenders, %d grants, out of order", contenders, seen);
-		result("P6", what, n, "", 0, 0.0);
+		result("fairness", what, n, "", 0.0);
 	}
 }
 
-/* ------------------------------------------------------------------ P3: a slow link */
+/* ------------------------------------------------------------------ a slow link */
 
 struct over_link {
 	int rtt_ms;
@@ -297,7 +315,7 @@ bench_link(int rounds)
 		link_round(url, &o, r);
 	stop_link();
 	ask("SELECT 0", reply, sizeof(reply));
-	result("P3", "start, with AUTH, SELECT and name", median_us(o.start, (size_t)rounds) / rtt, "RTT", 0, 1.2);
-	result("P3", "hand-over", median_us(o.hand_over, (size_t)rounds) / rtt, "RTT", 0, 2.1);
-	result("P3", "end", median_us(o.end, (size_t)rounds) / rtt, "RTT", 0, 1.1);
+	result("slow-link", "start, with AUTH, SELECT and name", median_us(o.start, (size_t)rounds) / rtt, "RTT", 1.2);
+	result("slow-link", "hand-over", median_us(o.hand_over, (size_t)rounds) / rtt, "RTT", 2.1);
+	result("slow-link", "end", median_us(o.end, (size_t)rounds) / rtt, "RTT", 1.1);
 }

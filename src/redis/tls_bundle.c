@@ -27,6 +27,7 @@
 /* OpenSSL treats a longer line as several. */
 #define LINE_SIZE 255
 #define SEQUENCE (V_ASN1_SEQUENCE | V_ASN1_CONSTRUCTED)
+#define SET (V_ASN1_SET | V_ASN1_CONSTRUCTED)
 #define VERSION (V_ASN1_CONTEXT_SPECIFIC | V_ASN1_CONSTRUCTED)
 
 /* DER bytes that have not been consumed yet; LEN is -1 after an error. */
@@ -189,40 +190,35 @@ read_bundle(const char *path)
 /* ------------------------------------------------------------------ */
 /* The lookup */
 
-/* The common name in UTF-8, for CRYPTO_free(); NULL if there is none. */
-static unsigned char *
-common_name(const X509_NAME *name)
-{
-	int at = tls_lib.X509_NAME_get_index_by_NID(name, NID_commonName, -1);
-	unsigned char *text = NULL;
-
-	if (at >= 0)
-		(void)tls_lib.ASN1_STRING_to_UTF8(
-		    &text, tls_lib.X509_NAME_ENTRY_get_data(
-			       tls_lib.X509_NAME_get_entry(name, at)));
-	return text;
-}
-
 /*
- * Whether the ASCII letters and digits of TEXT occur in SUBJECT in that order.
- * Names that are equal can differ in string type, case and spaces, but not in
+ * The sum of the ASCII letters in the values of NAME, or -1 if there is no
+ * telling.  Equal names can differ in string type, case and spaces, but not in
  * this.  It spares parsing most of the subjects.
  */
-static bool
-may_contain(struct der subject, const unsigned char *text)
+static long
+checksum(struct der name)
 {
-	long at = 0;
+	struct der sets = take(&name, SEQUENCE), set = { NULL, 0 };
+	long sum = 0;
 
-	for (; text != NULL && *text != '\0'; text++) {
-		if (!isalnum(*text))
-			continue;
-		while (at < subject.len &&
-		       tolower(subject.at[at]) != tolower(*text))
-			at++;
-		if (at++ == subject.len)
-			return false;
+	while (sets.len != 0 || set.len != 0) {
+		struct der pair, value;
+
+		if (set.len == 0)
+			set = take(&sets, SET);
+		pair = take(&set, SEQUENCE);
+		(void)take(&pair, V_ASN1_OBJECT);
+		/* A nested header or a wide character can look like letters. */
+		if (pair.len <= 0 || (pair.at[0] & V_ASN1_CONSTRUCTED) != 0 ||
+		    begins_with(&pair, V_ASN1_BMPSTRING) ||
+		    begins_with(&pair, V_ASN1_UNIVERSALSTRING))
+			return -1;
+		value = take(&pair, pair.at[0]);
+		for (long i = 0; i < value.len; i++)
+			if (isalpha(value.at[i]))
+				sum += tolower(value.at[i]);
 	}
-	return true;
+	return sum;
 }
 
 static bool
@@ -241,20 +237,25 @@ add_certificates(
     X509_STORE *store, const struct bundle *bundle, const X509_NAME *name)
 {
 	struct der rest = { bundle->data, (long)bundle->len };
-	unsigned char *text = common_name(name);
+	const unsigned char *der;
+	long wanted = -1;
+	size_t len;
 
+	if (tls_lib.X509_NAME_get0_der(name, &der, &len) == 1)
+		wanted = checksum((struct der){ der, (long)len });
 	while (rest.len > 0) {
 		struct der start = rest, subject = take_certificate(&rest);
+		long sum = checksum(subject);
 		X509 *certificate = NULL;
 
-		if (may_contain(subject, text) && is_name(subject, name))
+		if ((sum == wanted || sum == -1 || wanted == -1) &&
+		    is_name(subject, name))
 			certificate =
 			    tls_lib.d2i_X509(NULL, &start.at, start.len);
 		if (certificate != NULL)
 			(void)tls_lib.X509_STORE_add_cert(store, certificate);
 		tls_lib.X509_free(certificate);
 	}
-	tls_lib.CRYPTO_free(text, __FILE__, __LINE__);
 }
 
 /* OpenSSL calls this if the store has no certificate for NAME yet. */

@@ -54,7 +54,6 @@
 #define TLS_CRYPTO(CALL)                          \
 	CALL(ASN1_STRING_get0_data)               \
 	CALL(ASN1_STRING_length)                  \
-	CALL(ASN1_STRING_to_UTF8)                 \
 	CALL(ASN1_TIME_to_tm)                     \
 	CALL(ASN1_get_object)                     \
 	CALL(BIO_clear_flags)                     \
@@ -70,7 +69,6 @@
 	CALL(BIO_set_data)                        \
 	CALL(BIO_set_flags)                       \
 	CALL(BIO_set_init)                        \
-	CALL(CRYPTO_free)                         \
 	CALL(ERR_clear_error)                     \
 	CALL(ERR_peek_error)                      \
 	CALL(ERR_reason_error_string)             \
@@ -88,11 +86,9 @@
 	CALL(X509_LOOKUP_meth_set_free)           \
 	CALL(X509_LOOKUP_meth_set_get_by_subject) \
 	CALL(X509_LOOKUP_set_method_data)         \
-	CALL(X509_NAME_ENTRY_get_data)            \
 	CALL(X509_NAME_cmp)                       \
 	CALL(X509_NAME_free)                      \
-	CALL(X509_NAME_get_entry)                 \
-	CALL(X509_NAME_get_index_by_NID)          \
+	CALL(X509_NAME_get0_der)                  \
 	CALL(X509_NAME_get_text_by_NID)           \
 	CALL(X509_OBJECT_get0_X509)               \
 	CALL(X509_OBJECT_retrieve_by_subject)     \

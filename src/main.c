@@ -228,5 +228,10 @@ main(int argc, char **argv)
 		return status;
 	if (options_parse(&o, argc, argv, &status) == OPTIONS_RUN)
 		status = o.command->main(&o);
+#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+	/* After a fork, the libraries' exit handlers would copy ten pages. */
+	if (o.command->operands == OPTIONS_COMMAND)
+		_exit(status);
+#endif
 	return status;
 }

@@ -92,7 +92,8 @@ struct options_memory {
 	char user_file[PATH_MAX];
 	const char *url;	  /* in force; or several, with blanks between */
 	struct text urls;	  /* several of the command line */
-	struct url servers[LIMIT_SERVERS]; /* that it names */
+	struct url *servers;	  /* that it names */
+	int server_room;
 	const char *url_variable; /* of the environment: it says so; or NULL */
 	struct options *fallback; /* or NULL */
 	char **names;		  /* room for every word */

@@ -149,7 +149,9 @@ read_command_line(struct options *o, struct options_memory *m)
 		return options_flock_read(o, m);
 	if (options_words_read(o, m) == -1)
 		return -1;
-	return asks_for_help(o, m) ? 1 : read_arguments(m);
+	if (asks_for_help(o, m))
+		return 1;
+	return m->turns > 0 ? read_arguments(m) : 0;
 }
 
 static int
@@ -246,7 +248,8 @@ options_free(struct options *o)
 	if (m->urls.data != NULL)
 		explicit_bzero(m->urls.data, m->urls.size);
 	text_free(&m->urls);
-	options_urls_free(m->servers, LIMIT_SERVERS);
+	options_urls_free(m->servers, m->server_room);
+	free(m->servers);
 	if (m->fallback != NULL)
 		url_free(&m->fallback->url);
 	free(m->fallback);

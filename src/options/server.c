@@ -252,13 +252,20 @@ int
 options_server_read(struct options *o, struct options_memory *m)
 {
 	bool unnamed;
+	int room;
 
 	if (m->url == NULL)
 		m->url = m->values[OPTION_URL].text;
 	unnamed = m->url == NULL;
 	if (unnamed)
 		m->url = URL_DEFAULT;
-	if (read_urls(o, m, OPTION_URL, m->url, m->servers, LIMIT_SERVERS) == -1)
+	/* Each takes most of a page. */
+	room = options_urls_are_several(m->url) ? LIMIT_SERVERS : 1;
+	m->servers = calloc((size_t)room, sizeof(*m->servers));
+	if (m->servers == NULL)
+		return failure_set(&m->failure, STATUS_OS, "out of memory");
+	m->server_room = room;
+	if (read_urls(o, m, OPTION_URL, m->url, m->servers, room) == -1)
 		return -1;
 	o->url = m->servers[0];
 	take_timeouts(o, m, OPTION_URL);

@@ -120,7 +120,7 @@ decode_line(struct bundle *bundle, struct span line, bool *padded)
 		return false;
 	len = tls_lib.EVP_DecodeBlock(bundle->data + bundle->len,
 	    (const unsigned char *)line.at, (int)line.len);
-	if (len <= 0 || (size_t)len != line.len / 4 * 3)
+	if (len <= 0 || (size_t)len * 4 != line.len * 3)
 		return false;
 	/* The decoder counts padding as bytes, and accepts it anywhere. */
 	for (int i = 0; i < 2 && line.at[line.len - 1] == '='; i++) {
@@ -129,7 +129,7 @@ decode_line(struct bundle *bundle, struct span line, bool *padded)
 		len--;
 	}
 	bundle->len += (size_t)len;
-	return !span_has(line, '=') && !span_has(line, '-');
+	return !span_has(line, '=');
 }
 
 /* Append what follows a BEGIN line.  Returns whether it is one certificate. */
@@ -168,6 +168,7 @@ read_certificates(struct bundle *bundle, FILE *file)
 static struct bundle *
 read_bundle(const char *path)
 {
+	static char buffer[16384];
 	struct bundle *bundle = NULL;
 	FILE *file = NULL;
 	struct stat st;
@@ -179,6 +180,8 @@ read_bundle(const char *path)
 	bundle = malloc(sizeof(*bundle) + (size_t)st.st_size);
 	if (bundle != NULL)
 		*bundle = (struct bundle){ .size = (size_t)st.st_size };
+	/* musl would read 1 kB at a time. */
+	(void)setvbuf(file, buffer, _IOFBF, sizeof(buffer));
 	if (bundle != NULL && !read_certificates(bundle, file)) {
 		free(bundle);
 		bundle = NULL;

@@ -18,13 +18,12 @@ take_word(struct span *rest)
 
 /* Which address LINE gives localhost: one of HAS_*, or 0. */
 static int
-read_line(const char *line)
+address_of_localhost(struct span line)
 {
-	struct span comment, rest = span_until(span_of(line), "#", &comment);
-	struct span address = take_word(&rest);
+	struct span address = take_word(&line);
 
-	while (rest.len > 0) {
-		if (!span_is_like(take_word(&rest), "localhost"))
+	while (line.len > 0) {
+		if (!span_is_like(take_word(&line), "localhost"))
 			continue;
 		if (span_is(address, "::1"))
 			return HAS_IPV6;
@@ -34,30 +33,57 @@ read_line(const char *line)
 }
 
 static int
-read_file(const char *path)
+is_setting(struct span line)
 {
-	FILE *file = fopen(path, "re");
-	char *line = NULL;
+	return line.len > 0;
+}
+
+static int
+is_multi_on(struct span line)
+{
+	return span_is(take_word(&line), "multi") &&
+	       span_is(take_word(&line), "on");
+}
+
+/* The union of CLASSIFY's results for all lines, without their comments. */
+static int
+scan(const char *directory, const char *name, int (*classify)(struct span))
+{
+	char path[64], *line = NULL;
 	size_t size = 0;
 	int found = 0;
+	FILE *file;
 
+	(void)snprintf(path, sizeof(path), "%s/%s", directory, name);
+	file = fopen(path, "re");
 	if (file == NULL)
 		return 0;
-	while (getline(&line, &size, file) != -1)
-		found |= read_line(line);
-	if (!feof(file))
-		found = 0;
+	while (getline(&line, &size, file) != -1) {
+		struct span comment;
+
+		found |= classify(span_trim(
+		    span_until(span_of(line), "#", &comment), SPAN_SPACE));
+	}
 	free(line);
 	(void)fclose(file);
 	return found;
 }
 
-bool
-localhost_find(const char *hosts, uint16_t port, struct resolve_list *list)
+/* Whether the resolver would return both addresses, and ::1 first. */
+static bool
+has_default_order(const char *etc)
 {
-	int found = read_file(hosts);
+	return scan(etc, "host.conf", is_multi_on) &&
+	       !scan(etc, "gai.conf", is_setting);
+}
 
-	if (found == 0 || (found & HAS_OTHER) != 0)
+bool
+localhost_find(const char *etc, uint16_t port, struct resolve_list *list)
+{
+	int found = scan(etc, "hosts", address_of_localhost);
+
+	if (found == 0 || (found & HAS_OTHER) != 0 ||
+	    (found == (HAS_IPV6 | HAS_IPV4) && !has_default_order(etc)))
 		return false;
 	list->count = 0;
 	if ((found & HAS_IPV6) != 0)

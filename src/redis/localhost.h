@@ -13,11 +13,11 @@
 struct resolve_list;
 
 /*
- * Fill LIST with those of ::1 and 127.0.0.1, in that order, that the file HOSTS
- * gives the name.  Returns false if it gives none, or any other address: then
- * the resolver decides.
+ * Fill LIST with those of ::1 and 127.0.0.1, in that order, that ETC/hosts
+ * gives the name.  Returns false if the resolver has to decide: the file gives
+ * none, or another address, or ETC/gai.conf or ETC/host.conf may change the
+ * list.
  */
-bool localhost_find(
-    const char *hosts, uint16_t port, struct resolve_list *list);
+bool localhost_find(const char *etc, uint16_t port, struct resolve_list *list);
 
 #endif

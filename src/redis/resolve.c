@@ -83,7 +83,7 @@ look_up_at_once(const struct url *url, struct resolve_list *list)
 	int64_t port = number_parse(url->port, strlen(url->port), UINT16_MAX);
 
 	if (strcmp(url->host, "localhost") == 0)
-		return localhost_find("/etc/hosts", (uint16_t)port, list);
+		return localhost_find("/etc", (uint16_t)port, list);
 	return look_up(url, AI_NUMERICHOST, list) == 0;
 }
 

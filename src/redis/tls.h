@@ -9,7 +9,8 @@
  *
  *     tls.c          handshake, sending, receiving
  *     tls_context.c  CAs, the client certificate, protocol settings
- *     tls_bundle.c   the system's CAs, parsed on demand
+ *     tls_trust.c    the system's CAs
+ *     tls_bundle.c   their file, parsed on demand
  *     tls_errors.c   what went wrong, in words
  *     tls_library.c  starting OpenSSL
  *     tls_dynamic.c  loading it; tls_linked.c in a build that links it

@@ -1,16 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * The system's bundle of CAs, parsed on demand.  OpenSSL parses all of its
- * certificates at once, which takes several times as long as the rest of a run,
- * although a handshake needs one of them.
- *
- * The bundle is an X509_LOOKUP in front of the hashed directory.  It adds every
- * certificate with the wanted subject to the store, so it takes precedence over
- * the directory as it does when OpenSSL loads it.  Asking the directory first
- * would accept a CA that the bundle rejects or replaces.
+ * A file of CA certificates, parsed on demand.  OpenSSL parses all of them at
+ * once, which takes longer than the rest of a run, although a handshake needs
+ * only one.
  *
  * Only a regular file of plain certificates is read here.  Trust settings,
- * other PEM types and damaged framing are left to OpenSSL.
+ * other PEM types and damaged blocks are left to OpenSSL, which ignores a whole
+ * bundle for one damaged block.  Damage inside a certificate's fields is not
+ * seen here, and disables that certificate alone.
  */
 #include <ctype.h>
 #include <limits.h>
@@ -37,13 +34,13 @@ struct der {
 };
 
 /* The certificates in DER, one after the other. */
-struct bundle {
+struct tls_bundle {
 	size_t len, size;
 	unsigned char data[];
 };
 
 /* ------------------------------------------------------------------ */
-/* Finding the subject without parsing the certificate */
+/* The outline of a certificate */
 
 static bool
 begins_with(const struct der *der, int tag)
@@ -112,7 +109,7 @@ read_line(FILE *file, char buffer[LINE_SIZE], struct span *line)
 
 /* Append a line of base64.  Returns false if it is not one. */
 static bool
-decode_line(struct bundle *bundle, struct span line, bool *padded)
+decode_line(struct tls_bundle *bundle, struct span line, bool *padded)
 {
 	int len;
 
@@ -134,7 +131,7 @@ decode_line(struct bundle *bundle, struct span line, bool *padded)
 
 /* Append what follows a BEGIN line.  Returns whether it is one certificate. */
 static bool
-read_certificate(struct bundle *bundle, FILE *file)
+read_certificate(struct tls_bundle *bundle, FILE *file)
 {
 	struct der der = { bundle->data + bundle->len, 0 };
 	char buffer[LINE_SIZE];
@@ -152,7 +149,7 @@ read_certificate(struct bundle *bundle, FILE *file)
 
 /* Returns whether FILE has nothing but certificates and comments. */
 static bool
-read_certificates(struct bundle *bundle, FILE *file)
+read_certificates(struct tls_bundle *bundle, FILE *file)
 {
 	char buffer[LINE_SIZE];
 	struct span line;
@@ -164,22 +161,22 @@ read_certificates(struct bundle *bundle, FILE *file)
 	return feof(file) && !ferror(file);
 }
 
-/* NULL if OpenSSL has to read PATH.  A pipe must be left unopened for it. */
-static struct bundle *
-read_bundle(const char *path)
+struct tls_bundle *
+tls_bundle_read(const char *path)
 {
 	static char buffer[16384];
-	struct bundle *bundle = NULL;
+	struct tls_bundle *bundle = NULL;
 	FILE *file = NULL;
 	struct stat st;
 
+	/* A pipe must stay unopened for OpenSSL. */
 	if (stat(path, &st) == 0 && S_ISREG(st.st_mode) && st.st_size < INT_MAX)
 		file = fopen(path, "re");
 	if (file == NULL)
 		return NULL;
 	bundle = malloc(sizeof(*bundle) + (size_t)st.st_size);
 	if (bundle != NULL)
-		*bundle = (struct bundle){ .size = (size_t)st.st_size };
+		*bundle = (struct tls_bundle){ .size = (size_t)st.st_size };
 	/* musl would read 1 kB at a time. */
 	(void)setvbuf(file, buffer, _IOFBF, sizeof(buffer));
 	if (bundle != NULL && !read_certificates(bundle, file)) {
@@ -191,7 +188,7 @@ read_bundle(const char *path)
 }
 
 /* ------------------------------------------------------------------ */
-/* The lookup */
+/* Finding certificates by subject */
 
 /*
  * The sum of the ASCII letters in the values of NAME, or -1 if there is no
@@ -235,9 +232,9 @@ is_name(struct der subject, const X509_NAME *name)
 	return same;
 }
 
-static void
-add_certificates(
-    X509_STORE *store, const struct bundle *bundle, const X509_NAME *name)
+void
+tls_bundle_add(
+    const struct tls_bundle *bundle, const X509_NAME *name, X509_STORE *store)
 {
 	struct der rest = { bundle->data, (long)bundle->len };
 	const unsigned char *der;
@@ -259,65 +256,4 @@ add_certificates(
 			(void)tls_lib.X509_STORE_add_cert(store, certificate);
 		tls_lib.X509_free(certificate);
 	}
-}
-
-/* OpenSSL calls this if the store has no certificate for NAME yet. */
-static int
-find_by_subject(X509_LOOKUP *lookup, X509_LOOKUP_TYPE type,
-    const X509_NAME *name, X509_OBJECT *result)
-{
-	X509_STORE *store = tls_lib.X509_LOOKUP_get_store(lookup);
-	X509 *found;
-
-	if (type != X509_LU_X509)
-		return 0;
-	add_certificates(
-	    store, tls_lib.X509_LOOKUP_get_method_data(lookup), name);
-	found = tls_lib.X509_OBJECT_get0_X509(
-	    tls_lib.X509_OBJECT_retrieve_by_subject(
-		tls_lib.X509_STORE_get0_objects(store), type, name));
-	if (found == NULL || tls_lib.X509_OBJECT_set1_X509(result, found) != 1)
-		return 0;
-	/* OpenSSL expects RESULT to borrow the store's reference. */
-	tls_lib.X509_free(found);
-	return 1;
-}
-
-static void
-free_bundle(X509_LOOKUP *lookup)
-{
-	free(tls_lib.X509_LOOKUP_get_method_data(lookup));
-}
-
-static X509_LOOKUP *
-add_lookup(SSL_CTX *context)
-{
-	static X509_LOOKUP_METHOD *method; /* as long as the process */
-
-	if (method == NULL)
-		method = tls_lib.X509_LOOKUP_meth_new("netflock's bundle");
-	if (method == NULL)
-		return NULL;
-	(void)tls_lib.X509_LOOKUP_meth_set_free(method, free_bundle);
-	(void)tls_lib.X509_LOOKUP_meth_set_get_by_subject(
-	    method, find_by_subject);
-	return tls_lib.X509_STORE_add_lookup(
-	    tls_lib.SSL_CTX_get_cert_store(context), method);
-}
-
-void
-tls_trust_system(SSL_CTX *context, const char *path)
-{
-	struct bundle *bundle = read_bundle(
-	    path != NULL ? path : tls_lib.X509_get_default_cert_file());
-	X509_LOOKUP *lookup = bundle != NULL ? add_lookup(context) : NULL;
-
-	if (lookup == NULL) {
-		free(bundle);
-		(void)tls_lib.SSL_CTX_set_default_verify_paths(context);
-		return;
-	}
-	(void)tls_lib.X509_LOOKUP_set_method_data(lookup, bundle);
-	(void)tls_lib.SSL_CTX_set_default_verify_dir(context);
-	(void)tls_lib.SSL_CTX_set_default_verify_store(context);
 }

@@ -21,6 +21,7 @@
 	CALL(SSL_CTX_get_cert_store)             \
 	CALL(SSL_CTX_load_verify_dir)            \
 	CALL(SSL_CTX_new)                        \
+	CALL(SSL_CTX_set_cert_store)             \
 	CALL(SSL_CTX_set_cipher_list)            \
 	CALL(SSL_CTX_set_default_verify_dir)     \
 	CALL(SSL_CTX_set_default_verify_paths)   \
@@ -90,17 +91,25 @@
 	CALL(X509_NAME_free)                      \
 	CALL(X509_NAME_get0_der)                  \
 	CALL(X509_NAME_get_text_by_NID)           \
+	CALL(X509_OBJECT_free)                    \
 	CALL(X509_OBJECT_get0_X509)               \
 	CALL(X509_OBJECT_retrieve_by_subject)     \
 	CALL(X509_OBJECT_set1_X509)               \
+	CALL(X509_STORE_CTX_free)                 \
 	CALL(X509_STORE_CTX_get0_cert)            \
 	CALL(X509_STORE_CTX_get_error)            \
 	CALL(X509_STORE_CTX_get_error_depth)      \
 	CALL(X509_STORE_CTX_get_ex_data)          \
+	CALL(X509_STORE_CTX_get_obj_by_subject)   \
+	CALL(X509_STORE_CTX_init)                 \
+	CALL(X509_STORE_CTX_new)                  \
 	CALL(X509_STORE_CTX_set_error)            \
 	CALL(X509_STORE_add_cert)                 \
 	CALL(X509_STORE_add_lookup)               \
+	CALL(X509_STORE_free)                     \
 	CALL(X509_STORE_get0_objects)             \
+	CALL(X509_STORE_new)                      \
+	CALL(X509_STORE_up_ref)                   \
 	CALL(X509_VERIFY_PARAM_set1_ip_asc)       \
 	CALL(X509_check_host)                     \
 	CALL(X509_free)                           \
@@ -162,6 +171,12 @@ SSL_CTX *tls_context(const struct url_tls *use, struct failure *f);
  * $SSL_CERT_FILE, or NULL.  A file that cannot be used adds no CA.
  */
 void tls_trust_system(SSL_CTX *context, const char *path);
+
+/* The contents of PATH, for free(3); NULL if OpenSSL has to read the file. */
+struct tls_bundle *tls_bundle_read(const char *path);
+/* Add the certificates whose subject is NAME to STORE. */
+void tls_bundle_add(
+    const struct tls_bundle *bundle, const X509_NAME *name, X509_STORE *store);
 
 /* The name the certificate must be for. */
 const char *tls_name(const struct url *url);

@@ -59,12 +59,14 @@ resumes_with() {
 
 @test "after a lost connection the certificate is verified again" {
 	start_proxy TLSv1_3
-	terms 1500 100 500
+	terms 3000 100 1000
 	hold "$lock" "${TLS[@]}" $TERMS
 	wait_until subscribed
+	$R CLIENT KILL TYPE pubsub >/dev/null
+	wait_until subscribed
 	$R CLIENT KILL TYPE normal >/dev/null
-	wait_until has_handshakes 3
-	assert_equal "$(handshakes 3)" "full resumed full"
+	wait_until has_handshakes 4
+	assert_equal "$(handshakes 4)" "full resumed full full"
 	release_holder
 	assert_status 0
 }

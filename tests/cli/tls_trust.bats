@@ -53,6 +53,7 @@ assert_result() {
 	unknown-ca | expired | self-signed) why=(whose=its "fault=@$1") ;;
 	wrong-name) why=(whose=its fault=@for-another) ;;
 	bad-signature) why=(whose=its fault=@does-not-pass why="certificate signature failure") ;;
+	not-permitted) why=(whose=its fault=@does-not-pass why="permitted subtree violation") ;;
 	issuer-unknown) why=(whose="an issuer's" fault=@unknown-ca) ;;
 	issuer-expired) why=(whose="an issuer's" fault=@expired) ;;
 	issuer-rejected) why=(whose="an issuer's" fault=@does-not-pass why="certificate rejected") ;;
@@ -324,6 +325,14 @@ subscribers_are() { [ "$($R CLIENT LIST TYPE pubsub | grep -c '^id=')" = "$1" ];
 		good   ca,ca-expired      -              trusted
 		good   -                  ca-expired,ca  trusted
 		chain  issuer-expired     ca             issuer-expired
+	EOF
+}
+
+@test "a root that shares a file of the directory with an intermediate does not hide the bundle's" {
+	cases <<-EOF
+		below  stranger     issuer-and-ca       trusted
+		below  ca           issuer-and-expired  trusted
+		below  constrained  issuer-and-ca       not-permitted
 	EOF
 }
 

@@ -45,6 +45,9 @@ trust_chains() {
 	trust_ca other-self stranger /CN=self -addext subjectAltName=DNS:localhost -addext basicConstraints=CA:false
 	trust_ca other-key stranger /CN=ca
 	trust_expired ca-expired ca ca
+	trust_ca constrained ca /CN=ca -addext 'nameConstraints=critical,permitted;DNS:example.com'
+	cat issuer.pem ca.pem >issuer-and-ca.pem
+	cat issuer.pem ca-expired.pem >issuer-and-expired.pem
 	trust_expired issuer-expired issuer ca
 	# OpenSSL 3.0 has no -x509v1, and makes version 1 if there are no extensions.
 	trust_ca version-1 ca /CN=ca -config /dev/null -x509v1 2>version-1.log || trust_ca version-1 ca /CN=ca -config /dev/null

@@ -6,7 +6,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdio.h>
-#include <sys/mman.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -14,18 +14,37 @@
 #include "base/text.h"
 #include "redis/resolve.h"
 
+#define BOTH "127.0.0.1 localhost\n::1 ip6-loopback localhost"
+
+static char etc[] = "/tmp/localhost.XXXXXX";
+
+/* Write the file NAME; with CONTENTS NULL, remove it. */
+static void
+put(const char *name, const char *contents)
+{
+	char path[64];
+	FILE *file;
+
+	(void)snprintf(path, sizeof(path), "%s/%s", etc, name);
+	(void)unlink(path);
+	if (contents == NULL)
+		return;
+	file = fopen(path, "w");
+	assert_non_null(file);
+	assert_true(fputs(contents, file) >= 0);
+	assert_int_equal(fclose(file), 0);
+}
+
 /* With the hosts file CONTENTS, localhost has the addresses EXPECTED. */
 static void
 finds(const char *contents, const char *expected)
 {
-	int fd = memfd_create("hosts", MFD_CLOEXEC);
 	struct resolve_list list = { 0 };
 	struct text found = { 0 };
-	char path[32], host[64], port[8];
+	char host[64], port[8];
 
-	assert_true(dprintf(fd, "%s", contents) >= 0);
-	(void)snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
-	assert_int_equal(localhost_find(path, 6379, &list), *expected != '\0');
+	put("hosts", contents);
+	assert_int_equal(localhost_find(etc, 6379, &list), *expected != '\0');
 	for (int i = 0; i < list.count; i++) {
 		assert_int_equal(getnameinfo(&list.at[i].u.sa, list.at[i].len,
 				     host, sizeof(host), port, sizeof(port),
@@ -36,7 +55,6 @@ finds(const char *contents, const char *expected)
 	}
 	assert_string_equal(text_string(&found), expected);
 	text_free(&found);
-	(void)close(fd);
 }
 
 static void
@@ -44,8 +62,6 @@ localhost_has_the_loopback_addresses_that_the_file_gives_it(void **state)
 {
 	(void)state;
 	finds("127.0.0.1\tlocalhost\n::1 ip6-localhost\n", "127.0.0.1");
-	finds(
-	    "127.0.0.1 localhost\n::1 ip6-loopback localhost", "::1 127.0.0.1");
 	finds("\n  ::1 LocalHost# a comment\n#127.0.0.1 localhost\n", "::1");
 	finds(
 	    "127.0.0.1 localhost \r\n192.0.2.1 db # localhost\n", "127.0.0.1");
@@ -54,15 +70,44 @@ localhost_has_the_loopback_addresses_that_the_file_gives_it(void **state)
 static void
 anything_else_is_left_to_the_resolver(void **state)
 {
-	struct resolve_list list;
-
 	(void)state;
 	finds("", "");
 	finds("localhost\n127.0.0.1 localhost.localdomain\n", "");
 	finds("127.0.0.1 localhost\n192.0.2.1 localhost\n", "");
 	finds("127.0.0.2 localhost\n", "");
-	assert_false(localhost_find("/nonexistent", 6379, &list));
-	assert_false(localhost_find("/", 6379, &list));
+	finds(NULL, "");
+}
+
+static void
+two_addresses_are_ordered_only_with_the_default_settings(void **state)
+{
+	(void)state;
+	finds(BOTH, "");
+	put("host.conf", "multi off\n");
+	finds(BOTH, "");
+	put("host.conf", "order hosts,bind\nmulti on\n");
+	finds(BOTH, "::1 127.0.0.1");
+	put("gai.conf", "\n#precedence ::ffff:0:0/96 100\n");
+	finds(BOTH, "::1 127.0.0.1");
+	put("gai.conf", "precedence ::ffff:0:0/96 100\n");
+	finds(BOTH, "");
+}
+
+static int
+make_etc(void **state)
+{
+	(void)state;
+	return mkdtemp(etc) != NULL ? 0 : -1;
+}
+
+static int
+remove_etc(void **state)
+{
+	(void)state;
+	put("hosts", NULL);
+	put("host.conf", NULL);
+	put("gai.conf", NULL);
+	return rmdir(etc);
 }
 
 int
@@ -72,7 +117,9 @@ main(void)
 		cmocka_unit_test(
 		    localhost_has_the_loopback_addresses_that_the_file_gives_it),
 		cmocka_unit_test(anything_else_is_left_to_the_resolver),
+		cmocka_unit_test(
+		    two_addresses_are_ordered_only_with_the_default_settings),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, make_etc, remove_etc);
 }

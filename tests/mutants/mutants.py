@@ -98,8 +98,8 @@ MUTANTS = [
      ["cli/tls_announced: does not excuse an unknown CA"]),
     ("an address in the URL counts as announced", "redis/tls.c", "set_name", "!is_in_url(tls->url, url)", "(is_in_url(tls->url, url) || true)",
      ["cli/tls_announced: even beside a host name"]),
-    ("a session outlives the loss of the server", "redis/tls.c", "offer_session", "other->generation == tls->generation", "true",
-     ["cli/tls_resumption: after a lost connection"]),
+    ("the directory is read although the bundle has the subject", "redis/tls_trust.c", "find_by_subject", "find_in(store, name) == NULL", "true",
+     ["cli/tls_trust: a CA in the bundle hides"]),
     ("a CA that the bundle rejects is taken from the directory", "redis/tls_bundle.c", "read_certificates", '"-----BEGIN"', '"-----NONE"',
      ["cli/tls_trust: the trust settings in the bundle"]),
     # A moving slot.

@@ -14,6 +14,10 @@
 #include "cmd/cmd.h"
 #include "lock/backend.h"
 
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#define SANITIZED
+#endif
+
 #define WITHOUT_COMMAND \
 	((OPTIONS_OF_RUN & ~OPTIONS_RUNNING) | OPTIONS_CHOOSING | OPTIONS_FILES)
 
@@ -195,7 +199,7 @@ prepare(struct options *o)
 				     "or with capabilities");
 		return STATUS_INTERNAL;
 	}
-#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+#ifndef SANITIZED
 	/* The password is in our memory: no core, no ptrace by our user. */
 	prctl(PR_SET_DUMPABLE, 0);
 #endif
@@ -228,7 +232,7 @@ main(int argc, char **argv)
 		return status;
 	if (options_parse(&o, argc, argv, &status) == OPTIONS_RUN)
 		status = o.command->main(&o);
-#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+#ifndef SANITIZED
 	/* After a fork, the libraries' exit handlers would copy ten pages. */
 	if (o.command->operands == OPTIONS_COMMAND)
 		_exit(status);

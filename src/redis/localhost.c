@@ -80,6 +80,18 @@ has_default_order(const char *etc)
 bool
 localhost_find(const char *etc, uint16_t port, struct resolve_list *list)
 {
+	const struct resolve_address ipv6 = {
+		.len = sizeof(ipv6.u.in6),
+		.u.in6.sin6_family = AF_INET6,
+		.u.in6.sin6_port = htons(port),
+		.u.in6.sin6_addr = IN6ADDR_LOOPBACK_INIT,
+	};
+	const struct resolve_address ipv4 = {
+		.len = sizeof(ipv4.u.in),
+		.u.in.sin_family = AF_INET,
+		.u.in.sin_port = htons(port),
+		.u.in.sin_addr.s_addr = htonl(INADDR_LOOPBACK),
+	};
 	int found = scan(etc, "hosts", address_of_localhost);
 
 	if (found == 0 || (found & HAS_OTHER) != 0 ||
@@ -87,17 +99,8 @@ localhost_find(const char *etc, uint16_t port, struct resolve_list *list)
 		return false;
 	list->count = 0;
 	if ((found & HAS_IPV6) != 0)
-		list->at[list->count++] =
-		    (struct resolve_address){ .len =
-						  sizeof(struct sockaddr_in6),
-			    .u.in6 = { .sin6_family = AF_INET6,
-				.sin6_port = htons(port),
-				.sin6_addr = IN6ADDR_LOOPBACK_INIT } };
+		list->at[list->count++] = ipv6;
 	if ((found & HAS_IPV4) != 0)
-		list->at[list->count++] =
-		    (struct resolve_address){ .len = sizeof(struct sockaddr_in),
-			    .u.in = { .sin_family = AF_INET,
-				.sin_port = htons(port),
-				.sin_addr.s_addr = htonl(INADDR_LOOPBACK) } };
+		list->at[list->count++] = ipv4;
 	return true;
 }

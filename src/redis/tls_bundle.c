@@ -48,8 +48,7 @@ begins_with(const struct der *der, int tag)
 	return der->len > 0 && der->at[0] == tag;
 }
 
-/* Remove the first element of FROM, which must have TAG.  Returns its contents.
- */
+/* Remove FROM's first element, which must have TAG.  Returns its contents. */
 static struct der
 take(struct der *from, int tag)
 {
@@ -67,8 +66,7 @@ take(struct der *from, int tag)
 	return contents;
 }
 
-/* Remove the first certificate (RFC 5280, 4.1) of FROM.  Returns its subject.
- */
+/* Remove FROM's first certificate (RFC 5280, 4.1).  Returns its subject. */
 static struct der
 take_certificate(struct der *from)
 {

@@ -152,6 +152,8 @@ bool options_given(const struct options_memory *m, enum options_id id);
 bool options_given_here(const struct options_memory *m, enum options_id id);
 /* A variable of the environment; an empty one counts as unset: NULL. */
 const char *options_variable(const char *name);
+/* The same, but an empty one is "". */
+const char *options_raw_variable(const char *name);
 /*
  * The failure is about the values of these options: if one of them stands in
  * a file, say where.  If none is in the command line, the file is wrong.

@@ -344,9 +344,15 @@ options_given_here(const struct options_memory *m, enum options_id id)
 }
 
 const char *
+options_raw_variable(const char *name)
+{
+	return getenv(name);
+}
+
+const char *
 options_variable(const char *name)
 {
-	const char *value = getenv(name);
+	const char *value = options_raw_variable(name);
 
 	return value != NULL && value[0] != '\0' ? value : NULL;
 }

@@ -94,7 +94,7 @@ add_lookup(X509_STORE *store)
 	static X509_LOOKUP_METHOD *method; /* as long as the process */
 
 	if (method == NULL)
-		method = tls_lib.X509_LOOKUP_meth_new("the system's CAs");
+		method = tls_lib.X509_LOOKUP_meth_new("netflock");
 	if (method == NULL || store == NULL)
 		return NULL;
 	(void)tls_lib.X509_LOOKUP_meth_set_free(method, free_sources);

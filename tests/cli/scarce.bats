@@ -138,6 +138,8 @@ with_stack() {
 		{
 			if (syscall(SYS_gettid) != getpid())
 				fill();
+			if (!(hints->ai_flags & AI_NUMERICHOST))
+				host = "127.0.0.1";
 			return ((look_up *)dlsym(RTLD_NEXT, "getaddrinfo"))(host, port, hints, found);
 		}
 		int connect(int fd, const struct sockaddr *address, socklen_t length)
@@ -152,7 +154,7 @@ with_stack() {
 	server_tcp
 	terms 3000
 	background bash -c 'ulimit -s 128 && LD_PRELOAD=$0 exec "$@"' "$UP.so" \
-		"$NETFLOCK" --url "redis://localhost:$SERVER_PORT" $TERMS "$lock" -- sh -c 'until [ -e "$UP" ]; do sleep 0.02; done'
+		"$NETFLOCK" --url "redis://db.invalid:$SERVER_PORT" $TERMS "$lock" -- sh -c 'until [ -e "$UP" ]; do sleep 0.02; done'
 	wait_for_file "$UP_SHIM"
 	wait_for_renewal
 	: >"$UP"

@@ -240,7 +240,7 @@ status_h() { sed -nE '/as flock:/d; s/^\tSTATUS_[A-Z]+ = ([0-9]+),?.*/\1/p' "$HE
 }
 
 # What the program reads, by "options_variable()", and what it gives the command.
-variables_read() { grep -ohE 'options_variable\([^)]*"[A-Z_]+"\)' "$HERE"/src/*/*.c | grep -oE '"[A-Z_]+"' | tr -d '"'; }
+variables_read() { grep -ohE 'options_(raw_)?variable\([^)]*"[A-Z_]+"\)' "$HERE"/src/*/*.c | grep -oE '"[A-Z_]+"' | tr -d '"'; }
 variables_given() { comm -13 <(env -i "$NETFLOCK" -u "$NETFLOCK_URL" "$lock" -- env | cut -d = -f 1 | grep -v '^NETFLOCK_' | sort) <(env -i "$NETFLOCK" -u "$NETFLOCK_URL" "$lock" -- env | cut -d = -f 1 | sort); }
 
 # What it changes if it names us.

@@ -86,19 +86,12 @@ byte_before(const struct scan *s, const char *at)
 	return (char)(at > s->begin ? at[-1] : '\0');
 }
 
-/* Take the first word off LIST.  It is empty after the last one. */
-static struct span
-next_word(struct span *list)
-{
-	return span_until(span_trim(*list, " "), " ", list);
-}
-
 static bool
 is_listed(struct span name, const char *words)
 {
 	struct span list = span_of(words), word;
 
-	while ((word = next_word(&list)).len > 0) {
+	while ((word = span_take_word(&list)).len > 0) {
 		bool prefix = span_strip_suffix(&word, "*");
 
 		if ((prefix ? name.len >= word.len : name.len == word.len) &&
@@ -113,7 +106,7 @@ has_part(const char *name, const char *parts)
 {
 	struct span list = span_of(parts), part;
 
-	while ((part = next_word(&list)).len > 0)
+	while ((part = span_take_word(&list)).len > 0)
 		if (memmem(name, strlen(name), part.at, part.len) != NULL)
 			return true;
 	return false;
@@ -274,7 +267,7 @@ find_by_program(const struct scan *s, const struct program *p, struct span word)
 	struct span list = span_of(p->options), option;
 	const char *value = NULL;
 
-	while (value == NULL && (option = next_word(&list)).len > 0)
+	while (value == NULL && (option = span_take_word(&list)).len > 0)
 		value = find_value(s, p, word, option);
 	if (value == NULL || p->after_user == '\0')
 		return value;

@@ -50,6 +50,12 @@ span_trim(struct span s, const char *set)
 	return s;
 }
 
+struct span
+span_take_word(struct span *list)
+{
+	return span_until(span_trim(*list, SPAN_SPACE), SPAN_SPACE, list);
+}
+
 bool
 span_is(struct span s, const char *word)
 {

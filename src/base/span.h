@@ -26,6 +26,8 @@ struct span span_until(struct span s, const char *stops, struct span *rest);
 struct span span_before_last(struct span s, char c, struct span *rest);
 /* S without the bytes of SET at both ends. */
 struct span span_trim(struct span s, const char *set);
+/* Take the first word off LIST.  It is empty after the last one. */
+struct span span_take_word(struct span *list);
 
 bool span_is(struct span s, const char *word);
 /* The same in any letter case. */

@@ -10,20 +10,14 @@
 
 enum { HAS_IPV6 = 1, HAS_IPV4 = 2, HAS_OTHER = 4 };
 
-static struct span
-take_word(struct span *rest)
-{
-	return span_until(span_trim(*rest, SPAN_SPACE), SPAN_SPACE, rest);
-}
-
 /* Which address LINE gives localhost: one of HAS_*, or 0. */
 static int
 address_of_localhost(struct span line)
 {
-	struct span address = take_word(&line);
+	struct span address = span_take_word(&line);
 
 	while (line.len > 0) {
-		if (!span_is_like(take_word(&line), "localhost"))
+		if (!span_is_like(span_take_word(&line), "localhost"))
 			continue;
 		if (span_is(address, "::1"))
 			return HAS_IPV6;
@@ -41,8 +35,8 @@ is_setting(struct span line)
 static int
 is_multi_on(struct span line)
 {
-	return span_is(take_word(&line), "multi") &&
-	       span_is(take_word(&line), "on");
+	return span_is(span_take_word(&line), "multi") &&
+	       span_is(span_take_word(&line), "on");
 }
 
 /* The union of CLASSIFY's results for all lines, without their comments. */

@@ -28,6 +28,7 @@ lease_is_not() { [ "$(lease_end)" != "$1" ]; }
 # Wait for a renewal: the next one is ttl/3 away.
 wait_for_renewal() { wait_until lease_is_not "$(lease_end)"; }
 held() { [ -n "$(lease_end)" ]; }
+subscriptions_are() { [ "$($R CLIENT LIST TYPE pubsub | grep -c '^id=')" = "$1" ]; }
 scripts_run() { $R INFO commandstats | awk -F '[=,]' '/^cmdstat_eval/ { n += $2 } END { print n + 0 }'; }
 scripts_run_are() { [ "$(scripts_run)" -ge "$1" ]; }
 # Wait until the server has run N scripts more: a renewal of a lease that is long enough changes nothing else.

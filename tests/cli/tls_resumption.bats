@@ -28,7 +28,6 @@ start_proxy() {
 	TLS=(-u "rediss://localhost:$(head -n 1 "$HANDSHAKES")" --cacert "$CERTS/ca.pem")
 }
 handshakes() { tail -n +2 "$HANDSHAKES" | head -n "$1" | paste -sd ' '; }
-subscribed() { $R CLIENT LIST TYPE pubsub | grep -q '^id='; }
 
 start_waiter() {
 	hold "$lock"
@@ -61,9 +60,9 @@ resumes_with() {
 	start_proxy TLSv1_3
 	terms 3000 100 1000
 	hold "$lock" "${TLS[@]}" $TERMS
-	wait_until subscribed
+	wait_until subscriptions_are 1
 	$R CLIENT KILL TYPE pubsub >/dev/null
-	wait_until subscribed
+	wait_until subscriptions_are 1
 	$R CLIENT KILL TYPE normal >/dev/null
 	wait_until has_handshakes 4
 	assert_equal "$(handshakes 4)" "full resumed full full"
@@ -75,7 +74,7 @@ resumes_with() {
 	server_set tls-auth-clients yes tls-session-caching no
 	TLS=(-u "rediss://localhost:$TLS_PORT" --cacert "$CERTS/ca.pem" --cert "$CERTS/client.pem" --key "$CERTS/client.key")
 	hold "$lock" "${TLS[@]}"
-	wait_until subscribed
+	wait_until subscriptions_are 1
 	release_holder
 	assert_equal "$status $(holder_stderr)" "0 "
 }

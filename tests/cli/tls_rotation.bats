@@ -59,7 +59,6 @@ holder_ends_well() {
 	release_holder "$HOLDER" 5
 	assert_status 5
 }
-subscribers_are() { [ "$($R CLIENT LIST TYPE pubsub | grep -c '^id=')" = "$1" ]; }
 
 @test "a holder and a waiter go on when Kubernetes replaces the CA and the client certificate" {
 	rm "$DIR"/*
@@ -68,12 +67,12 @@ subscribers_are() { [ "$($R CLIENT LIST TYPE pubsub | grep -c '^id=')" = "$1" ];
 	hold "$lock" "${FILES[@]}" $TERMS
 	background "$NETFLOCK" "${FILES[@]}" "$lock" -- echo next
 	wait_for_waiters 1
-	wait_until subscribers_are 2
+	wait_until subscriptions_are 2
 	ln -s "$CERTS/new" "$DIR/..data_tmp"
 	mv -T "$DIR/..data_tmp" "$DIR/..data"
 	rotate_server
 	holder_reconnects
-	wait_until subscribers_are 2
+	wait_until subscriptions_are 2
 	holder_ends_well
 	finish
 	assert_equal "$status $(cat "$OUT")" "0 next"

@@ -175,13 +175,12 @@ agrees_with_openssl() { if openssl verify good.pem; then gives trusted; else giv
 	hold "$lock" --cacert ca.pem
 	SSL_CERT_FILE=/dev/fd/9 background "$NETFLOCK" "$lock" -- echo next 9< <(cat stranger.pem ca.pem)
 	wait_for_waiters 1
-	wait_until subscribers_are 2
+	wait_until subscriptions_are 2
 	release_holder
 	finish
 	assert_status 0
 	assert_equal "$(cat "$OUT" "$ERR")" next
 }
-subscribers_are() { [ "$($R CLIENT LIST TYPE pubsub | grep -c '^id=')" = "$1" ]; }
 
 @test "a holder still trusts every CA of the bundle when the file is gone" {
 	bundle ca,stranger

@@ -245,6 +245,16 @@ take_signals(struct front *front)
 	}
 }
 
+/* When KILL is due.  After a reset that is long before the lease ends. */
+static int64_t
+kill_due_at(const struct keeper_page *page)
+{
+	int64_t planned = atomic_load(&page->kill_at);
+
+	return deadline_min(deadline_cell_kill_at(&page->lease),
+	    planned != 0 ? planned : DEADLINE_NEVER);
+}
+
 /*
  * When something must be wrong with the keeper: by then it should have seen
  * that the lease is lost, or have begun to kill.  If it has started nothing by
@@ -257,7 +267,7 @@ overdue_at(const struct front *front)
 	const struct deadline_cell *lease = &front->page->lease;
 	int phase = atomic_load(&front->page->phase);
 	int64_t end = deadline_cell_end(lease);
-	int64_t kill_at = deadline_cell_kill_at(lease);
+	int64_t kill_at = kill_due_at(front->page);
 	int64_t due = (end - kill_at) / 2 + (deadline_cell_latched(lease)
 	    ? kill_at : deadline_cell_term_at(lease));
 
@@ -344,7 +354,7 @@ replace_keeper(struct front *front)
 
 	if (front->job->work.kind->foreground ||
 	    atomic_load(&front->page->phase) >= KEEPER_OVER ||
-	    deadline_now() >= deadline_cell_kill_at(lease) ||
+	    deadline_now() >= kill_due_at(front->page) ||
 	    front->replaced++ == REPLACEMENTS_MAX)
 		return false;
 	close(front->channel);

@@ -44,6 +44,7 @@ struct keeper_page {
 	_Atomic int phase;   /* enum keeper_phase */
 	_Atomic bool begun;  /* the command may run, or the script has its token */
 	_Atomic bool lost;   /* the lock */
+	_Atomic int64_t kill_at; /* as planned after a loss; 0: not planned */
 	/*
 	 * 0: there is no command, or none any more; SIGCONT: it runs, or the
 	 * front knows that it does not; else the signal that has stopped it.

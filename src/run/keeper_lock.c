@@ -144,17 +144,20 @@ tell_lost(struct keeper *k, enum message_event event, const char *why)
 static void
 lose(struct keeper *k, enum message_event event, const char *why)
 {
+	int64_t kill_at = deadline_min(deadline_now() + k->terms->kill_after,
+	    deadline_cell_kill_at(&k->page->lease));
+
 	if (k->lease_lost)
 		return;
 	k->lease_lost = true;
+	/* Before the message, which makes the front compute its deadline. */
+	atomic_store(&k->page->kill_at, k->job->warn_only ? 0 : kill_at);
 	deadline_cell_latch(&k->page->lease);
 	tell_lost(k, event, why);
 	if (k->stage == ENDED)
 		return;
 	if (!k->job->warn_only) {
-		keeper_stop(k,
-		    deadline_min(deadline_now() + k->terms->kill_after,
-			deadline_cell_kill_at(&k->page->lease)));
+		keeper_stop(k, kill_at);
 	} else if (!k->work->kind->foreground) { /* nobody waits for its end */
 		k->in_use = true;
 		k->stage = ENDED;

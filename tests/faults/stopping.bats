@@ -191,6 +191,27 @@ time.sleep(100)' "$1"
 	wait_until assert_free 2>/dev/null
 }
 
+@test "a keeper that stalls after reset --now: the front kills the command long before the lease ends, 76" {
+	local keeper tree tracer end
+	terms 4000 200
+	background "$NETFLOCK" $TERMS "$lock" -- "$TOOLS/beat" -t "$BEATS"
+	wait_until beats "$BEATS"
+	wait_until holder_listens
+	keeper=$(keeper_of "$PID")
+	tree=$(process_tree "$(command_of)")
+	strace -qq -o /dev/null -p "$keeper" -e trace=pidfd_open -e inject=pidfd_open:delay_enter=600000000:when=1 3>&- 4>&- &
+	tracer=$!
+	wait_until is_traced "$keeper"
+	wait_for_renewal
+	end=$(($("$TOOLS/boottime" "$(lease_end)") / 1000000))
+	netflock reset -q --now "$lock"
+	wait_until processes_gone $tree
+	kill "$tracer" 2>/dev/null || :
+	finish
+	assert_status 76
+	assert_between $((end - $(last_beat "$BEATS"))) $((TTL / 6)) "$TTL" "ms from the last beat to the lease's end"
+}
+
 @test "the server is away until the lease ends: the command is told with TERM before it is killed" {
 	terms 3000 1200 100
 	background "$NETFLOCK" $TERMS "$lock" -- bash -c \

@@ -327,6 +327,8 @@ MUTANTS = [
     ("a lost lock is told twice", "run/front_lock.c", "front_settle", "!page->said &&", "", ["faults/stopping: lost at the moment when the command ends"]),
     ("a keeper that does not send TERM is waited for until KILL is due", "run/front.c", "overdue_at", "deadline_cell_latched(lease)", "true",
      ["faults/stopping: a debugger that holds the keeper"]),
+    ("a keeper that stalls after a reset is waited for until the lease ends", "run/front.c", "kill_due_at", "planned != 0", "false",
+     ["faults/stopping: a keeper that stalls after reset --now"]),
     ("ours are no more urgent than a real-time command", "run/scheduling.c", "scheduling_rise", "param.sched_priority++", "param.sched_priority",
      ["cli/scarce: ours are one step above the command"]),
     ("the thread that renews has as small a stack as the caller", "run/renewal.c", "renewal_start",

@@ -11,6 +11,7 @@
 
 #include "base/message.h"
 #include "base/status.h"
+#include "base/title.h"
 #include "cmd/cmd.h"
 #include "lock/backend.h"
 
@@ -232,6 +233,10 @@ main(int argc, char **argv)
 	status = prepare(&o);
 	if (status != STATUS_OK)
 		return status;
+	if (title_copy_arguments(argc, argv) == -1) {
+		message_always(NULL, "out of memory");
+		return STATUS_OS;
+	}
 	if (options_parse(&o, argc, argv, &status) == OPTIONS_RUN)
 		status = o.command->main(&o);
 #ifndef SANITIZED

@@ -48,7 +48,7 @@ rules() {
 	echo 'run/script|redis/transport ; shutdown ; the end of a link'
 	echo 'run/renewal|lock/file/file_wait|redis/resolve ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; threads'
 	echo 'run/command|redis/resolve|run/front|run/front_lock|run/stand_in|run/background|run/launch|run/local ; fork|vfork|_Fork|clone|posix_spawn.* ; processes'
-	echo 'redis/resolve|run/scheduling|run/script|run/signals|run/procfs|run/workload ; syscall ; system calls by their number'
+	echo 'redis/resolve|run/scheduling|run/script|run/signals|run/procfs|run/workload|run/observer ; syscall ; system calls by their number'
 	echo 'run/command|run/launch ; exec[lv].* ; exec'
 	echo 'run/command|run/workload|run/tree|redis/resolve|run/front|run/stand_in|run/signals|run/local|lock/file/file_operator ; kill|sigqueue|killpg|pidfd_send_signal|tgkill ; signals to others'
 	echo 'cmd/.*|options/.*|base/message ; printf|fprintf|vprintf|vfprintf|puts|fputs|putchar|putc|fputc|fwrite|perror|stdout|stderr|dprintf|vdprintf ; the terminal'

@@ -32,18 +32,81 @@ proc_fd_path(char path[static PROC_FD_PATH], int fd)
 	return path;
 }
 
+#define STAT_SIZE 2048
+#define STATE_FIELD 3
+
+/* Read PID's stat into LINE.  Returns its field FIELD, or NULL. */
+static const char *
+find_field(pid_t pid, int field, char line[static STAT_SIZE])
+{
+	const char *at;
+
+	proc_read(pid, "stat", line, STAT_SIZE);
+	/* The second field, the name, may contain blanks and parentheses. */
+	at = strrchr(line, ')');
+	for (int i = 2; i < field && at != NULL; i++)
+		at = strchr(at + 1, ' ');
+	return at == NULL ? NULL : at + 1;
+}
+
 int64_t
 proc_stat(pid_t pid, enum proc_field field)
 {
-	char line[2048];
-	const char *at;
+	char line[STAT_SIZE];
+	const char *at = find_field(pid, (int)field, line);
 
-	proc_read(pid, "stat", line, sizeof(line));
-	/* The second field, the name, may contain blanks and parentheses. */
-	at = strrchr(line, ')');
-	for (int i = 2; i < (int)field && at != NULL; i++)
-		at = strchr(at + 1, ' ');
 	return at == NULL ? -1 : strtoll(at, NULL, 10);
+}
+
+bool
+proc_is_runnable(pid_t pid)
+{
+	char line[STAT_SIZE];
+	const char *state = find_field(pid, STATE_FIELD, line);
+
+	return state != NULL && (*state == 'R' || *state == 'D');
+}
+
+/* Whether the standard output of WRITER is a pipe to the input of READER. */
+static bool
+is_piped(pid_t writer, pid_t reader)
+{
+	const pid_t pids[] = { reader, writer };
+	char path[48], targets[2][32] = { "", "" };
+
+	for (int fd = 0; fd < 2; fd++) {
+		snprintf(
+		    path, sizeof(path), "/proc/%ld/fd/%d", (long)pids[fd], fd);
+		if (readlink(path, targets[fd], sizeof(targets[fd]) - 1) == -1)
+			return false;
+	}
+	return strncmp(targets[0], "pipe:", 5) == 0 &&
+	       strcmp(targets[0], targets[1]) == 0;
+}
+
+size_t
+proc_awaited_children(pid_t pid, pid_t *dst, size_t size)
+{
+	char text[4096], file[48];
+	size_t len, count = 0;
+
+	proc_read(pid, "wchan", text, sizeof(text));
+	if (strstr(text, "do_wait") == NULL &&
+	    strstr(text, "sigsuspend") == NULL)
+		return 0;
+	snprintf(file, sizeof(file), "task/%ld/children", (long)pid);
+	len = proc_read(pid, file, text, sizeof(text));
+	/* The youngest comes last, and each is followed by a blank. */
+	while (len > 0 && len < sizeof(text) - 1 && count < size) {
+		const char *blank = memrchr(text, ' ', len - 1);
+
+		len = blank == NULL ? 0 : (size_t)(blank - text) + 1;
+		dst[count] = (pid_t)strtol(text + len, NULL, 10);
+		if (count > 0 && !is_piped(dst[count], dst[count - 1]))
+			break;
+		count++;
+	}
+	return count;
 }
 
 bool

@@ -15,6 +15,7 @@
 #include "run/background.h"
 #include "run/getting.h"
 #include "run/job.h"
+#include "run/script.h"
 #include "run/signals.h"
 
 /* status and history take patterns, so one looks like a way to pause jobs. */
@@ -74,6 +75,7 @@ keep_and_hand_over(const struct options *o, struct job *job)
 	struct failure f;
 	int status;
 
+	script_tag(&job->work);
 	if (background_start(job, &f) == -1)
 		return job->ended_by != 0 ? 128 + job->ended_by
 					  : getting_refuse(o, job, &f);

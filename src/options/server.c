@@ -11,6 +11,7 @@
 #include "base/message.h"
 #include "base/span.h"
 #include "lock/backend.h"
+#include "base/title.h"
 #include "options/inner.h"
 #include "redis/url.h"
 
@@ -88,6 +89,7 @@ hide_password(const struct options *o, const struct options_memory *m,
 	options_urls_hide((char *)(uintptr_t)v->text);
 	for (int i = 0; v->all != NULL && i < v->count; i++)
 		options_urls_hide((char *)(uintptr_t)v->all[i]);
+	title_publish();
 	message_error(o->name,
 	    "the password in %s can be read by every user of this machine "
 	    "(ps): use --password-file or NETFLOCK_URL",

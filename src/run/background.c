@@ -28,6 +28,7 @@ keep(struct job *job)
 	if (job->detached && fork() != 0)
 		_exit(STATUS_OK);
 	setsid();
+	lineage_leave();
 	/* Or we would keep a file system from being unmounted. */
 	if (chdir("/") == -1)
 		_exit(STATUS_OS);

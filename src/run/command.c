@@ -15,6 +15,7 @@
 #include "base/mask.h"
 #include "base/search.h"
 #include "base/status.h"
+#include "base/title.h"
 #include "run/descriptors.h"
 #include "run/environment.h"
 #include "run/job.h"
@@ -220,6 +221,9 @@ begin(struct keeper *k)
 		return false;
 	}
 	k->work->pid = pid;
+	k->work->session = getsid(0);
+	if (!job->wait_all)
+		title_set_keeper(pid);
 	signal_late(k->work, &s.early);
 	k->page->result.started = k->started;
 	atomic_store(&k->page->phase, KEEPER_RUNNING);
@@ -242,8 +246,27 @@ descendants(const struct workload *w)
 {
 	static struct tree ours;	/* too large for a stack */
 
-	(void)w;
-	return tree_begin(&ours, getpid()) ? &ours : NULL;
+	/* A process that loses its terminal does not become a daemon. */
+	if (w->spare_daemons && ours.leader == w->pid)
+		return &ours;
+	if (!tree_begin(&ours, getpid()))
+		return NULL;
+	if (w->spare_daemons) {
+		ours.leader = w->pid;
+		ours.known[0].home = ours.known[0].session = w->session;
+	}
+	return &ours;
+}
+
+/* A child that died during the walk may have left one that the walk missed. */
+static bool
+only_daemons_left(struct workload *w)
+{
+	siginfo_t dead = { .si_pid = 0 };
+
+	return workload_signal_all(w, 0) == 0 &&
+	    waitid(P_ALL, 0, &dead, WEXITED | WNOHANG | WNOWAIT) == 0 &&
+	    dead.si_pid == 0;
 }
 
 static void
@@ -267,7 +290,8 @@ reap(struct workload *w)
 			w->change = w->stopped ? WSTOPSIG(wstatus) : SIGCONT;
 	}
 	/* We are a subreaper: without children we have no descendants. */
-	w->empty = pid == -1 && errno == ECHILD;
+	w->empty = (pid == -1 && errno == ECHILD) ||
+	    (w->spare_daemons && only_daemons_left(w));
 }
 
 const struct workload_kind command_kind = {

@@ -16,6 +16,7 @@
 #include "base/status.h"
 #include "run/descriptors.h"
 #include "run/front_inner.h"
+#include "run/interrupt.h"
 #include "run/job.h"
 #include "run/stand_in.h"
 #include "run/tree.h"
@@ -24,8 +25,6 @@
 #define REPLACEMENTS_MAX 100
 /* How long a keeper may take to begin, or to find that it is too late. */
 #define NEWBORN_TIME	 (1000 * DEADLINE_MS)
-/* How long it may go on killing what does not die, after the lease's end. */
-#define KILLING_TIME	 (5000 * DEADLINE_MS)
 /* How long it may take to exit: time(1) counts only what we have reaped. */
 #define EXIT_TIME	 (1000 * DEADLINE_MS)
 
@@ -219,15 +218,23 @@ stop(struct front *front, int number)
 }
 
 static void
+send_to_keeper(const struct front *front, int number)
+{
+	send(front->channel, &number, sizeof(number),
+	    MSG_NOSIGNAL | MSG_DONTWAIT);
+}
+
+static void
 pass_on(struct front *front, const struct signals_event *event)
 {
 	int number = event->reset ? KEEPER_RESET : event->number;
 
 	if (event->reset ||
 	    (!event->told_to_all && event->sender != front->keeper) ||
-	    sigismember(&front->early, number) == 1)
-		send(front->channel, &number, sizeof(number),
-		    MSG_NOSIGNAL | MSG_DONTWAIT);
+	    sigismember(&front->early, number) == 1) {
+		front->page->forwarded |= INTERRUPT_BIT(event->number);
+		send_to_keeper(front, number);
+	}
 	sigdelset(&front->early, event->number);
 	if (number == SIGTSTP || number == SIGTTIN || number == SIGTTOU)
 		stop(front, number);
@@ -239,11 +246,23 @@ take_signals(struct front *front)
 	struct signals_event event;
 
 	while (signals_next(&front->job->signals, &event)) {
+		front->page->received |= INTERRUPT_BIT(event.number);
 		if (event.number == SIGCHLD)
 			check_keeper(front);
 		if (front->job->work.kind->foreground)
 			pass_on(front, &event);
 	}
+}
+
+/* Only a read that begins after the request sees all that came before it. */
+static void
+sync_signals(struct front *front)
+{
+	if (atomic_load(&front->page->sync) != KEEPER_SYNC_REQUESTED)
+		return;
+	take_signals(front);
+	atomic_store(&front->page->sync, KEEPER_SYNC_DONE);
+	send_to_keeper(front, KEEPER_WAKE);
 }
 
 /* When KILL is due.  After a reset that is long before the lease ends. */
@@ -258,9 +277,9 @@ kill_due_at(const struct keeper_page *page)
 
 /*
  * When something must be wrong with the keeper: by then it should have seen
- * that the lease is lost, or have begun to kill.  If it has started nothing by
- * then, it never will; so there is time to hear why.  If it is killing, it may
- * need longer than the lease.
+ * that the lease is lost, or have finished killing.  If it has started nothing
+ * by then, it never will; so there is time to hear why.  For what survives KILL
+ * it only has to renew the lease.
  */
 static int64_t
 overdue_at(const struct front *front)
@@ -277,8 +296,8 @@ overdue_at(const struct front *front)
 		    : lease->terms.slack / 4);
 	if (front->job->warn_only || phase >= KEEPER_OVER)
 		return DEADLINE_NEVER;
-	if (phase == KEEPER_KILLING)
-		return end + KILLING_TIME;
+	if (phase == KEEPER_OUTLASTING)
+		return end - (end - deadline_cell_kill_at(lease)) / 2;
 	if (phase == KEEPER_STARTING && !atomic_load(&front->page->begun) &&
 	    deadline_now() >= due)
 		return front->born + NEWBORN_TIME;
@@ -330,6 +349,7 @@ watch(struct front *front)
 			print_messages(front);
 		if (fds[0].revents != 0)
 			take_signals(front);
+		sync_signals(front);
 		if (fds[3].revents != 0) {	/* flock has ended */
 			front->job->attended = false;
 			descriptors_null(3);

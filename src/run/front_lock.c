@@ -122,6 +122,23 @@ kill_rest(const struct front *front)
 	    workload_outlast(&job->work, &l);
 }
 
+/*
+ * The keeper was still killing at its deadline.  It may only have been slow, so
+ * the front finishes its work and reports the loss as the keeper would have.
+ */
+static void
+report_relief(const struct front *front, struct front_result *result)
+{
+	if (!front->overdue || front->stops > 1 ||
+	    atomic_load(&front->page->phase) < KEEPER_KILLING)
+		return;
+	result->outcome = FRONT_LOST;
+	result->failure = front->page->result.failure;
+	if (!atomic_load(&front->page->lost))
+		failure_set(&result->failure, STATUS_LOST,
+		    "lock lost: it could not be renewed in time");
+}
+
 /* It died with the command: nothing may run on. */
 static void
 clean_up(const struct front *front, struct front_result *result)
@@ -186,9 +203,11 @@ front_settle(struct front *front, struct front_result *result,
 
 	unsaid->status = 0;
 	*result = page->result;
-	if (phase < KEEPER_OVER)
+	if (phase < KEEPER_OVER) {
 		clean_up(front, result);
-	else if (!page->said && (result->outcome == FRONT_TIMED_OUT ||
+		report_relief(front, result);
+	}
+	if (!page->said && (result->outcome == FRONT_TIMED_OUT ||
 	    result->outcome == FRONT_LOST))
 		say_error(front->job->lock, result->failure.text);
 	if (phase == KEEPER_OVER && page->released)

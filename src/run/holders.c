@@ -14,7 +14,6 @@
 #include "base/deadline.h"
 #include "base/failure.h"
 #include "base/message.h"
-#include "base/proc.h"
 #include "run/local.h"
 #include "run/marker.h"
 #include "run/procfs.h"
@@ -34,6 +33,9 @@
 #define RECHECK_FIRST (1 * DEADLINE_MS)
 #define RECHECK_LIMIT (1000 * DEADLINE_MS)
 
+/* What the last search found a process of the tree "likely" to be. */
+enum role { UNTESTED, HOLDER, NO_HOLDER };
+
 /* Shared by the caller, the front and the keeper. */
 struct holders {
 	struct tree command;
@@ -42,7 +44,9 @@ struct holders {
 	/* At first the oldest known holder; then where a search was cut. */
 	pid_t search_from;
 	const struct marker *marker;
-	bool remote; /* a test of the marker can hang */
+	bool main_left; /* its later orphans have the tag, but are not the job's
+			 */
+	bool remote;	/* a test of the marker can hang */
 	_Atomic int wstatus;
 	int64_t watch_at; /* when to turn to inotify; 0: not begun */
 	struct backoff recheck;
@@ -56,47 +60,68 @@ is_other(const struct workload *w, const struct tree_process *p)
 	       (p->pid != w->waiter.pid || p->started != w->waiter.started);
 }
 
-/* P was identified before this test, so its pid cannot have been reused. */
+/*
+ * /proc hides the descriptors of another user's process, and of one that is not
+ * dumpable, such as a netflock that waits for a second lock.
+ */
 static bool
-is_target(const struct workload *w, const struct tree_process *p)
+is_hidden(pid_t pid)
 {
-	return is_other(w, p) && marker_is_in(w->holders->marker, p->pid);
+	struct procfs_listing fds;
+	char path[32];
+
+	snprintf(path, sizeof(path), "%d/fd", (int)pid);
+	if (!procfs_list(&fds, path))
+		return errno == EACCES;
+	procfs_end(&fds);
+	return false;
 }
 
 /*
- * The descriptor is still open, but no holder is visible.  /proc hides those of
- * another user and those that are not dumpable, such as a netflock that waits
- * for a second lock.  So the hidden descendants of holders are killed, except
- * session leaders, which are daemons or the keepers of other locks.
+ * P was identified before this test, so its pid cannot have been reused.  A
+ * holder that dies has not given up the descriptor on behalf of its children.
  */
-static void
-kill_hidden(const struct workload *w, tree_found *found, void *arg)
+static bool
+is_holder(const struct workload *w, const struct tree_process *p)
 {
-	const struct tree *likely = &w->holders->likely;
+	if (!w->ended && marker_is_in(w->holders->marker, p->pid))
+		return true;
+	return p->role == HOLDER &&
+	       (!tree_runs(p) || (!w->ended && is_hidden(p->pid)));
+}
 
-	for (size_t i = 1; i < likely->count; i++) {
-		const struct tree_process *p = &likely->known[i];
-		struct procfs_listing fds;
-		char path[32];
+/*
+ * Whether P belongs to the job; its parent was classified before it.  A holder
+ * that closes the descriptor leaves the job, unless its parent is in it.  Its
+ * children go with it, except those that are already being stopped.
+ */
+static bool
+classify(const struct workload *w, struct tree_process *p)
+{
+	struct tree *likely = &w->holders->likely;
+	bool holder = is_holder(w, p);
+	bool settled = tree_parent(likely, p) == NULL ||
+		       (w->stopping && p->role != UNTESTED);
 
-		snprintf(path, sizeof(path), "%d/fd", (int)p->pid);
-		if (procfs_list(&fds, path))
-			procfs_end(&fds);
-		else if (errno == EACCES && is_other(w, p) &&
-			 getsid(p->pid) != p->pid)
-			found(arg, p);
-	}
+	if (holder)
+		p->home = p->session;
+	else if (p->role == HOLDER || !settled)
+		p->home = -1;
+	p->role = holder ? HOLDER : NO_HOLDER;
+	tree_inherit(likely, p);
+	if (!is_other(w, p))
+		return false;
+	if (p->pid == w->observer.process.pid)
+		w->holders->main_left = tree_is_daemon(p);
+	return !tree_is_daemon(p);
 }
 
 /* Returns whether PID is a holder that was not known as a likely one. */
 static bool
-discover(struct holders *h, pid_t pid, struct tree_process *p)
+discover(const struct holders *h, pid_t pid, struct tree_process *p)
 {
-	if (!marker_is_in(h->marker, pid) || !tree_identify(pid, p) ||
-	    tree_has(&h->likely, p))
-		return false;
-	tree_add(&h->likely, p);
-	return true;
+	return marker_is_in(h->marker, pid) && tree_identify(pid, p) &&
+	       !tree_has(&h->likely, p);
 }
 
 static bool
@@ -109,17 +134,31 @@ may_search(const struct workload *w, int signal)
 	       marker_exists(w->holders->marker);
 }
 
-struct host_search {
+struct search {
 	struct workload *work;
 	int signal;
 	tree_found *found;
 	void *arg;
 	int count;
+	size_t next; /* the first place in "likely" that was not reported */
 };
+
+static void
+report(struct search *s)
+{
+	struct tree *likely = &s->work->holders->likely;
+
+	for (; s->next < likely->count; s->next++) {
+		if (!classify(s->work, &likely->known[s->next]))
+			continue;
+		s->found(s->arg, &likely->known[s->next]);
+		s->count++;
+	}
+}
 
 /* Search the pids from FIRST to LAST.  Returns false if it ended early. */
 static bool
-search_pids(struct host_search *s, pid_t first, pid_t last)
+search_pids(struct search *s, pid_t first, pid_t last)
 {
 	struct holders *h = s->work->holders;
 	struct procfs_listing all;
@@ -135,9 +174,9 @@ search_pids(struct host_search *s, pid_t first, pid_t last)
 			h->search_from = pid;
 			break;
 		}
-		if (discover(h, pid, &p) && is_target(s->work, &p)) {
-			s->found(s->arg, &p);
-			s->count++;
+		if (discover(h, pid, &p)) {
+			tree_graft(&h->likely, &p, NULL, NULL);
+			report(s);
 		}
 	}
 	procfs_end(&all);
@@ -145,41 +184,38 @@ search_pids(struct host_search *s, pid_t first, pid_t last)
 }
 
 /* Read every descriptor of the host, which can take long. */
-static int
-search_host(struct workload *w, int signal, tree_found *found, void *arg)
+static void
+search_host(struct search *s)
 {
-	struct host_search s = { w, signal, found, arg, 0 };
-	pid_t from = w->holders->search_from;
+	pid_t from = s->work->holders->search_from;
 
-	if (search_pids(&s, from, INT_MAX))
-		search_pids(&s, 1, from - 1);
-	return s.count;
+	if (search_pids(s, from, INT_MAX))
+		search_pids(s, 1, from - 1);
 }
 
 static int
 search(struct workload *w, int signal, tree_found *found, void *arg)
 {
+	struct search s = { w, signal, found, arg, 0, 1 };
 	struct tree *likely = &w->holders->likely;
-	int count = 0;
 
-	/* No freeze is needed: the child of a holder can always be found. */
-	if (w->ended || signal == SIGSTOP)
+	/* No freeze is needed: a new child has the marker or the tag. */
+	if (signal == SIGSTOP)
 		return 0;
-	tree_walk(likely, NULL, NULL);
-	for (size_t i = 1; i < likely->count; i++) {
-		if (!is_target(w, &likely->known[i]))
-			continue;
-		found(arg, &likely->known[i]);
-		count++;
-	}
-	count += search_host(w, signal, found, arg);
-	if (count > 0 || w->known->count > 1 ||
-	    !marker_exists(w->holders->marker))
-		return count;
-	w->unseen = true;
-	if (signal == SIGKILL)
-		kill_hidden(w, found, arg);
-	return 0;
+	if (likely->count > 1)
+		workload_walk(w, likely, signal);
+	report(&s);
+	if (w->stopping && !w->holders->main_left &&
+	    (signal != 0 || s.count == 0))
+		lineage_collect(&w->lineage, likely, NULL, NULL);
+	report(&s);
+	if (w->ended)
+		return s.count;
+	search_host(&s);
+	if (s.count == 0 && w->known->count == 1 &&
+	    marker_exists(w->holders->marker))
+		w->unseen = true;
+	return s.count;
 }
 
 /* Returns the time until the marker must be tested again. */
@@ -254,18 +290,42 @@ holders_prepare(
 	return 0;
 }
 
+/* Add the ancestors that are holders, the oldest first. */
+static void
+add_ancestors(struct holders *h, pid_t pid)
+{
+	struct tree_process p;
+
+	if (pid <= 0 || !discover(h, pid, &p))
+		return;
+	add_ancestors(h, p.parent);
+	p.role = HOLDER;
+	tree_add(&h->likely, &p);
+}
+
+/* The main process is the first one of T, which has no root. */
+static void
+follow(struct workload *w, const struct tree *t)
+{
+	observer_begin(&w->observer, &t->known[1], -1);
+	lineage_begin(&w->lineage, &t->known[1]);
+	for (size_t i = 1; i < t->count; i++)
+		lineage_tag(&w->lineage, t->known[i].pid);
+}
+
 void
 holders_begin(struct workload *w, const char *name)
 {
 	struct holders *h = w->holders;
-	struct tree_process p;
-	int64_t pid = getppid();
 
 	h->remote = local_is_emulated(h->marker->fd);
 	h->search_from = getpid();
-	while (pid > 0 && discover(h, (pid_t)pid, &p)) {
-		h->search_from = p.pid;
-		pid = proc_stat(p.pid, PROC_PARENT);
+	add_ancestors(h, getppid());
+	if (h->likely.count > 1) {
+		h->search_from = h->likely.known[1].pid;
+		follow(w, &h->likely);
+	} else if (h->command.count > 1) {
+		follow(w, &h->command);
 	}
 	if (!tree_visible())
 		message_say(MESSAGE_WARNING, name,
@@ -282,6 +342,7 @@ holders_add_command(struct workload *w, pid_t pid, struct failure *f)
 	    (pid != getpid() && !tree_identify(getpid(), &w->waiter)))
 		return failure_set(f, STATUS_OS, "cannot watch process %d: %s",
 		    (int)pid, strerror(EIO));
+	w->known->leader = pid;
 	tree_add(w->known, &command);
 	return 0;
 }

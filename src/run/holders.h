@@ -4,8 +4,12 @@
  * marked descriptor (marker.h).  It ends when the marker is gone.  The keeper
  * runs in the background, as it does for a script (script.h).
  *
- * The command of flock(1) and its descendants also belong to the workload,
- * because they may have closed the descriptor that their parent holds for them.
+ * The descendants of holders also belong to the workload, because they may have
+ * closed the descriptor that their parent holds for them; daemons (tree.h) do
+ * not.  The command of flock(1) belongs to it with all its descendants.
+ *
+ * The main process, whose death interrupts the job, is the caller's oldest
+ * ancestor that is a holder, or else the command.
  *
  * Steps of use: holders_prepare(); place the marker and acquire the lock;
  * holders_add_command() if there is one; holders_begin(); background_start().

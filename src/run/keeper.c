@@ -8,18 +8,18 @@
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/timerfd.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/duration.h"
 #include "base/status.h"
+#include "base/title.h"
 #include "run/descriptors.h"
+#include "run/interrupt.h"
 #include "run/job.h"
 #include "run/keeper_inner.h"
 #include "run/ping.h"
 #include "run/renewal.h"
-
-/* Not "netflock": then "killall -9 netflock" leaves one of us to clean up. */
-#define KEEPER_NAME "lock-keeper"
 
 /*
  * When the renewal thread is made.  Most commands have ended by then; and a
@@ -30,19 +30,17 @@
 #define ORPHANS_LOOK (20 * DEADLINE_MS)
 /* The least time between two rehearsals. */
 #define REHEARSALS_APART (10 * DEADLINE_MS)
+/*
+ * The most, since a rehearsal is also the survey of the job.  That is more
+ * urgent where its orphans do not become our children.
+ */
+#define SURVEYS_APART (1000 * DEADLINE_MS)
+#define SURVEYS_APART_UNADOPTED (200 * DEADLINE_MS)
+/* Surveys take at most this fraction of a processor. */
+#define SURVEY_SHARE 50
 
 /* ------------------------------------------------------------------ */
 /* While it runs. */
-
-/* Whether a signal that we passed on is what ended the command. */
-static bool
-ended_by_forwarded(const struct keeper *k)
-{
-	int status = workload_status(k->work->wstatus);
-
-	return status > 128 && status - 128 < NSIG &&
-	    sigismember(&k->forwarded, status - 128) == 1;
-}
 
 /*
  * If the command has stopped, or goes on, the front must do the same: a shell
@@ -87,16 +85,8 @@ reap(struct keeper *k)
 	show_stops(k);
 	if (w->ended && !before)
 		show_end(k, stopped);
-	if (w->ended && !before && k->stage == RUNNING) {
-		k->stage = DRAINING;
-		if (!w->empty && (k->job->kill_all || ended_by_forwarded(k)))
-			keeper_stop_gently(k);
-		else if (!w->empty && !k->job->wait_all) {
-			keeper_say(k, MESSAGE_NOTE, "the command ended and "
-			    "left processes behind; they run without the lock");
-			k->stage = ENDED;
-		}
-	}
+	if (w->ended && k->stage == RUNNING)
+		keeper_end(k);
 	if (w->empty)
 		k->stage = ENDED;
 }
@@ -110,6 +100,8 @@ hear_front(struct keeper *k)
 
 	while ((n = recv(k->channel, &number, sizeof(number), 0)) ==
 	    (ssize_t)sizeof(number)) {
+		if (number == KEEPER_WAKE)
+			continue;
 		if (number == KEEPER_RESET) {
 			keeper_hear_reset(k);
 			continue;
@@ -118,8 +110,7 @@ hear_front(struct keeper *k)
 		if (number == SIGCONT && k->stage == RUNNING &&
 		    !k->work->stopped)
 			continue;
-		sigaddset(&k->forwarded, number);
-		if (k->stage == DRAINING)
+		if (k->stage == DRAINING && k->job->wait_all)
 			workload_signal_all(k->work, number);
 		else
 			workload_signal(k->work, number);
@@ -131,6 +122,37 @@ hear_front(struct keeper *k)
 	return false;
 }
 
+static void
+warn_if_unkillable(struct keeper *k)
+{
+	if (k->work->denied == 0 || k->unkillable || k->job->warn_only)
+		return;
+	k->unkillable = true;
+	keeper_say(k, MESSAGE_WARNING, "a process of the %s belongs to another "
+	    "user and cannot be killed, so it would run on if the lease were "
+	    "lost; put sudo before netflock", k->work->kind->noun);
+}
+
+/* Unlike the time that passes, this does not grow on a busy host. */
+static int64_t
+processor_time(void)
+{
+	struct timespec t = { 0, 0 };
+
+	clock_gettime(CLOCK_THREAD_CPUTIME_ID, &t);
+	return (int64_t)t.tv_sec * 1000 * DEADLINE_MS + t.tv_nsec;
+}
+
+/* A young job is surveyed more often.  TOOK: processor time for the last one. */
+static int64_t
+next_survey(const struct keeper *k, int64_t now, int64_t took)
+{
+	int64_t apart = deadline_min(now - k->started, k->work->kind->adopted
+	    ? SURVEYS_APART : SURVEYS_APART_UNADOPTED);
+
+	return now + (apart > SURVEY_SHARE * took ? apart : SURVEY_SHARE * took);
+}
+
 /*
  * Measure how late we wake up, and how long it takes to find all processes: the
  * longer, the earlier we must begin to stop them.  We do so more often as the
@@ -140,13 +162,13 @@ static void
 rehearse(struct keeper *k, int64_t woken)
 {
 	const struct deadline_cell *lease = &k->page->lease;
-	int64_t now, took, left;
+	int64_t now, took, left, used = processor_time();
 
 	/* A search is costly, so it is rehearsed only if a renewal is overdue. */
 	k->work->search_until =
 	    woken < deadline_cell_renew_at(lease) + k->terms->io
 	    ? 0 : deadline_cell_term_at(lease);
-	workload_signal_all(k->work, 0);
+	workload_survey(k->work);
 	now = deadline_now();
 	took = now - k->rehearse_at;
 	deadline_cell_rehearsed(&k->page->lease, woken - k->rehearse_at,
@@ -154,6 +176,9 @@ rehearse(struct keeper *k, int64_t woken)
 	left = deadline_cell_term_at(&k->page->lease) - now;
 	k->rehearse_at = now + (left / 4 > took + REHEARSALS_APART ? left / 2
 	    : left > REHEARSALS_APART ? left : REHEARSALS_APART);
+	k->rehearse_at = deadline_min(k->rehearse_at,
+	    next_survey(k, now, processor_time() - used));
+	warn_if_unkillable(k);
 }
 
 static void
@@ -197,7 +222,8 @@ next_event(const struct keeper *k)
 	if (!k->lease_lost)
 		at = deadline_min(at, deadline_min(k->rehearse_at,
 		    deadline_cell_term_at(&k->page->lease)));
-	if (k->stage == STOPPING && k->work->ended && !k->work->kind->adopted)
+	if (k->stage == STOPPING && k->work->ended &&
+	    (!k->work->kind->adopted || k->work->spare_daemons))
 		at = deadline_min(at, deadline_now() + ORPHANS_LOOK);
 	return at;
 }
@@ -235,12 +261,13 @@ watch(struct keeper *k)
 		check_time(k);	/* first of all: the host may have slept */
 		if (fds[0].revents != 0)
 			while (signals_next(&k->job->signals, &event))
-				;
+				k->page->received |= INTERRUPT_BIT(event.number);
 		if (k->stage != ENDED)
 			reap(k);
 		if (fds[1].revents != 0 && !hear_front(k) &&
 		    w->kind->foreground && k->stage != ENDED)
 			keeper_stop(k, 0);
+		keeper_end_if_synced(k);
 		if (fds[3].revents != 0 && k->renewal != NULL)
 			keeper_hear_renewal(k);
 		if (fds[5].revents != 0 && k->job->link != -1)
@@ -318,8 +345,7 @@ become_keeper(struct keeper *k)
 
 	sigfillset(&all);
 	sigprocmask(SIG_BLOCK, &all, NULL);
-	sigemptyset(&k->forwarded);
-	prctl(PR_SET_NAME, KEEPER_NAME);
+	title_set_keeper(0);
 	k->timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
 	if (k->job->link != -1)
 		keeper_hear_link(k);
@@ -330,7 +356,7 @@ static bool
 begin(struct keeper *k)
 {
 	int64_t max_runtime_ms = k->job->max_runtime_ms;
-	bool ends;
+	bool losable;
 
 	k->started = deadline_now();
 	k->stop_at = max_runtime_ms > 0
@@ -341,10 +367,11 @@ begin(struct keeper *k)
 	 * If the lease never ends there is nothing to renew, or to stop for; but
 	 * a server can lose such a lock, too.
 	 */
-	ends = k->job->lock->lease_end != DEADLINE_NEVER;
-	k->renewal_at = ends || k->job->lock->want.endless
-	    ? k->started + RENEWAL_START : DEADLINE_NEVER;
-	k->rehearse_at = ends ? deadline_now() + RENEWAL_START : DEADLINE_NEVER;
+	losable = k->job->lock->lease_end != DEADLINE_NEVER ||
+	    k->job->lock->want.endless;
+	k->renewal_at = losable ? k->started + RENEWAL_START : DEADLINE_NEVER;
+	k->rehearse_at =
+	    losable ? deadline_now() + RENEWAL_START : DEADLINE_NEVER;
 	return true;
 }
 

@@ -34,9 +34,13 @@ enum keeper_phase {
 	KEEPER_STARTING,
 	KEEPER_RUNNING,
 	KEEPER_KILLING, /* KILL has been sent, and is sent again */
+	KEEPER_OUTLASTING, /* what is left has survived KILL (workload.h) */
 	KEEPER_OVER,	/* nothing runs under the lock: the result is valid */
 	KEEPER_DONE	/* the lock is given back */
 };
+
+/* Whether the front has read the signals that came before the command's end. */
+enum keeper_sync { KEEPER_SYNC_NONE, KEEPER_SYNC_REQUESTED, KEEPER_SYNC_DONE };
 
 /* Shared by front and keeper; outlives both. */
 struct keeper_page {
@@ -50,6 +54,8 @@ struct keeper_page {
 	 * front knows that it does not; else the signal that has stopped it.
 	 */
 	_Atomic int state;
+	_Atomic uint64_t received, forwarded; /* see struct interrupt_facts */
+	_Atomic int sync; /* enum keeper_sync */
 	pid_t front;
 	int ping_index; /* of a background keeper (ping.h) */
 	/* Its start and its failure are valid as soon as they are known. */
@@ -66,6 +72,7 @@ struct keeper_message {
 };
 
 #define KEEPER_RESET (-1) /* ... or this: the lock of a file was reset */
+#define KEEPER_WAKE 0	  /* ... or this: look at the page */
 
 /* CHANNEL: our end; the front's must be closed already. */
 _Noreturn void keeper_main(struct job *job, struct keeper_page *page,

@@ -2,12 +2,11 @@
 /*
  * What the files of the keeper share.  keeper.c is its life, from the fork to
  * the exit; keeper_lock.c renews the lock, loses it and gives it back, and
- * stops what runs under it.  command.c and script.c begin that.
+ * stops what runs under it.  command.c and script.c begin that, and
+ * keeper_end.c deals with what is left after its end.
  */
 #ifndef KEEPER_INNER_H
 #define KEEPER_INNER_H
-
-#include <signal.h>
 
 #include "base/message.h"
 #include "run/keeper.h"
@@ -17,7 +16,7 @@ struct renewal;
 
 enum keeper_stage {
 	RUNNING,  /* the command runs, or the script */
-	DRAINING, /* it has ended; --wait-all: its children run */
+	DRAINING, /* it has ended, and its children keep the lock */
 	STOPPING, /* all were told to end; KILL at kill_at */
 	ENDED	  /* nothing runs, or what does is left alone */
 };
@@ -31,12 +30,12 @@ struct keeper {
 	int channel;	    /* to the front; -1 when that is gone */
 	int timer;	    /* CLOCK_BOOTTIME: counts suspend */
 	int pings;	    /* of a background keeper (ping.h); or -1 */
-	sigset_t forwarded; /* signals that were passed on to the command */
 	enum keeper_stage stage;
 	int64_t started;
 	int64_t stop_at;    /* --max-runtime */
 	int64_t kill_at;
 	int64_t rehearse_at;
+	bool unkillable;    /* it has a process that we may not signal; reported */
 	bool timed_out;	    /* it ran longer than --max-runtime */
 
 	/* keeper_lock.c: */
@@ -59,6 +58,11 @@ void keeper_say(struct keeper *k, enum message_event event,
 
 /* Somebody may have told the script its token (script.h). */
 void keeper_hear_link(struct keeper *k);
+
+/* The main process has ended: leave, wait for or stop the others. */
+void keeper_end(struct keeper *k);
+/* Complete that, if it had to wait for the front. */
+void keeper_end_if_synced(struct keeper *k);
 
 /* Tell all processes to end, now; those that live at KILL_AT are killed. */
 void keeper_stop(struct keeper *k, int64_t kill_at);

@@ -70,6 +70,7 @@ keeper_stop(struct keeper *k, int64_t kill_at)
 	k->kill_at = kill_at;
 	if (deadline_now() >= kill_at)
 		return;
+	workload_begin_stop(k->work);
 	k->work->search_until = kill_at;
 	workload_signal_all(k->work, k->job->stop_signal);
 	k->work->search_until = 0;
@@ -214,6 +215,7 @@ keeper_kill(struct keeper *k)
 	k->stage = ENDED;
 	if (workload_kill(k->work, l.lease))
 		return;
+	atomic_store(&k->page->phase, KEEPER_OUTLASTING);
 	/* The thread renews for a command that goes on, and no longer. */
 	if (!stop_renewal(k, deadline_now() + 2 * k->terms->io))
 		l.lock = NULL;

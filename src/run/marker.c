@@ -237,11 +237,14 @@ marker_is_in(const struct marker *m, pid_t pid)
 	char path[64], ending[64];
 	int fd;
 
+	snprintf(ending, sizeof(ending), " %" PRId64 " %" PRId64 "\n",
+	    m->offset, m->offset);
+	/* Most holders have inherited it under the caller's number. */
+	if (has_line(pid, m->fd, ending))
+		return true;
 	snprintf(path, sizeof(path), "%d/fd", (int)pid);
 	if (!procfs_list(&fds, path))
 		return false;
-	snprintf(ending, sizeof(ending), " %" PRId64 " %" PRId64 "\n",
-	    m->offset, m->offset);
 	do
 		fd = procfs_next(&fds);
 	while (fd != -1 && !has_line(pid, fd, ending));

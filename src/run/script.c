@@ -53,7 +53,18 @@ script_find(struct workload *w, pid_t pid, bool signalled, struct failure *f)
 	    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	if (w->known == MAP_FAILED)
 		return not_found(f, pid, errno);
-	return tree_begin(w->known, pid) ? 0 : not_found(f, pid, EIO);
+	if (!tree_begin(w->known, pid))
+		return not_found(f, pid, EIO);
+	observer_begin(&w->observer, &w->known->known[0], w->pidfd);
+	return 0;
+}
+
+void
+script_tag(struct workload *w)
+{
+	lineage_begin(&w->lineage, &w->observer.process);
+	if (tree_lives(&w->observer.process))
+		lineage_tag(&w->lineage, w->pid);
 }
 
 void
@@ -97,6 +108,7 @@ script_begin(struct keeper *k)
 
 	setsid();
 	script_spare(k->work, 1);
+	lineage_walked(&k->work->lineage);
 	k->pings = ping_listen(k->job->lock->want.name, &page->ping_index);
 	if (!atomic_load(&page->begun) &&
 	    deadline_now() >= deadline_cell_term_at(&page->lease)) {
@@ -116,6 +128,17 @@ script_tree(const struct workload *w)
 	return w->known;
 }
 
+/* This reads all of /proc, so a mere count does it only if it has to. */
+static int
+search(struct workload *w, int signal, tree_found *found, void *arg)
+{
+	size_t before = w->known->count;
+
+	if (w->stopping && (signal != 0 || before == 1 || w->spare_daemons))
+		lineage_collect(&w->lineage, w->known, found, arg);
+	return (int)(w->known->count - before);
+}
+
 static void
 reap(struct workload *w)
 {
@@ -132,5 +155,6 @@ const struct workload_kind script_kind = {
 	.noun = "script",
 	.begin = script_begin,
 	.tree = script_tree,
+	.search = search,
 	.reap = reap,
 };

@@ -4,7 +4,8 @@
  *
  * It has nothing to do with our processes.  What it has started does not become
  * our child when its parent ends.  So whoever was found below it once is
- * remembered, in memory that all of ours share.
+ * remembered, in memory that all of ours share, and the others are found by
+ * their lineage (lineage.h).
  *
  * The script counts on the lock once it has been told its token.  Whoever does
  * that (background.c) has one end of a LINK, the keeper and the front have the
@@ -35,6 +36,9 @@ struct tree *script_tree(const struct workload *w);
  */
 int script_find(struct workload *w, pid_t pid, bool signalled,
     struct failure *f);
+
+/* The lock is held: what the script starts from now on can always be found. */
+void script_tag(struct workload *w);
 
 /*
  * The calling process and what is below it do not belong to W, even if W adopts

@@ -57,7 +57,10 @@ int signals_wake_by(int *end);
  * the child of signals_wake_by() has ended.
  */
 void signals_stop(int number);
-/* Stop PARENT with NUMBER, or continue it with SIGCONT, if it is ours still. */
+/*
+ * Stop PARENT with NUMBER, continue it with SIGCONT, or wake it with SIGCHLD, if
+ * it is ours still.
+ */
 void signals_tell_parent(pid_t parent, int number);
 /* Set *SET to what the terminal has sent that is still pending for us. */
 void signals_early(sigset_t *set);

@@ -23,6 +23,11 @@
 
 /* In /proc/PID/stat; the kernel's PF_KTHREAD. */
 #define KERNEL_THREAD 0x200000u
+/* Its PF_EXITING, which a main thread that has ended alone has, too. */
+#define EXITING 0x4u
+#define SIGNALED 0x400u
+/* The kernel queues SIGKILL as soon as any fatal signal is sent. */
+#define KILL_PENDING (1ul << (SIGKILL - 1))
 
 static int spares[SPARES] = { -1, -1, -1, -1 };
 
@@ -61,9 +66,10 @@ unclear(int error)
 static void
 look(pid_t pid, struct tree_sight *sight)
 {
-	char path[64], text[512] = "";
-	int parent, threads;
+	char path[64], text[768] = "";
+	int parent, session, terminal, threads;
 	unsigned flags;
+	unsigned long pending = 0;
 	unsigned long long started;
 	const char *p;
 	char state;
@@ -75,22 +81,43 @@ look(pid_t pid, struct tree_sight *sight)
 		return;
 	}
 	if (*text == '\0') {
-		if (kill(pid, 0) == 0 || errno != ESRCH)
+		if (kill(pid, 0) == 0 || errno != ESRCH) {
 			sight->state = TREE_HIDDEN;
+			sight->session = getsid(pid);
+		}
 		return;
 	}
 	p = strrchr(text, ')');		/* the name may hold anything */
-	if (p == NULL || sscanf(p + 1, " %c %d %*d %*d %*d %*d %u %*u %*u "
-	    "%*u %*u %*u %*u %*d %*d %*d %*d %d %*d %llu", &state, &parent,
-	    &flags, &threads, &started) != 5)
+	if (p == NULL || sscanf(p + 1, " %c %d %*d %d %d %*d %u %*u %*u "
+	    "%*u %*u %*u %*u %*d %*d %*d %*d %d %*d %llu %*s %*s %*s %*s %*s "
+	    "%*s %*s %*s %lu", &state, &parent, &session, &terminal, &flags,
+	    &threads, &started, &pending) < 7)
 		return;
 	if ((state == 'Z' || state == 'X') && threads <= 1)
 		return;
 	sight->state = TREE_SEEN;
 	sight->parent = parent;
+	sight->session = session;
+	sight->terminal = terminal != 0;
+	sight->dying = (pending & KILL_PENDING) != 0 ||
+	    (flags & SIGNALED) != 0 || ((flags & EXITING) != 0 && state != 'Z');
 	sight->started = started;
 	sight->alone = threads == 1;
 	sight->kernels = (flags & KERNEL_THREAD) != 0;
+}
+
+/* Copy what can change during the life of P. */
+static void
+update(struct tree_process *p, const struct tree_sight *sight)
+{
+	p->alone = sight->alone;
+	if (sight->state == TREE_UNSURE)
+		return;
+	p->session = sight->session;
+	if (sight->state == TREE_HIDDEN)
+		return;
+	p->parent = sight->parent;
+	p->terminal = sight->terminal;
 }
 
 #define SLOTS ((size_t)2 * TREE_MAX)
@@ -129,6 +156,34 @@ tree_add(struct tree *t, const struct tree_process *p)
 	t->slots[s] = (uint16_t)++t->count;
 }
 
+struct tree_process *
+tree_parent(struct tree *t, const struct tree_process *p)
+{
+	for (size_t s = (size_t)p->parent % SLOTS;
+	    p->parent > 0 && t->slots[s] != 0; s = (s + 1) % SLOTS)
+		if (t->known[t->slots[s] - 1].pid == p->parent)
+			return &t->known[t->slots[s] - 1];
+	return NULL;
+}
+
+bool
+tree_is_daemon(const struct tree_process *p)
+{
+	return p->session != p->home;
+}
+
+void
+tree_inherit(struct tree *t, struct tree_process *p)
+{
+	const struct tree_process *parent = tree_parent(t, p);
+
+	if (t->leader != 0 && p->session == t->leader)
+		p->home = p->session;
+	else if (parent != NULL && tree_is_daemon(p))
+		p->home = p->terminal && !tree_is_daemon(parent) ? p->session
+								 : parent->home;
+}
+
 /* Forget all but the first COUNT. */
 static void
 keep_first(struct tree *t, size_t count)
@@ -154,7 +209,7 @@ tree_climb(struct tree *t, struct tree_process *p, tree_look *see)
 		at.started = sight.started;
 		if (child == 0) {
 			p->started = sight.started;
-			p->alone = sight.alone;
+			update(p, &sight);
 		}
 		/* If the parent has died, the child has got another one. */
 		if (sight.state == TREE_GONE || sight.state == TREE_UNSURE)
@@ -201,13 +256,16 @@ look_above(pid_t pid, struct tree_sight *sight)
 static void
 consider(struct tree *t, pid_t pid, bool listed)
 {
-	struct tree_process p = { .pid = pid };
+	struct tree_process p = { .pid = pid, .home = -1,
+		.parent = listed ? lister->pid : 0 };
 	enum tree_state state = tree_climb(t, &p, look_above);
 
 	t->incomplete |= state == TREE_UNSURE;
 	if ((state == TREE_SEEN || (state == TREE_HIDDEN && listed)) &&
-	    place(t, &p) == -1)
+	    place(t, &p) == -1) {
+		tree_inherit(t, &p);
 		tree_add(t, &p);
+	}
 }
 
 /* One thread's children, from its "children" file. */
@@ -338,7 +396,10 @@ tree_identify(pid_t pid, struct tree_process *p)
 	for (int i = 0; i < LOOKS && (sight.state == TREE_UNSURE ||
 	    sight.state == TREE_HIDDEN); i++)
 		look(pid, &sight);
-	*p = (struct tree_process){ pid, sight.started, false };
+	*p = (struct tree_process){ .pid = pid, .started = sight.started,
+		.home = sight.session };
+	update(p, &sight);
+	p->alone = false;	/* a root is not looked at again */
 	return sight.state != TREE_UNSURE;
 }
 
@@ -347,6 +408,7 @@ tree_begin(struct tree *t, pid_t root)
 {
 	bool seen = tree_identify(root, &t->known[0]);
 
+	t->leader = root;
 	keep_first(t, 1);
 	return seen;
 }
@@ -368,11 +430,34 @@ drop_dead(struct tree *t)
 		struct tree_sight sight;
 
 		look(p.pid, &sight);
-		p.alone = sight.alone;
+		update(&p, &sight);
 		if (is(&p, &sight))
 			t->known[live++] = p;
 	}
 	keep_first(t, live);
+	for (size_t i = 1; i < t->count; i++)
+		tree_inherit(t, &t->known[i]);
+}
+
+void
+tree_forget_daemons(struct tree *t)
+{
+	const pid_t forgotten = -1;
+	size_t kept = 1;
+
+	/* Parents come before their children. */
+	for (size_t i = 1; i < t->count; i++) {
+		const struct tree_process *up = tree_parent(t, &t->known[i]);
+
+		if (tree_is_daemon(&t->known[i]) &&
+		    (up == NULL || up->parent == forgotten))
+			t->known[i].parent = forgotten;
+	}
+	for (size_t i = 1; i < t->count; i++)
+		if (t->known[i].parent != forgotten)
+			t->known[kept++] = t->known[i];
+	if (kept < t->count)
+		keep_first(t, kept);
 }
 
 static void
@@ -382,29 +467,46 @@ tell(const struct tree *t, size_t from, tree_found *found, void *arg)
 		found(arg, &t->known[i]);
 }
 
-bool
-tree_walk(struct tree *t, tree_found *found, void *arg)
+/* Add the descendants of the processes from place FROM on. */
+static void
+descend(struct tree *t, size_t from, tree_found *found, void *arg)
 {
-	size_t before;
+	size_t before = t->count;
 
-	t->incomplete = false;
-	if (!tree_visible())
-		return false;
-	drop_dead(t);
-	tell(t, 1, found, arg);
-	before = t->count;
 	if (!has_children_files()) {
 		add_all(t);
 		tell(t, before, found, arg);
-		return true;
+		return;
 	}
-	for (size_t i = 0; i < t->count; i++) {
+	for (size_t i = from; i < t->count; i++) {
 		if (i > 0 || tree_lives(&t->known[0]))
 			add_process(t, i);
 		tell(t, before, found, arg);
 		before = t->count;
 	}
+}
+
+bool
+tree_walk(struct tree *t, tree_found *found, void *arg)
+{
+	t->incomplete = false;
+	if (!tree_visible())
+		return false;
+	drop_dead(t);
+	tell(t, 1, found, arg);
+	descend(t, 0, found, arg);
 	return true;
+}
+
+void
+tree_graft(struct tree *t, const struct tree_process *p, tree_found *found,
+    void *arg)
+{
+	size_t from = t->count;
+
+	tree_add(t, p);
+	descend(t, from, NULL, NULL);
+	tell(t, from, found, arg);
 }
 
 bool
@@ -415,6 +517,15 @@ tree_lives(const struct tree_process *p)
 	if (p->pid != 0)
 		look(p->pid, &sight);
 	return is(p, &sight);
+}
+
+bool
+tree_runs(const struct tree_process *p)
+{
+	struct tree_sight sight;
+
+	look(p->pid, &sight);
+	return is(p, &sight) && !sight.dying;
 }
 
 bool

@@ -5,6 +5,10 @@
  * has it.  Zombies are dead.  A walk is no snapshot: who forks while it is
  * taken may be missed, so callers walk again until nothing is left.
  *
+ * A walk also tells daemons from the job proper.  A daemon has left the job's
+ * session and has no terminal; its descendants are daemons, too.  A session
+ * with a terminal, as sudo(8) and script(1) start one, is still the job's.
+ *
  * Steps of use: tree_reserve(), in time; tree_begin(); tree_walk(), then
  * tree_lives() of each that was found, just before it is signalled.
  */
@@ -24,10 +28,15 @@ struct tree_process {
 	pid_t pid;
 	uint64_t started; /* clock ticks since boot; 0: /proc does not tell */
 	bool alone;	  /* when it was last seen it had one thread */
+	bool terminal;	  /* ... and a controlling terminal */
+	char role;	  /* for the tree's user; 0 at first */
+	pid_t parent, session;
+	pid_t home;	  /* the session in which it is no daemon; -1: none */
 };
 
 struct tree {
 	pid_t spared[2]; /* not these, nor what is below them; 0: nobody */
+	pid_t leader;	 /* a session that it leads is the job's; 0: nobody */
 	size_t count;
 	bool incomplete; /* something could not be seen now: walk again */
 	struct tree_process known[TREE_MAX]; /* the root (pid 0: none), dead or not */
@@ -45,8 +54,10 @@ struct tree_sight {
 		TREE_HIDDEN, /* it lives; no more is known (hidepid) */
 		TREE_UNSURE  /* nothing was learned: look again */
 	} state;
-	pid_t parent;
+	pid_t parent, session;
 	uint64_t started;
+	bool terminal;	     /* it has a controlling one */
+	bool dying;	     /* it is exiting, or has a fatal signal */
 	bool alone;	     /* it has one thread */
 	bool kernels;	     /* it is one of the kernel's own */
 };
@@ -78,8 +89,22 @@ bool tree_begin(struct tree *t, pid_t root);
  */
 bool tree_walk(struct tree *t, tree_found *found, void *arg);
 
+/* Add P and its descendants to T, and pass them to FOUND, which may be NULL. */
+void tree_graft(struct tree *t, const struct tree_process *p,
+    tree_found *found, void *arg);
+
+/* As of the last walk: P's parent if that is in T, else NULL. */
+struct tree_process *tree_parent(struct tree *t, const struct tree_process *p);
+bool tree_is_daemon(const struct tree_process *p);
+/* Give P its parent's home, unless it is at home already. */
+void tree_inherit(struct tree *t, struct tree_process *p);
+/* Forget the daemons whose parents are not in T. */
+void tree_forget_daemons(struct tree *t);
+
 /* Whether it is that very process still, and alive. */
 bool tree_lives(const struct tree_process *p);
+/* The same, and it is not dying. */
+bool tree_runs(const struct tree_process *p);
 /* Whether PID is a thread of the kernel. */
 bool tree_is_kernels(pid_t pid);
 

@@ -70,14 +70,39 @@ struct round {
 	bool reached;	/* the command, or the script, has got it */
 };
 
+static bool
+is_spared(const struct workload *w, const struct tree_process *p)
+{
+	return w->spare_daemons && tree_is_daemon(p);
+}
+
 /* A tree_found. */
 static void
 deliver(void *arg, const struct tree_process *p)
 {
 	struct round *r = arg;
 
+	if (is_spared(r->work, p))
+		return;
 	r->reached |= p->pid == r->work->pid;
-	r->work->denied += signal_checked(p, r->signal) == EPERM;
+	if (r->signal == 0)
+		r->work->denied += kill(p->pid, 0) == -1 && errno == EPERM;
+	else
+		r->work->denied += signal_checked(p, r->signal) == EPERM;
+}
+
+/* A tree_found. */
+static void
+tag(void *lineage, const struct tree_process *p)
+{
+	if (!tree_is_daemon(p))
+		lineage_tag(lineage, p->pid);
+}
+
+bool
+workload_walk(struct workload *w, struct tree *t, int signal)
+{
+	return tree_walk(t, signal != 0 ? tag : NULL, &w->lineage);
 }
 
 /*
@@ -85,13 +110,14 @@ deliver(void *arg, const struct tree_process *p)
  * and what it has started may then be out of reach: so we try to see all first.
  */
 static bool
-walk(struct tree *t, tree_found *found, struct round *r)
+walk(struct tree *t, bool at_once, struct round *r)
 {
 	bool seen = false;
 
 	for (int i = 0; i < WALKS && (!seen || t->incomplete); i++) {
 		r->work->denied = 0;
-		seen = tree_walk(t, found, r);
+		seen = at_once ? tree_walk(t, deliver, r)
+			       : workload_walk(r->work, t, r->signal);
 	}
 	return seen;
 }
@@ -108,24 +134,26 @@ workload_signal_all(struct workload *w, int signal)
 	    (signal == SIGKILL && w->kind->adopted);
 	struct round r = { w, signal, false };
 	struct tree *t;
-	int left;
+	int left = 0;
 
 	tree_spend();
 	t = w->kind->tree(w);
-	w->unseen = t == NULL || !walk(t, at_once ? deliver : NULL, &r);
+	w->unseen = t == NULL || !walk(t, at_once, &r);
 	if (w->unseen) {	/* PID can be reached, and nobody else */
 		workload_signal(w, signal);
 		return w->empty ? 0 : 1;
 	}
 	/* The root is not among those that a walk finds: a script, or we. */
-	left = (int)t->count - 1;
 	if (w->pid != 0 && t->known[0].pid == w->pid && !w->ended) {
 		r.reached = true;
 		left++;
 		w->denied += workload_signal(w, signal) == EPERM;
 	}
-	for (size_t i = 1; signal != 0 && !at_once && i < t->count; i++)
-		deliver(&r, &t->known[i]);
+	for (size_t i = 1; i < t->count; i++) {
+		left += !is_spared(w, &t->known[i]);
+		if (!at_once)
+			deliver(&r, &t->known[i]);
+	}
 	w->unseen = t->incomplete;
 	if (w->unseen && !r.reached)
 		workload_signal(w, signal);
@@ -135,6 +163,30 @@ workload_signal_all(struct workload *w, int signal)
 		signal_checked(&w->waiter, SIGCONT);
 	tree_reserve();		/* for the next walk */
 	return left + (w->unseen ? 1 : 0);
+}
+
+void
+workload_survey(struct workload *w)
+{
+	bool runs;
+
+	workload_signal_all(w, 0);
+	if (w->kind->adopted || w->stopping)
+		return;
+	/* When a script dies, a step in its own session becomes an orphan. */
+	runs = observer_sample(&w->observer);
+	if (runs || w->holders != NULL)
+		tree_forget_daemons(w->known);
+	if (runs)
+		lineage_walked(&w->lineage);
+}
+
+void
+workload_begin_stop(struct workload *w)
+{
+	if (!w->kind->adopted && !w->stopping && tree_runs(&w->observer.process))
+		lineage_walked(&w->lineage);
+	w->stopping = true;
 }
 
 /* What is not adopted by us must not fork any more when the killing begins. */
@@ -160,6 +212,7 @@ kill_all(struct workload *w, int timeout_ms)
 	struct backoff backoff = backoff_start(100000, 5 * DEADLINE_MS);
 	int empty = 0, left;
 
+	workload_begin_stop(w);
 	if (!w->kind->adopted)
 		freeze(w, end);
 	for (;;) {

@@ -17,6 +17,8 @@
 #include <sys/types.h>
 
 #include "base/failure.h"
+#include "run/lineage.h"
+#include "run/observer.h"
 #include "run/tree.h"
 
 struct deadline_cell;
@@ -68,6 +70,11 @@ struct workload {
 	int64_t reap_at; /* when it is due at the latest */
 	struct tree *known; /* if not adopted: shared by all our processes */
 	int64_t search_until; /* limits search(), except for KILL */
+	struct observer observer; /* if not adopted: of its main process */
+	struct lineage lineage;	  /* ditto: finds its orphans */
+	pid_t session;	/* of a command, when it started */
+	bool stopping;	/* all that is left of it is stopped, or waited for ... */
+	bool spare_daemons; /* ... except daemons (tree.h) */
 	struct holders *holders; /* of a descriptor; else NULL */
 	/* flock, waiting for its command: it is continued, but not stopped. */
 	struct tree_process waiter;
@@ -91,6 +98,20 @@ int workload_signal(const struct workload *w, int signal);
  * one more if not all could be seen.
  */
 int workload_signal_all(struct workload *w, int signal);
+
+/*
+ * Walk it without a signal, and note what can no longer be learned once its main
+ * process has died.  Sets "denied".
+ */
+void workload_survey(struct workload *w);
+/* Set "stopping"; call this before the first signal. */
+void workload_begin_stop(struct workload *w);
+/*
+ * Walk T, one of its trees.  If a SIGNAL is to follow, tag each process of the
+ * job before listing its children, since sudo or an inner lock may have changed
+ * the tag.  A child is then listed or tagged, even if its parent dies next.
+ */
+bool workload_walk(struct workload *w, struct tree *t, int signal);
 
 /*
  * KILL until nothing is left, or half of the time that LEASE has left is over.

@@ -94,13 +94,13 @@ below_gone_within() {
 	below_gone_within 1000
 }
 
-@test "command killed: its status, and the lock is free" {
+@test "command killed: its status, the whole tree is dead, and the lock is free" {
 	start "$lock" sh -c "$TREE"
 	kill -KILL "$COMMAND"
 	finish "$FRONT"
 	assert_status 137
 	assert_free
-	kill -KILL $BELOW 2>/dev/null || :
+	processes_gone $BELOW
 }
 
 @test "front stopped: the lock is held and renewed, and the command's end continues it" {

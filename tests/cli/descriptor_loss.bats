@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# "netflock FD": on a loss the holders of the descriptor are stopped before the lock passes on, and no others are.
+# "netflock FD": on a loss the holders of the descriptor and their descendants are stopped before the lock passes on, and no
+# others are.
 # shellcheck disable=SC2154,SC2086,SC2016,SC2034  # the helpers set variables; $TERMS is a list of words
 load common
 load process
@@ -26,17 +27,22 @@ start_sleep() {
 	wait_until runs_sleep "$CHILD"
 }
 
-# $HOLDERS have a copy of the descriptor of $SH. $OTHERS do not, though they descend from $SH or have the file open.
+# $HOLDERS have a copy of the descriptor of $SH, or descend from a process that has. $OTHERS are daemons that have closed it, or
+# have only opened the same file.
 start_processes() {
 	HOLDERS=$SH OTHERS=
 	start_sleep '(trap "" TERM; exec sleep 1000) & echo $!'
 	HOLDERS+=" $CHILD"
 	start_sleep '(setsid sleep 1000 20>&9 9>&- & echo $!)'
 	HOLDERS+=" $CHILD"
-	start_sleep 'sleep 1000 9>&- & echo $!'
+	start_sleep '(trap "" TERM; exec sleep 1000) 9>&- & echo $!'
+	HOLDERS+=" $CHILD"
+	start_sleep 'setsid sleep 1000 9>&- & echo $!'
 	OTHERS+=" $CHILD"
-	start_sleep 'sleep 1000 9>>"$FILE" & echo $!'
+	start_sleep '(setsid sleep 1000 9>>"$FILE" & echo $!)'
 	OTHERS+=" $CHILD"
+	background sh -c 'exec sleep 1000 9>>"$FILE"'
+	OTHERS+=" $PID"
 }
 
 # The waiter prints which of these processes run when it has the lock.
@@ -68,6 +74,36 @@ end_others() {
 	end_others
 	finish "$SH"
 	assert_status 143
+}
+
+@test "reset stops an orphan that has closed the descriptor, and the step of a holder that is a daemon" {
+	local steps
+	lock_shell -k 200ms
+	start_sleep '(sleep 1000 9>&- & echo $!)'
+	steps=$CHILD
+	in_shell '(setsid sh -c "sleep 1000 9>&- & echo \$! >\"$FILE.pid\"; wait" &)'
+	wait_for_line "$FILE.pid" .
+	wait_until runs_sleep "$(<"$FILE.pid")"
+	start_waiter "$steps" "$(<"$FILE.pid")"
+	netflock reset -q "$lock"
+	assert_waiter_saw
+}
+
+@test "reset leaves a shell alone that has handed the descriptor to a child, and what that shell starts" {
+	local holder
+	lock_shell -k 200ms
+	start_sleep 'sleep 1000 & echo $!'
+	holder=$CHILD
+	in_shell 'exec 9>&-'
+	start_sleep 'sleep 1000 & echo $!'
+	OTHERS=$CHILD
+	start_sleep '(sleep 1000 & echo $!)'
+	OTHERS+=" $CHILD"
+	start_waiter "$holder" "$SH" $OTHERS
+	netflock reset -q "$lock"
+	assert_waiter_saw "$SH" $OTHERS
+	end_others
+	close_shell
 }
 
 @test "when the server stops, exactly the holders are dead before the lease ends" {

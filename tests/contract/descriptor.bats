@@ -71,20 +71,23 @@ PATIENT="-t 5m --io-timeout 30s"
 }
 
 # bats test_tags=descriptor
-@test "reset stops the holders of a descriptor, and no child that has closed it" {
-	local holder
+@test "reset stops the holders of a descriptor and their children, but no daemon that has closed it" {
+	local holder step
 	use_file
 	terms 1500 # a quorum notices a reset only at its next renewal
 	lock_shell $AS $TERMS
 	spawn 'sleep 1000'
 	holder=$CHILD
 	spawn 'sleep 1000 9>&-'
+	step=$CHILD
+	spawn 'setsid sleep 1000 9>&-'
+	wait_until runs_sleep "$step"
 	wait_until runs_sleep "$CHILD"
 	try reset $AS "$lock"
 	assert_status 0
-	wait_until processes_gone "$SH" "$holder"
+	wait_until processes_gone "$SH" "$holder" "$step"
 	wait_until no_keeper
 	assert_available
-	! process_gone "$CHILD" || fail "the child without the descriptor was stopped"
+	! process_gone "$CHILD" || fail "the daemon was stopped"
 	kill "$CHILD"
 }

@@ -212,6 +212,30 @@ time.sleep(100)' "$1"
 	assert_between $((end - $(last_beat "$BEATS"))) $((TTL / 6)) "$TTL" "ms from the last beat to the lease's end"
 }
 
+@test "a keeper that stalls while it kills: the front finishes that before the lease ends, and the loss is said once" {
+	local keeper tree tracer
+	terms 6000 200
+	background "$NETFLOCK" $TERMS "$lock" -- sh -c 'trap "" TERM; "$TOOLS/beat" -t "$0" & wait' "$BEATS"
+	wait_until beats "$BEATS"
+	keeper=$(keeper_of "$PID")
+	tree=$(process_tree "$(command_of)")
+	# Two processes get TERM and CONT, so the fifth signal is the first KILL.
+	strace -qq -o "$BATS_TEST_TMPDIR/trace" -p "$keeper" -e trace=pidfd_send_signal \
+		-e inject=pidfd_send_signal:delay_enter=600000000:when=5 3>&- 4>&- &
+	tracer=$!
+	wait_until is_traced "$keeper"
+	server_stop_under_lease
+	wait_until processes_gone $tree
+	server_cont
+	kill "$tracer" 2>/dev/null || :
+	finish
+	assert_status 76
+	assert_beat_until_lease_end "$BEATS"
+	assert_equal "$(grep -c SIGKILL, "$BATS_TEST_TMPDIR/trace")" 1 "KILLs that the keeper began to send"
+	assert_equal "$(grep -vc 'cannot renew' "$ERR")" 1 "other lines in: $(<"$ERR"); how many"
+	netflock "$lock" true
+}
+
 @test "the server is away until the lease ends: the command is told with TERM before it is killed" {
 	terms 3000 1200 100
 	background "$NETFLOCK" $TERMS "$lock" -- bash -c \
@@ -286,7 +310,23 @@ end_beat() {
 	end_beat
 	assert_status 124
 	assert_said kept_for_others
-	assert_stderr_lines 2
+	assert_said unkillable what=command
+	assert_stderr_lines 3
+}
+
+@test "a process that we may not kill is warned of once, while the lock is safe, even if it starts late" {
+	local go=$BATS_TEST_TMPDIR/go
+	terms 3000 100
+	as_user "$NETFLOCK" $TERMS "$lock" -- sh -c "echo >>'$BEATS'; until [ -e '$go' ]; do sleep 0.02; done; exec $SUDO_BEAT"
+	BEAT=$(command_of)
+	wait_for_renewal
+	assert_equal "$(<"$ERR")" "" stderr
+	: >"$go"
+	wait_until file_said "$ERR" unkillable what=command
+	assert_kept
+	end_beat
+	assert_status 137
+	assert_said_only unkillable what=command
 }
 
 @test "a reset and a process that we may not kill: nobody gets the lock before it ends" {

@@ -16,8 +16,11 @@ lease, before or after it was executed.  The scenarios:
     fd-reset      the same, but that lock is reset
     flock         flock FILE COMMAND runs the command of "run"
     flock-reset   the same, but that lock is reset
+    interrupted   the command is a shell that is killed, and leaves the work of "run" behind
 
-The keeper of a descriptor polls, and searches all of /proc.  Of such loops only the first round is swept.
+Each scenario that stops the work has a twin, such as "reset-deaf", whose work ignores TERM and must be killed.
+
+The keeper surveys its job, and that of a descriptor polls and searches all of /proc.  Of such loops only the first round is swept.
 
 A competitor, an ordinary netflock, gets the lock next.  It looks for a survivor (tests/tools/exclusive.c): whatever of the first
 one's work lives has a file locked.  What else is a finding:
@@ -74,17 +77,28 @@ WORK = 1700  # longer than a lease after the first renewals
 STOPPED = 3000  # until we continue whom we have stopped: the lock must have passed on
 LIMIT = 12000  # for a run and its competitor
 # Who gets no token lives for a while, and is not to be hurt.
-SCRIPT = 'read -r word && "$0" "$1" "$2"; exit 0'
+SCRIPT = 'read -r word && $0 "$1" "$2"; exit 0'
+# The shell dies when the work has begun.  The last argument is the file of its standard output.
+KILLED_SHELL = '$0 "$1" "$2" & until [ -s "$3" ]; do sleep 0.02; done; sleep 0.2; kill -KILL $$'
 # The script opens the lock file itself: if this process ever had the descriptor, netflock might stop it as a holder.
 # Its arguments: the work (3), the lock file, the file for stderr, and the command line of inject.
-FD_SCRIPT = 'exec 9>"$3"; "${@:5}" </dev/null 2>"$4" & events=$6; exec {events}>&-; ' + SCRIPT
+# inject must be a daemon: if it were stopped as a step of the script, netflock would die with it.
+FD_SCRIPT = 'exec 9>"$3"; setsid "${@:5}" </dev/null 2>"$4" & events=$6; exec {events}>&-; ' + SCRIPT
 ALIVE = 42  # the competitor's status if the first one's tree lives
 ROLES = {"run": "front,keeper", "waiting": "front,keeper", "reset": "front,keeper",
          "acquire": "acquire,front,keeper", "revoke": "acquire,front,keeper",
          "fd": "caller,front,keeper", "fd-reset": "caller,front,keeper",
-         "flock": "flock,front,keeper", "flock-reset": "flock,front,keeper"}
-RESETS, SCRIPTS = ("reset", "revoke", "fd-reset", "flock-reset"), ("acquire", "revoke")
-FDS, FLOCKS = ("fd", "fd-reset"), ("flock", "flock-reset")
+         "flock": "flock,front,keeper", "flock-reset": "flock,front,keeper", "interrupted": "front,keeper"}
+DEAF = "-deaf"
+ROLES.update({name + DEAF: ROLES[name] for name in ("reset", "revoke", "fd-reset", "flock-reset", "interrupted")})
+
+
+def with_twins(*names):
+    return tuple(name for name in ROLES if name.removesuffix(DEAF) in names)
+
+
+RESETS, SCRIPTS = with_twins("reset", "revoke", "fd-reset", "flock-reset"), with_twins("acquire", "revoke")
+FDS, FLOCKS, INTERRUPTED = with_twins("fd", "fd-reset"), with_twins("flock", "flock-reset"), with_twins("interrupted")
 # These roles are part of the work, so they keep the lock while they are stopped.
 WORKERS = ("acquire", "caller", "flock")
 ERRORS = ("ENOMEM", "EMFILE", "EINTR", "EIO", "EPERM")
@@ -165,6 +179,14 @@ class Run:
     def work(self, least):
         return [EXCLUSIVE, self.files["lock"], str(self.ms(least))]
 
+    def first_work(self):
+        return [EXCLUSIVE, *["-t"] * self.case.scenario.endswith(DEAF), *self.work(WORK)[1:]]
+
+    def shell_work(self):
+        """The same for a shell, which splits $0 into the program and its option."""
+        *program, file, ms = self.first_work()
+        return [" ".join(program), file, ms]
+
     def fault(self):
         case = self.case
         value = getattr(errno, case.action, self.ms(STALL))
@@ -173,7 +195,9 @@ class Run:
     def begin(self):
         """Returns where the events come from."""
         case, ttl = self.case, f"{self.ms(TTL)}ms"
-        argv = [*self.netflock("-t", ttl), "--", *self.work(WORK)]
+        argv = [*self.netflock("-t", ttl), "--", *self.first_work()]
+        if case.scenario in INTERRUPTED:
+            argv = [*self.netflock("-t", ttl), "--", "sh", "-c", KILLED_SHELL, *self.shell_work(), self.files["out"]]
         if case.scenario == "waiting":
             holder = self.start(*self.netflock(*self.rival_terms()), "--", "sh", "-c", "echo; sleep 0.2", stdout=subprocess.PIPE)
             holder.stdout.readline()
@@ -183,14 +207,14 @@ class Run:
         os.close(low)
         inject, environment = [INJECT, str(write), ROLES[case.scenario], self.fault()], None
         if case.scenario in FLOCKS:
-            argv, environment = [self.flock, self.lock, *self.work(WORK)], self.configure(ttl)
+            argv, environment = [self.flock, self.lock, *self.first_work()], self.configure(ttl)
         with open(self.files["out"], "wb") as out, open(self.files["err"], "wb") as err, open(self.files["token"], "wb") as token:
             if case.scenario in SCRIPTS:
-                self.script = self.start("sh", "-c", SCRIPT, *self.work(WORK), stdin=subprocess.PIPE, bufsize=0, stdout=out,
+                self.script = self.start("sh", "-c", SCRIPT, *self.shell_work(), stdin=subprocess.PIPE, bufsize=0, stdout=out,
                                          stderr=subprocess.DEVNULL)
                 argv = self.netflock("acquire", "-t", ttl, "--pid", str(self.script.pid))
             if case.scenario in FDS:
-                self.script = self.start("bash", "-c", FD_SCRIPT, *self.work(WORK), self.lock, self.files["err"], *inject,
+                self.script = self.start("bash", "-c", FD_SCRIPT, *self.shell_work(), self.lock, self.files["err"], *inject,
                                          chaos.NETFLOCK, "-t", ttl, *self.backend.options, "9", stdin=subprocess.PIPE,
                                          bufsize=0, stdout=out, stderr=subprocess.DEVNULL, pass_fds=[write])
             else:
@@ -377,7 +401,7 @@ class Sweep:
         names = [name for _, _, name in calls]
         # The last that the loader does is to give back what it knows of libraries.
         loaded, asked = (names.index(name) if name in names else 0 for name in ("munmap", "connect" if self.backend.servers else "flock"))
-        found, repeated = [], repetitions(calls) if scenario in FDS + FLOCKS else ()
+        found, repeated = [], repetitions(calls) if scenario in FDS + FLOCKS + SCRIPTS else ()
         for place, (role, number, name) in enumerate(calls[loaded + 1:], loaded + 1):
             if (role, number) in repeated:
                 continue

@@ -2,7 +2,7 @@
 /*
  * Work that must never be done by two at once, and notices when it is.
  *
- * usage: exclusive FILE MS [PATIENCE]
+ * usage: exclusive [-t] FILE MS [PATIENCE]     -t: ignore TERM
  *
  * Two processes, one of them in a session of its own, have FILE locked with
  * flock(2) for MS: the kernel gives it back when both are dead, not before.
@@ -10,8 +10,10 @@
  * it for PATIENCE ms.  If he has it for less: "late" and how many they were.
  */
 #include <fcntl.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/file.h>
 #include <sys/wait.h>
 #include <time.h>
@@ -34,8 +36,8 @@ now_ms(void)
 	return time.tv_sec * 1000LL + time.tv_nsec / 1000000;
 }
 
-int
-main(int argc, char **argv)
+static int
+work(int argc, char **argv)
 {
 	int fd = argc >= 3 ? open(argv[1], O_RDWR | O_CREAT, 0666) : -1;
 	long patience = argc == 4 ? atol(argv[3]) : 0, late = 0;
@@ -64,4 +66,13 @@ main(int argc, char **argv)
 	waitpid(child, NULL, 0);
 	dprintf(STDOUT_FILENO, "whole\n");
 	return 0;
+}
+
+int
+main(int argc, char **argv)
+{
+	if (argc < 2 || strcmp(argv[1], "-t") != 0)
+		return work(argc, argv);
+	signal(SIGTERM, SIG_IGN);
+	return work(argc - 1, argv + 1);
 }

@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: MIT */
+#include "base/title.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+
+#include "base/number.h"
+#include "base/proc.h"
+
+#define KEEPER_NAME "lock-keeper"
+
+static char *original, *copy;
+static size_t size;
+
+int
+title_copy_arguments(int argc, char **argv)
+{
+	int count = 0;
+
+	/* The kernel puts the strings side by side; a loader may not. */
+	while (count < argc && argv[count] == argv[0] + size)
+		size += strlen(argv[count++]) + 1;
+	if (size == 0)
+		return 0;
+	copy = malloc(size);
+	if (copy == NULL)
+		return -1;
+	original = argv[0];
+	memcpy(copy, original, size);
+	for (int i = 0; i < count; i++)
+		argv[i] = copy + (argv[i] - original);
+	return 0;
+}
+
+void
+title_publish(void)
+{
+	if (original != NULL)
+		memcpy(original, copy, size);
+}
+
+void
+title_set_keeper(pid_t command)
+{
+	char suffix[16] = "";
+	size_t len = 0;
+
+	prctl(PR_SET_NAME, KEEPER_NAME);
+	if (command != 0)
+		len = (size_t)snprintf(
+		    suffix, sizeof(suffix), " %d", (int)command);
+	if (len >= size)
+		return;
+	/* In a short command line the name is cut, never the number. */
+	memset(original, 0, size);
+	snprintf(original, size, "%.*s%s", (int)(size - len - 1), KEEPER_NAME,
+	    suffix);
+}
+
+pid_t
+title_of_keeper(pid_t pid)
+{
+	char text[32];
+	const char *blank;
+	int64_t command;
+
+	proc_read(pid, "comm", text, sizeof(text));
+	if (strcmp(text, KEEPER_NAME "\n") != 0)
+		return -1;
+	proc_read(pid, "cmdline", text, sizeof(text));
+	blank = strchr(text, ' ');
+	if (blank == NULL)
+		return 0;
+	command = number_parse(blank + 1, strlen(blank + 1), INT_MAX);
+	return command > 0 ? (pid_t)command : 0;
+}

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * What happens to the processes that are left when a job's main process has
+ * ended (rules.md: interrupted jobs).  This is a pure decision.
+ */
+#ifndef INTERRUPT_H
+#define INTERRUPT_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* The bit of signal NUMBER, from 1 to 64, in the sets below. */
+#define INTERRUPT_BIT(number) (UINT64_C(1) << ((number)-1))
+
+struct interrupt_facts {
+	int wstatus;	    /* see wait(2); -1: not known */
+	uint64_t received;  /* the signals that reached a netflock process */
+	uint64_t forwarded; /* those that it passed on to the command */
+	bool unwatched;	    /* the job can get signals that netflock does not */
+	bool wait_all, kill_all;
+};
+
+enum interrupt_action {
+	INTERRUPT_LEAVE,	/* release the lock; they run on without it */
+	INTERRUPT_WAIT,		/* keep the lock until they have ended */
+	INTERRUPT_STOP_SESSION, /* stop them, except daemons (tree.h) */
+	INTERRUPT_STOP_ALL
+};
+
+enum interrupt_action interrupt_decide(const struct interrupt_facts *facts);
+
+#endif

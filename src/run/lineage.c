@@ -1,0 +1,103 @@
+/* SPDX-License-Identifier: MIT */
+#include "run/lineage.h"
+
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include "base/deadline.h"
+#include "run/procfs.h"
+
+/* The start time and the pid are below this bit. */
+#define TAG_BASE (UINT64_C(1) << 62)
+#define PID_BITS 22
+
+static uint64_t
+ticks_now(void)
+{
+	return (uint64_t)(deadline_now() /
+			  (1000 * DEADLINE_MS / sysconf(_SC_CLK_TCK)));
+}
+
+void
+lineage_begin(struct lineage *l, const struct tree_process *root)
+{
+	*l = (struct lineage){
+		.tag = TAG_BASE | (root->started << PID_BITS) % TAG_BASE |
+		       (uint64_t)root->pid,
+		.began = ticks_now(),
+		.daemons = UINT64_MAX,
+		.root = root->pid,
+		.session = root->session,
+	};
+}
+
+static void
+set_limit(pid_t pid, rlim_t value)
+{
+	struct rlimit limit;
+
+	if (prlimit(pid, RLIMIT_LOCKS, NULL, &limit) == -1 ||
+	    limit.rlim_max != RLIM_INFINITY)
+		return;
+	limit.rlim_cur = value;
+	(void)prlimit(pid, RLIMIT_LOCKS, &limit, NULL);
+}
+
+void
+lineage_tag(const struct lineage *l, pid_t pid)
+{
+	if (l->tag != 0)
+		set_limit(pid, l->tag);
+}
+
+void
+lineage_leave(void)
+{
+	set_limit(0, RLIM_INFINITY);
+}
+
+void
+lineage_walked(struct lineage *l)
+{
+	l->daemons = ticks_now();
+}
+
+static bool
+is_related(const struct lineage *l, pid_t pid)
+{
+	struct rlimit limit;
+
+	if (pid <= 0)
+		return false;
+	return getpgid(pid) == l->root || getsid(pid) == l->root ||
+	       (prlimit(pid, RLIMIT_LOCKS, NULL, &limit) == 0 &&
+		   limit.rlim_cur == l->tag);
+}
+
+/* A process whose parent is related is left to the walk from that parent. */
+static bool
+is_orphan(const struct lineage *l, const struct tree_process *p)
+{
+	return p->started >= l->began && !is_related(l, p->parent) &&
+	       (p->session == l->session || p->started >= l->daemons);
+}
+
+void
+lineage_collect(
+    const struct lineage *l, struct tree *t, tree_found *found, void *arg)
+{
+	struct procfs_listing all;
+	struct tree_process p;
+	pid_t pid;
+
+	if (l->tag == 0 || !procfs_list(&all, "."))
+		return;
+	while ((pid = procfs_next(&all)) != -1) {
+		if (!is_related(l, pid) || !tree_identify(pid, &p) ||
+		    tree_has(t, &p) || !is_orphan(l, &p))
+			continue;
+		p.home = l->session;
+		tree_graft(t, &p, found, arg);
+	}
+	procfs_end(&all);
+}

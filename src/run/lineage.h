@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * Finding the orphans of a job whose keeper is not their subreaper.  A walk of
+ * /proc misses a child whose parent dies before the next walk, and the kernel
+ * keeps no record of who forked it.  So the job's processes are tagged with a
+ * value that their descendants inherit: the soft RLIMIT_LOCKS, which Linux has
+ * not enforced since 2.4.24.
+ *
+ * sudo and su reset the tag, another user's tag cannot be read, and a finite
+ * hard limit leaves no room for one.  Such a process is still found if it is in
+ * a process group or session that the job's main process leads.
+ *
+ * Steps of use: lineage_begin(); lineage_tag(); lineage_collect() whenever the
+ * job's processes are searched for.
+ */
+#ifndef LINEAGE_H
+#define LINEAGE_H
+
+#include <stdint.h>
+#include <sys/types.h>
+
+#include "run/tree.h"
+
+struct lineage {
+	uint64_t tag;	  /* 0: there is none */
+	uint64_t began;	  /* in clock ticks, as tree_process.started */
+	uint64_t daemons; /* a daemon that started before then is left out */
+	pid_t root, session;
+};
+
+/* The tag is derived from ROOT, so that all locks of a script share it. */
+void lineage_begin(struct lineage *l, const struct tree_process *root);
+void lineage_tag(const struct lineage *l, pid_t pid);
+/* Remove the inherited tag from the calling process, which is no job's. */
+void lineage_leave(void);
+/*
+ * The job was just walked, and runs.  The daemons among its orphans are no
+ * steps of it; without this call none is.
+ */
+void lineage_walked(struct lineage *l);
+/* Add the job's orphans and their descendants to T, and pass them to FOUND. */
+void lineage_collect(
+    const struct lineage *l, struct tree *t, tree_found *found, void *arg);
+
+#endif

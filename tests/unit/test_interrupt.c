@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: MIT */
+#include "run/interrupt.h"
+
+#include <setjmp.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stddef.h>
+
+#include <cmocka.h>
+
+#define EXITED(status) ((status) << 8)
+#define UNKNOWN (-1)
+#define TERM INTERRUPT_BIT(SIGTERM)
+#define HUP INTERRUPT_BIT(SIGHUP)
+#define USR1 INTERRUPT_BIT(SIGUSR1)
+
+#define assert_decides(action, ...)                                     \
+	assert_int_equal(                                               \
+	    interrupt_decide(&(struct interrupt_facts){ __VA_ARGS__ }), \
+	    INTERRUPT_##action)
+
+static void
+an_undisturbed_job_leaves_its_processes_whatever_its_status(void **state)
+{
+	(void)state;
+	for (int status = 0; status < 256; status++)
+		assert_decides(LEAVE, .wstatus = EXITED(status));
+	assert_decides(LEAVE, .wstatus = UNKNOWN, .unwatched = true);
+	assert_decides(LEAVE, .wstatus = EXITED(1), .received = USR1);
+}
+
+static void
+a_death_by_any_signal_stops_everything(void **state)
+{
+	(void)state;
+	for (int number = 1; number <= 64; number++)
+		assert_decides(STOP_ALL, .wstatus = number);
+	assert_decides(STOP_ALL, .wstatus = EXITED(128 + SIGUSR1),
+	    .received = USR1, .forwarded = USR1);
+}
+
+static void
+an_exit_after_a_stop_request_spares_daemons(void **state)
+{
+	const int requests[] = { SIGTERM, SIGINT, SIGQUIT };
+
+	(void)state;
+	for (size_t i = 0; i < 3; i++) {
+		uint64_t bit = INTERRUPT_BIT(requests[i]);
+
+		assert_decides(STOP_SESSION, .received = bit, .forwarded = bit);
+		assert_decides(STOP_SESSION, .received = bit,
+		    .wstatus = EXITED(128 + requests[i]));
+		assert_decides(STOP_SESSION, .unwatched = true,
+		    .wstatus = EXITED(128 + requests[i]));
+	}
+	assert_decides(STOP_SESSION, .wstatus = UNKNOWN, .received = TERM);
+}
+
+static void
+hup_counts_only_with_a_failure(void **state)
+{
+	(void)state;
+	assert_decides(LEAVE, .received = HUP, .forwarded = HUP);
+	assert_decides(STOP_SESSION, .wstatus = EXITED(1), .received = HUP);
+}
+
+static void
+wait_all_waits_unless_netflock_got_the_fatal_signal(void **state)
+{
+	(void)state;
+	assert_decides(WAIT, .wait_all = true);
+	assert_decides(WAIT, .wait_all = true, .received = TERM);
+	assert_decides(WAIT, .wait_all = true, .wstatus = SIGKILL);
+	assert_decides(
+	    STOP_ALL, .wait_all = true, .wstatus = SIGTERM, .received = TERM);
+}
+
+static void
+kill_all_spares_nothing(void **state)
+{
+	(void)state;
+	assert_decides(STOP_ALL, .kill_all = true);
+	assert_decides(STOP_ALL, .kill_all = true, .received = TERM);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(
+		    an_undisturbed_job_leaves_its_processes_whatever_its_status),
+		cmocka_unit_test(a_death_by_any_signal_stops_everything),
+		cmocka_unit_test(an_exit_after_a_stop_request_spares_daemons),
+		cmocka_unit_test(hup_counts_only_with_a_failure),
+		cmocka_unit_test(
+		    wait_all_waits_unless_netflock_got_the_fatal_signal),
+		cmocka_unit_test(kill_all_spares_nothing),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

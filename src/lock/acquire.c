@@ -91,6 +91,7 @@ perform(struct pursuit *p, enum lock_operation operation, int64_t deadline,
 
 	p->ready = out.connected && out.subscribed;
 	p->out->reached |= out.reached;
+	p->out->nested |= out.nested;
 	if (out.holder.name != NULL)
 		p->out->holder = out.holder;
 	if (out.first_in_queue)

@@ -124,6 +124,7 @@ struct lock_outcome {
 	bool subscribed;	/* a notification would reach us */
 	/* While it is not ours: */
 	struct lock_holder holder; /* its name is NULL if nothing was learned */
+	bool nested;		   /* it failed because an ancestor holds it */
 	bool first_in_queue;	   /* a notification says so */
 	int64_t ask_again;	   /* RESULT_WAITING: when to ask next */
 	/* Of a renewal: */

@@ -10,6 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/ancestry.h"
 #include "base/duration.h"
 #include "base/failure.h"
 #include "base/message.h"
@@ -369,6 +370,19 @@ ping(const struct options *o, const struct job *job)
 	    .interrupt_fd = job->signals.fd });
 }
 
+/*
+ * rules.md: detached children.  Returns whether to ask again: once, even with
+ * the same chain, because the job and its keeper may have ended meanwhile.
+ */
+static bool
+drop_detached(const struct options *o, struct job *job, struct failure *f)
+{
+	if (!job->outcome.nested || job->waiting_chain != NULL)
+		return false;
+	job->waiting_chain = ancestry_waiting(job->chain);
+	return job->waiting_chain != NULL && job_change_lock(job, o, f) == 0;
+}
+
 /* A signal that does not end us only interrupts: then we ask again. */
 static enum result
 pursue(const struct options *o, struct job *job, struct failure *f)
@@ -396,6 +410,7 @@ pursue(const struct options *o, struct job *job, struct failure *f)
 	if (o->nonblock || o->fd != -1)
 		ping(o, job);
 	do {
+		lock = job->lock;
 		lock->interrupt_fd = job->signals.fd;
 		result = lock_acquire(lock, &patience, &job->outcome);
 		talk.answered |= job->outcome.answered;
@@ -406,8 +421,9 @@ pursue(const struct options *o, struct job *job, struct failure *f)
 			result = check_signals(lock, &job->signals);
 		if (result == RESULT_INTERRUPTED)
 			job->ended_by = signals_ending(&job->signals);
-	} while (result == RESULT_INTERRUPTED && job->ended_by == 0 &&
-	    lock_start_over(lock, f) == 0);
+	} while (result == RESULT_INTERRUPTED
+	    ? job->ended_by == 0 && lock_start_over(lock, f) == 0
+	    : drop_detached(o, job, f));
 	job->waited_ms = (deadline_now() - job->began) / DEADLINE_MS;
 	return result;
 }

@@ -105,7 +105,8 @@ make_lock(const struct job *job, const struct options *o, struct failure *f)
 	char name[32] = "";
 	struct session_settings settings = job_settings(o, name);
 	struct lock_request request = { .backend = o->backend,
-		.name = o->name, .prefix = o->prefix, .chain = o->chain,
+		.name = o->name, .prefix = o->prefix,
+		.chain = job->waiting_chain != NULL ? job->waiting_chain : o->chain,
 		.with = o->with, .with_count = o->with_count,
 		.owner = &job->owner, .terms = o->terms, .limit = limit(o),
 		.token = o->token, .handback = o->argv == NULL && o->fd == -1,

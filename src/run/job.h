@@ -41,6 +41,7 @@ struct job {
 	unsigned closed_fds;	/* bit N: descriptor N (0-2) was closed */
 	bool scrub;		/* the server's address from the environment */
 	const char *chain;	/* tokens of our ancestors */
+	char *waiting_chain;	/* without those we are detached from; or NULL */
 	const char *notify;	/* who is told that it started, or NULL ... */
 	pid_t stand_in;		/* ... by that process of ours; 0: this one */
 	/* A script: */

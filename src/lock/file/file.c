@@ -14,6 +14,7 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include "base/ancestry.h"
 #include "base/failure.h"
 #include "base/message.h"
 #include "base/status.h"
@@ -80,7 +81,7 @@ learn_holder(struct file *p, struct lock_outcome *out)
 			holder->since_ms = all[i].for_ms;
 			holder->known = true;
 		}
-		itself |= all[i].runs_us;
+		itself |= all[i].runs_us && !ancestry_is_detached(all[i].pid);
 	}
 	free(all);
 	return !itself;

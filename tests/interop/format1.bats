@@ -281,7 +281,7 @@ connected() { netflock status --json "$lock" | jq -e '.[0].holders | all(.connec
 }
 
 @test "the documented additions to the ACL lines of 0.1 suffice for both formats" {
-	create_released_users netflock.1
+	create_released_users man/netflock.1
 	create_users "$(README=$HERE/docs/install.md readme_example acl)"
 	exercise_users old
 	$R FLUSHALL

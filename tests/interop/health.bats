@@ -114,6 +114,22 @@ requests() {
 	assert_equal "$(job '.successes, .failures, .skips')" '1 1 0'
 }
 
+@test "the summaries of 1.1.0 open in both directions, and runs of both versions add up" {
+	use_release a37e884
+	for side in old new old; do
+		$side netflock "$lock" true
+		$side try "$lock" false
+		$side hold "$lock"
+		$side try -n "$lock" true
+		release_holder
+	done
+	assert_job 'success 0 6 3 3'
+	assert_healthy
+	old assert_healthy
+	assert_json_kept "$(old netflock status --all --json)" "$(netflock status --all --json)" ago_ms age_ms
+	assert_same_json history "$lock"
+}
+
 @test "a lock that 1.0.0 acquires for a script is no job" {
 	old netflock release "$lock" "$(old netflock acquire "$lock")"
 	try status --all --names

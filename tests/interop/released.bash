@@ -62,9 +62,9 @@ options() {
 	}' | sort
 }
 
-# Create the ACL users that the released manual PAGE documents.
+# Create the ACL users that the released manual PAGE documents.  PAGE is a man page or, indented, a Markdown file.
 create_released_users() {
-	create_users "$(sed 's/\\e$/\\/' "$RELEASED/man/$1" |
+	create_users "$(sed 's/\\e$/\\/; s/^    //' "$RELEASED/$1" |
 		awk '/^redis-cli ACL SETUSER nf-/ { on = 1 } on { print } !/\\$/ { on = 0 }')"
 }
 create_users() { assert_equal "$(bash -c "${1//redis-cli/$R}" | sort -u)" OK "ACL SETUSER"; }

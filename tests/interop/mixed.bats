@@ -1,18 +1,20 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# What was stored by netflock 1.0.0, or written for it, still works. The released program gives the expected values.
+# for each RELEASE: 02ab648 a37e884
+# What was stored by a 1.x release, or written for it, still works. The released program gives the expected values.
 # interface.bats has the checks that apply to every release.
-# shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086
+# shellcheck disable=SC2153,SC2154,SC2016,SC2030,SC2031,SC2086
 load ../cli/common
 load released
 
 setup() {
 	common_setup
 	$R FLUSHALL
-	use_release 02ab648
+	use_release "${RELEASE:=02ab648}"
 	cd "$BATS_TEST_TMPDIR" || return
 }
 
+declare -gA ACL_PAGES=([02ab648]=man/netflock-security.7 [a37e884]=docs/security.md)
 PROTOCOLS="python-redis-lock redis-py redilock portalocker"
 
 # The released client_user.py loads the released Lua scripts.
@@ -102,6 +104,18 @@ turn_by() { if [ "$1" = python ]; then python_turn "$2"; else "$1" take_turn "$2
 	assert_status 64
 }
 
+@test "a waiter of the released program runs only after the last worker of an interrupted job" {
+	background "$NETFLOCK" "$lock" -c '"$TOOLS/worker" clean progress; true'
+	wait_until test -s progress
+	job=$PID
+	background "$OLD" "$lock" -- "$TOOLS/boottime"
+	wait_for_waiters 1
+	kill "$job"
+	assert_exits 0 "$PID"
+	assert_exits 143 "$job"
+	assert_between "$(tail -n 1 progress)" 1 "$(<"$OUT")" "the worker's last progress"
+}
+
 @test "status shows the same holder and waiter" {
 	netflock "$lock" -- true
 	token=$(netflock acquire -t 1h --reason why "$lock")
@@ -129,7 +143,7 @@ turn_by() { if [ "$1" = python ]; then python_turn "$2"; else "$1" take_turn "$2
 }
 
 @test "the documented ACL lines suffice" {
-	create_released_users netflock-security.7
+	create_released_users "${ACL_PAGES[$RELEASE]}"
 	exercise_users new
 	as_user nf-run --once-per 1d --min-hold 1m --with other daily -- true
 	token=$(as_user nf-run acquire --pid $$ "$lock")

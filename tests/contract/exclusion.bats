@@ -106,6 +106,30 @@ at_most_one_left() {
 	assert_stderr_matches ': it would wait for itself; the command was not run$'
 }
 
+@test "a detached child of a command queues for its lock" {
+	export RESULT=$BATS_TEST_TMPDIR/result GO=$BATS_TEST_TMPDIR/go AS lock
+	start_job '( ("$NETFLOCK" run $AS "$lock" echo ran & echo $! >"$RESULT.pid"; wait $!; echo $?) >"$RESULT" 2>&1 & )
+		echo up; until [ -e "$GO" ]; do sleep 0.02; done; cat "$RESULT"'
+	wait_for_line "$RESULT.pid" .
+	PID=$(<"$RESULT.pid")
+	wait_until "$WAITING"
+	: >"$GO"
+	finish_job 0
+	wait_for_line "$RESULT" '^[0-9]+$'
+	assert_equal "$(<"$JOB_OUT") $(xargs <"$RESULT")" "up ran 0" "output of the job, and of its child"
+}
+
+@test "the next command starts only after the last worker of a command that was killed" {
+	export PROGRESS=$BATS_TEST_TMPDIR/progress
+	start_job 'echo $$; "$TOOLS/worker" ignore "$PROGRESS"; true' -k 200ms
+	wait_until test -s "$PROGRESS"
+	kill -KILL "$(<"$JOB_OUT")"
+	try run $AS -w 30s "$lock" -- "$TOOLS/boottime"
+	assert_status 0
+	finish_job 137
+	assert_between "$(tail -n 1 "$PROGRESS")" 1 "$output" "the worker's last progress"
+}
+
 # bats test_tags=shared
 @test "shared holders admit each other, and exclude an exclusive one in both directions" {
 	hold "$lock" $AS --shared

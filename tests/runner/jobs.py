@@ -9,7 +9,7 @@ ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)
 LOGS = os.path.join(ROOT, "build", "test-logs")
 VALGRIND = ["valgrind", "-q", "--leak-check=full", "--show-leak-kinds=definite", "--errors-for-leak-kinds=definite", "--error-exitcode=9"]
 EXPECTED = ("protocols/directed", "protocols/histories", "protocols/variants", "protocols/agree", "faults/hostile",
-            "faults/network", "faults/strictness", "model")
+            "faults/interruptions", "faults/network", "faults/strictness", "model")
 # The long proofs, and their arguments in a short run; None: they are not in it.  Tests in bats are long if they have the tag: "# bats test_tags=long".
 SHORT = {
     "model": ["lose-lock", "limits-late", "lease-prompt", "NOHOLD", "LIMITS_OWN", "LEASE_FRONT"],
@@ -24,7 +24,7 @@ SHORT = {
 # The jobs of "make check" begin with one of these. With installing and building they must take less than five minutes on two processors.
 # They may use only the packages of $quick in bootstrap.sh.
 QUICK = ("unit/", "fuzz/", "layers", "protocols/directed", "protocols/histories", "protocols/page", "faults/chaos", "faults/matrix",
-         "interop/python_doc", "cli/config", "cli/deaths", "cli/help", "cli/history", "cli/holding", "cli/names", "cli/once",
+         "interop/python_doc", "cli/config", "cli/deaths", "cli/help", "cli/history", "cli/holding", "cli/interrupted", "cli/names", "cli/once",
          "cli/readme", "cli/recipes", "cli/report", "cli/reset", "cli/shared", "cli/signals", "cli/status", "cli/transparency",
          "cli/troubleshooting", "cli/advice", "cli/migrate")
 # The jobs of "make asan T=--sanitizers" begin with one of these.
@@ -33,7 +33,7 @@ TAG = "# bats test_tags=long"
 # A bats file with such a line is run once for each of these words, which it finds in that variable of the environment.
 FOR_EACH = re.compile(r"^# for each ([A-Z]+): (.*)$", re.MULTILINE)
 # These take longest: they begin first, so that none of them is alone at the end.
-SLOW = ("static", "drill", "protocols/variants", "model", "protocols/histories", "faults/chaos", "faults/sweep", "cli/completions", "cli/scripts", "cli/doctor",
+SLOW = ("static", "drill", "faults/interruptions", "protocols/variants", "model", "protocols/histories", "faults/chaos", "faults/sweep", "cli/completions", "cli/scripts", "cli/doctor",
         "faults/stopping", "cli/reset", "cli/acl", "faults/replies", "cli/reset-all", "faults/refusals", "faults/network", "cli/waiting")
 
 
@@ -76,7 +76,7 @@ def proofs():
         for path in sorted(glob.glob(f"{ROOT}/tests/{group}/*.py")):
             # Sanitizers make every process slow to start, and dislike to be traced: chaos with its short leases only if it is asked for.
             skipped = os.environ.get("VARIANT") and (
-                path.endswith("/sweep.py") or path.endswith("/chaos.py") and not os.environ.get("CHAOS_SECONDS"))
+                path.endswith(("/sweep.py", "/interruptions.py")) or path.endswith("/chaos.py") and not os.environ.get("CHAOS_SECONDS"))
             # Not a module that others import.
             if "__main__" in text_of(path) and not skipped:
                 found.append((f"{group}/{named(path)}", ["/usr/bin/env", "python3", "-u", path], longest))

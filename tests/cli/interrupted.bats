@@ -1,0 +1,305 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# Which jobs count as interrupted, and which of their processes are stopped.  faults/interruptions.py checks for overlaps.
+# shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086  # the helpers set variables; inner shells expand their words
+load common
+load process
+
+setup() {
+	common_setup
+	cd "$BATS_TEST_TMPDIR" || return
+	export lock
+	mkfifo go
+	# Start a worker and a daemon, then wait for a line on the fifo.
+	BODY='exec 8<>go; sleep 600 & echo $! >worker; setsid sleep 600 & echo $! >daemon; echo $$ >shell; read -r line <&8; eval "$line"'
+}
+
+runs_sleep() { [ "$(cat "/proc/$(cat "$1")/comm")" = sleep ]; }
+start() {
+	rm -f worker daemon shell
+	background env --default-signal "$@"
+	wait_until test -s shell
+	wait_until runs_sleep worker
+	wait_until runs_sleep daemon
+}
+start_script() { start "$@" sh -c '"$NETFLOCK" acquire --pid $$ "$lock" >/dev/null || exit; '"${TRAP-}$BODY"; }
+continue_with() { echo "$1" 1<>go; }
+
+# assert_survivors [worker] [daemon]: exactly these run when the lock is free.  They are ended afterwards.
+assert_survivors() {
+	local name left=()
+	wait_until assert_free
+	for name in worker daemon; do
+		process_gone "$(<$name)" && continue
+		left+=("$name")
+		kill "$(<$name)"
+	done
+	assert_equal "${left[*]}" "$*" "${CASE-}: survivors"
+}
+
+# ------------------------------------------------------------------------------------------------------------- commands
+
+@test "a command that dies of any signal, from anyone, leaves nothing, and its status is kept" {
+	for CASE in KILL TERM PIPE USR1; do
+		start "$NETFLOCK" -v "$lock" -c "$BODY"
+		kill "-$CASE" "$(<shell)"
+		finish
+		assert_status $((128 + $(kill -l "$CASE")))
+		assert_said_in "$ERR" stopping-rest what=command
+		assert_survivors
+	done
+}
+
+@test "a command that exits after TERM, INT or QUIT, or fails after HUP, leaves only daemons" {
+	local signal code survivors
+	while read -r signal code survivors; do
+		CASE="$signal $code"
+		start "$NETFLOCK" "$lock" -c "trap 'exit $code' $signal; $BODY"
+		kill "-$signal" "$PID"
+		finish
+		assert_status "$code"
+		assert_equal "$(<"$ERR")" "" stderr
+		assert_survivors $survivors
+	done <<-'EOF'
+		TERM 0 daemon
+		TERM 3 daemon
+		INT 0 daemon
+		QUIT 0 daemon
+		HUP 1 daemon
+		HUP 0 worker daemon
+		USR1 1 worker daemon
+	EOF
+}
+
+@test "a command that ends undisturbed leaves its processes, even with a status like that of a signal" {
+	for CASE in 0 1 143; do
+		start "$NETFLOCK" "$lock" -c "$BODY"
+		continue_with "exit $CASE"
+		finish
+		assert_status "$CASE"
+		assert_survivors worker daemon
+	done
+}
+
+@test "the workers of a command that has its own session are no daemons" {
+	start "$NETFLOCK" "$lock" setsid sh -c "trap 'exit 0' TERM; $BODY"
+	kill "$PID"
+	finish
+	assert_status 0
+	assert_survivors daemon
+}
+
+@test "a worker in a session with a terminal, as under sudo, is no daemon" {
+	background "$NETFLOCK" -k 200ms "$lock" -c 'trap "exit 0" TERM; python3 -c "import pty, sys; pty.spawn(sys.argv[1:])" "$TOOLS/worker" ignore progress & wait'
+	wait_until test -s progress
+	tree=$(process_tree "$PID")
+	kill "$PID"
+	finish
+	assert_status 0
+	processes_gone $tree
+}
+
+@test "the rest gets --signal and the whole of --stop-timeout, while the lease is renewed" {
+	terms 1200
+	background "$NETFLOCK" $TERMS --signal USR2 --stop-timeout 10m "$lock" -c \
+		'sh -c "exec 8<>go; trap \"echo told >told; read -r _ <&8; exit\" USR2; echo $$ >shell; sleep 600 & wait"; true'
+	wait_until test -s shell
+	kill -KILL "$(<shell)"
+	wait_for_line told told
+	for _ in 1 2 3 4; do wait_for_renewal; done
+	continue_with exit
+	finish
+	assert_status 137
+	assert_free
+}
+
+@test "a command is interrupted even if the front reads the signal only after its end" {
+	local tracer
+	start setsid "$NETFLOCK" -k 200ms "$lock" -c "trap 'exit 0' TERM; (trap '' TERM; exec sleep 600) & ${BODY/sleep 600 &/}"
+	strace -qq -o /dev/null -p "$PID" -e trace=read -e "inject=read:delay_enter=$(lasting 300)000:when=1" 3>&- 4>&- &
+	tracer=$!
+	wait_until is_traced "$PID"
+	kill -TERM -- "-$PID"
+	wait_until process_gone "$(<shell)"
+	finish
+	wait "$tracer" || :
+	assert_status 0
+	assert_survivors daemon
+}
+
+@test "--wait-all waits for the rest of a command that somebody else has killed" {
+	terms 1200
+	start "$NETFLOCK" $TERMS --wait-all "$lock" -c "$BODY"
+	kill -KILL "$(<shell)"
+	for _ in 1 2; do wait_for_renewal; done
+	kill "$(<worker)"
+	wait_for_renewal
+	kill "$(<daemon)"
+	finish
+	assert_status 137
+	assert_free
+}
+
+@test "the keeper does not show the job's command line" {
+	start "$NETFLOCK" "$lock" -c "$BODY"
+	assert_equal "$(ps -o args= -p "$(the_keeper)")" "lock-keeper $(<shell)"
+	assert_matches "$(ps -ww -o args= -p "$PID")" "$lock -c exec"
+	kill "$PID"
+	finish
+	start_script
+	assert_equal "$(ps -o args= -p "$(the_keeper)")" lock-keeper
+	continue_with exit
+	finish
+	assert_survivors worker daemon
+}
+
+# -------------------------------------------------------------------------------------------------------------- scripts
+
+@test "a script that ends undisturbed releases the lock, and leaves its processes" {
+	for CASE in 0 1; do
+		start_script
+		continue_with "exit $CASE"
+		finish
+		assert_status "$CASE"
+		assert_survivors worker daemon
+	done
+}
+
+# Run a command while the keeper and the front are stopped.
+unseen() {
+	local front keeper
+	front=$(the_front) keeper=$(the_keeper)
+	kill -STOP "$front"
+	wait_until is_stopped "$front"
+	kill -STOP "$keeper"
+	wait_until is_stopped "$keeper"
+	"$@"
+	kill -CONT "$keeper" "$front"
+}
+
+# The script's parent does not reap it, so that every kernel shows its status.
+UNREAPED=(sh -c '"$@" & exec sleep 600' sh)
+
+@test "a script that reports a signal with its status leaves only daemons" {
+	TRAP='trap "exit 143" TERM; ' start_script "${UNREAPED[@]}"
+	kill "$(<shell)"
+	assert_survivors daemon
+	kill "$PID"
+}
+
+@test "a killed script leaves no step behind, even a step that the keeper has never seen" {
+	background "${UNREAPED[@]}" sh -c 'exec 8<>go; "$NETFLOCK" acquire --pid $$ "$lock" || exit; : >locked; read -r _ <&8; '"$BODY"
+	wait_for_file locked
+	unseen start_steps_and_die
+	assert_survivors
+	kill "$PID"
+}
+start_steps_and_die() {
+	continue_with start
+	wait_until test -s shell
+	wait_until runs_sleep daemon
+	kill -KILL "$(<shell)"
+	wait_until process_gone "$(<shell)"
+}
+
+@test "a killed script leaves an earlier daemon alone, and the orphans of its caller" {
+	terms 1200
+	background "${UNREAPED[@]}" sh -c '"$NETFLOCK" acquire '"$TERMS"' --pid $$ "$lock" || exit
+		(setsid sleep 600 & echo $! >daemon); echo $$ >shell; sleep 600'
+	wait_until test -s shell
+	for _ in 1 2 3; do wait_for_renewal; done
+	(sleep 600 3>&- 4>&- & echo $! >worker)
+	kill -KILL "$(<shell)"
+	assert_survivors worker daemon
+	kill "$PID"
+}
+
+# Let the script end by a command, and be reaped before the keeper looks.
+end_unseen() {
+	for _ in 1 2 3; do wait_for_renewal; done
+	unseen end_and_reap "$@"
+}
+end_and_reap() {
+	"$@"
+	finish
+}
+
+@test "without an exit status, as before Linux 6.15, a killed script's step keeps the lock, and a background process does not" {
+	terms 1500
+	script='"$TOOLS/refuse" ENOSYS pidfd_info -- "$NETFLOCK" acquire '"$TERMS"' --pid $$ "$lock" || exit
+		sleep 600 & echo $! >worker; sh -c "echo \$\$ >step; read -r _ <>go"; true'
+	background sh -c "$script"
+	wait_until test -s step
+	end_unseen continue_with exit
+	wait_until assert_free
+	kill "$(<worker)"
+	rm step
+	background sh -c "$script"
+	wait_until test -s step
+	end_unseen kill -KILL "$PID"
+	for _ in 1 2 3 4; do wait_for_renewal; done
+	kill "$(<worker)" "$(<step)"
+	wait_until assert_free
+}
+
+@test "a script with two locks that is killed frees both without waiting for KILL" {
+	background "${UNREAPED[@]}" sh -c 'for name in "$lock" "$lock.2"; do "$NETFLOCK" acquire --stop-timeout 10m --pid $$ "$name" || exit; done
+		echo $$ >shell; sleep 600'
+	wait_until test -s shell
+	wait_until pgrep -x -P "$(<shell)" sleep
+	kill -KILL "$(<shell)"
+	wait_until assert_free
+	wait_until assert_free "$lock.2"
+	kill "$PID"
+}
+
+@test "a descriptor's script that ends undisturbed leaves the processes that have closed it" {
+	start sh -c 'exec 9>file; "$NETFLOCK" --name "$lock" 9 || exit; '"${BODY//600 /600 9>\&- }"
+	continue_with exit
+	finish
+	assert_survivors worker daemon
+}
+
+# ---------------------------------------------------------------------------------------------------- detached children
+
+# in_job SCRIPT [OPTION]...: SCRIPT runs under the lock, and starts ./child, which asks for it.
+in_job() {
+	printf '#!/bin/sh\n"$NETFLOCK" -w 60s "$lock" true; echo $? >result\n' >child
+	chmod +x child
+	rm -f result
+	background "$NETFLOCK" "${@:2}" "$lock" -c "exec 8<>go; $1"
+}
+assert_child_got() {
+	wait_until test -s result
+	assert_equal "$(<result)" "$1" "$CASE: status of the child"
+}
+
+@test "a detached child queues for the lock of its job" {
+	for CASE in '(./child &)' 'setsid ./child &' 'setsid -f ./child' '"$NETFLOCK" "$lock.2" -c "(./child &); sleep 1"'; do
+		in_job "$CASE"$'\nread -r _ <&8'
+		wait_for_waiters 1
+		continue_with exit
+		finish
+		assert_child_got 0
+	done
+}
+
+@test "so does the child of a job that ends at once" {
+	for CASE in {1..10}; do
+		in_job './child &'
+		finish
+		assert_child_got 0
+	done
+}
+
+@test "a child that its job waits for is still refused" {
+	for CASE in './child; true' './child & wait' 'setsid -w ./child; true' 'setsid -w ./child | cat' '"$NETFLOCK" --wait-all "$lock.2" -c "(./child &)"'; do
+		in_job "$CASE"
+		assert_child_got 64
+		finish
+	done
+	CASE=--wait-all
+	in_job '(./child &)' --wait-all
+	assert_child_got 64
+	finish
+}

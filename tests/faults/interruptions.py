@@ -1,0 +1,273 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""Every form of holding a lock, stopped in every way, with every kind of workload (TAP).
+
+usage: interruptions.py [--rounds N] [--jobs N] [--defaults] [--old-kernel] [FORM/STOP/WORKLOAD]...
+
+The operands are shell patterns that choose cells.  --defaults uses the default lease and grace instead of short ones.
+--old-kernel emulates Linux before 6.15, whose pidfds have no exit status.
+
+In each cell a second job waits for the lock.  The oracle is outside netflock: the workers write down the time as they
+work, the second job writes down when it started, and no worker's time may be later.  The second job must also get the
+lock without help, except where the manual says that a survivor keeps it.
+"""
+
+import argparse
+import concurrent.futures
+import contextlib
+import fnmatch
+import itertools
+import multiprocessing
+import os
+import re
+import shlex
+import signal
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+HERE = Path(__file__).resolve().parent
+sys.path[:0] = [str(HERE), str(HERE.parent / "runner")]
+import chaos  # noqa: E402
+import pace  # noqa: E402
+import processes  # noqa: E402
+from server import Server  # noqa: E402
+
+TOOLS = HERE.parent.parent / "build" / "tools"
+
+# The command line that starts the script ./job under the lock $LOCK.
+FORMS = {
+    "command": 'netflock "$LOCK" sh ./job',
+    "-c": "netflock \"$LOCK\" -c '. ./job'",
+    "--pid": "sh -c 'netflock acquire --pid $$ \"$LOCK\" >/dev/null || exit; . ./job'",
+    "descriptor": "sh -c 'exec 9>\"$LOCK\"; netflock 9 || exit; . ./job'",
+    "link": 'flock "$LOCK" sh ./job',
+}
+# The step that the script is running when it is stopped.  The link's descriptor is 3.
+WORKLOADS = {
+    "pipeline": "worker clean progress | worker plain progress",
+    "cleanup": "worker clean progress",
+    "ignore": "worker ignore progress",
+    "group": "timeout 100 worker clean progress",
+    "session": "setsid worker clean progress",
+    "forks": "worker fork progress",
+    "closed": "worker ignore progress 3>&- 9>&-",
+    "closed-forks": "worker fork progress 3>&- 9>&-",
+    "sudo": f"sudo {shlex.quote(str(TOOLS / 'worker'))} clean progress",
+    "unkillable": "setpriv --reuid 0 --inh-caps -all --ambient-caps -all worker ignore progress 3>&- 9>&-",
+}
+# "unkillable" emulates the sudo of a plain user, who may start a process of root's but not signal it.
+CAPABILITIES = "-all,+setuid,+dac_override"
+PLAIN_USER = f"setpriv --reuid 65534 --inh-caps {CAPABILITIES} --ambient-caps {CAPABILITIES} "
+NEED_ROOT = ("sudo", "unkillable")
+TERMINAL_STOPS = ("ctrl-c", "hangup")
+
+
+def send(pids, number):
+    for pid in pids:
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(pid, number)
+
+
+STOPS = {
+    "term-group": lambda cell: os.killpg(cell.job.pid, signal.SIGTERM),
+    "timeout": lambda cell: os.kill(cell.job.pid, signal.SIGALRM),  # as when its time is up
+    "ctrl-c": lambda cell: os.write(cell.terminal.fileno(), b"\x03"),
+    "hangup": lambda cell: cell.terminal.close(),
+    "term-all": lambda cell: send(sorted(cell.processes(), key=lambda pid: pid != cell.job.pid), signal.SIGTERM),
+    "kill-group": lambda cell: os.killpg(cell.job.pid, signal.SIGKILL),
+    "kill-shell": lambda cell: send([int(cell.read("shell"))], signal.SIGKILL),
+    "kill-pattern": lambda cell: cell.kill_matching("./job"),
+    "reset": lambda cell: subprocess.run([chaos.NETFLOCK, "reset", "-q", cell.lock], env=cell.env, check=True),
+    "lost-lease": lambda cell: cell.server.ask("ACL", "DELUSER", cell.directory.name),
+}
+
+
+class Failure(Exception):
+    pass
+
+
+def await_true(what, condition, seconds=45):
+    until = time.monotonic() + seconds * pace.factor()
+    while not condition():
+        if time.monotonic() > until:
+            raise Failure(what)
+        time.sleep(0.02)
+
+
+class Cell:
+    """One run.  The calling process is a subreaper and runs nothing else, so its descendants are the cell's."""
+
+    server = options = None
+
+    def __init__(self, name, directory):
+        self.form, self.stop, self.workload = name.split("/")
+        self.directory, self.lock = directory, str(directory / "lock")
+        self.job = self.next = self.terminal = None
+        self.env = {"PATH": f"{directory.parent / 'bin'}:{TOOLS}:{os.environ['PATH']}", "LOCK": self.lock,
+                    "NETFLOCK_URL": f"unix://{self.server.socket}", "NETFLOCK_CONFIG": "/dev/null", "HISTFILE": "",
+                    "NETFLOCK_JOB": os.environ.get("NETFLOCK_JOB", ""), "TERM": "dumb"}
+
+    def read(self, name):
+        path = self.directory / name
+        return path.read_text(errors="replace") if path.exists() else ""
+
+    def processes(self):
+        """{pid: command line} of the first job, with netflock's own processes."""
+        return {pid: words for pid, words in processes.living() if pid != self.next.pid}
+
+    def kill_matching(self, text):
+        """As pkill -9 -f does, but in its worst case: no victim runs between the first kill and the last."""
+        victims = [pid for pid, words in self.processes().items() if text in words]
+        send(victims, signal.SIGSTOP)
+        send(victims, signal.SIGKILL)
+
+    def settings(self):
+        """The first job has a user of its own, so that it alone can be cut off from the server."""
+        self.server.ask("ACL", "SETUSER", self.directory.name, "on", "nopass", "allkeys", "allcommands")
+        self.server.ask("ACL", "SETUSER", self.directory.name, "allchannels")  # unknown to Redis 6.0
+        env = {**self.env, "NETFLOCK_URL": f"unix://{self.directory.name}:any@{self.server.socket}"}
+        if not self.options.defaults:
+            lease = f"ttl = {int(3000 * max(1, pace.factor() / 2))}ms"
+            conf = self.directory / "conf"
+            conf.write_text((lease if self.stop == "lost-lease" else "kill-after = 1200ms") + "\n")
+            conf.chmod(0o644)
+            env["NETFLOCK_CONFIG"] = str(conf)
+        return env
+
+    def start_job(self):
+        # After INT a shell waits for a step in the foreground, so it would not die first.
+        rest = "& wait" if self.stop == "ctrl-c" else "; true"
+        (self.directory / "job").write_text(f"echo $$ >shell; {WORKLOADS[self.workload]} {rest}\n")
+        line = PLAIN_USER * (self.workload == "unkillable") + FORMS[self.form]
+        line = "refuse ENOSYS pidfd_info -- " * self.options.old_kernel + line
+        common = {"cwd": self.directory, "env": self.settings()}
+        if self.stop in TERMINAL_STOPS:
+            master, slave = os.openpty()
+            self.terminal = os.fdopen(master, "rb", 0)
+            self.job = subprocess.Popen(["env", "--default-signal", "setsid", "--ctty", "bash", "--norc", "-i"],
+                                        stdin=slave, stdout=slave, stderr=slave, **common)
+            os.close(slave)
+            os.write(master, f"{line} 2>said\n".encode())
+            return
+        line = "timeout 100 " * (self.stop == "timeout") + line
+        self.job = subprocess.Popen(["env", "--default-signal", "sh", "-c", f"exec {line} 2>said"],
+                                    stdin=subprocess.DEVNULL, start_new_session=True, **common)
+        threading.Thread(target=self.job.wait).start()  # a real parent reaps at once, which hides the status
+
+    def survivor_keeps_lock(self):
+        """As with flock(1), a process that has the descriptor is stopped only if the lock is taken away."""
+        has_descriptor = self.form in ("descriptor", "link") and not self.workload.startswith("closed")
+        keeps = has_descriptor or self.status_is_inferred()
+        return self.workload == "unkillable" or (keeps and self.stop not in ("reset", "lost-lease"))
+
+    def status_is_inferred(self):
+        return self.options.old_kernel and self.form not in ("command", "-c")
+
+    def end_workers(self):
+        workers = [pid for pid, words in self.processes().items() if words.split()[0].endswith("worker")]
+        send(workers, signal.SIGKILL)
+        return not workers
+
+    def play(self):
+        self.start_job()
+        await_true("the job did not start", lambda: self.read("progress"))
+        # It stays long enough for a worker that still runs to show itself.
+        self.next = subprocess.Popen([chaos.NETFLOCK, self.lock, "-c", "boottime >next; sleep 0.15"],
+                                     cwd=self.directory, env=self.env)
+        await_true("the next job did not queue", lambda: self.server.ask("ZCARD", f"netflock:{{{self.lock}}}:queue"))
+        self.await_survey()
+        STOPS[self.stop](self)
+        if self.survivor_keeps_lock():
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                self.next.wait(6 if self.options.defaults else 1.5)
+            await_true("the workers do not die", self.end_workers)
+        await_true("the lock did not pass on", lambda: self.next.poll() is not None)
+        if self.next.returncode != 0:
+            raise Failure(f"the next job ended with {self.next.returncode}")
+        overlap = max(map(int, self.read("progress").split())) - int(self.read("next"))
+        if overlap > 0:
+            raise Failure(f"the old job worked {overlap / 1e6:.1f} ms into the next one")
+
+    def await_survey(self):
+        """An untagged orphan is found only if the keeper has seen it before, or the script leads its group."""
+        if self.workload == "unkillable" and self.form not in ("--pid", "descriptor"):
+            await_true("no warning", lambda: "cannot be killed" in self.read("said"))
+        elif self.status_is_inferred() or (self.workload in NEED_ROOT and self.stop == "timeout"):
+            time.sleep(0.5 * pace.factor())  # a survey is due every 200 ms, and cannot be seen from outside
+
+    def clean_up(self):
+        while left := processes.living():
+            send([pid for pid, _ in left], signal.SIGKILL)
+        with contextlib.suppress(ChildProcessError):
+            while os.wait():
+                pass
+        if self.terminal:
+            self.terminal.close()
+
+
+def run_cell(name, root):
+    """Returns what went wrong, or None."""
+    cell = Cell(name, Path(tempfile.mkdtemp(prefix="cell", dir=root)))
+    try:
+        cell.play()
+    except Failure as failure:
+        return f"{failure}; said: {cell.read('said')!r}"
+    finally:
+        cell.clean_up()
+    return None
+
+
+def choose_cells(patterns):
+    names = ["/".join(words) for words in itertools.product(FORMS, STOPS, WORKLOADS)]
+    # Nothing can stop it, and nothing can keep the lock for it: this is the documented limit.
+    names = [name for name in names if not name.endswith("/lost-lease/unkillable")]
+    return [name for name in names if any(fnmatch.fnmatchcase(name, pattern) for pattern in patterns or ["*"])]
+
+
+def run_all(options, root):
+    names, failed = choose_cells(options.cells), 0
+    is_root = os.getuid() == 0 and "PRETENDED_ROOT" not in os.environ
+    print(f"1..{len(names)}", flush=True)
+    context = multiprocessing.get_context("fork")
+    with concurrent.futures.ProcessPoolExecutor(options.jobs, context, processes.adopt_orphans) as pool:
+        runs = {name: [pool.submit(run_cell, name, root) for _ in range(options.rounds)]
+                for name in names if is_root or not name.endswith(NEED_ROOT)}
+        for number, name in enumerate(names, 1):
+            failures = [text for run in runs.get(name, ()) if (text := run.result())]
+            failed += len(failures)
+            note = f": {len(failures)} of {options.rounds} failed" if name in runs else " # skip needs the real root"
+            print(f"{'not ok' if failures else 'ok'} {number} {name}{note}", *failures[:3], sep="\n# ", flush=True)
+    print(f"## {len(runs) * options.rounds} runs, {failed} failed")
+    return 1 if failed or not names else 0
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
+                                     usage=argparse.SUPPRESS)
+    parser.add_argument("--rounds", type=int, default=1)
+    parser.add_argument("--jobs", type=int, default=16)
+    parser.add_argument("--defaults", action="store_true")
+    parser.add_argument("--old-kernel", action="store_true",
+                        default=tuple(map(int, re.findall(r"\d+", os.uname().release)[:2])) < (6, 15))
+    parser.add_argument("cells", nargs="*")
+    options = parser.parse_args()
+    with tempfile.TemporaryDirectory(prefix="interruptions") as directory:
+        root = Path(directory).resolve()
+        for folder in "bin", "server":
+            (root / folder).mkdir()
+        for name in "netflock", "flock":
+            (root / "bin" / name).symlink_to(os.path.abspath(chaos.NETFLOCK))
+        Cell.server, Cell.options = Server(str(root / "server")), options
+        try:
+            return run_all(options, root)
+        finally:
+            Cell.server.stop()
+
+
+if __name__ == "__main__":
+    sys.exit(main())

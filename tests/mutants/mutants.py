@@ -47,7 +47,7 @@ MUTANTS = [
      ["cli/descriptor_loss: reset stops exactly the holders", "cli/descriptor_loss: reset --token stops the holders of one shared lock"]),
     ("descriptor: a hidden holder does not keep the lock", "run/holders.c", "search", "w->unseen = true;", "",
      ["cli/descriptor_loss: a holder of another user cannot be stopped"]),
-    ("descriptor: the descendants of holders are not stopped", "run/holders.c", "classify", "tree_inherit(likely, p);", "",
+    ("descriptor: the descendants of holders are not stopped", "run/holders.c", "classify", "return !tree_is_daemon(p);", "return holder;",
      ["cli/descriptor_loss: a netflock that waits for a second lock", "cli/descriptor_loss: reset stops exactly the holders"]),
     ("descriptor: a daemon that has closed it is stopped", "run/holders.c", "classify", "return !tree_is_daemon(p);", "return true;",
      ["cli/descriptor_loss: reset stops exactly the holders"]),
@@ -533,6 +533,8 @@ AND = {
     "a subscription that was ended is taken again": ("lock/portalocker/portalocker.c", "lose", "p->held = p->entering = false", "p->entering = false"),
     "SIGCHLD stays ignored for us": ("run/getting.c", "reap_strangers", "signal(SIGCHLD, how) == SIG_ERR", "false"),
     "a lock found lost at the command's end is not said": ("run/front_lock.c", "front_settle", "!page->said &&", "false &&"),
+    "what a script leaves when it dies is forgotten": ("run/script.c", "search", "w->stopping &&", "false &&"),
+    "a script's commands fork while they are killed": ("run/script.c", "search", "w->stopping &&", "false &&"),
     "nobody watches the lease's end": ("run/front.c", "overdue_at", "if (front->job->warn_only ||", "if (true ||"),
 }
 

@@ -20,6 +20,22 @@ struct finding {
 	bool settled; /* no ancestor was runnable */
 };
 
+/* Whether CHILD's output goes to a pipe that OWNER has probably made to read.
+ */
+static bool
+is_captured(pid_t owner, pid_t child)
+{
+	for (int fd = STDOUT_FILENO; fd <= STDERR_FILENO; fd++) {
+		uint64_t pipe = proc_pipe(child, fd);
+
+		if (pipe != 0 && pipe != proc_pipe(owner, STDOUT_FILENO) &&
+		    pipe != proc_pipe(owner, STDERR_FILENO))
+			return proc_stat(owner, PROC_PARENT) != -1;
+	}
+	return false;
+}
+
+/* CHILD leads a session.  One with a terminal is relayed, as by sudo(8). */
 static bool
 is_awaited(pid_t parent, pid_t child)
 {
@@ -28,7 +44,8 @@ is_awaited(pid_t parent, pid_t child)
 
 	while (count > 0 && awaited[count - 1] != child)
 		count--;
-	return count > 0;
+	return count > 0 || proc_stat(child, PROC_TERMINAL) > 0 ||
+	       is_captured(parent, child);
 }
 
 /* The finding at the last of at most KEEPERS keepers below the process TOP. */
@@ -44,8 +61,9 @@ climb(int keepers, pid_t top)
 
 		path.settled &= !proc_is_runnable(parent);
 		if (command != -1) {
-			path.detached =
-			    command != 0 && (path.detached || child != command);
+			path.detached |=
+			    child != command && !is_captured(command, child);
+			path.detached &= command != 0;
 			found = path;
 			keepers--;
 		} else if (!child_is_keeper && getsid(child) == child) {

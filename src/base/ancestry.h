@@ -5,9 +5,10 @@
  * deadlock (rules.md: detached children).
  *
  * A process is detached if it, or an ancestor below the job's keeper, is an
- * orphan, or has started a session while its parent went on.  With --wait-all
- * nothing is detached.  Both functions may sleep for a fraction of a second,
- * so they are called only when a request would otherwise be refused.
+ * orphan, or has started a session while its parent went on; but not if the job
+ * captures its output, or has --wait-all.  Both functions may sleep for a
+ * fraction of a second, so they are called only when a request would otherwise
+ * be refused.
  */
 #ifndef ANCESTRY_H
 #define ANCESTRY_H

@@ -67,21 +67,24 @@ proc_is_runnable(pid_t pid)
 	return state != NULL && (*state == 'R' || *state == 'D');
 }
 
-/* Whether the standard output of WRITER is a pipe to the input of READER. */
+uint64_t
+proc_pipe(pid_t pid, int fd)
+{
+	char path[48], target[32] = "";
+
+	snprintf(path, sizeof(path), "/proc/%ld/fd/%d", (long)pid, fd);
+	if (readlink(path, target, sizeof(target) - 1) == -1 ||
+	    strncmp(target, "pipe:[", 6) != 0)
+		return 0;
+	return strtoull(target + 6, NULL, 10);
+}
+
 static bool
 is_piped(pid_t writer, pid_t reader)
 {
-	const pid_t pids[] = { reader, writer };
-	char path[48], targets[2][32] = { "", "" };
+	uint64_t pipe = proc_pipe(writer, STDOUT_FILENO);
 
-	for (int fd = 0; fd < 2; fd++) {
-		snprintf(
-		    path, sizeof(path), "/proc/%ld/fd/%d", (long)pids[fd], fd);
-		if (readlink(path, targets[fd], sizeof(targets[fd]) - 1) == -1)
-			return false;
-	}
-	return strncmp(targets[0], "pipe:", 5) == 0 &&
-	       strcmp(targets[0], targets[1]) == 0;
+	return pipe != 0 && pipe == proc_pipe(reader, STDIN_FILENO);
 }
 
 size_t

@@ -19,13 +19,20 @@ size_t proc_read(pid_t pid, const char *file, char *dst, size_t size);
 const char *proc_fd_path(char path[static PROC_FD_PATH], int fd);
 
 /* Fields of /proc/PID/stat, numbered as in proc(5). */
-enum proc_field { PROC_PARENT = 4, PROC_START_TICKS = 22, PROC_EXIT_CODE = 52 };
+enum proc_field {
+	PROC_PARENT = 4,
+	PROC_TERMINAL = 7,
+	PROC_START_TICKS = 22,
+	PROC_EXIT_CODE = 52
+};
 /* Returns -1 if there is no such process. */
 int64_t proc_stat(pid_t pid, enum proc_field field);
 /* Whether this process is a descendant of PID. */
 bool proc_is_ancestor(pid_t pid);
 /* Whether PID runs, or waits for a processor or for the kernel. */
 bool proc_is_runnable(pid_t pid);
+/* The inode of the pipe that PID has as descriptor FD; 0: none, or hidden. */
+uint64_t proc_pipe(pid_t pid, int fd);
 /*
  * Put the children that PID appears to wait for into DST, at most SIZE, and
  * return their number.  They are its youngest child and the earlier stages of

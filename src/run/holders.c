@@ -303,14 +303,26 @@ add_ancestors(struct holders *h, pid_t pid)
 	tree_add(&h->likely, &p);
 }
 
-/* The main process is the first one of T, which has no root. */
 static void
-follow(struct workload *w, const struct tree *t)
+follow_ancestors(struct workload *w)
 {
+	const struct tree *t = &w->holders->likely;
+
+	w->holders->search_from = t->known[1].pid;
 	observer_begin(&w->observer, &t->known[1], -1);
 	lineage_begin(&w->lineage, &t->known[1]);
 	for (size_t i = 1; i < t->count; i++)
 		lineage_tag(&w->lineage, t->known[i].pid);
+}
+
+/* It inherits its limits unchanged, so it is tagged only to be stopped. */
+static void
+follow_command(struct workload *w)
+{
+	const struct tree_process *command = &w->known->known[1];
+
+	observer_begin(&w->observer, command, -1);
+	lineage_begin(&w->lineage, w->waiter.pid != 0 ? &w->waiter : command);
 }
 
 void
@@ -321,12 +333,10 @@ holders_begin(struct workload *w, const char *name)
 	h->remote = local_is_emulated(h->marker->fd);
 	h->search_from = getpid();
 	add_ancestors(h, getppid());
-	if (h->likely.count > 1) {
-		h->search_from = h->likely.known[1].pid;
-		follow(w, &h->likely);
-	} else if (h->command.count > 1) {
-		follow(w, &h->command);
-	}
+	if (h->likely.count > 1)
+		follow_ancestors(w);
+	else if (h->command.count > 1)
+		follow_command(w);
 	if (!tree_visible())
 		message_say(MESSAGE_WARNING, name,
 		    "/proc belongs to another PID namespace: if the lock is "

@@ -29,14 +29,10 @@ fatal_signal(const struct interrupt_facts *facts)
 
 /* HUP also means "reload", so it counts only together with a failure. */
 static bool
-was_asked_to_stop(const struct interrupt_facts *facts)
+has_stop_request(uint64_t signals, int wstatus)
 {
-	uint64_t signals = facts->received;
-
-	if (facts->unwatched)
-		signals |= reported_signal(facts->wstatus);
 	return (signals & STOP_REQUESTS) != 0 ||
-	       ((signals & INTERRUPT_BIT(SIGHUP)) != 0 && facts->wstatus != 0);
+	       ((signals & INTERRUPT_BIT(SIGHUP)) != 0 && wstatus != 0);
 }
 
 enum interrupt_action
@@ -50,6 +46,12 @@ interrupt_decide(const struct interrupt_facts *facts)
 		return INTERRUPT_WAIT;
 	if (fatal != 0)
 		return INTERRUPT_STOP_ALL;
-	return was_asked_to_stop(facts) ? INTERRUPT_STOP_SESSION
-					: INTERRUPT_LEAVE;
+	if (has_stop_request(facts->received, facts->wstatus))
+		return INTERRUPT_STOP_SESSION;
+	/* The status may be a step's: a reason to keep the lock, not to kill.
+	 */
+	if (facts->unwatched &&
+	    has_stop_request(reported_signal(facts->wstatus), facts->wstatus))
+		return INTERRUPT_WAIT_SESSION;
+	return INTERRUPT_LEAVE;
 }

@@ -23,7 +23,8 @@ struct interrupt_facts {
 enum interrupt_action {
 	INTERRUPT_LEAVE,	/* release the lock; they run on without it */
 	INTERRUPT_WAIT,		/* keep the lock until they have ended */
-	INTERRUPT_STOP_SESSION, /* stop them, except daemons (tree.h) */
+	INTERRUPT_WAIT_SESSION, /* the same, except for daemons (tree.h) */
+	INTERRUPT_STOP_SESSION, /* stop them, except daemons */
 	INTERRUPT_STOP_ALL
 };
 

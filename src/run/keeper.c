@@ -204,6 +204,8 @@ check_time(struct keeper *k)
 	keeper_check_lease(k, now);
 	if (now >= k->stop_at && k->stage != STOPPING && k->stage != ENDED)
 		time_out(k);
+	if (k->stage == DRAINING && now >= k->stop_rest_at)
+		keeper_stop_gently(k);
 	if (k->stage == STOPPING && now >= k->kill_at)
 		keeper_kill(k);
 	keeper_check_renewal(k, now);
@@ -219,6 +221,8 @@ next_event(const struct keeper *k)
 	    k->stage == STOPPING ? k->kill_at : k->stop_at);
 
 	at = deadline_min(at, k->work->reap_at);
+	if (k->stage == DRAINING)
+		at = deadline_min(at, k->stop_rest_at);
 	if (!k->lease_lost)
 		at = deadline_min(at, deadline_min(k->rehearse_at,
 		    deadline_cell_term_at(&k->page->lease)));
@@ -385,6 +389,7 @@ keeper_main(struct job *job, struct keeper_page *page, int channel)
 		.terms = &job->lock->want.terms,
 		.channel = channel,
 		.pings = -1,
+		.stop_rest_at = DEADLINE_NEVER,
 	};
 	bool ready;
 

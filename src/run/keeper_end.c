@@ -9,6 +9,9 @@
 #include "run/job.h"
 #include "run/keeper_inner.h"
 
+/* How long a daemon that a signal handler starts may take to call setsid(2). */
+#define DETACH_TIME (200 * DEADLINE_MS)
+
 /* Whether the main process is one whose parent has reported its status. */
 static bool
 is_reported(const struct workload *w)
@@ -22,13 +25,12 @@ static enum interrupt_action
 decide(const struct keeper *k)
 {
 	const struct workload *w = k->work;
-	bool reported = is_reported(w);
 	struct interrupt_facts facts = {
 		.wstatus =
-		    reported ? w->wstatus : observer_status(&w->observer),
+		    is_reported(w) ? w->wstatus : observer_status(&w->observer),
 		.received = atomic_load(&k->page->received),
 		.forwarded = atomic_load(&k->page->forwarded),
-		.unwatched = !reported,
+		.unwatched = !w->kind->foreground,
 		.wait_all = k->job->wait_all,
 		.kill_all = k->job->kill_all,
 	};
@@ -37,6 +39,9 @@ decide(const struct keeper *k)
 	/* It has closed the descriptor, or never relied on the lock. */
 	if (facts.wstatus == OBSERVER_RUNNING || !atomic_load(&k->page->begun))
 		return INTERRUPT_LEAVE;
+	/* flock has no handlers, so only a signal keeps it from reporting. */
+	if (w->waiter.pid != 0 && w->wstatus == -1 && !tree_runs(&w->waiter))
+		facts.received |= INTERRUPT_BIT(SIGTERM);
 	action = interrupt_decide(&facts);
 	/* An inference is a reason to keep the lock, but not to kill. */
 	if (action == INTERRUPT_LEAVE && facts.wstatus == -1 &&
@@ -59,15 +64,18 @@ carry_out(struct keeper *k, enum interrupt_action action)
 		return;
 	}
 	workload_begin_stop(w);
-	w->spare_daemons = action == INTERRUPT_STOP_SESSION;
+	w->spare_daemons = action == INTERRUPT_STOP_SESSION ||
+			   action == INTERRUPT_WAIT_SESSION;
 	w->kind->reap(w);
 	if (w->empty) {
 		k->stage = ENDED;
-	} else if (action != INTERRUPT_WAIT) {
+	} else if (action == INTERRUPT_STOP_ALL ||
+		   action == INTERRUPT_STOP_SESSION) {
 		keeper_say(k, MESSAGE_NOTE,
 		    "stopping the processes that the %s left behind",
 		    w->kind->noun);
-		keeper_stop_gently(k);
+		k->stop_rest_at =
+		    deadline_now() + (w->spare_daemons ? DETACH_TIME : 0);
 	}
 }
 

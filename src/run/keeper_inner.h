@@ -33,6 +33,7 @@ struct keeper {
 	enum keeper_stage stage;
 	int64_t started;
 	int64_t stop_at;    /* --max-runtime */
+	int64_t stop_rest_at; /* the first signal for what the job has left */
 	int64_t kill_at;
 	int64_t rehearse_at;
 	bool unkillable;    /* it has a process that we may not signal; reported */

@@ -26,8 +26,7 @@ lineage_begin(struct lineage *l, const struct tree_process *root)
 		       (uint64_t)root->pid,
 		.began = ticks_now(),
 		.daemons = UINT64_MAX,
-		.root = root->pid,
-		.session = root->session,
+		.root = *root,
 	};
 }
 
@@ -63,15 +62,35 @@ lineage_walked(struct lineage *l)
 }
 
 static bool
-is_related(const struct lineage *l, pid_t pid)
+is_tagged(const struct lineage *l, pid_t pid)
 {
 	struct rlimit limit;
 
-	if (pid <= 0)
+	return prlimit(pid, RLIMIT_LOCKS, NULL, &limit) == 0 &&
+	       limit.rlim_cur == l->tag;
+}
+
+static bool
+is_related(const struct lineage *l, pid_t pid)
+{
+	return pid > 0 && (getpgid(pid) == l->root.pid ||
+			      getsid(pid) == l->root.pid || is_tagged(l, pid));
+}
+
+/*
+ * The root's process group also has the later stages of the root's pipeline,
+ * and its number may have been reused.
+ */
+static bool
+is_stranger(const struct lineage *l, const struct tree_process *p)
+{
+	struct tree_process leader;
+
+	if (is_tagged(l, p->pid))
 		return false;
-	return getpgid(pid) == l->root || getsid(pid) == l->root ||
-	       (prlimit(pid, RLIMIT_LOCKS, NULL, &limit) == 0 &&
-		   limit.rlim_cur == l->tag);
+	tree_identify(l->root.pid, &leader);
+	return leader.started > l->root.started ||
+	       (p->parent == l->root.parent && getsid(p->parent) == p->session);
 }
 
 /* A process whose parent is related is left to the walk from that parent. */
@@ -79,7 +98,8 @@ static bool
 is_orphan(const struct lineage *l, const struct tree_process *p)
 {
 	return p->started >= l->began && !is_related(l, p->parent) &&
-	       (p->session == l->session || p->started >= l->daemons);
+	       (p->session == l->root.session || p->started >= l->daemons) &&
+	       !is_stranger(l, p);
 }
 
 void
@@ -96,7 +116,7 @@ lineage_collect(
 		if (!is_related(l, pid) || !tree_identify(pid, &p) ||
 		    tree_has(t, &p) || !is_orphan(l, &p))
 			continue;
-		p.home = l->session;
+		p.home = l->root.session;
 		tree_graft(t, &p, found, arg);
 	}
 	procfs_end(&all);

@@ -25,7 +25,7 @@ struct lineage {
 	uint64_t tag;	  /* 0: there is none */
 	uint64_t began;	  /* in clock ticks, as tree_process.started */
 	uint64_t daemons; /* a daemon that started before then is left out */
-	pid_t root, session;
+	struct tree_process root;
 };
 
 /* The tag is derived from ROOT, so that all locks of a script share it. */

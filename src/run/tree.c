@@ -166,6 +166,15 @@ tree_parent(struct tree *t, const struct tree_process *p)
 	return NULL;
 }
 
+void
+tree_assign(struct tree *t, const struct tree_process *p, char role)
+{
+	ssize_t i = place(t, p);
+
+	if (i != -1)
+		t->known[i].role = role;
+}
+
 bool
 tree_is_daemon(const struct tree_process *p)
 {
@@ -449,7 +458,7 @@ tree_forget_daemons(struct tree *t)
 	for (size_t i = 1; i < t->count; i++) {
 		const struct tree_process *up = tree_parent(t, &t->known[i]);
 
-		if (tree_is_daemon(&t->known[i]) &&
+		if (tree_is_daemon(&t->known[i]) && t->known[i].role == 0 &&
 		    (up == NULL || up->parent == forgotten))
 			t->known[i].parent = forgotten;
 	}

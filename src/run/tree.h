@@ -95,10 +95,12 @@ void tree_graft(struct tree *t, const struct tree_process *p,
 
 /* As of the last walk: P's parent if that is in T, else NULL. */
 struct tree_process *tree_parent(struct tree *t, const struct tree_process *p);
+/* Give P a ROLE, if it is in T. */
+void tree_assign(struct tree *t, const struct tree_process *p, char role);
 bool tree_is_daemon(const struct tree_process *p);
 /* Give P its parent's home, unless it is at home already. */
 void tree_inherit(struct tree *t, struct tree_process *p);
-/* Forget the daemons whose parents are not in T. */
+/* Forget the daemons whose parents are not in T, unless they have a role. */
 void tree_forget_daemons(struct tree *t);
 
 /* Whether it is that very process still, and alive. */

@@ -20,6 +20,8 @@
 #define PATIENCE_MS 2000
 /* For such a short time nobody asks the server to keep the lock. */
 #define LEAST_MS 20
+/* In the tree "known": its parent was seen to wait for it. */
+#define ROLE_STEP 1
 
 int
 workload_status(int wstatus)
@@ -173,8 +175,10 @@ workload_survey(struct workload *w)
 	workload_signal_all(w, 0);
 	if (w->kind->adopted || w->stopping)
 		return;
-	/* When a script dies, a step in its own session becomes an orphan. */
+	/* A step in its own session looks like a daemon once its parent dies. */
 	runs = observer_sample(&w->observer);
+	for (size_t i = 0; i < OBSERVER_STEPS; i++)
+		tree_assign(w->known, &w->observer.steps[i], ROLE_STEP);
 	if (runs || w->holders != NULL)
 		tree_forget_daemons(w->known);
 	if (runs)

@@ -22,7 +22,7 @@ start() {
 	wait_until runs_sleep worker
 	wait_until runs_sleep daemon
 }
-start_script() { start "$@" sh -c '"$NETFLOCK" acquire --pid $$ "$lock" >/dev/null || exit; '"${TRAP-}$BODY"; }
+start_script() { start "$@" sh -c '"$NETFLOCK" acquire '"${TERMS-}"' --pid $$ "$lock" >/dev/null || exit; '"${TRAP-}$BODY"; }
 continue_with() { echo "$1" 1<>go; }
 
 # assert_survivors [worker] [daemon]: exactly these run when the lock is free.  They are ended afterwards.
@@ -79,6 +79,14 @@ assert_survivors() {
 		assert_status "$CASE"
 		assert_survivors worker daemon
 	done
+}
+
+@test "a daemon that the signal handler starts has time to leave the session" {
+	start "$NETFLOCK" "$lock" -c "trap 'kill \$!; setsid sleep 600 & echo \$! >daemon; exit 0' TERM; $BODY"
+	kill "$PID"
+	finish
+	assert_status 0
+	assert_survivors daemon
 }
 
 @test "the workers of a command that has its own session are no daemons" {
@@ -180,9 +188,12 @@ unseen() {
 # The script's parent does not reap it, so that every kernel shows its status.
 UNREAPED=(sh -c '"$@" & exec sleep 600' sh)
 
-@test "a script that reports a signal with its status leaves only daemons" {
+@test "a script that reports a signal with its status keeps the lock until only daemons are left" {
+	terms 1200
 	TRAP='trap "exit 143" TERM; ' start_script "${UNREAPED[@]}"
 	kill "$(<shell)"
+	for _ in 1 2 3; do wait_for_renewal; done
+	kill "$(<worker)"
 	assert_survivors daemon
 	kill "$PID"
 }
@@ -212,6 +223,51 @@ start_steps_and_die() {
 	kill -KILL "$(<shell)"
 	assert_survivors worker daemon
 	kill "$PID"
+}
+
+@test "a killed script leaves the next stage of its pipeline alone" {
+	# That stage starts later than the lock, and is in the script's process group.
+	echo '"$NETFLOCK" acquire --pid $$ "$lock" || exit; '"$BODY" >script
+	background python3 -c 'import subprocess
+script = subprocess.Popen(["sh", "script"], stdout=subprocess.PIPE, process_group=0)
+script.stdout.readline()
+stage = subprocess.Popen(["sleep", "600"], process_group=script.pid)
+print(stage.pid, flush=True)
+stage.wait()'
+	wait_for_line "$OUT" .
+	wait_until test -s shell
+	kill -KILL "$(<shell)"
+	wait_until assert_free
+	process_gone "$(<worker)"
+	kill "$(<"$OUT")"
+	finish
+	assert_status 0
+	kill "$(<daemon)" 2>/dev/null || :
+}
+
+@test "a step in its own session is stopped even if its parent died long before the script" {
+	terms 1200
+	background "${UNREAPED[@]}" sh -c '"$NETFLOCK" acquire '"$TERMS"' --pid $$ "$lock" || exit
+		echo $$ >shell; sh -c "echo \$\$ >parent; setsid sleep 600 & echo \$! >worker; wait"; sleep 600'
+	wait_until runs_sleep worker
+	for _ in 1 2 3; do wait_for_renewal; done
+	kill -KILL "$(<parent)"
+	for _ in 1 2 3; do wait_for_renewal; done
+	kill -KILL "$(<shell)"
+	wait_until assert_free
+	process_gone "$(<worker)"
+	kill "$PID"
+}
+
+@test "the link's command is interrupted if it exits after the signal that has ended flock" {
+	ln -s "$NETFLOCK" flock
+	lock=$(realpath .)/file
+	start setsid ./flock file sh -c "trap 'exit 1' TERM; ${BODY/sleep 600 &/(trap \"\" TERM; exec sleep 600) 3>\&- \&}"
+	kill "$(<daemon)"
+	kill -TERM -- "-$PID"
+	finish
+	assert_status 143
+	assert_survivors
 }
 
 # Let the script end by a command, and be reaped before the keeper looks.
@@ -293,7 +349,9 @@ assert_child_got() {
 }
 
 @test "a child that its job waits for is still refused" {
-	for CASE in './child; true' './child & wait' 'setsid -w ./child; true' 'setsid -w ./child | cat' '"$NETFLOCK" --wait-all "$lock.2" -c "(./child &)"'; do
+	for CASE in './child; true' './child & wait' 'setsid -w ./child; true' 'setsid -w ./child | cat' '(./child &) | cat' \
+		'python3 -c "import subprocess; subprocess.run(\"./child\", start_new_session=True, capture_output=True)"' \
+		'python3 -c "import pty; pty.spawn(\"./child\")"' '"$NETFLOCK" --wait-all "$lock.2" -c "(./child &)"'; do
 		in_job "$CASE"
 		assert_child_got 64
 		finish

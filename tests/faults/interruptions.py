@@ -195,9 +195,10 @@ class Cell:
 
     def await_survey(self):
         """An untagged orphan is found only if the keeper has seen it before, or the script leads its group."""
+        untagged = self.workload in NEED_ROOT or self.form == "link"
         if self.workload == "unkillable" and self.form not in ("--pid", "descriptor"):
             await_true("no warning", lambda: "cannot be killed" in self.read("said"))
-        elif self.status_is_inferred() or (self.workload in NEED_ROOT and self.stop == "timeout"):
+        elif self.status_is_inferred() or (untagged and self.stop == "timeout"):
             time.sleep(0.5 * pace.factor())  # a survey is due every 200 ms, and cannot be seen from outside
 
     def clean_up(self):

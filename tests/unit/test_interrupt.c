@@ -51,7 +51,7 @@ an_exit_after_a_stop_request_spares_daemons(void **state)
 		assert_decides(STOP_SESSION, .received = bit, .forwarded = bit);
 		assert_decides(STOP_SESSION, .received = bit,
 		    .wstatus = EXITED(128 + requests[i]));
-		assert_decides(STOP_SESSION, .unwatched = true,
+		assert_decides(WAIT_SESSION, .unwatched = true,
 		    .wstatus = EXITED(128 + requests[i]));
 	}
 	assert_decides(STOP_SESSION, .wstatus = UNKNOWN, .received = TERM);

@@ -48,7 +48,7 @@ if ! have dpkg-query || ! have apt-get; then
 	    apk add      build-base pkgconf hiredis-dev argtable2-dev openssl-dev openssl redis bats jq cmocka-dev python3 py3-redis py3-portalocker spin mandoc strace iproute2 nftables zsh fish bash-completion
 	    brew install make pkg-config hiredis argtable openssl@3 redis bats-core jq cmocka python3 spin mandoc zsh fish bash-completion
 	                 and, for the tests, what pip calls redis and portalocker
-	The full test suite also needs git, npm, promtool and the linters that CONTRIBUTING.md lists.
+	The full test suite also needs git, npm, promtool, sudo and the linters that CONTRIBUTING.md lists.
 	EOF
 	exit 1
 fi

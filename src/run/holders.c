@@ -44,9 +44,9 @@ struct holders {
 	/* At first the oldest known holder; then where a search was cut. */
 	pid_t search_from;
 	const struct marker *marker;
-	bool main_left; /* its later orphans have the tag, but are not the job's
-			 */
-	bool remote;	/* a test of the marker can hang */
+	/* The main process has left the job; its orphans are not in it. */
+	bool main_left;
+	bool remote; /* a test of the marker can hang */
 	_Atomic int wstatus;
 	int64_t watch_at; /* when to turn to inotify; 0: not begun */
 	struct backoff recheck;

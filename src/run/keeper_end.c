@@ -74,6 +74,7 @@ carry_out(struct keeper *k, enum interrupt_action action)
 		keeper_say(k, MESSAGE_NOTE,
 		    "stopping the processes that the %s left behind",
 		    w->kind->noun);
+		k->stop_at = DEADLINE_NEVER; /* the status is settled */
 		k->stop_rest_at =
 		    deadline_now() + (w->spare_daemons ? DETACH_TIME : 0);
 	}

@@ -54,7 +54,7 @@ refute_secret() { [[ $output$stderr != *hunter* ]] || fail "the password is in: 
 
 @test "a password in the query is treated as one before the host" {
 	local url="$SERVER_TCP/1?username=app&password=hunter2"
-	try --url "$url" "$lock" -- sh -c 'tr "\0" " " </proc/$PPID/cmdline'
+	try --url "$url" "$lock" -- sh -c 'read -r _ _ _ front _ </proc/$PPID/stat; tr "\0" " " </proc/$front/cmdline'
 	assert_status 0
 	assert_said_only seen-password where=--url
 	assert_output_matches 'password=\*{7} '

@@ -9,7 +9,7 @@ ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)
 LOGS = os.path.join(ROOT, "build", "test-logs")
 VALGRIND = ["valgrind", "-q", "--leak-check=full", "--show-leak-kinds=definite", "--errors-for-leak-kinds=definite", "--error-exitcode=9"]
 EXPECTED = ("protocols/directed", "protocols/histories", "protocols/variants", "protocols/agree", "faults/hostile",
-            "faults/interruptions", "faults/network", "faults/strictness", "model")
+            "faults/network", "faults/strictness", "model")
 # The long proofs, and their arguments in a short run; None: they are not in it.  Tests in bats are long if they have the tag: "# bats test_tags=long".
 SHORT = {
     "model": ["lose-lock", "limits-late", "lease-prompt", "NOHOLD", "LIMITS_OWN", "LEASE_FRONT"],

@@ -219,7 +219,7 @@ help:
 # help:   valgrind        the unit and command line tests under valgrind
 # help:   fuzz            each fuzz target for FUZZ_SECONDS (60), with clang
 # help:   mutants         put faults into the program, and see that tests catch them
-# help:   sweep           kill, fail and delay each system call (20 minutes)
+# help:   sweep           kill, fail and delay each system call (45 minutes)
 # help:   soak            long random histories, then chaos for CHAOS_SECONDS (3600)
 # help:                   (BACKEND=NAME chooses the backend of sweep and soak)
 # help:   drill           failovers, restarts and reshards under load, ROUNDS (20) of each

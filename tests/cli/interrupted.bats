@@ -123,6 +123,7 @@ assert_survivors() {
 
 @test "a command is interrupted even if the front reads the signal only after its end" {
 	local tracer
+	ASAN_OPTIONS+=:detect_leaks=0 # which does not work under ptrace
 	start setsid "$NETFLOCK" -k 200ms "$lock" -c "trap 'exit 0' TERM; (trap '' TERM; exec sleep 600) & ${BODY/sleep 600 &/}"
 	strace -qq -o /dev/null -p "$PID" -e trace=read -e "inject=read:delay_enter=$(lasting 300)000:when=1" 3>&- 4>&- &
 	tracer=$!

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
-# Make script.c from Lua files: each becomes struct script script_NAME (src/redis/session.h).
+# Make script.c from Lua files: each becomes struct script script_NAME (src/redis/session/session.h).
 # usage: embed.sh FILE.lua... >script.c
 set -eu
 export LC_ALL=C

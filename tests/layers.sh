@@ -39,18 +39,18 @@ symbols() { nm -A "$@" | sed -e 's|^.*/obj/\(.*\)\.o:[^ ]* *[A-Za-z] *|\1 |' -e 
 only() { grep -E "^[^ ]* ($2)\$" "$tmp/uses" | grep -vE "^($1) " | sed 's/^\([^ ]*\) \(.*\)/src\/\1.c calls \2/'; }
 
 rules() {
-	echo 'redis/reply ; redis[A-Z].* ; hiredis'
+	echo 'redis/session/reply ; redis[A-Z].* ; hiredis'
 	echo 'options/.* ; arg_.*|getopt.* ; argtable2 and getopt'
 	echo 'options/.* ; getenv|secure_getenv ; the environment'
-	echo 'redis/tls_dynamic ; dlopen|dlsym ; libraries that are loaded'
-	echo 'redis/tls_linked ; SSL_.*|BIO_.*|X509_.*|EVP_.*|ERR_.*|OPENSSL_.* ; OpenSSL, but by a table of pointers'
-	echo 'redis/transport|redis/resolve|base/syslog|run/notify|run/ping ; socket|connect|getaddrinfo|getnameinfo|setsockopt|getsockopt|sendto|sendmsg|recvfrom ; sockets'
-	echo 'run/script|redis/transport ; shutdown ; the end of a link'
-	echo 'run/renewal|lock/file/file_wait|redis/resolve ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; threads'
-	echo 'run/command|redis/resolve|run/front|run/front_lock|run/stand_in|run/background|run/launch|run/local ; fork|vfork|_Fork|clone|posix_spawn.* ; processes'
-	echo 'redis/resolve|run/scheduling|run/script|run/signals|run/procfs|run/workload|run/observer ; syscall ; system calls by their number'
+	echo 'redis/tls/tls_dynamic ; dlopen|dlsym ; libraries that are loaded'
+	echo 'redis/tls/tls_linked ; SSL_.*|BIO_.*|X509_.*|EVP_.*|ERR_.*|OPENSSL_.* ; OpenSSL, but by a table of pointers'
+	echo 'redis/session/transport|redis/url/resolve|base/syslog|run/notify|run/ping ; socket|connect|getaddrinfo|getnameinfo|setsockopt|getsockopt|sendto|sendmsg|recvfrom ; sockets'
+	echo 'run/script|redis/session/transport ; shutdown ; the end of a link'
+	echo 'run/renewal|lock/file/file_wait|redis/url/resolve ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; threads'
+	echo 'run/command|redis/url/resolve|run/front|run/front_lock|run/stand_in|run/background|run/launch|run/local ; fork|vfork|_Fork|clone|posix_spawn.* ; processes'
+	echo 'redis/url/resolve|run/scheduling|run/script|run/signals|run/procfs|run/workload|run/observer ; syscall ; system calls by their number'
 	echo 'run/command|run/launch ; exec[lv].* ; exec'
-	echo 'run/command|run/workload|run/tree|redis/resolve|run/front|run/stand_in|run/signals|run/local|lock/file/file_operator ; kill|sigqueue|killpg|pidfd_send_signal|tgkill ; signals to others'
+	echo 'run/command|run/workload|run/tree|redis/url/resolve|run/front|run/stand_in|run/signals|run/local|lock/file/file_operator ; kill|sigqueue|killpg|pidfd_send_signal|tgkill ; signals to others'
 	echo 'cmd/.*|options/.*|base/message ; printf|fprintf|vprintf|vfprintf|puts|fputs|putchar|putc|fputc|fwrite|perror|stdout|stderr|dprintf|vdprintf ; the terminal'
 	echo 'run/scheduling ; sched_.*|setpriority|nice ; policies and priorities'
 	echo 'main ; setlocale ; a locale (118 system calls)'
@@ -64,7 +64,7 @@ check_rules() {
 		check "only ${modules//|/, } use $title" "$(only "$modules" "$symbols")"
 	done < <(rules)
 	echo 'base/duration fork' >>"$tmp/uses"
-	found=$(only 'run/command|redis/resolve|run/front|run/front_lock|run/stand_in|run/background' 'fork|vfork')
+	found=$(only 'run/command|redis/url/resolve|run/front|run/front_lock|run/stand_in|run/background' 'fork|vfork')
 	check_finds "a module that forks and must not is found" "$found"
 }
 
@@ -99,7 +99,7 @@ upward() {
 # Those of such lines that lead from elsewhere in src/lock into the folder of a backend.
 across() {
 	awk '{ split($1, user, "/") }
-		split($2, used, "/") == 3 && user[1] == "lock" && user[2] != used[2] && user[2] != "backends.c" { print "src/" $1 " uses " $3 }'
+		split($2, used, "/") == 3 && user[1] == "lock" && used[1] == "lock" && user[2] != used[2] && user[2] != "backends.c" { print "src/" $1 " uses " $3 }'
 }
 
 # Files that use each other, perhaps by way of others: a line for each circle.

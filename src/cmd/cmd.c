@@ -12,7 +12,7 @@
 #include "base/span.h"
 #include "lock/backend.h"
 #include "lock/operator.h"
-#include "redis/session.h"
+#include "redis/session/session.h"
 #include "run/job.h"
 
 #define IO_MS 2000 /* for one request, unless --io-timeout says otherwise */

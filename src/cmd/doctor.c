@@ -9,7 +9,7 @@
 #include "base/wrap.h"
 #include "cmd/print.h"
 #include "doctor/doctor.h"
-#include "redis/session.h"
+#include "redis/session/session.h"
 #include "run/job.h"
 #include "run/signals.h"
 

@@ -10,8 +10,8 @@
 #include "doctor/inner.h"
 #include "lock/file/file_name.h"
 #include "lock/file/file_wait.h"
-#include "redis/session.h"
-#include "redis/url.h"
+#include "redis/session/session.h"
+#include "redis/url/url.h"
 
 static void
 judge_reach(const char *directory, struct doctor_finding *f)

@@ -11,12 +11,12 @@
 #include "base/token.h"
 #include "doctor/inner.h"
 #include "lock/backend.h"
-#include "redis/proxy.h"
-#include "redis/refusal.h"
-#include "redis/reply.h"
-#include "redis/session.h"
-#include "redis/transport.h"
-#include "redis/url.h"
+#include "redis/session/proxy.h"
+#include "redis/session/refusal.h"
+#include "redis/session/reply.h"
+#include "redis/session/session.h"
+#include "redis/session/transport.h"
+#include "redis/url/url.h"
 
 #define SAMPLES 7
 #define INFO_MAX ((size_t)1024 * 1024)

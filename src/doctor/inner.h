@@ -6,7 +6,7 @@
 #include "base/limits.h"
 #include "base/token.h"
 #include "doctor/doctor.h"
-#include "redis/failover.h"
+#include "redis/topology/failover.h"
 
 struct failure;
 struct reply;

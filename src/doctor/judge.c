@@ -10,7 +10,7 @@
 #include "base/duration.h"
 #include "base/limits.h"
 #include "base/number.h"
-#include "redis/grant.h"
+#include "redis/session/grant.h"
 
 #define DAY_S INT64_C(86400)
 #define EXPIRES_SOON (14 * DAY_S)

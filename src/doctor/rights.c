@@ -10,10 +10,10 @@
 #include <string.h>
 
 #include "doctor/inner.h"
-#include "redis/grant.h"
-#include "redis/refusal.h"
-#include "redis/reply.h"
-#include "redis/session.h"
+#include "redis/session/grant.h"
+#include "redis/session/refusal.h"
+#include "redis/session/reply.h"
+#include "redis/session/session.h"
 
 #define RUN 1U
 #define STATUS 2U

@@ -10,9 +10,9 @@
 #include "doctor/inner.h"
 #include "lock/backend.h"
 #include "lock/lock.h"
-#include "redis/proxy.h"
-#include "redis/reply.h"
-#include "redis/session.h"
+#include "redis/session/proxy.h"
+#include "redis/session/reply.h"
+#include "redis/session/session.h"
 
 /* A lock that is free again is remembered; nobody will want this one. */
 static void

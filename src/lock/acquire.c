@@ -4,10 +4,10 @@
 #include "base/failure.h"
 #include "base/status.h"
 #include "lock/backend.h"
-#include "redis/failover.h"
-#include "redis/proxy.h"
-#include "redis/session.h"
-#include "redis/url.h"
+#include "redis/topology/failover.h"
+#include "redis/session/proxy.h"
+#include "redis/session/session.h"
+#include "redis/url/url.h"
 
 /* How long a waiter that gives up may take to say so (-w is exact). */
 #define LEAVE_TIME (30 * DEADLINE_MS)

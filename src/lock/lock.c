@@ -13,7 +13,7 @@
 #include "base/status.h"
 #include "base/text.h"
 #include "lock/backend.h"
-#include "redis/session.h"
+#include "redis/session/session.h"
 
 /* Begin an attempt.  Returns 0, or -1 (errno). */
 static int

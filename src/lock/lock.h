@@ -33,7 +33,7 @@
 #include "base/result.h"
 #include "base/token.h"
 #include "lock/snapshot.h"
-#include "redis/session.h"
+#include "redis/session/session.h"
 
 struct lock_backend;
 struct pollfd;

@@ -9,8 +9,8 @@
 #include "base/seen.h"
 #include "base/status.h"
 #include "lock/backend.h"
-#include "redis/nodes.h"
-#include "redis/session.h"
+#include "redis/topology/nodes.h"
+#include "redis/session/session.h"
 
 int
 operator_open(struct operator *a, const struct session_settings *settings,

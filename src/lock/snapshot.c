@@ -7,7 +7,7 @@
 
 #include "base/failure.h"
 #include "base/owner.h"
-#include "redis/reply.h"
+#include "redis/session/reply.h"
 
 /* ------------------------------------------------------------------ */
 /* Building it. */

@@ -6,8 +6,8 @@
 
 #include "base/failure.h"
 #include "base/status.h"
-#include "redis/nodes.h"
-#include "redis/session.h"
+#include "redis/topology/nodes.h"
+#include "redis/session/session.h"
 
 #define PAGE "1000" /* keys that one SCAN looks at */
 

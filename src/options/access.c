@@ -11,7 +11,7 @@
 
 #include "base/message.h"
 #include "options/inner.h"
-#include "redis/url.h"
+#include "redis/url/url.h"
 
 /* One server, and the option that names it. */
 struct access {

@@ -9,7 +9,7 @@
 #include "base/message.h"
 #include "lock/backend.h"
 #include "options/inner.h"
-#include "redis/url.h"
+#include "redis/url/url.h"
 
 /* The url of the first file that has one, if REDIS_URL replaces it; or NULL. */
 static const struct options_value *

@@ -19,7 +19,7 @@
 #include <stdint.h>
 
 #include "base/deadline.h"
-#include "redis/url.h"
+#include "redis/url/url.h"
 
 struct lock_backend;
 

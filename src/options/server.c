@@ -13,7 +13,7 @@
 #include "lock/backend.h"
 #include "base/title.h"
 #include "options/inner.h"
-#include "redis/url.h"
+#include "redis/url/url.h"
 
 /* One hung request must leave time for several more. */
 #define IO_SHARE_OF_TTL 6

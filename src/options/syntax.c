@@ -13,7 +13,7 @@
 
 #include "base/utf8.h"
 #include "options/inner.h"
-#include "redis/url.h"
+#include "redis/url/url.h"
 
 #define COMMENT_MARKS "#;"
 #define SECTION "netflock"

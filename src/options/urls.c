@@ -7,7 +7,7 @@
 #include "base/secret.h"
 #include "base/span.h"
 #include "options/inner.h"
-#include "redis/url.h"
+#include "redis/url/url.h"
 
 /* Whether a URL begins at S, as far as white space before it can tell. */
 static bool

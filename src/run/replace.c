@@ -10,7 +10,7 @@
 #include "lock/operator.h"
 #include "lock/snapshot.h"
 #include "options/options.h"
-#include "redis/session.h"
+#include "redis/session/session.h"
 #include "run/job.h"
 
 /* What --min-hold keeps is left alone: there is nobody to stop. */

@@ -9,8 +9,8 @@
 #include "base/failure.h"
 #include "bench.h"
 #include "lock/backend.h"
-#include "redis/session.h"
-#include "redis/url.h"
+#include "redis/session/session.h"
+#include "redis/url/url.h"
 
 #define TURNS 400
 #define LOCKS 32

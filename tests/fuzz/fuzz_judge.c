@@ -6,9 +6,9 @@
 #include "base/failure.h"
 #include "base/status.h"
 #include "fuzz.h"
-#include "redis/session_inner.h"
+#include "redis/session/session_inner.h"
 #include "base/password.h"
-#include "redis/url.h"
+#include "redis/url/url.h"
 
 static void
 check(const struct failure *f, const char *secret)

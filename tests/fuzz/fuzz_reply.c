@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "fuzz.h"
-#include "redis/reply.h"
+#include "redis/session/reply.h"
 
 #define CAP 4096
 

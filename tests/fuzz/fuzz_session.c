@@ -11,8 +11,8 @@
 #include "base/deadline.h"
 #include "base/failure.h"
 #include "fuzz.h"
-#include "redis/session_inner.h"
-#include "redis/url.h"
+#include "redis/session/session_inner.h"
+#include "redis/url/url.h"
 
 /* No session has more of the server's bytes in memory than this. */
 #define HELD_MOST (4 * SESSION_CAP)

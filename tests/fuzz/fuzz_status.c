@@ -9,7 +9,7 @@
 #include "fuzz.h"
 #include "lock/native/netflock_snapshot.h"
 #include "lock/snapshot.h"
-#include "redis/reply.h"
+#include "redis/session/reply.h"
 
 #define CAP 4096
 

@@ -7,7 +7,7 @@
 #include "base/failure.h"
 #include "base/status.h"
 #include "fuzz.h"
-#include "redis/url.h"
+#include "redis/url/url.h"
 
 #define SECRET "T0p~S3cret"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "redis/grant.h"
+#include "redis/session/grant.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

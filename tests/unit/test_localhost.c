@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "redis/localhost.h"
+#include "redis/url/localhost.h"
 
 #include <netdb.h>
 #include <setjmp.h>
@@ -12,7 +12,7 @@
 #include <cmocka.h>
 
 #include "base/text.h"
-#include "redis/resolve.h"
+#include "redis/url/resolve.h"
 
 #define BOTH "127.0.0.1 localhost\n::1 ip6-loopback localhost"
 

@@ -11,8 +11,8 @@
 
 #include <cmocka.h>
 
-#include "redis/session.h"
-#include "redis/where.h"
+#include "redis/session/session.h"
+#include "redis/url/where.h"
 
 /* Nobody connects here. */
 const struct where_finder discovery = { .step = NULL };

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "redis/reply.h"
+#include "redis/session/reply.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

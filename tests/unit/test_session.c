@@ -4,7 +4,7 @@
  * to be run from the top of the tree.  Names are resolved by a getaddrinfo()
  * of our own, so that they can have any addresses, or none for ever.
  */
-#include "redis/session.h"
+#include "redis/session/session.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -32,7 +32,7 @@
 #include "base/deadline.h"
 #include "base/failure.h"
 #include "base/status.h"
-#include "redis/url.h"
+#include "redis/url/url.h"
 
 #define COUNT(a) (sizeof(a) / sizeof(*(a)))
 

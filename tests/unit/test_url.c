@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "redis/url.h"
+#include "redis/url/url.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

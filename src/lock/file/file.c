@@ -22,8 +22,8 @@
 #include "lock/file/file_holder.h"
 #include "lock/file/file_name.h"
 #include "lock/file/file_wait.h"
-#include "redis/session.h"
-#include "redis/url.h"
+#include "redis/session/session.h"
+#include "redis/url/url.h"
 
 /* How often to see who has it, for those who are told whom we wait for. */
 #define LOOK_AGAIN (10000 * DEADLINE_MS)

@@ -16,7 +16,7 @@
 #include "lock/file/file_name.h"
 #include "lock/operator.h"
 #include "lock/snapshot.h"
-#include "redis/url.h"
+#include "redis/url/url.h"
 
 static void
 add_holder(struct snapshot *in, const struct file_holder *process)

@@ -6,7 +6,7 @@
 
 #include "lock/key/key_ear.h"
 #include "lock/key/key_wait.h"
-#include "redis/subscription.h"
+#include "redis/session/subscription.h"
 
 /* A notification can be lost, and a key without an expiry can be deleted. */
 #define ASK_LATEST_MS 10000

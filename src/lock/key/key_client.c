@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "redis/url.h"
+#include "redis/url/url.h"
 
 /* Channels are shared by all databases, so ours follows.  1.0.0 omits it. */
 #define RELEASED "returned"

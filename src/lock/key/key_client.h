@@ -11,7 +11,7 @@
 #define KEY_CLIENT_H
 
 #include "lock/key/key.h"
-#include "redis/session.h"
+#include "redis/session/session.h"
 
 #define KEY_SIZE (LIMIT_NAME + 32)
 #define KEY_VALUE_MAX 601 /* lua/key.lua truncates longer values */

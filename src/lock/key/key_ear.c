@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "base/deadline.h"
-#include "redis/subscription.h"
+#include "redis/session/subscription.h"
 
 #define WORDS 6
 #define UNKNOWN_MAX 3

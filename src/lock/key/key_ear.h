@@ -11,7 +11,7 @@
 #ifndef KEY_EAR_H
 #define KEY_EAR_H
 
-#include "redis/session.h"
+#include "redis/session/session.h"
 
 enum ear_state {
 	EAR_CLOSED,

@@ -6,7 +6,7 @@
 #include "base/seen.h"
 #include "lock/key/quorum.h"
 #include "lock/walk.h"
-#include "redis/nodes.h"
+#include "redis/topology/nodes.h"
 
 /* Send REQUEST to the server, or to all of a quorum, and wait for the reply. */
 static enum result

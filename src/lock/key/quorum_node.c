@@ -4,7 +4,7 @@
 
 #include "base/text.h"
 #include "lock/key/quorum.h"
-#include "redis/url.h"
+#include "redis/url/url.h"
 
 /* How long a release waits for the reply to a node's previous request. */
 #define RELEASE_GRACE (5 * DEADLINE_MS)

@@ -5,7 +5,7 @@
 
 #include "lock/key/quorum.h"
 #include "lock/operator.h"
-#include "redis/url.h"
+#include "redis/url/url.h"
 
 /* For quorum_must_wait(). */
 #define GRACE (250 * DEADLINE_MS)

@@ -13,7 +13,7 @@
 #include "base/status.h"
 #include "lock/native/migrate.h"
 #include "lock/native/record.h"
-#include "redis/subscription.h"
+#include "redis/session/subscription.h"
 
 /* "revoked", and who did it and why. */
 #define MESSAGE_SIZE 640

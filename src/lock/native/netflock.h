@@ -22,7 +22,7 @@
 #include "base/text.h"
 #include "lock/backend.h"
 #include "lock/native/split.h"
-#include "redis/session.h"
+#include "redis/session/session.h"
 
 /* When who waits asks again, where the server does not say, and at the latest. */
 #define NETFLOCK_ASK_AGAIN_MS 30000

@@ -16,8 +16,8 @@
 #include "lock/operator.h"
 #include "lock/native/record.h"
 #include "lock/walk.h"
-#include "redis/cluster.h"
-#include "redis/session.h"
+#include "redis/session/cluster.h"
+#include "redis/session/session.h"
 
 static void
 make_key(char key[static NETFLOCK_KEY], const struct operator *a,

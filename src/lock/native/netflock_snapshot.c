@@ -9,7 +9,7 @@
 #include "base/span.h"
 #include "lock/native/record.h"
 #include "lock/native/summary.h"
-#include "redis/reply.h"
+#include "redis/session/reply.h"
 
 /* The reply of "inspect": see lua/inspect.lua. */
 enum { NOW = 1, TEXT, SHARERS, SHARER_COUNT, WAITERS, WAITER_COUNT, RUNS, LIVE,

@@ -22,7 +22,7 @@
 #include "lock/native/summary.h"
 #include "lock/operator.h"
 #include "lock/walk.h"
-#include "redis/session.h"
+#include "redis/session/session.h"
 
 enum part { LOCK, QUEUE, PAST, OTHER };
 

@@ -8,7 +8,7 @@
 #include "base/limits.h"
 #include "base/number.h"
 #include "lock/lock.h"
-#include "redis/reply.h"
+#include "redis/session/reply.h"
 
 /* ------------------------------------------------------------------ */
 /* Reading: each step takes something off the front of what is left. */

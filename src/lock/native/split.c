@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "base/failure.h"
-#include "redis/cluster.h"
+#include "redis/session/cluster.h"
 
 /* In the order of lua/renew_parts.lua. */
 static const char *const suffixes[] = { "", ":holders", ":leases" };

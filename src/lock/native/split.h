@@ -16,7 +16,7 @@
 #include <stddef.h>
 
 #include "base/limits.h"
-#include "redis/session.h"
+#include "redis/session/session.h"
 
 #define SPLIT_WORDS 7 /* KEY TAIL FENCE SLOT KILLED LEASE PART */
 

@@ -25,8 +25,8 @@
 #include "base/limits.h"
 #include "base/text.h"
 #include "lock/backend.h"
-#include "redis/session.h"
-#include "redis/subscription.h"
+#include "redis/session/session.h"
+#include "redis/session/subscription.h"
 
 #define PORTALOCKER_CHANNEL (LIMIT_NAME + sizeof("-") + TOKEN_SIZE)
 /* Anybody may publish a message this long without costing us the lock. */

@@ -6,8 +6,8 @@
 #include "base/failure.h"
 #include "base/status.h"
 #include "lock/portalocker/portalocker.h"
-#include "redis/subscription.h"
-#include "redis/url.h"
+#include "redis/session/subscription.h"
+#include "redis/url/url.h"
 
 static void
 ask(struct portalocker *p, struct session *s, struct session_request q)

@@ -1,0 +1,251 @@
+/* SPDX-License-Identifier: MIT */
+#include "redis/session/reply.h"
+
+#include <errno.h>
+#include <hiredis/hiredis.h>
+#include <stdint.h>
+#include <string.h>
+
+#include "base/number.h"
+
+/* The shortest value, "+" and CRLF: no reply has more values than this. */
+#define VALUE_MIN 3
+/* No length has more digits, not even zeros. */
+#define LENGTH_DIGITS 12
+
+/* Where the line at FROM ends (its CR), or NULL if it has not come whole. */
+static const char *
+line_end(const char *from, const char *end)
+{
+	while (from < end) {
+		const char *cr = memchr(from, '\r', (size_t)(end - from));
+
+		if (cr == NULL || cr + 1 == end)
+			return NULL;
+		if (cr[1] == '\n')
+			return cr;
+		from = cr + 1;
+	}
+	return NULL;
+}
+
+/*
+ * One value, its line being whole: how long it is, or 0 if *EXTENT says why
+ * not.  *MORE is how many values it announces.
+ */
+static size_t
+value_scan(const char *at, const char *cr, const char *end, size_t cap,
+    size_t *more, enum reply_extent *extent)
+{
+	size_t line = (size_t)(cr - at) + 2;
+	int64_t n;
+
+	*more = 0;
+	/* "$-1" and "*-1" are nothing at all. */
+	if ((*at != '$' && *at != '*') ||
+	    (line == sizeof("$-1\r\n") - 1 && memcmp(at + 1, "-1", 2) == 0))
+		return line;
+	n = line - 3 <= LENGTH_DIGITS
+		? number_parse(at + 1, line - 3, INT64_MAX)
+		: -1;
+	*extent = n == -1 ? REPLY_GARBAGE : REPLY_TOO_LONG;
+	if (n == -1 || n > (int64_t)(*at == '$' ? cap : cap / VALUE_MIN))
+		return 0;
+	if (*at == '*') {
+		*more = (size_t)n;
+		return line;
+	}
+	*extent = REPLY_PARTIAL;
+	if ((size_t)(end - at) < line + (size_t)n + 2)
+		return 0;
+	*extent = REPLY_GARBAGE;
+	line += (size_t)n + 2;
+	return at[line - 2] == '\r' && at[line - 1] == '\n' ? line : 0;
+}
+
+/* A value has come, an array of MORE values.  Returns whether that is possible.
+ */
+static bool
+value_count(struct reply_scan *scan, size_t more)
+{
+	scan->missing += more;
+	scan->missing--;
+	if (scan->depth > 0)
+		scan->open[scan->depth - 1]--;
+	if (more > 0 && scan->depth == REPLY_DEPTH)
+		return false;
+	if (more > 0)
+		scan->open[scan->depth++] = more;
+	while (scan->depth > 0 && scan->open[scan->depth - 1] == 0)
+		scan->depth--;
+	return true;
+}
+
+enum reply_extent
+reply_scan(struct reply_scan *scan, const char *buf, size_t len, size_t cap)
+{
+	enum reply_extent extent = REPLY_PARTIAL;
+	const char *end = buf + len;
+
+	if (scan->at == 0)
+		scan->missing = 1;
+	while (scan->missing > 0 && scan->at < len) {
+		const char *at = buf + scan->at;
+		const char *cr;
+		size_t size, more;
+
+		if (memchr("+-:$*", *at, 5) == NULL)
+			return REPLY_GARBAGE;
+		if (scan->seek < scan->at)
+			scan->seek = scan->at;
+		cr = line_end(buf + scan->seek, end);
+		if (cr == NULL) {
+			scan->seek = len - 1;
+			break;
+		}
+		size = value_scan(at, cr, end, cap, &more, &extent);
+		if (size == 0 && extent != REPLY_PARTIAL)
+			return extent;
+		if (size == 0)
+			break;
+		scan->at += size;
+		if (!value_count(scan, more))
+			return REPLY_GARBAGE;
+		if (scan->at + scan->missing * VALUE_MIN > cap)
+			return REPLY_TOO_LONG;
+	}
+	if (scan->missing == 0)
+		return REPLY_WHOLE;
+	return len >= cap ? REPLY_TOO_LONG : REPLY_PARTIAL;
+}
+
+struct reply *
+reply_parse(struct redisReader **reader, const char *buf, size_t len)
+{
+	void *made = NULL;
+
+	errno = ENOMEM;
+	if (*reader == NULL)
+		*reader = redisReaderCreate();
+	if (*reader == NULL)
+		return NULL;
+	if (redisReaderFeed(*reader, buf, len) == REDIS_OK &&
+	    redisReaderGetReply(*reader, &made) == REDIS_OK && made != NULL)
+		return made;
+	/* It may be waiting for the rest of something. */
+	errno = (*reader)->err == REDIS_ERR_OOM ? ENOMEM : EPROTO;
+	reply_forget(reader);
+	return NULL;
+}
+
+void
+reply_forget(struct redisReader **reader)
+{
+	if (*reader != NULL)
+		redisReaderFree(*reader);
+	*reader = NULL;
+}
+
+/* ------------------------------------------------------------------ */
+/* A struct reply is hiredis's own object under another name. */
+
+static const redisReply *
+inner(const struct reply *r)
+{
+	return (const redisReply *)(const void *)r;
+}
+
+void
+reply_free(struct reply *r)
+{
+	if (r != NULL)
+		freeReplyObject(r);
+}
+
+enum reply_kind
+reply_kind(const struct reply *r)
+{
+	if (r == NULL)
+		return REPLY_NIL;
+	switch (inner(r)->type) {
+	case REDIS_REPLY_STATUS:
+		return REPLY_STATUS;
+	case REDIS_REPLY_STRING:
+		return REPLY_TEXT;
+	case REDIS_REPLY_INTEGER:
+		return REPLY_INTEGER;
+	case REDIS_REPLY_ARRAY:
+		return REPLY_ARRAY;
+	case REDIS_REPLY_ERROR:
+		return REPLY_ERROR;
+	default:
+		return REPLY_NIL;
+	}
+}
+
+size_t
+reply_count(const struct reply *r)
+{
+	return reply_kind(r) == REPLY_ARRAY ? inner(r)->elements : 0;
+}
+
+const struct reply *
+reply_at(const struct reply *r, size_t i)
+{
+	if (i >= reply_count(r))
+		return NULL;
+	return (const struct reply *)(const void *)inner(r)->element[i];
+}
+
+static bool
+has_text(const struct reply *r)
+{
+	enum reply_kind kind = reply_kind(r);
+
+	return (kind == REPLY_STATUS || kind == REPLY_TEXT ||
+		   kind == REPLY_ERROR) &&
+	       inner(r)->str != NULL;
+}
+
+const char *
+reply_text(const struct reply *r)
+{
+	return has_text(r) ? inner(r)->str : "";
+}
+
+size_t
+reply_length(const struct reply *r)
+{
+	return has_text(r) ? (size_t)inner(r)->len : 0;
+}
+
+int64_t
+reply_integer(const struct reply *r, int64_t otherwise)
+{
+	return reply_kind(r) == REPLY_INTEGER ? inner(r)->integer : otherwise;
+}
+
+const char *
+reply_word(const struct reply *r)
+{
+	return reply_text(reply_at(r, 0));
+}
+
+/* Of the pairs that begin at the element FROM. */
+static const struct reply *
+find_value(const struct reply *r, const char *field)
+{
+	for (size_t i = 0; i + 1 < reply_count(r); i += 2) {
+		const struct reply *name = reply_at(r, i);
+
+		if (has_text(name) && strcmp(reply_text(name), field) == 0)
+			return reply_at(r, i + 1);
+	}
+	return NULL;
+}
+
+const char *
+reply_hello(const struct reply *r, const char *field)
+{
+	return reply_text(find_value(r, field));
+}

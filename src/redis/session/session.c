@@ -1,0 +1,274 @@
+/* SPDX-License-Identifier: MIT */
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "redis/session/session_inner.h"
+#include "redis/url/url.h"
+
+/* ------------------------------------------------------------------ */
+/* Making and closing */
+
+struct session *
+session_new(const struct session_settings *settings)
+{
+	struct session *s = calloc(1, sizeof(*s));
+
+	if (s == NULL)
+		return NULL;
+	s->settings = *settings;
+	if (settings->client_name != NULL) {
+		snprintf(s->client_name, sizeof(s->client_name), "%s",
+		    settings->client_name);
+		s->settings.client_name = s->client_name;
+	}
+	s->cap = SESSION_CAP;
+	s->interrupt = -1;
+	where_begin(&s->own, settings->url, settings->finder);
+	s->where = &s->own;
+	s->transport = transport_new();
+	if (s->transport != NULL)
+		return s;
+	free(s);
+	return NULL;
+}
+
+struct session *
+session_another(struct session *s)
+{
+	struct session *other = session_new(&s->settings);
+
+	if (other != NULL)
+		session_share(other, s);
+	return other;
+}
+
+void
+session_free(struct session *s)
+{
+	if (s == NULL)
+		return;
+	session_wipe(s);
+	session_forget_held(s);
+	transport_free(s->transport);
+	where_end(&s->own);
+	reply_forget(&s->reader);
+	free(s->out.data);
+	free(s->in.data);
+	free(s);
+}
+
+void
+session_share(struct session *s, struct session *with)
+{
+	s->where = with->where;
+}
+
+bool
+session_stop_asking(struct session *s)
+{
+	bool asking = s->where->asking;
+
+	s->where->asking = false;
+	return asking;
+}
+
+void
+session_keep(struct session *s)
+{
+	s->kept = true;
+}
+
+void
+session_route(struct session *s, const char *key)
+{
+	s->route = key;
+}
+
+void
+session_hold(struct session *s)
+{
+	s->where->holding = true;
+}
+
+void
+session_interrupt(struct session *s, int fd)
+{
+	s->interrupt = fd;
+}
+
+void
+session_cap(struct session *s, size_t bytes)
+{
+	s->cap = bytes;
+}
+
+void
+session_forget_held(struct session *s)
+{
+	reply_free(s->held);
+	s->held = NULL;
+}
+
+void
+session_stop_search(struct session *s)
+{
+	if ((s->phase == PHASE_FIND || s->phase == PHASE_CONFIRM) &&
+	    s->where->finder != NULL)
+		s->where->finder->stop(s->where);
+}
+
+void
+session_close(struct session *s)
+{
+	session_stop_search(s);
+	transport_shut(s->transport);
+	session_wipe(s);
+	session_forget_held(s);
+	s->state = SESSION_CLOSED;
+	s->phase = PHASE_NONE;
+}
+
+void
+session_abandon(struct session *s)
+{
+	session_close(s);
+	if (s->where->finder != NULL)
+		s->where->finder->close(s->where);
+}
+
+void
+session_note_loss(const struct session *s)
+{
+	s->where->unresolved = true;
+	/* Requests get on without messages, which others may be denied. */
+	if (s->where == &s->own)
+		where_lost(s->where, s->generation);
+}
+
+bool
+session_redirect(struct session *s, const char *host, const char *port)
+{
+	const struct url *server = s->where->server;
+
+	if (session_is_open(s) && strcmp(server->host, host) == 0 &&
+	    strcmp(server->port, port) == 0)
+		return true;
+	session_close(s);
+	return where_redirect(s->where, host, port, false);
+}
+
+const char *
+session_host(const struct session *s, const char *host)
+{
+	return where_host(s->where, host);
+}
+
+enum result
+session_drop(struct session *s, enum result r)
+{
+	if (r == RESULT_BROKEN)
+		session_note_loss(s);
+	session_close(s);
+	return r;
+}
+
+const struct transport *
+session_transport(const struct session *s)
+{
+	return s->transport;
+}
+
+bool
+session_is_unsettled(const struct session *s)
+{
+	return s->where->down || s->where->unsettled;
+}
+
+bool
+session_may_move(const struct session *s)
+{
+	return s->where->finder != NULL || s->where->cluster;
+}
+
+bool
+session_has_sentinels(const struct session *s)
+{
+	return where_has_sentinels(s->where);
+}
+
+int64_t
+session_promoted_at(const struct session *s)
+{
+	return s->where->promoted_at;
+}
+
+unsigned
+session_server_id(const struct session *s)
+{
+	return s->where->changes;
+}
+
+bool
+session_is_open(const struct session *s)
+{
+	return (s->state == SESSION_READY || s->state == SESSION_SUBSCRIBED) &&
+	       (s->kept || s->generation == s->where->generation);
+}
+
+bool
+session_answered(const struct session *s)
+{
+	return s->where->answered || s->where->advised;
+}
+
+bool
+session_check(struct session *s)
+{
+	char byte;
+	size_t n;
+
+	if (s->state != SESSION_READY || s->phase > PHASE_BEGIN)
+		return session_is_open(s);
+	if (!session_is_open(s))
+		session_close(s);
+	else if (s->unread ||
+		 transport_recv(s->transport, &byte, 1, &n) != RESULT_PENDING)
+		(void)session_drop(s, RESULT_BROKEN);
+	return s->state == SESSION_READY;
+}
+
+int
+session_message(struct session *s, char *text, size_t size)
+{
+	struct reply *reply = NULL;
+	enum result r;
+	bool message;
+
+	if (s->state != SESSION_SUBSCRIBED)
+		return -1;
+	do {
+		reply_free(reply);
+		reply = NULL;
+		r = session_is_open(s) ? session_take(s, &reply, NULL)
+				       : RESULT_BROKEN;
+		/* A second channel is confirmed by a reply of its own. */
+	} while (r == RESULT_OK && strcmp(reply_word(reply), "subscribe") == 0);
+	if (r == RESULT_PENDING)
+		return 0;
+	message = r == RESULT_OK && reply_count(reply) == 3 &&
+		  strcmp(reply_word(reply), "message") == 0;
+	if (message)
+		snprintf(text, size, "%s", reply_text(reply_at(reply, 2)));
+	else
+		(void)session_drop(s, RESULT_BROKEN);
+	reply_free(reply);
+	return message ? 1 : -1;
+}
+
+void
+session_hang_up(struct session *s)
+{
+	transport_finish(s->transport);
+}

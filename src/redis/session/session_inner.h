@@ -1,0 +1,206 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * What the files of a session share, and nobody else sees:
+ *
+ *     session_request.c  requests, from one phase to the next
+ *     session_greeting.c what is said in front of the first one
+ *     session_login.c    which password AUTH sends, during a rotation
+ *     session_restart.c  acquiring after the server may have lost its data
+ *     session.c          the connection's life, and messages
+ *     session_bytes.c    what is sent, and replies out of what is received
+ *     session_errors.c   what went wrong, in words
+ *
+ * Each calls those below it only.
+ */
+#ifndef SESSION_INNER_H
+#define SESSION_INNER_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/failure.h"
+#include "base/limits.h"
+#include "redis/session/reply.h"
+#include "redis/session/session.h"
+#include "redis/session/transport.h"
+#include "redis/url/where.h"
+
+/* The connection. */
+enum session_state {
+	SESSION_CLOSED,
+	SESSION_READY,
+	SESSION_SUBSCRIBED,
+	SESSION_UNFIT, /* AUTH or SELECT failed: for undo and goodbye only */
+	SESSION_STALE  /* a reply is outstanding: for goodbye only */
+};
+
+/* The request under way. */
+enum session_phase {
+	PHASE_NONE,
+	PHASE_BEGIN,
+	PHASE_FIND, /* who is the right server? */
+	PHASE_CONNECT,
+	PHASE_YIELD,   /* holders may be restoring their locks */
+	PHASE_CONFIRM, /* it has answered: is it still the right server? */
+	PHASE_SEND,
+	PHASE_HEAR
+};
+
+/* What the server is asked for its sake. */
+enum session_question {
+	QUESTION_REQUEST, /* itself; a script by its sha1 ... */
+	QUESTION_SCRIPT, /* ... or as a whole, if the server has forgotten it */
+	QUESTION_PROBE,	 /* whether it is up, and may have lost data */
+	QUESTION_ROLE,	 /* whether a server without a command is a Sentinel */
+	QUESTION_REPLICAS /* how many have what was written */
+};
+
+/* What an answer is to: a greeting, in front of the first request, or that. */
+enum session_topic {
+	TOPIC_AUTH,
+	TOPIC_SELECT,
+	TOPIC_REAUTH,
+	TOPIC_NAME,
+	TOPIC_ROLE,
+	TOPIC_ROUTE,
+	TOPIC_ASKING,
+	TOPIC_REQUEST
+};
+
+struct session_buffer {
+	char *data;
+	size_t start, end, size; /* start..end is in use */
+};
+
+struct session {
+	struct session_settings settings;
+	char client_name[LIMIT_NAME + 192]; /* what the settings point to */
+	size_t cap;
+	int interrupt; /* -1 for none; not owned */
+
+	struct where *where, own; /* its own, or another session's */
+	struct transport *transport;
+	enum session_state state;
+	unsigned generation; /* of the connection, see where.h */
+	bool kept;	     /* it does not matter for a subscription */
+	const char *route;   /* see session_route(); or NULL */
+	/* One of each, and one more in front of a goodbye. */
+	enum session_topic greetings[TOPIC_REQUEST + 1];
+	int greeting_count, greetings_heard;
+	/* Versions of the password file; 0 stands for its previous value. */
+	unsigned password_sent, password_accepted;
+	bool spoke; /* the server has sent a reply on this connection */
+	struct session_buffer in, out;
+	struct reply_scan scan; /* of the reply at the start of "in" */
+	bool unread;		/* there are bytes that it has not seen */
+	struct redisReader *reader;
+
+	enum session_phase phase;
+	enum session_question question;
+	struct session_request request;
+	int redirects;	  /* how often we were sent elsewhere for it */
+	char asking_error[400]; /* what a node said against ASKING, or "" */
+	bool login_refused;  /* AUTH was refused on this connection ... */
+	bool login_repeated; /* ... and the other password has been tried */
+	bool probed;	  /* QUESTION_PROBE has been answered ... */
+	bool uncached;	  /* ... and the server lacks the script */
+	int64_t resume_at; /* the end of PHASE_YIELD */
+	size_t awaited;	  /* replies to it that have not come */
+	int64_t began;	  /* for "within 2s" */
+	int64_t deadline; /* of the question */
+	int64_t attempt_ends; /* until when a server that was found answers */
+	/* What the request comes to, whatever is heard later; or RESULT_OK. */
+	enum result verdict;
+	struct failure why;
+	struct reply *held; /* its reply, while replicas or Sentinels are asked */
+};
+
+/* session_restart.c (rules.md: holders first) ------------------------ */
+
+/* Whether QUESTION_PROBE must come before the request, and that question. */
+bool session_must_probe(const struct session *s);
+struct session_request session_probe(const struct session *s);
+/* Take note of any REPLY to a script, or of an error to a greeting. */
+void session_note_reply(struct session *s, const struct reply *reply);
+/* The instant before which the request must not be sent. */
+int64_t session_yield_until(const struct session *s);
+
+/* session_login.c ---------------------------------------------------- */
+
+/* The password for a new connection; "" for none. */
+const char *session_login_first(struct session *s);
+/* A password that the open connection has yet to log in with, or NULL. */
+const char *session_login_again(struct session *s);
+void session_login_accepted(struct session *s);
+/* AUTH on a new connection was refused.  Returns whether to try again. */
+bool session_login_refused(struct session *s);
+/* Whether a new connection would now send another password than this one did. */
+bool session_login_has_other(const struct session *s);
+
+/* session_greeting.c ------------------------------------------------- */
+
+/* Put who we are, and where we work, into what is sent; 0, or -1. */
+int session_greet(struct session *s);
+/*
+ * What any request may need in front of it: a changed password, and that we
+ * were sent there, which a node forgets after each request.
+ */
+int session_greet_node(struct session *s);
+/*
+ * RESULT_OK when the next reply is that to the request.  RESULT_RETRY: the
+ * connection leads to the wrong node, and s->where has the right one.
+ */
+enum result session_hear_greetings(struct session *s);
+
+/* session.c ---------------------------------------------------------- */
+
+/*
+ * Close the connection, which is of no use any more, and return R, which says
+ * why: RESULT_BROKEN if that is not our own doing.
+ */
+enum result session_drop(struct session *s, enum result r);
+void session_forget_held(struct session *s);
+/* Stop the finder, if the request under way waits for it. */
+void session_stop_search(struct session *s);
+/* The connection was lost: other sessions must not trust theirs any more. */
+void session_note_loss(const struct session *s);
+
+/* session_bytes.c ---------------------------------------------------- */
+
+/* Put a request behind what is to be sent; 0, or -1 if out of memory. */
+int session_put(
+    struct session *s, const struct session_request *q, bool whole_script);
+/* Send what has been put together, as far as it goes. */
+enum result session_push(struct session *s);
+/* Forget what has not been sent. */
+void session_wipe(struct session *s);
+/*
+ * The next reply, an error reply included; RESULT_PENDING if it has not come.
+ * On any other result the connection is of no use any more, and F is set.
+ */
+enum result session_take(
+    struct session *s, struct reply **reply, struct failure *f);
+
+/* session_errors.c: who it is about; each of the others sets F (which may be NULL), and does no more -- */
+
+const char *session_endpoint(const struct session *s);
+/* Where to say why: what comes after a refusal must not overwrite its text. */
+struct failure *session_reason(struct session *s);
+enum result session_no_memory(struct failure *f);
+/* HOW: "'db1:6379' HOW". */
+enum result session_broken(
+    const struct session *s, struct failure *f, const char *how);
+/* The server closed the connection; perhaps it said why. */
+enum result session_lost(const struct session *s, struct failure *f);
+enum result session_too_long(const struct session *s, struct failure *f);
+enum result session_garbage(const struct session *s, struct failure *f);
+enum result session_sentinel(const struct session *s, struct failure *f);
+enum result session_few_replicas(
+    const struct session *s, int64_t have, struct failure *f);
+enum result session_timed_out(const struct session *s, struct failure *f);
+/* What the error TEXT means, as the answer to TOPIC. */
+struct reply_verdict session_judge(const struct session *s, const char *text,
+    enum session_topic topic, struct failure *f);
+
+#endif

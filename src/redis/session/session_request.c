@@ -1,0 +1,600 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * A request, from one phase to the next: connecting, if need be, sending,
+ * hearing.  What the server answers may lead to another question first.
+ */
+#include <inttypes.h>
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/deadline.h"
+#include "redis/session/cluster.h"
+#include "redis/session/session_inner.h"
+#include "redis/url/url.h"
+
+#define ROLE_TIME (500 * DEADLINE_MS)
+/* A Sentinel takes longer than this from its decision to the promotion. */
+#define CONFIRMED_TIME (100 * DEADLINE_MS)
+#define REDIRECTS_MAX 5
+#define DAY_MS (24 * 60 * 60 * 1000)
+
+/* ------------------------------------------------------------------ */
+/* The phases of a request.  Each gives RESULT_OK to go on with s->phase. */
+
+/* So long may replicas take: the answer must come in time. */
+static int64_t
+replicas_ms(const struct session *s)
+{
+	int64_t left = (s->deadline - deadline_now()) / 2 / DEADLINE_MS;
+
+	left = deadline_min(left, s->settings.replicas_ms);
+	return left > 0 ? left : 1; /* 0 would be for ever */
+}
+
+static enum result
+ask(struct session *s, enum session_question question)
+{
+	static const char *const role[] = { "ROLE" };
+	char count[24], ms[24];
+	const char *const wait[] = { "WAIT", count, ms };
+	struct session_request q = s->request;
+	int bad = 0;
+
+	if (question == QUESTION_PROBE)
+		q = session_probe(s);
+	if (question == QUESTION_ROLE)
+		q = (struct session_request){ .argc = 1, .argv = role };
+	if (question == QUESTION_REPLICAS) {
+		snprintf(count, sizeof(count), "%d", s->settings.replicas);
+		snprintf(ms, sizeof(ms), "%" PRId64, replicas_ms(s));
+		q = (struct session_request){ .argc = 3, .argv = wait };
+	}
+	if (question != QUESTION_REQUEST || s->probed)
+		s->awaited = 1;
+	bad = session_greet_node(s);
+	for (size_t i = 0; i < s->awaited && bad == 0; i++) {
+		bad = session_put(s, &q, question != QUESTION_REQUEST);
+		q.argv += q.argc;
+	}
+	s->question = question;
+	s->phase = PHASE_SEND;
+	if (bad == 0)
+		return RESULT_OK;
+	return session_drop(s, session_no_memory(&s->why));
+}
+
+/* Send the request on the open connection, or what has to come before it. */
+static enum result
+proceed(struct session *s)
+{
+	if (session_must_probe(s))
+		return ask(s, QUESTION_PROBE);
+	if (s->phase != PHASE_YIELD)
+		s->resume_at = session_yield_until(s);
+	s->phase = PHASE_YIELD;
+	if (deadline_now() < s->resume_at)
+		return RESULT_PENDING;
+	return ask(s, s->uncached ? QUESTION_SCRIPT : QUESTION_REQUEST);
+}
+
+/* Whether the request counts only if the Sentinels confirm the server. */
+static bool
+is_guarded(const struct session *s)
+{
+	return s->request.script != NULL && s->request.kind <= SESSION_ASK &&
+	       where_has_sentinels(s->where);
+}
+
+static bool
+is_unconfirmed(const struct session *s)
+{
+	return is_guarded(s) &&
+	       s->began - s->where->confirmed_at > CONFIRMED_TIME;
+}
+
+/*
+ * A server reads 16 KiB at a time.  If it cannot send its reply to what came
+ * before it drops us, and what it has not read.  So the script that it may have
+ * is called first, which is short, and then with its text.
+ */
+static enum result
+say_goodbye(struct session *s)
+{
+	if (s->state == SESSION_CLOSED || s->state == SESSION_SUBSCRIBED) {
+		s->phase = PHASE_NONE;
+		return RESULT_OK;
+	}
+	if (session_put(s, &s->request, false) != 0)
+		return session_drop(s, session_no_memory(&s->why));
+	return ask(s, QUESTION_SCRIPT);
+}
+
+static enum result
+begin(struct session *s)
+{
+	enum session_state state = s->state;
+
+	if (s->request.kind == SESSION_GOODBYE)
+		return say_goodbye(s);
+	if (s->request.kind == SESSION_UNDO) {
+		if (state == SESSION_READY || state == SESSION_UNFIT)
+			return ask(s, QUESTION_REQUEST);
+		return session_broken(s, &s->why, "is not connected any more");
+	}
+	if (!session_check(s) || s->state != SESSION_READY)
+		session_close(s);
+	else if (!is_unconfirmed(s))
+		return proceed(s);
+	s->generation = s->where->generation;
+	s->phase = PHASE_FIND;
+	return RESULT_OK;
+}
+
+/* Until when there must be a connection. */
+static int64_t
+connected_until(const struct session *s)
+{
+	int64_t most = s->settings.connect_ns;
+
+	return most > 0 && most < s->deadline - s->began ? s->began + most
+							 : s->deadline;
+}
+
+static enum result
+find_first(struct session *s)
+{
+	enum result r = RESULT_OK;
+
+	if (where_is_sought(s->where) || is_unconfirmed(s))
+		r = s->where->finder->step(
+		    s->where, &s->settings, connected_until(s), &s->why);
+	s->where->down |= r != RESULT_OK && r != RESULT_PENDING;
+	if (r != RESULT_OK)
+		return r;
+	if (session_is_open(s))
+		return proceed(s);
+	session_close(s);
+	s->generation = s->where->generation;
+	s->attempt_ends = s->deadline;
+	if (s->where->finder != NULL && s->settings.attempt_ns > 0)
+		s->attempt_ends = deadline_min(
+		    s->deadline, deadline_now() + s->settings.attempt_ns);
+	s->phase = PHASE_CONNECT;
+	return RESULT_OK;
+}
+
+static enum result
+connect_first(struct session *s)
+{
+	enum result r = transport_open(s->transport, s->where,
+	    deadline_min(connected_until(s), s->attempt_ends), &s->why);
+
+	if (r != RESULT_OK && r != RESULT_PENDING)
+		s->where->doubtful = true;
+	s->where->down |= r == RESULT_BROKEN;
+	if (r != RESULT_OK)
+		return r;
+	s->deadline = s->attempt_ends;
+	s->state = SESSION_READY;
+	s->spoke = false;
+	s->in.start = s->in.end = 0;
+	memset(&s->scan, 0, sizeof(s->scan));
+	s->probed = s->uncached = false;
+	if (session_greet(s) == 0)
+		return proceed(s);
+	return session_drop(s, session_no_memory(&s->why));
+}
+
+static enum result
+deliver(struct session *s)
+{
+	enum result r = session_push(s);
+
+	/*
+	 * A server that cannot send its reply to the request before drops us,
+	 * and what it has not read of us: that reply is taken if it is on its
+	 * way.  Nothing else is waited for.
+	 */
+	if (s->request.kind == SESSION_GOODBYE &&
+	    (r != RESULT_OK || s->state != SESSION_STALE)) {
+		s->phase = PHASE_NONE;
+		return RESULT_OK;
+	}
+	if (r == RESULT_PENDING)
+		return r;
+	s->phase = PHASE_HEAR;
+	/*
+	 * A reply is hardly ever there yet: to wait for it first saves a call.
+	 * But who hung up may have said why before.
+	 */
+	return r == RESULT_OK && deadline_now() < s->deadline ? RESULT_PENDING
+							      : RESULT_OK;
+}
+
+/* The server's error, as the answer to the request. */
+static enum result
+judge_error(struct session *s, const char *text)
+{
+	struct reply_verdict v;
+
+	if (s->question == QUESTION_REQUEST && s->request.script != NULL &&
+	    strncmp(text, "NOSCRIPT", 8) == 0) {
+		s->uncached = true;
+		if (s->awaited == 0)
+			return proceed(s);
+		return session_drop(
+		    s, session_broken(s, &s->why, "lost a loaded script"));
+	}
+	v = session_judge(s, text, TOPIC_REQUEST, &s->why);
+	/* That is why the nodes send us to and fro, until the slot has moved. */
+	if (s->redirects == REDIRECTS_MAX && s->asking_error[0] != '\0') {
+		(void)session_judge(s, s->asking_error, TOPIC_ASKING, &s->why);
+		s->why.status = v.status;
+	}
+	if (v.elsewhere)
+		where_elsewhere(s->where, s->generation);
+	/* The next attempt is to greet anew, or to go elsewhere. */
+	if (v.elsewhere || v.result == RESULT_REFUSED)
+		session_close(s);
+	if (reply_denied(text).right != REPLY_RIGHT_ABSENT || s->awaited > 0)
+		return v.result;
+	/*
+	 * A Sentinel has hardly any command of a server; ROLE it answers, to
+	 * whoever may ask it anything.
+	 */
+	s->verdict = v.result;
+	s->deadline = deadline_now() + ROLE_TIME;
+	return ask(s, QUESTION_ROLE);
+}
+
+/* Begin the request again on a new connection, where s->where leads now. */
+static enum result
+start_over(struct session *s)
+{
+	session_close(s);
+	s->redirects++;
+	s->awaited = 1;
+	s->phase = PHASE_FIND;
+	return RESULT_OK;
+}
+
+/* A greeting failed, and so did the request.  Another password may help. */
+static enum result
+after_failed_greeting(struct session *s)
+{
+	if (s->login_repeated || s->redirects == REDIRECTS_MAX ||
+	    s->request.kind >= SESSION_UNDO || !session_login_has_other(s))
+		return session_drop(s, s->verdict);
+	s->login_repeated = true;
+	s->verdict = RESULT_OK;
+	return start_over(s);
+}
+
+/* A reply that is not for the caller. */
+static enum result
+judge(struct session *s, const struct reply *reply)
+{
+	if (s->question == QUESTION_ROLE) {
+		if (strcmp(reply_word(reply), "sentinel") == 0)
+			s->verdict =
+			    session_drop(s, session_sentinel(s, &s->why));
+		return s->verdict;
+	}
+	if (s->verdict != RESULT_OK)
+		return after_failed_greeting(s);
+	if (reply_kind(reply) == REPLY_ERROR)
+		return judge_error(s, reply_text(reply));
+	if (s->question == QUESTION_PROBE)
+		return proceed(s);
+	s->state = SESSION_SUBSCRIBED;
+	if (strcmp(reply_word(reply), "subscribe") == 0)
+		return RESULT_OK;
+	return session_drop(
+	    s, session_broken(s, &s->why, "did not confirm the subscription"));
+}
+
+/* Another server has the keys, says this one: ask that, in the same time. */
+static bool
+follow(struct session *s, const struct reply *reply)
+{
+	if (reply_kind(reply) != REPLY_ERROR || s->verdict != RESULT_OK ||
+	    s->question > QUESTION_PROBE ||
+	    s->request.kind > SESSION_ASK || s->awaited > 0 ||
+	    s->redirects == REDIRECTS_MAX || s->settings.no_redirects ||
+	    !cluster_redirect(s->where, reply_text(reply)))
+		return false;
+	return start_over(s) == RESULT_OK;
+}
+
+/* Whether REPLY is what the caller has asked for. */
+static bool
+is_answer(const struct session *s, const struct reply *reply)
+{
+	if (s->question == QUESTION_ROLE || s->question == QUESTION_PROBE ||
+	    s->request.kind == SESSION_SUBSCRIBE)
+		return false;
+	if (s->question == QUESTION_REPLICAS)
+		return true;
+	return reply_kind(reply) != REPLY_ERROR ||
+	       (s->request.kind == SESSION_ASK && s->verdict == RESULT_OK);
+}
+
+/* The server has done it, as s->held says: do enough replicas have it? */
+static void
+judge_replicas(struct session *s, const struct reply *reply)
+{
+	int64_t have = reply_integer(reply, 0);
+
+	if (reply_kind(reply) == REPLY_ERROR) {
+		s->verdict = session_judge(
+		    s, reply_text(reply), TOPIC_REQUEST, &s->why)
+				 .result;
+	} else if (have < s->settings.replicas) {
+		s->verdict = session_few_replicas(s, have, &s->why);
+	}
+}
+
+/* REPLY is what the caller has asked for. */
+static enum result
+answer(struct session *s, struct reply **reply)
+{
+	if (s->question == QUESTION_REPLICAS) {
+		judge_replicas(s, *reply);
+		reply_free(*reply);
+		*reply = s->held;
+		s->held = NULL;
+	} else if (s->verdict != RESULT_OK) {
+		/* It was executed, though a greeting was refused. */
+		s->state = SESSION_UNFIT;
+	} else if (s->request.lasting && s->settings.replicas > 0 &&
+		   (strcmp(reply_word(*reply), "held") == 0 ||
+		       strcmp(reply_word(*reply), "ok") == 0)) {
+		s->held = *reply;
+		*reply = NULL;
+		return ask(s, QUESTION_REPLICAS);
+	}
+	if (s->verdict == RESULT_OK && s->awaited == 0 && is_guarded(s)) {
+		s->held = *reply;
+		*reply = NULL;
+		s->phase = PHASE_CONFIRM;
+		session_stop_search(s); /* only later answers count */
+	}
+	return RESULT_OK;
+}
+
+/* rules.md: the Sentinels confirm */
+static enum result
+confirm(struct session *s, struct reply **reply)
+{
+	enum result r = s->where->finder->step(
+	    s->where, &s->settings, s->deadline, &s->why);
+
+	if (r == RESULT_PENDING)
+		return r;
+	if (r == RESULT_OK && !session_is_open(s)) {
+		failure_set(&s->why, STATUS_UNAVAILABLE,
+		    "the master of '%s' changed during the request",
+		    s->where->url->endpoint);
+		r = RESULT_BROKEN;
+	}
+	if (r != RESULT_OK)
+		return session_drop(s, RESULT_BROKEN);
+	*reply = s->held;
+	s->held = NULL;
+	s->phase = PHASE_NONE;
+	return RESULT_OK;
+}
+
+static enum result
+hear(struct session *s, struct reply **reply)
+{
+	enum session_kind kind = s->request.kind;
+	enum result r = session_hear_greetings(s);
+
+	if (r == RESULT_RETRY)
+		return start_over(s);
+	if (r == RESULT_OK)
+		r = session_take(s, reply, session_reason(s));
+	/* A proxy accepts connections while its server is down. */
+	s->where->down |= r == RESULT_BROKEN && !s->spoke;
+	if (r != RESULT_OK)
+		return r == RESULT_PENDING ? r : session_drop(s, r);
+	if (s->request.script != NULL)
+		session_note_reply(s, *reply);
+	if (--s->awaited == 0)
+		s->phase = PHASE_NONE;
+	else
+		s->request.argv += s->request.argc;
+	if (kind == SESSION_GOODBYE)
+		return RESULT_OK;
+	if (follow(s, *reply)) {
+		reply_free(*reply);
+		*reply = NULL;
+		return RESULT_OK;
+	}
+	if (s->verdict == RESULT_OK && s->awaited == 0 && s->unread &&
+	    kind != SESSION_SUBSCRIBE) {
+		r = session_drop(s, session_broken(s, &s->why,
+					"sent an unexpected extra reply"));
+	} else if (is_answer(s, *reply)) {
+		return answer(s, reply);
+	} else {
+		r = judge(s, *reply);
+	}
+	reply_free(*reply);
+	*reply = NULL;
+	return r;
+}
+
+/* ------------------------------------------------------------------ */
+/* Requests */
+
+/* The request under way ends without its reply, for the reason R. */
+static enum result
+give_up(struct session *s, enum result r)
+{
+	if (r == RESULT_TIMEOUT) {
+		(void)session_timed_out(s, session_reason(s));
+		session_note_loss(s);
+		s->where->lost = true;
+	}
+	session_forget_held(s);
+	session_stop_search(s);
+	/* Half a request is never executed, nothing to undo. */
+	if (s->phase == PHASE_HEAR && s->verdict == RESULT_OK)
+		s->state = SESSION_STALE;
+	else if (s->phase != PHASE_FIND && s->phase != PHASE_CONFIRM)
+		session_close(s);
+	return r;
+}
+
+/* It has ended with R, but what was known before counts more. */
+static enum result
+finish(
+    struct session *s, enum result r, struct reply **reply, struct failure *f)
+{
+	enum session_kind kind = s->request.kind;
+
+	if (s->verdict != RESULT_OK)
+		r = s->verdict;
+	if (r != RESULT_OK)
+		s->phase = PHASE_NONE;
+	if (kind == SESSION_GOODBYE ||
+	    (kind == SESSION_SUBSCRIBE && r != RESULT_OK))
+		session_close(s);
+	if (kind == SESSION_GOODBYE) {
+		reply_free(*reply);
+		*reply = NULL;
+		return RESULT_OK;
+	}
+	if (f != NULL && r != RESULT_OK && r != RESULT_INTERRUPTED)
+		*f = s->why;
+	return r;
+}
+
+void
+session_begin(struct session *s, const struct session_request *q)
+{
+	if (s->phase != PHASE_NONE && s->phase != PHASE_BEGIN)
+		(void)give_up(s, RESULT_INTERRUPTED);
+	s->request = *q;
+	s->awaited = 1;
+	s->redirects = 0;
+	s->login_repeated = false;
+	s->probed = s->uncached = false;
+	s->asking_error[0] = '\0';
+	s->began = deadline_now();
+	s->deadline = q->deadline;
+	s->verdict = RESULT_OK;
+	s->phase = PHASE_BEGIN;
+}
+
+enum result
+session_step(struct session *s, struct reply **reply, struct failure *f)
+{
+	enum result r = RESULT_OK;
+
+	*reply = NULL;
+	while (r == RESULT_OK && *reply == NULL && s->phase != PHASE_NONE)
+		r = s->phase == PHASE_BEGIN	? begin(s)
+		    : s->phase == PHASE_FIND	? find_first(s)
+		    : s->phase == PHASE_CONNECT ? connect_first(s)
+		    : s->phase == PHASE_YIELD	? proceed(s)
+		    : s->phase == PHASE_CONFIRM ? confirm(s, reply)
+		    : s->phase == PHASE_SEND	? deliver(s)
+						: hear(s, reply);
+	if (r == RESULT_PENDING && s->phase >= PHASE_SEND &&
+	    deadline_now() >= s->deadline)
+		r = give_up(s, RESULT_TIMEOUT);
+	return r == RESULT_PENDING ? r : finish(s, r, reply, f);
+}
+
+int64_t
+session_watch(const struct session *s, struct pollfd *fd)
+{
+	int64_t at = transport_watch(s->transport, fd);
+
+	if (s->phase == PHASE_BEGIN)
+		return 0;
+	if (s->phase == PHASE_FIND || s->phase == PHASE_CONFIRM)
+		return s->where->finder->watch(s->where, fd);
+	if (s->phase == PHASE_YIELD) {
+		fd->fd = -1;
+		return s->resume_at;
+	}
+	if (s->phase != PHASE_NONE)
+		return deadline_min(at, s->deadline);
+	if (s->state == SESSION_READY || s->state == SESSION_SUBSCRIBED)
+		return session_is_open(s) && !s->unread ? at : 0;
+	fd->fd = -1;
+	return DEADLINE_NEVER;
+}
+
+/*
+ * Step until the request has ended.  All waiting is done here, for what the
+ * session needs or for an interrupt; what the session has counts first.
+ */
+static enum result
+wait_for(struct session *s, struct reply **reply, struct failure *f)
+{
+	struct pollfd fds[2] = { [1] = { s->interrupt, POLLIN, 0 } };
+	enum result r;
+
+	while ((r = session_step(s, reply, f)) == RESULT_PENDING) {
+		int64_t until = session_watch(s, &fds[0]);
+		int ms = deadline_poll_ms(until, deadline_now());
+
+		/* poll(2) counts without suspend: look again once a day. */
+		if (ms < 0 || ms > DAY_MS)
+			ms = DAY_MS;
+		if (poll(fds, 2, ms) > 0 && fds[0].revents == 0)
+			return finish(
+			    s, give_up(s, RESULT_INTERRUPTED), reply, f);
+	}
+	return r;
+}
+
+enum result
+session_call(struct session *s, const struct session_request *q,
+    struct reply **reply, struct failure *f)
+{
+	session_begin(s, q);
+	return wait_for(s, reply, f);
+}
+
+enum result
+session_many(struct session *s, const struct session_batch *b,
+    int64_t deadline, struct failure *f)
+{
+	struct session_request q = { .kind = b->kind,
+		.script = b->script,
+		.nkeys = b->nkeys,
+		.argc = b->argc,
+		.argv = b->argv,
+		.deadline = deadline };
+	enum result r = RESULT_OK;
+
+	for (size_t i = 0; i < b->count && r == RESULT_OK; i++) {
+		struct reply *reply;
+
+		/*
+		 * The first goes alone: it greets a new connection, and teaches
+		 * the server the script.
+		 */
+		if (i < 2) {
+			session_begin(s, &q);
+			s->awaited = i == 0 ? 1 : b->count - 1;
+			q.argv += q.argc;
+		}
+		r = wait_for(s, &reply, f);
+		if (r == RESULT_OK)
+			b->each(b->arg, i, reply);
+		else
+			reply_free(reply);
+	}
+	/* Replies may still come: nothing else must take them for its own. */
+	if (r != RESULT_OK)
+		session_close(s);
+	return r;
+}

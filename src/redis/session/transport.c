@@ -1,0 +1,463 @@
+/* SPDX-License-Identifier: MIT */
+#include "redis/session/transport.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/deadline.h"
+#include "base/duration.h"
+#include "base/failure.h"
+#include "base/status.h"
+#include "redis/url/resolve.h"
+#include "redis/url/url.h"
+#include "redis/url/where.h"
+
+/* A half-open connection is noticed after 25 s idle, 15 s with data sent. */
+#define KEEP_IDLE_S 10
+#define KEEP_INTERVAL_S 5
+#define KEEP_COUNT 3
+#define USER_TIMEOUT_MS 15000
+
+/* Between two tries when a unix socket's backlog is full. */
+#define BACKLOG_NS (5 * DEADLINE_MS)
+
+struct transport {
+	int fd;		 /* -1 when closed */
+	struct tls *tls; /* NULL if the connection has none */
+	/* What is waited for: */
+	struct pollfd wait;
+	int64_t wake_at;
+	/* The present opening, or the last one: */
+	bool opening;
+	enum transport_stage stage;
+	struct where *where;
+	int64_t deadline;
+	int64_t budget; /* from the beginning to the deadline, for messages */
+	int64_t until;	/* for the name, or for one address */
+	struct resolve_helper helper;
+	struct resolve_list addresses;
+	int tried; /* of them, and what became of it */
+	int errors[RESOLVE_MAX];
+	bool secure; /* and how: */
+	struct tls_security security;
+};
+
+struct transport *
+transport_new(void)
+{
+	struct transport *t = calloc(1, sizeof(*t));
+
+	if (t != NULL)
+		t->fd = -1;
+	return t;
+}
+
+void
+transport_free(struct transport *t)
+{
+	if (t != NULL)
+		transport_shut(t);
+	free(t);
+}
+
+static enum result
+pending(struct transport *t, int fd, short events, int64_t until)
+{
+	t->wait = (struct pollfd){ fd, events, 0 };
+	t->wake_at = until;
+	return RESULT_PENDING;
+}
+
+/* ------------------------------------------------------------------ */
+/* Connecting */
+
+/* No more than helpful: a connection without them is still good. */
+static void
+tcp_options(int fd)
+{
+	const struct {
+		int level, name, value;
+	} options[] = {
+		{ IPPROTO_TCP, TCP_NODELAY, 1 },
+		{ SOL_SOCKET, SO_KEEPALIVE, 1 },
+		{ IPPROTO_TCP, TCP_KEEPIDLE, KEEP_IDLE_S },
+		{ IPPROTO_TCP, TCP_KEEPINTVL, KEEP_INTERVAL_S },
+		{ IPPROTO_TCP, TCP_KEEPCNT, KEEP_COUNT },
+		{ IPPROTO_TCP, TCP_USER_TIMEOUT, USER_TIMEOUT_MS },
+	};
+
+	for (size_t i = 0; i < sizeof(options) / sizeof(*options); i++)
+		(void)setsockopt(fd, options[i].level, options[i].name,
+		    &options[i].value, sizeof(options[i].value));
+}
+
+static void
+close_socket(struct transport *t)
+{
+	if (t->fd != -1)
+		(void)close(t->fd);
+	t->fd = -1;
+}
+
+/*
+ * Connect to one address, or ask what has become of that: connect(2) says it
+ * when it is called again.  A unix socket whose backlog is full says EAGAIN,
+ * and no event tells when it has room.
+ */
+static enum result
+open_address(
+    struct transport *t, const struct resolve_address *address, int *error)
+{
+	sa_family_t family = address->u.sa.sa_family;
+	socklen_t len = sizeof(*error);
+
+	if (t->fd == -1) {
+		t->fd = socket(
+		    family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+		if (t->fd != -1 && family != AF_UNIX)
+			tcp_options(t->fd);
+	}
+	if (t->fd != -1 && connect(t->fd, &address->u.sa, address->len) == 0)
+		return RESULT_OK;
+	*error = errno;
+	/* The kernel goes on when a router says that there is no way: not we.
+	 */
+	if (errno == EALREADY &&
+	    getsockopt(t->fd, SOL_SOCKET, SO_ERROR, error, &len) == 0 &&
+	    *error == 0)
+		*error = EINPROGRESS;
+	if (*error == EINPROGRESS || *error == EINTR)
+		return pending(t, t->fd, POLLOUT, t->until);
+	if (*error == EAGAIN && family == AF_UNIX)
+		return pending(t, -1, 0,
+		    deadline_min(deadline_now() + BACKLOG_NS, t->until));
+	return RESULT_BROKEN;
+}
+
+/* The first address that answers within its share of the time left. */
+static enum result
+open_addresses(struct transport *t, int *error)
+{
+	int count = t->addresses.count;
+	enum result r = RESULT_BROKEN;
+
+	while (r != RESULT_OK && t->tried < count) {
+		int64_t now = deadline_now();
+
+		if (t->fd == -1)
+			t->until =
+			    now + (t->deadline - now) / (count - t->tried);
+		r = open_address(t, &t->addresses.at[t->tried], error);
+		if (r == RESULT_PENDING && deadline_now() < t->until)
+			return r;
+		/* A last look: there may have been no time for the first. */
+		if (r == RESULT_PENDING)
+			r = open_address(t, &t->addresses.at[t->tried], error);
+		if (r == RESULT_PENDING)
+			r = RESULT_TIMEOUT;
+		if (r != RESULT_OK)
+			close_socket(t);
+		t->errors[t->tried++] = r == RESULT_OK	      ? 0
+					: r == RESULT_TIMEOUT ? ETIMEDOUT
+							      : *error;
+	}
+	if (r != RESULT_OK)
+		t->where->doubtful = true;
+	return r;
+}
+
+/*
+ * Have addresses to try.  Old ones that failed the last time are good
+ * enough if the name cannot be resolved now; half of the time stays for them.
+ */
+static enum result
+find_addresses(struct transport *t, const char **why)
+{
+	struct where *w = t->where;
+	enum result r = RESULT_OK;
+
+	if (w->addresses.count == 0 || w->doubtful || w->unresolved) {
+		r = resolve_url(&t->helper, w->server, &t->addresses, why);
+		if (r == RESULT_PENDING && deadline_now() < t->until)
+			return pending(t, t->helper.fd, POLLIN, t->until);
+		if (r == RESULT_PENDING)
+			r = RESULT_TIMEOUT;
+		resolve_stop(&t->helper);
+		if (r == RESULT_OK) {
+			w->addresses = t->addresses;
+			w->doubtful = w->unresolved = false;
+		}
+	}
+	t->addresses = w->addresses;
+	return t->addresses.count > 0 ? RESULT_OK : r;
+}
+
+/* Not the network's fault: another attempt would fail as well. */
+static bool
+is_ours(int error)
+{
+	return error == EMFILE || error == ENFILE || error == ENOMEM ||
+	       error == ENOBUFS;
+}
+
+/* Somebody who wants locks in files may forget the word "file:". */
+static bool
+is_directory(const char *path)
+{
+	struct stat st;
+
+	return *path != '\0' && stat(path, &st) == 0 && S_ISDIR(st.st_mode);
+}
+
+/* Say why there is no connection: R, or ERROR (errno), or the text WHY. */
+static enum result
+explain(const struct transport *t, enum result r, int error, const char *why,
+    struct failure *f)
+{
+	const char *endpoint = t->where->server->endpoint;
+	char after[32], reason[200];
+
+	if (r == RESULT_TIMEOUT) {
+		duration_format(after, sizeof(after),
+		    (t->budget + DEADLINE_MS / 2) / DEADLINE_MS);
+		if (t->stage == TRANSPORT_CONNECTED)
+			failure_set(f, STATUS_UNAVAILABLE,
+			    "no TLS with '%s': the handshake timed out after "
+			    "%s%s",
+			    endpoint, after, where_tls_hint(t->where));
+		else
+			failure_set(f, STATUS_UNAVAILABLE,
+			    "cannot connect to '%s': %stimed out after %s",
+			    endpoint,
+			    t->addresses.count > 0 ? "" : "name not resolved, ",
+			    after);
+		return RESULT_BROKEN;
+	}
+	if (error == ECONNREFUSED && is_directory(t->where->server->path))
+		why = "it is a directory (locks in files need file: before it)";
+	else if (error != 0)
+		why = strerror(error);
+	(void)snprintf(
+	    reason, sizeof(reason), "%s", why == NULL ? "unknown error" : why);
+	/* "Connection refused" in the middle of a sentence. */
+	if (reason[0] >= 'A' && reason[0] <= 'Z' && reason[1] >= 'a')
+		reason[0] = (char)(reason[0] - 'A' + 'a');
+	failure_set(f, is_ours(error) ? STATUS_OS : STATUS_UNAVAILABLE,
+	    "cannot connect to '%s': %s", endpoint, reason);
+	return RESULT_BROKEN;
+}
+
+/* The TCP or unix connection. */
+static enum result
+open_socket(struct transport *t, struct failure *f)
+{
+	enum result r = RESULT_OK;
+	const char *why = NULL;
+	int error = 0;
+
+	if (t->addresses.count == 0)
+		r = find_addresses(t, &why);
+	if (r == RESULT_OK)
+		r = open_addresses(t, &error);
+	if (r == RESULT_PENDING)
+		return r;
+	if (r != RESULT_OK)
+		return explain(t, r, error, why, f);
+	t->stage = TRANSPORT_CONNECTED;
+	t->budget = t->deadline - deadline_now();
+	return RESULT_OK;
+}
+
+static enum result
+open_tls(struct transport *t, struct failure *f)
+{
+	short want = 0;
+	enum result r = tls_shake_hands(t->tls, t->fd, &want, f);
+
+	/* Redis fails like this with "tls-session-caching no". */
+	if (r == RESULT_BROKEN && tls_offered_session(t->tls)) {
+		t->opening = false;
+		return pending(t, -1, 0, 0);
+	}
+	if (r != RESULT_PENDING)
+		return r;
+	if (deadline_now() < t->deadline)
+		return pending(t, t->fd, want, t->deadline);
+	return explain(t, RESULT_TIMEOUT, 0, NULL, f);
+}
+
+/* A bad file is found before the server is contacted. */
+static enum result
+begin(struct transport *t, struct where *where, int64_t deadline,
+    struct failure *f)
+{
+	int64_t now = deadline_now();
+
+	transport_shut(t);
+	t->stage = TRANSPORT_NOWHERE;
+	t->where = where;
+	t->deadline = deadline;
+	t->budget = deadline > now ? deadline - now : 0;
+	t->until = deadline;
+	if (where->addresses.count > 0)
+		t->until -= (deadline - now) / 2;
+	t->addresses.count = 0;
+	t->tried = 0;
+	t->secure = false;
+	if (where->server->tls) {
+		/* The name is looked up while OpenSSL starts. */
+		(void)find_addresses(t, &(const char *){ NULL });
+		t->tls = tls_new(where, f);
+	}
+	t->opening = !where->server->tls || t->tls != NULL;
+	return t->opening ? RESULT_OK : RESULT_REFUSED;
+}
+
+enum result
+transport_open(struct transport *t, struct where *where, int64_t deadline,
+    struct failure *f)
+{
+	enum result r = RESULT_OK;
+
+	if (!t->opening)
+		r = begin(t, where, deadline, f);
+	if (r == RESULT_OK && t->stage == TRANSPORT_NOWHERE)
+		r = open_socket(t, f);
+	if (r == RESULT_OK && where->server->tls)
+		r = open_tls(t, f);
+	if (r == RESULT_PENDING)
+		return r;
+	t->opening = false;
+	if (r != RESULT_OK) {
+		transport_shut(t);
+		return r;
+	}
+	t->stage = TRANSPORT_READY;
+	t->secure = t->tls != NULL && tls_security(t->tls, &t->security);
+	(void)pending(t, t->fd, POLLIN, DEADLINE_NEVER);
+	return RESULT_OK;
+}
+
+void
+transport_shut(struct transport *t)
+{
+	resolve_stop(&t->helper);
+	tls_drop(t->tls);
+	t->tls = NULL;
+	close_socket(t);
+	t->opening = false;
+	(void)pending(t, -1, 0, DEADLINE_NEVER);
+}
+
+void
+transport_finish(struct transport *t)
+{
+	(void)shutdown(t->fd, SHUT_WR);
+}
+
+/* ------------------------------------------------------------------ */
+/* Bytes */
+
+enum result
+transport_send(struct transport *t, const void *buf, size_t len, size_t *sent)
+{
+	const char *at = buf;
+	short want = POLLOUT;
+	ssize_t n;
+
+	for (*sent = 0; *sent<len; *sent += n> 0 ? (size_t)n : 0) {
+		n = t->tls != NULL
+			? tls_send(t->tls, at + *sent, len - *sent, &want)
+			: send(t->fd, at + *sent, len - *sent, MSG_NOSIGNAL);
+		if (n == -1 && errno == EAGAIN)
+			return pending(t, t->fd, want, DEADLINE_NEVER);
+		if (n == -1 && errno != EINTR)
+			return RESULT_BROKEN;
+	}
+	(void)pending(t, t->fd, POLLIN, DEADLINE_NEVER);
+	return RESULT_OK;
+}
+
+enum result
+transport_recv(struct transport *t, void *buf, size_t size, size_t *len)
+{
+	short want = POLLIN;
+	ssize_t n;
+
+	do
+		n = t->tls != NULL ? tls_recv(t->tls, buf, size, &want)
+				   : recv(t->fd, buf, size, 0);
+	while (n == -1 && errno == EINTR);
+	if (n == 0 || (n == -1 && errno != EAGAIN))
+		return RESULT_BROKEN;
+	(void)pending(t, t->fd, want, DEADLINE_NEVER);
+	if (n == -1)
+		return RESULT_PENDING;
+	*len = (size_t)n;
+	return RESULT_OK;
+}
+
+int64_t
+transport_watch(const struct transport *t, struct pollfd *fd)
+{
+	*fd = t->wait;
+	return transport_pending(t) ? 0 : t->wake_at;
+}
+
+bool
+transport_pending(const struct transport *t)
+{
+	return t->tls != NULL && tls_pending(t->tls);
+}
+
+bool
+transport_refused(const struct transport *t, struct failure *f)
+{
+	return t->tls != NULL && tls_refused(t->tls, f);
+}
+
+/* ------------------------------------------------------------------ */
+/* What is known of the last opening */
+
+enum transport_stage
+transport_stage(const struct transport *t)
+{
+	return t->stage;
+}
+
+bool
+transport_tried(
+    const struct transport *t, int n, char *dst, size_t size, int *error)
+{
+	const struct resolve_address *a;
+	sa_family_t family;
+
+	if (n < 0 || n >= t->tried)
+		return false;
+	*error = t->errors[n];
+	a = &t->addresses.at[n];
+	family = a->u.sa.sa_family;
+	if (family == AF_UNIX) {
+		(void)snprintf(dst, size, "%s", a->u.un.sun_path);
+		return true;
+	}
+	return inet_ntop(family,
+		   family == AF_INET ? (const void *)&a->u.in.sin_addr
+				     : (const void *)&a->u.in6.sin6_addr,
+		   dst, (socklen_t)size) != NULL;
+}
+
+bool
+transport_security(const struct transport *t, struct tls_security *security)
+{
+	if (t->secure)
+		*security = t->security;
+	return t->secure;
+}

@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * Bytes to and from one server: TCP, unix sockets, TLS over TCP.  Nothing here
+ * waits: what cannot go on gives RESULT_PENDING, and transport_watch() says
+ * when to call again.  Every descriptor is close-on-exec and non-blocking;
+ * SIGPIPE is never raised.
+ *
+ * Steps of use: transport_new(); transport_open() until it gives something else
+ * than RESULT_PENDING; send and receive; transport_shut(), and transport_open()
+ * again to reconnect; transport_free().
+ */
+#ifndef TRANSPORT_H
+#define TRANSPORT_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/result.h"
+#include "redis/tls/tls.h"
+
+struct failure;
+struct pollfd;
+struct transport;
+struct where;
+
+/* NULL if out of memory. */
+struct transport *transport_new(void);
+/* Close and free.  transport_free(NULL) is fine. */
+void transport_free(struct transport *t);
+
+/*
+ * Connect to WHERE, or go on with it, until DEADLINE: every address in turn,
+ * each with its share of the time left, so that a dead first address does not
+ * eat it all.  To look up the name (see resolve.h) and to agree on TLS are part
+ * of it.  The addresses are kept in WHERE for the next time.
+ *
+ * RESULT_BROKEN: it did not work ("cannot connect to 'db1:6379': connection
+ * refused").  RESULT_REFUSED: to try again would not help: the server is not to
+ * be trusted, or does not trust us, or a file is bad, or there is no TLS here.
+ * Both set F and close what there was.
+ */
+enum result transport_open(struct transport *t, struct where *where,
+    int64_t deadline, struct failure *f);
+/* Close the connection, or give up making it.  Without saying goodbye. */
+void transport_shut(struct transport *t);
+
+/* Tell the peer that no more will come from us, nor from others who have it. */
+void transport_finish(struct transport *t);
+
+/*
+ * Send LEN bytes; *SENT is how many were taken.  RESULT_PENDING: call again
+ * with the rest.  RESULT_BROKEN: the peer closed, or the connection broke.
+ */
+enum result transport_send(
+    struct transport *t, const void *buf, size_t len, size_t *sent);
+/* Receive at least one byte, at most SIZE; *LEN is how many. */
+enum result transport_recv(
+    struct transport *t, void *buf, size_t size, size_t *len);
+/*
+ * What the last call that gave RESULT_PENDING waits for: FD, or the instant
+ * that is returned.  On an open connection otherwise: something to receive.
+ */
+int64_t transport_watch(const struct transport *t, struct pollfd *fd);
+/* Whether bytes wait inside (TLS) that poll(2) does not show. */
+bool transport_pending(const struct transport *t);
+/*
+ * Whether it was closed because the server refuses us, as a server does that
+ * wants a client's certificate: sets F.  Ask before transport_shut().
+ */
+bool transport_refused(const struct transport *t, struct failure *f);
+
+/* How far the last transport_open() came. */
+enum transport_stage {
+	TRANSPORT_NOWHERE,
+	TRANSPORT_CONNECTED, /* but no TLS, where there should be */
+	TRANSPORT_READY
+};
+enum transport_stage transport_stage(const struct transport *t);
+/*
+ * The Nth address that it tried, from 0 on, into DST: "192.0.2.7", "::1" or a
+ * socket's path.  *ERROR is its errno, 0 if it is the one.  False if there are
+ * no more.
+ */
+bool transport_tried(
+    const struct transport *t, int n, char *dst, size_t size, int *error);
+/* What TLS came to; false if there was none. */
+bool transport_security(
+    const struct transport *t, struct tls_security *security);
+
+#endif

@@ -1,0 +1,343 @@
+/* SPDX-License-Identifier: MIT */
+#include "redis/tls/tls.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <limits.h>
+#include <netinet/in.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/failure.h"
+#include "base/status.h"
+#include "redis/tls/tls_inner.h"
+#include "redis/url/url.h"
+#include "redis/url/where.h"
+
+/* ------------------------------------------------------------------ */
+/* The server's name */
+
+#define HOST_FLAGS X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS
+
+/* Write HOST as a certificate has it.  Returns whether it is an IP address. */
+static bool
+normalize(const char *host, char name[TLS_NAME_SIZE])
+{
+	struct in6_addr ignored;
+	size_t len;
+
+	/* Without the zone of "fe80::1%eth0". */
+	(void)snprintf(
+	    name, TLS_NAME_SIZE, "%.*s", (int)strcspn(host, "%"), host);
+	if (inet_pton(AF_INET, name, &ignored) == 1 ||
+	    inet_pton(AF_INET6, name, &ignored) == 1)
+		return true;
+	len = strlen(name);
+	if (len > 1 && name[len - 1] == '.')
+		name[len - 1] = '\0';
+	return false;
+}
+
+static bool
+same_server(const struct url *a, const struct url *b)
+{
+	return strcmp(a->host, b->host) == 0 && strcmp(a->port, b->port) == 0;
+}
+
+static bool
+is_in_url(const struct url *server, const struct url *url)
+{
+	struct url one;
+
+	for (int i = 0; url_nth(url, i, &one); i++)
+		if (same_server(server, &one))
+			return true;
+	return same_server(server, url);
+}
+
+static void
+add_alias(struct tls *tls, const char *host)
+{
+	/* To OpenSSL, a leading dot means any subdomain. */
+	if (host[0] == '\0' || host[0] == '.' ||
+	    normalize(host, tls->aliases[tls->alias_count]))
+		return;
+	for (int i = 0; i < tls->alias_count; i++)
+		if (strcmp(tls->aliases[i], tls->aliases[tls->alias_count]) ==
+		    0)
+			return;
+	tls->alias_count++;
+}
+
+static bool
+send_name(struct tls *tls, char *name)
+{
+	return tls_lib.SSL_ctrl(tls->ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME,
+		   TLSEXT_NAMETYPE_host_name, name) == 1;
+}
+
+/*
+ * Clusters and Sentinels announce addresses, but certificates usually list
+ * names, so the URL's host names count for an announced address.
+ *
+ * The only host of a URL stands for the whole cluster, and is sent as SNI.  The
+ * name of a Sentinel or of one host in a list is not sent: it means another
+ * machine, and a proxy might route by it or refuse it.
+ */
+static bool
+set_aliases(struct tls *tls, const struct url *url)
+{
+	struct url one;
+
+	if (url->several.hosts[0] == '\0') {
+		add_alias(tls, url->host);
+		return tls->alias_count == 0 || send_name(tls, tls->aliases[0]);
+	}
+	for (int i = 0; i < URL_HOSTS_MAX && url_nth(url, i, &one); i++)
+		add_alias(tls, one.host);
+	return true;
+}
+
+/* Ask for the server by its name, and expect a certificate for that. */
+static bool
+set_name(struct tls *tls)
+{
+	const struct url *url = tls->where->url;
+	char name[TLS_NAME_SIZE];
+
+	tls->announced = url->use.sni == NULL && !is_in_url(tls->url, url);
+	if (normalize(tls_name(tls->url), name))
+		return tls_lib.X509_VERIFY_PARAM_set1_ip_asc(
+			   tls_lib.SSL_get0_param(tls->ssl), name) == 1 &&
+		       (!tls->announced || set_aliases(tls, url));
+	tls_lib.SSL_set_hostflags(tls->ssl, HOST_FLAGS);
+	return tls_lib.SSL_set1_host(tls->ssl, name) == 1 &&
+	       send_name(tls, name);
+}
+
+/* Whether CERTIFICATE will do, although it is not for the server's own name. */
+static bool
+accepts_other_name(const struct tls *tls, X509 *certificate)
+{
+	for (int i = 0; i < tls->alias_count; i++)
+		if (tls_lib.X509_check_host(
+			certificate, tls->aliases[i], 0, HOST_FLAGS, NULL) == 1)
+			return true;
+	return tls->url->use.any_name;
+}
+
+/* ------------------------------------------------------------------ */
+/* The handshake */
+
+/*
+ * OpenSSL requires both if it is given an address and a name, so the choice is
+ * made here.  It goes on to its other checks when one error is overruled.
+ */
+static int
+verified(int ok, X509_STORE_CTX *x)
+{
+	const SSL *ssl = tls_lib.X509_STORE_CTX_get_ex_data(
+	    x, tls_lib.SSL_get_ex_data_X509_STORE_CTX_idx());
+	struct tls *tls = tls_lib.SSL_get_ex_data(ssl, 0);
+
+	if (ok)
+		return ok;
+	if (tls_is_wrong_name(tls_lib.X509_STORE_CTX_get_error(x)) &&
+	    accepts_other_name(tls, tls_lib.X509_STORE_CTX_get0_cert(x))) {
+		tls_lib.X509_STORE_CTX_set_error(x, X509_V_OK);
+		return 1;
+	}
+	tls_note(tls, x);
+	return 0;
+}
+
+/*
+ * Resuming skips verification.  So the session must come from a connection that
+ * is still open, to the same server, and made with the same files.
+ */
+static void
+offer_session(struct tls *tls, const SSL_CTX *context)
+{
+	const struct tls *other = tls->where->resumable;
+
+	tls->where->resumable = NULL;
+	tls->offered = other != NULL && other->generation == tls->generation &&
+		       tls_lib.SSL_get_SSL_CTX(other->ssl) == context &&
+		       tls_lib.SSL_set_session(
+			   tls->ssl, tls_lib.SSL_get_session(other->ssl)) == 1;
+}
+
+static bool
+prepare(struct tls *tls, SSL_CTX *context)
+{
+	bool insecure = tls->url->use.insecure;
+	BIO *bio;
+
+	tls->ssl = tls_lib.SSL_new(context);
+	bio = tls->ssl != NULL ? tls_lib.BIO_new(tls_lib.method) : NULL;
+	if (bio == NULL)
+		return false;
+	tls_lib.BIO_set_data(bio, tls);
+	tls_lib.BIO_set_init(bio, 1);
+	tls_lib.SSL_set_bio(tls->ssl, bio, bio);
+	tls_lib.SSL_set_verify(tls->ssl,
+	    insecure ? SSL_VERIFY_NONE : SSL_VERIFY_PEER,
+	    insecure ? NULL : verified);
+	offer_session(tls, context);
+	return tls_lib.SSL_set_ex_data(tls->ssl, 0, tls) == 1 && set_name(tls);
+}
+
+struct tls *
+tls_new(struct where *where, struct failure *f)
+{
+	SSL_CTX *context = tls_context(&where->server->use, f);
+	struct tls *tls;
+
+	if (context == NULL)
+		return NULL;
+	tls = malloc(sizeof(*tls));
+	if (tls != NULL) {
+		*tls = (struct tls){ .where = where,
+			.generation = where->generation,
+			.url = where->server,
+			.fd = -1,
+			.alert = -1,
+			.verdict = X509_V_OK };
+		if (prepare(tls, context))
+			return tls;
+	}
+	tls_drop(tls);
+	failure_set(f, STATUS_OS, "cannot prepare TLS: out of memory");
+	return NULL;
+}
+
+void
+tls_drop(struct tls *tls)
+{
+	if (tls == NULL)
+		return;
+	if (tls->where->resumable == tls)
+		tls->where->resumable = NULL;
+	if (tls->ssl != NULL)
+		tls_lib.SSL_free(tls->ssl);
+	free(tls);
+}
+
+/* Events to wait for, or 0 if the call that returned R failed for good. */
+static short
+wanted(const struct tls *tls, int r)
+{
+	switch (tls_lib.SSL_get_error(tls->ssl, r)) {
+	case SSL_ERROR_WANT_READ:
+		return POLLIN;
+	case SSL_ERROR_WANT_WRITE:
+		return POLLOUT;
+	default:
+		return 0;
+	}
+}
+
+enum result
+tls_shake_hands(struct tls *tls, int fd, short *want, struct failure *f)
+{
+	int done;
+
+	tls->fd = fd;
+	tls_lib.ERR_clear_error();
+	done = tls_lib.SSL_connect(tls->ssl);
+	if (done == 1 && !tls->offered)
+		tls->where->resumable = tls;
+	if (done == 1)
+		return RESULT_OK;
+	*want = wanted(tls, done);
+	if (*want != 0)
+		return RESULT_PENDING;
+	tls_note_alert(tls);
+	return tls_failed(tls, f);
+}
+
+bool
+tls_offered_session(const struct tls *tls)
+{
+	return tls->offered;
+}
+
+/* ------------------------------------------------------------------ */
+/* Bytes */
+
+/* What R, of SSL_read() or SSL_write(), means to those who know send(2). */
+static ssize_t
+outcome(struct tls *tls, int r, short *want)
+{
+	short events;
+
+	if (r > 0)
+		return r;
+	events = wanted(tls, r);
+	if (events != 0) {
+		*want = events;
+		errno = EAGAIN;
+		return -1;
+	}
+	tls_note_alert(tls);
+	if (tls->ended)
+		return 0;
+	errno = ECONNRESET;
+	return -1;
+}
+
+ssize_t
+tls_send(struct tls *tls, const void *buf, size_t len, short *want)
+{
+	ssize_t n;
+
+	tls_lib.ERR_clear_error();
+	n = outcome(tls,
+	    tls_lib.SSL_write(
+		tls->ssl, buf, len < INT_MAX ? (int)len : INT_MAX),
+	    want);
+	/* The peer's end is no number of bytes sent. */
+	if (n == 0) {
+		errno = EPIPE;
+		return -1;
+	}
+	return n;
+}
+
+ssize_t
+tls_recv(struct tls *tls, void *buf, size_t size, short *want)
+{
+	tls_lib.ERR_clear_error();
+	return outcome(tls,
+	    tls_lib.SSL_read(
+		tls->ssl, buf, size < INT_MAX ? (int)size : INT_MAX),
+	    want);
+}
+
+bool
+tls_pending(const struct tls *tls)
+{
+	return tls_lib.SSL_pending(tls->ssl) > 0;
+}
+
+bool
+tls_security(const struct tls *tls, struct tls_security *security)
+{
+	struct tm tm;
+	X509 *x;
+
+	security->version = tls_lib.SSL_get_version(tls->ssl);
+	security->cipher = tls_lib.SSL_CIPHER_get_name(
+	    tls_lib.SSL_get_current_cipher(tls->ssl));
+	x = tls_lib.SSL_get1_peer_certificate(tls->ssl);
+	if (x == NULL)
+		return false;
+	security->expires = 0;
+	if (tls_lib.ASN1_TIME_to_tm(tls_lib.X509_get0_notAfter(x), &tm) == 1)
+		security->expires = timegm(&tm);
+	tls_lib.X509_free(x);
+	return true;
+}

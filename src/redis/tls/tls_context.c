@@ -1,0 +1,352 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * OpenSSL's contexts: the trusted CAs, the client certificate and the protocol
+ * settings.  The process keeps one for each distinct struct url_tls, and builds
+ * it again when one of its files has changed.
+ */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "base/failure.h"
+#include "base/status.h"
+#include "redis/tls/pem_cache.h"
+#include "redis/tls/tls_inner.h"
+#include "redis/url/url.h"
+
+/* The files of a struct url_tls; NULL for those that it does not name. */
+struct files {
+	const struct pem_cache_file *key, *cacert, *cert;
+	unsigned serial; /* the highest of theirs */
+};
+
+struct cached_context {
+	struct cached_context *next;
+	struct url_tls use;
+	SSL_CTX *context; /* the last one that could be built */
+	unsigned serial;  /* of the files that it was built from */
+};
+
+struct passphrase {
+	const char *text; /* NULL if none was given */
+	bool asked;
+};
+
+static struct cached_context *cache;
+
+/* The reason of the library's oldest error, or a plain word. */
+static const char *
+reason(void)
+{
+	unsigned long error = tls_lib.ERR_peek_error();
+	const char *text = NULL;
+
+	if (ERR_SYSTEM_ERROR(error))
+		text = strerror(ERR_GET_REASON(error));
+	else if (error != 0)
+		text = tls_lib.ERR_reason_error_string(error);
+	return text != NULL ? text : "unknown error";
+}
+
+static int
+unusable(const char *what, const char *name, const char *why, struct failure *f)
+{
+	return failure_set(f, STATUS_CONFIG, "cannot use the %s '%.200s': %s",
+	    what, name, why);
+}
+
+/* ------------------------------------------------------------------ */
+/* Certificates and the key */
+
+/* Without this callback, OpenSSL would ask at the terminal. */
+static int
+give_passphrase(char *buf, int size, int writing, void *data)
+{
+	struct passphrase *passphrase = data;
+	int len;
+
+	(void)writing;
+	passphrase->asked = true;
+	if (passphrase->text == NULL)
+		return -1;
+	len = snprintf(buf, (size_t)size, "%s", passphrase->text);
+	return len < size ? len : -1;
+}
+
+static bool
+add_ca(SSL_CTX *context, X509 *certificate, int position)
+{
+	(void)position;
+	return tls_lib.X509_STORE_add_cert(
+		   tls_lib.SSL_CTX_get_cert_store(context), certificate) == 1;
+}
+
+/* The client certificate comes first, and then its issuers. */
+static bool
+add_to_chain(SSL_CTX *context, X509 *certificate, int position)
+{
+	if (position == 0)
+		return tls_lib.SSL_CTX_use_certificate(context, certificate) ==
+		       1;
+	return tls_lib.SSL_CTX_ctrl(
+		   context, SSL_CTRL_CHAIN_CERT, 1, certificate) == 1;
+}
+
+/* Call ADD for each certificate in TEXT.  Returns NULL, or what is wrong. */
+static const char *
+add_all(SSL_CTX *context, const char *text, bool (*add)(SSL_CTX *, X509 *, int))
+{
+	BIO *bio = tls_lib.BIO_new_mem_buf(text, -1);
+	struct passphrase none = { 0 };
+	bool added = bio != NULL;
+	unsigned long error;
+	int count = 0;
+
+	while (added) {
+		X509 *certificate = tls_lib.PEM_read_bio_X509_AUX(
+		    bio, NULL, give_passphrase, &none);
+
+		added = certificate != NULL && add(context, certificate, count);
+		count += added;
+		tls_lib.X509_free(certificate);
+	}
+	tls_lib.BIO_free(bio);
+	/* OpenSSL reports the end of the text as this error. */
+	error = tls_lib.ERR_peek_error();
+	if (ERR_GET_LIB(error) != ERR_LIB_PEM ||
+	    ERR_GET_REASON(error) != PEM_R_NO_START_LINE)
+		return reason();
+	tls_lib.ERR_clear_error();
+	return count > 0 ? NULL : "it has no certificate in PEM format";
+}
+
+/* Returns NULL, or what is wrong. */
+static const char *
+add_key(SSL_CTX *context, const char *text, const char *password)
+{
+	struct passphrase passphrase = { .text = password };
+	BIO *bio = tls_lib.BIO_new_mem_buf(text, -1);
+	const char *why = NULL;
+	EVP_PKEY *key = NULL;
+
+	if (bio != NULL)
+		key = tls_lib.PEM_read_bio_PrivateKey(
+		    bio, NULL, give_passphrase, &passphrase);
+	if (key == NULL && passphrase.asked)
+		why = password == NULL ? "it has a passphrase (give it as "
+		    "ssl_password in the URL)"
+				       : "the passphrase is wrong";
+	else if (key == NULL ||
+		 tls_lib.SSL_CTX_use_PrivateKey(context, key) != 1 ||
+		 tls_lib.SSL_CTX_check_private_key(context) != 1)
+		why = reason();
+	tls_lib.EVP_PKEY_free(key);
+	tls_lib.BIO_free(bio);
+	return why;
+}
+
+/* Returns NULL, or what is wrong.  OpenSSL itself accepts any path. */
+static const char *
+add_directory(SSL_CTX *context, const char *path)
+{
+	struct stat st;
+
+	if (stat(path, &st) == -1)
+		return strerror(errno);
+	if (!S_ISDIR(st.st_mode))
+		return strerror(ENOTDIR);
+	return tls_lib.SSL_CTX_load_verify_dir(context, path) == 1 ? NULL
+								   : reason();
+}
+
+/* ------------------------------------------------------------------ */
+/* Building a context */
+
+static int
+set_protocol(SSL_CTX *context, const struct url_tls *use, struct failure *f)
+{
+	int version = use->min_version > TLS1_2_VERSION ? use->min_version
+							: TLS1_2_VERSION;
+	char *ciphers;
+	int accepted;
+
+	(void)tls_lib.SSL_CTX_ctrl(context, SSL_CTRL_MODE,
+	    SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER,
+	    NULL);
+	(void)tls_lib.SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION);
+	if (tls_lib.SSL_CTX_ctrl(
+		context, SSL_CTRL_SET_MIN_PROTO_VERSION, version, NULL) != 1)
+		return unusable("parameter", "ssl_min_version",
+		    "OpenSSL has no such version", f);
+	if (use->ciphers == NULL)
+		return 0;
+	/* With an anonymous cipher, there would be no certificate to verify. */
+	if (asprintf(&ciphers, "%s:!aNULL:!eNULL", use->ciphers) == -1)
+		return failure_set(f, STATUS_OS, "out of memory");
+	accepted = tls_lib.SSL_CTX_set_cipher_list(context, ciphers);
+	free(ciphers);
+	return accepted == 1
+		   ? 0
+		   : unusable("parameter", "ssl_ciphers", reason(), f);
+}
+
+/* OpenSSL also completes the chain of a client certificate from them. */
+static bool
+needs_cas(const struct url_tls *use)
+{
+	return !use->insecure || use->cert != NULL;
+}
+
+static int
+set_trust(SSL_CTX *context, const struct url_tls *use,
+    const struct pem_cache_file *cacert, struct failure *f)
+{
+	const char *why;
+
+	if (cacert != NULL &&
+	    (why = add_all(context, cacert->text, add_ca)) != NULL)
+		return unusable("CA certificate", cacert->path, why, f);
+	if (use->cadata != NULL &&
+	    (why = add_all(context, use->cadata, add_ca)) != NULL)
+		return unusable("parameter", "ssl_ca_data", why, f);
+	if (use->capath != NULL &&
+	    (why = add_directory(context, use->capath)) != NULL)
+		return unusable("CA directory", use->capath, why, f);
+	if (cacert == NULL && use->cadata == NULL && use->capath == NULL &&
+	    needs_cas(use))
+		tls_trust_system(context, use->bundle);
+	tls_lib.ERR_clear_error();
+	return 0;
+}
+
+static int
+set_identity(SSL_CTX *context, const struct url_tls *use,
+    const struct files *files, struct failure *f)
+{
+	const char *why;
+
+	if (files->cert != NULL &&
+	    (why = add_all(context, files->cert->text, add_to_chain)) != NULL)
+		return unusable("certificate", files->cert->path, why, f);
+	if (files->key != NULL &&
+	    (why = add_key(context, files->key->text, use->passphrase)) != NULL)
+		return unusable("key", files->key->path, why, f);
+	return 0;
+}
+
+static SSL_CTX *
+build(const struct url_tls *use, const struct files *files, struct failure *f)
+{
+	SSL_CTX *context;
+
+	tls_lib.ERR_clear_error();
+	context = tls_lib.SSL_CTX_new(tls_lib.TLS_client_method());
+	if (context == NULL) {
+		failure_set(f, STATUS_OS, "cannot prepare TLS: %s", reason());
+		return NULL;
+	}
+	if (set_protocol(context, use, f) == 0 &&
+	    set_trust(context, use, files->cacert, f) == 0 &&
+	    set_identity(context, use, files, f) == 0)
+		return context;
+	tls_lib.SSL_CTX_free(context);
+	return NULL;
+}
+
+/* ------------------------------------------------------------------ */
+/* The cache */
+
+static int
+read_files(const struct url_tls *use, struct files *files, struct failure *f)
+{
+	/* The key is first, because its file may hold the others, too. */
+	const struct {
+		const char *what, *path;
+		const struct pem_cache_file **file;
+	} rows[] = {
+		{ "key file", use->key, &files->key },
+		{ "CA certificate", use->cacert, &files->cacert },
+		{ "certificate", use->cert, &files->cert },
+	};
+
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+		const struct pem_cache_file *file;
+
+		if (rows[i].path == NULL)
+			continue;
+		file = pem_cache_read(
+		    rows[i].what, rows[i].path, rows[i].file == &files->key, f);
+		if (file == NULL)
+			return -1;
+		*rows[i].file = file;
+		if (file->serial > files->serial)
+			files->serial = file->serial;
+	}
+	return 0;
+}
+
+static bool
+same_text(const char *a, const char *b)
+{
+	return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
+}
+
+/* The other members are applied to each connection, in tls.c. */
+static bool
+same_context(const struct url_tls *a, const struct url_tls *b)
+{
+	return same_text(a->cacert, b->cacert) &&
+	       same_text(a->capath, b->capath) &&
+	       same_text(a->cadata, b->cadata) && same_text(a->cert, b->cert) &&
+	       same_text(a->key, b->key) &&
+	       same_text(a->passphrase, b->passphrase) &&
+	       same_text(a->ciphers, b->ciphers) &&
+	       a->min_version == b->min_version && a->insecure == b->insecure;
+}
+
+static struct cached_context *
+find_or_add(const struct url_tls *use)
+{
+	struct cached_context *entry;
+
+	for (entry = cache; entry != NULL; entry = entry->next)
+		if (same_context(&entry->use, use))
+			return entry;
+	entry = malloc(sizeof(*entry));
+	if (entry == NULL)
+		return NULL;
+	*entry = (struct cached_context){ .next = cache, .use = *use };
+	cache = entry;
+	return entry;
+}
+
+SSL_CTX *
+tls_context(const struct url_tls *use, struct failure *f)
+{
+	struct cached_context *entry = find_or_add(use);
+	struct files files = { 0 };
+	SSL_CTX *context;
+
+	if (entry == NULL) {
+		failure_set(f, STATUS_OS, "out of memory");
+		return NULL;
+	}
+	if (entry->context != NULL)
+		f = NULL; /* there is a context to fall back on */
+	if (tls_load(f) == -1 || read_files(use, &files, f) == -1)
+		return entry->context;
+	/* A context would not notice that a CA in a directory was replaced. */
+	if (entry->context != NULL && entry->serial == files.serial &&
+	    use->capath == NULL)
+		return entry->context;
+	context = build(use, &files, f);
+	if (context != NULL) {
+		/* Each open connection holds a reference of its own. */
+		tls_lib.SSL_CTX_free(entry->context);
+		entry->context = context;
+		entry->serial = files.serial;
+	}
+	return entry->context;
+}

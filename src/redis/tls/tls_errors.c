@@ -1,0 +1,230 @@
+/* SPDX-License-Identifier: MIT */
+#include <arpa/inet.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/failure.h"
+#include "base/status.h"
+#include "redis/tls/tls_inner.h"
+#include "redis/url/url.h"
+#include "redis/url/where.h"
+
+#define NAMES_MAX 4
+
+const char *
+tls_name(const struct url *url)
+{
+	return url->use.sni != NULL ? url->use.sni : url->host;
+}
+
+/* ------------------------------------------------------------------ */
+/* While verifying */
+
+/* One of the names that a certificate is for, as text; "" for an odd one. */
+static void
+name_text(const GENERAL_NAME *name, char *dst, size_t size)
+{
+	const ASN1_STRING *value = name->d.ia5;
+	const unsigned char *data = tls_lib.ASN1_STRING_get0_data(value);
+	int len = tls_lib.ASN1_STRING_length(value);
+
+	dst[0] = '\0';
+	if (name->type == GEN_DNS)
+		(void)snprintf(dst, size, "%.*s", len, (const char *)data);
+	else if (len == 4 || len == 16)
+		(void)inet_ntop(
+		    len == 4 ? AF_INET : AF_INET6, data, dst, (socklen_t)size);
+}
+
+static void
+add_name(struct tls *tls, const char *name)
+{
+	size_t used = strlen(tls->names);
+
+	if (*name != '\0')
+		(void)snprintf(tls->names + used, sizeof(tls->names) - used,
+		    "%s'%.60s'", used > 0 ? ", " : "", name);
+}
+
+/* Whom the certificate is for. */
+static void
+note_names(struct tls *tls, X509 *certificate)
+{
+	GENERAL_NAMES *names = tls_lib.X509_get_ext_d2i(
+	    certificate, NID_subject_alt_name, NULL, NULL);
+	const OPENSSL_STACK *stack = (const OPENSSL_STACK *)names;
+	int count = names != NULL ? tls_lib.OPENSSL_sk_num(stack) : 0;
+	char text[256];
+
+	tls->names[0] = '\0';
+	for (int i = 0; i < count && i < NAMES_MAX; i++) {
+		const GENERAL_NAME *name = tls_lib.OPENSSL_sk_value(stack, i);
+
+		if (name->type != GEN_DNS && name->type != GEN_IPADD)
+			continue;
+		name_text(name, text, sizeof(text));
+		add_name(tls, text);
+	}
+	tls_lib.GENERAL_NAMES_free(names);
+	if (tls->names[0] == '\0' &&
+	    tls_lib.X509_NAME_get_text_by_NID(
+		tls_lib.X509_get_subject_name(certificate), NID_commonName,
+		text, sizeof(text)) > 0)
+		add_name(tls, text);
+}
+
+bool
+tls_is_wrong_name(int verdict)
+{
+	return verdict == X509_V_ERR_HOSTNAME_MISMATCH ||
+	       verdict == X509_V_ERR_IP_ADDRESS_MISMATCH;
+}
+
+void
+tls_note(struct tls *tls, X509_STORE_CTX *x)
+{
+	X509 *certificate = tls_lib.X509_STORE_CTX_get0_cert(x);
+
+	tls->verdict = tls_lib.X509_STORE_CTX_get_error(x);
+	tls->depth = tls_lib.X509_STORE_CTX_get_error_depth(x);
+	if (certificate != NULL && tls_is_wrong_name(tls->verdict))
+		note_names(tls, certificate);
+}
+
+/* ------------------------------------------------------------------ */
+/* What the peer says */
+
+void
+tls_note_alert(struct tls *tls)
+{
+	unsigned long error = tls_lib.ERR_peek_error();
+	int why = ERR_GET_REASON(error);
+
+	if (ERR_GET_LIB(error) == ERR_LIB_SSL && why >= SSL_AD_REASON_OFFSET &&
+	    why < SSL_AD_REASON_OFFSET + 256)
+		tls->alert = why - SSL_AD_REASON_OFFSET;
+}
+
+/* Whether an alert is about our certificate, or that there is none. */
+static bool
+is_about_us(int alert)
+{
+	return alert == SSL_AD_CERTIFICATE_REQUIRED ||
+	       (alert >= SSL_AD_BAD_CERTIFICATE &&
+		   alert <= SSL_AD_ACCESS_DENIED &&
+		   alert != SSL_AD_ILLEGAL_PARAMETER);
+}
+
+static const char *
+alert_text(const struct tls *tls)
+{
+	const char *text = tls_lib.ERR_reason_error_string(
+	    ERR_PACK(ERR_LIB_SSL, 0, SSL_AD_REASON_OFFSET + tls->alert));
+
+	return text != NULL ? text : "unknown alert";
+}
+
+bool
+tls_refused(const struct tls *tls, struct failure *f)
+{
+	if (!is_about_us(tls->alert))
+		return false;
+	failure_set(f, STATUS_REFUSED, "'%s' refused %s: %s",
+	    tls->url->endpoint,
+	    tls->url->use.cert != NULL
+		? "the client certificate"
+		: "the connection without a client certificate (--cert, --key)",
+	    alert_text(tls));
+	return true;
+}
+
+/* ------------------------------------------------------------------ */
+/* Why there is no connection */
+
+/* Behind "its certificate" or "an issuer's certificate". */
+static const char *
+verdict_text(const struct tls *tls)
+{
+	switch (tls->verdict) {
+	case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
+	case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
+	case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
+		return "was issued by an unknown CA (--cacert names one)";
+	case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
+		return "belongs to an unknown CA (--cacert names one)";
+	case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
+		return "is self-signed (--cacert can name it)";
+	case X509_V_ERR_CERT_NOT_YET_VALID:
+		return "is not valid yet (or this host's clock is wrong)";
+	case X509_V_ERR_CERT_HAS_EXPIRED:
+		return "has expired (or this host's clock is wrong)";
+	case X509_V_ERR_INVALID_PURPOSE:
+		return "is not a server certificate";
+	default:
+		return NULL;
+	}
+}
+
+static void
+wrong_name(const struct tls *tls, struct failure *f)
+{
+	char aliases[200] = "";
+
+	for (int i = 0; i < tls->alias_count; i++) {
+		size_t used = strlen(aliases);
+
+		(void)snprintf(aliases + used, sizeof(aliases) - used,
+		    " or '%s'", tls->aliases[i]);
+	}
+	failure_set(f, STATUS_REFUSED,
+	    "'%s' is not trusted: its certificate is for %s, not for '%s'%s%s",
+	    tls->url->endpoint, tls->names[0] != '\0' ? tls->names : "no host",
+	    tls_name(tls->url), aliases,
+	    tls->announced ? " (--sni sets the name to expect)" : "");
+}
+
+static enum result
+not_trusted(const struct tls *tls, struct failure *f)
+{
+	const char *endpoint = tls->url->endpoint;
+	const char *whose = tls->depth > 0 ? "an issuer's" : "its";
+	const char *text = verdict_text(tls);
+
+	if (tls_is_wrong_name(tls->verdict))
+		wrong_name(tls, f);
+	else if (text != NULL)
+		failure_set(f, STATUS_REFUSED,
+		    "'%s' is not trusted: %s certificate %s", endpoint, whose,
+		    text);
+	else
+		failure_set(f, STATUS_REFUSED,
+		    "'%s' is not trusted: %s certificate failed verification: "
+		    "%s",
+		    endpoint, whose,
+		    tls_lib.X509_verify_cert_error_string(tls->verdict));
+	return RESULT_REFUSED;
+}
+
+enum result
+tls_failed(const struct tls *tls, struct failure *f)
+{
+	unsigned long error = tls_lib.ERR_peek_error();
+	const char *why = tls_lib.ERR_reason_error_string(error);
+	const char *hint = "";
+
+	if (tls->verdict != X509_V_OK)
+		return not_trusted(tls, f);
+	if (tls_refused(tls, f))
+		return RESULT_REFUSED;
+	if (tls->broken != 0)
+		why = strerror(tls->broken);
+	else if (tls->ended)
+		why = "it closed the connection";
+	/* It said something, and that was not TLS. */
+	if (tls->ended || tls->broken != 0 ||
+	    ERR_GET_REASON(error) == SSL_R_WRONG_VERSION_NUMBER)
+		hint = where_tls_hint(tls->where);
+	failure_set(f, STATUS_UNAVAILABLE, "no TLS with '%s': %s%s",
+	    tls->url->endpoint, why != NULL ? why : "unknown error", hint);
+	return RESULT_BROKEN;
+}

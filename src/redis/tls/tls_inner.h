@@ -1,0 +1,192 @@
+/* SPDX-License-Identifier: MIT */
+/* What the files of TLS share (see tls.h), and nobody else sees. */
+#ifndef TLS_INNER_H
+#define TLS_INNER_H
+
+#include <openssl/err.h>
+#include <openssl/pem.h>
+#include <openssl/ssl.h>
+#include <openssl/x509v3.h>
+
+#include "redis/tls/tls.h"
+#include "redis/url/url.h"
+
+/* All of OpenSSL that is called: each is a member of the same name. */
+#define TLS_SSL(CALL)                            \
+	CALL(OPENSSL_init_ssl)                   \
+	CALL(SSL_CIPHER_get_name)                \
+	CALL(SSL_CTX_check_private_key)          \
+	CALL(SSL_CTX_ctrl)                       \
+	CALL(SSL_CTX_free)                       \
+	CALL(SSL_CTX_get_cert_store)             \
+	CALL(SSL_CTX_load_verify_dir)            \
+	CALL(SSL_CTX_new)                        \
+	CALL(SSL_CTX_set_cert_store)             \
+	CALL(SSL_CTX_set_cipher_list)            \
+	CALL(SSL_CTX_set_default_verify_dir)     \
+	CALL(SSL_CTX_set_default_verify_paths)   \
+	CALL(SSL_CTX_set_default_verify_store)   \
+	CALL(SSL_CTX_set_options)                \
+	CALL(SSL_CTX_use_PrivateKey)             \
+	CALL(SSL_CTX_use_certificate)            \
+	CALL(SSL_connect)                        \
+	CALL(SSL_ctrl)                           \
+	CALL(SSL_free)                           \
+	CALL(SSL_get0_param)                     \
+	CALL(SSL_get1_peer_certificate)          \
+	CALL(SSL_get_SSL_CTX)                    \
+	CALL(SSL_get_current_cipher)             \
+	CALL(SSL_get_error)                      \
+	CALL(SSL_get_ex_data)                    \
+	CALL(SSL_get_ex_data_X509_STORE_CTX_idx) \
+	CALL(SSL_get_session)                    \
+	CALL(SSL_get_version)                    \
+	CALL(SSL_new)                            \
+	CALL(SSL_pending)                        \
+	CALL(SSL_read)                           \
+	CALL(SSL_set1_host)                      \
+	CALL(SSL_set_bio)                        \
+	CALL(SSL_set_ex_data)                    \
+	CALL(SSL_set_hostflags)                  \
+	CALL(SSL_set_session)                    \
+	CALL(SSL_set_verify)                     \
+	CALL(SSL_write)                          \
+	CALL(TLS_client_method)
+#define TLS_CRYPTO(CALL)                          \
+	CALL(ASN1_STRING_get0_data)               \
+	CALL(ASN1_STRING_length)                  \
+	CALL(ASN1_TIME_to_tm)                     \
+	CALL(ASN1_get_object)                     \
+	CALL(BIO_clear_flags)                     \
+	CALL(BIO_free)                            \
+	CALL(BIO_get_data)                        \
+	CALL(BIO_get_new_index)                   \
+	CALL(BIO_meth_new)                        \
+	CALL(BIO_meth_set_ctrl)                   \
+	CALL(BIO_meth_set_read)                   \
+	CALL(BIO_meth_set_write)                  \
+	CALL(BIO_new)                             \
+	CALL(BIO_new_mem_buf)                     \
+	CALL(BIO_set_data)                        \
+	CALL(BIO_set_flags)                       \
+	CALL(BIO_set_init)                        \
+	CALL(ERR_clear_error)                     \
+	CALL(ERR_peek_error)                      \
+	CALL(ERR_reason_error_string)             \
+	CALL(EVP_DecodeBlock)                     \
+	CALL(EVP_PKEY_free)                       \
+	CALL(GENERAL_NAMES_free)                  \
+	CALL(OPENSSL_init_crypto)                 \
+	CALL(OPENSSL_sk_num)                      \
+	CALL(OPENSSL_sk_value)                    \
+	CALL(PEM_read_bio_PrivateKey)             \
+	CALL(PEM_read_bio_X509_AUX)               \
+	CALL(X509_LOOKUP_get_method_data)         \
+	CALL(X509_LOOKUP_get_store)               \
+	CALL(X509_LOOKUP_meth_new)                \
+	CALL(X509_LOOKUP_meth_set_free)           \
+	CALL(X509_LOOKUP_meth_set_get_by_subject) \
+	CALL(X509_LOOKUP_set_method_data)         \
+	CALL(X509_NAME_cmp)                       \
+	CALL(X509_NAME_free)                      \
+	CALL(X509_NAME_get0_der)                  \
+	CALL(X509_NAME_get_text_by_NID)           \
+	CALL(X509_OBJECT_free)                    \
+	CALL(X509_OBJECT_get0_X509)               \
+	CALL(X509_OBJECT_retrieve_by_subject)     \
+	CALL(X509_OBJECT_set1_X509)               \
+	CALL(X509_STORE_CTX_free)                 \
+	CALL(X509_STORE_CTX_get0_cert)            \
+	CALL(X509_STORE_CTX_get_error)            \
+	CALL(X509_STORE_CTX_get_error_depth)      \
+	CALL(X509_STORE_CTX_get_ex_data)          \
+	CALL(X509_STORE_CTX_get_obj_by_subject)   \
+	CALL(X509_STORE_CTX_init)                 \
+	CALL(X509_STORE_CTX_new)                  \
+	CALL(X509_STORE_CTX_set_error)            \
+	CALL(X509_STORE_add_cert)                 \
+	CALL(X509_STORE_add_lookup)               \
+	CALL(X509_STORE_free)                     \
+	CALL(X509_STORE_get0_objects)             \
+	CALL(X509_STORE_new)                      \
+	CALL(X509_STORE_up_ref)                   \
+	CALL(X509_VERIFY_PARAM_set1_ip_asc)       \
+	CALL(X509_check_host)                     \
+	CALL(X509_free)                           \
+	CALL(X509_get0_notAfter)                  \
+	CALL(X509_get_default_cert_file)          \
+	CALL(X509_get_ext_d2i)                    \
+	CALL(X509_get_subject_name)               \
+	CALL(X509_verify_cert_error_string)       \
+	CALL(d2i_X509)                            \
+	CALL(d2i_X509_NAME)
+
+struct tls_calls {
+#define CALL(name) __typeof__(name) *(name);
+	TLS_SSL(CALL)
+	TLS_CRYPTO(CALL)
+#undef CALL
+	BIO_METHOD *method; /* how we read and write a socket */
+};
+
+#define TLS_NAME_SIZE 256
+
+struct tls {
+	struct where *where;
+	unsigned generation;   /* of WHERE, when it was made */
+	const struct url *url; /* its own */
+	SSL *ssl;
+	int fd;		 /* not owned */
+	bool ended;	 /* the peer closed, well or not */
+	int broken;	 /* errno that ended the connection, or 0 */
+	int alert;	 /* the peer's last word, as a number of TLS; or -1 */
+	int verdict;	 /* of verification: X509_V_... */
+	int depth;	 /* of the certificate that failed; 0: the server's */
+	char names[200]; /* whom the certificate is for, if not for the host */
+	bool offered;	 /* the session of another connection */
+	bool announced;	 /* a server named this one, and the URL does not */
+	/* The URL's host names, if the certificate may be for one of them. */
+	char aliases[URL_HOSTS_MAX][TLS_NAME_SIZE];
+	int alias_count;
+};
+
+#define TLS_TEXT(number) #number
+#define TLS_VALUE(number) TLS_TEXT(number)
+#define TLS_VERSION TLS_VALUE(OPENSSL_SHLIB_VERSION)
+
+/* Fill tls_lib: 0, or -1 with F set.  There is one way for each build. */
+int tls_find(struct failure *f);
+/* Load OpenSSL into tls_lib, once: 0, or -1 with F set (STATUS_CONFIG). */
+int tls_load(struct failure *f);
+extern struct tls_calls tls_lib;
+
+/*
+ * The context for USE, up to date as tls_new() describes; NULL with F set.  It
+ * belongs to the cache, and is valid until the next call.
+ */
+SSL_CTX *tls_context(const struct url_tls *use, struct failure *f);
+
+/*
+ * Have CONTEXT trust what SSL_CTX_set_default_verify_paths() would.  PATH is
+ * $SSL_CERT_FILE, or NULL.  A file that cannot be used adds no CA.
+ */
+void tls_trust_system(SSL_CTX *context, const char *path);
+
+/* The contents of PATH, for free(3); NULL if OpenSSL has to read the file. */
+struct tls_bundle *tls_bundle_read(const char *path);
+/* Add the certificates whose subject is NAME to STORE. */
+void tls_bundle_add(
+    const struct tls_bundle *bundle, const X509_NAME *name, X509_STORE *store);
+
+/* The name the certificate must be for. */
+const char *tls_name(const struct url *url);
+/* Whether VERDICT (X509_V_...) is that the certificate is for another host. */
+bool tls_is_wrong_name(int verdict);
+/* Keep what SSL_connect() says about the certificate. */
+void tls_note(struct tls *tls, X509_STORE_CTX *x);
+/* Keep why the last call failed: the peer's alert. */
+void tls_note_alert(struct tls *tls);
+/* Why there is no connection: sets F, tells whether trying again helps. */
+enum result tls_failed(const struct tls *tls, struct failure *f);
+
+#endif

@@ -1,0 +1,454 @@
+/* SPDX-License-Identifier: MIT */
+#include "redis/topology/discovery.h"
+
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <unistd.h>
+
+#include "base/deadline.h"
+#include "base/failure.h"
+#include "base/status.h"
+#include "redis/topology/discovery_inner.h"
+#include "redis/session/session.h"
+#include "redis/session/transport.h"
+#include "redis/url/url.h"
+#include "redis/url/where.h"
+
+/*
+ * If less than half of them agree, who has not answered is waited for so long
+ * after the first that did, and for half of the time at most.
+ */
+#define SETTLE_NS (1000 * DEADLINE_MS)
+/* In less time than this, silence does not show that the Sentinels are gone. */
+#define SILENCE_NS (10 * DEADLINE_MS)
+
+/* ------------------------------------------------------------------ */
+/* Making and closing */
+
+static void
+stop(struct where *w)
+{
+	struct discovery *d = w->search;
+
+	if (d == NULL)
+		return;
+	for (int i = 0; i < d->count && d->running; i++) {
+		struct asked *a = &d->asked[i];
+
+		/* A distant Sentinel needs several rounds for its handshake. */
+		a->late = !a->ended && where_has_sentinels(w) &&
+		    transport_stage(session_transport(a->session)) !=
+			TRANSPORT_NOWHERE;
+		if (!a->ended && !a->late)
+			session_close(a->session);
+	}
+	if (d->epoll != -1)
+		(void)close(d->epoll);
+	d->epoll = -1;
+	d->running = d->comparing = false;
+	d->repeat_at = 0;
+}
+
+static void
+discovery_close(struct where *w)
+{
+	struct discovery *d = w->search;
+
+	stop(w);
+	for (int i = 0; d != NULL && i < d->count; i++) {
+		session_close(d->asked[i].session);
+		d->asked[i].late = false;
+	}
+}
+
+static void
+discovery_free(struct where *w)
+{
+	struct discovery *d = w->search;
+
+	stop(w);
+	for (int i = 0; i < d->count; i++)
+		session_free(d->asked[i].session);
+	free(d);
+	w->search = NULL;
+}
+
+static struct session *
+new_session(const struct session_settings *settings, const struct url *url)
+{
+	struct session_settings own = *settings;
+
+	own.url = url;
+	own.finder = NULL;
+	return session_new(&own);
+}
+
+static struct discovery *
+discovery_new(struct where *w, const struct session_settings *settings)
+{
+	struct discovery *d = calloc(1, sizeof(*d));
+
+	w->search = d;
+	if (d == NULL)
+		return NULL;
+	d->epoll = -1;
+	d->no_cluster = settings->no_cluster;
+	while (d->count < URL_HOSTS_MAX &&
+	       url_nth(w->url, d->count, &d->asked[d->count].url)) {
+		struct asked *a = &d->asked[d->count];
+
+		a->session = new_session(settings, &a->url);
+		if (a->session == NULL) {
+			discovery_free(w);
+			return NULL;
+		}
+		d->count++;
+	}
+	return d;
+}
+
+/* ------------------------------------------------------------------ */
+/* Asking */
+
+/* Wait for those who have not answered for MOST, or a SHARE of the time left. */
+static void
+shorten(struct discovery *d, int64_t most, int share)
+{
+	int64_t now = deadline_now();
+
+	d->until = deadline_min(d->until,
+	    now + deadline_min(most, (d->deadline - now) / share));
+}
+
+static void
+begin(struct where *w, int64_t deadline)
+{
+	static const char *const hello[] = { "HELLO", "2" };
+	static const char *const info[] = { "INFO", "replication" };
+	struct discovery *d = w->search;
+	const struct session_request q = { .argc = 2,
+		.argv = d->comparing ? info : hello, .deadline = deadline };
+
+	d->running = true;
+	d->heard = d->named = false;
+	d->elsewhere = w->doubtful;
+	d->began = deadline_now();
+	d->until = d->deadline = deadline;
+	d->result = RESULT_OK;
+	if (discovery_has_fallback(w))
+		shorten(d, SETTLE_NS, 2);
+	for (int i = 0; i < d->count; i++) {
+		struct asked *a = &d->asked[i];
+
+		a->ended = a->certain = false;
+		a->host[0] = a->data[0] = '\0';
+		if (where_has_sentinels(w))
+			discovery_ask_sentinel(w, a);
+		else
+			session_begin(a->session, &q);
+	}
+}
+
+/* It is the master itself. */
+static void
+name_itself(struct asked *a)
+{
+	memcpy(a->host, a->url.host, sizeof(a->host));
+	memcpy(a->port, a->url.port, sizeof(a->port));
+}
+
+/* A server may have several addresses: its data are the same, and no other's. */
+static void
+compare(struct asked *a, const struct reply *info)
+{
+	static const char field[] = "\nmaster_replid:";
+	const char *text = reply_text(info), *data = strstr(text, field);
+
+	if (strstr(text, "role:master") == NULL || data == NULL)
+		return;
+	name_itself(a);
+	snprintf(a->data, sizeof(a->data), "%s", data + sizeof(field) - 1);
+}
+
+/* Why one of them names nobody.  What it said counts more than silence. */
+static void
+note(struct discovery *d, enum result r, const struct failure *f)
+{
+	if (d->result == RESULT_OK ||
+	    (d->result == RESULT_BROKEN && r != RESULT_BROKEN)) {
+		d->result = r;
+		d->why = *f;
+	}
+}
+
+static void
+read_answer(struct discovery *d, struct asked *a, const char *service,
+    const struct reply *reply)
+{
+	const char *role = reply_hello(reply, "role");
+	bool cluster = strcmp(reply_hello(reply, "mode"), "cluster") == 0;
+	const char *host, *port;
+	struct failure f;
+
+	a->certain = cluster && !(d->elsewhere && a->was_tried);
+	if (cluster && d->no_cluster) {
+		a->certain = false;
+		failure_set(&f, STATUS_CONFIG,
+		    "'%s' is a node of a cluster, whose nodes do not share "
+		    "such a lock: name one server",
+		    a->url.endpoint);
+		note(d, RESULT_FAILED, &f);
+	} else if (service[0] != '\0' && sentinel_address(reply, &host, &port)) {
+		snprintf(a->host, sizeof(a->host), "%s", host);
+		snprintf(a->port, sizeof(a->port), "%s", port);
+	} else if (service[0] != '\0') {
+		failure_set(&f, STATUS_CONFIG,
+		    "the Sentinel '%s' knows no master called '%s' (see its "
+		    "'sentinel monitor' line)",
+		    a->url.endpoint, service);
+		note(d, RESULT_FAILED, &f);
+	} else if (cluster || strcmp(role, "master") == 0) {
+		name_itself(a);
+	} else {
+		failure_set(&f, STATUS_UNAVAILABLE, "'%s' is a %s",
+		    a->url.endpoint, *role != '\0' ? role : "Sentinel");
+		note(d, RESULT_RETRY, &f);
+	}
+}
+
+static void
+hear(struct discovery *d, struct asked *a, const char *service)
+{
+	struct reply *reply;
+	struct failure f;
+	enum result r = service[0] != '\0'
+	    ? discovery_step_sentinel(d, a, &reply, &f)
+	    : session_step(a->session, &reply, &f);
+
+	if (r == RESULT_PENDING)
+		return;
+	a->ended = true;
+	a->skip_until = 0;
+	if (r == RESULT_OK && d->comparing)
+		compare(a, reply);
+	else if (r == RESULT_OK)
+		read_answer(d, a, service, reply);
+	else
+		note(d, r, &f);
+	reply_free(reply);
+	d->heard |= session_answered(a->session);
+	if (service[0] == '\0' || r != RESULT_OK)
+		session_close(a->session);
+	if (a->host[0] == '\0' || d->named)
+		return;
+	d->named = true;
+	shorten(d, SETTLE_NS, 2);
+}
+
+/* ------------------------------------------------------------------ */
+/* Judging */
+
+static bool
+agree(const struct asked *a, const struct asked *b)
+{
+	if (a->data[0] != '\0')
+		return strcmp(a->data, b->data) == 0;
+	return strcmp(a->host, b->host) == 0 && strcmp(a->port, b->port) == 0;
+}
+
+/* Who is named most often; *RIVAL is another one named as often, or NULL. */
+static const struct asked *
+elect(const struct discovery *d, const struct asked **rival, int *most)
+{
+	const struct asked *best = NULL;
+
+	*most = 0;
+	*rival = NULL;
+	for (int i = 0; i < d->count; i++) {
+		const struct asked *a = &d->asked[i];
+		int votes = 0;
+
+		for (int j = 0; j < d->count && a->host[0] != '\0'; j++)
+			votes += agree(a, &d->asked[j]);
+		if (a->certain)
+			votes = URL_HOSTS_MAX;
+		if (votes > *most) {
+			*most = votes;
+			*rival = NULL;
+			best = a;
+		} else if (votes == *most && votes > 0 && !agree(a, best) &&
+			   !a->certain) {
+			*rival = a;
+		}
+	}
+	return best;
+}
+
+/* Nobody is the master: R and F say why. */
+static enum result
+fail(const struct where *w, const struct asked *one, const struct asked *other,
+    struct failure *f)
+{
+	const struct discovery *d = w->search;
+	const char *endpoint = w->url->endpoint;
+
+	if (one != NULL) {
+		failure_set(f, STATUS_UNAVAILABLE,
+		    "two servers claim to be the master of '%s': '%s:%s' and "
+		    "'%s:%s'",
+		    endpoint, one->host, one->port, other->host, other->port);
+		return RESULT_RETRY;
+	}
+	if (d->result == RESULT_OK) {
+		failure_set(f, STATUS_UNAVAILABLE,
+		    "cannot find the master of '%s': no server answers in time",
+		    endpoint);
+		return RESULT_BROKEN;
+	}
+	failure_set(f, d->why.status, "cannot find the master of '%s': %s",
+	    endpoint, d->why.text);
+	return d->result;
+}
+
+/* BEST is named. */
+static enum result
+found(struct where *w, const struct asked *best, struct failure *f)
+{
+	struct discovery *d = w->search;
+	bool same = discovery_is_found(d, best);
+
+	if (!url_elsewhere(w->url, best->host, best->port, &d->found)) {
+		failure_set(f, STATUS_UNAVAILABLE,
+		    "'%s': the master has an invalid address",
+		    w->url->endpoint);
+		return RESULT_BROKEN;
+	}
+	for (int i = 0; i < d->count; i++)
+		d->asked[i].was_tried = &d->asked[i] == best;
+	if (where_has_sentinels(w))
+		discovery_adopt(w, best->view.epoch);
+	where_found(w, &d->found, same);
+	return RESULT_OK;
+}
+
+/* No Sentinel names a master (rules.md: the Sentinels confirm). */
+static enum result
+keep_found(struct where *w, struct failure *f)
+{
+	struct discovery *d = w->search;
+
+	if (d->until - d->began < SILENCE_NS)
+		return fail(w, NULL, NULL, f);
+	w->confirmed_at = d->began;
+	where_found(w, &d->found, true);
+	return RESULT_OK;
+}
+
+/* One descriptor that is readable when a connection has something. */
+static enum result
+watch_all(struct discovery *d)
+{
+	d->wake_at = d->until;
+	if (d->epoll != -1)
+		(void)close(d->epoll);
+	d->epoll = epoll_create1(EPOLL_CLOEXEC);
+	for (int i = 0; i < d->count; i++) {
+		struct pollfd fd = { -1, 0, 0 };
+		struct epoll_event event = { 0 };
+
+		if (d->asked[i].ended)
+			continue;
+		d->wake_at = deadline_min(
+		    d->wake_at, session_watch(d->asked[i].session, &fd));
+		event.events = (uint32_t)fd.events;
+		if (fd.fd != -1)
+			(void)epoll_ctl(d->epoll, EPOLL_CTL_ADD, fd.fd, &event);
+	}
+	return RESULT_PENDING;
+}
+
+/* Take what has come; returns whether that is all that is to be waited for. */
+static bool
+hear_all(struct where *w)
+{
+	struct discovery *d = w->search;
+	bool all = true;
+
+	for (int i = 0; i < d->count; i++)
+		if (!d->asked[i].ended)
+			hear(d, &d->asked[i], w->url->several.service);
+	for (int i = 0; i < d->count; i++)
+		all = all && (d->asked[i].ended || (discovery_has_fallback(w) &&
+		    d->began < d->asked[i].skip_until));
+	return all;
+}
+
+/* The round of questions is over.  BEST and RIVAL are as elect() gives them. */
+static enum result
+conclude(struct where *w, const struct asked *best, const struct asked *rival,
+    struct failure *f)
+{
+	struct discovery *d = w->search;
+	enum result r;
+
+	w->advised |= d->heard;
+	stop(w);
+	r = where_has_sentinels(w) ? discovery_end_round(w, f) : RESULT_OK;
+	if (r != RESULT_OK)
+		return r;
+	if (best == NULL && discovery_has_fallback(w))
+		return keep_found(w, f);
+	return best != NULL && rival == NULL ? found(w, best, f)
+					     : fail(w, best, rival, f);
+}
+
+static enum result
+step(struct where *w, const struct session_settings *settings,
+    int64_t deadline, struct failure *f)
+{
+	struct discovery *d = w->search;
+	bool sentinels = where_has_sentinels(w);
+	const struct asked *best, *rival;
+	int votes;
+	bool all;
+
+	if (d == NULL && (d = discovery_new(w, settings)) == NULL) {
+		failure_set(f, STATUS_OS, "out of memory");
+		return RESULT_FAILED;
+	}
+	if (deadline_now() < d->repeat_at)
+		return RESULT_PENDING;
+	if (!d->running)
+		begin(w, deadline);
+	all = hear_all(w);
+	if (sentinels)
+		discovery_discard_outdated(d);
+	best = elect(d, &rival, &votes);
+	if (2 * votes > d->count)
+		shorten(d, sentinels ? STRAGGLER_NS : 0, 4);
+	if (!all && deadline_now() < d->until)
+		return watch_all(d);
+	if (rival != NULL && !sentinels && !d->comparing) {
+		d->comparing = true;
+		begin(w, deadline);
+		return step(w, settings, deadline, f);
+	}
+	return conclude(w, best, rival, f);
+}
+
+static int64_t
+watch(const struct where *w, struct pollfd *fd)
+{
+	const struct discovery *d = w->search;
+
+	*fd = (struct pollfd){ d->epoll, POLLIN, 0 };
+	return d->wake_at;
+}
+
+const struct where_finder discovery = {
+	.step = step, .watch = watch, .stop = stop, .close = discovery_close,
+	.free = discovery_free
+};

@@ -1,0 +1,256 @@
+/* SPDX-License-Identifier: MIT */
+#include "redis/url/resolve.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <netdb.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/number.h"
+#include "redis/url/localhost.h"
+#include "redis/url/url.h"
+
+#define STACK_SIZE     1048576
+
+/* What the helper writes: at most PIPE_BUF bytes, so it comes as a whole. */
+struct answer {
+	int error;  /* of getaddrinfo, 0 if none */
+	int system; /* errno, if error is EAI_SYSTEM */
+	struct resolve_list list;
+};
+
+_Static_assert(sizeof(struct answer) <= 4096, "answer exceeds PIPE_BUF");
+
+static void
+list_fill(struct resolve_list *list, const struct addrinfo *found)
+{
+	list->count = 0;
+	for (; found != NULL && list->count < RESOLVE_MAX;
+	     found = found->ai_next) {
+		struct resolve_address *a = &list->at[list->count];
+
+		if (found->ai_addrlen > sizeof(a->u))
+			continue;
+		memcpy(&a->u, found->ai_addr, found->ai_addrlen);
+		a->len = found->ai_addrlen;
+		list->count++;
+	}
+}
+
+static int
+look_up(const struct url *url, int flags, struct resolve_list *list)
+{
+	struct addrinfo hints = { .ai_family = AF_UNSPEC,
+		.ai_socktype = SOCK_STREAM,
+		.ai_flags = flags | AI_NUMERICSERV };
+	struct addrinfo *found = NULL;
+	int error = getaddrinfo(url->host, url->port, &hints, &found);
+
+	if (error != 0)
+		return error;
+	list_fill(list, found);
+	freeaddrinfo(found);
+	return list->count > 0 ? 0 : EAI_NONAME;
+}
+
+/*
+ * AI_ADDRCONFIG spares IPv4-only hosts a query, but it does not count the
+ * loopback interface: without a network it would hide 'localhost'.
+ */
+static void
+look_up_name(const struct url *url, struct answer *a)
+{
+	a->error = EAI_NONAME;
+	if (strcmp(url->host, "localhost") != 0)
+		a->error = look_up(url, AI_ADDRCONFIG, &a->list);
+	if (a->error == EAI_NONAME || a->error == EAI_ADDRFAMILY ||
+	    a->error == EAI_NODATA)
+		a->error = look_up(url, 0, &a->list);
+	a->system = errno;
+}
+
+/* Returns false unless the addresses are known without a name server. */
+static bool
+look_up_at_once(const struct url *url, struct resolve_list *list)
+{
+	int64_t port = number_parse(url->port, strlen(url->port), UINT16_MAX);
+
+	if (strcmp(url->host, "localhost") == 0)
+		return localhost_find("/etc", (uint16_t)port, list);
+	return look_up(url, AI_NUMERICHOST, list) == 0;
+}
+
+static _Noreturn void
+help(const struct url *url, int out, pid_t parent)
+{
+	struct answer a = { 0 };
+	sigset_t all;
+
+	(void)sigfillset(&all);
+	(void)sigprocmask(SIG_SETMASK, &all, NULL);
+	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
+	if (getppid() != parent)
+		_exit(1);
+	look_up_name(url, &a);
+	if (write(out, &a, sizeof(a)) != (ssize_t)sizeof(a))
+		_exit(1);
+	_exit(0);
+}
+
+/*
+ * fork(2) whose child ends without SIGCHLD: that signal would look like an
+ * interrupt to whoever watches a signalfd.  All arguments are zero, so their
+ * order, which differs between architectures, does not matter.
+ */
+static pid_t
+silent_fork(void)
+{
+	return (pid_t)syscall(SYS_clone, 0L, 0L, 0L, 0L, 0L);
+}
+
+/* Returns 0 or errno. */
+static int
+start(struct resolve_helper *helper, const struct url *url)
+{
+	pid_t pid, self = getpid();
+	int ends[2], error;
+
+	if (pipe2(ends, O_CLOEXEC | O_NONBLOCK) == -1)
+		return errno;
+	pid = silent_fork();
+	if (pid == 0)
+		help(url, ends[1], self);
+	error = errno;
+	(void)close(ends[1]);
+	if (pid == -1) {
+		(void)close(ends[0]);
+		return error;
+	}
+	*helper = (struct resolve_helper){ self, pid, ends[0] };
+	return 0;
+}
+
+/* What a thread needs to look up a name, which may outlive whoever asked. */
+struct errand {
+	struct url url; /* its host and port */
+	int out;
+};
+
+static void *
+run_errand(void *arg)
+{
+	struct errand *e = arg;
+	struct answer a = { 0 };
+	sigset_t all;
+
+	/* Nobody may be there any more to read it (SIGPIPE). */
+	(void)sigfillset(&all);
+	(void)pthread_sigmask(SIG_SETMASK, &all, NULL);
+	look_up_name(&e->url, &a);
+	(void)!write(e->out, &a, sizeof(a));
+	(void)close(e->out);
+	free(e);
+	return NULL;
+}
+
+/* As start(), where no process may be forked.  Returns 0 or errno. */
+static int
+start_thread(struct resolve_helper *helper, const struct url *url)
+{
+	struct errand *e = calloc(1, sizeof(*e));
+	pthread_attr_t attributes;
+	pthread_t thread;
+	int ends[2], error;
+
+	if (e == NULL || pipe2(ends, O_CLOEXEC | O_NONBLOCK) == -1) {
+		error = errno;
+		free(e);
+		return error;
+	}
+	memcpy(e->url.host, url->host, sizeof(url->host));
+	memcpy(e->url.port, url->port, sizeof(url->port));
+	e->out = ends[1];
+	pthread_attr_init(&attributes);
+	pthread_attr_setstacksize(&attributes, STACK_SIZE);
+	pthread_attr_setdetachstate(&attributes, PTHREAD_CREATE_DETACHED);
+	error = pthread_create(&thread, &attributes, run_errand, e);
+	pthread_attr_destroy(&attributes);
+	if (error != 0) {
+		(void)close(ends[0]);
+		(void)close(ends[1]);
+		free(e);
+		return error;
+	}
+	*helper = (struct resolve_helper){ getpid(), 0, ends[0] };
+	return 0;
+}
+
+void
+resolve_stop(struct resolve_helper *helper)
+{
+	bool process = helper->pid != 0 && helper->owner == getpid();
+
+	if (helper->owner == 0)
+		return;
+	(void)close(helper->fd);
+	if (process)
+		(void)kill(helper->pid, SIGKILL);
+	while (process && waitpid(helper->pid, NULL, __WALL) == -1 &&
+	       errno == EINTR)
+		;
+	helper->owner = 0;
+}
+
+/* Have the name looked up: false if there is no answer yet. */
+static bool
+ask(struct resolve_helper *helper, const struct url *url, struct answer *a)
+{
+	bool main_thread = getpid() == (pid_t)syscall(SYS_gettid);
+
+	a->error = EAI_SYSTEM;
+	a->system = (main_thread ? start : start_thread)(helper, url);
+	return a->system != 0;
+}
+
+enum result
+resolve_url(struct resolve_helper *helper, const struct url *url,
+    struct resolve_list *list, const char **why)
+{
+	struct answer a = { 0 };
+	ssize_t n;
+
+	if (url->unix_socket) {
+		list->count = 1;
+		list->at[0].len = sizeof(list->at[0].u.un);
+		list->at[0].u.un.sun_family = AF_UNIX;
+		memcpy(list->at[0].u.un.sun_path, url->path, sizeof(url->path));
+		return RESULT_OK;
+	}
+	/* Since a fork(2) it is another process's, which may end it. */
+	if (helper->owner != getpid())
+		resolve_stop(helper);
+	if (helper->owner != 0) {
+		n = read(helper->fd, &a, sizeof(a));
+		if (n == -1 && (errno == EAGAIN || errno == EINTR))
+			return RESULT_PENDING;
+		resolve_stop(helper);
+		*why = "the name could not be resolved";
+		if (n != (ssize_t)sizeof(a))
+			return RESULT_BROKEN;
+	} else if (look_up_at_once(url, list)) {
+		return RESULT_OK;
+	} else if (!ask(helper, url, &a)) {
+		return RESULT_PENDING;
+	}
+	*list = a.list;
+	*why =
+	    a.error == EAI_SYSTEM ? strerror(a.system) : gai_strerror(a.error);
+	return a.error == 0 ? RESULT_OK : RESULT_BROKEN;
+}

@@ -15,8 +15,8 @@
 #include "run/background.h"
 #include "run/getting.h"
 #include "run/job.h"
-#include "run/script.h"
-#include "run/signals.h"
+#include "run/workload/script.h"
+#include "run/workload/signals.h"
 
 /* status and history take patterns, so one looks like a way to pause jobs. */
 static void

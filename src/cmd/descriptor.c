@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * "netflock FD": the lock is acquired as for a run (cmd/run.c), and a keeper in
- * the background renews it until the last copy of FD is closed (run/holders.h).
+ * the background renews it until the last copy of FD is closed (run/descriptor/holders.h).
  */
 #include "cmd/descriptor.h"
 
@@ -9,7 +9,7 @@
 #include "cmd/cmd.h"
 #include "run/background.h"
 #include "run/getting.h"
-#include "run/holders.h"
+#include "run/descriptor/holders.h"
 #include "run/job.h"
 
 static bool

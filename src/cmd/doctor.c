@@ -11,7 +11,7 @@
 #include "doctor/doctor.h"
 #include "redis/session/session.h"
 #include "run/job.h"
-#include "run/signals.h"
+#include "run/workload/signals.h"
 
 #define LEVEL_WIDTH 7
 #define VALUE_WIDTH 30

@@ -9,7 +9,7 @@
 #include "base/text.h"
 #include "base/version.h"
 #include "cmd/print.h"
-#include "run/signals.h"
+#include "run/workload/signals.h"
 
 /* A subcommand has a status if it takes one of these GROUPS of options. */
 static const struct {

@@ -11,7 +11,7 @@
 #include "base/table.h"
 #include "cmd/print.h"
 #include "lock/operator.h"
-#include "run/signals.h"
+#include "run/workload/signals.h"
 
 /* The runs of one lock; freed when none of them is to be shown any more. */
 struct source {

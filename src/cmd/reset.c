@@ -5,7 +5,7 @@
 #include "cmd/cmd.h"
 #include "cmd/print.h"
 #include "cmd/revoke.h"
-#include "run/signals.h"
+#include "run/workload/signals.h"
 
 static bool
 has_token(

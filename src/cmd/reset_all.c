@@ -19,7 +19,7 @@
 #include "base/seen.h"
 #include "cmd/print.h"
 #include "cmd/revoke.h"
-#include "run/signals.h"
+#include "run/workload/signals.h"
 
 #define PROGRESS_AFTER (1000 * DEADLINE_MS)
 #define PROGRESS_EVERY (200 * DEADLINE_MS)

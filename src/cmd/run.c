@@ -13,11 +13,11 @@
 #include "base/message.h"
 #include "cmd/guess.h"
 #include "lock/lock.h"
-#include "run/front.h"
+#include "run/supervise/front.h"
 #include "run/getting.h"
 #include "run/job.h"
 #include "run/report.h"
-#include "run/signals.h"
+#include "run/workload/signals.h"
 
 static void
 say_ended(const struct report *r)

@@ -5,7 +5,7 @@
 #include "cmd/cmd.h"
 #include "cmd/print.h"
 #include "lock/operator.h"
-#include "run/signals.h"
+#include "run/workload/signals.h"
 
 /* With -q, which prints nothing: whether all that were named are held. */
 static int

@@ -24,7 +24,7 @@
 #include "cmd/status.h"
 #include "lock/operator.h"
 #include "redis/url/url.h"
-#include "run/signals.h"
+#include "run/workload/signals.h"
 
 #define ENTER "\x1b[?1049h\x1b[?25l" /* alternate screen, no cursor */
 #define LEAVE "\x1b[0m\x1b[?25h\x1b[?1049l"

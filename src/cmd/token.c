@@ -17,7 +17,7 @@
 #include "cmd/cmd.h"
 #include "cmd/print.h"
 #include "lock/operator.h"
-#include "run/signals.h"
+#include "run/workload/signals.h"
 
 /* A longer lease counts as this long, which does not overflow in ns. */
 #define CENTURY_MS (INT64_C(100) * 365 * 24 * 3600 * 1000)

@@ -12,12 +12,12 @@
 #include "base/message.h"
 #include "base/status.h"
 #include "lock/lock.h"
-#include "run/descriptors.h"
-#include "run/front.h"
+#include "run/workload/descriptors.h"
+#include "run/supervise/front.h"
 #include "run/job.h"
-#include "run/keeper.h"
-#include "run/ping.h"
-#include "run/script.h"
+#include "run/supervise/keeper.h"
+#include "run/supervise/ping.h"
+#include "run/workload/script.h"
 
 /* In the child.  If there is no keeper to say that it is ready we say why. */
 static _Noreturn void

@@ -11,7 +11,7 @@
 #include "base/text.h"
 #include "options/options.h"
 #include "run/job.h"
-#include "run/local.h"
+#include "run/descriptor/local.h"
 
 /*
  * How long even -n waits where flock(2) would have succeeded: for a concurrent

@@ -13,7 +13,7 @@
 #include <stdbool.h>
 
 #include "base/result.h"
-#include "run/marker.h"
+#include "run/descriptor/marker.h"
 
 struct failure;
 struct job;

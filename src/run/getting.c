@@ -19,10 +19,10 @@
 #include "options/options.h"
 #include "run/job.h"
 #include "run/notify.h"
-#include "run/ping.h"
+#include "run/supervise/ping.h"
 #include "run/replace.h"
-#include "run/scheduling.h"
-#include "run/signals.h"
+#include "run/workload/scheduling.h"
+#include "run/workload/signals.h"
 
 /* How often we say that we wait, where no line can be kept up to date. */
 #define REPEAT_TIME (60000 * DEADLINE_MS)

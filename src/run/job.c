@@ -14,10 +14,10 @@
 #include "options/options.h"
 #include "redis/topology/discovery.h"
 #include "redis/session/session.h"
-#include "run/command.h"
-#include "run/holders.h"
+#include "run/workload/command.h"
+#include "run/descriptor/holders.h"
 #include "run/notify.h"
-#include "run/script.h"
+#include "run/workload/script.h"
 
 _Static_assert(OPTIONS_WITH_MAX + 1 == LOCK_NAMES_MAX, "NAME and --with");
 

@@ -19,9 +19,9 @@
 #include "base/owner.h"
 #include "lock/lock.h"
 #include "run/fdlock.h"
-#include "run/scheduling.h"
-#include "run/signals.h"
-#include "run/workload.h"
+#include "run/workload/scheduling.h"
+#include "run/workload/signals.h"
+#include "run/workload/workload.h"
 
 struct failure;
 struct keeper_page;

@@ -19,7 +19,7 @@
 #include "base/text.h"
 #include "base/token.h"
 #include "lock/lock.h"
-#include "run/front.h"
+#include "run/supervise/front.h"
 #include "run/job.h"
 
 /* ------------------------------------------------------------------ */

@@ -14,7 +14,7 @@
 
 #include <cmocka.h>
 
-#include "run/signals.h"
+#include "run/workload/signals.h"
 
 /* What a child sees that has taken its signals: its wait status. */
 static int

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/tree.h"
+#include "run/workload/tree.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

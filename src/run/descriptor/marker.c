@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/marker.h"
+#include "run/descriptor/marker.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -12,7 +12,7 @@
 
 #include "base/failure.h"
 #include "base/proc.h"
-#include "run/procfs.h"
+#include "base/procfs.h"
 
 _Static_assert(sizeof(off_t) == 8, "compile with _FILE_OFFSET_BITS=64");
 

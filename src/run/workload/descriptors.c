@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/descriptors.h"
+#include "run/workload/descriptors.h"
 
 #include <dirent.h>
 #include <fcntl.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/tree.h"
+#include "run/workload/tree.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -10,7 +10,7 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "run/procfs.h"
+#include "base/procfs.h"
 
 /*
  * A walk needs two at the same time, for a directory and a file in it.  As many

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/local.h"
+#include "run/descriptor/local.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -9,8 +9,8 @@
 #define KEEPER_INNER_H
 
 #include "base/message.h"
-#include "run/keeper.h"
-#include "run/workload.h"
+#include "run/supervise/keeper.h"
+#include "run/workload/workload.h"
 
 struct renewal;
 

@@ -19,7 +19,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "run/tree.h"
+#include "run/workload/tree.h"
 
 struct lineage {
 	uint64_t tag;	  /* 0: there is none */

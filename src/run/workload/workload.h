@@ -17,9 +17,9 @@
 #include <sys/types.h>
 
 #include "base/failure.h"
-#include "run/lineage.h"
-#include "run/observer.h"
-#include "run/tree.h"
+#include "run/workload/lineage.h"
+#include "run/workload/observer.h"
+#include "run/workload/tree.h"
 
 struct deadline_cell;
 struct holders;

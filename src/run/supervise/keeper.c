@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/keeper.h"
+#include "run/supervise/keeper.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -14,12 +14,12 @@
 #include "base/duration.h"
 #include "base/status.h"
 #include "base/title.h"
-#include "run/descriptors.h"
-#include "run/interrupt.h"
+#include "run/workload/descriptors.h"
+#include "run/supervise/interrupt.h"
 #include "run/job.h"
-#include "run/keeper_inner.h"
-#include "run/ping.h"
-#include "run/renewal.h"
+#include "run/supervise/keeper_inner.h"
+#include "run/supervise/ping.h"
+#include "run/supervise/renewal.h"
 
 /*
  * When the renewal thread is made.  Most commands have ended by then; and a

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/script.h"
+#include "run/workload/script.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -13,9 +13,9 @@
 #include "base/failure.h"
 #include "base/status.h"
 #include "run/job.h"
-#include "run/keeper_inner.h"
-#include "run/ping.h"
-#include "run/tree.h"
+#include "run/supervise/keeper_inner.h"
+#include "run/supervise/ping.h"
+#include "run/workload/tree.h"
 
 /* If a call fails so often that is no accident. */
 #define LINK_TRIES 100

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/lineage.h"
+#include "run/workload/lineage.h"
 
 #include <sys/resource.h>
 #include <unistd.h>
 
 #include "base/deadline.h"
-#include "run/procfs.h"
+#include "base/procfs.h"
 
 /* The start time and the pid are below this bit. */
 #define TAG_BASE (UINT64_C(1) << 62)

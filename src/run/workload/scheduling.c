@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/scheduling.h"
+#include "run/workload/scheduling.h"
 
 #include <sched.h>
 #include <sys/prctl.h>

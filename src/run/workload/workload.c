@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/workload.h"
+#include "run/workload/workload.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -12,7 +12,7 @@
 
 #include "base/backoff.h"
 #include "lock/lock.h"
-#include "run/tree.h"
+#include "run/workload/tree.h"
 
 /* How often we walk, at most, until all can be seen. */
 #define WALKS 5

@@ -5,9 +5,9 @@
  */
 #include <signal.h>
 
-#include "run/interrupt.h"
+#include "run/supervise/interrupt.h"
 #include "run/job.h"
-#include "run/keeper_inner.h"
+#include "run/supervise/keeper_inner.h"
 
 /* How long a daemon that a signal handler starts may take to call setsid(2). */
 #define DETACH_TIME (200 * DEADLINE_MS)

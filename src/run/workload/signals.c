@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/signal_names.h"
-#include "run/signals.h"
+#include "run/workload/signals.h"
 
 #include <fcntl.h>
 #include <poll.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/stand_in.h"
+#include "run/supervise/stand_in.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -12,7 +12,7 @@
 #include "base/signal_names.h"
 #include "lock/lock.h"
 #include "run/job.h"
-#include "run/signals.h"
+#include "run/workload/signals.h"
 
 static bool
 has_children(void)

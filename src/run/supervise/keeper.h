@@ -26,7 +26,7 @@
 
 #include "base/deadline.h"
 #include "lock/lock.h"
-#include "run/front.h"
+#include "run/supervise/front.h"
 
 struct job;
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/ping.h"
+#include "run/supervise/ping.h"
 
 #include <errno.h>
 #include <inttypes.h>

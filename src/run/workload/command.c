@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/command.h"
+#include "run/workload/command.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -16,11 +16,11 @@
 #include "base/search.h"
 #include "base/status.h"
 #include "base/title.h"
-#include "run/descriptors.h"
+#include "run/workload/descriptors.h"
 #include "run/environment.h"
 #include "run/job.h"
-#include "run/keeper_inner.h"
-#include "run/tree.h"
+#include "run/supervise/keeper_inner.h"
+#include "run/workload/tree.h"
 
 #define SHELL "/bin/sh"
 

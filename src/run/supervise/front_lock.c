@@ -11,9 +11,9 @@
 
 #include "base/message.h"
 #include "base/status.h"
-#include "run/front_inner.h"
+#include "run/supervise/front_inner.h"
 #include "run/job.h"
-#include "run/script.h"
+#include "run/workload/script.h"
 
 /* ------------------------------------------------------------------ */
 /* While exec hangs. */

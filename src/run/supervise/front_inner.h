@@ -9,8 +9,8 @@
 
 #include <signal.h>
 
-#include "run/front.h"
-#include "run/keeper.h"
+#include "run/supervise/front.h"
+#include "run/supervise/keeper.h"
 
 struct front {
 	struct job *job;

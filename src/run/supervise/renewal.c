@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/renewal.h"
+#include "run/supervise/renewal.h"
 
 #include <errno.h>
 #include <fcntl.h>

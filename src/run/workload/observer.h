@@ -16,7 +16,7 @@
 
 #include <stdbool.h>
 
-#include "run/tree.h"
+#include "run/workload/tree.h"
 
 #define OBSERVER_STEPS 16
 #define OBSERVER_RUNNING (-2)

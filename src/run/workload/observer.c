@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/observer.h"
+#include "run/workload/observer.h"
 
 #include <signal.h>
 #include <stdint.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/front.h"
+#include "run/supervise/front.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -14,12 +14,12 @@
 
 #include "base/message.h"
 #include "base/status.h"
-#include "run/descriptors.h"
-#include "run/front_inner.h"
-#include "run/interrupt.h"
+#include "run/workload/descriptors.h"
+#include "run/supervise/front_inner.h"
+#include "run/supervise/interrupt.h"
 #include "run/job.h"
-#include "run/stand_in.h"
-#include "run/tree.h"
+#include "run/supervise/stand_in.h"
+#include "run/workload/tree.h"
 
 /* If more keepers of a script are killed that is no accident. */
 #define REPLACEMENTS_MAX 100

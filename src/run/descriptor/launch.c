@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/launch.h"
+#include "run/descriptor/launch.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -11,7 +11,7 @@
 #include "base/failure.h"
 #include "base/message.h"
 #include "options/options.h"
-#include "run/descriptors.h"
+#include "run/workload/descriptors.h"
 #include "run/job.h"
 
 /* As util-linux does, leave SIGCHLD at its default. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/holders.h"
+#include "run/descriptor/holders.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -14,12 +14,12 @@
 #include "base/deadline.h"
 #include "base/failure.h"
 #include "base/message.h"
-#include "run/local.h"
-#include "run/marker.h"
-#include "run/procfs.h"
-#include "run/script.h"
-#include "run/tree.h"
-#include "run/workload.h"
+#include "run/descriptor/local.h"
+#include "run/descriptor/marker.h"
+#include "base/procfs.h"
+#include "run/workload/script.h"
+#include "run/workload/tree.h"
+#include "run/workload/workload.h"
 
 /*
  * Closing an inotify descriptor takes the kernel about 10 ms, so a lock is only

@@ -13,9 +13,9 @@
 #include "base/duration.h"
 #include "base/status.h"
 #include "run/job.h"
-#include "run/keeper_inner.h"
-#include "run/renewal.h"
-#include "run/script.h"
+#include "run/supervise/keeper_inner.h"
+#include "run/supervise/renewal.h"
+#include "run/workload/script.h"
 
 /* When to try again if the renewal thread could not be made. */
 #define START_AGAIN (750 * DEADLINE_MS)

@@ -2,7 +2,7 @@
 /*
  * The program under the name "flock".  Every form of util-linux's command line
  * is the descriptor form (descriptor.h), followed by a command if there is one
- * (run/descriptor/launch.h).  The texts of --verbose are those of util-linux, and are
+ * (run/workload/launch.h).  The texts of --verbose are those of util-linux, and are
  * buffered in the same way.
  */
 #include <inttypes.h>
@@ -19,7 +19,7 @@
 #include "run/background.h"
 #include "run/descriptor/holders.h"
 #include "run/job.h"
-#include "run/descriptor/launch.h"
+#include "run/workload/launch.h"
 
 static const char help[] =
     "Usage: flock [OPTION]... FILE|DIRECTORY COMMAND [ARG]...\n"

@@ -305,11 +305,11 @@ MUTANTS = [
      "if (event == LOCK_SIGNALLED)\n\t\t\treturn interrupted(p);", "", ["cli/signals: TERM while it waits ends the wait"]),
 
     # Who is ours, and what the time for killing is.
-    ("who was there before netflock is taken for the command's", "run/supervise/stand_in.c", "stand_in", "if (!has_children())", "if (true)",
+    ("who was there before netflock is taken for the command's", "run/stand_in.c", "stand_in", "if (!has_children())", "if (true)",
      ["cli/deaths: children that a shell had before it became netflock"]),
-    ("who stands in for the front keeps signals to himself", "run/supervise/stand_in.c", "pass_on", "kill(front, event->number)", "(void)0",
+    ("who stands in for the front keeps signals to himself", "run/stand_in.c", "pass_on", "kill(front, event->number)", "(void)0",
      ["cli/deaths: the pid that the caller knows passes signals on"]),
-    ("who stands in for the front does not stop with it", "run/supervise/stand_in.c", "follow", "signals_stop(WSTOPSIG(wstatus))", "(void)0",
+    ("who stands in for the front does not stop with it", "run/stand_in.c", "follow", "signals_stop(WSTOPSIG(wstatus))", "(void)0",
      ["cli/deaths: the pid that the caller knows passes signals on"]),
     ("nobody renews while exec hangs", "run/supervise/front.c", "check_time", "if (now >= deputy_at(front))", "if (false)",
      ["faults/stopping: a file system that answers later than the lease ends"]),

@@ -18,7 +18,7 @@
 #include "run/supervise/front_inner.h"
 #include "run/supervise/interrupt.h"
 #include "run/job.h"
-#include "run/supervise/stand_in.h"
+#include "run/stand_in.h"
 #include "run/workload/tree.h"
 
 /* If more keepers of a script are killed that is no accident. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/descriptor/launch.h"
+#include "run/workload/launch.h"
 
 #include <errno.h>
 #include <signal.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/supervise/stand_in.h"
+#include "run/stand_in.h"
 
 #include <errno.h>
 #include <poll.h>

@@ -48,7 +48,7 @@ rules() {
 	echo 'run/workload/script|redis/session/transport ; shutdown ; the end of a link'
 	echo 'run/supervise/renewal|lock/file/file_wait|redis/url/resolve ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; threads'
 	echo 'run/workload/command|redis/url/resolve|run/supervise/front|run/supervise/front_lock|run/stand_in|run/background|run/workload/launch|run/descriptor/local ; fork|vfork|_Fork|clone|posix_spawn.* ; processes'
-	echo 'redis/url/resolve|run/workload/scheduling|run/workload/script|run/workload/signals|base/procfs|run/workload/workload|run/workload/observer ; syscall ; system calls by their number'
+	echo 'redis/url/resolve|run/workload/scheduling|run/workload/script|run/workload/signals|base/proc|run/workload/workload|run/workload/observer ; syscall ; system calls by their number'
 	echo 'run/workload/command|run/workload/launch ; exec[lv].* ; exec'
 	echo 'run/workload/command|run/workload/workload|run/workload/tree|redis/url/resolve|run/supervise/front|run/stand_in|run/workload/signals|run/descriptor/local|lock/file/file_operator ; kill|sigqueue|killpg|pidfd_send_signal|tgkill ; signals to others'
 	echo 'cmd/.*|options/.*|base/message ; printf|fprintf|vprintf|vfprintf|puts|fputs|putchar|putc|fputc|fwrite|perror|stdout|stderr|dprintf|vdprintf ; the terminal'

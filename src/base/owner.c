@@ -92,16 +92,16 @@ void
 owner_process(struct owner *o, pid_t pid)
 {
 	static char line[COMMAND_LINE_SIZE]; /* the stack may be small */
-	size_t n = proc_read(pid, "cmdline", line, sizeof(line));
+	ssize_t n = proc_read(PROC_PATH("%d/cmdline", pid), line, sizeof(line));
 
 	snprintf(o->pid, sizeof(o->pid), "%ld", (long)pid);
 	while (n > 0 && line[n - 1] == '\0')
 		n--;
-	if (n == 0) {
+	if (n <= 0) {
 		copy_short(o->command, sizeof(o->command), "a script");
 		return;
 	}
-	copy_masked(o->command, sizeof(o->command), line, n);
+	copy_masked(o->command, sizeof(o->command), line, (size_t)n);
 }
 
 char *

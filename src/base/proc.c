@@ -1,28 +1,130 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/proc.h"
 
+#include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
-size_t
-proc_read(pid_t pid, const char *file, char *dst, size_t size)
-{
-	char path[64];
-	ssize_t len = 0;
-	int fd;
+#include "base/number.h"
 
-	snprintf(path, sizeof(path), "/proc/%ld/%s", (long)pid, file);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd != -1) {
-		len = read(fd, dst, size - 1);
-		close(fd);
-	}
-	len = len > 0 ? len : 0;
-	dst[len] = '\0';
-	return (size_t)len;
+/* The kernel fills a page per read, so a shorter one has reached the end. */
+#define HALF_PAGE 2048
+
+/* The kernel's linux_dirent64, which libcs name differently. */
+struct entry {
+	uint64_t inode;
+	int64_t offset;
+	unsigned short size;
+	unsigned char type;
+	char name[];
+};
+
+static int
+root(void)
+{
+	static int fd = -1;
+
+	if (fd == -1)
+		fd = open("/proc", O_PATH | O_DIRECTORY | O_CLOEXEC);
+	return fd;
+}
+
+const char *
+proc_path(char path[static PROC_PATH_SIZE], const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	vsnprintf(path, PROC_PATH_SIZE, format, args);
+	va_end(args);
+	return path;
+}
+
+int
+proc_open(const char *path)
+{
+	int dir = root();
+
+	return dir == -1 ? -1 : openat(dir, path, O_RDONLY | O_CLOEXEC);
+}
+
+ssize_t
+proc_read(const char *path, char *dst, size_t size)
+{
+	size_t used = 0;
+	ssize_t n;
+	int fd = proc_open(path), error;
+
+	*dst = '\0';
+	if (fd == -1)
+		return -1;
+	do {
+		n = read(fd, dst + used, size - 1 - used);
+		used += n > 0 ? (size_t)n : 0;
+	} while (n == -1 ? errno == EINTR : n >= HALF_PAGE && used < size - 1);
+	dst[used] = '\0';
+	error = errno;
+	close(fd);
+	errno = error;
+	return n == -1 ? -1 : (ssize_t)used;
+}
+
+ssize_t
+proc_link(const char *path, char *dst, size_t size)
+{
+	ssize_t n = readlinkat(root(), path, dst, size - 1);
+
+	dst[n > 0 ? n : 0] = '\0';
+	return n;
+}
+
+bool
+proc_exists(const char *path)
+{
+	return faccessat(root(), path, F_OK, 0) == 0;
+}
+
+bool
+proc_list(struct proc_listing *l, const char *path)
+{
+	l->fd = proc_open(path);
+	l->filled = l->at = 0;
+	return l->fd != -1;
+}
+
+int
+proc_next(struct proc_listing *l)
+{
+	const struct entry *entry;
+	int64_t number;
+
+	do {
+		if (l->at >= l->filled) {
+			l->filled = syscall(SYS_getdents64, l->fd, l->entries,
+			    sizeof(l->entries));
+			l->at = 0;
+			if (l->filled <= 0)
+				return -1;
+		}
+		entry = (const void *)(l->entries + l->at);
+		l->at += entry->size;
+		number =
+		    number_parse(entry->name, strlen(entry->name), INT_MAX);
+	} while (number == -1);
+	return (int)number;
+}
+
+bool
+proc_end(struct proc_listing *l)
+{
+	close(l->fd);
+	return l->filled != -1;
 }
 
 const char *
@@ -41,7 +143,7 @@ find_field(pid_t pid, int field, char line[static STAT_SIZE])
 {
 	const char *at;
 
-	proc_read(pid, "stat", line, STAT_SIZE);
+	proc_read(PROC_PATH("%d/stat", pid), line, STAT_SIZE);
 	/* The second field, the name, may contain blanks and parentheses. */
 	at = strrchr(line, ')');
 	for (int i = 2; i < field && at != NULL; i++)
@@ -70,11 +172,10 @@ proc_is_runnable(pid_t pid)
 uint64_t
 proc_pipe(pid_t pid, int fd)
 {
-	char path[48], target[32] = "";
+	char target[32];
 
-	snprintf(path, sizeof(path), "/proc/%ld/fd/%d", (long)pid, fd);
-	if (readlink(path, target, sizeof(target) - 1) == -1 ||
-	    strncmp(target, "pipe:[", 6) != 0)
+	proc_link(PROC_PATH("%d/fd/%d", pid, fd), target, sizeof(target));
+	if (strncmp(target, "pipe:[", 6) != 0)
 		return 0;
 	return strtoull(target + 6, NULL, 10);
 }
@@ -90,15 +191,16 @@ is_piped(pid_t writer, pid_t reader)
 size_t
 proc_awaited_children(pid_t pid, pid_t *dst, size_t size)
 {
-	char text[4096], file[48];
+	char text[4096];
 	size_t len, count = 0;
 
-	proc_read(pid, "wchan", text, sizeof(text));
+	proc_read(PROC_PATH("%d/wchan", pid), text, sizeof(text));
 	if (strstr(text, "do_wait") == NULL &&
 	    strstr(text, "sigsuspend") == NULL)
 		return 0;
-	snprintf(file, sizeof(file), "task/%ld/children", (long)pid);
-	len = proc_read(pid, file, text, sizeof(text));
+	proc_read(
+	    PROC_PATH("%d/task/%d/children", pid, pid), text, sizeof(text));
+	len = strlen(text);
 	/* The youngest comes last, and each is followed by a blank. */
 	while (len > 0 && len < sizeof(text) - 1 && count < size) {
 		const char *blank = memrchr(text, ' ', len - 1);

@@ -1,5 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-/* What /proc says about one process. */
+/*
+ * The reader of /proc.  It allocates no memory, and keeps /proc open from its
+ * first use on, because the command may unmount it.  Paths are relative to
+ * /proc.  Only one thread may use it.
+ *
+ * Steps of a listing: proc_list(); proc_next() until it returns -1; proc_end().
+ */
 #ifndef PROC_H
 #define PROC_H
 
@@ -8,11 +14,33 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+/* A path from a printf format.  It lasts until the end of the block. */
+#define PROC_PATH(...) proc_path((char[PROC_PATH_SIZE]){ 0 }, __VA_ARGS__)
+#define PROC_PATH_SIZE 64
+const char *proc_path(char path[static PROC_PATH_SIZE], const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+
+/* Returns a descriptor for reading, or -1 (errno). */
+int proc_open(const char *path);
 /*
- * Read the start of /proc/PID/FILE into DST, and end it with NUL.  Returns its
- * length, which is 0 if it cannot be read.
+ * Read a file, or the target of a link, into DST, truncated and always
+ * terminated with NUL.  They return the length, or -1 (errno).
  */
-size_t proc_read(pid_t pid, const char *file, char *dst, size_t size);
+ssize_t proc_read(const char *path, char *dst, size_t size);
+ssize_t proc_link(const char *path, char *dst, size_t size);
+bool proc_exists(const char *path);
+
+struct proc_listing {
+	int fd;
+	ssize_t filled, at;
+	_Alignas(8) char entries[4096];
+};
+/* Returns false (errno) if the directory cannot be opened. */
+bool proc_list(struct proc_listing *l, const char *path);
+/* The next entry that is a number; -1 at the end. */
+int proc_next(struct proc_listing *l);
+/* Returns false if an error ended the listing early. */
+bool proc_end(struct proc_listing *l);
 
 #define PROC_FD_PATH 32
 /* The path of descriptor FD of this process in /proc.  Returns PATH. */

@@ -67,10 +67,10 @@ title_of_keeper(pid_t pid)
 	const char *blank;
 	int64_t command;
 
-	proc_read(pid, "comm", text, sizeof(text));
+	proc_read(PROC_PATH("%d/comm", pid), text, sizeof(text));
 	if (strcmp(text, KEEPER_NAME "\n") != 0)
 		return -1;
-	proc_read(pid, "cmdline", text, sizeof(text));
+	proc_read(PROC_PATH("%d/cmdline", pid), text, sizeof(text));
 	blank = strchr(text, ' ');
 	if (blank == NULL)
 		return 0;

@@ -143,10 +143,10 @@ read_process(struct file_holder *h, const struct stat *file)
 	h->for_ms = began == -1 ? -1 : deadline_now() / DEADLINE_MS -
 	    began * 1000 / sysconf(_SC_CLK_TCK);
 	h->gone = !has_open(h->pid, file);
-	proc_read(h->pid, "comm", text, sizeof(text));
+	proc_read(PROC_PATH("%d/comm", h->pid), text, sizeof(text));
 	h->ours = !h->gone && strcmp(text, PROCESS "\n") == 0;
 	h->runs_us = h->ours && proc_is_ancestor(h->pid);
-	proc_read(h->pid, "status", text, sizeof(text));
+	proc_read(PROC_PATH("%d/status", h->pid), text, sizeof(text));
 	uid = strstr(text, "\nUid:");
 	if (uid != NULL)
 		owner_user(&h->owner, (uid_t)strtoul(uid + 5, NULL, 10), NULL);
@@ -161,7 +161,7 @@ read_process(struct file_holder *h, const struct stat *file)
 static dev_t
 find_device(const char *path, const struct stat *file)
 {
-	char name[32], text[256], *line = NULL;
+	char text[256], *line = NULL;
 	const char *at;
 	unsigned long mount;
 	unsigned id, high, low;
@@ -170,8 +170,7 @@ find_device(const char *path, const struct stat *file)
 	int fd = open(path, O_PATH | O_CLOEXEC);
 	FILE *mounts = fopen("/proc/self/mountinfo", "re");
 
-	snprintf(name, sizeof(name), "fdinfo/%d", fd);
-	proc_read(getpid(), name, text, sizeof(text));
+	proc_read(PROC_PATH("%d/fdinfo/%d", getpid(), fd), text, sizeof(text));
 	at = strstr(text, "mnt_id:");
 	mount = at != NULL ? strtoul(at + strlen("mnt_id:"), NULL, 10) : 0;
 	while (mounts != NULL && getline(&line, &size, mounts) != -1)

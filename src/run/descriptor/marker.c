@@ -12,7 +12,6 @@
 
 #include "base/failure.h"
 #include "base/proc.h"
-#include "base/procfs.h"
 
 _Static_assert(sizeof(off_t) == 8, "compile with _FILE_OFFSET_BITS=64");
 
@@ -220,21 +219,20 @@ marker_exists(const struct marker *m)
 static bool
 has_line(pid_t pid, int fd, const char *ending)
 {
-	char path[64], text[4096];
+	char text[4096];
 
-	snprintf(path, sizeof(path), "%d/fd/%d", (int)pid, fd);
-	if (procfs_link(path, text, 2) == 1 && text[0] != '/')
+	if (proc_link(PROC_PATH("%d/fd/%d", pid, fd), text, 2) == 1 &&
+	    text[0] != '/')
 		return false; /* a socket or a pipe */
-	snprintf(path, sizeof(path), "%d/fdinfo/%d", (int)pid, fd);
-	return procfs_read(path, text, sizeof(text)) > 0 &&
-	       strstr(text, ending) != NULL;
+	proc_read(PROC_PATH("%d/fdinfo/%d", pid, fd), text, sizeof(text));
+	return strstr(text, ending) != NULL;
 }
 
 bool
 marker_is_in(const struct marker *m, pid_t pid)
 {
-	struct procfs_listing fds;
-	char path[64], ending[64];
+	struct proc_listing fds;
+	char ending[64];
 	int fd;
 
 	snprintf(ending, sizeof(ending), " %" PRId64 " %" PRId64 "\n",
@@ -242,13 +240,12 @@ marker_is_in(const struct marker *m, pid_t pid)
 	/* Most holders have inherited it under the caller's number. */
 	if (has_line(pid, m->fd, ending))
 		return true;
-	snprintf(path, sizeof(path), "%d/fd", (int)pid);
-	if (!procfs_list(&fds, path))
+	if (!proc_list(&fds, PROC_PATH("%d/fd", pid)))
 		return false;
 	do
-		fd = procfs_next(&fds);
+		fd = proc_next(&fds);
 	while (fd != -1 && !has_line(pid, fd, ending));
-	procfs_end(&fds);
+	proc_end(&fds);
 	return fd != -1;
 }
 

@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "base/deadline.h"
-#include "base/procfs.h"
+#include "base/proc.h"
 
 /* The start time and the pid are below this bit. */
 #define TAG_BASE (UINT64_C(1) << 62)
@@ -106,18 +106,18 @@ void
 lineage_collect(
     const struct lineage *l, struct tree *t, tree_found *found, void *arg)
 {
-	struct procfs_listing all;
+	struct proc_listing all;
 	struct tree_process p;
 	pid_t pid;
 
-	if (l->tag == 0 || !procfs_list(&all, "."))
+	if (l->tag == 0 || !proc_list(&all, "."))
 		return;
-	while ((pid = procfs_next(&all)) != -1) {
+	while ((pid = proc_next(&all)) != -1) {
 		if (!is_related(l, pid) || !tree_identify(pid, &p) ||
 		    tree_has(t, &p) || !is_orphan(l, &p))
 			continue;
 		p.home = l->root.session;
 		tree_graft(t, &p, found, arg);
 	}
-	procfs_end(&all);
+	proc_end(&all);
 }

@@ -10,7 +10,7 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "base/procfs.h"
+#include "base/proc.h"
 
 /*
  * A walk needs two at the same time, for a directory and a file in it.  As many
@@ -76,7 +76,7 @@ look(pid_t pid, struct tree_sight *sight)
 
 	memset(sight, 0, sizeof(*sight));
 	snprintf(path, sizeof(path), "%d/stat", (int)pid);
-	if (procfs_read(path, text, sizeof(text)) == -1 && unclear(errno)) {
+	if (proc_read(path, text, sizeof(text)) == -1 && unclear(errno)) {
 		sight->state = TREE_UNSURE;
 		return;
 	}
@@ -282,12 +282,11 @@ static void
 add_children(struct tree *t, pid_t parent, pid_t thread)
 {
 	static char text[65536];	/* more than some stacks have */
-	char path[64], *p = text, *end;
+	char *p = text, *end;
 	long pid;
 
-	snprintf(path, sizeof(path), "%d/task/%d/children", (int)parent,
-	    (int)thread);
-	if (procfs_read(path, text, sizeof(text)) == -1) {
+	if (proc_read(PROC_PATH("%d/task/%d/children", parent, thread), text,
+	    sizeof(text)) == -1) {
 		t->incomplete |= unclear(errno);
 		return;
 	}
@@ -301,18 +300,16 @@ add_children(struct tree *t, pid_t parent, pid_t thread)
 static void
 add_threads(struct tree *t, pid_t pid)
 {
-	struct procfs_listing threads;
-	char path[64];
+	struct proc_listing threads;
 	pid_t thread;
 
-	snprintf(path, sizeof(path), "%d/task", (int)pid);
-	if (!procfs_list(&threads, path)) {
+	if (!proc_list(&threads, PROC_PATH("%d/task", pid))) {
 		t->incomplete |= unclear(errno);
 		return;
 	}
-	while ((thread = procfs_next(&threads)) != -1)
+	while ((thread = proc_next(&threads)) != -1)
 		add_children(t, pid, thread);
-	t->incomplete |= !procfs_end(&threads);
+	t->incomplete |= !proc_end(&threads);
 }
 
 /*
@@ -361,31 +358,21 @@ has_known_parent(struct tree *t, pid_t pid)
 static void
 add_all(struct tree *t)
 {
-	struct procfs_listing all;
+	struct proc_listing all;
 	size_t before;
 	pid_t pid;
 
 	do {
 		before = t->count;
-		if (!procfs_list(&all, ".")) {
+		if (!proc_list(&all, ".")) {
 			t->incomplete |= unclear(errno);
 			return;
 		}
-		while ((pid = procfs_next(&all)) != -1)
+		while ((pid = proc_next(&all)) != -1)
 			if (has_known_parent(t, pid))
 				consider(t, pid, false);
-		t->incomplete |= !procfs_end(&all);
+		t->incomplete |= !proc_end(&all);
 	} while (t->count > before);
-}
-
-static bool
-has_children_files(void)
-{
-	char path[64];
-
-	snprintf(path, sizeof(path), "self/task/%d/children",
-	    (int)getpid());
-	return procfs_exists(path);
 }
 
 bool
@@ -393,7 +380,7 @@ tree_visible(void)
 {
 	char text[32];
 
-	return procfs_link("self", text, sizeof(text)) > 0 &&
+	return proc_link("self", text, sizeof(text)) > 0 &&
 	    strtol(text, NULL, 10) == getpid();
 }
 
@@ -482,7 +469,7 @@ descend(struct tree *t, size_t from, tree_found *found, void *arg)
 {
 	size_t before = t->count;
 
-	if (!has_children_files()) {
+	if (!proc_exists(PROC_PATH("self/task/%d/children", getpid()))) {
 		add_all(t);
 		tell(t, before, found, arg);
 		return;

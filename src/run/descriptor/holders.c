@@ -16,7 +16,7 @@
 #include "base/message.h"
 #include "run/descriptor/local.h"
 #include "run/descriptor/marker.h"
-#include "base/procfs.h"
+#include "base/proc.h"
 #include "run/workload/script.h"
 #include "run/workload/tree.h"
 #include "run/workload/workload.h"
@@ -67,13 +67,13 @@ is_other(const struct workload *w, const struct tree_process *p)
 static bool
 is_hidden(pid_t pid)
 {
-	struct procfs_listing fds;
+	struct proc_listing fds;
 	char path[32];
 
 	snprintf(path, sizeof(path), "%d/fd", (int)pid);
-	if (!procfs_list(&fds, path))
+	if (!proc_list(&fds, path))
 		return errno == EACCES;
-	procfs_end(&fds);
+	proc_end(&fds);
 	return false;
 }
 
@@ -161,13 +161,13 @@ static bool
 search_pids(struct search *s, pid_t first, pid_t last)
 {
 	struct holders *h = s->work->holders;
-	struct procfs_listing all;
+	struct proc_listing all;
 	struct tree_process p;
 	pid_t pid;
 
-	if (!may_search(s->work, s->signal) || !procfs_list(&all, "."))
+	if (!may_search(s->work, s->signal) || !proc_list(&all, "."))
 		return false;
-	while ((pid = procfs_next(&all)) != -1) {
+	while ((pid = proc_next(&all)) != -1) {
 		if (pid < first || pid > last)
 			continue;
 		if (!may_search(s->work, s->signal)) {
@@ -179,7 +179,7 @@ search_pids(struct search *s, pid_t first, pid_t last)
 			report(s);
 		}
 	}
-	procfs_end(&all);
+	proc_end(&all);
 	return pid == -1;
 }
 

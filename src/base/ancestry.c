@@ -58,8 +58,9 @@ climb(int keepers, pid_t top)
 
 	while (parent > 0 && parent != top && keepers > 0) {
 		pid_t command = title_of_keeper(parent);
+		int64_t state = proc_stat(parent, PROC_STATE);
 
-		path.settled &= !proc_is_runnable(parent);
+		path.settled &= state != 'R' && state != 'D';
 		if (command != -1) {
 			path.detached |=
 			    child != command && !is_captured(command, child);

@@ -15,6 +15,8 @@
 
 /* The kernel fills a page per read, so a shorter one has reached the end. */
 #define HALF_PAGE 2048
+/* Enough for the name and 51 numbers of 64 bits. */
+#define STAT_SIZE 1280
 
 /* The kernel's linux_dirent64, which libcs name differently. */
 struct entry {
@@ -134,39 +136,35 @@ proc_fd_path(char path[static PROC_FD_PATH], int fd)
 	return path;
 }
 
-#define STAT_SIZE 2048
-#define STATE_FIELD 3
-
-/* Read PID's stat into LINE.  Returns its field FIELD, or NULL. */
-static const char *
-find_field(pid_t pid, int field, char line[static STAT_SIZE])
+int
+proc_stat_all(pid_t pid, int64_t fields[static PROC_FIELDS])
 {
+	char line[STAT_SIZE];
 	const char *at;
 
-	proc_read(PROC_PATH("%d/stat", pid), line, STAT_SIZE);
+	if (proc_read(PROC_PATH("%d/stat", pid), line, sizeof(line)) == -1)
+		return -1;
 	/* The second field, the name, may contain blanks and parentheses. */
 	at = strrchr(line, ')');
-	for (int i = 2; i < field && at != NULL; i++)
-		at = strchr(at + 1, ' ');
-	return at == NULL ? NULL : at + 1;
+	if (at == NULL) {
+		errno = ESRCH;
+		return -1;
+	}
+	for (int i = PROC_STATE; i < PROC_FIELDS; i++) {
+		at = at == NULL ? NULL : strchr(at + 1, ' ');
+		fields[i] = at == NULL	      ? -1
+			    : i == PROC_STATE ? at[1]
+					      : strtoll(at, NULL, 10);
+	}
+	return 0;
 }
 
 int64_t
 proc_stat(pid_t pid, enum proc_field field)
 {
-	char line[STAT_SIZE];
-	const char *at = find_field(pid, (int)field, line);
+	int64_t fields[PROC_FIELDS];
 
-	return at == NULL ? -1 : strtoll(at, NULL, 10);
-}
-
-bool
-proc_is_runnable(pid_t pid)
-{
-	char line[STAT_SIZE];
-	const char *state = find_field(pid, STATE_FIELD, line);
-
-	return state != NULL && (*state == 'R' || *state == 'D');
+	return proc_stat_all(pid, fields) == -1 ? -1 : fields[field];
 }
 
 uint64_t

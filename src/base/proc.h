@@ -48,17 +48,23 @@ const char *proc_fd_path(char path[static PROC_FD_PATH], int fd);
 
 /* Fields of /proc/PID/stat, numbered as in proc(5). */
 enum proc_field {
+	PROC_STATE = 3, /* a letter */
 	PROC_PARENT = 4,
+	PROC_SESSION = 6,
 	PROC_TERMINAL = 7,
+	PROC_FLAGS = 9,
+	PROC_THREADS = 20,
 	PROC_START_TICKS = 22,
-	PROC_EXIT_CODE = 52
+	PROC_PENDING = 31,
+	PROC_EXIT_CODE = 52,
+	PROC_FIELDS
 };
-/* Returns -1 if there is no such process. */
+/* Returns 0, or -1 (errno).  A field that the kernel lacks is -1. */
+int proc_stat_all(pid_t pid, int64_t fields[static PROC_FIELDS]);
+/* One field; -1 if it cannot be read. */
 int64_t proc_stat(pid_t pid, enum proc_field field);
 /* Whether this process is a descendant of PID. */
 bool proc_is_ancestor(pid_t pid);
-/* Whether PID runs, or waits for a processor or for the kernel. */
-bool proc_is_runnable(pid_t pid);
 /* The inode of the pipe that PID has as descriptor FD; 0: none, or hidden. */
 uint64_t proc_pipe(pid_t pid, int fd);
 /*

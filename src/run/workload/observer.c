@@ -64,15 +64,14 @@ int
 observer_status(const struct observer *o)
 {
 	pid_t pid = o->process.pid;
-	int64_t wstatus;
+	int64_t stat[PROC_FIELDS];
 
 	if (pid == 0 || tree_runs(&o->process))
 		return OBSERVER_RUNNING;
-	wstatus = proc_stat(pid, PROC_EXIT_CODE);
-	if (wstatus == -1 ||
-	    proc_stat(pid, PROC_START_TICKS) != (int64_t)o->process.started)
+	if (proc_stat_all(pid, stat) == -1 || stat[PROC_EXIT_CODE] == -1 ||
+	    stat[PROC_START_TICKS] != (int64_t)o->process.started)
 		return reaped_status(o->pidfd);
-	return (int)wstatus;
+	return (int)stat[PROC_EXIT_CODE];
 }
 
 bool

@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <signal.h>
 #include <stdint.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
@@ -27,7 +26,7 @@
 #define EXITING 0x4u
 #define SIGNALED 0x400u
 /* The kernel queues SIGKILL as soon as any fatal signal is sent. */
-#define KILL_PENDING (1ul << (SIGKILL - 1))
+#define KILL_PENDING (1 << (SIGKILL - 1))
 
 static int spares[SPARES] = { -1, -1, -1, -1 };
 
@@ -66,44 +65,31 @@ unclear(int error)
 static void
 look(pid_t pid, struct tree_sight *sight)
 {
-	char path[64], text[768] = "";
-	int parent, session, terminal, threads;
-	unsigned flags;
-	unsigned long pending = 0;
-	unsigned long long started;
-	const char *p;
-	char state;
+	int64_t stat[PROC_FIELDS];
+	bool zombie;
 
 	memset(sight, 0, sizeof(*sight));
-	snprintf(path, sizeof(path), "%d/stat", (int)pid);
-	if (proc_read(path, text, sizeof(text)) == -1 && unclear(errno)) {
-		sight->state = TREE_UNSURE;
-		return;
-	}
-	if (*text == '\0') {
-		if (kill(pid, 0) == 0 || errno != ESRCH) {
+	if (proc_stat_all(pid, stat) == -1) {
+		if (unclear(errno)) {
+			sight->state = TREE_UNSURE;
+		} else if (kill(pid, 0) == 0 || errno != ESRCH) {
 			sight->state = TREE_HIDDEN;
 			sight->session = getsid(pid);
 		}
 		return;
 	}
-	p = strrchr(text, ')');		/* the name may hold anything */
-	if (p == NULL || sscanf(p + 1, " %c %d %*d %d %d %*d %u %*u %*u "
-	    "%*u %*u %*u %*u %*d %*d %*d %*d %d %*d %llu %*s %*s %*s %*s %*s "
-	    "%*s %*s %*s %lu", &state, &parent, &session, &terminal, &flags,
-	    &threads, &started, &pending) < 7)
-		return;
-	if ((state == 'Z' || state == 'X') && threads <= 1)
+	zombie = stat[PROC_STATE] == 'Z';
+	if ((zombie || stat[PROC_STATE] == 'X') && stat[PROC_THREADS] <= 1)
 		return;
 	sight->state = TREE_SEEN;
-	sight->parent = parent;
-	sight->session = session;
-	sight->terminal = terminal != 0;
-	sight->dying = (pending & KILL_PENDING) != 0 ||
-	    (flags & SIGNALED) != 0 || ((flags & EXITING) != 0 && state != 'Z');
-	sight->started = started;
-	sight->alone = threads == 1;
-	sight->kernels = (flags & KERNEL_THREAD) != 0;
+	sight->parent = (pid_t)stat[PROC_PARENT];
+	sight->session = (pid_t)stat[PROC_SESSION];
+	sight->terminal = stat[PROC_TERMINAL] != 0;
+	sight->dying = (stat[PROC_PENDING] & KILL_PENDING) != 0 ||
+	    (stat[PROC_FLAGS] & (zombie ? SIGNALED : SIGNALED | EXITING)) != 0;
+	sight->started = (uint64_t)stat[PROC_START_TICKS];
+	sight->alone = stat[PROC_THREADS] == 1;
+	sight->kernels = (stat[PROC_FLAGS] & KERNEL_THREAD) != 0;
 }
 
 /* Copy what can change during the life of P. */

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "lock/file/file_holder.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -103,6 +102,21 @@ read_signature(struct file_holder *h, const char *path)
 /* ------------------------------------------------------------------ */
 /* What /proc says. */
 
+/* Append the file PATH of /proc to T. */
+static void
+append(struct text *t, const char *path)
+{
+	char page[8192];
+	ssize_t len;
+	int fd = proc_open(path);
+
+	if (fd == -1)
+		return;
+	while ((len = read(fd, page, sizeof(page))) > 0)
+		text_add(t, page, (size_t)len);
+	close(fd);
+}
+
 /*
  * Whether process PID has FILE open: it may have left the lock to others, or be
  * another one, which has its number now.  Who may not see that believes the
@@ -111,21 +125,18 @@ read_signature(struct file_holder *h, const char *path)
 static bool
 has_open(pid_t pid, const struct stat *file)
 {
-	char path[48];
-	const struct dirent *entry;
+	struct proc_listing fds;
 	struct stat one;
 	bool found = false;
-	DIR *fds;
+	int fd;
 
-	snprintf(path, sizeof(path), "/proc/%ld/fd", (long)pid);
-	fds = opendir(path);
-	if (fds == NULL)
+	if (!proc_list(&fds, PROC_PATH("%d/fd", pid)))
 		return errno == EACCES;
-	while (!found && (entry = readdir(fds)) != NULL)
-		found = fstatat(dirfd(fds), entry->d_name, &one, 0) == -1
+	while (!found && (fd = proc_next(&fds)) != -1)
+		found = fstatat(fds.fd, PROC_PATH("%d", fd), &one, 0) == -1
 		    ? errno == EACCES
 		    : one.st_dev == file->st_dev && one.st_ino == file->st_ino;
-	closedir(fds);
+	proc_end(&fds);
 	return found;
 }
 
@@ -161,25 +172,23 @@ read_process(struct file_holder *h, const struct stat *file)
 static dev_t
 find_device(const char *path, const struct stat *file)
 {
-	char text[256], *line = NULL;
+	char text[256];
+	struct text mounts = { 0 };
 	const char *at;
-	unsigned long mount;
-	unsigned id, high, low;
-	size_t size = 0;
+	unsigned high, low;
 	dev_t device = file->st_dev;
 	int fd = open(path, O_PATH | O_CLOEXEC);
-	FILE *mounts = fopen("/proc/self/mountinfo", "re");
 
 	proc_read(PROC_PATH("%d/fdinfo/%d", getpid(), fd), text, sizeof(text));
 	at = strstr(text, "mnt_id:");
-	mount = at != NULL ? strtoul(at + strlen("mnt_id:"), NULL, 10) : 0;
-	while (mounts != NULL && getline(&line, &size, mounts) != -1)
-		if (sscanf(line, "%u %*u %u:%u", &id, &high, &low) == 3 &&
-		    id == mount)
-			device = makedev(high, low);
-	free(line);
-	if (mounts != NULL)
-		fclose(mounts);
+	snprintf(text, sizeof(text), "\n%lu ",
+	    at != NULL ? strtoul(at + strlen("mnt_id:"), NULL, 10) : 0);
+	text_put(&mounts, "\n");
+	append(&mounts, "self/mountinfo");
+	at = strstr(text_string(&mounts), text);
+	if (at != NULL && sscanf(at, "%*u %*u %u:%u", &high, &low) == 2)
+		device = makedev(high, low);
+	text_free(&mounts);
 	if (fd != -1)
 		close(fd);
 	return device;
@@ -217,18 +226,8 @@ parse(struct file_holder *h, const char *line, const char *path,
 static void
 read_locks(struct text *t)
 {
-	char page[8192];
-	ssize_t len;
-
-	for (int pass = 0; pass == 0 || (pass < 5 && t->len > 2048); pass++) {
-		int fd = open("/proc/locks", O_RDONLY | O_CLOEXEC);
-
-		if (fd == -1)
-			return;
-		while ((len = read(fd, page, sizeof(page))) > 0)
-			text_add(t, page, (size_t)len);
-		close(fd);
-	}
+	for (int pass = 0; pass == 0 || (pass < 5 && t->len > 2048); pass++)
+		append(t, "locks");
 	for (size_t i = 0; i < t->len; i++)
 		t->data[i] = t->data[i] == '\n' ? '\0' : t->data[i];
 }

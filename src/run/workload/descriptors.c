@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "run/workload/descriptors.h"
 
-#include <dirent.h>
 #include <fcntl.h>
-#include <stdlib.h>
 #include <unistd.h>
+
+#include "base/proc.h"
 
 /* If /proc does not say what is open: no shell uses higher numbers. */
 #define BLIND_MAX 4096
@@ -43,17 +43,15 @@ close_if_inherited(int fd)
 void
 descriptors_close_inherited(void)
 {
-	DIR *all = opendir("/proc/self/fd");
-	const struct dirent *entry;
+	struct proc_listing all;
+	int fd;
 
-	if (all == NULL) {
-		for (int fd = 3; fd < BLIND_MAX; fd++)
+	if (!proc_list(&all, "self/fd")) {
+		for (fd = 3; fd < BLIND_MAX; fd++)
 			close_if_inherited(fd);
 		return;
 	}
-	while ((entry = readdir(all)) != NULL)
-		if (entry->d_name[0] >= '0' && entry->d_name[0] <= '9')
-			close_if_inherited(
-			    (int)strtol(entry->d_name, NULL, 10));
-	closedir(all);
+	while ((fd = proc_next(&all)) != -1)
+		close_if_inherited(fd);
+	proc_end(&all);
 }

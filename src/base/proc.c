@@ -129,13 +129,6 @@ proc_end(struct proc_listing *l)
 	return l->filled != -1;
 }
 
-const char *
-proc_fd_path(char path[static PROC_FD_PATH], int fd)
-{
-	snprintf(path, PROC_FD_PATH, "/proc/self/fd/%d", fd);
-	return path;
-}
-
 int
 proc_stat_all(pid_t pid, int64_t fields[static PROC_FIELDS])
 {

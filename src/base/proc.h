@@ -16,6 +16,8 @@
 
 /* A path from a printf format.  It lasts until the end of the block. */
 #define PROC_PATH(...) proc_path((char[PROC_PATH_SIZE]){ 0 }, __VA_ARGS__)
+/* The absolute path of descriptor FD of this process, for open(2). */
+#define PROC_FD_PATH(fd) PROC_PATH("/proc/self/fd/%d", fd)
 #define PROC_PATH_SIZE 64
 const char *proc_path(char path[static PROC_PATH_SIZE], const char *format, ...)
     __attribute__((format(printf, 2, 3)));
@@ -41,10 +43,6 @@ bool proc_list(struct proc_listing *l, const char *path);
 int proc_next(struct proc_listing *l);
 /* Returns false if an error ended the listing early. */
 bool proc_end(struct proc_listing *l);
-
-#define PROC_FD_PATH 32
-/* The path of descriptor FD of this process in /proc.  Returns PATH. */
-const char *proc_fd_path(char path[static PROC_FD_PATH], int fd);
 
 /* Fields of /proc/PID/stat, numbered as in proc(5). */
 enum proc_field {

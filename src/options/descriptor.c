@@ -51,9 +51,7 @@ shorten(char *path)
 static int
 read_path(struct options *o, struct options_memory *m)
 {
-	char link[PROC_FD_PATH];
-	ssize_t n =
-	    readlink(proc_fd_path(link, o->fd), m->path, sizeof(m->path) - 1);
+	ssize_t n = readlink(PROC_FD_PATH(o->fd), m->path, sizeof(m->path) - 1);
 
 	if (n == -1)
 		return failure_set(&m->failure, STATUS_OS,

@@ -19,9 +19,7 @@
 bool
 local_is_emulated(int fd)
 {
-	char path[PROC_FD_PATH];
-
-	return file_wait_is_emulated(proc_fd_path(path, fd));
+	return file_wait_is_emulated(PROC_FD_PATH(fd));
 }
 
 enum result

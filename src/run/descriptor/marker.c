@@ -66,8 +66,8 @@ static int
 reopen(int fd)
 {
 	const int flags = O_CLOEXEC | O_NOCTTY | O_NONBLOCK;
-	char path[PROC_FD_PATH];
-	int copy = open(proc_fd_path(path, fd), flags | O_RDONLY);
+	const char *path = PROC_FD_PATH(fd);
+	int copy = open(path, flags | O_RDONLY);
 
 	return copy == -1 && errno == EACCES ? open(path, flags | O_WRONLY)
 					     : copy;
@@ -252,11 +252,10 @@ marker_is_in(const struct marker *m, pid_t pid)
 int
 marker_watch(const struct marker *m)
 {
-	char path[PROC_FD_PATH];
 	int fd = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);
 
 	if (fd == -1 ||
-	    inotify_add_watch(fd, proc_fd_path(path, m->probe), IN_CLOSE) != -1)
+	    inotify_add_watch(fd, PROC_FD_PATH(m->probe), IN_CLOSE) != -1)
 		return fd;
 	close(fd);
 	return -1;

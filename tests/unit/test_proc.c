@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: MIT */
+#include "base/proc.h"
+
+#include <errno.h>
+#include <setjmp.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+
+static void
+a_name_that_looks_like_fields_is_skipped(void **state)
+{
+	int64_t stat[PROC_FIELDS];
+
+	(void)state;
+	prctl(PR_SET_NAME, "a) Z 1 (2) 3");
+	assert_int_equal(proc_stat_all(getpid(), stat), 0);
+	assert_int_equal(stat[PROC_STATE], 'R');
+	assert_int_equal(stat[PROC_PARENT], getppid());
+	assert_int_equal(stat[PROC_SESSION], getsid(0));
+}
+
+static void
+a_zombie_has_an_exit_code_until_it_is_reaped(void **state)
+{
+	int64_t stat[PROC_FIELDS];
+	siginfo_t info;
+	pid_t pid = fork();
+
+	(void)state;
+	if (pid == 0)
+		_exit(3);
+	assert_int_equal(waitid(P_PID, (id_t)pid, &info, WEXITED | WNOWAIT), 0);
+	assert_int_equal(proc_stat(pid, PROC_STATE), 'Z');
+	assert_int_equal(proc_stat(pid, PROC_EXIT_CODE), 3 << 8);
+	assert_int_equal(waitpid(pid, NULL, 0), pid);
+	assert_int_equal(proc_stat_all(pid, stat), -1);
+	assert_int_equal(errno, ENOENT);
+}
+
+static void
+a_file_of_several_pages_is_read_until_the_buffer_is_full(void **state)
+{
+	static char text[10000];
+
+	(void)state;
+	assert_int_equal(
+	    proc_read("self/smaps", text, sizeof(text)), sizeof(text) - 1);
+	assert_int_equal(strlen(text), sizeof(text) - 1);
+}
+
+static void
+a_missing_file_leaves_an_empty_string(void **state)
+{
+	char text[8] = "stale";
+
+	(void)state;
+	assert_int_equal(proc_read("self/missing", text, sizeof(text)), -1);
+	assert_string_equal(text, "");
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_name_that_looks_like_fields_is_skipped),
+		cmocka_unit_test(a_zombie_has_an_exit_code_until_it_is_reaped),
+		cmocka_unit_test(
+		    a_file_of_several_pages_is_read_until_the_buffer_is_full),
+		cmocka_unit_test(a_missing_file_leaves_an_empty_string),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -70,20 +70,23 @@ check_rules() {
 
 # ------------------------------------------------------------------------------------------------------------ layers
 
-# The folders of src from above to below, and main.c: each uses what is in it or below it.
+# The folders of src from above to below, and main.c: each uses what is in it or below it, so they form no cycle.
 layers() {
-	echo 'main     the table of subcommands'
-	echo 'cmd      the subcommands, and what several of them print'
-	echo 'run      getting a lock; the processes that run a command under it'
-	echo 'options  the command line, the environment, configuration files'
-	echo 'doctor   whether a server is fit for locks, and we may use it'
-	echo 'lock     a lock as its holder and an operator see it; the lock protocols'
-	echo 'redis    one connection: URL, names, TLS, requests and replies'
-	echo 'base     text, numbers, time, messages'
+	echo 'main            the table of subcommands'
+	echo 'cmd             the subcommands, and what several of them print'
+	echo 'run             getting a lock; the processes that run a command under it'
+	echo 'options         the command line, the environment, configuration files'
+	echo 'doctor          whether a server is fit for locks, and we may use it'
+	echo 'lock            a lock as its holder and an operator see it; the lock protocols'
+	echo 'redis/topology  finding the server: Sentinels, failover, cluster nodes'
+	echo 'redis/session   one connection: login, requests and replies'
+	echo 'redis/tls       OpenSSL, certificates and trust'
+	echo 'redis/url       URLs, name resolution, the current server'
+	echo 'base            text, numbers, time, messages, /proc'
 }
 
-# Files below DIRECTORY that belong to no layer.
-homeless() { find "$1" -type f | sed "s|^$1/||" | grep -vE "^(main\.c$|rules\.md$|(assemble|embed)\.sh$|($(layers | cut -d ' ' -f 1 | paste -sd '|'))/)"; }
+# Files below DIRECTORY that belong to no layer.  The folders of the backends belong to lock.
+homeless() { find "$1" -type f | sed "s|^$1/||" | grep -vE "^(main\.c|rules\.md|(assemble|embed)\.sh|(lock|run)/.*|($(layers | cut -d ' ' -f 1 | paste -sd '|'))/[^/]*)$"; }
 
 # "FILE FILE WHAT", for each thing that a file uses of another one: headers, below DIRECTORY; functions and variables of OBJECTS.
 includes() { (cd "$1" && grep -ro '^#include "[^"]*' .) | sed 's|^\./\(.*\):.*"\(.*\)|\1 \2 \2|'; }
@@ -91,9 +94,9 @@ calls() { awk 'NR == FNR { home[$2] = $1; next } $2 in home && home[$2] != $1 { 
 
 # Those of such lines that lead up.
 upward() {
-	awk 'NR == FNR { floor[$1] = NR; next }
-		{ split($1, user, /[\/.]/); split($2, used, "/") }
-		floor[used[1]] < floor[user[1]] { print "src/" $1 " uses " $3 ", which is above it" }' <(layers) -
+	awk 'function floor_of(file, part) { split(file, part, /[\/.]/); return (part[1] "/" part[2]) in floor ? floor[part[1] "/" part[2]] : floor[part[1]] }
+		NR == FNR { floor[$1] = NR; next }
+		floor_of($2) < floor_of($1) { print "src/" $1 " uses " $3 ", which is above it" }' <(layers) -
 }
 
 # Those of such lines that lead from elsewhere in src/lock into the folder of a backend.
@@ -108,8 +111,20 @@ circles() {
 		awk '/loop/ { if (circle) print circle; circle = "a circle:"; next } { circle = circle " " $2 } END { if (circle) print circle }'
 }
 
-check_layers() {
+# In a new tree, LOW/low.c includes and calls HIGH/high.c, which calls it: make_cycle HIGH LOW
+make_cycle() {
 	local file
+	rm -rf "$tmp"/{src,obj}
+	mkdir -p "$tmp"/{src,obj}/{"$1","$2"}
+	touch "$tmp/src/$1/high.h"
+	printf '#include "%s/high.h"\nvoid high(void);\nvoid low(void) { high(); }\n' "$1" >"$tmp/src/$2/low.c"
+	printf 'void low(void);\nvoid high(void) { low(); }\n' >"$tmp/src/$1/high.c"
+	for file in "$1/high" "$2/low"; do cc -I"$tmp/src" -c -o "$tmp/obj/$file.o" "$tmp/src/$file.c"; done
+	made=("$tmp/obj/$1/high.o" "$tmp/obj/$2/low.o")
+}
+
+check_layers() {
+	local folder high low made
 	calls "${objects[@]}" >"$tmp/calls"
 	check "every file of src belongs to a layer" "$(homeless src)"
 	check "includes go down only" "$(includes src | upward)"
@@ -117,15 +132,21 @@ check_layers() {
 	check "no files call each other in a circle" "$(circles <"$tmp/calls")"
 	check "no backend uses another, and only backends.c names one" "$({ includes src && cat "$tmp/calls"; } | across)"
 	check_finds "a backend that uses another is found" "$(echo lock/key/a.c lock/file/b.h b.h | across)"
-	mkdir -p "$tmp"/{src,obj}/{base,run} "$tmp/src/new"
-	touch "$tmp/src/new/file.c" "$tmp/src/run/high.h"
-	printf '#include "run/high.h"\nvoid run_high(void);\nvoid base_low(void) { run_high(); }\n' >"$tmp/src/base/low.c"
-	printf 'void base_low(void);\nvoid run_high(void) { base_low(); }\n' >"$tmp/src/run/high.c"
-	for file in base/low run/high; do cc -I"$tmp/src" -c -o "$tmp/obj/$file.o" "$tmp/src/$file.c"; done
-	check_finds "a file of no layer is found" "$(homeless "$tmp/src")"
-	check_finds "an include that goes up is found" "$(includes "$tmp/src" | upward)"
-	check_finds "a call that goes up is found" "$(calls "$tmp"/obj/*/*.o | upward)"
-	check_finds "a circle of calls is found" "$(calls "$tmp"/obj/*/*.o | circles)"
+	while read -r high low; do
+		make_cycle "$high" "$low"
+		check_finds "an include from $low up to $high is found" "$(includes "$tmp/src" | upward | grep "^src/$low/low")"
+		check_finds "a call from $low up to $high is found" "$(calls "${made[@]}" | upward | grep "^src/$low/low")"
+	done <<-END
+		run base
+		redis/topology redis/session
+		redis/session redis/tls
+		redis/tls redis/url
+	END
+	check_finds "a circle of calls is found" "$(calls "${made[@]}" | circles)"
+	for folder in new redis redis/url/new; do
+		mkdir -p "$tmp/src/$folder" && touch "$tmp/src/$folder/file.c"
+		check_finds "a file in $folder, which is no layer, is found" "$(homeless "$tmp/src" | grep -x "$folder/file.c")"
+	done
 }
 
 # "foo.c" exports "foo_*" or "foo"; files of a family (options/scan.c) may use the family's name.

@@ -60,31 +60,41 @@ def demo():
     return svg(24 + 8 * COLUMNS, 28 + 19 * max(map(len, scenes)), "A recording of the demo of netflock", style, parts)
 
 
-def includes():
-    """{folder: the other folders whose headers it includes}"""
-    used = {}
+def includes(folders):
+    """{folder: the other FOLDERS whose headers it includes}"""
+    def folder_of(file):
+        parts = re.split(r"[/.]", file)
+        return "/".join(parts[:2]) if "/".join(parts[:2]) in folders else parts[0]
+
+    used = {folder: set() for folder in folders}
     for path in (ROOT / "src").rglob("*.[ch]"):
-        folder = path.relative_to(ROOT / "src").parts[0].removesuffix(".c")
-        found = re.findall(r'^#include "(\w+)/', path.read_text(encoding="utf-8"), re.MULTILINE)
-        used.setdefault(folder, set()).update(set(found) - {folder})
+        folder = folder_of(path.relative_to(ROOT / "src").as_posix())
+        found = re.findall(r'^#include "(\w+/.*)"', path.read_text(encoding="utf-8"), re.MULTILINE)
+        used[folder] |= set(map(folder_of, found)) - {folder}
     return used
 
 
 def layers():
     """A bar for each folder, and below its left end a line with an arrow to each folder that it uses."""
     table = (ROOT / "tests/layers.sh").read_text(encoding="utf-8").split("\nlayers() {")[1].split("}")[0]
-    purposes = dict(re.findall(r"echo '(\w+) +(.*)'", table))
-    top = {folder: 16 + 46 * row for row, folder in enumerate(purposes)}
-    used = includes()
-    style = ["#paper{fill:#fff}rect{fill:#ddf4ff}text{font:14px sans-serif;fill:#1f2328}.name{font-weight:bold}",
-             "path{fill:none;stroke:#0969da;stroke-width:1.5}"]
-    parts = []
+    purposes = dict(re.findall(r"echo '(\S+) +(.*)'", table))
+    top = {folder: 16 + 40 * row for row, folder in enumerate(purposes)}
+    used = includes(purposes)
+    column = 136 + 22 * len(top)
+    width = column + 500
+    style = ["#paper{fill:#fff}rect{fill:#ddf4ff}text{font-size:14px;font-family:sans-serif;fill:#1f2328}.name{font-weight:bold}",
+             "path{fill:none;stroke:#0969da;stroke-width:1.5}line{stroke:#afb8c1;stroke-dasharray:2 3}"]
+    bars, arrows = [], []
     for row, (folder, purpose) in enumerate(purposes.items()):
-        x, y = 16 + 28 * row, top[folder]
-        parts += [f'<rect x="{x}" y="{y}" width="{864 - x}" height="34" rx="5"/>',
-                  f'<text x="{x + 8}" y="{y + 22}" class="name">{folder}</text><text x="290" y="{y + 22}">{escape(purpose)}</text>']
-        parts += [f'<path id="{folder}-{other}" d="M{x + 8} {y + 34}V{top[other] + 17}h16m-5 -4l5 4l-5 4"/>' for other in sorted(used[folder])]
-    return svg(880, 20 + 46 * len(top), "The folders of src, and which of them each one includes", style, parts)
+        x, y = 16 + 22 * row, top[folder]
+        first = min((i for i, user in enumerate(purposes) if folder in used[user]), default=row)
+        if first < row - 1:
+            bars.append(f'<line x1="{38 + 22 * first}" x2="{x}" y1="{y + 15}" y2="{y + 15}"/>')
+        bars += [f'<rect x="{x}" y="{y}" width="{width - 16 - x}" height="30" rx="5"/>',
+                 f'<text x="{x + 8}" y="{y + 20}" class="name">{folder}</text><text x="{column}" y="{y + 20}">{escape(purpose)}</text>']
+        arrows += [f'<path d="M{x + 8} {y + 30}V{top[other] + 15}h13m-5 -4l5 4l-5 4"><title>{folder} includes {other}</title></path>'
+                   for other in sorted(used[folder])]
+    return svg(width, 22 + 40 * len(top), "The folders of src, and which of them each one includes", style, bars + arrows)
 
 
 if __name__ == "__main__":

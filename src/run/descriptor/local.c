@@ -40,8 +40,9 @@ local_try(int fd, int operation, struct failure *f)
 
 /*
  * Only a signal interrupts flock(2), and there are no handlers, so a child
- * waits.  The lock belongs to the description, which the child shares.  Returns
- * as deadline_poll() does, or -2 (errno).
+ * waits.  The lock belongs to the description, which the child shares.  A
+ * thread (lock/file/file_wait.h) cannot be killed, and could lock the caller's
+ * description after a timeout.  Returns as deadline_poll() does, or -2 (errno).
  */
 static int
 wait_in_child(int fd, int operation, int64_t until, int interrupt_fd)

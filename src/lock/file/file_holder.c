@@ -106,7 +106,7 @@ read_signature(struct file_holder *h, const char *path)
 static void
 append(struct text *t, const char *path)
 {
-	char page[8192];
+	static char page[8192]; /* the stack may be small */
 	ssize_t len;
 	int fd = proc_open(path);
 

@@ -47,10 +47,10 @@ rules() {
 	echo 'redis/session/transport|redis/url/resolve|base/syslog|run/notify|run/supervise/ping ; socket|connect|getaddrinfo|getnameinfo|setsockopt|getsockopt|sendto|sendmsg|recvfrom ; sockets'
 	echo 'run/workload/script|redis/session/transport ; shutdown ; the end of a link'
 	echo 'run/supervise/renewal|lock/file/file_wait|redis/url/resolve ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; threads'
-	echo 'run/workload/command|redis/url/resolve|run/supervise/front|run/supervise/front_lock|run/stand_in|run/background|run/workload/launch|run/descriptor/local ; fork|vfork|_Fork|clone|posix_spawn.* ; processes'
+	echo 'run/workload/command|redis/url/resolve|run/supervise/front|run/stand_in|run/background|run/workload/launch|run/descriptor/local ; fork|vfork|_Fork|clone|posix_spawn.* ; processes'
 	echo 'redis/url/resolve|run/workload/scheduling|run/workload/script|run/workload/signals|base/proc|run/workload/workload|run/workload/observer ; syscall ; system calls by their number'
-	echo 'run/workload/command|run/workload/launch ; exec[lv].* ; exec'
-	echo 'run/workload/command|run/workload/workload|run/workload/tree|redis/url/resolve|run/supervise/front|run/stand_in|run/workload/signals|run/descriptor/local|lock/file/file_operator ; kill|sigqueue|killpg|pidfd_send_signal|tgkill ; signals to others'
+	echo 'run/workload/command ; exec[lv].* ; exec'
+	echo 'run/workload/command|run/workload/workload|run/workload/tree|redis/url/resolve|run/supervise/front|run/stand_in|run/job_run|run/workload/signals|run/descriptor/local|lock/file/file_operator ; kill|sigqueue|killpg|pidfd_send_signal|tgkill ; signals to others'
 	echo 'cmd/.*|options/.*|base/message ; printf|fprintf|vprintf|vfprintf|puts|fputs|putchar|putc|fputc|fwrite|perror|stdout|stderr|dprintf|vdprintf ; the terminal'
 	echo 'run/workload/scheduling ; sched_.*|setpriority|nice ; policies and priorities'
 	echo 'main ; setlocale ; a locale (118 system calls)'
@@ -64,7 +64,7 @@ check_rules() {
 		check "only ${modules//|/, } use $title" "$(only "$modules" "$symbols")"
 	done < <(rules)
 	echo 'base/duration fork' >>"$tmp/uses"
-	found=$(only 'run/workload/command|redis/url/resolve|run/supervise/front|run/supervise/front_lock|run/stand_in|run/background' 'fork|vfork')
+	found=$(only 'run/workload/command|redis/url/resolve|run/supervise/front|run/stand_in|run/background' 'fork|vfork')
 	check_finds "a module that forks and must not is found" "$found"
 }
 
@@ -74,7 +74,10 @@ check_rules() {
 layers() {
 	echo 'main            the table of subcommands'
 	echo 'cmd             the subcommands, and what several of them print'
-	echo 'run             getting a lock; the processes that run a command under it'
+	echo 'run             acquiring a lock for a job, and reporting the outcome'
+	echo 'run/descriptor  a lock that belongs to a file descriptor'
+	echo 'run/supervise   the front and the keeper: renewal, deadlines, signals'
+	echo 'run/workload    the processes under a lock: finding and stopping them'
 	echo 'options         the command line, the environment, configuration files'
 	echo 'doctor          whether a server is fit for locks, and we may use it'
 	echo 'lock            a lock as its holder and an operator see it; the lock protocols'
@@ -86,7 +89,7 @@ layers() {
 }
 
 # Files below DIRECTORY that belong to no layer.  The folders of the backends belong to lock.
-homeless() { find "$1" -type f | sed "s|^$1/||" | grep -vE "^(main\.c|rules\.md|(assemble|embed)\.sh|(lock|run)/.*|($(layers | cut -d ' ' -f 1 | paste -sd '|'))/[^/]*)$"; }
+homeless() { find "$1" -type f | sed "s|^$1/||" | grep -vE "^(main\.c|rules\.md|(assemble|embed)\.sh|lock/.*|($(layers | cut -d ' ' -f 1 | paste -sd '|'))/[^/]*)$"; }
 
 # "FILE FILE WHAT", for each thing that a file uses of another one: headers, below DIRECTORY; functions and variables of OBJECTS.
 includes() { (cd "$1" && grep -ro '^#include "[^"]*' .) | sed 's|^\./\(.*\):.*"\(.*\)|\1 \2 \2|'; }
@@ -103,6 +106,16 @@ upward() {
 across() {
 	awk '{ split($1, user, "/") }
 		split($2, used, "/") == 3 && user[1] == "lock" && used[1] == "lock" && user[2] != used[2] && user[2] != "backends.c" { print "src/" $1 " uses " $3 }'
+}
+
+# Those of such lines that lead from a subfolder of src/run to the options.
+uses_options() { awk '$1 ~ "^run/.*/" && $2 ~ "^options/" { print "src/" $1 " uses " $3 }'; }
+
+# What OBJECTS use besides the pure functions that a plan may call, and what compilers add.
+impure() {
+	uses "$@" | grep -vE ' (plan(_.*)?|interrupt_.*|deadline_min|mem(cpy|move|set|cmp)|_GLOBAL_OFFSET_TABLE_)$' |
+		grep -vE ' __(stack_chk|[a-z]*san|sanitizer|gcov|aeabi|(start|stop)_asan)_| __u?(div|mod|divmod)di[34]$' |
+		sed 's/^\([^ ]*\) /src\/\1.c uses /'
 }
 
 # Files that use each other, perhaps by way of others: a line for each circle.
@@ -138,6 +151,9 @@ check_layers() {
 		check_finds "a call from $low up to $high is found" "$(calls "${made[@]}" | upward | grep "^src/$low/low")"
 	done <<-END
 		run base
+		run run/descriptor
+		run/descriptor run/supervise
+		run/supervise run/workload
 		redis/topology redis/session
 		redis/session redis/tls
 		redis/tls redis/url
@@ -147,6 +163,18 @@ check_layers() {
 		mkdir -p "$tmp/src/$folder" && touch "$tmp/src/$folder/file.c"
 		check_finds "a file in $folder, which is no layer, is found" "$(homeless "$tmp/src" | grep -x "$folder/file.c")"
 	done
+}
+
+check_run() {
+	local folder made
+	check "no subfolder of run uses the options" "$({ includes src && cat "$tmp/calls"; } | uses_options)"
+	for folder in run/descriptor run/supervise run/workload; do
+		make_cycle options "$folder"
+		check_finds "an include of the options in $folder is found" "$(includes "$tmp/src" | uses_options)"
+		check_finds "a call of the options in $folder is found" "$(calls "${made[@]}" | uses_options)"
+	done
+	check "the plan is a pure function" "$(impure "$build"/obj/run/supervise/plan*.o 2>&1)"
+	check_finds "a plan that calls another module is found" "$(impure "${made[1]}")"
 }
 
 # "foo.c" exports "foo_*" or "foo"; files of a family (options/scan.c) may use the family's name.
@@ -212,6 +240,7 @@ soft() {
 uses "${objects[@]}" >"$tmp/uses"
 if [ "$(wc -l <"$tmp/uses")" -lt 100 ]; then check "there are objects to look at" "none in $build/obj"; fi
 check_layers
+check_run
 check "the picture of the layers shows the includes (make pictures T=layers)" \
 	"$(python3 -B docs/pictures/draw.py layers 2>&1 | diff docs/pictures/layers.svg -)"
 check "only session, reply and version include hiredis" \

@@ -197,16 +197,8 @@ deadline_cell_init(struct deadline_cell *c, const struct deadline_terms *t,
 int64_t
 deadline_cell_end(const struct deadline_cell *c)
 {
-	int64_t end = atomic_load(&c->end);
-
 	/* If it never ends: so far away that sums with it do not overflow. */
-	return deadline_min(end < 0 ? -end : end, DEADLINE_NEVER / 2);
-}
-
-bool
-deadline_cell_latched(const struct deadline_cell *c)
-{
-	return atomic_load(&c->end) < 0;
+	return deadline_min(atomic_load(&c->end), DEADLINE_NEVER / 2);
 }
 
 int64_t
@@ -280,41 +272,11 @@ deadline_cell_needs_ttl_ms(const struct deadline_cell *c)
 bool
 deadline_cell_extend(struct deadline_cell *c, int64_t lease_end, int64_t now)
 {
-	int64_t needs = needed(c, c->terms.kill_after);
-	int64_t old = atomic_load(&c->end);
-
-	do {
-		if (old < 0 || now >= old - needs)
-			return false;
-		if (lease_end <= old)	/* deadlines only move forward */
-			return true;
-	} while (!atomic_compare_exchange_weak(&c->end, &old, lease_end));
-	atomic_fetch_add(&c->extended, 1);
+	if (now >= deadline_cell_term_at(c))
+		return false;
+	atomic_fetch_add(&c->extended, lease_end > atomic_load(&c->end));
+	deadline_cell_move(c, lease_end);
 	return true;
-}
-
-bool
-deadline_cell_expire(struct deadline_cell *c, int64_t now)
-{
-	int64_t needs = needed(c, c->terms.kill_after);
-	int64_t old = atomic_load(&c->end);
-
-	do {
-		if (old < 0)
-			return true;
-		if (now < old - needs)
-			return false;
-	} while (!atomic_compare_exchange_weak(&c->end, &old, -old));
-	return true;
-}
-
-void
-deadline_cell_latch(struct deadline_cell *c)
-{
-	int64_t old = atomic_load(&c->end);
-
-	while (old > 0 && !atomic_compare_exchange_weak(&c->end, &old, -old))
-		;
 }
 
 void
@@ -322,8 +284,7 @@ deadline_cell_move(struct deadline_cell *c, int64_t lease_end)
 {
 	int64_t old = atomic_load(&c->end);
 
-	while ((old < 0 ? -old : old) < lease_end &&
-	    !atomic_compare_exchange_weak(&c->end, &old,
-		old < 0 ? -lease_end : lease_end))
+	while (old < lease_end &&
+	    !atomic_compare_exchange_weak(&c->end, &old, lease_end))
 		;
 }

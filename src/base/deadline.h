@@ -12,7 +12,7 @@
  * Steps of use: deadline_terms() once from the options; deadline_lease()
  * for every reply; deadline_may_start() before the command is started; then one
  * struct deadline_cell is shared by the thread that renews (extends it) and
- * the one that watches (latches it).
+ * the one that watches.
  */
 #ifndef DEADLINE_H
 #define DEADLINE_H
@@ -85,13 +85,10 @@ int64_t deadline_term_at(const struct deadline_terms *t, int64_t lease_end);
 bool deadline_may_start(const struct deadline_terms *t, int64_t lease_end,
     int64_t now);
 
-/*
- * The lease's end as two threads (and the front, on a shared page) see it.
- * A latched cell is a lost lease: nothing revives it.
- */
+/* The lease's end as two threads (and the front, on a shared page) see it. */
 struct deadline_cell {
 	struct deadline_terms terms;
-	_Atomic int64_t end; /* D; negative: latched, its magnitude is D */
+	_Atomic int64_t end; /* D */
 	_Atomic int64_t extended; /* how often it was moved */
 	/* What rehearsals have shown; the last two are one thread's alone. */
 	_Atomic int64_t late;	  /* at the worst */
@@ -103,7 +100,6 @@ void deadline_cell_init(struct deadline_cell *c,
     const struct deadline_terms *t, int64_t lease_end);
 /* A lease that ends at DEADLINE_NEVER does so in more than a hundred years. */
 int64_t deadline_cell_end(const struct deadline_cell *c);
-bool deadline_cell_latched(const struct deadline_cell *c);
 /* When the lease is to be renewed. */
 int64_t deadline_cell_renew_at(const struct deadline_cell *c);
 /* TERM and KILL: so much earlier as it takes to stop the command here. */
@@ -122,15 +118,11 @@ void deadline_cell_rehearsed(struct deadline_cell *c, int64_t late,
 int64_t deadline_cell_needs_ttl_ms(const struct deadline_cell *c);
 /*
  * The renewing side: move D forward to LEASE_END.  Returns false if it is
- * too late (TERM is due at NOW under the old D, or latched): the lease is lost.
+ * too late (TERM is due at NOW under the old D): the lease is lost.
  */
 bool deadline_cell_extend(struct deadline_cell *c, int64_t lease_end,
     int64_t now);
-/* The watching side: latch if TERM is due at NOW.  Returns whether latched. */
-bool deadline_cell_expire(struct deadline_cell *c, int64_t now);
-/* Move D forward for what cannot be killed; a latched cell stays latched. */
+/* Move D forward however late it is, for what cannot be killed. */
 void deadline_cell_move(struct deadline_cell *c, int64_t lease_end);
-/* Latch whatever the time is: the lock is known to be lost, or given back. */
-void deadline_cell_latch(struct deadline_cell *c);
 
 #endif

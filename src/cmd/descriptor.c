@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * "netflock FD": the lock is acquired as for a run (cmd/run.c), and a keeper in
- * the background renews it until the last copy of FD is closed (run/descriptor/holders.h).
+ * the background renews it until the last copy of FD is closed
+ * (run/descriptor/holders.h).
  */
 #include "cmd/descriptor.h"
 
 #include "base/failure.h"
 #include "cmd/cmd.h"
 #include "run/background.h"
-#include "run/getting.h"
 #include "run/descriptor/holders.h"
+#include "run/getting.h"
 #include "run/job.h"
 
 static bool

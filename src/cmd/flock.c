@@ -2,8 +2,8 @@
 /*
  * The program under the name "flock".  Every form of util-linux's command line
  * is the descriptor form (descriptor.h), followed by a command if there is one
- * (run/workload/launch.h).  The texts of --verbose are those of util-linux, and are
- * buffered in the same way.
+ * (run/workload/launch.h).  The texts of --verbose are those of util-linux, and
+ * are buffered in the same way.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -87,15 +87,16 @@ prepare_command(struct descriptor_call *call, struct launch *launch)
 }
 
 static int
-run_command(struct job *job, const struct launch *launch)
+run_command(const struct descriptor_call *call, const struct launch *launch)
 {
+	struct job *job = call->job;
 	int wstatus = launch_run(launch);
 
 	holders_report(&job->work, wstatus);
 	close(job->fdlock.marker.fd);
 	if (job->acquired != 0 && background_finish(job) == -1)
-		return status_unlike(STATUS_LOST, launch->o->conflict_status);
-	return workload_status(wstatus);
+		return status_unlike(STATUS_LOST, call->o->conflict_status);
+	return interrupt_status(wstatus);
 }
 
 int
@@ -103,7 +104,9 @@ cmd_flock(const struct options *o)
 {
 	static struct job job; /* lives as long as the process */
 	struct descriptor_call call = { .o = o, .job = &job };
-	struct launch launch = { .o = o, .job = &job };
+	struct launch launch = { .command = &job.command,
+		.no_fork = o->flock.no_fork,
+		.close_fd = o->flock.close ? o->fd : -1 };
 	int64_t began = deadline_now();
 
 	if (o->fd == -1)
@@ -120,5 +123,5 @@ cmd_flock(const struct options *o)
 		return call.status;
 	if (o->flock.verbose)
 		report_acquired(o, deadline_now() - began);
-	return o->argv != NULL ? run_command(&job, &launch) : STATUS_OK;
+	return o->argv != NULL ? run_command(&call, &launch) : STATUS_OK;
 }

@@ -64,10 +64,10 @@ cmd_run(const struct options *o)
 		refuse_guess(&r, &f);
 	} else if (got == RESULT_OK) {
 		/* Ours: a keeper runs the command and gives the lock back. */
-		front_run(&job, &result);
+		job_run(&job, &result);
 		if (report_ended(&r, &result))
 			say_ended(&r);
-		else if (result.outcome == FRONT_NOT_STARTED)
+		else if (result.outcome == PLAN_NOT_STARTED)
 			getting_refuse(o, &job, &result.failure);
 		else
 			message_error(o->name, "%s", r.message);

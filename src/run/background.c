@@ -15,7 +15,6 @@
 #include "run/workload/descriptors.h"
 #include "run/supervise/front.h"
 #include "run/job.h"
-#include "run/supervise/keeper.h"
 #include "run/supervise/ping.h"
 #include "run/workload/script.h"
 
@@ -38,8 +37,8 @@ keep(struct job *job)
 	descriptors_close_inherited();
 	descriptors_null(job->attended ? 2 : 3);
 	script_spare(&job->work, 0);
-	front_run(job, &result);
-	if (job->attended && result.outcome == FRONT_FAILED)
+	job_run(job, &result);
+	if (job->attended && result.outcome == PLAN_FAILED)
 		message_error(job->lock->want.name, "%s", result.failure.text);
 	if (result.failure.status != 0)
 		send(job->link, &result.failure, sizeof(result.failure),
@@ -89,7 +88,7 @@ background_start(struct job *job, struct failure *f)
 	int ends[2];
 	pid_t pid = -1;
 
-	if (front_share(job) == 0 &&
+	if (job_share(job) == 0 &&
 	    socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) == 0) {
 		job->link = ends[1];
 		pid = fork();
@@ -128,21 +127,23 @@ background_confirm(struct job *job)
 int
 background_finish(struct job *job)
 {
-	const struct keeper_page *page = job->page;
+	const struct page *page = job->page;
 	const struct lock_request *want = &job->lock->want;
+	struct plan plan;
 	int wstatus = 0;
-	bool lost;
 
 	ping_keepers(&(struct ping){ .name = want->name,
 	    .first = page->ping_index,
 	    .until = deadline_now() + want->terms.io, .interrupt_fd = -1 });
-	lost = atomic_load(&page->lost);
-	if (lost || atomic_load(&page->phase) >= KEEPER_OVER)
+	plan = page_plan(page);
+	if (plan.lock != PLAN_HELD || plan.stage >= PLAN_RELEASING) {
 		waitpid(page->front, &wstatus, 0);
-	if (!lost && page->result.outcome != FRONT_LOST)
+		plan = page_plan(page);
+	}
+	if (plan.lock == PLAN_HELD)
 		return 0;
 	if (WIFSIGNALED(wstatus))	/* the front may not have printed it */
-		message_error(want->name, "%s", page->result.failure.text);
+		message_error(want->name, "%s", page->failure.text);
 	return -1;
 }
 

@@ -113,7 +113,7 @@ environment_make(const struct job *job, int *pid_count)
 	for (size_t i = 0; i < theirs; i++)
 		if (names_us(environ[i], job))
 			add(&e, "%.*s%*s", (int)strcspn(environ[i], "=") + 1,
-			    environ[i], ENVIRONMENT_PID_SIZE, "");
+			    environ[i], COMMAND_PID_SIZE, "");
 	*pid_count = (int)e.count;
 	for (size_t i = 0; i < theirs; i++)
 		if (keeps(environ[i], job->scrub) &&

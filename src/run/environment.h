@@ -7,9 +7,6 @@
 
 struct job;
 
-/* Room behind the "=" of an entry that is given the command's pid. */
-#define ENVIRONMENT_PID_SIZE 12
-
 /*
  * A copy of the environment with NETFLOCK_NAME, _TOKEN, _FENCE, _SLOT, _TTL_MS,
  * _WAITED_MS, _HELD, _FALLBACK and _CHAIN (the marks of all ancestors, and ours)

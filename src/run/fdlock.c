@@ -10,8 +10,8 @@
 #include "base/failure.h"
 #include "base/text.h"
 #include "options/options.h"
-#include "run/job.h"
 #include "run/descriptor/local.h"
+#include "run/job.h"
 
 /*
  * How long even -n waits where flock(2) would have succeeded: for a concurrent

@@ -27,18 +27,20 @@ static void
 take_options(struct job *job, const struct options *o)
 {
 	memset(job, 0, sizeof(*job));
-	job->stop_signal = o->signal;
-	job->warn_only = o->on_lost == OPTIONS_WARN;
-	job->wait_all = o->wait_all;
-	job->kill_all = o->kill_all;
-	job->max_runtime_ms = o->max_runtime_ms;
+	job->policy = (struct plan_policy){
+		.max_runtime = o->max_runtime_ms * DEADLINE_MS,
+		.stop_timeout = o->stop_ms >= 0 ? o->stop_ms * DEADLINE_MS
+						: o->terms.kill_after,
+		.stop_signal = o->signal,
+		.foreground = o->fd == -1 && o->argv != NULL,
+		.warn_only = o->on_lost == OPTIONS_WARN,
+		.wait_all = o->wait_all, .kill_all = o->kill_all };
+	job->command = (struct command){ .argv = o->argv,
+		.closed_fds = o->closed_fds, .signals = &job->signals,
+		.scheduling = &job->scheduling };
 	job->notify = o->ready ? o->notify : NULL;
-	job->stop_timeout = o->stop_ms >= 0 ? o->stop_ms * DEADLINE_MS
-				     : o->terms.kill_after;
 	job->scrub = o->scrub_env;
 	job->chain = o->chain;
-	job->argv = o->argv;
-	job->closed_fds = o->closed_fds;
 	job->link = -1;
 	job->detached = o->flock.no_fork && o->argv != NULL;
 	job->attended = o->flock.called && !o->flock.no_fork && o->argv != NULL;
@@ -141,8 +143,8 @@ static int
 find_command(struct job *job, const struct options *o, struct failure *f)
 {
 	job->work.kind = &command_kind;
-	job->path = command_find(o->argv[0], o->search, f);
-	return job->path != NULL ? 0 : -1;
+	job->command.path = command_find(o->argv[0], o->search, f);
+	return job->command.path != NULL ? 0 : -1;
 }
 
 /* Without --pid others see whoever has started us. */
@@ -152,7 +154,7 @@ find_script(struct job *job, const struct options *o, struct failure *f)
 	pid_t pid = o->pid > 0 ? (pid_t)o->pid : getppid();
 
 	if (o->pid > 0 &&
-	    script_find(&job->work, pid, !job->warn_only, f) == -1)
+	    script_find(&job->work, pid, !job->policy.warn_only, f) == -1)
 		return -1;
 	if (pid > 0)
 		owner_process(&job->owner, pid);

@@ -7,7 +7,7 @@
  * descriptor form is kept as long as the descriptor is open.
  *
  * Steps of use: job_prepare(), before anything is locked; the lock is
- * acquired (getting.h); front_run().  Its memory is the process's.
+ * acquired (getting.h); job_run().  Its memory is the process's.
  */
 #ifndef JOB_H
 #define JOB_H
@@ -19,13 +19,16 @@
 #include "base/owner.h"
 #include "lock/lock.h"
 #include "run/fdlock.h"
+#include "run/supervise/plan.h"
+#include "run/workload/command.h"
 #include "run/workload/scheduling.h"
 #include "run/workload/signals.h"
 #include "run/workload/workload.h"
 
 struct failure;
-struct keeper_page;
+struct front_result;
 struct options;
+struct page;
 struct session_settings;
 
 struct job {
@@ -36,9 +39,7 @@ struct job {
 	struct scheduling scheduling;
 
 	/* The start of a command: */
-	char *path;		/* what to exec, from command_find() */
-	char *const *argv;
-	unsigned closed_fds;	/* bit N: descriptor N (0-2) was closed */
+	struct command command;
 	bool scrub;		/* the server's address from the environment */
 	const char *chain;	/* tokens of our ancestors */
 	char *waiting_chain;	/* without those we are detached from; or NULL */
@@ -50,14 +51,9 @@ struct job {
 	struct fdlock fdlock;
 	bool attended;		/* flock waits for the command (background.h) */
 	bool detached;		/* flock execs it: it must not inherit the front */
-	struct keeper_page *page; /* see front_share() */
 
-	/* How the keeper stops it: */
-	int stop_signal;
-	int64_t stop_timeout;	/* ns between TERM and KILL while the lock is ours */
-	int64_t max_runtime_ms; /* 0: none */
-	bool warn_only;		/* --on-lost warn */
-	bool wait_all, kill_all;
+	struct plan_policy policy; /* completed by job_share() */
+	struct page *page;	/* ditto */
 
 	/* Set by getting_acquire(), for the report, too: */
 	struct lock_outcome outcome; /* of the last lock_acquire() */
@@ -79,6 +75,13 @@ int job_prepare(struct job *job, const struct options *o, struct failure *f);
  * or -1 with F set, and the lock is the old one.
  */
 int job_change_lock(struct job *job, const struct options *o, struct failure *f);
+/*
+ * The lock is held: make JOB->page, unless it exists.  A process that does so
+ * before it forks the front can follow the keeper.  Returns 0, or -1 (errno).
+ */
+int job_share(struct job *job);
+/* Supervise JOB until it is over.  Its lock is released, or left to expire. */
+void job_run(struct job *job, struct front_result *result);
 /* How O reaches the server, where CLIENT_NAME is to be seen. */
 struct session_settings job_settings(
     const struct options *o, const char *client_name);

@@ -8,7 +8,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -28,31 +27,18 @@
 bool
 report_ended(struct report *r, const struct front_result *result)
 {
+	static const char *const outcomes[] = { [PLAN_ENDED] = "ended",
+		[PLAN_NOT_STARTED] = "not_started",
+		[PLAN_TIMED_OUT] = "timed_out", [PLAN_LOST_LOCK] = "lost",
+		[PLAN_FAILED] = "failed" };
+
 	r->result = result;
-	r->message = result->failure.text;
-	switch (result->outcome) {
-	case FRONT_TIMED_OUT:
-		r->outcome = "timed_out";
-		r->status = STATUS_TIMEOUT;
-		return true;
-	case FRONT_LOST:
-		r->outcome = "lost";
-		r->status = STATUS_LOST;
-		return true;
-	case FRONT_ENDED:
-		r->outcome = "ended";
-		r->message = NULL;
-		if (WIFSIGNALED(result->wstatus))
-			r->signal = WTERMSIG(result->wstatus);
-		r->status = r->signal != 0 ? 128 + r->signal
-					   : WEXITSTATUS(result->wstatus);
-		return true;
-	default:
-		r->outcome = result->outcome == FRONT_NOT_STARTED
-		    ? "not_started" : "failed";
-		r->status = result->failure.status;
-		return false;
-	}
+	r->outcome = outcomes[result->outcome];
+	r->status = result->status;
+	r->signal = result->signal;
+	r->message = result->outcome != PLAN_ENDED ? result->failure.text : NULL;
+	return result->outcome != PLAN_NOT_STARTED &&
+	    result->outcome != PLAN_FAILED;
 }
 
 void

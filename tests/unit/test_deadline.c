@@ -132,26 +132,8 @@ nothing_revives_a_lease_once_term_was_due(void **state)
 	(void)state;
 	deadline_cell_init(&c, &t, 30000 * MS);
 	assert_false(deadline_cell_extend(&c, 60000 * MS, term));
-	assert_false(deadline_cell_expire(&c, term - 1));
-	assert_true(deadline_cell_expire(&c, term));
-	assert_true(deadline_cell_latched(&c));
-	assert_false(deadline_cell_extend(&c, 60000 * MS, 0));
 	assert_int_equal(deadline_cell_end(&c), 30000 * MS);
-}
-
-static void
-a_lock_known_to_be_lost_is_latched_before_its_time(void **state)
-{
-	struct deadline_terms t = terms_of(30000);
-	struct deadline_cell c;
-
-	(void)state;
-	deadline_cell_init(&c, &t, 30000 * MS);
-	deadline_cell_latch(&c);
-	deadline_cell_latch(&c);
-	assert_true(deadline_cell_latched(&c));
-	assert_int_equal(deadline_cell_end(&c), 30000 * MS);
-	assert_true(deadline_cell_expire(&c, 0));
+	assert_true(deadline_cell_extend(&c, 60000 * MS, term - 1));
 }
 
 static void
@@ -166,11 +148,8 @@ a_lease_that_never_ends_is_never_due(void **state)
 	assert_true(deadline_cell_renew_at(&c) > 100 * year);
 	assert_true(deadline_cell_term_at(&c) > 100 * year);
 	assert_true(deadline_cell_end(&c) + 100 * year > 0);
-	assert_false(deadline_cell_expire(&c, 100 * year));
 	assert_true(deadline_cell_extend(&c, DEADLINE_NEVER, 100 * year));
 	deadline_cell_move(&c, DEADLINE_NEVER);
-	assert_false(deadline_cell_latched(&c));
-	deadline_cell_latch(&c);
 	assert_true(deadline_cell_end(&c) > 100 * year);
 }
 
@@ -215,8 +194,8 @@ who_is_slow_to_stop_a_tree_begins_earlier(void **state)
 	assert_true(earlier > 10 * 20 * MS);
 	assert_int_equal(deadline_term_at(&t, 100000 * MS) -
 	    deadline_cell_term_at(&c), earlier);
-	assert_false(deadline_cell_expire(&c, deadline_cell_term_at(&c) - 1));
-	assert_true(deadline_cell_expire(&c, deadline_cell_term_at(&c)));
+	assert_false(deadline_cell_extend(&c, 0, deadline_cell_term_at(&c)));
+	assert_true(deadline_cell_extend(&c, 0, deadline_cell_term_at(&c) - 1));
 }
 
 /* However slow the host: what is sent when it is due has its time. */
@@ -315,8 +294,6 @@ main(void)
 		    the_smallest_ttl_named_is_exactly_the_smallest),
 		cmocka_unit_test(a_renewal_moves_the_deadline_forward_only),
 		cmocka_unit_test(nothing_revives_a_lease_once_term_was_due),
-		cmocka_unit_test(
-		    a_lock_known_to_be_lost_is_latched_before_its_time),
 		cmocka_unit_test(
 		    a_host_that_stood_still_once_changes_no_instant),
 		cmocka_unit_test(who_is_slow_to_stop_a_tree_begins_earlier),

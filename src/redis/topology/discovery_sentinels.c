@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "base/status.h"
-#include "redis/topology/discovery_inner.h"
 #include "redis/session/session.h"
+#include "redis/topology/discovery_inner.h"
 #include "redis/url/where.h"
 
 /* A Sentinel that stays silent is not waited for again this soon ... */

@@ -14,9 +14,9 @@
 #include "base/deadline.h"
 #include "base/failure.h"
 #include "base/message.h"
+#include "base/proc.h"
 #include "run/descriptor/local.h"
 #include "run/descriptor/marker.h"
-#include "base/proc.h"
 #include "run/workload/script.h"
 #include "run/workload/tree.h"
 #include "run/workload/workload.h"
@@ -262,7 +262,6 @@ lost(const struct workload *w)
 
 static const struct workload_kind holders_kind = {
 	.noun = "job",
-	.begin = script_begin,
 	.tree = script_tree,
 	.search = search,
 	.lost = lost,

@@ -2,413 +2,295 @@
 #include "run/supervise/front.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <stddef.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
-#include "base/message.h"
-#include "base/status.h"
+#include "lock/lock.h"
+#include "run/supervise/keeper.h"
+#include "run/supervise/notice.h"
 #include "run/workload/descriptors.h"
-#include "run/supervise/front_inner.h"
-#include "run/supervise/interrupt.h"
-#include "run/job.h"
-#include "run/stand_in.h"
+#include "run/workload/signals.h"
 #include "run/workload/tree.h"
 
-/* If more keepers of a script are killed that is no accident. */
-#define REPLACEMENTS_MAX 100
-/* How long a keeper may take to begin, or to find that it is too late. */
-#define NEWBORN_TIME	 (1000 * DEADLINE_MS)
-/* How long it may take to exit: time(1) counts only what we have reaped. */
-#define EXIT_TIME	 (1000 * DEADLINE_MS)
+struct front {
+	struct loop loop;
+	pid_t keeper;
+	sigset_t early; /* what the terminal sent before there was a keeper */
+	bool blocked;	/* stderr takes nothing, and the keeper has a message */
+	struct failure failure;
+};
 
-int
-front_share(struct job *job)
+static void
+feed(struct front *front, enum plan_event_kind kind)
 {
-	void *page = job->page;
-
-	if (page == NULL)
-		page = mmap(NULL, sizeof(*job->page), PROT_READ | PROT_WRITE,
-		    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-	if (page == MAP_FAILED)
-		return -1;
-	job->page = page;
-	return 0;
+	loop_feed(&front->loop, (struct plan_event){ .kind = kind });
 }
 
-/* Make what every keeper needs.  Returns 0, or -1 with F set. */
-static int
-prepare(struct front *front, struct failure *f)
+static bool
+has_keeper(const struct front *front)
 {
-	struct job *job = front->job;
-
-	if (stand_in(job) == -1)
-		return failure_set(f, STATUS_OS, "cannot fork: %s",
-		    strerror(errno));
-	if (tree_reserve() == -1)	/* the keeper inherits them */
-		return failure_set(f, STATUS_OS, "cannot reserve file "
-		    "descriptors for stopping the command: %s",
-		    strerror(errno));
-	/* If the keeper dies, what the command leaves becomes our child. */
-	if (front_share(job) == -1 ||
-	    signals_watch_children(&job->signals) == -1 ||
-	    prctl(PR_SET_CHILD_SUBREAPER, 1) == -1)
-		return failure_set(f, STATUS_OS, "cannot prepare to fork: %s",
-		    strerror(errno));
-	front->page = job->page;
-	deadline_cell_init(&front->page->lease, &job->lock->want.terms,
-	    job->lock->lease_end);
-	front->page->front = getpid();
-	return 0;
+	return front->loop.plan.stage == PLAN_WATCHING ||
+	       front->loop.plan.stage == PLAN_REAPING;
 }
 
-/* Fork the keeper.  Returns 0, or -1 with F set. */
+/* Returns 0, or -1 with F set. */
 static int
 fork_keeper(struct front *front, struct failure *f)
 {
+	struct loop *l = &front->loop;
 	int ends[2], life = -1;
 	pid_t pid;
 
+	if (l->channel != -1)
+		close(l->channel);
+	l->channel = -1;
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK,
-	    0, ends) == -1)
+		0, ends) == -1)
 		return failure_set(f, STATUS_OS, "cannot prepare to fork: %s",
 		    strerror(errno));
 	/* In the background there is no shell that could stop us. */
-	pid = !front->job->work.kind->foreground ||
-	    signals_wake_by(&life) == 0 ? fork() : -1;
+	pid =
+	    l->job.command == NULL || signals_wake_by(&life) == 0 ? fork() : -1;
 	if (pid == 0) {
 		close(ends[0]);
-		keeper_main(front->job, front->page, ends[1]);
+		keeper_main(&l->job, ends[1]);
 	}
-	if (pid == -1) {
+	if (pid == -1)
 		failure_set(f, STATUS_OS, "cannot fork: %s", strerror(errno));
-		close(life);
-		close(ends[0]);
-		close(ends[1]);
-		return -1;
-	}
 	close(life);
 	close(ends[1]);
+	if (pid == -1) {
+		close(ends[0]);
+		return -1;
+	}
 	front->keeper = pid;
-	front->born = deadline_now();
-	front->channel = ends[0];
-	front->gone = front->overdue = front->closed = false;
-	front->ending = 0;
-	front->stops = 0;
+	l->channel = ends[0];
 	/* These may have come before the keeper was there to get them, too. */
 	signals_early(&front->early);
-	signals_watch_stops(&front->job->signals);
+	signals_watch_stops(l->job.signals);
 	return 0;
 }
 
-static int
-status_of(enum message_event event)
+static bool
+say(struct loop *l, enum message_event event, const char *text)
 {
-	return event == MESSAGE_LOST || event == MESSAGE_RESET ? STATUS_LOST
-	    : event == MESSAGE_TIMED_OUT ? STATUS_TIMEOUT : -1;
+	l->job.log(l->job.arg, event, text);
+	return true;
 }
 
-/* This comes before stderr, which may take nothing: systemd waits for it. */
-static void
-tell_manager(struct front *front)
-{
-	struct job *job = front->job;
-
-	if (job->notify == NULL || front->page->result.started == 0)
-		return;
-	if (job->stand_in != 0)
-		kill(job->stand_in, STAND_IN_READY);
-	else
-		job_ready(job);
-	job->notify = NULL;	/* once is enough */
-}
-
-/*
- * Print what the keeper says.  As long as it lives we must not wait for stderr:
- * if that takes no more, the rest stays in the channel.
+/* While the job is supervised, what stderr does not take stays in the channel.
  */
 static void
 print_messages(struct front *front)
 {
-	struct message_facts facts;
-	struct keeper_message m;
+	struct loop *l = &front->loop;
+	struct page_message m;
 	ssize_t n;
 
-	tell_manager(front);
+	/* This comes first, because systemd waits for it. */
+	if (l->job.started != NULL && page_plan(l->job.page).ran) {
+		l->job.started(l->job.arg);
+		l->job.started = NULL;
+	}
 	for (;;) {
-		front->blocked = !front->gone && message_blocked();
+		front->blocked =
+		    l->plan.stage != PLAN_DONE && message_blocked();
 		if (front->blocked)
 			return;
-		n = recv(front->channel, &m, sizeof(m) - 1, 0);
+		n = recv(l->channel, &m, sizeof(m) - 1, 0);
 		/* It has ended before it read all of ours: this comes once. */
 		if (n == -1 && errno == ECONNRESET)
 			continue;
-		if (n <= (ssize_t)offsetof(struct keeper_message, text))
+		if (n <= (ssize_t)offsetof(struct page_message, text))
 			return;
 		((char *)&m)[n] = '\0';
-		facts = job_facts(front->job,
-		    status_of((enum message_event)m.event));
-		message_tell((enum message_event)m.event,
-		    front->job->lock->want.name, &facts, "%s", m.text);
+		say(l, (enum message_event)m.event, m.text);
 	}
 }
 
+/* There may be other children, which nobody else reaps. */
 static void
-kill_keeper(struct front *front)
+reap_keeper(struct front *front)
 {
-	front->overdue = true;
-	front->ending = deadline_now();
-	kill(front->keeper, SIGKILL);
-}
-
-/*
- * A stopped keeper keeps no deadline.  The first time it may be somebody's
- * mistake, and we continue it.  The second time we kill it: the command dies
- * with it (PDEATHSIG), and we clean up.
- */
-static void
-check_keeper(struct front *front)
-{
+	pid_t keeper = front->keeper, pid;
 	int wstatus;
-	pid_t pid;
 
-	/* There may be other children, which nobody else reaps. */
-	while (!front->gone && (pid = waitpid(-1, &wstatus,
-	    WNOHANG | WUNTRACED)) > 0) {
-		if (pid == front->deputy && !WIFSTOPPED(wstatus)) {
-			front->deputy = 0;
-			front->idle = atomic_load(&front->page->lost) &&
-			    front->page->result.started == 0;
-			if (front->idle)
-				kill_keeper(front);
-		}
-		if (pid != front->keeper)
-			continue;
-		if (!WIFSTOPPED(wstatus)) {
-			front->gone = true;
-		} else if (++front->stops == 1) {
-			kill(front->keeper, SIGCONT);
-		} else {
-			kill_keeper(front);
-		}
-	}
+	while (has_keeper(front) &&
+	       (pid = waitpid(-1, &wstatus, WNOHANG | WUNTRACED)) > 0)
+		if (pid == keeper)
+			feed(front, WIFSTOPPED(wstatus) ? PLAN_ON_KEEPER_STOPPED
+							: PLAN_ON_KEEPER_GONE);
 }
 
 /*
- * A shell must see that the command has stopped, so we stop, too.  The keeper
- * tells us with the same signal, and goes on.  Without a command NUMBER is for
- * us alone.
+ * The front stops when the command has stopped, which the keeper reports with
+ * the same signal (rules.md: job control).  Without a command, NUMBER counts.
  */
 static void
-stop(struct front *front, int number)
+stop(struct page *page, int number)
 {
-	int state = atomic_load(&front->page->state);
+	int control = atomic_load(&page->command.control);
 
-	if (state == 0)
+	if (control == 0)
 		signals_stop(number);
-	else if (state != SIGCONT && atomic_compare_exchange_strong(
-	    &front->page->state, &state, SIGCONT))	/* once */
-		signals_stop(state);
+	else if (control != SIGCONT &&
+		 atomic_compare_exchange_strong(
+		     &page->command.control, &control, SIGCONT)) /* once */
+		signals_stop(control);
 }
 
 static void
 send_to_keeper(const struct front *front, int number)
 {
-	send(front->channel, &number, sizeof(number),
+	send(front->loop.channel, &number, sizeof(number),
 	    MSG_NOSIGNAL | MSG_DONTWAIT);
 }
 
+/* rules.md: each signal once */
 static void
-pass_on(struct front *front, const struct signals_event *event)
+forward(struct front *front, const struct signals_event *event)
 {
-	int number = event->reset ? KEEPER_RESET : event->number;
+	struct page *page = front->loop.job.page;
+	int number = event->reset ? PAGE_RESET : event->number;
 
 	if (event->reset ||
 	    (!event->told_to_all && event->sender != front->keeper) ||
 	    sigismember(&front->early, number) == 1) {
-		front->page->forwarded |= INTERRUPT_BIT(event->number);
+		page->forwarded |= INTERRUPT_BIT(event->number);
 		send_to_keeper(front, number);
 	}
 	sigdelset(&front->early, event->number);
 	if (number == SIGTSTP || number == SIGTTIN || number == SIGTTOU)
-		stop(front, number);
+		stop(page, number);
 }
 
 static void
-take_signals(struct front *front)
+receive_signals(struct front *front)
 {
+	struct loop *l = &front->loop;
 	struct signals_event event;
 
-	while (signals_next(&front->job->signals, &event)) {
-		front->page->received |= INTERRUPT_BIT(event.number);
+	while (signals_next(l->job.signals, &event)) {
+		l->job.page->received |= INTERRUPT_BIT(event.number);
 		if (event.number == SIGCHLD)
-			check_keeper(front);
-		if (front->job->work.kind->foreground)
-			pass_on(front, &event);
+			reap_keeper(front);
+		if (l->job.command != NULL && has_keeper(front))
+			forward(front, &event);
 	}
-}
-
-/* Only a read that begins after the request sees all that came before it. */
-static void
-sync_signals(struct front *front)
-{
-	if (atomic_load(&front->page->sync) != KEEPER_SYNC_REQUESTED)
-		return;
-	take_signals(front);
-	atomic_store(&front->page->sync, KEEPER_SYNC_DONE);
-	send_to_keeper(front, KEEPER_WAKE);
-}
-
-/* When KILL is due.  After a reset that is long before the lease ends. */
-static int64_t
-kill_due_at(const struct keeper_page *page)
-{
-	int64_t planned = atomic_load(&page->kill_at);
-
-	return deadline_min(deadline_cell_kill_at(&page->lease),
-	    planned != 0 ? planned : DEADLINE_NEVER);
-}
-
-/*
- * When something must be wrong with the keeper: by then it should have seen
- * that the lease is lost, or have finished killing.  If it has started nothing
- * by then, it never will; so there is time to hear why.  For what survives KILL
- * it only has to renew the lease.
- */
-static int64_t
-overdue_at(const struct front *front)
-{
-	const struct deadline_cell *lease = &front->page->lease;
-	int phase = atomic_load(&front->page->phase);
-	int64_t end = deadline_cell_end(lease);
-	int64_t kill_at = kill_due_at(front->page);
-	int64_t due = (end - kill_at) / 2 + (deadline_cell_latched(lease)
-	    ? kill_at : deadline_cell_term_at(lease));
-
-	if (front->ending != 0)
-		return front->ending + (phase >= KEEPER_OVER ? EXIT_TIME
-		    : lease->terms.slack / 4);
-	if (front->job->warn_only || phase >= KEEPER_OVER)
-		return DEADLINE_NEVER;
-	if (phase == KEEPER_OUTLASTING)
-		return end - (end - deadline_cell_kill_at(lease)) / 2;
-	if (phase == KEEPER_STARTING && !atomic_load(&front->page->begun) &&
-	    deadline_now() >= due)
-		return front->born + NEWBORN_TIME;
-	return due;
-}
-
-/* The first renewal is due, and exec has not come back. */
-static int64_t
-deputy_at(const struct front *front)
-{
-	if (atomic_load(&front->page->phase) != KEEPER_STARTING ||
-	    front->deputy != 0)
-		return DEADLINE_NEVER;
-	return deadline_cell_renew_at(&front->page->lease);
 }
 
 static void
-check_time(struct front *front)
+receive(struct loop *l)
 {
-	int64_t now = deadline_now();
+	struct front *front = (struct front *)l;
+	struct page *page = l->job.page;
+	const struct pollfd *fds = l->fds;
 
-	if (now >= overdue_at(front)) {
-		/* It is dead; only a debugger may still hold it. */
-		if (front->ending != 0)
-			front->gone = true;
-		else
-			kill_keeper(front);
+	if ((fds[LOOP_CHANNEL].revents & POLLIN) ||
+	    fds[LOOP_STDERR].revents != 0)
+		print_messages(front);
+	if (fds[LOOP_CHANNEL].revents & (POLLHUP | POLLERR))
+		feed(front, PLAN_ON_KEEPER_EXITING);
+	if (l->signalled)
+		receive_signals(front);
+	/* Only a read that begins after the request sees all earlier signals.
+	 */
+	if (atomic_load(&page->sync) == PAGE_SYNC_REQUESTED) {
+		receive_signals(front);
+		atomic_store(&page->sync, PAGE_SYNC_DONE);
+		send_to_keeper(front, PAGE_WAKE);
 	}
-	if (now >= deputy_at(front))
-		front->deputy = front_fork_deputy(front);
+	if (fds[LOOP_LINK].revents != 0) { /* flock has ended */
+		l->job.attended = false;
+		descriptors_null(3);
+	}
+}
+
+static int64_t
+prepare(struct loop *l)
+{
+	const struct front *front = (struct front *)l;
+	bool watching = l->plan.stage == PLAN_WATCHING;
+
+	l->fds[LOOP_CHANNEL] = (struct pollfd){ watching ? l->channel : -1,
+		front->blocked ? 0 : POLLIN, 0 };
+	l->fds[LOOP_STDERR] =
+	    (struct pollfd){ watching && front->blocked ? STDERR_FILENO : -1,
+		    POLLOUT, 0 };
+	l->fds[LOOP_LINK] =
+	    (struct pollfd){ l->job.attended ? l->job.link : -1, 0, 0 };
+	return DEADLINE_NEVER;
 }
 
 static void
-watch(struct front *front)
+act(struct loop *l, struct plan_event *reply)
 {
-	while (!front->gone) {
-		struct pollfd fds[4] = {
-			{ front->job->signals.fd, POLLIN, 0 },
-			{ front->closed ? -1 : front->channel,
-			    front->blocked ? 0 : POLLIN, 0 },
-			{ front->blocked ? STDERR_FILENO : -1, POLLOUT, 0 },
-			{ front->job->attended ? front->job->link : -1, 0, 0 },
-		};
+	struct front *front = (struct front *)l;
 
-		poll(fds, 4, deadline_poll_ms(deadline_min(overdue_at(front),
-		    deputy_at(front)), deadline_now()));
-		check_time(front);
-		if ((fds[1].revents & POLLIN) || fds[2].revents != 0)
-			print_messages(front);
-		if (fds[0].revents != 0)
-			take_signals(front);
-		sync_signals(front);
-		if (fds[3].revents != 0) {	/* flock has ended */
-			front->job->attended = false;
-			descriptors_null(3);
-		}
-		if (fds[1].revents & (POLLHUP | POLLERR)) {
-			front->closed = true;	/* the keeper exits */
-			front->ending = deadline_now();
-		}
-	}
+	if (l->actions.todo & PLAN_CONTINUE_KEEPER)
+		kill(front->keeper, SIGCONT);
+	if (l->actions.todo & PLAN_KILL_KEEPER)
+		kill(front->keeper, SIGKILL);
+	if (l->actions.request == PLAN_FORK && fork_keeper(front, NULL) == 0)
+		reply->kind = PLAN_ON_KEEPER_FORKED;
 }
 
-/*
- * The death of a keeper must change nothing for a script: the lock is ours as
- * before, and another keeper goes on.  If there is no room for one just now, we
- * try until the script would have to be stopped.
- */
-static bool
-replace_keeper(struct front *front)
+static void
+conclude(struct front *front, struct front_result *result)
 {
-	const struct deadline_cell *lease = &front->page->lease;
-	const struct timespec pause = { 0, 20000000 };
-	struct failure f;
+	struct loop *l = &front->loop;
+	const struct plan *p = &l->plan;
+	struct plan_verdict verdict = plan_verdict(p);
 
-	if (front->job->work.kind->foreground ||
-	    atomic_load(&front->page->phase) >= KEEPER_OVER ||
-	    deadline_now() >= kill_due_at(front->page) ||
-	    front->replaced++ == REPLACEMENTS_MAX)
-		return false;
-	close(front->channel);
-	front->channel = -1;
-	while (fork_keeper(front, &f) == -1) {
-		if (deadline_now() >= deadline_cell_term_at(lease))
-			return false;
-		nanosleep(&pause, NULL);
-	}
-	return true;
+	result->outcome = verdict.outcome;
+	result->status = verdict.status;
+	if (verdict.outcome == PLAN_ENDED && WIFSIGNALED(p->wstatus))
+		result->signal = WTERMSIG(p->wstatus);
+	result->started = p->started;
+	result->ran_ms = verdict.ran_ms;
+	result->renewals = atomic_load(&l->job.page->lease.extended);
+	notice_failure(l, &result->failure);
+	print_messages(front);
+	if (!l->job.page->said && (verdict.outcome == PLAN_TIMED_OUT ||
+				      verdict.outcome == PLAN_LOST_LOCK))
+		say(l, MESSAGE_ERROR, result->failure.text);
+	close(l->channel);
 }
 
-void
-front_run(struct job *job, struct front_result *result)
+int
+front_run(const struct loop_job *job, struct front_result *result)
 {
-	struct front front = { .job = job };
-	struct failure unsaid;
+	static const struct loop_role role = { LOOP_FDS, prepare, receive, act,
+		say };
+	struct front front = { .loop = { .role = &role,
+				   .job = *job,
+				   .plan = plan_new(
+				       page_plan(job->page).policy, true),
+				   .failure = &front.failure,
+				   .channel = -1,
+				   .timer = -1 } };
+	struct failure *f = &result->failure;
 
-	memset(result, 0, sizeof(*result));
-	if (prepare(&front, &result->failure) == -1 ||
-	    fork_keeper(&front, &result->failure) == -1) {
-		result->outcome = FRONT_NOT_STARTED;
-		lock_release_unused(job->lock);
-		return;
-	}
-	lock_abandon(job->lock);	/* the keeper's from here on */
-	do
-		watch(&front);
-	while (replace_keeper(&front));
-	front_settle(&front, result, &unsaid);
-	/* Last, since it may have to wait for stderr. */
-	print_messages(&front);
-	if (unsaid.status != 0)
-		message_error(job->lock->want.name, "%s", unsaid.text);
-	close(front.channel);
+	job->page->front = getpid();
+	if (tree_reserve() == -1) /* the keeper inherits them */
+		return failure_set(f, STATUS_OS,
+		    "cannot reserve file descriptors for stopping the command: "
+		    "%s",
+		    strerror(errno));
+	/* If the keeper dies, what the command leaves becomes our child. */
+	if (signals_watch_children(job->signals) == -1 ||
+	    prctl(PR_SET_CHILD_SUBREAPER, 1) == -1)
+		return failure_set(f, STATUS_OS, "cannot prepare to fork: %s",
+		    strerror(errno));
+	if (fork_keeper(&front, f) == -1)
+		return -1;
+	lock_abandon(job->lock); /* the keeper's from here on */
+	feed(&front, PLAN_ON_KEEPER_FORKED);
+	loop_run(&front.loop);
+	conclude(&front, result);
+	return 0;
 }

@@ -8,6 +8,15 @@
 	(INTERRUPT_BIT(SIGTERM) | INTERRUPT_BIT(SIGINT) | \
 	    INTERRUPT_BIT(SIGQUIT))
 
+int
+interrupt_status(int wstatus)
+{
+	if (wstatus == -1)
+		return -1;
+	return WIFSIGNALED(wstatus) ? 128 + WTERMSIG(wstatus)
+				    : WEXITSTATUS(wstatus);
+}
+
 /* The signal that an exit status of 128 + N stands for, as a set. */
 static uint64_t
 reported_signal(int wstatus)
@@ -39,19 +48,23 @@ enum interrupt_action
 interrupt_decide(const struct interrupt_facts *facts)
 {
 	uint64_t fatal = fatal_signal(facts);
+	/* flock has no handlers, so only a signal keeps it from reporting. */
+	uint64_t received =
+	    facts->received | (facts->waiter_died ? INTERRUPT_BIT(SIGTERM) : 0);
 
-	if (facts->kill_all || (fatal & facts->received) != 0)
+	if (facts->running)
+		return INTERRUPT_LEAVE;
+	if (facts->kill_all || (fatal & received) != 0)
 		return INTERRUPT_STOP_ALL;
 	if (facts->wait_all)
 		return INTERRUPT_WAIT;
 	if (fatal != 0)
 		return INTERRUPT_STOP_ALL;
-	if (has_stop_request(facts->received, facts->wstatus))
+	if (has_stop_request(received, facts->wstatus))
 		return INTERRUPT_STOP_SESSION;
-	/* The status may be a step's: a reason to keep the lock, not to kill.
-	 */
+	/* An inference is a reason to keep the lock, but not to kill. */
 	if (facts->unwatched &&
 	    has_stop_request(reported_signal(facts->wstatus), facts->wstatus))
 		return INTERRUPT_WAIT_SESSION;
-	return INTERRUPT_LEAVE;
+	return facts->step_survives ? INTERRUPT_WAIT : INTERRUPT_LEAVE;
 }

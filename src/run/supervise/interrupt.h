@@ -16,6 +16,9 @@ struct interrupt_facts {
 	int wstatus;	    /* see wait(2); -1: not known */
 	uint64_t received;  /* the signals that reached a netflock process */
 	uint64_t forwarded; /* those that it passed on to the command */
+	bool running;	  /* the main process has only closed the descriptor */
+	bool waiter_died; /* flock has, without reporting a status */
+	bool step_survives; /* a child that the main process waited for */
 	bool unwatched;	    /* the job can get signals that netflock does not */
 	bool wait_all, kill_all;
 };
@@ -29,5 +32,7 @@ enum interrupt_action {
 };
 
 enum interrupt_action interrupt_decide(const struct interrupt_facts *facts);
+/* The status that a shell gives for WSTATUS; -1 if that is not known. */
+int interrupt_status(int wstatus);
 
 #endif

@@ -2,406 +2,325 @@
 #include "run/supervise/keeper.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <signal.h>
+#include <stddef.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/timerfd.h>
-#include <time.h>
 #include <unistd.h>
 
-#include "base/duration.h"
-#include "base/status.h"
 #include "base/title.h"
-#include "run/workload/descriptors.h"
-#include "run/supervise/interrupt.h"
-#include "run/job.h"
-#include "run/supervise/keeper_inner.h"
+#include "lock/lock.h"
+#include "run/supervise/notice.h"
 #include "run/supervise/ping.h"
-#include "run/supervise/renewal.h"
+#include "run/workload/descriptors.h"
+#include "run/workload/script.h"
+#include "run/workload/signals.h"
+#include "run/workload/survey.h"
+#include "run/workload/workload.h"
 
-/*
- * When the renewal thread is made.  Most commands have ended by then; and a
- * reset right after the start is still heard within 100 ms.
- */
-#define RENEWAL_START (75 * DEADLINE_MS)
-/* How often we look for processes of whose end nobody tells us. */
+/* How often we look for processes whose end causes no event. */
 #define ORPHANS_LOOK (20 * DEADLINE_MS)
-/* The least time between two rehearsals. */
-#define REHEARSALS_APART (10 * DEADLINE_MS)
-/*
- * The most, since a rehearsal is also the survey of the job.  That is more
- * urgent where its orphans do not become our children.
- */
-#define SURVEYS_APART (1000 * DEADLINE_MS)
-#define SURVEYS_APART_UNADOPTED (200 * DEADLINE_MS)
-/* Surveys take at most this fraction of a processor. */
-#define SURVEY_SHARE 50
 
-/* ------------------------------------------------------------------ */
-/* While it runs. */
+struct keeper {
+	struct loop loop;
+	int pings; /* in the background (ping.h); or -1 */
+	struct survey survey;
+	bool unkillable; /* the user knows that a process cannot be signalled */
+};
 
-/*
- * If the command has stopped, or goes on, the front must do the same: a shell
- * looks at that one only.  It must not stop as soon as Ctrl-Z is typed, since
- * the command may ignore that, or tidy up first.
- */
-static void
-show_stops(struct keeper *k)
+static bool
+say(struct loop *l, enum message_event event, const char *text)
 {
-	int number = k->work->change;
+	struct page_message m = { .event = (char)event };
+	int n = snprintf(m.text, sizeof(m.text), "%s", text);
 
-	k->work->change = 0;
-	if (number == 0 || k->work->ended)
-		return;
-	/* The kernel ignores TSTP where no shell could continue us. */
-	if (number == SIGSTOP)
-		number = SIGTSTP;
-	atomic_store(&k->page->state, number);
-	signals_tell_parent(k->page->front, number);
-}
-
-/*
- * From here on Ctrl-Z stops the front whatever the command did.  One that it has
- * not acted on yet came before: SIGCONT takes that back.  But if the command was
- * stopped, so is the front, and stays so.
- */
-static void
-show_end(struct keeper *k, bool stopped)
-{
-	if (!stopped)
-		signals_tell_parent(k->page->front, SIGCONT);
-	atomic_store(&k->page->state, 0);
+	return l->channel != -1 &&
+	       send(l->channel, &m,
+		   offsetof(struct page_message, text) + (size_t)n + 1,
+		   MSG_NOSIGNAL | MSG_DONTWAIT) != -1;
 }
 
 static void
-reap(struct keeper *k)
+close_fd(int *fd)
 {
-	struct workload *w = k->work;
-	bool before = w->ended, stopped = w->stopped;
+	if (*fd != -1)
+		close(*fd);
+	*fd = -1;
+}
+
+/*
+ * The front stops and continues with the command (rules.md: job control). After
+ * the command's end Ctrl-Z stops it directly, and SIGCONT cancels an earlier
+ * one that it has not acted on.
+ */
+static void
+mirror(const struct loop *l, bool had_ended, bool was_stopped)
+{
+	struct workload *w = l->job.work;
+	struct page *page = l->job.page;
+	/* A shell shows SIGSTOP as Ctrl-Z, which orphaned groups ignore. */
+	int number = w->change == SIGSTOP ? SIGTSTP : w->change;
+
+	w->change = 0;
+	if (!w->ended && number != 0) {
+		atomic_store(&page->command.control, number);
+		signals_tell_parent(page->front, number);
+	} else if (w->ended && !had_ended) {
+		if (!was_stopped)
+			signals_tell_parent(page->front, SIGCONT);
+		atomic_store(&page->command.control, 0);
+	}
+}
+
+static struct plan_event
+reap(const struct loop *l)
+{
+	struct workload *w = l->job.work;
+	const struct page *page = l->job.page;
+	bool had_ended = w->ended, was_stopped = w->stopped;
+	struct plan_event e = { .kind = PLAN_ON_REAPED };
 
 	w->kind->reap(w);
-	show_stops(k);
-	if (w->ended && !before)
-		show_end(k, stopped);
-	if (w->ended && k->stage == RUNNING)
-		keeper_end(k);
-	if (w->empty)
-		k->stage = ENDED;
+	mirror(l, had_ended, was_stopped);
+	e.wstatus = w->wstatus;
+	e.ended = w->ended;
+	e.empty = w->empty;
+	if (!w->ended || l->plan.stage >= PLAN_DRAINING)
+		return e;
+	e.synced = atomic_load(&page->sync) == PAGE_SYNC_DONE;
+	e.end.received = atomic_load(&page->received);
+	e.end.forwarded = atomic_load(&page->forwarded);
+	e.end.wstatus = workload_main_status(w);
+	e.end.running = e.end.wstatus == OBSERVER_RUNNING;
+	e.end.waiter_died =
+	    w->waiter.pid != 0 && w->wstatus == -1 && !tree_runs(&w->waiter);
+	e.end.step_survives =
+	    e.end.wstatus == -1 && observer_step_survives(&w->observer);
+	return e;
 }
 
-/* Pass on the signals that the front has got.  Returns false if it is dead. */
-static bool
-hear_front(struct keeper *k)
+static void
+receive_signals(struct loop *l)
 {
-	int number;
+	struct plan_event e = { .kind = PLAN_ON_SIGNAL };
 	ssize_t n;
 
-	while ((n = recv(k->channel, &number, sizeof(number), 0)) ==
-	    (ssize_t)sizeof(number)) {
-		if (number == KEEPER_WAKE)
-			continue;
-		if (number == KEEPER_RESET) {
-			keeper_hear_reset(k);
-			continue;
-		}
+	while ((n = recv(l->channel, &e.number, sizeof(e.number), 0)) ==
+	       (ssize_t)sizeof(e.number)) {
 		/* The shell's "fg" has continued the command already. */
-		if (number == SIGCONT && k->stage == RUNNING &&
-		    !k->work->stopped)
-			continue;
-		if (k->stage == DRAINING && k->job->wait_all)
-			workload_signal_all(k->work, number);
-		else
-			workload_signal(k->work, number);
+		bool redundant = e.number == SIGCONT && !l->job.work->stopped &&
+				 l->plan.stage == PLAN_RUNNING;
+
+		if (e.number == PAGE_RESET && l->plan.stage < PLAN_KILLING) {
+			failure_set(&l->why, STATUS_LOST, "it was reset");
+			loop_feed(l, (struct plan_event){ .kind = PLAN_ON_LOSS,
+					 .lock = PLAN_FILE_RESET });
+		} else if (e.number > PAGE_WAKE && !redundant) {
+			loop_feed(l, e);
+		}
 	}
 	if (n == -1 && (errno == EAGAIN || errno == EINTR))
-		return true;
-	close(k->channel);
-	k->channel = -1;
-	return false;
+		return;
+	close_fd(&l->channel);
+	loop_feed(l, (struct plan_event){ .kind = PLAN_ON_FRONT_GONE });
 }
 
 static void
-warn_if_unkillable(struct keeper *k)
+receive_link(struct loop *l)
 {
-	if (k->work->denied == 0 || k->unkillable || k->job->warn_only)
+	int told = script_told(l->job.link);
+
+	if (told != -1)
+		loop_feed(l, (struct plan_event){
+				 .kind = told == 1 ? PLAN_ON_CONFIRMED
+						   : PLAN_ON_CANCELLED });
+}
+
+static int64_t
+survey_at(const struct keeper *k)
+{
+	const struct plan *p = &k->loop.plan;
+
+	return p->policy->losable && p->stage < PLAN_KILLING &&
+		       p->lock < PLAN_RESET
+		   ? k->survey.at
+		   : DEADLINE_NEVER;
+}
+
+static void
+survey(struct keeper *k)
+{
+	struct loop *l = &k->loop;
+
+	survey_run(&k->survey, l->job.work, &l->job.page->lease);
+	if (l->job.work->denied == 0 || k->unkillable ||
+	    l->plan.policy->warn_only)
 		return;
 	k->unkillable = true;
-	keeper_say(k, MESSAGE_WARNING, "a process of the %s belongs to another "
-	    "user and cannot be killed, so it would run on if the lease were "
-	    "lost; put sudo before netflock", k->work->kind->noun);
-}
-
-/* Unlike the time that passes, this does not grow on a busy host. */
-static int64_t
-processor_time(void)
-{
-	struct timespec t = { 0, 0 };
-
-	clock_gettime(CLOCK_THREAD_CPUTIME_ID, &t);
-	return (int64_t)t.tv_sec * 1000 * DEADLINE_MS + t.tv_nsec;
-}
-
-/* A young job is surveyed more often.  TOOK: processor time for the last one. */
-static int64_t
-next_survey(const struct keeper *k, int64_t now, int64_t took)
-{
-	int64_t apart = deadline_min(now - k->started, k->work->kind->adopted
-	    ? SURVEYS_APART : SURVEYS_APART_UNADOPTED);
-
-	return now + (apart > SURVEY_SHARE * took ? apart : SURVEY_SHARE * took);
-}
-
-/*
- * Measure how late we wake up, and how long it takes to find all processes: the
- * longer, the earlier we must begin to stop them.  We do so more often as the
- * lease's end comes near, as long as there is the time.
- */
-static void
-rehearse(struct keeper *k, int64_t woken)
-{
-	const struct deadline_cell *lease = &k->page->lease;
-	int64_t now, took, left, used = processor_time();
-
-	/* A search is costly, so it is rehearsed only if a renewal is overdue. */
-	k->work->search_until =
-	    woken < deadline_cell_renew_at(lease) + k->terms->io
-	    ? 0 : deadline_cell_term_at(lease);
-	workload_survey(k->work);
-	now = deadline_now();
-	took = now - k->rehearse_at;
-	deadline_cell_rehearsed(&k->page->lease, woken - k->rehearse_at,
-	    now - woken);
-	left = deadline_cell_term_at(&k->page->lease) - now;
-	k->rehearse_at = now + (left / 4 > took + REHEARSALS_APART ? left / 2
-	    : left > REHEARSALS_APART ? left : REHEARSALS_APART);
-	k->rehearse_at = deadline_min(k->rehearse_at,
-	    next_survey(k, now, processor_time() - used));
-	warn_if_unkillable(k);
+	notice_say(l, MESSAGE_WARNING,
+	    "a process of the %s belongs to another user and cannot be killed, "
+	    "so it would run on if the lease were lost; put sudo before "
+	    "netflock",
+	    l->job.work->kind->noun);
 }
 
 static void
-time_out(struct keeper *k)
+receive(struct loop *l)
 {
-	struct failure *f = &k->page->result.failure;
-	char limit[24];
-
-	k->timed_out = true;
-	k->stop_at = DEADLINE_NEVER;
-	failure_set(f, STATUS_TIMEOUT, "the command ran longer than %s",
-	    duration_format(limit, sizeof(limit), k->job->max_runtime_ms));
-	keeper_say(k, MESSAGE_TIMED_OUT, "%s; stopping it", f->text);
-	keeper_stop_gently(k);
-}
-
-/* Do what is due. */
-static void
-check_time(struct keeper *k)
-{
-	int64_t now = deadline_now();
-
-	keeper_check_lease(k, now);
-	if (now >= k->stop_at && k->stage != STOPPING && k->stage != ENDED)
-		time_out(k);
-	if (k->stage == DRAINING && now >= k->stop_rest_at)
-		keeper_stop_gently(k);
-	if (k->stage == STOPPING && now >= k->kill_at)
-		keeper_kill(k);
-	keeper_check_renewal(k, now);
-	if (now >= k->rehearse_at && !k->lease_lost && k->stage != ENDED)
-		rehearse(k, now);
-}
-
-/* When check_time() has something to do. */
-static int64_t
-next_event(const struct keeper *k)
-{
-	int64_t at = deadline_min(keeper_next_renewal(k),
-	    k->stage == STOPPING ? k->kill_at : k->stop_at);
-
-	at = deadline_min(at, k->work->reap_at);
-	if (k->stage == DRAINING)
-		at = deadline_min(at, k->stop_rest_at);
-	if (!k->lease_lost)
-		at = deadline_min(at, deadline_min(k->rehearse_at,
-		    deadline_cell_term_at(&k->page->lease)));
-	if (k->stage == STOPPING && k->work->ended &&
-	    (!k->work->kind->adopted || k->work->spare_daemons))
-		at = deadline_min(at, deadline_now() + ORPHANS_LOOK);
-	return at;
-}
-
-static void
-close_pings(struct keeper *k)
-{
-	if (k->pings != -1)
-		close(k->pings);
-	k->pings = -1;
-}
-
-static void
-watch(struct keeper *k)
-{
-	const struct workload *w = k->work;
+	struct keeper *k = (struct keeper *)l;
 	struct signals_event event;
 
-	while (k->stage != ENDED) {
-		struct pollfd fds[7] = {
-			{ k->job->signals.fd, POLLIN, 0 },
-			{ k->channel, POLLIN, 0 },
-			{ k->timer, POLLIN, 0 },
-			{ k->renewal != NULL ? renewal_fd(k->renewal) : -1,
-			    POLLIN, 0 },
-			{ w->ended ? -1 : w->event_fd, POLLIN, 0 },
-			{ k->job->link, POLLIN, 0 },
-			{ k->pings, POLLIN, 0 },
-		};
-		int64_t next = next_event(k);
-
-		/* poll(2) does not count suspend; but the timer can fail. */
-		deadline_arm(k->timer, next);
-		poll(fds, 7, deadline_poll_ms(next, deadline_now()));
-		check_time(k);	/* first of all: the host may have slept */
-		if (fds[0].revents != 0)
-			while (signals_next(&k->job->signals, &event))
-				k->page->received |= INTERRUPT_BIT(event.number);
-		if (k->stage != ENDED)
-			reap(k);
-		if (fds[1].revents != 0 && !hear_front(k) &&
-		    w->kind->foreground && k->stage != ENDED)
-			keeper_stop(k, 0);
-		keeper_end_if_synced(k);
-		if (fds[3].revents != 0 && k->renewal != NULL)
-			keeper_hear_renewal(k);
-		if (fds[5].revents != 0 && k->job->link != -1)
-			keeper_hear_link(k);
-		/* This ping came before reap(), which found no end. */
-		if (fds[6].revents != 0 && k->stage != ENDED &&
-		    !ping_answer(k->pings))
-			close_pings(k);
-		if (k->stage == STOPPING && deadline_now() >= k->kill_at)
-			keeper_kill(k);
-	}
+	if (deadline_now() >= survey_at(k))
+		survey(k);
+	while (l->signalled && signals_next(l->job.signals, &event))
+		l->job.page->received |= INTERRUPT_BIT(event.number);
+	if (l->fds[LOOP_LINK].revents != 0 && l->job.link != -1)
+		receive_link(l);
+	if (l->plan.stage < PLAN_KILLING)
+		loop_feed(l, reap(l));
+	if (l->fds[LOOP_CHANNEL].revents != 0)
+		receive_signals(l);
+	/* This ping came before reap(), which found no end. */
+	if (l->fds[LOOP_PINGS].revents != 0 && l->plan.stage < PLAN_KILLING &&
+	    !ping_answer(k->pings))
+		close_fd(&k->pings);
 }
 
-/* ------------------------------------------------------------------ */
-/* From the fork to the exit. */
-
-static enum front_outcome
-outcome(const struct keeper *k, bool ran)
+static int64_t
+prepare(struct loop *l)
 {
-	/* Release 1.0.0 documents this status for the reset of a file lock. */
-	bool terminated = k->reset_by_signal &&
-	    workload_status(k->work->wstatus) == 128 + SIGTERM;
+	const struct keeper *k = (struct keeper *)l;
+	const struct workload *w = l->job.work;
+	bool open = l->plan.stage < PLAN_KILLING;
+	int64_t at = deadline_min(survey_at(k), w->reap_at);
 
-	return !ran			  ? FRONT_NOT_STARTED
-	    : k->lock_lost && !terminated ? FRONT_LOST
-	    : k->timed_out		  ? FRONT_TIMED_OUT
-					  : FRONT_ENDED;
-}
-
-/* The result comes first: if we die later the front needs it. */
-static _Noreturn void
-finish(struct keeper *k, bool ran)
-{
-	struct keeper_page *page = k->page;
-
-	page->result.wstatus = k->work->wstatus;
-	/* A command that was stopped has had no success, whatever it says. */
-	page->run.status = k->timed_out ? STATUS_TIMEOUT
-	    : workload_status(k->work->wstatus);
-	page->run.waited_ms = k->job->waited_ms;
-	page->run.ran_ms = (deadline_now() - k->started) / DEADLINE_MS;
-	page->result.ran_ms = page->result.started > 0 ? page->run.ran_ms : -1;
-	page->result.outcome = outcome(k, ran);
-	page->released = !k->in_use && !k->returned;
-	atomic_store(&page->phase, KEEPER_OVER);
-	keeper_release(k, ran);
-	page->result.outcome = outcome(k, ran);
-	atomic_store(&page->phase, KEEPER_DONE);
-	close_pings(k);
-	_exit(0);
-}
-
-/* Get all that we need later.  Returns false if something is missing. */
-static bool
-prepare(struct keeper *k)
-{
-	struct job *job = k->job;
-	struct failure *f = &k->page->result.failure;
-
-	/* What the command leaves when it ends must become our child. */
-	if (k->timer == -1 || prctl(PR_SET_CHILD_SUBREAPER, 1) == -1) {
-		failure_set(f, STATUS_OS, "cannot keep the lock: %s",
-		    strerror(errno));
-		return false;
-	}
-	k->renewal = renewal_new(job->lock, &k->page->lease,
-	    !job->warn_only && job->stop_timeout != k->terms->kill_after, f);
-	return k->renewal != NULL;
+	l->fds[LOOP_CHANNEL].fd = open ? l->channel : -1;
+	l->fds[LOOP_WORKLOAD].fd = open && !w->ended ? w->event_fd : -1;
+	l->fds[LOOP_LINK].fd = l->job.link;
+	l->fds[LOOP_PINGS].fd = open ? k->pings : -1;
+	if (l->plan.stage == PLAN_STOPPING && w->ended &&
+	    (!w->kind->adopted || w->spare_daemons))
+		at = deadline_min(at, deadline_now() + ORPHANS_LOOK);
+	return open ? at : DEADLINE_NEVER;
 }
 
 static void
-become_keeper(struct keeper *k)
+announce(struct loop *l)
 {
+	const struct failure none = { .status = 0 };
+
+	if (l->job.command != NULL) {
+		setsid(); /* rules.md: keeper session */
+		if (l->job.started != NULL || message_verbose())
+			notice_say(l, MESSAGE_STARTED, "started as process %d",
+			    (int)l->job.work->pid);
+	} else if (l->job.link != -1 && script_told(l->job.link) == -1) {
+		send(l->job.link, &none, sizeof(none), MSG_NOSIGNAL);
+	}
+	/* The command has 0 to 2: nobody is to wait for us to close them. */
+	descriptors_null(3);
+}
+
+static void
+act(struct loop *l, struct plan_event *reply)
+{
+	if (l->plan.stage > PLAN_OFFERED)
+		close_fd(&l->job.link);
+	if (l->actions.todo & PLAN_ANNOUNCE)
+		announce(l);
+	if (l->actions.todo & PLAN_SYNC) {
+		atomic_store(&l->job.page->sync, PAGE_SYNC_REQUESTED);
+		signals_tell_parent(l->job.page->front, SIGCHLD);
+	}
+	if (l->actions.request == PLAN_REAP)
+		*reply = reap(l);
+}
+
+static int
+start_command(struct loop *l)
+{
+	struct workload *w = l->job.work;
+
+	if (!tree_visible())
+		notice_say(l, MESSAGE_WARNING,
+		    "/proc is not mounted, or belongs to another PID "
+		    "namespace: if the command must be stopped, its child "
+		    "processes may survive");
+	if (command_start(w, l->job.command, &l->job.page->command,
+		&l->job.page->lease, l->failure) == -1)
+		return -1;
+	if (!l->plan.policy->wait_all)
+		title_set_keeper(w->pid);
+	return 0;
+}
+
+/* A replacement goes on however late it is, since the job may have its token.
+ */
+static int
+adopt_job(struct keeper *k)
+{
+	struct loop *l = &k->loop;
+	struct page *page = l->job.page;
+
+	setsid();
+	script_spare(l->job.work, 1);
+	lineage_walked(&l->job.work->lineage);
+	k->pings = ping_listen(l->job.lock->want.name, &page->ping_index);
+	if (l->plan.stage == PLAN_STARTING &&
+	    deadline_now() >= deadline_cell_term_at(&page->lease))
+		return failure_set(l->failure, STATUS_UNAVAILABLE,
+		    "acquired too late to keep it (raise --ttl)");
+	return 0;
+}
+
+/* Returns 0, or -1 with the page's failure set. */
+static int
+start(struct keeper *k, int64_t *began)
+{
+	struct loop *l = &k->loop;
+	const struct plan_policy *policy = l->plan.policy;
+
+	l->timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
+	/* What the command leaves when it ends must become our child. */
+	if (l->timer == -1 || prctl(PR_SET_CHILD_SUBREAPER, 1) == -1)
+		return failure_set(l->failure, STATUS_OS,
+		    "cannot keep the lock: %s", strerror(errno));
+	l->renewal = renewal_new(l->job.lock, &l->job.page->lease,
+	    !policy->warn_only &&
+		policy->stop_timeout != policy->terms.kill_after,
+	    l->failure);
+	if (l->renewal == NULL)
+		return -1;
+	*began = deadline_now();
+	return l->job.command != NULL ? start_command(l) : adopt_job(k);
+}
+
+_Noreturn void
+keeper_main(const struct loop_job *job, int channel)
+{
+	static const struct loop_role role = { LOOP_STDERR, prepare, receive,
+		act, say };
+	struct keeper k = { .loop = { .role = &role,
+				.job = *job,
+				.plan = page_plan(job->page),
+				.failure = &job->page->failure,
+				.channel = channel },
+		.pings = -1 };
+	struct plan_event event = { .kind = PLAN_ON_STARTED };
 	sigset_t all;
 
 	sigfillset(&all);
 	sigprocmask(SIG_BLOCK, &all, NULL);
 	title_set_keeper(0);
-	k->timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
-	if (k->job->link != -1)
-		keeper_hear_link(k);
-}
-
-/* Returns false if nothing runs under the lock. */
-static bool
-begin(struct keeper *k)
-{
-	int64_t max_runtime_ms = k->job->max_runtime_ms;
-	bool losable;
-
-	k->started = deadline_now();
-	k->stop_at = max_runtime_ms > 0
-	    ? k->started + max_runtime_ms * DEADLINE_MS : DEADLINE_NEVER;
-	if (!k->work->kind->begin(k))
-		return false;
-	/*
-	 * If the lease never ends there is nothing to renew, or to stop for; but
-	 * a server can lose such a lock, too.
-	 */
-	losable = k->job->lock->lease_end != DEADLINE_NEVER ||
-	    k->job->lock->want.endless;
-	k->renewal_at = losable ? k->started + RENEWAL_START : DEADLINE_NEVER;
-	k->rehearse_at =
-	    losable ? deadline_now() + RENEWAL_START : DEADLINE_NEVER;
-	return true;
-}
-
-_Noreturn void
-keeper_main(struct job *job, struct keeper_page *page, int channel)
-{
-	struct keeper k = {
-		.job = job,
-		.work = &job->work,
-		.page = page,
-		.terms = &job->lock->want.terms,
-		.channel = channel,
-		.pings = -1,
-		.stop_rest_at = DEADLINE_NEVER,
-	};
-	bool ready;
-
-	become_keeper(&k);
-	ready = prepare(&k);
-	/* If a script has its token already the lock must not be given back. */
-	if (!ready && atomic_load(&page->begun))
-		_exit(STATUS_OS);
-	if (!ready || !begin(&k))
-		finish(&k, false);
-	/* The command has 0 to 2: nobody is to wait for us to close them. */
-	descriptors_null(3);
-	watch(&k);
-	finish(&k, true);
+	if (start(&k, &event.began) == -1)
+		event = (struct plan_event){ .kind = PLAN_ON_NOT_STARTED,
+			.number = job->page->failure.status };
+	k.survey = survey_new(event.began);
+	loop_feed(&k.loop, event);
+	loop_run(&k.loop);
+	close_fd(&k.pings);
+	_exit(0);
 }

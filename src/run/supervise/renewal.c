@@ -27,16 +27,22 @@
 #define STACK_SIZE     1048576
 /* Less than this is no time to subscribe in. */
 #define LISTEN_LEAST   (50 * DEADLINE_MS)
+/* When to try again if the thread could not be made. */
+#define START_AGAIN    (750 * DEADLINE_MS)
 
 struct renewal {
 	struct lock *lock;
 	struct deadline_cell *lease;
 	bool patient;
-	pthread_t thread;
-	int stop;	  /* eventfd: the keeper wants the lock back */
-	int news[2];	  /* pipe: struct news; its end is the thread's */
-	bool ended;	  /* the keeper's: it has seen that */
-	/* the thread's own: */
+	int stop;	  /* eventfd: the thread is cancelled */
+	int news[2];	  /* pipe: struct news */
+	_Atomic bool running;
+	bool cancelled;
+	int64_t start_at; /* of the thread; DEADLINE_NEVER: it was started */
+	bool threadless;  /* it could not be made, and the user knows */
+	int64_t tried;	  /* then: the end of the last lease that we tried */
+	/* the thread's own, while it runs: */
+	enum renewal_mode mode;
 	int timer;	  /* CLOCK_BOOTTIME; -1: there is none to be had */
 	int64_t due;	  /* of the next renewal */
 	struct backoff backoff;
@@ -73,13 +79,17 @@ tell_lost(struct renewal *r, const struct lock_outcome *out, bool final)
 {
 	static const enum renewal_news news[] = {
 		[LOCK_LOSS_GONE] = RENEWAL_LOST,
-		[LOCK_LOSS_RESET] = RENEWAL_RESET_GONE,
+		[LOCK_LOSS_RESET] = RENEWAL_RESET,
 		[LOCK_LOSS_RELEASED] = RENEWAL_RETURNED,
 	};
 
+	if (r->mode == RENEWAL_OUTLAST) {
+		tell(r, RENEWAL_DROPPED, &out->failure);
+		return false;
+	}
 	if (r->patient && out->loss == LOCK_LOSS_RESET && !final) {
 		if (!r->stopping)
-			tell(r, RENEWAL_RESET_STOPPING, &out->failure);
+			tell(r, RENEWAL_RESET_PENDING, &out->failure);
 		/* With --now it is gone already: the server knows. */
 		r->stopping = true;
 		r->due = 0;
@@ -116,7 +126,9 @@ renewed(struct renewal *r, const struct lock_outcome *out, int64_t old_end,
 	int64_t now = deadline_now();
 	struct failure f;
 
-	if (!deadline_cell_extend(r->lease, r->lock->lease_end, now)) {
+	if (r->mode == RENEWAL_OUTLAST) {
+		deadline_cell_move(r->lease, r->lock->lease_end);
+	} else if (!deadline_cell_extend(r->lease, r->lock->lease_end, now)) {
 		failure_set(&f, STATUS_LOST, "renewed too late");
 		tell(r, RENEWAL_LOST, &f);
 		return false;
@@ -141,6 +153,14 @@ renewed(struct renewal *r, const struct lock_outcome *out, int64_t old_end,
 	return true;
 }
 
+/* No renewal can succeed after this. */
+static int64_t
+limit(const struct renewal *r)
+{
+	return r->mode == RENEWAL_OUTLAST ? deadline_cell_end(r->lease)
+					  : deadline_cell_term_at(r->lease);
+}
+
 /*
  * Any connection may break once, and then nobody needs to know.  If no reply
  * came until DEADLINE, or the next attempt fails as well, that is trouble.
@@ -149,7 +169,7 @@ static void
 failed(struct renewal *r, int64_t deadline, const struct lock_outcome *out)
 {
 	int64_t now = deadline_now();
-	int64_t left = deadline_cell_term_at(r->lease) - now;
+	int64_t left = limit(r) - now;
 	int64_t delay = out->unsettled ? LOCK_RETRY_SOON
 				       : backoff_next(&r->backoff);
 
@@ -163,12 +183,15 @@ failed(struct renewal *r, int64_t deadline, const struct lock_outcome *out)
 	    left / 2 > BACK_OFF_LEAST ? left / 2 : BACK_OFF_LEAST);
 }
 
-/* No request outlives the moment when the command must be stopped. */
+/*
+ * No request outlives the moment when the command must be stopped.  Survivors
+ * cannot be stopped, and the server may know better than we do.
+ */
 static int64_t
 request_deadline(const struct renewal *r, int64_t now)
 {
 	return deadline_min(now + r->lock->want.terms.io,
-	    deadline_cell_term_at(r->lease));
+	    r->mode == RENEWAL_OUTLAST ? DEADLINE_NEVER : limit(r));
 }
 
 static bool
@@ -178,8 +201,15 @@ renew(struct renewal *r)
 	int64_t deadline = request_deadline(r, sent);
 	int64_t old_end = deadline_cell_end(r->lease);
 	struct lock_outcome out;
+	enum result result = lock_renew(r->lock, deadline, r->stopping, &out);
 
-	switch (lock_renew(r->lock, deadline, r->stopping, &out)) {
+	if (r->mode == RENEWAL_OUTLAST && result != RESULT_INTERRUPTED) {
+		if (result != RESULT_OK && deadline_now() >= limit(r))
+			result = RESULT_LOST;
+		if (result != RESULT_LOST)
+			tell(r, RENEWAL_KEPT, NULL);
+	}
+	switch (result) {
 	case RESULT_OK:
 		return renewed(r, &out, old_end, sent);
 	case RESULT_LOST:
@@ -240,8 +270,9 @@ static bool
 rest(struct renewal *r)
 {
 	struct pollfd fds[LOCK_WATCH_MAX + 2];
-	int64_t until, wake_at;
-	int count = lock_watch(r->lock, fds, &wake_at);
+	int64_t until, wake_at = DEADLINE_NEVER;
+	int count =
+	    r->mode == RENEWAL_HOLD ? lock_watch(r->lock, fds, &wake_at) : 0;
 	bool readable = false;
 
 	fds[count] = (struct pollfd){ r->stop, POLLIN, 0 };
@@ -288,8 +319,6 @@ renewal_thread(void *arg)
 
 	r->timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
 	for (;;) {
-		if (deadline_cell_latched(r->lease))
-			break;
 		if (deadline_now() >= r->due && !renew(r))
 			break;
 		if (!listen_if_due(r))
@@ -299,18 +328,10 @@ renewal_thread(void *arg)
 	}
 	if (r->timer != -1)
 		close(r->timer);
-	close(r->news[1]);
+	r->lock->interrupt_fd = -1;
+	atomic_store(&r->running, false);
+	tell(r, RENEWAL_NONE, NULL);
 	return NULL;
-}
-
-static void
-release(struct renewal *r)
-{
-	if (r->stop != -1)
-		close(r->stop);
-	if (r->news[0] != -1)
-		close(r->news[0]);
-	free(r);
 }
 
 struct renewal *
@@ -318,90 +339,129 @@ renewal_new(struct lock *lock, struct deadline_cell *lease, bool patient,
     struct failure *f)
 {
 	struct renewal *r = calloc(1, sizeof(*r));
+	int stop = r != NULL ? eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK) : -1;
 
-	if (r == NULL)
-		goto fail;
-	r->news[0] = r->news[1] = -1;
+	if (stop == -1 || pipe2(r->news, O_CLOEXEC | O_NONBLOCK) == -1) {
+		failure_set(f, STATUS_OS, "cannot prepare the renewal: %s",
+		    strerror(errno));
+		if (stop != -1)
+			close(stop);
+		free(r);
+		return NULL;
+	}
 	r->lock = lock;
 	r->lease = lease;
 	r->patient = patient;
-	/* A server that is back is asked soon (rules.md: no long overlap). */
-	r->backoff = backoff_start(BACK_OFF_FIRST,
-	    deadline_min(BACK_OFF_LAST, lock->want.terms.renew));
-	r->listen_backoff =
-	    backoff_start(BACK_OFF_FIRST, lock->want.terms.renew);
-	r->due = deadline_cell_renew_at(lease);
-	r->stop = eventfd(0, EFD_CLOEXEC);
-	if (r->stop != -1 && pipe2(r->news, O_CLOEXEC | O_NONBLOCK) == 0)
-		return r;
-fail:
-	failure_set(f, STATUS_OS, "cannot prepare the renewal: %s",
-	    strerror(errno));
-	if (r != NULL)
-		release(r);
-	return NULL;
+	r->stop = stop;
+	return r;
 }
 
-int
-renewal_start(struct renewal *r, struct failure *f)
+static void
+begin(struct renewal *r, enum renewal_mode mode)
+{
+	int64_t interval = r->lock->want.terms.renew;
+	uint64_t count;
+
+	if (r->cancelled && read(r->stop, &count, sizeof(count)) == -1)
+		count = 0;	/* it was never written */
+	r->cancelled = r->failed = r->failing = r->listening = false;
+	r->mode = mode;
+	r->start_at = 0;
+	r->stopping = mode == RENEWAL_OUTLAST;
+	r->due = r->stopping ? 0 : deadline_cell_renew_at(r->lease);
+	r->listen_at = mode == RENEWAL_HOLD ? 0 : DEADLINE_NEVER;
+	/* A server that is back is asked soon (rules.md: no long overlap). */
+	r->backoff =
+	    backoff_start(BACK_OFF_FIRST, deadline_min(BACK_OFF_LAST, interval));
+	r->listen_backoff = backoff_start(BACK_OFF_FIRST, interval);
+}
+
+static void
+start_thread(struct renewal *r)
 {
 	pthread_attr_t attributes;
+	pthread_t thread;
+	struct failure f;
 	int error;
 
 	r->lock->interrupt_fd = r->stop;
+	r->start_at = DEADLINE_NEVER;
+	atomic_store(&r->running, true);
 	pthread_attr_init(&attributes);
 	pthread_attr_setstacksize(&attributes, STACK_SIZE);
-	error = pthread_create(&r->thread, &attributes, renewal_thread, r);
+	pthread_attr_setdetachstate(&attributes, PTHREAD_CREATE_DETACHED);
+	error = pthread_create(&thread, &attributes, renewal_thread, r);
 	pthread_attr_destroy(&attributes);
 	if (error == 0)
-		return 0;
+		return;
+	atomic_store(&r->running, false);
 	r->lock->interrupt_fd = -1;
-	return failure_set(f, STATUS_OS, "cannot start the renewal: %s",
+	r->start_at = deadline_now() + START_AGAIN;
+	failure_set(&f, STATUS_OS, "cannot start the renewal: %s; still trying",
 	    strerror(error));
+	if (!r->threadless)
+		tell(r, RENEWAL_WARNING, &f);
+	r->threadless = true;
 }
 
-void
-renewal_once(struct renewal *r)
+/*
+ * When to renew without a thread.  Nothing else is watched meanwhile, so a job
+ * that may run gets one attempt per lease, just early enough to end before TERM.
+ */
+static int64_t
+alone_at(const struct renewal *r)
 {
-	r->failed = true;	/* no second attempt: any trouble is told */
-	renew(r);
+	if (r->mode == RENEWAL_OUTLAST)
+		return r->due;
+	return r->tried == deadline_cell_end(r->lease)
+	    ? DEADLINE_NEVER : limit(r) - 2 * r->lock->want.terms.io;
+}
+
+int64_t
+renewal_tend(struct renewal *r, enum renewal_mode mode)
+{
+	const uint64_t one = 1;
+
+	if (renewal_is_running(r)) {
+		if (mode == r->mode)
+			return DEADLINE_NEVER;
+		r->cancelled = true;
+		return write(r->stop, &one, sizeof(one)) == -1
+		    ? deadline_now() + BACK_OFF_LEAST : DEADLINE_NEVER;
+	}
+	if (mode != r->mode || r->cancelled)
+		begin(r, mode);
+	if (mode != RENEWAL_OFF && deadline_now() >= r->start_at)
+		start_thread(r);
+	if (mode == RENEWAL_OFF || r->start_at == DEADLINE_NEVER)
+		return DEADLINE_NEVER;
+	if (deadline_now() >= alone_at(r)) {
+		r->tried = deadline_cell_end(r->lease);
+		r->failed = true;	/* no second attempt: report trouble */
+		renew(r);
+	}
+	return deadline_min(r->start_at, alone_at(r));
+}
+
+bool
+renewal_is_running(const struct renewal *r)
+{
+	return r != NULL && atomic_load(&r->running);
 }
 
 int
 renewal_fd(const struct renewal *r)
 {
-	return r->ended ? -1 : r->news[0];
+	return r->news[0];
 }
 
 enum renewal_news
 renewal_next(struct renewal *r, struct failure *f)
 {
 	struct news news;
-	ssize_t n = read(r->news[0], &news, sizeof(news));
 
-	r->ended = n == 0;
-	if (n != sizeof(news))
+	if (read(r->news[0], &news, sizeof(news)) != sizeof(news))
 		return RENEWAL_NONE;
 	*f = news.failure;
 	return news.kind;
-}
-
-bool
-renewal_stop(struct renewal *r, int64_t deadline)
-{
-	const uint64_t one = 1;
-	struct pollfd end = { r->news[0], 0, 0 };
-	int n;
-
-	while (write(r->stop, &one, sizeof(one)) == -1 && errno == EINTR)
-		;
-	do {
-		n = poll(&end, 1, deadline_poll_ms(deadline, deadline_now()));
-	} while (n == -1 && errno == EINTR);
-	if (n <= 0)
-		return false;
-	pthread_join(r->thread, NULL);	/* its last act was that end */
-	r->lock->interrupt_fd = -1;
-	release(r);
-	return true;
 }

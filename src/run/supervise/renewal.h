@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * The renewal thread of the keeper: renews the lock, reconnects, and hears a
+ * The renewal of a lock, in a thread: it renews, reconnects, and receives a
  * reset.  It may hang in a name server or in malloc without harm, because the
- * keeper's main thread watches the same deadline_cell.
+ * main thread watches the same deadline_cell.
  *
- * Steps of use: renewal_new(), while descriptors can be had; renewal_start()
- * hands LOCK over; poll renewal_fd(), take renewal_next() until it says NONE;
- * renewal_stop() hands LOCK back.  While there can be no thread:
- * renewal_once().
+ * Steps of use: renewal_new(), while descriptors can be had; renewal_tend()
+ * before each wait; when renewal_fd() is readable, renewal_next() until it says
+ * NONE.  The lock is the thread's as long as renewal_is_running().
  */
 #ifndef RENEWAL_H
 #define RENEWAL_H
@@ -21,12 +20,22 @@ struct deadline_cell;
 struct lock;
 struct renewal;
 
+enum renewal_mode {
+	RENEWAL_OFF,
+	RENEWAL_HOLD,	/* until TERM is due */
+	RENEWAL_DEPUTY, /* the same beside the keeper, so without subscribing */
+	RENEWAL_OUTLAST /* for the survivors of KILL, even after a reset */
+};
+
 enum renewal_news {
 	RENEWAL_NONE,
 	RENEWAL_LOST,	   /* not ours any more; the thread has ended */
 	RENEWAL_RETURNED,  /* the same: the script itself has given it back */
-	RENEWAL_RESET_GONE, /* the same, by a reset */
-	RENEWAL_RESET_STOPPING, /* if PATIENT: a reset, but ours until we stop */
+	RENEWAL_RESET,	   /* the same, by a reset */
+	RENEWAL_RESET_PENDING, /* if PATIENT: a reset, but ours until we stop */
+	RENEWAL_KEPT,	   /* OUTLAST: it is not known to be lost */
+	RENEWAL_DROPPED,   /* OUTLAST: it is; the thread has ended */
+	/* Only for the user: */
 	RENEWAL_FAILED,	   /* twice, or no reply came; trying on */
 	RENEWAL_RECOVERED, /* renewed after a failure */
 	RENEWAL_RESTORED,  /* the server had forgotten it; renewed */
@@ -40,18 +49,16 @@ enum renewal_news {
  */
 struct renewal *renewal_new(struct lock *lock, struct deadline_cell *lease,
     bool patient, struct failure *f);
-/* 0, or -1 with F set if there can be no thread: LOCK is the caller's. */
-int renewal_start(struct renewal *r, struct failure *f);
-/* One renewal by the caller, who has LOCK: io at most, and before TERM. */
-void renewal_once(struct renewal *r);
-/* Readable when there is news; -1 when there will be none. */
+/*
+ * Start or cancel the thread, as MODE requires.  While there can be none, renew
+ * here, for one I/O timeout at most.  Returns when to call it again.
+ */
+int64_t renewal_tend(struct renewal *r, enum renewal_mode mode);
+/* R may be NULL. */
+bool renewal_is_running(const struct renewal *r);
+/* Readable when there is news, or the thread has ended. */
 int renewal_fd(const struct renewal *r);
 /* The next piece of news; *F is its text. */
 enum renewal_news renewal_next(struct renewal *r, struct failure *f);
-/*
- * End the thread and take the lock back.  Returns false if it hangs past
- * DEADLINE: then it keeps the lock, and R stays valid.
- */
-bool renewal_stop(struct renewal *r, int64_t deadline);
 
 #endif

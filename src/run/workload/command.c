@@ -12,15 +12,14 @@
 #include <unistd.h>
 
 #include "base/deadline.h"
+#include "base/failure.h"
 #include "base/mask.h"
 #include "base/search.h"
 #include "base/status.h"
-#include "base/title.h"
 #include "run/workload/descriptors.h"
-#include "run/environment.h"
-#include "run/job.h"
-#include "run/supervise/keeper_inner.h"
-#include "run/workload/tree.h"
+#include "run/workload/scheduling.h"
+#include "run/workload/signals.h"
+#include "run/workload/workload.h"
 
 #define SHELL "/bin/sh"
 
@@ -57,12 +56,29 @@ command_find(const char *file, const char *search, struct failure *f)
 /* ------------------------------------------------------------------ */
 /* vfork and exec. */
 
+void
+command_restore(const struct command *c)
+{
+	signals_give_back(c->signals);
+	scheduling_give_back(c->scheduling);
+}
+
+int
+command_exec(const struct command *c)
+{
+	descriptors_close_standard(c->closed_fds);
+	if (c->path == NULL)
+		execvp(c->argv[0], c->argv);
+	else
+		execve(c->path, c->argv, c->envp);
+	return errno;
+}
+
 /* What the child needs. */
 struct start {
-	const struct job *job;
-	struct keeper_page *page;
-	char **envp;	/* complete environment */
-	int pid_count;	/* its first entries are given the child's pid */
+	struct command command;
+	struct command_state *state;
+	const struct deadline_cell *lease;
 	sigset_t early;	/* signals that were sent to our group before */
 };
 
@@ -70,7 +86,7 @@ struct start {
 static void
 put_pid(char *entry, pid_t pid)
 {
-	char digits[ENVIRONMENT_PID_SIZE];
+	char digits[COMMAND_PID_SIZE];
 	size_t n = 0;
 
 	for (; pid > 0; pid /= 10)
@@ -87,31 +103,27 @@ put_pid(char *entry, pid_t pid)
  * and nothing is written that the parent needs.
  */
 static void
-become(const struct start *s, const char *path, char *const argv[],
-    pid_t parent, int report)
+become(const struct start *s, pid_t parent, int report)
 {
 	int error;
 
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
 	if (getppid() != parent)	/* it died before the prctl */
 		_exit(STATUS_NOTFOUND);
-	descriptors_close_standard(s->job->closed_fds);
-	for (int i = 0; i < s->pid_count; i++)
-		put_pid(s->envp[i], getpid());
+	for (int i = 0; i < s->command.pid_count; i++)
+		put_pid(s->command.envp[i], getpid());
 	/* They are blocked still: one that we have got, too, comes once. */
 	for (int number = 1; number < NSIG; number++)
 		if (sigismember(&s->early, number) == 1)
 			kill(getpid(), number);
-	signals_give_back(&s->job->signals);
-	scheduling_give_back(&s->job->scheduling);
+	command_restore(&s->command);
 	/* Last of all: Ctrl-Z may have stopped us, and with us our parent. */
 	error = ETIME;
-	if (deadline_now() < deadline_cell_term_at(&s->page->lease)) {
-		atomic_store(&s->page->begun, true);
+	if (deadline_now() < deadline_cell_term_at(s->lease)) {
+		atomic_store(&s->state->executing, true);
 		/* From here on the front stops when the command does. */
-		atomic_store(&s->page->state, SIGCONT);
-		execve(path, argv, s->envp);
-		error = errno;
+		atomic_store(&s->state->control, SIGCONT);
+		error = command_exec(&s->command);
 	}
 	while (write(report, &error, sizeof(error)) == -1 && errno == EINTR)
 		;
@@ -120,7 +132,7 @@ become(const struct start *s, const char *path, char *const argv[],
 
 /* Returns the pid, or -1 with *ERROR.  The pipe closes when exec succeeds. */
 static pid_t
-spawn(const struct start *s, const char *path, char *const argv[], int *error)
+spawn(const struct start *s, int *error)
 {
 	pid_t parent = getpid();
 	int report[2];
@@ -132,7 +144,7 @@ spawn(const struct start *s, const char *path, char *const argv[], int *error)
 	}
 	pid = vfork();
 	if (pid == 0)
-		become(s, path, argv, parent, report[1]);
+		become(s, parent, report[1]);
 	*error = pid == -1 ? errno : 0;
 	close(report[1]);
 	if (pid > 0)
@@ -150,14 +162,14 @@ spawn(const struct start *s, const char *path, char *const argv[], int *error)
 
 /* A file without "#!" is given to the shell, as execvp(3) does. */
 static pid_t
-spawn_shell(const struct start *s, int *error)
+spawn_shell(struct start s, int *error)
 {
-	const struct job *job = s->job;
+	struct command *c = &s.command;
 	size_t count = 0;
 	char **argv;
 	pid_t pid;
 
-	while (job->argv[count] != NULL)
+	while (c->argv[count] != NULL)
 		count++;
 	argv = calloc(count + 3, sizeof(*argv));
 	if (argv == NULL) {
@@ -165,10 +177,12 @@ spawn_shell(const struct start *s, int *error)
 		return -1;
 	}
 	argv[0] = (char *)(uintptr_t)SHELL;	/* a busybox goes by it */
-	argv[1] = job->path;
+	argv[1] = c->path;
 	for (size_t i = 1; i < count; i++)
-		argv[i + 1] = job->argv[i];
-	pid = spawn(s, SHELL, argv, error);
+		argv[i + 1] = c->argv[i];
+	c->argv = argv;
+	c->path = argv[0];
+	pid = spawn(&s, error);
 	free(argv);
 	return pid;
 }
@@ -193,51 +207,26 @@ signal_late(const struct workload *w, const sigset_t *early)
 			workload_signal(w, number);
 }
 
-/* A workload_kind's begin(). */
-static bool
-begin(struct keeper *k)
+int
+command_start(struct workload *w, const struct command *c,
+    struct command_state *state, const struct deadline_cell *lease,
+    struct failure *f)
 {
-	const struct job *job = k->job;
-	struct start s = { .job = job, .page = k->page };
-	struct failure *f = &k->page->result.failure;
-	int error;
-	pid_t pid;
+	struct start s = { .command = *c, .state = state, .lease = lease };
+	int error = ENOMEM;
+	pid_t pid = -1;
 
-	s.envp = environment_make(job, &s.pid_count);
-	if (s.envp == NULL) {
-		not_started(f, job->argv[0], ENOMEM);
-		return false;
-	}
-	if (!tree_visible())
-		keeper_say(k, MESSAGE_WARNING, "/proc is not mounted, or "
-		    "belongs to another PID namespace: if the command must be "
-		    "stopped, its child processes may survive");
 	signals_early(&s.early);
-	pid = spawn(&s, job->path, job->argv, &error);
+	if (c->envp != NULL)
+		pid = spawn(&s, &error);
 	if (pid == -1 && error == ENOEXEC)
-		pid = spawn_shell(&s, &error);
-	if (pid == -1) {
-		not_started(f, job->argv[0], error);
-		return false;
-	}
-	k->work->pid = pid;
-	k->work->session = getsid(0);
-	if (!job->wait_all)
-		title_set_keeper(pid);
-	signal_late(k->work, &s.early);
-	k->page->result.started = k->started;
-	atomic_store(&k->page->phase, KEEPER_RUNNING);
-	/*
-	 * Signals of the terminal are not for us any more; until now they were
-	 * for the command.  A group of our own in the same session would not
-	 * do: as the command's parent we would keep the kernel from seeing that
-	 * its group is orphaned, and Ctrl-Z would stop it for ever.
-	 */
-	setsid();
-	if (job->notify != NULL || message_verbose())
-		keeper_say(k, MESSAGE_STARTED, "started as process %d",
-		    (int)pid);
-	return true;
+		pid = spawn_shell(s, &error);
+	if (pid == -1)
+		return not_started(f, c->argv[0], error);
+	w->pid = pid;
+	w->session = getsid(0);
+	signal_late(w, &s.early);
+	return 0;
 }
 
 /* All that descend from us. */
@@ -296,9 +285,7 @@ reap(struct workload *w)
 
 const struct workload_kind command_kind = {
 	.noun = "command",
-	.foreground = true,
 	.adopted = true,
-	.begin = begin,
 	.tree = descendants,
 	.reap = reap,
 };

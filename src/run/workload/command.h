@@ -1,19 +1,60 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * The command: found before the lock is taken, started by the keeper under it.
- * The only module that execs.  What descends from the keeper belongs to the
- * command; both keeper and front are child subreapers, so that this holds for
- * daemons, too.
+ * The command: found before the lock is taken, started under it.  The only
+ * module that execs.  What descends from the keeper belongs to the command; both
+ * keeper and front are child subreapers, so that this holds for daemons, too.
  */
 #ifndef COMMAND_H
 #define COMMAND_H
 
+#include <stdatomic.h>
+#include <stdbool.h>
+
+struct deadline_cell;
 struct failure;
+struct scheduling;
+struct signals;
+struct workload;
 struct workload_kind;
+
+/* Room behind the "=" of an entry that is given the command's pid. */
+#define COMMAND_PID_SIZE 12
+
+struct command {
+	char *const *argv;
+	char *path;    /* from command_find(); NULL: as execvp(3), without ... */
+	char **envp;   /* ... this environment; NULL: there was no memory */
+	int pid_count; /* so many of its first entries are given the pid */
+	/* What the caller had, and the command gets back: */
+	unsigned closed_fds; /* bit N: descriptor N (0-2) was closed */
+	const struct signals *signals;
+	const struct scheduling *scheduling;
+};
+
+/* In memory that the front shares. */
+struct command_state {
+	_Atomic bool executing; /* exec was reached, so the command may run */
+	/*
+	 * 0: there is no command, or none any more; SIGCONT: it runs, or the
+	 * front knows that it does not; else the signal that has stopped it.
+	 */
+	_Atomic int control;
+};
 
 extern const struct workload_kind command_kind;
 
 /* As search_program(), but F says what is wrong (126 or 127). */
 char *command_find(const char *file, const char *search, struct failure *f);
+/* Give this process the caller's signals and scheduling.  Async-signal-safe. */
+void command_restore(const struct command *c);
+/* After that, become the command.  Returns errno. */
+int command_exec(const struct command *c);
+/*
+ * Start it as the child that W stands for, unless TERM is due under LEASE.
+ * Waits for exec.  Returns 0, or -1 with F set.
+ */
+int command_start(struct workload *w, const struct command *c,
+    struct command_state *state, const struct deadline_cell *lease,
+    struct failure *f);
 
 #endif

@@ -10,39 +10,33 @@
 
 #include "base/failure.h"
 #include "base/message.h"
-#include "options/options.h"
-#include "run/workload/descriptors.h"
-#include "run/job.h"
+#include "run/workload/command.h"
 
 /* As util-linux does, leave SIGCHLD at its default. */
 static void
-restore_caller(const struct job *job)
+restore_caller(const struct launch *l)
 {
-	scheduling_give_back(&job->scheduling);
-	signals_give_back(&job->signals);
+	command_restore(l->command);
 	signal(SIGCHLD, SIG_DFL);
 }
 
 static _Noreturn void
 execute(const struct launch *l)
 {
-	const struct options *o = l->o;
 	int error;
 
-	if (o->flock.close)
-		close(o->fd);
-	descriptors_close_standard(o->closed_fds);
-	restore_caller(l->job);
-	execvp(o->argv[0], o->argv);
-	error = errno;
-	message_always(NULL, "failed to execute %s: %m", o->argv[0]);
+	if (l->close_fd != -1)
+		close(l->close_fd);
+	restore_caller(l);
+	error = command_exec(l->command);
+	message_always(NULL, "failed to execute %s: %m", l->command->argv[0]);
 	_exit(error == ENOMEM ? STATUS_OS : STATUS_UNAVAILABLE);
 }
 
 static void
 report_not_started(const struct launch *l)
 {
-	message_always(NULL, "cannot start '%s': %m", l->o->argv[0]);
+	message_always(NULL, "cannot start '%s': %m", l->command->argv[0]);
 }
 
 /* In the child.  If the socket just closes, the parent has reported why. */
@@ -68,7 +62,7 @@ launch_prepare(struct launch *l, struct failure *f)
 	int ends[2];
 
 	l->pid = getpid();
-	if (l->o->flock.no_fork)
+	if (l->no_fork)
 		return 0;
 	/* Not close-on-exec: the front closes only those that are not. */
 	if (socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == -1 ||
@@ -91,9 +85,9 @@ launch_run(const struct launch *l)
 	int wstatus = STATUS_OS << 8; /* that exit status */
 	pid_t pid;
 
-	if (l->o->flock.no_fork)
+	if (l->no_fork)
 		execute(l);
-	restore_caller(l->job);
+	restore_caller(l);
 	/* EPIPE: the child was killed, as its status will show. */
 	if (send(l->start, "", 1, MSG_NOSIGNAL) == -1 && errno != EPIPE)
 		report_not_started(l);

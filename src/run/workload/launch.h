@@ -10,24 +10,25 @@
 #ifndef LAUNCH_H
 #define LAUNCH_H
 
+#include <stdbool.h>
 #include <sys/types.h>
 
+struct command;
 struct failure;
-struct job;
-struct options;
 
 struct launch {
-	const struct options *o;
-	const struct job *job;
-	pid_t pid; /* of the command; with --no-fork, the caller's own */
-	int start; /* a byte on this socket starts the child */
+	const struct command *command;
+	bool no_fork;
+	int close_fd; /* not for the command; or -1 */
+	pid_t pid;    /* of the command; with no_fork, the caller's own */
+	int start;    /* a byte on this socket starts the child */
 };
 
-/* The caller fills o and job.  Returns 0, or -1 with F set. */
+/* The caller fills the first three.  Returns 0, or -1 with F set. */
 int launch_prepare(struct launch *l, struct failure *f);
 /*
  * Restore the caller's signals, start the command, and return its wait status.
- * With --no-fork it does not return.
+ * With no_fork it does not return.
  */
 int launch_run(const struct launch *l);
 

@@ -9,13 +9,10 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
 #include "base/failure.h"
 #include "base/status.h"
-#include "run/job.h"
-#include "run/supervise/keeper_inner.h"
-#include "run/supervise/ping.h"
 #include "run/workload/tree.h"
+#include "run/workload/workload.h"
 
 /* If a call fails so often that is no accident. */
 #define LINK_TRIES 100
@@ -96,32 +93,6 @@ script_told_in_time(int link)
 	return script_told(link) != 0;
 }
 
-/*
- * If the script has its token already, we replace a keeper that was killed; then
- * we must go on, however late it is.
- */
-bool
-script_begin(struct keeper *k)
-{
-	const struct failure none = { .status = 0 };
-	struct keeper_page *page = k->page;
-
-	setsid();
-	script_spare(k->work, 1);
-	lineage_walked(&k->work->lineage);
-	k->pings = ping_listen(k->job->lock->want.name, &page->ping_index);
-	if (!atomic_load(&page->begun) &&
-	    deadline_now() >= deadline_cell_term_at(&page->lease)) {
-		failure_set(&page->result.failure, STATUS_UNAVAILABLE,
-		    "acquired too late to keep it (raise --ttl)");
-		return false;
-	}
-	atomic_store(&page->phase, KEEPER_RUNNING);
-	if (k->job->link != -1)
-		send(k->job->link, &none, sizeof(none), MSG_NOSIGNAL);
-	return true;
-}
-
 struct tree *
 script_tree(const struct workload *w)
 {
@@ -153,7 +124,6 @@ reap(struct workload *w)
 
 const struct workload_kind script_kind = {
 	.noun = "script",
-	.begin = script_begin,
 	.tree = script_tree,
 	.search = search,
 	.reap = reap,

@@ -19,14 +19,12 @@
 #include <sys/types.h>
 
 struct failure;
-struct keeper;
 struct tree;
 struct workload;
 struct workload_kind;
 
 extern const struct workload_kind script_kind;
-/* Its begin() and tree(), which fit any workload of a background keeper. */
-bool script_begin(struct keeper *k);
+/* Its tree(), which fits any workload of a background keeper. */
 struct tree *script_tree(const struct workload *w);
 
 /*

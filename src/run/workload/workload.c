@@ -2,32 +2,23 @@
 #include "run/workload/workload.h"
 
 #include <errno.h>
-#include <limits.h>
 #include <signal.h>
-#include <stdio.h>
 #include <sys/syscall.h>
-#include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
-#include "base/backoff.h"
-#include "lock/lock.h"
+#include "base/deadline.h"
 #include "run/workload/tree.h"
 
 /* How often we walk, at most, until all can be seen. */
 #define WALKS 5
-/* Many take their time to die: as long as they get fewer nothing is wrong. */
-#define PATIENCE_MS 2000
-/* For such a short time nobody asks the server to keep the lock. */
-#define LEAST_MS 20
-/* In the tree "known": its parent was seen to wait for it. */
-#define ROLE_STEP 1
 
 int
-workload_status(int wstatus)
+workload_main_status(const struct workload *w)
 {
-	return wstatus == -1 ? -1 : WIFSIGNALED(wstatus)
-		? 128 + WTERMSIG(wstatus) : WEXITSTATUS(wstatus);
+	bool reported = w->kind->adopted ||
+	    (w->wstatus != -1 && w->known->leader == w->observer.process.pid);
+
+	return reported ? w->wstatus : observer_status(&w->observer);
 }
 
 int
@@ -168,29 +159,22 @@ workload_signal_all(struct workload *w, int signal)
 }
 
 void
-workload_survey(struct workload *w)
-{
-	bool runs;
-
-	workload_signal_all(w, 0);
-	if (w->kind->adopted || w->stopping)
-		return;
-	/* A step in its own session looks like a daemon once its parent dies. */
-	runs = observer_sample(&w->observer);
-	for (size_t i = 0; i < OBSERVER_STEPS; i++)
-		tree_assign(w->known, &w->observer.steps[i], ROLE_STEP);
-	if (runs || w->holders != NULL)
-		tree_forget_daemons(w->known);
-	if (runs)
-		lineage_walked(&w->lineage);
-}
-
-void
-workload_begin_stop(struct workload *w)
+workload_begin_stop(struct workload *w, bool spare_daemons)
 {
 	if (!w->kind->adopted && !w->stopping && tree_runs(&w->observer.process))
 		lineage_walked(&w->lineage);
 	w->stopping = true;
+	w->spare_daemons = spare_daemons;
+}
+
+void
+workload_terminate(struct workload *w, int signal, int64_t kill_at)
+{
+	w->search_until = kill_at;
+	workload_signal_all(w, signal);
+	w->search_until = 0;
+	/* A process that is stopped does nothing before it gets this. */
+	workload_signal_all(w, SIGCONT);
 }
 
 /* What is not adopted by us must not fork any more when the killing begins. */
@@ -204,129 +188,17 @@ freeze(struct workload *w, int64_t end)
 		before = now;
 }
 
-/*
- * KILL and reap until two walks in a row find nothing alive, for at most
- * TIMEOUT_MS, or until only those are left that we may not signal.  Returns how
- * many are left.
- */
-static int
-kill_all(struct workload *w, int timeout_ms)
+int
+workload_kill(struct workload *w, int64_t until)
 {
-	int64_t end = deadline_after_ms(timeout_ms);
-	struct backoff backoff = backoff_start(100000, 5 * DEADLINE_MS);
-	int empty = 0, left;
+	int left = 0;
 
-	workload_begin_stop(w);
 	if (!w->kind->adopted)
-		freeze(w, end);
-	for (;;) {
+		freeze(w, until);
+	for (int walks = 0; walks < 2 && left == 0; walks++) {
 		left = workload_signal_all(w, SIGKILL);
-		if (left > 0 && left == w->denied)
-			return left;
-		w->kind->reap(w);
-		empty = left == 0 ? empty + 1 : 0;
-		if (empty == 2)
-			return 0;
-		if (left == 0)
-			continue;
-		if (deadline_now() >= end)
-			return left;
-		nanosleep(&(struct timespec){ 0, (long)backoff_next(&backoff) },
-		    NULL);
+		if (left == 0 || left != w->denied)
+			w->kind->reap(w);
 	}
-}
-
-bool
-workload_kill(struct workload *w, const struct deadline_cell *lease)
-{
-	int64_t left = deadline_cell_end(lease) - deadline_now();
-	int64_t time = deadline_min(left / 2 / DEADLINE_MS, PATIENCE_MS);
-
-	return kill_all(w, time > LEAST_MS ? (int)time : LEAST_MS) == 0;
-}
-
-/* Returns whether the lock is still ours, as far as we know. */
-static bool
-renew(struct workload_lock *l, bool first)
-{
-	const struct deadline_terms *terms = &l->lock->want.terms;
-	int64_t end = deadline_cell_end(l->lease), now = deadline_now();
-	struct lock_outcome out;
-	enum result result;
-
-	/* The first time at once: the server may know better than we do. */
-	if (!first && now < deadline_cell_renew_at(l->lease))
-		return true;
-	result = lock_renew(l->lock, now + terms->io, true, &out);
-	if (result != RESULT_OK)
-		l->failure = out.failure;
-	switch (result) {
-	case RESULT_OK:
-		deadline_cell_move(l->lease, l->lock->lease_end);
-		return true;
-	case RESULT_LOST:
-		return false;
-	default:
-		return deadline_now() < end;
-	}
-}
-
-/* STUCK: they have had their time to die.  KEPT: the lock is, for them. */
-static void
-tell(const struct workload *w, const struct workload_lock *l, int left,
-    bool stuck, bool kept)
-{
-	const char *many = left == 1 ? "" : "es", *whose = w->kind->noun;
-	const char *lock = l->lock == NULL ? ""
-	    : kept ? "; the lock is kept until they have ended"
-		   : "; the lock cannot be kept for them: ";
-	char what[160], text[512];
-
-	if (w->unseen)
-		snprintf(what, sizeof(what), "cannot find all processes in "
-		    "/proc: processes of the %s may survive", whose);
-	else if (!stuck)
-		snprintf(what, sizeof(what), "%d process%s of the %s did not "
-		    "die in time", left, many, whose);
-	else
-		snprintf(what, sizeof(what), "%d process%s of the %s cannot be "
-		    "killed (%s)", left, many, whose, w->denied > 0
-			? "owned by another user: stop them as that user; next "
-			    "time, put sudo before netflock"
-			: "blocked in the kernel: check for a failed disk or "
-			    "NFS mount");
-	snprintf(text, sizeof(text), "%s%s%.300s", what, lock,
-	    l->lock == NULL || kept ? "" : l->failure.text);
-	l->say(l->arg, text);
-}
-
-bool
-workload_outlast(struct workload *w, struct workload_lock *l)
-{
-	const struct timespec pause = { 0, 50000000 };
-	bool kept = l->lock != NULL, said = false;
-	int64_t stuck_at = 0;
-	int left, fewest = INT_MAX;
-
-	while ((left = kill_all(w, 0)) > 0) {
-		bool stuck, first = fewest == INT_MAX;
-
-		if (left < fewest)
-			stuck_at = deadline_after_ms(PATIENCE_MS);
-		fewest = left < fewest ? left : fewest;
-		stuck = left == w->denied || deadline_now() >= stuck_at;
-		if (kept && !renew(l, first)) {
-			kept = said = false;
-			continue;	/* are there any still? */
-		}
-		/* If others may have the lock now, this is said at once. */
-		if (!said && (stuck || (!kept && l->lock != NULL))) {
-			tell(w, l, left, stuck, kept);
-			said = true;
-		}
-		if (stuck && !kept)
-			break;
-		nanosleep(&pause, NULL);
-	}
-	return kept || l->lock == NULL;
+	return left;
 }

@@ -16,35 +16,20 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "base/failure.h"
 #include "run/workload/lineage.h"
 #include "run/workload/observer.h"
 #include "run/workload/tree.h"
 
-struct deadline_cell;
 struct holders;
-struct keeper;
-struct lock;
 struct workload;
 
 struct workload_kind {
 	const char *noun;	/* what messages call it */
 	/*
-	 * The caller waits until it ends: signals that we get are for it, and
-	 * it must not outlive us.  Otherwise the end of one of our processes
-	 * must change nothing for it.
-	 */
-	bool foreground;
-	/*
 	 * A process of it whose parent ends becomes our child.  Otherwise it
 	 * can only be found if it was known before.
 	 */
 	bool adopted;
-	/*
-	 * Called once by the keeper: from now on it runs under the lock.
-	 * Returns false if not; then the page's failure says why.
-	 */
-	bool (*begin)(struct keeper *k);
 	/*
 	 * Who belongs to it, as far as is known.  NULL: /proc cannot be read.
 	 */
@@ -87,8 +72,8 @@ struct workload {
 	bool unseen;	/* in the last walk: /proc did not show all of them */
 };
 
-/* The status that a shell gives for WSTATUS; -1 if that is not known. */
-int workload_status(int wstatus);
+/* When it has ended: its main process's status, as from observer_status(). */
+int workload_main_status(const struct workload *w);
 
 /* Send SIGNAL to PID alone, if it has not ended.  Returns 0, or errno. */
 int workload_signal(const struct workload *w, int signal);
@@ -99,13 +84,10 @@ int workload_signal(const struct workload *w, int signal);
  */
 int workload_signal_all(struct workload *w, int signal);
 
-/*
- * Walk it without a signal, and note what can no longer be learned once its main
- * process has died.  Sets "denied".
- */
-void workload_survey(struct workload *w);
-/* Set "stopping"; call this before the first signal. */
-void workload_begin_stop(struct workload *w);
+/* Set "stopping" and "spare_daemons"; call this before the first signal. */
+void workload_begin_stop(struct workload *w, bool spare_daemons);
+/* Send SIGNAL to all, and continue them.  A search ends at KILL_AT. */
+void workload_terminate(struct workload *w, int signal, int64_t kill_at);
 /*
  * Walk T, one of its trees.  If a SIGNAL is to follow, tag each process of the
  * job before listing its children, since sudo or an inner lock may have changed
@@ -114,26 +96,9 @@ void workload_begin_stop(struct workload *w);
 bool workload_walk(struct workload *w, struct tree *t, int signal);
 
 /*
- * KILL until nothing is left, or half of the time that LEASE has left is over.
- * Returns whether nothing is left.
+ * KILL every process and reap, without waiting.  Returns how many are left
+ * (rules.md: two empty walks).  A job that keeps forking is chased until UNTIL.
  */
-bool workload_kill(struct workload *w, const struct deadline_cell *lease);
-
-/* The lock that it runs under. */
-struct workload_lock {
-	struct lock *lock; /* NULL: there is none that we can keep */
-	struct deadline_cell *lease;
-	void (*say)(void *arg, const char *text); /* what the user must know */
-	void *arg;
-	struct failure failure; /* why it was lost */
-};
-
-/*
- * After workload_kill(): what cannot be killed (another user's process, one
- * that is stuck in the kernel) keeps the lock.  Renew it, and KILL again and
- * again, as long as something lives.  Returns false if the lock is lost before;
- * then that was said.
- */
-bool workload_outlast(struct workload *w, struct workload_lock *l);
+int workload_kill(struct workload *w, int64_t until);
 
 #endif

@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: MIT */
+#include "run/supervise/loop.h"
+
+#include <signal.h>
+
+#include "run/supervise/notice.h"
+#include "run/supervise/release.h"
+#include "run/workload/script.h"
+#include "run/workload/signals.h"
+#include "run/workload/workload.h"
+
+static void
+decide(struct loop *l, struct plan_event *event)
+{
+	struct page *page = l->job.page;
+	const struct deadline_cell *lease = &page->lease;
+	int64_t now = deadline_now(); /* first, or a stall could fake a loss */
+
+	event->keeper = page_plan(page);
+	event->lease = (struct plan_lease){ deadline_cell_renew_at(lease),
+		deadline_cell_term_at(lease), deadline_cell_kill_at(lease),
+		deadline_cell_end(lease) };
+	event->executing = atomic_load(&page->command.executing);
+	event->renewing = renewal_is_running(l->renewal);
+	l->actions = plan_step(&l->plan, event, now);
+	if (l->actions.todo & PLAN_RECORD_LOSS)
+		notice_record_loss(l);
+	if (!l->plan.front)
+		page_publish(page, &l->plan);
+}
+
+static void
+signal_job(struct loop *l, int forwarded)
+{
+	struct workload *w = l->job.work;
+	unsigned todo = l->actions.todo;
+
+	if (l->plan.stage >= PLAN_DRAINING && l->plan.stage <= PLAN_OUTLASTING)
+		workload_begin_stop(w, l->plan.spare_daemons);
+	if (todo & PLAN_SIGNAL_MAIN)
+		workload_signal(w, forwarded);
+	if (todo & PLAN_SIGNAL_ALL)
+		workload_signal_all(w, forwarded);
+	if (todo & PLAN_TERMINATE)
+		workload_terminate(
+		    w, l->plan.policy->stop_signal, l->plan.kill_at);
+}
+
+/* Whether the job relies on the lock.  If not, it never will. */
+static bool
+settle(const struct loop *l)
+{
+	return l->job.link != -1 ? script_told_in_time(l->job.link)
+				 : atomic_load(&l->job.page->command.executing);
+}
+
+/* Replaces EVENT with the result of the request, if there is one. */
+static void
+act(struct loop *l, struct plan_event *event)
+{
+	struct workload *w = l->job.work;
+
+	if ((l->actions.todo & PLAN_MARK_LOST) && w->kind->lost != NULL)
+		w->kind->lost(w);
+	notice_actions(l, event);
+	signal_job(l, event->number);
+	*event = (struct plan_event){ .kind = PLAN_ON_TIME };
+	l->role->act(l, event);
+	if (l->actions.request == PLAN_SETTLE) {
+		event->kind = settle(l) ? PLAN_ON_CONFIRMED : PLAN_ON_CANCELLED;
+	} else if (l->actions.request == PLAN_KILL) {
+		event->kind = PLAN_ON_KILLED;
+		event->number = workload_kill(w, l->actions.until);
+		event->denied = event->number == w->denied;
+		event->wstatus = w->wstatus;
+	} else if (l->actions.request == PLAN_RELEASE) {
+		event->kind = PLAN_ON_RELEASED;
+		event->lock = release_lock(l);
+	}
+}
+
+void
+loop_feed(struct loop *l, struct plan_event event)
+{
+	while ((l->actions.todo & PLAN_EXIT) == 0) {
+		decide(l, &event);
+		act(l, &event);
+		if (l->actions.request == PLAN_NO_REQUEST)
+			return;
+	}
+}
+
+static void
+receive_renewal(struct loop *l)
+{
+	static const struct plan_event events[RENEWAL_FAILED] = {
+		[RENEWAL_LOST] = { PLAN_ON_LOSS, PLAN_LOST },
+		[RENEWAL_RESET] = { PLAN_ON_LOSS, PLAN_RESET },
+		[RENEWAL_RESET_PENDING] = { PLAN_ON_LOSS, PLAN_RESET_PENDING },
+		[RENEWAL_RETURNED] = { PLAN_ON_RETURNED, PLAN_HELD },
+		[RENEWAL_KEPT] = { PLAN_ON_KEEPING, PLAN_HELD },
+		[RENEWAL_DROPPED] = { PLAN_ON_KEEPING, PLAN_LOST },
+	};
+	enum renewal_news news;
+	struct failure f;
+
+	while ((news = renewal_next(l->renewal, &f)) != RENEWAL_NONE) {
+		if (news < RENEWAL_FAILED) {
+			if (f.status != 0 && l->plan.keeping != PLAN_DROPPED)
+				l->why = f;
+			loop_feed(l, events[news]);
+		} else if (l->actions.renew == RENEWAL_HOLD) {
+			notice_renewal(l, news, f.text);
+		}
+	}
+}
+
+/* Returns when to do so again.  The front seldom renews, so it prepares late.
+ */
+static int64_t
+tend_renewal(struct loop *l)
+{
+	if (l->renewal == NULL && l->actions.renew != RENEWAL_OFF)
+		l->renewal =
+		    renewal_new(l->job.lock, &l->job.page->lease, false, NULL);
+	if (l->renewal == NULL)
+		return DEADLINE_NEVER;
+	l->fds[LOOP_RENEWAL].fd = renewal_fd(l->renewal);
+	return renewal_tend(l->renewal, l->actions.renew);
+}
+
+static void
+await_events(struct loop *l)
+{
+	int64_t at;
+
+	for (int i = 0; i < LOOP_FDS; i++)
+		l->fds[i] = (struct pollfd){ -1, POLLIN, 0 };
+	at = deadline_min(l->actions.wake_at, tend_renewal(l));
+	at = deadline_min(at, l->role->prepare(l));
+	/* poll(2) does not count suspend, but the timer can fail. */
+	l->fds[LOOP_TIMER].fd = l->timer;
+	if (l->timer != -1)
+		deadline_arm(l->timer, at);
+	l->signalled =
+	    deadline_poll(l->fds, l->role->fds, l->job.signals->fd, at) == -1;
+}
+
+void
+loop_run(struct loop *l)
+{
+	const struct plan_event time = { .kind = PLAN_ON_TIME };
+
+	loop_feed(l, time);
+	while ((l->actions.todo & PLAN_EXIT) == 0) {
+		await_events(l);
+		loop_feed(l, time); /* first of all: the host may have slept */
+		l->role->receive(l);
+		if (l->fds[LOOP_RENEWAL].revents != 0)
+			receive_renewal(l);
+		loop_feed(l, time);
+	}
+}

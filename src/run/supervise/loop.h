@@ -1,0 +1,86 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * The event loop of the front and of the keeper.  It turns descriptors and
+ * timers into events for plan_step(), and carries out the actions.
+ *
+ * Only its poll(2) waits, with three exceptions: the keeper waits for exec
+ * (rules.md: exec may hang), a renewal without a thread for its reply, and the
+ * release, when nothing is left to supervise, for its reply.
+ */
+#ifndef LOOP_H
+#define LOOP_H
+
+#include <poll.h>
+
+#include "base/message.h"
+#include "run/supervise/page.h"
+
+struct lock;
+struct signals;
+struct workload;
+
+/* All that the supervisor knows of a job. */
+struct loop_job {
+	struct page *page;
+	struct lock *lock; /* it is held */
+	int64_t waited_ms;
+	struct workload *work;
+	const struct command *command; /* NULL in the background */
+	struct signals *signals;
+	int link;      /* in the background (workload/script.h); else -1 */
+	bool attended; /* stderr is the caller's until the link closes */
+	/* Called in the front.  "started" may be NULL. */
+	void (*log)(void *arg, enum message_event event, const char *text);
+	void (*started)(void *arg);
+	void *arg;
+};
+
+/* The places in loop.fds.  The keeper has none for stderr. */
+enum loop_fd {
+	LOOP_CHANNEL,
+	LOOP_LINK,
+	LOOP_TIMER,
+	LOOP_RENEWAL,
+	LOOP_WORKLOAD,
+	LOOP_PINGS,
+	LOOP_STDERR,
+	LOOP_FDS
+};
+
+struct loop;
+
+/* What differs between the front and the keeper. */
+struct loop_role {
+	int fds;
+	/* Fill its places in loop.fds.  Returns when it must wake up. */
+	int64_t (*prepare)(struct loop *l);
+	/* After poll(2): call loop_feed() for what has happened. */
+	void (*receive)(struct loop *l);
+	/* Carry out its own part of loop.actions.  A request fills *REPLY. */
+	void (*act)(struct loop *l, struct plan_event *reply);
+	/* Returns whether the user gets the message. */
+	bool (*say)(struct loop *l, enum message_event event, const char *text);
+};
+
+/* The first member of a role's struct.  The role fills it up to "timer". */
+struct loop {
+	const struct loop_role *role;
+	struct loop_job job;
+	struct plan plan;
+	struct failure *failure; /* where a loss is recorded */
+	int channel;		 /* -1: the other process is gone */
+	int timer; /* CLOCK_BOOTTIME, which counts suspend; or -1 */
+	struct plan_actions actions; /* of the last step */
+	struct pollfd fds[LOOP_FDS + 1];
+	bool signalled; /* signals_next() has something */
+	struct renewal *renewal;
+	struct failure why; /* of the last loss, or failed release */
+	bool slow;	    /* the user knows that the ttl is too short */
+};
+
+/* Deliver EVENT, and the results of the requests that follow from it. */
+void loop_feed(struct loop *l, struct plan_event event);
+/* Returns when the plan says to exit. */
+void loop_run(struct loop *l);
+
+#endif

@@ -1,0 +1,248 @@
+/* SPDX-License-Identifier: MIT */
+#include "run/supervise/notice.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "base/duration.h"
+#include "lock/lock.h"
+#include "run/workload/workload.h"
+
+#define OVERDUE "it could not be renewed in time"
+#define RAN_LONGER "the command ran longer than %s"
+#define TIME_SIZE 24
+#define END_SIZE 40
+
+void
+notice_say(struct loop *l, enum message_event event, const char *format, ...)
+{
+	char text[sizeof(struct page_message) - 1];
+	va_list args;
+
+	va_start(args, format);
+	vsnprintf(text, sizeof(text), format, args);
+	va_end(args);
+	if (l->role->say(l, event, text))
+		l->job.page->said |=
+		    event == MESSAGE_LOST || event == MESSAGE_RESET ||
+		    event == MESSAGE_TIMED_OUT || event == MESSAGE_ERROR;
+}
+
+static const char *
+format_time(char text[static TIME_SIZE], int64_t time)
+{
+	return duration_format(
+	    text, TIME_SIZE, time > 0 ? time / DEADLINE_MS : 0);
+}
+
+/* What becomes of the lock if nobody can reach the server. */
+static const char *
+describe_end(const struct loop *l, char text[static END_SIZE])
+{
+	int64_t end = deadline_cell_end(&l->job.page->lease);
+	char left[TIME_SIZE];
+
+	if (l->job.lock->want.endless)
+		return "it stays until 'netflock reset'";
+	snprintf(text, END_SIZE, "it expires in %s",
+	    format_time(left, end - deadline_now()));
+	return text;
+}
+
+static const char *
+why(const struct loop *l)
+{
+	return l->why.status != 0 ? l->why.text : OVERDUE;
+}
+
+void
+notice_record_loss(struct loop *l)
+{
+	failure_set(l->failure, STATUS_LOST, "lock lost: %s", why(l));
+}
+
+/* rules.md: measured stop time */
+static void
+warn_if_slow(struct loop *l)
+{
+	int64_t ttl = deadline_cell_needs_ttl_ms(&l->job.page->lease);
+	char enough[TIME_SIZE];
+
+	if (ttl > 0 && !l->slow)
+		notice_say(l, MESSAGE_WARNING,
+		    "if the lock is lost, the %s cannot be stopped in time: it "
+		    "has too many processes, or the host is too busy; --ttl %s "
+		    "would be enough",
+		    l->job.work->kind->noun,
+		    format_time(enough, ttl * DEADLINE_MS));
+	l->slow = ttl > 0;
+}
+
+static void
+say_lost(struct loop *l)
+{
+	const struct plan *p = &l->plan;
+	enum message_event event =
+	    p->lock == PLAN_LOST ? MESSAGE_LOST : MESSAGE_RESET;
+
+	if (l->actions.todo & PLAN_SAY_LOST_AT_END)
+		notice_say(l, event,
+		    "%s; the command has ended, but did not hold it throughout",
+		    l->failure->text);
+	else
+		notice_say(l, event,
+		    p->policy->warn_only && p->lock >= PLAN_RESET
+			? "%s; the %s continues without it"
+			: "%s; stopping the %s",
+		    l->failure->text, l->job.work->kind->noun);
+}
+
+static void
+say_survivors(struct loop *l, int count)
+{
+	const struct workload *w = l->job.work;
+	const char *many = count == 1 ? "" : "es";
+	const char *const fates[] = { [PLAN_UNNEEDED] = "",
+		[PLAN_KEPT] = "; the lock is kept until they have ended",
+		[PLAN_DROPPED] = "; the lock cannot be kept for them: " };
+	char what[160];
+
+	if (w->unseen)
+		snprintf(what, sizeof(what),
+		    "cannot find all processes in /proc: processes of the %s "
+		    "may survive",
+		    w->kind->noun);
+	else if ((l->actions.todo & PLAN_SAY_STUCK) == 0)
+		snprintf(what, sizeof(what),
+		    "%d process%s of the %s did not die in time", count, many,
+		    w->kind->noun);
+	else
+		snprintf(what, sizeof(what),
+		    "%d process%s of the %s cannot be killed (%s)", count, many,
+		    w->kind->noun,
+		    w->denied > 0 ? "owned by another user: stop them as that "
+				    "user; next time, put sudo before netflock"
+				  : "blocked in the kernel: check for a failed "
+				    "disk or NFS mount");
+	notice_say(l, MESSAGE_ERROR, "%s%s%.300s", what, fates[l->plan.keeping],
+	    l->plan.keeping == PLAN_DROPPED ? why(l) : "");
+}
+
+void
+notice_actions(struct loop *l, const struct plan_event *event)
+{
+	unsigned todo = l->actions.todo;
+	char text[END_SIZE];
+
+	if (todo & PLAN_SAY_SLOW)
+		warn_if_slow(l);
+	if (todo & (PLAN_SAY_LOST | PLAN_SAY_LOST_AT_END))
+		say_lost(l);
+	if (todo & PLAN_SAY_TIMEOUT)
+		notice_say(l, MESSAGE_TIMED_OUT, RAN_LONGER "; stopping it",
+		    format_time(text, l->plan.policy->max_runtime));
+	if (todo & PLAN_SAY_LEFT_BEHIND)
+		notice_say(l, MESSAGE_NOTE,
+		    "the command ended and left processes behind; they run "
+		    "without the lock");
+	if (todo & PLAN_SAY_STOPPING_REST)
+		notice_say(l, MESSAGE_NOTE,
+		    "stopping the processes that the %s left behind",
+		    l->job.work->kind->noun);
+	if (todo & PLAN_SAY_SURVIVORS)
+		say_survivors(l, event->number);
+	if (todo & PLAN_SAY_RENEWAL_HANGS)
+		notice_say(l, MESSAGE_WARNING,
+		    "cannot release the lock: the renewal hangs; %s",
+		    describe_end(l, text));
+}
+
+void
+notice_renewal(struct loop *l, enum renewal_news news, const char *text)
+{
+	char end[END_SIZE];
+
+	if (news == RENEWAL_FAILED) {
+		notice_say(l, MESSAGE_OUTAGE,
+		    "cannot renew the lock: %s; still trying, %s", text,
+		    describe_end(l, end));
+		warn_if_slow(l);
+	} else if (news == RENEWAL_RECOVERED) {
+		notice_say(l, MESSAGE_RECOVERED, "the lock is renewed again");
+	} else if (news == RENEWAL_RESTORED) {
+		notice_say(l, MESSAGE_RESTORED,
+		    "the server had forgotten the lock; it is held again");
+	} else if (news == RENEWAL_WARNING) {
+		notice_say(l, MESSAGE_WARNING, "%s", text);
+	}
+}
+
+/* After a takeover of the job, notice_failure() includes it. */
+void
+notice_release(
+    struct loop *l, enum result result, const struct lock_outcome *out)
+{
+	const struct plan *p = &l->plan;
+	char end[END_SIZE];
+
+	if (l->why.status == 0 || p->cause >= PLAN_KEEPER_DIED)
+		return;
+	if (p->ran &&
+	    (p->front || (result == RESULT_OK && p->lock == PLAN_HELD)))
+		notice_say(l, p->front ? MESSAGE_ERROR : MESSAGE_WARNING,
+		    "cannot release the lock: %s", l->why.text);
+	/* If nothing has run, an expired lock does not matter. */
+	if (p->front || p->lock != PLAN_HELD || result == RESULT_OK ||
+	    result == RESULT_LOST ||
+	    (!p->ran && deadline_now() >= l->job.lock->lease_end))
+		return;
+	if (out->unreplicated)
+		notice_say(l, MESSAGE_WARNING,
+		    "the lock is released, but %s; after a failover this run "
+		    "may not count for --once-per",
+		    l->why.text);
+	else
+		notice_say(l, MESSAGE_WARNING,
+		    "cannot release the lock: %s; %s%s", l->why.text,
+		    describe_end(l, end),
+		    plan_verdict(p).once
+			? ", and this run does not count for --once-per"
+			: "");
+}
+
+static void
+describe_takeover(const struct loop *l, struct failure *f)
+{
+	const struct plan *p = &l->plan;
+	int status = plan_verdict(p).status;
+	bool dropped = p->keeping == PLAN_DROPPED;
+
+	failure_set(f, status, "%s%s%s",
+	    p->cause == PLAN_EXEC_HUNG ? f->text
+	    : p->cause == PLAN_KEEPER_DIED
+		? "the lock's keeper process was killed"
+		: "the lock's keeper process was stopped",
+	    p->ran ? "; the command was killed" : "",
+	    dropped ? ", but some of its processes survived: the lock is left "
+		      "to expire"
+		    : "");
+	if (!dropped && status == STATUS_INTERNAL && l->why.status != 0)
+		failure_set(f, status, "%s; the lock was not released: %s",
+		    f->text, l->why.text);
+}
+
+void
+notice_failure(const struct loop *l, struct failure *f)
+{
+	const struct plan *p = &l->plan;
+	char limit[TIME_SIZE];
+
+	*f = l->failure->status != 0 ? *l->failure : l->job.page->failure;
+	if (p->cause == PLAN_KEEPER_SLOW && p->lock == PLAN_HELD)
+		failure_set(f, STATUS_LOST, "lock lost: " OVERDUE);
+	else if (p->cause >= PLAN_KEEPER_DIED && p->cause != PLAN_KEEPER_SLOW)
+		describe_takeover(l, f);
+	else if (plan_verdict(p).outcome == PLAN_TIMED_OUT)
+		failure_set(f, STATUS_TIMEOUT, RAN_LONGER,
+		    format_time(limit, p->policy->max_runtime));
+}

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: MIT */
+/* The supervisor's messages, which it passes to the role's say(). */
+#ifndef NOTICE_H
+#define NOTICE_H
+
+#include "base/result.h"
+#include "run/supervise/loop.h"
+
+struct lock_outcome;
+
+void notice_say(struct loop *l, enum message_event event, const char *format,
+    ...) __attribute__((format(printf, 3, 4)));
+/* Carry out PLAN_RECORD_LOSS.  Without L->why, the lease has run out. */
+void notice_record_loss(struct loop *l);
+/* Carry out the PLAN_SAY_* that EVENT has caused. */
+void notice_actions(struct loop *l, const struct plan_event *event);
+/* NEWS is RENEWAL_FAILED or later. */
+void notice_renewal(struct loop *l, enum renewal_news news, const char *text);
+void notice_release(
+    struct loop *l, enum result result, const struct lock_outcome *out);
+/* When the front's plan is done: describe what went wrong, if anything. */
+void notice_failure(const struct loop *l, struct failure *f);
+
+#endif

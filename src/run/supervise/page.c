@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: MIT */
+#include "run/supervise/page.h"
+
+#include <stddef.h>
+#include <sys/mman.h>
+
+struct page *
+page_new(const struct plan_policy *policy, int64_t lease_end)
+{
+	struct page *page = mmap(NULL, sizeof(*page), PROT_READ | PROT_WRITE,
+	    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+
+	if (page == MAP_FAILED)
+		return NULL;
+	deadline_cell_init(&page->lease, &policy->terms, lease_end);
+	page->plans[0] = plan_new(policy, false);
+	return page;
+}
+
+void
+page_publish(struct page *page, const struct plan *plan)
+{
+	page->plans[(atomic_load(&page->version) + 1) % 2] = *plan;
+	atomic_fetch_add(&page->version, 1);
+}
+
+struct plan
+page_plan(const struct page *page)
+{
+	for (;;) {
+		unsigned version = atomic_load(&page->version);
+		struct plan plan = page->plans[version % 2];
+
+		atomic_thread_fence(memory_order_acquire);
+		if (atomic_load(&page->version) == version)
+			return plan;
+	}
+}

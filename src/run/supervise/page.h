@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * What the front and the keeper share: a page of memory, which outlives both,
+ * and the format of their channel.  The channel is a socket pair of packets; it
+ * closes when either process dies.
+ */
+#ifndef PAGE_H
+#define PAGE_H
+
+#include <stdatomic.h>
+#include <sys/types.h>
+
+#include "base/failure.h"
+#include "run/supervise/plan.h"
+#include "run/workload/command.h"
+
+enum page_sync { PAGE_SYNC_NONE, PAGE_SYNC_REQUESTED, PAGE_SYNC_DONE };
+
+struct page {
+	struct deadline_cell lease;
+	struct command_state command;
+	struct plan plans[2]; /* see page_publish() */
+	_Atomic unsigned version;
+	_Atomic uint64_t received, forwarded; /* see struct interrupt_facts */
+	_Atomic int sync;		      /* enum page_sync */
+	pid_t front;
+	int ping_index;		/* of a background keeper (ping.h) */
+	struct failure failure; /* why the lock is lost, or nothing started */
+	bool said;		/* the user knows why the job was stopped */
+};
+
+/* A packet to the front.  One to the keeper is an int: a signal, or PAGE_*. */
+struct page_message {
+	char event; /* enum message_event */
+	char text[700];
+};
+#define PAGE_RESET (-1) /* the lock of a file was reset */
+#define PAGE_WAKE 0
+
+/* It lasts as long as the process, and so must POLICY.  NULL: errno. */
+struct page *page_new(const struct plan_policy *policy, int64_t lease_end);
+/* For the keeper.  Readers get a whole plan even if it is killed meanwhile. */
+void page_publish(struct page *page, const struct plan *plan);
+struct plan page_plan(const struct page *page);
+
+#endif

@@ -1,0 +1,719 @@
+/* SPDX-License-Identifier: MIT */
+#include "run/supervise/plan.h"
+
+#include <limits.h>
+#include <signal.h>
+
+#include "base/status.h"
+
+/* Most commands have ended by then, and a reset is still seen within 100 ms. */
+#define RENEWAL_START (75 * DEADLINE_MS)
+/* How long a daemon that a signal handler starts may take to call setsid(2). */
+#define DETACH_TIME (200 * DEADLINE_MS)
+/* Processes are not stuck as long as they get fewer within this time. */
+#define DYING_TIME (2000 * DEADLINE_MS)
+/* The server is not asked to keep the lock for a shorter time than this. */
+#define DYING_LEAST (20 * DEADLINE_MS)
+#define KILL_PAUSE_MOST (5 * DEADLINE_MS)
+#define POLL_TIME (50 * DEADLINE_MS)
+/* How long a keeper may take to find that it is too late, or to exit. */
+#define KEEPER_TIME (1000 * DEADLINE_MS)
+#define FORK_PAUSE (20 * DEADLINE_MS)
+#define REPLACEMENTS_MAX 100
+
+struct step {
+	struct plan *plan;
+	const struct plan_policy *policy;
+	const struct plan_event *event;
+	const struct plan_lease *lease;
+	int64_t now;
+	struct plan_actions actions;
+};
+
+static bool
+is_gone(const struct plan *p)
+{
+	return p->lock >= PLAN_RESET;
+}
+
+static bool
+is_between(const struct plan *p, enum plan_stage first, enum plan_stage last)
+{
+	return p->stage >= first && p->stage <= last;
+}
+
+static void
+enter(struct step *s, enum plan_stage stage, int64_t due)
+{
+	s->plan->stage = stage;
+	s->plan->since = s->now;
+	s->plan->due = due;
+	s->plan->reported = false;
+}
+
+/* Returns whether AT has come.  Otherwise the loop wakes up then. */
+static bool
+is_due(struct step *s, int64_t at)
+{
+	if (s->now < at)
+		s->actions.wake_at = deadline_min(s->actions.wake_at, at);
+	return s->now >= at;
+}
+
+/* A lock that is lost or has expired is released only to let others go on. */
+static int64_t
+release_deadline(const struct step *s)
+{
+	int64_t io = s->policy->terms.io;
+
+	if (s->plan->lock != PLAN_HELD || s->now >= s->lease->end)
+		return s->now + io;
+	return deadline_min(
+	    s->lease->end, s->now + (plan_verdict(s->plan).once ? 6 : 2) * io);
+}
+
+/* NEXT is RELEASING, or DONE if the lock is not to be released. */
+static void
+finish(struct step *s, enum plan_stage next)
+{
+	s->plan->ended = s->now;
+	enter(s, next, release_deadline(s));
+}
+
+static void
+stop(struct step *s, enum plan_cause cause, int64_t kill_at)
+{
+	struct plan *p = s->plan;
+
+	if (p->cause == PLAN_NO_CAUSE)
+		p->cause = cause;
+	p->kill_at = deadline_min(p->kill_at, kill_at);
+	if (p->stage >= PLAN_STOPPING)
+		return;
+	enter(s, PLAN_STOPPING, DEADLINE_NEVER);
+	if (s->now < p->kill_at)
+		s->actions.todo |= PLAN_TERMINATE;
+}
+
+static void
+begin_killing(struct step *s)
+{
+	int64_t time = deadline_min((s->lease->end - s->now) / 2, DYING_TIME);
+
+	enter(s, PLAN_KILLING, s->now);
+	s->plan->until = s->now + (time > DYING_LEAST ? time : DYING_LEAST);
+}
+
+/* rules.md: lock loss */
+static void
+act_on_loss(struct step *s)
+{
+	if (s->plan->stage == PLAN_OFFERED)
+		s->actions.request = PLAN_SETTLE;
+	else if (!is_gone(s->plan))
+		stop(s, PLAN_LOCK_LOSS, s->now + s->policy->stop_timeout);
+	else if (!s->policy->warn_only)
+		stop(s, PLAN_LOCK_LOSS, s->plan->kill_at);
+	else if (!s->policy->foreground) /* nobody waits for its end */
+		finish(s, PLAN_DONE);
+}
+
+static void
+lose(struct step *s, enum plan_lock lock)
+{
+	struct plan *p = s->plan;
+	bool first = p->lock == PLAN_HELD;
+
+	if (lock <= p->lock || is_gone(p))
+		return;
+	p->lock = lock;
+	if (first)
+		s->actions.todo |= PLAN_RECORD_LOSS | PLAN_MARK_LOST;
+	if (p->stage == PLAN_RELEASING) {
+		if (first && !p->front)
+			s->actions.todo |= PLAN_SAY_LOST_AT_END;
+		return;
+	}
+	if (first && p->stage != PLAN_OFFERED)
+		s->actions.todo |= PLAN_SAY_LOST;
+	if (is_gone(p) && !s->policy->warn_only)
+		p->kill_at =
+		    deadline_min(deadline_min(p->kill_at, s->lease->kill_at),
+			s->now + s->policy->terms.kill_after);
+	act_on_loss(s);
+}
+
+/* ------------------------------------------------------------------ */
+/* The front, until it takes over. */
+
+static void
+kill_keeper(struct step *s, enum plan_cause cause)
+{
+	s->plan->cause = cause;
+	s->actions.todo |= PLAN_KILL_KEEPER;
+	enter(s, PLAN_REAPING, DEADLINE_NEVER);
+}
+
+/* When the keeper has to send KILL.  After a reset that is long before D. */
+static int64_t
+keeper_kill_at(const struct step *s)
+{
+	const struct plan *k = &s->event->keeper;
+
+	return deadline_min(
+	    s->lease->kill_at, is_gone(k) ? k->kill_at : DEADLINE_NEVER);
+}
+
+/*
+ * By then a keeper has seen that the lease is lost, or has finished killing, or
+ * has renewed the lease for the survivors.  One that has started nothing by
+ * then never will, so it has time to report why.
+ */
+static int64_t
+keeper_overdue_at(const struct step *s)
+{
+	const struct plan *k = &s->event->keeper;
+	int64_t kill_at = keeper_kill_at(s), end = s->lease->end;
+	int64_t due =
+	    (is_gone(k) ? kill_at : s->lease->term_at) + (end - kill_at) / 2;
+
+	if (s->policy->warn_only || k->stage >= PLAN_RELEASING)
+		return DEADLINE_NEVER;
+	if (k->stage == PLAN_OUTLASTING)
+		return end - (end - s->lease->kill_at) / 2;
+	if (k->stage == PLAN_STARTING && !s->event->executing && s->now >= due)
+		return s->plan->since + KEEPER_TIME;
+	return due;
+}
+
+static void
+watch(struct step *s)
+{
+	if (is_due(s, keeper_overdue_at(s))) {
+		kill_keeper(s, PLAN_KEEPER_SLOW);
+	} else if (s->event->keeper.stage == PLAN_STARTING &&
+		   is_due(s, s->lease->renew_at)) {
+		/* rules.md: exec may hang */
+		if (s->event->executing)
+			s->actions.renew = RENEWAL_DEPUTY;
+		is_due(s, s->now + POLL_TIME);
+	}
+}
+
+/* The front has taken over a job that relies on the lock. */
+static void
+seize(struct step *s)
+{
+	s->plan->ran = true;
+	s->plan->spare_daemons = false;
+	if (s->policy->warn_only && !s->policy->foreground) {
+		s->plan->keeping = PLAN_DROPPED;
+		finish(s, PLAN_DONE);
+	} else {
+		s->plan->keeping = PLAN_UNNEEDED;
+		begin_killing(s);
+	}
+}
+
+/* rules.md: mutual supervision */
+static void
+take_over(struct step *s)
+{
+	struct plan *p = s->plan;
+	enum plan_cause cause = p->cause;
+
+	*p = s->event->keeper;
+	p->front = true;
+	if (p->stage >= PLAN_RELEASING) {
+		p->due = release_deadline(s);
+		return;
+	}
+	if (cause == PLAN_KEEPER_SLOW && p->stage < PLAN_KILLING)
+		cause = PLAN_KEEPER_STALLED;
+	p->cause = cause != PLAN_NO_CAUSE ? cause : PLAN_KEEPER_DIED;
+	if (cause == PLAN_EXEC_HUNG)
+		p->lock = PLAN_LOST;
+	if (p->stage <= PLAN_OFFERED)
+		s->actions.request = PLAN_SETTLE;
+	else
+		seize(s);
+}
+
+/* rules.md: script supervision */
+static void
+on_keeper_gone(struct step *s)
+{
+	if (s->policy->foreground || s->event->keeper.stage >= PLAN_RELEASING ||
+	    s->now >= keeper_kill_at(s) ||
+	    s->plan->replaced++ == REPLACEMENTS_MAX) {
+		take_over(s);
+		return;
+	}
+	enter(s, PLAN_REPLACING, s->now + FORK_PAUSE);
+	s->actions.request = PLAN_FORK;
+}
+
+/* Only a debugger can keep a dead keeper from being reaped. */
+static void
+await_keeper(struct step *s)
+{
+	bool over = s->event->keeper.stage >= PLAN_RELEASING;
+
+	if (is_due(s, s->plan->since +
+			  (over ? KEEPER_TIME : s->policy->terms.slack / 4)))
+		on_keeper_gone(s);
+}
+
+static void
+fork_again(struct step *s)
+{
+	if (s->actions.request == PLAN_FORK)
+		return;
+	if (is_due(s, deadline_min(s->lease->term_at, keeper_kill_at(s)))) {
+		take_over(s);
+	} else if (is_due(s, s->plan->due)) {
+		s->plan->due = s->now + FORK_PAUSE;
+		s->actions.request = PLAN_FORK;
+	}
+}
+
+static void
+on_keeper_forked(struct step *s)
+{
+	s->plan->cause = PLAN_NO_CAUSE;
+	s->plan->count = 0;
+	enter(s, PLAN_WATCHING, DEADLINE_NEVER);
+}
+
+/* rules.md: a stopped keeper */
+static void
+on_keeper_stopped(struct step *s)
+{
+	if (++s->plan->count == 1)
+		s->actions.todo |= PLAN_CONTINUE_KEEPER;
+	else
+		kill_keeper(s, PLAN_KEEPER_STALLED);
+}
+
+static void
+on_keeper_exiting(struct step *s)
+{
+	enter(s, PLAN_REAPING, DEADLINE_NEVER);
+}
+
+/* ------------------------------------------------------------------ */
+/* The job. */
+
+/* A replacement repeats what its predecessor may not have carried out. */
+static void
+on_started(struct step *s)
+{
+	struct plan *p = s->plan;
+	int64_t most = s->policy->max_runtime;
+
+	s->actions.todo |= PLAN_ANNOUNCE;
+	if (p->stage == PLAN_STARTING) {
+		p->started = s->event->began;
+		p->ran = true;
+		enter(s, s->policy->foreground ? PLAN_RUNNING : PLAN_OFFERED,
+		    most > 0 ? p->started + most : DEADLINE_NEVER);
+	}
+	if (p->stage >= PLAN_STOPPING) {
+		p->stage = PLAN_DRAINING;
+		p->keeping = PLAN_UNNEEDED;
+		stop(s, p->cause, p->kill_at);
+	}
+	if (p->lock != PLAN_HELD) {
+		s->actions.todo |= PLAN_MARK_LOST;
+		act_on_loss(s);
+	}
+}
+
+/* A replacement that cannot start leaves the job to the next one. */
+static void
+on_not_started(struct step *s)
+{
+	if (s->plan->stage != PLAN_STARTING) {
+		s->actions.todo |= PLAN_EXIT;
+		return;
+	}
+	s->plan->wstatus = s->event->number << 8;
+	finish(s, PLAN_RELEASING);
+}
+
+static void
+on_confirmed(struct step *s)
+{
+	if (s->plan->front) {
+		seize(s);
+		return;
+	}
+	s->plan->stage = PLAN_RUNNING;
+	s->actions.request = PLAN_REAP;
+	if (s->plan->lock != PLAN_HELD) {
+		s->actions.todo |= PLAN_SAY_LOST;
+		act_on_loss(s);
+	}
+}
+
+static void
+on_cancelled(struct step *s)
+{
+	if (s->plan->front)
+		s->plan->ran = false;
+	else if (s->plan->lock != PLAN_HELD)
+		s->actions.todo |= PLAN_SAY_LOST_AT_END;
+	finish(s, PLAN_RELEASING);
+}
+
+static void
+on_signal(struct step *s)
+{
+	bool all = s->policy->wait_all &&
+		   is_between(s->plan, PLAN_SYNCING, PLAN_DRAINING);
+
+	s->actions.todo |= all ? PLAN_SIGNAL_ALL : PLAN_SIGNAL_MAIN;
+}
+
+/* The main process has ended (rules.md: interrupted jobs). */
+static void
+decide_on_rest(struct step *s)
+{
+	struct plan *p = s->plan;
+	struct interrupt_facts facts = s->event->end;
+	enum interrupt_action action;
+
+	facts.unwatched = !s->policy->foreground;
+	facts.wait_all = s->policy->wait_all;
+	facts.kill_all = s->policy->kill_all;
+	action = interrupt_decide(&facts);
+	if (s->policy->foreground && action != INTERRUPT_STOP_ALL &&
+	    !s->event->synced) {
+		if (p->stage != PLAN_SYNCING)
+			s->actions.todo |= PLAN_SYNC;
+		p->stage = PLAN_SYNCING;
+	} else if (action == INTERRUPT_LEAVE) {
+		if (!s->event->empty)
+			s->actions.todo |= PLAN_SAY_LEFT_BEHIND;
+		finish(s, PLAN_RELEASING);
+	} else {
+		p->stage = PLAN_DRAINING;
+		p->spare_daemons = action == INTERRUPT_STOP_SESSION ||
+				   action == INTERRUPT_WAIT_SESSION;
+		if (action >= INTERRUPT_STOP_SESSION) {
+			p->cause = PLAN_INTERRUPTED;
+			p->due = DEADLINE_NEVER; /* the status is settled */
+		}
+		s->actions.request = PLAN_REAP;
+	}
+}
+
+/* A background job's orphans are only searched for from DRAINING on. */
+static void
+on_reaped(struct step *s)
+{
+	struct plan *p = s->plan;
+	const struct plan_event *e = s->event;
+
+	p->wstatus = e->wstatus;
+	if (!e->ended)
+		return;
+	if (p->stage == PLAN_OFFERED) {
+		s->actions.request = PLAN_SETTLE;
+	} else if (e->empty &&
+		   (s->policy->foreground || p->stage >= PLAN_DRAINING)) {
+		finish(s, PLAN_RELEASING);
+	} else if (p->stage < PLAN_DRAINING) {
+		decide_on_rest(s);
+	} else if (p->stage == PLAN_DRAINING && p->cause == PLAN_INTERRUPTED &&
+		   !p->reported) {
+		p->reported = true;
+		p->due = s->now + (p->spare_daemons ? DETACH_TIME : 0);
+		s->actions.todo |= PLAN_SAY_STOPPING_REST;
+	}
+}
+
+static void
+drop(struct step *s)
+{
+	struct plan *p = s->plan;
+
+	p->keeping = PLAN_DROPPED;
+	p->reported = false;
+	if (!p->front) {
+		p->lock = PLAN_LOST;
+		s->actions.todo |= PLAN_RECORD_LOSS;
+	}
+}
+
+/* rules.md: what cannot be killed keeps the lock */
+static void
+outlast(struct step *s)
+{
+	struct plan *p = s->plan;
+	int64_t end = s->lease->end > p->since ? s->lease->end : p->since;
+	bool stuck;
+
+	if (s->event->number < p->count) {
+		p->count = s->event->number;
+		p->until = s->now + DYING_TIME;
+	}
+	stuck = s->event->denied || s->now >= p->until;
+	p->due = s->now + POLL_TIME;
+	if ((p->keeping == PLAN_ASKING || p->keeping == PLAN_KEPT) &&
+	    s->now >= end + 2 * s->policy->terms.io) /* the renewal hangs */
+		drop(s);
+	if (p->keeping == PLAN_ASKING)
+		return;
+	if (!p->reported && (stuck || p->keeping == PLAN_DROPPED)) {
+		p->reported = true;
+		s->actions.todo |=
+		    PLAN_SAY_SURVIVORS | (stuck ? PLAN_SAY_STUCK : 0);
+	}
+	if (stuck && p->keeping != PLAN_KEPT)
+		finish(s, s->policy->locked ? PLAN_DONE : PLAN_RELEASING);
+}
+
+/* rules.md: kill before release */
+static void
+on_killed(struct step *s)
+{
+	struct plan *p = s->plan;
+
+	p->wstatus = s->event->wstatus;
+	if (s->event->number == 0) {
+		finish(
+		    s, p->keeping == PLAN_DROPPED ? PLAN_DONE : PLAN_RELEASING);
+	} else if (p->stage == PLAN_OUTLASTING) {
+		outlast(s);
+	} else if (s->event->denied || s->now >= p->until) {
+		enter(s, PLAN_OUTLASTING, s->now);
+		p->count = INT_MAX;
+		p->keeping = s->policy->locked ? PLAN_ASKING : PLAN_UNNEEDED;
+	} else {
+		p->due = s->now +
+			 deadline_min(s->now - p->since + 1, KILL_PAUSE_MOST);
+	}
+}
+
+static void
+on_keeping(struct step *s)
+{
+	if (s->plan->keeping == PLAN_DROPPED)
+		return;
+	if (s->event->lock == PLAN_HELD)
+		s->plan->keeping = PLAN_KEPT;
+	else
+		drop(s);
+	s->plan->due = s->now;
+}
+
+static void
+on_loss(struct step *s)
+{
+	if (s->plan->stage == PLAN_WATCHING) {
+		if (s->event->keeper.stage != PLAN_STARTING)
+			return; /* the keeper will find out */
+		s->actions.todo |= PLAN_RECORD_LOSS;
+		kill_keeper(s, PLAN_EXEC_HUNG);
+	} else if (!s->plan->front) {
+		lose(s, s->event->lock);
+	}
+}
+
+static void
+on_returned(struct step *s)
+{
+	finish(s, PLAN_DONE);
+}
+
+/* rules.md: no false success */
+static void
+on_released(struct step *s)
+{
+	if (s->plan->ran && s->plan->cause < PLAN_KEEPER_DIED)
+		lose(s, s->event->lock);
+	s->plan->stage = PLAN_DONE;
+}
+
+static void
+on_front_gone(struct step *s)
+{
+	if (s->policy->foreground)
+		stop(s, PLAN_FRONT_DIED, 0);
+}
+
+/* ------------------------------------------------------------------ */
+
+#define STAGES(first, last) ((2U << PLAN_##last) - (1U << PLAN_##first))
+
+/* An event is ignored in all other stages. */
+static const struct {
+	unsigned stages;
+	void (*handle)(struct step *s);
+} rules[PLAN_EVENT_KINDS] = {
+	[PLAN_ON_STARTED] = { STAGES(STARTING, OUTLASTING), on_started },
+	[PLAN_ON_NOT_STARTED] = { STAGES(STARTING, OUTLASTING),
+	    on_not_started },
+	[PLAN_ON_CONFIRMED] = { STAGES(STARTING, OFFERED), on_confirmed },
+	[PLAN_ON_CANCELLED] = { STAGES(STARTING, OFFERED), on_cancelled },
+	[PLAN_ON_SIGNAL] = { STAGES(RUNNING, STOPPING), on_signal },
+	[PLAN_ON_REAPED] = { STAGES(OFFERED, STOPPING), on_reaped },
+	[PLAN_ON_KILLED] = { STAGES(KILLING, OUTLASTING), on_killed },
+	[PLAN_ON_LOSS] = { STAGES(OFFERED, KILLING) |
+			       STAGES(RELEASING, RELEASING) |
+			       STAGES(WATCHING, WATCHING),
+	    on_loss },
+	[PLAN_ON_RETURNED] = { STAGES(OFFERED, STOPPING) |
+				   STAGES(RELEASING, RELEASING),
+	    on_returned },
+	[PLAN_ON_KEEPING] = { STAGES(OUTLASTING, OUTLASTING), on_keeping },
+	[PLAN_ON_RELEASED] = { STAGES(RELEASING, RELEASING), on_released },
+	[PLAN_ON_FRONT_GONE] = { STAGES(RUNNING, STOPPING), on_front_gone },
+	[PLAN_ON_KEEPER_FORKED] = { STAGES(WATCHING, REPLACING),
+	    on_keeper_forked },
+	[PLAN_ON_KEEPER_STOPPED] = { STAGES(WATCHING, WATCHING),
+	    on_keeper_stopped },
+	[PLAN_ON_KEEPER_EXITING] = { STAGES(WATCHING, WATCHING),
+	    on_keeper_exiting },
+	[PLAN_ON_KEEPER_GONE] = { STAGES(WATCHING, REAPING), on_keeper_gone },
+};
+
+/* rules.md: dead before the end */
+static void
+guard_lease(struct step *s)
+{
+	if (is_due(s, s->lease->term_at)) {
+		s->actions.todo |= PLAN_SAY_SLOW;
+		lose(s, PLAN_LOST);
+	} else if (s->policy->losable &&
+		   is_due(s, s->plan->started + RENEWAL_START)) {
+		s->actions.renew = RENEWAL_HOLD;
+	}
+}
+
+/* Waiting for PLAN_ON_TIME lets the loop deliver what it has pending. */
+static void
+release_if_idle(struct step *s)
+{
+	if (s->event->kind != PLAN_ON_TIME) {
+		s->actions.wake_at = s->now;
+	} else if (!s->event->renewing) {
+		s->actions.request = PLAN_RELEASE;
+		s->actions.until = release_deadline(s);
+	} else if (is_due(s, s->plan->due)) {
+		if (s->plan->lock == PLAN_HELD)
+			s->actions.todo |= PLAN_SAY_RENEWAL_HANGS;
+		s->plan->stage = PLAN_DONE;
+	}
+}
+
+/* Do what is due.  One step can pass through several stages. */
+static void
+advance(struct step *s)
+{
+	struct plan *p = s->plan;
+
+	if (p->stage == PLAN_WATCHING)
+		watch(s);
+	if (p->stage == PLAN_REAPING)
+		await_keeper(s);
+	if (p->stage == PLAN_REPLACING)
+		fork_again(s);
+	if (is_between(p, PLAN_OFFERED, PLAN_KILLING) && !p->front &&
+	    !is_gone(p))
+		guard_lease(s);
+	if (is_between(p, PLAN_RUNNING, PLAN_DRAINING) && is_due(s, p->due)) {
+		if (p->cause == PLAN_NO_CAUSE)
+			s->actions.todo |= PLAN_SAY_TIMEOUT;
+		stop(s, PLAN_TIMEOUT, s->now + s->policy->stop_timeout);
+	}
+	if (p->stage == PLAN_STOPPING && is_due(s, p->kill_at))
+		begin_killing(s);
+	if (is_between(p, PLAN_KILLING, PLAN_OUTLASTING) && is_due(s, p->due)) {
+		s->actions.request = PLAN_KILL;
+		s->actions.until = p->stage == PLAN_KILLING ? p->until : s->now;
+	}
+	if (p->stage == PLAN_OUTLASTING &&
+	    (p->keeping == PLAN_ASKING || p->keeping == PLAN_KEPT))
+		s->actions.renew = RENEWAL_OUTLAST;
+	if (p->stage == PLAN_RELEASING)
+		release_if_idle(s);
+	if (p->stage == PLAN_DONE) {
+		s->actions.todo |= PLAN_EXIT;
+		s->actions.request = PLAN_NO_REQUEST;
+	}
+}
+
+struct plan
+plan_new(const struct plan_policy *policy, bool front)
+{
+	return (struct plan){ .policy = policy,
+		.stage = front ? PLAN_WATCHING : PLAN_STARTING,
+		.kill_at = DEADLINE_NEVER,
+		.wstatus = -1,
+		.front = front };
+}
+
+struct plan_actions
+plan_step(struct plan *p, const struct plan_event *event, int64_t now)
+{
+	struct step s = { p, p->policy, event, &event->lease, now,
+		{ .wake_at = DEADLINE_NEVER } };
+
+	if ((rules[event->kind].stages & (1U << p->stage)) != 0)
+		rules[event->kind].handle(&s);
+	if ((s.actions.todo & PLAN_EXIT) == 0)
+		advance(&s);
+	return s.actions;
+}
+
+static void
+judge_takeover(const struct plan *p, struct plan_verdict *v)
+{
+	v->status = p->lock == PLAN_HELD && p->cause == PLAN_KEEPER_DIED
+			? STATUS_INTERNAL
+		    : p->ran ? STATUS_LOST
+			     : STATUS_UNAVAILABLE;
+	if (p->started != 0 && p->policy->foreground)
+		v->run_status = v->status;
+	if (p->ran)
+		v->outcome =
+		    p->cause == PLAN_KEEPER_SLOW ? PLAN_LOST_LOCK : PLAN_FAILED;
+}
+
+static void
+judge_run(const struct plan *p, struct plan_verdict *v)
+{
+	/* Release 1.0.0 documents this status for the reset of a file lock. */
+	bool terminated =
+	    p->lock == PLAN_FILE_RESET && v->status == 128 + SIGTERM;
+
+	v->outcome = p->cause == PLAN_TIMEOUT ? PLAN_TIMED_OUT : PLAN_ENDED;
+	if (p->cause == PLAN_TIMEOUT)
+		v->status = STATUS_TIMEOUT;
+	v->run_status =
+	    p->lock != PLAN_HELD && v->status >= 0 ? STATUS_LOST : v->status;
+	v->once = p->policy->once && v->run_status == STATUS_OK;
+	if (p->lock != PLAN_HELD && !terminated) {
+		v->outcome = PLAN_LOST_LOCK;
+		v->status = STATUS_LOST;
+	}
+}
+
+struct plan_verdict
+plan_verdict(const struct plan *p)
+{
+	struct plan_verdict v = { .outcome = PLAN_NOT_STARTED,
+		.status = interrupt_status(p->wstatus),
+		.run_status = -1,
+		.ran_ms = p->started != 0
+			      ? (p->ended - p->started) / DEADLINE_MS
+			      : -1 };
+
+	if (p->cause >= PLAN_KEEPER_DIED)
+		judge_takeover(p, &v);
+	else if (p->ran)
+		judge_run(p, &v);
+	return v;
+}

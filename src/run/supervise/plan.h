@@ -1,0 +1,198 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * The supervisor's state machine.  It alone decides when the job is signalled
+ * or killed, when the lock is renewed or released, when the front takes over,
+ * and with which status netflock exits.  It makes no system call.
+ * docs/design.md has its table of stages and events.
+ *
+ * Steps of use: plan_new(); then, for every event and at the latest at the
+ * actions' wake_at: plan_step(), publish the plan to the front, carry out the
+ * actions.  From PLAN_RELEASING on: plan_verdict().  Times are in nanoseconds.
+ */
+#ifndef PLAN_H
+#define PLAN_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "base/deadline.h"
+#include "run/supervise/interrupt.h"
+#include "run/supervise/renewal.h"
+
+struct plan_policy {
+	struct deadline_terms terms;
+	int64_t max_runtime;  /* 0: none */
+	int64_t stop_timeout; /* from TERM to KILL while others are excluded */
+	int stop_signal;
+	bool foreground; /* the job is a command that the keeper starts */
+	bool locked;	 /* false: it runs without a lock */
+	bool losable;	 /* the lock has a lease, or a server can lose it */
+	bool once;	 /* a success that is not recorded would be repeated */
+	bool warn_only;	 /* the job continues after a loss */
+	bool wait_all, kill_all; /* see interrupt.h */
+};
+
+enum plan_stage {
+	PLAN_STARTING,	 /* the keeper starts the command, or adopts the job */
+	PLAN_OFFERED,	 /* a background job may be told that it has the lock */
+	PLAN_RUNNING,	 /* its main process runs */
+	PLAN_SYNCING,	 /* that has ended; the front reads pending signals */
+	PLAN_DRAINING,	 /* the other processes keep the lock */
+	PLAN_STOPPING,	 /* all have had the stop signal */
+	PLAN_KILLING,	 /* KILL is sent again and again */
+	PLAN_OUTLASTING, /* what has survived it keeps the lock */
+	PLAN_RELEASING,	 /* nothing runs under the lock */
+	PLAN_DONE,
+	/* The front, until it takes over: */
+	PLAN_WATCHING,
+	PLAN_REAPING,  /* the keeper is exiting, or was killed */
+	PLAN_REPLACING /* a background job needs another keeper */
+};
+
+/* Why the job is stopped.  The first cause stays, except in a takeover. */
+enum plan_cause {
+	PLAN_NO_CAUSE,
+	PLAN_INTERRUPTED, /* see interrupt.h */
+	PLAN_TIMEOUT,
+	PLAN_LOCK_LOSS,
+	PLAN_FRONT_DIED,
+	/* Takeovers: */
+	PLAN_KEEPER_DIED,
+	PLAN_KEEPER_STALLED, /* it stopped twice, or missed its deadline */
+	PLAN_KEEPER_SLOW,    /* it missed the deadline while it was killing */
+	PLAN_EXEC_HUNG	     /* and the lock was lost meanwhile */
+};
+
+/* What is known about the lock.  It only gets worse. */
+enum plan_lock {
+	PLAN_HELD,
+	PLAN_FILE_RESET, /* reset, but others are excluded until the release */
+	PLAN_RESET_PENDING, /* the same on a server, as long as it is renewed */
+	PLAN_RESET,	    /* others may have it */
+	PLAN_LOST	    /* ditto, for any other reason */
+};
+
+/* Whether the lock is kept for the survivors of KILL. */
+enum plan_keeping { PLAN_UNNEEDED, PLAN_ASKING, PLAN_KEPT, PLAN_DROPPED };
+
+struct plan {
+	const struct plan_policy *policy;
+	enum plan_stage stage;
+	enum plan_cause cause;
+	enum plan_lock lock;
+	enum plan_keeping keeping;
+	int64_t started, ended; /* the job; 0: not known */
+	int64_t kill_at;
+	int64_t since, due, until; /* the stage's start, next step and limit */
+	int wstatus;		   /* of the main process; -1: not known */
+	int count;    /* the fewest survivors, or a keeper's stops */
+	int replaced; /* keepers */
+	bool front;   /* it is the front that follows this plan */
+	bool ran;     /* something has relied on the lock */
+	bool spare_daemons;
+	bool reported; /* the user knows what this stage waits for */
+};
+
+enum plan_event_kind {
+	PLAN_ON_TIME,
+	PLAN_ON_STARTED,     /* began */
+	PLAN_ON_NOT_STARTED, /* number: the exit status */
+	PLAN_ON_CONFIRMED,   /* the job relies on the lock */
+	PLAN_ON_CANCELLED,   /* it never will */
+	PLAN_ON_SIGNAL,	     /* number: the front has forwarded it */
+	PLAN_ON_REAPED,	     /* wstatus, ended, empty; synced, end */
+	PLAN_ON_KILLED,	     /* wstatus; number: the survivors; denied */
+	PLAN_ON_LOSS,	     /* lock */
+	PLAN_ON_RETURNED,    /* a script has released the lock itself */
+	PLAN_ON_KEEPING,     /* lock: whether it is kept for the survivors */
+	PLAN_ON_RELEASED,    /* lock: as the release found it */
+	PLAN_ON_FRONT_GONE,
+	PLAN_ON_KEEPER_FORKED,
+	PLAN_ON_KEEPER_STOPPED,
+	PLAN_ON_KEEPER_EXITING,
+	PLAN_ON_KEEPER_GONE,
+	PLAN_EVENT_KINDS
+};
+
+struct plan_event {
+	enum plan_event_kind kind;
+	enum plan_lock lock;
+	int number, wstatus;
+	int64_t began;
+	bool ended, empty; /* the main process has ended; so have all others */
+	bool synced;	   /* the front has answered PLAN_SYNC */
+	bool denied;	   /* none of the survivors may be signalled */
+	struct interrupt_facts end; /* until that has been decided on */
+	/* With every event, and read after the clock: */
+	struct plan_lease {
+		int64_t renew_at, term_at, kill_at, end;
+	} lease;
+	struct plan keeper; /* the plan that it has published last */
+	bool executing;	    /* the command has reached exec */
+	bool renewing;	    /* the renewal thread is using the lock */
+};
+
+enum plan_action {
+	PLAN_RECORD_LOSS = 1
+			   << 0, /* its reason, before the plan is published */
+	PLAN_MARK_LOST = 1 << 1, /* tell the workload */
+	PLAN_SAY_SLOW = 1 << 2,
+	PLAN_SAY_LOST = 1 << 3,
+	PLAN_SAY_LOST_AT_END = 1 << 4,
+	PLAN_SAY_TIMEOUT = 1 << 5,
+	PLAN_SAY_LEFT_BEHIND = 1 << 6,
+	PLAN_SAY_STOPPING_REST = 1 << 7,
+	PLAN_SAY_SURVIVORS = 1 << 8,
+	PLAN_SAY_STUCK = 1 << 9, /* with it: they have had time to die */
+	PLAN_SAY_RENEWAL_HANGS = 1 << 10,
+	PLAN_ANNOUNCE = 1 << 11,    /* the start, to the caller */
+	PLAN_SYNC = 1 << 12,	    /* ask the front to read its signals */
+	PLAN_SIGNAL_MAIN = 1 << 13, /* forward the event's signal */
+	PLAN_SIGNAL_ALL = 1 << 14,
+	PLAN_TERMINATE = 1 << 15, /* send the stop signal to all */
+	PLAN_CONTINUE_KEEPER = 1 << 16,
+	PLAN_KILL_KEEPER = 1 << 17,
+	PLAN_EXIT = 1 << 18
+};
+
+/* The last action of a step.  Its result must be the next event. */
+enum plan_request {
+	PLAN_NO_REQUEST,
+	PLAN_SETTLE,  /* end the offer: CONFIRMED or CANCELLED */
+	PLAN_REAP,    /* REAPED */
+	PLAN_KILL,    /* one round: KILLED */
+	PLAN_RELEASE, /* RELEASED */
+	PLAN_FORK     /* KEEPER_FORKED, or TIME if that fails */
+};
+
+struct plan_actions {
+	unsigned todo; /* enum plan_action */
+	enum plan_request request;
+	int64_t until;		 /* the request's deadline */
+	enum renewal_mode renew; /* until the next step */
+	int64_t wake_at;
+};
+
+enum plan_outcome {
+	PLAN_ENDED,
+	PLAN_NOT_STARTED,
+	PLAN_TIMED_OUT,
+	PLAN_LOST_LOCK,
+	PLAN_FAILED
+};
+
+struct plan_verdict {
+	enum plan_outcome outcome;
+	int status;	/* netflock's, as a shell sees it */
+	int run_status; /* for the server; -1: not known */
+	int64_t ran_ms; /* -1: not known */
+	bool once;	/* the release records a success for policy->once */
+};
+
+/* The first keeper's plan, or the front's.  POLICY must outlive it. */
+struct plan plan_new(const struct plan_policy *policy, bool front);
+struct plan_actions plan_step(
+    struct plan *p, const struct plan_event *event, int64_t now);
+struct plan_verdict plan_verdict(const struct plan *p);
+
+#endif

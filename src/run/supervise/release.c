@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: MIT */
+#include "run/supervise/release.h"
+
+#include "lock/lock.h"
+#include "run/supervise/notice.h"
+
+/* Longer than a failover with the servers' defaults. */
+#define FAILOVER_TIME (60000 * DEADLINE_MS)
+
+/*
+ * A release that is lost in a failover or a reshard would stall the queue for a
+ * lease, or let a --once-per job run again.  So it is retried beyond its
+ * deadline, until a signal comes or the front dies.
+ */
+static enum result
+persist(struct loop *l, const struct lock_run *run, struct lock_outcome *out)
+{
+	struct lock *lock = l->job.lock;
+	int64_t until =
+	    deadline_min(lock->lease_end, l->plan.ended + FAILOVER_TIME);
+	struct lock_outcome first = *out;
+	enum result result;
+
+	if (out->unreplicated || l->plan.lock != PLAN_HELD || l->plan.front ||
+	    !(plan_verdict(&l->plan).once || lock_may_move(lock)) ||
+	    l->channel == -1 || until - deadline_now() < lock->want.terms.io)
+		return RESULT_RETRY;
+	lock->interrupt_fd = l->channel;
+	result = lock_release_again(lock, run, until, out);
+	lock->interrupt_fd = -1;
+	if (result == RESULT_INTERRUPTED)
+		*out = first;
+	return result;
+}
+
+enum plan_lock
+release_lock(struct loop *l)
+{
+	const struct plan *p = &l->plan;
+	struct lock *lock = l->job.lock;
+	struct plan_verdict verdict = plan_verdict(p);
+	const struct lock_run run = { .status = verdict.run_status,
+		.ran_ms = verdict.ran_ms > 0 ? verdict.ran_ms : 0,
+		.waited_ms = l->job.waited_ms,
+		.lost = p->lock != PLAN_HELD };
+	const struct lock_run *told = p->ran ? &run : NULL;
+	/* The keeper may have released it just before it died. */
+	bool again = p->front && p->cause < PLAN_KEEPER_DIED;
+	struct lock_outcome out;
+	enum result result;
+
+	/* Another process may have renewed it. */
+	lock->lease_end = deadline_cell_end(&l->job.page->lease);
+	result = (again ? lock_release_again : lock_release)(
+	    lock, told, l->actions.until, &out);
+	if (result == RESULT_RETRY)
+		result = persist(l, told, &out);
+	l->why.status = 0;
+	if (result != RESULT_OK || out.warning != NULL)
+		failure_set(&l->why, STATUS_UNAVAILABLE, "%s",
+		    out.warning != NULL ? out.warning : out.failure.text);
+	notice_release(l, result, &out);
+	if (result != RESULT_LOST)
+		return PLAN_HELD;
+	return out.loss == LOCK_LOSS_RESET ? PLAN_RESET : PLAN_LOST;
+}

@@ -8,7 +8,7 @@ export LC_ALL=C
 build=${NETFLOCK_BUILD:-build}
 tmp=$(mktemp -d "${TMPDIR:-/tmp}/builds.XXXXXX")
 trap 'rm -rf "$tmp"' EXIT
-number=0
+. tests/tools/tap.sh
 
 # The libraries' headers, but no others of this machine's libc.
 mkdir -p "$tmp/include/openssl"
@@ -18,17 +18,6 @@ ln -s /usr/include/openssl/*.h "/usr/include/$(cc -print-multiarch)"/openssl/*.h
 # With the warnings that the program is built with.
 mapfile -t options < <(grep -oE -- ' -W[a-z][^ ]*' "$build/flags" | grep -v -- -Wl, | tr -d ' ' | sort -u)
 options+=(-O0 -std=c11 -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 '-DNETFLOCK_VERSION="test"' '-DNETFLOCK_TLS="3"' -Isrc -isystem tests/tools -isystem "$tmp/include")
-
-# check TITLE FILE: passes if nothing is in it.
-check() {
-	number=$((number + 1))
-	if [ -s "$2" ]; then
-		echo "not ok $number - $1"
-		sed 's/^/# /' "$2"
-	else
-		echo "ok $number - $1"
-	fi
-}
 
 # These need the libraries.
 with_library() { case $1 in test_doctor | test_options | test_reply | test_session) ;; *) false ;; esac; }
@@ -61,23 +50,23 @@ case $(cc -dumpmachine) in
 *musl* | [!x]*) echo "## 32 bits: does not apply here, where gcc has no mode for them" ;;
 *)
 	build "$tmp/32" gcc -m32 -Wno-psabi
-	check "32 bits: everything compiles without a warning" "$tmp/32/said"
+	tap_check "32 bits: everything compiles without a warning" "$(<"$tmp/32/said")"
 	# Not every kernel for 64 bits runs programs for 32.
 	echo 'int main(void) { return 0; }' >"$tmp/run.c"
 	gcc -m32 -o "$tmp/run" "$tmp/run.c"
 	if "$tmp/run" 2>"$tmp/run.said" || ! grep -q 'Exec format error' "$tmp/run.said"; then
-		check "32 bits: the unit tests pass" "$tmp/32/failed"
+		tap_check "32 bits: the unit tests pass" "$(<"$tmp/32/failed")"
 	else
 		echo "## 32 bits: built only, since this kernel runs no such program"
 	fi
 	# A rule that cannot find is no rule.
 	echo 'unsigned long cut(unsigned long long n); unsigned long cut(unsigned long long n) { return n; }' >"$tmp/cut.c"
 	gcc -m32 "${options[@]}" -c -o "$tmp/cut.o" "$tmp/cut.c" >"$tmp/cut.said" 2>&1
-	grep -q 'may change value' "$tmp/cut.said" || echo "it was not" >"$tmp/missed"
-	check "32 bits: a number that is cut is found" "$tmp/missed"
+	grep -q 'may change value' "$tmp/cut.said"
+	tap_result $? "32 bits: a number that is cut is found"
 	;;
 esac
 wait "$!"
-check "musl: everything compiles without a warning" "$tmp/musl/said"
-check "musl: the unit tests pass" "$tmp/musl/failed"
-echo "1..$number"
+tap_check "musl: everything compiles without a warning" "$(<"$tmp/musl/said")"
+tap_check "musl: the unit tests pass" "$(<"$tmp/musl/failed")"
+tap_finish

@@ -120,7 +120,7 @@ cache=$(realpath -m "${CACHE:-build/packages}")
 mkdir -p build/packages "$cache/archives"
 work=$(mktemp -d "$PWD/build/packages/work.XXXXXX") || exit
 trap 'rm -rf --one-file-system "$work"' EXIT
-failed=0
+. tests/tools/tap.sh
 
 # A bare system of $release in $work/system.
 new_system() {
@@ -140,16 +140,10 @@ step() {
 	local log=build/packages/$release.$1.log
 	local enter='mount --bind "$1" "$1" && cd "$1" && mount -t proc proc proc && mount --rbind /dev dev && mount --rbind /sys sys &&
 		mount --bind "$2" srv && mount --bind "$3" var/cache/apt/archives && shift 3 && exec chroot . "$@"'
-	if env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/tmp DEBIAN_FRONTEND=noninteractive unshare -mpf --kill-child \
+	env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/tmp DEBIAN_FRONTEND=noninteractive unshare -mpf --kill-child \
 		sh -c "$enter" sh "$work/system" "$work/$release" "$cache/archives" bash "$tree/tests/packages.sh" "$version" "$1" \
-		>"$log" 2>&1 </dev/null; then
-		echo "ok - $release: ${1//_/ }"
-	else
-		echo "not ok - $release: ${1//_/ } ($log)"
-		tail -n 15 "$log" | sed 's/^/# /'
-		failed=1
-		return 1
-	fi
+		>"$log" 2>&1 </dev/null
+	tap_result $? "$release: ${1//_/ }" "$log:"$'\n'"$(tail -n 15 "$log")"
 }
 
 for release in ${RELEASES:-bookworm trixie}; do
@@ -169,4 +163,4 @@ for release in ${RELEASES:-bookworm trixie}; do
 	step purge_leaves_nothing
 	step the_container_locks_with_tls
 done
-exit "$failed"
+tap_finish

@@ -4,6 +4,8 @@
 # usage: smoke.sh PROGRAM [URL]     (make check-offline)
 # shellcheck disable=SC2016  # for the shell that netflock starts
 set -u
+# shellcheck source=tests/tools/tap.sh
+. "$(dirname "$0")/tools/tap.sh"
 netflock=$1
 tmp=$(mktemp -d) || exit
 trap 'rm -rf "$tmp"' EXIT
@@ -15,13 +17,8 @@ expect() {
 	shift 3
 	said=$("$netflock" "$@" 2>&1)
 	ended=$?
-	case $ended:$said in
-	"$status":*"$text"*) echo "ok - $title" ;;
-	*)
-		printf '%s\n' "not ok - $title: status $ended" "$said"
-		exit 1
-		;;
-	esac
+	case $ended:$said in "$status":*"$text"*) ;; *) false ;; esac
+	tap_result $? "$title" "status $ended: $said" || exit
 }
 
 expect 'a command runs, and its status comes back' 7 'under job' job -- sh -c 'echo "under $NETFLOCK_NAME"; exit 7'

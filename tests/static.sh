@@ -7,19 +7,12 @@ cd "$(dirname "$0")/.." || exit 1
 export LC_ALL=C
 unset NETFLOCK_CONFIG
 program=build/static/netflock
-number=0
+. tests/tools/tap.sh
 
 # check TITLE COMMAND...: passes if the command does.
 check() {
-	local title=$1
-	shift
-	number=$((number + 1))
-	if "$@" >"$tmp/said" 2>&1; then
-		echo "ok $number - $title"
-	else
-		echo "not ok $number - $title"
-		sed 's/^/# /' "$tmp/said"
-	fi
+	"${@:2}" >"$tmp/said" 2>&1
+	tap_result $? "$1" "$(<"$tmp/said")"
 }
 wait_for() { for _ in {1..3000}; do "$@" >"$tmp/waited" 2>&1 && return 0; sleep 0.02; done; cat "$tmp/waited"; return 1; }
 
@@ -29,10 +22,8 @@ if [ "${1:-}" != inside ]; then
 	trap 'rm -rf "$tmp"' EXIT
 	# Other tests run beside it, and measure time.  "last": a later "make install" must not take this build.
 	if ! nice -n 19 make static last=/dev/null >"$tmp/log" 2>&1; then
-		check "make static succeeds" false
-		sed 's/^/# /' "$tmp/log" | tail -n 20
-		echo "1..$number"
-		exit
+		tap_result 1 "make static succeeds" "$(tail -n 20 "$tmp/log")"
+		tap_finish
 	fi
 	unshare -rnpf --kill-child bash "$0" inside "$tmp"
 	exit
@@ -95,4 +86,4 @@ check "status shows who holds a lock" wait_for is_held job
 check "status shows that its command waits" wait_for has_waiter other
 kill -9 "$first"
 check "kill -9: the next one runs" netflock -w 5m job -- /netflock --version
-echo "1..$number"
+tap_finish

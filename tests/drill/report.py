@@ -4,6 +4,7 @@
 import collections
 import sys
 
+from runner.tap import Tap
 from verdict import DOUBLE_RUN, KILLED, OTHER, OVERLAP
 
 EXAMPLES = 2  # findings of each kind that are shown for a round, unless all are asked for
@@ -53,12 +54,11 @@ def table(outcomes):
 
 
 def print_tap(outcomes, verbose):
-    print(f"1..{len(outcomes)}")
+    tap = Tap()
     for line in table(outcomes):
         print("##", line)
-    for number, (kind, results) in enumerate(outcomes.items(), 1):
+    for kind, results in outcomes.items():
         claim = "no job overlaps, runs twice, stalls or is killed" if kind.planned else "no job is killed"
-        print(f"{'not ok' if failed_rounds(results) else 'ok'} {number} - {kind.name}: {claim}")
-        for result in results:
-            for line in details(result, verbose):
-                print("#", line)
+        tap.check(not failed_rounds(results), f"{kind.name}: {claim}")
+        tap.note(*(line for result in results for line in details(result, verbose)))
+    tap.finish()

@@ -46,6 +46,7 @@ import proxy  # noqa: E402
 from backends import BACKENDS  # noqa: E402
 from server import die_with_parent  # noqa: E402
 from store import Store  # noqa: E402
+from tap import Tap  # noqa: E402
 
 BUILD = os.path.join(HERE, "..", "..", "build")
 NETFLOCK = os.environ.get("NETFLOCK", os.path.join(BUILD, "netflock"))
@@ -546,21 +547,6 @@ class Scene:
 # --------------------------------------------------------------------------------------------------------- the verdict
 
 
-class Tap:
-    def __init__(self, seed):
-        self.count, self.failed, self.seed = 0, 0, seed
-
-    def check(self, good, name, faults=()):
-        self.count += 1
-        self.failed += not good
-        print(f"{'ok' if good else 'not ok'} {self.count} {name}")
-        for fault in list(faults)[:12] if not good else []:
-            print("# " + str(fault))
-        if not good and self.seed is not None:
-            print(f"# CHAOS_SEED={self.seed}")
-        sys.stdout.flush()
-
-
 def excused(metronome, seconds, later):
     """Whether the machine was so late just then that the KILL, due SLACK before the lease's end, could be, too."""
     late = metronome.worst(later.first - 2 * TTL_MS / 1e3, later.first + seconds)
@@ -671,7 +657,7 @@ def main():
             del os.environ[variable]
     print(f"## seed {options.seed}, {options.seconds:.0f} s: --backend {options.backend} --seed {options.seed} "
           f"--seconds {options.seconds:.0f} draws the same again")
-    tap, metronome = Tap(options.seed), Metronome()
+    tap, metronome = Tap(limit=12, hint=f"CHAOS_SEED={options.seed}"), Metronome()
     for sentence, good in checker.self_test():
         tap.check(good, sentence)
     scenes = [s for s in SCENES if not options.only or s.name in options.only]
@@ -683,8 +669,7 @@ def main():
             scene.play()
             judge(scene, metronome, tap)
     metronome.stop()
-    print(f"1..{tap.count}")
-    return 1 if tap.failed else 0
+    return tap.finish()
 
 
 if __name__ == "__main__":

@@ -27,6 +27,7 @@ sys.dont_write_bytecode = True
 import fakeredis  # noqa: E402
 import pace  # noqa: E402
 from backends import BACKENDS  # noqa: E402
+from tap import Tap  # noqa: E402
 
 NETFLOCK = os.environ.get("NETFLOCK", os.path.join(ROOT, "build", "netflock"))
 RSS = os.path.join(ROOT, "build", "tools", "rss")
@@ -378,13 +379,11 @@ def main():
             group[1].append(f"{case.name}: {'; '.join(wrong)}: {results[case][3][-200:]!r}")
         if "-v" in sys.argv:
             print(f"# {case.name}: {results[case][2]} {results[case][3][-100:]!r}")
-    print(f"1..{len(groups)}")
-    for n, (name, (count, wrong)) in enumerate(groups.items(), 1):
-        print(f"{'not ok' if wrong else 'ok'} {n} - {name}: {count} hostile answers")
-        for line in wrong:
-            print("#", line)
+    tap = Tap()
+    for name, (count, wrong) in groups.items():
+        tap.check(not wrong, f"{name}: {count} hostile answers", wrong)
     print(f"# the largest: {largest[0]} KiB ({largest[1]}), the longest: {longest[0]} ms ({longest[1]})")
-    return 1 if any(wrong for _, wrong in groups.values()) else 0
+    return tap.finish()
 
 
 if __name__ == "__main__":

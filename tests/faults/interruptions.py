@@ -36,6 +36,7 @@ import chaos  # noqa: E402
 import pace  # noqa: E402
 import processes  # noqa: E402
 from server import Server  # noqa: E402
+from tap import Tap  # noqa: E402
 
 TOOLS = HERE.parent.parent / "build" / "tools"
 
@@ -231,20 +232,19 @@ def choose_cells(patterns):
 
 
 def run_all(options, root):
-    names, failed = choose_cells(options.cells), 0
+    names, failed, tap = choose_cells(options.cells), 0, Tap(limit=3)
     is_root = os.getuid() == 0 and "PRETENDED_ROOT" not in os.environ
-    print(f"1..{len(names)}", flush=True)
     context = multiprocessing.get_context("fork")
     with concurrent.futures.ProcessPoolExecutor(options.jobs, context, processes.adopt_orphans) as pool:
         runs = {name: [pool.submit(run_cell, name, root) for _ in range(options.rounds)]
                 for name in names if is_root or not name.endswith(NEED_ROOT)}
-        for number, name in enumerate(names, 1):
+        for name in names:
             failures = [text for run in runs.get(name, ()) if (text := run.result())]
             failed += len(failures)
             note = f": {len(failures)} of {options.rounds} failed" if name in runs else " # skip needs the real root"
-            print(f"{'not ok' if failures else 'ok'} {number} {name}{note}", *failures[:3], sep="\n# ", flush=True)
+            tap.check(not failures, name + note, failures)
     print(f"## {len(runs) * options.rounds} runs, {failed} failed")
-    return 1 if failed or not names else 0
+    return tap.finish() or not names
 
 
 def main():

@@ -16,6 +16,7 @@ from unittest import mock
 sys.dont_write_bytecode = True
 import sweep  # noqa: E402
 from sweep import chaos, pace  # noqa: E402
+from tap import Tap  # noqa: E402
 
 TESTS = pathlib.Path(__file__).resolve().parent.parent
 PRELUDE = f"""load '{TESTS}/cli/common'
@@ -125,15 +126,14 @@ def check_assertions(tap):
 
 
 def main():
-    tap = chaos.Tap(seed=None)
+    tap = Tap()
     with tempfile.TemporaryDirectory() as directory:
         check_retries(tap, pathlib.Path(directory))
         check_cap(tap, pathlib.Path(directory))
     check_sweep(tap)
     check_backends(tap)
     check_assertions(tap)
-    print(f"1..{tap.count}")
-    return 1 if tap.failed else 0
+    return tap.finish()
 
 
 if __name__ == "__main__":

@@ -66,6 +66,7 @@ import chaos  # noqa: E402
 import pace  # noqa: E402
 from backends import BACKENDS  # noqa: E402
 from store import Store  # noqa: E402
+from tap import Tap  # noqa: E402
 
 TOOLS = os.path.join(HERE, "..", "..", "build", "tools")
 INJECT, EXCLUSIVE = os.path.join(TOOLS, "inject"), os.path.join(TOOLS, "exclusive")
@@ -449,17 +450,16 @@ class Sweep:
                 self.late = max(self.late, run.late)
 
     def report(self):
-        counts = []
-        for number, kind in enumerate(KINDS, 1):
+        options, counts = self.options, []
+        again = f"--backend {self.backend.name} --sample {options.sample} --seed {options.seed}: the same again"
+        tap = Tap(hint="" if options.all or options.only else again)
+        for kind in KINDS:
             found = [text for (one, _), text in self.findings.items() if one == kind]
             counts.append(f"{kind}s {len(found)}")
-            print(f"{'not ok' if found else 'ok'} {number} no {kind}")
-            for text in found:
-                print("# " + text)
-            if found and not self.options.all and not self.options.only:
-                print(f"# --backend {self.backend.name} --sample {self.options.sample} --seed {self.options.seed}: the same again")
-        print(f"1..{len(KINDS)}\n# {self.missed} calls were not reached; the latest was dead {self.late} ms after the next one had the lock")
+            tap.check(not found, f"no {kind}", found)
+        tap.note(f"{self.missed} calls were not reached; the latest was dead {self.late} ms after the next one had the lock")
         print(f"## {self.runs} runs, {', '.join(counts)}")
+        return tap.finish()
 
 
 def keep_pace(directory):
@@ -504,8 +504,7 @@ def main():
         finally:
             store.stop()
             metronome.stop()
-    sweep.report()
-    return 1 if sweep.findings else 0
+    return sweep.report()
 
 
 if __name__ == "__main__":

@@ -14,6 +14,8 @@ LC_ALL=C
 export LC_ALL
 
 here=$(cd "$(dirname "$0")" && pwd) || exit 1
+# shellcheck source=tests/tools/tap.sh
+. "$here/../tools/tap.sh"
 compiler=$(command -v tcc) || compiler=${CC:-gcc}
 
 # Lines of the tables below: those that $NAMES names, or all.
@@ -215,46 +217,33 @@ rows() {
 }
 
 report() {
-	failed=0 n=0
-	echo "1..$(rows | wc -l | tr -d ' ')"
 	while IFS='|' read -r name switches places text; do
 		[ -n "$name" ] || continue
-		n=$((n + 1)) name=$(trim "$name")
-		dir=$MODEL_DIR/prove.$name
-		if proved "$dir" "$places"; then
-			echo "ok $n - the correct model holds:" \
-			    "$(trim "$text") ($(states "$dir") states)"
-		else
-			failed=1
-			echo "not ok $n - the correct model holds:" \
-			    "$(trim "$text")"
-			explain "$dir" "$switches"
-		fi
+		dir=$MODEL_DIR/prove.$(trim "$name")
+		title="the correct model holds: $(trim "$text")"
+		proved "$dir" "$places" &&
+		    title="$title ($(states "$dir") states)"
+		tap_result $? "$title" "$(explain "$dir" "$switches")"
 	done <<END
 $(proofs)
 END
 	while IFS='|' read -r name switches text; do
 		[ -n "$name" ] || continue
-		n=$((n + 1)) name=$(trim "$name")
+		name=$(trim "$name")
 		dir=$MODEL_DIR/refute.$name
-		if refuted "$dir"; then
-			echo "ok $n - refuted without it: $(trim "$text")"
-		else
-			failed=1
-			echo "not ok $n - refuted without it: $(trim "$text")"
-			explain "$dir" "-DBUG_$name $switches"
-		fi
+		refuted "$dir"
+		tap_result $? "refuted without it: $(trim "$text")" \
+		    "$(explain "$dir" "-DBUG_$name $switches")"
 	done <<END
 $(variants)
 END
-	return $failed
+	tap_finish
 }
 
 explain() {
-	echo "# switches: $2"
+	echo "switches: $2"
 	cat "$1/spin.out" "$1/cc.out" "$1/pan.out" 2>/dev/null |
-	    grep -e rror -e violated -e 'states, stored' | head -5 |
-	    sed 's/^/# /'
+	    grep -e rror -e violated -e 'states, stored' | head -5
 }
 
 if [ "${1-}" = --row ]; then

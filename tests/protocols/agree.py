@@ -525,16 +525,16 @@ def try_wounds(tap):
             [sys.executable, os.path.join(HERE, 'agree.py'), '1200'],
             env=dict(os.environ, NETFLOCK_LUA=directory),
             stdout=subprocess.PIPE, text=True)
-        tap.line(hurt and run.returncode == 1 and 'the model:' in run.stdout,
-                 'broken variant is caught: ' + name,
-                 '' if hurt else 'its place in the scripts is gone')
+        tap.check(hurt and run.returncode == 1 and 'the model:' in run.stdout,
+                  'broken variant is caught: ' + name,
+                  '' if hurt else 'its place in the scripts is gone')
 
 
 def main():
     words = [w for w in sys.argv[1:] if w != '--fail-fast']
     count = int(words[0]) if words else 2500
     first = int(words[1]) if len(words) > 1 else 1
-    real, tap, counts, found = Real(), Tap(), {}, None
+    real, tap, counts, found = Real(), Tap(timed=True), {}, None
     done = 0
     for seed in range(first, first + count):
         history = History(real, seed)
@@ -546,15 +546,15 @@ def main():
         done += 1
         for key, n in history.counts.items():
             counts[key] = counts.get(key, 0) + n
-    tap.line(not found, 'the scripts decide as the model in %d random histories'
-             ', %d requests' % (done, sum(counts.values())), found or '')
+    tap.check(not found, 'the scripts decide as the model in %d random histories'
+              ', %d requests' % (done, sum(counts.values())), found or '')
     if not found:
         rare = [key for key in WANTED if counts.get(key, 0) < count / 25]
-        tap.line(not rare, 'and everything was decided often enough',
-                 '%s: %s' % (rare, counts) if rare else '')
+        tap.check(not rare, 'and everything was decided often enough',
+                  '%s: %s' % (rare, counts) if rare else '')
         if not words:
             try_wounds(tap)
-    tap.finish()
+    sys.exit(tap.finish())
 
 
 if __name__ == '__main__':

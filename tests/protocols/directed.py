@@ -25,12 +25,12 @@ def run(server, tap, sentence, function):
     w = World(server)
     try:
         function(w)
-        tap.line(True, sentence)
+        tap.check(True, sentence)
     except Exception as e:
         if isinstance(e, TimeoutError):
             server.stop()  # a script that never ends: nothing else is answered
         at = traceback.extract_tb(e.__traceback__)[1]
-        tap.line(False, sentence, '%s, line %d: %s: %s' % (
+        tap.check(False, sentence, '%s, line %d: %s: %s' % (
             os.path.basename(at.filename), at.lineno, type(e).__name__, e))
         if os.environ.get('TRACE'):
             traceback.print_exc()
@@ -46,14 +46,14 @@ def main():
     fail_fast = '--fail-fast' in words
     words = [word for word in words if word != '--fail-fast']
     server = Server()
-    tap = Tap()
+    tap = Tap(timed=True)
     for sentence, function in TESTS:
         if words and not any(word in sentence for word in words):
             continue
         run(server, tap, sentence, function)
         if fail_fast and tap.failed:
             break
-    tap.finish()
+    sys.exit(tap.finish())
 
 
 if __name__ == '__main__':

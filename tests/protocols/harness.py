@@ -21,6 +21,7 @@ import time
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(HERE, '..', 'runner'))
 import pace  # noqa: E402
+from tap import Tap  # noqa: E402,F401
 
 SOURCES = os.path.join(HERE, '..', '..', 'src')
 OPERATIONS = ('acquire', 'renew', 'release', 'reset', 'inspect', 'migrate')
@@ -277,30 +278,6 @@ class Tail:
 
     def text(self):
         return self.head + self.rest
-
-
-class Tap:
-    """Numbers the lines, remembers failures."""
-
-    def __init__(self):
-        self.count = 0
-        self.failed = 0
-        self.last = time.monotonic()
-
-    def line(self, good, text, details=''):
-        self.count += 1
-        self.failed += not good
-        now = time.monotonic()
-        print('%s %d - %s in %dms' % ('ok' if good else 'not ok', self.count,
-                                      text, (now - self.last) * 1000))
-        self.last = now
-        for detail in details.splitlines():
-            print('# ' + detail)
-        sys.stdout.flush()
-
-    def finish(self):
-        print('1..%d' % self.count)
-        sys.exit(1 if self.failed else 0)
 
 
 TTL = 30000

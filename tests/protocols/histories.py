@@ -521,18 +521,17 @@ def main():
     server = Server()
     ears = server.connect()
     ears.do('SUBSCRIBE', 'nobody')
-    tap = Tap()
+    tap = Tap(timed=True)
     for name, options in SCENARIOS.items():
         if only and name not in only:
             continue
         total, violations = run_scenario(server, ears, options, seconds, seeds)
-        tap.line(not violations, 'random histories: %s (%d s, seeds %d to %d)'
-                 % (name, seconds, seeds[0], seeds[-1]),
-                 describe(violations) + '\n' + ', '.join(
-                     '%s %d' % item for item in sorted(total.items())))
+        tap.check(not violations, 'random histories: %s (%d s, seeds %d to %d)'
+                  % (name, seconds, seeds[0], seeds[-1]), describe(violations))
+        tap.note(', '.join('%s %d' % item for item in sorted(total.items())))
         if fail_fast and violations:
             break
-    tap.finish()
+    sys.exit(tap.finish())
 
 
 if __name__ == '__main__':

@@ -58,7 +58,7 @@ def main():
         example = re.search(r'```exchange\n(.*?)\n```', f.read(), re.S)[1]
     definitions, *steps = example.replace('\n    ', ' ').split('\n\n')
     assert steps, 'the example has no steps'
-    exchange, tap = Exchange(), Tap()
+    exchange, tap = Exchange(), Tap(timed=True)
     exchange.define(definitions)
     for step in steps:
         title, *lines = step.removeprefix('# ').split('\n')
@@ -67,10 +67,10 @@ def main():
                 exchange.play(line)
             exchange.nothing_else_came()
         except (AssertionError, TimeoutError) as e:
-            tap.line(False, title, '%s\n%s' % (line, e))
+            tap.check(False, title, '%s\n%s' % (line, e))
             break
-        tap.line(True, title)
-    tap.finish()
+        tap.check(True, title)
+    sys.exit(tap.finish())
 
 
 if __name__ == '__main__':

@@ -222,19 +222,19 @@ def check(c, prepare):
 
 
 def main():
-    cluster, tap = Cluster(), Tap()
+    cluster, tap = Cluster(), Tap(timed=True)
     for lock, prepare in (('a free lock', free), ('a lock of format 1', format1), ('two locks', two_locks),
                           ('a shared lock', shared), ('slots of two locks', slots_of_two_locks),
                           ('an exclusive lock', exclusive)):
         sentence = 'whichever keys have moved, no request misjudges or damages ' + lock
         try:
             check(cluster, prepare)
-            tap.line(True, sentence)
+            tap.check(True, sentence)
         except AssertionError as e:
-            tap.line(False, sentence, str(e))
+            tap.check(False, sentence, str(e))
             if '--fail-fast' in sys.argv:
                 break
-    tap.finish()
+    sys.exit(tap.finish())
 
 
 if __name__ == '__main__':

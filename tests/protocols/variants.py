@@ -334,25 +334,26 @@ def passes(directory, program, *words):
 def main():
     words = sys.argv[1:]
     directory = make_temp_dir()
-    tap = Tap()
+    tap = Tap(timed=True)
     # Else every variant would seem to be caught.
     wound(directory, '', '')
     for word in words:
         if not any(word in variant[0] for variant in VARIANTS):
-            tap.line(False, 'there is no variant: ' + word)
+            tap.check(False, 'there is no variant: ' + word)
     sentences = {variant[3] for variant in VARIANTS} - {RESHARDING}
     sound, found = passes(directory, 'directed.py', *sentences)
-    tap.line(sound, 'the scripts as they are pass', found)
+    tap.check(sound, 'the scripts as they are pass', found)
     for name, old, new, test in VARIANTS:
         if words and not any(word in name for word in words):
             continue
         if not wound(directory, old, new):
-            tap.line(False, name, 'not found in the scripts: ' + flat(old))
+            tap.check(False, name, 'not found in the scripts: ' + flat(old))
             continue
         command = [test] if test == RESHARDING else ['directed.py', test]
         survived, found = passes(directory, *command)
-        tap.line(not survived, 'broken variant is caught: ' + name, found)
-    tap.finish()
+        tap.check(not survived, 'broken variant is caught: ' + name)
+        tap.note(found)
+    sys.exit(tap.finish())
 
 
 if __name__ == '__main__':

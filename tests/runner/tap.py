@@ -1,13 +1,45 @@
 # SPDX-License-Identifier: MIT
-"""What a job's TAP says."""
+"""TAP: the writer for tests in Python, and the reader for tests/run.  Shell scripts use tools/tap.sh."""
 
 import os
 import re
+import time
 
 # A test of what an old server cannot do may be skipped, if that server was asked for by name.
 NOT_ON_THIS_SERVER = "# skip not on this server: "
 # So may a test of what only root can do, if another user runs the tests.
 NEEDS_ROOT = "# skip needs the real root"
+
+
+class Tap:
+    """Call check() for each test, and exit with the result of finish().
+
+    TIMED adds the time since the previous result.  A failure shows at most LIMIT of its details, and then HINT.
+    """
+
+    def __init__(self, timed=False, limit=None, hint=""):
+        self.timed, self.limit, self.hint = timed, limit, hint
+        self.count = self.failed = 0
+        self.last = time.monotonic()
+
+    def check(self, good, name, details=()):
+        """DETAILS, a text or a collection, are shown only for a failure."""
+        self.count += 1
+        self.failed += not good
+        began, self.last = self.last, time.monotonic()
+        took = f" in {(self.last - began) * 1000:.0f}ms" if self.timed else ""
+        print(f"{'ok' if good else 'not ok'} {self.count} - {name}{took}", flush=True)
+        if not good:
+            self.note(*([details] if isinstance(details, str) else list(details)[:self.limit]), self.hint)
+
+    def note(self, *texts):
+        for text in texts:
+            for line in str(text).splitlines():
+                print("#", line, flush=True)
+
+    def finish(self):
+        print(f"1..{self.count}", flush=True)
+        return 1 if self.failed else 0
 
 
 class Verdict:

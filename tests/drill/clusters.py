@@ -10,8 +10,9 @@ import time
 
 from failovers import REPLICATION_SECONDS
 from operation import Operation, verify
+from runner.launcher import DIE_WITH_PARENT
 from runner.pace import factor
-from tools.topology import DIE_WITH_PARENT, HOST, SLOTS, Link, cluster_is_up, url, wait_until
+from tools.topology import HOST, SLOTS, Link, cluster_is_up, url, wait_until
 
 NODE_TIMEOUT_MS = 15000  # the default
 USED_SLOTS = range(6)

@@ -31,10 +31,10 @@ sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 import report  # noqa: E402
 from clusters import ClusterDeath, ClusterFailover, Reshard, ReshardKeyByKey  # noqa: E402
 from failovers import Failover, SentinelDeath, SentinelFailover  # noqa: E402
-from faults.server import die_with_parent  # noqa: E402
 from restarts import CleanRestart, CrashRestart, RollingRestart  # noqa: E402
 from rounds import run_rounds  # noqa: E402
 from runner.jobs import ROOT  # noqa: E402
+from runner.launcher import die_with_parent  # noqa: E402
 from runner.processes import adopt_orphans, kill_all, living  # noqa: E402
 
 # The slowest come first, so that none of them runs alone at the end.

@@ -44,7 +44,7 @@ import checker  # noqa: E402
 import pace  # noqa: E402
 import proxy  # noqa: E402
 from backends import BACKENDS  # noqa: E402
-from server import die_with_parent  # noqa: E402
+from launcher import die_with_parent  # noqa: E402
 from store import Store  # noqa: E402
 from tap import Tap  # noqa: E402
 
@@ -239,8 +239,8 @@ class Scene:
         self.store = Store(backend, self.directory)
         # Without interference nothing stands between: what is to be exact is not to depend on a proxy's speed.
         proxied = self.store.servers if plan.nuisance else []
-        self.proxy_sockets = [server.socket + ".proxy" for server in proxied]
-        self.proxies = [run_proxy(path, server.socket, seed + (n << 32), self.disconnects)
+        self.proxy_sockets = [server.address + ".proxy" for server in proxied]
+        self.proxies = [run_proxy(path, server.address, seed + (n << 32), self.disconnects)
                         for n, (path, server) in enumerate(zip(self.proxy_sockets, proxied))]
         self.url = self.store.url(self.proxy_sockets)
         self.over, self.guard = threading.Event(), threading.Lock()
@@ -375,7 +375,7 @@ class Scene:
         self.happen("connections cut")
         begin, kind = boottime(), self.random.choice(["normal", "pubsub"] if self.disconnects else ["normal"])
         for server in self.some(self.store.servers):
-            server.ask("CLIENT", "KILL", "TYPE", kind)
+            server.probe("CLIENT", "KILL", "TYPE", kind)
         if kind == "pubsub" and self.backend.ends_with_connection:
             self.forgotten(begin, *LOCKS)
 
@@ -389,7 +389,7 @@ class Scene:
     def do_server_stop(self):
         self.happen("server stopped")
         servers, begin = self.some(self.store.servers), boottime()
-        pids = [server.pid() for server in servers]
+        pids = [server.process.pid for server in servers]
         self.send(signal.SIGSTOP, *pids)
         self.pause(0.1, 1.6)
         self.send(signal.SIGCONT, *pids)
@@ -460,7 +460,7 @@ class Scene:
         begin = boottime()
         if self.backend.key and self.random.random() < 0.5:
             for server in self.store.servers:
-                server.ask("FLUSHALL")
+                server.probe("FLUSHALL")
         else:
             for server in self.store.servers:
                 server.restart(self.random.uniform(0.0, 0.3), forget=True)

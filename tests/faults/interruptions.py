@@ -35,7 +35,7 @@ sys.path[:0] = [str(HERE), str(HERE.parent / "runner")]
 import chaos  # noqa: E402
 import pace  # noqa: E402
 import processes  # noqa: E402
-from server import Server  # noqa: E402
+from store import Server  # noqa: E402
 from tap import Tap  # noqa: E402
 
 TOOLS = HERE.parent.parent / "build" / "tools"
@@ -84,7 +84,7 @@ STOPS = {
     "kill-shell": lambda cell: send([int(cell.read("shell"))], signal.SIGKILL),
     "kill-pattern": lambda cell: cell.kill_matching("./job"),
     "reset": lambda cell: subprocess.run([chaos.NETFLOCK, "reset", "-q", cell.lock], env=cell.env, check=True),
-    "lost-lease": lambda cell: cell.server.ask("ACL", "DELUSER", cell.directory.name),
+    "lost-lease": lambda cell: cell.server.probe("ACL", "DELUSER", cell.directory.name),
 }
 
 
@@ -110,7 +110,7 @@ class Cell:
         self.directory, self.lock = directory, str(directory / "lock")
         self.job = self.next = self.terminal = None
         self.env = {"PATH": f"{directory.parent / 'bin'}:{TOOLS}:{os.environ['PATH']}", "LOCK": self.lock,
-                    "NETFLOCK_URL": f"unix://{self.server.socket}", "NETFLOCK_CONFIG": "/dev/null", "HISTFILE": "",
+                    "NETFLOCK_URL": f"unix://{self.server.address}", "NETFLOCK_CONFIG": "/dev/null", "HISTFILE": "",
                     "NETFLOCK_JOB": os.environ.get("NETFLOCK_JOB", ""), "TERM": "dumb"}
 
     def read(self, name):
@@ -129,9 +129,9 @@ class Cell:
 
     def settings(self):
         """The first job has a user of its own, so that it alone can be cut off from the server."""
-        self.server.ask("ACL", "SETUSER", self.directory.name, "on", "nopass", "allkeys", "allcommands")
-        self.server.ask("ACL", "SETUSER", self.directory.name, "allchannels")  # unknown to Redis 6.0
-        env = {**self.env, "NETFLOCK_URL": f"unix://{self.directory.name}:any@{self.server.socket}"}
+        self.server.probe("ACL", "SETUSER", self.directory.name, "on", "nopass", "allkeys", "allcommands")
+        self.server.probe("ACL", "SETUSER", self.directory.name, "allchannels")  # unknown to Redis 6.0
+        env = {**self.env, "NETFLOCK_URL": f"unix://{self.directory.name}:any@{self.server.address}"}
         if not self.options.defaults:
             lease = f"ttl = {int(3000 * max(1, pace.factor() / 2))}ms"
             conf = self.directory / "conf"
@@ -180,7 +180,7 @@ class Cell:
         # It stays long enough for a worker that still runs to show itself.
         self.next = subprocess.Popen([chaos.NETFLOCK, self.lock, "-c", "boottime >next; sleep 0.15"],
                                      cwd=self.directory, env=self.env)
-        await_true("the next job did not queue", lambda: self.server.ask("ZCARD", f"netflock:{{{self.lock}}}:queue"))
+        await_true("the next job did not queue", lambda: self.server.probe("ZCARD", f"netflock:{{{self.lock}}}:queue"))
         self.await_survey()
         STOPS[self.stop](self)
         if self.survivor_keeps_lock():
@@ -267,7 +267,7 @@ def main():
         try:
             return run_all(options, root)
         finally:
-            Cell.server.stop()
+            Cell.server.kill()
 
 
 if __name__ == "__main__":

@@ -4,12 +4,14 @@
 import contextlib
 import fcntl
 import os
+import shutil
 import subprocess
+import time
 
-from server import Server
+import launcher
 
 # The keys of the native backend that exist only while a lock has holders or waiters.
-BUSY_KEYS = (b":queue", b":waiters", b":leases", b":holders")
+BUSY_KEYS = (":queue", ":waiters", ":leases", ":holders")
 
 
 def is_locked(path):
@@ -19,6 +21,29 @@ def is_locked(path):
         except BlockingIOError:
             return True
     return False
+
+
+class Server(launcher.Server):
+    """A running server whose data survives a restart."""
+
+    def __init__(self, directory):
+        super().__init__(directory, "appendonly yes", "appendfsync no")
+        self.start()
+
+    def restart(self, away, forget):
+        self.kill()
+        time.sleep(away)
+        if forget:
+            shutil.rmtree(os.path.join(self.directory, "appendonlydir"), ignore_errors=True)
+        self.start()
+
+    def holders(self, lock):
+        """[(pid of the front, state)]"""
+        texts = [self.probe("GET", f"netflock:{{{lock}}}") or ""]
+        texts += (self.probe("HGETALL", f"netflock:{{{lock}}}:holders") or [])[1::2]
+        # "2 STATE FENCE ENDS ..."; the process is the first text that is a number.
+        held = [text for text in texts if text[2:3] in ("h", "p", "r") and int(text.split(" ")[3]) > time.time() * 1000]
+        return [(int(next(part for part in text.split("\0")[1:] if part.isdigit())), text[2]) for text in held]
 
 
 class Store:
@@ -34,7 +59,7 @@ class Store:
 
     def url(self, sockets=()):
         """The value of NETFLOCK_URL.  SOCKETS, one for each server, are used instead of the servers' own."""
-        sockets = sockets or [server.socket for server in self.servers]
+        sockets = sockets or [server.address for server in self.servers]
         return " ".join("unix://" + path for path in sockets) or "file:" + self.files
 
     def wait_until_usable(self, netflock, ttl_ms):
@@ -46,7 +71,7 @@ class Store:
     def delete(self, lock):
         """Remove the key or the file of LOCK without telling its holder."""
         for server in self.servers:
-            server.ask("DEL", self.backend.key.format(lock))
+            server.probe("DEL", self.backend.key.format(lock))
         with contextlib.suppress(FileNotFoundError):
             os.unlink(os.path.join(self.files, lock))
 
@@ -56,12 +81,12 @@ class Store:
             return [name for name in os.listdir(self.files) if is_locked(os.path.join(self.files, name))]
         if self.backend.records_holder:
             server = self.servers[0]
-            keys = server.ask("KEYS", "netflock:*:*") or []
+            keys = server.probe("KEYS", "netflock:*:*") or []
             held = [lock for lock in locks if server.holders(lock)]
-            return held + [key.decode() for key in keys if key.endswith(BUSY_KEYS)]
-        return [name.decode() for server in self.servers for request in (("KEYS", "*"), ("PUBSUB", "CHANNELS"))
-                for name in server.ask(*request) or []]
+            return held + [key for key in keys if key.endswith(BUSY_KEYS)]
+        return [name for server in self.servers for request in (("KEYS", "*"), ("PUBSUB", "CHANNELS"))
+                for name in server.probe(*request) or []]
 
     def stop(self):
         for server in self.servers:
-            server.stop()
+            server.kill()

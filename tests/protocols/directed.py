@@ -28,7 +28,7 @@ def run(server, tap, sentence, function):
         tap.check(True, sentence)
     except Exception as e:
         if isinstance(e, TimeoutError):
-            server.stop()  # a script that never ends: nothing else is answered
+            server.kill()  # a script that never ends: nothing else is answered
         at = traceback.extract_tb(e.__traceback__)[1]
         tap.check(False, sentence, '%s, line %d: %s: %s' % (
             os.path.basename(at.filename), at.lineno, type(e).__name__, e))

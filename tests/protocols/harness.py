@@ -5,29 +5,27 @@ What the files in operations/ are made of is at the end: @test, World, Party.
 """
 
 import atexit
-import ctypes
 import json
 import mmap
 import os
 import shutil
 import signal
-import socket
 import struct
 import subprocess
 import sys
 import tempfile
-import time
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(HERE, '..', 'runner'))
+import launcher  # noqa: E402
 import pace  # noqa: E402
+from launcher import Connection, Refused  # noqa: E402
 from tap import Tap  # noqa: E402,F401
 
 SOURCES = os.path.join(HERE, '..', '..', 'src')
 OPERATIONS = ('acquire', 'renew', 'release', 'reset', 'inspect', 'migrate')
 PATIENCE = 10  # seconds: a script that never ends is a failure, not a hang
 START_US = 1_700_000_000_000_000
-PR_SET_PDEATHSIG = 1
 
 
 def scripts():
@@ -58,146 +56,37 @@ def make_temp_dir():
     return path
 
 
-def die_with_parent():
-    ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
-
-
-class Refused(Exception):
-    """An error reply."""
-
-
-class Connection:
-    """RESP over a unix socket."""
-
-    def __init__(self, path):
-        self.socket = socket.socket(socket.AF_UNIX)
-        self.socket.settimeout(PATIENCE * pace.factor())
-        self.socket.connect(path)
-        self.buffer = b''
-
-    def close(self):
-        self.socket.close()
-
-    @staticmethod
-    def pack(words):
-        out = [b'*%d\r\n' % len(words)]
-        for word in words:
-            if not isinstance(word, bytes):
-                word = str(word).encode('utf-8', 'surrogateescape')
-            out.append(b'$%d\r\n%s\r\n' % (len(word), word))
-        return b''.join(out)
-
-    def fill(self):
-        data = self.socket.recv(1 << 16)
-        if not data:
-            raise EOFError
-        self.buffer += data
-
-    def line(self):
-        while b'\r\n' not in self.buffer:
-            self.fill()
-        line, self.buffer = self.buffer.split(b'\r\n', 1)
-        return line
-
-    def take(self, size):
-        while len(self.buffer) < size + 2:
-            self.fill()
-        data, self.buffer = self.buffer[:size], self.buffer[size + 2:]
-        return data.decode('utf-8', 'surrogateescape')
-
-    def read(self):
-        line = self.line()
-        kind, rest = line[:1], line[1:].decode('utf-8', 'surrogateescape')
-        if kind == b'+':
-            return rest
-        if kind == b'-':
-            return Refused(rest)
-        if kind == b':':
-            return int(rest)
-        if kind == b'$':
-            return None if rest == '-1' else self.take(int(rest))
-        return None if rest == '-1' else [self.read() for _ in range(int(rest))]
-
-    def ask(self, *words):
-        """The reply, an error reply as a value."""
-        self.socket.sendall(self.pack(words))
-        return self.read()
-
-    def do(self, *words):
-        """The reply; an error reply is raised."""
-        reply = self.ask(*words)
-        if isinstance(reply, Refused):
-            raise reply
-        return reply
-
-    def pending(self):
-        """Whatever has arrived, without waiting."""
-        self.socket.setblocking(False)
-        try:
-            while True:
-                self.fill()
-        except BlockingIOError:
-            pass
-        finally:
-            self.socket.settimeout(PATIENCE * pace.factor())
-        replies = []
-        while self.buffer:
-            replies.append(self.read())
-        return replies
-
-
-class Server:
+class Server(launcher.Server):
     """A throw-away redis-server whose TIME is ours."""
 
     def __init__(self):
-        self.dir = make_temp_dir()
-        self.path = os.path.join(self.dir, 'socket')
+        directory = make_temp_dir()
+        # Its thread would spin: its timed waits are on the clock that stands.
+        super().__init__(
+            directory, 'maxclients 4000', 'jemalloc-bg-thread no',
+            environment=dict(os.environ, SERVER_PRELOAD=os.path.join(directory, 'clock.so'),
+                             TEST_CLOCK=os.path.join(directory, 'clock')))
         self.clock = self.make_clock()
-        self.said = open(os.path.join(self.dir, 'said'), 'w+')
-        self.process = subprocess.Popen(
-            [os.path.join(HERE, '../tools/redis-server.sh'),
-             '--port', '0', '--unixsocket', self.path,
-             '--save', '', '--appendonly', 'no', '--dir', self.dir,
-             '--maxclients', '4000', '--logfile', 'log',
-             # It would spin: its timed waits are on the clock that stands.
-             '--jemalloc-bg-thread', 'no'],
-            cwd=self.dir, preexec_fn=die_with_parent, stderr=self.said,
-            env=dict(os.environ, SERVER_PRELOAD=os.path.join(self.dir, 'clock.so'),
-                     TEST_CLOCK=os.path.join(self.dir, 'clock')))
-        atexit.register(self.stop)
-        self.connection = self.wait_for_it()
+        self.open()
+
+    def open(self):
+        atexit.register(self.kill)
+        self.start()
+        self.connection = self.connect()
         self.load(scripts())
 
     def make_clock(self):
         source = os.path.join(HERE, 'clock.c')
-        target = os.path.join(self.dir, 'clock.so')
+        target = os.path.join(self.directory, 'clock.so')
         subprocess.run([os.environ.get('CC', 'cc'), '-O1', '-shared', '-fPIC',
                         '-o', target, source], check=True)
-        with open(os.path.join(self.dir, 'clock'), 'w+b') as f:
+        with open(os.path.join(self.directory, 'clock'), 'w+b') as f:
             f.write(b'\0' * 4096)
             f.flush()
             page = mmap.mmap(f.fileno(), 4096)
         self.us = START_US
         page[:8] = struct.pack('<q', self.us)
         return page
-
-    def wait_for_it(self):
-        give_up = time.monotonic() + 10 * pace.factor()
-        while True:
-            try:
-                connection = Connection(self.path)
-                connection.do('PING')
-                return connection
-            except (OSError, Refused):
-                if time.monotonic() > give_up or self.process.poll() is not None:
-                    self.said.seek(0)
-                    sys.exit('Bail out! the server does not start: '
-                             + self.said.read())
-                time.sleep(0.005)
-
-    def stop(self):
-        self.process.kill()
-        self.process.wait()
 
     def load(self, sources):
         self.sha = {op: self.connection.do('SCRIPT', 'LOAD', source)
@@ -214,7 +103,7 @@ class Server:
         return self.us // 1000
 
     def connect(self):
-        return Connection(self.path)
+        return Connection(self.address, PATIENCE * pace.factor())
 
     def do(self, *words):
         return self.connection.do(*words)

@@ -8,51 +8,30 @@ A request either fails with a temporary error, or has the result that it has in
 a stable slot.  No key is created or deleted (rules.md: a moving slot).
 """
 
-import atexit
+import contextlib
 import itertools
-import os
-import socket
-import subprocess
 import sys
 import time
 
 sys.dont_write_bytecode = True
-from harness import (HERE, TTL, Record, Refused, Server, Tap, World,  # noqa: E402
-                     die_with_parent, equal, key_of, make_temp_dir, pace, scripts)
+from harness import (TTL, Record, Refused, Server, Tap, World,  # noqa: E402
+                     equal, key_of, launcher, make_temp_dir, pace)
 
 NAMES = ('{t}a', '{t}b')
 KEY = key_of(NAMES[0])
 LEASE = 4 * TTL
 TEMPORARY = ('ASK ', 'TRYAGAIN ', 'non local key')
 WRITERS = ('renew', 'release')  # the only requests that may succeed; they are sent last
-
-
-def free_port():
-    """A port whose cluster bus, 10000 above it, is free too."""
-    while True:
-        with socket.socket() as bus, socket.socket() as clients:
-            bus.bind(('127.0.0.1', 0))
-            port = bus.getsockname()[1] - 10000
-            try:
-                clients.bind(('127.0.0.1', port))
-                return port
-            except OSError:
-                pass
+PORTS = contextlib.ExitStack()
 
 
 class Node(Server):
     """A master of a cluster.  Its clock is the real one, since the cluster needs timers."""
 
     def __init__(self):
-        self.dir, self.port, self.us = make_temp_dir(), free_port(), 0
-        self.path = os.path.join(self.dir, 'socket')
-        self.said = open(os.path.join(self.dir, 'said'), 'w+')
-        self.process = subprocess.Popen(
-            [os.path.join(HERE, '../tools/redis-server.sh'), '--bind', '127.0.0.1', '--port', str(self.port),
-             '--unixsocket', self.path, '--save', '', '--cluster-enabled', 'yes'],
-            cwd=self.dir, preexec_fn=die_with_parent, stdout=self.said, stderr=self.said)
-        atexit.register(self.stop)
-        self.connection = self.wait_for_it()
+        launcher.Server.__init__(self, make_temp_dir(), 'cluster-enabled yes', port=launcher.reserve_port(PORTS))
+        self.us = 0
+        self.open()
         self.id = self.do('CLUSTER', 'MYID')
 
     def set_us(self, us):
@@ -88,9 +67,6 @@ class Cluster:
             if time.monotonic() > give_up:
                 sys.exit('Bail out! the cluster does not come up')
             time.sleep(0.02)
-        sources = scripts()
-        for node in self.nodes:
-            node.load(sources)
         self.slot = self.source.do('CLUSTER', 'KEYSLOT', KEY)
         self.target.do('CLUSTER', 'SETSLOT', self.slot, 'IMPORTING', self.source.id)
 

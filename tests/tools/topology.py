@@ -10,23 +10,15 @@
 import asyncio
 import contextlib
 import os
-import socket
-import subprocess
 import threading
 import time
 
 import redis
 
-HOST = "127.0.0.1"
+from runner import launcher
+from runner.launcher import HOST, ServerError
+
 SLOTS = 16384
-BUS_OFFSET = 10000  # a cluster node also listens this far above its port
-SERVER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "redis-server.sh")
-# The kernel kills the program when the thread that started it ends.
-DIE_WITH_PARENT = ["setpriv", "--pdeathsig", "KILL", "--"]
-
-
-class ServerError(Exception):
-    """The servers did not reach the expected state."""
 
 
 def wait_until(condition, what, seconds=60):
@@ -73,28 +65,8 @@ class Link:
         writer.close()
 
 
-class Server:
+class Server(launcher.Server):
     """A server or a Sentinel.  It listens on .port, and netflock is to use .public."""
-
-    def __init__(self, directory, port, public, environment):
-        self.directory, self.port, self.public = directory, port, public
-        self.environment = environment
-        self.process = None
-
-    def start(self, *options):
-        self.process = subprocess.Popen([*DIE_WITH_PARENT, SERVER, os.path.join(self.directory, "conf"), *options],
-                                        cwd=self.directory, env=self.environment, stdin=subprocess.DEVNULL)
-        wait_until(lambda: not self.is_running() or self.call("PING"), "the server answers")
-        if not self.is_running():
-            raise ServerError(f"the server exited with status {self.process.returncode} at its start")
-
-    def is_running(self):
-        return self.process.poll() is None
-
-    def kill(self):
-        if self.process:
-            self.process.kill()
-            self.process.wait()
 
     def shut_down(self):
         with contextlib.suppress(redis.ConnectionError):
@@ -128,28 +100,13 @@ class Servers(contextlib.ExitStack):
         super().__init__()
         self.directory, self.link = os.path.abspath(directory), link
 
-    def reserve(self, port):
-        """Bind without listening: the server can still bind the port, but the kernel assigns it to nobody else."""
-        reservation = self.enter_context(socket.socket())
-        reservation.bind((HOST, port))
-        reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        return reservation.getsockname()[1]
-
-    def reserve_with_bus(self):
-        while True:
-            port = self.reserve(0)
-            with contextlib.suppress(OSError, OverflowError):
-                self.reserve(port + BUS_OFFSET)
-                return port
-
     def start(self, *lines, options=(), environment=None):
         """Start a server with these LINES in its configuration file."""
-        port = self.reserve_with_bus()
+        port = launcher.reserve_port(self)
         directory = os.path.join(self.directory, str(port))
         os.mkdir(directory)
-        with open(os.path.join(directory, "conf"), "w", encoding="utf-8") as conf:
-            print(f"bind {HOST}", f"port {port}", "logfile log", 'save ""', *lines, sep="\n", file=conf)
-        server = Server(directory, port, self.link.to(port) if self.link else port, environment)
+        server = Server(directory, *lines, port=port, environment=environment)
+        server.public = self.link.to(port) if self.link else port
         self.callback(server.kill)
         server.start(*options)
         return server

@@ -3,6 +3,7 @@
 """Every wound to the program makes the test fail that is there for it (TAP, then a table).
 
 usage: make mutants [T='part of a name'...]
+       make mutants T='--sample N'   N mutants, each against its first test: "tests/run --mutants", a stage of CI
        mutants.py --misplaced    only names what has lost its place in the source, or its test
 
 A mutant is one small change to one function of src; its file is compiled anew, the rest is the program as it was built.
@@ -10,12 +11,15 @@ The tests named with it must pass with the program as it is and fail with the mu
 more fails, too.  The wounds to the scripts are in tests/protocols/variants.py.
 The second walk of the tree (rules.md: two empty walks) has no mutant: what it would leave behind fills the process table.
 
+The hash of HEAD chooses the sample.  Without git it is always the same one.  The sample leaves out chaos, which is random.
+
 environment: COMPILE, LINK, LIBS as the Makefile has them; NETFLOCK_BUILD: where obj/ is.
 """
 
 import concurrent.futures
 import ctypes
 import glob
+import hashlib
 import os
 import re
 import shlex
@@ -27,18 +31,26 @@ import tempfile
 import threading
 import time
 
-from table import AND, MUTANTS
-
 HERE = os.path.dirname(os.path.abspath(__file__))
+sys.path.insert(1, os.path.join(HERE, "..", "runner"))
+import pace  # noqa: E402
+from table import AND, MUTANTS  # noqa: E402
+from tap import Tap, is_excused  # noqa: E402
+
 ROOT = os.path.join(HERE, "..", "..")
 BUILD = os.environ.get("NETFLOCK_BUILD", os.path.join(ROOT, "build"))
-LIMIT = 45  # seconds for one test: a mutant may hang
+LIMIT = 120  # seconds for a test of the program as it is, on an idle machine
+HANG = 10  # a mutant hangs if its test takes twice as long as without it, and so many seconds more
 CHAOS = "--seed 7 --seconds 20 --only"
-CHAOS_LIMIT = 120
+KILLED, SURVIVED, UNTESTED = "killed by", "SURVIVED", "UNTESTED"
 
 
 class Failure(Exception):
     pass
+
+
+class Skipped(Exception):
+    """The test cannot run here, for a reason that tests/run accepts."""
 
 
 def function(text, name):
@@ -113,7 +125,7 @@ class Program:
         return out
 
 
-def run(words, program, directory, limit=LIMIT):
+def run(words, program, directory, limit):
     """(status, output); everything that it started is killed when it ends or takes too long."""
     mark = f"MUTANT={os.getpid()}.{time.time_ns()}"
     temporary = tempfile.mkdtemp(prefix="m", dir=directory)
@@ -173,25 +185,25 @@ def kill_marked_once(mark):
     return found
 
 
-def passes(test, program, directory):
+def passes(test, program, directory, limit):
     """(whether TEST passes with PROGRAM, what it says of its failure)"""
     kind, _, name = test.partition(": ")
     if test.startswith("unit/"):
-        status, text = run([program.unit(test[5:])], program, directory)
+        status, text = run([program.unit(test[5:])], program, directory, limit)
         lines = [line for line in text.splitlines() if "FAILED" in line or line.startswith("not ok")]
     elif kind.startswith("chaos "):
-        _, text = run(["python3", "tests/faults/chaos.py", *CHAOS.split(), kind[6:]], program, directory, CHAOS_LIMIT)
+        _, text = run(["python3", "tests/faults/chaos.py", *CHAOS.split(), kind[6:]], program, directory, limit)
         lines = [line for line in text.splitlines() if line.startswith("not ok") and name in line]
         status = 1 if lines else 0 if re.search(r"^1\.\.", text, re.MULTILINE) else -1
     else:
         file, protocol = bats(kind)
         words = ["env", f"PROTOCOL={protocol}", f"BACKEND={protocol}"] if protocol else []
-        status, text = run([*words, "bats", "--tap", "-f", re.escape(name), file], program, directory)
+        status, text = run([*words, "bats", "--tap", "-f", re.escape(name), file], program, directory, limit)
         lines = [line for line in text.splitlines() if line.startswith("not ok")]
         if status != -1 and not lines and not re.search(r"^ok 1 ", text, re.MULTILINE):
             raise Failure(f"no such test: {test}\n{text[-500:]}")
-        if status == 0 and re.search(r"^ok .*# skip", text, re.MULTILINE):
-            raise Failure(f"skipped: {test}")
+        if status == 0 and (skip := re.search(r"^ok .*(# skip.*)", text, re.MULTILINE)):
+            raise Skipped(skip[1]) if is_excused(skip[1]) else Failure(f"skipped: {test}")
     if status == -1 and not lines:
         return False, "did not end"
     return status == 0, text[text.find(lines[0]):][:2000] if lines else text[-300:]
@@ -226,75 +238,94 @@ def misplaced(mutants):
                         yield f"{mutant[0]}: no such test: {test}"
 
 
+def sample(count):
+    """COUNT mutants by the hash of HEAD, each with one test."""
+    git = shutil.which("git") and os.path.exists(os.path.join(ROOT, ".git"))
+    head = subprocess.run(["git", "rev-parse", "HEAD"], cwd=ROOT, capture_output=True, text=True).stdout.strip() if git else ""
+    print(f"## the sample of {'commit ' + head if head else 'a tree without git'}")
+    ranked = sorted(MUTANTS, key=lambda m: hashlib.sha256((head + m[0]).encode()).digest())
+    return [(*m[:5], tests[:1]) for m in ranked if (tests := [t for t in m[5] if not t.startswith("chaos ")])][:count]
+
+
+class Campaign:
+    """Tests the program as it is, and then the mutants.  The results are reported by the main thread."""
+
+    def __init__(self, directory):
+        self.directory, self.whole = directory, Program(os.path.join(directory, "whole"))
+        self.tap, self.table = Tap(), []
+        self.seconds = {}  # of each test that passes without a mutant
+        self.skips = {}
+
+    def baseline(self, test):
+        """Returns what went wrong, or None."""
+        began = time.monotonic()
+        try:
+            good, found = passes(test, self.whole, self.directory, LIMIT * pace.factor())
+        except Skipped as e:
+            self.skips[test] = f" {e}"
+            return None
+        except Failure as e:
+            return str(e)
+        if not good:
+            return found
+        self.seconds[test] = time.monotonic() - began
+        return None
+
+    def attempt(self, mutant, test):
+        """(KILLED, SURVIVED or UNTESTED, why)"""
+        try:
+            program = Program(os.path.join(tempfile.mkdtemp(dir=self.directory), "m"), mutant)
+            if test not in self.seconds:
+                raise Failure("its test does not pass without it")
+            survived, found = passes(test, program, self.directory, 2 * self.seconds[test] + HANG)
+        except (Failure, Skipped) as e:
+            return UNTESTED, str(e)
+        return SURVIVED if survived else KILLED, found
+
+    def report(self, mutant, test, verdict, found):
+        self.table.append((mutant[0], test, verdict))
+        skip = self.skips.get(test, "")
+        self.tap.check(verdict == KILLED or bool(skip), f"killed: {mutant[0]} -> {test}{skip}", f"{verdict}: {found}")
+
+    def run(self, mutants):
+        pairs = [(m, test) for m in mutants for test in m[5]]
+        pairs.sort(key=lambda pair: not pair[1].startswith("chaos "))  # the longest first
+        tests, survivors = list(dict.fromkeys(test for _, test in pairs)), []
+        # Mostly they wait: two for each processor.
+        with concurrent.futures.ThreadPoolExecutor(2 * max(2, len(os.sched_getaffinity(0)))) as pool:
+            for test, trouble in zip(tests, pool.map(self.baseline, tests)):
+                self.tap.check(trouble is None, f"the program as it is passes {test}{self.skips.get(test, '')}", trouble)
+            for pair, result in zip(pairs, pool.map(lambda pair: self.attempt(*pair), pairs)):
+                if result[0] == SURVIVED:
+                    survivors.append(pair)
+                else:
+                    self.report(*pair, *result)
+        # A busy machine may hide a mutant, and so may the time bounds that are stretched for it: once more, without either.
+        for name in ("NETFLOCK_TIME_FACTOR", "NETFLOCK_TIME_FACTOR_FILE"):
+            os.environ.pop(name, None)
+        for pair in survivors:
+            self.report(*pair, *self.attempt(*pair))
+
+
 def main():
     words = sys.argv[1:]
     if words == ["--misplaced"]:
         print("".join(line + "\n" for line in misplaced(MUTANTS)), end="")
         return 0
-    chosen = [m for m in MUTANTS if not words or any(w in m[0] for w in words)]
+    sampled = words[:1] == ["--sample"]
+    chosen = sample(int(words[1])) if sampled else [m for m in MUTANTS if not words or any(w in m[0] for w in words)]
     ctypes.CDLL(None).prctl(36, 1, 0, 0, 0)  # a subreaper: orphans are killed by their mark and must not hang about
     threading.Thread(target=reap_orphans, daemon=True).start()
-    began, failed, count, table = time.monotonic(), 0, 0, []
-    base = tempfile.mkdtemp(prefix="nfm", dir="/tmp")
-    lock = threading.Lock()
-
-    def tap(good, name, more=""):
-        nonlocal failed, count
-        with lock:
-            count += 1
-            failed += not good
-            print(f"{'ok' if good else 'not ok'} {count} {name}")
-            if not good:
-                print("".join(f"# {line}\n" for line in more.splitlines()), end="")
-            sys.stdout.flush()
-
-    # A surviving mutant is tried once more, alone: the machine may have been busy with the others.
-    again = []
-
-    def sound(test):
-        try:
-            good, found = passes(test, whole, base)
-        except Failure as e:
-            good, found = False, str(e)
-        tap(good, "the program as it is passes " + test, found)
-
-    def fight(number, mutant, program, test, alone=False):
-        try:
-            survived, found = passes(test, program, base)
-        except Failure as e:
-            survived, found = True, str(e)
-        if survived and not alone:
-            again.append((number, mutant, program, test))
-            return
-        table.append((number, mutant[0], test, not survived))
-        tap(not survived, f"killed: {mutant[0]} -> {test}", "survived: " + found)
-
-    def hunt(number, mutant):
-        try:
-            program = Program(os.path.join(base, str(number)), mutant)
-        except Failure as e:
-            tap(False, mutant[0], str(e))
-            return
-        for test in mutant[5]:
-            fight(number, mutant, program, test)
-
-    try:
-        whole = Program(os.path.join(base, "whole"))
-        tests = list(dict.fromkeys(test for m in chosen for test in m[5]))
-        with concurrent.futures.ThreadPoolExecutor(2 * max(2, os.cpu_count() or 2)) as pool:
-            # Mostly they wait: two for each processor.  The longest first.
-            list(pool.map(sound, sorted(tests, key=lambda t: not t.startswith("chaos"))))
-            list(pool.map(hunt, range(len(chosen)), sorted(chosen, key=lambda m: not m[5][-1].startswith("chaos"))))
-        for what in again:
-            fight(*what, alone=True)
-    finally:
-        shutil.rmtree(base, ignore_errors=True)
-    print(f"1..{count}")
-    width = max((len(row[1]) for row in table), default=0)
-    for name, test, killed in sorted(row[1:] for row in table):
-        print(f"{name:{width}}  {'killed by' if killed else 'SURVIVED '} {test}")
-    print(f"{len(chosen)} mutants, {sum(not row[3] for row in table)} survived, {failed} failed, {time.monotonic() - began:.0f} s")
-    return 1 if failed else 0
+    began = time.monotonic()
+    with tempfile.TemporaryDirectory(prefix="nfm", dir="/tmp", ignore_cleanup_errors=True) as directory:
+        campaign = Campaign(directory)
+        campaign.run(chosen)
+    width = max((len(row[0]) for row in campaign.table), default=0)
+    for name, test, verdict in sorted(campaign.table):
+        print(f"## {name:{width}}  {verdict:9} {test}")
+    survived = sum(row[2] == SURVIVED for row in campaign.table)
+    print(f"## {len(chosen)} mutants, {survived} survived, {campaign.tap.failed} failed, {time.monotonic() - began:.0f} s")
+    return campaign.tap.finish() or not chosen
 
 
 if __name__ == "__main__":

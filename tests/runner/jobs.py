@@ -53,6 +53,10 @@ class Job:
         self.log = os.path.join(LOGS, name.replace("/", ".") + ".tap")
 
 
+# It runs alone: a mutant may spin or fork, which would disturb other jobs.
+MUTANTS = Job("mutants", ["make", "-s", "mutants", "T=--sample 3"], 300)
+
+
 def named(path):
     return os.path.splitext(os.path.basename(path))[0]
 

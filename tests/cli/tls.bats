@@ -529,7 +529,13 @@ assert_linked() { assert_matches "$(readelf -dW "$NETFLOCK")" 'NEEDED.*libssl\.s
 # build_with VALUE: from here on, the test runs a netflock that is built with WITH_TLS=VALUE.
 build_with() {
 	local b=$BATS_TEST_TMPDIR/b
-	make -s -C "$HERE" VARIANT= B="$b" WITH_TLS="$1" CFLAGS=-O0 "$b/netflock" >"$BATS_TEST_TMPDIR/log" 2>&1 || fail "$(cat "$BATS_TEST_TMPDIR/log")"
+	mkdir -p "$b/obj"
+	# The macro NETFLOCK_TLS and its relatives are the only difference in the flags, so most objects can be reused.
+	if [ -d "$HERE/build/obj" ]; then
+		cp -r "$HERE/build/obj" "$b"
+		grep -rlF --include='*.d' -e "$(cd "$HERE" && grep -rl NETFLOCK_TLS src)" "$b/obj" | sed 's/d$/o/' | xargs -d '\n' rm -f
+	fi
+	make -s -C "$HERE" -o "$b/flags" VARIANT= B="$b" WITH_TLS="$1" CFLAGS=-O0 "$b/netflock" >"$BATS_TEST_TMPDIR/log" 2>&1 || fail "$(cat "$BATS_TEST_TMPDIR/log")"
 	NETFLOCK=$b/netflock
 }
 

@@ -154,6 +154,8 @@ settled_after_restart() { lock_is_held && [ "$($R INFO commandstats | grep -c ev
 	assert_status 76
 	assert_between $((($(last_beat) - taken) / 1000000)) $((-5 - $(lag))) $((RENEWAL + IO_TIMEOUT + KILL_AFTER + 100 + $(stall_ms))) "ms of overlap"
 	assert_equal "$(times_said "$ERR" lost-to "holder~.* pid $HOLDER")" 1 "times said: $(cat "$ERR")"
+	# The front would kill the command too, a little later, and say so.
+	assert_equal "$(grep -c 'keeper process' "$ERR")" 0 "lines about the keeper in: $(<"$ERR"); how many"
 	release_holder
 	assert_status 0
 	assert_equal "$(holder_stderr)" ""

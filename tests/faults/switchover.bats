@@ -96,7 +96,7 @@ lease() { netflock "$@" "$lock" -- sh -c 'echo "$NETFLOCK_TTL_MS"'; }
 	scripted "sentinel => $(names old 0)"
 	scripted "sentinel => $(names old 0)"
 	scripted "sentinel master#1 => $(names old 0)" "sentinel master => $(names old 1 reconf_slaves)" \
-		"sentinel get#1 => delay 400; $address" "sentinel get => $address"
+		"sentinel get#1 => delay 900; $address" "sentinel get => $address"
 	assert_goes_to_new
 }
 

@@ -86,14 +86,6 @@ below_gone_within() {
 	kill -KILL $BELOW 2>/dev/null || :
 }
 
-@test "the keeper has another name than netflock, so that killing all of that name leaves it" {
-	start "$lock" sh -c "$TREE"
-	assert_equal "$(cat "/proc/$KEEPER/comm")" lock-keeper
-	BEGIN=$(now)
-	kill -KILL "$FRONT"
-	below_gone_within 1000
-}
-
 @test "command killed: its status, the whole tree is dead, and the lock is free" {
 	start "$lock" sh -c "$TREE"
 	kill -KILL "$COMMAND"

@@ -38,7 +38,7 @@ build/lua build/tools $B/obj $B/unit $B/targets:
 
 # "programs" is what the quick tests need.  "suite" adds what needs more than the source tree.
 .PHONY: programs
-programs: $B/netflock $(units) $(fuzzers) $(tools) $(if $(filter asan,$(VARIANT)),$B/faulty-netflock)
+programs: $B/netflock $(units) $(if $(filter --sanitizers,$(T)),,$(fuzzers)) $(tools) $(if $(filter asan,$(VARIANT)),$B/faulty-netflock)
 suite: programs build/node build/promtool $(patsubst %,build/released/%/build/netflock,a1bdf3a 02ab648 a37e884)
 selection := $(or $(T),$(if $(VARIANT),,--quick))
 check: $(if $(filter --quick --sanitizers,$(selection)),programs,suite)

@@ -28,13 +28,14 @@ QUICK = ("unit/", "fuzz/", "layers", "protocols/directed", "protocols/histories"
          "cli/readme", "cli/recipes", "cli/report", "cli/reset", "cli/shared", "cli/signals", "cli/status", "cli/transparency",
          "cli/troubleshooting", "cli/advice", "cli/migrate")
 # The jobs of "make asan T=--sanitizers" begin with one of these.
-SANITIZED = ("unit/", "sanitizers/backends", "sanitizers/reports", "cli/migrate", "cli/health")
+SANITIZED = ("unit/", "sanitizers/backends", "sanitizers/descriptor", "sanitizers/reports", "cli/migrate", "cli/health")
 TAG = "# bats test_tags=long"
 # A bats file with such a line is run once for each of these words, which it finds in that variable of the environment.
 FOR_EACH = re.compile(r"^# for each ([A-Z]+): (.*)$", re.MULTILINE)
 # These take longest: they begin first, so that none of them is alone at the end.
 SLOW = ("static", "drill", "faults/interruptions", "protocols/variants", "model", "protocols/histories", "faults/chaos", "faults/sweep", "cli/completions", "cli/scripts", "cli/doctor",
-        "faults/stopping", "cli/reset", "cli/acl", "faults/replies", "cli/reset-all", "faults/refusals", "faults/network", "cli/waiting")
+        "faults/stopping", "cli/reset", "cli/acl", "faults/replies", "cli/reset-all", "faults/refusals", "faults/network", "cli/waiting",
+        "cli/deaths", "cli/holding", "cli/interrupted", "cli/completions_quoting", "cli/build", "cli/comparison", "cli/lint")
 
 
 class Job:

@@ -1,14 +1,16 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # One short scenario per backend: acquire, wait, renew, inspect, hand over and release.
+# for each BACKEND: netflock redis-py python-redis-lock redilock portalocker quorum file
 # shellcheck disable=SC2154,SC2086  # the helpers set variables; $TERMS is a list of words
 load ../cli/common
-load ../cli/descriptor
 load ../cli/several
 load ../interop/quorum
 
-setup_file() { quorum_setup_file; }
-teardown_file() { quorum_teardown_file; }
+if [ "${BACKEND:=netflock}" = quorum ]; then
+	setup_file() { quorum_setup_file; }
+	teardown_file() { quorum_teardown_file; }
+fi
 
 # scenario [OPTION]...
 scenario() {
@@ -29,47 +31,13 @@ scenario() {
 	assert_status 0
 }
 
-@test "netflock" {
-	scenario --protocol netflock
-}
-
-@test "redis-py" {
-	scenario --protocol redis-py
-}
-
-@test "python-redis-lock" {
-	scenario --protocol python-redis-lock
-}
-
-@test "redilock" {
-	scenario --protocol redilock
-}
-
-@test "portalocker" {
-	scenario --protocol portalocker
-}
-
-@test "quorum" {
-	age 3600000 1 2 3 # a server that has just started does not vote
-	NETFLOCK_URL=$THREE scenario
-}
-
-@test "file" {
-	scenario --url "file:$BATS_TEST_TMPDIR"
-}
-
-@test "a descriptor is locked, converted, unlocked and reset" {
-	local words
-	use_file
-	lock_shell -s
-	for words in 9 "-n 9" "--unlock 9" "-n 9"; do
-		in_shell "netflock $words"
-		assert_status 0
-	done
-	background "$NETFLOCK" "$lock" -- "${PRINT_RUNNING[@]}" "$SH"
-	wait_for_waiters 1
-	try reset "$lock"
-	assert_status 0
-	finish "$PID"
-	assert_equal "$status $(cat "$OUT")" "0 "
+@test "a lock is acquired, renewed, inspected, handed over and released" {
+	case $BACKEND in
+	quorum)
+		age 3600000 1 2 3 # a server that has just started does not vote
+		NETFLOCK_URL=$THREE scenario
+		;;
+	file) scenario --url "file:$BATS_TEST_TMPDIR" ;;
+	*) scenario --protocol "$BACKEND" ;;
+	esac
 }

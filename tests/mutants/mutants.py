@@ -41,6 +41,7 @@ ROOT = os.path.join(HERE, "..", "..")
 BUILD = os.environ.get("NETFLOCK_BUILD", os.path.join(ROOT, "build"))
 LIMIT = 120  # seconds for a test of the program as it is, on an idle machine
 HANG = 10  # a mutant hangs if its test takes twice as long as without it, and so many seconds more
+RETRIES = 3  # for a survivor: some mutants show only in a race
 CHAOS = "--seed 7 --seconds 20 --only"
 KILLED, SURVIVED, UNTESTED = "killed by", "SURVIVED", "UNTESTED"
 
@@ -253,6 +254,7 @@ class Campaign:
     def __init__(self, directory):
         self.directory, self.whole = directory, Program(os.path.join(directory, "whole"))
         self.tap, self.table = Tap(), []
+        self.baselines = {}  # {test: future of baseline()}
         self.seconds = {}  # of each test that passes without a mutant
         self.skips = {}
 
@@ -275,6 +277,7 @@ class Campaign:
         """(KILLED, SURVIVED or UNTESTED, why)"""
         try:
             program = Program(os.path.join(tempfile.mkdtemp(dir=self.directory), "m"), mutant)
+            self.baselines[test].result()
             if test not in self.seconds:
                 raise Failure("its test does not pass without it")
             survived, found = passes(test, program, self.directory, 2 * self.seconds[test] + HANG)
@@ -293,18 +296,25 @@ class Campaign:
         tests, survivors = list(dict.fromkeys(test for _, test in pairs)), []
         # Mostly they wait: two for each processor.
         with concurrent.futures.ThreadPoolExecutor(2 * max(2, len(os.sched_getaffinity(0)))) as pool:
-            for test, trouble in zip(tests, pool.map(self.baseline, tests)):
+            self.baselines = {test: pool.submit(self.baseline, test) for test in tests}
+            results = pool.map(lambda pair: self.attempt(*pair), pairs)
+            for test in tests:
+                trouble = self.baselines[test].result()
                 self.tap.check(trouble is None, f"the program as it is passes {test}{self.skips.get(test, '')}", trouble)
-            for pair, result in zip(pairs, pool.map(lambda pair: self.attempt(*pair), pairs)):
+            for pair, result in zip(pairs, results):
                 if result[0] == SURVIVED:
                     survivors.append(pair)
                 else:
                     self.report(*pair, *result)
-        # A busy machine may hide a mutant, and so may the time bounds that are stretched for it: once more, without either.
+        # A busy machine may hide a mutant, and so may the time bounds that are stretched for it: again, without either.
         for name in ("NETFLOCK_TIME_FACTOR", "NETFLOCK_TIME_FACTOR_FILE"):
             os.environ.pop(name, None)
         for pair in survivors:
-            self.report(*pair, *self.attempt(*pair))
+            for _ in range(RETRIES):
+                result = self.attempt(*pair)
+                if result[0] != SURVIVED:
+                    break
+            self.report(*pair, *result)
 
 
 def main():

@@ -95,8 +95,9 @@ lease() { netflock "$@" "$lock" -- sh -c 'echo "$NETFLOCK_TTL_MS"'; }
 	address=$(array 127.0.0.1 "$(port new)")
 	scripted "sentinel => $(names old 0)"
 	scripted "sentinel => $(names old 0)"
-	scripted "sentinel master#1 => $(names old 0)" "sentinel master => $(names old 1 reconf_slaves)" \
-		"sentinel get#1 => delay 900; $address" "sentinel get => $address"
+	# The others must answer first: only their majority ends the round before the address comes.
+	scripted "sentinel master#1 => $(names old 0)" "sentinel master => delay 50; $(names old 1 reconf_slaves)" \
+		"sentinel get#1 => delay 400; $address" "sentinel get => $address"
 	assert_goes_to_new
 }
 

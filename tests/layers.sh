@@ -8,20 +8,12 @@ export LC_ALL=C
 build=${NETFLOCK_BUILD:-build}
 tmp=$(mktemp -d "${TMPDIR:-/tmp}/layers.XXXXXX")
 trap 'rm -rf "$tmp"' EXIT
-number=0
+. tests/tools/tap.sh
 objects=("$build"/obj/*.o "$build"/obj/*/*.o "$build"/obj/*/*/*.o)
 sources=(src/*.c src/*/*.[ch] src/*/*/*.[ch])
 
 # check TITLE FINDINGS: passes if there are none.
-check() {
-	number=$((number + 1))
-	if [ -z "$2" ]; then
-		echo "ok $number - $1"
-	else
-		echo "not ok $number - $1"
-		printf '%s\n' "$2" | sed 's/^/# /'
-	fi
-}
+check() { tap_check "$@"; }
 # A rule that cannot find is no rule: FINDINGS are of a file made to break it.
 check_finds() {
 	if [ -n "$2" ]; then check "$1" ""; else check "$1" "found nothing where there is something"; fi
@@ -304,4 +296,4 @@ for job, file, begin in ("model", "tests/model/check.sh", "\n"), ("protocols/var
 check "the proofs of a short run are there" "$(lost_proofs)"
 check_finds "one that is not there is found" "$(lost_proofs 'no such proof')"
 check "the manual is clean mdoc" "$(mandoc -T lint -W warning man/*.[1-8] 2>&1)"
-echo "1..$number"
+tap_finish

@@ -44,8 +44,9 @@ import checker  # noqa: E402
 import pace  # noqa: E402
 import proxy  # noqa: E402
 from backends import BACKENDS  # noqa: E402
-from server import die_with_parent  # noqa: E402
+from launcher import die_with_parent  # noqa: E402
 from store import Store  # noqa: E402
+from tap import Tap  # noqa: E402
 
 BUILD = os.path.join(HERE, "..", "..", "build")
 NETFLOCK = os.environ.get("NETFLOCK", os.path.join(BUILD, "netflock"))
@@ -238,8 +239,8 @@ class Scene:
         self.store = Store(backend, self.directory)
         # Without interference nothing stands between: what is to be exact is not to depend on a proxy's speed.
         proxied = self.store.servers if plan.nuisance else []
-        self.proxy_sockets = [server.socket + ".proxy" for server in proxied]
-        self.proxies = [run_proxy(path, server.socket, seed + (n << 32), self.disconnects)
+        self.proxy_sockets = [server.address + ".proxy" for server in proxied]
+        self.proxies = [run_proxy(path, server.address, seed + (n << 32), self.disconnects)
                         for n, (path, server) in enumerate(zip(self.proxy_sockets, proxied))]
         self.url = self.store.url(self.proxy_sockets)
         self.over, self.guard = threading.Event(), threading.Lock()
@@ -374,7 +375,7 @@ class Scene:
         self.happen("connections cut")
         begin, kind = boottime(), self.random.choice(["normal", "pubsub"] if self.disconnects else ["normal"])
         for server in self.some(self.store.servers):
-            server.ask("CLIENT", "KILL", "TYPE", kind)
+            server.probe("CLIENT", "KILL", "TYPE", kind)
         if kind == "pubsub" and self.backend.ends_with_connection:
             self.forgotten(begin, *LOCKS)
 
@@ -388,7 +389,7 @@ class Scene:
     def do_server_stop(self):
         self.happen("server stopped")
         servers, begin = self.some(self.store.servers), boottime()
-        pids = [server.pid() for server in servers]
+        pids = [server.process.pid for server in servers]
         self.send(signal.SIGSTOP, *pids)
         self.pause(0.1, 1.6)
         self.send(signal.SIGCONT, *pids)
@@ -459,7 +460,7 @@ class Scene:
         begin = boottime()
         if self.backend.key and self.random.random() < 0.5:
             for server in self.store.servers:
-                server.ask("FLUSHALL")
+                server.probe("FLUSHALL")
         else:
             for server in self.store.servers:
                 server.restart(self.random.uniform(0.0, 0.3), forget=True)
@@ -544,21 +545,6 @@ class Scene:
 
 
 # --------------------------------------------------------------------------------------------------------- the verdict
-
-
-class Tap:
-    def __init__(self, seed):
-        self.count, self.failed, self.seed = 0, 0, seed
-
-    def check(self, good, name, faults=()):
-        self.count += 1
-        self.failed += not good
-        print(f"{'ok' if good else 'not ok'} {self.count} {name}")
-        for fault in list(faults)[:12] if not good else []:
-            print("# " + str(fault))
-        if not good and self.seed is not None:
-            print(f"# CHAOS_SEED={self.seed}")
-        sys.stdout.flush()
 
 
 def excused(metronome, seconds, later):
@@ -671,7 +657,7 @@ def main():
             del os.environ[variable]
     print(f"## seed {options.seed}, {options.seconds:.0f} s: --backend {options.backend} --seed {options.seed} "
           f"--seconds {options.seconds:.0f} draws the same again")
-    tap, metronome = Tap(options.seed), Metronome()
+    tap, metronome = Tap(limit=12, hint=f"CHAOS_SEED={options.seed}"), Metronome()
     for sentence, good in checker.self_test():
         tap.check(good, sentence)
     scenes = [s for s in SCENES if not options.only or s.name in options.only]
@@ -683,8 +669,7 @@ def main():
             scene.play()
             judge(scene, metronome, tap)
     metronome.stop()
-    print(f"1..{tap.count}")
-    return 1 if tap.failed else 0
+    return tap.finish()
 
 
 if __name__ == "__main__":

@@ -35,7 +35,8 @@ sys.path[:0] = [str(HERE), str(HERE.parent / "runner")]
 import chaos  # noqa: E402
 import pace  # noqa: E402
 import processes  # noqa: E402
-from server import Server  # noqa: E402
+from store import Server  # noqa: E402
+from tap import Tap  # noqa: E402
 
 TOOLS = HERE.parent.parent / "build" / "tools"
 
@@ -83,7 +84,7 @@ STOPS = {
     "kill-shell": lambda cell: send([int(cell.read("shell"))], signal.SIGKILL),
     "kill-pattern": lambda cell: cell.kill_matching("./job"),
     "reset": lambda cell: subprocess.run([chaos.NETFLOCK, "reset", "-q", cell.lock], env=cell.env, check=True),
-    "lost-lease": lambda cell: cell.server.ask("ACL", "DELUSER", cell.directory.name),
+    "lost-lease": lambda cell: cell.server.probe("ACL", "DELUSER", cell.directory.name),
 }
 
 
@@ -109,7 +110,7 @@ class Cell:
         self.directory, self.lock = directory, str(directory / "lock")
         self.job = self.next = self.terminal = None
         self.env = {"PATH": f"{directory.parent / 'bin'}:{TOOLS}:{os.environ['PATH']}", "LOCK": self.lock,
-                    "NETFLOCK_URL": f"unix://{self.server.socket}", "NETFLOCK_CONFIG": "/dev/null", "HISTFILE": "",
+                    "NETFLOCK_URL": f"unix://{self.server.address}", "NETFLOCK_CONFIG": "/dev/null", "HISTFILE": "",
                     "NETFLOCK_JOB": os.environ.get("NETFLOCK_JOB", ""), "TERM": "dumb"}
 
     def read(self, name):
@@ -128,9 +129,9 @@ class Cell:
 
     def settings(self):
         """The first job has a user of its own, so that it alone can be cut off from the server."""
-        self.server.ask("ACL", "SETUSER", self.directory.name, "on", "nopass", "allkeys", "allcommands")
-        self.server.ask("ACL", "SETUSER", self.directory.name, "allchannels")  # unknown to Redis 6.0
-        env = {**self.env, "NETFLOCK_URL": f"unix://{self.directory.name}:any@{self.server.socket}"}
+        self.server.probe("ACL", "SETUSER", self.directory.name, "on", "nopass", "allkeys", "allcommands")
+        self.server.probe("ACL", "SETUSER", self.directory.name, "allchannels")  # unknown to Redis 6.0
+        env = {**self.env, "NETFLOCK_URL": f"unix://{self.directory.name}:any@{self.server.address}"}
         if not self.options.defaults:
             lease = f"ttl = {int(3000 * max(1, pace.factor() / 2))}ms"
             conf = self.directory / "conf"
@@ -179,7 +180,7 @@ class Cell:
         # It stays long enough for a worker that still runs to show itself.
         self.next = subprocess.Popen([chaos.NETFLOCK, self.lock, "-c", "boottime >next; sleep 0.15"],
                                      cwd=self.directory, env=self.env)
-        await_true("the next job did not queue", lambda: self.server.ask("ZCARD", f"netflock:{{{self.lock}}}:queue"))
+        await_true("the next job did not queue", lambda: self.server.probe("ZCARD", f"netflock:{{{self.lock}}}:queue"))
         self.await_survey()
         STOPS[self.stop](self)
         if self.survivor_keeps_lock():
@@ -231,20 +232,19 @@ def choose_cells(patterns):
 
 
 def run_all(options, root):
-    names, failed = choose_cells(options.cells), 0
+    names, failed, tap = choose_cells(options.cells), 0, Tap(limit=3)
     is_root = os.getuid() == 0 and "PRETENDED_ROOT" not in os.environ
-    print(f"1..{len(names)}", flush=True)
     context = multiprocessing.get_context("fork")
     with concurrent.futures.ProcessPoolExecutor(options.jobs, context, processes.adopt_orphans) as pool:
         runs = {name: [pool.submit(run_cell, name, root) for _ in range(options.rounds)]
                 for name in names if is_root or not name.endswith(NEED_ROOT)}
-        for number, name in enumerate(names, 1):
+        for name in names:
             failures = [text for run in runs.get(name, ()) if (text := run.result())]
             failed += len(failures)
             note = f": {len(failures)} of {options.rounds} failed" if name in runs else " # skip needs the real root"
-            print(f"{'not ok' if failures else 'ok'} {number} {name}{note}", *failures[:3], sep="\n# ", flush=True)
+            tap.check(not failures, name + note, failures)
     print(f"## {len(runs) * options.rounds} runs, {failed} failed")
-    return 1 if failed or not names else 0
+    return tap.finish() or not names
 
 
 def main():
@@ -267,7 +267,7 @@ def main():
         try:
             return run_all(options, root)
         finally:
-            Cell.server.stop()
+            Cell.server.kill()
 
 
 if __name__ == "__main__":

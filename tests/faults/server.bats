@@ -382,3 +382,39 @@ all_listen() { [ "$($R PUBSUB CHANNELS 'netflock:*' | wc -l)" = 4 ]; }
 	server_cont
 	release_holder
 }
+
+# In the next two tests the front has to kill a keeper that is late, and must report the loss in its place.
+@test "the server stops while the command's exec hangs: 76, and it says that the lock was lost" {
+	local shell
+	shell=$(realpath "$(type -P sh)")
+	background strace -f -qq -o "$BATS_TEST_TMPDIR/trace" -P "$shell" -e trace=execve \
+		-e "inject=execve:delay_enter=$((TTL * 2))000" "$NETFLOCK" $TERMS "$lock" -- "$shell" -c 'echo ran'
+	wait_for_line "$BATS_TEST_TMPDIR/trace" execve
+	server_stop
+	finish
+	assert_status 76
+	assert_equal "$(<"$OUT")" "" stdout
+	# strace keeps the killed process from ending, so the line may go on.
+	assert_matches "$(<"$ERR")" "$(sentence lost-killed why=@overdue)"
+}
+
+@test "flock's keeper stalls before it can report a reset: 76, and it says why the lock was lost" {
+	local tracer
+	cd "$BATS_TEST_TMPDIR"
+	ln -s "$NETFLOCK" flock
+	lock=$(realpath .)/file
+	terms 3000 200
+	printf '%s\n' "ttl = ${TTL}ms" "kill-after = ${KILL_AFTER}ms" >conf
+	NETFLOCK_CONFIG=$PWD/conf background ./flock file "$TOOLS/beat" "$BEATS"
+	wait_until beats "$BEATS"
+	wait_until subscriptions_are 1
+	strace -qq -o /dev/null -p "$(the_keeper)" -e trace=sendto -e inject=sendto:delay_enter=600000000 3>&- 4>&- &
+	tracer=$!
+	wait_until is_traced "$(the_keeper)"
+	netflock reset -q --now "$lock"
+	wait_for_line "$ERR" 'was killed'
+	kill "$tracer" 2>/dev/null || :
+	finish
+	assert_status 76
+	BEGINS='flock: ' assert_said_in "$ERR" lost-killed why=@was-reset-by
+}

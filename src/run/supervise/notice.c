@@ -22,7 +22,7 @@ notice_say(struct loop *l, enum message_event event, const char *format, ...)
 	va_start(args, format);
 	vsnprintf(text, sizeof(text), format, args);
 	va_end(args);
-	if (l->role->say(l, event, text))
+	if (l->role->say(l, event, text) && l->plan.cause < PLAN_KEEPER_DIED)
 		l->job.page->said |=
 		    event == MESSAGE_LOST || event == MESSAGE_RESET ||
 		    event == MESSAGE_TIMED_OUT || event == MESSAGE_ERROR;
@@ -216,12 +216,15 @@ describe_takeover(const struct loop *l, struct failure *f)
 	const struct plan *p = &l->plan;
 	int status = plan_verdict(p).status;
 	bool dropped = p->keeping == PLAN_DROPPED;
+	const char *cause = p->cause == PLAN_KEEPER_DIED
+				? "the lock's keeper process was killed"
+				: "the lock's keeper process was stopped";
 
-	failure_set(f, status, "%s%s%s",
-	    p->cause == PLAN_EXEC_HUNG ? f->text
-	    : p->cause == PLAN_KEEPER_DIED
-		? "the lock's keeper process was killed"
-		: "the lock's keeper process was stopped",
+	if (p->ran && p->lock != PLAN_HELD && !l->job.page->said)
+		cause = f->text;
+	else if (p->ran && p->lock == PLAN_HELD && p->cause == PLAN_KEEPER_LATE)
+		cause = "lock lost: " OVERDUE;
+	failure_set(f, status, "%s%s%s", cause,
 	    p->ran ? "; the command was killed" : "",
 	    dropped ? ", but some of its processes survived: the lock is left "
 		      "to expire"

@@ -190,7 +190,7 @@ static void
 watch(struct step *s)
 {
 	if (is_due(s, keeper_overdue_at(s))) {
-		kill_keeper(s, PLAN_KEEPER_SLOW);
+		kill_keeper(s, PLAN_KEEPER_LATE);
 	} else if (s->event->keeper.stage == PLAN_STARTING &&
 		   is_due(s, s->lease->renew_at)) {
 		/* rules.md: exec may hang */
@@ -228,8 +228,8 @@ take_over(struct step *s)
 		p->due = release_deadline(s);
 		return;
 	}
-	if (cause == PLAN_KEEPER_SLOW && p->stage < PLAN_KILLING)
-		cause = PLAN_KEEPER_STALLED;
+	if (cause == PLAN_KEEPER_LATE && p->stage >= PLAN_KILLING)
+		cause = PLAN_KEEPER_SLOW;
 	p->cause = cause != PLAN_NO_CAUSE ? cause : PLAN_KEEPER_DIED;
 	if (cause == PLAN_EXEC_HUNG)
 		p->lock = PLAN_LOST;
@@ -292,7 +292,7 @@ on_keeper_stopped(struct step *s)
 	if (++s->plan->count == 1)
 		s->actions.todo |= PLAN_CONTINUE_KEEPER;
 	else
-		kill_keeper(s, PLAN_KEEPER_STALLED);
+		kill_keeper(s, PLAN_KEEPER_STOPPED);
 }
 
 static void

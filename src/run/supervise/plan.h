@@ -58,8 +58,9 @@ enum plan_cause {
 	PLAN_FRONT_DIED,
 	/* Takeovers: */
 	PLAN_KEEPER_DIED,
-	PLAN_KEEPER_STALLED, /* it stopped twice, or missed its deadline */
-	PLAN_KEEPER_SLOW,    /* it missed the deadline while it was killing */
+	PLAN_KEEPER_STOPPED, /* for the second time */
+	PLAN_KEEPER_LATE,    /* it missed its deadline ... */
+	PLAN_KEEPER_SLOW,    /* ... while it was killing */
 	PLAN_EXEC_HUNG	     /* and the lock was lost meanwhile */
 };
 

@@ -39,7 +39,7 @@ rules() {
 	echo 'redis/session/transport|redis/url/resolve|base/syslog|run/notify|run/supervise/ping ; socket|connect|getaddrinfo|getnameinfo|setsockopt|getsockopt|sendto|sendmsg|recvfrom ; sockets'
 	echo 'run/workload/script|redis/session/transport ; shutdown ; the end of a link'
 	echo 'run/supervise/renewal|lock/file/file_wait|redis/url/resolve ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; threads'
-	echo 'run/workload/command|redis/url/resolve|run/supervise/front|run/stand_in|run/background|run/workload/launch|run/descriptor/local ; fork|vfork|_Fork|clone|posix_spawn.* ; processes'
+	echo 'run/workload/command|redis/url/resolve|run/supervise/front|run/supervise/renewal|run/stand_in|run/background|run/workload/launch|run/descriptor/local ; fork|vfork|_Fork|clone|posix_spawn.* ; processes'
 	echo 'redis/url/resolve|run/workload/scheduling|run/workload/script|run/workload/signals|base/proc|run/workload/workload|run/workload/observer ; syscall ; system calls by their number'
 	echo 'run/workload/command ; exec[lv].* ; exec'
 	echo 'run/workload/command|run/workload/workload|run/workload/tree|redis/url/resolve|run/supervise/front|run/stand_in|run/job_run|run/workload/signals|run/descriptor/local|lock/file/file_operator ; kill|sigqueue|killpg|pidfd_send_signal|tgkill ; signals to others'

@@ -159,6 +159,24 @@ suspendable() {
 	assert_free
 }
 
+@test "while exec hangs, the lock is renewed even if the front is stopped" {
+	local shell front
+	terms 1500 100 500
+	shell=$(realpath "$(type -P sh)")
+	background strace -f -qq -o /dev/null -P "$shell" -e trace=execve -e "inject=execve:delay_enter=$((TTL * 3))000" \
+		"$NETFLOCK" $TERMS "$lock" -- "$shell" -c 'exit 3'
+	wait_until held
+	wait_for_renewal
+	front=$(keeper_of "$PID") # strace's child
+	kill -STOP "$front"
+	for _ in 1 2 3 4; do wait_for_renewal; done
+	try -n "$lock" -- true
+	assert_status 75
+	kill -CONT "$front"
+	finish
+	assert_status 3
+}
+
 # A debugger at its prompt: all threads of process $1 stand still until $DEBUGGER ends.
 debug() {
 	background python3 -c 'import ctypes, os, sys, time

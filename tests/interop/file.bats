@@ -342,6 +342,15 @@ is_free() { flock -n "$FILE" true; }
 	finish "$HOLDER"
 }
 
+@test "a command that is reset, deletes the file and dies of TERM has status 143" {
+	background "$NETFLOCK" "$lock" -- sh -c 'trap "rm \"\$0\"; trap - TERM; kill $$" TERM; echo up; while :; do sleep 0.02; done' "$FILE"
+	wait_for_line "$OUT" up
+	netflock reset -q "$lock"
+	finish
+	assert_status 143
+	[ ! -e "$FILE" ]
+}
+
 @test "reset-all: a lock that another program has is named, and left alone; the others are reset" {
 	other_flock
 	hold "$lock-2"

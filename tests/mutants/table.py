@@ -118,9 +118,9 @@ MUTANTS = [
     ("a renewal shortens the lease", "base/deadline.c", "deadline_cell_move", "old < lease_end", "old != lease_end",
      ["unit/test_deadline"]),
     # The front would kill the keeper half a slack before the end: nothing overlaps, but there is no TERM.
-    ("the keeper does not watch the lease's end", "run/supervise/plan.c", "guard_lease", "if (is_due(s, s->lease->term_at))", "if (false)",
+    ("the keeper does not watch the lease's end", "run/supervise/plan.c", "guard_lease", "is_due(s, s->lease->term_at)", "false",
      ["faults/stopping: told with TERM before it is killed"]),
-    ("nobody watches the lease's end", "run/supervise/plan.c", "guard_lease", "if (is_due(s, s->lease->term_at))", "if (false)",
+    ("nobody watches the lease's end", "run/supervise/plan.c", "guard_lease", "is_due(s, s->lease->term_at)", "false",
      ["cli/deaths: server paused beyond the lease", "faults/network: a partition for longer than the lease", "faults/refusals: too few replicas for good"]),
     ("a request may take until the end of time", "run/supervise/renewal.c", "request_deadline", "return deadline_min(now + r->lock->want.terms.io, r->mode == RENEWAL_OUTLAST ? DEADLINE_NEVER : limit(r))", "return now + 3600000 * DEADLINE_MS + 0 * r->due",
      ["cli/deaths: server paused for less than the lease"]),
@@ -169,7 +169,7 @@ MUTANTS = [
      ["faults/network: the first of several addresses is dead"]),
     ("no connection is made anew", "run/supervise/renewal.c", "renew", "failed(r, deadline, &out);\n\t\treturn true", "failed(r, deadline, &out);\n\t\tr->due = DEADLINE_NEVER;\n\t\treturn true",
      ["faults/network: the command does not notice", "faults/refusals: too few replicas for a while"]),
-    ("the thread that renews keeps the deadline, and hangs with its request", "run/supervise/plan.c", "guard_lease", "if (is_due(s, s->lease->term_at))", "if (false)",
+    ("the thread that renews keeps the deadline, and hangs with its request", "run/supervise/plan.c", "guard_lease", "is_due(s, s->lease->term_at)", "false",
      ["faults/network: the name server hangs while the lock is held"]),
 
     # Attempts and replies.

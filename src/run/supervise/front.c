@@ -116,12 +116,12 @@ print_messages(struct front *front)
 static void
 reap_keeper(struct front *front)
 {
-	pid_t keeper = front->keeper, pid;
+	pid_t pid;
 	int wstatus;
 
 	while (has_keeper(front) &&
 	       (pid = waitpid(-1, &wstatus, WNOHANG | WUNTRACED)) > 0)
-		if (pid == keeper)
+		if (pid == front->keeper)
 			feed(front, WIFSTOPPED(wstatus) ? PLAN_ON_KEEPER_STOPPED
 							: PLAN_ON_KEEPER_GONE);
 }

@@ -48,7 +48,7 @@ enter(struct step *s, enum plan_stage stage, int64_t due)
 	s->plan->stage = stage;
 	s->plan->since = s->now;
 	s->plan->due = due;
-	s->plan->reported = false;
+	s->plan->acted = false;
 }
 
 /* Returns whether AT has come.  Otherwise the loop wakes up then. */
@@ -192,8 +192,9 @@ watch(struct step *s)
 	if (is_due(s, keeper_overdue_at(s))) {
 		kill_keeper(s, PLAN_KEEPER_LATE);
 	} else if (s->event->keeper.stage == PLAN_STARTING &&
-		   is_due(s, s->lease->renew_at)) {
+		   (s->plan->acted || is_due(s, s->lease->renew_at))) {
 		/* rules.md: exec may hang */
+		s->plan->acted = s->event->executing;
 		if (s->event->executing)
 			s->actions.renew = RENEWAL_DEPUTY;
 		is_due(s, s->now + POLL_TIME);
@@ -426,8 +427,8 @@ on_reaped(struct step *s)
 	} else if (p->stage < PLAN_DRAINING) {
 		decide_on_rest(s);
 	} else if (p->stage == PLAN_DRAINING && p->cause == PLAN_INTERRUPTED &&
-		   !p->reported) {
-		p->reported = true;
+		   !p->acted) {
+		p->acted = true;
 		p->due = s->now + (p->spare_daemons ? DETACH_TIME : 0);
 		s->actions.todo |= PLAN_SAY_STOPPING_REST;
 	}
@@ -439,7 +440,7 @@ drop(struct step *s)
 	struct plan *p = s->plan;
 
 	p->keeping = PLAN_DROPPED;
-	p->reported = false;
+	p->acted = false;
 	if (!p->front) {
 		p->lock = PLAN_LOST;
 		s->actions.todo |= PLAN_RECORD_LOSS;
@@ -465,8 +466,8 @@ outlast(struct step *s)
 		drop(s);
 	if (p->keeping == PLAN_ASKING)
 		return;
-	if (!p->reported && (stuck || p->keeping == PLAN_DROPPED)) {
-		p->reported = true;
+	if (!p->acted && (stuck || p->keeping == PLAN_DROPPED)) {
+		p->acted = true;
 		s->actions.todo |=
 		    PLAN_SAY_SURVIVORS | (stuck ? PLAN_SAY_STUCK : 0);
 	}
@@ -531,9 +532,13 @@ on_returned(struct step *s)
 static void
 on_released(struct step *s)
 {
-	if (s->plan->ran && s->plan->cause < PLAN_KEEPER_DIED)
+	struct plan *p = s->plan;
+	bool judged = p->lock != PLAN_HELD || p->cause >= PLAN_KEEPER_DIED ||
+		      (p->front && p->cause == PLAN_TIMEOUT);
+
+	if (s->plan->ran && !judged)
 		lose(s, s->event->lock);
-	s->plan->stage = PLAN_DONE;
+	p->stage = PLAN_DONE;
 }
 
 static void
@@ -560,7 +565,7 @@ static const struct {
 	[PLAN_ON_SIGNAL] = { STAGES(RUNNING, STOPPING), on_signal },
 	[PLAN_ON_REAPED] = { STAGES(OFFERED, STOPPING), on_reaped },
 	[PLAN_ON_KILLED] = { STAGES(KILLING, OUTLASTING), on_killed },
-	[PLAN_ON_LOSS] = { STAGES(OFFERED, KILLING) |
+	[PLAN_ON_LOSS] = { STAGES(OFFERED, STOPPING) |
 			       STAGES(RELEASING, RELEASING) |
 			       STAGES(WATCHING, WATCHING),
 	    on_loss },
@@ -583,7 +588,7 @@ static const struct {
 static void
 guard_lease(struct step *s)
 {
-	if (is_due(s, s->lease->term_at)) {
+	if (s->plan->stage < PLAN_KILLING && is_due(s, s->lease->term_at)) {
 		s->actions.todo |= PLAN_SAY_SLOW;
 		lose(s, PLAN_LOST);
 	} else if (s->policy->losable &&
@@ -601,7 +606,9 @@ release_if_idle(struct step *s)
 	} else if (!s->event->renewing) {
 		s->actions.request = PLAN_RELEASE;
 		s->actions.until = release_deadline(s);
-	} else if (is_due(s, s->plan->due)) {
+	} else if (!is_due(s, s->plan->due)) {
+		is_due(s, s->now + POLL_TIME); /* its wake-up may fail */
+	} else {
 		if (s->plan->lock == PLAN_HELD)
 			s->actions.todo |= PLAN_SAY_RENEWAL_HANGS;
 		s->plan->stage = PLAN_DONE;

@@ -91,7 +91,7 @@ struct plan {
 	bool front;   /* it is the front that follows this plan */
 	bool ran;     /* something has relied on the lock */
 	bool spare_daemons;
-	bool reported; /* the user knows what this stage waits for */
+	bool acted; /* the stage has done what it does only once */
 };
 
 enum plan_event_kind {

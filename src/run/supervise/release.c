@@ -46,19 +46,23 @@ release_lock(struct loop *l)
 	const struct lock_run *told = p->ran ? &run : NULL;
 	/* The keeper may have released it just before it died. */
 	bool again = p->front && p->cause < PLAN_KEEPER_DIED;
-	struct lock_outcome out;
-	enum result result;
+	struct lock_outcome out = { .warning = NULL };
+	enum result result = RESULT_FAILED;
 
 	/* Another process may have renewed it. */
 	lock->lease_end = deadline_cell_end(&l->job.page->lease);
-	result = (again ? lock_release_again : lock_release)(
-	    lock, told, l->actions.until, &out);
+	if (p->front && p->lock == PLAN_HELD &&
+	    deadline_now() >= lock->lease_end)
+		failure_set(&out.failure, STATUS_LOST, "the lease has expired");
+	else
+		result = (again ? lock_release_again : lock_release)(
+		    lock, told, l->actions.until, &out);
 	if (result == RESULT_RETRY)
 		result = persist(l, told, &out);
 	l->why.status = 0;
 	if (result != RESULT_OK || out.warning != NULL)
 		failure_set(&l->why, STATUS_UNAVAILABLE, "%s",
-		    out.warning != NULL ? out.warning : out.failure.text);
+		    result == RESULT_OK ? out.warning : out.failure.text);
 	notice_release(l, result, &out);
 	if (result != RESULT_LOST)
 		return PLAN_HELD;

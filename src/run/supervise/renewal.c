@@ -5,10 +5,12 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
+#include <sys/prctl.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
 
@@ -360,10 +362,7 @@ static void
 begin(struct renewal *r, enum renewal_mode mode)
 {
 	int64_t interval = r->lock->want.terms.renew;
-	uint64_t count;
 
-	if (r->cancelled && read(r->stop, &count, sizeof(count)) == -1)
-		count = 0;	/* it was never written */
 	r->cancelled = r->failed = r->failing = r->listening = false;
 	r->mode = mode;
 	r->start_at = 0;
@@ -376,27 +375,51 @@ begin(struct renewal *r, enum renewal_mode mode)
 	r->listen_backoff = backoff_start(BACK_OFF_FIRST, interval);
 }
 
-static void
+/* A process, because it must go on if the front is stopped.  Returns errno. */
+static int
+fork_deputy(struct renewal *r)
+{
+	pid_t parent = getpid(), pid = fork();
+
+	if (pid != 0)
+		return pid == -1 ? errno : 0;
+	prctl(PR_SET_PDEATHSIG, SIGKILL);
+	r->lock->interrupt_fd = r->stop;
+	if (getppid() == parent)
+		renewal_thread(r);
+	_exit(STATUS_OK);
+}
+
+static int
 start_thread(struct renewal *r)
 {
 	pthread_attr_t attributes;
 	pthread_t thread;
-	struct failure f;
 	int error;
 
 	r->lock->interrupt_fd = r->stop;
-	r->start_at = DEADLINE_NEVER;
 	atomic_store(&r->running, true);
 	pthread_attr_init(&attributes);
 	pthread_attr_setstacksize(&attributes, STACK_SIZE);
 	pthread_attr_setdetachstate(&attributes, PTHREAD_CREATE_DETACHED);
 	error = pthread_create(&thread, &attributes, renewal_thread, r);
 	pthread_attr_destroy(&attributes);
+	if (error != 0) {
+		atomic_store(&r->running, false);
+		r->lock->interrupt_fd = -1;
+	}
+	return error;
+}
+
+static void
+start(struct renewal *r)
+{
+	int error = (r->mode == RENEWAL_DEPUTY ? fork_deputy : start_thread)(r);
+	struct failure f;
+
+	r->start_at = error == 0 ? DEADLINE_NEVER : deadline_now() + START_AGAIN;
 	if (error == 0)
 		return;
-	atomic_store(&r->running, false);
-	r->lock->interrupt_fd = -1;
-	r->start_at = deadline_now() + START_AGAIN;
 	failure_set(&f, STATUS_OS, "cannot start the renewal: %s; still trying",
 	    strerror(error));
 	if (!r->threadless)
@@ -420,20 +443,23 @@ alone_at(const struct renewal *r)
 int64_t
 renewal_tend(struct renewal *r, enum renewal_mode mode)
 {
-	const uint64_t one = 1;
+	int64_t retry_at = deadline_now() + BACK_OFF_LEAST;
+	uint64_t count = 1;
 
-	if (renewal_is_running(r)) {
-		if (mode == r->mode)
-			return DEADLINE_NEVER;
+	if (mode != r->mode && r->mode != RENEWAL_OFF && !r->cancelled) {
+		if (write(r->stop, &count, sizeof(count)) == -1)
+			return retry_at;
 		r->cancelled = true;
-		return write(r->stop, &one, sizeof(one)) == -1
-		    ? deadline_now() + BACK_OFF_LEAST : DEADLINE_NEVER;
 	}
-	if (mode != r->mode || r->cancelled)
+	if (mode == RENEWAL_OFF || renewal_is_running(r))
+		return DEADLINE_NEVER;
+	if (r->cancelled && read(r->stop, &count, sizeof(count)) == -1)
+		return retry_at;
+	if (r->cancelled || r->mode == RENEWAL_OFF)
 		begin(r, mode);
-	if (mode != RENEWAL_OFF && deadline_now() >= r->start_at)
-		start_thread(r);
-	if (mode == RENEWAL_OFF || r->start_at == DEADLINE_NEVER)
+	if (deadline_now() >= r->start_at)
+		start(r);
+	if (r->start_at == DEADLINE_NEVER)
 		return DEADLINE_NEVER;
 	if (deadline_now() >= alone_at(r)) {
 		r->tried = deadline_cell_end(r->lease);

@@ -23,7 +23,7 @@ struct renewal;
 enum renewal_mode {
 	RENEWAL_OFF,
 	RENEWAL_HOLD,	/* until TERM is due */
-	RENEWAL_DEPUTY, /* the same beside the keeper, so without subscribing */
+	RENEWAL_DEPUTY, /* the same in a child process, without subscribing */
 	RENEWAL_OUTLAST /* for the survivors of KILL, even after a reset */
 };
 

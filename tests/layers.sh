@@ -268,14 +268,15 @@ if [ -z "${VARIANT:-}" ] && ! grep -q -e ' -O0' "$build/flags"; then
 	cc -no-pie -z norelro -z execstack -o "$tmp/soft" "$tmp/soft.c" 2>"$tmp/said"
 	check_finds "a program that is not hardened is found" "$(soft "$tmp/soft")"
 fi
-# Who cites a rule does so by its name in src/rules.md, on one line.  Numbers, and documents that are not here, lead nowhere.
+# A rule is cited by its document and label, on one line.  Numbers, and documents that are not here, lead nowhere.
+labels() { sed -nE 's/^\| \*\*(.*)\*\* \|.*/\1/p' "$1" | paste -sd '|'; }
 lost_citations() {
-	local names lost='rules\.md:( |$)|DESIGN( [0-9]|\.md)|[Rr]ules? [0-9]|[Ss]ection [0-9]|\b[GM][0-9]+\)|\bG[1-8]\b| \([0-9]\.[0-9]\)'
-	names=$(sed -nE 's/^\| \*\*(.*)\*\* \|.*/\1/p' src/rules.md | paste -sd '|')
-	grep -rnIE --exclude-dir={.git,build,corpus} "$lost" "$@" | sed -E "s/rules\.md: ($names)\b//g" | grep -E "$lost"
+	local lost='(rules|design)\.md:( |$)|DESIGN( [0-9]|\.md)|[Rr]ules? [0-9]|[Ss]ection [0-9]|\b[GM][0-9]+\)|\bG[1-8]\b| \([0-9]\.[0-9]\)'
+	grep -rnIE --exclude-dir={.git,build,corpus} "$lost" "$@" |
+		sed -E -e "s/rules\.md: ($(labels src/rules.md))\b//g" -e "s/design\.md: ($(labels docs/design.md))\b//g" | grep -E "$lost"
 }
-check "every rule that is cited is in src/rules.md" "$(lost_citations .)"
-for cited in 'rules.md'': one limits' 'DESIGN'' 7' 'rule'' 8' 'G''2' '(M''33)'; do
+check "every rule that is cited is in src/rules.md or docs/design.md" "$(lost_citations .)"
+for cited in 'rules.md'': one limits' 'design.md'': one limit' 'DESIGN'' 7' 'rule'' 8' 'G''2' '(M''33)'; do
 	echo "# $cited" >"$tmp/citation"
 	check_finds "a citation that leads nowhere is found: $cited" "$(lost_citations "$tmp/citation")"
 done

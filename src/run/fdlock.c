@@ -164,7 +164,7 @@ wait_locally(const struct options *o, struct job *job, struct failure *f)
 	return result;
 }
 
-/* rules.md: the server first */
+/* design.md: the server first */
 static enum result
 acquire(const struct options *o, struct job *job, fdlock_request *request,
     struct failure *f)

@@ -358,7 +358,7 @@ say_warning(const struct lock *lock)
 }
 
 /*
- * rules.md: ping before -n.  Keepers that shared the lock leave gaps between the
+ * design.md: ping before -n.  Keepers that shared the lock leave gaps between the
  * indexes.  Each unused index costs a system call, which a plain run would notice.
  */
 static void

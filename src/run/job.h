@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * One job: what to run, under which lock, and how to stop it.  Made by
- * cmd_run from the options; then front and keeper work on it.  That of
+ * cmd_run from the options; then job_run() has it supervised.  That of
  * cmd_acquire has no command: the lock is for a script that runs already, and
  * is kept as long as that lives, if its process is known.  That of the
  * descriptor form is kept as long as the descriptor is open.

@@ -9,7 +9,7 @@ usage: make mutants [T='part of a name'...]
 A mutant is one small change to one function of src; its file is compiled anew, the rest is the program as it was built.
 The tests named with it must pass with the program as it is and fail with the mutant; a wound whose place is not found any
 more fails, too.  The wounds to the scripts are in tests/protocols/variants.py.
-The second walk of the tree (rules.md: two empty walks) has no mutant: what it would leave behind fills the process table.
+The second walk of the tree (design.md: two empty walks) has no mutant: what it would leave behind fills the process table.
 
 The hash of HEAD chooses the sample.  Without git it is always the same one.  The sample leaves out chaos, which is random.
 

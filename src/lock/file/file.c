@@ -230,7 +230,7 @@ const struct lock_backend lock_file = {
 	.begin = file_begin,
 	.step = file_step,
 	.watch = file_watch,
-	/* No abandon() (rules.md: a file's lock is shared). */
+	/* No abandon() (design.md: a file's lock is shared). */
 	.warning = file_warning,
 	.operator = &file_operator,
 };

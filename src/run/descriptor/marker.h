@@ -3,7 +3,7 @@
  * A marker identifies an open file description.  It is an OFD lock on one byte
  * beyond offset 2^62, which the kernel removes with the last copy of the
  * descriptor, and shows in the fdinfo of each process that has a copy
- * (rules.md: a marker is the sensor).
+ * (design.md: a marker is the sensor).
  *
  * The probe is a second description of the same file.  It tests the marker
  * without keeping it alive.  It also locks one more byte for each state that

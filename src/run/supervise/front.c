@@ -82,8 +82,7 @@ say(struct loop *l, enum message_event event, const char *text)
 	return true;
 }
 
-/* While the job is supervised, what stderr does not take stays in the channel.
- */
+/* Until the plan is done, what stderr does not take stays in the channel. */
 static void
 print_messages(struct front *front)
 {
@@ -128,7 +127,7 @@ reap_keeper(struct front *front)
 
 /*
  * The front stops when the command has stopped, which the keeper reports with
- * the same signal (rules.md: job control).  Without a command, NUMBER counts.
+ * the same signal (design.md: job control).  Without a command, NUMBER counts.
  */
 static void
 stop(struct page *page, int number)
@@ -150,7 +149,7 @@ send_to_keeper(const struct front *front, int number)
 	    MSG_NOSIGNAL | MSG_DONTWAIT);
 }
 
-/* rules.md: each signal once */
+/* design.md: each signal once */
 static void
 forward(struct front *front, const struct signals_event *event)
 {
@@ -197,8 +196,7 @@ receive(struct loop *l)
 		feed(front, PLAN_ON_KEEPER_EXITING);
 	if (l->signalled)
 		receive_signals(front);
-	/* Only a read that begins after the request sees all earlier signals.
-	 */
+	/* Only a read after the request sees all earlier signals. */
 	if (atomic_load(&page->sync) == PAGE_SYNC_REQUESTED) {
 		receive_signals(front);
 		atomic_store(&page->sync, PAGE_SYNC_DONE);

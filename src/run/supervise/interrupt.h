@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * What happens to the processes that are left when a job's main process has
- * ended (rules.md: interrupted jobs).  This is a pure decision.
+ * ended (design.md: interrupted jobs).  This is a pure decision.
  */
 #ifndef INTERRUPT_H
 #define INTERRUPT_H

@@ -52,16 +52,16 @@ close_fd(int *fd)
 }
 
 /*
- * The front stops and continues with the command (rules.md: job control). After
- * the command's end Ctrl-Z stops it directly, and SIGCONT cancels an earlier
- * one that it has not acted on.
+ * The front stops and continues with the command (design.md: job control).
+ * After the command's end Ctrl-Z stops it directly, and SIGCONT cancels an
+ * earlier one that it has not acted on.
  */
 static void
 mirror(const struct loop *l, bool had_ended, bool was_stopped)
 {
 	struct workload *w = l->job.work;
 	struct page *page = l->job.page;
-	/* A shell shows SIGSTOP as Ctrl-Z, which orphaned groups ignore. */
+	/* The kernel ignores TSTP where no shell could continue the front. */
 	int number = w->change == SIGSTOP ? SIGTSTP : w->change;
 
 	w->change = 0;
@@ -213,7 +213,7 @@ announce(struct loop *l)
 	const struct failure none = { .status = 0 };
 
 	if (l->job.command != NULL) {
-		setsid(); /* rules.md: keeper session */
+		setsid(); /* design.md: keeper session */
 		if (l->job.started != NULL || message_verbose())
 			notice_say(l, MESSAGE_STARTED, "started as process %d",
 			    (int)l->job.work->pid);
@@ -257,8 +257,7 @@ start_command(struct loop *l)
 	return 0;
 }
 
-/* A replacement goes on however late it is, since the job may have its token.
- */
+/* A replacement goes on however late it is: the job may have its token. */
 static int
 adopt_job(struct keeper *k)
 {

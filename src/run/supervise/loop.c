@@ -115,8 +115,7 @@ receive_renewal(struct loop *l)
 	}
 }
 
-/* Returns when to do so again.  The front seldom renews, so it prepares late.
- */
+/* Returns when to do so again.  The front prepares only if it must renew. */
 static int64_t
 tend_renewal(struct loop *l)
 {

@@ -4,7 +4,7 @@
  * timers into events for plan_step(), and carries out the actions.
  *
  * Only its poll(2) waits, with three exceptions: the keeper waits for exec
- * (rules.md: exec may hang), a renewal without a thread for its reply, and the
+ * (design.md: exec may hang), a renewal without a thread for its reply, and the
  * release, when nothing is left to supervise, for its reply.
  */
 #ifndef LOOP_H

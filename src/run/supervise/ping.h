@@ -2,7 +2,7 @@
 /*
  * A background keeper releases its lock shortly after the workload has ended.
  * A client on the same host that will not wait pings these keepers first, so
- * that it does not find the lock busy in between (rules.md: ping before -n).
+ * that it does not find the lock busy in between (design.md: ping before -n).
  *
  * A ping is a connection to an abstract Unix socket, and carries no data.  The
  * keeper closes it at once if the workload still runs, otherwise after the

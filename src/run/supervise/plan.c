@@ -193,7 +193,7 @@ watch(struct step *s)
 		kill_keeper(s, PLAN_KEEPER_LATE);
 	} else if (s->event->keeper.stage == PLAN_STARTING &&
 		   (s->plan->acted || is_due(s, s->lease->renew_at))) {
-		/* rules.md: exec may hang */
+		/* design.md: exec may hang */
 		s->plan->acted = s->event->executing;
 		if (s->event->executing)
 			s->actions.renew = RENEWAL_DEPUTY;
@@ -216,7 +216,7 @@ seize(struct step *s)
 	}
 }
 
-/* rules.md: mutual supervision */
+/* design.md: mutual supervision */
 static void
 take_over(struct step *s)
 {
@@ -240,7 +240,7 @@ take_over(struct step *s)
 		seize(s);
 }
 
-/* rules.md: script supervision */
+/* design.md: script supervision */
 static void
 on_keeper_gone(struct step *s)
 {
@@ -286,7 +286,7 @@ on_keeper_forked(struct step *s)
 	enter(s, PLAN_WATCHING, DEADLINE_NEVER);
 }
 
-/* rules.md: a stopped keeper */
+/* design.md: a stopped keeper */
 static void
 on_keeper_stopped(struct step *s)
 {
@@ -376,7 +376,7 @@ on_signal(struct step *s)
 	s->actions.todo |= all ? PLAN_SIGNAL_ALL : PLAN_SIGNAL_MAIN;
 }
 
-/* The main process has ended (rules.md: interrupted jobs). */
+/* The main process has ended (design.md: interrupted jobs). */
 static void
 decide_on_rest(struct step *s)
 {
@@ -447,7 +447,7 @@ drop(struct step *s)
 	}
 }
 
-/* rules.md: what cannot be killed keeps the lock */
+/* design.md: what cannot be killed keeps the lock */
 static void
 outlast(struct step *s)
 {
@@ -475,7 +475,7 @@ outlast(struct step *s)
 		finish(s, s->policy->locked ? PLAN_DONE : PLAN_RELEASING);
 }
 
-/* rules.md: kill before release */
+/* design.md: kill before release */
 static void
 on_killed(struct step *s)
 {

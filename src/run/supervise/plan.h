@@ -134,9 +134,8 @@ struct plan_event {
 };
 
 enum plan_action {
-	PLAN_RECORD_LOSS = 1
-			   << 0, /* its reason, before the plan is published */
-	PLAN_MARK_LOST = 1 << 1, /* tell the workload */
+	PLAN_RECORD_LOSS = 1 << 0, /* before the plan is published */
+	PLAN_MARK_LOST = 1 << 1,   /* tell the workload */
 	PLAN_SAY_SLOW = 1 << 2,
 	PLAN_SAY_LOST = 1 << 3,
 	PLAN_SAY_LOST_AT_END = 1 << 4,

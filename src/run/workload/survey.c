@@ -42,8 +42,7 @@ walk(struct workload *w)
 	workload_signal_all(w, 0);
 	if (w->kind->adopted || w->stopping)
 		return;
-	/* A step in its own session looks like a daemon once its parent dies.
-	 */
+	/* An orphaned step in its own session looks like a daemon. */
 	runs = observer_sample(&w->observer);
 	for (size_t i = 0; i < OBSERVER_STEPS; i++)
 		tree_assign(w->known, &w->observer.steps[i], ROLE_STEP);
@@ -60,8 +59,7 @@ survey_run(struct survey *s, struct workload *w, struct deadline_cell *lease)
 	int64_t woken = deadline_now(), used = processor_time();
 	int64_t now, left, apart, soon;
 
-	/* A search is costly, so it is rehearsed only if a renewal is overdue.
-	 */
+	/* A search is costly: rehearse it only if a renewal is overdue. */
 	w->search_until =
 	    woken < deadline_cell_renew_at(lease) + lease->terms.io
 		? 0

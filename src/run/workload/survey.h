@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * Periodic walks of a running job (rules.md: surveys).  Each is also a
+ * Periodic walks of a running job (design.md: surveys).  Each is also a
  * rehearsal of stopping it (rules.md: measured stop time).
  */
 #ifndef SURVEY_H

@@ -2,9 +2,9 @@
 /*
  * What runs under the lock, with every process that it has started: a command
  * that we start, a script that runs already and for which "acquire --pid" keeps
- * a lock, or the holders of a descriptor.  All that differs between them stands
- * in one table each (command.c, script.c, holders.c).  It is chosen when the job
- * is made; nobody else asks which one it is.
+ * a lock, or the holders of a descriptor.  How their processes are found and
+ * reaped stands in one table each (command.c, script.c, holders.c), which is
+ * chosen when the job is made.
  *
  * The processes are found in /proc (tree.h).  Each is signalled through a
  * pidfd, after a check that it is the one that was found.
@@ -97,7 +97,7 @@ bool workload_walk(struct workload *w, struct tree *t, int signal);
 
 /*
  * KILL every process and reap, without waiting.  Returns how many are left
- * (rules.md: two empty walks).  A job that keeps forking is chased until UNTIL.
+ * (design.md: two empty walks).  A job that keeps forking is chased until UNTIL.
  */
 int workload_kill(struct workload *w, int64_t until);
 

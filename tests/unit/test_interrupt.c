@@ -26,6 +26,7 @@ an_undisturbed_job_leaves_its_processes_whatever_its_status(void **state)
 	for (int status = 0; status < 256; status++)
 		assert_decides(LEAVE, .wstatus = EXITED(status));
 	assert_decides(LEAVE, .wstatus = UNKNOWN, .unwatched = true);
+	assert_decides(LEAVE, .wstatus = -2, .running = true, .kill_all = true);
 	assert_decides(LEAVE, .wstatus = EXITED(1), .received = USR1);
 }
 

@@ -29,7 +29,7 @@ reported_signal(int wstatus)
 static uint64_t
 fatal_signal(const struct interrupt_facts *facts)
 {
-	if (facts->wstatus == -1)
+	if (facts->running || facts->wstatus == -1)
 		return 0;
 	if (WIFSIGNALED(facts->wstatus))
 		return INTERRUPT_BIT(WTERMSIG(facts->wstatus));

@@ -82,7 +82,7 @@ require(const struct world *w, bool holds, const char *rule)
 	if (holds)
 		return;
 	for (int i = 0; i < path_length; i++)
-		print_error("%s; ", names[path[i]]);
+		fprintf(stderr, "%s; ", names[path[i]]);
 	fail_msg("%s: not so at %lld ms, in stages %d and %d", rule,
 	    (long long)((w->now - BEGIN) / DEADLINE_MS), w->keeper.plan.stage,
 	    w->front.plan.stage);
@@ -459,7 +459,6 @@ explore_job(struct plan_policy kind)
 		explore(&w, 0);
 	}
 	assert_true(paths > 1000);
-	print_message("%ld states\n", paths);
 }
 
 static void

@@ -38,8 +38,9 @@ rules() {
 	echo 'redis/tls/tls_linked ; SSL_.*|BIO_.*|X509_.*|EVP_.*|ERR_.*|OPENSSL_.* ; OpenSSL, but by a table of pointers'
 	echo 'redis/session/transport|redis/url/resolve|base/syslog|run/notify|run/supervise/ping ; socket|connect|getaddrinfo|getnameinfo|setsockopt|getsockopt|sendto|sendmsg|recvfrom ; sockets'
 	echo 'run/workload/script|redis/session/transport ; shutdown ; the end of a link'
-	echo 'run/supervise/renewal|lock/file/file_wait|redis/url/resolve ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; threads'
-	echo 'run/workload/command|redis/url/resolve|run/supervise/front|run/supervise/renewal|run/stand_in|run/background|run/workload/launch|run/descriptor/local ; fork|vfork|_Fork|clone|posix_spawn.* ; processes'
+	echo 'base/task ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; pthreads'
+	echo 'run/supervise/renewal|lock/file/file_wait|redis/url/resolve ; task_thread ; threads'
+	echo 'base/task|run/workload/command|redis/url/resolve|run/supervise/front|run/supervise/renewal|run/stand_in|run/background|run/workload/launch|run/descriptor/local ; task_fork|fork|vfork|_Fork|clone|posix_spawn.* ; processes'
 	echo 'redis/url/resolve|run/workload/scheduling|run/workload/script|run/workload/signals|base/proc|run/workload/workload|run/workload/observer ; syscall ; system calls by their number'
 	echo 'run/workload/command ; exec[lv].* ; exec'
 	echo 'run/workload/command|run/workload/workload|run/workload/tree|redis/url/resolve|run/supervise/front|run/stand_in|run/job_run|run/workload/signals|run/descriptor/local|lock/file/file_operator ; kill|sigqueue|killpg|pidfd_send_signal|tgkill ; signals to others'
@@ -238,7 +239,7 @@ check "the picture of the layers shows the includes (make pictures T=layers)" \
 check "only session, reply and version include hiredis" \
 	"$(grep -l '#include <hiredis' "${sources[@]}" | grep -vE '/(session|reply|version)\.c$')"
 check "only options include argtable2" "$(grep -l '#include <argtable' "${sources[@]}" | grep -v '/options/')"
-check "only renewal, file_wait and resolve include pthread.h" "$(grep -l '#include <pthread.h>' "${sources[@]}" | grep -vE '/(renewal|file_wait|resolve)\.c')"
+check "only task includes pthread.h" "$(grep -l '#include <pthread.h>' "${sources[@]}" | grep -vx src/base/task.c)"
 check "foo.c exports foo_* only" "$(strangers "${objects[@]}")"
 check_rules
 check "no function is longer than 60 lines" "$(long_functions "${sources[@]}")"

@@ -10,7 +10,7 @@
 
 #include "base/failure.h"
 #include "base/message.h"
-#include "base/status.h"
+#include "base/task.h"
 #include "lock/lock.h"
 #include "run/workload/descriptors.h"
 #include "run/supervise/front.h"
@@ -85,20 +85,11 @@ hear(struct job *job, struct failure *f)
 int
 background_start(struct job *job, struct failure *f)
 {
-	int ends[2];
-	pid_t pid = -1;
+	pid_t pid = job_share(job) == -1 ? -1
+	    : task_fork(SOCK_STREAM | SOCK_CLOEXEC, &job->link);
 
-	if (job_share(job) == 0 &&
-	    socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) == 0) {
-		job->link = ends[1];
-		pid = fork();
-		if (pid == 0) {
-			close(ends[0]);
-			keep(job);
-		}
-		close(ends[1]);
-		job->link = ends[0];
-	}
+	if (pid == 0)
+		keep(job);
 	if (pid == -1) {
 		failure_set(f, STATUS_OS, "cannot start the lock's keeper: %s",
 		    strerror(errno));

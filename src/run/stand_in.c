@@ -5,11 +5,11 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdbool.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/signal_names.h"
+#include "base/task.h"
 #include "lock/lock.h"
 #include "run/job.h"
 #include "run/workload/signals.h"
@@ -100,9 +100,7 @@ stand_in(struct job *job)
 		lock_abandon(job->lock);
 		stand(job, front);
 	}
-	prctl(PR_SET_PDEATHSIG, SIGKILL);
-	if (getppid() != us)
-		raise(SIGKILL);
+	task_die_with(us);
 	job->stand_in = us;
 	return 0;
 }

@@ -245,7 +245,7 @@ MUTANTS = [
      ["faults/stopping: a stopped command is continued"]),
     ("the lock is released before the tree is dead", "run/supervise/plan.c", "on_reaped", "e->empty &&", "(e->empty || p->stage == PLAN_STOPPING) &&",
      ["unit/test_plan"]),
-    ("the command outlives a dead keeper", "run/workload/command.c", "become", "prctl(PR_SET_PDEATHSIG, SIGKILL)", "(void)0",
+    ("the command outlives a dead keeper", "run/workload/command.c", "become", "task_die_with(parent)", "(void)parent",
      ["cli/deaths: front and keeper killed"]),
     ("the keeper does not see that the front is dead", "run/supervise/plan.c", "on_front_gone", "if (s->policy->foreground)", "if (false)",
      ["cli/deaths: front killed: the whole tree is dead"]),
@@ -307,7 +307,7 @@ MUTANTS = [
      ["faults/stopping: a keeper that stalls after reset --now"]),
     ("ours are no more urgent than a real-time command", "run/workload/scheduling.c", "scheduling_rise", "param.sched_priority++", "param.sched_priority",
      ["cli/scarce: ours are one step above the command"]),
-    ("the thread that renews has as small a stack as the caller", "run/supervise/renewal.c", "start_thread", "pthread_attr_setstacksize(&attributes, STACK_SIZE)", "(void)0",
+    ("the thread that renews has as small a stack as the caller", "base/task.c", "task_thread", "pthread_attr_setstacksize(&attributes, STACK_SIZE)", "(void)0",
      ["cli/scarce: has room enough, however small a stack may be"]),
 
     # Interrupted jobs.

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <pthread.h>
 #include <stdatomic.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -13,7 +12,7 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
-#define STACK_SIZE ((size_t)256 * 1024)
+#include "base/task.h"
 
 /* ------------------------------------------------------------------ */
 
@@ -186,21 +185,6 @@ wait_thread(void *arg)
 	return NULL;
 }
 
-static int
-start(struct file_wait *w)
-{
-	pthread_attr_t attributes;
-	pthread_t thread;
-	int error;
-
-	pthread_attr_init(&attributes);
-	pthread_attr_setstacksize(&attributes, STACK_SIZE);
-	pthread_attr_setdetachstate(&attributes, PTHREAD_CREATE_DETACHED);
-	error = pthread_create(&thread, &attributes, wait_thread, w);
-	pthread_attr_destroy(&attributes);
-	return error;
-}
-
 struct file_wait *
 file_wait_new(const struct file_names *names, int how)
 {
@@ -211,7 +195,7 @@ file_wait_new(const struct file_names *names, int how)
 	w->names = *names;
 	w->how = how;
 	w->event = eventfd(0, EFD_CLOEXEC);
-	if (w->event != -1 && start(w) == 0)
+	if (w->event != -1 && task_thread(wait_thread, w) == 0)
 		return w;
 	discard(w);
 	return NULL;

@@ -4,20 +4,17 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <netdb.h>
-#include <pthread.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/number.h"
+#include "base/task.h"
 #include "redis/url/localhost.h"
 #include "redis/url/url.h"
-
-#define STACK_SIZE     1048576
 
 /* What the helper writes: at most PIPE_BUF bytes, so it comes as a whole. */
 struct answer {
@@ -95,9 +92,7 @@ help(const struct url *url, int out, pid_t parent)
 
 	(void)sigfillset(&all);
 	(void)sigprocmask(SIG_SETMASK, &all, NULL);
-	(void)prctl(PR_SET_PDEATHSIG, SIGKILL);
-	if (getppid() != parent)
-		_exit(1);
+	task_die_with(parent);
 	look_up_name(url, &a);
 	if (write(out, &a, sizeof(a)) != (ssize_t)sizeof(a))
 		_exit(1);
@@ -165,8 +160,6 @@ static int
 start_thread(struct resolve_helper *helper, const struct url *url)
 {
 	struct errand *e = calloc(1, sizeof(*e));
-	pthread_attr_t attributes;
-	pthread_t thread;
 	int ends[2], error;
 
 	if (e == NULL || pipe2(ends, O_CLOEXEC | O_NONBLOCK) == -1) {
@@ -177,11 +170,7 @@ start_thread(struct resolve_helper *helper, const struct url *url)
 	memcpy(e->url.host, url->host, sizeof(url->host));
 	memcpy(e->url.port, url->port, sizeof(url->port));
 	e->out = ends[1];
-	pthread_attr_init(&attributes);
-	pthread_attr_setstacksize(&attributes, STACK_SIZE);
-	pthread_attr_setdetachstate(&attributes, PTHREAD_CREATE_DETACHED);
-	error = pthread_create(&thread, &attributes, run_errand, e);
-	pthread_attr_destroy(&attributes);
+	error = task_thread(run_errand, e);
 	if (error != 0) {
 		(void)close(ends[0]);
 		(void)close(ends[1]);

@@ -5,9 +5,7 @@
 #include <limits.h>
 #include <signal.h>
 #include <stdatomic.h>
-#include <stdio.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <unistd.h>
 
 #include "base/backoff.h"
@@ -15,6 +13,7 @@
 #include "base/failure.h"
 #include "base/message.h"
 #include "base/proc.h"
+#include "base/task.h"
 #include "run/descriptor/local.h"
 #include "run/descriptor/marker.h"
 #include "run/workload/script.h"
@@ -68,10 +67,8 @@ static bool
 is_hidden(pid_t pid)
 {
 	struct proc_listing fds;
-	char path[32];
 
-	snprintf(path, sizeof(path), "%d/fd", (int)pid);
-	if (!proc_list(&fds, path))
+	if (!proc_list(&fds, PROC_PATH("%d/fd", pid)))
 		return errno == EACCES;
 	proc_end(&fds);
 	return false;
@@ -272,10 +269,9 @@ int
 holders_prepare(
     struct workload *w, const struct marker *marker, struct failure *f)
 {
-	struct holders *h = mmap(NULL, sizeof(*h), PROT_READ | PROT_WRITE,
-	    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	struct holders *h = task_share(sizeof(*h));
 
-	if (h == MAP_FAILED)
+	if (h == NULL)
 		return failure_set(f, STATUS_OS, "cannot prepare to fork: %s",
 		    strerror(errno));
 	h->command.count = h->likely.count = 1; /* they have no root */

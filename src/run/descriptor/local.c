@@ -2,18 +2,18 @@
 #include "run/descriptor/local.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/file.h>
-#include <sys/prctl.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/deadline.h"
 #include "base/failure.h"
 #include "base/proc.h"
+#include "base/task.h"
 #include "lock/file/file_wait.h"
 
 bool
@@ -47,27 +47,23 @@ local_try(int fd, int operation, struct failure *f)
 static int
 wait_in_child(int fd, int operation, int64_t until, int interrupt_fd)
 {
-	pid_t parent = getpid(), pid;
-	struct pollfd fds[2];
-	int ends[2], ready = -2;
+	struct pollfd fds[2] = { { -1, POLLIN, 0 } };
+	pid_t parent = getpid();
+	pid_t pid = task_fork(SOCK_STREAM | SOCK_CLOEXEC, &fds[0].fd);
+	int ready;
 
-	if (pipe2(ends, O_CLOEXEC) == -1)
-		return ready;
-	pid = fork();
+	if (pid == -1)
+		return -2;
 	if (pid == 0) {
-		prctl(PR_SET_PDEATHSIG, SIGKILL);
-		_exit(getppid() != parent || flock(fd, operation) == -1);
+		task_die_with(parent);
+		_exit(flock(fd, operation) == -1);
 	}
-	close(ends[1]);
-	if (pid != -1) {
-		fds[0] = (struct pollfd){ ends[0], POLLIN, 0 };
-		ready = deadline_poll(fds, 1, interrupt_fd, until);
-		/* With SIGCHLD ignored, the pid of an ended child is free. */
-		if (poll(fds, 1, 0) == 0)
-			kill(pid, SIGKILL);
-		waitpid(pid, NULL, 0);
-	}
-	close(ends[0]);
+	ready = deadline_poll(fds, 1, interrupt_fd, until);
+	/* With SIGCHLD ignored, the pid of an ended child is free. */
+	if (poll(fds, 1, 0) == 0)
+		kill(pid, SIGKILL);
+	waitpid(pid, NULL, 0);
+	close(fds[0].fd);
 	return ready;
 }
 

@@ -9,6 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/task.h"
 #include "lock/lock.h"
 #include "run/supervise/keeper.h"
 #include "run/supervise/notice.h"
@@ -37,38 +38,28 @@ has_keeper(const struct front *front)
 	       front->loop.plan.stage == PLAN_REAPING;
 }
 
-/* Returns 0, or -1 with F set. */
+/* Returns 0, or -1 (errno). */
 static int
-fork_keeper(struct front *front, struct failure *f)
+fork_keeper(struct front *front)
 {
 	struct loop *l = &front->loop;
-	int ends[2], life = -1;
+	int life = -1;
 	pid_t pid;
 
 	if (l->channel != -1)
 		close(l->channel);
-	l->channel = -1;
-	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK,
-		0, ends) == -1)
-		return failure_set(f, STATUS_OS, "cannot prepare to fork: %s",
-		    strerror(errno));
 	/* In the background there is no shell that could stop us. */
-	pid =
-	    l->job.command == NULL || signals_wake_by(&life) == 0 ? fork() : -1;
-	if (pid == 0) {
-		close(ends[0]);
-		keeper_main(&l->job, ends[1]);
-	}
-	if (pid == -1)
-		failure_set(f, STATUS_OS, "cannot fork: %s", strerror(errno));
-	close(life);
-	close(ends[1]);
-	if (pid == -1) {
-		close(ends[0]);
+	if (l->plan.policy->foreground && signals_wake_by(&life) == -1)
 		return -1;
-	}
+	pid = task_fork(
+	    SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, &l->channel);
+	if (pid == 0)
+		keeper_main(&l->job, l->channel);
+	if (life != -1)
+		close(life);
+	if (pid == -1)
+		return -1;
 	front->keeper = pid;
-	l->channel = ends[0];
 	/* These may have come before the keeper was there to get them, too. */
 	signals_early(&front->early);
 	signals_watch_stops(l->job.signals);
@@ -233,7 +224,7 @@ act(struct loop *l, struct plan_event *reply)
 		kill(front->keeper, SIGCONT);
 	if (l->actions.todo & PLAN_KILL_KEEPER)
 		kill(front->keeper, SIGKILL);
-	if (l->actions.request == PLAN_FORK && fork_keeper(front, NULL) == 0)
+	if (l->actions.request == PLAN_FORK && fork_keeper(front) == 0)
 		reply->kind = PLAN_ON_KEEPER_FORKED;
 }
 
@@ -281,11 +272,10 @@ front_run(const struct loop_job *job, struct front_result *result)
 		    strerror(errno));
 	/* If the keeper dies, what the command leaves becomes our child. */
 	if (signals_watch_children(job->signals) == -1 ||
-	    prctl(PR_SET_CHILD_SUBREAPER, 1) == -1)
-		return failure_set(f, STATUS_OS, "cannot prepare to fork: %s",
+	    prctl(PR_SET_CHILD_SUBREAPER, 1) == -1 || fork_keeper(&front) == -1)
+		return failure_set(f, STATUS_OS, "cannot %sfork: %s",
+		    errno == EAGAIN || errno == ENOMEM ? "" : "prepare to ",
 		    strerror(errno));
-	if (fork_keeper(&front, f) == -1)
-		return -1;
 	lock_abandon(job->lock); /* the keeper's from here on */
 	feed(&front, PLAN_ON_KEEPER_FORKED);
 	loop_run(&front.loop);

@@ -10,7 +10,7 @@
 
 struct loop_job;
 
-/* Call it after fork(2).  The front's end of CHANNEL must be closed. */
+/* Call it in the front's child. */
 _Noreturn void keeper_main(const struct loop_job *job, int channel);
 
 #endif

@@ -1,16 +1,14 @@
 /* SPDX-License-Identifier: MIT */
 #include "run/supervise/page.h"
 
-#include <stddef.h>
-#include <sys/mman.h>
+#include "base/task.h"
 
 struct page *
 page_new(const struct plan_policy *policy, int64_t lease_end)
 {
-	struct page *page = mmap(NULL, sizeof(*page), PROT_READ | PROT_WRITE,
-	    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	struct page *page = task_share(sizeof(*page));
 
-	if (page == MAP_FAILED)
+	if (page == NULL)
 		return NULL;
 	deadline_cell_init(&page->lease, &policy->terms, lease_end);
 	page->plans[0] = plan_new(policy, false);

@@ -4,29 +4,20 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
-#include <pthread.h>
-#include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
-#include <sys/prctl.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
 
 #include "base/backoff.h"
 #include "base/deadline.h"
-#include "base/status.h"
+#include "base/task.h"
 #include "lock/lock.h"
 
 #define BACK_OFF_LEAST (10 * DEADLINE_MS)
 #define BACK_OFF_FIRST (50 * DEADLINE_MS)
 #define BACK_OFF_LAST  (1000 * DEADLINE_MS)
-/*
- * For a name server and TLS.  It would be as large as ours may be (ulimit -s),
- * which may be far too little.
- */
-#define STACK_SIZE     1048576
 /* Less than this is no time to subscribe in. */
 #define LISTEN_LEAST   (50 * DEADLINE_MS)
 /* When to try again if the thread could not be made. */
@@ -319,6 +310,7 @@ renewal_thread(void *arg)
 {
 	struct renewal *r = arg;
 
+	r->lock->interrupt_fd = r->stop;
 	r->timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
 	for (;;) {
 		if (deadline_now() >= r->due && !renew(r))
@@ -383,43 +375,24 @@ fork_deputy(struct renewal *r)
 
 	if (pid != 0)
 		return pid == -1 ? errno : 0;
-	prctl(PR_SET_PDEATHSIG, SIGKILL);
-	r->lock->interrupt_fd = r->stop;
-	if (getppid() == parent)
-		renewal_thread(r);
+	task_die_with(parent);
+	renewal_thread(r);
 	_exit(STATUS_OK);
-}
-
-static int
-start_thread(struct renewal *r)
-{
-	pthread_attr_t attributes;
-	pthread_t thread;
-	int error;
-
-	r->lock->interrupt_fd = r->stop;
-	atomic_store(&r->running, true);
-	pthread_attr_init(&attributes);
-	pthread_attr_setstacksize(&attributes, STACK_SIZE);
-	pthread_attr_setdetachstate(&attributes, PTHREAD_CREATE_DETACHED);
-	error = pthread_create(&thread, &attributes, renewal_thread, r);
-	pthread_attr_destroy(&attributes);
-	if (error != 0) {
-		atomic_store(&r->running, false);
-		r->lock->interrupt_fd = -1;
-	}
-	return error;
 }
 
 static void
 start(struct renewal *r)
 {
-	int error = (r->mode == RENEWAL_DEPUTY ? fork_deputy : start_thread)(r);
+	bool deputy = r->mode == RENEWAL_DEPUTY;
 	struct failure f;
+	int error;
 
+	atomic_store(&r->running, !deputy);
+	error = deputy ? fork_deputy(r) : task_thread(renewal_thread, r);
 	r->start_at = error == 0 ? DEADLINE_NEVER : deadline_now() + START_AGAIN;
 	if (error == 0)
 		return;
+	atomic_store(&r->running, false);
 	failure_set(&f, STATUS_OS, "cannot start the renewal: %s; still trying",
 	    strerror(error));
 	if (!r->threadless)

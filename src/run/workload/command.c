@@ -7,7 +7,6 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -15,7 +14,7 @@
 #include "base/failure.h"
 #include "base/mask.h"
 #include "base/search.h"
-#include "base/status.h"
+#include "base/task.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/scheduling.h"
 #include "run/workload/signals.h"
@@ -107,9 +106,7 @@ become(const struct start *s, pid_t parent, int report)
 {
 	int error;
 
-	prctl(PR_SET_PDEATHSIG, SIGKILL);
-	if (getppid() != parent)	/* it died before the prctl */
-		_exit(STATUS_NOTFOUND);
+	task_die_with(parent);
 	for (int i = 0; i < s->command.pid_count; i++)
 		put_pid(s->command.envp[i], getpid());
 	/* They are blocked still: one that we have got, too, comes once. */

@@ -10,6 +10,7 @@
 
 #include "base/failure.h"
 #include "base/message.h"
+#include "base/task.h"
 #include "run/workload/command.h"
 
 /* As util-linux does, leave SIGCHLD at its default. */
@@ -41,41 +42,33 @@ report_not_started(const struct launch *l)
 
 /* In the child.  If the socket just closes, the parent has reported why. */
 static void
-await_start(const struct launch *l, int fd)
+await_start(const struct launch *l)
 {
 	char byte;
 	ssize_t n;
 
 	do
-		n = read(fd, &byte, 1);
+		n = read(l->start, &byte, 1);
 	while (n == -1 && errno == EINTR);
 	if (n == -1)
 		report_not_started(l);
 	if (n != 1)
 		_exit(STATUS_OS);
-	close(fd);
+	close(l->start);
 }
 
 int
 launch_prepare(struct launch *l, struct failure *f)
 {
-	int ends[2];
-
-	l->pid = getpid();
-	if (l->no_fork)
-		return 0;
 	/* Not close-on-exec: the front closes only those that are not. */
-	if (socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == -1 ||
-	    (l->pid = fork()) == -1)
+	l->pid = l->no_fork ? getpid() : task_fork(SOCK_STREAM, &l->start);
+	if (l->pid == -1)
 		return failure_set(
 		    f, STATUS_OS, "cannot fork: %s", strerror(errno));
 	if (l->pid == 0) {
-		close(ends[1]);
-		await_start(l, ends[0]);
+		await_start(l);
 		execute(l);
 	}
-	close(ends[0]);
-	l->start = ends[1];
 	return 0;
 }
 

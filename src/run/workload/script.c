@@ -4,13 +4,12 @@
 #include <errno.h>
 #include <poll.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include "base/failure.h"
-#include "base/status.h"
+#include "base/task.h"
 #include "run/workload/tree.h"
 #include "run/workload/workload.h"
 
@@ -46,9 +45,8 @@ script_find(struct workload *w, pid_t pid, bool signalled, struct failure *f)
 	if (tree_is_kernels(pid))	/* no signal stops such a one */
 		return failure_set(f, STATUS_USAGE,
 		    "--pid %d: a kernel thread, not a script", (int)pid);
-	w->known = mmap(NULL, sizeof(*w->known), PROT_READ | PROT_WRITE,
-	    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-	if (w->known == MAP_FAILED)
+	w->known = task_share(sizeof(*w->known));
+	if (w->known == NULL)
 		return not_found(f, pid, errno);
 	if (!tree_begin(w->known, pid))
 		return not_found(f, pid, EIO);

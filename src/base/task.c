@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: MIT */
+#include "base/task.h"
+
+#include <pthread.h>
+#include <signal.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+/* Enough for DNS and TLS.  The default follows ulimit -s, and may not be. */
+#define STACK_SIZE 1048576
+
+int
+task_thread(void *(*run)(void *), void *arg)
+{
+	pthread_attr_t attributes;
+	pthread_t thread;
+	int error;
+
+	pthread_attr_init(&attributes);
+	pthread_attr_setstacksize(&attributes, STACK_SIZE);
+	pthread_attr_setdetachstate(&attributes, PTHREAD_CREATE_DETACHED);
+	error = pthread_create(&thread, &attributes, run, arg);
+	pthread_attr_destroy(&attributes);
+	return error;
+}
+
+void
+task_die_with(pid_t parent)
+{
+	prctl(PR_SET_PDEATHSIG, SIGKILL);
+	if (getppid() != parent) /* it died before the prctl */
+		_exit(128 + SIGKILL);
+}
+
+pid_t
+task_fork(int type, int *end)
+{
+	int ends[2];
+	pid_t pid;
+
+	*end = -1;
+	if (socketpair(AF_UNIX, type, 0, ends) == -1)
+		return -1;
+	pid = fork();
+	close(ends[pid != 0]);
+	if (pid == -1)
+		close(ends[0]);
+	else
+		*end = ends[pid == 0];
+	return pid;
+}
+
+void *
+task_share(size_t size)
+{
+	void *p = mmap(NULL, size, PROT_READ | PROT_WRITE,
+	    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+
+	return p != MAP_FAILED ? p : NULL;
+}

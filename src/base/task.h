@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: MIT */
+/* Starting threads and child processes, and the memory that those share. */
+#ifndef TASK_H
+#define TASK_H
+
+#include <stddef.h>
+#include <sys/types.h>
+
+/* Call RUN in a detached thread.  Returns 0, or an errno value. */
+int task_thread(void *(*run)(void *), void *arg);
+/* In a child of PARENT: be killed when that dies.  Async-signal-safe. */
+void task_die_with(pid_t parent);
+/*
+ * fork(2), with a Unix socket pair of TYPE between the two processes.  Each
+ * gets its own end in *END.  On failure that is -1, like the result.
+ */
+pid_t task_fork(int type, int *end);
+/* Zeroed memory that later children share; never freed.  NULL: errno. */
+void *task_share(size_t size);
+
+#endif

@@ -3,6 +3,11 @@
 #ifndef SIGNAL_NAMES_H
 #define SIGNAL_NAMES_H
 
+#include <stdint.h>
+
+/* Signal NUMBER, from 1 to 64, in a set that is a uint64_t. */
+#define SIGNAL_BIT(number) (UINT64_C(1) << ((number)-1))
+
 /* Number of "TERM", "SIGTERM" or "15"; -1 if there is none. */
 int signal_number(const char *text);
 /* "TERM" for SIGTERM; a number as text for what has no name. */

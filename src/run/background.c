@@ -2,7 +2,6 @@
 #include "run/background.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
@@ -53,33 +52,24 @@ keep(struct job *job)
 static int
 hear(struct job *job, struct failure *f)
 {
-	struct pollfd fds[2] = { { job->link, POLLIN, 0 },
-		{ job->signals.fd, POLLIN, 0 } };
 	int64_t until = deadline_term_at(&job->lock->want.terms,
 	    job->lock->lease_end);
-	struct failure heard;
 	ssize_t n;
 
 	f->status = 0;
-	while (poll(fds, 2, deadline_poll_ms(until, deadline_now())) <= 0 ||
-	    fds[0].revents == 0) {
-		job->ended_by = signals_ending(&job->signals);
-		if (job->ended_by != 0)
-			return -1;
-		if (deadline_now() >= until)
-			return failure_set(f, STATUS_UNAVAILABLE,
-			    "the lock's keeper process did not start");
-	}
+	job->ended_by = signals_sleep(&job->signals, job->link, until);
+	if (job->ended_by != 0)
+		return -1;
 	do
-		n = recv(job->link, &heard, sizeof(heard), MSG_WAITALL);
+		n = recv(job->link, f, sizeof(*f), MSG_DONTWAIT);
 	while (n == -1 && errno == EINTR);
-	if (n != (ssize_t)sizeof(heard))
+	if (n == -1 && errno == EAGAIN)
+		return failure_set(f, STATUS_UNAVAILABLE,
+		    "the lock's keeper process did not start");
+	if (n != (ssize_t)sizeof(*f))
 		return failure_set(f, STATUS_OS,
 		    "the lock's keeper process was killed");
-	if (heard.status == 0)
-		return 0;
-	*f = heard;
-	return -1;
+	return f->status == 0 ? 0 : -1;
 }
 
 int

@@ -46,15 +46,6 @@ operation_of(const struct options *o)
 	return o->limit == 1 ? LOCK_EX : LOCK_SH;
 }
 
-/* Returns false if a signal is pending on INTERRUPT_FD. */
-static bool
-pause_for(int64_t time, int interrupt_fd)
-{
-	struct pollfd fds[1];
-
-	return deadline_poll(fds, 0, interrupt_fd, deadline_now() + time) != -1;
-}
-
 /* Remove the marker of an earlier call, and wait until its keeper has ended. */
 static void
 release(const struct marker *held)
@@ -65,7 +56,7 @@ release(const struct marker *held)
 	marker_remove(held);
 	marker_notify(held);
 	while (marker_state(held) != MARKER_STALE && deadline_now() < until)
-		pause_for(backoff_next(&backoff), -1);
+		poll(NULL, 0, deadline_poll_ms(backoff_next(&backoff), 0));
 }
 
 /*
@@ -138,10 +129,10 @@ mark(const struct options *o, struct job *job, struct failure *f)
 		if (result != RESULT_BUSY ||
 		    deadline_now() >= wait_until(o, job, GRACE_MS))
 			return result;
-		if (!pause_for(
-			l->marker.offset % backoff_next(&backoff) + POLL_FIRST,
-			job->signals.fd) &&
-		    (job->ended_by = signals_ending(&job->signals)) != 0)
+		job->ended_by = signals_sleep(&job->signals, -1,
+		    deadline_now() + POLL_FIRST +
+			l->marker.offset % backoff_next(&backoff));
+		if (job->ended_by != 0)
 			return RESULT_INTERRUPTED;
 	}
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "run/getting.h"
 
-#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -288,9 +287,6 @@ static int
 sleep_jitter(const struct options *o, struct signals *signals)
 {
 	uint64_t random = 0;
-	int64_t until;
-	struct pollfd fd = { signals->fd, POLLIN, 0 };
-	int number = 0;
 	char text[24];
 
 	if (o->jitter_ms == 0 ||
@@ -299,11 +295,7 @@ sleep_jitter(const struct options *o, struct signals *signals)
 	random %= (uint64_t)o->jitter_ms + 1;
 	message_note(o->name, "sleeping for %s before the first attempt",
 	    duration_format(text, sizeof(text), (int64_t)random));
-	until = deadline_after_ms((int64_t)random);
-	while (number == 0 && deadline_now() < until)
-		if (poll(&fd, 1, deadline_poll_ms(until, deadline_now())) > 0)
-			number = signals_ending(signals);
-	return number;
+	return signals_sleep(signals, -1, deadline_after_ms((int64_t)random));
 }
 
 /*
@@ -320,18 +312,6 @@ reap_strangers(bool by_kernel)
 		signal(SIGCHLD, how);
 	while (by_kernel && waitpid(-1, NULL, WNOHANG) > 0)
 		;
-}
-
-/* A signal may have come together with the lock: then nothing is started. */
-static enum result
-check_signals(struct lock *lock, struct signals *signals)
-{
-	struct pollfd fd = { signals->fd, POLLIN, 0 };
-
-	if (poll(&fd, 1, 0) <= 0)
-		return RESULT_OK;
-	lock_release_unused(lock);
-	return RESULT_INTERRUPTED;
 }
 
 /*
@@ -417,10 +397,13 @@ pursue(const struct options *o, struct job *job, struct failure *f)
 		reached = job->outcome.reached |= reached;
 		*f = job->outcome.failure;
 		lock->interrupt_fd = -1;
-		if (result == RESULT_OK)
-			result = check_signals(lock, &job->signals);
-		if (result == RESULT_INTERRUPTED)
+		if (result == RESULT_OK || result == RESULT_INTERRUPTED)
 			job->ended_by = signals_ending(&job->signals);
+		/* If it came together with the lock, nothing is started. */
+		if (result == RESULT_OK && job->ended_by != 0) {
+			lock_release_unused(lock);
+			result = RESULT_INTERRUPTED;
+		}
 	} while (result == RESULT_INTERRUPTED
 	    ? job->ended_by == 0 && lock_start_over(lock, f) == 0
 	    : drop_detached(o, job, f));

@@ -10,9 +10,9 @@
 
 #define EXITED(status) ((status) << 8)
 #define UNKNOWN (-1)
-#define TERM INTERRUPT_BIT(SIGTERM)
-#define HUP INTERRUPT_BIT(SIGHUP)
-#define USR1 INTERRUPT_BIT(SIGUSR1)
+#define TERM SIGNAL_BIT(SIGTERM)
+#define HUP SIGNAL_BIT(SIGHUP)
+#define USR1 SIGNAL_BIT(SIGUSR1)
 
 #define assert_decides(action, ...)                                     \
 	assert_int_equal(                                               \
@@ -47,7 +47,7 @@ an_exit_after_a_stop_request_spares_daemons(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < 3; i++) {
-		uint64_t bit = INTERRUPT_BIT(requests[i]);
+		uint64_t bit = SIGNAL_BIT(requests[i]);
 
 		assert_decides(STOP_SESSION, .received = bit, .forwarded = bit);
 		assert_decides(STOP_SESSION, .received = bit,

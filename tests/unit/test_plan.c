@@ -136,7 +136,7 @@ reaped(const struct world *w)
 		.empty = w->wstatus != -1 && !(w->worker && visible),
 		.synced = w->synced,
 		.end = { .wstatus = w->wstatus,
-		    .received = w->received ? INTERRUPT_BIT(SIGTERM) : 0 } };
+		    .received = w->received ? SIGNAL_BIT(SIGTERM) : 0 } };
 }
 
 static struct plan_event

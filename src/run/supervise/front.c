@@ -20,7 +20,7 @@
 struct front {
 	struct loop loop;
 	pid_t keeper;
-	sigset_t early; /* what the terminal sent before there was a keeper */
+	uint64_t early; /* what the terminal sent before there was a keeper */
 	bool blocked;	/* stderr takes nothing, and the keeper has a message */
 	struct failure failure;
 };
@@ -61,7 +61,7 @@ fork_keeper(struct front *front)
 		return -1;
 	front->keeper = pid;
 	/* These may have come before the keeper was there to get them, too. */
-	signals_early(&front->early);
+	front->early = signals_early();
 	signals_watch_stops(l->job.signals);
 	return 0;
 }
@@ -146,14 +146,14 @@ forward(struct front *front, const struct signals_event *event)
 {
 	struct page *page = front->loop.job.page;
 	int number = event->reset ? PAGE_RESET : event->number;
+	uint64_t bit = SIGNAL_BIT(event->number);
 
-	if (event->reset ||
-	    (!event->told_to_all && event->sender != front->keeper) ||
-	    sigismember(&front->early, number) == 1) {
-		page->forwarded |= INTERRUPT_BIT(event->number);
+	if (event->reset || (front->early & bit) != 0 ||
+	    (!event->told_to_all && event->sender != front->keeper)) {
+		page->forwarded |= bit;
 		send_to_keeper(front, number);
 	}
-	sigdelset(&front->early, event->number);
+	front->early &= ~bit;
 	if (number == SIGTSTP || number == SIGTTIN || number == SIGTTOU)
 		stop(page, number);
 }
@@ -165,7 +165,7 @@ receive_signals(struct front *front)
 	struct signals_event event;
 
 	while (signals_next(l->job.signals, &event)) {
-		l->job.page->received |= INTERRUPT_BIT(event.number);
+		l->job.page->received |= SIGNAL_BIT(event.number);
 		if (event.number == SIGCHLD)
 			reap_keeper(front);
 		if (l->job.command != NULL && has_keeper(front))

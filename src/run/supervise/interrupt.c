@@ -4,9 +4,8 @@
 #include <signal.h>
 #include <sys/wait.h>
 
-#define STOP_REQUESTS                                     \
-	(INTERRUPT_BIT(SIGTERM) | INTERRUPT_BIT(SIGINT) | \
-	    INTERRUPT_BIT(SIGQUIT))
+#define STOP_REQUESTS \
+	(SIGNAL_BIT(SIGTERM) | SIGNAL_BIT(SIGINT) | SIGNAL_BIT(SIGQUIT))
 
 int
 interrupt_status(int wstatus)
@@ -23,7 +22,7 @@ reported_signal(int wstatus)
 {
 	int number = WIFEXITED(wstatus) ? WEXITSTATUS(wstatus) - 128 : 0;
 
-	return number >= 1 && number <= 64 ? INTERRUPT_BIT(number) : 0;
+	return number >= 1 && number <= 64 ? SIGNAL_BIT(number) : 0;
 }
 
 static uint64_t
@@ -32,7 +31,7 @@ fatal_signal(const struct interrupt_facts *facts)
 	if (facts->running || facts->wstatus == -1)
 		return 0;
 	if (WIFSIGNALED(facts->wstatus))
-		return INTERRUPT_BIT(WTERMSIG(facts->wstatus));
+		return SIGNAL_BIT(WTERMSIG(facts->wstatus));
 	return reported_signal(facts->wstatus) & facts->forwarded;
 }
 
@@ -41,7 +40,7 @@ static bool
 has_stop_request(uint64_t signals, int wstatus)
 {
 	return (signals & STOP_REQUESTS) != 0 ||
-	       ((signals & INTERRUPT_BIT(SIGHUP)) != 0 && wstatus != 0);
+	       ((signals & SIGNAL_BIT(SIGHUP)) != 0 && wstatus != 0);
 }
 
 enum interrupt_action
@@ -50,7 +49,7 @@ interrupt_decide(const struct interrupt_facts *facts)
 	uint64_t fatal = fatal_signal(facts);
 	/* flock has no handlers, so only a signal keeps it from reporting. */
 	uint64_t received =
-	    facts->received | (facts->waiter_died ? INTERRUPT_BIT(SIGTERM) : 0);
+	    facts->received | (facts->waiter_died ? SIGNAL_BIT(SIGTERM) : 0);
 
 	if (facts->running)
 		return INTERRUPT_LEAVE;

@@ -9,12 +9,11 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* The bit of signal NUMBER, from 1 to 64, in the sets below. */
-#define INTERRUPT_BIT(number) (UINT64_C(1) << ((number)-1))
+#include "base/signal_names.h"
 
 struct interrupt_facts {
 	int wstatus;	    /* see wait(2); -1: not known */
-	uint64_t received;  /* the signals that reached a netflock process */
+	uint64_t received;  /* the SIGNAL_BITs that reached our processes */
 	uint64_t forwarded; /* those that it passed on to the command */
 	bool running;	  /* the main process has only closed the descriptor */
 	bool waiter_died; /* flock has, without reporting a status */

@@ -176,7 +176,7 @@ receive(struct loop *l)
 	if (deadline_now() >= survey_at(k))
 		survey(k);
 	while (l->signalled && signals_next(l->job.signals, &event))
-		l->job.page->received |= INTERRUPT_BIT(event.number);
+		l->job.page->received |= SIGNAL_BIT(event.number);
 	if (l->fds[LOOP_LINK].revents != 0 && l->job.link != -1)
 		receive_link(l);
 	if (l->plan.stage < PLAN_KILLING)

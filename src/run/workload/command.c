@@ -78,8 +78,16 @@ struct start {
 	struct command command;
 	struct command_state *state;
 	const struct deadline_cell *lease;
-	sigset_t early;	/* signals that were sent to our group before */
+	uint64_t early;	/* signals that were sent to our group before */
 };
+
+static void
+send_all(pid_t pid, uint64_t signals)
+{
+	for (int number = 1; signals != 0; number++, signals >>= 1)
+		if (signals & 1)
+			kill(pid, number);
+}
 
 /* ENTRY=PID, in the child: no printf(3) is safe there. */
 static void
@@ -110,9 +118,7 @@ become(const struct start *s, pid_t parent, int report)
 	for (int i = 0; i < s->command.pid_count; i++)
 		put_pid(s->command.envp[i], getpid());
 	/* They are blocked still: one that we have got, too, comes once. */
-	for (int number = 1; number < NSIG; number++)
-		if (sigismember(&s->early, number) == 1)
-			kill(getpid(), number);
+	send_all(getpid(), s->early);
 	command_restore(&s->command);
 	/* Last of all: Ctrl-Z may have stopped us, and with us our parent. */
 	error = ETIME;
@@ -187,33 +193,15 @@ spawn_shell(struct start s, int *error)
 /* ------------------------------------------------------------------ */
 /* The command as a workload. */
 
-/*
- * What the terminal sent between our last look and the vfork has reached us
- * alone.  What it sent later has reached the command, too: that has ended or
- * stopped already, since it had no time yet to choose otherwise.
- */
-static void
-signal_late(const struct workload *w, const sigset_t *early)
-{
-	sigset_t now;
-
-	signals_early(&now);
-	for (int number = 1; number < NSIG; number++)
-		if (sigismember(&now, number) == 1 &&
-		    sigismember(early, number) != 1)
-			workload_signal(w, number);
-}
-
 int
 command_start(struct workload *w, const struct command *c,
     struct command_state *state, const struct deadline_cell *lease,
     struct failure *f)
 {
-	struct start s = { .command = *c, .state = state, .lease = lease };
+	struct start s = { *c, state, lease, signals_early() };
 	int error = ENOMEM;
 	pid_t pid = -1;
 
-	signals_early(&s.early);
 	if (c->envp != NULL)
 		pid = spawn(&s, &error);
 	if (pid == -1 && error == ENOEXEC)
@@ -222,7 +210,11 @@ command_start(struct workload *w, const struct command *c,
 		return not_started(f, c->argv[0], error);
 	w->pid = pid;
 	w->session = getsid(0);
-	signal_late(w, &s.early);
+	/*
+	 * What the terminal sent between our last look and the vfork has reached
+	 * us alone.  A later signal has already ended or stopped the command.
+	 */
+	send_all(pid, signals_early() & ~s.early);
 	return 0;
 }
 

@@ -1,5 +1,4 @@
 /* SPDX-License-Identifier: MIT */
-#include "base/signal_names.h"
 #include "run/workload/signals.h"
 
 #include <fcntl.h>
@@ -10,60 +9,51 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "base/deadline.h"
+#include "base/signal_names.h"
+
+#define BIT(name) SIGNAL_BIT(SIG##name)
 /* For the kernel.  SIGRTMIN is higher: libc keeps some for itself. */
 #define FIRST_REALTIME 32
-/* glibc's SIGRTMIN.  musl hides it from its callers, and somebody may send it. */
-#define FIRST_SENT 34
-#define LAST 64
-
+/* All but glibc's own.  musl hides 34, too, but somebody may send that. */
+#define ALL (~(SIGNAL_BIT(32) | SIGNAL_BIT(33)))
 /*
  * Not blocked before signals_watch_stops(): these must stop and continue us,
  * since the shell waits for it.  All others can be blocked: if we crash the
  * kernel ends us all the same.
  */
-static const int job_control[] = { SIGTSTP, SIGTTIN, SIGTTOU, SIGCONT, 0 };
-
+#define JOB_CONTROL (BIT(TSTP) | BIT(TTIN) | BIT(TTOU) | BIT(CONT))
 /* By default these do nothing: so they must not end a wait. */
-static const int harmless[] = { SIGCHLD, SIGWINCH, SIGURG, 0 };
-
+#define HARMLESS (BIT(CHLD) | BIT(WINCH) | BIT(URG))
+#define FATAL (ALL & ~JOB_CONTROL & ~HARMLESS)
 /* What a terminal sends to its foreground process group; HUP: it closes. */
-static const int by_terminal[] = { SIGINT, SIGQUIT, SIGTSTP, SIGHUP, 0 };
+#define BY_TERMINAL (BIT(INT) | BIT(QUIT) | BIT(TSTP) | BIT(HUP))
+/* From the kernel these reach the command, too, or do not concern it. */
+#define TO_ALL (BIT(INT) | BIT(QUIT) | JOB_CONTROL | BIT(WINCH) | BIT(CHLD))
 
 /* A pipe that nobody writes to: it ends with our child.  -1: there is none. */
 static int child_end = -1;
 
-static void
-remove_all(sigset_t *set, const int *numbers)
-{
-	while (*numbers != 0)
-		sigdelset(set, *numbers++);
-}
-
 /* As the kernel has it: libc's own functions refuse some numbers. */
-static void
-add(sigset_t *set, int number)
+static sigset_t *
+to_set(sigset_t *set, uint64_t bits)
 {
 	unsigned long *words = (unsigned long *)set;
-	size_t bits = 8 * sizeof(*words), at = (size_t)number - 1;
 
-	words[at / bits] |= 1UL << at % bits;
+	sigemptyset(set);
+	for (size_t i = 0; i < sizeof(bits) / sizeof(*words); i++)
+		words[i] = (unsigned long)(bits >> 8 * sizeof(*words) * i);
+	return set;
 }
 
 /* sigprocmask(2), not (3): for the same reason. */
 static int
-change_mask(int how, const sigset_t *set, sigset_t *old)
+change_mask(int how, uint64_t bits, sigset_t *old)
 {
-	return (int)syscall(SYS_rt_sigprocmask, how, set, old, LAST / 8);
-}
+	sigset_t set;
 
-/* All that anybody sends. */
-static void
-fill(sigset_t *set)
-{
-	sigemptyset(set);
-	for (int number = 1; number <= LAST; number++)
-		if (number < FIRST_REALTIME || number >= FIRST_SENT)
-			add(set, number);
+	return (int)syscall(SYS_rt_sigprocmask, how, to_set(&set, bits), old,
+	    sizeof(bits));
 }
 
 /* A blocked signal is queued even where the caller ignores it (nohup). */
@@ -83,56 +73,57 @@ signals_ignore_writing(void)
 	signal(SIGXFSZ, SIG_IGN);
 }
 
+/* Each costs a call: the real-time ones are looked at if they come. */
+static uint64_t
+unignored(uint64_t bits)
+{
+	for (int number = 1; number < FIRST_REALTIME; number++)
+		if ((bits & SIGNAL_BIT(number)) != 0 && ignored(number))
+			bits &= ~SIGNAL_BIT(number);
+	return bits;
+}
+
+static int
+show(struct signals *s, uint64_t bits)
+{
+	sigset_t set;
+	int fd = signalfd(s->fd, to_set(&set, s->watched |= bits),
+	    SFD_CLOEXEC | SFD_NONBLOCK);
+
+	if (fd == -1)
+		return -1;
+	s->fd = fd;
+	return 0;
+}
+
 int
 signals_take(struct signals *s)
 {
 	struct sigaction standard = { .sa_handler = SIG_DFL };
 
-	fill(&s->watched);
-	remove_all(&s->watched, job_control);
-	if (change_mask(SIG_BLOCK, &s->watched, &s->inherited) == -1)
-		return -1;
-	remove_all(&s->watched, harmless);
-	/* Each costs a call: the real-time ones are looked at if they come. */
-	for (int number = 1; number < FIRST_REALTIME; number++)
-		if (sigismember(&s->watched, number) == 1 && ignored(number))
-			sigdelset(&s->watched, number);
+	*s = (struct signals){ .fd = -1 };
 	/* An ignored SIGCHLD would lose exit statuses. */
-	if (sigaction(SIGCHLD, &standard, &s->sigchld) == -1)
+	if (change_mask(SIG_BLOCK, ALL & ~JOB_CONTROL, &s->inherited) == -1 ||
+	    sigaction(SIGCHLD, &standard, &s->sigchld) == -1)
 		return -1;
-	s->fd = signalfd(-1, &s->watched, SFD_CLOEXEC | SFD_NONBLOCK);
-	return s->fd == -1 ? -1 : 0;
-}
-
-static int
-show(struct signals *s, const int *numbers)
-{
-	sigset_t more;
-
-	sigemptyset(&more);
-	for (; *numbers != 0; numbers++) {
-		if (ignored(*numbers))
-			continue;
-		sigaddset(&more, *numbers);
-		sigaddset(&s->watched, *numbers);
-	}
-	if (sigprocmask(SIG_BLOCK, &more, NULL) == -1)
-		return -1;
-	return signalfd(s->fd, &s->watched, 0) == -1 ? -1 : 0;
+	return show(s, unignored(FATAL));
 }
 
 int
 signals_watch_children(struct signals *s)
 {
-	return show(s, harmless);
+	return show(s, unignored(HARMLESS));
 }
 
 int
 signals_watch_stops(struct signals *s)
 {
+	uint64_t stops = unignored(JOB_CONTROL);
+
+	if (change_mask(SIG_BLOCK, stops, NULL) == -1)
+		return -1;
 	/* A reset counts even if SIGTERM is ignored: see signals_next(). */
-	sigaddset(&s->watched, SIGTERM);
-	return show(s, job_control);
+	return show(s, stops | BIT(TERM));
 }
 
 /*
@@ -156,21 +147,9 @@ told_to_all(const struct signalfd_siginfo *info)
 {
 	if (info->ssi_code <= 0)	/* a process sent it */
 		return false;
-	switch (info->ssi_signo) {
-	case SIGINT:
-	case SIGQUIT:
-	case SIGTSTP:
-	case SIGTTIN:
-	case SIGTTOU:
-	case SIGCONT:
-	case SIGWINCH:
-	case SIGCHLD:
-		return true;
-	case SIGHUP:
+	if (info->ssi_signo == SIGHUP)
 		return getsid(0) != getpid();
-	default:	/* such as an alarm: only we have got it */
-		return false;
-	}
+	return (SIGNAL_BIT(info->ssi_signo) & TO_ALL) != 0;
 }
 
 bool
@@ -193,24 +172,27 @@ signals_next(struct signals *s, struct signals_event *event)
 	return true;
 }
 
-static bool
-is_among(int number, const int *numbers)
-{
-	while (*numbers != 0 && *numbers != number)
-		numbers++;
-	return *numbers != 0;
-}
-
 int
 signals_ending(struct signals *s)
 {
 	struct signals_event event;
 
 	while (signals_next(s, &event))
-		if (!is_among(event.number, harmless) &&
-		    !is_among(event.number, job_control))
+		if ((SIGNAL_BIT(event.number) & FATAL) != 0)
 			return event.number;
 	return 0;
+}
+
+int
+signals_sleep(struct signals *s, int fd, int64_t until)
+{
+	struct pollfd fds[2] = { { fd, POLLIN, 0 } };
+	int number = 0;
+
+	while (number == 0 && fds[0].revents == 0 && deadline_now() < until)
+		if (deadline_poll(fds, 1, s->fd, until) == -1)
+			number = signals_ending(s);
+	return number;
 }
 
 int
@@ -234,19 +216,17 @@ void
 signals_stop(int number)
 {
 	struct pollfd child = { child_end, POLLIN, 0 };
-	sigset_t now, only;
+	sigset_t now;
 
 	/* We have been continued already. */
 	if (sigpending(&now) == 0 && sigismember(&now, SIGCONT) == 1)
 		return;
-	sigemptyset(&only);
-	sigaddset(&only, number);
 	raise(number);
 	/* That has cancelled a SIGCONT that came just now: see its cause. */
 	if (poll(&child, 1, 0) != 0)
 		return;
-	sigprocmask(SIG_UNBLOCK, &only, NULL);
-	sigprocmask(SIG_BLOCK, &only, NULL);
+	change_mask(SIG_UNBLOCK, SIGNAL_BIT(number), NULL);
+	change_mask(SIG_BLOCK, SIGNAL_BIT(number), NULL);
 }
 
 void
@@ -259,24 +239,25 @@ signals_tell_parent(pid_t parent, int number)
 		kill(parent, number);
 }
 
-void
-signals_early(sigset_t *set)
+uint64_t
+signals_early(void)
 {
+	uint64_t bits = 0;
 	sigset_t pending;
 
-	sigemptyset(set);
 	if (sigpending(&pending) == -1)
-		return;
-	for (const int *n = by_terminal; *n != 0; n++)
-		if (sigismember(&pending, *n) == 1 && !ignored(*n))
-			sigaddset(set, *n);
+		return 0;
+	for (int number = 1; number < FIRST_REALTIME; number++)
+		if (sigismember(&pending, number) == 1)
+			bits |= SIGNAL_BIT(number);
+	return unignored(bits & BY_TERMINAL);
 }
 
 void
 signals_give_back(const struct signals *s)
 {
 	sigaction(SIGCHLD, &s->sigchld, NULL);
-	change_mask(SIG_SETMASK, &s->inherited, NULL);
+	syscall(SYS_rt_sigprocmask, SIG_SETMASK, &s->inherited, NULL, 8);
 }
 
 _Noreturn void
@@ -284,16 +265,13 @@ signals_die(int number)
 {
 	struct sigaction standard = { .sa_handler = SIG_DFL };
 	struct rlimit none = { 0, 0 };
-	sigset_t only;
 
 	/* The kernel shields PID 1 from signals without a handler. */
 	if (getpid() != 1) {
 		prctl(PR_SET_DUMPABLE, 0);
 		setrlimit(RLIMIT_CORE, &none);
 		sigaction(number, &standard, NULL);
-		sigemptyset(&only);
-		add(&only, number);
-		change_mask(SIG_UNBLOCK, &only, NULL);
+		change_mask(SIG_UNBLOCK, SIGNAL_BIT(number), NULL);
 		raise(number);
 	}
 	_exit(128 + number);

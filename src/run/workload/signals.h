@@ -20,10 +20,11 @@
 
 #include <signal.h>
 #include <stdbool.h>
+#include <stdint.h>
 
 struct signals {
 	int fd;			/* readable: signals_next() */
-	sigset_t watched;	/* what it shows */
+	uint64_t watched;	/* what it shows, as SIGNAL_BITs */
 	sigset_t inherited;	/* the mask we were started with */
 	struct sigaction sigchld; /* the disposition ditto */
 };
@@ -46,6 +47,8 @@ int signals_watch_stops(struct signals *s);
 bool signals_next(struct signals *s, struct signals_event *event);
 /* The next one that would have ended us; 0: none has come. */
 int signals_ending(struct signals *s);
+/* The same, but wait for one until UNTIL, or until FD (or -1) is readable. */
+int signals_sleep(struct signals *s, int fd, int64_t until);
 /*
  * Before a fork: make the kernel continue us when the child ends, if we are
  * stopped then.  *END is for the child; close it in the parent after the fork.
@@ -62,8 +65,8 @@ void signals_stop(int number);
  * it is ours still.
  */
 void signals_tell_parent(pid_t parent, int number);
-/* Set *SET to what the terminal has sent that is still pending for us. */
-void signals_early(sigset_t *set);
+/* The SIGNAL_BITs that the terminal has sent and that are still pending. */
+uint64_t signals_early(void);
 /* In the command, between vfork and exec: async-signal-safe. */
 void signals_give_back(const struct signals *s);
 /*

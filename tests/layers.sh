@@ -37,7 +37,7 @@ rules() {
 	echo 'redis/tls/tls_dynamic ; dlopen|dlsym ; libraries that are loaded'
 	echo 'redis/tls/tls_linked ; SSL_.*|BIO_.*|X509_.*|EVP_.*|ERR_.*|OPENSSL_.* ; OpenSSL, but by a table of pointers'
 	echo 'redis/session/transport|redis/url/resolve|base/syslog|run/notify|run/supervise/ping ; socket|connect|getaddrinfo|getnameinfo|setsockopt|getsockopt|sendto|sendmsg|recvfrom ; sockets'
-	echo 'run/workload/script|redis/session/transport ; shutdown ; the end of a link'
+	echo 'run/supervise/loop|redis/session/transport ; shutdown ; the end of a link'
 	echo 'base/task ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; pthreads'
 	echo 'run/supervise/renewal|lock/file/file_wait|redis/url/resolve ; task_thread ; threads'
 	echo 'base/task|run/workload/command|redis/url/resolve|run/supervise/front|run/supervise/renewal|run/stand_in|run/background|run/workload/launch|run/descriptor/local ; task_fork|fork|vfork|_Fork|clone|posix_spawn.* ; processes'

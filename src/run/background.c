@@ -15,7 +15,6 @@
 #include "run/supervise/front.h"
 #include "run/job.h"
 #include "run/supervise/ping.h"
-#include "run/workload/script.h"
 
 /* In the child.  If there is no keeper to say that it is ready we say why. */
 static _Noreturn void
@@ -35,7 +34,7 @@ keep(struct job *job)
 		close(job->fdlock.marker.fd);
 	descriptors_close_inherited();
 	descriptors_null(job->attended ? 2 : 3);
-	script_spare(&job->work, 0);
+	job->work.known->spared[0] = getpid();
 	job_run(job, &result);
 	if (job->attended && result.outcome == PLAN_FAILED)
 		message_error(job->lock->want.name, "%s", result.failure.text);

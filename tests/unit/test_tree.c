@@ -23,16 +23,18 @@ static struct {
 static size_t entries;
 static pid_t dies; /* when its child has been looked at */
 
-static void
-look(pid_t pid, struct tree_sight *sight)
+static struct tree_sight
+look(pid_t pid)
 {
-	memset(sight, 0, sizeof(*sight));
+	struct tree_sight sight = { .state = TREE_GONE };
+
 	for (size_t i = 0; i < entries; i++)
 		if (table[i].pid == pid && pid != dies) {
-			sight->state = table[i].state;
-			sight->parent = table[i].parent;
-			sight->started = table[i].started;
+			sight.state = table[i].state;
+			sight.parent = table[i].parent;
+			sight.started = table[i].started;
 		}
+	return sight;
 }
 
 static void

@@ -16,7 +16,6 @@
 #include "base/task.h"
 #include "run/descriptor/local.h"
 #include "run/descriptor/marker.h"
-#include "run/workload/script.h"
 #include "run/workload/tree.h"
 #include "run/workload/workload.h"
 
@@ -55,7 +54,7 @@ struct holders {
 static bool
 is_other(const struct workload *w, const struct tree_process *p)
 {
-	return !tree_has(w->known, p) &&
+	return tree_find(w->known, p) == NULL &&
 	       (p->pid != w->waiter.pid || p->started != w->waiter.started);
 }
 
@@ -115,10 +114,10 @@ classify(const struct workload *w, struct tree_process *p)
 
 /* Returns whether PID is a holder that was not known as a likely one. */
 static bool
-discover(const struct holders *h, pid_t pid, struct tree_process *p)
+discover(struct holders *h, pid_t pid, struct tree_process *p)
 {
 	return marker_is_in(h->marker, pid) && tree_identify(pid, p) &&
-	       !tree_has(&h->likely, p);
+	       tree_find(&h->likely, p) == NULL;
 }
 
 static bool
@@ -259,7 +258,6 @@ lost(const struct workload *w)
 
 static const struct workload_kind holders_kind = {
 	.noun = "job",
-	.tree = script_tree,
 	.search = search,
 	.lost = lost,
 	.reap = reap,

@@ -265,7 +265,7 @@ adopt_job(struct keeper *k)
 	struct page *page = l->job.page;
 
 	setsid();
-	script_spare(l->job.work, 1);
+	l->job.work->known->spared[1] = getpid();
 	lineage_walked(&l->job.work->lineage);
 	k->pings = ping_listen(l->job.lock->want.name, &page->ping_index);
 	if (l->plan.stage == PLAN_STARTING &&
@@ -317,7 +317,8 @@ keeper_main(const struct loop_job *job, int channel)
 	if (start(&k, &event.began) == -1)
 		event = (struct plan_event){ .kind = PLAN_ON_NOT_STARTED,
 			.number = job->page->failure.status };
-	k.survey = survey_new(event.began);
+	k.survey =
+	    (struct survey){ event.began, deadline_now() + PLAN_WARM_UP };
 	loop_feed(&k.loop, event);
 	loop_run(&k.loop);
 	close_fd(&k.pings);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "run/supervise/loop.h"
 
-#include <signal.h>
+#include <sys/socket.h>
 
 #include "run/supervise/notice.h"
 #include "run/supervise/release.h"
@@ -50,8 +50,10 @@ signal_job(struct loop *l, int forwarded)
 static bool
 settle(const struct loop *l)
 {
-	return l->job.link != -1 ? script_told_in_time(l->job.link)
-				 : atomic_load(&l->job.page->command.executing);
+	if (l->job.link == -1)
+		return atomic_load(&l->job.page->command.executing);
+	shutdown(l->job.link, SHUT_RD); /* a later confirmation fails */
+	return script_told(l->job.link) != 0;
 }
 
 /* Replaces EVENT with the result of the request, if there is one. */

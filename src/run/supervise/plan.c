@@ -6,8 +6,6 @@
 
 #include "base/status.h"
 
-/* Most commands have ended by then, and a reset is still seen within 100 ms. */
-#define RENEWAL_START (75 * DEADLINE_MS)
 /* How long a daemon that a signal handler starts may take to call setsid(2). */
 #define DETACH_TIME (200 * DEADLINE_MS)
 /* Processes are not stuck as long as they get fewer within this time. */
@@ -592,7 +590,7 @@ guard_lease(struct step *s)
 		s->actions.todo |= PLAN_SAY_SLOW;
 		lose(s, PLAN_LOST);
 	} else if (s->policy->losable &&
-		   is_due(s, s->plan->started + RENEWAL_START)) {
+		   is_due(s, s->plan->started + PLAN_WARM_UP)) {
 		s->actions.renew = RENEWAL_HOLD;
 	}
 }

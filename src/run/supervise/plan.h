@@ -19,6 +19,9 @@
 #include "run/supervise/interrupt.h"
 #include "run/supervise/renewal.h"
 
+/* Renewal and surveys start after this time, when most commands have ended. */
+#define PLAN_WARM_UP (75 * DEADLINE_MS)
+
 struct plan_policy {
 	struct deadline_terms terms;
 	int64_t max_runtime;  /* 0: none */

@@ -15,7 +15,6 @@
 #include "base/mask.h"
 #include "base/search.h"
 #include "base/task.h"
-#include "run/workload/descriptors.h"
 #include "run/workload/scheduling.h"
 #include "run/workload/signals.h"
 #include "run/workload/workload.h"
@@ -65,7 +64,9 @@ command_restore(const struct command *c)
 int
 command_exec(const struct command *c)
 {
-	descriptors_close_standard(c->closed_fds);
+	for (int fd = 0; fd < 3; fd++)
+		if (c->closed_fds & (1U << fd))
+			close(fd);
 	if (c->path == NULL)
 		execvp(c->argv[0], c->argv);
 	else

@@ -23,14 +23,6 @@ descriptors_null(int count)
 		close(fd);
 }
 
-void
-descriptors_close_standard(unsigned mask)
-{
-	for (int fd = 0; fd < 3; fd++)
-		if (mask & (1U << fd))
-			close(fd);
-}
-
 static void
 close_if_inherited(int fd)
 {

@@ -8,8 +8,6 @@
 
 /* Put the first COUNT on /dev/null; close them if that cannot be opened. */
 void descriptors_null(int count);
-/* Close descriptor N, from 0 to 2, if MASK has bit N.  Async-signal-safe. */
-void descriptors_close_standard(unsigned mask);
 /* Close all of them above 2. */
 void descriptors_close_inherited(void);
 

@@ -114,7 +114,7 @@ lineage_collect(
 		return;
 	while ((pid = proc_next(&all)) != -1) {
 		if (!is_related(l, pid) || !tree_identify(pid, &p) ||
-		    tree_has(t, &p) || !is_orphan(l, &p))
+		    tree_find(t, &p) != NULL || !is_orphan(l, &p))
 			continue;
 		p.home = l->root.session;
 		tree_graft(t, &p, found, arg);

@@ -9,12 +9,14 @@
 #include <unistd.h>
 
 #include "base/failure.h"
+#include "base/proc.h"
 #include "base/task.h"
-#include "run/workload/tree.h"
 #include "run/workload/workload.h"
 
 /* If a call fails so often that is no accident. */
 #define LINK_TRIES 100
+/* In /proc/PID/stat; the kernel's PF_KTHREAD. */
+#define KERNEL_THREAD 0x200000
 
 static int
 not_found(struct failure *f, pid_t pid, int error)
@@ -36,13 +38,15 @@ not_found(struct failure *f, pid_t pid, int error)
 int
 script_find(struct workload *w, pid_t pid, bool signalled, struct failure *f)
 {
+	int64_t flags = proc_stat(pid, PROC_FLAGS);
+
 	w->kind = &script_kind;
 	w->pid = pid;
 	w->event_fd = w->pidfd = (int)syscall(SYS_pidfd_open, pid, 0);
 	if (w->pidfd == -1 || (signalled && syscall(SYS_pidfd_send_signal,
 	    w->pidfd, 0, NULL, 0) == -1))
 		return not_found(f, pid, errno);
-	if (tree_is_kernels(pid))	/* no signal stops such a one */
+	if (flags != -1 && (flags & KERNEL_THREAD))	/* no signal stops it */
 		return failure_set(f, STATUS_USAGE,
 		    "--pid %d: a kernel thread, not a script", (int)pid);
 	w->known = task_share(sizeof(*w->known));
@@ -62,12 +66,6 @@ script_tag(struct workload *w)
 		lineage_tag(&w->lineage, w->pid);
 }
 
-void
-script_spare(struct workload *w, int place)
-{
-	w->known->spared[place] = getpid();
-}
-
 int
 script_told(int link)
 {
@@ -82,19 +80,6 @@ script_told(int link)
 			break;
 	}
 	return (int)n;
-}
-
-bool
-script_told_in_time(int link)
-{
-	shutdown(link, SHUT_RD);
-	return script_told(link) != 0;
-}
-
-struct tree *
-script_tree(const struct workload *w)
-{
-	return w->known;
 }
 
 /* This reads all of /proc, so a mere count does it only if it has to. */
@@ -122,7 +107,6 @@ reap(struct workload *w)
 
 const struct workload_kind script_kind = {
 	.noun = "script",
-	.tree = script_tree,
 	.search = search,
 	.reap = reap,
 };

@@ -19,13 +19,10 @@
 #include <sys/types.h>
 
 struct failure;
-struct tree;
 struct workload;
 struct workload_kind;
 
 extern const struct workload_kind script_kind;
-/* Its tree(), which fits any workload of a background keeper. */
-struct tree *script_tree(const struct workload *w);
 
 /*
  * Make W the script whose process is PID.  Its exit status stays unknown.
@@ -39,21 +36,10 @@ int script_find(struct workload *w, pid_t pid, bool signalled,
 void script_tag(struct workload *w);
 
 /*
- * The calling process and what is below it do not belong to W, even if W adopts
- * orphans and they are among them.  There is a PLACE for two: 0 and 1.
- */
-void script_spare(struct workload *w, int place);
-
-/*
  * 1: the script has its token.  0: it never will, since whoever was to tell it
  * is gone.  -1: not known yet.  The answer can be asked for again, by another
  * keeper if this one is killed.
  */
 int script_told(int link);
-/*
- * Whether the script has its token; if not, it will not be told any more: who
- * tries to say so finds the link closed.
- */
-bool script_told_in_time(int link);
 
 #endif

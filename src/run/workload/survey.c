@@ -6,8 +6,6 @@
 #include "base/deadline.h"
 #include "run/workload/workload.h"
 
-/* Most commands have ended by then. */
-#define FIRST (75 * DEADLINE_MS)
 #define APART_LEAST (10 * DEADLINE_MS)
 #define APART_MOST (1000 * DEADLINE_MS)
 /* Orphans that do not become our children must have been seen in time. */
@@ -16,12 +14,6 @@
 #define SHARE 50
 /* In the tree "known": its parent was seen to wait for it. */
 #define ROLE_STEP 1
-
-struct survey
-survey_new(int64_t began)
-{
-	return (struct survey){ began, deadline_now() + FIRST };
-}
 
 /* Unlike the time that passes, this does not grow on a busy host. */
 static int64_t
@@ -37,6 +29,7 @@ processor_time(void)
 static void
 walk(struct workload *w)
 {
+	struct tree_process *step;
 	bool runs;
 
 	workload_signal_all(w, 0);
@@ -45,7 +38,8 @@ walk(struct workload *w)
 	/* An orphaned step in its own session looks like a daemon. */
 	runs = observer_sample(&w->observer);
 	for (size_t i = 0; i < OBSERVER_STEPS; i++)
-		tree_assign(w->known, &w->observer.steps[i], ROLE_STEP);
+		if ((step = tree_find(w->known, &w->observer.steps[i])) != NULL)
+			step->role = ROLE_STEP;
 	if (runs || w->holders != NULL)
 		tree_forget_daemons(w->known);
 	if (runs)

@@ -16,7 +16,6 @@ struct survey {
 	int64_t at;    /* when survey_run() is due */
 };
 
-struct survey survey_new(int64_t began);
 /* Sets W's "denied", and the stop time in LEASE. */
 void survey_run(
     struct survey *s, struct workload *w, struct deadline_cell *lease);

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <signal.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
@@ -20,9 +19,7 @@
 /* If a look fails so often that is no accident. */
 #define LOOKS 100
 
-/* In /proc/PID/stat; the kernel's PF_KTHREAD. */
-#define KERNEL_THREAD 0x200000u
-/* Its PF_EXITING, which a main thread that has ended alone has, too. */
+/* The kernel's PF_EXITING, which a main thread that ended alone has, too. */
 #define EXITING 0x4u
 #define SIGNALED 0x400u
 /* The kernel queues SIGKILL as soon as any fatal signal is sent. */
@@ -62,34 +59,31 @@ unclear(int error)
  * A tree_look.  A main thread that has ended looks like a zombie although
  * others of its process run.
  */
-static void
-look(pid_t pid, struct tree_sight *sight)
+static struct tree_sight
+look(pid_t pid)
 {
 	int64_t stat[PROC_FIELDS];
 	bool zombie;
 
-	memset(sight, 0, sizeof(*sight));
 	if (proc_stat_all(pid, stat) == -1) {
-		if (unclear(errno)) {
-			sight->state = TREE_UNSURE;
-		} else if (kill(pid, 0) == 0 || errno != ESRCH) {
-			sight->state = TREE_HIDDEN;
-			sight->session = getsid(pid);
-		}
-		return;
+		if (unclear(errno))
+			return (struct tree_sight){ .state = TREE_UNSURE };
+		if (kill(pid, 0) == -1 && errno == ESRCH)
+			return (struct tree_sight){ .state = TREE_GONE };
+		return (struct tree_sight){ .state = TREE_HIDDEN,
+			.session = getsid(pid) };
 	}
 	zombie = stat[PROC_STATE] == 'Z';
 	if ((zombie || stat[PROC_STATE] == 'X') && stat[PROC_THREADS] <= 1)
-		return;
-	sight->state = TREE_SEEN;
-	sight->parent = (pid_t)stat[PROC_PARENT];
-	sight->session = (pid_t)stat[PROC_SESSION];
-	sight->terminal = stat[PROC_TERMINAL] != 0;
-	sight->dying = (stat[PROC_PENDING] & KILL_PENDING) != 0 ||
-	    (stat[PROC_FLAGS] & (zombie ? SIGNALED : SIGNALED | EXITING)) != 0;
-	sight->started = (uint64_t)stat[PROC_START_TICKS];
-	sight->alone = stat[PROC_THREADS] == 1;
-	sight->kernels = (stat[PROC_FLAGS] & KERNEL_THREAD) != 0;
+		return (struct tree_sight){ .state = TREE_GONE };
+	return (struct tree_sight){ .state = TREE_SEEN,
+		.parent = (pid_t)stat[PROC_PARENT],
+		.session = (pid_t)stat[PROC_SESSION],
+		.started = (uint64_t)stat[PROC_START_TICKS],
+		.terminal = stat[PROC_TERMINAL] != 0,
+		.dying = (stat[PROC_PENDING] & KILL_PENDING) != 0 ||
+		    (stat[PROC_FLAGS] & (SIGNALED | (zombie ? 0 : EXITING))) != 0,
+		.alone = stat[PROC_THREADS] == 1 };
 }
 
 /* Copy what can change during the life of P. */
@@ -108,25 +102,24 @@ update(struct tree_process *p, const struct tree_sight *sight)
 
 #define SLOTS ((size_t)2 * TREE_MAX)
 
-/* Its place in T->known; -1: it is not there. */
-static ssize_t
-place(const struct tree *t, const struct tree_process *p)
+/* The process PID of T; with STARTED, only if it started then.  Or NULL. */
+static struct tree_process *
+find(struct tree *t, pid_t pid, const uint64_t *started)
 {
-	for (size_t s = (size_t)p->pid % SLOTS; t->slots[s] != 0;
+	for (size_t s = (size_t)pid % SLOTS; t->slots[s] != 0;
 	    s = (s + 1) % SLOTS) {
-		size_t i = t->slots[s] - 1U;
+		struct tree_process *p = &t->known[t->slots[s] - 1];
 
-		if (t->known[i].pid == p->pid &&
-		    t->known[i].started == p->started)
-			return (ssize_t)i;
+		if (p->pid == pid && (started == NULL || p->started == *started))
+			return p;
 	}
-	return -1;
+	return NULL;
 }
 
-bool
-tree_has(const struct tree *t, const struct tree_process *p)
+struct tree_process *
+tree_find(struct tree *t, const struct tree_process *p)
 {
-	return place(t, p) != -1;
+	return find(t, p->pid, &p->started);
 }
 
 void
@@ -145,20 +138,7 @@ tree_add(struct tree *t, const struct tree_process *p)
 struct tree_process *
 tree_parent(struct tree *t, const struct tree_process *p)
 {
-	for (size_t s = (size_t)p->parent % SLOTS;
-	    p->parent > 0 && t->slots[s] != 0; s = (s + 1) % SLOTS)
-		if (t->known[t->slots[s] - 1].pid == p->parent)
-			return &t->known[t->slots[s] - 1];
-	return NULL;
-}
-
-void
-tree_assign(struct tree *t, const struct tree_process *p, char role)
-{
-	ssize_t i = place(t, p);
-
-	if (i != -1)
-		t->known[i].role = role;
+	return p->parent > 0 ? find(t, p->parent, NULL) : NULL;
 }
 
 bool
@@ -197,10 +177,8 @@ tree_climb(struct tree *t, struct tree_process *p, tree_look *see)
 
 	for (;;) {
 		uint64_t young = at.started;
-		struct tree_sight sight;
-		ssize_t known;
+		struct tree_sight sight = see(at.pid);
 
-		see(at.pid, &sight);
 		at.started = sight.started;
 		if (child == 0) {
 			p->started = sight.started;
@@ -211,8 +189,7 @@ tree_climb(struct tree *t, struct tree_process *p, tree_look *see)
 			return child == 0 ? sight.state : TREE_UNSURE;
 		if (at.pid == t->spared[0] || at.pid == t->spared[1])
 			return TREE_GONE;
-		known = place(t, &at);
-		if (known != -1)
+		if (tree_find(t, &at) != NULL)
 			return TREE_SEEN;
 		if (sight.state == TREE_HIDDEN)
 			return child == 0 ? TREE_HIDDEN : TREE_GONE;
@@ -232,16 +209,13 @@ tree_climb(struct tree *t, struct tree_process *p, tree_look *see)
  */
 static const struct tree_process *lister;
 
-static void
-look_above(pid_t pid, struct tree_sight *sight)
+static struct tree_sight
+look_above(pid_t pid)
 {
-	if (lister == NULL || pid != lister->pid) {
-		look(pid, sight);
-		return;
-	}
-	memset(sight, 0, sizeof(*sight));
-	sight->state = TREE_SEEN;
-	sight->started = lister->started;
+	if (lister == NULL || pid != lister->pid)
+		return look(pid);
+	return (struct tree_sight){ .state = TREE_SEEN,
+		.started = lister->started };
 }
 
 /*
@@ -257,7 +231,7 @@ consider(struct tree *t, pid_t pid, bool listed)
 
 	t->incomplete |= state == TREE_UNSURE;
 	if ((state == TREE_SEEN || (state == TREE_HIDDEN && listed)) &&
-	    place(t, &p) == -1) {
+	    tree_find(t, &p) == NULL) {
 		tree_inherit(t, &p);
 		tree_add(t, &p);
 	}
@@ -314,26 +288,12 @@ add_process(struct tree *t, size_t i)
 	else
 		add_threads(t, lister->pid);
 	if (t->count > before)
-		look(lister->pid, &sight);
+		sight = look(lister->pid);
 	if (sight.state == TREE_SEEN && sight.started != lister->started) {
 		keep_first(t, before);
 		t->incomplete = true;
 	}
 	lister = NULL;
-}
-
-static bool
-has_known_parent(struct tree *t, pid_t pid)
-{
-	struct tree_sight sight;
-
-	look(pid, &sight);
-	t->incomplete |= sight.state == TREE_UNSURE;
-	for (size_t i = 0; i < t->count; i++)
-		if (sight.state == TREE_SEEN &&
-		    t->known[i].pid == sight.parent)
-			return true;
-	return false;
 }
 
 /*
@@ -354,9 +314,13 @@ add_all(struct tree *t)
 			t->incomplete |= unclear(errno);
 			return;
 		}
-		while ((pid = proc_next(&all)) != -1)
-			if (has_known_parent(t, pid))
+		while ((pid = proc_next(&all)) != -1) {
+			struct tree_sight sight = look(pid);
+
+			t->incomplete |= sight.state == TREE_UNSURE;
+			if (sight.parent > 0 && find(t, sight.parent, NULL))
 				consider(t, pid, false);
+		}
 		t->incomplete |= !proc_end(&all);
 	} while (t->count > before);
 }
@@ -377,7 +341,7 @@ tree_identify(pid_t pid, struct tree_process *p)
 
 	for (int i = 0; i < LOOKS && (sight.state == TREE_UNSURE ||
 	    sight.state == TREE_HIDDEN); i++)
-		look(pid, &sight);
+		sight = look(pid);
 	*p = (struct tree_process){ .pid = pid, .started = sight.started,
 		.home = sight.session };
 	update(p, &sight);
@@ -396,10 +360,10 @@ tree_begin(struct tree *t, pid_t root)
 }
 
 static bool
-is(const struct tree_process *p, const struct tree_sight *sight)
+is(const struct tree_process *p, struct tree_sight sight)
 {
-	return sight->state == TREE_UNSURE || (sight->state != TREE_GONE &&
-	    sight->started == p->started);
+	return sight.state == TREE_UNSURE ||
+	    (sight.state != TREE_GONE && sight.started == p->started);
 }
 
 static void
@@ -409,11 +373,10 @@ drop_dead(struct tree *t)
 
 	for (size_t i = 1; i < t->count; i++) {
 		struct tree_process p = t->known[i];
-		struct tree_sight sight;
+		struct tree_sight sight = look(p.pid);
 
-		look(p.pid, &sight);
 		update(&p, &sight);
-		if (is(&p, &sight))
+		if (is(&p, sight))
 			t->known[live++] = p;
 	}
 	keep_first(t, live);
@@ -494,27 +457,13 @@ tree_graft(struct tree *t, const struct tree_process *p, tree_found *found,
 bool
 tree_lives(const struct tree_process *p)
 {
-	struct tree_sight sight = { .state = TREE_GONE };
-
-	if (p->pid != 0)
-		look(p->pid, &sight);
-	return is(p, &sight);
+	return p->pid != 0 && is(p, look(p->pid));
 }
 
 bool
 tree_runs(const struct tree_process *p)
 {
-	struct tree_sight sight;
+	struct tree_sight sight = look(p->pid);
 
-	look(p->pid, &sight);
-	return is(p, &sight) && !sight.dying;
-}
-
-bool
-tree_is_kernels(pid_t pid)
-{
-	struct tree_sight sight;
-
-	look(pid, &sight);
-	return sight.kernels;
+	return is(p, sight) && !sight.dying;
 }

@@ -35,7 +35,7 @@ struct tree_process {
 };
 
 struct tree {
-	pid_t spared[2]; /* not these, nor what is below them; 0: nobody */
+	pid_t spared[2]; /* a background front and keeper, and what is below */
 	pid_t leader;	 /* a session that it leads is the job's; 0: nobody */
 	size_t count;
 	bool incomplete; /* something could not be seen now: walk again */
@@ -59,9 +59,8 @@ struct tree_sight {
 	bool terminal;	     /* it has a controlling one */
 	bool dying;	     /* it is exiting, or has a fatal signal */
 	bool alone;	     /* it has one thread */
-	bool kernels;	     /* it is one of the kernel's own */
 };
-typedef void tree_look(pid_t pid, struct tree_sight *sight);
+typedef struct tree_sight tree_look(pid_t pid);
 
 /*
  * Keep descriptors for walks, which must be possible even if none is free, and
@@ -76,8 +75,8 @@ bool tree_visible(void);
 
 /* P belongs to T from now on, if there is room. */
 void tree_add(struct tree *t, const struct tree_process *p);
-/* Whether P is known to belong to T. */
-bool tree_has(const struct tree *t, const struct tree_process *p);
+/* T's own entry for P; NULL: it is not known to belong to T. */
+struct tree_process *tree_find(struct tree *t, const struct tree_process *p);
 /* Fill P for process PID.  Returns false if /proc cannot be read. */
 bool tree_identify(pid_t pid, struct tree_process *p);
 /* T is ROOT alone.  Returns false if /proc cannot be read. */
@@ -95,8 +94,6 @@ void tree_graft(struct tree *t, const struct tree_process *p,
 
 /* As of the last walk: P's parent if that is in T, else NULL. */
 struct tree_process *tree_parent(struct tree *t, const struct tree_process *p);
-/* Give P a ROLE, if it is in T. */
-void tree_assign(struct tree *t, const struct tree_process *p, char role);
 bool tree_is_daemon(const struct tree_process *p);
 /* Give P its parent's home, unless it is at home already. */
 void tree_inherit(struct tree *t, struct tree_process *p);
@@ -107,8 +104,6 @@ void tree_forget_daemons(struct tree *t);
 bool tree_lives(const struct tree_process *p);
 /* The same, and it is not dying. */
 bool tree_runs(const struct tree_process *p);
-/* Whether PID is a thread of the kernel. */
-bool tree_is_kernels(pid_t pid);
 
 /*
  * Whether P->pid belongs to T: LOOK at its parent, and so on, up to one that is

@@ -130,7 +130,7 @@ workload_signal_all(struct workload *w, int signal)
 	int left = 0;
 
 	tree_spend();
-	t = w->kind->tree(w);
+	t = w->kind->adopted ? w->kind->tree(w) : w->known;
 	w->unseen = t == NULL || !walk(t, at_once, &r);
 	if (w->unseen) {	/* PID can be reached, and nobody else */
 		workload_signal(w, signal);

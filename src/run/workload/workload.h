@@ -30,9 +30,7 @@ struct workload_kind {
 	 * can only be found if it was known before.
 	 */
 	bool adopted;
-	/*
-	 * Who belongs to it, as far as is known.  NULL: /proc cannot be read.
-	 */
+	/* If adopted: who is known to belong to it.  NULL: /proc fails. */
 	struct tree *(*tree)(const struct workload *w);
 	/*
 	 * Call FOUND for the processes outside that tree that are to get SIGNAL,

@@ -27,7 +27,8 @@ say_ended(const struct report *r)
 
 	message_tell(MESSAGE_ENDED, r->name, &facts,
 	    "ended after %s with status %d",
-	    duration_format(ran, sizeof(ran), r->result->ran_ms), r->status);
+	    duration_format(ran, sizeof(ran), r->result->verdict.ran_ms),
+	    r->status);
 }
 
 /* Like other usage errors, this is printed even with -q. */
@@ -67,7 +68,7 @@ cmd_run(const struct options *o)
 		job_run(&job, &result);
 		if (report_ended(&r, &result))
 			say_ended(&r);
-		else if (result.outcome == PLAN_NOT_STARTED)
+		else if (result.verdict.outcome == PLAN_NOT_STARTED)
 			getting_refuse(o, &job, &result.failure);
 		else
 			message_error(o->name, "%s", r.message);

@@ -36,7 +36,7 @@ keep(struct job *job)
 	descriptors_null(job->attended ? 2 : 3);
 	job->work.known->spared[0] = getpid();
 	job_run(job, &result);
-	if (job->attended && result.outcome == PLAN_FAILED)
+	if (job->attended && result.verdict.outcome == PLAN_FAILED)
 		message_error(job->lock->want.name, "%s", result.failure.text);
 	if (result.failure.status != 0)
 		send(job->link, &result.failure, sizeof(result.failure),

@@ -55,6 +55,7 @@ supervise(struct job *job, struct front_result *result)
 	struct loop_job supervised = { .lock = job->lock,
 		.waited_ms = job->waited_ms,
 		.work = &job->work,
+		.command = &job->command,
 		.signals = &job->signals,
 		.link = job->link,
 		.attended = job->attended,
@@ -71,7 +72,6 @@ supervise(struct job *job, struct front_result *result)
 	if (job->policy.foreground) {
 		job->command.envp =
 		    environment_make(job, &job->command.pid_count);
-		supervised.command = &job->command;
 		supervised.started =
 		    job->notify != NULL ? notify_started : NULL;
 	}
@@ -84,7 +84,7 @@ job_run(struct job *job, struct front_result *result)
 	memset(result, 0, sizeof(*result));
 	if (supervise(job, result) == 0)
 		return;
-	result->outcome = PLAN_NOT_STARTED;
-	result->status = result->failure.status;
+	result->verdict.outcome = PLAN_NOT_STARTED;
+	result->verdict.status = result->failure.status;
 	lock_release_unused(job->lock);
 }

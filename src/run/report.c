@@ -31,14 +31,14 @@ report_ended(struct report *r, const struct front_result *result)
 		[PLAN_NOT_STARTED] = "not_started",
 		[PLAN_TIMED_OUT] = "timed_out", [PLAN_LOST_LOCK] = "lost",
 		[PLAN_FAILED] = "failed" };
+	const struct plan_verdict *v = &result->verdict;
 
 	r->result = result;
-	r->outcome = outcomes[result->outcome];
-	r->status = result->status;
-	r->signal = result->signal;
-	r->message = result->outcome != PLAN_ENDED ? result->failure.text : NULL;
-	return result->outcome != PLAN_NOT_STARTED &&
-	    result->outcome != PLAN_FAILED;
+	r->outcome = outcomes[v->outcome];
+	r->status = v->status;
+	r->signal = v->signal;
+	r->message = v->outcome != PLAN_ENDED ? result->failure.text : NULL;
+	return v->outcome != PLAN_NOT_STARTED && v->outcome != PLAN_FAILED;
 }
 
 void
@@ -159,12 +159,12 @@ put_times(struct json *j, const struct report *r)
 
 	put_instant(j, "began", job->began);
 	put_instant(j, "acquired", job->acquired);
-	put_instant(j, "started", ran ? r->result->started : 0);
+	put_instant(j, "started", ran ? r->result->verdict.started : 0);
 	put_instant(j, "ended", now);
 	json_number(j, "waited_ms", began ? job->waited_ms : -1);
 	json_number(j, "held_ms",
 	    held ? (now - job->acquired) / DEADLINE_MS : -1);
-	json_number(j, "ran_ms", ran ? r->result->ran_ms : -1);
+	json_number(j, "ran_ms", ran ? r->result->verdict.ran_ms : -1);
 	json_number(j, "renewals", held ? r->result->renewals : -1);
 }
 

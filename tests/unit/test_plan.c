@@ -55,7 +55,7 @@ static const char *const names[MOVES] = { "keeper", "front", "time",
 struct process {
 	struct plan plan;
 	int64_t wake_at;
-	enum renewal_mode renew;
+	enum plan_renewal renew;
 	bool alive;
 };
 
@@ -165,7 +165,7 @@ answer(struct world *w, enum plan_request request)
 		e.lock = lock_state(w);
 	} else {
 		w->keeper.alive = true;
-		w->keeper.renew = RENEWAL_OFF;
+		w->keeper.renew = PLAN_RENEW_OFF;
 		w->keeper.wake_at = 0; /* it has yet to start */
 	}
 	return e;
@@ -223,10 +223,11 @@ feed_kind(struct world *w, struct process *p, enum plan_event_kind kind)
 static void
 renew(struct world *w, struct process *p)
 {
-	bool outlast = p->renew == RENEWAL_OUTLAST, up = !has(w, SERVER_FAILS);
+	bool outlast = p->renew == PLAN_RENEW_OUTLAST,
+	     up = !has(w, SERVER_FAILS);
 	struct plan_event e = { .kind = PLAN_ON_LOSS, .lock = lock_state(w) };
 
-	if (p->renew == RENEWAL_OFF || !p->alive)
+	if (p->renew == PLAN_RENEW_OFF || !p->alive)
 		return;
 	if (up && e.lock != PLAN_LOST && w->now >= lease(w).renew_at &&
 	    (outlast || w->now < lease(w).term_at))
@@ -289,7 +290,7 @@ wake_at(const struct world *w, const struct process *p)
 
 	if (!p->alive || (p == &w->keeper && w->frozen))
 		return DEADLINE_NEVER;
-	return p->renew != RENEWAL_OFF && renewal > w->now
+	return p->renew != PLAN_RENEW_OFF && renewal > w->now
 		   ? deadline_min(p->wake_at, renewal)
 		   : p->wake_at;
 }

@@ -168,7 +168,7 @@ receive_signals(struct front *front)
 		l->job.page->received |= SIGNAL_BIT(event.number);
 		if (event.number == SIGCHLD)
 			reap_keeper(front);
-		if (l->job.command != NULL && has_keeper(front))
+		if (l->plan.policy->foreground && has_keeper(front))
 			forward(front, &event);
 	}
 }
@@ -235,12 +235,7 @@ conclude(struct front *front, struct front_result *result)
 	const struct plan *p = &l->plan;
 	struct plan_verdict verdict = plan_verdict(p);
 
-	result->outcome = verdict.outcome;
-	result->status = verdict.status;
-	if (verdict.outcome == PLAN_ENDED && WIFSIGNALED(p->wstatus))
-		result->signal = WTERMSIG(p->wstatus);
-	result->started = p->started;
-	result->ran_ms = verdict.ran_ms;
+	result->verdict = verdict;
 	result->renewals = atomic_load(&l->job.page->lease.extended);
 	notice_failure(l, &result->failure);
 	print_messages(front);

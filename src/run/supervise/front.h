@@ -13,11 +13,8 @@
 #include "run/supervise/loop.h"
 
 struct front_result {
-	enum plan_outcome outcome;
-	int status;	 /* netflock's, as a shell sees it */
-	int signal;	 /* that ended the command; 0: none */
-	int64_t started; /* the command, an instant; 0: never */
-	int64_t ran_ms, renewals;
+	struct plan_verdict verdict;
+	int64_t renewals;
 	/* It has been logged, unless the outcome is NOT_STARTED or FAILED. */
 	struct failure failure;
 };

@@ -15,6 +15,7 @@
 #include "lock/lock.h"
 #include "run/supervise/notice.h"
 #include "run/supervise/ping.h"
+#include "run/supervise/renewal.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/script.h"
 #include "run/workload/signals.h"
@@ -212,7 +213,7 @@ announce(struct loop *l)
 {
 	const struct failure none = { .status = 0 };
 
-	if (l->job.command != NULL) {
+	if (l->plan.policy->foreground) {
 		setsid(); /* design.md: keeper session */
 		if (l->job.started != NULL || message_verbose())
 			notice_say(l, MESSAGE_STARTED, "started as process %d",
@@ -294,7 +295,7 @@ start(struct keeper *k, int64_t *began)
 	if (l->renewal == NULL)
 		return -1;
 	*began = deadline_now();
-	return l->job.command != NULL ? start_command(l) : adopt_job(k);
+	return policy->foreground ? start_command(l) : adopt_job(k);
 }
 
 _Noreturn void

@@ -5,6 +5,7 @@
 
 #include "run/supervise/notice.h"
 #include "run/supervise/release.h"
+#include "run/supervise/renewal.h"
 #include "run/workload/script.h"
 #include "run/workload/signals.h"
 #include "run/workload/workload.h"
@@ -16,7 +17,8 @@ decide(struct loop *l, struct plan_event *event)
 	const struct deadline_cell *lease = &page->lease;
 	int64_t now = deadline_now(); /* first, or a stall could fake a loss */
 
-	event->keeper = page_plan(page);
+	if (l->plan.front)
+		event->keeper = page_plan(page);
 	event->lease = (struct plan_lease){ deadline_cell_renew_at(lease),
 		deadline_cell_term_at(lease), deadline_cell_kill_at(lease),
 		deadline_cell_end(lease) };
@@ -95,25 +97,16 @@ loop_feed(struct loop *l, struct plan_event event)
 static void
 receive_renewal(struct loop *l)
 {
-	static const struct plan_event events[RENEWAL_FAILED] = {
-		[RENEWAL_LOST] = { PLAN_ON_LOSS, PLAN_LOST },
-		[RENEWAL_RESET] = { PLAN_ON_LOSS, PLAN_RESET },
-		[RENEWAL_RESET_PENDING] = { PLAN_ON_LOSS, PLAN_RESET_PENDING },
-		[RENEWAL_RETURNED] = { PLAN_ON_RETURNED, PLAN_HELD },
-		[RENEWAL_KEPT] = { PLAN_ON_KEEPING, PLAN_HELD },
-		[RENEWAL_DROPPED] = { PLAN_ON_KEEPING, PLAN_LOST },
-	};
-	enum renewal_news news;
-	struct failure f;
+	struct renewal_news news;
 
-	while ((news = renewal_next(l->renewal, &f)) != RENEWAL_NONE) {
-		if (news < RENEWAL_FAILED) {
-			if (f.status != 0 && l->plan.keeping != PLAN_DROPPED)
-				l->why = f;
-			loop_feed(l, events[news]);
-		} else if (l->actions.renew == RENEWAL_HOLD) {
-			notice_renewal(l, news, f.text);
-		}
+	while (renewal_next(l->renewal, &news)) {
+		if (news.failure.status != 0 && l->plan.keeping != PLAN_DROPPED)
+			l->why = news.failure;
+		if (news.kind != PLAN_ON_TIME)
+			loop_feed(l, (struct plan_event){ .kind = news.kind,
+					 .lock = news.lock });
+		else if (l->actions.renew == PLAN_RENEW_HOLD)
+			notice_renewal(l, news.message, news.failure.text);
 	}
 }
 
@@ -121,7 +114,7 @@ receive_renewal(struct loop *l)
 static int64_t
 tend_renewal(struct loop *l)
 {
-	if (l->renewal == NULL && l->actions.renew != RENEWAL_OFF)
+	if (l->renewal == NULL && l->actions.renew != PLAN_RENEW_OFF)
 		l->renewal =
 		    renewal_new(l->job.lock, &l->job.page->lease, false, NULL);
 	if (l->renewal == NULL)

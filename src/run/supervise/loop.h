@@ -16,6 +16,7 @@
 #include "run/supervise/page.h"
 
 struct lock;
+struct renewal;
 struct signals;
 struct workload;
 
@@ -25,7 +26,7 @@ struct loop_job {
 	struct lock *lock; /* it is held */
 	int64_t waited_ms;
 	struct workload *work;
-	const struct command *command; /* NULL in the background */
+	const struct command *command; /* in the foreground */
 	struct signals *signals;
 	int link;      /* in the background (workload/script.h); else -1 */
 	bool attended; /* stderr is the caller's until the link closes */

@@ -158,45 +158,26 @@ notice_actions(struct loop *l, const struct plan_event *event)
 }
 
 void
-notice_renewal(struct loop *l, enum renewal_news news, const char *text)
+notice_renewal(struct loop *l, enum message_event event, const char *text)
 {
 	char end[END_SIZE];
 
-	if (news == RENEWAL_FAILED) {
-		notice_say(l, MESSAGE_OUTAGE,
+	if (event == MESSAGE_OUTAGE) {
+		notice_say(l, event,
 		    "cannot renew the lock: %s; still trying, %s", text,
 		    describe_end(l, end));
 		warn_if_slow(l);
-	} else if (news == RENEWAL_RECOVERED) {
-		notice_say(l, MESSAGE_RECOVERED, "the lock is renewed again");
-	} else if (news == RENEWAL_RESTORED) {
-		notice_say(l, MESSAGE_RESTORED,
-		    "the server had forgotten the lock; it is held again");
-	} else if (news == RENEWAL_WARNING) {
-		notice_say(l, MESSAGE_WARNING, "%s", text);
+	} else if (*text != '\0') {
+		notice_say(l, event, "%s", text);
 	}
 }
 
-/* After a takeover of the job, notice_failure() includes it. */
 void
-notice_release(
-    struct loop *l, enum result result, const struct lock_outcome *out)
+notice_unreleased(struct loop *l, bool unreplicated)
 {
-	const struct plan *p = &l->plan;
 	char end[END_SIZE];
 
-	if (l->why.status == 0 || p->cause >= PLAN_KEEPER_DIED)
-		return;
-	if (p->ran &&
-	    (p->front || (result == RESULT_OK && p->lock == PLAN_HELD)))
-		notice_say(l, p->front ? MESSAGE_ERROR : MESSAGE_WARNING,
-		    "cannot release the lock: %s", l->why.text);
-	/* If nothing has run, an expired lock does not matter. */
-	if (p->front || p->lock != PLAN_HELD || result == RESULT_OK ||
-	    result == RESULT_LOST ||
-	    (!p->ran && deadline_now() >= l->job.lock->lease_end))
-		return;
-	if (out->unreplicated)
+	if (unreplicated)
 		notice_say(l, MESSAGE_WARNING,
 		    "the lock is released, but %s; after a failover this run "
 		    "may not count for --once-per",
@@ -205,7 +186,7 @@ notice_release(
 		notice_say(l, MESSAGE_WARNING,
 		    "cannot release the lock: %s; %s%s", l->why.text,
 		    describe_end(l, end),
-		    plan_verdict(p).once
+		    plan_verdict(&l->plan).once
 			? ", and this run does not count for --once-per"
 			: "");
 }

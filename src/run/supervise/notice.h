@@ -3,10 +3,7 @@
 #ifndef NOTICE_H
 #define NOTICE_H
 
-#include "base/result.h"
 #include "run/supervise/loop.h"
-
-struct lock_outcome;
 
 void notice_say(struct loop *l, enum message_event event, const char *format,
     ...) __attribute__((format(printf, 3, 4)));
@@ -14,10 +11,9 @@ void notice_say(struct loop *l, enum message_event event, const char *format,
 void notice_record_loss(struct loop *l);
 /* Carry out the PLAN_SAY_* that EVENT has caused. */
 void notice_actions(struct loop *l, const struct plan_event *event);
-/* NEWS is RENEWAL_FAILED or later. */
-void notice_renewal(struct loop *l, enum renewal_news news, const char *text);
-void notice_release(
-    struct loop *l, enum result result, const struct lock_outcome *out);
+void notice_renewal(struct loop *l, enum message_event event, const char *text);
+/* The keeper's release has failed, or was not replicated, because of L->why. */
+void notice_unreleased(struct loop *l, bool unreplicated);
 /* When the front's plan is done: describe what went wrong, if anything. */
 void notice_failure(const struct loop *l, struct failure *f);
 

@@ -3,6 +3,7 @@
 
 #include <limits.h>
 #include <signal.h>
+#include <sys/wait.h>
 
 #include "base/status.h"
 
@@ -194,7 +195,7 @@ watch(struct step *s)
 		/* design.md: exec may hang */
 		s->plan->acted = s->event->executing;
 		if (s->event->executing)
-			s->actions.renew = RENEWAL_DEPUTY;
+			s->actions.renew = PLAN_RENEW_DEPUTY;
 		is_due(s, s->now + POLL_TIME);
 	}
 }
@@ -591,7 +592,7 @@ guard_lease(struct step *s)
 		lose(s, PLAN_LOST);
 	} else if (s->policy->losable &&
 		   is_due(s, s->plan->started + PLAN_WARM_UP)) {
-		s->actions.renew = RENEWAL_HOLD;
+		s->actions.renew = PLAN_RENEW_HOLD;
 	}
 }
 
@@ -641,7 +642,7 @@ advance(struct step *s)
 	}
 	if (p->stage == PLAN_OUTLASTING &&
 	    (p->keeping == PLAN_ASKING || p->keeping == PLAN_KEPT))
-		s->actions.renew = RENEWAL_OUTLAST;
+		s->actions.renew = PLAN_RENEW_OUTLAST;
 	if (p->stage == PLAN_RELEASING)
 		release_if_idle(s);
 	if (p->stage == PLAN_DONE) {
@@ -712,6 +713,7 @@ plan_verdict(const struct plan *p)
 	struct plan_verdict v = { .outcome = PLAN_NOT_STARTED,
 		.status = interrupt_status(p->wstatus),
 		.run_status = -1,
+		.started = p->started,
 		.ran_ms = p->started != 0
 			      ? (p->ended - p->started) / DEADLINE_MS
 			      : -1 };
@@ -720,5 +722,7 @@ plan_verdict(const struct plan *p)
 		judge_takeover(p, &v);
 	else if (p->ran)
 		judge_run(p, &v);
+	if (v.outcome == PLAN_ENDED && WIFSIGNALED(p->wstatus))
+		v.signal = WTERMSIG(p->wstatus);
 	return v;
 }

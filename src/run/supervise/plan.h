@@ -17,7 +17,6 @@
 
 #include "base/deadline.h"
 #include "run/supervise/interrupt.h"
-#include "run/supervise/renewal.h"
 
 /* Renewal and surveys start after this time, when most commands have ended. */
 #define PLAN_WARM_UP (75 * DEADLINE_MS)
@@ -131,7 +130,7 @@ struct plan_event {
 	struct plan_lease {
 		int64_t renew_at, term_at, kill_at, end;
 	} lease;
-	struct plan keeper; /* the plan that it has published last */
+	struct plan keeper; /* for the front: its last published plan */
 	bool executing;	    /* the command has reached exec */
 	bool renewing;	    /* the renewal thread is using the lock */
 };
@@ -168,11 +167,19 @@ enum plan_request {
 	PLAN_FORK     /* KEEPER_FORKED, or TIME if that fails */
 };
 
+enum plan_renewal {
+	PLAN_RENEW_OFF,
+	PLAN_RENEW_HOLD,   /* until TERM is due */
+	PLAN_RENEW_DEPUTY, /* the same in a child process, without subscribing
+			    */
+	PLAN_RENEW_OUTLAST /* for the survivors of KILL, even after a reset */
+};
+
 struct plan_actions {
 	unsigned todo; /* enum plan_action */
 	enum plan_request request;
 	int64_t until;		 /* the request's deadline */
-	enum renewal_mode renew; /* until the next step */
+	enum plan_renewal renew; /* until the next step */
 	int64_t wake_at;
 };
 
@@ -186,10 +193,12 @@ enum plan_outcome {
 
 struct plan_verdict {
 	enum plan_outcome outcome;
-	int status;	/* netflock's, as a shell sees it */
-	int run_status; /* for the server; -1: not known */
-	int64_t ran_ms; /* -1: not known */
-	bool once;	/* the release records a success for policy->once */
+	int status;	 /* netflock's, as a shell sees it */
+	int signal;	 /* that ended the command, if that is the outcome */
+	int run_status;	 /* for the server; -1: not known */
+	int64_t started; /* 0: never */
+	int64_t ran_ms;	 /* -1: not known */
+	bool once;	 /* the release records a success for policy->once */
 };
 
 /* The first keeper's plan, or the front's.  POLICY must outlive it. */

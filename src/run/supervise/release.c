@@ -33,6 +33,23 @@ persist(struct loop *l, const struct lock_run *run, struct lock_outcome *out)
 	return result;
 }
 
+static void
+report(struct loop *l, enum result result, bool unreplicated)
+{
+	const struct plan *p = &l->plan;
+
+	if (!p->front && (p->lock != PLAN_HELD || result == RESULT_LOST))
+		return; /* the loss is reported instead */
+	if (p->front || result == RESULT_OK) {
+		if (p->ran)
+			notice_say(l,
+			    p->front ? MESSAGE_ERROR : MESSAGE_WARNING,
+			    "cannot release the lock: %s", l->why.text);
+	} else if (p->ran || deadline_now() < l->job.lock->lease_end) {
+		notice_unreleased(l, unreplicated);
+	}
+}
+
 enum plan_lock
 release_lock(struct loop *l)
 {
@@ -63,7 +80,9 @@ release_lock(struct loop *l)
 	if (result != RESULT_OK || out.warning != NULL)
 		failure_set(&l->why, STATUS_UNAVAILABLE, "%s",
 		    result == RESULT_OK ? out.warning : out.failure.text);
-	notice_release(l, result, &out);
+	/* After a takeover of the job, notice_failure() includes it. */
+	if (l->why.status != 0 && p->cause < PLAN_KEEPER_DIED)
+		report(l, result, out.unreplicated);
 	if (result != RESULT_LOST)
 		return PLAN_HELD;
 	return out.loss == LOCK_LOSS_RESET ? PLAN_RESET : PLAN_LOST;

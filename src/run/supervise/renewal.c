@@ -4,6 +4,8 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
@@ -11,7 +13,6 @@
 #include <unistd.h>
 
 #include "base/backoff.h"
-#include "base/deadline.h"
 #include "base/task.h"
 #include "lock/lock.h"
 
@@ -28,14 +29,14 @@ struct renewal {
 	struct deadline_cell *lease;
 	bool patient;
 	int stop;	  /* eventfd: the thread is cancelled */
-	int news[2];	  /* pipe: struct news */
+	int news[2];	  /* pipe: struct renewal_news */
 	_Atomic bool running;
 	bool cancelled;
 	int64_t start_at; /* of the thread; DEADLINE_NEVER: it was started */
 	bool threadless;  /* it could not be made, and the user knows */
 	int64_t tried;	  /* then: the end of the last lease that we tried */
 	/* the thread's own, while it runs: */
-	enum renewal_mode mode;
+	enum plan_renewal mode;
 	int timer;	  /* CLOCK_BOOTTIME; -1: there is none to be had */
 	int64_t due;	  /* of the next renewal */
 	struct backoff backoff;
@@ -47,49 +48,47 @@ struct renewal {
 	struct backoff listen_backoff;
 };
 
-struct news {
-	enum renewal_news kind;
-	struct failure failure;
-};
-
 /* One packet below PIPE_BUF is never torn; a full pipe drops it. */
 static void
-tell(struct renewal *r, enum renewal_news kind, const struct failure *f)
+post(struct renewal *r, const struct renewal_news *news)
 {
-	struct news news;
-
-	memset(&news, 0, sizeof(news));
-	news.kind = kind;
-	if (f != NULL)
-		news.failure = *f;
-	while (write(r->news[1], &news, sizeof(news)) == -1 && errno == EINTR)
+	while (write(r->news[1], news, sizeof(*news)) == -1 && errno == EINTR)
 		;
+}
+
+static void __attribute__((format(printf, 3, 4)))
+say(struct renewal *r, enum message_event event, const char *format, ...)
+{
+	struct renewal_news news = { .message = event };
+	va_list args;
+
+	va_start(args, format);
+	vsnprintf(news.failure.text, sizeof(news.failure.text), format, args);
+	va_end(args);
+	post(r, &news);
 }
 
 /* Returns whether to go on.  FINAL: the server does not keep it for us. */
 static bool
 tell_lost(struct renewal *r, const struct lock_outcome *out, bool final)
 {
-	static const enum renewal_news news[] = {
-		[LOCK_LOSS_GONE] = RENEWAL_LOST,
-		[LOCK_LOSS_RESET] = RENEWAL_RESET,
-		[LOCK_LOSS_RELEASED] = RENEWAL_RETURNED,
-	};
+	bool reset = out->loss == LOCK_LOSS_RESET;
+	bool pending = reset && r->patient && !final;
+	struct renewal_news news = { .kind = PLAN_ON_LOSS,
+		.lock = pending ? PLAN_RESET_PENDING
+			: reset ? PLAN_RESET : PLAN_LOST,
+		.failure = out->failure };
 
-	if (r->mode == RENEWAL_OUTLAST) {
-		tell(r, RENEWAL_DROPPED, &out->failure);
-		return false;
-	}
-	if (r->patient && out->loss == LOCK_LOSS_RESET && !final) {
-		if (!r->stopping)
-			tell(r, RENEWAL_RESET_PENDING, &out->failure);
-		/* With --now it is gone already: the server knows. */
-		r->stopping = true;
-		r->due = 0;
-		return true;
-	}
-	tell(r, news[out->loss], &out->failure);
-	return false;
+	if (out->loss == LOCK_LOSS_RELEASED)
+		news.kind = PLAN_ON_RETURNED;
+	if (r->mode == PLAN_RENEW_OUTLAST)
+		news.kind = PLAN_ON_KEEPING;
+	if (!pending || !r->stopping)
+		post(r, &news);
+	/* With --now it is gone already: the server knows. */
+	r->stopping = true;
+	r->due = 0;
+	return pending;
 }
 
 /*
@@ -100,15 +99,11 @@ tell_lost(struct renewal *r, const struct lock_outcome *out, bool final)
 static void
 check_clock(struct renewal *r, int64_t server_left_ms, int64_t expected)
 {
-	struct failure f;
-
-	if (server_left_ms < 0 || server_left_ms >= expected / DEADLINE_MS)
-		return;
-	failure_set(&f, STATUS_LOST,
-	    "the lease was %lld ms shorter than expected: the server's clock "
-	    "jumped ahead, or another client shortened it",
-	    (long long)(expected / DEADLINE_MS - server_left_ms));
-	tell(r, RENEWAL_WARNING, &f);
+	if (server_left_ms >= 0 && server_left_ms < expected / DEADLINE_MS)
+		say(r, MESSAGE_WARNING,
+		    "the lease was %lld ms shorter than expected: the server's "
+		    "clock jumped ahead, or another client shortened it",
+		    (long long)(expected / DEADLINE_MS - server_left_ms));
 }
 
 /* Returns whether the lock is still ours. */
@@ -116,25 +111,22 @@ static bool
 renewed(struct renewal *r, const struct lock_outcome *out, int64_t old_end,
     int64_t sent)
 {
+	static const struct lock_outcome late = { .loss = LOCK_LOSS_GONE,
+		.failure = { STATUS_LOST, "renewed too late" } };
 	int64_t now = deadline_now();
-	struct failure f;
 
-	if (r->mode == RENEWAL_OUTLAST) {
+	if (r->mode == PLAN_RENEW_OUTLAST)
 		deadline_cell_move(r->lease, r->lock->lease_end);
-	} else if (!deadline_cell_extend(r->lease, r->lock->lease_end, now)) {
-		failure_set(&f, STATUS_LOST, "renewed too late");
-		tell(r, RENEWAL_LOST, &f);
-		return false;
-	}
+	else if (!deadline_cell_extend(r->lease, r->lock->lease_end, now))
+		return tell_lost(r, &late, true);
 	check_clock(r, out->server_left_ms, old_end - now);
-	if (out->warning != NULL) {
-		failure_set(&f, STATUS_UNAVAILABLE, "%s", out->warning);
-		tell(r, RENEWAL_WARNING, &f);
-	}
+	if (out->warning != NULL)
+		say(r, MESSAGE_WARNING, "%s", out->warning);
 	if (out->restored)
-		tell(r, RENEWAL_RESTORED, NULL);
+		say(r, MESSAGE_RESTORED,
+		    "the server had forgotten the lock; it is held again");
 	else if (r->failing)
-		tell(r, RENEWAL_RECOVERED, NULL);
+		say(r, MESSAGE_RECOVERED, "the lock is renewed again");
 	if (r->listening && !out->subscribed) {
 		r->listening = false;
 		r->listen_at = 0;
@@ -150,7 +142,7 @@ renewed(struct renewal *r, const struct lock_outcome *out, int64_t old_end,
 static int64_t
 limit(const struct renewal *r)
 {
-	return r->mode == RENEWAL_OUTLAST ? deadline_cell_end(r->lease)
+	return r->mode == PLAN_RENEW_OUTLAST ? deadline_cell_end(r->lease)
 					  : deadline_cell_term_at(r->lease);
 }
 
@@ -167,7 +159,7 @@ failed(struct renewal *r, int64_t deadline, const struct lock_outcome *out)
 				       : backoff_next(&r->backoff);
 
 	if (!r->failing && (r->failed || now >= deadline)) {
-		tell(r, RENEWAL_FAILED, &out->failure);
+		say(r, MESSAGE_OUTAGE, "%s", out->failure.text);
 		r->failing = true;
 	}
 	r->failed = true;
@@ -184,7 +176,7 @@ static int64_t
 request_deadline(const struct renewal *r, int64_t now)
 {
 	return deadline_min(now + r->lock->want.terms.io,
-	    r->mode == RENEWAL_OUTLAST ? DEADLINE_NEVER : limit(r));
+	    r->mode == PLAN_RENEW_OUTLAST ? DEADLINE_NEVER : limit(r));
 }
 
 static bool
@@ -196,11 +188,11 @@ renew(struct renewal *r)
 	struct lock_outcome out;
 	enum result result = lock_renew(r->lock, deadline, r->stopping, &out);
 
-	if (r->mode == RENEWAL_OUTLAST && result != RESULT_INTERRUPTED) {
+	if (r->mode == PLAN_RENEW_OUTLAST && result != RESULT_INTERRUPTED) {
 		if (result != RESULT_OK && deadline_now() >= limit(r))
 			result = RESULT_LOST;
 		if (result != RESULT_LOST)
-			tell(r, RENEWAL_KEPT, NULL);
+			post(r, &(struct renewal_news){ .kind = PLAN_ON_KEEPING });
 	}
 	switch (result) {
 	case RESULT_OK:
@@ -265,7 +257,7 @@ rest(struct renewal *r)
 	struct pollfd fds[LOCK_WATCH_MAX + 2];
 	int64_t until, wake_at = DEADLINE_NEVER;
 	int count =
-	    r->mode == RENEWAL_HOLD ? lock_watch(r->lock, fds, &wake_at) : 0;
+	    r->mode == PLAN_RENEW_HOLD ? lock_watch(r->lock, fds, &wake_at) : 0;
 	bool readable = false;
 
 	fds[count] = (struct pollfd){ r->stop, POLLIN, 0 };
@@ -324,7 +316,7 @@ renewal_thread(void *arg)
 		close(r->timer);
 	r->lock->interrupt_fd = -1;
 	atomic_store(&r->running, false);
-	tell(r, RENEWAL_NONE, NULL);
+	post(r, &(struct renewal_news){ .kind = PLAN_ON_TIME });
 	return NULL;
 }
 
@@ -351,16 +343,16 @@ renewal_new(struct lock *lock, struct deadline_cell *lease, bool patient,
 }
 
 static void
-begin(struct renewal *r, enum renewal_mode mode)
+begin(struct renewal *r, enum plan_renewal mode)
 {
 	int64_t interval = r->lock->want.terms.renew;
 
 	r->cancelled = r->failed = r->failing = r->listening = false;
 	r->mode = mode;
 	r->start_at = 0;
-	r->stopping = mode == RENEWAL_OUTLAST;
+	r->stopping = mode == PLAN_RENEW_OUTLAST;
 	r->due = r->stopping ? 0 : deadline_cell_renew_at(r->lease);
-	r->listen_at = mode == RENEWAL_HOLD ? 0 : DEADLINE_NEVER;
+	r->listen_at = mode == PLAN_RENEW_HOLD ? 0 : DEADLINE_NEVER;
 	/* A server that is back is asked soon (rules.md: no long overlap). */
 	r->backoff =
 	    backoff_start(BACK_OFF_FIRST, deadline_min(BACK_OFF_LAST, interval));
@@ -383,8 +375,7 @@ fork_deputy(struct renewal *r)
 static void
 start(struct renewal *r)
 {
-	bool deputy = r->mode == RENEWAL_DEPUTY;
-	struct failure f;
+	bool deputy = r->mode == PLAN_RENEW_DEPUTY;
 	int error;
 
 	atomic_store(&r->running, !deputy);
@@ -393,10 +384,9 @@ start(struct renewal *r)
 	if (error == 0)
 		return;
 	atomic_store(&r->running, false);
-	failure_set(&f, STATUS_OS, "cannot start the renewal: %s; still trying",
-	    strerror(error));
 	if (!r->threadless)
-		tell(r, RENEWAL_WARNING, &f);
+		say(r, MESSAGE_WARNING,
+		    "cannot start the renewal: %s; still trying", strerror(error));
 	r->threadless = true;
 }
 
@@ -407,28 +397,28 @@ start(struct renewal *r)
 static int64_t
 alone_at(const struct renewal *r)
 {
-	if (r->mode == RENEWAL_OUTLAST)
+	if (r->mode == PLAN_RENEW_OUTLAST)
 		return r->due;
 	return r->tried == deadline_cell_end(r->lease)
 	    ? DEADLINE_NEVER : limit(r) - 2 * r->lock->want.terms.io;
 }
 
 int64_t
-renewal_tend(struct renewal *r, enum renewal_mode mode)
+renewal_tend(struct renewal *r, enum plan_renewal mode)
 {
 	int64_t retry_at = deadline_now() + BACK_OFF_LEAST;
 	uint64_t count = 1;
 
-	if (mode != r->mode && r->mode != RENEWAL_OFF && !r->cancelled) {
+	if (mode != r->mode && r->mode != PLAN_RENEW_OFF && !r->cancelled) {
 		if (write(r->stop, &count, sizeof(count)) == -1)
 			return retry_at;
 		r->cancelled = true;
 	}
-	if (mode == RENEWAL_OFF || renewal_is_running(r))
+	if (mode == PLAN_RENEW_OFF || renewal_is_running(r))
 		return DEADLINE_NEVER;
 	if (r->cancelled && read(r->stop, &count, sizeof(count)) == -1)
 		return retry_at;
-	if (r->cancelled || r->mode == RENEWAL_OFF)
+	if (r->cancelled || r->mode == PLAN_RENEW_OFF)
 		begin(r, mode);
 	if (deadline_now() >= r->start_at)
 		start(r);
@@ -454,13 +444,8 @@ renewal_fd(const struct renewal *r)
 	return r->news[0];
 }
 
-enum renewal_news
-renewal_next(struct renewal *r, struct failure *f)
+bool
+renewal_next(struct renewal *r, struct renewal_news *news)
 {
-	struct news news;
-
-	if (read(r->news[0], &news, sizeof(news)) != sizeof(news))
-		return RENEWAL_NONE;
-	*f = news.failure;
-	return news.kind;
+	return read(r->news[0], news, sizeof(*news)) == sizeof(*news);
 }

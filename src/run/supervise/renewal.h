@@ -5,41 +5,24 @@
  * main thread watches the same deadline_cell.
  *
  * Steps of use: renewal_new(), while descriptors can be had; renewal_tend()
- * before each wait; when renewal_fd() is readable, renewal_next() until it says
- * NONE.  The lock is the thread's as long as renewal_is_running().
+ * before each wait; when renewal_fd() is readable, renewal_next().  The lock is
+ * the thread's as long as renewal_is_running().
  */
 #ifndef RENEWAL_H
 #define RENEWAL_H
 
-#include <stdbool.h>
-#include <stdint.h>
-
 #include "base/failure.h"
+#include "base/message.h"
+#include "run/supervise/plan.h"
 
-struct deadline_cell;
 struct lock;
 struct renewal;
 
-enum renewal_mode {
-	RENEWAL_OFF,
-	RENEWAL_HOLD,	/* until TERM is due */
-	RENEWAL_DEPUTY, /* the same in a child process, without subscribing */
-	RENEWAL_OUTLAST /* for the survivors of KILL, even after a reset */
-};
-
-enum renewal_news {
-	RENEWAL_NONE,
-	RENEWAL_LOST,	   /* not ours any more; the thread has ended */
-	RENEWAL_RETURNED,  /* the same: the script itself has given it back */
-	RENEWAL_RESET,	   /* the same, by a reset */
-	RENEWAL_RESET_PENDING, /* if PATIENT: a reset, but ours until we stop */
-	RENEWAL_KEPT,	   /* OUTLAST: it is not known to be lost */
-	RENEWAL_DROPPED,   /* OUTLAST: it is; the thread has ended */
-	/* Only for the user: */
-	RENEWAL_FAILED,	   /* twice, or no reply came; trying on */
-	RENEWAL_RECOVERED, /* renewed after a failure */
-	RENEWAL_RESTORED,  /* the server had forgotten it; renewed */
-	RENEWAL_WARNING	   /* the lock is ours, but all is not well */
+struct renewal_news {
+	enum plan_event_kind kind; /* PLAN_ON_TIME: it is only for the user */
+	enum plan_lock lock;
+	enum message_event message; /* for the user */
+	struct failure failure;	    /* the text, if there is one */
 };
 
 /*
@@ -53,12 +36,12 @@ struct renewal *renewal_new(struct lock *lock, struct deadline_cell *lease,
  * Start or cancel the thread, as MODE requires.  While there can be none, renew
  * here, for one I/O timeout at most.  Returns when to call it again.
  */
-int64_t renewal_tend(struct renewal *r, enum renewal_mode mode);
+int64_t renewal_tend(struct renewal *r, enum plan_renewal mode);
 /* R may be NULL. */
 bool renewal_is_running(const struct renewal *r);
 /* Readable when there is news, or the thread has ended. */
 int renewal_fd(const struct renewal *r);
-/* The next piece of news; *F is its text. */
-enum renewal_news renewal_next(struct renewal *r, struct failure *f);
+/* Returns false if there is no more news. */
+bool renewal_next(struct renewal *r, struct renewal_news *news);
 
 #endif

@@ -31,6 +31,15 @@ deadline_now(void)
 }
 
 int64_t
+deadline_wall_us(void)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_REALTIME, &now);
+	return (int64_t)now.tv_sec * 1000000 + now.tv_nsec / 1000;
+}
+
+int64_t
 deadline_after_ms(int64_t ms)
 {
 	if (ms < 0 || ms >= INT64_MAX / (2 * DEADLINE_MS))

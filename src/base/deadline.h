@@ -37,6 +37,8 @@ struct deadline_terms {
 
 /* Now, in nanoseconds of CLOCK_BOOTTIME. */
 int64_t deadline_now(void);
+/* Now by the wall clock, in microseconds since 1970. */
+int64_t deadline_wall_us(void);
 /* Now + MS; DEADLINE_NEVER if MS is negative. */
 int64_t deadline_after_ms(int64_t ms);
 /* Milliseconds from NOW to AT for poll(2), rounded up; -1: never, 0: past. */

@@ -24,11 +24,8 @@ cmd_open(struct operator *server, const struct options *o)
 	struct failure f;
 
 	*server = (struct operator){ .backend = o->backend,
-		.prefix = o->prefix,
-		.signal_ms = o->signal_ms,
-		.connect_ns = o->connect_ms * DEADLINE_MS,
-		.io_ns = (o->io_ms >= 0 ? o->io_ms : IO_MS) * DEADLINE_MS };
-	settings.attempt_ns = server->io_ns;
+		.signal_ms = o->signal_ms };
+	settings.attempt_ns = (o->io_ms >= 0 ? o->io_ms : IO_MS) * DEADLINE_MS;
 	if (operator_open(server, &settings, &f) == 0)
 		return STATUS_OK;
 	return cmd_fail(NULL, &f);

@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "base/failure.h"
 #include "base/number.h"
@@ -220,15 +219,6 @@ say_hello(struct visit *v)
 /* ------------------------------------------------------------------ */
 /* Time. */
 
-static int64_t
-realtime_us(void)
-{
-	struct timespec t;
-
-	clock_gettime(CLOCK_REALTIME, &t);
-	return (int64_t)t.tv_sec * 1000000 + t.tv_nsec / 1000;
-}
-
 static int
 compare(const void *a, const void *b)
 {
@@ -258,7 +248,7 @@ note_clock(struct doctor_facts *facts, const struct reply *reply, int64_t us)
 		return;
 	facts->clock = true;
 	facts->error_us = half;
-	facts->ahead_us = seconds * 1000000 + rest - (realtime_us() - half);
+	facts->ahead_us = seconds * 1000000 + rest - (deadline_wall_us() - half);
 }
 
 /* What TIME costs, even if it is refused. */
@@ -510,7 +500,7 @@ note_ourselves(struct visit *v)
 	v->facts.endless = v->doctor->endless;
 	v->facts.needs_connection = !(v->doctor->backend->can & LOCK_HAS_REST);
 	v->facts.wait_replicas = s->replicas;
-	v->facts.now_s = realtime_us() / 1000000;
+	v->facts.now_s = deadline_wall_us() / 1000000;
 }
 
 static void

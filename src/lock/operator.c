@@ -18,6 +18,9 @@ operator_open(struct operator *a, const struct session_settings *settings,
 {
 	a->answered = false;
 	a->url = settings->url;
+	a->prefix = settings->prefix;
+	a->connect_ns = settings->connect_ns;
+	a->io_ns = settings->attempt_ns;
 	a->session = session_new(settings);
 	if (a->session == NULL || (a->backend->operator->open != NULL &&
 	    a->backend->operator->open(a, settings) == -1))

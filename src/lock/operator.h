@@ -30,13 +30,13 @@ struct session_settings;
 struct operator {
 	/* filled by the caller; pointers outlive the struct */
 	const struct lock_backend *backend;
-	const char *prefix;
-	int64_t connect_ns, io_ns;
 	int64_t signal_ms; /* how long a sign that a lock is free lasts */
 	const char *token; /* only clients with this token matter; NULL: all */
 	bool summaries; /* fill them in; a walk then finds each known job, too */
 
 	const struct url *url;
+	const char *prefix;
+	int64_t connect_ns, io_ns;
 	struct session *session;
 	void *state; /* private to the backend */
 	int interrupt_fd;

@@ -3,8 +3,8 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
+#include "base/deadline.h"
 #include "base/failure.h"
 #include "base/owner.h"
 #include "redis/session/reply.h"
@@ -34,12 +34,9 @@ struct snapshot_block {
 void
 snapshot_begin(struct snapshot *in, const char *name)
 {
-	struct timespec now;
-
-	clock_gettime(CLOCK_REALTIME, &now);
 	*in = (struct snapshot){ .name = name, .name_len = strlen(name),
 		.bad_key = EMPTY, .bad_type = EMPTY,
-		.now_ms = (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000,
+		.now_ms = deadline_wall_us() / 1000,
 		.fence = -1, .hold_ms = -1,
 		.last = { .status = -1, .ran_ms = -1 },
 		.summary = { false, snapshot_no_event, snapshot_no_event,

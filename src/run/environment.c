@@ -12,50 +12,36 @@
 
 static const char *const ours[] = { "NETFLOCK_NAME", "NETFLOCK_TOKEN",
 	"NETFLOCK_FENCE", "NETFLOCK_SLOT", "NETFLOCK_TTL_MS", "NETFLOCK_WAITED_MS",
-	"NETFLOCK_HELD", "NETFLOCK_FALLBACK", "NETFLOCK_CHAIN" };
-#define OURS (sizeof(ours) / sizeof(*ours))
+	"NETFLOCK_HELD", "NETFLOCK_FALLBACK", "NETFLOCK_CHAIN", NULL };
 
 static const char *const secrets[] = { "NETFLOCK_URL", "REDIS_URL",
-	"REDISCLI_AUTH" };
+	"REDISCLI_AUTH", NULL };
 
 /*
  * By these a service manager tells a process, by its pid, that sockets or a
  * watchdog are meant for it.  They are meant for the command.
  */
 static const char *const pids[] = { "LISTEN_PID", "WATCHDOG_PID",
-	"SYSTEMD_EXEC_PID" };
+	"SYSTEMD_EXEC_PID", NULL };
 /* This one names the process by another number, and may be left out. */
-#define PIDFD_ID "LISTEN_PIDFDID"
+static const char *const pidfd_ids[] = { "LISTEN_PIDFDID", NULL };
 
 static bool
-is_variable(const char *entry, const char *name)
+is_among(const char *entry, const char *const *names)
 {
-	size_t len = strlen(name);
-
-	return strncmp(entry, name, len) == 0 && entry[len] == '=';
-}
-
-static bool
-keeps(const char *entry, bool scrub)
-{
-	for (size_t i = 0; i < OURS; i++)
-		if (is_variable(entry, ours[i]))
-			return false;
-	for (size_t i = 0; scrub && i < sizeof(secrets) / sizeof(*secrets); i++)
-		if (is_variable(entry, secrets[i]))
-			return false;
-	return true;
+	for (; *names != NULL; names++)
+		if (strncmp(entry, *names, strlen(*names)) == 0 &&
+		    entry[strlen(*names)] == '=')
+			return true;
+	return false;
 }
 
 /* Whether ENTRY says that something is meant for us. */
 static bool
 names_us(const char *entry, const struct job *job)
 {
-	for (size_t i = 0; i < sizeof(pids) / sizeof(*pids); i++)
-		if (is_variable(entry, pids[i]))
-			return strcmp(strchr(entry, '=') + 1,
-			    job->owner.pid) == 0;
-	return false;
+	return is_among(entry, pids) &&
+	    strcmp(strchr(entry, '=') + 1, job->owner.pid) == 0;
 }
 
 struct environment {
@@ -107,7 +93,8 @@ environment_make(const struct job *job, int *pid_count)
 
 	while (environ != NULL && environ[theirs] != NULL)
 		theirs++;
-	e.entries = calloc(theirs + OURS + 1, sizeof(*e.entries));
+	e.entries = calloc(theirs + sizeof(ours) / sizeof(*ours),
+	    sizeof(*e.entries));
 	if (e.entries == NULL)
 		return NULL;
 	for (size_t i = 0; i < theirs; i++)
@@ -116,9 +103,9 @@ environment_make(const struct job *job, int *pid_count)
 			    environ[i], COMMAND_PID_SIZE, "");
 	*pid_count = (int)e.count;
 	for (size_t i = 0; i < theirs; i++)
-		if (keeps(environ[i], job->scrub) &&
-		    !names_us(environ[i], job) &&
-		    (*pid_count == 0 || !is_variable(environ[i], PIDFD_ID)))
+		if (!is_among(environ[i], ours) && !names_us(environ[i], job) &&
+		    !(job->scrub && is_among(environ[i], secrets)) &&
+		    !(*pid_count > 0 && is_among(environ[i], pidfd_ids)))
 			e.entries[e.count++] = environ[i];
 	add_ours(&e, job);
 	return e.failed ? NULL : e.entries;

@@ -141,17 +141,23 @@ mark(const struct options *o, struct job *job, struct failure *f)
 static enum result
 wait_locally(const struct options *o, struct job *job, struct failure *f)
 {
-	enum result result;
+	int64_t until = wait_until(o, job, 0);
+	enum result result = RESULT_BUSY;
 
 	lock_release_unused(job->lock);
 	job->outcome.holder = (struct lock_holder){ .local = true };
-	if (job_change_lock(job, o, f) == -1)
+	if (job_make_lock(job, o, f) == -1)
 		return RESULT_FAILED;
-	do
-		result = local_wait(o->fd, operation_of(o),
-		    wait_until(o, job, 0), job->signals.fd, f);
-	while (result == RESULT_INTERRUPTED &&
-	       (job->ended_by = signals_ending(&job->signals)) == 0);
+	while (result == RESULT_BUSY && deadline_now() < until) {
+		int number =
+		    local_wait(o->fd, operation_of(o), until, &job->signals);
+
+		if (number == -1)
+			return local_refuse(errno, f);
+		job->ended_by = number;
+		result = number != 0 ? RESULT_INTERRUPTED
+				     : local_try(o->fd, operation_of(o), f);
+	}
 	return result;
 }
 

@@ -360,7 +360,7 @@ drop_detached(const struct options *o, struct job *job, struct failure *f)
 	if (!job->outcome.nested || job->waiting_chain != NULL)
 		return false;
 	job->waiting_chain = ancestry_waiting(job->chain);
-	return job->waiting_chain != NULL && job_change_lock(job, o, f) == 0;
+	return job->waiting_chain != NULL && job_make_lock(job, o, f) == 0;
 }
 
 /* A signal that does not end us only interrupts: then we ask again. */
@@ -444,7 +444,7 @@ fall_back(const struct options *o, struct job *job, struct failure *f)
 {
 	message_say(MESSAGE_FALLBACK, o->name, "%s; falling back to '%s'",
 	    f->text, o->fallback->url.endpoint);
-	if (job_change_lock(job, o->fallback, f) == -1)
+	if (job_make_lock(job, o->fallback, f) == -1)
 		return RESULT_FAILED;
 	job->fallback = true;
 	return pursue(o->fallback, job, f);
@@ -529,25 +529,16 @@ getting_acquire(const struct options *o, struct job *job, int *status,
 	}
 }
 
-/* What the user can do, if that is clear: " (...)". */
-static const char *
-advise(char *dst, size_t size, const struct options *o, const struct failure *f)
-{
-	dst[0] = '\0';
-	/* "netflock histroy nightly" is the command "nightly". */
-	if (f->status == STATUS_NOTFOUND || f->status == STATUS_NOEXEC)
-		options_hint(o, f->status, dst, size);
-	return dst;
-}
-
 int
 getting_refuse(const struct options *o, const struct job *job,
     const struct failure *f)
 {
-	char advice[256], text[sizeof(f->text) + sizeof(advice)];
+	char advice[256] = "", text[sizeof(f->text) + sizeof(advice)];
 
-	snprintf(text, sizeof(text), "%s%s", f->text,
-	    advise(advice, sizeof(advice), o, f));
+	/* "netflock histroy nightly" is the command "nightly". */
+	if (f->status == STATUS_NOTFOUND || f->status == STATUS_NOEXEC)
+		options_hint(o, f->status, advice, sizeof(advice));
+	snprintf(text, sizeof(text), "%s%s", f->text, advice);
 	say_not_run(o, job, MESSAGE_FAILED, f->status, text);
 	return f->status;
 }

@@ -101,10 +101,11 @@ limit(const struct options *o)
 	return counts || o->limit == 0 ? o->limit : 1;
 }
 
-static struct lock *
-make_lock(const struct job *job, const struct options *o, struct failure *f)
+int
+job_make_lock(struct job *job, const struct options *o, struct failure *f)
 {
 	char name[32] = "";
+	struct lock *lock;
 	struct session_settings settings = job_settings(o, name);
 	struct lock_request request = { .backend = o->backend,
 		.name = o->name, .prefix = o->prefix,
@@ -124,14 +125,7 @@ make_lock(const struct job *job, const struct options *o, struct failure *f)
 	request.default_ttl = o->default_ttl && request.renewed;
 	settings.detects_cluster = request.default_ttl && !settings.no_cluster;
 	snprintf(name, sizeof(name), "netflock-%d", (int)getpid());
-	return lock_new(&request, &settings, f);
-}
-
-int
-job_change_lock(struct job *job, const struct options *o, struct failure *f)
-{
-	struct lock *lock = make_lock(job, o, f);
-
+	lock = lock_new(&request, &settings, f);
 	if (lock == NULL)
 		return -1;
 	lock_free(job->lock);
@@ -183,16 +177,13 @@ job_prepare(struct job *job, const struct options *o, struct failure *f)
 	if ((o->fd != -1 ? find_holders : o->argv != NULL ? find_command
 	    : find_script)(job, o, f) == -1)
 		return -1;
-	if (o->unlock)
-		return 0;
-	job->lock = make_lock(job, o, f);
-	return job->lock != NULL ? 0 : -1;
+	return o->unlock ? 0 : job_make_lock(job, o, f);
 }
 
 void
 job_ready(const struct job *job)
 {
-	int error = notify_ready(job->notify);
+	int error = notify_send(job->notify, "READY=1");
 
 	if (error != 0)
 		message_say(MESSAGE_WARNING, job->lock->want.name,

@@ -71,10 +71,10 @@ struct job {
  */
 int job_prepare(struct job *job, const struct options *o, struct failure *f);
 /*
- * Take another lock, as O says, instead of the one that is not held.  Returns 0,
+ * Make the lock that O describes, in place of one that is not held.  Returns 0,
  * or -1 with F set, and the lock is the old one.
  */
-int job_change_lock(struct job *job, const struct options *o, struct failure *f);
+int job_make_lock(struct job *job, const struct options *o, struct failure *f);
 /*
  * The lock is held: make JOB->page, unless it exists.  A process that does so
  * before it forks the front can follow the keeper.  Returns 0, or -1 (errno).

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <stddef.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -11,9 +10,8 @@
 
 #include "base/utf8.h"
 
-/* Returns 0, or errno. */
-static int
-notify(const char *path, const char *text)
+int
+notify_send(const char *path, const char *text)
 {
 	struct sockaddr_un address = { .sun_family = AF_UNIX };
 	size_t len = path != NULL ? strlen(path) : 0;
@@ -46,11 +44,5 @@ notify_status(const char *path, const char *text)
 
 	/* After a newline the manager would read another message. */
 	utf8_escape(line + begin, sizeof(line) - begin, text, strlen(text));
-	notify(path, line);
-}
-
-int
-notify_ready(const char *path)
-{
-	return notify(path, "READY=1");
+	notify_send(path, line);
 }

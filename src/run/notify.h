@@ -7,9 +7,9 @@
 #ifndef NOTIFY_H
 #define NOTIFY_H
 
+/* Returns 0, or errno if the manager was not told. */
+int notify_send(const char *path, const char *text);
 /* "systemctl status" shows TEXT, in which anything may stand. */
 void notify_status(const char *path, const char *text);
-/* The service is up.  Returns 0, or errno if the manager was not told. */
-int notify_ready(const char *path);
 
 #endif

@@ -3,7 +3,6 @@
 
 #include <stdio.h>
 
-#include "base/deadline.h"
 #include "base/failure.h"
 #include "base/message.h"
 #include "base/status.h"
@@ -115,10 +114,7 @@ replace_holders(
     const struct options *o, const struct job *job, struct failure *f)
 {
 	struct session_settings settings = job_settings(o, "netflock");
-	struct operator a = { .backend = job->lock->backend,
-		.prefix = o->prefix,
-		.connect_ns = settings.connect_ns,
-		.io_ns = o->terms.io };
+	struct operator a = { .backend = job->lock->backend };
 	enum result result = RESULT_FAILED;
 	int limit = job->lock->want.limit;
 	char by[256];

@@ -5,10 +5,8 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "base/failure.h"
@@ -141,12 +139,9 @@ replace(const char *path, const struct text *text)
 static void
 put_instant(struct json *j, const char *key, int64_t instant)
 {
-	struct timespec now;
 	int64_t ago = (deadline_now() - instant) / DEADLINE_MS;
 
-	clock_gettime(CLOCK_REALTIME, &now);
-	json_time(j, key, instant == 0 ? -1
-	    : (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000 - ago);
+	json_time(j, key, instant == 0 ? -1 : deadline_wall_us() / 1000 - ago);
 }
 
 static void
@@ -174,7 +169,6 @@ put_all(struct json *j, const struct report *r)
 	const struct lock *lock = r->job->lock;
 	const struct lock_holder *holder = &r->job->outcome.holder;
 	bool held = r->job->acquired != 0;
-	const struct lock *had = held ? lock : NULL;
 
 	json_open(j, NULL, '{');
 	json_string(j, "name", r->name);
@@ -186,8 +180,8 @@ put_all(struct json *j, const struct report *r)
 	owner_members(j, &r->job->owner);
 	json_bool(j, "locked", held);
 	json_bool(j, "fallback", r->job->fallback);
-	json_string(j, "token", had != NULL ? had->token : NULL);
-	json_number(j, "fence", had != NULL ? had->fence : -1);
+	json_string(j, "token", held ? lock->token : NULL);
+	json_number(j, "fence", held ? lock->fence : -1);
 	put_times(j, r);
 	owner_json(j, "holder", holder->known && !held ? &holder->owner : NULL);
 	json_close(j, '{');

@@ -194,8 +194,8 @@ MUTANTS = [
      ["faults/server: the holder keeps the lock, they keep their order"]),
     ("a shared lock is exclusive", "options/check.c", "read_limit", "o->limit = shared ? 0", "o->limit = shared ? 1",
      ["cli/shared: readers hold the lock together"]),
-    ("slots are not counted", "run/job.c", "make_lock", ".limit = limit(o)", ".limit = limit(o) == 1", ["cli/shared: at most N hold a lock with N slots"]),
-    ("several names are one", "run/job.c", "make_lock", ".with_count = o->with_count", ".with_count = 0",
+    ("slots are not counted", "run/job.c", "job_make_lock", ".limit = limit(o)", ".limit = limit(o) == 1", ["cli/shared: at most N hold a lock with N slots"]),
+    ("several names are one", "run/job.c", "job_make_lock", ".with_count = o->with_count", ".with_count = 0",
      ["cli/shared: all locks or none"]),
     ("of several names the first one is blamed", "lock/native/netflock_reply.c", "name_of", "return want->with[place - 2]", "return want->name",
      ["cli/shared: all locks or none", "cli/shared: a lock lost in one of its names"]),
@@ -232,7 +232,7 @@ MUTANTS = [
      ["cli/terminal: a stopped job whose keeper is killed"]),
     ("a keeper's death just before the job stops is missed", "run/workload/signals.c", "signals_stop", "if (poll(&child, 1, 0) != 0)", "if (false)",
      ["unit/test_signals"]),
-    ("a service manager's sockets are netflock's", "run/environment.c", "names_us", "return strcmp(", "return false && strcmp(",
+    ("a service manager's sockets are netflock's", "run/environment.c", "names_us", "is_among(entry, pids)", "false && is_among(entry, pids)",
      ["cli/transparency: sockets and a watchdog"]),
     ("SIGCHLD stays ignored for us", "run/workload/signals.c", "signals_take", "sigaction(SIGCHLD, &standard, &s->sigchld) == -1",
      "sigaction(SIGCHLD, NULL, &s->sigchld) == -1 || standard.sa_flags != 0", ["cli/transparency: a caller that ignores SIGCHLD"]),
@@ -492,7 +492,7 @@ MUTANTS = [
      '"SCAN", walk->cursor, "MATCH", match, "COUNT",\n\t\tPAGE', '"KEYS", match', ["cli/acl: the line for reset-all: all locks"]),
     ("globs in the prefix are let through", "options/values.c", "read_prefix", '" {}*?[]\\\\"',
      "false", ["cli/reset-all: the prefix is taken literally"]),
-    ("--scrub-env leaves the server's address", "run/environment.c", "keeps", "scrub && i <", "false && i <",
+    ("--scrub-env leaves the server's address", "run/environment.c", "environment_make", "job->scrub &&", "false &&",
      ["cli/transparency: --scrub-env hides"]),
 ]
 

@@ -3,18 +3,17 @@
 
 #include <errno.h>
 #include <poll.h>
-#include <signal.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
 #include "base/failure.h"
 #include "base/proc.h"
 #include "base/task.h"
 #include "lock/file/file_wait.h"
+#include "run/workload/signals.h"
 
 bool
 local_is_emulated(int fd)
@@ -42,49 +41,31 @@ local_try(int fd, int operation, struct failure *f)
  * Only a signal interrupts flock(2), and there are no handlers, so a child
  * waits.  The lock belongs to the description, which the child shares.  A
  * thread (lock/file/file_wait.h) cannot be killed, and could lock the caller's
- * description after a timeout.  Returns as deadline_poll() does, or -2 (errno).
+ * description after a timeout.
  */
-static int
-wait_in_child(int fd, int operation, int64_t until, int interrupt_fd)
+int
+local_wait(int fd, int operation, int64_t until, struct signals *signals)
 {
-	struct pollfd fds[2] = { { -1, POLLIN, 0 } };
+	struct pollfd child = { -1, POLLIN, 0 };
 	pid_t parent = getpid();
-	pid_t pid = task_fork(SOCK_STREAM | SOCK_CLOEXEC, &fds[0].fd);
-	int ready;
+	pid_t pid = task_fork(SOCK_STREAM | SOCK_CLOEXEC, &child.fd);
+	int number;
 
 	if (pid == -1)
-		return -2;
+		return -1;
 	if (pid == 0) {
 		task_die_with(parent);
 		_exit(flock(fd, operation) == -1);
 	}
-	ready = deadline_poll(fds, 1, interrupt_fd, until);
+	number = signals_sleep(signals, child.fd, until);
 	/* With SIGCHLD ignored, the pid of an ended child is free. */
-	if (poll(fds, 1, 0) == 0)
+	if (poll(&child, 1, 0) == 0)
 		kill(pid, SIGKILL);
 	waitpid(pid, NULL, 0);
-	close(fds[0].fd);
-	return ready;
-}
-
-enum result
-local_wait(
-    int fd, int operation, int64_t until, int interrupt_fd, struct failure *f)
-{
-	enum result result = RESULT_BUSY;
-
-	while (result == RESULT_BUSY && deadline_now() < until) {
-		int ready = wait_in_child(fd, operation, until, interrupt_fd);
-
-		if (ready == -2)
-			return local_refuse(errno, f);
-		if (ready == -1) {
-			local_unlock(fd);
-			return RESULT_INTERRUPTED;
-		}
-		result = local_try(fd, operation, f);
-	}
-	return result;
+	close(child.fd);
+	if (number != 0)
+		local_unlock(fd);
+	return number;
 }
 
 void

@@ -15,6 +15,7 @@
 #include "base/result.h"
 
 struct failure;
+struct signals;
 
 /* Whether the file of FD is on NFS or SMB. */
 bool local_is_emulated(int fd);
@@ -22,11 +23,10 @@ bool local_is_emulated(int fd);
 /* OK, BUSY, or FAILED with F set. */
 enum result local_try(int fd, int operation, struct failure *f);
 /*
- * The same, but wait until the instant UNTIL.  INTERRUPTED: INTERRUPT_FD is
- * readable, and the lock is not held.
+ * Wait for the lock until the instant UNTIL.  Returns 0: local_try() tells
+ * whether it is held; a fatal signal, and it is not held; or -1 (errno).
  */
-enum result local_wait(
-    int fd, int operation, int64_t until, int interrupt_fd, struct failure *f);
+int local_wait(int fd, int operation, int64_t until, struct signals *signals);
 void local_unlock(int fd);
 
 /* Report that the file cannot be locked because of ERROR.  Returns FAILED. */

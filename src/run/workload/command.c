@@ -169,21 +169,20 @@ static pid_t
 spawn_shell(struct start s, int *error)
 {
 	struct command *c = &s.command;
-	size_t count = 0;
+	size_t count = 1;
 	char **argv;
 	pid_t pid;
 
 	while (c->argv[count] != NULL)
 		count++;
-	argv = calloc(count + 3, sizeof(*argv));
+	argv = calloc(count + 2, sizeof(*argv));
 	if (argv == NULL) {
 		*error = ENOMEM;
 		return -1;
 	}
+	memcpy(argv + 1, c->argv, count * sizeof(*argv));
 	argv[0] = (char *)(uintptr_t)SHELL;	/* a busybox goes by it */
 	argv[1] = c->path;
-	for (size_t i = 1; i < count; i++)
-		argv[i + 1] = c->argv[i];
 	c->argv = argv;
 	c->path = argv[0];
 	pid = spawn(&s, error);

@@ -2,6 +2,7 @@
 #include "cmd/cmd.h"
 
 #include <fnmatch.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -13,14 +14,20 @@
 #include "lock/backend.h"
 #include "lock/operator.h"
 #include "redis/session/session.h"
-#include "run/job.h"
 
 #define IO_MS 2000 /* for one request, unless --io-timeout says otherwise */
+
+void
+cmd_ignore_write_signals(void)
+{
+	signal(SIGPIPE, SIG_IGN);
+	signal(SIGXFSZ, SIG_IGN);
+}
 
 int
 cmd_open(struct operator *server, const struct options *o)
 {
-	struct session_settings settings = job_settings(o, "netflock");
+	struct session_settings settings = options_session(o, "netflock");
 	struct failure f;
 
 	*server = (struct operator){ .backend = o->backend,

@@ -36,6 +36,11 @@ int cmd_doctor(const struct options *o);
 int cmd_help(const struct options *o);
 
 /*
+ * For subcommands that start nothing: a write to a pipe without a reader, or
+ * beyond the limit of a file's size, fails, and does not end the process.
+ */
+void cmd_ignore_write_signals(void);
+/*
  * Make SERVER the one that the options name; nobody is asked yet.  Returns 0,
  * or an exit status, having said why; operator_close() in any case.
  */

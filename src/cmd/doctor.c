@@ -10,8 +10,6 @@
 #include "cmd/print.h"
 #include "doctor/doctor.h"
 #include "redis/session/session.h"
-#include "run/job.h"
-#include "run/workload/signals.h"
 
 #define LEVEL_WIDTH 7
 #define VALUE_WIDTH 30
@@ -120,7 +118,7 @@ static bool
 has_problem(struct printing *p, const struct options *o)
 {
 	bool fallback = o != p->o;
-	struct session_settings settings = job_settings(o, "netflock");
+	struct session_settings settings = options_session(o, "netflock");
 	struct options_setting url;
 	struct doctor c = { .settings = &settings,
 		.backend = o->backend,
@@ -202,7 +200,7 @@ cmd_doctor(const struct options *o)
 	struct printing p = { .o = o, .status = -1 };
 	int status = STATUS_OK;
 
-	signals_ignore_writing();
+	cmd_ignore_write_signals();
 	if (o->show_config)
 		show_config(&p);
 	else

@@ -54,7 +54,7 @@ show(const struct options *o)
 	struct text out = { 0 };
 	int status = STATUS_OK;
 
-	signals_ignore_writing();
+	cmd_ignore_write_signals();
 	if (o->show == OPTIONS_SHOW_HELP)
 		text_put(&out, help);
 	else

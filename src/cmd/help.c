@@ -9,7 +9,6 @@
 #include "base/text.h"
 #include "base/version.h"
 #include "cmd/print.h"
-#include "run/workload/signals.h"
 
 /* A subcommand has a status if it takes one of these GROUPS of options. */
 static const struct {
@@ -174,7 +173,7 @@ cmd_help(const struct options *o)
 	struct text printed = { 0 };
 	int status = STATUS_OK;
 
-	signals_ignore_writing();
+	cmd_ignore_write_signals();
 	switch (o->show) {
 	case OPTIONS_SHOW_HELP:
 		status = print_help(o);

@@ -11,7 +11,6 @@
 #include "base/table.h"
 #include "cmd/print.h"
 #include "lock/operator.h"
-#include "run/workload/signals.h"
 
 /* The runs of one lock; freed when none of them is to be shown any more. */
 struct source {
@@ -329,7 +328,7 @@ cmd_history(const struct options *o)
 	struct operator server;
 	int status;
 
-	signals_ignore_writing();
+	cmd_ignore_write_signals();
 	status = cmd_open(&server, o);
 	if (status == STATUS_OK)
 		status = (l.name != NULL ? gather : gather_all)(&l, &server);

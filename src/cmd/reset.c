@@ -5,7 +5,6 @@
 #include "cmd/cmd.h"
 #include "cmd/print.h"
 #include "cmd/revoke.h"
-#include "run/workload/signals.h"
 
 static bool
 has_token(
@@ -91,7 +90,7 @@ cmd_reset(const struct options *o)
 	struct failure f = { .status = 0 };
 	int status, waited;
 
-	signals_ignore_writing();
+	cmd_ignore_write_signals();
 	status = revoke_begin(&r, o);
 	if (status == STATUS_OK) {
 		r.server.token = o->token;

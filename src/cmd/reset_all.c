@@ -357,7 +357,7 @@ cmd_reset_all(const struct options *o)
 				     "to see what it would do");
 		return STATUS_USAGE;
 	}
-	signals_ignore_writing();
+	cmd_ignore_write_signals();
 	s.revoke.chosen = was_there;
 	s.revoke.arg = &s;
 	s.holders = seen_new(true);

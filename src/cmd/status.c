@@ -5,7 +5,6 @@
 #include "cmd/cmd.h"
 #include "cmd/print.h"
 #include "lock/operator.h"
-#include "run/workload/signals.h"
 
 /* With -q, which prints nothing: whether all that were named are held. */
 static int
@@ -51,7 +50,7 @@ cmd_status(const struct options *o)
 
 	if (o->watch)
 		return status_watch(o);
-	signals_ignore_writing();
+	cmd_ignore_write_signals();
 	status = cmd_open(&server, o);
 	if (status == STATUS_OK)
 		status = (o->quiet && o->max_age_ms == 0 ? all_held

@@ -17,7 +17,6 @@
 #include "cmd/cmd.h"
 #include "cmd/print.h"
 #include "lock/operator.h"
-#include "run/workload/signals.h"
 
 /* A longer lease counts as this long, which does not overflow in ns. */
 #define CENTURY_MS (INT64_C(100) * 365 * 24 * 3600 * 1000)
@@ -118,7 +117,7 @@ look_up(const struct options *o, int (*act)(struct lookup *l))
 	struct lookup l = { .o = o };
 	int status;
 
-	signals_ignore_writing();
+	cmd_ignore_write_signals();
 	status = find(&l);
 	if (status == STATUS_OK)
 		status = act(&l);

@@ -22,6 +22,7 @@
 #include "redis/url/url.h"
 
 struct lock_backend;
+struct session_settings;
 
 /* In the order of the choices in the table. */
 enum options_on_lost { OPTIONS_KILL, OPTIONS_WARN };
@@ -235,6 +236,10 @@ struct options_warning {
 /* Call REPORT for each of them.  Only doctor has not printed them yet. */
 void options_warnings(const struct options *o,
     void (*report)(void *arg, const struct options_warning *), void *arg);
+
+/* How O reaches the server, where CLIENT_NAME is to be seen. */
+struct session_settings options_session(
+    const struct options *o, const char *client_name);
 
 /* On stdout: the options of C under their titles. */
 void options_show_help(const struct options_command *c);

@@ -13,6 +13,8 @@
 #include "lock/backend.h"
 #include "base/title.h"
 #include "options/inner.h"
+#include "redis/session/session.h"
+#include "redis/topology/discovery.h"
 #include "redis/url/url.h"
 
 /* One hung request must leave time for several more. */
@@ -276,4 +278,24 @@ options_server_read(struct options *o, struct options_memory *m)
 	if (unnamed)
 		announce_default(o);
 	return 0;
+}
+
+struct session_settings
+options_session(const struct options *o, const char *client_name)
+{
+	bool words = o->name == NULL && o->name_count > 0;
+
+	return (struct session_settings){ .url = &o->url,
+		.finder = &discovery,
+		.no_cluster = (o->backend->can & LOCK_HAS_NODES) == 0,
+		.client_name = client_name,
+		.prefix = o->prefix,
+		.name = words ? o->names[0] : o->name,
+		.with = words ? (const char *const *)o->names + 1 : o->with,
+		.with_count = words ? o->name_count - 1 : o->with_count,
+		.globs = o->command->globs,
+		.connect_ns = o->connect_ms * DEADLINE_MS,
+		.attempt_ns = o->terms.io,
+		.replicas = o->replicas,
+		.replicas_ms = o->replicas_ms };
 }

@@ -12,7 +12,6 @@
 #include "lock/backend.h"
 #include "lock/lock.h"
 #include "options/options.h"
-#include "redis/topology/discovery.h"
 #include "redis/session/session.h"
 #include "run/workload/command.h"
 #include "run/descriptor/holders.h"
@@ -47,26 +46,6 @@ take_options(struct job *job, const struct options *o)
 	job->work.pidfd = job->work.event_fd = job->work.wstatus = -1;
 	job->work.reap_at = DEADLINE_NEVER;
 	owner_self(&job->owner, o->login, o->argv, o->reason);
-}
-
-struct session_settings
-job_settings(const struct options *o, const char *client_name)
-{
-	bool words = o->name == NULL && o->name_count > 0;
-
-	return (struct session_settings){ .url = &o->url,
-		.finder = &discovery,
-		.no_cluster = (o->backend->can & LOCK_HAS_NODES) == 0,
-		.client_name = client_name,
-		.prefix = o->prefix,
-		.name = words ? o->names[0] : o->name,
-		.with = words ? (const char *const *)o->names + 1 : o->with,
-		.with_count = words ? o->name_count - 1 : o->with_count,
-		.globs = o->command->globs,
-		.connect_ns = o->connect_ms * DEADLINE_MS,
-		.attempt_ns = o->terms.io,
-		.replicas = o->replicas,
-		.replicas_ms = o->replicas_ms };
 }
 
 /*
@@ -106,7 +85,7 @@ job_make_lock(struct job *job, const struct options *o, struct failure *f)
 {
 	char name[32] = "";
 	struct lock *lock;
-	struct session_settings settings = job_settings(o, name);
+	struct session_settings settings = options_session(o, name);
 	struct lock_request request = { .backend = o->backend,
 		.name = o->name, .prefix = o->prefix,
 		.chain = job->waiting_chain != NULL ? job->waiting_chain : o->chain,

@@ -29,7 +29,6 @@ struct failure;
 struct front_result;
 struct options;
 struct page;
-struct session_settings;
 
 struct job {
 	struct lock *lock;	/* the front's, then the keeper's */
@@ -82,9 +81,6 @@ int job_make_lock(struct job *job, const struct options *o, struct failure *f);
 int job_share(struct job *job);
 /* Supervise JOB until it is over.  Its lock is released, or left to expire. */
 void job_run(struct job *job, struct front_result *result);
-/* How O reaches the server, where CLIENT_NAME is to be seen. */
-struct session_settings job_settings(
-    const struct options *o, const char *client_name);
 /*
  * --once-per: a run that is wanted less than this after one that succeeded is
  * the same one again, where there is to be one per PERIOD (both in ms).  It is

@@ -113,7 +113,7 @@ enum result
 replace_holders(
     const struct options *o, const struct job *job, struct failure *f)
 {
-	struct session_settings settings = job_settings(o, "netflock");
+	struct session_settings settings = options_session(o, "netflock");
 	struct operator a = { .backend = job->lock->backend };
 	enum result result = RESULT_FAILED;
 	int limit = job->lock->want.limit;

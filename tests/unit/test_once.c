@@ -11,33 +11,6 @@
 
 #include <cmocka.h>
 
-#include "redis/session/session.h"
-#include "redis/url/where.h"
-
-/* Nobody connects here. */
-const struct where_finder discovery = { .step = NULL };
-
-void
-session_abandon(struct session *s)
-{
-	(void)s;
-	abort();
-}
-
-bool
-session_is_unsettled(const struct session *s)
-{
-	(void)s;
-	abort();
-}
-
-bool
-session_may_move(const struct session *s)
-{
-	(void)s;
-	abort();
-}
-
 #define MINUTE (INT64_C(60) * 1000)
 #define HOUR (60 * MINUTE)
 #define DAY (24 * HOUR)

@@ -66,13 +66,6 @@ ignored(int number)
 	    !(now.sa_flags & SA_SIGINFO) && now.sa_handler == SIG_IGN;
 }
 
-void
-signals_ignore_writing(void)
-{
-	signal(SIGPIPE, SIG_IGN);
-	signal(SIGXFSZ, SIG_IGN);
-}
-
 /* Each costs a call: the real-time ones are looked at if they come. */
 static uint64_t
 unignored(uint64_t bits)

@@ -69,11 +69,6 @@ void signals_tell_parent(pid_t parent, int number);
 uint64_t signals_early(void);
 /* In the command, between vfork and exec: async-signal-safe. */
 void signals_give_back(const struct signals *s);
-/*
- * For subcommands that start nothing: a write to a pipe without a reader, or
- * beyond the limit of a file's size, fails, and does not end us.
- */
-void signals_ignore_writing(void);
 /* Die of SIGNAL as the caller would see it; 128+N as PID 1.  No core. */
 _Noreturn void signals_die(int number);
 

@@ -59,6 +59,24 @@ renewing() { [ "$($R PUBSUB CHANNELS 'netflock:*' | wc -l)" -ge 1 ]; }
 	assert_free
 }
 
+# Unlike a server that is down, this one is retried with a back-off, whose next delay would end after TERM is due.
+@test "a server that refuses writes until shortly before the command would be stopped does not cost the lock" {
+	local began rest
+	terms 3400 100 200
+	began=$(now)
+	hold "$lock" $TERMS
+	wait_until renewing
+	$R CONFIG SET min-replicas-to-write 1 >/dev/null
+	rest=$((began + TERM_AT - $(stretch 200) - $(now)))
+	[ "$rest" -le 0 ] || sleep "${rest}e-3"
+	$R CONFIG SET min-replicas-to-write 0 >/dev/null
+	wait_until holder_said not-renewed
+	wait_until holder_said renewed
+	release_holder
+	assert_status 0
+	assert_free
+}
+
 @test "the server stops for longer than the lease: the command is dead before the lease ends, 76" {
 	local stopped waiter job err
 	beat

@@ -138,6 +138,8 @@ MUTANTS = [
      ["faults/replies: the release finds the lock deleted", "chaos forgets: who was run into never says success"]),
     ("a renewal that fails is the last one", "run/supervise/renewal.c", "renew", "failed(r, deadline, &out);\n\t\treturn true", "failed(r, deadline, &out);\n\t\treturn false",
      ["faults/replies: renewals are refused for a while"]),
+    ("a renewal that failed is tried again no sooner as the end comes near", "run/supervise/renewal.c", "failed",
+     "left / 2 > BACK_OFF_LEAST ? left / 2 : BACK_OFF_LEAST", "delay + 0 * left", ["faults/server: refuses writes until shortly before"]),
     ("a connection that breaks once during a renewal is told", "run/supervise/renewal.c", "failed", "(r->failed || now >= deadline)", "true",
      ["faults/replies: the connection breaks during a renewal"]),
     ("a renewal that fails costs the lock", "run/supervise/renewal.c", "failed", "r->failing = true;", "tell_lost(r, out, true);",

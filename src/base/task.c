@@ -29,8 +29,11 @@ task_thread(void *(*run)(void *), void *arg)
 void
 task_die_with(pid_t parent)
 {
+	pid_t now;
+
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
-	if (getppid() != parent) /* it died before the prctl */
+	now = getppid(); /* 0: the parent is in another PID namespace */
+	if (now != parent && now != 0) /* it died before the prctl */
 		_exit(128 + SIGKILL);
 }
 

@@ -248,7 +248,8 @@ note_clock(struct doctor_facts *facts, const struct reply *reply, int64_t us)
 		return;
 	facts->clock = true;
 	facts->error_us = half;
-	facts->ahead_us = seconds * 1000000 + rest - (deadline_wall_us() - half);
+	facts->ahead_us = seconds * 1000000 + rest -
+	    (deadline_wall_us() - half);
 }
 
 /* What TIME costs, even if it is refused. */

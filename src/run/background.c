@@ -34,7 +34,7 @@ keep(struct job *job)
 		close(job->fdlock.marker.fd);
 	descriptors_close_inherited();
 	descriptors_null(job->attended ? 2 : 3);
-	job->work.known->spared[0] = getpid();
+	job->work.known->spared[0] = getpid(); /* the job may adopt us */
 	job_run(job, &result);
 	if (job->attended && result.verdict.outcome == PLAN_FAILED)
 		message_error(job->lock->want.name, "%s", result.failure.text);

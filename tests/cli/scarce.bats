@@ -59,6 +59,14 @@ settled() { [ -s "$UP" ] || process_gone "$PID"; }
 	assert_free
 }
 
+@test "a caller with children, whose next child starts a pid namespace, runs the command" {
+	unshare --pid --fork true 2>/dev/null || skip "no pid namespaces here"
+	run --separate-stderr sh -c 'sleep 0.2 & exec unshare --pid "$@"' - "$NETFLOCK" "$lock" sh -c 'echo ran; exit 3' 3>&- 4>&-
+	assert_status 3
+	assert_output ran
+	assert_free
+}
+
 @test "without /dev/null a standard stream that is closed is complained of" {
 	run --separate-stderr strace -qq -o "$UP" -e trace=open,openat -P /dev/null -e inject=open,openat:error=ENOENT sh -c 'exec "$@" <&-' - \
 		"$NETFLOCK" "$lock" true 3>&- 4>&-

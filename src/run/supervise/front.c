@@ -46,11 +46,11 @@ fork_keeper(struct front *front)
 	int life = -1;
 	pid_t pid;
 
-	if (l->channel != -1)
-		close(l->channel);
 	/* In the background there is no shell that could stop us. */
 	if (l->plan.policy->foreground && signals_wake_by(&life) == -1)
 		return -1;
+	if (l->channel != -1)
+		close(l->channel);
 	pid = task_fork(
 	    SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, &l->channel);
 	if (pid == 0)
@@ -267,10 +267,12 @@ front_run(const struct loop_job *job, struct front_result *result)
 		    strerror(errno));
 	/* If the keeper dies, what the command leaves becomes our child. */
 	if (signals_watch_children(job->signals) == -1 ||
-	    prctl(PR_SET_CHILD_SUBREAPER, 1) == -1 || fork_keeper(&front) == -1)
-		return failure_set(f, STATUS_OS, "cannot %sfork: %s",
-		    errno == EAGAIN || errno == ENOMEM ? "" : "prepare to ",
+	    prctl(PR_SET_CHILD_SUBREAPER, 1) == -1)
+		return failure_set(f, STATUS_OS, "cannot prepare to fork: %s",
 		    strerror(errno));
+	if (fork_keeper(&front) == -1)
+		return failure_set(
+		    f, STATUS_OS, "cannot fork: %s", strerror(errno));
 	lock_abandon(job->lock); /* the keeper's from here on */
 	feed(&front, PLAN_ON_KEEPER_FORKED);
 	loop_run(&front.loop);

@@ -170,8 +170,7 @@ enum plan_request {
 enum plan_renewal {
 	PLAN_RENEW_OFF,
 	PLAN_RENEW_HOLD,   /* until TERM is due */
-	PLAN_RENEW_DEPUTY, /* the same in a child process, without subscribing
-			    */
+	PLAN_RENEW_DEPUTY, /* the same in a child, without subscribing */
 	PLAN_RENEW_OUTLAST /* for the survivors of KILL, even after a reset */
 };
 

@@ -85,9 +85,10 @@ tell_lost(struct renewal *r, const struct lock_outcome *out, bool final)
 		news.kind = PLAN_ON_KEEPING;
 	if (!pending || !r->stopping)
 		post(r, &news);
-	/* With --now it is gone already: the server knows. */
-	r->stopping = true;
-	r->due = 0;
+	if (pending) { /* with --now it is gone already: the server knows */
+		r->stopping = true;
+		r->due = 0;
+	}
 	return pending;
 }
 
@@ -182,6 +183,7 @@ request_deadline(const struct renewal *r, int64_t now)
 static bool
 renew(struct renewal *r)
 {
+	static const struct renewal_news kept = { .kind = PLAN_ON_KEEPING };
 	int64_t sent = deadline_now();
 	int64_t deadline = request_deadline(r, sent);
 	int64_t old_end = deadline_cell_end(r->lease);
@@ -192,7 +194,7 @@ renew(struct renewal *r)
 		if (result != RESULT_OK && deadline_now() >= limit(r))
 			result = RESULT_LOST;
 		if (result != RESULT_LOST)
-			post(r, &(struct renewal_news){ .kind = PLAN_ON_KEEPING });
+			post(r, &kept);
 	}
 	switch (result) {
 	case RESULT_OK:
@@ -386,7 +388,8 @@ start(struct renewal *r)
 	atomic_store(&r->running, false);
 	if (!r->threadless)
 		say(r, MESSAGE_WARNING,
-		    "cannot start the renewal: %s; still trying", strerror(error));
+		    "cannot start the renewal: %s; still trying",
+		    strerror(error));
 	r->threadless = true;
 }
 

@@ -211,8 +211,8 @@ command_start(struct workload *w, const struct command *c,
 	w->pid = pid;
 	w->session = getsid(0);
 	/*
-	 * What the terminal sent between our last look and the vfork has reached
-	 * us alone.  A later signal has already ended or stopped the command.
+	 * What the terminal sent between our last look and the vfork reached us
+	 * alone.  A later signal has already ended or stopped the command.
 	 */
 	send_all(pid, signals_early() & ~s.early);
 	return 0;

@@ -182,9 +182,10 @@ signals_sleep(struct signals *s, int fd, int64_t until)
 	struct pollfd fds[2] = { { fd, POLLIN, 0 } };
 	int number = 0;
 
-	while (number == 0 && fds[0].revents == 0 && deadline_now() < until)
+	do {
 		if (deadline_poll(fds, 1, s->fd, until) == -1)
 			number = signals_ending(s);
+	} while (number == 0 && fds[0].revents == 0 && deadline_now() < until);
 	return number;
 }
 

@@ -82,7 +82,8 @@ look(pid_t pid)
 		.started = (uint64_t)stat[PROC_START_TICKS],
 		.terminal = stat[PROC_TERMINAL] != 0,
 		.dying = (stat[PROC_PENDING] & KILL_PENDING) != 0 ||
-		    (stat[PROC_FLAGS] & (SIGNALED | (zombie ? 0 : EXITING))) != 0,
+		    (stat[PROC_FLAGS] & SIGNALED) != 0 ||
+		    (!zombie && (stat[PROC_FLAGS] & EXITING) != 0),
 		.alone = stat[PROC_THREADS] == 1 };
 }
 
@@ -110,7 +111,8 @@ find(struct tree *t, pid_t pid, const uint64_t *started)
 	    s = (s + 1) % SLOTS) {
 		struct tree_process *p = &t->known[t->slots[s] - 1];
 
-		if (p->pid == pid && (started == NULL || p->started == *started))
+		if (p->pid == pid &&
+		    (started == NULL || p->started == *started))
 			return p;
 	}
 	return NULL;

@@ -35,7 +35,7 @@ struct tree_process {
 };
 
 struct tree {
-	pid_t spared[2]; /* a background front and keeper, and what is below */
+	pid_t spared[2]; /* not these, nor what is below them; 0: nobody */
 	pid_t leader;	 /* a session that it leads is the job's; 0: nobody */
 	size_t count;
 	bool incomplete; /* something could not be seen now: walk again */

@@ -173,12 +173,17 @@ reset_there() {
 	esac
 }
 
+# Only the waiters of python-redis-lock block in BLPOP.
+are_blocked() { [ "$PROTOCOL" != python-redis-lock ] || [ "$($R CLIENT LIST | grep -c ' flags=b')" = "$1" ]; }
+
 @test "who waits here and is told to end, just when the lock is free, does not keep those there from getting it" {
 	local here holder
 	peer_hold --ttl 60
 	wait_here
 	here=$PID holder=$PEER
+	wait_until are_blocked 1 # first, so that it is the one to consume the signal
 	peer_wait --ttl 60
+	wait_until are_blocked 2
 	kill -STOP "$here"
 	peer_end "$holder"
 	kill -TERM "$here"

@@ -510,4 +510,6 @@ AND = {
     "what a script leaves when it dies is forgotten": ("run/workload/script.c", "search", "w->stopping &&", "false &&"),
     "a script's commands fork while they are killed": ("run/workload/script.c", "search", "w->stopping &&", "false &&"),
     "nobody watches the lease's end": NO_DEADLINE,
+    "a lost lock does not stop the command": NO_DEADLINE,
+    "netflock stops itself with a script to which orphans fall": ("run/supervise/keeper.c", "adopt_job", "= getpid()", "= 0"),
 }

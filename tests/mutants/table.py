@@ -214,7 +214,7 @@ MUTANTS = [
      ["cli/transparency: descriptors that the caller opened"]),
     ("the pipe of the start reaches the command", "run/supervise/keeper.c", "start", "TFD_CLOEXEC | ", "",
      ["cli/transparency: descriptors that the caller opened"]),
-    ("the command has our signal mask", "run/workload/signals.c", "signals_give_back", "syscall(SYS_rt_sigprocmask, SIG_SETMASK, &s->inherited, NULL, 8)", "(void)0",
+    ("the command has our signal mask", "run/workload/signals.c", "signals_give_back", "change_mask(SIG_SETMASK, &s->inherited, NULL)", "(void)0",
      ["cli/transparency: signal mask and dispositions"]),
     ("what we raise ourselves is taken for a signal to us", "run/workload/signals.c", "signals_next", "raised_by_us(&info) ||", "false ||",
      ["unit/test_signals"]),

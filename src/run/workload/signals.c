@@ -45,15 +45,14 @@ to_set(sigset_t *set, uint64_t bits)
 		words[i] = (unsigned long)(bits >> 8 * sizeof(*words) * i);
 	return set;
 }
+#define SET(bits) to_set(&(sigset_t){ 0 }, bits)
 
 /* sigprocmask(2), not (3): for the same reason. */
 static int
-change_mask(int how, uint64_t bits, sigset_t *old)
+change_mask(int how, const sigset_t *set, sigset_t *old)
 {
-	sigset_t set;
-
-	return (int)syscall(SYS_rt_sigprocmask, how, to_set(&set, bits), old,
-	    sizeof(bits));
+	return (int)syscall(SYS_rt_sigprocmask, how, set, old,
+	    sizeof(uint64_t));
 }
 
 /* A blocked signal is queued even where the caller ignores it (nohup). */
@@ -79,10 +78,10 @@ unignored(uint64_t bits)
 static int
 show(struct signals *s, uint64_t bits)
 {
-	sigset_t set;
-	int fd = signalfd(s->fd, to_set(&set, s->watched |= bits),
-	    SFD_CLOEXEC | SFD_NONBLOCK);
+	int fd;
 
+	s->watched |= bits;
+	fd = signalfd(s->fd, SET(s->watched), SFD_CLOEXEC | SFD_NONBLOCK);
 	if (fd == -1)
 		return -1;
 	s->fd = fd;
@@ -95,9 +94,10 @@ signals_take(struct signals *s)
 	struct sigaction standard = { .sa_handler = SIG_DFL };
 
 	*s = (struct signals){ .fd = -1 };
+	if (change_mask(SIG_BLOCK, SET(FATAL | HARMLESS), &s->inherited) == -1)
+		return -1;
 	/* An ignored SIGCHLD would lose exit statuses. */
-	if (change_mask(SIG_BLOCK, ALL & ~JOB_CONTROL, &s->inherited) == -1 ||
-	    sigaction(SIGCHLD, &standard, &s->sigchld) == -1)
+	if (sigaction(SIGCHLD, &standard, &s->sigchld) == -1)
 		return -1;
 	return show(s, unignored(FATAL));
 }
@@ -113,7 +113,7 @@ signals_watch_stops(struct signals *s)
 {
 	uint64_t stops = unignored(JOB_CONTROL);
 
-	if (change_mask(SIG_BLOCK, stops, NULL) == -1)
+	if (change_mask(SIG_BLOCK, SET(stops), NULL) == -1)
 		return -1;
 	/* A reset counts even if SIGTERM is ignored: see signals_next(). */
 	return show(s, stops | BIT(TERM));
@@ -219,8 +219,8 @@ signals_stop(int number)
 	/* That has cancelled a SIGCONT that came just now: see its cause. */
 	if (poll(&child, 1, 0) != 0)
 		return;
-	change_mask(SIG_UNBLOCK, SIGNAL_BIT(number), NULL);
-	change_mask(SIG_BLOCK, SIGNAL_BIT(number), NULL);
+	change_mask(SIG_UNBLOCK, SET(SIGNAL_BIT(number)), NULL);
+	change_mask(SIG_BLOCK, SET(SIGNAL_BIT(number)), NULL);
 }
 
 void
@@ -251,7 +251,7 @@ void
 signals_give_back(const struct signals *s)
 {
 	sigaction(SIGCHLD, &s->sigchld, NULL);
-	syscall(SYS_rt_sigprocmask, SIG_SETMASK, &s->inherited, NULL, 8);
+	change_mask(SIG_SETMASK, &s->inherited, NULL);
 }
 
 _Noreturn void
@@ -265,7 +265,7 @@ signals_die(int number)
 		prctl(PR_SET_DUMPABLE, 0);
 		setrlimit(RLIMIT_CORE, &none);
 		sigaction(number, &standard, NULL);
-		change_mask(SIG_UNBLOCK, SIGNAL_BIT(number), NULL);
+		change_mask(SIG_UNBLOCK, SET(SIGNAL_BIT(number)), NULL);
 		raise(number);
 	}
 	_exit(128 + number);

@@ -13,6 +13,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/deadline.h"
 #include "base/json.h"
 #include "base/limits.h"
 #include "base/owner.h"
@@ -98,11 +99,11 @@ message_plain(void)
 /* ------------------------------------------------------------------ */
 
 static int64_t
-now_ms(clockid_t clock)
+now_ms(void)
 {
 	struct timespec ts;
 
-	clock_gettime(clock, &ts);
+	clock_gettime(CLOCK_MONOTONIC, &ts);
 	return (int64_t)ts.tv_sec * 1000 + ts.tv_nsec / 1000000;
 }
 
@@ -150,11 +151,11 @@ put_line(const char *line, size_t len)
 	int terminal = open_terminal();
 	struct pollfd p = { .fd = terminal != -1 ? terminal : STDERR_FILENO,
 		.events = POLLOUT };
-	int64_t end = now_ms(CLOCK_MONOTONIC) + patience_ms, left;
+	int64_t end = now_ms() + patience_ms, left;
 	ssize_t n;
 
 	while (len > 0) {
-		left = end - now_ms(CLOCK_MONOTONIC);
+		left = end - now_ms();
 		n = poll(&p, 1, left > 0 ? (int)left : 0);
 		if (n == -1 && errno == EINTR && left > 0)
 			continue;
@@ -168,7 +169,7 @@ put_line(const char *line, size_t len)
 	}
 	if (terminal != -1)
 		close(terminal);
-	left = len == 0 ? MESSAGE_PATIENCE_MS : end - now_ms(CLOCK_MONOTONIC);
+	left = len == 0 ? MESSAGE_PATIENCE_MS : end - now_ms();
 	patience_ms = left > 0 ? left : 0;
 }
 
@@ -238,7 +239,7 @@ make_json(char *line, size_t size, enum message_event event, const char *name,
     const struct message_facts *facts, const char *what)
 {
 	struct text text = { 0 };
-	int64_t now = now_ms(CLOCK_REALTIME);
+	int64_t now = deadline_wall_us() / 1000;
 	size_t len = strlen(what), used;
 
 	/* Escaped, all may be six times as long. */

@@ -18,7 +18,10 @@
 #include "base/deadline.h"
 #include "run/supervise/interrupt.h"
 
-/* Renewal and surveys start after this time, when most commands have ended. */
+/*
+ * Renewal and surveys start after this time: most commands have ended by then,
+ * and a reset is still seen within 100 ms.
+ */
 #define PLAN_WARM_UP (75 * DEADLINE_MS)
 
 struct plan_policy {

@@ -46,6 +46,7 @@ report(struct loop *l, enum result result, bool unreplicated)
 			    p->front ? MESSAGE_ERROR : MESSAGE_WARNING,
 			    "cannot release the lock: %s", l->why.text);
 	} else if (p->ran || deadline_now() < l->job.lock->lease_end) {
+		/* If nothing has run, an expired lock does not matter. */
 		notice_unreleased(l, unreplicated);
 	}
 }

@@ -61,7 +61,9 @@ settled() { [ -s "$UP" ] || process_gone "$PID"; }
 
 @test "a caller with children, whose next child starts a pid namespace, runs the command" {
 	unshare --pid --fork true 2>/dev/null || skip "no pid namespaces here"
-	run --separate-stderr sh -c 'sleep 0.2 & exec unshare --pid "$@"' - "$NETFLOCK" "$lock" sh -c 'echo ran; exit 3' 3>&- 4>&-
+	run --separate-stderr sh -c 'sleep 600 >/dev/null 2>&1 & echo $! >"$0"; exec unshare --pid "$@"' "$UP" \
+		"$NETFLOCK" "$lock" sh -c 'echo ran; exit 3' 3>&- 4>&-
+	kill "$(<"$UP")" # fails unless the child was there throughout
 	assert_status 3
 	assert_output ran
 	assert_free

@@ -42,6 +42,7 @@ format(char *line, size_t size, int severity, const char *text)
 	struct tm tm = { 0 };
 	int n;
 
+	tzset(); /* see zone_leave() */
 	localtime_r(&now, &tm);
 	n = snprintf(line, size, "<%d>%s %2d %02d:%02d:%02d netflock[%d]: %s",
 	    FACILITY * 8 + severity, months[tm.tm_mon % 12], tm.tm_mday,

@@ -45,7 +45,7 @@ static const struct options_command commands[] = {
 		"descriptor until its last copy is closed.",
 	    .example = "# From cron on many hosts: one runs the backup, the "
 		"others skip it.\n"
-		"netflock -n -E 0 --min-hold 5m nightly -- "
+		"netflock --schedule '15 3 * * *' nightly -- "
 		"/usr/local/bin/backup --full",
 	    .manual = "netflock",
 	    .groups = OPTIONS_OF_RUN | OPTIONS_CHOOSING | OPTIONS_FILES,
@@ -56,7 +56,7 @@ static const struct options_command commands[] = {
 	    .more = "With NAME it shows the details.  NAME may be a pattern "
 		"with *, ? or [.",
 	    .success = "the locks were shown; with -q: all of them are held",
-	    .no = "with -q: a lock is not held; with --max-age: a job is stale",
+	    .no = "a job fails --check or --max-age; with -q: a lock is not held",
 	    .example = "netflock status 'prod/*'",
 	    .manual = "netflock-status",
 	    .groups = OPTIONS_OUTPUT | OPTIONS_LOOKING | OPTIONS_HEALTH |
@@ -68,11 +68,12 @@ static const struct options_command commands[] = {
 	    .more = "The holder's command is stopped, on whatever host it "
 		"runs.  The lock is free\nwhen that command has ended.",
 	    .success = "the locks were taken away",
-	    .no = "a lock was not held",
+	    .no = "a lock was not held; with --retire: a job is unknown",
 	    .example = "netflock reset -w 1m --reason 'it hangs' nightly",
 	    .manual = "netflock-status",
 	    .groups = OPTIONS_PATIENCE | OPTIONS_TAKING | OPTIONS_CHOOSING |
-		      OPTIONS_FREEING | OPTIONS_CONNECTION | OPTIONS_MESSAGES,
+		      OPTIONS_RETIRING | OPTIONS_FREEING | OPTIONS_CONNECTION |
+		      OPTIONS_MESSAGES,
 	    .operands = OPTIONS_NAMES, .least = 1, .most = SIZE_MAX },
 	{ .word = "reset-all", .main = cmd_reset_all,
 	    .synopsis = "reset-all [OPTION]...",

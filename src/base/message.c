@@ -38,6 +38,7 @@ static const struct {
 	enum message_level from; /* on it is said */
 } events[MESSAGE_EVENTS] = {
 	[MESSAGE_WARNING] = { "other", &warning, MESSAGE_NORMAL },
+	[MESSAGE_HAZARD] = { "other", &warning, MESSAGE_QUIET },
 	[MESSAGE_NOTE] = { "other", &info, MESSAGE_VERBOSE },
 	[MESSAGE_ERROR] = { "other", &error, MESSAGE_NORMAL },
 	[MESSAGE_ALWAYS] = { "other", &error, MESSAGE_QUIET },

@@ -31,6 +31,7 @@ enum message_level { MESSAGE_QUIET, MESSAGE_NORMAL, MESSAGE_VERBOSE };
 enum message_event {
 	/* what has no word of its own: */
 	MESSAGE_WARNING,   /* it goes on */
+	MESSAGE_HAZARD,	   /* the same, even with -q: a job may run twice */
 	MESSAGE_NOTE,	   /* said with -v only */
 	MESSAGE_ERROR,	   /* it went wrong */
 	MESSAGE_ALWAYS,	   /* the same, even with -q: usage, and the like */

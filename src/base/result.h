@@ -22,7 +22,7 @@ enum result {
 	RESULT_BUSY,	  /* somebody else's */
 	RESULT_CROWDED,	  /* ... and others wait already */
 	RESULT_SENT_HOME, /* a reset of those who wait */
-	RESULT_NEEDLESS,  /* the run that it is for has been done (once_ms) */
+	RESULT_NEEDLESS,  /* its run has succeeded, or its due time is claimed */
 	RESULT_LOST	  /* not ours any more */
 };
 

@@ -104,12 +104,16 @@ static void
 measure(const struct table *t, struct layout *l, size_t column)
 {
 	size_t wanted = strlen(t->columns[column].title), n;
+	bool shown = !t->columns[column].sparse;
 
 	for (size_t row = 0; row < t->used; row++) {
-		n = columns_of(&t->rows[row].cells[column]);
+		const struct table_cell *c = &t->rows[row].cells[column];
+
+		n = columns_of(c);
 		wanted = n > wanted ? n : wanted;
+		shown = shown || (n > 0 && strcmp(c->text.data, "-") != 0);
 	}
-	l->widths[column] = l->wanted[column] = wanted;
+	l->widths[column] = l->wanted[column] = shown ? wanted : 0;
 }
 
 static void

@@ -31,7 +31,6 @@ struct list {
 	struct row rows[2 * LIMIT_RUNS]; /* pruned whenever it is full */
 	size_t count;
 	size_t matches; /* runs that passed the filters, shown or not */
-	bool resets; /* somebody took a lock away from one of them */
 	bool no_memory;
 };
 
@@ -125,10 +124,11 @@ add_runs(void *arg, const char *name, struct snapshot_runs *runs)
 /* ------------------------------------------------------------------ */
 /* The table. */
 
-/* The first one is for several locks, the last one if there was a reset. */
+/* The first one is for several locks. */
 static const struct table_column columns[] = {
 	PRINT_NAME_COLUMN,
 	{ .title = "BEGAN (UTC)", .trims = 2 },
+	{ .title = "DUE (UTC)", .trims = 9, .yields = 5, .sparse = true },
 	{ .title = "WHO",
 	    .least = 12,
 	    .middle = true,
@@ -139,12 +139,16 @@ static const struct table_column columns[] = {
 	{ .title = "RAN", .right = true, .yields = 4 },
 	{ .title = "STATUS" },
 	{ .title = "COMMAND", .least = 7, .yields = 7 },
-	{ .title = "RESET BY", .least = 8, .yields = 6, .stays = true },
+	{ .title = "RESET BY",
+	    .least = 8,
+	    .yields = 6,
+	    .stays = true,
+	    .sparse = true },
 };
 
 /* A narrow table drops the seconds, then the year. */
 static void
-put_began(struct table_cell *cell, int64_t ms)
+put_time(struct table_cell *cell, int64_t ms)
 {
 	print_time(&cell->text, ms);
 	if (cell->text.len != strlen("2026-11-21 09:41:38"))
@@ -162,7 +166,11 @@ put_row(struct table_cell *cell, const struct row *r, bool named)
 
 	if (named)
 		text_escape(&cell++->text, name, strlen(name));
-	put_began(cell++, run->began);
+	put_time(cell++, run->began);
+	if (run->due >= 0)
+		put_time(cell++, run->due);
+	else
+		text_put(&cell++->text, "-");
 	print_who_cell(cell++, &run->owner);
 	print_duration(&cell++->text, run->waited_ms);
 	print_duration(&cell++->text, run->ran_ms);
@@ -207,7 +215,7 @@ static void
 show_table(const struct list *l, struct text *out)
 {
 	bool named = l->name == NULL;
-	size_t count = sizeof(columns) / sizeof(*columns) - !named - !l->resets;
+	size_t count = sizeof(columns) / sizeof(*columns) - !named;
 	struct table *t = table_new(columns + !named, count);
 	struct table_style style = { .width = print_width(l->o),
 		.colour = print_colour(l->o),
@@ -242,6 +250,7 @@ show_json(const struct list *l, struct text *out)
 		json_text(&j, "name", name, strlen(name));
 		print_json_owner(&j, &run->owner);
 		print_json_text(&j, "reason", run->owner.reason);
+		json_time(&j, "due", run->due);
 		json_time(&j, "began", run->began);
 		json_time(&j, "ended", run->ended);
 		json_number(&j, "waited_ms", run->waited_ms);
@@ -273,8 +282,6 @@ show(struct list *l)
 	int status = STATUS_OK;
 
 	prune(l);
-	for (size_t i = 0; i < l->count; i++)
-		l->resets = l->resets || l->rows[i].run->by.len > 0;
 	(l->o->json ? show_json : show_table)(l, &out);
 	if (print_out(&out, &status) == 0 && l->matches > l->count)
 		warn_left_out(l->matches - l->count);

@@ -22,6 +22,11 @@ enum series {
 	HOLDERS,
 	WAITERS,
 	HELD,
+	SCHEDULE, /* from here on, only if a job has a schedule */
+	NEXT_DUE,
+	GRACE,
+	OVERDUE,
+	FAILED,
 	SERIES
 };
 
@@ -46,17 +51,28 @@ static const struct {
 	[HELD] = { "held_seconds", "gauge",
 	    "How long the oldest current holder has had the lock.", NULL,
 	    true },
+	[SCHEDULE] = { "schedule_info", "gauge", "The schedule and its zone." },
+	[NEXT_DUE] = { "next_due_timestamp_seconds", "gauge",
+	    "The first due time after the last one claimed.", NULL, true },
+	[GRACE] = { "grace_seconds", "gauge",
+	    "How long a due time may stay unclaimed.", NULL, true },
+	[OVERDUE] = { "overdue", "gauge",
+	    "1 if the next due time is more than the grace ago." },
+	[FAILED] = { "failed", "gauge",
+	    "1 if the last attempt failed, and no later run succeeded." },
 };
 
 struct metrics_lock {
 	char *labels;
+	struct text schedule; /* the further labels of SCHEDULE */
 	int64_t values[SERIES];
 };
 
 static void
-put_label(struct text *out, const char *value, size_t len)
+put_label(struct text *out, const char *name, const char *value, size_t len)
 {
-	text_put(out, "lock=\"");
+	text_put(out, name);
+	text_put(out, "=\"");
 	for (size_t i = 0; i < len; i++) {
 		if (value[i] == '\\' || value[i] == '"' || value[i] == '\n')
 			text_put(out, "\\");
@@ -78,10 +94,10 @@ make_labels(const struct metrics *m, const struct snapshot *lock)
 	char *labels;
 
 	if (valid && !m->for_terminal) {
-		put_label(&out, lock->name, lock->name_len);
+		put_label(&out, "lock", lock->name, lock->name_len);
 	} else {
 		text_escape(&escaped, lock->name, lock->name_len);
-		put_label(&out, text_string(&escaped), escaped.len);
+		put_label(&out, "lock", text_string(&escaped), escaped.len);
 	}
 	if (!valid)
 		text_put(&out, ",escaped=\"true\"");
@@ -123,6 +139,21 @@ fill_holders(int64_t *values, const struct snapshot *lock)
 	}
 }
 
+/* The texts of a schedule that could be read are ASCII. */
+static void
+fill_schedule(struct metrics_lock *one, const struct snapshot_schedule *s)
+{
+	one->values[OVERDUE] = s->overdue;
+	one->values[FAILED] = s->failed;
+	if (s->next_due < 0)
+		return;
+	one->values[SCHEDULE] = 1;
+	one->values[NEXT_DUE] = s->next_due;
+	one->values[GRACE] = s->grace_ms;
+	put_label(&one->schedule, ",schedule", s->text.data, s->text.len);
+	put_label(&one->schedule, ",zone", s->zone.data, s->zone.len);
+}
+
 int
 metrics_add(struct metrics *m, const struct snapshot *lock, bool job)
 {
@@ -138,7 +169,7 @@ metrics_add(struct metrics *m, const struct snapshot *lock, bool job)
 		m->size = size;
 	}
 	one = &m->locks[m->count];
-	one->labels = make_labels(m, lock);
+	*one = (struct metrics_lock){ .labels = make_labels(m, lock) };
 	if (one->labels == NULL)
 		return -1;
 	for (size_t i = 0; i < SERIES; i++)
@@ -146,8 +177,11 @@ metrics_add(struct metrics *m, const struct snapshot *lock, bool job)
 	if (job)
 		fill_runs(one->values, &lock->summary);
 	fill_holders(one->values, lock);
+	if (lock->schedule.known)
+		fill_schedule(one, &lock->schedule);
+	m->scheduled |= lock->schedule.known;
 	m->count++;
-	return 0;
+	return one->schedule.failed ? -1 : 0;
 }
 
 static int
@@ -183,6 +217,8 @@ put_sample(struct text *out, const struct metrics_lock *lock, size_t i)
 	text_put(out, series[i].name);
 	text_put(out, "{");
 	text_put(out, lock->labels);
+	if (i == SCHEDULE)
+		text_put(out, text_string(&lock->schedule));
 	if (series[i].result != NULL) {
 		text_put(out, ",result=\"");
 		text_put(out, series[i].result);
@@ -198,7 +234,7 @@ metrics_next(struct metrics *m, struct text *out)
 {
 	size_t i = m->series;
 
-	if (i == SERIES)
+	if (i == (m->scheduled ? SERIES : SCHEDULE))
 		return false;
 	if (i == 0 && m->next == 0 && m->count > 1)
 		qsort(m->locks, m->count, sizeof(*m->locks), by_labels);
@@ -222,8 +258,10 @@ metrics_next(struct metrics *m, struct text *out)
 void
 metrics_free(struct metrics *m)
 {
-	for (size_t i = 0; i < m->count; i++)
+	for (size_t i = 0; i < m->count; i++) {
 		free(m->locks[i].labels);
+		text_free(&m->locks[i].schedule);
+	}
 	free(m->locks);
 	*m = (struct metrics){ 0 };
 }

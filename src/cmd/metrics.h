@@ -20,6 +20,7 @@ struct metrics {
 	bool for_terminal; /* filled by the caller: escape control characters */
 	struct metrics_lock *locks;
 	size_t count, size;
+	bool scheduled;	     /* one of them has a schedule */
 	size_t series, next; /* where metrics_next() goes on */
 };
 

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: MIT */
+#include <string.h>
+
 #include "base/failure.h"
 #include "base/message.h"
 #include "base/seen.h"
@@ -39,7 +41,7 @@ reset_name(struct revoke *r, const char *name, struct failure *f)
 		text_escape(&r->out, lock.name, lock.name_len);
 		text_put(&r->out, ": reset together with another lock of its "
 		    "holder\n");
-	} else if (r->taken == 0 && r->sent_home == 0) {
+	} else if (r->taken == 0 && r->sent_home == 0 && !r->o->retire) {
 		status = CMD_NO;
 		if (r->o->token != NULL && snapshot_has_anonymous(&lock))
 			status = cmd_refuse_untold(name);
@@ -60,13 +62,32 @@ reset_name(struct revoke *r, const char *name, struct failure *f)
 	return status;
 }
 
+/* Like reset_name(). */
 static int
-reset_names(struct revoke *r, struct failure *f)
+retire_name(struct revoke *r, const char *name, struct failure *f)
+{
+	struct operator_removal removal = { .name = name, .retire = true };
+
+	if (operator_reset(&r->server, &removal, f) != RESULT_OK)
+		return f->status;
+	if (removal.count == 0) {
+		message_error(name, "no such job is known");
+		return CMD_NO;
+	}
+	text_escape(&r->out, name, strlen(name));
+	text_put(&r->out, ": retired\n");
+	return STATUS_OK;
+}
+
+static int
+each_name(struct revoke *r,
+    int (*act)(struct revoke *, const char *, struct failure *),
+    struct failure *f)
 {
 	int worst = STATUS_OK, status;
 
 	for (size_t i = 0; i < r->o->name_count; i++) {
-		status = reset_name(r, r->o->names[i], f);
+		status = act(r, r->o->names[i], f);
 		if (r->o->quiet)
 			text_empty(&r->out);
 		if (print_out(&r->out, &worst) == -1)
@@ -94,10 +115,13 @@ cmd_reset(const struct options *o)
 	status = revoke_begin(&r, o);
 	if (status == STATUS_OK) {
 		r.server.token = o->token;
-		status = reset_names(&r, &f);
+		status = each_name(&r, reset_name, &f);
 		waited = revoke_wait(&r);
 		status = waited > status ? waited : status;
 	}
+	/* After the wait, since the stopped run would be recorded again. */
+	if (status == STATUS_OK && o->retire)
+		status = each_name(&r, retire_name, &f);
 	revoke_end(&r);
 	return status;
 }

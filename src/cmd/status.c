@@ -53,8 +53,9 @@ cmd_status(const struct options *o)
 	cmd_ignore_write_signals();
 	status = cmd_open(&server, o);
 	if (status == STATUS_OK)
-		status = (o->quiet && o->max_age_ms == 0 ? all_held
-							 : list_once)(&server, o);
+		status = (o->quiet && !status_list_checks(o)
+			      ? all_held
+			      : list_once)(&server, o);
 	operator_close(&server);
 	return status;
 }

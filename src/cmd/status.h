@@ -50,7 +50,7 @@ struct status_list {
 	struct seen *named; /* jobs that were listed by their exact names */
 	struct metrics metrics;
 	size_t matched;	 /* locks that the walk selected */
-	bool stale;	 /* --max-age: the answer is no */
+	bool stale;	 /* --check, --max-age: the answer is no */
 	size_t shown;	 /* locks, or rows of the table, that were written */
 	bool has_header; /* the table's was written */
 	size_t left_out; /* rows beyond rows_max */
@@ -58,6 +58,8 @@ struct status_list {
 	int status;	 /* -1, or why it ended early */
 };
 
+/* Whether only the jobs that fail --check or --max-age are listed. */
+bool status_list_checks(const struct options *o);
 /* Ask, and print.  Even if that is OK, L->status may say why it ended early. */
 enum result status_list_print(struct status_list *l, struct failure *f);
 
@@ -76,10 +78,14 @@ void status_lock_json(struct json *j, const struct snapshot *lock);
 struct table *status_job_table(void);
 int status_job_row(struct table *t, const struct snapshot *lock);
 void status_job_json(struct json *j, const struct snapshot *lock);
+/* A damaged job must not vanish from the checks. */
+bool status_job_is_damaged(const struct snapshot *lock);
 /* Whether LOCK is a job's, as opposed to a script's or nobody's. */
 bool status_job_is_known(const struct snapshot *lock);
-bool status_job_is_stale(const struct snapshot *lock, int64_t max_age_ms);
+/* Whether it fails the --check or --max-age of O. */
+bool status_job_is_stale(const struct snapshot *lock, const struct options *o);
 /* One line that says what is known of a stale job. */
-void status_job_stale(struct text *out, const struct snapshot *lock);
+void status_job_stale(
+    struct text *out, const struct snapshot *lock, const struct options *o);
 
 #endif

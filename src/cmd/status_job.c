@@ -3,22 +3,42 @@
 #include <string.h>
 
 #include "base/duration.h"
+#include "base/schedule.h"
 #include "base/table.h"
 #include "cmd/print.h"
 #include "cmd/state.h"
 #include "cmd/status.h"
 #include "lock/snapshot.h"
+#include "options/options.h"
 
-enum column { NAME, STATE, RESULT, HOST, RAN, SUCCESS, SKIP, COLUMNS };
+enum column {
+	NAME,
+	STATE,
+	RESULT,
+	HOST,
+	RAN,
+	SUCCESS,
+	SKIP,
+	HEALTH,
+	NEXT,
+	SCHEDULE,
+	COLUMNS
+};
 
 static const struct table_column columns[COLUMNS] = {
 	[NAME] = PRINT_NAME_COLUMN,
 	[STATE] = { .title = "STATE", .yields = 2 },
 	[RESULT] = { .title = "LAST RESULT" },
-	[HOST] = { .title = "HOST", .trims = 6, .yields = 3 },
-	[RAN] = { .title = "RAN", .right = true, .yields = 4 },
+	[HOST] = { .title = "HOST", .trims = 8, .yields = 5 },
+	[RAN] = { .title = "RAN", .right = true, .yields = 6 },
 	[SUCCESS] = { .title = "LAST SUCCESS", .right = true },
-	[SKIP] = { .title = "LAST SKIP", .yields = 5 },
+	[SKIP] = { .title = "LAST SKIP", .yields = 7 },
+	[HEALTH] = { .title = "HEALTH", .sparse = true },
+	[NEXT] = { .title = "NEXT DUE", .yields = 3, .sparse = true },
+	[SCHEDULE] = { .title = "SCHEDULE",
+	    .trims = 8,
+	    .yields = 4,
+	    .sparse = true },
 };
 
 struct table *
@@ -28,10 +48,16 @@ status_job_table(void)
 }
 
 bool
+status_job_is_damaged(const struct snapshot *lock)
+{
+	return lock->bad_key.len > 0 && !lock->foreign;
+}
+
+bool
 status_job_is_known(const struct snapshot *lock)
 {
-	/* A damaged job must not vanish from the checks. */
-	return lock->summary.known || (lock->bad_key.len > 0 && !lock->foreign);
+	return lock->summary.known || lock->schedule.known ||
+	       status_job_is_damaged(lock);
 }
 
 /* -1 if there is no such event.  The clock may have been set back since. */
@@ -44,13 +70,16 @@ age_ms(const struct snapshot *lock, const struct snapshot_event *e)
 }
 
 bool
-status_job_is_stale(const struct snapshot *lock, int64_t max_age_ms)
+status_job_is_stale(const struct snapshot *lock, const struct options *o)
 {
 	const struct snapshot_event *success = &lock->summary.success;
+	const struct snapshot_schedule *s = &lock->schedule;
 
+	if (o->check)
+		return !s->known || s->overdue || s->failed;
 	/* A time far ahead, from a wrong clock, proves nothing. */
 	return success->count == 0 ||
-	       imaxabs(lock->now_ms - success->at) > max_age_ms;
+	       imaxabs(lock->now_ms - success->at) > o->max_age_ms;
 }
 
 /* The word for the last result, or NULL. */
@@ -96,6 +125,44 @@ put_skip(struct text *out, const struct snapshot *lock)
 	text_put(out, ")");
 }
 
+static const char *
+health_word(const struct snapshot_schedule *s)
+{
+	if (s->text.len == 0)
+		return "broken";
+	return s->overdue ? "overdue" : s->failed ? "failed" : "ok";
+}
+
+static void
+put_next_due(struct text *out, const struct snapshot *lock)
+{
+	int64_t left = lock->schedule.next_due - lock->now_ms;
+
+	text_put(out, left > 0 ? "in " : "");
+	print_duration(out, imaxabs(left));
+	text_put(out, left > 0 ? "" : " ago");
+}
+
+static void
+put_schedule(struct table_cell *row, const struct snapshot *lock)
+{
+	const struct snapshot_schedule *s = &lock->schedule;
+	struct text *text = &row[SCHEDULE].text;
+	size_t len;
+
+	text_put(&row[HEALTH].text, health_word(s));
+	row[HEALTH].colour = s->overdue || s->failed ? "31" : "32";
+	if (s->next_due < 0)
+		return;
+	put_next_due(&row[NEXT].text, lock);
+	print_text(text, s->text);
+	len = text->len;
+	text_put(text, " (");
+	print_text(text, s->zone);
+	text_put(text, ")");
+	row[SCHEDULE].optional[0] = (struct table_part){ len, text->len - len };
+}
+
 int
 status_job_row(struct table *t, const struct snapshot *lock)
 {
@@ -117,6 +184,8 @@ status_job_row(struct table *t, const struct snapshot *lock)
 		text_put(&row[SUCCESS].text, "never");
 	if (s->skip.count > 0)
 		put_skip(&row[SKIP].text, lock);
+	if (lock->schedule.known)
+		put_schedule(row, lock);
 	for (size_t i = 0; i < COLUMNS; i++) {
 		if (row[i].text.len == 0)
 			text_put(&row[i].text, "-");
@@ -124,21 +193,49 @@ status_job_row(struct table *t, const struct snapshot *lock)
 	return 0;
 }
 
+/* Why LOCK fails --check, before what the summary adds. */
+static void
+put_check(struct text *out, const struct snapshot *lock)
+{
+	const struct snapshot_schedule *s = &lock->schedule;
+	char due[SCHEDULE_TIME];
+
+	if (!s->known) {
+		text_put(
+		    out, lock->summary.known ? "it has no schedule; " : "");
+	} else if (s->text.len == 0) {
+		text_put(out, "its stored schedule cannot be read; ");
+	} else if (s->overdue) {
+		text_format(out, "overdue: due at %s, ",
+		    schedule_time(due, s->next_due));
+		put_next_due(out, lock);
+		text_put(out, "; ");
+	} else if (s->status < 0) {
+		text_put(out, "failed: its last attempt vanished; ");
+	} else {
+		text_format(out, "failed with status %" PRId64 "; ", s->status);
+	}
+}
+
 void
-status_job_stale(struct text *out, const struct snapshot *lock)
+status_job_stale(
+    struct text *out, const struct snapshot *lock, const struct options *o)
 {
 	const struct snapshot_summary *s = &lock->summary;
 	char state[48];
 
 	text_escape(out, lock->name, lock->name_len);
 	text_put(out, ": ");
+	if (o->check)
+		put_check(out, lock);
 	if (lock->bad_key.len > 0) {
 		print_problem(out, lock);
 	} else if (s->success.count > 0) {
 		text_put(out, "last success ");
 		put_age(out, lock, &s->success);
 	} else {
-		text_put(out, s->known ? "no success is known" : "unknown job");
+		text_put(out, status_job_is_known(lock) ? "no success is known"
+							: "unknown job");
 	}
 	if (snapshot_last_run(s) == &s->failure) {
 		text_put(out, "; ");
@@ -179,6 +276,24 @@ json_event(struct json *j, const char *key, const struct snapshot *lock,
 	json_close(j, '{');
 }
 
+static void
+json_schedule(struct json *j, const struct snapshot_schedule *s)
+{
+	static const struct snapshot_schedule none = { .text = { "", 0 },
+		.zone = { "", 0 },
+		.grace_ms = -1,
+		.claimed = -1,
+		.next_due = -1 };
+
+	json_string(j, "health", s->known ? health_word(s) : NULL);
+	s = s->known ? s : &none;
+	print_json_text(j, "schedule", s->text);
+	print_json_text(j, "zone", s->zone);
+	json_number(j, "grace_ms", s->grace_ms);
+	json_time(j, "last_due", s->claimed);
+	json_time(j, "next_due", s->next_due);
+}
+
 void
 status_job_json(struct json *j, const struct snapshot *lock)
 {
@@ -200,4 +315,5 @@ status_job_json(struct json *j, const struct snapshot *lock)
 	json_number(j, "successes", s->success.count);
 	json_number(j, "failures", s->failure.count);
 	json_number(j, "skips", s->skip.count);
+	json_schedule(j, &lock->schedule);
 }

@@ -20,11 +20,17 @@
 /* ------------------------------------------------------------------ */
 /* One lock at a time. */
 
+bool
+status_list_checks(const struct options *o)
+{
+	return o->check || o->max_age_ms > 0;
+}
+
 /* Whether the list is of jobs and their results, not of locks in use. */
 static bool
 is_of_jobs(const struct options *o)
 {
-	return o->all || o->max_age_ms > 0 || o->prometheus;
+	return o->all || status_list_checks(o) || o->prometheus;
 }
 
 static void
@@ -91,8 +97,8 @@ show_text(struct status_list *l, const struct snapshot *lock)
 		else
 			text_add(&l->out, lock->name, lock->name_len);
 		text_put(&l->out, "\n");
-	} else if (l->o->max_age_ms > 0) {
-		status_job_stale(&l->out, lock);
+	} else if (status_list_checks(l->o)) {
+		status_job_stale(&l->out, lock, l->o);
 	} else {
 		if (l->shown > 0)
 			text_put(&l->out, "\n");
@@ -112,8 +118,8 @@ show(struct status_list *l, const struct snapshot *lock, bool named)
 	if (o->prometheus) {
 		l->out.failed |= metrics_add(&l->metrics, lock,
 		    named || status_job_is_known(lock)) == -1;
-	} else if (o->max_age_ms > 0) {
-		if (!status_job_is_stale(lock, o->max_age_ms))
+	} else if (status_list_checks(o)) {
+		if (!status_job_is_stale(lock, o))
 			return;
 		l->stale = true;
 		show_text(l, lock);
@@ -129,19 +135,21 @@ static void
 show_no_match(struct status_list *l, const char *pattern)
 {
 	const struct options *o = l->o;
+	const char *none = o->check	   ? "no scheduled job matches"
+			   : is_of_jobs(o) ? "no job matches"
+					   : "no lock in use matches";
 
-	l->stale = o->max_age_ms > 0;
+	l->stale = status_list_checks(o);
 	if (o->json || o->names_only || o->prometheus) {
 		if (l->stale)
-			message_error(pattern, "no job matches");
+			message_error(pattern, "%s", none);
 		return;
 	}
 	if (pattern != NULL) {
 		text_escape(&l->out, pattern, strlen(pattern));
 		text_put(&l->out, ": ");
 	}
-	text_put(&l->out, is_of_jobs(o) ? "no job matches\n"
-					: "no lock in use matches\n");
+	text_format(&l->out, "%s\n", none);
 	l->shown++;
 }
 
@@ -149,6 +157,8 @@ show_no_match(struct status_list *l, const char *pattern)
 static bool
 is_listed(const struct options *o, const struct snapshot *lock)
 {
+	if (o->check)
+		return lock->schedule.known || status_job_is_damaged(lock);
 	if (is_of_jobs(o) && status_job_is_known(lock))
 		return true;
 	if (o->max_age_ms > 0 || snapshot_state(lock) == SNAPSHOT_FREE)
@@ -281,7 +291,7 @@ finish(struct status_list *l)
 {
 	const struct options *o = l->o;
 
-	if (o->max_age_ms > 0 && l->matched == 0 &&
+	if (status_list_checks(o) && l->matched == 0 &&
 	    (o->match != NULL || o->name_count == 0))
 		show_no_match(l, o->match);
 	while (o->prometheus && l->status == -1 &&
@@ -293,7 +303,7 @@ finish(struct status_list *l)
 		print_json_last(&l->out, l->shown);
 	/* For people only: programs count lines. */
 	else if (l->shown == 0 && !o->names_only && !o->prometheus &&
-		 o->max_age_ms == 0 && isatty(STDOUT_FILENO))
+		 !status_list_checks(o) && isatty(STDOUT_FILENO))
 		text_put(&l->out, o->all ? "no jobs\n" : "no locks\n");
 }
 

@@ -50,7 +50,8 @@ limit(const struct pursuit *p)
 {
 	int64_t first = p->begin + p->patience->connect_ns;
 
-	if (p->patience->nonblock || (p->patience->full_attempt && !p->queued))
+	if ((p->patience->nonblock && !p->patience->persistent) ||
+	    (p->patience->full_attempt && !p->queued))
 		return first;
 	return p->answered || p->patience->persistent ? p->patience->wait_until
 			   : deadline_min(first, p->patience->wait_until);
@@ -92,6 +93,8 @@ perform(struct pursuit *p, enum lock_operation operation, int64_t deadline,
 	p->ready = out.connected && out.subscribed;
 	p->out->reached |= out.reached;
 	p->out->nested |= out.nested;
+	if (out.disagreement != NULL)
+		p->out->disagreement = out.disagreement;
 	if (out.holder.name != NULL)
 		p->out->holder = out.holder;
 	if (out.first_in_queue)

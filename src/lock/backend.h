@@ -72,7 +72,7 @@ enum lock_ability {
 	LOCK_HAS_SHARES = 4,	/* --shared */
 	LOCK_HAS_SEVERAL = 8,	/* --with: several names, all or none */
 	LOCK_HAS_MEMORY = 16,	/* --once-per, --keep-history, --min-hold,
-				   the summary */
+				   --schedule, the summary */
 	LOCK_HAS_OWNERS = 32,	/* --reason, and status: it tells who has it;
 				   reset --wait: until he has stopped */
 	LOCK_HAS_HANDBACK = 64, /* acquire: given back by another process */

@@ -268,6 +268,14 @@ lock_release_unused(struct lock *lock)
 }
 
 bool
+lock_repeats_failures(const struct lock *lock)
+{
+	const struct lock_request *want = &lock->want;
+
+	return want->schedule != NULL ? want->attempts > 1 : want->once_ms > 0;
+}
+
+bool
 lock_may_move(const struct lock *lock)
 {
 	return lock->session != NULL && session_may_move(lock->session);

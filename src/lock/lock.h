@@ -37,6 +37,7 @@
 
 struct lock_backend;
 struct pollfd;
+struct schedule;
 
 #define LOCK_NAMES_MAX 100 /* the scripts take no more */
 
@@ -58,6 +59,10 @@ struct lock_request {
 	int64_t min_hold_ms;
 	int64_t once_ms;	/* needless if a run succeeded that was wanted
 				   less before ours */
+	/* Unless NULL, the lock is granted only with a claim of its due time. */
+	const struct schedule *schedule;
+	int64_t due_ms, grace_ms;
+	int attempts;
 	int keep_history;	/* runs that the server remembers */
 	int64_t summary_ms;	/* --keep-summary; -1: it is no job */
 	bool endless;		/* it never runs out */
@@ -122,6 +127,7 @@ struct lock_outcome {
 	bool connected;		/* false: the next request must connect first */
 	bool unsettled;		/* see session_is_unsettled() */
 	bool subscribed;	/* a notification would reach us */
+	const char *disagreement; /* lock_acquire(): about the schedule; or NULL */
 	/* While it is not ours: */
 	struct lock_holder holder; /* its name is NULL if nothing was learned */
 	bool nested;		   /* it failed because an ancestor holds it */
@@ -185,8 +191,9 @@ const char *lock_mark(const struct lock *lock, char mark[static LOCK_MARK]);
 /*
  * OK: lease_end leaves room to start a command (deadline_may_start).  BUSY: not
  * in time; the outcome says who holds it.  CROWDED: others wait already
- * (patience.alone).  NEEDLESS: the outcome's holder did it.  SENT_HOME: a reset
- * cancelled the wait, and the failure says whose.  The callbacks may read OUT.
+ * (patience.alone).  NEEDLESS: the outcome's holder did it, or the failure says
+ * that the due time is claimed.  SENT_HOME: a reset cancelled the wait, and the
+ * failure says whose.  The callbacks may read OUT.
  * A wait that ends with holder.unavailable is FAILED, not BUSY.
  */
 enum result lock_acquire(struct lock *lock,
@@ -220,6 +227,8 @@ enum result lock_release_again(struct lock *lock, const struct lock_run *run,
     int64_t deadline, struct lock_outcome *out);
 /* Release a lock under which nothing ran, within one I/O timeout. */
 void lock_release_unused(struct lock *lock);
+/* Whether a success that the server does not record would be run again. */
+bool lock_repeats_failures(const struct lock *lock);
 /* Whether a failover or a reshard can move it to another server. */
 bool lock_may_move(const struct lock *lock);
 /* Another process goes on with the connections: close our copies only. */

@@ -77,6 +77,7 @@ struct operator_removal {
 	bool now; /* free at once, overlap and all; set if it can only be so */
 	bool dry; /* only say why not, if it is foreign */
 	bool release; /* no reset if it is a script's: given back for it */
+	bool retire;  /* forget the job instead; count: whether one was known */
 	const char *by, *why; /* for whoever loses it; or NULL */
 	int64_t waiters;      /* so many of those who wait go, too, at most */
 	/* the result: */

@@ -101,6 +101,7 @@ struct snapshot_run {
 	bool reset; /* it was told to stop ... */
 	/* in a history only: */
 	int64_t waited_ms, fence;
+	int64_t due; /* by its schedule; -1: it had none */
 	struct snapshot_text by, why; /* ... by whom, and for what reason */
 };
 
@@ -117,6 +118,18 @@ struct snapshot_summary {
 	struct snapshot_event success, failure, skip;
 	struct snapshot_text reason; /* of the last skip */
 	struct snapshot_text host;   /* of the last run, else of the last skip */
+};
+
+/* Times are ms since 1970.  If it cannot be read, only known and failed are set. */
+struct snapshot_schedule {
+	bool known;   /* the job has one, and is not retired */
+	bool overdue; /* next_due is more than the grace ago */
+	bool failed;  /* its last finished attempt, and no later run succeeded */
+	struct snapshot_text text, zone;
+	int64_t grace_ms;
+	int64_t claimed;  /* the last due time that was; -1: none */
+	int64_t next_due; /* the first one after that */
+	int64_t status;	  /* of the last finished attempt; -1: it vanished */
 };
 
 /* Where a lock is stored, if its name and the URL do not say that. */
@@ -144,6 +157,7 @@ struct snapshot {
 	size_t waiter_count;		/* of those here; all: waiting */
 	struct snapshot_run last;
 	struct snapshot_summary summary; /* if it was asked for (operator.h) */
+	struct snapshot_schedule schedule; /* ditto */
 	struct snapshot_location *locations;
 	size_t location_count;
 	struct reply *reply;

@@ -75,6 +75,11 @@ check_pairs(struct options_memory *m)
 		{ OPTION_PROMETHEUS, OPTION_WATCH },
 		{ OPTION_PROMETHEUS, OPTION_MAX_AGE },
 		{ OPTION_MAX_AGE, OPTION_WATCH },
+		{ OPTION_CHECK, OPTION_PROMETHEUS },
+		{ OPTION_CHECK, OPTION_MAX_AGE },
+		{ OPTION_CHECK, OPTION_WATCH },
+		{ OPTION_SCHEDULE, OPTION_ONCE_PER },
+		{ OPTION_RETIRE, OPTION_TOKEN },
 	};
 
 	for (size_t i = 0; i < sizeof(pairs) / sizeof(pairs[0]); i++) {
@@ -113,7 +118,7 @@ check_looking(const struct options *o, struct options_memory *m)
 		return options_refuse(m, "--interval %.60s needs --watch",
 		    m->values[OPTION_INTERVAL].text);
 	if (!o->quiet || (o->command->groups & OPTIONS_LOOKING) == 0 ||
-	    o->max_age_ms > 0)
+	    o->max_age_ms > 0 || o->check)
 		return 0;
 	if (o->match != NULL && o->name_count > 0)
 		return options_refuse(
@@ -445,7 +450,8 @@ options_check(struct options *o, struct options_memory *m)
 	if (check_backends(o, m) == -1 || check_patience(o, m) == -1 ||
 	    check_pairs(m) == -1 || check_looking(o, m) == -1 ||
 	    read_limit(o, m) == -1 || check_script(o, m) == -1 ||
-	    check_terms(o, m) == -1 || read_replicas(o, m) == -1)
+	    check_terms(o, m) == -1 || read_replicas(o, m) == -1 ||
+	    options_schedule_read(o, m) == -1)
 		return -1;
 	return check_url_option(m);
 }

@@ -10,6 +10,7 @@
  *     files.c    configuration files, and what counts of them
  *     syntax.c   the lines of one such file
  *     check.c    what does not go together, and what gives way
+ *     schedule.c  --schedule, its zone and its due time
  *     descriptor.c  the file of a descriptor, and its name
  *     server.c   which servers, and the timeouts in their URLs
  *     urls.c     lists of URLs as text, and the passwords in them
@@ -31,6 +32,7 @@
 #include "base/failure.h"
 #include "base/limits.h"
 #include "base/password.h"
+#include "base/schedule.h"
 #include "base/text.h"
 #include "options/options.h"
 #include "options/table.h"
@@ -82,6 +84,7 @@ struct options_memory {
 	char *shell_argv[4]; /* /bin/sh -c STRING */
 	char path[PATH_MAX]; /* of the descriptor */
 	char reason[256];    /* --reason without its passwords */
+	struct schedule schedule;
 	struct failure failure;
 	struct password password, sentinel_password; /* of their files */
 	struct options_path *paths;	     /* made absolute */
@@ -199,6 +202,11 @@ bool options_check_token(const struct options *o, const char *text);
 int options_check(struct options *o, struct options_memory *m);
 /* The names of --with: each once, and not NAME. */
 int options_check_with(const struct options *o, struct options_memory *m);
+
+/* options/schedule.c ------------------------------------------------- */
+
+/* Sets o->schedule, o->due_ms and o->skip_status.  The clock is read here. */
+int options_schedule_read(struct options *o, struct options_memory *m);
 
 /* options/server.c --------------------------------------------------- */
 

@@ -22,6 +22,7 @@
 #include "redis/url/url.h"
 
 struct lock_backend;
+struct schedule;
 struct session_settings;
 
 /* In the order of the choices in the table. */
@@ -51,6 +52,7 @@ enum options_group {
 	OPTIONS_FILES = 262144,	  /* the descriptor form of run */
 	OPTIONS_HEALTH = 524288,  /* status */
 	OPTIONS_FILTERING = 1048576, /* history */
+	OPTIONS_RETIRING = 2097152, /* reset */
 	/* All of run: a configuration file may have them. */
 	OPTIONS_OF_RUN = OPTIONS_GETTING | OPTIONS_FREEING | OPTIONS_PATIENCE |
 	    OPTIONS_LEASE | OPTIONS_RUNNING | OPTIONS_STOPPING |
@@ -121,6 +123,7 @@ struct options {
 	bool skip_waiting;	  /* --if-waiting skip */
 	bool replace;		  /* who holds the lock */
 	int conflict_status;	  /* -E */
+	int skip_status;	  /* the same, but 0 by default with --schedule */
 	int limit;		  /* how many may hold it: 1; -s is 0, any */
 	const char **with;	  /* further names of --with */
 	size_t with_count;
@@ -136,6 +139,9 @@ struct options {
 	int64_t max_runtime_ms;	  /* 0: none */
 	bool wait_all, kill_all;
 	int64_t min_hold_ms;
+	const struct schedule *schedule; /* or NULL; else: */
+	int64_t due_ms, grace_ms;
+	int attempts;
 	int64_t once_ms;	  /* --once-per; 0: off */
 	enum options_unreachable if_unreachable;
 	int64_t jitter_ms;
@@ -176,12 +182,13 @@ struct options {
 	bool quiet;		  /* -q; messages know it already */
 	bool json, watch, names_only;
 	int64_t interval_ms;	  /* of --watch */
-	bool all, prometheus;
+	bool all, check, prometheus;
 	int64_t max_age_ms;	  /* 0: not given */
 	bool failed;		  /* history --failed */
 	int64_t since_ms;	  /* history --since; 0: not given */
 	bool now;		  /* --now: free at once */
 	bool waiters;		  /* --waiters: they go, too */
+	bool retire;
 	const char *token;	  /* --token, or the operand TOKEN; or NULL */
 	const char *match;	  /* --match: these locks only; or NULL */
 	bool dry_run, force;

@@ -12,7 +12,8 @@
 
 static const char *const ours[] = { "NETFLOCK_NAME", "NETFLOCK_TOKEN",
 	"NETFLOCK_FENCE", "NETFLOCK_SLOT", "NETFLOCK_TTL_MS", "NETFLOCK_WAITED_MS",
-	"NETFLOCK_HELD", "NETFLOCK_FALLBACK", "NETFLOCK_CHAIN", NULL };
+	"NETFLOCK_HELD", "NETFLOCK_FALLBACK", "NETFLOCK_CHAIN", "NETFLOCK_DUE",
+	NULL };
 
 static const char *const secrets[] = { "NETFLOCK_URL", "REDIS_URL",
 	"REDISCLI_AUTH", NULL };
@@ -78,6 +79,8 @@ add_ours(struct environment *e, const struct job *job)
 	if (!lock->want.endless)
 		add(e, "NETFLOCK_TTL_MS=%lld",
 		    (long long)(lock->want.terms.ttl / DEADLINE_MS));
+	if (lock->want.schedule != NULL)
+		add(e, "NETFLOCK_DUE=%lld", (long long)(lock->want.due_ms / 1000));
 	add(e, "NETFLOCK_WAITED_MS=%lld", (long long)job->waited_ms);
 	add(e, "NETFLOCK_HELD=%d", held);
 	add(e, "NETFLOCK_FALLBACK=%d", job->fallback);

@@ -250,21 +250,32 @@ describe_success(char *dst, size_t size, const struct lock_holder *h)
 		? duration_format(left, sizeof(left), h->ends_ms) : "");
 }
 
+/* A wait that ends without the lock is not one of --schedule's silent skips. */
+static bool
+is_scheduled_skip(const struct options *o, enum result result)
+{
+	return o->schedule != NULL && (o->nonblock ||
+	    result == RESULT_NEEDLESS || result == RESULT_CROWDED);
+}
+
 static void
-say_given_up(
-    const struct options *o, const struct job *job, enum result result)
+say_given_up(const struct options *o, const struct job *job, enum result result,
+    int status)
 {
 	const struct lock *lock = job->lock;
 	const struct lock_holder *h = &job->outcome.holder;
 	char rival[960], wait[24], text[1100];
 
 	/* With -E 0 this is no news, unless all is to be told. */
-	if (o->conflict_status == 0 && !message_verbose())
+	if ((status == 0 || is_scheduled_skip(o, result)) && !message_verbose())
 		return;
 	if (o->flock.called && result == RESULT_BUSY)
 		return;
 	describe(rival, sizeof(rival), h, lock->want.name);
-	if (result == RESULT_NEEDLESS)
+	if (result == RESULT_NEEDLESS && o->schedule != NULL)
+		snprintf(text, sizeof(text), "skipped: %s",
+		    job->outcome.failure.text);
+	else if (result == RESULT_NEEDLESS)
 		describe_success(text, sizeof(text), h);
 	else if (result == RESULT_CROWDED)
 		snprintf(text, sizeof(text),
@@ -279,7 +290,7 @@ say_given_up(
 		snprintf(text, sizeof(text), "gave up after %s: %s",
 		    duration_format(wait, sizeof(wait), o->wait_ms), rival);
 	say_not_run(o, job, result == RESULT_BUSY || result == RESULT_SENT_HOME
-	    ? MESSAGE_BUSY : MESSAGE_SKIPPED, o->conflict_status, text);
+	    ? MESSAGE_BUSY : MESSAGE_SKIPPED, status, text);
 }
 
 /* Returns the signal that ended it, or 0. */
@@ -495,6 +506,9 @@ getting_acquire(const struct options *o, struct job *job, int *status,
 	if (job->fdlock.repeated)
 		return result;
 	lock = job->lock;
+	if (job->outcome.disagreement != NULL)
+		message_say(MESSAGE_HAZARD, o->name, "%s",
+		    job->outcome.disagreement);
 	switch (result) {
 	case RESULT_OK:
 		job->acquired = deadline_now();
@@ -513,9 +527,10 @@ getting_acquire(const struct options *o, struct job *job, int *status,
 	case RESULT_SENT_HOME:
 	case RESULT_CROWDED:
 	case RESULT_NEEDLESS:
-		say_given_up(o, job, result);
+		*status = is_scheduled_skip(o, result) ? o->skip_status
+						       : o->conflict_status;
+		say_given_up(o, job, result, *status);
 		f->status = 0;
-		*status = o->conflict_status;
 		return result;
 	case RESULT_INTERRUPTED:
 		if (job->ended_by == 0)	/* F says why not */

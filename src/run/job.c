@@ -95,6 +95,8 @@ job_make_lock(struct job *job, const struct options *o, struct failure *f)
 		.renewed = o->argv != NULL || o->background,
 		.min_hold_ms = o->min_hold_ms,
 		.once_ms = job_once_window(o->once_ms),
+		.schedule = o->schedule, .due_ms = o->due_ms,
+		.grace_ms = o->grace_ms, .attempts = o->attempts,
 		.keep_history = o->keep_history,
 		/* Without a command there is no exit status to record. */
 		.summary_ms = o->argv != NULL ? o->keep_summary_ms : -1,

@@ -152,6 +152,8 @@ put_times(struct json *j, const struct report *r)
 	bool held = ran && job->acquired != 0;
 	int64_t now = deadline_now();
 
+	json_time(j, "due", job->lock != NULL && job->lock->want.schedule != NULL
+	    ? job->lock->want.due_ms : -1);
 	put_instant(j, "began", job->began);
 	put_instant(j, "acquired", job->acquired);
 	put_instant(j, "started", ran ? r->result->verdict.started : 0);

@@ -63,6 +63,7 @@ netflock_open(struct lock *lock, const struct session_settings *settings)
 	struct netflock *n = (struct netflock *)lock;
 
 	n->wanted = deadline_now();
+	claim_argument(n->schedule, &lock->want);
 	n->requests = session_new(settings);
 	n->messages = session_new(settings);
 	n->parts = session_new(settings);
@@ -81,7 +82,10 @@ static int
 netflock_start(struct lock *lock)
 {
 	struct netflock *n = (struct netflock *)lock;
+	size_t len = strlen(n->abandoned);
 
+	if (n->id[0] != '\0' && len + TOKEN_SIZE < sizeof(n->abandoned))
+		snprintf(n->abandoned + len, TOKEN_SIZE + 1, "%s,", n->id);
 	n->confirmed = n->unanswered = n->subscribed = false;
 	session_close(n->messages);	/* its channel has the id's name */
 	if (lock->want.token == NULL)

@@ -11,6 +11,7 @@
  *     migrate.c            requests for locks in format 1
  *     split.c              renewals in a half-moved slot of a cluster
  *     summary.c            the last success, failure and skip of a job
+ *     claim.c              the schedule of a job, and its claimed due times
  *     record.c             the text of a lock, of a waiter, of a run
  *
  * docs/protocol.md says what goes over the wire.
@@ -21,13 +22,14 @@
 #include "base/limits.h"
 #include "base/text.h"
 #include "lock/backend.h"
+#include "lock/native/claim.h"
 #include "lock/native/split.h"
 #include "redis/session/session.h"
 
 /* When who waits asks again, where the server does not say, and at the latest. */
 #define NETFLOCK_ASK_AGAIN_MS 30000
 #define NETFLOCK_ASK_LATEST_MS 60000
-#define NETFLOCK_ARGUMENTS 8 /* acquire has 7, and migrate adds one */
+#define NETFLOCK_ARGUMENTS 10 /* acquire has 9, and migrate adds one */
 #define NETFLOCK_NUMBER 24 /* a number, and NUL */
 
 /* Keys and arguments of one script. */
@@ -47,6 +49,10 @@ void netflock_add_word(
 struct netflock {
 	struct lock lock;
 	char id[TOKEN_SIZE];  /* of this attempt: others may have its token */
+	/* Earlier ids, with commas (rules.md: abandoned attempts). */
+	char abandoned[32 * TOKEN_SIZE];
+	char schedule[CLAIM_ARGUMENT];
+	struct failure disagreement; /* about the schedule, if its status is set */
 	char **keys;	      /* of all names */
 	size_t key_count;
 	struct text tail;     /* what the server keeps of us (record.h) */
@@ -90,7 +96,7 @@ struct netflock {
 const struct script *netflock_ask(struct netflock *n);
 /* Whether a renewal has to confirm a grant first: by asking again. */
 bool netflock_confirms(const struct netflock *n);
-/* Whether the operation is a release that records a success for --once-per. */
+/* Whether the operation is a release that records a needed success. */
 bool netflock_records_success(const struct netflock *n);
 /* Words that give up whatever the server has of us: place, grant or lock. */
 void netflock_ask_to_leave(struct netflock *n);

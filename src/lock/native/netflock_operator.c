@@ -149,7 +149,8 @@ reset(struct operator *a, struct operator_removal *removal, struct failure *f)
 	bool somebody = removal->id != NULL && strcmp(removal->id, "-") != 0;
 	const char *const arguments[] = { somebody ? removal->id : "",
 		removal->now ? "1" : "", by, waiters,
-		removal->release ? "1" : "", a->token != NULL ? a->token : "" };
+		removal->release ? "1" : "", a->token != NULL ? a->token : "",
+		removal->retire ? "1" : "" };
 	struct reply *r;
 	const char *state;
 	enum result result;
@@ -158,7 +159,7 @@ reset(struct operator *a, struct operator_removal *removal, struct failure *f)
 	if (removal->by != NULL)
 		snprintf(by, sizeof(by), "%s\n%s", removal->by,
 		    removal->why != NULL ? removal->why : "");
-	result = ask(a, &script_reset, removal->name, arguments, 6, &r, f);
+	result = ask(a, &script_reset, removal->name, arguments, 7, &r, f);
 	if (result != RESULT_OK)
 		return result;
 	if (strcmp(reply_word(r), "ok") != 0)

@@ -184,6 +184,15 @@ answer_acquire(struct netflock *n, const struct reply *r,
 	const char *word = reply_word(r);
 	struct lock *lock = &n->lock;
 
+	n->abandoned[0] = '\0';
+	if (lock->want.schedule != NULL) {
+		claim_compare(&lock->want, record_at(r, reply_count(r) - 1),
+		    &n->disagreement);
+		if (n->disagreement.status != 0)
+			out->disagreement = n->disagreement.text;
+		if (strcmp(word, "claimed") == 0 || strcmp(word, "ahead") == 0)
+			return claim_refusal(&lock->want, r, &out->failure);
+	}
 	if (strcmp(word, "held") == 0 && number_at(r, HELD_FENCE) >= 0)
 		return take_lease(n, r);
 	if (strcmp(word, "busy") == 0 && n->call.operation == LOCK_TRY)

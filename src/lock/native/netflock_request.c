@@ -7,6 +7,9 @@
 #include "base/status.h"
 #include "lock/native/netflock.h"
 
+enum { ACQUIRE_SKIP = 7, ACQUIRE_ABANDONED, ACQUIRE_SCHEDULE };
+enum { RELEASE_SCHEDULE = 8 };
+
 void
 netflock_add_word(struct netflock_words *w, const char *bytes, size_t len)
 {
@@ -52,6 +55,17 @@ add_asker(struct netflock *n)
 	netflock_add_word(w, n->tail.data, n->tail.len);
 }
 
+/* Add the optional WORD at its PLACE after the keys, counted from 1. */
+static void
+add_at(struct netflock *n, size_t place, const char *word)
+{
+	if (word == NULL || *word == '\0')
+		return;
+	while (n->words.count < n->key_count + place - 1)
+		add(&n->words, "");
+	add(&n->words, word);
+}
+
 void
 netflock_ask_to_leave(struct netflock *n)
 {
@@ -65,6 +79,7 @@ netflock_ask_to_leave(struct netflock *n)
 	add(w, "n");
 	netflock_add_word(w, w->note, (size_t)len);
 	add(w, "0");
+	add_at(n, RELEASE_SCHEDULE, n->schedule);
 }
 
 /*
@@ -86,25 +101,20 @@ add_place(struct netflock *n, bool waits)
 {
 	struct netflock_words *w = &n->words;
 	const struct lock_request *want = &n->lock.want;
-	const char *skip = waits ? NULL : n->call.skip;
 
-	if (!waits && want->chain[0] == '\0' && want->once_ms == 0 &&
-	    skip == NULL)
-		return;
-	if (waits)
-		add_number(w, n->order);
-	else
-		add(w, "");
-	add(w, n->knew);
-	add(w, want->chain);
-	add_once(n);
-	if (skip == NULL)
-		return;
-	if (want->once_ms == 0) {
-		add(w, "");
-		add(w, "");
+	if (waits || want->chain[0] != '\0' || want->once_ms > 0 ||
+	    n->call.skip != NULL) {
+		if (waits)
+			add_number(w, n->order);
+		else
+			add(w, "");
+		add(w, n->knew);
+		add(w, want->chain);
+		add_once(n);
 	}
-	add(w, skip);
+	add_at(n, ACQUIRE_SKIP, waits ? NULL : n->call.skip);
+	add_at(n, ACQUIRE_ABANDONED, n->abandoned);
+	add_at(n, ACQUIRE_SCHEDULE, n->schedule);
 }
 
 /* It is ours, even if the server has forgotten it. */
@@ -127,7 +137,7 @@ netflock_records_success(const struct netflock *n)
 {
 	const struct lock_run *run = n->call.run;
 
-	return n->lock.want.once_ms > 0 && run != NULL &&
+	return lock_repeats_failures(&n->lock) && run != NULL &&
 	    run->status == STATUS_OK && !run->lost;
 }
 
@@ -153,6 +163,9 @@ add_end(struct netflock *n)
 	add(w, started && !run->lost ? "1" : "0");
 	if (netflock_records_success(n))
 		add_once(n);
+	/* A command whose end is unknown may have run: its claim stays. */
+	if (ran || run == NULL)
+		add_at(n, RELEASE_SCHEDULE, n->schedule);
 }
 
 bool

@@ -7,13 +7,14 @@
 #include "base/limits.h"
 #include "base/number.h"
 #include "base/span.h"
+#include "lock/native/claim.h"
 #include "lock/native/record.h"
 #include "lock/native/summary.h"
 #include "redis/session/reply.h"
 
 /* The reply of "inspect": see lua/inspect.lua. */
 enum { NOW = 1, TEXT, SHARERS, SHARER_COUNT, WAITERS, WAITER_COUNT, RUNS, LIVE,
-	SUMMARY };
+	SUMMARY, SCHEDULE };
 /* ... and of each who shares or waits. */
 enum { ONE_ID, ONE_RECORD, ONE_LIVE, ONE_PLACE };
 
@@ -177,6 +178,7 @@ fill_run(struct snapshot_run *run, const struct record *r, int64_t now_ms)
 		.end = SNAPSHOT_ENDED,
 		.reset = r->reset,
 		.waited_ms = r->waited_ms,
+		.due = r->due,
 		.fence = r->fence,
 		.by = r->by,
 		.why = r->why };
@@ -335,6 +337,7 @@ netflock_snapshot(
 	take_waiters(in, waiters);
 	take_last(in, known ? &r : NULL, reply_at(reply, RUNS));
 	take_summary(in, reply);
+	(void)claim_parse(in, record_at(reply, SCHEDULE));
 	return snapshot_end(in, NULL) == RESULT_OK ? 0 : -1;
 }
 

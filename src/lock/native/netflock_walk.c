@@ -26,11 +26,11 @@
 
 enum part { LOCK, QUEUE, PAST, OTHER };
 
-/* The keys that are read plainly; the last two only with summaries. */
-enum { READ_TEXT, READ_QUEUE, READ_SUMMARY, READ_HISTORY, READS };
+/* The keys that are read plainly; the last three only with summaries. */
+enum { READ_TEXT, READ_QUEUE, READ_SUMMARY, READ_CLAIM, READ_HISTORY, READS };
 
 static const char *const suffixes[READS] = { "", ":queue", SUMMARY_SUFFIX,
-	":history" };
+	CLAIM_SUFFIX, ":history" };
 
 /* A key that SCAN returned, and the lock it belongs to. */
 struct candidate {
@@ -125,7 +125,7 @@ report_lock(
 static size_t
 read_count(const struct batch *b)
 {
-	return b->server->summaries ? READ_SUMMARY + 1 : READ_QUEUE + 1;
+	return b->server->summaries ? READ_CLAIM + 1 : READ_QUEUE + 1;
 }
 
 static void
@@ -148,12 +148,26 @@ read_plainly(struct batch *b, struct candidate *c)
 	if (reply_kind(text) == REPLY_ERROR ||
 	    reply_kind(r[READ_QUEUE]) != REPLY_INTEGER ||
 	    (b->server->summaries &&
-		reply_kind(r[READ_SUMMARY]) == REPLY_ERROR))
+		(reply_kind(r[READ_SUMMARY]) == REPLY_ERROR ||
+		    reply_kind(r[READ_CLAIM]) == REPLY_ERROR)))
 		return false;
 	r[READ_TEXT] = NULL; /* the snapshot takes it over */
 	b->bad |= netflock_snapshot_text(&c->in, c->name, text,
 		      reply_integer(r[READ_QUEUE], 0), b->now_ms, &whole) == -1;
 	return whole && !b->bad;
+}
+
+/* Add the summary and the schedule.  Returns whether the summary is whole. */
+static bool
+read_job(struct batch *b, struct candidate *c)
+{
+	const struct reply *claim = b->replies[READ_CLAIM];
+	bool whole =
+	    netflock_snapshot_summary(&c->in, b->replies[READ_SUMMARY]);
+
+	c->close = claim_parse(&c->in,
+	    (struct snapshot_text){ reply_text(claim), reply_length(claim) });
+	return whole;
 }
 
 static void
@@ -170,8 +184,7 @@ take(void *arg, size_t i, struct reply *reply)
 		return;
 	}
 	c->close = !read_plainly(b, c);
-	if (!c->close && b->server->summaries &&
-	    !netflock_snapshot_summary(&c->in, b->replies[READ_SUMMARY])) {
+	if (!c->close && b->server->summaries && !read_job(b, c) && !c->close) {
 		b->asked[b->asked_count++] = c;
 	} else {
 		if (!c->close)

@@ -47,7 +47,7 @@ take_names(struct snapshot_names *names, struct snapshot_text *left)
 		names->list.len = (size_t)(left->data - names->list.data) - 1;
 }
 
-/* "bTEXT", "kMS", "rSTATUS RAN WAITED"; others may come to be. */
+/* "bTEXT", "dDUE", "kMS", "rSTATUS RAN WAITED"; others may come to be. */
 static void
 take_notes(struct record *r, struct snapshot_text *left)
 {
@@ -61,6 +61,8 @@ take_notes(struct record *r, struct snapshot_text *left)
 			r->reset = true;
 			r->by = record_until(&note, '\n');
 			r->why = note;
+		} else if (kind == 'd') {
+			r->due = record_number(&note);
 		} else if (kind == 'k') {
 			r->summary_ms = record_number(&note);
 		} else if (kind == 'r') {
@@ -99,7 +101,7 @@ record_parse_tail(struct record *r, struct snapshot_text left)
 	r->tail = left;
 	r->by = r->why = (struct snapshot_text){ "", 0 };
 	r->reset = false;
-	r->status = r->ran_ms = r->waited_ms = -1;
+	r->status = r->ran_ms = r->waited_ms = r->due = -1;
 	r->summary_ms = INT64_MAX;
 	r->id = record_until(&left, ' ');
 	r->ttl = record_number(&left);
@@ -208,6 +210,9 @@ record_tail(struct text *t, const struct lock *lock, const char *id,
 	put(t, o->reason);
 	if (want->handback)
 		return;
+	/* The scripts of all releases look for k at the end. */
+	if (want->schedule != NULL)
+		text_format(t, "d%" PRId64 "%c", want->due_ms, '\0');
 	if (want->summary_ms < 0)
 		put(t, "k-");
 	else

@@ -9,7 +9,7 @@
 
 /*
  * A release that is lost in a failover or a reshard would stall the queue for a
- * lease, or let a --once-per job run again.  So it is retried beyond its
+ * lease, or let a job that succeeded run again.  So it is retried beyond its
  * deadline, until a signal comes or the front dies.
  */
 static enum result

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- acquire TAIL [ORDER KNEW CHAIN ONCE WANTED SKIP]: acquire all KEYS, or wait for them.
+-- acquire TAIL [ORDER KNEW CHAIN ONCE WANTED SKIP ABANDONED SCHEDULE]: acquire all KEYS, or wait.
 -- docs/protocol.md has the arguments and replies of all scripts, and src/rules.md the reasons.
 
 local grant = require('grant')
@@ -28,13 +28,14 @@ if moving then return moving end
 
 -- Fast path: a single exclusive try, and all locks are free and have no waiters.
 local fast = request.limit == 1 and (ARGV[2] or '') == '' and (ARGV[5] or '') == '' and not full
+  and not ARGV[8]
 for i = 1, #KEYS do
   local lock = locks[KEYS[i]]
   fast = fast and store.is_free(lock) and lock.shared == '-'
     and redis.call('ZCARD', lock.key .. ':queue') == 0
 end
 local fence = fast and grant.next_fence(locks, request)
-if not fence then return require('acquire_slow')(locks, request, full, unpack(ARGV, 2, 7)) end
+if not fence then return require('acquire_slow')(locks, request, full, unpack(ARGV, 2, 9)) end
 local lease = {state = record.HELD, fence = fence, ends = now + request.ttl}
 for i = 1, #KEYS do grant.exclusive(locks[KEYS[i]], request, lease) end
 return {'held', fence, 0}

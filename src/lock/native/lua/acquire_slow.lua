@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- acquire, if the request waits, shares or has --once-per, or if the lock has other clients.
+-- acquire, if the request waits, shares or depends on earlier runs, or the lock has other clients.
 
 local grant = require('grant')
 local holders = require('holders')
@@ -40,6 +40,27 @@ local function release_partial(ctx, request)
       ctx.changed[key] = true
     end
   end
+end
+
+-- Release what the earlier attempts IDS of this client got (rules.md: abandoned attempts).
+local function release_abandoned(ctx, job, ids)
+  for id in string.gmatch(ids or '', '[^,]+') do
+    for _, key in ipairs(KEYS) do
+      local own = holders.find(ctx:lock(key), id)
+      if holders.lasts(own) then
+        scheduler.release(own, record.VACANT, 0)
+        ctx.changed[key] = true
+      end
+    end
+    if job then require('claims').undo(job, id) end
+  end
+end
+
+-- The reply if the run that REQUEST is for must not start.
+local function unnecessary(ctx, request, once, wanted)
+  if request.job then return require('claims').refusal(request.job, ctx:lock(KEYS[1]), request) end
+  return (once or '') ~= ''
+    and parts.already_succeeded(redis.pcall('GET', KEYS[1] .. ':done'), once, wanted)
 end
 
 -- The record of an ancestor process, if the ancestors alone keep a request with LIMIT out.
@@ -202,9 +223,9 @@ local function acquire(locks, request, full, ...)
     local foreign = parts.foreign(key)
     if foreign then return foreign end
   end
+  release_abandoned(ctx, request.job, (select(7, ...)))
   local own = granted(ctx, request)
-  local done = (once or '') ~= '' and (not own or own.state == record.GRANTED)
-    and parts.already_succeeded(redis.pcall('GET', KEYS[1] .. ':done'), once, wanted)
+  local done = (not own or own.state == record.GRANTED) and unnecessary(ctx, request, once, wanted)
   if done then return withdraw(ctx, request, done) end
   if own then
     confirm(ctx, request)
@@ -227,6 +248,7 @@ end
 -- Why the client gives up after REPLY, if it does.  SKIP says when it does after 'busy'.
 local function skip_reason(reply, skip)
   if reply[1] == 'done' then return 'once-per' end
+  if reply[1] == 'claimed' then return 'claimed' end
   if reply[1] == 'home' then return 'cancelled' end
   if reply[1] ~= 'busy' then return nil end
   if skip == 'waiters' then return reply[2] > 0 and skip end
@@ -234,8 +256,12 @@ local function skip_reason(reply, skip)
 end
 
 return function(locks, request, ...)
-  local reply = acquire(locks, request, ...)
-  local reason = skip_reason(reply, (select(7, ...)))
+  local skip, _, schedule = select(7, ...)
+  local reply
+  if (schedule or '') ~= '' then request.job, reply = require('claims').read(schedule) end
+  reply = reply or acquire(locks, request, ...)
+  if request.job then require('claims').acquired(request.job, request, reply) end
+  local reason = skip_reason(reply, skip)
   if reason then require('summary').skipped(request.tail, reason) end
   return reply
 end

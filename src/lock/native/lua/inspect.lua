@@ -6,7 +6,8 @@
 -- second key that never exists, and the server refuses the request (rules.md: a moving slot).
 --
 -- Reply: 'lock', the time, the main record, the sharers, their number, the waiters, their number,
--- the runs, whether the exclusive holder is subscribed, and the summary if RUNS is more than 1.
+-- the runs, whether the exclusive holder is subscribed, and, if RUNS is more than 1, the summary
+-- and the schedule.
 -- A sharer or a waiter is {id, text, subscribed, score}.
 
 local now = require('store').now
@@ -21,6 +22,7 @@ local key, waiter_count, run_count, token = KEYS[1], tonumber(ARGV[1]), tonumber
 -- TAIL as it was requested: the reverse of tails.stored().
 local function requested(tail)
   local notes = string.find(tail, '\0t', 1, true) and record.skip(tail, 7)
+  notes = notes and (string.match(tail, '^d%d+%z()', notes) or notes)
   notes = notes and (string.match(tail, '^k%Z*%z()', notes) or notes)
   local ttl, rest = string.match(notes and string.sub(tail, notes) or '', '^t(%d+)%z(.*)$')
   if not ttl then return tail end
@@ -96,8 +98,10 @@ local holder, text = holder_in(stored or '')
 if stored and not holder then return {'foreign', key, 'string'} end
 local waiters = waiter_count >= 1
   and parts.list(key .. ':queue', key .. ':waiters', waiter_count - 1)
+local schedule = run_count > 1 and redis.pcall('GET', key .. ':freed:#schedule') or ''
 return {'lock', now, text,
   describe(sharers(), holder_in), redis.call('ZCARD', key .. ':leases'),
   describe(waiters or {}, waiter_in), redis.call('ZCARD', key .. ':queue'),
   run_count > 0 and not foreign and redis.call('LRANGE', key .. ':history', 0, run_count - 1) or {},
-  subscribed(holder), run_count > 1 and require('summary').text(key) or ''}
+  subscribed(holder), run_count > 1 and require('summary').text(key) or '',
+  type(schedule) == 'string' and schedule or '?'}

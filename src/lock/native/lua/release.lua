@@ -1,18 +1,18 @@
 -- SPDX-License-Identifier: MIT
--- release TAIL FENCE STATE NOTE COOLS [ONCE WANTED]: end a lease; with FENCE 0, also a wait.
+-- release TAIL FENCE STATE NOTE COOLS [ONCE WANTED SCHEDULE]: end a lease; with FENCE 0, a wait too.
 
 local record = require('record')
 local store = require('store')
 
 local now = store.now
-local fence, state, note, cools, once = ARGV[2], ARGV[3], ARGV[4], ARGV[5], ARGV[6]
+local fence, state, note, cools = ARGV[2], ARGV[3], ARGV[4], ARGV[5]
 local id = record.split_tail(ARGV[1])
 if not id or not string.find(fence, '^%d+$') then
   return redis.error_reply('NETFLOCK bad request')
 end
 
 -- Fast path: the client holds all locks exclusively, and they have no waiters.
-local locks, held, fast = {}, not once, true
+local locks, held, fast = {}, not ARGV[6], true
 for i = 1, #KEYS do
   local lock = store.read(locks, KEYS[i])
   if not lock then return {'foreign', KEYS[i], redis.call('TYPE', KEYS[i]).ok} end
@@ -24,7 +24,7 @@ end
 -- its message makes all waiters ask again (rules.md: a moving slot).
 if not fast then
   local moving = require('resharding').refusal()
-  if not moving then return require('release_slow')(locks, unpack(ARGV, 1, 7)) end
+  if not moving then return require('release_slow')(locks, unpack(ARGV, 1, 8)) end
   if not held then return moving end
 end
 for i = 1, #KEYS do

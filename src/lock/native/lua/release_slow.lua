@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- release, if a lock has other clients or does not show the lease, or with --once-per.
+-- release, if a lock has other clients or does not show the lease, or with ONCE or SCHEDULE.
 
 local holders = require('holders')
 local parts = require('parts')
@@ -83,7 +83,7 @@ local function store_success(lock, claim, period, wanted)
 end
 
 return function(locks, ...)
-  local ctx, tail, fence, state, note, cools, once, waited = store.context(locks), ...
+  local ctx, tail, fence, state, note, cools, once, waited, schedule = store.context(locks), ...
   local claim, outcome, lost = holders.claim(tail, fence), {queued = tonumber(fence) == 0}, nil
   claim.tail, claim.state, claim.note, claim.cools = tail .. note, state, note, cools == '1'
   claim.ends = now
@@ -92,7 +92,8 @@ return function(locks, ...)
     if not release(ctx, locks[key], claim, outcome) then lost = lost or i end
   end
   if outcome.queued or lost then scheduler.dequeue(ctx, claim) end
-  if once and not lost and not outcome.reset and not outcome.repeated then
+  if schedule then require('claims').released(schedule, claim, lost or outcome.reset) end
+  if (once or '') ~= '' and not lost and not outcome.reset and not outcome.repeated then
     store_success(locks[KEYS[1]], claim, once, now - tonumber(waited))
   end
   local text = lost and locks[KEYS[lost]].text or ''

@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: MIT
--- reset ID FORCE BY WAITERS BACK [TOKEN]: revoke a lease (rules.md: a reset waits), release a script's
--- lease for it (rules.md: by token), or cancel the waiters.
+-- reset ID FORCE BY WAITERS BACK [TOKEN RETIRE]: revoke a lease (rules.md: a reset waits), release a
+-- script's lease for it (rules.md: by token), cancel the waiters, or retire the job.
 
 local holders = require('holders')
 local parts = require('parts')
@@ -76,11 +76,25 @@ local function cancel_token(ctx, key, count, token)
   return woken
 end
 
+-- Forget the job of LOCK; returns whether one was known.  Readers rebuild a summary from the
+-- records of its runs, so these go too.
+local function retire(lock)
+  local run = record.copy(lock)
+  if lock.id ~= '-' and store.is_free(lock) then
+    lock.state, lock.tail, lock.id = record.VACANT, record.NOBODY, '-'
+    store.write(lock)
+    require('grant').archive(lock.key, run, '0')
+  end
+  local scheduled, summarized = require('claims').retire(), require('summary').delete(lock.key)
+  return redis.call('DEL', lock.key .. ':history') == 1 or scheduled or summarized
+end
+
 local ctx, key = store.context({}), KEYS[1]
 local lock = store.read(ctx.locks, key)
 if not lock then return {'foreign', key, redis.call('TYPE', key).ok} end
 local moving = require('resharding').refusal()
 if moving then return moving end
+if ARGV[7] == '1' then return {'ok', retire(lock) and record.VACANT or '', 0, 0} end
 local holder, state, left, keys = id ~= '' and holders.find(lock, id), '', 0, {key}
 if holder and math.max(holder.ends, holder.kept) > now then
   state, left = holder.state, holder.ends - now

@@ -107,4 +107,9 @@ function summary.text(key)
   return type(text) == 'string' and text or ''
 end
 
+-- Returns whether there was one.
+function summary.delete(key)
+  return redis.call('DEL', key .. SUFFIX) == 1
+end
+
 return summary

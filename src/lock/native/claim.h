@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * The client's side of lua/claims.lua: what a request with a schedule sends,
+ * and what the server stores of it (docs/protocol.md, "The schedule").
+ */
+#ifndef CLAIM_H
+#define CLAIM_H
+
+#include "base/result.h"
+#include "base/schedule.h"
+#include "lock/snapshot.h"
+
+struct lock_request;
+
+/* It follows the main key. */
+#define CLAIM_SUFFIX ":freed:#schedule"
+#define CLAIM_ARGUMENT (SCHEDULE_TEXT_MAX + 2 * ZONE_TEXT + 256)
+
+/* The argument SCHEDULE; "" if WANT has none. */
+void claim_argument(
+    char dst[static CLAIM_ARGUMENT], const struct lock_request *want);
+/* The reply "claimed" or "ahead": NEEDLESS or FAILED, and F says why. */
+enum result claim_refusal(
+    const struct lock_request *want, const struct reply *r, struct failure *f);
+/* Set WARNING if the DEFINITION that WANT replaced has other due times. */
+void claim_compare(const struct lock_request *want,
+    struct snapshot_text definition, struct failure *warning);
+
+/*
+ * Fill in->schedule from the stored TEXT, after the holders and the summary.
+ * Returns whether the last attempt has no result, so that the health is right
+ * only if all of them were read at one moment.
+ */
+bool claim_parse(struct snapshot *in, struct snapshot_text text);
+
+#endif

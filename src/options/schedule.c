@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: MIT */
+/* --schedule: its zone and due time, and the defaults that it changes. */
+#include "base/schedule.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/deadline.h"
+#include "options/inner.h"
+
+/* cron may start a job a moment before its minute. */
+#define TOLERANCE_MS 2000
+
+/* Find the zone, and take its prefix off TEXT if there is one. */
+static int
+read_zone(struct zone *zone, struct span *text, struct failure *f)
+{
+	const char *tz = options_raw_variable("TZ");
+	struct span rest = *text, word = span_take_word(&rest);
+	char name[SCHEDULE_TEXT_MAX + 1];
+	bool prefixed = span_strip_prefix(&word, "CRON_TZ=") ||
+			span_strip_prefix(&word, "TZ=");
+
+	if (prefixed) {
+		snprintf(name, sizeof(name), "%.*s", SPAN_ARGS(word));
+		tz = name;
+		*text = rest;
+	}
+	if (word.len == 0 && prefixed)
+		return failure_set(f, STATUS_USAGE, "the time zone is empty");
+	if (zone_find(zone, tz, options_variable("TZDIR")) == 0)
+		return 0;
+	return failure_set(f, STATUS_USAGE,
+	    "unknown time zone '%.60s'%s (use a name such as Europe/Berlin, "
+	    "and install tzdata)",
+	    tz != NULL ? tz : "/etc/localtime",
+	    prefixed || tz == NULL ? "" : " in $TZ");
+}
+
+static int
+read_schedule(struct options *o, struct options_memory *m)
+{
+	struct span text = span_of(m->values[OPTION_SCHEDULE].text);
+	struct failure f;
+
+	if (read_zone(&m->schedule.zone, &text, &f) == -1 ||
+	    schedule_parse(&m->schedule, text, &f) == -1)
+		return options_refuse(m, "--schedule: %s", f.text);
+	o->schedule = &m->schedule;
+	o->due_ms = schedule_latest(
+	    o->schedule, deadline_wall_us() / 1000 + TOLERANCE_MS);
+	if (o->due_ms != -1)
+		return 0;
+	return options_refuse(m,
+	    "--schedule: '%.60s' is never due: none of its months has that "
+	    "day, or this host's clock is not set",
+	    o->schedule->text.at);
+}
+
+/* A yearly job must keep its last result, too. */
+static void
+lengthen_summary(struct options *o)
+{
+	int64_t period = schedule_next(o->schedule, o->due_ms) - o->due_ms;
+
+	if (2 * period > o->keep_summary_ms)
+		o->keep_summary_ms = deadline_min(
+		    2 * period, options_table[OPTION_KEEP_SUMMARY].most);
+}
+
+int
+options_schedule_read(struct options *o, struct options_memory *m)
+{
+	enum options_id dependent = options_given_here(m, OPTION_ATTEMPTS)
+					? OPTION_ATTEMPTS
+					: OPTION_GRACE;
+
+	o->skip_status = o->conflict_status;
+	if (!options_given(m, OPTION_SCHEDULE))
+		return !options_given_here(m, dependent)
+			   ? 0
+			   : options_refuse(m, "%s needs --schedule",
+				 options_table_name(dependent));
+	if (o->replace && o->attempts > 1) {
+		options_refuse(m,
+		    "--attempts and --replace exclude each other: "
+		    "the hosts would stop each other's attempts");
+		return OPTIONS_BLAME(m, OPTION_ATTEMPTS, OPTION_REPLACE);
+	}
+	if (read_schedule(o, m) == -1)
+		return -1;
+	o->nonblock |= !options_given(m, OPTION_WAIT) && !o->replace;
+	if (!options_given(m, OPTION_CONFLICT))
+		o->skip_status = STATUS_OK;
+	if (!options_given(m, OPTION_GRACE))
+		o->grace_ms += o->jitter_ms;
+	if (!options_given(m, OPTION_KEEP_SUMMARY))
+		lengthen_summary(o);
+	return 0;
+}

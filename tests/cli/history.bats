@@ -57,7 +57,7 @@ object() { python3 -c 'import json, sys; r = json.load(sys.stdin); print(eval(sy
 	try history --json "$lock"
 	assert_status 0
 	assert_equal "$(object "len(r)")" 2
-	assert_equal "$(object "' '.join(sorted(r[0]))")" "began command ended fence host name pid ran_ms reason reset reset_by reset_reason state status user waited_ms"
+	assert_equal "$(object "' '.join(sorted(r[0]))")" "began command due ended fence host name pid ran_ms reason reset reset_by reset_reason state status user waited_ms"
 	assert_equal "$(object "sorted(r[0]) == sorted(r[1]) and (r[0]['reason'], r[1]['reason'], r[1]['fence'])")" "(None, 'why', $(cat "$BATS_TEST_TMPDIR/fence"))"
 	assert_equal "$(object "r[0]['began'] > r[1]['ended'] and r[0]['began'].endswith('Z')")" True
 	assert_equal "$(grep -c '^ {' <<<"$output")" 2 "lines with an object"

@@ -16,7 +16,7 @@ assert_report() { assert_equal "$(report "(r['outcome'], r['exit_status'], r['si
 # MESSAGE of tests/messages.txt, which there has no name of a lock in front.
 assert_message() { assert_matches "$lock: $(report "r['message']")" "^$(answer "$@")$"; }
 no_litter() { assert_equal "$(find "$BATS_TEST_TMPDIR" -name 'report.json.*')" "" "temporary files"; }
-KEYS='acquired began command ended exit_status fallback fence held_ms holder host locked message name name_hex outcome pid ran_ms reason renewals signal started token user waited_ms'
+KEYS='acquired began command due ended exit_status fallback fence held_ms holder host locked message name name_hex outcome pid ran_ms reason renewals signal started token user waited_ms'
 
 @test "a run that ends: every key, with what it was" {
 	try --reason why --report "$FILE" "$lock" -- sh -c 'sleep 0.05; echo "$NETFLOCK_TOKEN $NETFLOCK_FENCE"; exit 3'

@@ -131,6 +131,7 @@ def requests(c, w, holder):
     found = {
         'try': ('acquire', [KEY], new),
         'wait': ('acquire', [KEY], new, 0, '', '', TTL, 0),
+        'claim': ('acquire', [KEY], new, *[''] * 7, '60000 1 0 UTC0 UTC @daily\nh'),
         'leave': ('release', [KEY], w.party('waiter', NAMES[0]).tail(), 0, 'n', '', 0),
         'reset': ('reset', [KEY], 'holder', '1', '', 9, ''),
         'status': ('inspect', [KEY, probe], 9, 9),

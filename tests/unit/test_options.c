@@ -1168,7 +1168,7 @@ sample(enum options_id id)
 		const char *value, *sample;
 	} samples[] = { { "DUR", "5" }, { "N", "5" }, { "TEXT", "t" },
 		{ "URL", "redis://h" }, { "NAME", "u" }, { "WORD", "w" },
-		{ "TOKEN", "t" }, { "GLOB", "*" },
+		{ "TOKEN", "t" }, { "GLOB", "*" }, { "CRON", "@daily" },
 		{ "FILE", "/dev/null" }, { "PID", "2" } };
 
 	if (options_table_choice(id, 0) != NULL)
@@ -1199,6 +1199,8 @@ each_way_to_write_an_option_is_taken(void **state)
 		const char *with = id == OPTION_CERT	   ? "--key=f"
 				   : id == OPTION_KEY	   ? "--cert=f"
 				   : id == OPTION_INTERVAL ? "--watch"
+				   : id == OPTION_ATTEMPTS || id == OPTION_GRACE
+				       ? "--schedule=@daily"
 							   : "-v";
 		const char *value;
 

@@ -1,0 +1,74 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# Released programs share the lock of a scheduled job, and leave its claim alone.
+# for each RELEASE: 02ab648 a37e884
+# shellcheck disable=SC2154,SC2030,SC2031
+load ../cli/common
+load ../cli/health
+load released
+
+setup() {
+	common_setup
+	$R FLUSHALL
+	use_release "${RELEASE:=a37e884}"
+}
+
+# Due only in leap years, so that no test is likely to meet the next due time.
+LEAP_DAY='0 0 29 2 *'
+
+assert_claimed() {
+	try --schedule "$LEAP_DAY" -E 9 "$lock" -- echo ran
+	assert_status 9
+	assert_equal "$(job .last_skip.reason)" claimed
+}
+
+@test "an old client waits for a scheduled run, and nothing that it does erases the claim" {
+	hold "$lock" --schedule "$LEAP_DAY"
+	old try -n "$lock" true
+	assert_status 75
+	release_holder
+	old netflock --keep-history 0 --once-per 1s "$lock" true
+	old hold "$lock"
+	old netflock reset --now --waiters "$lock"
+	finish "$HOLDER"
+	old netflock reset-all --force
+	assert_claimed
+	try status --check
+	assert_status 0
+	old try status
+	assert_status 0
+	assert_silent
+	old try history --json "$lock"
+	assert_equal "$(jq '.[0].reset' <<<"$output")" true
+}
+
+@test "of the waiters to which an old client passes the lock, one starts" {
+	local pids=() pid
+	old hold "$lock"
+	for _ in 1 2 3; do
+		background "$NETFLOCK" --schedule "$LEAP_DAY" -w 1m "$lock" -c "echo ran >>$BATS_TEST_TMPDIR/starts"
+		pids+=("$PID")
+	done
+	wait_for_waiters 3
+	release_holder
+	for pid in "${pids[@]}"; do
+		finish "$pid"
+		assert_status 0
+	done
+	assert_equal "$(cat "$BATS_TEST_TMPDIR/starts")" ran
+	assert_claimed
+}
+
+@test "an old client reads a scheduled run, counts it once, and can reset it" {
+	netflock --schedule "$LEAP_DAY" "$lock" true
+	old netflock "$lock" true
+	netflock "$lock" true
+	assert_job 'success 0 3 0 0'
+	hold other --schedule "$LEAP_DAY"
+	old try status --json other
+	assert_equal "$(jq -r '.[0].state' <<<"$output")" held
+	old netflock reset other
+	finish "$HOLDER"
+	assert_status 76
+	assert_equal "$(job .health other)" failed
+}

@@ -53,7 +53,7 @@ manual_item() {
 	sections OPTIONS | awk -v name="${1#-}" '
 		/^\.(It|El|Ss)/ { on = 0 }
 		/^\.It Fl / { for (i = 2; i <= NF; i++) if ($i == name && $(i - 1) == "Fl") on = 1; next }
-		on { sub(/^\.[A-Z][a-z] /, ""); printf "%s ", $0 }' | sed -E 's/ +([.,;])/\1/g'
+		on { sub(/^\.Fl /, "-"); sub(/^\.[A-Z][a-z] /, ""); printf "%s ", $0 }' | sed -E 's/ +([.,;])/\1/g'
 }
 
 @test "options: the manual has every one once, on the page of its subcommand, with its value" {
@@ -240,14 +240,14 @@ status_h() { sed -nE '/as flock:/d; s/^\tSTATUS_[A-Z]+ = ([0-9]+),?.*/\1/p' "$HE
 
 # What the program reads, by "options_variable()", and what it gives the command.
 variables_read() { grep -ohE 'options_(raw_)?variable\([^)]*"[A-Z_]+"\)' "$HERE"/src/*/*.c | grep -oE '"[A-Z_]+"' | tr -d '"'; }
-variables_given() { comm -13 <(env -i "$NETFLOCK" -u "$NETFLOCK_URL" "$lock" -- env | cut -d = -f 1 | grep -v '^NETFLOCK_' | sort) <(env -i "$NETFLOCK" -u "$NETFLOCK_URL" "$lock" -- env | cut -d = -f 1 | sort); }
+variables_given() { env -i "$NETFLOCK" -u "$NETFLOCK_URL" --schedule @daily "$lock/$BASHPID" -- env | cut -d = -f 1 | grep '^NETFLOCK_'; }
 
 # What it changes if it names us.
 variables_changed() { sed -nE '/ pids\[\] = /,/;/p' "$HERE/src/run/environment.c" | grep -oE '"[A-Z_]+"' | tr -d '"'; }
 
 @test "variables: the manual's ENVIRONMENT has those that are read, and those that are given" {
 	local read_here given said
-	said=$(sections ENVIRONMENT | sed -n 's/^\.It Ev //p' | grep -oE '[A-Z_]{4,}')
+	said=$(sections ENVIRONMENT | sed -n 's/^\.It Ev //p' | grep -oE '[A-Z_]{2,}')
 	assert_equal "$(grep -lE '\b(secure_)?getenv *\(' "$HERE"/src/*/*.c "$HERE"/src/*/*/*.c)" "$HERE/src/options/values.c" "who calls getenv"
 	assert_equal "$(grep -cE '\bgetenv *\(' "$HERE/src/options/values.c")" 1 "calls of getenv besides options_variable()"
 	assert_same "$(variables_read; variables_given; variables_changed)" "$said" variables "the program" "the manual"

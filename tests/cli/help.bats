@@ -53,6 +53,7 @@ example_of() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')";
 	assert_equal "$(xargs -n 1 <<<"$order" | sort)" "$(subcommands | sort)" "subcommands"
 	for word in $order; do
 		assert_matches "$(example_of "$word")" "netflock ${word#run}"
+		[ "$word" != reset ] || script+=$'\nnetflock --min-hold 5m nightly true' # something to reset
 		script+=$'\n'$(example_of "$word")
 	done
 	stub backup

@@ -21,6 +21,7 @@ command_in() { block "$1" | tail -n 1 | cut -d' ' -f6-; }
 
 @test "cron.d: the file is the first two recipes with a user, and each job runs once" {
 	local text other
+	use_calendar
 	stub backup
 	stub report
 	text=$(contrib cron.d/netflock | sed -nE '/^[A-Z_]+=/p; s/^(([^ ]+ ){5})root /\1/p')
@@ -52,54 +53,53 @@ unit_ends() { start_unit a "$1" && ends a "$2"; }
 	assert_equal "$(grep -E 'daily|nightly|leader' <<<"$output$stderr")" ""
 }
 
-@test "systemd: the units have the times and commands of the recipes, and no timer starts a missed job" {
+@test "systemd: the units have the times and commands of the recipes, and each timer makes up for a missed start" {
 	local minute hours unit
 	read -r minute hours _ < <(block same-minute | tail -n 1)
 	assert_equal "$(setting nightly.timer OnCalendar)" "*-*-* 0$hours:$minute"
 	read -r minute hours _ < <(block once-a-day | tail -n 1)
 	assert_equal "$(setting daily.timer OnCalendar)" "*-*-* 0${hours/-/..0}:0$minute"
-	assert_equal "$(setting nightly.service ExecStart)" "$(command_in same-minute | sed 's/ -E 0//')"
-	assert_equal "$(setting daily.service ExecStart)" "$(command_in once-a-day | sed 's/ -E 0//')"
-	for unit in nightly daily; do assert_equal "$(setting $unit.timer Persistent)" ""; done
+	assert_equal "$(setting nightly.service ExecStart)" "$(command_in same-minute | sed 's/^netflock/& -v/')"
+	assert_equal "$(setting daily.service ExecStart)" "$(command_in once-a-day | sed 's/^netflock/& -v/')"
+	for unit in nightly daily; do assert_equal "$(setting $unit.timer Persistent)" true; done
 	for unit in nightly daily leader; do assert_equal "$(setting $unit.service KillMode)" mixed; done
-	assert_equal "$(setting nightly.service Restart)" ""
+	for unit in nightly daily; do assert_equal "$(setting $unit.service Restart)" ""; done
 }
 
-@test "systemd: a service runs its job once, and skips with a status that the unit accepts" {
+@test "systemd: a service runs its job once, and a host that boots late skips it and says why" {
 	local unit
+	use_calendar
 	stub backup
 	stub report
 	for unit in nightly.service daily.service; do
+		at 1 3 15
 		unit_ends "$unit" 0
-		unit_ends "$unit" 75
-		assert_equal "$(setting "$unit" SuccessExitStatus)" TEMPFAIL
+		at 1 23 30
+		unit_ends "$unit" 0
+		grep -q 'skipped: .* is claimed' "$ERR" || fail "$unit: $(<"$ERR")"
 	done
 	assert_ran 'backup --full' report
 }
 
-@test "systemd: a restart after a failure runs the job, and a host that was off does not run it again" {
-	local delay
-	assert_equal "$(setting daily.service Restart)" on-failure
-	delay=$(setting daily.service RestartSec)
+@test "systemd: after a failure the timer's next start runs the job, and a host that was off does not run it again" {
+	use_calendar
 	stub report 'exit 3'
+	at 1 3 7
 	unit_ends daily.service 3
 	stub report
-	unit_ends daily.service 75
-	at 0 0 "${delay%min}"
 	unit_ends daily.service 0
-	at 0 6 0
-	unit_ends daily.service 75
+	assert_ran report
+	at 1 4 7
+	unit_ends daily.service 0
+	at 1 23 30
+	unit_ends daily.service 0
 	assert_ran report report
 }
 
-@test "systemd: the daily service starts only in the hours of its timer" {
-	local condition hour hours=()
-	condition=$(setting daily.service ExecCondition)
-	stub date 'exec /bin/date -ud "$HOUR:30" "$@"'
-	for hour in {0..23}; do
-		if HOUR=$hour in_place sh -c "${condition//%%/%}"; then hours+=("$hour"); fi
-	done
-	assert_equal "${hours[*]}" '3 4 5 6 7 8 9'
+@test "systemd: a timer does not fire in the hour that daylight saving time skips" {
+	TZ=EET-2EEST,M3.5.0/3,M10.5.0/4 run systemd-analyze calendar --base-time '2026-03-28 12:00' \
+		"$(setting nightly.timer OnCalendar)"
+	assert_output_matches 'Next elapse: Mon 2026-03-30 03:15'
 }
 
 # Host a is the leader. Its worker notes each SIGTERM and goes on, and it has a child.
@@ -202,22 +202,28 @@ stop_container() { kill -TERM "$(process_tree "${HOSTS[$1]}" | sed -n 2p)"; }
 }
 
 # The command and the arguments of the first container in a manifest.
-pod_command() { contrib "kubernetes/$1" | sed -nE 's/^ *(command|args): //p' | jq -rs '.[0] + .[1] | join(" ")'; }
+pod_command() {
+	contrib "kubernetes/$1" | sed -nE '/,$/N; s/^ *(command|args): //p' |
+		jq -rs '.[0] + .[1] | map(if test(" ") then @sh else . end) | join(" ")'
+}
 start_pod() {
 	local variable
 	variable=$(contrib "kubernetes/$2" | awk '$2 == "name:" { name = $3 } $1 == "value:" { print name "=" $2 }')
 	NETFLOCK_URL='' start_container "$1" "env $variable $(pod_command "$2")"
 }
 
-@test "Kubernetes: the CronJob is the second recipe, and its pods succeed once" {
-	local hour
+@test "Kubernetes: the CronJob is the second recipe, and its pods succeed once, whatever their zone" {
+	local hour zone
+	use_calendar
+	zone=$(contrib kubernetes/cronjob.yaml | sed -n 's/^  timeZone: //p')
 	assert_equal "$(contrib kubernetes/cronjob.yaml | sed -n 's/^  schedule: "\(.*\)"/\1/p') $(pod_command cronjob.yaml)" \
-		"$(block once-a-day | tail -n 1)"
+		"$(block once-a-day | tail -n 1 | sed "s|--schedule '|&TZ=$zone |")"
 	stub report '[ "$HOST" != 3 ]'
 	for hour in 3 4 5; do
 		at 1 "$hour" 7
-		start_pod "$hour" cronjob.yaml
+		TZ=TEST$hour start_pod "$hour" cronjob.yaml
 		ends "$hour" $((hour == 3))
+		assert_equal "$(<"$ERR")" "" stderr
 	done
 	assert_ran report report
 }

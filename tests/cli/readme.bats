@@ -64,14 +64,19 @@ install_with() { env -u MAKEFLAGS -u VARIANT make -s -C "$HERE" -o build/netfloc
 	assert_notes 'rsync -a /srv backup:'
 }
 
+# A line for a crontab: it is about 15:00 in this zone, so no due time comes during the test.
+far_from_due() { echo "TZ=TEST$(($(date -u +%-H) - 15))"; }
+
 @test "same-minute: the first host runs the job, and the next one skips it silently" {
 	local host
 	stub backup
 	for host in first next; do
-		as_cron "$(here "$(readme_example same-minute)")"
+		as_cron "$(far_from_due; here "$(readme_example same-minute)")"
 		assert_equal "$status $output$stderr" "0 " "status and output of the $host host"
 	done
 	assert_notes 'backup --full'
+	as_shell "$(grep -o 'netflock status --check' "$README") nightly"
+	assert_status 0
 }
 
 @test "descriptor: the script holds the lock of the path until it ends, and a second one is busy" {

@@ -6,6 +6,7 @@
 #   block NAME           the example NAME of $PAGE, with this test's server and stubs
 #   block NAME N         only its Nth command
 #   at DAY HOUR MINUTE [SECOND]   set the server's clock; a test begins at 0 0 0
+#   use_calendar         from now on 0 0 0 is a midnight in UTC, and the hosts have the server's clock
 #   start HOST TEXT      a shell runs TEXT in the background, with $HOST set; ends HOST [STATUS] waits for it
 #   slow NAME [BODY]     a stub that does BODY and then waits: "runs HOST" waits until it has got there,
 #                        and "let_go HOST [STATUS]" ends it
@@ -26,6 +27,16 @@ setup() {
 shown() { README=$PAGE readme_example "$1"; }
 block() { here "$(shown "$1" | grep -v '^# before: ' | sed -n "${2:-}p")"; }
 at() { step $((((($1 * 24 + $2) * 60 + $3) * 60 + ${4:-0} - (EPOCHSECONDS - BEGAN)) * 1000)); }
+use_calendar() {
+	needs_glibc
+	unset TZ
+	BEGAN=$(((EPOCHSECONDS / 86400 + 1) * 86400))
+	at 0 0 0
+	rm "$STUBS/netflock"
+	printf '#!/bin/sh\nTZ=${TZ:-UTC} CLOCKSHIM=%q LD_PRELOAD=%q ASAN_OPTIONS=%q exec %q "$@"\n' \
+		"$CLOCKSHIM" "$TOOLS/clockshim.so" "$ASAN_OPTIONS:verify_asan_link_order=0" "$NETFLOCK" >"$STUBS/netflock"
+	chmod +x "$STUBS/netflock"
+}
 assert_ran() { assert_notes "$(printf '%s\n' "$@")"; }
 
 on_host() { cd "$STUBS" && HOST=$1 PATH=$STUBS:/usr/bin:/bin exec sh -c "$2"; }

@@ -54,11 +54,13 @@ assert_runs() { assert_equal "$(xargs <"$RUNS")" "$*" runs; }
 # All that the hosts have printed, and each status except 0.
 assert_mail() { assert_equal "$(<"$MAIL_FILE")" "$1" mail; }
 
-@test "same minute: one attempt a day, with late clocks, jitter, a failure and hosts that were off" {
+@test "same minute: one attempt a day, with late hosts, jitter, a failure and hosts that were off" {
+	use_calendar
 	use_crontab "$(block same-minute)"
 	morning 1 0 0
 	assert_ran 'backup --full'
-	use_crontab "$(block same-minute)" ' -n ' ' -n --jitter 30ms '
+	tick 1 23 0 1 # a host that was frozen
+	use_crontab "$(block same-minute)" ' nightly ' ' --jitter 30ms nightly '
 	morning 2 0 24
 	tick 3 3 3 1 # only the late host is on
 	morning 4 4 0
@@ -67,27 +69,38 @@ assert_mail() { assert_equal "$(<"$MAIL_FILE")" "$1" mail; }
 	assert_mail 'status 1'
 }
 
-@test "same minute: a late host runs the job again without --min-hold, or if its delay is longer" {
-	use_crontab "$(block same-minute)" ' --min-hold 5m'
-	tick 1 3 0 1
-	tick 1 3 3 1
+@test "same minute: without --schedule the job runs again" {
+	use_calendar
 	use_crontab "$(block same-minute)"
-	tick 2 3 0 1
-	tick 2 3 7 1
-	assert_runs 1/3=0 1/3=0 2/3=0 2/3=0
+	tick 1 3 0 1 1
+	use_crontab "$(block same-minute)" " --schedule '15 3 * * *'"
+	tick 1 9 0 1
+	assert_runs 1/3=1 1/9=0
 }
 
-@test "same minute: without -n the next host waits and runs the job again" {
-	use_crontab "$(block same-minute)" ' -n ' ' '
-	tick 1 3 0 1
-	WHEN=later RESULT=0 start b "$JOB"
+# running DAY HOUR STUB: host a has started the job, with a lease that outlasts the test's jumps in time.
+running() {
+	slow "$3"
+	at "$1" "$2" "$MINUTE"
+	start a "exec ${JOB/netflock /netflock -t 3d }"
+	runs a
+}
+
+@test "same minute: a job that still runs makes the next one skip, or wait with -w" {
+	use_calendar
+	use_crontab "$(block same-minute)"
+	running 1 3 backup
+	tick 2 3 0 1
+	assert_mail ''
+	start b "${JOB/netflock /netflock -w 1h }"
 	wait_for_waiters 1 nightly
-	netflock reset -q nightly # ends the five minutes, which the waiter counts on its own clock
-	ends b
-	assert_runs 1/3=0 later=0
+	completes a
+	completes b
+	assert_ran 'backup --full' 'backup --full'
 }
 
 @test "same minute: if the holder's host dies, the job does not run again until the next day" {
+	use_calendar
 	use_crontab "$(block same-minute)"
 	slow backup
 	at 1 3 15
@@ -96,122 +109,136 @@ assert_mail() { assert_equal "$(<"$MAIL_FILE")" "$1" mail; }
 	power_off a
 	use_crontab "$(block same-minute)"
 	tick 1 3 3 1
+	tick 1 9 0 1
 	tick 2 3 0 1
 	assert_runs 2/3=0
 }
 
-@test "same minute: after a reset, a late host starts the job again" {
+@test "same minute: after a reset, a late host does not start the job again" {
+	use_calendar
 	use_crontab "$(block same-minute)"
-	slow backup
-	start a "$JOB"
-	runs a
+	running 1 3 backup
 	netflock reset -q nightly
 	ends a 76
 	start b "$JOB"
-	completes b
+	ends b
+	assert_ran 'backup --full'
 }
 
-@test "same minute, once a day: without -E 0 each skipped run is a mail" {
+@test "same minute: a server that loses its data forgets the claim, unless the job was running" {
+	use_calendar
+	use_crontab "$(block same-minute)"
+	running 1 3 backup
+	$R FLUSHALL
+	let_go a
+	finish "${HOSTS[a]}"
+	use_crontab "$(block same-minute)"
+	tick 1 4 0 1
+	$R FLUSHALL
+	tick 1 5 0 1
+	assert_runs 1/5=0
+}
+
+# use_times FIELDS: the first recipe, with these times for cron and for --schedule.
+use_times() {
 	local text
-	for text in "$(block same-minute)" "$(block once-a-day)"; do
-		use_crontab "$text" ' -E 0'
-		all_hosts 1 3
-		assert_equal "$(grep -c '^netflock: ' "$MAIL_FILE") $(grep -c '^status 75' "$MAIL_FILE")" '3 3'
-		rm "$MAIL_FILE"
-	done
+	text=$(block same-minute)
+	use_crontab "${text//'15 3 * * *'/$1}"
 }
-
-# use_line N [OLD [NEW]]: the crontab has line N of the recipe for every minute or hour.
-use_line() { use_crontab "$(block same-minute | sed '$d')"$'\n'"$(block every-period "$1")" "${@:2}"; }
-# due SECOND COUNT RESULT: COUNT hosts start the job at this second of the server's clock.
-# That clock keeps running, so each start below is about 20 seconds or more away from the end of a --min-hold.
+# due SECOND COUNT RESULT: COUNT hosts start the job at this second.
+# The clock keeps running, so each start below is about 20 seconds or more away from the next minute.
 due() {
 	at 0 0 0 "$1"
 	run_job "$@"
 }
 
 @test "every minute: each minute has one run, whether it succeeds or fails, and whichever host is first" {
-	use_line 1
-	assert_equal "$MINUTE $HOURS" '* *' schedule
+	use_calendar
+	use_times '* * * * *'
 	due 0 3 0
-	due 10 1 0
+	due 40 1 0
 	due 60 3 1
 	due 70 1 1
-	due 130 1 1 # only the late host is on
+	due 160 1 1 # only the late host is on
 	due 180 3 0
 	due 190 1 0
-	assert_runs 0=0 60=1 130=1 180=0
+	assert_runs 0=0 60=1 160=1 180=0
 	assert_mail $'status 1\nstatus 1'
 }
 
-@test "every hour: each hour has one run, whether it succeeds or fails, even if a host is 29 minutes late" {
-	use_line 2
-	assert_equal "$MINUTE $HOURS" '0 *' schedule
+@test "every hour: each hour has one run, whether it succeeds or fails, even if a host is 59 minutes late" {
+	use_calendar
+	use_times '0 * * * *'
 	all_hosts 0 1
-	tick 0 1 29 1
+	tick 0 1 59 1
 	all_hosts 0 2 1
-	tick 0 2 29 1 1
-	tick 0 3 29 1 # only the late host is on
+	tick 0 2 59 1 1
+	tick 0 3 59 1 # only the late host is on
 	all_hosts 0 4
 	assert_runs 0/1=0 0/2=1 0/3=0 0/4=0
 	assert_mail 'status 1'
 }
 
-@test "every hour: --min-hold 1h skips a run that is due, and --once-per 1h repeats a failure on each host" {
-	use_line 2 30m 1h
-	tick 0 1 1 1
-	tick 0 2 0 1
-	use_line 2 '--min-hold 30m' '--once-per 1h'
-	tick 0 3 0 1 1
-	tick 0 3 1 1 1
-	assert_runs 0/1=0 0/3=1 0/3=1
+@test "moving to --schedule: old and new lines repeat each other's runs, unless both have --min-hold" {
+	local new old
+	use_calendar
+	new=$(block same-minute)
+	old=${new/"--schedule '15 3 * * *'"/-n -E 0 --min-hold 5m}
+	use_crontab "$old"
+	tick 1 3 0 1
+	use_crontab "$new"
+	tick 1 9 0 1
+	use_crontab "$new"
+	tick 2 3 0 1
+	use_crontab "$old"
+	tick 2 3 3 1
+	use_crontab "$new" ' nightly ' ' --min-hold 5m nightly '
+	tick 3 3 0 1
+	use_crontab "$old"
+	tick 3 3 3 1
+	use_crontab "$old"
+	tick 4 3 0 1
+	use_crontab "$new" ' nightly ' ' --min-hold 5m nightly '
+	tick 4 3 3 1
+	assert_runs 1/3=0 1/9=0 2/3=0 2/3=0 3/3=0 4/3=0
 }
 
-@test "once a day: one success a day, with late clocks, jitter, failures and hosts that were off" {
+@test "once a day: one success a day, with late hosts, jitter, failures and hosts that were off" {
+	use_calendar
 	use_crontab "$(block once-a-day)"
 	morning 1 0 5
-	try history daily
-	assert_equal "$(awk 'NR > 1 { print $6 }' <<<"$output" | xargs)" '0 1 1' history
-	use_crontab "$(block once-a-day)" ' -n ' ' -n --jitter 30ms '
+	try history --json daily
+	assert_equal "$(jq '.[].status' <<<"$output" | xargs)" '0 1 1' history
+	use_crontab "$(block once-a-day)" ' daily ' ' --jitter 30ms daily '
 	morning 2 9 0
 	morning 3 0 0
+	tick 3 23 23 1
 	morning 4 0 0
-	assert_runs 1/3=1 1/4=1 1/5=0 2/9=0 3/5=0 4/3=0
+	assert_runs 1/3=1 1/4=1 1/5=0 2/9=0 3/3=0 4/3=0
 	assert_mail $'status 1\nstatus 1'
 }
 
-@test "once a day: without --once-per it runs every hour, and without --min-hold a late host repeats a failure" {
-	use_crontab "$(block once-a-day)" ' --once-per 1d'
-	morning 1 8 0
+@test "once a day: each hour has one attempt, and without --min-hold the hosts use them up at once" {
+	local host
+	use_calendar
+	use_crontab "$(block once-a-day)"
+	morning 1 0 24
+	assert_runs 1/{3..9}=1
+	rm "$RUNS"
 	use_crontab "$(block once-a-day)" ' --min-hold 5m'
-	tick 2 3 0 1 1
-	tick 2 3 3 1 1
-	assert_runs 1/8=0 1/9=0 2/3=1 2/3=1
+	for host in {1..8}; do tick 2 3 0 1 1; done
+	tick 2 4 0 1
+	assert_runs 2/3=1{,,,,,,}
 }
 
-@test "once a day: without -n waiters pile up behind a job that hangs" {
+@test "once a day: no waiters pile up behind a job that hangs" {
+	use_calendar
 	use_crontab "$(block once-a-day)"
-	slow report
-	start a "$JOB"
-	runs a
-	start b "$JOB"
-	ends b
-	start b "exec ${JOB/ -n / }"
-	start c "exec ${JOB/ -n / }"
-	wait_for_waiters 2 daily
-	kill "${HOSTS[b]}" "${HOSTS[c]}"
-	ends b 143
-	ends c 143
+	running 1 3 report
+	all_hosts 1 4
+	assert_mail ''
 	completes a
-}
-
-@test "once a day: a start at 23:30 is a second run, and the next morning is skipped" {
-	use_crontab "$(block once-a-day)"
-	tick 1 3 0 1
-	tick 1 22 23 1
-	tick 1 23 23 1
-	tick 2 9 0 1
-	assert_runs 1/3=0 1/23=0
+	assert_ran report
 }
 
 # Host a is in the middle of a migration, started by TEXT. The file "migrated" is the database.
@@ -351,22 +378,27 @@ migrating() {
 }
 
 @test "maintenance pause: it waits for the job, and lasts until it is ended or its time is over" {
+	use_calendar
 	use_crontab "$(block same-minute)"
+	at 0 2 0
 	hold nightly
 	start a "$(block pause)"
 	wait_for_waiters 1 nightly
 	release_holder
 	ends a
-	tick 0 1 0 1
-	tick 0 2 0 1
-	at 1 0 0
+	tick 0 3 0 1
+	tick 0 4 0 1
+	at 1 1 0
 	in_place sh -c "$(block pause)"
 	in_place sh -c "$(block pause-change 1)"
-	tick 1 2 0 1
-	assert_runs 0/2=0
+	tick 1 3 0 1
+	assert_runs 0/4=0
+	at 1 3 21
+	try status --check
+	assert_output_matches '^nightly: overdue'
 	in_place sh -c "$(block pause-change 2)"
-	tick 1 2 1 1
-	assert_runs 0/2=0 1/2=0
+	tick 1 3 7 1
+	assert_runs 0/4=0 1/3=0
 	assert_mail ''
 }
 
@@ -400,16 +432,27 @@ netflock release import "$token"
 	assert_ran fetch-orders import-orders mail-report fetch-orders fetch-orders fetch-orders
 }
 
-@test "max-age: cron gets no output while the jobs succeed, and their names after 26 hours" {
-	netflock nightly true
-	netflock prod/a true
-	at 1 1 0
-	netflock prod/b true
-	as_cron "$(block max-age)"
-	assert_status 0
-	assert_silent
-	at 1 3 0
-	as_cron "$(block max-age)"
-	assert_status 1
-	assert_equal "$(cut -d: -f1 <<<"$output" | xargs)" "nightly prod/a"
+# assert_reported CRONTAB JOBS: cron mails these names and their first words.
+assert_reported() {
+	as_cron "$1"
+	assert_equal "$(awk '{ print $1 $2 }' <<<"$output" | xargs)$stderr" "$2" mail
+	assert_status $((${#2} > 0))
+}
+
+@test "check: cron gets output only while a job is overdue, has failed, or is named and unknown" {
+	local text
+	text=$(block check)
+	use_calendar
+	use_crontab "$(block once-a-day)"
+	tick 1 3 0 1
+	try by-hand false
+	assert_reported "$text" ''
+	assert_reported "$text '*' nightly" nightly:unknown
+	use_crontab "$(block same-minute)"
+	tick 1 3 0 1 1
+	assert_reported "$text" nightly:failed
+	tick 2 3 0 1
+	assert_reported "$text" daily:overdue:
+	netflock reset -q --retire daily
+	assert_reported "$text" ''
 }

@@ -6,31 +6,47 @@
 # add the label that tells them apart to each "by".
 #
 # A host that cannot reach the lock server keeps its old netflock.prom. The "unless" clauses ignore that host after
-# ten minutes. NetflockJobStale has no such clause, so it also fires when no host can reach the server.
+# ten minutes.
 groups:
   - name: netflock
     rules:
-      # The timestamp is 0 if no success is known.
-      - alert: NetflockJobStale
-        expr: time() - max by (lock, escaped) (netflock_last_success_timestamp_seconds) > 26 * 3600
-        for: 15m
+      # This watches the jobs that have a --schedule, each with its own --grace.
+      # The second part also reads old files, so it fires when no host can reach the server.
+      - alert: NetflockJobOverdue
+        expr: |
+          max by (lock, escaped) (
+            netflock_overdue == 1
+            unless on (instance) time() - node_textfile_mtime_seconds{file=~".*netflock.prom"} > 600
+          )
+          or
+          time() - max by (lock, escaped) (netflock_next_due_timestamp_seconds + netflock_grace_seconds) > 600
+        for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.lock }} has not succeeded in the last 26 hours"
+          summary: "{{ $labels.lock }} is overdue"
 
-      # The status is -1 if the holder vanished.
+      # Only scheduled jobs have netflock_failed. Others count from their second run, so that a lock that somebody
+      # used once by hand raises no alert. The status is -1 if the holder vanished, and 0 if none is known.
       - alert: NetflockJobFailing
         expr: |
           max by (lock, escaped) (
-            netflock_last_status != 0
+            (
+              netflock_last_status and netflock_failed == 1
+              or
+              0 * (netflock_failed == 1)
+              or
+              netflock_last_status != 0
+                and sum without (result) (netflock_runs_total{result!="skipped"}) > 1
+                unless netflock_failed
+            )
             unless on (instance) time() - node_textfile_mtime_seconds{file=~".*netflock.prom"} > 600
           )
         for: 15m
         labels:
           severity: warning
         annotations:
-          summary: "The last run of {{ $labels.lock }} failed with status {{ $value }}"
+          summary: "The last run of {{ $labels.lock }} failed{{ if $value }} with status {{ $value }}{{ end }}"
 
       # Exclude the locks that daemons hold, for example with {lock!="leader"}.
       - alert: NetflockLockHeldTooLong

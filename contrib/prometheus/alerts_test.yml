@@ -6,33 +6,79 @@ rule_files:
 evaluation_interval: 5m
 
 tests:
-  - name: a job is stale 26 hours after its last success, or if it has none
+  - name: a scheduled job is overdue from 5 minutes after its grace until its next claim
     interval: 5m
     input_series:
-      - {series: 'netflock_last_success_timestamp_seconds{lock="old",instance="a"}', values: 3600x340}
-      - {series: 'netflock_last_success_timestamp_seconds{lock="old",instance="b"}', values: 3600x340}
-      - {series: 'netflock_last_success_timestamp_seconds{lock="never",instance="a"}', values: 0x340}
-      # Host b has not seen the second success.
-      - {series: 'netflock_last_success_timestamp_seconds{lock="daily",instance="a"}', values: 3600x299 90000x40}
-      - {series: 'netflock_last_success_timestamp_seconds{lock="daily",instance="b"}', values: 3600x340}
-      - {series: 'node_textfile_mtime_seconds{file="/dir/netflock.prom",instance="a"}', values: 0+300x340}
-      - {series: 'node_textfile_mtime_seconds{file="/dir/netflock.prom",instance="b"}', values: 3600x340}
+      - {series: 'netflock_overdue{lock="late",instance="a"}', values: 0 0 1x3 0x6}
+      - {series: 'netflock_next_due_timestamp_seconds{lock="late",instance="a"}', values: 240x5 86640x6}
+      - {series: 'netflock_grace_seconds{lock="late",instance="a"}', values: 300x12}
+      - {series: 'netflock_overdue{lock="late",instance="b"}', values: 0 0 1x3 0x6}
+      - {series: 'netflock_next_due_timestamp_seconds{lock="late",instance="b"}', values: 240x5 86640x6}
+      - {series: 'netflock_grace_seconds{lock="late",instance="b"}', values: 300x12}
+      - {series: 'netflock_overdue{lock="monthly",instance="a"}', values: 0x12}
+      - {series: 'netflock_next_due_timestamp_seconds{lock="monthly",instance="a"}', values: 2592000x12}
+      - {series: 'netflock_grace_seconds{lock="monthly",instance="a"}', values: 300x12}
+      # Each file is older than this job's next due time when it is read.
+      - {series: 'netflock_overdue{lock="minutely",instance="a"}', values: 0x12}
+      - {series: 'netflock_next_due_timestamp_seconds{lock="minutely",instance="a"}', values: -30+300x12}
+      - {series: 'netflock_grace_seconds{lock="minutely",instance="a"}', values: 0x12}
+      - {series: 'node_textfile_mtime_seconds{file="/dir/netflock.prom",instance="a"}', values: 0+300x12}
+      - {series: 'node_textfile_mtime_seconds{file="/dir/netflock.prom",instance="b"}', values: 0+300x12}
     alert_rule_test:
-      - {alertname: NetflockJobStale, eval_time: 26h, exp_alerts: []}
-      - alertname: NetflockJobStale
-        eval_time: 27h15m
+      - {alertname: NetflockJobOverdue, eval_time: 10m, exp_alerts: []}
+      - alertname: NetflockJobOverdue
+        eval_time: 15m
         exp_alerts:
-          - &never
-            exp_labels: {lock: never, severity: warning}
-            exp_annotations: {summary: never has not succeeded in the last 26 hours}
-      - alertname: NetflockJobStale
-        eval_time: 27h20m
+          - exp_labels: {lock: late, severity: warning}
+            exp_annotations: {summary: late is overdue}
+      - alertname: NetflockJobOverdue
+        eval_time: 25m
         exp_alerts:
-          - *never
-          - exp_labels: {lock: old, severity: warning}
-            exp_annotations: {summary: old has not succeeded in the last 26 hours}
+          - exp_labels: {lock: late, severity: warning}
+            exp_annotations: {summary: late is overdue}
+      - {alertname: NetflockJobOverdue, eval_time: 30m, exp_alerts: []}
 
-  - name: a job is failing from 15 minutes after a failure until its next success
+  - name: a scheduled job is overdue when no host can reach the server
+    interval: 5m
+    input_series:
+      - {series: 'netflock_overdue{lock="job",instance="a"}', values: 0x12}
+      - {series: 'netflock_next_due_timestamp_seconds{lock="job",instance="a"}', values: 600x12}
+      - {series: 'netflock_grace_seconds{lock="job",instance="a"}', values: 900x12}
+      - {series: 'netflock_overdue{lock="job",instance="b"}', values: 0x12}
+      - {series: 'netflock_next_due_timestamp_seconds{lock="job",instance="b"}', values: 600x12}
+      - {series: 'netflock_grace_seconds{lock="job",instance="b"}', values: 900x12}
+      - {series: 'node_textfile_mtime_seconds{file="/dir/netflock.prom",instance="a"}', values: 0x12}
+      - {series: 'node_textfile_mtime_seconds{file="/dir/netflock.prom",instance="b"}', values: 0x12}
+    alert_rule_test:
+      - {alertname: NetflockJobOverdue, eval_time: 40m, exp_alerts: []}
+      - alertname: NetflockJobOverdue
+        eval_time: 45m
+        exp_alerts:
+          - exp_labels: {lock: job, severity: warning}
+            exp_annotations: {summary: job is overdue}
+
+  - name: a scheduled job is failing from its first attempt, but not after a manual run
+    interval: 5m
+    input_series:
+      - {series: 'netflock_failed{lock="first",instance="a"}', values: 1x6 0x5}
+      - {series: 'netflock_last_status{lock="first",instance="a"}', values: 3x6 0x5}
+      - {series: 'netflock_runs_total{lock="first",result="failure",instance="a"}', values: 1x12}
+      - {series: 'netflock_failed{lock="unreadable",instance="a"}', values: 1x6 0x5}
+      - {series: 'netflock_failed{lock="manual",instance="a"}', values: 0x12}
+      - {series: 'netflock_last_status{lock="manual",instance="a"}', values: 3x12}
+      - {series: 'netflock_runs_total{lock="manual",result="failure",instance="a"}', values: 2x12}
+    alert_rule_test:
+      - {alertname: NetflockJobFailing, eval_time: 10m, exp_alerts: []}
+      - alertname: NetflockJobFailing
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {lock: first, severity: warning}
+            exp_annotations: {summary: The last run of first failed with status 3}
+          - exp_labels: {lock: unreadable, severity: warning}
+            exp_annotations: {summary: The last run of unreadable failed}
+      - {alertname: NetflockJobFailing, eval_time: 35m, exp_alerts: []}
+
+  - name: another job is failing from 15 minutes after a failure until its next success, unless it ran only once
     interval: 5m
     input_series:
       - {series: 'netflock_last_status{lock="good",instance="a"}', values: 0x12}
@@ -40,6 +86,15 @@ tests:
       - {series: 'netflock_last_status{lock="bad",instance="a"}', values: 0 3x6 0x4}
       - {series: 'netflock_last_status{lock="bad",instance="b"}', values: 0 3x6 0x4}
       - {series: 'netflock_last_status{lock="vanished",instance="a"}', values: 0 -1x6 0x4}
+      - {series: 'netflock_last_status{lock="once",instance="a"}', values: 3x12}
+      - {series: 'netflock_runs_total{lock="good",result="success",instance="a"}', values: 2x12}
+      - {series: 'netflock_runs_total{lock="retried",result="failure",instance="a"}', values: 2x12}
+      - {series: 'netflock_runs_total{lock="bad",result="failure",instance="a"}', values: 2x12}
+      - {series: 'netflock_runs_total{lock="bad",result="failure",instance="b"}', values: 2x12}
+      - {series: 'netflock_runs_total{lock="vanished",result="success",instance="a"}', values: 1x12}
+      - {series: 'netflock_runs_total{lock="vanished",result="failure",instance="a"}', values: 0 1x11}
+      - {series: 'netflock_runs_total{lock="once",result="failure",instance="a"}', values: 1x12}
+      - {series: 'netflock_runs_total{lock="once",result="skipped",instance="a"}', values: 5x12}
       - {series: 'node_textfile_mtime_seconds{file="/dir/netflock.prom",instance="a"}', values: 0+300x12}
       - {series: 'node_textfile_mtime_seconds{file="/dir/other.prom",instance="a"}', values: 0x12}
     alert_rule_test:
@@ -74,10 +129,21 @@ tests:
     input_series:
       - {series: 'netflock_last_status{lock="job",instance="a"}', values: 1 0x11}
       - {series: 'netflock_last_status{lock="job",instance="b"}', values: 1x12}
+      - {series: 'netflock_runs_total{lock="job",result="failure",instance="a"}', values: 2x12}
+      - {series: 'netflock_runs_total{lock="job",result="failure",instance="b"}', values: 2x12}
+      - {series: 'netflock_failed{lock="daily",instance="a"}', values: 1 0x11}
+      - {series: 'netflock_failed{lock="daily",instance="b"}', values: 1x12}
+      - {series: 'netflock_overdue{lock="daily",instance="a"}', values: 1 0x11}
+      - {series: 'netflock_next_due_timestamp_seconds{lock="daily",instance="a"}', values: 0 86400x11}
+      - {series: 'netflock_grace_seconds{lock="daily",instance="a"}', values: 0x12}
+      - {series: 'netflock_overdue{lock="daily",instance="b"}', values: 1x12}
+      - {series: 'netflock_next_due_timestamp_seconds{lock="daily",instance="b"}', values: 0x12}
+      - {series: 'netflock_grace_seconds{lock="daily",instance="b"}', values: 0x12}
       - {series: 'netflock_held_seconds{lock="job",instance="a"}', values: 30000 0x11}
       - {series: 'netflock_held_seconds{lock="job",instance="b"}', values: 30000x12}
       - {series: 'node_textfile_mtime_seconds{file="/dir/netflock.prom",instance="a"}', values: 0+300x12}
       - {series: 'node_textfile_mtime_seconds{file="/dir/netflock.prom",instance="b"}', values: 0x12}
     alert_rule_test:
+      - {alertname: NetflockJobOverdue, eval_time: 30m, exp_alerts: []}
       - {alertname: NetflockJobFailing, eval_time: 30m, exp_alerts: []}
       - {alertname: NetflockLockHeldTooLong, eval_time: 30m, exp_alerts: []}

@@ -208,13 +208,46 @@ held() { sed -n 's/^netflock_held_seconds{.*} //p' "$METRICS"; }
 	local name rules=$HERE/contrib/prometheus
 	run promtool test rules "$rules/alerts_test.yml"
 	assert_status 0
-	netflock "$lock" true
+	netflock --schedule @daily "$lock" true
 	scrape
 	run grep -ohE '\bnetflock_\w+' "$rules"/*
 	assert_status 0
 	for name in "${lines[@]}"; do
 		grep -q "^$name{lock=" "$METRICS" || fail "$name: netflock does not print it"
 	done
+}
+
+# assert_alerts ALERT MINUTES [LOCK SUMMARY]...: these fire if Prometheus reads $METRICS for that long.
+# promtool's clock starts at 0, so the due times are counted from now.
+assert_alerts() {
+	local file=$BATS_TEST_TMPDIR/alerts_test.json
+	jq -Rn --arg rules "$HERE/contrib/prometheus/alerts.yml" --arg alert "$1" --arg minutes "$2" --argjson now "$(server_ms)" '
+		def sample: capture("^(?<series>.*) (?<value>.*)$")
+			| ((.value | tonumber) - (if .series | test("next_due") then $now / 1000 else 0 end)) as $value
+			| {series, values: "\($value)x\($minutes)"};
+		def alerts: range(0; length; 2) as $i
+			| {exp_labels: {lock: .[$i], severity: "warning"}, exp_annotations: {summary: .[$i + 1]}};
+		{rule_files: [$rules], tests: [{interval: "1m", input_series: [inputs | sample],
+			alert_rule_test: [{alertname: $alert, eval_time: "\($minutes)m", exp_alerts: [$ARGS.positional | alerts]}]}]}
+		' --args "${@:3}" <<<"$SAMPLES" >"$file"
+	promtool test rules "$file"
+}
+
+@test "netflock's own output raises the alerts for overdue and failing jobs, and none for a lock that was used once" {
+	local name
+	use_calendar
+	in_place env netflock --schedule @hourly late true
+	at 0 1 6
+	in_place env netflock --schedule @hourly hourly true
+	for name in failed repaired; do run -3 in_place env netflock --schedule @daily "$name" sh -c 'exit 3'; done
+	in_place env netflock --schedule @daily spoiled true
+	for name in repaired once-good unscheduled; do netflock "$name" true; done
+	for name in spoiled once-bad unscheduled; do try "$name" false; done
+	scrape
+	assert_alerts NetflockJobOverdue 5 late 'late is overdue'
+	assert_alerts NetflockJobOverdue 80 late 'late is overdue' hourly 'hourly is overdue'
+	assert_alerts NetflockJobFailing 15 failed 'The last run of failed failed with status 3' \
+		unscheduled 'The last run of unscheduled failed with status 1'
 }
 
 @test "the recipe replaces the collector's file at once, and keeps the old one when the server is down" {

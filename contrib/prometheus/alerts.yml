@@ -48,6 +48,21 @@ groups:
         annotations:
           summary: "The last run of {{ $labels.lock }} failed{{ if $value }} with status {{ $value }}{{ end }}"
 
+      # Only a job that you name to --prometheus has metrics without any run, skip, holder or schedule.
+      - alert: NetflockJobUnknown
+        expr: |
+          max by (lock, escaped) (
+            sum without (result) (netflock_runs_total) == 0
+            unless netflock_overdue
+            unless netflock_holders > 0
+            unless on (instance) time() - node_textfile_mtime_seconds{file=~".*netflock.prom"} > 600
+          )
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.lock }} has never been called, or the server has forgotten it"
+
       # Exclude the locks that daemons hold, for example with {lock!="leader"}.
       - alert: NetflockLockHeldTooLong
         expr: |

@@ -57,6 +57,24 @@ tests:
           - exp_labels: {lock: job, severity: warning}
             exp_annotations: {summary: job is overdue}
 
+  - name: a named job is unknown until it has a run, a holder or a schedule
+    interval: 5m
+    input_series:
+      - {series: 'netflock_runs_total{lock="never",result="success",instance="a"}', values: 0x4 1x4}
+      - {series: 'netflock_runs_total{lock="never",result="failure",instance="a"}', values: 0x9}
+      - {series: 'netflock_holders{lock="never",instance="a"}', values: 0x9}
+      - {series: 'netflock_runs_total{lock="first",result="success",instance="a"}', values: 0x9}
+      - {series: 'netflock_holders{lock="first",instance="a"}', values: 1x9}
+      - {series: 'netflock_runs_total{lock="no-summary",result="success",instance="a"}', values: 0x9}
+      - {series: 'netflock_overdue{lock="no-summary",instance="a"}', values: 0x9}
+    alert_rule_test:
+      - alertname: NetflockJobUnknown
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {lock: never, severity: warning}
+            exp_annotations: {summary: "never has never been called, or the server has forgotten it"}
+      - {alertname: NetflockJobUnknown, eval_time: 30m, exp_alerts: []}
+
   - name: a scheduled job is failing from its first attempt, but not after a manual run
     interval: 5m
     input_series:

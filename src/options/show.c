@@ -28,7 +28,7 @@ void
 options_show_main(const struct options_command *c)
 {
 	static const enum options_id ids[] = { OPTION_URL, OPTION_NONBLOCK,
-		OPTION_WAIT, OPTION_CONFLICT, OPTION_MIN_HOLD, OPTION_ONCE_PER,
+		OPTION_WAIT, OPTION_CONFLICT, OPTION_SCHEDULE, OPTION_ATTEMPTS,
 		OPTION_SLOTS, OPTION_MAX_RUNTIME, OPTION_TTL, OPTION_VERBOSE };
 
 	for (size_t i = 0; i < sizeof(ids) / sizeof(ids[0]); i++)

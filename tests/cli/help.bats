@@ -14,7 +14,7 @@ example_of() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')";
 @test "--help shows ten options, and says where the others are" {
 	try --help
 	assert_status 0
-	assert_equal "$(options_shown <<<"$output" | xargs)" "-u -n -w -E --min-hold --once-per --slots -T -t -v"
+	assert_equal "$(options_shown <<<"$output" | xargs)" "-u -n -w -E --schedule --attempts --slots -T -t -v"
 	assert_matches "$output" "netflock --help all"
 	assert_equal "$(netflock help)" "$output"
 	assert_equal "$(netflock --help nightly backup)" "$output" "with the name of a lock"

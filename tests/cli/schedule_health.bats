@@ -190,6 +190,7 @@ assert_health() {
 		$R "$damage" "$(claim_key)" garbage
 		fire "$NIGHTLY"
 		assert_status 78
+		assert_stderr_matches 'reset --retire removes it'
 		assert_free
 		assert_health broken
 		assert_equal "$(metric failed)" 1

@@ -147,8 +147,12 @@ netflock_foreign(const struct reply *r, struct failure *f)
 {
 	const char *key = reply_text(reply_at(r, 1));
 	const char *type = reply_text(reply_at(r, 2));
+	const char *brace = strrchr(key, '}');
 
-	if (strcmp(type, "string") == 0 || *type == '\0')
+	if (brace != NULL && strcmp(brace + 1, CLAIM_SUFFIX) == 0)
+		failure_set(f, STATUS_CONFIG, "the stored schedule '%s' cannot "
+		    "be read (netflock reset --retire removes it)", key);
+	else if (strcmp(type, "string") == 0 || *type == '\0')
 		failure_set(f, STATUS_CONFIG, "'%s' is a lock of another "
 		    "version of netflock, or not a lock: use the same version "
 		    "everywhere, or another name or --prefix", key);

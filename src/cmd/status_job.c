@@ -128,7 +128,7 @@ put_skip(struct text *out, const struct snapshot *lock)
 static const char *
 health_word(const struct snapshot_schedule *s)
 {
-	if (s->text.len == 0)
+	if (s->problem != NULL)
 		return "broken";
 	return s->overdue ? "overdue" : s->failed ? "failed" : "ok";
 }
@@ -203,8 +203,8 @@ put_check(struct text *out, const struct snapshot *lock)
 	if (!s->known) {
 		text_put(
 		    out, lock->summary.known ? "it has no schedule; " : "");
-	} else if (s->text.len == 0) {
-		text_put(out, "its stored schedule cannot be read; ");
+	} else if (s->problem != NULL) {
+		text_format(out, "%s; ", s->problem);
 	} else if (s->overdue) {
 		text_format(out, "overdue: due at %s, ",
 		    schedule_time(due, s->next_due));
@@ -279,14 +279,8 @@ json_event(struct json *j, const char *key, const struct snapshot *lock,
 static void
 json_schedule(struct json *j, const struct snapshot_schedule *s)
 {
-	static const struct snapshot_schedule none = { .text = { "", 0 },
-		.zone = { "", 0 },
-		.grace_ms = -1,
-		.claimed = -1,
-		.next_due = -1 };
-
 	json_string(j, "health", s->known ? health_word(s) : NULL);
-	s = s->known ? s : &none;
+	s = s->known ? s : &snapshot_no_schedule;
 	print_json_text(j, "schedule", s->text);
 	print_json_text(j, "zone", s->zone);
 	json_number(j, "grace_ms", s->grace_ms);

@@ -268,11 +268,9 @@ lock_release_unused(struct lock *lock)
 }
 
 bool
-lock_repeats_failures(const struct lock *lock)
+lock_needs_success(const struct lock *lock)
 {
-	const struct lock_request *want = &lock->want;
-
-	return want->schedule != NULL ? want->attempts > 1 : want->once_ms > 0;
+	return lock->want.schedule != NULL || lock->want.once_ms > 0;
 }
 
 bool

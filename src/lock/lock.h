@@ -227,8 +227,8 @@ enum result lock_release_again(struct lock *lock, const struct lock_run *run,
     int64_t deadline, struct lock_outcome *out);
 /* Release a lock under which nothing ran, within one I/O timeout. */
 void lock_release_unused(struct lock *lock);
-/* Whether a success that the server does not record would be run again. */
-bool lock_repeats_failures(const struct lock *lock);
+/* Whether a success that is not recorded is repeated, or counts as a failure. */
+bool lock_needs_success(const struct lock *lock);
 /* Whether a failover or a reshard can move it to another server. */
 bool lock_may_move(const struct lock *lock);
 /* Another process goes on with the connections: close our copies only. */

@@ -64,6 +64,7 @@ struct snapshot_holder {
 	struct snapshot_text by, why; /* REVOKED: "ann@web1", for what reason */
 	struct snapshot_owner owner;
 	int64_t held_ms, lease_ms, ttl_ms, fence;
+	int64_t due;   /* by its schedule; -1: it has none */
 	int64_t limit; /* how many it lets hold at a time; 0: any number */
 	struct snapshot_names names;
 	bool live;     /* somebody listens on its channel */
@@ -120,11 +121,12 @@ struct snapshot_summary {
 	struct snapshot_text host;   /* of the last run, else of the last skip */
 };
 
-/* Times are ms since 1970.  If it cannot be read, only known and failed are set. */
+/* Times are ms since 1970; unknown numbers are -1. */
 struct snapshot_schedule {
 	bool known;   /* the job has one, and is not retired */
 	bool overdue; /* next_due is more than the grace ago */
 	bool failed;  /* its last finished attempt, and no later run succeeded */
+	const char *problem; /* why it is broken, and so has failed; or NULL */
 	struct snapshot_text text, zone;
 	int64_t grace_ms;
 	int64_t claimed;  /* the last due time that was; -1: none */
@@ -169,6 +171,7 @@ struct snapshot {
 extern const struct snapshot_holder snapshot_new_holder;
 extern const struct snapshot_waiter snapshot_new_waiter;
 extern const struct snapshot_event snapshot_no_event;
+extern const struct snapshot_schedule snapshot_no_schedule;
 
 /* A free lock, at the time of this host's clock.  NAME outlives IN. */
 void snapshot_begin(struct snapshot *in, const char *name);

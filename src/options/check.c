@@ -12,6 +12,8 @@
 #include "lock/backend.h"
 #include "options/inner.h"
 
+#define RETIRE_WAIT_MS 60000
+
 bool
 options_check_token(const struct options *o, const char *text)
 {
@@ -29,6 +31,9 @@ settle_patience(struct options *o, const struct options_memory *m)
 
 	/* As flock: waiting for no time at all is not waiting. */
 	o->nonblock = o->nonblock || o->wait_ms == 0;
+	/* A run that is still being stopped would be recorded again. */
+	if (o->retire && !here)
+		o->wait_ms = RETIRE_WAIT_MS;
 	/* Who replaces has to wait. */
 	if (o->replace && o->nonblock && !here) {
 		o->nonblock = false;
@@ -80,6 +85,7 @@ check_pairs(struct options_memory *m)
 		{ OPTION_CHECK, OPTION_WATCH },
 		{ OPTION_SCHEDULE, OPTION_ONCE_PER },
 		{ OPTION_RETIRE, OPTION_TOKEN },
+		{ OPTION_RETIRE, OPTION_NOW },
 	};
 
 	for (size_t i = 0; i < sizeof(pairs) / sizeof(pairs[0]); i++) {

@@ -57,17 +57,6 @@ read_schedule(struct options *o, struct options_memory *m)
 	    o->schedule->text.at);
 }
 
-/* A yearly job must keep its last result, too. */
-static void
-lengthen_summary(struct options *o)
-{
-	int64_t period = schedule_next(o->schedule, o->due_ms) - o->due_ms;
-
-	if (2 * period > o->keep_summary_ms)
-		o->keep_summary_ms = deadline_min(
-		    2 * period, options_table[OPTION_KEEP_SUMMARY].most);
-}
-
 int
 options_schedule_read(struct options *o, struct options_memory *m)
 {
@@ -94,7 +83,5 @@ options_schedule_read(struct options *o, struct options_memory *m)
 		o->skip_status = STATUS_OK;
 	if (!options_given(m, OPTION_GRACE))
 		o->grace_ms += o->jitter_ms;
-	if (!options_given(m, OPTION_KEEP_SUMMARY))
-		lengthen_summary(o);
 	return 0;
 }

@@ -5,6 +5,7 @@
 
 #include "base/failure.h"
 #include "base/message.h"
+#include "base/span.h"
 #include "base/status.h"
 #include "lock/operator.h"
 #include "lock/snapshot.h"
@@ -77,11 +78,29 @@ spare_others(const struct snapshot *in, int64_t limit, struct failure *f)
 	return RESULT_OK;
 }
 
+/* Whether another host has started WANT's due time since we found it busy. */
+static bool
+is_claimed(const struct snapshot *in, const struct lock_request *want)
+{
+	for (size_t i = 0; want->schedule != NULL && i < in->holder_count; i++) {
+		struct snapshot_text job = { in->name, in->name_len };
+		size_t at = 0;
+
+		/* Of several locks, the first one names the job. */
+		(void)snapshot_name(&in->holders[i].names, &at, &job);
+		if (in->holders[i].due >= want->due_ms &&
+		    span_is((struct span){ job.data, job.len }, want->name))
+			return true;
+	}
+	return false;
+}
+
 /* Stop no more than necessary, first those who have had it longest. */
 static enum result
-take(struct operator *a, const char *name, int64_t limit,
+take(struct operator *a, const char *name, const struct lock_request *want,
     const struct operator_removal *like, struct failure *f)
 {
+	int64_t limit = want->limit;
 	enum result result;
 	struct snapshot in;
 	char id[TOKEN_ROOM], who[512];
@@ -94,7 +113,7 @@ take(struct operator *a, const char *name, int64_t limit,
 		const struct snapshot_holder *h = &in.holders[i];
 		struct operator_removal removal = *like;
 
-		if (has_room(&in, i, limit))
+		if (has_room(&in, i, limit) || is_claimed(&in, want))
 			break;
 		if (!runs(h))
 			continue;
@@ -116,7 +135,7 @@ replace_holders(
 	struct session_settings settings = options_session(o, "netflock");
 	struct operator a = { .backend = job->lock->backend };
 	enum result result = RESULT_FAILED;
-	int limit = job->lock->want.limit;
+	const struct lock_request *want = &job->lock->want;
 	char by[256];
 	struct operator_removal removal = {
 		.by = owner_format(by, sizeof(by), &job->owner),
@@ -125,10 +144,10 @@ replace_holders(
 
 	if (operator_open(&a, &settings, f) == 0) {
 		operator_interrupt(&a, job->signals.fd);
-		result = take(&a, o->name, limit, &removal, f);
+		result = take(&a, o->name, want, &removal, f);
 	}
 	for (size_t i = 0; i < o->with_count && result == RESULT_OK; i++)
-		result = take(&a, o->with[i], limit, &removal, f);
+		result = take(&a, o->with[i], want, &removal, f);
 	operator_close(&a);
 	return result == RESULT_OK	     ? RESULT_RETRY
 	       : result == RESULT_INTERRUPTED ? RESULT_INTERRUPTED

@@ -37,6 +37,12 @@ try_as() { REDISCLI_AUTH=PASSWORD try --user "$@"; }
 	for part in "" :history :done; do assert_between "$($R TTL "$key$part")" 604000 604800; done
 }
 
+@test "a job can be retired" {
+	try reset --retire "$lock"
+	assert_status 0
+	assert_equal "$(netflock status --all --names)$(statuses)" ""
+}
+
 @test "a success is remembered for the whole period of --once-per" {
 	$R HSET "$key" kept $((began + 30 * 86400000))
 	try --once-per 30d "$lock" -- echo ran

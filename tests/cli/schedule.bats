@@ -46,9 +46,10 @@ teardown() {
 
 @test "the clock is read before the jitter and the wait" {
 	hold "$lock"
-	background "$NETFLOCK" --schedule '* * * * *' --jitter 50ms -w 1m "$lock" -c 'echo $NETFLOCK_DUE'
-	wait_for_waiters 1
+	background "$NETFLOCK" -v --schedule '* * * * *' --jitter 1s -w 1m "$lock" -c 'echo $NETFLOCK_DUE'
+	wait_for_line "$ERR" sleeping
 	host_at '2026-03-02 03:19'
+	wait_for_waiters 1
 	release_holder
 	finish
 	assert_equal "$(cat "$OUT")" "$(epoch '2026-03-02 03:15')"
@@ -90,6 +91,7 @@ teardown() {
 	assert_skipped busy
 	fire "$NIGHTLY" --if-unreachable wait
 	assert_skipped busy
+	assert_equal "$(job .skips)" 2
 	fire "$NIGHTLY" -w 100ms
 	assert_status 75
 	assert_said_only gave-up
@@ -207,6 +209,29 @@ teardown() {
 	assert_starts '2026-03-02 03:16'
 }
 
+@test "--replace spares the run of its due time that another host has started meanwhile" {
+	local late
+	hold "$lock"
+	proxy "acquire:1:hold=$BATS_TEST_TMPDIR/go"
+	background "$NETFLOCK" -u "$PROXY" --connect-timeout 1m --schedule "$NIGHTLY" --replace "$lock" -c 'echo late >>"$STARTS"'
+	late=$PID
+	wait_until claim_exists
+	release_holder
+	hold "$lock" --schedule "$NIGHTLY" --replace
+	touch "$BATS_TEST_TMPDIR/go"
+	finish "$late"
+	assert_status 0
+	release_holder
+	assert_status 0
+	assert_starts
+}
+
+@test "a job that calls itself fails, instead of skipping its work" {
+	try --schedule "$NIGHTLY" "$lock" -- "$NETFLOCK" --schedule "$NIGHTLY" "$lock" -- echo inner
+	assert_status 64
+	assert_stderr_matches 'would wait for itself'
+}
+
 @test "a run without --schedule claims nothing, changes nothing, and has no due time" {
 	fire "$NIGHTLY"
 	at '2026-03-03 03:15'
@@ -245,6 +270,16 @@ teardown() {
 	fire "$NIGHTLY" --attempts 2
 	assert_skipped claimed
 	assert_starts
+}
+
+@test "a renewal restores it, too, so a free slot does not start the due time again" {
+	hold "$lock" --schedule "$NIGHTLY" --slots 2 --ttl 3s
+	$R FLUSHALL
+	wait_until claim_exists
+	fire "$NIGHTLY" --slots 2
+	assert_skipped claimed
+	release_holder
+	assert_status 0
 }
 
 @test "a broken connection neither loses the due time nor uses up an attempt" {
@@ -310,6 +345,7 @@ teardown() {
 	at '2026-03-02 02:15'
 	fire '* * * * *'
 	assert_skipped claimed
+	assert_equal "$(job .health)" broken
 	at '2026-03-01 03:15'
 	fire '* * * * *'
 	fire '* * * * *'

@@ -106,6 +106,28 @@ assert_health() {
 	assert_health ok
 }
 
+@test "a repair by hand lasts for the whole period" {
+	EXIT=1 fire @yearly
+	netflock "$lock" true
+	at '2026-12-31 23:00'
+	assert_health ok
+}
+
+@test "a job whose runs overlap, and fail after two later ones have begun, has failed" {
+	local holders=() minute
+	for minute in 15 16 17; do
+		at "2026-03-02 03:$minute"
+		hold "$lock" --schedule '* * * * *' --slots 3 --ttl 1h
+		holders+=("$HOLDER")
+	done
+	assert_health ok
+	release_holder "${holders[0]}" 1
+	assert_health failed
+	release_holder "${holders[1]}"
+	assert_health ok
+	release_holder "${holders[2]}"
+}
+
 @test "a vanished attempt is a failure once its lease is over, even without a summary" {
 	hold "$lock" --schedule "$NIGHTLY" --keep-summary 0 --min-hold 1h
 	kill_holder
@@ -154,7 +176,7 @@ assert_health() {
 @test "an overdue job stays listed for years, until it is retired" {
 	fire "$NIGHTLY"
 	at '2029-01-01 00:00'
-	assert_equal "$($R KEYS '*')" "$(claim_key)"
+	assert_equal "$($R KEYS '*' | sort | xargs)" "$(claim_key) $(summary_key)"
 	try reset "$lock"
 	assert_status 1
 	assert_health overdue
@@ -172,7 +194,7 @@ assert_health() {
 	netflock other true
 	hold "$lock" --schedule "$NIGHTLY"
 	fence=$(lock_fence)
-	try reset --retire -w 30s "$lock" other
+	try reset --retire "$lock" other
 	assert_status 0
 	finish "$HOLDER"
 	assert_status 76
@@ -207,7 +229,7 @@ assert_health() {
 		assert_status 64
 		assert_stderr_matches '--check'
 	done
-	for option in --token=abc --protocol=redis-py; do
+	for option in --token=abc --now --protocol=redis-py; do
 		try reset --retire "$option" "$lock"
 		assert_status 64
 		assert_stderr_matches '--retire'

@@ -11,6 +11,8 @@
 #include "lock/native/record.h"
 #include "redis/session/reply.h"
 
+#define AHEAD_MS 600000 /* as in lua/claims.lua */
+
 /* Places of the words in replies. */
 enum { CLAIMED_DUE = 1, CLAIMED_COUNT, CLAIMED_STATUS };
 enum { AHEAD_NOW = 1 };
@@ -24,7 +26,6 @@ struct definition {
 
 struct claim {
 	int64_t due, count, status, fence;
-	struct snapshot_text id;
 };
 
 void
@@ -119,17 +120,16 @@ claim_compare(const struct lock_request *want, struct snapshot_text definition,
 	    SPAN_ARGS(d.schedule.text), d.zone);
 }
 
-static struct claim
-take_claim(struct snapshot_text *left)
+/* Returns whether it is well formed. */
+static bool
+take_claim(struct claim *c, struct snapshot_text *left)
 {
-	struct claim c;
-
-	c.due = record_number(left);
-	c.count = record_number(left);
-	c.status = record_number(left);
-	c.fence = record_number(left);
-	c.id = record_until(left, ' ');
-	return c;
+	c->due = record_number(left);
+	c->count = record_number(left);
+	c->status = record_number(left);
+	c->fence = record_number(left);
+	return c->due >= 0 && c->count >= 0 && c->fence >= 0 &&
+	       record_until(left, ' ').len > 0;
 }
 
 static bool
@@ -142,38 +142,42 @@ is_running(const struct snapshot *in, const struct claim *c)
 	return false;
 }
 
-/* An operator repairs a failure with a run that has no schedule. */
-static bool
-has_failed(const struct snapshot *in, const struct claim *c)
+/* Set the result of the job from C, the latest claim that may have ended. */
+static void
+judge(struct snapshot *in, const struct claim *c)
 {
 	const struct snapshot_event *success = &in->summary.success;
+	const struct snapshot_event *run = snapshot_last_run(&in->summary);
+	int64_t granted = c->fence / 1000;
+	/* By an operator; or it is this run, whose release could not say so. */
+	bool succeeded = success->count > 0 && success->at > granted &&
+			 success->at - success->ran_ms >= granted;
 
-	return c->count > 0 && c->status != 0 && !is_running(in, c) &&
-	       (success->count == 0 ||
-		   success->at - success->ran_ms <= c->fence / 1000);
+	/* With slots, runs can end after more claims than are stored. */
+	if (is_running(in, c))
+		in->schedule.status = run != NULL ? run->status : 0;
+	else
+		in->schedule.status =
+		    c->count > 0 && !succeeded ? c->status : 0;
+	in->schedule.failed = in->schedule.status != 0;
 }
 
 bool
 claim_parse(struct snapshot *in, struct snapshot_text text)
 {
 	struct snapshot_schedule *s = &in->schedule;
-	bool stored = text.len > 0;
-	struct claim last = take_claim(&text), before = take_claim(&text);
-	const struct claim *ended = is_running(in, &last) ? &before : &last;
+	struct claim last, before;
 	struct definition d;
+	bool stored = text.len > 0;
+	bool valid = take_claim(&last, &text) && take_claim(&before, &text);
 
 	/* A retired job has no definition. */
-	if (!stored || (before.fence >= 0 && text.len == 0))
+	if (!stored || (valid && text.len == 0))
 		return false;
-	*s = (struct snapshot_schedule){ .known = true,
-		.failed = true,
-		.text = { "", 0 },
-		.zone = { "", 0 },
-		.grace_ms = -1,
-		.claimed = -1,
-		.next_due = -1,
-		.status = -1 };
-	if (last.due < 0 || !parse_definition(&d, text) ||
+	*s = snapshot_no_schedule;
+	s->known = s->failed = true;
+	s->problem = "its stored schedule cannot be read";
+	if (!valid || !parse_definition(&d, text) ||
 	    zone_find_remote(&d.schedule.zone, d.zone, d.rule) == -1)
 		return false;
 	s->text = snapshot_copy(in, d.schedule.text.at, d.schedule.text.len);
@@ -181,9 +185,12 @@ claim_parse(struct snapshot *in, struct snapshot_text text)
 	s->grace_ms = d.grace_ms;
 	/* Before the first claim, the stored time is that of the first call. */
 	s->claimed = last.count > 0 ? last.due : -1;
-	s->next_due = schedule_next(&d.schedule, last.due - (last.count <= 0));
+	s->next_due = schedule_next(&d.schedule, last.due - (last.count == 0));
 	s->overdue = s->next_due >= 0 && in->now_ms - s->next_due > s->grace_ms;
-	s->failed = has_failed(in, ended);
-	s->status = ended->status;
+	s->problem = last.due > in->now_ms + AHEAD_MS
+			 ? "its last due time is ahead of the server's clock"
+			 : NULL;
+	if (s->problem == NULL)
+		judge(in, is_running(in, &last) ? &before : &last);
 	return last.count > 0 && last.status < 0;
 }

@@ -8,7 +8,7 @@
 #include "lock/native/netflock.h"
 
 enum { ACQUIRE_SKIP = 7, ACQUIRE_ABANDONED, ACQUIRE_SCHEDULE };
-enum { RELEASE_SCHEDULE = 8 };
+enum { RENEW_SCHEDULE = 7, RELEASE_SCHEDULE };
 
 void
 netflock_add_word(struct netflock_words *w, const char *bytes, size_t len)
@@ -130,6 +130,7 @@ add_claim(struct netflock *n)
 		add(&n->words, "-");
 	if (n->call.stopping)
 		add(&n->words, "1");
+	add_at(n, RENEW_SCHEDULE, n->schedule);
 }
 
 bool
@@ -137,7 +138,7 @@ netflock_records_success(const struct netflock *n)
 {
 	const struct lock_run *run = n->call.run;
 
-	return lock_repeats_failures(&n->lock) && run != NULL &&
+	return lock_needs_success(&n->lock) && run != NULL &&
 	    run->status == STATUS_OK && !run->lost;
 }
 

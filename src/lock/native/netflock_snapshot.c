@@ -62,6 +62,7 @@ add_holder(struct snapshot *in, const struct record *r, bool live)
 		.lease_ms = (r->ends > r->kept ? r->ends : r->kept) - now_ms,
 		.ttl_ms = r->ttl,
 		.fence = r->fence,
+		.due = r->due,
 		.limit = r->limit,
 		.names = r->names,
 		.live = live };

@@ -175,22 +175,22 @@ notice_renewal(struct loop *l, enum message_event event, const char *text)
 void
 notice_unreleased(struct loop *l, bool unreplicated)
 {
-	const char *option =
-	    l->job.lock->want.schedule != NULL ? "--attempts" : "--once-per";
+	const char *how = l->job.lock->want.schedule != NULL ? "as a success"
+							     : "for --once-per";
 	bool once = plan_verdict(&l->plan).once;
 	char end[END_SIZE];
 
 	if (unreplicated)
 		notice_say(l, MESSAGE_WARNING,
 		    "the lock is released, but %s; after a failover this run "
-		    "may not count for %s",
-		    l->why.text, option);
+		    "may not count %s",
+		    l->why.text, how);
 	else
 		notice_say(l, MESSAGE_WARNING,
 		    "cannot release the lock: %s; %s%s%s", l->why.text,
 		    describe_end(l, end),
-		    once ? ", and this run does not count for " : "",
-		    once ? option : "");
+		    once ? ", and this run does not count " : "",
+		    once ? how : "");
 }
 
 static void

@@ -32,8 +32,8 @@ struct plan_policy {
 	bool foreground; /* the job is a command that the keeper starts */
 	bool locked;	 /* false: it runs without a lock */
 	bool losable;	 /* the lock has a lease, or a server can lose it */
-	bool once;	 /* a success that is not recorded would be repeated */
-	bool warn_only;	 /* the job continues after a loss */
+	bool once; /* a success must be recorded: see lock_needs_success() */
+	bool warn_only;		 /* the job continues after a loss */
 	bool wait_all, kill_all; /* see interrupt.h */
 };
 

@@ -94,6 +94,10 @@ local function nested(ctx, request, waiter, search)
   end
 end
 
+local function deadlock(ctx, request)
+  return request.chain ~= '' and nested(ctx, request, request, {seen = {}, steps = 150})
+end
+
 -- An ORDER after all others, except those more than a day ahead (rules.md: numbers only rise).
 local function new_order()
   local order = store.now_us
@@ -226,7 +230,8 @@ local function acquire(locks, request, full, ...)
   release_abandoned(ctx, request.job, (select(7, ...)))
   local own = granted(ctx, request)
   local done = (not own or own.state == record.GRANTED) and unnecessary(ctx, request, once, wanted)
-  if done then return withdraw(ctx, request, done) end
+  -- An ancestor's claim must not make this a silent skip.
+  if done then return withdraw(ctx, request, request.job and deadlock(ctx, request) or done) end
   if own then
     confirm(ctx, request)
     return {'held', own.fence, tonumber(own.shared) or 0}
@@ -234,7 +239,7 @@ local function acquire(locks, request, full, ...)
   if #KEYS > 1 then release_partial(ctx, request) end
   -- In this order, since the waiters ahead are known only after the enqueue.
   local final = request.waits and enqueue(ctx, request, tonumber(order))
-    or request.chain ~= '' and nested(ctx, request, request, {seen = {}, steps = 150})
+    or deadlock(ctx, request)
   if final then return final.err and final or withdraw(ctx, request, final) end
   if not admissible(ctx, request) then return refusal(ctx, request) end
   local fence = grant.next_fence(locks, request)

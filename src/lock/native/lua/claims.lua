@@ -7,7 +7,7 @@ local record = require('record')
 local store = require('store')
 
 local now = store.now
-local key = KEYS[1] .. ':freed:#schedule'  -- older releases take other suffixes for foreign keys
+local key = KEYS[1] .. record.SCHEDULE
 local AHEAD_MS, CORRECTION_MS, RETIRED_MS = 600000, 10800000, '34560000000'
 local CLAIM = '(%d+ %d+ %S+ %d+ %S+)'
 local claims = {}
@@ -77,8 +77,20 @@ function claims.acquired(job, request, reply)
   write(job)
 end
 
--- The attempt in RUN has ended, and FAILED whatever its note says.  If the server has lost its
--- claim, that is restored.
+-- Claim again for RUN, if the server has lost that.
+local function restore(job, run)
+  if tonumber(run.fence) > tonumber(job.last.fence) then push(job, run.id, run.fence) end
+end
+
+-- The lease of RUN has been restored.
+function claims.restored(schedule, run)
+  local job = claims.read(schedule)
+  if not job then return end
+  restore(job, run)
+  write(job)
+end
+
+-- The attempt in RUN has ended, and FAILED whatever its note says.
 function claims.released(schedule, run, failed)
   local job = claims.read(schedule)
   if not job or run.state ~= record.ENDED and job.last.id ~= run.id then return end
@@ -86,7 +98,7 @@ function claims.released(schedule, run, failed)
     claims.undo(job, run.id)
     return write(job)
   end
-  if tonumber(run.fence) > tonumber(job.last.fence) then push(job, run.id, run.fence) end
+  restore(job, run)
   for _, claim in ipairs({job.last, job.before}) do
     if claim.id == run.id and claim.status == '-' then
       claim.status = failed and '76' or string.match(run.note, '^r(%d+)') or '-'

@@ -98,7 +98,7 @@ local holder, text = holder_in(stored or '')
 if stored and not holder then return {'foreign', key, 'string'} end
 local waiters = waiter_count >= 1
   and parts.list(key .. ':queue', key .. ':waiters', waiter_count - 1)
-local schedule = run_count > 1 and redis.pcall('GET', key .. ':freed:#schedule') or ''
+local schedule = run_count > 1 and redis.pcall('GET', key .. record.SCHEDULE) or ''
 return {'lock', now, text,
   describe(sharers(), holder_in), redis.call('ZCARD', key .. ':leases'),
   describe(waiters or {}, waiter_in), redis.call('ZCARD', key .. ':queue'),

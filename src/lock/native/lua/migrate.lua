@@ -375,7 +375,8 @@ function operations.renew(lock, request, ...)
 end
 
 function operations.reset(lock, ...)
-  local id, force, by, cancel, back, token = ...
+  local id, force, by, cancel, back, token, retire = ...
+  if retire == '1' and not in_use(lock) then return convert(lock) end
   if number(cancel) > 0 then
     return {'ok', '', 0, cancel_waiters(lock.key, by, token ~= '' and token)}
   end

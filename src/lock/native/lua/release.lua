@@ -12,7 +12,7 @@ if not id or not string.find(fence, '^%d+$') then
 end
 
 -- Fast path: the client holds all locks exclusively, and they have no waiters.
-local locks, held, fast = {}, not ARGV[6], true
+local locks, held, fast = {}, true, not ARGV[6]
 for i = 1, #KEYS do
   local lock = store.read(locks, KEYS[i])
   if not lock then return {'foreign', KEYS[i], redis.call('TYPE', KEYS[i]).ok} end
@@ -25,7 +25,9 @@ end
 if not fast then
   local moving = require('resharding').refusal()
   if not moving then return require('release_slow')(locks, unpack(ARGV, 1, 8)) end
-  if not held then return moving end
+  -- Without a retry to prevent, readers can take a scheduled run's result from its record.
+  local recorded = not ARGV[6] or state == record.ENDED and string.find(ARGV[8] or '', '^%d+ 1 ')
+  if not held or not recorded then return moving end
 end
 for i = 1, #KEYS do
   local lock = locks[KEYS[i]]

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- renew TAIL FENCE SLOT [KILLED LEASE PART]: extend a lease, or restore one that the server lost.
+-- renew TAIL FENCE SLOT [KILLED LEASE PART SCHEDULE]: extend a lease, or restore a lost one.
 
 local record = require('record')
 local store = require('store')
@@ -27,7 +27,7 @@ if not fast then
   if require('resharding').refusal() then
     return require('renew_parts')(ends, false, tail, unpack(ARGV, 2, 4))
   end
-  return require('renew_slow')(locks, ends, tail, unpack(ARGV, 2, 4))
+  return require('renew_slow')(locks, ends, tail, unpack(ARGV, 2, 7))
 end
 for i = 1, #KEYS do
   local lock = locks[KEYS[i]]

@@ -46,7 +46,7 @@ local function extend(own, claim, ends)
 end
 
 return function(locks, ends, ...)
-  local ctx, tail, fence, slot, killed = store.context(locks), ...
+  local ctx, tail, fence, slot, killed, _, _, schedule = store.context(locks), ...
   local claim, left, restored = holders.claim(tail, fence), math.huge, false
   claim.slot, claim.killed = tonumber(slot), killed == '1'
   for i, key in ipairs(KEYS) do
@@ -65,6 +65,7 @@ return function(locks, ends, ...)
     if confirmed then extend(own, claim, ends) else restore(locks[key], claim, ends) end
   end
   if not restored then return {'ok', left, 0} end
+  if schedule then require('claims').restored(schedule, claim) end
   -- A server that went back to older data may have the client in a queue.
   require('scheduler').dequeue(ctx, claim)
   return {'ok', -1, 1}

@@ -42,6 +42,12 @@ local function time_of(fields, entry)
   return at
 end
 
+-- Whether the job KEY has a schedule and is not retired.
+local function is_scheduled(key)
+  local text = redis.pcall('GET', key .. record.SCHEDULE)
+  return type(text) == 'string' and string.find(text, '\n', 1, true)
+end
+
 -- Count EVENT, unless ENTRY is later than `event.unless_after`.  False if KEY is unavailable.
 local function add(key, entry, event)
   local fields = read(key .. SUFFIX)
@@ -57,7 +63,9 @@ local function add(key, entry, event)
   if last_run == 0 or entry ~= SKIP and event.at >= last_run then fields[HOST] = event.host end
   local life = math.max(last_run, time_of(fields, SKIP)) + event.keep - now
   if life <= 0 then return type(redis.pcall('DEL', key .. SUFFIX)) == 'number' end
-  return not redis.pcall('SET', key .. SUFFIX, table.concat(fields, ' '), 'PX', life .. '').err
+  -- A yearly job's health depends on it, also after a run without the schedule.
+  local expiry = event.keep == DEFAULT_MS and is_scheduled(key) and {} or {'PX', life .. ''}
+  return not redis.pcall('SET', key .. SUFFIX, table.concat(fields, ' '), unpack(expiry)).err
 end
 
 -- Count RUN, a record that has ended, unless its entry is later than UNLESS_AFTER.  If the summary

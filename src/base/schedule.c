@@ -15,7 +15,7 @@
 /* cron takes a longer clock change for a correction, and follows the clock. */
 #define CHANGE_MAX (180 * MINUTE)
 /* 29 February falls on a given weekday at least once in 40 years. */
-#define SEARCH_MAX (41 * 366 * DAY)
+#define SEARCH_MAX (DAY * 366 * 41)
 
 enum { MINUTES, HOURS, DAYS, MONTHS, WEEKDAYS };
 

@@ -1,0 +1,357 @@
+/* SPDX-License-Identifier: MIT */
+/* Zones are POSIX rules here, so that these tests need no tzdata. */
+#include "base/schedule.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include <cmocka.h>
+
+#include "base/failure.h"
+
+#define COUNT(array) (sizeof(array) / sizeof(*(array)))
+#define BERLIN "CET-1CEST,M3.5.0,M10.5.0/3"
+#define HAVANA "CST5CDT,M3.2.0/0,M11.1.0/1"
+#define LORD_HOWE "<+1030>-10:30<+11>-11,M10.1.0,M4.1.0"
+#define THREE_HOURS "AAA0BBB-3,M3.5.0/1,M10.5.0/4"
+
+/* All times are in UTC. */
+struct row {
+	const char *text, *now, *latest, *next;
+};
+
+static struct schedule
+parse(const char *text, const char *zone)
+{
+	struct schedule s;
+	struct failure f;
+
+	if (schedule_parse(&s, span_of(text), &f) == -1)
+		fail_msg("'%s': %s\n", text, f.text);
+	assert_int_equal(zone_find(&s.zone, zone, NULL), 0);
+	return s;
+}
+
+static int64_t
+ms_of(const char *text)
+{
+	struct tm tm = { 0 };
+
+	if (strcmp(text, "never") == 0)
+		return -1;
+	assert_non_null(strptime(text, "%Y-%m-%d %H:%M", &tm));
+	return (int64_t)timegm(&tm) * 1000;
+}
+
+/* Each row holds from the first ms of its minute to the last. */
+static void
+check(const char *zone, const struct row *rows, size_t count)
+{
+	for (const struct row *r = rows; r < rows + count; r++) {
+		struct schedule s = parse(r->text, zone);
+		char one[SCHEDULE_TIME], other[SCHEDULE_TIME];
+
+		for (int64_t ms = 0; ms < 60000; ms += 59999) {
+			int64_t now = ms_of(r->now) + ms;
+			int64_t latest = schedule_latest(&s, now);
+			int64_t next = schedule_next(&s, now);
+
+			if (latest != ms_of(r->latest) ||
+			    next != ms_of(r->next))
+				fail_msg("'%s' at %s: %s and %s\n", r->text,
+				    r->now, schedule_time(one, latest),
+				    schedule_time(other, next));
+		}
+	}
+}
+
+static void
+lists_ranges_steps_and_nicknames_name_due_times(void **state)
+{
+	static const struct row rows[] = {
+		{ "* * * * *", "2025-01-15 03:15", "2025-01-15 03:15",
+		    "2025-01-15 03:16" },
+		{ "15 3 * * *", "2025-01-15 03:14", "2025-01-14 03:15",
+		    "2025-01-15 03:15" },
+		{ "15 3 * * *", "2025-01-15 03:15", "2025-01-15 03:15",
+		    "2025-01-16 03:15" },
+		{ "*/25 * * * *", "2025-12-31 23:59", "2025-12-31 23:50",
+		    "2026-01-01 00:00" },
+		{ "5,10-40/20 9-17 * * *", "2025-01-15 08:00",
+		    "2025-01-14 17:30", "2025-01-15 09:05" },
+		{ "0 0 1 */5 *", "2025-07-01 00:00", "2025-06-01 00:00",
+		    "2025-11-01 00:00" },
+		{ "0 9 * * mon-fri", "2025-01-18 12:00", "2025-01-17 09:00",
+		    "2025-01-20 09:00" },
+		{ "@weekly", "2025-01-15 12:00", "2025-01-12 00:00",
+		    "2025-01-19 00:00" },
+	};
+
+	(void)state;
+	check("UTC0", rows, COUNT(rows));
+}
+
+static void
+one_day_field_is_enough_unless_one_begins_with_a_star(void **state)
+{
+	static const struct row rows[] = {
+		{ "0 0 13 * fri", "2025-01-11 00:00", "2025-01-10 00:00",
+		    "2025-01-13 00:00" },
+		{ "0 0 */2 * fri", "2025-01-11 00:00", "2025-01-03 00:00",
+		    "2025-01-17 00:00" },
+		{ "0 0 1-31/2 * fri", "2025-01-10 00:00", "2025-01-10 00:00",
+		    "2025-01-11 00:00" },
+		{ "0 0 13 * */5", "2025-01-11 00:00", "2024-12-13 00:00",
+		    "2025-04-13 00:00" },
+		{ "0 0 13 * 0-6", "2025-01-20 00:00", "2025-01-20 00:00",
+		    "2025-01-21 00:00" },
+		{ "0 0 30 2 mon", "2025-01-11 00:00", "2024-02-26 00:00",
+		    "2025-02-03 00:00" },
+	};
+
+	(void)state;
+	check("UTC0", rows, COUNT(rows));
+}
+
+static void
+rare_days_are_found_and_impossible_ones_are_not(void **state)
+{
+	static const struct row rows[] = {
+		{ "0 0 31 * *", "2025-02-15 00:00", "2025-01-31 00:00",
+		    "2025-03-31 00:00" },
+		{ "0 0 29 2 *", "2025-01-15 00:00", "2024-02-29 00:00",
+		    "2028-02-29 00:00" },
+		{ "0 0 29 2 */7", "2025-01-15 00:00", "2004-02-29 00:00",
+		    "2032-02-29 00:00" },
+		{ "0 0 30 2 *", "2025-01-15 00:00", "never", "never" },
+		{ "15 3 * * *", "1970-01-01 00:00", "never",
+		    "1970-01-01 03:15" },
+	};
+	static const struct row wide[] = {
+		{ "0 0 29 2 */7", "2100-01-01 00:00", "2088-02-29 00:00", "2128-02-29 00:00" },
+	}, narrow[] = {
+		{ "@yearly", "2038-01-02 00:00", "2038-01-01 00:00", "never" },
+	};
+
+	(void)state;
+	check("UTC0", rows, COUNT(rows));
+	check("UTC0", sizeof(time_t) > 4 ? wide : narrow, 1);
+}
+
+/* At 01:00 UTC, the clock goes from 02:00 to 03:00. */
+static void
+a_skipped_hour_is_made_up_for_only_by_fixed_time_jobs(void **state)
+{
+	static const struct row rows[] = {
+		{ "30 2 * * *", "2025-03-30 00:59", "2025-03-29 01:30",
+		    "2025-03-30 01:00" },
+		{ "30 2 * * *", "2025-03-30 12:00", "2025-03-30 01:00",
+		    "2025-03-31 00:30" },
+		{ "0,30 2,3 * * *", "2025-03-30 01:00", "2025-03-30 01:00",
+		    "2025-03-30 01:30" },
+		{ "59 1 * * *", "2025-03-30 01:00", "2025-03-30 00:59",
+		    "2025-03-30 23:59" },
+		{ "30 * * * *", "2025-03-30 01:00", "2025-03-30 00:30",
+		    "2025-03-30 01:30" },
+		{ "*/30 2 * * *", "2025-03-30 01:00", "2025-03-29 01:30",
+		    "2025-03-31 00:00" },
+	};
+
+	(void)state;
+	check(BERLIN, rows, COUNT(rows));
+}
+
+/* At 01:00 UTC, the clock goes from 03:00 to 02:00. */
+static void
+a_repeated_hour_counts_twice_only_for_wildcard_jobs(void **state)
+{
+	static const struct row rows[] = {
+		{ "30 2 * * *", "2025-10-26 01:30", "2025-10-26 00:30",
+		    "2025-10-27 01:30" },
+		{ "0,59 2,3 * * *", "2025-10-26 01:59", "2025-10-26 00:59",
+		    "2025-10-26 02:00" },
+		{ "30 * * * *", "2025-10-26 01:00", "2025-10-26 00:30",
+		    "2025-10-26 01:30" },
+		{ "*/30 2 * * *", "2025-10-26 00:45", "2025-10-26 00:30",
+		    "2025-10-26 01:00" },
+		{ "@hourly", "2025-10-26 01:00", "2025-10-26 01:00",
+		    "2025-10-26 02:00" },
+	};
+
+	(void)state;
+	check(BERLIN, rows, COUNT(rows));
+}
+
+static void
+clocks_also_change_at_midnight_and_by_other_amounts(void **state)
+{
+	static const struct row havana[] = {
+		{ "@daily", "2025-03-09 05:00", "2025-03-09 05:00",
+		    "2025-03-10 04:00" },
+		{ "@daily", "2025-11-02 05:00", "2025-11-02 04:00",
+		    "2025-11-03 05:00" },
+	};
+	static const struct row lord_howe[] = {
+		{ "15 2 * * *", "2025-10-04 16:00", "2025-10-04 15:30",
+		    "2025-10-05 15:15" },
+		{ "45 1 * * *", "2025-04-05 15:15", "2025-04-05 14:45",
+		    "2025-04-06 15:15" },
+	};
+	/* cron takes three hours for a correction only if they are skipped. */
+	static const struct row three_hours[] = {
+		{ "30 2 * * *", "2025-03-30 12:00", "2025-03-29 02:30",
+		    "2025-03-30 23:30" },
+		{ "30 2 * * *", "2025-10-26 12:00", "2025-10-25 23:30",
+		    "2025-10-27 02:30" },
+	};
+
+	(void)state;
+	check(HAVANA, havana, COUNT(havana));
+	check(LORD_HOWE, lord_howe, COUNT(lord_howe));
+	check(THREE_HOURS, three_hours, COUNT(three_hours));
+}
+
+static void
+schedules_are_the_same_if_they_mean_the_same(void **state)
+{
+	static const struct {
+		const char *one, *other;
+		bool same;
+	} pairs[] = {
+		{ "@hourly", "0 * * * *", true },
+		{ "@midnight", "0 0 * * *", true },
+		{ "@monthly", "0 0 1 * *", true },
+		{ "@annually", "0 0 1 JAN *", true },
+		{ " 05\t3  * * Sun ", "5 3 * * 7", true },
+		{ "0 0 * * fri-sun", "0 0 * * 0,5,6", true },
+		{ "0 0 * oct-dec/2 *", "0 0 * 12,10 *", true },
+		{ "0 0 * * 1", "0 0 * * 2", false },
+		{ "0 * * * *", "0 0-23 * * *", false },
+		{ "0 0 * * 1", "0 0 1-31 * 1", false },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(pairs); i++) {
+		struct schedule one = parse(pairs[i].one, "UTC0");
+		struct schedule other = parse(pairs[i].other, "UTC0");
+
+		if (schedule_same_fields(&one, &other) != pairs[i].same)
+			fail_msg("'%s', '%s'\n", pairs[i].one, pairs[i].other);
+	}
+}
+
+static void
+a_bad_schedule_is_refused_with_its_cause(void **state)
+{
+	static const char *const rows[][2] = {
+		{ "", "0 fields" },
+		{ "* * * *", "4 fields" },
+		{ "0 15 3 * * *", "6 fields" },
+		{ "* * *\n* *", "several lines" },
+		{ "@reboot", "'@reboot' names no due time" },
+		{ "60 * * * *", "minute '60' (use 0 to 59)" },
+		{ "* 24 * * *", "hour '24' (use 0 to 23)" },
+		{ "* * 0 * *", "day of month '0' (use 1 to 31)" },
+		{ "* * 1-32 * *", "day of month '1-32'" },
+		{ "* * L * *", "day of month 'L'" },
+		{ "* * ? * *", "day of month '?'" },
+		{ "* * * 13 *", "month '13' (use 1 to 12 or three letters)" },
+		{ "* * * mon *", "month 'mon'" },
+		{ "* * * * 8", "day of week '8'" },
+		{ "* * * * monday", "day of week 'monday'" },
+		{ "* * * * 1#2", "day of week '1#2'" },
+		{ "1, * * * *", "minute '1,'" },
+		{ "1- * * * *", "minute '1-'" },
+		{ "-1 * * * *", "minute '-1'" },
+		{ "*-5 * * * *", "minute '*-5'" },
+		{ "5/10 * * * *", "a step only after * or a range" },
+		{ "*/0 * * * *", "a step of at least 1" },
+		{ "*/ * * * *", "a step of at least 1" },
+		{ "* 22-2 * * *", "the lower end of a range first" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		struct failure f = { 0 };
+		struct schedule s;
+
+		if (schedule_parse(&s, span_of(rows[i][0]), &f) != -1 ||
+		    f.status != STATUS_USAGE ||
+		    strstr(f.text, rows[i][1]) == NULL)
+			fail_msg("'%s': '%s'\n", rows[i][0], f.text);
+	}
+}
+
+static void
+an_unknown_zone_is_not_taken_for_utc(void **state)
+{
+	static const char *const unknown[] = { "Europe/Nowhere", "Berlin",
+		"../zoneinfo/UTC", "/dev/null", "CET-1 CEST", "CET-1CEST,M3" };
+	struct zone z;
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(unknown); i++)
+		if (zone_find(&z, unknown[i], NULL) != -1)
+			fail_msg("'%s'\n", unknown[i]);
+	assert_int_equal(zone_find(&z, "UTC", NULL), 0);
+	assert_string_equal(z.rule, "UTC0");
+}
+
+static void
+a_zone_that_only_another_host_knows_follows_its_rule(void **state)
+{
+	struct schedule s = parse("15 3 * * *", "UTC0");
+
+	(void)state;
+	assert_int_equal(zone_find_remote(&s.zone, "Far/Away", BERLIN), 0);
+	assert_string_equal(s.zone.name, "Far/Away");
+	assert_int_equal(schedule_next(&s, ms_of("2025-07-01 00:00")),
+	    ms_of("2025-07-01 01:15"));
+	assert_int_equal(zone_find_remote(&s.zone, "Far/Away", "-"), -1);
+}
+
+static void
+the_process_keeps_its_own_zone(void **state)
+{
+	struct schedule s = parse("15 3 * * *", BERLIN);
+	char text[SCHEDULE_TIME];
+
+	(void)state;
+	assert_int_equal(setenv("TZ", "EST5", 1), 0);
+	assert_string_equal(
+	    schedule_time(text, schedule_latest(&s, INT64_C(1736942400000))),
+	    "2025-01-15 02:15 UTC");
+	assert_string_equal(getenv("TZ"), "EST5");
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(
+		    lists_ranges_steps_and_nicknames_name_due_times),
+		cmocka_unit_test(
+		    one_day_field_is_enough_unless_one_begins_with_a_star),
+		cmocka_unit_test(
+		    rare_days_are_found_and_impossible_ones_are_not),
+		cmocka_unit_test(
+		    a_skipped_hour_is_made_up_for_only_by_fixed_time_jobs),
+		cmocka_unit_test(
+		    a_repeated_hour_counts_twice_only_for_wildcard_jobs),
+		cmocka_unit_test(
+		    clocks_also_change_at_midnight_and_by_other_amounts),
+		cmocka_unit_test(schedules_are_the_same_if_they_mean_the_same),
+		cmocka_unit_test(a_bad_schedule_is_refused_with_its_cause),
+		cmocka_unit_test(an_unknown_zone_is_not_taken_for_utc),
+		cmocka_unit_test(
+		    a_zone_that_only_another_host_knows_follows_its_rule),
+		cmocka_unit_test(the_process_keeps_its_own_zone),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

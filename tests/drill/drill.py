@@ -2,13 +2,16 @@
 # SPDX-License-Identifier: MIT
 """Do routine maintenance on real servers while jobs run with netflock's default settings, and count the damage.
 
-A planned operation fails on any overlap, double run or killed job, and on a stall of 5 s.  An unplanned one fails on a
-killed job, and on an overlap or a double run that no lost write explains.  The status is 1 if any round fails.
+A planned operation fails on any overlap, double run, lost due time or killed job, and on a stall of 5 s.  An unplanned
+one fails on a killed job, and on an overlap or a double run that no lost write explains.  The status is 1 if any round
+fails.
 
     runs           commands that started during or after the operation
+    due times      for which jobs with --schedule were called, before the operation or later
     refused        newcomers that gave up while no lock could be granted, which is allowed
     overlaps       commands that found the local flock of their lock or slot taken
-    double runs    --once-per and --min-hold jobs that ran again
+    double runs    --once-per and --min-hold jobs that ran again, and due times with a second start
+    lost           due times that no punctual host started, although none was refused
     killed         jobs with an unexpected exit status, whether or not their command had started
     errors         rounds in which the operation itself failed, or nothing ran
     longest stall  the longest time in which a lock was wanted and had room, but no command started

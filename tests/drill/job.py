@@ -13,8 +13,10 @@ from runner.launcher import DIE_WITH_PARENT
 # Before Python 3.11.5, vfork() blocks all threads until the child runs, which delays their timestamps under load.
 subprocess._USE_VFORK = False
 
-# The command tries a local flock, reports the result, and keeps the flock until its standard input is closed.
-COMMAND = 'exec 9>>"{file}"; if flock -n {mode} 9; then echo alone; else echo overlap; fi; read -r _; exit 0'
+# The command tries a local flock, reports the result and its due time, and keeps the flock until its standard input
+# is closed.
+COMMAND = ('exec 9>>"{file}"; if flock -n {mode} 9; then how=alone; else how=overlap; fi; '
+           'echo "$how $NETFLOCK_DUE"; read -r _; exit 0')
 
 
 @dataclasses.dataclass(frozen=True)
@@ -29,12 +31,14 @@ class Lock:
 class Job:
     """The times are those of time.monotonic(), or None if the event has not happened."""
 
-    def __init__(self, lock, options, seconds, may_be_busy):
+    def __init__(self, lock, options, seconds, may_be_busy, due=None):
         self.lock, self.options = lock, (*lock.options, *options)
         self.seconds = seconds  # how long the command runs; None: until end_command()
         self.may_be_busy = may_be_busy
+        self.due, self.reported_due = due, None  # in seconds since 1970: by its --schedule, and by NETFLOCK_DUE
         self.arrived = self.started = self.ended = self.exited = None
         self.overlapped = self.abandoned = False
+        self.late = False  # other hosts have called for its due time, and have ended
         self.process = self.status = None
         self.stderr = ""
         self.launched = threading.Event()
@@ -58,7 +62,9 @@ class Job:
         self.launched.set()
         with self.process:
             if report := self.process.stdout.readline():
-                self.started, self.overlapped = time.monotonic(), report != "alone\n"
+                how, _, due = report.strip().partition(" ")
+                self.started, self.overlapped = time.monotonic(), how != "alone"
+                self.reported_due = int(due) if due else None
                 # The output becomes readable early if the command is killed.
                 select.select([self.process.stdout], [], [], self.seconds)
                 self.end_command()

@@ -12,10 +12,20 @@ import time
 
 from job import Job, Lock
 from tools.topology import wait_until
+from verdict import BUSY
 
 SHARED, NONBLOCK = ("--shared",), ("-n",)
 SLOTS = 2
 NEWCOMER_SECONDS = 3.0  # long enough to meet a rival that has found another master
+HOSTS = 2  # that call a scheduled job on time
+
+
+def schedule_options(due):
+    """A round cannot wait for minutes to pass, so each call has a schedule that names one minute of the past.
+
+    -E tells a skip from a run.
+    """
+    return ("--schedule", time.strftime("TZ=UTC %M %H %d %m *", time.gmtime(due)), "-E", str(BUSY))
 
 
 def job_environment(url):
@@ -32,6 +42,7 @@ class Load:
         self.jobs, self.holders, self.threads = [], [], []
         self.numbers = itertools.count(1)
         self.stopping = threading.Event()
+        self.dues = itertools.count((int(time.time()) - 86400) // 60 * 60, 60)
 
     def lock(self, kind, options=(), **properties):
         return Lock(self.operation.lock_name(f"{kind}-{next(self.numbers)}"), options, **properties)
@@ -45,8 +56,8 @@ class Load:
         self.threads.append(thread)
         return thread
 
-    def submit(self, lock, options=(), seconds=0.1, may_be_busy=False):
-        job = Job(lock, options, seconds, may_be_busy)
+    def submit(self, lock, options=(), seconds=0.1, may_be_busy=False, due=None):
+        job = Job(lock, (*options, *(schedule_options(due) if due else ())), seconds, may_be_busy, due)
         job.thread = self.in_background(job.run, *self.context)
         self.jobs.append(job)
         return job
@@ -70,6 +81,9 @@ class Load:
             wanted.append((self.lock("held-shared", spanned=True), SHARED, 2))
             wanted.append((self.slots_lock("held-slots", spanned=True), (), SLOTS))
         self.holders = [self.submit(lock, options, None) for lock, options, count in wanted for _ in range(count)]
+        if self.operation.native:
+            self.holders.append(self.submit(self.lock("held-due", spanned=True), NONBLOCK, None, due=next(self.dues)))
+            self.submit(self.lock("due"), NONBLOCK, due=next(self.dues)).thread.join()
         wait_until(lambda: all(job.started or job.exited for job in self.holders), "the holders run")
         for lock, _, _ in wanted * 2:
             self.submit(lock)
@@ -87,6 +101,8 @@ class Load:
             self.contend(self.lock("shared"), [SHARED, SHARED, ()], 1.0)
             self.repeat(0.6, self.run_once, "once-per", ("--once-per", "1d"))
             self.repeat(1.0, self.run_once, "min-hold", ("-n", "--min-hold", "1h"))
+            self.repeat(1.5, self.claim_new_lock)
+            self.repeat(0.6, self.call_on_all_hosts, self.lock("cron"))
 
     def contend(self, lock, contenders, seconds):
         """Each contender queues again when its job has ended."""
@@ -117,6 +133,20 @@ class Load:
         if time.monotonic() <= self.new_locks_until:
             self.submit(self.lock(kind, options, once=True), seconds=random.uniform(0.1, 1.5))
 
+    def claim_new_lock(self):
+        """No later claim covers up the loss of this one, which retry_once_jobs() would find."""
+        if time.monotonic() <= self.new_locks_until:
+            self.submit(self.lock("due"), NONBLOCK, random.uniform(0.1, 1.5), due=next(self.dues))
+
+    def call_on_all_hosts(self, lock):
+        """The hosts race for the next due time, and a late one calls when their calls have ended."""
+        due = next(self.dues)
+        for job in [self.submit(lock, NONBLOCK, may_be_busy=True, due=due) for _ in range(HOSTS)]:
+            job.thread.join()
+        job = self.submit(lock, NONBLOCK, may_be_busy=True, due=due)
+        job.late = True
+        job.thread.join()
+
     def stop(self):
         """Stop the arrivals, and end the commands of the holders."""
         self.stopping.set()
@@ -128,9 +158,12 @@ class Load:
         return all(job.exited or (job.waits and not job.started) for job in self.jobs)
 
     def retry_once_jobs(self):
-        """The --once-per jobs wait, so that a lease whose release was lost cannot hide a double run."""
+        """The --once-per and --schedule jobs wait, so that a lease whose release was lost cannot hide a double run."""
         for lock in {job.lock for job in self.jobs if job.lock.once and job.started}:
             self.submit(lock, may_be_busy=True)
+            time.sleep(0.02)
+        for lock, due in {job.lock: job.due for job in self.jobs if job.due and job.started}.items():
+            self.submit(lock, ("-w", "1h"), may_be_busy=True, due=due)
             time.sleep(0.02)
 
     def drain(self, patience):

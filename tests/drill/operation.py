@@ -22,7 +22,7 @@ class Operation:
 
     name = None
     planned = True
-    native = True  # the backend has queues, shared locks, slots, --min-hold and --once-per
+    native = True  # the backend has queues, shared locks, slots, --min-hold, --once-per and --schedule
     other_protocols = ()
     new_locks_seconds = 45  # how long newcomers may keep arriving with unused names
 

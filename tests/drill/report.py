@@ -5,10 +5,11 @@ import collections
 import sys
 
 from runner.tap import Tap
-from verdict import DOUBLE_RUN, KILLED, OTHER, OVERLAP
+from verdict import DOUBLE_RUN, KILLED, LOST, OTHER, OVERLAP
 
 EXAMPLES = 2  # findings of each kind that are shown for a round, unless all are asked for
-COLUMNS = ("rounds", "runs", "refused", "overlaps", "double runs", "killed", "errors", "longest stall", "verdict")
+COLUMNS = ("rounds", "runs", "due times", "refused", "overlaps", "double runs", "lost", "killed", "errors",
+           "longest stall", "verdict")
 
 
 def failed_rounds(results):
@@ -37,8 +38,9 @@ def print_round(name, number, result, verbose):
 def row(results):
     counts = collections.Counter(finding.kind for result in results for finding in result.findings)
     failed = failed_rounds(results)
-    return (len(results), sum(result.runs for result in results), sum(result.refused for result in results),
-            *(counts[kind] for kind in (OVERLAP, DOUBLE_RUN, KILLED, OTHER)),
+    return (len(results), sum(result.runs for result in results), sum(result.dues for result in results),
+            sum(result.refused for result in results),
+            *(counts[kind] for kind in (OVERLAP, DOUBLE_RUN, LOST, KILLED, OTHER)),
             f"{max(result.stall for result in results):.1f} s", f"{failed} FAILED" if failed else "ok")
 
 
@@ -50,7 +52,8 @@ def table(outcomes):
     for name, *cells in rows:
         yield "  ".join([name.ljust(widths[0]), *map(str.rjust, cells, widths[1:])])
     if not all(kind.planned for kind in outcomes):
-        yield "* unplanned: stalls are not judged, nor are overlaps and double runs after a write that Redis may lose"
+        yield ("* unplanned: stalls and lost due times are not judged, "
+               "nor are overlaps and double runs after a write that Redis may lose")
 
 
 def print_tap(outcomes, verbose):
@@ -58,7 +61,7 @@ def print_tap(outcomes, verbose):
     for line in table(outcomes):
         print("##", line)
     for kind, results in outcomes.items():
-        claim = "no job overlaps, runs twice, stalls or is killed" if kind.planned else "no job is killed"
+        claim = "no job overlaps, runs twice, stalls, is lost or is killed" if kind.planned else "no job is killed"
         tap.check(not failed_rounds(results), f"{kind.name}: {claim}")
         tap.note(*(line for result in results for line in details(result, verbose)))
     tap.finish()

@@ -7,6 +7,7 @@ import math
 
 UNAVAILABLE, BUSY = 69, 75
 OVERLAP, DOUBLE_RUN, KILLED, STALL, OTHER = "overlap", "double run", "killed", "stall", "error"
+LOST = "lost"
 # A job that arrives this shortly before an outage may not have reached the server yet.
 CONNECT_SECONDS = 1.0
 STALL_BOUND_SECONDS = 5  # also the default of --connect-timeout
@@ -36,6 +37,7 @@ class Result:
 
     findings: list
     runs: int = 0  # commands that started after the operation had begun
+    dues: int = 0  # due times for which a scheduled job was called
     refused: int = 0  # newcomers that were rightly turned away during an outage
     stall: float = 0.0
 
@@ -94,6 +96,22 @@ def find_conflicts(jobs, timeline):
         yield Finding(DOUBLE_RUN, text, runs[0].exited < timeline.durable)
 
 
+def find_wrong_starts(jobs, timeline):
+    """Each due time among the JOBS of one lock has one start."""
+    for due in sorted({job.due for job in jobs if job.due}):
+        calls = [job for job in jobs if job.due == due]
+        runs = sorted((job for job in calls if job.started), key=lambda job: job.started)
+        text = "\n".join(describe(job, timeline) for job in calls)
+        if len(runs) > 1:
+            yield Finding(DOUBLE_RUN, text, runs[0].started < timeline.durable)
+        # The late host must not hide that those on time have all skipped.
+        if all(run.late for run in runs) and not any(is_refused(job, timeline) for job in calls):
+            yield Finding(LOST, text, timeline.planned)
+        for run in runs:
+            if run.reported_due != due:
+                yield Finding(OTHER, f"NETFLOCK_DUE is {run.reported_due}, not {due}\n{describe(run, timeline)}")
+
+
 def longest_stall(jobs, timeline):
     """Return the length and the start of the longest time in which the lock of JOBS was wanted and had room."""
     changes = [(timeline.embargo[0], "embargo", 1), (timeline.embargo[1], "embargo", -1)]
@@ -116,12 +134,14 @@ def longest_stall(jobs, timeline):
 def judge(jobs, timeline):
     result = Result(list(find_killed(jobs, timeline)))
     result.runs = sum(job.started > timeline.began for job in jobs if job.started)
+    result.dues = len({job.due for job in jobs if job.due})
     result.refused = sum(is_refused(job, timeline) for job in jobs)
     by_lock = collections.defaultdict(list)
     for job in jobs:
         by_lock[job.lock].append(job)
     for its_jobs in by_lock.values():
         result.findings += find_conflicts(its_jobs, timeline)
+        result.findings += find_wrong_starts(its_jobs, timeline)
         seconds, since = longest_stall(its_jobs, timeline)
         result.stall = max(result.stall, seconds)
         if timeline.planned and seconds >= timeline.stall_bound:

@@ -15,6 +15,8 @@ $B/targets/%: tests/fuzz/fuzz_%.c tests/fuzz/fuzz.c tests/fuzz/fuzz.h tests/fuzz
 	$(compile) -Isrc -MF $@.d -o $@ $< tests/fuzz/fuzz.c $(driver) -pie $B/libnetflock.a $(LDFLAGS) $(pkg_libs)
 $B/faulty-netflock: tests/sanitizers/fault.c $B/obj/main.o $B/libnetflock.a
 	$(link) -Wl,--wrap=descriptors_null -o $@ $^ $(pkg_libs)
+$B/due-times: tests/schedule/due.c $B/libnetflock.a
+	$(compile) -Isrc -o $@ $< -pie $B/libnetflock.a $(LDFLAGS) $(pkg_libs)
 build/tools/%: tests/tools/%.c | build/tools
 	$(CC) -std=c11 -D_GNU_SOURCE -O2 $(warnings) -o $@ $<
 build/tools/%.so: tests/tools/%.c | build/tools
@@ -33,13 +35,15 @@ build/released/%/build/netflock:
 	else echo 'build/released: git cannot find commit $*, so its compatibility tests will fail; use a full clone' >&2; fi
 build/promtool:
 	@sh tests/tools/promtool.sh $@ || echo '$@: cannot fetch promtool, so cli/prometheus will fail; put one on PATH' >&2
+build/cron:
+	@sh tests/tools/unpack.sh cron /usr/sbin/cron $@ || echo '$@: cannot fetch the package cron, so schedule/cron will fail' >&2
 build/lua build/tools $B/obj $B/unit $B/targets:
 	@mkdir -p $@
 
 # "programs" is what the quick tests need.  "suite" adds what needs more than the source tree.
 .PHONY: programs
 programs: $B/netflock $(units) $(if $(filter --sanitizers,$(T)),,$(fuzzers)) $(tools) $(if $(filter asan,$(VARIANT)),$B/faulty-netflock)
-suite: programs build/node build/promtool $(patsubst %,build/released/%/build/netflock,a1bdf3a 02ab648 a37e884)
+suite: programs $B/due-times build/node build/promtool build/cron $(patsubst %,build/released/%/build/netflock,a1bdf3a 02ab648 a37e884)
 selection := $(or $(T),$(if $(VARIANT),,--quick))
 check: $(if $(filter --quick --sanitizers,$(selection)),programs,suite)
 	@NETFLOCK=$(CURDIR)/$B/netflock NETFLOCK_BUILD=$(CURDIR)/$B VARIANT=$(VARIANT) tests/run $(selection)

@@ -21,6 +21,8 @@ SHORT = {
     "static": None,
     "drill": None,
 }
+# The arguments that --long alone adds to these jobs, because CI has no time for them.
+LONGER = {"schedule/compare": ["20", "2"], "schedule/cron": ["--all-zones"]}
 # The jobs of "make check" begin with one of these. With installing and building they must take less than five minutes on two processors.
 # They may use only the packages of $quick in bootstrap.sh.
 QUICK = ("unit/", "fuzz/", "layers", "protocols/directed", "protocols/histories", "protocols/page", "faults/chaos", "faults/matrix",
@@ -69,13 +71,16 @@ def text_of(path):
 
 def proofs():
     """Programs that print TAP, without their arguments: [(name, argv, limit)]"""
-    found = [("model", ["sh", f"{ROOT}/tests/model/check.sh"], 420)]
+    found = [("model", ["sh", f"{ROOT}/tests/model/check.sh"], 420),
+             ("schedule/compare", [f"{ROOT}/tests/schedule/compare.py"], 300)]
     if not os.environ.get("VARIANT"):
         found.append(("builds", ["bash", f"{ROOT}/tests/builds.sh"], 120))
         found.append(("static", ["bash", f"{ROOT}/tests/static.sh"], 600))
         # One round of each operation, all at once: they mostly wait.  "make drill" runs twenty.
         one_round = ["--tap", "--rounds", "1", "--parallel", "10", "--patience", "15"]
         found.append(("drill", [f"{ROOT}/tests/drill/drill.py", *one_round], 300))
+        # A sanitizer's library or a static program would keep libfaketime out.
+        found.append(("schedule/cron", [f"{ROOT}/tests/schedule/cron.py"], 300))
     longest = 420 + float(os.environ.get("CHAOS_SECONDS") or 0)
     for group in ("protocols", "faults"):
         for path in sorted(glob.glob(f"{ROOT}/tests/{group}/*.py")):
@@ -95,6 +100,8 @@ def find_proofs(short, long):
             yield Job(name, argv, limit)
         elif short and some is not None:
             yield Job(name, argv + some, limit)
+        elif not short and name in LONGER:
+            yield Job(name, argv + LONGER[name], limit)
 
 
 def find_bats(short, long):

@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * Preloaded into cron (build/tools/cronshim.so), so that a test decides when
+ * its sleep ends: see tests/schedule/hosts.py.
+ */
+#include <errno.h>
+#include <grp.h>
+#include <stdio.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+/* Wait for all jobs, print SECONDS, and return when a byte arrives. */
+unsigned
+sleep(unsigned seconds)
+{
+	ssize_t len;
+	char byte;
+
+	while (wait(NULL) != -1 || errno == EINTR)
+		continue;
+	dprintf(STDOUT_FILENO, "%u\n", seconds);
+	do
+		len = read(STDIN_FILENO, &byte, 1);
+	while (len == -1 && errno == EINTR);
+	if (len != 1)
+		_exit(0);
+	return 0;
+}
+
+/* A user namespace forbids this call, and cron would then start no job. */
+int
+initgroups(const char *user, gid_t group)
+{
+	(void)user;
+	(void)group;
+	return 0;
+}

@@ -19,6 +19,7 @@ struct printing {
 	const struct options *o;
 	struct text out;
 	size_t shown;
+	bool problem; /* some finding was DOCTOR_PROBLEM */
 	int status; /* -1, or why printing ended early */
 };
 
@@ -68,6 +69,7 @@ found(void *arg, const struct doctor_finding *f)
 {
 	struct printing *p = arg;
 
+	p->problem |= f->level == DOCTOR_PROBLEM;
 	if (p->o->quiet)
 		return;
 	if (p->o->json)
@@ -114,8 +116,8 @@ found_at_fallback(void *arg, const struct doctor_finding *f)
 }
 
 /* O is P's options, or those of their fallback. */
-static bool
-has_problem(struct printing *p, const struct options *o)
+static void
+examine(struct printing *p, const struct options *o)
 {
 	bool fallback = o != p->o;
 	struct session_settings settings = options_session(o, "netflock");
@@ -130,19 +132,7 @@ has_problem(struct printing *p, const struct options *o)
 		.found = fallback ? found_at_fallback : found,
 		.arg = p };
 
-	return doctor_run(&c) == DOCTOR_PROBLEM;
-}
-
-static int
-examine(struct printing *p)
-{
-	bool problem;
-
-	options_warnings(p->o, found_warning, p);
-	problem = has_problem(p, p->o);
-	if (p->o->fallback != NULL)
-		problem |= has_problem(p, p->o->fallback);
-	return problem ? CMD_NO : STATUS_OK;
+	doctor_run(&c);
 }
 
 /* ------------------------------------------------------------------ */
@@ -198,16 +188,19 @@ int
 cmd_doctor(const struct options *o)
 {
 	struct printing p = { .o = o, .status = -1 };
-	int status = STATUS_OK;
 
 	cmd_ignore_write_signals();
-	if (o->show_config)
+	if (o->show_config) {
 		show_config(&p);
-	else
-		status = examine(&p);
+	} else {
+		options_warnings(o, found_warning, &p);
+		examine(&p, o);
+		if (o->fallback != NULL)
+			examine(&p, o->fallback);
+	}
 	if (o->json && !o->quiet)
 		print_json_last(&p.out, p.shown);
 	print(&p);
 	text_free(&p.out);
-	return p.status != -1 ? p.status : status;
+	return p.status != -1 ? p.status : p.problem ? CMD_NO : STATUS_OK;
 }

@@ -89,13 +89,12 @@ judge_lock(const char *directory, const char *name, struct doctor_finding *f)
 	}
 }
 
-enum doctor_level
+void
 doctor_directory(const struct doctor *doctor)
 {
 	const char *directory = doctor->settings->url->directory;
 	const char *name = doctor->settings->name;
 	struct doctor_finding all[3] = { 0 };
-	enum doctor_level worst = DOCTOR_OK;
 	size_t count = 1;
 
 	judge_reach(directory, &all[0]);
@@ -103,9 +102,6 @@ doctor_directory(const struct doctor *doctor)
 		judge_run(directory, &all[count++]);
 	if (all[0].level != DOCTOR_PROBLEM && name != NULL)
 		judge_lock(directory, name, &all[count++]);
-	for (size_t i = 0; i < count; i++) {
+	for (size_t i = 0; i < count; i++)
 		doctor->found(doctor->arg, &all[i]);
-		worst = all[i].level > worst ? all[i].level : worst;
-	}
-	return worst;
 }

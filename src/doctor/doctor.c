@@ -33,7 +33,6 @@ struct visit {
 	struct doctor_facts facts;
 	struct doctor_rights rights;
 	bool votes; /* it is one of several servers */
-	enum doctor_level worst;
 	int64_t deadline; /* of the next request */
 	struct failure f; /* why it cannot go on */
 };
@@ -41,8 +40,6 @@ struct visit {
 static void
 tell(struct visit *v, const struct doctor_finding *f)
 {
-	if (f->level > v->worst)
-		v->worst = f->level;
 	v->doctor->found(v->doctor->arg, f);
 }
 
@@ -551,10 +548,10 @@ examine(struct visit *v)
 }
 
 /* FACTS: NULL, or where to put them of one of several servers. */
-static enum doctor_level
+static void
 visit_server(const struct doctor *doctor, struct doctor_facts *facts)
 {
-	struct visit v = { .doctor = doctor, .worst = DOCTOR_OK };
+	struct visit v = { .doctor = doctor };
 
 	v.votes = facts != NULL;
 	doctor_facts_init(&v.facts);
@@ -563,7 +560,7 @@ visit_server(const struct doctor *doctor, struct doctor_facts *facts)
 	if (v.session == NULL) {
 		failure_set(&v.f, STATUS_OS, "out of memory");
 		tell_failure(&v, "reach", "");
-		return v.worst;
+		return;
 	}
 	session_cap(v.session, INFO_MAX);
 	if (examine(&v) == -1)
@@ -571,7 +568,6 @@ visit_server(const struct doctor *doctor, struct doctor_facts *facts)
 	session_free(v.session);
 	if (facts != NULL)
 		*facts = v.facts;
-	return v.worst;
 }
 
 /* Two names may lead to one server, which then has two votes. */
@@ -591,10 +587,10 @@ compare_servers(struct visit *all, const struct doctor_facts *a,
 }
 
 /* Each by itself, with its own part of the lock; then the lock as a whole. */
-static enum doctor_level
+static void
 visit_servers(const struct doctor *doctor)
 {
-	struct visit all = { .doctor = doctor, .worst = DOCTOR_OK };
+	struct visit all = { .doctor = doctor };
 	struct doctor_finding f = { .check = "run", .level = DOCTOR_OK };
 	struct doctor_facts facts[LIMIT_SERVERS] = { 0 };
 	const struct url *url = doctor->settings->url;
@@ -603,14 +599,11 @@ visit_servers(const struct doctor *doctor)
 	for (; url != NULL; url = url->next, count++) {
 		struct session_settings settings = *doctor->settings;
 		struct doctor one = *doctor;
-		enum doctor_level level;
 
 		settings.url = url;
 		one.settings = &settings;
 		one.backend = &lock_redis_py;
-		level = visit_server(&one, &facts[count]);
-		if (level > all.worst)
-			all.worst = level;
+		visit_server(&one, &facts[count]);
 		for (int i = 0; i < count; i++)
 			compare_servers(&all, &facts[i], &facts[count]);
 	}
@@ -622,15 +615,15 @@ visit_servers(const struct doctor *doctor)
 		tell(&all, &f);
 	else
 		tell_failure(&all, f.check, "");
-	return all.worst;
 }
 
-enum doctor_level
+void
 doctor_run(const struct doctor *doctor)
 {
 	if (doctor->settings->url->directory[0] != '\0')
-		return doctor_directory(doctor);
-	if (doctor->settings->url->next != NULL)
-		return visit_servers(doctor);
-	return visit_server(doctor, NULL);
+		doctor_directory(doctor);
+	else if (doctor->settings->url->next != NULL)
+		visit_servers(doctor);
+	else
+		visit_server(doctor, NULL);
 }

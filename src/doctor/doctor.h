@@ -54,8 +54,7 @@ struct doctor {
 	void *arg;
 };
 
-/* Returns the worst level that was found. */
-enum doctor_level doctor_run(const struct doctor *doctor);
+void doctor_run(const struct doctor *doctor);
 
 /* "ok", "unknown", "warning", "problem" */
 const char *doctor_level_word(enum doctor_level level);

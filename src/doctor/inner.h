@@ -108,7 +108,7 @@ int doctor_lock(const struct doctor *doctor, struct failure *f);
 /* ------------------------------------------------------------------ */
 /* directory.c: all there is to say of --url file:DIR. */
 
-enum doctor_level doctor_directory(const struct doctor *doctor);
+void doctor_directory(const struct doctor *doctor);
 
 /* ------------------------------------------------------------------ */
 /* rights.c */

@@ -33,7 +33,7 @@ struct visit {
 	struct doctor_facts facts;
 	struct doctor_rights rights;
 	bool votes; /* it is one of several servers */
-	int64_t deadline; /* of the next request */
+	struct reply *reply; /* to the last request; freed by the next one */
 	struct failure f; /* why it cannot go on */
 };
 
@@ -64,28 +64,25 @@ tell_failure(struct visit *v, const char *check, const char *advice)
 }
 
 /*
- * Returns -1 if the connection is lost.  An error reply is a reply.  *REPLY is
- * NULL if a proxy refuses the command by closing the connection.
+ * Returns -1 if the connection is lost.  An error reply is a reply.  V->reply
+ * is NULL if a proxy refuses the command by closing the connection.
  */
 static int
-ask(struct visit *v, const char *const *words, struct reply **reply)
+ask(struct visit *v, const char *const *words)
 {
 	struct session_request q = { .kind = SESSION_ASK, .argv = words };
-	size_t count = 0;
 
-	while (words[count] != NULL)
-		count++;
-	v->deadline = deadline_now() + v->doctor->terms.io;
-	q.argc = count;
-	q.deadline = v->deadline;
-	if (session_call(v->session, &q, reply, &v->f) == RESULT_OK)
+	while (words[q.argc] != NULL)
+		q.argc++;
+	reply_free(v->reply);
+	q.deadline = deadline_now() + v->doctor->terms.io;
+	if (session_call(v->session, &q, &v->reply, &v->f) == RESULT_OK)
 		return 0;
 	return proxy_suspected(&v->f) && proxy_closes_at(v->session, &q)
 	    ? 0 : -1;
 }
 
-#define ASK(v, reply, ...) \
-	ask(v, (const char *const[]){ __VA_ARGS__, NULL }, reply)
+#define ASK(v, ...) ask(v, (const char *const[]){ __VA_ARGS__, NULL })
 
 /* ------------------------------------------------------------------ */
 /* The first request. */
@@ -199,7 +196,7 @@ say_hello(struct visit *v)
 	struct reply *reply = NULL;
 	enum result r;
 
-	v->deadline = q.deadline = deadline_now() + v->doctor->connect_ns;
+	q.deadline = deadline_now() + v->doctor->connect_ns;
 	r = session_call(v->session, &q, &reply, &v->f);
 	note_addresses(v);
 	note_security(v);
@@ -255,17 +252,15 @@ measure(struct visit *v)
 {
 	int64_t us[SAMPLES], sent;
 	const char *command = "TIME";
-	struct reply *reply;
 
 	for (int i = 0; i < SAMPLES; i++) {
 		sent = deadline_now();
-		if (ASK(v, &reply, command) == -1 || (reply == NULL && i > 0))
+		if (ASK(v, command) == -1 || (v->reply == NULL && i > 0))
 			return -1;
-		if (reply == NULL)
+		if (v->reply == NULL)
 			command = "PING";
 		us[i] = (deadline_now() - sent) / 1000;
-		note_clock(&v->facts, reply, us[i]);
-		reply_free(reply);
+		note_clock(&v->facts, v->reply, us[i]);
 	}
 	qsort(us, SAMPLES, sizeof(us[0]), compare);
 	v->facts.samples = SAMPLES;
@@ -281,16 +276,12 @@ measure(struct visit *v)
 static int
 ask_config(struct visit *v, const char *name, char *dst, size_t size)
 {
-	struct reply *reply;
-	bool known;
-
-	if (ASK(v, &reply, "CONFIG", "GET", name) == -1)
+	if (ASK(v, "CONFIG", "GET", name) == -1)
 		return -1;
-	known = reply_count(reply) == 2;
-	if (known)
-		snprintf(dst, size, "%s", reply_text(reply_at(reply, 1)));
-	reply_free(reply);
-	return known;
+	if (reply_count(v->reply) != 2)
+		return 0;
+	snprintf(dst, size, "%s", reply_text(reply_at(v->reply, 1)));
+	return 1;
 }
 
 /*
@@ -300,14 +291,11 @@ ask_config(struct visit *v, const char *name, char *dst, size_t size)
 static int
 ask_configurable(struct visit *v)
 {
-	struct reply *reply;
-
-	if (ASK(v, &reply, "CONFIG", "SET", "netflock-doctor", "") == -1)
+	if (ASK(v, "CONFIG", "SET", "netflock-doctor", "") == -1)
 		return -1;
 	v->facts.configurable =
-	    strstr(reply_text(reply), "Unsupported CONFIG parameter") != NULL ||
-	    strstr(reply_text(reply), "Unknown option") != NULL;
-	reply_free(reply);
+	    strstr(reply_text(v->reply), "Unsupported CONFIG parameter") ||
+	    strstr(reply_text(v->reply), "Unknown option");
 	return 0;
 }
 
@@ -388,29 +376,24 @@ note_info(struct doctor_facts *facts, const char *info)
 static int
 ask_info(struct visit *v)
 {
-	struct reply *reply;
-
-	if (ASK(v, &reply, "INFO") == -1)
+	if (ASK(v, "INFO") == -1)
 		return -1;
-	if (reply_kind(reply) == REPLY_TEXT)
-		note_info(&v->facts, reply_text(reply));
-	reply_free(reply);
+	if (reply_kind(v->reply) == REPLY_TEXT)
+		note_info(&v->facts, reply_text(v->reply));
 	return 0;
 }
 
 static int
 ask_cluster(struct visit *v)
 {
-	struct reply *reply;
 	char nodes[16];
 
 	if (!doctor_is_cluster(&v->facts))
 		return 0;
-	if (ASK(v, &reply, "CLUSTER", "INFO") == -1)
+	if (ASK(v, "CLUSTER", "INFO") == -1)
 		return -1;
-	if (doctor_info(reply_text(reply), "cluster_size", INTO(nodes)))
+	if (doctor_info(reply_text(v->reply), "cluster_size", INTO(nodes)))
 		note_number(&v->facts.nodes, nodes);
-	reply_free(reply);
 	return 0;
 }
 
@@ -423,7 +406,6 @@ try_rights(struct visit *v)
 {
 	char random[TOKEN_SIZE];
 	struct doctor_probe p;
-	struct reply *reply;
 
 	if (token_random(random) == -1)
 		return failure_set(&v->f, STATUS_OS, "cannot get random bytes: "
@@ -434,10 +416,9 @@ try_rights(struct visit *v)
 	     n++) {
 		if (p.for_cluster && !doctor_is_cluster(&v->facts))
 			continue;
-		if (ask(v, p.words, &reply) == -1)
+		if (ask(v, p.words) == -1)
 			return -1;
-		doctor_rights_note(&v->rights, n, reply);
-		reply_free(reply);
+		doctor_rights_note(&v->rights, n, v->reply);
 	}
 	session_close(v->session);
 	return 0;
@@ -565,6 +546,7 @@ visit_server(const struct doctor *doctor, struct doctor_facts *facts)
 	session_cap(v.session, INFO_MAX);
 	if (examine(&v) == -1)
 		tell_failure(&v, "server", "it stopped responding");
+	reply_free(v.reply);
 	session_free(v.session);
 	if (facts != NULL)
 		*facts = v.facts;

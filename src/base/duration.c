@@ -41,18 +41,12 @@ struct amount {
 	bool small; /* more than nothing was cut behind the billionths */
 };
 
-static bool
-is_digit(char c)
-{
-	return c >= '0' && c <= '9';
-}
-
 static const char *
 parse_fraction(const char *p, struct amount *n)
 {
 	int64_t place;
 
-	for (place = 100000000; is_digit(*p); p++, place /= 10) {
+	for (place = 100000000; isdigit((unsigned char)*p); p++, place /= 10) {
 		n->billionths += place * (*p - '0');
 		if (place == 0 && *p != '0')
 			n->small = true;
@@ -65,13 +59,14 @@ static const char *
 parse_amount(const char *p, struct amount *n)
 {
 	memset(n, 0, sizeof(*n));
-	if (is_digit(*p))
+	if (isdigit((unsigned char)*p))
 		p = number_leading(p, DURATION_MAX_MS, &n->whole);
 	else if (*p != '.')
 		return NULL;
 	if (*p != '.')
 		return p;
-	if (!is_digit(*++p))
+	p++;
+	if (!isdigit((unsigned char)*p))
 		return NULL;
 	return parse_fraction(p, n);
 }
@@ -154,24 +149,6 @@ duration_parse(const char *text, int64_t *ms)
 	return DURATION_OK;
 }
 
-/* 1 s to 10 s: "1.25s". */
-static void
-format_seconds(char *dst, size_t size, int64_t ms)
-{
-	int len;
-
-	len =
-	    snprintf(dst, size, "%" PRId64 ".%03" PRId64, ms / 1000, ms % 1000);
-	if (len < 0 || (size_t)len + 1 >= size)
-		return;
-	while (dst[len - 1] == '0')
-		len--;
-	if (dst[len - 1] == '.')
-		len--;
-	dst[len] = 's';
-	dst[len + 1] = '\0';
-}
-
 char *
 duration_format(char *dst, size_t size, int64_t ms)
 {
@@ -185,14 +162,20 @@ duration_format(char *dst, size_t size, int64_t ms)
 	while (ms < units[i].ms)
 		i++;
 	rest = ms % units[i].ms;
-	if (i == SECONDS && ms < 10000)
-		format_seconds(dst, size, ms);
-	else if (i < SECONDS && rest >= units[i + 1].ms)
+	if (i == SECONDS && ms < 10000 && rest > 0) { /* 1 s to 10 s: "1.25s" */
+		int digits = 3;
+
+		for (; rest % 10 == 0; rest /= 10)
+			digits--;
+		snprintf(dst, size, "%d.%0*ds", (int)(ms / 1000), digits,
+		    (int)rest);
+	} else if (i < SECONDS && rest >= units[i + 1].ms) {
 		snprintf(dst, size, "%" PRId64 "%s%" PRId64 "%s",
 		    ms / units[i].ms, units[i].name, rest / units[i + 1].ms,
 		    units[i + 1].name);
-	else
+	} else {
 		snprintf(dst, size, "%" PRId64 "%s", ms / units[i].ms,
 		    units[i].name);
+	}
 	return dst;
 }

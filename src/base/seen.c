@@ -83,42 +83,37 @@ grow(struct seen *s)
 	return 0;
 }
 
-static bool
-add_exact(struct seen *s, uint64_t mark)
+/* The slot that has MARK, or the one to put it in: in a full bucket, in use. */
+static uint64_t *
+find_slot(const struct seen *s, uint64_t mark)
 {
-	uint64_t *place = exact_place(s->marks, s->size, mark);
+	size_t bucket = (size_t)(mark % BUCKETS) * PLACES;
 
-	if (*place == mark)
-		return false;
-	if (s->count >= s->size / 4 * 3) {
-		if (grow(s) == -1) {
-			s->failed = true;
-			return true;
-		}
-		place = exact_place(s->marks, s->size, mark);
-	}
-	*place = mark;
-	s->count++;
-	return true;
+	if (s->exact)
+		return exact_place(s->marks, s->size, mark);
+	for (size_t i = bucket; i < bucket + PLACES; i++)
+		if (s->marks[i] == mark || s->marks[i] == 0)
+			return &s->marks[i];
+	return &s->marks[bucket + s->turn % PLACES];
 }
 
 bool
 seen_add(struct seen *s, const char *bytes, size_t len)
 {
-	uint64_t mark = mark_of(s, bytes, len);
-	uint64_t *bucket = s->marks + mark % BUCKETS * PLACES;
+	uint64_t mark = mark_of(s, bytes, len), *slot = find_slot(s, mark);
 
-	if (s->exact)
-		return add_exact(s, mark);
-	for (int i = 0; i < PLACES; i++) {
-		if (bucket[i] == mark)
-			return false;
-		if (bucket[i] == 0) {
-			bucket[i] = mark;
+	if (*slot == mark)
+		return false;
+	if (s->exact && s->count >= s->size / 4 * 3) {
+		if (grow(s) == -1) {
+			s->failed = true;
 			return true;
 		}
+		slot = find_slot(s, mark);
 	}
-	bucket[s->turn++ % PLACES] = mark;
+	s->turn += *slot != 0;
+	s->count += s->exact;
+	*slot = mark;
 	return true;
 }
 
@@ -127,12 +122,7 @@ seen_has(const struct seen *s, const char *bytes, size_t len)
 {
 	uint64_t mark = mark_of(s, bytes, len);
 
-	if (s->exact)
-		return *exact_place(s->marks, s->size, mark) != 0;
-	for (size_t i = 0; i < PLACES; i++)
-		if (s->marks[mark % BUCKETS * PLACES + i] == mark)
-			return true;
-	return false;
+	return *find_slot(s, mark) == mark;
 }
 
 bool

@@ -58,19 +58,27 @@ look_up(const struct url *url, int flags, struct resolve_list *list)
 }
 
 /*
+ * The helper's work: write the addresses of URL to OUT.
+ *
  * AI_ADDRCONFIG spares IPv4-only hosts a query, but it does not count the
  * loopback interface: without a network it would hide 'localhost'.
  */
 static void
-look_up_name(const struct url *url, struct answer *a)
+look_up_name(const struct url *url, int out)
 {
-	a->error = EAI_NONAME;
+	struct answer a = { .error = EAI_NONAME };
+	sigset_t all;
+
+	/* Nobody may be there any more to read it (SIGPIPE). */
+	(void)sigfillset(&all);
+	(void)pthread_sigmask(SIG_SETMASK, &all, NULL);
 	if (strcmp(url->host, "localhost") != 0)
-		a->error = look_up(url, AI_ADDRCONFIG, &a->list);
-	if (a->error == EAI_NONAME || a->error == EAI_ADDRFAMILY ||
-	    a->error == EAI_NODATA)
-		a->error = look_up(url, 0, &a->list);
-	a->system = errno;
+		a.error = look_up(url, AI_ADDRCONFIG, &a.list);
+	if (a.error == EAI_NONAME || a.error == EAI_ADDRFAMILY ||
+	    a.error == EAI_NODATA)
+		a.error = look_up(url, 0, &a.list);
+	a.system = errno;
+	(void)!write(out, &a, sizeof(a));
 }
 
 /* Returns false unless the addresses are known without a name server. */
@@ -84,21 +92,6 @@ look_up_at_once(const struct url *url, struct resolve_list *list)
 	return look_up(url, AI_NUMERICHOST, list) == 0;
 }
 
-static _Noreturn void
-help(const struct url *url, int out, pid_t parent)
-{
-	struct answer a = { 0 };
-	sigset_t all;
-
-	(void)sigfillset(&all);
-	(void)sigprocmask(SIG_SETMASK, &all, NULL);
-	task_die_with(parent);
-	look_up_name(url, &a);
-	if (write(out, &a, sizeof(a)) != (ssize_t)sizeof(a))
-		_exit(1);
-	_exit(0);
-}
-
 /*
  * fork(2) whose child ends without SIGCHLD: that signal would look like an
  * interrupt to whoever watches a signalfd.  All arguments are zero, so their
@@ -110,25 +103,21 @@ silent_fork(void)
 	return (pid_t)syscall(SYS_clone, 0L, 0L, 0L, 0L, 0L);
 }
 
-/* Returns 0 or errno. */
+/* Closes OUT on success.  Returns 0 or errno. */
 static int
-start(struct resolve_helper *helper, const struct url *url)
+start_process(const struct url *url, int out, pid_t *pid)
 {
-	pid_t pid, self = getpid();
-	int ends[2], error;
+	pid_t self = getpid();
 
-	if (pipe2(ends, O_CLOEXEC | O_NONBLOCK) == -1)
+	*pid = silent_fork();
+	if (*pid == -1)
 		return errno;
-	pid = silent_fork();
-	if (pid == 0)
-		help(url, ends[1], self);
-	error = errno;
-	(void)close(ends[1]);
-	if (pid == -1) {
-		(void)close(ends[0]);
-		return error;
+	if (*pid == 0) {
+		task_die_with(self);
+		look_up_name(url, out);
+		_exit(0);
 	}
-	*helper = (struct resolve_helper){ self, pid, ends[0] };
+	(void)close(out);
 	return 0;
 }
 
@@ -142,43 +131,29 @@ static void *
 run_errand(void *arg)
 {
 	struct errand *e = arg;
-	struct answer a = { 0 };
-	sigset_t all;
 
-	/* Nobody may be there any more to read it (SIGPIPE). */
-	(void)sigfillset(&all);
-	(void)pthread_sigmask(SIG_SETMASK, &all, NULL);
-	look_up_name(&e->url, &a);
-	(void)!write(e->out, &a, sizeof(a));
+	look_up_name(&e->url, e->out);
 	(void)close(e->out);
 	free(e);
 	return NULL;
 }
 
-/* As start(), where no process may be forked.  Returns 0 or errno. */
+/* As start_process(), where no process may be forked.  Returns 0 or errno. */
 static int
-start_thread(struct resolve_helper *helper, const struct url *url)
+start_thread(const struct url *url, int out)
 {
 	struct errand *e = calloc(1, sizeof(*e));
-	int ends[2], error;
+	int error;
 
-	if (e == NULL || pipe2(ends, O_CLOEXEC | O_NONBLOCK) == -1) {
-		error = errno;
-		free(e);
-		return error;
-	}
+	if (e == NULL)
+		return errno;
 	memcpy(e->url.host, url->host, sizeof(url->host));
 	memcpy(e->url.port, url->port, sizeof(url->port));
-	e->out = ends[1];
+	e->out = out;
 	error = task_thread(run_errand, e);
-	if (error != 0) {
-		(void)close(ends[0]);
-		(void)close(ends[1]);
+	if (error != 0)
 		free(e);
-		return error;
-	}
-	*helper = (struct resolve_helper){ getpid(), 0, ends[0] };
-	return 0;
+	return error;
 }
 
 void
@@ -197,22 +172,32 @@ resolve_stop(struct resolve_helper *helper)
 	helper->owner = 0;
 }
 
-/* Have the name looked up: false if there is no answer yet. */
-static bool
-ask(struct resolve_helper *helper, const struct url *url, struct answer *a)
+/* Start a helper that looks up the name.  Returns 0 or errno. */
+static int
+start(struct resolve_helper *helper, const struct url *url)
 {
 	bool main_thread = getpid() == (pid_t)syscall(SYS_gettid);
+	int ends[2], error;
+	pid_t pid = 0;
 
-	a->error = EAI_SYSTEM;
-	a->system = (main_thread ? start : start_thread)(helper, url);
-	return a->system != 0;
+	if (pipe2(ends, O_CLOEXEC | O_NONBLOCK) == -1)
+		return errno;
+	error = main_thread ? start_process(url, ends[1], &pid)
+			    : start_thread(url, ends[1]);
+	if (error != 0) {
+		(void)close(ends[0]);
+		(void)close(ends[1]);
+		return error;
+	}
+	*helper = (struct resolve_helper){ getpid(), pid, ends[0] };
+	return 0;
 }
 
 enum result
 resolve_url(struct resolve_helper *helper, const struct url *url,
     struct resolve_list *list, const char **why)
 {
-	struct answer a = { 0 };
+	struct answer a = { .error = EAI_SYSTEM };
 	ssize_t n;
 
 	if (url->unix_socket) {
@@ -235,7 +220,7 @@ resolve_url(struct resolve_helper *helper, const struct url *url,
 			return RESULT_BROKEN;
 	} else if (look_up_at_once(url, list)) {
 		return RESULT_OK;
-	} else if (!ask(helper, url, &a)) {
+	} else if ((a.system = start(helper, url)) == 0) {
 		return RESULT_PENDING;
 	}
 	*list = a.list;

@@ -20,26 +20,12 @@ is_known(const struct nodes *nodes, const struct node *node)
 	return false;
 }
 
-static struct nodes *
-nodes_new(size_t most, struct failure *f)
-{
-	struct nodes *nodes =
-	    calloc(1, sizeof(*nodes) + most * sizeof(nodes->at[0]));
-
-	if (nodes == NULL)
-		failure_set(f, STATUS_OS, "out of memory");
-	return nodes;
-}
-
 /* Each range of slots: its first, its last, its master, the master's replicas. */
-static struct nodes *
-read_slots(const struct session *s, const struct reply *slots,
-    struct failure *f)
+static void
+read_slots(
+    const struct session *s, const struct reply *slots, struct nodes *nodes)
 {
-	size_t ranges = reply_count(slots);
-	struct nodes *nodes = nodes_new(ranges + 1, f);
-
-	for (size_t i = 0; i < ranges && nodes != NULL; i++) {
+	for (size_t i = 0; i < reply_count(slots); i++) {
 		const struct reply *master = reply_at(reply_at(slots, i), 2);
 		struct node *node = &nodes->at[nodes->count];
 
@@ -49,7 +35,6 @@ read_slots(const struct session *s, const struct reply *slots,
 		    (unsigned short)reply_integer(reply_at(master, 1), 0));
 		nodes->count += !is_known(nodes, node);
 	}
-	return nodes;
 }
 
 enum result
@@ -65,20 +50,22 @@ nodes_find(struct session *s, int64_t deadline, struct nodes **nodes,
 	bool cluster = strcmp(reply_hello(reply, "mode"), "cluster") == 0;
 
 	reply_free(reply);
-	if (result != RESULT_OK)
-		return result;
-	if (!cluster) {
-		*nodes = nodes_new(1, f);
-		if (*nodes != NULL)
-			(*nodes)->count = 1;
-		return *nodes != NULL ? RESULT_OK : RESULT_FAILED;
-	}
+	reply = NULL;
 	q.kind = SESSION_CALL;
 	q.argv = slots;
-	result = session_call(s, &q, &reply, f);
+	if (result == RESULT_OK && cluster)
+		result = session_call(s, &q, &reply, f);
 	if (result == RESULT_OK) {
-		*nodes = read_slots(s, reply, f);
-		result = *nodes != NULL ? RESULT_OK : RESULT_FAILED;
+		*nodes = calloc(1, sizeof(**nodes) +
+		    (reply_count(reply) + 1) * sizeof(struct node));
+		if (*nodes == NULL) {
+			failure_set(f, STATUS_OS, "out of memory");
+			result = RESULT_FAILED;
+		} else if (cluster) {
+			read_slots(s, reply, *nodes);
+		} else {
+			(*nodes)->count = 1;
+		}
 	}
 	reply_free(reply);
 	return result;

@@ -13,22 +13,6 @@
 /* No length has more digits, not even zeros. */
 #define LENGTH_DIGITS 12
 
-/* Where the line at FROM ends (its CR), or NULL if it has not come whole. */
-static const char *
-line_end(const char *from, const char *end)
-{
-	while (from < end) {
-		const char *cr = memchr(from, '\r', (size_t)(end - from));
-
-		if (cr == NULL || cr + 1 == end)
-			return NULL;
-		if (cr[1] == '\n')
-			return cr;
-		from = cr + 1;
-	}
-	return NULL;
-}
-
 /*
  * One value, its line being whole: how long it is, or 0 if *EXTENT says why
  * not.  *MORE is how many values it announces.
@@ -98,7 +82,7 @@ reply_scan(struct reply_scan *scan, const char *buf, size_t len, size_t cap)
 			return REPLY_GARBAGE;
 		if (scan->seek < scan->at)
 			scan->seek = scan->at;
-		cr = line_end(buf + scan->seek, end);
+		cr = memmem(buf + scan->seek, len - scan->seek, "\r\n", 2);
 		if (cr == NULL) {
 			scan->seek = len - 1;
 			break;

@@ -215,21 +215,11 @@ reply_word(const struct reply *r)
 	return reply_text(reply_at(r, 0));
 }
 
-/* Of the pairs that begin at the element FROM. */
-static const struct reply *
-find_value(const struct reply *r, const char *field)
-{
-	for (size_t i = 0; i + 1 < reply_count(r); i += 2) {
-		const struct reply *name = reply_at(r, i);
-
-		if (has_text(name) && strcmp(reply_text(name), field) == 0)
-			return reply_at(r, i + 1);
-	}
-	return NULL;
-}
-
 const char *
 reply_hello(const struct reply *r, const char *field)
 {
-	return reply_text(find_value(r, field));
+	for (size_t i = 0; i + 1 < reply_count(r); i += 2)
+		if (strcmp(reply_text(reply_at(r, i)), field) == 0)
+			return reply_text(reply_at(r, i + 1));
+	return "";
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* What a server's error means: to us, and to who reads our message. */
+#include <ctype.h>
 #include <limits.h>
 #include <string.h>
 
@@ -194,19 +195,13 @@ static void
 copy_command(struct reply_denial *d, const char *from, char stop)
 {
 	size_t n = 0;
-	char c;
 
-	for (; n < sizeof(d->command) && from[n] != stop; n++) {
-		c = from[n];
-		if (c >= 'A' && c <= 'Z')
-			c = (char)(c - 'A' + 'a');
-		if (!((c >= 'a' && c <= 'z') || strchr("|_-", c) != NULL) ||
-		    c == '\0')
-			break;
-		d->command[n] = c;
-	}
-	if (n == 0 || n == sizeof(d->command) || from[n] != stop)
+	while (isalpha((unsigned char)from[n]) || memchr("|_-", from[n], 3))
+		n++;
+	if (n >= sizeof(d->command) || from[n] != stop)
 		n = 0;
+	for (size_t i = 0; i < n; i++)
+		d->command[i] = (char)tolower((unsigned char)from[i]);
 	d->command[n] = '\0';
 }
 

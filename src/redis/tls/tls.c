@@ -42,20 +42,15 @@ normalize(const char *host, char name[TLS_NAME_SIZE])
 }
 
 static bool
-same_server(const struct url *a, const struct url *b)
-{
-	return strcmp(a->host, b->host) == 0 && strcmp(a->port, b->port) == 0;
-}
-
-static bool
 is_in_url(const struct url *server, const struct url *url)
 {
 	struct url one;
 
 	for (int i = 0; url_nth(url, i, &one); i++)
-		if (same_server(server, &one))
+		if (strcmp(server->host, one.host) == 0 &&
+		    strcmp(server->port, one.port) == 0)
 			return true;
-	return same_server(server, url);
+	return false;
 }
 
 static void
@@ -92,13 +87,10 @@ set_aliases(struct tls *tls, const struct url *url)
 {
 	struct url one;
 
-	if (url->several.hosts[0] == '\0') {
-		add_alias(tls, url->host);
-		return tls->alias_count == 0 || send_name(tls, tls->aliases[0]);
-	}
 	for (int i = 0; i < URL_HOSTS_MAX && url_nth(url, i, &one); i++)
 		add_alias(tls, one.host);
-	return true;
+	return url->several.hosts[0] != '\0' || tls->alias_count == 0 ||
+	       send_name(tls, tls->aliases[0]);
 }
 
 /* Ask for the server by its name, and expect a certificate for that. */

@@ -405,9 +405,11 @@ url_nth(const struct url *url, int n, struct url *one)
 
 	for (; n > 0 && rest.len > 0; n--)
 		host = span_until(span_from(rest, 1), ",", &rest);
-	if (n > 0 || host.len == 0)
+	if (n > 0)
 		return false;
 	*one = *url;
+	if (by->hosts[0] == '\0')
+		return true;
 	if (by->service[0] != '\0') {
 		one->sentinel = true;
 		one->db = 0;
@@ -449,16 +451,6 @@ usual_host(const struct url *url)
 	return loopback ? "localhost" : url->host;
 }
 
-/* The Nth host of URL, which may have only one. */
-static bool
-any_nth(const struct url *url, int n, struct url *one)
-{
-	if (url->several.hosts[0] != '\0')
-		return url_nth(url, n, one);
-	*one = *url;
-	return n == 0;
-}
-
 bool
 url_is_same(const struct url *a, const struct url *b)
 {
@@ -469,8 +461,8 @@ url_is_same(const struct url *a, const struct url *b)
 	    strcmp(a->several.service, b->several.service) != 0)
 		return false;
 	/* Any one of several hosts leads to all of them. */
-	for (int i = 0; any_nth(a, i, &x); i++)
-		for (int j = 0; any_nth(b, j, &y); j++)
+	for (int i = 0; url_nth(a, i, &x); i++)
+		for (int j = 0; url_nth(b, j, &y); j++)
 			if (strcasecmp(usual_host(&x), usual_host(&y)) == 0 &&
 			    strcmp(x.port, y.port) == 0)
 				return true;

@@ -104,7 +104,10 @@ bool url_has_secret(const struct url_login *login);
 bool url_is_same(const struct url *a, const struct url *b);
 
 #define URL_HOSTS_MAX 16
-/* The Nth of URL's several hosts into ONE, from 0 on; false if there are no more. */
+/*
+ * The Nth of URL's hosts into ONE, from 0 on; false if there are no more.  URL
+ * may have only one.
+ */
 bool url_nth(const struct url *url, int n, struct url *one);
 /*
  * The server that somebody names instead, into OTHER: the same as URL but for its

@@ -275,8 +275,6 @@ outcome(struct tls *tls, int r, short *want)
 		return -1;
 	}
 	tls_note_alert(tls);
-	if (tls->ended)
-		return 0;
 	errno = ECONNRESET;
 	return -1;
 }
@@ -284,19 +282,11 @@ outcome(struct tls *tls, int r, short *want)
 ssize_t
 tls_send(struct tls *tls, const void *buf, size_t len, short *want)
 {
-	ssize_t n;
-
 	tls_lib.ERR_clear_error();
-	n = outcome(tls,
+	return outcome(tls,
 	    tls_lib.SSL_write(
 		tls->ssl, buf, len < INT_MAX ? (int)len : INT_MAX),
 	    want);
-	/* The peer's end is no number of bytes sent. */
-	if (n == 0) {
-		errno = EPIPE;
-		return -1;
-	}
-	return n;
 }
 
 ssize_t

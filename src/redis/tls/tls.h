@@ -61,7 +61,10 @@ enum result tls_shake_hands(
 /* Whether it offered a session.  If that fails, the next one offers none. */
 bool tls_offered_session(const struct tls *tls);
 
-/* As send(2) and recv(2); on EAGAIN, *WANT is what to poll for. */
+/*
+ * As send(2) and recv(2); on EAGAIN, *WANT is what to poll for.  Any end of the
+ * connection is ECONNRESET.
+ */
 ssize_t tls_send(struct tls *tls, const void *buf, size_t len, short *want);
 ssize_t tls_recv(struct tls *tls, void *buf, size_t size, short *want);
 /* Whether bytes have been taken off the descriptor that recv would give. */

@@ -85,9 +85,9 @@ options_urls_free(struct url *urls, int count)
 		url_free(&urls[i]);
 }
 
-/* Calls MASK for each secret in a list, from left to right. */
+/* What is done with each secret in a list, from left to right. */
 struct masking {
-	void (*mask)(struct masking *, struct span secret);
+	enum { MASKING_COUNT, MASKING_COPY, MASKING_OVERWRITE } action;
 	bool lone_users;
 	int found;
 	const char *copied; /* the list is in "out" up to here */
@@ -100,8 +100,13 @@ note(struct masking *m, struct span secret)
 	if (secret.len == 0)
 		return;
 	m->found++;
-	if (m->mask != NULL)
-		m->mask(m, secret);
+	if (m->action == MASKING_OVERWRITE)
+		memset((char *)(uintptr_t)secret.at, '*', secret.len);
+	if (m->action == MASKING_COPY) {
+		text_format(&m->out, "%.*s***", (int)(secret.at - m->copied),
+		    m->copied);
+		m->copied = secret.at + secret.len;
+	}
 }
 
 /* A '#' does not end a password here: the user may have meant all of it. */
@@ -139,19 +144,11 @@ find_all_secrets(struct masking *m, const char *list)
 	return m->found;
 }
 
-static void
-copy_masked(struct masking *m, struct span secret)
-{
-	text_format(
-	    &m->out, "%.*s***", (int)(secret.at - m->copied), m->copied);
-	m->copied = secret.at + secret.len;
-}
-
 char *
 options_urls_mask(char *dst, size_t size, const char *list, bool lone_users)
 {
 	struct masking m = {
-		.mask = copy_masked, .lone_users = lone_users, .copied = list
+		.action = MASKING_COPY, .lone_users = lone_users, .copied = list
 	};
 
 	(void)find_all_secrets(&m, list);
@@ -162,21 +159,16 @@ options_urls_mask(char *dst, size_t size, const char *list, bool lone_users)
 	return dst;
 }
 
-static void
-overwrite(struct masking *m, struct span secret)
-{
-	(void)m;
-	memset((char *)(uintptr_t)secret.at, '*', secret.len);
-}
-
 void
 options_urls_hide(char *list)
 {
-	(void)find_all_secrets(&(struct masking){ .mask = overwrite }, list);
+	(void)find_all_secrets(
+	    &(struct masking){ .action = MASKING_OVERWRITE }, list);
 }
 
 bool
 options_urls_have_password(const char *list)
 {
-	return find_all_secrets(&(struct masking){ .mask = NULL }, list) > 0;
+	return find_all_secrets(
+		   &(struct masking){ .action = MASKING_COUNT }, list) > 0;
 }

@@ -11,7 +11,6 @@
 #include "lock/backend.h"
 #include "lock/lock.h"
 #include "redis/session/proxy.h"
-#include "redis/session/reply.h"
 #include "redis/session/session.h"
 
 /* A lock that is free again is remembered; nobody will want this one. */
@@ -24,13 +23,11 @@ clean_up(const struct session_settings *settings,
 	const struct session_request q = { .kind = SESSION_ASK, .argc = 2,
 		.argv = words, .deadline = deadline_now() + io };
 	struct session *s = session_new(settings);
-	struct reply *reply = NULL;
 
 	(void)snprintf(
 	    key, sizeof(key), "%s:{%s}", request->prefix, request->name);
 	if (s != NULL)
-		(void)session_call(s, &q, &reply, NULL);
-	reply_free(reply);
+		(void)session_call(s, &q, NULL, NULL);
 	session_free(s);
 }
 

@@ -17,16 +17,6 @@ proxy_suspected(const struct failure *f)
 	return strstr(f->text, "' closed the connection") != NULL;
 }
 
-static enum result
-call(struct session *s, const struct session_request *q, struct failure *f)
-{
-	struct reply *reply = NULL;
-	enum result result = session_call(s, q, &reply, f);
-
-	reply_free(reply);
-	return result;
-}
-
 bool
 proxy_closes_at(struct session *s, const struct session_request *q)
 {
@@ -37,8 +27,9 @@ proxy_closes_at(struct session *s, const struct session_request *q)
 	struct failure f = { .status = 0 };
 
 	for (int round = 0; round < ROUNDS; round++)
-		if (call(s, &ping, NULL) != RESULT_OK ||
-		    call(s, q, &f) != RESULT_BROKEN || !proxy_suspected(&f))
+		if (session_call(s, &ping, NULL, NULL) != RESULT_OK ||
+		    session_call(s, q, NULL, &f) != RESULT_BROKEN ||
+		    !proxy_suspected(&f))
 			return false;
 	return true;
 }

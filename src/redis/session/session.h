@@ -165,7 +165,8 @@ struct session_request {
  * Send a request and wait for the reply.  On RESULT_OK the caller owns *REPLY
  * (reply_free); a subscription and a goodbye have none.  On any other result F
  * is set (but for INTERRUPTED) to a text that names the server.  A script is
- * sent by its sha1, and as a whole when the server does not know it yet.
+ * sent by its sha1, and as a whole when the server does not know it yet.  If
+ * REPLY is NULL, the reply is discarded.
  *
  * When AUTH or SELECT fails although the request in the same write
  * succeeded, the result is that of the failed one, *REPLY is the request's

@@ -559,8 +559,13 @@ enum result
 session_call(struct session *s, const struct session_request *q,
     struct reply **reply, struct failure *f)
 {
+	struct reply *unwanted = NULL;
+	enum result r;
+
 	session_begin(s, q);
-	return wait_for(s, reply, f);
+	r = wait_for(s, reply != NULL ? reply : &unwanted, f);
+	reply_free(unwanted);
+	return r;
 }
 
 enum result

@@ -298,13 +298,11 @@ judge(struct session *s, const struct reply *reply)
 static bool
 follow(struct session *s, const struct reply *reply)
 {
-	if (reply_kind(reply) != REPLY_ERROR || s->verdict != RESULT_OK ||
-	    s->question > QUESTION_PROBE ||
-	    s->request.kind > SESSION_ASK || s->awaited > 0 ||
-	    s->redirects == REDIRECTS_MAX || s->settings.no_redirects ||
-	    !cluster_redirect(s->where, reply_text(reply)))
-		return false;
-	return start_over(s) == RESULT_OK;
+	return reply_kind(reply) == REPLY_ERROR && s->verdict == RESULT_OK &&
+	    s->question <= QUESTION_PROBE &&
+	    s->request.kind <= SESSION_ASK && s->awaited == 0 &&
+	    s->redirects != REDIRECTS_MAX && !s->settings.no_redirects &&
+	    cluster_redirect(s->where, reply_text(reply));
 }
 
 /* Whether REPLY is what the caller has asked for. */
@@ -408,20 +406,16 @@ hear(struct session *s, struct reply **reply)
 		s->request.argv += s->request.argc;
 	if (kind == SESSION_GOODBYE)
 		return RESULT_OK;
-	if (follow(s, *reply)) {
-		reply_free(*reply);
-		*reply = NULL;
-		return RESULT_OK;
-	}
-	if (s->verdict == RESULT_OK && s->awaited == 0 && s->unread &&
-	    kind != SESSION_SUBSCRIBE) {
+	if (follow(s, *reply))
+		r = start_over(s);
+	else if (s->verdict == RESULT_OK && s->awaited == 0 && s->unread &&
+	    kind != SESSION_SUBSCRIBE)
 		r = session_drop(s, session_broken(s, &s->why,
 					"sent an unexpected extra reply"));
-	} else if (is_answer(s, *reply)) {
+	else if (is_answer(s, *reply))
 		return answer(s, reply);
-	} else {
+	else
 		r = judge(s, *reply);
-	}
 	reply_free(*reply);
 	*reply = NULL;
 	return r;

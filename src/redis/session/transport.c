@@ -168,8 +168,6 @@ open_addresses(struct transport *t, int *error)
 					: r == RESULT_TIMEOUT ? ETIMEDOUT
 							      : *error;
 	}
-	if (r != RESULT_OK)
-		t->where->doubtful = true;
 	return r;
 }
 

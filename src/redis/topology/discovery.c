@@ -76,31 +76,24 @@ discovery_free(struct where *w)
 	w->search = NULL;
 }
 
-static struct session *
-new_session(const struct session_settings *settings, const struct url *url)
-{
-	struct session_settings own = *settings;
-
-	own.url = url;
-	own.finder = NULL;
-	return session_new(&own);
-}
-
 static struct discovery *
 discovery_new(struct where *w, const struct session_settings *settings)
 {
 	struct discovery *d = calloc(1, sizeof(*d));
+	struct session_settings own = *settings;
 
 	w->search = d;
 	if (d == NULL)
 		return NULL;
 	d->epoll = -1;
 	d->no_cluster = settings->no_cluster;
+	own.finder = NULL;
 	while (d->count < URL_HOSTS_MAX &&
 	       url_nth(w->url, d->count, &d->asked[d->count].url)) {
 		struct asked *a = &d->asked[d->count];
 
-		a->session = new_session(settings, &a->url);
+		own.url = &a->url;
+		a->session = session_new(&own);
 		if (a->session == NULL) {
 			discovery_free(w);
 			return NULL;

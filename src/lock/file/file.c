@@ -159,8 +159,10 @@ release(struct file *p, struct failure *f)
 }
 
 static void
-leave(struct file *p)
+leave(struct lock *lock)
 {
+	struct file *p = (struct file *)lock;
+
 	if (p->wait != NULL)
 		p->locks = file_wait_end(p->wait);
 	p->wait = NULL;
@@ -181,7 +183,7 @@ file_step(struct lock *lock, struct lock_outcome *out)
 	case LOCK_HEAR:
 		return hear(p);
 	case LOCK_LEAVE:
-		leave(p);
+		leave(lock);
 		return RESULT_OK;
 	case LOCK_RELEASE:
 		return release(p, &out->failure);
@@ -215,18 +217,12 @@ file_warning(const struct lock *lock)
 	    : NULL;
 }
 
-static void
-file_close(struct lock *lock)
-{
-	leave((struct file *)lock);
-}
-
 const struct lock_backend lock_file = {
 	.name = "file:",
 	.can = LOCK_HAS_SHARES | LOCK_HAS_OWNERS,
 	.size = sizeof(struct file),
 	.open = file_open,
-	.close = file_close,
+	.close = leave,
 	.begin = file_begin,
 	.step = file_step,
 	.watch = file_watch,

@@ -32,22 +32,6 @@ struct lookup {
 	int64_t asked; /* the instant before the server was asked */
 };
 
-static int
-ask(struct lookup *l)
-{
-	const struct options *o = l->o;
-	struct failure f = { .status = STATUS_INTERNAL };
-	int status = cmd_open(&l->server, o);
-
-	if (status != STATUS_OK)
-		return status;
-	l->server.token = o->token;
-	l->asked = deadline_now();
-	if (operator_inspect(&l->server, o->name, 0, &l->lock, &f) != RESULT_OK)
-		return cmd_fail(o->name, &f);
-	return STATUS_OK;
-}
-
 /* A record whose id is longer than ours was not written by netflock. */
 static bool
 has_token(const struct snapshot_holder *holder, const char *token)
@@ -59,20 +43,28 @@ has_token(const struct snapshot_holder *holder, const char *token)
 static int
 find(struct lookup *l)
 {
-	int status = ask(l);
+	const struct options *o = l->o;
+	struct failure f = { .status = STATUS_INTERNAL };
+	int status = cmd_open(&l->server, o);
 
-	if (status == STATUS_OK && l->lock.bad_key.len > 0)
-		return cmd_refuse_key(l->o->name, l->lock.bad_key,
+	if (status != STATUS_OK)
+		return status;
+	l->server.token = o->token;
+	l->asked = deadline_now();
+	if (operator_inspect(&l->server, o->name, 0, &l->lock, &f) != RESULT_OK)
+		return cmd_fail(o->name, &f);
+	if (l->lock.bad_key.len > 0)
+		return cmd_refuse_key(o->name, l->lock.bad_key,
 		    l->lock.bad_type, "lock");
 	for (size_t i = 0; i < l->lock.holder_count; i++) {
 		const struct snapshot_holder *holder = &l->lock.holders[i];
 
-		if (!has_token(holder, l->o->token))
+		if (!has_token(holder, o->token))
 			continue;
 		l->holder = holder;
 		memcpy(l->id, holder->id.data, holder->id.len);
 	}
-	return status;
+	return STATUS_OK;
 }
 
 /* Whether its lease goes on, however the two clocks drift. */

@@ -42,25 +42,16 @@ status_lock_table(void)
 	return table_new(columns, COLUMNS);
 }
 
-static const char *
-state_colour(const struct snapshot *lock)
-{
-	switch (snapshot_state(lock)) {
-	case SNAPSHOT_HELD:
-		return "32";
-	case SNAPSHOT_GRANTED:
-	case SNAPSHOT_WAITING:
-	case SNAPSHOT_FORGOTTEN:
-		return "33";
-	case SNAPSHOT_COOLING:
-		return "36";
-	case SNAPSHOT_REVOKED:
-	case SNAPSHOT_BROKEN:
-		return "31";
-	default:
-		return NULL;
-	}
-}
+/* NULL: no colour. */
+static const char *const colours[SNAPSHOT_BROKEN + 1] = {
+	[SNAPSHOT_WAITING] = "33",
+	[SNAPSHOT_FORGOTTEN] = "33",
+	[SNAPSHOT_GRANTED] = "33",
+	[SNAPSHOT_HELD] = "32",
+	[SNAPSHOT_COOLING] = "36",
+	[SNAPSHOT_REVOKED] = "31",
+	[SNAPSHOT_BROKEN] = "31",
+};
 
 /* ------------------------------------------------------------------ */
 /* A row. */
@@ -97,7 +88,7 @@ status_lock_begin_row(struct table *t, const struct snapshot *lock)
 	text_escape(&row[NAME].text, lock->name, lock->name_len);
 	text_put(&row[STATE].text,
 	    state_text(state, sizeof(state), lock));
-	row[STATE].colour = state_colour(lock);
+	row[STATE].colour = colours[snapshot_state(lock)];
 	return row;
 }
 
@@ -307,7 +298,7 @@ void
 status_lock_details(
     struct text *out, const struct snapshot *lock, bool in_colour)
 {
-	const char *colour = in_colour ? state_colour(lock) : NULL;
+	const char *colour = in_colour ? colours[snapshot_state(lock)] : NULL;
 	char state[48];
 
 	text_escape(out, lock->name, lock->name_len);

@@ -146,9 +146,7 @@ draw(struct watch *w, const char *top, const struct text *body)
 	text_put(&screen, HOME);
 	put_line(&screen, top, strlen(top), w->list.width);
 	for (; *line != '\0' && row < w->rows; row++) {
-		end = strchr(line, '\n');
-		if (end == NULL)
-			end = line + strlen(line);
+		end = strchrnul(line, '\n');
 		text_put(&screen, "\r\n");
 		put_line(&screen, line, (size_t)(end - line), w->list.width);
 		line = *end != '\0' ? end + 1 : end;

@@ -101,39 +101,27 @@ print_foot(const struct options_command *c)
 	printf("\nThe manual: man %s\n", c->manual);
 }
 
-static void
-print_one(const struct options_command *c)
-{
-	print_head(c);
-	options_show_help(c);
-	print_foot(c);
-}
-
 /* "netflock --help": RUN, the first of the commands, and a list of the rest. */
 static void
 print_overview(const struct options_command *run)
 {
-	print_head(run);
 	puts("\nThe main options ('netflock --help all' shows all options):");
 	options_show_main(run);
 	puts("\nSubcommands ('netflock help SUBCOMMAND' explains one):");
 	for (const struct options_command *c = run + 1; c->word != NULL; c++)
 		printf("  %-10s %s\n", c->word, c->brief);
-	print_foot(run);
 }
 
 /* "netflock --help all" */
 static void
 print_all(const struct options_command *run)
 {
-	print_head(run);
 	options_show_help(run);
 	puts("\nThe subcommands take some of these options, and their own:");
 	for (const struct options_command *c = run + 1; c->word != NULL; c++) {
 		printf("\nnetflock %s\n  %s\n", c->synopsis, c->brief);
 		options_show_groups(c, c->groups & ~run->groups);
 	}
-	print_foot(run);
 }
 
 static int
@@ -154,16 +142,19 @@ static int
 print_help(const struct options *o)
 {
 	const char *word = o->name_count > 0 ? o->names[0] : o->subject;
-	const struct options_command *c;
+	bool all = word != NULL && strcmp(word, OPTIONS_HELP_ALL) == 0;
+	const struct options_command *c = o->commands;
 
-	if (word == NULL)
-		print_overview(o->commands);
-	else if (strcmp(word, OPTIONS_HELP_ALL) == 0)
-		print_all(o->commands);
-	else if ((c = options_find_command(o->commands, word)) != NULL)
-		print_one(c);
-	else
+	if (word != NULL && !all && (c = options_find_command(c, word)) == NULL)
 		return refuse(o->commands, word);
+	print_head(c);
+	if (word == NULL)
+		print_overview(c);
+	else if (all)
+		print_all(c);
+	else
+		options_show_help(c);
+	print_foot(c);
 	return STATUS_OK;
 }
 

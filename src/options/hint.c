@@ -59,14 +59,6 @@ slips(const char *a, size_t a_len, const char *b, size_t b_len)
 	return d[a_len][b_len];
 }
 
-/* Whether WORD is KNOWN with one slip in it, or other capitals. */
-static bool
-is_slip(const char *word, const char *known)
-{
-	return strcmp(word, known) != 0 &&
-	       slips(word, strlen(word), known, strlen(known)) <= 1;
-}
-
 const char *
 options_hint_option(const char *word, unsigned groups, char *dst, size_t size)
 {
@@ -125,10 +117,12 @@ options_hint_command(const struct options_command *commands, const char *word)
 	size_t len = strlen(word);
 
 	for (const struct options_command *c = commands; c->word; c++) {
-		if (is_slip(word, c->word) ||
+		if (strcmp(word, c->word) == 0)
+			continue;
+		/* One slip or other capitals; or an abbreviation. */
+		if (slips(word, len, c->word, strlen(c->word)) <= 1 ||
 		    (len >= LEAST_LETTERS &&
-			strncasecmp(word, c->word, len) == 0 &&
-			strcmp(word, c->word) != 0))
+			strncasecmp(word, c->word, len) == 0))
 			return c->word;
 	}
 	for (size_t i = 0; i < sizeof(guesses) / sizeof(guesses[0]); i++) {

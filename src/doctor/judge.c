@@ -326,11 +326,9 @@ doctor_judge_memory(const struct doctor_facts *facts, struct doctor_finding *f)
 		judge(f, "memory", DOCTOR_PROBLEM,
 		    "full: the server refuses to store more, so no lock can be "
 		    "acquired");
-	else if (percent >= FULL_SOON)
-		judge(f, "memory", DOCTOR_WARNING,
-		    "%" PRId64 "%% of maxmemory is used", percent);
 	else if (percent >= 0)
-		judge(f, "memory", DOCTOR_OK,
+		judge(f, "memory",
+		    percent >= FULL_SOON ? DOCTOR_WARNING : DOCTOR_OK,
 		    "%" PRId64 "%% of maxmemory is used", percent);
 	else if (facts->memory_limit == 0 || doctor_product(facts)->on_disk)
 		judge(f, "memory", DOCTOR_OK, "the server sets no limit");

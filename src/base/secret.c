@@ -135,15 +135,6 @@ read_all(int fd, char *dst, size_t size)
 	return (ssize_t)len;
 }
 
-static ssize_t
-refuse(const char *what, const char *path, struct verdict v, struct failure *f)
-{
-	const char *advice = v.chmod != NULL ? v.chmod : v.instead;
-
-	return failure_set(f, STATUS_CONFIG, "%s '%.200s' %s%s%s", what, path,
-	    v.fault, advice != NULL ? ": " : "", advice != NULL ? advice : "");
-}
-
 /* An open file, and how messages call it. */
 struct source {
 	int fd;
@@ -155,10 +146,13 @@ static ssize_t
 read_source(struct source file, char *dst, size_t size, struct failure *f)
 {
 	struct verdict v = judge(file.fd, file.content);
+	const char *advice = v.chmod != NULL ? v.chmod : v.instead;
 	ssize_t len;
 
 	if (v.fault != NULL)
-		return refuse(file.what, file.path, v, f);
+		return failure_set(f, STATUS_CONFIG, "%s '%.200s' %s%s%s",
+		    file.what, file.path, v.fault, advice != NULL ? ": " : "",
+		    advice != NULL ? advice : "");
 	len = read_all(file.fd, dst, size);
 	if (len == -1)
 		failure_set(f, STATUS_CONFIG, "cannot read the %s '%.200s': %m",
@@ -236,7 +230,6 @@ secret_read_password(const char *path, struct failure *f)
 	/* The NUL's place shows whether the file is longer still. */
 	const size_t size = LIMIT_PASSWORD + sizeof(BOM "\r\n");
 	char *text = malloc(size);
-	struct verdict v = { NULL, NULL, NULL };
 	ssize_t got;
 
 	if (text == NULL) {
@@ -246,14 +239,15 @@ secret_read_password(const char *path, struct failure *f)
 	got = secret_read("password file", path, text, size, f);
 	if (got != -1) {
 		size_t len = strip_password(text, (size_t)got);
+		const char *fault = check_password(text, len);
 
-		v.fault = check_password(text, len);
-		if (v.fault == NULL) {
+		if (fault == NULL) {
 			/* secret_free() only erases up to the first NUL. */
 			explicit_bzero(text + len, size - len);
 			return text;
 		}
-		(void)refuse("password file", path, v, f);
+		failure_set(f, STATUS_CONFIG, "password file '%.200s' %s", path,
+		    fault);
 	}
 	explicit_bzero(text, size);
 	free(text);

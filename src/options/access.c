@@ -189,16 +189,6 @@ check_tls(const struct access *a)
 	return OPTIONS_BLAME(m, OPTION_CERT, OPTION_KEY);
 }
 
-/* Options do not say who we are at the fallback. */
-static int
-read_one(const struct access *a)
-{
-	if (a->id == OPTION_URL &&
-	    (read_login(a) == -1 || read_sentinel_login(a) == -1))
-		return -1;
-	return settle_tls(a) == -1 ? -1 : check_tls(a);
-}
-
 int
 options_access_read(const struct options *o, struct options_memory *m,
     enum options_id id, struct url *urls, int count)
@@ -206,7 +196,13 @@ options_access_read(const struct options *o, struct options_memory *m,
 	bool insecure = false, by_option = options_given(m, OPTION_INSECURE);
 
 	for (int i = 0; i < count; i++) {
-		if (read_one(&(struct access){ o, m, id, &urls[i] }) == -1)
+		const struct access a = { o, m, id, &urls[i] };
+
+		/* Options do not say who we are at the fallback. */
+		if (id == OPTION_URL &&
+		    (read_login(&a) == -1 || read_sentinel_login(&a) == -1))
+			return -1;
+		if (settle_tls(&a) == -1 || check_tls(&a) == -1)
 			return -1;
 		insecure |= urls[i].use.insecure;
 	}

@@ -182,20 +182,13 @@ doctor_judge_login(const struct doctor_facts *facts, struct doctor_finding *f)
 /* ------------------------------------------------------------------ */
 /* The server. */
 
-static bool
-is_old(const struct doctor_facts *facts)
-{
-	int64_t major;
-
-	number_leading(facts->version, LIMIT_NUMBER, &major);
-	return major < doctor_product(facts)->oldest;
-}
-
 void
 doctor_judge_server(const struct doctor_facts *facts, struct doctor_finding *f)
 {
 	const struct doctor_product *product = doctor_product(facts);
+	int64_t major;
 
+	number_leading(facts->version, LIMIT_NUMBER, &major);
 	if (facts->version[0] == '\0') {
 		judge(
 		    f, "server", DOCTOR_UNKNOWN, "the server does not report "
@@ -213,7 +206,7 @@ doctor_judge_server(const struct doctor_facts *facts, struct doctor_finding *f)
 	} else if (product->caveat != NULL) {
 		f->level = DOCTOR_WARNING;
 		advise(f, "%s", product->caveat);
-	} else if (product->oldest > 0 && is_old(facts)) {
+	} else if (product->oldest > 0 && major < product->oldest) {
 		f->level = DOCTOR_PROBLEM;
 		advise(f, "netflock needs Redis 6.0 or later, or Valkey");
 	} else if (doctor_is_cluster(facts) && facts->nodes > 1 &&

@@ -303,7 +303,7 @@ VARIANTS = [
      " or redis.pcall('TYPE', absent).ok then return nil end",
      RESHARDING),
     ('a success is released in a moving slot',
-     'if not held then return moving end',
+     'if not held or not recorded then return moving end',
      '',
      RESHARDING),
     ('a renewal in a moving slot creates the sorted set of leases',

@@ -98,6 +98,7 @@ check_stored(const struct schedule *s, int64_t now)
 	    "%" PRId64 " 1 0 7 id 0 0 - 0 - 300000 %s %s %.*s\nhost", now,
 	    s->zone.rule, s->zone.name, SPAN_ARGS(s->text));
 	snapshot_begin(&in, "job");
+	in.now_ms = now;
 	REQUIRE(!claim_parse(&in, snapshot_string(&in, text)));
 	REQUIRE(in.schedule.known && !in.schedule.failed);
 	REQUIRE(in.schedule.claimed == now);

@@ -38,4 +38,4 @@ assert_skipped() { # REASON
 	assert_equal "$(job .last_skip.reason)" "$1"
 }
 claim_key() { echo "netflock:{${1:-$lock}}:freed:#schedule"; }
-claim_exists() { [ "$($R EXISTS "$(claim_key)")" = 1 ]; }
+claim_exists() { [ "$($R EXISTS "$(claim_key "$lock")")" = 1 ]; }

@@ -49,6 +49,7 @@ key() { echo "netflock:{$lock$1}${2:-}"; }
 server_ms() { on a TIME | { read -r s && read -r us && echo $((s * 1000 + us / 1000)); }; }
 is_past() { [ "$(server_ms)" -gt "$1" ]; }
 holder_is_at() { on "$1" CLIENT LIST | grep -q 'cmd=eval'; }
+has_refused() { on "$1" INFO errorstats | grep -q TRYAGAIN; }
 scripts_at() { on "$1" INFO commandstats | sed -n 's/^cmdstat_evalsha:calls=\([0-9]*\).*/\1/p'; }
 
 @test "holders of every kind outlast their lease in a half-moved slot" {
@@ -159,6 +160,37 @@ scripts_at() { on "$1" INFO commandstats | sed -n 's/^cmdstat_evalsha:calls=\([0
 	assert_job 'success 0 2 0 0' "$lock.first"
 	assert_job 'success 0 2 1 0' "$lock.summary"
 	assert_job 'success 0 2 1 0' "$lock.lock"
+}
+
+@test "a scheduled run is released in a half-moved slot, and its claim and its result are kept" {
+	local yearly=(--schedule @yearly)
+	hold "$lock" "${yearly[@]}" -t 10m
+	begin_move a b "$(key '')"
+	release_holder
+	assert_status 0
+	assert_equal "$(holder_stderr)" ""
+	end_move a b
+	assert_equal "$(job .health)" ok
+	try "${yearly[@]}" "$lock" echo ran
+	assert_status 0
+	assert_silent
+	assert_equal "$(job .last_skip.reason)" claimed
+}
+
+@test "a scheduled run with attempts left waits for the end of a move to release, and its success is not repeated" {
+	local yearly=(--schedule @yearly --attempts 2)
+	hold "$lock" "${yearly[@]}" -t 10m
+	begin_move a b "$(key '')"
+	ok b CONFIG RESETSTAT
+	echo 0 1<>"${HOLD_FILES[$HOLDER]}.fifo" >&1
+	wait_until has_refused b
+	end_move a b
+	finish "$HOLDER"
+	assert_status 0
+	try "${yearly[@]}" "$lock" echo ran
+	assert_status 0
+	assert_silent
+	assert_equal "$(job .last_skip.reason)" claimed
 }
 
 @test "a run that is skipped in a half-moved slot puts no key on both nodes, and the job is not taken for stale" {

@@ -221,6 +221,7 @@ teardown() {
 	touch "$BATS_TEST_TMPDIR/go"
 	finish "$late"
 	assert_status 0
+	assert_equal "$(job .state)" held
 	release_holder
 	assert_status 0
 	assert_starts

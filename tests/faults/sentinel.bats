@@ -99,6 +99,9 @@ replace_master() {
 	return 1
 }
 
+# The Sentinels can replace the new master at once, so each look asks them again.
+master_has_replicas() { followed_by 2 "$(master)"; }
+
 sections() { cut -d ' ' -f 2 "$BEATS" | sort -u | wc -l; }
 more_sections() { [ "$(sections)" -gt $(($1 + 5)) ]; }
 
@@ -121,7 +124,7 @@ more_sections() { [ "$(sections)" -gt $(($1 + 5)) ]; }
 		KILL) node_back "$old" --repl-diskless-sync-delay 0 ;;
 		STOP) kill -CONT "$(node_pid "$old")" ;;
 		esac
-		wait_until followed_by 2 "$(master)"
+		wait_until master_has_replicas
 	done
 	wait_until more_sections "$(sections)"
 	: >"$BEATS.end"

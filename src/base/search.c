@@ -8,7 +8,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/interpreter.h"
+
 #define DEFAULT_PATH "/bin:/usr/bin"
+#define NESTING_MAX 6 /* five scripts and a dynamic program, as in Linux */
 
 /* 0 if PATH can be executed, else errno. */
 static int
@@ -23,6 +26,22 @@ executable(const char *path)
 	return access(path, X_OK) == -1 ? errno : 0;
 }
 
+/* A copy of PATH, or NULL (errno) if one of its interpreters cannot run. */
+static char *
+copy_if_startable(const char *path)
+{
+	char interpreter[INTERPRETER_SIZE];
+	const char *p = path;
+
+	for (int i = 0; i < NESTING_MAX && interpreter_find(interpreter, p); i++) {
+		p = interpreter;
+		errno = executable(p);
+		if (errno != 0)
+			return NULL;
+	}
+	return strdup(path);
+}
+
 char *
 search_program(const char *file, const char *directories)
 {
@@ -32,7 +51,7 @@ search_program(const char *file, const char *directories)
 
 	if (*file == '\0' || strchr(file, '/') != NULL) {
 		errno = executable(file);
-		return errno == 0 ? strdup(file) : NULL;
+		return errno == 0 ? copy_if_startable(file) : NULL;
 	}
 	for (;; p++) {
 		size_t len = strcspn(p, ":");
@@ -41,7 +60,7 @@ search_program(const char *file, const char *directories)
 
 		tried = n < (int)sizeof(path) ? executable(path) : ENOENT;
 		if (tried == 0)
-			return strdup(path);
+			return copy_if_startable(path);
 		if (tried == EACCES)
 			error = EACCES;
 		p += len;

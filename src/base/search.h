@@ -5,7 +5,8 @@
 
 /*
  * Find FILE as execvp(3) would, in DIRECTORIES (PATH's value, NULL: the
- * default).  Returns the path to exec (malloc'ed), or NULL (errno).
+ * default).  Returns the path to exec (malloc'ed), or NULL (errno), also if
+ * its interpreter is missing or not executable (rules.md: no start, no claim).
  */
 char *search_program(const char *file, const char *directories);
 

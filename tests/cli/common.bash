@@ -531,3 +531,9 @@ assert_free() {
 	lock_is_free "$name" || fail "'$name' is held: $(lock_text "$name")" || return 1 # "wait_until assert_free", too
 	assert_equal "$($R EXISTS "netflock:{$name}:queue" "netflock:{$name}:waiters" "netflock:{$name}:leases")" 0 "keys of '$name'"
 }
+
+# Make FILE its own interpreter, so that only exec finds that it cannot start (ELOOP).
+looping_script() { # FILE
+	printf '#!%s\n' "$1" >"$1"
+	chmod +x "$1"
+}

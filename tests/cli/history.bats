@@ -98,8 +98,7 @@ object() { python3 -c 'import json, sys; r = json.load(sys.stdin); print(eval(sy
 
 @test "a run that never began is none" {
 	try "$lock" -- "$BATS_TEST_TMPDIR/nothing" || :
-	printf '#!/nonexistent\n' >"$BATS_TEST_TMPDIR/script"
-	chmod +x "$BATS_TEST_TMPDIR/script"
+	looping_script "$BATS_TEST_TMPDIR/script"
 	try "$lock" -- "$BATS_TEST_TMPDIR/script"
 	try history "$lock"
 	assert_answered_only no-runs-of

@@ -93,8 +93,7 @@ KEYS='acquired began command due ended exit_status fallback fence held_ms holder
 	try --report "$FILE" "$lock" -- "$BATS_TEST_TMPDIR"
 	assert_report "('not_started', 126, None)"
 	# Found only by exec.
-	printf '#!/nonexistent\n' >"$BATS_TEST_TMPDIR/script"
-	chmod +x "$BATS_TEST_TMPDIR/script"
+	looping_script "$BATS_TEST_TMPDIR/script"
 	try --report "$FILE" "$lock" -- "$BATS_TEST_TMPDIR/script"
 	assert_report "('not_started', $status, None)"
 	assert_equal "$(report "(r['locked'], r['started'])")" "(True, None)"

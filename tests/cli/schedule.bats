@@ -112,8 +112,7 @@ teardown() {
 }
 
 @test "a command that cannot be started claims nothing, and the earlier claim stays" {
-	printf '#!/no/such/interpreter\n' >"$BATS_TEST_TMPDIR/bad"
-	chmod +x "$BATS_TEST_TMPDIR/bad"
+	looping_script "$BATS_TEST_TMPDIR/bad"
 	fire "$NIGHTLY"
 	at '2026-03-03 03:15'
 	for command in /no/such/command "$BATS_TEST_TMPDIR/bad"; do

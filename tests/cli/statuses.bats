@@ -168,14 +168,13 @@ no_key() { assert_equal "$($R EXISTS "netflock:{$lock}")" 0 "keys of the lock"; 
 
 @test "exec that fails after the lock was taken leaves no lock" {
 	local file=$BATS_TEST_TMPDIR/script
-	printf '#!/no/such/interpreter\n' >"$file"
-	chmod +x "$file"
+	looping_script "$file"
 	try "$lock" "$file"
-	assert_status 127
-	assert_said_only cannot-run command="$file" why="No such file or directory"
+	assert_status 126
+	assert_said_only cannot-run command="$file" why="Too many levels of symbolic links"
 	assert_free
 	try --min-hold 1h "$lock" "$file"
-	assert_status 127
+	assert_status 126
 	assert_free
 	printf '\x7fELF garbage' >"$file"
 	try "$lock" "$file" # as execvp(3): the shell then cannot make sense of it

@@ -22,6 +22,8 @@ MUTANTS = [
      ["cli/schedule: due once in a repeated hour"]),
     ("schedule: a command that could not start keeps its claim", "lock/native/netflock_request.c", "add_end", "ran || run == NULL", "ran",
      ["cli/schedule: cannot be started claims nothing"]),
+    ("schedule: a command without its interpreter makes a claim", "base/search.c", "copy_if_startable", "errno != 0", "false",
+     ["cli/interpreter: a script without its interpreter"]),
     ("schedule: a caller that gives up keeps its claim", "lock/native/netflock_request.c", "netflock_ask_to_leave",
      "add_at(n, RELEASE_SCHEDULE, n->schedule);", "", ["cli/schedule: never gets its reply"]),
     ("schedule: the release of a success is given up early", "lock/lock.c", "lock_needs_success", "lock->want.schedule != NULL", "false",

@@ -30,7 +30,7 @@ QUICK = ("unit/", "fuzz/", "layers", "protocols/directed", "protocols/histories"
          "cli/readme", "cli/recipes", "cli/report", "cli/reset", "cli/shared", "cli/signals", "cli/status", "cli/transparency",
          "cli/troubleshooting", "cli/advice", "cli/migrate")
 # The jobs of "make asan T=--sanitizers" begin with one of these.
-SANITIZED = ("unit/", "sanitizers/backends", "sanitizers/descriptor", "sanitizers/reports", "cli/migrate", "cli/health")
+SANITIZED = ("unit/", "sanitizers/backends", "sanitizers/descriptor", "sanitizers/reports", "cli/migrate", "cli/health", "cli/interpreter")
 TAG = "# bats test_tags=long"
 # A bats file with such a line is run once for each of these words, which it finds in that variable of the environment.
 FOR_EACH = re.compile(r"^# for each ([A-Z]+): (.*)$", re.MULTILINE)

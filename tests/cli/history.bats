@@ -18,7 +18,7 @@ object() { python3 -c 'import json, sys; r = json.load(sys.stdin); print(eval(sy
 	assert_output_line 'BEGAN \(UTC\) +WHO +WAITED +RAN +STATUS +COMMAND'
 	assert_equal "$(column 6)" "2 1 0"
 	assert_output_line "$(date -u +%Y)-[0-9]{2}-[0-9]{2} [0-9:]{8}  [^ ]+@[^ ]+:[0-9]+ +[0-9a-z]+ +[0-9a-z]+  2 +sh -c exit 2"
-	assert_equal "$(sed 1d <<<"$output" | sort -r)" "$(sed 1d <<<"$output")"
+	assert_equal "$(sed 1d <<<"$output" | sort -rs -k1,2)" "$(sed 1d <<<"$output")"
 }
 
 @test "it fits 80 columns, 60, and a terminal" {

@@ -22,7 +22,7 @@ enum { QUEUED_ORDER = 1, QUEUED_POSITION, QUEUED_AGAIN, QUEUED_KNEW };
 enum { WHO_NAME = 1, WHO_TEXT, WHO_OTHERS, WHO_NOW };
 enum { RENEWED_LEFT = 1, RENEWED_RESTORED };
 enum { LOST_NAME = 1, LOST_TEXT, LOST_FREED };
-enum { OK_MORE = 2 };
+enum { OK_RESET = 1, OK_MORE };
 
 static int64_t
 number_at(const struct reply *r, size_t i)
@@ -314,14 +314,20 @@ answer_release(struct netflock *n, const struct reply *r,
     struct lock_outcome *out)
 {
 	const char *word = reply_word(r);
+	const struct lock_run *run = n->call.run;
 
-	if (has_more(r))
-		return RESULT_PENDING;
-	if (strcmp(word, "ok") == 0)
-		return RESULT_OK;
-	if (strcmp(word, "lost") != 0)
+	if (strcmp(word, "lost") == 0)
+		return lose(n, r, out);
+	if (strcmp(word, "ok") != 0)
 		return walk_unexpected(word, &out->failure);
-	return lose(n, r, out);
+	/* rules.md: one result */
+	if (number_at(r, OK_RESET) == 1 && run != NULL && run->status >= 0 &&
+	    !run->lost) {
+		failure_set(&out->failure, STATUS_LOST, "it was reset");
+		out->loss = LOCK_LOSS_RESET;
+		return RESULT_LOST;
+	}
+	return has_more(r) ? RESULT_PENDING : RESULT_OK;
 }
 
 enum result

@@ -90,8 +90,8 @@ function claims.restored(schedule, run)
   write(job)
 end
 
--- The attempt in RUN has ended, and FAILED whatever its note says.
-function claims.released(schedule, run, failed)
+-- The attempt in RUN has ended.
+function claims.released(schedule, run)
   local job = claims.read(schedule)
   if not job or run.state ~= record.ENDED and job.last.id ~= run.id then return end
   if run.state ~= record.ENDED then
@@ -101,7 +101,7 @@ function claims.released(schedule, run, failed)
   restore(job, run)
   for _, claim in ipairs({job.last, job.before}) do
     if claim.id == run.id and claim.status == '-' then
-      claim.status = failed and '76' or string.match(run.note, '^r(%d+)') or '-'
+      claim.status = string.match(run.note, '^r(%d+)') or '-'
     end
   end
   write(job)

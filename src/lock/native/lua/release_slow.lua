@@ -10,12 +10,15 @@ local store = require('store')
 local now = store.now
 
 -- Whether LOCK has lost the lease and has had no later holder, so that CLAIM held it until now
--- (rules.md: the highest fence).  If so, the release is recorded.
-local function release_forgotten(ctx, lock, claim, own)
+-- (rules.md: the highest fence).
+local function is_forgotten(ctx, lock, claim, own)
   if claim.limit ~= 1 and lock.shared ~= '-' then
     return require('sharers').still_shares(ctx, lock, claim, own)
   end
-  if tonumber(lock.fence) >= tonumber(claim.fence) then return false end
+  return tonumber(lock.fence) < tonumber(claim.fence)
+end
+
+local function restore_released(lock, claim)
   local grant = require('grant')
   -- An earlier holder that has come back must stop before the next one starts.
   local last_end, alone = parts.score(lock.key .. ':leases', '-1'), lock.fence
@@ -35,20 +38,29 @@ local function release_forgotten(ctx, lock, claim, own)
     lock.state, lock.ends, lock.kept = record.HELD_BACK, till, 0
     store.write(lock)
   end
-  return true
 end
 
--- Release one lock, and note in OUTCOME what was found.  Returns false if the lock was lost.
-local function release(ctx, lock, claim, outcome)
+local function release_forgotten(lock, claim)
+  if claim.limit == 1 or lock.shared == '-' then restore_released(lock, claim) end
+  if claim.state == record.ENDED then require('summary').late(lock.key, claim) end
+end
+
+local function release_own(lock, claim)
+  local own = holders.find(lock, claim.id)
+  local kept = claim.cools and own.state ~= record.RESET and own.kept or 0
+  own.ends = math.max(own.ends, now)
+  if claim.state == record.ENDED then require('summary').released(lock.key, claim) end
+  scheduler.release(own, claim.state, kept, claim.note)
+end
+
+-- Whether CLAIM has held LOCK until now, and the function that releases it, if any.  OUTCOME notes
+-- what else was found.
+local function examine(ctx, lock, claim, outcome)
   local own, fence = holders.find(lock, claim.id), tonumber(claim.fence)
   if holders.lasts(own) and tonumber(own.fence) >= fence then
-    local reset = own.state == record.RESET
-    outcome.reset = outcome.reset or reset
-    own.ends = math.max(own.ends, now)
-    if claim.state == record.ENDED then require('summary').released(lock.key, claim) end
-    scheduler.release(own, claim.state, claim.cools and not reset and own.kept or 0, claim.note)
+    outcome.reset = outcome.reset or own.state == record.RESET
     -- A server that went back has granted it anew, and others may have held it in between.
-    return fence == 0 or own.fence == claim.fence
+    return fence == 0 or own.fence == claim.fence, release_own
   elseif own and own.fence == claim.fence
       and (own.state == record.ENDED or own.state == record.VACANT) then
     outcome.repeated = true  -- rules.md: a lost reply
@@ -56,9 +68,8 @@ local function release(ctx, lock, claim, outcome)
     -- A server that went back may have the client in a queue.
     outcome.queued = true
     if not redis.call('GET', lock.key .. ':freed:' .. claim.id) then
-      local held = release_forgotten(ctx, lock, claim, own)
-      if held and claim.state == record.ENDED then require('summary').late(lock.key, claim) end
-      return held
+      local held = is_forgotten(ctx, lock, claim, own)
+      return held, held and release_forgotten
     end
     outcome.repeated = true
   end
@@ -85,14 +96,21 @@ end
 return function(locks, ...)
   local ctx, tail, fence, state, note, cools, once, waited, schedule = store.context(locks), ...
   local claim, outcome, lost = holders.claim(tail, fence), {queued = tonumber(fence) == 0}, nil
-  claim.tail, claim.state, claim.note, claim.cools = tail .. note, state, note, cools == '1'
-  claim.ends = now
+  claim.state, claim.cools, claim.ends = state, cools == '1', now
   if not claim.cools then claim.min_hold = 0 end
+  local held, releases = nil, {}
   for i, key in ipairs(KEYS) do
-    if not release(ctx, locks[key], claim, outcome) then lost = lost or i end
+    held, releases[i] = examine(ctx, locks[key], claim, outcome)
+    if not held then lost = lost or i end
+  end
+  -- rules.md: one result
+  if state == record.ENDED and (lost or outcome.reset) then note = string.gsub(note, '^r%d+', 'r76') end
+  claim.tail, claim.note = tail .. note, note
+  for i, key in ipairs(KEYS) do
+    if releases[i] then releases[i](locks[key], claim) end
   end
   if outcome.queued or lost then scheduler.dequeue(ctx, claim) end
-  if schedule then require('claims').released(schedule, claim, lost or outcome.reset) end
+  if schedule then require('claims').released(schedule, claim) end
   if (once or '') ~= '' and not lost and not outcome.reset and not outcome.repeated then
     store_success(locks[KEYS[1]], claim, once, now - tonumber(waited))
   end

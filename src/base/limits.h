@@ -17,6 +17,8 @@
 #define LIMIT_SERVERS 7
 /* Runs in the history of a lock, and that are shown of all together. */
 #define LIMIT_RUNS 1000
+/* Bytes of --keep-output: they travel with the release. */
+#define LIMIT_OUTPUT 65536
 /* 2^53: Lua's numbers are doubles, which miss some whole numbers above it. */
 #define LIMIT_NUMBER (INT64_C(1) << 53)
 

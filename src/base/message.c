@@ -182,11 +182,12 @@ message_blocked(void)
 	return (!to_syslog || isatty(STDERR_FILENO)) && poll(&out, 1, 0) == 0;
 }
 
-/* In the background the line is another job's; after "fg" we draw again. */
-static bool
-in_foreground(void)
+bool
+message_in_foreground(void)
 {
-	return tcgetpgrp(STDERR_FILENO) == getpgrp();
+	pid_t group = tcgetpgrp(STDERR_FILENO);
+
+	return group == -1 || group == getpgrp();
 }
 
 bool
@@ -198,14 +199,15 @@ message_live(const char *text)
 	size_t begin = sizeof(erase) - 1, len;
 
 	if (text == NULL) {
-		if (live && in_foreground())
+		if (live && message_in_foreground())
 			put_line(erase, begin);
 		live = false;
 		return false;
 	}
 	if (!message_plain() || !isatty(STDERR_FILENO))
 		return false;
-	if (!in_foreground())
+	/* The line is another job's; after "fg" we draw again. */
+	if (!message_in_foreground())
 		return true;
 	/* The lock may be granted any moment: it is drawn the next time. */
 	if (message_blocked())

@@ -76,6 +76,8 @@ bool message_verbose(void);
 bool message_plain(void);
 /* Whether what is said must wait for stderr: it takes nothing now. */
 bool message_blocked(void);
+/* False if stderr is our controlling terminal, and another group has it. */
+bool message_in_foreground(void);
 
 /* NAME is the lock's, or NULL; so may be FACTS. */
 void message_tell(enum message_event event, const char *name,

@@ -181,7 +181,10 @@ static void
 leave_out(const struct table *t, struct layout *l, size_t width, int turn)
 {
 	for (size_t i = t->count; i-- > 0 && total(t, l) > width;) {
-		if (t->columns[i].yields == turn && !t->columns[i].stays)
+		const struct table_column *c = &t->columns[i];
+
+		if (c->yields == turn && !c->stays &&
+		    (c->stays_from == 0 || width < c->stays_from))
 			l->widths[i] = 0;
 	}
 }

@@ -25,6 +25,7 @@ struct table_column {
 	bool middle;  /* cut by abbreviate_middles(), not at the end */
 	int yields;   /* who makes room first: the highest; 0: never */
 	bool stays;   /* it shrinks, but is not left out */
+	size_t stays_from; /* the same in lines of that width; 0: in none */
 	bool sparse;  /* it is left out if all its cells are empty or "-" */
 	int trims;    /* its turn to drop optional parts, if before "yields" */
 };

@@ -11,6 +11,8 @@
 /* Enough for DNS and TLS.  The default follows ulimit -s, and may not be. */
 #define STACK_SIZE 1048576
 
+static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+
 int
 task_thread(void *(*run)(void *), void *arg)
 {
@@ -24,6 +26,18 @@ task_thread(void *(*run)(void *), void *arg)
 	error = pthread_create(&thread, &attributes, run, arg);
 	pthread_attr_destroy(&attributes);
 	return error;
+}
+
+void
+task_lock(void)
+{
+	pthread_mutex_lock(&mutex);
+}
+
+void
+task_unlock(void)
+{
+	pthread_mutex_unlock(&mutex);
 }
 
 void

@@ -8,6 +8,9 @@
 
 /* Call RUN in a detached thread.  Returns 0, or an errno value. */
 int task_thread(void *(*run)(void *), void *arg);
+/* The one mutex of a process. */
+void task_lock(void);
+void task_unlock(void);
 /* In a child of PARENT: be killed when that dies.  Async-signal-safe. */
 void task_die_with(pid_t parent);
 /*

@@ -42,13 +42,13 @@ title_publish(void)
 		memcpy(original, copy, size);
 }
 
-void
-title_set_keeper(pid_t command)
+static void
+set(const char *name, pid_t command)
 {
 	char suffix[16] = "";
 	size_t len = 0;
 
-	prctl(PR_SET_NAME, KEEPER_NAME);
+	prctl(PR_SET_NAME, name);
 	if (command != 0)
 		len = (size_t)snprintf(
 		    suffix, sizeof(suffix), " %d", (int)command);
@@ -56,8 +56,19 @@ title_set_keeper(pid_t command)
 		return;
 	/* In a short command line the name is cut, never the number. */
 	memset(original, 0, size);
-	snprintf(original, size, "%.*s%s", (int)(size - len - 1), KEEPER_NAME,
-	    suffix);
+	snprintf(original, size, "%.*s%s", (int)(size - len - 1), name, suffix);
+}
+
+void
+title_set_keeper(pid_t command)
+{
+	set(KEEPER_NAME, command);
+}
+
+void
+title_set_relay(void)
+{
+	set("output-relay", 0);
 }
 
 pid_t

@@ -25,6 +25,8 @@ void title_publish(void);
  * it is 0, is shown as the only child that the keeper waits for.
  */
 void title_set_keeper(pid_t command);
+/* The same for the relay of --keep-output: "output-relay". */
+void title_set_relay(void);
 /* The COMMAND that process PID shows; -1 if it is no keeper. */
 pid_t title_of_keeper(pid_t pid);
 

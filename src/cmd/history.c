@@ -9,6 +9,7 @@
 #include "base/limits.h"
 #include "base/message.h"
 #include "base/table.h"
+#include "cmd/output.h"
 #include "cmd/print.h"
 #include "lock/operator.h"
 
@@ -31,6 +32,8 @@ struct list {
 	struct row rows[2 * LIMIT_RUNS]; /* pruned whenever it is full */
 	size_t count;
 	size_t matches; /* runs that passed the filters, shown or not */
+	int64_t cut;	/* up to when runs that would pass are missing; or -1 */
+	size_t older;	/* failures that only --failed shows */
 	bool no_memory;
 };
 
@@ -72,21 +75,26 @@ prune(struct list *l)
 		release_source(l->rows[--l->count].source);
 }
 
-static bool
-has_failed(const struct snapshot_run *run)
-{
-	return run->end != SNAPSHOT_RUNNING && run->status != 0;
-}
-
 /* Apply --failed and --since.  NOW_MS is the server's clock. */
 static bool
 is_wanted(
     const struct options *o, const struct snapshot_run *run, int64_t now_ms)
 {
-	if (o->failed && !has_failed(run))
+	if (o->failed && !snapshot_run_failed(run))
 		return false;
 	return o->since_ms == 0 || run->end == SNAPSHOT_RUNNING ||
 	       run->ended >= now_ms - o->since_ms;
+}
+
+static void
+note_cut(struct list *l, const struct snapshot_runs *runs)
+{
+	const struct options *o = l->o;
+	int64_t cut = o->failed ? runs->failures_cut : runs->cut;
+
+	if (cut > l->cut &&
+	    (o->since_ms == 0 || cut >= runs->now_ms - o->since_ms))
+		l->cut = cut;
 }
 
 /* Takes over RUNS.  Returns false if there is no memory for them. */
@@ -108,9 +116,15 @@ add_runs(void *arg, const char *name, struct snapshot_runs *runs)
 	memcpy(s->name, name, len + 1);
 	s->runs = *runs;
 	s->used = 1; /* by this loop, so that prune() does not free it */
+	note_cut(l, runs);
 	for (size_t i = 0; i < s->runs.count; i++) {
 		if (!is_wanted(l->o, &s->runs.runs[i], s->runs.now_ms))
 			continue;
+		/* The runs between them are gone. */
+		if (s->runs.runs[i].older && !l->o->failed) {
+			l->older++;
+			continue;
+		}
 		if (l->count == sizeof(l->rows) / sizeof(*l->rows))
 			prune(l);
 		l->rows[l->count++] = (struct row){ &s->runs.runs[i], s };
@@ -136,7 +150,7 @@ static const struct table_column columns[] = {
 	    .yields = 3,
 	    .stays = true },
 	{ .title = "WAITED", .right = true, .yields = 8 },
-	{ .title = "RAN", .right = true, .yields = 4 },
+	{ .title = "RAN", .right = true, .yields = 4, .stays_from = 80 },
 	{ .title = "STATUS" },
 	{ .title = "COMMAND", .least = 7, .yields = 7 },
 	{ .title = "RESET BY",
@@ -174,7 +188,7 @@ put_row(struct table_cell *cell, const struct row *r, bool named)
 	print_who_cell(cell++, &run->owner);
 	print_duration(&cell++->text, run->waited_ms);
 	print_duration(&cell++->text, run->ran_ms);
-	if (has_failed(run) || run->reset)
+	if (snapshot_run_failed(run) || run->reset)
 		cell->colour = "31";
 	print_end(&cell++->text, run);
 	print_text(&cell++->text, run->owner.command);
@@ -258,7 +272,9 @@ show_json(const struct list *l, struct text *out)
 		print_json_end(&j, run);
 		print_json_text(&j, "reset_by", run->by);
 		print_json_text(&j, "reset_reason", run->why);
-		json_number(&j, "fence", run->fence);
+		/* A failed start has a time in its place. */
+		json_number(&j, "fence",
+		    run->status >= 0 && run->ran_ms < 0 ? -1 : run->fence);
 		json_close(&j, '{');
 	}
 	print_json_last(out, l->count);
@@ -275,6 +291,20 @@ warn_left_out(size_t count)
 	    count, count == 1 ? "" : "s", count == 1 ? "is" : "are");
 }
 
+static void
+warn_cut(const struct list *l)
+{
+	struct text until = { 0 };
+
+	print_time(&until, l->cut);
+	message_say(MESSAGE_WARNING, l->name,
+	    "the history is cut: %s up to %s UTC are not all kept (see "
+	    "--keep-history)%s",
+	    l->o->failed ? "failures" : "runs", text_string(&until),
+	    l->older > 0 ? "; --failed shows older failures" : "");
+	text_free(&until);
+}
+
 static int
 show(struct list *l)
 {
@@ -283,8 +313,12 @@ show(struct list *l)
 
 	prune(l);
 	(l->o->json ? show_json : show_table)(l, &out);
-	if (print_out(&out, &status) == 0 && l->matches > l->count)
-		warn_left_out(l->matches - l->count);
+	if (print_out(&out, &status) == 0) {
+		if (l->matches > l->count)
+			warn_left_out(l->matches - l->count);
+		else if (l->cut >= 0)
+			warn_cut(l);
+	}
 	text_free(&out);
 	return status;
 }
@@ -310,9 +344,10 @@ gather(struct list *l, struct operator *server)
 
 	if (operator_history(server, l->name, &runs, &f) != RESULT_OK)
 		return cmd_fail(l->name, &f);
-	if (runs.bad_key.len > 0) {
-		status = cmd_refuse_key(
-		    l->name, runs.bad_key, runs.bad_type, "history");
+	if (runs.bad_key.len > 0 || l->o->output) {
+		status = runs.bad_key.len == 0 ? output_print(l->o, &runs)
+		    : cmd_refuse_key(
+			l->name, runs.bad_key, runs.bad_type, "history");
 		snapshot_runs_free(&runs);
 		return status;
 	}
@@ -330,16 +365,17 @@ gather(struct list *l, struct operator *server)
 int
 cmd_history(const struct options *o)
 {
-	struct list l = { .o = o,
+	struct list l = { .o = o, .cut = -1,
 		.name = o->name_count > 0 ? o->names[0] : NULL };
 	struct operator server;
 	int status;
 
 	cmd_ignore_write_signals();
 	status = cmd_open(&server, o);
+	server.outputs = o->output;
 	if (status == STATUS_OK)
 		status = (l.name != NULL ? gather : gather_all)(&l, &server);
-	if (status == STATUS_OK)
+	if (status == STATUS_OK && !o->output)
 		status = show(&l);
 	operator_close(&server);
 	while (l.count > 0)

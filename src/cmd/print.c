@@ -222,12 +222,18 @@ print_json_end(struct json *j, const struct snapshot_run *run)
 	json_bool(j, "reset", run->reset);
 }
 
+void
+print_json_next(struct text *out, size_t before)
+{
+	text_put(out, before == 0 ? "[\n " : ",\n ");
+}
+
 struct json
 print_json_object(struct text *out, size_t before)
 {
 	struct json j = { .out = out };
 
-	text_put(out, before == 0 ? "[\n " : ",\n ");
+	print_json_next(out, before);
 	json_open(&j, NULL, '{');
 	return j;
 }

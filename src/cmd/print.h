@@ -52,6 +52,7 @@ void print_json_end(struct json *j, const struct snapshot_run *run);
  * others; the caller closes it.  Then end the array of COUNT.
  */
 struct json print_json_object(struct text *out, size_t before);
+void print_json_next(struct text *out, size_t before); /* without opening it */
 void print_json_last(struct text *out, size_t count);
 /* "2026-11-21 09:41:38" (UTC), for people; "?" if MS is unknown. */
 void print_time(struct text *out, int64_t ms);

@@ -8,12 +8,15 @@
  */
 #include "cmd/cmd.h"
 
+#include <string.h>
+
 #include "base/duration.h"
 #include "base/failure.h"
 #include "base/message.h"
 #include "cmd/guess.h"
 #include "lock/lock.h"
 #include "run/supervise/front.h"
+#include "run/supervise/release.h"
 #include "run/getting.h"
 #include "run/job.h"
 #include "run/report.h"
@@ -42,6 +45,26 @@ refuse_guess(struct report *r, const struct failure *f)
 	report_refused(r, f);
 }
 
+/*
+ * The run has failed with F before it asked for the lock
+ * (rules.md: a failed start).  "netflock histroy nightly" is a typing error.
+ */
+static void
+record_failure(const struct options *o, struct job *job, const struct failure *f)
+{
+	char line[RELEASE_LINE];
+	struct lock_run run = release_failed_start(f, line, job->keep_output);
+	int64_t until = deadline_after_ms(o->wait_ms > 0 &&
+	    o->wait_ms < o->connect_ms ? o->wait_ms : o->connect_ms);
+
+	if ((options_hint_guess(o) != NULL && strchr(o->argv[0], '/') == NULL) ||
+	    job_make_lock(job, o, NULL) == -1)
+		return;
+	job->lock->interrupt_fd = job->signals.fd;
+	lock_record(job->lock, &run,
+	    deadline_min(until, deadline_now() + o->terms.io));
+}
+
 int
 cmd_run(const struct options *o)
 {
@@ -51,9 +74,10 @@ cmd_run(const struct options *o)
 	struct failure f = { .status = STATUS_INTERNAL };
 	struct report r = { .name = o->name, .job = &job };
 	enum result got = RESULT_FAILED;
-	bool reported = report_check(o->report, &f) == 0;
 	/* The command, the signals, who we are: before anything is locked. */
-	bool prepared = reported && job_prepare(&job, o, &f) == 0;
+	bool found = job_prepare(&job, o, &f) == 0;
+	bool reported = report_check(o->report, &f) == 0;
+	bool prepared = found && reported;
 	bool guessed;
 
 	rest = *o;
@@ -75,6 +99,8 @@ cmd_run(const struct options *o)
 	} else if (f.status != 0) {
 		r.status = getting_refuse(o, &job, &f);
 		report_refused(&r, &f);
+		if (!prepared)
+			record_failure(&rest, &job, &f);
 	} else {
 		report_given_up(&r, got);
 	}

@@ -51,6 +51,8 @@ struct status_list {
 	struct metrics metrics;
 	size_t matched;	 /* locks that the walk selected */
 	bool stale;	 /* --check, --max-age: the answer is no */
+	struct text items; /* the reasons for that, to be sorted */
+	size_t item_count;
 	size_t shown;	 /* locks, or rows of the table, that were written */
 	bool has_header; /* the table's was written */
 	size_t left_out; /* rows beyond rows_max */

@@ -14,6 +14,7 @@
 enum column {
 	NAME,
 	STATE,
+	RUNNING,
 	RESULT,
 	HOST,
 	RAN,
@@ -28,6 +29,11 @@ enum column {
 static const struct table_column columns[COLUMNS] = {
 	[NAME] = PRINT_NAME_COLUMN,
 	[STATE] = { .title = "STATE", .yields = 2 },
+	[RUNNING] = { .title = "RUNNING",
+	    .right = true,
+	    .yields = 2,
+	    .stays_from = 80,
+	    .sparse = true },
 	[RESULT] = { .title = "LAST RESULT" },
 	[HOST] = { .title = "HOST", .trims = 8, .yields = 5 },
 	[RAN] = { .title = "RAN", .right = true, .yields = 6 },
@@ -163,6 +169,19 @@ put_schedule(struct table_cell *row, const struct snapshot *lock)
 	row[SCHEDULE].optional[0] = (struct table_part){ len, text->len - len };
 }
 
+/* How long the oldest command under LOCK has run, if there is one. */
+static void
+put_running(struct text *out, const struct snapshot *lock)
+{
+	for (size_t i = 0; i < lock->holder_count && out->len == 0; i++) {
+		const struct snapshot_holder *h = &lock->holders[i];
+
+		if (h->kind == SNAPSHOT_COMMAND &&
+		    (h->state == SNAPSHOT_HELD || h->state == SNAPSHOT_REVOKED))
+			print_duration(out, h->held_ms);
+	}
+}
+
 int
 status_job_row(struct table *t, const struct snapshot *lock)
 {
@@ -172,6 +191,7 @@ status_job_row(struct table *t, const struct snapshot *lock)
 
 	if (row == NULL)
 		return -1;
+	put_running(&row[RUNNING].text, lock);
 	put_result(&row[RESULT].text, s);
 	if (run != NULL)
 		row[RESULT].colour = run == &s->success ? "32" : "31";

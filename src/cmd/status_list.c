@@ -10,6 +10,7 @@
 #include "base/table.h"
 #include "cmd/cmd.h"
 #include "cmd/print.h"
+#include "lock/backend.h"
 #include "lock/operator.h"
 
 /* Rows that are sorted and laid out together: memory stays constant. */
@@ -82,31 +83,93 @@ show_row(struct status_list *l, const struct snapshot *lock)
 		l->out.failed = true;
 }
 
-static void
-show_text(struct status_list *l, const struct snapshot *lock)
+/* Whether the server would remember LOCK's name, and does not. */
+static bool
+is_unknown(const struct options *o, const struct snapshot *lock)
 {
-	if (l->o->json) {
-		struct json j = print_json_object(&l->out, l->shown);
+	return (o->backend->can & LOCK_HAS_MEMORY) != 0 && !lock->exists &&
+	       lock->waiting == 0 && !lock->last.known &&
+	       !status_job_is_known(lock);
+}
 
-		(is_of_jobs(l->o) ? status_job_json : status_lock_json)(&j, lock);
+/* Add LOCK to OUT.  JSON lacks what separates it from the other objects. */
+static void
+put_lock(const struct options *o, struct text *out, const struct snapshot *lock)
+{
+	struct json j = { .out = out };
+
+	if (o->json) {
+		json_open(&j, NULL, '{');
+		(is_of_jobs(o) ? status_job_json : status_lock_json)(&j, lock);
 		json_close(&j, '{');
-	} else if (l->o->names_only) {
+	} else if (o->names_only) {
 		/* A program gets a name as it is; a terminal might obey it. */
-		if (isatty(STDOUT_FILENO))
-			text_escape(&l->out, lock->name, lock->name_len);
-		else
-			text_add(&l->out, lock->name, lock->name_len);
-		text_put(&l->out, "\n");
-	} else if (status_list_checks(l->o)) {
-		status_job_stale(&l->out, lock, l->o);
+		(isatty(STDOUT_FILENO) ? text_escape : text_add)(
+		    out, lock->name, lock->name_len);
+		text_put(out, "\n");
+	} else if (status_list_checks(o)) {
+		status_job_stale(out, lock, o);
 	} else {
-		if (l->shown > 0)
-			text_put(&l->out, "\n");
-		status_lock_details(&l->out, lock, print_colour(l->o));
+		status_lock_details(out, lock, print_colour(o));
+		if (is_unknown(o, lock))
+			text_put(out, "  unknown  the server has never seen this "
+			    "name, or has forgotten it\n");
 	}
-	l->shown++;
+}
+
+/* Begin the next item of the output. */
+static void
+separate(struct status_list *l)
+{
+	const struct options *o = l->o;
+
 	if (l->out.len >= FLUSH)
 		print(l);
+	if (o->json)
+		print_json_next(&l->out, l->shown);
+	else if (l->shown > 0 && !o->names_only && !status_list_checks(o))
+		text_put(&l->out, "\n");
+	l->shown++;
+}
+
+/* A new item for show_stale(): NAME and a NUL, to which its text is added. */
+static struct text *
+add_stale(struct status_list *l, const char *name)
+{
+	l->stale = true;
+	text_add(&l->items, "", l->item_count++ > 0);
+	text_add(&l->items, name, strlen(name) + 1);
+	return &l->items;
+}
+
+static int
+by_name(const void *a, const void *b)
+{
+	return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+/* What has failed the check, sorted by name. */
+static void
+show_stale(struct status_list *l)
+{
+	const char **names = calloc(l->item_count + 1, sizeof(*names));
+	const char *at = l->items.data;
+	size_t count = names != NULL && !l->items.failed ? l->item_count : 0;
+
+	l->out.failed |= count < l->item_count;
+	for (size_t i = 0; i < count; i++) {
+		names[i] = at;
+		at = strchr(strchr(at, '\0') + 1, '\0') + 1;
+	}
+	if (count > 1)
+		qsort(names, count, sizeof(*names), by_name);
+	for (size_t i = 0; i < count; i++) {
+		separate(l);
+		text_put(&l->out, strchr(names[i], '\0') + 1);
+	}
+	free(names);
+	text_free(&l->items);
+	l->item_count = 0;
 }
 
 /* A lock that was NAMED is taken for a job, even if nothing is known of it. */
@@ -119,12 +182,11 @@ show(struct status_list *l, const struct snapshot *lock, bool named)
 		l->out.failed |= metrics_add(&l->metrics, lock,
 		    named || status_job_is_known(lock)) == -1;
 	} else if (status_list_checks(o)) {
-		if (!status_job_is_stale(lock, o))
-			return;
-		l->stale = true;
-		show_text(l, lock);
+		if (status_job_is_stale(lock, o))
+			put_lock(o, add_stale(l, lock->name), lock);
 	} else if (o->json || o->names_only || (named && !o->all)) {
-		show_text(l, lock);
+		separate(l);
+		put_lock(o, &l->out, lock);
 	} else {
 		show_row(l, lock);
 	}
@@ -145,6 +207,7 @@ show_no_match(struct status_list *l, const char *pattern)
 			message_error(pattern, "%s", none);
 		return;
 	}
+	show_stale(l);
 	if (pattern != NULL) {
 		text_escape(&l->out, pattern, strlen(pattern));
 		text_put(&l->out, ": ");
@@ -294,6 +357,7 @@ finish(struct status_list *l)
 	if (status_list_checks(o) && l->matched == 0 &&
 	    (o->match != NULL || o->name_count == 0))
 		show_no_match(l, o->match);
+	show_stale(l);
 	while (o->prometheus && l->status == -1 &&
 	    metrics_next(&l->metrics, &l->out)) {
 		if (l->out.len >= FLUSH)
@@ -340,6 +404,8 @@ status_list_print(struct status_list *l, struct failure *f)
 	/* After a failure the array stays open: it must not look complete. */
 	if (result == RESULT_OK)
 		finish(l);
+	else
+		show_stale(l);
 	print(l);
 	metrics_free(&l->metrics);
 	seen_free(l->named);

@@ -267,6 +267,17 @@ lock_release_unused(struct lock *lock)
 	lock_release(lock, NULL, deadline_now() + lock->want.terms.io, NULL);
 }
 
+void
+lock_record(struct lock *lock, const struct lock_run *run, int64_t deadline)
+{
+	const struct lock_call call = { .operation = LOCK_RELEASE,
+		.deadline = deadline, .run = run };
+	struct lock_outcome out;
+
+	if ((lock->backend->can & LOCK_HAS_MEMORY) != 0)
+		lock_do(lock, &call, &out);
+}
+
 bool
 lock_needs_success(const struct lock *lock)
 {

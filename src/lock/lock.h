@@ -65,6 +65,7 @@ struct lock_request {
 	int attempts;
 	int keep_history;	/* runs that the server remembers */
 	int64_t summary_ms;	/* --keep-summary; -1: it is no job */
+	bool sets_history, sets_summary; /* else the job's own values count */
 	bool endless;		/* it never runs out */
 	int64_t poll_ms;	/* how often to ask where nobody tells us that it
 				   is free; -1: as is usual for its kind */
@@ -92,8 +93,11 @@ struct lock_holder {
 
 struct lock_run {
 	int status;	 /* as a shell would give it; -1: not known */
-	int64_t ran_ms, waited_ms;
+	int64_t ran_ms;	 /* -1: the command could not be started */
+	int64_t waited_ms;
 	bool lost;	 /* nothing is kept for --min-hold */
+	const char *output; /* its tail, for --keep-output; or NULL */
+	size_t output_len;
 };
 
 /* A lock's identity and its lease.  A backend's own struct begins with it. */
@@ -227,6 +231,11 @@ enum result lock_release_again(struct lock *lock, const struct lock_run *run,
     int64_t deadline, struct lock_outcome *out);
 /* Release a lock under which nothing ran, within one I/O timeout. */
 void lock_release_unused(struct lock *lock);
+/*
+ * Record a failed start without having asked for the lock, if its kind keeps a
+ * history.  There is one attempt, and no report of its failure.
+ */
+void lock_record(struct lock *lock, const struct lock_run *run, int64_t deadline);
 /* Whether a success that is not recorded is repeated, or counts as a failure. */
 bool lock_needs_success(const struct lock *lock);
 /* Whether a failover or a reshard can move it to another server. */

@@ -139,6 +139,13 @@ snapshot_runs_free(struct snapshot_runs *runs)
 	runs->count = 0;
 }
 
+bool
+snapshot_run_failed(const struct snapshot_run *run)
+{
+	return run->end != SNAPSHOT_RUNNING &&
+	       (run->status != 0 || run->end == SNAPSHOT_LOST);
+}
+
 void
 snapshot_foreign(struct snapshot *in, const char *key, size_t len)
 {

@@ -104,6 +104,9 @@ struct snapshot_run {
 	int64_t waited_ms, fence;
 	int64_t due; /* by its schedule; -1: it had none */
 	struct snapshot_text by, why; /* ... by whom, and for what reason */
+	bool older; /* only kept for its failure or its output */
+	bool has_output;
+	struct snapshot_text output;
 };
 
 /* The successes, the failures or the skips of a job. */
@@ -195,10 +198,13 @@ struct snapshot_runs {
 	struct snapshot_run *runs;
 	size_t count;
 	int64_t now_ms; /* the server's clock */
+	/* Up to when runs that are not older, and failures, are missing; or -1. */
+	int64_t cut, failures_cut;
 	struct reply *reply;
 };
 
 void snapshot_runs_free(struct snapshot_runs *runs);
+bool snapshot_run_failed(const struct snapshot_run *run);
 
 /* A key that belongs to no lock. */
 void snapshot_foreign(struct snapshot *in, const char *key, size_t len);

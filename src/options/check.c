@@ -8,6 +8,7 @@
 #include "base/deadline.h"
 #include "base/duration.h"
 #include "base/limits.h"
+#include "base/message.h"
 #include "base/token.h"
 #include "lock/backend.h"
 #include "options/inner.h"
@@ -75,6 +76,8 @@ check_pairs(struct options_memory *m)
 		{ OPTION_WAIT_ALL, OPTION_KILL_ALL },
 		{ OPTION_TTL, OPTION_ADD },
 		{ OPTION_JSON, OPTION_NAMES },
+		{ OPTION_JSON, OPTION_OUTPUT },
+		{ OPTION_SINCE, OPTION_OUTPUT },
 		{ OPTION_PROMETHEUS, OPTION_JSON },
 		{ OPTION_PROMETHEUS, OPTION_NAMES },
 		{ OPTION_PROMETHEUS, OPTION_WATCH },
@@ -123,6 +126,13 @@ check_looking(const struct options *o, struct options_memory *m)
 	if (options_given(m, OPTION_INTERVAL) && !o->watch)
 		return options_refuse(m, "--interval %.60s needs --watch",
 		    m->values[OPTION_INTERVAL].text);
+	if (o->output && o->name_count == 0)
+		return options_refuse(m, "--output needs a NAME");
+	if (m->values[OPTION_MAX_AGE].changed)
+		message_say(MESSAGE_WARNING, NULL,
+		    "the last --max-age, %.60s, applies to all names: use one "
+		    "call for each age",
+		    m->values[OPTION_MAX_AGE].text);
 	if (!o->quiet || (o->command->groups & OPTIONS_LOOKING) == 0 ||
 	    o->max_age_ms > 0 || o->check)
 		return 0;
@@ -370,8 +380,8 @@ check_backend(const struct options *o, struct options_memory *m,
 		    !is_about(m, id, chosen))
 			continue;
 		/* A run without the server is missing in its history. */
-		if (chosen == OPTION_FALLBACK &&
-		    (id == OPTION_KEEP_HISTORY || id == OPTION_KEEP_SUMMARY))
+		if (chosen == OPTION_FALLBACK && id >= OPTION_KEEP_HISTORY &&
+		    id <= OPTION_KEEP_OUTPUT)
 			continue;
 		options_refuse(m, "%s is not possible with %s %s",
 		    options_table_name(id), by, backend->name);

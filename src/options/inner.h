@@ -48,6 +48,7 @@ struct options_value {
 	const char *text; /* as it was given; else the default, or NULL */
 	const char **all; /* room for the texts of all, or NULL */
 	int64_t number;	  /* of a text its length, of a flag 1 */
+	bool changed;	  /* the command line has had another number */
 	const char *file; /* where; NULL: in the command line, or nowhere */
 	unsigned line;
 	int turn; /* its place among the command line's options, from 1 on */

@@ -28,6 +28,7 @@ read_argument(void *parent, const char *text)
 	const struct argument *a = parent;
 	struct options_value *v = &a->memory->values[a->id];
 	struct failure *f = &a->memory->failure;
+	int64_t before = v->number;
 
 	if (v->all != NULL)
 		v->all[v->count] = text;
@@ -36,8 +37,11 @@ read_argument(void *parent, const char *text)
 	v->number = 1;
 	if (options_table[a->id].value == NULL)
 		return 0;
-	return options_value_read(a->id, options_table_name(a->id), text,
-		   &v->number, f->status == 0 ? f : NULL) == -1;
+	if (options_value_read(a->id, options_table_name(a->id), text,
+		&v->number, f->status == 0 ? f : NULL) == -1)
+		return 1;
+	v->changed |= v->count > 1 && v->number != before;
+	return 0;
 }
 
 /*

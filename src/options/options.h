@@ -153,6 +153,8 @@ struct options {
 	const char *report;	  /* a path, or NULL */
 	int keep_history;	  /* runs */
 	int64_t keep_summary_ms;
+	bool sets_history, sets_summary; /* an option or a file gives them */
+	int keep_output;	  /* bytes; 0: off */
 
 	/* the descriptor form */
 	bool background;	  /* a keeper renews it there; also with --pid */
@@ -186,6 +188,7 @@ struct options {
 	int64_t max_age_ms;	  /* 0: not given */
 	bool failed;		  /* history --failed */
 	int64_t since_ms;	  /* history --since; 0: not given */
+	bool output;		  /* history --output */
 	bool now;		  /* --now: free at once */
 	bool waiters;		  /* --waiters: they go, too */
 	bool retire;

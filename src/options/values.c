@@ -52,6 +52,24 @@ read_number(const char *text, int64_t *number)
 	return end != text && *end == '\0';
 }
 
+/* "4096", "4k", "4 KiB" */
+static bool
+read_size(const char *text, int64_t *number)
+{
+	const char *unit = number_leading(text, INT32_MAX, number);
+
+	if (unit == text)
+		return false;
+	if (*number == -1)
+		*number = INT32_MAX;
+	unit += unit[0] == ' ' && unit[1] != '\0';
+	if (tolower((unsigned char)*unit) == 'k') {
+		*number *= 1024;
+		unit += strcasecmp(unit, "kib") == 0 ? 2 : 1;
+	}
+	return *unit == '\0' || strcasecmp(unit, "b") == 0;
+}
+
 static bool
 read_status(const char *text, int64_t *number)
 {
@@ -143,6 +161,8 @@ static const struct {
 	[OPTIONS_KIND_LEASE] = { "duration", read_lease,
 	    "use w, d, h, m, s or ms, as in 1h30m" },
 	[OPTIONS_KIND_NUMBER] = { "number", read_number, NULL },
+	[OPTIONS_KIND_SIZE] = { "size", read_size,
+	    "use a number of bytes, or 1k to 64k" },
 	[OPTIONS_KIND_STATUS] = { "exit status", read_status, "use 0 to 255" },
 	[OPTIONS_KIND_SIGNAL] = { "signal", read_signal,
 	    "use a name or a number, e.g. TERM, INT, 15" },
@@ -328,6 +348,8 @@ options_values_take(struct options *o, const struct options_memory *m)
 	o->quiet = options_given_here(m, OPTION_QUIET);
 	o->ttl_given = options_given_here(m, OPTION_TTL);
 	o->background = o->pid > 0 || o->fd != -1;
+	o->sets_history = options_given(m, OPTION_KEEP_HISTORY);
+	o->sets_summary = options_given(m, OPTION_KEEP_SUMMARY);
 	o->default_ttl = !options_given(m, OPTION_TTL);
 }
 

@@ -199,7 +199,9 @@ say_waiting(void *arg, const struct lock_holder *holder)
 	const struct options *o = talk->o;
 	struct message_facts facts = job_facts(talk->job, -1);
 	char rival[960], text[1000];
-	bool drawn = watched(o) && !o->dumb && draw(lock, *holder);
+	/* A script's wait is not left silent by timeout(1)'s process group. */
+	bool drawn = watched(o) && !o->dumb &&
+	    (o->argv != NULL || message_in_foreground()) && draw(lock, *holder);
 
 	if (!is_news(talk, holder))
 		return true;

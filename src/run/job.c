@@ -36,11 +36,12 @@ take_options(struct job *job, const struct options *o)
 		.wait_all = o->wait_all, .kill_all = o->kill_all };
 	job->command = (struct command){ .argv = o->argv,
 		.closed_fds = o->closed_fds, .signals = &job->signals,
-		.scheduling = &job->scheduling };
+		.scheduling = &job->scheduling, .streams = { -1, -1 } };
 	job->notify = o->ready ? o->notify : NULL;
 	job->scrub = o->scrub_env;
 	job->chain = o->chain;
-	job->link = -1;
+	job->link = job->relay = -1;
+	job->keep_output = job->policy.foreground ? (size_t)o->keep_output : 0;
 	job->detached = o->flock.no_fork && o->argv != NULL;
 	job->attended = o->flock.called && !o->flock.no_fork && o->argv != NULL;
 	job->work.pidfd = job->work.event_fd = job->work.wstatus = -1;
@@ -100,6 +101,8 @@ job_make_lock(struct job *job, const struct options *o, struct failure *f)
 		.keep_history = o->keep_history,
 		/* Without a command there is no exit status to record. */
 		.summary_ms = o->argv != NULL ? o->keep_summary_ms : -1,
+		.sets_history = o->argv != NULL && o->sets_history,
+		.sets_summary = o->argv != NULL && o->sets_summary,
 		.endless = o->endless, .poll_ms = o->poll_ms,
 		.signal_ms = o->signal_ms };
 

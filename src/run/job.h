@@ -44,6 +44,8 @@ struct job {
 	char *waiting_chain;	/* without those we are detached from; or NULL */
 	const char *notify;	/* who is told that it started, or NULL ... */
 	pid_t stand_in;		/* ... by that process of ours; 0: this one */
+	size_t keep_output;	/* bytes; 0: none */
+	int relay;		/* of that output (relay.h), or -1 */
 	/* A script: */
 	int link;		/* to whoever waits for the keeper (script.h), or -1 */
 	/* A descriptor: */

@@ -4,10 +4,15 @@
 #include <signal.h>
 #include <string.h>
 
+#include "lock/backend.h"
 #include "run/environment.h"
 #include "run/job.h"
 #include "run/stand_in.h"
 #include "run/supervise/front.h"
+#include "run/supervise/release.h"
+#include "run/workload/relay.h"
+
+#define OUTPUT_PATIENCE (1000 * DEADLINE_MS)
 
 int
 job_share(struct job *job)
@@ -49,6 +54,36 @@ notify_started(void *arg)
 		job_ready(job);
 }
 
+/* Without a history to store it in, the output is left alone. */
+static int
+start_relay(struct job *job)
+{
+	if (job->keep_output == 0 ||
+	    (job->lock->backend->can & LOCK_HAS_MEMORY) == 0)
+		return 0;
+	job->relay =
+	    relay_start(job->lock, job->keep_output, job->command.streams);
+	return job->relay != -1 ? 0 : -1;
+}
+
+/*
+ * A slow reader delays our exit, as it would have delayed the command's.  But
+ * --max-runtime still applies, and a job that was stopped does not wait.
+ */
+static void
+await_output(struct job *job, const struct plan_verdict *v)
+{
+	int64_t until = deadline_now() + OUTPUT_PATIENCE;
+	int64_t limit = job->policy.max_runtime;
+
+	if (v->outcome == PLAN_ENDED && v->signal == 0 &&
+	    (job->page->received & INTERRUPT_REQUESTS) == 0)
+		limit = limit > 0 ? v->started + limit : DEADLINE_NEVER;
+	else
+		limit = 0;
+	relay_finish(job->relay, &job->signals, limit > until ? limit : until);
+}
+
 static int
 supervise(struct job *job, struct front_result *result)
 {
@@ -56,12 +91,18 @@ supervise(struct job *job, struct front_result *result)
 		.waited_ms = job->waited_ms,
 		.work = &job->work,
 		.command = &job->command,
+		.keep_output = job->keep_output,
 		.signals = &job->signals,
 		.link = job->link,
 		.attended = job->attended,
 		.log = log_event,
 		.arg = job };
 
+	/* First: as process 1 we adopt the relay, and need a stand-in. */
+	if (start_relay(job) == -1)
+		return failure_set(&result->failure, STATUS_OS,
+		    "cannot prepare to keep the output: %s", strerror(errno));
+	supervised.relay = job->relay;
 	if (stand_in(job) == -1)
 		return failure_set(&result->failure, STATUS_OS,
 		    "cannot fork: %s", strerror(errno));
@@ -81,10 +122,18 @@ supervise(struct job *job, struct front_result *result)
 void
 job_run(struct job *job, struct front_result *result)
 {
+	char line[RELEASE_LINE];
+	struct lock_run run;
+
 	memset(result, 0, sizeof(*result));
-	if (supervise(job, result) == 0)
+	if (supervise(job, result) == 0) {
+		if (job->relay != -1)
+			await_output(job, &result->verdict);
 		return;
+	}
 	result->verdict.outcome = PLAN_NOT_STARTED;
 	result->verdict.status = result->failure.status;
-	lock_release_unused(job->lock);
+	run = release_failed_start(&result->failure, line, job->keep_output);
+	lock_release(job->lock, job->policy.foreground ? &run : NULL,
+	    deadline_now() + job->lock->want.terms.io, NULL);
 }

@@ -18,6 +18,7 @@
 #include "lock/lock.h"
 #include "run/supervise/front.h"
 #include "run/job.h"
+#include "run/workload/descriptors.h"
 
 /* ------------------------------------------------------------------ */
 /* What came of it. */
@@ -100,21 +101,6 @@ report_check(const char *path, struct failure *f)
 }
 
 static int
-write_all(int fd, const char *data, size_t len)
-{
-	ssize_t n;
-
-	for (; len > 0; data += n, len -= (size_t)n) {
-		n = write(fd, data, len);
-		if (n == -1 && errno != EINTR)
-			return -1;
-		if (n == -1)
-			n = 0;
-	}
-	return fsync(fd);
-}
-
-static int
 replace(const char *path, const struct text *text)
 {
 	char temp[PATH_MAX];
@@ -123,7 +109,8 @@ replace(const char *path, const struct text *text)
 
 	if (fd == -1)
 		return -1;
-	written = write_all(fd, text->data, text->len) == 0;
+	written = descriptors_write(fd, text->data, text->len) == 0 &&
+	    fsync(fd) == 0;
 	if (close(fd) == 0 && written && rename(temp, path) == 0)
 		return 0;
 	saved = errno;

@@ -433,6 +433,15 @@ three_jobs() {
 	assert_silent
 }
 
+@test "--max-age is sorted, and warns that its last value applies to all names" {
+	for name in m z a-b a; do exits 1 "$name" false; done
+	exits 1 status --max-age 1h --names
+	assert_equal "$(xargs <<<"$output")" 'a a-b m z'
+	exits 1 status --max-age 5m z --max-age 32d a --json
+	assert_equal "$(jq -c 'map(.name)' <<<"$output")" '["a","z"]'
+	assert_stderr_line 'netflock: the last --max-age, 32d, applies to all names: .*'
+}
+
 @test "--max-age reports once what is named twice" {
 	exits 1 bad false
 	exits 1 status --max-age 1h --names bad bad 'b*' '*d'

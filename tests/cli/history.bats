@@ -96,12 +96,49 @@ object() { python3 -c 'import json, sys; r = json.load(sys.stdin); print(eval(sy
 	assert_output "[]"
 }
 
-@test "a run that never began is none" {
-	try "$lock" -- "$BATS_TEST_TMPDIR/nothing" || :
+@test "a run that could not start is a failure, without a duration or a fence" {
+	try "$lock" -- "$BATS_TEST_TMPDIR/nothing"
 	looping_script "$BATS_TEST_TMPDIR/script"
 	try "$lock" -- "$BATS_TEST_TMPDIR/script"
+	try history --json "$lock"
+	assert_equal "$(jq -c 'map([.status, .ran_ms, .fence])' <<<"$output")" '[[126,null,null],[127,null,null]]'
+}
+
+@test "successes do not push out a failure, and a history that is cut says so" {
+	try "$lock" -c 'exit 7'
+	for _ in {1..21}; do netflock "$lock" true; done
+	try history --failed --since 12h "$lock"
+	assert_equal "$(column 6)$stderr" 7
 	try history "$lock"
-	assert_answered_only no-runs-of
+	assert_equal "$(column 6 | wc -w)" 20
+	assert_said_only history-trimmed what=runs hint='; --failed shows older failures'
+	for _ in 1 2 3; do try --keep-history 2 "$lock" false; done
+	try history --failed "$lock"
+	assert_said_only history-trimmed what=failures hint=
+}
+
+@test "a run that does not set --keep-history or --keep-summary leaves the job's values" {
+	for _ in {1..22}; do netflock --keep-history 100 --keep-summary 400d "$lock" true; done
+	netflock "$lock" sleep 0.2
+	netflock --with "$lock" "$lock.other" true
+	netflock -s "$lock" true
+	assert_equal "$(netflock history --json "$lock" | jq length)" 25
+	assert_between "$($R TTL "netflock:{$lock}:freed:#summary")" $((399 * 86400)) $((400 * 86400))
+	netflock --keep-history 20 "$lock" true
+	netflock "$lock" true
+	assert_equal "$(netflock history -q --json "$lock" | jq length)" 20
+}
+
+@test "at 80 columns, a name of 30 characters leaves room for the duration of a run" {
+	local name=production/billing/invoice-run
+	hold "$name"
+	COLUMNS=80 try status --all "$name"
+	assert_output_line "$name +held +[0-9.]+m?s .*"
+	netflock reset -w "$PATIENCE" --reason 'it hangs since yesterday' "$name"
+	finish "$HOLDER"
+	COLUMNS=80 try history 'production/billing/*-run'
+	assert_output_line "$name .* [0-9.]+m?s +76 reset .*"
+	assert_between "$(wc -L <<<"$output")" 60 80 columns
 }
 
 @test "what a script did under acquire is none" {

@@ -18,7 +18,8 @@ assert_refused() { # STATUS WHY
 	try --schedule @yearly "$lock" ./job
 	assert_status "$1"
 	assert_said_only cannot-run command=./job why="$2"
-	assert_equal "$($R KEYS "*{$lock}*")" ''
+	assert_equal "$($R EXISTS "netflock:{$lock}")" 0
+	assert_equal "$(netflock status --all --json "$lock" | jq -c '.[0] | [.status, .last_due]')" "[$1,null]"
 	try --url "unix://$PWD/no-server" "$lock" ./job
 	assert_status "$1"
 }

@@ -349,7 +349,7 @@ last_run_is() { netflock status "$lock" | grep -A 1 '^  last run' | grep -q "UTC
 	try status --json 'none/*'
 	assert_output "[]"
 	try status 'cache[eu]'
-	assert_output "cache[eu]: free"
+	assert_output "cache[eu]: free"$'\n'"  unknown  the server has never seen this name, or has forgotten it"
 	# A pause that was meant as a pattern does not hide the locks once it is over.
 	netflock acquire -q --token pause 'prod/*'
 	netflock release 'prod/*' pause
@@ -378,7 +378,7 @@ refute_line() { ! grep -qE "$1" <<<"$output" || fail "stdout: '$output'" "has a 
 
 @test "a free lock says so, and who ran last" {
 	try status never
-	assert_output "never: free"
+	assert_output "never: free"$'\n'"  unknown  the server has never seen this name, or has forgotten it"
 	try run "$lock" true
 	try status "$lock"
 	assert_equal "$(mask <<<"$output")" "LOCK: free

@@ -144,6 +144,12 @@ wait_on_terminal() {
 	finish
 }
 
+@test "an acquire on a terminal says what it waits for, also under timeout" {
+	netflock --min-hold 1h "$lock" true
+	pty 'expect:waiting: kept by --min-hold' -- bash -c 'timeout 100 "$@"; exit' - "$NETFLOCK" acquire -w "$(lasting 2000)ms" "$lock"
+	assert_status 75
+}
+
 @test "INT, TERM and HUP end a wait at once: the queue has been left, and netflock dies of it" {
 	local signal began
 	hold "$lock"

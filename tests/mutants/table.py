@@ -20,7 +20,7 @@ MUTANTS = [
      ["cli/schedule: up to two seconds early"]),
     ("schedule: a repeated hour is due twice", "base/schedule.c", "is_due", "!is_repeated(time, offset)", "true",
      ["cli/schedule: due once in a repeated hour"]),
-    ("schedule: a command that could not start keeps its claim", "lock/native/netflock_request.c", "add_end", "ran || run == NULL", "ran",
+    ("schedule: a command that could not start keeps its claim", "lock/native/netflock_request.c", "add_end", "known || !started", "known && started",
      ["cli/schedule: cannot be started claims nothing"]),
     ("schedule: a command without its interpreter makes a claim", "base/search.c", "copy_if_startable", "errno != 0", "false",
      ["cli/interpreter: a script without its interpreter"]),
@@ -342,7 +342,7 @@ MUTANTS = [
      ["cli/interrupted: a step that the keeper has never seen"]),
     ("without an exit status, a script's step loses the lock", "run/supervise/keeper.c", "reap", "observer_step_survives(&w->observer)", "false",
      ["cli/interrupted: without an exit status"]),
-    ("the keeper shows the job's command line", "base/title.c", "title_set_keeper", "if (len >= size)", "if (true)",
+    ("the keeper shows the job's command line", "base/title.c", "set", "if (len >= size)", "if (true)",
      ["cli/interrupted: the keeper does not show"]),
     ("a child that --wait-all waits for is detached", "run/supervise/keeper.c", "start_command", "if (!l->plan.policy->wait_all)", "if (true)",
      ["cli/interrupted: a child that its job waits for"]),
@@ -455,7 +455,7 @@ MUTANTS = [
     ("reset deletes data", "cmd/revoke.c", "take_from", "h->data &&", "false &&", ["contract/data/redis-py: deleted only by reset --token"]),
     ("a file lock has its encoded file only", "lock/file/file_name.c", "file_name_all", "? 2 : 1", "? 1 : 1",
      ["contract/names/file: excludes flock(1) on that file"]),
-    ("--min-hold ends with the keeper", "run/supervise/release.c", "release_lock", ".lost = p->lock != PLAN_HELD", ".lost = p->front",
+    ("--min-hold ends with the keeper", "run/supervise/release.c", "describe_run", ".lost = p->lock != PLAN_HELD", ".lost = p->front",
      ["contract/loss/netflock: --min-hold outlasts kill -9"]),
 
     # Schedules, settings, messages.

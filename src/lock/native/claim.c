@@ -22,6 +22,7 @@ struct definition {
 	char rule[ZONE_TEXT], zone[ZONE_TEXT];
 	struct schedule schedule; /* without its zone */
 	struct snapshot_text host;
+	int64_t failed_at, status; /* of the last failed start; -1: none */
 };
 
 struct claim {
@@ -93,7 +94,9 @@ parse_definition(struct definition *d, struct snapshot_text text)
 {
 	struct snapshot_text line = record_until(&text, '\n');
 
-	d->host = text;
+	d->host = record_until(&text, '\n');
+	d->failed_at = record_number(&text);
+	d->status = record_number(&text);
 	d->grace_ms = record_number(&line);
 	take_word(d->rule, &line);
 	take_word(d->zone, &line);
@@ -144,7 +147,7 @@ is_running(const struct snapshot *in, const struct claim *c)
 
 /* Set the result of the job from C, the latest claim that may have ended. */
 static void
-judge(struct snapshot *in, const struct claim *c)
+judge(struct snapshot *in, const struct claim *c, const struct definition *d)
 {
 	const struct snapshot_event *success = &in->summary.success;
 	const struct snapshot_event *run = snapshot_last_run(&in->summary);
@@ -159,6 +162,8 @@ judge(struct snapshot *in, const struct claim *c)
 	else
 		in->schedule.status =
 		    c->count > 0 && !succeeded ? c->status : 0;
+	if (d->failed_at >= granted && d->failed_at >= success->at)
+		in->schedule.status = d->status;
 	in->schedule.failed = in->schedule.status != 0;
 }
 
@@ -191,6 +196,6 @@ claim_parse(struct snapshot *in, struct snapshot_text text)
 			 ? "its last due time is ahead of the server's clock"
 			 : NULL;
 	if (s->problem == NULL)
-		judge(in, is_running(in, &last) ? &before : &last);
+		judge(in, is_running(in, &last) ? &before : &last, &d);
 	return last.count > 0 && last.status < 0;
 }

@@ -322,7 +322,7 @@ answer_release(struct netflock *n, const struct reply *r,
 		return walk_unexpected(word, &out->failure);
 	/* rules.md: one result */
 	if (number_at(r, OK_RESET) == 1 && run != NULL && run->status >= 0 &&
-	    !run->lost) {
+	    run->ran_ms >= 0 && !run->lost) {
 		failure_set(&out->failure, STATUS_LOST, "it was reset");
 		out->loss = LOCK_LOSS_RESET;
 		return RESULT_LOST;

@@ -8,24 +8,24 @@
 #include "lock/native/netflock.h"
 
 enum { ACQUIRE_SKIP = 7, ACQUIRE_ABANDONED, ACQUIRE_SCHEDULE };
-enum { RENEW_SCHEDULE = 7, RELEASE_SCHEDULE };
+enum { RENEW_SCHEDULE = 7, RELEASE_SCHEDULE, RELEASE_OUTPUT };
 
 void
 netflock_add_word(struct netflock_words *w, const char *bytes, size_t len)
 {
 	if (w->count >= sizeof(w->at) / sizeof(*w->at))
-		abort();	/* its size is too small a constant */
+		abort(); /* its size is too small a constant */
 	w->lens[w->count] = len;
 	w->at[w->count++] = bytes;
 }
 
 void
-netflock_probe(char probe[static NETFLOCK_KEY], const char *key,
-    const char *name)
+netflock_probe(
+    char probe[static NETFLOCK_KEY], const char *key, const char *name)
 {
 	/* After an empty hash tag it would be in another slot. */
-	snprintf(probe, NETFLOCK_KEY, "%s%s", key,
-	    name[0] != '}' ? ":freed:" : "");
+	snprintf(
+	    probe, NETFLOCK_KEY, "%s%s", key, name[0] != '}' ? ":freed:" : "");
 }
 
 static void
@@ -55,14 +55,21 @@ add_asker(struct netflock *n)
 	netflock_add_word(w, n->tail.data, n->tail.len);
 }
 
+/* Add empty words, so that the next one has that PLACE after the keys. */
+static void
+skip_to(struct netflock *n, size_t place)
+{
+	while (n->words.count < n->key_count + place - 1)
+		add(&n->words, "");
+}
+
 /* Add the optional WORD at its PLACE after the keys, counted from 1. */
 static void
 add_at(struct netflock *n, size_t place, const char *word)
 {
 	if (word == NULL || *word == '\0')
 		return;
-	while (n->words.count < n->key_count + place - 1)
-		add(&n->words, "");
+	skip_to(n, place);
 	add(&n->words, word);
 }
 
@@ -73,7 +80,8 @@ netflock_ask_to_leave(struct netflock *n)
 	int len = 0;
 
 	if (n->call.operation == LOCK_LEAVE && n->call.skip != NULL)
-		len = snprintf(w->note, sizeof(w->note), "s%s", n->call.skip) + 1;
+		len =
+		    snprintf(w->note, sizeof(w->note), "s%s", n->call.skip) + 1;
 	add_asker(n);
 	add(w, "0");
 	add(w, "n");
@@ -139,7 +147,7 @@ netflock_records_success(const struct netflock *n)
 	const struct lock_run *run = n->call.run;
 
 	return lock_needs_success(&n->lock) && run != NULL &&
-	    run->status == STATUS_OK && !run->lost;
+	       run->status == STATUS_OK && !run->lost;
 }
 
 /* How the run ended, if there was one. */
@@ -148,25 +156,35 @@ add_end(struct netflock *n)
 {
 	const struct lock_run *run = n->call.run;
 	struct netflock_words *w = &n->words;
-	bool ran = run != NULL && run->status >= 0;
-	bool started = run != NULL && run->status != STATUS_NOEXEC &&
-	    run->status != STATUS_NOTFOUND;
+	bool known = run != NULL && run->status >= 0;
+	bool started = run != NULL && run->ran_ms >= 0;
+	/* --min-hold is for what has run; a shell may not have found it. */
+	bool cools = started && !run->lost && run->status != STATUS_NOEXEC &&
+		     run->status != STATUS_NOTFOUND;
 	int len = 0;
 
 	add_number(w, n->lock.fence);
-	add(w, ran ? "e" : "n");
-	if (ran)
+	add(w, known && started ? "e" : "n");
+	if (known && started)
 		len = snprintf(w->note, sizeof(w->note),
-		    "r%d %" PRId64 " %" PRId64, run->status, run->ran_ms,
-		    run->waited_ms) + 1;
+			  "r%d %" PRId64 " %" PRId64, run->status, run->ran_ms,
+			  run->waited_ms) +
+		      1;
+	else if (known)
+		len = snprintf(w->note, sizeof(w->note), "r%d - %" PRId64,
+			  run->status, run->waited_ms) +
+		      1;
 	netflock_add_word(w, w->note, (size_t)len);
-	/* --min-hold is for what has run. */
-	add(w, started && !run->lost ? "1" : "0");
+	add(w, cools ? "1" : "0");
 	if (netflock_records_success(n))
 		add_once(n);
 	/* A command whose end is unknown may have run: its claim stays. */
-	if (ran || run == NULL)
+	if (known || !started)
 		add_at(n, RELEASE_SCHEDULE, n->schedule);
+	if (known && run->output != NULL) {
+		skip_to(n, RELEASE_OUTPUT);
+		netflock_add_word(w, run->output, run->output_len);
+	}
 }
 
 bool

@@ -13,8 +13,19 @@
 #include "redis/session/reply.h"
 
 /* The reply of "inspect": see lua/inspect.lua. */
-enum { NOW = 1, TEXT, SHARERS, SHARER_COUNT, WAITERS, WAITER_COUNT, RUNS, LIVE,
-	SUMMARY, SCHEDULE };
+enum {
+	NOW = 1,
+	TEXT,
+	SHARERS,
+	SHARER_COUNT,
+	WAITERS,
+	WAITER_COUNT,
+	RUNS,
+	LIVE,
+	SUMMARY,
+	SCHEDULE,
+	KEPT
+};
 /* ... and of each who shares or waits. */
 enum { ONE_ID, ONE_RECORD, ONE_LIVE, ONE_PLACE };
 
@@ -109,8 +120,9 @@ netflock_snapshot_find(
 	int64_t now_ms = reply_integer(reply_at(reply, NOW), 0);
 
 	for (size_t i = 0; i <= reply_count(sharers); i++) {
-		struct snapshot_text text = i == 0 ? record_at(reply, TEXT)
-		    : record_at(reply_at(sharers, i - 1), ONE_RECORD);
+		struct snapshot_text text =
+		    i == 0 ? record_at(reply, TEXT)
+			   : record_at(reply_at(sharers, i - 1), ONE_RECORD);
 
 		if (record_parse(r, text) && r->fence == fence &&
 		    holds(r, now_ms) &&
@@ -132,7 +144,8 @@ take_waiters(struct snapshot *in, const struct reply *list)
 		struct snapshot_text place = record_at(one, ONE_PLACE);
 		struct snapshot_text text = record_at(one, ONE_RECORD);
 		struct snapshot_waiter w = snapshot_new_waiter;
-		int64_t since = number_parse(place.data, place.len, LIMIT_NUMBER);
+		int64_t since =
+		    number_parse(place.data, place.len, LIMIT_NUMBER);
 		struct record r;
 
 		w.token = record_at(one, ONE_ID);
@@ -161,7 +174,7 @@ take_waiters(struct snapshot *in, const struct reply *list)
 static bool
 is_run(const struct record *r)
 {
-	return r->keep >= 1 && record_has_begun(r);
+	return (r->keep >= 1 || r->has_output) && record_has_begun(r);
 }
 
 /* The run that R tells of; it goes on if its lease does. */
@@ -182,7 +195,9 @@ fill_run(struct snapshot_run *run, const struct record *r, int64_t now_ms)
 		.due = r->due,
 		.fence = r->fence,
 		.by = r->by,
-		.why = r->why };
+		.why = r->why,
+		.has_output = r->has_output,
+		.output = r->output };
 	if (!over)
 		run->end = SNAPSHOT_RUNNING;
 	else if (!is_run(r))
@@ -195,7 +210,8 @@ fill_run(struct snapshot_run *run, const struct record *r, int64_t now_ms)
 		run->ran_ms = positive(now_ms - run->began);
 }
 
-/* A, and what B says of the same run: one knows how it ended, one who reset it. */
+/* A, and what B says of the same run: one knows how it ended, one who reset it.
+ */
 static void
 join_runs(struct snapshot_run *a, const struct snapshot_run *b)
 {
@@ -203,6 +219,10 @@ join_runs(struct snapshot_run *a, const struct snapshot_run *b)
 
 	if (a->status < 0 && b->status >= 0)
 		*a = *b;
+	if (b->has_output) {
+		a->has_output = true;
+		a->output = b->output;
+	}
 	if (!reset.reset)
 		return;
 	a->reset = true;
@@ -220,7 +240,8 @@ add_run(struct snapshot_runs *runs, struct snapshot_text text)
 	struct record r;
 
 	/* A script's lock is no run, but only the history says who reset it. */
-	if (!record_parse(&r, text) || !(is_run(&r) || (r.reset && r.keep != 0)))
+	if (!record_parse(&r, text) ||
+	    !(is_run(&r) || (r.reset && r.keep != 0)))
 		return;
 	fill_run(run, &r, runs->now_ms);
 	for (size_t i = 0; i < runs->count; i++) {
@@ -234,21 +255,73 @@ add_run(struct snapshot_runs *runs, struct snapshot_text text)
 	runs->count++;
 }
 
-/* The run that is over and was the last one: the lock's own, or one before. */
+/* Make the record TEXT the last run, if it began and ended after that one. */
 static void
-take_last(struct snapshot *in, const struct record *own,
-    const struct reply *history)
+take_last(struct snapshot *in, struct snapshot_text text)
 {
+	struct snapshot_run run;
 	struct record r;
 
-	if (own != NULL && is_run(own))
-		fill_run(&in->last, own, in->now_ms);
-	if (in->last.known && in->last.end != SNAPSHOT_RUNNING)
+	if (!record_parse(&r, text) || !is_run(&r))
 		return;
-	in->last = (struct snapshot_run){ .status = -1 };
-	if (reply_count(history) > 0 && record_parse(&r, record_at(history, 0)) &&
-	    is_run(&r))
-		fill_run(&in->last, &r, in->now_ms);
+	fill_run(&run, &r, in->now_ms);
+	if (run.end != SNAPSHOT_RUNNING &&
+	    (!in->last.known ||
+		(run.ended > in->last.ended && run.fence > in->last.fence)))
+		in->last = run;
+}
+
+/*
+ * Up to when runs are missing, or only FAILURES, if the summary has counted
+ * TOTAL, the last of them at LAST.  Returns -1 if none are.
+ */
+static int64_t
+find_cut(const struct snapshot_runs *runs, bool failures, int64_t total,
+    int64_t last)
+{
+	int64_t oldest = INT64_MAX, newest = -1;
+
+	for (size_t i = 0; i < runs->count; i++) {
+		const struct snapshot_run *run = &runs->runs[i];
+
+		if (run->end == SNAPSHOT_RUNNING ||
+		    (failures ? !snapshot_run_failed(run) : run->older))
+			continue;
+		total--;
+		oldest = run->ended < oldest ? run->ended : oldest;
+		newest = run->ended > newest ? run->ended : newest;
+	}
+	return total <= 0 ? -1 : newest < 0 || newest < last ? last : oldest;
+}
+
+/* Add the runs that the server keeps beyond the history, and find the gaps. */
+static void
+add_kept(struct snapshot_runs *runs, const struct reply *reply)
+{
+	const struct reply *kept = reply_at(reply, KEPT);
+	size_t recent = runs->count;
+	struct snapshot_summary s;
+	struct record own;
+	int64_t oldest, last;
+
+	summary_parse(&s, record_at(reply, SUMMARY));
+	last = s.success.at > s.failure.at ? s.success.at : s.failure.at;
+	oldest = recent > 0 ? INT64_MAX : s.success.at;
+	for (size_t i = 0; i < recent; i++)
+		if (runs->runs[i].began < oldest)
+			oldest = runs->runs[i].began;
+	for (size_t i = 0; i < reply_count(kept); i++)
+		add_run(runs, record_at(kept, i));
+	for (size_t i = recent; i < runs->count; i++)
+		runs->runs[i].older = runs->runs[i].ended <= oldest;
+	runs->cut =
+	    find_cut(runs, false, s.success.count + s.failure.count, last);
+	runs->failures_cut =
+	    find_cut(runs, true, s.failure.count, s.failure.at);
+	/* Without a summary, a full history has probably been cut. */
+	if (!s.known && record_parse(&own, record_at(reply, TEXT)) &&
+	    own.keep > 0 && own.keep == (int64_t)recent)
+		runs->cut = runs->failures_cut = oldest;
 }
 
 /* ------------------------------------------------------------------ */
@@ -287,7 +360,8 @@ take_summary(struct snapshot *in, const struct reply *reply)
 
 	summary_parse(&in->summary, record_at(reply, SUMMARY));
 	for (size_t i = 0; i < reply_count(sharers); i++)
-		(void)summarize(in, record_at(reply_at(sharers, i), ONE_RECORD));
+		(void)summarize(
+		    in, record_at(reply_at(sharers, i), ONE_RECORD));
 	if (summarize(in, record_at(reply, TEXT)))
 		netflock_snapshot_history(in, reply_at(reply, RUNS));
 }
@@ -303,8 +377,7 @@ take_lock(struct snapshot *in, const struct record *r)
 }
 
 int
-netflock_snapshot(
-    struct snapshot *in, const char *name, struct reply *reply)
+netflock_snapshot(struct snapshot *in, const char *name, struct reply *reply)
 {
 	const char *word = reply_word(reply);
 	const struct reply *sharers = reply_at(reply, SHARERS);
@@ -326,8 +399,8 @@ netflock_snapshot(
 	}
 	in->now_ms = reply_integer(reply_at(reply, NOW), 0);
 	if (known && take_lock(in, &r)) {
-		add_holder(in, &r,
-		    reply_integer(reply_at(reply, LIVE), 0) == 1);
+		add_holder(
+		    in, &r, reply_integer(reply_at(reply, LIVE), 0) == 1);
 	} else {
 		in->holder_total =
 		    unlisted(reply_at(reply, SHARER_COUNT), sharers);
@@ -336,7 +409,10 @@ netflock_snapshot(
 	in->exists = text.len > 0;
 	in->waiting = unlisted(reply_at(reply, WAITER_COUNT), waiters);
 	take_waiters(in, waiters);
-	take_last(in, known ? &r : NULL, reply_at(reply, RUNS));
+	take_last(in, text);
+	if (!in->last.known)
+		take_last(in, record_at(reply_at(reply, RUNS), 0));
+	take_last(in, record_at(reply_at(reply, KEPT), 0));
 	take_summary(in, reply);
 	(void)claim_parse(in, record_at(reply, SCHEDULE));
 	return snapshot_end(in, NULL) == RESULT_OK ? 0 : -1;
@@ -358,7 +434,8 @@ netflock_snapshot_text(struct snapshot *in, const char *name,
 	if (!in->exists)
 		return 0;
 	*whole = record_parse(&r, text) &&
-	    (r.shared.len <= 1 || memchr(r.shared.data, ',', r.shared.len) == NULL);
+		 (r.shared.len <= 1 ||
+		     memchr(r.shared.data, ',', r.shared.len) == NULL);
 	if (*whole && take_lock(in, &r))
 		add_holder(in, &r, false);
 	return snapshot_end(in, NULL) == RESULT_OK ? 0 : -1;
@@ -370,7 +447,7 @@ netflock_snapshot_summary(struct snapshot *in, const struct reply *summary)
 	summary_parse(&in->summary,
 	    snapshot_copy(in, reply_text(summary), reply_length(summary)));
 	return !summarize(in, (struct snapshot_text){ reply_text(in->reply),
-	    reply_length(in->reply) });
+				  reply_length(in->reply) });
 }
 
 int
@@ -378,12 +455,16 @@ netflock_snapshot_runs(struct snapshot_runs *runs, struct reply *reply)
 {
 	const struct reply *sharers = reply_at(reply, SHARERS);
 	const struct reply *history = reply_at(reply, RUNS);
-	size_t most = reply_count(sharers) + reply_count(history) + 1;
+	size_t most = reply_count(sharers) + reply_count(history) +
+		      reply_count(reply_at(reply, KEPT)) + 1;
 
-	*runs = (struct snapshot_runs){ .reply = reply };
+	*runs = (struct snapshot_runs){
+		.reply = reply, .cut = -1, .failures_cut = -1
+	};
 	runs->runs = calloc(most, sizeof(*runs->runs));
-	if (runs->runs == NULL || (strcmp(reply_word(reply), "lock") != 0 &&
-	    strcmp(reply_word(reply), "foreign") != 0)) {
+	if (runs->runs == NULL ||
+	    (strcmp(reply_word(reply), "lock") != 0 &&
+		strcmp(reply_word(reply), "foreign") != 0)) {
 		snapshot_runs_free(runs);
 		return -1;
 	}
@@ -398,5 +479,6 @@ netflock_snapshot_runs(struct snapshot_runs *runs, struct reply *reply)
 		add_run(runs, record_at(reply_at(sharers, i), ONE_RECORD));
 	for (size_t i = 0; i < reply_count(history); i++)
 		add_run(runs, record_at(history, i));
+	add_kept(runs, reply);
 	return 0;
 }

@@ -77,6 +77,8 @@ parse_key(struct candidate *c, const char *prefix, const char *key, size_t len)
 		return false;
 	name_len = (size_t)(end - key) - start;
 	c->part = strncmp(end, "}:freed:", 8) == 0 ? OTHER : LOCK;
+	if (strcmp(end, "}:freed:#failures") == 0)
+		c->part = PAST;
 	for (size_t i = 0; c->part == LOCK; i++) {
 		if (i == sizeof(parts) / sizeof(*parts))
 			return false;

@@ -47,11 +47,11 @@ take_names(struct snapshot_names *names, struct snapshot_text *left)
 		names->list.len = (size_t)(left->data - names->list.data) - 1;
 }
 
-/* "bTEXT", "dDUE", "kMS", "rSTATUS RAN WAITED"; others may come to be. */
+/* "bTEXT", "dDUE", "kMS", "rSTATUS RAN WAITED", and last "oBYTES". */
 static void
 take_notes(struct record *r, struct snapshot_text *left)
 {
-	while (left->len > 0) {
+	while (left->len > 0 && left->data[0] != 'o') {
 		struct snapshot_text note = record_until(left, '\0');
 		char kind = note.len > 0 ? note.data[0] : '\0';
 
@@ -71,6 +71,9 @@ take_notes(struct record *r, struct snapshot_text *left)
 			r->waited_ms = record_number(&note);
 		}
 	}
+	r->has_output = left->len > 0;
+	r->output = (struct snapshot_text){ left->data + r->has_output,
+		left->len - r->has_output };
 }
 
 static enum snapshot_kind
@@ -210,6 +213,13 @@ record_tail(struct text *t, const struct lock *lock, const char *id,
 	put(t, o->reason);
 	if (want->handback)
 		return;
+	if (want->sets_history || want->sets_summary) {
+		text_format(t, want->sets_history ? "j%d " : "j ",
+		    want->keep_history);
+		if (want->sets_summary)
+			text_format(t, "%" PRId64, want->summary_ms);
+		put(t, "");
+	}
 	/* The scripts of all releases look for k at the end. */
 	if (want->schedule != NULL)
 		text_format(t, "d%" PRId64 "%c", want->due_ms, '\0');

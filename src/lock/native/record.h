@@ -32,6 +32,8 @@ struct record {
 	bool reset;
 	struct snapshot_text by, why; /* who did it, and for what reason; or "" */
 	int64_t status, ran_ms, waited_ms; /* -1: it did not say how it ended */
+	bool has_output;
+	struct snapshot_text output;
 	int64_t due;	    /* by its schedule; -1: it has none */
 	int64_t summary_ms; /* --keep-summary; -1: no job; INT64_MAX: not stated */
 };

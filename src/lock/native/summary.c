@@ -55,8 +55,9 @@ summary_add(struct snapshot_summary *s, const struct record *r, int64_t now_ms)
 	if (last == NULL || r->ends > last->at ||
 	    (e == last && r->ends == e->at))
 		s->host = r->owner.host;
+	/* A failed start leaves the record of an earlier run in place. */
 	if (r->ends <= e->at)
-		return status != 0;
+		return status != 0 || last != e;
 	*e = (struct snapshot_event){ .count = e->count > 0 ? e->count : 1,
 		.at = r->ends,
 		.ran_ms = r->ran_ms,

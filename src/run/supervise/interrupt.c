@@ -4,9 +4,6 @@
 #include <signal.h>
 #include <sys/wait.h>
 
-#define STOP_REQUESTS \
-	(SIGNAL_BIT(SIGTERM) | SIGNAL_BIT(SIGINT) | SIGNAL_BIT(SIGQUIT))
-
 int
 interrupt_status(int wstatus)
 {
@@ -39,7 +36,7 @@ fatal_signal(const struct interrupt_facts *facts)
 static bool
 has_stop_request(uint64_t signals, int wstatus)
 {
-	return (signals & STOP_REQUESTS) != 0 ||
+	return (signals & INTERRUPT_REQUESTS) != 0 ||
 	       ((signals & SIGNAL_BIT(SIGHUP)) != 0 && wstatus != 0);
 }
 

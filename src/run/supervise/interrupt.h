@@ -11,6 +11,9 @@
 
 #include "base/signal_names.h"
 
+#define INTERRUPT_REQUESTS \
+	(SIGNAL_BIT(SIGTERM) | SIGNAL_BIT(SIGINT) | SIGNAL_BIT(SIGQUIT))
+
 struct interrupt_facts {
 	int wstatus;	    /* see wait(2); -1: not known */
 	uint64_t received;  /* the SIGNAL_BITs that reached our processes */

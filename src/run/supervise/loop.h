@@ -27,6 +27,8 @@ struct loop_job {
 	int64_t waited_ms;
 	struct workload *work;
 	const struct command *command; /* in the foreground */
+	size_t keep_output;	       /* bytes of its output ... */
+	int relay; /* ... which this has (workload/relay.h); or -1 */
 	struct signals *signals;
 	int link;      /* in the background (workload/script.h); else -1 */
 	bool attended; /* stderr is the caller's until the link closes */

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "run/supervise/release.h"
 
-#include "lock/lock.h"
+#include <stdio.h>
+
 #include "run/supervise/notice.h"
+#include "run/workload/relay.h"
 
 /* Longer than a failover with the servers' defaults. */
 #define FAILOVER_TIME (60000 * DEADLINE_MS)
@@ -51,17 +53,59 @@ report(struct loop *l, enum result result, bool unreplicated)
 	}
 }
 
+struct lock_run
+release_failed_start(
+    const struct failure *f, char line[static RELEASE_LINE], size_t keep_output)
+{
+	size_t len =
+	    (size_t)snprintf(line, RELEASE_LINE, "netflock: %s\n", f->text);
+	size_t kept = len < keep_output ? len : keep_output;
+
+	return (struct lock_run){ .status = f->status,
+		.ran_ms = -1,
+		.output = kept > 0 ? line + len - kept : NULL,
+		.output_len = kept };
+}
+
+/* What the server is to record of the job.  Returns RUN, or NULL for nothing.
+ */
+static const struct lock_run *
+describe_run(struct loop *l, struct lock_run *run)
+{
+	static char output[LIMIT_OUTPUT];
+	struct plan *p = &l->plan;
+	struct plan_verdict verdict;
+	struct failure f;
+
+	*run = (struct lock_run){ .lost = p->lock != PLAN_HELD };
+	/* The command could not see that its writes failed. */
+	if (p->ran &&
+	    relay_tail(l->job.relay, output, run,
+		deadline_now() + p->policy->terms.io / 2) &&
+	    p->wstatus == 0)
+		p->wstatus = STATUS_OS << 8;
+	verdict = plan_verdict(p);
+	if (p->ran) {
+		run->status = verdict.run_status;
+		run->ran_ms = verdict.ran_ms > 0 ? verdict.ran_ms : 0;
+	} else if (p->policy->foreground) {
+		notice_failure(l, &f);
+		f.status = verdict.status;
+		*run = release_failed_start(&f, output, l->job.keep_output);
+	} else {
+		return NULL;
+	}
+	run->waited_ms = l->job.waited_ms;
+	return run;
+}
+
 enum plan_lock
 release_lock(struct loop *l)
 {
 	const struct plan *p = &l->plan;
 	struct lock *lock = l->job.lock;
-	struct plan_verdict verdict = plan_verdict(p);
-	const struct lock_run run = { .status = verdict.run_status,
-		.ran_ms = verdict.ran_ms > 0 ? verdict.ran_ms : 0,
-		.waited_ms = l->job.waited_ms,
-		.lost = p->lock != PLAN_HELD };
-	const struct lock_run *told = p->ran ? &run : NULL;
+	struct lock_run run;
+	const struct lock_run *told = describe_run(l, &run);
 	/* The keeper may have released it just before it died. */
 	bool again = p->front && p->cause < PLAN_KEEPER_DIED;
 	struct lock_outcome out = { .warning = NULL };

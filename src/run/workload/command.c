@@ -64,6 +64,9 @@ command_restore(const struct command *c)
 int
 command_exec(const struct command *c)
 {
+	for (int i = 0; i < 2; i++)
+		if (c->streams[i] != -1 && dup2(c->streams[i], i + 1) == -1)
+			return errno;
 	for (int fd = 0; fd < 3; fd++)
 		if (c->closed_fds & (1U << fd))
 			close(fd);

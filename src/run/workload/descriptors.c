@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "run/workload/descriptors.h"
 
+#include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <unistd.h>
 
 #include "base/proc.h"
@@ -46,4 +48,22 @@ descriptors_close_inherited(void)
 	while ((fd = proc_next(&all)) != -1)
 		close_if_inherited(fd);
 	proc_end(&all);
+}
+
+int
+descriptors_write(int fd, const char *data, size_t len)
+{
+	while (len > 0) {
+		ssize_t n = write(fd, data, len);
+
+		if (n > 0) {
+			data += n;
+			len -= (size_t)n;
+		} else if (errno == EAGAIN || errno == EINTR) {
+			poll(&(struct pollfd){ fd, POLLOUT, 0 }, 1, -1);
+		} else {
+			return -1;
+		}
+	}
+	return 0;
 }

@@ -6,9 +6,13 @@
 #ifndef DESCRIPTORS_H
 #define DESCRIPTORS_H
 
+#include <stddef.h>
+
 /* Put the first COUNT on /dev/null; close them if that cannot be opened. */
 void descriptors_null(int count);
 /* Close all of them above 2. */
 void descriptors_close_inherited(void);
+/* Write all of DATA, even if FD does not block.  Returns 0, or -1 (errno). */
+int descriptors_write(int fd, const char *data, size_t len);
 
 #endif

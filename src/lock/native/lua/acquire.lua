@@ -5,6 +5,7 @@
 local grant = require('grant')
 local record = require('record')
 local resharding = require('resharding')
+local retention = require('retention')
 local store = require('store')
 
 local now = store.now
@@ -25,6 +26,7 @@ end
 local full = resharding.out_of_memory()
 local moving = resharding.refusal()
 if moving then return moving end
+request.tail = retention.apply(request.tail, not full)
 
 -- Fast path: a single exclusive try, and all locks are free and have no waiters.
 local fast = request.limit == 1 and (ARGV[2] or '') == '' and (ARGV[5] or '') == '' and not full

@@ -107,6 +107,14 @@ function claims.released(schedule, run)
   write(job)
 end
 
+-- RUN could not start.  It claims nothing, but readers must know the job and its failure.
+function claims.not_started(schedule, run)
+  local job = claims.read(schedule)
+  if not job or tonumber(job.due) > now + AHEAD_MS then return end
+  job.definition = job.requested .. '\n' .. now .. ' ' .. string.match(run.note, '%d+')
+  write(job)
+end
+
 -- Remove the definition, or a damaged key; returns whether there was one.  The claim stays, so
 -- that a host that still calls does not repeat a run.
 function claims.retire()

@@ -2,38 +2,57 @@
 -- Give a lock to a new holder, and archive the previous one.  A lease is {state, fence, ends}.
 
 local record = require('record')
+local retention = require('retention')
 local store = require('store')
 
 local grant = {}
 
-local function was_reset(tail)
-  local notes = string.find(tail, '\0b', 1, true) and record.skip(tail, 7)
-  return notes and string.find(tail, '\0b', notes - 1, true)
+local function has_note(tail, start)
+  local notes = string.find(tail, start, 1, true) and record.skip(tail, 7)
+  return notes and string.find(tail, start, notes - 1, true)
 end
 
--- Add RUN, a record that is being replaced, to the history and the summary.  KEEP counts its
--- successor too.  An error here never fails the request.
+-- A script's lease is no run, so it cannot fail.
+local function has_failed(run)
+  return select(5, record.split_tail(run.tail)) ~= '-'
+    and not (run.state == record.ENDED and has_note(run.tail, '\0r0 '))
+end
+
+-- Put TEXT first in LIST, which keeps MOST records.  BYTES fits it into a client's reply of 4 MiB.
+local function push(list, text, most, bytes, life)
+  local count = redis.pcall('LPUSH', list, text)
+  if type(count) ~= 'number' then return end
+  most = math.min(most, math.floor(bytes / #text))
+  if count > most then redis.pcall('LTRIM', list, '0', most - 1) end
+  redis.pcall('PEXPIRE', list, life)
+end
+
+-- Add RUN, a record that is being replaced, to the history, the failures and the summary.  KEEP
+-- counts its successor too, and yields to the job's own value.  An error never fails the request.
 function grant.archive(key, run, keep)
   local list, state = key .. ':history', run.state
   local ran = state == record.ENDED or state == record.HELD or state == record.RESET
   -- The usual case: its release has counted it.  1.0.0 has no note k, and release.lua may add u.
-  local counted = state == record.ENDED and string.find(run.tail, '%zk%d+%zr[%d ]+%z$')
+  local counted = state == record.ENDED and string.match(run.tail, '%zk%d+%zr(%d+)[%d -]+%z$')
   if ran and not counted then require('summary').archived(key, run) end
   if state == record.ENDED then
     -- Its release may be repeated (rules.md: a lost reply).
     local id, ttl = record.split_tail(run.tail)
     if id then redis.pcall('SET', key .. ':freed:' .. id, '', 'PX', ttl) end
   end
-  if keep == '0' or keep == '1' then
+  keep = tonumber(retention.read(key) or '') or tonumber(keep) or 1000
+  -- The main key of a shared lock holds no run.
+  local most = math.min(run.lock and keep + 1 or keep, 1000) - 1
+  local text = (ran or has_note(run.tail, '\0b')) and (run.text or record.encode(run))
+  if most < 1 then
     redis.pcall('DEL', list)
-  elseif ran or was_reset(run.tail) then
-    local text = run.text or record.encode(run)
-    local count = redis.pcall('LPUSH', list, text)
-    if type(count) ~= 'number' then return end
-    -- A client accepts a reply of 4 MiB at most.
-    local most = math.min(tonumber(keep) or 1000, 1000, math.floor(3000000 / #text)) - 1
-    if count > most then redis.pcall('LTRIM', list, '0', most - 1) end
-    redis.pcall('PEXPIRE', list, '604800000')
+  elseif text then
+    push(list, text, most, 3000000, '604800000')
+  end
+  if keep == 0 then
+    redis.pcall('DEL', key .. record.FAILURES)
+  elseif ran and counted ~= '0' and has_failed(run) then
+    push(key .. record.FAILURES, text, math.min(keep, 1000), 500000, retention.life(run.tail))
   end
 end
 

@@ -1,13 +1,14 @@
 -- SPDX-License-Identifier: MIT
--- inspect WAITERS RUNS [TOKEN PART]: describe one lock at one moment, without writing.  WAITERS and
--- RUNS say how many to list.  With a TOKEN, only the sharers with that id or token are listed.
+-- inspect WAITERS RUNS [TOKEN PART OUTPUT]: describe one lock at one moment, without writing.
+-- WAITERS and RUNS say how many to list.  With a TOKEN, only the sharers with that id or token are
+-- listed.
 --
 -- The user may lack DEL, so resharding.refusal() is not available.  Instead the client declares a
 -- second key that never exists, and the server refuses the request (rules.md: a moving slot).
 --
 -- Reply: 'lock', the time, the main record, the sharers, their number, the waiters, their number,
--- the runs, whether the exclusive holder is subscribed, and, if RUNS is more than 1, the summary
--- and the schedule.
+-- the runs, whether the exclusive holder is subscribed, and, unless RUNS is 0, the summary, the
+-- schedule and the failures.  With OUTPUT, the records that have an output follow the failures.
 -- A sharer or a waiter is {id, text, subscribed, score}.
 
 local now = require('store').now
@@ -98,10 +99,15 @@ local holder, text = holder_in(stored or '')
 if stored and not holder then return {'foreign', key, 'string'} end
 local waiters = waiter_count >= 1
   and parts.list(key .. ':queue', key .. ':waiters', waiter_count - 1)
-local schedule = run_count > 1 and redis.pcall('GET', key .. record.SCHEDULE) or ''
+local schedule = run_count > 0 and redis.pcall('GET', key .. record.SCHEDULE) or ''
+local kept = run_count > 0 and redis.pcall('LRANGE', key .. record.FAILURES, 0, run_count - 1) or {}
+if kept.err then kept = {} end
+for _, suffix in ipairs(ARGV[5] == '1' and {record.FAILURE_OUTPUT, record.RUN_OUTPUT} or {}) do
+  kept[#kept + 1] = redis.call('GET', key .. suffix) or nil
+end
 return {'lock', now, text,
   describe(sharers(), holder_in), redis.call('ZCARD', key .. ':leases'),
   describe(waiters or {}, waiter_in), redis.call('ZCARD', key .. ':queue'),
   run_count > 0 and not foreign and redis.call('LRANGE', key .. ':history', 0, run_count - 1) or {},
-  subscribed(holder), run_count > 1 and require('summary').text(key) or '',
-  type(schedule) == 'string' and schedule or '?'}
+  subscribed(holder), run_count > 0 and require('summary').text(key) or '',
+  type(schedule) == 'string' and schedule or '?', kept}

@@ -353,8 +353,10 @@ function operations.acquire(lock, ...)
 end
 
 -- A format 2 holder only gets here after the server has lost its record.
-function operations.release(lock, request, fence)
+function operations.release(lock, request, fence, _, note)
   if fence ~= '0' then return {'lost', lock.index, '', 0} end
+  -- Only format 2 can record a failed start.
+  if string.find(note or '', '^r') and not in_use(lock) then return convert(lock) end
   for _, key in ipairs(KEYS) do leave(key, (record.split_tail(request))) end
   return {'ok', 0, 0}
 end

@@ -44,7 +44,11 @@ return {
   ENDED = 'e',  -- released after a run
   VACANT = 'n',
   HELD_BACK = 'b',
-  SCHEDULE = ':freed:#schedule',  -- a key's suffix; older releases take others for foreign
+  SCHEDULE = ':freed:#schedule',  -- suffixes of keys; older releases take others for foreign
+  RETENTION = ':freed:#retention',
+  FAILURES = ':freed:#failures',
+  RUN_OUTPUT = ':freed:#output',
+  FAILURE_OUTPUT = ':freed:#failure-output',
   NOBODY = '- 0 1 0 - 0 1 ',  -- the TAIL of a lock without an exclusive holder
   decode = decode, encode = encode, copy = copy, split_tail = split_tail, skip = skip,
 }

@@ -1,5 +1,6 @@
 -- SPDX-License-Identifier: MIT
--- release TAIL FENCE STATE NOTE COOLS [ONCE WANTED SCHEDULE]: end a lease; with FENCE 0, a wait too.
+-- release TAIL FENCE STATE NOTE COOLS [ONCE WANTED SCHEDULE OUTPUT]: end a lease; with FENCE 0, a
+-- wait too.
 
 local record = require('record')
 local store = require('store')
@@ -12,7 +13,7 @@ if not id or not string.find(fence, '^%d+$') then
 end
 
 -- Fast path: the client holds all locks exclusively, and they have no waiters.
-local locks, held, fast = {}, true, not ARGV[6]
+local locks, held, fast = {}, true, not ARGV[6] and (state == record.ENDED or note == '')
 for i = 1, #KEYS do
   local lock = store.read(locks, KEYS[i])
   if not lock then return {'foreign', KEYS[i], redis.call('TYPE', KEYS[i]).ok} end
@@ -24,9 +25,10 @@ end
 -- its message makes all waiters ask again (rules.md: a moving slot).
 if not fast then
   local moving = require('resharding').refusal()
-  if not moving then return require('release_slow')(locks, unpack(ARGV, 1, 8)) end
+  if not moving then return require('release_slow')(locks, unpack(ARGV, 1, 9)) end
   -- Without a retry to prevent, readers can take a scheduled run's result from its record.
-  local recorded = not ARGV[6] or state == record.ENDED and string.find(ARGV[8] or '', '^%d+ 1 ')
+  local recorded = (ARGV[6] or '') .. (ARGV[8] or '') == ''
+    or state == record.ENDED and string.find(ARGV[8] or '', '^%d+ 1 ')
   if not held or not recorded then return moving end
 end
 for i = 1, #KEYS do

@@ -1,9 +1,10 @@
 -- SPDX-License-Identifier: MIT
--- release, if a lock has other clients or does not show the lease, or with ONCE or SCHEDULE.
+-- release, if a lock has other clients or does not show the lease, or with more to record.
 
 local holders = require('holders')
 local parts = require('parts')
 local record = require('record')
+local retention = require('retention')
 local scheduler = require('scheduler')
 local store = require('store')
 
@@ -93,14 +94,36 @@ local function store_success(lock, claim, period, wanted)
   store.write(lock)
 end
 
+-- Store OUTPUT as the last note of the record RUN.
+local function store_output(run, output)
+  local suffix = string.find(run.note, '^r0 ') and record.RUN_OUTPUT or record.FAILURE_OUTPUT
+  redis.pcall('SET', KEYS[1] .. suffix, record.encode(run) .. 'o' .. output, 'PX',
+    retention.life(run.tail))
+end
+
+-- Record that CLAIM could not start its command (rules.md: a failed start).  Returns false if an
+-- earlier request has done so.
+local function record_failed_start(claim, schedule)
+  if redis.call('GET', KEYS[1] .. ':freed:' .. claim.id) then return false end
+  claim.state = record.ENDED
+  if claim.fence == '0' then claim.fence = string.format('%.0f', store.now_us) end
+  require('summary').released(KEYS[1], claim)
+  require('grant').archive(KEYS[1], claim, claim.keep)
+  if schedule ~= '' then require('claims').not_started(schedule, claim) end
+  return true
+end
+
 return function(locks, ...)
-  local ctx, tail, fence, state, note, cools, once, waited, schedule = store.context(locks), ...
+  local ctx, tail, fence, state, note, cools, once, waited, schedule, output = store.context(locks), ...
+  local failed_start = state ~= record.ENDED and string.find(note, '^r%d')
+  tail, schedule = retention.apply(tail, failed_start), schedule or ''
   local claim, outcome, lost = holders.claim(tail, fence), {queued = tonumber(fence) == 0}, nil
-  claim.state, claim.cools, claim.ends = state, cools == '1', now
+  claim.state, claim.cools, claim.ends, claim.kept = state, cools == '1', now, 0
   if not claim.cools then claim.min_hold = 0 end
-  local held, releases = nil, {}
+  local releases = {}
   for i, key in ipairs(KEYS) do
-    held, releases[i] = examine(ctx, locks[key], claim, outcome)
+    local held, release = examine(ctx, locks[key], claim, outcome)
+    releases[i] = release
     if not held then lost = lost or i end
   end
   -- rules.md: one result
@@ -110,7 +133,9 @@ return function(locks, ...)
     if releases[i] then releases[i](locks[key], claim) end
   end
   if outcome.queued or lost then scheduler.dequeue(ctx, claim) end
-  if schedule then require('claims').released(schedule, claim) end
+  if schedule ~= '' then require('claims').released(schedule, claim) end
+  if failed_start then outcome.repeated = not record_failed_start(claim, schedule) end
+  if output and not outcome.repeated then store_output(claim, output) end
   if (once or '') ~= '' and not lost and not outcome.reset and not outcome.repeated then
     store_success(locks[KEYS[1]], claim, once, now - tonumber(waited))
   end

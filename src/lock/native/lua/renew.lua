@@ -2,6 +2,7 @@
 -- renew TAIL FENCE SLOT [KILLED LEASE PART SCHEDULE]: extend a lease, or restore a lost one.
 
 local record = require('record')
+local retention = require('retention')
 local store = require('store')
 
 local now = store.now
@@ -11,6 +12,7 @@ if not id or not string.find(fence, '^%d+$')
     or lease and (not string.find(lease, '^%d+$') or tonumber(lease) > 1e13) then
   return redis.error_reply('NETFLOCK bad request')
 end
+tail = retention.apply(tail)
 if lease then tail, ttl = require('tails').stored(tail, lease), lease end
 if ARGV[6] == '1' then return require('renew_parts')(now + ttl, true, tail, unpack(ARGV, 2, 4)) end
 

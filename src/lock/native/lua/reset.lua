@@ -86,7 +86,12 @@ local function retire(lock)
     require('grant').archive(lock.key, run, '0')
   end
   local scheduled, summarized = require('claims').retire(), require('summary').delete(lock.key)
-  return redis.call('DEL', lock.key .. ':history') == 1 or scheduled or summarized
+  local known = scheduled or summarized
+  for _, suffix in ipairs({':history', record.FAILURES, record.RUN_OUTPUT, record.FAILURE_OUTPUT,
+      record.RETENTION}) do
+    known = redis.call('DEL', lock.key .. suffix) == 1 or known
+  end
+  return known
 end
 
 local ctx, key = store.context({}), KEYS[1]

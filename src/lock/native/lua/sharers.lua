@@ -43,8 +43,7 @@ function sharers.remove(lock, holder, digit)
   redis.call('ZREM', lock.key .. ':leases', holder.id)
   redis.call('HDEL', lock.key .. ':holders', holder.id)
   if not request then return sum end
-  -- One more, since the main key of a shared lock holds no run.
-  grant.archive(lock.key, holder, tonumber(request.keep) and request.keep + 1 .. '' or request.keep)
+  grant.archive(lock.key, holder, request.keep)
   sharers.count(sum, request.limit, -1)
   mark(sum, holder.shared, digit or FREED)
   lock.shared = sharers.encode(sum)
@@ -135,7 +134,7 @@ function sharers.join(lock, request, lease)
   store.write(lock)
   -- They may be left over from a main key that was lost.
   if first then sharers.remove_all(lock) end
-  grant.archive(lock.key, previous, request.keep)
+  if previous.tail ~= record.NOBODY then grant.archive(lock.key, previous, request.keep) end
   store.write({lock = lock, key = lock.key, id = request.id, tail = request.tail, shared = slot,
     state = lease.state, fence = lease.fence, ends = lease.ends,
     kept = grant.kept(request, lease.state)})

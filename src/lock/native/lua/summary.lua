@@ -73,7 +73,7 @@ end
 local function add_run(key, run, unless_after)
   local host, keep, notes = job(key, run.tail)
   if not host then return nil end
-  local status, ran = string.match(notes, '%zr(%d%d?%d?) (%d+)')
+  local status, ran = string.match(notes, '%zr(%d%d?%d?) ([%d-]+)')
   if status and run.state ~= record.ENDED then status = '76' end
   local event = {at = math.min(run.ends, now), host = host, keep = keep, unless_after = unless_after,
     details = string.sub(ran or '-', 1, 13) .. ' ' .. (status or '-')}

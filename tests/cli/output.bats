@@ -1,0 +1,93 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# --keep-output and history --output.
+# shellcheck disable=SC2154,SC2016,SC2030,SC2031
+load common
+load process
+
+setup() {
+	common_setup
+	cd "$BATS_TEST_TMPDIR" || return
+}
+
+kept() { netflock history -q --output "$lock"; }
+is_free() { ! netflock status -q "$lock"; }
+
+@test "any bytes pass through unchanged, and their tail is kept" {
+	head -c 3000000 /dev/urandom >data
+	netflock --keep-output 64k "$lock" cat data >out
+	cmp data out
+	kept | cmp - <(tail -c 65536 data)
+	netflock --keep-output 100 "$lock" -c 'cat data >&2' >out 2>err
+	cmp data err
+	cmp out /dev/null
+	kept | cmp - <(tail -c 100 data)
+}
+
+@test "one file for both streams keeps their order, and an error survives a backlog of stdout" {
+	netflock --keep-output 1k "$lock" -c 'echo a; echo b >&2; echo c' >out 2>&1
+	assert_equal "$(xargs <out) $(kept | xargs)" 'a b c a b c'
+	netflock --keep-output 20 "$lock" -c 'seq 200000; echo fatal >&2' >out 2>err
+	assert_equal "$(kept | tail -n 2 | xargs)" '200000 fatal'
+}
+
+@test "history --output prints the latest failure's, else the latest run's, and says which" {
+	netflock "$lock" echo secret
+	try history --output "$lock"
+	assert_output ''
+	assert_stderr_matches 'no output is kept'
+	netflock --keep-output 1k "$lock" echo good
+	try history --output "$lock"
+	assert_output good
+	assert_stderr_matches 'output of the latest run: status 0'
+	try --keep-output 1k "$lock" -c 'printf "\033[2Jbad\n"; exit 3'
+	for _ in {1..21}; do netflock --keep-output 1k "$lock" echo good; done
+	try history --output "$lock"
+	assert_output $'\e[2Jbad'
+	assert_stderr_matches 'output of the latest failure: status 3'
+	pty 'expect:\\x1b\[2Jbad' -- "$NETFLOCK" history --output "$lock"
+	assert_status 0
+	try "$lock" false
+	try history --output "$lock"
+	assert_stderr_matches 'an earlier run: status 0 .*the last failure kept none'
+	netflock reset --retire "$lock"
+	assert_equal "$($R KEYS "*{$lock}*#*")" ''
+}
+
+@test "a blocked reader delays neither the stop nor the release, and gets all output later" {
+	mkfifo fifo
+	exec 8<>fifo
+	status=0
+	netflock --keep-output 4 -T "$(lasting 500)ms" "$lock" -c 'head -c 100000 /dev/zero; echo end; exec sleep 100' >fifo 8<&- || status=$?
+	assert_status 124
+	is_free
+	assert_equal "$(kept)" end
+	assert_equal "$(head -c 100004 <&8 | tail -c 4)" end
+}
+
+@test "a daemon that keeps the pipe delays nothing, and its output still arrives" {
+	mkfifo fifo
+	netflock --keep-output 1k "$lock" -c '(read -r word <fifo; echo $word) & echo early' >out
+	is_free
+	assert_equal "$(kept)" early
+	echo late >fifo
+	wait_for_line out late
+}
+
+@test "a reader that leaves gives the command SIGPIPE, and output that cannot be written is a failure" {
+	assert_equal "$(env --default-signal=PIPE "$NETFLOCK" --keep-output 1k "$lock" yes | head -n 1)" y
+	assert_equal "$(netflock history --json "$lock" | jq '.[0].status')" 141
+	run sh -c '"$0" --keep-output 1k "$1" -c "echo hi; sleep 0.5" >/dev/full' "$NETFLOCK" "$lock"
+	assert_status 71
+	assert_output_matches 'No space left'
+}
+
+@test "a wrong size, and --output without a name, are refused" {
+	for size in 65k 65537 1m -1 1.5k k 99999999999999999999; do
+		try --keep-output "$size" "$lock" true
+		assert_status 64
+		assert_stderr_lines 1
+	done
+	try history --output
+	assert_status 64
+}

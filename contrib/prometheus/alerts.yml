@@ -6,10 +6,37 @@
 # add the label that tells them apart to each "by".
 #
 # A host that cannot reach the lock server keeps its old netflock.prom. The "unless" clauses ignore that host after
-# ten minutes.
+# ten minutes, and NetflockDataOld fires if no other is left.
 groups:
   - name: netflock
     rules:
+      # The other alerts resolve without data. The second part allows for metrics that do not come from netflock.prom.
+      - alert: NetflockDataOld
+        expr: |
+          absent(
+            time() - node_textfile_mtime_seconds{file=~".*netflock.prom"} <= 300
+            or
+            netflock_holders unless on (instance) node_textfile_mtime_seconds{file=~".*netflock.prom"}
+          )
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "netflock's metrics are old: the lock server, the exporter or its cron job is down"
+
+      # They also resolve if the server loses its data.
+      - alert: NetflockNoJobs
+        expr: |
+          count(
+            time() - node_textfile_mtime_seconds{file=~".*netflock.prom"} <= 600
+            unless on (instance) netflock_runs_total
+          )
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The lock server knows no job: it has lost its data, or an exporter uses the wrong one"
+
       # This watches the jobs that have a --schedule, each with its own --grace.
       # The second part also reads old files, so it fires when no host can reach the server.
       - alert: NetflockJobOverdue

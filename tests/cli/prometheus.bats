@@ -250,6 +250,34 @@ assert_alerts() {
 		unscheduled 'The last run of unscheduled failed with status 1'
 }
 
+# assert_data_alerts FILE_TIMES ALERT: only ALERT, or none, fires after 30 minutes of $SAMPLES in a file with these times.
+assert_data_alerts() {
+	local file=$BATS_TEST_TMPDIR/alerts_test.json
+	jq -Rn --arg rules "$HERE/contrib/prometheus/alerts.yml" --arg times "$1" --arg alert "$2" '
+		(if $times | test("stale") then "x9 stale" else "x30" end) as $span
+		| {rule_files: [$rules], tests: [{interval: "1m",
+			input_series: [(inputs | capture("^(?<series>.*) (?<values>.*)$") | .values += $span),
+				{series: "node_textfile_mtime_seconds{file=\"netflock.prom\"}", values: $times}],
+			promql_expr_test: [{expr: "count by (alertname) (ALERTS{alertstate=\"firing\"})", eval_time: "30m",
+				exp_samples: [$alert | select(. != "") | {labels: "{alertname=\"\(.)\"}", value: 1}]}]}]}
+		' <<<"$SAMPLES" >"$file"
+	promtool test rules "$file"
+}
+
+@test "a failing job's alert gives way to another when the server is down or flushed, or the exporter is down" {
+	netflock "$lock" true
+	scrape
+	assert_data_alerts 0+60x30 ''
+	try "$lock" /no/such
+	scrape
+	assert_data_alerts 0+60x30 NetflockJobFailing
+	assert_data_alerts 0x30 NetflockDataOld
+	assert_data_alerts '0+60x9 stale' NetflockDataOld
+	$R FLUSHALL
+	scrape
+	assert_data_alerts 0+60x30 NetflockNoJobs
+}
+
 @test "the recipe replaces the collector's file at once, and keeps the old one when the server is down" {
 	local text dir=$BATS_TEST_TMPDIR/collector
 	mkdir "$dir"

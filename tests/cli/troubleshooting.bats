@@ -63,6 +63,20 @@ shows() { [[ $(netflock status nightly) =~ $1 ]]; }
 	for key in url prefix protocol; do assert_output_line "$key .*"; done
 }
 
+@test "a failed job is examined, paused and retired" {
+	try --keep-output 4k nightly -c 'echo no database >&2; exit 3'
+	typed 'netflock history --failed nightly'
+	assert_output_matches ' 3 +/bin/sh '
+	typed 'netflock history --output nightly'
+	assert_output 'no database'
+	typed 'netflock acquire --ttl 2h --token maintenance nightly'
+	try -n nightly true
+	assert_status 75
+	netflock release nightly maintenance
+	typed 'netflock reset --retire nightly'
+	assert_equal "$(netflock status --all --names)" ''
+}
+
 @test "a lock is busy, and a reset frees it" {
 	hold nightly
 	provoke 'busy: held by' -n nightly true

@@ -13,15 +13,15 @@
 #include "lock/native/migrate.h"
 #include "lock/native/netflock.h"
 #include "lock/native/netflock_snapshot.h"
-#include "lock/native/record.h"
 #include "lock/operator.h"
+#include "lock/native/record.h"
 #include "lock/walk.h"
 #include "redis/session/cluster.h"
 #include "redis/session/session.h"
 
 static void
-make_key(
-    char key[static NETFLOCK_KEY], const struct operator* a, const char *name)
+make_key(char key[static NETFLOCK_KEY], const struct operator *a,
+    const char *name)
 {
 	snprintf(key, NETFLOCK_KEY, "%.*s:{%.*s}", LIMIT_PREFIX, a->prefix,
 	    LIMIT_NAME, name);
@@ -29,7 +29,7 @@ make_key(
 
 /* Send Q with the keys and arguments W, whichever format the lock has. */
 static enum result
-call(struct operator* a, struct session_request q, struct netflock_words *w,
+call(struct operator *a, struct session_request q, struct netflock_words *w,
     struct reply **r, struct failure *f)
 {
 	const struct script *original = q.script;
@@ -49,7 +49,7 @@ call(struct operator* a, struct session_request q, struct netflock_words *w,
 
 /* Ask SCRIPT about the lock NAME, with COUNT ARGUMENTS. */
 static enum result
-ask(struct operator* a, const struct script *script, const char *name,
+ask(struct operator *a, const struct script *script, const char *name,
     const char *const *arguments, size_t count, struct reply **r,
     struct failure *f)
 {
@@ -80,14 +80,13 @@ ask(struct operator* a, const struct script *script, const char *name,
  * the holder's record is read, so that its lease can still be renewed.
  */
 static enum result
-find_holder(struct operator* a, const char *name, const char *token,
+find_holder(struct operator *a, const char *name, const char *token,
     struct reply **r, struct failure *f)
 {
 	char key[NETFLOCK_KEY];
 	const char *const argv[] = { key, "0", "0", token, "1" };
-	struct session_request q = {
-		.script = &script_inspect, .nkeys = 1, .argc = 5, .argv = argv
-	};
+	struct session_request q = { .script = &script_inspect, .nkeys = 1,
+		.argc = 5, .argv = argv };
 	enum result result = ask(a, &script_inspect, name, argv + 1, 3, r, f);
 
 	if (result != RESULT_RETRY || !cluster_is_moving(f->text))
@@ -104,23 +103,21 @@ find_holder(struct operator* a, const char *name, const char *token,
 }
 
 static enum result
-inspect(struct operator* a, const char *name, int waiters, struct snapshot *in,
+inspect(struct operator *a, const char *name, int waiters, struct snapshot *in,
     struct failure *f)
 {
 	char most[16];
 	/* Who does not ask for waiters only wants to know the holders. */
 	const char *const arguments[] = { most,
-		a->summaries  ? NETFLOCK_RUNS
-		: waiters > 0 ? "1"
-			      : "0",
+		a->summaries ? NETFLOCK_RUNS : waiters > 0 ? "1" : "0",
 		a->token != NULL ? a->token : "" };
 	struct reply *r;
 	enum result result;
 
 	snprintf(most, sizeof(most), "%d", waiters);
 	result = waiters == 0 && a->token != NULL
-		     ? find_holder(a, name, a->token, &r, f)
-		     : ask(a, &script_inspect, name, arguments, 3, &r, f);
+	    ? find_holder(a, name, a->token, &r, f)
+	    : ask(a, &script_inspect, name, arguments, 3, &r, f);
 	if (result != RESULT_OK)
 		return result;
 	if (netflock_snapshot(in, name, r) == -1)
@@ -132,7 +129,7 @@ inspect(struct operator* a, const char *name, int waiters, struct snapshot *in,
 }
 
 static enum result
-history(struct operator* a, const char *name, struct snapshot_runs *runs,
+history(struct operator *a, const char *name, struct snapshot_runs *runs,
     struct failure *f)
 {
 	const char *const arguments[] = { "0", NETFLOCK_RUNS, "", "",
@@ -146,7 +143,7 @@ history(struct operator* a, const char *name, struct snapshot_runs *runs,
 }
 
 static enum result
-reset(struct operator* a, struct operator_removal *removal, struct failure *f)
+reset(struct operator *a, struct operator_removal *removal, struct failure *f)
 {
 	char waiters[24], by[1024] = "";
 	bool somebody = removal->id != NULL && strcmp(removal->id, "-") != 0;
@@ -175,8 +172,7 @@ reset(struct operator* a, struct operator_removal *removal, struct failure *f)
 	if (removal->count > 0)
 		removal->runs = *state == 'h' || *state == 'r';
 	if (result == RESULT_OK && reply_integer(reply_at(r, 4), 0) > 0) {
-		failure_set(f, STATUS_UNAVAILABLE,
-		    "cannot cancel waiters that "
+		failure_set(f, STATUS_UNAVAILABLE, "cannot cancel waiters that "
 		    "run netflock 0.1: stop them on their hosts");
 		result = RESULT_BUSY;
 	}
@@ -189,7 +185,7 @@ reset(struct operator* a, struct operator_removal *removal, struct failure *f)
 
 /* Send the requests of a split renewal; *R is the reply that counts. */
 static enum result
-renew_parts(struct operator* a, struct split *split, struct reply **r,
+renew_parts(struct operator *a, struct split *split, struct reply **r,
     struct failure *f)
 {
 	struct session_request q;
@@ -207,7 +203,7 @@ renew_parts(struct operator* a, struct split *split, struct reply **r,
 
 /* All keys of the request that H made, and its tail for another ttl. */
 static enum result
-renew(struct operator* a, const struct record *h, struct operator_extension *e,
+renew(struct operator *a, const struct record *h, struct operator_extension *e,
     struct failure *f)
 {
 	struct netflock_words w = { .count = 0 };
@@ -220,7 +216,7 @@ renew(struct operator* a, const struct record *h, struct operator_extension *e,
 	enum result result;
 
 	for (size_t at = 0, len; at < keys.len && w.count < LOCK_NAMES_MAX;
-	     at += len + 1) {
+	    at += len + 1) {
 		len = strnlen(keys.data + at, keys.len - at);
 		netflock_add_word(&w, keys.data + at, len);
 	}
@@ -253,7 +249,7 @@ renew(struct operator* a, const struct record *h, struct operator_extension *e,
 }
 
 static enum result
-extend(struct operator* a, struct operator_extension *e, struct failure *f)
+extend(struct operator *a, struct operator_extension *e, struct failure *f)
 {
 	struct record holder;
 	struct reply *r;

@@ -14,18 +14,18 @@ void
 netflock_add_word(struct netflock_words *w, const char *bytes, size_t len)
 {
 	if (w->count >= sizeof(w->at) / sizeof(*w->at))
-		abort(); /* its size is too small a constant */
+		abort();	/* its size is too small a constant */
 	w->lens[w->count] = len;
 	w->at[w->count++] = bytes;
 }
 
 void
-netflock_probe(
-    char probe[static NETFLOCK_KEY], const char *key, const char *name)
+netflock_probe(char probe[static NETFLOCK_KEY], const char *key,
+    const char *name)
 {
 	/* After an empty hash tag it would be in another slot. */
-	snprintf(
-	    probe, NETFLOCK_KEY, "%s%s", key, name[0] != '}' ? ":freed:" : "");
+	snprintf(probe, NETFLOCK_KEY, "%s%s", key,
+	    name[0] != '}' ? ":freed:" : "");
 }
 
 static void
@@ -80,8 +80,7 @@ netflock_ask_to_leave(struct netflock *n)
 	int len = 0;
 
 	if (n->call.operation == LOCK_LEAVE && n->call.skip != NULL)
-		len =
-		    snprintf(w->note, sizeof(w->note), "s%s", n->call.skip) + 1;
+		len = snprintf(w->note, sizeof(w->note), "s%s", n->call.skip) + 1;
 	add_asker(n);
 	add(w, "0");
 	add(w, "n");
@@ -147,7 +146,7 @@ netflock_records_success(const struct netflock *n)
 	const struct lock_run *run = n->call.run;
 
 	return lock_needs_success(&n->lock) && run != NULL &&
-	       run->status == STATUS_OK && !run->lost;
+	    run->status == STATUS_OK && !run->lost;
 }
 
 /* How the run ended, if there was one. */
@@ -167,13 +166,11 @@ add_end(struct netflock *n)
 	add(w, known && started ? "e" : "n");
 	if (known && started)
 		len = snprintf(w->note, sizeof(w->note),
-			  "r%d %" PRId64 " %" PRId64, run->status, run->ran_ms,
-			  run->waited_ms) +
-		      1;
+		    "r%d %" PRId64 " %" PRId64, run->status, run->ran_ms,
+		    run->waited_ms) + 1;
 	else if (known)
 		len = snprintf(w->note, sizeof(w->note), "r%d - %" PRId64,
-			  run->status, run->waited_ms) +
-		      1;
+		    run->status, run->waited_ms) + 1;
 	netflock_add_word(w, w->note, (size_t)len);
 	add(w, cools ? "1" : "0");
 	if (netflock_records_success(n))

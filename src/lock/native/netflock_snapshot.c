@@ -120,9 +120,8 @@ netflock_snapshot_find(
 	int64_t now_ms = reply_integer(reply_at(reply, NOW), 0);
 
 	for (size_t i = 0; i <= reply_count(sharers); i++) {
-		struct snapshot_text text =
-		    i == 0 ? record_at(reply, TEXT)
-			   : record_at(reply_at(sharers, i - 1), ONE_RECORD);
+		struct snapshot_text text = i == 0 ? record_at(reply, TEXT)
+		    : record_at(reply_at(sharers, i - 1), ONE_RECORD);
 
 		if (record_parse(r, text) && r->fence == fence &&
 		    holds(r, now_ms) &&
@@ -144,8 +143,7 @@ take_waiters(struct snapshot *in, const struct reply *list)
 		struct snapshot_text place = record_at(one, ONE_PLACE);
 		struct snapshot_text text = record_at(one, ONE_RECORD);
 		struct snapshot_waiter w = snapshot_new_waiter;
-		int64_t since =
-		    number_parse(place.data, place.len, LIMIT_NUMBER);
+		int64_t since = number_parse(place.data, place.len, LIMIT_NUMBER);
 		struct record r;
 
 		w.token = record_at(one, ONE_ID);
@@ -210,8 +208,7 @@ fill_run(struct snapshot_run *run, const struct record *r, int64_t now_ms)
 		run->ran_ms = positive(now_ms - run->began);
 }
 
-/* A, and what B says of the same run: one knows how it ended, one who reset it.
- */
+/* A, and what B says of the same run: one knows how it ended, one who reset it. */
 static void
 join_runs(struct snapshot_run *a, const struct snapshot_run *b)
 {
@@ -240,8 +237,7 @@ add_run(struct snapshot_runs *runs, struct snapshot_text text)
 	struct record r;
 
 	/* A script's lock is no run, but only the history says who reset it. */
-	if (!record_parse(&r, text) ||
-	    !(is_run(&r) || (r.reset && r.keep != 0)))
+	if (!record_parse(&r, text) || !(is_run(&r) || (r.reset && r.keep != 0)))
 		return;
 	fill_run(run, &r, runs->now_ms);
 	for (size_t i = 0; i < runs->count; i++) {
@@ -360,8 +356,7 @@ take_summary(struct snapshot *in, const struct reply *reply)
 
 	summary_parse(&in->summary, record_at(reply, SUMMARY));
 	for (size_t i = 0; i < reply_count(sharers); i++)
-		(void)summarize(
-		    in, record_at(reply_at(sharers, i), ONE_RECORD));
+		(void)summarize(in, record_at(reply_at(sharers, i), ONE_RECORD));
 	if (summarize(in, record_at(reply, TEXT)))
 		netflock_snapshot_history(in, reply_at(reply, RUNS));
 }
@@ -377,7 +372,8 @@ take_lock(struct snapshot *in, const struct record *r)
 }
 
 int
-netflock_snapshot(struct snapshot *in, const char *name, struct reply *reply)
+netflock_snapshot(
+    struct snapshot *in, const char *name, struct reply *reply)
 {
 	const char *word = reply_word(reply);
 	const struct reply *sharers = reply_at(reply, SHARERS);
@@ -399,8 +395,8 @@ netflock_snapshot(struct snapshot *in, const char *name, struct reply *reply)
 	}
 	in->now_ms = reply_integer(reply_at(reply, NOW), 0);
 	if (known && take_lock(in, &r)) {
-		add_holder(
-		    in, &r, reply_integer(reply_at(reply, LIVE), 0) == 1);
+		add_holder(in, &r,
+		    reply_integer(reply_at(reply, LIVE), 0) == 1);
 	} else {
 		in->holder_total =
 		    unlisted(reply_at(reply, SHARER_COUNT), sharers);
@@ -434,8 +430,7 @@ netflock_snapshot_text(struct snapshot *in, const char *name,
 	if (!in->exists)
 		return 0;
 	*whole = record_parse(&r, text) &&
-		 (r.shared.len <= 1 ||
-		     memchr(r.shared.data, ',', r.shared.len) == NULL);
+	    (r.shared.len <= 1 || memchr(r.shared.data, ',', r.shared.len) == NULL);
 	if (*whole && take_lock(in, &r))
 		add_holder(in, &r, false);
 	return snapshot_end(in, NULL) == RESULT_OK ? 0 : -1;
@@ -447,7 +442,7 @@ netflock_snapshot_summary(struct snapshot *in, const struct reply *summary)
 	summary_parse(&in->summary,
 	    snapshot_copy(in, reply_text(summary), reply_length(summary)));
 	return !summarize(in, (struct snapshot_text){ reply_text(in->reply),
-				  reply_length(in->reply) });
+	    reply_length(in->reply) });
 }
 
 int
@@ -462,9 +457,8 @@ netflock_snapshot_runs(struct snapshot_runs *runs, struct reply *reply)
 		.reply = reply, .cut = -1, .failures_cut = -1
 	};
 	runs->runs = calloc(most, sizeof(*runs->runs));
-	if (runs->runs == NULL ||
-	    (strcmp(reply_word(reply), "lock") != 0 &&
-		strcmp(reply_word(reply), "foreign") != 0)) {
+	if (runs->runs == NULL || (strcmp(reply_word(reply), "lock") != 0 &&
+	    strcmp(reply_word(reply), "foreign") != 0)) {
 		snapshot_runs_free(runs);
 		return -1;
 	}

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * The command: found before the lock is taken, started under it.  The only
- * module that execs.  What descends from the keeper belongs to the command;
- * both keeper and front are child subreapers, so that this holds for daemons,
- * too.
+ * module that execs.  What descends from the keeper belongs to the command; both
+ * keeper and front are child subreapers, so that this holds for daemons, too.
  */
 #ifndef COMMAND_H
 #define COMMAND_H
@@ -23,9 +22,9 @@ struct workload_kind;
 
 struct command {
 	char *const *argv;
-	char *path;  /* from command_find(); NULL: as execvp(3), without ... */
-	char **envp; /* ... this environment; NULL: there was no memory */
-	int pid_count;	/* so many of its first entries are given the pid */
+	char *path;    /* from command_find(); NULL: as execvp(3), without ... */
+	char **envp;   /* ... this environment; NULL: there was no memory */
+	int pid_count; /* so many of its first entries are given the pid */
 	int streams[2]; /* its stdout and stderr; -1: the caller's */
 	/* What the caller had, and the command gets back: */
 	unsigned closed_fds; /* bit N: descriptor N (0-2) was closed */

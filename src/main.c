@@ -27,7 +27,7 @@ static const struct options_command descriptor_form = { .word = "netflock FD",
 	.main = cmd_descriptor, .groups = WITHOUT_COMMAND,
 	.needs = LOCK_HAS_HANDBACK, .operands = OPTIONS_FD };
 static const struct options_command flock_form = { .word = "flock",
-	.main = cmd_flock, .groups = WITHOUT_COMMAND,
+	.main = cmd_flock, .groups = WITHOUT_COMMAND, .reads = OPTIONS_LINK,
 	.needs = LOCK_HAS_HANDBACK, .operands = OPTIONS_FD };
 
 /*
@@ -142,7 +142,7 @@ static const struct options_command commands[] = {
 	    .manual = "netflock-doctor",
 	    .groups = OPTIONS_EXAMINING | OPTIONS_LEASE | OPTIONS_OUTPUT |
 		      OPTIONS_CONNECTION | OPTIONS_MESSAGES,
-	    .reads = OPTIONS_OF_RUN,
+	    .reads = OPTIONS_OF_RUN | OPTIONS_LINK,
 	    .operands = OPTIONS_NAMES, .most = 1 },
 	{ .word = "history", .main = cmd_history,
 	    .synopsis = "history [OPTION]... [NAME]",

@@ -57,6 +57,7 @@ static const struct {
 	[MESSAGE_RESET] = { "reset", &error, MESSAGE_NORMAL },
 	[MESSAGE_TIMED_OUT] = { "timed_out", &warning, MESSAGE_NORMAL },
 	[MESSAGE_ENDED] = { "ended", &info, MESSAGE_VERBOSE },
+	[MESSAGE_STOPPED] = { "other", &warning, MESSAGE_QUIET },
 };
 
 static const char *program = "netflock";
@@ -276,11 +277,12 @@ make_json(char *line, size_t size, enum message_event event, const char *name,
 static void
 put(enum message_event event, char *line, size_t len)
 {
+	bool logged;
+
 	line[len] = '\0';
-	if (to_syslog &&
-	    syslog_send(
-		SYSLOG_SOCKET, events[event].grade->severity, line) &&
-	    !isatty(STDERR_FILENO))
+	logged = (to_syslog || event == MESSAGE_STOPPED) &&
+	    syslog_send(SYSLOG_SOCKET, events[event].grade->severity, line);
+	if (event == MESSAGE_STOPPED || (logged && !isatty(STDERR_FILENO)))
 		return;
 	message_live(NULL);
 	line[len++] = '\n';

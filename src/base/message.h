@@ -52,6 +52,7 @@ enum message_event {
 	MESSAGE_RESET,	   /* that is why it is lost */
 	MESSAGE_TIMED_OUT,
 	MESSAGE_ENDED,
+	MESSAGE_STOPPED,   /* always, and only to the system log */
 	MESSAGE_EVENTS
 };
 

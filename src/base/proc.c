@@ -100,6 +100,16 @@ proc_list(struct proc_listing *l, const char *path)
 	return l->fd != -1;
 }
 
+/* The position of a process is its pid plus a small constant. */
+bool
+proc_list_from(struct proc_listing *l, pid_t first)
+{
+	if (!proc_list(l, "."))
+		return false;
+	(void)lseek(l->fd, first, SEEK_SET);
+	return true;
+}
+
 int
 proc_next(struct proc_listing *l)
 {
@@ -171,6 +181,47 @@ proc_pipe(pid_t pid, int fd)
 	return strtoull(target + 6, NULL, 10);
 }
 
+/* Only /proc is read: stat(2) could hang on another process's file system. */
+static bool
+has_text(pid_t pid, int fd, const char *wanted)
+{
+	char text[4096];
+
+	if (proc_link(PROC_PATH("%d/fd/%d", pid, fd), text, 2) == 1 &&
+	    text[0] != '/')
+		return false; /* a socket or a pipe */
+	proc_read(PROC_PATH("%d/fdinfo/%d", pid, fd), text, sizeof(text));
+	return strstr(text, wanted) != NULL;
+}
+
+bool
+proc_has_fdinfo(pid_t pid, int likely, const char *text)
+{
+	struct proc_listing fds;
+	int fd;
+
+	if (has_text(pid, likely, text))
+		return true;
+	if (!proc_list(&fds, PROC_PATH("%d/fd", pid)))
+		return false;
+	do
+		fd = proc_next(&fds);
+	while (fd != -1 && !has_text(pid, fd, text));
+	proc_end(&fds);
+	return fd != -1;
+}
+
+bool
+proc_hides_fds(pid_t pid)
+{
+	struct proc_listing fds;
+
+	if (!proc_list(&fds, PROC_PATH("%d/fd", pid)))
+		return errno == EACCES;
+	proc_end(&fds);
+	return false;
+}
+
 static bool
 is_piped(pid_t writer, pid_t reader)
 {
@@ -203,6 +254,27 @@ proc_awaited_children(pid_t pid, pid_t *dst, size_t size)
 		count++;
 	}
 	return count;
+}
+
+pid_t
+proc_newest(void)
+{
+	char text[128];
+	const char *blank;
+
+	proc_read("loadavg", text, sizeof(text));
+	blank = strrchr(text, ' ');
+	return blank != NULL ? (pid_t)strtol(blank, NULL, 10) : 0;
+}
+
+bool
+proc_in_container(void)
+{
+	char text[32];
+
+	/* The kernel gives the first namespace a fixed number. */
+	proc_link("self/ns/pid", text, sizeof(text));
+	return strcmp(text, "pid:[4026531836]") != 0;
 }
 
 bool

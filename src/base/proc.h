@@ -39,6 +39,8 @@ struct proc_listing {
 };
 /* Returns false (errno) if the directory cannot be opened. */
 bool proc_list(struct proc_listing *l, const char *path);
+/* The same for the processes, skipping most of those below the pid FIRST. */
+bool proc_list_from(struct proc_listing *l, pid_t first);
 /* The next entry that is a number; -1 at the end. */
 int proc_next(struct proc_listing *l);
 /* Returns false if an error ended the listing early. */
@@ -61,10 +63,21 @@ enum proc_field {
 int proc_stat_all(pid_t pid, int64_t fields[static PROC_FIELDS]);
 /* One field; -1 if it cannot be read. */
 int64_t proc_stat(pid_t pid, enum proc_field field);
+/* The pid that was assigned last, or 0. */
+pid_t proc_newest(void);
+/* Whether this is not the host's PID namespace; true if unknown. */
+bool proc_in_container(void);
 /* Whether this process is a descendant of PID. */
 bool proc_is_ancestor(pid_t pid);
 /* The inode of the pipe that PID has as descriptor FD; 0: none, or hidden. */
 uint64_t proc_pipe(pid_t pid, int fd);
+/* Whether the fdinfo of a file of PID has TEXT.  LIKELY is tried first. */
+bool proc_has_fdinfo(pid_t pid, int likely, const char *text);
+/*
+ * /proc hides the descriptors of another user's process, and of one that is not
+ * dumpable, such as a netflock that waits for a second lock.
+ */
+bool proc_hides_fds(pid_t pid);
 /*
  * Put the children that PID appears to wait for into DST, at most SIZE, and
  * return their number.  They are its youngest child and the earlier stages of

@@ -1,16 +1,15 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * The steps of the descriptor form, which the flock command line shares:
- * descriptor_acquire(); descriptor_keep().  Each returns false if the call must
- * end with its status; the reason has been printed.  A fatal signal ends the
- * process in either of them.
+ * descriptor_acquire(); descriptor_offer(); descriptor_confirm().  The first two
+ * return false if the call must end with its status; the reason has been
+ * printed.  A fatal signal ends the process in either of them.
  */
 #ifndef DESCRIPTOR_H
 #define DESCRIPTOR_H
 
 #include <stdbool.h>
 
-struct failure;
 struct job;
 struct options;
 
@@ -23,9 +22,14 @@ struct descriptor_call {
 
 /* Prepare the job, and acquire or unlock the lock of the descriptor. */
 bool descriptor_acquire(struct descriptor_call *call);
-/* Leave a lock that was just acquired to a keeper in the background. */
-bool descriptor_keep(struct descriptor_call *call);
-/* Between the two: release the lock, and report F.  Returns false. */
-bool descriptor_abort(struct descriptor_call *call, const struct failure *f);
+/* Start a keeper in the background for a lock that was just acquired. */
+bool descriptor_offer(struct descriptor_call *call);
+/*
+ * Leave the lock of the call ARG to that keeper.  If there is a command, its
+ * process calls this (launch.h).  Returns 0, or an errno.
+ */
+int descriptor_confirm(void *arg);
+/* Instead: cancel the offer, and report ERROR.  Returns the exit status. */
+int descriptor_cancel(struct descriptor_call *call, int error);
 
 #endif

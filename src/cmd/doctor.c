@@ -7,6 +7,7 @@
 #include "base/status.h"
 #include "base/utf8.h"
 #include "base/wrap.h"
+#include "cmd/doctor_flock.h"
 #include "cmd/print.h"
 #include "doctor/doctor.h"
 #include "redis/session/session.h"
@@ -197,6 +198,7 @@ cmd_doctor(const struct options *o)
 		examine(&p, o);
 		if (o->fallback != NULL)
 			examine(&p, o->fallback);
+		doctor_flock_examine(o, found, &p);
 	}
 	if (o->json && !o->quiet)
 		print_json_last(&p.out, p.shown);

@@ -3,10 +3,13 @@
  * The program under the name "flock".  Every form of util-linux's command line
  * is the descriptor form (descriptor.h), followed by a command if there is one
  * (run/workload/launch.h).  The texts of --verbose are those of util-linux, and
- * are buffered in the same way.
+ * are buffered in the same way.  A path that is not shared is left to the
+ * system's flock.
  */
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "base/failure.h"
@@ -19,6 +22,7 @@
 #include "run/background.h"
 #include "run/descriptor/holders.h"
 #include "run/job.h"
+#include "run/system_flock.h"
 #include "run/workload/launch.h"
 
 static const char help[] =
@@ -29,6 +33,7 @@ static const char help[] =
     "\n"
     "Lock a file on this host, and its path on all hosts that use the same\n"
     "Redis or Valkey server.  This is netflock with the options of flock(1).\n"
+    "Paths outside flock-paths in netflock.conf are locked on this host only.\n"
     "\n"
     "  -s, --shared                acquire a shared lock\n"
     "  -x, -e, --exclusive         acquire an exclusive lock (the default)\n"
@@ -75,53 +80,104 @@ report_acquired(const struct options *o, int64_t took)
 		printf("flock: executing %s\n", o->argv[0]);
 }
 
-static bool
-prepare_command(struct descriptor_call *call, struct launch *launch)
+static int
+run_command(struct descriptor_call *call)
 {
-	struct failure f;
+	const struct options *o = call->o;
+	struct job *job = call->job;
+	struct launch launch = { .command = &job->command,
+		.no_fork = o->flock.no_fork,
+		.close_fd = o->flock.close ? o->fd : -1,
+		.ready = descriptor_confirm,
+		.arg = call };
+	int error = launch_start(&launch), wstatus;
 
-	if (launch_prepare(launch, &f) == 0 &&
-	    holders_add_command(&call->job->work, launch->pid, &f) == 0)
-		return true;
-	return descriptor_abort(call, &f);
+	if (error != 0)
+		return descriptor_cancel(call, error);
+	if (job->acquired != 0)
+		marker_close(&job->fdlock.marker);
+	wstatus = launch_wait(&launch);
+	if (job->acquired == 0)
+		return interrupt_status(wstatus);
+	holders_report(&job->work, wstatus);
+	close(o->fd);
+	if (background_finish(job) == -1)
+		return status_unlike(STATUS_LOST, o->conflict_status);
+	return interrupt_status(wstatus);
 }
 
 static int
-run_command(const struct descriptor_call *call, const struct launch *launch)
+lock_and_run(const struct options *o)
 {
-	struct job *job = call->job;
-	int wstatus = launch_run(launch);
+	static struct job job; /* lives as long as the process */
+	struct descriptor_call call = { .o = o, .job = &job };
+	int64_t began = deadline_now();
+	int error;
 
-	holders_report(&job->work, wstatus);
-	close(job->fdlock.marker.fd);
-	if (job->acquired != 0 && background_finish(job) == -1)
-		return status_unlike(STATUS_LOST, call->o->conflict_status);
-	return interrupt_status(wstatus);
+	if (!descriptor_acquire(&call)) {
+		if (call.conflict && o->flock.verbose)
+			message_always(NULL,
+			    o->wait_ms == 0 ? "failed to get lock"
+					    : "timeout while waiting to get lock");
+		return call.status;
+	}
+	if (!descriptor_offer(&call))
+		return call.status;
+	if (o->flock.verbose)
+		report_acquired(o, deadline_now() - began);
+	if (o->argv != NULL)
+		return run_command(&call);
+	error = descriptor_confirm(&call);
+	return error == 0 ? STATUS_OK : descriptor_cancel(&call, error);
+}
+
+/* Returns only if there is no other flock, or with the status of a failure. */
+static int
+run_system_flock(const struct options *o)
+{
+	char *path = system_flock_find(o);
+	int status = path != NULL ? STATUS_UNAVAILABLE : STATUS_USAGE;
+
+	if (path != NULL)
+		message_always(NULL, "failed to execute %s: %s", path,
+		    strerror(system_flock_exec(o, path)));
+	else if (o->flock.byte_range != NULL)
+		message_always(NULL,
+		    "option '%.60s' needs util-linux's flock, which is not in "
+		    "PATH",
+		    o->flock.byte_range);
+	else
+		status = STATUS_OK;
+	free(path);
+	return status;
+}
+
+/*
+ * An unlock is not delegated: the path may have been shared when it was locked,
+ * and it must not depend on the configuration.
+ */
+static int
+lock_locally(const struct options *o)
+{
+	bool delegated =
+	    o->flock.failed == 0 && (!o->unlock || o->flock.byte_range != NULL);
+	int status = delegated ? run_system_flock(o) : STATUS_OK;
+	static struct options opened; /* the job refers to it */
+	struct failure f;
+
+	if (status != STATUS_OK)
+		return status;
+	opened = *o;
+	if (o->flock.file == NULL || options_flock_open(&opened, &f) == 0)
+		return lock_and_run(&opened);
+	message_always(NULL, "%s", f.text);
+	return f.status;
 }
 
 int
 cmd_flock(const struct options *o)
 {
-	static struct job job; /* lives as long as the process */
-	struct descriptor_call call = { .o = o, .job = &job };
-	struct launch launch = { .command = &job.command,
-		.no_fork = o->flock.no_fork,
-		.close_fd = o->flock.close ? o->fd : -1 };
-	int64_t began = deadline_now();
-
-	if (o->fd == -1)
-		return show(o);
-	if (!descriptor_acquire(&call)) {
-		if (call.conflict && o->flock.verbose)
-			message_always(NULL,
-			    o->nonblock ? "failed to get lock"
-					: "timeout while waiting to get lock");
-		return call.status;
-	}
-	if ((o->argv != NULL && !prepare_command(&call, &launch)) ||
-	    !descriptor_keep(&call))
-		return call.status;
-	if (o->flock.verbose)
-		report_acquired(o, deadline_now() - began);
-	return o->argv != NULL ? run_command(&call, &launch) : STATUS_OK;
+	if (o->flock.local)
+		return lock_locally(o);
+	return o->fd != -1 ? lock_and_run(o) : show(o);
 }

@@ -17,12 +17,12 @@
 #define DELETED " (deleted)"
 
 static bool
-is_open(const struct options *o, struct stat *st)
+is_open(const struct options *o)
 {
 	bool was_closed = o->fd <= 2 && (o->closed_fds >> o->fd & 1) != 0;
 
-	return !was_closed && fstat(o->fd, st) == 0 &&
-	       (fcntl(o->fd, F_GETFL) & O_PATH) == 0;
+	/* The result -1 has that bit, too. */
+	return !was_closed && (fcntl(o->fd, F_GETFL) & O_PATH) == 0;
 }
 
 /* A file can also have DELETED in its real name. */
@@ -48,27 +48,12 @@ shorten(char *path)
 }
 
 /* An unlinked file keeps its name, so that it excludes its successor. */
-static int
-read_path(struct options *o, struct options_memory *m)
-{
-	ssize_t n = readlink(PROC_FD_PATH(o->fd), m->path, sizeof(m->path) - 1);
-
-	if (n == -1)
-		return failure_set(&m->failure, STATUS_OS,
-		    "cannot find the path of descriptor %d in /proc: %m",
-		    o->fd);
-	m->path[n] = '\0';
-	strip_deleted(m->path, o->fd);
-	shorten(m->path);
-	return 0;
-}
-
 int
-options_descriptor_check(struct options *o, struct options_memory *m)
+options_descriptor_path(const struct options *o, struct options_memory *m)
 {
-	struct stat st;
+	ssize_t n;
 
-	if (!is_open(o, &st))
+	if (!is_open(o))
 		return o->flock.called
 			   ? failure_set(&m->failure, STATUS_DATA, "%d: %s",
 				 o->fd, strerror(EBADF))
@@ -76,8 +61,25 @@ options_descriptor_check(struct options *o, struct options_memory *m)
 				 "descriptor %d is not open: redirect it to "
 				 "the lock file, or give a COMMAND",
 				 o->fd);
-	if (read_path(o, m) == -1)
+	n = readlink(PROC_FD_PATH(o->fd), m->path, sizeof(m->path) - 1);
+	if (n == -1)
+		return failure_set(&m->failure, STATUS_OS,
+		    "cannot find the path of descriptor %d in /proc: %m",
+		    o->fd);
+	m->path[n] = '\0';
+	strip_deleted(m->path, o->fd);
+	return 0;
+}
+
+int
+options_descriptor_check(struct options *o, struct options_memory *m)
+{
+	struct stat st = { 0 };
+
+	if (options_descriptor_path(o, m) == -1)
 		return -1;
+	shorten(m->path);
+	fstat(o->fd, &st);
 	if (S_ISFIFO(st.st_mode) || m->path[0] != '/')
 		return failure_set(&m->failure,
 		    o->flock.called ? STATUS_DATA : STATUS_USAGE,

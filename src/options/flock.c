@@ -2,7 +2,7 @@
 /*
  * The command line of util-linux's flock(1), as of version 2.38, and --fd of
  * later versions.  It is read with getopt_long(3), because scripts rely on its
- * abbreviations.  The result is the descriptor form: a FILE is opened here.
+ * abbreviations.  The result is the descriptor form.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/duration.h"
+#include "base/patterns.h"
 #include "options/inner.h"
 
 enum { VERBOSE = 256, BYTE_RANGE, DESCRIPTOR };
@@ -28,8 +29,8 @@ static const struct option words[] = {
 	{ "no-fork", no_argument, NULL, 'F' },
 	{ "verbose", no_argument, NULL, VERBOSE },
 	{ "fcntl", no_argument, NULL, BYTE_RANGE },
-	{ "start", optional_argument, NULL, BYTE_RANGE },
-	{ "length", optional_argument, NULL, BYTE_RANGE },
+	{ "start", required_argument, NULL, BYTE_RANGE },
+	{ "length", required_argument, NULL, BYTE_RANGE },
 	{ "fd", required_argument, NULL, DESCRIPTOR },
 	{ "help", no_argument, NULL, 'h' },
 	{ "version", no_argument, NULL, 'V' },
@@ -115,6 +116,7 @@ take(struct options *o, struct options_memory *m, int option, const char *word)
 	case 'x':
 	case 'e':
 		m->values[OPTION_UNLOCK] = (struct options_value){ 0 };
+		o->limit = option != 's';
 		return set(
 		    m, option == 's' ? OPTION_SHARED : OPTION_EXCLUSIVE, 1);
 	case 'n':
@@ -126,10 +128,8 @@ take(struct options *o, struct options_memory *m, int option, const char *word)
 	case DESCRIPTOR:
 		return read_fd(o, m, optarg);
 	case BYTE_RANGE:
-		return options_refuse(m,
-		    "option '%.60s' is not supported: netflock has no fcntl or "
-		    "byte-range locks",
-		    word);
+		o->flock.byte_range = word;
+		return 0;
 	case ':':
 		return options_refuse(
 		    m, "option '%.60s' requires a value", word);
@@ -143,6 +143,7 @@ static int
 read_options(struct options *o, struct options_memory *m)
 {
 	set(m, OPTION_CONFLICT, 1);
+	o->limit = 1;
 	opterr = 0;
 	optind = 0; /* a new scan, which begins at 1 */
 	for (m->at = 1; m->at < m->argc; m->at = optind) {
@@ -170,9 +171,10 @@ read_options(struct options *o, struct options_memory *m)
 }
 
 /* Not close-on-exec: the command inherits it. */
-static int
-open_file(struct options *o, struct options_memory *m, const char *path)
+int
+options_flock_open(struct options *o, struct failure *f)
 {
+	const char *path = o->flock.file;
 	int status = STATUS_NOINPUT;
 
 	o->fd = open(path, O_RDONLY | O_NOCTTY | O_CREAT, 0666);
@@ -184,8 +186,7 @@ open_file(struct options *o, struct options_memory *m, const char *path)
 		status = STATUS_OS;
 	if (errno == EROFS || errno == ENOSPC)
 		status = STATUS_CANTCREAT;
-	return failure_set(
-	    &m->failure, status, "cannot open lock file %.500s: %m", path);
+	return failure_set(f, status, "cannot open lock file %.500s: %m", path);
 }
 
 static int
@@ -214,7 +215,8 @@ read_operands(struct options *o, struct options_memory *m)
 	operand = m->argv[m->at++];
 	if (m->at == m->argc)
 		return read_fd(o, m, operand);
-	return read_command(o, m) == -1 ? -1 : open_file(o, m, operand);
+	o->flock.file = operand;
+	return read_command(o, m);
 }
 
 int
@@ -230,5 +232,44 @@ options_flock_read(struct options *o, struct options_memory *m)
 	/* -n wins over -w. */
 	if (options_given(m, OPTION_NONBLOCK))
 		set(m, OPTION_WAIT, 0);
-	return read_operands(o, m);
+	o->flock.argv = m->argv;
+	m->flock_valid = read_operands(o, m) == 0;
+	return m->flock_valid ? 0 : -1;
+}
+
+int
+options_flock_choose(struct options *o, struct options_memory *m)
+{
+	bool selective = options_given(m, OPTION_FLOCK_PATHS);
+
+	if (o->flock.file == NULL && (selective || o->unlock) &&
+	    options_descriptor_path(o, m) == -1)
+		return -1;
+	if (o->flock.file != NULL && selective)
+		patterns_resolve(m->path, o->flock.file);
+	o->flock.local = (o->unlock && o->flock.byte_range == NULL) ||
+			 (selective && !patterns_match(o->flock.paths, m->path));
+	o->flock.wrapped = options_variable("NETFLOCK_WRAPPED") != NULL;
+	if (o->flock.local)
+		return 0;
+	if (o->flock.byte_range == NULL)
+		return o->flock.file != NULL ? options_flock_open(o, &m->failure)
+					     : 0;
+	return options_refuse(m,
+	    "option '%.60s' is not supported: netflock has no fcntl or "
+	    "byte-range locks; leave this path out of flock-paths",
+	    o->flock.byte_range);
+}
+
+bool
+options_flock_fall_back(
+    struct options *o, const struct options_memory *m, int status)
+{
+	if (!m->flock_valid || o->flock.file != NULL ||
+	    o->flock.byte_range != NULL)
+		return false;
+	options_values_take(o, m);
+	o->flock.local = true;
+	o->flock.failed = status;
+	return !o->unlock;
 }

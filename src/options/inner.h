@@ -82,6 +82,7 @@ struct options_memory {
 	struct options_value values[OPTIONS_ROWS];
 	/* A file's url that another URL replaces, and what goes with it. */
 	const struct options_value *discarded[OPTIONS_ROWS];
+	bool flock_valid;    /* flock's command line has been read */
 	char *shell_argv[4]; /* /bin/sh -c STRING */
 	char path[PATH_MAX]; /* of the descriptor */
 	char reason[256];    /* --reason without its passwords */
@@ -124,11 +125,21 @@ int options_words_shell(
 
 /* options/flock.c ---------------------------------------------------- */
 
-/* All of the command line; opens FILE.  Returns 1 for --help and --version. */
+/* All of the command line.  Returns 1 for --help and --version. */
 int options_flock_read(struct options *o, struct options_memory *m);
+/* After the files: set o->flock.local, or else open FILE. */
+int options_flock_choose(struct options *o, struct options_memory *m);
+/*
+ * Parsing has failed with STATUS.  Returns whether the caller's descriptor is
+ * to be locked on this host all the same (design.md: the local lock stays).
+ */
+bool options_flock_fall_back(
+    struct options *o, const struct options_memory *m, int status);
 
 /* options/descriptor.c ----------------------------------------------- */
 
+/* Whether o->fd is open.  Its path is put into m->path. */
+int options_descriptor_path(const struct options *o, struct options_memory *m);
 /* Whether o->fd can be locked.  Its path is the default of o->name. */
 int options_descriptor_check(struct options *o, struct options_memory *m);
 /* Warn if the NAME of another form looks as if flock(1) were meant. */

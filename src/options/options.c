@@ -163,7 +163,8 @@ parse(struct options *o, struct options_memory *m)
 {
 	int result = read_command_line(o, m);
 	bool connects = (o->command->groups & OPTIONS_CONNECTION) != 0 &&
-			!options_given(m, OPTION_UNLOCK);
+			(!options_given(m, OPTION_UNLOCK) ||
+			    o->flock.byte_range != NULL);
 
 	if (result != 0)
 		return result == 1 ? 0 : -1;
@@ -173,6 +174,10 @@ parse(struct options *o, struct options_memory *m)
 		return -1;
 	set_level(m);
 	options_values_take(o, m);
+	if (o->flock.called && options_flock_choose(o, m) == -1)
+		return -1;
+	if (o->flock.local)
+		return 0;
 	if (o->reason != NULL)
 		o->reason = mask_secrets(
 		    m->reason, sizeof(m->reason), o->reason, strlen(o->reason));
@@ -232,10 +237,11 @@ options_parse(struct options *o, int argc, char **argv, int *status)
 
 	say_why(o, &m->failure);
 	*status = m->failure.status;
-	if (o->fd != -1 && *status == STATUS_CONFIG)
+	if ((o->fd != -1 || o->flock.called) && *status == STATUS_CONFIG)
 		*status = status_unlike(
 		    *status, (int)m->values[OPTION_CONFLICT].number);
-	return OPTIONS_DONE;
+	return options_flock_fall_back(o, m, *status) ? OPTIONS_RUN
+						      : OPTIONS_DONE;
 }
 
 void

@@ -21,6 +21,7 @@
 #include "base/deadline.h"
 #include "redis/url/url.h"
 
+struct failure;
 struct lock_backend;
 struct schedule;
 struct session_settings;
@@ -53,6 +54,7 @@ enum options_group {
 	OPTIONS_HEALTH = 524288,  /* status */
 	OPTIONS_FILTERING = 1048576, /* history */
 	OPTIONS_RETIRING = 2097152, /* reset */
+	OPTIONS_LINK = 4194304,	    /* in files only: flock, doctor */
 	/* All of run: a configuration file may have them. */
 	OPTIONS_OF_RUN = OPTIONS_GETTING | OPTIONS_FREEING | OPTIONS_PATIENCE |
 	    OPTIONS_LEASE | OPTIONS_RUNNING | OPTIONS_STOPPING |
@@ -109,6 +111,15 @@ struct options {
 		/* With util-linux's command line; the caller sets command. */
 		bool called;
 		bool close, no_fork, verbose;
+		/* --fcntl, --start or --length as it was written; or NULL. */
+		const char *byte_range;
+		char **argv;	   /* all of that command line */
+		const char *file;  /* NULL: the descriptor is the caller's */
+		const char *paths; /* the setting flock-paths */
+		bool wrapped;	   /* NETFLOCK_WRAPPED is set */
+		/* No server is used, and FILE has not been opened. */
+		bool local;
+		int failed; /* if that is due to a printed error: its status */
 	} flock;
 
 	const struct options_command *command;
@@ -221,6 +232,8 @@ enum options_result {
 enum options_result options_parse(struct options *o, int argc, char **argv,
     int *status);
 void options_free(struct options *o);
+/* Open O's flock.file as its descriptor.  Returns 0, or -1 with F set. */
+int options_flock_open(struct options *o, struct failure *f);
 
 /* A value that is in force, and where it was said; no secrets. */
 struct options_setting {

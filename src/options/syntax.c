@@ -93,6 +93,7 @@ cut_comment(enum options_kind kind, char *value, struct failure *f)
 	case OPTIONS_KIND_USER:
 		return 0;
 	case OPTIONS_KIND_PREFIX:
+	case OPTIONS_KIND_PATTERNS:
 		(void)cut_spaced_comment(value);
 		return 0;
 	case OPTIONS_KIND_URL:

@@ -150,6 +150,9 @@ const struct options_row options_table[OPTIONS_ROWS] = {
 	    .most = LIMIT_NAME, FILLS(name) },
 	[OPTION_UNLOCK] = { OPTIONS_FILES, NULL, "unlock",
 	    "release the lock of FD", FILLS(unlock) },
+	[OPTION_FLOCK_PATHS] = { OPTIONS_LINK, NULL, "flock-paths",
+	    "paths that flock locks across hosts", TAKES("GLOBS", PATTERNS),
+	    FILLS(flock.paths), .standard = "*" },
 
 	[OPTION_KILL_AFTER] = { OPTIONS_STOPPING, "k", "kill-after",
 	    "between TERM and KILL (default: %s)", TAKES("DUR", DURATION),
@@ -442,5 +445,5 @@ options_table_in_file(enum options_id id)
 
 	return row->words != NULL && row->help != NULL &&
 	       row->refusal == NULL && !row->command_line_only &&
-	       (row->group & OPTIONS_OF_RUN) != 0;
+	       (row->group & (OPTIONS_OF_RUN | OPTIONS_LINK)) != 0;
 }

@@ -11,6 +11,7 @@
 
 #include "base/duration.h"
 #include "base/number.h"
+#include "base/patterns.h"
 #include "base/signal_names.h"
 #include "base/token.h"
 #include "lock/backend.h"
@@ -109,6 +110,12 @@ read_report(const char *text, int64_t *number)
 	return read_text(text, number) && strcmp(text, "-") != 0;
 }
 
+static bool
+read_patterns(const char *text, int64_t *number)
+{
+	return read_text(text, number) && patterns_are_valid(text);
+}
+
 /* 1 to MOST bytes, no control character, and none of WITHOUT. */
 static bool
 is_plain(const char *text, const char *without, size_t most)
@@ -185,6 +192,8 @@ static const struct {
 	[OPTIONS_KIND_REPORT] = { "path", read_report,
 	    "use a file path; write ./- for a file named -" },
 	[OPTIONS_KIND_PATH] = { "path", read_text, NULL },
+	[OPTIONS_KIND_PATTERNS] = { "list of patterns", read_patterns,
+	    "begin each with / or *, and write a space in one as '\\ '" },
 	[OPTIONS_KIND_URL] = { "URL", read_text, NULL },
 	[OPTIONS_KIND_TEXT] = { "text", read_text, NULL },
 };

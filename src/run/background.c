@@ -9,6 +9,7 @@
 
 #include "base/failure.h"
 #include "base/message.h"
+#include "base/proc.h"
 #include "base/task.h"
 #include "lock/lock.h"
 #include "run/workload/descriptors.h"
@@ -20,6 +21,7 @@
 static _Noreturn void
 keep(struct job *job)
 {
+	static struct workload_stopped record;
 	struct front_result result;
 
 	if (job->detached && fork() != 0)
@@ -35,6 +37,7 @@ keep(struct job *job)
 	descriptors_close_inherited();
 	descriptors_null(job->attended ? 2 : 3);
 	job->work.known->spared[0] = getpid(); /* the job may adopt us */
+	job->work.record = &record;
 	job_run(job, &result);
 	if (job->attended && result.verdict.outcome == PLAN_FAILED)
 		message_error(job->lock->want.name, "%s", result.failure.text);
@@ -104,6 +107,17 @@ background_confirm(struct job *job)
 	return send(job->link, &byte, 1, MSG_NOSIGNAL) == 1 ? 0 : -1;
 }
 
+/*
+ * The exit of the front and the keeper takes a tenth of a short run.  It is
+ * awaited if they have a message, or where process 1 might not reap them.
+ */
+static bool
+may_leave(const struct page *page, const struct plan *plan)
+{
+	return plan->stage < PLAN_RELEASING ||
+	    (plan->stage == PLAN_DONE && !page->spoken && !proc_in_container());
+}
+
 int
 background_finish(struct job *job)
 {
@@ -116,7 +130,7 @@ background_finish(struct job *job)
 	    .first = page->ping_index,
 	    .until = deadline_now() + want->terms.io, .interrupt_fd = -1 });
 	plan = page_plan(page);
-	if (plan.lock != PLAN_HELD || plan.stage >= PLAN_RELEASING) {
+	if (plan.lock != PLAN_HELD || !may_leave(page, &plan)) {
 		waitpid(page->front, &wstatus, 0);
 		plan = page_plan(page);
 	}

@@ -46,6 +46,16 @@ operation_of(const struct options *o)
 	return o->limit == 1 ? LOCK_EX : LOCK_SH;
 }
 
+static enum result
+try_locally(const struct options *o, struct fdlock *l, struct failure *f)
+{
+	enum result result =
+	    l->emulated ? RESULT_OK : local_try(o->fd, operation_of(o), f);
+
+	l->local = result == RESULT_OK;
+	return result;
+}
+
 /* Remove the marker of an earlier call, and wait until its keeper has ended. */
 static void
 release(const struct marker *held)
@@ -76,13 +86,12 @@ convert(const struct options *o, struct fdlock *l, const struct marker *held,
 		return RESULT_FAILED;
 	}
 	/* util-linux's flock -u may have removed the local lock. */
-	l->repeated = marker_tag(held) == tag_of(o) &&
-		      local_try(o->fd, operation_of(o), f) == RESULT_OK;
+	l->repeated =
+	    marker_tag(held) == tag_of(o) && try_locally(o, l, f) == RESULT_OK;
 	if (l->repeated)
 		return RESULT_OK;
-	l->local = o->limit != 1 && local_try(o->fd, LOCK_SH, f) == RESULT_OK;
-	if (!l->local)
-		local_unlock(o->fd);
+	if (o->limit == 1 || try_locally(o, l, f) != RESULT_OK)
+		flock(o->fd, LOCK_UN);
 	release(held);
 	return RESULT_RETRY;
 }
@@ -94,8 +103,15 @@ try_marking(const struct options *o, struct fdlock *l, struct failure *f)
 	struct marker other;
 	enum marker_state state;
 
-	if (marker_place(&l->marker, tag_of(o)) == -1)
-		return errno == EAGAIN ? RESULT_BUSY : local_refuse(errno, f);
+	if (marker_choose(&l->marker, tag_of(o)) == -1 ||
+	    marker_place(&l->marker) == -1) {
+		if (errno != EAGAIN)
+			return local_refuse(errno, f);
+		/* What is in the way may be left from fdlock_fall_back(). */
+		if (l->emulated)
+			flock(o->fd, LOCK_UN);
+		return RESULT_BUSY;
+	}
 	state = marker_find(&l->marker, &other);
 	if (state == MARKER_STALE)
 		return RESULT_OK;
@@ -121,6 +137,12 @@ mark(const struct options *o, struct job *job, struct failure *f)
 	struct backoff backoff = backoff_start(POLL_FIRST, POLL_LIMIT);
 	struct fdlock *l = &job->fdlock;
 
+	/* No earlier call can have marked a file that this one has opened. */
+	if (o->flock.file != NULL && !l->emulated &&
+	    marker_choose(&l->marker, tag_of(o)) == 0 &&
+	    witness_begin(&l->witness, o->fd) == 0)
+		return RESULT_OK;
+	witness_request_marker(o->fd, deadline_now() + RELEASE_TIME);
 	for (;;) {
 		enum result result = try_marking(o, l, f);
 
@@ -137,17 +159,17 @@ mark(const struct options *o, struct job *job, struct failure *f)
 	}
 }
 
-/* Another program has the file locked.  Other hosts must not wait for it. */
 static enum result
 wait_locally(const struct options *o, struct job *job, struct failure *f)
 {
 	int64_t until = wait_until(o, job, 0);
-	enum result result = RESULT_BUSY;
+	enum result result = try_locally(o, &job->fdlock, f);
 
-	lock_release_unused(job->lock);
-	job->outcome.holder = (struct lock_holder){ .local = true };
-	if (job_make_lock(job, o, f) == -1)
-		return RESULT_FAILED;
+	/* A keeper may have a copy of a descriptor that its job has closed. */
+	if (result == RESULT_BUSY && !o->flock.local) {
+		job_ping(job, o);
+		result = try_locally(o, &job->fdlock, f);
+	}
 	while (result == RESULT_BUSY && deadline_now() < until) {
 		int number =
 		    local_wait(o->fd, operation_of(o), until, &job->signals);
@@ -156,28 +178,41 @@ wait_locally(const struct options *o, struct job *job, struct failure *f)
 			return local_refuse(errno, f);
 		job->ended_by = number;
 		result = number != 0 ? RESULT_INTERRUPTED
-				     : local_try(o->fd, operation_of(o), f);
+				     : try_locally(o, &job->fdlock, f);
 	}
 	return result;
 }
 
-/* design.md: the server first */
+/* RETRY: another program has the file, and other hosts must not wait for it. */
 static enum result
-acquire(const struct options *o, struct job *job, fdlock_request *request,
-    struct failure *f)
+acquire_in_turn(const struct options *o, struct job *job,
+    fdlock_request *request, struct failure *f)
 {
 	enum result result = request(o, job, f);
 
 	if (result != RESULT_OK)
 		return result;
-	result = local_try(o->fd, operation_of(o), f);
-	job->fdlock.local = result == RESULT_OK;
-	if (result == RESULT_FAILED)
+	result = try_locally(o, &job->fdlock, f);
+	if (result != RESULT_OK)
 		lock_release_unused(job->lock);
 	if (result != RESULT_BUSY)
 		return result;
+	return job_make_lock(job, o, f) == 0 ? RESULT_RETRY : RESULT_FAILED;
+}
+
+/* design.md: lock order */
+static enum result
+acquire(const struct options *o, struct job *job, fdlock_request *request,
+    struct failure *f)
+{
+	enum result result = o->flock.called
+				 ? RESULT_RETRY
+				 : acquire_in_turn(o, job, request, f);
+
+	if (result != RESULT_RETRY)
+		return result;
+	job->outcome.holder = (struct lock_holder){ .local = true };
 	result = wait_locally(o, job, f);
-	job->fdlock.local = result == RESULT_OK;
 	return result == RESULT_OK ? request(o, job, f) : result;
 }
 
@@ -187,8 +222,10 @@ fdlock_acquire(const struct options *o, struct job *job,
 {
 	struct fdlock *l = &job->fdlock;
 	struct options patient;
-	enum result result = mark(o, job, f);
+	enum result result;
 
+	l->emulated = local_is_emulated(o->fd);
+	result = mark(o, job, f);
 	job->outcome.holder.local = result == RESULT_BUSY;
 	/* After a downgrade, a local waiter has the lock for a moment. */
 	if (l->local && wait_until(o, job, 0) < wait_until(o, job, GRACE_MS)) {
@@ -200,33 +237,47 @@ fdlock_acquire(const struct options *o, struct job *job,
 	if (result == RESULT_OK && !l->repeated)
 		result = acquire(o, job, request, f);
 	if (result != RESULT_OK)
-		fdlock_cancel(l);
+		fdlock_cancel(l, result != RESULT_FAILED &&
+				     result != RESULT_SENT_HOME);
 	return result;
+}
+
+void
+fdlock_cancel(struct fdlock *l, bool local_too)
+{
+	if (l->local && local_too)
+		flock(l->marker.fd, LOCK_UN);
+	if (l->marker.offset != 0)
+		marker_remove(&l->marker);
 }
 
 void
 fdlock_confirm(struct fdlock *l)
 {
-	marker_advance(&l->marker, MARKER_HELD);
-	marker_close(&l->marker);
+	if (!l->witness.deferred)
+		marker_advance(&l->marker, MARKER_HELD);
 }
 
-void
-fdlock_cancel(struct fdlock *l)
+enum result
+fdlock_fall_back(const struct options *o, struct job *job, struct failure *f)
 {
-	if (l->local)
-		local_unlock(l->marker.fd);
-	marker_remove(&l->marker);
+	fdlock_cancel(&job->fdlock, false);
+	if (job->began == 0)
+		job->began = deadline_now();
+	job->fdlock.emulated = false;
+	return wait_locally(o, job, f);
 }
 
 void
 fdlock_unlock(struct fdlock *l)
 {
 	struct marker held;
-	enum marker_state state = marker_find(&l->marker, &held);
+	enum marker_state state;
 
+	witness_request_marker(l->marker.fd, deadline_now() + RELEASE_TIME);
+	state = marker_find(&l->marker, &held);
 	/* First, so that the next holder on the server finds the file free. */
-	local_unlock(l->marker.fd);
+	flock(l->marker.fd, LOCK_UN);
 	if (state >= MARKER_HELD)
 		release(&held);
 }

@@ -18,7 +18,6 @@
 #include "options/options.h"
 #include "run/job.h"
 #include "run/notify.h"
-#include "run/supervise/ping.h"
 #include "run/replace.h"
 #include "run/workload/scheduling.h"
 #include "run/workload/signals.h"
@@ -351,19 +350,6 @@ say_warning(const struct lock *lock)
 }
 
 /*
- * design.md: ping before -n.  Keepers that shared the lock leave gaps between the
- * indexes.  Each unused index costs a system call, which a plain run would notice.
- */
-static void
-ping(const struct options *o, const struct job *job)
-{
-	ping_keepers(&(struct ping){ .name = o->name,
-	    .gap = o->background ? 128 : 8,
-	    .until = deadline_now() + o->terms.io,
-	    .interrupt_fd = job->signals.fd });
-}
-
-/*
  * rules.md: detached children.  Returns whether to ask again: once, even with
  * the same chain, because the job and its keeper may have ended meanwhile.
  */
@@ -400,8 +386,8 @@ pursue(const struct options *o, struct job *job, struct failure *f)
 	bool reached = false;
 
 	say_warning(lock);
-	if (o->nonblock || o->fd != -1)
-		ping(o, job);
+	if (o->nonblock || (o->fd != -1 && o->wait_ms != -1))
+		job_ping(job, o);
 	do {
 		lock = job->lock;
 		lock->interrupt_fd = job->signals.fd;

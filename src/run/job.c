@@ -16,6 +16,7 @@
 #include "run/workload/command.h"
 #include "run/descriptor/holders.h"
 #include "run/notify.h"
+#include "run/supervise/ping.h"
 #include "run/workload/script.h"
 
 _Static_assert(OPTIONS_WITH_MAX + 1 == LOCK_NAMES_MAX, "NAME and --with");
@@ -143,8 +144,10 @@ find_script(struct job *job, const struct options *o, struct failure *f)
 static int
 find_holders(struct job *job, const struct options *o, struct failure *f)
 {
-	if (marker_open(&job->fdlock.marker, o->fd, f) == -1 ||
-	    holders_prepare(&job->work, &job->fdlock.marker, f) == -1)
+	struct fdlock *l = &job->fdlock;
+
+	if (marker_open(&l->marker, o->fd, f) == -1 ||
+	    holders_prepare(&job->work, &l->marker, &l->witness, f) == -1)
 		return -1;
 	return o->argv == NULL ? find_script(job, o, f) : 0;
 }
@@ -158,10 +161,28 @@ job_prepare(struct job *job, const struct options *o, struct failure *f)
 		return failure_set(f, STATUS_OS, "cannot set up signal "
 		    "handling: %s",
 		    strerror(errno));
+	/* An unlock must also succeed for a file that cannot be reopened. */
+	if (o->flock.local && o->unlock)
+		(void)marker_open(&job->fdlock.marker, o->fd, NULL);
+	if (o->flock.local)
+		return 0;
 	if ((o->fd != -1 ? find_holders : o->argv != NULL ? find_command
 	    : find_script)(job, o, f) == -1)
 		return -1;
 	return o->unlock ? 0 : job_make_lock(job, o, f);
+}
+
+/*
+ * design.md: ping before -n.  Keepers that shared the lock leave gaps between the
+ * indexes.  Each unused index costs a system call, which a plain run would notice.
+ */
+void
+job_ping(const struct job *job, const struct options *o)
+{
+	ping_keepers(&(struct ping){ .name = o->name,
+	    .gap = o->background ? 128 : 8,
+	    .until = deadline_now() + o->terms.io,
+	    .interrupt_fd = job->signals.fd });
 }
 
 void

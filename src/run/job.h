@@ -67,7 +67,7 @@ struct job {
 
 /*
  * Fill JOB from O, which must outlive it: the command is found, or the script's
- * process; signals are taken, the lock is made (except for --unlock) but not
+ * process; signals are taken, the lock is made (if a server is used) but not
  * asked for.  Returns 0, or -1 with F set.
  */
 int job_prepare(struct job *job, const struct options *o, struct failure *f);
@@ -91,6 +91,8 @@ void job_run(struct job *job, struct front_result *result);
  * and where clocks are put forward by up to three hours.
  */
 int64_t job_once_window(int64_t period_ms);
+/* Have this host's keepers of O's lock release it if their job has ended. */
+void job_ping(const struct job *job, const struct options *o);
 /* Tell JOB->notify that the command runs, or the user why that cannot be. */
 void job_ready(const struct job *job);
 /* What messages tell of JOB now; it ends with STATUS, or -1: not known yet. */

@@ -22,7 +22,7 @@
 #include "bench.h"
 
 const char *netflock, *self;
-char dir[64], flock_file[96], log_file[96], hold_fifo[96];
+char dir[64], flock_link[96], flock_file[96], log_file[96], hold_fifo[96];
 char socket_file[96], ca_file[96];
 char unix_url[128], tcp_url[64], localhost_url[64], tls_url[64];
 
@@ -102,7 +102,7 @@ raise_limit(void)
 static void
 set_up(const char *program)
 {
-	static char path[4096];
+	static char path[4096], target[4096];
 	ssize_t n = readlink("/proc/self/exe", path, sizeof(path) - 1);
 
 	self = n > 0 ? path : "build/bench";
@@ -112,7 +112,10 @@ set_up(const char *program)
 		die("%s: %s", dir, strerror(errno));
 	supervise();
 	signal(SIGPIPE, SIG_IGN);
-	snprintf(flock_file, sizeof(flock_file), "%s/flock", dir);
+	snprintf(flock_file, sizeof(flock_file), "%s/lock", dir);
+	snprintf(flock_link, sizeof(flock_link), "%s/flock", dir);
+	if (realpath(program, target) == NULL || symlink(target, flock_link) == -1)
+		die("%s: %s", flock_link, strerror(errno));
 	snprintf(log_file, sizeof(log_file), "%s/log", dir);
 	snprintf(hold_fifo, sizeof(hold_fifo), "%s/fifo", dir);
 	if (mkfifo(hold_fifo, 0600) == -1)

@@ -13,7 +13,7 @@
 #define NO_GOAL (-1.0)
 
 extern const char *netflock, *self;
-extern char dir[64], flock_file[96], log_file[96], hold_fifo[96];
+extern char dir[64], flock_link[96], flock_file[96], log_file[96], hold_fifo[96];
 extern char socket_file[96], ca_file[96];
 extern char unix_url[128], tcp_url[64], localhost_url[64], tls_url[64];
 

@@ -135,6 +135,8 @@ bench_start(size_t batches)
 		{ "rediss://, --insecure", ARGV(netflock, "-q", "--insecure", "bench", "/bin/true"), tls_url, "hashed", CACERT, 1.15 },
 		{ "rediss://, system trust store", plain, tls_url, "hashed", CACERT, 1.15 },
 		{ "rediss://, CA bundle only", plain, tls_url, "empty", .against = CACERT },
+		{ "the flock link", ARGV(flock_link, flock_file, "/bin/true"), .goal = 1.90 },
+		{ "the flock link, -n", ARGV(flock_link, "-n", flock_file, "/bin/true"), .goal = 1.90 },
 		{ "static floor", .argv = ARGV(STATIC_FLOOR, socket_file, "/bin/true") },
 		{ "static, unix socket", ARGV(STATIC, "bench", "/bin/true"), .goal = 1.00 },
 		{ "static, rediss://, --cacert", ARGV(STATIC, "--cacert", ca_file, "bench", "/bin/true"), .url = tls_url },

@@ -198,6 +198,37 @@ os.execv(sys.argv[1], sys.argv[1:])" "$NETFLOCK" 9'
 	close_shell
 }
 
+@test "without a server the call fails, but only after it has locked the file on this host" {
+	local first call="netflock --url $PWD/nobody --connect-timeout 50ms"
+	open_shell
+	first=$SH
+	in_shell "$call 9"
+	assert_status 69
+	open_shell
+	in_shell "$call -n 9"
+	assert_status 69
+	send "$call 9"
+	wait_until waits_for_file
+	SH=$first close_shell
+	receive
+	assert_status 69
+	assert_stderr_lines 1
+	run -1 flock -n file true
+	close_shell
+}
+
+@test "a daemon keeps the lock of a deleted file only if the lock has a name of its own" {
+	script_of 'exec 9>file; netflock 9; sleep 1000 >/dev/null 2>&1 & echo $!; rm file'
+	local daemon=$output
+	wait_until lock_is_free
+	kill "$daemon"
+	script_of 'exec 9>file; netflock --name "$MARK" 9; sleep 1000 >/dev/null 2>&1 & echo $!; rm file'
+	daemon=$output
+	try -n "$MARK" true
+	assert_status 75
+	kill "$daemon"
+}
+
 # --------------------------------------------------------------------------------------------- the caller's descriptors
 
 @test "descriptor 0, 1 or 2 can be the lock" {

@@ -48,7 +48,7 @@ assert_finding() {
 # The same, and there is no other.
 assert_only_finding() {
 	assert_finding "$@"
-	assert_equal "$(grep -c '' <<<"$output")" 1 "findings: '$output'; how many"
+	assert_equal "$(grep -vc '^ok  *flock: ' <<<"$output")" 1 "findings: '$output'; how many"
 }
 levels() { awk '{ print $1 }' <<<"$output" | sort | uniq -c | awk '{ print $2 $1 }' | xargs; }
 
@@ -56,9 +56,9 @@ levels() { awk '{ print $1 }' <<<"$output" | sort | uniq -c | awk '{ print $2 $1
 	doctor
 	assert_status 0
 	assert_equal "$stderr" ""
-	assert_equal "$(levels)" "ok16 warning1"
+	assert_equal "$(levels)" "ok17 warning1"
 	assert_equal "$(sed -E 's/^[a-z]+ +([a-z-]+): .*/\1/' <<<"$output" | xargs)" \
-		"reach tls login server role latency clock memory clients eviction persistence outage run status reset reset-all history"
+		"reach tls login server role latency clock memory clients eviction persistence outage run status reset reset-all history flock"
 	assert_finding reach warning not-shared finding=@reached server="$SERVER_DIR/s"
 	assert_finding tls ok no-tls-needed
 	assert_finding login ok login-without-password user=default
@@ -502,14 +502,14 @@ finding() { sed -nE "s/^([a-z]+) +$1: /\1 /p" <<<"$output"; }
 		import json, sys
 		findings = json.loads(sys.argv[1])
 		assert [f["check"] for f in findings] == ["reach", "tls", "login", "server", "role", "latency", "clock", "memory", "clients", "eviction",
-		    "persistence", "outage", "run", "status", "reset", "reset-all", "history"], findings
+		    "persistence", "outage", "run", "status", "reset", "reset-all", "history", "flock"], findings
 		assert all(list(f) == ["check", "level", "finding", "advice"] for f in findings)
 		assert {f["level"] for f in findings} == {"ok", "warning"}
 		assert all((f["advice"] is None) == (f["level"] == "ok") for f in findings), findings
 	END
 	doctor --json -u /nowhere
 	assert_status 1
-	python3 -c 'import json, sys; [f] = json.loads(sys.argv[1]); assert f["level"] == "problem" and f["check"] == "reach"' "$output"
+	python3 -c 'import json, sys; [f, _] = json.loads(sys.argv[1]); assert f["level"] == "problem" and f["check"] == "reach"' "$output"
 	doctor --json --show-config
 	python3 -c 'import json, sys; s = json.loads(sys.argv[1]); assert all(list(x) == ["key", "value", "from"] for x in s) and len(s) > 25' "$output"
 }

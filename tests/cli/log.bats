@@ -172,6 +172,54 @@ ended None $output 3"
 	assert_said cannot-run
 }
 
+# start_job SCRIPT: run it in the background with our system log; it ends in "job".  Sets $SCRIPT and $WORKER.
+start_job() {
+	cd "$BATS_TEST_TMPDIR" || return
+	ln -sf "$NETFLOCK" flock
+	rm -f pids
+	ASAN_OPTIONS="$ASAN_OPTIONS:verify_asan_link_order=0" LD_PRELOAD=$TOOLS/logshim.so lock=$lock \
+		job='(trap "" TERM; exec sleep 1000) & echo $$ $! >pids; wait' background bash -c "$1"
+	wait_for_line pids .
+	read -r SCRIPT WORKER <pids
+	wait_until grep -qx sleep "/proc/$WORKER/comm"
+}
+assert_logged_once() { assert_equal "$(grep -cE "^<12>.*$1" "$LOG")" 1 "lines like '$1' in: $(<"$LOG")"; }
+
+@test "a background keeper logs which processes it stops and why, without --syslog and with -q" {
+	local script name
+	logger_start
+	printf '%s\n' 'kill-after = 50ms' 'quiet = yes' >"$BATS_TEST_TMPDIR/conf"
+	export NETFLOCK_CONFIG=$BATS_TEST_TMPDIR/conf
+	lock=$(realpath "$BATS_TEST_TMPDIR")/file
+	for script in '"$NETFLOCK" acquire --pid $$ "$lock" >/dev/null' 'exec 9>file; "$NETFLOCK" 9' 'exec 9>file; ./flock 9' \
+		'exec ./flock file bash -c "$job"' 'exec ./flock -F file bash -c "$job"'; do
+		start_job "$script"'; eval "$job"'
+		netflock reset --reason 'a test' "$lock"
+		finish
+		wait_until no_keeper
+		wait_for_line "$LOG" " $WORKER \(sleep\)"
+		for name in "$SCRIPT \(bash\)" "$WORKER \(sleep\)"; do
+			assert_logged_once "$lock: lock lost: it was reset by .*a test.*; stopped.* $name"
+		done
+		assert_equal "$(<"$ERR")" '' "stderr"
+	done
+	logger_end
+}
+
+@test "it also logs what it stops after an interruption, and when its front has been killed" {
+	local front
+	logger_start
+	start_job '"$NETFLOCK" acquire -k 50ms --pid $$ "$lock" >/dev/null; eval "$job"'
+	front=$(the_front)
+	kill -KILL "$front"
+	wait_until process_gone "$front"
+	kill -KILL "$SCRIPT"
+	finish
+	wait_for_line "$LOG" "$lock: the script was interrupted; stopped $WORKER \(sleep\)$"
+	assert_logged_once stopped
+	logger_end
+}
+
 @test "--syslog on a terminal: there as well" {
 	logger_start
 	ASAN_OPTIONS="$ASAN_OPTIONS:verify_asan_link_order=0" LD_PRELOAD=$TOOLS/logshim.so pty "expect:$(answer cannot-run)" -- "$NETFLOCK" --syslog "$lock" -- "$BATS_TEST_TMPDIR/nothing" || :

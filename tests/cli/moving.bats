@@ -26,7 +26,8 @@ excludes() {
 @test "flock without edits: the crontab locks the path on the server, and the file on this host" {
 	local file text
 	file=$(realpath "$BATS_TEST_TMPDIR")/sync
-	text=$(private "$(block flock-path)")
+	private "$(block flock-paths)" >"$BATS_TEST_TMPDIR/conf"
+	text=NETFLOCK_CONFIG=$BATS_TEST_TMPDIR/conf$'\n'$(private "$(block flock-path)")
 	text=${text/.\/sync/$STUBS/sync}
 	stub sync "$NETFLOCK status -q $file && ! /usr/bin/flock -n $file true"
 	as_cron "$text"
@@ -37,6 +38,46 @@ excludes() {
 	assert_silent
 	assert_ran sync
 	release_holder
+}
+
+# in_own_system SCRIPT: with private copies of the directories that the recipe changes, and without our variables.
+in_own_system() {
+	run --separate-stderr unshare --mount env -u NETFLOCK_URL -u NETFLOCK_CONFIG PATH=/usr/local/bin:/usr/bin:/bin sh -ec '
+		mkdir "$0/layers" && mount -t tmpfs layers "$0/layers"
+		for directory in /etc /usr /var; do
+			mkdir "$0/layers$directory" "$0/layers$directory.work"
+			mount -t overlay -o "lowerdir=$directory,upperdir=$0/layers$directory,workdir=$0/layers$directory.work" own "$directory"
+		done
+		eval "$1"' "$BATS_TEST_TMPDIR" "$1" 3>&- 4>&-
+}
+
+@test "flock without edits: in flock's own place, the link reaches sudo, su - and scripts that set PATH" {
+	needs_root
+	local file calls
+	file=$(realpath "$BATS_TEST_TMPDIR")/sync
+	private "$(block flock-paths)" >"$BATS_TEST_TMPDIR/conf"
+	calls="for call in 'sudo sh -c' 'su - root -s /bin/sh -c' 'env PATH=/usr/bin:/bin sh -c'; do
+		\$call 'flock -n $file true; echo -n \$?; flock -n $file.local true; echo \$?' || :
+	done; $(private "$(block flock-doctor)")"
+	hold "$file"
+	local first=$HOLDER
+	hold "$file.local"
+	in_own_system "cp '$BATS_TEST_TMPDIR/conf' /etc/netflock.conf
+		install -D '$NETFLOCK' /usr/local/bin/netflock
+		mkdir -p /usr/local/libexec/netflock && ln -sf ../../bin/netflock /usr/local/libexec/netflock/flock
+		PATH=/usr/local/libexec/netflock:\$PATH
+		$calls
+		{ $(shown flock-divert); } >/dev/null 2>&1
+		$calls
+		flock $file.local sh -c 'readlink /proc/\$PPID/exe'"
+	release_holder
+	release_holder "$first"
+	assert_status 0
+	assert_output "$(printf '%s\n' 00 00 00 \
+		"warning  flock: a shell runs '/usr/bin/flock', which locks on this host only; flock-paths has no effect unless netflock's link comes first in PATH" \
+		"ok       flock: '$file' is shared across hosts only through the link" 10 10 10 \
+		"ok       flock: a shell runs '/usr/bin/flock', which is netflock" "ok       flock: '$file' is shared across hosts" \
+		/usr/bin/flock.distrib)"
 }
 
 @test "flock: the differences that netflock(1) lists are real" {

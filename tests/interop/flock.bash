@@ -57,7 +57,7 @@ other_party() {
 
 # transcript PARTIES SHELL DIRECTORY: run the snippet there.  It ignores no signal, though it runs in the background.
 transcript() {
-	local other first=$OURS status=0 sync=$BATS_TEST_TMPDIR/$1.$2.sync
+	local other first=$OURS status=0 sync=$BATS_TEST_TMPDIR/${3##*/}.sync
 	[[ $1 != their* ]] || first=$THEIRS
 	mkdir "$3" "$sync"
 	mkfifo "$sync/started"
@@ -73,14 +73,14 @@ transcript() {
 compare() {
 	local text parties shell run runs=() pids=() bad=0
 	[ $# -gt 0 ] || set -- theirs ours
-	text=$(cat)
+	text=$(cat) COMPARISONS=$((${COMPARISONS:-0} + 1))
 	printf '. %q\n%s\n' "$TESTS/interop/flock/prelude.sh" "${text%%$'\n---\n'*}" >"$BATS_TEST_TMPDIR/snippet"
 	printf '%s\n' "${text#*$'\n---\n'}" >"$BATS_TEST_TMPDIR/expected"
 	for parties; do
 		for shell in dash bash; do
 			[[ $shell == dash || $parties == theirs || $parties == ours ]] || continue
 			run=$parties.$shell
-			transcript "$parties" "$shell" "$WORK/$lock.$run" >"$BATS_TEST_TMPDIR/$run" 3>&- 4>&- &
+			transcript "$parties" "$shell" "$WORK/$lock.$COMPARISONS.$run" >"$BATS_TEST_TMPDIR/$run" 3>&- 4>&- &
 			runs+=("$run") pids+=($!)
 		done
 	done

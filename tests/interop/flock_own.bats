@@ -63,15 +63,19 @@ assert_failure() {
 	assert_failure 70 unknown
 }
 
-@test "a failure leaves the file unlocked on this host" {
+@test "a failure leaves the descriptor locked on this host, and a lock that another host holds does not" {
 	echo 'connect-timeout = 50ms' >conf
 	exec 9>f
 	NETFLOCK_URL=unix://$PWD/nobody NETFLOCK_CONFIG=conf try_flock 9
 	assert_status 69
+	run -1 "$THEIRS/flock" -n f true
+	try_flock -u 9
+	hold "$FILE" 9>&-
+	try_flock -n 9
+	assert_status 1
 	"$THEIRS/flock" -n f true
-	try_flock -n f echo ran
 	exec 9>&-
-	assert_output ran
+	release_holder
 }
 
 @test "the configuration file names the server" {
@@ -203,6 +207,72 @@ reset_job() {
 	assert_status 143
 }
 
+@test "a reset stops a daemon that has outlived the command, also while it has an fcntl lock on the file" {
+	local daemon
+	"$OURS/flock" f setsid -f python3 -c 'import fcntl, os, signal
+file = open("f", "w")
+fcntl.lockf(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+print(os.getpid(), flush=True)
+signal.pause()' >pid 3>&- 4>&-
+	wait_for_line pid .
+	daemon=$(<pid)
+	wait_until is_subscribed
+	try reset "$FILE"
+	try_flock f sh -c "[ ! -e /proc/$daemon/exe ]"
+	assert_status 0
+}
+
+# flock runs as nobody with the right to change its user, so /proc hides the daemon's descriptors from the keeper.
+@test "a daemon that /proc hides keeps the lock on the server" {
+	needs_root
+	server_tcp
+	mkfifo -m 666 go
+	NETFLOCK_URL=$SERVER_TCP setpriv --reuid 65534 --regid 65534 --clear-groups --inh-caps +setuid --ambient-caps +setuid \
+		bash -c 'exec -a flock /proc/self/fd/7 /proc/self/fd/8 setpriv --reuid 1 setsid -f head -n 1 /proc/self/fd/6' \
+		6<>go 7<"$NETFLOCK" 8<"$(touch f; echo f)" >/dev/null 3>&- 4>&-
+	try -n "$FILE" true
+	assert_status 75
+	echo >go
+	try "$FILE" true
+	assert_status 0
+}
+
+@test "after kill -9 of the keeper, its replacement keeps the lock for a daemon, and releases it" {
+	local keeper
+	background "$OURS/flock" f sh -c ': >up; until [ -e go ]; do sleep 0.01; done; sleep 1000 & echo $! >pid'
+	wait_for_file up
+	keeper=$(the_keeper)
+	kill -KILL "$keeper"
+	wait_until process_gone "$keeper"
+	: >go
+	finish
+	assert_status 0
+	try -n "$FILE" true
+	assert_status 75
+	kill "$(<pid)"
+	try_flock f true
+	assert_status 0
+}
+
+@test "after an interruption, deleting the file does not free the lock under the job's workers, and stops none" {
+	local worker daemon shell
+	background setsid "$OURS/flock" f sh -c 'sleep 1000 & w=$!; setsid sleep 1000 & echo $w $! $$ >pids; wait'
+	wait_for_line pids .
+	read -r worker daemon shell <pids
+	wait_until leads_session "$daemon"
+	rm f
+	kill -KILL "$shell"
+	finish
+	assert_status 137
+	try_flock -n f true
+	assert_status 1
+	kill "$worker"
+	try_flock f true
+	assert_status 0
+	kill "$daemon"
+}
+leads_session() { [ "$(ps -o sid= -p "$1")" -eq "$1" ]; }
+
 @test "flock prints nothing on a terminal while it waits" {
 	hold "$FILE"
 	TERM=xterm background python3 "$TESTS/tools/pty.py" expect:ran -- "$OURS/flock" f echo ran
@@ -224,25 +294,40 @@ reset_job() {
 	assert_failure 64 'invalid timeout'
 }
 
-@test "unlike util-linux's, it does not let a reader pass a waiting writer" {
-	compare ours <<-'EOF'
-		flock -s f stay reader & started
-		flock f echo writer runs & queued
-		try -sn f echo ran
-		leave reader; wait
-		---
-		-sn f echo ran: 1
-		reader ends
-		writer runs
-	EOF
+@test "unlike util-linux's, it does not let a reader pass a writer that waits on another host" {
+	hold "$FILE" -s
+	background "$NETFLOCK" "$FILE" true
+	wait_for_waiters 1 "$FILE"
+	try_flock -sn f echo ran
+	assert_status 1
+	release_holder
+	finish
 }
 
-@test "unlike with util-linux's, removing the file does not free the lock" {
+@test "unlike with util-linux's, removing the file does not free the lock while the job runs" {
 	compare ours <<-'EOF'
+		for option in -x -o -F; do
+			flock $option f sh -c 'rm f; exec stay command' & started
+			try -n f echo ran
+			leave command; wait
+		done
+		flock f sh -c 'rm f; exec stay command' & started
+		signal KILL $!
+		try -n f echo ran
+		leave command; await is_gone $STAYING
 		exec 9>f; flock 9
 		rm f
 		try -n f echo ran
 		---
+		-n f echo ran: 1
+		command ends
+		-n f echo ran: 1
+		command ends
+		-n f echo ran: 1
+		command ends
+		KILL: 137
+		-n f echo ran: 1
+		command ends
 		-n f echo ran: 1
 	EOF
 }

@@ -41,6 +41,16 @@ a_death_by_any_signal_stops_everything(void **state)
 }
 
 static void
+a_deleted_file_stops_nothing(void **state)
+{
+	(void)state;
+	assert_decides(LEAVE, .wstatus = EXITED(1), .abandoned = true);
+	assert_decides(WAIT_SESSION, .wstatus = SIGKILL, .abandoned = true);
+	assert_decides(WAIT_SESSION, .wstatus = UNKNOWN, .waiter_died = true,
+	    .abandoned = true);
+}
+
+static void
 an_exit_after_a_stop_request_spares_daemons(void **state)
 {
 	const int requests[] = { SIGTERM, SIGINT, SIGQUIT };
@@ -92,6 +102,7 @@ main(void)
 		cmocka_unit_test(
 		    an_undisturbed_job_leaves_its_processes_whatever_its_status),
 		cmocka_unit_test(a_death_by_any_signal_stops_everything),
+		cmocka_unit_test(a_deleted_file_stops_nothing),
 		cmocka_unit_test(an_exit_after_a_stop_request_spares_daemons),
 		cmocka_unit_test(hup_counts_only_with_a_failure),
 		cmocka_unit_test(

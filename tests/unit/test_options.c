@@ -1205,7 +1205,8 @@ each_way_to_write_an_option_is_taken(void **state)
 		const char *value;
 
 		/* Those of the descriptor form take no command. */
-		if (row->refusal != NULL || row->group == OPTIONS_FILES)
+		if (row->refusal != NULL || row->group == OPTIONS_FILES ||
+		    row->group == OPTIONS_LINK)
 			continue;
 		value = row->value != NULL ? sample(id) : NULL;
 		for (const char *l = row->letters; l && *l != '\0'; l++) {

@@ -6,6 +6,7 @@
 #include <signal.h>
 #include <stdatomic.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/backoff.h"
@@ -16,6 +17,7 @@
 #include "base/task.h"
 #include "run/descriptor/local.h"
 #include "run/descriptor/marker.h"
+#include "run/descriptor/witness.h"
 #include "run/workload/tree.h"
 #include "run/workload/workload.h"
 
@@ -42,9 +44,15 @@ struct holders {
 	/* At first the oldest known holder; then where a search was cut. */
 	pid_t search_from;
 	const struct marker *marker;
+	struct witness *witness; /* each process has its own */
+	enum marker_state state;
+	bool closed;	     /* the last copy of the descriptor is */
+	char path[PATH_MAX]; /* of the file; "": it does not name the lock */
 	/* The main process has left the job; its orphans are not in it. */
 	bool main_left;
 	bool remote; /* a test of the marker can hang */
+	struct tree_process launched; /* the command, once it is ... */
+	_Atomic bool announced;
 	_Atomic int wstatus;
 	int64_t watch_at; /* when to turn to inotify; 0: not begun */
 	struct backoff recheck;
@@ -58,19 +66,34 @@ is_other(const struct workload *w, const struct tree_process *p)
 	       (p->pid != w->waiter.pid || p->started != w->waiter.started);
 }
 
-/*
- * /proc hides the descriptors of another user's process, and of one that is not
- * dumpable, such as a netflock that waits for a second lock.
- */
-static bool
-is_hidden(pid_t pid)
+/* Without an ancestor that is a holder, the command is the main process. */
+static void
+adopt_command(struct workload *w)
 {
-	struct proc_listing fds;
+	struct holders *h = w->holders;
 
-	if (!proc_list(&fds, PROC_PATH("%d/fd", pid)))
-		return errno == EACCES;
-	proc_end(&fds);
-	return false;
+	if (!atomic_load(&h->announced))
+		return;
+	if (w->known->leader == 0) {
+		tree_add(w->known, &h->launched);
+		w->known->leader = h->launched.pid;
+	}
+	if (w->observer.process.pid == 0)
+		observer_begin(&w->observer, &h->launched, -1);
+}
+
+static bool
+has_descriptor(const struct holders *h, pid_t pid)
+{
+	return h->witness->deferred
+		   ? witness_is_in(h->witness, h->marker->fd, pid)
+		   : marker_is_in(h->marker, pid);
+}
+
+static bool
+is_open(const struct holders *h)
+{
+	return h->witness->deferred || marker_exists(h->marker);
 }
 
 /*
@@ -80,10 +103,12 @@ is_hidden(pid_t pid)
 static bool
 is_holder(const struct workload *w, const struct tree_process *p)
 {
-	if (!w->ended && marker_is_in(w->holders->marker, p->pid))
+	const struct holders *h = w->holders;
+
+	if (!h->closed && has_descriptor(h, p->pid))
 		return true;
 	return p->role == HOLDER &&
-	       (!tree_runs(p) || (!w->ended && is_hidden(p->pid)));
+	       (!tree_runs(p) || (!h->closed && proc_hides_fds(p->pid)));
 }
 
 /*
@@ -116,7 +141,7 @@ classify(const struct workload *w, struct tree_process *p)
 static bool
 discover(struct holders *h, pid_t pid, struct tree_process *p)
 {
-	return marker_is_in(h->marker, pid) && tree_identify(pid, p) &&
+	return has_descriptor(h, pid) && tree_identify(pid, p) &&
 	       tree_find(&h->likely, p) == NULL;
 }
 
@@ -126,8 +151,7 @@ may_search(const struct workload *w, int signal)
 	if (signal != SIGKILL && deadline_now() >= w->search_until)
 		return false;
 	/* KILL must not wait for a file server. */
-	return (signal == SIGKILL && w->holders->remote) ||
-	       marker_exists(w->holders->marker);
+	return (signal == SIGKILL && w->holders->remote) || is_open(w->holders);
 }
 
 struct search {
@@ -195,9 +219,11 @@ search(struct workload *w, int signal, tree_found *found, void *arg)
 	struct search s = { w, signal, found, arg, 0, 1 };
 	struct tree *likely = &w->holders->likely;
 
+	adopt_command(w);
 	/* No freeze is needed: a new child has the marker or the tag. */
 	if (signal == SIGSTOP)
 		return 0;
+	witness_load(w->holders->witness);
 	if (likely->count > 1)
 		workload_walk(w, likely, signal);
 	report(&s);
@@ -208,10 +234,17 @@ search(struct workload *w, int signal, tree_found *found, void *arg)
 	if (w->ended)
 		return s.count;
 	search_host(&s);
-	if (s.count == 0 && w->known->count == 1 &&
-	    marker_exists(w->holders->marker))
+	if (s.count == 0 && w->known->count == 1 && is_open(w->holders))
 		w->unseen = true;
 	return s.count;
+}
+
+/* Whether flock is the witness.  Its end or its ping wakes the keeper. */
+static bool
+is_attended(const struct workload *w)
+{
+	return w->waiter.pid != 0 &&
+	       w->holders->witness->process.process.pid == w->waiter.pid;
 }
 
 /* Returns the time until the marker must be tested again. */
@@ -223,8 +256,10 @@ watch(struct workload *w, int64_t now)
 
 	if (h->watch_at == 0)
 		h->watch_at = now + WATCH_AFTER;
-	if (now < h->watch_at)
+	if (now < h->watch_at && !is_attended(w))
 		return POLL_EARLY;
+	if (h->witness->deferred) /* the retained copy hides each close */
+		return POLL_UNWATCHED;
 	if (w->event_fd == -1) {
 		w->event_fd = marker_watch(h->marker);
 		backoff_reset(&h->recheck);
@@ -237,23 +272,76 @@ watch(struct workload *w, int64_t now)
 }
 
 static void
+read_path(const struct holders *h, char path[static PATH_MAX])
+{
+	proc_link(PROC_PATH("self/fd/%d", h->marker->probe), path, PATH_MAX);
+}
+
+/* design.md: a deleted file */
+static bool
+is_abandoned(const struct workload *w)
+{
+	const struct holders *h = w->holders;
+	char path[PATH_MAX];
+	struct stat st;
+
+	if (h->path[0] == '\0' || is_attended(w))
+		return false;
+	read_path(h, path);
+	if (strcmp(path, h->path) == 0 &&
+	    (fstat(h->marker->probe, &st) == -1 || st.st_nlink > 0))
+		return false;
+	return workload_main_status(w) != OBSERVER_RUNNING &&
+	       (w->wstatus != -1 || w->waiter.pid == 0 ||
+		   !tree_runs(&w->waiter));
+}
+
+static bool
+update(struct workload *w)
+{
+	struct holders *h = w->holders;
+	struct witness_facts facts = { .marker = h->marker,
+		.state = h->state,
+		.waiter = &w->waiter,
+		.command = atomic_load(&h->announced) ? &h->launched
+						      : &w->lineage.root,
+		.awaited = w->wstatus == -1 };
+	bool deferred = h->witness->deferred;
+	bool open = witness_update(h->witness, &facts);
+
+	if (deferred)
+		w->event_fd = h->witness->process.pidfd;
+	return open;
+}
+
+static void
 reap(struct workload *w)
 {
+	struct holders *h = w->holders;
 	int64_t now = deadline_now();
 
-	w->ended = w->ended || !marker_exists(w->holders->marker);
+	adopt_command(w);
+	w->wstatus = atomic_load(&h->wstatus);
+	h->closed = h->closed || !update(w);
+	/* flock reports before it closes, but may have done both just now. */
+	w->wstatus = atomic_load(&h->wstatus);
+	w->abandoned = !h->closed && (w->abandoned || is_abandoned(w));
+	w->ended = h->closed || w->abandoned;
 	w->reap_at = w->ended ? DEADLINE_NEVER : now + watch(w, now);
-	w->wstatus = atomic_load(&w->holders->wstatus);
 	w->empty = w->ended; /* the result if /proc shows nothing */
-	if (w->ended)
+	/* Until the rest is awaited or stopped, only a note depends on it. */
+	if (w->ended && (w->stopping || message_verbose()))
 		w->empty = workload_signal_all(w, 0) == 0;
 }
 
 /* A repeated call must not report success any more. */
 static void
-lost(const struct workload *w)
+lost(struct workload *w)
 {
-	marker_advance(w->holders->marker, MARKER_LOST);
+	adopt_command(w);
+	w->holders->state = MARKER_LOST;
+	if (!witness_load(w->holders->witness))
+		marker_advance(w->holders->marker, MARKER_LOST);
 }
 
 static const struct workload_kind holders_kind = {
@@ -264,8 +352,8 @@ static const struct workload_kind holders_kind = {
 };
 
 int
-holders_prepare(
-    struct workload *w, const struct marker *marker, struct failure *f)
+holders_prepare(struct workload *w, const struct marker *marker,
+    struct witness *witness, struct failure *f)
 {
 	struct holders *h = task_share(sizeof(*h));
 
@@ -274,6 +362,8 @@ holders_prepare(
 		    strerror(errno));
 	h->command.count = h->likely.count = 1; /* they have no root */
 	h->marker = marker;
+	h->witness = witness;
+	h->state = MARKER_HELD;
 	atomic_init(&h->wstatus, -1);
 	h->recheck = backoff_start(RECHECK_FIRST, RECHECK_LIMIT);
 	w->kind = &holders_kind;
@@ -308,46 +398,47 @@ follow_ancestors(struct workload *w)
 		lineage_tag(&w->lineage, t->known[i].pid);
 }
 
-/* It inherits its limits unchanged, so it is tagged only to be stopped. */
-static void
-follow_command(struct workload *w)
-{
-	const struct tree_process *command = &w->known->known[1];
-
-	observer_begin(&w->observer, command, -1);
-	lineage_begin(&w->lineage, w->waiter.pid != 0 ? &w->waiter : command);
-}
-
 void
-holders_begin(struct workload *w, const char *name)
+holders_begin(struct workload *w, const char *name, bool by_path)
 {
 	struct holders *h = w->holders;
 
-	h->remote = local_is_emulated(h->marker->fd);
+	h->remote = !h->witness->deferred && local_is_emulated(h->marker->fd);
 	h->search_from = getpid();
-	add_ancestors(h, getppid());
+	if (by_path)
+		read_path(h, h->path);
+	if (!h->witness->deferred)
+		add_ancestors(h, getppid());
 	if (h->likely.count > 1)
 		follow_ancestors(w);
-	else if (h->command.count > 1)
-		follow_command(w);
 	if (!tree_visible())
 		message_say(MESSAGE_WARNING, name,
 		    "/proc belongs to another PID namespace: if the lock is "
 		    "lost, the job cannot be stopped");
 }
 
+/* The command inherits its limits unchanged, and is tagged only to be stopped. */
 int
-holders_add_command(struct workload *w, pid_t pid, struct failure *f)
+holders_expect_command(struct workload *w, bool waits, struct failure *f)
 {
-	struct tree_process command;
+	struct tree_process self;
 
-	if (!tree_identify(pid, &command) ||
-	    (pid != getpid() && !tree_identify(getpid(), &w->waiter)))
+	if (!tree_identify(getpid(), &self))
 		return failure_set(f, STATUS_OS, "cannot watch process %d: %s",
-		    (int)pid, strerror(EIO));
-	w->known->leader = pid;
-	tree_add(w->known, &command);
+		    (int)getpid(), strerror(EIO));
+	if (waits)
+		w->waiter = self;
+	lineage_begin(&w->lineage, &self);
 	return 0;
+}
+
+bool
+holders_announce_command(struct workload *w)
+{
+	bool identified = tree_identify(getpid(), &w->holders->launched);
+
+	atomic_store(&w->holders->announced, identified);
+	return identified;
 }
 
 void

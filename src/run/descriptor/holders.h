@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * The workload of the descriptor form: the processes that have a copy of a
- * marked descriptor (marker.h).  It ends when the marker is gone.  The keeper
- * runs in the background, as it does for a script (script.h).
+ * marked descriptor (marker.h).  It ends with the last copy, or when its main
+ * process has ended and the file is deleted.  The keeper runs in the
+ * background, as it does for a script (script.h).
  *
  * The descendants of holders also belong to the workload, because they may have
  * closed the descriptor that their parent holds for them; daemons (tree.h) do
@@ -12,30 +13,35 @@
  * ancestor that is a holder, or else the command.
  *
  * Steps of use: holders_prepare(); place the marker and acquire the lock;
- * holders_add_command() if there is one; holders_begin(); background_start().
+ * holders_expect_command() if there is one; holders_begin();
+ * background_start(); holders_announce_command(); background_confirm().
  */
 #ifndef HOLDERS_H
 #define HOLDERS_H
 
+#include <stdbool.h>
 #include <sys/types.h>
 
 struct failure;
 struct marker;
+struct witness;
 struct workload;
 
-/* MARKER must outlive W.  Returns 0, or -1 with F set. */
-int holders_prepare(
-    struct workload *w, const struct marker *marker, struct failure *f);
+/* MARKER and WITNESS must outlive W.  Returns 0, or -1 with F set. */
+int holders_prepare(struct workload *w, const struct marker *marker,
+    struct witness *witness, struct failure *f);
 /*
  * Note the ancestors that are holders.  Warn, about the lock NAME, if holders
- * could not be stopped.
+ * could not be stopped.  BY_PATH: NAME is the file's path.
  */
-void holders_begin(struct workload *w, const char *name);
+void holders_begin(struct workload *w, const char *name, bool by_path);
 /*
- * PID is the command.  Unless that is the calling process, the caller waits for
- * it and is not stopped.  Returns 0, or -1 with F set.
+ * There will be a command.  If the caller WAITS for it, the caller is not
+ * stopped.  Returns 0, or -1 with F set.
  */
-int holders_add_command(struct workload *w, pid_t pid, struct failure *f);
+int holders_expect_command(struct workload *w, bool waits, struct failure *f);
+/* The calling process is the command.  Async-signal-safe.  False: an error. */
+bool holders_announce_command(struct workload *w);
 /* Give the keeper the command's wait status, before closing the descriptor. */
 void holders_report(struct workload *w, int wstatus);
 

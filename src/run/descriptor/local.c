@@ -32,7 +32,7 @@ local_refuse(int error, struct failure *f)
 enum result
 local_try(int fd, int operation, struct failure *f)
 {
-	if (local_is_emulated(fd) || flock(fd, operation | LOCK_NB) == 0)
+	if (flock(fd, operation | LOCK_NB) == 0)
 		return RESULT_OK;
 	return errno == EWOULDBLOCK ? RESULT_BUSY : local_refuse(errno, f);
 }
@@ -64,13 +64,6 @@ local_wait(int fd, int operation, int64_t until, struct signals *signals)
 	waitpid(pid, NULL, 0);
 	close(child.fd);
 	if (number != 0)
-		local_unlock(fd);
-	return number;
-}
-
-void
-local_unlock(int fd)
-{
-	if (!local_is_emulated(fd))
 		flock(fd, LOCK_UN);
+	return number;
 }

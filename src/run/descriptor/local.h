@@ -1,10 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * flock(2) on a descriptor of the caller.  OPERATION is LOCK_EX or LOCK_SH.
- *
- * NFS and SMB emulate flock(2) with a byte-range lock of the whole file, which
- * would conflict with the marker (marker.h).  Nothing is locked there: the
- * marker conflicts with the locks of other programs instead.
  */
 #ifndef LOCAL_H
 #define LOCAL_H
@@ -17,7 +13,7 @@
 struct failure;
 struct signals;
 
-/* Whether the file of FD is on NFS or SMB. */
+/* Whether FD is on NFS or SMB, where flock(2) is a byte-range lock. */
 bool local_is_emulated(int fd);
 
 /* OK, BUSY, or FAILED with F set. */
@@ -27,7 +23,6 @@ enum result local_try(int fd, int operation, struct failure *f);
  * whether it is held; a fatal signal, and it is not held; or -1 (errno).
  */
 int local_wait(int fd, int operation, int64_t until, struct signals *signals);
-void local_unlock(int fd);
 
 /* Report that the file cannot be locked because of ERROR.  Returns FAILED. */
 enum result local_refuse(int error, struct failure *f);

@@ -92,15 +92,22 @@ marker_close(struct marker *m)
 }
 
 int
-marker_place(struct marker *m, uint32_t tag)
+marker_choose(struct marker *m, uint32_t tag)
 {
 	uint32_t random;
-	int error;
 
 	if (getrandom(&random, sizeof(random), 0) != sizeof(random))
 		return -1;
 	m->offset = FIRST + ((int64_t)tag << RANDOM_BITS) +
 		    (random >> (32 - RANDOM_BITS));
+	return 0;
+}
+
+int
+marker_place(const struct marker *m)
+{
+	int error;
+
 	/* In this order, so that the marker never looks stale. */
 	if (lock_byte(m->probe, state_byte(m, MARKER_PENDING)) == 0 &&
 	    lock_byte(m->fd, m->offset) == 0) {
@@ -215,38 +222,14 @@ marker_exists(const struct marker *m)
 	return is_locked(m->probe, m->offset);
 }
 
-/* Only /proc is read: stat(2) could hang on another process's file system. */
-static bool
-has_line(pid_t pid, int fd, const char *ending)
-{
-	char text[4096];
-
-	if (proc_link(PROC_PATH("%d/fd/%d", pid, fd), text, 2) == 1 &&
-	    text[0] != '/')
-		return false; /* a socket or a pipe */
-	proc_read(PROC_PATH("%d/fdinfo/%d", pid, fd), text, sizeof(text));
-	return strstr(text, ending) != NULL;
-}
-
 bool
 marker_is_in(const struct marker *m, pid_t pid)
 {
-	struct proc_listing fds;
 	char ending[64];
-	int fd;
 
 	snprintf(ending, sizeof(ending), " %" PRId64 " %" PRId64 "\n",
 	    m->offset, m->offset);
-	/* Most holders have inherited it under the caller's number. */
-	if (has_line(pid, m->fd, ending))
-		return true;
-	if (!proc_list(&fds, PROC_PATH("%d/fd", pid)))
-		return false;
-	do
-		fd = proc_next(&fds);
-	while (fd != -1 && !has_line(pid, fd, ending));
-	proc_end(&fds);
-	return fd != -1;
+	return proc_has_fdinfo(pid, m->fd, ending);
 }
 
 int

@@ -9,10 +9,10 @@
  * without keeping it alive.  It also locks one more byte for each state that
  * the marker has reached, so that later calls can read that state.
  *
- * Steps of use: marker_open(); marker_place(); marker_find(), because another
- * call may have marked the same description; acquire the lock; fork the
- * keeper, which closes its copy of the descriptor and polls marker_exists();
- * marker_advance(); marker_close().
+ * Steps of use: marker_open(); marker_choose(); marker_place(); marker_find(),
+ * because another call may have marked the same description; acquire the lock;
+ * fork the keeper, which closes its copy of the descriptor and polls
+ * marker_exists(); marker_advance(); marker_close().
  */
 #ifndef MARKER_H
 #define MARKER_H
@@ -28,7 +28,7 @@ struct failure;
 struct marker {
 	int fd;		/* the caller's descriptor */
 	int probe;	/* -1: closed */
-	int64_t offset; /* 0: not placed */
+	int64_t offset; /* 0: not chosen */
 };
 
 enum marker_state {
@@ -42,11 +42,13 @@ enum marker_state {
 int marker_open(struct marker *m, int fd, struct failure *f);
 void marker_close(struct marker *m);
 
+/* Choose an offset with a TAG that later calls can read.  0, or -1 (errno). */
+int marker_choose(struct marker *m, uint32_t tag);
 /*
- * Mark the description, with a TAG that later calls can read.  Returns 0, or -1
- * (errno); EAGAIN means that an fcntl(2) lock of another program is in the way.
+ * Mark the description.  Returns 0, or -1 (errno); EAGAIN means that an
+ * fcntl(2) lock of another program is in the way.
  */
-int marker_place(struct marker *m, uint32_t tag);
+int marker_place(const struct marker *m);
 /* Advance to MARKER_HELD or MARKER_LOST. */
 void marker_advance(const struct marker *m, enum marker_state state);
 /* Undo marker_place(), or remove a marker that marker_find() returned. */

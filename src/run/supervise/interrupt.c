@@ -40,8 +40,8 @@ has_stop_request(uint64_t signals, int wstatus)
 	       ((signals & SIGNAL_BIT(SIGHUP)) != 0 && wstatus != 0);
 }
 
-enum interrupt_action
-interrupt_decide(const struct interrupt_facts *facts)
+static enum interrupt_action
+decide(const struct interrupt_facts *facts)
 {
 	uint64_t fatal = fatal_signal(facts);
 	/* flock has no handlers, so only a signal keeps it from reporting. */
@@ -63,4 +63,15 @@ interrupt_decide(const struct interrupt_facts *facts)
 	    has_stop_request(reported_signal(facts->wstatus), facts->wstatus))
 		return INTERRUPT_WAIT_SESSION;
 	return facts->step_survives ? INTERRUPT_WAIT : INTERRUPT_LEAVE;
+}
+
+/* design.md: a deleted file */
+enum interrupt_action
+interrupt_decide(const struct interrupt_facts *facts)
+{
+	enum interrupt_action action = decide(facts);
+
+	return facts->abandoned && action != INTERRUPT_LEAVE
+		   ? INTERRUPT_WAIT_SESSION
+		   : action;
 }

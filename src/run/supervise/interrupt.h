@@ -20,6 +20,7 @@ struct interrupt_facts {
 	uint64_t forwarded; /* those that it passed on to the command */
 	bool running;	  /* the main process has only closed the descriptor */
 	bool waiter_died; /* flock has, without reporting a status */
+	bool abandoned;	  /* the job has only ended because its file is gone */
 	bool step_survives; /* a child that the main process waited for */
 	bool unwatched;	    /* the job can get signals that netflock does not */
 	bool wait_all, kill_all;

@@ -17,6 +17,7 @@
 #include "run/supervise/ping.h"
 #include "run/supervise/renewal.h"
 #include "run/workload/descriptors.h"
+#include "run/workload/scheduling.h"
 #include "run/workload/script.h"
 #include "run/workload/signals.h"
 #include "run/workload/survey.h"
@@ -38,6 +39,7 @@ say(struct loop *l, enum message_event event, const char *text)
 	struct page_message m = { .event = (char)event };
 	int n = snprintf(m.text, sizeof(m.text), "%s", text);
 
+	l->job.page->spoken = true;
 	return l->channel != -1 &&
 	       send(l->channel, &m,
 		   offsetof(struct page_message, text) + (size_t)n + 1,
@@ -70,7 +72,7 @@ mirror(const struct loop *l, bool had_ended, bool was_stopped)
 		atomic_store(&page->command.control, number);
 		signals_tell_parent(page->front, number);
 	} else if (w->ended && !had_ended) {
-		if (!was_stopped)
+		if (!was_stopped && l->plan.policy->foreground)
 			signals_tell_parent(page->front, SIGCONT);
 		atomic_store(&page->command.control, 0);
 	}
@@ -96,6 +98,7 @@ reap(const struct loop *l)
 	e.end.forwarded = atomic_load(&page->forwarded);
 	e.end.wstatus = workload_main_status(w);
 	e.end.running = e.end.wstatus == OBSERVER_RUNNING;
+	e.end.abandoned = w->abandoned;
 	e.end.waiter_died =
 	    w->waiter.pid != 0 && w->wstatus == -1 && !tree_runs(&w->waiter);
 	e.end.step_survives =
@@ -323,5 +326,10 @@ keeper_main(const struct loop_job *job, int channel)
 	loop_feed(&k.loop, event);
 	loop_run(&k.loop);
 	close_fd(&k.pings);
+	if (!k.loop.plan.policy->foreground) {
+		/* A client that has pinged need not wait for our exit. */
+		scheduling_yield();
+		signals_tell_parent(job->page->front, SIGCONT);
+	}
 	_exit(0);
 }

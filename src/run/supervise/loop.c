@@ -81,6 +81,7 @@ act(struct loop *l, struct plan_event *event)
 		event->kind = PLAN_ON_RELEASED;
 		event->lock = release_lock(l);
 	}
+	notice_stopped(l);
 }
 
 void

@@ -232,3 +232,46 @@ notice_failure(const struct loop *l, struct failure *f)
 		failure_set(f, STATUS_TIMEOUT, RAN_LONGER,
 		    format_time(limit, p->policy->max_runtime));
 }
+
+/* Returns the place in the record that follows the last one in TEXT. */
+static size_t
+describe_stopped(const struct loop *l, char *text, size_t size)
+{
+	const struct workload_stopped *r = l->job.work->record;
+	const size_t room = 48; /* for one process, and the ending */
+	size_t at = r->logged, len;
+	struct failure cause;
+
+	notice_failure(l, &cause);
+	if (l->plan.cause == PLAN_INTERRUPTED)
+		failure_set(&cause, STATUS_OK, "the %s was interrupted",
+		    l->job.work->kind->noun);
+	len = (size_t)snprintf(text, size, "%.300s; stopped", cause.text);
+	for (; at < r->count && len + room < size; at++)
+		len += (size_t)snprintf(text + len, size - len, "%s %d (%s)",
+		    at > r->logged ? "," : "", (int)r->all[at].pid,
+		    r->all[at].name);
+	if (at == WORKLOAD_STOPPED_MAX)
+		snprintf(text + len, size - len, ", and any others");
+	return at;
+}
+
+/* The log can block, so a keeper without a front writes only at its end. */
+void
+notice_stopped(struct loop *l)
+{
+	struct workload_stopped *r = l->job.work->record;
+	char text[sizeof(struct page_message) - 1];
+
+	while (r != NULL && r->logged < r->count) {
+		size_t next = describe_stopped(l, text, sizeof(text));
+
+		if (!l->role->say(l, MESSAGE_STOPPED, text)) {
+			if (l->plan.stage != PLAN_DONE)
+				return;
+			message_say(MESSAGE_STOPPED, l->job.lock->want.name,
+			    "%s", text);
+		}
+		r->logged = next;
+	}
+}

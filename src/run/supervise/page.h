@@ -26,6 +26,7 @@ struct page {
 	pid_t front;
 	int ping_index;		/* of a background keeper (ping.h) */
 	struct failure failure; /* why the lock is lost, or nothing started */
+	bool spoken;		/* the keeper has sent a message */
 	bool said;		/* the user knows why the job was stopped */
 };
 

@@ -4,8 +4,7 @@
  * caller's process that inherits the descriptor, or by exec.  The keeper has no
  * part in that, and the environment is not changed.
  *
- * Steps of use: launch_prepare(); start the keeper, which must know the pid;
- * launch_run().  If the caller exits instead, the command is never started.
+ * Steps of use: start the keeper; launch_start(); launch_wait().
  */
 #ifndef LAUNCH_H
 #define LAUNCH_H
@@ -14,22 +13,27 @@
 #include <sys/types.h>
 
 struct command;
-struct failure;
 
 struct launch {
 	const struct command *command;
 	bool no_fork;
 	int close_fd; /* not for the command; or -1 */
-	pid_t pid;    /* of the command; with no_fork, the caller's own */
-	int start;    /* a byte on this socket starts the child */
+	/*
+	 * Called in the command's process just before exec, so it must be
+	 * async-signal-safe.  It returns 0, or an errno that cancels the start.
+	 */
+	int (*ready)(void *arg);
+	void *arg;
+	pid_t pid; /* set by launch_start() */
 };
 
-/* The caller fills the first three.  Returns 0, or -1 with F set. */
-int launch_prepare(struct launch *l, struct failure *f);
 /*
- * Restore the caller's signals, start the command, and return its wait status.
- * With no_fork it does not return.
+ * Restore the caller's signals, and start the command.  Returns the errno of
+ * fork or of ready(), or 0.  A failure of exec is printed, and ends the child
+ * or, with no_fork, the caller.
  */
-int launch_run(const struct launch *l);
+int launch_start(struct launch *l);
+/* Returns the wait status of the child. */
+int launch_wait(const struct launch *l);
 
 #endif

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/deadline.h"
+#include "base/proc.h"
 #include "run/workload/tree.h"
 
 /* How often we walk, at most, until all can be seen. */
@@ -21,9 +22,34 @@ workload_main_status(const struct workload *w)
 	return reported ? w->wstatus : observer_status(&w->observer);
 }
 
+/*
+ * Before SIGNAL is sent, since the name ends with the process.  Returns whether
+ * PID is new in the record; it stays there only if the caller counts it.
+ */
+static bool
+prepare_record(const struct workload *w, pid_t pid, int signal)
+{
+	struct workload_stopped *r = w->record;
+	struct workload_name *entry;
+	ssize_t len;
+
+	if (r == NULL || r->count == WORKLOAD_STOPPED_MAX || signal == 0 ||
+	    signal == SIGSTOP || signal == SIGCONT)
+		return false;
+	for (entry = r->all; entry < r->all + r->count; entry++)
+		if (entry->pid == pid)
+			return false;
+	entry->pid = pid;
+	len = proc_read(PROC_PATH("%d/comm", pid), entry->name,
+	    sizeof(entry->name));
+	entry->name[len > 0 ? len - 1 : 0] = '\0'; /* the newline */
+	return true;
+}
+
 int
 workload_signal(const struct workload *w, int signal)
 {
+	bool new = w->pid > 0 && !w->ended && prepare_record(w, w->pid, signal);
 	int result = 0;
 
 	if (w->pidfd != -1)
@@ -31,6 +57,8 @@ workload_signal(const struct workload *w, int signal)
 		    NULL, 0);
 	else if (w->pid > 0 && !w->ended)	/* not reaped: its pid */
 		result = kill(w->pid, signal);
+	if (new && result == 0)
+		w->record->count++;
 	return result == -1 ? errno : 0;
 }
 
@@ -74,14 +102,20 @@ static void
 deliver(void *arg, const struct tree_process *p)
 {
 	struct round *r = arg;
+	bool new;
+	int error;
 
 	if (is_spared(r->work, p))
 		return;
 	r->reached |= p->pid == r->work->pid;
+	new = prepare_record(r->work, p->pid, r->signal);
 	if (r->signal == 0)
-		r->work->denied += kill(p->pid, 0) == -1 && errno == EPERM;
+		error = kill(p->pid, 0) == -1 ? errno : 0;
 	else
-		r->work->denied += signal_checked(p, r->signal) == EPERM;
+		error = signal_checked(p, r->signal);
+	r->work->denied += error == EPERM;
+	if (new && error == 0)
+		r->work->record->count++;
 }
 
 /* A tree_found. */

@@ -40,9 +40,20 @@ struct workload_kind {
 	int (*search)(struct workload *w, int signal, tree_found *found,
 	    void *arg);
 	/* The lock is lost; called before any signal is sent.  May be NULL. */
-	void (*lost)(const struct workload *w);
+	void (*lost)(struct workload *w);
 	/* Set the members below that say what has ended or stopped. */
 	void (*reap)(struct workload *w);
+};
+
+/* A record of the processes that netflock has stopped in the background. */
+#define WORKLOAD_STOPPED_MAX 1024
+struct workload_stopped {
+	size_t count;
+	size_t logged; /* for the caller */
+	struct workload_name {
+		pid_t pid;
+		char name[17];
+	} all[WORKLOAD_STOPPED_MAX];
 };
 
 struct workload {
@@ -65,9 +76,11 @@ struct workload {
 	int change;	/* what has stopped it, SIGCONT: it goes on; 0: no news */
 	bool ended;	/* PID has ended, or the descriptor is closed ... */
 	int wstatus;	/* ... with this status, see wait(2); -1: not known */
+	bool abandoned;	/* it has ended only because its file was deleted */
 	bool empty;	/* no process of it is left */
 	int denied;	/* in the last walk: we may not signal so many of them */
 	bool unseen;	/* in the last walk: /proc did not show all of them */
+	struct workload_stopped *record; /* NULL: none is kept */
 };
 
 /* When it has ended: its main process's status, as from observer_status(). */

@@ -11,7 +11,9 @@ await() { until "$@"; do sleep 0.01; done; }
 is_gone() { ! grep -qs '^State:.[^ZX]' "/proc/$1/status"; }
 # Wait until somebody waits for f, in the kernel or on the server.
 queued() { await is_awaited "$(stat -c %i f)"; }
-is_awaited() { grep -qe "-> FLOCK .*:$1 " /proc/locks || [ "$($R ZCARD "netflock:{$PWD/f}:queue")" != 0 ]; }
+queued_locally() { await is_awaited_locally "$(stat -c %i f)"; }
+is_awaited_locally() { grep -qe "-> FLOCK .*:$1 " /proc/locks; }
+is_awaited() { is_awaited_locally "$1" || [ "$($R ZCARD "netflock:{$PWD/f}:queue")" != 0 ]; }
 
 # Run a command here, and on the other host if there is one.
 on_each_host() {

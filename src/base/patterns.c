@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: MIT */
+#include "base/patterns.h"
+
+#include <fnmatch.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/utf8.h"
+
+/* As many symbolic links as the kernel follows. */
+#define LINKS_MAX 40
+
+/* A comma or a colon separates only where a pattern could begin next. */
+static size_t
+separator(const char *p)
+{
+	bool mark = *p == ',' || *p == ':';
+
+	if (mark && (p[1] == '/' || p[1] == '\0' || utf8_spaces(p + 1) > 0))
+		return 1;
+	return utf8_spaces(p);
+}
+
+/* Copy the next pattern of *LIST to DST.  Returns false at the end. */
+static bool
+next(char dst[static PATH_MAX], const char **list)
+{
+	const char *start = *list, *p;
+
+	while (separator(start) > 0)
+		start += separator(start);
+	for (p = start; *p != '\0' && separator(p) == 0; p++)
+		p += p[0] == '\\' && p[1] != '\0';
+	*list = p;
+	/* A canonical path never ends in a slash: this means a directory. */
+	snprintf(dst, PATH_MAX, "%.*s%s", (int)(p - start), start,
+	    p > start && p[-1] == '/' ? "*" : "");
+	return p > start;
+}
+
+bool
+patterns_are_valid(const char *list)
+{
+	char pattern[PATH_MAX];
+	bool any = false;
+
+	for (; next(pattern, &list); any = true)
+		if (pattern[0] != '/' && pattern[0] != '*')
+			return false;
+	return any;
+}
+
+static void
+append(char dst[static PATH_MAX], const char *name, size_t len)
+{
+	size_t used = strcmp(dst, "/") == 0 ? 0 : strlen(dst);
+
+	snprintf(dst + used, PATH_MAX - used, "/%.*s", (int)len, name);
+}
+
+/* PATH does not exist: resolve as much of it as does, and append the rest. */
+static void
+resolve_missing(char dst[static PATH_MAX], char *path)
+{
+	char *slash = path + strlen(path);
+
+	while ((slash = memrchr(path, '/', (size_t)(slash - path))) != NULL) {
+		bool found;
+
+		*slash = '\0';
+		found = realpath(slash > path ? path : "/", dst) != NULL;
+		*slash = '/';
+		if (found)
+			break;
+	}
+	if (slash == NULL && getcwd(dst, PATH_MAX) == NULL)
+		*dst = '\0';
+	path = slash != NULL ? slash + 1 : path;
+	append(dst, path, strlen(path));
+}
+
+void
+patterns_resolve(char dst[static PATH_MAX], const char *path)
+{
+	char rest[PATH_MAX], target[PATH_MAX];
+
+	snprintf(rest, sizeof(rest), "%s", path);
+	for (int i = 0; i < LINKS_MAX && realpath(rest, dst) == NULL; i++) {
+		ssize_t n;
+
+		resolve_missing(dst, rest);
+		/* open(2) creates the target of a dangling link. */
+		n = readlink(dst, target, sizeof(target));
+		if (n <= 0)
+			return;
+		snprintf(rest, sizeof(rest), "%.*s",
+		    target[0] == '/' ? 0 : (int)(strrchr(dst, '/') - dst), dst);
+		append(rest, target, (size_t)n);
+	}
+}
+
+static bool
+matches_resolved(char *pattern, const char *path)
+{
+	size_t literal = strcspn(pattern, "*?[\\"), len;
+	char resolved[PATH_MAX], *slash = memrchr(pattern, '/', literal);
+
+	if (pattern[literal] == '\0') {
+		patterns_resolve(resolved, pattern);
+		return strcmp(resolved, path) == 0;
+	}
+	if (slash == NULL || slash == pattern)
+		return false;
+	*slash = '\0';
+	patterns_resolve(resolved, pattern);
+	*slash = '/';
+	len = strcmp(resolved, "/") == 0 ? 0 : strlen(resolved);
+	return strncmp(resolved, path, len) == 0 &&
+	       fnmatch(slash, path + len, 0) == 0;
+}
+
+bool
+patterns_match(const char *list, const char *path)
+{
+	char pattern[PATH_MAX];
+
+	while (next(pattern, &list))
+		if (fnmatch(pattern, path, 0) == 0 ||
+		    matches_resolved(pattern, path))
+			return true;
+	return false;
+}

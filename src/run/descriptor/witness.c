@@ -1,0 +1,249 @@
+/* SPDX-License-Identifier: MIT */
+#include "run/descriptor/witness.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "base/deadline.h"
+#include "base/proc.h"
+
+/*
+ * The states of a description, for all that have it.  They are stored as its
+ * signal for O_ASYNC, which a lock file has no use for.
+ */
+#define DEFERRED SIGSTKFLT
+#define REQUESTED SIGPWR
+
+/* Send *FD, or receive it with FLAGS.  Returns whether there was a message. */
+static bool
+transfer(int socket, int *fd, int flags)
+{
+	union {
+		struct cmsghdr header;
+		char bytes[CMSG_SPACE(sizeof(int))];
+	} control = { .bytes = { 0 } };
+	struct msghdr m = { .msg_control = &control,
+		.msg_controllen = sizeof(control) };
+
+	control.header = (struct cmsghdr){ .cmsg_len = CMSG_LEN(sizeof(int)),
+		.cmsg_level = SOL_SOCKET,
+		.cmsg_type = SCM_RIGHTS };
+	memcpy(CMSG_DATA(&control.header), fd, sizeof(int));
+	if (*fd != -1)
+		return sendmsg(socket, &m, MSG_NOSIGNAL) == 0;
+	if (recvmsg(socket, &m, flags | MSG_CMSG_CLOEXEC) == -1)
+		return errno != EAGAIN;
+	memcpy(fd, CMSG_DATA(&control.header), sizeof(int));
+	return true;
+}
+
+int
+witness_begin(struct witness *w, int fd)
+{
+	int ends[2];
+
+	if (socketpair(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0,
+		ends) == -1)
+		return -1;
+	*w = (struct witness){ .deferred = transfer(ends[1], &fd, 0),
+		.socket = ends[0],
+		.copy = -1,
+		.process.pidfd = -1 };
+	close(ends[1]);
+	if (w->deferred)
+		return fcntl(fd, F_SETSIG, DEFERRED);
+	close(ends[0]);
+	return -1;
+}
+
+static bool
+receive_copy(struct witness *w)
+{
+	if (w->deferred && w->copy == -1)
+		w->deferred = transfer(w->socket, &w->copy, MSG_PEEK);
+	return w->deferred;
+}
+
+/*
+ * The line names the file, and the process that took the lock.  In a container
+ * that is 0 once it has ended, and then other readers can have the same line.
+ * Before Linux 5.14, only root can read the line while it is not dumpable.
+ */
+bool
+witness_load(struct witness *w)
+{
+	char text[4096];
+	const char *line;
+
+	if (!receive_copy(w))
+		return false;
+	proc_read(PROC_PATH("self/fdinfo/%d", w->copy), text, sizeof(text));
+	line = strstr(text, " FLOCK ");
+	if (line == NULL || strstr(line, " READ 0 ") != NULL)
+		line = "";
+	snprintf(w->lock, sizeof(w->lock), "%.*s", (int)strcspn(line, "\n"),
+	    line);
+	return true;
+}
+
+bool
+witness_is_in(const struct witness *w, int likely_fd, pid_t pid)
+{
+	return w->lock[0] != '\0' && pid != getpid() &&
+	       proc_has_fdinfo(pid, likely_fd, w->lock);
+}
+
+static void
+forget(struct witness *w)
+{
+	if (w->process.pidfd != -1)
+		close(w->process.pidfd);
+	w->process = (struct observer){ .pidfd = -1 };
+}
+
+static bool
+follow(struct witness *w, const struct tree_process *p)
+{
+	struct pollfd ended = { w->process.pidfd, POLLIN, 0 };
+
+	if (p->pid == w->process.process.pid && ended.fd != -1 &&
+	    poll(&ended, 1, 0) == 0)
+		return true;
+	forget(w);
+	observer_begin(&w->process, p, -1);
+	return tree_runs(p);
+}
+
+static bool
+try(struct witness *w, int likely_fd, pid_t pid)
+{
+	struct tree_process p;
+
+	return witness_is_in(w, likely_fd, pid) && tree_identify(pid, &p) &&
+	       follow(w, &p);
+}
+
+static bool
+search(struct witness *w, int likely_fd, pid_t first, pid_t last)
+{
+	struct proc_listing all;
+	pid_t pid;
+
+	if (w->lock[0] == '\0' || !proc_list_from(&all, first))
+		return false;
+	do
+		pid = proc_next(&all);
+	while (pid != -1 && pid <= last &&
+	       (pid < first || !try(w, likely_fd, pid)));
+	proc_end(&all);
+	return pid != -1 && pid <= last;
+}
+
+/* Unless pids have wrapped around, descendants have higher ones. */
+static bool
+search_younger(struct witness *w, const struct witness_facts *facts)
+{
+	pid_t command = facts->command->pid, newest = proc_newest();
+
+	if (newest == command)
+		return false;
+	witness_load(w);
+	return newest < command
+		   ? search(w, facts->marker->fd, 1, INT_MAX)
+		   : search(w, facts->marker->fd, command + 1, newest);
+}
+
+/*
+ * A command that cannot be examined is presumed to have the description.  The
+ * search may miss a process, because the marker then takes over.
+ */
+static bool
+find(struct witness *w, const struct witness_facts *facts)
+{
+	pid_t last = w->process.process.pid, command = facts->command->pid;
+	int fd = facts->marker->fd;
+
+	if (facts->awaited && facts->waiter->pid != 0 &&
+	    follow(w, facts->waiter))
+		return true;
+	if (last != 0 && last != facts->waiter->pid && witness_load(w) &&
+	    try(w, fd, last))
+		return true;
+	if (facts->awaited && witness_load(w) &&
+	    (w->lock[0] == '\0' || proc_hides_fds(command) ||
+		witness_is_in(w, fd, command)) &&
+	    follow(w, facts->command))
+		return true;
+	return search_younger(w, facts);
+}
+
+static void
+give_up(struct witness *w)
+{
+	int received = -1;
+
+	fcntl(w->copy, F_SETSIG, 0);
+	transfer(w->socket, &received, 0);
+	if (received != -1)
+		close(received);
+	close(w->copy);
+	w->deferred = false;
+	forget(w);
+}
+
+/* An fcntl lock is in the way of the marker, so only a search can tell. */
+static bool
+is_open_unmarked(struct witness *w, int likely_fd)
+{
+	witness_load(w);
+	if (w->lock[0] == '\0')
+		forget(w);
+	else if (!search(w, likely_fd, 1, INT_MAX))
+		give_up(w);
+	return w->deferred;
+}
+
+bool
+witness_update(struct witness *w, const struct witness_facts *facts)
+{
+	struct marker marker = *facts->marker;
+	bool requested;
+
+	if (!receive_copy(w))
+		return marker_exists(&marker);
+	requested = fcntl(w->copy, F_GETSIG) == REQUESTED;
+	if (!requested && find(w, facts))
+		return true;
+	marker.fd = w->copy;
+	if (marker_place(&marker) == -1) {
+		fcntl(w->copy, F_SETSIG, DEFERRED);
+		return requested || is_open_unmarked(w, facts->marker->fd);
+	}
+	if (requested)
+		marker_advance(&marker, facts->state);
+	give_up(w);
+	if (!marker_exists(&marker)) {
+		marker_remove(facts->marker);
+		return false;
+	}
+	marker_advance(&marker, facts->state);
+	return true;
+}
+
+void
+witness_request_marker(int fd, int64_t until)
+{
+	if (fcntl(fd, F_GETSIG) == DEFERRED)
+		fcntl(fd, F_SETSIG, REQUESTED);
+	while (fcntl(fd, F_GETSIG) == REQUESTED && deadline_now() < until)
+		poll(NULL, 0, 1);
+	if (fcntl(fd, F_GETSIG) == REQUESTED) /* there is no keeper */
+		fcntl(fd, F_SETSIG, 0);
+}

@@ -242,7 +242,8 @@ main(int argc, char **argv)
 		status = o.command->main(&o);
 #ifndef SANITIZED
 	/* After a fork, the libraries' exit handlers would copy ten pages. */
-	if (o.command->operands == OPTIONS_COMMAND)
+	if (o.command->operands == OPTIONS_COMMAND ||
+	    (o.flock.file != NULL && !o.flock.verbose))
 		_exit(status);
 #endif
 	return status;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * The steps of the descriptor form, which the flock command line shares:
- * descriptor_acquire(); descriptor_offer(); descriptor_confirm().  The first two
- * return false if the call must end with its status; the reason has been
+ * descriptor_acquire(); descriptor_offer(); descriptor_confirm().  The first
+ * two return false if the call must end with its status; the reason has been
  * printed.  A fatal signal ends the process in either of them.
  */
 #ifndef DESCRIPTOR_H

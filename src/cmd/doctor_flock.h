@@ -6,7 +6,8 @@
 struct doctor_finding;
 struct options;
 
-/* Report which flock a shell runs, and if NAME is a path, where it is locked. */
+/* Report which flock a shell runs, and if NAME is a path, where it is locked.
+ */
 void doctor_flock_examine(const struct options *o,
     void (*found)(void *arg, const struct doctor_finding *), void *arg);
 

@@ -116,9 +116,10 @@ lock_and_run(const struct options *o)
 
 	if (!descriptor_acquire(&call)) {
 		if (call.conflict && o->flock.verbose)
-			message_always(NULL,
-			    o->wait_ms == 0 ? "failed to get lock"
-					    : "timeout while waiting to get lock");
+			message_always(
+			    NULL, o->wait_ms == 0
+				      ? "failed to get lock"
+				      : "timeout while waiting to get lock");
 		return call.status;
 	}
 	if (!descriptor_offer(&call))

@@ -247,14 +247,16 @@ options_flock_choose(struct options *o, struct options_memory *m)
 		return -1;
 	if (o->flock.file != NULL && selective)
 		patterns_resolve(m->path, o->flock.file);
-	o->flock.local = (o->unlock && o->flock.byte_range == NULL) ||
-			 (selective && !patterns_match(o->flock.paths, m->path));
+	o->flock.local =
+	    (o->unlock && o->flock.byte_range == NULL) ||
+	    (selective && !patterns_match(o->flock.paths, m->path));
 	o->flock.wrapped = options_variable("NETFLOCK_WRAPPED") != NULL;
 	if (o->flock.local)
 		return 0;
 	if (o->flock.byte_range == NULL)
-		return o->flock.file != NULL ? options_flock_open(o, &m->failure)
-					     : 0;
+		return o->flock.file != NULL
+			   ? options_flock_open(o, &m->failure)
+			   : 0;
 	return options_refuse(m,
 	    "option '%.60s' is not supported: netflock has no fcntl or "
 	    "byte-range locks; leave this path out of flock-paths",

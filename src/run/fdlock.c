@@ -237,8 +237,8 @@ fdlock_acquire(const struct options *o, struct job *job,
 	if (result == RESULT_OK && !l->repeated)
 		result = acquire(o, job, request, f);
 	if (result != RESULT_OK)
-		fdlock_cancel(l, result != RESULT_FAILED &&
-				     result != RESULT_SENT_HOME);
+		fdlock_cancel(
+		    l, result != RESULT_FAILED && result != RESULT_SENT_HOME);
 	return result;
 }
 

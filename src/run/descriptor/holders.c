@@ -46,11 +46,11 @@ struct holders {
 	const struct marker *marker;
 	struct witness *witness; /* each process has its own */
 	enum marker_state state;
-	bool closed;	     /* the last copy of the descriptor is */
+	bool closed;	     /* no copy of the descriptor is left */
 	char path[PATH_MAX]; /* of the file; "": it does not name the lock */
 	/* The main process has left the job; its orphans are not in it. */
 	bool main_left;
-	bool remote; /* a test of the marker can hang */
+	bool remote;		      /* a test of the marker can hang */
 	struct tree_process launched; /* the command, once it is ... */
 	_Atomic bool announced;
 	_Atomic int wstatus;
@@ -417,7 +417,7 @@ holders_begin(struct workload *w, const char *name, bool by_path)
 		    "lost, the job cannot be stopped");
 }
 
-/* The command inherits its limits unchanged, and is tagged only to be stopped. */
+/* The command keeps its limits, and is tagged only to be stopped. */
 int
 holders_expect_command(struct workload *w, bool waits, struct failure *f)
 {

@@ -88,8 +88,8 @@ witness_load(struct witness *w)
 	line = strstr(text, " FLOCK ");
 	if (line == NULL || strstr(line, " READ 0 ") != NULL)
 		line = "";
-	snprintf(w->lock, sizeof(w->lock), "%.*s", (int)strcspn(line, "\n"),
-	    line);
+	snprintf(
+	    w->lock, sizeof(w->lock), "%.*s", (int)strcspn(line, "\n"), line);
 	return true;
 }
 

@@ -4,12 +4,14 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/proc.h"
 
 /* If /proc does not say what is open: no shell uses higher numbers. */
 #define BLIND_MAX 4096
+#define LOW_MAX 256
 
 void
 descriptors_null(int count)
@@ -25,28 +27,39 @@ descriptors_null(int count)
 		close(fd);
 }
 
-static void
+/* Returns whether FD was open. */
+static bool
 close_if_inherited(int fd)
 {
 	int flags = fcntl(fd, F_GETFD);
 
 	if (fd > 2 && flags != -1 && !(flags & FD_CLOEXEC))
 		close(fd);
+	return flags != -1;
 }
 
+/*
+ * Since Linux 6.2 the size of the directory is the number of descriptors.
+ * Trying the low numbers is then much faster than reading it.
+ */
 void
 descriptors_close_inherited(void)
 {
 	struct proc_listing all;
-	int fd;
+	struct stat st = { 0 };
+	int fd, found = 0;
 
 	if (!proc_list(&all, "self/fd")) {
 		for (fd = 3; fd < BLIND_MAX; fd++)
 			close_if_inherited(fd);
 		return;
 	}
-	while ((fd = proc_next(&all)) != -1)
-		close_if_inherited(fd);
+	(void)fstat(all.fd, &st);
+	for (fd = 0; found < st.st_size && fd < LOW_MAX; fd++)
+		found += close_if_inherited(fd);
+	if (found == 0 || found != st.st_size)
+		while ((fd = proc_next(&all)) != -1)
+			close_if_inherited(fd);
 	proc_end(&all);
 }
 

@@ -67,7 +67,7 @@ in_own_system() {
 		mkdir -p /usr/local/libexec/netflock && ln -sf ../../bin/netflock /usr/local/libexec/netflock/flock
 		PATH=/usr/local/libexec/netflock:\$PATH
 		$calls
-		{ $(shown flock-divert); } >/dev/null 2>&1
+		{ $(block flock-divert); } >/dev/null 2>&1
 		$calls
 		flock $file.local sh -c 'readlink /proc/\$PPID/exe'"
 	release_holder

@@ -5,9 +5,9 @@
  * usage: inject EVENTS ROLES FAULT COMMAND [ARG]...
  *
  * ROLES names the processes, each the child of the one before: "front,keeper".
- * A thread is called "renewal", a child of vfork(2) "command", and so is the
- * first child of the role "flock"; whoever is the second of its name has a 2
- * behind it.  Each counts its own system calls, from its exec or fork on; what
+ * A thread is called "renewal", a child of vfork(2) "command"; whoever is the
+ * second of its name has a 2 behind it.
+ * Each counts its own system calls, from its exec or fork on; what
  * it executes itself is let go.  FAULT is what becomes of the Nth one:
  *
  *     "keeper 37 kill 0"       its process is killed before it
@@ -57,7 +57,6 @@ struct task {
 	char role[16]; /* "": its parent has not told us yet */
 	bool stands;   /* and it waits for that */
 	long calls;
-	int children;
 	bool hit;	   /* the fault is in the call under way */
 	int64_t resume_at; /* ms; 0: it is not being delayed */
 };
@@ -122,8 +121,7 @@ name_of_child(const struct task *parent, int event)
 {
 	if (event == PTRACE_EVENT_CLONE)
 		return "renewal";
-	if (event == PTRACE_EVENT_VFORK ||
-	    (strcmp(parent->role, "flock") == 0 && parent->children == 0))
+	if (event == PTRACE_EVENT_VFORK)
 		return "command";
 	for (int i = 0; i < 3 && roles[i] != NULL; i++)
 		if (strncmp(parent->role, roles[i], strlen(roles[i])) == 0 &&
@@ -144,7 +142,6 @@ give_name(struct task *parent, int event)
 
 	ptrace(PTRACE_GETEVENTMSG, parent->pid, NULL, &pid);
 	child = find((pid_t)pid);
-	parent->children++;
 	for (i = 0; i < TASKS - 1 && names[i][0] != '\0'; i++)
 		count += strcmp(names[i], name) == 0;
 	snprintf(names[i], sizeof(names[i]), "%s", name);

@@ -66,7 +66,7 @@ fails() {
 	fails 78 no-master why=@unknown-master server="$(address x)" name=web -- -u "$sentinel/web"
 	try doctor -u "$sentinel/web"
 	assert_status 1
-	assert_output_matches "^problem +reach: [^;]* knows no master called 'web' \(see its 'sentinel monitor' line\); the URL is from: command line$"
+	assert_output_matches "^problem +reach: [^;]* knows no master called 'web' \(see its 'sentinel monitor' line\); the URL is from: command line"$'\n'
 	fails 78 no-master why=@no-sentinel server="$(address a)" -- -u "redis+sentinel://$(address a)/db"
 }
 

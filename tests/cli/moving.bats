@@ -43,7 +43,8 @@ excludes() {
 # in_own_system SCRIPT: with private copies of the directories that the recipe changes, and without our variables.
 in_own_system() {
 	run --separate-stderr unshare --mount env -u NETFLOCK_URL -u NETFLOCK_CONFIG PATH=/usr/local/bin:/usr/bin:/bin sh -ec '
-		mkdir "$0/layers" && mount -t tmpfs layers "$0/layers"
+		mkdir "$0/layers"
+		mount -t tmpfs layers "$0/layers"
 		for directory in /etc /usr /var; do
 			mkdir "$0/layers$directory" "$0/layers$directory.work"
 			mount -t overlay -o "lowerdir=$directory,upperdir=$0/layers$directory,workdir=$0/layers$directory.work" own "$directory"
@@ -64,7 +65,8 @@ in_own_system() {
 	hold "$file.local"
 	in_own_system "cp '$BATS_TEST_TMPDIR/conf' /etc/netflock.conf
 		install -D '$NETFLOCK' /usr/local/bin/netflock
-		mkdir -p /usr/local/libexec/netflock && ln -sf ../../bin/netflock /usr/local/libexec/netflock/flock
+		mkdir -p /usr/local/libexec/netflock
+		ln -sf ../../bin/netflock /usr/local/libexec/netflock/flock
 		PATH=/usr/local/libexec/netflock:\$PATH
 		$calls
 		{ $(block flock-divert); } >/dev/null 2>&1

@@ -43,7 +43,7 @@ MUTANTS = [
      ["interop/flock_paths: never runs itself"]),
     ("link: the marker is not deferred", "run/fdlock.c", "mark", "o->flock.file != NULL", "false",
      ["interop/flock_trouble: fcntl locks are independent"]),
-    ("link: a hidden daemon does not keep the lock", "run/descriptor/witness.c", "witness_update", "!marker_exists(&marker)", "true",
+    ("link: a hidden daemon does not keep the lock", "run/descriptor/witness.c", "witness_update", "!marker_exists(marker)", "true",
      ["interop/flock_own: a daemon that /proc hides"]),
     ("link: deleting the file frees the lock of a running job", "run/descriptor/holders.c", "is_abandoned",
      "workload_main_status(w) != OBSERVER_RUNNING", "true", ["interop/flock_own: removing the file does not free the lock"]),

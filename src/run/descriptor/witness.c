@@ -54,7 +54,6 @@ witness_begin(struct witness *w, int fd)
 		return -1;
 	*w = (struct witness){ .deferred = transfer(ends[1], &fd, 0),
 		.socket = ends[0],
-		.copy = -1,
 		.process.pidfd = -1 };
 	close(ends[1]);
 	if (w->deferred)
@@ -63,12 +62,25 @@ witness_begin(struct witness *w, int fd)
 	return -1;
 }
 
-static bool
-receive_copy(struct witness *w)
+/*
+ * A descriptor of the description, or -1.  It is closed soon: a keeper that
+ * hangs with one would keep the lock after the front has taken over.
+ */
+static int
+borrow(struct witness *w)
 {
-	if (w->deferred && w->copy == -1)
-		w->deferred = transfer(w->socket, &w->copy, MSG_PEEK);
-	return w->deferred;
+	int fd = -1;
+
+	if (w->deferred)
+		w->deferred = transfer(w->socket, &fd, MSG_PEEK);
+	return fd;
+}
+
+static void
+put_back(int fd)
+{
+	if (fd != -1)
+		close(fd);
 }
 
 /*
@@ -81,10 +93,12 @@ witness_load(struct witness *w)
 {
 	char text[4096];
 	const char *line;
+	int fd = borrow(w);
 
-	if (!receive_copy(w))
+	if (!w->deferred)
 		return false;
-	proc_read(PROC_PATH("self/fdinfo/%d", w->copy), text, sizeof(text));
+	proc_read(PROC_PATH("self/fdinfo/%d", fd), text, sizeof(text));
+	put_back(fd);
 	line = strstr(text, " FLOCK ");
 	if (line == NULL || strstr(line, " READ 0 ") != NULL)
 		line = "";
@@ -189,11 +203,9 @@ give_up(struct witness *w)
 {
 	int received = -1;
 
-	fcntl(w->copy, F_SETSIG, 0);
 	transfer(w->socket, &received, 0);
-	if (received != -1)
-		close(received);
-	close(w->copy);
+	fcntl(received, F_SETSIG, 0);
+	put_back(received);
 	w->deferred = false;
 	forget(w);
 }
@@ -210,30 +222,50 @@ is_open_unmarked(struct witness *w, int likely_fd)
 	return w->deferred;
 }
 
+static bool
+is_requested(struct witness *w)
+{
+	int fd = borrow(w);
+	bool requested = fcntl(fd, F_GETSIG) == REQUESTED;
+
+	put_back(fd);
+	return requested;
+}
+
+/* A failure also answers a request. */
+static bool
+place(struct witness *w, struct marker marker)
+{
+	bool placed;
+
+	marker.fd = borrow(w);
+	placed = marker_place(&marker) == 0;
+	if (!placed)
+		fcntl(marker.fd, F_SETSIG, DEFERRED);
+	put_back(marker.fd);
+	return placed;
+}
+
 bool
 witness_update(struct witness *w, const struct witness_facts *facts)
 {
-	struct marker marker = *facts->marker;
-	bool requested;
+	const struct marker *marker = facts->marker;
+	bool requested = w->deferred && is_requested(w);
 
-	if (!receive_copy(w))
-		return marker_exists(&marker);
-	requested = fcntl(w->copy, F_GETSIG) == REQUESTED;
+	if (!w->deferred)
+		return marker_exists(marker);
 	if (!requested && find(w, facts))
 		return true;
-	marker.fd = w->copy;
-	if (marker_place(&marker) == -1) {
-		fcntl(w->copy, F_SETSIG, DEFERRED);
-		return requested || is_open_unmarked(w, facts->marker->fd);
-	}
+	if (!place(w, *marker))
+		return requested || is_open_unmarked(w, marker->fd);
 	if (requested)
-		marker_advance(&marker, facts->state);
+		marker_advance(marker, facts->state);
 	give_up(w);
-	if (!marker_exists(&marker)) {
-		marker_remove(facts->marker);
+	if (!marker_exists(marker)) {
+		marker_remove(marker);
 		return false;
 	}
-	marker_advance(&marker, facts->state);
+	marker_advance(marker, facts->state);
 	return true;
 }
 

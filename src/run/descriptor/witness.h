@@ -25,7 +25,6 @@
 struct witness {
 	bool deferred;
 	int socket;
-	int copy;      /* this process's descriptor of the description; or -1 */
 	char lock[96]; /* its lock in fdinfo; "" if that does not identify it */
 	struct observer process; /* its pidfd tells when to update */
 };

@@ -136,14 +136,20 @@ descriptor_cancel(struct descriptor_call *call, int error)
 }
 
 int
+descriptor_finish(struct descriptor_call *call)
+{
+	int error = descriptor_confirm(call);
+
+	return error == 0 ? STATUS_OK : descriptor_cancel(call, error);
+}
+
+int
 cmd_descriptor(const struct options *o)
 {
 	static struct job job; /* lives as long as the process */
 	struct descriptor_call call = { .o = o, .job = &job };
-	int error;
 
 	if (!descriptor_acquire(&call) || !descriptor_offer(&call))
 		return call.status;
-	error = descriptor_confirm(&call);
-	return error == 0 ? STATUS_OK : descriptor_cancel(&call, error);
+	return descriptor_finish(&call);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * The steps of the descriptor form, which the flock command line shares:
- * descriptor_acquire(); descriptor_offer(); descriptor_confirm().  The first
+ * descriptor_acquire(); descriptor_offer(); descriptor_finish().  The first
  * two return false if the call must end with its status; the reason has been
  * printed.  A fatal signal ends the process in either of them.
  */
@@ -31,5 +31,7 @@ bool descriptor_offer(struct descriptor_call *call);
 int descriptor_confirm(void *arg);
 /* Instead: cancel the offer, and report ERROR.  Returns the exit status. */
 int descriptor_cancel(struct descriptor_call *call, int error);
+/* Without a command: confirm, or else cancel.  Returns the exit status. */
+int descriptor_finish(struct descriptor_call *call);
 
 #endif

@@ -112,7 +112,6 @@ lock_and_run(const struct options *o)
 	static struct job job; /* lives as long as the process */
 	struct descriptor_call call = { .o = o, .job = &job };
 	int64_t began = deadline_now();
-	int error;
 
 	if (!descriptor_acquire(&call)) {
 		if (call.conflict && o->flock.verbose)
@@ -126,10 +125,7 @@ lock_and_run(const struct options *o)
 		return call.status;
 	if (o->flock.verbose)
 		report_acquired(o, deadline_now() - began);
-	if (o->argv != NULL)
-		return run_command(&call);
-	error = descriptor_confirm(&call);
-	return error == 0 ? STATUS_OK : descriptor_cancel(&call, error);
+	return o->argv != NULL ? run_command(&call) : descriptor_finish(&call);
 }
 
 /* Returns only if there is no other flock, or with the status of a failure. */
@@ -160,8 +156,7 @@ run_system_flock(const struct options *o)
 static int
 lock_locally(const struct options *o)
 {
-	bool delegated =
-	    o->flock.failed == 0 && (!o->unlock || o->flock.byte_range != NULL);
+	bool delegated = o->flock.failed == 0 && !o->unlock;
 	int status = delegated ? run_system_flock(o) : STATUS_OK;
 	static struct options opened; /* the job refers to it */
 	struct failure f;

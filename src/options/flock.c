@@ -232,6 +232,9 @@ options_flock_read(struct options *o, struct options_memory *m)
 	/* -n wins over -w. */
 	if (options_given(m, OPTION_NONBLOCK))
 		set(m, OPTION_WAIT, 0);
+	/* A call with a byte range is delegated or refused, also with -u. */
+	if (o->flock.byte_range != NULL)
+		m->values[OPTION_UNLOCK] = (struct options_value){ 0 };
 	o->flock.argv = m->argv;
 	m->flock_valid = read_operands(o, m) == 0;
 	return m->flock_valid ? 0 : -1;
@@ -248,8 +251,7 @@ options_flock_choose(struct options *o, struct options_memory *m)
 	if (o->flock.file != NULL && selective)
 		patterns_resolve(m->path, o->flock.file);
 	o->flock.local =
-	    (o->unlock && o->flock.byte_range == NULL) ||
-	    (selective && !patterns_match(o->flock.paths, m->path));
+	    o->unlock || (selective && !patterns_match(o->flock.paths, m->path));
 	o->flock.wrapped = options_variable("NETFLOCK_WRAPPED") != NULL;
 	if (o->flock.local)
 		return 0;

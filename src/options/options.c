@@ -163,8 +163,7 @@ parse(struct options *o, struct options_memory *m)
 {
 	int result = read_command_line(o, m);
 	bool connects = (o->command->groups & OPTIONS_CONNECTION) != 0 &&
-			(!options_given(m, OPTION_UNLOCK) ||
-			    o->flock.byte_range != NULL);
+			!options_given(m, OPTION_UNLOCK);
 
 	if (result != 0)
 		return result == 1 ? 0 : -1;

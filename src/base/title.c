@@ -2,7 +2,6 @@
 #include "base/title.h"
 
 #include <limits.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
@@ -42,21 +41,21 @@ title_publish(void)
 		memcpy(original, copy, size);
 }
 
+/* Without printf, which would cost a new keeper eight page faults. */
 static void
 set(const char *name, pid_t command)
 {
-	char suffix[16] = "";
-	size_t len = 0;
+	char suffix[21] = " ";
+	size_t len =
+	    command != 0 ? 1 + number_format(suffix + 1, (uint64_t)command) : 0;
 
 	prctl(PR_SET_NAME, name);
-	if (command != 0)
-		len = (size_t)snprintf(
-		    suffix, sizeof(suffix), " %d", (int)command);
 	if (len >= size)
 		return;
 	/* In a short command line the name is cut, never the number. */
 	memset(original, 0, size);
-	snprintf(original, size, "%.*s%s", (int)(size - len - 1), name, suffix);
+	memcpy(mempcpy(original, name, strnlen(name, size - len - 1)), suffix,
+	    len);
 }
 
 void

@@ -127,6 +127,16 @@ assert_name() {
 	assert_status 0
 }
 two_of_ours() { [ "$(ours | wc -l)" = 2 ]; }
+
+# Release 1.1.0 pings this address, which has the FNV-1a hash of the name.
+@test "the address of a keeper's ping socket is the released one" {
+	exec 9>"$FILE"
+	"$NETFLOCK" --name ping-address 9 3>&- 4>&-
+	grep -q ' @netflock/ca6fe7577547821c/0$' /proc/net/unix
+	"$NETFLOCK" --unlock 9
+	exec 9>&-
+}
+
 # A pending connection has the address of the listener.
 pinged_or_gone() { [ "$(grep -c '@netflock/.*/11$' /proc/net/unix)" -ge 2 ] || process_gone "$1"; }
 

@@ -104,6 +104,32 @@ let_go() { : >"$S.go"; }
 	wait_until none_of_ours
 }
 
+@test "the keeper closes inherited descriptors of any number and keeps its own, also without close_range" {
+	local prefix count
+	mkfifo "$S.pipe"
+	for prefix in "" '"$TOOLS/refuse" ENOSYS close_range --'; do
+		# With 200 more, netflock's own descriptors are between inherited ones.
+		for count in 0 200; do
+			rm -f "$S.eof" "$S.token"
+			background sh -c 'cat <"$S.pipe"; : >"$S.eof"'
+			local reader=$PID
+			background bash -c 'token=$(exec 900>"$S.pipe"
+				for fd in $(seq 3 "$0"); do eval "exec $fd>&900"; done
+				'"$prefix"' "$NETFLOCK" acquire --pid $$ "$lock") || exit
+				echo "$token" >"$S.token"; exec sleep 1000' "$count"
+			wait_for_line "$S.token" .
+			TOKEN=$(<"$S.token")
+			wait_for_file "$S.eof"
+			is_held || fail "not held"
+			"$NETFLOCK" reset -q -w "$(stretch 5000)ms" "$lock"
+			finish "$PID"
+			assert_status 143
+			finish "$reader"
+			wait_until none_of_ours
+		done
+	done
+}
+
 @test "the terminal hangs up: a script that goes on keeps its lock" {
 	terms 1200
 	printf '%s\n' 'trap "" HUP' 'token=$("$NETFLOCK" acquire '"$TERMS"' --pid $$ "$lock") || exit' 'echo "$token" >"$S.token"; echo ready' "$STAY" \

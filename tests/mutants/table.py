@@ -383,6 +383,11 @@ MUTANTS = [
      ["cli/scripts: a keeper killed with -9"]),
     ("a keeper keeps its script's descriptors", "run/background.c", "keep", "descriptors_close_inherited();", "",
      ["cli/scripts: none of the script's descriptors"]),
+    ("a keeper keeps high descriptors", "run/workload/descriptors.c", "descriptors_close_inherited", "fd, ~0U, 0", "fd, fd, 0",
+     ["cli/scripts: inherited descriptors of any number"]),
+    ("a keeper closes its own high descriptors", "run/workload/descriptors.c", "descriptors_close_inherited",
+     "close_if_inherited(fd) ? 0 : unused + 1", "unused + 1 + 0 * close_if_inherited(fd)",
+     ["cli/scripts: inherited descriptors of any number"]),
     ("a keeper takes along the word that its successor needs", "run/workload/script.c", "script_told", "MSG_DONTWAIT | MSG_PEEK", "MSG_DONTWAIT",
      ["cli/scripts: as it hears that the script has its token"]),
 

@@ -4,14 +4,18 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
-#include <sys/stat.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "base/proc.h"
 
 /* If /proc does not say what is open: no shell uses higher numbers. */
 #define BLIND_MAX 4096
-#define LOW_MAX 256
+/*
+ * A new descriptor gets the lowest free number, so none of ours follows this
+ * many free ones.  netflock never has that many open, even with a quorum.
+ */
+#define GAP 64
 
 void
 descriptors_null(int count)
@@ -38,28 +42,24 @@ close_if_inherited(int fd)
 	return flags != -1;
 }
 
-/*
- * Since Linux 6.2 the size of the directory is the number of descriptors.
- * Trying the low numbers is then much faster than reading it.
- */
+/* Reading /proc/self/fd is much slower, but close_range(2) needs Linux 5.9. */
 void
 descriptors_close_inherited(void)
 {
 	struct proc_listing all;
-	struct stat st = { 0 };
-	int fd, found = 0;
+	int fd = 3;
 
+	for (int unused = 0; unused < GAP; fd++)
+		unused = close_if_inherited(fd) ? 0 : unused + 1;
+	if (syscall(SYS_close_range, fd, ~0U, 0) == 0)
+		return;
 	if (!proc_list(&all, "self/fd")) {
-		for (fd = 3; fd < BLIND_MAX; fd++)
-			close_if_inherited(fd);
+		while (fd < BLIND_MAX)
+			close_if_inherited(fd++);
 		return;
 	}
-	(void)fstat(all.fd, &st);
-	for (fd = 0; found < st.st_size && fd < LOW_MAX; fd++)
-		found += close_if_inherited(fd);
-	if (found == 0 || found != st.st_size)
-		while ((fd = proc_next(&all)) != -1)
-			close_if_inherited(fd);
+	while ((fd = proc_next(&all)) != -1)
+		close_if_inherited(fd);
 	proc_end(&all);
 }
 

@@ -439,6 +439,47 @@ another_keeper() { [ -n "$(the_keeper)" ] && [ "$(the_keeper)" != "$1" ]; }
 	goes_on
 }
 
+@test "a slow search of the host for orphans does not delay KILL, for --pid and for a descriptor" {
+	local form idle=()
+	# While the worker has its file locked, the search takes 100 ms for each process, and counts them.
+	cat >"$S.c" <<-'END'
+		#include <fcntl.h>
+		#include <stdlib.h>
+		#include <sys/file.h>
+		#include <sys/syscall.h>
+		#include <unistd.h>
+
+		pid_t
+		getpgid(pid_t pid)
+		{
+			int fd = open(getenv("EXAMINED"), O_WRONLY | O_APPEND);
+
+			if (flock(fd, LOCK_EX | LOCK_NB) == -1 && write(fd, "\n", 1) == 1)
+				usleep(100000);
+			close(fd);
+			return syscall(SYS_getpgid, pid);
+		}
+	END
+	export EXAMINED=$S.examined
+	for _ in $(seq 30); do
+		background sleep 1000
+		idle+=("$PID")
+	done
+	for form in 'acquire -k 500ms --pid $$ "$lock"' '-k 500ms --name "$lock" 9'; do
+		: >"$EXAMINED"
+		rm -f "$S.progress"
+		shimmed background sh -c 'exec 9>"$S.file"; "$NETFLOCK" '"$form"' >/dev/null || exit
+			flock "$EXAMINED" "$TOOLS/worker" ignore "$S.progress"; true'
+		wait_until test -s "$S.progress"
+		"$NETFLOCK" reset -q -w 1m "$lock"
+		finish "$PID"
+		assert_between "$(wc -l <"$EXAMINED")" 0 15 "processes examined before the worker was dead, with $form"
+		wait_until none_of_ours
+	done
+	kill "${idle[@]}"
+	for PID in "${idle[@]}"; do finish "$PID"; done
+}
+
 @test "a keeper that cannot read at first whether the script has its token goes on" {
 	cat >"$S.c" <<-'END'
 		#define _GNU_SOURCE

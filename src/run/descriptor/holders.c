@@ -227,9 +227,8 @@ search(struct workload *w, int signal, tree_found *found, void *arg)
 	if (likely->count > 1)
 		workload_walk(w, likely, signal);
 	report(&s);
-	if (w->stopping && !w->holders->main_left &&
-	    (signal != 0 || s.count == 0))
-		lineage_collect(&w->lineage, likely, NULL, NULL);
+	if (!w->holders->main_left && (signal != 0 || s.count == 0))
+		workload_find_orphans(w, likely, signal, NULL, NULL);
 	report(&s);
 	if (w->ended)
 		return s.count;

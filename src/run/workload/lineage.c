@@ -103,8 +103,8 @@ is_orphan(const struct lineage *l, const struct tree_process *p)
 }
 
 void
-lineage_collect(
-    const struct lineage *l, struct tree *t, tree_found *found, void *arg)
+lineage_collect(const struct lineage *l, struct tree *t, int64_t until,
+    tree_found *found, void *arg)
 {
 	struct proc_listing all;
 	struct tree_process p;
@@ -112,7 +112,7 @@ lineage_collect(
 
 	if (l->tag == 0 || !proc_list(&all, "."))
 		return;
-	while ((pid = proc_next(&all)) != -1) {
+	while ((pid = proc_next(&all)) != -1 && deadline_now() < until) {
 		if (!is_related(l, pid) || !tree_identify(pid, &p) ||
 		    tree_find(t, &p) != NULL || !is_orphan(l, &p))
 			continue;

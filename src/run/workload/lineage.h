@@ -38,8 +38,11 @@ void lineage_leave(void);
  * steps of it; without this call none is.
  */
 void lineage_walked(struct lineage *l);
-/* Add the job's orphans and their descendants to T, and pass them to FOUND. */
-void lineage_collect(
-    const struct lineage *l, struct tree *t, tree_found *found, void *arg);
+/*
+ * Add the job's orphans and their descendants to T, and pass them to FOUND.
+ * This examines every process of the host, but ends at the instant UNTIL.
+ */
+void lineage_collect(const struct lineage *l, struct tree *t, int64_t until,
+    tree_found *found, void *arg);
 
 #endif

@@ -88,8 +88,8 @@ search(struct workload *w, int signal, tree_found *found, void *arg)
 {
 	size_t before = w->known->count;
 
-	if (w->stopping && (signal != 0 || before == 1 || w->spare_daemons))
-		lineage_collect(&w->lineage, w->known, found, arg);
+	if (signal != 0 || before == 1 || w->spare_daemons)
+		workload_find_orphans(w, w->known, signal, found, arg);
 	return (int)(w->known->count - before);
 }
 

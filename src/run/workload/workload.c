@@ -132,6 +132,18 @@ workload_walk(struct workload *w, struct tree *t, int signal)
 	return tree_walk(t, signal != 0 ? tag : NULL, &w->lineage);
 }
 
+/* design.md: known processes first */
+void
+workload_find_orphans(struct workload *w, struct tree *t, int signal,
+    tree_found *found, void *arg)
+{
+	bool complete = signal == 0 || signal == SIGKILL;
+
+	if (w->stopping)
+		lineage_collect(&w->lineage, t,
+		    complete ? DEADLINE_NEVER : w->search_until, found, arg);
+}
+
 /*
  * Returns whether anything could be seen.  A process that is signalled may end,
  * and what it has started may then be out of reach: so we try to see all first.
@@ -227,6 +239,7 @@ workload_kill(struct workload *w, int64_t until)
 {
 	int left = 0;
 
+	w->search_until = 0;
 	if (!w->kind->adopted)
 		freeze(w, until);
 	for (int walks = 0; walks < 2 && left == 0; walks++) {

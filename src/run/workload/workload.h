@@ -106,6 +106,10 @@ void workload_terminate(struct workload *w, int signal, int64_t kill_at);
  */
 bool workload_walk(struct workload *w, struct tree *t, int signal);
 
+/* For search(): once the job is being stopped, add its orphans to T. */
+void workload_find_orphans(struct workload *w, struct tree *t, int signal,
+    tree_found *found, void *arg);
+
 /*
  * KILL every process and reap, without waiting.  Returns how many are left
  * (design.md: two empty walks).  A job that keeps forking is chased until UNTIL.

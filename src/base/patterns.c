@@ -2,6 +2,7 @@
 #include "base/patterns.h"
 
 #include <fnmatch.h>
+#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,7 +19,8 @@ separator(const char *p)
 {
 	bool mark = *p == ',' || *p == ':';
 
-	if (mark && (p[1] == '/' || p[1] == '\0' || utf8_spaces(p + 1) > 0))
+	if (mark && (p[1] == '/' || p[1] == '*' || p[1] == '\0' ||
+			utf8_spaces(p + 1) > 0))
 		return 1;
 	return utf8_spaces(p);
 }
@@ -101,24 +103,41 @@ patterns_resolve(char dst[static PATH_MAX], const char *path)
 	}
 }
 
+/* Whether PATH is the target of a file that HEAD names, followed by TAIL. */
 static bool
-matches_resolved(char *pattern, const char *path)
+matches_target(const char *head, const char *tail, const char *path)
 {
-	size_t literal = strcspn(pattern, "*?[\\"), len;
-	char resolved[PATH_MAX], *slash = memrchr(pattern, '/', literal);
+	char target[PATH_MAX];
+	glob_t found = { 0 };
+	bool match = false;
 
-	if (pattern[literal] == '\0') {
-		patterns_resolve(resolved, pattern);
-		return strcmp(resolved, path) == 0;
+	(void)glob(head, GLOB_NOCHECK | GLOB_NOSORT, NULL, &found);
+	for (size_t i = 0; i < found.gl_pathc && !match; i++) {
+		size_t len;
+
+		patterns_resolve(target, found.gl_pathv[i]);
+		len = strcmp(target, "/") == 0 ? 0 : strlen(target);
+		match = strncmp(target, path, len) == 0 &&
+			fnmatch(tail, path + len, 0) == 0;
 	}
-	if (slash == NULL || slash == pattern)
-		return false;
-	*slash = '\0';
-	patterns_resolve(resolved, pattern);
-	*slash = '/';
-	len = strcmp(resolved, "/") == 0 ? 0 : strlen(resolved);
-	return strncmp(resolved, path, len) == 0 &&
-	       fnmatch(slash, path + len, 0) == 0;
+	globfree(&found);
+	return match;
+}
+
+/* Any component of an absolute pattern may name a symbolic link. */
+static bool
+matches_resolved(const char *pattern, const char *path)
+{
+	char head[PATH_MAX];
+
+	for (const char *tail = pattern; *tail == '/';) {
+		tail = strchrnul(tail + 1, '/');
+		snprintf(
+		    head, sizeof(head), "%.*s", (int)(tail - pattern), pattern);
+		if (matches_target(head, tail, path))
+			return true;
+	}
+	return false;
 }
 
 bool

@@ -12,7 +12,7 @@
 
 /* Whether LIST has a pattern, and each of them can match an absolute path. */
 bool patterns_are_valid(const char *list);
-/* PATH is canonical.  Symbolic links before a wildcard are resolved. */
+/* PATH is canonical.  Symbolic links that a pattern names are resolved. */
 bool patterns_match(const char *list, const char *path);
 /* As realpath(3), but PATH need not exist.  DST must not be PATH. */
 void patterns_resolve(char dst[static PATH_MAX], const char *path);

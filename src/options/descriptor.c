@@ -61,6 +61,8 @@ options_descriptor_path(const struct options *o, struct options_memory *m)
 				 "descriptor %d is not open: redirect it to "
 				 "the lock file, or give a COMMAND",
 				 o->fd);
+	if (o->flock.called && o->unlock) /* that must work without /proc */
+		return 0;
 	n = readlink(PROC_FD_PATH(o->fd), m->path, sizeof(m->path) - 1);
 	if (n == -1)
 		return failure_set(&m->failure, STATUS_OS,

@@ -251,7 +251,8 @@ options_flock_choose(struct options *o, struct options_memory *m)
 	if (o->flock.file != NULL && selective)
 		patterns_resolve(m->path, o->flock.file);
 	o->flock.local =
-	    o->unlock || (selective && !patterns_match(o->flock.paths, m->path));
+	    o->unlock ||
+	    (selective && !patterns_match(o->flock.paths, m->path));
 	o->flock.wrapped = options_variable("NETFLOCK_WRAPPED") != NULL;
 	if (o->flock.local)
 		return 0;

@@ -15,7 +15,7 @@
 
 /*
  * How long even -n waits where flock(2) would have succeeded: for a concurrent
- * call on the same description, and for a conversion to a shared lock.
+ * call on the same description, and for a conversion.
  */
 #define GRACE_MS 1000
 /* An unreachable server must not delay --unlock until the lease ends. */
@@ -71,8 +71,8 @@ release(const struct marker *held)
 
 /*
  * The description has a lock already.  As with flock(2), a conversion is not
- * atomic.  The local lock is downgraded in place, so that no waiter on this
- * host gets in between.  RETRY: the old lock is released.
+ * atomic.  The local lock is converted in place if possible, so that no waiter
+ * on this host gets in between.  RETRY: the old lock is released.
  */
 static enum result
 convert(const struct options *o, struct fdlock *l, const struct marker *held,
@@ -86,11 +86,11 @@ convert(const struct options *o, struct fdlock *l, const struct marker *held,
 		return RESULT_FAILED;
 	}
 	/* util-linux's flock -u may have removed the local lock. */
-	l->repeated =
-	    marker_tag(held) == tag_of(o) && try_locally(o, l, f) == RESULT_OK;
+	l->converted = try_locally(o, l, f) == RESULT_OK;
+	l->repeated = l->converted && marker_tag(held) == tag_of(o);
 	if (l->repeated)
 		return RESULT_OK;
-	if (o->limit == 1 || try_locally(o, l, f) != RESULT_OK)
+	if (!l->converted)
 		flock(o->fd, LOCK_UN);
 	release(held);
 	return RESULT_RETRY;
@@ -116,6 +116,7 @@ try_marking(const struct options *o, struct fdlock *l, struct failure *f)
 	if (state == MARKER_STALE)
 		return RESULT_OK;
 	marker_remove(&l->marker);
+	l->local = false; /* it is the other call's */
 	return state == MARKER_HELD ? convert(o, l, &other, f) : RESULT_BUSY;
 }
 
@@ -128,35 +129,6 @@ wait_until(const struct options *o, const struct job *job, int64_t least_ms)
 	if (ms < 0)
 		return DEADLINE_NEVER;
 	return job->began + (ms > least_ms ? ms : least_ms) * DEADLINE_MS;
-}
-
-/* Two concurrent calls may both withdraw, so their pauses differ. */
-static enum result
-mark(const struct options *o, struct job *job, struct failure *f)
-{
-	struct backoff backoff = backoff_start(POLL_FIRST, POLL_LIMIT);
-	struct fdlock *l = &job->fdlock;
-
-	/* No earlier call can have marked a file that this one has opened. */
-	if (o->flock.file != NULL && !l->emulated &&
-	    marker_choose(&l->marker, tag_of(o)) == 0 &&
-	    witness_begin(&l->witness, o->fd) == 0)
-		return RESULT_OK;
-	witness_request_marker(o->fd, deadline_now() + RELEASE_TIME);
-	for (;;) {
-		enum result result = try_marking(o, l, f);
-
-		if (result == RESULT_RETRY)
-			continue;
-		if (result != RESULT_BUSY ||
-		    deadline_now() >= wait_until(o, job, GRACE_MS))
-			return result;
-		job->ended_by = signals_sleep(&job->signals, -1,
-		    deadline_now() + POLL_FIRST +
-			l->marker.offset % backoff_next(&backoff));
-		if (job->ended_by != 0)
-			return RESULT_INTERRUPTED;
-	}
 }
 
 static enum result
@@ -181,6 +153,50 @@ wait_locally(const struct options *o, struct job *job, struct failure *f)
 				     : try_locally(o, &job->fdlock, f);
 	}
 	return result;
+}
+
+/* The marker of a waiter would conflict with the fcntl locks of the holder. */
+static enum result
+wait_unmarked(const struct options *o, struct job *job, struct failure *f)
+{
+	struct marker other;
+
+	if (!o->flock.called || job->fdlock.emulated ||
+	    marker_find(&job->fdlock.marker, &other) != MARKER_STALE)
+		return RESULT_OK;
+	return wait_locally(o, job, f);
+}
+
+/* Two concurrent calls may both withdraw, so their pauses differ. */
+static enum result
+mark(const struct options *o, struct job *job, struct failure *f)
+{
+	struct backoff backoff = backoff_start(POLL_FIRST, POLL_LIMIT);
+	struct fdlock *l = &job->fdlock;
+
+	/* No earlier call can have marked a file that this one has opened. */
+	if (o->flock.file != NULL && !l->emulated &&
+	    marker_choose(&l->marker, tag_of(o)) == 0 &&
+	    witness_begin(&l->witness, o->fd) == 0)
+		return RESULT_OK;
+	witness_request_marker(o->fd, deadline_now() + RELEASE_TIME);
+	for (;;) {
+		enum result result = wait_unmarked(o, job, f);
+
+		if (result != RESULT_OK)
+			return result;
+		result = try_marking(o, l, f);
+		if (result == RESULT_RETRY)
+			continue;
+		if (result != RESULT_BUSY ||
+		    deadline_now() >= wait_until(o, job, GRACE_MS))
+			return result;
+		job->ended_by = signals_sleep(&job->signals, -1,
+		    deadline_now() + POLL_FIRST +
+			l->marker.offset % backoff_next(&backoff));
+		if (job->ended_by != 0)
+			return RESULT_INTERRUPTED;
+	}
 }
 
 /* RETRY: another program has the file, and other hosts must not wait for it. */
@@ -216,6 +232,16 @@ acquire(const struct options *o, struct job *job, fdlock_request *request,
 	return result == RESULT_OK ? request(o, job, f) : result;
 }
 
+/* design.md: the local lock stays */
+static bool
+keeps_local_lock(
+    const struct options *o, const struct job *job, enum result result)
+{
+	if (result == RESULT_INTERRUPTED)
+		return o->flock.called && !job->outcome.answered;
+	return result == RESULT_FAILED || result == RESULT_SENT_HOME;
+}
+
 enum result
 fdlock_acquire(const struct options *o, struct job *job,
     fdlock_request *request, struct failure *f)
@@ -227,8 +253,9 @@ fdlock_acquire(const struct options *o, struct job *job,
 	l->emulated = local_is_emulated(o->fd);
 	result = mark(o, job, f);
 	job->outcome.holder.local = result == RESULT_BUSY;
-	/* After a downgrade, a local waiter has the lock for a moment. */
-	if (l->local && wait_until(o, job, 0) < wait_until(o, job, GRACE_MS)) {
+	/* After a conversion, a local waiter has the lock for a moment. */
+	if (l->converted &&
+	    wait_until(o, job, 0) < wait_until(o, job, GRACE_MS)) {
 		patient = *o;
 		patient.nonblock = false;
 		patient.wait_ms = GRACE_MS;
@@ -237,8 +264,7 @@ fdlock_acquire(const struct options *o, struct job *job,
 	if (result == RESULT_OK && !l->repeated)
 		result = acquire(o, job, request, f);
 	if (result != RESULT_OK)
-		fdlock_cancel(
-		    l, result != RESULT_FAILED && result != RESULT_SENT_HOME);
+		fdlock_cancel(l, !keeps_local_lock(o, job, result));
 	return result;
 }
 

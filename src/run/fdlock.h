@@ -29,9 +29,10 @@ struct options;
 struct fdlock {
 	struct marker marker;
 	struct witness witness;
-	bool emulated; /* the marker takes the place of flock(2) */
-	bool local;    /* flock(2) was taken for this lock */
-	bool repeated; /* the description already had the lock */
+	bool emulated;	/* the marker takes the place of flock(2) */
+	bool local;	/* flock(2) was taken for this lock */
+	bool converted; /* ... in place of that of an earlier call */
+	bool repeated;	/* the description already had the lock */
 };
 
 /* Acquires the lock on the server, and returns what lock_acquire() does. */
@@ -41,8 +42,8 @@ typedef enum result fdlock_request(
 /*
  * Acquire all parts of JOB->fdlock; the result is as for REQUEST.  A lock of
  * the other mode is released first.  If "repeated" is set afterwards, an
- * earlier keeper has the lock, and nothing remains to be done.  After BUSY,
- * CROWDED or a signal nothing is locked; otherwise flock(2) may be left.
+ * earlier keeper has the lock, and nothing remains to be done.  After BUSY
+ * or CROWDED nothing is locked; otherwise flock(2) may be left.
  */
 enum result fdlock_acquire(const struct options *o, struct job *job,
     fdlock_request *request, struct failure *f);

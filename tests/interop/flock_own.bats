@@ -78,6 +78,19 @@ assert_failure() {
 	release_holder
 }
 
+@test "a signal while another host holds the lock leaves the descriptor unlocked" {
+	hold "$FILE"
+	exec 9>f
+	background "$OURS/flock" 9
+	wait_for_waiters 1 "$FILE"
+	kill "$PID"
+	finish "$PID"
+	assert_status 143
+	"$THEIRS/flock" -n f true
+	exec 9>&-
+	release_holder
+}
+
 @test "the configuration file names the server" {
 	echo "url = $NETFLOCK_URL" >conf
 	# Without a network, the default server cannot answer instead.

@@ -45,6 +45,31 @@ assert_lock() {
 	assert_lock local releases/2/a.lock
 }
 
+@test "a comma or a colon also separates before a star" {
+	share "$PWD/x,*.pid:*.lock $PWD/a\\:*"
+	local path
+	for path in x 1.pid 1.lock a:1; do assert_lock shared "$path"; done
+	assert_lock local y
+}
+
+@test "a wildcard also stands for symbolic links, to files and to directories" {
+	mkdir -p app shop/{1,2} data
+	ln -s ../data/linked app/a.lock
+	ln -s 1 shop/current
+	share "$PWD/app/*.lock $PWD/s*/current/*.lock"
+	assert_lock shared app/a.lock
+	assert_lock shared data/linked
+	assert_lock shared shop/current/new.lock
+	assert_lock local data/other
+	assert_lock local shop/2/new.lock
+}
+
+@test "without /proc, -u releases the local lock" {
+	run --separate-stderr unshare --mount sh -c 'exec 9>f; /usr/bin/flock 9; mount -t tmpfs none /proc
+		ASAN_OPTIONS=detect_leaks=0 "$0" -u 9 && /usr/bin/flock -n f echo free' "$OURS/flock" 3>&- 4>&-
+	assert_output free
+}
+
 @test "-u releases a lock whose path is no longer shared" {
 	share "$PWD/f"
 	run "$OURS/flock" f sh -c 'echo "flock-paths = /nowhere" >conf; "$0" -u 3; "$NETFLOCK" -n "$PWD/f" /usr/bin/flock -n f echo free' \

@@ -66,6 +66,60 @@ compare_conflicts() {
 	compare_conflicts
 }
 
+@test "a signal ends a call that a frozen server has not answered" {
+	be_patient
+	server_stop
+	compare theirs ours <<-'EOF'
+		exec 9>f
+		flock 9 & await grep -q FLOCK /proc/$$/fdinfo/9
+		kill $! 2>/dev/null; wait
+		/usr/bin/flock -n f true; echo "afterwards: $?"
+		---
+		afterwards: 1
+	EOF
+}
+
+@test "no waiter on the same host gets in during a conversion" {
+	be_patient
+	compare_mixed <<-'EOF'
+		for modes in '-s -x' '-s -xn' '-x -s'; do
+			exec 9>f
+			flock ${modes% *} 9
+			$OTHER flock f echo waiter runs 9>&- & queued_locally
+			try ${modes#* } 9
+			exec 9>&-; wait
+		done
+		---
+		-x 9: 0
+		waiter runs
+		-xn 9: 0
+		waiter runs
+		-s 9: 0
+		waiter runs
+	EOF
+}
+
+@test "no waiter on the same host gets in during an upgrade that the server does not answer" {
+	export FREEZE=$BATS_TEST_TMPDIR/freeze
+	mkdir "$FREEZE"
+	printf '%s\n' 'ttl = 1m' "connect-timeout = $(stretch 500)ms" "io-timeout = $(stretch 500)ms" >"$NETFLOCK_CONFIG"
+	compare theirs ours <<-'EOF' &
+		exec 9>f; flock -s 9
+		/usr/bin/flock f echo waiter runs 9>&- & queued_locally
+		: >"$FREEZE/$$"; await test -e "$FREEZE/done"
+		flock -x 9 2>/dev/null; echo writer runs
+		exec 9>&-; wait
+		---
+		writer runs
+		waiter runs
+	EOF
+	local comparison=$!
+	wait_until has_entries "$FREEZE" 4
+	server_stop
+	: >"$FREEZE/done"
+	wait "$comparison"
+}
+
 @test "the server refuses the login" {
 	echo 'user = nobody' >"$NETFLOCK_CONFIG"
 	export REDISCLI_AUTH=wrong
@@ -166,6 +220,18 @@ has_entries() { [ "$(find "$1" -type f | wc -l)" = "$2" ]; }
 	EOF
 }
 
+@test "a daemon does not keep the lock of a deleted file that a running script has closed" {
+	be_patient
+	compare theirs ours <<-'EOF'
+		{ flock 9; stay daemon & started; rm f; } 9>f
+		{ try -n 9; } 9>f
+		leave daemon; wait
+		---
+		-n 9: 0
+		daemon ends
+	EOF
+}
+
 @test "a daemon's lock ends when the file is deleted, replaced or renamed afterwards" {
 	be_patient
 	compare_mixed <<-'EOF'
@@ -251,6 +317,19 @@ has_entries() { [ "$(find "$1" -type f | wc -l)" = "$2" ]; }
 		daemon ends
 		afterwards: free
 		other ends
+	EOF
+}
+
+@test "a script that waits for the file does not disturb the command's fcntl lock" {
+	be_patient
+	compare theirs ours <<-'EOF'
+		flock f sh -c 'stay command; lockf f EX echo command has both' & started
+		(flock 9 && echo script runs) 9>>f & queued_locally
+		leave command; wait
+		---
+		command ends
+		command has both
+		script runs
 	EOF
 }
 

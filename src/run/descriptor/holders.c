@@ -276,6 +276,17 @@ read_path(const struct holders *h, char path[static PATH_MAX])
 	proc_link(PROC_PATH("self/fd/%d", h->marker->probe), path, PATH_MAX);
 }
 
+/* Whether the main process has ended, or is a shell that closed the file. */
+static bool
+is_main_done(const struct workload *w)
+{
+	pid_t pid = w->observer.process.pid;
+
+	return workload_main_status(w) != OBSERVER_RUNNING ||
+	       (pid != w->known->leader && !has_descriptor(w->holders, pid) &&
+		   !proc_hides_fds(pid));
+}
+
 /* design.md: a deleted file */
 static bool
 is_abandoned(const struct workload *w)
@@ -290,9 +301,8 @@ is_abandoned(const struct workload *w)
 	if (strcmp(path, h->path) == 0 &&
 	    (fstat(h->marker->probe, &st) == -1 || st.st_nlink > 0))
 		return false;
-	return workload_main_status(w) != OBSERVER_RUNNING &&
-	       (w->wstatus != -1 || w->waiter.pid == 0 ||
-		   !tree_runs(&w->waiter));
+	return is_main_done(w) && (w->wstatus != -1 || w->waiter.pid == 0 ||
+				      !tree_runs(&w->waiter));
 }
 
 static bool

@@ -2,7 +2,7 @@
 /*
  * The workload of the descriptor form: the processes that have a copy of a
  * marked descriptor (marker.h).  It ends with the last copy, or when its main
- * process has ended and the file is deleted.  The keeper runs in the
+ * process is done with it and the file is deleted.  The keeper runs in the
  * background, as it does for a script (script.h).
  *
  * The descendants of holders also belong to the workload, because they may have

@@ -15,7 +15,7 @@
 
 /*
  * How long even -n waits where flock(2) would have succeeded: for a concurrent
- * call on the same description, and for a conversion.
+ * call on the same description, and for a conversion to a shared lock.
  */
 #define GRACE_MS 1000
 /* An unreachable server must not delay --unlock until the lease ends. */
@@ -86,12 +86,12 @@ convert(const struct options *o, struct fdlock *l, const struct marker *held,
 		return RESULT_FAILED;
 	}
 	/* util-linux's flock -u may have removed the local lock. */
-	l->converted = try_locally(o, l, f) == RESULT_OK;
-	l->repeated = l->converted && marker_tag(held) == tag_of(o);
+	if (try_locally(o, l, f) != RESULT_OK)
+		flock(o->fd, LOCK_UN);
+	l->repeated = l->local && marker_tag(held) == tag_of(o);
 	if (l->repeated)
 		return RESULT_OK;
-	if (!l->converted)
-		flock(o->fd, LOCK_UN);
+	l->downgraded = l->local && o->limit != 1;
 	release(held);
 	return RESULT_RETRY;
 }
@@ -107,9 +107,13 @@ try_marking(const struct options *o, struct fdlock *l, struct failure *f)
 	    marker_place(&l->marker) == -1) {
 		if (errno != EAGAIN)
 			return local_refuse(errno, f);
-		/* What is in the way may be left from fdlock_fall_back(). */
-		if (l->emulated)
+		/*
+		 * The owner of the fcntl lock may be waiting for flock(2).  If
+		 * that is emulated, it may be our own from fdlock_fall_back().
+		 */
+		if (l->local || l->emulated)
 			flock(o->fd, LOCK_UN);
+		l->local = false;
 		return RESULT_BUSY;
 	}
 	state = marker_find(&l->marker, &other);
@@ -131,6 +135,15 @@ wait_until(const struct options *o, const struct job *job, int64_t least_ms)
 	return job->began + (ms > least_ms ? ms : least_ms) * DEADLINE_MS;
 }
 
+/* Whether another call has marked the description. */
+static bool
+has_other_call(const struct fdlock *l)
+{
+	struct marker other;
+
+	return marker_find(&l->marker, &other) != MARKER_STALE;
+}
+
 static enum result
 wait_locally(const struct options *o, struct job *job, struct failure *f)
 {
@@ -149,8 +162,13 @@ wait_locally(const struct options *o, struct job *job, struct failure *f)
 		if (number == -1)
 			return local_refuse(errno, f);
 		job->ended_by = number;
-		result = number != 0 ? RESULT_INTERRUPTED
-				     : try_locally(o, &job->fdlock, f);
+		job->fdlock.local = number != 0; /* it may have come just now */
+		if (number != 0)
+			return RESULT_INTERRUPTED;
+		/* A failed attempt would drop a lock of the other mode. */
+		if (deadline_now() >= until && has_other_call(&job->fdlock))
+			break;
+		result = try_locally(o, &job->fdlock, f);
 	}
 	return result;
 }
@@ -159,10 +177,8 @@ wait_locally(const struct options *o, struct job *job, struct failure *f)
 static enum result
 wait_unmarked(const struct options *o, struct job *job, struct failure *f)
 {
-	struct marker other;
-
 	if (!o->flock.called || job->fdlock.emulated ||
-	    marker_find(&job->fdlock.marker, &other) != MARKER_STALE)
+	    has_other_call(&job->fdlock))
 		return RESULT_OK;
 	return wait_locally(o, job, f);
 }
@@ -253,8 +269,8 @@ fdlock_acquire(const struct options *o, struct job *job,
 	l->emulated = local_is_emulated(o->fd);
 	result = mark(o, job, f);
 	job->outcome.holder.local = result == RESULT_BUSY;
-	/* After a conversion, a local waiter has the lock for a moment. */
-	if (l->converted &&
+	/* After a downgrade, a local waiter has the lock for a moment. */
+	if (l->downgraded &&
 	    wait_until(o, job, 0) < wait_until(o, job, GRACE_MS)) {
 		patient = *o;
 		patient.nonblock = false;

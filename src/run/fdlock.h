@@ -29,10 +29,10 @@ struct options;
 struct fdlock {
 	struct marker marker;
 	struct witness witness;
-	bool emulated;	/* the marker takes the place of flock(2) */
-	bool local;	/* flock(2) was taken for this lock */
-	bool converted; /* ... in place of that of an earlier call */
-	bool repeated;	/* the description already had the lock */
+	bool emulated;	 /* the marker takes the place of flock(2) */
+	bool local;	 /* flock(2) was taken for this lock */
+	bool downgraded; /* ... in place of an exclusive one */
+	bool repeated;	 /* the description already had the lock */
 };
 
 /* Acquires the lock on the server, and returns what lock_acquire() does. */

@@ -41,7 +41,7 @@ take_options(struct job *job, const struct options *o)
 	job->notify = o->ready ? o->notify : NULL;
 	job->scrub = o->scrub_env;
 	job->chain = o->chain;
-	job->link = job->relay = -1;
+	job->link = job->relay = job->fdlock.marker.probe = -1;
 	job->keep_output = job->policy.foreground ? (size_t)o->keep_output : 0;
 	job->detached = o->flock.no_fork && o->argv != NULL;
 	job->attended = o->flock.called && !o->flock.no_fork && o->argv != NULL;

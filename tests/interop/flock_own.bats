@@ -344,3 +344,24 @@ leads_session() { [ "$(ps -o sid= -p "$1")" -eq "$1" ]; }
 		-n f echo ran: 1
 	EOF
 }
+
+@test "a deleted file stays locked for a subshell or a command after the outer shell has closed it, and while a shell moves it" {
+	local job
+	for job in '{ (flock 9; rm f; : >up; read -r _ <gate) & until [ -e up ]; do sleep 0.01; done; } 9>f; : >ready; wait' \
+		'{ flock -F --fd 9 sh -c "rm f; : >up; read -r _ <gate" & until [ -e up ]; do sleep 0.01; done; } 9>f; : >ready; wait' \
+		'exec 9>f; flock 9; rm f; : >ready; until [ -e done ]; do : 9>&-; done; read -r _ <gate'; do
+		rm -f up ready gate "done"
+		mkfifo gate
+		PATH=$OURS:$PATH background dash -c "$job"
+		wait_for_file ready
+		# Each of these calls makes the keeper look at its job.
+		for _ in $(seq 40); do
+			try -n "$FILE" true
+			assert_status 75
+		done
+		: >"done"
+		echo >gate
+		finish "$PID"
+		"$NETFLOCK" "$FILE" true
+	done
+}

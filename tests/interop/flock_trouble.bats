@@ -333,6 +333,46 @@ has_entries() { [ "$(find "$1" -type f | wc -l)" = "$2" ]; }
 	EOF
 }
 
+@test "a program that takes an fcntl lock and then flock(2) does not deadlock with a script" {
+	be_patient
+	compare theirs ours <<-'EOF'
+		/usr/bin/flock f stay first & started
+		(flock 9; echo "script: $?") 9>>f >script & queued_locally
+		lockf f EX sh -c 'stay program; exec /usr/bin/flock f true' & program=$!; started
+		leave first; await eval '! is_awaited_locally "$(stat -c %i f)"'
+		leave program; wait $program; echo "program: $?"
+		wait; cat script
+		---
+		first ends
+		program ends
+		program: 0
+		script: 0
+	EOF
+}
+
+@test "a waiter that gives up leaves the lock that another call has put on its descriptor" {
+	be_patient
+	compare theirs ours <<-'EOF'
+		exec 9>f
+		for timeout in 1 1000; do
+			/usr/bin/flock -s f stay reader 9>&- & started
+			flock -w $timeout 9 & waiter=$!
+			await eval 'is_gone $waiter || is_awaited_locally "$(stat -c %i f)"'
+			flock -s 9
+			[ $timeout = 1 ] || kill $waiter
+			wait $waiter 2>/dev/null
+			leave reader; wait
+			/usr/bin/flock -n f true; echo "writer: $?"
+			flock -u 9
+		done
+		---
+		reader ends
+		writer: 1
+		reader ends
+		writer: 1
+	EOF
+}
+
 @test "the command repeats, converts and releases the lock of its inherited descriptor" {
 	be_patient
 	compare theirs ours <<-'EOF'

@@ -32,6 +32,8 @@
 /* The kernel reports a close just before it removes the marker. */
 #define RECHECK_FIRST (1 * DEADLINE_MS)
 #define RECHECK_LIMIT (1000 * DEADLINE_MS)
+#define SEARCHES 20
+#define CALLERS_MAX 32
 
 /* What the last search found a process of the tree "likely" to be. */
 enum role { UNTESTED, HOLDER, NO_HOLDER };
@@ -41,6 +43,9 @@ struct holders {
 	struct tree command;
 	/* Known holders and their descendants, which are searched first. */
 	struct tree likely;
+	/* The caller's ancestors that were holders, the oldest first. */
+	struct tree_process callers[CALLERS_MAX];
+	size_t caller_count;
 	/* At first the oldest known holder; then where a search was cut. */
 	pid_t search_from;
 	const struct marker *marker;
@@ -276,15 +281,29 @@ read_path(const struct holders *h, char path[static PATH_MAX])
 	proc_link(PROC_PATH("self/fd/%d", h->marker->probe), path, PATH_MAX);
 }
 
-/* Whether the main process has ended, or is a shell that closed the file. */
+/* A shell moves a descriptor to redirect it, so one search can miss it. */
 static bool
-is_main_done(const struct workload *w)
+keeps_descriptor(const struct holders *h, const struct tree_process *p)
 {
-	pid_t pid = w->observer.process.pid;
+	for (int i = 0; i < SEARCHES && tree_runs(p); i++)
+		if (has_descriptor(h, p->pid) || proc_hides_fds(p->pid))
+			return true;
+	return false;
+}
 
-	return workload_main_status(w) != OBSERVER_RUNNING ||
-	       (pid != w->known->leader && !has_descriptor(w->holders, pid) &&
-		   !proc_hides_fds(pid));
+/* Whether the command runs, or a calling shell still has the descriptor. */
+static bool
+is_in_use(const struct workload *w)
+{
+	const struct holders *h = w->holders;
+
+	if (w->observer.process.pid == 0 ||
+	    (atomic_load(&h->announced) && tree_runs(&h->launched)))
+		return true;
+	for (size_t i = 0; i < h->caller_count; i++)
+		if (keeps_descriptor(h, &h->callers[i]))
+			return true;
+	return w->wstatus == -1 && w->waiter.pid != 0 && tree_runs(&w->waiter);
 }
 
 /* design.md: a deleted file */
@@ -301,8 +320,7 @@ is_abandoned(const struct workload *w)
 	if (strcmp(path, h->path) == 0 &&
 	    (fstat(h->marker->probe, &st) == -1 || st.st_nlink > 0))
 		return false;
-	return is_main_done(w) && (w->wstatus != -1 || w->waiter.pid == 0 ||
-				      !tree_runs(&w->waiter));
+	return !is_in_use(w);
 }
 
 static bool
@@ -393,6 +411,8 @@ add_ancestors(struct holders *h, pid_t pid)
 	add_ancestors(h, p.parent);
 	p.role = HOLDER;
 	tree_add(&h->likely, &p);
+	h->caller_count += h->caller_count < CALLERS_MAX;
+	h->callers[h->caller_count - 1] = p;
 }
 
 static void

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * The workload of the descriptor form: the processes that have a copy of a
- * marked descriptor (marker.h).  It ends with the last copy, or when its main
- * process is done with it and the file is deleted.  The keeper runs in the
- * background, as it does for a script (script.h).
+ * marked descriptor (marker.h).  It ends with the last copy, or when the file
+ * is deleted and neither the command nor a calling shell uses it.  The keeper
+ * runs in the background, as it does for a script (script.h).
  *
  * The descendants of holders also belong to the workload, because they may have
  * closed the descriptor that their parent holds for them; daemons (tree.h) do

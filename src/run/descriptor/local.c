@@ -63,7 +63,5 @@ local_wait(int fd, int operation, int64_t until, struct signals *signals)
 		kill(pid, SIGKILL);
 	waitpid(pid, NULL, 0);
 	close(child.fd);
-	if (number != 0)
-		flock(fd, LOCK_UN);
 	return number;
 }

@@ -19,8 +19,8 @@ bool local_is_emulated(int fd);
 /* OK, BUSY, or FAILED with F set. */
 enum result local_try(int fd, int operation, struct failure *f);
 /*
- * Wait for the lock until the instant UNTIL.  Returns 0: local_try() tells
- * whether it is held; a fatal signal, and it is not held; or -1 (errno).
+ * Wait for the lock until the instant UNTIL.  Returns 0, a fatal signal, or -1
+ * (errno).  The lock may be held even after a signal; local_try() tells.
  */
 int local_wait(int fd, int operation, int64_t until, struct signals *signals);
 

@@ -17,6 +17,7 @@ names() {
 @test "every name is a lock of its own: all are held at once, each keeps its own out" {
 	local name pids=() i
 	names
+	cd "$BATS_TEST_TMPDIR" || return # '../x' gives a warning if that file exists
 	mkfifo "$BATS_TEST_TMPDIR/go"
 	for i in "${!NAMES[@]}"; do
 		"$NETFLOCK" "${NAMES[i]}" -- sh -c ": >'$BATS_TEST_TMPDIR/up.$i'; read -r x <'$BATS_TEST_TMPDIR/go'" 3>&- 4>&- 2>"$BATS_TEST_TMPDIR/err.$i" &

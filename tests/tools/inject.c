@@ -34,6 +34,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ptrace.h>
+#include <sys/resource.h>
 #include <sys/uio.h>
 #include <sys/user.h>
 #include <sys/syscall.h>
@@ -401,6 +402,8 @@ main(int argc, char **argv)
 		return 64;
 	alarm(LIMIT);
 	pid_t first = start(argv + 4);
+	/* On a busy host, each traced call would wait twice for our turn.  Only root may do this; COMMAND keeps its priority. */
+	(void)setpriority(PRIO_PROCESS, 0, -20);
 	sigemptyset(&child);
 	sigaddset(&child, SIGCHLD);
 	sigprocmask(SIG_BLOCK, &child, NULL);

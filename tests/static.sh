@@ -75,6 +75,42 @@ has_waiter() { netflock status --json "$1" | grep '"waiters":1'; }
 check "it says what is in it" built_in
 check "a name is looked up, TLS is spoken, the certificate is verified" wait_for netflock status
 check "a certificate that nobody vouches for is refused" untrusted
+# Equivalents of the distributions' files, which are written for other builds of OpenSSL.
+mkdir -p "$jail"/etc/{ssl,pki/tls,pki/ca-trust/extracted/pem}
+cnf=$jail/etc/ssl/openssl.cnf
+start='openssl_conf = init\nconfig_diagnostics = 1\n[init]\nproviders = providers\n%b[providers]\ndefault = on\n%b[on]\nactivate = 1\n'
+# shellcheck disable=SC2059
+write_cnf() { printf "$start" "$@" >"$cnf"; }
+# fedora LINE...: these override the policy.
+fedora() {
+	write_cnf 'alg_section = evp\nssl_conf = ssl\n[ssl]\nsystem_default = policy\n[policy]\n.include = /etc/policy\n' 'pkcs11 = on\n'
+	printf '%s\n' 'CipherString = @SECLEVEL=2:kEECDH:kRSA:kEDH:kPSK:-aDSS:-3DES:!eNULL:!aNULL:-CAMELLIA:-ARIA' \
+		'Ciphersuites = TLS_AES_256_GCM_SHA384:TLS_AES_128_CCM_SHA256' 'TLS.MinProtocol = TLSv1.2' 'TLS.MaxProtocol = TLSv1.3' \
+		'DTLS.MinProtocol = DTLSv1.2' 'DTLS.MaxProtocol = DTLSv1.2' 'Options = RHNoEnforceEMSinFIPS' \
+		'SignatureAlgorithms = ?mldsa44:ECDSA+SHA256:ed25519:rsa_pss_rsae_sha256:RSA+SHA256' \
+		'Groups = *?X25519MLKEM768:?x25519_mlkem768/*X25519:secp256r1:ffdhe2048' "$@" \
+		'[evp]' 'rh-allow-sha1-signatures = no' >"$jail/etc/policy"
+}
+speaks() { netflock doctor | grep "tls: $1"; }
+refused() { netflock status --connect-timeout 1s 2>&1 | grep "$1"; }
+write_cnf '' ''
+check "Alpine's openssl.cnf" speaks TLSv1.3
+write_cnf 'ssl_conf = ssl\n[ssl]\nsystem_default = policy\n[policy]\nCipherString = DEFAULT:@SECLEVEL=2\n' 'legacy = on\n'
+check "Ubuntu's openssl.cnf, with the legacy provider" speaks TLSv1.3
+fedora
+check "Fedora's openssl.cnf" speaks 'TLSv1.3 with TLS_AES_256_GCM_SHA384'
+fedora 'TLS.MaxProtocol = TLSv1.2'
+check "its versions count" speaks TLSv1.2
+fedora 'SignatureAlgorithms = ?future:RSA+SHA256/rsa_pss_rsae_sha256'
+check "the known entries of its lists count" refused 'no TLS with.*handshake failure'
+fedora 'Groups = future'
+check "a list without a known entry is an error" refused "supports nothing.*'Groups = future'"
+fedora 'Ciphersuites = TLS_AES_128_GCM_SHA256'
+mv "$cnf" "$jail/etc/pki/tls"
+cp "$jail/ca.pem" "$jail/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem"
+red_hat() (unset SSL_CERT_FILE && speaks 'TLSv1.3 with TLS_AES_128_GCM_SHA256')
+check "the policy and the CAs are found in Red Hat's directories" red_hat
+
 # The only program there is netflock itself.
 check "a command runs" netflock job -- /netflock --version
 check "its status comes back" status_of_command

@@ -134,3 +134,52 @@ fails() {
 	try status -u "$URL?$ours&ssl_check_hostname=false rediss://localhost:$(port a)?$ours rediss://localhost:$(port b)?$ours" "$lock"
 	assert_matches "$status $stderr" "^(69|77) .*is not trusted"
 }
+
+# policy LINE...: the host's openssl.cnf has these defaults.
+policy() {
+	export OPENSSL_CONF=$BATS_TEST_TMPDIR/openssl.cnf
+	printf '%s\n' openssl_conf=a '[a]' ssl_conf=b '[b]' system_default=c '[c]' "$@" >"$OPENSSL_CONF"
+}
+
+@test "the host's MinProtocol is raised, and never lowered" {
+	server_set tls-protocols TLSv1.2
+	policy MinProtocol=TLSv1.3
+	fails 69 '' no-tls why~'.*protocol version' -- "${CA[@]}" --connect-timeout "$(lasting 300)ms"
+	fails 69 ssl_min_version=771 no-tls why~'.*protocol version' -- "${CA[@]}" --connect-timeout "$(lasting 300)ms"
+	policy MinProtocol=TLSv1
+	runs '' "${CA[@]}"
+	fails 69 ssl_min_version=772 no-tls why~'.*protocol version' -- "${CA[@]}" --connect-timeout "$(lasting 300)ms"
+}
+
+@test "a line of openssl.cnf that OpenSSL ignores is not blamed on a file or a parameter" {
+	local client=(--cert "$CERTS/client.pem" --key "$CERTS/client.key") query want
+	server_set tls-auth-clients yes
+	policy NoSuchCommand=1 MinProtocol=TLSv9
+	redis-cli --tls "${CA[@]}" "${client[@]}" -p "$TLS_PORT" PING
+	runs '' "${CA[@]}" "${client[@]}"
+	runs "ssl_ca_data=$(encoded "$CERTS/ca.pem")" "${client[@]}"
+	runs "ssl_ca_path=$(ca_directory ca)" "${client[@]}"
+	netflock -u "$URL" --insecure "${client[@]}" "$lock" -- true
+	SSL_CERT_FILE=$CERTS/ca.pem runs '' "${client[@]}"
+	# Real faults keep their own reason.
+	head -c 300 "$CERTS/ca.pem" >"$BATS_TEST_TMPDIR/cut.pem"
+	for query in ssl_ciphers=NONE "ssl_ca_certs=$BATS_TEST_TMPDIR/cut.pem" "ssl_ca_certs=$CERTS/ca.key" \
+		"ssl_certfile=$CERTS/client.pem&ssl_keyfile=$CERTS/good.key"; do
+		OPENSSL_CONF=/dev/null try -u "$URL?$query" "$lock" -- true
+		want="78 $stderr"
+		try -u "$URL?$query" "$lock" -- true
+		assert_equal "$status $stderr" "$want"
+	done
+}
+
+@test "ssl_include_verify_flags can trust an intermediate CA, and can be strict" {
+	certificates_make middle 'basicConstraints=critical,CA:true'
+	certificates_make below subjectAltName=DNS:localhost middle
+	server_shows below
+	fails 77 '' not-trusted -- --cacert "$CERTS/middle.pem"
+	runs ssl_include_verify_flags=VERIFY_X509_PARTIAL_CHAIN --cacert "$CERTS/middle.pem"
+	SSL_CERT_FILE=$CERTS/middle.pem runs 'ssl_include_verify_flags=[VERIFY_DEFAULT,+VERIFY_X509_PARTIAL_CHAIN]'
+	# The CA has no keyUsage.
+	server_shows good
+	fails 77 ssl_include_verify_flags=VERIFY_X509_STRICT not-trusted -- "${CA[@]}"
+}

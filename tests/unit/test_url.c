@@ -449,6 +449,11 @@ parameters_become_settings(void **state)
 	bad("redis://h?socket_timeout=nan", "socket_timeout is not a number");
 	bad("rediss://h?ssl_cert_reqs=hunter2", "ssl_cert_reqs is not");
 	bad("rediss://h?ssl_validate_ocsp=True", "not supported");
+	bad("rediss://h?ssl_include_verify_flags=VERIFY_CRL_CHECK_LEAF",
+	    "revocation lists");
+	bad("rediss://h?ssl_include_verify_flags=VERIFY_X509_STRICT,strict",
+	    "unknown flag");
+	bad("redis://h?ssl_include_verify_flags=VERIFY_DEFAULT", "needs TLS");
 	bad("redis://h?ssl_ca_certs=/ca", "ssl_ca_certs needs TLS");
 	bad("redis://h?sentinel_password=hunter2", "needs redis+sentinel://");
 	bad("redis://h?ssl=true", "'ssl' (TLS is written rediss://)");

@@ -97,16 +97,17 @@ set_aliases(struct tls *tls, const struct url *url)
 static bool
 set_name(struct tls *tls)
 {
+	X509_VERIFY_PARAM *param = tls_lib.SSL_get0_param(tls->ssl);
 	const struct url *url = tls->where->url;
 	char name[TLS_NAME_SIZE];
 
 	tls->announced = url->use.sni == NULL && !is_in_url(tls->url, url);
 	if (normalize(tls_name(tls->url), name))
-		return tls_lib.X509_VERIFY_PARAM_set1_ip_asc(
-			   tls_lib.SSL_get0_param(tls->ssl), name) == 1 &&
+		return tls_lib.X509_VERIFY_PARAM_set1_ip_asc(param, name) ==
+			   1 &&
 		       (!tls->announced || set_aliases(tls, url));
 	tls_lib.SSL_set_hostflags(tls->ssl, HOST_FLAGS);
-	return tls_lib.SSL_set1_host(tls->ssl, name) == 1 &&
+	return tls_lib.X509_VERIFY_PARAM_set1_host(param, name, 0) == 1 &&
 	       send_name(tls, name);
 }
 
@@ -137,13 +138,15 @@ verified(int ok, X509_STORE_CTX *x)
 
 	if (ok)
 		return ok;
-	if (tls_is_wrong_name(tls_lib.X509_STORE_CTX_get_error(x)) &&
-	    accepts_other_name(tls, tls_lib.X509_STORE_CTX_get0_cert(x))) {
+	(void)tls_lib.ERR_set_mark();
+	ok = tls_is_wrong_name(tls_lib.X509_STORE_CTX_get_error(x)) &&
+	    accepts_other_name(tls, tls_lib.X509_STORE_CTX_get0_cert(x));
+	if (ok)
 		tls_lib.X509_STORE_CTX_set_error(x, X509_V_OK);
-		return 1;
-	}
-	tls_note(tls, x);
-	return 0;
+	else
+		tls_note(tls, x);
+	(void)tls_lib.ERR_pop_to_mark();
+	return ok;
 }
 
 /*
@@ -178,6 +181,8 @@ prepare(struct tls *tls, SSL_CTX *context)
 	tls_lib.SSL_set_verify(tls->ssl,
 	    insecure ? SSL_VERIFY_NONE : SSL_VERIFY_PEER,
 	    insecure ? NULL : verified);
+	(void)tls_lib.X509_VERIFY_PARAM_set_flags(
+	    tls_lib.SSL_get0_param(tls->ssl), tls->url->use.verify_flags);
 	offer_session(tls, context);
 	return tls_lib.SSL_set_ex_data(tls->ssl, 0, tls) == 1 && set_name(tls);
 }

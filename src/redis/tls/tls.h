@@ -9,6 +9,7 @@
  *
  *     tls.c          handshake, sending, receiving
  *     tls_context.c  CAs, the client certificate, protocol settings
+ *     tls_policy.c   the host's openssl.cnf, in the static build
  *     tls_trust.c    the system's CAs
  *     tls_bundle.c   their file, parsed on demand
  *     tls_errors.c   what went wrong, in words

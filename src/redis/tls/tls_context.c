@@ -3,6 +3,10 @@
  * OpenSSL's contexts: the trusted CAs, the client certificate and the protocol
  * settings.  The process keeps one for each distinct struct url_tls, and builds
  * it again when one of its files has changed.
+ *
+ * Calls that succeed can leave errors in OpenSSL's queue, as for a line of
+ * openssl.cnf that it ignores.  So the queue is cleared before each call whose
+ * error is reported.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -35,20 +39,6 @@ struct passphrase {
 };
 
 static struct cached_context *cache;
-
-/* The reason of the library's oldest error, or a plain word. */
-static const char *
-reason(void)
-{
-	unsigned long error = tls_lib.ERR_peek_error();
-	const char *text = NULL;
-
-	if (ERR_SYSTEM_ERROR(error))
-		text = strerror(ERR_GET_REASON(error));
-	else if (error != 0)
-		text = tls_lib.ERR_reason_error_string(error);
-	return text != NULL ? text : "unknown error";
-}
 
 static int
 unusable(const char *what, const char *name, const char *why, struct failure *f)
@@ -105,20 +95,24 @@ add_all(SSL_CTX *context, const char *text, bool (*add)(SSL_CTX *, X509 *, int))
 	int count = 0;
 
 	while (added) {
-		X509 *certificate = tls_lib.PEM_read_bio_X509_AUX(
-		    bio, NULL, give_passphrase, &none);
+		X509 *certificate;
 
-		added = certificate != NULL && add(context, certificate, count);
+		tls_lib.ERR_clear_error();
+		certificate = tls_lib.PEM_read_bio_X509_AUX(
+		    bio, NULL, give_passphrase, &none);
+		if (certificate == NULL)
+			break;
+		tls_lib.ERR_clear_error();
+		added = add(context, certificate, count);
 		count += added;
 		tls_lib.X509_free(certificate);
 	}
 	tls_lib.BIO_free(bio);
 	/* OpenSSL reports the end of the text as this error. */
-	error = tls_lib.ERR_peek_error();
+	error = tls_lib.ERR_peek_last_error();
 	if (ERR_GET_LIB(error) != ERR_LIB_PEM ||
 	    ERR_GET_REASON(error) != PEM_R_NO_START_LINE)
-		return reason();
-	tls_lib.ERR_clear_error();
+		return tls_reason();
 	return count > 0 ? NULL : "it has no certificate in PEM format";
 }
 
@@ -131,9 +125,12 @@ add_key(SSL_CTX *context, const char *text, const char *password)
 	const char *why = NULL;
 	EVP_PKEY *key = NULL;
 
+	tls_lib.ERR_clear_error();
 	if (bio != NULL)
 		key = tls_lib.PEM_read_bio_PrivateKey(
 		    bio, NULL, give_passphrase, &passphrase);
+	if (key != NULL)
+		tls_lib.ERR_clear_error();
 	if (key == NULL && passphrase.asked)
 		why = password == NULL ? "it has a passphrase (give it as "
 		    "ssl_password in the URL)"
@@ -141,7 +138,7 @@ add_key(SSL_CTX *context, const char *text, const char *password)
 	else if (key == NULL ||
 		 tls_lib.SSL_CTX_use_PrivateKey(context, key) != 1 ||
 		 tls_lib.SSL_CTX_check_private_key(context) != 1)
-		why = reason();
+		why = tls_reason();
 	tls_lib.EVP_PKEY_free(key);
 	tls_lib.BIO_free(bio);
 	return why;
@@ -157,8 +154,10 @@ add_directory(SSL_CTX *context, const char *path)
 		return strerror(errno);
 	if (!S_ISDIR(st.st_mode))
 		return strerror(ENOTDIR);
-	return tls_lib.SSL_CTX_load_verify_dir(context, path) == 1 ? NULL
-								   : reason();
+	tls_lib.ERR_clear_error();
+	return tls_lib.SSL_CTX_load_verify_dir(context, path) == 1
+		   ? NULL
+		   : tls_reason();
 }
 
 /* ------------------------------------------------------------------ */
@@ -172,11 +171,18 @@ set_protocol(SSL_CTX *context, const struct url_tls *use, struct failure *f)
 	char *ciphers;
 	int accepted;
 
+#ifdef NETFLOCK_STATIC
+	if (tls_policy_apply(context, f) == -1)
+		return -1;
+#endif
 	(void)tls_lib.SSL_CTX_ctrl(context, SSL_CTRL_MODE,
 	    SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER,
 	    NULL);
 	(void)tls_lib.SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION);
-	if (tls_lib.SSL_CTX_ctrl(
+	/* The host's policy is in the context already, and is never lowered. */
+	if (version > tls_lib.SSL_CTX_ctrl(
+			  context, SSL_CTRL_GET_MIN_PROTO_VERSION, 0, NULL) &&
+	    tls_lib.SSL_CTX_ctrl(
 		context, SSL_CTRL_SET_MIN_PROTO_VERSION, version, NULL) != 1)
 		return unusable("parameter", "ssl_min_version",
 		    "OpenSSL has no such version", f);
@@ -185,11 +191,12 @@ set_protocol(SSL_CTX *context, const struct url_tls *use, struct failure *f)
 	/* With an anonymous cipher, there would be no certificate to verify. */
 	if (asprintf(&ciphers, "%s:!aNULL:!eNULL", use->ciphers) == -1)
 		return failure_set(f, STATUS_OS, "out of memory");
+	tls_lib.ERR_clear_error();
 	accepted = tls_lib.SSL_CTX_set_cipher_list(context, ciphers);
 	free(ciphers);
 	return accepted == 1
 		   ? 0
-		   : unusable("parameter", "ssl_ciphers", reason(), f);
+		   : unusable("parameter", "ssl_ciphers", tls_reason(), f);
 }
 
 /* OpenSSL also completes the chain of a client certificate from them. */
@@ -217,7 +224,6 @@ set_trust(SSL_CTX *context, const struct url_tls *use,
 	if (cacert == NULL && use->cadata == NULL && use->capath == NULL &&
 	    needs_cas(use))
 		tls_trust_system(context, use->bundle);
-	tls_lib.ERR_clear_error();
 	return 0;
 }
 
@@ -244,7 +250,8 @@ build(const struct url_tls *use, const struct files *files, struct failure *f)
 	tls_lib.ERR_clear_error();
 	context = tls_lib.SSL_CTX_new(tls_lib.TLS_client_method());
 	if (context == NULL) {
-		failure_set(f, STATUS_OS, "cannot prepare TLS: %s", reason());
+		failure_set(
+		    f, STATUS_OS, "cannot prepare TLS: %s", tls_reason());
 		return NULL;
 	}
 	if (set_protocol(context, use, f) == 0 &&

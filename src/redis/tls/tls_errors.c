@@ -12,6 +12,19 @@
 #define NAMES_MAX 4
 
 const char *
+tls_reason(void)
+{
+	unsigned long error = tls_lib.ERR_peek_error();
+	const char *text = NULL;
+
+	if (ERR_SYSTEM_ERROR(error))
+		text = strerror(ERR_GET_REASON(error));
+	else if (error != 0)
+		text = tls_lib.ERR_reason_error_string(error);
+	return text != NULL ? text : "unknown error";
+}
+
+const char *
 tls_name(const struct url *url)
 {
 	return url->use.sni != NULL ? url->use.sni : url->host;
@@ -46,6 +59,24 @@ add_name(struct tls *tls, const char *name)
 		    "%s'%.60s'", used > 0 ? ", " : "", name);
 }
 
+static void
+add_common_name(struct tls *tls, const X509_NAME *subject)
+{
+	int at =
+	    tls_lib.X509_NAME_get_index_by_NID(subject, NID_commonName, -1);
+	const ASN1_STRING *value;
+	char text[256];
+
+	if (at < 0)
+		return;
+	value = tls_lib.X509_NAME_ENTRY_get_data(
+	    tls_lib.X509_NAME_get_entry(subject, at));
+	(void)snprintf(text, sizeof(text), "%.*s",
+	    tls_lib.ASN1_STRING_length(value),
+	    (const char *)tls_lib.ASN1_STRING_get0_data(value));
+	add_name(tls, text);
+}
+
 /* Whom the certificate is for. */
 static void
 note_names(struct tls *tls, X509 *certificate)
@@ -66,11 +97,9 @@ note_names(struct tls *tls, X509 *certificate)
 		add_name(tls, text);
 	}
 	tls_lib.GENERAL_NAMES_free(names);
-	if (tls->names[0] == '\0' &&
-	    tls_lib.X509_NAME_get_text_by_NID(
-		tls_lib.X509_get_subject_name(certificate), NID_commonName,
-		text, sizeof(text)) > 0)
-		add_name(tls, text);
+	if (tls->names[0] == '\0')
+		add_common_name(
+		    tls, tls_lib.X509_get_subject_name(certificate));
 }
 
 bool
@@ -209,8 +238,7 @@ enum result
 tls_failed(const struct tls *tls, struct failure *f)
 {
 	unsigned long error = tls_lib.ERR_peek_error();
-	const char *why = tls_lib.ERR_reason_error_string(error);
-	const char *hint = "";
+	const char *why = tls_reason(), *hint = "";
 
 	if (tls->verdict != X509_V_OK)
 		return not_trusted(tls, f);
@@ -225,6 +253,6 @@ tls_failed(const struct tls *tls, struct failure *f)
 	    ERR_GET_REASON(error) == SSL_R_WRONG_VERSION_NUMBER)
 		hint = where_tls_hint(tls->where);
 	failure_set(f, STATUS_UNAVAILABLE, "no TLS with '%s': %s%s",
-	    tls->url->endpoint, why != NULL ? why : "unknown error", hint);
+	    tls->url->endpoint, why, hint);
 	return RESULT_BROKEN;
 }

@@ -44,7 +44,6 @@
 	CALL(SSL_new)                            \
 	CALL(SSL_pending)                        \
 	CALL(SSL_read)                           \
-	CALL(SSL_set1_host)                      \
 	CALL(SSL_set_bio)                        \
 	CALL(SSL_set_ex_data)                    \
 	CALL(SSL_set_hostflags)                  \
@@ -72,11 +71,15 @@
 	CALL(BIO_set_init)                        \
 	CALL(ERR_clear_error)                     \
 	CALL(ERR_peek_error)                      \
+	CALL(ERR_peek_last_error)                 \
+	CALL(ERR_pop_to_mark)                     \
 	CALL(ERR_reason_error_string)             \
+	CALL(ERR_set_mark)                        \
 	CALL(EVP_DecodeBlock)                     \
 	CALL(EVP_PKEY_free)                       \
 	CALL(GENERAL_NAMES_free)                  \
 	CALL(OPENSSL_init_crypto)                 \
+	CALL(OPENSSL_sk_free)                     \
 	CALL(OPENSSL_sk_num)                      \
 	CALL(OPENSSL_sk_value)                    \
 	CALL(PEM_read_bio_PrivateKey)             \
@@ -87,13 +90,13 @@
 	CALL(X509_LOOKUP_meth_set_free)           \
 	CALL(X509_LOOKUP_meth_set_get_by_subject) \
 	CALL(X509_LOOKUP_set_method_data)         \
+	CALL(X509_NAME_ENTRY_get_data)            \
 	CALL(X509_NAME_cmp)                       \
 	CALL(X509_NAME_free)                      \
 	CALL(X509_NAME_get0_der)                  \
-	CALL(X509_NAME_get_text_by_NID)           \
+	CALL(X509_NAME_get_entry)                 \
+	CALL(X509_NAME_get_index_by_NID)          \
 	CALL(X509_OBJECT_free)                    \
-	CALL(X509_OBJECT_get0_X509)               \
-	CALL(X509_OBJECT_retrieve_by_subject)     \
 	CALL(X509_OBJECT_set1_X509)               \
 	CALL(X509_STORE_CTX_free)                 \
 	CALL(X509_STORE_CTX_get0_cert)            \
@@ -107,10 +110,12 @@
 	CALL(X509_STORE_add_cert)                 \
 	CALL(X509_STORE_add_lookup)               \
 	CALL(X509_STORE_free)                     \
-	CALL(X509_STORE_get0_objects)             \
+	CALL(X509_STORE_get1_all_certs)           \
 	CALL(X509_STORE_new)                      \
 	CALL(X509_STORE_up_ref)                   \
+	CALL(X509_VERIFY_PARAM_set1_host)         \
 	CALL(X509_VERIFY_PARAM_set1_ip_asc)       \
+	CALL(X509_VERIFY_PARAM_set_flags)         \
 	CALL(X509_check_host)                     \
 	CALL(X509_free)                           \
 	CALL(X509_get0_notAfter)                  \
@@ -159,6 +164,12 @@ int tls_find(struct failure *f);
 /* Load OpenSSL into tls_lib, once: 0, or -1 with F set (STATUS_CONFIG). */
 int tls_load(struct failure *f);
 extern struct tls_calls tls_lib;
+/* The reason of the oldest error since ERR_clear_error(). */
+const char *tls_reason(void);
+/* PATH, or the same file in Red Hat's directory if /etc/ssl lacks it. */
+const char *tls_host_file(const char *path);
+/* Static build only: apply the host's policy.  0, or -1 with F set. */
+int tls_policy_apply(SSL_CTX *context, struct failure *f);
 
 /*
  * The context for USE, up to date as tls_new() describes; NULL with F set.  It

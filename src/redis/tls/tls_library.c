@@ -7,6 +7,12 @@
 #include "base/status.h"
 #include "redis/tls/tls_inner.h"
 
+#ifdef NETFLOCK_STATIC
+#define CONFIG OPENSSL_INIT_NO_LOAD_CONFIG /* see tls_policy.c */
+#else
+#define CONFIG OPENSSL_INIT_LOAD_CONFIG
+#endif
+
 static bool loaded;
 
 /* ------------------------------------------------------------------ */
@@ -84,7 +90,7 @@ static bool
 start(void)
 {
 	return tls_lib.OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL) == 1 &&
-	       tls_lib.OPENSSL_init_ssl(0, NULL) == 1 && make_method();
+	       tls_lib.OPENSSL_init_ssl(CONFIG, NULL) == 1 && make_method();
 }
 
 int
@@ -97,7 +103,7 @@ tls_load(struct failure *f)
 	if (!start())
 		return failure_set(f, STATUS_CONFIG,
 		    "rediss:// needs OpenSSL " TLS_VERSION ", which failed to "
-		    "initialize");
+		    "initialize: %s (check openssl.cnf)", tls_reason());
 	loaded = true;
 	return 0;
 }

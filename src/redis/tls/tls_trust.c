@@ -8,6 +8,8 @@
  * that the bundle rejects or replaces.
  */
 #include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
 
 #include "redis/tls/tls_inner.h"
 
@@ -19,9 +21,21 @@ struct sources {
 static X509 *
 find_in(X509_STORE *store, const X509_NAME *name)
 {
-	return tls_lib.X509_OBJECT_get0_X509(
-	    tls_lib.X509_OBJECT_retrieve_by_subject(
-		tls_lib.X509_STORE_get0_objects(store), X509_LU_X509, name));
+	OPENSSL_STACK *all =
+	    (OPENSSL_STACK *)tls_lib.X509_STORE_get1_all_certs(store);
+	X509 *found = NULL;
+
+	for (int i = 0; i < tls_lib.OPENSSL_sk_num(all); i++) {
+		X509 *one = tls_lib.OPENSSL_sk_value(all, i);
+
+		if (found == NULL &&
+		    tls_lib.X509_NAME_cmp(
+			tls_lib.X509_get_subject_name(one), name) == 0)
+			found = one;
+		tls_lib.X509_free(one); /* the store keeps a reference */
+	}
+	tls_lib.OPENSSL_sk_free(all);
+	return found;
 }
 
 /* A file in the directory can have other subjects, too: the bundle's go first.
@@ -30,10 +44,8 @@ static void
 add_from_directory(
     const struct sources *from, const X509_NAME *name, X509_STORE *store)
 {
-	const OPENSSL_STACK *objects =
-	    (const OPENSSL_STACK *)tls_lib.X509_STORE_get0_objects(
-		from->directory);
 	X509_STORE_CTX *search = tls_lib.X509_STORE_CTX_new();
+	OPENSSL_STACK *all;
 
 	if (search != NULL && tls_lib.X509_STORE_CTX_init(
 				  search, from->directory, NULL, NULL) == 1)
@@ -41,16 +53,17 @@ add_from_directory(
 		    tls_lib.X509_STORE_CTX_get_obj_by_subject(
 			search, X509_LU_X509, name));
 	tls_lib.X509_STORE_CTX_free(search);
-	for (int i = 0; i < tls_lib.OPENSSL_sk_num(objects); i++) {
-		X509 *certificate = tls_lib.X509_OBJECT_get0_X509(
-		    tls_lib.OPENSSL_sk_value(objects, i));
+	all =
+	    (OPENSSL_STACK *)tls_lib.X509_STORE_get1_all_certs(from->directory);
+	for (int i = 0; i < tls_lib.OPENSSL_sk_num(all); i++) {
+		X509 *certificate = tls_lib.OPENSSL_sk_value(all, i);
 
-		if (certificate == NULL)
-			continue;
 		tls_bundle_add(from->bundle,
 		    tls_lib.X509_get_subject_name(certificate), store);
 		(void)tls_lib.X509_STORE_add_cert(store, certificate);
+		tls_lib.X509_free(certificate);
 	}
+	tls_lib.OPENSSL_sk_free(all);
 }
 
 /* OpenSSL calls this if the store has no certificate for NAME yet. */
@@ -65,9 +78,12 @@ find_by_subject(X509_LOOKUP *lookup, X509_LOOKUP_TYPE type,
 
 	if (type != X509_LU_X509)
 		return 0;
+	/* An error left in the queue would fail the handshake in progress. */
+	(void)tls_lib.ERR_set_mark();
 	tls_bundle_add(from->bundle, name, store);
 	if (find_in(store, name) == NULL)
 		add_from_directory(from, name, store);
+	(void)tls_lib.ERR_pop_to_mark();
 	found = find_in(store, name);
 	if (found == NULL || tls_lib.X509_OBJECT_set1_X509(result, found) != 1)
 		return 0;
@@ -103,11 +119,27 @@ add_lookup(X509_STORE *store)
 	return tls_lib.X509_STORE_add_lookup(store, method);
 }
 
+const char *
+tls_host_file(const char *path)
+{
+	static const char *const moved[][2] = {
+		{ "/etc/ssl/openssl.cnf", "/etc/pki/tls/openssl.cnf" },
+		{ "/etc/ssl/cert.pem",
+		    "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem" },
+	};
+
+	for (size_t i = 0; i < sizeof(moved) / sizeof(*moved); i++)
+		if (strcmp(path, moved[i][0]) == 0 && access(path, F_OK) == -1)
+			return moved[i][1];
+	return path;
+}
+
 void
 tls_trust_system(SSL_CTX *context, const char *path)
 {
 	struct tls_bundle *bundle = tls_bundle_read(
-	    path != NULL ? path : tls_lib.X509_get_default_cert_file());
+	    path != NULL ? path
+			 : tls_host_file(tls_lib.X509_get_default_cert_file()));
 	struct sources *from = malloc(sizeof(*from));
 	X509_STORE *store = tls_lib.X509_STORE_new();
 	X509_LOOKUP *lookup = add_lookup(store);

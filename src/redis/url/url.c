@@ -43,6 +43,8 @@ static const struct {
 	{ "unix", SCHEME_UNIX, false },
 	{ "redis+socket", SCHEME_UNIX, false },
 	{ "redis+unix", SCHEME_UNIX, false },
+	{ "valkey+socket", SCHEME_UNIX, false },
+	{ "valkey+unix", SCHEME_UNIX, false },
 };
 
 /* "user", "user:password" or ":password".  It goes before the query. */

@@ -42,6 +42,7 @@ struct url_tls {
 	const char *passphrase; /* of the key */
 	const char *ciphers;	/* OpenSSL's list, for TLS 1.2 */
 	int min_version;	/* as on the wire: 772 is TLS 1.3 */
+	unsigned long verify_flags; /* OpenSSL's X509_V_FLAG_... to add */
 	bool any_name;		/* verify the issuer, but not the name */
 };
 

@@ -38,6 +38,7 @@ enum parameter {
 	SSL_PASSWORD,
 	SSL_CIPHERS,
 	SSL_MIN_VERSION,
+	SSL_INCLUDE_VERIFY_FLAGS,
 	SSL_VALIDATE_OCSP,
 	SSL_VALIDATE_OCSP_STAPLED,
 	PARAMETERS
@@ -69,6 +70,7 @@ static const struct {
 	[SSL_PASSWORD] = { "ssl_password", 0 },
 	[SSL_CIPHERS] = { "ssl_ciphers", 0 },
 	[SSL_MIN_VERSION] = { "ssl_min_version", 0 },
+	[SSL_INCLUDE_VERIFY_FLAGS] = { "ssl_include_verify_flags", 0 },
 	[SSL_VALIDATE_OCSP] = { "ssl_validate_ocsp", 0 },
 	[SSL_VALIDATE_OCSP_STAPLED] = { "ssl_validate_ocsp_stapled", 0 },
 };
@@ -224,6 +226,38 @@ read_verification(struct url *url, const char *text, struct failure *f)
 	return 0;
 }
 
+/* The names of Python's ssl.VerifyFlags, whose values are OpenSSL's. */
+static int
+read_verify_flags(struct url_tls *use, struct span list, struct failure *f)
+{
+	static const struct {
+		const char *name;
+		unsigned long value;
+	} flags[] = { { "VERIFY_DEFAULT", 0 }, { "VERIFY_X509_STRICT", 0x20 },
+		{ "VERIFY_ALLOW_PROXY_CERTS", 0x40 },
+		{ "VERIFY_X509_TRUSTED_FIRST", 0x8000 },
+		{ "VERIFY_X509_PARTIAL_CHAIN", 0x80000 }, { NULL, 0 } };
+
+	for (; list.len > 0; list = span_from(list, 1)) {
+		struct span name =
+		    span_trim(span_until(list, ",", &list), "[] ");
+		size_t i = 0;
+
+		while (flags[i].name != NULL && !span_is(name, flags[i].name))
+			i++;
+		if (span_strip_prefix(&name, "VERIFY_CRL_"))
+			return url_bad(
+			    f, "ssl_include_verify_flags asks for revocation "
+			       "lists, which netflock does not check");
+		if (flags[i].name == NULL)
+			return url_bad(
+			    f, "ssl_include_verify_flags has an unknown flag "
+			       "(they are written like VERIFY_X509_STRICT)");
+		use->verify_flags |= flags[i].value;
+	}
+	return 0;
+}
+
 static int
 read_tls(struct url *url, const char *const *values, struct failure *f)
 {
@@ -249,6 +283,10 @@ read_tls(struct url *url, const char *const *values, struct failure *f)
 	if (use->min_version < 0)
 		return url_bad(f, "ssl_min_version is not a number (771 is "
 				  "TLS 1.2, 772 is TLS 1.3)");
+	if (values[SSL_INCLUDE_VERIFY_FLAGS] != NULL &&
+	    read_verify_flags(
+		use, span_of(values[SSL_INCLUDE_VERIFY_FLAGS]), f) == -1)
+		return -1;
 	return read_verification(url, values[SSL_CERT_REQS], f);
 }
 

@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * The host's TLS policy, for the static build.  openssl.cnf is written for the
+ * host's own OpenSSL, and can name providers, options and algorithms that the
+ * built-in one lacks.  That one would then refuse to start, or drop a whole
+ * list for one unknown name.  So only the section "system_default" is applied.
+ */
+#include <openssl/conf.h>
+#include <string.h>
+
+#include "base/failure.h"
+#include "base/span.h"
+#include "base/status.h"
+#include "base/text.h"
+#include "redis/tls/tls_inner.h"
+
+static bool
+is_algorithm_list(const char *command)
+{
+	struct span name = span_of(command);
+
+	return span_is_like(name, "Groups") || span_is_like(name, "Curves") ||
+	       span_is_like(name, "SignatureAlgorithms");
+}
+
+/* Set COMMAND to the known entries of LIST.  Returns false if there is none. */
+static bool
+apply_known(SSL_CONF_CTX *target, const char *command, struct span list)
+{
+	struct text known = { 0 };
+	bool any;
+
+	for (; list.len > 0; list = span_from(list, 1)) {
+		/* OpenSSL 3.5 has these prefixes, and groups with slashes. */
+		struct span one =
+		    span_trim(span_until(list, ":/", &list), "*? ");
+		size_t before = known.len;
+
+		text_format(
+		    &known, "%s%.*s", before > 0 ? ":" : "", SPAN_ARGS(one));
+		if (SSL_CONF_cmd(target, command, text_string(&known)) <= 0)
+			known.len = before;
+	}
+	any = known.len > 0; /* a refused list leaves the previous one */
+	text_free(&known);
+	return any;
+}
+
+/* Returns the line that cannot be obeyed, or NULL. */
+static const CONF_VALUE *
+apply_section(SSL_CONF_CTX *target, const STACK_OF(CONF_VALUE) * lines)
+{
+	for (int i = 0; i < sk_CONF_VALUE_num(lines); i++) {
+		const CONF_VALUE *line = sk_CONF_VALUE_value(lines, i);
+		/* A prefix, as in "TLS.MinProtocol", only makes names unique.
+		 */
+		const char *dot = strchr(line->name, '.');
+		const char *command = dot != NULL ? dot + 1 : line->name;
+
+		if (SSL_CONF_cmd(target, command, line->value) <= 0 &&
+		    is_algorithm_list(command) &&
+		    !apply_known(target, command, span_of(line->value)))
+			return line;
+	}
+	return NULL;
+}
+
+/* A file that is missing or has bad syntax sets no policy, as in OpenSSL. */
+static const STACK_OF(CONF_VALUE) * find_policy(CONF *file, const char *path)
+{
+	static const char *const chain[] = { "openssl_conf", "ssl_conf",
+		"system_default" };
+	const char *section = "default";
+
+	if (NCONF_load(file, path, NULL) <= 0)
+		return NULL;
+	for (size_t i = 0;
+	     section != NULL && i < sizeof(chain) / sizeof(*chain); i++)
+		section = NCONF_get_string(file, section, chain[i]);
+	return section != NULL ? NCONF_get_section(file, section) : NULL;
+}
+
+int
+tls_policy_apply(SSL_CTX *context, struct failure *f)
+{
+	char *path = CONF_get1_default_config_file();
+	SSL_CONF_CTX *target = SSL_CONF_CTX_new();
+	CONF *file = NCONF_new(NULL);
+	const CONF_VALUE *line;
+	int result = 0;
+
+	if (path == NULL || target == NULL || file == NULL) {
+		result = failure_set(f, STATUS_OS, "out of memory");
+		goto out;
+	}
+	SSL_CONF_CTX_set_ssl_ctx(target, context);
+	(void)SSL_CONF_CTX_set_flags(
+	    target, SSL_CONF_FLAG_FILE | SSL_CONF_FLAG_CLIENT);
+	line = apply_section(target, find_policy(file, tls_host_file(path)));
+	if (line != NULL)
+		result = failure_set(f, STATUS_CONFIG,
+		    "the built-in OpenSSL supports nothing that openssl.cnf "
+		    "allows in '%.60s = %.200s': build netflock for this host",
+		    line->name, line->value);
+	(void)SSL_CONF_CTX_finish(target);
+out:
+	NCONF_free(file);
+	SSL_CONF_CTX_free(target);
+	OPENSSL_free(path);
+	return result;
+}

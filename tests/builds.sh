@@ -66,6 +66,9 @@ case $(cc -dumpmachine) in
 	tap_result $? "32 bits: a number that is cut is found"
 	;;
 esac
+# clang has warnings of its own.
+tap_check "clang: everything compiles without a warning" \
+	"$(clang "${options[@]}" -fsyntax-only src/*.c src/*/*.c src/*/*/*.c 2>&1)"
 wait "$!"
 tap_check "musl: everything compiles without a warning" "$(<"$tmp/musl/said")"
 tap_check "musl: the unit tests pass" "$(<"$tmp/musl/failed")"

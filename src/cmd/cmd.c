@@ -101,8 +101,8 @@ void
 cmd_warn_skipped(const size_t counts[static OPERATOR_SKIPS])
 {
 	static const char *const reasons[] = {
-		[OPERATOR_SKIP_TOKEN] = "with a chosen token or data (use the "
-					"exact name for such a lock)",
+		[OPERATOR_SKIP_TOKEN] = ("with a chosen token or data (use the "
+					 "exact name for such a lock)"),
 		[OPERATOR_SKIP_DATA] = "with data",
 		[OPERATOR_SKIP_NAME] = "with a name that no lock can have",
 	};

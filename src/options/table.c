@@ -256,7 +256,7 @@ const struct options_row options_table[OPTIONS_ROWS] = {
 	[OPTION_SNI] = { OPTIONS_CONNECTION, NULL, "sni",
 	    "the server's name, if not the URL's host", TAKES("NAME", HOST) },
 	[OPTION_INSECURE] = { OPTIONS_CONNECTION, NULL, "insecure",
-	    "do not verify the server's certificate" },
+	    "do not verify the server's certificate", .value = NULL },
 	[OPTION_PROTOCOL] = { OPTIONS_CONNECTION, NULL, "protocol",
 	    "the kind of lock (default: %s)",
 	    TAKES("NAME", PROTOCOL) },

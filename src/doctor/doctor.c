@@ -320,6 +320,10 @@ ask_settings(struct visit *v)
 	    ask_config(v, "maxclients", INTO(clients)) == -1 ||
 	    ask_config(v, "appendonly", INTO(facts->append_only)) == -1 ||
 	    ask_config(v, "appendfsync", INTO(facts->fsync)) == -1 ||
+	    ask_config(v, "no-appendfsync-on-rewrite",
+		INTO(facts->fsync_pauses)) == -1 ||
+	    ask_config(v, "stop-writes-on-bgsave-error",
+		INTO(facts->stops_writes)) == -1 ||
 	    ask_config(v, "active-replica", INTO(active)) == -1 ||
 	    (saves = ask_config(v, "save", INTO(facts->save))) == -1)
 		return -1;
@@ -328,8 +332,9 @@ ask_settings(struct visit *v)
 	facts->active_replica = strcmp(active, "yes") == 0;
 	note_number(&facts->clients_limit, clients);
 	/* Ask only if CONFIG GET works, and there is something to change. */
-	if (facts->policy[0] == '\0' || (strcmp(facts->append_only, "yes") == 0 &&
-	    strcmp(facts->policy, "noeviction") == 0))
+	if (facts->policy[0] == '\0' ||
+	    (doctor_is_durable(facts) && !doctor_stops_writes(facts) &&
+		strcmp(facts->policy, "noeviction") == 0))
 		return 0;
 	return ask_configurable(v);
 }
@@ -523,8 +528,10 @@ examine(struct visit *v)
 	tell_judged(v, doctor_judge_clients);
 	tell_judged(v, doctor_judge_eviction);
 	tell_judged(v, doctor_judge_persistence);
+	tell_judged(v, doctor_judge_snapshots);
 	tell_availability(v);
-	(ours ? tell_rights : tell_proof)(v, proved);
+	(ours && !v->rights.database_denied ? tell_rights : tell_proof)(
+	    v, proved);
 	return 0;
 }
 

@@ -52,6 +52,8 @@ struct doctor_facts {
 	char append_only[8], fsync[16]; /* "yes", "everysec" */
 	char save[200];			/* "3600 1 300 100" */
 	bool save_known;
+	char stops_writes[8]; /* stop-writes-on-bgsave-error */
+	char fsync_pauses[8]; /* no-appendfsync-on-rewrite */
 	bool configurable; /* CONFIG SET is allowed */
 
 	struct deadline_terms terms;
@@ -72,9 +74,14 @@ typedef void doctor_judge(
 doctor_judge doctor_judge_reach, doctor_judge_tls, doctor_judge_login,
     doctor_judge_server, doctor_judge_role, doctor_judge_latency,
     doctor_judge_clock, doctor_judge_memory, doctor_judge_clients,
-    doctor_judge_eviction, doctor_judge_persistence, doctor_judge_age;
+    doctor_judge_eviction, doctor_judge_persistence, doctor_judge_snapshots,
+    doctor_judge_age;
 
 bool doctor_is_cluster(const struct doctor_facts *facts);
+/* Whether each change is on disk before the server replies. */
+bool doctor_is_durable(const struct doctor_facts *facts);
+/* Whether a failed snapshot would make the server refuse writes. */
+bool doctor_stops_writes(const struct doctor_facts *facts);
 /* Whether ADDRESS, as text, is one of this very machine's loopback. */
 bool doctor_is_loopback(const char *address);
 
@@ -125,6 +132,7 @@ struct doctor_rights {
 	} has[DOCTOR_RIGHTS];
 	/* Rights to keys show only with a command that one may give. */
 	bool keys_tried, keys_denied, channels_tried, channels_denied;
+	bool database_denied; /* then the probes of commands prove nothing */
 	bool full; /* as in the facts */
 };
 

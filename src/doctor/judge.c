@@ -385,6 +385,53 @@ doctor_judge_eviction(
 	}
 }
 
+/* Advise the server's SETTING, a name and a value, which has this PRICE. */
+static void
+advise_setting(const struct doctor_facts *facts, struct doctor_finding *f,
+    const char *setting, const char *price)
+{
+	advise(f,
+	    facts->configurable ? "CONFIG SET %s, then " MAKE_PERMANENT "; %s"
+				: "set %s " IN_SETTINGS "; %s",
+	    setting, price);
+}
+
+bool
+doctor_is_durable(const struct doctor_facts *facts)
+{
+	return strcmp(facts->append_only, "yes") == 0 &&
+	       strcmp(facts->fsync, "always") == 0 &&
+	       strcmp(facts->fsync_pauses, "yes") != 0;
+}
+
+/* guarantees.md, "Data loss" */
+static void
+judge_log(const struct doctor_facts *facts, struct doctor_finding *f)
+{
+	bool always = strcmp(facts->fsync, "always") == 0;
+
+	if (doctor_is_durable(facts)) {
+		judge(f, "persistence", DOCTOR_OK,
+		    "every change is logged, fsync always (appendonly)");
+	} else if (facts->fsync[0] == '\0') {
+		judge(f, "persistence", DOCTOR_UNKNOWN,
+		    "every change is logged (appendonly), but appendfsync is "
+		    "unknown");
+		advise(f, "unless it is always, a power failure can forget "
+			  "locks");
+	} else {
+		judge(f, "persistence", DOCTOR_WARNING,
+		    "every change is logged, but with %s%s a power failure can "
+		    "forget the latest locks, and two commands may overlap",
+		    always ? "no-appendfsync-on-rewrite" : "appendfsync ",
+		    always ? "" : facts->fsync);
+		advise_setting(facts, f,
+		    always ? "no-appendfsync-on-rewrite no"
+			   : "appendfsync always",
+		    "every write then waits for the disk");
+	}
+}
+
 void
 doctor_judge_persistence(
     const struct doctor_facts *facts, struct doctor_finding *f)
@@ -399,9 +446,7 @@ doctor_judge_persistence(
 		return;
 	}
 	if (strcmp(facts->append_only, "yes") == 0) {
-		judge(f, "persistence", DOCTOR_OK,
-		    "every change is logged%s%s (appendonly)",
-		    facts->fsync[0] != '\0' ? ", fsync " : "", facts->fsync);
+		judge_log(facts, f);
 		return;
 	}
 	if (facts->append_only[0] == '\0' || !facts->save_known) {
@@ -425,6 +470,36 @@ doctor_judge_persistence(
 		  "then " MAKE_PERMANENT
 		: "read docs/operations.md, then enable appendonly "
 		  IN_SETTINGS);
+}
+
+bool
+doctor_stops_writes(const struct doctor_facts *facts)
+{
+	return facts->save[0] != '\0' &&
+	       strcmp(facts->stops_writes, "yes") == 0;
+}
+
+void
+doctor_judge_snapshots(
+    const struct doctor_facts *facts, struct doctor_finding *f)
+{
+	if (doctor_stops_writes(facts)) {
+		judge(f, "snapshots", DOCTOR_WARNING,
+		    "with stop-writes-on-bgsave-error, one that fails, as on a "
+		    "full disk, stops all running jobs");
+		advise_setting(facts, f, "stop-writes-on-bgsave-error no",
+		    "monitor rdb_last_bgsave_status instead");
+	} else if (facts->save_known || doctor_product(facts)->on_disk) {
+		judge(f, "snapshots", DOCTOR_OK, "%s",
+		    facts->save[0] != '\0'
+			? "one that fails does not stop writes"
+			: "none are scheduled");
+	} else {
+		judge(f, "snapshots", DOCTOR_UNKNOWN,
+		    "user '%s' may not query this (CONFIG GET)", facts->user);
+		advise(f, "unless stop-writes-on-bgsave-error is no, one that "
+			  "fails stops all running jobs");
+	}
 }
 
 /* One of several servers that does not say how old it is counts as old. */

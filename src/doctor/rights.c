@@ -133,6 +133,7 @@ note_error(struct doctor_rights *r, size_t n, const char *text)
 
 	if (strncmp(text, "OOM", 3) == 0)
 		r->full = true;
+	r->database_denied |= denial.right == REPLY_RIGHT_DATABASE;
 	if (denial.right == REPLY_RIGHT_ABSENT)
 		r->has[n] = DOCTOR_ABSENT;
 	/* Not every server begins what a script says with NOPERM. */

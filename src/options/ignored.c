@@ -202,7 +202,7 @@ print_warning(void *arg, const struct options_warning *w)
 {
 	const char *const *name = arg;
 
-	message_say(MESSAGE_WARNING, *name, "%s; %s", w->text, w->advice);
+	message_say(MESSAGE_HAZARD, *name, "%s; %s", w->text, w->advice);
 }
 
 void

@@ -142,7 +142,7 @@ announce_default(const struct options *o)
 {
 	if ((o->command->groups & OPTIONS_EXAMINING) != 0)
 		return;
-	message_say(MESSAGE_WARNING, o->name,
+	message_say(MESSAGE_HAZARD, o->name,
 	    "no server is named: using " URL_DEFAULT ", %s; name one with "
 	    "NETFLOCK_URL, or with url in netflock.conf",
 	    o->chain[0] == '\0'
@@ -167,7 +167,7 @@ read_urls(const struct options *o, struct options_memory *m, enum options_id id,
 	for (int i = 0; i < count; i++) {
 		/* redis://$HOST:6379, with the variable unset. */
 		if (urls[i].no_host)
-			message_say(MESSAGE_WARNING, o->name,
+			message_say(MESSAGE_HAZARD, o->name,
 			    "%s has no host: using %s, which other hosts do "
 			    "not share",
 			    name_url(m, id, from, sizeof(from)),

@@ -25,9 +25,10 @@ is_up() { [[ $(app PING) =~ PONG|NOAUTH ]]; }
 info_has() { [ "$(app INFO | grep -cF "$1")" = "$(wc -l <<<"$1")" ]; }
 start() {
 	background "$TESTS/tools/redis-server.sh" "$@" --port 0 --unixsocket "$DATA/s" --dir "$DATA"
+	APP=$PID
 	wait_until is_up
 }
-crash() { kill -KILL "$PID" && finish; }
+crash() { kill -KILL "$APP" && finish "$APP"; }
 restart() { crash && start "$@"; }
 finding() { netflock doctor | grep -E "^[a-z]+ +$1: "; }
 
@@ -66,7 +67,31 @@ fill_cache() { app -r 100 EVAL 'return redis.call("SETRANGE", table.concat(redis
 @test "doctor's persistence advice keeps the data after a crash" {
 	follow_and_crash "$(finding persistence)"
 	assert_equal "$(app GET app)" data
+	follow "$(finding persistence)" # about appendfsync
+	restart "$CONF"
 	assert_matches "$(finding persistence)" ^ok
+}
+
+fail_snapshot() {
+	mkdir -p "$DATA/dump.rdb/full" # the new file cannot be renamed to this
+	app BGSAVE
+	wait_until info_has rdb_last_bgsave_status:err
+}
+
+@test "after the advice of the manual, of doctor or of the error, a failed snapshot stops no job" {
+	local text
+	app CONFIG SET save '3600 1'
+	hold "$lock" --ttl 1h
+	fail_snapshot
+	try --connect-timeout 100ms "$lock.b" -- true
+	assert_status 69
+	for text in "$stderr" "$(finding snapshots)" "$(sed -n '/^## Preparing a server/,/^## /p' "$HERE/docs/operations.md" | grep stop-writes)"; do
+		app CONFIG SET stop-writes-on-bgsave-error yes
+		follow "$text"
+		netflock -n "$lock.b" -- true
+	done
+	release_holder
+	assert_status 0
 }
 
 @test "doctor's persistence advice keeps the data of a server that is configured by flags" {

@@ -24,7 +24,7 @@ setup_file() {
 setup() {
 	common_setup
 	$R FLUSHALL >/dev/null
-	$R CONFIG SET appendonly yes >/dev/null
+	server_set appendonly yes appendfsync always no-appendfsync-on-rewrite no stop-writes-on-bgsave-error yes
 }
 teardown() {
 	fake_ends
@@ -56,9 +56,9 @@ levels() { awk '{ print $1 }' <<<"$output" | sort | uniq -c | awk '{ print $2 $1
 	doctor
 	assert_status 0
 	assert_equal "$stderr" ""
-	assert_equal "$(levels)" "ok17 warning1"
+	assert_equal "$(levels)" "ok18 warning1"
 	assert_equal "$(sed -E 's/^[a-z]+ +([a-z-]+): .*/\1/' <<<"$output" | xargs)" \
-		"reach tls login server role latency clock memory clients eviction persistence outage run status reset reset-all history flock"
+		"reach tls login server role latency clock memory clients eviction persistence snapshots outage run status reset reset-all history flock"
 	assert_finding reach warning not-shared finding=@reached server="$SERVER_DIR/s"
 	assert_finding tls ok no-tls-needed
 	assert_finding login ok login-without-password user=default
@@ -69,7 +69,7 @@ levels() { awk '{ print $1 }' <<<"$output" | sort | uniq -c | awk '{ print $2 $1
 	assert_finding memory ok memory-unlimited
 	assert_finding clients ok clients count~'[0-9]+' most~'[0-9]+'
 	assert_finding eviction ok evicts-nothing
-	assert_finding persistence ok logs-every-change when=everysec
+	assert_finding persistence ok logs-every-change when=always
 	assert_finding outage ok survives time=21s lease=30s
 	assert_finding run ok has-all-rights user=default
 	assert_finding reset-all ok has-all-rights user=default
@@ -280,6 +280,43 @@ assert_run_and_doctor_agree() {
 	$R CONFIG SET save '3600 1' >/dev/null
 	doctor
 	assert_finding persistence warning may-overlap finding=@saves-snapshots time=10s
+}
+
+@test "a log that a power failure can cut is a warning" {
+	local when
+	for when in everysec no; do
+		server_set appendfsync "$when"
+		doctor
+		assert_status 0
+		assert_finding persistence warning logs-late setting="appendfsync $when" cure='appendfsync always'
+	done
+	server_set appendfsync always no-appendfsync-on-rewrite yes
+	doctor
+	assert_finding persistence warning logs-late setting=no-appendfsync-on-rewrite cure='no-appendfsync-on-rewrite no'
+}
+
+@test "snapshots whose failure would stop all jobs are a warning" {
+	doctor
+	assert_finding snapshots ok
+	server_set save '3600 1'
+	doctor
+	assert_status 0
+	assert_finding snapshots warning snapshot-stops-jobs
+	server_set stop-writes-on-bgsave-error no
+	doctor
+	assert_finding snapshots ok
+}
+
+@test "a database that the user may not use is named, and not mistaken for missing commands (Valkey 9.1, emulated)" {
+	local denied='reply -NOPERM No permissions to access database'
+	fake "(eval|type|get|set|del|pexpire|h[gsd]|z|l|scan) => $denied" "select => $denied"
+	doctor -u "$FAKE"
+	assert_status 1
+	assert_finding run problem refuses why=@no-database-right db=0 user=default
+	[[ $output != *lacks* ]] || fail "$output"
+	try -u "$FAKE?db=2" "$lock" -- true
+	assert_status 77
+	assert_said_only lock-not-run trouble=@refuses why=@no-database-right db=2 user=default
 }
 
 @test "the server's clock is ahead or behind: told, and no problem" {
@@ -502,7 +539,7 @@ finding() { sed -nE "s/^([a-z]+) +$1: /\1 /p" <<<"$output"; }
 		import json, sys
 		findings = json.loads(sys.argv[1])
 		assert [f["check"] for f in findings] == ["reach", "tls", "login", "server", "role", "latency", "clock", "memory", "clients", "eviction",
-		    "persistence", "outage", "run", "status", "reset", "reset-all", "history", "flock"], findings
+		    "persistence", "snapshots", "outage", "run", "status", "reset", "reset-all", "history", "flock"], findings
 		assert all(list(f) == ["check", "level", "finding", "advice"] for f in findings)
 		assert {f["level"] for f in findings} == {"ok", "warning"}
 		assert all((f["advice"] is None) == (f["level"] == "ok") for f in findings), findings

@@ -59,7 +59,7 @@ without_url() { env -u NETFLOCK_URL "$NETFLOCK" "$@" "$lock" / 3>&- 4>&-; }
 	assert_said no-server
 	assert_stderr_lines 2
 	run --separate-stderr without_url -q
-	refute_said no-server
+	assert_said no-server
 	(umask 077 && echo 'url = redis://127.0.0.1:6379' >"$conf")
 	for how in "-u redis://127.0.0.1:6379" "--config $conf"; do
 		run --separate-stderr without_url $how
@@ -77,7 +77,7 @@ without_url() { env -u NETFLOCK_URL "$NETFLOCK" "$@" "$lock" / 3>&- 4>&-; }
 	try status --connect-timeout 100ms "$lock"
 	assert_said no-server-to-look-at
 	try status -q --connect-timeout 100ms "$lock"
-	assert_silent
+	assert_said_only no-server-to-look-at
 	try doctor --connect-timeout 100ms
 	assert_equal "$stderr" ""
 }
@@ -165,6 +165,29 @@ without_url() { env -u NETFLOCK_URL "$NETFLOCK" "$@" "$lock" / 3>&- 4>&-; }
 		fails 77 lock-not-run trouble=@refuses 'why~.* without any password .*' -- "$lock"
 	[[ $stderr != *secret-word* ]]
 	assert_free
+}
+
+@test "a refused password with stray white space is told to have it" {
+	local file=$BATS_TEST_TMPDIR/password text fault
+	$R ACL SETUSER typed on '>word' '>spaced ' '~*' '&*' +@all >/dev/null
+	while IFS='|' read -r text fault; do
+		(umask 077 && printf '%b' "$text" >"$file")
+		fails 77 lock-not-run trouble=@stray-space error=@refuses-user 'why~WRONGPASS .*' fault="in '$file' $fault" -- \
+			--user typed --password-file "$file" "$lock" </dev/null
+		[[ $stderr != *' word'* ]]
+	done <<-'EOF'
+		word \n|ends with a space or tab
+		word\t\r\n|ends with a space or tab
+		word\n\n|ends with an extra line break
+		word\r\n\r\n|ends with an extra line break
+		\x20word\n|begins with a space or tab
+		word\nlogin: typed\n|has several lines
+	EOF
+	REDISCLI_AUTH=$'word\r' fails 77 lock-not-run trouble=@stray-space error=@refuses-user fault='ends with an extra line break' -- \
+		--user typed "$lock"
+	echo 'spaced ' >"$file"
+	netflock --user typed --password-file "$file" "$lock" -- true
+	$R ACL DELUSER typed >/dev/null
 }
 
 @test "a wrong password, none, and a user that does not exist" {

@@ -183,3 +183,24 @@ refute_secret() { [[ $output$stderr != *hunter* ]] || fail "the password is in: 
 	try doctor
 	assert_output_line "warning +settings: $conf:1: fallback is ignored: .*--once-per is not possible with --fallback file:.*"
 }
+
+@test "-q does not hide that the settings lead to another lock than they seem to" {
+	try -q -u "redis://:$SERVER_PORT" "$lock" -- true
+	assert_said_only url-no-host
+	configure "url = $SERVER_TCP/1"
+	NETFLOCK_URL='' REDIS_URL=$SERVER_TCP/2 try -q "$lock" -- true
+	assert_said_only url-overridden
+	configure 'once-per = 1d'
+	try -q --protocol redis-py "$lock" -- true
+	assert_said_only setting-dropped key=once-per
+}
+
+@test "valkey+unix:// and valkey+socket:// name a socket" {
+	local scheme
+	hold "$lock" -u "unix://$SERVER_DIR/s?db=3"
+	for scheme in valkey+unix valkey+socket; do
+		try -n -u "$scheme://$SERVER_DIR/s?db=3" "$lock" -- true
+		assert_status 75
+	done
+	release_holder
+}

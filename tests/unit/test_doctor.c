@@ -237,8 +237,13 @@ what_is_logged_is_kept(void **state)
 	(void)state;
 	SET(append_only, "yes");
 	doctor_judge_persistence(&k, &f);
-	is(DOCTOR_OK, "persistence", "every change is logged (appendonly)",
-	    "");
+	is(DOCTOR_UNKNOWN, "persistence",
+	    "every change is logged (appendonly), but appendfsync is unknown",
+	    "unless it is always, a power failure can forget locks");
+	SET(fsync, "always");
+	doctor_judge_persistence(&k, &f);
+	is(DOCTOR_OK, "persistence",
+	    "every change is logged, fsync always (appendonly)", "");
 	/* INFO tells of it, but not of snapshots. */
 	SET(append_only, "no");
 	SET(user, "jobs");

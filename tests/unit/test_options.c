@@ -875,7 +875,7 @@ messages_are_as_loud_as_was_asked_for(void **state)
 	assert_true(message_verbose());
 	assert_int_equal(PARSE("n", "c"), 0);
 	assert_false(message_verbose());
-	assert_int_equal(PARSE("-q", "n", "c"), 0);
+	assert_int_equal(PARSE("-q", "-u", "redis://h", "n", "c"), 0);
 	message_error(NULL, "x");
 	assert_string_equal(printed(), "");
 	assert_int_equal(PARSE("-u", "redis://h", "n", "c"), 0);

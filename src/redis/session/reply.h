@@ -72,7 +72,8 @@ enum reply_right {
 	REPLY_RIGHT_ABSENT,  /* nobody has it: the server has no such command */
 	REPLY_RIGHT_COMMAND,
 	REPLY_RIGHT_KEY,
-	REPLY_RIGHT_CHANNEL
+	REPLY_RIGHT_CHANNEL,
+	REPLY_RIGHT_DATABASE /* since Valkey 9.1 */
 };
 
 struct reply_denial {

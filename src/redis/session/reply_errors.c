@@ -45,7 +45,7 @@ static const struct meaning codes[] = {
 	{ "NOREPLICAS", { NOT_NOW },
 	    "it has fewer replicas than min-replicas-to-write requires" },
 	{ "MISCONF", { NOT_NOW },
-	    "it cannot write its data to disk: see its log" },
+	    "free space on its disk, or see its log for another cause" },
 	{ "OOM", { NOT_NOW }, "raise maxmemory, or delete what is not needed" },
 	{ "MASTERDOWN", { ELSEWHERE }, MASTER },
 	{ "READONLY", { ELSEWHERE }, MASTER },
@@ -134,6 +134,15 @@ reply_advice(const char *text)
 {
 	const struct meaning *m = meaning_of(text);
 
+	/* A failed append-only log gives MISCONF too, and has no such setting.
+	 */
+	if (m != NULL && strcmp(m->code, "MISCONF") == 0 &&
+	    strstr(text, "RDB snapshots") != NULL)
+		return "free space on its disk, or see its log for another "
+		       "cause; "
+		       "CONFIG SET stop-writes-on-bgsave-error no allows "
+		       "writes "
+		       "meanwhile";
 	return m != NULL && m->advice != NULL ? m->advice : "";
 }
 
@@ -188,6 +197,7 @@ static const struct {
 	{ "permissions to access one of the channels", REPLY_RIGHT_CHANNEL },
 	{ "permissions to access a channel", REPLY_RIGHT_CHANNEL },
 	{ EXECUTING "can't publish to the channel", REPLY_RIGHT_CHANNEL },
+	{ "permissions to access database", REPLY_RIGHT_DATABASE },
 };
 
 /* Copy the command's name at FROM, in lower case, if STOP ends it. */

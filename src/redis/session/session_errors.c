@@ -294,6 +294,14 @@ explain(const struct session *s, const char *text, char *dst, size_t size)
 	} else if (d.right == REPLY_RIGHT_CHANNEL) {
 		of = "the channels of ";
 		grant_locks(&g, '&', &s->settings);
+	} else if (d.right == REPLY_RIGHT_DATABASE) {
+		/* The rule db=N would remove the user's other databases. */
+		grant_add(&g, "alldbs");
+		(void)snprintf(dst, size,
+		    "no permission for database %d (add it "
+		    "to the user's db= list, or allow all: %s)",
+		    s->settings.url->db, grant_end(&g));
+		return true;
 	} else if (d.right == REPLY_RIGHT_COMMAND && *d.command != '\0') {
 		/* Who may not call scripts may have to send them, too. */
 		if (strcmp(d.command, "evalsha") == 0)
@@ -315,7 +323,7 @@ static void
 repeat(const struct session *s, const char *text, char *dst, size_t size)
 {
 	const char *advice = reply_advice(text);
-	char said[QUOTE_MAX + 8];
+	char said[QUOTE_MAX + 8], hint[300];
 	size_t len;
 
 	if (s->settings.url->sentinel &&
@@ -323,6 +331,8 @@ repeat(const struct session *s, const char *text, char *dst, size_t size)
 		strncmp(text, "ERR AUTH ", 9) == 0))
 		advice = "the Sentinels' password: --sentinel-password-file, "
 			 "or sentinel_password in the URL";
+	if (strncmp(text, "WRONGPASS", 9) == 0)
+		advice = session_login_advice(s, advice, hint, sizeof(hint));
 	text = reply_core(text, &len);
 	quote(s, said, text, len);
 	(void)snprintf(dst, size, "%s%s%s%s", said, *advice != '\0' ? " (" : "",

@@ -137,6 +137,9 @@ void session_login_accepted(struct session *s);
 bool session_login_refused(struct session *s);
 /* Whether a new connection would now send another password than this one did. */
 bool session_login_has_other(const struct session *s);
+/* The advice for a refused password: its likely fault, in DST, or USUAL. */
+const char *session_login_advice(
+    const struct session *s, const char *usual, char *dst, size_t size);
 
 /* session_greeting.c ------------------------------------------------- */
 

@@ -7,6 +7,9 @@
  *   with each request.  A new connection tries both.
  * - The server: a refusal is temporary for ROTATION_TIME.
  */
+#include <stdio.h>
+#include <string.h>
+
 #include "base/deadline.h"
 #include "base/password.h"
 #include "redis/session/session_inner.h"
@@ -84,6 +87,44 @@ session_login_refused(struct session *s)
 	if (s->where->refused_at == 0)
 		s->where->refused_at = now;
 	return now - s->where->refused_at < ROTATION_TIME;
+}
+
+/* What an editor or a copy may have added to PASSWORD, or NULL. */
+static const char *
+stray_space(const char *password)
+{
+	size_t len = password != NULL ? strlen(password) : 0;
+
+	if (len == 0)
+		return NULL;
+	if (strchr("\r\n", password[len - 1]) != NULL)
+		return "ends with an extra line break";
+	if (strchr(" \t", password[len - 1]) != NULL)
+		return "ends with a space or tab";
+	if (strchr(" \t", password[0]) != NULL)
+		return "begins with a space or tab";
+	return strchr(password, '\n') != NULL ? "has several lines" : NULL;
+}
+
+const char *
+session_login_advice(
+    const struct session *s, const char *usual, char *dst, size_t size)
+{
+	const struct url_login *login = &s->settings.url->login;
+	const struct password *file = login->file;
+	const char *fault =
+	    stray_space(file != NULL ? file->current : login->password);
+
+	if (fault == NULL)
+		return usual;
+	if (file != NULL)
+		(void)snprintf(dst, size,
+		    "likely cause: the password in '%.200s' %s", file->path,
+		    fault);
+	else
+		(void)snprintf(
+		    dst, size, "likely cause: the password %s", fault);
+	return dst;
 }
 
 bool

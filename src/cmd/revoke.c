@@ -228,7 +228,9 @@ take_from(struct revoke *r, const struct snapshot *lock,
 	put_taken(&r->out, lock, h);
 	put_when(&r->out, r->o->waiters && r->o->token == NULL ? 0
 	    : lock->waiting - r->sent_home, h, &removal);
-	if (removal.token != NULL)
+	if (removal.now && removal.runs)
+		r->unstopped = true;
+	else if (removal.token != NULL)
 		remember(r, &removal);
 	r->taken++;
 	return RESULT_OK;
@@ -342,6 +344,7 @@ ask(struct operator *server, const struct loser *who, bool *holds,
 	result = operator_inspect(server, who->name, 0, &lock, f);
 	if (result != RESULT_OK)
 		return result;
+	*holds = lock.incomplete;
 	for (size_t i = 0; i < lock.holder_count; i++)
 		*holds = *holds || cmd_equal(lock.holders[i].id, who->id);
 	snapshot_free(&lock);
@@ -403,5 +406,10 @@ revoke_wait(struct revoke *r)
 		if (result != STATUS_OK)
 			status = result;
 	}
-	return status;
+	if (status != STATUS_OK || !r->unstopped)
+		return status;
+	message_error(NULL, "cannot wait for a program that is not netflock: "
+			    "it was disconnected, but may still run and "
+			    "acquire the lock again");
+	return STATUS_BUSY;
 }

@@ -37,6 +37,7 @@ struct revoke {
 	/* For revoke_wait(): name, token and id of each holder, each with a
 	 * NUL. */
 	struct text losers;
+	bool unstopped; /* a holder lost its lock, but its end cannot be seen */
 	/* Names of other locks that these holders lost, too; exact. */
 	struct seen *also_lost;
 	/* the result of the last revoke_lock(): */

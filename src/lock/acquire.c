@@ -21,6 +21,9 @@
 #define LAST_ASK (500 * DEADLINE_MS)
 /* rules.md: waiters look again */
 #define MOVED_ASK (2000 * DEADLINE_MS)
+/* The interval of patience.busy grows with the wait, between these. */
+#define BUSY_FIRST (100 * DEADLINE_MS)
+#define BUSY_LIMIT (1000 * DEADLINE_MS)
 
 /* One lock_acquire() on its way. */
 struct pursuit {
@@ -41,6 +44,7 @@ struct pursuit {
 	struct backoff backoff;
 	int64_t answer_at; /* when the last usable one came */
 	int64_t notice_at;
+	int64_t busy_at;   /* when patience.busy is due again */
 	const char *skip;  /* why it gives up, for the summary; or NULL */
 };
 
@@ -235,7 +239,7 @@ confirm(struct pursuit *p)
 static int64_t
 next_ask(const struct pursuit *p)
 {
-	int64_t end = limit(p), at = p->ask_again;
+	int64_t end = limit(p), at = deadline_min(p->ask_again, p->busy_at);
 
 	if (lock_may_move(p->lock))
 		at = deadline_min(at, p->answer_at + MOVED_ASK);
@@ -318,10 +322,18 @@ watch_outage(struct pursuit *p, enum result result, int64_t begin)
 static enum result
 busy(struct pursuit *p)
 {
-	enum result result =
-	    p->patience->busy(p->patience->waiting_arg, &p->out->failure);
+	enum result result = p->patience->busy(
+	    p->patience->waiting_arg, p->placed, &p->out->failure);
+	int64_t now = deadline_now();
 
-	return result == RESULT_INTERRUPTED ? interrupted(p) : result;
+	p->busy_at =
+	    now + deadline_min(BUSY_FIRST + (now - p->begin) / 10, BUSY_LIMIT);
+	if (result == RESULT_INTERRUPTED)
+		return interrupted(p);
+	p->skip = result == RESULT_SENT_HOME ? "cancelled" : NULL;
+	if (result != RESULT_RETRY && p->placed)
+		give_up(p);
+	return result;
 }
 
 static enum result
@@ -352,6 +364,9 @@ answer(struct pursuit *p, enum result result)
 		return p->patience->busy != NULL ? busy(p) : RESULT_RETRY;
 	case RESULT_WAITING:
 		p->refusals = 0;
+		if (p->placed && p->answer_at >= p->busy_at &&
+		    (result = busy(p)) != RESULT_RETRY)
+			return result;
 		return wait_turn(p);
 	case RESULT_NEEDLESS:
 	case RESULT_SENT_HOME:
@@ -428,6 +443,7 @@ lock_acquire(struct lock *lock, const struct lock_patience *patience,
 		.patience = patience,
 		.out = out,
 		.begin = deadline_now(),
+		.busy_at = DEADLINE_NEVER,
 		.backoff = backoff_start(LOCK_RETRY_FIRST, LOCK_RETRY_LIMIT),
 	};
 	enum result result;

@@ -70,6 +70,7 @@ struct lock_request {
 	int64_t poll_ms;	/* how often to ask where nobody tells us that it
 				   is free; -1: as is usual for its kind */
 	int64_t signal_ms;	/* how long a sign that it is free lasts */
+	int64_t replace_at;	/* the instant of a call with --replace; or 0 */
 };
 
 /* Who has what we want, as far as the last reply said. */
@@ -159,10 +160,11 @@ struct lock_patience {
 	 */
 	bool (*waiting)(void *arg, const struct lock_holder *holder);
 	/*
-	 * Called once, when the lock turns out to be somebody else's, before we
-	 * queue: RETRY to go on, else what ends it; may be NULL.
+	 * Called when the lock is found busy, before we queue, and AGAIN up to
+	 * ten times a second while we wait: RETRY to go on, else what ends it;
+	 * may be NULL.
 	 */
-	enum result (*busy)(void *arg, struct failure *f);
+	enum result (*busy)(void *arg, bool again, struct failure *f);
 	/*
 	 * Called when there has been no usable answer for a second, with the
 	 * reason, and with NULL when that is over; may be NULL.
@@ -196,8 +198,8 @@ const char *lock_mark(const struct lock *lock, char mark[static LOCK_MARK]);
  * OK: lease_end leaves room to start a command (deadline_may_start).  BUSY: not
  * in time; the outcome says who holds it.  CROWDED: others wait already
  * (patience.alone).  NEEDLESS: the outcome's holder did it, or the failure says
- * that the due time is claimed.  SENT_HOME: a reset cancelled the wait, and the
- * failure says whose.  The callbacks may read OUT.
+ * that the due time is claimed.  SENT_HOME: a reset or a newer --replace
+ * cancelled the wait, and the failure says whose.  The callbacks may read OUT.
  * A wait that ends with holder.unavailable is FAILED, not BUSY.
  */
 enum result lock_acquire(struct lock *lock,

@@ -33,6 +33,7 @@ struct operator {
 	int64_t signal_ms; /* how long a sign that a lock is free lasts */
 	const char *token; /* only clients with this token matter; NULL: all */
 	bool summaries; /* fill them in; a walk then finds each known job, too */
+	bool no_runs;	/* skip the last run, which needs more permissions */
 	bool outputs;	/* operator_history() adds the runs that kept theirs */
 
 	const struct url *url;

@@ -65,6 +65,8 @@ struct snapshot_holder {
 	struct snapshot_owner owner;
 	int64_t held_ms, lease_ms, ttl_ms, fence;
 	int64_t due;   /* by its schedule; -1: it has none */
+	/* As in its lock_request, on our clock; 1: before all that wait. */
+	int64_t replace_at;
 	int64_t limit; /* how many it lets hold at a time; 0: any number */
 	struct snapshot_names names;
 	bool live;     /* somebody listens on its channel */
@@ -84,6 +86,7 @@ struct snapshot_waiter {
 	int64_t limit;
 	struct snapshot_names names;
 	bool live;
+	bool replaces; /* --replace; told only where waiters are in order */
 };
 
 enum snapshot_end {
@@ -167,6 +170,7 @@ struct snapshot {
 	size_t location_count;
 	struct reply *reply;
 	struct snapshot_block *copies;
+	bool incomplete; /* a possible holder did not answer */
 	bool failed; /* out of memory */
 };
 

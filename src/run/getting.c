@@ -215,11 +215,11 @@ say_waiting(void *arg, const struct lock_holder *holder)
 
 /* --replace */
 static enum result
-replace(void *arg, struct failure *f)
+replace(void *arg, bool again, struct failure *f)
 {
 	const struct talk *talk = arg;
 
-	return replace_holders(talk->o, talk->job, f);
+	return replace_holders(talk->o, talk->job, again, f);
 }
 
 /* Say WHY the command is not started. */

@@ -105,7 +105,8 @@ job_make_lock(struct job *job, const struct options *o, struct failure *f)
 		.sets_history = o->argv != NULL && o->sets_history,
 		.sets_summary = o->argv != NULL && o->sets_summary,
 		.endless = o->endless, .poll_ms = o->poll_ms,
-		.signal_ms = o->signal_ms };
+		.signal_ms = o->signal_ms,
+		.replace_at = o->replace ? deadline_now() : 0 };
 
 	request.default_ttl = o->default_ttl && request.renewed;
 	settings.detects_cluster = request.default_ttl && !settings.no_cluster;

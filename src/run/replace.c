@@ -13,6 +13,8 @@
 #include "redis/session/session.h"
 #include "run/job.h"
 
+#define WAITERS_SEEN 100
+
 /* What --min-hold keeps is left alone: there is nobody to stop. */
 static bool
 runs(const struct snapshot_holder *h)
@@ -20,22 +22,37 @@ runs(const struct snapshot_holder *h)
 	return h->state == SNAPSHOT_HELD || h->state == SNAPSHOT_GRANTED;
 }
 
+static bool
+is_program(const struct snapshot_holder *h)
+{
+	return h->foreign || h->kind == SNAPSHOT_PROGRAM;
+}
+
+/* Clients that are to hold a lock together, and how many of them may. */
+struct room {
+	int64_t count, most;
+};
+
+/* Add a client with LIMIT.  Returns whether all still fit. */
+static bool
+admit(struct room *room, int64_t limit)
+{
+	if (limit > 0 && (room->most == 0 || limit < room->most))
+		room->most = limit;
+	return ++room->count <= room->most || room->most == 0;
+}
+
 /* Whether LIMIT lets us have it beside those of IN who run, from AT on. */
 static bool
 has_room(const struct snapshot *in, size_t at, int64_t limit)
 {
-	int64_t count = 1, least = limit > 0 ? limit : INT64_MAX;
+	struct room room = { 1, limit };
 
-	for (; at < in->holder_count; at++) {
-		const struct snapshot_holder *h = &in->holders[at];
-
-		if (!runs(h))
-			continue;
-		count++;
-		if (h->limit > 0 && h->limit < least)
-			least = h->limit;
-	}
-	return count <= least;
+	for (; at < in->holder_count; at++)
+		if (runs(&in->holders[at]) &&
+		    !admit(&room, in->holders[at].limit))
+			return false;
+	return true;
 }
 
 static const char *
@@ -68,7 +85,7 @@ spare_others(const struct snapshot *in, int64_t limit, struct failure *f)
 	for (size_t i = 0; !has_room(in, i, limit); i++) {
 		const struct snapshot_holder *h = &in->holders[i];
 
-		if (!runs(h) || !(h->foreign || h->kind == SNAPSHOT_PROGRAM))
+		if (!runs(h) || !is_program(h))
 			continue;
 		failure_set(f, STATUS_UNAVAILABLE, h->data ? MESSAGE_HOLDS_DATA
 		    : "held by %s, which is not netflock: stop it yourself",
@@ -95,61 +112,145 @@ is_claimed(const struct snapshot *in, const struct lock_request *want)
 	return false;
 }
 
+/*
+ * The newer call that leaves no room for LOCK, or NULL.  Calls for one due time
+ * must not cancel each other, so with a schedule the claim decides.
+ */
+static const struct snapshot_owner *
+find_successor(const struct snapshot *in, const struct lock *lock)
+{
+	struct room room = { 1, lock->want.limit };
+	size_t behind = in->waiter_count;
+
+	if (lock->want.schedule != NULL)
+		return NULL;
+	for (size_t i = 0; i < in->holder_count; i++) {
+		const struct snapshot_holder *h = &in->holders[i];
+
+		if (h->state == SNAPSHOT_HELD &&
+		    h->replace_at > lock->want.replace_at &&
+		    !admit(&room, h->limit))
+			return &h->owner;
+	}
+	for (size_t i = 0; i < in->waiter_count; i++) {
+		struct snapshot_text token = in->waiters[i].token;
+
+		if (span_is(
+			(struct span){ token.data, token.len }, lock->token))
+			behind = i + 1;
+	}
+	for (; behind < in->waiter_count; behind++) {
+		const struct snapshot_waiter *w = &in->waiters[behind];
+
+		if (w->replaces && w->live && !admit(&room, w->limit))
+			return &w->owner;
+	}
+	return NULL;
+}
+
+/* Whether a call with --replace runs.  An unconfirmed grant may be our own. */
+static bool
+has_predecessor(const struct snapshot *in)
+{
+	bool found = false;
+
+	for (size_t i = 0; i < in->holder_count; i++) {
+		const struct snapshot_holder *h = &in->holders[i];
+
+		if (h->state == SNAPSHOT_GRANTED)
+			return false;
+		found |= h->state == SNAPSHOT_HELD && h->replace_at != 0;
+	}
+	return found;
+}
+
+struct pass {
+	struct operator server;
+	struct operator_removal removal; /* the part that all have in common */
+	const struct lock *lock;
+	bool again;
+};
+
 /* Stop no more than necessary, first those who have had it longest. */
 static enum result
-take(struct operator *a, const char *name, const struct lock_request *want,
-    const struct operator_removal *like, struct failure *f)
+stop_holders(struct pass *p, const struct snapshot *in, struct failure *f)
 {
-	int64_t limit = want->limit;
-	enum result result;
-	struct snapshot in;
+	const struct lock_request *want = &p->lock->want;
+	enum result result = RESULT_OK;
 	char id[TOKEN_ROOM], who[512];
 
-	result = operator_inspect(a, name, 0, &in, f);
-	if (result != RESULT_OK)
-		return result;
-	result = spare_others(&in, limit, f);
-	for (size_t i = 0; i < in.holder_count && result == RESULT_OK; i++) {
-		const struct snapshot_holder *h = &in.holders[i];
-		struct operator_removal removal = *like;
+	for (size_t i = 0; i < in->holder_count && result == RESULT_OK; i++) {
+		const struct snapshot_holder *h = &in->holders[i];
+		struct operator_removal removal = p->removal;
 
-		if (has_room(&in, i, limit) || is_claimed(&in, want))
+		if (has_room(in, i, want->limit) || is_claimed(in, want))
 			break;
-		if (!runs(h))
+		if (!runs(h) || is_program(h))
 			continue;
 		snprintf(id, sizeof(id), "%.*s", (int)h->id.len, h->id.data);
 		message_note(
-		    name, "stopping %s", describe(who, sizeof(who), h));
-		removal.name = name;
+		    in->name, "stopping %s", describe(who, sizeof(who), h));
+		removal.name = in->name;
 		removal.id = id;
-		result = operator_reset(a, &removal, f);
+		result = operator_reset(&p->server, &removal, f);
 	}
+	return result;
+}
+
+static enum result
+take(struct pass *p, const char *name, struct failure *f)
+{
+	const struct snapshot_owner *newer;
+	struct snapshot in;
+	enum result result = operator_inspect(
+	    &p->server, name, p->again ? WAITERS_SEEN : 0, &in, f);
+
+	if (result != RESULT_OK)
+		return result;
+	newer = find_successor(&in, p->lock);
+	if (newer != NULL) {
+		failure_set(f, STATUS_BUSY, "replaced by %.*s@%.*s pid %.*s",
+		    (int)newer->user.len, newer->user.data,
+		    (int)newer->host.len, newer->host.data,
+		    (int)newer->pid.len, newer->pid.data);
+		result = RESULT_SENT_HOME;
+	} else if (!p->again) {
+		result = spare_others(&in, p->lock->want.limit, f);
+	}
+	if (result == RESULT_OK && (!p->again || has_predecessor(&in)))
+		result = stop_holders(p, &in, f);
 	snapshot_free(&in);
 	return result;
 }
 
 enum result
-replace_holders(
-    const struct options *o, const struct job *job, struct failure *f)
+replace_holders(const struct options *o, const struct job *job, bool again,
+    struct failure *f)
 {
 	struct session_settings settings = options_session(o, "netflock");
-	struct operator a = { .backend = job->lock->backend };
 	enum result result = RESULT_FAILED;
-	const struct lock_request *want = &job->lock->want;
+	struct failure why = { .status = 0 };
 	char by[256];
-	struct operator_removal removal = {
-		.by = owner_format(by, sizeof(by), &job->owner),
-		.why = o->reason != NULL ? o->reason : "replaced",
+	struct pass p = {
+		.server = { .backend = job->lock->backend, .no_runs = true },
+		.removal = { .by = owner_format(by, sizeof(by), &job->owner),
+		    .why = o->reason != NULL ? o->reason : "replaced" },
+		.lock = job->lock,
+		.again = again,
 	};
 
-	if (operator_open(&a, &settings, f) == 0) {
-		operator_interrupt(&a, job->signals.fd);
-		result = take(&a, o->name, want, &removal, f);
+	if (operator_open(&p.server, &settings, &why) == 0) {
+		operator_interrupt(&p.server, job->signals.fd);
+		result = take(&p, o->name, &why);
 	}
 	for (size_t i = 0; i < o->with_count && result == RESULT_OK; i++)
-		result = take(&a, o->with[i], want, &removal, f);
-	operator_close(&a);
-	return result == RESULT_OK	     ? RESULT_RETRY
-	       : result == RESULT_INTERRUPTED ? RESULT_INTERRUPTED
-					     : RESULT_FAILED;
+		result = take(&p, o->with[i], &why);
+	operator_close(&p.server);
+	if (result == RESULT_INTERRUPTED)
+		return result;
+	/* A waiter outlasts an outage, and the next pass repeats this one. */
+	if (result == RESULT_OK || (again && why.status == STATUS_UNAVAILABLE))
+		return RESULT_RETRY;
+	*f = why;
+	return result == RESULT_SENT_HOME ? result : RESULT_FAILED;
 }

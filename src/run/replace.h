@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * --replace: whoever holds the lock is stopped, as "reset" stops him, so that
- * we get it.  Our own place is in the queue, like everybody's.
+ * --replace: the holders are stopped as by "reset", and the call queues like
+ * any other.  While it waits, it stops older calls with --replace that acquire
+ * the lock first, and gives way to newer ones (rules.md: the newest replaces).
  */
 #ifndef REPLACE_H
 #define REPLACE_H
@@ -13,10 +14,10 @@ struct job;
 struct options;
 
 /*
- * Stop those who hold JOB's locks now.  RESULT_RETRY: ask for it again;
- * RESULT_INTERRUPTED; RESULT_FAILED with F set.
+ * Make room in JOB's locks; AGAIN: it is queued already.  RESULT_RETRY: ask for
+ * them again; RESULT_INTERRUPTED; RESULT_SENT_HOME or RESULT_FAILED with F set.
  */
-enum result replace_holders(
-    const struct options *o, const struct job *job, struct failure *f);
+enum result replace_holders(const struct options *o, const struct job *job,
+    bool again, struct failure *f);
 
 #endif

@@ -489,6 +489,52 @@ others_gone() {
 	assert_status 76
 }
 
+@test "--replace with --slots: quick calls end with the newest ones running" {
+	local calls=() first second n log=$BATS_TEST_TMPDIR/log
+	hold "$lock" --slots 2 --on-lost warn --ttl 1h # it is slow to stop
+	first=$HOLDER
+	hold "$lock" --slots 2
+	second=$HOLDER
+	for n in 3 4 5; do
+		background "$NETFLOCK" -v --replace --slots 2 "$lock" -- sh -c 'echo "$0" >>"$1"; exec sleep 1000' "$n" "$log"
+		calls+=("$PID")
+		wait_for_line "$ERR" 'waiting: '
+	done
+	finish "${calls[0]}"
+	assert_status 75
+	release_holder "$first"
+	finish "$second"
+	assert_status 76
+	wait_for_line "$log" 4
+	wait_for_line "$log" 5
+	assert_equal "$(sort "$log" | xargs)" "4 5"
+	for n in 1 2; do
+		kill "${calls[n]}"
+		finish "${calls[n]}"
+		assert_status 143
+	done
+}
+
+@test "--replace lets an earlier waiter without that option run to its end" {
+	local plain log=$BATS_TEST_TMPDIR/log before
+	hold "$lock"
+	background "$NETFLOCK" "$lock" -- sh -c 'echo plain >>"$0"; until [ -e "$0.go" ]; do sleep 0.01; done' "$log"
+	plain=$PID
+	wait_for_waiters 1
+	background "$NETFLOCK" --replace "$lock" -- sh -c 'echo newer >>"$0"' "$log"
+	finish "$HOLDER"
+	wait_for_line "$log" plain
+	scripts() { $R INFO commandstats | awk -F '[=,]' '/^cmdstat_evalsha/ { print $2 }'; }
+	has_looked() { [ "$(scripts)" -gt $((before + 6)) ]; }
+	before=$(scripts)
+	wait_until has_looked
+	touch "$log.go"
+	finish "$plain"
+	assert_status 0
+	finish
+	assert_equal "$status $(xargs <"$log")" "0 plain newer"
+}
+
 @test "no message lets who waits sleep for longer than the others wait for him" {
 	local began tree id
 	terms 1500

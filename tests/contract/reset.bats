@@ -64,6 +64,81 @@ assert_was_reset() {
 	assert_was_reset "$JOB"
 }
 
+# A holder that ignores TERM until the file $GO exists.
+start_slow_job() {
+	export GO=$BATS_TEST_TMPDIR/go
+	start_job 'trap "until [ -e \"$GO\" ]; do sleep 0.01; done; exit" TERM; echo up; sleep 1000 & wait' --stop-timeout 1m
+}
+
+# bats test_tags=owners
+@test "of several quick calls with --replace, the newest runs and the others end" {
+	local calls=() n log=$BATS_TEST_TMPDIR/log
+	start_slow_job
+	for n in 2 3 4; do
+		background "$NETFLOCK" run $AS -v --replace "$lock" -- sh -c 'echo "$0" >>"$1"; exec sleep 1000' "$n" "$log"
+		calls+=("$PID")
+		wait_for_line "$ERR" 'waiting: '
+	done
+	touch "$GO"
+	finish_job 76
+	for n in 0 1; do
+		finish "${calls[n]}"
+		[[ $status =~ ^(75|76|143)$ ]] || fail "call $((n + 2)) exited with $status"
+		if can queue; then assert_status 75; fi
+	done
+	wait_for_line "$log" 4
+	if can queue; then assert_equal "$(<"$log")" 4 "what ran"; fi
+	assert_busy
+	kill "${calls[2]}"
+	finish "${calls[2]}"
+	assert_equal "$status $(tail -n 1 "$log")" "143 4"
+}
+
+# bats test_tags=owners
+@test "--replace stops an older such call that acquires the lock first" {
+	local older newer log=$BATS_TEST_TMPDIR/log
+	start_slow_job
+	background "$NETFLOCK" run $AS -v --replace "$lock" -- sh -c 'echo older >>"$0"; exec sleep 1000' "$log"
+	older=$PID
+	wait_for_line "$ERR" 'waiting: '
+	kill -STOP "$older" # so it does not see the newer call
+	background "$NETFLOCK" run $AS -v --replace "$lock" -- sh -c 'echo newer >>"$0"' "$log"
+	newer=$PID
+	wait_for_line "$ERR" 'waiting: '
+	kill -STOP "$newer"
+	touch "$GO"
+	finish_job 76
+	kill -CONT "$older"
+	wait_for_line "$log" older
+	kill -CONT "$newer"
+	finish "$newer"
+	assert_equal "$status $(xargs <"$log")" "0 older newer"
+	finish "$older"
+	[[ $status =~ ^(76|143)$ ]] || fail "the older call exited with $status"
+}
+
+# bats test_tags=owners
+@test "--replace gives up if a newer such call acquires the lock first" {
+	local older errors log=$BATS_TEST_TMPDIR/log
+	start_slow_job
+	background "$NETFLOCK" run $AS -v --replace "$lock" -- echo older
+	older=$PID errors=$ERR
+	wait_for_line "$ERR" 'waiting: '
+	can queue || kill -STOP "$older" # a queue lets nobody overtake
+	background "$NETFLOCK" run $AS --replace "$lock" -- sh -c 'echo newer >"$0"; exec sleep 1000' "$log"
+	if can queue; then wait_for_line "$errors" 'replaced by'; fi
+	touch "$GO"
+	finish_job 76
+	wait_for_line "$log" newer
+	can queue || kill -CONT "$older"
+	finish "$older"
+	assert_status 75
+	assert_said_in "$errors" superseded who="$(id -un)@$(hostname) pid $PID"
+	kill "$PID"
+	finish
+	assert_status 143
+}
+
 # The ways to interrupt a holder that this backend has.
 interruptions() {
 	echo reset

@@ -259,6 +259,38 @@ server.publish(json.loads(ping["data"])["response_channel"], "free")' "$lock"
 	done
 }
 
+@test "reset -w does not claim that a Python program has ended" {
+	local generation
+	for generation in 2 4; do
+		python_hold $generation
+		try reset $AS -w 1m "$lock"
+		assert_status 75
+		assert_said_only cannot-wait
+		peer_end
+	done
+	python_hold 4
+	try reset-all $AS --force --match "$lock" -w 1m
+	assert_status 75
+	assert_said cannot-wait
+	peer_end
+}
+
+@test "reset -w does not take a holder that stops answering for one that has ended" {
+	local tree
+	background "$NETFLOCK" $AS --stop-timeout 1m "$lock" -- sh -c 'trap "echo TERM" TERM; echo up; while :; do sleep 0.01; done'
+	HOLDER=$PID
+	local told=$OUT
+	wait_for_line "$told" up
+	background "$NETFLOCK" reset $AS -w "$(lasting 2000)ms" "$lock"
+	wait_for_line "$told" TERM
+	tree=$(process_tree "$HOLDER")
+	kill -STOP $tree || :
+	finish
+	assert_status 75
+	kill -KILL $tree || :
+	finish "$HOLDER"
+}
+
 @test "--replace leaves a Python program alone, and stops nobody beside it" {
 	local generation who
 	for generation in 2 4; do

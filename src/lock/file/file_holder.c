@@ -25,8 +25,8 @@
 #define PROCESS "netflock" /* whatever name it was started by */
 #define ATTRIBUTE "user.netflock."
 #define ATTRIBUTE_SIZE 40
-/* Its token, since when, and who it is: strings, each with its end. */
-#define SIGNATURE_SIZE (TOKEN_ROOM + 24 + sizeof(struct owner))
+/* Its token, since when, who it is, and its replace_at: separate strings. */
+#define SIGNATURE_SIZE (TOKEN_ROOM + 48 + sizeof(struct owner))
 
 /* Several may have the file at a time: each has its own. */
 static const char *
@@ -53,10 +53,10 @@ file_holder_sign(int fd, pid_t pid, const struct lock *lock)
 {
 	const struct owner *o = lock->want.owner;
 	char name[ATTRIBUTE_SIZE], text[SIGNATURE_SIZE];
-	int len =
-	    snprintf(text, sizeof(text), "%s%c%" PRId64 "%c%s%c%s%c%s%c%s",
-		lock->token, 0, deadline_now() / DEADLINE_MS, 0, o->user, 0,
-		o->host, 0, o->reason, 0, o->command);
+	int len = snprintf(text, sizeof(text),
+	    "%s%c%" PRId64 "%c%s%c%s%c%s%c%s%c%" PRId64, lock->token, 0,
+	    deadline_now() / DEADLINE_MS, 0, o->user, 0, o->host, 0, o->reason,
+	    0, o->command, 0, lock->want.replace_at);
 
 	prctl(PR_SET_NAME, PROCESS);
 	if (lock->want.limit == 1)
@@ -97,6 +97,7 @@ read_signature(struct file_holder *h, const char *path)
 	take(&at, h->owner.host, sizeof(h->owner.host));
 	take(&at, h->owner.reason, sizeof(h->owner.reason));
 	take(&at, h->owner.command, sizeof(h->owner.command));
+	h->replace_at = strtoll(at, NULL, 10);
 }
 
 /* ------------------------------------------------------------------ */

@@ -26,6 +26,7 @@ struct file_holder {
 	bool ours;	/* a netflock, which ends when its command is told to */
 	bool runs_us;	/* such a one, and we are below its command */
 	int64_t for_ms; /* it has it; else how long its process lives; -1 */
+	int64_t replace_at; /* as in its lock_request */
 	struct owner owner;
 	char token[TOKEN_ROOM]; /* its pid if it has told none */
 };

@@ -109,7 +109,9 @@ inspect(struct operator *a, const char *name, int waiters, struct snapshot *in,
 	char most[16];
 	/* Who does not ask for waiters only wants to know the holders. */
 	const char *const arguments[] = { most,
-		a->summaries ? NETFLOCK_RUNS : waiters > 0 ? "1" : "0",
+		a->summaries		     ? NETFLOCK_RUNS
+		: waiters > 0 && !a->no_runs ? "1"
+					     : "0",
 		a->token != NULL ? a->token : "" };
 	struct reply *r;
 	enum result result;

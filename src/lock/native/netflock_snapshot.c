@@ -74,6 +74,7 @@ add_holder(struct snapshot *in, const struct record *r, bool live)
 		.ttl_ms = r->ttl,
 		.fence = r->fence,
 		.due = r->due,
+		.replace_at = r->replaces,
 		.limit = r->limit,
 		.names = r->names,
 		.live = live };
@@ -159,6 +160,7 @@ take_waiters(struct snapshot *in, const struct reply *list)
 			w.token = r.token;
 			w.owner = r.owner;
 			w.limit = r.limit;
+			w.replaces = r.replaces;
 			w.names = r.names;
 			w.waiting_ms = positive(in->now_ms - since / 1000);
 		}

@@ -47,7 +47,7 @@ take_names(struct snapshot_names *names, struct snapshot_text *left)
 		names->list.len = (size_t)(left->data - names->list.data) - 1;
 }
 
-/* "bTEXT", "dDUE", "kMS", "rSTATUS RAN WAITED", and last "oBYTES". */
+/* "x", "bTEXT", "dDUE", "kMS", "rSTATUS RAN WAITED", and last "oBYTES". */
 static void
 take_notes(struct record *r, struct snapshot_text *left)
 {
@@ -61,6 +61,8 @@ take_notes(struct record *r, struct snapshot_text *left)
 			r->reset = true;
 			r->by = record_until(&note, '\n');
 			r->why = note;
+		} else if (kind == 'x') {
+			r->replaces = true;
 		} else if (kind == 'd') {
 			r->due = record_number(&note);
 		} else if (kind == 'k') {
@@ -103,7 +105,7 @@ record_parse_tail(struct record *r, struct snapshot_text left)
 
 	r->tail = left;
 	r->by = r->why = (struct snapshot_text){ "", 0 };
-	r->reset = false;
+	r->replaces = r->reset = false;
 	r->status = r->ran_ms = r->waited_ms = r->due = -1;
 	r->summary_ms = INT64_MAX;
 	r->id = record_until(&left, ' ');
@@ -211,8 +213,6 @@ record_tail(struct text *t, const struct lock *lock, const char *id,
 	put(t, o->pid);
 	put(t, o->command);
 	put(t, o->reason);
-	if (want->handback)
-		return;
 	if (want->sets_history || want->sets_summary) {
 		text_format(t, want->sets_history ? "j%d " : "j ",
 		    want->keep_history);
@@ -220,6 +220,10 @@ record_tail(struct text *t, const struct lock *lock, const char *id,
 			text_format(t, "%" PRId64, want->summary_ms);
 		put(t, "");
 	}
+	if (want->replace_at != 0)
+		put(t, "x");
+	if (want->handback)
+		return;
 	/* The scripts of all releases look for k at the end. */
 	if (want->schedule != NULL)
 		text_format(t, "d%" PRId64 "%c", want->due_ms, '\0');

@@ -29,7 +29,7 @@ struct record {
 	struct snapshot_names names;
 	enum snapshot_kind kind;
 	struct snapshot_owner owner;
-	bool reset;
+	bool replaces, reset;
 	struct snapshot_text by, why; /* who did it, and for what reason; or "" */
 	int64_t status, ran_ms, waited_ms; /* -1: it did not say how it ended */
 	bool has_output;

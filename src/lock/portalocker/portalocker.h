@@ -70,6 +70,7 @@ struct portalocker_answer {
 	bool guard; /* from the second subscription of a netflock */
 	bool revoked, script;
 	int64_t lease_ms, ttl_ms;
+	int64_t replace_ms; /* the age of its call with --replace, or -1 */
 };
 
 /* Choose the channel for the answers to PING, of the lock NAME.  0, or -1 (errno). */

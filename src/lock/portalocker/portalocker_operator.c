@@ -92,6 +92,7 @@ add_holder(struct snapshot *in, const struct portalocker_answer *a,
     const char *id)
 {
 	struct snapshot_holder h = snapshot_new_holder;
+	int64_t now_ms = deadline_now() / DEADLINE_MS;
 
 	h.token = snapshot_string(in, a->id);
 	h.id = snapshot_string(in, id);
@@ -103,6 +104,9 @@ add_holder(struct snapshot *in, const struct portalocker_answer *a,
 	h.held_ms = a->held_ms;
 	h.lease_ms = a->lease_ms;
 	h.ttl_ms = a->ttl_ms;
+	if (a->replace_ms >= 0)
+		h.replace_at = a->replace_ms < now_ms
+		    ? (now_ms - a->replace_ms) * DEADLINE_MS : 1;
 	h.limit = a->mode != PORTALOCKER_SHARED;
 	h.live = true;
 	h.endless = !a->known;
@@ -115,7 +119,7 @@ add_unknown(struct snapshot *in, const char *id, const char *what)
 {
 	struct portalocker_answer a = { .id = "unknown",
 		.mode = PORTALOCKER_EXCLUSIVE,
-		.held_ms = -1, .lease_ms = -1, .ttl_ms = -1 };
+		.held_ms = -1, .lease_ms = -1, .ttl_ms = -1, .replace_ms = -1 };
 
 	snprintf(a.owner.command, sizeof(a.owner.command), "%s", what);
 	add_holder(in, &a, id);
@@ -209,7 +213,8 @@ inspect(struct operator *a, const char *name, int waiters, struct snapshot *in,
 	}
 	snprintf(mute, sizeof(mute), "%" PRId64 " without an answer",
 	    i.count - i.answered);
-	if (result == RESULT_TIMEOUT && a->token == NULL)
+	in->incomplete = result == RESULT_TIMEOUT;
+	if (in->incomplete && a->token == NULL)
 		add_unknown(in, ID_MUTE, mute);
 	return snapshot_end(in, f);
 }

@@ -114,6 +114,8 @@ answer(struct portalocker *p, int i)
 		.held_ms = (now - p->since) / DEADLINE_MS,
 		.lease_ms =
 		    p->held ? (p->lock.lease_end - now) / DEADLINE_MS : -1,
+		.replace_ms = want->replace_at != 0
+		    ? (now - want->replace_at) / DEADLINE_MS : -1,
 		.ttl_ms = want->terms.ttl / DEADLINE_MS };
 
 	snprintf(a.id, sizeof(a.id), "%.*s%s", TOKEN_MAX, p->lock.token,

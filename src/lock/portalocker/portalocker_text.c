@@ -61,6 +61,8 @@ portalocker_put_answer(struct text *out, const struct portalocker_answer *a)
 	json_number(&j, "held", a->held_ms);
 	json_number(&j, "lease", a->lease_ms);
 	json_number(&j, "ttl", a->ttl_ms);
+	if (a->replace_ms >= 0)
+		json_number(&j, "replace", a->replace_ms);
 	owner_members(&j, &a->owner);
 	json_close(&j, '{');
 }
@@ -102,7 +104,7 @@ void
 portalocker_read_answer(const char *text, struct portalocker_answer *a)
 {
 	char mode[16], protocol[16], elected[8], claims[8], held[24], *at;
-	char revoked[8], kind[16], lease[24], ttl[24];
+	char revoked[8], kind[16], lease[24], ttl[24], replace[24];
 	struct owner *o = &a->owner;
 	const struct json_member members[] = {
 		{ "holder_id", a->id, sizeof(a->id), JSON_STRING },
@@ -115,6 +117,7 @@ portalocker_read_answer(const char *text, struct portalocker_answer *a)
 		{ "kind", kind, sizeof(kind), JSON_STRING },
 		{ "lease", lease, sizeof(lease), JSON_BARE },
 		{ "ttl", ttl, sizeof(ttl), JSON_BARE },
+		{ "replace", replace, sizeof(replace), JSON_BARE },
 		{ "user", o->user, sizeof(o->user), JSON_PROSE },
 		{ "host", o->host, sizeof(o->host), JSON_PROSE },
 		{ "pid", o->pid, sizeof(o->pid), JSON_BARE },
@@ -147,4 +150,5 @@ portalocker_read_answer(const char *text, struct portalocker_answer *a)
 	a->script = strcmp(kind, "script") == 0;
 	a->lease_ms = number_parse(lease, strlen(lease), LIMIT_NUMBER);
 	a->ttl_ms = number_parse(ttl, strlen(ttl), LIMIT_NUMBER);
+	a->replace_ms = number_parse(replace, strlen(replace), LIMIT_NUMBER);
 }

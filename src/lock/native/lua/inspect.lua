@@ -23,8 +23,9 @@ local key, waiter_count, run_count, token = KEYS[1], tonumber(ARGV[1]), tonumber
 -- TAIL as it was requested: the reverse of tails.stored().
 local function requested(tail)
   local notes = string.find(tail, '\0t', 1, true) and record.skip(tail, 7)
-  notes = notes and (string.match(tail, '^d%d+%z()', notes) or notes)
-  notes = notes and (string.match(tail, '^k%Z*%z()', notes) or notes)
+  for _, note in ipairs(notes and {'^x%z()', '^d%d+%z()', '^k%Z*%z()'} or {}) do
+    notes = string.match(tail, note, notes) or notes
+  end
   local ttl, rest = string.match(notes and string.sub(tail, notes) or '', '^t(%d+)%z(.*)$')
   if not ttl then return tail end
   return string.gsub(string.sub(tail, 1, notes - 1), ' %d+', ' ' .. ttl, 1) .. rest

@@ -3,8 +3,11 @@
 # One migrates, the others wait and go on
 # usage: entrypoint.sh COMMAND [ARG]...
 
-# Process 1 ignores a signal that it does not handle, so pass it on to netflock.
-trap 'kill $!; wait; exit 143' TERM INT
+# Process 1 ignores a signal that it does not handle. So handle each usual STOPSIGNAL, and send netflock a TERM.
+stop() { kill $!; wait; exit 143; }
+trap stop TERM INT HUP QUIT USR1
+# WINCH stops httpd, but with a terminal it only reports a new window size.
+[ -t 1 ] || trap stop WINCH
 netflock -w 30m migrate -- ./manage.py migrate &
 wait $! || exit
 exec "$@"

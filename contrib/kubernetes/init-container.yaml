@@ -6,6 +6,9 @@ metadata:
   name: app
 spec:
   replicas: 3
+  # Longer than the wait below plus one migration. With the default of 600, "kubectl rollout status"
+  # would report a failure while the pods still wait.
+  progressDeadlineSeconds: 3600
   selector:
     matchLabels:
       app: app

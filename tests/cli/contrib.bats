@@ -177,7 +177,7 @@ print(s.recv(65536).decode())' "$BATS_TEST_TMPDIR/manager"
 
 # start_container HOST COMMAND: the command is process 1.
 start_container() { start "$1" "exec unshare --pid --fork --mount-proc $2"; }
-stop_container() { kill -TERM "$(process_tree "${HOSTS[$1]}" | sed -n 2p)"; }
+stop_container() { kill "-${2:-TERM}" "$(process_tree "${HOSTS[$1]}" | sed -n 2p)"; }
 
 @test "entrypoint: a container serves as process 1, and not after a failure or a stop" {
 	local n
@@ -199,6 +199,31 @@ stop_container() { kill -TERM "$(process_tree "${HOSTS[$1]}" | sed -n 2p)"; }
 	completes 3 5
 	completes 4
 	assert_equal "$(grep serve "$NOTES"): $(<"$OUT")" 'serve host 4: process 1, 1 argument'
+}
+
+@test "entrypoint: the stop signals of other images stop a waiter and a migration" {
+	local signal n=0
+	slow manage.py 'trap "echo TERM >>heard" TERM'
+	for signal in QUIT WINCH INT USR1 HUP; do
+		# A background job of this shell would inherit INT and QUIT as ignored.
+		start_container "a$signal" "env --default-signal '$HERE/contrib/entrypoint.sh' ./serve"
+		runs "a$signal"
+		start_container b "env --default-signal '$HERE/contrib/entrypoint.sh' ./serve"
+		wait_for_waiters 1 migrate
+		stop_container b "$signal"
+		ends b 143
+		stop_container "a$signal" "$signal"
+		wait_until heard $((++n))
+		let_go "a$signal"
+		ends "a$signal" 143
+	done
+}
+
+@test "Kubernetes: a rollout does not count as failed while its pods may still wait" {
+	local deadline minutes
+	deadline=$(contrib kubernetes/init-container.yaml | sed -n 's/^  progressDeadlineSeconds: //p')
+	minutes=$(pod_command init-container.yaml | sed -E 's/.* -w ([0-9]+)m .*/\1/')
+	[ "$deadline" -ge $((2 * 60 * minutes)) ] || fail "$deadline s, for a wait of $minutes min and a migration"
 }
 
 # The command and the arguments of the first container in a manifest.

@@ -108,6 +108,24 @@ refute_run() {
 	release_holder
 }
 
+@test "scripts: one that runs itself under a lock does not trust the variables of a holder that has ended" {
+	local stale
+	manual_example deploy >"$STUBS/deploy.sh"
+	mapfile -t stale < <(netflock deploy env | grep ^NETFLOCK_)
+	hold deploy
+	run --separate-stderr in_place env "${stale[@]}" sh deploy.sh x
+	assert_equal "$status $output" "75 "
+	release_holder
+	run --separate-stderr in_place env "${stale[@]}" sh deploy.sh x
+	assert_equal "$status $output $stderr" "0 deploying x "
+	run --separate-stderr in_place netflock deploy sh deploy.sh x
+	assert_equal "$status $output $stderr" "0 deploying x "
+	# Without a server it must not restart itself for ever.
+	printf '%s\n' 'if-unreachable = run' 'connect-timeout = 100ms' >"$STUBS/conf"
+	run --separate-stderr in_place env NETFLOCK_CONFIG="$STUBS/conf" NETFLOCK_URL=/none sh deploy.sh x
+	assert_equal "$status $output" "69 "
+}
+
 @test "scripts: a lock for a part of one, in each shell" {
 	local shell
 	stub fetch-orders 'netflock status --names'

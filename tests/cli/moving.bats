@@ -122,6 +122,22 @@ in_own_system() {
 	assert_ran sync work sync work sync work
 }
 
+@test "flock returns while a daemon lives, and --wait-all does not" {
+	slow work
+	stub sync 'echo $$ >pid; setsid ./work </dev/null >/dev/null 2>&1 &'
+	start a "$(private "$FLOCK")"
+	runs a
+	ends a 0
+	let_go a
+	flock "$BATS_TEST_TMPDIR/sync" true
+	start b "$(block flock-after)"
+	runs b
+	wait_until process_gone "$(<"$STUBS/pid")"
+	netflock status -q sync
+	kill -0 "${HOSTS[b]}"
+	completes b
+}
+
 @test "flock: it and netflock exclude each other on the same file" {
 	excludes "$FLOCK" "$(block flock-file)" 1
 	excludes "$(block flock-file)" "$FLOCK" 1

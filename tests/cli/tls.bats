@@ -513,7 +513,7 @@ assert_linked() { assert_matches "$(readelf -dW "$NETFLOCK")" 'NEEDED.*libssl\.s
 
 @test "--version says that there is TLS" {
 	try --version
-	assert_answered with-tls version~'3, loaded on demand|3, linked|3\.[0-9.]+, built in'
+	assert_answered with-tls version~'[34], loaded on demand|[34], linked|[34]\.[0-9.]+, built in'
 }
 
 @test "an ELF note tells packaging tools what is loaded" {

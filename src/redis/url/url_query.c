@@ -246,13 +246,13 @@ read_verify_flags(struct url_tls *use, struct span list, struct failure *f)
 		while (flags[i].name != NULL && !span_is(name, flags[i].name))
 			i++;
 		if (span_strip_prefix(&name, "VERIFY_CRL_"))
-			return url_bad(
-			    f, "ssl_include_verify_flags asks for revocation "
-			       "lists, which netflock does not check");
+			return url_bad(f,
+			    "ssl_include_verify_flags asks for revocation "
+			    "lists, which netflock does not check");
 		if (flags[i].name == NULL)
-			return url_bad(
-			    f, "ssl_include_verify_flags has an unknown flag "
-			       "(they are written like VERIFY_X509_STRICT)");
+			return url_bad(f,
+			    "ssl_include_verify_flags has an unknown flag "
+			    "(they are written like VERIFY_X509_STRICT)");
 		use->verify_flags |= flags[i].value;
 	}
 	return 0;

@@ -134,15 +134,12 @@ reply_advice(const char *text)
 {
 	const struct meaning *m = meaning_of(text);
 
-	/* A failed append-only log gives MISCONF too, and has no such setting.
-	 */
+	/* A failed append-only log gives MISCONF too, but has no setting. */
 	if (m != NULL && strcmp(m->code, "MISCONF") == 0 &&
 	    strstr(text, "RDB snapshots") != NULL)
 		return "free space on its disk, or see its log for another "
-		       "cause; "
-		       "CONFIG SET stop-writes-on-bgsave-error no allows "
-		       "writes "
-		       "meanwhile";
+		       "cause; CONFIG SET stop-writes-on-bgsave-error no "
+		       "allows writes meanwhile";
 	return m != NULL && m->advice != NULL ? m->advice : "";
 }
 

@@ -52,8 +52,7 @@ apply_section(SSL_CONF_CTX *target, const STACK_OF(CONF_VALUE) * lines)
 {
 	for (int i = 0; i < sk_CONF_VALUE_num(lines); i++) {
 		const CONF_VALUE *line = sk_CONF_VALUE_value(lines, i);
-		/* A prefix, as in "TLS.MinProtocol", only makes names unique.
-		 */
+		/* A prefix, as in "TLS.MinProtocol", only makes it unique. */
 		const char *dot = strchr(line->name, '.');
 		const char *command = dot != NULL ? dot + 1 : line->name;
 

@@ -13,11 +13,14 @@
 #
 #     local x = require('x')   at the start of a line: x runs before this file
 #     require('x')             anywhere else: x runs when this is first reached
-#     NAME = 'text',           on a line of its own in the table that x returns:
-#                              a constant; the text replaces each x.NAME
+#     NAME = 'text',           on a line of its own in the table of x: a constant,
+#                              text or an integer, which replaces each x.NAME
 #
-# All files share one variable for x, so a file that does not require x must not
-# use that name either.  "make lint" reports such a clash.
+# A module's top-level `local` and `function x.name` statements are left out
+# unless the script reaches them by name.  Indent their further lines.
+#
+# If x runs before the script, all files share one variable for it, so a file that
+# does not require x must not use that name either.  "make lint" reports a clash.
 set -eu
 cd "$(dirname "$0")/lock"
 
@@ -53,21 +56,32 @@ function imports(line, name) {
 	return line ~ "^ *local " name " = require[(]" q name q "[)]$"
 }
 
-# Read NAME and all that it requires into text[], and list them in found[].
-function read(name,    file, line, status, returning, word, quoted, other, i) {
+# Add LINE to NAME.  A statement is known by its first line, and defined[] has it for each name.
+function add(name, line,    n, i, head, word) {
+	text[name, n = ++size[name]] = line
+	statement[name, n] = line ~ /^([ }]|end$)/ ? statement[name, n - 1] : n
+	if (name == script || !match(line, "^(local [A-Za-z0-9_, ]+|function " name "[.][a-z0-9_]+)")) return
+	optional[name, n] = 1
+	head = substr(line, 1, RLENGTH)
+	gsub(/^local function |^local |^function | $/, "", head)
+	for (i = split(head, word, /[ ,]+/); i > 0; i--) defined[name, word[i]] = n
+}
+
+# Read NAME and all that it requires into text[].
+function read(name,    file, line, status, in_table, word, value, other, i) {
 	if (name in size) return
 	file = folder "/" name ".lua"
 	size[name] = 0
-	found[++found_count] = name
 	while ((status = (getline line <file)) > 0) {
-		if (line ~ /^return /) returning = 1
-		if (returning && line ~ "^ +[A-Z_]+ = " q "[^" q "]*" q ",( +--.*)?$") {
+		if (line ~ /^[^ ]/) in_table = line ~ "^(return|local " name " =) [{]$"
+		if (in_table && match(line, "^ +[A-Z_]+ = ([0-9]+|" q "[^" q "]*" q "),")) {
 			split(line, word, " ")
-			split(line, quoted, q)
+			value = substr(line, 1, RLENGTH - 1)
+			sub(/^[^=]*= /, "", value)
 			has_constants[name] = 1
-			constant[name "." word[1]] = q quoted[2] q
+			constant[name "." word[1]] = value
 		} else if (line !~ /^[ \t]*(--|$)/) {
-			text[name, ++size[name]] = line
+			add(name, line)
 		}
 	}
 	if (status < 0) fail("cannot read " file)
@@ -78,8 +92,12 @@ function read(name,    file, line, status, returning, word, quoted, other, i) {
 			read(other)
 			if (imports(text[name, i], other))
 				named[other] = 1
+			else if (line ~ /^([.][a-z]|[(])/)
+				continue
 			else if (other in has_constants)
 				fail(file ": " other " has constants, so it must keep its name")
+			else
+				renamed[other] = 1
 		}
 }
 
@@ -93,27 +111,54 @@ function expand(line,    done, name) {
 	return done line
 }
 
+# Keep the statement of NAME that begins at line FIRST, and all that it mentions.
+function keep(name, first,    n, line, other, i, word, part) {
+	if ((name, first) in kept) return
+	for (n = first; n <= size[name] && statement[name, n] == first; n++) {
+		kept[name, n] = 1
+		line = expand(text[name, n])
+		while ((other = required(line)) != "") {
+			line = substr(line, 1, RSTART - 1) other substr(line, RSTART + RLENGTH)
+			use(other)
+		}
+		for (i = split(line, word, /[^A-Za-z0-9_.]+|[.][.]/); i > 0; i--) {
+			split(word[i], part, ".")
+			if ((name, part[1]) in defined) keep(name, defined[name, part[1]])
+			if ((part[1], part[1] "." part[2]) in defined) keep(part[1], defined[part[1], part[1] "." part[2]])
+		}
+	}
+}
+
+# List NAME in found[], and keep what it runs.  Under another name, any of its functions may be used.
+function use(name,    n) {
+	if (name in used) return
+	used[name] = 1
+	found[++found_count] = name
+	for (n = 1; n <= size[name]; n++)
+		if (statement[name, n] == n && (name in renamed || !((name, n) in optional))) keep(name, n)
+}
+
 # List in order[] what must run before NAME, and then NAME.
 function sort(name,    i) {
 	if (name in eager) return
 	if (name in visited) fail(name ".lua requires itself")
 	visited[name] = 1
 	for (i = 1; i <= size[name]; i++)
-		if (text[name, i] ~ /^local [A-Za-z0-9_]+ = require[(]/)
+		if ((name, i) in kept && text[name, i] ~ /^local [A-Za-z0-9_]+ = require[(]/)
 			sort(required(text[name, i]))
 	eager[name] = 1
 	order[++order_count] = name
 }
 
-# The one variable that all files share for module NAME.
+# Where module NAME is kept.
 function variable(name) {
-	return name in named ? name : "module_" name
+	return !(name in eager) ? "modules." name : name in named ? name : "module_" name
 }
 
 # The fields that NAME adds to its table.  A table that grows is copied.
 function fields(name,    i, word, list) {
 	for (i = 1; i <= size[name]; i++)
-		if (split(text[name, i], word, /[ .(]/) > 3 && word[1] == "function" && word[2] == name)
+		if ((name, i) in kept && split(text[name, i], word, /[ .(]/) > 3 && word[1] == "function" && word[2] == name)
 			list = list "\n" word[3] " = nil,"
 	return list
 }
@@ -121,17 +166,15 @@ function fields(name,    i, word, list) {
 # Print NAME.  The final return of a module sets its variable.
 function emit(name,    i, j, line, other) {
 	for (i = 1; i <= size[name]; i++) {
+		if (!((name, i) in kept)) continue
 		line = expand(text[name, i])
 		other = required(line)
 		if (imports(line, other) && other in eager) continue
-		# Only lazy modules see the variables of lazy modules.
-		if (imports(line, other) && !(name in eager))
-			line = "if not " other " then require(" q other q ") end"
 		if (index(line, "local " name " = {") == 1) {
 			sub(/[{]/, "{" fields(name) "\n", line)
-			if (name in named) sub(/^local /, "", line)
+			if (variable(name) == name) sub(/^local /, "", line)
 		}
-		if (name in named && line == "return " name) continue
+		if (variable(name) == name && line == "return " name) continue
 		if (name != script) sub(/^return /, variable(name) " = ", line)
 		for (j = 1; j < order_count; j++)
 			gsub("require[(]" q order[j] q "[)]", variable(order[j]), line)
@@ -140,29 +183,24 @@ function emit(name,    i, j, line, other) {
 	}
 }
 
-# Until the first of them is required, all lazy modules together cost one
-# closure: that call makes their variables, and then replaces require().
+# Until they are required, all lazy modules together cost one closure and one table.
 function emit_lazy(    i) {
-	print "local function require(first_module)"
-	for (i = 1; i <= found_count; i++)
-		if (!(found[i] in eager)) print "local " variable(found[i])
-	print "require = function(module_name)"
+	print "local modules = {}"
+	print "local function require(module_name)"
+	print "if modules[module_name] then return modules[module_name]"
 	for (i = 1; i <= found_count; i++) {
 		if (found[i] in eager) continue
-		print "if module_name == " q found[i] q " then"
-		print "if not " variable(found[i]) " then"
+		print "elseif module_name == " q found[i] q " then"
 		emit(found[i])
-		print "end"
-		print "return " variable(found[i])
-		print "end"
 	}
 	print "end"
-	print "return require(first_module)"
+	print "return modules[module_name]"
 	print "end"
 }
 
 BEGIN {
 	read(script)
+	use(script)
 	sort(script)
 	print "--!df flags=allow-undeclared-keys"
 	for (n = 1; n < order_count; n++) print "local " variable(order[n])

@@ -70,6 +70,26 @@ assert_rejected() {
 	assert_rejected 'assembled: '{clash,hides,incomplete,renamed}
 }
 
+@test "an assembled script has the functions that it can reach, and no others" {
+	mkdir -p src/lock/a/lua
+	cat >src/lock/a/lua/words.lua <<-'END'
+		local words = {}
+		local function helper() return require('late') end
+		local function private() return require('never') end
+		function words.used() return helper() end
+		function words.unused() return private() end
+		return words
+	END
+	echo "return 'late'" >src/lock/a/lua/late.lua
+	echo "return 'never'" >src/lock/a/lua/never.lua
+	echo "return 'a'..require('words').used()" >src/lock/a/lua/main.lua
+	sh src/assemble.sh main >main.lua
+	run $R --eval main.lua
+	assert_equal "$output" alate
+	run grep -cE 'unused|private|never' main.lua
+	assert_equal "$output" 0
+}
+
 @test "an old file stays exempt when it is moved and edited, but a copy is new" {
 	mv src/old.lua src/a/moved.lua
 	echo 'edited = 1' >>src/a/moved.lua

@@ -173,7 +173,7 @@ class Model:
 
     def acquire(self, t, a):
         waits = a['order'] is not None
-        if not waits and self.free() and not self.place:
+        if not waits and self.free() and not self.place and self.owner != t:
             self.grant(t, 'held', TTL, a['cool'])
             return 'held', self.fence
         self.asker = t

@@ -109,10 +109,11 @@ class Server(launcher.Server):
         return self.connection.do(*words)
 
     def save(self):
-        """All keys as they are, for go_back()."""
+        """All keys as they are, for go_back().  One that never expires ends at 0."""
         now = self.now_ms()
-        return [(key, self.do('DUMP', key), now + self.do('PTTL', key))
-                for key in self.do('KEYS', '*')]
+        left = {key: self.do('PTTL', key) for key in self.do('KEYS', '*')}
+        return [(key, self.do('DUMP', key), 0 if ms == -1 else now + ms)
+                for key, ms in left.items()]
 
     def go_back(self, old, start=''):
         """To what save() gave: all keys, or those that begin with START."""
@@ -120,7 +121,7 @@ class Server(launcher.Server):
             if key.startswith(start):
                 self.do('DEL', key)
         for key, dump, till in old:
-            if key.startswith(start) and till > self.now_ms():
+            if key.startswith(start) and (till == 0 or till > self.now_ms()):
                 self.do('RESTORE', key, till,
                         dump.encode('utf-8', 'surrogateescape'), 'ABSTTL')
 

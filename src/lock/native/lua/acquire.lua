@@ -9,6 +9,7 @@ local retention = require('retention')
 local store = require('store')
 
 local now = store.now
+local order, _, chain, once, wanted, skip, abandoned, schedule = unpack(ARGV, 2, 9)
 local id, ttl, limit, min_hold, keep = record.split_tail(ARGV[1])
 local request = id and {id = id, ttl = tonumber(ttl), limit = tonumber(limit), keep = keep,
   min_hold = tonumber(min_hold), tail = ARGV[1], keys = KEYS}
@@ -27,17 +28,48 @@ local full = resharding.out_of_memory()
 local moving = resharding.refusal()
 if moving then return moving end
 request.tail = retention.apply(request.tail, not full)
+local reply
+if (schedule or '') ~= '' then request.job, reply = require('claims').read(schedule) end
 
--- Fast path: a single exclusive try, and all locks are free and have no waiters.
-local fast = request.limit == 1 and (ARGV[2] or '') == '' and (ARGV[5] or '') == '' and not full
-  and not ARGV[8]
+-- The reply if the run that the request is for must not start.
+local function unnecessary()
+  if request.job then return require('claims').refusal(request.job, locks[KEYS[1]], request) end
+  return (once or '') ~= ''
+    and require('successes').refusal(redis.pcall('GET', KEYS[1] .. ':done'), once, wanted)
+end
+
+-- Fast path: a first, exclusive try, and no lock has sharers or waiters.
+local fast = not reply and not full and request.limit == 1 and (order or '') == ''
+  and (abandoned or '') == ''
+local taken
 for i = 1, #KEYS do
   local lock = locks[KEYS[i]]
-  fast = fast and store.is_free(lock) and lock.shared == '-'
-    and redis.call('ZCARD', lock.key .. ':queue') == 0
+  fast = fast and lock.shared == '-' and lock.id ~= id
+    and redis.pcall('ZCARD', lock.key .. ':queue') == 0
+  taken = taken or fast and store.is_taken(lock) and i
 end
-local fence = fast and grant.next_fence(locks, request)
-if not fence then return require('acquire_slow')(locks, request, full, unpack(ARGV, 2, 9)) end
-local lease = {state = record.HELD, fence = fence, ends = now + request.ttl}
-for i = 1, #KEYS do grant.exclusive(locks[KEYS[i]], request, lease) end
-return {'held', fence, 0}
+if fast and taken then
+  -- The holder may be an ancestor, and a client that goes on to wait needs KNEW.
+  reply = (chain or '') == '' and (unnecessary()
+    or skip == 'busy' and {'busy', 0, '', taken, locks[KEYS[taken]].text, 0, now})
+elseif fast then
+  reply = unnecessary()
+  local fence = not reply and grant.next_fence(locks, request)
+  if fence then
+    local lease = {state = record.HELD, fence = fence, ends = now + request.ttl}
+    for i = 1, #KEYS do grant.exclusive(locks[KEYS[i]], request, lease) end
+    reply = {'held', fence, 0}
+  end
+end
+reply = reply or require('acquire_slow')(locks, request, full, unnecessary, unpack(ARGV, 2, 8))
+if request.job then require('claims').acquired(request.job, request, reply) end
+
+-- Count a skip if the client gives up after this reply.  SKIP says when it does after 'busy'.
+local word = reply[1]
+local reason = word == 'claimed' and word or word == 'done' and 'once-per'
+  or word == 'home' and 'cancelled'
+  or word == 'busy' and skip == 'waiters' and reply[2] > 0 and skip
+  or word == 'busy' and skip == 'busy'
+    and (string.find(reply[5], '^2 [en] ') and 'min-hold' or skip)
+if reason then require('summary').skipped(request.tail, reason) end
+return reply

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- acquire, if the request waits, shares or depends on earlier runs, or the lock has other clients.
+-- acquire, if the request waits, shares or is repeated, or a lock has sharers or waiters.
 
 local grant = require('grant')
 local holders = require('holders')
@@ -54,13 +54,6 @@ local function release_abandoned(ctx, job, ids)
     end
     if job then require('claims').undo(job, id) end
   end
-end
-
--- The reply if the run that REQUEST is for must not start.
-local function unnecessary(ctx, request, once, wanted)
-  if request.job then return require('claims').refusal(request.job, ctx:lock(KEYS[1]), request) end
-  return (once or '') ~= ''
-    and parts.already_succeeded(redis.pcall('GET', KEYS[1] .. ':done'), once, wanted)
 end
 
 -- The record of an ancestor process, if the ancestors alone keep a request with LIMIT out.
@@ -182,7 +175,7 @@ local function obstacle(ctx, request)
   for i, key in ipairs(KEYS) do
     local lock = ctx:lock(key)
     local room = scheduler.has_room(ctx, lock, request)
-    if holders.is_taken(lock) then return i, lock.text, 0 end
+    if store.is_taken(lock) then return i, lock.text, 0 end
     if not room then
       local id = redis.call('ZRANGE', key .. ':leases', '-1', '-1')[1]
       local holder = id and holders.find(lock, id)
@@ -204,7 +197,7 @@ local function refusal(ctx, request)
     return {'queued', request.order, at, again, request.knew, i, text, others, now}
   end
   -- Dead clients may be the only obstacle.
-  if (ctx.queue_budget <= 0 or ctx.unfinished) and not holders.is_taken(ctx:lock(KEYS[i])) then
+  if (ctx.queue_budget <= 0 or ctx.unfinished) and not store.is_taken(ctx:lock(KEYS[i])) then
     return {'more'}
   end
   require('knew').update(ctx, request)
@@ -217,9 +210,10 @@ local function refusal(ctx, request)
   return {'busy', ahead, request.knew, i, text, others, now}
 end
 
--- FULL is the error reply of a server that is out of memory.
-local function acquire(locks, request, full, ...)
-  local ctx, order, known, chain, once, wanted = store.context(locks, request.id), ...
+-- FULL is the error reply of a server that is out of memory.  UNNECESSARY() returns the reply if
+-- the run must not start.
+return function(locks, request, full, unnecessary, ...)
+  local ctx, order, known, chain, _, _, _, abandoned = store.context(locks, request.id), ...
   request.waits, request.knew, request.chain = (order or '') ~= '', known or '', chain or ''
   request.full = full
   -- Before the first write, since Redis does not roll a script back.
@@ -227,9 +221,9 @@ local function acquire(locks, request, full, ...)
     local foreign = parts.foreign(key)
     if foreign then return foreign end
   end
-  release_abandoned(ctx, request.job, (select(7, ...)))
+  release_abandoned(ctx, request.job, abandoned)
   local own = granted(ctx, request)
-  local done = (not own or own.state == record.GRANTED) and unnecessary(ctx, request, once, wanted)
+  local done = (not own or own.state == record.GRANTED) and unnecessary()
   -- An ancestor's claim must not make this a silent skip.
   if done then return withdraw(ctx, request, request.job and deadlock(ctx, request) or done) end
   if own then
@@ -248,25 +242,4 @@ local function acquire(locks, request, full, ...)
   scheduler.admit(ctx, request, {state = record.HELD, fence = fence, ends = now + request.ttl})
   if request.waits or next(ctx.changed) then scheduler.serve(ctx, KEYS) end
   return {'held', fence, request.slot or 0}
-end
-
--- Why the client gives up after REPLY, if it does.  SKIP says when it does after 'busy'.
-local function skip_reason(reply, skip)
-  if reply[1] == 'done' then return 'once-per' end
-  if reply[1] == 'claimed' then return 'claimed' end
-  if reply[1] == 'home' then return 'cancelled' end
-  if reply[1] ~= 'busy' then return nil end
-  if skip == 'waiters' then return reply[2] > 0 and skip end
-  if skip == 'busy' then return string.find(reply[5], '^2 [en] ') and 'min-hold' or skip end
-end
-
-return function(locks, request, ...)
-  local skip, _, schedule = select(7, ...)
-  local reply
-  if (schedule or '') ~= '' then request.job, reply = require('claims').read(schedule) end
-  reply = reply or acquire(locks, request, ...)
-  if request.job then require('claims').acquired(request.job, request, reply) end
-  local reason = skip_reason(reply, skip)
-  if reason then require('summary').skipped(request.tail, reason) end
-  return reply
 end

@@ -52,24 +52,6 @@ function holders.hold_back(lock, ms, fence)
   store.write(lock)
 end
 
--- Cut a lease that is longer than its ttl; true if it was (rules.md: a clock set back).
-function holders.shorten(holder)
-  local request = require('tails').request(holder.tail, holder.key)
-  if not request then return false end
-  local ends, kept = now + request.ttl, now + request.min_hold
-  if holder.ends <= ends and holder.kept <= kept then return false end
-  holder.ends, holder.kept = math.min(holder.ends, ends), math.min(holder.kept, kept)
-  store.write(holder)
-  return true
-end
-
--- Whether the main record keeps everybody out.
-function holders.is_taken(lock)
-  if store.is_free(lock) then return false end
-  holders.shorten(lock)
-  return not store.is_free(lock)
-end
-
 -- The request of a client that says it got the lock with FENCE.  A fence is also the time of its
 -- grant, so `min_hold` is cut to what is left of it.
 function holders.claim(tail, fence)

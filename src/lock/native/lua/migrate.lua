@@ -309,7 +309,7 @@ local function already_succeeded(lock, once, wanted)
   if not tonumber(once) then return nil end
   local run = lock.index == 1 and decode(lock.done)
   local text = run and success_record(run) or redis.call('GET', KEYS[1] .. ':done')
-  return parts.already_succeeded(text, once, wanted)
+  return require('successes').refusal(text, once, wanted)
 end
 
 -- The reply if an ancestor process holds the lock, so waiting would deadlock.

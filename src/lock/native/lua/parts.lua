@@ -1,8 +1,6 @@
 -- SPDX-License-Identifier: MIT
 -- The keys beside a lock's main key, named by their suffixes (docs/protocol.md, "Keys").
 
-local now = require('store').now
-
 local TYPES = {[''] = 'string', [':queue'] = 'zset', [':waiters'] = 'hash', [':leases'] = 'zset',
   [':holders'] = 'hash', [':history'] = 'list'}
 
@@ -37,22 +35,6 @@ function parts.dequeue(key, id, optional)
   local removed = call('ZREM', key .. ':queue', id) == 1
   call('HDEL', key .. ':waiters', id)
   return removed
-end
-
--- When the last success for --once-per wanted the lock, and the text of its record.
--- TEXT is the reply to a GET of ':done'.
-function parts.success(text)
-  local wanted, run = string.match(type(text) == 'string' and text or '', '^(%d+) (2 .*)$')
-  return tonumber(wanted), run
-end
-
--- The reply 'done' if TEXT makes a run unnecessary that has wanted the lock for WAITED ms.  A time
--- in the future means that the clock was set back (rules.md: once per period).
-function parts.already_succeeded(text, period, waited)
-  local wanted = parts.success(text)
-  if not wanted then return nil end
-  local apart = now - (tonumber(waited) or 0) - wanted
-  return (wanted > now and -apart or apart) < tonumber(period) and {'done', text, now}
 end
 
 return parts

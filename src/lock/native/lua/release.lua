@@ -6,14 +6,16 @@ local record = require('record')
 local store = require('store')
 
 local now = store.now
-local fence, state, note, cools = ARGV[2], ARGV[3], ARGV[4], ARGV[5]
-local id = record.split_tail(ARGV[1])
+local tail, fence, state, note, cools, once, waited, schedule, output = unpack(ARGV, 1, 9)
+local id = record.split_tail(tail)
 if not id or not string.find(fence, '^%d+$') then
   return redis.error_reply('NETFLOCK bad request')
 end
+once, schedule = once ~= '' and once, schedule ~= '' and schedule
 
 -- Fast path: the client holds all locks exclusively, and they have no waiters.
-local locks, held, fast = {}, true, not ARGV[6] and (state == record.ENDED or note == '')
+local locks, held = {}, true
+local fast = not output and (state == record.ENDED or note == '' and not once and not schedule)
 for i = 1, #KEYS do
   local lock = store.read(locks, KEYS[i])
   if not lock then return {'foreign', KEYS[i], redis.call('TYPE', KEYS[i]).ok} end
@@ -21,26 +23,27 @@ for i = 1, #KEYS do
     and lock.ends > now
   fast = fast and held and redis.pcall('ZCARD', lock.key .. ':queue') == 0
 end
--- In a moving slot the queue is unknown.  The fast path is still correct: it creates no key, and
--- its message makes all waiters ask again (rules.md: a moving slot).
-if not fast then
-  local moving = require('resharding').refusal()
-  if not moving then return require('release_slow')(locks, unpack(ARGV, 1, 9)) end
-  -- Without a retry to prevent, readers can take a scheduled run's result from its record.
-  local recorded = (ARGV[6] or '') .. (ARGV[8] or '') == ''
-    or state == record.ENDED and string.find(ARGV[8] or '', '^%d+ 1 ')
-  if not held or not recorded then return moving end
+local moving = (not fast or once or schedule) and require('resharding').refusal()
+if not fast and not moving then return require('release_slow')(locks, unpack(ARGV, 1, 9)) end
+-- In a moving slot the queue is unknown.  The fast path is still correct if it creates no key: its
+-- message makes all waiters ask again (rules.md: a moving slot).  Without a retry to prevent,
+-- readers can take a scheduled run's result from its record.
+if moving and (not held or once
+    or schedule and (state ~= record.ENDED or not string.find(schedule, '^%d+ 1 '))) then
+  return moving
 end
 for i = 1, #KEYS do
   local lock = locks[KEYS[i]]
   lock.state, lock.ends, lock.tail = state, now, lock.tail .. note
   if cools ~= '1' then lock.kept = 0 end
+  if once and i == 1 then require('successes').store(lock, lock, once, waited) end
   store.write(lock)
-  lock.needed = state == record.ENDED and require('summary').released(lock.key, lock)
-  if lock.needed then
-    lock.tail = lock.tail .. 'u\0'
+  local needed = state == record.ENDED and require('summary').released(lock.key, lock)
+  if needed then
+    lock.needed, lock.tail = math.max(needed, lock.needed or 0), lock.tail .. 'u\0'
     store.write(lock)
   end
   redis.pcall('PUBLISH', lock.key, 'free')  -- rules.md: free is said aloud
 end
+if schedule and not moving then require('claims').released(schedule, locks[KEYS[1]], note) end
 return {'ok', 0, 0}

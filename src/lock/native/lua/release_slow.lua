@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- release, if a lock has other clients or does not show the lease, or with more to record.
+-- release, if a lock has other clients or does not show the lease, or with output or no run.
 
 local holders = require('holders')
 local parts = require('parts')
@@ -77,23 +77,6 @@ local function examine(ctx, lock, claim, outcome)
   return true
 end
 
--- Store a success for PERIOD ms, unless the stored one wanted the lock later.
-local function store_success(lock, claim, period, wanted)
-  local key = lock.key .. ':done'
-  local last, stored = parts.success(redis.pcall('GET', key))
-  local run = stored and record.decode(stored)
-  local known = run and run.state == record.ENDED
-  if known and last > wanted and last <= now then return end
-  -- A week more, since a client that waits long checks only then.
-  lock.needed = math.max(known and run.kept or 0, now + period + store.WEEK)
-  local life = string.format('%.0f', lock.needed - now)
-  local text = record.encode({state = record.ENDED, fence = claim.fence, ends = now,
-    kept = lock.needed, tail = claim.tail})
-  redis.pcall('SET', key, wanted .. ' ' .. text, 'PX', life)
-  redis.pcall('PEXPIRE', lock.key .. ':history', life)
-  store.write(lock)
-end
-
 -- Store OUTPUT as the last note of the record RUN.
 local function store_output(run, output)
   local suffix = string.find(run.note, '^r0 ') and record.RUN_OUTPUT or record.FAILURE_OUTPUT
@@ -133,11 +116,12 @@ return function(locks, ...)
     if releases[i] then releases[i](locks[key], claim) end
   end
   if outcome.queued or lost then scheduler.dequeue(ctx, claim) end
-  if schedule ~= '' then require('claims').released(schedule, claim) end
+  if schedule ~= '' then require('claims').released(schedule, claim, note) end
   if failed_start then outcome.repeated = not record_failed_start(claim, schedule) end
   if output and not outcome.repeated then store_output(claim, output) end
-  if (once or '') ~= '' and not lost and not outcome.reset and not outcome.repeated then
-    store_success(locks[KEYS[1]], claim, once, now - tonumber(waited))
+  if (once or '') ~= '' and not lost and not outcome.reset and not outcome.repeated
+      and require('successes').store(locks[KEYS[1]], claim, once, waited) then
+    store.write(locks[KEYS[1]])
   end
   local text = lost and locks[KEYS[lost]].text or ''
   if lost and state == record.ENDED then

@@ -2,7 +2,6 @@
 -- Decide whose turn it is, remove dead waiters, and grant locks to the live ones.  Modules that some
 -- requests do not need are required late, since loading one costs as much as several commands.
 
-local holders = require('holders')
 local parts = require('parts')
 local record = require('record')
 local store = require('store')
@@ -49,7 +48,7 @@ function scheduler.is_next(ctx, request)
   for i, key in ipairs(request.keys) do
     local lock = ctx:lock(key)
     -- In this order, since counting the sharers may hold the lock back.
-    if not lock or not scheduler.has_room(ctx, lock, request) or holders.is_taken(lock) then
+    if not lock or not scheduler.has_room(ctx, lock, request) or store.is_taken(lock) then
       return false
     end
     local head = scheduler.head(ctx, key)
@@ -104,7 +103,7 @@ end
 -- Grant LOCK to all whose turn it is, and tell the next when to ask (rules.md: the head watches).
 local function serve(ctx, lock)
   local head = scheduler.head(ctx, lock.key)
-  if not head and not holders.is_taken(lock) then
+  if not head and not store.is_taken(lock) then
     redis.pcall('PUBLISH', lock.key, 'free')  -- rules.md: free is said aloud
   end
   while head and head.id ~= ctx.caller and head.ttl > 0 do

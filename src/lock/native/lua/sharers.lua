@@ -108,7 +108,7 @@ function sharers.has_room(ctx, lock, limit)
   if count < lowest and (limit == 0 or count < limit) then return true end
   local latest = redis.call('ZRANGE', lock.key .. ':leases', '-100', '-1')
   for i = #latest, 1, -1 do
-    if not holders.shorten(holders.find(lock, latest[i]) or lock) then return false end
+    if not store.shorten(holders.find(lock, latest[i]) or lock) then return false end
   end
   ctx.unfinished = ctx.unfinished or #latest == 100
   return false

@@ -4,17 +4,21 @@
 
 local record = require('record')
 
-local WEEK, QUEUE_BUDGET = 604800000, 500
 -- Servers refuse TIME in words of their own, so name it.  Every script loads this module before
 -- its first statement, where `return` ends the script (assemble.sh).
 local time = redis.pcall('TIME')
 if time.err then return {err = time.err .. ' [TIME]'} end
 local now_us = time[1] * 1000000 + time[2]
 local now = (now_us - now_us % 1000) / 1000  -- in ms
+local store = {
+  WEEK = 604800000,
+  QUEUE_BUDGET = 500,
+  now = now, now_us = now_us,
+}
 
 -- The lock in KEY, cached in LOCKS; false if the key holds something else.  A key that only stored
 -- data names is OPTIONAL: it may be forbidden or damaged, and that must not fail the request.
-local function read(locks, key, optional)
+function store.read(locks, key, optional)
   if locks[key] ~= nil then return locks[key] end
   local text, lock = redis.pcall('GET', key), false
   if not text then
@@ -31,22 +35,22 @@ end
 
 -- All mutable state of a request that has left the fast path.  LOCKS has the locks of all KEYS.
 -- CALLER is the id of the client that sent an acquire.
-local function context(locks, caller)
+function store.context(locks, caller)
   return {
-    lock = function(_, key) return read(locks, key, true) end, locks = locks, caller = caller,
+    lock = function(_, key) return store.read(locks, key, true) end, locks = locks, caller = caller,
     waiters = {},  -- by id: the waiters that have been read
     blocked = {},  -- by id: those that must wait, until somebody leaves a queue
     changed = {},  -- by key: the locks whose queue must be served
     serving = false,  -- the key whose queue is being served
     -- The work that is left for other clients (rules.md: a little at a time).
-    queue_budget = QUEUE_BUDGET,  -- per key, a dead waiter costs 1 and a grant 5
+    queue_budget = store.QUEUE_BUDGET,  -- per key, a dead waiter costs 1 and a grant 5
     expiry_budget = 100000,  -- an expired sharer costs 1000 and the length of SHARED
     unfinished = false,  -- some sharers are left for the next request to check
   }
 end
 
 -- Whether LOCK has no exclusive holder, and neither --min-hold nor a hold-back keeps it.
-local function is_free(lock)
+function store.is_free(lock)
   return (lock.ends <= now or lock.state == record.ENDED or lock.state == record.VACANT)
     and lock.kept <= now
 end
@@ -54,17 +58,17 @@ end
 -- Write a lock (rules.md: one text) or a sharer.  The keys last a week, or as long as a lease or
 -- `needed` requires.  On a full server, the write begins with a command that it still allows
 -- (rules.md: a full server).
-local function write(r)
+function store.write(r)
   local till = math.max(r.ends, r.kept, r.needed or 0)
   -- If the holder dies, only this record tells the summary.
-  local kept_ms = r.state == record.HELD and not r.lock and string.match(r.tail, '%zk(%d+)%z$')
+  local kept_ms = r.state == record.HELD and not r.lock and string.match(r.tail, '%zk(%d+)%z$', -20)
   if kept_ms then till = math.max(till, r.ends + kept_ms) end
   if r.lock or r.shared ~= '-' then
     local lock = r.lock or r
     till = math.max(till, lock.last_end or require('parts').score(r.key .. ':leases', '-1'))
     lock.last_end = till
   end
-  local life = till - now > WEEK and string.format('%.0f', math.min(till - now, 1e15))
+  local life = till - now > store.WEEK and string.format('%.0f', math.min(till - now, 1e15))
     or '604800000'
   r.text = record.encode(r)
   if r.lock then
@@ -80,5 +84,20 @@ local function write(r)
   redis.call('SET', r.key, r.text, 'PX', life)
 end
 
-return {WEEK = WEEK, now = now, now_us = now_us, read = read, context = context, is_free = is_free,
-  write = write, QUEUE_BUDGET = QUEUE_BUDGET}
+-- Cut a lease that is longer than its ttl; true if it was (rules.md: a clock set back).
+function store.shorten(holder)
+  local _, ttl, _, min_hold = record.split_tail(holder.tail)
+  if not ttl then return false end
+  local ends, kept = now + ttl, now + min_hold
+  if holder.ends <= ends and holder.kept <= kept then return false end
+  holder.ends, holder.kept = math.min(holder.ends, ends), math.min(holder.kept, kept)
+  store.write(holder)
+  return true
+end
+
+-- Whether the main record keeps everybody out.
+function store.is_taken(lock)
+  return not (store.is_free(lock) or store.shorten(lock) and store.is_free(lock))
+end
+
+return store

@@ -186,6 +186,15 @@ job_rows(enum effort effort)
 }
 
 static void
+server_rows(enum effort effort)
+{
+	heading("the server's processor time for one call, medians");
+	bench_by_script("tests/bench/cost.py", effort == QUICK ? 5 : 40);
+	heading("a burst of calls for 100 scheduled jobs, with warm and empty script caches");
+	bench_by_script("tests/bench/burst.py", effort == QUICK ? 1000 : 5000);
+}
+
+static void
 all_rows(enum effort effort)
 {
 	bool quick = effort == QUICK;
@@ -198,6 +207,7 @@ all_rows(enum effort effort)
 	heading("what locks cost the server");
 	bench_scripts(quick ? 50 : 400);
 	bench_scale(quick ? 500 : 10000, quick ? 1 : 3);
+	server_rows(effort);
 	job_rows(effort);
 	heading("killed with SIGKILL, vanished");
 	bench_kill(quick ? 3 : 15);
@@ -230,6 +240,7 @@ static const struct mode {
 	{ "full", all_rows, FULL },
 	{ "start", start_rows, NORMAL },
 	{ "hand-over", hand_over_rows, NORMAL },
+	{ "server", server_rows, NORMAL },
 	{ "jobs", job_rows, NORMAL },
 	{ .name = NULL },
 };

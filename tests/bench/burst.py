@@ -1,0 +1,104 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""The rows "burst": all hosts of a fleet call each of 100 scheduled jobs at once.
+
+usage: burst.py NETFLOCK CALLS    it starts servers of its own, beside the socket that $NETFLOCK_URL names
+
+Each call is a process with default settings.  IN_FLIGHT of them run at a time, at idle priority, since real hosts would
+not take the servers' processors.  Each burst is also run with a tenth of the calls.  Each job must start once.
+"""
+
+import os
+import socket
+import subprocess
+import sys
+import threading
+import time
+
+from peers import TESTS, workplace
+
+sys.path.insert(0, TESTS)
+from tools.topology import HOST, Servers, url  # noqa: E402
+
+JOBS = 100
+IN_FLIGHT = 200
+
+
+class Bystander(threading.Thread):
+    """Another client of SERVER, which sends PING every millisecond."""
+
+    def __init__(self, server):
+        super().__init__(daemon=True)
+        self.connection = socket.create_connection((HOST, server.port))
+        self.worst, self.stopped = 0, threading.Event()
+        self.start()
+
+    def run(self):
+        while not self.stopped.wait(0.001):
+            sent = time.monotonic()
+            self.connection.sendall(b"PING\r\n")
+            self.connection.recv(64)
+            self.worst = max(self.worst, time.monotonic() - sent)
+
+    def finish(self):
+        """Return the worst latency in seconds."""
+        self.stopped.set()
+        self.join()
+        self.connection.close()
+        return self.worst
+
+
+def call_all(netflock, nodes, jobs, hosts):
+    """Return the names of the jobs that started, and the lines of the calls' errors."""
+    xargs = ["xargs", "-P", str(IN_FLIGHT), "-I", "JOB", "chrt", "--idle", "0"]
+    call = [netflock, "-q", "--url", url(nodes[0]), "--schedule", "0 0 1 1 *", "JOB", "--", "/bin/echo", "JOB"]
+    names = "".join(f"{job}\n" * hosts for job in jobs)
+    done = subprocess.run(xargs + call, input=names, capture_output=True, text=True)
+    return done.stdout.split(), done.stderr.splitlines() or ["a call failed silently"] * (done.returncode != 0)
+
+
+def script_statistics(nodes):
+    """How often a script was sent in full, and the seconds spent in scripts."""
+    sent = seconds = 0
+    for node in nodes:
+        for name, text in node.info("commandstats").items():
+            fields = dict(field.split("=") for field in text.split(","))
+            sent += int(fields["calls"]) * (name == "cmdstat_eval")
+            seconds += int(fields["usec"]) / 1e6 * name.startswith("cmdstat_eval")
+    return sent, seconds
+
+
+def burst(netflock, nodes, what, calls, empty):
+    """Print the rows of one burst, and return its seconds in scripts."""
+    jobs = [f"job-{time.monotonic_ns()}-{number}" for number in range(JOBS)]
+    for node in nodes:
+        node.call("CONFIG", "RESETSTAT")
+        if empty:
+            node.call("SCRIPT", "FLUSH")
+    bystanders, began = [Bystander(node) for node in nodes], time.monotonic()
+    starts, errors = call_all(netflock, nodes, jobs, calls // JOBS)
+    drained, worst = time.monotonic() - began, max(each.finish() for each in bystanders)
+    sent, in_scripts = script_statistics(nodes)
+    rows = [("starts", len(starts), "", JOBS), ("errors", len(errors), "", 0), ("drained in", drained, "s", ""),
+            ("in scripts", in_scripts * 1000, "ms", ""), ("scripts sent", sent, "", ""),
+            ("worst PING", worst * 1000, "ms", "")]
+    for name, value, unit, goal in rows:
+        print(f"burst|{what}, {calls} calls, {name}|{value:.3f}|{unit}|{goal}", flush=True)
+    if sorted(starts) != sorted(jobs) or errors:
+        sys.exit(f"{what}: {len(set(starts))} jobs started {len(starts)} times; errors: {errors[:3]}")
+    return in_scripts
+
+
+def main(netflock, calls):
+    with workplace(), Servers(".") as servers:
+        for name, nodes in ("one server", [servers.start()]), ("cluster", servers.cluster()):
+            # Every node gets the scripts, and keys: only a server with keys may have lost locks.
+            call_all(netflock, nodes, [f"first-{number}" for number in range(JOBS)], 1)
+            for cache in "warm", "empty":
+                what = f"{name}, {cache}"
+                tenth, whole = (burst(netflock, nodes, what, size, cache == "empty") for size in (calls // 10, calls))
+                print(f"burst|{what}, scripts' time for 10 times the calls|{whole / tenth:.3f}|x|10", flush=True)
+
+
+if __name__ == "__main__":
+    main(os.path.abspath(sys.argv[1]), int(sys.argv[2]))

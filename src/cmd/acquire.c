@@ -28,31 +28,24 @@ warn_of_pattern(const char *name)
 		    "whose names match it are not paused");
 }
 
-/* The token, and nothing else unless it was asked for.  Returns 0 or -1. */
-static int
-print_token(const struct options *o, const struct lock *lock)
-{
-	fputs(lock->token, stdout);
-	if (o->fence)
-		printf(" %lld", (long long)lock->fence);
-	putchar('\n');
-	if (fflush(stdout) != EOF && !ferror(stdout))
-		return 0;
-	message_always(o->name,
-	    "cannot write the token to the standard output: %m; the lock is "
-	    "released");
-	return -1;
-}
-
 /*
- * Returns the status.  After Ctrl-C a shell goes on unless we die of it: so a
- * signal that came while we printed counts, and the lock is given back.
+ * Print the token, and nothing else unless it was asked for.  Returns the
+ * status.  After Ctrl-C a shell goes on unless we die of it: so a signal that
+ * came while we printed counts, and the lock is given back.
  */
 static int
 tell(const struct options *o, struct job *job)
 {
-	if (print_token(o, job->lock) == -1)
+	fputs(job->lock->token, stdout);
+	if (o->fence)
+		printf(" %lld", (long long)job->lock->fence);
+	putchar('\n');
+	if (fflush(stdout) == EOF || ferror(stdout)) {
+		message_always(o->name,
+		    "cannot write the token to the standard output: %m; the "
+		    "lock is released");
 		return STATUS_OS;
+	}
 	job->ended_by = signals_ending(&job->signals);
 	return job->ended_by == 0 ? STATUS_OK : 128 + job->ended_by;
 }
@@ -61,11 +54,10 @@ tell(const struct options *o, struct job *job)
 static int
 hand_over(const struct options *o, struct job *job)
 {
-	struct lock *lock = job->lock;
 	int status = tell(o, job);
 
 	if (status != STATUS_OK)
-		lock_release_unused(lock);
+		lock_release_unused(job->lock);
 	return status;
 }
 

@@ -2,23 +2,36 @@
 /*
  * "netflock FD": the lock is acquired as for a run (cmd/run.c), and a keeper in
  * the background renews it until the last copy of FD is closed
- * (run/descriptor/holders.h).
+ * (run/descriptor/holders.h).  flock's command line may add a command
+ * (run/workload/launch.h).
+ *
+ * A step returns false if the call must end with its status; the reason has
+ * been printed.  A fatal signal ends the process in any step.
  */
-#include "cmd/descriptor.h"
-
 #include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/failure.h"
+#include "base/message.h"
 #include "cmd/cmd.h"
 #include "run/background.h"
 #include "run/descriptor/holders.h"
 #include "run/getting.h"
 #include "run/job.h"
+#include "run/workload/launch.h"
+
+struct call {
+	const struct options *o;
+	struct job *job;
+	int status;
+};
 
 /* design.md: the local lock stays.  A lock on FILE would end with us. */
 static bool
-fall_back(struct descriptor_call *call)
+fall_back(struct call *call)
 {
 	const struct options *o = call->o;
 	struct job *job = call->job;
@@ -31,7 +44,7 @@ fall_back(struct descriptor_call *call)
 }
 
 static bool
-fail(struct descriptor_call *call, const struct failure *f)
+fail(struct call *call, const struct failure *f)
 {
 	struct failure reported = *f;
 
@@ -46,7 +59,7 @@ fail(struct descriptor_call *call, const struct failure *f)
 }
 
 static enum result
-acquire(struct descriptor_call *call, struct failure *f)
+acquire(struct call *call, struct failure *f)
 {
 	enum result result;
 
@@ -58,8 +71,9 @@ acquire(struct descriptor_call *call, struct failure *f)
 	return result;
 }
 
-bool
-descriptor_acquire(struct descriptor_call *call)
+/* Prepare the job, and acquire or unlock the lock of the descriptor. */
+static bool
+begin(struct call *call)
 {
 	struct failure f = { .status = STATUS_INTERNAL };
 	struct job *job = call->job;
@@ -75,12 +89,18 @@ descriptor_acquire(struct descriptor_call *call)
 	}
 	if (acquire(call, &f) == RESULT_OK)
 		return true;
-	call->conflict = f.status == 0 && job->ended_by == 0;
-	return call->conflict ? false : fail(call, &f);
+	if (f.status != 0 || job->ended_by != 0)
+		return fail(call, &f);
+	if (call->o->flock.verbose)
+		message_always(NULL, call->o->wait_ms == 0
+					 ? "failed to get lock"
+					 : "timeout while waiting to get lock");
+	return false;
 }
 
-bool
-descriptor_offer(struct descriptor_call *call)
+/* Start a keeper in the background for a lock that was just acquired. */
+static bool
+offer(struct call *call)
 {
 	const struct options *o = call->o;
 	struct job *job = call->job;
@@ -103,10 +123,14 @@ descriptor_offer(struct descriptor_call *call)
 	return fail(call, &f);
 }
 
-int
-descriptor_confirm(void *arg)
+/*
+ * Leave the lock of the call ARG to that keeper.  If there is a command, its
+ * process calls this.  Returns 0, or an errno.
+ */
+static int
+confirm(void *arg)
 {
-	const struct descriptor_call *call = arg;
+	const struct call *call = arg;
 	struct job *job = call->job;
 
 	if (job->acquired == 0)
@@ -119,8 +143,9 @@ descriptor_confirm(void *arg)
 	return 0;
 }
 
-int
-descriptor_cancel(struct descriptor_call *call, int error)
+/* Instead: cancel the offer, and report ERROR.  Returns the exit status. */
+static int
+cancel(struct call *call, int error)
 {
 	struct failure f;
 
@@ -135,21 +160,58 @@ descriptor_cancel(struct descriptor_call *call, int error)
 	return call->status;
 }
 
-int
-descriptor_finish(struct descriptor_call *call)
+/* The texts of --verbose are util-linux's, and are buffered in the same way. */
+static void
+report_acquired(const struct options *o, int64_t took)
 {
-	int error = descriptor_confirm(call);
+	int64_t us = took / 1000;
 
-	return error == 0 ? STATUS_OK : descriptor_cancel(call, error);
+	printf("flock: getting lock took %" PRId64 ".%06" PRId64 " seconds\n",
+	    us / 1000000, us % 1000000);
+	if (o->argv != NULL)
+		printf("flock: executing %s\n", o->argv[0]);
+}
+
+static int
+run_command(struct call *call)
+{
+	const struct options *o = call->o;
+	struct job *job = call->job;
+	struct launch launch = { .command = &job->command,
+		.no_fork = o->flock.no_fork,
+		.close_fd = o->flock.close ? o->fd : -1,
+		.ready = confirm,
+		.arg = call };
+	int error = launch_start(&launch), wstatus;
+
+	if (error != 0)
+		return cancel(call, error);
+	if (job->acquired != 0)
+		marker_close(&job->fdlock.marker);
+	wstatus = launch_wait(&launch);
+	if (job->acquired == 0)
+		return interrupt_status(wstatus);
+	holders_report(&job->work, wstatus);
+	close(o->fd);
+	if (background_finish(job) == -1)
+		return status_unlike(STATUS_LOST, o->conflict_status);
+	return interrupt_status(wstatus);
 }
 
 int
 cmd_descriptor(const struct options *o)
 {
 	static struct job job; /* lives as long as the process */
-	struct descriptor_call call = { .o = o, .job = &job };
+	struct call call = { .o = o, .job = &job };
+	int64_t began = deadline_now();
+	int error;
 
-	if (!descriptor_acquire(&call) || !descriptor_offer(&call))
+	if (!begin(&call) || !offer(&call))
 		return call.status;
-	return descriptor_finish(&call);
+	if (o->flock.verbose)
+		report_acquired(o, deadline_now() - began);
+	if (o->argv != NULL)
+		return run_command(&call);
+	error = confirm(&call);
+	return error == 0 ? STATUS_OK : cancel(&call, error);
 }

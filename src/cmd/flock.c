@@ -1,29 +1,19 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * The program under the name "flock".  Every form of util-linux's command line
- * is the descriptor form (descriptor.h), followed by a command if there is one
- * (run/workload/launch.h).  The texts of --verbose are those of util-linux, and
- * are buffered in the same way.  A path that is not shared is left to the
- * system's flock.
+ * is the descriptor form (descriptor.c).  A path that is not shared is left to
+ * the system's flock.
  */
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/failure.h"
 #include "base/message.h"
 #include "base/text.h"
 #include "base/version.h"
 #include "cmd/cmd.h"
-#include "cmd/descriptor.h"
 #include "cmd/print.h"
-#include "run/background.h"
-#include "run/descriptor/holders.h"
-#include "run/job.h"
 #include "run/system_flock.h"
-#include "run/workload/launch.h"
 
 static const char help[] =
     "Usage: flock [OPTION]... FILE|DIRECTORY COMMAND [ARG]...\n"
@@ -69,65 +59,6 @@ show(const struct options *o)
 	return status;
 }
 
-static void
-report_acquired(const struct options *o, int64_t took)
-{
-	int64_t us = took / 1000;
-
-	printf("flock: getting lock took %" PRId64 ".%06" PRId64 " seconds\n",
-	    us / 1000000, us % 1000000);
-	if (o->argv != NULL)
-		printf("flock: executing %s\n", o->argv[0]);
-}
-
-static int
-run_command(struct descriptor_call *call)
-{
-	const struct options *o = call->o;
-	struct job *job = call->job;
-	struct launch launch = { .command = &job->command,
-		.no_fork = o->flock.no_fork,
-		.close_fd = o->flock.close ? o->fd : -1,
-		.ready = descriptor_confirm,
-		.arg = call };
-	int error = launch_start(&launch), wstatus;
-
-	if (error != 0)
-		return descriptor_cancel(call, error);
-	if (job->acquired != 0)
-		marker_close(&job->fdlock.marker);
-	wstatus = launch_wait(&launch);
-	if (job->acquired == 0)
-		return interrupt_status(wstatus);
-	holders_report(&job->work, wstatus);
-	close(o->fd);
-	if (background_finish(job) == -1)
-		return status_unlike(STATUS_LOST, o->conflict_status);
-	return interrupt_status(wstatus);
-}
-
-static int
-lock_and_run(const struct options *o)
-{
-	static struct job job; /* lives as long as the process */
-	struct descriptor_call call = { .o = o, .job = &job };
-	int64_t began = deadline_now();
-
-	if (!descriptor_acquire(&call)) {
-		if (call.conflict && o->flock.verbose)
-			message_always(
-			    NULL, o->wait_ms == 0
-				      ? "failed to get lock"
-				      : "timeout while waiting to get lock");
-		return call.status;
-	}
-	if (!descriptor_offer(&call))
-		return call.status;
-	if (o->flock.verbose)
-		report_acquired(o, deadline_now() - began);
-	return o->argv != NULL ? run_command(&call) : descriptor_finish(&call);
-}
-
 /* Returns only if there is no other flock, or with the status of a failure. */
 static int
 run_system_flock(const struct options *o)
@@ -165,7 +96,7 @@ lock_locally(const struct options *o)
 		return status;
 	opened = *o;
 	if (o->flock.file == NULL || options_flock_open(&opened, &f) == 0)
-		return lock_and_run(&opened);
+		return cmd_descriptor(&opened);
 	message_always(NULL, "%s", f.text);
 	return f.status;
 }
@@ -175,5 +106,5 @@ cmd_flock(const struct options *o)
 {
 	if (o->flock.local)
 		return lock_locally(o);
-	return o->fd != -1 ? lock_and_run(o) : show(o);
+	return o->fd != -1 ? cmd_descriptor(o) : show(o);
 }

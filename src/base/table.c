@@ -8,70 +8,34 @@
 #include "base/text.h"
 #include "base/utf8.h"
 
-#define COLUMNS_MAX 12
-
-struct row {
-	struct table_cell cells[COLUMNS_MAX];
-};
-
-struct table {
-	const struct table_column *columns;
-	size_t count;
-	struct row *rows;
-	size_t used, size;
-};
-
 /* How wide each column is to be; 0: left out. */
 struct layout {
-	size_t widths[COLUMNS_MAX];
-	size_t wanted[COLUMNS_MAX]; /* to show all of its text */
-	size_t gap, last; /* the last one that is not left out */
+	size_t widths[TABLE_COLUMNS];
+	size_t wanted[TABLE_COLUMNS]; /* to show all of its text */
+	size_t gap;
 };
-
-struct table *
-table_new(const struct table_column *columns, size_t count)
-{
-	struct table *t = calloc(1, sizeof(*t));
-
-	if (t == NULL || count > COLUMNS_MAX) {
-		free(t);
-		return NULL;
-	}
-	t->columns = columns;
-	t->count = count;
-	return t;
-}
 
 struct table_cell *
 table_row(struct table *t)
 {
-	size_t size = t->size == 0 ? 32 : 2 * t->size;
-	struct row *rows;
-
 	if (t->used == t->size) {
-		rows = realloc(t->rows, size * sizeof(*rows));
+		size_t size = t->size == 0 ? 32 : 2 * t->size;
+		void *rows = reallocarray(t->rows, size, sizeof(*t->rows));
+
 		if (rows == NULL)
 			return NULL;
 		t->rows = rows;
 		t->size = size;
 	}
-	t->rows[t->used] = (struct row){ 0 };
-	return t->rows[t->used++].cells;
-}
-
-size_t
-table_rows(const struct table *t)
-{
-	return t->used;
+	return memset(t->rows[t->used++], 0, sizeof(*t->rows));
 }
 
 static int
 by_first(const void *a, const void *b)
 {
-	const struct row *x = a, *y = b;
+	const struct table_cell *x = a, *y = b;
 
-	return strcmp(text_string(&x->cells[0].text),
-	    text_string(&y->cells[0].text));
+	return strcmp(text_string(&x->text), text_string(&y->text));
 }
 
 void
@@ -107,7 +71,7 @@ measure(const struct table *t, struct layout *l, size_t column)
 	bool shown = !t->columns[column].sparse;
 
 	for (size_t row = 0; row < t->used; row++) {
-		const struct table_cell *c = &t->rows[row].cells[column];
+		const struct table_cell *c = &t->rows[row][column];
 
 		n = columns_of(c);
 		wanted = n > wanted ? n : wanted;
@@ -140,14 +104,15 @@ first_turn(const struct table_column *c)
 
 /* Those whose TURN it is drop optional parts until the line fits. */
 static void
-trim(struct table *t, struct layout *l, size_t width, int turn)
+trim(struct table *t, struct layout *l, int turn)
 {
 	for (size_t part = 0; part < TABLE_PARTS; part++) {
-		for (size_t i = 0; i < t->count && total(t, l) > width; i++) {
+		for (size_t i = 0; i < t->count && total(t, l) > t->width;
+		     i++) {
 			if (first_turn(&t->columns[i]) != turn)
 				continue;
 			for (size_t row = 0; row < t->used; row++)
-				drop_part(&t->rows[row].cells[i], part);
+				drop_part(&t->rows[row][i], part);
 			measure(t, l, i);
 		}
 	}
@@ -155,12 +120,12 @@ trim(struct table *t, struct layout *l, size_t width, int turn)
 
 /* Those whose TURN it is shrink, the widest first, until the line fits. */
 static void
-shrink(const struct table *t, struct layout *l, size_t width, int turn)
+shrink(const struct table *t, struct layout *l, int turn)
 {
 	const struct table_column *c;
 	size_t widest;
 
-	while (total(t, l) > width) {
+	while (total(t, l) > t->width) {
 		widest = t->count;
 		for (size_t i = 0; i < t->count; i++) {
 			c = &t->columns[i];
@@ -178,25 +143,25 @@ shrink(const struct table *t, struct layout *l, size_t width, int turn)
 
 /* ... and if that does not do, they are left out. */
 static void
-leave_out(const struct table *t, struct layout *l, size_t width, int turn)
+leave_out(const struct table *t, struct layout *l, int turn)
 {
-	for (size_t i = t->count; i-- > 0 && total(t, l) > width;) {
+	for (size_t i = t->count; i-- > 0 && total(t, l) > t->width;) {
 		const struct table_column *c = &t->columns[i];
 
 		if (c->yields == turn && !c->stays &&
-		    (c->stays_from == 0 || width < c->stays_from))
+		    (c->stays_from == 0 || t->width < c->stays_from))
 			l->widths[i] = 0;
 	}
 }
 
 /* Give the room that is left, evenly, to those that want more. */
 static void
-grow(const struct table *t, struct layout *l, size_t width)
+grow(const struct table *t, struct layout *l)
 {
 	size_t room = total(t, l);
 	bool grown = true;
 
-	room = room < width ? width - room : 0;
+	room = room < t->width ? t->width - room : 0;
 	while (room > 0 && grown) {
 		grown = false;
 		for (size_t i = 0; i < t->count && room > 0; i++) {
@@ -210,28 +175,23 @@ grow(const struct table *t, struct layout *l, size_t width)
 }
 
 static void
-lay_out(struct table *t, size_t width, struct layout *l)
+lay_out(struct table *t, struct layout *l)
 {
 	int turns = 0;
 
-	l->gap = 2;
 	for (size_t i = 0; i < t->count; i++) {
 		measure(t, l, i);
 		if (first_turn(&t->columns[i]) > turns)
 			turns = first_turn(&t->columns[i]);
 	}
-	if (total(t, l) > width)
+	if (total(t, l) > t->width)
 		l->gap = 1;
-	for (int turn = turns; turn > 0 && total(t, l) > width; turn--) {
-		trim(t, l, width, turn);
-		shrink(t, l, width, turn);
-		leave_out(t, l, width, turn);
+	for (int turn = turns; turn > 0 && total(t, l) > t->width; turn--) {
+		trim(t, l, turn);
+		shrink(t, l, turn);
+		leave_out(t, l, turn);
 	}
-	grow(t, l, width);
-	l->last = 0;
-	for (size_t i = 0; i < t->count; i++)
-		if (l->widths[i] > 0)
-			l->last = i;
+	grow(t, l);
 }
 
 /* ------------------------------------------------------------------ */
@@ -246,92 +206,71 @@ cut_column(struct table *t, size_t column, size_t width)
 
 	if (!t->columns[column].middle) {
 		for (size_t row = 0; row < t->used; row++)
-			abbreviate_end(&t->rows[row].cells[column].text, width);
+			abbreviate_end(&t->rows[row][column].text, width);
 		return 0;
 	}
 	texts = calloc(t->used + 1, sizeof(struct text *));
 	if (texts == NULL)
 		return -1;
 	for (size_t row = 0; row < t->used; row++)
-		texts[row] = &t->rows[row].cells[column].text;
+		texts[row] = &t->rows[row][column].text;
 	result = abbreviate_middles(texts, t->used, width);
 	free(texts);
 	return result;
 }
 
 static void
-put_cell(struct text *out, const struct table_column *column,
-    const struct table_cell *c, size_t width, bool colour)
+put_row(const struct table *t, const struct layout *l,
+    const struct table_cell *row, struct text *out)
 {
-	size_t used = columns_of(c), pad = used < width ? width - used : 0;
+	for (size_t i = 0; i < t->count; i++) {
+		const char *text = text_string(&row[i].text);
+		size_t width = l->widths[i], used = columns_of(&row[i]);
+		size_t pad = used < width ? width - used : 0;
 
-	if (column->right)
-		text_pad(out, pad);
-	if (colour && c->colour != NULL)
-		text_format(out, "\x1b[%sm", c->colour);
-	text_add(out, text_string(&c->text), c->text.len);
-	if (colour && c->colour != NULL)
-		text_put(out, "\x1b[0m");
-	if (!column->right)
-		text_pad(out, pad);
-}
-
-static void
-put_row(const struct table *t, const struct layout *l, const struct row *row,
-    bool colour, struct text *out)
-{
-	for (size_t i = 0; i <= l->last; i++) {
-		if (l->widths[i] == 0)
+		if (width == 0)
 			continue;
-		put_cell(
-		    out, &t->columns[i], &row->cells[i], l->widths[i], colour);
-		if (i < l->last)
-			text_pad(out, l->gap);
+		text_pad(out, t->columns[i].right ? pad : 0);
+		text_colour(out, t->colour ? row[i].colour : NULL, text);
+		text_pad(out, (t->columns[i].right ? 0 : pad) + l->gap);
 	}
 	while (out->len > 0 && out->data[out->len - 1] == ' ')
 		out->len--;
 	text_put(out, "\n");
 }
 
-void
-table_write(struct table *t, const struct table_style *style, struct text *out)
+static void
+free_row(struct table_cell *row)
 {
-	struct row header = { 0 };
-	struct layout l = { .gap = 0 };
+	for (size_t i = 0; i < TABLE_COLUMNS; i++)
+		text_free(&row[i].text);
+}
 
-	lay_out(t, style->width, &l);
+void
+table_write(struct table *t, size_t most, struct text *out)
+{
+	struct table_cell header[TABLE_COLUMNS] = { 0 };
+	struct layout l = { .gap = 2 };
+
+	lay_out(t, &l);
 	for (size_t i = 0; i < t->count; i++) {
-		header.cells[i].colour = "1";
-		text_put(&header.cells[i].text, t->columns[i].title);
+		header[i].colour = "1";
+		text_put(&header[i].text, t->columns[i].title);
 		if (l.widths[i] == 0 || l.widths[i] == l.wanted[i])
 			continue;
-		abbreviate_end(&header.cells[i].text, l.widths[i]);
+		abbreviate_end(&header[i].text, l.widths[i]);
 		if (cut_column(t, i, l.widths[i]) == -1)
 			out->failed = true;
 	}
-	if (style->header)
-		put_row(t, &l, &header, style->colour, out);
-	for (size_t i = 0; i < t->count; i++)
-		text_free(&header.cells[i].text);
-	for (size_t i = 0; i < t->used && i < style->most; i++)
-		put_row(t, &l, &t->rows[i], style->colour, out);
-}
-
-void
-table_empty(struct table *t)
-{
-	for (size_t i = 0; i < t->used; i++)
-		for (size_t j = 0; j < COLUMNS_MAX; j++)
-			text_free(&t->rows[i].cells[j].text);
-	t->used = 0;
-}
-
-void
-table_free(struct table *t)
-{
-	if (t == NULL)
-		return;
-	table_empty(t);
+	if (t->header)
+		put_row(t, &l, header, out);
+	free_row(header);
+	for (size_t i = 0; i < t->used; i++) {
+		if (i < most)
+			put_row(t, &l, t->rows[i], out);
+		free_row(t->rows[i]);
+	}
 	free(t->rows);
-	free(t);
+	t->rows = NULL;
+	t->used = t->size = 0;
 }

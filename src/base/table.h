@@ -5,8 +5,8 @@
  * optional parts of its cells, shrinks to what it can bear, and is then left
  * out, until the others fit.
  *
- * Steps of use: table_new(); table_row() any number of times; table_write();
- * table_empty(), and again; table_free().
+ * Steps of use: fill the first members of a zeroed struct table; table_row()
+ * any number of times; table_write(), which leaves the table empty again.
  */
 #ifndef TABLE_H
 #define TABLE_H
@@ -15,8 +15,6 @@
 #include <stddef.h>
 
 #include "base/text.h"
-
-struct table;
 
 struct table_column {
 	const char *title;
@@ -30,6 +28,7 @@ struct table_column {
 	int trims;    /* its turn to drop optional parts, if before "yields" */
 };
 
+#define TABLE_COLUMNS 12
 #define TABLE_PARTS 2
 
 /* Bytes of a cell's text. */
@@ -44,27 +43,26 @@ struct table_cell {
 	struct table_part optional[TABLE_PARTS];
 };
 
-struct table_style {
+struct table {
+	/* filled by the caller */
+	const struct table_column *columns;
+	size_t count; /* TABLE_COLUMNS at most */
 	size_t width; /* columns that a line may take; SIZE_MAX: any */
 	bool colour;
 	bool header;
-	size_t most; /* rows that are written */
+
+	struct table_cell (*rows)[TABLE_COLUMNS];
+	size_t used, size;
 };
 
-/* COLUMNS outlive the table.  NULL: out of memory. */
-struct table *table_new(const struct table_column *columns, size_t count);
 /*
  * The cells of a new row, empty, to be filled; those behind the last column are
  * not shown.  NULL: out of memory.
  */
 struct table_cell *table_row(struct table *t);
-size_t table_rows(const struct table *t);
 /* By the first column. */
 void table_sort(struct table *t);
-/* Shortens the cells that do not fit, in place. */
-void table_write(
-    struct table *t, const struct table_style *style, struct text *out);
-void table_empty(struct table *t);
-void table_free(struct table *t);
+/* Write the first MOST rows, and free all of them. */
+void table_write(struct table *t, size_t most, struct text *out);
 
 #endif

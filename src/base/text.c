@@ -88,6 +88,15 @@ text_pad(struct text *t, size_t columns)
 }
 
 void
+text_colour(struct text *t, const char *colour, const char *string)
+{
+	if (colour != NULL)
+		text_format(t, "\x1b[%sm%s\x1b[0m", colour, string);
+	else
+		text_put(t, string);
+}
+
+void
 text_empty(struct text *t)
 {
 	t->len = 0;

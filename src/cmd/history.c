@@ -229,25 +229,23 @@ static void
 show_table(const struct list *l, struct text *out)
 {
 	bool named = l->name == NULL;
-	size_t count = sizeof(columns) / sizeof(*columns) - !named;
-	struct table *t = table_new(columns + !named, count);
-	struct table_style style = { .width = print_width(l->o),
+	struct table t = { .columns = columns + !named,
+		.count = sizeof(columns) / sizeof(*columns) - !named,
+		.width = print_width(l->o),
 		.colour = print_colour(l->o),
-		.header = true,
-		.most = l->count };
+		.header = true };
 
 	for (size_t i = 0; i < l->count && !out->failed; i++) {
-		struct table_cell *row = t != NULL ? table_row(t) : NULL;
+		struct table_cell *row = table_row(&t);
 
 		if (row != NULL)
 			put_row(row, &l->rows[i], named);
 		out->failed = row == NULL;
 	}
-	if (l->count > 0 && !out->failed)
-		table_write(t, &style, out);
-	if (l->count == 0)
+	if (l->count > 0)
+		table_write(&t, l->count, out);
+	else
 		show_none(l, out);
-	table_free(t);
 }
 
 /* ------------------------------------------------------------------ */

@@ -16,6 +16,7 @@
 
 #include "base/json.h"
 #include "base/result.h"
+#include "base/table.h"
 #include "base/text.h"
 #include "cmd/metrics.h"
 #include "lock/operator.h"
@@ -24,8 +25,6 @@ struct failure;
 struct options;
 struct seen;
 struct snapshot;
-struct table;
-struct table_cell;
 
 int status_watch(const struct options *o);
 
@@ -44,7 +43,7 @@ struct status_list {
 	size_t rows_max;
 
 	struct text out; /* for the caller to free */
-	struct table *table;
+	struct table table;
 	struct status_glob *globs; /* room for all names */
 	size_t glob_count;
 	struct seen *named; /* jobs that were listed by their exact names */
@@ -54,7 +53,6 @@ struct status_list {
 	struct text items; /* the reasons for that, to be sorted */
 	size_t item_count;
 	size_t shown;	 /* locks, or rows of the table, that were written */
-	bool has_header; /* the table's was written */
 	size_t left_out; /* rows beyond rows_max */
 	size_t skipped[OPERATOR_SKIPS]; /* matching keys that are not shown */
 	int status;	 /* -1, or why it ended early */
@@ -65,8 +63,8 @@ bool status_list_checks(const struct options *o);
 /* Ask, and print.  Even if that is OK, L->status may say why it ended early. */
 enum result status_list_print(struct status_list *l, struct failure *f);
 
-/* One lock.  A row: 0, or -1 without memory; the table is new, or NULL. */
-struct table *status_lock_table(void);
+/* One lock.  A row: 0, or -1 without memory. */
+extern const struct table status_lock_table; /* an empty one */
 int status_lock_row(struct table *t, const struct snapshot *lock);
 /* A new row with its first two cells, the name and the state; or NULL. */
 struct table_cell *status_lock_begin_row(
@@ -77,7 +75,7 @@ void status_lock_details(
 void status_lock_json(struct json *j, const struct snapshot *lock);
 
 /* The same for one job, whose snapshot has its summary. */
-struct table *status_job_table(void);
+extern const struct table status_job_table;
 int status_job_row(struct table *t, const struct snapshot *lock);
 void status_job_json(struct json *j, const struct snapshot *lock);
 /* A damaged job must not vanish from the checks. */

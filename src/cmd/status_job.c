@@ -47,11 +47,7 @@ static const struct table_column columns[COLUMNS] = {
 	    .sparse = true },
 };
 
-struct table *
-status_job_table(void)
-{
-	return table_new(columns, COLUMNS);
-}
+const struct table status_job_table = { .columns = columns, .count = COLUMNS };
 
 bool
 status_job_is_damaged(const struct snapshot *lock)

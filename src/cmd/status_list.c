@@ -47,31 +47,27 @@ print(struct status_list *l)
 static void
 write_block(struct status_list *l)
 {
-	struct table_style style = { .width = l->width,
-		.colour = print_colour(l->o),
-		.header = !l->has_header,
-		.most = table_rows(l->table) };
+	size_t rows = l->table.used;
 
-	if (style.most == 0)
+	if (rows == 0)
 		return;
-	table_sort(l->table);
-	if (l->rows_max > 0 && style.most > l->rows_max) {
-		l->left_out += style.most - l->rows_max;
-		style.most = l->rows_max;
+	table_sort(&l->table);
+	if (l->rows_max > 0 && rows > l->rows_max) {
+		l->left_out += rows - l->rows_max;
+		rows = l->rows_max;
 	}
 	/* Behind those that were shown in detail. */
-	if (!l->has_header && l->shown > 0)
+	if (l->table.header && l->shown > 0)
 		text_put(&l->out, "\n");
-	table_write(l->table, &style, &l->out);
-	l->has_header = true;
-	l->shown += style.most;
-	table_empty(l->table);
+	table_write(&l->table, rows, &l->out);
+	l->table.header = false;
+	l->shown += rows;
 }
 
 static void
 show_row(struct status_list *l, const struct snapshot *lock)
 {
-	if (table_rows(l->table) >= BLOCK) {
+	if (l->table.used >= BLOCK) {
 		if (l->rows_max > 0) {
 			l->left_out++;
 			return;
@@ -79,7 +75,8 @@ show_row(struct status_list *l, const struct snapshot *lock)
 		write_block(l);
 		print(l);
 	}
-	if ((l->o->all ? status_job_row : status_lock_row)(l->table, lock) == -1)
+	if ((l->o->all ? status_job_row : status_lock_row)(&l->table, lock) ==
+	    -1)
 		l->out.failed = true;
 }
 
@@ -388,12 +385,14 @@ status_list_print(struct status_list *l, struct failure *f)
 	l->server->summaries = jobs;
 	l->metrics.for_terminal = isatty(STDOUT_FILENO);
 	l->named = seen_new(true);
-	l->table = jobs ? status_job_table() : status_lock_table();
+	l->table = jobs ? status_job_table : status_lock_table;
+	l->table.width = l->width;
+	l->table.colour = print_colour(l->o);
+	l->table.header = true;
 	l->globs = calloc(l->o->name_count + 1, sizeof(*l->globs));
-	l->out.failed = l->table == NULL || l->globs == NULL || l->named == NULL;
+	l->out.failed = l->globs == NULL || l->named == NULL;
 	l->glob_count = l->matched = l->shown = l->left_out = 0;
 	memset(l->skipped, 0, sizeof(l->skipped));
-	l->has_header = false;
 	l->status = -1;
 	if (!l->out.failed) { /* else print() says so */
 		result = l->o->name_count > 0
@@ -409,7 +408,6 @@ status_list_print(struct status_list *l, struct failure *f)
 	print(l);
 	metrics_free(&l->metrics);
 	seen_free(l->named);
-	table_free(l->table);
 	free(l->globs);
 	return result;
 }

@@ -36,11 +36,7 @@ static const struct table_column columns[COLUMNS] = {
 	[COMMAND] = { .title = "COMMAND", .least = 7, .yields = 7 },
 };
 
-struct table *
-status_lock_table(void)
-{
-	return table_new(columns, COLUMNS);
-}
+const struct table status_lock_table = { .columns = columns, .count = COLUMNS };
 
 /* NULL: no colour. */
 static const char *const colours[SNAPSHOT_BROKEN + 1] = {
@@ -302,10 +298,8 @@ status_lock_details(
 	char state[48];
 
 	text_escape(out, lock->name, lock->name_len);
-	text_format(out, ": %s%s%s", colour ? "\x1b[" : "",
-	    colour ? colour : "", colour ? "m" : "");
-	text_put(out, state_text(state, sizeof(state), lock));
-	text_put(out, colour ? "\x1b[0m" : "");
+	text_put(out, ": ");
+	text_colour(out, colour, state_text(state, sizeof(state), lock));
 	if (lock->bad_key.len > 0) {
 		text_put(out, ": ");
 		print_problem(out, lock);

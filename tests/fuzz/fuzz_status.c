@@ -44,9 +44,10 @@ show(const struct snapshot *in, bool colour, size_t width)
 {
 	struct text out = { 0 };
 	struct json json = { .out = &out };
-	struct table *table = status_lock_table();
-	struct table_style style = { .width = width, .header = true, .most = 9 };
+	struct table table = status_lock_table;
 
+	table.width = width;
+	table.header = true;
 	check_numbers(in);
 	json_open(&json, NULL, '{');
 	status_lock_json(&json, in);
@@ -57,8 +58,8 @@ show(const struct snapshot *in, bool colour, size_t width)
 	status_lock_details(&out, in, false);
 	REQUIRE(fuzz_is_printable(out.data, out.len, true));
 	text_empty(&out);
-	REQUIRE(status_lock_row(table, in) == 0);
-	table_write(table, &style, &out);
+	REQUIRE(status_lock_row(&table, in) == 0);
+	table_write(&table, 9, &out);
 	REQUIRE(fuzz_is_printable(out.data, out.len, true));
 	/* A header and one row: no line end came in from outside. */
 	REQUIRE(memchr(out.data, '\n', out.len) != NULL);
@@ -66,7 +67,6 @@ show(const struct snapshot *in, bool colour, size_t width)
 	status_lock_details(&out, in, colour);
 	REQUIRE(!out.failed && fuzz_is_utf8(out.data, out.len));
 	text_free(&out);
-	table_free(table);
 }
 
 int

@@ -9,6 +9,8 @@
 #include "base/utf8.h"
 #include "fuzz.h"
 
+#define ROWS_SHOWN 9
+
 static void
 check_escape(const char *bytes, size_t len, size_t size)
 {
@@ -78,7 +80,7 @@ check_json(const char *bytes, size_t len, int64_t number)
 }
 
 static void
-check_lines(const char *text, size_t len, const struct table_style *style)
+check_lines(const char *text, size_t len, const struct table *t)
 {
 	size_t lines = 0;
 
@@ -88,14 +90,13 @@ check_lines(const char *text, size_t len, const struct table_style *style)
 
 		REQUIRE(end != NULL);
 		n = (size_t)(end - text);
-		REQUIRE(style->width < 40 ||
-		    utf8_columns(text, n) <= style->width);
+		REQUIRE(t->width < 40 || utf8_columns(text, n) <= t->width);
 		REQUIRE(n == 0 || text[n - 1] != ' ');
 		lines++;
 		text += n + 1;
 		len -= n + 1;
 	}
-	REQUIRE(lines <= style->most + 1);
+	REQUIRE(lines <= ROWS_SHOWN + 1);
 }
 
 static void
@@ -111,17 +112,16 @@ check_table(const char *bytes, size_t len, size_t width)
 		{ .title = "AGE", .right = true, .yields = 1 },
 		{ .title = "WHAT", .least = 5, .yields = 3 },
 	};
-	struct table_style style = { .width = width, .header = true, .most = 9 };
-	struct table *t = table_new(columns, 4);
+	struct table t = {
+		.columns = columns, .count = 4, .width = width, .header = true
+	};
 	struct text out = { 0 };
 	struct fuzz_input in = { (const uint8_t *)bytes, len };
 	size_t n;
 
-	if (t == NULL)
-		abort();
 	for (int rows = 0; rows < 12 && in.size > 0; rows++) {
 		char *word = fuzz_word(&in, '\n', &n);
-		struct table_cell *cells = table_row(t);
+		struct table_cell *cells = table_row(&t);
 
 		REQUIRE(cells != NULL);
 		/* Another order in every row. */
@@ -132,12 +132,11 @@ check_table(const char *bytes, size_t len, size_t width)
 				text_put(&cells[i].text, "x");
 		free(word);
 	}
-	table_sort(t);
-	table_write(t, &style, &out);
+	table_sort(&t);
+	table_write(&t, ROWS_SHOWN, &out);
 	REQUIRE(fuzz_is_printable(text_string(&out), out.len, true));
-	check_lines(text_string(&out), out.len, &style);
+	check_lines(text_string(&out), out.len, &t);
 	text_free(&out);
-	table_free(t);
 }
 
 int

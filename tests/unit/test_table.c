@@ -26,14 +26,12 @@ static const struct table_column columns[] = {
 	{ .title = "COMMAND", .least = 7, .yields = 3 },
 };
 
-static struct table *
+static struct table
 made(const char *name, const char *who, const char *n, const char *command)
 {
-	struct table *t = table_new(columns, 4);
-	struct table_cell *row;
+	struct table t = { .columns = columns, .count = 4, .header = true };
+	struct table_cell *row = table_row(&t);
 
-	assert_non_null(t);
-	row = table_row(t);
 	assert_non_null(row);
 	text_put(&row[0].text, name);
 	text_put(&row[1].text, who);
@@ -44,16 +42,15 @@ made(const char *name, const char *who, const char *n, const char *command)
 }
 
 static void
-check(struct table *t, size_t width, bool colour, const char *want)
+check(struct table t, size_t width, bool colour, const char *want)
 {
-	struct table_style style = { .width = width, .colour = colour,
-		.header = true, .most = 10 };
 	struct text out = { 0 };
 
-	table_write(t, &style, &out);
+	t.width = width;
+	t.colour = colour;
+	table_write(&t, 10, &out);
 	assert_string_equal(text_string(&out), want);
 	text_free(&out);
-	table_free(t);
 }
 
 static void
@@ -113,19 +110,17 @@ no_line_is_longer_than_asked_for(void **state)
 
 	(void)state;
 	for (size_t width = 14; width < 90; width++) {
-		struct table *t = made(name, "operator@host.example.com:4711",
+		struct table t = made(name, "operator@host.example.com:4711",
 		    "12345", "/usr/bin/pg_dump --all --verbose");
-		struct table_style style = { .width = width, .header = true,
-			.most = 10 };
 		struct text out = { 0 };
 		char *line, *rest;
 
-		table_write(t, &style, &out);
+		t.width = width;
+		table_write(&t, 10, &out);
 		for (line = strtok_r(out.data, "\n", &rest); line != NULL;
 		     line = strtok_r(NULL, "\n", &rest))
 			assert_true(utf8_columns(line, strlen(line)) <= width);
 		text_free(&out);
-		table_free(t);
 	}
 }
 
@@ -144,10 +139,10 @@ optional_parts_are_dropped_before_a_name_is_cut(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
-		struct table *t = table_new(columns, 3);
-		struct table_cell *row = table_row(t);
-		struct table_style style = { .width = cases[i].width,
-			.most = 1 };
+		struct table t = {
+			.columns = columns, .count = 3, .width = cases[i].width
+		};
+		struct table_cell *row = table_row(&t);
 		struct text out = { 0 };
 
 		text_put(&row[0].text, "abcdefghij");
@@ -155,10 +150,9 @@ optional_parts_are_dropped_before_a_name_is_cut(void **state)
 		row[1].optional[0] = (struct table_part){ 7, 4 };
 		row[1].optional[1] = (struct table_part){ 11, 3 };
 		text_put(&row[2].text, "1");
-		table_write(t, &style, &out);
+		table_write(&t, 1, &out);
 		assert_string_equal(text_string(&out), cases[i].want);
 		text_free(&out);
-		table_free(t);
 	}
 }
 

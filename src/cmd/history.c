@@ -164,7 +164,7 @@ static const struct table_column columns[] = {
 static void
 put_time(struct table_cell *cell, int64_t ms)
 {
-	print_time(&cell->text, ms);
+	print_text(&cell->text, AS_TIME(ms));
 	if (cell->text.len != strlen("2026-11-21 09:41:38"))
 		return;
 	cell->optional[0] = (struct table_part){ cell->text.len - 3, 3 };
@@ -176,52 +176,43 @@ static void
 put_row(struct table_cell *cell, const struct row *r, bool named)
 {
 	const struct snapshot_run *run = r->run;
-	const char *name = r->source->name;
 
 	if (named)
-		text_escape(&cell++->text, name, strlen(name));
+		print_text(&cell++->text, AS_TEXT(r->source->name));
 	put_time(cell++, run->began);
 	if (run->due >= 0)
 		put_time(cell++, run->due);
 	else
 		text_put(&cell++->text, "-");
 	print_who_cell(cell++, &run->owner);
-	print_duration(&cell++->text, run->waited_ms);
-	print_duration(&cell++->text, run->ran_ms);
+	print_text(&cell++->text, AS_DURATION(run->waited_ms));
+	print_text(&cell++->text, AS_DURATION(run->ran_ms));
 	if (snapshot_run_failed(run) || run->reset)
 		cell->colour = "31";
 	print_end(&cell++->text, run);
 	print_text(&cell++->text, run->owner.command);
-	print_text(&cell->text, run->by);
-	if (run->why.len > 0) {
-		text_put(&cell->text, ": ");
-		print_text(&cell->text, run->why);
-	}
+	PRINT(
+	    &cell->text, run->why.len > 0 ? "{}: {}" : "{}", run->by, run->why);
 }
 
 static void
 show_none(const struct list *l, struct text *out)
 {
 	const struct options *o = l->o;
+	bool filtered = o->failed || o->since_ms > 0;
 
-	if (l->name != NULL) {
-		text_escape(out, l->name, strlen(l->name));
-		text_put(out, ": ");
-	}
-	text_put(out, l->glob != NULL || o->failed || o->since_ms > 0
-			  ? "no run matches"
-			  : "no runs are recorded");
-	if (l->glob != NULL) {
-		text_put(out, " the pattern '");
-		text_escape(out, l->glob, strlen(l->glob));
-		text_put(out, o->failed || o->since_ms > 0 ? "' and" : "'");
-	}
+	if (l->name != NULL)
+		PRINT(out, "{}: ", AS_TEXT(l->name));
+	if (l->glob != NULL)
+		PRINT(out, "no run matches the pattern '{}'{}",
+		    AS_TEXT(l->glob), AS_TEXT(filtered ? " and" : ""));
+	else
+		text_put(
+		    out, filtered ? "no run matches" : "no runs are recorded");
 	if (o->failed)
 		text_put(out, " --failed");
-	if (o->since_ms > 0) {
-		text_put(out, " --since ");
-		print_duration(out, o->since_ms);
-	}
+	if (o->since_ms > 0)
+		PRINT(out, " --since {}", AS_DURATION(o->since_ms));
 	text_put(out, "\n");
 }
 
@@ -281,26 +272,23 @@ show_json(const struct list *l, struct text *out)
 /* ------------------------------------------------------------------ */
 
 static void
-warn_left_out(size_t count)
+warn_incomplete(const struct list *l)
 {
-	message_say(MESSAGE_WARNING, NULL,
-	    "%zu older run%s %s not shown; narrow the list with a NAME, --failed "
-	    "or --since",
-	    count, count == 1 ? "" : "s", count == 1 ? "is" : "are");
-}
+	size_t left_out = l->matches - l->count;
+	char until[PRINT_ROOM];
 
-static void
-warn_cut(const struct list *l)
-{
-	struct text until = { 0 };
-
-	print_time(&until, l->cut);
-	message_say(MESSAGE_WARNING, l->name,
-	    "the history is cut: %s up to %s UTC are not all kept (see "
-	    "--keep-history)%s",
-	    l->o->failed ? "failures" : "runs", text_string(&until),
-	    l->older > 0 ? "; --failed shows older failures" : "");
-	text_free(&until);
+	if (left_out > 0)
+		message_say(MESSAGE_WARNING, NULL,
+		    "%zu older %s not shown; narrow the list with a NAME, "
+		    "--failed or --since",
+		    left_out, left_out == 1 ? "run is" : "runs are");
+	else if (l->cut >= 0)
+		message_say(MESSAGE_WARNING, l->name,
+		    "the history is cut: %s up to %s UTC are not all kept (see "
+		    "--keep-history)%s",
+		    l->o->failed ? "failures" : "runs",
+		    print_time(until, l->cut),
+		    l->older > 0 ? "; --failed shows older failures" : "");
 }
 
 static int
@@ -311,12 +299,8 @@ show(struct list *l)
 
 	prune(l);
 	(l->o->json ? show_json : show_table)(l, &out);
-	if (print_out(&out, &status) == 0) {
-		if (l->matches > l->count)
-			warn_left_out(l->matches - l->count);
-		else if (l->cut >= 0)
-			warn_cut(l);
-	}
+	if (print_out(&out, &status) == 0)
+		warn_incomplete(l);
 	text_free(&out);
 	return status;
 }

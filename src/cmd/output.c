@@ -52,6 +52,7 @@ output_print(const struct options *o, const struct snapshot_runs *runs)
 	const struct snapshot_run *failure = latest(runs, FAILED),
 				  *run = failure;
 	struct text out = { 0 };
+	char ended[PRINT_ROOM];
 	int status = STATUS_OK;
 
 	if (run == NULL || !run->has_output)
@@ -61,17 +62,15 @@ output_print(const struct options *o, const struct snapshot_runs *runs)
 		    "no output is kept (run the job with --keep-output 4k)");
 		return status;
 	}
-	print_time(&out, run->ended);
 	message_say(MESSAGE_WARNING, o->names[0],
 	    "output of %s: status %" PRId64 " on %.*s at %s UTC%s",
 	    run == failure	       ? "the latest failure"
 	    : run == latest(runs, ANY) ? "the latest run"
 				       : "an earlier run",
 	    run->status, (int)run->owner.host.len, run->owner.host.data,
-	    text_string(&out),
+	    print_time(ended, run->ended),
 	    failure != NULL && run != failure ? "; the last failure kept none"
 					      : "");
-	text_empty(&out);
 	if (isatty(STDOUT_FILENO))
 		escape(&out, run->output);
 	else

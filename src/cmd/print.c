@@ -25,14 +25,30 @@ print_text(struct text *out, struct snapshot_text what)
 }
 
 void
+print_format(
+    struct text *out, const char *format, const struct snapshot_text *texts)
+{
+	for (const char *at; (at = strstr(format, "{}")); format = at + 2) {
+		text_add(out, format, (size_t)(at - format));
+		print_text(out, *texts++);
+	}
+	text_put(out, format);
+}
+
+struct snapshot_text
+print_string_text(const char *string)
+{
+	return (struct snapshot_text){ string, strlen(string) };
+}
+
+void
 print_server(struct text *out, const struct options *o)
 {
-	const char *endpoint = o->url.endpoint;
 	int more = 0;
 
 	for (const struct url *url = o->url.next; url != NULL; url = url->next)
 		more++;
-	text_escape(out, endpoint, strlen(endpoint));
+	print_text(out, AS_TEXT(o->url.endpoint));
 	if (more > 0)
 		text_format(out, " and %d more", more);
 }
@@ -40,41 +56,29 @@ print_server(struct text *out, const struct options *o)
 void
 print_who(struct text *out, const struct snapshot_owner *who)
 {
-	if (who->host.len == 0 && who->pid.len == 0) {
+	if (who->host.len == 0 && who->pid.len == 0)
 		text_put(out, "an unknown process");
-		return;
-	}
-	print_text(out, who->user);
-	text_put(out, "@");
-	print_text(out, who->host);
-	text_put(out, " pid ");
-	print_text(out, who->pid);
+	else
+		PRINT(out, "{}@{} pid {}", who->user, who->host, who->pid);
 }
 
 void
 print_holder(struct text *out, const struct snapshot_holder *h)
 {
-	if (h->kind != SNAPSHOT_PROGRAM) {
+	if (h->kind != SNAPSHOT_PROGRAM)
 		print_who(out, &h->owner);
-		return;
-	}
-	text_put(out, h->data ? "a key that holds data" : "token ");
-	if (!h->data)
-		print_text(out, h->token);
+	else if (h->data)
+		text_put(out, "a key that holds data");
+	else
+		PRINT(out, "token {}", h->token);
 }
 
 void
 print_reset_by(struct text *out, const struct snapshot_holder *h)
 {
-	if (h->by.len == 0)
-		return;
-	text_put(out, " by ");
-	print_text(out, h->by);
-	if (h->why.len == 0)
-		return;
-	text_put(out, " (");
-	print_text(out, h->why);
-	text_put(out, ")");
+	if (h->by.len > 0)
+		PRINT(out, h->why.len > 0 ? " by {} ({})" : " by {}", h->by,
+		    h->why);
 }
 
 void
@@ -97,12 +101,10 @@ print_who_cell(struct table_cell *cell, const struct snapshot_owner *who)
 {
 	size_t at;
 
-	print_text(&cell->text, who->user);
-	text_put(&cell->text, "@");
+	PRINT(&cell->text, "{}@", who->user);
 	print_host_cell(cell, who->host);
 	at = cell->text.len;
-	text_put(&cell->text, ":");
-	print_text(&cell->text, who->pid);
+	PRINT(&cell->text, ":{}", who->pid);
 	cell->optional[1] = (struct table_part){ at, cell->text.len - at };
 }
 
@@ -134,40 +136,29 @@ print_problem(struct text *out, const struct snapshot *lock)
 		text_put(out, "its record was not written by netflock");
 		return;
 	}
-	text_put(out, "key '");
-	print_text(out, lock->bad_key);
-	text_put(out, "' is ");
-	if (lock->bad_type.len > 0) {
-		text_put(out, "a ");
-		print_text(out, lock->bad_type);
-		text_put(out, ", ");
-	}
+	PRINT(out, "key '{}' is ", lock->bad_key);
+	if (lock->bad_type.len > 0)
+		PRINT(out, "a {}, ", lock->bad_type);
 	text_put(out, "not a lock of this version of netflock");
 }
 
-void
-print_duration(struct text *out, int64_t ms)
+const char *
+print_duration(char dst[static PRINT_ROOM], int64_t ms)
 {
-	char duration[24];
-
-	text_put(out,
-	    ms < 0 ? "?" : duration_format(duration, sizeof(duration), ms));
+	return ms < 0 ? "?" : duration_format(dst, PRINT_ROOM, ms);
 }
 
-void
-print_time(struct text *out, int64_t ms)
+const char *
+print_time(char dst[static PRINT_ROOM], int64_t ms)
 {
-	char text[64];
-	char *t = strchr(json_time_text(text, sizeof(text), ms), 'T');
+	char *t = strchr(json_time_text(dst, PRINT_ROOM, ms), 'T');
 
-	/* Seconds are exact enough for people. */
-	if (t == NULL) {
-		text_put(out, "?");
-		return;
-	}
+	if (t == NULL)
+		return "?";
 	*t = ' ';
-	text[strcspn(text, ".")] = '\0';
-	text_put(out, text);
+	/* Seconds are exact enough for people. */
+	dst[strcspn(dst, ".")] = '\0';
+	return dst;
 }
 
 void

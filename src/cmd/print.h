@@ -14,6 +14,26 @@
 struct options;
 struct table_cell;
 
+/*
+ * Add FORMAT to OUT, with each "{}" replaced by the next argument, escaped.
+ * Unlike "%s", that takes texts with NULs.  Each argument is a struct
+ * snapshot_text; those of the macros below last until the end of the block.
+ */
+#define PRINT(out, format, ...) \
+	print_format(out, format, (const struct snapshot_text[]){ __VA_ARGS__ })
+#define AS_TEXT(string) print_string_text(string)
+#define AS_NAME(lock) ((struct snapshot_text){ (lock)->name, (lock)->name_len })
+/* "3m12s", and "2026-11-21 09:41:38" in UTC; "?" if MS is unknown. */
+#define AS_DURATION(ms) AS_TEXT(print_duration((char[PRINT_ROOM]){ 0 }, ms))
+#define AS_TIME(ms) AS_TEXT(print_time((char[PRINT_ROOM]){ 0 }, ms))
+#define PRINT_ROOM 64
+
+void print_format(
+    struct text *out, const char *format, const struct snapshot_text *texts);
+struct snapshot_text print_string_text(const char *string);
+const char *print_duration(char dst[static PRINT_ROOM], int64_t ms);
+const char *print_time(char dst[static PRINT_ROOM], int64_t ms);
+
 /* "ops@db3 pid 4711", escaped. */
 void print_who(struct text *out, const struct snapshot_owner *who);
 /* The same, or "token 4f2a..." if no more is known. */
@@ -54,8 +74,6 @@ void print_json_end(struct json *j, const struct snapshot_run *run);
 struct json print_json_object(struct text *out, size_t before);
 void print_json_next(struct text *out, size_t before); /* without opening it */
 void print_json_last(struct text *out, size_t count);
-/* "2026-11-21 09:41:38" (UTC), for people; "?" if MS is unknown. */
-void print_time(struct text *out, int64_t ms);
 /*
  * How wide a line on the standard output may be (SIZE_MAX if it is no
  * terminal), and whether in colour.
@@ -64,8 +82,6 @@ size_t print_width(const struct options *o);
 bool print_colour(const struct options *o);
 /* "db1:6379", or "db1:6379 and 2 more", escaped. */
 void print_server(struct text *out, const struct options *o);
-/* "3m12s", or "?" if it is not known. */
-void print_duration(struct text *out, int64_t ms);
 
 /*
  * Write OUT to the standard output, and empty it.  Returns 0, or -1: *STATUS is

@@ -1,5 +1,4 @@
 /* SPDX-License-Identifier: MIT */
-#include <string.h>
 
 #include "base/failure.h"
 #include "base/message.h"
@@ -38,9 +37,9 @@ reset_name(struct revoke *r, const char *name, struct failure *f)
 		status = f->status;
 	} else if (r->taken == 0 && r->gone == 0 &&
 		   seen_has(r->also_lost, lock.name, lock.name_len)) {
-		text_escape(&r->out, lock.name, lock.name_len);
-		text_put(&r->out, ": reset together with another lock of its "
-		    "holder\n");
+		PRINT(&r->out,
+		    "{}: reset together with another lock of its holder\n",
+		    AS_NAME(&lock));
 	} else if (r->taken == 0 && r->sent_home == 0 && !r->o->retire) {
 		status = CMD_NO;
 		if (r->o->token != NULL && snapshot_has_anonymous(&lock))
@@ -74,8 +73,7 @@ retire_name(struct revoke *r, const char *name, struct failure *f)
 		message_error(name, "no such job is known");
 		return CMD_NO;
 	}
-	text_escape(&r->out, name, strlen(name));
-	text_put(&r->out, ": retired\n");
+	PRINT(&r->out, "{}: retired\n", AS_TEXT(name));
 	return STATUS_OK;
 }
 

@@ -23,37 +23,22 @@
 /* What is said. */
 
 static void
-put_name(struct text *out, const struct snapshot *lock)
-{
-	text_escape(out, lock->name, lock->name_len);
-	text_put(out, ": ");
-}
-
-static void
 put_command(struct text *out, const struct snapshot_holder *h)
 {
-	if (h->owner.command.len == 0)
-		return;
-	text_put(out, " (");
-	print_text(out, h->owner.command);
-	text_put(out, ")");
+	if (h->owner.command.len > 0)
+		PRINT(out, " ({})", h->owner.command);
 }
 
 static void
 put_taken(struct text *out, const struct snapshot *lock,
     const struct snapshot_holder *h)
 {
-	put_name(out, lock);
-	switch (h->state) {
-	case SNAPSHOT_COOLING:
-		text_put(out, "no longer kept by --min-hold after ");
-		break;
-	case SNAPSHOT_REVOKED:
-		text_put(out, "already reset, taken from ");
-		break;
-	default:
-		text_put(out, "taken from ");
-	}
+	PRINT(out, "{}: ", AS_NAME(lock));
+	if (h->state == SNAPSHOT_REVOKED)
+		text_put(out, "already reset, ");
+	text_put(out, h->state == SNAPSHOT_COOLING
+			  ? "no longer kept by --min-hold after "
+			  : "taken from ");
 	print_holder(out, h);
 	put_command(out, h);
 	/* Whoever loses one of several locks loses them all. */
@@ -96,35 +81,20 @@ put_when(struct text *out, int64_t waiting, const struct snapshot_holder *h,
 	text_put(out, "\n");
 }
 
-static void
-put_gone(struct text *out, const struct snapshot *lock,
-    const struct snapshot_holder *h)
-{
-	put_name(out, lock);
-	text_put(out, "skipped: ");
-	print_holder(out, h);
-	text_put(out, " has already released it\n");
-}
-
 /* With --dry-run: who would lose it. */
 static void
 put_dry(struct text *out, const struct snapshot *lock,
     const struct snapshot_holder *h)
 {
-	put_name(out, lock);
-	if (h->state == SNAPSHOT_COOLING) {
-		text_put(out, "kept by --min-hold for ");
-		print_duration(out, h->lease_ms);
-		text_put(out, " after ");
-		print_holder(out, h);
-	} else {
-		text_format(out, "%s by ", state_name(h->state));
-		print_holder(out, h);
-		if (h->held_ms >= 0) {
-			text_put(out, " for ");
-			print_duration(out, h->held_ms);
-		}
-	}
+	if (h->state == SNAPSHOT_COOLING)
+		PRINT(out, "{}: kept by --min-hold for {} after ",
+		    AS_NAME(lock), AS_DURATION(h->lease_ms));
+	else
+		PRINT(out, "{}: {} by ", AS_NAME(lock),
+		    AS_TEXT(state_name(h->state)));
+	print_holder(out, h);
+	if (h->state != SNAPSHOT_COOLING && h->held_ms >= 0)
+		PRINT(out, " for {}", AS_DURATION(h->held_ms));
 	put_command(out, h);
 	text_put(out, "\n");
 }
@@ -219,7 +189,9 @@ take_from(struct revoke *r, const struct snapshot *lock,
 	if (removal.count == 0) {
 		/* If it lost this one with another one, that was said. */
 		if (!seen_has(r->also_lost, lock->name, lock->name_len)) {
-			put_gone(&r->out, lock, h);
+			PRINT(&r->out, "{}: skipped: ", AS_NAME(lock));
+			print_holder(&r->out, h);
+			text_put(&r->out, " has already released it\n");
 			r->gone++;
 		}
 		return RESULT_OK;
@@ -257,7 +229,7 @@ send_home(struct revoke *r, const struct snapshot *lock, struct failure *f)
 		} while (
 		    result == RESULT_OK && removal.home == WAITERS_AT_A_TIME);
 	if (r->sent_home > 0) {
-		put_name(&r->out, lock);
+		PRINT(&r->out, "{}: ", AS_NAME(lock));
 		text_format(&r->out, "%" PRId64 " waiter%s %s\n",
 		    r->sent_home, r->sent_home == 1 ? "" : "s",
 		    r->o->dry_run ? "would be cancelled" : "cancelled");
@@ -288,7 +260,7 @@ revoke_lock(struct revoke *r, const struct snapshot *lock, struct failure *f)
 			result = one;
 	}
 	if (lock->holder_total > (int64_t)lock->holder_count) {
-		put_name(&r->out, lock);
+		PRINT(&r->out, "{}: ", AS_NAME(lock));
 		text_format(&r->out,
 		    "%" PRId64 " more to reset: run this again\n",
 		    lock->holder_total - (int64_t)lock->holder_count);

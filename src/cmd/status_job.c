@@ -110,23 +110,6 @@ put_result(struct text *out, const struct snapshot_summary *s)
 		text_put(out, ", vanished");
 }
 
-static void
-put_age(struct text *out, const struct snapshot *lock,
-    const struct snapshot_event *e)
-{
-	print_duration(out, age_ms(lock, e));
-	text_put(out, " ago");
-}
-
-static void
-put_skip(struct text *out, const struct snapshot *lock)
-{
-	put_age(out, lock, &lock->summary.skip);
-	text_put(out, " (");
-	print_text(out, lock->summary.reason);
-	text_put(out, ")");
-}
-
 static const char *
 health_word(const struct snapshot_schedule *s)
 {
@@ -140,9 +123,7 @@ put_next_due(struct text *out, const struct snapshot *lock)
 {
 	int64_t left = lock->schedule.next_due - lock->now_ms;
 
-	text_put(out, left > 0 ? "in " : "");
-	print_duration(out, imaxabs(left));
-	text_put(out, left > 0 ? "" : " ago");
+	PRINT(out, left > 0 ? "in {}" : "{} ago", AS_DURATION(imaxabs(left)));
 }
 
 static void
@@ -159,9 +140,7 @@ put_schedule(struct table_cell *row, const struct snapshot *lock)
 	put_next_due(&row[NEXT].text, lock);
 	print_text(text, s->text);
 	len = text->len;
-	text_put(text, " (");
-	print_text(text, s->zone);
-	text_put(text, ")");
+	PRINT(text, " ({})", s->zone);
 	row[SCHEDULE].optional[0] = (struct table_part){ len, text->len - len };
 }
 
@@ -174,7 +153,7 @@ put_running(struct text *out, const struct snapshot *lock)
 
 		if (h->kind == SNAPSHOT_COMMAND &&
 		    (h->state == SNAPSHOT_HELD || h->state == SNAPSHOT_REVOKED))
-			print_duration(out, h->held_ms);
+			print_text(out, AS_DURATION(h->held_ms));
 	}
 }
 
@@ -193,13 +172,15 @@ status_job_row(struct table *t, const struct snapshot *lock)
 		row[RESULT].colour = run == &s->success ? "32" : "31";
 	print_host_cell(&row[HOST], s->host);
 	if (run != NULL)
-		print_duration(&row[RAN].text, run->ran_ms);
+		print_text(&row[RAN].text, AS_DURATION(run->ran_ms));
 	if (s->success.count > 0)
-		put_age(&row[SUCCESS].text, lock, &s->success);
+		PRINT(&row[SUCCESS].text, "{} ago",
+		    AS_DURATION(age_ms(lock, &s->success)));
 	else if (s->known)
 		text_put(&row[SUCCESS].text, "never");
 	if (s->skip.count > 0)
-		put_skip(&row[SKIP].text, lock);
+		PRINT(&row[SKIP].text, "{} ago ({})",
+		    AS_DURATION(age_ms(lock, &s->skip)), s->reason);
 	if (lock->schedule.known)
 		put_schedule(row, lock);
 	for (size_t i = 0; i < COLUMNS; i++) {
@@ -240,31 +221,26 @@ status_job_stale(
 	const struct snapshot_summary *s = &lock->summary;
 	char state[48];
 
-	text_escape(out, lock->name, lock->name_len);
-	text_put(out, ": ");
+	PRINT(out, "{}: ", AS_NAME(lock));
 	if (o->check)
 		put_check(out, lock);
-	if (lock->bad_key.len > 0) {
+	if (lock->bad_key.len > 0)
 		print_problem(out, lock);
-	} else if (s->success.count > 0) {
-		text_put(out, "last success ");
-		put_age(out, lock, &s->success);
-	} else {
+	else if (s->success.count > 0)
+		PRINT(out, "last success {} ago",
+		    AS_DURATION(age_ms(lock, &s->success)));
+	else
 		text_put(out, status_job_is_known(lock) ? "no success is known"
 							: "unknown job");
-	}
 	if (snapshot_last_run(s) == &s->failure) {
 		text_put(out, "; ");
 		put_result(out, s);
-		text_put(out, " on ");
-		print_text(out, s->host);
-		text_put(out, " ");
-		put_age(out, lock, &s->failure);
+		PRINT(out, " on {} {} ago", s->host,
+		    AS_DURATION(age_ms(lock, &s->failure)));
 	}
-	if (s->skip.at > s->success.at) {
-		text_put(out, "; skipped ");
-		put_skip(out, lock);
-	}
+	if (s->skip.at > s->success.at)
+		PRINT(out, "; skipped {} ago ({})",
+		    AS_DURATION(age_ms(lock, &s->skip)), s->reason);
 	if (snapshot_is_held(lock))
 		text_format(
 		    out, "; now %s", state_text(state, sizeof(state), lock));

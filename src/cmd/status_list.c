@@ -205,10 +205,8 @@ show_no_match(struct status_list *l, const char *pattern)
 		return;
 	}
 	show_stale(l);
-	if (pattern != NULL) {
-		text_escape(&l->out, pattern, strlen(pattern));
-		text_put(&l->out, ": ");
-	}
+	if (pattern != NULL)
+		PRINT(&l->out, "{}: ", AS_TEXT(pattern));
 	text_format(&l->out, "%s\n", none);
 	l->shown++;
 }

@@ -63,11 +63,11 @@ fill_holder(struct table_cell *row, const struct snapshot *lock,
 	if (h->kind == SNAPSHOT_PROGRAM && h->lease_ms < 0)
 		text_put(&row[LEASE].text, "none");
 	else
-		print_duration(&row[LEASE].text, h->lease_ms);
+		print_text(&row[LEASE].text, AS_DURATION(h->lease_ms));
 	if (state_held(lock) > 1)
 		text_format(&row[HOLDER].text, " +%" PRId64,
 		    state_held(lock) - 1);
-	print_duration(&row[HELD_FOR].text, h->held_ms);
+	print_text(&row[HELD_FOR].text, AS_DURATION(h->held_ms));
 	if (h->fence >= 0)
 		text_format(&row[FENCE].text, "%" PRId64, h->fence);
 	print_text(&row[COMMAND].text, h->owner.command);
@@ -104,7 +104,7 @@ status_lock_row(struct table *t, const struct snapshot *lock)
 	if (h != NULL)
 		fill_holder(row, lock, h);
 	else if (lock->hold_ms > 0)
-		print_duration(&row[LEASE].text, lock->hold_ms);
+		print_text(&row[LEASE].text, AS_DURATION(lock->hold_ms));
 	return 0;
 }
 
@@ -132,29 +132,7 @@ put_line(struct text *out, const char *label, struct snapshot_text what)
 	if (what.len == 0)
 		return;
 	text_format(out, INDENT "%-8s ", label);
-	print_text(out, what);
-	text_put(out, "\n");
-}
-
-static void
-put_since(struct text *out, int64_t ms)
-{
-	if (ms < 0)
-		return;
-	text_format(out, INDENT "%-8s ", "since");
-	print_time(out, ms);
-	text_put(out, " UTC\n");
-}
-
-static void
-put_reset(struct text *out, const struct snapshot_holder *h)
-{
-	text_put(out, ", reset");
-	print_reset_by(out, h);
-	text_put(
-	    out, h->kind == SNAPSHOT_COMMAND  ? ": its command is being stopped"
-		 : h->kind == SNAPSHOT_SCRIPT ? ": its script is being stopped"
-					      : ": no process to stop");
+	PRINT(out, "{}\n", what);
 }
 
 /* A library's: its token, and when it ends, are nearly all there is. */
@@ -170,9 +148,7 @@ put_program(struct text *out, const struct snapshot_holder *h)
 		text_put(out, "it has no expiry, and its value is not a "
 		    "token\n");
 	} else if (h->lease_ms >= 0) {
-		text_put(out, "lease ends in ");
-		print_duration(out, h->lease_ms);
-		text_put(out, "\n");
+		PRINT(out, "lease ends in {}\n", AS_DURATION(h->lease_ms));
 	} else {
 		text_put(out, "it never expires: if its program is gone, reset "
 		    "it\n");
@@ -180,63 +156,68 @@ put_program(struct text *out, const struct snapshot_holder *h)
 	put_line(out, "note", h->note);
 }
 
+/* The rest of the line that says how long H has had the lock. */
+static void
+put_lease(struct text *out, const struct snapshot *lock,
+    const struct snapshot_holder *h)
+{
+	int64_t since = before(lock, h->held_ms);
+
+	PRINT(out,
+	    h->state == SNAPSHOT_COOLING   ? " ago, kept by --min-hold for {}"
+	    : h->state == SNAPSHOT_GRANTED ? ", to be confirmed in {}"
+					   : ", lease ends in {}",
+	    AS_DURATION(h->lease_ms));
+	if (h->state == SNAPSHOT_REVOKED) {
+		text_put(out, ", reset");
+		print_reset_by(out, h);
+		text_put(out, h->kind == SNAPSHOT_COMMAND
+				  ? ": its command is being stopped"
+			      : h->kind == SNAPSHOT_SCRIPT
+				  ? ": its script is being stopped"
+				  : ": no process to stop");
+	}
+	if (h->state != SNAPSHOT_COOLING)
+		text_put(out, h->live ? ", connected" : ", not connected");
+	if (since >= 0)
+		PRINT(out, "\n" INDENT "since    {} UTC", AS_TIME(since));
+}
+
 static void
 put_holder(struct text *out, const struct snapshot *lock,
     const struct snapshot_holder *h)
 {
-	text_put(out, "  holder   ");
-	if (h->kind == SNAPSHOT_PROGRAM) {
-		put_program(out, h);
-		return;
-	}
+	bool leased = !h->endless; /* else a process has it, and no lease */
+
 	print_who(out, &h->owner);
-	text_format(out, "\n" INDENT "%s ",
-	    h->state == SNAPSHOT_COOLING ? "acquired" : "held for");
-	print_duration(out, h->held_ms);
-	if (h->endless) {	/* a process has it, and no lease */
-		text_put(out, "\n");
-		put_line(out, "command", h->owner.command);
-		put_line(out, "reason", h->owner.reason);
-		put_line(out, "token", h->token);
-		return;
-	}
-	text_put(out, h->state == SNAPSHOT_COOLING
-			  ? " ago, kept by --min-hold for "
-		      : h->state == SNAPSHOT_GRANTED ? ", to be confirmed in "
-						     : ", lease ends in ");
-	print_duration(out, h->lease_ms);
-	if (h->state == SNAPSHOT_REVOKED)
-		put_reset(out, h);
-	if (h->state != SNAPSHOT_COOLING)
-		text_put(out, h->live ? ", connected" : ", not connected");
+	text_put(out, "\n" INDENT);
+	PRINT(out, h->state == SNAPSHOT_COOLING ? "acquired {}" : "held for {}",
+	    AS_DURATION(h->held_ms));
+	if (leased)
+		put_lease(out, lock, h);
 	text_put(out, "\n");
-	put_since(out, before(lock, h->held_ms));
 	put_line(out, "command", h->owner.command);
 	put_line(out, "reason", h->owner.reason);
-	if (print_others(out, INDENT "with     ", lock, &h->names))
+	if (leased && print_others(out, INDENT "with     ", lock, &h->names))
 		text_put(out, "\n");
 	put_line(out, "token", h->token);
-	if (h->fence >= 0)
-		text_format(
-		    out, INDENT "%-8s %" PRId64 "\n", "fence", h->fence);
+	if (leased && h->fence >= 0)
+		text_format(out, INDENT "fence    %" PRId64 "\n", h->fence);
 }
 
 static void
 put_waiter(struct text *out, const struct snapshot *lock,
     const struct snapshot_waiter *w, size_t position)
 {
+	struct snapshot_text why =
+	    w->owner.reason.len > 0 ? w->owner.reason : w->owner.command;
+
 	text_format(
 	    out, "%s%zu. ", position == 1 ? "  queue    " : INDENT, position);
 	print_who(out, &w->owner);
-	text_put(out, ", waiting for ");
-	print_duration(out, w->waiting_ms);
+	PRINT(out, ", waiting for {}", AS_DURATION(w->waiting_ms));
 	text_put(out, w->live ? ", connected" : ", not connected");
-	if (w->owner.reason.len > 0 || w->owner.command.len > 0) {
-		text_put(out, ": ");
-		print_text(out, w->owner.reason.len > 0 ? w->owner.reason
-							: w->owner.command);
-	}
-	text_put(out, "\n");
+	PRINT(out, why.len > 0 ? ": {}\n" : "\n", why);
 	if (print_others(out, INDENT "with     ", lock, &w->names))
 		text_put(out, "\n");
 }
@@ -245,24 +226,17 @@ static void
 put_last(struct text *out, const struct snapshot *lock)
 {
 	const struct snapshot_run *run = &lock->last;
+	int64_t ago = run->ended >= 0 ? lock->now_ms - run->ended : -1;
 
 	if (!run->known)
 		return;
 	text_put(out, "  last run ");
 	print_who(out, &run->owner);
 	text_put(out, "\n" INDENT);
-	if (run->ran_ms >= 0) {
-		text_put(out, "ran ");
-		print_duration(out, run->ran_ms);
-		text_put(out, ", ");
-	}
-	text_put(out, "ended ");
-	print_duration(out, run->ended >= 0 && lock->now_ms >= run->ended
-				? lock->now_ms - run->ended
-				: -1);
-	text_put(out, " ago (");
-	print_time(out, run->ended);
-	text_put(out, " UTC)");
+	if (run->ran_ms >= 0)
+		PRINT(out, "ran {}, ", AS_DURATION(run->ran_ms));
+	PRINT(out, "ended {} ago ({} UTC)", AS_DURATION(ago),
+	    AS_TIME(run->ended));
 	text_put(out, run->status >= 0 ? ", status " : ", ");
 	print_end(out, run);
 	text_put(out, "\n");
@@ -277,15 +251,12 @@ put_servers(struct text *out, const struct snapshot *lock)
 		const struct snapshot_location *s = &lock->locations[i];
 
 		text_put(out, i == 0 ? "  servers  " : INDENT);
-		print_text(out, s->address);
-		text_put(out, ": ");
+		PRINT(out, "{}: ", s->address);
 		if (s->problem.len == 0 && s->token.len == 0)
 			text_put(out, "free");
 		print_text(out, s->problem.len > 0 ? s->problem : s->token);
-		if (s->token.len > 0 && s->lease_ms >= 0) {
-			text_put(out, " for ");
-			print_duration(out, s->lease_ms);
-		}
+		if (s->token.len > 0 && s->lease_ms >= 0)
+			PRINT(out, " for {}", AS_DURATION(s->lease_ms));
 		text_put(out, "\n");
 	}
 }
@@ -297,21 +268,22 @@ status_lock_details(
 	const char *colour = in_colour ? colours[snapshot_state(lock)] : NULL;
 	char state[48];
 
-	text_escape(out, lock->name, lock->name_len);
-	text_put(out, ": ");
+	PRINT(out, "{}: ", AS_NAME(lock));
 	text_colour(out, colour, state_text(state, sizeof(state), lock));
 	if (lock->bad_key.len > 0) {
 		text_put(out, ": ");
 		print_problem(out, lock);
 	}
 	text_put(out, "\n");
-	if (is_stored_in(lock, SNAPSHOT_FILE)) {
-		text_put(out, "  file     ");
-		print_text(out, lock->locations[0].address);
-		text_put(out, "\n");
+	if (is_stored_in(lock, SNAPSHOT_FILE))
+		PRINT(out, "  file     {}\n", lock->locations[0].address);
+	for (size_t i = 0; i < lock->holder_count; i++) {
+		text_put(out, "  holder   ");
+		if (lock->holders[i].kind == SNAPSHOT_PROGRAM)
+			put_program(out, &lock->holders[i]);
+		else
+			put_holder(out, lock, &lock->holders[i]);
 	}
-	for (size_t i = 0; i < lock->holder_count; i++)
-		put_holder(out, lock, &lock->holders[i]);
 	if (lock->holder_total > (int64_t)lock->holder_count)
 		text_format(out, INDENT "and %" PRId64 " more\n",
 		    lock->holder_total - (int64_t)lock->holder_count);
@@ -322,11 +294,9 @@ status_lock_details(
 		    lock->waiting - (int64_t)lock->waiter_count);
 	if (is_stored_in(lock, SNAPSHOT_SERVER))
 		put_servers(out, lock);
-	if (lock->hold_ms > 0) {
-		text_put(out, INDENT "the server forgot who held it: free in ");
-		print_duration(out, lock->hold_ms);
-		text_put(out, "\n");
-	}
+	if (lock->hold_ms > 0)
+		PRINT(out, INDENT "the server forgot who held it: free in {}\n",
+		    AS_DURATION(lock->hold_ms));
 	put_last(out, lock);
 }
 

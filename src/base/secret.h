@@ -17,6 +17,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdio.h>
 #include <sys/types.h>
 
 struct failure;
@@ -30,7 +31,7 @@ ssize_t secret_read(const char *what, const char *path, char *dst, size_t size,
 
 /*
  * The same for a configuration file that is open as FD, and stays open.  Others
- * may read it, and the user's private group (group.h) may write to it.
+ * may read it, and the user's private group may write to it.  Not thread-safe.
  */
 ssize_t secret_read_config(
     int fd, const char *path, char *dst, size_t size, struct failure *f);
@@ -39,6 +40,12 @@ ssize_t secret_read_config(
  * others"), or NULL.  *CAN_CHMOD is whether the user can change its mode.
  */
 const char *secret_exposure(int fd, bool *can_chmod);
+/*
+ * Whether, in an open passwd and group file, GID is the primary group of UID,
+ * has that user's name, and has no other member.  Systems that give each user
+ * such a group often set the umask to 002.
+ */
+bool secret_is_private_group(FILE *users, FILE *groups, uid_t uid, gid_t gid);
 
 /*
  * The password in the file PATH, without a byte order mark and one line end

@@ -76,7 +76,7 @@ use_password_file(const struct access *a, enum options_id id,
 	if (file->current == NULL &&
 	    (anchor(a, &path) == -1 ||
 		password_open(file, path, &a->m->failure) == -1))
-		return OPTIONS_BLAME(a->m, id);
+		return options_blame(a->m, IDS(id));
 	return 0;
 }
 
@@ -96,11 +96,10 @@ read_login(const struct access *a)
 	login->password = options_variable("REDISCLI_AUTH");
 	if (login->password != NULL || !options_given(m, OPTION_USER))
 		return 0;
-	options_refuse(m,
+	return options_refuse_values(m, IDS(OPTION_USER),
 	    "--user %.60s has no password: use --password-file or "
 	    "REDISCLI_AUTH",
 	    login->user);
-	return OPTIONS_BLAME(m, OPTION_USER);
 }
 
 static int
@@ -172,21 +171,18 @@ check_tls(const struct access *a)
 	if (plain && a->id == OPTION_FALLBACK)
 		return 0;
 	for (enum options_id id = OPTION_CACERT; id <= OPTION_INSECURE; id++) {
-		if (!plain || !options_given(m, id))
-			continue;
-		options_refuse(m,
-		    "%s needs a server with TLS: --url rediss://...",
-		    options_table_name(id));
-		return OPTIONS_BLAME(m, id);
+		if (plain && options_given(m, id))
+			return options_refuse_values(m, IDS(id),
+			    "%s needs a server with TLS: --url rediss://...",
+			    options_table_name(id));
 	}
 	if ((url->use.cert != NULL) == (url->use.key != NULL))
 		return 0;
 	if (!options_given(m, OPTION_CERT) && !options_given(m, OPTION_KEY))
 		return failure_set(&m->failure, STATUS_CONFIG,
 		    "ssl_keyfile in the URL needs ssl_certfile");
-	options_refuse(
-	    m, "--cert and --key need each other (it may be the same file)");
-	return OPTIONS_BLAME(m, OPTION_CERT, OPTION_KEY);
+	return options_refuse_values(m, IDS(OPTION_CERT, OPTION_KEY),
+	    "--cert and --key need each other (it may be the same file)");
 }
 
 int

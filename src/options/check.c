@@ -48,18 +48,15 @@ check_patience(const struct options *o, struct options_memory *m)
 	const char *hasty =
 	    options_given(m, OPTION_NONBLOCK) ? "--nonblock" : "--wait 0";
 
-	if (options_given(m, OPTION_NONBLOCK) && o->wait_ms > 0) {
-		options_refuse(m,
+	if (options_given(m, OPTION_NONBLOCK) && o->wait_ms > 0)
+		return options_refuse_values(m,
+		    IDS(OPTION_NONBLOCK, OPTION_WAIT),
 		    "--nonblock and --wait %.60s exclude each other",
 		    m->values[OPTION_WAIT].text);
-		return OPTIONS_BLAME(m, OPTION_NONBLOCK, OPTION_WAIT);
-	}
-	if (o->nonblock && o->if_unreachable == UNREACHABLE_WAIT) {
-		options_refuse(m,
+	if (o->nonblock && o->if_unreachable == UNREACHABLE_WAIT)
+		return options_refuse_values(m,
+		    IDS(OPTION_NONBLOCK, OPTION_WAIT, OPTION_IF_UNREACHABLE),
 		    "%s and --if-unreachable wait exclude each other", hasty);
-		return OPTIONS_BLAME(
-		    m, OPTION_NONBLOCK, OPTION_WAIT, OPTION_IF_UNREACHABLE);
-	}
 	if (o->nonblock && o->replace)
 		return options_refuse(m,
 		    "%s and --replace exclude each other: the holder needs "
@@ -97,9 +94,9 @@ check_pairs(struct options_memory *m)
 		if (!options_given(m, a) || !options_given(m, b) ||
 		    options_given_here(m, a) != options_given_here(m, b))
 			continue;
-		options_refuse(m, "%s and %s exclude each other",
-		    options_table_name(a), options_table_name(b));
-		return OPTIONS_BLAME(m, a, b);
+		return options_refuse_values(m, IDS(a, b),
+		    "%s and %s exclude each other", options_table_name(a),
+		    options_table_name(b));
 	}
 	return 0;
 }
@@ -121,7 +118,8 @@ check_looking(const struct options *o, struct options_memory *m)
 		    "running",
 		    m->values[OPTION_WAIT].text,
 		    options_table_name(options_server_kind(o)), o->backend->name);
-		return OPTIONS_BLAME(m, OPTION_WAIT, options_server_kind(o));
+		return options_blame(
+		    m, IDS(OPTION_WAIT, options_server_kind(o)));
 	}
 	if (options_given(m, OPTION_INTERVAL) && !o->watch)
 		return options_refuse(m, "--interval %.60s needs --watch",
@@ -171,7 +169,8 @@ read_limit(struct options *o, struct options_memory *m)
 		    m, "--shared and --exclusive exclude each other");
 	else
 		return 0;
-	return OPTIONS_BLAME(m, OPTION_SLOTS, OPTION_SHARED, OPTION_EXCLUSIVE);
+	return options_blame(
+	    m, IDS(OPTION_SLOTS, OPTION_SHARED, OPTION_EXCLUSIVE));
 }
 
 /* A script that has no lock must not go on as if it had one. */
@@ -266,11 +265,10 @@ take_endless(struct options *o, struct options_memory *m)
 		return options_refuse(
 		    m, "--ttl none is not possible with 'renew'");
 	o->endless = !renews && (o->backend->can & LOCK_HAS_NO_END) != 0;
-	if (!renews && !o->endless && is_about(m, OPTION_TTL, chosen)) {
-		options_refuse(m, "--ttl none is not possible with %s %s",
+	if (!renews && !o->endless && is_about(m, OPTION_TTL, chosen))
+		return options_refuse_values(m, IDS(OPTION_TTL, chosen),
+		    "--ttl none is not possible with %s %s",
 		    options_table_name(chosen), o->backend->name);
-		return OPTIONS_BLAME(m, OPTION_TTL, chosen);
-	}
 	(void)duration_parse(options_table_default(OPTION_TTL), &o->ttl_ms);
 	return 0;
 }
@@ -286,12 +284,10 @@ check_terms(struct options *o, struct options_memory *m)
 		return 0;
 	if (take_endless(o, m) == -1)
 		return -1;
-	if (o->ttl_ms <= 1000) {
-		options_refuse(m,
+	if (o->ttl_ms <= 1000)
+		return options_refuse_values(m, IDS(OPTION_TTL),
 		    "--ttl %.60s is too short: a lease must be longer than 1s",
 		    m->values[OPTION_TTL].text);
-		return OPTIONS_BLAME(m, OPTION_TTL);
-	}
 	/* To renew for somebody else is not to take one. */
 	if (((o->command->groups | o->command->reads) & OPTIONS_GETTING) == 0)
 		return 0;
@@ -303,15 +299,15 @@ check_terms(struct options *o, struct options_memory *m)
 	if (*cite(m, OPTION_TTL, ttl, sizeof(ttl)) == '\0')
 		snprintf(ttl, sizeof(ttl), " a lease of %s",
 		    m->values[OPTION_TTL].text);
-	options_refuse(m, "too little time in%s for%s%s: %s%s", ttl,
+	return options_refuse_values(m,
+	    IDS(OPTION_TTL, OPTION_KILL_AFTER, OPTION_IO_TIMEOUT),
+	    "too little time in%s for%s%s: %s%s", ttl,
 	    cite(m, OPTION_KILL_AFTER, kill_text, sizeof(kill_text)),
 	    cite(m, OPTION_IO_TIMEOUT, io, sizeof(io)), advice,
 	    kill_after > 0
 		? "; use --stop-timeout if this is only for --max-runtime and "
-		    "resets"
+		  "resets"
 		: "");
-	return OPTIONS_BLAME(
-	    m, OPTION_TTL, OPTION_KILL_AFTER, OPTION_IO_TIMEOUT);
 }
 
 /* "2:500ms": one request has room for twice that time. */
@@ -329,38 +325,11 @@ read_replicas(struct options *o, struct options_memory *m)
 	if (o->terms.io == 0 || o->replicas_ms <= o->terms.io / DEADLINE_MS / 2)
 		return 0;
 	duration_format(io, sizeof(io), o->terms.io / DEADLINE_MS);
-	options_refuse(m,
+	return options_refuse_values(m,
+	    IDS(OPTION_WAIT_REPLICAS, OPTION_IO_TIMEOUT),
 	    "--wait-replicas %.60s is too long: one request may take %s in "
 	    "total (--io-timeout), and replicas get half of that",
 	    text, io);
-	return OPTIONS_BLAME(m, OPTION_WAIT_REPLICAS, OPTION_IO_TIMEOUT);
-}
-
-/*
- * A directory has its own kind of lock, and so have several servers: their files
- * and keys have the names of locks.  What a file says is for other servers, unless
- * these stand there, too.
- */
-static int
-check_other_kinds(const struct options *o, struct options_memory *m)
-{
-	static const enum options_id others[] = { OPTION_PROTOCOL,
-		OPTION_PREFIX };
-
-	if (options_server_kind(o) != OPTION_URL)
-		return 0;
-	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++) {
-		enum options_id id = others[i];
-
-		if (!options_given(m, id) || (!options_given_here(m, id) &&
-		    m->values[OPTION_URL].file == NULL))
-			continue;
-		options_refuse(m, "%s is not possible with --url %s",
-		    options_table_name(id), o->backend == &lock_file
-			? "file:" : o->backend->name);
-		return OPTIONS_BLAME(m, id, OPTION_URL);
-	}
-	return 0;
 }
 
 /* What this kind of lock cannot do, whoever asks for it. */
@@ -371,10 +340,9 @@ check_backend(const struct options *o, struct options_memory *m,
 	unsigned lacks = ~backend->can;
 	const char *by = options_table_name(chosen);
 
-	if ((o->command->needs & lacks) != 0) {
+	if ((o->command->needs & lacks) != 0)
 		return options_refuse(m, "'%s' is not possible with %s %s",
 		    o->command->word, by, backend->name);
-	}
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
 		if ((options_table[id].needs & lacks) == 0 ||
 		    !is_about(m, id, chosen))
@@ -383,11 +351,31 @@ check_backend(const struct options *o, struct options_memory *m,
 		if (chosen == OPTION_FALLBACK && id >= OPTION_KEEP_HISTORY &&
 		    id <= OPTION_KEEP_OUTPUT)
 			continue;
-		options_refuse(m, "%s is not possible with %s %s",
-		    options_table_name(id), by, backend->name);
-		return OPTIONS_BLAME(m, id, chosen);
+		return options_refuse_values(m, IDS(id, chosen),
+		    "%s is not possible with %s %s", options_table_name(id), by,
+		    backend->name);
 	}
 	return 0;
+}
+
+/*
+ * A directory has its own kind of lock, and so have several servers: their
+ * files and keys have the names of locks.  What a file says is for other
+ * servers, unless these stand there, too.
+ */
+static int
+check_other_kinds(const struct options *o, struct options_memory *m)
+{
+	enum options_id id = is_about(m, OPTION_PROTOCOL, OPTION_URL)
+				 ? OPTION_PROTOCOL
+				 : OPTION_PREFIX;
+
+	if (options_server_kind(o) != OPTION_URL ||
+	    !is_about(m, id, OPTION_URL))
+		return 0;
+	return options_refuse_values(m, IDS(id, OPTION_URL),
+	    "%s is not possible with --url %s", options_table_name(id),
+	    o->backend == &lock_file ? "file:" : o->backend->name);
 }
 
 /* The first kind is netflock's own, whose keys have the prefix. */
@@ -399,19 +387,17 @@ check_prefix(struct options *o, struct options_memory *m)
 	o->prefix = "";
 	if (!options_given_here(m, OPTION_PREFIX))
 		return 0;
-	options_refuse(m, "--prefix is not possible with --protocol %s",
-	    o->backend->name);
-	return OPTIONS_BLAME(m, OPTION_PREFIX, OPTION_PROTOCOL);
+	return options_refuse_values(m, IDS(OPTION_PREFIX, OPTION_PROTOCOL),
+	    "--prefix is not possible with --protocol %s", o->backend->name);
 }
 
 static int
 check_fallback(const struct options *o, struct options_memory *m)
 {
-	if (o->if_unreachable == UNREACHABLE_WAIT) {
-		options_refuse(m,
+	if (o->if_unreachable == UNREACHABLE_WAIT)
+		return options_refuse_values(m,
+		    IDS(OPTION_FALLBACK, OPTION_IF_UNREACHABLE),
 		    "--fallback and --if-unreachable wait exclude each other");
-		return OPTIONS_BLAME(m, OPTION_FALLBACK, OPTION_IF_UNREACHABLE);
-	}
 	return check_backend(
 	    o, m, options_server_backend(m, OPTION_FALLBACK), OPTION_FALLBACK);
 }

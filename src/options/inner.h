@@ -170,13 +170,15 @@ const char *options_variable(const char *name);
 /* The same, but an empty one is "". */
 const char *options_raw_variable(const char *name);
 /*
- * The failure is about the values of these options: if one of them stands in
+ * The failure is about the values of the options IDS: if one of them stands in
  * a file, say where.  If none is in the command line, the file is wrong.
  * Returns -1.
  */
-#define OPTIONS_BLAME(m, ...) \
-	options_blame(m, (enum options_id[]){ __VA_ARGS__, OPTIONS_ROWS })
 int options_blame(struct options_memory *m, const enum options_id *ids);
+#define IDS(...) ((enum options_id[]){ __VA_ARGS__, OPTIONS_ROWS })
+/* options_refuse(), for values that may come from a file. */
+#define options_refuse_values(m, ids, ...) \
+	(options_refuse(m, __VA_ARGS__), options_blame(m, ids))
 
 /* options/files.c ---------------------------------------------------- */
 

@@ -70,12 +70,11 @@ options_schedule_read(struct options *o, struct options_memory *m)
 			   ? 0
 			   : options_refuse(m, "%s needs --schedule",
 				 options_table_name(dependent));
-	if (o->replace && o->attempts > 1) {
-		options_refuse(m,
+	if (o->replace && o->attempts > 1)
+		return options_refuse_values(m,
+		    IDS(OPTION_ATTEMPTS, OPTION_REPLACE),
 		    "--attempts and --replace exclude each other: "
 		    "the hosts would stop each other's attempts");
-		return OPTIONS_BLAME(m, OPTION_ATTEMPTS, OPTION_REPLACE);
-	}
 	if (read_schedule(o, m) == -1)
 		return -1;
 	o->nonblock |= !options_given(m, OPTION_WAIT) && !o->replace;

@@ -238,7 +238,8 @@ main(int argc, char **argv)
 		message_always(NULL, "out of memory");
 		return STATUS_OS;
 	}
-	if (options_parse(&o, argc, argv, &status) == OPTIONS_RUN)
+	status = options_parse(&o, argc, argv);
+	if (status == STATUS_OK)
 		status = o.command->main(&o);
 #ifndef SANITIZED
 	/* After a fork, the libraries' exit handlers would copy ten pages. */

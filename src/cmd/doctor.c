@@ -93,13 +93,13 @@ setting_from(
 }
 
 static void
-found_warning(void *arg, const struct options_warning *w)
+found_warning(void *arg, const char *text, const char *advice)
 {
 	struct doctor_finding f = { .check = "settings",
 		.level = DOCTOR_WARNING };
 
-	snprintf(f.text, sizeof(f.text), "%s", w->text);
-	snprintf(f.advice, sizeof(f.advice), "%s", w->advice);
+	snprintf(f.text, sizeof(f.text), "%s", text);
+	snprintf(f.advice, sizeof(f.advice), "%s", advice);
 	found(arg, &f);
 }
 

@@ -11,6 +11,8 @@
 #include "options/inner.h"
 #include "redis/url/url.h"
 
+#define WARNING_SIZE 640
+
 /* The url of the first file that has one, if REDIS_URL replaces it; or NULL. */
 static const struct options_value *
 replaced_url(const struct options_memory *m)
@@ -72,18 +74,6 @@ discarded(const struct options_memory *m, enum options_id id)
 	return m->discarded[id];
 }
 
-/* "--protocol redis-py".  O is the options, or those of their fallback. */
-static const char *
-name_kind(const struct options *o, char *dst, size_t size)
-{
-	const struct options_memory *m = o->tables;
-	enum options_id by =
-	    o == m->fallback ? OPTION_FALLBACK : options_server_kind(o);
-
-	snprintf(dst, size, "%s %s", options_table_name(by), o->backend->name);
-	return dst;
-}
-
 /* O or its fallback, whichever is the first to drop option ID; or NULL. */
 static const struct options *
 dropped_by(const struct options *o, enum options_id id)
@@ -105,7 +95,6 @@ options_ignored_note(
 	const struct options_value *url =
 	    id == OPTION_URL ? overridden_url(o) : NULL;
 	const struct options_value *lost = discarded(m, id);
-	char kind[100];
 
 	dst[0] = '\0';
 	if (url != NULL)
@@ -118,91 +107,78 @@ options_ignored_note(
 	else if (id == OPTION_FALLBACK && m->unfit_fallback[0] != '\0')
 		snprintf(dst, size, "ignored: %.280s", m->unfit_fallback);
 	else if (by != NULL)
-		snprintf(dst, size, "ignored with %s",
-		    name_kind(by, kind, sizeof(kind)));
+		snprintf(dst, size, "ignored with %s %s",
+		    options_table_name(
+			by != o ? OPTION_FALLBACK : options_server_kind(o)),
+		    by->backend->name);
 }
 
-static bool
-find_override(const struct options *o, struct options_warning *w)
+/*
+ * REDIS_URL names another server than a file, or the same one without its
+ * password.  Returns the advice for TEXT, or NULL.
+ */
+static const char *
+find_override(const struct options *o, char text[static WARNING_SIZE])
 {
 	const struct options_memory *m = o->tables;
 	const struct options_value *url = overridden_url(o);
+	const struct options_value *v = discarded(m, OPTION_PASSWORD_FILE);
 	char ours[160], theirs[160];
 
-	if (url == NULL)
-		return false;
-	snprintf(w->text, sizeof(w->text),
-	    "$REDIS_URL (%s) overrides url in %.200s:%u (%s), so jobs without "
-	    "that variable do not share these locks",
-	    options_urls_mask(ours, sizeof(ours), m->url, true), url->file,
-	    url->line,
-	    options_urls_mask(theirs, sizeof(theirs), url->text, true));
-	snprintf(w->advice, sizeof(w->advice),
-	    "unset REDIS_URL for netflock, or name the server of the locks in "
-	    "NETFLOCK_URL or --url");
-	return true;
-}
-
-/* REDIS_URL names the configured server, but brings no password of its own. */
-static bool
-find_lost_password(const struct options *o, struct options_warning *w)
-{
-	const struct options_value *v =
-	    discarded(o->tables, OPTION_PASSWORD_FILE);
-
-	if (v == NULL || replaced_url(o->tables) == NULL ||
+	if (url != NULL) {
+		snprintf(text, WARNING_SIZE,
+		    "$REDIS_URL (%s) overrides url in %.200s:%u (%s), so jobs "
+		    "without that variable do not share these locks",
+		    options_urls_mask(ours, sizeof(ours), m->url, true),
+		    url->file, url->line,
+		    options_urls_mask(theirs, sizeof(theirs), url->text, true));
+		return "unset REDIS_URL for netflock, or name the server of "
+		       "the locks in NETFLOCK_URL or --url";
+	}
+	if (v == NULL || replaced_url(m) == NULL ||
 	    url_has_secret(&o->url.login))
-		return false;
-	snprintf(w->text, sizeof(w->text),
+		return NULL;
+	snprintf(text, WARNING_SIZE,
 	    "%.200s:%u: password-file is ignored, because $REDIS_URL replaces "
 	    "the url of that file",
 	    v->file, v->line);
-	snprintf(w->advice, sizeof(w->advice), "unset REDIS_URL for netflock");
-	return true;
-}
-
-/* Without its fallback a job fails, which is safe: only doctor mentions it. */
-static bool
-find_dropped(
-    const struct options *o, enum options_id id, struct options_warning *w)
-{
-	const struct options_memory *m = o->tables;
-	const struct options_value *v = &m->values[id];
-	bool examines = (o->command->groups & OPTIONS_EXAMINING) != 0;
-	char note[300];
-
-	if (id == OPTION_FALLBACK ? !examines
-				  : !options_table[id].guards || v->number == 0)
-		return false;
-	options_ignored_note(o, id, note, sizeof(note));
-	if (note[0] == '\0')
-		return false;
-	snprintf(w->text, sizeof(w->text), "%.200s:%u: %s is %s", v->file,
-	    v->line, options_table_name(id) + 2, note);
-	snprintf(w->advice, sizeof(w->advice),
-	    "remove it, or give this job a file of its own (--config)");
-	return true;
+	return "unset REDIS_URL for netflock";
 }
 
 void
-options_warnings(const struct options *o,
-    void (*report)(void *arg, const struct options_warning *), void *arg)
+options_warnings(const struct options *o, options_report *report, void *arg)
 {
-	struct options_warning w;
+	const struct options_memory *m = o->tables;
+	bool examines = (o->command->groups & OPTIONS_EXAMINING) != 0;
+	char text[WARNING_SIZE], note[300];
+	const char *advice = find_override(o, text);
 
-	if (find_override(o, &w) || find_lost_password(o, &w))
-		report(arg, &w);
-	for (enum options_id id = 0; id < OPTIONS_ROWS; id++)
-		if (find_dropped(o, id, &w))
-			report(arg, &w);
+	if (advice != NULL)
+		report(arg, text, advice);
+	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
+		const struct options_value *v = &m->values[id];
+
+		/* Without its fallback a job fails, which is safe. */
+		if (id == OPTION_FALLBACK
+			? !examines
+			: !options_table[id].guards || v->number == 0)
+			continue;
+		options_ignored_note(o, id, note, sizeof(note));
+		if (note[0] == '\0')
+			continue;
+		snprintf(text, sizeof(text), "%.200s:%u: %s is %s", v->file,
+		    v->line, options_table_name(id) + 2, note);
+		report(arg, text,
+		    "remove it, or give this job a file of its own (--config)");
+	}
 }
 
 static void
-print_warning(void *arg, const struct options_warning *w)
+print_warning(void *arg, const char *text, const char *advice)
 {
 	const char *const *name = arg;
 
-	message_say(MESSAGE_HAZARD, *name, "%s; %s", w->text, w->advice);
+	message_say(MESSAGE_HAZARD, *name, "%s; %s", text, advice);
 }
 
 void

@@ -207,17 +207,17 @@ say_why(const struct options *o, const struct failure *f)
 	    told ? MESSAGE_NOT_RUN : "");
 }
 
-enum options_result
-options_parse(struct options *o, int argc, char **argv, int *status)
+int
+options_parse(struct options *o, int argc, char **argv)
 {
 	struct options_memory *m;
 	size_t words = argc > 0 ? (size_t)argc : 1;
+	int status;
 
 	m = calloc(1, sizeof(*m) + 4 * (words + 1) * sizeof(m->words[0]));
 	if (m == NULL) {
 		message_always(NULL, "out of memory");
-		*status = STATUS_OS;
-		return OPTIONS_DONE;
+		return STATUS_OS;
 	}
 	o->tables = m;
 	o->fd = -1;
@@ -232,15 +232,14 @@ options_parse(struct options *o, int argc, char **argv, int *status)
 	m->values[OPTION_WITH].all = (const char **)(m->names + words + 1);
 	m->values[OPTION_URL].all = m->values[OPTION_WITH].all + words + 1;
 	if (parse(o, m) == 0)
-		return OPTIONS_RUN;
+		return STATUS_OK;
 
 	say_why(o, &m->failure);
-	*status = m->failure.status;
-	if ((o->fd != -1 || o->flock.called) && *status == STATUS_CONFIG)
-		*status = status_unlike(
-		    *status, (int)m->values[OPTION_CONFLICT].number);
-	return options_flock_fall_back(o, m, *status) ? OPTIONS_RUN
-						      : OPTIONS_DONE;
+	status = m->failure.status;
+	if ((o->fd != -1 || o->flock.called) && status == STATUS_CONFIG)
+		status = status_unlike(
+		    status, (int)m->values[OPTION_CONFLICT].number);
+	return options_flock_fall_back(o, m, status) ? STATUS_OK : status;
 }
 
 void

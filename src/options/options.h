@@ -224,13 +224,11 @@ struct options {
 	void *tables;		  /* the family's own: options/inner.h */
 };
 
-enum options_result {
-	OPTIONS_RUN,	/* call o->command->main(o): help and version, too */
-	OPTIONS_DONE	/* an error was printed: exit with *STATUS */
-};
-
-enum options_result options_parse(struct options *o, int argc, char **argv,
-    int *status);
+/*
+ * Returns 0 if o->command->main(o) is to be called, for help and version, too.
+ * Otherwise an error was printed, and this is the exit status.
+ */
+int options_parse(struct options *o, int argc, char **argv);
 void options_free(struct options *o);
 /* Open O's flock.file as its descriptor.  Returns 0, or -1 with F set. */
 int options_flock_open(struct options *o, struct failure *f);
@@ -250,15 +248,13 @@ struct options_setting {
 bool options_setting(
     const struct options *o, size_t n, struct options_setting *s);
 
-/* A setting of a file that the user may wrongly believe to be in effect. */
-struct options_warning {
-	char text[640];
-	char advice[200];
-};
-
-/* Call REPORT for each of them.  Only doctor has not printed them yet. */
-void options_warnings(const struct options *o,
-    void (*report)(void *arg, const struct options_warning *), void *arg);
+/*
+ * Call REPORT for each setting of a file that the user may wrongly believe to
+ * be in effect.  Only doctor has not printed them yet.
+ */
+typedef void options_report(void *arg, const char *text, const char *advice);
+void options_warnings(
+    const struct options *o, options_report *report, void *arg);
 
 /* How O reaches the server, where CLIENT_NAME is to be seen. */
 struct session_settings options_session(

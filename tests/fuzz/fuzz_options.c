@@ -168,7 +168,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct options o = { .commands = commands };
 	char program[] = "netflock", *words[WORDS_MOST + 2] = { program };
 	char *copies[WORDS_MOST + 2] = { NULL };
-	int argc = 1, status = -1;
+	int argc = 1, status;
 	size_t len;
 	char *url = fuzz_word(&in, '\n', &len);
 	char *chain = fuzz_word(&in, '\n', &len);
@@ -179,7 +179,8 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	for (; in.size > 0 && argc <= WORDS_MOST; argc++)
 		words[argc] = copies[argc] = fuzz_word(&in, '\0', &len);
 	said[0] = '\0';
-	if (options_parse(&o, argc, words, &status) == OPTIONS_RUN) {
+	status = options_parse(&o, argc, words);
+	if (status == STATUS_OK) {
 		check(&o);
 		REQUIRE(said[0] == '\0');
 	} else {

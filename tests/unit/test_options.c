@@ -116,13 +116,13 @@ tear_down(void **state)
 
 static char **given; /* the words last parsed */
 
-/* Parse; returns OPTIONS_RUN's 0 or the exit status, -1 if that is 0. */
+/* Parse; returns 0 or the exit status. */
 static int
 parse(const words argv)
 {
 	static char *copy[WORDS_MAX + 1];
 	static char name[] = "netflock";
-	int argc = 1, status = INT_MIN;
+	int argc = 1;
 
 	options_free(&o);
 	memset(&o, 0, sizeof(o));
@@ -138,11 +138,7 @@ parse(const words argv)
 	if (ftruncate(printed_fd, 0) == -1)
 		fail();
 	lseek(printed_fd, 0, SEEK_SET);
-	if (options_parse(&o, argc, copy, &status) == OPTIONS_RUN) {
-		assert_int_equal(status, INT_MIN);
-		return 0;
-	}
-	return status != 0 ? status : -1;
+	return options_parse(&o, argc, copy);
 }
 
 #define PARSE(...) parse((words){ __VA_ARGS__ })
@@ -1650,12 +1646,10 @@ static void
 no_arguments_at_all_are_a_usage_error(void **state)
 {
 	char *argv[] = { NULL };
-	int status = 0;
 
 	(void)state;
 	o.commands = commands;
-	assert_int_equal(options_parse(&o, 0, argv, &status), OPTIONS_DONE);
-	assert_int_equal(status, 64);
+	assert_int_equal(options_parse(&o, 0, argv), 64);
 }
 
 #define options_test(test) \

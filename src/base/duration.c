@@ -38,21 +38,7 @@ static const struct unit units[] = {
 struct amount {
 	int64_t whole; /* -1: far too many */
 	int64_t billionths;
-	bool small; /* more than nothing was cut behind the billionths */
 };
-
-static const char *
-parse_fraction(const char *p, struct amount *n)
-{
-	int64_t place;
-
-	for (place = 100000000; isdigit((unsigned char)*p); p++, place /= 10) {
-		n->billionths += place * (*p - '0');
-		if (place == 0 && *p != '0')
-			n->small = true;
-	}
-	return p;
-}
 
 /* Returns what follows the amount, or NULL if there is none. */
 static const char *
@@ -68,7 +54,9 @@ parse_amount(const char *p, struct amount *n)
 	p++;
 	if (!isdigit((unsigned char)*p))
 		return NULL;
-	return parse_fraction(p, n);
+	for (int64_t place = 100000000; isdigit((unsigned char)*p); place /= 10)
+		n->billionths += place * (*p++ - '0');
+	return p;
 }
 
 /* Whether WORD is a spelling of UNIT. */
@@ -123,7 +111,7 @@ duration_parse(const char *text, int64_t *ms)
 	struct amount n;
 	int64_t total = 0;
 	size_t unit = SECONDS, next = 0;
-	bool nonzero = false, range = false;
+	bool range = false;
 
 	do {
 		p = parse_amount(next > 0 ? skip_separator(p) : p, &n);
@@ -134,7 +122,6 @@ duration_parse(const char *text, int64_t *ms)
 			return DURATION_SYNTAX;
 		next = unit + 1;
 
-		nonzero = nonzero || n.whole || n.billionths || n.small;
 		if (n.whole < 0 || n.whole > DURATION_MAX_MS / units[unit].ms)
 			range = true;
 		else
@@ -145,7 +132,7 @@ duration_parse(const char *text, int64_t *ms)
 
 	if (range)
 		return DURATION_RANGE;
-	*ms = total == 0 && nonzero ? 1 : total;
+	*ms = total == 0 && strpbrk(text, "123456789") != NULL ? 1 : total;
 	return DURATION_OK;
 }
 

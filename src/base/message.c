@@ -100,15 +100,6 @@ message_plain(void)
 
 /* ------------------------------------------------------------------ */
 
-static int64_t
-now_ms(void)
-{
-	struct timespec ts;
-
-	clock_gettime(CLOCK_MONOTONIC, &ts);
-	return (int64_t)ts.tv_sec * 1000 + ts.tv_nsec / 1000000;
-}
-
 /*
  * A terminal that poll(2) calls ready may still take only a part of the line,
  * and make us wait for the rest: so it is opened anew, as what never waits.
@@ -153,12 +144,13 @@ put_line(const char *line, size_t len)
 	int terminal = open_terminal();
 	struct pollfd p = { .fd = terminal != -1 ? terminal : STDERR_FILENO,
 		.events = POLLOUT };
-	int64_t end = now_ms() + patience_ms, left;
+	int64_t end = deadline_after_ms(patience_ms);
 	ssize_t n;
 
 	while (len > 0) {
-		left = end - now_ms();
-		n = poll(&p, 1, left > 0 ? (int)left : 0);
+		int left = deadline_poll_ms(end, deadline_now());
+
+		n = poll(&p, 1, left);
 		if (n == -1 && errno == EINTR && left > 0)
 			continue;
 		if (n <= 0 || p.revents != POLLOUT)
@@ -171,8 +163,8 @@ put_line(const char *line, size_t len)
 	}
 	if (terminal != -1)
 		close(terminal);
-	left = len == 0 ? MESSAGE_PATIENCE_MS : end - now_ms();
-	patience_ms = left > 0 ? left : 0;
+	patience_ms = len == 0 ? MESSAGE_PATIENCE_MS
+			       : deadline_poll_ms(end, deadline_now());
 }
 
 bool
@@ -224,30 +216,19 @@ message_live(const char *text)
 	return true;
 }
 
-static void
-put_facts(struct json *j, const struct message_facts *facts)
-{
-	static const struct message_facts none = { NULL, -1, -1, -1, -1 };
-	const struct message_facts *f = facts != NULL ? facts : &none;
-
-	owner_json(j, "holder", f->holder);
-	json_number(j, "waited_ms", f->waited_ms);
-	json_number(j, "held_ms", f->held_ms);
-	json_number(j, "status", f->status);
-	json_number(j, "fence", f->fence);
-}
-
 /* An object on one line of SIZE bytes at most; 0: no memory. */
 static size_t
 make_json(char *line, size_t size, enum message_event event, const char *name,
     const struct message_facts *facts, const char *what)
 {
+	static const struct message_facts none = { NULL, -1, -1, -1, -1 };
 	struct text text = { 0 };
 	int64_t now = deadline_wall_us() / 1000;
 	size_t len = strlen(what), used;
 
 	/* Escaped, all may be six times as long. */
 	for (;;) {
+		const struct message_facts *f = facts != NULL ? facts : &none;
 		struct json j = { .out = &text };
 
 		text_empty(&text);
@@ -258,7 +239,11 @@ make_json(char *line, size_t size, enum message_event event, const char *name,
 		json_number(&j, "pid", getpid());
 		json_string(&j, "name", name);
 		json_text(&j, "message", what, len);
-		put_facts(&j, facts);
+		owner_json(&j, "holder", f->holder);
+		json_number(&j, "waited_ms", f->waited_ms);
+		json_number(&j, "held_ms", f->held_ms);
+		json_number(&j, "status", f->status);
+		json_number(&j, "fence", f->fence);
 		/* Log consumers written for 0.1 read this key. */
 		json_text(&j, "text", what, len);
 		json_close(&j, '{');

@@ -32,21 +32,20 @@ open_log(const char *path)
 	return fd;
 }
 
-/* As syslog(3) writes it, whatever the locale. */
+/* As syslog(3) writes it.  We have no locale, so the months are English. */
 static int
 format(char *line, size_t size, int severity, const char *text)
 {
-	static const char months[12][4] = { "Jan", "Feb", "Mar", "Apr", "May",
-		"Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec" };
 	time_t now = time(NULL);
-	struct tm tm = { 0 };
+	char date[32] = "";
+	struct tm tm;
 	int n;
 
 	tzset(); /* see zone_leave() */
-	localtime_r(&now, &tm);
-	n = snprintf(line, size, "<%d>%s %2d %02d:%02d:%02d netflock[%d]: %s",
-	    FACILITY * 8 + severity, months[tm.tm_mon % 12], tm.tm_mday,
-	    tm.tm_hour, tm.tm_min, tm.tm_sec, (int)getpid(), text);
+	if (localtime_r(&now, &tm) != NULL)
+		strftime(date, sizeof(date), "%b %e %T", &tm);
+	n = snprintf(line, size, "<%d>%s netflock[%d]: %s",
+	    FACILITY * 8 + severity, date, (int)getpid(), text);
 	return n < (int)size ? n : (int)size - 1;
 }
 

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/token.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/random.h>
 #include <sys/types.h>
+
+#include "base/span.h"
 
 int
 token_random(char token[static TOKEN_SIZE])
@@ -28,13 +29,10 @@ token_random(char token[static TOKEN_SIZE])
 bool
 token_is_plain(const char *text, size_t len)
 {
-	for (size_t i = 0; i < len; i++) {
-		/* We have no locale: these are the letters of ASCII. */
-		if (!isalnum((unsigned char)text[i]) &&
-		    memchr("._:-", text[i], 4) == NULL)
-			return false;
-	}
-	return len > 0 && len <= TOKEN_MAX;
+	struct span s = { text, len };
+
+	return len > 0 && len <= TOKEN_MAX && !span_has(s, '\0') &&
+	       span_only(s, "._:-");
 }
 
 bool

@@ -74,7 +74,8 @@ cmd_is_surely_glob(const char *name)
 bool
 cmd_matches(const char *glob, const char *name, size_t len)
 {
-	return strlen(name) == len && fnmatch(glob, name, 0) == 0;
+	return glob == NULL ||
+	       (strlen(name) == len && fnmatch(glob, name, 0) == 0);
 }
 
 char *

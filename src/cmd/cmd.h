@@ -62,7 +62,7 @@ bool cmd_equal(struct snapshot_text text, const char *string);
 bool cmd_is_glob(const char *name);
 /* The same, but not for what may be a subscript, as in "cache[eu]". */
 bool cmd_is_surely_glob(const char *name);
-/* Whether GLOB matches the whole NAME of LEN bytes, as in a shell. */
+/* Whether GLOB matches the whole NAME of LEN bytes.  NULL matches any. */
 bool cmd_matches(const char *glob, const char *name, size_t len);
 
 #endif

@@ -57,16 +57,6 @@ print_lines(const char *text, const char *lead, const char *next)
 	}
 }
 
-/* What stands before the options of C. */
-static void
-print_head(const struct options_command *c)
-{
-	print_lines(c->synopsis, "Usage: netflock ", "   or: netflock ");
-	printf("\n%s\n", c->brief);
-	if (c->more != NULL)
-		printf("%s\n", c->more);
-}
-
 static void
 print_statuses(const struct options_command *c)
 {
@@ -87,18 +77,6 @@ print_statuses(const struct options_command *c)
 		if ((statuses[i].groups & c->groups) != 0)
 			printf("%5d  %s\n", n, statuses[i].meaning);
 	}
-}
-
-/* What stands behind them. */
-static void
-print_foot(const struct options_command *c)
-{
-	if ((c->groups & OPTIONS_CONNECTION) != 0)
-		fputs(connection, stdout);
-	print_statuses(c);
-	puts("\nExample:");
-	print_lines(c->example, "  ", "  ");
-	printf("\nThe manual: man %s\n", c->manual);
 }
 
 /* "netflock --help": RUN, the first of the commands, and a list of the rest. */
@@ -147,14 +125,22 @@ print_help(const struct options *o)
 
 	if (word != NULL && !all && (c = options_find_command(c, word)) == NULL)
 		return refuse(o->commands, word);
-	print_head(c);
+	print_lines(c->synopsis, "Usage: netflock ", "   or: netflock ");
+	printf("\n%s\n", c->brief);
+	if (c->more != NULL)
+		puts(c->more);
 	if (word == NULL)
 		print_overview(c);
 	else if (all)
 		print_all(c);
 	else
 		options_show_help(c);
-	print_foot(c);
+	if ((c->groups & OPTIONS_CONNECTION) != 0)
+		fputs(connection, stdout);
+	print_statuses(c);
+	puts("\nExample:");
+	print_lines(c->example, "  ", "  ");
+	printf("\nThe manual: man %s\n", c->manual);
 	return STATUS_OK;
 }
 
@@ -165,17 +151,12 @@ cmd_help(const struct options *o)
 	int status = STATUS_OK;
 
 	cmd_ignore_write_signals();
-	switch (o->show) {
-	case OPTIONS_SHOW_HELP:
+	if (o->show == OPTIONS_SHOW_HELP)
 		status = print_help(o);
-		break;
-	case OPTIONS_SHOW_VERSION:
+	else if (o->show == OPTIONS_SHOW_VERSION)
 		fputs(version_text, stdout);
-		break;
-	case OPTIONS_SHOW_DUMP:
+	else
 		options_show_table(o->commands);
-		break;
-	}
 	(void)print_out(&printed, &status);
 	return status;
 }

@@ -105,7 +105,7 @@ add_runs(void *arg, const char *name, struct snapshot_runs *runs)
 	size_t len = strlen(name);
 	struct source *s = NULL;
 
-	if (l->glob == NULL || cmd_matches(l->glob, name, len)) {
+	if (cmd_matches(l->glob, name, len)) {
 		s = malloc(sizeof(*s) + len + 1);
 		l->no_memory = s == NULL;
 	}

@@ -71,13 +71,6 @@ show_progress(struct sweep *s, bool counting)
 /* ------------------------------------------------------------------ */
 
 static bool
-matches(const struct sweep *s, const struct snapshot *lock)
-{
-	return s->o->match == NULL ||
-	       cmd_matches(s->o->match, lock->name, lock->name_len);
-}
-
-static bool
 can_be_reset(const struct sweep *s, const struct snapshot *lock)
 {
 	return !lock->foreign && lock->bad_key.len == 0 &&
@@ -112,7 +105,7 @@ count(void *arg, const struct snapshot *lock)
 {
 	struct sweep *s = arg;
 
-	if (!matches(s, lock))
+	if (!cmd_matches(s->o->match, lock->name, lock->name_len))
 		return true;
 	if (!can_be_reset(s, lock)) {
 		if (snapshot_state(lock) == SNAPSHOT_BROKEN) {
@@ -143,8 +136,7 @@ count_skipped(void *arg, const char *name, size_t len, enum operator_skip why)
 {
 	struct sweep *s = arg;
 
-	s->skipped[why] +=
-	    s->o->match == NULL || cmd_matches(s->o->match, name, len);
+	s->skipped[why] += cmd_matches(s->o->match, name, len);
 }
 
 /* The second walk; a dry run only prints. */
@@ -154,7 +146,8 @@ take(void *arg, const struct snapshot *lock)
 	struct sweep *s = arg;
 	bool along = seen_has(s->revoke.also_lost, lock->name, lock->name_len);
 
-	if (!matches(s, lock) || (!can_be_reset(s, lock) && !along))
+	if (!cmd_matches(s->o->match, lock->name, lock->name_len) ||
+	    (!can_be_reset(s, lock) && !along))
 		return true;
 	s->result = revoke_lock(&s->revoke, lock, &s->f);
 	/* ALONG: perhaps it was freed with another lock of its holder. */

@@ -323,30 +323,32 @@ ask(struct operator *server, const struct loser *who, bool *holds,
 	return RESULT_OK;
 }
 
-/* Returns an exit status, or -1 for a signal. */
+/* Returns an exit status, having said why; or -1 for a signal. */
 static int
-wait_for(struct operator *server, const struct loser *who, int64_t until)
+wait_for(struct revoke *r, const struct loser *who, int64_t until)
 {
 	struct backoff backoff = backoff_start(FIRST_PAUSE, LAST_PAUSE);
-	int64_t now;
 	struct failure f;
 	enum result result;
+	char waited[24];
+	int64_t now;
 	bool holds;
 
-	for (;;) {
-		result = ask(server, who, &holds, &f);
-		now = deadline_now();
-		if (result != RESULT_OK || !holds || now >= until)
-			break;
-		if (!operator_sleep(server, NULL,
+	while ((result = ask(&r->server, who, &holds, &f)) == RESULT_OK &&
+	       holds && (now = deadline_now()) < until)
+		if (!operator_sleep(&r->server, NULL,
 			deadline_min(until, now + backoff_next(&backoff))))
 			return -1;
-	}
-	if (result == RESULT_INTERRUPTED)
-		return -1;
-	if (result == RESULT_OK)
-		return holds ? STATUS_BUSY : STATUS_OK;
-	return cmd_fail(who->name, &f);
+	if (result != RESULT_OK)
+		return result == RESULT_INTERRUPTED ? -1
+						    : cmd_fail(who->name, &f);
+	duration_format(
+	    waited, sizeof(waited), (deadline_now() - r->began) / DEADLINE_MS);
+	if (holds)
+		message_error(who->name, "still held after %s", waited);
+	else
+		message_note(who->name, "free after %s", waited);
+	return holds ? STATUS_BUSY : STATUS_OK;
 }
 
 int
@@ -355,7 +357,6 @@ revoke_wait(struct revoke *r)
 	const struct text *list = &r->losers;
 	int64_t until = deadline_after_ms(r->o->wait_ms);
 	const char *at = list->data;
-	char waited[24];
 	int status = STATUS_OK;
 
 	if (r->o->wait_ms <= 0 || list->failed)
@@ -368,13 +369,7 @@ revoke_wait(struct revoke *r)
 		who.token = who.name + strlen(who.name) + 1;
 		who.id = who.token + strlen(who.token) + 1;
 		at = who.id + strlen(who.id) + 1;
-		result = wait_for(&r->server, &who, until);
-		duration_format(waited, sizeof(waited),
-		    (deadline_now() - r->began) / DEADLINE_MS);
-		if (result == STATUS_BUSY)
-			message_error(who.name, "still held after %s", waited);
-		else if (result == STATUS_OK)
-			message_note(who.name, "free after %s", waited);
+		result = wait_for(r, &who, until);
 		if (result != STATUS_OK)
 			status = result;
 	}

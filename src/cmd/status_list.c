@@ -257,8 +257,7 @@ found(void *arg, const struct snapshot *lock)
 	if (!is_listed(l->o, lock) ||
 	    !is_wanted(l, lock->name, lock->name_len, true))
 		return true;
-	l->matched += l->o->match == NULL ||
-	    cmd_matches(l->o->match, lock->name, lock->name_len);
+	l->matched += cmd_matches(l->o->match, lock->name, lock->name_len);
 	if (!seen_has(l->named, lock->name, lock->name_len))
 		show(l, lock, false);
 	return l->status == -1;

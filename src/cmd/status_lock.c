@@ -380,12 +380,9 @@ json_problem(struct json *j, const struct snapshot *lock)
 {
 	struct text text = { 0 };
 
-	if (snapshot_state(lock) != SNAPSHOT_BROKEN) {
-		json_null(j, "problem");
-		return;
-	}
-	print_problem(&text, lock);
-	json_text(j, "problem", text_string(&text), text.len);
+	if (snapshot_state(lock) == SNAPSHOT_BROKEN)
+		print_problem(&text, lock);
+	json_string(j, "problem", text.data);
 	text_free(&text);
 }
 

@@ -8,16 +8,15 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/ioctl.h>
 #include <termios.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "base/deadline.h"
-#include "base/duration.h"
 #include "base/failure.h"
 #include "base/message.h"
+#include "base/span.h"
 #include "base/utf8.h"
 #include "cmd/cmd.h"
 #include "cmd/print.h"
@@ -110,76 +109,61 @@ measure(struct watch *w)
 
 /* A line of the screen: cut, since a wrapped one would move all others. */
 static void
-put_line(struct text *out, const char *line, size_t len, size_t columns)
+put_line(struct text *out, struct span line, size_t columns)
 {
-	const char *escape;
-	size_t n, m;
+	while (line.len > 0) {
+		struct span visible = span_until(line, "\x1b", &line), rest;
+		size_t n = utf8_fit(visible.at, visible.len, columns);
 
-	while (len > 0) {
-		escape = memchr(line, '\x1b', len);
-		n = escape != NULL ? (size_t)(escape - line) : len;
-		m = utf8_fit(line, n, columns);
-		text_add(out, line, m);
-		columns -= utf8_columns(line, m);
-		line += n;
-		len -= n;
-		if (len == 0)
-			break;
+		text_add(out, visible.at, n);
+		columns -= utf8_columns(visible.at, n);
 		/* ESC [ ... m takes no room, and must not be cut. */
-		escape = memchr(line, 'm', len);
-		n = escape != NULL ? (size_t)(escape - line) + 1 : len;
-		text_add(out, line, n);
-		line += n;
-		len -= n;
+		(void)span_until(line, "m", &rest);
+		rest = span_from(rest, 1);
+		text_add(out, line.at, line.len - rest.len);
+		line = rest;
 	}
 	text_put(out, CLEAR_LINE);
 }
 
-/* The line on top, and as much of BODY as there is room for. */
+/*
+ * On top "09:41:38 UTC, every 1s, " and the server, or what is WRONG.  Below,
+ * as much of the last list as there is room for.
+ */
 static void
-draw(struct watch *w, const char *top, const struct text *body)
+draw(struct watch *w, const char *wrong)
 {
-	struct text screen = { 0 };
-	const char *line = text_string(body), *end;
-	size_t row = 1;
+	struct span body = span_of(text_string(&w->last_good));
+	struct text top = { 0 }, screen = { 0 };
+	time_t now = time(NULL);
+	char clock[16] = "";
+	struct tm tm;
 
+	if (gmtime_r(&now, &tm) != NULL)
+		strftime(clock, sizeof(clock), "%H:%M:%S", &tm);
+	PRINT(&top, "{} UTC, every {}, ", AS_TEXT(clock),
+	    AS_DURATION(w->o->interval_ms));
+	if (wrong != NULL)
+		print_text(&top, AS_TEXT(wrong));
+	else
+		print_server(&top, w->o);
 	text_put(&screen, HOME);
-	put_line(&screen, top, strlen(top), w->list.width);
-	for (; *line != '\0' && row < w->rows; row++) {
-		end = strchrnul(line, '\n');
+	put_line(&screen, span_of(text_string(&top)), w->list.width);
+	for (size_t row = 1; body.len > 0 && row < w->rows; row++) {
 		text_put(&screen, "\r\n");
-		put_line(&screen, line, (size_t)(end - line), w->list.width);
-		line = *end != '\0' ? end + 1 : end;
+		put_line(&screen, span_until(body, "\n", &body), w->list.width);
+		body = span_from(body, 1);
 	}
 	text_put(&screen, CLEAR_BELOW);
 	print_out(&screen, &w->status);
 	text_free(&screen);
-}
-
-/* "every 1s, 'db1:6379', 09:41:38 UTC", or what is wrong. */
-static void
-write_top(const struct watch *w, struct text *top, const char *wrong)
-{
-	char every[24], clock[16];
-	time_t now = time(NULL);
-	struct tm tm;
-
-	clock[0] = '\0';
-	if (gmtime_r(&now, &tm) != NULL)
-		strftime(clock, sizeof(clock), "%H:%M:%S", &tm);
-	text_format(top, "%s UTC, every %s, ", clock,
-	    duration_format(every, sizeof(every), w->o->interval_ms));
-	if (wrong != NULL)
-		text_escape(top, wrong, strlen(wrong));
-	else
-		print_server(top, w->o);
+	text_free(&top);
 }
 
 static void
 show(struct watch *w, enum result result, const struct failure *f)
 {
 	struct status_list *l = &w->list;
-	struct text top = { 0 };
 
 	if (!w->tty) {
 		if (result != RESULT_OK)
@@ -194,11 +178,8 @@ show(struct watch *w, enum result result, const struct failure *f)
 		text_empty(&w->last_good);
 		text_add(&w->last_good, text_string(&l->out), l->out.len);
 	}
-	if (!w->shown)
-		return;
-	write_top(w, &top, result == RESULT_OK ? NULL : f->text);
-	draw(w, text_string(&top), &w->last_good);
-	text_free(&top);
+	if (w->shown)
+		draw(w, result == RESULT_OK ? NULL : f->text);
 }
 
 /* Returns the signal that ends us, or 0: the screen is to be drawn anew. */
@@ -233,22 +214,23 @@ static int
 rest(struct watch *w)
 {
 	int64_t until = deadline_after_ms(w->o->interval_ms);
-	struct pollfd fds[2] = { { w->signals.fd, POLLIN, 0 },
+	struct pollfd fds[2] = {
 		{ w->shown && isatty(STDIN_FILENO) ? STDIN_FILENO : -1, POLLIN,
-		    0 } };
+		    0 }
+	};
 	char key;
 
-	while (deadline_now() < until) {
-		if (poll(fds, 2, deadline_poll_ms(until, deadline_now())) <= 0)
-			continue;
-		if (fds[0].revents != 0)
+	while (w->status == -1 && deadline_now() < until) {
+		int ready = deadline_poll(fds, 1, w->signals.fd, until);
+
+		if (ready == -1)
 			return hear_signal(w);
+		if (ready == 0)
+			continue;
 		if (read(STDIN_FILENO, &key, 1) != 1)
-			fds[1].fd = -1;
+			fds[0].fd = -1;
 		else if (key == 'q' || key == 'Q')
 			w->status = STATUS_OK;
-		if (w->status != -1)
-			return 0;
 	}
 	return 0;
 }

@@ -9,7 +9,6 @@
 #include <string.h>
 
 #include "base/deadline.h"
-#include "base/duration.h"
 #include "base/failure.h"
 #include "base/message.h"
 #include "base/text.h"
@@ -130,18 +129,6 @@ wanted_ms(const struct options *o, const struct snapshot_holder *holder)
 	return o->ttl_given || holder->ttl_ms < 0 ? o->ttl_ms : holder->ttl_ms;
 }
 
-/* Nobody is to count on a lease that he did not get. */
-static void
-say_unchanged(const struct options *o, int64_t lease_ms)
-{
-	char left[24];
-
-	message_say(MESSAGE_WARNING, o->name,
-	    "not extended: the lease ends in %s, as before; give renew the "
-	    "same --ttl as acquire",
-	    duration_format(left, sizeof(left), lease_ms));
-}
-
 static int
 renew(struct lookup *l)
 {
@@ -160,9 +147,13 @@ renew(struct lookup *l)
 		return cmd_fail(o->name, &f);
 	if (!extension.ours)
 		return refuse(l);
+	/* Nobody is to count on a lease that he did not get. */
 	if (!o->ttl_given && o->add_ms < 0 &&
 	    l->holder->lease_ms > extension.lease_ms)
-		say_unchanged(o, l->holder->lease_ms);
+		message_say(MESSAGE_WARNING, o->name,
+		    "not extended: the lease ends in %s, as before; give renew "
+		    "the same --ttl as acquire",
+		    AS_DURATION(l->holder->lease_ms).data);
 	return STATUS_OK;
 }
 

@@ -105,22 +105,21 @@ check_pairs(struct options_memory *m)
 static int
 check_looking(const struct options *o, struct options_memory *m)
 {
+	enum options_id kind = options_server_kind(o);
+
 	if (o->now && o->wait_ms > 0)
 		return options_refuse(m,
 		    "--now and --wait %.60s exclude each other: --now frees "
 		    "the lock without waiting",
 		    m->values[OPTION_WAIT].text);
 	if ((o->command->groups & OPTIONS_TAKING) != 0 && o->wait_ms > 0 &&
-	    (o->backend->can & LOCK_HAS_OWNERS) == 0) {
-		options_refuse(m,
+	    (o->backend->can & LOCK_HAS_OWNERS) == 0)
+		return options_refuse_values(m, IDS(OPTION_WAIT, kind),
 		    "--wait %.60s is not possible with %s %s: a reset frees "
 		    "such a lock at once, while its holder may still be "
 		    "running",
-		    m->values[OPTION_WAIT].text,
-		    options_table_name(options_server_kind(o)), o->backend->name);
-		return options_blame(
-		    m, IDS(OPTION_WAIT, options_server_kind(o)));
-	}
+		    m->values[OPTION_WAIT].text, options_table_name(kind),
+		    o->backend->name);
 	if (options_given(m, OPTION_INTERVAL) && !o->watch)
 		return options_refuse(m, "--interval %.60s needs --watch",
 		    m->values[OPTION_INTERVAL].text);

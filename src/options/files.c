@@ -17,6 +17,7 @@
 
 #define FILE_NAME "netflock.conf"
 #define SYSTEM_FILE "/etc/" FILE_NAME
+#define TEXT_SIZE (OPTIONS_FILE_MAX + 1)
 #define WHAT "configuration"
 
 /* Whether FILE, which is open as FD, is the one that all users read. */
@@ -69,11 +70,10 @@ read_open(struct options_file *file, int fd, struct failure *f)
 
 	if (is_null_device(fd))
 		return 0;
-	file->size = OPTIONS_FILE_MAX + 1;
-	file->text = malloc(file->size);
+	file->text = malloc(TEXT_SIZE);
 	if (file->text == NULL)
 		return failure_set(f, STATUS_OS, "out of memory");
-	len = secret_read_config(fd, file->path, file->text, file->size, f);
+	len = secret_read_config(fd, file->path, file->text, TEXT_SIZE, f);
 	if (len == -1)
 		return -1;
 	if ((size_t)len > OPTIONS_FILE_MAX)
@@ -121,7 +121,7 @@ void
 options_file_free(struct options_file *file)
 {
 	if (file->text != NULL)
-		explicit_bzero(file->text, file->size);
+		explicit_bzero(file->text, TEXT_SIZE);
 	free(file->text);
 	*file = (struct options_file){ 0 };
 }
@@ -157,21 +157,16 @@ apply_file(
 {
 	bool other = file->values[OPTION_URL].count > 0 &&
 		     (options_given(m, OPTION_URL) || m->url != NULL);
-	unsigned settled = 0; /* families, as bits */
-	unsigned said = 0, says;
+	unsigned settled = options_given_families(m), said = 0, says;
 
-	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
-		if (options_given(m, id))
-			settled |= 1U << options_table[id].family;
+	for (enum options_id id = 0; id < OPTIONS_ROWS; id++)
 		said |= stance(id, &m->values[id]);
-	}
-	settled &= ~(1U << OPTIONS_NO_FAMILY);
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
 		says = stance(id, &file->values[id]);
 		if (file->values[id].line == 0 || options_given(m, id) ||
 		    m->values[id].file != NULL ||
 		    (options_table[id].group & groups) == 0 ||
-		    (settled >> options_table[id].family & 1) != 0 ||
+		    (options_table[id].family & settled) != 0 ||
 		    (says != 0 && (said & ~says) != 0))
 			continue;
 		if (!other || id < OPTION_URL || id > OPTION_INSECURE)

@@ -65,7 +65,6 @@ struct options_path {
 struct options_file {
 	const char *path; /* NULL: there is no such file */
 	char *text;	  /* of the file, cut up; values point into it */
-	size_t size;
 	/* Of what stands in it, file is PATH and line its line. */
 	struct options_value values[OPTIONS_ROWS];
 };
@@ -155,7 +154,7 @@ int options_value_read(enum options_id id, const char *name, const char *text,
     int64_t *number, struct failure *f);
 /* What its value is: "duration". */
 const char *options_value_noun(enum options_id id);
-/* Whether TEXT is a list of tokens, separated by commas; "" is one. */
+/* Whether TEXT is a list of tokens, separated by commas. */
 bool options_value_is_chain(const char *text);
 
 void options_values_begin(struct options_value values[static OPTIONS_ROWS]);
@@ -165,6 +164,8 @@ void options_values_take(struct options *o, const struct options_memory *m);
 bool options_given(const struct options_memory *m, enum options_id id);
 /* Not in a file. */
 bool options_given_here(const struct options_memory *m, enum options_id id);
+/* The families of the options that are given, as bits. */
+unsigned options_given_families(const struct options_memory *m);
 /* A variable of the environment; an empty one counts as unset: NULL. */
 const char *options_variable(const char *name);
 /* The same, but an empty one is "". */

@@ -129,7 +129,7 @@ read_environment(struct options *o, struct options_memory *m)
 	long n = columns != NULL ? strtol(columns, NULL, 10) : 0;
 
 	o->chain = chain != NULL ? chain : "";
-	if (!options_value_is_chain(o->chain))
+	if (chain != NULL && !options_value_is_chain(chain))
 		return options_refuse(m,
 		    "$NETFLOCK_CHAIN: invalid list of tokens '%.60s' (netflock "
 		    "sets it for its command)",

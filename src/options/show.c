@@ -105,24 +105,20 @@ options_show_table(const struct options_command *commands)
 #define PASSWORD_AFTER OPTION_PASSWORD_FILE
 
 static void
-say_place(struct options_setting *s, const struct options_value *v)
+say_place(struct options_setting *s, const struct options_memory *m,
+    enum options_id id)
 {
-	if (v->file != NULL)
+	const struct options_value *v = &m->values[id];
+
+	if (id == OPTION_URL && m->url_variable != NULL)
+		snprintf(s->from, sizeof(s->from), "environment %s",
+		    m->url_variable);
+	else if (v->file != NULL)
 		snprintf(
 		    s->from, sizeof(s->from), "%.250s:%u", v->file, v->line);
 	else
 		snprintf(s->from, sizeof(s->from), "%s",
 		    v->count > 0 ? "command line" : "default");
-}
-
-static void
-show_url_place(const struct options_memory *m, struct options_setting *s)
-{
-	if (m->url_variable != NULL)
-		snprintf(s->from, sizeof(s->from), "environment %s",
-		    m->url_variable);
-	else
-		say_place(s, &m->values[OPTION_URL]);
 }
 
 static void
@@ -141,23 +137,7 @@ show_password(const struct options *o, const struct options_memory *m,
 	else if (login->password == options_variable("REDISCLI_AUTH"))
 		snprintf(s->from, sizeof(s->from), "environment REDISCLI_AUTH");
 	else
-		show_url_place(m, s);
-}
-
-/* Whether another option says what this one would. */
-static bool
-is_displaced(const struct options_memory *m, enum options_id id)
-{
-	enum options_family family = options_table[id].family;
-
-	if (family == OPTIONS_NO_FAMILY)
-		return false;
-	for (enum options_id other = 0; other < OPTIONS_ROWS; other++) {
-		if (options_table[other].family == family &&
-		    m->values[other].count > 0)
-			return true;
-	}
-	return false;
+		say_place(s, m, OPTION_URL);
 }
 
 static void
@@ -165,26 +145,27 @@ show_row(const struct options *o, enum options_id id, struct options_setting *s)
 {
 	const struct options_memory *m = o->tables;
 	const struct options_value *v = &m->values[id];
+	/* Another option says what this one would. */
+	bool displaced = v->count == 0 && (options_table[id].family &
+					      options_given_families(m)) != 0;
+	const char *text = v->from_url != NULL ? v->from_url
+			   : displaced	       ? NULL
+					       : v->text;
 
 	/* The long name without its dashes. */
 	snprintf(s->key, sizeof(s->key), "%s", options_table_name(id) + 2);
-	say_place(s, v);
+	say_place(s, m, v->from_url != NULL ? OPTION_URL : id);
 	options_ignored_note(o, id, s->note, sizeof(s->note));
-	if (id == OPTION_URL) {
+	if (id == OPTION_URL)
 		options_urls_mask(s->value, sizeof(s->value), m->url,
 		    !url_has_secret(&o->url.login));
-		show_url_place(m, s);
-	} else if (v->from_url != NULL) {
-		snprintf(s->value, sizeof(s->value), "%s", v->from_url);
-		show_url_place(m, s);
-	} else if (v->text == NULL || (v->count == 0 && is_displaced(m, id))) {
+	else if (text != NULL && options_table[id].kind == OPTIONS_KIND_URL)
+		options_urls_mask(s->value, sizeof(s->value), text, true);
+	else if (text != NULL)
+		snprintf(s->value, sizeof(s->value), "%s", text);
+	else
 		snprintf(s->value, sizeof(s->value), "%s",
 		    options_table[id].value != NULL ? "none" : "no");
-	} else if (options_table[id].kind == OPTIONS_KIND_URL) {
-		options_urls_mask(s->value, sizeof(s->value), v->text, true);
-	} else {
-		snprintf(s->value, sizeof(s->value), "%s", v->text);
-	}
 }
 
 bool

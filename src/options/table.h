@@ -107,12 +107,11 @@ enum options_id {
  * one is the end of what a weaker one says of another.
  */
 enum options_family {
-	OPTIONS_NO_FAMILY,
-	OPTIONS_WAITING,
-	OPTIONS_LIMIT,
-	OPTIONS_LEFT_BEHIND,
-	OPTIONS_LOUDNESS,
-	OPTIONS_REPETITION
+	OPTIONS_WAITING = 1,
+	OPTIONS_LIMIT = 2,
+	OPTIONS_LEFT_BEHIND = 4,
+	OPTIONS_LOUDNESS = 8,
+	OPTIONS_REPETITION = 16
 };
 
 /* How a value is read, and what it is called: options/values.c. */
@@ -174,7 +173,7 @@ struct options_row {
 	bool guards;	/* a job is less safe without it: warn if it is dropped */
 	unsigned needs; /* what the lock must be able to do: LOCK_HAS_... */
 	const char *refusal; /* why it is refused, or NULL */
-	enum options_family family;
+	enum options_family family; /* or 0 */
 	bool command_line_only; /* whatever its group (options_table_in_file) */
 };
 

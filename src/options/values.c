@@ -209,16 +209,10 @@ options_value_is_chain(const char *text)
 {
 	size_t len;
 
-	if (*text == '\0')
-		return true;
-	for (;; text++) {
-		len = strcspn(text, ",");
+	for (; text[len = strcspn(text, ",")] != '\0'; text += len + 1)
 		if (!token_is_plain(text, len))
 			return false;
-		text += len;
-		if (*text == '\0')
-			return true;
-	}
+	return token_is_plain(text, len);
 }
 
 /* What to write instead: "use fail, wait or run", "use 1 to 10000". */
@@ -372,6 +366,17 @@ bool
 options_given_here(const struct options_memory *m, enum options_id id)
 {
 	return options_given(m, id) && m->values[id].file == NULL;
+}
+
+unsigned
+options_given_families(const struct options_memory *m)
+{
+	unsigned families = 0;
+
+	for (enum options_id id = 0; id < OPTIONS_ROWS; id++)
+		if (options_given(m, id))
+			families |= options_table[id].family;
+	return families;
 }
 
 const char *

@@ -412,17 +412,6 @@ read_run(struct options *o, struct options_memory *m)
 	return *o->argv != NULL ? 0 : refuse_command(o, m, NULL);
 }
 
-/* Returns whether the only operand of run is a number. */
-static bool
-read_fd(struct options *o, const struct options_memory *m)
-{
-	char *const *rest = m->argv + m->at;
-
-	if (o->command->with_fd != NULL && m->at == m->argc - 1)
-		o->fd = (int)number_parse(*rest, strlen(*rest), INT_MAX);
-	return o->fd != -1;
-}
-
 int
 options_words_read(struct options *o, struct options_memory *m)
 {
@@ -430,7 +419,11 @@ options_words_read(struct options *o, struct options_memory *m)
 		return -1;
 	if (o->command->operands != OPTIONS_COMMAND && read_names(o, m) == -1)
 		return -1;
-	if (read_fd(o, m))
+	/* The only operand of run may be a number. */
+	if (o->command->with_fd != NULL && m->at == m->argc - 1)
+		o->fd = (int)number_parse(
+		    m->argv[m->at], strlen(m->argv[m->at]), INT_MAX);
+	if (o->fd != -1)
 		o->command = o->command->with_fd;
 	return check_groups(o, m);
 }

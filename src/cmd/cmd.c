@@ -11,7 +11,6 @@
 #include "base/message.h"
 #include "base/owner.h"
 #include "base/span.h"
-#include "lock/backend.h"
 #include "lock/operator.h"
 #include "redis/session/session.h"
 

@@ -15,6 +15,7 @@
 #include "base/status.h"
 #include "base/table.h"
 #include "cmd/cmd.h"
+#include "redis/url/url.h"
 
 #define WIDTH 80 /* of a terminal that does not tell */
 

@@ -2,7 +2,6 @@
 #include "cmd/revoke.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "base/deadline.h"

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
-#include <string.h>
 
-#include "base/duration.h"
 #include "base/schedule.h"
 #include "base/table.h"
 #include "cmd/print.h"

@@ -22,7 +22,6 @@
 #include "cmd/print.h"
 #include "cmd/status.h"
 #include "lock/operator.h"
-#include "redis/url/url.h"
 #include "run/workload/signals.h"
 
 #define ENTER "\x1b[?1049h\x1b[?25l" /* alternate screen, no cursor */

@@ -8,7 +8,6 @@
 #include <fcntl.h>
 #include <getopt.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/duration.h"
 #include "base/patterns.h"

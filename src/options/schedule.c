@@ -3,7 +3,6 @@
 #include "base/schedule.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "base/deadline.h"
 #include "options/inner.h"

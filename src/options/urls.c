@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* Lists of URLs as text: where each one ends, and where its passwords are. */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/secret.h"

@@ -14,7 +14,6 @@
 #include "base/patterns.h"
 #include "base/signal_names.h"
 #include "base/token.h"
-#include "lock/backend.h"
 #include "options/inner.h"
 
 #define ECHO_MAX 60 /* of a wrong value in a message */

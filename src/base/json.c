@@ -37,21 +37,22 @@ escape(struct text *out, const char *bytes, size_t len)
 	}
 }
 
+/* Begin the next value with TEXT. */
 static void
-lead(struct json *j, const char *key)
+begin(struct json *j, const char *key, const char *text)
 {
 	if (j->comma)
 		text_put(j->out, ",");
 	j->comma = true;
 	if (key != NULL)
 		text_format(j->out, "\"%s\":", key);
+	text_put(j->out, text);
 }
 
 void
 json_open(struct json *j, const char *key, char bracket)
 {
-	lead(j, key);
-	text_add(j->out, &bracket, 1);
+	begin(j, key, bracket == '{' ? "{" : "[");
 	j->comma = false;
 }
 
@@ -65,8 +66,7 @@ json_close(struct json *j, char bracket)
 void
 json_text(struct json *j, const char *key, const char *bytes, size_t len)
 {
-	lead(j, key);
-	text_put(j->out, "\"");
+	begin(j, key, "\"");
 	escape(j->out, bytes, len);
 	text_put(j->out, "\"");
 }
@@ -87,8 +87,7 @@ json_hex(struct json *j, const char *key, const char *bytes, size_t len)
 		json_null(j, key);
 		return;
 	}
-	lead(j, key);
-	text_put(j->out, "\"");
+	begin(j, key, "\"");
 	for (size_t i = 0; i < len; i++)
 		text_format(j->out, "%02x", (unsigned char)bytes[i]);
 	text_put(j->out, "\"");
@@ -97,25 +96,21 @@ json_hex(struct json *j, const char *key, const char *bytes, size_t len)
 void
 json_number(struct json *j, const char *key, int64_t n)
 {
-	lead(j, key);
-	if (n < 0)
-		text_put(j->out, "null");
-	else
+	begin(j, key, n < 0 ? "null" : "");
+	if (n >= 0)
 		text_format(j->out, "%" PRId64, n);
 }
 
 void
 json_bool(struct json *j, const char *key, bool value)
 {
-	lead(j, key);
-	text_put(j->out, value ? "true" : "false");
+	begin(j, key, value ? "true" : "false");
 }
 
 void
 json_null(struct json *j, const char *key)
 {
-	lead(j, key);
-	text_put(j->out, "null");
+	begin(j, key, "null");
 }
 
 char *

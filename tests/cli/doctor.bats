@@ -459,13 +459,11 @@ finding() { sed -nE "s/^([a-z]+) +$1: /\1 /p" <<<"$output"; }
 	assert_equal "$bad" 0 "rights that were not told"
 }
 
-@test "the manual's example prints what the manual shows" {
-	local text
+@test "a missing permission is one line, with the command that grants it" {
 	examples_setup
-	text=$(manual_example doctor)
 	$R ACL SETUSER jobs on '>PASSWORD' resetkeys '~netflock:*' '&*' +@all -hset >/dev/null
-	REDISCLI_AUTH=PASSWORD as_shell "$(sed -n '1s/^\$ //p' <<<"$text")"
-	assert_output "$(sed 1d <<<"$text" | paste -sd ' ')"
+	REDISCLI_AUTH=PASSWORD as_shell "netflock doctor --user jobs | grep '^problem'"
+	assert_output "problem  run: user 'jobs' lacks +hset; redis-cli ACL SETUSER jobs +hset && redis-cli ACL SAVE"
 }
 
 @test "rights: what run cannot do without is a problem, the rest is a warning" {

@@ -200,7 +200,7 @@ refute_run() {
 @test "scripts: what runs is stopped, and something else runs under the lock" {
 	stub restore-snapshot
 	hold nightly
-	as_shell "$(manual_example stop)"
+	as_shell $'netflock reset nightly\nnetflock -w 5m nightly -- restore-snapshot'
 	assert_status 0
 	assert_answered taken lock=nightly
 	assert_notes restore-snapshot

@@ -119,12 +119,11 @@ lock_refuse_ancestor(const struct lock *lock, struct lock_outcome *out)
 	if (h->name != lock->want.name)
 		snprintf(name, sizeof(name), "'%.200s' is ", h->name);
 	out->nested = true;
-	failure_set(&out->failure, STATUS_USAGE, h->known
+	return lock_fail(&out->failure, STATUS_USAGE, h->known
 	    ? "%sheld by %s, which runs this command: it would wait for itself"
 	    : "%sheld by the command that runs this one: it would wait for "
 	      "itself",
 	    name, owner_format(who, sizeof(who), &h->owner));
-	return RESULT_FAILED;
 }
 
 int

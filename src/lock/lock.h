@@ -173,6 +173,9 @@ struct lock_patience {
 	void *waiting_arg; /* for all of them */
 };
 
+/* As failure_set(), for functions that return a result. */
+#define lock_fail(...) (failure_set(__VA_ARGS__), (enum result)RESULT_FAILED)
+
 /* NULL: out of memory, or no randomness (F).  Copies *REQUEST. */
 struct lock *lock_new(const struct lock_request *request,
     const struct session_settings *settings, struct failure *f);

@@ -170,10 +170,8 @@ operator_list(struct operator *a, struct operator_walk *walk, struct failure *f)
 	walk->seen = seen_new(walk->exact);
 	while (result == RESULT_OK && !walk->done && !seen_failed(walk->seen))
 		result = list_more(a, walk, f);
-	if (result == RESULT_OK && seen_failed(walk->seen)) {
-		failure_set(f, STATUS_OS, "out of memory");
-		result = RESULT_FAILED;
-	}
+	if (result == RESULT_OK && seen_failed(walk->seen))
+		result = lock_fail(f, STATUS_OS, "out of memory");
 	seen_free(walk->seen);
 	nodes_free(walk->nodes);
 	return result;

@@ -4,10 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/deadline.h"
-#include "base/failure.h"
-#include "base/owner.h"
-#include "redis/session/reply.h"
+#include "lock/lock.h"
 
 /* ------------------------------------------------------------------ */
 /* Building it. */
@@ -125,8 +122,7 @@ snapshot_end(struct snapshot *in, struct failure *f)
 	if (!in->failed)
 		return RESULT_OK;
 	snapshot_free(in);
-	failure_set(f, STATUS_OS, "out of memory");
-	return RESULT_FAILED;
+	return lock_fail(f, STATUS_OS, "out of memory");
 }
 
 void

@@ -4,8 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/failure.h"
-#include "base/status.h"
+#include "lock/lock.h"
 #include "redis/topology/nodes.h"
 #include "redis/session/session.h"
 
@@ -14,10 +13,8 @@
 enum result
 walk_unexpected(const char *word, struct failure *f)
 {
-	failure_set(f, STATUS_UNAVAILABLE,
-	    "unexpected reply from the server: '%.40s'",
-	    word);
-	return RESULT_FAILED;
+	return lock_fail(f, STATUS_UNAVAILABLE,
+	    "unexpected reply from the server: '%.40s'", word);
 }
 
 enum result

@@ -78,13 +78,11 @@ static enum result
 convert(const struct options *o, struct fdlock *l, const struct marker *held,
     struct failure *f)
 {
-	if (marker_tag(held) / MODES != tag_of(o) / MODES) {
-		failure_set(f, STATUS_USAGE,
+	if (marker_tag(held) / MODES != tag_of(o) / MODES)
+		return lock_fail(f, STATUS_USAGE,
 		    "descriptor %d holds a lock of another name: unlock it "
 		    "first",
 		    o->fd);
-		return RESULT_FAILED;
-	}
 	/* util-linux's flock -u may have removed the local lock. */
 	if (try_locally(o, l, f) != RESULT_OK)
 		flock(o->fd, LOCK_UN);

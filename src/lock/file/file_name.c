@@ -6,8 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/failure.h"
-#include "base/limits.h"
+#include "lock/lock.h"
 
 /* Whether C, at the beginning if FIRST, must be encoded. */
 static bool
@@ -71,11 +70,10 @@ file_name_refuse(
 		    error == ENFILE;
 	bool forbidden = error == EACCES || error == EPERM || error == EROFS;
 
-	failure_set(f,
+	return lock_fail(f,
 	    ours	? STATUS_OS
 	    : forbidden ? STATUS_REFUSED
 			: STATUS_CONFIG,
 	    "cannot %s '%s': %s", verb, path,
 	    error == ENOENT ? "there is no such directory" : strerror(error));
-	return RESULT_FAILED;
 }

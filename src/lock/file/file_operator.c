@@ -8,14 +8,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/failure.h"
 #include "base/seen.h"
 #include "base/signal_names.h"
-#include "base/status.h"
 #include "lock/file/file_holder.h"
 #include "lock/file/file_name.h"
+#include "lock/lock.h"
 #include "lock/operator.h"
-#include "lock/snapshot.h"
 #include "redis/url/url.h"
 
 static void
@@ -109,11 +107,9 @@ stop(const struct file_holder *h, struct operator_removal *removal,
 {
 	char who[256];
 
-	if (removal->now) {
-		failure_set(f, STATUS_USAGE, "--now is not possible with --url "
-		    "file: the lock is free when its command has ended");
-		return RESULT_FAILED;
-	}
+	if (removal->now)
+		return lock_fail(f, STATUS_USAGE, "--now is not possible with "
+		    "--url file: the lock is free when its command has ended");
 	if (!h->ours) {
 		failure_set(f, STATUS_UNAVAILABLE, "held by %s (%s), which is "
 		    "not netflock: stop it yourself",

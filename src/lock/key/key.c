@@ -303,13 +303,11 @@ receive_reply(struct key_lock *p, struct lock_outcome *out)
 	out->uncertain = result != RESULT_OK;
 	if (result != RESULT_OK || p->call.operation == LOCK_LEAVE)
 		return result;
-	if (reply.verdict == KEY_WRONG_TYPE) {
-		failure_set(&out->failure, STATUS_CONFIG,
+	if (reply.verdict == KEY_WRONG_TYPE)
+		return lock_fail(&out->failure, STATUS_CONFIG,
 		    "key '%s' is a %.40s, not a lock of this protocol (choose "
 		    "another name)",
 		    p->client.key, reply.value);
-		return RESULT_FAILED;
-	}
 	if (reply.verdict != KEY_DONE)
 		return acquires(p) ? refused(p, &reply, out)
 				   : lost(p, reply.verdict, out);

@@ -133,9 +133,8 @@ extend(struct operator *a, struct operator_extension *e, struct failure *f)
 	e->ours = result == RESULT_OK && reply.verdict == KEY_DONE;
 	if (result != RESULT_OK || reply.verdict != KEY_NO_EXPIRY)
 		return result;
-	failure_set(f, STATUS_USAGE,
+	return lock_fail(f, STATUS_USAGE,
 	    "this lock has no expiry to extend (--ttl none)");
-	return RESULT_FAILED;
 }
 
 /* ------------------------------------------------------------------ */
@@ -223,13 +222,11 @@ list(struct operator *a, struct operator_walk *walk, struct failure *f)
 	struct reply *page;
 	enum result result;
 
-	if (kind->needs_match && walk->match == NULL) {
-		failure_set(f, STATUS_USAGE,
+	if (kind->needs_match && walk->match == NULL)
+		return lock_fail(f, STATUS_USAGE,
 		    "with --protocol %s any key may be a lock: give names or "
 		    "--match",
 		    a->backend->name);
-		return RESULT_FAILED;
-	}
 	result = scan(a, walk, &page, f);
 	if (result == RESULT_OK)
 		result = visit_page(a, walk, page, f);
@@ -281,12 +278,10 @@ list_quorum(struct operator *a, struct operator_walk *walk, struct failure *f)
 	struct key_reply reply;
 	enum result result = RESULT_OK;
 
-	if (walk->match == NULL) {
-		failure_set(f, STATUS_USAGE,
+	if (walk->match == NULL)
+		return lock_fail(f, STATUS_USAGE,
 		    "with several servers any key may be a lock: give names or "
 		    "--match");
-		return RESULT_FAILED;
-	}
 	/* Any request shows which servers are down, and not worth a SCAN. */
 	if (fetch(a, walk->match, &reply, NULL) == RESULT_INTERRUPTED)
 		return RESULT_INTERRUPTED;

@@ -54,17 +54,14 @@ claim_refusal(
 	char due[SCHEDULE_TIME], other[SCHEDULE_TIME];
 
 	schedule_time(due, want->due_ms);
-	if (strcmp(reply_word(r), "ahead") == 0) {
-		failure_set(f, STATUS_USAGE,
+	if (strcmp(reply_word(r), "ahead") == 0)
+		return lock_fail(f, STATUS_USAGE,
 		    "the due time %s is %s ahead of the server's clock: "
-		    "correct "
-		    "the clock of this host or of the server",
+		    "correct the clock of this host or of the server",
 		    due,
 		    duration_format(other, sizeof(other),
 			want->due_ms -
 			    reply_integer(reply_at(r, AHEAD_NOW), 0)));
-		return RESULT_FAILED;
-	}
 	if (last != want->due_ms)
 		failure_set(f, STATUS_BUSY,
 		    "it was due at %s, but the later due time %s is claimed",

@@ -36,10 +36,8 @@ portalocker_sit_down(struct portalocker *p)
 enum result
 portalocker_await_answers(struct portalocker *p, struct failure *f)
 {
-	if (portalocker_name_answers(&p->ping, p->lock.want.name) == -1) {
-		failure_set(f, STATUS_OS, "cannot get random bytes");
-		return RESULT_FAILED;
-	}
+	if (portalocker_name_answers(&p->ping, p->lock.want.name) == -1)
+		return lock_fail(f, STATUS_OS, "cannot get random bytes");
 	subscribe(p, p->answers, p->ping.response);
 	return RESULT_PENDING;
 }

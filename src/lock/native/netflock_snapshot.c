@@ -4,12 +4,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/deadline.h"
 #include "base/limits.h"
 #include "base/number.h"
 #include "base/span.h"
+#include "base/status.h"
 #include "lock/native/claim.h"
 #include "lock/native/record.h"
-#include "lock/native/summary.h"
 #include "redis/session/reply.h"
 
 /* The reply of "inspect": see lua/inspect.lua. */
@@ -149,13 +150,8 @@ take_waiters(struct snapshot *in, const struct reply *list)
 
 		w.token = record_at(one, ONE_ID);
 		w.live = reply_integer(reply_at(one, ONE_LIVE), 0) == 1;
-		for (int word = 0; word < 2; word++) {
-			const char *end = memchr(text.data, ' ', text.len);
-			size_t skip = end ? (size_t)(end - text.data) + 1 : 0;
-
-			text.data += skip;
-			text.len -= skip;
-		}
+		(void)record_until(&text, ' ');
+		(void)record_until(&text, ' ');
 		if (record_parse_tail(&r, text)) {
 			w.token = r.token;
 			w.owner = r.owner;
@@ -166,6 +162,78 @@ take_waiters(struct snapshot *in, const struct reply *list)
 		}
 		snapshot_add_waiter(in, &w);
 	}
+}
+
+/* ------------------------------------------------------------------ */
+/*
+ * The summary of a job (docs/protocol.md, "The summary").  The scripts write
+ * it; they count some runs late and those of 1.0.0 not always, so the records
+ * of the lock complete it, the newest first.
+ */
+
+/* "COUNT AT RAN DETAIL": returns DETAIL. */
+static struct snapshot_text
+take_event(struct snapshot_event *e, struct snapshot_text *left)
+{
+	struct snapshot_text detail;
+
+	e->count = record_number(left);
+	e->at = record_number(left);
+	e->ran_ms = record_number(left);
+	detail = record_until(left, ' ');
+	e->status = number_parse(detail.data, detail.len, LIMIT_NUMBER);
+	if (e->count <= 0 || e->at < 0)
+		*e = snapshot_no_event;
+	return detail;
+}
+
+/* An empty or damaged TEXT gives an empty summary. */
+static void
+summary_parse(struct snapshot_summary *s, struct snapshot_text text)
+{
+	(void)take_event(&s->success, &text);
+	(void)take_event(&s->failure, &text);
+	s->reason = take_event(&s->skip, &text);
+	s->host = text;
+	s->known = s->success.count + s->failure.count + s->skip.count > 0;
+}
+
+/*
+ * Add what R says, if S does not have it.  Returns whether older records
+ * matter: they do not before a success, or if the job is forgotten by NOW_MS.
+ */
+static bool
+summary_add(struct snapshot_summary *s, const struct record *r, int64_t now_ms)
+{
+	bool released = r->state == 'e';
+	int64_t status = released || r->status < 0 ? r->status : STATUS_LOST;
+	struct snapshot_event *e = status == 0 ? &s->success : &s->failure;
+	const struct snapshot_event *last = snapshot_last_run(s);
+
+	if (r->keep < 0 || r->summary_ms < 0 || !record_has_begun(r))
+		return true;
+	if (!released && r->ends > now_ms) {
+		s->known = s->known || r->summary_ms > 0;
+		return true;
+	}
+	if (r->summary_ms == 0 || now_ms - r->ends >= r->summary_ms)
+		return false;
+	/* After the clock was set back, an older record has the later end. */
+	if (r->ends > now_ms)
+		return true;
+	/* The stored host may be cut. */
+	if (last == NULL || r->ends > last->at ||
+	    (e == last && r->ends == e->at))
+		s->host = r->owner.host;
+	/* A failed start leaves the record of an earlier run in place. */
+	if (r->ends <= e->at)
+		return status != 0 || last != e;
+	*e = (struct snapshot_event){ .count = e->count > 0 ? e->count : 1,
+		.at = r->ends,
+		.ran_ms = r->ran_ms,
+		.status = status };
+	s->known = true;
+	return status != 0;
 }
 
 /* ------------------------------------------------------------------ */
@@ -186,7 +254,7 @@ fill_run(struct snapshot_run *run, const struct record *r, int64_t now_ms)
 	*run = (struct snapshot_run){ .known = true,
 		.owner = r->owner,
 		.status = r->status,
-		.ran_ms = r->ran_ms,
+		.ran_ms = over ? r->ran_ms : positive(now_ms - r->fence / 1000),
 		.began = r->fence / 1000,
 		.ended = over ? r->ends : -1,
 		.end = SNAPSHOT_ENDED,
@@ -206,8 +274,6 @@ fill_run(struct snapshot_run *run, const struct record *r, int64_t now_ms)
 		run->end = SNAPSHOT_VANISHED;
 	else if (r->state != 'e')
 		run->end = SNAPSHOT_LOST;
-	if (run->end == SNAPSHOT_RUNNING)
-		run->ran_ms = positive(now_ms - run->began);
 }
 
 /* A, and what B says of the same run: one knows how it ended, one who reset it. */
@@ -243,12 +309,10 @@ add_run(struct snapshot_runs *runs, struct snapshot_text text)
 		return;
 	fill_run(run, &r, runs->now_ms);
 	for (size_t i = 0; i < runs->count; i++) {
-		struct snapshot_run *late = &runs->runs[i];
-
-		if (late->fence != run->fence)
-			continue;
-		join_runs(late, run);
-		return;
+		if (runs->runs[i].fence == run->fence) {
+			join_runs(&runs->runs[i], run);
+			return;
+		}
 	}
 	runs->count++;
 }
@@ -306,8 +370,7 @@ add_kept(struct snapshot_runs *runs, const struct reply *reply)
 	last = s.success.at > s.failure.at ? s.success.at : s.failure.at;
 	oldest = recent > 0 ? INT64_MAX : s.success.at;
 	for (size_t i = 0; i < recent; i++)
-		if (runs->runs[i].began < oldest)
-			oldest = runs->runs[i].began;
+		oldest = deadline_min(oldest, runs->runs[i].began);
 	for (size_t i = 0; i < reply_count(kept); i++)
 		add_run(runs, record_at(kept, i));
 	for (size_t i = recent; i < runs->count; i++)
@@ -459,15 +522,14 @@ netflock_snapshot_runs(struct snapshot_runs *runs, struct reply *reply)
 		.reply = reply, .cut = -1, .failures_cut = -1
 	};
 	runs->runs = calloc(most, sizeof(*runs->runs));
-	if (runs->runs == NULL || (strcmp(reply_word(reply), "lock") != 0 &&
-	    strcmp(reply_word(reply), "foreign") != 0)) {
-		snapshot_runs_free(runs);
-		return -1;
-	}
-	if (strcmp(reply_word(reply), "foreign") == 0) {
+	if (runs->runs != NULL && strcmp(reply_word(reply), "foreign") == 0) {
 		runs->bad_key = record_at(reply, 1);
 		runs->bad_type = record_at(reply, 2);
 		return 0;
+	}
+	if (runs->runs == NULL || strcmp(reply_word(reply), "lock") != 0) {
+		snapshot_runs_free(runs);
+		return -1;
 	}
 	runs->now_ms = reply_integer(reply_at(reply, NOW), 0);
 	add_run(runs, record_at(reply, TEXT));

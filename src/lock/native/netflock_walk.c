@@ -19,12 +19,11 @@
 #include "lock/native/migrate.h"
 #include "lock/native/netflock.h"
 #include "lock/native/netflock_snapshot.h"
-#include "lock/native/summary.h"
 #include "lock/operator.h"
 #include "lock/walk.h"
 #include "redis/session/session.h"
 
-enum part { LOCK, QUEUE, PAST, OTHER };
+enum part { LOCK, QUEUE, PAST, OTHER, FOREIGN };
 
 /* The keys that are read plainly; the last three only with summaries. */
 enum { READ_TEXT, READ_QUEUE, READ_SUMMARY, READ_CLAIM, READ_HISTORY, READS };
@@ -35,7 +34,6 @@ static const char *const suffixes[READS] = { "", ":queue", SUMMARY_SUFFIX,
 /* A key that SCAN returned, and the lock it belongs to. */
 struct candidate {
 	const char *key;
-	size_t key_len;
 	enum part part;
 	bool close; /* its text is not all there is to look at */
 	char name[LIMIT_NAME + 1], keys[READS][NETFLOCK_KEY];
@@ -48,8 +46,7 @@ struct candidate {
 struct batch {
 	struct operator* server;
 	struct operator_walk *walk;
-	struct candidate *candidates;
-	size_t count;
+	size_t count; /* of the candidates */
 	const char *argv[2 * READS * BATCH];
 	struct candidate *asked[BATCH];
 	size_t asked_count;	      /* while their histories are read */
@@ -58,57 +55,51 @@ struct batch {
 	char most[16];
 	int64_t now_ms; /* the server's clock */
 	bool bad;	/* a reply was none */
+	struct candidate candidates[];
 };
+
+/* Which part of a lock the key with this SUFFIX is. */
+static enum part
+part_of(const char *suffix)
+{
+	static const char *const parts[] = { "", ":queue", ":history",
+		":waiters", ":leases", ":holders", ":done", ":home" };
+
+	for (size_t i = 0; i < sizeof(parts) / sizeof(*parts); i++)
+		if (strcmp(suffix, parts[i]) == 0)
+			return i < OTHER ? (enum part)i : OTHER;
+	if (strcmp(suffix, ":freed:#failures") == 0)
+		return PAST;
+	return strncmp(suffix, ":freed:", 7) == 0 ? OTHER : FOREIGN;
+}
 
 /* Which part of which lock KEY is; false if it is none. */
 static bool
 parse_key(struct candidate *c, const char *prefix, const char *key, size_t len)
 {
-	static const char *const parts[] = { "", ":queue", ":history",
-		":waiters", ":leases", ":holders", ":done", ":home" };
-	size_t start = strlen(prefix) + 2, name_len;
-	const char *end;
-
-	if (len <= start || strlen(key) != len)
-		return false;
 	/* A name may have braces, too: the last one counts. */
-	end = strrchr(key, '}');
-	if (end == NULL || end <= key + start)
+	const char *brace = strrchr(key, '}');
+	size_t start = strlen(prefix) + 2;
+	size_t end = brace != NULL ? (size_t)(brace - key) : 0;
+
+	if (strlen(key) != len || end <= start || end - start > LIMIT_NAME)
 		return false;
-	name_len = (size_t)(end - key) - start;
-	c->part = strncmp(end, "}:freed:", 8) == 0 ? OTHER : LOCK;
-	if (strcmp(end, "}:freed:#failures") == 0)
-		c->part = PAST;
-	for (size_t i = 0; c->part == LOCK; i++) {
-		if (i == sizeof(parts) / sizeof(*parts))
-			return false;
-		if (strcmp(end + 1, parts[i]) == 0) {
-			c->part = i < OTHER ? (enum part)i : OTHER;
-			break;
-		}
-	}
-	if (name_len > LIMIT_NAME)
-		return false;
-	memcpy(c->name, key + start, name_len);
-	c->name[name_len] = '\0';
-	memcpy(c->keys[READ_TEXT], key, start + name_len + 1);
-	c->keys[READ_TEXT][start + name_len + 1] = '\0';
+	*(char *)mempcpy(c->name, key + start, end - start) = '\0';
+	*(char *)mempcpy(c->keys[READ_TEXT], key, end + 1) = '\0';
 	c->key = key;
-	c->key_len = len;
-	c->close = false;
+	c->part = part_of(brace + 1);
 	c->in = (struct snapshot){ 0 };
-	return true;
+	return c->part != FOREIGN;
 }
 
 static void
-report(struct operator_walk *walk, const char *key, size_t len,
-    const struct snapshot *in)
+report(struct operator_walk *walk, const char *key, const struct snapshot *in)
 {
-	if (in->bad_key.len > 0) {
-		key = in->bad_key.data;
-		len = in->bad_key.len;
-	}
-	if (!walk->done && seen_add(walk->seen, key, len))
+	struct snapshot_text id = { key, strlen(key) };
+
+	if (in->bad_key.len > 0)
+		id = in->bad_key;
+	if (!walk->done && seen_add(walk->seen, id.data, id.len))
 		walk->done = !walk->found(walk->arg, in);
 }
 
@@ -118,10 +109,9 @@ report_lock(
     const struct batch *b, const struct candidate *c, const struct snapshot *in)
 {
 	if (b->server->summaries)
-		report(b->walk, c->keys[READ_TEXT], strlen(c->keys[READ_TEXT]),
-		    in);
+		report(b->walk, c->keys[READ_TEXT], in);
 	else if (in->bad_key.len > 0 || c->part == (in->exists ? LOCK : QUEUE))
-		report(b->walk, c->key, c->key_len, in);
+		report(b->walk, c->key, in);
 }
 
 static size_t
@@ -244,18 +234,20 @@ take_closely(void *arg, size_t i, struct reply *reply)
 	snapshot_free(&in);
 }
 
+/* Send BATCH, whose words are in b->argv. */
 static enum result
-many(struct batch *b, const struct session_batch *batch, struct failure *f)
+many(struct batch *b, struct session_batch *batch, struct failure *f)
 {
-	/* The server has answered: each batch has a time of its own. */
-	enum result result = batch->count == 0
-				 ? RESULT_OK
-				 : session_many(b->server->session, batch,
-				       deadline_now() + b->server->io_ns, f);
+	enum result result = RESULT_OK;
 
-	if (result == RESULT_OK && b->bad)
-		return walk_unexpected("inspect", f);
-	return result;
+	batch->argv = b->argv;
+	batch->arg = b;
+	/* The server has answered: each batch has a time of its own. */
+	if (batch->count > 0)
+		result = session_many(b->server->session, batch,
+		    deadline_now() + b->server->io_ns, f);
+	return result == RESULT_OK && b->bad ? walk_unexpected("inspect", f)
+					     : result;
 }
 
 /* Look at the candidates whose text is not enough. */
@@ -267,19 +259,18 @@ look_closely(struct batch *b, const struct script *script, struct failure *f)
 	struct session_batch batch = { .script = script,
 		.nkeys = 2,
 		.argc = migrate ? 5 : 4,
-		.argv = b->argv,
-		.each = take_closely,
-		.arg = b };
+		.each = take_closely };
 
 	b->script = script;
 	for (size_t i = 0; i < b->count; i++) {
-		if (!b->candidates[i].close)
+		struct candidate *c = &b->candidates[i];
+
+		if (!c->close)
 			continue;
-		b->asked[batch.count++] = &b->candidates[i];
-		netflock_probe(b->candidates[i].probe,
-		    b->candidates[i].keys[READ_TEXT], b->candidates[i].name);
-		*v++ = b->candidates[i].keys[READ_TEXT];
-		*v++ = b->candidates[i].probe;
+		b->asked[batch.count++] = c;
+		netflock_probe(c->probe, c->keys[READ_TEXT], c->name);
+		*v++ = c->keys[READ_TEXT];
+		*v++ = c->probe;
 		*v++ = b->most;
 		*v++ = b->walk->runs != NULL || b->server->summaries
 			   ? NETFLOCK_RUNS
@@ -308,10 +299,8 @@ look_at_histories(struct batch *b, struct failure *f)
 	const char **v = b->argv;
 	struct session_batch batch = { .kind = SESSION_ASK,
 		.argc = 4,
-		.argv = b->argv,
 		.count = b->asked_count,
-		.each = take_history,
-		.arg = b };
+		.each = take_history };
 
 	for (size_t i = 0; i < batch.count; i++) {
 		*v++ = "LRANGE";
@@ -329,10 +318,8 @@ look_plainly(struct batch *b, struct failure *f)
 	const char **v = b->argv;
 	struct session_batch batch = { .kind = SESSION_ASK,
 		.argc = 2,
-		.argv = b->argv,
 		.count = read_count(b) * b->count,
-		.each = take,
-		.arg = b };
+		.each = take };
 	enum result result;
 
 	for (size_t i = 0; i < b->count; i++) {
@@ -396,7 +383,7 @@ add_key(struct batch *b, const struct reply *key, struct failure *f)
 
 	if (!ours && b->walk->runs == NULL) {
 		snapshot_foreign(&in, text, len);
-		report(b->walk, text, len, &in);
+		report(b->walk, text, &in);
 	}
 	if (ours && is_needed(b, c))
 		b->count++;
@@ -437,11 +424,9 @@ list_page(struct batch *b, struct failure *f)
 	if (result == RESULT_OK)
 		result = ask_time(b, f);
 	keys = reply_at(r, 1);
-	for (size_t i = 0; i < reply_count(keys); i++) {
-		if (result != RESULT_OK || walk->done)
-			break;
+	for (size_t i = 0;
+	     i < reply_count(keys) && result == RESULT_OK && !walk->done; i++)
 		result = add_key(b, reply_at(keys, i), f);
-	}
 	if (result == RESULT_OK && !walk->done && b->count > 0)
 		result = look(b, f);
 	if (result == RESULT_OK && !walk->done)
@@ -453,19 +438,13 @@ list_page(struct batch *b, struct failure *f)
 enum result
 netflock_list(struct operator* a, struct operator_walk *walk, struct failure *f)
 {
-	struct batch *b = calloc(1, sizeof(*b));
-	enum result result = RESULT_FAILED;
+	struct batch *b = malloc(sizeof(*b) + BATCH * sizeof(*b->candidates));
+	enum result result;
 
-	if (b != NULL)
-		b->candidates = malloc(BATCH * sizeof(*b->candidates));
-	if (b == NULL || b->candidates == NULL) {
-		failure_set(f, STATUS_OS, "out of memory");
-	} else {
-		b->server = a;
-		b->walk = walk;
-		result = list_page(b, f);
-		free(b->candidates);
-	}
+	if (b == NULL)
+		return lock_fail(f, STATUS_OS, "out of memory");
+	*b = (struct batch){ .server = a, .walk = walk };
+	result = list_page(b, f);
 	free(b);
 	return result;
 }

@@ -8,7 +8,6 @@
  *     quorum_ear.c       notifications from one of them, for a waiter
  *     quorum_repair.c    which of them lack a holder's key, and when to probe
  *     quorum.c           the backend
- *     quorum_operator.c  one answer out of all replies, for key_operator.c
  *
  * Steps of use: quorum_open(); quorum_broadcast(); quorum_advance() for each
  * node, and poll for quorum_watch(), while quorum_must_wait(); count the votes;
@@ -19,8 +18,6 @@
 
 #include "lock/key/key_ear.h"
 #include "lock/key/key_wait.h"
-
-struct operator;
 
 /* A server's answer to the last broadcast. */
 enum quorum_vote {
@@ -160,15 +157,5 @@ int quorum_repair_watch(
     const struct quorum *q, struct pollfd *fds, int64_t *wake_at);
 /* Whether N refuses, never had the key, or has lacked it for QUIET ns. */
 bool quorum_repair_is_overdue(const struct quorum_node *n, int64_t quiet);
-
-/* For operators, whose state is a struct quorum. */
-int quorum_operator_open(struct operator *a, const struct session_settings *s);
-void quorum_operator_close(struct operator *a);
-/* Broadcast REQUEST and wait.  REPLY is what one server would have said. */
-enum result quorum_operator_call(struct operator *a,
-    const struct key_request *request, struct key_reply *reply,
-    struct failure *f);
-/* Add to IN what each server said to the last KEY_INSPECT. */
-void quorum_operator_describe(const struct quorum *q, struct snapshot *in);
 
 #endif

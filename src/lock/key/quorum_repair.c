@@ -11,23 +11,18 @@
 #define PROBE_LIMIT LOCK_RETRY_LIMIT
 #define PROBE_SHARE 100
 
-static int64_t
-probe_delay(int64_t missing_for)
-{
-	int64_t delay = deadline_min(missing_for / PROBE_SHARE, PROBE_LIMIT);
-
-	return delay > PROBE_FIRST ? delay : PROBE_FIRST;
-}
-
 static void
 schedule_probe(struct quorum_repair *r, int64_t now)
 {
+	int64_t delay;
+
 	/* A server that disconnects after each reply has not recovered. */
 	if (r->since == 0 ||
 	    (r->state == REPAIR_HEALTHY && now - r->healed > PROBE_LIMIT))
 		r->since = now;
 	r->state = REPAIR_SCHEDULED;
-	r->probe_at = now + probe_delay(now - r->since);
+	delay = deadline_min((now - r->since) / PROBE_SHARE, PROBE_LIMIT);
+	r->probe_at = now + (delay > PROBE_FIRST ? delay : PROBE_FIRST);
 }
 
 enum quorum_need

@@ -151,19 +151,12 @@ lock_sleep(const struct lock *lock, int64_t until, bool listening)
 enum result
 lock_result(enum result r, const struct failure *f)
 {
-	switch (r) {
-	case RESULT_BROKEN:
-		/* No descriptor, no memory: to try again would not help. */
-		if (f != NULL && f->status == STATUS_OS)
-			return RESULT_FAILED;
-		return RESULT_RETRY;
-	case RESULT_TIMEOUT:
-		return RESULT_RETRY;
-	case RESULT_REFUSED:
+	/* No descriptor, no memory: to try again would not help. */
+	if (r == RESULT_BROKEN && f != NULL && f->status == STATUS_OS)
 		return RESULT_FAILED;
-	default:
-		return r;
-	}
+	if (r == RESULT_BROKEN || r == RESULT_TIMEOUT)
+		return RESULT_RETRY;
+	return r == RESULT_REFUSED ? RESULT_FAILED : r;
 }
 
 enum result

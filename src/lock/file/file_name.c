@@ -34,15 +34,11 @@ file_name_all(struct file_names *names, const char *directory, const char *name)
 static char
 decode(const char *at, bool first)
 {
-	static const char special[] = "/%.";
-	char code[4];
-
-	for (const char *c = special; *c != '\0'; c++) {
-		snprintf(code, sizeof(code), "%%%02X", (unsigned char)*c);
-		if (is_special(*c, first) && strncmp(at, code, 3) == 0)
-			return *c;
-	}
-	return '\0';
+	if (strncmp(at, "%2F", 3) == 0)
+		return '/';
+	if (strncmp(at, "%25", 3) == 0)
+		return '%';
+	return first && strncmp(at, "%2E", 3) == 0 ? '.' : '\0';
 }
 
 const char *

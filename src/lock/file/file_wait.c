@@ -59,15 +59,11 @@ file_system(const char *path)
 bool
 file_wait_is_emulated(const char *path)
 {
-	switch (file_system(path)) {
-	case 0x6969:		/* nfs */
-	case 0x517b:		/* smb */
-	case 0xff534d42:	/* cifs */
-	case 0xfe534d42:	/* smb2 */
-		return true;
-	default:
-		return false;
-	}
+	const uint32_t nfs = 0x6969, smb = 0x517b;
+	const uint32_t cifs = 0xff534d42, smb2 = 0xfe534d42;
+	uint32_t type = file_system(path);
+
+	return type == nfs || type == smb || type == cifs || type == smb2;
 }
 
 bool

@@ -149,7 +149,7 @@ lose(struct portalocker *p, struct lock_outcome *out)
 
 	for (int i = 0; i < 2; i++)
 		session_close(p->seats[i]);
-	portalocker_drop_former(p);
+	portalocker_drop(p->former);
 	p->taken = 0;
 	p->held = p->entering = false;
 	return held ? lost(p, out) : RESULT_BROKEN;
@@ -160,7 +160,7 @@ give_back(struct portalocker *p)
 {
 	enum result result = portalocker_leave(p);
 
-	portalocker_drop_former(p);
+	portalocker_drop(p->former);
 	if (result != RESULT_OK || p->waiter[0] == '\0' || p->unfair)
 		return result;
 	portalocker_tell(p);
@@ -201,10 +201,8 @@ renew(struct portalocker *p, struct lock_outcome *out)
 		if (result != RESULT_OK)
 			return result;
 	}
-	if (!p->looking) {
-		portalocker_look(p);
-		return RESULT_PENDING;
-	}
+	if (!p->looking)
+		return portalocker_look(p);
 	if (portalocker_is_alive(p)) {
 		p->renewed_at = p->sent;
 		lock->lease_end = deadline_lease(&lock->want.terms, p->sent);

@@ -171,11 +171,12 @@ struct portalocker {
 
 /* portalocker_seats.c: these begin a request, or take what has come. ---- */
 
-/* Subscribe to the lock's channel once more, or to one for answers. */
-void portalocker_sit_down(struct portalocker *p);
+/* Subscribe to the lock's channel once more.  False: the mode needs no more. */
+bool portalocker_sit_down(struct portalocker *p);
+/* Subscribe to a channel for answers; the ping must then be repeated. */
 enum result portalocker_await_answers(struct portalocker *p, struct failure *f);
-/* Count the subscribers, and send them a ping. */
-void portalocker_look(struct portalocker *p);
+/* Count the subscribers, and send them a ping.  Returns PENDING. */
+enum result portalocker_look(struct portalocker *p);
 /*
  * Whether another process has perhaps read from our seats over TLS: then we
  * cannot.  But we see whether their connections go on.
@@ -206,8 +207,8 @@ int64_t portalocker_settled_at(const struct portalocker *p);
 void portalocker_begin_move(struct portalocker *p);
 /* The next step of that: PENDING, OK when it is done, LOST, or a failure. */
 enum result portalocker_move(struct portalocker *p, struct lock_outcome *out);
-/* End the subscriptions on the previous master, for all of our processes. */
-void portalocker_drop_former(struct portalocker *p);
+/* End these subscriptions, for all of our processes. */
+void portalocker_drop(struct session *subscriptions[2]);
 /* End all subscriptions likewise, without waiting for the server. */
 void portalocker_drop_all(struct portalocker *p);
 

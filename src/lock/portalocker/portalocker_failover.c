@@ -37,8 +37,8 @@ portalocker_settled_at(const struct portalocker *p)
 	return promoted_at > 0 ? promoted_at + HOLD_OFF : 0;
 }
 
-static void
-drop(struct session *subscriptions[2])
+void
+portalocker_drop(struct session *subscriptions[2])
 {
 	for (int i = 0; i < 2; i++) {
 		if (session_is_open(subscriptions[i]))
@@ -48,16 +48,10 @@ drop(struct session *subscriptions[2])
 }
 
 void
-portalocker_drop_former(struct portalocker *p)
-{
-	drop(p->former);
-}
-
-void
 portalocker_drop_all(struct portalocker *p)
 {
-	drop(p->former);
-	drop(p->seats);
+	portalocker_drop(p->former);
+	portalocker_drop(p->seats);
 	p->taken = 0;
 	p->held = p->moving = p->entering = p->looking = false;
 }
@@ -66,7 +60,7 @@ portalocker_drop_all(struct portalocker *p)
 void
 portalocker_begin_move(struct portalocker *p)
 {
-	drop(p->former);
+	portalocker_drop(p->former);
 	for (int i = 0; i < 2; i++) {
 		struct session *unused = p->former[i];
 
@@ -103,14 +97,10 @@ verify(struct portalocker *p, struct lock_outcome *out)
 {
 	const struct portalocker_round *round = &p->round;
 
-	if (!p->looking) {
-		portalocker_look(p);
-		return RESULT_PENDING;
-	}
-	if (round->others > 0 && !session_is_open(p->answers)) {
-		p->looking = false;
+	if (!p->looking)
+		return portalocker_look(p);
+	if (round->others > 0 && !session_is_open(p->answers))
 		return portalocker_await_answers(p, &out->failure);
-	}
 	if (round->holders > 0 ||
 	    (round->readers > 0 && p->mode != PORTALOCKER_SHARED))
 		return give_up(p, out, "another client holds it now");
@@ -129,10 +119,8 @@ portalocker_move(struct portalocker *p, struct lock_outcome *out)
 		return give_up(p, out,
 		    "the master changed, and the subscription could not follow "
 		    "in time");
-	if (p->taken < (p->mode == PORTALOCKER_SHARED ? 1 : 2)) {
-		portalocker_sit_down(p);
+	if (portalocker_sit_down(p))
 		return RESULT_PENDING;
-	}
 	p->entering = false;
 	return verify(p, out);
 }

@@ -76,10 +76,8 @@ enter(struct portalocker *p)
 	if (!p->entering)
 		session_close(p->answers);
 	p->entering = true;
-	if (p->taken < (p->mode == PORTALOCKER_SHARED ? 1 : 2)) {
-		portalocker_sit_down(p);
+	if (portalocker_sit_down(p))
 		return RESULT_PENDING;
-	}
 	p->entering = false;
 	p->decide_by = decide_by(p, DECIDE_INSIDE);
 	return pause(p, deadline_now() + SETTLE);
@@ -225,13 +223,9 @@ portalocker_get(struct portalocker *p, struct lock_outcome *out)
 	}
 	if (p->entering)
 		return enter(p);
-	if (!p->looking) {
-		if (now >= p->wake_at)
-			portalocker_look(p);
-		return RESULT_PENDING;
-	}
+	if (!p->looking)
+		return now >= p->wake_at ? portalocker_look(p) : RESULT_PENDING;
 	if (p->round.others > 0 && !session_is_open(p->answers)) {
-		p->looking = false;
 		p->wake_at = 0;
 		return portalocker_await_answers(p, &out->failure);
 	}

@@ -26,23 +26,27 @@ subscribe(struct portalocker *p, struct session *s, const char *channel)
 	subscription_begin(s, p->words, 1, p->call.deadline);
 }
 
-void
+bool
 portalocker_sit_down(struct portalocker *p)
 {
+	if (p->taken >= (p->mode == PORTALOCKER_SHARED ? 1 : 2))
+		return false;
 	subscribe(p, p->seats[p->taken], p->lock.want.name);
+	return true;
 }
 
 /* Another channel each time: no answer to an earlier ping will come there. */
 enum result
 portalocker_await_answers(struct portalocker *p, struct failure *f)
 {
+	p->looking = false;
 	if (portalocker_name_answers(&p->ping, p->lock.want.name) == -1)
 		return lock_fail(f, STATUS_OS, "cannot get random bytes");
 	subscribe(p, p->answers, p->ping.response);
 	return RESULT_PENDING;
 }
 
-void
+enum result
 portalocker_look(struct portalocker *p)
 {
 	bool quiet = p->taken == 0 && !session_is_open(p->answers);
@@ -61,6 +65,7 @@ portalocker_look(struct portalocker *p)
 		.script = &script_portalocker_look,
 		.nkeys = 1,
 		.argc = 2 });
+	return RESULT_PENDING;
 }
 
 bool

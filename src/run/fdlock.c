@@ -5,12 +5,17 @@
 #include <poll.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include "base/backoff.h"
 #include "base/failure.h"
+#include "base/proc.h"
+#include "base/task.h"
 #include "base/text.h"
+#include "lock/file/file_wait.h"
 #include "options/options.h"
-#include "run/descriptor/local.h"
 #include "run/job.h"
 
 /*
@@ -46,14 +51,21 @@ operation_of(const struct options *o)
 	return o->limit == 1 ? LOCK_EX : LOCK_SH;
 }
 
+/* Report that the file cannot be locked because of errno. */
+static enum result
+refuse(struct failure *f)
+{
+	return lock_fail(f, errno == EBADF ? STATUS_USAGE : STATUS_OS,
+	    "cannot lock the file on this host: %s", strerror(errno));
+}
+
 static enum result
 try_locally(const struct options *o, struct fdlock *l, struct failure *f)
 {
-	enum result result =
-	    l->emulated ? RESULT_OK : local_try(o->fd, operation_of(o), f);
-
-	l->local = result == RESULT_OK;
-	return result;
+	l->local = l->emulated || flock(o->fd, operation_of(o) | LOCK_NB) == 0;
+	if (l->local)
+		return RESULT_OK;
+	return errno == EWOULDBLOCK ? RESULT_BUSY : refuse(f);
 }
 
 /* Remove the marker of an earlier call, and wait until its keeper has ended. */
@@ -104,7 +116,7 @@ try_marking(const struct options *o, struct fdlock *l, struct failure *f)
 	if (marker_choose(&l->marker, tag_of(o)) == -1 ||
 	    marker_place(&l->marker) == -1) {
 		if (errno != EAGAIN)
-			return local_refuse(errno, f);
+			return refuse(f);
 		/*
 		 * The owner of the fcntl lock may be waiting for flock(2).  If
 		 * that is emulated, it may be our own from fdlock_fall_back().
@@ -142,6 +154,38 @@ has_other_call(const struct fdlock *l)
 	return marker_find(&l->marker, &other) != MARKER_STALE;
 }
 
+/*
+ * Only a signal interrupts flock(2), and there are no handlers, so a child
+ * waits.  The lock belongs to the description, which the child shares.  A
+ * thread (lock/file/file_wait.h) cannot be killed, and could lock the caller's
+ * description after a timeout.
+ *
+ * Returns 0, a fatal signal, or -1 (errno).  The lock may be held even after a
+ * signal.
+ */
+static int
+wait_in_child(int fd, int operation, int64_t until, struct signals *signals)
+{
+	struct pollfd child = { -1, POLLIN, 0 };
+	pid_t parent = getpid();
+	pid_t pid = task_fork(SOCK_STREAM | SOCK_CLOEXEC, &child.fd);
+	int number;
+
+	if (pid == -1)
+		return -1;
+	if (pid == 0) {
+		task_die_with(parent);
+		_exit(flock(fd, operation) == -1);
+	}
+	number = signals_sleep(signals, child.fd, until);
+	/* With SIGCHLD ignored, the pid of an ended child is free. */
+	if (poll(&child, 1, 0) == 0)
+		kill(pid, SIGKILL);
+	waitpid(pid, NULL, 0);
+	close(child.fd);
+	return number;
+}
+
 static enum result
 wait_locally(const struct options *o, struct job *job, struct failure *f)
 {
@@ -155,10 +199,10 @@ wait_locally(const struct options *o, struct job *job, struct failure *f)
 	}
 	while (result == RESULT_BUSY && deadline_now() < until) {
 		int number =
-		    local_wait(o->fd, operation_of(o), until, &job->signals);
+		    wait_in_child(o->fd, operation_of(o), until, &job->signals);
 
 		if (number == -1)
-			return local_refuse(errno, f);
+			return refuse(f);
 		job->ended_by = number;
 		job->fdlock.local = number != 0; /* it may have come just now */
 		if (number != 0)
@@ -264,7 +308,7 @@ fdlock_acquire(const struct options *o, struct job *job,
 	struct options patient;
 	enum result result;
 
-	l->emulated = local_is_emulated(o->fd);
+	l->emulated = file_wait_is_emulated(PROC_FD_PATH(o->fd));
 	result = mark(o, job, f);
 	job->outcome.holder.local = result == RESULT_BUSY;
 	/* After a downgrade, a local waiter has the lock for a moment. */

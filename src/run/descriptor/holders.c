@@ -15,7 +15,7 @@
 #include "base/message.h"
 #include "base/proc.h"
 #include "base/task.h"
-#include "run/descriptor/local.h"
+#include "lock/file/file_wait.h"
 #include "run/descriptor/marker.h"
 #include "run/descriptor/witness.h"
 #include "run/workload/tree.h"
@@ -432,7 +432,8 @@ holders_begin(struct workload *w, const char *name, bool by_path)
 {
 	struct holders *h = w->holders;
 
-	h->remote = !h->witness->deferred && local_is_emulated(h->marker->fd);
+	h->remote = !h->witness->deferred &&
+		    file_wait_is_emulated(PROC_FD_PATH(h->marker->fd));
 	h->search_from = getpid();
 	if (by_path)
 		read_path(h, h->path);

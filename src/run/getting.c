@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "run/getting.h"
 
+#include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -25,83 +26,67 @@
 /* How often we say that we wait, where no line can be kept up to date. */
 #define REPEAT_TIME (60000 * DEADLINE_MS)
 
-/* " and 2 more, 4 ahead" */
+/* "held by ops@db3 pid 4711 for 3m12s (pg_dump)", and the like. */
 static void
-describe_others(char *dst, size_t size, const struct lock_holder *r)
+describe_holder(char *dst, size_t size, const struct lock_holder *r)
 {
-	int n = 0;
-
-	if (r->known && r->also > 0)
-		n = snprintf(dst, size, " and %lld more", (long long)r->also);
-	if (r->ahead > 0)
-		snprintf(dst + n, size - (size_t)n, ", %lld ahead",
-		    (long long)r->ahead);
-}
-
-/*
- * "held by ops@db3 pid 4711 for 3m12s (pg_dump) and 2 more, 4 ahead"; of
- * another name than the first: "'b' is held by ..."
- */
-static const char *
-describe(char *dst, size_t size, const struct lock_holder *r, const char *name)
-{
-	char who[256], held[24], left[24], ahead[64] = "";
-	int n = 0;
+	char who[256], held[24], left[24];
 	int64_t age = (deadline_now() - r->learned) / DEADLINE_MS;
 	const char *what = r->owner.reason[0] != '\0' ? r->owner.reason
 						      : r->owner.command;
 
-	if (r->local) {
-		snprintf(dst, size, "its file is locked by another process on "
-		    "this host");
-		return dst;
-	}
-	describe_others(ahead, sizeof(ahead), r);
+	owner_format(who, sizeof(who), &r->owner);
+	duration_format(held, sizeof(held), r->since_ms + age);
+	duration_format(left, sizeof(left),
+	    r->ends_ms > age ? r->ends_ms - age : 0);
+	if (r->state == SNAPSHOT_FORGOTTEN)
+		snprintf(dst, size, "the server forgot who held it: free in %s",
+		    left);
+	/* Some kinds of lock tell no more than that there is one. */
+	else if (!r->known && r->token[0] != '\0')
+		snprintf(dst, size, r->ends_ms < 0 ? "held by token %s, which "
+		    "never expires (if its program is gone: netflock reset)"
+		    : "held by token %s, its lease ends in %s", r->token, left);
+	else if (!r->known)
+		snprintf(dst, size, r->state != SNAPSHOT_FREE
+		    ? "held by an unknown process" : "no holder");
+	else if (r->state == SNAPSHOT_COOLING)
+		snprintf(dst, size, "kept by --min-hold for %s more after %s "
+		    "(%s)", left, who, what);
+	else if (r->state == SNAPSHOT_GRANTED)
+		snprintf(dst, size, "just granted to %s (%s)", who, what);
+	else if (r->state == SNAPSHOT_REVOKED)
+		snprintf(dst, size, "reset, but still held by %s for %s more "
+		    "at most (%s)", who, left, what);
+	else
+		snprintf(dst, size, "held by %s for %s (%s)", who, held, what);
+}
+
+/*
+ * That, and " and 2 more, 4 ahead"; of another name than the first: "'b' is
+ * held by ..."
+ */
+static const char *
+describe(char *dst, size_t size, const struct lock_holder *r, const char *name)
+{
+	char which[208] = "", holder[640], more[32] = "", ahead[32] = "";
+
+	if (r->local)
+		return "its file is locked by another process on this host";
+	if (r->data)
+		return MESSAGE_HOLDS_DATA;
 	if (r->name != name)
-		n = snprintf(dst, size, "'%.200s'%s ", r->name,
+		snprintf(which, sizeof(which), "'%.200s'%s ", r->name,
 		    r->state == SNAPSHOT_FORGOTTEN		? ":"
 		    : r->known || r->state != SNAPSHOT_FREE ? " is"
 							    : " has");
-	dst += n;
-	size -= (size_t)n;
-	duration_format(left, sizeof(left),
-	    r->ends_ms > age ? r->ends_ms - age : 0);
-	if (r->state == SNAPSHOT_FORGOTTEN) {
-		snprintf(dst, size, "the server forgot who held it: free in "
-		    "%s%s", left, ahead);
-		return dst - n;
-	}
-	if (!r->known) {
-		/* Some kinds of lock tell no more than that there is one. */
-		if (r->data)
-			snprintf(dst, size, MESSAGE_HOLDS_DATA);
-		else if (r->token[0] != '\0')
-			snprintf(dst, size, "held by token %s, %s%s%s",
-			    r->token, r->ends_ms < 0 ? "which never expires "
-			    "(if its program is gone: netflock reset)"
-			    : "its lease ends in ", r->ends_ms < 0 ? "" : left,
-			    ahead);
-		else
-			snprintf(dst, size, "%s%s", r->state != SNAPSHOT_FREE
-			    ? "held by an unknown "
-			    "process" : "no holder", ahead);
-		return dst - n;
-	}
-	owner_format(who, sizeof(who), &r->owner);
-	duration_format(held, sizeof(held), r->since_ms + age);
-	if (r->state == SNAPSHOT_COOLING)
-		snprintf(dst, size, "kept by --min-hold for %s more after %s "
-		    "(%s)%s", left, who, what, ahead);
-	else if (r->state == SNAPSHOT_GRANTED)
-		snprintf(dst, size, "just granted to %s (%s)%s", who, what,
-		    ahead);
-	else if (r->state == SNAPSHOT_REVOKED)
-		snprintf(dst, size, "reset, but still held by %s for %s more "
-		    "at most (%s)%s", who, left, what, ahead);
-	else
-		snprintf(dst, size, "held by %s for %s (%s)%s", who, held,
-		    what, ahead);
-	return dst - n;
+	describe_holder(holder, sizeof(holder), r);
+	if (r->known && r->also > 0)
+		snprintf(more, sizeof(more), " and %" PRId64 " more", r->also);
+	if (r->ahead > 0)
+		snprintf(ahead, sizeof(ahead), ", %" PRId64 " ahead", r->ahead);
+	snprintf(dst, size, "%s%s%s%s", which, holder, more, ahead);
+	return dst;
 }
 
 /* What is said while we wait. */
@@ -162,8 +147,7 @@ draw(const struct lock *lock, struct lock_holder r)
 	char who[960], ahead[40] = "", text[1600];
 
 	if (r.ahead > 0)
-		snprintf(ahead, sizeof(ahead), ", %lld ahead",
-		    (long long)r.ahead);
+		snprintf(ahead, sizeof(ahead), ", %" PRId64 " ahead", r.ahead);
 	r.ahead = 0;
 	r.since_ms -= (r.since_ms + age) % 1000;
 	if (r.ends_ms > age)
@@ -263,16 +247,16 @@ static void
 say_given_up(const struct options *o, const struct job *job, enum result result,
     int status)
 {
-	const struct lock *lock = job->lock;
 	const struct lock_holder *h = &job->outcome.holder;
-	char rival[960], wait[24], text[1100];
+	char buffer[960], wait[24], text[1100];
+	const char *rival;
 
 	/* With -E 0 this is no news, unless all is to be told. */
 	if ((status == 0 || is_scheduled_skip(o, result)) && !message_verbose())
 		return;
 	if (o->flock.called && result == RESULT_BUSY)
 		return;
-	describe(rival, sizeof(rival), h, lock->want.name);
+	rival = describe(buffer, sizeof(buffer), h, job->lock->want.name);
 	if (result == RESULT_NEEDLESS && o->schedule != NULL)
 		snprintf(text, sizeof(text), "skipped: %s",
 		    job->outcome.failure.text);

@@ -58,11 +58,8 @@ take_options(struct job *job, const struct options *o)
 static int64_t
 clocks_forward(int64_t period_ms)
 {
-	int64_t most = period_ms / 5 * 2;
-
-	if (period_ms < 3 * HOUR_MS)
-		return 0;
-	return most < 4 * HOUR_MS ? most : 4 * HOUR_MS;
+	return period_ms < 3 * HOUR_MS
+	    ? 0 : deadline_min(period_ms / 5 * 2, 4 * HOUR_MS);
 }
 
 int64_t

@@ -567,7 +567,7 @@ MUTANTS = [
 # What has a second line of defence needs a second wound: by the name above.
 NO_DEADLINE = ("run/supervise/plan.c", "keeper_overdue_at", "if (s->policy->warn_only ||", "if (true ||")
 AND = {
-    "descriptor: without inotify nobody looks for the close": ("run/workload/survey.c", "survey_run", "s->at = now +", "s->at = now + 60 * APART_MOST +"),
+    "descriptor: without inotify nobody looks for the close": ("run/workload/workload.c", "workload_survey", "s->at = now +", "s->at = now + 60 * APART_MOST +"),
     "a keeper that is stopped again is left alone": NO_DEADLINE,
     "the thread that renews keeps the deadline, and hangs with its request": NO_DEADLINE,
     "a subscription that was ended is taken again": ("lock/portalocker/portalocker.c", "lose", "p->held = p->entering = false", "p->entering = false"),

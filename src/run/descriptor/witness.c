@@ -13,6 +13,7 @@
 
 #include "base/deadline.h"
 #include "base/proc.h"
+#include "run/workload/descriptors.h"
 
 /*
  * The states of a description, for all that have it.  They are stored as its
@@ -76,13 +77,6 @@ borrow(struct witness *w)
 	return fd;
 }
 
-static void
-put_back(int fd)
-{
-	if (fd != -1)
-		close(fd);
-}
-
 /*
  * The line names the file, and the process that took the lock.  In a container
  * that is 0 once it has ended, and then other readers can have the same line.
@@ -98,7 +92,7 @@ witness_load(struct witness *w)
 	if (!w->deferred)
 		return false;
 	proc_read(PROC_PATH("self/fdinfo/%d", fd), text, sizeof(text));
-	put_back(fd);
+	descriptors_close(&fd);
 	line = strstr(text, " FLOCK ");
 	if (line == NULL || strstr(line, " READ 0 ") != NULL)
 		line = "";
@@ -117,8 +111,7 @@ witness_is_in(const struct witness *w, int likely_fd, pid_t pid)
 static void
 forget(struct witness *w)
 {
-	if (w->process.pidfd != -1)
-		close(w->process.pidfd);
+	descriptors_close(&w->process.pidfd);
 	w->process = (struct observer){ .pidfd = -1 };
 }
 
@@ -205,7 +198,7 @@ give_up(struct witness *w)
 
 	transfer(w->socket, &received, 0);
 	fcntl(received, F_SETSIG, 0);
-	put_back(received);
+	descriptors_close(&received);
 	w->deferred = false;
 	forget(w);
 }
@@ -228,7 +221,7 @@ is_requested(struct witness *w)
 	int fd = borrow(w);
 	bool requested = fcntl(fd, F_GETSIG) == REQUESTED;
 
-	put_back(fd);
+	descriptors_close(&fd);
 	return requested;
 }
 
@@ -242,7 +235,7 @@ place(struct witness *w, struct marker marker)
 	placed = marker_place(&marker) == 0;
 	if (!placed)
 		fcntl(marker.fd, F_SETSIG, DEFERRED);
-	put_back(marker.fd);
+	descriptors_close(&marker.fd);
 	return placed;
 }
 

@@ -49,14 +49,12 @@ fork_keeper(struct front *front)
 	/* In the background there is no shell that could stop us. */
 	if (l->plan.policy->foreground && signals_wake_by(&life) == -1)
 		return -1;
-	if (l->channel != -1)
-		close(l->channel);
+	descriptors_close(&l->channel);
 	pid = task_fork(
 	    SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, &l->channel);
 	if (pid == 0)
 		keeper_main(&l->job, l->channel);
-	if (life != -1)
-		close(life);
+	descriptors_close(&life);
 	if (pid == -1)
 		return -1;
 	front->keeper = pid;

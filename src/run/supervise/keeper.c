@@ -20,7 +20,6 @@
 #include "run/workload/scheduling.h"
 #include "run/workload/script.h"
 #include "run/workload/signals.h"
-#include "run/workload/survey.h"
 #include "run/workload/workload.h"
 
 /* How often we look for processes whose end causes no event. */
@@ -29,7 +28,7 @@
 struct keeper {
 	struct loop loop;
 	int pings; /* in the background (ping.h); or -1 */
-	struct survey survey;
+	struct workload_survey survey;
 	bool unkillable; /* the user knows that a process cannot be signalled */
 };
 
@@ -44,14 +43,6 @@ say(struct loop *l, enum message_event event, const char *text)
 	       send(l->channel, &m,
 		   offsetof(struct page_message, text) + (size_t)n + 1,
 		   MSG_NOSIGNAL | MSG_DONTWAIT) != -1;
-}
-
-static void
-close_fd(int *fd)
-{
-	if (*fd != -1)
-		close(*fd);
-	*fd = -1;
 }
 
 /*
@@ -128,7 +119,7 @@ receive_signals(struct loop *l)
 	}
 	if (n == -1 && (errno == EAGAIN || errno == EINTR))
 		return;
-	close_fd(&l->channel);
+	descriptors_close(&l->channel);
 	loop_feed(l, (struct plan_event){ .kind = PLAN_ON_FRONT_GONE });
 }
 
@@ -159,7 +150,7 @@ survey(struct keeper *k)
 {
 	struct loop *l = &k->loop;
 
-	survey_run(&k->survey, l->job.work, &l->job.page->lease);
+	workload_survey(l->job.work, &k->survey, &l->job.page->lease);
 	if (l->job.work->denied == 0 || k->unkillable ||
 	    l->plan.policy->warn_only)
 		return;
@@ -190,7 +181,7 @@ receive(struct loop *l)
 	/* This ping came before reap(), which found no end. */
 	if (l->fds[LOOP_PINGS].revents != 0 && l->plan.stage < PLAN_KILLING &&
 	    !ping_answer(k->pings))
-		close_fd(&k->pings);
+		descriptors_close(&k->pings);
 }
 
 static int64_t
@@ -232,7 +223,7 @@ static void
 act(struct loop *l, struct plan_event *reply)
 {
 	if (l->plan.stage > PLAN_OFFERED)
-		close_fd(&l->job.link);
+		descriptors_close(&l->job.link);
 	if (l->actions.todo & PLAN_ANNOUNCE)
 		announce(l);
 	if (l->actions.todo & PLAN_SYNC) {
@@ -321,11 +312,11 @@ keeper_main(const struct loop_job *job, int channel)
 	if (start(&k, &event.began) == -1)
 		event = (struct plan_event){ .kind = PLAN_ON_NOT_STARTED,
 			.number = job->page->failure.status };
-	k.survey =
-	    (struct survey){ event.began, deadline_now() + PLAN_WARM_UP };
+	k.survey.began = event.began;
+	k.survey.at = deadline_now() + PLAN_WARM_UP;
 	loop_feed(&k.loop, event);
 	loop_run(&k.loop);
-	close_fd(&k.pings);
+	descriptors_close(&k.pings);
 	if (!k.loop.plan.policy->foreground) {
 		/* A client that has pinged need not wait for our exit. */
 		scheduling_yield();

@@ -13,6 +13,7 @@
 #include "base/deadline.h"
 #include "base/failure.h"
 #include "base/mask.h"
+#include "base/number.h"
 #include "base/search.h"
 #include "base/task.h"
 #include "run/workload/scheduling.h"
@@ -97,16 +98,9 @@ send_all(pid_t pid, uint64_t signals)
 static void
 put_pid(char *entry, pid_t pid)
 {
-	char digits[COMMAND_PID_SIZE];
-	size_t n = 0;
+	char *digits = strchr(entry, '=') + 1;
 
-	for (; pid > 0; pid /= 10)
-		digits[n++] = (char)('0' + pid % 10);
-	while (*entry++ != '=')
-		;
-	while (n > 0)
-		*entry++ = digits[--n];
-	*entry = '\0';
+	digits[number_format(digits, (uint64_t)pid)] = '\0';
 }
 
 /*

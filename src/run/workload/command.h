@@ -18,7 +18,7 @@ struct workload;
 struct workload_kind;
 
 /* Room behind the "=" of an entry that is given the command's pid. */
-#define COMMAND_PID_SIZE 12
+#define COMMAND_PID_SIZE 20
 
 struct command {
 	char *const *argv;

@@ -18,6 +18,14 @@
 #define GAP 64
 
 void
+descriptors_close(int *fd)
+{
+	if (*fd != -1)
+		close(*fd);
+	*fd = -1;
+}
+
+void
 descriptors_null(int count)
 {
 	int fd = open("/dev/null", O_RDWR | O_CLOEXEC);

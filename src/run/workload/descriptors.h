@@ -8,6 +8,8 @@
 
 #include <stddef.h>
 
+/* Close *FD unless it is -1, and set it to -1. */
+void descriptors_close(int *fd);
 /* Put the first COUNT on /dev/null; close them if that cannot be opened. */
 void descriptors_null(int count);
 /* Close all of them above 2. */

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/proc.h"
+#include "run/workload/descriptors.h"
 
 /*
  * A walk needs two at the same time, for a directory and a file in it.  As many
@@ -40,11 +41,8 @@ tree_reserve(void)
 void
 tree_spend(void)
 {
-	for (int i = 0; i < SPARES; i++) {
-		if (spares[i] != -1)
-			close(spares[i]);
-		spares[i] = -1;
-	}
+	for (int i = 0; i < SPARES; i++)
+		descriptors_close(&spares[i]);
 }
 
 /* Whether ERROR leaves open if the process has ended, or hides from us. */

@@ -52,7 +52,7 @@ collect_votes(struct quorum *q, int interrupt_fd)
 		if (!quorum_must_wait(q, GRACE))
 			return true;
 		wake_at = q->patience;
-		count = quorum_watch(q, fds, &wake_at);
+		count = quorum_watch(q, false, fds, &wake_at);
 		if (deadline_poll(fds, count, interrupt_fd, wake_at) == -1)
 			return false;
 	}

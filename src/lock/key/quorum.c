@@ -620,9 +620,8 @@ watch(const struct lock *lock, struct pollfd *fds, int64_t *wake_at)
 			   : p->overtime != 0 ? p->overtime
 					      : p->nodes.patience;
 	count = quorum_ear_watch(&p->ear, !p->active, fds, wake_at);
-	if (!p->active && is_kept(p))
-		count += quorum_repair_watch(&p->nodes, fds + count, wake_at);
-	return count + quorum_watch(&p->nodes, fds + count, wake_at);
+	return count + quorum_watch(&p->nodes, !p->active && is_kept(p),
+	    fds + count, wake_at);
 }
 
 const struct lock_backend lock_quorum = {

@@ -91,8 +91,9 @@ bool quorum_advance(struct quorum *q, struct quorum_node *n);
  * answered, the others get twice as long as that took, plus GRACE.
  */
 bool quorum_must_wait(struct quorum *q, int64_t grace);
-/* What to poll(2) for: as a backend's watch(). */
-int quorum_watch(const struct quorum *q, struct pollfd *fds, int64_t *wake_at);
+/* What to poll(2) for: as a backend's watch().  REPAIRS: on idle nodes, too. */
+int quorum_watch(const struct quorum *q, bool repairs, struct pollfd *fds,
+    int64_t *wake_at);
 
 int quorum_count(const struct quorum *q, enum quorum_vote vote);
 /* Whether COUNT nodes leave no majority for the rest. */
@@ -143,7 +144,7 @@ void quorum_ear_drop(struct quorum_ear *e);
  * may lack the key (rules.md: a restart is repaired).
  *
  * Steps of use: quorum_repair_step() for each node after quorum_advance(), and
- * again after each probe that was sent; poll for quorum_repair_watch().
+ * again after each probe that was sent; poll for quorum_watch() with REPAIRS.
  */
 enum quorum_need {
 	QUORUM_NEEDS_NOTHING,
@@ -152,9 +153,6 @@ enum quorum_need {
 };
 
 enum quorum_need quorum_repair_step(struct quorum_node *n);
-/* What to poll(2) for on the nodes that quorum_watch() leaves out. */
-int quorum_repair_watch(
-    const struct quorum *q, struct pollfd *fds, int64_t *wake_at);
 /* Whether N refuses, never had the key, or has lacked it for QUIET ns. */
 bool quorum_repair_is_overdue(const struct quorum_node *n, int64_t quiet);
 

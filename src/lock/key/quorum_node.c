@@ -210,15 +210,19 @@ quorum_must_wait(struct quorum *q, int64_t grace)
 }
 
 int
-quorum_watch(const struct quorum *q, struct pollfd *fds, int64_t *wake_at)
+quorum_watch(const struct quorum *q, bool repairs, struct pollfd *fds,
+    int64_t *wake_at)
 {
 	int count = 0;
 
 	for (const struct quorum_node *n = q->all; n < q->all + q->count; n++) {
 		*wake_at = deadline_min(*wake_at, overtake_at(q, n));
-		if (n->client.busy)
+		if (n->client.busy ||
+		    (repairs && n->repair.state == REPAIR_HEALTHY))
 			*wake_at = deadline_min(*wake_at,
 			    session_watch(n->client.session, &fds[count++]));
+		else if (repairs && n->repair.state == REPAIR_SCHEDULED)
+			*wake_at = deadline_min(*wake_at, n->repair.probe_at);
 	}
 	return count;
 }

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "lock/key/quorum.h"
 
-#include <poll.h>
-
 /*
  * A server is probed after 1 % of the time that it has been missing, within
  * these limits: a restart is noticed at once, and a long outage costs little.
@@ -47,24 +45,6 @@ quorum_repair_step(struct quorum_node *n)
 		return QUORUM_NEEDS_PROBE;
 	}
 	return forgot ? QUORUM_NEEDS_KEY : QUORUM_NEEDS_NOTHING;
-}
-
-int
-quorum_repair_watch(
-    const struct quorum *q, struct pollfd *fds, int64_t *wake_at)
-{
-	int count = 0;
-
-	for (const struct quorum_node *n = q->all; n < q->all + q->count; n++) {
-		if (n->client.busy)
-			continue;
-		if (n->repair.state == REPAIR_SCHEDULED)
-			*wake_at = deadline_min(*wake_at, n->repair.probe_at);
-		else if (n->repair.state == REPAIR_HEALTHY)
-			*wake_at = deadline_min(*wake_at,
-			    session_watch(n->client.session, &fds[count++]));
-	}
-	return count;
 }
 
 bool

@@ -306,8 +306,7 @@ end_client(struct operator *a, const struct client *c, int64_t *count,
 
 	snprintf(number, sizeof(number), "%" PRId64, c->number);
 	result = walk_call(a, &q, &r, f);
-	if (result == RESULT_OK)
-		*count += reply_integer(r, 0);
+	*count += reply_integer(r, 0);
 	reply_free(r);
 	return result;
 }

@@ -2,7 +2,6 @@
 /* Getting a lock: attempts, the queue, and when to give up. */
 #include "base/backoff.h"
 #include "base/failure.h"
-#include "base/status.h"
 #include "lock/backend.h"
 #include "redis/topology/failover.h"
 #include "redis/session/proxy.h"

@@ -9,11 +9,7 @@
 #include <string.h>
 
 #include "base/backoff.h"
-#include "base/failure.h"
-#include "base/status.h"
-#include "base/text.h"
 #include "lock/backend.h"
-#include "redis/session/session.h"
 
 /* Begin an attempt.  Returns 0, or -1 (errno). */
 static int

@@ -7,7 +7,6 @@
 #include "base/deadline.h"
 #include "base/failure.h"
 #include "base/seen.h"
-#include "base/status.h"
 #include "lock/backend.h"
 #include "redis/topology/nodes.h"
 #include "redis/session/session.h"

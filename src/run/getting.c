@@ -4,7 +4,6 @@
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
 #include <sys/wait.h>
@@ -12,9 +11,7 @@
 
 #include "base/ancestry.h"
 #include "base/duration.h"
-#include "base/failure.h"
 #include "base/message.h"
-#include "base/status.h"
 #include "lock/backend.h"
 #include "options/options.h"
 #include "run/job.h"

@@ -8,7 +8,6 @@
 
 #include "lock/lock.h"
 
-struct failure;
 struct job;
 struct options;
 

@@ -3,17 +3,11 @@
 
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "base/failure.h"
-#include "base/status.h"
 #include "lock/backend.h"
-#include "lock/lock.h"
 #include "options/options.h"
-#include "redis/session/session.h"
-#include "run/workload/command.h"
 #include "run/descriptor/holders.h"
 #include "run/notify.h"
 #include "run/supervise/ping.h"

@@ -25,7 +25,6 @@
 #include "run/workload/signals.h"
 #include "run/workload/workload.h"
 
-struct failure;
 struct front_result;
 struct options;
 struct page;

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* The hand-over of a job whose lock is held to the supervisor. */
 #include <errno.h>
-#include <signal.h>
 #include <string.h>
 
 #include "lock/backend.h"

@@ -3,14 +3,10 @@
 
 #include <stdio.h>
 
-#include "base/failure.h"
 #include "base/message.h"
 #include "base/span.h"
-#include "base/status.h"
 #include "lock/operator.h"
-#include "lock/snapshot.h"
 #include "options/options.h"
-#include "redis/session/session.h"
 #include "run/job.h"
 
 #define WAITERS_SEEN 100

@@ -9,7 +9,6 @@
 
 #include "lock/lock.h"
 
-struct failure;
 struct job;
 struct options;
 

@@ -9,13 +9,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/failure.h"
 #include "base/json.h"
 #include "base/signal_names.h"
-#include "base/status.h"
-#include "base/text.h"
-#include "base/token.h"
-#include "lock/lock.h"
 #include "run/supervise/front.h"
 #include "run/job.h"
 #include "run/workload/descriptors.h"

@@ -15,7 +15,6 @@
 
 #include "lock/lock.h"
 
-struct failure;
 struct front_result;
 struct job;
 

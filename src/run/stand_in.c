@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "run/stand_in.h"
 
-#include <errno.h>
 #include <poll.h>
-#include <signal.h>
 #include <stdbool.h>
 #include <sys/wait.h>
 #include <unistd.h>

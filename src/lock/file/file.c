@@ -8,16 +8,13 @@
  */
 #include <errno.h>
 #include <poll.h>
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/file.h>
 #include <unistd.h>
 
 #include "base/ancestry.h"
 #include "base/failure.h"
 #include "base/message.h"
-#include "base/status.h"
 #include "lock/backend.h"
 #include "lock/file/file_holder.h"
 #include "lock/file/file_name.h"

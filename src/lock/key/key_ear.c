@@ -2,7 +2,6 @@
 #include "lock/key/key_ear.h"
 
 #include <inttypes.h>
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 

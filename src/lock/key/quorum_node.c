@@ -2,7 +2,6 @@
 #include <poll.h>
 #include <string.h>
 
-#include "base/text.h"
 #include "lock/key/quorum.h"
 #include "redis/url/url.h"
 

@@ -9,7 +9,6 @@
 
 #include "base/failure.h"
 #include "base/limits.h"
-#include "base/status.h"
 #include "lock/native/migrate.h"
 #include "lock/native/netflock.h"
 #include "lock/native/netflock_snapshot.h"

@@ -4,9 +4,6 @@
 #include <poll.h>
 #include <stdio.h>
 
-#include "base/failure.h"
-#include "base/status.h"
-
 /* The name becomes part of a connection's, too. */
 static const char *
 portalocker_unfit(const char *name)

@@ -6,8 +6,6 @@
  * before HOLD_OFF has passed.  Where the time of the promotion is unknown
  * nobody holds off, so the holder is always too late.
  */
-#include "base/failure.h"
-#include "base/status.h"
 #include "lock/portalocker/portalocker.h"
 
 /* A renewal interval, and as much again to ask the Sentinels and subscribe. */

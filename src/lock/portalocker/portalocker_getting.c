@@ -3,10 +3,7 @@
  * Getting the lock: look from outside, and when nobody is in the way subscribe,
  * say that we have it, and look again (rules.md: say it, then look).
  */
-#include <stdio.h>
 
-#include "base/failure.h"
-#include "base/status.h"
 #include "lock/portalocker/portalocker.h"
 
 /* From outside. */

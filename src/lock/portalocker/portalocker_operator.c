@@ -8,12 +8,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/failure.h"
 #include "base/number.h"
 #include "base/seen.h"
-#include "base/status.h"
 #include "lock/portalocker/portalocker.h"
-#include "lock/snapshot.h"
 #include "lock/walk.h"
 
 /* Who has not answered by then is told of as such. */

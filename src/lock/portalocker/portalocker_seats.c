@@ -3,10 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/failure.h"
-#include "base/status.h"
 #include "lock/portalocker/portalocker.h"
-#include "redis/session/subscription.h"
 #include "redis/url/url.h"
 
 static void

@@ -20,7 +20,6 @@
 #define HOLDERS_H
 
 #include <stdbool.h>
-#include <sys/types.h>
 
 struct failure;
 struct marker;

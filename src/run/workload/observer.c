@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "run/workload/observer.h"
 
-#include <signal.h>
-#include <stdint.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/syscall.h>

@@ -9,7 +9,6 @@
 
 #include "base/deadline.h"
 #include "base/proc.h"
-#include "run/workload/tree.h"
 
 /* How often we walk, at most, until all can be seen. */
 #define WALKS 5

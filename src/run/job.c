@@ -8,6 +8,7 @@
 
 #include "lock/backend.h"
 #include "options/options.h"
+#include "redis/session/session.h"
 #include "run/descriptor/holders.h"
 #include "run/notify.h"
 #include "run/supervise/ping.h"

@@ -110,21 +110,17 @@ stop(const struct file_holder *h, struct operator_removal *removal,
 	if (removal->now)
 		return lock_fail(f, STATUS_USAGE, "--now is not possible with "
 		    "--url file: the lock is free when its command has ended");
-	if (!h->ours) {
-		failure_set(f, STATUS_UNAVAILABLE, "held by %s (%s), which is "
-		    "not netflock: stop it yourself",
-		    owner_format(who, sizeof(who), &h->owner),
-		    h->gone ? "exited; its children have the lock"
-			    : h->owner.command);
-		return RESULT_BUSY;
-	}
+	owner_format(who, sizeof(who), &h->owner);
+	if (!h->ours)
+		return lock_fail_as(RESULT_BUSY, f, STATUS_UNAVAILABLE,
+		    "held by %s (%s), which is not netflock: stop it yourself",
+		    who, h->gone ? "exited; its children have the lock"
+				 : h->owner.command);
 	if (removal->dry)
 		return RESULT_OK;
-	if (sigqueue(h->pid, SIGTERM, SIGNAL_RESET) == -1 && errno != ESRCH) {
-		failure_set(f, STATUS_REFUSED, "cannot signal %s: %s",
-		    owner_format(who, sizeof(who), &h->owner), strerror(errno));
-		return RESULT_BUSY;
-	}
+	if (sigqueue(h->pid, SIGTERM, SIGNAL_RESET) == -1 && errno != ESRCH)
+		return lock_fail_as(RESULT_BUSY, f, STATUS_REFUSED,
+		    "cannot signal %s: %s", who, strerror(errno));
 	removal->count++;
 	return RESULT_OK;
 }

@@ -229,12 +229,11 @@ lost(struct key_lock *p, enum key_verdict verdict, struct lock_outcome *out)
 
 	p->held = p->granted = false;
 	out->loss = released ? LOCK_LOSS_RELEASED : LOCK_LOSS_GONE;
-	failure_set(&out->failure, STATUS_LOST,
+	return lock_fail_as(RESULT_LOST, &out->failure, STATUS_LOST,
 	    released ? "it was released"
 	    : verdict == KEY_TAKEN
 		? "another client holds it now"
 		: "the server no longer has it (deleted or expired)");
-	return RESULT_LOST;
 }
 
 static enum result
@@ -286,9 +285,8 @@ confirmed(struct key_lock *p, int64_t left_ms, struct lock_outcome *out)
 	    deadline_after_ms(out->server_left_ms) >= lock->lease_end)
 		return RESULT_OK;
 	/* This failure makes the caller renew at once. */
-	failure_set(
-	    &out->failure, STATUS_UNAVAILABLE, "its lease was shortened");
-	return RESULT_BROKEN;
+	return lock_fail_as(RESULT_BROKEN, &out->failure, STATUS_UNAVAILABLE,
+	    "its lease was shortened");
 }
 
 static enum result
@@ -328,11 +326,9 @@ receive_notifications(struct key_lock *p, struct lock_outcome *out)
 		return lost(p, KEY_FREE, out);
 	if (heard == RESULT_BROKEN || !session_check(p->client.session) ||
 	    (listens && !p->ear.denied && !key_ear_hears(&p->ear)) ||
-	    (has_keeper(p) && releases == -1)) {
-		failure_set(&out->failure, STATUS_UNAVAILABLE,
-		    "the server closed the connection");
-		return RESULT_BROKEN;
-	}
+	    (has_keeper(p) && releases == -1))
+		return lock_fail_as(RESULT_BROKEN, &out->failure,
+		    STATUS_UNAVAILABLE, "the server closed the connection");
 	if (!listens) {
 		if (heard == RESULT_GRANTED)
 			key_wait_notified(&p->wait);

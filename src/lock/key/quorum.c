@@ -491,12 +491,11 @@ confirm(struct quorum_lock *p, struct lock_outcome *out)
 		return RESULT_OK;
 	if (quorum_blocks(&p->nodes, other + count(p, QUORUM_GONE))) {
 		p->held = false;
-		failure_set(&out->failure, STATUS_LOST,
+		return lock_fail_as(RESULT_LOST, &out->failure, STATUS_LOST,
 		    quorum_blocks(&p->nodes, other)
 			? "another client holds it now"
 			: "a majority of the servers no longer has it (deleted "
 			  "or expired)");
-		return RESULT_LOST;
 	}
 	if (count(p, QUORUM_SILENT) > 0 && deadline_now() < p->call.deadline)
 		return RESULT_PENDING;

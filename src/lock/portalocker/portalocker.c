@@ -134,9 +134,8 @@ lost(struct portalocker *p, struct lock_outcome *out)
 {
 	out->loss = p->returned ? LOCK_LOSS_RELEASED
 	    : p->revoked	? LOCK_LOSS_RESET : LOCK_LOSS_GONE;
-	failure_set(&out->failure, STATUS_LOST,
+	return lock_fail_as(RESULT_LOST, &out->failure, STATUS_LOST,
 	    "the server ended the subscription");
-	return RESULT_LOST;
 }
 
 static enum result
@@ -208,9 +207,8 @@ renew(struct portalocker *p, struct lock_outcome *out)
 	p->wake_at = p->call.deadline;
 	if (deadline_now() < p->call.deadline)
 		return RESULT_PENDING;
-	failure_set(&out->failure, STATUS_UNAVAILABLE,
+	return lock_fail_as(RESULT_TIMEOUT, &out->failure, STATUS_UNAVAILABLE,
 	    "the subscription did not receive its test message");
-	return RESULT_TIMEOUT;
 }
 
 static enum result

@@ -93,11 +93,10 @@ hold_off(struct portalocker *p, struct lock_outcome *out)
 	portalocker_drop_all(p);
 	if (p->call.operation != LOCK_TRY)
 		return busy(p, out);
-	if (until > p->call.deadline - ASK_LEAST) {
-		failure_set(&out->failure, STATUS_UNAVAILABLE,
+	if (until > p->call.deadline - ASK_LEAST)
+		return lock_fail_as(RESULT_RETRY, &out->failure,
+		    STATUS_UNAVAILABLE,
 		    "the master has just changed, and a holder may still follow");
-		return RESULT_RETRY;
-	}
 	p->decide_by = deadline_min(
 	    p->call.deadline - ASK_LEAST, until + DECIDE_OUTSIDE);
 	return pause(p, until);
@@ -170,11 +169,10 @@ decide(struct portalocker *p, struct lock_outcome *out)
 	p->looking = false;
 	if (p->taken > 0 && p->round.answers < p->round.others)
 		session_close(p->answers); /* the rest may come later */
-	if (!portalocker_is_alive(p)) {
-		failure_set(&out->failure, STATUS_UNAVAILABLE,
+	if (!portalocker_is_alive(p))
+		return lock_fail_as(RESULT_BROKEN, &out->failure,
+		    STATUS_UNAVAILABLE,
 		    "the subscription did not receive its test message");
-		return RESULT_BROKEN;
-	}
 	if (p->round.holder.known &&
 	    lock_is_ancestor(&p->lock, p->round.holder.id)) {
 		busy(p, out);

@@ -218,11 +218,10 @@ portalocker_hear(struct portalocker *p, struct failure *f)
 	if (deadline_now() >= p->call.deadline)
 		return RESULT_OK;
 	for (int i = 0; i < p->taken; i++) {
-		if (receive(p, i) == -1) {
-			failure_set(f, STATUS_UNAVAILABLE,
+		if (receive(p, i) == -1)
+			return lock_fail_as(RESULT_BROKEN, f,
+			    STATUS_UNAVAILABLE,
 			    "the server ended the subscription");
-			return RESULT_BROKEN;
-		}
 		if (p->asked != NULL)
 			return RESULT_PENDING;
 	}

@@ -10,7 +10,6 @@
  *     netflock_snapshot.c  what "inspect" answers, as a snapshot
  *     migrate.c            requests for locks in format 1
  *     split.c              renewals in a half-moved slot of a cluster
- *     summary.c            the last success, failure and skip of a job
  *     claim.c              the schedule of a job, and its claimed due times
  *     record.c             the text of a lock, of a waiter, of a run
  *

@@ -133,6 +133,16 @@ skip() {
 	wait_for 'db3 ends'
 }
 
+once_per_due_time() {
+	title 'With --schedule, a job starts once for each due time, however late another host calls.'
+	show "netflock --schedule '15 3 * * *' nightly -- ./job.sh early 0"
+	"$netflock" --schedule '15 3 * * *' nightly -- ./job.sh early 0
+	wait_for 'early ends'
+	show "netflock -v --schedule '15 3 * * *' nightly -- ./job.sh late 0"
+	try -v --schedule '15 3 * * *' nightly -- ./job.sh late 0
+	tell
+}
+
 kill_holder() {
 	title 'Somebody kills netflock itself with -9. Its command is killed too, and the next job runs at once.'
 	begin db4 60
@@ -183,6 +193,7 @@ start_server
 echo "A private server listens on $dir/s. 'job.sh NAME N' works for N seconds."
 take_turns
 skip
+once_per_due_time
 kill_holder
 look_and_reset
 pass_through

@@ -36,6 +36,7 @@ setup() { common_setup && examples_setup && $R FLUSHALL; }
 	sh -n "$HERE/bootstrap.sh"
 	run --separate-stderr sh "$HERE/contrib/demo.sh" 3>&- 4>&-
 	assert_status 0
+	assert_equal "$(grep -oE '(early|late) begins' <<<"$output")" 'early begins'
 }
 
 @test "install: all goes where it says, and away again" {

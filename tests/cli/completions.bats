@@ -43,6 +43,18 @@ TIMES='500ms 2s 10s 30s 5m 1h'
 }
 
 # bats test_tags=long
+@test "the options for schedules and output, and their values" {
+	offers 'netflock --sched' --schedule
+	offers 'netflock --attem' --attempts
+	offers 'netflock --grace 5' $UNITS
+	offers 'netflock --keep-output ' 0 4k 64k
+	offers 'netflock status --chec' --check
+	offers 'netflock history --outp' --output
+	offers 'netflock reset --reti' --retire
+	in_every_shell
+}
+
+# bats test_tags=long
 @test "values: signals, what to do, statuses" {
 	offers 'netflock --signal U' USR1 USR2
 	offers 'netflock --signal SIGU' SIGUSR1 SIGUSR2

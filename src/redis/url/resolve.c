@@ -25,22 +25,6 @@ struct answer {
 
 _Static_assert(sizeof(struct answer) <= 4096, "answer exceeds PIPE_BUF");
 
-static void
-list_fill(struct resolve_list *list, const struct addrinfo *found)
-{
-	list->count = 0;
-	for (; found != NULL && list->count < RESOLVE_MAX;
-	     found = found->ai_next) {
-		struct resolve_address *a = &list->at[list->count];
-
-		if (found->ai_addrlen > sizeof(a->u))
-			continue;
-		memcpy(&a->u, found->ai_addr, found->ai_addrlen);
-		a->len = found->ai_addrlen;
-		list->count++;
-	}
-}
-
 static int
 look_up(const struct url *url, int flags, struct resolve_list *list)
 {
@@ -52,7 +36,14 @@ look_up(const struct url *url, int flags, struct resolve_list *list)
 
 	if (error != 0)
 		return error;
-	list_fill(list, found);
+	list->count = 0;
+	for (const struct addrinfo *a = found;
+	     a != NULL && list->count < RESOLVE_MAX; a = a->ai_next) {
+		if (a->ai_addrlen > sizeof(list->at[0].u))
+			continue;
+		memcpy(&list->at[list->count].u, a->ai_addr, a->ai_addrlen);
+		list->at[list->count++].len = a->ai_addrlen;
+	}
 	freeaddrinfo(found);
 	return list->count > 0 ? 0 : EAI_NONAME;
 }
@@ -92,24 +83,18 @@ look_up_at_once(const struct url *url, struct resolve_list *list)
 	return look_up(url, AI_NUMERICHOST, list) == 0;
 }
 
-/*
- * fork(2) whose child ends without SIGCHLD: that signal would look like an
- * interrupt to whoever watches a signalfd.  All arguments are zero, so their
- * order, which differs between architectures, does not matter.
- */
-static pid_t
-silent_fork(void)
-{
-	return (pid_t)syscall(SYS_clone, 0L, 0L, 0L, 0L, 0L);
-}
-
 /* Closes OUT on success.  Returns 0 or errno. */
 static int
 start_process(const struct url *url, int out, pid_t *pid)
 {
 	pid_t self = getpid();
 
-	*pid = silent_fork();
+	/*
+	 * fork(2) whose child ends without SIGCHLD: that signal would look like
+	 * an interrupt to whoever watches a signalfd.  All arguments are zero,
+	 * so their order, which differs between architectures, does not matter.
+	 */
+	*pid = (pid_t)syscall(SYS_clone, 0L, 0L, 0L, 0L, 0L);
 	if (*pid == -1)
 		return errno;
 	if (*pid == 0) {
@@ -142,14 +127,12 @@ run_errand(void *arg)
 static int
 start_thread(const struct url *url, int out)
 {
-	struct errand *e = calloc(1, sizeof(*e));
+	struct errand *e = malloc(sizeof(*e));
 	int error;
 
 	if (e == NULL)
 		return errno;
-	memcpy(e->url.host, url->host, sizeof(url->host));
-	memcpy(e->url.port, url->port, sizeof(url->port));
-	e->out = out;
+	*e = (struct errand){ *url, out };
 	error = task_thread(run_errand, e);
 	if (error != 0)
 		free(e);

@@ -4,7 +4,6 @@
 #include <arpa/inet.h>
 #include <ctype.h>
 #include <limits.h>
-#include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -49,16 +48,13 @@ static const struct {
 
 /* "user", "user:password" or ":password".  It goes before the query. */
 static int
-read_login(struct url *url, struct span info, const struct url_query *query,
-    struct failure *f)
+read_login(struct url *url, struct span info, struct failure *f)
 {
 	const struct url_part user = { "user", URL_USER_MAX, false, false };
 	const struct url_part secret = { "password", LIMIT_PASSWORD, true, false };
 	struct span password, name = span_until(info, ":", &password);
 	struct url_login *login = &url->login;
 
-	login->user = query->user;
-	login->password = query->password;
 	if (name.len > 0 &&
 	    (login->user = url_decode_string(url, name, user, f)) == NULL)
 		return -1;
@@ -245,7 +241,7 @@ read_parts(
     struct url *url, enum scheme_kind kind, struct span s, struct failure *f)
 {
 	struct span fragment, text, path, hosts, info;
-	struct url_query query;
+	struct url_query query = { NULL };
 
 	url->unix_socket = kind == SCHEME_UNIX;
 	s = span_until(span_until(s, "#", &fragment), "?", &text);
@@ -255,7 +251,7 @@ read_parts(
 		return url_bad(f, UNENCODED);
 	if ((kind == SCHEME_SENTINEL && read_service(url, &path, f) != 0) ||
 	    url_query_read(url, span_from(text, 1), &query, f) != 0 ||
-	    read_login(url, info, &query, f) != 0)
+	    read_login(url, info, f) != 0)
 		return -1;
 	if (kind != SCHEME_UNIX)
 		return url_hosts(url, hosts, &query, f) == 0
@@ -430,14 +426,13 @@ url_elsewhere(const struct url *url, const char *host, const char *port,
     struct url *other)
 {
 	int64_t number = number_parse(port, strlen(port), 65535);
-	struct failure ignored;
 
 	*other = *url;
 	other->several = (struct url_several){ 0 };
 	other->unix_socket = false;
 	if (strchr(host, ':') != NULL
-		? url_ipv6(other, span_of(host), &ignored) != 0
-		: url_host(other, span_of(host), NULL, &ignored) != 0)
+		? url_ipv6(other, span_of(host), NULL) != 0
+		: url_host(other, span_of(host), NULL, NULL) != 0)
 		return false;
 	(void)snprintf(other->port, sizeof(other->port), "%d", (int)number);
 	set_endpoint(other);

@@ -35,12 +35,12 @@ const char *url_decode_string(
 
 /* Parameters that stand for parts of the URL; NULL if absent. */
 struct url_query {
-	const char *db, *host, *port, *path, *user, *password;
+	const char *db, *host, *port, *path;
 };
 
 /*
- * Read TEXT, the query without its '?'.  What it says of TLS, timeouts and
- * Sentinels goes into URL, whose scheme and service are known.
+ * Read TEXT, the query without its '?', into the zeroed QUERY.  The login, TLS,
+ * timeouts and Sentinels go into URL, whose scheme and service are known.
  */
 int url_query_read(struct url *url, struct span text, struct url_query *query,
     struct failure *f);

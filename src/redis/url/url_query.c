@@ -15,64 +15,17 @@
 #define NAME_MAX_SHOWN 40
 #define YEAR_S (365.0 * 86400)
 
-enum parameter {
-	DB,
-	VIRTUAL_HOST,
-	HOST,
-	PORT,
-	PATH,
-	USERNAME,
-	PASSWORD,
-	SOCKET_TIMEOUT,
-	SOCKET_CONNECT_TIMEOUT,
-	SENTINEL_USERNAME,
-	SENTINEL_PASSWORD,
-	SENTINEL_TLS,
-	SSL_CERT_REQS,
-	SSL_CHECK_HOSTNAME,
-	SSL_CA_CERTS,
-	SSL_CA_PATH,
-	SSL_CA_DATA,
-	SSL_CERTFILE,
-	SSL_KEYFILE,
-	SSL_PASSWORD,
-	SSL_CIPHERS,
-	SSL_MIN_VERSION,
-	SSL_INCLUDE_VERIFY_FLAGS,
-	SSL_VALIDATE_OCSP,
-	SSL_VALIDATE_OCSP_STAPLED,
-	PARAMETERS
+struct parameter {
+	const char *name;   /* NULL ends a list */
+	const char **value; /* stays NULL if it is absent */
+	size_t most;	    /* bytes; 0 for any */
 };
 
-static const struct {
-	const char *name;
-	size_t most; /* bytes; 0 for any */
-} parameters[PARAMETERS] = {
-	[DB] = { "db", 0 },
-	[VIRTUAL_HOST] = { "virtual_host", 0 }, /* Celery's db */
-	[HOST] = { "host", 0 },
-	[PORT] = { "port", 0 },
-	[PATH] = { "path", 0 },
-	[USERNAME] = { "username", URL_USER_MAX },
-	[PASSWORD] = { "password", LIMIT_PASSWORD },
-	[SOCKET_TIMEOUT] = { "socket_timeout", 0 },
-	[SOCKET_CONNECT_TIMEOUT] = { "socket_connect_timeout", 0 },
-	[SENTINEL_USERNAME] = { "sentinel_username", URL_USER_MAX },
-	[SENTINEL_PASSWORD] = { "sentinel_password", LIMIT_PASSWORD },
-	[SENTINEL_TLS] = { "sentinel_tls", 0 },
-	[SSL_CERT_REQS] = { "ssl_cert_reqs", 0 },
-	[SSL_CHECK_HOSTNAME] = { "ssl_check_hostname", 0 },
-	[SSL_CA_CERTS] = { "ssl_ca_certs", 0 },
-	[SSL_CA_PATH] = { "ssl_ca_path", 0 },
-	[SSL_CA_DATA] = { "ssl_ca_data", 0 },
-	[SSL_CERTFILE] = { "ssl_certfile", 0 },
-	[SSL_KEYFILE] = { "ssl_keyfile", 0 },
-	[SSL_PASSWORD] = { "ssl_password", 0 },
-	[SSL_CIPHERS] = { "ssl_ciphers", 0 },
-	[SSL_MIN_VERSION] = { "ssl_min_version", 0 },
-	[SSL_INCLUDE_VERIFY_FLAGS] = { "ssl_include_verify_flags", 0 },
-	[SSL_VALIDATE_OCSP] = { "ssl_validate_ocsp", 0 },
-	[SSL_VALIDATE_OCSP_STAPLED] = { "ssl_validate_ocsp_stapled", 0 },
+/* Values that have yet to be interpreted. */
+struct values {
+	const char *virtual_host, *timeout, *connect_timeout, *sentinel_tls;
+	const char *cert_reqs, *check_hostname, *min_version, *verify_flags;
+	const char *ocsp, *ocsp_stapled;
 };
 
 /* They tune another client, and do not say which server, user or database. */
@@ -109,16 +62,6 @@ is_false(const char *value)
 	return is_among(span_of(value), "0,f,false,n,no");
 }
 
-static enum parameter
-find(struct span name)
-{
-	enum parameter p = 0;
-
-	while (p < PARAMETERS && !span_is(name, parameters[p].name))
-		p++;
-	return p;
-}
-
 /* SUSPECT: NAME may be the rest of a password that has a '&'. */
 static int
 refuse_unknown(struct span name, bool suspect, struct failure *f)
@@ -131,44 +74,54 @@ refuse_unknown(struct span name, bool suspect, struct failure *f)
 }
 
 static int
-check_scheme(const struct url *url, const char *name, struct failure *f)
+check_scheme(
+    const struct url *url, const struct parameter *p, struct failure *f)
 {
-	if (strncmp(name, "sentinel_", 9) == 0 &&
-	    url->several.service[0] == '\0')
-		return url_bad(f, "%s needs redis+sentinel://", name);
-	if (strcmp(name, "path") == 0 && !url->unix_socket)
-		return url_bad(f, "path needs unix://");
-	if (strncmp(name, "ssl_", 4) == 0 && !url->tls && !url->several.tls)
-		return url_bad(f, "%s needs TLS: rediss://", name);
+	for (; p->name != NULL; p++) {
+		if (*p->value == NULL)
+			continue;
+		if (strncmp(p->name, "sentinel_", 9) == 0 &&
+		    url->several.service[0] == '\0')
+			return url_bad(
+			    f, "%s needs redis+sentinel://", p->name);
+		if (strcmp(p->name, "path") == 0 && !url->unix_socket)
+			return url_bad(f, "path needs unix://");
+		if (strncmp(p->name, "ssl_", 4) == 0 && !url->tls &&
+		    !url->several.tls)
+			return url_bad(f, "%s needs TLS: rediss://", p->name);
+	}
 	return 0;
 }
 
 static int
-split(struct url *url, struct span text, const char **values, struct failure *f)
+split(struct url *url, struct span text, const struct parameter *known,
+    struct failure *f)
 {
 	bool after_password = false;
 
 	for (; text.len > 0; text = span_from(text, 1)) {
 		struct span value, pair = span_until(text, "&", &text);
 		struct span name = span_until(pair, "=", &value);
-		enum parameter p = find(name);
-		struct url_part part = { .controls = p != USERNAME,
-			/* In ours, '+' has always been itself. */
-			.form = p < SENTINEL_USERNAME || p > SENTINEL_TLS };
+		const struct parameter *p = known;
+		struct url_part part = { .controls =
+					     !span_is(name, "username") };
 
-		if (p == PARAMETERS && pair.len > 0 && !is_among(name, tuning))
+		while (p->name != NULL && !span_is(name, p->name))
+			p++;
+		if (p->name == NULL && pair.len > 0 && !is_among(name, tuning))
 			return refuse_unknown(name,
 			    after_password && span_trim(value, "=").len == 0,
 			    f);
 		after_password = span_strip_suffix(&name, "password");
-		if (p == PARAMETERS || value.len <= 1 || values[p] != NULL)
+		if (p->name == NULL || value.len <= 1 || *p->value != NULL)
 			continue;
-		part.name = parameters[p].name;
-		part.most =
-		    parameters[p].most != 0 ? parameters[p].most : value.len;
-		values[p] =
+		part.name = p->name;
+		part.most = p->most != 0 ? p->most : value.len;
+		/* In ours, '+' has always been itself. */
+		part.form = strncmp(p->name, "sentinel_", 9) != 0;
+		*p->value =
 		    url_decode_string(url, span_from(value, 1), part, f);
-		if (values[p] == NULL)
+		if (*p->value == NULL)
 			return -1;
 	}
 	return 0;
@@ -176,46 +129,35 @@ split(struct url *url, struct span text, const char **values, struct failure *f)
 
 /* Seconds.  0 makes redis-py's socket non-blocking, which ours always is. */
 static int
-read_timeout(
-    const char *const *values, enum parameter p, int64_t *ms, struct failure *f)
+read_timeout(const char *name, const char *text, int64_t *ms, struct failure *f)
 {
 	double seconds;
 	char *end;
 
-	if (values[p] == NULL)
+	if (text == NULL)
 		return 0;
-	seconds = strtod(values[p], &end);
+	seconds = strtod(text, &end);
 	if (*end != '\0' || !(seconds >= 0))
-		return url_bad(
-		    f, "%s is not a number of seconds", parameters[p].name);
+		return url_bad(f, "%s is not a number of seconds", name);
 	*ms = (int64_t)((seconds < YEAR_S ? seconds : YEAR_S) * 1000 + 0.999);
 	return 0;
 }
 
 static int
-read_sentinels(struct url *url, const char *const *values, struct failure *f)
+read_sentinel_tls(struct url *url, const char *text, struct failure *f)
 {
-	const char *tls = values[SENTINEL_TLS];
-
-	url->several.login.user = values[SENTINEL_USERNAME];
-	url->several.login.password = values[SENTINEL_PASSWORD];
-	if (tls == NULL)
+	if (text == NULL)
 		return 0;
-	url->several.tls = !is_false(tls);
-	if (url->several.tls && !is_among(span_of(tls), "1,true,yes"))
+	url->several.tls = !is_false(text);
+	if (url->several.tls && !is_among(span_of(text), "1,true,yes"))
 		return url_bad(f, "sentinel_tls is neither yes nor no");
 	return 0;
 }
 
 /* Celery writes CERT_NONE.  To a client, "optional" means "required". */
 static int
-read_verification(struct url *url, const char *text, struct failure *f)
+read_verification(struct url *url, struct span value, struct failure *f)
 {
-	struct span value;
-
-	if (text == NULL)
-		return 0;
-	value = span_of(text);
 	(void)span_strip_prefix(&value, "ssl.");
 	(void)span_strip_prefix(&value, "CERT_");
 	if (!is_among(value, "none,optional,required"))
@@ -259,61 +201,74 @@ read_verify_flags(struct url_tls *use, struct span list, struct failure *f)
 }
 
 static int
-read_tls(struct url *url, const char *const *values, struct failure *f)
+read_tls(struct url *url, const struct values *v, struct failure *f)
 {
-	const char *version = values[SSL_MIN_VERSION];
 	struct url_tls *use = &url->use;
 
-	for (enum parameter p = SSL_VALIDATE_OCSP; p < PARAMETERS; p++)
-		if (values[p] != NULL && !is_false(values[p]))
-			return url_bad(
-			    f, "%s is not supported", parameters[p].name);
-	use->cacert = values[SSL_CA_CERTS];
-	use->capath = values[SSL_CA_PATH];
-	use->cadata = values[SSL_CA_DATA];
-	use->cert = values[SSL_CERTFILE];
-	use->key = values[SSL_KEYFILE];
-	use->passphrase = values[SSL_PASSWORD];
-	use->ciphers = values[SSL_CIPHERS];
-	use->any_name = values[SSL_CHECK_HOSTNAME] != NULL &&
-			is_false(values[SSL_CHECK_HOSTNAME]);
-	if (version != NULL)
-		use->min_version =
-		    (int)number_parse(version, strlen(version), UINT16_MAX);
+	if (v->ocsp != NULL && !is_false(v->ocsp))
+		return url_bad(f, "ssl_validate_ocsp is not supported");
+	if (v->ocsp_stapled != NULL && !is_false(v->ocsp_stapled))
+		return url_bad(f, "ssl_validate_ocsp_stapled is not supported");
+	use->any_name =
+	    v->check_hostname != NULL && is_false(v->check_hostname);
+	if (v->min_version != NULL)
+		use->min_version = (int)number_parse(
+		    v->min_version, strlen(v->min_version), UINT16_MAX);
 	if (use->min_version < 0)
 		return url_bad(f, "ssl_min_version is not a number (771 is "
 				  "TLS 1.2, 772 is TLS 1.3)");
-	if (values[SSL_INCLUDE_VERIFY_FLAGS] != NULL &&
-	    read_verify_flags(
-		use, span_of(values[SSL_INCLUDE_VERIFY_FLAGS]), f) == -1)
+	if (v->verify_flags != NULL &&
+	    read_verify_flags(use, span_of(v->verify_flags), f) == -1)
 		return -1;
-	return read_verification(url, values[SSL_CERT_REQS], f);
+	return v->cert_reqs != NULL
+		   ? read_verification(url, span_of(v->cert_reqs), f)
+		   : 0;
 }
 
 int
 url_query_read(struct url *url, struct span text, struct url_query *query,
     struct failure *f)
 {
-	const char *values[PARAMETERS] = { NULL };
-
-	if (split(url, text, values, f) == -1 ||
-	    read_sentinels(url, values, f) == -1)
-		return -1;
-	for (enum parameter p = 0; p < PARAMETERS; p++)
-		if (values[p] != NULL &&
-		    check_scheme(url, parameters[p].name, f) == -1)
-			return -1;
-	*query = (struct url_query){
-		.db = values[DB] != NULL ? values[DB] : values[VIRTUAL_HOST],
-		.host = values[HOST],
-		.port = values[PORT],
-		.path = values[PATH],
-		.user = values[USERNAME],
-		.password = values[PASSWORD],
+	struct url_login *sentinels = &url->several.login;
+	struct values v = { NULL };
+	const struct parameter known[] = {
+		{ "db", &query->db, 0 },
+		{ "virtual_host", &v.virtual_host, 0 }, /* Celery's db */
+		{ "host", &query->host, 0 },
+		{ "port", &query->port, 0 },
+		{ "path", &query->path, 0 },
+		{ "username", &url->login.user, URL_USER_MAX },
+		{ "password", &url->login.password, LIMIT_PASSWORD },
+		{ "socket_timeout", &v.timeout, 0 },
+		{ "socket_connect_timeout", &v.connect_timeout, 0 },
+		{ "sentinel_username", &sentinels->user, URL_USER_MAX },
+		{ "sentinel_password", &sentinels->password, LIMIT_PASSWORD },
+		{ "sentinel_tls", &v.sentinel_tls, 0 },
+		{ "ssl_cert_reqs", &v.cert_reqs, 0 },
+		{ "ssl_check_hostname", &v.check_hostname, 0 },
+		{ "ssl_ca_certs", &url->use.cacert, 0 },
+		{ "ssl_ca_path", &url->use.capath, 0 },
+		{ "ssl_ca_data", &url->use.cadata, 0 },
+		{ "ssl_certfile", &url->use.cert, 0 },
+		{ "ssl_keyfile", &url->use.key, 0 },
+		{ "ssl_password", &url->use.passphrase, 0 },
+		{ "ssl_ciphers", &url->use.ciphers, 0 },
+		{ "ssl_min_version", &v.min_version, 0 },
+		{ "ssl_include_verify_flags", &v.verify_flags, 0 },
+		{ "ssl_validate_ocsp", &v.ocsp, 0 },
+		{ "ssl_validate_ocsp_stapled", &v.ocsp_stapled, 0 },
+		{ NULL, NULL, 0 },
 	};
-	if (read_timeout(values, SOCKET_TIMEOUT, &url->wishes.io_ms, f) == -1 ||
-	    read_timeout(values, SOCKET_CONNECT_TIMEOUT,
+
+	if (split(url, text, known, f) == -1 ||
+	    read_sentinel_tls(url, v.sentinel_tls, f) == -1 ||
+	    check_scheme(url, known, f) == -1 ||
+	    read_timeout("socket_timeout", v.timeout, &url->wishes.io_ms, f) ==
+		-1 ||
+	    read_timeout("socket_connect_timeout", v.connect_timeout,
 		&url->wishes.connect_ms, f) == -1)
 		return -1;
-	return read_tls(url, values, f);
+	if (query->db == NULL)
+		query->db = v.virtual_host;
+	return read_tls(url, &v, f);
 }

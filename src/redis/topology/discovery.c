@@ -8,13 +8,9 @@
 #include <sys/epoll.h>
 #include <unistd.h>
 
-#include "base/deadline.h"
-#include "base/failure.h"
-#include "base/status.h"
-#include "redis/topology/discovery_inner.h"
 #include "redis/session/session.h"
 #include "redis/session/transport.h"
-#include "redis/url/url.h"
+#include "redis/topology/discovery_inner.h"
 #include "redis/url/where.h"
 
 /*
@@ -39,9 +35,9 @@ stop(struct where *w)
 		struct asked *a = &d->asked[i];
 
 		/* A distant Sentinel needs several rounds for its handshake. */
-		a->late = !a->ended && where_has_sentinels(w) &&
-		    transport_stage(session_transport(a->session)) !=
-			TRANSPORT_NOWHERE;
+		a->late =
+		    !a->ended && where_has_sentinels(w) &&
+		    transport_stage(session_transport(a->session)) != TRANSPORT_NOWHERE;
 		if (!a->ended && !a->late)
 			session_close(a->session);
 	}
@@ -166,50 +162,38 @@ compare(struct asked *a, const struct reply *info)
 	snprintf(a->data, sizeof(a->data), "%s", data + sizeof(field) - 1);
 }
 
-/* Why one of them names nobody.  What it said counts more than silence. */
-static void
-note(struct discovery *d, enum result r, const struct failure *f)
-{
-	if (d->result == RESULT_OK ||
-	    (d->result == RESULT_BROKEN && r != RESULT_BROKEN)) {
-		d->result = r;
-		d->why = *f;
-	}
-}
-
-static void
+/* RESULT_OK if it names a master; otherwise F says why not. */
+static enum result
 read_answer(struct discovery *d, struct asked *a, const char *service,
-    const struct reply *reply)
+    const struct reply *reply, struct failure *f)
 {
 	const char *role = reply_hello(reply, "role");
 	bool cluster = strcmp(reply_hello(reply, "mode"), "cluster") == 0;
-	const char *host, *port;
-	struct failure f;
 
-	a->certain = cluster && !(d->elsewhere && a->was_tried);
 	if (cluster && d->no_cluster) {
-		a->certain = false;
-		failure_set(&f, STATUS_CONFIG,
+		failure_set(f, STATUS_CONFIG,
 		    "'%s' is a node of a cluster, whose nodes do not share "
 		    "such a lock: name one server",
 		    a->url.endpoint);
-		note(d, RESULT_FAILED, &f);
-	} else if (service[0] != '\0' && sentinel_address(reply, &host, &port)) {
-		snprintf(a->host, sizeof(a->host), "%s", host);
-		snprintf(a->port, sizeof(a->port), "%s", port);
-	} else if (service[0] != '\0') {
-		failure_set(&f, STATUS_CONFIG,
+		return RESULT_FAILED;
+	}
+	a->certain = cluster && !(d->elsewhere && a->was_tried);
+	if (service[0] != '\0' && !discovery_read_address(a, reply)) {
+		failure_set(f, STATUS_CONFIG,
 		    "the Sentinel '%s' knows no master called '%s' (see its "
 		    "'sentinel monitor' line)",
 		    a->url.endpoint, service);
-		note(d, RESULT_FAILED, &f);
-	} else if (cluster || strcmp(role, "master") == 0) {
-		name_itself(a);
-	} else {
-		failure_set(&f, STATUS_UNAVAILABLE, "'%s' is a %s",
-		    a->url.endpoint, *role != '\0' ? role : "Sentinel");
-		note(d, RESULT_RETRY, &f);
+		return RESULT_FAILED;
 	}
+	if (service[0] != '\0')
+		return RESULT_OK;
+	if (!cluster && strcmp(role, "master") != 0) {
+		failure_set(f, STATUS_UNAVAILABLE, "'%s' is a %s",
+		    a->url.endpoint, *role != '\0' ? role : "Sentinel");
+		return RESULT_RETRY;
+	}
+	name_itself(a);
+	return RESULT_OK;
 }
 
 static void
@@ -225,16 +209,21 @@ hear(struct discovery *d, struct asked *a, const char *service)
 		return;
 	a->ended = true;
 	a->skip_until = 0;
-	if (r == RESULT_OK && d->comparing)
-		compare(a, reply);
-	else if (r == RESULT_OK)
-		read_answer(d, a, service, reply);
-	else
-		note(d, r, &f);
-	reply_free(reply);
 	d->heard |= session_answered(a->session);
 	if (service[0] == '\0' || r != RESULT_OK)
 		session_close(a->session);
+	if (r == RESULT_OK && d->comparing)
+		compare(a, reply);
+	else if (r == RESULT_OK)
+		r = read_answer(d, a, service, reply, &f);
+	reply_free(reply);
+	/* Keep why it names nobody.  What it said counts more than silence. */
+	if (r != RESULT_OK &&
+	    (d->result == RESULT_OK ||
+		(d->result == RESULT_BROKEN && r != RESULT_BROKEN))) {
+		d->result = r;
+		d->why = f;
+	}
 	if (a->host[0] == '\0' || d->named)
 		return;
 	d->named = true;
@@ -327,19 +316,6 @@ found(struct where *w, const struct asked *best, struct failure *f)
 	return RESULT_OK;
 }
 
-/* No Sentinel names a master (rules.md: the Sentinels confirm). */
-static enum result
-keep_found(struct where *w, struct failure *f)
-{
-	struct discovery *d = w->search;
-
-	if (d->until - d->began < SILENCE_NS)
-		return fail(w, NULL, NULL, f);
-	w->confirmed_at = d->began;
-	where_found(w, &d->found, true);
-	return RESULT_OK;
-}
-
 /* One descriptor that is readable when a connection has something. */
 static enum result
 watch_all(struct discovery *d)
@@ -392,10 +368,15 @@ conclude(struct where *w, const struct asked *best, const struct asked *rival,
 	r = where_has_sentinels(w) ? discovery_end_round(w, f) : RESULT_OK;
 	if (r != RESULT_OK)
 		return r;
-	if (best == NULL && discovery_has_fallback(w))
-		return keep_found(w, f);
-	return best != NULL && rival == NULL ? found(w, best, f)
-					     : fail(w, best, rival, f);
+	if (best != NULL && rival == NULL)
+		return found(w, best, f);
+	if (best != NULL || !discovery_has_fallback(w) ||
+	    d->until - d->began < SILENCE_NS)
+		return fail(w, best, rival, f);
+	/* No Sentinel names a master (rules.md: the Sentinels confirm). */
+	w->confirmed_at = d->began;
+	where_found(w, &d->found, true);
+	return RESULT_OK;
 }
 
 static enum result

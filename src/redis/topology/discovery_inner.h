@@ -14,9 +14,9 @@
 #include "base/deadline.h"
 #include "base/failure.h"
 #include "base/result.h"
-#include "redis/topology/sentinel.h"
 #include "redis/url/url.h"
 
+struct reply;
 struct session;
 struct where;
 
@@ -25,6 +25,20 @@ struct where;
  * others are waited for this long, and for a quarter of the time at most.
  */
 #define STRAGGLER_NS (250 * DEADLINE_MS)
+
+enum sentinel_failover {
+	SENTINEL_STABLE,
+	SENTINEL_PROMOTING, /* a replica may be the master already */
+	SENTINEL_PROMOTED   /* the address is outdated: ask for the new one */
+};
+
+/* What one Sentinel reports about a master. */
+struct sentinel_view {
+	enum sentinel_failover failover;
+	int64_t epoch;	       /* rises with each failover; -1: unknown */
+	int64_t down_after_ms; /* -1: unknown */
+	int64_t age_ms; /* the master has been one for at least this long */
+};
 
 /* One of the hosts, and what it says. */
 struct asked {
@@ -75,6 +89,8 @@ bool discovery_is_found(const struct discovery *d, const struct asked *a);
 void discovery_ask_sentinel(const struct where *w, struct asked *a);
 enum result discovery_step_sentinel(const struct discovery *d, struct asked *a,
     struct reply **reply, struct failure *f);
+/* Copy the master's address from its REPLY into A.  False if it has none. */
+bool discovery_read_address(struct asked *a, const struct reply *reply);
 /* Before the vote: drop the answers from an outdated configuration. */
 void discovery_discard_outdated(struct discovery *d);
 /*

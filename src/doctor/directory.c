@@ -6,7 +6,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/text.h"
 #include "doctor/inner.h"
 #include "lock/file/file_name.h"
 #include "lock/file/file_wait.h"
@@ -17,27 +16,22 @@ static void
 judge_reach(const char *directory, struct doctor_finding *f)
 {
 	struct stat st;
-	const char *why;
 
-	f->check = "reach";
 	if (stat(directory, &st) == -1) {
-		why = errno == ENOENT ? "no such directory" : strerror(errno);
-		f->level = DOCTOR_PROBLEM;
-		snprintf(f->text, sizeof(f->text), "'%.300s': %s", directory,
-		    why);
-		snprintf(f->advice, sizeof(f->advice),
-		    "create it, writable by all users of the locks");
+		judge(f, "reach", DOCTOR_PROBLEM, "'%.300s': %s", directory,
+		    errno == ENOENT ? "no such directory" : strerror(errno));
+		judge_advise(
+		    f, "create it, writable by all users of the locks");
 	} else if (file_wait_is_remote(directory)) {
-		f->level = DOCTOR_WARNING;
-		snprintf(f->text, sizeof(f->text),
+		judge(f, "reach", DOCTOR_WARNING,
 		    "'%.300s' is on a network file system", directory);
-		snprintf(f->advice, sizeof(f->advice),
+		judge_advise(f,
 		    "hosts share its locks only if all mount it with locking "
 		    "(not nolock or local_lock), and a command keeps running "
 		    "if the file server loses its lock: a Redis server is "
 		    "safer");
 	} else {
-		snprintf(f->text, sizeof(f->text),
+		judge(f, "reach", DOCTOR_OK,
 		    "'%.300s' exists; its locks apply to this host only",
 		    directory);
 	}
@@ -51,22 +45,19 @@ judge_run(const char *directory, struct doctor_finding *f)
 	char random[TOKEN_SIZE] = "", name[TOKEN_SIZE + 16];
 	int fd = -1;
 
-	f->check = "run";
 	if (token_random(random) == 0) {
 		snprintf(name, sizeof(name), "netflock.%s", random);
 		file_name_all(&names, directory, name);
 		fd = file_wait_lock(names.paths[0], LOCK_EX | LOCK_NB);
 	}
 	if (fd == -1) {
-		f->level = DOCTOR_PROBLEM;
-		snprintf(f->text, sizeof(f->text),
-		    "cannot lock a new file there: %s", strerror(errno));
-	} else {
-		snprintf(f->text, sizeof(f->text),
-		    "a new file was locked there, and deleted");
-		unlink(names.paths[0]);
-		close(fd);
+		judge(f, "run", DOCTOR_PROBLEM,
+		    "cannot lock a new file there: %m");
+		return;
 	}
+	judge(f, "run", DOCTOR_OK, "a new file was locked there, and deleted");
+	unlink(names.paths[0]);
+	close(fd);
 }
 
 /* Without a lock of that name there is nothing that could be closed to us. */
@@ -75,18 +66,13 @@ judge_lock(const char *directory, const char *name, struct doctor_finding *f)
 {
 	struct file_names names;
 
-	f->check = "lock";
 	file_name_all(&names, directory, name);
-	for (int i = 0; i < names.count && f->level != DOCTOR_PROBLEM; i++) {
-		const char *path = names.paths[i];
-
-		snprintf(f->text, sizeof(f->text), "'%.300s'", path);
-		if (access(path, R_OK) == 0 || errno == ENOENT)
-			continue;
-		f->level = DOCTOR_PROBLEM;
-		snprintf(f->text, sizeof(f->text), "cannot open '%.300s': %s",
-		    path, strerror(errno));
-	}
+	for (int i = 0; i < names.count && f->level != DOCTOR_PROBLEM; i++)
+		if (access(names.paths[i], R_OK) == 0 || errno == ENOENT)
+			judge(f, "lock", DOCTOR_OK, "'%.300s'", names.paths[i]);
+		else
+			judge(f, "lock", DOCTOR_PROBLEM,
+			    "cannot open '%.300s': %m", names.paths[i]);
 }
 
 void

@@ -1,18 +1,17 @@
 /* SPDX-License-Identifier: MIT */
 #include "doctor/doctor.h"
 
+#include <arpa/inet.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/failure.h"
 #include "base/number.h"
-#include "base/token.h"
 #include "doctor/inner.h"
 #include "lock/backend.h"
 #include "redis/session/proxy.h"
 #include "redis/session/refusal.h"
-#include "redis/session/reply.h"
 #include "redis/session/session.h"
 #include "redis/session/transport.h"
 #include "redis/url/url.h"
@@ -34,52 +33,51 @@ struct visit {
 	struct doctor_rights rights;
 	bool votes; /* it is one of several servers */
 	struct reply *reply; /* to the last request; freed by the next one */
-	struct failure f; /* why it cannot go on */
+	bool stopped;	     /* nothing more is asked ... */
+	struct failure f;    /* ... for this reason */
 };
 
 static void
-tell(struct visit *v, const struct doctor_finding *f)
-{
-	v->doctor->found(v->doctor->arg, f);
-}
-
-static void
-tell_judged(struct visit *v, doctor_judge *judge)
+tell_judged(struct visit *v, doctor_judge *check)
 {
 	struct doctor_finding f;
 
-	judge(&v->facts, &f);
-	tell(v, &f);
+	check(&v->facts, &f);
+	v->doctor->found(v->doctor->arg, &f);
 }
 
 /* What ends the examination: V's failure, as a finding of CHECK. */
 static void
 tell_failure(struct visit *v, const char *check, const char *advice)
 {
-	struct doctor_finding f = { .check = check, .level = DOCTOR_PROBLEM };
+	struct doctor_finding f;
 
-	memcpy(f.text, v->f.text, sizeof(f.text));
-	(void)snprintf(INTO(f.advice), "%s", advice);
-	tell(v, &f);
+	judge(&f, check, DOCTOR_PROBLEM, "%s", v->f.text);
+	judge_advise(&f, "%s", advice);
+	v->doctor->found(v->doctor->arg, &f);
 }
 
 /*
- * Returns -1 if the connection is lost.  An error reply is a reply.  V->reply
- * is NULL if a proxy refuses the command by closing the connection.
+ * Returns the reply, which may be an error.  NULL if a proxy refuses the
+ * command by closing the connection, or if the connection is lost: then V has
+ * stopped.
  */
-static int
+static const struct reply *
 ask(struct visit *v, const char *const *words)
 {
-	struct session_request q = { .kind = SESSION_ASK, .argv = words };
+	struct session_request q = { .kind = SESSION_ASK,
+		.argv = words,
+		.deadline = deadline_now() + v->doctor->terms.io };
 
+	if (v->stopped)
+		return NULL;
 	while (words[q.argc] != NULL)
 		q.argc++;
 	reply_free(v->reply);
-	q.deadline = deadline_now() + v->doctor->terms.io;
-	if (session_call(v->session, &q, &v->reply, &v->f) == RESULT_OK)
-		return 0;
-	return proxy_suspected(&v->f) && proxy_closes_at(v->session, &q)
-	    ? 0 : -1;
+	v->stopped =
+	    session_call(v->session, &q, &v->reply, &v->f) != RESULT_OK &&
+	    !(proxy_suspected(&v->f) && proxy_closes_at(v->session, &q));
+	return v->reply;
 }
 
 #define ASK(v, ...) ask(v, (const char *const[]){ __VA_ARGS__, NULL })
@@ -87,44 +85,42 @@ ask(struct visit *v, const char *const *words)
 /* ------------------------------------------------------------------ */
 /* The first request. */
 
-/* "::1: connection refused, 127.0.0.1: ..." */
-static void
-note_addresses(struct visit *v)
+/* A as text: "192.0.2.7", "::1" or a socket's path. */
+static const char *
+address_text(const struct resolve_address *a, char *dst, socklen_t size)
 {
-	const struct transport *t = session_transport(v->session);
-	char address[108];
-	size_t used = 0;
-	int error, n;
-
-	for (n = 0; transport_tried(t, n, INTO(address), &error); n++) {
-		if (error == 0) {
-			snprintf(INTO(v->facts.peer), "%s", address);
-			continue;
-		}
-		v->facts.failed++;
-		if (used < sizeof(v->facts.tried))
-			used += (size_t)snprintf(v->facts.tried + used,
-			    sizeof(v->facts.tried) - used, "%s%s (%s)",
-			    used > 0 ? ", " : "", address, strerror(error));
-	}
-	v->facts.local = v->doctor->settings->url->unix_socket ||
-			 doctor_is_loopback(v->facts.peer);
+	if (a->u.sa.sa_family == AF_UNIX)
+		return a->u.un.sun_path;
+	return a->u.sa.sa_family == AF_INET
+		   ? inet_ntop(AF_INET, &a->u.in.sin_addr, dst, size)
+		   : inet_ntop(AF_INET6, &a->u.in6.sin6_addr, dst, size);
 }
 
 static void
-note_security(struct visit *v)
+note_connection(struct doctor_facts *facts, const struct transport *t,
+    const struct url *url)
 {
-	const struct url_tls *use = &v->doctor->settings->url->use;
-	struct tls_security s;
+	char buffer[INET6_ADDRSTRLEN];
 
-	v->facts.encrypted = v->doctor->settings->url->tls;
-	v->facts.tls = transport_security(session_transport(v->session), &s);
-	if (!v->facts.tls)
-		return;
-	v->facts.verified = !use->insecure && !use->any_name;
-	snprintf(INTO(v->facts.tls_version), "%s", s.version);
-	snprintf(INTO(v->facts.cipher), "%s", s.cipher);
-	v->facts.expires_s = s.expires;
+	for (int n = 0; n < t->tried; n++) {
+		const char *address =
+		    address_text(&t->addresses.at[n], INTO(buffer));
+		size_t used = strlen(facts->tried);
+
+		facts->failed += t->errors[n] != 0;
+		if (t->errors[n] == 0)
+			snprintf(INTO(facts->peer), "%s", address);
+		else
+			snprintf(facts->tried + used,
+			    sizeof(facts->tried) - used, "%s%s (%s)",
+			    used > 0 ? ", " : "", address,
+			    strerror(t->errors[n]));
+	}
+	facts->local = url->unix_socket || doctor_is_loopback(facts->peer);
+	facts->encrypted = url->tls;
+	facts->security = t->security;
+	facts->tls = t->security.version != NULL;
+	facts->verified = !url->use.insecure && !url->use.any_name;
 }
 
 static void
@@ -158,8 +154,7 @@ tell_unreachable(struct visit *v)
 static bool
 tell_connection(struct visit *v, enum result r)
 {
-	enum transport_stage stage =
-	    transport_stage(session_transport(v->session));
+	enum transport_stage stage = session_transport(v->session)->stage;
 
 	if (stage == TRANSPORT_NOWHERE) {
 		/* Before the server come the files of TLS, and Sentinels. */
@@ -188,26 +183,25 @@ tell_connection(struct visit *v, enum result r)
  * HELLO tells everybody what the server is, whatever rights he has.  An error
  * of it (RESULT_FAILED) is only a server that does not know it.
  */
-static int
+static bool
 say_hello(struct visit *v)
 {
 	const char *const words[] = { "HELLO", "2" };
 	struct session_request q = { .argc = 2, .argv = words };
-	struct reply *reply = NULL;
 	enum result r;
 
 	q.deadline = deadline_now() + v->doctor->connect_ns;
-	r = session_call(v->session, &q, &reply, &v->f);
-	note_addresses(v);
-	note_security(v);
+	r = session_call(v->session, &q, &v->reply, &v->f);
+	note_connection(
+	    &v->facts, session_transport(v->session), v->doctor->settings->url);
 	if (r == RESULT_BROKEN)
 		(void)proxy_diagnose(v->doctor->settings, q.deadline, -1, &v->f);
-	snprintf(INTO(v->facts.kind), "%s", reply_hello(reply, "server"));
-	snprintf(INTO(v->facts.version), "%s", reply_hello(reply, "version"));
-	snprintf(INTO(v->facts.mode), "%s", reply_hello(reply, "mode"));
-	snprintf(INTO(v->facts.role), "%s", reply_hello(reply, "role"));
-	reply_free(reply);
-	return tell_connection(v, r) ? 0 : -1;
+	snprintf(INTO(v->facts.kind), "%s", reply_hello(v->reply, "server"));
+	snprintf(
+	    INTO(v->facts.version), "%s", reply_hello(v->reply, "version"));
+	snprintf(INTO(v->facts.mode), "%s", reply_hello(v->reply, "mode"));
+	snprintf(INTO(v->facts.role), "%s", reply_hello(v->reply, "role"));
+	return tell_connection(v, r);
 }
 
 /* ------------------------------------------------------------------ */
@@ -247,7 +241,7 @@ note_clock(struct doctor_facts *facts, const struct reply *reply, int64_t us)
 }
 
 /* What TIME costs, even if it is refused. */
-static int
+static void
 measure(struct visit *v)
 {
 	int64_t us[SAMPLES], sent;
@@ -255,10 +249,10 @@ measure(struct visit *v)
 
 	for (int i = 0; i < SAMPLES; i++) {
 		sent = deadline_now();
-		if (ASK(v, command) == -1 || (v->reply == NULL && i > 0))
-			return -1;
-		if (v->reply == NULL)
+		if (ASK(v, command) == NULL) {
+			v->stopped |= i > 0;
 			command = "PING";
+		}
 		us[i] = (deadline_now() - sent) / 1000;
 		note_clock(&v->facts, v->reply, us[i]);
 	}
@@ -266,77 +260,64 @@ measure(struct visit *v)
 	v->facts.samples = SAMPLES;
 	v->facts.median_us = us[SAMPLES / 2];
 	v->facts.most_us = us[SAMPLES - 1];
-	return 0;
 }
 
 /* ------------------------------------------------------------------ */
 /* How it is set up. */
 
-/* The value of NAME into DST.  Returns 1, 0 if we may not ask, or -1. */
-static int
+/* The value of NAME into DST.  Returns false if we may not ask. */
+static bool
 ask_config(struct visit *v, const char *name, char *dst, size_t size)
 {
-	if (ASK(v, "CONFIG", "GET", name) == -1)
-		return -1;
-	if (reply_count(v->reply) != 2)
-		return 0;
-	snprintf(dst, size, "%s", reply_text(reply_at(v->reply, 1)));
-	return 1;
-}
+	const struct reply *reply = ASK(v, "CONFIG", "GET", name);
 
-/*
- * Whether CONFIG SET is allowed.  No server has this parameter, so the request
- * changes nothing.  Redis 6 and later versions reject it in different words.
- */
-static int
-ask_configurable(struct visit *v)
-{
-	if (ASK(v, "CONFIG", "SET", "netflock-doctor", "") == -1)
-		return -1;
-	v->facts.configurable =
-	    strstr(reply_text(v->reply), "Unsupported CONFIG parameter") ||
-	    strstr(reply_text(v->reply), "Unknown option");
-	return 0;
+	if (reply_count(reply) == 2)
+		snprintf(dst, size, "%s", reply_text(reply_at(reply, 1)));
+	return reply_count(reply) == 2;
 }
 
 static void
-note_number(int64_t *dst, const char *text)
-{
-	int64_t n = as_number(text, INT64_MAX);
-
-	if (n >= 0)
-		*dst = n;
-}
-
-static int
 ask_settings(struct visit *v)
 {
 	struct doctor_facts *facts = &v->facts;
 	char memory[32] = "", clients[32] = "", active[8] = "";
-	int saves;
+	const char *error;
 
-	if (ask_config(v, "maxmemory-policy", INTO(facts->policy)) == -1 ||
-	    ask_config(v, "maxmemory", INTO(memory)) == -1 ||
-	    ask_config(v, "maxclients", INTO(clients)) == -1 ||
-	    ask_config(v, "appendonly", INTO(facts->append_only)) == -1 ||
-	    ask_config(v, "appendfsync", INTO(facts->fsync)) == -1 ||
-	    ask_config(v, "no-appendfsync-on-rewrite",
-		INTO(facts->fsync_pauses)) == -1 ||
-	    ask_config(v, "stop-writes-on-bgsave-error",
-		INTO(facts->stops_writes)) == -1 ||
-	    ask_config(v, "active-replica", INTO(active)) == -1 ||
-	    (saves = ask_config(v, "save", INTO(facts->save))) == -1)
-		return -1;
-	facts->save_known = saves == 1;
-	note_number(&facts->memory_limit, memory);
+	ask_config(v, "maxmemory-policy", INTO(facts->policy));
+	ask_config(v, "maxmemory", INTO(memory));
+	ask_config(v, "maxclients", INTO(clients));
+	ask_config(v, "appendonly", INTO(facts->append_only));
+	ask_config(v, "appendfsync", INTO(facts->fsync));
+	ask_config(v, "no-appendfsync-on-rewrite", INTO(facts->fsync_pauses));
+	ask_config(v, "stop-writes-on-bgsave-error", INTO(facts->stops_writes));
+	ask_config(v, "active-replica", INTO(active));
+	facts->save_known = ask_config(v, "save", INTO(facts->save));
+	facts->memory_limit = as_number(memory, INT64_MAX);
+	facts->clients_limit = as_number(clients, INT64_MAX);
 	facts->active_replica = strcmp(active, "yes") == 0;
-	note_number(&facts->clients_limit, clients);
 	/* Ask only if CONFIG GET works, and there is something to change. */
 	if (facts->policy[0] == '\0' ||
 	    (doctor_is_durable(facts) && !doctor_stops_writes(facts) &&
 		strcmp(facts->policy, "noeviction") == 0))
-		return 0;
-	return ask_configurable(v);
+		return;
+	/*
+	 * No server has this parameter, so the request changes nothing.  Redis
+	 * 6 and later versions reject it in different words.
+	 */
+	error = reply_text(ASK(v, "CONFIG", "SET", "netflock-doctor", ""));
+	facts->configurable = strstr(error, "Unsupported CONFIG parameter") ||
+			      strstr(error, "Unknown option");
+}
+
+/* Set *DST if INFO has FIELD, and that is a number. */
+static void
+note_number(int64_t *dst, const char *info, const char *field)
+{
+	char text[64];
+
+	if (doctor_info(info, field, INTO(text)) &&
+	    as_number(text, INT64_MAX) >= 0)
+		*dst = as_number(text, INT64_MAX);
 }
 
 /* What some may read who may not read the settings; and more. */
@@ -345,16 +326,11 @@ note_info(struct doctor_facts *facts, const char *info)
 {
 	char text[64], port[16];
 
-	if (doctor_info(info, "maxmemory", INTO(text)))
-		note_number(&facts->memory_limit, text);
-	if (doctor_info(info, "used_memory", INTO(text)))
-		note_number(&facts->memory_used, text);
-	if (doctor_info(info, "maxclients", INTO(text)))
-		note_number(&facts->clients_limit, text);
-	if (doctor_info(info, "connected_clients", INTO(text)))
-		note_number(&facts->clients, text);
-	if (doctor_info(info, "connected_slaves", INTO(text)))
-		note_number(&facts->replicas, text);
+	note_number(&facts->memory_limit, info, "maxmemory");
+	note_number(&facts->memory_used, info, "used_memory");
+	note_number(&facts->clients_limit, info, "maxclients");
+	note_number(&facts->clients, info, "connected_clients");
+	note_number(&facts->replicas, info, "connected_slaves");
 	if (facts->policy[0] == '\0')
 		doctor_info(info, "maxmemory_policy", INTO(facts->policy));
 	if (facts->append_only[0] == '\0' &&
@@ -378,55 +354,37 @@ note_info(struct doctor_facts *facts, const char *info)
 		snprintf(INTO(facts->master), "'%s:%s'", text, port);
 }
 
-static int
+static void
 ask_info(struct visit *v)
 {
-	if (ASK(v, "INFO") == -1)
-		return -1;
-	if (reply_kind(v->reply) == REPLY_TEXT)
+	if (reply_kind(ASK(v, "INFO")) == REPLY_TEXT)
 		note_info(&v->facts, reply_text(v->reply));
-	return 0;
-}
-
-static int
-ask_cluster(struct visit *v)
-{
-	char nodes[16];
-
-	if (!doctor_is_cluster(&v->facts))
-		return 0;
-	if (ASK(v, "CLUSTER", "INFO") == -1)
-		return -1;
-	if (doctor_info(reply_text(v->reply), "cluster_size", INTO(nodes)))
-		note_number(&v->facts.nodes, nodes);
-	return 0;
+	if (doctor_is_cluster(&v->facts))
+		note_number(&v->facts.nodes,
+		    reply_text(ASK(v, "CLUSTER", "INFO")), "cluster_size");
 }
 
 /* ------------------------------------------------------------------ */
 /* Rights. */
 
 /* A subscribed connection is of no more use: the last right ends it. */
-static int
+static void
 try_rights(struct visit *v)
 {
+	const struct session_settings *s = v->doctor->settings;
 	char random[TOKEN_SIZE];
 	struct doctor_probe p;
 
-	if (token_random(random) == -1)
-		return failure_set(&v->f, STATUS_OS, "cannot get random bytes: "
-		    "%m");
-	for (size_t n = 0;
-	     doctor_rights_probe(&p, n, v->doctor->settings->prefix,
-		 v->doctor->settings->name, random);
-	     n++) {
-		if (p.for_cluster && !doctor_is_cluster(&v->facts))
-			continue;
-		if (ask(v, p.words) == -1)
-			return -1;
-		doctor_rights_note(&v->rights, n, v->reply);
+	if (token_random(random) == -1) {
+		failure_set(&v->f, STATUS_OS, "cannot get random bytes: %m");
+		v->stopped = true;
+		return;
 	}
+	for (size_t n = 0;
+	     doctor_rights_probe(&p, n, s->prefix, s->name, random); n++)
+		if (!p.for_cluster || doctor_is_cluster(&v->facts))
+			doctor_rights_note(&v->rights, n, ask(v, p.words));
 	session_close(v->session);
-	return 0;
 }
 
 /* PROVED: a lock was taken and given back; else V's failure says why not. */
@@ -446,7 +404,7 @@ tell_rights(struct visit *v, bool proved)
 		    (f.level != DOCTOR_PROBLEM || refusal != REFUSAL_NONE))
 			tell_failure(v, f.check, "");
 		else
-			tell(v, &f);
+			v->doctor->found(v->doctor->arg, &f);
 	}
 }
 
@@ -454,16 +412,16 @@ tell_rights(struct visit *v, bool proved)
 static void
 tell_proof(struct visit *v, bool proved)
 {
-	struct doctor_finding f = { .check = "run", .level = DOCTOR_OK };
+	struct doctor_finding f;
 
-	snprintf(INTO(f.text), "a lock of %s was acquired and released",
+	judge(&f, "run", DOCTOR_OK, "a lock of %s was acquired and released",
 	    v->doctor->backend->name);
 	if (!proved)
 		tell_failure(v, f.check, "");
 	else if (v->votes && !v->facts.age_known)
 		tell_judged(v, doctor_judge_age);
 	else
-		tell(v, &f);
+		v->doctor->found(v->doctor->arg, &f);
 }
 
 /* ------------------------------------------------------------------ */
@@ -502,22 +460,28 @@ tell_availability(struct visit *v)
 		tell_judged(v, doctor_judge_replicas);
 }
 
-/* All questions, then all answers; -1 if there was an end to them. */
-static int
+/* All questions, then all answers. */
+static void
 examine(struct visit *v)
 {
 	bool ours = v->doctor->backend == &lock_netflock, proved;
 
-	if (say_hello(v) == -1)
-		return 0;
+	if (!say_hello(v))
+		return;
 	/* It knows none of what follows. */
 	if (strcmp(v->facts.mode, "sentinel") == 0) {
 		tell_judged(v, doctor_judge_server);
-		return 0;
+		return;
 	}
-	if (measure(v) == -1 || ask_settings(v) == -1 || ask_info(v) == -1 ||
-	    ask_cluster(v) == -1 || (ours && try_rights(v) == -1))
-		return -1;
+	measure(v);
+	ask_settings(v);
+	ask_info(v);
+	if (ours && !v->stopped)
+		try_rights(v);
+	if (v->stopped) {
+		tell_failure(v, "server", "it stopped responding");
+		return;
+	}
 	v->facts.full = v->rights.full;
 	proved = doctor_lock(v->doctor, &v->f) == 0;
 	tell_judged(v, doctor_judge_server);
@@ -532,16 +496,14 @@ examine(struct visit *v)
 	tell_availability(v);
 	(ours && !v->rights.database_denied ? tell_rights : tell_proof)(
 	    v, proved);
-	return 0;
 }
 
 /* FACTS: NULL, or where to put them of one of several servers. */
 static void
 visit_server(const struct doctor *doctor, struct doctor_facts *facts)
 {
-	struct visit v = { .doctor = doctor };
+	struct visit v = { .doctor = doctor, .votes = facts != NULL };
 
-	v.votes = facts != NULL;
 	doctor_facts_init(&v.facts);
 	note_ourselves(&v);
 	v.session = session_new(doctor->settings);
@@ -551,8 +513,7 @@ visit_server(const struct doctor *doctor, struct doctor_facts *facts)
 		return;
 	}
 	session_cap(v.session, INFO_MAX);
-	if (examine(&v) == -1)
-		tell_failure(&v, "server", "it stopped responding");
+	examine(&v);
 	reply_free(v.reply);
 	session_free(v.session);
 	if (facts != NULL)
@@ -561,18 +522,17 @@ visit_server(const struct doctor *doctor, struct doctor_facts *facts)
 
 /* Two names may lead to one server, which then has two votes. */
 static void
-compare_servers(struct visit *all, const struct doctor_facts *a,
+compare_servers(const struct doctor *doctor, const struct doctor_facts *a,
     const struct doctor_facts *b)
 {
-	struct doctor_finding f = { .check = "server",
-		.level = DOCTOR_PROBLEM,
-		.advice = "it has only one vote: name another one" };
+	struct doctor_finding f;
 
 	if (a->run_id[0] == '\0' || strcmp(a->run_id, b->run_id) != 0)
 		return;
-	snprintf(INTO(f.text), "'%.299s' and '%.299s' are the same server",
+	judge(&f, "server", DOCTOR_PROBLEM, "'%s' and '%s' are the same server",
 	    a->endpoint, b->endpoint);
-	tell(all, &f);
+	judge_advise(&f, "it has only one vote: name another one");
+	doctor->found(doctor->arg, &f);
 }
 
 /* Each by itself, with its own part of the lock; then the lock as a whole. */
@@ -580,7 +540,7 @@ static void
 visit_servers(const struct doctor *doctor)
 {
 	struct visit all = { .doctor = doctor };
-	struct doctor_finding f = { .check = "run", .level = DOCTOR_OK };
+	struct doctor_finding f;
 	struct doctor_facts facts[LIMIT_SERVERS] = { 0 };
 	const struct url *url = doctor->settings->url;
 	int count = 0;
@@ -594,14 +554,15 @@ visit_servers(const struct doctor *doctor)
 		one.backend = &lock_redis_py;
 		visit_server(&one, &facts[count]);
 		for (int i = 0; i < count; i++)
-			compare_servers(&all, &facts[i], &facts[count]);
+			compare_servers(doctor, &facts[i], &facts[count]);
 	}
 	note_ourselves(&all);
 	tell_judged(&all, doctor_judge_outage);
-	snprintf(INTO(f.text), "a lock on a majority of %d servers was "
-	    "acquired and released", count);
+	judge(&f, "run", DOCTOR_OK,
+	    "a lock on a majority of %d servers was acquired and released",
+	    count);
 	if (doctor_lock(doctor, &all.f) == 0)
-		tell(&all, &f);
+		doctor->found(doctor->arg, &f);
 	else
 		tell_failure(&all, f.check, "");
 }

@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "base/token.h"
 #include "doctor/doctor.h"
+#include "redis/session/transport.h"
 #include "redis/topology/failover.h"
 
 struct failure;
@@ -27,9 +28,8 @@ struct doctor_facts {
 
 	bool encrypted; /* as the URL wants it; more only if tls is set */
 	bool tls, verified;
-	char tls_version[32], cipher[64];
-	int64_t expires_s; /* the certificate's end */
-	int64_t now_s;	   /* our clock */
+	struct tls_security security;
+	int64_t now_s; /* our clock */
 
 	char kind[32], version[32]; /* "redis", "7.0.15" */
 	char mode[32], role[32];    /* "standalone", "master" */
@@ -67,6 +67,12 @@ struct doctor_facts {
 
 /* All unknown. */
 void doctor_facts_init(struct doctor_facts *facts);
+
+/* Fill in all of F, without advice; then add that, if there is any. */
+void judge(struct doctor_finding *f, const char *check, enum doctor_level level,
+    const char *format, ...) __attribute__((format(printf, 4, 5)));
+void judge_advise(struct doctor_finding *f, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
 
 /* What the facts mean for one check: each fills in all of F. */
 typedef void doctor_judge(

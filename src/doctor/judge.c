@@ -8,7 +8,6 @@
 #include <time.h>
 
 #include "base/duration.h"
-#include "base/limits.h"
 #include "base/number.h"
 #include "redis/session/grant.h"
 
@@ -30,7 +29,7 @@
 /* Managed services block CONFIG. */
 #define IN_SETTINGS "in the settings of the server or its provider"
 
-static void __attribute__((format(printf, 4, 5)))
+void
 judge(struct doctor_finding *f, const char *check, enum doctor_level level,
     const char *format, ...)
 {
@@ -44,8 +43,8 @@ judge(struct doctor_finding *f, const char *check, enum doctor_level level,
 	va_end(args);
 }
 
-static void __attribute__((format(printf, 2, 3)))
-advise(struct doctor_finding *f, const char *format, ...)
+void
+judge_advise(struct doctor_finding *f, const char *format, ...)
 {
 	va_list args;
 
@@ -67,11 +66,8 @@ void
 doctor_facts_init(struct doctor_facts *facts)
 {
 	*facts = (struct doctor_facts){ .user = "default",
-		.expires_s = -1,
 		.nodes = -1,
 		.replicas = -1,
-		.median_us = -1,
-		.most_us = -1,
 		.memory_limit = -1,
 		.clients = -1,
 		.clients_limit = -1,
@@ -103,18 +99,20 @@ doctor_judge_reach(const struct doctor_facts *facts, struct doctor_finding *f)
 		judge(f, "reach", level, "'%s' is reachable at %s",
 		    facts->endpoint, facts->peer);
 	if (facts->local)
-		advise(f, "other hosts do not share this address: use one that "
-			  "leads all hosts to the same server");
+		judge_advise(f,
+		    "other hosts do not share this address: use one that "
+		    "leads all hosts to the same server");
 	else if (facts->failed > 0)
-		advise(f, "each address that does not answer delays every "
-			  "start: check the DNS records of the name");
+		judge_advise(f,
+		    "each address that does not answer delays every "
+		    "start: check the DNS records of the name");
 }
 
 static void
 judge_certificate(const struct doctor_facts *facts, struct doctor_finding *f)
 {
-	int64_t left = facts->expires_s - facts->now_s;
-	time_t at = (time_t)facts->expires_s;
+	int64_t left = facts->security.expires - facts->now_s;
+	time_t at = (time_t)facts->security.expires;
 	struct tm tm;
 	char date[32] = "an unknown date";
 
@@ -123,11 +121,12 @@ judge_certificate(const struct doctor_facts *facts, struct doctor_finding *f)
 	judge(f, "tls", left < EXPIRES_SOON ? DOCTOR_WARNING : DOCTOR_OK,
 	    "%s with %s; the server's certificate ends on %s (%s%" PRId64
 	    " days)",
-	    facts->tls_version, facts->cipher, date, left < 0 ? "ago: " : "in ",
-	    (left < 0 ? -left : left) / DAY_S);
+	    facts->security.version, facts->security.cipher, date,
+	    left < 0 ? "ago: " : "in ", (left < 0 ? -left : left) / DAY_S);
 	if (left < EXPIRES_SOON)
-		advise(f, "renew it: no lock can be acquired without a valid "
-			  "one");
+		judge_advise(f,
+		    "renew it: no lock can be acquired without a valid "
+		    "one");
 }
 
 void
@@ -136,9 +135,10 @@ doctor_judge_tls(const struct doctor_facts *facts, struct doctor_finding *f)
 	if (facts->tls && !facts->verified) {
 		judge(f, "tls", DOCTOR_WARNING,
 		    "%s with %s; the server's certificate is not verified",
-		    facts->tls_version, facts->cipher);
-		advise(f, "give --cacert instead of --insecure, "
-			  "ssl_cert_reqs=none or ssl_check_hostname=false");
+		    facts->security.version, facts->security.cipher);
+		judge_advise(f,
+		    "give --cacert instead of --insecure, "
+		    "ssl_cert_reqs=none or ssl_check_hostname=false");
 	} else if (facts->tls) {
 		judge_certificate(facts, f);
 	} else if (facts->encrypted) {
@@ -151,8 +151,9 @@ doctor_judge_tls(const struct doctor_facts *facts, struct doctor_finding *f)
 		judge(f, "tls", DOCTOR_WARNING,
 		    "none: the password is sent to %s unencrypted",
 		    facts->peer);
-		advise(f, "use rediss://, a tunnel, or a network that you "
-			  "trust");
+		judge_advise(f,
+		    "use rediss://, a tunnel, or a network that you "
+		    "trust");
 	} else {
 		judge(f, "tls", DOCTOR_OK,
 		    "none: all traffic to %s is unencrypted", facts->peer);
@@ -173,9 +174,10 @@ doctor_judge_login(const struct doctor_facts *facts, struct doctor_finding *f)
 		    "user '%s', without a password: anyone who reaches the "
 		    "server can take any lock",
 		    facts->user);
-		advise(f, "give the server users with passwords (see "
-			  "docs/security.md); its other clients then need one "
-			  "too");
+		judge_advise(f,
+		    "give the server users with passwords (see "
+		    "docs/security.md); its other clients then need one "
+		    "too");
 	}
 }
 
@@ -193,31 +195,35 @@ doctor_judge_server(const struct doctor_facts *facts, struct doctor_finding *f)
 		judge(
 		    f, "server", DOCTOR_UNKNOWN, "the server does not report "
 		    "its version");
-		advise(f, "netflock is tested with Redis 6.0 or later and with "
-			  "Valkey");
+		judge_advise(f,
+		    "netflock is tested with Redis 6.0 or later and with "
+		    "Valkey");
 		return;
 	}
 	judge(f, "server", DOCTOR_OK, "%s %s, %s", facts->kind, facts->version,
 	    facts->mode);
 	if (strcmp(facts->mode, "sentinel") == 0) {
 		f->level = DOCTOR_PROBLEM;
-		advise(f, "a Sentinel stores no keys: name the server that it "
-			  "monitors");
+		judge_advise(f,
+		    "a Sentinel stores no keys: name the server that it "
+		    "monitors");
 	} else if (product->caveat != NULL) {
 		f->level = DOCTOR_WARNING;
-		advise(f, "%s", product->caveat);
+		judge_advise(f, "%s", product->caveat);
 	} else if (product->oldest > 0 && major < product->oldest) {
 		f->level = DOCTOR_PROBLEM;
-		advise(f, "netflock needs Redis 6.0 or later, or Valkey");
+		judge_advise(f, "netflock needs Redis 6.0 or later, or Valkey");
 	} else if (doctor_is_cluster(facts) && facts->nodes > 1 &&
 		   !facts->several) {
 		f->level = DOCTOR_WARNING;
-		advise(f, "the URL names one node, and without it the others "
-			  "are not found: name several, HOST,HOST");
+		judge_advise(f,
+		    "the URL names one node, and without it the others "
+		    "are not found: name several, HOST,HOST");
 	} else if (!product->tested) {
 		f->level = DOCTOR_WARNING;
-		advise(f, "netflock is tested with Redis, Valkey, Redict and "
-			  "Kvrocks only");
+		judge_advise(f,
+		    "netflock is tested with Redis, Valkey, Redict and "
+		    "Kvrocks only");
 	}
 }
 
@@ -229,8 +235,8 @@ doctor_judge_role(const struct doctor_facts *facts, struct doctor_finding *f)
 		judge(f, "role", DOCTOR_WARNING,
 		    "active-replica: each node accepts writes, so two jobs can "
 		    "hold one lock on different nodes");
-		advise(f, "send all hosts to the same node, or turn "
-			  "active-replica off");
+		judge_advise(f, "send all hosts to the same node, or turn "
+				"active-replica off");
 	} else if (facts->role[0] == '\0') {
 		judge(f, "role", DOCTOR_UNKNOWN, "not reported");
 	} else if (strcmp(facts->role, "master") == 0) {
@@ -243,7 +249,7 @@ doctor_judge_role(const struct doctor_facts *facts, struct doctor_finding *f)
 		    "locks",
 		    facts->role, facts->master[0] != '\0' ? " of " : "",
 		    facts->master);
-		advise(f, "name the master");
+		judge_advise(f, "name the master");
 	}
 }
 
@@ -274,7 +280,7 @@ doctor_judge_latency(const struct doctor_facts *facts, struct doctor_finding *f)
 	    time_text(median, sizeof(median), facts->median_us), facts->samples,
 	    time_text(most, sizeof(most), facts->most_us));
 	if (slow)
-		advise(f,
+		judge_advise(f,
 		    "one request may take %s (--io-timeout): a slow server can "
 		    "delay or lose locks",
 		    duration_format(io, sizeof(io), io_us / 1000));
@@ -303,8 +309,9 @@ doctor_judge_clock(const struct doctor_facts *facts, struct doctor_finding *f)
 		    time_text(by, sizeof(by), off),
 		    facts->ahead_us > 0 ? "ahead of" : "behind", error);
 	if (off > 60 * INT64_C(1000000))
-		advise(f, "status shows the server's time: synchronize both "
-			  "with NTP");
+		judge_advise(f,
+		    "status shows the server's time: synchronize both "
+		    "with NTP");
 }
 
 void
@@ -330,7 +337,8 @@ doctor_judge_memory(const struct doctor_facts *facts, struct doctor_finding *f)
 		    "user '%s' may not query this (CONFIG GET, INFO)",
 		    facts->user);
 	if (f->level >= DOCTOR_WARNING)
-		advise(f, "raise maxmemory, or delete what is not needed");
+		judge_advise(
+		    f, "raise maxmemory, or delete what is not needed");
 }
 
 /* Each netflock that holds a lock or waits needs two connections. */
@@ -351,7 +359,8 @@ doctor_judge_clients(
 		    "%" PRId64 " of %" PRId64 " connections are used",
 		    facts->clients, facts->clients_limit);
 	if (many)
-		advise(f, "raise maxclients: each holder and each waiter needs "
+		judge_advise(f,
+		    "raise maxclients: each holder and each waiter needs "
 		    "two");
 }
 
@@ -369,19 +378,19 @@ doctor_judge_eviction(
 		judge(f, "eviction", DOCTOR_UNKNOWN,
 		    "user '%s' may not query this (CONFIG GET, INFO)",
 		    facts->user);
-		advise(f,
+		judge_advise(f,
 		    "maxmemory-policy must be noeviction; " NOEVICTION_EFFECT);
 	} else if (strcmp(facts->policy, "noeviction") == 0) {
 		judge(f, "eviction", DOCTOR_OK, "noeviction");
 	} else if (facts->memory_limit == 0) {
 		judge(f, "eviction", DOCTOR_WARNING,
 		    "%s, but no memory limit is set yet", facts->policy);
-		advise(f, "%s", advice);
+		judge_advise(f, "%s", advice);
 	} else {
 		judge(f, "eviction", DOCTOR_PROBLEM,
 		    "%s: the server may forget who holds a lock",
 		    facts->policy);
-		advise(f, "%s", advice);
+		judge_advise(f, "%s", advice);
 	}
 }
 
@@ -390,7 +399,7 @@ static void
 advise_setting(const struct doctor_facts *facts, struct doctor_finding *f,
     const char *setting, const char *price)
 {
-	advise(f,
+	judge_advise(f,
 	    facts->configurable ? "CONFIG SET %s, then " MAKE_PERMANENT "; %s"
 				: "set %s " IN_SETTINGS "; %s",
 	    setting, price);
@@ -417,8 +426,9 @@ judge_log(const struct doctor_facts *facts, struct doctor_finding *f)
 		judge(f, "persistence", DOCTOR_UNKNOWN,
 		    "every change is logged (appendonly), but appendfsync is "
 		    "unknown");
-		advise(f, "unless it is always, a power failure can forget "
-			  "locks");
+		judge_advise(f,
+		    "unless it is always, a power failure can forget "
+		    "locks");
 	} else {
 		judge(f, "persistence", DOCTOR_WARNING,
 		    "every change is logged, but with %s%s a power failure can "
@@ -452,8 +462,9 @@ doctor_judge_persistence(
 	if (facts->append_only[0] == '\0' || !facts->save_known) {
 		judge(f, "persistence", DOCTOR_UNKNOWN,
 		    "user '%s' may not query this (CONFIG GET)", facts->user);
-		advise(f, "without appendonly a restart forgets locks; read "
-			  "docs/operations.md before you enable it");
+		judge_advise(f,
+		    "without appendonly a restart forgets locks; read "
+		    "docs/operations.md before you enable it");
 		return;
 	}
 	judge(f, "persistence", DOCTOR_WARNING,
@@ -461,15 +472,15 @@ doctor_judge_persistence(
 		? "snapshots only: a restart forgets the latest locks"
 		: "none: a restart forgets all locks and queues");
 	/* A server that starts with appendonly but has no log yet is empty. */
-	advise(f, "two commands may then overlap for %s; %s",
+	judge_advise(f, "two commands may then overlap for %s; %s",
 	    duration_format(overlap, sizeof(overlap), overlap_ms),
 	    facts->configurable
 		? "follow this order, or a restart can erase all data: CONFIG "
 		  "SET appendonly yes, wait until INFO shows "
 		  "aof_rewrite_in_progress:0 and aof_rewrite_scheduled:0, "
 		  "then " MAKE_PERMANENT
-		: "read docs/operations.md, then enable appendonly "
-		  IN_SETTINGS);
+		: "read docs/operations.md, then enable "
+		  "appendonly " IN_SETTINGS);
 }
 
 bool
@@ -497,8 +508,9 @@ doctor_judge_snapshots(
 	} else {
 		judge(f, "snapshots", DOCTOR_UNKNOWN,
 		    "user '%s' may not query this (CONFIG GET)", facts->user);
-		advise(f, "unless stop-writes-on-bgsave-error is no, one that "
-			  "fails stops all running jobs");
+		judge_advise(f,
+		    "unless stop-writes-on-bgsave-error is no, one that "
+		    "fails stops all running jobs");
 	}
 }
 
@@ -513,7 +525,7 @@ doctor_judge_age(const struct doctor_facts *facts, struct doctor_finding *f)
 	    "two jobs can hold one lock", facts->user);
 	grant_begin(&g, facts->user);
 	grant_add(&g, "+info");
-	advise(f, "%s", grant_end(&g));
+	judge_advise(f, "%s", g.text);
 }
 
 /* ------------------------------------------------------------------ */

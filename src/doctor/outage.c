@@ -34,55 +34,43 @@ sufficient_ttl(const struct deadline_terms *given, int64_t outage_ms)
 	return t.ttl;
 }
 
-static void
-describe_failover(char *dst, size_t size, const struct failover *failover)
-{
-	char time[TIME_SIZE];
-
-	dst[0] = '\0';
-	if (failover->outage_ms > 0)
-		snprintf(dst, size,
-		    ", and a failover takes up to %s (%s %" PRId64 "%s)",
-		    duration_format(time, sizeof(time), failover->outage_ms),
-		    failover->setting, failover->setting_ms,
-		    failover->assumed ? ", assumed" : "");
-}
-
 void
 doctor_judge_outage(const struct doctor_facts *facts, struct doctor_finding *f)
 {
 	const struct failover *failover = &facts->failover;
 	struct deadline_terms terms = facts->terms;
-	char outage[TIME_SIZE], ttl[TIME_SIZE], takes[160];
+	char outage[TIME_SIZE], ttl[TIME_SIZE], takes[160] = "";
 
-	*f = (struct doctor_finding){ .check = "outage", .level = DOCTOR_OK };
 	if (facts->default_ttl)
 		deadline_terms_cover(&terms, failover->outage_ms);
-	describe_failover(takes, sizeof(takes), failover);
+	if (failover->outage_ms > 0)
+		snprintf(takes, sizeof(takes),
+		    ", and a failover takes up to %s (%s %" PRId64 "%s)",
+		    duration_format(outage, TIME_SIZE, failover->outage_ms),
+		    failover->setting, failover->setting_ms,
+		    failover->assumed ? ", assumed" : "");
 	if (facts->endless) {
-		snprintf(f->text, sizeof(f->text),
+		judge(f, "outage", DOCTOR_OK,
 		    "a job survives any outage (--ttl none)%s", takes);
 		return;
 	}
-	snprintf(f->text, sizeof(f->text),
+	judge(f, "outage", DOCTOR_WARNING,
 	    "a job survives an outage of %s (lease %s)%s%s",
 	    format_time(outage, deadline_outage(&terms)),
 	    duration_format(ttl, sizeof(ttl), terms.ttl / DEADLINE_MS),
 	    facts->needs_connection ? " if its connection stays open" : "",
 	    takes);
-	if (deadline_outage(&terms) / DEADLINE_MS < failover->outage_ms) {
-		f->level = DOCTOR_WARNING;
-		snprintf(f->advice, sizeof(f->advice),
+	if (deadline_outage(&terms) / DEADLINE_MS < failover->outage_ms)
+		judge_advise(f,
 		    "it would stop running jobs: use --ttl %s, or lower %s",
 		    format_time(
 			ttl, sufficient_ttl(&terms, failover->outage_ms)),
 		    failover->setting);
-	} else if (failover->assumed && facts->sentinels) {
-		f->level = DOCTOR_WARNING;
-		snprintf(f->advice, sizeof(f->advice),
-		    "jobs can overlap in a planned failover: allow "
-		    "+sentinel|master on the Sentinels");
-	}
+	else if (failover->assumed && facts->sentinels)
+		judge_advise(f, "jobs can overlap in a planned failover: allow "
+				"+sentinel|master on the Sentinels");
+	else
+		f->level = DOCTOR_OK;
 }
 
 void
@@ -92,14 +80,12 @@ doctor_judge_replicas(
 	bool spare = facts->replicas > facts->wait_replicas;
 	char have[48] = "the number of replicas is unknown (INFO)";
 
-	*f = (struct doctor_finding){ .check = "replicas",
-		.level = spare ? DOCTOR_OK : DOCTOR_WARNING };
 	if (facts->replicas >= 0)
 		snprintf(have, sizeof(have), "%" PRId64 " connected",
 		    facts->replicas);
-	snprintf(f->text, sizeof(f->text), "--wait-replicas requires %d; %s",
-	    facts->wait_replicas, have);
-	snprintf(f->advice, sizeof(f->advice), "%s",
+	judge(f, "replicas", spare ? DOCTOR_OK : DOCTOR_WARNING,
+	    "--wait-replicas requires %d; %s", facts->wait_replicas, have);
+	judge_advise(f,
 	    spare ? "a failover can still promote a replica that lacks the lock"
 		  : "while a required replica is missing, as after every "
 		    "failover if all are required, no lock is acquired or "

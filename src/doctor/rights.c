@@ -131,8 +131,7 @@ note_error(struct doctor_rights *r, size_t n, const char *text)
 	bool by_eval = denial.right != REPLY_RIGHT_COMMAND ||
 		       strcmp(denial.command, "eval") == 0;
 
-	if (strncmp(text, "OOM", 3) == 0)
-		r->full = true;
+	r->full |= strncmp(text, "OOM", 3) == 0;
 	r->database_denied |= denial.right == REPLY_RIGHT_DATABASE;
 	if (denial.right == REPLY_RIGHT_ABSENT)
 		r->has[n] = DOCTOR_ABSENT;
@@ -185,7 +184,6 @@ struct verdict {
 	struct grant grant;
 	bool needed;   /* it cannot do without them */
 	bool complete; /* all could be tried */
-	bool all;      /* it has not all locks, but perhaps some */
 };
 
 static void
@@ -217,7 +215,6 @@ list_patterns(const struct doctor_rights *r, unsigned bit,
 		    grant_rule(rule, '~', settings->prefix, settings->name),
 		    r->keys_denied);
 	v->needed = r->keys_denied;
-	v->all = r->keys_denied && settings->name == NULL;
 	if ((!r->channels_denied && r->channels_tried) ||
 	    (bit & (RUN | TAKING)) == 0)
 		return;
@@ -242,50 +239,36 @@ list_commands(const struct doctor_rights *r, unsigned bit, struct verdict *v)
 	}
 }
 
-static void
-fill_texts(const struct verdict *v, const char *user, struct doctor_finding *f)
-{
-	if (v->absent[0] != '\0') {
-		(void)snprintf(
-		    f->text, sizeof(f->text), "the server has no%s", v->absent);
-		(void)snprintf(f->advice, sizeof(f->advice),
-		    "renamed or disabled in its configuration");
-	} else if (v->missing[0] != '\0') {
-		(void)snprintf(f->text, sizeof(f->text),
-		    "user '%.60s' lacks%s%s", user, v->missing,
-		    v->all	? " (if it is for some locks only, name one: "
-				  "netflock doctor NAME)"
-		    : v->needed ? ""
-				: ", which is optional");
-		(void)snprintf(
-		    f->advice, sizeof(f->advice), "%s", v->grant.text);
-	} else if (v->complete) {
-		(void)snprintf(f->text, sizeof(f->text),
-		    "user '%.100s' has all permissions that it needs", user);
-	} else {
-		(void)snprintf(f->text, sizeof(f->text),
-		    "not all permissions of user '%.100s' could be tested",
-		    user);
-	}
-}
-
 /* Only run must work: others are for those who look after locks. */
 void
 doctor_rights_judge(const struct doctor_rights *r, size_t n, const char *user,
     const struct session_settings *settings, struct doctor_finding *f)
 {
 	struct verdict v = { .complete = true };
+	enum doctor_level level;
 
 	grant_begin(&v.grant, user);
 	list_patterns(r, 1U << n, settings, &v);
 	list_commands(r, 1U << n, &v);
-	grant_end(&v.grant);
-	f->check = commands[n];
-	f->advice[0] = '\0';
-	if (v.missing[0] == '\0' && v.absent[0] == '\0')
-		f->level = v.complete ? DOCTOR_OK : DOCTOR_UNKNOWN;
-	else
-		f->level =
-		    v.needed && n == 0 ? DOCTOR_PROBLEM : DOCTOR_WARNING;
-	fill_texts(&v, user, f);
+	level = v.needed && n == 0 ? DOCTOR_PROBLEM : DOCTOR_WARNING;
+	if (v.absent[0] != '\0') {
+		judge(f, commands[n], level, "the server has no%s", v.absent);
+		judge_advise(f, "renamed or disabled in its configuration");
+	} else if (v.missing[0] != '\0') {
+		judge(f, commands[n], level, "user '%.60s' lacks%s%s", user,
+		    v.missing,
+		    r->keys_denied && settings->name == NULL
+			? " (if it is for some locks only, name one: "
+			  "netflock doctor NAME)"
+		    : v.needed ? ""
+			       : ", which is optional");
+		judge_advise(f, "%s", v.grant.text);
+	} else if (v.complete) {
+		judge(f, commands[n], DOCTOR_OK,
+		    "user '%.100s' has all permissions that it needs", user);
+	} else {
+		judge(f, commands[n], DOCTOR_UNKNOWN,
+		    "not all permissions of user '%.100s' could be tested",
+		    user);
+	}
 }

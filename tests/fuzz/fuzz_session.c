@@ -23,35 +23,10 @@ static bool stalls, is_open, dawdles;
 static unsigned calls;
 static struct session *hearing; /* its time is over when nothing comes */
 
-struct transport {
-	int nothing;
-};
-static struct transport only;
-
-struct transport *
-transport_new(void)
-{
-	return &only;
-}
-
-void
-transport_free(struct transport *t)
-{
-	transport_shut(t);
-}
-
 void
 transport_finish(struct transport *t)
 {
 	(void)t;
-}
-
-bool
-transport_refused(const struct transport *t, struct failure *f)
-{
-	(void)t;
-	(void)f;
-	return false;
 }
 
 enum result
@@ -101,11 +76,13 @@ transport_send(struct transport *t, const void *buf, size_t len, size_t *sent)
 }
 
 enum result
-transport_recv(struct transport *t, void *buf, size_t size, size_t *len)
+transport_recv(struct transport *t, void *buf, size_t size, size_t *len,
+    struct failure *f)
 {
 	size_t n = piece + (size_t)1;
 
 	(void)t;
+	(void)f;
 	REQUIRE(is_open && size > 0);
 	calls++;
 	if (said.size == 0 && stalls)

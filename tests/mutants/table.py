@@ -131,7 +131,7 @@ MUTANTS = [
      ["faults/switchover: the only Sentinel that knows of the failover"]),
     ("an outdated Sentinel has a vote", "redis/topology/discovery_sentinels.c", "discovery_discard_outdated", "a->view.epoch < latest", "false",
      ["faults/switchover: outvotes two that have not heard"]),
-    ("nobody yields after a restart", "redis/session/session_restart.c", "session_note_reply", "YIELD_TIME", "0",
+    ("nobody yields after a restart", "redis/session/session_request.c", "note_restart", "YIELD_TIME", "0",
      ["faults/restart: the first run yields"]),
     # The name in a server's certificate.
     ("an announced address may have a certificate for any name", "redis/tls/tls.c", "accepts_other_name", "HOST_FLAGS, NULL) == 1", "HOST_FLAGS, NULL) >= 0",

@@ -96,10 +96,10 @@ a_certificate_is_warned_of_before_it_ends(void **state)
 {
 	(void)state;
 	k.tls = k.verified = true;
-	SET(tls_version, "TLSv1.3");
-	SET(cipher, "C");
-	k.expires_s = 1735689600; /* 2025-01-01 */
-	k.now_s = k.expires_s - 14 * 86400;
+	k.security.version = "TLSv1.3";
+	k.security.cipher = "C";
+	k.security.expires = 1735689600; /* 2025-01-01 */
+	k.now_s = k.security.expires - 14 * 86400;
 	doctor_judge_tls(&k, &f);
 	is(DOCTOR_OK, "tls",
 	    "TLSv1.3 with C; the server's certificate ends on 2025-01-01 (in "

@@ -17,7 +17,7 @@ command(const char *user, const char *rule)
 
 	grant_begin(&g, user);
 	grant_add(&g, rule);
-	return grant_end(&g);
+	return g.text;
 }
 
 static void
@@ -91,7 +91,7 @@ what_has_no_room_is_left_out_as_a_whole(void **state)
 	grant_begin(&g, "jobs");
 	for (int i = 0; i < 100; i++)
 		grant_add(&g, "+pubsub|numsub");
-	text = grant_end(&g);
+	text = g.text;
 	assert_true(strlen(text) < sizeof(g.text));
 	end = strstr(text, " && redis-cli ACL SAVE");
 	assert_non_null(end);

@@ -27,7 +27,7 @@ grant_add(struct grant *g, const char *word)
 		at += (size_t)snprintf(g->text + at, room - at, "%s", quote);
 	if (at < room)
 		g->len = at;
-	g->text[g->len] = '\0';
+	memcpy(g->text + g->len, SAVE, sizeof(SAVE));
 }
 
 void
@@ -36,13 +36,6 @@ grant_begin(struct grant *g, const char *user)
 	g->len =
 	    (size_t)snprintf(g->text, sizeof(g->text), "redis-cli ACL SETUSER");
 	grant_add(g, user != NULL && *user != '\0' ? user : "default");
-}
-
-const char *
-grant_end(struct grant *g)
-{
-	memcpy(g->text + g->len, SAVE, sizeof(SAVE));
-	return g->text;
 }
 
 /*

@@ -5,7 +5,7 @@
  *
  *     redis-cli ACL SETUSER jobs '~netflock:{a}*' && redis-cli ACL SAVE
  *
- * Steps of use: grant_begin(), grant_add() for each rule, grant_end().
+ * Steps of use: grant_begin(), grant_add() for each rule, read the text.
  */
 #ifndef GRANT_H
 #define GRANT_H
@@ -14,15 +14,13 @@
 
 struct grant {
 	char text[560];
-	size_t len;
+	size_t len; /* up to the end of the last rule */
 };
 
 /* USER is "" for the default one. */
 void grant_begin(struct grant *g, const char *user);
 /* A rule that has no room is left out as a whole. */
 void grant_add(struct grant *g, const char *rule);
-/* Returns the text, which is G's. */
-const char *grant_end(struct grant *g);
 
 /*
  * The rule for keys (SIGN '~') or channels ('&'): those of the lock NAME, of

@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <hiredis/hiredis.h>
-#include <stdint.h>
 #include <string.h>
 
 #include "base/number.h"
@@ -131,82 +130,68 @@ reply_forget(struct redisReader **reader)
 }
 
 /* ------------------------------------------------------------------ */
-/* A struct reply is hiredis's own object under another name. */
 
-static const redisReply *
-inner(const struct reply *r)
-{
-	return (const redisReply *)(const void *)r;
-}
+/* It is hiredis's own object under another name. */
+struct reply {
+	redisReply inner;
+};
 
 void
 reply_free(struct reply *r)
 {
-	if (r != NULL)
-		freeReplyObject(r);
+	freeReplyObject(r);
 }
 
 enum reply_kind
 reply_kind(const struct reply *r)
 {
-	if (r == NULL)
-		return REPLY_NIL;
-	switch (inner(r)->type) {
-	case REDIS_REPLY_STATUS:
-		return REPLY_STATUS;
-	case REDIS_REPLY_STRING:
-		return REPLY_TEXT;
-	case REDIS_REPLY_INTEGER:
-		return REPLY_INTEGER;
-	case REDIS_REPLY_ARRAY:
-		return REPLY_ARRAY;
-	case REDIS_REPLY_ERROR:
-		return REPLY_ERROR;
-	default:
-		return REPLY_NIL;
-	}
+	static const enum reply_kind kinds[] = {
+		[REDIS_REPLY_STATUS] = REPLY_STATUS,
+		[REDIS_REPLY_STRING] = REPLY_TEXT,
+		[REDIS_REPLY_INTEGER] = REPLY_INTEGER,
+		[REDIS_REPLY_ARRAY] = REPLY_ARRAY,
+		[REDIS_REPLY_ERROR] = REPLY_ERROR,
+	};
+	size_t type = r != NULL ? (size_t)r->inner.type : REDIS_REPLY_NIL;
+
+	return type < sizeof(kinds) / sizeof(*kinds) ? kinds[type] : REPLY_NIL;
 }
 
 size_t
 reply_count(const struct reply *r)
 {
-	return reply_kind(r) == REPLY_ARRAY ? inner(r)->elements : 0;
+	return reply_kind(r) == REPLY_ARRAY ? r->inner.elements : 0;
 }
 
 const struct reply *
 reply_at(const struct reply *r, size_t i)
 {
-	if (i >= reply_count(r))
-		return NULL;
-	return (const struct reply *)(const void *)inner(r)->element[i];
-}
-
-static bool
-has_text(const struct reply *r)
-{
-	enum reply_kind kind = reply_kind(r);
-
-	return (kind == REPLY_STATUS || kind == REPLY_TEXT ||
-		   kind == REPLY_ERROR) &&
-	       inner(r)->str != NULL;
+	return i < reply_count(r) ? (const void *)r->inner.element[i] : NULL;
 }
 
 const char *
 reply_text(const struct reply *r)
 {
-	return has_text(r) ? inner(r)->str : "";
+	return r != NULL && r->inner.str != NULL ? r->inner.str : "";
 }
 
 size_t
 reply_length(const struct reply *r)
 {
-	return has_text(r) ? (size_t)inner(r)->len : 0;
+	return r != NULL ? (size_t)r->inner.len : 0;
 }
 
 int64_t
 reply_integer(const struct reply *r, int64_t otherwise)
 {
-	return reply_kind(r) == REPLY_INTEGER ? inner(r)->integer : otherwise;
+	return reply_kind(r) == REPLY_INTEGER ? r->inner.integer : otherwise;
+}
+
+bool
+reply_is_error(const struct reply *r, const char *prefix)
+{
+	return reply_kind(r) == REPLY_ERROR &&
+	       strncmp(reply_text(r), prefix, strlen(prefix)) == 0;
 }
 
 const char *

@@ -39,6 +39,8 @@ const struct reply *reply_at(const struct reply *r, size_t i); /* or NULL */
 const char *reply_text(const struct reply *r); /* NUL-terminated, or "" */
 size_t reply_length(const struct reply *r); /* of reply_text, NULs included */
 int64_t reply_integer(const struct reply *r, int64_t otherwise);
+/* Whether R is an error that begins with PREFIX. */
+bool reply_is_error(const struct reply *r, const char *prefix);
 
 /* Value of FIELD in the reply {field, value, ...} to HELLO, or "". */
 const char *reply_hello(const struct reply *r, const char *field);

@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "redis/session/session_inner.h"
-#include "redis/url/url.h"
 
 /* ------------------------------------------------------------------ */
 /* Making and closing */
@@ -27,11 +25,8 @@ session_new(const struct session_settings *settings)
 	s->interrupt = -1;
 	where_begin(&s->own, settings->url, settings->finder);
 	s->where = &s->own;
-	s->transport = transport_new();
-	if (s->transport != NULL)
-		return s;
-	free(s);
-	return NULL;
+	s->transport.fd = -1;
+	return s;
 }
 
 struct session *
@@ -51,7 +46,7 @@ session_free(struct session *s)
 		return;
 	session_wipe(s);
 	session_forget_held(s);
-	transport_free(s->transport);
+	transport_shut(&s->transport);
 	where_end(&s->own);
 	reply_forget(&s->reader);
 	free(s->out.data);
@@ -123,7 +118,7 @@ void
 session_close(struct session *s)
 {
 	session_stop_search(s);
-	transport_shut(s->transport);
+	transport_shut(&s->transport);
 	session_wipe(s);
 	session_forget_held(s);
 	s->state = SESSION_CLOSED;
@@ -147,24 +142,6 @@ session_note_loss(const struct session *s)
 		where_lost(s->where, s->generation);
 }
 
-bool
-session_redirect(struct session *s, const char *host, const char *port)
-{
-	const struct url *server = s->where->server;
-
-	if (session_is_open(s) && strcmp(server->host, host) == 0 &&
-	    strcmp(server->port, port) == 0)
-		return true;
-	session_close(s);
-	return where_redirect(s->where, host, port, false);
-}
-
-const char *
-session_host(const struct session *s, const char *host)
-{
-	return where_host(s->where, host);
-}
-
 enum result
 session_drop(struct session *s, enum result r)
 {
@@ -177,7 +154,7 @@ session_drop(struct session *s, enum result r)
 const struct transport *
 session_transport(const struct session *s)
 {
-	return s->transport;
+	return &s->transport;
 }
 
 bool
@@ -233,8 +210,8 @@ session_check(struct session *s)
 		return session_is_open(s);
 	if (!session_is_open(s))
 		session_close(s);
-	else if (s->unread ||
-		 transport_recv(s->transport, &byte, 1, &n) != RESULT_PENDING)
+	else if (s->unread || transport_recv(&s->transport, &byte, 1, &n,
+				  NULL) != RESULT_PENDING)
 		(void)session_drop(s, RESULT_BROKEN);
 	return s->state == SESSION_READY;
 }
@@ -251,7 +228,7 @@ session_message(struct session *s, char *text, size_t size)
 	do {
 		reply_free(reply);
 		reply = NULL;
-		r = session_is_open(s) ? session_take(s, &reply, NULL)
+		r = session_is_open(s) ? session_take(s, &reply)
 				       : RESULT_BROKEN;
 		/* A second channel is confirmed by a reply of its own. */
 	} while (r == RESULT_OK && strcmp(reply_word(reply), "subscribe") == 0);
@@ -270,5 +247,5 @@ session_message(struct session *s, char *text, size_t size)
 void
 session_hang_up(struct session *s)
 {
-	transport_finish(s->transport);
+	transport_finish(&s->transport);
 }

@@ -88,18 +88,11 @@ void session_keep(struct session *s);
  */
 void session_route(struct session *s, const char *key);
 /*
- * S talks to this server from now on, for as long as that answers.  False: its
- * address is odd.
- */
-bool session_redirect(struct session *s, const char *host, const char *port);
-/*
  * After an ASK redirect, S goes on sending ASKING to that node.  This ends it, so
  * that the slot's owner is asked first again: the next key may still be there.
  * Returns whether S was sending it.
  */
 bool session_stop_asking(struct session *s);
-/* The host that its server means by HOST: where_host(). */
-const char *session_host(const struct session *s, const char *host);
 /*
  * Its owner has acquired a lock.  A promotion that stalls no longer blocks its
  * requests (rules.md: the Sentinels confirm).

@@ -6,10 +6,16 @@
 
 #include "base/number.h"
 #include "redis/session/session_inner.h"
+#include "redis/url/url.h"
 
 #define READ_SIZE ((size_t)4096)
-/* What stands around a word, or in front of all: "$", digits, line ends. */
-#define FRAME_SIZE 32
+
+static enum result
+no_memory(struct session *s)
+{
+	failure_set(session_reason(s), STATUS_OS, "out of memory");
+	return RESULT_FAILED;
+}
 
 /* Have room for N more bytes.  What was there may be a password. */
 static int
@@ -45,37 +51,40 @@ buffer_room(struct session_buffer *b, size_t n)
 /* ------------------------------------------------------------------ */
 /* Sending */
 
+static void
+put(struct session_buffer *b, const char *bytes, size_t len)
+{
+	b->failed = b->failed || buffer_room(b, len) != 0;
+	if (b->failed)
+		return;
+	memcpy(b->data + b->end, bytes, len);
+	b->end += len;
+}
+
 /* "*3" or "$5": how many words, how many bytes. */
-static int
+static void
 put_count(struct session_buffer *b, char sign, size_t count)
 {
-	if (buffer_room(b, FRAME_SIZE) != 0)
-		return -1;
-	b->data[b->end++] = sign;
-	b->end += number_format(b->data + b->end, count);
-	b->data[b->end++] = '\r';
-	b->data[b->end++] = '\n';
-	return 0;
+	char line[24] = { sign };
+
+	put(b, line, 1 + number_format(line + 1, count));
+	put(b, "\r\n", 2);
 }
 
-static int
+static void
 put_word(struct session_buffer *b, const char *word, size_t len)
 {
-	if (put_count(b, '$', len) != 0 || buffer_room(b, len + 2) != 0)
-		return -1;
-	memcpy(b->data + b->end, word, len);
-	memcpy(b->data + b->end + len, "\r\n", 2);
-	b->end += len + 2;
-	return 0;
+	put_count(b, '$', len);
+	put(b, word, len);
+	put(b, "\r\n", 2);
 }
 
-int
+void
 session_put(struct session *s, const struct session_request *q, bool whole)
 {
 	const char *first[3] = { "SUBSCRIBE" };
 	size_t count = q->kind == SESSION_SUBSCRIBE ? 1 : 0;
 	char nkeys[24];
-	int bad;
 
 	if (q->script != NULL) {
 		snprintf(nkeys, sizeof(nkeys), "%zu", q->nkeys);
@@ -84,22 +93,24 @@ session_put(struct session *s, const struct session_request *q, bool whole)
 		first[2] = nkeys;
 		count = 3;
 	}
-	bad = put_count(&s->out, '*', count + q->argc);
-	for (size_t i = 0; i < count && bad == 0; i++)
-		bad = put_word(&s->out, first[i], strlen(first[i]));
-	for (size_t i = 0; i < q->argc && bad == 0; i++)
-		bad = put_word(&s->out, q->argv[i],
+	put_count(&s->out, '*', count + q->argc);
+	for (size_t i = 0; i < count; i++)
+		put_word(&s->out, first[i], strlen(first[i]));
+	for (size_t i = 0; i < q->argc; i++)
+		put_word(&s->out, q->argv[i],
 		    q->lens != NULL ? q->lens[i] : strlen(q->argv[i]));
-	return bad;
 }
 
 enum result
 session_push(struct session *s)
 {
 	size_t sent;
-	enum result r = transport_send(s->transport, s->out.data + s->out.start,
-	    s->out.end - s->out.start, &sent);
+	enum result r;
 
+	if (s->out.failed)
+		return no_memory(s);
+	r = transport_send(&s->transport, s->out.data + s->out.start,
+	    s->out.end - s->out.start, &sent);
 	s->out.start += sent;
 	if (r != RESULT_PENDING)
 		session_wipe(s);
@@ -109,6 +120,7 @@ session_push(struct session *s)
 void
 session_wipe(struct session *s)
 {
+	s->out.failed = false;
 	/* After a fork, to write costs a page. */
 	if (s->out.end == 0)
 		return;
@@ -119,33 +131,45 @@ session_wipe(struct session *s)
 /* ------------------------------------------------------------------ */
 /* Receiving */
 
+/* The server closed the connection. */
 static enum result
-read_more(struct session *s, struct failure *f)
+lost(struct session *s)
+{
+	const struct url *url = s->settings.url;
+	/* What Redis does at a TLS port, and what others do. */
+	const char *hint =
+	    url->tls || url->unix_socket ? "" : where_tls_hint(s->where);
+
+	if (s->request.kind == SESSION_SUBSCRIBE && s->where->answered)
+		hint = " at SUBSCRIBE";
+	return session_fail(s, RESULT_BROKEN, "'%s' closed the connection%s",
+	    session_endpoint(s), hint);
+}
+
+static enum result
+read_more(struct session *s)
 {
 	enum result r;
 	size_t n = 0;
 
 	if (buffer_room(&s->in, READ_SIZE) != 0)
-		return session_no_memory(f);
-	r = transport_recv(
-	    s->transport, s->in.data + s->in.end, s->in.size - s->in.end, &n);
-	if (r == RESULT_BROKEN)
-		return session_lost(s, f);
+		return no_memory(s);
+	r = transport_recv(&s->transport, s->in.data + s->in.end,
+	    s->in.size - s->in.end, &n, session_reason(s));
 	s->in.end += n;
 	s->where->answered |= n > 0;
-	return r;
+	return r == RESULT_BROKEN ? lost(s) : r;
 }
 
 /* The reply that reply_scan() found whole. */
 static enum result
-parse(struct session *s, struct reply **reply, struct failure *f)
+parse(struct session *s, struct reply **reply)
 {
 	size_t len = s->scan.at;
 
 	*reply = reply_parse(&s->reader, s->in.data + s->in.start, len);
 	if (*reply == NULL)
-		return errno == ENOMEM ? session_no_memory(f)
-				       : session_garbage(s, f);
+		return errno == ENOMEM ? no_memory(s) : session_garbage(s);
 	s->spoke = true;
 	s->in.start += len;
 	s->unread = s->in.start != s->in.end;
@@ -154,11 +178,10 @@ parse(struct session *s, struct reply **reply, struct failure *f)
 }
 
 enum result
-session_take(struct session *s, struct reply **reply, struct failure *f)
+session_take(struct session *s, struct reply **reply)
 {
-	bool more = true; /* there may be */
-
-	for (;;) {
+	/* MORE: the transport may have bytes. */
+	for (bool more = true;; more = transport_pending(&s->transport)) {
 		size_t len = s->in.end - s->in.start;
 		enum reply_extent extent = REPLY_PARTIAL;
 		enum result r;
@@ -167,14 +190,16 @@ session_take(struct session *s, struct reply **reply, struct failure *f)
 			extent = reply_scan(
 			    &s->scan, s->in.data + s->in.start, len, s->cap);
 		if (extent == REPLY_WHOLE)
-			return parse(s, reply, f);
-		if (extent != REPLY_PARTIAL)
-			return extent == REPLY_GARBAGE ? session_garbage(s, f)
-						       : session_too_long(s, f);
+			return parse(s, reply);
+		if (extent == REPLY_GARBAGE)
+			return session_garbage(s);
+		if (extent == REPLY_TOO_LONG)
+			return session_fail(s, RESULT_BROKEN,
+			    "'%s': reply exceeds %zu KiB", session_endpoint(s),
+			    s->cap / 1024);
 		s->unread = false;
-		r = more ? read_more(s, f) : RESULT_PENDING;
+		r = more ? read_more(s) : RESULT_PENDING;
 		if (r != RESULT_OK)
 			return r;
-		more = transport_pending(s->transport);
 	}
 }

@@ -2,15 +2,11 @@
 #include "redis/session/session_inner.h"
 
 #include <ctype.h>
-#include <inttypes.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "base/deadline.h"
-#include "base/duration.h"
-#include "base/failure.h"
 #include "base/password.h"
-#include "base/status.h"
 #include "redis/session/grant.h"
 #include "redis/session/refusal.h"
 #include "redis/url/url.h"
@@ -38,10 +34,17 @@ session_reason(struct session *s)
 }
 
 enum result
-session_no_memory(struct failure *f)
+session_fail(struct session *s, enum result r, const char *format, ...)
 {
-	failure_set(f, STATUS_OS, "out of memory");
-	return RESULT_FAILED;
+	va_list args;
+
+	if (s->verdict != RESULT_OK)
+		return r;
+	s->why.status = STATUS_UNAVAILABLE;
+	va_start(args, format);
+	(void)vsnprintf(s->why.text, sizeof(s->why.text), format, args);
+	va_end(args);
+	return r;
 }
 
 /* How much of SECRET stands at TEXT, if it is enough to matter. */
@@ -114,7 +117,7 @@ quote(const struct session *s, char dst[static QUOTE_MAX + 8], const char *text,
 
 /* The server's words, cut at the end of the line. */
 enum result
-session_garbage(const struct session *s, struct failure *f)
+session_garbage(struct session *s)
 {
 	char line[GARBAGE_MAX + 1], said[QUOTE_MAX + 8];
 	const char *at = s->in.data + s->in.start;
@@ -127,104 +130,37 @@ session_garbage(const struct session *s, struct failure *f)
 		line[strcspn(line, "\r\n")] = '\0';
 	quote(s, said, line, strlen(line));
 	if (s->spoke)
-		failure_set(f, STATUS_UNAVAILABLE,
+		return session_fail(s, RESULT_BROKEN,
 		    "'%s' sent an invalid reply: '%s'", session_endpoint(s),
 		    said);
-	else
-		failure_set(f, STATUS_UNAVAILABLE,
-		    "'%s' is not a Redis server: it replied '%s'%s",
-		    session_endpoint(s),
-		    said, line[0] == 0x15 ? " (is it a TLS port?)" : "");
-	return RESULT_BROKEN;
+	return session_fail(s, RESULT_BROKEN,
+	    "'%s' is not a Redis server: it replied '%s'%s",
+	    session_endpoint(s), said,
+	    line[0] == 0x15 ? " (is it a TLS port?)" : "");
 }
 
-enum result
-session_sentinel(const struct session *s, struct failure *f)
+/* Read TEXT.  If it names only a line of the script, find the command there. */
+static struct reply_denial
+denied(const struct script *script, const char *text)
 {
-	failure_set(f, STATUS_CONFIG,
-	    "'%s' is a Sentinel, which stores no locks: to find its master, "
-	    "use redis+sentinel://HOST:PORT/NAME",
-	    session_endpoint(s));
-	return RESULT_FAILED;
-}
-
-enum result
-session_broken(const struct session *s, struct failure *f, const char *how)
-{
-	failure_set(f, STATUS_UNAVAILABLE, "'%s' %s", session_endpoint(s), how);
-	return RESULT_BROKEN;
-}
-
-enum result
-session_lost(const struct session *s, struct failure *f)
-{
-	const struct url *url = s->settings.url;
-	const char *hint =
-	    url->tls || url->unix_socket ? "" : where_tls_hint(s->where);
-	char how[64];
-
-	if (transport_refused(s->transport, f))
-		return RESULT_REFUSED;
-	/* What Redis does at a TLS port, and what others do. */
-	if (s->request.kind == SESSION_SUBSCRIBE && s->where->answered)
-		hint = " at SUBSCRIBE";
-	snprintf(how, sizeof(how), "closed the connection%s", hint);
-	return session_broken(s, f, how);
-}
-
-enum result
-session_too_long(const struct session *s, struct failure *f)
-{
-	failure_set(f, STATUS_UNAVAILABLE, "'%s': reply exceeds %zu KiB",
-	    session_endpoint(s), s->cap / 1024);
-	return RESULT_BROKEN;
-}
-
-enum result
-session_few_replicas(
-    const struct session *s, int64_t have, struct failure *f)
-{
-	failure_set(f, STATUS_UNAVAILABLE,
-	    "only %" PRId64 " of %d replicas of '%s' confirmed it in time "
-	    "(--wait-replicas)",
-	    have, s->settings.replicas, session_endpoint(s));
-	return RESULT_RETRY;
-}
-
-enum result
-session_timed_out(const struct session *s, struct failure *f)
-{
-	char within[32];
-	int64_t budget = s->deadline > s->began ? s->deadline - s->began : 0;
-
-	duration_format(
-	    within, sizeof(within), (budget + DEADLINE_MS / 2) / DEADLINE_MS);
-	failure_set(f, STATUS_UNAVAILABLE, "no reply from '%s' within %s",
-	    session_endpoint(s), within);
-	return RESULT_TIMEOUT;
-}
-
-/* The command that LINE of SCRIPT calls: its name in lower case, or "". */
-static void
-command_at(char *dst, size_t size, const struct script *script, unsigned line)
-{
+	struct reply_denial d = reply_denied(text);
 	const char *at = script != NULL ? script->source : "", *end;
-	size_t n = 0;
 
-	while (line > 1 && (at = strchr(at, '\n')) != NULL) {
-		at++;
-		line--;
-	}
-	dst[0] = '\0';
-	if (line != 1 || at == NULL)
-		return;
+	if (*d.command != '\0' || d.line == 0)
+		return d;
+	for (unsigned line = 1; line < d.line && *at != '\0'; at++)
+		line += *at == '\n';
 	end = at + strcspn(at, "\n");
 	at = strstr(at, "call('");
 	if (at == NULL || at > end)
-		return;
-	for (at += 6; n + 1 < size && isupper((unsigned char)at[n]); n++)
-		dst[n] = (char)tolower((unsigned char)at[n]);
-	dst[n] = '\0';
+		return d;
+	at += strlen("call('");
+	for (size_t n = 0;
+	     n + 1 < sizeof(d.command) && isupper((unsigned char)at[n]); n++) {
+		d.command[n] = (char)tolower((unsigned char)at[n]);
+		d.command[n + 1] = '\0';
+	}
+	return d;
 }
 
 /* "PUBSUB NUMSUB": the command as it is written. */
@@ -234,18 +170,6 @@ upper(char *command)
 	for (char *c = command; *c != '\0'; c++)
 		*c = *c == '|' ? ' ' : (char)toupper((unsigned char)*c);
 	return command;
-}
-
-/* Read TEXT, and the script that it may be about. */
-static struct reply_denial
-denied(const struct session *s, const char *text)
-{
-	struct reply_denial d = reply_denied(text);
-
-	if (*d.command == '\0' && d.right != REPLY_RIGHT_UNKNOWN)
-		command_at(
-		    d.command, sizeof(d.command), s->request.script, d.line);
-	return d;
 }
 
 static void
@@ -277,11 +201,10 @@ grant_locks(struct grant *g, char sign, const struct session_settings *to)
 	grant_lock(g, sign, to, NULL);
 }
 
-/* What to grant: one line.  False if TEXT is about other things. */
+/* What to grant: one line.  False if D is about other things. */
 static bool
-explain(const struct session *s, const char *text, char *dst, size_t size)
+explain(const struct session *s, struct reply_denial d, char *dst, size_t size)
 {
-	struct reply_denial d = denied(s, text);
 	const char *of = "the keys of ";
 	const char *what =
 	    s->settings.with_count > 0 ? "these locks" : "this lock";
@@ -300,7 +223,7 @@ explain(const struct session *s, const char *text, char *dst, size_t size)
 		(void)snprintf(dst, size,
 		    "no permission for database %d (add it "
 		    "to the user's db= list, or allow all: %s)",
-		    s->settings.url->db, grant_end(&g));
+		    s->settings.url->db, g.text);
 		return true;
 	} else if (d.right == REPLY_RIGHT_COMMAND && *d.command != '\0') {
 		/* Who may not call scripts may have to send them, too. */
@@ -314,16 +237,36 @@ explain(const struct session *s, const char *text, char *dst, size_t size)
 		return false;
 	}
 	(void)snprintf(
-	    dst, size, "no permission for %s%s (%s)", of, what, grant_end(&g));
+	    dst, size, "no permission for %s%s (%s)", of, what, g.text);
 	return true;
+}
+
+/* What an editor or a copy may have added to PASSWORD, or NULL. */
+static const char *
+stray_space(const char *password)
+{
+	size_t len = password != NULL ? strlen(password) : 0;
+
+	if (len == 0)
+		return NULL;
+	if (strchr("\r\n", password[len - 1]) != NULL)
+		return "ends with an extra line break";
+	if (strchr(" \t", password[len - 1]) != NULL)
+		return "ends with a space or tab";
+	if (strchr(" \t", password[0]) != NULL)
+		return "begins with a space or tab";
+	return strchr(password, '\n') != NULL ? "has several lines" : NULL;
 }
 
 /* The server's own words, and what to do about them. */
 static void
 repeat(const struct session *s, const char *text, char *dst, size_t size)
 {
-	const char *advice = reply_advice(text);
-	char said[QUOTE_MAX + 8], hint[300];
+	const struct password *file = s->settings.url->login.file;
+	const char *fault = stray_space(
+	    file != NULL ? file->current : s->settings.url->login.password);
+	const char *advice = reply_advice(text), *core;
+	char said[QUOTE_MAX + 8];
 	size_t len;
 
 	if (s->settings.url->sentinel &&
@@ -331,28 +274,18 @@ repeat(const struct session *s, const char *text, char *dst, size_t size)
 		strncmp(text, "ERR AUTH ", 9) == 0))
 		advice = "the Sentinels' password: --sentinel-password-file, "
 			 "or sentinel_password in the URL";
-	if (strncmp(text, "WRONGPASS", 9) == 0)
-		advice = session_login_advice(s, advice, hint, sizeof(hint));
-	text = reply_core(text, &len);
-	quote(s, said, text, len);
-	(void)snprintf(dst, size, "%s%s%s%s", said, *advice != '\0' ? " (" : "",
-	    advice, *advice != '\0' ? ")" : "");
-}
-
-/* In redis://WORD@HOST, other clients take WORD for the password. */
-static bool
-refuse_lone_user(const struct session *s, struct failure *f)
-{
-	const struct url *url = s->settings.url;
-
-	if (url->sentinel || url->login.password != NULL ||
-	    url->login.file != NULL)
-		return false;
-	failure_set(f, STATUS_CONFIG,
-	    "'%s' refused the URL's user, which has no password (a password "
-	    "alone is written redis://:PASSWORD@HOST)",
-	    session_endpoint(s));
-	return true;
+	core = reply_core(text, &len);
+	quote(s, said, core, len);
+	if (fault == NULL || strncmp(text, "WRONGPASS", 9) != 0)
+		(void)snprintf(dst, size, *advice != '\0' ? "%s (%s)" : "%s",
+		    said, advice);
+	else if (file != NULL)
+		(void)snprintf(dst, size,
+		    "%s (likely cause: the password in '%.200s' %s)", said,
+		    file->path, fault);
+	else
+		(void)snprintf(dst, size, "%s (likely cause: the password %s)",
+		    said, fault);
 }
 
 /* Which command the error TEXT refuses, if no ACL rule is known to help. */
@@ -372,50 +305,47 @@ struct reply_verdict
 session_judge(const struct session *s, const char *text,
     enum session_topic topic, struct failure *f)
 {
+	const struct url *url = s->settings.url;
+	const char *endpoint = session_endpoint(s);
 	struct reply_verdict v = reply_judge(text);
-	const char *user = s->settings.url->login.user;
-	char said[SAID_MAX];
-	bool no_db = v.result == RESULT_FAILED && topic == TOPIC_SELECT;
-	struct reply_denial d = denied(s, text);
+	struct reply_denial d = denied(s->request.script, text);
 	enum refusal refusal = refused_command(s, text);
+	char said[SAID_MAX];
 
-	if (topic == TOPIC_REQUEST && refusal != REFUSAL_NONE) {
-		repeat(s, text, said, sizeof(said));
-		refusal_describe(
-		    f, v.status, session_endpoint(s), refusal, said);
-		return v;
-	}
 	if (v.result == RESULT_FAILED && topic == TOPIC_AUTH)
 		v = (struct reply_verdict){ RESULT_REFUSED, STATUS_REFUSED,
 			false };
-	if (v.result == RESULT_REFUSED && topic == TOPIC_AUTH &&
-	    refuse_lone_user(s, f))
-		return v;
-	if (d.right == REPLY_RIGHT_ABSENT &&
-	    strcmp(d.command, "sentinel") == 0) {
-		failure_set(f, STATUS_CONFIG, "'%s' is not a Sentinel (check "
-		    "the port, or use redis://)",
-		    session_endpoint(s));
-		return v;
-	}
-	if (d.right == REPLY_RIGHT_ABSENT && *d.command != '\0') {
+	if (!explain(s, d, said, sizeof(said)))
+		repeat(s, text, said, sizeof(said));
+	if (topic == TOPIC_REQUEST && refusal != REFUSAL_NONE)
+		refusal_describe(f, v.status, endpoint, refusal, said);
+	/* In redis://WORD@HOST, other clients take WORD for the password. */
+	else if (v.result == RESULT_REFUSED && topic == TOPIC_AUTH &&
+		 !url->sentinel && url->login.password == NULL &&
+		 url->login.file == NULL)
+		failure_set(f, STATUS_CONFIG,
+		    "'%s' refused the URL's user, which has no password (a "
+		    "password alone is written redis://:PASSWORD@HOST)",
+		    endpoint);
+	else if (d.right == REPLY_RIGHT_ABSENT &&
+		 strcmp(d.command, "sentinel") == 0)
+		failure_set(f, STATUS_CONFIG,
+		    "'%s' is not a Sentinel (check the port, or use redis://)",
+		    endpoint);
+	else if (d.right == REPLY_RIGHT_ABSENT && *d.command != '\0')
 		failure_set(f, v.status,
 		    "'%s' has no %s, which netflock needs: it is renamed or "
 		    "disabled in the server's configuration",
-		    session_endpoint(s), upper(d.command));
-		return v;
-	}
-	if (!explain(s, text, said, sizeof(said)))
-		repeat(s, text, said, sizeof(said));
-	if (v.result == RESULT_REFUSED && user != NULL)
-		failure_set(f, v.status, "'%s' refused user '%s': %s",
-		    session_endpoint(s), user, said);
+		    endpoint, upper(d.command));
+	else if (v.result == RESULT_REFUSED && url->login.user != NULL)
+		failure_set(f, v.status, "'%s' refused user '%s': %s", endpoint,
+		    url->login.user, said);
 	else if (v.result == RESULT_REFUSED)
-		failure_set(f, v.status, "'%s' refused: %s", session_endpoint(s), said);
-	else if (no_db)
+		failure_set(f, v.status, "'%s' refused: %s", endpoint, said);
+	else if (v.result == RESULT_FAILED && topic == TOPIC_SELECT)
 		failure_set(f, STATUS_CONFIG, "'%s' has no database %d: %s",
-		    session_endpoint(s), s->settings.url->db, said);
+		    endpoint, url->db, said);
 	else
-		failure_set(f, v.status, "'%s' says: %s", session_endpoint(s), said);
+		failure_set(f, v.status, "'%s' says: %s", endpoint, said);
 	return v;
 }

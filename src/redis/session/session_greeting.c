@@ -1,81 +1,159 @@
 /* SPDX-License-Identifier: MIT */
-/* Who we are and where we work: said in front of the first request. */
+/*
+ * Who we are and where we work: said in front of the first request.
+ *
+ * When a password file is rotated, the file and the server never change at the
+ * same instant, and either may be first:
+ *
+ * - The file: an open connection stays logged in and offers the new password
+ *   with each request.  A new connection tries both.
+ * - The server: a refusal is temporary for ROTATION_TIME.
+ */
 #include <stdio.h>
 #include <string.h>
 
+#include "base/deadline.h"
+#include "base/password.h"
 #include "redis/session/cluster.h"
 #include "redis/session/session_inner.h"
 #include "redis/url/url.h"
 
-static int
+/* After this a waiter gives up.  A holder tries on until its lease ends. */
+#define ROTATION_TIME (5000 * DEADLINE_MS)
+
+static void
 greet(struct session *s, enum session_topic topic, size_t argc,
     const char *const *argv)
 {
 	const struct session_request q = { .argc = argc, .argv = argv };
 
 	if (s->greeting_count > TOPIC_REQUEST)
-		return -1;
-	s->greetings[s->greeting_count++] = topic;
-	return session_put(s, &q, false);
+		s->out.failed = true;
+	else
+		s->greetings[s->greeting_count++] = topic;
+	session_put(s, &q, false);
 }
 
-static int
+static void
 authenticate(struct session *s, enum session_topic topic, const char *password)
 {
 	const char *user = s->settings.url->login.user;
 
 	if (user != NULL)
-		return greet(
-		    s, topic, 3, (const char *[]){ "AUTH", user, password });
-	return *password != '\0'
-		   ? greet(s, topic, 2, (const char *[]){ "AUTH", password })
-		   : 0;
+		greet(s, topic, 3, (const char *[]){ "AUTH", user, password });
+	else if (*password != '\0')
+		greet(s, topic, 2, (const char *[]){ "AUTH", password });
 }
 
-int
+/* The version for a new connection; 0 stands for the previous password. */
+static unsigned
+choose(const struct session *s, const struct password *file)
+{
+	bool skip = s->where->skipped_password == file->version;
+
+	return skip && file->previous != NULL ? 0 : file->version;
+}
+
+/* The password for a new connection; "" for none. */
+static const char *
+first_password(struct session *s)
+{
+	const struct url_login *login = &s->settings.url->login;
+	struct password *file = login->file;
+
+	if (file == NULL)
+		return login->password != NULL ? login->password : "";
+	password_refresh(file);
+	s->password_sent = choose(s, file);
+	return s->password_sent == 0 ? file->previous : file->current;
+}
+
+/* Log in again if the file has a password that the connection has not used. */
+static void
+reauthenticate(struct session *s, struct password *file)
+{
+	password_refresh(file);
+	if (s->password_accepted == file->version)
+		return;
+	s->password_sent = file->version;
+	authenticate(s, TOPIC_REAUTH, file->current);
+}
+
+void
 session_greet_node(struct session *s)
 {
-	const char *password = NULL;
+	struct password *file = s->settings.url->login.file;
 
 	if (s->greetings_heard == s->greeting_count)
 		s->greeting_count = s->greetings_heard = 0;
-	if (s->greeting_count == 0 && s->request.kind < SESSION_UNDO)
-		password = session_login_again(s);
-	if (password != NULL && authenticate(s, TOPIC_REAUTH, password) != 0)
-		return -1;
-	return s->where->asking
-		   ? greet(s, TOPIC_ASKING, 1, (const char *[]){ "ASKING" })
-		   : 0;
+	if (s->greeting_count == 0 && s->request.kind < SESSION_UNDO &&
+	    file != NULL)
+		reauthenticate(s, file);
+	if (s->where->asking)
+		greet(s, TOPIC_ASKING, 1, (const char *[]){ "ASKING" });
 }
 
-int
+void
 session_greet(struct session *s)
 {
 	const char *name = s->settings.client_name;
 	char db[16];
-	int bad;
 
 	s->greeting_count = s->greetings_heard = 0;
-	bad = authenticate(s, TOPIC_AUTH, session_login_first(s));
+	s->login_refused = false;
+	authenticate(s, TOPIC_AUTH, first_password(s));
 	snprintf(db, sizeof(db), "%d", s->settings.url->db);
 	if (s->settings.url->db != 0)
-		bad |=
-		    greet(s, TOPIC_SELECT, 2, (const char *[]){ "SELECT", db });
+		greet(s, TOPIC_SELECT, 2, (const char *[]){ "SELECT", db });
 	if (name != NULL)
-		bad |= greet(s, TOPIC_NAME, 3,
+		greet(s, TOPIC_NAME, 3,
 		    (const char *[]){ "CLIENT", "SETNAME", name });
 	/* Who found it may be behind the times. */
 	if (s->where->finder != NULL ||
 	    (s->settings.detects_cluster && s->where == &s->own &&
 		!s->settings.url->unix_socket))
-		bad |= greet(
-		    s, TOPIC_ROLE, 2, (const char *[]){ "HELLO", "2" });
+		greet(s, TOPIC_ROLE, 2, (const char *[]){ "HELLO", "2" });
 	/* Any command with a key gets MOVED from the wrong node. */
 	if (s->route != NULL && *s->route != '\0' &&
 	    s->where->server != s->where->redirected)
-		bad |= greet(
-		    s, TOPIC_ROUTE, 2, (const char *[]){ "TYPE", s->route });
-	return bad;
+		greet(s, TOPIC_ROUTE, 2, (const char *[]){ "TYPE", s->route });
+}
+
+static void
+note_accepted(struct session *s, struct password *file)
+{
+	s->password_accepted = s->password_sent;
+	s->where->refused_at = 0;
+	if (s->password_sent != file->version)
+		return;
+	file->accepted = true;
+	s->where->skipped_password = 0;
+}
+
+/* AUTH on a new connection was refused.  Returns whether to try again. */
+static bool
+note_refused(struct session *s, struct password *file)
+{
+	int64_t now = deadline_now();
+
+	if (file == NULL || !file->rereadable)
+		return false;
+	password_refresh(file);
+	s->login_refused = true;
+	s->where->skipped_password = s->password_sent;
+	/* A password that has never worked is simply wrong. */
+	if (!file->accepted && file->previous == NULL)
+		return false;
+	if (s->where->refused_at == 0)
+		s->where->refused_at = now;
+	return now - s->where->refused_at < ROTATION_TIME;
+}
+
+bool
+session_has_other_password(const struct session *s)
+{
+	return s->login_refused &&
+	       choose(s, s->settings.url->login.file) != s->password_sent;
 }
 
 /*
@@ -100,14 +178,15 @@ static enum result
 judge_login(struct session *s, enum session_topic topic,
     const struct reply *reply)
 {
+	struct password *file = s->settings.url->login.file;
 	enum result r;
 
-	if (reply_kind(reply) != REPLY_ERROR)
-		session_login_accepted(s);
+	if (reply_kind(reply) != REPLY_ERROR && file != NULL)
+		note_accepted(s, file);
 	if (reply_kind(reply) != REPLY_ERROR || topic == TOPIC_REAUTH)
 		return RESULT_OK;
 	r = session_judge(s, reply_text(reply), topic, &s->why).result;
-	return r == RESULT_REFUSED && session_login_refused(s) ? RESULT_RETRY : r;
+	return r == RESULT_REFUSED && note_refused(s, file) ? RESULT_RETRY : r;
 }
 
 /* What the greeting TOPIC has come to. */
@@ -133,8 +212,8 @@ judge_greeting(struct session *s, enum session_topic topic,
 	    cluster || s->where->finder == NULL)
 		return RESULT_OK;
 	where_elsewhere(s->where, s->generation);
-	(void)session_broken(s, &s->why, "is not the master any more");
-	return RESULT_RETRY;
+	return session_fail(s, RESULT_RETRY, "'%s' is not the master any more",
+	    session_endpoint(s));
 }
 
 enum result
@@ -142,14 +221,13 @@ session_hear_greetings(struct session *s)
 {
 	while (s->greetings_heard < s->greeting_count) {
 		struct reply *reply = NULL;
-		enum result r = session_take(s, &reply, session_reason(s));
+		enum result r = session_take(s, &reply);
 		enum session_topic topic;
 
 		if (r != RESULT_OK)
 			return r;
 		topic = s->greetings[s->greetings_heard++];
-		if (reply_kind(reply) == REPLY_ERROR)
-			session_note_reply(s, reply);
+		s->where->down |= reply_is_error(reply, "LOADING");
 		if (s->verdict == RESULT_OK)
 			s->verdict = judge_greeting(s, topic, reply);
 		if (topic == TOPIC_ROUTE && s->verdict == RESULT_OK &&

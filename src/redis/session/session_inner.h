@@ -4,8 +4,6 @@
  *
  *     session_request.c  requests, from one phase to the next
  *     session_greeting.c what is said in front of the first one
- *     session_login.c    which password AUTH sends, during a rotation
- *     session_restart.c  acquiring after the server may have lost its data
  *     session.c          the connection's life, and messages
  *     session_bytes.c    what is sent, and replies out of what is received
  *     session_errors.c   what went wrong, in words
@@ -71,6 +69,7 @@ enum session_topic {
 struct session_buffer {
 	char *data;
 	size_t start, end, size; /* start..end is in use */
+	bool failed;		 /* something had no room */
 };
 
 struct session {
@@ -80,7 +79,7 @@ struct session {
 	int interrupt; /* -1 for none; not owned */
 
 	struct where *where, own; /* its own, or another session's */
-	struct transport *transport;
+	struct transport transport;
 	enum session_state state;
 	unsigned generation; /* of the connection, see where.h */
 	bool kept;	     /* it does not matter for a subscription */
@@ -116,45 +115,23 @@ struct session {
 	struct reply *held; /* its reply, while replicas or Sentinels are asked */
 };
 
-/* session_restart.c (rules.md: holders first) ------------------------ */
-
-/* Whether QUESTION_PROBE must come before the request, and that question. */
-bool session_must_probe(const struct session *s);
-struct session_request session_probe(const struct session *s);
-/* Take note of any REPLY to a script, or of an error to a greeting. */
-void session_note_reply(struct session *s, const struct reply *reply);
-/* The instant before which the request must not be sent. */
-int64_t session_yield_until(const struct session *s);
-
-/* session_login.c ---------------------------------------------------- */
-
-/* The password for a new connection; "" for none. */
-const char *session_login_first(struct session *s);
-/* A password that the open connection has yet to log in with, or NULL. */
-const char *session_login_again(struct session *s);
-void session_login_accepted(struct session *s);
-/* AUTH on a new connection was refused.  Returns whether to try again. */
-bool session_login_refused(struct session *s);
-/* Whether a new connection would now send another password than this one did. */
-bool session_login_has_other(const struct session *s);
-/* The advice for a refused password: its likely fault, in DST, or USUAL. */
-const char *session_login_advice(
-    const struct session *s, const char *usual, char *dst, size_t size);
-
 /* session_greeting.c ------------------------------------------------- */
 
-/* Put who we are, and where we work, into what is sent; 0, or -1. */
-int session_greet(struct session *s);
+/* Put who we are, and where we work, into what is sent. */
+void session_greet(struct session *s);
 /*
  * What any request may need in front of it: a changed password, and that we
  * were sent there, which a node forgets after each request.
  */
-int session_greet_node(struct session *s);
+void session_greet_node(struct session *s);
 /*
  * RESULT_OK when the next reply is that to the request.  RESULT_RETRY: the
  * connection leads to the wrong node, and s->where has the right one.
  */
 enum result session_hear_greetings(struct session *s);
+/* Whether a new connection would now send another password than this one did.
+ */
+bool session_has_other_password(const struct session *s);
 
 /* session.c ---------------------------------------------------------- */
 
@@ -171,37 +148,29 @@ void session_note_loss(const struct session *s);
 
 /* session_bytes.c ---------------------------------------------------- */
 
-/* Put a request behind what is to be sent; 0, or -1 if out of memory. */
-int session_put(
+/* Put a request behind what is to be sent. */
+void session_put(
     struct session *s, const struct session_request *q, bool whole_script);
-/* Send what has been put together, as far as it goes. */
+/* Send what has been put together, as far as it goes.  FAILED: no memory. */
 enum result session_push(struct session *s);
 /* Forget what has not been sent. */
 void session_wipe(struct session *s);
 /*
  * The next reply, an error reply included; RESULT_PENDING if it has not come.
- * On any other result the connection is of no use any more, and F is set.
+ * On any other result the connection is of no use any more.
  */
-enum result session_take(
-    struct session *s, struct reply **reply, struct failure *f);
+enum result session_take(struct session *s, struct reply **reply);
 
-/* session_errors.c: who it is about; each of the others sets F (which may be NULL), and does no more -- */
+/* session_errors.c --------------------------------------------------- */
 
 const char *session_endpoint(const struct session *s);
 /* Where to say why: what comes after a refusal must not overwrite its text. */
 struct failure *session_reason(struct session *s);
-enum result session_no_memory(struct failure *f);
-/* HOW: "'db1:6379' HOW". */
-enum result session_broken(
-    const struct session *s, struct failure *f, const char *how);
-/* The server closed the connection; perhaps it said why. */
-enum result session_lost(const struct session *s, struct failure *f);
-enum result session_too_long(const struct session *s, struct failure *f);
-enum result session_garbage(const struct session *s, struct failure *f);
-enum result session_sentinel(const struct session *s, struct failure *f);
-enum result session_few_replicas(
-    const struct session *s, int64_t have, struct failure *f);
-enum result session_timed_out(const struct session *s, struct failure *f);
+/* Set that reason, with STATUS_UNAVAILABLE, and return R. */
+enum result session_fail(struct session *s, enum result r, const char *format,
+    ...) __attribute__((format(printf, 3, 4)));
+/* The same for input that is no reply: RESULT_BROKEN. */
+enum result session_garbage(struct session *s);
 /* What the error TEXT means, as the answer to TOPIC. */
 struct reply_verdict session_judge(const struct session *s, const char *text,
     enum session_topic topic, struct failure *f);

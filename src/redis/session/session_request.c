@@ -9,7 +9,9 @@
 #include <string.h>
 
 #include "base/deadline.h"
+#include "base/duration.h"
 #include "redis/session/cluster.h"
+#include "redis/session/refusal.h"
 #include "redis/session/session_inner.h"
 #include "redis/url/url.h"
 
@@ -18,6 +20,32 @@
 #define CONFIRMED_TIME (100 * DEADLINE_MS)
 #define REDIRECTS_MAX 5
 #define DAY_MS (24 * 60 * 60 * 1000)
+
+/*
+ * A server that has restarted or been promoted may lack its latest locks. Their
+ * holders restore them within about 100 ms, and new requests yield to that if
+ *
+ *   - this process has seen the server down or loading, or
+ *   - the server has keys but not the script that acquires.  A restart or a
+ *     promotion empties the script cache, and no client loads that script
+ *     before it has yielded.  So the check costs nothing on a running server.
+ *
+ * rules.md: holders first
+ */
+#define YIELD_TIME (250 * DEADLINE_MS)
+
+/*
+ * Returns 0 if the server is known to be empty.  It is sent with the request's
+ * keys, so that it gets the same LOADING, CLUSTERDOWN or MOVED.  Where possible
+ * it checks the permission first, to keep a denial out of the ACL LOG.
+ */
+static const struct script probe = { .name = "probe",
+	.source = SCRIPT_FLAGS
+	"local checked, allowed = pcall(redis.acl_check_cmd, 'INFO')\n"
+	"if checked and not allowed then return 1 end\n"
+	"local info = redis.pcall('INFO', 'keyspace')\n"
+	"if type(info) ~= 'string' then return 1 end\n"
+	"return string.find(info, 'keys=', 1, true) and 1 or 0\n" };
 
 /* ------------------------------------------------------------------ */
 /* The phases of a request.  Each gives RESULT_OK to go on with s->phase. */
@@ -39,10 +67,11 @@ ask(struct session *s, enum session_question question)
 	char count[24], ms[24];
 	const char *const wait[] = { "WAIT", count, ms };
 	struct session_request q = s->request;
-	int bad = 0;
 
-	if (question == QUESTION_PROBE)
-		q = session_probe(s);
+	if (question == QUESTION_PROBE) {
+		q.script = &probe;
+		q.argc = q.nkeys;
+	}
 	if (question == QUESTION_ROLE)
 		q = (struct session_request){ .argc = 1, .argv = role };
 	if (question == QUESTION_REPLICAS) {
@@ -52,30 +81,40 @@ ask(struct session *s, enum session_question question)
 	}
 	if (question != QUESTION_REQUEST || s->probed)
 		s->awaited = 1;
-	bad = session_greet_node(s);
-	for (size_t i = 0; i < s->awaited && bad == 0; i++) {
-		bad = session_put(s, &q, question != QUESTION_REQUEST);
+	session_greet_node(s);
+	for (size_t i = 0; i < s->awaited; i++) {
+		session_put(s, &q, question != QUESTION_REQUEST);
 		q.argv += q.argc;
 	}
 	s->question = question;
 	s->phase = PHASE_SEND;
-	if (bad == 0)
-		return RESULT_OK;
-	return session_drop(s, session_no_memory(&s->why));
+	return RESULT_OK;
 }
 
 /* Send the request on the open connection, or what has to come before it. */
 static enum result
 proceed(struct session *s)
 {
-	if (session_must_probe(s))
+	bool yields = s->request.acquires && s->request.kind <= SESSION_ASK;
+	int64_t now = deadline_now();
+
+	if (yields && !s->probed && (s->uncached || s->where->down))
 		return ask(s, QUESTION_PROBE);
 	if (s->phase != PHASE_YIELD)
-		s->resume_at = session_yield_until(s);
+		s->resume_at = deadline_min(
+		    s->where->yield_until, now + (s->deadline - now) / 2);
 	s->phase = PHASE_YIELD;
-	if (deadline_now() < s->resume_at)
+	if (yields && now < s->resume_at)
 		return RESULT_PENDING;
 	return ask(s, s->uncached ? QUESTION_SCRIPT : QUESTION_REQUEST);
+}
+
+/* The server has violated the protocol: "'db1:6379' HOW". */
+static enum result
+drop_broken(struct session *s, const char *how)
+{
+	return session_drop(s, session_fail(s, RESULT_BROKEN, "'%s' %s",
+				   session_endpoint(s), how));
 }
 
 /* Whether the request counts only if the Sentinels confirm the server. */
@@ -105,22 +144,20 @@ say_goodbye(struct session *s)
 		s->phase = PHASE_NONE;
 		return RESULT_OK;
 	}
-	if (session_put(s, &s->request, false) != 0)
-		return session_drop(s, session_no_memory(&s->why));
+	session_put(s, &s->request, false);
 	return ask(s, QUESTION_SCRIPT);
 }
 
 static enum result
 begin(struct session *s)
 {
-	enum session_state state = s->state;
-
 	if (s->request.kind == SESSION_GOODBYE)
 		return say_goodbye(s);
 	if (s->request.kind == SESSION_UNDO) {
-		if (state == SESSION_READY || state == SESSION_UNFIT)
+		if (s->state == SESSION_READY || s->state == SESSION_UNFIT)
 			return ask(s, QUESTION_REQUEST);
-		return session_broken(s, &s->why, "is not connected any more");
+		return session_fail(s, RESULT_BROKEN,
+		    "'%s' is not connected any more", session_endpoint(s));
 	}
 	if (!session_check(s) || s->state != SESSION_READY)
 		session_close(s);
@@ -167,7 +204,7 @@ find_first(struct session *s)
 static enum result
 connect_first(struct session *s)
 {
-	enum result r = transport_open(s->transport, s->where,
+	enum result r = transport_open(&s->transport, s->where,
 	    deadline_min(connected_until(s), s->attempt_ends), &s->why);
 
 	if (r != RESULT_OK && r != RESULT_PENDING)
@@ -181,9 +218,8 @@ connect_first(struct session *s)
 	s->in.start = s->in.end = 0;
 	memset(&s->scan, 0, sizeof(s->scan));
 	s->probed = s->uncached = false;
-	if (session_greet(s) == 0)
-		return proceed(s);
-	return session_drop(s, session_no_memory(&s->why));
+	session_greet(s);
+	return proceed(s);
 }
 
 static enum result
@@ -201,8 +237,8 @@ deliver(struct session *s)
 		s->phase = PHASE_NONE;
 		return RESULT_OK;
 	}
-	if (r == RESULT_PENDING)
-		return r;
+	if (r == RESULT_PENDING || r == RESULT_FAILED)
+		return r == RESULT_PENDING ? r : session_drop(s, r);
 	s->phase = PHASE_HEAR;
 	/*
 	 * A reply is hardly ever there yet: to wait for it first saves a call.
@@ -221,10 +257,8 @@ judge_error(struct session *s, const char *text)
 	if (s->question == QUESTION_REQUEST && s->request.script != NULL &&
 	    strncmp(text, "NOSCRIPT", 8) == 0) {
 		s->uncached = true;
-		if (s->awaited == 0)
-			return proceed(s);
-		return session_drop(
-		    s, session_broken(s, &s->why, "lost a loaded script"));
+		return s->awaited == 0 ? proceed(s)
+				       : drop_broken(s, "lost a loaded script");
 	}
 	v = session_judge(s, text, TOPIC_REQUEST, &s->why);
 	/* That is why the nodes send us to and fro, until the slot has moved. */
@@ -264,7 +298,7 @@ static enum result
 after_failed_greeting(struct session *s)
 {
 	if (s->login_repeated || s->redirects == REDIRECTS_MAX ||
-	    s->request.kind >= SESSION_UNDO || !session_login_has_other(s))
+	    s->request.kind >= SESSION_UNDO || !session_has_other_password(s))
 		return session_drop(s, s->verdict);
 	s->login_repeated = true;
 	s->verdict = RESULT_OK;
@@ -275,12 +309,16 @@ after_failed_greeting(struct session *s)
 static enum result
 judge(struct session *s, const struct reply *reply)
 {
-	if (s->question == QUESTION_ROLE) {
-		if (strcmp(reply_word(reply), "sentinel") == 0)
-			s->verdict =
-			    session_drop(s, session_sentinel(s, &s->why));
-		return s->verdict;
+	if (s->question == QUESTION_ROLE &&
+	    strcmp(reply_word(reply), "sentinel") == 0) {
+		failure_set(&s->why, STATUS_CONFIG,
+		    "'%s' is a Sentinel, which stores no locks: to find its "
+		    "master, use redis+sentinel://HOST:PORT/NAME",
+		    session_endpoint(s));
+		s->verdict = session_drop(s, RESULT_FAILED);
 	}
+	if (s->question == QUESTION_ROLE)
+		return s->verdict;
 	if (s->verdict != RESULT_OK)
 		return after_failed_greeting(s);
 	if (reply_kind(reply) == REPLY_ERROR)
@@ -290,8 +328,7 @@ judge(struct session *s, const struct reply *reply)
 	s->state = SESSION_SUBSCRIBED;
 	if (strcmp(reply_word(reply), "subscribe") == 0)
 		return RESULT_OK;
-	return session_drop(
-	    s, session_broken(s, &s->why, "did not confirm the subscription"));
+	return drop_broken(s, "did not confirm the subscription");
 }
 
 /* Another server has the keys, says this one: ask that, in the same time. */
@@ -329,7 +366,11 @@ judge_replicas(struct session *s, const struct reply *reply)
 		    s, reply_text(reply), TOPIC_REQUEST, &s->why)
 				 .result;
 	} else if (have < s->settings.replicas) {
-		s->verdict = session_few_replicas(s, have, &s->why);
+		failure_set(&s->why, STATUS_UNAVAILABLE,
+		    "only %" PRId64 " of %d replicas of '%s' confirmed it in "
+		    "time (--wait-replicas)",
+		    have, s->settings.replicas, session_endpoint(s));
+		s->verdict = RESULT_RETRY;
 	}
 }
 
@@ -370,18 +411,32 @@ confirm(struct session *s, struct reply **reply)
 
 	if (r == RESULT_PENDING)
 		return r;
-	if (r == RESULT_OK && !session_is_open(s)) {
-		failure_set(&s->why, STATUS_UNAVAILABLE,
+	if (r == RESULT_OK && !session_is_open(s))
+		r = session_fail(s, RESULT_BROKEN,
 		    "the master of '%s' changed during the request",
 		    s->where->url->endpoint);
-		r = RESULT_BROKEN;
-	}
 	if (r != RESULT_OK)
 		return session_drop(s, RESULT_BROKEN);
 	*reply = s->held;
 	s->held = NULL;
 	s->phase = PHASE_NONE;
 	return RESULT_OK;
+}
+
+/* What REPLY to a script shows about a restart of the server. */
+static void
+note_restart(struct session *s, const struct reply *reply)
+{
+	struct where *w = s->where;
+	bool probing = s->question == QUESTION_PROBE;
+
+	w->down |= reply_is_error(reply, "LOADING");
+	if (reply_kind(reply) == REPLY_ERROR)
+		return;
+	if (w->down || (probing && reply_integer(reply, 0) == 1))
+		w->yield_until = deadline_now() + YIELD_TIME;
+	w->down = false;
+	s->probed |= probing;
 }
 
 static enum result
@@ -393,13 +448,13 @@ hear(struct session *s, struct reply **reply)
 	if (r == RESULT_RETRY)
 		return start_over(s);
 	if (r == RESULT_OK)
-		r = session_take(s, reply, session_reason(s));
+		r = session_take(s, reply);
 	/* A proxy accepts connections while its server is down. */
 	s->where->down |= r == RESULT_BROKEN && !s->spoke;
 	if (r != RESULT_OK)
 		return r == RESULT_PENDING ? r : session_drop(s, r);
 	if (s->request.script != NULL)
-		session_note_reply(s, *reply);
+		note_restart(s, *reply);
 	if (--s->awaited == 0)
 		s->phase = PHASE_NONE;
 	else
@@ -410,8 +465,7 @@ hear(struct session *s, struct reply **reply)
 		r = start_over(s);
 	else if (s->verdict == RESULT_OK && s->awaited == 0 && s->unread &&
 	    kind != SESSION_SUBSCRIBE)
-		r = session_drop(s, session_broken(s, &s->why,
-					"sent an unexpected extra reply"));
+		r = drop_broken(s, "sent an unexpected extra reply");
 	else if (is_answer(s, *reply))
 		return answer(s, reply);
 	else
@@ -429,7 +483,14 @@ static enum result
 give_up(struct session *s, enum result r)
 {
 	if (r == RESULT_TIMEOUT) {
-		(void)session_timed_out(s, session_reason(s));
+		int64_t ns =
+		    s->deadline > s->began ? s->deadline - s->began : 0;
+		char within[32];
+
+		(void)session_fail(s, r, "no reply from '%s' within %s",
+		    session_endpoint(s),
+		    duration_format(within, sizeof(within),
+			(ns + DEADLINE_MS / 2) / DEADLINE_MS));
 		session_note_loss(s);
 		s->where->lost = true;
 	}
@@ -507,7 +568,7 @@ session_step(struct session *s, struct reply **reply, struct failure *f)
 int64_t
 session_watch(const struct session *s, struct pollfd *fd)
 {
-	int64_t at = transport_watch(s->transport, fd);
+	int64_t at = transport_watch(&s->transport, fd);
 
 	if (s->phase == PHASE_BEGIN)
 		return 0;

@@ -1,12 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "redis/session/transport.h"
 
-#include <arpa/inet.h>
+#include <ctype.h>
 #include <errno.h>
 #include <netinet/tcp.h>
-#include <poll.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -15,9 +12,7 @@
 #include "base/duration.h"
 #include "base/failure.h"
 #include "base/status.h"
-#include "redis/url/resolve.h"
 #include "redis/url/url.h"
-#include "redis/url/where.h"
 
 /* A half-open connection is noticed after 25 s idle, 15 s with data sent. */
 #define KEEP_IDLE_S 10
@@ -27,45 +22,6 @@
 
 /* Between two tries when a unix socket's backlog is full. */
 #define BACKLOG_NS (5 * DEADLINE_MS)
-
-struct transport {
-	int fd;		 /* -1 when closed */
-	struct tls *tls; /* NULL if the connection has none */
-	/* What is waited for: */
-	struct pollfd wait;
-	int64_t wake_at;
-	/* The present opening, or the last one: */
-	bool opening;
-	enum transport_stage stage;
-	struct where *where;
-	int64_t deadline;
-	int64_t budget; /* from the beginning to the deadline, for messages */
-	int64_t until;	/* for the name, or for one address */
-	struct resolve_helper helper;
-	struct resolve_list addresses;
-	int tried; /* of them, and what became of it */
-	int errors[RESOLVE_MAX];
-	bool secure; /* and how: */
-	struct tls_security security;
-};
-
-struct transport *
-transport_new(void)
-{
-	struct transport *t = calloc(1, sizeof(*t));
-
-	if (t != NULL)
-		t->fd = -1;
-	return t;
-}
-
-void
-transport_free(struct transport *t)
-{
-	if (t != NULL)
-		transport_shut(t);
-	free(t);
-}
 
 static enum result
 pending(struct transport *t, int fd, short events, int64_t until)
@@ -197,14 +153,6 @@ find_addresses(struct transport *t, const char **why)
 	return t->addresses.count > 0 ? RESULT_OK : r;
 }
 
-/* Not the network's fault: another attempt would fail as well. */
-static bool
-is_ours(int error)
-{
-	return error == EMFILE || error == ENFILE || error == ENOMEM ||
-	       error == ENOBUFS;
-}
-
 /* Somebody who wants locks in files may forget the word "file:". */
 static bool
 is_directory(const char *path)
@@ -214,41 +162,42 @@ is_directory(const char *path)
 	return *path != '\0' && stat(path, &st) == 0 && S_ISDIR(st.st_mode);
 }
 
-/* Say why there is no connection: R, or ERROR (errno), or the text WHY. */
+/* Describe a connection that has run out of time. */
 static enum result
-explain(const struct transport *t, enum result r, int error, const char *why,
-    struct failure *f)
+timed_out(const struct transport *t, struct failure *f)
 {
 	const char *endpoint = t->where->server->endpoint;
-	char after[32], reason[200];
+	char after[32];
 
-	if (r == RESULT_TIMEOUT) {
-		duration_format(after, sizeof(after),
-		    (t->budget + DEADLINE_MS / 2) / DEADLINE_MS);
-		if (t->stage == TRANSPORT_CONNECTED)
-			failure_set(f, STATUS_UNAVAILABLE,
-			    "no TLS with '%s': the handshake timed out after "
-			    "%s%s",
-			    endpoint, after, where_tls_hint(t->where));
-		else
-			failure_set(f, STATUS_UNAVAILABLE,
-			    "cannot connect to '%s': %stimed out after %s",
-			    endpoint,
-			    t->addresses.count > 0 ? "" : "name not resolved, ",
-			    after);
-		return RESULT_BROKEN;
-	}
-	if (error == ECONNREFUSED && is_directory(t->where->server->path))
+	duration_format(
+	    after, sizeof(after), (t->budget + DEADLINE_MS / 2) / DEADLINE_MS);
+	if (t->stage == TRANSPORT_CONNECTED)
+		failure_set(f, STATUS_UNAVAILABLE,
+		    "no TLS with '%s': the handshake timed out after %s%s",
+		    endpoint, after, where_tls_hint(t->where));
+	else
+		failure_set(f, STATUS_UNAVAILABLE,
+		    "cannot connect to '%s': %stimed out after %s", endpoint,
+		    t->addresses.count > 0 ? "" : "name not resolved, ", after);
+	return RESULT_BROKEN;
+}
+
+/* Say why there is no connection: ERROR (errno), or else the text WHY. */
+static enum result
+explain(const struct url *server, int error, const char *why, struct failure *f)
+{
+	/* Not the network's fault: another attempt would fail as well. */
+	bool ours = error == EMFILE || error == ENFILE || error == ENOMEM ||
+		    error == ENOBUFS;
+
+	if (error == ECONNREFUSED && is_directory(server->path))
 		why = "it is a directory (locks in files need file: before it)";
 	else if (error != 0)
 		why = strerror(error);
-	(void)snprintf(
-	    reason, sizeof(reason), "%s", why == NULL ? "unknown error" : why);
 	/* "Connection refused" in the middle of a sentence. */
-	if (reason[0] >= 'A' && reason[0] <= 'Z' && reason[1] >= 'a')
-		reason[0] = (char)(reason[0] - 'A' + 'a');
-	failure_set(f, is_ours(error) ? STATUS_OS : STATUS_UNAVAILABLE,
-	    "cannot connect to '%s': %s", endpoint, reason);
+	failure_set(f, ours ? STATUS_OS : STATUS_UNAVAILABLE,
+	    "cannot connect to '%s': %c%s", server->endpoint,
+	    why[1] >= 'a' ? tolower((unsigned char)*why) : *why, why + 1);
 	return RESULT_BROKEN;
 }
 
@@ -257,7 +206,7 @@ static enum result
 open_socket(struct transport *t, struct failure *f)
 {
 	enum result r = RESULT_OK;
-	const char *why = NULL;
+	const char *why = "unknown error";
 	int error = 0;
 
 	if (t->addresses.count == 0)
@@ -267,7 +216,9 @@ open_socket(struct transport *t, struct failure *f)
 	if (r == RESULT_PENDING)
 		return r;
 	if (r != RESULT_OK)
-		return explain(t, r, error, why, f);
+		return r == RESULT_TIMEOUT
+			   ? timed_out(t, f)
+			   : explain(t->where->server, error, why, f);
 	t->stage = TRANSPORT_CONNECTED;
 	t->budget = t->deadline - deadline_now();
 	return RESULT_OK;
@@ -277,10 +228,10 @@ static enum result
 open_tls(struct transport *t, struct failure *f)
 {
 	short want = 0;
-	enum result r = tls_shake_hands(t->tls, t->fd, &want, f);
+	enum result r = tls_shake_hands(t->tls, t->fd, &want, &t->security, f);
 
 	/* Redis fails like this with "tls-session-caching no". */
-	if (r == RESULT_BROKEN && tls_offered_session(t->tls)) {
+	if (r == RESULT_RETRY) {
 		t->opening = false;
 		return pending(t, -1, 0, 0);
 	}
@@ -288,7 +239,7 @@ open_tls(struct transport *t, struct failure *f)
 		return r;
 	if (deadline_now() < t->deadline)
 		return pending(t, t->fd, want, t->deadline);
-	return explain(t, RESULT_TIMEOUT, 0, NULL, f);
+	return timed_out(t, f);
 }
 
 /* A bad file is found before the server is contacted. */
@@ -308,7 +259,7 @@ begin(struct transport *t, struct where *where, int64_t deadline,
 		t->until -= (deadline - now) / 2;
 	t->addresses.count = 0;
 	t->tried = 0;
-	t->secure = false;
+	t->security.version = NULL;
 	if (where->server->tls) {
 		/* The name is looked up while OpenSSL starts. */
 		(void)find_addresses(t, &(const char *){ NULL });
@@ -322,10 +273,8 @@ enum result
 transport_open(struct transport *t, struct where *where, int64_t deadline,
     struct failure *f)
 {
-	enum result r = RESULT_OK;
+	enum result r = t->opening ? RESULT_OK : begin(t, where, deadline, f);
 
-	if (!t->opening)
-		r = begin(t, where, deadline, f);
 	if (r == RESULT_OK && t->stage == TRANSPORT_NOWHERE)
 		r = open_socket(t, f);
 	if (r == RESULT_OK && where->server->tls)
@@ -338,7 +287,6 @@ transport_open(struct transport *t, struct where *where, int64_t deadline,
 		return r;
 	}
 	t->stage = TRANSPORT_READY;
-	t->secure = t->tls != NULL && tls_security(t->tls, &t->security);
 	(void)pending(t, t->fd, POLLIN, DEADLINE_NEVER);
 	return RESULT_OK;
 }
@@ -384,7 +332,8 @@ transport_send(struct transport *t, const void *buf, size_t len, size_t *sent)
 }
 
 enum result
-transport_recv(struct transport *t, void *buf, size_t size, size_t *len)
+transport_recv(
+    struct transport *t, void *buf, size_t size, size_t *len, struct failure *f)
 {
 	short want = POLLIN;
 	ssize_t n;
@@ -394,7 +343,7 @@ transport_recv(struct transport *t, void *buf, size_t size, size_t *len)
 				   : recv(t->fd, buf, size, 0);
 	while (n == -1 && errno == EINTR);
 	if (n == 0 || (n == -1 && errno != EAGAIN))
-		return RESULT_BROKEN;
+		return tls_refused(t->tls, f) ? RESULT_REFUSED : RESULT_BROKEN;
 	(void)pending(t, t->fd, want, DEADLINE_NEVER);
 	if (n == -1)
 		return RESULT_PENDING;
@@ -412,50 +361,5 @@ transport_watch(const struct transport *t, struct pollfd *fd)
 bool
 transport_pending(const struct transport *t)
 {
-	return t->tls != NULL && tls_pending(t->tls);
-}
-
-bool
-transport_refused(const struct transport *t, struct failure *f)
-{
-	return t->tls != NULL && tls_refused(t->tls, f);
-}
-
-/* ------------------------------------------------------------------ */
-/* What is known of the last opening */
-
-enum transport_stage
-transport_stage(const struct transport *t)
-{
-	return t->stage;
-}
-
-bool
-transport_tried(
-    const struct transport *t, int n, char *dst, size_t size, int *error)
-{
-	const struct resolve_address *a;
-	sa_family_t family;
-
-	if (n < 0 || n >= t->tried)
-		return false;
-	*error = t->errors[n];
-	a = &t->addresses.at[n];
-	family = a->u.sa.sa_family;
-	if (family == AF_UNIX) {
-		(void)snprintf(dst, size, "%s", a->u.un.sun_path);
-		return true;
-	}
-	return inet_ntop(family,
-		   family == AF_INET ? (const void *)&a->u.in.sin_addr
-				     : (const void *)&a->u.in6.sin6_addr,
-		   dst, (socklen_t)size) != NULL;
-}
-
-bool
-transport_security(const struct transport *t, struct tls_security *security)
-{
-	if (t->secure)
-		*security = t->security;
-	return t->secure;
+	return tls_pending(t->tls);
 }

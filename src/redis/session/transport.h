@@ -5,29 +5,49 @@
  * when to call again.  Every descriptor is close-on-exec and non-blocking;
  * SIGPIPE is never raised.
  *
- * Steps of use: transport_new(); transport_open() until it gives something else
- * than RESULT_PENDING; send and receive; transport_shut(), and transport_open()
- * again to reconnect; transport_free().
+ * Steps of use: begin with { .fd = -1 }; transport_open() until it gives
+ * something else than RESULT_PENDING; send and receive; transport_shut(), and
+ * transport_open() again to reconnect.
  */
 #ifndef TRANSPORT_H
 #define TRANSPORT_H
 
+#include <poll.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
 #include "base/result.h"
 #include "redis/tls/tls.h"
+#include "redis/url/where.h"
 
-struct failure;
-struct pollfd;
-struct transport;
-struct where;
+/* How far the last transport_open() came. */
+enum transport_stage {
+	TRANSPORT_NOWHERE,
+	TRANSPORT_CONNECTED, /* but no TLS, where there should be */
+	TRANSPORT_READY
+};
 
-/* NULL if out of memory. */
-struct transport *transport_new(void);
-/* Close and free.  transport_free(NULL) is fine. */
-void transport_free(struct transport *t);
+/* Only transport.c writes to it. */
+struct transport {
+	int fd;		 /* -1 when closed */
+	struct tls *tls; /* NULL if the connection has none */
+	/* What is waited for: */
+	struct pollfd wait;
+	int64_t wake_at;
+	/* The present opening, or the last one: */
+	bool opening;
+	enum transport_stage stage;
+	struct where *where;
+	int64_t deadline;
+	int64_t budget; /* from the beginning to the deadline, for messages */
+	int64_t until;	/* for the name, or for one address */
+	struct resolve_helper helper;
+	struct resolve_list addresses;
+	int tried;		 /* of them ... */
+	int errors[RESOLVE_MAX]; /* ... and their errno; 0: it is connected */
+	struct tls_security security;
+};
 
 /*
  * Connect to WHERE, or go on with it, until DEADLINE: every address in turn,
@@ -54,9 +74,13 @@ void transport_finish(struct transport *t);
  */
 enum result transport_send(
     struct transport *t, const void *buf, size_t len, size_t *sent);
-/* Receive at least one byte, at most SIZE; *LEN is how many. */
-enum result transport_recv(
-    struct transport *t, void *buf, size_t size, size_t *len);
+/*
+ * Receive at least one byte, at most SIZE; *LEN is how many.  RESULT_REFUSED
+ * sets F: the server has closed the connection because it refuses us, as one
+ * does that wants a client's certificate.
+ */
+enum result transport_recv(struct transport *t, void *buf, size_t size,
+    size_t *len, struct failure *f);
 /*
  * What the last call that gave RESULT_PENDING waits for: FD, or the instant
  * that is returned.  On an open connection otherwise: something to receive.
@@ -64,28 +88,5 @@ enum result transport_recv(
 int64_t transport_watch(const struct transport *t, struct pollfd *fd);
 /* Whether bytes wait inside (TLS) that poll(2) does not show. */
 bool transport_pending(const struct transport *t);
-/*
- * Whether it was closed because the server refuses us, as a server does that
- * wants a client's certificate: sets F.  Ask before transport_shut().
- */
-bool transport_refused(const struct transport *t, struct failure *f);
-
-/* How far the last transport_open() came. */
-enum transport_stage {
-	TRANSPORT_NOWHERE,
-	TRANSPORT_CONNECTED, /* but no TLS, where there should be */
-	TRANSPORT_READY
-};
-enum transport_stage transport_stage(const struct transport *t);
-/*
- * The Nth address that it tried, from 0 on, into DST: "192.0.2.7", "::1" or a
- * socket's path.  *ERROR is its errno, 0 if it is the one.  False if there are
- * no more.
- */
-bool transport_tried(
-    const struct transport *t, int n, char *dst, size_t size, int *error);
-/* What TLS came to; false if there was none. */
-bool transport_security(
-    const struct transport *t, struct tls_security *security);
 
 #endif

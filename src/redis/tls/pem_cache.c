@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 #include "redis/tls/pem_cache.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/failure.h"
 #include "base/secret.h"
-#include "base/status.h"
 
 /* Enough for a key that shares its file with a whole bundle of CAs. */
 #define SECRET_MAX 1048576
@@ -38,13 +38,10 @@ read_public(const char *what, const char *path, struct failure *f)
 	/* PEM has no NUL byte, so this reads to the end of the file. */
 	if (stream == NULL || getdelim(&text, &size, '\0', stream) == -1 ||
 	    ferror(stream)) {
-		if (stream != NULL && feof(stream))
-			failure_set(f, STATUS_CONFIG,
-			    "cannot use the %s '%.200s': it is empty", what,
-			    path);
-		else
-			failure_set(f, STATUS_CONFIG,
-			    "cannot use the %s '%.200s': %m", what, path);
+		failure_set(f, STATUS_CONFIG, "cannot use the %s '%.200s': %s",
+		    what, path,
+		    stream != NULL && feof(stream) ? "it is empty"
+						   : strerror(errno));
 		free(text);
 		text = NULL;
 	}

@@ -4,7 +4,6 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <limits.h>
-#include <netinet/in.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,9 +11,7 @@
 #include <time.h>
 
 #include "base/failure.h"
-#include "base/status.h"
 #include "redis/tls/tls_inner.h"
-#include "redis/url/url.h"
 #include "redis/url/where.h"
 
 /* ------------------------------------------------------------------ */
@@ -56,13 +53,13 @@ is_in_url(const struct url *server, const struct url *url)
 static void
 add_alias(struct tls *tls, const char *host)
 {
+	char *alias = tls->aliases[tls->alias_count];
+
 	/* To OpenSSL, a leading dot means any subdomain. */
-	if (host[0] == '\0' || host[0] == '.' ||
-	    normalize(host, tls->aliases[tls->alias_count]))
+	if (host[0] == '\0' || host[0] == '.' || normalize(host, alias))
 		return;
 	for (int i = 0; i < tls->alias_count; i++)
-		if (strcmp(tls->aliases[i], tls->aliases[tls->alias_count]) ==
-		    0)
+		if (strcmp(tls->aliases[i], alias) == 0)
 			return;
 	tls->alias_count++;
 }
@@ -101,8 +98,9 @@ set_name(struct tls *tls)
 	const struct url *url = tls->where->url;
 	char name[TLS_NAME_SIZE];
 
+	tls->name = url->use.sni != NULL ? url->use.sni : tls->url->host;
 	tls->announced = url->use.sni == NULL && !is_in_url(tls->url, url);
-	if (normalize(tls_name(tls->url), name))
+	if (normalize(tls->name, name))
 		return tls_lib.X509_VERIFY_PARAM_set1_ip_asc(param, name) ==
 			   1 &&
 		       (!tls->announced || set_aliases(tls, url));
@@ -218,64 +216,21 @@ tls_drop(struct tls *tls)
 		return;
 	if (tls->where->resumable == tls)
 		tls->where->resumable = NULL;
-	if (tls->ssl != NULL)
-		tls_lib.SSL_free(tls->ssl);
+	tls_lib.SSL_free(tls->ssl);
 	free(tls);
 }
 
-/* Events to wait for, or 0 if the call that returned R failed for good. */
-static short
-wanted(const struct tls *tls, int r)
-{
-	switch (tls_lib.SSL_get_error(tls->ssl, r)) {
-	case SSL_ERROR_WANT_READ:
-		return POLLIN;
-	case SSL_ERROR_WANT_WRITE:
-		return POLLOUT;
-	default:
-		return 0;
-	}
-}
-
-enum result
-tls_shake_hands(struct tls *tls, int fd, short *want, struct failure *f)
-{
-	int done;
-
-	tls->fd = fd;
-	tls_lib.ERR_clear_error();
-	done = tls_lib.SSL_connect(tls->ssl);
-	if (done == 1 && !tls->offered)
-		tls->where->resumable = tls;
-	if (done == 1)
-		return RESULT_OK;
-	*want = wanted(tls, done);
-	if (*want != 0)
-		return RESULT_PENDING;
-	tls_note_alert(tls);
-	return tls_failed(tls, f);
-}
-
-bool
-tls_offered_session(const struct tls *tls)
-{
-	return tls->offered;
-}
-
-/* ------------------------------------------------------------------ */
-/* Bytes */
-
-/* What R, of SSL_read() or SSL_write(), means to those who know send(2). */
+/* What R, of a call that does I/O, means to those who know send(2). */
 static ssize_t
 outcome(struct tls *tls, int r, short *want)
 {
-	short events;
+	int error;
 
 	if (r > 0)
 		return r;
-	events = wanted(tls, r);
-	if (events != 0) {
-		*want = events;
+	error = tls_lib.SSL_get_error(tls->ssl, r);
+	if (error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE) {
+		*want = error == SSL_ERROR_WANT_READ ? POLLIN : POLLOUT;
 		errno = EAGAIN;
 		return -1;
 	}
@@ -283,6 +238,40 @@ outcome(struct tls *tls, int r, short *want)
 	errno = ECONNRESET;
 	return -1;
 }
+
+static void
+describe(const SSL *ssl, struct tls_security *security)
+{
+	X509 *x = tls_lib.SSL_get1_peer_certificate(ssl);
+	struct tm tm;
+
+	if (x == NULL)
+		return;
+	*security = (struct tls_security){ tls_lib.SSL_get_version(ssl),
+		tls_lib.SSL_CIPHER_get_name(
+		    tls_lib.SSL_get_current_cipher(ssl)),
+		0 };
+	if (tls_lib.ASN1_TIME_to_tm(tls_lib.X509_get0_notAfter(x), &tm) == 1)
+		security->expires = timegm(&tm);
+	tls_lib.X509_free(x);
+}
+
+enum result
+tls_shake_hands(struct tls *tls, int fd, short *want,
+    struct tls_security *security, struct failure *f)
+{
+	tls->fd = fd;
+	tls_lib.ERR_clear_error();
+	if (outcome(tls, tls_lib.SSL_connect(tls->ssl), want) == -1)
+		return errno == EAGAIN ? RESULT_PENDING : tls_failed(tls, f);
+	if (!tls->offered)
+		tls->where->resumable = tls;
+	describe(tls->ssl, security);
+	return RESULT_OK;
+}
+
+/* ------------------------------------------------------------------ */
+/* Bytes */
 
 ssize_t
 tls_send(struct tls *tls, const void *buf, size_t len, short *want)
@@ -307,24 +296,5 @@ tls_recv(struct tls *tls, void *buf, size_t size, short *want)
 bool
 tls_pending(const struct tls *tls)
 {
-	return tls_lib.SSL_pending(tls->ssl) > 0;
-}
-
-bool
-tls_security(const struct tls *tls, struct tls_security *security)
-{
-	struct tm tm;
-	X509 *x;
-
-	security->version = tls_lib.SSL_get_version(tls->ssl);
-	security->cipher = tls_lib.SSL_CIPHER_get_name(
-	    tls_lib.SSL_get_current_cipher(tls->ssl));
-	x = tls_lib.SSL_get1_peer_certificate(tls->ssl);
-	if (x == NULL)
-		return false;
-	security->expires = 0;
-	if (tls_lib.ASN1_TIME_to_tm(tls_lib.X509_get0_notAfter(x), &tm) == 1)
-		security->expires = timegm(&tm);
-	tls_lib.X509_free(x);
-	return true;
+	return tls != NULL && tls_lib.SSL_pending(tls->ssl) > 0;
 }

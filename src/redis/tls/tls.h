@@ -46,21 +46,26 @@ struct where;
 struct tls *tls_new(struct where *where, struct failure *f);
 /*
  * Forget the connection.  Nothing is written: another process may go on with
- * it.  tls_drop(NULL) is fine.
+ * it.  NULL is fine here, for tls_pending() and for tls_refused().
  */
 void tls_drop(struct tls *tls);
+
+/* What the handshake has come to; the texts are static. */
+struct tls_security {
+	const char *version; /* "TLSv1.3"; NULL: no certificate was shown */
+	const char *cipher;
+	int64_t expires; /* the server's certificate, seconds since 1970 */
+};
 
 /*
  * Agree on TLS over FD, which stays the caller's, and verify whom we talk to.
  * RESULT_PENDING: call again when FD has *WANT (poll(2)).  RESULT_BROKEN:
  * another attempt may succeed; RESULT_REFUSED: it will not (STATUS_REFUSED).
- * Both set F.
+ * Both set F.  RESULT_RETRY: it broke after offering a session to resume, and
+ * the next connection will offer none.  RESULT_OK fills SECURITY.
  */
-enum result tls_shake_hands(
-    struct tls *tls, int fd, short *want, struct failure *f);
-
-/* Whether it offered a session.  If that fails, the next one offers none. */
-bool tls_offered_session(const struct tls *tls);
+enum result tls_shake_hands(struct tls *tls, int fd, short *want,
+    struct tls_security *security, struct failure *f);
 
 /*
  * As send(2) and recv(2); on EAGAIN, *WANT is what to poll for.  Any end of the
@@ -70,15 +75,6 @@ ssize_t tls_send(struct tls *tls, const void *buf, size_t len, short *want);
 ssize_t tls_recv(struct tls *tls, void *buf, size_t size, short *want);
 /* Whether bytes have been taken off the descriptor that recv would give. */
 bool tls_pending(const struct tls *tls);
-
-/* What the handshake has come to; the texts are static. */
-struct tls_security {
-	const char *version; /* "TLSv1.3" */
-	const char *cipher;
-	int64_t expires; /* the server's certificate, seconds since 1970 */
-};
-/* False if the server has shown no certificate. */
-bool tls_security(const struct tls *tls, struct tls_security *security);
 
 /*
  * Whether the connection broke because the server does not want us: TLS 1.3

@@ -15,10 +15,8 @@
 #include <sys/stat.h>
 
 #include "base/failure.h"
-#include "base/status.h"
 #include "redis/tls/pem_cache.h"
 #include "redis/tls/tls_inner.h"
-#include "redis/url/url.h"
 
 /* The files of a struct url_tls; NULL for those that it does not name. */
 struct files {
@@ -65,18 +63,14 @@ give_passphrase(char *buf, int size, int writing, void *data)
 	return len < size ? len : -1;
 }
 
+/* In a CHAIN, the client certificate comes first, and then its issuers. */
 static bool
-add_ca(SSL_CTX *context, X509 *certificate, int position)
+add_one(SSL_CTX *context, X509 *certificate, bool chain, int position)
 {
-	(void)position;
-	return tls_lib.X509_STORE_add_cert(
-		   tls_lib.SSL_CTX_get_cert_store(context), certificate) == 1;
-}
-
-/* The client certificate comes first, and then its issuers. */
-static bool
-add_to_chain(SSL_CTX *context, X509 *certificate, int position)
-{
+	if (!chain)
+		return tls_lib.X509_STORE_add_cert(
+			   tls_lib.SSL_CTX_get_cert_store(context),
+			   certificate) == 1;
 	if (position == 0)
 		return tls_lib.SSL_CTX_use_certificate(context, certificate) ==
 		       1;
@@ -84,9 +78,9 @@ add_to_chain(SSL_CTX *context, X509 *certificate, int position)
 		   context, SSL_CTRL_CHAIN_CERT, 1, certificate) == 1;
 }
 
-/* Call ADD for each certificate in TEXT.  Returns NULL, or what is wrong. */
+/* Add the CAs in TEXT, or the client's CHAIN.  NULL, or what is wrong. */
 static const char *
-add_all(SSL_CTX *context, const char *text, bool (*add)(SSL_CTX *, X509 *, int))
+add_all(SSL_CTX *context, const char *text, bool chain)
 {
 	BIO *bio = tls_lib.BIO_new_mem_buf(text, -1);
 	struct passphrase none = { 0 };
@@ -103,7 +97,7 @@ add_all(SSL_CTX *context, const char *text, bool (*add)(SSL_CTX *, X509 *, int))
 		if (certificate == NULL)
 			break;
 		tls_lib.ERR_clear_error();
-		added = add(context, certificate, count);
+		added = add_one(context, certificate, chain, count);
 		count += added;
 		tls_lib.X509_free(certificate);
 	}
@@ -199,46 +193,31 @@ set_protocol(SSL_CTX *context, const struct url_tls *use, struct failure *f)
 		   : unusable("parameter", "ssl_ciphers", tls_reason(), f);
 }
 
-/* OpenSSL also completes the chain of a client certificate from them. */
-static bool
-needs_cas(const struct url_tls *use)
-{
-	return !use->insecure || use->cert != NULL;
-}
-
 static int
-set_trust(SSL_CTX *context, const struct url_tls *use,
-    const struct pem_cache_file *cacert, struct failure *f)
-{
-	const char *why;
-
-	if (cacert != NULL &&
-	    (why = add_all(context, cacert->text, add_ca)) != NULL)
-		return unusable("CA certificate", cacert->path, why, f);
-	if (use->cadata != NULL &&
-	    (why = add_all(context, use->cadata, add_ca)) != NULL)
-		return unusable("parameter", "ssl_ca_data", why, f);
-	if (use->capath != NULL &&
-	    (why = add_directory(context, use->capath)) != NULL)
-		return unusable("CA directory", use->capath, why, f);
-	if (cacert == NULL && use->cadata == NULL && use->capath == NULL &&
-	    needs_cas(use))
-		tls_trust_system(context, use->bundle);
-	return 0;
-}
-
-static int
-set_identity(SSL_CTX *context, const struct url_tls *use,
+set_certificates(SSL_CTX *context, const struct url_tls *use,
     const struct files *files, struct failure *f)
 {
 	const char *why;
 
+	if (files->cacert != NULL &&
+	    (why = add_all(context, files->cacert->text, false)) != NULL)
+		return unusable("CA certificate", use->cacert, why, f);
+	if (use->cadata != NULL &&
+	    (why = add_all(context, use->cadata, false)) != NULL)
+		return unusable("parameter", "ssl_ca_data", why, f);
+	if (use->capath != NULL &&
+	    (why = add_directory(context, use->capath)) != NULL)
+		return unusable("CA directory", use->capath, why, f);
+	/* OpenSSL also completes a client certificate's chain from the CAs. */
+	if (use->cacert == NULL && use->cadata == NULL && use->capath == NULL &&
+	    (!use->insecure || use->cert != NULL))
+		tls_trust_system(context, use->bundle);
 	if (files->cert != NULL &&
-	    (why = add_all(context, files->cert->text, add_to_chain)) != NULL)
-		return unusable("certificate", files->cert->path, why, f);
+	    (why = add_all(context, files->cert->text, true)) != NULL)
+		return unusable("certificate", use->cert, why, f);
 	if (files->key != NULL &&
 	    (why = add_key(context, files->key->text, use->passphrase)) != NULL)
-		return unusable("key", files->key->path, why, f);
+		return unusable("key", use->key, why, f);
 	return 0;
 }
 
@@ -249,14 +228,11 @@ build(const struct url_tls *use, const struct files *files, struct failure *f)
 
 	tls_lib.ERR_clear_error();
 	context = tls_lib.SSL_CTX_new(tls_lib.TLS_client_method());
-	if (context == NULL) {
+	if (context == NULL)
 		failure_set(
 		    f, STATUS_OS, "cannot prepare TLS: %s", tls_reason());
-		return NULL;
-	}
-	if (set_protocol(context, use, f) == 0 &&
-	    set_trust(context, use, files->cacert, f) == 0 &&
-	    set_identity(context, use, files, f) == 0)
+	else if (set_protocol(context, use, f) == 0 &&
+		 set_certificates(context, use, files, f) == 0)
 		return context;
 	tls_lib.SSL_CTX_free(context);
 	return NULL;

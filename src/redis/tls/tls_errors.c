@@ -4,9 +4,7 @@
 #include <string.h>
 
 #include "base/failure.h"
-#include "base/status.h"
 #include "redis/tls/tls_inner.h"
-#include "redis/url/url.h"
 #include "redis/url/where.h"
 
 #define NAMES_MAX 4
@@ -24,57 +22,26 @@ tls_reason(void)
 	return text != NULL ? text : "unknown error";
 }
 
-const char *
-tls_name(const struct url *url)
-{
-	return url->use.sni != NULL ? url->use.sni : url->host;
-}
-
 /* ------------------------------------------------------------------ */
 /* While verifying */
 
-/* One of the names that a certificate is for, as text; "" for an odd one. */
+/* Add a name of TYPE, GEN_DNS or GEN_IPADD, unless it is malformed. */
 static void
-name_text(const GENERAL_NAME *name, char *dst, size_t size)
+add_name(struct tls *tls, int type, const ASN1_STRING *value)
 {
-	const ASN1_STRING *value = name->d.ia5;
 	const unsigned char *data = tls_lib.ASN1_STRING_get0_data(value);
 	int len = tls_lib.ASN1_STRING_length(value);
+	size_t used = strlen(tls->names);
+	char name[256] = "";
 
-	dst[0] = '\0';
-	if (name->type == GEN_DNS)
-		(void)snprintf(dst, size, "%.*s", len, (const char *)data);
+	if (type == GEN_DNS)
+		(void)snprintf(name, sizeof(name), "%.*s", len, data);
 	else if (len == 4 || len == 16)
 		(void)inet_ntop(
-		    len == 4 ? AF_INET : AF_INET6, data, dst, (socklen_t)size);
-}
-
-static void
-add_name(struct tls *tls, const char *name)
-{
-	size_t used = strlen(tls->names);
-
+		    len == 4 ? AF_INET : AF_INET6, data, name, sizeof(name));
 	if (*name != '\0')
 		(void)snprintf(tls->names + used, sizeof(tls->names) - used,
 		    "%s'%.60s'", used > 0 ? ", " : "", name);
-}
-
-static void
-add_common_name(struct tls *tls, const X509_NAME *subject)
-{
-	int at =
-	    tls_lib.X509_NAME_get_index_by_NID(subject, NID_commonName, -1);
-	const ASN1_STRING *value;
-	char text[256];
-
-	if (at < 0)
-		return;
-	value = tls_lib.X509_NAME_ENTRY_get_data(
-	    tls_lib.X509_NAME_get_entry(subject, at));
-	(void)snprintf(text, sizeof(text), "%.*s",
-	    tls_lib.ASN1_STRING_length(value),
-	    (const char *)tls_lib.ASN1_STRING_get0_data(value));
-	add_name(tls, text);
 }
 
 /* Whom the certificate is for. */
@@ -85,21 +52,22 @@ note_names(struct tls *tls, X509 *certificate)
 	    certificate, NID_subject_alt_name, NULL, NULL);
 	const OPENSSL_STACK *stack = (const OPENSSL_STACK *)names;
 	int count = names != NULL ? tls_lib.OPENSSL_sk_num(stack) : 0;
-	char text[256];
+	const X509_NAME *subject = tls_lib.X509_get_subject_name(certificate);
+	int at =
+	    tls_lib.X509_NAME_get_index_by_NID(subject, NID_commonName, -1);
 
 	tls->names[0] = '\0';
 	for (int i = 0; i < count && i < NAMES_MAX; i++) {
 		const GENERAL_NAME *name = tls_lib.OPENSSL_sk_value(stack, i);
 
-		if (name->type != GEN_DNS && name->type != GEN_IPADD)
-			continue;
-		name_text(name, text, sizeof(text));
-		add_name(tls, text);
+		if (name->type == GEN_DNS || name->type == GEN_IPADD)
+			add_name(tls, name->type, name->d.ia5);
 	}
 	tls_lib.GENERAL_NAMES_free(names);
-	if (tls->names[0] == '\0')
-		add_common_name(
-		    tls, tls_lib.X509_get_subject_name(certificate));
+	if (tls->names[0] == '\0' && at >= 0)
+		add_name(tls, GEN_DNS,
+		    tls_lib.X509_NAME_ENTRY_get_data(
+			tls_lib.X509_NAME_get_entry(subject, at)));
 }
 
 bool
@@ -144,26 +112,21 @@ is_about_us(int alert)
 		   alert != SSL_AD_ILLEGAL_PARAMETER);
 }
 
-static const char *
-alert_text(const struct tls *tls)
-{
-	const char *text = tls_lib.ERR_reason_error_string(
-	    ERR_PACK(ERR_LIB_SSL, 0, SSL_AD_REASON_OFFSET + tls->alert));
-
-	return text != NULL ? text : "unknown alert";
-}
-
 bool
 tls_refused(const struct tls *tls, struct failure *f)
 {
-	if (!is_about_us(tls->alert))
+	const char *alert;
+
+	if (tls == NULL || !is_about_us(tls->alert))
 		return false;
+	alert = tls_lib.ERR_reason_error_string(
+	    ERR_PACK(ERR_LIB_SSL, 0, SSL_AD_REASON_OFFSET + tls->alert));
 	failure_set(f, STATUS_REFUSED, "'%s' refused %s: %s",
 	    tls->url->endpoint,
 	    tls->url->use.cert != NULL
 		? "the client certificate"
 		: "the connection without a client certificate (--cert, --key)",
-	    alert_text(tls));
+	    alert != NULL ? alert : "unknown alert");
 	return true;
 }
 
@@ -208,7 +171,7 @@ wrong_name(const struct tls *tls, struct failure *f)
 	failure_set(f, STATUS_REFUSED,
 	    "'%s' is not trusted: its certificate is for %s, not for '%s'%s%s",
 	    tls->url->endpoint, tls->names[0] != '\0' ? tls->names : "no host",
-	    tls_name(tls->url), aliases,
+	    tls->name, aliases,
 	    tls->announced ? " (--sni sets the name to expect)" : "");
 }
 
@@ -254,5 +217,5 @@ tls_failed(const struct tls *tls, struct failure *f)
 		hint = where_tls_hint(tls->where);
 	failure_set(f, STATUS_UNAVAILABLE, "no TLS with '%s': %s%s",
 	    tls->url->endpoint, why, hint);
-	return RESULT_BROKEN;
+	return tls->offered ? RESULT_RETRY : RESULT_BROKEN;
 }

@@ -12,46 +12,45 @@
 #include "redis/url/url.h"
 
 /* All of OpenSSL that is called: each is a member of the same name. */
-#define TLS_SSL(CALL)                            \
-	CALL(OPENSSL_init_ssl)                   \
-	CALL(SSL_CIPHER_get_name)                \
-	CALL(SSL_CTX_check_private_key)          \
-	CALL(SSL_CTX_ctrl)                       \
-	CALL(SSL_CTX_free)                       \
-	CALL(SSL_CTX_get_cert_store)             \
-	CALL(SSL_CTX_load_verify_dir)            \
-	CALL(SSL_CTX_new)                        \
-	CALL(SSL_CTX_set_cert_store)             \
-	CALL(SSL_CTX_set_cipher_list)            \
-	CALL(SSL_CTX_set_default_verify_dir)     \
-	CALL(SSL_CTX_set_default_verify_paths)   \
-	CALL(SSL_CTX_set_default_verify_store)   \
-	CALL(SSL_CTX_set_options)                \
-	CALL(SSL_CTX_use_PrivateKey)             \
-	CALL(SSL_CTX_use_certificate)            \
-	CALL(SSL_connect)                        \
-	CALL(SSL_ctrl)                           \
-	CALL(SSL_free)                           \
-	CALL(SSL_get0_param)                     \
-	CALL(SSL_get1_peer_certificate)          \
-	CALL(SSL_get_SSL_CTX)                    \
-	CALL(SSL_get_current_cipher)             \
-	CALL(SSL_get_error)                      \
-	CALL(SSL_get_ex_data)                    \
-	CALL(SSL_get_ex_data_X509_STORE_CTX_idx) \
-	CALL(SSL_get_session)                    \
-	CALL(SSL_get_version)                    \
-	CALL(SSL_new)                            \
-	CALL(SSL_pending)                        \
-	CALL(SSL_read)                           \
-	CALL(SSL_set_bio)                        \
-	CALL(SSL_set_ex_data)                    \
-	CALL(SSL_set_hostflags)                  \
-	CALL(SSL_set_session)                    \
-	CALL(SSL_set_verify)                     \
-	CALL(SSL_write)                          \
-	CALL(TLS_client_method)
-#define TLS_CRYPTO(CALL)                          \
+#define TLS_CALLS(CALL)                           \
+	CALL(OPENSSL_init_ssl)                    \
+	CALL(SSL_CIPHER_get_name)                 \
+	CALL(SSL_CTX_check_private_key)           \
+	CALL(SSL_CTX_ctrl)                        \
+	CALL(SSL_CTX_free)                        \
+	CALL(SSL_CTX_get_cert_store)              \
+	CALL(SSL_CTX_load_verify_dir)             \
+	CALL(SSL_CTX_new)                         \
+	CALL(SSL_CTX_set_cert_store)              \
+	CALL(SSL_CTX_set_cipher_list)             \
+	CALL(SSL_CTX_set_default_verify_dir)      \
+	CALL(SSL_CTX_set_default_verify_paths)    \
+	CALL(SSL_CTX_set_default_verify_store)    \
+	CALL(SSL_CTX_set_options)                 \
+	CALL(SSL_CTX_use_PrivateKey)              \
+	CALL(SSL_CTX_use_certificate)             \
+	CALL(SSL_connect)                         \
+	CALL(SSL_ctrl)                            \
+	CALL(SSL_free)                            \
+	CALL(SSL_get0_param)                      \
+	CALL(SSL_get1_peer_certificate)           \
+	CALL(SSL_get_SSL_CTX)                     \
+	CALL(SSL_get_current_cipher)              \
+	CALL(SSL_get_error)                       \
+	CALL(SSL_get_ex_data)                     \
+	CALL(SSL_get_ex_data_X509_STORE_CTX_idx)  \
+	CALL(SSL_get_session)                     \
+	CALL(SSL_get_version)                     \
+	CALL(SSL_new)                             \
+	CALL(SSL_pending)                         \
+	CALL(SSL_read)                            \
+	CALL(SSL_set_bio)                         \
+	CALL(SSL_set_ex_data)                     \
+	CALL(SSL_set_hostflags)                   \
+	CALL(SSL_set_session)                     \
+	CALL(SSL_set_verify)                      \
+	CALL(SSL_write)                           \
+	CALL(TLS_client_method)                   \
 	CALL(ASN1_STRING_get0_data)               \
 	CALL(ASN1_STRING_length)                  \
 	CALL(ASN1_TIME_to_tm)                     \
@@ -128,8 +127,7 @@
 
 struct tls_calls {
 #define CALL(name) __typeof__(name) *(name);
-	TLS_SSL(CALL)
-	TLS_CRYPTO(CALL)
+	TLS_CALLS(CALL)
 #undef CALL
 	BIO_METHOD *method; /* how we read and write a socket */
 };
@@ -140,6 +138,7 @@ struct tls {
 	struct where *where;
 	unsigned generation;   /* of WHERE, when it was made */
 	const struct url *url; /* its own */
+	const char *name;      /* that the certificate must be for */
 	SSL *ssl;
 	int fd;		 /* not owned */
 	bool ended;	 /* the peer closed, well or not */
@@ -189,8 +188,6 @@ struct tls_bundle *tls_bundle_read(const char *path);
 void tls_bundle_add(
     const struct tls_bundle *bundle, const X509_NAME *name, X509_STORE *store);
 
-/* The name the certificate must be for. */
-const char *tls_name(const struct url *url);
 /* Whether VERDICT (X509_V_...) is that the certificate is for another host. */
 bool tls_is_wrong_name(int verdict);
 /* Keep what SSL_connect() says about the certificate. */

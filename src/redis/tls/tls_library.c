@@ -4,7 +4,6 @@
 #include <sys/socket.h>
 
 #include "base/failure.h"
-#include "base/status.h"
 #include "redis/tls/tls_inner.h"
 
 #ifdef NETFLOCK_STATIC
@@ -12,8 +11,6 @@
 #else
 #define CONFIG OPENSSL_INIT_LOAD_CONFIG
 #endif
-
-static bool loaded;
 
 /* ------------------------------------------------------------------ */
 /* OpenSSL's own sockets use write(2), which raises SIGPIPE. */
@@ -86,21 +83,17 @@ make_method(void)
  * the connection, and nobody waits for a thread that is in a call.  The
  * system's openssl.cnf counts: it is where its owner sets his policy.
  */
-static bool
-start(void)
-{
-	return tls_lib.OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL) == 1 &&
-	       tls_lib.OPENSSL_init_ssl(CONFIG, NULL) == 1 && make_method();
-}
-
 int
 tls_load(struct failure *f)
 {
+	static bool loaded;
+
 	if (loaded)
 		return 0;
 	if (tls_find(f) == -1)
 		return -1;
-	if (!start())
+	if (tls_lib.OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL) != 1 ||
+	    tls_lib.OPENSSL_init_ssl(CONFIG, NULL) != 1 || !make_method())
 		return failure_set(f, STATUS_CONFIG,
 		    "rediss:// needs OpenSSL " TLS_VERSION ", which failed to "
 		    "initialize: %s (check openssl.cnf)", tls_reason());

@@ -7,7 +7,7 @@
 
 struct tls_calls tls_lib = {
 #define CALL(call) .call = (call),
-	TLS_SSL(CALL) TLS_CRYPTO(CALL)
+	TLS_CALLS(CALL)
 #undef CALL
 };
 

@@ -21,15 +21,10 @@ tls_drop(struct tls *tls)
 }
 
 enum result
-tls_shake_hands(struct tls *tls, int fd, short *want, struct failure *f)
+tls_shake_hands(struct tls *tls, int fd, short *want,
+    struct tls_security *security, struct failure *f)
 {
 	return RESULT_REFUSED;
-}
-
-bool
-tls_offered_session(const struct tls *tls)
-{
-	return false;
 }
 
 ssize_t
@@ -46,12 +41,6 @@ tls_recv(struct tls *tls, void *buf, size_t size, short *want)
 
 bool
 tls_pending(const struct tls *tls)
-{
-	return false;
-}
-
-bool
-tls_security(const struct tls *tls, struct tls_security *security)
 {
 	return false;
 }

@@ -10,7 +10,6 @@
 
 #include "base/failure.h"
 #include "base/span.h"
-#include "base/status.h"
 #include "base/text.h"
 #include "redis/tls/tls_inner.h"
 

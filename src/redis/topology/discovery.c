@@ -37,7 +37,7 @@ stop(struct where *w)
 		/* A distant Sentinel needs several rounds for its handshake. */
 		a->late =
 		    !a->ended && where_has_sentinels(w) &&
-		    transport_stage(session_transport(a->session)) != TRANSPORT_NOWHERE;
+		    session_transport(a->session)->stage != TRANSPORT_NOWHERE;
 		if (!a->ended && !a->late)
 			session_close(a->session);
 	}

@@ -5,9 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/failure.h"
-#include "base/status.h"
-#include "redis/session/session.h"
+#include "redis/session/session_inner.h"
+#include "redis/url/url.h"
 
 static bool
 is_known(const struct nodes *nodes, const struct node *node)
@@ -30,7 +29,7 @@ read_slots(
 		struct node *node = &nodes->at[nodes->count];
 
 		snprintf(node->host, sizeof(node->host), "%s",
-		    session_host(s, reply_text(reply_at(master, 0))));
+		    where_host(s->where, reply_text(reply_at(master, 0))));
 		snprintf(node->port, sizeof(node->port), "%d",
 		    (unsigned short)reply_integer(reply_at(master, 1), 0));
 		nodes->count += !is_known(nodes, node);
@@ -82,6 +81,7 @@ nodes_go(struct session *s, const struct nodes *nodes, size_t n,
     struct failure *f)
 {
 	const struct node *node = &nodes->at[n];
+	const struct url *server = s->where->server;
 
 	if (n >= nodes->count) {
 		failure_set(f, STATUS_UNAVAILABLE, "no node of the cluster has "
@@ -89,7 +89,11 @@ nodes_go(struct session *s, const struct nodes *nodes, size_t n,
 		return RESULT_FAILED;
 	}
 	if (node->port[0] == '\0' ||
-	    session_redirect(s, node->host, node->port))
+	    (session_is_open(s) && strcmp(server->host, node->host) == 0 &&
+		strcmp(server->port, node->port) == 0))
+		return RESULT_OK;
+	session_close(s);
+	if (where_redirect(s->where, node->host, node->port, false))
 		return RESULT_OK;
 	failure_set(f, STATUS_UNAVAILABLE, "a node of the cluster has an "
 					   "invalid address: '%.60s:%s'",

@@ -45,7 +45,7 @@ struct where {
 	/* rules.md: holders first */
 	bool down; /* unreachable or loading, and it has run no script since */
 	int64_t yield_until; /* no lock is acquired before */
-	/* session_login.c */
+	/* session_greeting.c */
 	unsigned skipped_password; /* for this version, send the previous one */
 	int64_t refused_at;	   /* the first of AUTH's latest refusals, or 0 */
 	/* tls.c: an open connection whose session the next one may resume. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "redis/url/localhost.h"
+#include "redis/url/resolve.h"
 
 #include <netdb.h>
 #include <setjmp.h>
@@ -12,7 +12,6 @@
 #include <cmocka.h>
 
 #include "base/text.h"
-#include "redis/url/resolve.h"
 
 #define BOTH "127.0.0.1 localhost\n::1 ip6-loopback localhost"
 
@@ -44,7 +43,7 @@ finds(const char *contents, const char *expected)
 	char host[64], port[8];
 
 	put("hosts", contents);
-	assert_int_equal(localhost_find(etc, 6379, &list), *expected != '\0');
+	assert_int_equal(resolve_localhost(etc, 6379, &list), *expected != '\0');
 	for (int i = 0; i < list.count; i++) {
 		assert_int_equal(getnameinfo(&list.at[i].u.sa, list.at[i].len,
 				     host, sizeof(host), port, sizeof(port),

@@ -133,16 +133,22 @@ verified(int ok, X509_STORE_CTX *x)
 	const SSL *ssl = tls_lib.X509_STORE_CTX_get_ex_data(
 	    x, tls_lib.SSL_get_ex_data_X509_STORE_CTX_idx());
 	struct tls *tls = tls_lib.SSL_get_ex_data(ssl, 0);
+	X509 *certificate = tls_lib.X509_STORE_CTX_get0_cert(x);
+	int verdict = tls_lib.X509_STORE_CTX_get_error(x);
+	bool wrong_name = tls_is_wrong_name(verdict);
 
 	if (ok)
 		return ok;
 	(void)tls_lib.ERR_set_mark();
-	ok = tls_is_wrong_name(tls_lib.X509_STORE_CTX_get_error(x)) &&
-	    accepts_other_name(tls, tls_lib.X509_STORE_CTX_get0_cert(x));
-	if (ok)
+	ok = wrong_name && accepts_other_name(tls, certificate);
+	if (ok) {
 		tls_lib.X509_STORE_CTX_set_error(x, X509_V_OK);
-	else
-		tls_note(tls, x);
+	} else {
+		tls->verdict = verdict;
+		tls->depth = tls_lib.X509_STORE_CTX_get_error_depth(x);
+		if (certificate != NULL && wrong_name)
+			tls_note_names(tls, certificate);
+	}
 	(void)tls_lib.ERR_pop_to_mark();
 	return ok;
 }
@@ -224,7 +230,8 @@ tls_drop(struct tls *tls)
 static ssize_t
 outcome(struct tls *tls, int r, short *want)
 {
-	int error;
+	unsigned long cause = tls_lib.ERR_peek_error();
+	int error, alert = ERR_GET_REASON(cause) - SSL_AD_REASON_OFFSET;
 
 	if (r > 0)
 		return r;
@@ -234,7 +241,8 @@ outcome(struct tls *tls, int r, short *want)
 		errno = EAGAIN;
 		return -1;
 	}
-	tls_note_alert(tls);
+	if (ERR_GET_LIB(cause) == ERR_LIB_SSL && alert >= 0 && alert < 256)
+		tls->alert = alert;
 	errno = ECONNRESET;
 	return -1;
 }

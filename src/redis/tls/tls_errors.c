@@ -44,9 +44,8 @@ add_name(struct tls *tls, int type, const ASN1_STRING *value)
 		    "%s'%.60s'", used > 0 ? ", " : "", name);
 }
 
-/* Whom the certificate is for. */
-static void
-note_names(struct tls *tls, X509 *certificate)
+void
+tls_note_names(struct tls *tls, X509 *certificate)
 {
 	GENERAL_NAMES *names = tls_lib.X509_get_ext_d2i(
 	    certificate, NID_subject_alt_name, NULL, NULL);
@@ -77,30 +76,8 @@ tls_is_wrong_name(int verdict)
 	       verdict == X509_V_ERR_IP_ADDRESS_MISMATCH;
 }
 
-void
-tls_note(struct tls *tls, X509_STORE_CTX *x)
-{
-	X509 *certificate = tls_lib.X509_STORE_CTX_get0_cert(x);
-
-	tls->verdict = tls_lib.X509_STORE_CTX_get_error(x);
-	tls->depth = tls_lib.X509_STORE_CTX_get_error_depth(x);
-	if (certificate != NULL && tls_is_wrong_name(tls->verdict))
-		note_names(tls, certificate);
-}
-
 /* ------------------------------------------------------------------ */
 /* What the peer says */
-
-void
-tls_note_alert(struct tls *tls)
-{
-	unsigned long error = tls_lib.ERR_peek_error();
-	int why = ERR_GET_REASON(error);
-
-	if (ERR_GET_LIB(error) == ERR_LIB_SSL && why >= SSL_AD_REASON_OFFSET &&
-	    why < SSL_AD_REASON_OFFSET + 256)
-		tls->alert = why - SSL_AD_REASON_OFFSET;
-}
 
 /* Whether an alert is about our certificate, or that there is none. */
 static bool

@@ -190,10 +190,8 @@ void tls_bundle_add(
 
 /* Whether VERDICT (X509_V_...) is that the certificate is for another host. */
 bool tls_is_wrong_name(int verdict);
-/* Keep what SSL_connect() says about the certificate. */
-void tls_note(struct tls *tls, X509_STORE_CTX *x);
-/* Keep why the last call failed: the peer's alert. */
-void tls_note_alert(struct tls *tls);
+/* Keep whom the CERTIFICATE is for. */
+void tls_note_names(struct tls *tls, X509 *certificate);
 /* Why there is no connection: sets F, tells whether trying again helps. */
 enum result tls_failed(const struct tls *tls, struct failure *f);
 

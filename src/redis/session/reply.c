@@ -12,40 +12,6 @@
 /* No length has more digits, not even zeros. */
 #define LENGTH_DIGITS 12
 
-/*
- * One value, its line being whole: how long it is, or 0 if *EXTENT says why
- * not.  *MORE is how many values it announces.
- */
-static size_t
-value_scan(const char *at, const char *cr, const char *end, size_t cap,
-    size_t *more, enum reply_extent *extent)
-{
-	size_t line = (size_t)(cr - at) + 2;
-	int64_t n;
-
-	*more = 0;
-	/* "$-1" and "*-1" are nothing at all. */
-	if ((*at != '$' && *at != '*') ||
-	    (line == sizeof("$-1\r\n") - 1 && memcmp(at + 1, "-1", 2) == 0))
-		return line;
-	n = line - 3 <= LENGTH_DIGITS
-		? number_parse(at + 1, line - 3, INT64_MAX)
-		: -1;
-	*extent = n == -1 ? REPLY_GARBAGE : REPLY_TOO_LONG;
-	if (n == -1 || n > (int64_t)(*at == '$' ? cap : cap / VALUE_MIN))
-		return 0;
-	if (*at == '*') {
-		*more = (size_t)n;
-		return line;
-	}
-	*extent = REPLY_PARTIAL;
-	if ((size_t)(end - at) < line + (size_t)n + 2)
-		return 0;
-	*extent = REPLY_GARBAGE;
-	line += (size_t)n + 2;
-	return at[line - 2] == '\r' && at[line - 1] == '\n' ? line : 0;
-}
-
 /* A value has come, an array of MORE values.  Returns whether that is possible.
  */
 static bool
@@ -64,18 +30,46 @@ value_count(struct reply_scan *scan, size_t more)
 	return true;
 }
 
+/*
+ * Pass the value at AT, whose first line has LINE of the LEFT bytes.
+ * REPLY_WHOLE if it has come, even if it is an array that announces more.
+ */
+static enum reply_extent
+value_scan(struct reply_scan *scan, const char *at, size_t line, size_t left,
+    size_t cap)
+{
+	/* "$-1" and "*-1" are nothing at all. */
+	bool nil =
+	    line == sizeof("$-1\r\n") - 1 && memcmp(at + 1, "-1", 2) == 0;
+	bool text = *at == '$' && !nil, array = *at == '*' && !nil;
+	int64_t n =
+	    text || array ? number_parse(at + 1, line - 3, INT64_MAX) : 0;
+	size_t size = text ? line + (size_t)n + 2 : line;
+
+	if (n == -1 || ((text || array) && line - 3 > LENGTH_DIGITS))
+		return REPLY_GARBAGE;
+	if (n > (int64_t)(text ? cap : cap / VALUE_MIN))
+		return REPLY_TOO_LONG;
+	if (left < size)
+		return REPLY_PARTIAL;
+	if (memcmp(at + size - 2, "\r\n", 2) != 0)
+		return REPLY_GARBAGE;
+	scan->at += size;
+	if (!value_count(scan, array ? (size_t)n : 0))
+		return REPLY_GARBAGE;
+	return scan->at + scan->missing * VALUE_MIN > cap ? REPLY_TOO_LONG
+							  : REPLY_WHOLE;
+}
+
 enum reply_extent
 reply_scan(struct reply_scan *scan, const char *buf, size_t len, size_t cap)
 {
-	enum reply_extent extent = REPLY_PARTIAL;
-	const char *end = buf + len;
-
 	if (scan->at == 0)
 		scan->missing = 1;
 	while (scan->missing > 0 && scan->at < len) {
 		const char *at = buf + scan->at;
 		const char *cr;
-		size_t size, more;
+		enum reply_extent extent;
 
 		if (memchr("+-:$*", *at, 5) == NULL)
 			return REPLY_GARBAGE;
@@ -86,16 +80,12 @@ reply_scan(struct reply_scan *scan, const char *buf, size_t len, size_t cap)
 			scan->seek = len - 1;
 			break;
 		}
-		size = value_scan(at, cr, end, cap, &more, &extent);
-		if (size == 0 && extent != REPLY_PARTIAL)
-			return extent;
-		if (size == 0)
+		extent = value_scan(
+		    scan, at, (size_t)(cr - at) + 2, len - scan->at, cap);
+		if (extent == REPLY_PARTIAL)
 			break;
-		scan->at += size;
-		if (!value_count(scan, more))
-			return REPLY_GARBAGE;
-		if (scan->at + scan->missing * VALUE_MIN > cap)
-			return REPLY_TOO_LONG;
+		if (extent != REPLY_WHOLE)
+			return extent;
 	}
 	if (scan->missing == 0)
 		return REPLY_WHOLE;

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/number.h"
+#include "base/span.h"
 #include "base/status.h"
 #include "redis/session/reply.h"
 
@@ -77,29 +78,12 @@ static const struct meaning phrases[] = {
 static const struct meaning *
 meaning_of_code(const char *text)
 {
-	size_t len = strcspn(text, " ");
+	struct span code = { text, strcspn(text, " ") };
 
-	for (size_t i = 0; i < sizeof(codes) / sizeof(*codes); i++) {
-		if (strlen(codes[i].code) == len &&
-		    memcmp(codes[i].code, text, len) == 0)
+	for (size_t i = 0; i < sizeof(codes) / sizeof(*codes); i++)
+		if (span_is(code, codes[i].code))
 			return &codes[i];
-	}
 	return NULL;
-}
-
-/*
- * Up to Redis 6.2 the error of a command inside a script comes wrapped:
- * "ERR Error running script (call to f_...): @user_script:1: @user_script: 1:
- * -OOM command not allowed ...".  Later ones begin with the code.
- */
-static const struct meaning *
-meaning_inside(const char *text)
-{
-	const struct meaning *m = NULL;
-
-	for (; m == NULL && (text = strstr(text, ": ")) != NULL; text += 2)
-		m = meaning_of_code(text + (text[2] == '-' ? 3 : 2));
-	return m;
 }
 
 /* NULL: an error that we do not know. */
@@ -115,7 +99,15 @@ meaning_of(const char *text)
 	for (size_t i = 0; i < sizeof(phrases) / sizeof(*phrases); i++)
 		if (strstr(text, phrases[i].code) != NULL)
 			return &phrases[i];
-	return meaning_inside(text);
+	/*
+	 * Up to Redis 6.2 the error of a command inside a script comes wrapped:
+	 * "ERR Error running script (call to f_...): @user_script:1:
+	 * @user_script: 1: -OOM command not allowed ...".  Later ones begin
+	 * with the code.
+	 */
+	for (; m == NULL && (text = strstr(text, ": ")) != NULL; text += 2)
+		m = meaning_of_code(text + (text[2] == '-' ? 3 : 2));
+	return m;
 }
 
 struct reply_verdict
@@ -230,18 +222,14 @@ struct reply_denial
 reply_denied(const char *text)
 {
 	struct reply_denial d = { REPLY_RIGHT_UNKNOWN, "", 0 };
-	const char *at = NULL, *end;
+	const char *at, *end;
+	size_t i = 0;
 
-	for (size_t i = 0; at == NULL && i < sizeof(rights) / sizeof(*rights);
-	     i++) {
-		at = strstr(text, rights[i].phrase);
-		if (at == NULL)
-			continue;
-		d.right = rights[i].right;
-		at += strlen(rights[i].phrase);
-	}
-	if (at == NULL)
-		return d;
+	while ((at = strstr(text, rights[i].phrase)) == NULL)
+		if (++i == sizeof(rights) / sizeof(*rights))
+			return d;
+	d.right = rights[i].right;
+	at += strlen(rights[i].phrase);
 	d.line = script_line(text);
 	if (at[-1] == '\'' || at[-1] == '`')
 		copy_command(&d, at, at[-1]);

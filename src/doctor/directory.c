@@ -20,12 +20,12 @@ judge_reach(const char *directory, struct doctor_finding *f)
 	if (stat(directory, &st) == -1) {
 		judge(f, "reach", DOCTOR_PROBLEM, "'%.300s': %s", directory,
 		    errno == ENOENT ? "no such directory" : strerror(errno));
-		judge_advise(
-		    f, "create it, writable by all users of the locks");
+		snprintf(f->advice, sizeof(f->advice),
+		    "create it, writable by all users of the locks");
 	} else if (file_wait_is_remote(directory)) {
 		judge(f, "reach", DOCTOR_WARNING,
 		    "'%.300s' is on a network file system", directory);
-		judge_advise(f,
+		snprintf(f->advice, sizeof(f->advice),
 		    "hosts share its locks only if all mount it with locking "
 		    "(not nolock or local_lock), and a command keeps running "
 		    "if the file server loses its lock: a Redis server is "

@@ -11,9 +11,7 @@
 #include "doctor/inner.h"
 #include "lock/backend.h"
 #include "redis/session/proxy.h"
-#include "redis/session/refusal.h"
 #include "redis/session/session.h"
-#include "redis/session/transport.h"
 #include "redis/url/url.h"
 
 #define SAMPLES 7
@@ -53,7 +51,7 @@ tell_failure(struct visit *v, const char *check, const char *advice)
 	struct doctor_finding f;
 
 	judge(&f, check, DOCTOR_PROBLEM, "%s", v->f.text);
-	judge_advise(&f, "%s", advice);
+	snprintf(INTO(f.advice), "%s", advice);
 	v->doctor->found(v->doctor->arg, &f);
 }
 
@@ -391,7 +389,7 @@ try_rights(struct visit *v)
 static void
 tell_rights(struct visit *v, bool proved)
 {
-	enum refusal refusal = proved ? REFUSAL_NONE : refusal_of(&v->f);
+	enum refusal refusal = proved ? REFUSAL_NONE : session_refusal(&v->f);
 	struct doctor_finding f;
 
 	if (refusal == REFUSAL_TIME)
@@ -531,7 +529,7 @@ compare_servers(const struct doctor *doctor, const struct doctor_facts *a,
 		return;
 	judge(&f, "server", DOCTOR_PROBLEM, "'%s' and '%s' are the same server",
 	    a->endpoint, b->endpoint);
-	judge_advise(&f, "it has only one vote: name another one");
+	snprintf(INTO(f.advice), "it has only one vote: name another one");
 	doctor->found(doctor->arg, &f);
 }
 

@@ -10,7 +10,6 @@
  *
  *     doctor.c  asks the server, and tells what was found
  *     judge.c   what facts mean: pure functions
- *     outage.c  the same for outages and failovers
  *     product.c  which kind of server it is, and its limits
  *     trial.c   the proof
  *     rights.c  which rights a user needs, and has
@@ -20,7 +19,6 @@
 #define DOCTOR_H
 
 #include <stdbool.h>
-#include <stddef.h>
 #include <stdint.h>
 
 #include "base/deadline.h"

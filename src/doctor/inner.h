@@ -9,9 +9,7 @@
 #include "redis/session/transport.h"
 #include "redis/topology/failover.h"
 
-struct failure;
 struct reply;
-struct session;
 
 /* ------------------------------------------------------------------ */
 /* judge.c: facts, and what they mean. */
@@ -68,11 +66,9 @@ struct doctor_facts {
 /* All unknown. */
 void doctor_facts_init(struct doctor_facts *facts);
 
-/* Fill in all of F, without advice; then add that, if there is any. */
+/* Fill in all of F, without advice. */
 void judge(struct doctor_finding *f, const char *check, enum doctor_level level,
     const char *format, ...) __attribute__((format(printf, 4, 5)));
-void judge_advise(struct doctor_finding *f, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
 
 /* What the facts mean for one check: each fills in all of F. */
 typedef void doctor_judge(
@@ -81,7 +77,7 @@ doctor_judge doctor_judge_reach, doctor_judge_tls, doctor_judge_login,
     doctor_judge_server, doctor_judge_role, doctor_judge_latency,
     doctor_judge_clock, doctor_judge_memory, doctor_judge_clients,
     doctor_judge_eviction, doctor_judge_persistence, doctor_judge_snapshots,
-    doctor_judge_age;
+    doctor_judge_age, doctor_judge_outage, doctor_judge_replicas;
 
 bool doctor_is_cluster(const struct doctor_facts *facts);
 /* Whether each change is on disk before the server replies. */
@@ -108,9 +104,6 @@ bool doctor_info(const char *info, const char *field, char *dst, size_t size);
 void doctor_identify(struct doctor_facts *facts, const char *info);
 /* Never NULL: an unknown kind has a row without properties. */
 const struct doctor_product *doctor_product(const struct doctor_facts *facts);
-
-/* outage.c */
-doctor_judge doctor_judge_outage, doctor_judge_replicas;
 
 /* ------------------------------------------------------------------ */
 /* trial.c */

@@ -14,6 +14,7 @@
 #define DAY_S INT64_C(86400)
 #define EXPIRES_SOON (14 * DAY_S)
 #define FULL_SOON 90 /* percent */
+#define TIME_SIZE 24
 
 /*
  * A restart undoes CONFIG SET.  CONFIG REWRITE needs a configuration file, and
@@ -43,14 +44,22 @@ judge(struct doctor_finding *f, const char *check, enum doctor_level level,
 	va_end(args);
 }
 
-void
-judge_advise(struct doctor_finding *f, const char *format, ...)
+static void __attribute__((format(printf, 2, 3)))
+advise(struct doctor_finding *f, const char *format, ...)
 {
 	va_list args;
 
 	va_start(args, format);
 	(void)vsnprintf(f->advice, sizeof(f->advice), format, args);
 	va_end(args);
+}
+
+static void
+judge_hidden(const struct doctor_facts *facts, struct doctor_finding *f,
+    const char *check, const char *commands)
+{
+	judge(f, check, DOCTOR_UNKNOWN, "user '%s' may not query this (%s)",
+	    facts->user, commands);
 }
 
 const char *
@@ -68,6 +77,8 @@ doctor_facts_init(struct doctor_facts *facts)
 	*facts = (struct doctor_facts){ .user = "default",
 		.nodes = -1,
 		.replicas = -1,
+		.median_us = -1,
+		.most_us = -1,
 		.memory_limit = -1,
 		.clients = -1,
 		.clients_limit = -1,
@@ -99,13 +110,11 @@ doctor_judge_reach(const struct doctor_facts *facts, struct doctor_finding *f)
 		judge(f, "reach", level, "'%s' is reachable at %s",
 		    facts->endpoint, facts->peer);
 	if (facts->local)
-		judge_advise(f,
-		    "other hosts do not share this address: use one that "
-		    "leads all hosts to the same server");
+		advise(f, "other hosts do not share this address: use one that "
+			  "leads all hosts to the same server");
 	else if (facts->failed > 0)
-		judge_advise(f,
-		    "each address that does not answer delays every "
-		    "start: check the DNS records of the name");
+		advise(f, "each address that does not answer delays every "
+			  "start: check the DNS records of the name");
 }
 
 static void
@@ -124,9 +133,8 @@ judge_certificate(const struct doctor_facts *facts, struct doctor_finding *f)
 	    facts->security.version, facts->security.cipher, date,
 	    left < 0 ? "ago: " : "in ", (left < 0 ? -left : left) / DAY_S);
 	if (left < EXPIRES_SOON)
-		judge_advise(f,
-		    "renew it: no lock can be acquired without a valid "
-		    "one");
+		advise(f, "renew it: no lock can be acquired without a valid "
+			  "one");
 }
 
 void
@@ -136,9 +144,8 @@ doctor_judge_tls(const struct doctor_facts *facts, struct doctor_finding *f)
 		judge(f, "tls", DOCTOR_WARNING,
 		    "%s with %s; the server's certificate is not verified",
 		    facts->security.version, facts->security.cipher);
-		judge_advise(f,
-		    "give --cacert instead of --insecure, "
-		    "ssl_cert_reqs=none or ssl_check_hostname=false");
+		advise(f, "give --cacert instead of --insecure, "
+			  "ssl_cert_reqs=none or ssl_check_hostname=false");
 	} else if (facts->tls) {
 		judge_certificate(facts, f);
 	} else if (facts->encrypted) {
@@ -151,9 +158,8 @@ doctor_judge_tls(const struct doctor_facts *facts, struct doctor_finding *f)
 		judge(f, "tls", DOCTOR_WARNING,
 		    "none: the password is sent to %s unencrypted",
 		    facts->peer);
-		judge_advise(f,
-		    "use rediss://, a tunnel, or a network that you "
-		    "trust");
+		advise(f, "use rediss://, a tunnel, or a network that you "
+			  "trust");
 	} else {
 		judge(f, "tls", DOCTOR_OK,
 		    "none: all traffic to %s is unencrypted", facts->peer);
@@ -163,21 +169,17 @@ doctor_judge_tls(const struct doctor_facts *facts, struct doctor_finding *f)
 void
 doctor_judge_login(const struct doctor_facts *facts, struct doctor_finding *f)
 {
-	if (facts->password) {
-		judge(f, "login", DOCTOR_OK, "user '%s', with a password",
-		    facts->user);
-	} else if (facts->local || facts->tls) {
-		judge(f, "login", DOCTOR_OK, "user '%s', without a password",
-		    facts->user);
+	if (facts->password || facts->local || facts->tls) {
+		judge(f, "login", DOCTOR_OK, "user '%s', %s a password",
+		    facts->user, facts->password ? "with" : "without");
 	} else {
 		judge(f, "login", DOCTOR_WARNING,
 		    "user '%s', without a password: anyone who reaches the "
 		    "server can take any lock",
 		    facts->user);
-		judge_advise(f,
-		    "give the server users with passwords (see "
-		    "docs/security.md); its other clients then need one "
-		    "too");
+		advise(f, "give the server users with passwords (see "
+			  "docs/security.md); its other clients then need one "
+			  "too");
 	}
 }
 
@@ -195,35 +197,31 @@ doctor_judge_server(const struct doctor_facts *facts, struct doctor_finding *f)
 		judge(
 		    f, "server", DOCTOR_UNKNOWN, "the server does not report "
 		    "its version");
-		judge_advise(f,
-		    "netflock is tested with Redis 6.0 or later and with "
-		    "Valkey");
+		advise(f, "netflock is tested with Redis 6.0 or later and with "
+			  "Valkey");
 		return;
 	}
 	judge(f, "server", DOCTOR_OK, "%s %s, %s", facts->kind, facts->version,
 	    facts->mode);
 	if (strcmp(facts->mode, "sentinel") == 0) {
 		f->level = DOCTOR_PROBLEM;
-		judge_advise(f,
-		    "a Sentinel stores no keys: name the server that it "
-		    "monitors");
+		advise(f, "a Sentinel stores no keys: name the server that it "
+			  "monitors");
 	} else if (product->caveat != NULL) {
 		f->level = DOCTOR_WARNING;
-		judge_advise(f, "%s", product->caveat);
+		advise(f, "%s", product->caveat);
 	} else if (product->oldest > 0 && major < product->oldest) {
 		f->level = DOCTOR_PROBLEM;
-		judge_advise(f, "netflock needs Redis 6.0 or later, or Valkey");
+		advise(f, "netflock needs Redis 6.0 or later, or Valkey");
 	} else if (doctor_is_cluster(facts) && facts->nodes > 1 &&
 		   !facts->several) {
 		f->level = DOCTOR_WARNING;
-		judge_advise(f,
-		    "the URL names one node, and without it the others "
-		    "are not found: name several, HOST,HOST");
+		advise(f, "the URL names one node, and without it the others "
+			  "are not found: name several, HOST,HOST");
 	} else if (!product->tested) {
 		f->level = DOCTOR_WARNING;
-		judge_advise(f,
-		    "netflock is tested with Redis, Valkey, Redict and "
-		    "Kvrocks only");
+		advise(f, "netflock is tested with Redis, Valkey, Redict and "
+			  "Kvrocks only");
 	}
 }
 
@@ -235,8 +233,8 @@ doctor_judge_role(const struct doctor_facts *facts, struct doctor_finding *f)
 		judge(f, "role", DOCTOR_WARNING,
 		    "active-replica: each node accepts writes, so two jobs can "
 		    "hold one lock on different nodes");
-		judge_advise(f, "send all hosts to the same node, or turn "
-				"active-replica off");
+		advise(f, "send all hosts to the same node, or turn "
+			  "active-replica off");
 	} else if (facts->role[0] == '\0') {
 		judge(f, "role", DOCTOR_UNKNOWN, "not reported");
 	} else if (strcmp(facts->role, "master") == 0) {
@@ -249,7 +247,7 @@ doctor_judge_role(const struct doctor_facts *facts, struct doctor_finding *f)
 		    "locks",
 		    facts->role, facts->master[0] != '\0' ? " of " : "",
 		    facts->master);
-		judge_advise(f, "name the master");
+		advise(f, "name the master");
 	}
 }
 
@@ -280,7 +278,7 @@ doctor_judge_latency(const struct doctor_facts *facts, struct doctor_finding *f)
 	    time_text(median, sizeof(median), facts->median_us), facts->samples,
 	    time_text(most, sizeof(most), facts->most_us));
 	if (slow)
-		judge_advise(f,
+		advise(f,
 		    "one request may take %s (--io-timeout): a slow server can "
 		    "delay or lose locks",
 		    duration_format(io, sizeof(io), io_us / 1000));
@@ -309,9 +307,8 @@ doctor_judge_clock(const struct doctor_facts *facts, struct doctor_finding *f)
 		    time_text(by, sizeof(by), off),
 		    facts->ahead_us > 0 ? "ahead of" : "behind", error);
 	if (off > 60 * INT64_C(1000000))
-		judge_advise(f,
-		    "status shows the server's time: synchronize both "
-		    "with NTP");
+		advise(f, "status shows the server's time: synchronize both "
+			  "with NTP");
 }
 
 void
@@ -333,12 +330,9 @@ doctor_judge_memory(const struct doctor_facts *facts, struct doctor_finding *f)
 	else if (facts->memory_limit == 0 || doctor_product(facts)->on_disk)
 		judge(f, "memory", DOCTOR_OK, "the server sets no limit");
 	else
-		judge(f, "memory", DOCTOR_UNKNOWN,
-		    "user '%s' may not query this (CONFIG GET, INFO)",
-		    facts->user);
+		judge_hidden(facts, f, "memory", "CONFIG GET, INFO");
 	if (f->level >= DOCTOR_WARNING)
-		judge_advise(
-		    f, "raise maxmemory, or delete what is not needed");
+		advise(f, "raise maxmemory, or delete what is not needed");
 }
 
 /* Each netflock that holds a lock or waits needs two connections. */
@@ -351,17 +345,14 @@ doctor_judge_clients(
 	bool many = known && (spare < 2 || spare <= facts->clients_limit / 10);
 
 	if (!known)
-		judge(f, "clients", DOCTOR_UNKNOWN,
-		    "user '%s' may not query this (CONFIG GET, INFO)",
-		    facts->user);
+		judge_hidden(facts, f, "clients", "CONFIG GET, INFO");
 	else
 		judge(f, "clients", many ? DOCTOR_WARNING : DOCTOR_OK,
 		    "%" PRId64 " of %" PRId64 " connections are used",
 		    facts->clients, facts->clients_limit);
 	if (many)
-		judge_advise(f,
-		    "raise maxclients: each holder and each waiter needs "
-		    "two");
+		advise(f, "raise maxclients: each holder and each waiter needs "
+			  "two");
 }
 
 void
@@ -375,22 +366,20 @@ doctor_judge_eviction(
 	if (doctor_product(facts)->on_disk) {
 		judge(f, "eviction", DOCTOR_OK, "none: the data is on disk");
 	} else if (facts->policy[0] == '\0') {
-		judge(f, "eviction", DOCTOR_UNKNOWN,
-		    "user '%s' may not query this (CONFIG GET, INFO)",
-		    facts->user);
-		judge_advise(f,
+		judge_hidden(facts, f, "eviction", "CONFIG GET, INFO");
+		advise(f,
 		    "maxmemory-policy must be noeviction; " NOEVICTION_EFFECT);
 	} else if (strcmp(facts->policy, "noeviction") == 0) {
 		judge(f, "eviction", DOCTOR_OK, "noeviction");
 	} else if (facts->memory_limit == 0) {
 		judge(f, "eviction", DOCTOR_WARNING,
 		    "%s, but no memory limit is set yet", facts->policy);
-		judge_advise(f, "%s", advice);
+		advise(f, "%s", advice);
 	} else {
 		judge(f, "eviction", DOCTOR_PROBLEM,
 		    "%s: the server may forget who holds a lock",
 		    facts->policy);
-		judge_advise(f, "%s", advice);
+		advise(f, "%s", advice);
 	}
 }
 
@@ -399,7 +388,7 @@ static void
 advise_setting(const struct doctor_facts *facts, struct doctor_finding *f,
     const char *setting, const char *price)
 {
-	judge_advise(f,
+	advise(f,
 	    facts->configurable ? "CONFIG SET %s, then " MAKE_PERMANENT "; %s"
 				: "set %s " IN_SETTINGS "; %s",
 	    setting, price);
@@ -426,9 +415,8 @@ judge_log(const struct doctor_facts *facts, struct doctor_finding *f)
 		judge(f, "persistence", DOCTOR_UNKNOWN,
 		    "every change is logged (appendonly), but appendfsync is "
 		    "unknown");
-		judge_advise(f,
-		    "unless it is always, a power failure can forget "
-		    "locks");
+		advise(f, "unless it is always, a power failure can forget "
+			  "locks");
 	} else {
 		judge(f, "persistence", DOCTOR_WARNING,
 		    "every change is logged, but with %s%s a power failure can "
@@ -460,11 +448,9 @@ doctor_judge_persistence(
 		return;
 	}
 	if (facts->append_only[0] == '\0' || !facts->save_known) {
-		judge(f, "persistence", DOCTOR_UNKNOWN,
-		    "user '%s' may not query this (CONFIG GET)", facts->user);
-		judge_advise(f,
-		    "without appendonly a restart forgets locks; read "
-		    "docs/operations.md before you enable it");
+		judge_hidden(facts, f, "persistence", "CONFIG GET");
+		advise(f, "without appendonly a restart forgets locks; read "
+			  "docs/operations.md before you enable it");
 		return;
 	}
 	judge(f, "persistence", DOCTOR_WARNING,
@@ -472,7 +458,7 @@ doctor_judge_persistence(
 		? "snapshots only: a restart forgets the latest locks"
 		: "none: a restart forgets all locks and queues");
 	/* A server that starts with appendonly but has no log yet is empty. */
-	judge_advise(f, "two commands may then overlap for %s; %s",
+	advise(f, "two commands may then overlap for %s; %s",
 	    duration_format(overlap, sizeof(overlap), overlap_ms),
 	    facts->configurable
 		? "follow this order, or a restart can erase all data: CONFIG "
@@ -506,11 +492,9 @@ doctor_judge_snapshots(
 			? "one that fails does not stop writes"
 			: "none are scheduled");
 	} else {
-		judge(f, "snapshots", DOCTOR_UNKNOWN,
-		    "user '%s' may not query this (CONFIG GET)", facts->user);
-		judge_advise(f,
-		    "unless stop-writes-on-bgsave-error is no, one that "
-		    "fails stops all running jobs");
+		judge_hidden(facts, f, "snapshots", "CONFIG GET");
+		advise(f, "unless stop-writes-on-bgsave-error is no, one that "
+			  "fails stops all running jobs");
 	}
 }
 
@@ -525,7 +509,94 @@ doctor_judge_age(const struct doctor_facts *facts, struct doctor_finding *f)
 	    "two jobs can hold one lock", facts->user);
 	grant_begin(&g, facts->user);
 	grant_add(&g, "+info");
-	judge_advise(f, "%s", g.text);
+	advise(f, "%s", g.text);
+}
+
+/* ------------------------------------------------------------------ */
+/* Whether running jobs survive an outage or a failover. */
+
+/* In whole seconds, unless it is less than two. */
+static const char *
+format_time(char text[static TIME_SIZE], int64_t ns)
+{
+	int64_t ms = ns / DEADLINE_MS;
+
+	return duration_format(
+	    text, TIME_SIZE, ms < 2000 ? ms : ms - ms % 1000);
+}
+
+/* The shortest --ttl in whole seconds that survives OUTAGE_MS. */
+static int64_t
+sufficient_ttl(const struct deadline_terms *given, int64_t outage_ms)
+{
+	struct deadline_terms t;
+	int64_t ttl_ms = outage_ms - outage_ms % 1000;
+
+	do {
+		ttl_ms += 1000;
+		deadline_terms(&t, ttl_ms, -1, -1);
+		if (t.kill_after < given->kill_after)
+			t.kill_after = given->kill_after;
+	} while (deadline_outage(&t) / DEADLINE_MS < outage_ms);
+	return t.ttl;
+}
+
+void
+doctor_judge_outage(const struct doctor_facts *facts, struct doctor_finding *f)
+{
+	const struct failover *failover = &facts->failover;
+	struct deadline_terms terms = facts->terms;
+	char outage[TIME_SIZE], ttl[TIME_SIZE], takes[160] = "";
+
+	if (facts->default_ttl)
+		deadline_terms_cover(&terms, failover->outage_ms);
+	if (failover->outage_ms > 0)
+		snprintf(takes, sizeof(takes),
+		    ", and a failover takes up to %s (%s %" PRId64 "%s)",
+		    duration_format(outage, TIME_SIZE, failover->outage_ms),
+		    failover->setting, failover->setting_ms,
+		    failover->assumed ? ", assumed" : "");
+	if (facts->endless) {
+		judge(f, "outage", DOCTOR_OK,
+		    "a job survives any outage (--ttl none)%s", takes);
+		return;
+	}
+	judge(f, "outage", DOCTOR_WARNING,
+	    "a job survives an outage of %s (lease %s)%s%s",
+	    format_time(outage, deadline_outage(&terms)),
+	    duration_format(ttl, sizeof(ttl), terms.ttl / DEADLINE_MS),
+	    facts->needs_connection ? " if its connection stays open" : "",
+	    takes);
+	if (deadline_outage(&terms) / DEADLINE_MS < failover->outage_ms)
+		advise(f,
+		    "it would stop running jobs: use --ttl %s, or lower %s",
+		    format_time(
+			ttl, sufficient_ttl(&terms, failover->outage_ms)),
+		    failover->setting);
+	else if (failover->assumed && facts->sentinels)
+		advise(f, "jobs can overlap in a planned failover: allow "
+			  "+sentinel|master on the Sentinels");
+	else
+		f->level = DOCTOR_OK;
+}
+
+void
+doctor_judge_replicas(
+    const struct doctor_facts *facts, struct doctor_finding *f)
+{
+	bool spare = facts->replicas > facts->wait_replicas;
+	char have[48] = "the number of replicas is unknown (INFO)";
+
+	if (facts->replicas >= 0)
+		snprintf(have, sizeof(have), "%" PRId64 " connected",
+		    facts->replicas);
+	judge(f, "replicas", spare ? DOCTOR_OK : DOCTOR_WARNING,
+	    "--wait-replicas requires %d; %s", facts->wait_replicas, have);
+	advise(f,
+	    spare ? "a failover can still promote a replica that lacks the lock"
+		  : "while a required replica is missing, as after every "
+		    "failover if all are required, no lock is acquired or "
+		    "renewed, and running jobs are stopped");
 }
 
 /* ------------------------------------------------------------------ */

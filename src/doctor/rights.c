@@ -11,8 +11,6 @@
 
 #include "doctor/inner.h"
 #include "redis/session/grant.h"
-#include "redis/session/refusal.h"
-#include "redis/session/reply.h"
 #include "redis/session/session.h"
 
 #define RUN 1U
@@ -106,19 +104,15 @@ bool
 doctor_rights_probe(struct doctor_probe *p, size_t n, const char *prefix,
     const char *name, const char *random)
 {
-	size_t i;
-
 	if (n >= COUNT)
 		return false;
 	/* Below the lock's own name: a user may have but that one. */
 	(void)snprintf(p->key, sizeof(p->key), "%s:{%s}:%s", prefix,
 	    name != NULL ? name : "doctor", random);
-	for (i = 0; rights[n].words[i] != NULL; i++)
-		p->words[i] = strcmp(rights[n].words[i], KEY) == 0 ||
-				      strcmp(rights[n].words[i], CHANNEL) == 0
-				  ? p->key
-				  : rights[n].words[i];
-	p->words[i] = NULL;
+	memcpy(p->words, rights[n].words, sizeof(p->words));
+	for (const char **word = p->words; *word != NULL; word++)
+		if (strcmp(*word, KEY) == 0 || strcmp(*word, CHANNEL) == 0)
+			*word = p->key;
 	p->for_cluster = (rights[n].of & ON_CLUSTER) != 0;
 	return true;
 }
@@ -164,10 +158,9 @@ doctor_rights_note(
 		r->has[n] = DOCTOR_HAS;
 	if (r->has[n] != DOCTOR_HAS)
 		return;
-	r->keys_tried = r->keys_tried || has_word(n, KEY);
+	r->keys_tried |= has_word(n, KEY);
 	/* NUMSUB is free to ask for any. */
-	r->channels_tried = r->channels_tried ||
-			    (has_word(n, CHANNEL) && !has_word(n, "NUMSUB"));
+	r->channels_tried |= has_word(n, CHANNEL) && !has_word(n, "NUMSUB");
 }
 
 void
@@ -253,7 +246,8 @@ doctor_rights_judge(const struct doctor_rights *r, size_t n, const char *user,
 	level = v.needed && n == 0 ? DOCTOR_PROBLEM : DOCTOR_WARNING;
 	if (v.absent[0] != '\0') {
 		judge(f, commands[n], level, "the server has no%s", v.absent);
-		judge_advise(f, "renamed or disabled in its configuration");
+		snprintf(f->advice, sizeof(f->advice),
+		    "renamed or disabled in its configuration");
 	} else if (v.missing[0] != '\0') {
 		judge(f, commands[n], level, "user '%.60s' lacks%s%s", user,
 		    v.missing,
@@ -262,7 +256,7 @@ doctor_rights_judge(const struct doctor_rights *r, size_t n, const char *user,
 			  "netflock doctor NAME)"
 		    : v.needed ? ""
 			       : ", which is optional");
-		judge_advise(f, "%s", v.grant.text);
+		snprintf(f->advice, sizeof(f->advice), "%s", v.grant.text);
 	} else if (v.complete) {
 		judge(f, commands[n], DOCTOR_OK,
 		    "user '%.100s' has all permissions that it needs", user);

@@ -6,7 +6,6 @@
 #include <stdio.h>
 
 #include "base/failure.h"
-#include "base/limits.h"
 #include "doctor/inner.h"
 #include "lock/backend.h"
 #include "lock/lock.h"

@@ -3,9 +3,7 @@
 
 #include <string.h>
 
-#include "base/failure.h"
-#include "redis/session/refusal.h"
-#include "redis/session/session.h"
+#include "redis/session/session_inner.h"
 #include "redis/url/url.h"
 
 /* A server that crashes can imitate a refusal once. */
@@ -62,7 +60,7 @@ proxy_diagnose(const struct session_settings *settings, int64_t deadline,
 	confirmed = proxy_closes_at(s, &q);
 	session_free(s);
 	if (confirmed)
-		refusal_describe(f, STATUS_UNAVAILABLE, url.endpoint,
+		session_describe_refusal(f, STATUS_UNAVAILABLE, url.endpoint,
 		    subscribed ? REFUSAL_SUBSCRIBE : REFUSAL_SETNAME,
 		    "it closes the connection");
 	return confirmed;

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "redis/session/session_inner.h"
+#include "redis/url/url.h"
 
 /* ------------------------------------------------------------------ */
 /* Making and closing */
@@ -23,7 +24,10 @@ session_new(const struct session_settings *settings)
 	}
 	s->cap = SESSION_CAP;
 	s->interrupt = -1;
-	where_begin(&s->own, settings->url, settings->finder);
+	s->own.url = s->own.server = settings->url;
+	if (settings->url->several.hosts[0] != '\0')
+		s->own.finder = settings->finder;
+	s->own.lost = true;
 	s->where = &s->own;
 	s->transport.fd = -1;
 	return s;
@@ -47,7 +51,9 @@ session_free(struct session *s)
 	session_wipe(s);
 	session_forget_held(s);
 	transport_shut(&s->transport);
-	where_end(&s->own);
+	if (s->own.search != NULL)
+		s->own.finder->free(&s->own);
+	free(s->own.redirected);
 	reply_forget(&s->reader);
 	free(s->out.data);
 	free(s->in.data);

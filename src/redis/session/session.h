@@ -33,7 +33,6 @@ struct pollfd;
 struct session;
 struct transport;
 struct url;
-struct where;
 struct where_finder;
 
 struct session_settings {
@@ -126,6 +125,9 @@ enum session_kind {
 	 */
 	SESSION_GOODBYE
 };
+
+/* The first line of every script, against Dragonfly's refusal (assemble.sh). */
+#define SCRIPT_FLAGS "--!df flags=allow-undeclared-keys\n"
 
 /* A Lua script that the server runs. */
 struct script {
@@ -222,6 +224,24 @@ int session_message(struct session *s, char *text, size_t size);
  * go of it when session_message() says that the connection is gone.
  */
 void session_hang_up(struct session *s);
+
+/* As failure_set(), but returns R. */
+enum result session_error(enum result r, struct failure *f, int status,
+    const char *format, ...) __attribute__((format(printf, 4, 5)));
+
+/*
+ * Commands that some managed services and proxies refuse to every user, and the
+ * modes of netflock that work without them (docs/guarantees.md).
+ */
+enum refusal {
+	REFUSAL_NONE,
+	REFUSAL_TIME, /* in a script */
+	REFUSAL_SUBSCRIBE,
+	REFUSAL_SETNAME
+};
+
+/* Which of them F is about, or REFUSAL_NONE. */
+enum refusal session_refusal(const struct failure *f);
 
 /* How it is connected, to be looked at. */
 const struct transport *session_transport(const struct session *s);

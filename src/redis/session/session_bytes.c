@@ -13,8 +13,8 @@
 static enum result
 no_memory(struct session *s)
 {
-	failure_set(session_reason(s), STATUS_OS, "out of memory");
-	return RESULT_FAILED;
+	return session_error(
+	    RESULT_FAILED, session_reason(s), STATUS_OS, "out of memory");
 }
 
 /* Have room for N more bytes.  What was there may be a password. */

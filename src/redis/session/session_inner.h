@@ -167,10 +167,13 @@ const char *session_endpoint(const struct session *s);
 /* Where to say why: what comes after a refusal must not overwrite its text. */
 struct failure *session_reason(struct session *s);
 /* Set that reason, with STATUS_UNAVAILABLE, and return R. */
-enum result session_fail(struct session *s, enum result r, const char *format,
-    ...) __attribute__((format(printf, 3, 4)));
+#define session_fail(s, r, ...) \
+	session_error(r, session_reason(s), STATUS_UNAVAILABLE, __VA_ARGS__)
 /* The same for input that is no reply: RESULT_BROKEN. */
 enum result session_garbage(struct session *s);
+/* Set F: ENDPOINT refuses WHAT, and HOW it does. */
+void session_describe_refusal(struct failure *f, int status,
+    const char *endpoint, enum refusal what, const char *how);
 /* What the error TEXT means, as the answer to TOPIC. */
 struct reply_verdict session_judge(const struct session *s, const char *text,
     enum session_topic topic, struct failure *f);

@@ -11,7 +11,6 @@
 #include "base/deadline.h"
 #include "base/duration.h"
 #include "redis/session/cluster.h"
-#include "redis/session/refusal.h"
 #include "redis/session/session_inner.h"
 #include "redis/url/url.h"
 
@@ -361,17 +360,16 @@ judge_replicas(struct session *s, const struct reply *reply)
 {
 	int64_t have = reply_integer(reply, 0);
 
-	if (reply_kind(reply) == REPLY_ERROR) {
+	if (reply_kind(reply) == REPLY_ERROR)
 		s->verdict = session_judge(
 		    s, reply_text(reply), TOPIC_REQUEST, &s->why)
 				 .result;
-	} else if (have < s->settings.replicas) {
-		failure_set(&s->why, STATUS_UNAVAILABLE,
+	else if (have < s->settings.replicas)
+		s->verdict = session_error(RESULT_RETRY, &s->why,
+		    STATUS_UNAVAILABLE,
 		    "only %" PRId64 " of %d replicas of '%s' confirmed it in "
 		    "time (--wait-replicas)",
 		    have, s->settings.replicas, session_endpoint(s));
-		s->verdict = RESULT_RETRY;
-	}
 }
 
 /* REPLY is what the caller has asked for. */

@@ -170,28 +170,23 @@ read_answer(struct discovery *d, struct asked *a, const char *service,
 	const char *role = reply_hello(reply, "role");
 	bool cluster = strcmp(reply_hello(reply, "mode"), "cluster") == 0;
 
-	if (cluster && d->no_cluster) {
-		failure_set(f, STATUS_CONFIG,
+	if (cluster && d->no_cluster)
+		return session_error(RESULT_FAILED, f, STATUS_CONFIG,
 		    "'%s' is a node of a cluster, whose nodes do not share "
 		    "such a lock: name one server",
 		    a->url.endpoint);
-		return RESULT_FAILED;
-	}
 	a->certain = cluster && !(d->elsewhere && a->was_tried);
-	if (service[0] != '\0' && !discovery_read_address(a, reply)) {
-		failure_set(f, STATUS_CONFIG,
+	if (service[0] != '\0' && !discovery_read_address(a, reply))
+		return session_error(RESULT_FAILED, f, STATUS_CONFIG,
 		    "the Sentinel '%s' knows no master called '%s' (see its "
 		    "'sentinel monitor' line)",
 		    a->url.endpoint, service);
-		return RESULT_FAILED;
-	}
 	if (service[0] != '\0')
 		return RESULT_OK;
-	if (!cluster && strcmp(role, "master") != 0) {
-		failure_set(f, STATUS_UNAVAILABLE, "'%s' is a %s",
-		    a->url.endpoint, *role != '\0' ? role : "Sentinel");
-		return RESULT_RETRY;
-	}
+	if (!cluster && strcmp(role, "master") != 0)
+		return session_error(RESULT_RETRY, f, STATUS_UNAVAILABLE,
+		    "'%s' is a %s", a->url.endpoint,
+		    *role != '\0' ? role : "Sentinel");
 	name_itself(a);
 	return RESULT_OK;
 }
@@ -277,22 +272,17 @@ fail(const struct where *w, const struct asked *one, const struct asked *other,
 	const struct discovery *d = w->search;
 	const char *endpoint = w->url->endpoint;
 
-	if (one != NULL) {
-		failure_set(f, STATUS_UNAVAILABLE,
+	if (one != NULL)
+		return session_error(RESULT_RETRY, f, STATUS_UNAVAILABLE,
 		    "two servers claim to be the master of '%s': '%s:%s' and "
 		    "'%s:%s'",
 		    endpoint, one->host, one->port, other->host, other->port);
-		return RESULT_RETRY;
-	}
-	if (d->result == RESULT_OK) {
-		failure_set(f, STATUS_UNAVAILABLE,
+	if (d->result == RESULT_OK)
+		return session_error(RESULT_BROKEN, f, STATUS_UNAVAILABLE,
 		    "cannot find the master of '%s': no server answers in time",
 		    endpoint);
-		return RESULT_BROKEN;
-	}
-	failure_set(f, d->why.status, "cannot find the master of '%s': %s",
-	    endpoint, d->why.text);
-	return d->result;
+	return session_error(d->result, f, d->why.status,
+	    "cannot find the master of '%s': %s", endpoint, d->why.text);
 }
 
 /* BEST is named. */
@@ -302,12 +292,10 @@ found(struct where *w, const struct asked *best, struct failure *f)
 	struct discovery *d = w->search;
 	bool same = discovery_is_found(d, best);
 
-	if (!url_elsewhere(w->url, best->host, best->port, &d->found)) {
-		failure_set(f, STATUS_UNAVAILABLE,
+	if (!url_elsewhere(w->url, best->host, best->port, &d->found))
+		return session_error(RESULT_BROKEN, f, STATUS_UNAVAILABLE,
 		    "'%s': the master has an invalid address",
 		    w->url->endpoint);
-		return RESULT_BROKEN;
-	}
 	for (int i = 0; i < d->count; i++)
 		d->asked[i].was_tried = &d->asked[i] == best;
 	if (where_has_sentinels(w))
@@ -389,10 +377,9 @@ step(struct where *w, const struct session_settings *settings,
 	int votes;
 	bool all;
 
-	if (d == NULL && (d = discovery_new(w, settings)) == NULL) {
-		failure_set(f, STATUS_OS, "out of memory");
-		return RESULT_FAILED;
-	}
+	if (d == NULL && (d = discovery_new(w, settings)) == NULL)
+		return session_error(
+		    RESULT_FAILED, f, STATUS_OS, "out of memory");
 	if (deadline_now() < d->repeat_at)
 		return RESULT_PENDING;
 	if (!d->running)

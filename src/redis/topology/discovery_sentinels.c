@@ -228,10 +228,9 @@ discovery_end_round(struct where *w, struct failure *f)
 		d->repeat_at = d->wake_at;
 		return RESULT_PENDING;
 	}
-	failure_set(f, STATUS_UNAVAILABLE,
+	return session_error(RESULT_RETRY, f, STATUS_UNAVAILABLE,
 	    "cannot find the master of '%s': a failover is in progress",
 	    w->url->endpoint);
-	return RESULT_RETRY;
 }
 
 void

@@ -57,14 +57,13 @@ nodes_find(struct session *s, int64_t deadline, struct nodes **nodes,
 	if (result == RESULT_OK) {
 		*nodes = calloc(1, sizeof(**nodes) +
 		    (reply_count(reply) + 1) * sizeof(struct node));
-		if (*nodes == NULL) {
-			failure_set(f, STATUS_OS, "out of memory");
-			result = RESULT_FAILED;
-		} else if (cluster) {
+		if (*nodes == NULL)
+			result = session_error(
+			    RESULT_FAILED, f, STATUS_OS, "out of memory");
+		else if (cluster)
 			read_slots(s, reply, *nodes);
-		} else {
+		else
 			(*nodes)->count = 1;
-		}
 	}
 	reply_free(reply);
 	return result;
@@ -83,11 +82,9 @@ nodes_go(struct session *s, const struct nodes *nodes, size_t n,
 	const struct node *node = &nodes->at[n];
 	const struct url *server = s->where->server;
 
-	if (n >= nodes->count) {
-		failure_set(f, STATUS_UNAVAILABLE, "no node of the cluster has "
-						   "locks");
-		return RESULT_FAILED;
-	}
+	if (n >= nodes->count)
+		return session_error(RESULT_FAILED, f, STATUS_UNAVAILABLE,
+		    "no node of the cluster has locks");
 	if (node->port[0] == '\0' ||
 	    (session_is_open(s) && strcmp(server->host, node->host) == 0 &&
 		strcmp(server->port, node->port) == 0))
@@ -95,8 +92,7 @@ nodes_go(struct session *s, const struct nodes *nodes, size_t n,
 	session_close(s);
 	if (where_redirect(s->where, node->host, node->port, false))
 		return RESULT_OK;
-	failure_set(f, STATUS_UNAVAILABLE, "a node of the cluster has an "
-					   "invalid address: '%.60s:%s'",
+	return session_error(RESULT_FAILED, f, STATUS_UNAVAILABLE,
+	    "a node of the cluster has an invalid address: '%.60s:%s'",
 	    node->host, node->port);
-	return RESULT_FAILED;
 }

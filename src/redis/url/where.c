@@ -6,24 +6,6 @@
 
 #include "redis/url/url.h"
 
-void
-where_begin(struct where *w, const struct url *url,
-    const struct where_finder *finder)
-{
-	w->url = w->server = url;
-	if (url->several.hosts[0] != '\0')
-		w->finder = finder;
-	w->lost = true;
-}
-
-void
-where_end(struct where *w)
-{
-	if (w->search != NULL)
-		w->finder->free(w);
-	free(w->redirected);
-}
-
 bool
 where_is_sought(struct where *w)
 {

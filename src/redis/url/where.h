@@ -4,9 +4,9 @@
  * where, and so talk to the same server: when one of them is sent elsewhere, or
  * loses a connection for requests, the others connect anew as well.
  *
- * Steps of use: where_begin(); if where_is_sought(), the finder's step() until it
- * is not RESULT_PENDING; transport_open(), which goes by it and keeps what it
- * finds out; where_end().
+ * Steps of use: session_new() makes it; if where_is_sought(), the finder's
+ * step() until it is not RESULT_PENDING; transport_open(), which goes by it and
+ * keeps what it finds out; session_free() frees the search and the redirection.
  */
 #ifndef WHERE_H
 #define WHERE_H
@@ -75,10 +75,6 @@ struct where_finder {
 	void (*free)(struct where *w);
 };
 
-/* W is all zero.  FINDER is for a URL that names several hosts only. */
-void where_begin(struct where *w, const struct url *url,
-    const struct where_finder *finder);
-void where_end(struct where *w);
 /*
  * Whether somebody must be asked before one can connect.  Where we were sent is
  * forgotten if it led nowhere.

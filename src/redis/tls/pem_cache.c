@@ -8,11 +8,19 @@
 
 #include "base/failure.h"
 #include "base/secret.h"
+#include "base/stamp.h"
 
 /* Enough for a key that shares its file with a whole bundle of CAs. */
 #define SECRET_MAX 1048576
 
-static struct pem_cache_file *files;
+static struct pem_cache_file {
+	struct pem_cache_file *next;
+	char *text;	 /* from the last read that succeeded */
+	unsigned serial; /* of that read */
+	struct stamp stamp;
+	bool secret;
+	char path[];
+} * files;
 static unsigned reads;
 
 static char *
@@ -69,23 +77,22 @@ find_or_add(const char *path, bool secret)
 	return file;
 }
 
-const struct pem_cache_file *
-pem_cache_read(
-    const char *what, const char *path, bool secret, struct failure *f)
+const char *
+pem_cache_read(const char *what, const char *path, bool secret,
+    unsigned *serial, struct failure *f)
 {
 	struct pem_cache_file *file = find_or_add(path, secret);
 	struct stamp stamp;
-	char *text;
+	char *text = NULL;
 
 	if (file == NULL) {
 		failure_set(f, STATUS_OS, "out of memory");
 		return NULL;
 	}
 	stamp = file->stamp;
-	if (!stamp_refresh(&stamp, path) && file->text != NULL)
-		return file;
-	text = file->secret ? read_secret(what, path, f)
-			    : read_public(what, path, f);
+	if (stamp_refresh(&stamp, path) || file->text == NULL)
+		text = file->secret ? read_secret(what, path, f)
+				    : read_public(what, path, f);
 	/* After a failure the old stamp stays, so the next call tries again. */
 	if (text != NULL) {
 		secret_free(file->text);
@@ -93,5 +100,7 @@ pem_cache_read(
 		file->stamp = stamp;
 		file->serial = ++reads;
 	}
-	return file->text != NULL ? file : NULL;
+	if (file->serial > *serial)
+		*serial = file->serial;
+	return file->text;
 }

@@ -18,9 +18,9 @@
 #include "redis/tls/pem_cache.h"
 #include "redis/tls/tls_inner.h"
 
-/* The files of a struct url_tls; NULL for those that it does not name. */
+/* The contents of the files of a struct url_tls; NULL if it names none. */
 struct files {
-	const struct pem_cache_file *key, *cacert, *cert;
+	const char *key, *cacert, *cert;
 	unsigned serial; /* the highest of theirs */
 };
 
@@ -200,7 +200,7 @@ set_certificates(SSL_CTX *context, const struct url_tls *use,
 	const char *why;
 
 	if (files->cacert != NULL &&
-	    (why = add_all(context, files->cacert->text, false)) != NULL)
+	    (why = add_all(context, files->cacert, false)) != NULL)
 		return unusable("CA certificate", use->cacert, why, f);
 	if (use->cadata != NULL &&
 	    (why = add_all(context, use->cadata, false)) != NULL)
@@ -213,10 +213,10 @@ set_certificates(SSL_CTX *context, const struct url_tls *use,
 	    (!use->insecure || use->cert != NULL))
 		tls_trust_system(context, use->bundle);
 	if (files->cert != NULL &&
-	    (why = add_all(context, files->cert->text, true)) != NULL)
+	    (why = add_all(context, files->cert, true)) != NULL)
 		return unusable("certificate", use->cert, why, f);
 	if (files->key != NULL &&
-	    (why = add_key(context, files->key->text, use->passphrase)) != NULL)
+	    (why = add_key(context, files->key, use->passphrase)) != NULL)
 		return unusable("key", use->key, why, f);
 	return 0;
 }
@@ -246,8 +246,7 @@ read_files(const struct url_tls *use, struct files *files, struct failure *f)
 {
 	/* The key is first, because its file may hold the others, too. */
 	const struct {
-		const char *what, *path;
-		const struct pem_cache_file **file;
+		const char *what, *path, **text;
 	} rows[] = {
 		{ "key file", use->key, &files->key },
 		{ "CA certificate", use->cacert, &files->cacert },
@@ -255,17 +254,12 @@ read_files(const struct url_tls *use, struct files *files, struct failure *f)
 	};
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
-		const struct pem_cache_file *file;
-
 		if (rows[i].path == NULL)
 			continue;
-		file = pem_cache_read(
-		    rows[i].what, rows[i].path, rows[i].file == &files->key, f);
-		if (file == NULL)
+		*rows[i].text = pem_cache_read(rows[i].what, rows[i].path,
+		    rows[i].text == &files->key, &files->serial, f);
+		if (*rows[i].text == NULL)
 			return -1;
-		*rows[i].file = file;
-		if (file->serial > files->serial)
-			files->serial = file->serial;
 	}
 	return 0;
 }

@@ -122,7 +122,7 @@ begin(struct where *w, int64_t deadline)
 		.argv = d->comparing ? info : hello, .deadline = deadline };
 
 	d->running = true;
-	d->heard = d->named = false;
+	d->heard = false;
 	d->elsewhere = w->doubtful;
 	d->began = deadline_now();
 	d->until = d->deadline = deadline;
@@ -219,10 +219,8 @@ hear(struct discovery *d, struct asked *a, const char *service)
 		d->result = r;
 		d->why = f;
 	}
-	if (a->host[0] == '\0' || d->named)
-		return;
-	d->named = true;
-	shorten(d, SETTLE_NS, 2);
+	if (a->host[0] != '\0')
+		shorten(d, SETTLE_NS, 2);
 }
 
 /* ------------------------------------------------------------------ */

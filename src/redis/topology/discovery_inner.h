@@ -62,11 +62,11 @@ struct asked {
 
 struct discovery {
 	bool running;
-	bool heard, named; /* one of them has answered, or named somebody */
-	bool no_cluster;   /* as in the settings */
-	bool elsewhere;	   /* whoever led us here was wrong */
-	bool comparing;	   /* some are masters: are they the same one? */
-	int64_t until;	   /* ... which who has not answered is waited for */
+	bool heard;	 /* one of them has answered */
+	bool no_cluster; /* as in the settings */
+	bool elsewhere;	 /* whoever led us here was wrong */
+	bool comparing;	 /* some are masters: are they the same one? */
+	int64_t until;	 /* ... which who has not answered is waited for */
 	int64_t began, deadline; /* of this round of questions */
 	int64_t repeat_at;	 /* when the next one begins, in a failover */
 	int64_t promoting_since; /* 0: the last round showed no promotion */

@@ -43,7 +43,8 @@ finds(const char *contents, const char *expected)
 	char host[64], port[8];
 
 	put("hosts", contents);
-	assert_int_equal(resolve_localhost(etc, 6379, &list), *expected != '\0');
+	assert_int_equal(
+	    resolve_localhost(etc, 6379, &list), *expected != '\0');
 	for (int i = 0; i < list.count; i++) {
 		assert_int_equal(getnameinfo(&list.at[i].u.sa, list.at[i].len,
 				     host, sizeof(host), port, sizeof(port),

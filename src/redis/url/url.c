@@ -241,7 +241,7 @@ read_parts(
     struct url *url, enum scheme_kind kind, struct span s, struct failure *f)
 {
 	struct span fragment, text, path, hosts, info;
-	struct url_query query = { NULL };
+	struct url_query query = { 0 };
 
 	url->unix_socket = kind == SCHEME_UNIX;
 	s = span_until(span_until(s, "#", &fragment), "?", &text);

@@ -230,7 +230,7 @@ url_query_read(struct url *url, struct span text, struct url_query *query,
     struct failure *f)
 {
 	struct url_login *sentinels = &url->several.login;
-	struct values v = { NULL };
+	struct values v = { 0 };
 	const struct parameter known[] = {
 		{ "db", &query->db, 0 },
 		{ "virtual_host", &v.virtual_host, 0 }, /* Celery's db */

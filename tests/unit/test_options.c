@@ -463,7 +463,7 @@ help_and_version_come_before_everything_else(void **state)
 	" (if this is a shell command, the NAME of the lock is missing: " \
 	"netflock NAME -c 'SHELL COMMAND')"
 
-static const struct refusal {
+static const struct refused_line {
 	words argv;
 	const char *line; /* status 64, and a hint at --help */
 } refusals[] = {

@@ -48,6 +48,12 @@ empty_server_grants_at_once() {
 	assert_equal "$($R INFO commandstats | grep -c '^cmdstat_eval:')" 0 "probes"
 }
 
+@test "a run that has yielded asks for the cached script again, which another run may have loaded" {
+	restart_from_snapshot
+	netflock acquire --ttl 1h "$lock" >/dev/null
+	assert_equal "$($R INFO commandstats | grep -oE 'eval(sha)?:calls=[0-9]+' | sort | xargs)" 'eval:calls=2 evalsha:calls=2'
+}
+
 @test "a new, empty server grants at once" {
 	wait_until empty_server_grants_at_once
 }

@@ -103,9 +103,12 @@ proceed(struct session *s)
 		s->resume_at = deadline_min(
 		    s->where->yield_until, now + (s->deadline - now) / 2);
 	s->phase = PHASE_YIELD;
-	if (yields && now < s->resume_at)
-		return RESULT_PENDING;
-	return ask(s, s->uncached ? QUESTION_SCRIPT : QUESTION_REQUEST);
+	if (!yields || now >= s->resume_at)
+		return ask(s, s->uncached ? QUESTION_SCRIPT : QUESTION_REQUEST);
+	/* In a burst, another client will have loaded the script by then. */
+	if (s->resume_at == s->where->yield_until)
+		s->uncached = false;
+	return RESULT_PENDING;
 }
 
 /* The server has violated the protocol: "'db1:6379' HOW". */

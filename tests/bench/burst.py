@@ -9,6 +9,7 @@ not take the servers' processors.  Each burst is also run with a tenth of the ca
 """
 
 import os
+import re
 import socket
 import subprocess
 import sys
@@ -57,15 +58,9 @@ def call_all(netflock, nodes, jobs, hosts):
     return done.stdout.split(), done.stderr.splitlines() or ["a call failed silently"] * (done.returncode != 0)
 
 
-def script_statistics(nodes):
-    """How often a script was sent in full, and the seconds spent in scripts."""
-    sent = seconds = 0
-    for node in nodes:
-        for name, text in node.info("commandstats").items():
-            fields = dict(field.split("=") for field in text.split(","))
-            sent += int(fields["calls"]) * (name == "cmdstat_eval")
-            seconds += int(fields["usec"]) / 1e6 * name.startswith("cmdstat_eval")
-    return sent, seconds
+def seconds_in_scripts(node):
+    statistics = (text for name, text in node.info("commandstats").items() if name.startswith("cmdstat_eval"))
+    return sum(int(re.search(r",usec=(\d+)", text)[1]) for text in statistics) / 1e6
 
 
 def burst(netflock, nodes, what, calls, empty):
@@ -78,9 +73,10 @@ def burst(netflock, nodes, what, calls, empty):
     bystanders, began = [Bystander(node) for node in nodes], time.monotonic()
     starts, errors = call_all(netflock, nodes, jobs, calls // JOBS)
     drained, worst = time.monotonic() - began, max(each.finish() for each in bystanders)
-    sent, in_scripts = script_statistics(nodes)
+    in_scripts = sum(map(seconds_in_scripts, nodes))
+    received = sum(int(node.info("stats")["total_net_input_bytes"]) for node in nodes)
     rows = [("starts", len(starts), "", JOBS), ("errors", len(errors), "", 0), ("drained in", drained, "s", ""),
-            ("in scripts", in_scripts * 1000, "ms", ""), ("scripts sent", sent, "", ""),
+            ("in scripts", in_scripts * 1000, "ms", ""), ("received", received / 1e6, "MB", ""),
             ("worst PING", worst * 1000, "ms", "")]
     for name, value, unit, goal in rows:
         print(f"burst|{what}, {calls} calls, {name}|{value:.3f}|{unit}|{goal}", flush=True)

@@ -91,7 +91,8 @@ def floor(server, calls):
                 scripts[-1] += f"redis.call({', '.join(literals)})\n"
     # Given several requests, redis-cli would first ask for the server's manual.
     steps = [f"exec 3<>/dev/tcp/{HOST}/{server.port}"]
-    steps += [f"echo EVALSHA {server.call('SCRIPT', 'LOAD', script)} 0 >&3 && read -r <&3" for script in scripts]
+    for script in scripts:
+        steps += [f"echo EVALSHA {server.call('SCRIPT', 'LOAD', script)} 0 >&3", "read -r <&3", "[[ $REPLY != -* ]]"]
     return OtherClient(f"{calls.what}: only its commands", lambda: ["bash", "-c", " && ".join(steps)])
 
 

@@ -372,6 +372,20 @@ assert_silent_but() { assert_output "$1" && assert_equal "$stderr" "" stderr; }
 	assert_stderr_lines 1
 }
 
+@test "one file for the certificate and its key may change while it is read" {
+	local both=$BATS_TEST_TMPDIR/both.pem
+	$R CONFIG SET tls-auth-clients yes >/dev/null
+	(umask 077 && cat "$CERTS/client.pem" "$CERTS/client.key" >"$both")
+	background python3 -c $'import os, sys\nwhile True: os.utime(sys.argv[1])' "$both"
+	OTHER=$PID
+	for _ in {1..20}; do
+		try "${CA[@]}" --cert "$both" --key "$both" "$lock" -- echo ran
+		assert_equal "$status $output $stderr" "0 ran "
+	done
+	kill "$OTHER"
+	finish "$OTHER"
+}
+
 @test "the same over TLS 1.2" {
 	server_set tls-protocols TLSv1.2 tls-auth-clients yes
 	try "${CA[@]}" --connect-timeout 300ms "$lock" -- echo ran

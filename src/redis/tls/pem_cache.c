@@ -8,19 +8,11 @@
 
 #include "base/failure.h"
 #include "base/secret.h"
-#include "base/stamp.h"
 
 /* Enough for a key that shares its file with a whole bundle of CAs. */
 #define SECRET_MAX 1048576
 
-static struct pem_cache_file {
-	struct pem_cache_file *next;
-	char *text;	 /* from the last read that succeeded */
-	unsigned serial; /* of that read */
-	struct stamp stamp;
-	bool secret;
-	char path[];
-} * files;
+static struct pem_cache_file *files;
 static unsigned reads;
 
 static char *
@@ -77,22 +69,23 @@ find_or_add(const char *path, bool secret)
 	return file;
 }
 
-const char *
-pem_cache_read(const char *what, const char *path, bool secret,
-    unsigned *serial, struct failure *f)
+const struct pem_cache_file *
+pem_cache_read(
+    const char *what, const char *path, bool secret, struct failure *f)
 {
 	struct pem_cache_file *file = find_or_add(path, secret);
 	struct stamp stamp;
-	char *text = NULL;
+	char *text;
 
 	if (file == NULL) {
 		failure_set(f, STATUS_OS, "out of memory");
 		return NULL;
 	}
 	stamp = file->stamp;
-	if (stamp_refresh(&stamp, path) || file->text == NULL)
-		text = file->secret ? read_secret(what, path, f)
-				    : read_public(what, path, f);
+	if (!stamp_refresh(&stamp, path) && file->text != NULL)
+		return file;
+	text = file->secret ? read_secret(what, path, f)
+			    : read_public(what, path, f);
 	/* After a failure the old stamp stays, so the next call tries again. */
 	if (text != NULL) {
 		secret_free(file->text);
@@ -100,7 +93,5 @@ pem_cache_read(const char *what, const char *path, bool secret,
 		file->stamp = stamp;
 		file->serial = ++reads;
 	}
-	if (file->serial > *serial)
-		*serial = file->serial;
-	return file->text;
+	return file->text != NULL ? file : NULL;
 }

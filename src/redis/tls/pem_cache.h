@@ -11,17 +11,28 @@
 
 #include <stdbool.h>
 
+#include "base/stamp.h"
+
 struct failure;
 
+struct pem_cache_file {
+	char *text;	 /* from the last read that succeeded */
+	unsigned serial; /* of that read; it rises across all files */
+	/* Private: */
+	struct pem_cache_file *next;
+	struct stamp stamp;
+	bool secret;
+	char path[];
+};
+
 /*
- * Bring the file PATH up to date, and return its text.  NULL with F set if it
- * has never been read successfully; F calls it WHAT ("CA certificate").  Raises
- * *SERIAL to the number of that read, which rises across all files.
+ * Bring the file PATH up to date, and return it.  NULL with F set if it has
+ * never been read successfully; F calls it WHAT ("CA certificate").
  *
  * A SECRET file must pass the checks of secret.h.  Its entry also serves later
  * calls that are not SECRET, so one pipe can carry a key and its certificate.
  */
-const char *pem_cache_read(const char *what, const char *path, bool secret,
-    unsigned *serial, struct failure *f);
+const struct pem_cache_file *pem_cache_read(
+    const char *what, const char *path, bool secret, struct failure *f);
 
 #endif

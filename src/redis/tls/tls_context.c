@@ -18,9 +18,9 @@
 #include "redis/tls/pem_cache.h"
 #include "redis/tls/tls_inner.h"
 
-/* The contents of the files of a struct url_tls; NULL if it names none. */
+/* The files of a struct url_tls; NULL for those that it does not name. */
 struct files {
-	const char *key, *cacert, *cert;
+	const struct pem_cache_file *key, *cacert, *cert;
 	unsigned serial; /* the highest of theirs */
 };
 
@@ -200,7 +200,7 @@ set_certificates(SSL_CTX *context, const struct url_tls *use,
 	const char *why;
 
 	if (files->cacert != NULL &&
-	    (why = add_all(context, files->cacert, false)) != NULL)
+	    (why = add_all(context, files->cacert->text, false)) != NULL)
 		return unusable("CA certificate", use->cacert, why, f);
 	if (use->cadata != NULL &&
 	    (why = add_all(context, use->cadata, false)) != NULL)
@@ -213,10 +213,10 @@ set_certificates(SSL_CTX *context, const struct url_tls *use,
 	    (!use->insecure || use->cert != NULL))
 		tls_trust_system(context, use->bundle);
 	if (files->cert != NULL &&
-	    (why = add_all(context, files->cert, true)) != NULL)
+	    (why = add_all(context, files->cert->text, true)) != NULL)
 		return unusable("certificate", use->cert, why, f);
 	if (files->key != NULL &&
-	    (why = add_key(context, files->key, use->passphrase)) != NULL)
+	    (why = add_key(context, files->key->text, use->passphrase)) != NULL)
 		return unusable("key", use->key, why, f);
 	return 0;
 }
@@ -246,7 +246,8 @@ read_files(const struct url_tls *use, struct files *files, struct failure *f)
 {
 	/* The key is first, because its file may hold the others, too. */
 	const struct {
-		const char *what, *path, **text;
+		const char *what, *path;
+		const struct pem_cache_file **file;
 	} rows[] = {
 		{ "key file", use->key, &files->key },
 		{ "CA certificate", use->cacert, &files->cacert },
@@ -254,12 +255,17 @@ read_files(const struct url_tls *use, struct files *files, struct failure *f)
 	};
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+		const struct pem_cache_file *file;
+
 		if (rows[i].path == NULL)
 			continue;
-		*rows[i].text = pem_cache_read(rows[i].what, rows[i].path,
-		    rows[i].text == &files->key, &files->serial, f);
-		if (*rows[i].text == NULL)
+		file = pem_cache_read(
+		    rows[i].what, rows[i].path, rows[i].file == &files->key, f);
+		if (file == NULL)
 			return -1;
+		*rows[i].file = file;
+		if (file->serial > files->serial)
+			files->serial = file->serial;
 	}
 	return 0;
 }

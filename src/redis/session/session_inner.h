@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * What the files of a session share, and nobody else sees:
+ * What the files of a session share:
  *
  *     session_request.c  requests, from one phase to the next
  *     session_greeting.c what is said in front of the first one

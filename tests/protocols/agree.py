@@ -173,14 +173,14 @@ class Model:
 
     def acquire(self, t, a):
         waits = a['order'] is not None
-        if not waits and self.free() and not self.place and self.owner != t:
+        if not waits and self.free() and not self.place and self.owner != t and not any(a['knew']):
             self.grant(t, 'held', TTL, a['cool'])
             return 'held', self.fence
         self.asker = t
         if self.owner == t and (self.state == 'held' or
                                 self.state == 'pending' and self.ends > self.now):
-            if self.state == 'pending' and a['cool']:
-                self.kept = self.now + a['cool']
+            if self.state == 'pending' or self.ends <= self.now:
+                self.kept = self.now + a['cool'] if a['cool'] else 0
             self.state, self.ends = 'held', max(self.ends, self.now + TTL)
             return 'held', self.fence
         knew = a['knew']

@@ -76,15 +76,16 @@ def _(w):
         equal(compare(w, lambda: release(a, *cron, status), lambda: behind_dead_waiter(a, *cron, status)), ['ok', 0, 0])
 
 
-@test('a repeated try keeps its fence after its lease has ended, and is no failed run')
+@test('a repeated try keeps its fence after its lease has ended, is no failed run, and starts --min-hold anew')
 def _(w):
     for cron in CRON:
         w.do('FLUSHALL')
-        a = w.party('a', keep=20, notes=NOTES)
+        a = w.party('a', keep=20, notes=NOTES, minhold=9000)
         first = acquire(a, *cron)
         w.pass_ms(40000)
         equal(acquire(a, *cron), first)
         equal([run.state for run in w.history()], ['held'])
+        equal(w.record().kept, w.server.now_ms() + 9000)
 
 
 @test('a skip cuts a lease from before the clock was set back')
@@ -93,3 +94,36 @@ def _(w):
     w.pass_ms(-3600000)
     equal(acquire(w.party('b'), '', None)[0], 'busy')
     equal(w.left(), 30000)
+
+
+@test('a release cuts a --min-hold from before the clock was set back')
+def _(w):
+    for cron in CRON:
+        w.do('FLUSHALL')
+        a = w.party('a', keep=20, notes=NOTES, minhold=30000)
+        acquire(a, *cron)
+        w.pass_ms(-120000)
+        release(a, *cron)
+        equal(w.record().kept, w.server.now_ms() + 30000)
+
+
+@test('a release with cron options follows the retention that a skip has stored meanwhile')
+def _(w):
+    for cron in CRON[1:]:
+        w.do('FLUSHALL')
+        a = w.party('a', keep=20, notes='j 3600000\0k3600000\0')
+        acquire(a, *cron)
+        acquire(w.party('b', keep=20, notes='j 7200000\0k7200000\0'), *cron)
+        release(a, *cron)
+        equal(w.do('PTTL', key_of('a') + ':freed:#summary'), 7200000)
+
+
+@test('a try that knows of a holder which the server has lost leaves it time to come back')
+def _(w):
+    for once in ('', 60000):
+        w.do('FLUSHALL')
+        w.party('a').held()
+        b = w.party('b', once=once)
+        b.waits()
+        w.do('FLUSHALL')
+        equal(b.acquire()[0], 'busy')

@@ -9,7 +9,7 @@ local retention = require('retention')
 local store = require('store')
 
 local now = store.now
-local order, _, chain, once, wanted, skip, abandoned, schedule = unpack(ARGV, 2, 9)
+local order, known, chain, once, wanted, skip, abandoned, schedule = unpack(ARGV, 2, 9)
 local id, ttl, limit, min_hold, keep = record.split_tail(ARGV[1])
 local request = id and {id = id, ttl = tonumber(ttl), limit = tonumber(limit), keep = keep,
   min_hold = tonumber(min_hold), tail = ARGV[1], keys = KEYS}
@@ -40,7 +40,7 @@ end
 
 -- Fast path: a first, exclusive try, and no lock has sharers or waiters.
 local fast = not reply and not full and request.limit == 1 and (order or '') == ''
-  and (abandoned or '') == ''
+  and (known or '') == '' and (abandoned or '') == ''
 local taken
 for i = 1, #KEYS do
   local lock = locks[KEYS[i]]

@@ -25,7 +25,9 @@ end
 local function confirm(ctx, request)
   for _, key in ipairs(KEYS) do
     local own = holders.find(ctx:lock(key), request.id)
-    if own.state == record.GRANTED then own.state, own.kept = record.HELD, grant.kept(request) end
+    if own.state == record.GRANTED or own.ends <= now then
+      own.state, own.kept = record.HELD, grant.kept(request)
+    end
     own.ends = math.max(own.ends, now + request.ttl)
     store.write(own)
   end

@@ -34,10 +34,12 @@ if moving and (not held or once
 end
 for i = 1, #KEYS do
   local lock = locks[KEYS[i]]
+  -- The skips of other hosts may have changed the retention.
+  if once or schedule then lock.tail = require('retention').apply(lock.tail) end
   lock.state, lock.ends, lock.tail = state, now, lock.tail .. note
   if cools ~= '1' then lock.kept = 0 end
   if once and i == 1 then require('successes').store(lock, lock, once, waited) end
-  store.write(lock)
+  if lock.kept <= now or not store.shorten(lock) then store.write(lock) end
   local needed = state == record.ENDED and require('summary').released(lock.key, lock)
   if needed then
     lock.needed, lock.tail = math.max(needed, lock.needed or 0), lock.tail .. 'u\0'

@@ -32,7 +32,7 @@ function claims.read(schedule)
     before = last
   end
   return {text = text, last = last, before = before, definition = stored or definition,
-    due = due, attempts = attempts, requested = definition, unclaimed = false}
+    due = due, attempts = attempts, requested = definition}
 end
 
 -- A retired job, which has no definition, expires.

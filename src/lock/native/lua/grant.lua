@@ -33,6 +33,7 @@ function grant.archive(key, run, keep)
   local list, state = key .. ':history', run.state
   local ran = state == record.ENDED or state == record.HELD or state == record.RESET
   -- The usual case: its release has counted it.  1.0.0 has no note k, and release.lua may add u.
+  -- The notes k and r fit into the last 50 bytes, and searching only those is faster.
   local counted = state == record.ENDED and string.match(run.tail, '%zk%d+%zr(%d+)[%d -]+%z$', -50)
   if ran and not counted then require('summary').archived(key, run) end
   if state == record.ENDED then

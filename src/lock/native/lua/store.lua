@@ -60,7 +60,7 @@ end
 -- (rules.md: a full server).
 function store.write(r)
   local till = math.max(r.ends, r.kept, r.needed or 0)
-  -- If the holder dies, only this record tells the summary.
+  -- If the holder dies, only this record tells the summary.  The note k is short, and the last.
   local kept_ms = r.state == record.HELD and not r.lock and string.match(r.tail, '%zk(%d+)%z$', -20)
   if kept_ms then till = math.max(till, r.ends + kept_ms) end
   if r.lock or r.shared ~= '-' then

@@ -9,6 +9,7 @@
 #ifndef FAILURE_H
 #define FAILURE_H
 
+#include "base/result.h"
 #include "base/status.h"
 
 struct failure {
@@ -23,5 +24,7 @@ struct failure {
  */
 int failure_set(struct failure *f, int status, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+/* The same for functions that return a result: its value is R. */
+#define failure_as(r, ...) (failure_set(__VA_ARGS__), (enum result)(r))
 
 #endif

@@ -173,9 +173,8 @@ struct lock_patience {
 	void *waiting_arg; /* for all of them */
 };
 
-/* As failure_set(), for functions that return a result: R, or FAILED. */
-#define lock_fail_as(r, ...) (failure_set(__VA_ARGS__), (enum result)(r))
-#define lock_fail(...) lock_fail_as(RESULT_FAILED, __VA_ARGS__)
+/* As failure_set(), but its value is RESULT_FAILED. */
+#define lock_fail(...) failure_as(RESULT_FAILED, __VA_ARGS__)
 
 /* NULL: out of memory, or no randomness (F).  Copies *REQUEST. */
 struct lock *lock_new(const struct lock_request *request,

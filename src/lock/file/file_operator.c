@@ -112,14 +112,14 @@ stop(const struct file_holder *h, struct operator_removal *removal,
 		    "--url file: the lock is free when its command has ended");
 	owner_format(who, sizeof(who), &h->owner);
 	if (!h->ours)
-		return lock_fail_as(RESULT_BUSY, f, STATUS_UNAVAILABLE,
+		return failure_as(RESULT_BUSY, f, STATUS_UNAVAILABLE,
 		    "held by %s (%s), which is not netflock: stop it yourself",
 		    who, h->gone ? "exited; its children have the lock"
 				 : h->owner.command);
 	if (removal->dry)
 		return RESULT_OK;
 	if (sigqueue(h->pid, SIGTERM, SIGNAL_RESET) == -1 && errno != ESRCH)
-		return lock_fail_as(RESULT_BUSY, f, STATUS_REFUSED,
+		return failure_as(RESULT_BUSY, f, STATUS_REFUSED,
 		    "cannot signal %s: %s", who, strerror(errno));
 	removal->count++;
 	return RESULT_OK;

@@ -229,7 +229,7 @@ lost(struct key_lock *p, enum key_verdict verdict, struct lock_outcome *out)
 
 	p->held = p->granted = false;
 	out->loss = released ? LOCK_LOSS_RELEASED : LOCK_LOSS_GONE;
-	return lock_fail_as(RESULT_LOST, &out->failure, STATUS_LOST,
+	return failure_as(RESULT_LOST, &out->failure, STATUS_LOST,
 	    released ? "it was released"
 	    : verdict == KEY_TAKEN
 		? "another client holds it now"
@@ -285,7 +285,7 @@ confirmed(struct key_lock *p, int64_t left_ms, struct lock_outcome *out)
 	    deadline_after_ms(out->server_left_ms) >= lock->lease_end)
 		return RESULT_OK;
 	/* This failure makes the caller renew at once. */
-	return lock_fail_as(RESULT_BROKEN, &out->failure, STATUS_UNAVAILABLE,
+	return failure_as(RESULT_BROKEN, &out->failure, STATUS_UNAVAILABLE,
 	    "its lease was shortened");
 }
 
@@ -327,7 +327,7 @@ receive_notifications(struct key_lock *p, struct lock_outcome *out)
 	if (heard == RESULT_BROKEN || !session_check(p->client.session) ||
 	    (listens && !p->ear.denied && !key_ear_hears(&p->ear)) ||
 	    (has_keeper(p) && releases == -1))
-		return lock_fail_as(RESULT_BROKEN, &out->failure,
+		return failure_as(RESULT_BROKEN, &out->failure,
 		    STATUS_UNAVAILABLE, "the server closed the connection");
 	if (!listens) {
 		if (heard == RESULT_GRANTED)

@@ -138,7 +138,7 @@ decode(struct key_client *c, const struct reply *raw, struct key_reply *reply)
 	if (reply->verdict > KEY_WRONG_TYPE && !c->request.vote)
 		reply->verdict = KEY_NO_REPLY;
 	if (reply->verdict == KEY_NO_REPLY)
-		return lock_fail_as(RESULT_RETRY, &c->why, STATUS_UNAVAILABLE,
+		return failure_as(RESULT_RETRY, &c->why, STATUS_UNAVAILABLE,
 		    "'%s' sent an invalid reply", c->url->endpoint);
 	reply->ttl_ms = ttl_ms >= 0 ? ttl_ms : -1;
 	reply->len = reply_length(value) < KEY_VALUE_MAX ? reply_length(value)

@@ -491,7 +491,7 @@ confirm(struct quorum_lock *p, struct lock_outcome *out)
 		return RESULT_OK;
 	if (quorum_blocks(&p->nodes, other + count(p, QUORUM_GONE))) {
 		p->held = false;
-		return lock_fail_as(RESULT_LOST, &out->failure, STATUS_LOST,
+		return failure_as(RESULT_LOST, &out->failure, STATUS_LOST,
 		    quorum_blocks(&p->nodes, other)
 			? "another client holds it now"
 			: "a majority of the servers no longer has it (deleted "

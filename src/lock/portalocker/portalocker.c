@@ -134,7 +134,7 @@ lost(struct portalocker *p, struct lock_outcome *out)
 {
 	out->loss = p->returned ? LOCK_LOSS_RELEASED
 	    : p->revoked	? LOCK_LOSS_RESET : LOCK_LOSS_GONE;
-	return lock_fail_as(RESULT_LOST, &out->failure, STATUS_LOST,
+	return failure_as(RESULT_LOST, &out->failure, STATUS_LOST,
 	    "the server ended the subscription");
 }
 
@@ -207,7 +207,7 @@ renew(struct portalocker *p, struct lock_outcome *out)
 	p->wake_at = p->call.deadline;
 	if (deadline_now() < p->call.deadline)
 		return RESULT_PENDING;
-	return lock_fail_as(RESULT_TIMEOUT, &out->failure, STATUS_UNAVAILABLE,
+	return failure_as(RESULT_TIMEOUT, &out->failure, STATUS_UNAVAILABLE,
 	    "the subscription did not receive its test message");
 }
 

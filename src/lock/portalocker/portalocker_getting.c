@@ -94,7 +94,7 @@ hold_off(struct portalocker *p, struct lock_outcome *out)
 	if (p->call.operation != LOCK_TRY)
 		return busy(p, out);
 	if (until > p->call.deadline - ASK_LEAST)
-		return lock_fail_as(RESULT_RETRY, &out->failure,
+		return failure_as(RESULT_RETRY, &out->failure,
 		    STATUS_UNAVAILABLE,
 		    "the master has just changed, and a holder may still follow");
 	p->decide_by = deadline_min(
@@ -170,7 +170,7 @@ decide(struct portalocker *p, struct lock_outcome *out)
 	if (p->taken > 0 && p->round.answers < p->round.others)
 		session_close(p->answers); /* the rest may come later */
 	if (!portalocker_is_alive(p))
-		return lock_fail_as(RESULT_BROKEN, &out->failure,
+		return failure_as(RESULT_BROKEN, &out->failure,
 		    STATUS_UNAVAILABLE,
 		    "the subscription did not receive its test message");
 	if (p->round.holder.known &&

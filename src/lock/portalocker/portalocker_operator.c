@@ -372,7 +372,7 @@ reset(struct operator *a, struct operator_removal *removal, struct failure *f)
 	reply_free(r);
 	if (result != RESULT_OK || removal->count > 0)
 		return result;
-	return lock_fail_as(RESULT_BUSY, f, STATUS_BUSY,
+	return failure_as(RESULT_BUSY, f, STATUS_BUSY,
 	    "no connection has the name of this lock's holder: end its program "
 	    "(redis-py 6 and later connects again without a name)");
 }

@@ -219,7 +219,7 @@ portalocker_hear(struct portalocker *p, struct failure *f)
 		return RESULT_OK;
 	for (int i = 0; i < p->taken; i++) {
 		if (receive(p, i) == -1)
-			return lock_fail_as(RESULT_BROKEN, f,
+			return failure_as(RESULT_BROKEN, f,
 			    STATUS_UNAVAILABLE,
 			    "the server ended the subscription");
 		if (p->asked != NULL)

@@ -225,10 +225,6 @@ int session_message(struct session *s, char *text, size_t size);
  */
 void session_hang_up(struct session *s);
 
-/* As failure_set(), but returns R. */
-enum result session_error(enum result r, struct failure *f, int status,
-    const char *format, ...) __attribute__((format(printf, 4, 5)));
-
 /*
  * Commands that some managed services and proxies refuse to every user, and the
  * modes of netflock that work without them (docs/guarantees.md).

@@ -13,7 +13,7 @@
 static enum result
 no_memory(struct session *s)
 {
-	return session_error(
+	return failure_as(
 	    RESULT_FAILED, session_reason(s), STATUS_OS, "out of memory");
 }
 

@@ -2,7 +2,6 @@
 #include "redis/session/session_inner.h"
 
 #include <ctype.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -30,20 +29,6 @@ struct failure *
 session_reason(struct session *s)
 {
 	return s->verdict == RESULT_OK ? &s->why : NULL;
-}
-
-enum result
-session_error(
-    enum result r, struct failure *f, int status, const char *format, ...)
-{
-	char text[sizeof(f->text)];
-	va_list args;
-
-	va_start(args, format);
-	(void)vsnprintf(text, sizeof(text), format, args);
-	va_end(args);
-	failure_set(f, status, "%s", text);
-	return r;
 }
 
 /* How much of SECRET stands at TEXT, if it is enough to matter. */

@@ -168,7 +168,7 @@ const char *session_endpoint(const struct session *s);
 struct failure *session_reason(struct session *s);
 /* Set that reason, with STATUS_UNAVAILABLE, and return R. */
 #define session_fail(s, r, ...) \
-	session_error(r, session_reason(s), STATUS_UNAVAILABLE, __VA_ARGS__)
+	failure_as(r, session_reason(s), STATUS_UNAVAILABLE, __VA_ARGS__)
 /* The same for input that is no reply: RESULT_BROKEN. */
 enum result session_garbage(struct session *s);
 /* Set F: ENDPOINT refuses WHAT, and HOW it does. */

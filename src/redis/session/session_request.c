@@ -368,7 +368,7 @@ judge_replicas(struct session *s, const struct reply *reply)
 		    s, reply_text(reply), TOPIC_REQUEST, &s->why)
 				 .result;
 	else if (have < s->settings.replicas)
-		s->verdict = session_error(RESULT_RETRY, &s->why,
+		s->verdict = failure_as(RESULT_RETRY, &s->why,
 		    STATUS_UNAVAILABLE,
 		    "only %" PRId64 " of %d replicas of '%s' confirmed it in "
 		    "time (--wait-replicas)",

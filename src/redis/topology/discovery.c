@@ -171,20 +171,20 @@ read_answer(struct discovery *d, struct asked *a, const char *service,
 	bool cluster = strcmp(reply_hello(reply, "mode"), "cluster") == 0;
 
 	if (cluster && d->no_cluster)
-		return session_error(RESULT_FAILED, f, STATUS_CONFIG,
+		return failure_as(RESULT_FAILED, f, STATUS_CONFIG,
 		    "'%s' is a node of a cluster, whose nodes do not share "
 		    "such a lock: name one server",
 		    a->url.endpoint);
 	a->certain = cluster && !(d->elsewhere && a->was_tried);
 	if (service[0] != '\0' && !discovery_read_address(a, reply))
-		return session_error(RESULT_FAILED, f, STATUS_CONFIG,
+		return failure_as(RESULT_FAILED, f, STATUS_CONFIG,
 		    "the Sentinel '%s' knows no master called '%s' (see its "
 		    "'sentinel monitor' line)",
 		    a->url.endpoint, service);
 	if (service[0] != '\0')
 		return RESULT_OK;
 	if (!cluster && strcmp(role, "master") != 0)
-		return session_error(RESULT_RETRY, f, STATUS_UNAVAILABLE,
+		return failure_as(RESULT_RETRY, f, STATUS_UNAVAILABLE,
 		    "'%s' is a %s", a->url.endpoint,
 		    *role != '\0' ? role : "Sentinel");
 	name_itself(a);
@@ -271,15 +271,15 @@ fail(const struct where *w, const struct asked *one, const struct asked *other,
 	const char *endpoint = w->url->endpoint;
 
 	if (one != NULL)
-		return session_error(RESULT_RETRY, f, STATUS_UNAVAILABLE,
+		return failure_as(RESULT_RETRY, f, STATUS_UNAVAILABLE,
 		    "two servers claim to be the master of '%s': '%s:%s' and "
 		    "'%s:%s'",
 		    endpoint, one->host, one->port, other->host, other->port);
 	if (d->result == RESULT_OK)
-		return session_error(RESULT_BROKEN, f, STATUS_UNAVAILABLE,
+		return failure_as(RESULT_BROKEN, f, STATUS_UNAVAILABLE,
 		    "cannot find the master of '%s': no server answers in time",
 		    endpoint);
-	return session_error(d->result, f, d->why.status,
+	return failure_as(d->result, f, d->why.status,
 	    "cannot find the master of '%s': %s", endpoint, d->why.text);
 }
 
@@ -291,7 +291,7 @@ found(struct where *w, const struct asked *best, struct failure *f)
 	bool same = discovery_is_found(d, best);
 
 	if (!url_elsewhere(w->url, best->host, best->port, &d->found))
-		return session_error(RESULT_BROKEN, f, STATUS_UNAVAILABLE,
+		return failure_as(RESULT_BROKEN, f, STATUS_UNAVAILABLE,
 		    "'%s': the master has an invalid address",
 		    w->url->endpoint);
 	for (int i = 0; i < d->count; i++)
@@ -376,7 +376,7 @@ step(struct where *w, const struct session_settings *settings,
 	bool all;
 
 	if (d == NULL && (d = discovery_new(w, settings)) == NULL)
-		return session_error(
+		return failure_as(
 		    RESULT_FAILED, f, STATUS_OS, "out of memory");
 	if (deadline_now() < d->repeat_at)
 		return RESULT_PENDING;

@@ -228,7 +228,7 @@ discovery_end_round(struct where *w, struct failure *f)
 		d->repeat_at = d->wake_at;
 		return RESULT_PENDING;
 	}
-	return session_error(RESULT_RETRY, f, STATUS_UNAVAILABLE,
+	return failure_as(RESULT_RETRY, f, STATUS_UNAVAILABLE,
 	    "cannot find the master of '%s': a failover is in progress",
 	    w->url->endpoint);
 }

@@ -58,7 +58,7 @@ nodes_find(struct session *s, int64_t deadline, struct nodes **nodes,
 		*nodes = calloc(1, sizeof(**nodes) +
 		    (reply_count(reply) + 1) * sizeof(struct node));
 		if (*nodes == NULL)
-			result = session_error(
+			result = failure_as(
 			    RESULT_FAILED, f, STATUS_OS, "out of memory");
 		else if (cluster)
 			read_slots(s, reply, *nodes);
@@ -83,7 +83,7 @@ nodes_go(struct session *s, const struct nodes *nodes, size_t n,
 	const struct url *server = s->where->server;
 
 	if (n >= nodes->count)
-		return session_error(RESULT_FAILED, f, STATUS_UNAVAILABLE,
+		return failure_as(RESULT_FAILED, f, STATUS_UNAVAILABLE,
 		    "no node of the cluster has locks");
 	if (node->port[0] == '\0' ||
 	    (session_is_open(s) && strcmp(server->host, node->host) == 0 &&
@@ -92,7 +92,7 @@ nodes_go(struct session *s, const struct nodes *nodes, size_t n,
 	session_close(s);
 	if (where_redirect(s->where, node->host, node->port, false))
 		return RESULT_OK;
-	return session_error(RESULT_FAILED, f, STATUS_UNAVAILABLE,
+	return failure_as(RESULT_FAILED, f, STATUS_UNAVAILABLE,
 	    "a node of the cluster has an invalid address: '%.60s:%s'",
 	    node->host, node->port);
 }

@@ -45,8 +45,8 @@ static const struct options_command commands[] = {
 		"descriptor until its last copy is closed.",
 	    .example = "# From cron on many hosts: one runs the backup, the "
 		"others skip it.\n"
-		"netflock --schedule '15 3 * * *' nightly -- "
-		"/usr/local/bin/backup --full",
+		"netflock --schedule '15 3 * * *' nightly "
+		"-c 'find /srv | backup --full'",
 	    .manual = "netflock",
 	    .groups = OPTIONS_OF_RUN | OPTIONS_CHOOSING | OPTIONS_FILES,
 	    .operands = OPTIONS_COMMAND, .with_fd = &descriptor_form },

@@ -162,13 +162,30 @@ is_for_shell(const char *word)
 	return strpbrk(word, " \t\n|&;<>=") != NULL;
 }
 
+/* The built-in commands and keywords that can begin a job's line. */
+static bool
+is_shell_word(const char *word)
+{
+	const char *w = "cd,source,.,export,set,unset,umask,ulimit,exec,eval,"
+			"command,trap,pushd,if,for,while,until,case,[[,{,!,:";
+	size_t n = 0;
+
+	while ((w = options_table_next(w, &n)) != NULL)
+		if (n == strlen(word) && memcmp(word, w, n) == 0)
+			return true;
+	return false;
+}
+
 const char *
 options_hint(const struct options *o, int status, char *dst, size_t size)
 {
 	const char *near = options_hint_command(o->commands, o->name);
 
 	dst[0] = '\0';
-	if (status == STATUS_NOTFOUND && is_for_shell(o->argv[0]))
+	/* "." is a directory, so it gives 126. */
+	if ((status == STATUS_NOTFOUND && is_for_shell(o->argv[0])) ||
+	    ((status == STATUS_NOTFOUND || status == STATUS_NOEXEC) &&
+		is_shell_word(o->argv[0])))
 		snprintf(dst, size,
 		    " (a shell command needs -c: netflock NAME -c "
 		    "'SHELL COMMAND')");

@@ -135,3 +135,12 @@ fail_snapshot() {
 	netflock reset-all --protocol python-redis-lock --force
 	assert_equal "$(app EXISTS lock:door) $(app GET app)" '0 data'
 }
+
+@test "a built-in command of the shell gets the hint to use -c, and a missing program does not" {
+	for word in cd source . export umask; do
+		try "$lock" -- "$word" /tmp
+		assert_said_only shell-command command="$word"
+	done
+	try "$lock" -- cdx /tmp
+	assert_said_only cannot-run command=cdx why='No such file or directory'
+}

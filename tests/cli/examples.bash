@@ -44,6 +44,7 @@ here() {
 		ln -sf "$NETFLOCK" "$STUBS/libexec/flock"
 	fi
 	text=${text//'/usr/local/libexec/netflock'/$STUBS/libexec}
+	text=${text//'find /srv |'/'true |'}
 	text=${text//'/usr/local/bin'/$STUBS}
 	text=${text//'redis://locks.example.com'/$NETFLOCK_URL}
 	printf '%s\n' "$text"

@@ -74,9 +74,9 @@ make_into() { env -u MAKEFLAGS -u VARIANT make -s -C "$HERE" B="$STUBS" -o "$STU
 	text=$(here "$(readme_example same-minute)")
 	as_cron "$(sed '/^PATH=/d' <<<"$text")"
 	assert_status 127
-	as_cron "$text '5%'"
+	as_cron "${text/--full/--full 5%}"
 	refute_run
-	as_cron "$text '5\\%'"
+	as_cron "${text/--full/'--full 5\%'}"
 	assert_notes "backup --full 5%"
 }
 refute_run() {

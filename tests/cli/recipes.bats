@@ -69,6 +69,17 @@ assert_mail() { assert_equal "$(<"$MAIL_FILE")" "$1" mail; }
 	assert_mail 'status 1'
 }
 
+@test "shell syntax: a host that skips leaves the output alone, and a failed first stage fails the job" {
+	use_calendar
+	stub dump 'echo data; exit 3'
+	as_shell "$(block pipefail)"
+	assert_status 3
+	as_shell "$(block pipefail)"
+	assert_status 0
+	assert_equal "$(zcat "$STUBS/shared.gz")" data
+	assert_ran dump
+}
+
 @test "same minute: without --schedule the job runs again" {
 	use_calendar
 	use_crontab "$(block same-minute)"

@@ -10,6 +10,9 @@ VARIANT    ?= $(if $(filter-out install uninstall,$(or $(MAKECMDGOALS),all)),,$(
 CHAOS_SECONDS ?= 3600
 static     := $(filter static,$(VARIANT))
 comma      := ,
+# One word for the shell.
+quote       = '$(subst ','\'',$1)'
+here       := $(call quote,$(CURDIR))
 B          := build$(if $(VARIANT),/$(VARIANT))
 OPS        := acquire renew release reset inspect migrate \
               key_acquire key_renew key_release key_inspect portalocker_look
@@ -104,7 +107,7 @@ endif
 preprocess = -std=c11 -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -DNETFLOCK_VERSION='"$(VERSION)"' \
 	$(if $(openssl),-DNETFLOCK_TLS='"$(tls)"') $(if $(linked),-DNETFLOCK_TLS_LINKED) $(if $(static),-DNETFLOCK_STATIC) \
 	$(pkg_cflags)
-compile = $(CC) $(preprocess) $(warnings) $(CPPFLAGS) $(CFLAGS) $(harden) -fPIE -pthread -ffile-prefix-map=$(CURDIR)=. -MMD -MP
+compile = $(CC) $(preprocess) $(warnings) $(CPPFLAGS) $(CFLAGS) $(harden) -fPIE -pthread -ffile-prefix-map=$(here)=. -MMD -MP
 # To be put anywhere in memory costs a static program with OpenSSL in it a fifth more time at each start.
 link    = $(CC) $(CFLAGS) $(harden) -pthread $(if $(static),-static -no-pie -s -Wl$(comma)--gc-sections,-pie) -Wl,-z,relro,-z,now,-z,noexecstack,-z,separate-code \
 	-Wl,-O1,--hash-style=gnu,--as-needed $(LDFLAGS)
@@ -127,7 +130,7 @@ $B/obj/script.o: build/script.c $B/flags | $B/obj
 	$(compile) -Isrc -c -o $@ $<
 # Other flags or another compiler: everything again.
 $B/flags: FORCE | $B/obj
-	@echo '$(subst ','\'',$(compile) $(link))' | cmp -s - $@ || echo '$(subst ','\'',$(compile) $(link))' >$@
+	@echo $(call quote,$(compile) $(link)) | cmp -s - $@ || echo $(call quote,$(compile) $(link)) >$@
 
 # The scripts go to the server without comments, indentation and empty lines.
 build/lua/%.lua: src/assemble.sh $(wildcard src/lock/*/lua/*.lua) | build/lua
@@ -138,7 +141,7 @@ build/script.c: src/embed.sh $(OPS:%=build/lua/%.lua)
 include tests/rules.mk
 
 demo: $B/netflock
-	@NETFLOCK=$(CURDIR)/$B/netflock sh contrib/demo.sh
+	@NETFLOCK=$(here)/$B/netflock sh contrib/demo.sh
 # The files of this commit, release 1.0.0, are exempt.
 LINT_BASE := 02ab648
 lint:

@@ -5,6 +5,7 @@
 # shellcheck disable=SC2086  # lists of words
 set -eu
 mkdir -p "$1/source/apt/lists/partial" "$1/source/apt/cache/archives/partial" "$1/source/apt/sources.list.d" "$1/lib/pkgconfig" "$1/include"
+given=$1 # pkg-config would split an absolute path at its spaces
 to=$(cd "$1" && pwd)
 cd "$to/source"
 options='-Os -ffunction-sections -fdata-sections -fstack-protector-strong'
@@ -44,7 +45,7 @@ get() {
 
 # library NAME VERSION LIBS: what pkg-config says of it; the last step.
 library() {
-	printf 'Name: %s\nDescription: for a static netflock\nVersion: %s\nCflags: -I%s\nLibs: %s\n' "$1" "$2" "$to/include" "-L$to/lib $3" \
+	printf 'Name: %s\nDescription: for a static netflock\nVersion: %s\nCflags: -I%s\nLibs: %s\n' "$1" "$2" "$given/include" "-L$given/lib $3" \
 		>"$to/lib/pkgconfig/$1.pc"
 }
 have() { [ -e "$to/lib/pkgconfig/$1.pc" ]; }

@@ -28,10 +28,11 @@ build/bench-floor: tests/bench/floor.c | build/tools
 build/bench-floor-static: tests/bench/floor.c | build/tools
 	musl-gcc -std=c11 -D_GNU_SOURCE -O2 $(warnings) -static -no-pie -s -o $@ $<
 # A released commit for the compatibility tests, built by its own Makefile with the default settings.
+# Those Makefiles do not quote CURDIR, which only shortens the paths in debugging information.
 build/released/%/build/netflock:
 	@if [ -e .git ] && git cat-file -e '$*^{commit}' 2>/dev/null; then \
 		rm -rf build/released/$* && mkdir -p build/released/$* && git archive $* | tar -xm -C build/released/$* && \
-		env $(addprefix -u ,MAKEFLAGS MAKELEVEL VARIANT $(given)) make -s -C build/released/$*; \
+		env $(addprefix -u ,MAKEFLAGS MAKELEVEL VARIANT $(given)) make -s -C build/released/$* CURDIR=.; \
 	else echo 'build/released: git cannot find commit $*, so its compatibility tests will fail; use a full clone' >&2; fi
 build/promtool:
 	@sh tests/tools/promtool.sh $@ || echo '$@: cannot fetch promtool, so cli/prometheus will fail; put one on PATH' >&2
@@ -43,16 +44,16 @@ build/lua build/tools $B/obj $B/unit $B/targets:
 # "programs" is what the quick tests need.  "suite" adds what needs more than the source tree.
 .PHONY: programs
 programs: $B/netflock $(units) $(if $(filter --sanitizers,$(T)),,$(fuzzers)) $(tools) $(if $(filter asan,$(VARIANT)),$B/faulty-netflock)
-suite: programs $B/due-times build/node build/promtool build/cron $(patsubst %,build/released/%/build/netflock,a1bdf3a 02ab648 a37e884)
+suite: programs $B/due-times build/node build/promtool build/cron $(patsubst %,build/released/%/build/netflock,a1bdf3a 02ab648 a37e884 490fd1d)
 selection := $(or $(T),$(if $(VARIANT),,--quick))
 check: $(if $(filter --quick --sanitizers,$(selection)),programs,suite)
-	@NETFLOCK=$(CURDIR)/$B/netflock NETFLOCK_BUILD=$(CURDIR)/$B VARIANT=$(VARIANT) tests/run $(selection)
+	@NETFLOCK=$(here)/$B/netflock NETFLOCK_BUILD=$(here)/$B VARIANT=$(VARIANT) tests/run $(selection)
 # The long proofs in full.
 check-long:
 	@$(MAKE) --no-print-directory check T='--long $(T)'
 # On every server that Debian has, and with the compilers and libraries of its next releases.
 check-servers: suite
-	@NETFLOCK=$(CURDIR)/$B/netflock NETFLOCK_BUILD=$(CURDIR)/$B tests/servers.sh $(T)
+	@NETFLOCK=$(here)/$B/netflock NETFLOCK_BUILD=$(here)/$B tests/servers.sh $(T)
 check-trixie:
 	@tests/releases.sh $(T)
 # For packagers.  test_session is left out: it uses the loopback interface and measures time.
@@ -73,22 +74,22 @@ fuzz:
 fuzzers: $(fuzzers)
 # Slow: the unit tests, and the command line tests whose time does not matter.
 valgrind: $B/netflock $(units) $(fuzzers) $(tools)
-	@NETFLOCK=$(CURDIR)/tests/tools/valgrind.sh NETFLOCK_BUILD=$(CURDIR)/$B VARIANT=valgrind tests/run $(or $(T),unit/ cli/)
+	@NETFLOCK=$(here)/tests/tools/valgrind.sh NETFLOCK_BUILD=$(here)/$B VARIANT=valgrind tests/run $(or $(T),unit/ cli/)
 # BACKEND is a row of tests/faults/backends.py.
 BACKEND ?= netflock
 soak: $B/netflock $(tools)
 	python3 -B tests/protocols/histories.py 3600 20
-	@NETFLOCK=$(CURDIR)/$B/netflock NETFLOCK_BUILD=$(CURDIR)/$B CHAOS_SECONDS=$(CHAOS_SECONDS) CHAOS_BACKEND=$(BACKEND) \
+	@NETFLOCK=$(here)/$B/netflock NETFLOCK_BUILD=$(here)/$B CHAOS_SECONDS=$(CHAOS_SECONDS) CHAOS_BACKEND=$(BACKEND) \
 		tests/run --long -v faults/chaos
 # T="--only 'run keeper'" picks.
 sweep: $B/netflock $(tools)
-	@NETFLOCK=$(CURDIR)/$B/netflock python3 -B tests/faults/sweep.py --all --backend $(BACKEND) $(T)
+	@NETFLOCK=$(here)/$B/netflock python3 -B tests/faults/sweep.py --all --backend $(BACKEND) $(T)
 # T='reshard failover' picks.  The system's python3 comes first, as in tests/run: it has redis-py.
 drill: $(if $(NETFLOCK),,$B/netflock) build/tools/clockshim.so
 	@PATH="/usr/bin:$$PATH" NETFLOCK='$(or $(NETFLOCK),$B/netflock)' tests/drill/drill.py \
 		$(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(PARALLEL),--parallel $(PARALLEL)) $(T)
 mutants: $B/netflock $(tools)
-	@COMPILE='$(filter-out -MMD -MP,$(compile))' LINK='$(link)' LIBS='$(pkg_libs)' NETFLOCK_BUILD=$(CURDIR)/$B \
+	@COMPILE=$(call quote,$(filter-out -MMD -MP,$(compile))) LINK='$(link)' LIBS='$(pkg_libs)' NETFLOCK_BUILD=$(here)/$B \
 		python3 -B tests/mutants/mutants.py $(T)
 # Peers that are not installed: Debian's etcd-server would start a daemon.  If a fetch fails, the benchmark omits that peer and the
 # test that needs it fails.

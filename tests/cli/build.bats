@@ -124,3 +124,10 @@ assert_installs_what_was_built() {
 	assert_status 2
 	assert_matches "$output" 'WITH_TLS is 1, link or empty'
 }
+
+@test "the source compiles in a folder whose path has a space and a quote" {
+	mv "$tree" "$tree of Bob's"
+	tree+=" of Bob's"
+	make_it build/obj/main.o
+	assert_equal "$(grep -c "Bob's" "$tree/build/obj/main.o")" 0 "mentions of the folder"
+}

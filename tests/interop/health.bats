@@ -114,8 +114,8 @@ requests() {
 	assert_equal "$(job '.successes, .failures, .skips')" '1 1 0'
 }
 
-@test "the summaries of 1.1.0 open in both directions, and runs of both versions add up" {
-	use_release a37e884
+assert_summaries_add_up() { # COMMIT
+	use_release "$1"
 	for side in old new old; do
 		$side netflock "$lock" true
 		$side try "$lock" false
@@ -128,6 +128,34 @@ requests() {
 	old assert_healthy
 	assert_json_kept "$(old netflock status --all --json)" "$(netflock status --all --json)" ago_ms age_ms
 	assert_same_json history "$lock"
+}
+
+@test "the summaries of 1.1.0 open in both directions, and runs of both versions add up" {
+	assert_summaries_add_up a37e884
+}
+
+@test "so do the summaries of 1.2.0" {
+	assert_summaries_add_up 490fd1d
+}
+
+@test "the claims, attempts and kept output of 1.2.0 open in both directions" {
+	local sides first second call=(--schedule '0 0 29 2 *' --attempts 2 --keep-output 1k -E 9 "$lock")
+	use_release 490fd1d
+	for sides in "old new" "new old"; do
+		read -r first second <<<"$sides"
+		$R FLUSHALL
+		$first try "${call[@]}" -c 'echo broken; exit 3'
+		assert_status 3
+		assert_equal "$($second netflock history -q --output "$lock")" broken
+		$second try status --check
+		assert_status 1
+		$second netflock "${call[@]}" true
+		$first try "${call[@]}" true
+		assert_status 9
+		$first netflock status --check
+		assert_json_kept "$(old netflock status --all --json)" "$(netflock status --all --json)" ago_ms age_ms
+		assert_same_json history "$lock"
+	done
 }
 
 @test "a lock that 1.0.0 acquires for a script is no job" {

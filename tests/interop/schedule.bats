@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # Released programs share the lock of a scheduled job, and leave its claim alone.
-# for each RELEASE: 02ab648 a37e884
+# for each RELEASE: 02ab648 a37e884 490fd1d
 # shellcheck disable=SC2154,SC2030,SC2031
 load ../cli/common
 load ../cli/health

@@ -10,6 +10,7 @@
 #include "base/task.h"
 #include "lock/lock.h"
 #include "run/job.h"
+#include "run/workload/relay.h"
 #include "run/workload/signals.h"
 
 static bool
@@ -95,6 +96,7 @@ stand_in(struct job *job)
 		return -1;
 	if (front > 0) {
 		close(life);
+		relay_close_streams(job->command.streams);
 		lock_abandon(job->lock);
 		stand(job, front);
 	}

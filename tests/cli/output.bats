@@ -65,7 +65,7 @@ is_free() { ! netflock status -q "$lock"; }
 	assert_equal "$(head -c 100004 <&8 | tail -c 4)" end
 }
 
-@test "a daemon that keeps the pipe delays nothing, and its output still arrives" {
+@test "a daemon that keeps the pipe does not keep the lock, and its output still arrives" {
 	mkfifo fifo
 	netflock --keep-output 1k "$lock" -c '(read -r word <fifo; echo $word) & echo early' >out
 	is_free
@@ -80,6 +80,49 @@ is_free() { ! netflock status -q "$lock"; }
 	run sh -c '"$0" --keep-output 1k "$1" -c "echo hi; sleep 0.5" >/dev/full' "$NETFLOCK" "$lock"
 	assert_status 71
 	assert_output_matches 'No space left'
+}
+
+@test "a command whose output cannot be written runs to its end, and the error is reported once" {
+	for redirection in '>/dev/full' '1</dev/null'; do
+		run --separate-stderr env --default-signal=PIPE sh -c "exec \"\$@\" $redirection" sh \
+			"$NETFLOCK" --keep-output 7 "$lock" -c 'seq 300000 && exit 3'
+		assert_status 3
+		assert_stderr_lines 1
+		assert_equal "$(kept)" 300000
+	done
+}
+
+@test "a daemon survives the end of the terminal that its output goes to" {
+	mkfifo fifo
+	python3 -c 'import os, subprocess, sys
+subprocess.run(sys.argv[1:], stdout=os.openpty()[1], stderr=subprocess.STDOUT, check=True)' \
+		"$NETFLOCK" --keep-output 1k "$lock" setsid -f sh -c 'read -r _ <fifo; seq 300000; echo "status $?" >result'
+	echo go >fifo
+	wait_for_line result status
+	assert_equal "$(<result)" 'status 0'
+}
+
+@test "a command that changes its user can open /dev/stdout and /dev/stderr" {
+	needs_root
+	try --keep-output 1k "$lock" setpriv --reuid 65534 --regid 65534 --clear-groups sh -ec 'echo a >/dev/stdout; echo b >/dev/stderr'
+	assert_status 0
+	assert_equal "$output $stderr" 'a b'
+}
+
+@test "the lines that a log filter writes after the command's end are kept" {
+	# The filter writes only when its input has ended.
+	for _ in {1..10}; do
+		try --keep-output 1k "$lock" bash -c 'exec > >(sort -r | cat) 2>&1; echo working; echo fatal >&2; exit 3'
+		assert_status 3
+		assert_equal "$(kept | xargs)" 'working fatal'
+	done
+}
+
+@test "a daemon that never stops writing does not keep the lock" {
+	netflock --keep-output 2 "$lock" -c 'yes & echo $! >daemon' >/dev/null
+	is_free
+	kill "$(<daemon)"
+	assert_equal "$(kept | xargs)" y
 }
 
 @test "a wrong size, and --output without a name, are refused" {

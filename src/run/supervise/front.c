@@ -14,6 +14,7 @@
 #include "run/supervise/keeper.h"
 #include "run/supervise/notice.h"
 #include "run/workload/descriptors.h"
+#include "run/workload/relay.h"
 #include "run/workload/signals.h"
 #include "run/workload/tree.h"
 
@@ -272,6 +273,7 @@ front_run(const struct loop_job *job, struct front_result *result)
 		return failure_set(
 		    f, STATUS_OS, "cannot fork: %s", strerror(errno));
 	lock_abandon(job->lock); /* the keeper's from here on */
+	relay_close_streams(job->command->streams);
 	feed(&front, PLAN_ON_KEEPER_FORKED);
 	loop_run(&front.loop);
 	conclude(&front, result);

@@ -17,6 +17,7 @@
 #include "run/supervise/ping.h"
 #include "run/supervise/renewal.h"
 #include "run/workload/descriptors.h"
+#include "run/workload/relay.h"
 #include "run/workload/scheduling.h"
 #include "run/workload/script.h"
 #include "run/workload/signals.h"
@@ -247,6 +248,7 @@ start_command(struct loop *l)
 	if (command_start(w, l->job.command, &l->job.page->command,
 		&l->job.page->lease, l->failure) == -1)
 		return -1;
+	relay_close_streams(l->job.command->streams);
 	if (!l->plan.policy->wait_all)
 		title_set_keeper(w->pid);
 	return 0;

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <stdatomic.h>
 #include <string.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
@@ -22,8 +23,12 @@
 #define CHUNK 65536
 /* The next holder may read the output, so the release waits this long. */
 #define DELIVERY_TIME (50 * DEADLINE_MS)
+/* A writer that outlives the command is given up after this much silence. */
+#define QUIET_TIME (250 * DEADLINE_MS)
 
-enum { REQUEST_TAIL, REQUEST_FINISH };
+/* Any other request asks for the tail, and is the deadline of await_writers().
+ */
+#define REQUEST_FINISH INT64_C(-1)
 
 /* Each has a thread, since a write to the caller's descriptor can block. */
 struct stream {
@@ -103,7 +108,24 @@ receive(struct stream *s, char data[static CHUNK])
 	return (size_t)n;
 }
 
-/* After a failure the pipe is closed, so the command gets SIGPIPE. */
+/*
+ * Returns false if the reader is gone.  After any other error only these bytes
+ * are lost: without the relay, the command would not die of it either.
+ */
+static bool
+deliver(struct stream *s, const char *data, size_t len)
+{
+	if (descriptors_write(s->out, data, len) == 0)
+		return true;
+	if (errno == EPIPE)
+		return false;
+	if (!atomic_exchange(&s->relay->lost, true))
+		message_error(
+		    s->relay->name, "cannot pass on the command's output: %m");
+	return true;
+}
+
+/* Without a reader the pipe is closed, so the command gets SIGPIPE. */
 static void *
 copy(void *arg)
 {
@@ -111,15 +133,9 @@ copy(void *arg)
 	char data[CHUNK];
 	size_t n;
 
-	while ((n = receive(s, data)) > 0 &&
-	       descriptors_write(s->out, data, n) == 0) {
+	while ((n = receive(s, data)) > 0 && deliver(s, data, n)) {
 		s->delivered += n;
 		eventfd_write(s->relay->progress, 1);
-	}
-	if (n > 0 && errno != EPIPE) {
-		s->relay->lost = true;
-		message_error(
-		    s->relay->name, "cannot pass on the command's output: %m");
 	}
 	task_lock();
 	peek(s);
@@ -146,18 +162,51 @@ await_delivery(struct relay *r, const uint64_t goals[static 2], int64_t until)
 		}
 }
 
+static bool
+has_writer(const struct relay *r)
+{
+	bool found = false;
+
+	task_lock();
+	for (int i = 0; i < r->count; i++) {
+		struct pollfd hangup = { r->streams[i].in, 0, 0 };
+
+		found |= hangup.fd != -1 && poll(&hangup, 1, 0) == 0;
+	}
+	task_unlock();
+	return found;
+}
+
+/*
+ * A log filter, as in "exec > >(ts)", writes the last lines after the command's
+ * end, and exits.  A daemon keeps the pipe open, so the wait is bounded.
+ */
+static void
+await_writers(struct relay *r, int64_t until)
+{
+	struct pollfd fds[2] = { { r->progress, POLLIN, 0 } };
+	eventfd_t count;
+
+	while (has_writer(r) && deadline_now() < until &&
+	       deadline_poll(fds, 1, -1,
+		   deadline_min(until, deadline_now() + QUIET_TIME)) == 1)
+		eventfd_read(r->progress, &count);
+}
+
 /* Answer requests until the last one, or until netflock has ended. */
 static void
 serve(struct relay *r, int channel)
 {
 	static char tail[1 + LIMIT_OUTPUT]; /* "lost", and the bytes */
 	uint64_t goals[2] = { 0, 0 };
-	char request;
+	int64_t request;
 
 	send(channel, tail, 1, MSG_NOSIGNAL); /* ready */
-	while (recv(channel, &request, 1, 0) == 1) {
+	while (recv(channel, &request, sizeof(request), 0) == sizeof(request)) {
 		size_t len, start;
 
+		if (request != REQUEST_FINISH)
+			await_writers(r, request);
 		task_lock();
 		for (int i = 0; i < r->count; i++) {
 			peek(&r->streams[i]);
@@ -218,6 +267,8 @@ open_streams(struct relay *r, int streams[static 2])
 		if (pipe2(ends, O_CLOEXEC) == -1 ||
 		    fcntl(ends[0], F_SETFL, O_NONBLOCK) == -1)
 			return -1;
+		/* After "sudo -u", opening /dev/stderr checks this mode. */
+		(void)fchmod(ends[1], 0666);
 		r->streams[i].relay = r;
 		r->streams[i].in = ends[0];
 		r->streams[i].out =
@@ -244,8 +295,7 @@ relay_start(struct lock *lock, size_t size, int streams[static 2])
 		_exit(0);
 	if (pid == 0) {
 		lock_abandon(lock);
-		for (int i = 0; i < r.count; i++)
-			close(streams[i]);
+		relay_close_streams(streams);
 		run(&r, channel);
 	}
 	if (pid == -1)
@@ -259,16 +309,34 @@ relay_start(struct lock *lock, size_t size, int streams[static 2])
 	return -1;
 }
 
+void
+relay_close_streams(const int streams[static 2])
+{
+	if (streams[0] != -1)
+		close(streams[0]);
+	if (streams[1] != streams[0])
+		close(streams[1]);
+}
+
+static bool
+send_request(int relay, int64_t request)
+{
+	return send(relay, &request, sizeof(request), MSG_NOSIGNAL) != -1;
+}
+
 bool
 relay_tail(int relay, char dst[static LIMIT_OUTPUT], struct lock_run *run,
     int64_t until)
 {
 	struct pollfd fds[2] = { { relay, POLLIN, 0 } };
-	char request = REQUEST_TAIL, lost = 0;
+	int64_t now = deadline_now();
+	char lost = 0;
 	struct iovec parts[] = { { &lost, 1 }, { dst, LIMIT_OUTPUT } };
 	ssize_t n = 0;
 
-	if (relay != -1 && send(relay, &request, 1, MSG_NOSIGNAL) == 1 &&
+	/* The rest of the time is for the delivery and the reply. */
+	if (relay != -1 &&
+	    send_request(relay, now + (until - now - DELIVERY_TIME) * 3 / 4) &&
 	    deadline_poll(fds, 1, -1, until) == 1)
 		n = readv(relay, parts, 2);
 	if (n > 0) {
@@ -281,9 +349,9 @@ relay_tail(int relay, char dst[static LIMIT_OUTPUT], struct lock_run *run,
 void
 relay_finish(int relay, struct signals *signals, int64_t until)
 {
-	char byte = REQUEST_FINISH;
+	char byte;
 
-	if (send(relay, &byte, 1, MSG_NOSIGNAL) != 1)
+	if (!send_request(relay, REQUEST_FINISH))
 		return;
 	/* A tail that came too late is still to be read. */
 	while (signals_sleep(signals, relay, until) == 0 &&

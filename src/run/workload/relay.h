@@ -6,6 +6,7 @@
  * and lives for as long as a daemon has those pipes.
  *
  * Steps of use: relay_start(), before this process becomes a subreaper;
+ * relay_close_streams() in each process that has passed them on to a child;
  * relay_tail() in whichever process releases the lock; relay_finish().
  */
 #ifndef RELAY_H
@@ -26,6 +27,8 @@ struct signals;
  * stderr.  Returns a socket for the functions below, or -1 (errno).
  */
 int relay_start(struct lock *lock, size_t size, int streams[static 2]);
+/* Close our copies, so that the relay sees the job's last close.  -1: none. */
+void relay_close_streams(const int streams[static 2]);
 /*
  * Put the last bytes that the command has written into DST and RUN, even if the
  * caller reads none.  RUN stays as it is if RELAY is -1, or has not answered by

@@ -2,9 +2,7 @@
 #include "base/search.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
-#include <link.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
@@ -13,69 +11,6 @@
 
 #define DEFAULT_PATH "/bin:/usr/bin"
 #define NESTING_MAX 6 /* five scripts and a dynamic program, as in Linux */
-#define INTERPRETER_SIZE 256 /* the kernel reads no more of a "#!" line */
-
-/* This program's ELF header, which the linker defines. */
-extern const ElfW(Ehdr) own_header __asm__("__ehdr_start");
-
-static bool
-from_script(char dst[static INTERPRETER_SIZE], const char *line)
-{
-	size_t at = 2 + strspn(line + 2, " \t");
-	size_t len = strcspn(line + at, " \t\n");
-
-	memcpy(dst, line + at, len);
-	dst[len] = '\0';
-	/* With an empty or truncated name, the shell runs the file. */
-	return len > 0 && at + len < INTERPRETER_SIZE;
-}
-
-static bool
-from_elf(char dst[static INTERPRETER_SIZE], int fd, const ElfW(Ehdr) * header)
-{
-	ElfW(Phdr) segment;
-
-	/* An emulator may find a foreign program's loader elsewhere. */
-	if (memcmp(header->e_ident, own_header.e_ident, EI_OSABI) != 0 ||
-	    header->e_machine != own_header.e_machine)
-		return false;
-	for (size_t i = 0; i < header->e_phnum; i++) {
-		off_t at = (off_t)(header->e_phoff + i * sizeof(segment));
-		ssize_t len;
-
-		if (pread(fd, &segment, sizeof(segment), at) != sizeof(segment))
-			break;
-		if (segment.p_type != PT_INTERP)
-			continue;
-		len = pread(fd, dst, INTERPRETER_SIZE, (off_t)segment.p_offset);
-		return len > 0 && memchr(dst, '\0', (size_t)len) != NULL;
-	}
-	return false;
-}
-
-/*
- * Store in DST, which may be FILE itself, the program that execve(2) needs to
- * start FILE.  Returns false if there is none, or if only exec can tell.
- */
-static bool
-find_interpreter(char dst[static INTERPRETER_SIZE], const char *file)
-{
-	union {
-		char text[INTERPRETER_SIZE + 1];
-		ElfW(Ehdr) elf;
-	} head = { "" };
-	int fd = open(file, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
-	bool found;
-
-	if (fd == -1)
-		return false;
-	found =
-	    pread(fd, head.text, INTERPRETER_SIZE, 0) > 0 &&
-	    (memcmp(head.text, "#!", 2) == 0 ? from_script(dst, head.text)
-					     : from_elf(dst, fd, &head.elf));
-	close(fd);
-	return found;
-}
 
 /* 0 if PATH can be executed, else errno. */
 static int
@@ -90,48 +25,74 @@ executable(const char *path)
 	return access(path, X_OK) == -1 ? errno : 0;
 }
 
-/* A copy of PATH, or NULL (errno) if one of its interpreters cannot run. */
-static char *
-copy_if_startable(const char *path)
-{
-	char interpreter[INTERPRETER_SIZE];
-	const char *p = path;
+/* What a search has learned about one file. */
+struct candidate {
+	int error;			/* that exec would fail with */
+	char culprit[INTERPRETER_SIZE];	/* the interpreter at fault, or "" */
+	char program[INTERPRETER_SIZE];	/* that env(1) would run next, or "" */
+};
 
-	for (int i = 0; i < NESTING_MAX && find_interpreter(interpreter, p);
-	     i++) {
-		p = interpreter;
-		errno = executable(p);
-		if (errno != 0)
-			return NULL;
+static struct candidate
+examine(const char *path)
+{
+	struct candidate c = { .error = executable(path) };
+	struct interpreter next;
+
+	for (int i = 0; i < NESTING_MAX && c.error == 0 &&
+	    interpreter_read(&next, i == 0 ? path : c.culprit); i++) {
+		memcpy(c.culprit, next.path, sizeof(c.culprit));
+		if (next.program[0] != '\0')
+			memcpy(c.program, next.program, sizeof(c.program));
+		c.error = executable(next.path);
 	}
-	return strdup(path);
+	return c;
 }
 
-char *
-search_program(const char *file, const char *directories)
+/* As execvp(3) does, pass over the files that cannot start. */
+static struct candidate
+locate(char path[static PATH_MAX], const char *file, const char *directories)
 {
 	const char *p = directories != NULL ? directories : DEFAULT_PATH;
-	char path[PATH_MAX];
-	int error = ENOENT, tried;
+	struct candidate failed = { .error = ENOENT }, tried;
 
 	if (*file == '\0' || strchr(file, '/') != NULL) {
-		errno = executable(file);
-		return errno == 0 ? copy_if_startable(file) : NULL;
+		snprintf(path, PATH_MAX, "%s", file);
+		return examine(file);
 	}
 	for (;; p++) {
 		size_t len = strcspn(p, ":");
-		int n = snprintf(path, sizeof(path), "%.*s%s%s", (int)len, p,
+		int n = snprintf(path, PATH_MAX, "%.*s%s%s", (int)len, p,
 		    len > 0 ? "/" : "./", file);	/* "" is "." */
 
-		tried = n < (int)sizeof(path) ? executable(path) : ENOENT;
-		if (tried == 0)
-			return copy_if_startable(path);
-		if (tried == EACCES)
-			error = EACCES;
+		tried = examine(n < PATH_MAX ? path : "");
+		if (tried.error == 0)
+			return tried;
+		if (failed.culprit[0] == '\0' &&
+		    (tried.error == EACCES || tried.culprit[0] != '\0'))
+			failed = tried;
 		p += len;
 		if (*p == '\0')
-			break;
+			return failed;
 	}
-	errno = error;
-	return NULL;
+}
+
+char *
+search_program(const char *file, const char *directories, char *culprit)
+{
+	char path[PATH_MAX], unused[PATH_MAX];
+	struct candidate c = locate(path, file, directories);
+
+	for (int i = 0; i < NESTING_MAX && c.error == 0 && c.program[0] != '\0';
+	    i++) {
+		struct candidate next = locate(unused, c.program, directories);
+
+		if (next.culprit[0] == '\0')
+			memcpy(next.culprit, c.program, sizeof(next.culprit));
+		c = next;
+	}
+	if (culprit != NULL)
+		snprintf(culprit, INTERPRETER_SIZE, "%s",
+		    c.error != 0 ? c.culprit : "");
+	errno = c.error;
+	return c.error == 0 ? strdup(path) : NULL;
 }

@@ -143,7 +143,7 @@ examine_link(struct printing *p)
 {
 	struct doctor_finding f = { .check = "flock",
 		.text = "there is none in PATH" };
-	char *first = search_program("flock", p->o->search);
+	char *first = search_program("flock", p->o->search, NULL);
 	bool ours = first != NULL && system_flock_is_netflock(first);
 
 	if (first != NULL)

@@ -15,8 +15,7 @@ struct options;
 /*
  * Whether to refuse the run O for that reason; F is set then.  The server is
  * asked only if O looks like a guess (options_hint_guess()), and any failure
- * means no.  The time that an unreachable server took is deducted from O's
- * limits.  The request ends early when INTERRUPT_FD is readable.
+ * means no.  See probe_lock() for O and INTERRUPT_FD.
  */
 bool guess_refuses(struct options *o, int interrupt_fd, struct failure *f);
 

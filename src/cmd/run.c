@@ -14,6 +14,7 @@
 #include "base/failure.h"
 #include "base/message.h"
 #include "cmd/guess.h"
+#include "cmd/probe.h"
 #include "lock/lock.h"
 #include "run/supervise/front.h"
 #include "run/supervise/release.h"
@@ -65,22 +66,51 @@ record_failure(const struct options *o, struct job *job, const struct failure *f
 	    deadline_min(until, deadline_now() + o->terms.io));
 }
 
+/* Whether the run O would have to wait before it starts its command. */
+static bool
+would_wait(struct options *o, int interrupt_fd)
+{
+	enum result result;
+
+	if (o->nonblock || o->replace)
+		return false;
+	result = probe_lock(o, o->name, interrupt_fd);
+	for (size_t i = 0; i < o->with_count && result == RESULT_OK; i++)
+		result = probe_lock(o, o->with[i], interrupt_fd);
+	return result == RESULT_BUSY ||
+	    (result == RESULT_FAILED && o->if_unreachable == UNREACHABLE_WAIT);
+}
+
+/*
+ * The command, the signals, who we are: before anything is locked.  The holder
+ * may be replacing the command's interpreter, or have just done so; a run that
+ * waits finds the command when its turn has come.
+ */
+static bool
+prepare(struct job *job, struct options *o, struct failure *f)
+{
+	return job_prepare(job, o, f) == 0 ||
+	    (job->command.lacks_interpreter &&
+		(would_wait(o, job->signals.fd) ||
+		    command_find(&job->command, f) == 0) &&
+		job_make_lock(job, o, f) == 0);
+}
+
 int
 cmd_run(const struct options *o)
 {
 	static struct job job; /* as long as the process */
-	static struct options rest; /* with the time that a guess leaves */
+	static struct options rest; /* with the time that a probe leaves */
 	struct front_result result;
 	struct failure f = { .status = STATUS_INTERNAL };
 	struct report r = { .name = o->name, .job = &job };
 	enum result got = RESULT_FAILED;
-	/* The command, the signals, who we are: before anything is locked. */
-	bool found = job_prepare(&job, o, &f) == 0;
-	bool reported = report_check(o->report, &f) == 0;
-	bool prepared = found && reported;
-	bool guessed;
+	bool found, reported, prepared, guessed;
 
 	rest = *o;
+	found = prepare(&job, &rest, &f);
+	reported = report_check(o->report, &f) == 0;
+	prepared = found && reported;
 	guessed = (prepared || f.status == STATUS_NOTFOUND) &&
 	    guess_refuses(&rest, job.signals.fd, &f);
 	if (prepared && !guessed)

@@ -149,7 +149,7 @@ options_hint_guess(const struct options *o)
 static bool
 is_command(const char *word, const char *search)
 {
-	char *path = search_program(word, search);
+	char *path = search_program(word, search, NULL);
 
 	free(path);
 	return path != NULL;

@@ -115,8 +115,8 @@ static int
 find_command(struct job *job, const struct options *o, struct failure *f)
 {
 	job->work.kind = &command_kind;
-	job->command.path = command_find(o->argv[0], o->search, f);
-	return job->command.path != NULL ? 0 : -1;
+	job->command.search = o->search;
+	return command_find(&job->command, f);
 }
 
 /* Without --pid others see whoever has started us. */

@@ -97,6 +97,11 @@ supervise(struct job *job, struct front_result *result)
 		.log = log_event,
 		.arg = job };
 
+	/* The previous holder may have deployed another version. */
+	if (job->policy.foreground &&
+	    (job->waited_ms > 0 || job->command.path == NULL) &&
+	    command_find(&job->command, &result->failure) == -1)
+		return -1;
 	/* First: as process 1 we adopt the relay, and need a stand-in. */
 	if (start_relay(job) == -1)
 		return failure_set(&result->failure, STATUS_OS,

@@ -58,7 +58,7 @@ find_in(const struct options *o, const char *directories)
 		snprintf(directory, sizeof(directory), "%.*s", (int)len, p);
 		p = p[len] == ':' ? p + len + 1 : NULL;
 		for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
-			char *path = search_program(names[i], directory);
+			char *path = search_program(names[i], directory, NULL);
 
 			if (path != NULL && classify(path) >= least)
 				return path;

@@ -14,10 +14,10 @@ script() { # FILE TEXT
 	chmod +x "$1"
 }
 
-assert_refused() { # STATUS WHY
+assert_refused() { # STATUS WHY [MESSAGE]
 	try --schedule @yearly "$lock" ./job
 	assert_status "$1"
-	assert_said_only cannot-run command=./job why="$2"
+	assert_said_only "${3:-no-interpreter}" command=./job why="$2"
 	assert_equal "$($R EXISTS "netflock:{$lock}")" 0
 	assert_equal "$(netflock status --all --json "$lock" | jq -c '.[0] | [.status, .last_due]')" "[$1,null]"
 	try --url "unix://$PWD/no-server" "$lock" ./job
@@ -26,7 +26,7 @@ assert_refused() { # STATUS WHY
 
 @test "a script without its interpreter gives 127 before anything is locked or claimed" {
 	script wrapper '#!/no/such\n'
-	for line in '#!/no/such\n' '#!/no/such' '#! \t/no/such -e\n' '#!/bin/sh\r\n' '#!sh\n' '#!./wrapper\n'; do
+	for line in '#!/no/such\n' '#!/no/such' '#! \t/no/such -e\n' '#!sh\n' '#!./wrapper\n'; do
 		script job "$line"
 		assert_refused 127 'No such file or directory'
 	done
@@ -64,10 +64,83 @@ assert_refused() { # STATUS WHY
 @test "every first line that exec or the shell accepts still runs" {
 	ln -s /bin/sh relative
 	script wrapper '#!/bin/sh\nexec sh "$@"\n'
-	for line in '#!/bin/sh' '#! \t/bin/sh\t-e ' '#!/usr/bin/env sh' '#!relative' '#!./wrapper' '#!' '#! ' ' #!/no/such' \
+	for line in '#!/bin/sh' '#! \t/bin/sh\t-e ' '#!/usr/bin/env sh' '#!/usr/bin/env  sh \t' \
+		'#!/usr/bin/env -S A=b sh -e' '#!/usr/bin/env -S PATH=. relative' '#!/usr/bin/env -S -u A "sh"' '#!relative' '#!./wrapper' '#!' '#! ' ' #!/no/such' \
 		"#!$(printf '/no%.0s' {1..100})"; do
 		script job "$line\nexit 42\n"
 		try "$lock" ./job
 		assert_equal "$status" 42 "$line"
 	done
+}
+
+@test "the program of an env line is checked too, and the message names what is missing" {
+	script wrapper '#!/usr/bin/env no-such\n'
+	for line in '#!no-such' '#!/usr/bin/env no-such \n' '#!/usr/bin/env -S A=b no-such -u\n' '#!./wrapper' '#!/usr/bin/env ./wrapper'; do
+		script job "$line"
+		assert_refused 127 'No such file or directory'
+		assert_said_only no-interpreter interpreter=no-such
+	done
+}
+
+@test "the message names the CR of a CRLF script" {
+	for line in '#!/bin/sh\r\n' '#!/usr/bin/env sh\r\n'; do
+		script job "$line"
+		assert_refused 127 'No such file or directory' crlf-script
+	done
+}
+
+@test "as with execvp, the search of PATH passes over a script without its interpreter, but not over an env line" {
+	mkdir first second
+	script second/job '#!/bin/sh\nexit 42\n'
+	for line in '#!/no/such' '#!/' '#!/usr/bin/env no-such'; do
+		script first/job "$line"
+		expected=0
+		PATH=first:second:$PATH env job || expected=$?
+		PATH=first:second:$PATH try "$lock" job
+		assert_status $expected
+	done
+}
+
+@test "a call waits for a holder that is replacing its interpreter" {
+	local name=$lock lock options count=0
+	script job '#!./shell\nexit 42\n'
+	for options in '' '-w 1m' '--schedule @yearly -w 1m'; do
+		lock=$name.$((count += 1))
+		rm -f shell
+		hold "$lock"
+		# shellcheck disable=SC2086  # a list of words
+		background "$NETFLOCK" $options "$lock" ./job
+		wait_for_waiters 1
+		ln -s /bin/sh shell
+		release_holder
+		finish "$PID"
+		assert_status 42
+	done
+}
+
+@test "a waiter whose interpreter is missing at its turn leaves the due time to the next one" {
+	script job '#!/usr/bin/env ./shell\n'
+	ln -s /bin/sh shell
+	hold "$lock"
+	background "$NETFLOCK" --schedule @yearly -w 1m "$lock" ./job
+	broken=$PID said=$ERR
+	wait_for_waiters 1
+	background "$NETFLOCK" --schedule @yearly -w 1m "$lock" -c 'exit 42'
+	wait_for_waiters 2
+	rm shell
+	release_holder
+	finish "$PID"
+	assert_status 42
+	finish "$broken"
+	assert_status 127
+	assert_said_in "$said" no-interpreter interpreter=./shell
+}
+
+@test "a call without its interpreter does not replace the holder" {
+	script job '#!/no/such\n'
+	hold "$lock"
+	try --replace "$lock" ./job
+	assert_status 127
+	release_holder
+	assert_status 0
 }

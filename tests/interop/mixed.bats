@@ -142,6 +142,18 @@ turn_by() { if [ "$1" = python ]; then python_turn "$2"; else "$1" take_turn "$2
 	assert_exits 0 "${pids[2]}"
 }
 
+@test "with the documented ACL lines, a call waits for a holder that is replacing its interpreter" {
+	create_released_users "${ACL_PAGES[$RELEASE]}"
+	install <(echo '#!./shell') job
+	old netflock "$lock" true
+	old hold "$lock"
+	background as_user nf-run "$lock" ./job
+	wait_for_waiters 1
+	ln -s /bin/sh shell
+	release_holder
+	assert_exits 0 "$PID"
+}
+
 @test "the documented ACL lines suffice" {
 	create_released_users "${ACL_PAGES[$RELEASE]}"
 	exercise_users new

@@ -42,14 +42,22 @@ not_started(struct failure *f, const char *file, int error)
 	    "cannot run '%s': %s", file, strerror(error));
 }
 
-char *
-command_find(const char *file, const char *search, struct failure *f)
+int
+command_find(struct command *c, struct failure *f)
 {
-	char *path = search_program(file, search);
+	char culprit[INTERPRETER_SIZE];
 
-	if (path == NULL)
-		not_started(f, file, errno);
-	return path;
+	free(c->path);
+	c->path = search_program(c->argv[0], c->search, culprit);
+	c->lacks_interpreter = culprit[0] != '\0';
+	if (c->path != NULL)
+		return 0;
+	not_started(f, c->argv[0], errno);
+	if (c->lacks_interpreter)
+		failure_set(f, f->status, "%s (its interpreter '%s'%s)", f->text,
+		    culprit, culprit[strlen(culprit) - 1] != '\r' ? ""
+		    : " ends with a CR: convert the CRLF line endings to LF");
+	return -1;
 }
 
 /* ------------------------------------------------------------------ */

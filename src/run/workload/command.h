@@ -22,6 +22,8 @@ struct workload_kind;
 
 struct command {
 	char *const *argv;
+	const char *search;	/* the value of PATH */
+	bool lacks_interpreter; /* that is why command_find() has failed */
 	char *path;    /* from command_find(); NULL: as execvp(3), without ... */
 	char **envp;   /* ... this environment; NULL: there was no memory */
 	int pid_count; /* so many of its first entries are given the pid */
@@ -44,8 +46,8 @@ struct command_state {
 
 extern const struct workload_kind command_kind;
 
-/* As search_program(), but F says what is wrong (126 or 127). */
-char *command_find(const char *file, const char *search, struct failure *f);
+/* Set C->path by search_program().  Returns 0, or -1 with F set (126, 127). */
+int command_find(struct command *c, struct failure *f);
 /* Give this process the caller's signals and scheduling.  Async-signal-safe. */
 void command_restore(const struct command *c);
 /* After that, become the command.  Returns errno. */

@@ -10,7 +10,9 @@ load process
 
 contrib() { here "$(<"$HERE/contrib/$1")"; }
 # The command in the crontab of a recipe.
-command_in() { block "$1" | tail -n 1 | cut -d' ' -f6-; }
+# A recipe's crontab line with only the job's program, since units and pods have no shell.
+line_in() { block "$1" | tail -n 1 | sed "s#-c '.* | \(.*\)'#-- $STUBS/\1#"; }
+command_in() { line_in "$1" | cut -d' ' -f6-; }
 
 @test "every file for cron, systemd and Kubernetes has a test here" {
 	local file
@@ -242,7 +244,7 @@ start_pod() {
 	use_calendar
 	zone=$(contrib kubernetes/cronjob.yaml | sed -n 's/^  timeZone: //p')
 	assert_equal "$(contrib kubernetes/cronjob.yaml | sed -n 's/^  schedule: "\(.*\)"/\1/p') $(pod_command cronjob.yaml)" \
-		"$(block once-a-day | tail -n 1 | sed "s|--schedule '|&TZ=$zone |")"
+		"$(line_in once-a-day | sed "s|--schedule '|&TZ=$zone |")"
 	stub report '[ "$HOST" != 3 ]'
 	for hour in 3 4 5; do
 		at 1 "$hour" 7

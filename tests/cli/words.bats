@@ -210,7 +210,7 @@ fish_options() { grep -oE -e ' -(s [a-zA-Z]|l [a-z-]+)' | sed 's/ -s /-/; s/ -l 
 	# In prose what is marked as code and begins with an option; in blocks what follows our name, up to the command.
 	ours=$(
 		grep -v '^    ' "$README" | grep -oE '`(netflock[^`]* )?-[^`]*`'
-		sed -nE '/^    /s/.*\bnetflock( .*)/\1/p' "$README" | sed -E 's/ -- .*//; s/ #.*//'
+		sed -nE '/^    /s/.*\bnetflock( .*)/\1/p' "$README" | sed -E 's/ -[-c] .*//; s/ #.*//'
 	)
 	ours=$(grep -oE '(^|[ `])--?[a-zA-Z][a-z-]*' <<<"$ours" | tr -d ' `')
 	[ -n "$ours" ] || fail "README.md is not understood: no option was found"

@@ -28,7 +28,7 @@ assert_claimed() {
 	assert_status 75
 	release_holder
 	old netflock --keep-history 0 --once-per 1s "$lock" true
-	old hold "$lock"
+	old hold "$lock" --keep-history 20
 	old netflock reset --now --waiters "$lock"
 	finish "$HOLDER"
 	old netflock reset-all --force

@@ -22,7 +22,7 @@ MUTANTS = [
      ["cli/schedule: due once in a repeated hour"]),
     ("schedule: a command that could not start keeps its claim", "lock/native/netflock_request.c", "add_end", "known || !started", "known && started",
      ["cli/schedule: cannot be started claims nothing"]),
-    ("schedule: a command without its interpreter makes a claim", "base/search.c", "copy_if_startable", "errno != 0", "false",
+    ("schedule: a command without its interpreter makes a claim", "base/search.c", "examine", "executable(next.path)", "0",
      ["cli/interpreter: a script without its interpreter"]),
     ("schedule: a caller that gives up keeps its claim", "lock/native/netflock_request.c", "netflock_ask_to_leave",
      "add_at(n, RELEASE_SCHEDULE, n->schedule);", "", ["cli/schedule: never gets its reply"]),

@@ -58,6 +58,7 @@ static const struct {
 	[MESSAGE_TIMED_OUT] = { "timed_out", &warning, MESSAGE_NORMAL },
 	[MESSAGE_ENDED] = { "ended", &info, MESSAGE_VERBOSE },
 	[MESSAGE_STOPPED] = { "other", &warning, MESSAGE_QUIET },
+	[MESSAGE_LEFT_OVER] = { "other", &warning, MESSAGE_QUIET },
 };
 
 static const char *program = "netflock";
@@ -262,12 +263,14 @@ make_json(char *line, size_t size, enum message_event event, const char *name,
 static void
 put(enum message_event event, char *line, size_t len)
 {
+	bool always = event == MESSAGE_STOPPED || event == MESSAGE_LEFT_OVER;
 	bool logged;
 
 	line[len] = '\0';
-	logged = (to_syslog || event == MESSAGE_STOPPED) &&
+	logged = (to_syslog || always) &&
 	    syslog_send(SYSLOG_SOCKET, events[event].grade->severity, line);
-	if (event == MESSAGE_STOPPED || (logged && !isatty(STDERR_FILENO)))
+	if (event == MESSAGE_STOPPED || (always && level == MESSAGE_QUIET) ||
+	    (logged && to_syslog && !isatty(STDERR_FILENO)))
 		return;
 	message_live(NULL);
 	line[len++] = '\n';

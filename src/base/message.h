@@ -53,6 +53,7 @@ enum message_event {
 	MESSAGE_TIMED_OUT,
 	MESSAGE_ENDED,
 	MESSAGE_STOPPED,   /* always, and only to the system log */
+	MESSAGE_LEFT_OVER, /* always to the system log, and also a warning */
 	MESSAGE_EVENTS
 };
 

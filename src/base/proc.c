@@ -230,15 +230,27 @@ is_piped(pid_t writer, pid_t reader)
 	return pipe != 0 && pipe == proc_pipe(reader, STDIN_FILENO);
 }
 
+enum proc_sleep
+proc_sleep_of(pid_t pid)
+{
+	char text[128];
+
+	if (proc_read(PROC_PATH("%d/wchan", pid), text, sizeof(text)) <= 1)
+		return PROC_AWAITS_UNKNOWN;
+	if (strstr(text, "do_wait") != NULL ||
+	    strstr(text, "sigsuspend") != NULL)
+		return PROC_AWAITS_CHILD;
+	return proc_stat(pid, PROC_THREADS) == 1 ? PROC_AWAITS_OTHER
+						 : PROC_AWAITS_UNKNOWN;
+}
+
 size_t
 proc_awaited_children(pid_t pid, pid_t *dst, size_t size)
 {
 	char text[4096];
 	size_t len, count = 0;
 
-	proc_read(PROC_PATH("%d/wchan", pid), text, sizeof(text));
-	if (strstr(text, "do_wait") == NULL &&
-	    strstr(text, "sigsuspend") == NULL)
+	if (proc_sleep_of(pid) != PROC_AWAITS_CHILD)
 		return 0;
 	proc_read(
 	    PROC_PATH("%d/task/%d/children", pid, pid), text, sizeof(text));

@@ -50,12 +50,17 @@ bool proc_end(struct proc_listing *l);
 enum proc_field {
 	PROC_STATE = 3, /* a letter */
 	PROC_PARENT = 4,
+	PROC_GROUP = 5,
 	PROC_SESSION = 6,
 	PROC_TERMINAL = 7,
+	PROC_FOREGROUND = 8,
 	PROC_FLAGS = 9,
 	PROC_THREADS = 20,
 	PROC_START_TICKS = 22,
 	PROC_PENDING = 31,
+	PROC_BLOCKED = 32,
+	PROC_IGNORED = 33,
+	PROC_CAUGHT = 34,
 	PROC_EXIT_CODE = 52,
 	PROC_FIELDS
 };
@@ -78,11 +83,18 @@ bool proc_has_fdinfo(pid_t pid, int likely, const char *text);
  * dumpable, such as a netflock that waits for a second lock.
  */
 bool proc_hides_fds(pid_t pid);
+enum proc_sleep {
+	PROC_AWAITS_UNKNOWN, /* it runs, or /proc does not tell */
+	PROC_AWAITS_OTHER,
+	PROC_AWAITS_CHILD /* in wait(2), or in sigsuspend(2) as some shells do
+			   */
+};
+/* What PID sleeps for.  With several threads, that is never just "other". */
+enum proc_sleep proc_sleep_of(pid_t pid);
 /*
  * Put the children that PID appears to wait for into DST, at most SIZE, and
  * return their number.  They are its youngest child and the earlier stages of
- * that one's pipeline, provided that it sleeps in wait(2), or in sigsuspend(2)
- * as some shells do.
+ * that one's pipeline, provided that it awaits a child at all.
  */
 size_t proc_awaited_children(pid_t pid, pid_t *dst, size_t size);
 

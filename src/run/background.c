@@ -21,7 +21,6 @@
 static _Noreturn void
 keep(struct job *job)
 {
-	static struct workload_stopped record;
 	struct front_result result;
 
 	if (job->detached && fork() != 0)
@@ -37,7 +36,6 @@ keep(struct job *job)
 	descriptors_close_inherited();
 	descriptors_null(job->attended ? 2 : 3);
 	job->work.known->spared[0] = getpid(); /* the job may adopt us */
-	job->work.record = &record;
 	job_run(job, &result);
 	if (job->attended && result.verdict.outcome == PLAN_FAILED)
 		message_error(job->lock->want.name, "%s", result.failure.text);

@@ -13,6 +13,7 @@
 #include "run/notify.h"
 #include "run/supervise/ping.h"
 #include "run/workload/script.h"
+#include "run/workload/traits.h"
 
 _Static_assert(OPTIONS_WITH_MAX + 1 == LOCK_NAMES_MAX, "NAME and --with");
 
@@ -41,6 +42,7 @@ take_options(struct job *job, const struct options *o)
 	job->detached = o->flock.no_fork && o->argv != NULL;
 	job->attended = o->flock.called && !o->flock.no_fork && o->argv != NULL;
 	job->work.pidfd = job->work.event_fd = job->work.wstatus = -1;
+	job->work.input = traits_keep_input();
 	job->work.reap_at = DEADLINE_NEVER;
 	owner_self(&job->owner, o->login, o->argv, o->reason);
 }

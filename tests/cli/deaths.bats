@@ -10,6 +10,8 @@ setup() {
 	terms 1500 200 150
 	# A command with a child, a daemon in its own session, and a grandchild whose parent is gone.
 	TREE='sleep 61 & setsid sleep 62 & (setsid sh -c "sleep 63 & sleep 64" & ) ; echo up >>$UP; wait; sleep 65'
+	# The same without a daemon, which an interruption would spare: the command waits for the sessions that it starts.
+	WORK='(sleep 61 &); setsid sleep 62 & setsid sh -c "sleep 63 & sleep 64" & echo up >>$UP; wait; sleep 65'
 }
 
 # Start a tree under the lock and set FRONT, KEEPER, COMMAND and BELOW (the command and all below it).
@@ -31,7 +33,7 @@ below_gone_within() {
 }
 
 @test "front killed: the whole tree is dead and the next waiter runs at once" {
-	start "$lock" sh -c "$TREE"
+	start "$lock" sh -c "$WORK"
 	background netflock "$lock" sh -c 'echo "$(($(date +%s%N) / 1000000))"'
 	wait_for_waiters 1
 	BEGIN=$(now)
@@ -45,7 +47,7 @@ below_gone_within() {
 }
 
 @test "front killed: dead within a tenth of a second" {
-	start "$lock" sh -c '"$TOOLS/beat" "$UP.beat" & '"$TREE"
+	start "$lock" sh -c '"$TOOLS/beat" "$UP.beat" & '"$WORK"
 	wait_until beats "$UP.beat"
 	BEGIN=$(boottime_ms)
 	kill -KILL "$FRONT"
@@ -71,7 +73,7 @@ below_gone_within() {
 
 @test "a crash of the front is as good as a kill" {
 	# A sanitizer would take the signal for a finding.
-	ASAN_OPTIONS=$ASAN_OPTIONS:handle_segv=0 TSAN_OPTIONS=$TSAN_OPTIONS:handle_segv=0 start "$lock" sh -c "$TREE"
+	ASAN_OPTIONS=$ASAN_OPTIONS:handle_segv=0 TSAN_OPTIONS=$TSAN_OPTIONS:handle_segv=0 start "$lock" sh -c "$WORK"
 	BEGIN=$(now)
 	kill -SEGV "$FRONT"
 	below_gone_within 1000
@@ -87,7 +89,7 @@ below_gone_within() {
 }
 
 @test "command killed: its status, the whole tree is dead, and the lock is free" {
-	start "$lock" sh -c "$TREE"
+	start "$lock" sh -c "$WORK"
 	kill -KILL "$COMMAND"
 	finish "$FRONT"
 	assert_status 137
@@ -106,7 +108,7 @@ below_gone_within() {
 }
 
 @test "front stopped and killed: the tree is dead and the lock free" {
-	start "$lock" sh -c "$TREE"
+	start "$lock" sh -c "$WORK"
 	kill -STOP "$FRONT"
 	wait_until is_stopped "$FRONT"
 	BEGIN=$(now)
@@ -115,7 +117,7 @@ below_gone_within() {
 }
 
 @test "keeper stopped once: it is continued at once and nothing is lost" {
-	start $TERMS "$lock" sh -c "$TREE"
+	start $TERMS "$lock" sh -c "$WORK"
 	kill -STOP "$KEEPER"
 	for _ in 1 2 3 4; do wait_for_renewal; done
 	is_running "$KEEPER"
@@ -156,7 +158,7 @@ below_gone_within() {
 }
 
 @test "a command that is stopped keeps its lock" {
-	start $TERMS "$lock" sh -c "$TREE"
+	start $TERMS "$lock" sh -c "$WORK"
 	kill -STOP "$COMMAND"
 	for _ in 1 2 3 4 5 6 7; do wait_for_renewal; done
 	kill -CONT "$COMMAND"
@@ -233,7 +235,7 @@ crowd() {
 
 @test "server paused for less than the lease: nothing happens" {
 	terms 3000 500 300
-	start $TERMS "$lock" sh -c "$TREE"
+	start $TERMS "$lock" sh -c "$WORK"
 	wait_for_renewal
 	server_stop
 	wait_until file_said "$BATS_TEST_TMPDIR/background.1.err" not-renewed

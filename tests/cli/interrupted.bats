@@ -21,6 +21,7 @@ start() {
 	wait_until test -s shell
 	wait_until runs_sleep worker
 	wait_until runs_sleep daemon
+	wait_for_survey
 }
 start_script() { start "$@" sh -c '"$NETFLOCK" acquire '"${TERMS-}"' --pid $$ "$lock" >/dev/null || exit; '"${TRAP-}$BODY"; }
 continue_with() { echo "$1" 1<>go; }
@@ -39,14 +40,14 @@ assert_survivors() {
 
 # ------------------------------------------------------------------------------------------------------------- commands
 
-@test "a command that dies of any signal, from anyone, leaves nothing, and its status is kept" {
+@test "a command that dies of any signal, from anyone, leaves only daemons, and its status is kept" {
 	for CASE in KILL TERM PIPE USR1; do
 		start "$NETFLOCK" -v "$lock" -c "$BODY"
 		kill "-$CASE" "$(<shell)"
 		finish
 		assert_status $((128 + $(kill -l "$CASE")))
-		assert_said_in "$ERR" stopping-rest what=command
-		assert_survivors
+		assert_said_in "$ERR" stopped-rest what=command why='was interrupted' processes="$(<worker) (sleep)"
+		assert_survivors daemon
 	done
 }
 
@@ -58,7 +59,11 @@ assert_survivors() {
 		kill "-$signal" "$PID"
 		finish
 		assert_status "$code"
-		assert_equal "$(<"$ERR")" "" stderr
+		if [ "$survivors" = daemon ]; then
+			assert_said_in "$ERR" stopped-rest processes="$(<worker) (sleep)"
+		else
+			assert_equal "$(<"$ERR")" "" stderr
+		fi
 		assert_survivors $survivors
 	done <<-'EOF'
 		TERM 0 daemon
@@ -146,7 +151,31 @@ assert_survivors() {
 	kill "$(<daemon)"
 	finish
 	assert_status 137
+	assert_said_in "$ERR" awaiting-rest why='has ended, and --wait-all is set' processes="$(<worker) (sleep), $(<daemon) (sleep)"
 	assert_free
+}
+
+@test "kill -9 of netflock leaves daemons, unless --kill-all or --wait-all makes them part of the job" {
+	local survivors
+	while read -r CASE survivors; do
+		start "$NETFLOCK" "$CASE" "$lock" -c "$BODY"
+		kill -KILL "$PID"
+		finish
+		assert_survivors $survivors
+		wait_until no_keeper
+	done <<<$'-x daemon\n--kill-all\n--wait-all'
+}
+
+@test "--kill-all and a reset stop daemons, too" {
+	start "$NETFLOCK" --kill-all "$lock" -c "$BODY"
+	continue_with exit
+	finish
+	assert_said_in "$ERR" stopped-rest why='has ended, and --kill-all is set' processes="$(<worker) (sleep), $(<daemon) (sleep)"
+	assert_survivors
+	start "$NETFLOCK" "$lock" -c "$BODY"
+	netflock reset "$lock"
+	finish
+	assert_survivors
 }
 
 @test "the keeper does not show the job's command line" {
@@ -155,6 +184,7 @@ assert_survivors() {
 	assert_matches "$(ps -ww -o args= -p "$PID")" "$lock -c exec"
 	kill "$PID"
 	finish
+	assert_survivors daemon
 	start_script
 	assert_equal "$(ps -o args= -p "$(the_keeper)")" lock-keeper
 	continue_with exit
@@ -224,6 +254,61 @@ start_steps_and_die() {
 	kill -KILL "$(<shell)"
 	assert_survivors worker daemon
 	kill "$PID"
+}
+
+@test "a killed script leaves what is older than the lock, with its later children" {
+	for CASE in '"$NETFLOCK" acquire --pid $$ "$lock"' 'exec 9>file; "$NETFLOCK" --name "$lock" 9'; do
+		rm -f worker daemon
+		# The log filter starts a child when it reads "locked".
+		background "${UNREAPED[@]}" bash -c 'exec > >(grep -q locked; sleep 600 & echo $! >daemon; wait)
+			'"$CASE"' || exit; echo $$ >shell; echo locked; sleep 600 9>&- & echo $! >worker; wait'
+		wait_until runs_sleep worker
+		wait_until runs_sleep daemon
+		wait_for_survey
+		kill -HUP "$(<shell)"
+		assert_survivors daemon
+		kill "$PID"
+		wait_until no_keeper
+	done
+}
+
+@test "a killed script does not leave the subshell that has asked for the lock" {
+	background "${UNREAPED[@]}" sh -c 'echo $$ >shell
+		(sleep 0.02; "$NETFLOCK" acquire --pid $$ "$lock" || exit; sleep 600 & echo $! >worker; wait) | cat'
+	wait_until runs_sleep worker
+	kill -KILL "$(<shell)"
+	wait_until assert_free
+	process_gone "$(<worker)"
+	kill "$PID"
+}
+
+@test "after status 130 or 143, a descriptor's lock is kept for a step, but not for a service that has closed it" {
+	terms 1200
+	for CASE in 130 143; do
+		rm -f worker daemon
+		background "${UNREAPED[@]}" sh -c 'exec 9>file; "$NETFLOCK" '"$TERMS"' --name "$lock" 9 || exit; echo $$ >shell
+			trap "exit $0" TERM; (nohup env --default-signal=HUP sleep 600 9>&- & echo $! >daemon)
+			sleep 600 9>&- & echo $! >worker; wait' "$CASE"
+		wait_until runs_sleep worker
+		wait_for_survey
+		kill "$(<shell)"
+		for _ in 1 2 3; do wait_for_renewal; done
+		kill "$(<worker)"
+		assert_survivors daemon
+		kill "$PID"
+		wait_until no_keeper
+	done
+}
+
+@test "the link names what it stops before it exits" {
+	ln -s "$NETFLOCK" flock
+	lock=$(realpath .)/file
+	start ./flock -o file sh -c "$BODY"
+	kill -KILL "$(<shell)"
+	finish
+	assert_status 137
+	assert_equal "$(<"$ERR")" "flock: $lock: the job was interrupted; stopped $(<worker) (sleep)"
+	assert_survivors daemon
 }
 
 @test "a killed script leaves the next stage of its pipeline alone" {

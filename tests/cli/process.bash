@@ -118,3 +118,14 @@ slow_start() {
 	export SLOW_GO=$BATS_TEST_TMPDIR/go SLOW_REACHED=$BATS_TEST_TMPDIR/reached SLOW_AT=${1:-timerfd_create}
 	SLOW=(env "LD_PRELOAD=$BATS_TEST_TMPDIR/slow.so")
 }
+
+# Until each keeper of this test has walked its job twice, which shows in the bytes that its main thread has read.
+wait_for_survey() {
+	local keeper
+	for keeper in $(the_keeper); do
+		for _ in 1 2; do wait_until has_read_more "$keeper" "$(bytes_read "$keeper")"; done
+	done
+}
+bytes_read() { sed -n 's/^rchar: //p' "/proc/$1/task/$1/io"; }
+has_read_more() { is_asleep "$1" && [ "$(bytes_read "$1")" -gt $(($2 + 100)) ]; }
+is_asleep() { grep -q '^State:.S' "/proc/$1/status"; }

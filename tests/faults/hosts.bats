@@ -10,6 +10,8 @@ setup() {
 	common_setup
 	# A command with a child, a daemon in its own session, and a grandchild whose parent is gone; nobody hears TERM.
 	TREE='trap "" TERM; sleep 61 & setsid sleep 62 & (setsid sh -c "sleep 63 & sleep 64" &); echo up; while :; do sleep 65; done'
+	# As many processes, but no daemon, which an interruption would spare.
+	WORK='trap "" TERM; (sleep 61 &); sleep 62 & echo up; setsid sh -c "sleep 63 & sleep 64 & sleep 65; true"; true'
 }
 
 
@@ -95,7 +97,12 @@ survives() {
 	finish
 	assert_status 70
 	only_the_other_lives
-	start "$host"
+	start "$host" --kill-all
+	kill -KILL "$(the_front)"
+	finish
+	assert_status 137
+	only_the_other_lives
+	TREE=$WORK start "$host"
 	kill -KILL "$(the_front)"
 	finish
 	assert_status 137

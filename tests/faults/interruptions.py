@@ -10,6 +10,9 @@ The operands are shell patterns that choose cells.  --defaults uses the default 
 In each cell a second job waits for the lock.  The oracle is outside netflock: the workers write down the time as they
 work, the second job writes down when it started, and no worker's time may be later.  The second job must also get the
 lock without help, except where the manual says that a survivor keeps it.
+
+The job also has bystanders.  An interruption must leave all of them alive; a reset or a lost lease only those that have
+left a script's tree.
 """
 
 import argparse
@@ -44,8 +47,8 @@ TOOLS = HERE.parent.parent / "build" / "tools"
 FORMS = {
     "command": 'netflock "$LOCK" sh ./job',
     "-c": "netflock \"$LOCK\" -c '. ./job'",
-    "--pid": "sh -c 'netflock acquire --pid $$ \"$LOCK\" >/dev/null || exit; . ./job'",
-    "descriptor": "sh -c 'exec 9>\"$LOCK\"; netflock 9 || exit; . ./job'",
+    "--pid": "sh -c '. ./before; netflock acquire --pid $$ \"$LOCK\" >/dev/null || exit; . ./job'",
+    "descriptor": "sh -c '. ./before; exec 9>\"$LOCK\"; netflock 9 || exit; . ./job'",
     "link": 'flock "$LOCK" sh ./job',
 }
 # The step that the script is running when it is stopped.  The link's descriptor is 3.
@@ -55,6 +58,9 @@ WORKLOADS = {
     "ignore": "worker ignore progress",
     "group": "timeout 100 worker clean progress",
     "session": "setsid worker clean progress",
+    "closed-session": "setsid worker clean progress >log 2>&1 3>&- 9>&-",
+    "nohup": "nohup worker clean progress >log 2>&1",
+    "trap": "bash ./backup",
     "forks": "worker fork progress",
     "closed": "worker ignore progress 3>&- 9>&-",
     "closed-forks": "worker fork progress 3>&- 9>&-",
@@ -66,6 +72,26 @@ CAPABILITIES = "-all,+setuid,+dac_override"
 PLAIN_USER = f"setpriv --reuid 65534 --inh-caps {CAPABILITIES} --ambient-caps {CAPABILITIES} "
 NEED_ROOT = ("sudo", "unkillable")
 TERMINAL_STOPS = ("ctrl-c", "hangup")
+LOSSES = ("reset", "lost-lease")
+
+# How each bystander is started.  It survives TERM and INT, so netflock would have to KILL it.
+BYSTANDER = "#!/bin/sh\ntrap '' TERM INT; echo $$ >$1.pid; exec sleep 600\n"
+OLDER = {"older": "nohup {} &", "filter": "(trap '' HUP; exec {}) &"}
+SERVICES = {"daemon": "setsid -f {}", "session": "setsid {} &", "service": "nohup {} &", "orphan": "(nohup {} &)"}
+SURVIVE_LOSS = {"--pid": {"daemon"}, "descriptor": {"daemon", "session"}, "link": {"daemon"}}
+IN_PROCESS_GROUP = {"older", "filter", "service", "orphan"}
+
+
+def start_lines(bystanders):
+    return "".join(line.format(f"bystander {name} >/dev/null 2>&1 3>&- 9>&-") + "\n"
+                   for name, line in bystanders.items())
+
+
+# A cold backup.  Its trap outlasts a second TERM, which a signal to the group also causes.
+BACKUP = f"""trap 'trap "" TERM HUP; exit 1' TERM HUP
+trap '{start_lines({"restarted": "setsid -f {} </dev/null"})}' EXIT
+worker clean progress & wait
+"""
 
 
 def send(pids, number):
@@ -140,10 +166,20 @@ class Cell:
             env["NETFLOCK_CONFIG"] = str(conf)
         return env
 
-    def start_job(self):
+    def write_scripts(self):
         # After INT a shell waits for a step in the foreground, so it would not die first.
-        rest = "& wait" if self.stop == "ctrl-c" else "; true"
-        (self.directory / "job").write_text(f"echo $$ >shell; {WORKLOADS[self.workload]} {rest}\n")
+        rest = "& wait $!" if self.stop == "ctrl-c" else "; true"
+        step = f"{WORKLOADS[self.workload]} {rest}"
+        if self.stop == "ctrl-c":  # beside a background step, "service &" could be another one
+            step = f"sh -c {shlex.quote(step)}; true"
+        (self.directory / "before").write_text(start_lines(OLDER))
+        (self.directory / "backup").write_text(BACKUP)
+        (self.directory / "job").write_text(f"echo $$ >shell\n{start_lines(SERVICES)}sh ./pause\n{step}\n")
+        (self.directory / "pause").write_text("read -r _ <go\n")
+        os.mkfifo(self.directory / "go")
+
+    def start_job(self):
+        self.write_scripts()
         line = PLAIN_USER * (self.workload == "unkillable") + FORMS[self.form]
         line = "refuse ENOSYS pidfd_info -- " * self.options.old_kernel + line
         common = {"cwd": self.directory, "env": self.settings()}
@@ -164,7 +200,7 @@ class Cell:
         """As with flock(1), a process that has the descriptor is stopped only if the lock is taken away."""
         has_descriptor = self.form in ("descriptor", "link") and not self.workload.startswith("closed")
         keeps = has_descriptor or self.status_is_inferred()
-        return self.workload == "unkillable" or (keeps and self.stop not in ("reset", "lost-lease"))
+        return self.workload == "unkillable" or (keeps and self.stop not in LOSSES)
 
     def status_is_inferred(self):
         return self.options.old_kernel and self.form not in ("command", "-c")
@@ -176,12 +212,15 @@ class Cell:
 
     def play(self):
         self.start_job()
+        await_true("a bystander did not start", lambda: all(map(self.is_alive, self.bystanders())))
+        self.await_survey()
+        (self.directory / "go").write_text("\n")
         await_true("the job did not start", lambda: self.read("progress"))
         # It stays long enough for a worker that still runs to show itself.
         self.next = subprocess.Popen([chaos.NETFLOCK, self.lock, "-c", "boottime >next; sleep 0.15"],
                                      cwd=self.directory, env=self.env)
         await_true("the next job did not queue", lambda: self.server.probe("ZCARD", f"netflock:{{{self.lock}}}:queue"))
-        self.await_survey()
+        self.await_discovery()
         STOPS[self.stop](self)
         if self.survivor_keeps_lock():
             with contextlib.suppress(subprocess.TimeoutExpired):
@@ -193,14 +232,55 @@ class Cell:
         overlap = max(map(int, self.read("progress").split())) - int(self.read("next"))
         if overlap > 0:
             raise Failure(f"the old job worked {overlap / 1e6:.1f} ms into the next one")
+        self.check_bystanders()
+
+    def bystanders(self):
+        return set(SERVICES) | set(OLDER if self.form in ("--pid", "descriptor") else ())
+
+    def is_alive(self, name):
+        pid = self.read(f"{name}.pid").strip()
+        with contextlib.suppress(OSError):
+            return bool(pid) and ") Z " not in Path(f"/proc/{pid}/stat").read_text()
+        return False
+
+    def check_bystanders(self):
+        alive, expected = set(filter(self.is_alive, self.bystanders())), self.bystanders()
+        if self.stop in LOSSES:
+            expected = SURVIVE_LOSS.get(self.form, set())
+        elif self.stop == "kill-group":
+            expected -= IN_PROCESS_GROUP
+        if alive != expected:
+            raise Failure(f"stopped: {sorted(expected - alive)}; left alive: {sorted(alive - expected)}")
+        if self.workload == "trap" and self.stop not in (*LOSSES, "kill-group", "kill-pattern"):
+            await_true("the trap's daemon was stopped", lambda: self.is_alive("restarted"), 5)
 
     def await_survey(self):
+        """Surveys show in the bytes that the keeper's main thread has read.  The second began after this call."""
+        keeper = next(pid for pid, words in processes.living() if words.startswith("lock-"))
+
+        def count():
+            return int(Path(f"/proc/{keeper}/task/{keeper}/io").read_text().split()[1])
+
+        def has_surveyed():
+            return count() > before + 100 and ") S " in Path(f"/proc/{keeper}/stat").read_text()
+
+        for _ in range(2):
+            before = count()
+            await_true("no survey", has_surveyed)
+
+    def await_discovery(self):
         """An untagged orphan is found only if the keeper has seen it before, or the script leads its group."""
         untagged = self.workload in NEED_ROOT or self.form == "link"
         if self.workload == "unkillable" and self.form not in ("--pid", "descriptor"):
             await_true("no warning", lambda: "cannot be killed" in self.read("said"))
-        elif self.status_is_inferred() or (untagged and self.stop == "timeout"):
-            time.sleep(0.5 * pace.factor())  # a survey is due every 200 ms, and cannot be seen from outside
+        elif self.status_is_inferred() or (untagged and self.stop == "timeout") or self.needs_survey():
+            self.await_survey()
+
+    def needs_survey(self):
+        """Only a survey shows that a step has a trap, or that one without session and descriptor is the job's."""
+        if self.workload == "closed-session":
+            return self.form == "link" or self.stop in LOSSES
+        return self.workload == "trap"
 
     def clean_up(self):
         while left := processes.living():
@@ -263,6 +343,8 @@ def main():
             (root / folder).mkdir()
         for name in "netflock", "flock":
             (root / "bin" / name).symlink_to(os.path.abspath(chaos.NETFLOCK))
+        (root / "bin" / "bystander").write_text(BYSTANDER)
+        (root / "bin" / "bystander").chmod(0o755)
         Cell.server, Cell.options = Server(str(root / "server")), options
         try:
             return run_all(options, root)

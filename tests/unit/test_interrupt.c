@@ -31,12 +31,12 @@ an_undisturbed_job_leaves_its_processes_whatever_its_status(void **state)
 }
 
 static void
-a_death_by_any_signal_stops_everything(void **state)
+a_death_by_any_signal_stops_the_work(void **state)
 {
 	(void)state;
 	for (int number = 1; number <= 64; number++)
-		assert_decides(STOP_ALL, .wstatus = number);
-	assert_decides(STOP_ALL, .wstatus = EXITED(128 + SIGUSR1),
+		assert_decides(STOP_WORK, .wstatus = number);
+	assert_decides(STOP_WORK, .wstatus = EXITED(128 + SIGUSR1),
 	    .received = USR1, .forwarded = USR1);
 }
 
@@ -45,8 +45,8 @@ a_deleted_file_stops_nothing(void **state)
 {
 	(void)state;
 	assert_decides(LEAVE, .wstatus = EXITED(1), .abandoned = true);
-	assert_decides(WAIT_SESSION, .wstatus = SIGKILL, .abandoned = true);
-	assert_decides(WAIT_SESSION, .wstatus = UNKNOWN, .waiter_died = true,
+	assert_decides(WAIT_WORK, .wstatus = SIGKILL, .abandoned = true);
+	assert_decides(WAIT_WORK, .wstatus = UNKNOWN, .waiter_died = true,
 	    .abandoned = true);
 }
 
@@ -59,13 +59,13 @@ an_exit_after_a_stop_request_spares_daemons(void **state)
 	for (size_t i = 0; i < 3; i++) {
 		uint64_t bit = SIGNAL_BIT(requests[i]);
 
-		assert_decides(STOP_SESSION, .received = bit, .forwarded = bit);
-		assert_decides(STOP_SESSION, .received = bit,
+		assert_decides(STOP_WORK, .received = bit, .forwarded = bit);
+		assert_decides(STOP_WORK, .received = bit,
 		    .wstatus = EXITED(128 + requests[i]));
-		assert_decides(WAIT_SESSION, .unwatched = true,
+		assert_decides(WAIT_WORK, .unwatched = true,
 		    .wstatus = EXITED(128 + requests[i]));
 	}
-	assert_decides(STOP_SESSION, .wstatus = UNKNOWN, .received = TERM);
+	assert_decides(STOP_WORK, .wstatus = UNKNOWN, .received = TERM);
 }
 
 static void
@@ -73,7 +73,7 @@ hup_counts_only_with_a_failure(void **state)
 {
 	(void)state;
 	assert_decides(LEAVE, .received = HUP, .forwarded = HUP);
-	assert_decides(STOP_SESSION, .wstatus = EXITED(1), .received = HUP);
+	assert_decides(STOP_WORK, .wstatus = EXITED(1), .received = HUP);
 }
 
 static void
@@ -95,19 +95,79 @@ kill_all_spares_nothing(void **state)
 	assert_decides(STOP_ALL, .kill_all = true, .received = TERM);
 }
 
+static bool
+is_spared(struct interrupt_job job, struct interrupt_process p)
+{
+	p.seen = true;
+	p.tie = interrupt_tie(&job, &p);
+	return interrupt_spares(&job, &p);
+}
+#define SPARED(job, ...) \
+	is_spared(job, (struct interrupt_process){ __VA_ARGS__ })
+#define ORPHAN .orphan = true, .left_session = true
+
+static const struct interrupt_job running = { .running = true, .wstatus = -1 };
+static const struct interrupt_job killed = { .wstatus = SIGKILL,
+	.handled = TERM };
+static const struct interrupt_job trapped = { .wstatus = SIGTERM,
+	.handled = TERM };
+
+static void
+a_step_is_work_whatever_it_looks_like(void **state)
+{
+	(void)state;
+	assert_false(SPARED(trapped, ORPHAN, .tie = INTERRUPT_AWAITED,
+	    .nohup = true, .forked = true, .input = TRAITS_NULL_READ,
+	    .birth = INTERRUPT_IN_HANDLER));
+	assert_false(SPARED(running, .left_session = true,
+	    .tie = INTERRUPT_AWAITED, .starter = STARTER_WENT_ON));
+	assert_false(SPARED(running, .left_session = true,
+	    .tie = INTERRUPT_DETACHED, .starter = STARTER_WAITS));
+}
+
+static void
+in_doubt_exclusion_wins(void **state)
+{
+	(void)state;
+	assert_false(SPARED(killed, ORPHAN, .input = TRAITS_NULL_READ,
+	    .birth = INTERRUPT_IN_HANDLER));
+	assert_false(SPARED(trapped, ORPHAN, .tie = INTERRUPT_UNCLEAR,
+	    .birth = INTERRUPT_EARLIER));
+	assert_false(SPARED(running, ORPHAN, .birth = INTERRUPT_BEFORE_SIGNAL));
+	assert_false(SPARED(killed, .orphan = true, .nohup = true,
+	    .tie = INTERRUPT_BACKGROUND));
+}
+
+static void
+daemons_and_older_processes_are_spared(void **state)
+{
+	(void)state;
+	assert_true(SPARED(killed, .older = true));
+	assert_true(SPARED(killed, .inherits = true));
+	assert_true(
+	    SPARED(killed, ORPHAN, .forked = true, .input = TRAITS_NULL));
+	assert_true(SPARED(killed, ORPHAN, .tie = INTERRUPT_BACKGROUND));
+	assert_true(SPARED(running, ORPHAN, .birth = INTERRUPT_EARLIER));
+	assert_true(SPARED(trapped, ORPHAN, .birth = INTERRUPT_IN_HANDLER));
+	assert_false(SPARED(killed, .orphan = true, .tie = INTERRUPT_DETACHED));
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(
 		    an_undisturbed_job_leaves_its_processes_whatever_its_status),
-		cmocka_unit_test(a_death_by_any_signal_stops_everything),
+		cmocka_unit_test(a_death_by_any_signal_stops_the_work),
 		cmocka_unit_test(a_deleted_file_stops_nothing),
 		cmocka_unit_test(an_exit_after_a_stop_request_spares_daemons),
 		cmocka_unit_test(hup_counts_only_with_a_failure),
 		cmocka_unit_test(
 		    wait_all_waits_unless_netflock_got_the_fatal_signal),
 		cmocka_unit_test(kill_all_spares_nothing),
+		cmocka_unit_test(a_step_is_work_whatever_it_looks_like),
+		cmocka_unit_test(in_doubt_exclusion_wins),
+		cmocka_unit_test(daemons_and_older_processes_are_spared),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -122,10 +122,10 @@ is_holder(const struct workload *w, const struct tree_process *p)
  * children go with it, except those that are already being stopped.
  */
 static bool
-classify(const struct workload *w, struct tree_process *p)
+classify(struct workload *w, struct tree_process *p, int signal)
 {
 	struct tree *likely = &w->holders->likely;
-	bool holder = is_holder(w, p);
+	bool holder = is_holder(w, p), included;
 	bool settled = tree_parent(likely, p) == NULL ||
 		       (w->stopping && p->role != UNTESTED);
 
@@ -134,12 +134,17 @@ classify(const struct workload *w, struct tree_process *p)
 	else if (p->role == HOLDER || !settled)
 		p->home = -1;
 	p->role = holder ? HOLDER : NO_HOLDER;
+	p->has_lock = holder;
 	tree_inherit(likely, p);
+	included = workload_includes(w, likely, p, signal);
+	/* A step is in the job even if it has a session of its own. */
+	if (p->home != -1 && (p->step || w->sparing) && !p->spared)
+		p->home = p->session;
 	if (!is_other(w, p))
 		return false;
 	if (p->pid == w->observer.process.pid)
 		w->holders->main_left = tree_is_daemon(p);
-	return !tree_is_daemon(p);
+	return included && !tree_is_daemon(p);
 }
 
 /* Returns whether PID is a holder that was not known as a likely one. */
@@ -174,7 +179,7 @@ report(struct search *s)
 	struct tree *likely = &s->work->holders->likely;
 
 	for (; s->next < likely->count; s->next++) {
-		if (!classify(s->work, &likely->known[s->next]))
+		if (!classify(s->work, &likely->known[s->next], s->signal))
 			continue;
 		s->found(s->arg, &likely->known[s->next]);
 		s->count++;
@@ -218,7 +223,7 @@ search_host(struct search *s)
 		search_pids(s, 1, from - 1);
 }
 
-static int
+static void
 search(struct workload *w, int signal, tree_found *found, void *arg)
 {
 	struct search s = { w, signal, found, arg, 0, 1 };
@@ -227,20 +232,20 @@ search(struct workload *w, int signal, tree_found *found, void *arg)
 	adopt_command(w);
 	/* No freeze is needed: a new child has the marker or the tag. */
 	if (signal == SIGSTOP)
-		return 0;
+		return;
 	witness_load(w->holders->witness);
 	if (likely->count > 1)
 		workload_walk(w, likely, signal);
 	report(&s);
-	if (!w->holders->main_left && (signal != 0 || s.count == 0))
+	if (!w->holders->main_left &&
+	    (signal != 0 || s.count == 0 || w->listing))
 		workload_find_orphans(w, likely, signal, NULL, NULL);
 	report(&s);
 	if (w->ended)
-		return s.count;
+		return;
 	search_host(&s);
 	if (s.count == 0 && w->known->count == 1 && is_open(w->holders))
 		w->unseen = true;
-	return s.count;
 }
 
 /* Whether flock is the witness.  Its end or its ping wakes the keeper. */

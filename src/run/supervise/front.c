@@ -164,7 +164,7 @@ receive_signals(struct front *front)
 	struct signals_event event;
 
 	while (signals_next(l->job.signals, &event)) {
-		l->job.page->received |= SIGNAL_BIT(event.number);
+		page_note_signal(l->job.page, event.number);
 		if (event.number == SIGCHLD)
 			reap_keeper(front);
 		if (l->plan.policy->foreground && has_keeper(front))

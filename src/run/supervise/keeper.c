@@ -13,6 +13,7 @@
 
 #include "base/title.h"
 #include "lock/lock.h"
+#include "run/supervise/census.h"
 #include "run/supervise/notice.h"
 #include "run/supervise/ping.h"
 #include "run/supervise/renewal.h"
@@ -30,6 +31,9 @@ struct keeper {
 	struct loop loop;
 	int pings; /* in the background (ping.h); or -1 */
 	struct workload_survey survey;
+	struct census census;
+	bool outlived;	 /* the log names the holders that outlive the main
+			    process */
 	bool unkillable; /* the user knows that a process cannot be signalled */
 };
 
@@ -71,7 +75,7 @@ mirror(const struct loop *l, bool had_ended, bool was_stopped)
 }
 
 static struct plan_event
-reap(const struct loop *l)
+reap(struct loop *l)
 {
 	struct workload *w = l->job.work;
 	const struct page *page = l->job.page;
@@ -85,6 +89,8 @@ reap(const struct loop *l)
 	e.empty = w->empty;
 	if (!w->ended || l->plan.stage >= PLAN_DRAINING)
 		return e;
+	if (!w->empty || !w->kind->adopted)
+		census_sample(&((struct keeper *)l)->census);
 	e.synced = atomic_load(&page->sync) == PAGE_SYNC_DONE;
 	e.end.received = atomic_load(&page->received);
 	e.end.forwarded = atomic_load(&page->forwarded);
@@ -96,6 +102,18 @@ reap(const struct loop *l)
 	e.end.step_survives =
 	    e.end.wstatus == -1 && observer_step_survives(&w->observer);
 	return e;
+}
+
+/* If the signal NUMBER ends the command, its steps become orphans. */
+static void
+survey_before(struct loop *l, int number)
+{
+	if ((SIGNAL_BIT(number) & (INTERRUPT_SIGNALS | SIGNAL_BIT(SIGKILL))) ==
+		0 ||
+	    l->plan.stage != PLAN_RUNNING)
+		return;
+	census_sample(&((struct keeper *)l)->census);
+	workload_signal_all(l->job.work, 0);
 }
 
 static void
@@ -115,12 +133,15 @@ receive_signals(struct loop *l)
 			loop_feed(l, (struct plan_event){ .kind = PLAN_ON_LOSS,
 					 .lock = PLAN_FILE_RESET });
 		} else if (e.number > PAGE_WAKE && !redundant) {
+			survey_before(l, e.number);
 			loop_feed(l, e);
 		}
 	}
 	if (n == -1 && (errno == EAGAIN || errno == EINTR))
 		return;
 	descriptors_close(&l->channel);
+	if (l->plan.policy->foreground)
+		survey_before(l, SIGKILL);
 	loop_feed(l, (struct plan_event){ .kind = PLAN_ON_FRONT_GONE });
 }
 
@@ -135,13 +156,19 @@ receive_link(struct loop *l)
 						   : PLAN_ON_CANCELLED });
 }
 
+static bool
+has_lease(const struct plan *p)
+{
+	return p->policy->losable && p->lock < PLAN_RESET;
+}
+
 static int64_t
 survey_at(const struct keeper *k)
 {
 	const struct plan *p = &k->loop.plan;
 
-	return p->policy->losable && p->stage < PLAN_KILLING &&
-		       p->lock < PLAN_RESET
+	return p->stage < PLAN_STOPPING ||
+		       (p->stage == PLAN_STOPPING && has_lease(p))
 		   ? k->survey.at
 		   : DEADLINE_NEVER;
 }
@@ -150,9 +177,18 @@ static void
 survey(struct keeper *k)
 {
 	struct loop *l = &k->loop;
+	bool had_ended = !k->census.job.running;
 
-	workload_survey(l->job.work, &k->survey, &l->job.page->lease);
-	if (l->job.work->denied == 0 || k->unkillable ||
+	census_sample(&k->census);
+	workload_survey(l->job.work, &k->survey,
+	    has_lease(&l->plan) ? &l->job.page->lease : NULL);
+	census_confirm(&k->census);
+	if (had_ended && l->job.work->holders != NULL &&
+	    l->plan.stage == PLAN_RUNNING && !k->outlived) {
+		k->outlived = true;
+		notice_waiting(l);
+	}
+	if (l->job.work->denied == 0 || !has_lease(&l->plan) || k->unkillable ||
 	    l->plan.policy->warn_only)
 		return;
 	k->unkillable = true;
@@ -161,6 +197,15 @@ survey(struct keeper *k)
 	    "so it would run on if the lease were lost; put sudo before "
 	    "netflock",
 	    l->job.work->kind->noun);
+}
+
+/* flock exits with the answer, so it gets none until the rest has been named.
+ */
+static bool
+answers_pings(const struct plan *p)
+{
+	return p->stage < PLAN_KILLING &&
+	       (p->stage != PLAN_DRAINING || p->acted);
 }
 
 static void
@@ -172,7 +217,7 @@ receive(struct loop *l)
 	if (deadline_now() >= survey_at(k))
 		survey(k);
 	while (l->signalled && signals_next(l->job.signals, &event))
-		l->job.page->received |= SIGNAL_BIT(event.number);
+		page_note_signal(l->job.page, event.number);
 	if (l->fds[LOOP_LINK].revents != 0 && l->job.link != -1)
 		receive_link(l);
 	if (l->plan.stage < PLAN_KILLING)
@@ -180,7 +225,7 @@ receive(struct loop *l)
 	if (l->fds[LOOP_CHANNEL].revents != 0)
 		receive_signals(l);
 	/* This ping came before reap(), which found no end. */
-	if (l->fds[LOOP_PINGS].revents != 0 && l->plan.stage < PLAN_KILLING &&
+	if (l->fds[LOOP_PINGS].revents != 0 && answers_pings(&l->plan) &&
 	    !ping_answer(k->pings))
 		descriptors_close(&k->pings);
 }
@@ -196,9 +241,9 @@ prepare(struct loop *l)
 	l->fds[LOOP_CHANNEL].fd = open ? l->channel : -1;
 	l->fds[LOOP_WORKLOAD].fd = open && !w->ended ? w->event_fd : -1;
 	l->fds[LOOP_LINK].fd = l->job.link;
-	l->fds[LOOP_PINGS].fd = open ? k->pings : -1;
+	l->fds[LOOP_PINGS].fd = answers_pings(&l->plan) ? k->pings : -1;
 	if (l->plan.stage == PLAN_STOPPING && w->ended &&
-	    (!w->kind->adopted || w->spare_daemons))
+	    (!w->kind->adopted || w->sparing))
 		at = deadline_min(at, deadline_now() + ORPHANS_LOOK);
 	return open ? at : DEADLINE_NEVER;
 }
@@ -314,6 +359,7 @@ keeper_main(const struct loop_job *job, int channel)
 	if (start(&k, &event.began) == -1)
 		event = (struct plan_event){ .kind = PLAN_ON_NOT_STARTED,
 			.number = job->page->failure.status };
+	census_begin(&k.census, &k.loop);
 	k.survey.began = event.began;
 	k.survey.at = deadline_now() + PLAN_WARM_UP;
 	loop_feed(&k.loop, event);

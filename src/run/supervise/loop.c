@@ -34,11 +34,17 @@ decide(struct loop *l, struct plan_event *event)
 static void
 signal_job(struct loop *l, int forwarded)
 {
+	static struct workload_stopped record;
 	struct workload *w = l->job.work;
 	unsigned todo = l->actions.todo;
 
+	/* For the other causes, the user is told that the command is stopped.
+	 */
+	if (!l->plan.policy->foreground || l->plan.cause == PLAN_INTERRUPTED ||
+	    l->plan.cause == PLAN_FRONT_DIED)
+		w->record = &record;
 	if (l->plan.stage >= PLAN_DRAINING && l->plan.stage <= PLAN_OUTLASTING)
-		workload_begin_stop(w, l->plan.spare_daemons);
+		workload_begin_stop(w, l->plan.sparing);
 	if (todo & PLAN_SIGNAL_MAIN)
 		workload_signal(w, forwarded);
 	if (todo & PLAN_SIGNAL_ALL)

@@ -12,11 +12,15 @@
 #define RAN_LONGER "the command ran longer than %s"
 #define TIME_SIZE 24
 #define END_SIZE 40
+#define LINE_SIZE (sizeof(struct page_message) - 1)
+/* The host is searched this long for the holders of a descriptor, to name them.
+ */
+#define SEARCH_TIME (50 * DEADLINE_MS)
 
 void
 notice_say(struct loop *l, enum message_event event, const char *format, ...)
 {
-	char text[sizeof(struct page_message) - 1];
+	char text[LINE_SIZE];
 	va_list args;
 
 	va_start(args, format);
@@ -145,10 +149,8 @@ notice_actions(struct loop *l, const struct plan_event *event)
 		notice_say(l, MESSAGE_NOTE,
 		    "the command ended and left processes behind; they run "
 		    "without the lock");
-	if (todo & PLAN_SAY_STOPPING_REST)
-		notice_say(l, MESSAGE_NOTE,
-		    "stopping the processes that the %s left behind",
-		    l->job.work->kind->noun);
+	if (todo & PLAN_SAY_WAITING)
+		notice_waiting(l);
 	if (todo & PLAN_SAY_SURVIVORS)
 		say_survivors(l, event->number);
 	if (todo & PLAN_SAY_RENEWAL_HANGS)
@@ -233,40 +235,65 @@ notice_failure(const struct loop *l, struct failure *f)
 		    format_time(limit, p->policy->max_runtime));
 }
 
-/* Returns the place in the record that follows the last one in TEXT. */
-static size_t
-describe_stopped(const struct loop *l, char *text, size_t size)
+/* Why processes are stopped or awaited. */
+static void
+describe_cause(const struct loop *l, struct failure *f)
 {
-	const struct workload_stopped *r = l->job.work->record;
+	const struct plan *p = &l->plan;
+	const char *what = "was interrupted";
+
+	if (p->cause == PLAN_FRONT_DIED) {
+		failure_set(f, STATUS_OK, "netflock was killed");
+		return;
+	}
+	if (p->cause > PLAN_INTERRUPTED) {
+		notice_failure(l, f);
+		return;
+	}
+	if (p->policy->kill_all)
+		what = "has ended, and --kill-all is set";
+	else if (p->stage == PLAN_RUNNING)
+		what = "has ended, but its descriptor is still open";
+	else if (p->cause == PLAN_NO_CAUSE)
+		what = p->policy->wait_all ? "has ended, and --wait-all is set"
+					   : "seems to have been interrupted";
+	failure_set(f, STATUS_OK, "the %s %s", l->job.work->kind->noun, what);
+}
+
+/* Returns the place in R that follows the last one in TEXT. */
+static size_t
+describe_processes(const struct loop *l, const struct workload_stopped *r,
+    const char *action, char text[static LINE_SIZE])
+{
 	const size_t room = 48; /* for one process, and the ending */
 	size_t at = r->logged, len;
 	struct failure cause;
 
-	notice_failure(l, &cause);
-	if (l->plan.cause == PLAN_INTERRUPTED)
-		failure_set(&cause, STATUS_OK, "the %s was interrupted",
-		    l->job.work->kind->noun);
-	len = (size_t)snprintf(text, size, "%.300s; stopped", cause.text);
-	for (; at < r->count && len + room < size; at++)
-		len += (size_t)snprintf(text + len, size - len, "%s %d (%s)",
-		    at > r->logged ? "," : "", (int)r->all[at].pid,
-		    r->all[at].name);
+	describe_cause(l, &cause);
+	len =
+	    (size_t)snprintf(text, LINE_SIZE, "%.300s; %s", cause.text, action);
+	for (; at < r->count && len + room < LINE_SIZE; at++)
+		len += (size_t)snprintf(text + len, LINE_SIZE - len,
+		    "%s %d (%s)", at > r->logged ? "," : "",
+		    (int)r->all[at].pid, r->all[at].name);
 	if (at == WORKLOAD_STOPPED_MAX)
-		snprintf(text + len, size - len, ", and any others");
+		snprintf(text + len, LINE_SIZE - len, ", and any others");
 	return at;
 }
 
 /* The log can block, so a keeper without a front writes only at its end. */
-void
-notice_stopped(struct loop *l)
+static void
+name_processes(struct loop *l, struct workload_stopped *r, const char *action)
 {
-	struct workload_stopped *r = l->job.work->record;
-	char text[sizeof(struct page_message) - 1];
+	enum message_event event = l->plan.policy->foreground ? MESSAGE_WARNING
+				   : l->plan.sparing ? MESSAGE_LEFT_OVER
+						     : MESSAGE_STOPPED;
+	char text[LINE_SIZE];
 
 	while (r != NULL && r->logged < r->count) {
-		size_t next = describe_stopped(l, text, sizeof(text));
+		size_t next = describe_processes(l, r, action, text);
 
-		if (!l->role->say(l, MESSAGE_STOPPED, text)) {
+		if (!l->role->say(l, event, text)) {
 			if (l->plan.stage != PLAN_DONE)
 				return;
 			message_say(MESSAGE_STOPPED, l->job.lock->want.name,
@@ -274,4 +301,20 @@ notice_stopped(struct loop *l)
 		}
 		r->logged = next;
 	}
+}
+
+void
+notice_stopped(struct loop *l)
+{
+	name_processes(l, l->job.work->record, "stopped");
+}
+
+void
+notice_waiting(struct loop *l)
+{
+	static struct workload_stopped awaited;
+
+	workload_list(l->job.work, &awaited,
+	    deadline_min(deadline_now() + SEARCH_TIME, l->actions.wake_at));
+	name_processes(l, &awaited, "keeping the lock for");
 }

@@ -18,5 +18,7 @@ void notice_stopped(struct loop *l);
 void notice_unreleased(struct loop *l, bool unreplicated);
 /* When the front's plan is done: describe what went wrong, if anything. */
 void notice_failure(const struct loop *l, struct failure *f);
+/* Name the processes that keep the lock after the main process has ended. */
+void notice_waiting(struct loop *l);
 
 #endif

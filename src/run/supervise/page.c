@@ -34,3 +34,11 @@ page_plan(const struct page *page)
 			return plan;
 	}
 }
+
+void
+page_note_signal(struct page *page, int number)
+{
+	if ((SIGNAL_BIT(number) & INTERRUPT_SIGNALS) != 0)
+		atomic_store(&page->signalled, deadline_now());
+	page->received |= SIGNAL_BIT(number);
+}

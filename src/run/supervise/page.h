@@ -22,7 +22,8 @@ struct page {
 	struct plan plans[2]; /* see page_publish() */
 	_Atomic unsigned version;
 	_Atomic uint64_t received, forwarded; /* see struct interrupt_facts */
-	_Atomic int sync;		      /* enum page_sync */
+	_Atomic int64_t signalled; /* when the last stop signal came; or 0 */
+	_Atomic int sync;	   /* enum page_sync */
 	pid_t front;
 	int ping_index;		/* of a background keeper (ping.h) */
 	struct failure failure; /* why the lock is lost, or nothing started */
@@ -43,5 +44,7 @@ struct page *page_new(const struct plan_policy *policy, int64_t lease_end);
 /* For the keeper.  Readers get a whole plan even if it is killed meanwhile. */
 void page_publish(struct page *page, const struct plan *plan);
 struct plan page_plan(const struct page *page);
+/* The front or the keeper has received the signal NUMBER. */
+void page_note_signal(struct page *page, int number);
 
 #endif

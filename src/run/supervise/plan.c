@@ -7,8 +7,6 @@
 
 #include "base/status.h"
 
-/* How long a daemon that a signal handler starts may take to call setsid(2). */
-#define DETACH_TIME (200 * DEADLINE_MS)
 /* Processes are not stuck as long as they get fewer within this time. */
 #define DYING_TIME (2000 * DEADLINE_MS)
 /* The server is not asked to keep the lock for a shorter time than this. */
@@ -205,7 +203,7 @@ static void
 seize(struct step *s)
 {
 	s->plan->ran = true;
-	s->plan->spare_daemons = false;
+	s->plan->sparing = false;
 	if (s->policy->warn_only && !s->policy->foreground) {
 		s->plan->keeping = PLAN_DROPPED;
 		finish(s, PLAN_DONE);
@@ -398,11 +396,14 @@ decide_on_rest(struct step *s)
 		finish(s, PLAN_RELEASING);
 	} else {
 		p->stage = PLAN_DRAINING;
-		p->spare_daemons = action == INTERRUPT_STOP_SESSION ||
-				   action == INTERRUPT_WAIT_SESSION;
-		if (action >= INTERRUPT_STOP_SESSION) {
+		p->until = s->now + INTERRUPT_DETACH_TIME;
+		p->sparing = action == INTERRUPT_STOP_WORK ||
+			     action == INTERRUPT_WAIT_WORK;
+		if (action >= INTERRUPT_STOP_WORK) {
 			p->cause = PLAN_INTERRUPTED;
-			p->due = DEADLINE_NEVER; /* the status is settled */
+			/* The status is settled, so this replaces
+			 * --max-runtime. */
+			p->due = p->sparing ? p->until : s->now;
 		}
 		s->actions.request = PLAN_REAP;
 	}
@@ -425,11 +426,6 @@ on_reaped(struct step *s)
 		finish(s, PLAN_RELEASING);
 	} else if (p->stage < PLAN_DRAINING) {
 		decide_on_rest(s);
-	} else if (p->stage == PLAN_DRAINING && p->cause == PLAN_INTERRUPTED &&
-		   !p->acted) {
-		p->acted = true;
-		p->due = s->now + (p->spare_daemons ? DETACH_TIME : 0);
-		s->actions.todo |= PLAN_SAY_STOPPING_REST;
 	}
 }
 
@@ -543,8 +539,17 @@ on_released(struct step *s)
 static void
 on_front_gone(struct step *s)
 {
-	if (s->policy->foreground)
-		stop(s, PLAN_FRONT_DIED, 0);
+	const struct interrupt_facts killed = { .wstatus = SIGKILL,
+		.received = SIGNAL_BIT(SIGKILL),
+		.wait_all = s->policy->wait_all,
+		.kill_all = s->policy->kill_all };
+
+	if (!s->policy->foreground)
+		return;
+	if (s->plan->cause == PLAN_NO_CAUSE)
+		s->plan->sparing =
+		    interrupt_decide(&killed) == INTERRUPT_STOP_WORK;
+	stop(s, PLAN_FRONT_DIED, 0);
 }
 
 /* ------------------------------------------------------------------ */
@@ -633,6 +638,10 @@ advance(struct step *s)
 		if (p->cause == PLAN_NO_CAUSE)
 			s->actions.todo |= PLAN_SAY_TIMEOUT;
 		stop(s, PLAN_TIMEOUT, s->now + s->policy->stop_timeout);
+	}
+	if (p->stage == PLAN_DRAINING && !p->acted && is_due(s, p->until)) {
+		p->acted = true;
+		s->actions.todo |= PLAN_SAY_WAITING;
 	}
 	if (p->stage == PLAN_STOPPING && is_due(s, p->kill_at))
 		begin_killing(s);

@@ -95,8 +95,8 @@ struct plan {
 	int replaced; /* keepers */
 	bool front;   /* it is the front that follows this plan */
 	bool ran;     /* something has relied on the lock */
-	bool spare_daemons;
-	bool acted; /* the stage has done what it does only once */
+	bool sparing; /* only the work is stopped or awaited (interrupt.h) */
+	bool acted;   /* the stage has done what it does only once */
 };
 
 enum plan_event_kind {
@@ -146,7 +146,7 @@ enum plan_action {
 	PLAN_SAY_LOST_AT_END = 1 << 4,
 	PLAN_SAY_TIMEOUT = 1 << 5,
 	PLAN_SAY_LEFT_BEHIND = 1 << 6,
-	PLAN_SAY_STOPPING_REST = 1 << 7,
+	PLAN_SAY_WAITING = 1 << 7,
 	PLAN_SAY_SURVIVORS = 1 << 8,
 	PLAN_SAY_STUCK = 1 << 9, /* with it: they have had time to die */
 	PLAN_SAY_RENEWAL_HANGS = 1 << 10,

@@ -229,15 +229,13 @@ descendants(const struct workload *w)
 {
 	static struct tree ours;	/* too large for a stack */
 
-	/* A process that loses its terminal does not become a daemon. */
-	if (w->spare_daemons && ours.leader == w->pid)
+	/* The judge needs its notes.  Without them the first signal is faster. */
+	if (ours.leader == w->pid && w->judge != NULL &&
+	    (w->sparing || !w->stopping))
 		return &ours;
 	if (!tree_begin(&ours, getpid()))
 		return NULL;
-	if (w->spare_daemons) {
-		ours.leader = w->pid;
-		ours.known[0].home = ours.known[0].session = w->session;
-	}
+	ours.leader = w->pid;
 	return &ours;
 }
 
@@ -274,7 +272,7 @@ reap(struct workload *w)
 	}
 	/* We are a subreaper: without children we have no descendants. */
 	w->empty = (pid == -1 && errno == ECHILD) ||
-	    (w->spare_daemons && only_daemons_left(w));
+	    (w->sparing && w->ended && only_daemons_left(w));
 }
 
 const struct workload_kind command_kind = {

@@ -11,20 +11,13 @@
 #define TAG_BASE (UINT64_C(1) << 62)
 #define PID_BITS 22
 
-static uint64_t
-ticks_now(void)
-{
-	return (uint64_t)(deadline_now() /
-			  (1000 * DEADLINE_MS / sysconf(_SC_CLK_TCK)));
-}
-
 void
 lineage_begin(struct lineage *l, const struct tree_process *root)
 {
 	*l = (struct lineage){
 		.tag = TAG_BASE | (root->started << PID_BITS) % TAG_BASE |
 		       (uint64_t)root->pid,
-		.began = ticks_now(),
+		.began = moment_at(deadline_now(), getpid()),
 		.daemons = UINT64_MAX,
 		.root = *root,
 	};
@@ -58,7 +51,7 @@ lineage_leave(void)
 void
 lineage_walked(struct lineage *l)
 {
-	l->daemons = ticks_now();
+	l->daemons = moment_at(deadline_now(), 0).ticks;
 }
 
 static bool
@@ -97,7 +90,7 @@ is_stranger(const struct lineage *l, const struct tree_process *p)
 static bool
 is_orphan(const struct lineage *l, const struct tree_process *p)
 {
-	return p->started >= l->began && !is_related(l, p->parent) &&
+	return p->started >= l->began.ticks && !is_related(l, p->parent) &&
 	       (p->session == l->root.session || p->started >= l->daemons) &&
 	       !is_stranger(l, p);
 }

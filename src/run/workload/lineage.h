@@ -19,12 +19,14 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "run/workload/moment.h"
 #include "run/workload/tree.h"
 
 struct lineage {
-	uint64_t tag;	  /* 0: there is none */
-	uint64_t began;	  /* in clock ticks, as tree_process.started */
-	uint64_t daemons; /* a daemon that started before then is left out */
+	uint64_t tag;	     /* 0: there is none */
+	struct moment began; /* when the lock was acquired */
+	uint64_t
+	    daemons; /* a daemon that started before this tick is left out */
 	struct tree_process root;
 };
 

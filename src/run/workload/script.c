@@ -58,9 +58,28 @@ script_find(struct workload *w, pid_t pid, bool signalled, struct failure *f)
 	return 0;
 }
 
+/*
+ * A subshell that asks for the lock is older than it, and still does the work.
+ * Returns whether PID is the script, or descends from it.
+ */
+static bool
+add_callers(struct workload *w, pid_t pid)
+{
+	struct tree_process p;
+
+	if (pid == w->pid)
+		return true;
+	if (pid <= 0 || !tree_identify(pid, &p) || !add_callers(w, p.parent))
+		return false;
+	p.has_lock = true;
+	tree_add(w->known, &p);
+	return true;
+}
+
 void
 script_tag(struct workload *w)
 {
+	add_callers(w, getppid());
 	lineage_begin(&w->lineage, &w->observer.process);
 	if (tree_lives(&w->observer.process))
 		lineage_tag(&w->lineage, w->pid);
@@ -83,14 +102,11 @@ script_told(int link)
 }
 
 /* This reads all of /proc, so a mere count does it only if it has to. */
-static int
+static void
 search(struct workload *w, int signal, tree_found *found, void *arg)
 {
-	size_t before = w->known->count;
-
-	if (signal != 0 || before == 1 || w->spare_daemons)
+	if (signal != 0 || w->known->count == 1 || w->sparing)
 		workload_find_orphans(w, w->known, signal, found, arg);
-	return (int)(w->known->count - before);
 }
 
 static void

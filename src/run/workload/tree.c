@@ -141,6 +141,12 @@ tree_parent(struct tree *t, const struct tree_process *p)
 	return p->parent > 0 ? find(t, p->parent, NULL) : NULL;
 }
 
+struct tree_process *
+tree_session_leader(struct tree *t, const struct tree_process *p)
+{
+	return p->session > 0 ? find(t, p->session, NULL) : NULL;
+}
+
 bool
 tree_is_daemon(const struct tree_process *p)
 {
@@ -251,7 +257,11 @@ add_children(struct tree *t, pid_t parent, pid_t thread)
 		return;
 	}
 	while ((pid = strtol(p, &end, 10)) > 0) {
-		consider(t, (pid_t)pid, true);
+		const struct tree_process *known = find(t, (pid_t)pid, NULL);
+
+		/* The walk has just looked at all but the root. */
+		if (known == NULL || known == t->known)
+			consider(t, (pid_t)pid, true);
 		p = end;
 	}
 }
@@ -394,7 +404,7 @@ tree_forget_daemons(struct tree *t)
 	for (size_t i = 1; i < t->count; i++) {
 		const struct tree_process *up = tree_parent(t, &t->known[i]);
 
-		if (tree_is_daemon(&t->known[i]) && t->known[i].role == 0 &&
+		if (tree_is_daemon(&t->known[i]) && t->known[i].spared &&
 		    (up == NULL || up->parent == forgotten))
 			t->known[i].parent = forgotten;
 	}

@@ -8,6 +8,8 @@
  * A walk also tells daemons from the job proper.  A daemon has left the job's
  * session and has no terminal; its descendants are daemons, too.  A session
  * with a terminal, as sudo(8) and script(1) start one, is still the job's.
+ * This decides what a script or a descriptor takes with it when the lock is
+ * lost.  An interruption has its own rule (supervise/interrupt.h).
  *
  * Steps of use: tree_reserve(), in time; tree_begin(); tree_walk(), then
  * tree_lives() of each that was found, just before it is signalled.
@@ -32,6 +34,14 @@ struct tree_process {
 	char role;	  /* for the tree's user; 0 at first */
 	pid_t parent, session;
 	pid_t home;	  /* the session in which it is no daemon; -1: none */
+	/* For the workload's judge (workload.h); 0 at first: */
+	bool has_lock;	  /* it has asked for the lock, or has its descriptor */
+	bool signalled;	  /* it was told to stop */
+	/* Set by that judge: */
+	bool judged;
+	bool step;	  /* the job was seen to wait for it */
+	bool spared;	  /* an interruption leaves it alone */
+	unsigned char tie;
 };
 
 struct tree {
@@ -94,10 +104,13 @@ void tree_graft(struct tree *t, const struct tree_process *p,
 
 /* As of the last walk: P's parent if that is in T, else NULL. */
 struct tree_process *tree_parent(struct tree *t, const struct tree_process *p);
+/* The same for the leader of P's session. */
+struct tree_process *tree_session_leader(struct tree *t,
+    const struct tree_process *p);
 bool tree_is_daemon(const struct tree_process *p);
 /* Give P its parent's home, unless it is at home already. */
 void tree_inherit(struct tree *t, struct tree_process *p);
-/* Forget the daemons whose parents are not in T, unless they have a role. */
+/* Forget the daemons whose parents are not in T, if they are spared. */
 void tree_forget_daemons(struct tree *t);
 
 /* Whether it is that very process still, and alive. */

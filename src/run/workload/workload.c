@@ -33,8 +33,9 @@ prepare_record(const struct workload *w, pid_t pid, int signal)
 	struct workload_name *entry;
 	ssize_t len;
 
-	if (r == NULL || r->count == WORKLOAD_STOPPED_MAX || signal == 0 ||
-	    signal == SIGSTOP || signal == SIGCONT)
+	if (r == NULL || r->count == WORKLOAD_STOPPED_MAX ||
+	    (signal == 0 && !w->listing) || signal == SIGSTOP ||
+	    signal == SIGCONT)
 		return false;
 	for (entry = r->all; entry < r->all + r->count; entry++)
 		if (entry->pid == pid)
@@ -89,12 +90,24 @@ struct round {
 	struct workload *work;
 	int signal;
 	bool reached;	/* the command, or the script, has got it */
+	struct tree *tree;
+	int count;	/* of those that were to get it */
 };
 
-static bool
-is_spared(const struct workload *w, const struct tree_process *p)
+bool
+workload_includes(struct workload *w, struct tree *t, struct tree_process *p,
+    int signal)
 {
-	return w->spare_daemons && tree_is_daemon(p);
+	if (w->judge != NULL && (w->sparing || !w->stopping)) {
+		int64_t began = deadline_now();
+
+		w->judge(w->judge_arg, t, p);
+		w->judging += deadline_now() - began;
+	}
+	if (w->sparing && p->spared)
+		return false;
+	p->signalled |= w->sparing && signal != 0 && signal != SIGCONT;
+	return true;
 }
 
 /* A tree_found. */
@@ -102,11 +115,14 @@ static void
 deliver(void *arg, const struct tree_process *p)
 {
 	struct round *r = arg;
+	/* search() has the processes of any other tree judged. */
+	struct tree_process *own = tree_find(r->tree, p);
 	bool new;
 	int error;
 
-	if (is_spared(r->work, p))
+	if (own != NULL && !workload_includes(r->work, r->tree, own, r->signal))
 		return;
+	r->count++;
 	r->reached |= p->pid == r->work->pid;
 	new = prepare_record(r->work, p->pid, r->signal);
 	if (r->signal == 0)
@@ -114,7 +130,7 @@ deliver(void *arg, const struct tree_process *p)
 	else
 		error = signal_checked(p, r->signal);
 	r->work->denied += error == EPERM;
-	if (new && error == 0)
+	if (new && (error == 0 || (error == EPERM && r->signal == 0)))
 		r->work->record->count++;
 }
 
@@ -154,7 +170,7 @@ walk(struct tree *t, bool at_once, struct round *r)
 	bool seen = false;
 
 	for (int i = 0; i < WALKS && (!seen || t->incomplete); i++) {
-		r->work->denied = 0;
+		r->work->denied = r->count = 0;
 		seen = at_once ? tree_walk(t, deliver, r)
 			       : workload_walk(r->work, t, r->signal);
 	}
@@ -171,12 +187,11 @@ workload_signal_all(struct workload *w, int signal)
 	 */
 	bool at_once = signal == SIGSTOP ||
 	    (signal == SIGKILL && w->kind->adopted);
-	struct round r = { w, signal, false };
+	struct round r = { .work = w, .signal = signal };
 	struct tree *t;
-	int left = 0;
 
 	tree_spend();
-	t = w->kind->adopted ? w->kind->tree(w) : w->known;
+	r.tree = t = w->kind->adopted ? w->kind->tree(w) : w->known;
 	w->unseen = t == NULL || !walk(t, at_once, &r);
 	if (w->unseen) {	/* PID can be reached, and nobody else */
 		workload_signal(w, signal);
@@ -185,32 +200,44 @@ workload_signal_all(struct workload *w, int signal)
 	/* The root is not among those that a walk finds: a script, or we. */
 	if (w->pid != 0 && t->known[0].pid == w->pid && !w->ended) {
 		r.reached = true;
-		left++;
+		r.count++;
 		w->denied += workload_signal(w, signal) == EPERM;
 	}
-	for (size_t i = 1; i < t->count; i++) {
-		left += !is_spared(w, &t->known[i]);
-		if (!at_once)
-			deliver(&r, &t->known[i]);
-	}
+	for (size_t i = 1; !at_once && i < t->count; i++)
+		deliver(&r, &t->known[i]);
 	w->unseen = t->incomplete;
 	if (w->unseen && !r.reached)
 		workload_signal(w, signal);
 	if (w->kind->search != NULL)
-		left += w->kind->search(w, signal, deliver, &r);
+		w->kind->search(w, signal, deliver, &r);
 	if (w->waiter.pid != 0 && signal != 0)
 		signal_checked(&w->waiter, SIGCONT);
 	tree_reserve();		/* for the next walk */
-	return left + (w->unseen ? 1 : 0);
+	return r.count + (w->unseen ? 1 : 0);
 }
 
 void
-workload_begin_stop(struct workload *w, bool spare_daemons)
+workload_list(struct workload *w, struct workload_stopped *dst, int64_t until)
+{
+	struct workload_stopped *stopped = w->record;
+
+	dst->count = dst->logged = 0;
+	w->record = dst;
+	w->listing = true;
+	w->search_until = until;
+	workload_signal_all(w, 0);
+	w->search_until = 0;
+	w->listing = false;
+	w->record = stopped;
+}
+
+void
+workload_begin_stop(struct workload *w, bool sparing)
 {
 	if (!w->kind->adopted && !w->stopping && tree_runs(&w->observer.process))
 		lineage_walked(&w->lineage);
 	w->stopping = true;
-	w->spare_daemons = spare_daemons;
+	w->sparing = sparing;
 }
 
 void
@@ -240,6 +267,7 @@ workload_kill(struct workload *w, int64_t until)
 	int left = 0;
 
 	w->search_until = 0;
+	w->killing = true;
 	if (!w->kind->adopted)
 		freeze(w, until);
 	for (int walks = 0; walks < 2 && left == 0; walks++) {
@@ -259,8 +287,8 @@ workload_kill(struct workload *w, int64_t until)
 #define APART_MOST_UNADOPTED (200 * DEADLINE_MS)
 /* Surveys take at most this fraction of a processor. */
 #define SHARE 50
-/* In the tree "known": its parent was seen to wait for it. */
-#define ROLE_STEP 1
+/* A young job is surveyed this often in the time that it has run so far. */
+#define PER_AGE 8
 
 /* Unlike the time that passes, this does not grow on a busy host. */
 static int64_t
@@ -276,45 +304,53 @@ processor_time(void)
 static void
 observe(struct workload *w)
 {
-	struct tree_process *step;
 	bool runs;
 
 	workload_signal_all(w, 0);
 	if (w->kind->adopted || w->stopping)
 		return;
-	/* An orphaned step in its own session looks like a daemon. */
 	runs = observer_sample(&w->observer);
-	for (size_t i = 0; i < OBSERVER_STEPS; i++)
-		if ((step = tree_find(w->known, &w->observer.steps[i])) != NULL)
-			step->role = ROLE_STEP;
 	if (runs || w->holders != NULL)
 		tree_forget_daemons(w->known);
 	if (runs)
 		lineage_walked(&w->lineage);
 }
 
-/* Surveys come more often while the job is young, and when TERM comes near. */
-void
-workload_survey(struct workload *w, struct workload_survey *s,
-    struct deadline_cell *lease)
+/* Returns the longest pause before the next rehearsal: TERM may be near. */
+static int64_t
+rehearse(struct workload *w, int64_t due, struct deadline_cell *lease)
 {
-	int64_t woken = deadline_now(), used = processor_time();
-	int64_t now, left, apart, soon;
+	int64_t woken = deadline_now(), now, left;
 
 	/* A search is costly: rehearse it only if a renewal is overdue. */
 	w->search_until =
 	    woken < deadline_cell_renew_at(lease) + lease->terms.io
 		? 0
 		: deadline_cell_term_at(lease);
+	w->judging = 0;	/* no process is judged when the lock is lost */
 	observe(w);
 	now = deadline_now();
-	used = SHARE * (processor_time() - used);
-	deadline_cell_rehearsed(lease, woken - s->at, now - woken);
+	deadline_cell_rehearsed(lease, woken - due, now - woken - w->judging);
 	left = deadline_cell_term_at(lease) - now;
-	soon = left / 4 > now - s->at + APART_LEAST ? left / 2
-	       : left > APART_LEAST		    ? left
-						    : APART_LEAST;
-	apart = deadline_min(now - s->began,
+	return left / 4 > now - due + APART_LEAST ? left / 2
+	       : left > APART_LEAST		  ? left
+						  : APART_LEAST;
+}
+
+/* Surveys come more often while the job is young. */
+void
+workload_survey(struct workload *w, struct workload_survey *s,
+    struct deadline_cell *lease)
+{
+	int64_t used = processor_time(), soon = DEADLINE_NEVER, now, apart;
+
+	if (lease != NULL)
+		soon = rehearse(w, s->at, lease);
+	else
+		observe(w);
+	now = deadline_now();
+	used = SHARE * (processor_time() - used);
+	apart = deadline_min(APART_LEAST + (now - s->began) / PER_AGE,
 	    w->kind->adopted ? APART_MOST : APART_MOST_UNADOPTED);
 	s->at = now + deadline_min(soon, apart > used ? apart : used);
 }

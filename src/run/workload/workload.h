@@ -34,11 +34,10 @@ struct workload_kind {
 	/* If adopted: who is known to belong to it.  NULL: /proc fails. */
 	struct tree *(*tree)(const struct workload *w);
 	/*
-	 * Call FOUND for the processes outside that tree that are to get SIGNAL,
-	 * and return how many there are.  Sets "unseen" if some are hidden.  May
-	 * be NULL.
+	 * Call FOUND for the processes outside that tree that are to get SIGNAL.
+	 * Sets "unseen" if some are hidden.  May be NULL.
 	 */
-	int (*search)(struct workload *w, int signal, tree_found *found,
+	void (*search)(struct workload *w, int signal, tree_found *found,
 	    void *arg);
 	/* The lock is lost; called before any signal is sent.  May be NULL. */
 	void (*lost)(struct workload *w);
@@ -46,7 +45,10 @@ struct workload_kind {
 	void (*reap)(struct workload *w);
 };
 
-/* A record of the processes that netflock has stopped in the background. */
+/* Sets the last members of P, which is in T. */
+typedef void workload_judge(void *arg, struct tree *t, struct tree_process *p);
+
+/* A record of the processes that netflock has stopped, or waits for. */
 #define WORKLOAD_STOPPED_MAX 1024
 struct workload_stopped {
 	size_t count;
@@ -69,7 +71,12 @@ struct workload {
 	struct lineage lineage;	  /* ditto: finds its orphans */
 	pid_t session;	/* of a command, when it started */
 	bool stopping;	/* all that is left of it is stopped, or waited for ... */
-	bool spare_daemons; /* ... except daemons (tree.h) */
+	bool sparing;	/* ... except what the judge spares */
+	bool killing;	/* KILL has been sent */
+	workload_judge *judge; /* NULL in the front, which spares nothing */
+	void *judge_arg;
+	int64_t judging; /* the time that it has taken in this survey */
+	int input;	/* from traits_keep_input() */
 	struct holders *holders; /* of a descriptor; else NULL */
 	/* flock, waiting for its command: it is continued, but not stopped. */
 	struct tree_process waiter;
@@ -82,6 +89,7 @@ struct workload {
 	int denied;	/* in the last walk: we may not signal so many of them */
 	bool unseen;	/* in the last walk: /proc did not show all of them */
 	struct workload_stopped *record; /* NULL: none is kept */
+	bool listing;	/* it also gets the processes that are only counted */
 };
 
 /* When it has ended: its main process's status, as from observer_status(). */
@@ -96,8 +104,8 @@ int workload_signal(const struct workload *w, int signal);
  */
 int workload_signal_all(struct workload *w, int signal);
 
-/* Set "stopping" and "spare_daemons"; call this before the first signal. */
-void workload_begin_stop(struct workload *w, bool spare_daemons);
+/* Set "stopping" and "sparing"; call this before the first signal. */
+void workload_begin_stop(struct workload *w, bool sparing);
 /* Send SIGNAL to all, and continue them.  A search ends at KILL_AT. */
 void workload_terminate(struct workload *w, int signal, int64_t kill_at);
 /*
@@ -106,6 +114,13 @@ void workload_terminate(struct workload *w, int signal, int64_t kill_at);
  * the tag.  A child is then listed or tagged, even if its parent dies next.
  */
 bool workload_walk(struct workload *w, struct tree *t, int signal);
+
+/* Have P, which is in T, judged.  Returns whether it is to get SIGNAL. */
+bool workload_includes(struct workload *w, struct tree *t,
+    struct tree_process *p, int signal);
+/* Name in DST the processes that keep the lock.  A search ends at UNTIL. */
+void workload_list(struct workload *w, struct workload_stopped *dst,
+    int64_t until);
 
 /* For search(): once the job is being stopped, add its orphans to T. */
 void workload_find_orphans(struct workload *w, struct tree *t, int signal,
@@ -125,7 +140,7 @@ struct workload_survey {
 /*
  * A periodic walk of a running job (design.md: surveys), which sets "denied".
  * It is also a rehearsal of stopping the job, and sets the stop time in LEASE
- * (rules.md: measured stop time).
+ * (rules.md: measured stop time), unless that is NULL.
  */
 void workload_survey(struct workload *w, struct workload_survey *s,
     struct deadline_cell *lease);

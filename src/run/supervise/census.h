@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * The keeper's record of which processes are the job's work.  It collects the
+ * facts for the rule in interrupt.h.  Whether a parent waited for a process can
+ * no longer be seen once that parent is dead, so surveys note it in advance.
+ *
+ * Steps of use: census_begin(), after which the workload has each process
+ * judged; census_sample() before each survey, and at the main process's end;
+ * census_confirm() after each survey.
+ */
+#ifndef CENSUS_H
+#define CENSUS_H
+
+#include "run/supervise/interrupt.h"
+#include "run/workload/moment.h"
+#include "run/workload/tree.h"
+
+#define CENSUS_SESSIONS 256
+
+struct loop;
+
+struct census {
+	const struct loop *loop;
+	struct interrupt_job job;
+	struct tree_process main;
+	bool main_is_nohup;
+	/* The start of this survey, and of the last one that no signal
+	 * disturbed. */
+	int64_t sampled, surveyed;
+	bool step_traps;	   /* as in "job", but found by this survey */
+	int64_t signalled;	   /* when a stop signal came; 0: not known */
+	struct moment ending, end; /* see enum interrupt_birth */
+	/* What the children of steps inherit, and so says nothing about them:
+	 */
+	pid_t sessions[CENSUS_SESSIONS]; /* a ring */
+	size_t session_count;
+	struct moment
+	    nohup; /* the start of the first step under nohup; or zeros */
+};
+
+/* C must last as long as L's workload. */
+void census_begin(struct census *c, const struct loop *l);
+void census_sample(struct census *c);
+void census_confirm(struct census *c);
+
+#endif

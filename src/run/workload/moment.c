@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: MIT */
+#include "run/workload/moment.h"
+
+#include <unistd.h>
+
+#include "base/deadline.h"
+#include "run/workload/tree.h"
+
+struct moment
+moment_at(int64_t instant, pid_t newest)
+{
+	int64_t tick = 1000 * DEADLINE_MS / sysconf(_SC_CLK_TCK);
+
+	return (struct moment){ (uint64_t)(instant / tick), newest };
+}
+
+bool
+moment_precedes(struct moment m, const struct tree_process *p)
+{
+	return p->started == 0 || p->started > m.ticks ||
+	       (p->started == m.ticks && p->pid > m.newest);
+}

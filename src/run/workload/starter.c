@@ -1,0 +1,174 @@
+/* SPDX-License-Identifier: MIT */
+#include "run/workload/starter.h"
+
+#include <signal.h>
+#include <unistd.h>
+
+#include "base/proc.h"
+#include "base/signal_names.h"
+#include "run/workload/traits.h"
+
+#define STAGES_MAX 16
+#define KEYBOARD (SIGNAL_BIT(SIGINT) | SIGNAL_BIT(SIGQUIT))
+
+enum placement { UNSURE, FOREGROUND, BACKGROUND };
+
+static bool
+is_interactive_shell(const struct traits *t)
+{
+	return t->foreground > 0 && t->group == t->pid &&
+	       (t->ignored & SIGNAL_BIT(SIGTSTP)) != 0;
+}
+
+/*
+ * For "&", POSIX has a script's shell ignore INT and QUIT, and open /dev/null
+ * as the input.  Neither suffices alone: the program may install handlers, and
+ * the shell's own caller may have ignored the signals.
+ */
+static enum placement
+placement_of(const struct traits *parent, const struct traits *child)
+{
+	uint64_t changed = (child->ignored | child->caught) & KEYBOARD;
+	enum traits_input input;
+
+	if (is_interactive_shell(parent))
+		return child->group == parent->foreground ? FOREGROUND
+							  : BACKGROUND;
+	input = traits_input(child->pid, parent->pid, STDIN_FILENO);
+	if (changed == 0) /* bash restores the signals in "(step) &" */
+		return input == TRAITS_NULL_READ ? UNSURE : FOREGROUND;
+	if (input == TRAITS_NULL_READ)
+		return BACKGROUND;
+	/* In "a & b &", bash opens /dev/null only for the first. */
+	if ((changed & SIGNAL_BIT(SIGQUIT)) == 0 ||
+	    (input == TRAITS_INHERITED && !traits_is_bash(parent->pid)))
+		return FOREGROUND;
+	if ((parent->ignored & SIGNAL_BIT(SIGINT)) != 0)
+		return UNSURE;
+	if ((child->ignored & KEYBOARD) == KEYBOARD)
+		return BACKGROUND;
+	/* bash itself always ignores QUIT.  A subshell has neither sign. */
+	return traits_is_bash(child->pid) && !child->forked ? FOREGROUND
+							    : UNSURE;
+}
+
+/* PARENT is not seen to wait for CHILD.  bash would, except for a pipeline. */
+static bool
+is_background(const struct traits *parent, const struct traits *child)
+{
+	enum placement placement = placement_of(parent, child);
+
+	return placement == BACKGROUND ||
+	       (placement == UNSURE && traits_is_bash(parent->pid) &&
+		   (proc_pipe(child->pid, STDOUT_FILENO) == 0 ||
+		       !traits_is_redirected(child->pid, parent->pid)));
+}
+
+/* Between fork and exec, a child has yet to get its signals and streams. */
+static bool
+is_starting(const struct traits *t)
+{
+	return t->forked && !t->asleep;
+}
+
+/*
+ * CHILD if it is in the pipeline that PARENT waits for; otherwise the first
+ * stage of that pipeline, or 0.
+ */
+static pid_t
+awaited_by(pid_t parent, pid_t child)
+{
+	pid_t stages[STAGES_MAX];
+	size_t count = proc_awaited_children(parent, stages, STAGES_MAX);
+
+	for (size_t i = 0; i < count; i++)
+		if (stages[i] == child)
+			return child;
+	return count > 0 ? stages[count - 1] : 0;
+}
+
+static bool
+has_no_input(const struct traits *parent, const struct traits *child)
+{
+	return traits_input(child->pid, parent->pid, STDIN_FILENO) >=
+	       TRAITS_NULL;
+}
+
+/* Steps that run side by side, as in "a & b & wait", are started alike. */
+static bool
+are_alike(
+    const struct traits *parent, const struct traits *a, const struct traits *b)
+{
+	return (a->session == a->pid) == (b->session == b->pid) &&
+	       traits_is_nohup(a) == traits_is_nohup(b) &&
+	       traits_is_redirected(a->pid, parent->pid) ==
+		   traits_is_redirected(b->pid, parent->pid);
+}
+
+/* A service has a log of its own, whereas STEP writes where the job does. */
+static bool
+looks_like_service(const struct traits *parent, const struct traits *child,
+    const struct traits *step)
+{
+	bool discards = traits_is_redirected(parent->pid, parent->pid);
+
+	return !are_alike(parent, child, step) &&
+	       traits_is_redirected(child->pid, parent->pid) &&
+	       (discards || !traits_is_redirected(step->pid, parent->pid));
+}
+
+/* Whether PARENT, which waits, has left CHILD for its younger child STEP. */
+static bool
+has_gone_on(const struct traits *parent, const struct traits *child,
+    const struct traits *step)
+{
+	enum placement placement = placement_of(parent, step);
+
+	if (placement == BACKGROUND)
+		return false;
+	if (placement == UNSURE && !looks_like_service(parent, child, step))
+		return false;
+	return is_background(parent, child) ||
+	       (has_no_input(parent, child) && !has_no_input(parent, step));
+}
+
+static enum starter_state
+observe_waiting(const struct traits *parent, const struct traits *child)
+{
+	pid_t pid = awaited_by(parent->pid, child->pid);
+	struct traits step;
+
+	if (pid != child->pid) {
+		if (pid == 0 || !traits_read(pid, &step) || is_starting(&step))
+			return STARTER_UNCLEAR;
+		if (has_gone_on(parent, child, &step))
+			return STARTER_WENT_ON;
+		if (!are_alike(parent, child, &step))
+			return STARTER_UNCLEAR;
+	}
+	/* Between two steps, a background process is the youngest child. */
+	return awaited_by(parent->pid, child->pid) == pid ? STARTER_WAITS
+							  : STARTER_UNCLEAR;
+}
+
+enum starter_state
+starter_observe(pid_t parent, const struct traits *child)
+{
+	enum proc_sleep sleep = proc_sleep_of(parent);
+	struct traits starter;
+
+	if (!traits_read(parent, &starter))
+		return STARTER_UNCLEAR;
+	if (sleep == PROC_AWAITS_CHILD)
+		return observe_waiting(&starter, child);
+	/* An event loop or a poll can wait for a child, too. */
+	if (!is_background(&starter, child) ||
+	    traits_is_captured(child->pid, parent))
+		return STARTER_UNCLEAR;
+	if (!starter.asleep)
+		return proc_stat(parent, PROC_STATE) == 'R' &&
+			       proc_stat(parent, PROC_THREADS) == 1
+			   ? STARTER_RUNS
+			   : STARTER_UNCLEAR;
+	return sleep == PROC_AWAITS_OTHER ? STARTER_WENT_ON : STARTER_UNCLEAR;
+}

@@ -220,6 +220,25 @@ assert_logged_once() { assert_equal "$(grep -cE "^<12>.*$1" "$LOG")" 1 "lines li
 	logger_end
 }
 
+@test "it logs which processes keep the lock after the script's end" {
+	local why script
+	logger_start
+	while IFS='|' read -r why script; do
+		start_job "$script"'; eval "$job"'
+		wait_for_survey
+		kill "$SCRIPT"
+		finish
+		wait_for_line "$LOG" "$why; keeping the lock for $WORKER \(sleep\)$"
+		kill -KILL "$WORKER"
+		wait_until no_keeper
+		assert_logged_once "$why"
+	done <<-'EOF'
+		seems to have been interrupted|"$NETFLOCK" acquire --pid $$ "$lock" >/dev/null; trap "exit 143" TERM
+		its descriptor is still open|exec 9>file; "$NETFLOCK" 9
+	EOF
+	logger_end
+}
+
 @test "--syslog on a terminal: there as well" {
 	logger_start
 	ASAN_OPTIONS="$ASAN_OPTIONS:verify_asan_link_order=0" LD_PRELOAD=$TOOLS/logshim.so pty "expect:$(answer cannot-run)" -- "$NETFLOCK" --syslog "$lock" -- "$BATS_TEST_TMPDIR/nothing" || :

@@ -24,6 +24,12 @@
 bats_require_minimum_version 1.8.0 # tags
 
 HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+# LD_PRELOAD cannot name a path with a space, so such a tree is used through a link.
+if [[ $HERE == *' '* ]]; then
+	[ -L "$BATS_RUN_TMPDIR/tree" ] || ln -s "$HERE" "$BATS_RUN_TMPDIR/tree"
+	NETFLOCK=${NETFLOCK:+${NETFLOCK/#"$HERE"/$BATS_RUN_TMPDIR/tree}}
+	HERE=$BATS_RUN_TMPDIR/tree
+fi
 umask 022 # the modes of files that tests write must not depend on the caller
 export LC_ALL=C.UTF-8 # for $EPOCHREALTIME's point
 export NETFLOCK=${NETFLOCK:-$HERE/build/netflock}

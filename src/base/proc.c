@@ -247,7 +247,7 @@ proc_sleep_of(pid_t pid)
 size_t
 proc_awaited_children(pid_t pid, pid_t *dst, size_t size)
 {
-	char text[4096];
+	static char text[65536]; /* more than some stacks have */
 	size_t len, count = 0;
 
 	if (proc_sleep_of(pid) != PROC_AWAITS_CHILD)

@@ -61,7 +61,7 @@ assert_survivors() {
 }
 
 @test "a daemon lives if its starter went on or exited without it" {
-	for shell in dash bash; do
+	for shell in dash bash zsh; do
 		start $shell 'setsid -f idle a; setsid idle b & setsid server c & nohup idle d >log 2>&1 & (nohup idle e &)
 			setsid sh -c "idle f &"; python3 -c "import subprocess as s; s.Popen([\"idle\", \"g\"], start_new_session=True)"
 			idle worker & (idle orphan &); idle step | cat'
@@ -93,6 +93,7 @@ assert_survivors() {
 		bash setsid idle a & true; (cd .; exec idle b) & wait
 		bash setsid server a >log 2>&1 & setsid server b >log 2>&1 & wait
 		bash setsid server a & server b & wait
+		zsh setsid idle a >log 2>&1 & setsid server b >log 2>&1 & wait
 		dash printf 'a\nb\n' | xargs -P2 -n1 setsid server
 		dash idle a & python3 -c 'import subprocess as s; s.run(["server", "b"], start_new_session=True, stdin=s.DEVNULL, stdout=s.DEVNULL, timeout=600)'
 	EOF

@@ -155,6 +155,16 @@ assert_survivors() {
 	assert_free
 }
 
+# bats test_tags=long
+@test "none of a thousand parallel steps in their own sessions is taken for a daemon" {
+	background "$NETFLOCK" "$lock" -c 'for _ in $(seq 1000); do setsid sleep 600 & echo $! >>steps; done; echo up; wait'
+	wait_for_line "$OUT" up
+	kill "$PID"
+	finish
+	assert_status 143
+	assert_equal "$(ps -o pid= -p "$(paste -sd, steps)")" "" survivors
+}
+
 @test "kill -9 of netflock leaves daemons, unless --kill-all or --wait-all makes them part of the job" {
 	local survivors
 	while read -r CASE survivors; do

@@ -39,27 +39,28 @@ placement_of(const struct traits *parent, const struct traits *child)
 		return input == TRAITS_NULL_READ ? UNSURE : FOREGROUND;
 	if (input == TRAITS_NULL_READ)
 		return BACKGROUND;
-	/* In "a & b &", bash opens /dev/null only for the first. */
+	/* zsh leaves the input alone, and so does bash for b in "a & b &". */
 	if ((changed & SIGNAL_BIT(SIGQUIT)) == 0 ||
-	    (input == TRAITS_INHERITED && !traits_is_bash(parent->pid)))
+	    (input == TRAITS_INHERITED && !traits_is_bash_or_zsh(parent->pid)))
 		return FOREGROUND;
 	if ((parent->ignored & SIGNAL_BIT(SIGINT)) != 0)
 		return UNSURE;
 	if ((child->ignored & KEYBOARD) == KEYBOARD)
 		return BACKGROUND;
-	/* bash itself always ignores QUIT.  A subshell has neither sign. */
-	return traits_is_bash(child->pid) && !child->forked ? FOREGROUND
-							    : UNSURE;
+	/* These shells always ignore QUIT.  A subshell has neither sign. */
+	return traits_is_bash_or_zsh(child->pid) && !child->forked ? FOREGROUND
+								   : UNSURE;
 }
 
-/* PARENT is not seen to wait for CHILD.  bash would, except for a pipeline. */
+/* PARENT is not seen to wait for CHILD.  A shell would, except for a pipeline.
+ */
 static bool
 is_background(const struct traits *parent, const struct traits *child)
 {
 	enum placement placement = placement_of(parent, child);
 
 	return placement == BACKGROUND ||
-	       (placement == UNSURE && traits_is_bash(parent->pid) &&
+	       (placement == UNSURE && traits_is_bash_or_zsh(parent->pid) &&
 		   (proc_pipe(child->pid, STDOUT_FILENO) == 0 ||
 		       !traits_is_redirected(child->pid, parent->pid)));
 }
@@ -151,6 +152,15 @@ observe_waiting(const struct traits *parent, const struct traits *child)
 							  : STARTER_UNCLEAR;
 }
 
+/* A shell, which handles SIGCHLD, may be busy starting steps to wait for. */
+static bool
+is_computing(const struct traits *t)
+{
+	return (t->caught & SIGNAL_BIT(SIGCHLD)) == 0 &&
+	       proc_stat(t->pid, PROC_STATE) == 'R' &&
+	       proc_stat(t->pid, PROC_THREADS) == 1;
+}
+
 enum starter_state
 starter_observe(pid_t parent, const struct traits *child)
 {
@@ -166,9 +176,6 @@ starter_observe(pid_t parent, const struct traits *child)
 	    traits_is_captured(child->pid, parent))
 		return STARTER_UNCLEAR;
 	if (!starter.asleep)
-		return proc_stat(parent, PROC_STATE) == 'R' &&
-			       proc_stat(parent, PROC_THREADS) == 1
-			   ? STARTER_RUNS
-			   : STARTER_UNCLEAR;
+		return is_computing(&starter) ? STARTER_RUNS : STARTER_UNCLEAR;
 	return sleep == PROC_AWAITS_OTHER ? STARTER_WENT_ON : STARTER_UNCLEAR;
 }

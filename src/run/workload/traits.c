@@ -59,14 +59,15 @@ traits_is_nohup(const struct traits *t)
 }
 
 bool
-traits_is_bash(pid_t pid)
+traits_is_bash_or_zsh(pid_t pid)
 {
 	char path[TARGET_SIZE];
 	const char *name;
 
 	proc_link(PROC_PATH("%d/exe", pid), path, sizeof(path));
 	name = strrchr(path, '/');
-	return name != NULL && strncmp(name, "/bash", strlen("/bash")) == 0;
+	return name != NULL && (strncmp(name, "/bash", strlen("/bash")) == 0 ||
+				   strncmp(name, "/zsh", strlen("/zsh")) == 0);
 }
 
 int

@@ -31,7 +31,7 @@ enum traits_input {
 bool traits_read(pid_t pid, struct traits *t);
 /* Whether T was started by nohup(1), or descends from such a process. */
 bool traits_is_nohup(const struct traits *t);
-bool traits_is_bash(pid_t pid);
+bool traits_is_bash_or_zsh(pid_t pid);
 
 /*
  * A copy of our standard input to compare orphans with, if that is /dev/null.

@@ -125,16 +125,20 @@ is_step_session(const struct census *c, pid_t session)
 	return false;
 }
 
-/* A session with a terminal, as sudo(8) and script(1) start one, is the job's.
- */
 static bool
-has_left_session(const struct census *c, const struct tree_process *p)
+is_job_session(const struct census *c, pid_t session)
 {
 	const struct workload *w = c->loop->job.work;
 
-	return p->session !=
-		   (w->kind->adopted ? w->session : c->main.session) &&
-	       p->session != c->main.pid && !p->terminal &&
+	return session == c->main.pid ||
+	       session == (w->kind->adopted ? w->session : c->main.session);
+}
+
+/* A session with a terminal, as sudo(8) starts one, is still the job's. */
+static bool
+has_left_session(const struct census *c, const struct tree_process *p)
+{
+	return !is_job_session(c, p->session) && !p->terminal &&
 	       (p->session == p->pid || !is_step_session(c, p->session));
 }
 
@@ -216,7 +220,8 @@ judge(void *arg, struct tree *t, struct tree_process *p)
 	struct census *c = arg;
 	const struct workload *w = c->loop->job.work;
 	const struct tree_process *parent = tree_parent(t, p);
-	const struct tree_process *leader = tree_session_leader(t, p);
+	const struct tree_process *leader =
+	    is_job_session(c, p->session) ? NULL : tree_session_leader(t, p);
 	struct interrupt_process facts = { .tie = p->tie,
 		.essential = p->pid == c->main.pid || p->pid == t->leader,
 		.older = !p->has_lock && !moment_precedes(w->lineage.began, p),

@@ -90,7 +90,8 @@ is_stranger(const struct lineage *l, const struct tree_process *p)
 static bool
 is_orphan(const struct lineage *l, const struct tree_process *p)
 {
-	return p->started >= l->began.ticks && !is_related(l, p->parent) &&
+	return p->started != 0 && moment_precedes(l->began, p) &&
+	       !is_related(l, p->parent) &&
 	       (p->session == l->root.session || p->started >= l->daemons) &&
 	       !is_stranger(l, p);
 }

@@ -52,8 +52,7 @@ placement_of(const struct traits *parent, const struct traits *child)
 								   : UNSURE;
 }
 
-/* PARENT is not seen to wait for CHILD.  A shell would, except for a pipeline.
- */
+/* A child that a shell does not wait for is in a pipeline, or had an "&". */
 static bool
 is_background(const struct traits *parent, const struct traits *child)
 {

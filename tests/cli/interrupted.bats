@@ -310,6 +310,19 @@ start_steps_and_die() {
 	done
 }
 
+@test "a killed script's step is stopped even if it closes the descriptor only afterwards" {
+	background "${UNREAPED[@]}" sh -c 'exec 8<>go 9>file; "$NETFLOCK" --name "$lock" 9 || exit; echo $$ >shell
+		(read -r _ <&8; exec sleep 600 9>&-) & echo $! >worker; wait'
+	wait_until test -s worker
+	wait_for_survey
+	kill -KILL "$(<shell)"
+	wait_until process_gone "$(<shell)"
+	continue_with close
+	wait_until assert_free
+	process_gone "$(<worker)"
+	kill "$PID"
+}
+
 @test "the link names what it stops before it exits" {
 	ln -s "$NETFLOCK" flock
 	lock=$(realpath .)/file

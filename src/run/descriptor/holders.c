@@ -137,8 +137,13 @@ classify(struct workload *w, struct tree_process *p, int signal)
 	p->has_lock = holder;
 	tree_inherit(likely, p);
 	included = workload_includes(w, likely, p, signal);
-	/* A step is in the job even if it has a session of its own. */
-	if (p->home != -1 && (p->step || w->sparing) && !p->spared)
+	/*
+	 * A step is in the job even if it has a session of its own.  After an
+	 * interruption the judge alone decides: any child is a holder until
+	 * exec.
+	 */
+	if (!p->spared && ((w->sparing && !w->holders->main_left) ||
+			      (p->home != -1 && (p->step || w->sparing))))
 		p->home = p->session;
 	if (!is_other(w, p))
 		return false;

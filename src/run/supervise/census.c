@@ -67,7 +67,8 @@ update_job(struct census *c)
 	if (!c->job.running && c->job.wstatus == -1 &&
 	    (w->kind->adopted || !tree_lives(&c->main)))
 		c->job.wstatus = workload_main_status(w);
-	/* If a fatal signal has not ended it, that was sent to netflock alone.
+	/*
+	 * If a fatal signal has not ended it, that was sent to netflock alone.
 	 */
 	c->signalled = c->job.running && (requests & c->job.handled) == 0
 			   ? 0
@@ -158,7 +159,8 @@ note_step(struct census *c, const struct tree_process *p, bool nohup)
 		c->nohup = (struct moment){ p->started, p->pid };
 }
 
-/* PARENT is NULL if it is not in the job.  A nested keeper adopts orphans, too.
+/*
+ * PARENT is NULL if it is not in the job.  A nested keeper adopts orphans, too.
  */
 static bool
 is_orphan(const struct tree_process *p, const struct tree_process *parent)

@@ -30,7 +30,8 @@ struct census {
 	bool step_traps;	   /* as in "job", but found by this survey */
 	int64_t signalled;	   /* when a stop signal came; 0: not known */
 	struct moment ending, end; /* see enum interrupt_birth */
-	/* What the children of steps inherit, and so says nothing about them:
+	/*
+	 * What the children of steps inherit, and so says nothing about them:
 	 */
 	pid_t sessions[CENSUS_SESSIONS]; /* a ring */
 	size_t session_count;

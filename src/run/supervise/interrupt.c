@@ -78,7 +78,8 @@ interrupt_decide(const struct interrupt_facts *facts)
 static bool
 may_have_run_handler(const struct interrupt_job *job)
 {
-	/* Shells catch INT even without a trap; an EXIT trap catches TERM too.
+	/*
+	 * Shells catch INT even without a trap; an EXIT trap catches TERM too.
 	 */
 	uint64_t needed = SIGNAL_BIT(SIGTERM);
 
@@ -91,7 +92,8 @@ may_have_run_handler(const struct interrupt_job *job)
 	return (job->handled & needed) == needed;
 }
 
-/* Whether P has done what daemon(3) does.  A step gets its session before exec.
+/*
+ * Whether P has done what daemon(3) does.  A step gets its session before exec.
  */
 static bool
 has_daemonized(const struct interrupt_process *p)
@@ -174,7 +176,8 @@ interrupt_tie(
 	return was_left(job, p) ? INTERRUPT_DETACHED : p->tie;
 }
 
-/* "service 9>&- &" gives up the lock, and a mere exit status cannot undo that.
+/*
+ * "service 9>&- &" gives up the lock, and a mere exit status cannot undo that.
  */
 static bool
 has_declined_lock(

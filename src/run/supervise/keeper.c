@@ -199,7 +199,8 @@ survey(struct keeper *k)
 	    l->job.work->kind->noun);
 }
 
-/* flock exits with the answer, so it gets none until the rest has been named.
+/*
+ * flock exits with the answer, so it gets none until the rest has been named.
  */
 static bool
 answers_pings(const struct plan *p)

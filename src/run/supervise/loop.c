@@ -38,7 +38,8 @@ signal_job(struct loop *l, int forwarded)
 	struct workload *w = l->job.work;
 	unsigned todo = l->actions.todo;
 
-	/* For the other causes, the user is told that the command is stopped.
+	/*
+	 * For the other causes, the user is told that the command is stopped.
 	 */
 	if (!l->plan.policy->foreground || l->plan.cause == PLAN_INTERRUPTED ||
 	    l->plan.cause == PLAN_FRONT_DIED)

@@ -13,7 +13,8 @@
 #define TIME_SIZE 24
 #define END_SIZE 40
 #define LINE_SIZE (sizeof(struct page_message) - 1)
-/* The host is searched this long for the holders of a descriptor, to name them.
+/*
+ * The host is searched this long for the holders of a descriptor, to name them.
  */
 #define SEARCH_TIME (50 * DEADLINE_MS)
 

@@ -26,7 +26,8 @@
 /* A writer that outlives the command is given up after this much silence. */
 #define QUIET_TIME (250 * DEADLINE_MS)
 
-/* Any other request asks for the tail, and is the deadline of await_writers().
+/*
+ * Any other request asks for the tail, and is the deadline of await_writers().
  */
 #define REQUEST_FINISH INT64_C(-1)
 

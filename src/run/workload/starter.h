@@ -15,7 +15,8 @@ enum starter_state {
 	STARTER_UNCLEAR,
 	STARTER_WAITS,
 	STARTER_WENT_ON,
-	/* The child is in the background, but the parent may be about to wait.
+	/*
+	 * The child is in the background, but the parent may be about to wait.
 	 */
 	STARTER_RUNS
 };

@@ -100,7 +100,8 @@ is_read_only(pid_t pid, int fd)
 				    O_ACCMODE) == O_RDONLY;
 }
 
-/* Only kcmp(2) tells two openings of /dev/null apart, and seccomp may deny it.
+/*
+ * Only kcmp(2) tells two openings of /dev/null apart, and seccomp may deny it.
  */
 enum traits_input
 traits_input(pid_t pid, pid_t starter, int fd)

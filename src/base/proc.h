@@ -86,8 +86,7 @@ bool proc_hides_fds(pid_t pid);
 enum proc_sleep {
 	PROC_AWAITS_UNKNOWN, /* it runs, or /proc does not tell */
 	PROC_AWAITS_OTHER,
-	PROC_AWAITS_CHILD /* in wait(2), or in sigsuspend(2) as some shells do
-			   */
+	PROC_AWAITS_CHILD /* in wait(2), or for shells in sigsuspend(2) */
 };
 /* What PID sleeps for.  With several threads, that is never just "other". */
 enum proc_sleep proc_sleep_of(pid_t pid);

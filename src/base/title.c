@@ -70,6 +70,12 @@ title_set_relay(void)
 	set("output-relay", 0);
 }
 
+void
+title_set_sentry(void)
+{
+	set("group-signals", 0);
+}
+
 pid_t
 title_of_keeper(pid_t pid)
 {

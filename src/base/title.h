@@ -27,6 +27,8 @@ void title_publish(void);
 void title_set_keeper(pid_t command);
 /* The same for the relay of --keep-output: "output-relay". */
 void title_set_relay(void);
+/* The same for the sentry of the process group: "group-signals". */
+void title_set_sentry(void);
 /* The COMMAND that process PID shows; -1 if it is no keeper. */
 pid_t title_of_keeper(pid_t pid);
 

@@ -87,9 +87,10 @@ def start_lines(bystanders):
                    for name, line in bystanders.items())
 
 
-# A cold backup.  Its trap outlasts a second TERM, which a signal to the group also causes.
-BACKUP = f"""trap 'trap "" TERM HUP; exit 1' TERM HUP
-trap '{start_lines({"restarted": "setsid -f {} </dev/null"})}' EXIT
+# A cold backup.  A second signal would end bash within its trap, before the restart.  It needs the guard
+# against HUP even without netflock, because the terminal's shell and the kernel each send one.
+BACKUP = f"""trap 'trap "" HUP; exit 1' HUP
+trap 'sleep 0.3 && {start_lines({"restarted": "setsid -f {} </dev/null"})}' EXIT
 worker clean progress & wait
 """
 

@@ -2,6 +2,7 @@
 #include "run/supervise/census.h"
 
 #include <signal.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/proc.h"
@@ -52,6 +53,21 @@ note_end(struct census *c)
 	c->job.running = false;
 	c->end = moment_at(now, proc_newest());
 	c->ending = moment_at(late ? c->surveyed : now - HANDLER_TIME, 0);
+}
+
+/* Nothing of ours is in a script's process group, so its status must do. */
+static uint64_t
+group_signals(const struct census *c)
+{
+	const struct page *page = c->loop->job.page;
+	uint64_t from_terminal =
+	    atomic_load(&page->received) & ~atomic_load(&page->forwarded);
+
+	if (c->loop->job.work->kind->adopted)
+		return from_terminal | atomic_load(&page->sentry.received);
+	return c->job.wstatus != -1 && WIFSIGNALED(c->job.wstatus)
+		   ? SIGNAL_BIT(WTERMSIG(c->job.wstatus))
+		   : INTERRUPT_SIGNALS;
 }
 
 static void
@@ -151,11 +167,14 @@ may_inherit_nohup(const struct census *c, const struct tree_process *p)
 }
 
 static void
-note_step(struct census *c, const struct tree_process *p, bool nohup)
+note_step(struct census *c, const struct tree_process *p,
+    const struct interrupt_process *facts)
 {
+	c->has_traps |= p->traps != 0;
+	c->cleaning |= interrupt_is_cleanup(&c->job, facts);
 	if (p->session == p->pid && !is_step_session(c, p->session))
 		c->sessions[c->session_count++ % CENSUS_SESSIONS] = p->session;
-	if (nohup && p->tie != INTERRUPT_BACKGROUND)
+	if (facts->nohup && p->tie != INTERRUPT_BACKGROUND)
 		c->nohup = (struct moment){ p->started, p->pid };
 }
 
@@ -176,8 +195,8 @@ is_orphan(const struct tree_process *p, const struct tree_process *parent)
 
 /* Add the facts that only /proc has. */
 static void
-examine(struct census *c, const struct tree_process *p,
-    struct interrupt_process *facts)
+examine(
+    struct census *c, struct tree_process *p, struct interrupt_process *facts)
 {
 	struct traits t;
 
@@ -191,6 +210,7 @@ examine(struct census *c, const struct tree_process *p,
 	if (!traits_read(p->pid, &t))
 		return;
 	facts->seen = true;
+	p->traps = (uint16_t)interrupt_traps(&t);
 	facts->nohup = !may_inherit_nohup(c, p) && traits_is_nohup(&t);
 	facts->forked = t.forked || p->session != p->pid;
 	facts->ignores_quit = (t.ignored & SIGNAL_BIT(SIGQUIT)) != 0;
@@ -200,8 +220,8 @@ examine(struct census *c, const struct tree_process *p,
 	facts->essential |=
 	    t.forked && p->session == p->pid && title_of_keeper(p->pid) != -1;
 	if (facts->orphan && p->tie != INTERRUPT_DETACHED) {
-		update_job(
-		    c); /* the signal that ended its parent may end the job */
+		/* The signal that ended its parent may have ended the job. */
+		update_job(c);
 	} else if (!facts->orphan && p->tie != INTERRUPT_AWAITED) {
 		facts->starter = starter_observe(p->parent, &t);
 		facts->redirected = traits_is_redirected(p->pid, p->parent);
@@ -229,9 +249,14 @@ judge(void *arg, struct tree *t, struct tree_process *p)
 		.older = !p->has_lock && !moment_precedes(w->lineage.began, p),
 		.inherits = (parent != NULL && parent->spared) ||
 			    (leader != NULL && leader != p && leader->spared),
+		.parent_traps =
+		    parent != NULL && is_job_session(c, parent->session)
+			? parent->traps
+			: 0,
 		.left_session = has_left_session(c, p) };
 
 	c->job.step_traps |= c->step_traps;
+	c->job.group_signals = group_signals(c);
 	c->job.killing = w->killing;
 	c->job.waiting = c->loop->plan.stage == PLAN_DRAINING &&
 			 c->loop->plan.cause == PLAN_NO_CAUSE && !w->abandoned;
@@ -246,7 +271,7 @@ judge(void *arg, struct tree *t, struct tree_process *p)
 	p->spared = interrupt_spares(&c->job, &facts);
 	p->judged = true;
 	if (!p->spared)
-		note_step(c, p, facts.nohup);
+		note_step(c, p, &facts);
 }
 
 void

@@ -24,19 +24,17 @@ struct census {
 	struct interrupt_job job;
 	struct tree_process main;
 	bool main_is_nohup;
-	/* The start of this survey, and of the last one that no signal
-	 * disturbed. */
+	bool has_traps; /* some of the work has handled stop signals */
+	bool cleaning;	/* see interrupt_is_cleanup(); the caller resets it */
+	/* When this survey began, and the last one without a signal. */
 	int64_t sampled, surveyed;
 	bool step_traps;	   /* as in "job", but found by this survey */
 	int64_t signalled;	   /* when a stop signal came; 0: not known */
 	struct moment ending, end; /* see enum interrupt_birth */
-	/*
-	 * What the children of steps inherit, and so says nothing about them:
-	 */
+	/* What the children of steps inherit, which proves nothing: */
 	pid_t sessions[CENSUS_SESSIONS]; /* a ring */
 	size_t session_count;
-	struct moment
-	    nohup; /* the start of the first step under nohup; or zeros */
+	struct moment nohup; /* when the first nohup step began; or zeros */
 };
 
 /* C must last as long as L's workload. */

@@ -113,6 +113,8 @@ reap_keeper(struct front *front)
 		if (pid == front->keeper)
 			feed(front, WIFSTOPPED(wstatus) ? PLAN_ON_KEEPER_STOPPED
 							: PLAN_ON_KEEPER_GONE);
+		else if (!WIFSTOPPED(wstatus))
+			sentry_reaped(&front->loop.job.page->sentry, pid);
 }
 
 /*
@@ -186,6 +188,8 @@ receive(struct loop *l)
 		feed(front, PLAN_ON_KEEPER_EXITING);
 	if (l->signalled)
 		receive_signals(front);
+	if (l->plan.stage == PLAN_WATCHING)
+		sentry_start_if_wanted(&page->sentry);
 	/* Only a read after the request sees all earlier signals. */
 	if (atomic_load(&page->sync) == PAGE_SYNC_REQUESTED) {
 		receive_signals(front);
@@ -276,6 +280,7 @@ front_run(const struct loop_job *job, struct front_result *result)
 	relay_close_streams(job->command->streams);
 	feed(&front, PLAN_ON_KEEPER_FORKED);
 	loop_run(&front.loop);
+	sentry_stop(&job->page->sentry);
 	conclude(&front, result);
 	return 0;
 }

@@ -4,6 +4,12 @@
 #include <signal.h>
 #include <sys/wait.h>
 
+bool
+interrupt_is_stop_signal(int number)
+{
+	return (SIGNAL_BIT(number) & INTERRUPT_SIGNALS) != 0;
+}
+
 int
 interrupt_status(int wstatus)
 {
@@ -72,6 +78,26 @@ interrupt_decide(const struct interrupt_facts *facts)
 	return facts->abandoned && action != INTERRUPT_LEAVE
 		   ? INTERRUPT_WAIT_WORK
 		   : action;
+}
+
+uint64_t
+interrupt_traps(const struct traits *t)
+{
+	uint64_t traps = t->caught & INTERRUPT_SIGNALS;
+
+	/* Shells, which catch CHLD, catch INT even without a trap. */
+	return traps == SIGNAL_BIT(SIGINT) &&
+		       (t->caught & SIGNAL_BIT(SIGCHLD)) != 0
+		   ? 0
+		   : traps;
+}
+
+bool
+interrupt_is_cleanup(
+    const struct interrupt_job *job, const struct interrupt_process *p)
+{
+	return p->seen && p->birth >= INTERRUPT_IN_HANDLER &&
+	       (p->parent_traps & job->group_signals) != 0;
 }
 
 /* Whether the job could still start something after a signal. */

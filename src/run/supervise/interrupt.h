@@ -8,7 +8,7 @@
  *
  *   - A process that is older than the lock, and does not have its descriptor.
  *   - A daemon.  It has left the session or runs under nohup(1), and its
- * starter went on or exited without it.
+ *     starter went on or exited without it.
  *   - The descendants of both.
  *
  * What cannot be told from a step of the job is work.
@@ -51,6 +51,8 @@ enum interrupt_action {
 	INTERRUPT_STOP_ALL
 };
 
+/* Whether NUMBER is one of INTERRUPT_SIGNALS. */
+bool interrupt_is_stop_signal(int number);
 enum interrupt_action interrupt_decide(const struct interrupt_facts *facts);
 /* The status that a shell gives for WSTATUS; -1 if that is not known. */
 int interrupt_status(int wstatus);
@@ -60,8 +62,7 @@ enum interrupt_tie {
 	INTERRUPT_NEW,	   /* nothing yet */
 	INTERRUPT_UNCLEAR, /* the starter may be waiting for it */
 	INTERRUPT_AWAITED,
-	INTERRUPT_BACKGROUND, /* the starter went on, but they share the output
-			       */
+	INTERRUPT_BACKGROUND, /* the starter went on, with the same output */
 	INTERRUPT_DETACHED,   /* the starter went on, or exited */
 	INTERRUPT_INHERITED   /* it belongs to a process that is spared */
 };
@@ -75,14 +76,14 @@ enum interrupt_birth {
 };
 
 struct interrupt_job {
-	bool running;	  /* its main process */
-	int wstatus;	  /* of that process; -1: not known */
-	uint64_t handled; /* the SIGNAL_BITs that would not end it at once */
-	bool step_traps;  /* a step handles TERM, as a script with an EXIT trap
-			     does */
-	bool descriptor;  /* the lock belongs to one */
-	bool waiting;	  /* for its work, because of its exit status */
-	bool killing;	  /* its work has got KILL */
+	bool running;		/* its main process */
+	int wstatus;		/* of that process; -1: not known */
+	uint64_t handled;	/* SIGNAL_BITs that do not end it at once */
+	uint64_t group_signals; /* those that may have reached its steps */
+	bool step_traps;	/* a step handles TERM */
+	bool descriptor;	/* the lock belongs to one */
+	bool waiting;		/* for its work, because of its status */
+	bool killing;		/* its work has got KILL */
 };
 
 struct interrupt_process {
@@ -94,13 +95,12 @@ struct interrupt_process {
 	bool orphan;
 	bool seen;   /* the other members are known */
 	bool nohup;  /* and it has not inherited that from the job or a step */
-	bool forked; /* its session's leader has not called exec, or has forked
-			it */
+	bool forked; /* it has got its session without an exec */
 	bool young;  /* than INTERRUPT_DETACH_TIME */
-	bool missed; /* a survey of the undisturbed job would have found a step
-		      */
+	bool missed; /* as a step, an earlier survey would have found it */
 	bool redirected, ignores_quit;
 	bool hidden; /* its descriptors are, because it has another user */
+	uint64_t parent_traps; /* see interrupt_traps() */
 	enum interrupt_birth birth;
 	enum traits_input input;    /* compared with the job's */
 	enum starter_state starter; /* unless it is an orphan */
@@ -111,6 +111,15 @@ enum interrupt_tie interrupt_tie(
     const struct interrupt_job *job, const struct interrupt_process *p);
 /* With that tie: whether an interruption leaves P alone. */
 bool interrupt_spares(
+    const struct interrupt_job *job, const struct interrupt_process *p);
+
+/* The stop signals on which T runs code of its own, as SIGNAL_BITs. */
+uint64_t interrupt_traps(const struct traits *t);
+/*
+ * Whether P may have been started by the trap of a step that has got the
+ * interrupting signal itself.  Another signal would cut that trap short.
+ */
+bool interrupt_is_cleanup(
     const struct interrupt_job *job, const struct interrupt_process *p);
 
 #endif

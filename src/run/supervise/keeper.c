@@ -14,6 +14,7 @@
 #include "base/title.h"
 #include "lock/lock.h"
 #include "run/supervise/census.h"
+#include "run/supervise/forward.h"
 #include "run/supervise/notice.h"
 #include "run/supervise/ping.h"
 #include "run/supervise/renewal.h"
@@ -32,8 +33,8 @@ struct keeper {
 	int pings; /* in the background (ping.h); or -1 */
 	struct workload_survey survey;
 	struct census census;
-	bool outlived;	 /* the log names the holders that outlive the main
-			    process */
+	struct forward forward;
+	bool outlived;	 /* holders outlive the main process; this is logged */
 	bool unkillable; /* the user knows that a process cannot be signalled */
 };
 
@@ -80,9 +81,12 @@ reap(struct loop *l)
 	struct workload *w = l->job.work;
 	const struct page *page = l->job.page;
 	bool had_ended = w->ended, was_stopped = w->stopped;
+	struct census *census = &((struct keeper *)l)->census;
 	struct plan_event e = { .kind = PLAN_ON_REAPED };
 
+	census->cleaning = false;
 	w->kind->reap(w);
+	e.cleaning = census->cleaning;
 	mirror(l, had_ended, was_stopped);
 	e.wstatus = w->wstatus;
 	e.ended = w->ended;
@@ -90,7 +94,7 @@ reap(struct loop *l)
 	if (!w->ended || l->plan.stage >= PLAN_DRAINING)
 		return e;
 	if (!w->empty || !w->kind->adopted)
-		census_sample(&((struct keeper *)l)->census);
+		census_sample(census);
 	e.synced = atomic_load(&page->sync) == PAGE_SYNC_DONE;
 	e.end.received = atomic_load(&page->received);
 	e.end.forwarded = atomic_load(&page->forwarded);
@@ -108,8 +112,7 @@ reap(struct loop *l)
 static void
 survey_before(struct loop *l, int number)
 {
-	if ((SIGNAL_BIT(number) & (INTERRUPT_SIGNALS | SIGNAL_BIT(SIGKILL))) ==
-		0 ||
+	if ((number != SIGKILL && !interrupt_is_stop_signal(number)) ||
 	    l->plan.stage != PLAN_RUNNING)
 		return;
 	census_sample(&((struct keeper *)l)->census);
@@ -117,24 +120,33 @@ survey_before(struct loop *l, int number)
 }
 
 static void
-receive_signals(struct loop *l)
+deliver(struct loop *l, int number)
 {
-	struct plan_event e = { .kind = PLAN_ON_SIGNAL };
+	survey_before(l, number);
+	loop_feed(
+	    l, (struct plan_event){ .kind = PLAN_ON_SIGNAL, .number = number });
+}
+
+static void
+receive_signals(struct keeper *k)
+{
+	struct loop *l = &k->loop;
+	int number;
 	ssize_t n;
 
-	while ((n = recv(l->channel, &e.number, sizeof(e.number), 0)) ==
-	       (ssize_t)sizeof(e.number)) {
+	while ((n = recv(l->channel, &number, sizeof(number), 0)) ==
+	       (ssize_t)sizeof(number)) {
 		/* The shell's "fg" has continued the command already. */
-		bool redundant = e.number == SIGCONT && !l->job.work->stopped &&
+		bool redundant = number == SIGCONT && !l->job.work->stopped &&
 				 l->plan.stage == PLAN_RUNNING;
 
-		if (e.number == PAGE_RESET && l->plan.stage < PLAN_KILLING) {
+		if (number == PAGE_RESET && l->plan.stage < PLAN_KILLING) {
 			failure_set(&l->why, STATUS_LOST, "it was reset");
 			loop_feed(l, (struct plan_event){ .kind = PLAN_ON_LOSS,
 					 .lock = PLAN_FILE_RESET });
-		} else if (e.number > PAGE_WAKE && !redundant) {
-			survey_before(l, e.number);
-			loop_feed(l, e);
+		} else if (number > PAGE_WAKE && !redundant &&
+			   !forward_defer(&k->forward, number)) {
+			deliver(l, number);
 		}
 	}
 	if (n == -1 && (errno == EAGAIN || errno == EINTR))
@@ -173,6 +185,17 @@ survey_at(const struct keeper *k)
 		   : DEADLINE_NEVER;
 }
 
+/* Without a trap a second signal does no harm, so most jobs need no sentry. */
+static void
+request_sentry(const struct keeper *k)
+{
+	struct page *page = k->loop.job.page;
+
+	if (k->census.has_traps && k->loop.plan.policy->foreground &&
+	    !atomic_exchange(&page->sentry.wanted, true))
+		signals_tell_parent(page->front, SIGCHLD);
+}
+
 static void
 survey(struct keeper *k)
 {
@@ -183,6 +206,7 @@ survey(struct keeper *k)
 	workload_survey(l->job.work, &k->survey,
 	    has_lease(&l->plan) ? &l->job.page->lease : NULL);
 	census_confirm(&k->census);
+	request_sentry(k);
 	if (had_ended && l->job.work->holders != NULL &&
 	    l->plan.stage == PLAN_RUNNING && !k->outlived) {
 		k->outlived = true;
@@ -214,17 +238,23 @@ receive(struct loop *l)
 {
 	struct keeper *k = (struct keeper *)l;
 	struct signals_event event;
+	int number;
 
 	if (deadline_now() >= survey_at(k))
 		survey(k);
-	while (l->signalled && signals_next(l->job.signals, &event))
+	while ((l->signalled || k->forward.count > 0) &&
+	       signals_next(l->job.signals, &event)) {
 		page_note_signal(l->job.page, event.number);
+		forward_note_own(&k->forward, &event);
+	}
 	if (l->fds[LOOP_LINK].revents != 0 && l->job.link != -1)
 		receive_link(l);
 	if (l->plan.stage < PLAN_KILLING)
 		loop_feed(l, reap(l));
 	if (l->fds[LOOP_CHANNEL].revents != 0)
-		receive_signals(l);
+		receive_signals(k);
+	while ((number = forward_next(&k->forward, l->job.work->pid)) != 0)
+		deliver(l, number);
 	/* This ping came before reap(), which found no end. */
 	if (l->fds[LOOP_PINGS].revents != 0 && answers_pings(&l->plan) &&
 	    !ping_answer(k->pings))
@@ -243,10 +273,11 @@ prepare(struct loop *l)
 	l->fds[LOOP_WORKLOAD].fd = open && !w->ended ? w->event_fd : -1;
 	l->fds[LOOP_LINK].fd = l->job.link;
 	l->fds[LOOP_PINGS].fd = answers_pings(&l->plan) ? k->pings : -1;
-	if (l->plan.stage == PLAN_STOPPING && w->ended &&
+	if (l->plan.cause != PLAN_NO_CAUSE && w->ended &&
 	    (!w->kind->adopted || w->sparing))
 		at = deadline_min(at, deadline_now() + ORPHANS_LOOK);
-	return open ? at : DEADLINE_NEVER;
+	return open ? deadline_min(at, forward_due(&k->forward))
+		    : DEADLINE_NEVER;
 }
 
 static void
@@ -350,6 +381,7 @@ keeper_main(const struct loop_job *job, int channel)
 				.plan = page_plan(job->page),
 				.failure = &job->page->failure,
 				.channel = channel },
+		.forward = { .sentry = &job->page->sentry },
 		.pings = -1 };
 	struct plan_event event = { .kind = PLAN_ON_STARTED };
 	sigset_t all;

@@ -38,7 +38,7 @@ page_plan(const struct page *page)
 void
 page_note_signal(struct page *page, int number)
 {
-	if ((SIGNAL_BIT(number) & INTERRUPT_SIGNALS) != 0)
+	if (interrupt_is_stop_signal(number))
 		atomic_store(&page->signalled, deadline_now());
 	page->received |= SIGNAL_BIT(number);
 }

@@ -12,6 +12,7 @@
 
 #include "base/failure.h"
 #include "run/supervise/plan.h"
+#include "run/supervise/sentry.h"
 #include "run/workload/command.h"
 
 enum page_sync { PAGE_SYNC_NONE, PAGE_SYNC_REQUESTED, PAGE_SYNC_DONE };
@@ -25,6 +26,7 @@ struct page {
 	_Atomic int64_t signalled; /* when the last stop signal came; or 0 */
 	_Atomic int sync;	   /* enum page_sync */
 	pid_t front;
+	struct sentry sentry;
 	int ping_index;		/* of a background keeper (ping.h) */
 	struct failure failure; /* why the lock is lost, or nothing started */
 	bool spoken;		/* the keeper has sent a message */

@@ -401,12 +401,22 @@ decide_on_rest(struct step *s)
 			     action == INTERRUPT_WAIT_WORK;
 		if (action >= INTERRUPT_STOP_WORK) {
 			p->cause = PLAN_INTERRUPTED;
-			/* The status is settled, so this replaces
-			 * --max-runtime. */
+			/* The status is settled: --max-runtime is over. */
 			p->due = p->sparing ? p->until : s->now;
 		}
 		s->actions.request = PLAN_REAP;
 	}
+}
+
+/* design.md: a running trap */
+static void
+await_traps(struct step *s)
+{
+	struct plan *p = s->plan;
+
+	p->due = s->event->cleaning
+		     ? p->until + s->policy->stop_timeout
+		     : deadline_min(p->due, s->now + INTERRUPT_DETACH_TIME);
 }
 
 /* A background job's orphans are only searched for from DRAINING on. */
@@ -426,6 +436,9 @@ on_reaped(struct step *s)
 		finish(s, PLAN_RELEASING);
 	} else if (p->stage < PLAN_DRAINING) {
 		decide_on_rest(s);
+	} else if (p->stage == PLAN_DRAINING && p->cause == PLAN_INTERRUPTED &&
+		   p->sparing) {
+		await_traps(s);
 	}
 }
 

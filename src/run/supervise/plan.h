@@ -106,7 +106,7 @@ enum plan_event_kind {
 	PLAN_ON_CONFIRMED,   /* the job relies on the lock */
 	PLAN_ON_CANCELLED,   /* it never will */
 	PLAN_ON_SIGNAL,	     /* number: the front has forwarded it */
-	PLAN_ON_REAPED,	     /* wstatus, ended, empty; synced, end */
+	PLAN_ON_REAPED,	     /* wstatus, end; ended to synced */
 	PLAN_ON_KILLED,	     /* wstatus; number: the survivors; denied */
 	PLAN_ON_LOSS,	     /* lock */
 	PLAN_ON_RETURNED,    /* a script has released the lock itself */
@@ -126,6 +126,7 @@ struct plan_event {
 	int number, wstatus;
 	int64_t began;
 	bool ended, empty; /* the main process has ended; so have all others */
+	bool cleaning;	   /* a step seems to be running its trap */
 	bool synced;	   /* the front has answered PLAN_SYNC */
 	bool denied;	   /* none of the survivors may be signalled */
 	struct interrupt_facts end; /* until that has been decided on */

@@ -25,8 +25,7 @@
 struct lineage {
 	uint64_t tag;	     /* 0: there is none */
 	struct moment began; /* when the lock was acquired */
-	uint64_t
-	    daemons; /* a daemon that started before this tick is left out */
+	uint64_t daemons;    /* daemons older than this tick are left out */
 	struct tree_process root;
 };
 

@@ -42,6 +42,7 @@ struct tree_process {
 	bool step;	  /* the job was seen to wait for it */
 	bool spared;	  /* an interruption leaves it alone */
 	unsigned char tie;
+	uint16_t traps;	  /* see interrupt_traps() */
 };
 
 struct tree {

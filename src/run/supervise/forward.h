@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * The keeper's queue of stop signals that are to be forwarded.  It drops those
+ * that the command has received as a member of the process group, because a
+ * second one ends bash within its EXIT trap (design.md: each signal once).
+ *
+ * Steps of use: set "sentry"; forward_note_own() for each signal that the
+ * keeper receives; forward_defer() for each one from the front; forward_next()
+ * from forward_due() on.
+ */
+#ifndef FORWARD_H
+#define FORWARD_H
+
+#include <stddef.h>
+
+#include "run/supervise/sentry.h"
+
+#define FORWARD_MAX 16
+
+struct signals_event;
+
+struct forward {
+	struct sentry *sentry;
+	/* When each signal last came in a way that may have missed the job. */
+	int64_t targeted_at[SIGTERM + 1];
+	size_t count;
+	struct forward_entry {
+		int number; /* 0: dropped */
+		int64_t due;
+	} queue[FORWARD_MAX];
+};
+
+void forward_note_own(struct forward *f, const struct signals_event *event);
+/* Returns false if the signal NUMBER is to be forwarded at once. */
+bool forward_defer(struct forward *f, int number);
+/* DEADLINE_NEVER if the queue is empty. */
+int64_t forward_due(const struct forward *f);
+/* The next signal that is to be sent to COMMAND now; 0: there is none. */
+int forward_next(struct forward *f, pid_t command);
+
+#endif

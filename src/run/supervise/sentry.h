@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * The sentry is an idle child of the front that stays in the caller's process
+ * group, and records the stop signals that it receives.  The kernel does not
+ * tell a recipient whether kill(2) named its group, but nobody has a reason to
+ * signal the sentry alone.
+ *
+ * Steps of use: the keeper sets "wanted" and wakes the front.  The front calls
+ * sentry_start_if_wanted(), sentry_reaped() for each child that it reaps, and
+ * sentry_stop() at its end.
+ */
+#ifndef SENTRY_H
+#define SENTRY_H
+
+#include <signal.h>
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+/* In shared memory; all zeros at first. */
+struct sentry {
+	_Atomic bool wanted;
+	_Atomic pid_t pid;	   /* 0: not started; -1: gone, or failed */
+	_Atomic uint64_t received; /* SIGNAL_BITs */
+	/* When a process last sent each signal.  A reader may reset it to 0. */
+	_Atomic int64_t received_at[SIGTERM + 1];
+};
+
+/* If this fails, there is no sentry, and every signal is forwarded. */
+void sentry_start_if_wanted(struct sentry *s);
+void sentry_reaped(struct sentry *s, pid_t child);
+void sentry_stop(struct sentry *s);
+
+#endif

@@ -51,6 +51,13 @@ assert_survivors() {
 	done
 }
 
+@test "--max-runtime stops daemons too" {
+	start "$NETFLOCK" --max-runtime "$(stretch 2000)ms" "$lock" -c "$BODY"
+	finish
+	assert_status 124
+	assert_survivors
+}
+
 @test "a command that exits after TERM, INT or QUIT, or fails after HUP, leaves only daemons" {
 	local signal code survivors
 	while read -r signal code survivors; do

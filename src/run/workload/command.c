@@ -230,8 +230,7 @@ descendants(const struct workload *w)
 	static struct tree ours;	/* too large for a stack */
 
 	/* The judge needs its notes.  Without them the first signal is faster. */
-	if (ours.leader == w->pid && w->judge != NULL &&
-	    (w->sparing || !w->stopping))
+	if (ours.leader == w->pid && workload_is_judged(w))
 		return &ours;
 	if (!tree_begin(&ours, getpid()))
 		return NULL;

@@ -95,10 +95,16 @@ struct round {
 };
 
 bool
+workload_is_judged(const struct workload *w)
+{
+	return w->judge != NULL && (w->sparing || !w->stopping);
+}
+
+bool
 workload_includes(struct workload *w, struct tree *t, struct tree_process *p,
     int signal)
 {
-	if (w->judge != NULL && (w->sparing || !w->stopping)) {
+	if (workload_is_judged(w)) {
 		int64_t began = deadline_now();
 
 		w->judge(w->judge_arg, t, p);

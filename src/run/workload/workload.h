@@ -115,6 +115,8 @@ void workload_terminate(struct workload *w, int signal, int64_t kill_at);
  */
 bool workload_walk(struct workload *w, struct tree *t, int signal);
 
+/* Whether the judge is asked.  It is not while everything is being stopped. */
+bool workload_is_judged(const struct workload *w);
 /* Have P, which is in T, judged.  Returns whether it is to get SIGNAL. */
 bool workload_includes(struct workload *w, struct tree *t,
     struct tree_process *p, int signal);

@@ -93,10 +93,55 @@ assert_survivors() {
 		bash setsid idle a & true; (cd .; exec idle b) & wait
 		bash setsid server a >log 2>&1 & setsid server b >log 2>&1 & wait
 		bash setsid server a & server b & wait
+		bash setsid idle a >log 2>&1 & perl -e '$SIG{INT} = sub {}; `echo $$ >b.pid`; sleep 600' & wait
 		zsh setsid idle a >log 2>&1 & setsid server b >log 2>&1 & wait
 		dash printf 'a\nb\n' | xargs -P2 -n1 setsid server
 		dash idle a & python3 -c 'import subprocess as s; s.run(["server", "b"], start_new_session=True, stdin=s.DEVNULL, stdout=s.DEVNULL, timeout=600)'
 	EOF
+}
+
+# In doubt a nohup process is stopped.  But as with flock(1), one that closes the lock's descriptor gives up the lock.
+assert_doubtful() {
+	case $FORM in
+	descriptor | link) assert_survivors "$1" ;;
+	*) assert_survivors ;;
+	esac
+}
+watch_polling() {
+	for _ in 1 2 3; do
+		: >polls
+		wait_until test -s polls
+		started a
+	done
+}
+
+@test "a nohup step that the script polls for is stopped, and a service lives once the script has stopped polling" {
+	local poll='until [ -e up ]; do sleep 0.1; echo >>polls; done'
+	for shell in dash bash; do
+		rm -f up
+		start $shell "nohup idle a >log 2>&1 & $poll"
+		watch_polling
+		interrupt KILL
+		assert_doubtful a
+		start $shell "nohup idle a >log 2>&1 & $poll; perl -e '\`echo \$\$ >step.pid\`; sleep 600'"
+		watch_polling
+		: >up
+		started step
+		wait_for_survey
+		interrupt KILL
+		assert_survivors a
+	done
+}
+
+@test "a nohup step is stopped if bash may be waiting for it together with another step" {
+	start bash 'nohup idle a >log 2>&1 & server b & wait'
+	started a b
+	interrupt KILL
+	assert_doubtful a
+	IGNORED=INT,QUIT start bash 'nohup idle a >log 2>&1 & idle b & wait'
+	started a b
+	interrupt KILL
+	assert_doubtful a
 }
 
 @test "what a process inherits from a step or the job does not make it a daemon" {

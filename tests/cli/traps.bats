@@ -126,6 +126,13 @@ assert_restarted() {
 	done
 }
 
+@test "a step's trap runs to its end even if it removes itself first" {
+	echo 'trap "trap - TERM; sleep 0.6 && : >restarted; exit" TERM; : >ready; sleep 600' >backup
+	start "$NETFLOCK" "$lock" -c 'sh backup; true'
+	kill -TERM -- "-$PID"
+	assert_restarted dash
+}
+
 @test "a step's trap that does not end is stopped after --stop-timeout" {
 	echo 'trap "sleep 600; true" EXIT; echo $$ >ready; sleep 600; true' >backup
 	start "$NETFLOCK" --stop-timeout 1s "$lock" -c 'bash backup; true'

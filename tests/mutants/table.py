@@ -390,6 +390,8 @@ MUTANTS = [
      "!has_reached(f, entry, command) || true", ["cli/traps: a signal to the process group"]),
     ("a signal that only netflock's processes got is dropped", "run/supervise/forward.c", "signals_whole_job", "== 0", "!= 0",
      ["cli/traps: all of netflock's own processes"]),
+    ("a nohup step that is polled for is a service", "run/supervise/interrupt.c", "tie_to_parent", "!p->left_session", "false",
+     ["unit/test_interrupt", "cli/bystanders: polls for"]),
     ("a step's trap is cut short", "run/supervise/plan.c", "await_traps", "s->event->cleaning", "false",
      ["cli/traps: the EXIT trap of a nested job"]),
     ("a script's orphans are not searched", "run/workload/workload.c", "workload_find_orphans", "if (w->stopping)", "if (false)",

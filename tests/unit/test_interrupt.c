@@ -136,6 +136,10 @@ in_doubt_exclusion_wins(void **state)
 	assert_false(SPARED(running, ORPHAN, .birth = INTERRUPT_BEFORE_SIGNAL));
 	assert_false(SPARED(killed, .orphan = true, .nohup = true,
 	    .tie = INTERRUPT_BACKGROUND));
+	assert_false(SPARED(running, .nohup = true, .redirected = true,
+	    .tie = INTERRUPT_DETACHED, .starter = STARTER_MAY_WAIT));
+	assert_false(SPARED(trapped, .orphan = true, .nohup = true,
+	    .input = TRAITS_NULL_READ, .birth = INTERRUPT_EARLIER));
 }
 
 static void

@@ -134,6 +134,7 @@ reaped(const struct world *w)
 		.wstatus = w->wstatus,
 		.ended = w->wstatus != -1,
 		.empty = w->wstatus != -1 && !(w->worker && visible),
+		.cleaning = w->worker && w->received,
 		.synced = w->synced,
 		.end = { .wstatus = w->wstatus,
 		    .received = w->received ? SIGNAL_BIT(SIGTERM) : 0 } };

@@ -170,7 +170,7 @@ static void
 note_step(struct census *c, const struct tree_process *p,
     const struct interrupt_process *facts)
 {
-	c->has_traps |= p->traps != 0;
+	c->has_traps |= p->has_trap;
 	c->cleaning |= interrupt_is_cleanup(&c->job, facts);
 	if (p->session == p->pid && !is_step_session(c, p->session))
 		c->sessions[c->session_count++ % CENSUS_SESSIONS] = p->session;
@@ -210,7 +210,7 @@ examine(
 	if (!traits_read(p->pid, &t))
 		return;
 	facts->seen = true;
-	p->traps = (uint16_t)interrupt_traps(&t);
+	p->has_trap |= interrupt_has_trap(&t);
 	facts->nohup = !may_inherit_nohup(c, p) && traits_is_nohup(&t);
 	facts->forked = t.forked || p->session != p->pid;
 	facts->ignores_quit = (t.ignored & SIGNAL_BIT(SIGQUIT)) != 0;
@@ -223,7 +223,7 @@ examine(
 		/* The signal that ended its parent may have ended the job. */
 		update_job(c);
 	} else if (!facts->orphan && p->tie != INTERRUPT_AWAITED) {
-		facts->starter = starter_observe(p->parent, &t);
+		facts->starter = starter_observe(p->parent, &t, &p->starter);
 		facts->redirected = traits_is_redirected(p->pid, p->parent);
 	}
 	c->step_traps |= (p->step || facts->starter == STARTER_WAITS) &&
@@ -249,10 +249,8 @@ judge(void *arg, struct tree *t, struct tree_process *p)
 		.older = !p->has_lock && !moment_precedes(w->lineage.began, p),
 		.inherits = (parent != NULL && parent->spared) ||
 			    (leader != NULL && leader != p && leader->spared),
-		.parent_traps =
-		    parent != NULL && is_job_session(c, parent->session)
-			? parent->traps
-			: 0,
+		.parent_has_trap = parent != NULL && parent->has_trap &&
+				   is_job_session(c, parent->session),
 		.left_session = has_left_session(c, p) };
 
 	c->job.step_traps |= c->step_traps;

@@ -80,24 +80,23 @@ interrupt_decide(const struct interrupt_facts *facts)
 		   : action;
 }
 
-uint64_t
-interrupt_traps(const struct traits *t)
+bool
+interrupt_has_trap(const struct traits *t)
 {
 	uint64_t traps = t->caught & INTERRUPT_SIGNALS;
 
 	/* Shells, which catch CHLD, catch INT even without a trap. */
-	return traps == SIGNAL_BIT(SIGINT) &&
-		       (t->caught & SIGNAL_BIT(SIGCHLD)) != 0
-		   ? 0
-		   : traps;
+	if ((t->caught & SIGNAL_BIT(SIGCHLD)) != 0)
+		traps &= ~SIGNAL_BIT(SIGINT);
+	return traps != 0;
 }
 
 bool
 interrupt_is_cleanup(
     const struct interrupt_job *job, const struct interrupt_process *p)
 {
-	return p->seen && p->birth >= INTERRUPT_IN_HANDLER &&
-	       (p->parent_traps & job->group_signals) != 0;
+	return (job->group_signals & INTERRUPT_SIGNALS) != 0 &&
+	       p->parent_has_trap && p->birth >= INTERRUPT_IN_HANDLER;
 }
 
 /* Whether the job could still start something after a signal. */
@@ -135,12 +134,11 @@ was_left_unobserved(
 	/* A process that dies of its own write was not waiting for a step. */
 	if (job->wstatus == SIGPIPE)
 		return true;
-	if (!may_have_run_handler(job))
+	if (!may_have_run_handler(job) || !p->left_session)
 		return false;
-	if (p->hidden && p->left_session)
+	if (p->hidden)
 		return true;
-	/* A step has the job's input, except in "step & wait", which ignores
-	 * QUIT. */
+	/* A step has the job's input; in "step & wait" it ignores QUIT. */
 	return p->input == TRAITS_NULL_READ &&
 	       (p->birth == INTERRUPT_EARLIER || !p->ignores_quit);
 }
@@ -173,10 +171,15 @@ tie_to_parent(
 	bool disturbed = p->birth == INTERRUPT_BEFORE_SIGNAL ||
 			 (!job->running && p->birth == INTERRUPT_EARLIER);
 	bool went_on = p->starter == STARTER_WENT_ON ||
+		       p->starter == STARTER_MAY_WAIT ||
 		       (p->starter == STARTER_RUNS && !p->young && !disturbed);
 
 	if (p->tie == INTERRUPT_AWAITED || p->starter == STARTER_WAITS)
 		return INTERRUPT_AWAITED;
+	/* nohup alone is too weak a sign to outweigh a doubt. */
+	if (p->starter == STARTER_MAY_WAIT && !p->left_session &&
+	    !job->descriptor)
+		return INTERRUPT_UNCLEAR;
 	if (p->tie == INTERRUPT_DETACHED)
 		return p->tie;
 	if (went_on && !(disturbed && p->tie == INTERRUPT_UNCLEAR))

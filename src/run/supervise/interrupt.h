@@ -100,7 +100,7 @@ struct interrupt_process {
 	bool missed; /* as a step, an earlier survey would have found it */
 	bool redirected, ignores_quit;
 	bool hidden; /* its descriptors are, because it has another user */
-	uint64_t parent_traps; /* see interrupt_traps() */
+	bool parent_has_trap;
 	enum interrupt_birth birth;
 	enum traits_input input;    /* compared with the job's */
 	enum starter_state starter; /* unless it is an orphan */
@@ -113,8 +113,8 @@ enum interrupt_tie interrupt_tie(
 bool interrupt_spares(
     const struct interrupt_job *job, const struct interrupt_process *p);
 
-/* The stop signals on which T runs code of its own, as SIGNAL_BITs. */
-uint64_t interrupt_traps(const struct traits *t);
+/* Whether T runs code of its own on a stop signal. */
+bool interrupt_has_trap(const struct traits *t);
 /*
  * Whether P may have been started by the trap of a step that has got the
  * interrupting signal itself.  Another signal would cut that trap short.

@@ -2,6 +2,7 @@
 #include "run/workload/starter.h"
 
 #include <signal.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "base/proc.h"
@@ -48,8 +49,10 @@ placement_of(const struct traits *parent, const struct traits *child)
 	if ((child->ignored & KEYBOARD) == KEYBOARD)
 		return BACKGROUND;
 	/* These shells always ignore QUIT.  A subshell has neither sign. */
-	return traits_is_bash_or_zsh(child->pid) && !child->forked ? FOREGROUND
-								   : UNSURE;
+	if (traits_is_bash_or_zsh(child->pid))
+		return child->forked ? UNSURE : FOREGROUND;
+	return (child->ignored & SIGNAL_BIT(SIGQUIT)) != 0 ? BACKGROUND
+							   : UNSURE;
 }
 
 /* A child that a shell does not wait for is in a pipeline, or had an "&". */
@@ -120,10 +123,8 @@ looks_like_service(const struct traits *parent, const struct traits *child,
 /* Whether PARENT, which waits, has left CHILD for its younger child STEP. */
 static bool
 has_gone_on(const struct traits *parent, const struct traits *child,
-    const struct traits *step)
+    const struct traits *step, enum placement placement)
 {
-	enum placement placement = placement_of(parent, step);
-
 	if (placement == BACKGROUND)
 		return false;
 	if (placement == UNSURE && !looks_like_service(parent, child, step))
@@ -132,17 +133,48 @@ has_gone_on(const struct traits *parent, const struct traits *child,
 	       (has_no_input(parent, child) && !has_no_input(parent, step));
 }
 
+/*
+ * A shell polls from the time that it repeats one sleep(1), until it sleeps for
+ * another time, or runs another command for long enough to be seen twice.
+ */
+static bool
+note_polling(struct starter_notes *notes, pid_t step)
+{
+	char words[64] = "", pause[sizeof(notes->pause)] = "";
+	bool is_new = step != notes->step;
+	const char *slash;
+
+	proc_read(PROC_PATH("%d/cmdline", step), words,
+	    sizeof(words) - sizeof(pause));
+	slash = strrchr(words, '/');
+	if (strcmp(slash != NULL ? slash + 1 : words, "sleep") == 0) {
+		memcpy(pause, words + strlen(words) + 1, sizeof(pause) - 1);
+		notes->polls = (notes->polls || is_new) &&
+			       strcmp(pause, notes->pause) == 0;
+		memcpy(notes->pause, pause, sizeof(pause));
+	} else if (!is_new) {
+		*notes = (struct starter_notes){ .polls = false };
+	}
+	notes->step = step;
+	return notes->polls;
+}
+
 static enum starter_state
-observe_waiting(const struct traits *parent, const struct traits *child)
+observe_waiting(const struct traits *parent, const struct traits *child,
+    struct starter_notes *notes)
 {
 	pid_t pid = awaited_by(parent->pid, child->pid);
 	struct traits step;
+	enum placement placement;
 
 	if (pid != child->pid) {
 		if (pid == 0 || !traits_read(pid, &step) || is_starting(&step))
 			return STARTER_UNCLEAR;
-		if (has_gone_on(parent, child, &step))
-			return STARTER_WENT_ON;
+		placement = placement_of(parent, &step);
+		if (has_gone_on(parent, child, &step, placement))
+			return note_polling(notes, pid) || placement == UNSURE
+				   ? STARTER_MAY_WAIT
+				   : STARTER_WENT_ON;
 		if (!are_alike(parent, child, &step))
 			return STARTER_UNCLEAR;
 	}
@@ -161,7 +193,8 @@ is_computing(const struct traits *t)
 }
 
 enum starter_state
-starter_observe(pid_t parent, const struct traits *child)
+starter_observe(
+    pid_t parent, const struct traits *child, struct starter_notes *notes)
 {
 	enum proc_sleep sleep = proc_sleep_of(parent);
 	struct traits starter;
@@ -169,12 +202,13 @@ starter_observe(pid_t parent, const struct traits *child)
 	if (!traits_read(parent, &starter))
 		return STARTER_UNCLEAR;
 	if (sleep == PROC_AWAITS_CHILD)
-		return observe_waiting(&starter, child);
+		return observe_waiting(&starter, child, notes);
 	/* An event loop or a poll can wait for a child, too. */
 	if (!is_background(&starter, child) ||
 	    traits_is_captured(child->pid, parent))
 		return STARTER_UNCLEAR;
 	if (!starter.asleep)
 		return is_computing(&starter) ? STARTER_RUNS : STARTER_UNCLEAR;
-	return sleep == PROC_AWAITS_OTHER ? STARTER_WENT_ON : STARTER_UNCLEAR;
+	return sleep == PROC_AWAITS_OTHER && !notes->polls ? STARTER_WENT_ON
+							   : STARTER_UNCLEAR;
 }

@@ -7,6 +7,7 @@
 #ifndef STARTER_H
 #define STARTER_H
 
+#include <stdbool.h>
 #include <sys/types.h>
 
 struct traits;
@@ -15,13 +16,21 @@ enum starter_state {
 	STARTER_UNCLEAR,
 	STARTER_WAITS,
 	STARTER_WENT_ON,
-	/*
-	 * The child is in the background, but the parent may be about to wait.
-	 */
+	/* It seems to have gone on, but polls, or may be in "a & b & wait". */
+	STARTER_MAY_WAIT,
+	/* The child is in the background, but the parent may wait next. */
 	STARTER_RUNS
 };
 
+/* What earlier observations have found for one child; all zeros at first. */
+struct starter_notes {
+	pid_t step;    /* the command that the parent was waiting for instead */
+	char pause[7]; /* the argument of its last sleep(1), truncated */
+	bool polls;
+};
+
 /* What PARENT does about CHILD at this moment. */
-enum starter_state starter_observe(pid_t parent, const struct traits *child);
+enum starter_state starter_observe(
+    pid_t parent, const struct traits *child, struct starter_notes *notes);
 
 #endif

@@ -22,6 +22,8 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "run/workload/starter.h"
+
 /* More than this many at once are found by the next walk. */
 #define TREE_MAX 8192
 
@@ -42,7 +44,8 @@ struct tree_process {
 	bool step;	  /* the job was seen to wait for it */
 	bool spared;	  /* an interruption leaves it alone */
 	unsigned char tie;
-	uint16_t traps;	  /* see interrupt_traps() */
+	bool has_trap;	  /* or had one: a trap often begins by removing itself */
+	struct starter_notes starter;
 };
 
 struct tree {

@@ -123,10 +123,11 @@ watch_polling() {
 		watch_polling
 		interrupt KILL
 		assert_doubtful a
-		start $shell "nohup idle a >log 2>&1 & $poll; perl -e '\`echo \$\$ >step.pid\`; sleep 600'"
+		start $shell "nohup idle a >log 2>&1 & $poll; x=\$(idle step)"
 		watch_polling
 		: >up
 		started step
+		wait_for_survey
 		wait_for_survey
 		interrupt KILL
 		assert_survivors a

@@ -12,7 +12,7 @@ setup() {
 	# A second signal ends bash within its trap.
 	echo 'trap "sleep 0.6 && : >restarted" EXIT; : >ready; sleep 600; true' >backup
 	cat >counter <<-'EOF'
-		$SIG{$_} = sub { open my $log, ">>", "got"; print $log "$_[0]\n" } for qw(TERM INT HUP QUIT);
+		$SIG{$_} = sub { open my $log, ">>", "got"; print $log "$_[0]\n" } for qw(TERM INT HUP QUIT USR1);
 		open my $file, ">", "ready";
 		select undef, undef, undef, 0.01 until -e "end";
 	EOF
@@ -63,7 +63,7 @@ assert_restarted() {
 }
 
 @test "a command that has left the process group still gets that group's signal" {
-	start "$NETFLOCK" "$lock" setsid perl counter
+	start "$NETFLOCK" "$lock" -c 'perl -e "\$SIG{HUP} = sub {}; sleep 600" & exec setsid perl counter'
 	kill -TERM -- "-$PID"
 	assert_got TERM
 }
@@ -91,6 +91,14 @@ assert_restarted() {
 		kill -TERM "$PID"
 		assert_got TERM
 	done
+}
+
+@test "another signal does not overtake a stop signal" {
+	start "$NETFLOCK" "$lock" perl counter
+	kill -HUP "$PID"
+	kill -USR1 "$PID"
+	wait_until has_got 2
+	assert_got HUP USR1
 }
 
 @test "a job without a trap has no sentry" {
@@ -133,6 +141,17 @@ assert_restarted() {
 	assert_restarted dash
 }
 
+@test "a step's trap runs to its end if it waits for an older child" {
+	cat >backup <<-'EOF'
+		trap 'wait; : >restarted' EXIT
+		perl -e '$SIG{TERM} = sub { sleep 1; exit }; sleep 1; open my $file, ">", "ready"; sleep 600' &
+		sleep 600
+	EOF
+	start "$NETFLOCK" "$lock" -c 'bash backup; true'
+	kill -TERM -- "-$PID"
+	assert_restarted wait
+}
+
 @test "a step's trap that does not end is stopped after --stop-timeout" {
 	echo 'trap "sleep 600; true" EXIT; echo $$ >ready; sleep 600; true' >backup
 	start "$NETFLOCK" --stop-timeout 1s "$lock" -c 'bash backup; true'
@@ -146,8 +165,16 @@ assert_restarted() {
 
 @test "a step with a trap that has not got the signal is stopped without that delay" {
 	echo 'trap ": >restarted" EXIT; : >ready; while :; do sleep 0.05; done' >backup
-	start "$NETFLOCK" --stop-timeout 1h "$lock" -c 'bash backup; true'
-	kill -TERM "$PID"
-	wait_until no_keeper
-	assert_restarted loop
+	local signal target job
+	while read -r signal target job; do
+		start "$NETFLOCK" --stop-timeout 1h "$lock" -c "trap exit TERM; $job & wait"
+		wait_for_survey
+		kill "-$signal" -- "${target/PID/$PID}"
+		wait_until no_keeper
+		assert_restarted "$signal to $target, $job"
+	done <<-'EOF'
+		TERM PID bash backup
+		INT -PID bash backup
+		TERM -PID perl -e 'setpgrp; exec @ARGV' bash backup
+	EOF
 }

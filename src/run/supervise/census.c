@@ -38,6 +38,7 @@ sample_main(struct census *c)
 	if (readable) {
 		c->job.handled = t.caught | t.ignored | t.blocked;
 		c->main_is_nohup = nohup;
+		c->main_group = t.group;
 	}
 	return true;
 }
@@ -63,7 +64,7 @@ group_signals(const struct census *c)
 	uint64_t from_terminal =
 	    atomic_load(&page->received) & ~atomic_load(&page->forwarded);
 
-	if (c->loop->job.work->kind->adopted)
+	if (!c->job.unwatched)
 		return from_terminal | atomic_load(&page->sentry.received);
 	return c->job.wstatus != -1 && WIFSIGNALED(c->job.wstatus)
 		   ? SIGNAL_BIT(WTERMSIG(c->job.wstatus))
@@ -151,6 +152,15 @@ is_job_session(const struct census *c, pid_t session)
 	       session == (w->kind->adopted ? w->session : c->main.session);
 }
 
+/* Whether GROUP gets the signals that the job's caller sends to a group. */
+static bool
+is_job_group(const struct census *c, pid_t group)
+{
+	if (c->job.unwatched)
+		return c->main_group == 0 || group == c->main_group;
+	return group == getpgid(c->loop->job.page->front);
+}
+
 /* A session with a terminal, as sudo(8) starts one, is still the job's. */
 static bool
 has_left_session(const struct census *c, const struct tree_process *p)
@@ -170,7 +180,7 @@ static void
 note_step(struct census *c, const struct tree_process *p,
     const struct interrupt_process *facts)
 {
-	c->has_traps |= p->has_trap;
+	c->has_traps |= p->traps != 0;
 	c->cleaning |= interrupt_is_cleanup(&c->job, facts);
 	if (p->session == p->pid && !is_step_session(c, p->session))
 		c->sessions[c->session_count++ % CENSUS_SESSIONS] = p->session;
@@ -210,7 +220,9 @@ examine(
 	if (!traits_read(p->pid, &t))
 		return;
 	facts->seen = true;
-	p->has_trap |= interrupt_has_trap(&t);
+	p->traps = is_job_group(c, t.group)
+		       ? (uint16_t)(p->traps | interrupt_traps(&t))
+		       : 0;
 	facts->nohup = !may_inherit_nohup(c, p) && traits_is_nohup(&t);
 	facts->forked = t.forked || p->session != p->pid;
 	facts->ignores_quit = (t.ignored & SIGNAL_BIT(SIGQUIT)) != 0;
@@ -249,8 +261,7 @@ judge(void *arg, struct tree *t, struct tree_process *p)
 		.older = !p->has_lock && !moment_precedes(w->lineage.began, p),
 		.inherits = (parent != NULL && parent->spared) ||
 			    (leader != NULL && leader != p && leader->spared),
-		.parent_has_trap = parent != NULL && parent->has_trap &&
-				   is_job_session(c, parent->session),
+		.parent_traps = parent != NULL ? parent->traps : 0,
 		.left_session = has_left_session(c, p) };
 
 	c->job.step_traps |= c->step_traps;
@@ -283,6 +294,7 @@ census_begin(struct census *c, const struct loop *l)
 	*c = (struct census){ .loop = l,
 		.job = { .running = true,
 		    .wstatus = -1,
+		    .unwatched = !w->kind->adopted,
 		    .descriptor = w->holders != NULL },
 		.main_is_nohup = hangup.sa_handler == SIG_IGN };
 	w->judge = judge;

@@ -23,6 +23,7 @@ struct census {
 	const struct loop *loop;
 	struct interrupt_job job;
 	struct tree_process main;
+	pid_t main_group; /* 0: not known */
 	bool main_is_nohup;
 	bool has_traps; /* some of the work has handled stop signals */
 	bool cleaning;	/* see interrupt_is_cleanup(); the caller resets it */

@@ -25,28 +25,45 @@ signals_whole_job(pid_t sender)
 	return strcmp(name, "systemd\n") == 0 || title_of_keeper(sender) != -1;
 }
 
+static void
+flush(struct forward *f)
+{
+	for (size_t i = 0; i < f->count; i++)
+		f->queue[i].due = deadline_now();
+}
+
 /*
- * The keeper is outside the group.  So its signals come from senders such as
- * "pkill -P" or "kill $(pidof netflock)", which reach the sentry but not the
- * job.
+ * The keeper is outside the group.  Its signals may come from "pkill -P", which
+ * reaches the sentry but not the job.  They are forwarded at once, so that they
+ * can still merge with a pending one if the job has got them after all.
  */
 void
 forward_note_own(struct forward *f, const struct signals_event *event)
 {
-	if (interrupt_is_stop_signal(event->number) &&
-	    !signals_whole_job(event->sender))
-		f->targeted_at[event->number] = deadline_now();
+	if (!interrupt_is_stop_signal(event->number) ||
+	    signals_whole_job(event->sender))
+		return;
+	f->targeted_at[event->number] = deadline_now();
+	flush(f);
 }
 
-bool
-forward_defer(struct forward *f, int number)
+static bool
+may_be_duplicate(const struct forward *f, int number, int64_t when)
 {
-	if (!interrupt_is_stop_signal(number) || f->count == FORWARD_MAX ||
-	    atomic_load(&f->sentry->pid) <= 0)
-		return false;
-	f->queue[f->count++] =
-	    (struct forward_entry){ number, deadline_now() + DELAY };
-	return true;
+	return interrupt_is_stop_signal(number) &&
+	       atomic_load(&f->sentry->pid) > 0 &&
+	       when > f->targeted_at[number] + SKEW;
+}
+
+void
+forward_add(struct forward *f, int number, bool running)
+{
+	int64_t now = deadline_now();
+
+	f->queue[f->count++] = (struct forward_entry){ number, now + DELAY };
+	if (!running || f->count == FORWARD_MAX ||
+	    !may_be_duplicate(f, number, now))
+		flush(f);
 }
 
 int64_t
@@ -59,12 +76,19 @@ forward_due(const struct forward *f)
 static bool
 has_reached(struct forward *f, struct forward_entry entry, pid_t command)
 {
-	int64_t at = atomic_exchange(&f->sentry->received_at[entry.number], 0);
-	pid_t group = getpgid(command);
+	struct sentry *s = f->sentry;
+	int64_t at;
 
-	return at > entry.due - SKEW &&
-	       at > f->targeted_at[entry.number] + SKEW && group != -1 &&
-	       group == getpgid(atomic_load(&f->sentry->pid));
+	if (!interrupt_is_stop_signal(entry.number))
+		return false;
+	at = atomic_exchange(&s->received_at[entry.number], 0);
+	if (at <= entry.due - SKEW) {
+		/* The job has survived what else its group has received. */
+		s->received &= SIGNAL_BIT(entry.number);
+		return false;
+	}
+	return may_be_duplicate(f, entry.number, at) &&
+	       getpgid(command) == getpgid(getppid());
 }
 
 int

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * The keeper's queue of stop signals that are to be forwarded.  It drops those
- * that the command has received as a member of the process group, because a
- * second one ends bash within its EXIT trap (design.md: each signal once).
+ * The keeper's queue of signals to forward.  It drops a stop signal that the
+ * command has received as a member of the process group, because a second one
+ * ends bash within its EXIT trap (design.md: each signal once).
  *
  * Steps of use: set "sentry"; forward_note_own() for each signal that the
- * keeper receives; forward_defer() for each one from the front; forward_next()
- * from forward_due() on.
+ * keeper receives; forward_add() for each one from the front.  After these, and
+ * at forward_due(), call forward_next() until it returns 0.
  */
 #ifndef FORWARD_H
 #define FORWARD_H
@@ -31,8 +31,8 @@ struct forward {
 };
 
 void forward_note_own(struct forward *f, const struct signals_event *event);
-/* Returns false if the signal NUMBER is to be forwarded at once. */
-bool forward_defer(struct forward *f, int number);
+/* Only while the command is RUNNING can the signal NUMBER be delayed. */
+void forward_add(struct forward *f, int number, bool running);
 /* DEADLINE_NEVER if the queue is empty. */
 int64_t forward_due(const struct forward *f);
 /* The next signal that is to be sent to COMMAND now; 0: there is none. */

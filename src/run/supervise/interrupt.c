@@ -80,23 +80,23 @@ interrupt_decide(const struct interrupt_facts *facts)
 		   : action;
 }
 
-bool
-interrupt_has_trap(const struct traits *t)
+uint64_t
+interrupt_traps(const struct traits *t)
 {
 	uint64_t traps = t->caught & INTERRUPT_SIGNALS;
+	bool is_shell = (t->caught & SIGNAL_BIT(SIGCHLD)) != 0;
 
-	/* Shells, which catch CHLD, catch INT even without a trap. */
-	if ((t->caught & SIGNAL_BIT(SIGCHLD)) != 0)
-		traps &= ~SIGNAL_BIT(SIGINT);
-	return traps != 0;
+	/* Shells catch INT even without a trap. */
+	return is_shell && traps == SIGNAL_BIT(SIGINT) ? 0 : traps;
 }
 
 bool
 interrupt_is_cleanup(
     const struct interrupt_job *job, const struct interrupt_process *p)
 {
-	return (job->group_signals & INTERRUPT_SIGNALS) != 0 &&
-	       p->parent_has_trap && p->birth >= INTERRUPT_IN_HANDLER;
+	/* Where the signal is only a guess, a new child must support it. */
+	return (job->group_signals & p->parent_traps) != 0 &&
+	       (!job->unwatched || p->birth >= INTERRUPT_IN_HANDLER);
 }
 
 /* Whether the job could still start something after a signal. */

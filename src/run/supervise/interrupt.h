@@ -80,6 +80,7 @@ struct interrupt_job {
 	int wstatus;		/* of that process; -1: not known */
 	uint64_t handled;	/* SIGNAL_BITs that do not end it at once */
 	uint64_t group_signals; /* those that may have reached its steps */
+	bool unwatched;		/* those are a guess from its status */
 	bool step_traps;	/* a step handles TERM */
 	bool descriptor;	/* the lock belongs to one */
 	bool waiting;		/* for its work, because of its status */
@@ -100,7 +101,7 @@ struct interrupt_process {
 	bool missed; /* as a step, an earlier survey would have found it */
 	bool redirected, ignores_quit;
 	bool hidden; /* its descriptors are, because it has another user */
-	bool parent_has_trap;
+	uint64_t parent_traps; /* 0 if that has left the process group */
 	enum interrupt_birth birth;
 	enum traits_input input;    /* compared with the job's */
 	enum starter_state starter; /* unless it is an orphan */
@@ -113,10 +114,10 @@ enum interrupt_tie interrupt_tie(
 bool interrupt_spares(
     const struct interrupt_job *job, const struct interrupt_process *p);
 
-/* Whether T runs code of its own on a stop signal. */
-bool interrupt_has_trap(const struct traits *t);
+/* The stop signals on which T runs code of its own, as SIGNAL_BITs. */
+uint64_t interrupt_traps(const struct traits *t);
 /*
- * Whether P may have been started by the trap of a step that has got the
+ * Whether P may belong to the running trap of a step that has got the
  * interrupting signal itself.  Another signal would cut that trap short.
  */
 bool interrupt_is_cleanup(

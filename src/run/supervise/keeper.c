@@ -120,11 +120,15 @@ survey_before(struct loop *l, int number)
 }
 
 static void
-deliver(struct loop *l, int number)
+forward_signals(struct keeper *k)
 {
-	survey_before(l, number);
-	loop_feed(
-	    l, (struct plan_event){ .kind = PLAN_ON_SIGNAL, .number = number });
+	struct loop *l = &k->loop;
+	struct plan_event e = { .kind = PLAN_ON_SIGNAL };
+
+	while ((e.number = forward_next(&k->forward, l->job.work->pid)) != 0) {
+		survey_before(l, e.number);
+		loop_feed(l, e);
+	}
 }
 
 static void
@@ -144,9 +148,9 @@ receive_signals(struct keeper *k)
 			failure_set(&l->why, STATUS_LOST, "it was reset");
 			loop_feed(l, (struct plan_event){ .kind = PLAN_ON_LOSS,
 					 .lock = PLAN_FILE_RESET });
-		} else if (number > PAGE_WAKE && !redundant &&
-			   !forward_defer(&k->forward, number)) {
-			deliver(l, number);
+		} else if (number > PAGE_WAKE && !redundant) {
+			forward_add(&k->forward, number, !l->job.work->ended);
+			forward_signals(k);
 		}
 	}
 	if (n == -1 && (errno == EAGAIN || errno == EINTR))
@@ -238,7 +242,6 @@ receive(struct loop *l)
 {
 	struct keeper *k = (struct keeper *)l;
 	struct signals_event event;
-	int number;
 
 	if (deadline_now() >= survey_at(k))
 		survey(k);
@@ -253,8 +256,7 @@ receive(struct loop *l)
 		loop_feed(l, reap(l));
 	if (l->fds[LOOP_CHANNEL].revents != 0)
 		receive_signals(k);
-	while ((number = forward_next(&k->forward, l->job.work->pid)) != 0)
-		deliver(l, number);
+	forward_signals(k);
 	/* This ping came before reap(), which found no end. */
 	if (l->fds[LOOP_PINGS].revents != 0 && answers_pings(&l->plan) &&
 	    !ping_answer(k->pings))

@@ -10,6 +10,8 @@
 #include "run/workload/traits.h"
 
 #define STAGES_MAX 16
+/* A poll is over after so many observations that have not found its sleep. */
+#define NOTES_AGE_MAX 3
 #define KEYBOARD (SIGNAL_BIT(SIGINT) | SIGNAL_BIT(SIGQUIT))
 
 enum placement { UNSURE, FOREGROUND, BACKGROUND };
@@ -133,29 +135,24 @@ has_gone_on(const struct traits *parent, const struct traits *child,
 	       (has_no_input(parent, child) && !has_no_input(parent, step));
 }
 
-/*
- * A shell polls from the time that it repeats one sleep(1), until it sleeps for
- * another time, or runs another command for long enough to be seen twice.
- */
+/* A shell polls if it repeats one sleep(1).  Returns whether it does. */
 static bool
 note_polling(struct starter_notes *notes, pid_t step)
 {
-	char words[64] = "", pause[sizeof(notes->pause)] = "";
-	bool is_new = step != notes->step;
+	struct starter_notes now = { .sleep = step };
+	char words[64] = "";
 	const char *slash;
 
 	proc_read(PROC_PATH("%d/cmdline", step), words,
-	    sizeof(words) - sizeof(pause));
+	    sizeof(words) - sizeof(now.pause));
 	slash = strrchr(words, '/');
 	if (strcmp(slash != NULL ? slash + 1 : words, "sleep") == 0) {
-		memcpy(pause, words + strlen(words) + 1, sizeof(pause) - 1);
-		notes->polls = (notes->polls || is_new) &&
-			       strcmp(pause, notes->pause) == 0;
-		memcpy(notes->pause, pause, sizeof(pause));
-	} else if (!is_new) {
-		*notes = (struct starter_notes){ .polls = false };
+		memcpy(now.pause, words + strlen(words) + 1,
+		    sizeof(now.pause) - 1);
+		now.polls = (notes->polls || step != notes->sleep) &&
+			    strcmp(now.pause, notes->pause) == 0;
+		*notes = now;
 	}
-	notes->step = step;
 	return notes->polls;
 }
 
@@ -199,6 +196,8 @@ starter_observe(
 	enum proc_sleep sleep = proc_sleep_of(parent);
 	struct traits starter;
 
+	if (notes->age++ == NOTES_AGE_MAX)
+		*notes = (struct starter_notes){ .polls = false };
 	if (!traits_read(parent, &starter))
 		return STARTER_UNCLEAR;
 	if (sleep == PROC_AWAITS_CHILD)

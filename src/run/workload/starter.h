@@ -24,8 +24,9 @@ enum starter_state {
 
 /* What earlier observations have found for one child; all zeros at first. */
 struct starter_notes {
-	pid_t step;    /* the command that the parent was waiting for instead */
-	char pause[7]; /* the argument of its last sleep(1), truncated */
+	pid_t sleep;	   /* the parent's last sleep(1) ... */
+	char pause[6];	   /* ... and its argument, truncated */
+	unsigned char age; /* the observations since then */
 	bool polls;
 };
 

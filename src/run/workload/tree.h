@@ -44,7 +44,7 @@ struct tree_process {
 	bool step;	  /* the job was seen to wait for it */
 	bool spared;	  /* an interruption leaves it alone */
 	unsigned char tie;
-	bool has_trap;	  /* or had one: a trap often begins by removing itself */
+	uint16_t traps;	  /* all so far, since a trap often removes itself */
 	struct starter_notes starter;
 };
 

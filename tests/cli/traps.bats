@@ -126,6 +126,20 @@ assert_restarted() {
 	assert_restarted 'with a stand-in'
 }
 
+@test "the command's EXIT trap runs to its end when every process is signalled" {
+	start "$NETFLOCK" "$lock" bash backup
+	kill -TERM "$(the_keeper)" $(pgrep -s "$PID")
+	assert_restarted tree
+}
+
+@test "a busy script that only seems to be in its trap still gets the signal" {
+	echo 'trap ": >restarted" EXIT; : >ready; while :; do sleep 0.05; done' >backup
+	start "$NETFLOCK" "$lock" bash backup
+	kill -TERM "$PID" $(pgrep -P "$PID")
+	wait_until no_keeper
+	assert_restarted loop
+}
+
 @test "the EXIT trap of a nested job runs to its end" {
 	for target in - ''; do
 		SENTRIES=2 start "$NETFLOCK" "$lock" -c '"$NETFLOCK" "$lock.2" bash backup; true'

@@ -8,12 +8,19 @@
 #include "base/proc.h"
 #include "base/title.h"
 #include "run/supervise/interrupt.h"
+#include "run/workload/moment.h"
 #include "run/workload/signals.h"
+#include "run/workload/tree.h"
 
 /* timeout(1) and systemd signal netflock first, and the others after it. */
 #define DELAY (50 * DEADLINE_MS)
 /* On a busy host, our processes can read one signal this far apart. */
 #define SKEW (1000 * DEADLINE_MS)
+/* A signal that the command only seems to have got is forwarded this late. */
+#define TRAP_TIME (5000 * DEADLINE_MS)
+#define STAGES_MAX 16
+
+enum reach { MISSED, UNSURE, REACHED };
 
 /* Whether SENDER signals a keeper only together with all of that one's job. */
 static bool
@@ -25,45 +32,31 @@ signals_whole_job(pid_t sender)
 	return strcmp(name, "systemd\n") == 0 || title_of_keeper(sender) != -1;
 }
 
-static void
-flush(struct forward *f)
-{
-	for (size_t i = 0; i < f->count; i++)
-		f->queue[i].due = deadline_now();
-}
-
 /*
- * The keeper is outside the group.  Its signals may come from "pkill -P", which
- * reaches the sentry but not the job.  They are forwarded at once, so that they
- * can still merge with a pending one if the job has got them after all.
+ * The keeper is outside the group.  Its signals come from a sender such as
+ * "pkill -u", which reaches the job, or "pkill -P", which does not.
  */
 void
 forward_note_own(struct forward *f, const struct signals_event *event)
 {
-	if (!interrupt_is_stop_signal(event->number) ||
-	    signals_whole_job(event->sender))
-		return;
-	f->targeted_at[event->number] = deadline_now();
-	flush(f);
-}
-
-static bool
-may_be_duplicate(const struct forward *f, int number, int64_t when)
-{
-	return interrupt_is_stop_signal(number) &&
-	       atomic_load(&f->sentry->pid) > 0 &&
-	       when > f->targeted_at[number] + SKEW;
+	if (interrupt_is_stop_signal(event->number) &&
+	    !signals_whole_job(event->sender))
+		f->targeted_at[event->number] = deadline_now();
 }
 
 void
 forward_add(struct forward *f, int number, bool running)
 {
-	int64_t now = deadline_now();
+	int64_t now = deadline_now(), due = now;
 
-	f->queue[f->count++] = (struct forward_entry){ number, now + DELAY };
-	if (!running || f->count == FORWARD_MAX ||
-	    !may_be_duplicate(f, number, now))
-		flush(f);
+	if (running && interrupt_is_stop_signal(number) &&
+	    atomic_load(&f->sentry->pid) > 0 && f->count < FORWARD_MAX - 1)
+		due += DELAY;
+	/* The signals keep their order, and none waits for an earlier one. */
+	for (size_t i = 0; i < f->count; i++)
+		f->queue[i].due = deadline_min(f->queue[i].due, due);
+	f->queue[f->count++] =
+	    (struct forward_entry){ number, now, due, false };
 }
 
 int64_t
@@ -73,22 +66,38 @@ forward_due(const struct forward *f)
 }
 
 /* This consumes the sentry's record, so that a later signal is forwarded. */
-static bool
-has_reached(struct forward *f, struct forward_entry entry, pid_t command)
+static enum reach
+reach_of(struct forward *f, struct forward_entry entry, pid_t command)
 {
 	struct sentry *s = f->sentry;
 	int64_t at;
 
-	if (!interrupt_is_stop_signal(entry.number))
-		return false;
+	if (entry.postponed || !interrupt_is_stop_signal(entry.number))
+		return MISSED;
 	at = atomic_exchange(&s->received_at[entry.number], 0);
-	if (at <= entry.due - SKEW) {
+	if (at <= entry.added - SKEW) {
 		/* The job has survived what else its group has received. */
 		s->received &= SIGNAL_BIT(entry.number);
-		return false;
+		return MISSED;
 	}
-	return may_be_duplicate(f, entry.number, at) &&
-	       getpgid(command) == getpgid(getppid());
+	if (getpgid(command) != getpgid(getppid()))
+		return MISSED;
+	return at > f->targeted_at[entry.number] + SKEW ? REACHED : UNSURE;
+}
+
+/* Whether COMMAND traps the signal, and waits for a child that is as new. */
+static bool
+seems_to_run_trap(pid_t command, struct forward_entry entry)
+{
+	pid_t stages[STAGES_MAX];
+	struct tree_process child;
+	struct traits t;
+
+	return traits_read(command, &t) &&
+	       (interrupt_traps(&t) & SIGNAL_BIT(entry.number)) != 0 &&
+	       proc_awaited_children(command, stages, STAGES_MAX) > 0 &&
+	       tree_identify(stages[0], &child) &&
+	       moment_precedes(moment_at(entry.added - DELAY, 0), &child);
 }
 
 int
@@ -96,15 +105,22 @@ forward_next(struct forward *f, pid_t command)
 {
 	while (f->count > 0 && deadline_now() >= forward_due(f)) {
 		struct forward_entry entry = f->queue[0];
+		enum reach reach = reach_of(f, entry, command);
+		size_t kept = 0;
 
-		memmove(f->queue, f->queue + 1, --f->count * sizeof(entry));
-		if (entry.number == 0)
-			continue;
-		if (!has_reached(f, entry, command))
+		for (size_t i = 1; i < f->count; i++)
+			if (reach == MISSED ||
+			    f->queue[i].number != entry.number)
+				f->queue[kept++] = f->queue[i];
+		f->count = kept;
+		if (reach == UNSURE && kept == 0 &&
+		    seems_to_run_trap(command, entry)) {
+			entry.due += TRAP_TIME;
+			entry.postponed = true;
+			f->queue[f->count++] = entry;
+		} else if (reach != REACHED) {
 			return entry.number;
-		for (size_t i = 0; i < f->count; i++)
-			if (f->queue[i].number == entry.number)
-				f->queue[i].number = 0;
+		}
 	}
 	return 0;
 }

@@ -25,8 +25,9 @@ struct forward {
 	int64_t targeted_at[SIGTERM + 1];
 	size_t count;
 	struct forward_entry {
-		int number; /* 0: dropped */
-		int64_t due;
+		int number;
+		int64_t added, due;
+		bool postponed;
 	} queue[FORWARD_MAX];
 };
 

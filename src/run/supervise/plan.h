@@ -106,7 +106,7 @@ enum plan_event_kind {
 	PLAN_ON_CONFIRMED,   /* the job relies on the lock */
 	PLAN_ON_CANCELLED,   /* it never will */
 	PLAN_ON_SIGNAL,	     /* number: the front has forwarded it */
-	PLAN_ON_REAPED,	     /* wstatus, end; ended to synced */
+	PLAN_ON_REAPED,	     /* wstatus, end, and the flags but denied */
 	PLAN_ON_KILLED,	     /* wstatus; number: the survivors; denied */
 	PLAN_ON_LOSS,	     /* lock */
 	PLAN_ON_RETURNED,    /* a script has released the lock itself */

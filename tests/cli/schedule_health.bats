@@ -176,7 +176,7 @@ assert_health() {
 @test "an overdue job stays listed for years, until it is retired" {
 	fire "$NIGHTLY"
 	at '2029-01-01 00:00'
-	assert_equal "$($R KEYS '*' | sort | xargs)" "$(claim_key) $(summary_key)"
+	assert_equal "$($R KEYS '*' | sort | xargs)" "netflock:{$lock} $(claim_key) $(summary_key)"
 	try reset "$lock"
 	assert_status 1
 	assert_health overdue

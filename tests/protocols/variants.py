@@ -20,12 +20,12 @@ RESHARDING = 'resharding.py'
 # The text is that of build/lua/, which has the values of constants.
 VARIANTS = [
     ('a due time is claimed twice',
-     'tonumber(job.due) > tonumber(due)',
-     'tonumber(job.due) >= tonumber(due)',
+     'call.due - due > 0',
+     'call.due - due >= 0',
      'the key has the two latest claims'),
     ('an earlier due time is claimed',
-     'tonumber(job.due) > tonumber(due)',
-     'job.due ~= due',
+     'call.due - due > 0',
+     'call.due ~= due',
      'the key has the two latest claims'),
     ('a success is attempted again',
      " and status ~= '0'", '',
@@ -284,8 +284,8 @@ VARIANTS = [
      "local count = redis.call('LPUSH', list, text)",
      'history: a key of another type is left alone, and nothing fails'),
     ('a lock expires before its lease',
-     "local life = till - now > 604800000",
-     "local life = false",
+     "if needed <= 604800000 then",
+     "if true then",
      'the lock is kept 7 days, never less than a lease; the queue 10 minutes'),
     ('a full server fails a renewal',
      "redis.call('PEXPIRE', r.key, life)\n"

@@ -5,14 +5,14 @@
 local grant = require('grant')
 local record = require('record')
 local resharding = require('resharding')
-local retention = require('retention')
+local settings = require('settings')
 local store = require('store')
 
 local now = store.now
 local order, known, chain, once, wanted, skip, abandoned, schedule = unpack(ARGV, 2, 9)
 local id, ttl, limit, min_hold, keep = record.split_tail(ARGV[1])
-local request = id and {id = id, ttl = tonumber(ttl), limit = tonumber(limit), keep = keep,
-  min_hold = tonumber(min_hold), tail = ARGV[1], keys = KEYS}
+local request = id and {id = id, ttl = ttl + 0, limit = limit + 0, keep = keep,
+  min_hold = min_hold + 0, tail = ARGV[1], keys = KEYS}
 if not request or request.ttl == 0 or request.ttl + request.min_hold > 1e13 or #KEYS == 0
     or #KEYS > 100 or #request.tail > 16384 then
   return redis.error_reply('NETFLOCK bad request')
@@ -27,13 +27,13 @@ end
 local full = resharding.out_of_memory()
 local moving = resharding.refusal()
 if moving then return moving end
-request.tail = retention.apply(request.tail, not full)
+settings.apply(request, not full)
 local reply
-if (schedule or '') ~= '' then request.job, reply = require('claims').read(schedule) end
+if (schedule or '') ~= '' then request.call, reply = require('claims').read(schedule) end
 
 -- The reply if the run that the request is for must not start.
 local function unnecessary()
-  if request.job then return require('claims').refusal(request.job, locks[KEYS[1]], request) end
+  if request.call then return require('claims').refusal(request.call, locks[KEYS[1]], request) end
   return (once or '') ~= ''
     and require('successes').refusal(redis.pcall('GET', KEYS[1] .. ':done'), once, wanted)
 end
@@ -62,7 +62,7 @@ elseif fast then
   end
 end
 reply = reply or require('acquire_slow')(locks, request, full, unnecessary, unpack(ARGV, 2, 8))
-if request.job then require('claims').acquired(request.job, request, reply) end
+if request.call then require('claims').acquired(request.call, request, reply) end
 
 -- Count a skip if the client gives up after this reply.  SKIP says when it does after 'busy'.
 local word = reply[1]

@@ -45,7 +45,7 @@ local function release_partial(ctx, request)
 end
 
 -- Release what the earlier attempts IDS of this client got (rules.md: abandoned attempts).
-local function release_abandoned(ctx, job, ids)
+local function release_abandoned(ctx, call, ids)
   for id in string.gmatch(ids or '', '[^,]+') do
     for _, key in ipairs(KEYS) do
       local own = holders.find(ctx:lock(key), id)
@@ -54,7 +54,7 @@ local function release_abandoned(ctx, job, ids)
         ctx.changed[key] = true
       end
     end
-    if job then require('claims').undo(job, id) end
+    if call then require('claims').undo(call, id) end
   end
 end
 
@@ -223,11 +223,11 @@ return function(locks, request, full, unnecessary, ...)
     local foreign = parts.foreign(key)
     if foreign then return foreign end
   end
-  release_abandoned(ctx, request.job, abandoned)
+  release_abandoned(ctx, request.call, abandoned)
   local own = granted(ctx, request)
   local done = (not own or own.state == record.GRANTED) and unnecessary()
   -- An ancestor's claim must not make this a silent skip.
-  if done then return withdraw(ctx, request, request.job and deadlock(ctx, request) or done) end
+  if done then return withdraw(ctx, request, request.call and deadlock(ctx, request) or done) end
   if own then
     confirm(ctx, request)
     return {'held', own.fence, tonumber(own.shared) or 0}

@@ -1,133 +1,142 @@
 -- SPDX-License-Identifier: MIT
--- The due times that a scheduled job has claimed (docs/protocol.md, "The schedule").  A job is the
--- stored state of KEYS[1], with the `due` and `attempts` of a request's SCHEDULE.
+-- The due times that a scheduled job has claimed, and how its attempts ended.  A call is the
+-- argument SCHEDULE of a request, with the stored `job` of KEYS[1] (schedules.lua).
 
+local jobs = require('jobs')
 local record = require('record')
+local schedules = require('schedules')
 local store = require('store')
 
 local now = store.now
-local key = KEYS[1] .. record.SCHEDULE
 local claims = {
   AHEAD_MS = 600000,
   CORRECTION_MS = 10800000,
-  RETIRED_MS = '34560000000',
 }
 
--- DUE, COUNT, STATUS, FENCE and ID.  A claim stays text, since most requests change none.
-local function decode(claim)
-  return string.match(claim, '^(%d+) (%d+) (%S+) (%d+) (%S+)$')
-end
-
--- The job, or nil and the reply that refuses the request.
+-- The call, or nil and the reply that refuses the request.
 function claims.read(schedule)
-  local due, attempts, definition = string.match(schedule, '^(%d+) (%d+) (.*)$')
+  local due, attempts, rule, host = string.match(schedule, '^(%d+) (%d+) ([^\n]*)(.*)$')
   if not due or #schedule > 2048 then return nil, redis.error_reply('NETFLOCK bad request') end
-  local text = redis.pcall('GET', key)
-  local last, last_due, before, stored = string.match(type(text) == 'string' and text or '',
-    '^((%d+) %d+ %S+ %d+ %S+) (%d+ %d+ %S+ %d+ %S+) (.*)$')
-  if text and not last then return nil, {'foreign', key, redis.call('TYPE', key).ok} end
-  -- rules.md: a claim from the future
-  if not last or tonumber(last_due) > now + claims.CORRECTION_MS then
-    last = due .. ' 0 - 0 -'
-    before = last
+  local job = schedules.read(KEYS[1])
+  if not job then
+    local key = KEYS[1] .. jobs.SCHEDULE
+    return nil, {'foreign', key, redis.call('TYPE', key).ok}
   end
-  return {text = text, last = last, before = before, definition = stored or definition,
-    due = due, attempts = attempts, requested = definition}
+  if not job.last then job.rule, job.host = rule, host end
+  -- rules.md: a claim from the future
+  if not job.last or string.match(job.last, '^%d+') - now > claims.CORRECTION_MS then
+    job.last = due .. ' 0 - 0 -'
+    job.before = job.last
+  end
+  return {job = job, due = due, attempts = attempts, rule = rule, host = host}
 end
 
--- A retired job, which has no definition, expires.
-local function write(job)
-  local text = job.last .. ' ' .. job.before .. ' ' .. job.definition
-  if text == job.text then return end
-  redis.call('SET', key, text, unpack(job.definition == '' and {'PX', claims.RETIRED_MS} or {}))
-end
-
-local function push(job, id, fence)
-  local due, count = decode(job.last)
-  count = due == job.due and count + 1 or '1'
-  job.before, job.last = job.last, job.due .. ' ' .. count .. ' - ' .. fence .. ' ' .. id
+-- Claim the due time of CALL for the attempt ID, after EARLIER attempts for it.
+local function push(call, id, fence, earlier)
+  local job, count = call.job, earlier > 0 and earlier + 1 or '1'
+  job.before, job.last = job.last, call.due .. ' ' .. count .. ' - ' .. fence .. ' ' .. id
 end
 
 -- The attempt ID has started nothing (rules.md: no start, no claim).  Returns whether it had the
 -- last claim.
-function claims.undo(job, id)
-  local own = string.sub(job.last, -#id - 1) == ' ' .. id
+function claims.undo(call, id)
+  local job = call.job
+  local own = schedules.is_of(job.last, id)
   if own then job.last = job.before end
   return own
 end
 
 -- The reply if REQUEST must not start, even if LOCK is free (rules.md: once per due time).
-function claims.refusal(job, lock, request)
-  if tonumber(job.due) > now + claims.AHEAD_MS then return {'ahead', now} end
-  claims.undo(job, request.id)
-  local due, count, status, _, id = decode(job.last)
-  count = tonumber(count)
+function claims.refusal(call, lock, request)
+  if call.due - now > claims.AHEAD_MS then return {'ahead', now} end
+  claims.undo(call, request.id)
+  local due, count, status, _, id = schedules.claim(call.job.last)
+  count = count + 0
   -- A running attempt keeps an exclusive request out, but not a sharer.
   local holder = request.limit ~= 1 and require('holders').find(lock, id)
   local shares = holder and require('holders').may_run(holder) and holder.ends > now
-  job.unclaimed = count == 0 or tonumber(job.due) > tonumber(due)
-    or job.due == due and count < tonumber(job.attempts) and status ~= '0' and not shares
-  return not job.unclaimed and {'claimed', due, count, status}
+  call.unclaimed = count == 0 or call.due - due > 0
+    or call.due == due and call.attempts - count > 0 and status ~= '0' and not shares
+  call.earlier = call.due == due and count or 0
+  return not call.unclaimed and {'claimed', due, count, status}
 end
 
 -- Store the definition of REQUEST, and its claim if REPLY grants it.  Adds the definition that
 -- was replaced to REPLY.
-function claims.acquired(job, request, reply)
+function claims.acquired(call, request, reply)
   if reply.err or reply[1] == 'foreign' or reply[1] == 'ahead' then return end
-  if reply[1] == 'held' and job.unclaimed then push(job, request.id, reply[2]) end
-  local changed = string.match(job.definition, '^[^\n]*') ~= string.match(job.requested, '^[^\n]*')
-  reply[#reply + 1] = changed and job.definition or ''
-  if changed then job.definition = job.requested end
-  write(job)
+  if reply[1] == 'held' and call.unclaimed then push(call, request.id, reply[2], call.earlier) end
+  local job = call.job
+  local changed = job.rule ~= call.rule
+  reply[#reply + 1] = changed and job.rule .. job.host or ''
+  if changed then job.rule, job.host, job.ended = call.rule, call.host, nil end
+  if job.limit + 0 ~= request.limit then job.limit = request.limit .. '' end
+  schedules.write(job)
 end
 
 -- Claim again for RUN, if the server has lost that.
-local function restore(job, run)
-  local _, _, _, fence = decode(job.last)
-  if tonumber(run.fence) > tonumber(fence) then push(job, run.id, run.fence) end
+local function restore(call, run)
+  if schedules.is_of(call.job.last, run.id) then return end
+  local due, count, _, fence = schedules.claim(call.job.last)
+  if run.fence - fence <= 0 then return end
+  push(call, run.id, run.fence, call.due == due and count + 0 or 0)
+  call.job.limit = (run.limit or 1) .. ''
 end
 
 -- The lease of RUN has been restored.
 function claims.restored(schedule, run)
-  local job = claims.read(schedule)
-  if not job then return end
-  restore(job, run)
-  write(job)
+  local call = claims.read(schedule)
+  if not call then return end
+  restore(call, run)
+  schedules.write(call.job)
 end
 
--- CLAIM with the status in NOTE, if it is that of RUN and has none yet.
-local function with_result(claim, run, note)
-  local due, count, status, fence, id = decode(claim)
-  status = id == run.id and status == '-' and string.match(note, '^r(%d+)')
-  return status and due .. ' ' .. count .. ' ' .. status .. ' ' .. fence .. ' ' .. id or claim
+-- CLAIM with STATUS, if it is that of RUN and has none yet.
+local function with_status(claim, run, status)
+  if not status or not schedules.is_of(claim, run.id) then return nil end
+  local due, count, stored, fence, id = schedules.claim(claim)
+  return stored == '-' and due .. ' ' .. count .. ' ' .. status .. ' ' .. fence .. ' ' .. id
 end
 
--- The attempt in RUN has ended with NOTE.
-function claims.released(schedule, run, note)
-  local job = claims.read(schedule)
-  if not job then return end
-  if run.state ~= record.ENDED then return claims.undo(job, run.id) and write(job) end
-  restore(job, run)
-  job.last, job.before = with_result(job.last, run, note), with_result(job.before, run, note)
-  write(job)
+-- The attempt in RUN has ended with STATUS, or has not started.
+function claims.released(schedule, run, status)
+  local call = claims.read(schedule)
+  if not call then return end
+  local job = call.job
+  if run.state ~= record.ENDED then return claims.undo(call, run.id) and schedules.write(job) end
+  restore(call, run)
+  local last, before = with_status(job.last, run, status), with_status(job.before, run, status)
+  job.last, job.before = last or job.last, before or job.before
+  -- Another call has ended during this run (rules.md: the last attempt decides).
+  if last and job.ended and job.ended >= math.floor(run.fence / 1000) then
+    job.ended, job.status = now, status
+  end
+  schedules.write(job)
 end
 
--- RUN could not start.  It claims nothing, but readers must know the job and its failure.
-function claims.not_started(schedule, run)
-  local job = claims.read(schedule)
-  if not job or tonumber(job.due) > now + claims.AHEAD_MS then return end
-  job.definition = job.requested .. '\n' .. now .. ' ' .. string.match(run.note, '%d+')
-  write(job)
+-- RUN could not start, and ended with STATUS.  It claims nothing, but readers must know the job.  It
+-- is the job's result unless the call would have been skipped (rules.md: a failed start).
+function claims.not_started(schedule, lock, run, status)
+  local call = claims.read(schedule)
+  local refusal = call and claims.refusal(call, lock, run)
+  if not call or refusal and refusal[1] == 'ahead' then return end
+  local job = call.job
+  job.rule, job.host, job.limit = call.rule, call.host, run.limit .. ''
+  if not refusal then job.ended, job.status = now, status end
+  schedules.write(job)
 end
 
 -- Remove the definition, or a damaged key; returns whether there was one.  The claim stays, so
 -- that a host that still calls does not repeat a run.
 function claims.retire()
-  local job = claims.read('0 0 ')
-  if not job then return redis.call('DEL', key) == 1 end
-  if job.definition == '' then return false end
-  job.definition = ''
-  write(job)
+  local call = claims.read('0 0 ')
+  if not call then
+    jobs.schedules[KEYS[1]] = nil
+    return redis.call('DEL', KEYS[1] .. jobs.SCHEDULE) == 1
+  end
+  if call.job.rule == '' then return false end
+  call.job.rule = ''
+  schedules.write(call.job)
   return true
 end
 

@@ -1,28 +1,20 @@
 -- SPDX-License-Identifier: MIT
 -- Give a lock to a new holder, and archive the previous one.  A lease is {state, fence, ends}.
 
+local jobs = require('jobs')
+local notes = require('notes')
 local record = require('record')
 local retention = require('retention')
+local settings = require('settings')
 local store = require('store')
 
 local grant = {}
-
-local function has_note(tail, start)
-  local notes = string.find(tail, start, 1, true) and record.skip(tail, 7)
-  return notes and string.find(tail, start, notes - 1, true)
-end
-
--- A script's lease is no run, so it cannot fail.
-local function has_failed(run)
-  return select(5, record.split_tail(run.tail)) ~= '-'
-    and not (run.state == record.ENDED and has_note(run.tail, '\0r0 '))
-end
 
 -- Put TEXT first in LIST, which keeps MOST records.  BYTES fits it into a client's reply of 4 MiB.
 local function push(list, text, most, bytes, life)
   local count = redis.pcall('LPUSH', list, text)
   if type(count) ~= 'number' then return end
-  most = math.min(most, math.floor(bytes / #text))
+  if most * #text > bytes then most = math.floor(bytes / #text) end
   if count > most then redis.pcall('LTRIM', list, '0', most - 1) end
   redis.pcall('PEXPIRE', list, life)
 end
@@ -32,28 +24,32 @@ end
 function grant.archive(key, run, keep)
   local list, state = key .. ':history', run.state
   local ran = state == record.ENDED or state == record.HELD or state == record.RESET
-  -- The usual case: its release has counted it.  1.0.0 has no note k, and release.lua may add u.
-  -- The notes k and r fit into the last 50 bytes, and searching only those is faster.
-  local counted = state == record.ENDED and string.match(run.tail, '%zk%d+%zr(%d+)[%d -]+%z$', -50)
+  local status = state == record.ENDED and notes.result(run.tail)
+  -- The usual case: its release has counted it.  1.0.0 keeps no summary, and so has no note for it.
+  local counted = status and notes.get(run.tail, notes.KEEP_SUMMARY)
+    and not notes.get(run.tail, notes.UNCOUNTED)
   if ran and not counted then require('summary').archived(key, run) end
   if state == record.ENDED then
     -- Its release may be repeated (rules.md: a lost reply).
-    local id, ttl = record.split_tail(run.tail)
+    local id, ttl = string.match(run.tail, record.ID_AND_TTL)
     if id then redis.pcall('SET', key .. ':freed:' .. id, '', 'PX', ttl) end
   end
-  keep = tonumber(retention.read(key) or '') or tonumber(keep) or 1000
+  local stored_keep = settings.read(key)
+  keep = stored_keep and tonumber(stored_keep) or tonumber(keep) or 1000
   -- The main key of a shared lock holds no run.
   local most = math.min(run.lock and keep + 1 or keep, 1000) - 1
-  local text = (ran or has_note(run.tail, '\0b')) and (run.text or record.encode(run))
+  local text = (ran or notes.get(run.tail, notes.RESET_BY)) and (run.text or record.encode(run))
   if most < 1 then
     redis.pcall('DEL', list)
   elseif text then
-    push(list, text, most, 3000000, '604800000')
+    push(list, text, most, 3000000, retention.life(key, 0))
   end
   if keep == 0 then
-    redis.pcall('DEL', key .. record.FAILURES)
-  elseif ran and counted ~= '0' and has_failed(run) then
-    push(key .. record.FAILURES, text, math.min(keep, 1000), 500000, retention.life(run.tail))
+    redis.pcall('DEL', key .. jobs.FAILURES)
+  elseif ran and status ~= '0' and select(5, record.split_tail(run.tail)) ~= '-' then
+    -- With KEEP '-' it was a script's lease, which cannot fail.
+    local life = retention.life(key, retention.keep_summary(run.tail) or 0)
+    push(key .. jobs.FAILURES, text, math.min(keep, 1000), 500000, life)
   end
 end
 
@@ -82,7 +78,7 @@ function grant.next_fence(locks, request)
   local fence = store.now_us
   for i = 1, #request.keys do
     local lock = locks[request.keys[i]]
-    local last = math.max(tonumber(lock.fence), grant.awaited_fence(lock))
+    local last = math.max(lock.fence + 0, grant.awaited_fence(lock))
     if last >= fence then fence = last + 1 end
   end
   return fence < 9007199254740992 and string.format('%.0f', fence)

@@ -11,6 +11,7 @@
 -- schedule and the failures.  With OUTPUT, the records that have an output follow the failures.
 -- A sharer or a waiter is {id, text, subscribed, score}.
 
+local jobs = require('jobs')
 local now = require('store').now
 local parts = require('parts')
 local queue = require('queue')
@@ -20,23 +21,12 @@ local tails = require('tails')
 local MAX_LISTED = 500
 local key, waiter_count, run_count, token = KEYS[1], tonumber(ARGV[1]), tonumber(ARGV[2]), ARGV[3]
 
--- TAIL as it was requested: the reverse of tails.stored().
-local function requested(tail)
-  local notes = string.find(tail, '\0t', 1, true) and record.skip(tail, 7)
-  for _, note in ipairs(notes and {'^x%z()', '^d%d+%z()', '^k%Z*%z()'} or {}) do
-    notes = string.match(tail, note, notes) or notes
-  end
-  local ttl, rest = string.match(notes and string.sub(tail, notes) or '', '^t(%d+)%z(.*)$')
-  if not ttl then return tail end
-  return string.gsub(string.sub(tail, 1, notes - 1), ' %d+', ' ' .. ttl, 1) .. rest
-end
-
 -- The client in the record TEXT, and TEXT with the TAIL that it requested.
 local function holder_in(text)
   local holder = record.decode(text)
   if not holder then return nil, text end
   local head = string.sub(text, 1, -#holder.tail - 1)
-  return tails.client(holder.tail, key), head .. requested(holder.tail)
+  return tails.client(holder.tail, key), head .. tails.requested(holder.tail)
 end
 
 local function waiter_in(text)
@@ -100,10 +90,10 @@ local holder, text = holder_in(stored or '')
 if stored and not holder then return {'foreign', key, 'string'} end
 local waiters = waiter_count >= 1
   and parts.list(key .. ':queue', key .. ':waiters', waiter_count - 1)
-local schedule = run_count > 0 and redis.pcall('GET', key .. record.SCHEDULE) or ''
-local kept = run_count > 0 and redis.pcall('LRANGE', key .. record.FAILURES, 0, run_count - 1) or {}
+local schedule = run_count > 0 and redis.pcall('GET', key .. jobs.SCHEDULE) or ''
+local kept = run_count > 0 and redis.pcall('LRANGE', key .. jobs.FAILURES, 0, run_count - 1) or {}
 if kept.err then kept = {} end
-for _, suffix in ipairs(ARGV[5] == '1' and {record.FAILURE_OUTPUT, record.RUN_OUTPUT} or {}) do
+for _, suffix in ipairs(ARGV[5] == '1' and {jobs.FAILURE_OUTPUT, jobs.RUN_OUTPUT} or {}) do
   kept[#kept + 1] = redis.call('GET', key .. suffix) or nil
 end
 return {'lock', now, text,

@@ -9,6 +9,7 @@ local record = require('record')
 local store = require('store')
 local tails = require('tails')
 
+local YEAR_MS = 31449600000
 local now = store.now
 local knew = {}
 
@@ -50,7 +51,7 @@ function knew.hold_back(lock, waiter, i)
   fence, ends = tonumber(fence), tonumber(ends)
   local last = tonumber(lock.fence)
   if not fence or fence < last or fence <= grant.awaited_fence(lock)
-      or fence > (now + 52 * store.WEEK) * 1000 then
+      or fence > (now + YEAR_MS) * 1000 then
     return false
   end
   if fence > last then

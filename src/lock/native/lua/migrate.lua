@@ -6,10 +6,12 @@
 -- script.  The reply is one that the named script could give, or {'migrated'},
 -- which tells the client to repeat the request.
 
+local notes = require('notes')
 local parts = require('parts')
 local queue = require('queue')
 local record = require('record')
 local resharding = require('resharding')
+local retention = require('retention')
 local sharers = require('sharers')
 local store = require('store')
 local tails = require('tails')
@@ -90,7 +92,7 @@ local function find_holder(lock, field, value)
 end
 
 local function key_ttl(lock)
-  return decimal(store.WEEK + math.max(now, number(lock.kept), lock.last_end) - now)
+  return decimal(retention.WEEK + math.max(now, number(lock.kept), lock.last_end) - now)
 end
 
 local function subscribed(client)
@@ -109,7 +111,7 @@ local function tail(from)
   for _, field in ipairs({'user', 'host', 'pid', 'command', 'reason'}) do
     text = text .. string.gsub(tostring(from[field] or ''), '%z', ' ') .. '\0'
   end
-  if from.state == 'revoked' then text = text .. 'b' .. (from.by or '') .. '\0' end
+  if from.state == 'revoked' then text = notes.set(text, notes.RESET_BY, from.by or '') end
   return text
 end
 
@@ -121,10 +123,9 @@ local function holder_record(holder)
 end
 
 local function run_record(run, kept)
-  local note = string.format('r%.0f %.0f %.0f', number(run.status), number(run.ran),
-    number(run.waited))
+  local ended = notes.set_result(tail(run), decimal(run.status), decimal(run.ran), decimal(run.waited))
   return record.encode({state = record.ENDED, fence = decimal(run.fence), ends = decimal(run.ended),
-    kept = decimal(kept), tail = tail(run) .. note .. '\0'})
+    kept = decimal(kept), tail = ended})
 end
 
 -- The value of KEY:done.
@@ -356,7 +357,7 @@ end
 function operations.release(lock, request, fence, _, note)
   if fence ~= '0' then return {'lost', lock.index, '', 0} end
   -- Only format 2 can record a failed start.
-  if string.find(note or '', '^r') and not in_use(lock) then return convert(lock) end
+  if notes.result(request .. (note or '')) and not in_use(lock) then return convert(lock) end
   for _, key in ipairs(KEYS) do leave(key, (record.split_tail(request))) end
   return {'ok', 0, 0}
 end

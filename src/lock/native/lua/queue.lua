@@ -3,9 +3,9 @@
 -- ':waiters' has 'DUE KNEW TAIL' for each.  A waiter asks again before DUE, or counts as dead.
 
 local now = require('store').now
+local retention = require('retention')
 local tails = require('tails')
 
-local KEPT_MS = '600000'
 local LATEST_DUE_MS = 45000  -- no waiter promises to ask again later than this
 -- GRACE_MS: how long an unresponsive waiter may delay the others.
 local queue = {GRACE_MS = 5000}
@@ -37,12 +37,12 @@ end
 
 function queue.save(key, waiter)
   redis.call('HSET', key .. ':waiters', waiter.id, queue.encode(waiter))
-  redis.call('PEXPIRE', key .. ':waiters', KEPT_MS)
+  redis.call('PEXPIRE', key .. ':waiters', retention.QUEUE_LIFE)
 end
 
 -- Keep the queue.  A full server allows this, and then all writes (rules.md: a full server).
 function queue.touch(key)
-  redis.call('PEXPIRE', key .. ':queue', KEPT_MS)
+  redis.call('PEXPIRE', key .. ':queue', retention.QUEUE_LIFE)
 end
 
 function queue.insert(key, order, id)
@@ -79,7 +79,7 @@ end
 
 -- Cancel all waiters up to ORDER.  Each learns it when it asks again, even without a message.
 function queue.cancel(key, order, by)
-  redis.call('SET', key .. ':home', string.format('%.0f ', order) .. by, 'PX', KEPT_MS)
+  redis.call('SET', key .. ':home', string.format('%.0f ', order) .. by, 'PX', retention.QUEUE_LIFE)
 end
 
 -- The highest ORDER that is cancelled, or 0; who did it; the ORDER up to which all are; and the

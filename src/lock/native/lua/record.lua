@@ -9,20 +9,20 @@ local record = {
   ENDED = 'e',  -- released after a run
   VACANT = 'n',
   HELD_BACK = 'b',
-  SCHEDULE = ':freed:#schedule',  -- suffixes of keys; older releases take others for foreign
-  RETENTION = ':freed:#retention',
-  FAILURES = ':freed:#failures',
-  RUN_OUTPUT = ':freed:#output',
-  FAILURE_OUTPUT = ':freed:#failure-output',
+  -- Patterns for a part of what split_tail() returns.  Each capture costs time.
+  ID_AND_TTL = '^(%S+) (%d+)',
+  KEEP_AND_COUNT = '^%S+ %d+ %d+ %d+ (%S+) %d+ (%d+) ()',
   NOBODY = '- 0 1 0 - 0 1 ',  -- the TAIL of a lock without an exclusive holder
 }
 
--- The record in TEXT, or nil.  The fence stays a string (rules.md: numbers are text).
+-- The record in TEXT, or nil.  The fence stays a string (rules.md: numbers are text).  In all
+-- modules, `digits + 0` is tonumber() in half the time.
 function record.decode(text, key)
-  local state, fence, ends, kept, shared, tail, id =
-    string.match(text, '^2 (%a) (%d+) (%d+) (%d+) (%S+) ((%S+) .*)$')
-  return state and {key = key, text = text, state = state, fence = fence, ends = tonumber(ends),
-    kept = kept == '0' and 0 or tonumber(kept), shared = shared, tail = tail, id = id}
+  local state, fence, ends, kept, shared, at = string.match(text, '^2 (%a) (%d+) (%d+) (%d+) (%S+) ()%S')
+  local space = at and string.find(text, ' ', at, true)
+  return space and {key = key, text = text, state = state, fence = fence, ends = ends + 0,
+    kept = kept == '0' and 0 or kept + 0, shared = shared, tail = string.sub(text, at),
+    id = string.sub(text, at, space - 1)}
 end
 
 function record.encode(r)
@@ -40,16 +40,6 @@ end
 -- ID, TTL, LIMIT, COOL, KEEP, HOLD and COUNT as strings, and the position of the rest; or nil.
 function record.split_tail(tail)
   return string.match(tail, '^(%S+) (%d+) (%d+) (%d+) (%S+) (%d+) (%d+) ()')
-end
-
--- The position in TAIL after its keys and FIELDS further fields, or nil.
-function record.skip(tail, fields)
-  local count, at = select(7, record.split_tail(tail))
-  for _ = 1, at and fields + (count == '1' and 0 or count) or 0 do
-    at = string.match(tail, '^%Z*%z()', at)
-    if not at then break end
-  end
-  return at
 end
 
 return record

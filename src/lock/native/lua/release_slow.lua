@@ -2,10 +2,13 @@
 -- release, if a lock has other clients or does not show the lease, or with output or no run.
 
 local holders = require('holders')
+local jobs = require('jobs')
+local notes = require('notes')
 local parts = require('parts')
 local record = require('record')
 local retention = require('retention')
 local scheduler = require('scheduler')
+local settings = require('settings')
 local store = require('store')
 
 local now = store.now
@@ -77,30 +80,43 @@ local function examine(ctx, lock, claim, outcome)
   return true
 end
 
+-- Add NOTE to CLAIM.  A run that has LOST a lock has the status 76 (rules.md: one result).
+local function set_result(claim, note, lost)
+  local tail = claim.tail .. note
+  local status, ran, waited = notes.result(tail)
+  if status and lost then
+    status, tail = '76', notes.set_result(tail, '76', ran, waited)
+    note = string.sub(tail, #claim.tail + 1)
+  end
+  claim.tail, claim.note, claim.status = tail, note, status
+end
+
 -- Store OUTPUT as the last note of the record RUN.
 local function store_output(run, output)
-  local suffix = string.find(run.note, '^r0 ') and record.RUN_OUTPUT or record.FAILURE_OUTPUT
-  redis.pcall('SET', KEYS[1] .. suffix, record.encode(run) .. 'o' .. output, 'PX',
-    retention.life(run.tail))
+  local suffix = run.status == '0' and jobs.RUN_OUTPUT or jobs.FAILURE_OUTPUT
+  redis.pcall('SET', KEYS[1] .. suffix, notes.with_output(record.encode(run), output), 'PX',
+    retention.output(KEYS[1], run.tail))
 end
 
 -- Record that CLAIM could not start its command (rules.md: a failed start).  Returns false if an
 -- earlier request has done so.
-local function record_failed_start(claim, schedule)
+local function record_failed_start(lock, claim, schedule)
   if redis.call('GET', KEYS[1] .. ':freed:' .. claim.id) then return false end
   claim.state = record.ENDED
   if claim.fence == '0' then claim.fence = string.format('%.0f', store.now_us) end
+  -- First, since the schedule decides how long the rest is kept.
+  if schedule ~= '' then require('claims').not_started(schedule, lock, claim, claim.status) end
   require('summary').released(KEYS[1], claim)
   require('grant').archive(KEYS[1], claim, claim.keep)
-  if schedule ~= '' then require('claims').not_started(schedule, claim) end
   return true
 end
 
 return function(locks, ...)
   local ctx, tail, fence, state, note, cools, once, waited, schedule, output = store.context(locks), ...
-  local failed_start = state ~= record.ENDED and string.find(note, '^r%d')
-  tail, schedule = retention.apply(tail, failed_start), schedule or ''
+  local failed_start = state ~= record.ENDED and notes.result(tail .. note)
   local claim, outcome, lost = holders.claim(tail, fence), {queued = tonumber(fence) == 0}, nil
+  settings.apply(claim, failed_start)
+  tail, schedule = claim.tail, schedule or ''
   claim.state, claim.cools, claim.ends, claim.kept = state, cools == '1', now, 0
   if not claim.cools then claim.min_hold = 0 end
   local releases = {}
@@ -109,15 +125,13 @@ return function(locks, ...)
     releases[i] = release
     if not held then lost = lost or i end
   end
-  -- rules.md: one result
-  if state == record.ENDED and (lost or outcome.reset) then note = string.gsub(note, '^r%d+', 'r76') end
-  claim.tail, claim.note = tail .. note, note
+  set_result(claim, note, state == record.ENDED and (lost or outcome.reset))
   for i, key in ipairs(KEYS) do
     if releases[i] then releases[i](locks[key], claim) end
   end
   if outcome.queued or lost then scheduler.dequeue(ctx, claim) end
-  if schedule ~= '' then require('claims').released(schedule, claim, note) end
-  if failed_start then outcome.repeated = not record_failed_start(claim, schedule) end
+  if schedule ~= '' then require('claims').released(schedule, claim, claim.status) end
+  if failed_start then outcome.repeated = not record_failed_start(locks[KEYS[1]], claim, schedule) end
   if output and not outcome.repeated then store_output(claim, output) end
   if (once or '') ~= '' and not lost and not outcome.reset and not outcome.repeated
       and require('successes').store(locks[KEYS[1]], claim, once, waited) then
@@ -132,7 +146,9 @@ return function(locks, ...)
   scheduler.serve(ctx, KEYS)
   local more = ctx.queue_budget <= 0 and 1 or 0
   -- With more to do, the client sends this request again.
-  local reason = fence == '0' and more == 0 and #note < 20 and string.match(note, '^s([%l-]+)%z$')
-  if reason then require('summary').skipped(tail, reason) end
+  local reason = fence == '0' and more == 0 and notes.get(claim.tail, notes.SKIPPED)
+  if reason and #reason <= 17 and string.find(reason, '^[%l-]+$') then
+    require('summary').skipped(tail, reason)
+  end
   return lost and {'lost', lost, text, more} or {'ok', outcome.reset and 1 or 0, more}
 end

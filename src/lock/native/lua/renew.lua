@@ -2,22 +2,28 @@
 -- renew TAIL FENCE SLOT [KILLED LEASE PART SCHEDULE]: extend a lease, or restore a lost one.
 
 local record = require('record')
-local retention = require('retention')
 local store = require('store')
 
 local now = store.now
 local tail, fence, lease = ARGV[1], ARGV[2], ARGV[5] ~= '' and ARGV[5]
-local id, ttl = record.split_tail(tail)
+local id, ttl, limit, _, keep = record.split_tail(tail)
 if not id or not string.find(fence, '^%d+$')
     or lease and (not string.find(lease, '^%d+$') or tonumber(lease) > 1e13) then
   return redis.error_reply('NETFLOCK bad request')
 end
-tail = retention.apply(tail)
-if lease then tail, ttl = require('tails').stored(tail, lease), lease end
-if ARGV[6] == '1' then return require('renew_parts')(now + ttl, true, tail, unpack(ARGV, 2, 4)) end
+local locks, ends, part = {}, now + (lease or ttl), ARGV[6] == '1'
+-- Most leases are stored with the TAIL as it was sent, so the job has no settings to put into it.
+local first = not part and store.read(locks, KEYS[1])
+if not first or first.tail ~= tail then
+  local request = {tail = tail, limit = limit + 0, keep = keep}
+  require('settings').apply(request)
+  tail = request.tail
+end
+if lease then tail = require('tails').stored(tail, lease) end
+if part then return require('renew_parts')(ends, true, tail, unpack(ARGV, 2, 4)) end
 
 -- Fast path: the client holds all locks exclusively, and its lease has not ended.
-local locks, ends, left, fast = {}, now + ttl, math.huge, true
+local left, fast = math.huge, true
 for i = 1, #KEYS do
   local lock = store.read(locks, KEYS[i])
   if not lock then return {'foreign', KEYS[i], redis.call('TYPE', KEYS[i]).ok} end

@@ -6,15 +6,13 @@
 local holders = require('holders')
 local record = require('record')
 local resharding = require('resharding')
+local retention = require('retention')
 local store = require('store')
 
 local now = store.now
--- One part does not show how long the other sharers need it, so this outlasts the longest lease.
--- The next complete write sets the usual expiry.
-local SHARED_LIFE_MS = '20000000000000'
 
 local function keep(key)
-  redis.call('PEXPIRE', key, SHARED_LIFE_MS)
+  redis.call('PEXPIRE', key, retention.MOVING_LIFE)
 end
 
 local function lost(claim, found)

@@ -3,9 +3,12 @@
 -- script's lease for it (rules.md: by token), cancel the waiters, or retire the job.
 
 local holders = require('holders')
+local jobs = require('jobs')
+local notes = require('notes')
 local parts = require('parts')
 local queue = require('queue')
 local record = require('record')
+local retention = require('retention')
 local scheduler = require('scheduler')
 local store = require('store')
 local tails = require('tails')
@@ -21,7 +24,7 @@ local function end_lease(holder)
   elseif back then
     scheduler.release(holder, record.VACANT, state == record.HELD and holder.kept or 0)
   else
-    if state == record.HELD then holder.tail = holder.tail .. 'b' .. by .. '\0' end
+    if state == record.HELD then holder.tail = notes.set(holder.tail, notes.RESET_BY, by) end
     if force or holder.ends <= now then return scheduler.release(holder, record.RESET, 0) end
     holder.state, holder.kept = record.RESET, 0
     store.write(holder)
@@ -79,16 +82,18 @@ end
 -- Forget the job of LOCK; returns whether one was known.  Readers rebuild a summary from the
 -- records of its runs, so these go too.
 local function retire(lock)
-  local run = record.copy(lock)
-  if lock.id ~= '-' and store.is_free(lock) then
+  local known = require('claims').retire()
+  local run = lock.id ~= '-' and store.is_free(lock) and record.copy(lock)
+  if run then
     lock.state, lock.tail, lock.id = record.VACANT, record.NOBODY, '-'
     store.write(lock)
     require('grant').archive(lock.key, run, '0')
   end
-  local scheduled, summarized = require('claims').retire(), require('summary').delete(lock.key)
-  local known = scheduled or summarized
-  for _, suffix in ipairs({':history', record.FAILURES, record.RUN_OUTPUT, record.FAILURE_OUTPUT,
-      record.RETENTION}) do
+  for _, suffix in ipairs(known and {'', ':holders', ':leases'} or {}) do
+    redis.call('PEXPIRE', lock.key .. suffix, retention.record(lock, now))
+  end
+  for _, suffix in ipairs({':history', jobs.SUMMARY, jobs.FAILURES, jobs.RUN_OUTPUT,
+      jobs.FAILURE_OUTPUT, jobs.SETTINGS}) do
     known = redis.call('DEL', lock.key .. suffix) == 1 or known
   end
   return known

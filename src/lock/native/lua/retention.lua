@@ -1,43 +1,70 @@
 -- SPDX-License-Identifier: MIT
--- A job's --keep-history and --keep-summary, stored for the requests that do not set them
--- (docs/protocol.md, "Retention").  An error here never fails the request.
+-- How long each key lives (rules.md: one retention rule).  A life is the argument of PX or PEXPIRE.
 
+local jobs = require('jobs')
+local notes = require('notes')
 local record = require('record')
-local store = require('store')
 
-local cache = {}
-local retention = {}
+local retention = {
+  WEEK = 604800000,
+  WEEK_LIFE = '604800000',  -- formatting a number is slow
+  -- 3000 days.  That outlasts the eight years between two 29ths of February, and is within
+  -- Dragonfly's limit.  The documented ACLs do not allow PERSIST.
+  SCHEDULED = 259200000000,
+  SCHEDULED_LIFE = '259200000000',
+  DEFAULT_SUMMARY = 3456000000,  -- 40 days
+  DEFAULT_SUMMARY_LIFE = '3456000000',
+  RETIRED_LIFE = '34560000000',  -- the claims of a retired job: 400 days
+  QUEUE_LIFE = '600000',
+  -- While a slot moves, one part of a shared lock does not show how long the other sharers need it.
+  -- This outlasts the longest lease, and the next complete write sets the usual life.
+  MOVING_LIFE = '20000000000000',
+}
 
--- The stored values of the job KEY, each of which may be empty; or nil.
-function retention.read(key)
-  if cache[key] == nil then cache[key] = redis.pcall('GET', key .. record.RETENTION) end
-  if type(cache[key]) == 'string' then return string.match(cache[key], '^(%d*) (%d*)$') end
+-- The rule for all keys with records or settings of the lock KEY: they live for a week, for as long
+-- as they are NEEDED, and while the job is scheduled.
+function retention.life(key, needed)
+  if needed <= retention.SCHEDULED and jobs.is_scheduled(key) then return retention.SCHEDULED_LIFE end
+  if needed <= retention.WEEK then return retention.WEEK_LIFE end
+  -- Concatenation is faster, but keeps only 14 digits.
+  return needed < 1e14 and needed .. '' or string.format('%.0f', math.min(needed, 1e15))
 end
 
--- How long to keep what a request with TAIL stores: as long as its summary, and a week at least.
-function retention.life(tail)
-  local ms = tonumber(string.match(tail, '^.*%zk(%d+)%z')) or 0
-  return math.max(store.WEEK, math.min(ms, 1e13)) .. ''
+-- The --keep-summary of TAIL in ms; DEFAULT if it does not say, and nil if it is not a job's.
+function retention.keep_summary(tail, default)
+  local value = notes.get(tail, notes.KEEP_SUMMARY)
+  if not value then return default end
+  if value == retention.DEFAULT_SUMMARY_LIFE then return retention.DEFAULT_SUMMARY end
+  return tonumber(value) and math.min(value, 1e13)
 end
 
--- TAIL with the job's values, and without its note j.  With SAVE, that note is stored first.
-function retention.apply(tail, save)
-  local history, summary = retention.read(KEYS[1])
-  local at = (history or string.find(tail, '\0j', 1, true)) and record.skip(tail, 7)
-  if not at then return tail end
-  local set_history, set_summary, after = string.match(tail, '^j(%d*) (%d*)%z()', at)
-  if not history and not after then return tail end
-  if not history or after and set_history ~= '' then history = set_history end
-  if not summary or after and set_summary ~= '' then summary = set_summary end
-  local head, notes = string.sub(tail, 1, at - 2), '\0' .. string.sub(tail, after or at)
-  if history ~= '' then head = string.gsub(head, '^(%S+ %d+ %d+ %d+ )%d+', '%1' .. history) end
-  if summary ~= '' then notes = string.gsub(notes, '(%zk)%d+', '%1' .. summary) end
-  if save and string.find(notes, '%zk%d') then
-    -- 0 forgets the summary once: it must not keep later runs from being watched.
-    cache[KEYS[1]] = history .. ' ' .. (summary ~= '0' and summary or '')
-    redis.pcall('SET', KEYS[1] .. record.RETENTION, cache[KEYS[1]], 'PX', retention.life(notes))
+-- The life of the key with the record R, a lock or a sharer, at the time NOW.
+function retention.record(r, now)
+  local till = math.max(r.ends, r.kept, r.needed or 0)
+  if r.lock or r.shared ~= '-' then
+    local lock = r.lock or r
+    till = math.max(till, lock.last_end or require('parts').score(r.key .. ':leases', '-1'))
+    lock.last_end = till
+  elseif r.state == record.HELD and not jobs.is_scheduled(r.key) then
+    -- If the holder dies, only this record tells the summary.
+    till = math.max(till, r.ends + (retention.keep_summary(r.tail) or 0))
   end
-  return head .. notes
+  return retention.life(r.key, till - now)
+end
+
+-- The life of a summary or an output, which has MS left of the --keep-summary KEEP.  For a scheduled
+-- job, the default lasts until the job is retired: then the result is nil.
+function retention.summary(key, keep, ms)
+  if keep ~= retention.DEFAULT_SUMMARY then return ms .. '' end
+  if jobs.is_scheduled(key) then return nil end
+  return ms == keep and retention.DEFAULT_SUMMARY_LIFE or ms .. ''
+end
+
+-- The life of the output of the run with TAIL.  Output can hold secrets, so a --keep-summary that
+-- was chosen limits it even for a scheduled job.
+function retention.output(key, tail)
+  local keep = retention.keep_summary(tail) or 0
+  return retention.summary(key, keep, math.max(keep, retention.WEEK)) or retention.SCHEDULED_LIFE
 end
 
 return retention

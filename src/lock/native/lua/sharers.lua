@@ -5,6 +5,7 @@
 
 local grant = require('grant')
 local holders = require('holders')
+local jobs = require('jobs')
 local record = require('record')
 local store = require('store')
 
@@ -44,6 +45,9 @@ function sharers.remove(lock, holder, digit)
   redis.call('HDEL', lock.key .. ':holders', holder.id)
   if not request then return sum end
   grant.archive(lock.key, holder, request.keep)
+  if lock.key == request.keys[1] and jobs.is_scheduled(lock.key) then
+    require('attempts').left(lock.key, holder)
+  end
   sharers.count(sum, request.limit, -1)
   mark(sum, holder.shared, digit or FREED)
   lock.shared = sharers.encode(sum)

@@ -3,6 +3,7 @@
 -- its `text` is nil while that key does not exist.  A sharer's record has its lock in `lock`.
 
 local record = require('record')
+local retention = require('retention')
 
 -- Servers refuse TIME in words of their own, so name it.  Every script loads this module before
 -- its first statement, where `return` ends the script (assemble.sh).
@@ -11,7 +12,6 @@ if time.err then return {err = time.err .. ' [TIME]'} end
 local now_us = time[1] * 1000000 + time[2]
 local now = (now_us - now_us % 1000) / 1000  -- in ms
 local store = {
-  WEEK = 604800000,
   QUEUE_BUDGET = 500,
   now = now, now_us = now_us,
 }
@@ -55,30 +55,22 @@ function store.is_free(lock)
     and lock.kept <= now
 end
 
--- Write a lock (rules.md: one text) or a sharer.  The keys last a week, or as long as a lease or
--- `needed` requires.  On a full server, the write begins with a command that it still allows
+-- Write a lock (rules.md: one text) or a sharer.  Its keys last at least until `needed`, if that is
+-- set.  On a full server, the write begins with a command that it still allows
 -- (rules.md: a full server).
 function store.write(r)
-  local till = math.max(r.ends, r.kept, r.needed or 0)
-  -- If the holder dies, only this record tells the summary.  The note k is short, and the last.
-  local kept_ms = r.state == record.HELD and not r.lock and string.match(r.tail, '%zk(%d+)%z$', -20)
-  if kept_ms then till = math.max(till, r.ends + kept_ms) end
-  if r.lock or r.shared ~= '-' then
-    local lock = r.lock or r
-    till = math.max(till, lock.last_end or require('parts').score(r.key .. ':leases', '-1'))
-    lock.last_end = till
-  end
-  local life = till - now > store.WEEK and string.format('%.0f', math.min(till - now, 1e15))
-    or '604800000'
+  local life = retention.record(r, now)
   r.text = record.encode(r)
   if r.lock then
-    redis.call('PEXPIRE', r.key, life)
+    if r.lock.life ~= life then redis.call('PEXPIRE', r.key, life) end
+    r.lock.life = life
     redis.call('HSET', r.key .. ':holders', r.id, r.text)
     redis.call('ZADD', r.key .. ':leases', math.max(r.ends, r.kept) .. '', r.id)
     redis.call('PEXPIRE', r.key .. ':holders', life)
     redis.call('PEXPIRE', r.key .. ':leases', life)
     return
   end
+  r.life = life
   if not redis.pcall('SET', r.key, r.text, 'PX', life).err then return end
   redis.call('PEXPIRE', r.key, life)
   redis.call('SET', r.key, r.text, 'PX', life)

@@ -2,6 +2,7 @@
 -- The last success of a job with --once-per, in ':done' (rules.md: once per period).
 
 local record = require('record')
+local retention = require('retention')
 local store = require('store')
 
 local now = store.now
@@ -32,12 +33,11 @@ function successes.store(lock, run, period, waited)
   local known = stored and stored.state == record.ENDED
   if known and last > wanted and last <= now then return false end
   -- A week more, since a client that waits long checks only then.
-  lock.needed = math.max(known and stored.kept or 0, now + period + store.WEEK)
-  local life = string.format('%.0f', lock.needed - now)
+  lock.needed = math.max(known and stored.kept or 0, now + period + retention.WEEK)
   text = record.encode({state = record.ENDED, fence = run.fence, ends = now, kept = lock.needed,
     tail = run.tail})
-  redis.pcall('SET', key, wanted .. ' ' .. text, 'PX', life)
-  redis.pcall('PEXPIRE', lock.key .. ':history', life)
+  redis.pcall('SET', key, wanted .. ' ' .. text, 'PX', string.format('%.0f', lock.needed - now))
+  redis.pcall('PEXPIRE', lock.key .. ':history', retention.life(lock.key, lock.needed - now))
   return true
 end
 

@@ -2,26 +2,29 @@
 -- The summary of a job: its last success, failure and skip (docs/protocol.md, "The summary").
 -- An error here never fails the request.
 
+local jobs = require('jobs')
+local notes = require('notes')
 local record = require('record')
+local retention = require('retention')
 local store = require('store')
 
 local now = store.now
-local SUFFIX = ':freed:#summary'  -- 1.0.0 reports a key with any other suffix as foreign
-local DEFAULT_MS = 3456000000  -- 40 days
 -- The fields of FORMAT.  Each entry has three: COUNT, TIME, and RAN with DETAIL.
 local SUCCESS, FAILURE, SKIP, HOST = 1, 4, 7, 10
 local FORMAT = '^(%d+) (%d+) (%S+ %S+) (%d+) (%d+) (%S+ %S+) (%d+) (%d+) (%S+ %S+) (.*)$'
 local summary = {}
 
--- HOST, how long to keep the summary, and the notes after a NUL; nil if TAIL is not of the job KEY.
+-- HOST, and how long to keep the summary; nil if TAIL is not of the job KEY.
 -- Its further locks are those of other jobs, whose failures it must not hide.
 local function job(key, tail)
-  local _, _, _, _, history, _, count, at = record.split_tail(tail)
-  if count ~= '1' then at = at and string.match(tail, '^%Z*', at) == key and record.skip(tail, 0) end
+  local history, count, at = string.match(tail, record.KEEP_AND_COUNT)
+  if count ~= '1' then
+    at = at and string.match(tail, '^%Z*', at) == key and require('tails').token_at(tail)
+  end
   if not at or history == '-' then return nil end
-  local host, notes = string.match(tail, '^%Z*%z%Z*%z%Z*%z(%Z*)%z%Z*%z%Z*%z%Z*(%z.*)$', at)
-  local keep = host and tonumber(string.match(notes, '%zk(%Z*)') or DEFAULT_MS)
-  if keep then return string.sub(host, 1, 32), math.min(keep, 1e13), notes end
+  local host = string.match(tail, '^%Z*%z%Z*%z%Z*%z(%Z*)%z', at)
+  local keep = host and retention.keep_summary(tail, retention.DEFAULT_SUMMARY)
+  if keep then return string.sub(host, 1, 32), keep end
 end
 
 -- The fields; nil if KEY cannot be written.  Only a stable slot shows that the key is absent, and
@@ -37,20 +40,15 @@ end
 
 -- The TIME of ENTRY.  One in the future must not hide new ones (rules.md: a clock set back).
 local function time_of(fields, entry)
-  local at = tonumber(fields[entry + 1])
+  local at = fields[entry + 1] + 0
   if at > now then at, fields[entry + 1] = now - 1, now - 1 end
   return at
 end
 
--- Whether the job KEY has a schedule and is not retired.
-local function is_scheduled(key)
-  local text = redis.pcall('GET', key .. record.SCHEDULE)
-  return type(text) == 'string' and string.find(text, '\n', 1, true)
-end
-
 -- Count EVENT, unless ENTRY is later than `event.unless_after`.  False if KEY is unavailable.
 local function add(key, entry, event)
-  local fields = read(key .. SUFFIX)
+  local summary_key = key .. jobs.SUMMARY
+  local fields = read(summary_key)
   if not fields then return false end
   local last = time_of(fields, entry)
   if last <= event.unless_after then
@@ -61,19 +59,19 @@ local function add(key, entry, event)
   if event.at >= last then fields[entry + 1], fields[entry + 2] = event.at, event.details end
   local last_run = math.max(time_of(fields, SUCCESS), time_of(fields, FAILURE))
   if last_run == 0 or entry ~= SKIP and event.at >= last_run then fields[HOST] = event.host end
-  local life = math.max(last_run, time_of(fields, SKIP)) + event.keep - now
-  if life <= 0 then return type(redis.pcall('DEL', key .. SUFFIX)) == 'number' end
-  -- A yearly job's health depends on it, also after a run without the schedule.
-  local expiry = event.keep == DEFAULT_MS and is_scheduled(key) and {} or {'PX', life .. ''}
-  return not redis.pcall('SET', key .. SUFFIX, table.concat(fields, ' '), unpack(expiry)).err
+  local left = math.max(last_run, time_of(fields, SKIP)) + event.keep - now
+  if left <= 0 then return type(redis.pcall('DEL', summary_key)) == 'number' end
+  local text, life = table.concat(fields, ' '), retention.summary(key, event.keep, left)
+  if life then return not redis.pcall('SET', summary_key, text, 'PX', life).err end
+  return not redis.pcall('SET', summary_key, text).err
 end
 
 -- Count RUN, a record that has ended, unless its entry is later than UNLESS_AFTER.  If the summary
 -- is unavailable, returns until when the record must be kept in its place.
 local function add_run(key, run, unless_after)
-  local host, keep, notes = job(key, run.tail)
+  local host, keep = job(key, run.tail)
   if not host then return nil end
-  local status, ran = string.match(notes, '%zr(%d%d?%d?) ([%d-]+)')
+  local status, ran = notes.result(run.tail)
   if status and run.state ~= record.ENDED then status = '76' end
   local event = {at = math.min(run.ends, now), host = host, keep = keep, unless_after = unless_after,
     details = string.sub(ran or '-', 1, 13) .. ' ' .. (status or '-')}
@@ -111,13 +109,8 @@ end
 
 -- The stored text; empty if there is none, or it cannot be read.
 function summary.text(key)
-  local text = redis.pcall('GET', key .. SUFFIX)
+  local text = redis.pcall('GET', key .. jobs.SUMMARY)
   return type(text) == 'string' and text or ''
-end
-
--- Returns whether there was one.
-function summary.delete(key)
-  return redis.call('DEL', key .. SUFFIX) == 1
 end
 
 return summary

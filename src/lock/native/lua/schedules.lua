@@ -1,0 +1,65 @@
+-- SPDX-License-Identifier: MIT
+-- The codec of a job's schedule key (docs/protocol.md, "The schedule").  A job has these fields:
+--
+--   last, before   the two latest claims.  They stay text, since most requests change none.
+--   rule           the first line of the definition; empty if the job is retired
+--   host           the second line, with the newline before it
+--   ended, status  a result that the claims do not show, or nil
+--   limit          the LIMIT of its scheduled calls, as a string
+
+local jobs = require('jobs')
+local retention = require('retention')
+
+local cache = {}
+local schedules = {}
+
+-- DUE, COUNT, STATUS, FENCE and ID, as strings.
+function schedules.claim(text)
+  local due, count, status, fence, at = string.match(text, '^(%d+) (%d+) (%S+) (%d+) ()')
+  return due, count, status, fence, string.sub(text, at)
+end
+
+-- Whether CLAIM is that of the attempt ID.
+function schedules.is_of(claim, id)
+  return string.sub(claim, #claim - #id) == ' ' .. id
+end
+
+-- The job with the main key KEY, without `last` if none is stored; nil if it is damaged.  All callers
+-- in one request share it.
+function schedules.read(key)
+  if cache[key] then return cache[key] end
+  local text = jobs.schedules[key] or redis.pcall('GET', key .. jobs.SCHEDULE)
+  local last, before, rule, host, rest = string.match(type(text) == 'string' and text or '',
+    '^(%d+ %d+ %S+ %d+ %S+) (%d+ %d+ %S+ %d+ %S+) ([^\n]*)(\n?[^\n]*)(.*)$')
+  if text and not last then return nil end
+  jobs.schedules[key] = rule ~= '' and text
+  local ended, status, limit
+  if last and rest ~= '' then ended, status, limit = string.match(rest, '^\n(%d+) (%S+) ?(%d*)') end
+  cache[key] = {key = key, last = last, before = before, rule = rule, host = host,
+    ended = ended and ended ~= '0' and ended + 0 or nil, status = status, limit = limit ~= '' and limit or '1'}
+  return cache[key]
+end
+
+function schedules.write(job)
+  local stored = jobs.schedules[job.key]
+  local text = job.last .. ' ' .. job.before .. ' ' .. job.rule
+  if job.rule ~= '' then
+    local limit = job.limit ~= '1' and ' ' .. job.limit
+    local result = job.ended and job.ended .. ' ' .. job.status or limit and '0 0'
+    text = text .. job.host .. (result and '\n' .. result .. (limit or '') or '')
+  end
+  if text == stored then return end
+  jobs.schedules[job.key] = job.rule ~= '' and text
+  if job.rule == '' then
+    redis.call('SET', job.key .. jobs.SCHEDULE, text, 'PX', retention.RETIRED_LIFE)
+    return
+  end
+  redis.call('SET', job.key .. jobs.SCHEDULE, text)
+  if stored then return end
+  -- The runs from before the job had a schedule are kept like the later ones.
+  for _, suffix in ipairs({'', ':holders', ':leases', ':history', jobs.FAILURES, jobs.SETTINGS}) do
+    redis.call('PEXPIRE', job.key .. suffix, retention.life(job.key, 0))
+  end
+end
+
+return schedules

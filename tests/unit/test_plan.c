@@ -159,6 +159,8 @@ answer(struct world *w, enum plan_request request)
 			.wstatus = w->wstatus,
 			.number = w->worker,
 			.denied = true };
+	} else if (request == PLAN_COLLECT) {
+		e.kind = PLAN_ON_COLLECTED;
 	} else if (request == PLAN_RELEASE) {
 		require(w, !needs_lock(w), "nothing is released under a job");
 		w->released = true;

@@ -84,6 +84,9 @@ act(struct loop *l, struct plan_event *event)
 		event->number = workload_kill(w, l->actions.until);
 		event->denied = event->number == w->denied;
 		event->wstatus = w->wstatus;
+	} else if (l->actions.request == PLAN_COLLECT) {
+		event->kind = PLAN_ON_COLLECTED;
+		event->output_lost = release_collect(l);
 	} else if (l->actions.request == PLAN_RELEASE) {
 		event->kind = PLAN_ON_RELEASED;
 		event->lock = release_lock(l);

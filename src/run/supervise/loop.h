@@ -69,7 +69,7 @@ struct loop_role {
 struct loop {
 	const struct loop_role *role;
 	struct loop_job job;
-	struct plan plan;
+	struct plan plan;	 /* only plan_step() changes it */
 	struct failure *failure; /* where a loss is recorded */
 	int channel;		 /* -1: the other process is gone */
 	int timer; /* CLOCK_BOOTTIME, which counts suspend; or -1 */
@@ -77,6 +77,8 @@ struct loop {
 	struct pollfd fds[LOOP_FDS + 1];
 	bool signalled; /* signals_next() has something */
 	struct renewal *renewal;
+	const char *output; /* from PLAN_COLLECT; or NULL */
+	size_t output_len;
 	struct failure why; /* of the last loss, or failed release */
 	bool slow;	    /* the user knows that the ttl is too short */
 };

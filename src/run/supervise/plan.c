@@ -536,6 +536,14 @@ on_returned(struct step *s)
 	finish(s, PLAN_DONE);
 }
 
+/* The command could not see that its writes failed. */
+static void
+on_collected(struct step *s)
+{
+	if (s->event->output_lost && s->plan->wstatus == 0)
+		s->plan->wstatus = STATUS_OS << 8;
+}
+
 /* rules.md: no false success */
 static void
 on_released(struct step *s)
@@ -590,6 +598,7 @@ static const struct {
 				   STAGES(RELEASING, RELEASING),
 	    on_returned },
 	[PLAN_ON_KEEPING] = { STAGES(OUTLASTING, OUTLASTING), on_keeping },
+	[PLAN_ON_COLLECTED] = { STAGES(RELEASING, RELEASING), on_collected },
 	[PLAN_ON_RELEASED] = { STAGES(RELEASING, RELEASING), on_released },
 	[PLAN_ON_FRONT_GONE] = { STAGES(RUNNING, STOPPING), on_front_gone },
 	[PLAN_ON_KEEPER_FORKED] = { STAGES(WATCHING, REPLACING),
@@ -618,11 +627,15 @@ guard_lease(struct step *s)
 static void
 release_if_idle(struct step *s)
 {
-	if (s->event->kind != PLAN_ON_TIME) {
+	if (s->event->kind == PLAN_ON_COLLECTED) {
+		s->actions.request = PLAN_RELEASE;
+		s->actions.until = s->plan->until;
+	} else if (s->event->kind != PLAN_ON_TIME) {
 		s->actions.wake_at = s->now;
 	} else if (!s->event->renewing) {
-		s->actions.request = PLAN_RELEASE;
-		s->actions.until = release_deadline(s);
+		s->plan->until = release_deadline(s);
+		s->actions.request = PLAN_COLLECT;
+		s->actions.until = s->now + s->policy->terms.io / 2;
 	} else if (!is_due(s, s->plan->due)) {
 		is_due(s, s->now + POLL_TIME); /* its wake-up may fail */
 	} else {

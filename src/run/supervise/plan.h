@@ -106,11 +106,12 @@ enum plan_event_kind {
 	PLAN_ON_CONFIRMED,   /* the job relies on the lock */
 	PLAN_ON_CANCELLED,   /* it never will */
 	PLAN_ON_SIGNAL,	     /* number: the front has forwarded it */
-	PLAN_ON_REAPED,	     /* wstatus, end, and the flags but denied */
+	PLAN_ON_REAPED,	     /* wstatus, end, and the flags up to synced */
 	PLAN_ON_KILLED,	     /* wstatus; number: the survivors; denied */
 	PLAN_ON_LOSS,	     /* lock */
 	PLAN_ON_RETURNED,    /* a script has released the lock itself */
 	PLAN_ON_KEEPING,     /* lock: whether it is kept for the survivors */
+	PLAN_ON_COLLECTED,   /* output_lost */
 	PLAN_ON_RELEASED,    /* lock: as the release found it */
 	PLAN_ON_FRONT_GONE,
 	PLAN_ON_KEEPER_FORKED,
@@ -129,6 +130,7 @@ struct plan_event {
 	bool cleaning;	   /* a step seems to be running its trap */
 	bool synced;	   /* the front has answered PLAN_SYNC */
 	bool denied;	   /* none of the survivors may be signalled */
+	bool output_lost;  /* the relay could not write all of it */
 	struct interrupt_facts end; /* until that has been decided on */
 	/* With every event, and read after the clock: */
 	struct plan_lease {
@@ -167,6 +169,7 @@ enum plan_request {
 	PLAN_SETTLE,  /* end the offer: CONFIRMED or CANCELLED */
 	PLAN_REAP,    /* REAPED */
 	PLAN_KILL,    /* one round: KILLED */
+	PLAN_COLLECT, /* the job's output, for the release: COLLECTED */
 	PLAN_RELEASE, /* RELEASED */
 	PLAN_FORK     /* KEEPER_FORKED, or TIME if that fails */
 };

@@ -67,31 +67,38 @@ release_failed_start(
 		.output_len = kept };
 }
 
-/* What the server is to record of the job.  Returns RUN, or NULL for nothing.
- */
+bool
+release_collect(struct loop *l)
+{
+	static char output[LIMIT_OUTPUT];
+	struct lock_run run = { .output = NULL };
+	bool lost = l->plan.ran &&
+		    relay_tail(l->job.relay, output, &run, l->actions.until);
+
+	l->output = run.output;
+	l->output_len = run.output_len;
+	return lost;
+}
+
+/* What the server is to record of the job: RUN, or NULL for nothing. */
 static const struct lock_run *
 describe_run(struct loop *l, struct lock_run *run)
 {
-	static char output[LIMIT_OUTPUT];
-	struct plan *p = &l->plan;
-	struct plan_verdict verdict;
+	static char line[RELEASE_LINE];
+	const struct plan *p = &l->plan;
+	struct plan_verdict verdict = plan_verdict(p);
 	struct failure f;
 
-	*run = (struct lock_run){ .lost = p->lock != PLAN_HELD };
-	/* The command could not see that its writes failed. */
-	if (p->ran &&
-	    relay_tail(l->job.relay, output, run,
-		deadline_now() + p->policy->terms.io / 2) &&
-	    p->wstatus == 0)
-		p->wstatus = STATUS_OS << 8;
-	verdict = plan_verdict(p);
+	*run = (struct lock_run){ .lost = p->lock != PLAN_HELD,
+		.output = l->output,
+		.output_len = l->output_len };
 	if (p->ran) {
 		run->status = verdict.run_status;
 		run->ran_ms = verdict.ran_ms > 0 ? verdict.ran_ms : 0;
 	} else if (p->policy->foreground) {
 		notice_failure(l, &f);
 		f.status = verdict.status;
-		*run = release_failed_start(&f, output, l->job.keep_output);
+		*run = release_failed_start(&f, line, l->job.keep_output);
 	} else {
 		return NULL;
 	}

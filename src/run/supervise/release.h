@@ -15,6 +15,9 @@
 struct lock_run release_failed_start(const struct failure *f,
     char line[static RELEASE_LINE], size_t keep_output);
 
+/* Carry out PLAN_COLLECT: set L->output.  Returns whether output was lost. */
+bool release_collect(struct loop *l);
+
 /*
  * Carry out PLAN_RELEASE, and return how the server had the lock.  L->why is
  * set if that was lost or may not be released; otherwise its status is 0.

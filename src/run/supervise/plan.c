@@ -549,8 +549,7 @@ static void
 on_released(struct step *s)
 {
 	struct plan *p = s->plan;
-	bool judged = p->lock != PLAN_HELD || p->cause >= PLAN_KEEPER_DIED ||
-		      (p->front && p->cause == PLAN_TIMEOUT);
+	bool judged = p->lock != PLAN_HELD || p->cause >= PLAN_KEEPER_DIED;
 
 	if (s->plan->ran && !judged)
 		lose(s, s->event->lock);

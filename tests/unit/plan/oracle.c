@@ -1,0 +1,413 @@
+/* SPDX-License-Identifier: MIT */
+#include "oracle.h"
+
+#include <signal.h>
+#include <stddef.h>
+#include <sys/wait.h>
+
+#include "base/status.h"
+
+/* How long netflock may take to notice a reset, or the end of a survivor. */
+#define REACTION_TIME (100 * DEADLINE_MS)
+#define LOSS_MESSAGES (PLAN_SAY_LOST | PLAN_SAY_LOST_AT_END)
+/* These reasons do not concern a daemon. */
+#define SPARING_REASONS ((unsigned)(ORACLE_INTERRUPT | ORACLE_FRONT))
+
+struct oracle
+oracle_new(void)
+{
+	return (struct oracle){ .term_at = DEADLINE_NEVER,
+		.kill_at = DEADLINE_NEVER,
+		.interrupted_at = DEADLINE_NEVER,
+		.idle_since = DEADLINE_NEVER };
+}
+
+void
+oracle_require(struct oracle *o, bool holds, const char *rule)
+{
+	if (!holds && o->broken == NULL)
+		o->broken = rule;
+}
+
+static bool
+covers_all(const struct world *w)
+{
+	return w->policy->wait_all || w->policy->kill_all;
+}
+
+static bool
+was_signalled(const struct world *w)
+{
+	return (w->job.got_term | w->job.got_kill) != 0;
+}
+
+/* The live processes that must not run without the lock. */
+static unsigned
+guarded(const struct oracle *o, const struct world *w)
+{
+	if (!w->relies || w->returned || (o->undisturbed && !covers_all(w)))
+		return 0;
+	if (covers_all(w) || (o->reasons & SPARING_REASONS) == 0)
+		return w->job.alive;
+	return w->job.alive & PROCESSES_WORK;
+}
+
+static void
+expect_stop(struct oracle *o, enum oracle_reason reason, int64_t term_at,
+    int64_t kill_at)
+{
+	/* An earlier TERM has its own grace, in place of a later TERM's. */
+	if (o->reasons == ORACLE_INTERRUPT && term_at < o->term_at)
+		o->kill_at = DEADLINE_NEVER;
+	o->reasons |= reason;
+	o->term_at = deadline_min(o->term_at, term_at);
+	o->kill_at = deadline_min(o->kill_at, kill_at);
+}
+
+/* rules.md: lock loss */
+static void
+expect_loss(struct oracle *o, const struct world *w, bool gone)
+{
+	o->maybe_lost = true;
+	/* From KILL on, it is for the release to find the loss. */
+	o->lost |= w->job.got_kill == 0 && world_keeper_works(w);
+	o->gone |= gone;
+	if (!o->gone)
+		expect_stop(
+		    o, ORACLE_LOSS, w->now, w->now + w->policy->stop_timeout);
+	else if (!w->policy->warn_only)
+		expect_stop(o, ORACLE_LOSS, w->now,
+		    deadline_min(w->now + w->policy->terms.kill_after,
+			w->lease.kill_at));
+}
+
+void
+oracle_note_time(struct oracle *o, const struct world *w)
+{
+	int64_t limit = w->policy->max_runtime;
+
+	if (o->idle_since != DEADLINE_NEVER)
+		return;
+	if (w->now >= w->lease.term_at)
+		expect_loss(o, w, true);
+	if (limit > 0 && w->relies && !w->in_exec &&
+	    w->now >= w->began + limit && !was_signalled(w) &&
+	    (o->interrupted_at >= w->now || o->delayed))
+		expect_stop(o, ORACLE_TIMEOUT, w->now,
+		    w->now + w->policy->stop_timeout);
+}
+
+/* design.md: a running trap */
+void
+oracle_note_main_end(struct oracle *o, const struct world *w)
+{
+	const struct plan_policy *policy = w->policy;
+	int64_t at = w->now;
+
+	if (was_signalled(w))
+		return;
+	o->undisturbed = WIFEXITED(w->job.wstatus) && !w->group_term;
+	if (!policy->kill_all && (o->undisturbed || policy->wait_all))
+		return;
+	if (!policy->kill_all)
+		at += INTERRUPT_DETACH_TIME +
+		      (w->group_term ? policy->stop_timeout : 0);
+	o->interrupted_at = w->now;
+	expect_stop(o, ORACLE_INTERRUPT, at,
+	    at <= o->term_at ? at + policy->stop_timeout : DEADLINE_NEVER);
+}
+
+void
+oracle_note_news(struct oracle *o, const struct world *w,
+    enum plan_event_kind kind, enum plan_lock lock)
+{
+	if (kind == PLAN_ON_RETURNED && w->job.got_kill == 0) {
+		o->idle_since = deadline_min(o->idle_since, w->now);
+	} else if (kind == PLAN_ON_LOSS) {
+		expect_loss(o, w, lock == PLAN_RESET || lock == PLAN_LOST);
+	} else if (lock != PLAN_HELD) {
+		o->maybe_lost = o->gone = true;
+		o->lost |= kind == PLAN_ON_RELEASED || guarded(o, w) != 0;
+	}
+}
+
+/* design.md: mutual supervision */
+void
+oracle_note_front_death(struct oracle *o, const struct world *w)
+{
+	if (w->policy->foreground)
+		expect_stop(o, ORACLE_FRONT, DEADLINE_NEVER, w->now);
+}
+
+/* A script's keeper is replaced, for as long as the lease allows it. */
+void
+oracle_note_keeper_death(struct oracle *o, const struct world *w, int status)
+{
+	o->takeover_status = status;
+	if (!w->policy->foreground)
+		return;
+	o->takeover_certain = guarded(o, w) != 0;
+	expect_stop(o, ORACLE_KEEPER, DEADLINE_NEVER, w->now);
+}
+
+static bool
+is_at_risk(const struct oracle *o, const struct world *w)
+{
+	return o->gone || w->now >= w->lease.term_at;
+}
+
+void
+oracle_check_actions(struct oracle *o, const struct world *w,
+    const struct plan_actions *a, enum plan_renewal renew)
+{
+	o->reports |= a->todo & (PLAN_RECORD_LOSS | LOSS_MESSAGES);
+	if (renew == PLAN_RENEW_HOLD && a->renew == PLAN_RENEW_OFF)
+		oracle_require(o, guarded(o, w) == 0 || o->gone,
+		    "the renewal is not cancelled under a job");
+	if (a->request == PLAN_COLLECT || a->request == PLAN_RELEASE)
+		oracle_require(o, a->until > w->now,
+		    "the release has time for its requests");
+}
+
+void
+oracle_check_signal(
+    struct oracle *o, const struct world *w, int number, unsigned set)
+{
+	/* The front gives no grace and spares nothing when it takes over. */
+	bool takeover = w->keeper == WORLD_KEEPER_GONE && is_at_risk(o, w) &&
+			!w->policy->warn_only;
+
+	oracle_require(o, w->relies, "only a job that has the lock is stopped");
+	if (number == SIGTERM) {
+		oracle_require(
+		    o, w->now >= o->term_at, "no TERM before it is due");
+		oracle_require(o,
+		    w->job.got_term == 0 || o->takeover_status != 0,
+		    "a keeper sends TERM once");
+	} else {
+		oracle_require(o, w->now >= o->kill_at || takeover,
+		    "no KILL before it is due");
+	}
+	if (!takeover && !covers_all(w) && (o->reasons & ~SPARING_REASONS) == 0)
+		oracle_require(o, (set & PROCESSES_DAEMON) == 0,
+		    "a daemon survives an interruption");
+}
+
+void
+oracle_check_forwarding(struct oracle *o, const struct world *w, unsigned set)
+{
+	unsigned wanted = w->job.alive & PROCESSES_MAIN;
+
+	if (wanted == 0 && w->policy->wait_all && !was_signalled(w))
+		wanted = w->job.alive;
+	oracle_require(o,
+	    (set & w->job.alive) == wanted || w->job.got_kill != 0,
+	    "a signal reaches the command, or else what is awaited");
+}
+
+/* design.md: a stopped keeper */
+void
+oracle_check_keeper_kill(struct oracle *o, const struct world *w)
+{
+	bool late = is_at_risk(o, w) && (o->delayed || !world_keeper_works(w) ||
+					    w->job.got_kill != 0);
+
+	oracle_require(o, late || w->keeper_stops > 1,
+	    "a keeper is killed only if it is late, or stops twice");
+}
+
+static int
+own_status(const struct oracle *o, const struct world *w)
+{
+	int wstatus = w->job.wstatus;
+
+	if (wstatus == 0 && w->output_lost && o->release_sent)
+		return STATUS_OS;
+	if (wstatus == -1)
+		return -1;
+	return WIFSIGNALED(wstatus) ? 128 + WTERMSIG(wstatus)
+				    : WEXITSTATUS(wstatus);
+}
+
+/* The status if neither the lock nor the keeper has failed. */
+static int
+job_status(const struct oracle *o, const struct world *w)
+{
+	bool timed_out = (o->reasons & ORACLE_TIMEOUT) && was_signalled(w);
+
+	return timed_out ? STATUS_TIMEOUT : own_status(o, w);
+}
+
+static bool
+is_right_status(const struct oracle *o, const struct world *w, int status)
+{
+	if (o->takeover_status != 0 && status == o->takeover_status &&
+	    (w->policy->foreground || is_at_risk(o, w)))
+		return true;
+	if (status == STATUS_LOST)
+		return o->maybe_lost;
+	if (o->lost || o->takeover_certain)
+		return false;
+	/* A late keeper may notice the interruption before the time limit. */
+	if (o->delayed && (o->reasons & ORACLE_INTERRUPT) &&
+	    status == own_status(o, w))
+		return true;
+	return status == job_status(o, w);
+}
+
+void
+oracle_check_release(
+    struct oracle *o, const struct world *w, struct plan_verdict v)
+{
+	o->release_sent = true;
+	oracle_require(o, v.once == (w->policy->once && v.run_status == 0),
+	    "a success is recorded as one, and nothing else");
+	oracle_require(o, guarded(o, w) == 0 || !w->policy->locked,
+	    "nothing is released under a job");
+	if (w->relies && w->policy->foreground && w->job.wstatus != -1)
+		oracle_require(o, is_right_status(o, w, v.run_status),
+		    "the server records what has happened");
+}
+
+void
+oracle_check_exit(
+    struct oracle *o, const struct world *w, struct plan_verdict v)
+{
+	int status = v.status;
+	bool right = is_right_status(o, w, status);
+
+	if (status == STATUS_OK && !w->returned)
+		oracle_require(o, o->release_sent || o->hung,
+		    "a success releases the lock");
+	if (!w->policy->foreground && (!w->relies || w->returned))
+		return; /* there is no run that a status could describe */
+	if (w->start_status != 0)
+		right = status == w->start_status;
+	else if (!w->relies)
+		right = status == (o->takeover_status == STATUS_LOST
+					  ? STATUS_UNAVAILABLE
+					  : STATUS_INTERNAL);
+	else if (!w->policy->losable && o->lost && !o->takeover_certain &&
+		 w->job.wstatus == SIGTERM)
+		/* A file lock was reset. */
+		right = status == job_status(o, w) ||
+			(right && o->takeover_status != 0);
+	oracle_require(o, right, "the exit status tells what has happened");
+	oracle_require(o,
+	    (v.outcome == PLAN_TIMED_OUT) == (status == STATUS_TIMEOUT),
+	    "a timeout is reported as one");
+	if (status == STATUS_LOST && o->takeover_status == 0)
+		oracle_require(o,
+		    v.outcome == PLAN_LOST_LOCK &&
+			(o->reports & PLAN_RECORD_LOSS) &&
+			((o->reports & LOSS_MESSAGES) || w->job.got_kill != 0),
+		    "a loss is reported as one");
+}
+
+/* With --on-lost warn, nobody supervises a script after a loss. */
+static bool
+is_abandoned(const struct oracle *o, const struct world *w)
+{
+	return w->policy->warn_only && !w->policy->foreground &&
+	       is_at_risk(o, w);
+}
+
+static void
+check_stopping(struct oracle *o, const struct world *w, int64_t until)
+{
+	unsigned unkilled = guarded(o, w) & ~w->job.got_kill;
+
+	if (unkilled == 0 || is_abandoned(o, w))
+		return;
+	oracle_require(o, until < w->lease.end || w->policy->warn_only,
+	    "KILL comes before the lease ends");
+	oracle_require(o, (o->reasons & ORACLE_KEEPER) == 0,
+	    "a command is killed when its keeper dies");
+	if (o->delayed)
+		return;
+	oracle_require(o, until <= o->kill_at, "KILL is sent when it is due");
+	if ((unkilled & ~w->job.got_term) != 0)
+		oracle_require(
+		    o, until <= o->term_at, "TERM is sent when it is due");
+	if (!o->gone)
+		oracle_require(o, until <= w->lease.term_at,
+		    "the keeper wakes up before the lease ends");
+	if (w->policy->max_runtime > 0 && o->reasons == 0)
+		oracle_require(o, until <= w->began + w->policy->max_runtime,
+		    "the keeper wakes up for --max-runtime");
+}
+
+/* The server is reachable, and something needs the lock. */
+static void
+check_holding(struct oracle *o, const struct world *w, int64_t until)
+{
+	const struct deadline_terms *t = &w->policy->terms;
+
+	/* design.md: what cannot be killed keeps the lock */
+	if (server_excludes(&w->server) && !o->outage &&
+	    !(w->policy->warn_only && o->gone))
+		oracle_require(o, until < w->server.expires,
+		    "the lease does not expire under a job");
+	if (o->gone || w->job.got_kill != 0 || w->keeper != WORLD_KEEPER_RUNS)
+		return;
+	oracle_require(o,
+	    until <= w->server.expires - t->ttl + t->renew ||
+		(o->delayed && until <= w->began + REACTION_TIME),
+	    "the lease is renewed at every interval");
+	if (!w->in_exec && until > w->began + REACTION_TIME)
+		oracle_require(o,
+		    w->server.lock == SERVER_HELD ||
+			(w->server.lock == SERVER_RESET && o->lost),
+		    "a reset or a loss is noticed");
+}
+
+/* Whether netflock has nothing left to wait for. */
+static bool
+is_idle(const struct oracle *o, const struct world *w)
+{
+	unsigned signalled = w->job.got_term | w->job.got_kill;
+
+	return guarded(o, w) == 0 && (w->job.alive & signalled) == 0 &&
+	       !w->offered && !w->returned && world_keeper_works(w);
+}
+
+void
+oracle_check_sleep(struct oracle *o, const struct world *w, int64_t until)
+{
+	bool reachable = !w->server.down && !w->renewal_hangs;
+	int64_t release_time =
+	    w->renewal_hangs ? w->policy->terms.ttl : REACTION_TIME;
+
+	if (!o->delayed && !w->fork_failed && w->job.got_kill == 0 &&
+	    guarded(o, w) != 0)
+		oracle_require(o, w->keeper != WORLD_KEEPER_GONE,
+		    "a job that runs on gets a new keeper");
+	o->delayed |= w->keeper != WORLD_KEEPER_RUNS;
+	o->hung = w->renewal_hangs || w->keeper == WORLD_KEEPER_FROZEN;
+	o->outage |= !reachable && until >= w->lease.end;
+	oracle_require(o, w->keeper != WORLD_KEEPER_STOPPED,
+	    "a stopped keeper is continued or killed");
+	check_stopping(o, w, until);
+	if (reachable && (guarded(o, w) != 0 || w->offered || w->in_exec))
+		check_holding(o, w, until);
+	if (is_idle(o, w))
+		o->idle_since = deadline_min(o->idle_since, w->now);
+	if (!o->delayed) /* rules.md: no idle lock */
+		oracle_require(o, until - release_time <= o->idle_since,
+		    "netflock ends when the job has ended");
+}
+
+void
+oracle_check_end(struct oracle *o, const struct world *w)
+{
+	if (is_abandoned(o, w))
+		return;
+	oracle_require(o, (guarded(o, w) & ~w->job.got_kill) == 0,
+	    "no job is left without a supervisor");
+	if (o->outage || !server_excludes(&w->server) || !w->policy->locked)
+		return;
+	oracle_require(
+	    o, guarded(o, w) == 0, "what cannot be killed keeps the lock");
+	oracle_require(o, o->release_sent || o->hung,
+	    "the lock is released after the job");
+}

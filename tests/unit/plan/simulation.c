@@ -1,0 +1,403 @@
+/* SPDX-License-Identifier: MIT */
+#include "simulation.h"
+
+#include <signal.h>
+
+#include "base/status.h"
+
+/* More steps than this at one instant are a busy loop. */
+#define STEPS_MAX 300
+
+static bool fed[PLAN_EVENT_KINDS];
+
+bool
+simulation_has_fed(enum plan_event_kind kind)
+{
+	return fed[kind];
+}
+
+void
+simulation_post(struct simulation *s, enum plan_event_kind kind)
+{
+	s->pending |= 1U << kind;
+	s->busy = true;
+}
+
+static bool
+take_pending(struct simulation *s, enum plan_event_kind kind)
+{
+	bool pending = (s->pending & 1U << kind) != 0;
+
+	s->pending &= ~(1U << kind);
+	return pending;
+}
+
+static bool
+can_act(const struct simulation *s, const struct simulation_loop *l)
+{
+	return l == &s->front ? s->world.front_alive
+			      : world_keeper_works(&s->world);
+}
+
+static void
+end_keeper(struct simulation *s)
+{
+	struct world *w = &s->world;
+
+	w->keeper = WORLD_KEEPER_GONE;
+	w->in_exec = false;
+	take_pending(s, PLAN_ON_KEEPER_STOPPED);
+	simulation_post(s, PLAN_ON_KEEPER_EXITING);
+	simulation_post(s, PLAN_ON_KEEPER_GONE);
+}
+
+void
+simulation_kill_keeper(struct simulation *s, int status)
+{
+	struct world *w = &s->world;
+
+	oracle_note_keeper_death(&s->oracle, w, status);
+	end_keeper(s);
+	if (w->policy->foreground) /* PR_SET_PDEATHSIG */
+		processes_end(&w->job,
+		    PROCESSES_MAIN & ~(w->traits->denied | w->traits->stuck),
+		    SIGKILL);
+}
+
+static unsigned
+targets(const struct simulation_loop *l)
+{
+	return l->plan.sparing ? PROCESSES_WORK : PROCESSES_ALL;
+}
+
+static struct plan_event
+reap_job(const struct simulation *s)
+{
+	const struct processes *job = &s->world.job;
+	/* A script's orphans are only found once it is being stopped. */
+	bool visible = s->world.policy->foreground ||
+		       s->keeper.plan.stage >= PLAN_DRAINING;
+	unsigned rest = visible ? job->alive & targets(&s->keeper) : 0;
+
+	return (struct plan_event){ .kind = PLAN_ON_REAPED,
+		.wstatus = job->wstatus,
+		.ended = job->wstatus != -1,
+		.empty = job->wstatus != -1 && rest == 0,
+		.cleaning = (job->alive & PROCESSES_WORKER) && s->received,
+		.synced = s->synced,
+		.end = { .wstatus = job->wstatus,
+		    .received = s->received ? SIGNAL_BIT(SIGTERM) : 0 } };
+}
+
+static struct plan_event
+kill_job(struct simulation *s, unsigned set)
+{
+	struct world *w = &s->world;
+
+	oracle_check_signal(&s->oracle, w, SIGKILL, set);
+	processes_kill(&w->job, w->traits, set);
+	set &= w->job.alive;
+	return (struct plan_event){ .kind = PLAN_ON_KILLED,
+		.wstatus = w->job.wstatus,
+		.number = processes_count(set),
+		.denied = (set & ~w->traits->denied) == 0 };
+}
+
+static struct plan_event
+send_release(struct simulation *s, const struct simulation_loop *l)
+{
+	struct plan_event e = { .kind = PLAN_ON_RELEASED };
+
+	oracle_require(&s->oracle,
+	    !l->renewer.running || l->renewer.mode == PLAN_RENEW_DEPUTY,
+	    "the release waits for the renewal thread");
+	oracle_check_release(&s->oracle, &s->world, plan_verdict(&l->plan));
+	e.lock = renewer_translate(server_release(&s->world.server));
+	oracle_note_news(&s->oracle, &s->world, e.kind, e.lock);
+	return e;
+}
+
+static struct plan_event
+fork_keeper(struct simulation *s)
+{
+	s->world.fork_failed = s->world.fork_fails;
+	if (s->world.fork_failed)
+		return (struct plan_event){ .kind = PLAN_ON_TIME };
+	s->world.keeper = WORLD_KEEPER_RUNS;
+	s->world.keeper_stops = 0;
+	s->keeper = (struct simulation_loop){ .plan = s->keeper.plan };
+	simulation_post(s, PLAN_ON_STARTED);
+	return (struct plan_event){ .kind = PLAN_ON_KEEPER_FORKED };
+}
+
+static struct plan_event
+answer(struct simulation *s, const struct simulation_loop *l,
+    enum plan_request request)
+{
+	struct world *w = &s->world;
+
+	switch (request) {
+	case PLAN_SETTLE:
+		w->offered = false;
+		return (struct plan_event){ .kind = w->relies
+							? PLAN_ON_CONFIRMED
+							: PLAN_ON_CANCELLED };
+	case PLAN_REAP:
+		return reap_job(s);
+	case PLAN_KILL:
+		return kill_job(s, targets(l));
+	case PLAN_COLLECT:
+		return (struct plan_event){ .kind = PLAN_ON_COLLECTED,
+			.output_lost = w->output_lost };
+	case PLAN_RELEASE:
+		return send_release(s, l);
+	default:
+		return fork_keeper(s);
+	}
+}
+
+static void
+carry_out(struct simulation *s, const struct simulation_loop *l, unsigned todo)
+{
+	struct world *w = &s->world;
+
+	s->busy |= (todo & ~(unsigned)PLAN_SAY_SLOW) != 0;
+	s->sync_wanted |= (todo & PLAN_SYNC) != 0;
+	if (todo & PLAN_TERMINATE) {
+		oracle_check_signal(&s->oracle, w, SIGTERM, targets(l));
+		processes_terminate(&w->job, w->traits, targets(l));
+	}
+	if ((todo & PLAN_CONTINUE_KEEPER) && w->keeper == WORLD_KEEPER_STOPPED)
+		w->keeper = WORLD_KEEPER_RUNS;
+	if (todo & PLAN_KILL_KEEPER) {
+		oracle_check_keeper_kill(&s->oracle, w);
+		simulation_kill_keeper(s, STATUS_LOST);
+	}
+	if ((todo & PLAN_EXIT) && l == &s->keeper) {
+		end_keeper(s);
+	} else if (todo & PLAN_EXIT) {
+		oracle_check_exit(&s->oracle, w, plan_verdict(&l->plan));
+		w->front_alive = false;
+	}
+}
+
+static unsigned
+forwarded_to(unsigned todo)
+{
+	if (todo & PLAN_SIGNAL_ALL)
+		return PROCESSES_ALL;
+	return (todo & PLAN_SIGNAL_MAIN) ? PROCESSES_MAIN : 0;
+}
+
+static void
+feed(struct simulation *s, struct simulation_loop *l, struct plan_event e)
+{
+	const struct world *w = &s->world;
+
+	for (int steps = 0; steps < STEPS_MAX; steps++) {
+		struct plan_actions a;
+
+		if (!can_act(s, l))
+			return;
+		e.lease = w->lease;
+		if (l == &s->front)
+			e.keeper = s->keeper.plan;
+		e.executing = w->relies && w->policy->foreground;
+		e.renewing =
+		    l->renewer.running && l->renewer.mode != PLAN_RENEW_DEPUTY;
+		fed[e.kind] = true;
+		a = plan_step(&l->plan, &e, w->now);
+		oracle_check_actions(&s->oracle, w, &a, l->renew);
+		s->busy |= a.renew != l->renew;
+		l->wake_at = a.wake_at;
+		l->renew = a.renew;
+		if (e.kind == PLAN_ON_SIGNAL)
+			oracle_check_forwarding(
+			    &s->oracle, w, forwarded_to(a.todo));
+		if (a.todo != 0)
+			carry_out(s, l, a.todo);
+		if (a.request == PLAN_NO_REQUEST)
+			return;
+		e = answer(s, l, a.request);
+	}
+	oracle_require(&s->oracle, false, "a series of requests ends");
+}
+
+static void
+feed_kind(
+    struct simulation *s, struct simulation_loop *l, enum plan_event_kind kind)
+{
+	feed(s, l, (struct plan_event){ .kind = kind });
+}
+
+static void
+feed_pending(
+    struct simulation *s, struct simulation_loop *l, enum plan_event_kind kind)
+{
+	if (take_pending(s, kind))
+		feed_kind(s, l, kind);
+}
+
+static void
+feed_news(
+    struct simulation *s, struct simulation_loop *l, struct renewer_news news)
+{
+	if (news.kind == PLAN_ON_TIME || !can_act(s, l))
+		return;
+	s->busy = true;
+	/* After exec, it is for the keeper to find what the deputy has found.
+	 */
+	if (l->renewer.mode != PLAN_RENEW_DEPUTY || s->world.in_exec)
+		oracle_note_news(&s->oracle, &s->world, news.kind, news.lock);
+	feed(s, l, (struct plan_event){ .kind = news.kind, .lock = news.lock });
+}
+
+/* The thread has run in MODE while the loop was feeding other events. */
+static void
+end_turn(
+    struct simulation *s, struct simulation_loop *l, enum plan_renewal mode)
+{
+	if (can_act(s, l))
+		feed_news(s, l, renewer_run(&l->renewer, &s->world, mode));
+	feed_kind(s, l, PLAN_ON_TIME);
+}
+
+static void
+fail_start(struct simulation *s, int status)
+{
+	if (s->world.began == 0)
+		s->world.start_status = status;
+	else
+		oracle_note_keeper_death(
+		    &s->oracle, &s->world, STATUS_INTERNAL);
+	s->world.start_fails = false;
+	feed(s, &s->keeper,
+	    (struct plan_event){
+		.kind = PLAN_ON_NOT_STARTED, .number = status });
+}
+
+static void
+start_keeper(struct simulation *s)
+{
+	struct world *w = &s->world;
+	bool first = w->began == 0;
+
+	if (w->start_fails || (first && w->now >= w->lease.term_at)) {
+		fail_start(s, w->start_fails ? STATUS_OS : STATUS_UNAVAILABLE);
+		return;
+	}
+	if (first) {
+		w->began = w->now;
+		w->relies = w->policy->foreground;
+		w->offered = !w->policy->foreground;
+	}
+	if (w->exec_hangs) {
+		w->in_exec = true;
+		s->pending |= 1U << PLAN_ON_STARTED;
+		return;
+	}
+	if (first || w->in_exec)
+		w->job.alive = PROCESSES_ALL;
+	w->in_exec = false;
+	oracle_note_time(&s->oracle, w);
+	feed(s, &s->keeper,
+	    (struct plan_event){ .kind = PLAN_ON_STARTED,
+		.began = w->policy->foreground ? w->began : w->now });
+}
+
+void
+simulation_keeper_turn(struct simulation *s)
+{
+	struct simulation_loop *l = &s->keeper;
+	const struct world *w = &s->world;
+	enum plan_renewal mode = l->renew;
+
+	if (w->keeper == WORLD_KEEPER_RUNS && take_pending(s, PLAN_ON_STARTED))
+		start_keeper(s);
+	if (!can_act(s, l))
+		return;
+	feed_kind(s, l, PLAN_ON_TIME);
+	feed_pending(s, l, PLAN_ON_CONFIRMED);
+	feed_pending(s, l, PLAN_ON_CANCELLED);
+	if (l->plan.stage < PLAN_KILLING) {
+		feed(s, l, reap_job(s));
+		feed_pending(s, l, PLAN_ON_SIGNAL);
+		if (take_pending(s, PLAN_ON_LOSS) &&
+		    l->plan.stage < PLAN_KILLING)
+			feed_news(s, l,
+			    (struct renewer_news){
+				PLAN_ON_LOSS, PLAN_FILE_RESET });
+		feed_pending(s, l, PLAN_ON_FRONT_GONE);
+	}
+	end_turn(s, l, mode);
+}
+
+void
+simulation_front_turn(struct simulation *s)
+{
+	struct simulation_loop *l = &s->front;
+	enum plan_renewal mode = l->renew;
+
+	if (!can_act(s, l))
+		return;
+	feed_kind(s, l, PLAN_ON_TIME);
+	feed_pending(s, l, PLAN_ON_KEEPER_STOPPED);
+	feed_pending(s, l, PLAN_ON_KEEPER_EXITING);
+	feed_pending(s, l, PLAN_ON_KEEPER_GONE);
+	s->received = s->world.group_term;
+	s->busy |= s->synced != s->sync_wanted;
+	s->synced = s->sync_wanted;
+	end_turn(s, l, mode);
+}
+
+static int64_t
+wake_at(const struct simulation *s, const struct simulation_loop *l)
+{
+	if (!can_act(s, l))
+		return DEADLINE_NEVER;
+	return deadline_min(
+	    l->wake_at, renewer_wake_at(&l->renewer, &s->world));
+}
+
+void
+simulation_sleep(struct simulation *s, int64_t limit)
+{
+	struct world *w = &s->world;
+	int64_t next;
+	int turns = 0;
+
+	do {
+		s->busy = false;
+		simulation_keeper_turn(s);
+		simulation_front_turn(s);
+		next =
+		    deadline_min(wake_at(s, &s->keeper), wake_at(s, &s->front));
+	} while ((s->busy || next <= w->now) && ++turns < STEPS_MAX);
+	oracle_require(&s->oracle, turns < STEPS_MAX, "netflock sleeps");
+	if (simulation_is_over(s))
+		return;
+	next = deadline_min(next, limit);
+	oracle_check_sleep(&s->oracle, w, next);
+	w->now = next;
+	server_advance(&w->server, next);
+	oracle_note_time(&s->oracle, w);
+}
+
+bool
+simulation_is_over(const struct simulation *s)
+{
+	return s->world.keeper == WORLD_KEEPER_GONE && !s->world.front_alive;
+}
+
+struct simulation
+simulation_new(
+    const struct plan_policy *policy, const struct processes_traits *traits)
+{
+	struct simulation s = { .world = world_new(policy, traits),
+		.oracle = oracle_new(),
+		.keeper.plan = plan_new(policy, false),
+		.front.plan = plan_new(policy, true) };
+
+	feed(&s, &s.front, fork_keeper(&s));
+	return s;
+}

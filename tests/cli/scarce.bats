@@ -4,6 +4,7 @@
 # shellcheck disable=SC2016,SC2154,SC2086  # quotes for inner shells, lists of options
 load common
 load process
+load realtime
 
 setup() {
 	common_setup
@@ -181,37 +182,40 @@ with_stack() {
 	assert_said_only no-precedence number=0
 }
 
-# Where nobody may have one there is nothing to be seen.
-realtime() { chrt -f 10 true 2>/dev/null || { echo "real-time policies are not allowed here"; return 1; }; }
-priority() { chrt -p "$1" | sed -n 's/.*priority: //p'; }
-
 @test "under a real-time policy ours are one step above the command" {
-	needs_root
-	realtime || return 0
-	background chrt -r 10 "$NETFLOCK" "$lock" -- sleep 600
+	with_each_scheduler assert_one_step_above
+}
+assert_one_step_above() {
+	background_realtime rr "$NETFLOCK" "$lock" -- sleep 600
 	wait_until held
 	wait_until command_sleeps
-	assert_equal "$(priority "$PID") $(priority "$(keeper_of)") $(priority "$(command_of)")" "11 11 10"
+	assert_equal "$(scheduling_of "$PID")" "SCHED_RR 11" "the front"
+	assert_equal "$(scheduling_of "$(keeper_of)")" "SCHED_RR 11" "the keeper"
+	assert_equal "$(scheduling_of "$(command_of)")" "SCHED_RR 10" "the command"
 	kill "$PID"
 	finish
+	assert_status 143
 }
 command_sleeps() { grep -qx sleep "/proc/$(command_of)/comm"; }
 
 # bats test_tags=long
 @test "a real-time command that never sleeps is dead before the lease ends" {
-	needs_root
-	realtime || return 0
-	local processor
-	processor=$(taskset -cp $$ | sed 's/.*[-, ]//')
+	with_each_scheduler assert_busy_command_dies
+}
+assert_busy_command_dies() {
+	local log=$UP.$SCHEDULER command
 	terms 2000
 	# Its time is limited for a netflock that cannot stop it.
-	background taskset -c "$processor" chrt -f 10 "$NETFLOCK" $TERMS "$lock" -- "$TOOLS/beat" -b "$UP" 60000
-	wait_until beats "$UP"
+	background_realtime fifo "$NETFLOCK" $TERMS "$lock" -- "$TOOLS/beat" -b "$log" 60000
+	wait_until beats "$log"
+	command=$(command_of)
+	starve_below "$command"
 	server_stop_under_lease
+	wait_until process_gone "$command"
 	finish
 	server_cont
 	assert_status 76
-	assert_beat_until_lease_end "$UP"
+	assert_beat_until_lease_end "$log"
 }
 
 @test "a timer slack of the caller delays nothing, and is the command's" {

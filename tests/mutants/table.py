@@ -385,7 +385,9 @@ MUTANTS = [
     ("a keeper that stalls after a reset is waited for until the lease ends", "run/supervise/plan.c", "keeper_kill_at", "is_gone(k)", "false",
      ["faults/stopping: a keeper that stalls after reset --now"]),
     ("ours are no more urgent than a real-time command", "run/workload/scheduling.c", "scheduling_rise", "param.sched_priority++", "param.sched_priority",
-     ["cli/scarce: ours are one step above the command"]),
+     ["cli/scarce: ours are one step above the command", "cli/scarce: a real-time command that never sleeps"]),
+    ("a real-time command inherits our priority", "run/workload/scheduling.c", "scheduling_give_back", "s->policy != 0", "0",
+     ["cli/scarce: ours are one step above the command", "cli/scarce: a real-time command that never sleeps"]),
     ("the thread that renews has as small a stack as the caller", "base/task.c", "task_thread", "pthread_attr_setstacksize(&attributes, STACK_SIZE)", "(void)0",
      ["cli/scarce: has room enough, however small a stack may be"]),
 

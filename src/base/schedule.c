@@ -16,6 +16,8 @@
 #define CHANGE_MAX (180 * MINUTE)
 /* 29 February falls on a given weekday at least once in 40 years. */
 #define SEARCH_MAX (DAY * 366 * 41)
+/* Two offsets of a zone differ by at most 52 hours; add CHANGE_MAX. */
+#define MARGIN_DAYS INT64_C(3)
 
 enum { MINUTES, HOURS, DAYS, MONTHS, WEEKDAYS };
 
@@ -148,6 +150,14 @@ has(const struct schedule *s, int field, int64_t value)
 	return (s->sets[field] >> value & 1) != 0;
 }
 
+static bool
+has_date(const struct schedule *s, const struct tm *tm)
+{
+	return has(s, MONTHS, tm->tm_mon + 1) &&
+	       has(s, DAYS, tm->tm_mday) + has(s, WEEKDAYS, tm->tm_wday) >=
+		   (s->either_day ? 1 : 2);
+}
+
 /* LOCAL is a reading of the local clock, in seconds since 1970. */
 static bool
 has_day(const struct schedule *s, int64_t local)
@@ -155,10 +165,7 @@ has_day(const struct schedule *s, int64_t local)
 	time_t t = (time_t)local;
 	struct tm tm;
 
-	if (gmtime_r(&t, &tm) == NULL || !has(s, MONTHS, tm.tm_mon + 1))
-		return false;
-	return has(s, DAYS, tm.tm_mday) + has(s, WEEKDAYS, tm.tm_wday) >=
-	       (s->either_day ? 1 : 2);
+	return gmtime_r(&t, &tm) != NULL && has_date(s, &tm);
 }
 
 static bool
@@ -194,6 +201,73 @@ is_due(const struct schedule *s, int64_t time, int64_t offset)
 	return false;
 }
 
+/* The days to the next or previous month.  29 February takes its own step. */
+static int
+days_to_leave_month(const struct tm *tm, int64_t step)
+{
+	static const int lengths[] = { 31, 28, 31, 30, 31, 30, 31, 31, 30, 31,
+		30, 31 };
+	int later = lengths[tm->tm_mon] - tm->tm_mday;
+
+	if (step < 0)
+		return tm->tm_mday;
+	return later > 0 ? later + 1 : 1;
+}
+
+/* How many days in a row do not match, from LOCAL on in STEPs of 1 or -1 days.
+ */
+static int64_t
+unmatched_days(const struct schedule *s, int64_t local, int64_t step)
+{
+	int64_t days = 0;
+
+	while (days < SEARCH_MAX / DAY) {
+		int64_t day = local + days * step;
+		time_t t = (time_t)day;
+		struct tm tm;
+
+		if (t != day || gmtime_r(&t, &tm) == NULL || has_date(s, &tm))
+			break;
+		days += has(s, MONTHS, tm.tm_mon + 1)
+			    ? 1
+			    : days_to_leave_month(&tm, step);
+	}
+	return days;
+}
+
+/*
+ * The leap from LOCAL over days that are at least MARGIN_DAYS from any day that
+ * matches; or 0.  No clock change can move a due time that far, so the calendar
+ * alone decides.
+ */
+static int64_t
+leap_over_days(const struct schedule *s, int64_t local, int64_t step)
+{
+	int64_t day = step > 0 ? DAY : -DAY;
+	int64_t days = unmatched_days(s, local - MARGIN_DAYS * day, day) - 1;
+
+	return days > 2 * MARGIN_DAYS ? (days - 2 * MARGIN_DAYS) * day : 0;
+}
+
+/* The leap to the next candidate or day, but not over a clock change. */
+static int64_t
+leap_within_day(
+    const struct schedule *s, int64_t time, int64_t offset, int64_t step)
+{
+	int64_t local = time + offset, minute = local % DAY / MINUTE;
+	int64_t leap = step;
+	bool today = has_day(s, local);
+
+	if (!today && local >= 0)
+		leap *= step > 0 ? DAY / MINUTE - minute : minute + 1;
+	while ((local + leap) / DAY == local / DAY &&
+	       !(today && has_minute(s, local + leap)))
+		leap += step;
+	while (leap != step && zone_offset(time + leap) != offset)
+		leap = leap / step / 2 * step;
+	return leap;
+}
+
 /* The first due time from the minute TIME on, in STEPs of 1 or -1 minutes. */
 static int64_t
 search(const struct schedule *s, int64_t time, int64_t step)
@@ -201,19 +275,13 @@ search(const struct schedule *s, int64_t time, int64_t step)
 	int64_t end = time + step * (SEARCH_MAX / MINUTE);
 
 	while (time >= 0 && (time_t)time == time && (end - time) * step > 0) {
-		int64_t offset = zone_offset(time), local = time + offset;
-		int64_t leap = step;
-		bool today = has_day(s, local);
+		int64_t offset = zone_offset(time), leap;
 
 		if (is_due(s, time, offset))
 			return time * 1000;
-		/* To the next candidate or day, but not over a clock change. */
-		while ((local + leap) / DAY == local / DAY &&
-		       !(today && has_minute(s, local + leap)))
-			leap += step;
-		while (leap != step && zone_offset(time + leap) != offset)
-			leap = leap / step / 2 * step;
-		time += leap;
+		leap = leap_over_days(s, time + offset, step);
+		time +=
+		    leap != 0 ? leap : leap_within_day(s, time, offset, step);
 	}
 	return -1;
 }

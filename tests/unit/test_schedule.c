@@ -6,6 +6,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -19,6 +20,10 @@
 #define HAVANA "CST5CDT,M3.2.0/0,M11.1.0/1"
 #define LORD_HOWE "<+1030>-10:30<+11>-11,M10.1.0,M4.1.0"
 #define THREE_HOURS "AAA0BBB-3,M3.5.0/1,M10.5.0/4"
+#define NUUK "<-02>2<-01>,M3.5.0/-1,M10.5.0/0"
+#define ST_JOHNS_2010 "NST3:30NDT,M3.2.0/0:01,M11.1.0/0:01"
+/* It skips 30 December, as Samoa did in 2011, and repeats 30 June. */
+#define DATE_LINE "AAA10BBB-14,J364/0,J182/0"
 
 /* All times are in UTC. */
 struct row {
@@ -216,6 +221,68 @@ clocks_also_change_at_midnight_and_by_other_amounts(void **state)
 	check(THREE_HOURS, three_hours, COUNT(three_hours));
 }
 
+/* From every day of the year before DUE and of the year after it. */
+static void
+check_from_each_day(const char *zone, const char *text, const char *due)
+{
+	struct schedule s = parse(text, zone);
+	int64_t at = ms_of(due);
+
+	for (int hours = 1; hours < 360 * 24; hours += 23) {
+		int64_t ms = hours * INT64_C(3600000);
+
+		if (schedule_next(&s, at - ms) != at ||
+		    schedule_latest(&s, at + ms) != at)
+			fail_msg("'%s', %d hours from %s\n", text, hours, due);
+	}
+}
+
+static void
+skipping_months_misses_neither_end_of_a_month(void **state)
+{
+	(void)state;
+	for (int month = 1; month <= 12; month++) {
+		char text[32], due[32];
+
+		snprintf(text, sizeof(text), "0 0 1 %d *", month);
+		snprintf(due, sizeof(due), "2025-%d-01 00:00", month);
+		check_from_each_day("UTC0", text, due);
+	}
+	check_from_each_day("UTC0", "0 0 1 3 *", "2024-03-01 00:00");
+	check_from_each_day("UTC0", "59 23 29 2 *", "2024-02-29 23:59");
+	check_from_each_day("UTC0", "59 23 31 1 *", "2024-01-31 23:59");
+	check_from_each_day("UTC0", "59 23 31 12 *", "2024-12-31 23:59");
+}
+
+static void
+skipping_days_allows_for_clock_changes_on_the_way(void **state)
+{
+	static const char *const rows[][3] = {
+		{ BERLIN, "0 0 1 7 *", "2025-06-30 22:00" },
+		{ BERLIN, "59 23 31 12 *", "2025-12-31 22:59" },
+		{ BERLIN, "30 2 30 3 *", "2025-03-30 01:00" },
+		{ BERLIN, "30 2 26 10 *", "2025-10-26 00:30" },
+		{ LORD_HOWE, "15 2 5 10 *", "2025-10-04 15:30" },
+		{ DATE_LINE, "0 0 31 12 *", "2011-12-30 10:00" },
+		{ DATE_LINE, "59 23 29 12 *", "2011-12-30 09:59" },
+		/* This is made up for on 30 March, which does not match. */
+		{ NUUK, "30 23 29 3 *", "2025-03-30 01:00" },
+		/* An offset need not be in whole minutes. */
+		{ "MMT0:44:30", "0 0 1 7 *", "1971-07-01 00:45" },
+	};
+	/* At 00:01 on 7 November, the clock returns to the day that matches. */
+	static const struct row returned = { "30 * 6 11 *", "2010-11-07 02:29",
+		"2010-11-07 02:00", "2010-11-07 03:00" };
+	static const struct row skipped = { "0 12 30 12 *", "2011-07-15 00:00",
+		"never", "never" };
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++)
+		check_from_each_day(rows[i][0], rows[i][1], rows[i][2]);
+	check(ST_JOHNS_2010, &returned, 1);
+	check(DATE_LINE, &skipped, 1);
+}
+
 static void
 schedules_are_the_same_if_they_mean_the_same(void **state)
 {
@@ -345,6 +412,9 @@ main(void)
 		    a_repeated_hour_counts_twice_only_for_wildcard_jobs),
 		cmocka_unit_test(
 		    clocks_also_change_at_midnight_and_by_other_amounts),
+		cmocka_unit_test(skipping_months_misses_neither_end_of_a_month),
+		cmocka_unit_test(
+		    skipping_days_allows_for_clock_changes_on_the_way),
 		cmocka_unit_test(schedules_are_the_same_if_they_mean_the_same),
 		cmocka_unit_test(a_bad_schedule_is_refused_with_its_cause),
 		cmocka_unit_test(an_unknown_zone_is_not_taken_for_utc),

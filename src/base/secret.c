@@ -3,9 +3,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <grp.h>
-#include <limits.h>
-#include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -14,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/failure.h"
+#include "base/group.h"
 #include "base/limits.h"
 #include "base/utf8.h"
 
@@ -56,75 +54,13 @@ is_on_read_only_root(const struct stat *st)
 	       statvfs("/", &mount) == 0 && (mount.f_flag & ST_RDONLY) != 0;
 }
 
-/* Whether UID, and no other user, has the primary group GID.  Sets NAME. */
-static bool
-is_only_user(
-    FILE *users, uid_t uid, gid_t gid, char name[static LOGIN_NAME_MAX])
-{
-	const struct passwd *user;
-
-	name[0] = '\0';
-	while ((user = fgetpwent(users)) != NULL) {
-		if (user->pw_gid != gid)
-			continue;
-		if (user->pw_uid != uid)
-			return false;
-		if (name[0] == '\0')
-			snprintf(name, LOGIN_NAME_MAX, "%s", user->pw_name);
-	}
-	return name[0] != '\0' && feof(users);
-}
-
-/* Whether the group GID is called NAME and lists no other member. */
-static bool
-is_only_member(FILE *groups, gid_t gid, const char *name)
-{
-	const struct group *group;
-	bool named = false;
-
-	while ((group = fgetgrent(groups)) != NULL) {
-		if (group->gr_gid != gid)
-			continue;
-		named = named || strcmp(group->gr_name, name) == 0;
-		for (char **member = group->gr_mem; *member != NULL; member++) {
-			if (strcmp(*member, name) != 0)
-				return false;
-		}
-	}
-	return named && feof(groups);
-}
-
-bool
-secret_is_private_group(FILE *users, FILE *groups, uid_t uid, gid_t gid)
-{
-	char name[LOGIN_NAME_MAX];
-
-	return is_only_user(users, uid, gid, name) &&
-	       is_only_member(groups, gid, name);
-}
-
-/*
- * A directory server may take seconds to answer, need not list all its users,
- * and is out of reach for the static build, so its groups are never private.
- */
 static bool
 has_private_group(int fd, const struct stat *st)
 {
-	FILE *users, *groups;
-	bool result;
-
 	/* With an ACL, the group's permissions also apply to named users. */
 	if (fgetxattr(fd, "system.posix_acl_access", NULL, 0) > 0)
 		return false;
-	users = fopen("/etc/passwd", "re");
-	groups = fopen("/etc/group", "re");
-	result = users != NULL && groups != NULL &&
-		 secret_is_private_group(users, groups, geteuid(), st->st_gid);
-	if (users != NULL)
-		(void)fclose(users);
-	if (groups != NULL)
-		(void)fclose(groups);
-	return result;
+	return group_is_private(st->st_gid);
 }
 
 /* The verdict on a file of ours or of root that has the permissions EXCESS. */

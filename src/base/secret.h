@@ -17,7 +17,6 @@
 
 #include <stdbool.h>
 #include <stddef.h>
-#include <stdio.h>
 #include <sys/types.h>
 
 struct failure;
@@ -40,12 +39,6 @@ ssize_t secret_read_config(
  * others"), or NULL.  *CAN_CHMOD is whether the user can change its mode.
  */
 const char *secret_exposure(int fd, bool *can_chmod);
-/*
- * Whether, in an open passwd and group file, GID is the primary group of UID,
- * has that user's name, and has no other member.  Systems that give each user
- * such a group often set the umask to 002.
- */
-bool secret_is_private_group(FILE *users, FILE *groups, uid_t uid, gid_t gid);
 
 /*
  * The password in the file PATH, without a byte order mark and one line end

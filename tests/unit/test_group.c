@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "base/secret.h"
+#include "base/group.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -27,7 +27,7 @@ static bool
 is_private(const char *passwd, const char *group)
 {
 	FILE *users = file_with(passwd), *groups = file_with(group);
-	bool result = secret_is_private_group(users, groups, 1000, 1000);
+	bool result = group_is_private_in(users, groups, 1000, 1000);
 
 	(void)fclose(users);
 	(void)fclose(groups);

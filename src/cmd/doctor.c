@@ -2,19 +2,15 @@
 #include "cmd/cmd.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
-#include "base/patterns.h"
-#include "base/search.h"
 #include "base/status.h"
 #include "base/utf8.h"
 #include "base/wrap.h"
+#include "cmd/doctor_flock.h"
 #include "cmd/print.h"
 #include "doctor/doctor.h"
 #include "redis/session/session.h"
-#include "run/system_flock.h"
 
 #define LEVEL_WIDTH 7
 #define VALUE_WIDTH 30
@@ -137,51 +133,6 @@ examine(struct printing *p, const struct options *o)
 	doctor_run(&c);
 }
 
-/* Report which flock a shell runs.  Returns whether that is the link. */
-static bool
-examine_link(struct printing *p)
-{
-	struct doctor_finding f = { .check = "flock",
-		.text = "there is none in PATH" };
-	char *first = search_program("flock", p->o->search, NULL);
-	bool ours = first != NULL && system_flock_is_netflock(first);
-
-	if (first != NULL)
-		snprintf(f.text, sizeof(f.text), "a shell runs '%.500s', %s",
-		    first,
-		    ours ? "which is netflock"
-			 : "which locks on this host only");
-	free(first);
-	if (!ours && strcmp(p->o->flock.paths, "*") != 0) {
-		f.level = DOCTOR_WARNING;
-		snprintf(f.advice, sizeof(f.advice),
-		    "flock-paths has no effect unless netflock's link comes "
-		    "first in PATH");
-	}
-	found(p, &f);
-	return ours;
-}
-
-/* The link, and if NAME is a path, where it is locked.  No server is needed. */
-static void
-examine_flock(struct printing *p)
-{
-	const char *name = p->o->name_count > 0 ? p->o->names[0] : "";
-	struct doctor_finding f = { .check = "flock" };
-	bool linked = examine_link(p);
-	char path[PATH_MAX];
-
-	if (name[0] != '/' && name[0] != '.' && access(name, F_OK) == -1)
-		return;
-	patterns_resolve(path, name);
-	snprintf(f.text, sizeof(f.text), "'%.512s' %s", path,
-	    !patterns_match(p->o->flock.paths, path)
-		? "is local: it does not match flock-paths"
-	    : linked ? "is shared across hosts"
-		     : "is shared across hosts only through the link");
-	found(p, &f);
-}
-
 /* ------------------------------------------------------------------ */
 
 static void
@@ -240,7 +191,7 @@ cmd_doctor(const struct options *o)
 		examine(&p, o);
 		if (o->fallback != NULL)
 			examine(&p, o->fallback);
-		examine_flock(&p);
+		doctor_flock_examine(o, found, &p);
 	}
 	if (o->json && !o->quiet)
 		print_json_last(&p.out, p.shown);

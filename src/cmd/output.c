@@ -1,0 +1,83 @@
+/* SPDX-License-Identifier: MIT */
+#include "cmd/output.h"
+
+#include <inttypes.h>
+#include <unistd.h>
+
+#include "base/message.h"
+#include "base/status.h"
+#include "base/text.h"
+#include "cmd/print.h"
+#include "lock/snapshot.h"
+#include "options/options.h"
+
+enum filter { ANY = 0, FAILED = 1, WITH_OUTPUT = 2 };
+
+/* The finished run that passes FILTER and has ended last; or NULL. */
+static const struct snapshot_run *
+latest(const struct snapshot_runs *runs, unsigned filter)
+{
+	const struct snapshot_run *found = NULL;
+
+	for (size_t i = 0; i < runs->count; i++) {
+		const struct snapshot_run *run = &runs->runs[i];
+		unsigned is = (snapshot_run_failed(run) ? FAILED : 0) |
+			      (run->has_output ? WITH_OUTPUT : 0);
+
+		if (run->end != SNAPSHOT_RUNNING && (filter & ~is) == 0 &&
+		    (found == NULL || run->ended > found->ended))
+			found = run;
+	}
+	return found;
+}
+
+/* A terminal gets no control characters but newlines and tabs. */
+static void
+escape(struct text *out, struct snapshot_text output)
+{
+	const char *at = output.data, *end = at + output.len;
+
+	for (const char *p = at; p < end; p++) {
+		if (*p != '\n' && *p != '\t')
+			continue;
+		text_escape(out, at, (size_t)(p - at));
+		text_add(out, p, 1);
+		at = p + 1;
+	}
+	text_escape(out, at, (size_t)(end - at));
+	text_put(out, output.len > 0 && end[-1] != '\n' ? "\n" : "");
+}
+
+int
+output_print(const struct options *o, const struct snapshot_runs *runs)
+{
+	const struct snapshot_run *failure = latest(runs, FAILED),
+				  *run = failure;
+	struct text out = { 0 };
+	char ended[PRINT_ROOM];
+	int status = STATUS_OK;
+
+	if (run == NULL || !run->has_output)
+		run = latest(runs, WITH_OUTPUT | (o->failed ? FAILED : ANY));
+	if (run == NULL) {
+		message_say(MESSAGE_WARNING, o->names[0],
+		    "no output is kept (run the job with --keep-output 4k)");
+		return status;
+	}
+	message_say(MESSAGE_WARNING, o->names[0],
+	    "output of %s: status %" PRId64 " on %.*s at %s UTC%s",
+	    run == failure	       ? "the latest failure"
+	    : run == latest(runs, ANY) ? "the latest run"
+				       : "an earlier run",
+	    run->status, (int)run->owner.host.len, run->owner.host.data,
+	    print_time(ended, run->ended),
+	    failure != NULL && run != failure ? "; the last failure kept none"
+					      : "");
+	if (isatty(STDOUT_FILENO))
+		escape(&out, run->output);
+	else
+		text_add(&out, run->output.data, run->output.len);
+	(void)print_out(&out, &status);
+	text_free(&out);
+	return status;
+}

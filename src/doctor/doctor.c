@@ -9,6 +9,7 @@
 #include "base/failure.h"
 #include "base/number.h"
 #include "doctor/inner.h"
+#include "doctor/outage.h"
 #include "lock/backend.h"
 #include "redis/session/proxy.h"
 #include "redis/session/session.h"

@@ -77,7 +77,7 @@ doctor_judge doctor_judge_reach, doctor_judge_tls, doctor_judge_login,
     doctor_judge_server, doctor_judge_role, doctor_judge_latency,
     doctor_judge_clock, doctor_judge_memory, doctor_judge_clients,
     doctor_judge_eviction, doctor_judge_persistence, doctor_judge_snapshots,
-    doctor_judge_age, doctor_judge_outage, doctor_judge_replicas;
+    doctor_judge_age;
 
 bool doctor_is_cluster(const struct doctor_facts *facts);
 /* Whether each change is on disk before the server replies. */

@@ -8,6 +8,7 @@
  *     quorum_ear.c       notifications from one of them, for a waiter
  *     quorum_repair.c    which of them lack a holder's key, and when to probe
  *     quorum.c           the backend
+ *     quorum_operator.c  one answer out of all replies, for key_operator.c
  *
  * Steps of use: quorum_open(); quorum_broadcast(); quorum_advance() for each
  * node, and poll for quorum_watch(), while quorum_must_wait(); count the votes;

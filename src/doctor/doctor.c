@@ -12,6 +12,7 @@
 #include "doctor/outage.h"
 #include "lock/backend.h"
 #include "redis/session/proxy.h"
+#include "redis/session/refusal.h"
 #include "redis/session/session.h"
 #include "redis/url/url.h"
 
@@ -390,7 +391,7 @@ try_rights(struct visit *v)
 static void
 tell_rights(struct visit *v, bool proved)
 {
-	enum refusal refusal = proved ? REFUSAL_NONE : session_refusal(&v->f);
+	enum refusal refusal = proved ? REFUSAL_NONE : refusal_of(&v->f);
 	struct doctor_finding f;
 
 	if (refusal == REFUSAL_TIME)

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "redis/session/refusal.h"
 #include "redis/session/session_inner.h"
 #include "redis/url/url.h"
 
@@ -60,7 +61,7 @@ proxy_diagnose(const struct session_settings *settings, int64_t deadline,
 	confirmed = proxy_closes_at(s, &q);
 	session_free(s);
 	if (confirmed)
-		session_describe_refusal(f, STATUS_UNAVAILABLE, url.endpoint,
+		refusal_describe(f, STATUS_UNAVAILABLE, url.endpoint,
 		    subscribed ? REFUSAL_SUBSCRIBE : REFUSAL_SETNAME,
 		    "it closes the connection");
 	return confirmed;

@@ -225,20 +225,6 @@ int session_message(struct session *s, char *text, size_t size);
  */
 void session_hang_up(struct session *s);
 
-/*
- * Commands that some managed services and proxies refuse to every user, and the
- * modes of netflock that work without them (docs/guarantees.md).
- */
-enum refusal {
-	REFUSAL_NONE,
-	REFUSAL_TIME, /* in a script */
-	REFUSAL_SUBSCRIBE,
-	REFUSAL_SETNAME
-};
-
-/* Which of them F is about, or REFUSAL_NONE. */
-enum refusal session_refusal(const struct failure *f);
-
 /* How it is connected, to be looked at. */
 const struct transport *session_transport(const struct session *s);
 

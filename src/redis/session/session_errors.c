@@ -7,6 +7,7 @@
 
 #include "base/password.h"
 #include "redis/session/grant.h"
+#include "redis/session/refusal.h"
 #include "redis/url/url.h"
 
 /* How much of a server's error is quoted, and of what is no reply at all. */
@@ -272,37 +273,6 @@ repeat(const struct session *s, const char *text, char *dst, size_t size)
 		    said, fault);
 }
 
-/* Locks of different protocols do not exclude each other: hence "all hosts". */
-static const struct {
-	const char *command, *advice;
-} refusals[] = {
-	[REFUSAL_TIME] = { "TIME in scripts",
-	    "use --protocol redis-py on all hosts" },
-	[REFUSAL_SUBSCRIBE] = { "SUBSCRIBE",
-	    "run works with -n, or with --protocol redis-py on all hosts; "
-	    "portalocker does not" },
-	[REFUSAL_SETNAME] = { "CLIENT SETNAME",
-	    "no mode works through such a proxy: connect to the server "
-	    "itself" },
-};
-
-void
-session_describe_refusal(struct failure *f, int status, const char *endpoint,
-    enum refusal what, const char *how)
-{
-	failure_set(f, status, "'%s' refuses %s: %s (%s)", endpoint,
-	    refusals[what].command, how, refusals[what].advice);
-}
-
-enum refusal
-session_refusal(const struct failure *f)
-{
-	for (size_t i = 1; i < sizeof(refusals) / sizeof(*refusals); i++)
-		if (strstr(f->text, refusals[i].advice) != NULL)
-			return (enum refusal)i;
-	return REFUSAL_NONE;
-}
-
 /* Which command the error TEXT refuses, if no ACL rule is known to help. */
 static enum refusal
 refused_command(const struct session *s, const char *text)
@@ -333,7 +303,7 @@ session_judge(const struct session *s, const char *text,
 	if (!explain(s, d, said, sizeof(said)))
 		repeat(s, text, said, sizeof(said));
 	if (topic == TOPIC_REQUEST && refusal != REFUSAL_NONE)
-		session_describe_refusal(f, v.status, endpoint, refusal, said);
+		refusal_describe(f, v.status, endpoint, refusal, said);
 	/* In redis://WORD@HOST, other clients take WORD for the password. */
 	else if (v.result == RESULT_REFUSED && topic == TOPIC_AUTH &&
 		 !url->sentinel && url->login.password == NULL &&

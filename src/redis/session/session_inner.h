@@ -171,9 +171,6 @@ struct failure *session_reason(struct session *s);
 	failure_as(r, session_reason(s), STATUS_UNAVAILABLE, __VA_ARGS__)
 /* The same for input that is no reply: RESULT_BROKEN. */
 enum result session_garbage(struct session *s);
-/* Set F: ENDPOINT refuses WHAT, and HOW it does. */
-void session_describe_refusal(struct failure *f, int status,
-    const char *endpoint, enum refusal what, const char *how);
 /* What the error TEXT means, as the answer to TOPIC. */
 struct reply_verdict session_judge(const struct session *s, const char *text,
     enum session_topic topic, struct failure *f);

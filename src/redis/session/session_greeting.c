@@ -1,25 +1,13 @@
 /* SPDX-License-Identifier: MIT */
-/*
- * Who we are and where we work: said in front of the first request.
- *
- * When a password file is rotated, the file and the server never change at the
- * same instant, and either may be first:
- *
- * - The file: an open connection stays logged in and offers the new password
- *   with each request.  A new connection tries both.
- * - The server: a refusal is temporary for ROTATION_TIME.
- */
+/* Who we are and where we work: said in front of the first request. */
 #include <stdio.h>
 #include <string.h>
 
-#include "base/deadline.h"
 #include "base/password.h"
 #include "redis/session/cluster.h"
 #include "redis/session/session_inner.h"
+#include "redis/session/session_login.h"
 #include "redis/url/url.h"
-
-/* After this a waiter gives up.  A holder tries on until its lease ends. */
-#define ROTATION_TIME (5000 * DEADLINE_MS)
 
 static void
 greet(struct session *s, enum session_topic topic, size_t argc,
@@ -45,40 +33,6 @@ authenticate(struct session *s, enum session_topic topic, const char *password)
 		greet(s, topic, 2, (const char *[]){ "AUTH", password });
 }
 
-/* The version for a new connection; 0 stands for the previous password. */
-static unsigned
-choose(const struct session *s, const struct password *file)
-{
-	bool skip = s->where->skipped_password == file->version;
-
-	return skip && file->previous != NULL ? 0 : file->version;
-}
-
-/* The password for a new connection; "" for none. */
-static const char *
-first_password(struct session *s)
-{
-	const struct url_login *login = &s->settings.url->login;
-	struct password *file = login->file;
-
-	if (file == NULL)
-		return login->password != NULL ? login->password : "";
-	password_refresh(file);
-	s->password_sent = choose(s, file);
-	return s->password_sent == 0 ? file->previous : file->current;
-}
-
-/* Log in again if the file has a password that the connection has not used. */
-static void
-reauthenticate(struct session *s, struct password *file)
-{
-	password_refresh(file);
-	if (s->password_accepted == file->version)
-		return;
-	s->password_sent = file->version;
-	authenticate(s, TOPIC_REAUTH, file->current);
-}
-
 void
 session_greet_node(struct session *s)
 {
@@ -87,8 +41,8 @@ session_greet_node(struct session *s)
 	if (s->greetings_heard == s->greeting_count)
 		s->greeting_count = s->greetings_heard = 0;
 	if (s->greeting_count == 0 && s->request.kind < SESSION_UNDO &&
-	    file != NULL)
-		reauthenticate(s, file);
+	    file != NULL && session_login_again(s, file))
+		authenticate(s, TOPIC_REAUTH, file->current);
 	if (s->where->asking)
 		greet(s, TOPIC_ASKING, 1, (const char *[]){ "ASKING" });
 }
@@ -101,7 +55,7 @@ session_greet(struct session *s)
 
 	s->greeting_count = s->greetings_heard = 0;
 	s->login_refused = false;
-	authenticate(s, TOPIC_AUTH, first_password(s));
+	authenticate(s, TOPIC_AUTH, session_login_first(s));
 	snprintf(db, sizeof(db), "%d", s->settings.url->db);
 	if (s->settings.url->db != 0)
 		greet(s, TOPIC_SELECT, 2, (const char *[]){ "SELECT", db });
@@ -117,43 +71,6 @@ session_greet(struct session *s)
 	if (s->route != NULL && *s->route != '\0' &&
 	    s->where->server != s->where->redirected)
 		greet(s, TOPIC_ROUTE, 2, (const char *[]){ "TYPE", s->route });
-}
-
-static void
-note_accepted(struct session *s, struct password *file)
-{
-	s->password_accepted = s->password_sent;
-	s->where->refused_at = 0;
-	if (s->password_sent != file->version)
-		return;
-	file->accepted = true;
-	s->where->skipped_password = 0;
-}
-
-/* AUTH on a new connection was refused.  Returns whether to try again. */
-static bool
-note_refused(struct session *s, struct password *file)
-{
-	int64_t now = deadline_now();
-
-	if (file == NULL || !file->rereadable)
-		return false;
-	password_refresh(file);
-	s->login_refused = true;
-	s->where->skipped_password = s->password_sent;
-	/* A password that has never worked is simply wrong. */
-	if (!file->accepted && file->previous == NULL)
-		return false;
-	if (s->where->refused_at == 0)
-		s->where->refused_at = now;
-	return now - s->where->refused_at < ROTATION_TIME;
-}
-
-bool
-session_has_other_password(const struct session *s)
-{
-	return s->login_refused &&
-	       choose(s, s->settings.url->login.file) != s->password_sent;
 }
 
 /*
@@ -182,11 +99,13 @@ judge_login(struct session *s, enum session_topic topic,
 	enum result r;
 
 	if (reply_kind(reply) != REPLY_ERROR && file != NULL)
-		note_accepted(s, file);
+		session_login_accepted(s, file);
 	if (reply_kind(reply) != REPLY_ERROR || topic == TOPIC_REAUTH)
 		return RESULT_OK;
 	r = session_judge(s, reply_text(reply), topic, &s->why).result;
-	return r == RESULT_REFUSED && note_refused(s, file) ? RESULT_RETRY : r;
+	if (r == RESULT_REFUSED && session_login_refused(s, file))
+		return RESULT_RETRY;
+	return r;
 }
 
 /* What the greeting TOPIC has come to. */

@@ -4,6 +4,7 @@
  *
  *     session_request.c  requests, from one phase to the next
  *     session_greeting.c what is said in front of the first one
+ *     session_login.c    which password AUTH sends
  *     session.c          the connection's life, and messages
  *     session_bytes.c    what is sent, and replies out of what is received
  *     session_errors.c   what went wrong, in words
@@ -129,9 +130,6 @@ void session_greet_node(struct session *s);
  * connection leads to the wrong node, and s->where has the right one.
  */
 enum result session_hear_greetings(struct session *s);
-/* Whether a new connection would now send another password than this one did.
- */
-bool session_has_other_password(const struct session *s);
 
 /* session.c ---------------------------------------------------------- */
 

@@ -12,6 +12,7 @@
 #include "base/duration.h"
 #include "redis/session/cluster.h"
 #include "redis/session/session_inner.h"
+#include "redis/session/session_login.h"
 #include "redis/url/url.h"
 
 #define ROLE_TIME (500 * DEADLINE_MS)
@@ -300,7 +301,7 @@ static enum result
 after_failed_greeting(struct session *s)
 {
 	if (s->login_repeated || s->redirects == REDIRECTS_MAX ||
-	    s->request.kind >= SESSION_UNDO || !session_has_other_password(s))
+	    s->request.kind >= SESSION_UNDO || !session_login_has_other(s))
 		return session_drop(s, s->verdict);
 	s->login_repeated = true;
 	s->verdict = RESULT_OK;

@@ -14,6 +14,7 @@
 #include "base/deadline.h"
 #include "base/failure.h"
 #include "base/result.h"
+#include "redis/topology/sentinel.h"
 #include "redis/url/url.h"
 
 struct reply;
@@ -25,20 +26,6 @@ struct where;
  * others are waited for this long, and for a quarter of the time at most.
  */
 #define STRAGGLER_NS (250 * DEADLINE_MS)
-
-enum sentinel_failover {
-	SENTINEL_STABLE,
-	SENTINEL_PROMOTING, /* a replica may be the master already */
-	SENTINEL_PROMOTED   /* the address is outdated: ask for the new one */
-};
-
-/* What one Sentinel reports about a master. */
-struct sentinel_view {
-	enum sentinel_failover failover;
-	int64_t epoch;	       /* rises with each failover; -1: unknown */
-	int64_t down_after_ms; /* -1: unknown */
-	int64_t age_ms; /* the master has been one for at least this long */
-};
 
 /* One of the hosts, and what it says. */
 struct asked {

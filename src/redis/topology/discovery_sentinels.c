@@ -1,17 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-/*
- * rules.md: the Sentinels confirm
- *
- * SENTINEL MASTER is the only command that shows a failover before it ends.
- * But its address stays the old one until all replicas follow the new master,
- * which can take minutes.  SENTINEL GET-MASTER-ADDR-BY-NAME has the new address
- * from the promotion on, and may be all that a restricted user can call.
- */
+/* rules.md: the Sentinels confirm */
 #include <stdio.h>
 #include <string.h>
 
-#include "base/limits.h"
-#include "base/number.h"
 #include "redis/session/session.h"
 #include "redis/topology/discovery_inner.h"
 #include "redis/url/where.h"
@@ -30,10 +21,6 @@
  * failover-timeout, 3 minutes by default, and then keeps the old master.
  */
 #define STALLED_NS (10000 * DEADLINE_MS)
-/* An age must not overflow in nanoseconds. */
-#define AGE_MAX_MS INT32_MAX
-
-#define SENTINEL_UNKNOWN ((struct sentinel_view){ SENTINEL_STABLE, -1, -1, 0 })
 
 bool
 discovery_has_fallback(const struct where *w)
@@ -89,31 +76,11 @@ discovery_ask_sentinel(const struct where *w, struct asked *a)
 		ask(d, a, a->restricted);
 }
 
-static int64_t
-number_field(const struct reply *reply, const char *name)
-{
-	const char *text = reply_hello(reply, name);
-
-	return number_parse(text, strlen(text), LIMIT_NUMBER);
-}
-
 /* Take the REPLY to SENTINEL MASTER.  Returns whether it lacks the address. */
 static bool
 needs_address(struct asked *a, const struct reply *reply)
 {
-	const char *state = reply_hello(reply, "failover-state");
-	int64_t age_ms = number_field(reply, "role-reported-time");
-
-	a->view = (struct sentinel_view){ SENTINEL_STABLE,
-		number_field(reply, "config-epoch"),
-		number_field(reply, "down-after-milliseconds"), 0 };
-	if (strcmp(state, "reconf_slaves") == 0 ||
-	    strcmp(state, "update_config") == 0)
-		a->view.failover = SENTINEL_PROMOTED;
-	else if (strstr(reply_hello(reply, "flags"), "failover_in_progress"))
-		a->view.failover = SENTINEL_PROMOTING;
-	else if (age_ms > 0) /* in a failover it is that of the old master */
-		a->view.age_ms = deadline_min(age_ms, AGE_MAX_MS);
+	a->view = sentinel_read(reply);
 	a->restricted = strncmp(reply_text(reply), "NOPERM", 6) == 0;
 	if (a->view.failover != SENTINEL_STABLE)
 		a->promoting_at = deadline_now();
@@ -124,14 +91,12 @@ needs_address(struct asked *a, const struct reply *reply)
 bool
 discovery_read_address(struct asked *a, const struct reply *reply)
 {
-	bool pair = reply_count(reply) == 2;
-	const char *host = pair ? reply_word(reply) : reply_hello(reply, "ip");
+	const char *host, *port;
 
-	if (*host == '\0')
+	if (!sentinel_address(reply, &host, &port))
 		return false;
 	snprintf(a->host, sizeof(a->host), "%s", host);
-	snprintf(a->port, sizeof(a->port), "%s",
-	    pair ? reply_text(reply_at(reply, 1)) : reply_hello(reply, "port"));
+	snprintf(a->port, sizeof(a->port), "%s", port);
 	return true;
 }
 

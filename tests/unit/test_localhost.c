@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "redis/url/resolve.h"
+#include "redis/url/localhost.h"
 
 #include <netdb.h>
 #include <setjmp.h>
@@ -10,6 +10,8 @@
 #include <unistd.h>
 
 #include <cmocka.h>
+
+#include "redis/url/resolve.h"
 
 #include "base/text.h"
 
@@ -43,8 +45,7 @@ finds(const char *contents, const char *expected)
 	char host[64], port[8];
 
 	put("hosts", contents);
-	assert_int_equal(
-	    resolve_localhost(etc, 6379, &list), *expected != '\0');
+	assert_int_equal(localhost_find(etc, 6379, &list), *expected != '\0');
 	for (int i = 0; i < list.count; i++) {
 		assert_int_equal(getnameinfo(&list.at[i].u.sa, list.at[i].len,
 				     host, sizeof(host), port, sizeof(port),

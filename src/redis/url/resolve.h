@@ -3,7 +3,7 @@
  * From a URL to the addresses of its server, without waiting.  getaddrinfo(3)
  * may take for ever, so a helper process calls it, which writes the answer to
  * a pipe and can be killed.  An address in digits and a unix socket need none,
- * and "localhost" usually does not (resolve_localhost()).
+ * and "localhost" usually does not (localhost.h).
  *
  * Steps of use: a struct resolve_helper, all zero; resolve_url(), and again
  * whenever its FD is readable, until it gives something else than
@@ -56,14 +56,5 @@ enum result resolve_url(struct resolve_helper *helper, const struct url *url,
     struct resolve_list *list, const char **why);
 /* Kill the helper, if there is one. */
 void resolve_stop(struct resolve_helper *helper);
-
-/*
- * Fill LIST with those of ::1 and 127.0.0.1, in that order, that ETC/hosts
- * gives "localhost".  Returns false if the resolver has to decide: the file
- * gives none, or another address, or ETC/gai.conf or ETC/host.conf may change
- * the list.  Unlike getaddrinfo(3) this cannot wait for a name server.
- */
-bool resolve_localhost(
-    const char *etc, uint16_t port, struct resolve_list *list);
 
 #endif

@@ -5,17 +5,14 @@
 #include <poll.h>
 #include <string.h>
 #include <sys/file.h>
-#include <sys/socket.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include "base/backoff.h"
 #include "base/failure.h"
 #include "base/proc.h"
-#include "base/task.h"
 #include "base/text.h"
 #include "lock/file/file_wait.h"
 #include "options/options.h"
+#include "run/descriptor/local.h"
 #include "run/job.h"
 
 /*
@@ -154,38 +151,6 @@ has_other_call(const struct fdlock *l)
 	return marker_find(&l->marker, &other) != MARKER_STALE;
 }
 
-/*
- * Only a signal interrupts flock(2), and there are no handlers, so a child
- * waits.  The lock belongs to the description, which the child shares.  A
- * thread (lock/file/file_wait.h) cannot be killed, and could lock the caller's
- * description after a timeout.
- *
- * Returns 0, a fatal signal, or -1 (errno).  The lock may be held even after a
- * signal.
- */
-static int
-wait_in_child(int fd, int operation, int64_t until, struct signals *signals)
-{
-	struct pollfd child = { -1, POLLIN, 0 };
-	pid_t parent = getpid();
-	pid_t pid = task_fork(SOCK_STREAM | SOCK_CLOEXEC, &child.fd);
-	int number;
-
-	if (pid == -1)
-		return -1;
-	if (pid == 0) {
-		task_die_with(parent);
-		_exit(flock(fd, operation) == -1);
-	}
-	number = signals_sleep(signals, child.fd, until);
-	/* With SIGCHLD ignored, the pid of an ended child is free. */
-	if (poll(&child, 1, 0) == 0)
-		kill(pid, SIGKILL);
-	waitpid(pid, NULL, 0);
-	close(child.fd);
-	return number;
-}
-
 static enum result
 wait_locally(const struct options *o, struct job *job, struct failure *f)
 {
@@ -199,7 +164,7 @@ wait_locally(const struct options *o, struct job *job, struct failure *f)
 	}
 	while (result == RESULT_BUSY && deadline_now() < until) {
 		int number =
-		    wait_in_child(o->fd, operation_of(o), until, &job->signals);
+		    local_wait(o->fd, operation_of(o), until, &job->signals);
 
 		if (number == -1)
 			return refuse(f);

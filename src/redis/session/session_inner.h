@@ -5,6 +5,7 @@
  *     session_request.c  requests, from one phase to the next
  *     session_greeting.c what is said in front of the first one
  *     session_login.c    which password AUTH sends
+ *     session_restart.c  whether the server may have lost its locks
  *     session.c          the connection's life, and messages
  *     session_bytes.c    what is sent, and replies out of what is received
  *     session_errors.c   what went wrong, in words

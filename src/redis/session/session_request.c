@@ -13,6 +13,7 @@
 #include "redis/session/cluster.h"
 #include "redis/session/session_inner.h"
 #include "redis/session/session_login.h"
+#include "redis/session/session_restart.h"
 #include "redis/url/url.h"
 
 #define ROLE_TIME (500 * DEADLINE_MS)
@@ -20,32 +21,6 @@
 #define CONFIRMED_TIME (100 * DEADLINE_MS)
 #define REDIRECTS_MAX 5
 #define DAY_MS (24 * 60 * 60 * 1000)
-
-/*
- * A server that has restarted or been promoted may lack its latest locks. Their
- * holders restore them within about 100 ms, and new requests yield to that if
- *
- *   - this process has seen the server down or loading, or
- *   - the server has keys but not the script that acquires.  A restart or a
- *     promotion empties the script cache, and no client loads that script
- *     before it has yielded.  So the check costs nothing on a running server.
- *
- * rules.md: holders first
- */
-#define YIELD_TIME (250 * DEADLINE_MS)
-
-/*
- * Returns 0 if the server is known to be empty.  It is sent with the request's
- * keys, so that it gets the same LOADING, CLUSTERDOWN or MOVED.  Where possible
- * it checks the permission first, to keep a denial out of the ACL LOG.
- */
-static const struct script probe = { .name = "probe",
-	.source = SCRIPT_FLAGS
-	"local checked, allowed = pcall(redis.acl_check_cmd, 'INFO')\n"
-	"if checked and not allowed then return 1 end\n"
-	"local info = redis.pcall('INFO', 'keyspace')\n"
-	"if type(info) ~= 'string' then return 1 end\n"
-	"return string.find(info, 'keys=', 1, true) and 1 or 0\n" };
 
 /* ------------------------------------------------------------------ */
 /* The phases of a request.  Each gives RESULT_OK to go on with s->phase. */
@@ -68,10 +43,8 @@ ask(struct session *s, enum session_question question)
 	const char *const wait[] = { "WAIT", count, ms };
 	struct session_request q = s->request;
 
-	if (question == QUESTION_PROBE) {
-		q.script = &probe;
-		q.argc = q.nkeys;
-	}
+	if (question == QUESTION_PROBE)
+		q = session_restart_probe(s);
 	if (question == QUESTION_ROLE)
 		q = (struct session_request){ .argc = 1, .argv = role };
 	if (question == QUESTION_REPLICAS) {
@@ -98,7 +71,7 @@ proceed(struct session *s)
 	bool yields = s->request.acquires && s->request.kind <= SESSION_ASK;
 	int64_t now = deadline_now();
 
-	if (yields && !s->probed && (s->uncached || s->where->down))
+	if (yields && session_restart_must_probe(s))
 		return ask(s, QUESTION_PROBE);
 	if (s->phase != PHASE_YIELD)
 		s->resume_at = deadline_min(
@@ -425,22 +398,6 @@ confirm(struct session *s, struct reply **reply)
 	return RESULT_OK;
 }
 
-/* What REPLY to a script shows about a restart of the server. */
-static void
-note_restart(struct session *s, const struct reply *reply)
-{
-	struct where *w = s->where;
-	bool probing = s->question == QUESTION_PROBE;
-
-	w->down |= reply_is_error(reply, "LOADING");
-	if (reply_kind(reply) == REPLY_ERROR)
-		return;
-	if (w->down || (probing && reply_integer(reply, 0) == 1))
-		w->yield_until = deadline_now() + YIELD_TIME;
-	w->down = false;
-	s->probed |= probing;
-}
-
 static enum result
 hear(struct session *s, struct reply **reply)
 {
@@ -456,7 +413,7 @@ hear(struct session *s, struct reply **reply)
 	if (r != RESULT_OK)
 		return r == RESULT_PENDING ? r : session_drop(s, r);
 	if (s->request.script != NULL)
-		note_restart(s, *reply);
+		session_restart_note(s, *reply);
 	if (--s->awaited == 0)
 		s->phase = PHASE_NONE;
 	else

@@ -149,7 +149,7 @@ MUTANTS = [
      ["faults/switchover: the only Sentinel that knows of the failover"]),
     ("an outdated Sentinel has a vote", "redis/topology/discovery_sentinels.c", "discovery_discard_outdated", "a->view.epoch < latest", "false",
      ["faults/switchover: outvotes two that have not heard"]),
-    ("nobody yields after a restart", "redis/session/session_request.c", "note_restart", "YIELD_TIME", "0",
+    ("nobody yields after a restart", "redis/session/session_restart.c", "session_restart_note", "YIELD_TIME", "0",
      ["faults/restart: the first run yields"]),
     # The name in a server's certificate.
     ("an announced address may have a certificate for any name", "redis/tls/tls.c", "accepts_other_name", "HOST_FLAGS, NULL) == 1", "HOST_FLAGS, NULL) >= 0",
@@ -603,7 +603,7 @@ MUTANTS = [
 # What has a second line of defence needs a second wound: by the name above.
 NO_DEADLINE = ("run/supervise/plan.c", "keeper_overdue_at", "if (s->policy->warn_only ||", "if (true ||")
 AND = {
-    "descriptor: without inotify nobody looks for the close": ("run/workload/workload.c", "workload_survey", "s->at = now +", "s->at = now + 60 * APART_MOST +"),
+    "descriptor: without inotify nobody looks for the close": ("run/workload/survey.c", "survey_run", "s->at = now +", "s->at = now + 60 * APART_MOST +"),
     "a keeper that is stopped again is left alone": NO_DEADLINE,
     "the thread that renews keeps the deadline, and hangs with its request": NO_DEADLINE,
     "a subscription that was ended is taken again": ("lock/portalocker/portalocker.c", "lose", "p->held = p->entering = false", "p->entering = false"),

@@ -23,6 +23,7 @@
 #include "run/workload/scheduling.h"
 #include "run/workload/script.h"
 #include "run/workload/signals.h"
+#include "run/workload/survey.h"
 #include "run/workload/workload.h"
 
 /* How often we look for processes whose end causes no event. */
@@ -31,7 +32,7 @@
 struct keeper {
 	struct loop loop;
 	int pings; /* in the background (ping.h); or -1 */
-	struct workload_survey survey;
+	struct survey survey;
 	struct census census;
 	struct forward forward;
 	bool outlived;	 /* holders outlive the main process; this is logged */
@@ -207,7 +208,7 @@ survey(struct keeper *k)
 	bool had_ended = !k->census.job.running;
 
 	census_sample(&k->census);
-	workload_survey(l->job.work, &k->survey,
+	survey_run(l->job.work, &k->survey,
 	    has_lease(&l->plan) ? &l->job.page->lease : NULL);
 	census_confirm(&k->census);
 	request_sentry(k);

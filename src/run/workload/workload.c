@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <signal.h>
 #include <sys/syscall.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "base/deadline.h"
@@ -282,81 +281,4 @@ workload_kill(struct workload *w, int64_t until)
 			w->kind->reap(w);
 	}
 	return left;
-}
-
-/* ------------------------------------------------------------------ */
-/* Surveys */
-
-#define APART_LEAST (10 * DEADLINE_MS)
-#define APART_MOST (1000 * DEADLINE_MS)
-/* Orphans that do not become our children must have been seen in time. */
-#define APART_MOST_UNADOPTED (200 * DEADLINE_MS)
-/* Surveys take at most this fraction of a processor. */
-#define SHARE 50
-/* A young job is surveyed this often in the time that it has run so far. */
-#define PER_AGE 8
-
-/* Unlike the time that passes, this does not grow on a busy host. */
-static int64_t
-processor_time(void)
-{
-	struct timespec t = { 0, 0 };
-
-	clock_gettime(CLOCK_THREAD_CPUTIME_ID, &t);
-	return (int64_t)t.tv_sec * 1000 * DEADLINE_MS + t.tv_nsec;
-}
-
-/* Note what can no longer be learned once the main process has died. */
-static void
-observe(struct workload *w)
-{
-	bool runs;
-
-	workload_signal_all(w, 0);
-	if (w->kind->adopted || w->stopping)
-		return;
-	runs = observer_sample(&w->observer);
-	if (runs || w->holders != NULL)
-		tree_forget_daemons(w->known);
-	if (runs)
-		lineage_walked(&w->lineage);
-}
-
-/* Returns the longest pause before the next rehearsal: TERM may be near. */
-static int64_t
-rehearse(struct workload *w, int64_t due, struct deadline_cell *lease)
-{
-	int64_t woken = deadline_now(), now, left;
-
-	/* A search is costly: rehearse it only if a renewal is overdue. */
-	w->search_until =
-	    woken < deadline_cell_renew_at(lease) + lease->terms.io
-		? 0
-		: deadline_cell_term_at(lease);
-	w->judging = 0;	/* no process is judged when the lock is lost */
-	observe(w);
-	now = deadline_now();
-	deadline_cell_rehearsed(lease, woken - due, now - woken - w->judging);
-	left = deadline_cell_term_at(lease) - now;
-	return left / 4 > now - due + APART_LEAST ? left / 2
-	       : left > APART_LEAST		  ? left
-						  : APART_LEAST;
-}
-
-/* Surveys come more often while the job is young. */
-void
-workload_survey(struct workload *w, struct workload_survey *s,
-    struct deadline_cell *lease)
-{
-	int64_t used = processor_time(), soon = DEADLINE_NEVER, now, apart;
-
-	if (lease != NULL)
-		soon = rehearse(w, s->at, lease);
-	else
-		observe(w);
-	now = deadline_now();
-	used = SHARE * (processor_time() - used);
-	apart = deadline_min(APART_LEAST + (now - s->began) / PER_AGE,
-	    w->kind->adopted ? APART_MOST : APART_MOST_UNADOPTED);
-	s->at = now + deadline_min(soon, apart > used ? apart : used);
 }

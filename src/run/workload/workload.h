@@ -20,7 +20,6 @@
 #include "run/workload/observer.h"
 #include "run/workload/tree.h"
 
-struct deadline_cell;
 struct holders;
 struct workload;
 
@@ -133,18 +132,5 @@ void workload_find_orphans(struct workload *w, struct tree *t, int signal,
  * (design.md: two empty walks).  A job that keeps forking is chased until UNTIL.
  */
 int workload_kill(struct workload *w, int64_t until);
-
-struct workload_survey {
-	int64_t began; /* the job */
-	int64_t at;    /* when workload_survey() is due */
-};
-
-/*
- * A periodic walk of a running job (design.md: surveys), which sets "denied".
- * It is also a rehearsal of stopping the job, and sets the stop time in LEASE
- * (rules.md: measured stop time), unless that is NULL.
- */
-void workload_survey(struct workload *w, struct workload_survey *s,
-    struct deadline_cell *lease);
 
 #endif

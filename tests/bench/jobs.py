@@ -6,11 +6,16 @@ usage: jobs.py NETFLOCK ROUNDS    it empties the benchmark's server, whose socke
 
 The jobs are copies of three real ones, each with a summary and a history.
 A tenth is failing, and a tenth is held.
+
+The last rows compare status --check of yearly jobs with that of daily ones.
 """
 
+import json
 import os
+import resource
 import subprocess
 import sys
+import time
 from statistics import median
 
 import redis
@@ -19,6 +24,9 @@ JOBS = 100_000
 MODELS = ["held", "failing"] + 8 * ["good"]
 # An option of status, how each of its lines for a lock begins, and the number of those lines.
 FORMS = [("", b"job/", JOBS // len(MODELS)), ("--all", b"job/", JOBS), ("--prometheus", b"netflock_", 9 * JOBS)]
+SCHEDULED_JOBS = 5000
+ZONES = ["UTC", "Europe/Berlin"]
+YEARLY_GOAL = 2
 
 
 def dump(server, name):
@@ -62,8 +70,47 @@ def measure(netflock, form, path):
     return ms / 1000, kib * 1024 / 1e6
 
 
-def row(what, value, unit):
-    print(f"jobs|{what}|{value:.3f}|{unit}|", flush=True)
+def row(what, value, unit, goal=""):
+    print(f"jobs|{what}|{value:.3f}|{unit}|{goal}", flush=True)
+
+
+def store_scheduled(netflock, server, schedule):
+    """Replace all keys with copies of one job that has just succeeded."""
+    server.flushall()
+    subprocess.check_call([netflock, "run", "--schedule", schedule, "model", "--", "true"])
+    pipe = server.pipeline(transaction=False)
+    for suffix in ("", ":freed:#summary", ":freed:#schedule"):
+        key = "netflock:{model}" + suffix
+        ttl, value = max(server.pttl(key), 0), server.dump(key)
+        for number in range(1, SCHEDULED_JOBS):
+            pipe.restore(f"netflock:{{job/{number:06}}}{suffix}", ttl, value)
+    pipe.execute()
+    jobs = json.loads(subprocess.check_output([netflock, "status", "--all", "--json"]))
+    if sum(job["schedule"] is not None for job in jobs) != SCHEDULED_JOBS:
+        sys.exit(f"{schedule}: some jobs are missing or have no schedule")
+
+
+def check_cost(netflock, server, schedule):
+    """The client's processor seconds for status --check, a median.  The server's time would hide the search."""
+    store_scheduled(netflock, server, schedule)
+    costs = []
+    for _ in range(5):
+        before = resource.getrusage(resource.RUSAGE_CHILDREN)
+        subprocess.check_call([netflock, "status", "--check"], stdout=subprocess.DEVNULL)
+        after = resource.getrusage(resource.RUSAGE_CHILDREN)
+        costs.append(after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime)
+    return median(costs)
+
+
+def compare_schedules(netflock, server, rounds):
+    # Late in a month and in a day, where the search takes the most steps.
+    distant = f"59 23 28 {(time.gmtime().tm_mon + 5) % 12 + 1} *"
+    for zone in ZONES:
+        for title, yearly in (("@yearly", "@yearly"), ("due in 6 months", distant)):
+            ratios = [check_cost(netflock, server, f"TZ={zone} {yearly}") /
+                      check_cost(netflock, server, f"TZ={zone} @daily") for _ in range(rounds)]
+            row(f"--check, {title} / @daily, {zone}", median(ratios), "x", YEARLY_GOAL)
+    server.flushall()
 
 
 def main(netflock, rounds):
@@ -81,6 +128,7 @@ def main(netflock, rounds):
         row(f"status {option}, {JOBS:,} jobs", seconds, "s")
         row(f"status {option} / status", seconds / plain, "x")
         row(f"status {option}, peak memory", max(mb for _, mb in runs), "MB")
+    compare_schedules(netflock, server, rounds)
 
 
 if __name__ == "__main__":

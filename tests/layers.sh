@@ -81,8 +81,8 @@ layers() {
 	echo 'base            text, numbers, time, messages, /proc'
 }
 
-# Files below DIRECTORY that belong to no layer.  The folders of the backends belong to lock.
-homeless() { find "$1" -type f | sed "s|^$1/||" | grep -vE "^(main\.c|rules\.md|(assemble|embed)\.sh|lock/.*|($(layers | cut -d ' ' -f 1 | paste -sd '|'))/[^/]*)$"; }
+# Files below DIRECTORY that belong to no layer.  The folders of the backends belong to lock, and status to cmd.
+homeless() { find "$1" -type f | sed "s|^$1/||" | grep -vE "^(main\.c|rules\.md|(assemble|embed)\.sh|lock/.*|cmd/status/[^/]*|($(layers | cut -d ' ' -f 1 | paste -sd '|'))/[^/]*)$"; }
 
 # "FILE FILE WHAT", for each thing that a file uses of another one: headers, below DIRECTORY; functions and variables of OBJECTS.
 includes() { (cd "$1" && grep -ro '^#include "[^"]*' .) | sed 's|^\./\(.*\):.*"\(.*\)|\1 \2 \2|'; }

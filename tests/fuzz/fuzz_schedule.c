@@ -10,7 +10,7 @@
 
 #include "base/failure.h"
 #include "base/schedule.h"
-#include "cmd/status.h"
+#include "cmd/status/status.h"
 #include "fuzz.h"
 #include "lock/native/claim.h"
 

@@ -5,7 +5,7 @@
 
 #include "base/table.h"
 #include "cmd/state.h"
-#include "cmd/status.h"
+#include "cmd/status/status.h"
 #include "fuzz.h"
 #include "lock/native/netflock_snapshot.h"
 #include "lock/snapshot.h"

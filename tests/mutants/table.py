@@ -590,7 +590,7 @@ MUTANTS = [
     # Secrets and surfaces.
     ("control characters reach the terminal", "base/utf8.c", "utf8_escape", "utf8_hidden(c)", "false",
      ["cli/names: reaches the terminal escaped", "cli/status: never reach the screen"]),
-    ("status shows names as they are", "cmd/status_lock.c", "status_lock_begin_row", "text_escape(&row[NAME].text, lock->name, lock->name_len)",
+    ("status shows names as they are", "cmd/status/status_lock.c", "status_lock_begin_row", "text_escape(&row[NAME].text, lock->name, lock->name_len)",
      "text_add(&row[NAME].text, lock->name, lock->name_len)", ["cli/status: never reach the screen"]),
     ("all locks are asked for in one request", "lock/walk.c", "walk_scan",
      '"SCAN", walk->cursor, "MATCH", match, "COUNT",\n\t\tPAGE', '"KEYS", match', ["cli/acl: the line for reset-all: all locks"]),

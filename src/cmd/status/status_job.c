@@ -5,7 +5,7 @@
 #include "base/table.h"
 #include "cmd/print.h"
 #include "cmd/state.h"
-#include "cmd/status.h"
+#include "cmd/status/status.h"
 #include "lock/snapshot.h"
 #include "options/options.h"
 

@@ -20,7 +20,7 @@
 #include "base/utf8.h"
 #include "cmd/cmd.h"
 #include "cmd/print.h"
-#include "cmd/status.h"
+#include "cmd/status/status.h"
 #include "lock/operator.h"
 #include "run/workload/signals.h"
 

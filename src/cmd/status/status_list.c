@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cmd/status.h"
+#include "cmd/status/status.h"
 
 #include <stdlib.h>
 #include <string.h>

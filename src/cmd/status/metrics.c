@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cmd/metrics.h"
+#include "cmd/status/metrics.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -18,7 +18,7 @@
 #include "base/result.h"
 #include "base/table.h"
 #include "base/text.h"
-#include "cmd/metrics.h"
+#include "cmd/status/metrics.h"
 #include "lock/operator.h"
 
 struct failure;

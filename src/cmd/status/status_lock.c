@@ -4,7 +4,7 @@
 #include "base/table.h"
 #include "cmd/print.h"
 #include "cmd/state.h"
-#include "cmd/status.h"
+#include "cmd/status/status.h"
 #include "lock/snapshot.h"
 
 enum column {

@@ -55,7 +55,7 @@ put_finding(struct printing *p, const struct doctor_finding *f)
 
 	text_format(&line, "%-*s  %s: ", LEVEL_WIDTH,
 	    doctor_level_word(f->level), f->check);
-	PRINT(&line, f->advice[0] != '\0' ? "{}; {}" : "{}", AS_TEXT(f->text),
+	PRINT(&line, AS_TEXT(f->text), f->advice[0] != '\0' ? "; " : "",
 	    AS_TEXT(f->advice));
 	wrap_line(&p->out, &line, print_width(p->o), LEVEL_WIDTH + 2);
 	text_free(&line);
@@ -160,8 +160,9 @@ show_setting(struct printing *p, const struct options_setting *s, size_t width)
 	text_escape(&line, s->value, strlen(s->value));
 	columns = utf8_columns(text_string(&line), line.len);
 	text_pad(&line, 2 + (columns < end ? end - columns : 0));
-	PRINT(&line, s->note[0] != '\0' ? "{} ({})" : "{}", AS_TEXT(s->from),
-	    AS_TEXT(s->note));
+	PRINT(&line, AS_TEXT(s->from));
+	if (s->note[0] != '\0')
+		PRINT(&line, " (", AS_TEXT(s->note), ")");
 	wrap_line(&p->out, &line, room, indent);
 	text_free(&line);
 }

@@ -190,8 +190,7 @@ put_row(struct table_cell *cell, const struct row *r, bool named)
 		cell->colour = "31";
 	print_end(&cell++->text, run);
 	print_text(&cell++->text, run->owner.command);
-	PRINT(
-	    &cell->text, run->why.len > 0 ? "{}: {}" : "{}", run->by, run->why);
+	PRINT(&cell->text, run->by, run->why.len > 0 ? ": " : "", run->why);
 }
 
 static void
@@ -201,17 +200,17 @@ show_none(const struct list *l, struct text *out)
 	bool filtered = o->failed || o->since_ms > 0;
 
 	if (l->name != NULL)
-		PRINT(out, "{}: ", AS_TEXT(l->name));
+		PRINT(out, AS_TEXT(l->name), ": ");
 	if (l->glob != NULL)
-		PRINT(out, "no run matches the pattern '{}'{}",
-		    AS_TEXT(l->glob), AS_TEXT(filtered ? " and" : ""));
+		PRINT(out, "no run matches the pattern '", AS_TEXT(l->glob),
+		    "'", AS_TEXT(filtered ? " and" : ""));
 	else
 		text_put(
 		    out, filtered ? "no run matches" : "no runs are recorded");
 	if (o->failed)
 		text_put(out, " --failed");
 	if (o->since_ms > 0)
-		PRINT(out, " --since {}", AS_DURATION(o->since_ms));
+		PRINT(out, " --since ", AS_DURATION(o->since_ms));
 	text_put(out, "\n");
 }
 

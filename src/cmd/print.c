@@ -25,17 +25,6 @@ print_text(struct text *out, struct snapshot_text what)
 	text_escape(out, what.data, what.len);
 }
 
-void
-print_format(
-    struct text *out, const char *format, const struct snapshot_text *texts)
-{
-	for (const char *at; (at = strstr(format, "{}")); format = at + 2) {
-		text_add(out, format, (size_t)(at - format));
-		print_text(out, *texts++);
-	}
-	text_put(out, format);
-}
-
 struct snapshot_text
 print_string_text(const char *string)
 {
@@ -60,7 +49,7 @@ print_who(struct text *out, const struct snapshot_owner *who)
 	if (who->host.len == 0 && who->pid.len == 0)
 		text_put(out, "an unknown process");
 	else
-		PRINT(out, "{}@{} pid {}", who->user, who->host, who->pid);
+		PRINT(out, who->user, "@", who->host, " pid ", who->pid);
 }
 
 void
@@ -71,15 +60,16 @@ print_holder(struct text *out, const struct snapshot_holder *h)
 	else if (h->data)
 		text_put(out, "a key that holds data");
 	else
-		PRINT(out, "token {}", h->token);
+		PRINT(out, "token ", h->token);
 }
 
 void
 print_reset_by(struct text *out, const struct snapshot_holder *h)
 {
 	if (h->by.len > 0)
-		PRINT(out, h->why.len > 0 ? " by {} ({})" : " by {}", h->by,
-		    h->why);
+		PRINT(out, " by ", h->by);
+	if (h->by.len > 0 && h->why.len > 0)
+		PRINT(out, " (", h->why, ")");
 }
 
 void
@@ -102,10 +92,10 @@ print_who_cell(struct table_cell *cell, const struct snapshot_owner *who)
 {
 	size_t at;
 
-	PRINT(&cell->text, "{}@", who->user);
+	PRINT(&cell->text, who->user, "@");
 	print_host_cell(cell, who->host);
 	at = cell->text.len;
-	PRINT(&cell->text, ":{}", who->pid);
+	PRINT(&cell->text, ":", who->pid);
 	cell->optional[1] = (struct table_part){ at, cell->text.len - at };
 }
 
@@ -137,9 +127,9 @@ print_problem(struct text *out, const struct snapshot *lock)
 		text_put(out, "its record was not written by netflock");
 		return;
 	}
-	PRINT(out, "key '{}' is ", lock->bad_key);
+	PRINT(out, "key '", lock->bad_key, "' is ");
 	if (lock->bad_type.len > 0)
-		PRINT(out, "a {}, ", lock->bad_type);
+		PRINT(out, "a ", lock->bad_type, ", ");
 	text_put(out, "not a lock of this version of netflock");
 }
 

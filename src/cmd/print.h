@@ -15,12 +15,25 @@ struct options;
 struct table_cell;
 
 /*
- * Add FORMAT to OUT, with each "{}" replaced by the next argument, escaped.
- * Unlike "%s", that takes texts with NULs.  Each argument is a struct
- * snapshot_text; those of the macros below last until the end of the block.
+ * Add up to eight parts to OUT.  A struct snapshot_text is escaped, and may have
+ * NULs; a string is ours, and is added as it is.  There is no format that could
+ * disagree with them.  The texts of the AS_ macros last until the block ends.
  */
-#define PRINT(out, format, ...) \
-	print_format(out, format, (const struct snapshot_text[]){ __VA_ARGS__ })
+#define PRINT(out, ...)                                                      \
+	PRINT_PICK(__VA_ARGS__, PRINT_8, PRINT_7, PRINT_6, PRINT_5, PRINT_4, \
+	    PRINT_3, PRINT_2, PRINT_1, none)(out, __VA_ARGS__)
+#define PRINT_PICK(a, b, c, d, e, f, g, h, macro, ...) macro
+#define PRINT_1(out, part)                                 \
+	_Generic((part), struct snapshot_text: print_text, \
+	    const char *: text_put, char *: text_put)(out, part)
+#define PRINT_2(out, part, ...) (PRINT_1(out, part), PRINT_1(out, __VA_ARGS__))
+#define PRINT_3(out, part, ...) (PRINT_1(out, part), PRINT_2(out, __VA_ARGS__))
+#define PRINT_4(out, part, ...) (PRINT_1(out, part), PRINT_3(out, __VA_ARGS__))
+#define PRINT_5(out, part, ...) (PRINT_1(out, part), PRINT_4(out, __VA_ARGS__))
+#define PRINT_6(out, part, ...) (PRINT_1(out, part), PRINT_5(out, __VA_ARGS__))
+#define PRINT_7(out, part, ...) (PRINT_1(out, part), PRINT_6(out, __VA_ARGS__))
+#define PRINT_8(out, part, ...) (PRINT_1(out, part), PRINT_7(out, __VA_ARGS__))
+
 #define AS_TEXT(string) print_string_text(string)
 #define AS_NAME(lock) ((struct snapshot_text){ (lock)->name, (lock)->name_len })
 /* "3m12s", and "2026-11-21 09:41:38" in UTC; "?" if MS is unknown. */
@@ -28,8 +41,6 @@ struct table_cell;
 #define AS_TIME(ms) AS_TEXT(print_time((char[PRINT_ROOM]){ 0 }, ms))
 #define PRINT_ROOM 64
 
-void print_format(
-    struct text *out, const char *format, const struct snapshot_text *texts);
 struct snapshot_text print_string_text(const char *string);
 const char *print_duration(char dst[static PRINT_ROOM], int64_t ms);
 const char *print_time(char dst[static PRINT_ROOM], int64_t ms);

@@ -37,9 +37,8 @@ reset_name(struct revoke *r, const char *name, struct failure *f)
 		status = f->status;
 	} else if (r->taken == 0 && r->gone == 0 &&
 		   seen_has(r->also_lost, lock.name, lock.name_len)) {
-		PRINT(&r->out,
-		    "{}: reset together with another lock of its holder\n",
-		    AS_NAME(&lock));
+		PRINT(&r->out, AS_NAME(&lock),
+		    ": reset together with another lock of its holder\n");
 	} else if (r->taken == 0 && r->sent_home == 0 && !r->o->retire) {
 		status = CMD_NO;
 		if (r->o->token != NULL && snapshot_has_anonymous(&lock))
@@ -73,7 +72,7 @@ retire_name(struct revoke *r, const char *name, struct failure *f)
 		message_error(name, "no such job is known");
 		return CMD_NO;
 	}
-	PRINT(&r->out, "{}: retired\n", AS_TEXT(name));
+	PRINT(&r->out, AS_TEXT(name), ": retired\n");
 	return STATUS_OK;
 }
 

@@ -25,14 +25,14 @@ static void
 put_command(struct text *out, const struct snapshot_holder *h)
 {
 	if (h->owner.command.len > 0)
-		PRINT(out, " ({})", h->owner.command);
+		PRINT(out, " (", h->owner.command, ")");
 }
 
 static void
 put_taken(struct text *out, const struct snapshot *lock,
     const struct snapshot_holder *h)
 {
-	PRINT(out, "{}: ", AS_NAME(lock));
+	PRINT(out, AS_NAME(lock), ": ");
 	if (h->state == SNAPSHOT_REVOKED)
 		text_put(out, "already reset, ");
 	text_put(out, h->state == SNAPSHOT_COOLING
@@ -86,14 +86,14 @@ put_dry(struct text *out, const struct snapshot *lock,
     const struct snapshot_holder *h)
 {
 	if (h->state == SNAPSHOT_COOLING)
-		PRINT(out, "{}: kept by --min-hold for {} after ",
-		    AS_NAME(lock), AS_DURATION(h->lease_ms));
+		PRINT(out, AS_NAME(lock), ": kept by --min-hold for ",
+		    AS_DURATION(h->lease_ms), " after ");
 	else
-		PRINT(out, "{}: {} by ", AS_NAME(lock),
-		    AS_TEXT(state_name(h->state)));
+		PRINT(out, AS_NAME(lock), ": ", AS_TEXT(state_name(h->state)),
+		    " by ");
 	print_holder(out, h);
 	if (h->state != SNAPSHOT_COOLING && h->held_ms >= 0)
-		PRINT(out, " for {}", AS_DURATION(h->held_ms));
+		PRINT(out, " for ", AS_DURATION(h->held_ms));
 	put_command(out, h);
 	text_put(out, "\n");
 }
@@ -188,7 +188,7 @@ take_from(struct revoke *r, const struct snapshot *lock,
 	if (removal.count == 0) {
 		/* If it lost this one with another one, that was said. */
 		if (!seen_has(r->also_lost, lock->name, lock->name_len)) {
-			PRINT(&r->out, "{}: skipped: ", AS_NAME(lock));
+			PRINT(&r->out, AS_NAME(lock), ": skipped: ");
 			print_holder(&r->out, h);
 			text_put(&r->out, " has already released it\n");
 			r->gone++;
@@ -228,7 +228,7 @@ send_home(struct revoke *r, const struct snapshot *lock, struct failure *f)
 		} while (
 		    result == RESULT_OK && removal.home == WAITERS_AT_A_TIME);
 	if (r->sent_home > 0) {
-		PRINT(&r->out, "{}: ", AS_NAME(lock));
+		PRINT(&r->out, AS_NAME(lock), ": ");
 		text_format(&r->out, "%" PRId64 " waiter%s %s\n",
 		    r->sent_home, r->sent_home == 1 ? "" : "s",
 		    r->o->dry_run ? "would be cancelled" : "cancelled");
@@ -259,7 +259,7 @@ revoke_lock(struct revoke *r, const struct snapshot *lock, struct failure *f)
 			result = one;
 	}
 	if (lock->holder_total > (int64_t)lock->holder_count) {
-		PRINT(&r->out, "{}: ", AS_NAME(lock));
+		PRINT(&r->out, AS_NAME(lock), ": ");
 		text_format(&r->out,
 		    "%" PRId64 " more to reset: run this again\n",
 		    lock->holder_total - (int64_t)lock->holder_count);

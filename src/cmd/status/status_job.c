@@ -121,7 +121,10 @@ put_next_due(struct text *out, const struct snapshot *lock)
 {
 	int64_t left = lock->schedule.next_due - lock->now_ms;
 
-	PRINT(out, left > 0 ? "in {}" : "{} ago", AS_DURATION(imaxabs(left)));
+	if (left > 0)
+		PRINT(out, "in ", AS_DURATION(left));
+	else
+		PRINT(out, AS_DURATION(-left), " ago");
 }
 
 static void
@@ -138,7 +141,7 @@ put_schedule(struct table_cell *row, const struct snapshot *lock)
 	put_next_due(&row[NEXT].text, lock);
 	print_text(text, s->text);
 	len = text->len;
-	PRINT(text, " ({})", s->zone);
+	PRINT(text, " (", s->zone, ")");
 	row[SCHEDULE].optional[0] = (struct table_part){ len, text->len - len };
 }
 
@@ -172,13 +175,13 @@ status_job_row(struct table *t, const struct snapshot *lock)
 	if (run != NULL)
 		print_text(&row[RAN].text, AS_DURATION(run->ran_ms));
 	if (s->success.count > 0)
-		PRINT(&row[SUCCESS].text, "{} ago",
-		    AS_DURATION(age_ms(lock, &s->success)));
+		PRINT(&row[SUCCESS].text,
+		    AS_DURATION(age_ms(lock, &s->success)), " ago");
 	else if (s->known)
 		text_put(&row[SUCCESS].text, "never");
 	if (s->skip.count > 0)
-		PRINT(&row[SKIP].text, "{} ago ({})",
-		    AS_DURATION(age_ms(lock, &s->skip)), s->reason);
+		PRINT(&row[SKIP].text, AS_DURATION(age_ms(lock, &s->skip)),
+		    " ago (", s->reason, ")");
 	if (lock->schedule.known)
 		put_schedule(row, lock);
 	for (size_t i = 0; i < COLUMNS; i++) {
@@ -219,26 +222,26 @@ status_job_stale(
 	const struct snapshot_summary *s = &lock->summary;
 	char state[48];
 
-	PRINT(out, "{}: ", AS_NAME(lock));
+	PRINT(out, AS_NAME(lock), ": ");
 	if (o->check)
 		put_check(out, lock);
 	if (lock->bad_key.len > 0)
 		print_problem(out, lock);
 	else if (s->success.count > 0)
-		PRINT(out, "last success {} ago",
-		    AS_DURATION(age_ms(lock, &s->success)));
+		PRINT(out, "last success ",
+		    AS_DURATION(age_ms(lock, &s->success)), " ago");
 	else
 		text_put(out, status_job_is_known(lock) ? "no success is known"
 							: "unknown job");
 	if (snapshot_last_run(s) == &s->failure) {
 		text_put(out, "; ");
 		put_result(out, s);
-		PRINT(out, " on {} {} ago", s->host,
-		    AS_DURATION(age_ms(lock, &s->failure)));
+		PRINT(out, " on ", s->host, " ",
+		    AS_DURATION(age_ms(lock, &s->failure)), " ago");
 	}
 	if (s->skip.at > s->success.at)
-		PRINT(out, "; skipped {} ago ({})",
-		    AS_DURATION(age_ms(lock, &s->skip)), s->reason);
+		PRINT(out, "; skipped ", AS_DURATION(age_ms(lock, &s->skip)),
+		    " ago (", s->reason, ")");
 	if (snapshot_is_held(lock))
 		text_format(
 		    out, "; now %s", state_text(state, sizeof(state), lock));

@@ -206,7 +206,7 @@ show_no_match(struct status_list *l, const char *pattern)
 	}
 	show_stale(l);
 	if (pattern != NULL)
-		PRINT(&l->out, "{}: ", AS_TEXT(pattern));
+		PRINT(&l->out, AS_TEXT(pattern), ": ");
 	text_format(&l->out, "%s\n", none);
 	l->shown++;
 }

@@ -131,7 +131,7 @@ put_line(struct text *out, const char *label, struct snapshot_text what)
 	if (what.len == 0)
 		return;
 	text_format(out, INDENT "%-8s ", label);
-	PRINT(out, "{}\n", what);
+	PRINT(out, what, "\n");
 }
 
 /* A library's: its token, and when it ends, are nearly all there is. */
@@ -147,7 +147,7 @@ put_program(struct text *out, const struct snapshot_holder *h)
 		text_put(out, "it has no expiry, and its value is not a "
 		    "token\n");
 	} else if (h->lease_ms >= 0) {
-		PRINT(out, "lease ends in {}\n", AS_DURATION(h->lease_ms));
+		PRINT(out, "lease ends in ", AS_DURATION(h->lease_ms), "\n");
 	} else {
 		text_put(out, "it never expires: if its program is gone, reset "
 		    "it\n");
@@ -163,9 +163,9 @@ put_lease(struct text *out, const struct snapshot *lock,
 	int64_t since = before(lock, h->held_ms);
 
 	PRINT(out,
-	    h->state == SNAPSHOT_COOLING   ? " ago, kept by --min-hold for {}"
-	    : h->state == SNAPSHOT_GRANTED ? ", to be confirmed in {}"
-					   : ", lease ends in {}",
+	    h->state == SNAPSHOT_COOLING   ? " ago, kept by --min-hold for "
+	    : h->state == SNAPSHOT_GRANTED ? ", to be confirmed in "
+					   : ", lease ends in ",
 	    AS_DURATION(h->lease_ms));
 	if (h->state == SNAPSHOT_REVOKED) {
 		text_put(out, ", reset");
@@ -179,7 +179,7 @@ put_lease(struct text *out, const struct snapshot *lock,
 	if (h->state != SNAPSHOT_COOLING)
 		text_put(out, h->live ? ", connected" : ", not connected");
 	if (since >= 0)
-		PRINT(out, "\n" INDENT "since    {} UTC", AS_TIME(since));
+		PRINT(out, "\n" INDENT "since    ", AS_TIME(since), " UTC");
 }
 
 static void
@@ -190,7 +190,7 @@ put_holder(struct text *out, const struct snapshot *lock,
 
 	print_who(out, &h->owner);
 	text_put(out, "\n" INDENT);
-	PRINT(out, h->state == SNAPSHOT_COOLING ? "acquired {}" : "held for {}",
+	PRINT(out, h->state == SNAPSHOT_COOLING ? "acquired " : "held for ",
 	    AS_DURATION(h->held_ms));
 	if (leased)
 		put_lease(out, lock, h);
@@ -214,9 +214,9 @@ put_waiter(struct text *out, const struct snapshot *lock,
 	text_format(
 	    out, "%s%zu. ", position == 1 ? "  queue    " : INDENT, position);
 	print_who(out, &w->owner);
-	PRINT(out, ", waiting for {}", AS_DURATION(w->waiting_ms));
+	PRINT(out, ", waiting for ", AS_DURATION(w->waiting_ms));
 	text_put(out, w->live ? ", connected" : ", not connected");
-	PRINT(out, why.len > 0 ? ": {}\n" : "\n", why);
+	PRINT(out, why.len > 0 ? ": " : "", why, "\n");
 	if (print_others(out, INDENT "with     ", lock, &w->names))
 		text_put(out, "\n");
 }
@@ -233,9 +233,9 @@ put_last(struct text *out, const struct snapshot *lock)
 	print_who(out, &run->owner);
 	text_put(out, "\n" INDENT);
 	if (run->ran_ms >= 0)
-		PRINT(out, "ran {}, ", AS_DURATION(run->ran_ms));
-	PRINT(out, "ended {} ago ({} UTC)", AS_DURATION(ago),
-	    AS_TIME(run->ended));
+		PRINT(out, "ran ", AS_DURATION(run->ran_ms), ", ");
+	PRINT(out, "ended ", AS_DURATION(ago), " ago (", AS_TIME(run->ended),
+	    " UTC)");
 	text_put(out, run->status >= 0 ? ", status " : ", ");
 	print_end(out, run);
 	text_put(out, "\n");
@@ -250,12 +250,12 @@ put_servers(struct text *out, const struct snapshot *lock)
 		const struct snapshot_location *s = &lock->locations[i];
 
 		text_put(out, i == 0 ? "  servers  " : INDENT);
-		PRINT(out, "{}: ", s->address);
+		PRINT(out, s->address, ": ");
 		if (s->problem.len == 0 && s->token.len == 0)
 			text_put(out, "free");
 		print_text(out, s->problem.len > 0 ? s->problem : s->token);
 		if (s->token.len > 0 && s->lease_ms >= 0)
-			PRINT(out, " for {}", AS_DURATION(s->lease_ms));
+			PRINT(out, " for ", AS_DURATION(s->lease_ms));
 		text_put(out, "\n");
 	}
 }
@@ -267,7 +267,7 @@ status_lock_details(
 	const char *colour = in_colour ? colours[snapshot_state(lock)] : NULL;
 	char state[48];
 
-	PRINT(out, "{}: ", AS_NAME(lock));
+	PRINT(out, AS_NAME(lock), ": ");
 	text_colour(out, colour, state_text(state, sizeof(state), lock));
 	if (lock->bad_key.len > 0) {
 		text_put(out, ": ");
@@ -275,7 +275,7 @@ status_lock_details(
 	}
 	text_put(out, "\n");
 	if (is_stored_in(lock, SNAPSHOT_FILE))
-		PRINT(out, "  file     {}\n", lock->locations[0].address);
+		PRINT(out, "  file     ", lock->locations[0].address, "\n");
 	for (size_t i = 0; i < lock->holder_count; i++) {
 		text_put(out, "  holder   ");
 		if (lock->holders[i].kind == SNAPSHOT_PROGRAM)
@@ -294,8 +294,8 @@ status_lock_details(
 	if (is_stored_in(lock, SNAPSHOT_SERVER))
 		put_servers(out, lock);
 	if (lock->hold_ms > 0)
-		PRINT(out, INDENT "the server forgot who held it: free in {}\n",
-		    AS_DURATION(lock->hold_ms));
+		PRINT(out, INDENT "the server forgot who held it: free in ",
+		    AS_DURATION(lock->hold_ms), "\n");
 	put_last(out, lock);
 }
 

@@ -140,8 +140,8 @@ draw(struct watch *w, const char *wrong)
 
 	if (gmtime_r(&now, &tm) != NULL)
 		strftime(clock, sizeof(clock), "%H:%M:%S", &tm);
-	PRINT(&top, "{} UTC, every {}, ", AS_TEXT(clock),
-	    AS_DURATION(w->o->interval_ms));
+	PRINT(&top, AS_TEXT(clock), " UTC, every ",
+	    AS_DURATION(w->o->interval_ms), ", ");
 	if (wrong != NULL)
 		print_text(&top, AS_TEXT(wrong));
 	else

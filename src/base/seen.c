@@ -16,7 +16,7 @@ struct seen {
 	bool exact, failed;
 	unsigned turn; /* which place gives way next, unless exact */
 	size_t size;   /* a power of two */
-	size_t count;  /* of marks, if exact */
+	size_t count;  /* of marks */
 	uint64_t *marks; /* 0: none */
 };
 
@@ -112,7 +112,7 @@ seen_add(struct seen *s, const char *bytes, size_t len)
 		slot = find_slot(s, mark);
 	}
 	s->turn += *slot != 0;
-	s->count += s->exact;
+	s->count += *slot == 0;
 	*slot = mark;
 	return true;
 }
@@ -123,6 +123,12 @@ seen_has(const struct seen *s, const char *bytes, size_t len)
 	uint64_t mark = mark_of(s, bytes, len);
 
 	return *find_slot(s, mark) == mark;
+}
+
+size_t
+seen_count(const struct seen *s)
+{
+	return s->count;
 }
 
 bool

@@ -29,6 +29,8 @@ struct seen *seen_new(bool exact);
 bool seen_add(struct seen *s, const char *bytes, size_t len);
 /* Whether they were added, and not forgotten since. */
 bool seen_has(const struct seen *s, const char *bytes, size_t len);
+/* How many it remembers. */
+size_t seen_count(const struct seen *s);
 /* Out of memory: S is NULL, or exact and lacks something that was added. */
 bool seen_failed(const struct seen *s);
 void seen_free(struct seen *s);

@@ -83,6 +83,7 @@ static const struct right {
 	{ "+asking", ALL | ON_CLUSTER, 0, { "ASKING" } },
 	{ "+cluster|slots", LISTING | ON_CLUSTER, LISTING,
 	    { "CLUSTER", "SLOTS" } },
+	{ "+cluster|nodes", LISTING | ON_CLUSTER, 0, { "CLUSTER", "NODES" } },
 	/* Last: nothing else can be asked behind it. */
 	{ "+subscribe", RUN, RUN, { "SUBSCRIBE", CHANNEL } },
 };

@@ -143,6 +143,21 @@ operator_extend(
 	return result;
 }
 
+/*
+ * Whether WALK may start its node over.  The first pages would succeed each
+ * time, so a later one that keeps failing would never use up its time.
+ */
+static bool
+may_start_over(const struct operator *a, struct operator_walk *walk)
+{
+	size_t progress = seen_count(walk->seen) + (size_t)walk->passes;
+
+	if (walk->give_up_at == 0 || progress != walk->progress)
+		walk->give_up_at = a->until;
+	walk->progress = progress;
+	return deadline_now() < walk->give_up_at;
+}
+
 /* One page.  A cursor means nothing to a server that was started anew. */
 static enum result
 list_more(struct operator *a, struct operator_walk *walk, struct failure *f)
@@ -151,8 +166,11 @@ list_more(struct operator *a, struct operator_walk *walk, struct failure *f)
 
 	while (must_ask(a, &result)) {
 		result = a->backend->operator->list(a, walk, f);
-		if (lock_result(result, NULL) == RESULT_RETRY)
-			memcpy(walk->cursor, "0", sizeof("0"));
+		if (lock_result(result, NULL) != RESULT_RETRY)
+			continue;
+		if (!may_start_over(a, walk))
+			return RESULT_FAILED;
+		memcpy(walk->cursor, "0", sizeof("0"));
 	}
 	return result;
 }
@@ -166,12 +184,18 @@ operator_list(struct operator *a, struct operator_walk *walk, struct failure *f)
 	walk->done = false;
 	walk->nodes = NULL;
 	walk->node = 0;
+	walk->reshard = (struct reshard){ 0 };
+	walk->passes = walk->give_up_at = 0;
+	walk->deferred = (struct text){ 0 };
+	walk->deferred_set = NULL;
 	walk->seen = seen_new(walk->exact);
 	while (result == RESULT_OK && !walk->done && !seen_failed(walk->seen))
 		result = list_more(a, walk, f);
 	if (result == RESULT_OK && seen_failed(walk->seen))
 		result = lock_fail(f, STATUS_OS, "out of memory");
 	seen_free(walk->seen);
+	seen_free(walk->deferred_set);
+	text_free(&walk->deferred);
 	nodes_free(walk->nodes);
 	return result;
 }

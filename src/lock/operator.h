@@ -17,6 +17,8 @@
 
 #include "base/backoff.h"
 #include "base/result.h"
+#include "base/text.h"
+#include "redis/topology/reshard.h"
 
 struct failure;
 struct snapshot;
@@ -118,8 +120,9 @@ enum operator_skip {
  * Walk over everything under the prefix, in no order, each lock once: held,
  * waited for, cooling, broken, or free but remembered; and keys that belong
  * to no lock.  SCAN's promise holds: what is there from beginning to end is
- * found.  After a reconnect it starts over: repeats are left out, but for
- * some among very many locks (seen.h).
+ * found, even if it moves to another node, or else the walk fails.  After a
+ * reconnect it starts over: repeats are left out, but for some among very many
+ * locks (seen.h).
  */
 struct operator_walk {
 	/* filled by the caller */
@@ -140,6 +143,12 @@ struct operator_walk {
 	struct seen *seen;
 	struct nodes *nodes; /* NULL: not known yet */
 	size_t node;	     /* of them, the one that is walked over */
+	struct reshard reshard;
+	int64_t passes; /* over all nodes, so far */
+	struct text deferred; /* keys to be read after the node's last page */
+	struct seen *deferred_set;
+	int64_t give_up_at; /* if it starts over without progress ... */
+	size_t progress;    /* ... beyond this */
 	bool done;
 };
 

@@ -14,6 +14,8 @@ enum result walk_call(struct operator *a, struct session_request *q,
 /* SCAN from the walk's cursor: the keys like MATCH are element 1 of *R. */
 enum result walk_scan(struct operator *a, struct operator_walk *walk,
     const char *match, struct reply **r, struct failure *f);
+/* Whether PAGE is the last one of its node. */
+bool walk_is_last(const struct reply *page);
 /* On to the next page, when all keys of this one have been looked at. */
 enum result walk_advance(
     struct operator_walk *walk, const struct reply *page, struct failure *f);

@@ -125,10 +125,11 @@ as() { REDISCLI_AUTH=PASSWORD try "$2" --user "$1" "${@:3}"; }
 	assert_status 77
 	assert_stderr_matches "$(answer no-right what~'CLUSTER( SLOTS)?')" # Redis 6 names no subcommand
 	as nf-status doctor
-	assert_output_line "warning +status: user 'nf-status' lacks [+]asking [+]cluster[|]slots; .*"
+	assert_output_line "warning +status: user 'nf-status' lacks [+]asking [+]cluster[|]slots [+]cluster[|]nodes; .*"
 	everywhere ACL SETUSER nf-status +asking '+cluster|slots'
 	as nf-status status
 	assert_status 0
+	everywhere ACL SETUSER nf-status '+cluster|nodes'
 	as nf-status doctor
 	assert_output_line "ok +status: .*"
 }

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "redis/session/session_inner.h"
 #include "redis/url/url.h"
 
@@ -17,6 +18,33 @@ is_known(const struct nodes *nodes, const struct node *node)
 			return true;
 	}
 	return false;
+}
+
+int
+nodes_add(struct nodes **nodes, const struct node *node)
+{
+	size_t size = sizeof(**nodes) + ((*nodes)->count + 1) * sizeof(*node);
+	struct nodes *grown;
+
+	if (is_known(*nodes, node))
+		return 0;
+	if ((grown = realloc(*nodes, size)) == NULL)
+		return -1;
+	grown->at[grown->count++] = *node;
+	*nodes = grown;
+	return 0;
+}
+
+/* Of a RANGE of slots and its master's id, which all nodes spell alike. */
+static uint64_t
+digest(const struct reply *range)
+{
+	const struct reply *id = reply_at(reply_at(range, 2), 2);
+	const int64_t bounds[] = { reply_integer(reply_at(range, 0), 0),
+		reply_integer(reply_at(range, 1), 0) };
+
+	return text_hash(text_hash(TEXT_HASH, (const char *)bounds, sizeof(bounds)),
+	    reply_text(id), reply_length(id));
 }
 
 /* Each range of slots: its first, its last, its master, the master's replicas. */
@@ -33,7 +61,9 @@ read_slots(
 		snprintf(node->port, sizeof(node->port), "%d",
 		    (unsigned short)reply_integer(reply_at(master, 1), 0));
 		nodes->count += !is_known(nodes, node);
+		nodes->slots += digest(reply_at(slots, i));
 	}
+	nodes->cluster = true;
 }
 
 enum result

@@ -6,6 +6,7 @@
 #ifndef NODES_H
 #define NODES_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -19,6 +20,8 @@ struct node {
 };
 
 struct nodes {
+	bool cluster;
+	uint64_t slots; /* a digest of which master has which */
 	size_t count;
 	struct node at[];
 };
@@ -29,6 +32,8 @@ struct nodes {
  */
 enum result nodes_find(struct session *s, int64_t deadline,
     struct nodes **nodes, struct failure *f);
+/* Add NODE unless it is known.  Returns 0, or -1 without memory. */
+int nodes_add(struct nodes **nodes, const struct node *node);
 void nodes_free(struct nodes *nodes);
 /* S asks the Nth of them from now on. */
 enum result nodes_go(struct session *s, const struct nodes *nodes, size_t n,

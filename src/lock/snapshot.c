@@ -11,10 +11,7 @@
 
 #define EMPTY	 { "", 0 }
 #define NO_OWNER { EMPTY, EMPTY, EMPTY, EMPTY, EMPTY }
-
-const struct snapshot_schedule snapshot_no_schedule = { .text = EMPTY,
-	.zone = EMPTY, .grace_ms = -1, .claimed = -1, .next_due = -1,
-	.status = -1 };
+#define NO_EVENT { 0, -1, -1, -1 }
 
 const struct snapshot_holder snapshot_new_holder = { .token = EMPTY,
 	.id = EMPTY, .state = SNAPSHOT_HELD, .by = EMPTY, .why = EMPTY,
@@ -26,7 +23,11 @@ const struct snapshot_waiter snapshot_new_waiter = { .token = EMPTY,
 	.owner = NO_OWNER, .waiting_ms = -1, .limit = -1,
 	.names = { EMPTY, -1 } };
 
-const struct snapshot_event snapshot_no_event = { 0, -1, -1, -1 };
+const struct snapshot_event snapshot_no_event = NO_EVENT;
+
+const struct snapshot_summary snapshot_no_summary = { .success = NO_EVENT,
+	.failure = NO_EVENT, .skip = NO_EVENT, .reason = EMPTY, .host = EMPTY,
+	.shared_attempt = { -1, -1 } };
 
 struct snapshot_block {
 	struct snapshot_block *next;
@@ -41,8 +42,9 @@ snapshot_begin(struct snapshot *in, const char *name)
 		.now_ms = deadline_wall_us() / 1000,
 		.fence = -1, .hold_ms = -1,
 		.last = { .status = -1, .ran_ms = -1 },
-		.summary = { false, snapshot_no_event, snapshot_no_event,
-		    snapshot_no_event, EMPTY, EMPTY } };
+		.summary = snapshot_no_summary,
+		.schedule = { .text = EMPTY, .zone = EMPTY, .grace_ms = -1,
+		    .next_due = -1, .result = { -1, -1 } } };
 }
 
 /* Append ITEM to ARRAY, whose capacity doubles.  Returns the array. */

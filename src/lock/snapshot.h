@@ -120,24 +120,38 @@ struct snapshot_event {
 	int64_t ran_ms, status;
 };
 
+/* How an attempt of a scheduled job has ended. */
+struct snapshot_result {
+	int64_t at;	/* -1: none is known */
+	int64_t status; /* -1: it vanished */
+};
+
 struct snapshot_summary {
 	bool known; /* the lock is a job's, even if its first run goes on */
 	struct snapshot_event success, failure, skip;
 	struct snapshot_text reason; /* of the last skip */
 	struct snapshot_text host;   /* of the last run, else of the last skip */
+	/* The last to end of the attempts that shared the lock, by its record. */
+	struct snapshot_result shared_attempt;
+	bool only_readers; /* have succeeded since the last attempt failed */
 };
 
-/* Times are ms since 1970; unknown numbers are -1. */
+/* The latest attempt for a due time. */
+struct snapshot_claim {
+	int64_t due;
+	int64_t count;	/* of attempts; 0: DUE is that of the job's first call */
+	int64_t status; /* -1: it has reported none */
+	int64_t fence;
+};
+
+/* As it is stored.  Times are ms since 1970; unknown numbers are -1. */
 struct snapshot_schedule {
-	bool known;   /* the job has one, and is not retired */
-	bool overdue; /* next_due is more than the grace ago */
-	bool failed;  /* its last finished attempt, and no later run succeeded */
-	const char *problem; /* why it is broken, and so has failed; or NULL */
-	struct snapshot_text text, zone;
+	bool known; /* the job has one, and is not retired */
+	struct snapshot_text text, zone; /* empty if it cannot be read */
 	int64_t grace_ms;
-	int64_t claimed;  /* the last due time that was; -1: none */
-	int64_t next_due; /* the first one after that */
-	int64_t status;	  /* of the last finished attempt; -1: it vanished */
+	struct snapshot_claim last, before;
+	int64_t next_due; /* the first one that is not claimed */
+	struct snapshot_result result; /* one that the claims do not show */
 };
 
 /* Where a lock is stored, if its name and the URL do not say that. */
@@ -166,6 +180,7 @@ struct snapshot {
 	struct snapshot_run last;
 	struct snapshot_summary summary; /* if it was asked for (operator.h) */
 	struct snapshot_schedule schedule; /* ditto */
+	const char *damaged; /* the job's "history", for example; or NULL */
 	struct snapshot_location *locations;
 	size_t location_count;
 	struct reply *reply;
@@ -178,7 +193,7 @@ struct snapshot {
 extern const struct snapshot_holder snapshot_new_holder;
 extern const struct snapshot_waiter snapshot_new_waiter;
 extern const struct snapshot_event snapshot_no_event;
-extern const struct snapshot_schedule snapshot_no_schedule;
+extern const struct snapshot_summary snapshot_no_summary;
 
 /* A free lock, at the time of this host's clock.  NAME outlives IN. */
 void snapshot_begin(struct snapshot *in, const char *name);

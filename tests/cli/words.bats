@@ -259,7 +259,7 @@ variables_changed() { sed -nE '/ pids\[\] = /,/;/p' "$HERE/src/run/environment.c
 
 @test "JSON: the manual has the keys that status prints" {
 	local json
-	hold "$lock" --reason why
+	hold "$lock" --reason why --schedule @yearly
 	background "$NETFLOCK" "$lock" -- true
 	wait_for_waiters 1
 	json=$("$NETFLOCK" status --json "$lock")

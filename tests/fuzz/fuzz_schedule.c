@@ -11,6 +11,7 @@
 #include "base/failure.h"
 #include "base/schedule.h"
 #include "cmd/status/status.h"
+#include "cmd/status/view.h"
 #include "fuzz.h"
 #include "lock/native/claim.h"
 
@@ -100,8 +101,8 @@ check_stored(const struct schedule *s, int64_t now)
 	snapshot_begin(&in, "job");
 	in.now_ms = now;
 	REQUIRE(!claim_parse(&in, snapshot_string(&in, text)));
-	REQUIRE(in.schedule.known && !in.schedule.failed);
-	REQUIRE(in.schedule.claimed == now);
+	REQUIRE(in.schedule.known && !view_of(&in).failed);
+	REQUIRE(in.schedule.last.due == now);
 	REQUIRE(in.schedule.next_due == schedule_next(s, now));
 	snapshot_free(&in);
 }
@@ -111,26 +112,29 @@ check_hostile(struct snapshot_text text, int64_t now)
 {
 	struct snapshot in;
 	const struct snapshot_schedule *s = &in.schedule;
+	struct view view;
 	struct text out = { 0 };
 	struct json json = { .out = &out };
 
 	snapshot_begin(&in, "job");
 	in.now_ms = now;
 	(void)claim_parse(&in, text);
-	REQUIRE(s->known || (!s->overdue && !s->failed));
+	view = view_of(&in);
+	REQUIRE(s->known || (!view.overdue && !view.failed));
 	if (s->known) {
-		REQUIRE(s->next_due == -1 || s->next_due > s->claimed);
-		REQUIRE(s->overdue ==
+		REQUIRE(s->next_due == -1 ||
+			s->next_due > s->last.due - (s->last.count == 0));
+		REQUIRE(view.overdue ==
 			(s->next_due >= 0 && s->next_due + s->grace_ms < now));
 		/* What cannot be read must not look healthy. */
-		REQUIRE(s->text.len > 0 || s->failed);
+		REQUIRE(s->text.len > 0 || view.failed);
 	}
 	json_open(&json, NULL, '{');
-	status_lock_json(&json, &in);
+	status_lock_json(&json, &view);
 	json_close(&json, '{');
 	REQUIRE(fuzz_is_json(out.data, out.len));
 	text_empty(&out);
-	status_lock_details(&out, &in, false);
+	status_lock_details(&out, &view, false);
 	REQUIRE(fuzz_is_printable(out.data, out.len, true));
 	text_free(&out);
 	snapshot_free(&in);

@@ -6,6 +6,7 @@
 #include "base/table.h"
 #include "cmd/state.h"
 #include "cmd/status/status.h"
+#include "cmd/status/view.h"
 #include "fuzz.h"
 #include "lock/native/netflock_snapshot.h"
 #include "lock/snapshot.h"
@@ -45,26 +46,27 @@ show(const struct snapshot *in, bool colour, size_t width)
 	struct text out = { 0 };
 	struct json json = { .out = &out };
 	struct table table = status_lock_table;
+	struct view view = view_of(in);
 
 	table.width = width;
 	table.header = true;
 	check_numbers(in);
 	json_open(&json, NULL, '{');
-	status_lock_json(&json, in);
+	status_lock_json(&json, &view);
 	json_close(&json, '{');
 	REQUIRE(fuzz_is_json(out.data, out.len));
 	REQUIRE(fuzz_is_printable(out.data, out.len, false));
 	text_empty(&out);
-	status_lock_details(&out, in, false);
+	status_lock_details(&out, &view, false);
 	REQUIRE(fuzz_is_printable(out.data, out.len, true));
 	text_empty(&out);
-	REQUIRE(status_lock_row(&table, in) == 0);
+	REQUIRE(status_lock_row(&table, &view) == 0);
 	table_write(&table, 9, &out);
 	REQUIRE(fuzz_is_printable(out.data, out.len, true));
 	/* A header and one row: no line end came in from outside. */
 	REQUIRE(memchr(out.data, '\n', out.len) != NULL);
 	text_empty(&out);
-	status_lock_details(&out, in, colour);
+	status_lock_details(&out, &view, colour);
 	REQUIRE(!out.failed && fuzz_is_utf8(out.data, out.len));
 	text_free(&out);
 }

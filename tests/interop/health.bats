@@ -189,3 +189,51 @@ assert_summaries_add_up() { # COMMIT
 	assert_healthy
 	release_holder
 }
+
+@test "1.2.0 reads the results that decide a job's health as this version does" {
+	local first rare=(--schedule '0 0 29 2 *')
+	use_release 490fd1d
+	try "${rare[@]}" "$lock.read" false
+	netflock -s "$lock.read" true
+	netflock "${rare[@]}" --slots 2 "$lock.deployed" true
+	try "${rare[@]}" --slots 2 "$lock.deployed" ./missing
+	hold "$lock.overlap" "${rare[@]}" --slots 2
+	first=$HOLDER
+	netflock --schedule '* * * * *' --slots 2 "$lock.overlap" true
+	release_holder "$first" 3
+	old try "${rare[@]}" "$lock.repaired" false
+	old netflock "$lock.repaired" true
+	for side in old new; do
+		assert_equal "$($side netflock status --check --names "$lock.*" | xargs)" "$lock.overlap $lock.read" $side
+	done
+	old try "${rare[@]}" --slots 2 -E 9 "$lock.deployed" true
+	assert_status 9
+}
+
+@test "the history shows that an old client's reader, or its failed start after a success, decides nothing" {
+	local release rare=(--schedule '0 0 29 2 *' --grace 1500d)
+	health() { echo "$(job .health) $(job .health "--match=$lock")"; }
+	for release in 02ab648 a37e884 490fd1d; do
+		use_release $release
+		lock+=.$release
+		try "${rare[@]}" "$lock" false
+		old netflock -s "$lock" true
+		assert_equal "$(health)" 'failed failed' $release
+		old netflock "$lock" true
+		old netflock -s "$lock" true
+		assert_equal "$(health)" 'ok ok' $release
+	done
+	lock+=.deployed
+	old try "${rare[@]}" "$lock" ./missing
+	assert_equal "$(health)" 'failed failed'
+	old netflock "${rare[@]}" "$lock" true
+	old try "${rare[@]}" "$lock" ./missing
+	assert_equal "$(health)" 'ok ok'
+}
+
+@test "a job with slots that has failed under 1.2.0 is repaired by a run by hand" {
+	use_release 490fd1d
+	old try --schedule '0 0 29 2 *' --slots 2 "$lock" false
+	netflock --slots 2 "$lock" true
+	assert_equal "$(job '.health, .successes')" 'ok 1'
+}

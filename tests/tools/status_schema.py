@@ -51,6 +51,8 @@ LOCK = {
     "fence": maybe(integer), "hold_ms": integer, "last_run": maybe(lambda v: check(v, RUN, "last_run")),
     "problem": maybe(text),
 }
+JOB = dict(LOCK, health={"ok", "failed", "overdue", "broken"}.__contains__, schedule=maybe(text), zone=maybe(text),
+           grace_ms=maybe(integer), last_due=maybe(time), next_due=maybe(time))
 
 
 def check(value, schema, path):
@@ -71,7 +73,7 @@ def main(paths):
     for c in shown:
         assert c == "\n" or (c >= " " and not "\x7f" <= c <= "\x9f" and c not in "\u200e\u200f\u202a\u202e\u2066"), repr(c)
     locks = json.loads(shown)
-    check(locks, [LOCK], "")
+    check(locks, [lambda lock: check(lock, JOB if "health" in lock else LOCK, "lock")], "")
     for lock in locks:
         if lock["name_hex"] is not None:
             assert bytes.fromhex(lock["name_hex"]).decode("utf-8", "replace").count("\ufffd") > 0, lock["name"]

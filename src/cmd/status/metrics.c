@@ -8,7 +8,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "base/utf8.h"
-#include "lock/snapshot.h"
+#include "cmd/status/view.h"
 
 #define ABSENT INT64_MIN
 
@@ -114,9 +114,10 @@ make_labels(const struct metrics *m, const struct snapshot *lock)
 }
 
 static void
-fill_runs(int64_t *values, const struct snapshot_summary *s)
+fill_runs(int64_t *values, const struct view *v)
 {
-	const struct snapshot_event *run = snapshot_last_run(s);
+	const struct snapshot_summary *s = &v->lock->summary;
+	const struct snapshot_event *run = v->last_run;
 
 	values[LAST_SUCCESS] = s->success.count > 0 ? s->success.at : 0;
 	if (run != NULL)
@@ -147,10 +148,12 @@ fill_holders(int64_t *values, const struct snapshot *lock)
 
 /* The texts of a schedule that could be read are ASCII. */
 static void
-fill_schedule(struct metrics_lock *one, const struct snapshot_schedule *s)
+fill_health(struct metrics_lock *one, const struct view *v)
 {
-	one->values[OVERDUE] = s->overdue;
-	one->values[FAILED] = s->failed;
+	const struct snapshot_schedule *s = &v->lock->schedule;
+
+	one->values[OVERDUE] = v->overdue;
+	one->values[FAILED] = v->failed;
 	if (s->next_due < 0)
 		return;
 	one->values[SCHEDULE] = 1;
@@ -161,7 +164,7 @@ fill_schedule(struct metrics_lock *one, const struct snapshot_schedule *s)
 }
 
 int
-metrics_add(struct metrics *m, const struct snapshot *lock, bool job)
+metrics_add(struct metrics *m, const struct view *v, bool job)
 {
 	struct metrics_lock *one;
 
@@ -175,17 +178,18 @@ metrics_add(struct metrics *m, const struct snapshot *lock, bool job)
 		m->size = size;
 	}
 	one = &m->locks[m->count];
-	*one = (struct metrics_lock){ .labels = make_labels(m, lock) };
+	*one = (struct metrics_lock){ .labels = make_labels(m, v->lock) };
 	if (one->labels == NULL)
 		return -1;
 	for (size_t i = 0; i < SERIES; i++)
 		one->values[i] = ABSENT;
 	if (job)
-		fill_runs(one->values, &lock->summary);
-	fill_holders(one->values, lock);
-	if (lock->schedule.known)
-		fill_schedule(one, &lock->schedule);
-	m->scheduled |= lock->schedule.known;
+		fill_runs(one->values, v);
+	fill_holders(one->values, v->lock);
+	if (v->health != VIEW_UNSCHEDULED) {
+		fill_health(one, v);
+		m->scheduled = true;
+	}
 	m->count++;
 	return one->schedule.failed ? -1 : 0;
 }

@@ -13,8 +13,8 @@
 #include <stddef.h>
 
 struct metrics_lock;
-struct snapshot;
 struct text;
+struct view;
 
 struct metrics {
 	bool for_terminal; /* filled by the caller: escape control characters */
@@ -28,7 +28,7 @@ struct metrics {
  * Only a JOB has the metrics of runs; those of holders and waiters are for all.
  * Returns 0, or -1 without memory.
  */
-int metrics_add(struct metrics *m, const struct snapshot *lock, bool job);
+int metrics_add(struct metrics *m, const struct view *v, bool job);
 /* Append the next few lines to OUT.  Returns false after the last. */
 bool metrics_next(struct metrics *m, struct text *out);
 /* M is as new afterwards. */

@@ -4,6 +4,8 @@
 #include "base/failure.h"
 #include "cmd/cmd.h"
 #include "cmd/print.h"
+#include "cmd/status/listing.h"
+#include "cmd/status/scope.h"
 #include "lock/operator.h"
 
 /* With -q, which prints nothing: whether all that were named are held. */
@@ -28,18 +30,17 @@ static int
 list_once(struct operator *server, const struct options *o)
 {
 	struct failure f = { .status = STATUS_INTERNAL };
-	struct status_list l = { .o = o,
-		.server = server,
-		.width = print_width(o) };
+	struct listing l = { .o = o, .width = print_width(o) };
+	size_t skipped[OPERATOR_SKIPS] = { 0 };
 
-	if (status_list_print(&l, &f) != RESULT_OK)
+	if (status_list_print(server, &l, skipped, &f) != RESULT_OK)
 		l.status = cmd_fail(NULL, &f);
 	else
-		cmd_warn_skipped(l.skipped);
+		cmd_warn_skipped(skipped);
 	text_free(&l.out);
 	if (l.status > STATUS_OK)
 		return l.status;
-	return l.stale ? CMD_NO : STATUS_OK;
+	return l.alarm ? CMD_NO : STATUS_OK;
 }
 
 int
@@ -53,7 +54,7 @@ cmd_status(const struct options *o)
 	cmd_ignore_write_signals();
 	status = cmd_open(&server, o);
 	if (status == STATUS_OK)
-		status = (o->quiet && !status_list_checks(o)
+		status = (o->quiet && !scope_is_check(scope_of(o))
 			      ? all_held
 			      : list_once)(&server, o);
 	operator_close(&server);

@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
 
-#include "base/schedule.h"
 #include "base/table.h"
 #include "cmd/print.h"
 #include "cmd/state.h"
+#include "cmd/status/health.h"
 #include "cmd/status/status.h"
-#include "lock/snapshot.h"
-#include "options/options.h"
+#include "cmd/status/view.h"
 
 enum column {
 	NAME,
@@ -47,19 +46,6 @@ static const struct table_column columns[COLUMNS] = {
 
 const struct table status_job_table = { .columns = columns, .count = COLUMNS };
 
-bool
-status_job_is_damaged(const struct snapshot *lock)
-{
-	return lock->bad_key.len > 0 && !lock->foreign;
-}
-
-bool
-status_job_is_known(const struct snapshot *lock)
-{
-	return lock->summary.known || lock->schedule.known ||
-	       status_job_is_damaged(lock);
-}
-
 /* -1 if there is no such event.  The clock may have been set back since. */
 static int64_t
 age_ms(const struct snapshot *lock, const struct snapshot_event *e)
@@ -69,76 +55,45 @@ age_ms(const struct snapshot *lock, const struct snapshot_event *e)
 	return lock->now_ms > e->at ? lock->now_ms - e->at : 0;
 }
 
-bool
-status_job_is_stale(const struct snapshot *lock, const struct options *o)
-{
-	const struct snapshot_event *success = &lock->summary.success;
-	const struct snapshot_schedule *s = &lock->schedule;
-
-	if (o->check)
-		return !s->known || s->overdue || s->failed;
-	/* A time far ahead, from a wrong clock, proves nothing. */
-	return success->count == 0 ||
-	       imaxabs(lock->now_ms - success->at) > o->max_age_ms;
-}
-
 /* The word for the last result, or NULL. */
 static const char *
-result_word(const struct snapshot_summary *s)
+result_word(const struct view *v)
 {
-	const struct snapshot_event *run = snapshot_last_run(s);
+	const struct snapshot_summary *s = &v->lock->summary;
 
-	if (run == NULL)
+	if (v->last_run == NULL)
 		return s->skip.count > 0 ? "skipped" : NULL;
-	return run == &s->success ? "success" : "failure";
+	return v->last_run == &s->success ? "success" : "failure";
 }
 
 /* "success", "failure 2", "failure, vanished", "skipped" or "-". */
 static void
-put_result(struct text *out, const struct snapshot_summary *s)
+put_result(struct text *out, const struct view *v)
 {
-	const char *word = result_word(s);
+	const struct snapshot_event *failure = &v->lock->summary.failure;
+	const char *word = result_word(v);
 
 	text_put(out, word != NULL ? word : "-");
-	if (snapshot_last_run(s) != &s->failure)
+	if (v->last_run != failure)
 		return;
-	if (s->failure.status >= 0)
-		text_format(out, " %" PRId64, s->failure.status);
+	if (failure->status >= 0)
+		text_format(out, " %" PRId64, failure->status);
 	else
 		text_put(out, ", vanished");
 }
 
-static const char *
-health_word(const struct snapshot_schedule *s)
-{
-	if (s->problem != NULL)
-		return "broken";
-	return s->overdue ? "overdue" : s->failed ? "failed" : "ok";
-}
-
 static void
-put_next_due(struct text *out, const struct snapshot *lock)
+put_health(struct table_cell *row, const struct view *v)
 {
-	int64_t left = lock->schedule.next_due - lock->now_ms;
-
-	if (left > 0)
-		PRINT(out, "in ", AS_DURATION(left));
-	else
-		PRINT(out, AS_DURATION(-left), " ago");
-}
-
-static void
-put_schedule(struct table_cell *row, const struct snapshot *lock)
-{
-	const struct snapshot_schedule *s = &lock->schedule;
+	const struct snapshot_schedule *s = &v->lock->schedule;
 	struct text *text = &row[SCHEDULE].text;
 	size_t len;
 
-	text_put(&row[HEALTH].text, health_word(s));
-	row[HEALTH].colour = s->overdue || s->failed ? "31" : "32";
+	text_put(&row[HEALTH].text, health_word(v));
+	row[HEALTH].colour = health_colour(v);
 	if (s->next_due < 0)
 		return;
-	put_next_due(&row[NEXT].text, lock);
+	health_next_due(&row[NEXT].text, v);
 	print_text(text, s->text);
 	len = text->len;
 	PRINT(text, " (", s->zone, ")");
@@ -159,16 +114,17 @@ put_running(struct text *out, const struct snapshot *lock)
 }
 
 int
-status_job_row(struct table *t, const struct snapshot *lock)
+status_job_row(struct table *t, const struct view *v)
 {
+	const struct snapshot *lock = v->lock;
 	const struct snapshot_summary *s = &lock->summary;
-	const struct snapshot_event *run = snapshot_last_run(s);
+	const struct snapshot_event *run = v->last_run;
 	struct table_cell *row = status_lock_begin_row(t, lock);
 
 	if (row == NULL)
 		return -1;
 	put_running(&row[RUNNING].text, lock);
-	put_result(&row[RESULT].text, s);
+	put_result(&row[RESULT].text, v);
 	if (run != NULL)
 		row[RESULT].colour = run == &s->success ? "32" : "31";
 	print_host_cell(&row[HOST], s->host);
@@ -182,8 +138,8 @@ status_job_row(struct table *t, const struct snapshot *lock)
 	if (s->skip.count > 0)
 		PRINT(&row[SKIP].text, AS_DURATION(age_ms(lock, &s->skip)),
 		    " ago (", s->reason, ")");
-	if (lock->schedule.known)
-		put_schedule(row, lock);
+	if (v->health != VIEW_UNSCHEDULED)
+		put_health(row, v);
 	for (size_t i = 0; i < COLUMNS; i++) {
 		if (row[i].text.len == 0)
 			text_put(&row[i].text, "-");
@@ -191,51 +147,23 @@ status_job_row(struct table *t, const struct snapshot *lock)
 	return 0;
 }
 
-/* Why LOCK fails --check, before what the summary adds. */
+/* What the summary adds to the line of a check. */
 static void
-put_check(struct text *out, const struct snapshot *lock)
+put_summary(struct text *out, const struct view *v)
 {
-	const struct snapshot_schedule *s = &lock->schedule;
-	char due[SCHEDULE_TIME];
-
-	if (!s->known) {
-		text_put(
-		    out, lock->summary.known ? "it has no schedule; " : "");
-	} else if (s->problem != NULL) {
-		text_format(out, "%s; ", s->problem);
-	} else if (s->overdue) {
-		text_format(out, "overdue: due at %s, ",
-		    schedule_time(due, s->next_due));
-		put_next_due(out, lock);
-		text_put(out, "; ");
-	} else if (s->status < 0) {
-		text_put(out, "failed: its last attempt vanished; ");
-	} else {
-		text_format(out, "failed with status %" PRId64 "; ", s->status);
-	}
-}
-
-void
-status_job_stale(
-    struct text *out, const struct snapshot *lock, const struct options *o)
-{
+	const struct snapshot *lock = v->lock;
 	const struct snapshot_summary *s = &lock->summary;
 	char state[48];
 
-	PRINT(out, AS_NAME(lock), ": ");
-	if (o->check)
-		put_check(out, lock);
-	if (lock->bad_key.len > 0)
-		print_problem(out, lock);
-	else if (s->success.count > 0)
+	if (s->success.count > 0)
 		PRINT(out, "last success ",
 		    AS_DURATION(age_ms(lock, &s->success)), " ago");
 	else
-		text_put(out, status_job_is_known(lock) ? "no success is known"
-							: "unknown job");
-	if (snapshot_last_run(s) == &s->failure) {
+		text_put(
+		    out, v->is_job ? "no success is known" : "unknown job");
+	if (v->last_run == &s->failure) {
 		text_put(out, "; ");
-		put_result(out, s);
+		put_result(out, v);
 		PRINT(out, " on ", s->host, " ",
 		    AS_DURATION(age_ms(lock, &s->failure)), " ago");
 	}
@@ -245,6 +173,33 @@ status_job_stale(
 	if (snapshot_is_held(lock))
 		text_format(
 		    out, "; now %s", state_text(state, sizeof(state), lock));
+}
+
+void
+status_job_unhealthy(struct text *out, const struct view *v)
+{
+	PRINT(out, AS_NAME(v->lock), ": ");
+	if (v->health != VIEW_UNSCHEDULED)
+		health_explain(out, v, false);
+	else if (v->is_job)
+		text_put(out, "it has no schedule");
+	/* Nothing else is read of a damaged lock. */
+	if (v->defect != VIEW_LOCK_DAMAGED) {
+		text_put(out, v->is_job ? "; " : "");
+		put_summary(out, v);
+	}
+	text_put(out, "\n");
+}
+
+void
+status_job_stale(struct text *out, const struct view *v)
+{
+	if (v->health == VIEW_BROKEN) {
+		status_job_unhealthy(out, v);
+		return;
+	}
+	PRINT(out, AS_NAME(v->lock), ": ");
+	put_summary(out, v);
 	text_put(out, "\n");
 }
 
@@ -269,30 +224,19 @@ json_event(struct json *j, const char *key, const struct snapshot *lock,
 	json_close(j, '{');
 }
 
-static void
-json_schedule(struct json *j, const struct snapshot_schedule *s)
-{
-	json_string(j, "health", s->known ? health_word(s) : NULL);
-	s = s->known ? s : &snapshot_no_schedule;
-	print_json_text(j, "schedule", s->text);
-	print_json_text(j, "zone", s->zone);
-	json_number(j, "grace_ms", s->grace_ms);
-	json_time(j, "last_due", s->claimed);
-	json_time(j, "next_due", s->next_due);
-}
-
 void
-status_job_json(struct json *j, const struct snapshot *lock)
+status_job_json(struct json *j, const struct view *v)
 {
+	const struct snapshot *lock = v->lock;
 	const struct snapshot_summary *s = &lock->summary;
-	const struct snapshot_event *run = snapshot_last_run(s);
+	const struct snapshot_event *run = v->last_run;
 
 	json_text(j, "name", lock->name, lock->name_len);
 	json_hex(j, "name_hex", lock->name, lock->name_len);
 	json_string(j, "state", state_word(lock));
 	json_number(j, "holder_count", lock->holder_total);
 	json_number(j, "waiters", lock->waiting);
-	json_string(j, "last_result", result_word(s));
+	json_string(j, "last_result", result_word(v));
 	print_json_text(j, "host", s->host);
 	json_number(j, "ran_ms", run != NULL ? run->ran_ms : -1);
 	json_number(j, "status", run != NULL ? run->status : -1);
@@ -302,5 +246,5 @@ status_job_json(struct json *j, const struct snapshot *lock)
 	json_number(j, "successes", s->success.count);
 	json_number(j, "failures", s->failure.count);
 	json_number(j, "skips", s->skip.count);
-	json_schedule(j, &lock->schedule);
+	health_json(j, v);
 }

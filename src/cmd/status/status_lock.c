@@ -4,8 +4,9 @@
 #include "base/table.h"
 #include "cmd/print.h"
 #include "cmd/state.h"
+#include "cmd/status/health.h"
 #include "cmd/status/status.h"
-#include "lock/snapshot.h"
+#include "cmd/status/view.h"
 
 enum column {
 	NAME,
@@ -88,8 +89,9 @@ status_lock_begin_row(struct table *t, const struct snapshot *lock)
 }
 
 int
-status_lock_row(struct table *t, const struct snapshot *lock)
+status_lock_row(struct table *t, const struct view *v)
 {
+	const struct snapshot *lock = v->lock;
 	const struct snapshot_holder *h = snapshot_first(lock);
 	struct table_cell *row = status_lock_begin_row(t, lock);
 
@@ -262,8 +264,9 @@ put_servers(struct text *out, const struct snapshot *lock)
 
 void
 status_lock_details(
-    struct text *out, const struct snapshot *lock, bool in_colour)
+    struct text *out, const struct view *v, bool in_colour)
 {
+	const struct snapshot *lock = v->lock;
 	const char *colour = in_colour ? colours[snapshot_state(lock)] : NULL;
 	char state[48];
 
@@ -274,6 +277,7 @@ status_lock_details(
 		print_problem(out, lock);
 	}
 	text_put(out, "\n");
+	health_details(out, v, in_colour);
 	if (is_stored_in(lock, SNAPSHOT_FILE))
 		PRINT(out, "  file     ", lock->locations[0].address, "\n");
 	for (size_t i = 0; i < lock->holder_count; i++) {
@@ -375,12 +379,14 @@ json_last(struct json *j, const struct snapshot_run *run)
 }
 
 static void
-json_problem(struct json *j, const struct snapshot *lock)
+json_problem(struct json *j, const struct view *v)
 {
 	struct text text = { 0 };
 
-	if (snapshot_state(lock) == SNAPSHOT_BROKEN)
-		print_problem(&text, lock);
+	if (snapshot_state(v->lock) == SNAPSHOT_BROKEN)
+		print_problem(&text, v->lock);
+	else
+		health_defect(&text, v);
 	json_string(j, "problem", text.data);
 	text_free(&text);
 }
@@ -407,8 +413,10 @@ json_servers(struct json *j, const struct snapshot *lock)
 }
 
 void
-status_lock_json(struct json *j, const struct snapshot *lock)
+status_lock_json(struct json *j, const struct view *v)
 {
+	const struct snapshot *lock = v->lock;
+
 	json_text(j, "name", lock->name, lock->name_len);
 	json_hex(j, "name_hex", lock->name, lock->name_len);
 	json_string(j, "state", state_word(lock));
@@ -431,5 +439,7 @@ status_lock_json(struct json *j, const struct snapshot *lock)
 	json_number(j, "fence", lock->fence);
 	json_number(j, "hold_ms", lock->hold_ms >= 0 ? lock->hold_ms : 0);
 	json_last(j, &lock->last);
-	json_problem(j, lock);
+	json_problem(j, v);
+	if (v->health != VIEW_UNSCHEDULED)
+		health_json(j, v);
 }

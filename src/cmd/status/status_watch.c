@@ -20,6 +20,7 @@
 #include "base/utf8.h"
 #include "cmd/cmd.h"
 #include "cmd/print.h"
+#include "cmd/status/listing.h"
 #include "cmd/status/status.h"
 #include "lock/operator.h"
 #include "run/workload/signals.h"
@@ -33,7 +34,7 @@
 struct watch {
 	const struct options *o;
 	struct signals signals;
-	struct status_list list;
+	struct listing list;
 	bool tty;
 	bool shown;	      /* the terminal is ours now */
 	struct termios modes; /* what it had before ... */
@@ -162,7 +163,7 @@ draw(struct watch *w, const char *wrong)
 static void
 show(struct watch *w, enum result result, const struct failure *f)
 {
-	struct status_list *l = &w->list;
+	struct listing *l = &w->list;
 
 	if (!w->tty) {
 		if (result != RESULT_OK)
@@ -241,10 +242,9 @@ watch(struct watch *w, struct operator *server)
 	enum result result;
 	int number = 0;
 
-	w->list.server = server;
 	while (number == 0 && w->status == -1) {
 		measure(w);
-		result = status_list_print(&w->list, &f);
+		result = status_list_print(server, &w->list, NULL, &f);
 		/* An error that will not go away, unlike an outage. */
 		if (result == RESULT_FAILED && f.status != STATUS_UNAVAILABLE) {
 			w->status = f.status;

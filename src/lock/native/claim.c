@@ -11,8 +11,6 @@
 #include "lock/native/record.h"
 #include "redis/session/reply.h"
 
-#define AHEAD_MS 600000 /* as in lua/claims.lua */
-
 /* Places of the words in replies. */
 enum { CLAIMED_DUE = 1, CLAIMED_COUNT, CLAIMED_STATUS };
 enum { AHEAD_NOW = 1 };
@@ -22,11 +20,7 @@ struct definition {
 	char rule[ZONE_TEXT], zone[ZONE_TEXT];
 	struct schedule schedule; /* without its zone */
 	struct snapshot_text host;
-	int64_t failed_at, status; /* of the last failed start; -1: none */
-};
-
-struct claim {
-	int64_t due, count, status, fence;
+	struct snapshot_result result;
 };
 
 void
@@ -92,8 +86,8 @@ parse_definition(struct definition *d, struct snapshot_text text)
 	struct snapshot_text line = record_until(&text, '\n');
 
 	d->host = record_until(&text, '\n');
-	d->failed_at = record_number(&text);
-	d->status = record_number(&text);
+	d->result.at = record_number(&text);
+	d->result.status = record_number(&text);
 	d->grace_ms = record_number(&line);
 	take_word(d->rule, &line);
 	take_word(d->zone, &line);
@@ -122,7 +116,7 @@ claim_compare(const struct lock_request *want, struct snapshot_text definition,
 
 /* Returns whether it is well formed. */
 static bool
-take_claim(struct claim *c, struct snapshot_text *left)
+take_claim(struct snapshot_claim *c, struct snapshot_text *left)
 {
 	c->due = record_number(left);
 	c->count = record_number(left);
@@ -132,43 +126,11 @@ take_claim(struct claim *c, struct snapshot_text *left)
 	       record_until(left, ' ').len > 0;
 }
 
-static bool
-is_running(const struct snapshot *in, const struct claim *c)
-{
-	for (size_t i = 0; c->status < 0 && i < in->holder_count; i++)
-		if (in->holders[i].fence == c->fence &&
-		    in->holders[i].state != SNAPSHOT_COOLING)
-			return true;
-	return false;
-}
-
-/* Set the result of the job from C, the latest claim that may have ended. */
-static void
-judge(struct snapshot *in, const struct claim *c, const struct definition *d)
-{
-	const struct snapshot_event *success = &in->summary.success;
-	const struct snapshot_event *run = snapshot_last_run(&in->summary);
-	int64_t granted = c->fence / 1000;
-	/* By an operator; or it is this run, whose release could not say so. */
-	bool succeeded = success->count > 0 && success->at > granted &&
-			 success->at - success->ran_ms >= granted;
-
-	/* With slots, runs can end after more claims than are stored. */
-	if (is_running(in, c))
-		in->schedule.status = run != NULL ? run->status : 0;
-	else
-		in->schedule.status =
-		    c->count > 0 && !succeeded ? c->status : 0;
-	if (d->failed_at >= granted && d->failed_at >= success->at)
-		in->schedule.status = d->status;
-	in->schedule.failed = in->schedule.status != 0;
-}
-
 bool
 claim_parse(struct snapshot *in, struct snapshot_text text)
 {
 	struct snapshot_schedule *s = &in->schedule;
-	struct claim last, before;
+	struct snapshot_claim last, before;
 	struct definition d;
 	bool stored = text.len > 0;
 	bool valid = take_claim(&last, &text) && take_claim(&before, &text);
@@ -176,23 +138,18 @@ claim_parse(struct snapshot *in, struct snapshot_text text)
 	/* A retired job has no definition. */
 	if (!stored || (valid && text.len == 0))
 		return false;
-	*s = snapshot_no_schedule;
-	s->known = s->failed = true;
-	s->problem = "its stored schedule cannot be read";
+	s->known = true;
 	if (!valid || !parse_definition(&d, text) ||
 	    zone_find_remote(&d.schedule.zone, d.zone, d.rule) == -1)
 		return false;
 	s->text = snapshot_copy(in, d.schedule.text.at, d.schedule.text.len);
 	s->zone = snapshot_string(in, d.zone);
 	s->grace_ms = d.grace_ms;
+	s->last = last;
+	s->before = before;
+	s->result = d.result;
 	/* Before the first claim, the stored time is that of the first call. */
-	s->claimed = last.count > 0 ? last.due : -1;
 	s->next_due = schedule_next(&d.schedule, last.due - (last.count == 0));
-	s->overdue = s->next_due >= 0 && in->now_ms - s->next_due > s->grace_ms;
-	s->problem = last.due > in->now_ms + AHEAD_MS
-			 ? "its last due time is ahead of the server's clock"
-			 : NULL;
-	if (s->problem == NULL)
-		judge(in, is_running(in, &last) ? &before : &last, &d);
-	return last.count > 0 && last.status < 0;
+	return (last.count > 0 && last.status != 0) ||
+	       (d.result.at >= last.fence / 1000 && d.result.status != 0);
 }

@@ -12,8 +12,6 @@
 
 struct lock_request;
 
-/* It follows the main key. */
-#define CLAIM_SUFFIX ":freed:#schedule"
 #define CLAIM_ARGUMENT (SCHEDULE_TEXT_MAX + 2 * ZONE_TEXT + 256)
 
 /* The argument SCHEDULE; "" if WANT has none. */
@@ -27,9 +25,9 @@ void claim_compare(const struct lock_request *want,
     struct snapshot_text definition, struct failure *warning);
 
 /*
- * Fill in->schedule from the stored TEXT, after the holders and the summary.
- * Returns whether the last attempt has no result, so that the health is right
- * only if all of them were read at one moment.
+ * Fill in->schedule from the stored TEXT.  Returns whether the job may have
+ * failed.  Then its health is right only if its holders, summary and history
+ * were read at the same moment.
  */
 bool claim_parse(struct snapshot *in, struct snapshot_text text);
 

@@ -7,10 +7,14 @@
  *     netflock_reply.c     what they answer
  *     netflock_operator.c  looking at locks, and taking them away
  *     netflock_walk.c      listing all locks
+ *     batch.c              reading many of them in one write
  *     netflock_snapshot.c  what "inspect" answers, as a snapshot
  *     migrate.c            requests for locks in format 1
  *     split.c              renewals in a half-moved slot of a cluster
  *     claim.c              the schedule of a job, and its claimed due times
+ *     summary.c            its last success, failure and skip
+ *     legacy.c             results that older scripts have counted wrongly
+ *     parts.c              the keys of a lock and its job
  *     record.c             the text of a lock, of a waiter, of a run
  *
  * docs/protocol.md says what goes over the wire.

@@ -8,6 +8,7 @@
 #include "base/number.h"
 #include "base/status.h"
 #include "lock/native/netflock.h"
+#include "lock/native/parts.h"
 #include "lock/native/record.h"
 #include "lock/walk.h"
 
@@ -149,7 +150,8 @@ netflock_foreign(const struct reply *r, struct failure *f)
 	const char *type = reply_text(reply_at(r, 2));
 	const char *brace = strrchr(key, '}');
 
-	if (brace != NULL && strcmp(brace + 1, CLAIM_SUFFIX) == 0)
+	if (brace != NULL &&
+	    strcmp(brace + 1, parts[PARTS_SCHEDULE].suffix) == 0)
 		failure_set(f, STATUS_CONFIG, "the stored schedule '%s' cannot "
 		    "be read (netflock reset --retire removes it)", key);
 	else if (strcmp(type, "string") == 0 || *type == '\0')

@@ -7,10 +7,11 @@
 #include "base/deadline.h"
 #include "base/limits.h"
 #include "base/number.h"
-#include "base/span.h"
-#include "base/status.h"
 #include "lock/native/claim.h"
+#include "lock/native/legacy.h"
+#include "lock/native/parts.h"
 #include "lock/native/record.h"
+#include "lock/native/summary.h"
 #include "redis/session/reply.h"
 
 /* The reply of "inspect": see lua/inspect.lua. */
@@ -25,7 +26,8 @@ enum {
 	LIVE,
 	SUMMARY,
 	SCHEDULE,
-	KEPT
+	KEPT,
+	DAMAGED
 };
 /* ... and of each who shares or waits. */
 enum { ONE_ID, ONE_RECORD, ONE_LIVE, ONE_PLACE };
@@ -165,78 +167,6 @@ take_waiters(struct snapshot *in, const struct reply *list)
 }
 
 /* ------------------------------------------------------------------ */
-/*
- * The summary of a job (docs/protocol.md, "The summary").  The scripts write
- * it; they count some runs late and those of 1.0.0 not always, so the records
- * of the lock complete it, the newest first.
- */
-
-/* "COUNT AT RAN DETAIL": returns DETAIL. */
-static struct snapshot_text
-take_event(struct snapshot_event *e, struct snapshot_text *left)
-{
-	struct snapshot_text detail;
-
-	e->count = record_number(left);
-	e->at = record_number(left);
-	e->ran_ms = record_number(left);
-	detail = record_until(left, ' ');
-	e->status = number_parse(detail.data, detail.len, LIMIT_NUMBER);
-	if (e->count <= 0 || e->at < 0)
-		*e = snapshot_no_event;
-	return detail;
-}
-
-/* An empty or damaged TEXT gives an empty summary. */
-static void
-summary_parse(struct snapshot_summary *s, struct snapshot_text text)
-{
-	(void)take_event(&s->success, &text);
-	(void)take_event(&s->failure, &text);
-	s->reason = take_event(&s->skip, &text);
-	s->host = text;
-	s->known = s->success.count + s->failure.count + s->skip.count > 0;
-}
-
-/*
- * Add what R says, if S does not have it.  Returns whether older records
- * matter: they do not before a success, or if the job is forgotten by NOW_MS.
- */
-static bool
-summary_add(struct snapshot_summary *s, const struct record *r, int64_t now_ms)
-{
-	bool released = r->state == 'e';
-	int64_t status = released || r->status < 0 ? r->status : STATUS_LOST;
-	struct snapshot_event *e = status == 0 ? &s->success : &s->failure;
-	const struct snapshot_event *last = snapshot_last_run(s);
-
-	if (r->keep < 0 || r->summary_ms < 0 || !record_has_begun(r))
-		return true;
-	if (!released && r->ends > now_ms) {
-		s->known = s->known || r->summary_ms > 0;
-		return true;
-	}
-	if (r->summary_ms == 0 || now_ms - r->ends >= r->summary_ms)
-		return false;
-	/* After the clock was set back, an older record has the later end. */
-	if (r->ends > now_ms)
-		return true;
-	/* The stored host may be cut. */
-	if (last == NULL || r->ends > last->at ||
-	    (e == last && r->ends == e->at))
-		s->host = r->owner.host;
-	/* A failed start leaves the record of an earlier run in place. */
-	if (r->ends <= e->at)
-		return status != 0 || last != e;
-	*e = (struct snapshot_event){ .count = e->count > 0 ? e->count : 1,
-		.at = r->ends,
-		.ran_ms = r->ran_ms,
-		.status = status };
-	s->known = true;
-	return status != 0;
-}
-
-/* ------------------------------------------------------------------ */
 /* Runs */
 
 static bool
@@ -366,7 +296,7 @@ add_kept(struct snapshot_runs *runs, const struct reply *reply)
 	struct record own;
 	int64_t oldest, last;
 
-	summary_parse(&s, record_at(reply, SUMMARY));
+	(void)summary_parse(&s, record_at(reply, SUMMARY));
 	last = s.success.at > s.failure.at ? s.success.at : s.failure.at;
 	oldest = recent > 0 ? INT64_MAX : s.success.at;
 	for (size_t i = 0; i < recent; i++)
@@ -388,28 +318,25 @@ add_kept(struct snapshot_runs *runs, const struct reply *reply)
 /* ------------------------------------------------------------------ */
 /* The whole of it. */
 
-/* Add the record in TEXT, if it is one; returns as summary_add(). */
-static bool
-summarize(struct snapshot *in, struct snapshot_text text)
+/* Which of the job's lists has another type; PARTS_FOREIGN if none has. */
+static enum parts_id
+damaged_list(const struct reply *reply)
 {
-	struct snapshot_text job;
-	struct record r;
-	size_t at = 0;
+	return parts_find(reply_text(reply_at(reply_at(reply, DAMAGED), 1)));
+}
 
-	if (!record_parse(&r, text))
-		return true;
-	/* Of several locks, the first one names the job. */
-	if (snapshot_name(&r.names, &at, &job) &&
-	    !span_is((struct span){ job.data, job.len }, in->name))
-		return true;
-	return summary_add(&in->summary, &r, in->now_ms);
+static void
+parse_summary(struct snapshot *in, struct snapshot_text text)
+{
+	if (!summary_parse(&in->summary, text))
+		in->damaged = parts[PARTS_SUMMARY].content;
 }
 
 void
 netflock_snapshot_history(struct snapshot *in, const struct reply *history)
 {
 	for (size_t i = 0; i < reply_count(history); i++) {
-		if (!summarize(in, record_at(history, i)))
+		if (!summary_add(in, record_at(history, i)))
 			break;
 	}
 }
@@ -419,10 +346,10 @@ take_summary(struct snapshot *in, const struct reply *reply)
 {
 	const struct reply *sharers = reply_at(reply, SHARERS);
 
-	summary_parse(&in->summary, record_at(reply, SUMMARY));
+	parse_summary(in, record_at(reply, SUMMARY));
 	for (size_t i = 0; i < reply_count(sharers); i++)
-		(void)summarize(in, record_at(reply_at(sharers, i), ONE_RECORD));
-	if (summarize(in, record_at(reply, TEXT)))
+		(void)summary_add(in, record_at(reply_at(sharers, i), ONE_RECORD));
+	if (summary_add(in, record_at(reply, TEXT)))
 		netflock_snapshot_history(in, reply_at(reply, RUNS));
 }
 
@@ -474,8 +401,10 @@ netflock_snapshot(
 	if (!in->last.known)
 		take_last(in, record_at(reply_at(reply, RUNS), 0));
 	take_last(in, record_at(reply_at(reply, KEPT), 0));
+	in->damaged = parts[damaged_list(reply)].content;
 	take_summary(in, reply);
-	(void)claim_parse(in, record_at(reply, SCHEDULE));
+	if (claim_parse(in, record_at(reply, SCHEDULE)))
+		legacy_correct(in, text, reply_at(reply, RUNS));
 	return snapshot_end(in, NULL) == RESULT_OK ? 0 : -1;
 }
 
@@ -504,9 +433,9 @@ netflock_snapshot_text(struct snapshot *in, const char *name,
 bool
 netflock_snapshot_summary(struct snapshot *in, const struct reply *summary)
 {
-	summary_parse(&in->summary,
+	parse_summary(in,
 	    snapshot_copy(in, reply_text(summary), reply_length(summary)));
-	return !summarize(in, (struct snapshot_text){ reply_text(in->reply),
+	return !summary_add(in, (struct snapshot_text){ reply_text(in->reply),
 	    reply_length(in->reply) });
 }
 
@@ -515,6 +444,8 @@ netflock_snapshot_runs(struct snapshot_runs *runs, struct reply *reply)
 {
 	const struct reply *sharers = reply_at(reply, SHARERS);
 	const struct reply *history = reply_at(reply, RUNS);
+	const struct reply *verdict = damaged_list(reply) == PARTS_HISTORY
+	    ? reply_at(reply, DAMAGED) : reply;
 	size_t most = reply_count(sharers) + reply_count(history) +
 		      reply_count(reply_at(reply, KEPT)) + 1;
 
@@ -522,9 +453,9 @@ netflock_snapshot_runs(struct snapshot_runs *runs, struct reply *reply)
 		.reply = reply, .cut = -1, .failures_cut = -1
 	};
 	runs->runs = calloc(most, sizeof(*runs->runs));
-	if (runs->runs != NULL && strcmp(reply_word(reply), "foreign") == 0) {
-		runs->bad_key = record_at(reply, 1);
-		runs->bad_type = record_at(reply, 2);
+	if (runs->runs != NULL && strcmp(reply_word(verdict), "foreign") == 0) {
+		runs->bad_key = record_at(verdict, 1);
+		runs->bad_type = record_at(verdict, 2);
 		return 0;
 	}
 	if (runs->runs == NULL || strcmp(reply_word(reply), "lock") != 0) {

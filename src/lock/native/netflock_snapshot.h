@@ -8,9 +8,6 @@
 struct record;
 struct reply;
 
-/* It follows the main key. */
-#define SUMMARY_SUFFIX ":freed:#summary"
-
 /*
  * Each takes REPLY over in any case, and fills what is to be freed as snapshot.h
  * says.  0, or -1 for a reply that is none, or if out of memory.

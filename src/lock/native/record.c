@@ -7,6 +7,7 @@
 
 #include "base/limits.h"
 #include "base/number.h"
+#include "base/span.h"
 #include "lock/lock.h"
 #include "redis/session/reply.h"
 
@@ -145,6 +146,16 @@ record_parse(struct record *r, struct snapshot_text left)
 	       memcmp(edition.data, RECORD_EDITION, edition.len) == 0 &&
 	       r->state != '\0' && r->fence >= 0 && r->ends >= 0 &&
 	       r->kept >= 0 && record_parse_tail(r, left);
+}
+
+bool
+record_is_of_job(const struct record *r, const char *name)
+{
+	struct snapshot_text job;
+	size_t at = 0;
+
+	return !snapshot_name(&r->names, &at, &job) ||
+	       span_is((struct span){ job.data, job.len }, name);
 }
 
 bool

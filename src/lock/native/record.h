@@ -53,6 +53,8 @@ bool record_parse(struct record *r, struct snapshot_text text);
  */
 char *record_reset_by(char *dst, size_t size, struct snapshot_text by);
 
+/* For a record of the lock NAME: of several locks, the first names the job. */
+bool record_is_of_job(const struct record *r, const char *name);
 /* Whether its state is that of a run: held, reset, or released after one. */
 bool record_has_begun(const struct record *r);
 /* What became of it by the instant NOW_MS; not for those that are held back. */

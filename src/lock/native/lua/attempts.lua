@@ -9,13 +9,22 @@ local store = require('store')
 
 local attempts = {}
 
+-- Whether the lock of JOB has been shared without a break since before its last claim.  Then that
+-- attempt shared it, although 1.2.0 has not stored its LIMIT.
+local function was_shared(job)
+  local lock = store.read({}, job.key)
+  if not lock or lock.shared == '-' then return false end
+  local sum, _, _, _, fence = require('sharers').summary(lock), schedules.claim(job.last)
+  return fence - sum.alone > 0 and sum.born - fence <= 1
+end
+
 -- Mark REQUEST, which has no schedule, as no run of the job KEY if it admits more holders than the
 -- job's own calls (rules.md: a reader).
 function attempts.mark_reader(key, request)
   local job = schedules.read(key)
-  if job and job.limit ~= '0' and (request.limit == 0 or request.limit > job.limit + 0) then
-    request.tail = notes.set(request.tail, notes.KEEP_SUMMARY, '-')
-  end
+  if not job or job.limit == '0' or request.limit > 0 and request.limit <= job.limit + 0 then return end
+  if job.limit == '1' and was_shared(job) then return end
+  request.tail = notes.set(request.tail, notes.KEEP_SUMMARY, '-')
 end
 
 -- The record RUN leaves the sharers of the job KEY.  The claims show neither when an attempt ended

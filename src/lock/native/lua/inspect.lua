@@ -9,6 +9,7 @@
 -- Reply: 'lock', the time, the main record, the sharers, their number, the waiters, their number,
 -- the runs, whether the exclusive holder is subscribed, and, unless RUNS is 0, the summary, the
 -- schedule and the failures.  With OUTPUT, the records that have an output follow the failures.
+-- If the history or the failures are damaged, the last element is the reply 'foreign' for that key.
 -- A sharer or a waiter is {id, text, subscribed, score}.
 
 local jobs = require('jobs')
@@ -65,6 +66,14 @@ local function sharers()
   return found
 end
 
+-- The records in the list with SUFFIX, and the reply 'foreign' if that key is no list.
+local function runs(suffix)
+  if run_count == 0 then return {} end
+  local kind = redis.call('TYPE', key .. suffix).ok
+  if kind ~= 'list' and kind ~= 'none' then return {}, {'foreign', key .. suffix, kind} end
+  return redis.call('LRANGE', key .. suffix, 0, run_count - 1)
+end
+
 -- While the slot moves: the holder in the one key KEYS[1], which is a main key or ':holders'.  The
 -- reply 'shared' tells the client to ask the latter.
 local function part()
@@ -82,23 +91,18 @@ end
 if ARGV[4] == '1' then return part() end
 local foreign = parts.foreign(key, {'', ':leases', ':holders', ':queue', ':waiters'})
 if foreign then return foreign end
--- A damaged history fails only a request for more than the last run.
-foreign = parts.foreign(key, {':history'})
-if foreign and run_count > 1 then return foreign end
 local stored = redis.call('GET', key)
 local holder, text = holder_in(stored or '')
 if stored and not holder then return {'foreign', key, 'string'} end
 local waiters = waiter_count >= 1
   and parts.list(key .. ':queue', key .. ':waiters', waiter_count - 1)
-local schedule = run_count > 0 and redis.pcall('GET', key .. jobs.SCHEDULE) or ''
-local kept = run_count > 0 and redis.pcall('LRANGE', key .. jobs.FAILURES, 0, run_count - 1) or {}
-if kept.err then kept = {} end
+local history, damaged_history = runs(':history')
+local kept, damaged_failures = runs(jobs.FAILURES)
 for _, suffix in ipairs(ARGV[5] == '1' and {jobs.FAILURE_OUTPUT, jobs.RUN_OUTPUT} or {}) do
   kept[#kept + 1] = redis.call('GET', key .. suffix) or nil
 end
 return {'lock', now, text,
   describe(sharers(), holder_in), redis.call('ZCARD', key .. ':leases'),
   describe(waiters or {}, waiter_in), redis.call('ZCARD', key .. ':queue'),
-  run_count > 0 and not foreign and redis.call('LRANGE', key .. ':history', 0, run_count - 1) or {},
-  subscribed(holder), run_count > 0 and require('summary').text(key) or '',
-  type(schedule) == 'string' and schedule or '?', kept}
+  history, subscribed(holder), run_count > 0 and jobs.text(key, jobs.SUMMARY) or '',
+  run_count > 0 and jobs.text(key, jobs.SCHEDULE) or '', kept, damaged_history or damaged_failures}

@@ -26,4 +26,10 @@ function jobs.is_scheduled(key)
   return text ~= false
 end
 
+-- The string with SUFFIX; empty if there is none, and '?' if it cannot be read.
+function jobs.text(key, suffix)
+  local text = redis.pcall('GET', key .. suffix) or ''
+  return type(text) == 'string' and text or '?'
+end
+
 return jobs

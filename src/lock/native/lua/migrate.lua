@@ -6,6 +6,7 @@
 -- script.  The reply is one that the named script could give, or {'migrated'},
 -- which tells the client to repeat the request.
 
+local jobs = require('jobs')
 local notes = require('notes')
 local parts = require('parts')
 local queue = require('queue')
@@ -92,7 +93,7 @@ local function find_holder(lock, field, value)
 end
 
 local function key_ttl(lock)
-  return decimal(retention.WEEK + math.max(now, number(lock.kept), lock.last_end) - now)
+  return retention.life(lock.key, retention.WEEK + math.max(now, number(lock.kept), lock.last_end) - now)
 end
 
 local function subscribed(client)
@@ -419,7 +420,7 @@ function operations.inspect(lock, waiter_count, run_count, token)
   local waiting = redis.call('ZCARD', lock.key .. ':queue')
   return {'lock', now, lock_record(lock), active, #lock.holders, listed,
     waiting, number(run_count) > 0 and history(lock, run_count - 1) or {}, 0,
-    number(run_count) > 1 and require('summary').text(lock.key) or ''}
+    number(run_count) > 1 and jobs.text(lock.key, jobs.SUMMARY) or ''}
 end
 
 for index, key in ipairs(KEYS) do

@@ -71,6 +71,9 @@ end
 local function add_run(key, run, unless_after)
   local host, keep = job(key, run.tail)
   if not host then return nil end
+  -- The record of a scheduled job can outlive its --keep-summary.
+  local age = now - run.ends
+  if age > retention.WEEK and age > keep and retention.summary(key, keep, 0) then return nil end
   local status, ran = notes.result(run.tail)
   if status and run.state ~= record.ENDED then status = '76' end
   local event = {at = math.min(run.ends, now), host = host, keep = keep, unless_after = unless_after,
@@ -105,12 +108,6 @@ function summary.skipped(tail, reason)
   local host, keep = job(KEYS[1], tail)
   if not host then return end
   add(KEYS[1], SKIP, {at = now, host = host, keep = keep, unless_after = now, details = '- ' .. reason})
-end
-
--- The stored text; empty if there is none, or it cannot be read.
-function summary.text(key)
-  local text = redis.pcall('GET', key .. jobs.SUMMARY)
-  return type(text) == 'string' and text or ''
 end
 
 return summary

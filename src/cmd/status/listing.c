@@ -1,0 +1,332 @@
+/* SPDX-License-Identifier: MIT */
+#include "cmd/status/listing.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/message.h"
+#include "cmd/print.h"
+#include "cmd/status/scope.h"
+#include "cmd/status/status.h"
+#include "cmd/status/view.h"
+#include "lock/backend.h"
+#include "options/options.h"
+
+/* Rows that are sorted and laid out together: memory stays constant. */
+#define BLOCK 500
+#define FLUSH ((size_t)32 * 1024)
+
+struct listing_format {
+	void (*add)(struct listing *l, const struct view *v, bool named);
+	/* Before an item that has BEFORE others, and after all; or NULL. */
+	void (*separate)(struct text *out, size_t before);
+	void (*end)(struct listing *l);
+	bool for_people;  /* the output may have remarks */
+	bool has_foreign; /* it can mark a key that is no lock */
+	bool has_waiters;
+};
+
+static void
+flush(struct listing *l)
+{
+	if (l->o->quiet)
+		text_empty(&l->out);
+	if (l->rows_max == 0 && l->status == -1)
+		print_out(&l->out, &l->status);
+}
+
+/* ------------------------------------------------------------------ */
+/* Items */
+
+static struct text *
+next_item(struct listing *l)
+{
+	if (l->out.len >= FLUSH)
+		flush(l);
+	if (l->format->separate != NULL)
+		l->format->separate(&l->out, l->shown);
+	l->shown++;
+	return &l->out;
+}
+
+/* Where the item for V is to be written.  Those of a check are sorted first. */
+static struct text *
+begin_item(struct listing *l, const struct view *v)
+{
+	if (!scope_is_check(l->scope))
+		return next_item(l);
+	text_add(&l->alarms, "", l->alarm_count++ > 0);
+	text_add(&l->alarms, v->lock->name, strlen(v->lock->name) + 1);
+	return &l->alarms;
+}
+
+static int
+by_name(const void *a, const void *b)
+{
+	return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+static void
+write_alarms(struct listing *l)
+{
+	const char **names = calloc(l->alarm_count + 1, sizeof(*names));
+	const char *at = l->alarms.data;
+	size_t count = names != NULL && !l->alarms.failed ? l->alarm_count : 0;
+
+	l->out.failed |= count < l->alarm_count;
+	for (size_t i = 0; i < count; i++) {
+		names[i] = at;
+		at = strchr(strchr(at, '\0') + 1, '\0') + 1;
+	}
+	if (count > 1)
+		qsort(names, count, sizeof(*names), by_name);
+	for (size_t i = 0; i < count; i++)
+		text_put(next_item(l), strchr(names[i], '\0') + 1);
+	free(names);
+	text_free(&l->alarms);
+	l->alarm_count = 0;
+}
+
+/* ------------------------------------------------------------------ */
+/* Text for people */
+
+void
+listing_write_rows(struct listing *l)
+{
+	size_t rows = l->table.used;
+
+	if (rows == 0)
+		return;
+	table_sort(&l->table);
+	if (l->rows_max > 0 && rows > l->rows_max) {
+		l->left_out += rows - l->rows_max;
+		rows = l->rows_max;
+	}
+	/* The table follows the locks that were shown in detail. */
+	if (l->table.header && l->shown > 0)
+		text_put(&l->out, "\n");
+	table_write(&l->table, rows, &l->out);
+	l->table.header = false;
+	l->shown += rows;
+}
+
+static void
+add_row(struct listing *l, const struct view *v)
+{
+	if (l->table.used >= BLOCK) {
+		if (l->rows_max > 0) {
+			l->left_out++;
+			return;
+		}
+		listing_write_rows(l);
+		flush(l);
+	}
+	l->out.failed |= l->scope->row(&l->table, v) == -1;
+}
+
+static void
+add_details(struct listing *l, const struct view *v)
+{
+	const struct snapshot *lock = v->lock;
+	struct text *out = begin_item(l, v);
+
+	status_lock_details(out, v, print_colour(l->o));
+	if ((l->o->backend->can & LOCK_HAS_MEMORY) != 0 && !lock->exists &&
+	    lock->waiting == 0 && !lock->last.known && !v->is_job)
+		text_put(out, "  unknown  the server has never seen this name, "
+			      "or has forgotten it\n");
+}
+
+static void
+add_text(struct listing *l, const struct view *v, bool named)
+{
+	if (named && !l->scope->of_jobs)
+		add_details(l, v);
+	else
+		add_row(l, v);
+}
+
+static void
+separate_text(struct text *out, size_t before)
+{
+	if (before > 0)
+		text_put(out, "\n");
+}
+
+static void
+end_text(struct listing *l)
+{
+	/* Programs count lines. */
+	if (l->shown == 0 && isatty(STDOUT_FILENO))
+		text_put(&l->out, l->scope->empty);
+}
+
+static void
+add_line(struct listing *l, const struct view *v, bool named)
+{
+	(void)named;
+	l->scope->line(begin_item(l, v), v);
+}
+
+/* ------------------------------------------------------------------ */
+/* Formats for programs */
+
+static void
+add_name(struct listing *l, const struct view *v, bool named)
+{
+	struct text *out = begin_item(l, v);
+
+	(void)named;
+	/* A program gets a name as it is; a terminal might obey it. */
+	if (isatty(STDOUT_FILENO))
+		text_escape(out, v->lock->name, v->lock->name_len);
+	else
+		text_add(out, v->lock->name, v->lock->name_len);
+	text_put(out, "\n");
+}
+
+static void
+add_json(struct listing *l, const struct view *v, bool named)
+{
+	struct json j = { .out = begin_item(l, v) };
+
+	(void)named;
+	json_open(&j, NULL, '{');
+	l->scope->json(&j, v);
+	json_close(&j, '{');
+}
+
+static void
+end_json(struct listing *l)
+{
+	print_json_last(&l->out, l->shown);
+}
+
+/* A lock that was NAMED is taken for a job, even if nothing is known of it. */
+static void
+add_metrics(struct listing *l, const struct view *v, bool named)
+{
+	l->out.failed |= metrics_add(&l->metrics, v, named || v->is_job) == -1;
+}
+
+static void
+end_metrics(struct listing *l)
+{
+	while (l->status == -1 && metrics_next(&l->metrics, &l->out))
+		if (l->out.len >= FLUSH)
+			flush(l);
+}
+
+/* ------------------------------------------------------------------ */
+/* Any format */
+
+static const struct listing_format as_text = {
+	.add = add_text,
+	.separate = separate_text,
+	.end = end_text,
+	.for_people = true,
+	.has_foreign = true,
+};
+
+static const struct listing_format as_lines = {
+	.add = add_line,
+	.for_people = true,
+};
+
+static const struct listing_format as_names = {
+	.add = add_name,
+};
+
+static const struct listing_format as_json = {
+	.add = add_json,
+	.separate = print_json_next,
+	.end = end_json,
+	.has_foreign = true,
+	.has_waiters = true,
+};
+
+static const struct listing_format as_metrics = {
+	.add = add_metrics,
+	.end = end_metrics,
+};
+
+static const struct listing_format *
+format_of(const struct options *o, const struct scope *scope)
+{
+	if (o->prometheus)
+		return &as_metrics;
+	if (o->json)
+		return &as_json;
+	if (o->names_only)
+		return &as_names;
+	return scope_is_check(scope) ? &as_lines : &as_text;
+}
+
+void
+listing_begin(struct listing *l)
+{
+	l->scope = scope_of(l->o);
+	l->format = format_of(l->o, l->scope);
+	text_empty(&l->out);
+	l->out.failed = l->alarm = false;
+	l->shown = l->left_out = 0;
+	l->status = -1;
+	l->metrics.for_terminal = isatty(STDOUT_FILENO);
+	if (l->scope->table != NULL)
+		l->table = *l->scope->table;
+	l->table.width = l->width;
+	l->table.colour = print_colour(l->o);
+	l->table.header = true;
+}
+
+bool
+listing_finds(const struct listing *l, const struct view *v)
+{
+	return l->scope->finds(v) &&
+	       (!v->lock->foreign || l->format->has_foreign);
+}
+
+bool
+listing_needs_waiters(const struct listing *l)
+{
+	return l->format->has_waiters && !l->scope->of_jobs;
+}
+
+void
+listing_add(struct listing *l, const struct view *v, bool named)
+{
+	if (scope_is_check(l->scope)) {
+		if (!l->scope->fails(v, l->o))
+			return;
+		l->alarm = true;
+	}
+	l->format->add(l, v, named);
+}
+
+void
+listing_no_match(struct listing *l, const char *pattern)
+{
+	l->alarm = scope_is_check(l->scope);
+	if (!l->format->for_people) {
+		if (l->alarm)
+			message_error(pattern, "%s", l->scope->no_match);
+		return;
+	}
+	write_alarms(l);
+	if (pattern != NULL)
+		PRINT(&l->out, AS_TEXT(pattern), ": ");
+	PRINT(&l->out, l->scope->no_match, "\n");
+	l->shown++;
+}
+
+void
+listing_end(struct listing *l, bool complete)
+{
+	listing_write_rows(l);
+	write_alarms(l);
+	if (complete && l->format->end != NULL)
+		l->format->end(l);
+	flush(l);
+	metrics_free(&l->metrics);
+}

@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * The output of one "status", in the format that the options choose: text for
+ * people, names, JSON or metrics.  It is printed as it grows, except what must
+ * be sorted as a whole.
+ *
+ * Steps of use: fill the first members of a zeroed struct; listing_begin();
+ * listing_add() and listing_no_match() in any order; listing_end().  Repeat
+ * from listing_begin() at will, and finally free "out".
+ */
+#ifndef LISTING_H
+#define LISTING_H
+
+#include "base/table.h"
+#include "base/text.h"
+#include "cmd/status/metrics.h"
+
+struct listing_format;
+struct options;
+struct scope;
+struct view;
+
+struct listing {
+	/* Filled by the caller. */
+	const struct options *o;
+	size_t width; /* of a line */
+	/* Unless 0, print nothing, and leave this many rows in "out". */
+	size_t rows_max;
+
+	/* The result. */
+	struct text out;
+	size_t left_out; /* rows beyond rows_max */
+	bool alarm;	 /* the check has failed */
+	int status;	 /* -1, or why the output has ended early */
+
+	const struct scope *scope;
+	const struct listing_format *format;
+	struct table table;
+	struct metrics metrics;
+	struct text alarms; /* to be sorted: each a name, NUL, its text, NUL */
+	size_t alarm_count;
+	size_t shown; /* items and rows so far */
+};
+
+void listing_begin(struct listing *l);
+/* Whether a pattern that matches its name lists V. */
+bool listing_finds(const struct listing *l, const struct view *v);
+/* Whether it describes the waiters of the locks that a pattern finds. */
+bool listing_needs_waiters(const struct listing *l);
+/* NAMED: it was asked for by its exact name. */
+void listing_add(struct listing *l, const struct view *v, bool named);
+/* Write the rows so far, so that later items follow them. */
+void listing_write_rows(struct listing *l);
+/* PATTERN, or the whole server if it is NULL, has nothing to show. */
+void listing_no_match(struct listing *l, const char *pattern);
+/* Unless COMPLETE, JSON stays unterminated and no metrics are written. */
+void listing_end(struct listing *l, bool complete);
+
+#endif

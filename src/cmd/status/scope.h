@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * What "status" lists: the locks in use, all jobs, or the jobs that fail
+ * --check or --max-age.  The options choose one scope, which has all that
+ * differs between them.
+ */
+#ifndef SCOPE_H
+#define SCOPE_H
+
+#include <stdbool.h>
+
+struct json;
+struct options;
+struct table;
+struct text;
+struct view;
+
+struct scope {
+	bool of_jobs; /* it also has those whose lock is free */
+	/* Whether a pattern finds V.  An exact name always does. */
+	bool (*finds)(const struct view *v);
+	const char *no_match; /* what to say if it finds none */
+	void (*json)(struct json *j, const struct view *v);
+
+	/* A check shows only the jobs that fail it, each in one line. */
+	bool (*fails)(const struct view *v, const struct options *o);
+	void (*line)(struct text *out, const struct view *v);
+
+	/* The others show a table, or EMPTY on a terminal. */
+	const struct table *table;
+	int (*row)(struct table *t, const struct view *v);
+	const char *empty;
+};
+
+const struct scope *scope_of(const struct options *o);
+bool scope_is_check(const struct scope *s);
+
+#endif

@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * The verdict on a job.  view_of() is the only place that derives it, and is a
+ * pure function of a snapshot.  Tables, details, JSON, metrics and checks print
+ * the view, and so agree.
+ */
+#ifndef VIEW_H
+#define VIEW_H
+
+#include "lock/snapshot.h"
+
+/* If several apply, the job has the last of them. */
+enum view_health {
+	VIEW_UNSCHEDULED, /* nothing is expected of it */
+	VIEW_OK,
+	VIEW_FAILED,
+	VIEW_OVERDUE,
+	VIEW_BROKEN
+};
+
+/* Why a job is broken. */
+enum view_defect {
+	VIEW_SOUND,
+	VIEW_LOCK_DAMAGED, /* see lock->bad_key */
+	VIEW_KEY_DAMAGED,  /* see lock->damaged */
+	VIEW_SCHEDULE_UNREADABLE,
+	VIEW_CLAIM_AHEAD
+};
+
+struct view {
+	const struct snapshot *lock;
+	bool is_job; /* as opposed to a script's lock, or an unknown name */
+	enum view_health health;
+	enum view_defect defect;
+	/* The two alarms.  Both can be raised, and a defect raises "failed". */
+	bool overdue, failed;
+	int64_t status; /* of the attempt that decides; -1: it vanished */
+	/* The last success or failure, whichever is later; or NULL. */
+	const struct snapshot_event *last_run;
+};
+
+/* LOCK outlives the view. */
+struct view view_of(const struct snapshot *lock);
+/* Whether the job is known to have succeeded in the last MS. */
+bool view_succeeded_within(const struct view *v, int64_t ms);
+
+#endif

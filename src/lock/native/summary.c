@@ -1,0 +1,101 @@
+/* SPDX-License-Identifier: MIT */
+#include "lock/native/summary.h"
+
+#include "base/limits.h"
+#include "base/number.h"
+#include "base/status.h"
+#include "lock/native/record.h"
+
+/* Take "COUNT AT RAN DETAIL" off LEFT.  Returns whether it is well formed. */
+static bool
+take_event(struct snapshot_event *e, struct snapshot_text *detail,
+    struct snapshot_text *left)
+{
+	e->count = record_number(left);
+	e->at = record_number(left);
+	e->ran_ms = record_number(left);
+	*detail = record_until(left, ' ');
+	e->status = number_parse(detail->data, detail->len, LIMIT_NUMBER);
+	if (e->count < 0 || e->at < 0)
+		return false;
+	if (e->count == 0)
+		*e = snapshot_no_event;
+	return true;
+}
+
+bool
+summary_parse(struct snapshot_summary *s, struct snapshot_text text)
+{
+	struct snapshot_summary found = snapshot_no_summary;
+	struct snapshot_text left = text, status;
+
+	*s = snapshot_no_summary;
+	if (!take_event(&found.success, &status, &left) ||
+	    !take_event(&found.failure, &status, &left) ||
+	    !take_event(&found.skip, &found.reason, &left))
+		return text.len == 0;
+	*s = found;
+	s->host = left;
+	s->known = s->success.count + s->failure.count + s->skip.count > 0;
+	return true;
+}
+
+/* Returns as summary_add(). */
+static bool
+add_run(struct snapshot_summary *s, const struct record *r, int64_t now_ms)
+{
+	bool released = r->state == 'e';
+	int64_t status = released || r->status < 0 ? r->status : STATUS_LOST;
+	struct snapshot_event *e = status == 0 ? &s->success : &s->failure;
+	const struct snapshot_event *last = snapshot_last_run(s);
+
+	if (r->keep < 0 || r->summary_ms < 0 || !record_has_begun(r))
+		return true;
+	if (!released && r->ends > now_ms) {
+		s->known = s->known || r->summary_ms > 0;
+		return true;
+	}
+	if (r->summary_ms == 0 || now_ms - r->ends >= r->summary_ms)
+		return false;
+	/* After the clock was set back, an older record has the later end. */
+	if (r->ends > now_ms)
+		return true;
+	/* The stored host may be cut. */
+	if (last == NULL || r->ends > last->at ||
+	    (e == last && r->ends == e->at))
+		s->host = r->owner.host;
+	/* A failed start leaves the record of an earlier run in place. */
+	if (r->ends <= e->at)
+		return status != 0 || last != e;
+	*e = (struct snapshot_event){ .count = e->count > 0 ? e->count : 1,
+		.at = r->ends,
+		.ran_ms = r->ran_ms,
+		.status = status };
+	s->known = true;
+	return status != 0;
+}
+
+/* Note the result of R, if it is an attempt that shared the lock. */
+static void
+add_attempt(struct snapshot_summary *s, const struct record *r, int64_t now_ms)
+{
+	/* Neither a failed start, nor a late report after a loss. */
+	bool ran = r->state == 'e' ? r->ran_ms >= 0
+				   : record_has_begun(r) && r->status < 0;
+
+	if (ran && r->due >= 0 && r->limit != 1 && r->ends <= now_ms &&
+	    r->ends > s->shared_attempt.at)
+		s->shared_attempt =
+		    (struct snapshot_result){ r->ends, r->status };
+}
+
+bool
+summary_add(struct snapshot *in, struct snapshot_text text)
+{
+	struct record r;
+
+	if (!record_parse(&r, text) || !record_is_of_job(&r, in->name))
+		return true;
+	add_attempt(&in->summary, &r, in->now_ms);
+	return add_run(&in->summary, &r, in->now_ms);
+}

@@ -21,6 +21,8 @@
 #
 # If x runs before the script, all files share one variable for it, so a file that
 # does not require x must not use that name either.  "make lint" reports a clash.
+# Each `function x.name` is then the variable x_name, which saves a table entry.
+# Lua allows the other modules to use 60 such variables together.
 set -eu
 cd "$(dirname "$0")/lock"
 
@@ -125,6 +127,7 @@ function keep(name, first,    n, line, other, i, word, part) {
 			split(word[i], part, ".")
 			if ((name, part[1]) in defined) keep(name, defined[name, part[1]])
 			if ((part[1], part[1] "." part[2]) in defined) keep(part[1], defined[part[1], part[1] "." part[2]])
+			else if (part[2] != "") has_data[part[1]] = 1
 		}
 	}
 }
@@ -155,6 +158,31 @@ function variable(name) {
 	return !(name in eager) ? "modules." name : name in named ? name : "module_" name
 }
 
+# Whether the functions of NAME are variables.
+function is_flat(name) {
+	return variable(name) == name && !(name in renamed)
+}
+
+# LINE with the variables of such functions.
+function flatten(line,    done, name, part) {
+	while (match(line, /[A-Za-z0-9_]+([.][A-Za-z0-9_]+)+/)) {
+		split(name = substr(line, RSTART, RLENGTH), part, ".")
+		done = done substr(line, 1, RSTART - 1) ((part[1], name) in defined && is_flat(part[1]) ? part[1] "_" part[2] : name)
+		line = substr(line, RSTART + RLENGTH)
+	}
+	return done line
+}
+
+# Declare the variables of NAME.  A flat module needs its table only for data.
+function declare(name,    i, word, unused) {
+	for (i = 1; is_flat(name) && i <= size[name]; i++) {
+		if ((name, i) in kept && split(text[name, i], word, /[ (]/) && word[1] == "function") print "local " flatten(word[2])
+		if (index(text[name, i], "local " name " = {") == 1 && !(name in has_data)) unused = i
+	}
+	for (i = unused; unused && statement[name, i] == unused; i++) delete kept[name, i]
+	if (!unused) print "local " variable(name)
+}
+
 # The fields that NAME adds to its table.  A table that grows is copied.
 function fields(name,    i, word, list) {
 	for (i = 1; i <= size[name]; i++)
@@ -171,7 +199,7 @@ function emit(name,    i, j, line, other) {
 		other = required(line)
 		if (imports(line, other) && other in eager) continue
 		if (index(line, "local " name " = {") == 1) {
-			sub(/[{]/, "{" fields(name) "\n", line)
+			if (!is_flat(name)) sub(/[{]/, "{" fields(name) "\n", line)
 			if (variable(name) == name) sub(/^local /, "", line)
 		}
 		if (variable(name) == name && line == "return " name) continue
@@ -179,7 +207,7 @@ function emit(name,    i, j, line, other) {
 		for (j = 1; j < order_count; j++)
 			gsub("require[(]" q order[j] q "[)]", variable(order[j]), line)
 		sub(/^[ \t]+/, "", line)
-		print line
+		print flatten(line)
 	}
 }
 
@@ -203,7 +231,7 @@ BEGIN {
 	use(script)
 	sort(script)
 	print "--!df flags=allow-undeclared-keys"
-	for (n = 1; n < order_count; n++) print "local " variable(order[n])
+	for (n = 1; n < order_count; n++) declare(order[n])
 	if (found_count > order_count) emit_lazy()
 	for (n = 1; n < order_count; n++) {
 		print "do"

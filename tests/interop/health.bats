@@ -211,7 +211,7 @@ assert_summaries_add_up() { # COMMIT
 }
 
 @test "the history shows that an old client's reader, or its failed start after a success, decides nothing" {
-	local release rare=(--schedule '0 0 29 2 *' --grace 1500d)
+	local release rare=(--schedule '0 0 29 2 *')
 	health() { echo "$(job .health) $(job .health "--match=$lock")"; }
 	for release in 02ab648 a37e884 490fd1d; do
 		use_release $release
@@ -225,7 +225,8 @@ assert_summaries_add_up() { # COMMIT
 	done
 	lock+=.deployed
 	old try "${rare[@]}" "$lock" ./missing
-	assert_equal "$(health)" 'failed failed'
+	try status --prometheus "$lock"
+	assert_output_line 'netflock_failed.* 1'
 	old netflock "${rare[@]}" "$lock" true
 	old try "${rare[@]}" "$lock" ./missing
 	assert_equal "$(health)" 'ok ok'

@@ -9,6 +9,7 @@ must fail with it; a wound whose place is not in the scripts any more fails, too
 """
 
 import os
+import re
 import subprocess
 import sys
 
@@ -325,8 +326,9 @@ VARIANTS = [
 ]
 
 
-def flat(text):
-    """As the build leaves it: no comments, no indentation."""
+def flat(text, script=''):
+    """As the build leaves it in SCRIPT: no comments, no indentation, and some functions as variables."""
+    text = re.sub(r'(\w+)\.(\w+)', lambda m: m.expand(r'\1_\2') if m.expand(r'local \1_\2\n') in script else m[0], text)
     lines = [line.strip() for line in text.split('\n')]
     return '\n'.join(line for line in lines if not line.startswith('--'))
 
@@ -335,7 +337,7 @@ def wound(directory, old, new):
     """Write all scripts with OLD replaced; how many were changed."""
     changed = 0
     for op, source in scripts().items():
-        hurt = source.replace(flat(old), flat(new))
+        hurt = source.replace(flat(old, source), flat(new, source))
         changed += hurt != source
         with open(os.path.join(directory, op + '.lua'), 'w') as f:
             f.write(hurt)

@@ -155,6 +155,8 @@ missing() { try --schedule "$@" "$lock" -- "$BATS_TEST_TMPDIR/missing"; }
 		release_holder "$first" 4
 		assert_verdict failed
 		assert_output_matches 'failed with status 4'
+		fire '* * * * *' --grace 2d $options
+		assert_health failed "after a change of the grace, with $options"
 	done
 }
 
@@ -201,8 +203,12 @@ missing() { try --schedule "$@" "$lock" -- "$BATS_TEST_TMPDIR/missing"; }
 }
 
 @test "an attempt that ends after another host's failed start decides" {
-	hold "$lock" --schedule "$NIGHTLY" --attempts 2 --keep-summary 0
+	hold "$lock" --schedule "$NIGHTLY" --attempts 2 --keep-summary 0 --ttl 2d
 	missing "$NIGHTLY" --attempts 2 --keep-summary 0
+	assert_health ok "while its attempt runs"
+	at '2026-03-03 03:15'
+	missing "$NIGHTLY" --attempts 2 --keep-summary 0
+	assert_health failed
 	release_holder
 	assert_health ok
 }

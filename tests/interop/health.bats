@@ -211,7 +211,7 @@ assert_summaries_add_up() { # COMMIT
 }
 
 @test "the history shows that an old client's reader, or its failed start after a success, decides nothing" {
-	local release rare=(--schedule '0 0 29 2 *')
+	local release token rare=(--schedule '0 0 29 2 *')
 	health() { echo "$(job .health) $(job .health "--match=$lock")"; }
 	for release in 02ab648 a37e884 490fd1d; do
 		use_release $release
@@ -219,6 +219,10 @@ assert_summaries_add_up() { # COMMIT
 		try "${rare[@]}" "$lock" false
 		old netflock -s "$lock" true
 		assert_equal "$(health)" 'failed failed' $release
+		try "${rare[@]}" "$lock" ./missing
+		token=$(netflock acquire "$lock")
+		assert_equal "$(health) $(netflock status --json | jq -r '.[].health')" 'failed failed failed' $release
+		netflock release "$lock" "$token"
 		old netflock "$lock" true
 		old netflock -s "$lock" true
 		assert_equal "$(health)" 'ok ok' $release
@@ -237,4 +241,11 @@ assert_summaries_add_up() { # COMMIT
 	old try --schedule '0 0 29 2 *' --slots 2 "$lock" false
 	netflock --slots 2 "$lock" true
 	assert_equal "$(job '.health, .successes')" 'ok 1'
+	lock+=.later
+	old try --schedule '0 0 29 2 *' --slots 2 "$lock" false
+	old try "$lock" false
+	netflock -s "$lock" true
+	assert_equal "$(job .health)" failed
+	netflock --slots 2 "$lock" true
+	assert_equal "$(job .health)" ok
 }

@@ -2,8 +2,9 @@
 /*
  * The scripts of 1.2.0 and before count a reader's success for a scheduled job
  * (rules.md: a reader), and store every failed start as its result
- * (rules.md: a failed start).  The records of the runs show both, as far as the
- * history reaches.
+ * (rules.md: a failed start).  They do not store that a job shares its lock, so
+ * a repair of such a job can be taken for a reader.  The records of the runs
+ * show all three, as far as the history reaches.
  */
 #ifndef LEGACY_H
 #define LEGACY_H

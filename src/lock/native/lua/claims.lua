@@ -69,7 +69,9 @@ function claims.acquired(call, request, reply)
   local job = call.job
   local changed = job.rule ~= call.rule
   reply[#reply + 1] = changed and job.rule .. job.host or ''
-  if changed then job.rule, job.host, job.ended = call.rule, call.host, nil end
+  if changed then job.rule, job.host = call.rule, call.host end
+  -- A failed start belongs to its definition, but a sharer's result to the job.
+  if changed and job.limit == '1' then job.ended = nil end
   if job.limit + 0 ~= request.limit then job.limit = request.limit .. '' end
   schedules.write(job)
 end
@@ -118,7 +120,8 @@ end
 -- is the job's result unless the call would have been skipped (rules.md: a failed start).
 function claims.not_started(schedule, lock, run, status)
   local call = claims.read(schedule)
-  local refusal = call and claims.refusal(call, lock, run)
+  -- As for a sharer, since RUN has not waited for a running attempt.
+  local refusal = call and claims.refusal(call, lock, {id = run.id, limit = 0})
   if not call or refusal and refusal[1] == 'ahead' then return end
   local job = call.job
   job.rule, job.host, job.limit = call.rule, call.host, run.limit .. ''

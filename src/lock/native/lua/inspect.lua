@@ -19,7 +19,7 @@ local queue = require('queue')
 local record = require('record')
 local tails = require('tails')
 
-local MAX_LISTED = 500
+local MAX_LISTED, MAX_RUNS = 500, 1000
 local key, waiter_count, run_count, token = KEYS[1], tonumber(ARGV[1]), tonumber(ARGV[2]), ARGV[3]
 
 -- The client in the record TEXT, and TEXT with the TAIL that it requested.
@@ -66,12 +66,12 @@ local function sharers()
   return found
 end
 
--- The records in the list with SUFFIX, and the reply 'foreign' if that key is no list.
-local function runs(suffix)
-  if run_count == 0 then return {} end
+-- COUNT records of the list with SUFFIX, and the reply 'foreign' if that key is no list.
+local function runs(suffix, count)
+  if count == 0 then return {} end
   local kind = redis.call('TYPE', key .. suffix).ok
   if kind ~= 'list' and kind ~= 'none' then return {}, {'foreign', key .. suffix, kind} end
-  return redis.call('LRANGE', key .. suffix, 0, run_count - 1)
+  return redis.call('LRANGE', key .. suffix, 0, count - 1)
 end
 
 -- While the slot moves: the holder in the one key KEYS[1], which is a main key or ':holders'.  The
@@ -96,8 +96,10 @@ local holder, text = holder_in(stored or '')
 if stored and not holder then return {'foreign', key, 'string'} end
 local waiters = waiter_count >= 1
   and parts.list(key .. ':queue', key .. ':waiters', waiter_count - 1)
-local history, damaged_history = runs(':history')
-local kept, damaged_failures = runs(jobs.FAILURES)
+local schedule = run_count > 0 and jobs.text(key, jobs.SCHEDULE) or ''
+-- The health of a scheduled job can depend on any of its runs.
+local history, damaged_history = runs(':history', schedule ~= '' and MAX_RUNS or run_count)
+local kept, damaged_failures = runs(jobs.FAILURES, run_count)
 for _, suffix in ipairs(ARGV[5] == '1' and {jobs.FAILURE_OUTPUT, jobs.RUN_OUTPUT} or {}) do
   kept[#kept + 1] = redis.call('GET', key .. suffix) or nil
 end
@@ -105,4 +107,4 @@ return {'lock', now, text,
   describe(sharers(), holder_in), redis.call('ZCARD', key .. ':leases'),
   describe(waiters or {}, waiter_in), redis.call('ZCARD', key .. ':queue'),
   history, subscribed(holder), run_count > 0 and jobs.text(key, jobs.SUMMARY) or '',
-  run_count > 0 and jobs.text(key, jobs.SCHEDULE) or '', kept, damaged_history or damaged_failures}
+  schedule, kept, damaged_history or damaged_failures}

@@ -19,13 +19,21 @@
 /* Two offsets of a zone differ by at most 52 hours; add CHANGE_MAX. */
 #define MARGIN_DAYS INT64_C(3)
 
-enum { MINUTES, HOURS, DAYS, MONTHS, WEEKDAYS };
+enum { MINUTES, HOURS, DAYS, MONTHS, WEEKDAYS, FIELDS };
+
+#define SATURDAY 6
+
+struct expression {
+	uint64_t sets[FIELDS]; /* bit N: the field has the value N */
+	bool either_day; /* neither day field begins with '*': one must match */
+	bool fixed_time; /* neither the minute nor the hour begins with '*' */
+};
 
 static const struct field {
 	const char *noun;
 	int first, last;
 	const char *names; /* three letters for each value */
-} fields[SCHEDULE_FIELDS] = {
+} fields[FIELDS] = {
 	{ "minute", 0, 59, "" },
 	{ "hour", 0, 23, "" },
 	{ "day of month", 1, 31, "" },
@@ -53,6 +61,12 @@ parse_value(const struct field *field, struct span text)
 	return number_parse(text.at, text.len, field->last);
 }
 
+static bool
+begins_with_wildcard(struct span text)
+{
+	return text.len > 0 && (text.at[0] == '*' || text.at[0] == '?');
+}
+
 /* Add "*", "A" or "A-B", with an optional "/STEP".  Returns NULL, or advice. */
 static const char *
 parse_range(const struct field *field, struct span text, uint64_t *set)
@@ -63,13 +77,16 @@ parse_range(const struct field *field, struct span text, uint64_t *set)
 	    to.len > 0 ? parse_value(field, span_from(to, 1)) : first;
 	int64_t by = 1;
 
-	if (span_is(range, "*")) {
+	if (range.len == 1 && begins_with_wildcard(range)) {
 		first = field->first;
 		last = field->last;
 	} else if (first < field->first || last < field->first) {
 		return "";
 	} else if (step.len > 0 && to.len == 0) {
-		return ", and a step only after * or a range";
+		/* "mon/2" ends with the week, and does not reach Sunday's 7. */
+		last = field == &fields[WEEKDAYS] && first <= SATURDAY
+			   ? SATURDAY
+			   : field->last;
 	}
 	if (step.len > 0)
 		by = number_parse(step.at + 1, step.len - 1, INT32_MAX);
@@ -104,75 +121,143 @@ parse_field(const struct field *field, struct span text, uint64_t *set,
 	}
 }
 
+/* Replace TEXT with its five fields if it is a nickname. */
+static int
+expand_nickname(struct span *text, struct failure *f)
+{
+	for (size_t i = 0; i < sizeof(nicknames) / sizeof(*nicknames); i++) {
+		if (span_is_like(*text, nicknames[i][0] + 1))
+			return failure_set(f, STATUS_USAGE,
+			    "'%.*s' names no due time (did you mean '%s'?)",
+			    SPAN_ARGS(*text), nicknames[i][0]);
+		if (span_is_like(*text, nicknames[i][0]))
+			*text = span_of(nicknames[i][1]);
+	}
+	if (text->len == 0 || text->at[0] != '@')
+		return 0;
+	return failure_set(f, STATUS_USAGE,
+	    "'%.*s' names no due time (use @hourly, @daily, @weekly, "
+	    "@monthly or @yearly)",
+	    text->len < 60 ? (int)text->len : 60, text->at);
+}
+
+/* Take the first expression off LIST. */
+static int
+take_expression(struct expression *e, struct span *list, struct failure *f)
+{
+	struct span text = span_trim(span_until(*list, ";", list), SPAN_SPACE);
+	struct span words[FIELDS], word;
+	size_t count = 0;
+
+	*list = span_from(*list, 1);
+	if (expand_nickname(&text, f) == -1)
+		return -1;
+	for (struct span left = text; (word = span_take_word(&left)).len > 0;
+	     count++)
+		words[count % FIELDS] = word;
+	if (count != FIELDS)
+		return failure_set(f, STATUS_USAGE,
+		    "'%.*s' has %zu field%s, not five (give minute, hour, day "
+		    "of "
+		    "month, month and day of week, in quotes)",
+		    text.len < 60 ? (int)text.len : 60, text.at, count,
+		    count == 1 ? "" : "s");
+	for (size_t i = 0; i < FIELDS; i++)
+		if (parse_field(&fields[i], words[i], &e->sets[i], f) == -1)
+			return -1;
+	e->sets[WEEKDAYS] = (e->sets[WEEKDAYS] | e->sets[WEEKDAYS] >> 7) & 0x7f;
+	e->either_day = !begins_with_wildcard(words[DAYS]) &&
+			!begins_with_wildcard(words[WEEKDAYS]);
+	e->fixed_time = !begins_with_wildcard(words[MINUTES]) &&
+			!begins_with_wildcard(words[HOURS]);
+	return 0;
+}
+
 int
 schedule_parse(struct schedule *s, struct span text, struct failure *f)
 {
-	struct span words[SCHEDULE_FIELDS], word;
-	size_t count = 0;
+	struct expression e;
 
 	s->text = text = span_trim(text, SPAN_SPACE);
 	if (span_has(text, '\n') || span_has(text, '\r'))
-		return failure_set(f, STATUS_USAGE, "it has several lines");
-	for (size_t i = 0; i < sizeof(nicknames) / sizeof(*nicknames); i++)
-		if (span_is_like(text, nicknames[i][0]))
-			text = span_of(nicknames[i][1]);
-	if (text.len > 0 && text.at[0] == '@')
 		return failure_set(f, STATUS_USAGE,
-		    "'%.*s' names no due time (use @hourly, @daily, @weekly, "
-		    "@monthly or @yearly)",
-		    text.len < 60 ? (int)text.len : 60, text.at);
-	for (; (word = span_take_word(&text)).len > 0; count++)
-		words[count % SCHEDULE_FIELDS] = word;
-	if (count != SCHEDULE_FIELDS)
-		return failure_set(f, STATUS_USAGE,
-		    "it has %zu field%s, not five (give minute, hour, day of "
-		    "month, month and day of week, in quotes)",
-		    count, count == 1 ? "" : "s");
-	for (size_t i = 0; i < SCHEDULE_FIELDS; i++)
-		if (parse_field(&fields[i], words[i], &s->sets[i], f) == -1)
+		    "it has several lines (separate schedules with ';')");
+	if (span_strip_suffix(&text, ";"))
+		return failure_set(
+		    f, STATUS_USAGE, "no schedule follows the last ';'");
+	do {
+		if (take_expression(&e, &text, f) == -1)
 			return -1;
-	s->sets[WEEKDAYS] = (s->sets[WEEKDAYS] | s->sets[WEEKDAYS] >> 7) & 0x7f;
-	s->either_day = *words[DAYS].at != '*' && *words[WEEKDAYS].at != '*';
-	s->fixed_time = *words[MINUTES].at != '*' && *words[HOURS].at != '*';
+	} while (text.len > 0);
 	return 0;
+}
+
+/* For a LIST that schedule_parse() has accepted.  False after the last one. */
+static bool
+next_expression(struct expression *e, struct span *list)
+{
+	return list->len > 0 && take_expression(e, list, NULL) == 0;
+}
+
+static bool
+contains(struct span list, const struct expression *wanted)
+{
+	struct expression e;
+
+	while (next_expression(&e, &list))
+		if (memcmp(e.sets, wanted->sets, sizeof(e.sets)) == 0 &&
+		    e.either_day == wanted->either_day &&
+		    e.fixed_time == wanted->fixed_time)
+			return true;
+	return false;
+}
+
+static bool
+contains_all(struct span list, struct span wanted)
+{
+	struct expression e;
+
+	while (next_expression(&e, &wanted))
+		if (!contains(list, &e))
+			return false;
+	return true;
 }
 
 bool
 schedule_same_fields(const struct schedule *a, const struct schedule *b)
 {
-	return memcmp(a->sets, b->sets, sizeof(a->sets)) == 0 &&
-	       a->either_day == b->either_day && a->fixed_time == b->fixed_time;
+	return contains_all(a->text, b->text) && contains_all(b->text, a->text);
 }
 
 static bool
-has(const struct schedule *s, int field, int64_t value)
+has(const struct expression *e, int field, int64_t value)
 {
-	return (s->sets[field] >> value & 1) != 0;
+	return (e->sets[field] >> value & 1) != 0;
 }
 
 static bool
-has_date(const struct schedule *s, const struct tm *tm)
+has_date(const struct expression *e, const struct tm *tm)
 {
-	return has(s, MONTHS, tm->tm_mon + 1) &&
-	       has(s, DAYS, tm->tm_mday) + has(s, WEEKDAYS, tm->tm_wday) >=
-		   (s->either_day ? 1 : 2);
+	return has(e, MONTHS, tm->tm_mon + 1) &&
+	       has(e, DAYS, tm->tm_mday) + has(e, WEEKDAYS, tm->tm_wday) >=
+		   (e->either_day ? 1 : 2);
 }
 
 /* LOCAL is a reading of the local clock, in seconds since 1970. */
 static bool
-has_day(const struct schedule *s, int64_t local)
+has_day(const struct expression *e, int64_t local)
 {
 	time_t t = (time_t)local;
 	struct tm tm;
 
-	return gmtime_r(&t, &tm) != NULL && has_date(s, &tm);
+	return gmtime_r(&t, &tm) != NULL && has_date(e, &tm);
 }
 
 static bool
-has_minute(const struct schedule *s, int64_t local)
+has_minute(const struct expression *e, int64_t local)
 {
-	return local >= 0 && has(s, HOURS, local % DAY / 3600) &&
-	       has(s, MINUTES, local / MINUTE % 60);
+	return local >= 0 && has(e, HOURS, local % DAY / 3600) &&
+	       has(e, MINUTES, local / MINUTE % 60);
 }
 
 /* Whether the local clock has shown its reading at TIME shortly before. */
@@ -186,18 +271,18 @@ is_repeated(int64_t time, int64_t offset)
 }
 
 static bool
-is_due(const struct schedule *s, int64_t time, int64_t offset)
+is_due(const struct expression *e, int64_t time, int64_t offset)
 {
 	int64_t skipped =
-	    s->fixed_time ? offset - zone_offset(time - MINUTE) : 0;
+	    e->fixed_time ? offset - zone_offset(time - MINUTE) : 0;
 	int64_t local = time + offset;
 
 	/* What the clock has just jumped over is due now. */
 	if (skipped > 0 && skipped < CHANGE_MAX)
 		local -= skipped;
 	for (; local <= time + offset; local += MINUTE)
-		if (has_minute(s, local) && has_day(s, local))
-			return !s->fixed_time || !is_repeated(time, offset);
+		if (has_minute(e, local) && has_day(e, local))
+			return !e->fixed_time || !is_repeated(time, offset);
 	return false;
 }
 
@@ -217,7 +302,7 @@ days_to_leave_month(const struct tm *tm, int64_t step)
 /* How many days in a row do not match, from LOCAL on in STEPs of 1 or -1 days.
  */
 static int64_t
-unmatched_days(const struct schedule *s, int64_t local, int64_t step)
+unmatched_days(const struct expression *e, int64_t local, int64_t step)
 {
 	int64_t days = 0;
 
@@ -226,9 +311,9 @@ unmatched_days(const struct schedule *s, int64_t local, int64_t step)
 		time_t t = (time_t)day;
 		struct tm tm;
 
-		if (t != day || gmtime_r(&t, &tm) == NULL || has_date(s, &tm))
+		if (t != day || gmtime_r(&t, &tm) == NULL || has_date(e, &tm))
 			break;
-		days += has(s, MONTHS, tm.tm_mon + 1)
+		days += has(e, MONTHS, tm.tm_mon + 1)
 			    ? 1
 			    : days_to_leave_month(&tm, step);
 	}
@@ -241,10 +326,10 @@ unmatched_days(const struct schedule *s, int64_t local, int64_t step)
  * alone decides.
  */
 static int64_t
-leap_over_days(const struct schedule *s, int64_t local, int64_t step)
+leap_over_days(const struct expression *e, int64_t local, int64_t step)
 {
 	int64_t day = step > 0 ? DAY : -DAY;
-	int64_t days = unmatched_days(s, local - MARGIN_DAYS * day, day) - 1;
+	int64_t days = unmatched_days(e, local - MARGIN_DAYS * day, day) - 1;
 
 	return days > 2 * MARGIN_DAYS ? (days - 2 * MARGIN_DAYS) * day : 0;
 }
@@ -252,16 +337,16 @@ leap_over_days(const struct schedule *s, int64_t local, int64_t step)
 /* The leap to the next candidate or day, but not over a clock change. */
 static int64_t
 leap_within_day(
-    const struct schedule *s, int64_t time, int64_t offset, int64_t step)
+    const struct expression *e, int64_t time, int64_t offset, int64_t step)
 {
 	int64_t local = time + offset, minute = local % DAY / MINUTE;
 	int64_t leap = step;
-	bool today = has_day(s, local);
+	bool today = has_day(e, local);
 
 	if (!today && local >= 0)
 		leap *= step > 0 ? DAY / MINUTE - minute : minute + 1;
 	while ((local + leap) / DAY == local / DAY &&
-	       !(today && has_minute(s, local + leap)))
+	       !(today && has_minute(e, local + leap)))
 		leap += step;
 	while (leap != step && zone_offset(time + leap) != offset)
 		leap = leap / step / 2 * step;
@@ -270,42 +355,56 @@ leap_within_day(
 
 /* The first due time from the minute TIME on, in STEPs of 1 or -1 minutes. */
 static int64_t
-search(const struct schedule *s, int64_t time, int64_t step)
+search(const struct expression *e, int64_t time, int64_t step)
 {
 	int64_t end = time + step * (SEARCH_MAX / MINUTE);
 
 	while (time >= 0 && (time_t)time == time && (end - time) * step > 0) {
 		int64_t offset = zone_offset(time), leap;
 
-		if (is_due(s, time, offset))
+		if (is_due(e, time, offset))
 			return time * 1000;
-		leap = leap_over_days(s, time + offset, step);
+		leap = leap_over_days(e, time + offset, step);
 		time +=
-		    leap != 0 ? leap : leap_within_day(s, time, offset, step);
+		    leap != 0 ? leap : leap_within_day(e, time, offset, step);
 	}
 	return -1;
-}
-
-static int64_t
-search_in_zone(const struct schedule *s, int64_t time, int64_t step)
-{
-	char **environment = zone_enter(&s->zone);
-	int64_t due = search(s, time - time % MINUTE, step);
-
-	zone_leave(environment);
-	return due;
 }
 
 int64_t
 schedule_latest(const struct schedule *s, int64_t ms)
 {
-	return search_in_zone(s, ms / 1000, -MINUTE);
+	char **environment = zone_enter(&s->zone);
+	int64_t minute = ms / 1000 / MINUTE * MINUTE, latest = 0;
+	struct span list = s->text;
+	struct expression e;
+
+	while (latest != -1 && next_expression(&e, &list)) {
+		int64_t due = search(&e, minute, -MINUTE);
+
+		if (due == -1 || due > latest)
+			latest = due;
+	}
+	zone_leave(environment);
+	return latest;
 }
 
 int64_t
 schedule_next(const struct schedule *s, int64_t ms)
 {
-	return search_in_zone(s, ms / 1000 + MINUTE, MINUTE);
+	char **environment = zone_enter(&s->zone);
+	int64_t minute = (ms / 1000 / MINUTE + 1) * MINUTE, next = -1;
+	struct span list = s->text;
+	struct expression e;
+
+	while (next_expression(&e, &list)) {
+		int64_t due = search(&e, minute, MINUTE);
+
+		if (due != -1 && (next == -1 || due < next))
+			next = due;
+	}
+	zone_leave(environment);
+	return next;
 }
 
 char *

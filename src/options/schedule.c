@@ -3,8 +3,10 @@
 #include "base/schedule.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "base/deadline.h"
+#include "base/message.h"
 #include "options/inner.h"
 
 /* cron may start a job a moment before its minute. */
@@ -27,6 +29,10 @@ read_zone(struct zone *zone, struct span *text, struct failure *f)
 	}
 	if (word.len == 0 && prefixed)
 		return failure_set(f, STATUS_USAGE, "the time zone is empty");
+	if (strstr(text->at, "TZ=") != NULL)
+		return failure_set(f, STATUS_USAGE,
+		    "give the time zone once, as the first word: it applies to "
+		    "all schedules of the job");
 	if (zone_find(zone, tz, options_variable("TZDIR")) == 0)
 		return 0;
 	return failure_set(f, STATUS_USAGE,
@@ -51,9 +57,9 @@ read_schedule(struct options *o, struct options_memory *m)
 	if (o->due_ms != -1)
 		return 0;
 	return options_refuse(m,
-	    "--schedule: '%.60s' is never due: none of its months has that "
+	    "--schedule: %s'%.60s' is never due: none of its months has that "
 	    "day, or this host's clock is not set",
-	    o->schedule->text.at);
+	    span_has(text, ';') ? "a part of " : "", o->schedule->text.at);
 }
 
 int
@@ -76,6 +82,11 @@ options_schedule_read(struct options *o, struct options_memory *m)
 		    "the hosts would stop each other's attempts");
 	if (read_schedule(o, m) == -1)
 		return -1;
+	if (m->values[OPTION_SCHEDULE].count > 1)
+		message_say(MESSAGE_HAZARD, NULL,
+		    "only the last --schedule, '%.60s', is used: for several, "
+		    "write --schedule 'FIRST; SECOND'",
+		    m->values[OPTION_SCHEDULE].text);
 	o->nonblock |= !options_given(m, OPTION_WAIT) && !o->replace;
 	if (!options_given(m, OPTION_CONFLICT))
 		o->skip_status = STATUS_OK;

@@ -391,6 +391,26 @@ teardown() {
 	done
 }
 
+@test "a job with several schedules starts for each, and is overdue if the calls for one stop" {
+	local both='TZ=Asia/Tokyo 0 12 * * *; 30 17 * * *'
+	for time in '02 03:00' '02 03:30' '02 08:30' '03 03:00'; do
+		at "2026-03-$time"
+		fire "$both"
+		assert_silent
+	done
+	assert_starts '2026-03-02 03:00' '2026-03-02 08:30' '2026-03-03 03:00'
+	assert_equal "$(job '.health, .next_due, .schedule')" 'ok 2026-03-03T08:30:00.000Z 0 12 * * *; 30 17 * * *'
+	at '2026-03-03 08:36'
+	assert_equal "$(job .health)" overdue
+}
+
+@test "a repeated --schedule uses the last, and warns" {
+	fire @daily --schedule '0/5 * * * ?'
+	assert_status 0
+	assert_said_only schedule-repeated 'schedule=0/5 * * * ?'
+	assert_starts '2026-03-02 03:15'
+}
+
 @test "bad input gives 64 and its cause in one line, before anything is locked" {
 	refused() {
 		try "${@:2}" "$lock" -- touch "$BATS_TEST_TMPDIR/wrong"
@@ -404,6 +424,9 @@ teardown() {
 	refused '6 fields' --schedule '0 0 0 * * *'
 	refused 'several lines' --schedule $'0 0\n* * *'
 	refused "'@reboot' names no due time" --schedule @reboot
+	refused "did you mean '@daily'" --schedule daily
+	refused 'a part of .* is never due' --schedule '@daily; 0 0 30 feb *'
+	refused 'give the time zone once' --schedule '@daily; CRON_TZ=UTC @hourly'
 	refused 'never due' --schedule '0 0 30 feb *'
 	refused "unknown time zone 'Europe/Berlim'" --schedule 'CRON_TZ=Europe/Berlim @daily'
 	refused "unknown time zone 'Europe'" --schedule 'TZ=Europe @daily'

@@ -102,6 +102,24 @@ lists_ranges_steps_and_nicknames_name_due_times(void **state)
 }
 
 static void
+several_expressions_are_due_when_any_is(void **state)
+{
+	static const struct row rows[] = {
+		{ "0 12 * * *; 30 17 * * *", "2025-01-15 12:30",
+		    "2025-01-15 12:00", "2025-01-15 17:30" },
+		{ "0 12 * * *; 30 17 * * *", "2025-01-15 17:30",
+		    "2025-01-15 17:30", "2025-01-16 12:00" },
+		{ "@yearly;@monthly;@weekly", "2025-01-01 00:00",
+		    "2025-01-01 00:00", "2025-01-05 00:00" },
+		{ "@daily; 0 0 30 2 *", "2025-01-15 12:00", "never",
+		    "2025-01-16 00:00" },
+	};
+
+	(void)state;
+	check("UTC0", rows, COUNT(rows));
+}
+
+static void
 one_day_field_is_enough_unless_one_begins_with_a_star(void **state)
 {
 	static const struct row rows[] = {
@@ -297,6 +315,14 @@ schedules_are_the_same_if_they_mean_the_same(void **state)
 		{ " 05\t3  * * Sun ", "5 3 * * 7", true },
 		{ "0 0 * * fri-sun", "0 0 * * 0,5,6", true },
 		{ "0 0 * oct-dec/2 *", "0 0 * 12,10 *", true },
+		{ "5/20 1/12 2/15 feb/5 *", "5,25,45 1,13 2,17 2,7,12 *",
+		    true },
+		{ "0 0 * * mon/2", "0 0 * * 1,3,5", true },
+		{ "0 3 ? * mon", "0 3 * * mon", true },
+		{ "?/5 ? 1 ? ?", "*/5 * 1 * *", true },
+		{ "@daily;30 17 * * *", "30 17 * * * ; 0 0 * * *", true },
+		{ "@daily; @hourly", "@daily", false },
+		{ "@daily", "@daily; @hourly", false },
 		{ "0 0 * * 1", "0 0 * * 2", false },
 		{ "0 * * * *", "0 0-23 * * *", false },
 		{ "0 0 * * 1", "0 0 1-31 * 1", false },
@@ -326,7 +352,12 @@ a_bad_schedule_is_refused_with_its_cause(void **state)
 		{ "* * 0 * *", "day of month '0' (use 1 to 31)" },
 		{ "* * 1-32 * *", "day of month '1-32'" },
 		{ "* * L * *", "day of month 'L'" },
-		{ "* * ? * *", "day of month '?'" },
+		{ "* * ?1 * *", "day of month '?1'" },
+		{ "Daily", "did you mean '@daily'?" },
+		{ "@daily; weekly", "did you mean '@weekly'?" },
+		{ "@daily; 0 3 * *", "'0 3 * *' has 4 fields" },
+		{ "@daily;; @hourly", "0 fields" },
+		{ "@daily; ", "no schedule follows" },
 		{ "* * * 13 *", "month '13' (use 1 to 12 or three letters)" },
 		{ "* * * mon *", "month 'mon'" },
 		{ "* * * * 8", "day of week '8'" },
@@ -336,7 +367,7 @@ a_bad_schedule_is_refused_with_its_cause(void **state)
 		{ "1- * * * *", "minute '1-'" },
 		{ "-1 * * * *", "minute '-1'" },
 		{ "*-5 * * * *", "minute '*-5'" },
-		{ "5/10 * * * *", "a step only after * or a range" },
+		{ "60/10 * * * *", "minute '60/10'" },
 		{ "*/0 * * * *", "a step of at least 1" },
 		{ "*/ * * * *", "a step of at least 1" },
 		{ "* 22-2 * * *", "the lower end of a range first" },
@@ -402,6 +433,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(
 		    lists_ranges_steps_and_nicknames_name_due_times),
+		cmocka_unit_test(several_expressions_are_due_when_any_is),
 		cmocka_unit_test(
 		    one_day_field_is_enough_unless_one_begins_with_a_star),
 		cmocka_unit_test(

@@ -77,6 +77,8 @@ request_deadline(const struct pursuit *p)
 static const char *
 skip_reason(const struct pursuit *p, enum lock_operation operation)
 {
+	if (p->lock->want.rerun)
+		return NULL;
 	if (operation != LOCK_TRY)
 		return p->skip;
 	return p->patience->nonblock ? "busy"

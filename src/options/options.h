@@ -153,6 +153,7 @@ struct options {
 	const struct schedule *schedule; /* or NULL; else: */
 	int64_t due_ms, grace_ms;
 	int attempts;
+	bool rerun;
 	int64_t once_ms;	  /* --once-per; 0: off */
 	enum options_unreachable if_unreachable;
 	int64_t jitter_ms;

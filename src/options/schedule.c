@@ -62,19 +62,37 @@ read_schedule(struct options *o, struct options_memory *m)
 	    span_has(text, ';') ? "a part of " : "", o->schedule->text.at);
 }
 
+/* In a file, these options are defaults for the calls that have a schedule. */
+static int
+check_unscheduled(struct options_memory *m)
+{
+	static const enum options_id dependents[] = { OPTION_RERUN,
+		OPTION_ATTEMPTS, OPTION_GRACE };
+
+	for (size_t i = 0; i < sizeof(dependents) / sizeof(*dependents); i++)
+		if (options_given_here(m, dependents[i]))
+			return options_refuse(m,
+			    "%s needs --schedule (to run a scheduled job now, "
+			    "add --rerun to its unchanged line)",
+			    options_table_name(dependents[i]));
+	return 0;
+}
+
+/* A rerun starts at once, and status 0 always means that it has succeeded. */
+static void
+settle_rerun(struct options *o)
+{
+	o->jitter_ms = 0;
+	if (o->conflict_status == STATUS_OK)
+		o->conflict_status = STATUS_BUSY;
+}
+
 int
 options_schedule_read(struct options *o, struct options_memory *m)
 {
-	enum options_id dependent = options_given_here(m, OPTION_ATTEMPTS)
-					? OPTION_ATTEMPTS
-					: OPTION_GRACE;
-
 	o->skip_status = o->conflict_status;
 	if (!options_given(m, OPTION_SCHEDULE))
-		return !options_given_here(m, dependent)
-			   ? 0
-			   : options_refuse(m, "%s needs --schedule",
-				 options_table_name(dependent));
+		return check_unscheduled(m);
 	if (o->replace && o->attempts > 1)
 		return options_refuse_values(m,
 		    IDS(OPTION_ATTEMPTS, OPTION_REPLACE),
@@ -92,5 +110,7 @@ options_schedule_read(struct options *o, struct options_memory *m)
 		o->skip_status = STATUS_OK;
 	if (!options_given(m, OPTION_GRACE))
 		o->grace_ms += o->jitter_ms;
+	if (o->rerun)
+		settle_rerun(o);
 	return 0;
 }

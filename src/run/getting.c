@@ -236,7 +236,7 @@ describe_success(char *dst, size_t size, const struct lock_holder *h)
 static bool
 is_scheduled_skip(const struct options *o, enum result result)
 {
-	return o->schedule != NULL && (o->nonblock ||
+	return o->schedule != NULL && !o->rerun && (o->nonblock ||
 	    result == RESULT_NEEDLESS || result == RESULT_CROWDED);
 }
 
@@ -247,16 +247,19 @@ say_given_up(const struct options *o, const struct job *job, enum result result,
 	const struct lock_holder *h = &job->outcome.holder;
 	char buffer[960], wait[24], text[1100];
 	const char *rival;
+	bool skip = is_scheduled_skip(o, result);
+	/* On a terminal, silence and status 0 would look like a success. */
+	bool by_hand = o->schedule != NULL && !o->rerun && isatty(STDERR_FILENO);
 
 	/* With -E 0 this is no news, unless all is to be told. */
-	if ((status == 0 || is_scheduled_skip(o, result)) && !message_verbose())
+	if ((status == 0 || skip) && !message_verbose() && !by_hand)
 		return;
 	if (o->flock.called && result == RESULT_BUSY)
 		return;
 	rival = describe(buffer, sizeof(buffer), h, job->lock->want.name);
 	if (result == RESULT_NEEDLESS && o->schedule != NULL)
-		snprintf(text, sizeof(text), "skipped: %s",
-		    job->outcome.failure.text);
+		snprintf(text, sizeof(text), "%s: %s",
+		    skip ? "skipped" : "busy", job->outcome.failure.text);
 	else if (result == RESULT_NEEDLESS)
 		describe_success(text, sizeof(text), h);
 	else if (result == RESULT_CROWDED)
@@ -271,8 +274,12 @@ say_given_up(const struct options *o, const struct job *job, enum result result,
 	else
 		snprintf(text, sizeof(text), "gave up after %s: %s",
 		    duration_format(wait, sizeof(wait), o->wait_ms), rival);
-	say_not_run(o, job, result == RESULT_BUSY || result == RESULT_SENT_HOME
-	    ? MESSAGE_BUSY : MESSAGE_SKIPPED, status, text);
+	if (by_hand)
+		snprintf(text + strlen(text), sizeof(text) - strlen(text),
+		    " (add --rerun to run it %s)", result == RESULT_NEEDLESS ||
+		    h->state == SNAPSHOT_COOLING ? "now" : "once the lock is free");
+	say_not_run(o, job, result == RESULT_BUSY || result == RESULT_SENT_HOME ||
+	    o->rerun ? MESSAGE_BUSY : MESSAGE_SKIPPED, status, text);
 }
 
 /* Returns the signal that ended it, or 0. */
@@ -500,7 +507,7 @@ getting_acquire(const struct options *o, struct job *job, int *status,
 						       : o->conflict_status;
 		say_given_up(o, job, result, *status);
 		f->status = 0;
-		return result;
+		return o->rerun ? RESULT_BUSY : result;
 	case RESULT_INTERRUPTED:
 		if (job->ended_by == 0)	/* F says why not */
 			return RESULT_FAILED;

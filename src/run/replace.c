@@ -91,11 +91,16 @@ spare_others(const struct snapshot *in, int64_t limit, struct failure *f)
 	return RESULT_OK;
 }
 
-/* Whether another host has started WANT's due time since we found it busy. */
+/*
+ * Whether another host has started WANT's due time since we found it busy.  A
+ * rerun replaces that attempt, too.
+ */
 static bool
 is_claimed(const struct snapshot *in, const struct lock_request *want)
 {
-	for (size_t i = 0; want->schedule != NULL && i < in->holder_count; i++) {
+	if (want->schedule == NULL || want->rerun)
+		return false;
+	for (size_t i = 0; i < in->holder_count; i++) {
 		struct snapshot_text job = { in->name, in->name_len };
 		size_t at = 0;
 

@@ -1195,7 +1195,7 @@ each_way_to_write_an_option_is_taken(void **state)
 		const char *with = id == OPTION_CERT	   ? "--key=f"
 				   : id == OPTION_KEY	   ? "--cert=f"
 				   : id == OPTION_INTERVAL ? "--watch"
-				   : id == OPTION_ATTEMPTS || id == OPTION_GRACE
+				   : id >= OPTION_ATTEMPTS && id <= OPTION_RERUN
 				       ? "--schedule=@daily"
 							   : "-v";
 		const char *value;

@@ -31,8 +31,9 @@ claim_argument(char dst[static CLAIM_ARGUMENT], const struct lock_request *want)
 	if (s != NULL)
 		snprintf(dst, CLAIM_ARGUMENT,
 		    "%" PRId64 " %d %" PRId64 " %s %s %.*s\n%.64s",
-		    want->due_ms, want->attempts, want->grace_ms, s->zone.rule,
-		    s->zone.name, SPAN_ARGS(s->text), want->owner->host);
+		    want->due_ms, want->rerun ? 0 : want->attempts,
+		    want->grace_ms, s->zone.rule, s->zone.name,
+		    SPAN_ARGS(s->text), want->owner->host);
 	else
 		dst[0] = '\0';
 }
@@ -56,7 +57,11 @@ claim_refusal(
 		    duration_format(other, sizeof(other),
 			want->due_ms -
 			    reply_integer(reply_at(r, AHEAD_NOW), 0)));
-	if (last != want->due_ms)
+	if (want->rerun)
+		failure_set(f, STATUS_BUSY,
+		    "an attempt for the due time %s is running",
+		    schedule_time(other, last));
+	else if (last != want->due_ms)
 		failure_set(f, STATUS_BUSY,
 		    "it was due at %s, but the later due time %s is claimed",
 		    due, schedule_time(other, last));

@@ -154,7 +154,8 @@ hear_waiting(struct netflock *n, const char *text, struct lock_outcome *out)
 	}
 	if (message_is(text, "head", &number)) {
 		number = deadline_min(number, NETFLOCK_ASK_AGAIN_MS);
-		if (!n->first)
+		/* A rerun need not wait for the --min-hold of the last run. */
+		if (!n->first || n->lock.want.rerun)
 			number = deadline_min(number, ASK_WHO_MS);
 		n->first = out->first_in_queue = true;
 		n->ask_again = deadline_min(n->ask_latest,

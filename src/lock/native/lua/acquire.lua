@@ -38,6 +38,9 @@ local function unnecessary()
     and require('successes').refusal(redis.pcall('GET', KEYS[1] .. ':done'), once, wanted)
 end
 
+local rerun = request.call and request.call.rerun
+if rerun and not full and not unnecessary() then require('cooling').cut_short(locks) end
+
 -- Fast path: a first, exclusive try, and no lock has sharers or waiters.
 local fast = not reply and not full and request.limit == 1 and (order or '') == ''
   and (known or '') == '' and (abandoned or '') == ''
@@ -71,5 +74,5 @@ local reason = word == 'claimed' and word or word == 'done' and 'once-per'
   or word == 'busy' and skip == 'waiters' and reply[2] > 0 and skip
   or word == 'busy' and skip == 'busy'
     and (string.find(reply[5], '^2 [en] ') and 'min-hold' or skip)
-if reason then require('summary').skipped(request.tail, reason) end
+if reason and not rerun then require('summary').skipped(request.tail, reason) end
 return reply

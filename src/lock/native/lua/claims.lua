@@ -28,7 +28,13 @@ function claims.read(schedule)
     job.last = due .. ' 0 - 0 -'
     job.before = job.last
   end
-  return {job = job, due = due, attempts = attempts, rule = rule, host = host}
+  local rerun = attempts == '0'
+  if rerun then
+    -- An older claim in place of the last one would let that due time start again.
+    local claimed, count = schedules.claim(job.last)
+    if count ~= '0' and claimed - due > 0 then due = claimed end
+  end
+  return {job = job, due = due, attempts = attempts, rerun = rerun, rule = rule, host = host}
 end
 
 -- Claim the due time of CALL for the attempt ID, after EARLIER attempts for it.
@@ -56,7 +62,7 @@ function claims.refusal(call, lock, request)
   local holder = request.limit ~= 1 and require('holders').find(lock, id)
   local shares = holder and require('holders').may_run(holder) and holder.ends > now
   call.unclaimed = count == 0 or call.due - due > 0
-    or call.due == due and call.attempts - count > 0 and status ~= '0' and not shares
+    or call.due == due and (call.rerun or call.attempts - count > 0 and status ~= '0') and not shares
   call.earlier = call.due == due and count or 0
   return not call.unclaimed and {'claimed', due, count, status}
 end

@@ -22,13 +22,18 @@
 #define WITHOUT_COMMAND \
 	((OPTIONS_OF_RUN & ~OPTIONS_RUNNING) | OPTIONS_CHOOSING | OPTIONS_FILES)
 
-/* These two have no subcommand word; messages use theirs. */
+/* These have no subcommand word; messages use theirs. */
 static const struct options_command descriptor_form = { .word = "netflock FD",
 	.main = cmd_descriptor, .groups = WITHOUT_COMMAND,
 	.needs = LOCK_HAS_HANDBACK, .operands = OPTIONS_FD };
 static const struct options_command flock_form = { .word = "flock",
 	.main = cmd_flock, .groups = WITHOUT_COMMAND, .reads = OPTIONS_LINK,
 	.needs = LOCK_HAS_HANDBACK, .operands = OPTIONS_FD };
+static const struct options_command pause_form = { .word = "netflock --pause",
+	.main = cmd_pause,
+	.groups = OPTIONS_PAUSING | OPTIONS_EXPLAINING | OPTIONS_CONNECTION |
+		  OPTIONS_MESSAGES,
+	.operands = OPTIONS_NAMES, .least = 1, .most = SIZE_MAX, .globs = true };
 
 /*
  * The first operand is a subcommand if it is exactly one of these words.  The
@@ -38,7 +43,8 @@ static const struct options_command commands[] = {
 	{ .word = "run", .main = cmd_run,
 	    .synopsis = "[run] [OPTION]... NAME [--] COMMAND [ARG]...\n"
 			"[run] [OPTION]... NAME -c 'SHELL COMMAND'\n"
-			"[run] [OPTION]... FD",
+			"[run] [OPTION]... FD\n"
+			"{--pause DUR | --resume} [OPTION]... NAME...",
 	    .brief = "Run COMMAND while holding the lock NAME.",
 	    .more = "The lock is kept in Redis or Valkey.  All hosts that use "
 		"that server share it.\nWith FD, it locks the path of that "
@@ -48,8 +54,10 @@ static const struct options_command commands[] = {
 		"netflock --schedule '15 3 * * *' nightly "
 		"-c 'find /srv | backup --full'",
 	    .manual = "netflock",
-	    .groups = OPTIONS_OF_RUN | OPTIONS_CHOOSING | OPTIONS_FILES,
-	    .operands = OPTIONS_COMMAND, .with_fd = &descriptor_form },
+	    .groups = OPTIONS_OF_RUN | OPTIONS_CHOOSING | OPTIONS_FILES |
+		      OPTIONS_PAUSING,
+	    .operands = OPTIONS_COMMAND, .with_fd = &descriptor_form,
+	    .with_pause = &pause_form },
 	{ .word = "status", .main = cmd_status,
 	    .synopsis = "status [OPTION]... [NAME]...",
 	    .brief = "Show who holds each lock, and who waits for it.",

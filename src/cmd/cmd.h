@@ -27,6 +27,7 @@ int cmd_status(const struct options *o);
 int cmd_history(const struct options *o);
 int cmd_reset(const struct options *o);
 int cmd_reset_all(const struct options *o);
+int cmd_pause(const struct options *o); /* and --resume */
 int cmd_acquire(const struct options *o);
 int cmd_renew(const struct options *o);
 int cmd_release(const struct options *o);

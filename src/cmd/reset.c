@@ -6,6 +6,8 @@
 #include "cmd/cmd.h"
 #include "cmd/print.h"
 #include "cmd/revoke.h"
+#include "cmd/selection.h"
+#include "cmd/status/view.h"
 
 static bool
 has_token(
@@ -100,16 +102,29 @@ each_name(struct revoke *r,
 	return worst;
 }
 
+static bool
+is_job(const struct view *v)
+{
+	return v->is_job;
+}
+
 int
 cmd_reset(const struct options *o)
 {
 	struct revoke r = { .chosen = o->token != NULL ? has_token : NULL,
 		.arg = (char *)(uintptr_t)o->token };
 	struct failure f = { .status = 0 };
+	struct selection jobs = { .server = &r.server, .wanted = is_job };
+	struct options expanded = *o;
 	int status, waited;
 
 	cmd_ignore_write_signals();
-	status = revoke_begin(&r, o);
+	status = revoke_begin(&r, &expanded);
+	if (status == STATUS_OK && o->retire) {
+		status = selection_find(&jobs, o);
+		expanded.names = jobs.names;
+		expanded.name_count = jobs.count;
+	}
 	if (status == STATUS_OK) {
 		r.server.token = o->token;
 		status = each_name(&r, reset_name, &f);
@@ -119,6 +134,7 @@ cmd_reset(const struct options *o)
 	/* After the wait, since the stopped run would be recorded again. */
 	if (status == STATUS_OK && o->retire)
 		status = each_name(&r, retire_name, &f);
+	selection_free(&jobs);
 	revoke_end(&r);
 	return status;
 }

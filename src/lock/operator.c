@@ -129,6 +129,17 @@ operator_reset(
 }
 
 enum result
+operator_pause(
+    struct operator *a, struct operator_pause *request, struct failure *f)
+{
+	enum result result = RESULT_PENDING;
+
+	while (must_ask(a, &result))
+		result = a->backend->operator->pause(a, request, f);
+	return result;
+}
+
+enum result
 operator_extend(
     struct operator *a, struct operator_extension *extension, struct failure *f)
 {

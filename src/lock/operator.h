@@ -35,7 +35,7 @@ struct operator {
 	int64_t signal_ms; /* how long a sign that a lock is free lasts */
 	const char *token; /* only clients with this token matter; NULL: all */
 	bool summaries; /* fill them in; a walk then finds each known job, too */
-	bool no_runs;	/* skip the last run, which needs more permissions */
+	bool no_runs;	/* skip past runs, which need more permissions */
 	bool outputs;	/* operator_history() adds the runs that kept theirs */
 
 	const struct url *url;
@@ -94,6 +94,19 @@ struct operator_removal {
 /* BUSY: this holder cannot be made to let go; F says why.  Others may be. */
 enum result operator_reset(
     struct operator *a, struct operator_removal *removal, struct failure *f);
+
+/* The pause of a scheduled job.  The backend must have LOCK_HAS_MEMORY. */
+struct operator_pause {
+	const char *name;
+	int64_t ms;	      /* from now on; 0 ends the pause */
+	const char *by, *why; /* WHY may be NULL */
+	/* the result: */
+	bool scheduled; /* else nothing has changed */
+	bool was_paused;
+};
+
+enum result operator_pause(
+    struct operator *a, struct operator_pause *request, struct failure *f);
 
 /* A lease that is to end later: this very attempt's, or nobody's. */
 struct operator_extension {
@@ -168,6 +181,8 @@ struct lock_operator {
 	enum result (*history)(struct operator *, const char *name,
 	    struct snapshot_runs *, struct failure *);
 	enum result (*reset)(struct operator *, struct operator_removal *,
+	    struct failure *);
+	enum result (*pause)(struct operator *, struct operator_pause *,
 	    struct failure *);
 	/* NULL: such a lock has no end that could be moved. */
 	enum result (*extend)(struct operator *, struct operator_extension *,

@@ -144,13 +144,20 @@ struct snapshot_claim {
 	int64_t fence;
 };
 
+struct snapshot_pause {
+	bool current; /* else the rest is not set */
+	int64_t since, until;
+	struct snapshot_text by, why;
+};
+
 /* As it is stored.  Times are ms since 1970; unknown numbers are -1. */
 struct snapshot_schedule {
 	bool known; /* the job has one, and is not retired */
 	struct snapshot_text text, zone; /* empty if it cannot be read */
 	int64_t grace_ms;
 	struct snapshot_claim last, before;
-	int64_t next_due; /* the first one that is not claimed */
+	int64_t next_due; /* the first one that is neither claimed nor paused */
+	struct snapshot_pause pause;
 	struct snapshot_result result; /* one that the claims do not show */
 };
 

@@ -189,6 +189,8 @@ read_file(const struct options *o, struct options_memory *m, const char *path,
 	/* How long runs wait, and why there are, is not about a reset. */
 	if ((groups & OPTIONS_TAKING) != 0)
 		groups &= ~(unsigned)OPTIONS_PATIENCE;
+	/* Nor is their reason that of a pause. */
+	groups &= ~(unsigned)OPTIONS_EXPLAINING;
 	/* A file must not change the meaning of flock's command line. */
 	if (o->flock.called)
 		groups &= ~(unsigned)(OPTIONS_GETTING | OPTIONS_PATIENCE);

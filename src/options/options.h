@@ -55,6 +55,8 @@ enum options_group {
 	OPTIONS_FILTERING = 1048576, /* history */
 	OPTIONS_RETIRING = 2097152, /* reset */
 	OPTIONS_LINK = 4194304,	    /* in files only: flock, doctor */
+	OPTIONS_PAUSING = 8388608,  /* they choose the pause form of run */
+	OPTIONS_EXPLAINING = 16777216, /* --reason alone, for that form */
 	/* All of run: a configuration file may have them. */
 	OPTIONS_OF_RUN = OPTIONS_GETTING | OPTIONS_FREEING | OPTIONS_PATIENCE |
 	    OPTIONS_LEASE | OPTIONS_RUNNING | OPTIONS_STOPPING |
@@ -90,6 +92,8 @@ struct options_command {
 	unsigned needs; /* what the lock must be able to do: LOCK_HAS_... */
 	/* What it becomes if its only operand is a number; or NULL. */
 	const struct options_command *with_fd;
+	/* What it becomes with --pause or --resume; or NULL. */
+	const struct options_command *with_pause;
 };
 
 /* What the command "help" is to print. */
@@ -173,6 +177,10 @@ struct options {
 	int fd;			  /* -1: another form, or flock --help */
 	bool name_given;	  /* by --name; otherwise it is the path */
 	bool unlock;		  /* no server is configured then */
+
+	/* the pause form */
+	int64_t pause_ms;
+	bool resume;
 
 	/* connection */
 	struct url url;		  /* with the login and TLS in effect */

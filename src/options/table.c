@@ -63,7 +63,7 @@ const struct options_row options_table[OPTIONS_ROWS] = {
 	    "wait at most that long (default: %s)", TAKES("DUR", DURATION),
 	    .most = DURATION_MAX_MS, FILLS(wait_ms), .standard = "for ever",
 	    .family = OPTIONS_WAITING },
-	[OPTION_REASON] = { OPTIONS_PATIENCE, NULL, "reason",
+	[OPTION_REASON] = { OPTIONS_PATIENCE | OPTIONS_EXPLAINING, NULL, "reason",
 	    "a note that waiters and status show", TAKES("TEXT", TEXT), .most = 200,
 	    FILLS(reason), .needs = LOCK_HAS_OWNERS },
 
@@ -156,6 +156,13 @@ const struct options_row options_table[OPTIONS_ROWS] = {
 	[OPTION_FLOCK_PATHS] = { OPTIONS_LINK, NULL, "flock-paths",
 	    "paths that flock locks across hosts", TAKES("GLOBS", PATTERNS),
 	    FILLS(flock.paths), .standard = "*" },
+
+	[OPTION_PAUSE] = { OPTIONS_PAUSING, NULL, "pause",
+	    "skip the scheduled calls of jobs for that long",
+	    TAKES("DUR", DURATION), .least = 1, .most = YEAR, FILLS(pause_ms),
+	    .needs = LOCK_HAS_MEMORY },
+	[OPTION_RESUME] = { OPTIONS_PAUSING, NULL, "resume",
+	    "end the pause of jobs", FILLS(resume), .needs = LOCK_HAS_MEMORY },
 
 	[OPTION_KILL_AFTER] = { OPTIONS_STOPPING, "k", "kill-after",
 	    "between TERM and KILL (default: %s)", TAKES("DUR", DURATION),
@@ -334,6 +341,7 @@ const struct options_title options_titles[] = {
 	{ OPTIONS_FREEING, "Releasing the lock" },
 	{ OPTIONS_RUNNING, "Running the command" },
 	{ OPTIONS_FILES, "Locking a descriptor" },
+	{ OPTIONS_PAUSING, "Pausing scheduled jobs" },
 	{ OPTIONS_STOPPING, "Stopping the command" },
 	{ OPTIONS_KEEPING, "Keeping the lock for a script" },
 	{ OPTIONS_EXTENDING, "Extending the lease" },

@@ -22,6 +22,22 @@ options_find_command(const struct options_command *commands, const char *word)
 	return NULL;
 }
 
+/* "--pause" or "--resume" if it has been read, else NULL. */
+static const char *
+pause_option(const struct options_memory *m)
+{
+	enum options_id id =
+	    m->values[OPTION_PAUSE].turn > 0 ? OPTION_PAUSE : OPTION_RESUME;
+
+	return m->values[id].turn > 0 ? options_table_name(id) : NULL;
+}
+
+static bool
+is_pause_form(const struct options *o)
+{
+	return o->command == o->commands->with_pause;
+}
+
 /* There is no OPTION, "-f" or "--frob", of LEN bytes. */
 static int
 unknown(const struct options *o, struct options_memory *m, const char *option,
@@ -43,7 +59,7 @@ unknown(const struct options *o, struct options_memory *m, const char *option,
 		    "unknown option '%.*s' (did you mean '--%s'?)", len, option,
 		    near);
 	/* Perhaps it is that of a command, and the subcommand a lock. */
-	if (o->name_count > 0)
+	if (o->name_count > 0 && !is_pause_form(o))
 		return options_refuse(m,
 		    "unknown option '%.*s'; to run a command under the lock "
 		    "'%s': netflock run %s COMMAND",
@@ -55,6 +71,9 @@ unknown(const struct options *o, struct options_memory *m, const char *option,
 static int
 refuse_running(const struct options *o, struct options_memory *m)
 {
+	if (is_pause_form(o))
+		return options_refuse(m, "%s takes names of jobs, and no command",
+		    pause_option(m));
 	return options_refuse(m,
 	    "'%s' runs no command; to run one under the lock '%s': netflock "
 	    "run %s -- COMMAND",
@@ -182,7 +201,7 @@ read_command(struct options *o, struct options_memory *m)
 	o->command = o->commands;
 	if (read_options(o, m) == -1)
 		return -1;
-	if (m->at < m->argc && !m->dashes)
+	if (m->at < m->argc && !m->dashes && pause_option(m) == NULL)
 		c = options_find_command(o->commands, m->argv[m->at]);
 	if (c == NULL)
 		return 0;
@@ -225,6 +244,9 @@ refuse_option(
 	if (o->command->operands == OPTIONS_FD)
 		return options_refuse(
 		    m, "option '%s' is not possible with a descriptor", name);
+	if (is_pause_form(o))
+		return options_refuse(m, "option '%s' is not possible with %s",
+		    name, pause_option(m));
 	/* A letter leads to nothing that does harm. */
 	if (*word != '-')
 		among &= ~(unsigned)OPTIONS_TAKING;
@@ -304,7 +326,8 @@ check_names(const struct options *o, struct options_memory *m)
 	if (c->operands == OPTIONS_HOLDER)
 		return check_holder(o, m);
 	if (o->name_count < c->least)
-		return options_refuse(m, "'%s' needs a NAME", c->word);
+		return options_refuse(m, "'%s' needs a NAME",
+		    is_pause_form(o) ? pause_option(m) : c->word);
 	if (o->name_count > c->most)
 		return options_refuse(m,
 		    "'%s' does not take '%.60s'; to run a command under the "
@@ -417,6 +440,8 @@ options_words_read(struct options *o, struct options_memory *m)
 {
 	if (read_command(o, m) == -1)
 		return -1;
+	if (o->command->with_pause != NULL && pause_option(m) != NULL)
+		o->command = o->command->with_pause;
 	if (o->command->operands != OPTIONS_COMMAND && read_names(o, m) == -1)
 		return -1;
 	/* The only operand of run may be a number. */

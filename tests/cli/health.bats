@@ -310,7 +310,7 @@ three_jobs() {
 		{"name": "$lock", "name_hex": null, "state": "free", "holder_count": 0, "waiters": 0, "last_result": "success",
 		"host": "$host", "status": 0, "last_success": {"status": 0}, "last_failure": {"status": 7},
 		"last_skip": {"reason": "busy"}, "successes": 1, "failures": 1, "skips": 1,
-		"health": null, "schedule": null, "zone": null, "grace_ms": null, "last_due": null, "next_due": null}
+		"health": null, "schedule": null, "zone": null, "grace_ms": null, "last_due": null, "next_due": null, "pause": null}
 	EOF
 	)"
 	assert_between "$(job .last_success.epoch)" $((began + 3600)) $((EPOCHSECONDS + 3600))

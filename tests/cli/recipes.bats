@@ -80,11 +80,11 @@ assert_mail() { assert_equal "$(<"$MAIL_FILE")" "$1" mail; }
 	assert_ran dump
 }
 
-@test "same minute: without --schedule the job runs again" {
+@test "same minute: with --rerun the job runs again" {
 	use_calendar
 	use_crontab "$(block same-minute)"
 	tick 1 3 0 1 1
-	use_crontab "$(block same-minute)" " --schedule '15 3 * * *'"
+	use_crontab "$(block same-minute)" 'netflock ' 'netflock --rerun '
 	tick 1 9 0 1
 	assert_runs 1/3=1 1/9=0
 }
@@ -388,28 +388,36 @@ migrating() {
 	for host in b d a c; do completes "$host"; done
 }
 
-@test "maintenance pause: it waits for the job, and lasts until it is ended or its time is over" {
+@test "maintenance pause: a running job can be waited for, and the next due time is skipped without an alarm" {
 	use_calendar
 	use_crontab "$(block same-minute)"
-	at 0 2 0
-	hold nightly
-	start a "$(block pause)"
-	wait_for_waiters 1 nightly
-	release_holder
-	ends a
-	tick 0 3 0 1
-	tick 0 4 0 1
-	at 1 1 0
+	running 0 3 backup
+	at 1 2 0
 	in_place sh -c "$(block pause)"
-	in_place sh -c "$(block pause-change 1)"
+	start b "$(block pause-change 1)"
+	wait_for_waiters 1 nightly
+	completes a
+	ends b
+	use_crontab "$(block same-minute)"
 	tick 1 3 0 1
-	assert_runs 0/4=0
-	at 1 3 21
-	try status --check
-	assert_output_matches '^nightly: overdue'
+	at 1 3 30
 	in_place sh -c "$(block pause-change 2)"
+	tick 1 3 20 1
+	netflock status --check
+	tick 2 3 0 1
+	assert_runs 2/3=0
+	assert_mail ''
+}
+
+@test "maintenance pause: a held lock keeps a job out until it is released" {
+	use_calendar
+	use_crontab "$(block same-minute)"
+	at 1 2 0
+	in_place sh -c "$(block pause-lock 1)"
+	tick 1 3 0 1 1
+	in_place sh -c "$(block pause-lock 2)"
 	tick 1 3 7 1
-	assert_runs 0/4=0 1/3=0
+	assert_runs 1/3=0
 	assert_mail ''
 }
 

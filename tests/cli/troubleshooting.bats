@@ -64,15 +64,14 @@ shows() { [[ $(netflock status nightly) =~ $1 ]]; }
 }
 
 @test "a failed job is examined, paused and retired" {
-	try --keep-output 4k nightly -c 'echo no database >&2; exit 3'
+	try --schedule @yearly --keep-output 4k nightly -c 'echo no database >&2; exit 3'
 	typed 'netflock history --failed nightly'
 	assert_output_matches ' 3 +/bin/sh '
 	typed 'netflock history --output nightly'
 	assert_output 'no database'
-	typed 'netflock acquire --ttl 2h --token maintenance nightly'
-	try -n nightly true
-	assert_status 75
-	netflock release nightly maintenance
+	typed 'netflock --pause 2h nightly'
+	try --schedule @yearly --attempts 2 -E 9 nightly true
+	assert_status 9
 	typed 'netflock reset --retire nightly'
 	assert_equal "$(netflock status --all --names)" ''
 }

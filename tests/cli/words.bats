@@ -94,6 +94,7 @@ manual_item() {
 @test "defaults: the manual says those of --help" {
 	local option default checked=0
 	while IFS=$'\t' read -r option default; do
+		default=${default%; 0 with --schedule}
 		# Two defaults are no values but phrases, which the manual spells out.
 		case $default in
 		'for ever' | forever) default='to wait forever' ;;
@@ -112,7 +113,10 @@ manual_item() {
 	hold "$lock"
 	try -n "$lock" -- true
 	assert_status 75
-	"$NETFLOCK" --help | grep -q 'busy.*(default: 75)' || fail "the default of -E is not 75"
+	"$NETFLOCK" --help | grep -q 'busy.*(default: 75; 0 with --schedule)' || fail "the default of -E is not 75"
+	try --schedule @yearly "$lock" -- true
+	assert_status 0
+	"$NETFLOCK" --help | grep -q 'wait.*; 0 with --schedule)' || fail "the default of -w is not 0"
 	release_holder
 }
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * Schedules and zones, from a user and from a server.  The input is the lines
- * SECONDS, ZONE and SCHEDULE, and then the text that the server has stored.
+ * SECONDS, ZONE and SCHEDULE, and then the text that the server has stored.  A
+ * form feed separates its schedule from its pauses.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -14,6 +15,7 @@
 #include "cmd/status/view.h"
 #include "fuzz.h"
 #include "lock/native/claim.h"
+#include "lock/native/record.h"
 
 #define DAY 86400
 #define MINUTE_MS 60000
@@ -99,7 +101,8 @@ check_stored(const struct schedule *s, int64_t now)
 	    s->zone.rule, s->zone.name, SPAN_ARGS(s->text));
 	snapshot_begin(&in, "job");
 	in.now_ms = now;
-	REQUIRE(!claim_parse(&in, snapshot_string(&in, text)));
+	REQUIRE(!claim_parse(
+	    &in, snapshot_string(&in, text), snapshot_string(&in, "")));
 	REQUIRE(in.schedule.known && !view_of(&in).failed);
 	REQUIRE(in.schedule.last.due == now);
 	REQUIRE(in.schedule.next_due == schedule_next(s, now));
@@ -111,13 +114,14 @@ check_hostile(struct snapshot_text text, int64_t now)
 {
 	struct snapshot in;
 	const struct snapshot_schedule *s = &in.schedule;
+	struct snapshot_text claims = record_until(&text, '\f');
 	struct view view;
 	struct text out = { 0 };
 	struct json json = { .out = &out };
 
 	snapshot_begin(&in, "job");
 	in.now_ms = now;
-	(void)claim_parse(&in, text);
+	(void)claim_parse(&in, claims, text);
 	view = view_of(&in);
 	REQUIRE(s->known || (!view.overdue && !view.failed));
 	if (s->known) {

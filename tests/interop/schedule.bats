@@ -72,3 +72,17 @@ assert_claimed() {
 	assert_status 76
 	assert_equal "$(job .health other)" failed
 }
+
+@test "an old client ignores a pause, and neither ends it nor stumbles over its key" {
+	local options=()
+	run netflock --schedule "$LEAP_DAY" "$lock" false
+	netflock --pause 1h "$lock"
+	[ "$RELEASE" != 490fd1d ] || options=(--schedule "$LEAP_DAY" --attempts 2 --grace 1h)
+	old try "${options[@]}" "$lock" echo ran
+	assert_output ran
+	old netflock reset-all --force
+	old try status
+	assert_status 0
+	assert_silent
+	assert_equal "$(job .health)" paused
+}

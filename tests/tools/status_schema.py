@@ -51,8 +51,9 @@ LOCK = {
     "fence": maybe(integer), "hold_ms": integer, "last_run": maybe(lambda v: check(v, RUN, "last_run")),
     "problem": maybe(text),
 }
-JOB = dict(LOCK, health={"ok", "failed", "overdue", "broken"}.__contains__, schedule=maybe(text), zone=maybe(text),
-           grace_ms=maybe(integer), last_due=maybe(time), next_due=maybe(time))
+JOB = dict(LOCK, health={"ok", "failed", "overdue", "paused", "broken"}.__contains__, schedule=maybe(text), zone=maybe(text),
+           grace_ms=maybe(integer), last_due=maybe(time), next_due=maybe(time),
+           pause=maybe(lambda v: check(v, {"by": text, "reason": maybe(text), "until": time}, "pause")))
 
 
 def check(value, schema, path):

@@ -14,6 +14,7 @@ static const struct {
 	[VIEW_OK] = { "ok", "32" },
 	[VIEW_FAILED] = { "failed", "31" },
 	[VIEW_OVERDUE] = { "overdue", "31" },
+	[VIEW_PAUSED] = { "paused", "33" },
 	[VIEW_BROKEN] = { "broken", "31" },
 };
 
@@ -49,6 +50,16 @@ health_defect(struct text *out, const struct view *v)
 		    out, "its last due time is ahead of the server's clock");
 		break;
 	}
+}
+
+void
+health_pause(struct text *out, const struct view *v)
+{
+	const struct snapshot_pause *p = &v->lock->schedule.pause;
+
+	PRINT(out, "until ", AS_TIME(p->until), " UTC by ", p->by);
+	if (p->why.len > 0)
+		PRINT(out, " (", p->why, ")");
 }
 
 void
@@ -90,6 +101,10 @@ health_explain(struct text *out, const struct view *v, bool in_colour)
 		text_put(out, ": due at ");
 		put_due_time(out, v);
 		break;
+	case VIEW_PAUSED:
+		text_put(out, " ");
+		health_pause(out, v);
+		break;
 	case VIEW_BROKEN:
 		text_put(out, ": ");
 		health_defect(out, v);
@@ -115,6 +130,20 @@ health_details(struct text *out, const struct view *v, bool in_colour)
 	text_put(out, "\n");
 }
 
+static void
+json_pause(struct json *j, const struct snapshot_pause *p)
+{
+	if (!p->current) {
+		json_null(j, "pause");
+		return;
+	}
+	json_open(j, "pause", '{');
+	print_json_text(j, "by", p->by);
+	print_json_text(j, "reason", p->why);
+	json_time(j, "until", p->until);
+	json_close(j, '{');
+}
+
 void
 health_json(struct json *j, const struct view *v)
 {
@@ -126,4 +155,5 @@ health_json(struct json *j, const struct view *v)
 	json_number(j, "grace_ms", s->grace_ms);
 	json_time(j, "last_due", s->last.count > 0 ? s->last.due : -1);
 	json_time(j, "next_due", s->next_due);
+	json_pause(j, &s->pause);
 }

@@ -16,6 +16,8 @@ const char *health_colour(const struct view *v);
 void health_explain(struct text *out, const struct view *v, bool in_colour);
 /* What is broken; nothing if the job is not. */
 void health_defect(struct text *out, const struct view *v);
+/* "until 2026-11-21 05:00:00 UTC by ann@web1 (why)".  V must have a pause. */
+void health_pause(struct text *out, const struct view *v);
 /* "in 3h" or "2d ago".  V must have a next due time. */
 void health_next_due(struct text *out, const struct view *v);
 

@@ -27,6 +27,8 @@ enum series {
 	GRACE,
 	OVERDUE,
 	FAILED,
+	PAUSED,
+	PAUSED_UNTIL,
 	SERIES
 };
 
@@ -58,7 +60,8 @@ static const struct {
 	[SCHEDULE] = { "schedule_info", "gauge", "The schedule and its zone.",
 	    NULL, false },
 	[NEXT_DUE] = { "next_due_timestamp_seconds", "gauge",
-	    "The first due time after the last one claimed.", NULL, true },
+	    "The first due time that is neither claimed nor paused.", NULL,
+	    true },
 	[GRACE] = { "grace_seconds", "gauge",
 	    "How long a due time may stay unclaimed.", NULL, true },
 	[OVERDUE] = { "overdue", "gauge",
@@ -66,11 +69,16 @@ static const struct {
 	[FAILED] = { "failed", "gauge",
 	    "1 if the last attempt failed, and no later run succeeded.", NULL,
 	    false },
+	[PAUSED] = { "paused", "gauge", "1 while the job is paused.", NULL,
+	    false },
+	[PAUSED_UNTIL] = { "paused_until_timestamp_seconds", "gauge",
+	    "When the pause ends, who began it, and why.", NULL, true },
 };
 
 struct metrics_lock {
 	char *labels;
 	struct text schedule; /* the further labels of SCHEDULE */
+	struct text pause;    /* and of PAUSED_UNTIL */
 	int64_t values[SERIES];
 };
 
@@ -146,6 +154,19 @@ fill_holders(int64_t *values, const struct snapshot *lock)
 	}
 }
 
+/* For a text that people read.  It need not be UTF-8. */
+static void
+put_escaped_label(
+    struct text *out, const char *name, struct snapshot_text value)
+{
+	struct text escaped = { 0 };
+
+	text_escape(&escaped, value.data, value.len);
+	put_label(out, name, text_string(&escaped), escaped.len);
+	out->failed |= escaped.failed;
+	text_free(&escaped);
+}
+
 /* The texts of a schedule that could be read are ASCII. */
 static void
 fill_health(struct metrics_lock *one, const struct view *v)
@@ -154,6 +175,12 @@ fill_health(struct metrics_lock *one, const struct view *v)
 
 	one->values[OVERDUE] = v->overdue;
 	one->values[FAILED] = v->failed;
+	one->values[PAUSED] = s->pause.current;
+	if (s->pause.current) {
+		one->values[PAUSED_UNTIL] = s->pause.until;
+		put_escaped_label(&one->pause, ",by", s->pause.by);
+		put_escaped_label(&one->pause, ",reason", s->pause.why);
+	}
 	if (s->next_due < 0)
 		return;
 	one->values[SCHEDULE] = 1;
@@ -191,7 +218,7 @@ metrics_add(struct metrics *m, const struct view *v, bool job)
 		m->scheduled = true;
 	}
 	m->count++;
-	return one->schedule.failed ? -1 : 0;
+	return one->schedule.failed || one->pause.failed ? -1 : 0;
 }
 
 static int
@@ -229,6 +256,8 @@ put_sample(struct text *out, const struct metrics_lock *lock, size_t i)
 	text_put(out, lock->labels);
 	if (i == SCHEDULE)
 		text_put(out, text_string(&lock->schedule));
+	if (i == PAUSED_UNTIL)
+		text_put(out, text_string(&lock->pause));
 	if (series[i].result != NULL) {
 		text_put(out, ",result=\"");
 		text_put(out, series[i].result);
@@ -271,6 +300,7 @@ metrics_free(struct metrics *m)
 	for (size_t i = 0; i < m->count; i++) {
 		free(m->locks[i].labels);
 		text_free(&m->locks[i].schedule);
+		text_free(&m->locks[i].pause);
 	}
 	free(m->locks);
 	*m = (struct metrics){ 0 };

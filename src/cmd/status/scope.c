@@ -33,13 +33,14 @@ static bool
 fails_check(const struct view *v, const struct options *o)
 {
 	(void)o;
-	return v->health != VIEW_OK;
+	return v->health != VIEW_OK && v->health != VIEW_PAUSED;
 }
 
 static bool
 fails_max_age(const struct view *v, const struct options *o)
 {
-	return !view_succeeded_within(v, o->max_age_ms);
+	return v->health != VIEW_PAUSED &&
+	       !view_succeeded_within(v, o->max_age_ms);
 }
 
 static const struct scope locks = {

@@ -20,6 +20,7 @@ enum column {
 	HEALTH,
 	NEXT,
 	SCHEDULE,
+	PAUSE,
 	COLUMNS
 };
 
@@ -41,6 +42,11 @@ static const struct table_column columns[COLUMNS] = {
 	[SCHEDULE] = { .title = "SCHEDULE",
 	    .trims = 8,
 	    .yields = 4,
+	    .sparse = true },
+	[PAUSE] = { .title = "PAUSE",
+	    .least = 10,
+	    .trims = 8,
+	    .yields = 2,
 	    .sparse = true },
 };
 
@@ -82,6 +88,18 @@ put_result(struct text *out, const struct view *v)
 		text_put(out, ", vanished");
 }
 
+/* A narrow table keeps the time that is left, and drops the date. */
+static void
+put_pause(struct table_cell *cell, const struct view *v)
+{
+	int64_t left = v->lock->schedule.pause.until - v->lock->now_ms;
+
+	PRINT(&cell->text, "for ", AS_DURATION(left), " ");
+	cell->optional[0] = (struct table_part){ cell->text.len,
+		sizeof("until 2026-11-21 05:00:00 UTC") };
+	health_pause(&cell->text, v);
+}
+
 static void
 put_health(struct table_cell *row, const struct view *v)
 {
@@ -91,6 +109,8 @@ put_health(struct table_cell *row, const struct view *v)
 
 	text_put(&row[HEALTH].text, health_word(v));
 	row[HEALTH].colour = health_colour(v);
+	if (s->pause.current)
+		put_pause(&row[PAUSE], v);
 	if (s->next_due < 0)
 		return;
 	health_next_due(&row[NEXT].text, v);

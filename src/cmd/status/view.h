@@ -15,6 +15,7 @@ enum view_health {
 	VIEW_OK,
 	VIEW_FAILED,
 	VIEW_OVERDUE,
+	VIEW_PAUSED,
 	VIEW_BROKEN
 };
 
@@ -32,7 +33,10 @@ struct view {
 	bool is_job; /* as opposed to a script's lock, or an unknown name */
 	enum view_health health;
 	enum view_defect defect;
-	/* The two alarms.  Both can be raised, and a defect raises "failed". */
+	/*
+	 * The two alarms.  Both can be raised.  A pause silences them, but a
+	 * defect always raises "failed".
+	 */
 	bool overdue, failed;
 	int64_t status; /* of the attempt that decides; -1: it vanished */
 	/* The last success or failure, whichever is later; or NULL. */

@@ -71,7 +71,7 @@ report_lock(
 static size_t
 read_count(const struct batch *b)
 {
-	return b->server->summaries ? PARTS_SCHEDULE + 1 : PARTS_QUEUE + 1;
+	return b->server->summaries ? PARTS_PAUSE + 1 : PARTS_QUEUE + 1;
 }
 
 static void
@@ -91,11 +91,10 @@ read_plainly(struct batch *b, struct candidate *c)
 	struct reply *text = r[PARTS_MAIN];
 	bool whole = false;
 
-	if (reply_kind(text) == REPLY_ERROR ||
-	    reply_kind(r[PARTS_QUEUE]) != REPLY_INTEGER ||
-	    (b->server->summaries &&
-		(reply_kind(r[PARTS_SUMMARY]) == REPLY_ERROR ||
-		    reply_kind(r[PARTS_SCHEDULE]) == REPLY_ERROR)))
+	for (size_t i = 0; i < read_count(b); i++)
+		if (reply_kind(r[i]) == REPLY_ERROR)
+			return false;
+	if (reply_kind(r[PARTS_QUEUE]) != REPLY_INTEGER)
 		return false;
 	r[PARTS_MAIN] = NULL; /* the snapshot takes it over */
 	b->bad |=
@@ -104,17 +103,22 @@ read_plainly(struct batch *b, struct candidate *c)
 	return whole && !b->bad;
 }
 
-/* Add the summary and the schedule.  Returns whether the summary is whole. */
+static struct snapshot_text
+text_of(const struct reply *reply)
+{
+	return (struct snapshot_text){ reply_text(reply), reply_length(reply) };
+}
+
+/* Add the summary and the schedule.  Returns false if the history is needed. */
 static bool
 read_job(struct batch *b, struct candidate *c)
 {
-	const struct reply *claim = b->replies[PARTS_SCHEDULE];
 	bool whole =
 	    netflock_snapshot_summary(&c->in, b->replies[PARTS_SUMMARY]);
 
-	c->close = claim_parse(&c->in,
-	    (struct snapshot_text){ reply_text(claim), reply_length(claim) });
-	return whole;
+	c->close = claim_parse(&c->in, text_of(b->replies[PARTS_SCHEDULE]),
+	    text_of(b->replies[PARTS_PAUSE]));
+	return whole || b->server->no_runs;
 }
 
 static void
@@ -228,7 +232,7 @@ look_closely(struct batch *b, const struct script *script, struct failure *f)
 		*v++ = c->probe;
 		*v++ = b->most;
 		*v++ = b->walk->runs != NULL || b->server->summaries
-			   ? NETFLOCK_RUNS
+			   ? NETFLOCK_JOB_RUNS(b->server)
 		       : b->walk->waiters > 0 ? "1"
 					      : "0";
 		if (migrate)

@@ -8,12 +8,14 @@
 #include "base/duration.h"
 #include "base/status.h"
 #include "lock/lock.h"
+#include "lock/native/pauses.h"
 #include "lock/native/record.h"
 #include "redis/session/reply.h"
 
 /* Places of the words in replies. */
 enum { CLAIMED_DUE = 1, CLAIMED_COUNT, CLAIMED_STATUS };
 enum { AHEAD_NOW = 1 };
+enum { PAUSED_UNTIL = 1, PAUSED_BY };
 
 struct definition {
 	int64_t grace_ms;
@@ -38,6 +40,28 @@ claim_argument(char dst[static CLAIM_ARGUMENT], const struct lock_request *want)
 		dst[0] = '\0';
 }
 
+bool
+claim_is_refusal(const char *word)
+{
+	return strcmp(word, "claimed") == 0 || strcmp(word, "paused") == 0 ||
+	       strcmp(word, "ahead") == 0;
+}
+
+static void
+explain_pause(const char *due, const struct reply *r, struct failure *f)
+{
+	struct snapshot_text by = record_at(r, PAUSED_BY);
+	char until[SCHEDULE_TIME], who[512];
+
+	schedule_time(until, reply_integer(reply_at(r, PAUSED_UNTIL), 0));
+	if (by.len > 0)
+		failure_set(f, STATUS_BUSY, "the job is paused until %s%s",
+		    until, record_reset_by(who, sizeof(who), by));
+	else
+		failure_set(f, STATUS_BUSY,
+		    "the job was paused at its due time %s", due);
+}
+
 enum result
 claim_refusal(
     const struct lock_request *want, const struct reply *r, struct failure *f)
@@ -57,7 +81,9 @@ claim_refusal(
 		    duration_format(other, sizeof(other),
 			want->due_ms -
 			    reply_integer(reply_at(r, AHEAD_NOW), 0)));
-	if (want->rerun)
+	if (strcmp(reply_word(r), "paused") == 0)
+		explain_pause(due, r, f);
+	else if (want->rerun)
 		failure_set(f, STATUS_BUSY,
 		    "an attempt for the due time %s is running",
 		    schedule_time(other, last));
@@ -132,7 +158,8 @@ take_claim(struct snapshot_claim *c, struct snapshot_text *left)
 }
 
 bool
-claim_parse(struct snapshot *in, struct snapshot_text text)
+claim_parse(
+    struct snapshot *in, struct snapshot_text text, struct snapshot_text pauses)
 {
 	struct snapshot_schedule *s = &in->schedule;
 	struct snapshot_claim last, before;
@@ -155,6 +182,7 @@ claim_parse(struct snapshot *in, struct snapshot_text text)
 	s->result = d.result;
 	/* Before the first claim, the stored time is that of the first call. */
 	s->next_due = schedule_next(&d.schedule, last.due - (last.count == 0));
+	pauses_apply(in, &d.schedule, pauses);
 	return (last.count > 0 && last.status != 0) ||
 	       (d.result.at >= last.fence / 1000 && d.result.status != 0);
 }

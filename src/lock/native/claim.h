@@ -17,7 +17,9 @@ struct lock_request;
 /* The argument SCHEDULE; "" if WANT has none. */
 void claim_argument(
     char dst[static CLAIM_ARGUMENT], const struct lock_request *want);
-/* The reply "claimed" or "ahead": NEEDLESS or FAILED, and F says why. */
+/* Whether the reply with WORD refuses a request because of its schedule. */
+bool claim_is_refusal(const char *word);
+/* For such a reply: NEEDLESS or FAILED, and F says why. */
 enum result claim_refusal(
     const struct lock_request *want, const struct reply *r, struct failure *f);
 /* Set WARNING if the DEFINITION that WANT replaced has other due times. */
@@ -25,10 +27,11 @@ void claim_compare(const struct lock_request *want,
     struct snapshot_text definition, struct failure *warning);
 
 /*
- * Fill in->schedule from the stored TEXT.  Returns whether the job may have
- * failed.  Then its health is right only if its holders, summary and history
- * were read at the same moment.
+ * Fill in->schedule from the stored TEXT and PAUSES.  Returns whether the job
+ * may have failed.  Then its health is right only if its holders, summary and
+ * history were read at the same moment.
  */
-bool claim_parse(struct snapshot *in, struct snapshot_text text);
+bool claim_parse(struct snapshot *in, struct snapshot_text text,
+    struct snapshot_text pauses);
 
 #endif

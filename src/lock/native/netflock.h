@@ -12,6 +12,7 @@
  *     migrate.c            requests for locks in format 1
  *     split.c              renewals in a half-moved slot of a cluster
  *     claim.c              the schedule of a job, and its claimed due times
+ *     pauses.c             its pauses
  *     summary.c            its last success, failure and skip
  *     legacy.c             results that older scripts have counted wrongly
  *     parts.c              the keys of a lock and its job
@@ -116,6 +117,8 @@ enum result netflock_foreign(const struct reply *reply, struct failure *f);
 /* Room for a key of a lock, with any suffix that an operator reads. */
 #define NETFLOCK_KEY (LIMIT_PREFIX + LIMIT_NAME + 32)
 #define NETFLOCK_RUNS "1000" /* no history is longer */
+/* The RUNS of inspect.lua for the operator A, which reads summaries. */
+#define NETFLOCK_JOB_RUNS(a) ((a)->no_runs ? "-1" : NETFLOCK_RUNS)
 
 struct operator;
 struct operator_walk;
@@ -134,6 +137,6 @@ extern const struct lock_operator netflock_operator;
 
 /* The scripts of lua/, embedded at build. */
 extern const struct script script_acquire, script_renew, script_release,
-    script_reset, script_inspect, script_migrate;
+    script_reset, script_pause, script_inspect, script_migrate;
 
 #endif

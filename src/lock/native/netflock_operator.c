@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * The default protocol as operators use it: inspect, reset and extend.
+ * The default protocol as operators use it: inspect, reset, pause and extend.
  * docs/protocol.md says what is sent and what comes back.
  */
 #include <inttypes.h>
@@ -108,7 +108,7 @@ inspect(struct operator *a, const char *name, int waiters, struct snapshot *in,
 	char most[16];
 	/* Who does not ask for waiters only wants to know the holders. */
 	const char *const arguments[] = { most,
-		a->summaries		     ? NETFLOCK_RUNS
+		a->summaries		     ? NETFLOCK_JOB_RUNS(a)
 		: waiters > 0 && !a->no_runs ? "1"
 					     : "0",
 		a->token != NULL ? a->token : "" };
@@ -177,6 +177,27 @@ reset(struct operator *a, struct operator_removal *removal, struct failure *f)
 		    "run netflock 0.1: stop them on their hosts");
 		result = RESULT_BUSY;
 	}
+	reply_free(r);
+	return result;
+}
+
+static enum result
+set_pause(struct operator *a, struct operator_pause *p, struct failure *f)
+{
+	char ms[NETFLOCK_NUMBER], by[1024];
+	const char *const arguments[] = { ms, by };
+	struct reply *r;
+	enum result result;
+
+	snprintf(ms, sizeof(ms), "%" PRId64, p->ms);
+	snprintf(by, sizeof(by), "%s\n%s", p->by, p->why != NULL ? p->why : "");
+	result = ask(a, &script_pause, p->name, arguments, 2, &r, f);
+	if (result != RESULT_OK)
+		return result;
+	if (strcmp(reply_word(r), "ok") != 0)
+		result = walk_unexpected(reply_word(r), f);
+	p->scheduled = reply_integer(reply_at(r, 1), 0) == 1;
+	p->was_paused = reply_integer(reply_at(r, 2), 0) == 1;
 	reply_free(r);
 	return result;
 }
@@ -269,6 +290,7 @@ const struct lock_operator netflock_operator = {
 	.inspect = inspect,
 	.history = history,
 	.reset = reset,
+	.pause = set_pause,
 	.extend = extend,
 	.list = netflock_list,
 };

@@ -196,7 +196,7 @@ answer_acquire(struct netflock *n, const struct reply *r,
 		    &n->disagreement);
 		if (n->disagreement.status != 0)
 			out->disagreement = n->disagreement.text;
-		if (strcmp(word, "claimed") == 0 || strcmp(word, "ahead") == 0)
+		if (claim_is_refusal(word))
 			return claim_refusal(&lock->want, r, &out->failure);
 	}
 	if (strcmp(word, "held") == 0 && number_at(r, HELD_FENCE) >= 0)

@@ -27,6 +27,7 @@ enum {
 	SUMMARY,
 	SCHEDULE,
 	KEPT,
+	PAUSES,
 	DAMAGED
 };
 /* ... and of each who shares or waits. */
@@ -403,7 +404,7 @@ netflock_snapshot(
 	take_last(in, record_at(reply_at(reply, KEPT), 0));
 	in->damaged = parts[damaged_list(reply)].content;
 	take_summary(in, reply);
-	if (claim_parse(in, record_at(reply, SCHEDULE)))
+	if (claim_parse(in, record_at(reply, SCHEDULE), record_at(reply, PAUSES)))
 		legacy_correct(in, text, reply_at(reply, RUNS));
 	return snapshot_end(in, NULL) == RESULT_OK ? 0 : -1;
 }

@@ -8,6 +8,7 @@ const struct parts_entry parts[PARTS_FOREIGN + 1] = {
 	[PARTS_QUEUE] = { ":queue", "zset", NULL },
 	[PARTS_SUMMARY] = { ":freed:#summary", "string", "summary" },
 	[PARTS_SCHEDULE] = { ":freed:#schedule", "string", "schedule" },
+	[PARTS_PAUSE] = { ":freed:#pause", "string", "pause" },
 	[PARTS_HISTORY] = { ":history", "list", "history" },
 	[PARTS_FAILURES] = { ":freed:#failures", "list", "failures" },
 	[PARTS_WAITERS] = { ":waiters", "hash", NULL },

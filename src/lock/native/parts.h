@@ -8,6 +8,7 @@ enum parts_id {
 	PARTS_QUEUE,
 	PARTS_SUMMARY,
 	PARTS_SCHEDULE,
+	PARTS_PAUSE,
 	PARTS_HISTORY, /* from here on, a listing does not always read them */
 	PARTS_FAILURES,
 	PARTS_WAITERS,

@@ -126,3 +126,21 @@ def _(w):
     for argument in ('60000', 'x 1 y', schedule(60000, 1, 'x' * 2048)):
         refused(lambda: acquire(w.party('a'), argument), 'NETFLOCK')
     equal(w.do('DBSIZE'), 0)
+
+
+@test('pause: the key has each pause until a later claim stands, and at most 100')
+def _(w):
+    key, operator = key_of('a') + ':freed:#pause', w.party('operator')
+    equal(operator.call('pause', 1000, 'ann\n'), ['ok', 0, 0])
+    equal(w.do('EXISTS', key), 0)
+    w.do('SET', KEY, '300 1 0 2 b 100 1 0 1 a ' + DEFINITION)
+    w.do('SET', key, '10 20 90 110')
+    equal(operator.call('pause', 60000, 'ann\nwhy'), ['ok', 1, 0])
+    times, by = w.do('GET', key).split('\n', 1)
+    start = int(times.split()[2])
+    equal((times, by), ('90 110 %d %d' % (start, start + 60000), 'ann\nwhy'))
+    equal(acquire(w.party('c'), schedule(60000)), ['paused', start + 60000, 'ann\nwhy', ''])
+    for _ in range(101):
+        operator.call('pause', 60000, 'ann\n')
+        equal(operator.call('pause', 0, 'ann\n'), ['ok', 1, 1])
+    equal(len(w.do('GET', key).split()), 200)

@@ -69,7 +69,7 @@ if request.call then require('claims').acquired(request.call, request, reply) en
 
 -- Count a skip if the client gives up after this reply.  SKIP says when it does after 'busy'.
 local word = reply[1]
-local reason = word == 'claimed' and word or word == 'done' and 'once-per'
+local reason = (word == 'claimed' or word == 'paused') and word or word == 'done' and 'once-per'
   or word == 'home' and 'cancelled'
   or word == 'busy' and skip == 'waiters' and reply[2] > 0 and skip
   or word == 'busy' and skip == 'busy'

@@ -52,6 +52,20 @@ function claims.undo(call, id)
   return own
 end
 
+-- The reply if a pause in the stored TEXT keeps CALL from starting (rules.md: a pause).
+local function paused(call, text)
+  local list = require('pauses').decode(text)
+  local pause = require('pauses').covering(list, call.due + 0)
+  local current = pause and pause == require('pauses').current(list)
+  if not pause or not current and not call.unclaimed then return nil end
+  -- A new schedule can have due times before the pause, for which nobody could call.
+  if call.rule ~= call.job.rule and call.due - pause.from >= 0 then
+    pause.from = math.min(pause.from, schedules.claim(call.job.last) + 0)
+    require('pauses').write(KEYS[1], list)
+  end
+  return {'paused', pause.till, current and list.by or ''}
+end
+
 -- The reply if REQUEST must not start, even if LOCK is free (rules.md: once per due time).
 function claims.refusal(call, lock, request)
   if call.due - now > claims.AHEAD_MS then return {'ahead', now} end
@@ -64,7 +78,8 @@ function claims.refusal(call, lock, request)
   call.unclaimed = count == 0 or call.due - due > 0
     or call.due == due and (call.rerun or call.attempts - count > 0 and status ~= '0') and not shares
   call.earlier = call.due == due and count or 0
-  return not call.unclaimed and {'claimed', due, count, status}
+  local text = not call.rerun and redis.pcall('GET', KEYS[1] .. jobs.PAUSE)
+  return text and paused(call, text) or not call.unclaimed and {'claimed', due, count, status}
 end
 
 -- Store the definition of REQUEST, and its claim if REPLY grants it.  Adds the definition that

@@ -1,14 +1,14 @@
 -- SPDX-License-Identifier: MIT
 -- inspect WAITERS RUNS [TOKEN PART OUTPUT]: describe one lock at one moment, without writing.
 -- WAITERS and RUNS say how many to list.  With a TOKEN, only the sharers with that id or token are
--- listed.
+-- listed.  RUNS -1 describes the job without its runs, which needs fewer permissions.
 --
 -- The user may lack DEL, so resharding.refusal() is not available.  Instead the client declares a
 -- second key that never exists, and the server refuses the request (rules.md: a moving slot).
 --
 -- Reply: 'lock', the time, the main record, the sharers, their number, the waiters, their number,
 -- the runs, whether the exclusive holder is subscribed, and, unless RUNS is 0, the summary, the
--- schedule and the failures.  With OUTPUT, the records that have an output follow the failures.
+-- schedule, the failures and the pauses.  With OUTPUT, the failures end with the records that have one.
 -- If the history or the failures are damaged, the last element is the reply 'foreign' for that key.
 -- A sharer or a waiter is {id, text, subscribed, score}.
 
@@ -68,7 +68,7 @@ end
 
 -- COUNT records of the list with SUFFIX, and the reply 'foreign' if that key is no list.
 local function runs(suffix, count)
-  if count == 0 then return {} end
+  if run_count <= 0 then return {} end
   local kind = redis.call('TYPE', key .. suffix).ok
   if kind ~= 'list' and kind ~= 'none' then return {}, {'foreign', key .. suffix, kind} end
   return redis.call('LRANGE', key .. suffix, 0, count - 1)
@@ -96,7 +96,7 @@ local holder, text = holder_in(stored or '')
 if stored and not holder then return {'foreign', key, 'string'} end
 local waiters = waiter_count >= 1
   and parts.list(key .. ':queue', key .. ':waiters', waiter_count - 1)
-local schedule = run_count > 0 and jobs.text(key, jobs.SCHEDULE) or ''
+local schedule = run_count ~= 0 and jobs.text(key, jobs.SCHEDULE) or ''
 -- The health of a scheduled job can depend on any of its runs.
 local history, damaged_history = runs(':history', schedule ~= '' and MAX_RUNS or run_count)
 local kept, damaged_failures = runs(jobs.FAILURES, run_count)
@@ -106,5 +106,5 @@ end
 return {'lock', now, text,
   describe(sharers(), holder_in), redis.call('ZCARD', key .. ':leases'),
   describe(waiters or {}, waiter_in), redis.call('ZCARD', key .. ':queue'),
-  history, subscribed(holder), run_count > 0 and jobs.text(key, jobs.SUMMARY) or '',
-  schedule, kept, damaged_history or damaged_failures}
+  history, subscribed(holder), run_count ~= 0 and jobs.text(key, jobs.SUMMARY) or '',
+  schedule, kept, schedule ~= '' and jobs.text(key, jobs.PAUSE) or '', damaged_history or damaged_failures}

@@ -5,6 +5,7 @@
 local jobs = {
   SUMMARY = ':freed:#summary',
   SCHEDULE = ':freed:#schedule',
+  PAUSE = ':freed:#pause',
   SETTINGS = ':freed:#retention',
   FAILURES = ':freed:#failures',
   RUN_OUTPUT = ':freed:#output',

@@ -93,7 +93,7 @@ local function retire(lock)
     redis.call('PEXPIRE', lock.key .. suffix, retention.record(lock, now))
   end
   for _, suffix in ipairs({':history', jobs.SUMMARY, jobs.FAILURES, jobs.RUN_OUTPUT,
-      jobs.FAILURE_OUTPUT, jobs.SETTINGS}) do
+      jobs.FAILURE_OUTPUT, jobs.SETTINGS, jobs.PAUSE}) do
     known = redis.call('DEL', lock.key .. suffix) == 1 or known
   end
   return known

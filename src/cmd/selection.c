@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: MIT */
+#include "cmd/selection.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/failure.h"
+#include "base/message.h"
+#include "base/seen.h"
+#include "cmd/cmd.h"
+#include "cmd/status/view.h"
+
+static void
+add(struct selection *s, const char *name)
+{
+	if (s->failed || !seen_add(s->seen, name, strlen(name)))
+		return;
+	if (s->count == s->room) {
+		char **grown =
+		    reallocarray(s->names, 2 * s->room + 1, sizeof(*grown));
+
+		s->failed = grown == NULL;
+		if (s->failed)
+			return;
+		s->names = grown;
+		s->room = 2 * s->room + 1;
+	}
+	s->names[s->count] = strdup(name);
+	s->failed = s->names[s->count] == NULL;
+	s->count += !s->failed;
+}
+
+static bool
+is_wanted(const struct selection *s, const struct snapshot *lock)
+{
+	struct view v = view_of(lock);
+
+	return s->wanted(&v);
+}
+
+static bool
+found(void *arg, const struct snapshot *lock)
+{
+	struct selection *s = arg;
+
+	if (cmd_matches(s->pattern, lock->name, lock->name_len) &&
+	    is_wanted(s, lock)) {
+		s->matched = true;
+		add(s, lock->name);
+	}
+	return !s->failed;
+}
+
+static int
+by_name(const void *a, const void *b)
+{
+	return strcmp(*(char *const *)a, *(char *const *)b);
+}
+
+/* Add the matches of s->pattern, unless a job has that very name. */
+static enum result
+expand(struct selection *s, struct failure *f)
+{
+	struct operator_walk walk = {
+		.exact = true, .match = s->pattern, .found = found, .arg = s
+	};
+	size_t first = s->count;
+	struct snapshot lock;
+	enum result result =
+	    operator_inspect(s->server, s->pattern, 0, &lock, f);
+
+	if (result != RESULT_OK)
+		return result;
+	if (!is_wanted(s, &lock))
+		result = operator_list(s->server, &walk, f);
+	snapshot_free(&lock);
+	if (s->count > first)
+		qsort(s->names + first, s->count - first, sizeof(*s->names),
+		    by_name);
+	return result;
+}
+
+int
+selection_find(struct selection *s, const struct options *o)
+{
+	struct failure f = { .status = STATUS_INTERNAL };
+
+	s->server->summaries = s->server->no_runs = true;
+	s->seen = seen_new(true);
+	s->failed = s->seen == NULL;
+	for (size_t i = 0; i < o->name_count && !s->failed; i++) {
+		s->pattern = o->names[i];
+		s->matched = false;
+		if (cmd_is_glob(s->pattern) && expand(s, &f) != RESULT_OK)
+			return cmd_fail(s->pattern, &f);
+		if (!s->matched)
+			add(s, s->pattern);
+	}
+	if (!s->failed && !seen_failed(s->seen))
+		return STATUS_OK;
+	message_error(NULL, "out of memory");
+	return STATUS_OS;
+}
+
+void
+selection_free(struct selection *s)
+{
+	for (size_t i = 0; i < s->count; i++)
+		free(s->names[i]);
+	free(s->names);
+	seen_free(s->seen);
+}

@@ -57,9 +57,15 @@ span_take_word(struct span *list)
 }
 
 bool
+span_equal(struct span a, struct span b)
+{
+	return a.len == b.len && memcmp(a.at, b.at, a.len) == 0;
+}
+
+bool
 span_is(struct span s, const char *word)
 {
-	return s.len == strlen(word) && memcmp(s.at, word, s.len) == 0;
+	return span_equal(s, span_of(word));
 }
 
 bool

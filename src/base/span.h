@@ -29,6 +29,7 @@ struct span span_trim(struct span s, const char *set);
 /* Take the first word off LIST.  It is empty after the last one. */
 struct span span_take_word(struct span *list);
 
+bool span_equal(struct span a, struct span b);
 bool span_is(struct span s, const char *word);
 /* The same in any letter case. */
 bool span_is_like(struct span s, const char *word);

@@ -63,6 +63,7 @@ struct lock_request {
 	const struct schedule *schedule;
 	int64_t due_ms, grace_ms;
 	int attempts;
+	char *const *argv;	/* the command that the claim is for */
 	bool rerun;		/* rules.md: a rerun */
 	int keep_history;	/* runs that the server remembers */
 	int64_t summary_ms;	/* --keep-summary; -1: it is no job */

@@ -93,7 +93,8 @@ job_make_lock(struct job *job, const struct options *o, struct failure *f)
 		.once_ms = job_once_window(o->once_ms),
 		.schedule = o->schedule, .due_ms = o->due_ms,
 		.grace_ms = o->grace_ms, .attempts = o->attempts,
-		.rerun = o->rerun, .keep_history = o->keep_history,
+		.argv = o->argv, .rerun = o->rerun,
+		.keep_history = o->keep_history,
 		/* Without a command there is no exit status to record. */
 		.summary_ms = o->argv != NULL ? o->keep_summary_ms : -1,
 		.sets_history = o->argv != NULL && o->sets_history,

@@ -411,6 +411,39 @@ teardown() {
 	assert_starts '2026-03-02 03:15'
 }
 
+@test "a second program under the same name is warned, whether the first has ended or still runs" {
+	for option in -x -s; do
+		$R FLUSHALL
+		netflock --schedule "$NIGHTLY" $option "$lock" -c 'cd / && nice uname | cat'
+		netflock "$lock" true
+		try --schedule "$NIGHTLY" $option -q "$lock" -c 'cd / && nice id | cat'
+		assert_status 0
+		assert_said_only other-program first=uname second=id
+	done
+	at '2026-03-03 03:15'
+	try --schedule "$NIGHTLY" --attempts 2 "$lock" -- env -u NETFLOCK_CHAIN "$NETFLOCK" --schedule "$NIGHTLY" --attempts 2 "$lock" id
+	assert_said_only other-program second=id
+	assert_equal "$(job .last_skip.reason)" busy
+}
+
+@test "other arguments, another host, another due time, a retry and a rerun are not warned" {
+	quiet() {
+		try --schedule "$NIGHTLY" "$@"
+		assert_stderr ''
+	}
+	needs_root
+	quiet "$lock" -- touch "$BATS_TEST_TMPDIR/monday"
+	quiet "$lock" -c '/usr/bin/touch tuesday && uname'
+	run --separate-stderr unshare --uts sh -c 'hostname other; exec "$@"' sh "$NETFLOCK" --schedule "$NIGHTLY" "$lock" id
+	assert_skipped claimed
+	at '2026-03-03 03:15'
+	quiet "$lock" false
+	quiet --attempts 2 "$lock" true
+	quiet --rerun "$lock" id
+	quiet "$lock" true
+	assert_job 'success 0 3 1 3'
+}
+
 @test "bad input gives 64 and its cause in one line, before anything is locked" {
 	refused() {
 		try "${@:2}" "$lock" -- touch "$BATS_TEST_TMPDIR/wrong"

@@ -25,17 +25,27 @@ struct definition {
 	struct snapshot_result result;
 };
 
+/* An operator may rerun a job with any command. */
+static char *
+list_programs(char dst[static PROGRAMS_SIZE], const struct lock_request *want)
+{
+	dst[0] = '\0';
+	return want->rerun ? dst : programs_list(dst, want->argv);
+}
+
 void
 claim_argument(char dst[static CLAIM_ARGUMENT], const struct lock_request *want)
 {
 	const struct schedule *s = want->schedule;
+	char programs[PROGRAMS_SIZE];
 
 	if (s != NULL)
 		snprintf(dst, CLAIM_ARGUMENT,
-		    "%" PRId64 " %d %" PRId64 " %s %s %.*s\n%.64s",
+		    "%" PRId64 " %d %" PRId64 " %s %s %.*s\n%.64s\n%s",
 		    want->due_ms, want->rerun ? 0 : want->attempts,
 		    want->grace_ms, s->zone.rule, s->zone.name,
-		    SPAN_ARGS(s->text), want->owner->host);
+		    SPAN_ARGS(s->text), want->owner->host,
+		    list_programs(programs, want));
 	else
 		dst[0] = '\0';
 }
@@ -127,9 +137,9 @@ parse_definition(struct definition *d, struct snapshot_text text)
 		   (struct span){ line.data, line.len }, NULL) == 0;
 }
 
-void
-claim_compare(const struct lock_request *want, struct snapshot_text definition,
-    struct failure *warning)
+static void
+compare_definition(const struct lock_request *want,
+    struct snapshot_text definition, struct failure *warning)
 {
 	const struct schedule *s = want->schedule;
 	struct definition d;
@@ -143,6 +153,38 @@ claim_compare(const struct lock_request *want, struct snapshot_text definition,
 	    "(%s); while hosts disagree, the job runs at the times of both",
 	    SPAN_ARGS(s->text), s->zone.name, (int)d.host.len, d.host.data,
 	    SPAN_ARGS(d.schedule.text), d.zone);
+}
+
+/* A line that has only gained or lost a program is still the same job. */
+static void
+compare_programs(const struct lock_request *want, struct span claimed,
+    struct failure *warning)
+{
+	char list[PROGRAMS_SIZE];
+	struct span own = span_of(list_programs(list, want));
+	struct span ours = programs_missing(own, claimed);
+	struct span theirs = programs_missing(claimed, own);
+
+	if (ours.len == 0 || theirs.len == 0)
+		return;
+	failure_set(warning, STATUS_CONFIG,
+	    "this host has claimed the due time for '%.*s', not for '%.*s'; to "
+	    "run both in turn, give each job its own NAME, and add -w 1h "
+	    "--with '%s'",
+	    SPAN_ARGS(theirs), SPAN_ARGS(ours), want->name);
+}
+
+void
+claim_compare(const struct lock_request *want, const struct reply *r,
+    struct failure *warning)
+{
+	size_t count = reply_count(r);
+
+	if (count < 3)
+		return;
+	compare_definition(want, record_at(r, count - 1), warning);
+	compare_programs(
+	    want, span_of(reply_text(reply_at(r, count - 2))), warning);
 }
 
 /* Returns whether it is well formed. */

@@ -6,13 +6,14 @@
 #ifndef CLAIM_H
 #define CLAIM_H
 
+#include "base/programs.h"
 #include "base/result.h"
 #include "base/schedule.h"
 #include "lock/snapshot.h"
 
 struct lock_request;
 
-#define CLAIM_ARGUMENT (SCHEDULE_TEXT_MAX + 2 * ZONE_TEXT + 256)
+#define CLAIM_ARGUMENT (SCHEDULE_TEXT_MAX + 2 * ZONE_TEXT + PROGRAMS_SIZE + 256)
 
 /* The argument SCHEDULE; "" if WANT has none. */
 void claim_argument(
@@ -22,9 +23,12 @@ bool claim_is_refusal(const char *word);
 /* For such a reply: NEEDLESS or FAILED, and F says why. */
 enum result claim_refusal(
     const struct lock_request *want, const struct reply *r, struct failure *f);
-/* Set WARNING if the DEFINITION that WANT replaced has other due times. */
-void claim_compare(const struct lock_request *want,
-    struct snapshot_text definition, struct failure *warning);
+/*
+ * Set WARNING if the reply R shows that WANT's due time was claimed for another
+ * program, or that WANT has replaced a definition with other due times.
+ */
+void claim_compare(const struct lock_request *want, const struct reply *r,
+    struct failure *warning);
 
 /*
  * Fill in->schedule from the stored TEXT and PAUSES.  Returns whether the job

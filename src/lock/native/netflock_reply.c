@@ -192,8 +192,7 @@ answer_acquire(struct netflock *n, const struct reply *r,
 
 	n->abandoned[0] = '\0';
 	if (lock->want.schedule != NULL) {
-		claim_compare(&lock->want, record_at(r, reply_count(r) - 1),
-		    &n->disagreement);
+		claim_compare(&lock->want, r, &n->disagreement);
 		if (n->disagreement.status != 0)
 			out->disagreement = n->disagreement.text;
 		if (claim_is_refusal(word))

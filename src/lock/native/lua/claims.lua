@@ -15,7 +15,7 @@ local claims = {
 
 -- The call, or nil and the reply that refuses the request.
 function claims.read(schedule)
-  local due, attempts, rule, host = string.match(schedule, '^(%d+) (%d+) ([^\n]*)(.*)$')
+  local due, attempts, rule, host, at = string.match(schedule, '^(%d+) (%d+) ([^\n]*)(\n?[^\n]*)()')
   if not due or #schedule > 2048 then return nil, redis.error_reply('NETFLOCK bad request') end
   local job = schedules.read(KEYS[1])
   if not job then
@@ -34,13 +34,15 @@ function claims.read(schedule)
     local claimed, count = schedules.claim(job.last)
     if count ~= '0' and claimed - due > 0 then due = claimed end
   end
-  return {job = job, due = due, attempts = attempts, rerun = rerun, rule = rule, host = host}
+  return {job = job, due = due, attempts = attempts, rerun = rerun, rule = rule, host = host,
+    programs = at <= #schedule and string.sub(schedule, at)}
 end
 
 -- Claim the due time of CALL for the attempt ID, after EARLIER attempts for it.
 local function push(call, id, fence, earlier)
   local job, count = call.job, earlier > 0 and earlier + 1 or '1'
   job.before, job.last = job.last, call.due .. ' ' .. count .. ' - ' .. fence .. ' ' .. id
+  job.caller = call.programs and fence .. call.host .. call.programs
 end
 
 -- The attempt ID has started nothing (rules.md: no start, no claim).  Returns whether it had the
@@ -70,7 +72,7 @@ end
 function claims.refusal(call, lock, request)
   if call.due - now > claims.AHEAD_MS then return {'ahead', now} end
   claims.undo(call, request.id)
-  local due, count, status, _, id = schedules.claim(call.job.last)
+  local due, count, status, fence, id = schedules.claim(call.job.last)
   count = count + 0
   -- A running attempt keeps an exclusive request out, but not a sharer.
   local holder = request.limit ~= 1 and require('holders').find(lock, id)
@@ -78,17 +80,26 @@ function claims.refusal(call, lock, request)
   call.unclaimed = count == 0 or call.due - due > 0
     or call.due == due and (call.rerun or call.attempts - count > 0 and status ~= '0') and not shares
   call.earlier = call.due == due and count or 0
+  call.last_fence = call.due == due and fence
   local text = not call.rerun and redis.pcall('GET', KEYS[1] .. jobs.PAUSE)
   return text and paused(call, text) or not call.unclaimed and {'claimed', due, count, status}
 end
 
--- Store the definition of REQUEST, and its claim if REPLY grants it.  Adds the definition that
--- was replaced to REPLY.
+-- The programs for which the host of CALL has claimed its due time, or ''.
+local function claimed_programs(call)
+  local own = call.last_fence and call.last_fence .. call.host .. '\n'
+  local caller = call.job.caller
+  return own and caller and string.sub(caller, 1, #own) == own and string.sub(caller, #own + 1) or ''
+end
+
+-- Store the definition of REQUEST, and its claim if REPLY grants it.  Adds what the client
+-- compares to REPLY: the programs of the claim, and the definition that was replaced.
 function claims.acquired(call, request, reply)
   if reply.err or reply[1] == 'foreign' or reply[1] == 'ahead' then return end
   if reply[1] == 'held' and call.unclaimed then push(call, request.id, reply[2], call.earlier) end
   local job = call.job
   local changed = job.rule ~= call.rule
+  if call.programs then reply[#reply + 1] = claimed_programs(call) end
   reply[#reply + 1] = changed and job.rule .. job.host or ''
   if changed then job.rule, job.host = call.rule, call.host end
   -- A failed start belongs to its definition, but a sharer's result to the job.

@@ -6,6 +6,7 @@
 --   host           the second line, with the newline before it
 --   ended, status  a result that the claims do not show, or nil
 --   limit          the LIMIT of its scheduled calls, as a string
+--   caller         the fence of a claim, its host and its programs, a line each; or nil
 
 local jobs = require('jobs')
 local retention = require('retention')
@@ -33,9 +34,10 @@ function schedules.read(key)
     '^(%d+ %d+ %S+ %d+ %S+) (%d+ %d+ %S+ %d+ %S+) ([^\n]*)(\n?[^\n]*)(.*)$')
   if text and not last then return nil end
   jobs.schedules[key] = rule ~= '' and text
-  local ended, status, limit
-  if last and rest ~= '' then ended, status, limit = string.match(rest, '^\n(%d+) (%S+) ?(%d*)') end
+  local ended, status, limit, at
+  if last and rest ~= '' then ended, status, limit, at = string.match(rest, '^\n(%d+) (%S+) ?(%d*) ?()') end
   cache[key] = {key = key, last = last, before = before, rule = rule, host = host,
+    caller = at and at < #rest and string.sub(rest, at),
     ended = ended and ended ~= '0' and ended + 0 or nil, status = status, limit = limit ~= '' and limit or '1'}
   return cache[key]
 end
@@ -44,7 +46,7 @@ function schedules.write(job)
   local stored = jobs.schedules[job.key]
   local text = job.last .. ' ' .. job.before .. ' ' .. job.rule
   if job.rule ~= '' then
-    local limit = job.limit ~= '1' and ' ' .. job.limit
+    local limit = job.caller and ' ' .. job.limit .. ' ' .. job.caller or job.limit ~= '1' and ' ' .. job.limit
     local result = job.ended and job.ended .. ' ' .. job.status or limit and '0 0'
     text = text .. job.host .. (result and '\n' .. result .. (limit or '') or '')
   end

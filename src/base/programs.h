@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * The programs that a command runs, without their arguments.  They are a guess
+ * from its words, which looks into "sh -c", and past wrappers and interpreters:
+ *
+ *     nice -n 5 python3 report.py 2026-03-02     report.py
+ *     sh -c 'cd /srv && ./dump | gzip >out'      ./dump, gzip
+ */
+#ifndef PROGRAMS_H
+#define PROGRAMS_H
+
+#include <stdbool.h>
+
+#include "base/span.h"
+
+#define PROGRAMS_SIZE 256
+
+/* As many as fit, each followed by a tab.  Returns DST, which is one line. */
+char *programs_list(char dst[static PROGRAMS_SIZE], char *const *argv);
+/*
+ * The first program of LIST that OTHER does not have, or an empty span.  A
+ * shorter path to a program counts as the same, and so does one whose
+ * directories differ only where they have digits, as those of releases do.
+ */
+struct span programs_missing(struct span list, struct span other);
+
+#endif

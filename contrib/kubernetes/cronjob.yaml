@@ -24,7 +24,7 @@ spec:
               # The pod does not get timeZone, so repeat it here. Other zones than UTC need tzdata in the image.
               # A node whose clock is behind the controller's can miss the due time. The next pod then catches up.
               command: ["netflock", "--schedule", "TZ=Etc/UTC 7 3 * * *", "--attempts", "7",
-                        "--min-hold", "5m", "daily", "--"]
+                        "--min-hold", "5m", "--if-unreachable", "wait", "daily", "--"]
               args: ["/usr/local/bin/report"]
               env:
                 - name: NETFLOCK_URL

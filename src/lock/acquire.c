@@ -60,6 +60,21 @@ limit(const struct pursuit *p)
 			   : deadline_min(first, p->patience->wait_until);
 }
 
+/*
+ * When the first reply must have come.  A grant that keeps other hosts from the
+ * job needs time for a retry on a new connection (rules.md: a lost claim).
+ */
+static int64_t
+first_reply_limit(const struct pursuit *p)
+{
+	const struct lock_request *want = &p->lock->want;
+	int64_t retry_at = limit(p) - (limit(p) - p->begin) / 4;
+	bool lasting = want->schedule != NULL || want->min_hold_ms > 0;
+
+	return lasting && deadline_now() + FAIR_TIME < retry_at ? retry_at
+								: limit(p);
+}
+
 /* The deadline of one request: connecting is part of it. */
 static int64_t
 request_deadline(const struct pursuit *p)
@@ -67,7 +82,7 @@ request_deadline(const struct pursuit *p)
 	int64_t time = p->lock->want.terms.io;
 
 	if (!p->answered)
-		return deadline_min(limit(p),
+		return deadline_min(first_reply_limit(p),
 		    deadline_now() + p->patience->connect_ns);
 	if (!p->ready)
 		time += p->patience->connect_ns;
@@ -435,6 +450,18 @@ attempt(struct pursuit *p)
 	return cut ? back_off(p) : answer(p, result);
 }
 
+static bool
+may_retry(const struct pursuit *p)
+{
+	const struct lock_patience *patience = p->patience;
+	int64_t now = deadline_now();
+
+	return now < limit(p) &&
+	    (p->failing == 0 || patience->keep_waiting == NULL ||
+		patience->keep_waiting(
+		    patience->waiting_arg, now - p->failing, &p->out->failure));
+}
+
 enum result
 lock_acquire(struct lock *lock, const struct lock_patience *patience,
     struct lock_outcome *out)
@@ -453,7 +480,7 @@ lock_acquire(struct lock *lock, const struct lock_patience *patience,
 	p.notice_at = p.begin + NOTICE_TIME;
 	do {
 		result = attempt(&p);
-		if (result == RESULT_RETRY && deadline_now() >= limit(&p))
+		if (result == RESULT_RETRY && !may_retry(&p))
 			result = out_of_time(&p);
 	} while (result == RESULT_RETRY);
 	if (result == RESULT_OK && lock->session != NULL)

@@ -172,6 +172,11 @@ struct lock_patience {
 	 * reason, and with NULL when that is over; may be NULL.
 	 */
 	void (*outage)(void *arg, const struct failure *f);
+	/*
+	 * Called before each retry in an outage that has LASTED so many ns.  To give
+	 * up, it returns false and may add to F.  May be NULL.
+	 */
+	bool (*keep_waiting)(void *arg, int64_t lasted, struct failure *f);
 	void *waiting_arg; /* for all of them */
 };
 

@@ -16,6 +16,7 @@
 #include "options/options.h"
 #include "run/job.h"
 #include "run/notify.h"
+#include "run/outage.h"
 #include "run/replace.h"
 #include "run/workload/scheduling.h"
 #include "run/workload/signals.h"
@@ -94,6 +95,7 @@ struct talk {
 	int64_t again_at; /* ... and when to do so again */
 	bool answered;	  /* the server has, before a signal interrupted us */
 	bool outage;	  /* we told of an outage that is not over */
+	struct outage wait;
 };
 
 /*
@@ -192,6 +194,14 @@ say_waiting(void *arg, const struct lock_holder *holder)
 		message_tell(MESSAGE_WAITING, lock->want.name, &facts, "%s",
 		    text);
 	return watched(o) || o->notify != NULL;
+}
+
+static bool
+keep_waiting(void *arg, int64_t lasted, struct failure *f)
+{
+	struct talk *talk = arg;
+
+	return outage_keep_waiting(&talk->wait, talk->o, lasted, f);
 }
 
 /* --replace */
@@ -355,7 +365,7 @@ static enum result
 pursue(const struct options *o, struct job *job, struct failure *f)
 {
 	struct lock *lock = job->lock;
-	struct talk talk = { .o = o, .job = job };
+	struct talk talk = { .o = o, .job = job, .wait = OUTAGE_INIT };
 	int64_t until = deadline_after_ms(o->wait_ms);
 	struct lock_patience patience = {
 		.nonblock = o->nonblock,
@@ -368,6 +378,7 @@ pursue(const struct options *o, struct job *job, struct failure *f)
 		.busy = o->replace ? replace : NULL,
 		.waiting = say_waiting,
 		.outage = say_outage,
+		.keep_waiting = keep_waiting,
 		.waiting_arg = &talk,
 	};
 	enum result result;
@@ -394,6 +405,7 @@ pursue(const struct options *o, struct job *job, struct failure *f)
 	} while (result == RESULT_INTERRUPTED
 	    ? job->ended_by == 0 && lock_start_over(lock, f) == 0
 	    : drop_detached(o, job, f));
+	outage_end(&talk.wait);
 	job->waited_ms = (deadline_now() - job->began) / DEADLINE_MS;
 	return result;
 }

@@ -290,8 +290,29 @@ teardown() {
 	assert_starts '2026-03-02 03:15'{,}
 }
 
+@test "a claim whose connection goes silent is made again on a new one, and runs once" {
+	local options
+	for options in '--schedule @daily' '--schedule @daily -w 1m' '-n --min-hold 1h'; do
+		$R FLUSHALL
+		proxy acquire:1:lose release:1:refuse
+		# shellcheck disable=SC2086
+		try -u "$PROXY" --connect-timeout "$(stretch 1200)ms" $options "$lock" -- echo ran
+		assert_equal "$status $output $(asked acquire)" '0 ran 2' "$options"
+		assert_job 'success 0 1 0 0'
+		proxy_end
+		finish "$PROXY_PID"
+		rm -f "${PROXY#unix://}" "$ASKED"
+	done
+}
+
+@test "a claim whose reply is only slow is not given up" {
+	proxy "acquire:1+:delay=$(stretch 550)"
+	fire "$NIGHTLY" -u "$PROXY" --connect-timeout "$(stretch 1000)ms" --ttl 5m
+	assert_equal "$status $(asked acquire)" '0 1'
+}
+
 @test "a caller that never gets its reply leaves the due time to another host" {
-	proxy acquire:1:lose
+	proxy acquire:1+:lose
 	fire "$NIGHTLY" -u "$PROXY" --connect-timeout 1s
 	assert_status 69
 	wait_until assert_free

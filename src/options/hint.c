@@ -59,6 +59,23 @@ slips(const char *a, size_t a_len, const char *b, size_t b_len)
 	return d[a_len][b_len];
 }
 
+/* Whether the comma-separated LIST has WORD, in any letter case. */
+static bool
+is_listed(const char *list, const char *word)
+{
+	size_t n = 0;
+
+	while ((list = options_table_next(list, &n)) != NULL)
+		if (n == strlen(word) && strncasecmp(word, list, n) == 0)
+			return true;
+	return false;
+}
+
+/* What other programs call an option. */
+static const char *const synonyms[OPTIONS_ROWS] = {
+	[OPTION_ATTEMPTS] = "retries,retry,tries,max-retries,max-attempts",
+};
+
 const char *
 options_hint_option(const char *word, unsigned groups, char *dst, size_t size)
 {
@@ -74,7 +91,9 @@ options_hint_option(const char *word, unsigned groups, char *dst, size_t size)
 		n = 0;
 		w = options_table[id].words;
 		while ((w = options_table_next(w, &n)) != NULL) {
-			distance = slips(word, len, w, n);
+			distance = is_listed(synonyms[id], word)
+				       ? 0
+				       : slips(word, len, w, n);
 			if (distance < best) {
 				best = distance;
 				snprintf(dst, size, "%.*s", (int)n, w);
@@ -126,12 +145,8 @@ options_hint_command(const struct options_command *commands, const char *word)
 			return c->word;
 	}
 	for (size_t i = 0; i < sizeof(guesses) / sizeof(guesses[0]); i++) {
-		const char *w = guesses[i].words;
-		size_t n = 0;
-
-		while ((w = options_table_next(w, &n)) != NULL)
-			if (n == len && strncasecmp(word, w, n) == 0)
-				return guesses[i].meant;
+		if (is_listed(guesses[i].words, word))
+			return guesses[i].meant;
 	}
 	return NULL;
 }

@@ -72,6 +72,22 @@ manual_item() {
 		values "the table" "help"
 }
 
+@test "options: --retries suggests --attempts, but only where that exists" {
+	local option
+	for option in --retries --retry --tries --Retries=3; do
+		try "$option" 3 "$lock" true
+		assert_status 64
+		assert_stderr_matches "'${option%=*}' .did you mean '--attempts'"
+		try status "$option"
+		assert_status 64
+		[[ $stderr != *attempts* ]] || fail "$stderr"
+	done
+	try reset --retir "$lock"
+	assert_stderr_matches "did you mean '--retire'"
+	try --config <(echo 'retries = 3') "$lock" true
+	assert_said_only not-run trouble=@unknown-key key=retries known=attempts
+}
+
 @test "help: what it says of an option is true in this subcommand" {
 	help_of() { "$NETFLOCK" help "$1" | sed -nE "s/^ +(-., )*$2[=A-Z]* +//p"; }
 	assert_equal "$(help_of run --ttl)" "the lease, renewed automatically (default: 30s)"

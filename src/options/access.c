@@ -38,6 +38,8 @@ bool
 options_access_url_wins(
     const struct options_memory *m, enum options_id url, enum options_id id)
 {
+	if (url == OPTION_URL && m->values[id].inherited != NULL)
+		return !options_given(m, id);
 	return rank(m, url) < rank(m, id);
 }
 

@@ -123,6 +123,7 @@ options_file_free(struct options_file *file)
 	if (file->text != NULL)
 		explicit_bzero(file->text, TEXT_SIZE);
 	free(file->text);
+	options_inherit_free(file->replaced);
 	*file = (struct options_file){ 0 };
 }
 
@@ -148,8 +149,8 @@ stance(enum options_id id, const struct options_value *v)
 }
 
 /*
- * Take from a file what stronger sources leave open.  If they name another
- * server than the file, what goes with its URL goes, too.
+ * Take from a file what stronger sources leave open.  If they replace its url,
+ * inherit.c decides on the settings that go with it.
  */
 static void
 apply_file(

@@ -13,16 +13,6 @@
 
 #define WARNING_SIZE 640
 
-/* The url of the first file that has one, if REDIS_URL replaces it; or NULL. */
-static const struct options_value *
-replaced_url(const struct options_memory *m)
-{
-	if (m->url_variable == NULL ||
-	    strcmp(m->url_variable, "REDIS_URL") != 0)
-		return NULL;
-	return m->discarded[OPTION_URL];
-}
-
 /* Whether LIST names the servers of IN_EFFECT, in any order. */
 static bool
 names_the_same(const char *list, const struct url *in_effect)
@@ -38,12 +28,16 @@ names_the_same(const char *list, const struct url *in_effect)
 	return count == total && shared >= total;
 }
 
-/* The same, if that moves the locks. */
+/* The url of the first file that has one, if REDIS_URL moves the locks. */
 static const struct options_value *
 overridden_url(const struct options *o)
 {
-	const struct options_value *url = replaced_url(o->tables);
+	const struct options_memory *m = o->tables;
+	const struct options_value *url = m->discarded[OPTION_URL];
 
+	if (m->url_variable == NULL ||
+	    strcmp(m->url_variable, "REDIS_URL") != 0)
+		return NULL;
 	return url != NULL && !names_the_same(url->text, &o->url) ? url : NULL;
 }
 
@@ -113,36 +107,24 @@ options_ignored_note(
 		    by->backend->name);
 }
 
-/*
- * REDIS_URL names another server than a file, or the same one without its
- * password.  Returns the advice for TEXT, or NULL.
- */
+/* If REDIS_URL names another server than a file, returns advice for TEXT. */
 static const char *
 find_override(const struct options *o, char text[static WARNING_SIZE])
 {
 	const struct options_memory *m = o->tables;
 	const struct options_value *url = overridden_url(o);
-	const struct options_value *v = discarded(m, OPTION_PASSWORD_FILE);
 	char ours[160], theirs[160];
 
-	if (url != NULL) {
-		snprintf(text, WARNING_SIZE,
-		    "$REDIS_URL (%s) overrides url in %.200s:%u (%s), so jobs "
-		    "without that variable do not share these locks",
-		    options_urls_mask(ours, sizeof(ours), m->url, true),
-		    url->file, url->line,
-		    options_urls_mask(theirs, sizeof(theirs), url->text, true));
-		return "unset REDIS_URL for netflock, or name the server of "
-		       "the locks in NETFLOCK_URL or --url";
-	}
-	if (v == NULL || replaced_url(m) == NULL ||
-	    url_has_secret(&o->url.login))
+	if (url == NULL)
 		return NULL;
 	snprintf(text, WARNING_SIZE,
-	    "%.200s:%u: password-file is ignored, because $REDIS_URL replaces "
-	    "the url of that file",
-	    v->file, v->line);
-	return "unset REDIS_URL for netflock";
+	    "$REDIS_URL (%s) overrides url in %.200s:%u (%s), so jobs "
+	    "without that variable do not share these locks",
+	    options_urls_mask(ours, sizeof(ours), m->url, true), url->file,
+	    url->line,
+	    options_urls_mask(theirs, sizeof(theirs), url->text, true));
+	return "unset REDIS_URL for netflock, or name the server of "
+	       "the locks in NETFLOCK_URL or --url";
 }
 
 void

@@ -14,6 +14,7 @@
  *     descriptor.c  the file of a descriptor, and its name
  *     server.c   which servers, and the timeouts in their URLs
  *     urls.c     lists of URLs as text, and the passwords in them
+ *     inherit.c  what a URL keeps of the file whose url it replaces
  *     access.c   the user, the password, TLS
  *     ignored.c  settings of files that have no effect
  *     hint.c     what somebody perhaps meant
@@ -54,6 +55,8 @@ struct options_value {
 	int turn; /* its place among the command line's options, from 1 on */
 	char letter; /* that it was written as there; 0: as a word */
 	const char *from_url; /* the URL's parameter is in effect instead */
+	/* The replaced url of a file that has that parameter; or NULL. */
+	const struct options_value *inherited;
 };
 
 struct options_path {
@@ -67,6 +70,7 @@ struct options_file {
 	char *text;	  /* of the file, cut up; values point into it */
 	/* Of what stands in it, file is PATH and line its line. */
 	struct options_value values[OPTIONS_ROWS];
+	struct options_replaced *replaced; /* see inherit.c; or NULL */
 };
 
 /* What parsing needs besides; lives as long as the options. */
@@ -97,7 +101,7 @@ struct options_memory {
 	const char *url;	  /* in force; or several, with blanks between */
 	struct text urls;	  /* several of the command line */
 	struct url *servers;	  /* that it names */
-	int server_room;
+	int server_room, server_count;
 	const char *url_variable; /* of the environment: it says so; or NULL */
 	struct options *fallback; /* or NULL */
 	char **names;		  /* room for every word */
@@ -233,6 +237,13 @@ const struct lock_backend *options_server_backend(
     const struct options_memory *m, enum options_id id);
 /* What says which kind of lock it is: OPTION_URL or OPTION_PROTOCOL. */
 enum options_id options_server_kind(const struct options *o);
+
+/* options/inherit.c -------------------------------------------------- */
+
+/* Complete M's servers and values from FILE, if SOURCE replaces its url. */
+int options_inherit(
+    struct options_memory *m, struct options_file *file, const char *source);
+void options_inherit_free(struct options_replaced *r);
 
 /* options/urls.c ----------------------------------------------------- */
 

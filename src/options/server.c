@@ -151,6 +151,20 @@ announce_default(const struct options *o)
 		  "one, which --url and --scrub-env hide");
 }
 
+/* Complete the COUNT servers in effect from the files that name them too. */
+static int
+inherit_from_files(struct options_memory *m, int count)
+{
+	char source[240];
+
+	m->server_count = count;
+	name_url(m, OPTION_URL, source, sizeof(source));
+	for (int i = 0; i < m->file_count; i++)
+		if (options_inherit(m, &m->files[i], source) == -1)
+			return -1;
+	return 0;
+}
+
 /* TEXT, which option ID says, into URLS, which has room for MOST. */
 static int
 read_urls(const struct options *o, struct options_memory *m, enum options_id id,
@@ -177,6 +191,8 @@ read_urls(const struct options *o, struct options_memory *m, enum options_id id,
 	}
 	if (here && options_urls_have_password(text))
 		hide_password(o, m, id);
+	if (id == OPTION_URL && inherit_from_files(m, count) == -1)
+		return -1;
 	return options_access_read(o, m, id, urls, count);
 }
 

@@ -106,11 +106,9 @@ options_show_table(const struct options_command *commands)
 
 static void
 say_place(struct options_setting *s, const struct options_memory *m,
-    enum options_id id)
+    const struct options_value *v)
 {
-	const struct options_value *v = &m->values[id];
-
-	if (id == OPTION_URL && m->url_variable != NULL)
+	if (v == &m->values[OPTION_URL] && m->url_variable != NULL)
 		snprintf(s->from, sizeof(s->from), "environment %s",
 		    m->url_variable);
 	else if (v->file != NULL)
@@ -119,6 +117,15 @@ say_place(struct options_setting *s, const struct options_memory *m,
 	else
 		snprintf(s->from, sizeof(s->from), "%s",
 		    v->count > 0 ? "command line" : "default");
+}
+
+/* The URL that has the parameter for option ID. */
+static const struct options_value *
+url_of(const struct options_memory *m, enum options_id id)
+{
+	const struct options_value *url = m->values[id].inherited;
+
+	return url != NULL ? url : &m->values[OPTION_URL];
 }
 
 static void
@@ -137,7 +144,7 @@ show_password(const struct options *o, const struct options_memory *m,
 	else if (login->password == options_variable("REDISCLI_AUTH"))
 		snprintf(s->from, sizeof(s->from), "environment REDISCLI_AUTH");
 	else
-		say_place(s, m, OPTION_URL);
+		say_place(s, m, url_of(m, OPTION_PASSWORD_FILE));
 }
 
 static void
@@ -154,7 +161,7 @@ show_row(const struct options *o, enum options_id id, struct options_setting *s)
 
 	/* The long name without its dashes. */
 	snprintf(s->key, sizeof(s->key), "%s", options_table_name(id) + 2);
-	say_place(s, m, v->from_url != NULL ? OPTION_URL : id);
+	say_place(s, m, v->from_url != NULL ? url_of(m, id) : v);
 	options_ignored_note(o, id, s->note, sizeof(s->note));
 	if (id == OPTION_URL)
 		options_urls_mask(s->value, sizeof(s->value), m->url,

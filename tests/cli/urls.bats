@@ -132,16 +132,6 @@ refute_secret() { [[ $output$stderr != *hunter* ]] || fail "the password is in: 
 	assert_silent
 }
 
-@test "a password file that goes with the replaced url is named" {
-	configure "url = $SERVER_TCP" 'password-file = /nowhere'
-	export NETFLOCK_URL='' REDIS_URL=$SERVER_TCP
-	try "$lock" -- true
-	assert_said_only lost-password place="$conf:2"
-	assert_equal "$(setting password-file)" "none default ($conf:2 is ignored with the url of that file)"
-	REDIS_URL=redis://app:hunter2@127.0.0.1:$SERVER_PORT try "$lock" -- true
-	assert_silent
-}
-
 @test "a safety setting of a file that the kind of lock lacks is warned of" {
 	local line
 	for line in 'once-per = 1d' 'min-hold = 1s' 'wait-replicas = 1'; do

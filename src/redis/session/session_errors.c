@@ -332,5 +332,7 @@ session_judge(const struct session *s, const char *text,
 		    endpoint, url->db, said);
 	else
 		failure_set(f, v.status, "'%s' says: %s", endpoint, said);
+	if (v.result == RESULT_REFUSED)
+		url_add_hint(f, url->login.hint);
 	return v;
 }

@@ -104,6 +104,7 @@ tls_refused(const struct tls *tls, struct failure *f)
 		? "the client certificate"
 		: "the connection without a client certificate (--cert, --key)",
 	    alert != NULL ? alert : "unknown alert");
+	url_add_hint(f, tls->url->use.cert_hint);
 	return true;
 }
 
@@ -171,6 +172,9 @@ not_trusted(const struct tls *tls, struct failure *f)
 		    "%s",
 		    endpoint, whose,
 		    tls_lib.X509_verify_cert_error_string(tls->verdict));
+	url_add_hint(f, tls_is_wrong_name(tls->verdict)
+			    ? tls->url->use.name_hint
+			    : tls->url->use.ca_hint);
 	return RESULT_REFUSED;
 }
 
@@ -194,5 +198,8 @@ tls_failed(const struct tls *tls, struct failure *f)
 		hint = where_tls_hint(tls->where);
 	failure_set(f, STATUS_UNAVAILABLE, "no TLS with '%s': %s%s",
 	    tls->url->endpoint, why, hint);
+	/* TLS 1.2 has no alert of its own for a missing client certificate. */
+	if (tls->alert == SSL_AD_HANDSHAKE_FAILURE)
+		url_add_hint(f, tls->url->use.cert_hint);
 	return tls->offered ? RESULT_RETRY : RESULT_BROKEN;
 }

@@ -465,3 +465,37 @@ url_is_same(const struct url *a, const struct url *b)
 				return true;
 	return false;
 }
+
+static bool
+lists_host(const struct url *list, const struct url *host)
+{
+	struct url one;
+
+	for (int i = 0; url_nth(list, i, &one); i++)
+		if (strcasecmp(one.host, host->host) == 0 &&
+		    strcmp(one.port, host->port) == 0 && one.tls == host->tls)
+			return true;
+	return false;
+}
+
+bool
+url_covers(const struct url *known, const struct url *url)
+{
+	struct url one;
+
+	if (url->directory[0] != '\0' || known->tls != url->tls ||
+	    strcmp(known->path, url->path) != 0 ||
+	    strcmp(known->several.service, url->several.service) != 0)
+		return false;
+	for (int i = 0; url_nth(url, i, &one); i++)
+		if (!lists_host(known, &one))
+			return false;
+	return true;
+}
+
+void
+url_add_hint(struct failure *f, const char *hint)
+{
+	if (f != NULL && hint != NULL)
+		failure_set(f, f->status, "%s; %s", f->text, hint);
+}

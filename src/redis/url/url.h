@@ -44,6 +44,8 @@ struct url_tls {
 	int min_version;	/* as on the wire: 772 is TLS 1.3 */
 	unsigned long verify_flags; /* OpenSSL's X509_V_FLAG_... to add */
 	bool any_name;		/* verify the issuer, but not the name */
+	/* Why a configured CA, name or certificate is not used; or NULL. */
+	const char *ca_hint, *name_hint, *cert_hint;
 };
 
 /* What AUTH sends: from the URL, or from options.  NULL: not given. */
@@ -51,6 +53,7 @@ struct url_login {
 	const char *user;
 	const char *password;  /* may be "" */
 	struct password *file; /* instead of password */
+	const char *hint;      /* why a configured login is not used */
 };
 
 /* Whom to ask which server it is: all zero if the URL names just one. */
@@ -103,6 +106,13 @@ void url_free(struct url *url);
 bool url_has_secret(const struct url_login *login);
 /* Whether both lead to the same locks, as far as their texts can tell. */
 bool url_is_same(const struct url *a, const struct url *b);
+/*
+ * Whether KNOWN names every server of URL, with the same use of TLS, so that
+ * its secrets may be sent there.  Aliases of a host do not count.
+ */
+bool url_covers(const struct url *known, const struct url *url);
+/* Add HINT, one of a URL's, to the text of F.  Both may be NULL. */
+void url_add_hint(struct failure *f, const char *hint);
 
 #define URL_HOSTS_MAX 16
 /*

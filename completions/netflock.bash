@@ -213,19 +213,28 @@ _netflock_value()
 	esac
 }
 
-# The sorted lines of "status --names": asks the server, silently, and for 300 ms at most.
+# The sorted lines of "status --names": asks the server, silently, and for 300 ms at most.  If the backend or the ACL refuses a
+# leading --all, asks again without it.
 _netflock_ask()
 {
-	timeout 0.3 "$program" status --names "${server[@]}" "$@" --connect-timeout 300ms 2>/dev/null | LC_ALL=C sort
-}
+	local lines
 
-# Names of the locks that there are.  One that looks like an option is offered only if $1 is not empty.  The lines of a name that
+	lines=$(timeout 0.3 "$program" status --names "${server[@]}" "$@" --connect-timeout 300ms)
+	case $?:${1-} in
+	64:--all | 77:--all) _netflock_ask "${@:2}" ;;
+	*) printf %s "$lines" | LC_ALL=C sort ;;
+	esac
+} 2>/dev/null
+
+# Names of the locks in use and, unless the subcommand needs a holder, of idle jobs.
+# One that looks like an option is offered only if $1 is not empty.  The lines of a name that
 # contains a newline are not names, so they are subtracted.
 _netflock_names()
 {
-	local name lines
+	local name lines all=(--all)
 
-	mapfile -t lines < <(LC_ALL=C comm -23 <(_netflock_ask) <(_netflock_ask --match $'*\n*'))
+	case $word in release | renew | held | reset) [[ " ${words[*]} " == *' --retire '* ]] || all=() ;; esac
+	mapfile -t lines < <(LC_ALL=C comm -23 <(_netflock_ask "${all[@]}") <(_netflock_ask "${all[@]}" --match $'*\n*'))
 	for name in "${lines[@]}"; do
 		[[ $name == "$begin"* && (-n $1 || $name != -*) ]] && offers+=("$name")
 	done

@@ -80,17 +80,26 @@ function __netflock_in_command
 end
 
 # The lines of "status --names": asks the server, silently, and for 300 ms at most.
+# If the backend or the ACL refuses a leading --all, asks again without it.
 function __netflock_ask
     set -l found (__netflock_scan)
-    timeout 0.3 netflock status --names $found[3..] $argv --connect-timeout 300ms 2>/dev/null
+    set -l lines (timeout 0.3 netflock status --names $found[3..] $argv --connect-timeout 300ms 2>/dev/null)
+    if contains -- "$status:$argv[1]" 64:--all 77:--all
+        __netflock_ask $argv[2..]
+    else
+        string join -- \n $lines
+    end
 end
 
-# Names of the locks that there are.  One that looks like an option is offered only with the argument "value" or after "--".
+# Names of the locks in use and, unless the subcommand needs a holder, of idle jobs.
+# One that looks like an option is offered only with the argument "value" or after "--".
 function __netflock_names
-    set -l names (__netflock_ask)
+    set -l all --all
+    contains -- (__netflock_scan)[1] release renew held reset; and not contains -- --retire (commandline -op); and set all
+    set -l names (__netflock_ask $all)
     set -q names[1]; or return
     # The lines of a name that contains a newline are not names.
-    for line in (__netflock_ask --match \*\n\*)
+    for line in (__netflock_ask $all --match \*\n\*)
         set -l at (contains -i -- $line $names); and set -e names[$at]
     end
     # fish would insert a leading "~", control characters and invalid UTF-8 unescaped, and cut a name at a tab.

@@ -140,6 +140,48 @@ TIMES='500ms 2s 10s 30s 5m 1h'
 	release_holder
 }
 
+@test "idle jobs are offered, except where a holder is needed" {
+	local words
+	netflock --schedule @yearly job-idle true
+	netflock $'x\njob-line' true
+	hold job-busy
+	for words in '' run acquire status 'status a' history 'reset --retire' --with; do
+		offers "netflock $words j" job-busy job-idle
+	done
+	for words in reset release renew held; do
+		offers "netflock $words j" job-busy
+	done
+	in_every_shell
+	release_holder
+}
+
+# bats test_tags=long
+@test "locks in use are offered where jobs cannot be listed" {
+	local files=file:$BATS_TEST_TMPDIR
+	netflock acquire --protocol python-redis-lock --ttl 1h job-python
+	hold job-file -u "$files"
+	echo "url = $files" >"$DOT/conf"
+	unset NETFLOCK_URL
+	offers "netflock status -u $SERVER_DIR/s --protocol python-redis-lock j" job-python
+	offers "netflock status -u $files j" job-file
+	offers "netflock status --config $DOT/conf j" job-file
+	in_every_shell
+	release_holder
+}
+
+# bats test_tags=long
+@test "a read-only user is offered the names that it may list" {
+	local rights=(on nopass '~netflock:*' +eval +evalsha +scan +time +type +get +hget +zcard +zrange '+pubsub|numsub')
+	$R ACL SETUSER jobs "${rights[@]}" +lrange
+	$R ACL SETUSER locks "${rights[@]}"
+	netflock --schedule @yearly job-idle true
+	hold job-busy
+	offers "netflock status -u unix://jobs@$SERVER_DIR/s j" job-busy job-idle
+	offers "netflock status -u unix://locks@$SERVER_DIR/s j" job-busy
+	in_every_shell
+	release_holder
+}
+
 @test "names of locks: from the server that the line names" {
 	hold nightly
 	local url=$NETFLOCK_URL

@@ -121,9 +121,11 @@ _netflock_scan()
 			ended=1
 		elif [[ -z $ended && ${words[i]} == -?* ]]; then
 			_netflock_option "${words[i]}"
+			# With these options, run takes any number of names and no command.
+			case ${words[i]%%=*} in --pause | --resume) word=${word:-run} most[run]=-1 ;; esac
 		elif [[ -z $word && -z $ended && " ${commands[*]} " == *" ${words[i]} "* ]]; then
 			word=${words[i]}
-		elif [[ -z $word || $word == run ]]; then
+		elif [[ -z $word || $word == run && ${most[run]} != -1 ]]; then
 			operand=$i
 			return
 		else

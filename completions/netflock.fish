@@ -16,6 +16,7 @@ function __netflock_scan
     set -l sub any
     set -l names 0
     set -l ended no
+    set -l only_names no
     set -l server
     set -e words[1]
     while test (count $words) -gt 0
@@ -38,10 +39,15 @@ function __netflock_scan
             test -z "$option[2]"; and set -e option[2]
         else if test $sub = any; and contains -- $word $__netflock_commands
             set sub $word
-        else
+        else if test $only_names = no
             test $sub = any; and set sub run
             set names (math $names + 1)
             test $sub = run; and break
+        end
+        # With these options, run takes any number of names and no command, so the names are not counted.
+        if contains -- "$option[1]" --pause --resume; and contains -- $sub any run
+            set sub run
+            set only_names yes
         end
         if contains -- "$option" $__netflock_values
             set -a option $words[1]

@@ -182,6 +182,25 @@ TIMES='500ms 2s 10s 30s 5m 1h'
 	release_holder
 }
 
+# bats test_tags=long
+@test "after --pause or --resume, every operand is a job and options may follow" {
+	local words
+	netflock --schedule @yearly fro-job true
+	for words in '--pause 2h' '--pause=2h a' '--pause 2h --reason x a b' '--pause 2h a --reason x' 'run --resume a b' \
+		'--resume -- a'; do
+		offers "netflock $words fro" fro-job
+	done
+	offers 'netflock --resume a --prefix other fro' ''
+	offers 'netflock --resume ' fro-job
+	offers 'netflock --pause 5' $UNITS
+	offers 'netflock --pause 2h a --reas' --reason
+	offers 'netflock --rerun fro' fro-job
+	offers 'netflock --rerun a fro' frob
+	offers 'netflock --reason --resume a fro' frob
+	offers 'netflock a frob --resume b' beta
+	in_every_shell
+}
+
 @test "names of locks: from the server that the line names" {
 	hold nightly
 	local url=$NETFLOCK_URL
@@ -189,6 +208,7 @@ TIMES='500ms 2s 10s 30s 5m 1h'
 	offers 'netflock status n' ''
 	offers "netflock status -u $url n" nightly
 	offers "netflock -nqu $url status n" nightly
+	offers "netflock run -u $url n" nightly
 	offers "netflock --url=$url reset n" nightly
 	offers "netflock --prefix other -u $url reset n" ''
 	in_every_shell

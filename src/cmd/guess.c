@@ -33,7 +33,7 @@ guess_refuses(struct options *o, int interrupt_fd, struct failure *f)
 	    probe_lock(o, name, interrupt_fd) != RESULT_BUSY)
 		return false;
 	c = options_find_command(o->commands, meant);
-	takes_name = c != NULL && c->most > 0;
+	takes_name = c != NULL ? c->most > 0 : strcmp(meant, "--version") != 0;
 	failure_set(f, STATUS_USAGE,
 	    "not a subcommand, and the lock '%.200s' is held (did you mean "
 	    "'netflock %s%s%.200s'?); to run it under this name, put -- before "

@@ -58,6 +58,7 @@ record_failure(const struct options *o, struct job *job, const struct failure *f
 	int64_t until = deadline_after_ms(o->wait_ms > 0 &&
 	    o->wait_ms < o->connect_ms ? o->wait_ms : o->connect_ms);
 
+	job->name_in_doubt = options_hint_lacks_name(o);
 	if ((options_hint_guess(o) != NULL && strchr(o->argv[0], '/') == NULL) ||
 	    job_make_lock(job, o, NULL) == -1)
 		return;

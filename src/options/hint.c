@@ -123,8 +123,9 @@ static const struct {
 	{ "history", "log,logs,last,tail" },
 	{ "reset", "unlock,force-unlock,kill,stop,cancel,abort,terminate,break,"
 		   "clear,free,remove,rm,delete,del,revoke" },
-	{ "acquire", "lock,pause,disable" },
-	{ "release", "resume,unpause,enable" },
+	{ "acquire", "lock" },
+	{ "--pause DUR", "pause,disable" },
+	{ "--resume", "resume,unpause,enable" },
 	{ "renew", "extend,refresh" },
 	{ "run", "start,restart,exec" },
 	{ "--version", "version" },
@@ -189,6 +190,13 @@ is_shell_word(const char *word)
 		if (n == strlen(word) && memcmp(word, w, n) == 0)
 			return true;
 	return false;
+}
+
+bool
+options_hint_lacks_name(const struct options *o)
+{
+	return !o->separated && (is_command(o->name, o->search) ||
+	    is_shell_word(o->name) || strchr(o->name, '=') != NULL);
 }
 
 const char *

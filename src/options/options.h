@@ -306,5 +306,7 @@ const char *options_hint_command(
  * its command is one word, and it has no "run", "--" or -c.  Else NULL.
  */
 const char *options_hint_guess(const struct options *o);
+/* Whether the NAME of the run O may be the first word of its command. */
+bool options_hint_lacks_name(const struct options *o);
 
 #endif

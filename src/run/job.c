@@ -94,6 +94,7 @@ job_make_lock(struct job *job, const struct options *o, struct failure *f)
 		.schedule = o->schedule, .due_ms = o->due_ms,
 		.grace_ms = o->grace_ms, .attempts = o->attempts,
 		.argv = o->argv, .rerun = o->rerun,
+		.name_in_doubt = job->name_in_doubt,
 		.keep_history = o->keep_history,
 		/* Without a command there is no exit status to record. */
 		.summary_ms = o->argv != NULL ? o->keep_summary_ms : -1,

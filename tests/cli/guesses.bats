@@ -18,7 +18,7 @@ assert_ran() { assert_equal "$status $output" "0 ran" "$stderr"; }
 @test "each guess is refused with the subcommand that was meant, even with -q" {
 	local pair
 	hold "$lock"
-	for pair in unlock:reset kill:reset Cancel:reset show:status stauts:status logs:history hist:history pause:acquire; do
+	for pair in unlock:reset kill:reset Cancel:reset show:status stauts:status logs:history hist:history 'pause:--pause DUR'; do
 		try -q $PATIENT "${pair%:*}" "$lock"
 		assert_equal "$status $output" "64 "
 		assert_said_only guessed-verb lock="${pair%:*}" job="$lock" hint="netflock ${pair#*:} $lock"

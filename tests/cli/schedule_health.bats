@@ -235,3 +235,17 @@ assert_health() {
 		assert_stderr_matches '--retire'
 	done
 }
+
+@test "a call that forgot its NAME leaves no scheduled job, but a known job of that name fails" {
+	run -127 netflock --schedule "$NIGHTLY" -- echo no-such-word
+	run -126 netflock --schedule "$NIGHTLY" cd /
+	run -126 netflock --schedule "$NIGHTLY" /bin/sh /etc/passwd
+	assert_equal "$($R KEYS '*#schedule')" ''
+	netflock --schedule "$NIGHTLY" sync true
+	at '2026-03-03 03:15'
+	run -127 netflock --schedule "$NIGHTLY" sync no-such-word
+	run -127 netflock --schedule "$NIGHTLY" echo -- no-such-word
+	assert_equal "$(job '.health, .schedule' sync) $(job .health echo)" "failed $NIGHTLY failed"
+	at '2026-03-03 04:00'
+	assert_equal "$(netflock status --check | grep -e --retire | cut -d: -f1)" echo
+}

@@ -208,6 +208,9 @@ status_job_unhealthy(struct text *out, const struct view *v)
 		text_put(out, v->is_job ? "; " : "");
 		put_summary(out, v);
 	}
+	/* A mistyped line leaves a job that has only failed to start. */
+	if (v->overdue && v->failed && v->lock->schedule.last.count == 0)
+		text_put(out, "; if it is no job, use netflock reset --retire");
 	text_put(out, "\n");
 }
 

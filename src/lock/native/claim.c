@@ -38,16 +38,18 @@ claim_argument(char dst[static CLAIM_ARGUMENT], const struct lock_request *want)
 {
 	const struct schedule *s = want->schedule;
 	char programs[PROGRAMS_SIZE];
+	size_t len;
 
-	if (s != NULL)
-		snprintf(dst, CLAIM_ARGUMENT,
-		    "%" PRId64 " %d %" PRId64 " %s %s %.*s\n%.64s\n%s",
-		    want->due_ms, want->rerun ? 0 : want->attempts,
-		    want->grace_ms, s->zone.rule, s->zone.name,
-		    SPAN_ARGS(s->text), want->owner->host,
-		    list_programs(programs, want));
-	else
-		dst[0] = '\0';
+	dst[0] = '\0';
+	if (s == NULL)
+		return;
+	len = (size_t)snprintf(dst, CLAIM_ARGUMENT, "%" PRId64 " %d ",
+	    want->due_ms, want->rerun ? 0 : want->attempts);
+	if (!want->name_in_doubt)
+		snprintf(dst + len, CLAIM_ARGUMENT - len,
+		    "%" PRId64 " %s %s %.*s\n%.64s\n%s", want->grace_ms,
+		    s->zone.rule, s->zone.name, SPAN_ARGS(s->text),
+		    want->owner->host, list_programs(programs, want));
 }
 
 bool

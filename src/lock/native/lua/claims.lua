@@ -23,6 +23,7 @@ function claims.read(schedule)
     return nil, {'foreign', key, redis.call('TYPE', key).ok}
   end
   if not job.last then job.rule, job.host = rule, host end
+  if rule == '' then rule, host = job.rule, job.host end
   -- rules.md: a claim from the future
   if not job.last or string.match(job.last, '^%d+') - now > claims.CORRECTION_MS then
     job.last = due .. ' 0 - 0 -'
@@ -154,7 +155,7 @@ function claims.not_started(schedule, lock, run, status)
   local call = claims.read(schedule)
   -- As for a sharer, since RUN has not waited for a running attempt.
   local refusal = call and claims.refusal(call, lock, {id = run.id, limit = 0})
-  if not call or refusal and refusal[1] == 'ahead' then return end
+  if not call or call.rule == '' or refusal and refusal[1] == 'ahead' then return end
   local job = call.job
   job.rule, job.host, job.limit = call.rule, call.host, run.limit .. ''
   if not refusal then job.ended, job.status = now, status end

@@ -552,6 +552,10 @@ MUTANTS = [
      ["contract/loss/netflock: --min-hold outlasts kill -9"]),
 
     # Schedules, settings, messages.
+    ("a claim whose reply is lost is not made again", "lock/acquire.c", "request_deadline", "first_reply_limit(p)", "limit(p)",
+     ["cli/schedule: whose connection goes silent"]),
+    ("a pause hides that the job was overdue", "lock/native/pauses.c", "excuses", "job->next_due + job->grace_ms >= p->since", "true",
+     ["cli/pause: overdue before the pause"]),
     ("who is granted the lock does not ask whether it was done meanwhile", "lock/native/netflock_request.c", "add_place", "add_once(n);",
      "if (n->order == 0)\n\t\tadd_once(n);", ["cli/once: those who wait for the same job"]),
     ("a success is not kept for as long as it counts", "lock/native/netflock_request.c", "add_end", "add_once(n)", "(void)0",

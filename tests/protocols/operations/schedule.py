@@ -144,3 +144,14 @@ def _(w):
         operator.call('pause', 60000, 'ann\n')
         equal(operator.call('pause', 0, 'ann\n'), ['ok', 1, 1])
     equal(len(w.do('GET', key).split()), 200)
+
+
+@test('schedule: a rerun is a further attempt for the latest claim, and is counted once if it is repeated')
+def _(w):
+    a, b = w.party('a'), w.party('b')
+    acquire(a, schedule(120000))
+    release(a, schedule(120000), 0)
+    for _ in range(2):
+        equal(acquire(b, schedule(60000, 0))[0], 'held')
+    release(b, schedule(60000, 0), 3)
+    equal(w.do('GET', KEY).split()[:3], ['120000', '2', '3'])

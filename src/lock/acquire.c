@@ -60,21 +60,6 @@ limit(const struct pursuit *p)
 			   : deadline_min(first, p->patience->wait_until);
 }
 
-/*
- * When the first reply must have come.  A grant that keeps other hosts from the
- * job needs time for a retry on a new connection (rules.md: a lost claim).
- */
-static int64_t
-first_reply_limit(const struct pursuit *p)
-{
-	const struct lock_request *want = &p->lock->want;
-	int64_t retry_at = limit(p) - (limit(p) - p->begin) / 4;
-	bool lasting = want->schedule != NULL || want->min_hold_ms > 0;
-
-	return lasting && deadline_now() + FAIR_TIME < retry_at ? retry_at
-								: limit(p);
-}
-
 /* The deadline of one request: connecting is part of it. */
 static int64_t
 request_deadline(const struct pursuit *p)
@@ -82,7 +67,7 @@ request_deadline(const struct pursuit *p)
 	int64_t time = p->lock->want.terms.io;
 
 	if (!p->answered)
-		return deadline_min(first_reply_limit(p),
+		return deadline_min(limit(p),
 		    deadline_now() + p->patience->connect_ns);
 	if (!p->ready)
 		time += p->patience->connect_ns;

@@ -305,10 +305,10 @@ teardown() {
 	done
 }
 
-@test "a claim whose reply is only slow is not given up" {
-	proxy "acquire:1+:delay=$(stretch 550)"
-	fire "$NIGHTLY" -u "$PROXY" --connect-timeout "$(stretch 1000)ms" --ttl 5m
-	assert_equal "$status $(asked acquire)" '0 1'
+@test "a server that is slow on every connection gets the whole connect timeout" {
+	proxy "acquire:1+:delay=$(stretch 1600)" "time:1+:delay=$(stretch 1600)"
+	fire "$NIGHTLY" -u "$PROXY" --connect-timeout "$(stretch 2000)ms" --ttl 5m
+	assert_equal "$status $(asked acquire) $(asked time)" '0 1 1'
 }
 
 @test "a caller that never gets its reply leaves the due time to another host" {

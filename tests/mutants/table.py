@@ -552,7 +552,7 @@ MUTANTS = [
      ["contract/loss/netflock: --min-hold outlasts kill -9"]),
 
     # Schedules, settings, messages.
-    ("a claim whose reply is lost is not made again", "lock/acquire.c", "request_deadline", "first_reply_limit(p)", "limit(p)",
+    ("a claim whose reply is lost is not made again", "lock/native/silence.c", "silence_step", "result == RESULT_OK", "false",
      ["cli/schedule: whose connection goes silent"]),
     ("a pause hides that the job was overdue", "lock/native/pauses.c", "excuses", "job->next_due + job->grace_ms >= p->since", "true",
      ["cli/pause: overdue before the pause"]),

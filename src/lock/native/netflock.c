@@ -69,7 +69,8 @@ netflock_open(struct lock *lock, const struct session_settings *settings)
 	n->parts = session_new(settings);
 	if (n->requests == NULL || n->messages == NULL || n->parts == NULL)
 		return -1;
-	lock->session = n->requests;
+	lock->session = n->silence.watched = n->requests;
+	n->silence.spare = n->parts;
 	session_share(n->messages, n->requests);
 	if (make_keys(n) == -1)
 		return -1;
@@ -358,6 +359,11 @@ netflock_begin(struct lock *lock, const struct lock_call *call)
 	struct netflock *n = (struct netflock *)lock;
 
 	n->call = *call;
+	silence_end(&n->silence);
+	/* Such a grant makes the other hosts skip the job. */
+	if (call->operation == LOCK_TRY &&
+	    (lock->want.schedule != NULL || lock->want.min_hold_ms > 0))
+		silence_begin(&n->silence, call->deadline);
 	if (n->stage == NETFLOCK_SPLIT)
 		session_close(n->parts);
 	switch (call->operation) {
@@ -562,8 +568,11 @@ netflock_step(struct lock *lock, struct lock_outcome *out)
 	struct netflock *n = (struct netflock *)lock;
 	enum result result = advance(n, out);
 
-	if (result == RESULT_PENDING)
+	if (result == RESULT_PENDING) {
+		silence_step(&n->silence);
 		return result;
+	}
+	silence_end(&n->silence);
 	note_silence(n, result);
 	n->stage = NETFLOCK_IDLE;
 	out->connected = n->connected = session_is_open(n->requests);
@@ -595,7 +604,7 @@ netflock_watch(const struct lock *lock, struct pollfd *fds, int64_t *wake_at)
 	if (n->stage != NETFLOCK_SUBSCRIBING)
 		*wake_at = deadline_min(*wake_at,
 		    session_watch(n->requests, &fds[count++]));
-	return count;
+	return count + silence_watch(&n->silence, &fds[count], wake_at);
 }
 
 const struct lock_backend lock_netflock = {

@@ -11,6 +11,7 @@
  *     netflock_snapshot.c  what "inspect" answers, as a snapshot
  *     migrate.c            requests for locks in format 1
  *     split.c              renewals in a half-moved slot of a cluster
+ *     silence.c            a connection that has stopped answering
  *     claim.c              the schedule of a job, and its claimed due times
  *     pauses.c             its pauses
  *     summary.c            its last success, failure and skip
@@ -27,6 +28,7 @@
 #include "base/text.h"
 #include "lock/backend.h"
 #include "lock/native/claim.h"
+#include "lock/native/silence.h"
 #include "lock/native/split.h"
 #include "redis/session/session.h"
 
@@ -94,6 +96,7 @@ struct netflock {
 	struct netflock_words words;
 	const struct script *script, *original; /* sent last and first (migrate.h) */
 	struct split split;
+	struct silence silence; /* it borrows the session "parts" */
 };
 
 /* Fill n->words for the operation; returns the script that takes them. */

@@ -192,6 +192,8 @@ enum result session_step(
  * if it is subscribed, else session_check().
  */
 int64_t session_watch(const struct session *s, struct pollfd *fd);
+/* Move the deadline of the request under way to the present. */
+void session_expire(struct session *s);
 
 /*
  * The same script, or any commands, COUNT times, all but the first in one write;

@@ -524,6 +524,12 @@ session_step(struct session *s, struct reply **reply, struct failure *f)
 	return r == RESULT_PENDING ? r : finish(s, r, reply, f);
 }
 
+void
+session_expire(struct session *s)
+{
+	s->deadline = deadline_min(s->deadline, deadline_now());
+}
+
 int64_t
 session_watch(const struct session *s, struct pollfd *fd)
 {

@@ -20,7 +20,8 @@ static const struct wrapper {
 	{ "flock", "wE", "c", 1, true },
 	{ "timeout", "ks", "", 1, false },
 	{ "nice ionice", "cn", "", 0, false },
-	{ "env sudo runuser", "Cgu", "", 0, false },
+	{ "runuser", "gsu", "c", 0, true },
+	{ "env sudo", "Cgu", "", 0, false },
 	{ "chronic cronic exec command nohup setsid time", "", "", 0, false },
 	{ "python", "WX", "c", 0, false },
 	{ "php", "cd", "r", 0, false },
@@ -38,6 +39,7 @@ static const char builtins[] = "cd . source export set unset umask ulimit trap "
 /* One simple command, while its words are read. */
 struct command {
 	char *list;
+	const char *visible;
 	int depth; /* 0: it is not part of a script */
 	enum { WANT_PROGRAM, WANT_VALUE, WANT_SCRIPT, WANT_NOTHING } state;
 	const struct wrapper *wrapper; /* the last one so far, or NULL */
@@ -70,35 +72,46 @@ find_wrapper(const char *path)
 	return NULL;
 }
 
-/* The last letter decides, as in "bash -lc". */
+/* A long option counts as its initial.  Of several letters, the last has the
+ * value. */
 static void
 read_option(struct command *c, const char *word)
 {
-	char letter = word[strlen(word) - 1];
+	const struct wrapper *w = c->wrapper;
+	bool is_long = word[1] == '-';
+	char letter[] = { word[is_long ? 2 : strlen(word) - 1], '\0' };
 
 	if (word[1] == '\0')
 		c->state = WANT_NOTHING; /* the code is on standard input */
-	else if (word[1] != '-' && strchr(c->wrapper->code, letter) != NULL)
-		c->state = c->wrapper->shell ? WANT_SCRIPT : WANT_NOTHING;
-	else if (word[1] != '-' && strchr(c->wrapper->valued, letter) != NULL)
+	else if (strpbrk(w->shell && !is_long ? word : letter, w->code) != NULL)
+		c->state = w->shell ? WANT_SCRIPT : WANT_NOTHING;
+	else if (strpbrk(letter, w->valued) != NULL)
 		c->state = WANT_VALUE;
+}
+
+/* After a wrapper, a word with a blank is more likely a whole command. */
+static bool
+is_plausible(const struct command *c, const char *word)
+{
+	return *word != '\0' && *word != '-' &&
+	       strpbrk(word, c->wrapper != NULL ? " \t\n(" : "\t\n(") == NULL &&
+	       !(c->depth > 0 && is_listed(builtins, span_of(word))) &&
+	       strstr(c->visible, word) != NULL;
 }
 
 static void
 read_program(struct command *c, const char *word)
 {
+	const struct wrapper *wrapper = find_wrapper(word);
 	size_t used = strlen(c->list);
 
-	c->wrapper = find_wrapper(word);
-	if (c->wrapper != NULL) {
-		c->operands = c->wrapper->operands;
+	if (wrapper != NULL) {
+		c->wrapper = wrapper;
+		c->operands = wrapper->operands;
 		return;
 	}
 	c->state = WANT_NOTHING;
-	if (c->depth > 0 && is_listed(builtins, span_of(word)))
-		return;
-	if (*word != '\0' && strpbrk(word, "\t\n") == NULL &&
-	    used + strlen(word) + 1 < PROGRAMS_SIZE)
+	if (is_plausible(c, word) && used + strlen(word) + 1 < PROGRAMS_SIZE)
 		snprintf(c->list + used, PROGRAMS_SIZE - used, "%s\t", word);
 }
 
@@ -135,7 +148,7 @@ static const char *
 take_word(char word[static SCRIPT_SIZE], const char *p)
 {
 	size_t len = 0;
-	int open = 0; /* parentheses of "$(" */
+	int open = 0; /* parentheses, as of "$(" or "<(" */
 	char quote = '\0';
 
 	for (; *p != '\0'; p++) {
@@ -145,9 +158,7 @@ take_word(char word[static SCRIPT_SIZE], const char *p)
 					 : strchr("'\"`", *p) != NULL) {
 			quote = quote != '\0' ? '\0' : *p;
 			continue;
-		} else if (quote == '\0' &&
-			   (open > 0 ||
-			       (*p == '(' && len > 0 && p[-1] == '$'))) {
+		} else if (quote == '\0' && (open > 0 || *p == '(')) {
 			open += (*p == '(') - (*p == ')');
 		} else if (quote == '\0' &&
 			   strchr(" \t\n;&|()<>", *p) != NULL) {
@@ -165,12 +176,13 @@ static void
 read_script(const struct command *shell, const char *text)
 {
 	const struct command fresh = { .list = shell->list,
+		.visible = shell->visible,
 		.depth = shell->depth + 1 };
 	struct command c = fresh;
 	char word[SCRIPT_SIZE];
 
 	for (const char *p = text; *p != '\0';) {
-		const char *arrow = p + strspn(p, DIGITS);
+		const char *arrow = p + strspn(p, DIGITS "&");
 
 		if (strncmp(arrow, "<<", 2) == 0)
 			return;
@@ -192,9 +204,10 @@ read_script(const struct command *shell, const char *text)
 }
 
 char *
-programs_list(char dst[static PROGRAMS_SIZE], char *const *argv)
+programs_list(
+    char dst[static PROGRAMS_SIZE], char *const *argv, const char *visible)
 {
-	struct command c = { .list = dst };
+	struct command c = { .list = dst, .visible = visible };
 
 	dst[0] = '\0';
 	for (; *argv != NULL && c.state != WANT_NOTHING; argv++)
@@ -202,12 +215,15 @@ programs_list(char dst[static PROGRAMS_SIZE], char *const *argv)
 	return dst;
 }
 
+/* "20260302" or "v1.2", but not "app1". */
 static bool
-has_digit(struct span s)
+is_versioned(struct span s)
 {
-	struct span rest;
+	int digits = 0;
 
-	return span_until(s, DIGITS, &rest).len < s.len;
+	for (size_t i = 0; i < s.len; i++)
+		digits += s.at[i] >= '0' && s.at[i] <= '9';
+	return digits > 1;
 }
 
 static bool
@@ -221,7 +237,7 @@ is_same_program(struct span a, struct span b)
 		a = span_before_last(a, '/', &one);
 		b = span_before_last(b, '/', &other);
 		if (!span_equal(one, other) &&
-		    !(directory && has_digit(one) && has_digit(other)))
+		    !(directory && is_versioned(one) && is_versioned(other)))
 			return false;
 	}
 	return true;

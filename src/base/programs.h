@@ -15,12 +15,17 @@
 
 #define PROGRAMS_SIZE 256
 
-/* As many as fit, each followed by a tab.  Returns DST, which is one line. */
-char *programs_list(char dst[static PROGRAMS_SIZE], char *const *argv);
+/*
+ * As many as fit, each followed by a tab.  A wrong guess must not reveal a
+ * secret, so only those count that occur in VISIBLE, the masked command line.
+ * Returns DST, which is one line.
+ */
+char *programs_list(
+    char dst[static PROGRAMS_SIZE], char *const *argv, const char *visible);
 /*
  * The first program of LIST that OTHER does not have, or an empty span.  A
  * shorter path to a program counts as the same, and so does one whose
- * directories differ only where they have digits, as those of releases do.
+ * directories differ only where they look like versions.
  */
 struct span programs_missing(struct span list, struct span other);
 

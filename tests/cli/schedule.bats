@@ -447,6 +447,12 @@ teardown() {
 	assert_equal "$(job .last_skip.reason)" busy
 }
 
+@test "a password that is mistaken for a program is not stored with the claim" {
+	run netflock --schedule "$NIGHTLY" "$lock" -c 'id; true || python3 --token SECRET job.py'
+	run $R GET "$(claim_key)"
+	assert_equal "${lines[-1]}" $'id\t'
+}
+
 @test "other arguments, another host, another due time, a retry and a rerun are not warned" {
 	quiet() {
 		try --schedule "$NIGHTLY" "$@"

@@ -19,7 +19,8 @@ of_script(const char *text)
 	char shell[] = "/bin/sh", option[] = "-c";
 
 	snprintf(script, sizeof(script), "%s", text);
-	return programs_list(list, (char *[]){ shell, option, script, NULL });
+	return programs_list(
+	    list, (char *[]){ shell, option, script, NULL }, text);
 }
 
 static void
@@ -43,6 +44,11 @@ programs_are_found_and_arguments_are_not(void **state)
 		{ "python3 -c 'secret'; perl -e x; ruby - y", "" },
 		{ "mysql <<END\nsecret\nEND", "mysql\t" },
 		{ "'' x; echo 'unfinished", "" },
+		{ "bash -ce 'a monday'; flock f --command 'b monday'",
+		    "a\tb\t" },
+		{ "sudo --user x timeout --signal KILL 1h -- a", "a\t" },
+		{ "env -S 'a monday'; $(b monday); c=(monday)", "" },
+		{ "(a <(x) monday) && b &>log monday", "a\tb\t" },
 		{ "job \\", "job\t" },
 	};
 
@@ -69,6 +75,7 @@ another_path_to_a_program_is_the_same_program(void **state)
 		{ "/bin/true\t", "/usr/bin/true\t", "" },
 		{ "/app/r41/bin/job\t", "/app/r42/bin/job\t", "" },
 		{ "/srv/shop/run\t", "/srv/blog/run\t", "/srv/shop/run" },
+		{ "app1/run\t", "app2/run\t", "app1/run" },
 		{ "job1\t", "job2\t", "job1" },
 		{ "gzip\tdump\t", "vacuum\tgzip\t", "dump" },
 		{ "", "dump\t", "" },

@@ -30,7 +30,9 @@ static char *
 list_programs(char dst[static PROGRAMS_SIZE], const struct lock_request *want)
 {
 	dst[0] = '\0';
-	return want->rerun ? dst : programs_list(dst, want->argv);
+	return want->rerun
+		   ? dst
+		   : programs_list(dst, want->argv, want->owner->command);
 }
 
 void
@@ -171,8 +173,8 @@ compare_programs(const struct lock_request *want, struct span claimed,
 		return;
 	failure_set(warning, STATUS_CONFIG,
 	    "this host has claimed the due time for '%.*s', not for '%.*s'; to "
-	    "run both in turn, give each job its own NAME, and add -w 1h "
-	    "--with '%s'",
+	    "run both in turn, give one of them another NAME and --with '%s', "
+	    "and give both -w 1h",
 	    SPAN_ARGS(theirs), SPAN_ARGS(ours), want->name);
 }
 

@@ -23,6 +23,7 @@ spec:
               image: registry.example.com/app:1.0
               # The pod does not get timeZone, so repeat it here. Other zones than UTC need tzdata in the image.
               # A node whose clock is behind the controller's can miss the due time. The next pod then catches up.
+              # A pod waits for the lock server until the next due time. To limit that, add "-w", "50m".
               command: ["netflock", "--schedule", "TZ=Etc/UTC 7 3 * * *", "--attempts", "7",
                         "--min-hold", "5m", "--if-unreachable", "wait", "daily", "--"]
               args: ["/usr/local/bin/report"]

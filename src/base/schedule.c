@@ -149,6 +149,7 @@ take_expression(struct expression *e, struct span *list, struct failure *f)
 	struct span words[FIELDS], word;
 	size_t count = 0;
 
+	*e = (struct expression){ 0 };
 	*list = span_from(*list, 1);
 	if (expand_nickname(&text, f) == -1)
 		return -1;

@@ -83,6 +83,7 @@ static void
 settle_rerun(struct options *o)
 {
 	o->jitter_ms = 0;
+	o->min_hold_ms = 0; /* it could outlast the next due time */
 	if (o->conflict_status == STATUS_OK)
 		o->conflict_status = STATUS_BUSY;
 }

@@ -97,6 +97,8 @@ names_printed() { cut -d: -f1 <<<"$output" | xargs; }
 	fire "$NIGHTLY"
 	at '2026-03-03 10:00'
 	netflock --pause 1d "$lock"
+	at '2026-03-04 03:15'
+	TZ=Etc/UTC fire "$NIGHTLY" --grace 10m
 	assert_health paused
 	at '2026-03-04 11:00'
 	assert_health overdue

@@ -298,3 +298,10 @@ assert_data_alerts() {
 	assert_status 69
 	assert_equal "$(cat "$dir"/*.prom)" "$(<"$METRICS")" "what the collector reads"
 }
+
+@test "the metrics of a paused job are valid, whatever its reason" {
+	netflock --schedule @yearly "$lock" true
+	netflock --pause 1h --reason $'"a"\n\\ \xff' "$lock"
+	scrape
+	assert_equal "$(grep -c '^netflock_paused' <<<"$SAMPLES")" 2
+}

@@ -15,7 +15,7 @@ setup() { schedule_setup; }
 	fire "$NIGHTLY" --attempts 7 --min-hold 5m --jitter 1w --rerun
 	assert_status 0
 	assert_silent
-	assert_equal "$(job '.health, .state, .grace_ms')" 'ok cooling 605100000'
+	assert_equal "$(job '.health, .state, .grace_ms')" 'ok free 605100000'
 	at '2026-03-02 04:15'
 	fire "$NIGHTLY" --attempts 7 --min-hold 5m
 	assert_skipped claimed
@@ -42,6 +42,12 @@ setup() { schedule_setup; }
 	fire "$NIGHTLY"
 	assert_skipped claimed
 	assert_starts '2026-03-02 03:15'{,}
+}
+
+@test "a rerun that cannot start its command leaves a success alone" {
+	fire "$NIGHTLY" --keep-history 0
+	run -127 netflock --schedule "$NIGHTLY" --rerun "$lock" -- /no/such/command
+	assert_equal "$(job .health)" ok
 }
 
 @test "a rerun reports a running attempt with 75, and counts no skip" {
@@ -80,20 +86,19 @@ setup() { schedule_setup; }
 	local options
 	for options in '--slots 2' '--with other'; do
 		$R FLUSHALL
-		for _ in 1 2 3; do
+		for rerun in '' '' --rerun; do
 			# shellcheck disable=SC2086
-			fire "$NIGHTLY" $options --min-hold 1h --rerun
-			assert_status 0
+			EXIT=3 fire "$NIGHTLY" $options --attempts 9 --min-hold 1h $rerun
 		done
-		assert_job 'success 0 3 0 0'
+		assert_status 3
 	done
-	hold "$lock" --schedule "$NIGHTLY" --min-hold 1h --rerun
+	hold "$lock" --schedule "$NIGHTLY" --attempts 9 --min-hold 1h
 	kill_holder
 	fire "$NIGHTLY" --rerun
 	assert_status 75
 	at '2026-03-02 03:20'
 	fire "$NIGHTLY" --rerun
-	assert_job 'success 0 4 1 0'
+	assert_job 'success 0 1 3 1'
 }
 
 @test "a rerun leaves another job's --min-hold alone, and then its own too" {

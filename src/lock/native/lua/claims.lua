@@ -55,6 +55,11 @@ function claims.undo(call, id)
   return own
 end
 
+-- RULE without the grace and the name of the zone, which move no due time.
+local function times_of(rule)
+  return (string.gsub(rule, '^%S+ (%S+) %S+', '%1'))
+end
+
 -- The reply if a pause in the stored TEXT keeps CALL from starting (rules.md: a pause).
 local function paused(call, text)
   local list = require('pauses').decode(text)
@@ -62,7 +67,7 @@ local function paused(call, text)
   local current = pause and pause == require('pauses').current(list)
   if not pause or not current and not call.unclaimed then return nil end
   -- A new schedule can have due times before the pause, for which nobody could call.
-  if call.rule ~= call.job.rule and call.due - pause.from >= 0 then
+  if times_of(call.rule) ~= times_of(call.job.rule) and call.due - pause.from >= 0 then
     pause.from = math.min(pause.from, schedules.claim(call.job.last) + 0)
     require('pauses').write(KEYS[1], list)
   end
@@ -153,6 +158,7 @@ end
 -- is the job's result unless the call would have been skipped (rules.md: a failed start).
 function claims.not_started(schedule, lock, run, status)
   local call = claims.read(schedule)
+  if call then call.rerun = false end
   -- As for a sharer, since RUN has not waited for a running attempt.
   local refusal = call and claims.refusal(call, lock, {id = run.id, limit = 0})
   if not call or call.rule == '' or refusal and refusal[1] == 'ahead' then return end

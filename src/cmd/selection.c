@@ -20,7 +20,7 @@ add(struct selection *s, const char *name)
 		    reallocarray(s->names, 2 * s->room + 1, sizeof(*grown));
 
 		s->failed = grown == NULL;
-		if (s->failed)
+		if (grown == NULL)
 			return;
 		s->names = grown;
 		s->room = 2 * s->room + 1;

@@ -161,3 +161,15 @@ has_epoch_of() { [ "$(layout "$1" | grep "$(on "$2" CLUSTER MYID)")" = "$(layout
 	assert_output ""
 	assert_said_only slots-keep-moving
 }
+
+@test "patterns pause, resume and retire the jobs of another node" {
+	netflock --pause 1h 'job.*'
+	netflock status --check
+	try --schedule @yearly --attempts 2 -E 9 "$lock" false
+	assert_status 9
+	netflock --resume 'job.*'
+	try status --check
+	assert_status 1
+	netflock reset --retire 'job.*'
+	assert_equal "$(netflock status --all --names)" good
+}

@@ -722,7 +722,8 @@ is_not_held() { ! is_held; }
 }
 
 @test "the same while the processes that kept it are not gone yet" {
-	local front keeper
+	local front keeper tracer
+	ASAN_OPTIONS+=:detect_leaks=0 # which does not work under ptrace
 	mkfifo "$BATS_TEST_TMPDIR/pipe"
 	exec 7<>"$BATS_TEST_TMPDIR/pipe"
 	head -c 65536 /dev/zero >&7
@@ -731,13 +732,17 @@ is_not_held() { ! is_held; }
 	wait_until subscribed
 	keeper=$(the_keeper)
 	front=$(cut -d' ' -f4 "/proc/$keeper/stat")
-	kill -STOP "$front"
+	# SIGSTOP would not hold it, since the keeper sends SIGCONT as it exits.
+	strace -qq -o /dev/null -p "$front" -e trace=exit_group -e inject=exit_group:delay_enter=600000000 3>&- 4>&- 7>&- &
+	tracer=$!
+	wait_until is_traced "$front"
 	netflock reset -q "$lock"
 	wait_until process_gone "$keeper"
 	head -c 65536 <&7 >"$BATS_TEST_TMPDIR/zeros"
 	exec 7>&-
 	finish
-	kill -CONT "$front"
+	kill "$tracer"
+	wait "$tracer" || :
 	assert_status 76
 }
 

@@ -198,8 +198,8 @@ fish_options() { grep -oE -e ' -(s [a-zA-Z]|l [a-z-]+)' | sed 's/ -s /-/; s/ -l 
 
 @test "options: zsh's function that finds the subcommand knows which of them take a value" {
 	local options
-	options=$(table | cut -f 1 | grep -vx -e -c)
-	# What follows an option is a subcommand, unless it is its value.
+	options=$(table | cut -f 1 | grep -vx -e -c -e --resume)
+	# What follows an option is a subcommand, unless it is its value.  After --resume, it is a job.
 	assert_same "$(table | awk -F '\t' '$2 != "" { print $1 }' | grep -vx -e -c)" "$(PATH=$DOT/bin:$PATH zsh -f -o extendedglob -c '
 		_call_program() { eval "$argv[2,-1]"; }
 		_arguments() { }
@@ -210,7 +210,7 @@ fish_options() { grep -oE -e ' -(s [a-zA-Z]|l [a-z-]+)' | sed 's/ -s /-/; s/ -l 
 		for name_of_option in "${@[2,-1]}"; do
 			words=(netflock $name_of_option status "") CURRENT=4 word=
 			_netflock_scan
-			[[ -n $word ]] || print -r -- "$name_of_option"
+			[[ $word == status ]] || print -r -- "$name_of_option"
 		done' zsh "$HERE/completions/_netflock" $options 3>&- 4>&-)" "options with a value" "the table" "_netflock_scan"
 }
 

@@ -51,6 +51,13 @@ assert_survivors() {
 	done
 }
 
+@test "a step is not taken for a daemon where getsid is refused" {
+	start "$TOOLS/refuse" EPERM getsid -- "$NETFLOCK" "$lock" -c "$BODY"
+	kill -KILL "$(<shell)"
+	finish
+	assert_survivors daemon
+}
+
 @test "--max-runtime stops daemons too" {
 	start "$NETFLOCK" --max-runtime "$(stretch 2000)ms" "$lock" -c "$BODY"
 	finish

@@ -19,6 +19,7 @@ static const struct {
 	const char *name;
 	unsigned number;
 } calls[] = {
+	{ "getsid", SYS_getsid },
 	{ "close_range", SYS_close_range },
 	{ "inotify_init1", SYS_inotify_init1 },
 	{ "pidfd_info", SYS_ioctl }, /* only PIDFD_GET_INFO */

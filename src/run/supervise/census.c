@@ -147,9 +147,12 @@ static bool
 is_job_session(const struct census *c, pid_t session)
 {
 	const struct workload *w = c->loop->job.work;
+	pid_t own = w->kind->adopted ? w->session : c->main.session;
 
-	return session == c->main.pid ||
-	       session == (w->kind->adopted ? w->session : c->main.session);
+	/* If getsid(2) was refused, a step must not pass for a daemon. */
+	if (own == -1)
+		own = c->main.session > 0 ? c->main.session : session;
+	return session == c->main.pid || session == own || session == -1;
 }
 
 /* Whether GROUP gets the signals that the job's caller sends to a group. */

@@ -159,8 +159,7 @@ take_expression(struct expression *e, struct span *list, struct failure *f)
 	if (count != FIELDS)
 		return failure_set(f, STATUS_USAGE,
 		    "'%.*s' has %zu field%s, not five (give minute, hour, day "
-		    "of "
-		    "month, month and day of week, in quotes)",
+		    "of month, month and day of week, in quotes)",
 		    text.len < 60 ? (int)text.len : 60, text.at, count,
 		    count == 1 ? "" : "s");
 	for (size_t i = 0; i < FIELDS; i++)

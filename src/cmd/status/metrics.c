@@ -8,6 +8,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "base/utf8.h"
+#include "cmd/print.h"
 #include "cmd/status/view.h"
 
 #define ABSENT INT64_MIN
@@ -95,6 +96,19 @@ put_label(struct text *out, const char *name, const char *value, size_t len)
 	text_put(out, "\"");
 }
 
+/* For a text that people read.  It need not be UTF-8. */
+static void
+put_escaped_label(
+    struct text *out, const char *name, struct snapshot_text value)
+{
+	struct text escaped = { 0 };
+
+	text_escape(&escaped, value.data, value.len);
+	put_label(out, name, text_string(&escaped), escaped.len);
+	out->failed |= escaped.failed;
+	text_free(&escaped);
+}
+
 /*
  * One value that is not UTF-8 would fail the whole scrape.  Such a name is
  * escaped as for a terminal, and a second label tells it from a name that has
@@ -103,20 +117,17 @@ put_label(struct text *out, const char *name, const char *value, size_t len)
 static char *
 make_labels(const struct metrics *m, const struct snapshot *lock)
 {
-	struct text out = { 0 }, escaped = { 0 };
+	struct text out = { 0 };
 	bool valid = utf8_is_valid(lock->name, lock->name_len);
 	char *labels;
 
-	if (valid && !m->for_terminal) {
+	if (valid && !m->for_terminal)
 		put_label(&out, "lock", lock->name, lock->name_len);
-	} else {
-		text_escape(&escaped, lock->name, lock->name_len);
-		put_label(&out, "lock", text_string(&escaped), escaped.len);
-	}
+	else
+		put_escaped_label(&out, "lock", AS_NAME(lock));
 	if (!valid)
 		text_put(&out, ",escaped=\"true\"");
-	labels = out.failed || escaped.failed ? NULL : strdup(out.data);
-	text_free(&escaped);
+	labels = out.failed ? NULL : strdup(out.data);
 	text_free(&out);
 	return labels;
 }
@@ -152,19 +163,6 @@ fill_holders(int64_t *values, const struct snapshot *lock)
 		else if (h->held_ms > values[HELD])
 			values[HELD] = h->held_ms;
 	}
-}
-
-/* For a text that people read.  It need not be UTF-8. */
-static void
-put_escaped_label(
-    struct text *out, const char *name, struct snapshot_text value)
-{
-	struct text escaped = { 0 };
-
-	text_escape(&escaped, value.data, value.len);
-	put_label(out, name, text_string(&escaped), escaped.len);
-	out->failed |= escaped.failed;
-	text_free(&escaped);
 }
 
 /* The texts of a schedule that could be read are ASCII. */

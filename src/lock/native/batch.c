@@ -13,6 +13,7 @@
 #include "lock/native/netflock.h"
 #include "lock/native/netflock_snapshot.h"
 #include "lock/native/parts.h"
+#include "lock/native/record.h"
 #include "lock/walk.h"
 #include "redis/session/session.h"
 
@@ -103,12 +104,6 @@ read_plainly(struct batch *b, struct candidate *c)
 	return whole && !b->bad;
 }
 
-static struct snapshot_text
-text_of(const struct reply *reply)
-{
-	return (struct snapshot_text){ reply_text(reply), reply_length(reply) };
-}
-
 /* Add the summary and the schedule.  Returns false if the history is needed. */
 static bool
 read_job(struct batch *b, struct candidate *c)
@@ -116,8 +111,8 @@ read_job(struct batch *b, struct candidate *c)
 	bool whole =
 	    netflock_snapshot_summary(&c->in, b->replies[PARTS_SUMMARY]);
 
-	c->close = claim_parse(&c->in, text_of(b->replies[PARTS_SCHEDULE]),
-	    text_of(b->replies[PARTS_PAUSE]));
+	c->close = claim_parse(&c->in, record_text(b->replies[PARTS_SCHEDULE]),
+	    record_text(b->replies[PARTS_PAUSE]));
 	return whole || b->server->no_runs;
 }
 

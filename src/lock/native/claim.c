@@ -183,12 +183,14 @@ claim_compare(const struct lock_request *want, const struct reply *r,
     struct failure *warning)
 {
 	size_t count = reply_count(r);
+	struct span claimed;
 
 	if (count < 3)
 		return;
 	compare_definition(want, record_at(r, count - 1), warning);
-	compare_programs(
-	    want, span_of(reply_text(reply_at(r, count - 2))), warning);
+	claimed = span_of(reply_text(reply_at(r, count - 2)));
+	if (claimed.len > 0)
+		compare_programs(want, claimed, warning);
 }
 
 /* Returns whether it is well formed. */

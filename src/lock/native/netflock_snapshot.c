@@ -413,7 +413,7 @@ int
 netflock_snapshot_text(struct snapshot *in, const char *name,
     struct reply *reply, int64_t waiting, int64_t now_ms, bool *whole)
 {
-	struct snapshot_text text = { reply_text(reply), reply_length(reply) };
+	struct snapshot_text text = record_text(reply);
 	struct record r;
 
 	snapshot_begin(in, name);

@@ -90,11 +90,15 @@ as_kind(struct snapshot_text text)
 }
 
 struct snapshot_text
+record_text(const struct reply *r)
+{
+	return (struct snapshot_text){ reply_text(r), reply_length(r) };
+}
+
+struct snapshot_text
 record_at(const struct reply *r, size_t i)
 {
-	const struct reply *word = reply_at(r, i);
-
-	return (struct snapshot_text){ reply_text(word), reply_length(word) };
+	return record_text(reply_at(r, i));
 }
 
 bool

@@ -38,6 +38,8 @@ struct record {
 	int64_t summary_ms; /* --keep-summary; -1: no job; INT64_MAX: not stated */
 };
 
+/* The string in a reply; "" if it has none. */
+struct snapshot_text record_text(const struct reply *r);
 /* The Ith word of a reply, a record for instance; "" if there is none. */
 struct snapshot_text record_at(const struct reply *r, size_t i);
 

@@ -158,10 +158,11 @@ end
 -- is the job's result unless the call would have been skipped (rules.md: a failed start).
 function claims.not_started(schedule, lock, run, status)
   local call = claims.read(schedule)
-  if call then call.rerun = false end
+  if not call or call.rule == '' then return end
+  call.rerun = false  -- one that never ran must not undo a success
   -- As for a sharer, since RUN has not waited for a running attempt.
-  local refusal = call and claims.refusal(call, lock, {id = run.id, limit = 0})
-  if not call or call.rule == '' or refusal and refusal[1] == 'ahead' then return end
+  local refusal = claims.refusal(call, lock, {id = run.id, limit = 0})
+  if refusal and refusal[1] == 'ahead' then return end
   local job = call.job
   job.rule, job.host, job.limit = call.rule, call.host, run.limit .. ''
   if not refusal then job.ended, job.status = now, status end

@@ -14,7 +14,7 @@ comma      := ,
 quote       = '$(subst ','\'',$1)'
 here       := $(call quote,$(CURDIR))
 B          := build$(if $(VARIANT),/$(VARIANT))
-OPS        := acquire renew release reset pause inspect migrate \
+OPS        := acquire renew release reset pause roster enlist inspect migrate \
               key_acquire key_renew key_release key_inspect portalocker_look
 
 # What "make" was given holds for what comes after it, as "make check" and "make install", which may be given less.

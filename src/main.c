@@ -34,6 +34,10 @@ static const struct options_command pause_form = { .word = "netflock --pause",
 	.groups = OPTIONS_PAUSING | OPTIONS_EXPLAINING | OPTIONS_CONNECTION |
 		  OPTIONS_MESSAGES,
 	.operands = OPTIONS_NAMES, .least = 1, .most = SIZE_MAX, .globs = true };
+static const struct options_command crontab_form = {
+	.word = "netflock --crontab", .main = cmd_crontab,
+	.groups = OPTIONS_OF_RUN | OPTIONS_CRONTAB,
+	.operands = OPTIONS_NAME, .least = 1, .most = 1 };
 
 /*
  * The first operand is a subcommand if it is exactly one of these words.  The
@@ -44,6 +48,7 @@ static const struct options_command commands[] = {
 	    .synopsis = "[run] [OPTION]... NAME [--] COMMAND [ARG]...\n"
 			"[run] [OPTION]... NAME -c 'SHELL COMMAND'\n"
 			"[run] [OPTION]... FD\n"
+			"--crontab FILE [--loop] [OPTION]... NAME\n"
 			"{--pause DUR | --resume} [OPTION]... NAME...",
 	    .brief = "Run COMMAND while holding the lock NAME.",
 	    .more = "The lock is kept in Redis or Valkey.  All hosts that use "
@@ -55,9 +60,9 @@ static const struct options_command commands[] = {
 		"-c 'find /srv | backup --full'",
 	    .manual = "netflock",
 	    .groups = OPTIONS_OF_RUN | OPTIONS_CHOOSING | OPTIONS_FILES |
-		      OPTIONS_PAUSING,
+		      OPTIONS_CRONTAB | OPTIONS_PAUSING,
 	    .operands = OPTIONS_COMMAND, .with_fd = &descriptor_form,
-	    .with_pause = &pause_form },
+	    .with_pause = &pause_form, .with_crontab = &crontab_form },
 	{ .word = "status", .main = cmd_status,
 	    .synopsis = "status [OPTION]... [NAME]...",
 	    .brief = "Show who holds each lock, and who waits for it.",

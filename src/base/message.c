@@ -51,12 +51,12 @@ static const struct {
 	[MESSAGE_FALLBACK] = { "fallback", &warning, MESSAGE_QUIET },
 	[MESSAGE_UNLOCKED] = { "unlocked", &warning, MESSAGE_QUIET },
 	[MESSAGE_ACQUIRED] = { "acquired", &info, MESSAGE_VERBOSE },
-	[MESSAGE_STARTED] = { "started", &info, MESSAGE_VERBOSE },
+	[MESSAGE_STARTED] = { "started", &info, MESSAGE_SERVICE },
 	[MESSAGE_RESTORED] = { "restored", &warning, MESSAGE_NORMAL },
 	[MESSAGE_LOST] = { "lost", &error, MESSAGE_NORMAL },
 	[MESSAGE_RESET] = { "reset", &error, MESSAGE_NORMAL },
 	[MESSAGE_TIMED_OUT] = { "timed_out", &warning, MESSAGE_NORMAL },
-	[MESSAGE_ENDED] = { "ended", &info, MESSAGE_VERBOSE },
+	[MESSAGE_ENDED] = { "ended", &info, MESSAGE_SERVICE },
 	[MESSAGE_STOPPED] = { "other", &warning, MESSAGE_QUIET },
 	[MESSAGE_LEFT_OVER] = { "other", &warning, MESSAGE_QUIET },
 };
@@ -91,6 +91,12 @@ bool
 message_verbose(void)
 {
 	return level == MESSAGE_VERBOSE;
+}
+
+bool
+message_is_shown(enum message_event event)
+{
+	return level >= events[event].from;
 }
 
 bool
@@ -286,7 +292,7 @@ message_tell(enum message_event event, const char *name,
 	int saved = errno, n;
 	va_list args;
 
-	if (level < events[event].from)
+	if (!message_is_shown(event))
 		return;
 	n = snprintf(text, sizeof(text), "%s: %.*s%s", program, LIMIT_NAME,
 	    name ? name : "", name ? ": " : "");

@@ -22,7 +22,12 @@
 
 struct owner;
 
-enum message_level { MESSAGE_QUIET, MESSAGE_NORMAL, MESSAGE_VERBOSE };
+enum message_level {
+	MESSAGE_QUIET,
+	MESSAGE_NORMAL,
+	MESSAGE_SERVICE, /* also the start and end of each command: --loop */
+	MESSAGE_VERBOSE
+};
 
 /*
  * What is told.  message.c has its word for --log json, how grave it is, and
@@ -74,6 +79,7 @@ void message_program(const char *name);
 void message_level(enum message_level level);
 void message_form(bool json, bool to_syslog);
 bool message_verbose(void);
+bool message_is_shown(enum message_event event);
 /* Whether lines for people, of text, go to stderr. */
 bool message_plain(void);
 /* Whether what is said must wait for stderr: it takes nothing now. */

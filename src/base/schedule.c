@@ -320,6 +320,16 @@ unmatched_days(const struct expression *e, int64_t local, int64_t step)
 	return days;
 }
 
+bool
+schedule_has_days(const struct schedule *s)
+{
+	struct span list = s->text;
+	struct expression e;
+
+	return next_expression(&e, &list) &&
+	       unmatched_days(&e, 0, DAY) < SEARCH_MAX / DAY;
+}
+
 /*
  * The leap from LOCAL over days that are at least MARGIN_DAYS from any day that
  * matches; or 0.  No clock change can move a due time that far, so the calendar

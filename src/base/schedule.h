@@ -22,6 +22,8 @@
 struct failure;
 
 #define SCHEDULE_TEXT_MAX 1000
+/* cron may start a job a moment before its minute. */
+#define SCHEDULE_TOLERANCE_MS 2000
 
 struct schedule {
 	struct span text; /* as it was parsed, without blanks around it */
@@ -32,6 +34,8 @@ struct schedule {
 int schedule_parse(struct schedule *s, struct span text, struct failure *f);
 /* Whether A and B mean the same fields, however they were written. */
 bool schedule_same_fields(const struct schedule *a, const struct schedule *b);
+/* Whether the calendar has a day for its first expression, in any zone. */
+bool schedule_has_days(const struct schedule *s);
 
 /* The last due time at or before MS; -1 if any expression has none. */
 int64_t schedule_latest(const struct schedule *s, int64_t ms);

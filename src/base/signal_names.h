@@ -19,5 +19,8 @@ const char *signal_name(int number);
  */
 #define SIGNAL_RESET_VALUE 0x6e667273
 #define SIGNAL_RESET ((union sigval){ .sival_int = SIGNAL_RESET_VALUE })
+/* The same for a shutdown (design.md: a shutdown). */
+#define SIGNAL_SHUTDOWN_VALUE 0x6e667364
+#define SIGNAL_SHUTDOWN ((union sigval){ .sival_int = SIGNAL_SHUTDOWN_VALUE })
 
 #endif

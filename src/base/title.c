@@ -76,6 +76,12 @@ title_set_sentry(void)
 	set("group-signals", 0);
 }
 
+void
+title_set_crontab_job(void)
+{
+	set("crontab-job", 0);
+}
+
 pid_t
 title_of_keeper(pid_t pid)
 {

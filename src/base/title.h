@@ -29,6 +29,8 @@ void title_set_keeper(pid_t command);
 void title_set_relay(void);
 /* The same for the sentry of the process group: "group-signals". */
 void title_set_sentry(void);
+/* The same for the front of a job of a crontab: "crontab-job". */
+void title_set_crontab_job(void);
 /* The COMMAND that process PID shows; -1 if it is no keeper. */
 pid_t title_of_keeper(pid_t pid);
 

@@ -12,6 +12,8 @@
 #include <stdint.h>
 
 #define ZONE_TEXT 128
+/* For a message about a zone that is unknown. */
+#define ZONE_ADVICE "(use a name such as Europe/Berlin, and install tzdata)"
 
 /* The name and the rule are single words of printable ASCII. */
 struct zone {

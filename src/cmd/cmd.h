@@ -15,12 +15,15 @@
 #include "options/options.h"
 
 struct failure;
+struct report;
 
 /* Exit status if the answer is no: not held, not fit, not confirmed. */
 #define CMD_NO 1
 
 /* Each returns the exit status, or dies of the signal that ended it. */
 int cmd_run(const struct options *o);
+int cmd_crontab(const struct options *o);
+int cmd_crontab_list(const struct options *o); /* its --dry-run */
 int cmd_descriptor(const struct options *o);
 int cmd_flock(const struct options *o);
 int cmd_status(const struct options *o);
@@ -35,6 +38,8 @@ int cmd_held(const struct options *o);
 int cmd_doctor(const struct options *o);
 /* Also for "WORD --help" and "--version". */
 int cmd_help(const struct options *o);
+/* As cmd_run(), but it returns the outcome.  A process can call it once. */
+struct report cmd_run_reported(const struct options *o);
 
 /*
  * For subcommands that start nothing: a write to a pipe without a reader, or

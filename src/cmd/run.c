@@ -58,7 +58,7 @@ record_failure(const struct options *o, struct job *job, const struct failure *f
 	int64_t until = deadline_after_ms(o->wait_ms > 0 &&
 	    o->wait_ms < o->connect_ms ? o->wait_ms : o->connect_ms);
 
-	job->name_in_doubt = options_hint_lacks_name(o);
+	job->keeps_definition |= options_hint_lacks_name(o);
 	if ((options_hint_guess(o) != NULL && strchr(o->argv[0], '/') == NULL) ||
 	    job_make_lock(job, o, NULL) == -1)
 		return;
@@ -97,13 +97,13 @@ prepare(struct job *job, struct options *o, struct failure *f)
 		job_make_lock(job, o, f) == 0);
 }
 
-int
-cmd_run(const struct options *o)
+struct report
+cmd_run_reported(const struct options *o)
 {
 	static struct job job; /* as long as the process */
 	static struct options rest; /* with the time that a probe leaves */
-	struct front_result result;
-	struct failure f = { .status = STATUS_INTERNAL };
+	static struct front_result result;
+	static struct failure f = { .status = STATUS_INTERNAL };
 	struct report r = { .name = o->name, .job = &job };
 	enum result got = RESULT_FAILED;
 	bool found, reported, prepared, guessed;
@@ -137,6 +137,14 @@ cmd_run(const struct options *o)
 	}
 	if (reported && report_write(o->report, &r, &f) == -1)
 		message_say(MESSAGE_WARNING, o->name, "%s", f.text);
+	return r;
+}
+
+int
+cmd_run(const struct options *o)
+{
+	struct report r = cmd_run_reported(o);
+
 	if (r.signal != 0)
 		signals_die(r.signal);
 	return r.status;

@@ -64,7 +64,7 @@ struct lock_request {
 	int64_t due_ms, grace_ms;
 	int attempts;
 	char *const *argv;	/* the command that the claim is for */
-	bool name_in_doubt;	/* lock_record() must not define a schedule */
+	bool keeps_definition;	/* it claims, but stores no schedule */
 	bool rerun;		/* rules.md: a rerun */
 	int keep_history;	/* runs that the server remembers */
 	int64_t summary_ms;	/* --keep-summary; -1: it is no job */

@@ -140,6 +140,39 @@ operator_pause(
 }
 
 enum result
+operator_visit(
+    struct operator *a, struct roster *roster, struct failure *f)
+{
+	enum result result = RESULT_PENDING;
+
+	while (must_ask(a, &result))
+		result = a->backend->operator->visit(a, roster, f);
+	return result;
+}
+
+enum result
+operator_enlist(
+    struct operator *a, struct roster_jobs *jobs, struct failure *f)
+{
+	enum result result = RESULT_PENDING;
+
+	while (must_ask(a, &result))
+		result = a->backend->operator->enlist(a, jobs, f);
+	return result;
+}
+
+enum result
+operator_commit(
+    struct operator *a, const struct roster *roster, struct failure *f)
+{
+	enum result result = RESULT_PENDING;
+
+	while (must_ask(a, &result))
+		result = a->backend->operator->commit(a, roster, f);
+	return result;
+}
+
+enum result
 operator_extend(
     struct operator *a, struct operator_extension *extension, struct failure *f)
 {

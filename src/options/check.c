@@ -85,6 +85,11 @@ check_pairs(struct options_memory *m)
 		{ OPTION_CHECK, OPTION_WATCH },
 		{ OPTION_SCHEDULE, OPTION_ONCE_PER },
 		{ OPTION_PAUSE, OPTION_RESUME },
+		{ OPTION_CRONTAB, OPTION_SCHEDULE },
+		{ OPTION_CRONTAB, OPTION_ONCE_PER },
+		{ OPTION_CRONTAB, OPTION_READY },
+		{ OPTION_RERUN, OPTION_LOOP },
+		{ OPTION_RERUN, OPTION_DRY_RUN },
 		{ OPTION_RETIRE, OPTION_TOKEN },
 		{ OPTION_RETIRE, OPTION_NOW },
 	};
@@ -178,7 +183,7 @@ static int
 check_script(struct options *o, struct options_memory *m)
 {
 	if ((o->command->groups & OPTIONS_GETTING) == 0 ||
-	    o->command->operands == OPTIONS_COMMAND)
+	    o->command->operands == OPTIONS_COMMAND || o->crontab != NULL)
 		return 0;
 	/* In a file that is meant for those who run commands. */
 	if (o->conflict_status == 0 && !options_given_here(m, OPTION_CONFLICT))

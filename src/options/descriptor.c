@@ -102,8 +102,9 @@ options_descriptor_warn(const struct options *o)
 {
 	bool acquires = (o->command->groups & OPTIONS_GETTING) != 0;
 
-	if (acquires && o->fd == -1 && o->name[0] != '/' &&
-	    strchr(o->name, '/') != NULL && access(o->name, F_OK) == 0)
+	if (acquires && o->fd == -1 && o->crontab == NULL &&
+	    o->name[0] != '/' && strchr(o->name, '/') != NULL &&
+	    access(o->name, F_OK) == 0)
 		message_say(MESSAGE_WARNING, o->name,
 		    "this NAME is a relative path, and another spelling of "
 		    "that path is another lock: use the absolute path");

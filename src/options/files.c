@@ -149,31 +149,31 @@ stance(enum options_id id, const struct options_value *v)
 }
 
 /*
- * Take from a file what stronger sources leave open.  If they replace its url,
- * inherit.c decides on the settings that go with it.
+ * If stronger sources replace the url of a file, inherit.c decides on the
+ * settings that go with it.
  */
-static void
-apply_file(
-    struct options_memory *m, const struct options_file *file, unsigned groups)
+void
+options_files_apply(struct options_memory *m,
+    const struct options_value values[static OPTIONS_ROWS], unsigned groups)
 {
-	bool other = file->values[OPTION_URL].count > 0 &&
+	bool other = values[OPTION_URL].count > 0 &&
 		     (options_given(m, OPTION_URL) || m->url != NULL);
 	unsigned settled = options_given_families(m), said = 0, says;
 
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++)
 		said |= stance(id, &m->values[id]);
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
-		says = stance(id, &file->values[id]);
-		if (file->values[id].line == 0 || options_given(m, id) ||
-		    m->values[id].file != NULL ||
+		says = stance(id, &values[id]);
+		if ((values[id].line == 0 && values[id].count == 0) ||
+		    options_given(m, id) || m->values[id].file != NULL ||
 		    (options_table[id].group & groups) == 0 ||
 		    (options_table[id].family & settled) != 0 ||
 		    (says != 0 && (said & ~says) != 0))
 			continue;
 		if (!other || id < OPTION_URL || id > OPTION_INSECURE)
-			m->values[id] = file->values[id];
-		else if (m->discarded[id] == NULL && file->values[id].count > 0)
-			m->discarded[id] = &file->values[id];
+			m->values[id] = values[id];
+		else if (m->discarded[id] == NULL && values[id].count > 0)
+			m->discarded[id] = &values[id];
 	}
 }
 
@@ -195,7 +195,7 @@ read_file(const struct options *o, struct options_memory *m, const char *path,
 	/* A file must not change the meaning of flock's command line. */
 	if (o->flock.called)
 		groups &= ~(unsigned)(OPTIONS_GETTING | OPTIONS_PATIENCE);
-	apply_file(m, file, groups);
+	options_files_apply(m, file->values, groups);
 	return 0;
 }
 

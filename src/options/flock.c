@@ -266,8 +266,7 @@ options_flock_choose(struct options *o, struct options_memory *m)
 }
 
 bool
-options_flock_fall_back(
-    struct options *o, const struct options_memory *m, int status)
+options_flock_fall_back(struct options *o, struct options_memory *m, int status)
 {
 	if (!m->flock_valid || o->flock.file != NULL ||
 	    o->flock.byte_range != NULL)

@@ -5,12 +5,14 @@
  *
  *     options.c  options_parse(): the steps, one after another
  *     words.c    what is an option, the subcommand, an operand
+ *     arguments.c  their values, by argtable2
  *     flock.c    the same for the command line of flock(1)
  *     values.c   what options take: how it is read, from whom it is
  *     files.c    configuration files, and what counts of them
  *     syntax.c   the lines of one such file
  *     check.c    what does not go together, and what gives way
  *     schedule.c  --schedule, its zone and its due time
+ *     crontab.c  --crontab, and the options of one of its jobs
  *     descriptor.c  the file of a descriptor, and its name
  *     server.c   which servers, and the timeouts in their URLs
  *     urls.c     lists of URLs as text, and the passwords in them
@@ -77,6 +79,7 @@ struct options_file {
 struct options_memory {
 	int argc;
 	char **argv;
+	char **own_argv;  /* the same, if it is freed with the options */
 	int at;		  /* the next word of it */
 	bool dashes;	  /* the one before was "--" */
 	int turns;	  /* options so far */
@@ -114,10 +117,19 @@ struct options_memory {
 #define options_refuse(m, ...) \
 	failure_set(&(m)->failure, STATUS_USAGE, __VA_ARGS__)
 
+/* options/arguments.c ------------------------------------------------ */
+
+/* With room for MORE words besides those of ARGV.  NULL: out of memory. */
+struct options_memory *options_arguments_new(int argc, char **argv, size_t more);
+/* The values of the options that words.c has found. */
+int options_arguments_read(struct options_memory *m);
+
 /* options/words.c ---------------------------------------------------- */
 
 /* Which command it is, its options unread, and o->names if it takes words. */
 int options_words_read(struct options *o, struct options_memory *m);
+/* The same for the words of a comment in a crontab. */
+int options_words_of_job(struct options *o, struct options_memory *m);
 /* Its operands: o->name, o->argv, o->token, or whether o->names will do. */
 int options_words_operands(struct options *o, struct options_memory *m);
 /* Whether WORD is -c or --command. */
@@ -137,7 +149,7 @@ int options_flock_choose(struct options *o, struct options_memory *m);
  * to be locked on this host all the same (design.md: the local lock stays).
  */
 bool options_flock_fall_back(
-    struct options *o, const struct options_memory *m, int status);
+    struct options *o, struct options_memory *m, int status);
 
 /* options/descriptor.c ----------------------------------------------- */
 
@@ -163,7 +175,7 @@ bool options_value_is_chain(const char *text);
 
 void options_values_begin(struct options_value values[static OPTIONS_ROWS]);
 /* Fill the members of O that rows of the table name. */
-void options_values_take(struct options *o, const struct options_memory *m);
+void options_values_take(struct options *o, struct options_memory *m);
 
 bool options_given(const struct options_memory *m, enum options_id id);
 /* Not in a file. */
@@ -193,6 +205,9 @@ int options_blame(struct options_memory *m, const enum options_id *ids);
  * STATUS_CONFIG.
  */
 int options_files_read(const struct options *o, struct options_memory *m);
+/* Take from VALUES, a weaker source, what M leaves open among GROUPS. */
+void options_files_apply(struct options_memory *m,
+    const struct options_value values[static OPTIONS_ROWS], unsigned groups);
 /*
  * Read the file PATH, which outlives FILE.  Unless it MUST be there, a missing
  * one is an empty one, and so is one in a directory that is closed to us.
@@ -227,9 +242,17 @@ int options_check_with(const struct options *o, struct options_memory *m);
 /* Sets o->schedule, o->due_ms and o->skip_status.  The clock is read here. */
 int options_schedule_read(struct options *o, struct options_memory *m);
 
+/* options/crontab.c -------------------------------------------------- */
+
+/* What needs --crontab, and what it rules out. */
+int options_crontab_check(const struct options *o, struct options_memory *m);
+
 /* options/server.c --------------------------------------------------- */
 
 int options_server_read(struct options *o, struct options_memory *m);
+/* Instead of that, for a job of the crontab O: use the servers of O. */
+void options_server_adopt(struct options *job, const struct options_memory *m,
+    const struct options *o);
 /* Before files: the server's URL, if anybody else says it, in M->url. */
 void options_server_find(struct options_memory *m);
 /* After files: the kind of lock that the URL of option ID leads to. */

@@ -1,89 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 #include "options/options.h"
 
-#include <argtable2.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/mask.h"
 #include "base/message.h"
 #include "options/inner.h"
 
 #define COLUMNS_MAX 10000
-
-/* ------------------------------------------------------------------ */
-/* Values. */
-
-/* Our one type of argument. */
-struct argument {
-	struct arg_hdr hdr; /* first: argtable2 casts */
-	enum options_id id;
-	struct options_memory *memory;
-};
-
-/* For arg_hdr.scanfn: 0, or 1 if TEXT is wrong.  The first one is told. */
-static int
-read_argument(void *parent, const char *text)
-{
-	const struct argument *a = parent;
-	struct options_value *v = &a->memory->values[a->id];
-	struct failure *f = &a->memory->failure;
-	int64_t before = v->number;
-
-	if (v->all != NULL)
-		v->all[v->count] = text;
-	v->count++;
-	v->text = text != NULL ? text : "yes";
-	v->number = 1;
-	if (options_table[a->id].value == NULL)
-		return 0;
-	if (options_value_read(a->id, options_table_name(a->id), text,
-		&v->number, f->status == 0 ? f : NULL) == -1)
-		return 1;
-	v->changed |= v->count > 1 && v->number != before;
-	return 0;
-}
-
-/*
- * Values by argtable2.  It cannot stop at the first operand, takes
- * abbreviations, and its own messages are wrong or unsafe: so words.c goes
- * first and hands over nothing but well-formed options.
- */
-static int
-read_arguments(struct options_memory *m)
-{
-	struct argument arguments[OPTIONS_ROWS] = { 0 };
-	void *table[OPTIONS_ROWS + 1];
-	/* Even: an odd number misaligns arrays inside of struct arg_end. */
-	struct arg_end *end = arg_end(20);
-	int wrong;
-
-	if (end == NULL)
-		return failure_set(&m->failure, STATUS_OS, "out of memory");
-	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
-		const struct options_row *row = &options_table[id];
-		struct argument *a = table[id] = &arguments[id];
-
-		a->id = id;
-		a->memory = m;
-		a->hdr.parent = a;
-		a->hdr.flag = row->value != NULL ? ARG_HASVALUE : 0;
-		a->hdr.shortopts = row->letters;
-		a->hdr.longopts = row->taken != NULL ? row->taken : row->words;
-		a->hdr.maxcount = 1; /* nobody counts: the last one is taken */
-		a->hdr.scanfn = read_argument;
-	}
-	table[OPTIONS_ROWS] = end;
-	wrong = arg_parse(m->option_count, m->options, table);
-	/* The arguments are ours; arg_freetable() would free them. */
-	arg_freetable(&table[OPTIONS_ROWS], 1);
-	if (wrong > 0 && m->failure.status == 0)
-		failure_set(&m->failure, STATUS_INTERNAL,
-		    "internal error: inconsistent option parsing");
-	return wrong > 0 ? -1 : 0;
-}
-
-/* ------------------------------------------------------------------ */
 
 /* --help, --version: the command "help" does it, whatever else is given. */
 static bool
@@ -113,6 +37,8 @@ set_level(const struct options_memory *m)
 		message_level(MESSAGE_QUIET);
 	else if (options_given(m, OPTION_VERBOSE))
 		message_level(MESSAGE_VERBOSE);
+	else if (options_given(m, OPTION_LOOP))
+		message_level(MESSAGE_SERVICE);
 	else
 		message_level(MESSAGE_NORMAL);
 	message_form(
@@ -155,7 +81,7 @@ read_command_line(struct options *o, struct options_memory *m)
 		return -1;
 	if (asks_for_help(o, m))
 		return 1;
-	return m->turns > 0 ? read_arguments(m) : 0;
+	return m->turns > 0 ? options_arguments_read(m) : 0;
 }
 
 static int
@@ -177,15 +103,16 @@ parse(struct options *o, struct options_memory *m)
 		return -1;
 	if (o->flock.local)
 		return 0;
-	if (o->reason != NULL)
-		o->reason = mask_secrets(
-		    m->reason, sizeof(m->reason), o->reason, strlen(o->reason));
-	if (options_check(o, m) == -1 || options_words_operands(o, m) == -1 ||
-	    options_check_with(o, m) == -1)
+	if (options_crontab_check(o, m) == -1 || options_check(o, m) == -1 ||
+	    options_words_operands(o, m) == -1 || options_check_with(o, m) == -1)
 		return -1;
 	if (!connects)
 		return 0;
-	if (read_environment(o, m) == -1 || options_server_read(o, m) == -1)
+	if (read_environment(o, m) == -1)
+		return -1;
+	if (o->crontab != NULL && o->dry_run)
+		return 0;
+	if (options_server_read(o, m) == -1)
 		return -1;
 	options_ignored_warn(o);
 	options_descriptor_warn(o);
@@ -210,11 +137,9 @@ say_why(const struct options *o, const struct failure *f)
 int
 options_parse(struct options *o, int argc, char **argv)
 {
-	struct options_memory *m;
-	size_t words = argc > 0 ? (size_t)argc : 1;
+	struct options_memory *m = options_arguments_new(argc, argv, 0);
 	int status;
 
-	m = calloc(1, sizeof(*m) + 4 * (words + 1) * sizeof(m->words[0]));
 	if (m == NULL) {
 		message_always(NULL, "out of memory");
 		return STATUS_OS;
@@ -222,15 +147,6 @@ options_parse(struct options *o, int argc, char **argv)
 	o->tables = m;
 	o->fd = -1;
 	o->search = options_variable("PATH");
-	m->argc = argc;
-	m->argv = argv;
-	m->at = 1;
-	m->options = m->words;
-	m->options[m->option_count++] = argv[0];
-	m->names = m->words + words + 1;
-	options_values_begin(m->values);
-	m->values[OPTION_WITH].all = (const char **)(m->names + words + 1);
-	m->values[OPTION_URL].all = m->values[OPTION_WITH].all + words + 1;
 	if (parse(o, m) == 0)
 		return STATUS_OK;
 
@@ -267,6 +183,7 @@ options_free(struct options *o)
 		m->paths = path->next;
 		free(path);
 	}
+	free(m->own_argv);
 	free(m);
 	o->tables = NULL;
 }

@@ -25,6 +25,7 @@ struct failure;
 struct lock_backend;
 struct schedule;
 struct session_settings;
+struct zone;
 
 /* In the order of the choices in the table. */
 enum options_on_lost { OPTIONS_KILL, OPTIONS_WARN };
@@ -57,6 +58,7 @@ enum options_group {
 	OPTIONS_LINK = 4194304,	    /* in files only: flock, doctor */
 	OPTIONS_PAUSING = 8388608,  /* they choose the pause form of run */
 	OPTIONS_EXPLAINING = 16777216, /* --reason alone, for that form */
+	OPTIONS_CRONTAB = 33554432, /* the crontab form of run */
 	/* All of run: a configuration file may have them. */
 	OPTIONS_OF_RUN = OPTIONS_GETTING | OPTIONS_FREEING | OPTIONS_PATIENCE |
 	    OPTIONS_LEASE | OPTIONS_RUNNING | OPTIONS_STOPPING |
@@ -94,6 +96,8 @@ struct options_command {
 	const struct options_command *with_fd;
 	/* What it becomes with --pause or --resume; or NULL. */
 	const struct options_command *with_pause;
+	/* What it becomes with --crontab; or NULL. */
+	const struct options_command *with_crontab;
 };
 
 /* What the command "help" is to print. */
@@ -149,6 +153,7 @@ struct options {
 	int replicas;		  /* --wait-replicas N; 0: none ... */
 	int64_t replicas_ms;	  /* ... :DUR */
 	int64_t stop_ms;	  /* --stop-timeout; -1: as --kill-after */
+	bool sets_kill_after;	  /* an option or a file gives it */
 	int signal;		  /* --signal */
 	enum options_on_lost on_lost;
 	int64_t max_runtime_ms;	  /* 0: none */
@@ -181,6 +186,14 @@ struct options {
 	/* the pause form */
 	int64_t pause_ms;
 	bool resume;
+
+	/* the crontab form, and its jobs */
+	const char *crontab;	  /* the path; NULL: another form */
+	bool loop;
+	const struct zone *zone;  /* of lines without CRON_TZ */
+	const char *zone_directory; /* TZDIR or NULL */
+	/* NAME=VALUE for the command alone, NULL-terminated; or NULL. */
+	char *const *variables;
 
 	/* connection */
 	struct url url;		  /* with the login and TLS in effect */
@@ -241,6 +254,17 @@ int options_parse(struct options *o, int argc, char **argv);
 void options_free(struct options *o);
 /* Open O's flock.file as its descriptor.  Returns 0, or -1 with F set. */
 int options_flock_open(struct options *o, struct failure *f);
+
+/*
+ * The options of one job of the crontab O: those in TEXT, which follows
+ * "# netflock:", and those of O that they leave open.  JOB's name is the one in
+ * TEXT, or NULL.  The caller completes it, and adds the command and the
+ * schedule.  Returns 0, or -1 with F set.  options_free(JOB) in any case.
+ */
+int options_for_job(struct options *job, const struct options *o,
+    const char *text, struct failure *f);
+/* When JOB is complete: give its fallback the same options, stored in ROOM. */
+void options_derive_fallback(struct options *job, struct options *room);
 
 /* A value that is in force, and where it was said; no secrets. */
 struct options_setting {

@@ -9,9 +9,6 @@
 #include "base/message.h"
 #include "options/inner.h"
 
-/* cron may start a job a moment before its minute. */
-#define TOLERANCE_MS 2000
-
 /* Find the zone, and take its prefix off TEXT if there is one. */
 static int
 read_zone(struct zone *zone, struct span *text, struct failure *f)
@@ -36,8 +33,7 @@ read_zone(struct zone *zone, struct span *text, struct failure *f)
 	if (zone_find(zone, tz, options_variable("TZDIR")) == 0)
 		return 0;
 	return failure_set(f, STATUS_USAGE,
-	    "unknown time zone '%.60s'%s (use a name such as Europe/Berlin, "
-	    "and install tzdata)",
+	    "unknown time zone '%.60s'%s " ZONE_ADVICE,
 	    tz != NULL ? tz : "/etc/localtime",
 	    prefixed || tz == NULL ? "" : " in $TZ");
 }
@@ -53,13 +49,26 @@ read_schedule(struct options *o, struct options_memory *m)
 		return options_refuse(m, "--schedule: %s", f.text);
 	o->schedule = &m->schedule;
 	o->due_ms = schedule_latest(
-	    o->schedule, deadline_wall_us() / 1000 + TOLERANCE_MS);
+	    o->schedule, deadline_wall_us() / 1000 + SCHEDULE_TOLERANCE_MS);
 	if (o->due_ms != -1)
 		return 0;
 	return options_refuse(m,
 	    "--schedule: %s'%.60s' is never due: none of its months has that "
 	    "day, or this host's clock is not set",
 	    span_has(text, ';') ? "a part of " : "", o->schedule->text.at);
+}
+
+/* The schedules themselves are in the file. */
+static int
+read_crontab_zone(struct options *o, struct options_memory *m)
+{
+	struct span none = span_of("");
+
+	if (o->zone != NULL)
+		return 0;
+	o->zone = &m->schedule.zone;
+	o->zone_directory = options_variable("TZDIR");
+	return read_zone(&m->schedule.zone, &none, &m->failure);
 }
 
 /* In a file, these options are defaults for the calls that have a schedule. */
@@ -92,14 +101,15 @@ int
 options_schedule_read(struct options *o, struct options_memory *m)
 {
 	o->skip_status = o->conflict_status;
-	if (!options_given(m, OPTION_SCHEDULE))
+	if (!options_given(m, OPTION_SCHEDULE) && o->crontab == NULL)
 		return check_unscheduled(m);
 	if (o->replace && o->attempts > 1)
 		return options_refuse_values(m,
 		    IDS(OPTION_ATTEMPTS, OPTION_REPLACE),
 		    "--attempts and --replace exclude each other: "
 		    "the hosts would stop each other's attempts");
-	if (read_schedule(o, m) == -1)
+	if ((o->crontab != NULL ? read_crontab_zone : read_schedule)(o, m) ==
+	    -1)
 		return -1;
 	if (m->values[OPTION_SCHEDULE].count > 1)
 		message_say(MESSAGE_HAZARD, NULL,
@@ -107,7 +117,7 @@ options_schedule_read(struct options *o, struct options_memory *m)
 		    "write --schedule 'FIRST; SECOND'",
 		    m->values[OPTION_SCHEDULE].text);
 	o->nonblock |= !options_given(m, OPTION_WAIT) && !o->replace;
-	if (!options_given(m, OPTION_CONFLICT))
+	if (!options_given(m, OPTION_CONFLICT) || o->crontab != NULL)
 		o->skip_status = STATUS_OK;
 	if (!options_given(m, OPTION_GRACE))
 		o->grace_ms += o->jitter_ms;

@@ -296,6 +296,31 @@ options_server_read(struct options *o, struct options_memory *m)
 	return 0;
 }
 
+void
+options_server_adopt(
+    struct options *job, const struct options_memory *m, const struct options *o)
+{
+	const struct options_memory *all = o->tables;
+
+	job->connect_ms = o->connect_ms;
+	if (all->values[OPTION_IO_TIMEOUT].from_url != NULL)
+		(void)take_io_timeout(job, o->io_ms);
+	if (!options_given(m, OPTION_FALLBACK))
+		job->fallback = NULL;
+}
+
+void
+options_derive_fallback(struct options *job, struct options *room)
+{
+	if (job->fallback == NULL)
+		return;
+	*room = *job;
+	room->url = job->fallback->url;
+	room->connect_ms = job->fallback->connect_ms;
+	room->fallback = NULL;
+	job->fallback = room;
+}
+
 struct session_settings
 options_session(const struct options *o, const char *client_name)
 {

@@ -10,6 +10,7 @@
 #include <strings.h>
 
 #include "base/duration.h"
+#include "base/mask.h"
 #include "base/number.h"
 #include "base/patterns.h"
 #include "base/signal_names.h"
@@ -321,7 +322,7 @@ options_values_begin(struct options_value values[static OPTIONS_ROWS])
 }
 
 void
-options_values_take(struct options *o, const struct options_memory *m)
+options_values_take(struct options *o, struct options_memory *m)
 {
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
 		const struct options_value *v = &m->values[id];
@@ -344,6 +345,9 @@ options_values_take(struct options *o, const struct options_memory *m)
 			break;
 		}
 	}
+	if (o->reason != NULL)
+		o->reason = mask_secrets(
+		    m->reason, sizeof(m->reason), o->reason, strlen(o->reason));
 	o->with = m->values[OPTION_WITH].all;
 	o->with_count = (size_t)m->values[OPTION_WITH].count;
 	/* In a file it is about messages, not about what a command does. */
@@ -352,6 +356,7 @@ options_values_take(struct options *o, const struct options_memory *m)
 	o->background = o->pid > 0 || o->fd != -1;
 	o->sets_history = options_given(m, OPTION_KEEP_HISTORY);
 	o->sets_summary = options_given(m, OPTION_KEEP_SUMMARY);
+	o->sets_kill_after = options_given(m, OPTION_KILL_AFTER);
 	o->default_ttl = !options_given(m, OPTION_TTL);
 }
 

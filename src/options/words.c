@@ -22,20 +22,29 @@ options_find_command(const struct options_command *commands, const char *word)
 	return NULL;
 }
 
-/* "--pause" or "--resume" if it has been read, else NULL. */
+/* The option that has chosen another form of run, or NULL. */
 static const char *
-pause_option(const struct options_memory *m)
+form_option(const struct options_memory *m)
 {
-	enum options_id id =
-	    m->values[OPTION_PAUSE].turn > 0 ? OPTION_PAUSE : OPTION_RESUME;
+	static const enum options_id ids[] = { OPTION_PAUSE, OPTION_RESUME,
+		OPTION_CRONTAB };
 
-	return m->values[id].turn > 0 ? options_table_name(id) : NULL;
+	for (size_t i = 0; i < sizeof(ids) / sizeof(*ids); i++)
+		if (m->values[ids[i]].turn > 0)
+			return options_table_name(ids[i]);
+	return NULL;
 }
 
 static bool
-is_pause_form(const struct options *o)
+is_crontab_form(const struct options *o)
 {
-	return o->command == o->commands->with_pause;
+	return o->command == o->commands->with_crontab;
+}
+
+static bool
+is_option_form(const struct options *o)
+{
+	return o->command == o->commands->with_pause || is_crontab_form(o);
 }
 
 /* There is no OPTION, "-f" or "--frob", of LEN bytes. */
@@ -59,7 +68,7 @@ unknown(const struct options *o, struct options_memory *m, const char *option,
 		    "unknown option '%.*s' (did you mean '--%s'?)", len, option,
 		    near);
 	/* Perhaps it is that of a command, and the subcommand a lock. */
-	if (o->name_count > 0 && !is_pause_form(o))
+	if (o->name_count > 0 && !is_option_form(o))
 		return options_refuse(m,
 		    "unknown option '%.*s'; to run a command under the lock "
 		    "'%s': netflock run %s COMMAND",
@@ -71,9 +80,13 @@ unknown(const struct options *o, struct options_memory *m, const char *option,
 static int
 refuse_running(const struct options *o, struct options_memory *m)
 {
-	if (is_pause_form(o))
+	if (is_crontab_form(o))
+		return options_refuse(m,
+		    "expected one NAME and no command: a crontab's commands "
+		    "come from its lines");
+	if (is_option_form(o))
 		return options_refuse(m, "%s takes names of jobs, and no command",
-		    pause_option(m));
+		    form_option(m));
 	return options_refuse(m,
 	    "'%s' runs no command; to run one under the lock '%s': netflock "
 	    "run %s -- COMMAND",
@@ -201,7 +214,7 @@ read_command(struct options *o, struct options_memory *m)
 	o->command = o->commands;
 	if (read_options(o, m) == -1)
 		return -1;
-	if (m->at < m->argc && !m->dashes && pause_option(m) == NULL)
+	if (m->at < m->argc && !m->dashes && form_option(m) == NULL)
 		c = options_find_command(o->commands, m->argv[m->at]);
 	if (c == NULL)
 		return 0;
@@ -244,9 +257,9 @@ refuse_option(
 	if (o->command->operands == OPTIONS_FD)
 		return options_refuse(
 		    m, "option '%s' is not possible with a descriptor", name);
-	if (is_pause_form(o))
+	if (is_option_form(o))
 		return options_refuse(m, "option '%s' is not possible with %s",
-		    name, pause_option(m));
+		    name, form_option(m));
 	/* A letter leads to nothing that does harm. */
 	if (*word != '-')
 		among &= ~(unsigned)OPTIONS_TAKING;
@@ -327,7 +340,9 @@ check_names(const struct options *o, struct options_memory *m)
 		return check_holder(o, m);
 	if (o->name_count < c->least)
 		return options_refuse(m, "'%s' needs a NAME",
-		    is_pause_form(o) ? pause_option(m) : c->word);
+		    is_option_form(o) ? form_option(m) : c->word);
+	if (o->name_count > c->most && is_crontab_form(o))
+		return refuse_running(o, m);
 	if (o->name_count > c->most)
 		return options_refuse(m,
 		    "'%s' does not take '%.60s'; to run a command under the "
@@ -440,8 +455,12 @@ options_words_read(struct options *o, struct options_memory *m)
 {
 	if (read_command(o, m) == -1)
 		return -1;
-	if (o->command->with_pause != NULL && pause_option(m) != NULL)
+	if (o->command->with_pause != NULL &&
+	    m->values[OPTION_PAUSE].turn + m->values[OPTION_RESUME].turn > 0)
 		o->command = o->command->with_pause;
+	if (o->command->with_crontab != NULL &&
+	    m->values[OPTION_CRONTAB].turn > 0)
+		o->command = o->command->with_crontab;
 	if (o->command->operands != OPTIONS_COMMAND && read_names(o, m) == -1)
 		return -1;
 	/* The only operand of run may be a number. */
@@ -451,6 +470,13 @@ options_words_read(struct options *o, struct options_memory *m)
 	if (o->fd != -1)
 		o->command = o->command->with_fd;
 	return check_groups(o, m);
+}
+
+int
+options_words_of_job(struct options *o, struct options_memory *m)
+{
+	o->name_count = 0;
+	return read_options(o, m) == -1 ? -1 : read_names(o, m);
 }
 
 int

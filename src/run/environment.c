@@ -45,6 +45,26 @@ names_us(const char *entry, const struct job *job)
 	    strcmp(strchr(entry, '=') + 1, job->owner.pid) == 0;
 }
 
+static size_t
+count_entries(char *const *entries)
+{
+	size_t count = 0;
+
+	while (entries != NULL && entries[count] != NULL)
+		count++;
+	return count;
+}
+
+/* Whether the job's own variables replace ENTRY. */
+static bool
+is_replaced(const char *entry, const struct job *job)
+{
+	for (char *const *v = job->variables; v != NULL && *v != NULL; v++)
+		if (strncmp(entry, *v, strcspn(*v, "=") + 1) == 0)
+			return true;
+	return false;
+}
+
 struct environment {
 	char **entries;
 	size_t count;
@@ -92,11 +112,10 @@ char **
 environment_make(const struct job *job, int *pid_count)
 {
 	struct environment e = { .count = 0 };
-	size_t theirs = 0;
+	size_t theirs = count_entries(environ);
+	size_t added = count_entries(job->variables);
 
-	while (environ != NULL && environ[theirs] != NULL)
-		theirs++;
-	e.entries = calloc(theirs + sizeof(ours) / sizeof(*ours),
+	e.entries = calloc(theirs + added + sizeof(ours) / sizeof(*ours),
 	    sizeof(*e.entries));
 	if (e.entries == NULL)
 		return NULL;
@@ -107,9 +126,13 @@ environment_make(const struct job *job, int *pid_count)
 	*pid_count = (int)e.count;
 	for (size_t i = 0; i < theirs; i++)
 		if (!is_among(environ[i], ours) && !names_us(environ[i], job) &&
+		    !is_replaced(environ[i], job) &&
 		    !(job->scrub && is_among(environ[i], secrets)) &&
 		    !(*pid_count > 0 && is_among(environ[i], pidfd_ids)))
 			e.entries[e.count++] = environ[i];
+	for (size_t i = 0; i < added; i++)
+		if (!is_among(job->variables[i], ours))
+			e.entries[e.count++] = job->variables[i];
 	add_ours(&e, job);
 	return e.failed ? NULL : e.entries;
 }

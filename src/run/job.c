@@ -18,6 +18,8 @@
 _Static_assert(OPTIONS_WITH_MAX + 1 == LOCK_NAMES_MAX, "NAME and --with");
 
 #define HOUR_MS (INT64_C(3600) * 1000)
+/* With the default --stop-timeout and a release, this fits Docker's 10 s. */
+#define SHUTDOWN_GRACE (3000 * DEADLINE_MS)
 
 static void
 take_options(struct job *job, const struct options *o)
@@ -27,6 +29,8 @@ take_options(struct job *job, const struct options *o)
 		.max_runtime = o->max_runtime_ms * DEADLINE_MS,
 		.stop_timeout = o->stop_ms >= 0 ? o->stop_ms * DEADLINE_MS
 						: o->terms.kill_after,
+		.shutdown_grace = deadline_min(o->terms.kill_after,
+		    o->sets_kill_after ? DEADLINE_NEVER : SHUTDOWN_GRACE),
 		.stop_signal = o->signal,
 		.foreground = o->fd == -1 && o->argv != NULL,
 		.warn_only = o->on_lost == OPTIONS_WARN,
@@ -35,6 +39,8 @@ take_options(struct job *job, const struct options *o)
 		.closed_fds = o->closed_fds, .signals = &job->signals,
 		.scheduling = &job->scheduling, .streams = { -1, -1 } };
 	job->notify = o->ready ? o->notify : NULL;
+	job->variables = o->variables;
+	job->keeps_definition = o->crontab != NULL;
 	job->scrub = o->scrub_env;
 	job->chain = o->chain;
 	job->link = job->relay = job->fdlock.marker.probe = -1;
@@ -94,7 +100,7 @@ job_make_lock(struct job *job, const struct options *o, struct failure *f)
 		.schedule = o->schedule, .due_ms = o->due_ms,
 		.grace_ms = o->grace_ms, .attempts = o->attempts,
 		.argv = o->argv, .rerun = o->rerun,
-		.name_in_doubt = job->name_in_doubt,
+		.keeps_definition = job->keeps_definition,
 		.keep_history = o->keep_history,
 		/* Without a command there is no exit status to record. */
 		.summary_ms = o->argv != NULL ? o->keep_summary_ms : -1,

@@ -38,7 +38,8 @@ struct job {
 
 	/* The start of a command: */
 	struct command command;
-	bool name_in_doubt;	  /* see struct lock_request */
+	bool keeps_definition;	/* see struct lock_request */
+	char *const *variables;	/* see struct options */
 	bool scrub;		/* the server's address from the environment */
 	const char *chain;	/* tokens of our ancestors */
 	char *waiting_chain;	/* without those we are detached from; or NULL */

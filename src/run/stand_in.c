@@ -59,6 +59,8 @@ pass_on(const struct job *job, pid_t front, const struct signals_event *event)
 		return;
 	if (event->reset)
 		sigqueue(front, SIGTERM, SIGNAL_RESET);
+	else if (event->shutdown)
+		sigqueue(front, SIGTERM, SIGNAL_SHUTDOWN);
 	else if (event->sender != front)
 		kill(front, event->number);
 	else if (event->number == STAND_IN_READY)

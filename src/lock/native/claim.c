@@ -6,6 +6,8 @@
 #include <string.h>
 
 #include "base/duration.h"
+#include "base/limits.h"
+#include "base/number.h"
 #include "base/status.h"
 #include "lock/lock.h"
 #include "lock/native/pauses.h"
@@ -21,37 +23,51 @@ struct definition {
 	int64_t grace_ms;
 	char rule[ZONE_TEXT], zone[ZONE_TEXT];
 	struct schedule schedule; /* without its zone */
-	struct snapshot_text host;
+	struct span host;
+	int64_t since; /* no earlier time is due; -1: any may be */
 	struct snapshot_result result;
 };
 
-/* An operator may rerun a job with any command. */
+/* A rerun may have any command, and a crontab has one for each name. */
 static char *
 list_programs(char dst[static PROGRAMS_SIZE], const struct lock_request *want)
 {
 	dst[0] = '\0';
-	return want->rerun
+	return want->rerun || want->keeps_definition
 		   ? dst
 		   : programs_list(dst, want->argv, want->owner->command);
 }
 
 void
+claim_format(char dst[static CLAIM_ARGUMENT], const struct claim_call *call)
+{
+	const struct schedule *s = call->schedule;
+	size_t len = (size_t)snprintf(dst, CLAIM_ARGUMENT, "%" PRId64 " %d ",
+	    call->due_ms, call->attempts);
+
+	if (s != NULL)
+		len += (size_t)snprintf(dst + len, CLAIM_ARGUMENT - len,
+		    "%" PRId64 " %s %s %.*s", call->grace_ms, s->zone.rule,
+		    s->zone.name, SPAN_ARGS(s->text));
+	snprintf(dst + len, CLAIM_ARGUMENT - len, "\n%.64s\n%s", call->host,
+	    call->programs);
+}
+
+void
 claim_argument(char dst[static CLAIM_ARGUMENT], const struct lock_request *want)
 {
-	const struct schedule *s = want->schedule;
 	char programs[PROGRAMS_SIZE];
-	size_t len;
+	struct claim_call call = { .due_ms = want->due_ms,
+		.grace_ms = want->grace_ms };
 
 	dst[0] = '\0';
-	if (s == NULL)
+	if (want->schedule == NULL)
 		return;
-	len = (size_t)snprintf(dst, CLAIM_ARGUMENT, "%" PRId64 " %d ",
-	    want->due_ms, want->rerun ? 0 : want->attempts);
-	if (!want->name_in_doubt)
-		snprintf(dst + len, CLAIM_ARGUMENT - len,
-		    "%" PRId64 " %s %s %.*s\n%.64s\n%s", want->grace_ms,
-		    s->zone.rule, s->zone.name, SPAN_ARGS(s->text),
-		    want->owner->host, list_programs(programs, want));
+	call.schedule = want->keeps_definition ? NULL : want->schedule;
+	call.attempts = want->rerun ? 0 : want->attempts;
+	call.host = want->owner->host;
+	call.programs = list_programs(programs, want);
+	claim_format(dst, &call);
 }
 
 bool
@@ -125,12 +141,27 @@ take_word(char dst[static ZONE_TEXT], struct snapshot_text *left)
 	snprintf(dst, ZONE_TEXT, "%.*s", (int)word.len, word.data);
 }
 
+/* "HOST", or "HOST since TIME". */
+static void
+parse_origin(struct definition *d, struct snapshot_text line)
+{
+	struct span time, host;
+
+	d->host = (struct span){ line.data, line.len };
+	d->since = -1;
+	host = span_before_last(d->host, ' ', &time);
+	if (!span_strip_suffix(&host, " since"))
+		return;
+	d->host = host;
+	d->since = number_parse(time.at, time.len, LIMIT_NUMBER);
+}
+
 static bool
 parse_definition(struct definition *d, struct snapshot_text text)
 {
 	struct snapshot_text line = record_until(&text, '\n');
 
-	d->host = record_until(&text, '\n');
+	parse_origin(d, record_until(&text, '\n'));
 	d->result.at = record_number(&text);
 	d->result.status = record_number(&text);
 	d->grace_ms = record_number(&line);
@@ -155,7 +186,7 @@ compare_definition(const struct lock_request *want,
 	failure_set(warning, STATUS_CONFIG,
 	    "the schedule is now '%.*s' (%s), but host %.*s has used '%.*s' "
 	    "(%s); while hosts disagree, the job runs at the times of both",
-	    SPAN_ARGS(s->text), s->zone.name, (int)d.host.len, d.host.data,
+	    SPAN_ARGS(s->text), s->zone.name, SPAN_ARGS(d.host),
 	    SPAN_ARGS(d.schedule.text), d.zone);
 }
 
@@ -229,7 +260,8 @@ claim_parse(
 	s->before = before;
 	s->result = d.result;
 	/* Before the first claim, the stored time is that of the first call. */
-	s->next_due = schedule_next(&d.schedule, last.due - (last.count == 0));
+	s->next_due = schedule_next(&d.schedule,
+	    d.since > last.due ? d.since - 1 : last.due - (last.count == 0));
 	pauses_apply(in, &d.schedule, pauses);
 	return (last.count > 0 && last.status != 0) ||
 	       (d.result.at >= last.fence / 1000 && d.result.status != 0);

@@ -15,7 +15,17 @@ struct lock_request;
 
 #define CLAIM_ARGUMENT (SCHEDULE_TEXT_MAX + 2 * ZONE_TEXT + PROGRAMS_SIZE + 256)
 
-/* The argument SCHEDULE; "" if WANT has none. */
+struct claim_call {
+	const struct schedule *schedule; /* NULL keeps the stored definition */
+	int64_t due_ms, grace_ms;
+	int attempts; /* 0: a rerun */
+	const char *host, *programs;
+};
+
+/* The argument SCHEDULE. */
+void claim_format(
+    char dst[static CLAIM_ARGUMENT], const struct claim_call *call);
+/* That of a run; "" if WANT has none. */
 void claim_argument(
     char dst[static CLAIM_ARGUMENT], const struct lock_request *want);
 /* Whether the reply with WORD refuses a request because of its schedule. */

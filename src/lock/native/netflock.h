@@ -14,6 +14,7 @@
  *     silence.c            a connection that has stopped answering
  *     claim.c              the schedule of a job, and its claimed due times
  *     pauses.c             its pauses
+ *     rosters.c            the jobs of a crontab
  *     summary.c            its last success, failure and skip
  *     legacy.c             results that older scripts have counted wrongly
  *     parts.c              the keys of a lock and its job
@@ -140,6 +141,7 @@ extern const struct lock_operator netflock_operator;
 
 /* The scripts of lua/, embedded at build. */
 extern const struct script script_acquire, script_renew, script_release,
-    script_reset, script_pause, script_inspect, script_migrate;
+    script_reset, script_pause, script_roster, script_enlist, script_inspect,
+    script_migrate;
 
 #endif

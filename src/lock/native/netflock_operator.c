@@ -14,6 +14,7 @@
 #include "lock/native/netflock_snapshot.h"
 #include "lock/operator.h"
 #include "lock/native/record.h"
+#include "lock/native/rosters.h"
 #include "lock/walk.h"
 #include "redis/session/cluster.h"
 #include "redis/session/session.h"
@@ -291,6 +292,9 @@ const struct lock_operator netflock_operator = {
 	.history = history,
 	.reset = reset,
 	.pause = set_pause,
+	.visit = rosters_visit,
+	.enlist = rosters_enlist,
+	.commit = rosters_commit,
 	.extend = extend,
 	.list = netflock_list,
 };

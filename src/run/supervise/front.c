@@ -166,6 +166,11 @@ receive_signals(struct front *front)
 	struct signals_event event;
 
 	while (signals_next(l->job.signals, &event)) {
+		/* This does not interrupt a job that ends in time. */
+		if (event.shutdown) {
+			send_to_keeper(front, PAGE_SHUTDOWN);
+			continue;
+		}
 		page_note_signal(l->job.page, event.number);
 		if (event.number == SIGCHLD)
 			reap_keeper(front);

@@ -149,6 +149,9 @@ receive_signals(struct keeper *k)
 			failure_set(&l->why, STATUS_LOST, "it was reset");
 			loop_feed(l, (struct plan_event){ .kind = PLAN_ON_LOSS,
 					 .lock = PLAN_FILE_RESET });
+		} else if (number == PAGE_SHUTDOWN) {
+			loop_feed(
+			    l, (struct plan_event){ .kind = PLAN_ON_SHUTDOWN });
 		} else if (number > PAGE_WAKE && !redundant) {
 			forward_add(&k->forward, number, !l->job.work->ended);
 			forward_signals(k);
@@ -290,7 +293,7 @@ announce(struct loop *l)
 
 	if (l->plan.policy->foreground) {
 		setsid(); /* design.md: keeper session */
-		if (l->job.started != NULL || message_verbose())
+		if (l->job.started != NULL || message_is_shown(MESSAGE_STARTED))
 			notice_say(l, MESSAGE_STARTED, "started as process %d",
 			    (int)l->job.work->pid);
 	} else if (l->job.link != -1 && script_told(l->job.link) == -1) {

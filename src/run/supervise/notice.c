@@ -251,7 +251,9 @@ describe_cause(const struct loop *l, struct failure *f)
 		notice_failure(l, f);
 		return;
 	}
-	if (p->policy->kill_all)
+	if (deadline_now() >= p->shutdown_at)
+		what = "did not end within --stop-timeout";
+	else if (p->policy->kill_all)
 		what = "has ended, and --kill-all is set";
 	else if (p->stage == PLAN_RUNNING)
 		what = "has ended, but its descriptor is still open";

@@ -38,6 +38,7 @@ struct page_message {
 	char event; /* enum message_event */
 	char text[700];
 };
+#define PAGE_SHUTDOWN (-2)
 #define PAGE_RESET (-1) /* the lock of a file was reset */
 #define PAGE_WAKE 0
 

@@ -556,20 +556,34 @@ on_released(struct step *s)
 	p->stage = PLAN_DONE;
 }
 
+/* Stop what an interruption stops, although the command may still run. */
 static void
-on_front_gone(struct step *s)
+stop_work(struct step *s, enum plan_cause cause, int64_t kill_at)
 {
 	const struct interrupt_facts killed = { .wstatus = SIGKILL,
 		.received = SIGNAL_BIT(SIGKILL),
 		.wait_all = s->policy->wait_all,
 		.kill_all = s->policy->kill_all };
 
-	if (!s->policy->foreground)
-		return;
 	if (s->plan->cause == PLAN_NO_CAUSE)
 		s->plan->sparing =
 		    interrupt_decide(&killed) == INTERRUPT_STOP_WORK;
-	stop(s, PLAN_FRONT_DIED, 0);
+	stop(s, cause, kill_at);
+}
+
+static void
+on_front_gone(struct step *s)
+{
+	if (s->policy->foreground)
+		stop_work(s, PLAN_FRONT_DIED, 0);
+}
+
+/* design.md: a shutdown */
+static void
+on_shutdown(struct step *s)
+{
+	s->plan->shutdown_at = deadline_min(
+	    s->plan->shutdown_at, s->now + s->policy->stop_timeout);
 }
 
 /* ------------------------------------------------------------------ */
@@ -599,6 +613,7 @@ static const struct {
 	[PLAN_ON_KEEPING] = { STAGES(OUTLASTING, OUTLASTING), on_keeping },
 	[PLAN_ON_COLLECTED] = { STAGES(RELEASING, RELEASING), on_collected },
 	[PLAN_ON_RELEASED] = { STAGES(RELEASING, RELEASING), on_released },
+	[PLAN_ON_SHUTDOWN] = { STAGES(STARTING, STOPPING), on_shutdown },
 	[PLAN_ON_FRONT_GONE] = { STAGES(RUNNING, STOPPING), on_front_gone },
 	[PLAN_ON_KEEPER_FORKED] = { STAGES(WATCHING, REPLACING),
 	    on_keeper_forked },
@@ -664,6 +679,10 @@ advance(struct step *s)
 			s->actions.todo |= PLAN_SAY_TIMEOUT;
 		stop(s, PLAN_TIMEOUT, s->now + s->policy->stop_timeout);
 	}
+	if (is_between(p, PLAN_RUNNING, PLAN_STOPPING) &&
+	    is_due(s, p->shutdown_at))
+		stop_work(
+		    s, PLAN_INTERRUPTED, s->now + s->policy->shutdown_grace);
 	if (p->stage == PLAN_DRAINING && !p->acted && is_due(s, p->until)) {
 		p->acted = true;
 		s->actions.todo |= PLAN_SAY_WAITING;
@@ -691,6 +710,7 @@ plan_new(const struct plan_policy *policy, bool front)
 	return (struct plan){ .policy = policy,
 		.stage = front ? PLAN_WATCHING : PLAN_STARTING,
 		.kill_at = DEADLINE_NEVER,
+		.shutdown_at = DEADLINE_NEVER,
 		.wstatus = -1,
 		.front = front };
 }

@@ -28,6 +28,7 @@ struct plan_policy {
 	struct deadline_terms terms;
 	int64_t max_runtime;  /* 0: none */
 	int64_t stop_timeout; /* from TERM to KILL while others are excluded */
+	int64_t shutdown_grace; /* the same in a shutdown */
 	int stop_signal;
 	bool foreground; /* the job is a command that the keeper starts */
 	bool locked;	 /* false: it runs without a lock */
@@ -89,6 +90,7 @@ struct plan {
 	enum plan_keeping keeping;
 	int64_t started, ended; /* the job; 0: not known */
 	int64_t kill_at;
+	int64_t shutdown_at;	   /* when a shutdown stops the job */
 	int64_t since, due, until; /* the stage's start, next step and limit */
 	int wstatus;		   /* of the main process; -1: not known */
 	int count;    /* the fewest survivors, or a keeper's stops */
@@ -113,6 +115,7 @@ enum plan_event_kind {
 	PLAN_ON_KEEPING,     /* lock: whether it is kept for the survivors */
 	PLAN_ON_COLLECTED,   /* output_lost */
 	PLAN_ON_RELEASED,    /* lock: as the release found it */
+	PLAN_ON_SHUTDOWN,
 	PLAN_ON_FRONT_GONE,
 	PLAN_ON_KEEPER_FORKED,
 	PLAN_ON_KEEPER_STOPPED,

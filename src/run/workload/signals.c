@@ -145,6 +145,13 @@ told_to_all(const struct signalfd_siginfo *info)
 	return (SIGNAL_BIT(info->ssi_signo) & TO_ALL) != 0;
 }
 
+static bool
+is_term_with(const struct signalfd_siginfo *info, int value)
+{
+	return info->ssi_signo == SIGTERM && info->ssi_code == SI_QUEUE &&
+	    info->ssi_int == value;
+}
+
 bool
 signals_next(struct signals *s, struct signals_event *event)
 {
@@ -153,9 +160,8 @@ signals_next(struct signals *s, struct signals_event *event)
 	do {
 		if (read(s->fd, &info, sizeof(info)) != sizeof(info))
 			return false;
-		event->reset = info.ssi_signo == SIGTERM &&
-		    info.ssi_code == SI_QUEUE &&
-		    info.ssi_int == SIGNAL_RESET_VALUE;
+		event->reset = is_term_with(&info, SIGNAL_RESET_VALUE);
+		event->shutdown = is_term_with(&info, SIGNAL_SHUTDOWN_VALUE);
 	} while (raised_by_us(&info) || ((info.ssi_signo >= FIRST_REALTIME ||
 	    (info.ssi_signo == SIGTERM && !event->reset)) &&
 	    ignored((int)info.ssi_signo)));

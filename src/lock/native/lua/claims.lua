@@ -23,11 +23,11 @@ function claims.read(schedule)
     return nil, {'foreign', key, redis.call('TYPE', key).ok}
   end
   if not job.last then job.rule, job.host = rule, host end
+  local from = host
   if rule == '' then rule, host = job.rule, job.host end
   -- rules.md: a claim from the future
   if not job.last or string.match(job.last, '^%d+') - now > claims.CORRECTION_MS then
-    job.last = due .. ' 0 - 0 -'
-    job.before = job.last
+    schedules.begin(job, due)
   end
   local rerun = attempts == '0'
   if rerun then
@@ -36,14 +36,14 @@ function claims.read(schedule)
     if count ~= '0' and claimed - due > 0 then due = claimed end
   end
   return {job = job, due = due, attempts = attempts, rerun = rerun, rule = rule, host = host,
-    programs = at <= #schedule and string.sub(schedule, at)}
+    from = from, programs = at <= #schedule and string.sub(schedule, at)}
 end
 
 -- Claim the due time of CALL for the attempt ID, after EARLIER attempts for it.
 local function push(call, id, fence, earlier)
   local job, count = call.job, earlier > 0 and earlier + 1 or '1'
   job.before, job.last = job.last, call.due .. ' ' .. count .. ' - ' .. fence .. ' ' .. id
-  job.caller = call.programs and fence .. call.host .. call.programs
+  job.caller = call.programs and fence .. call.from .. call.programs
 end
 
 -- The attempt ID has started nothing (rules.md: no start, no claim).  Returns whether it had the
@@ -55,11 +55,6 @@ function claims.undo(call, id)
   return own
 end
 
--- RULE without the grace and the name of the zone, which move no due time.
-local function times_of(rule)
-  return (string.gsub(rule, '^%S+ (%S+) %S+', '%1'))
-end
-
 -- The reply if a pause in the stored TEXT keeps CALL from starting (rules.md: a pause).
 local function paused(call, text)
   local list = require('pauses').decode(text)
@@ -67,7 +62,7 @@ local function paused(call, text)
   local current = pause and pause == require('pauses').current(list)
   if not pause or not current and not call.unclaimed then return nil end
   -- A new schedule can have due times before the pause, for which nobody could call.
-  if times_of(call.rule) ~= times_of(call.job.rule) and call.due - pause.from >= 0 then
+  if schedules.times(call.rule) ~= schedules.times(call.job.rule) and call.due - pause.from >= 0 then
     pause.from = math.min(pause.from, schedules.claim(call.job.last) + 0)
     require('pauses').write(KEYS[1], list)
   end
@@ -83,19 +78,19 @@ function claims.refusal(call, lock, request)
   -- A running attempt keeps an exclusive request out, but not a sharer.
   local holder = request.limit ~= 1 and require('holders').find(lock, id)
   local shares = holder and require('holders').may_run(holder) and holder.ends > now
-  call.unclaimed = count == 0 or call.due - due > 0
-    or call.due == due and (call.rerun or call.attempts - count > 0 and status ~= '0') and not shares
+  call.retries = call.due == due and (call.rerun or call.attempts - count > 0 and status ~= '0')
+  call.unclaimed = count == 0 or call.due - due > 0 or call.retries and not shares
   call.earlier = call.due == due and count or 0
   call.last_fence = call.due == due and fence
   local text = not call.rerun and redis.pcall('GET', KEYS[1] .. jobs.PAUSE)
   return text and paused(call, text) or not call.unclaimed and {'claimed', due, count, status}
 end
 
--- The programs for which the host of CALL has claimed its due time, or ''.
-local function claimed_programs(call)
-  local own = call.last_fence and call.last_fence .. call.host .. '\n'
+-- The programs for which the host of CALL has claimed its due time; false if it has not.
+function claims.own_programs(call)
+  local own = call.last_fence and call.last_fence .. call.from .. '\n'
   local caller = call.job.caller
-  return own and caller and string.sub(caller, 1, #own) == own and string.sub(caller, #own + 1) or ''
+  return own and caller and string.sub(caller, 1, #own) == own and string.sub(caller, #own + 1)
 end
 
 -- Store the definition of REQUEST, and its claim if REPLY grants it.  Adds what the client
@@ -105,7 +100,7 @@ function claims.acquired(call, request, reply)
   if reply[1] == 'held' and call.unclaimed then push(call, request.id, reply[2], call.earlier) end
   local job = call.job
   local changed = job.rule ~= call.rule
-  if call.programs then reply[#reply + 1] = claimed_programs(call) end
+  if call.programs then reply[#reply + 1] = claims.own_programs(call) or '' end
   reply[#reply + 1] = changed and job.rule .. job.host or ''
   if changed then job.rule, job.host = call.rule, call.host end
   -- A failed start belongs to its definition, but a sharer's result to the job.
@@ -164,7 +159,8 @@ function claims.not_started(schedule, lock, run, status)
   local refusal = claims.refusal(call, lock, {id = run.id, limit = 0})
   if refusal and refusal[1] == 'ahead' then return end
   local job = call.job
-  job.rule, job.host, job.limit = call.rule, call.host, run.limit .. ''
+  if job.rule ~= call.rule then job.rule, job.host = call.rule, call.host end
+  job.limit = run.limit .. ''
   if not refusal then job.ended, job.status = now, status end
   schedules.write(job)
 end

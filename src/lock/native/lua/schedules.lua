@@ -25,6 +25,26 @@ function schedules.is_of(claim, id)
   return string.sub(claim, #claim - #id) == ' ' .. id
 end
 
+-- JOB has no claim yet, and is expected to run from the time DUE on.
+function schedules.begin(job, due)
+  job.last = due .. ' 0 - 0 -'
+  job.before = job.last
+end
+
+-- RULE without the grace and the name of the zone, which move no due time.
+function schedules.times(rule)
+  return (string.gsub(rule, '^%S+ (%S+) %S+', '%1'))
+end
+
+-- A crontab's definition has no due times before SINCE.
+function schedules.define(job, rule, host, since)
+  job.rule, job.host = rule, host .. ' since ' .. since
+end
+
+function schedules.since(job)
+  return (string.match(job.host, ' since (%d+)$') or 0) + 0
+end
+
 -- The job with the main key KEY, without `last` if none is stored; nil if it is damaged.  All callers
 -- in one request share it.
 function schedules.read(key)
@@ -59,7 +79,8 @@ function schedules.write(job)
   redis.call('SET', job.key .. jobs.SCHEDULE, text)
   if stored then return end
   -- The runs from before the job had a schedule are kept like the later ones.
-  for _, suffix in ipairs({'', ':holders', ':leases', ':history', jobs.FAILURES, jobs.SETTINGS}) do
+  for _, suffix in ipairs({'', ':holders', ':leases', ':history', jobs.FAILURES, jobs.SETTINGS,
+      jobs.PAUSE}) do
     redis.call('PEXPIRE', job.key .. suffix, retention.life(job.key, 0))
   end
 end

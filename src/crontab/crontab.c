@@ -1,0 +1,430 @@
+/* SPDX-License-Identifier: MIT */
+#include "crontab/crontab.h"
+
+#include <search.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/failure.h"
+#include "base/utf8.h"
+#include "crontab/line.h"
+#include "crontab/name.h"
+
+#define BOM "\xef\xbb\xbf"
+
+/* Memory that lasts until crontab_free(). */
+struct crontab_block {
+	struct crontab_block *next;
+	max_align_t data[];
+};
+
+struct parser {
+	struct crontab *c;
+	const struct crontab_host *host;
+	unsigned line;
+	const struct zone *zone; /* NULL: CRON_TZ is invalid */
+	const char *directive;	 /* on the line before, or NULL */
+	struct failure fault;	 /* of this line */
+	struct failure fatal;	 /* if its status is set */
+};
+
+static void
+fail_without_memory(struct parser *p)
+{
+	failure_set(&p->fatal, STATUS_OS, "out of memory");
+}
+
+/* Zeroed memory, or NULL after a fatal failure. */
+static void *
+allocate(struct parser *p, size_t size)
+{
+	struct crontab_block *block = calloc(1, sizeof(*block) + size);
+
+	if (block == NULL) {
+		fail_without_memory(p);
+		return NULL;
+	}
+	block->next = p->c->blocks;
+	p->c->blocks = block;
+	return block->data;
+}
+
+/* As a string, with the spare byte that line_split_input() needs. */
+static char *
+copy(struct parser *p, struct span text)
+{
+	char *string = allocate(p, text.len + 2);
+
+	return string != NULL ? memcpy(string, text.at, text.len) : NULL;
+}
+
+static void
+note(const struct parser *p, unsigned line, const char *text)
+{
+	p->host->remark(p->host->arg, CRONTAB_NOTE, line, text);
+}
+
+static void
+report(const struct parser *p, unsigned line, const char *text)
+{
+	p->c->errors++;
+	p->host->remark(p->host->arg, CRONTAB_ERROR, line, text);
+}
+
+/* Report an error that leaves open which job it concerns. */
+static void
+reject(const struct parser *p, unsigned line, const char *text)
+{
+	p->c->incomplete = true;
+	report(p, line, text);
+}
+
+/* ------------------------------------------------------------------ */
+/* Variables. */
+
+static void
+set_zone(struct parser *p, const char *name)
+{
+	struct zone *zone = *name != '\0' ? allocate(p, sizeof(*zone)) : NULL;
+
+	p->zone = zone != NULL ? zone : p->host->zone;
+	if (zone == NULL ||
+	    p->host->find_zone(p->host->arg, name, zone, &p->fault) == 0)
+		return;
+	p->zone = NULL;
+	reject(p, p->line, p->fault.text);
+}
+
+static void
+set_variable(struct parser *p, struct span name, struct span value)
+{
+	static const char *const notes[][2] = {
+		{ "MAILTO",
+		    "MAILTO has no effect here: set it in the crontab "
+		    "that calls netflock, whose cron mails the output" },
+		{ "HOME", "jobs run in netflock's directory, but cron would "
+			  "run them in HOME: start netflock there" },
+		{ "TZ", "TZ applies only to the commands: CRON_TZ sets the "
+			"zone of the schedules" },
+		{ "LOGNAME", "LOGNAME is ignored, as it is by cron" },
+	};
+
+	for (size_t i = 0; i < sizeof(notes) / sizeof(*notes); i++)
+		if (span_is(name, notes[i][0]))
+			note(p, p->line, notes[i][1]);
+	if (span_is(name, "LOGNAME"))
+		return;
+	if (variables_set(&p->c->variables, name, value) == -1)
+		fail_without_memory(p);
+	else if (span_is(name, "CRON_TZ"))
+		set_zone(p, variables_get(&p->c->variables, "CRON_TZ"));
+}
+
+/* ------------------------------------------------------------------ */
+/* Jobs. */
+
+static int
+compare_jobs(const void *a, const void *b)
+{
+	const struct crontab_job *one = a, *other = b;
+
+	return strcmp(one->name, other->name);
+}
+
+struct crontab_job *
+crontab_find(const struct crontab *c, const char *name)
+{
+	struct crontab_job key = { .name = name };
+	struct crontab_job *const *slot = tfind(&key, &c->index, compare_jobs);
+
+	return slot != NULL ? *slot : NULL;
+}
+
+static struct crontab_job *
+append_job(struct parser *p, const struct crontab_job *line)
+{
+	struct crontab_job *job = allocate(p, sizeof(*job));
+
+	if (p->c->count == CRONTAB_JOBS_MAX)
+		failure_set(&p->fatal, STATUS_CONFIG,
+		    "more than 10,000 jobs (split it into several crontabs)");
+	if (job == NULL || p->fatal.status != 0)
+		return NULL;
+	*job = *line;
+	job->name = copy(p, span_of(line->name));
+	if (job->name != NULL &&
+	    tsearch(job, &p->c->index, compare_jobs) != NULL)
+		return p->c->jobs[p->c->count++] = job;
+	fail_without_memory(p);
+	return NULL;
+}
+
+static bool
+have_same_words(const char *a, const char *b)
+{
+	return name_hash_command(a, "") == name_hash_command(b, "");
+}
+
+static bool
+has_options(const struct crontab_job *job)
+{
+	return *job->options != '\0' && strcmp(job->options, job->name) != 0;
+}
+
+/* LINE has the name of JOB.  The options may stand before any of its lines. */
+static int
+merge(
+    struct crontab_job *job, const struct crontab_job *line, struct failure *f)
+{
+	if (job->identity != line->identity)
+		return failure_set(f, STATUS_CONFIG,
+		    "the name '%.60s' is taken by line %u, which has another "
+		    "command or other variables",
+		    job->name, job->line);
+	if (!has_options(line))
+		return 0;
+	if (has_options(job) && !have_same_words(job->options, line->options))
+		return failure_set(f, STATUS_CONFIG,
+		    "this is the job of line %u with other options (give them "
+		    "once, or give each line its own name)",
+		    job->line);
+	job->options = line->options;
+	job->terms = line->terms;
+	return 0;
+}
+
+/* The job that runs TEXT, which may be new; NULL after an error. */
+static struct crontab_job *
+enter_job(struct parser *p, char *text, struct crontab_directive *d)
+{
+	const struct variables *variables = &p->c->variables;
+	const char *input = line_split_input(text);
+	struct crontab_job *job;
+	struct crontab_job line = { .name = d->name,
+		.line = p->line,
+		.shell = variables_get(variables, "SHELL"),
+		.command = text,
+		.input = input != NULL ? input : "",
+		.variables = variables->last,
+		.options = p->directive != NULL ? p->directive : "",
+		.terms = d->terms,
+		.zone = p->zone,
+		.named = d->name[0] != '\0' };
+
+	if (input != NULL)
+		note(p, p->line,
+		    "an unescaped % ends the command, and the rest is its "
+		    "input: write \\% for a percent sign");
+	line.identity = name_hash_command(text, line.input) + variables->hash;
+	if (!line.named)
+		name_make(d->name, text, line.identity);
+	if (strlen(d->name) > p->host->name_max) {
+		reject(p, p->line, "the name of the job is too long");
+		return NULL;
+	}
+	job = crontab_find(p->c, d->name);
+	if (job == NULL)
+		return append_job(p, &line);
+	if (merge(job, &line, &p->fault) == 0)
+		return job;
+	job->has_bad_line = true;
+	reject(p, p->line, p->fault.text);
+	return NULL;
+}
+
+static bool
+has_times(const struct crontab_job *job, const char *times)
+{
+	struct span list = span_of(text_string(&job->schedule));
+
+	for (; list.len > 0; list = span_from(list, strlen("; ")))
+		if (span_is(span_until(list, ";", &list), times))
+			return true;
+	return false;
+}
+
+static int
+add_times(struct parser *p, struct crontab_job *job, const char *times)
+{
+	const char *separator = job->schedule.len > 0 ? "; " : "";
+	struct schedule s;
+
+	if (span_is_like(span_of(times), "@reboot"))
+		return failure_set(&p->fault, STATUS_CONFIG,
+		    "@reboot has no due time that hosts could share (keep this "
+		    "line in each host's own crontab)");
+	if (schedule_parse(&s, span_of(times), &p->fault) == -1) {
+		/* If a field is missing, this is not the command. */
+		p->c->incomplete |= !job->named;
+		return -1;
+	}
+	/* People switch a line off with "0 0 31 2 *", and cron accepts that. */
+	if (!schedule_has_days(&s)) {
+		note(p, p->line, "this line is never due");
+		return 0;
+	}
+	if (has_times(job, times))
+		return 0;
+	if (job->schedule.len + strlen(separator) + s.text.len >
+	    SCHEDULE_TEXT_MAX)
+		return failure_set(&p->fault, STATUS_CONFIG,
+		    "the schedules of this job have more than %d bytes (give "
+		    "this line its own name)",
+		    SCHEDULE_TEXT_MAX);
+	text_format(&job->schedule, "%s%s", separator, times);
+	if (job->schedule.failed)
+		fail_without_memory(p);
+	return 0;
+}
+
+static void
+read_job(struct parser *p, struct span line)
+{
+	const struct crontab_host *host = p->host;
+	struct crontab_directive d = { .terms = host->terms };
+	char *times = copy(p, line), *command;
+	struct crontab_job *job;
+	int user;
+
+	if (times == NULL || p->zone == NULL)
+		return;
+	if (p->directive != NULL && host->read_directive(host->arg,
+					p->directive, &d, &p->fault) == -1) {
+		reject(p, p->line - 1, p->fault.text);
+		return;
+	}
+	if (line_take_times(&line, times, &p->fault) == -1) {
+		reject(p, p->line, p->fault.text);
+		return;
+	}
+	user = host->take_user(host->arg, &line,
+	    variables_get(&p->c->variables, "PATH"), &p->fault);
+	command = copy(p, line);
+	job = command != NULL ? enter_job(p, command, &d) : NULL;
+	if (job != NULL && (user == -1 || add_times(p, job, times) == -1)) {
+		job->has_bad_line = true;
+		report(p, p->line, p->fault.text);
+	}
+}
+
+/* ------------------------------------------------------------------ */
+/* Lines. */
+
+/* This line is no job.  As a comment, it may be one that is switched off. */
+static void
+drop_directive(struct parser *p, bool comment)
+{
+	if (p->directive != NULL)
+		(comment ? note : reject)(p, p->line - 1,
+		    "this '# netflock:' is ignored, because no job follows on "
+		    "the next line");
+	p->directive = NULL;
+}
+
+static void
+read_statement(struct parser *p, struct span line)
+{
+	struct span name, value;
+	int assigns = line_variable(line, &name, &value, &p->fault);
+
+	if (assigns == 0) {
+		read_job(p, line);
+		return;
+	}
+	drop_directive(p, false);
+	if (assigns == 1)
+		set_variable(p, name, value);
+	else
+		reject(p, p->line, p->fault.text);
+}
+
+static void
+read_line(struct parser *p, struct span line)
+{
+	bool has_nul = span_has(line, '\0');
+	const char *directive = NULL;
+	struct span options;
+
+	line = line_skip_blanks(line);
+	if (has_nul) {
+		reject(p, p->line, "this line has a NUL byte");
+	} else if (line_is_directive(line, &options)) {
+		drop_directive(p, false);
+		directive = copy(p, options);
+	} else if (line.len == 0 || line.at[0] == '#') {
+		drop_directive(p, line.len > 0);
+	} else if (line.len > CRONTAB_LINE_MAX) {
+		reject(p, p->line, "this line is longer than 64 KiB");
+	} else {
+		read_statement(p, line);
+	}
+	p->directive = directive;
+}
+
+static struct span
+take_line(struct span *text, char separator)
+{
+	const char *end = memchr(text->at, separator, text->len);
+	struct span line = { text->at,
+		end != NULL ? (size_t)(end - text->at) : text->len };
+
+	*text = span_from(*text, line.len + 1);
+	(void)span_strip_prefix(&line, BOM); /* files get concatenated */
+	while (span_strip_suffix(&line, "\r"))
+		continue;
+	return line;
+}
+
+int
+crontab_parse(struct crontab *c, struct span text,
+    const struct crontab_host *host, struct failure *f)
+{
+	struct parser p = { .c = c, .host = host, .zone = host->zone };
+	char separator = span_has(text, '\n') ? '\n' : '\r';
+
+	*c = (struct crontab){ 0 };
+	if (utf8_is_utf16(text.at, text.len))
+		return failure_set(
+		    f, STATUS_CONFIG, "it is in UTF-16 (save it as UTF-8)");
+	c->jobs = malloc(CRONTAB_JOBS_MAX * sizeof(*c->jobs));
+	if (c->jobs == NULL)
+		fail_without_memory(&p);
+	set_variable(&p, span_of("SHELL"), span_of("/bin/sh"));
+	for (p.line = 1;
+	     p.fatal.status == 0 && (text.len > 0 || p.directive != NULL);
+	     p.line++)
+		read_line(&p, take_line(&text, separator));
+	*f = p.fatal;
+	return f->status == 0 ? 0 : -1;
+}
+
+bool
+crontab_is_runnable(const struct crontab_job *job)
+{
+	return job->schedule.len > 0 || !job->has_bad_line;
+}
+
+struct schedule
+crontab_schedule(const struct crontab_job *job)
+{
+	return (struct schedule){ span_of(text_string(&job->schedule)),
+		*job->zone };
+}
+
+void
+crontab_free(struct crontab *c)
+{
+	for (size_t i = 0; i < c->count; i++) {
+		(void)tdelete(c->jobs[i], &c->index, compare_jobs);
+		text_free(&c->jobs[i]->schedule);
+	}
+	free(c->jobs);
+	variables_free(&c->variables);
+	while (c->blocks != NULL) {
+		struct crontab_block *block = c->blocks;
+
+		c->blocks = block->next;
+		free(block);
+	}
+	*c = (struct crontab){ 0 };
+}

@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * A crontab and its parser (netflock-crontab(5)).  The parser does no I/O: it
+ * asks its caller for whatever depends on the host.  The other files here:
+ *
+ *     line.c, variables.c, name.c   parts of the parser
+ *     load.c, user.c                the file, and the host's answers
+ *     due.c                         which jobs start; also without I/O
+ *     pass.c, listing.c             one pass, with its requests
+ *     children.c, start.c           a process and an ordinary run for each job
+ *
+ * Steps of use: crontab_parse(); read the jobs; crontab_free() in any case.
+ */
+#ifndef CRONTAB_H
+#define CRONTAB_H
+
+#include "base/limits.h"
+#include "base/text.h"
+#include "crontab/due.h"
+#include "crontab/variables.h"
+
+struct failure;
+
+#define CRONTAB_JOBS_MAX 10000
+/* With a command and its input, a line must fit an argument and a pipe. */
+#define CRONTAB_LINE_MAX 65536
+
+struct crontab_job {
+	const char *name;  /* without that of the crontab */
+	unsigned line;	   /* its first */
+	uint64_t identity; /* a hash of the command, its input and variables */
+	const char *shell, *command, *input;
+	struct variable *variables;
+	const char *options; /* of its comment "# netflock:", or "" */
+	struct due_terms terms;
+	struct text schedule; /* of all valid lines; empty: it is never due */
+	const struct zone *zone;
+	bool named;
+	bool has_bad_line;
+};
+
+struct crontab {
+	struct crontab_job **jobs; /* in the order of the file */
+	size_t count;
+	size_t errors;
+	bool incomplete; /* a bad line may belong to a job that is missing */
+	/* The parser's own: */
+	struct variables variables;
+	void *index;
+	struct crontab_block *blocks;
+};
+
+/* What the comment "# netflock:" means for a job. */
+struct crontab_directive {
+	char name[LIMIT_NAME + 1]; /* or "" */
+	struct due_terms terms;
+};
+
+enum crontab_remark { CRONTAB_NOTE, CRONTAB_ERROR };
+
+/* The functions that return an int return 0, or -1 with F set. */
+struct crontab_host {
+	const struct zone *zone; /* without CRON_TZ */
+	struct due_terms terms;	 /* without a comment */
+	size_t name_max;
+	int (*find_zone)(
+	    void *arg, const char *name, struct zone *z, struct failure *f);
+	int (*read_directive)(void *arg, const char *options,
+	    struct crontab_directive *d, struct failure *f);
+	/* Take a user field off COMMAND, even if it fails.  PATH may be NULL.
+	 */
+	int (*take_user)(void *arg, struct span *command, const char *path,
+	    struct failure *f);
+	void (*remark)(void *arg, enum crontab_remark kind, unsigned line,
+	    const char *text);
+	void *arg;
+};
+
+/* A bad line is only a remark.  Returns -1 with F set if no job may run. */
+int crontab_parse(struct crontab *c, struct span text,
+    const struct crontab_host *host, struct failure *f);
+/* The job with this NAME, or NULL. */
+struct crontab_job *crontab_find(const struct crontab *c, const char *name);
+/* False if JOB is only known from bad lines. */
+bool crontab_is_runnable(const struct crontab_job *job);
+/* It refers to the text of JOB. */
+struct schedule crontab_schedule(const struct crontab_job *job);
+void crontab_free(struct crontab *c);
+
+#endif

@@ -1,0 +1,181 @@
+/* SPDX-License-Identifier: MIT */
+#include "crontab/line.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/failure.h"
+#include "base/schedule.h"
+
+#define QUOTES "'\""
+#define FIELD_START "0123456789*?"
+#define FIELDS 5
+
+static bool
+begins_with(struct span text, const char *set)
+{
+	return text.len > 0 && strchr(set, text.at[0]) != NULL;
+}
+
+struct span
+line_skip_blanks(struct span text)
+{
+	while (begins_with(text, LINE_BLANKS))
+		text = span_from(text, 1);
+	return text;
+}
+
+static struct span
+trim_end(struct span text)
+{
+	while (text.len > 0 && strchr(LINE_BLANKS, text.at[text.len - 1]))
+		text.len--;
+	return text;
+}
+
+struct span
+line_take_word(struct span *text)
+{
+	struct span word = span_until(*text, LINE_BLANKS, text);
+
+	*text = line_skip_blanks(*text);
+	return word;
+}
+
+static bool
+take_token(struct span *text, const char *token)
+{
+	bool found = span_strip_prefix(text, token);
+
+	*text = line_skip_blanks(*text);
+	return found;
+}
+
+bool
+line_is_directive(struct span line, struct span *options)
+{
+	*options = trim_end(line);
+	return take_token(options, "#") && take_token(options, "netflock") &&
+	       take_token(options, ":");
+}
+
+/* Take what is in quotes, or else precedes STOPS.  False if a quote is open. */
+static bool
+take_quoted(struct span *text, const char *stops, struct span *content)
+{
+	char quote[2] = "";
+
+	if (begins_with(*text, QUOTES)) {
+		quote[0] = text->at[0];
+		stops = quote;
+	}
+	*content = span_until(span_from(*text, strlen(quote)), stops, text);
+	return take_token(text, quote);
+}
+
+int
+line_variable(
+    struct span line, struct span *name, struct span *value, struct failure *f)
+{
+	if (!take_quoted(&line, LINE_BLANKS "=", name) || name->len == 0 ||
+	    span_has(*name, '=') || !take_token(&line, "="))
+		return 0;
+	if (!take_quoted(&line, "", value) || line.len > 0)
+		return failure_set(f, STATUS_CONFIG,
+		    "the value of %.*s begins with a quote, so the line must "
+		    "end with the closing quote",
+		    SPAN_ARGS(*name));
+	/* cron trims even a quoted value, and removes a second pair. */
+	*value = trim_end(*value);
+	if (value->len >= 2 && begins_with(*value, QUOTES) &&
+	    value->at[value->len - 1] == value->at[0])
+		*value = (struct span){ value->at + 1, value->len - 2 };
+	return 1;
+}
+
+/* Whether WORD is a further time field, and not a program such as 7z. */
+static bool
+is_field(struct span word)
+{
+	char text[64];
+	struct schedule s;
+
+	if (begins_with(word, FIELD_START) &&
+	    span_trim(word, FIELD_START ",-/#L").len == 0)
+		return true;
+	snprintf(text, sizeof(text), "* * * * %.*s", SPAN_ARGS(word));
+	return schedule_parse(&s, span_of(text), NULL) == 0;
+}
+
+int
+line_take_times(struct span *line, char *dst, struct failure *f)
+{
+	int fields = begins_with(*line, "@") ? 1 : FIELDS;
+	struct span rest;
+	char *end = dst;
+
+	if (!begins_with(*line, FIELD_START "@"))
+		return failure_set(f, STATUS_CONFIG,
+		    "expected five time fields and a command, or NAME=VALUE");
+	for (int i = 0; i < fields; i++) {
+		struct span word = line_take_word(line);
+
+		end = mempcpy(end, word.at, word.len);
+		*end++ = i + 1 < fields ? ' ' : '\0';
+	}
+	if (line->len == 0)
+		return failure_set(f, STATUS_CONFIG,
+		    "the command or one of the five time fields is missing");
+	if (strchr(dst, ';') != NULL)
+		return failure_set(f, STATUS_CONFIG,
+		    "a time field has a ';' (give five fields, and one line "
+		    "for "
+		    "each schedule)");
+	if (fields == FIELDS && is_field(span_until(*line, LINE_BLANKS, &rest)))
+		return failure_set(f, STATUS_CONFIG,
+		    "more than five time fields (remove the seconds or the "
+		    "year)");
+	return 0;
+}
+
+/*
+ * Unlike in the command, "\\" stays as it is.  Like cron, add a last newline
+ * unless only backslashes follow the previous one.
+ */
+static void
+copy_input(char *dst, const char *text)
+{
+	bool open = false;
+
+	for (; *text != '\0'; text++) {
+		if (text[0] == '\\' && text[1] == '%')
+			*dst = *++text;
+		else
+			*dst = *text == '%' ? '\n' : *text;
+		if (*dst != '\\')
+			open = *dst != '\n';
+		dst++;
+	}
+	if (open)
+		*dst++ = '\n';
+	*dst = '\0';
+}
+
+char *
+line_split_input(char *text)
+{
+	char *dst = text;
+	bool has_input;
+
+	for (; *text != '\0' && *text != '%'; text++) {
+		if (text[0] == '\\' && (text[1] == '%' || text[1] == '\\'))
+			text++;
+		*dst++ = *text;
+	}
+	has_input = *text == '%';
+	*dst++ = '\0';
+	if (!has_input)
+		return NULL;
+	copy_input(dst, text + 1);
+	return dst;
+}

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: MIT */
+/* Read and parse the file of --crontab, and print its errors. */
+#ifndef CRONTAB_LOAD_H
+#define CRONTAB_LOAD_H
+
+#include "crontab/crontab.h"
+
+struct options;
+
+struct load {
+	const struct options *o;
+	struct text *notes; /* gets a line for each; NULL: they are dropped */
+	uint64_t reported;  /* the errors with this hash are not repeated */
+};
+
+/* Returns 0 even if lines are bad, else an exit status.  crontab_free(C). */
+int load_crontab(struct load *l, struct crontab *c);
+
+#endif

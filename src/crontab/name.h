@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * What identifies a job, and the name of one that has none.  Servers store
+ * these names, and hosts with different releases must agree on them:
+ * tests/unit/test_crontab.c pins the results.
+ */
+#ifndef CRONTAB_NAME_H
+#define CRONTAB_NAME_H
+
+#include <stdint.h>
+
+#define NAME_SIZE 48
+
+/* The hashes of a set of texts add up to the same in any order. */
+uint64_t name_hash(const char *text);
+/* The same for a command.  Blanks outside of quotes count as one. */
+uint64_t name_hash_command(const char *command, const char *input);
+/* "pg_dump-1f3a9c07b2".  Returns DST. */
+char *name_make(
+    char dst[static NAME_SIZE], const char *command, uint64_t identity);
+
+#endif

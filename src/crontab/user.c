@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: MIT */
+#include "crontab/user.h"
+
+#include <limits.h>
+#include <pwd.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/failure.h"
+#include "base/search.h"
+#include "crontab/line.h"
+
+/* What a command can begin with, besides a program or an assignment. */
+static const char shell_words[] =
+    " cd . source export set umask ulimit exec eval command builtin time if "
+    "for while until case ! { [[ ";
+
+static bool
+is_listed(const char *list, struct span word)
+{
+	char padded[LOGIN_NAME_MAX + 2];
+
+	snprintf(padded, sizeof(padded), " %.*s ", SPAN_ARGS(word));
+	return word.len > 0 && strstr(list, padded) != NULL;
+}
+
+/* Not getpwnam(3): it may ask a directory server, for each line. */
+static void
+load(struct users *u)
+{
+	FILE *file = fopen("/etc/passwd", "re");
+	const struct passwd *entry;
+	uid_t caller = geteuid();
+
+	text_put(caller == 0 ? &u->own : &u->others, " root ");
+	while (file != NULL && (entry = fgetpwent(file)) != NULL)
+		text_format(entry->pw_uid == caller ? &u->own : &u->others,
+		    " %s ", entry->pw_name);
+	if (file != NULL)
+		(void)fclose(file);
+	if (u->own.len == 0 && u->login != NULL &&
+	    !is_listed(text_string(&u->others), span_of(u->login)))
+		text_format(&u->own, " %s ", u->login);
+	u->loaded = true;
+}
+
+static bool
+begins_command(struct span word, const char *path)
+{
+	char name[PATH_MAX], *found;
+	bool exists;
+
+	if (word.at[0] == '(' || span_has(word, '=') ||
+	    is_listed(shell_words, word))
+		return true;
+	snprintf(name, sizeof(name), "%.*s", SPAN_ARGS(word));
+	found = search_program(name, path, NULL);
+	exists = found != NULL;
+	free(found);
+	return exists;
+}
+
+/* Whether WORD can only continue a command: an option, or an operator. */
+static bool
+continues_command(struct span word)
+{
+	return word.len == 0 || strchr("-<>|&;#%", word.at[0]) != NULL ||
+	       span_strip_prefix(&word, "2>");
+}
+
+int
+user_take_field(
+    struct users *u, struct span *command, const char *path, struct failure *f)
+{
+	struct span rest = *command, first = line_take_word(&rest), unused;
+	struct span second = span_until(rest, LINE_BLANKS, &unused);
+	bool own, known;
+
+	if (!span_only(first, "._-") || continues_command(second))
+		return 0;
+	if (!u->loaded)
+		load(u);
+	own = is_listed(text_string(&u->own), first);
+	known = own || is_listed(text_string(&u->others), first);
+	if (!known && !span_is(second, "cd"))
+		return 0;
+	/* "node app.js" has no user field, but "node node app.js" has. */
+	if (begins_command(first, path) &&
+	    !(known && begins_command(second, path)))
+		return 0;
+	*command = rest;
+	if (own)
+		return 0;
+	return failure_set(f, STATUS_CONFIG,
+	    "'%.*s' is another user, and netflock changes no user (move this "
+	    "line to a crontab of that user; if it is a program, give its "
+	    "path)",
+	    SPAN_ARGS(first));
+}
+
+void
+user_free(struct users *u)
+{
+	text_free(&u->own);
+	text_free(&u->others);
+}

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * The assignments of a crontab, in their order.  A line has those above it, so
+ * the last of these stands for its environment.
+ *
+ * Steps of use: begin with zeros; variables_set() for each; variables_free().
+ */
+#ifndef CRONTAB_VARIABLES_H
+#define CRONTAB_VARIABLES_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/span.h"
+
+struct variable;
+
+struct variables {
+	struct variable *last;
+	uint64_t hash; /* of those in effect, in any order */
+	void *index;   /* of the same, for tsearch(3) */
+};
+
+/* Returns 0, or -1 if there is no memory. */
+int variables_set(struct variables *v, struct span name, struct span value);
+/* The value in effect, which lasts until variables_free(); or NULL. */
+const char *variables_get(const struct variables *v, const char *name);
+/* The entries in effect after LAST, for free().  NULL: out of memory. */
+char **variables_list(struct variable *last);
+void variables_free(struct variables *v);
+
+#endif

@@ -54,6 +54,7 @@ open_server(struct passes *all)
 		return 0;
 	snprintf(all->pattern, sizeof(all->pattern), "%s/*", all->o->name);
 	settings.name = all->pattern;
+	settings.globs = true;
 	all->server = (struct operator){ .backend = all->o->backend };
 	if (operator_open(&all->server, &settings, NULL) == -1)
 		return -1;

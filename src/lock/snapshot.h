@@ -153,6 +153,7 @@ struct snapshot_pause {
 /* As it is stored.  Times are ms since 1970; unknown numbers are -1. */
 struct snapshot_schedule {
 	bool known; /* the job has one, and is not retired */
+	bool dropped; /* it had one, and has not run since */
 	struct snapshot_text text, zone; /* empty if it cannot be read */
 	int64_t grace_ms;
 	struct snapshot_claim last, before;

@@ -50,6 +50,20 @@ teardown_file() {
 	for name in "${locks[@]}"; do assert_matches "$output" "\"$name\"" history; done
 }
 
+@test "a crontab defines, runs and drops its jobs on all nodes" {
+	local file=$BATS_TEST_TMPDIR/crontab
+	watched() { job 'select(.schedule) | .name' "$lock/*" | grep -c .; }
+	{ seq -f '* * * * * echo %g $NETFLOCK_DUE' 20 && seq -f '0 0 29 2 * : %g' 300; } >"$file"
+	netflock --crontab "$file" "$lock" >"$file.out"
+	netflock --crontab "$file" "$lock" >>"$file.out"
+	assert_equal "$(cut -d ' ' -f 1 "$file.out" | sort -un)" "$(seq 20)"
+	assert_equal "$(sort "$file.out" | uniq -d)" '' 'second starts'
+	assert_equal "$(watched)" 320
+	echo '0 0 29 2 * : 1' >"$file"
+	netflock --crontab "$file" "$lock"
+	assert_equal "$(watched)" 1
+}
+
 @test "the jobs of all nodes are listed and checked" {
 	local name jobs=()
 	for name in a b c; do

@@ -264,3 +264,16 @@ scripts_at() { on "$1" INFO commandstats | sed -n 's/^cmdstat_evalsha:calls=\([0
 	assert_equal "$(holder_stderr)$(on a CLUSTER GETKEYSINSLOT "$SLOT" 9)" "lock-signal:$plain"
 	end_move a b
 }
+
+@test "a crontab runs its other jobs while the slot of one moves, and defines that one afterwards" {
+	local file=$BATS_TEST_TMPDIR/crontab
+	printf '# netflock: %s\n%s\n' moving '0 0 29 2 * true' other '* * * * * echo ran' >"$file"
+	SLOT=$(on a CLUSTER KEYSLOT shop/moving)
+	begin_move a b
+	# The first pass may come at the very end of a minute.
+	for _ in 1 2; do netflock --crontab "$file" --connect-timeout "$(lasting 500)ms" shop; done >"$file.out"
+	assert_equal "$(uniq "$file.out")" ran
+	end_move a b
+	netflock --crontab "$file" shop
+	assert_equal "$(job .health shop/moving)" ok
+}

@@ -86,3 +86,17 @@ assert_claimed() {
 	assert_silent
 	assert_equal "$(job .health)" paused
 }
+
+@test "an old client lists and locks the jobs of a crontab, and leaves its roster alone" {
+	printf '# netflock: job\n%s true\n' "$LEAP_DAY" >"$BATS_TEST_TMPDIR/crontab"
+	netflock --crontab "$BATS_TEST_TMPDIR/crontab" shop
+	old netflock shop/job true
+	old netflock reset-all --force
+	old try status
+	assert_status 0
+	assert_silent
+	if [ "$RELEASE" = 490fd1d ]; then
+		assert_equal "$(old netflock status --all --json | jq -r '.[] | .name + " " + .health')" 'shop/job ok'
+	fi
+	assert_equal "$(job '.name, .health' '*') $($R EXISTS 'netflock:{shop/}:freed:#roster')" 'shop/job ok 1'
+}

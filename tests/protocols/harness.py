@@ -23,7 +23,8 @@ from launcher import Connection, Refused  # noqa: E402
 from tap import Tap  # noqa: E402,F401
 
 SOURCES = os.path.join(HERE, '..', '..', 'src')
-OPERATIONS = ('acquire', 'renew', 'release', 'reset', 'pause', 'inspect', 'migrate')
+OPERATIONS = ('acquire', 'renew', 'release', 'reset', 'pause', 'roster', 'enlist',
+              'inspect', 'migrate')
 PATIENCE = 10  # seconds: a script that never ends is a failure, not a hang
 START_US = 1_700_000_000_000_000
 

@@ -214,6 +214,10 @@ metrics_add(struct metrics *m, const struct view *v, bool job)
 	if (v->health != VIEW_UNSCHEDULED) {
 		fill_health(one, v);
 		m->scheduled = true;
+	} else if (v->lock->schedule.dropped) {
+		/* Otherwise the alert rules would go by its last status. */
+		one->values[FAILED] = 0;
+		m->scheduled = true;
 	}
 	m->count++;
 	return one->schedule.failed || one->pause.failed ? -1 : 0;

@@ -247,6 +247,7 @@ claim_parse(
 	bool valid = take_claim(&last, &text) && take_claim(&before, &text);
 
 	/* A retired job has no definition. */
+	s->dropped = valid && text.len == 0 && last.fence == in->fence;
 	if (!stored || (valid && text.len == 0))
 		return false;
 	s->known = true;

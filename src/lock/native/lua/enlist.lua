@@ -11,7 +11,10 @@ local now = store.now
 local action = ARGV[1]
 local moving = resharding.refusal()
 if moving then return moving end
-if action == 'drop' then return require('unlisted')() end
+if action == 'drop' then
+  require('listed').drop()
+  return {'done'}
+end
 local call, refused = claims.read(ARGV[2] or '')
 if not call then return refused.err and refused or {'unclaimed'} end  -- the run reports the damage
 local job = call.job
@@ -28,6 +31,7 @@ local function define()
   end
   schedules.define(job, rule, call.host, since)
   schedules.write(job)
+  if new then require('listed').keep() end
   return since
 end
 

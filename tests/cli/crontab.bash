@@ -1,0 +1,40 @@
+# SPDX-License-Identifier: MIT
+# shellcheck shell=bash disable=SC2154,SC2016,SC2034
+# The crontab "shop", under the clocks of schedule.bash:   load common; load crontab
+load clock
+load health
+load schedule
+
+setup_file() { clock_setup_file; }
+setup() {
+	schedule_setup
+	cd "$BATS_TEST_TMPDIR" || return
+	FILE=shop.cron
+	mkfifo gate
+	# "./note WORD" records a start with its due time.
+	printf '#!/bin/sh\ndate -ud "@$NETFLOCK_DUE" "+$1 %%d %%R" >>"$STARTS"\n' >note
+	chmod +x note
+}
+
+# A time on the first day of the tests, or "DAY TIME" in its month.
+clock() { if [ $# = 1 ]; then at "2026-03-02 $1"; else at "2026-03-$1 $2"; fi; }
+crontab() { printf '%s\n' "$@" >"$FILE"; }
+# entry NAME SCHEDULE [OPTIONS [MORE]]: a named job that records its starts, and then runs MORE.
+entry() { printf '# netflock: %s %s\n%s ./note %s; %s\n' "${3:-}" "$1" "$2" "$1" "${4:-}"; }
+pass() { try --crontab "$FILE" "$@" shop; }
+quiet_pass() {
+	pass "$@"
+	assert_equal "$status:$output:$stderr" 0:: 'status, stdout and stderr'
+}
+# A job runs "$BLOCK" until open_gate.
+BLOCK='read -r _ <gate'
+open_gate() { echo >gate; }
+
+names() { netflock --crontab "$FILE" --dry-run shop | grep -o '^shop/[^ ]*'; }
+watched() { job 'select(.schedule) | .name' '*' | sed 's|shop/||' | sort | xargs; }
+# Jobs run side by side, so the order does not count.
+assert_noted() { assert_equal "$(sort "$STARTS")" "$(printf '%s\n' "$@" | sort)" starts; }
+assert_alarms() { # NAME...
+	try status --check --names
+	assert_equal "$status $(sort <<<"${output//shop\//}" | xargs)" "$(($# > 0)) $*" alarms
+}

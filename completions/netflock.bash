@@ -108,7 +108,7 @@ _netflock_option()
 
 # Read the words before the cursor.  Sets $word, the subcommand; $operand, the
 # index of the lock's name (run only, 0: not there); $names, how many words of
-# other subcommands there are; $pending; $ended, by "--".
+# other subcommands there are; $pending; $ended, by "--"; $only_names, if run takes no command.
 _netflock_scan()
 {
 	local i
@@ -121,11 +121,14 @@ _netflock_scan()
 			ended=1
 		elif [[ -z $ended && ${words[i]} == -?* ]]; then
 			_netflock_option "${words[i]}"
-			# With these options, run takes any number of names and no command.
-			case ${words[i]%%=*} in --pause | --resume) word=${word:-run} most[run]=-1 ;; esac
+			# With these options, run takes names and no command.
+			case ${words[i]%%=*} in
+			--pause | --resume) word=${word:-run} only_names=1 most[run]=-1 ;;
+			--crontab) word=${word:-run} only_names=1 most[run]=1 ;;
+			esac
 		elif [[ -z $word && -z $ended && " ${commands[*]} " == *" ${words[i]} "* ]]; then
 			word=${words[i]}
-		elif [[ -z $word || $word == run && ${most[run]} != -1 ]]; then
+		elif [[ -z $word || $word == run && -z $only_names ]]; then
 			operand=$i
 			return
 		else
@@ -275,7 +278,7 @@ _netflock_behind()
 _netflock()
 {
 	local cur prev words cword name IFS=$' \t\n'
-	local program word='' operand=0 names=0 pending='' ended='' server=() commands=() options=()
+	local program word='' operand=0 names=0 pending='' ended='' only_names='' server=() commands=() options=()
 	local plain quote unsure begin lead='' offers=()
 	local -A most=() takers=() groups=() kinds=() choices=()
 
@@ -298,7 +301,7 @@ _netflock()
 		done
 	elif [[ $word == help ]]; then
 		_netflock_offer "${commands[@]}" all
-	elif [[ -z $word || $word == run ]] || ((${most[$word]} < 0 || ${most[$word]} > 0 && names == 0)); then
+	elif [[ -z $word || $word == run && -z $only_names ]] || ((${most[$word]} < 0 || ${most[$word]} > 0 && names == 0)); then
 		[[ -n $word || -n $ended ]] || _netflock_offer "${commands[@]}"
 		_netflock_names "$ended"
 	fi

@@ -9,8 +9,9 @@ set -g __netflock_many
 set -g __netflock_values
 set -g __netflock_connection
 
-# The words before the cursor.  Prints the subcommand ("run" if it is left out, "any" if nothing is there yet), how many words of it
-# there are, then the options that say which server to ask; with "rest" what stands behind the name of the lock, as it is, instead.
+# The words before the cursor.  Prints the subcommand ("run" if it is left out, "any" if nothing is there yet, "crontab" after
+# --crontab), how many words of it there are, then the options that say which server to ask; with "rest" what stands behind
+# the name of the lock, as it is, instead.
 function __netflock_scan
     set -l words (commandline -opc)
     set -l sub any
@@ -48,6 +49,8 @@ function __netflock_scan
         if contains -- "$option[1]" --pause --resume; and contains -- $sub any run
             set sub run
             set only_names yes
+        else if test "$option[1]" = --crontab; and contains -- $sub any run
+            set sub crontab
         end
         if contains -- "$option" $__netflock_values
             set -a option $words[1]
@@ -73,7 +76,7 @@ end
 # Whether the next word is a lock's name.
 function __netflock_at_name
     set -l found (__netflock_scan)
-    contains -- $found[1] any run $__netflock_one; and test $found[2] = 0
+    contains -- $found[1] any run crontab $__netflock_one; and test $found[2] = 0
     or contains -- $found[1] $__netflock_many
 end
 
@@ -176,7 +179,7 @@ command -q $program; and $program --dump-options 2>/dev/null | while read -l -d 
         complete -c netflock -n '__netflock_in_command first' $spec -d $help
         continue
     end
-    string match -q 'run *' "$users "; and set users any $users
+    string match -q 'run *' "$users "; and set users any crontab $users
     complete -c netflock -n "__netflock_in $users" $spec -d $help
     test -n "$kind"; and set -a __netflock_values $names
     test $group = Connection; and set -a __netflock_connection $names

@@ -201,6 +201,19 @@ TIMES='500ms 2s 10s 30s 5m 1h'
 	in_every_shell
 }
 
+# bats test_tags=long
+@test "after --crontab come a file, options and one name, but no command or subcommand" {
+	netflock fro-job true
+	: >"$BATS_TEST_TMPDIR/shop.cron"
+	completes "netflock --crontab $BATS_TEST_TMPDIR/sho" "netflock --crontab $BATS_TEST_TMPDIR/shop.cron "
+	offers 'netflock --crontab file ' fro-job
+	offers 'netflock run --crontab=file --rerun fro' fro-job
+	offers 'netflock --crontab file shop --loo' --loop
+	offers 'netflock --crontab file shop fro' ''
+	offers 'netflock --crontab file status fro' ''
+	in_every_shell
+}
+
 @test "names of locks: from the server that the line names" {
 	hold nightly
 	local url=$NETFLOCK_URL

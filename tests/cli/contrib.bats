@@ -21,7 +21,7 @@ command_in() { line_in "$1" | cut -d' ' -f6-; }
 	done
 }
 
-@test "cron.d: the file is the first two recipes with a user, and each job runs once" {
+@test "cron.d: the file is the two daily recipes with a user, and each job runs once" {
 	local text other
 	use_calendar
 	stub backup
@@ -52,7 +52,7 @@ unit_ends() { start_unit a "$1" && ends a "$2"; }
 	echo '[Unit]' >"$dir.system/sysinit.target"
 	SYSTEMD_UNIT_PATH=$dir:$dir.system TMPDIR=$BATS_TEST_TMPDIR run --separate-stderr systemd-analyze verify "$dir"/*
 	assert_status 0
-	assert_equal "$(grep -E 'daily|nightly|leader' <<<"$output$stderr")" ""
+	assert_equal "$(grep -E 'crontab|daily|nightly|leader' <<<"$output$stderr")" ""
 }
 
 @test "systemd: the units have the times and commands of the recipes, and each timer makes up for a missed start" {
@@ -177,9 +177,46 @@ print(s.recv(65536).decode())' "$BATS_TEST_TMPDIR/manager"
 	completes b
 }
 
-# start_container HOST COMMAND: the command is process 1.
-start_container() { start "$1" "exec unshare --pid --fork --mount-proc $2"; }
-stop_container() { kill "-${2:-TERM}" "$(process_tree "${HOSTS[$1]}" | sed -n 2p)"; }
+# Host a runs a job that has started a daemon.
+running_crontab() {
+	lock=shop/backup
+	use_calendar
+	printf '%s\n' '# netflock: backup' '@daily backup' >"$STUBS/shop.cron"
+	slow backup 'echo $$ >job; setsid -f sh -c "echo \$\$ >daemon; exec sleep 1000" </dev/null >/dev/null 2>&1'
+	start_unit a crontab.service
+	runs a
+	wait_until test -s "$STUBS/daemon"
+}
+end_daemon() {
+	! process_gone "$(<"$STUBS/daemon")" || fail "the daemon was stopped"
+	kill "$(<"$STUBS/daemon")"
+}
+# assert_time_to_stop SECONDS COMMAND
+assert_time_to_stop() {
+	[[ $2 =~ --stop-timeout\ ([0-9]+)s ]] || fail "no --stop-timeout in: $2"
+	[ "$1" -ge $((BASH_REMATCH[1] + 5)) ] || fail "$1 s are too short for: $2"
+}
+
+@test "systemctl stop, KillMode=process: a crontab's job may finish, and its daemon lives" {
+	assert_equal "$(setting crontab.service KillMode)" process
+	assert_time_to_stop "$(setting crontab.service TimeoutStopSec | tr -d s)" "$(setting crontab.service ExecStart)"
+	running_crontab
+	kill -TERM "$PID"
+	held || fail "the lock is gone"
+	completes a
+	assert_matches "$(<"$ERR")" 'shop/backup: ended .* status 0'
+	assert_free
+	end_daemon
+}
+
+@test "KillMode=process: if the main process is killed, so is a crontab's job, and its lock is released" {
+	running_crontab
+	kill -KILL "$PID"
+	ends a 137
+	wait_until process_gone "$(<"$STUBS/job")"
+	netflock -w 20s "$lock" true # sooner than the lease would end
+	end_daemon
+}
 
 @test "entrypoint: a container serves as process 1, and not after a failure or a stop" {
 	local n
@@ -233,13 +270,14 @@ pod_command() {
 	contrib "kubernetes/$1" | sed -nE '/,$/N; s/^ *(command|args): //p' |
 		jq -rs '.[0] + .[1] | map(if test(" ") then @sh else . end) | join(" ")'
 }
+# Each pod has its own host name.
 start_pod() {
 	local variable
 	variable=$(contrib "kubernetes/$2" | awk '$2 == "name:" { name = $3 } $1 == "value:" { print name "=" $2 }')
-	NETFLOCK_URL='' start_container "$1" "env $variable $(pod_command "$2")"
+	NETFLOCK_URL='' start_container "$1" "--uts sh -c 'hostname pod-$1 && exec \"\$@\"' sh env $variable $(pod_command "$2")"
 }
 
-@test "Kubernetes: the CronJob is the second recipe, and its pods succeed once, whatever their zone" {
+@test "Kubernetes: the CronJob is the recipe with retries, and its pods succeed once, whatever their zone" {
 	local hour zone
 	use_calendar
 	zone=$(contrib kubernetes/cronjob.yaml | sed -n 's/^  timeZone: //p')
@@ -255,7 +293,7 @@ start_pod() {
 	assert_ran report report
 }
 
-@test "Kubernetes: the init container is the third recipe, and the next pod migrates after a failure" {
+@test "Kubernetes: the init container is the migration recipe, and the next pod migrates after a failure" {
 	assert_equal "$(pod_command init-container.yaml) && exec ./serve" "$(block migrate)"
 	slow manage.py
 	start_pod a init-container.yaml
@@ -264,4 +302,31 @@ start_pod() {
 	wait_for_waiters 1 migrate
 	completes a 3
 	completes b
+}
+
+@test "Kubernetes: pods run the crontab of the ConfigMap, and one retries the job that failed in another" {
+	local text mount
+	text=$(contrib kubernetes/crontab.yaml)
+	assert_time_to_stop "$(sed -n 's/^ *terminationGracePeriodSeconds: //p' <<<"$text")" "$(pod_command crontab.yaml)"
+	# A key of a ConfigMap is mounted as a symbolic link.
+	mount=$(sed -n 's/^ *mountPath: //p' <<<"$text")
+	mkdir -p "$mount/..data"
+	sed -n '/^  shop.cron: |/,/^---/s/^    //p' <<<"$text" >"$mount/..data/shop.cron"
+	ln -s ..data/shop.cron "$mount"
+	use_calendar
+	slow backup
+	stub sync-orders
+	at 1 3 15
+	start_pod a crontab.yaml
+	runs a
+	stop_container a
+	let_go a 3
+	ends a 0
+	at 1 3 20
+	start_pod b crontab.yaml
+	wait_for_line "$ERR" 'shop/orders: ended'
+	let_go b
+	stop_container b
+	ends b 0
+	assert_equal "$(notes | sort | xargs)" 'backup --full backup --full sync-orders'
 }

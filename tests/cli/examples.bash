@@ -46,6 +46,7 @@ here() {
 	text=${text//'/usr/local/libexec/netflock'/$STUBS/libexec}
 	text=${text//'find /srv |'/'true |'}
 	text=${text//'/usr/local/bin'/$STUBS}
+	text=${text//'/etc/shop'/$STUBS/shop}
 	text=${text//'redis://locks.example.com'/$NETFLOCK_URL}
 	printf '%s\n' "$text"
 }

@@ -58,6 +58,10 @@ runs() { wait_for_file "$STUBS/$1.runs"; }
 let_go() { runs "$1" && echo "${2:-0}" >"$STUBS/$1.go"; }
 completes() { let_go "$@" && ends "$@"; }
 
+# start_container HOST COMMAND: the command is process 1.
+start_container() { start "$1" "exec unshare --pid --fork --mount-proc $2"; }
+stop_container() { kill "-${2:-TERM}" "$(process_tree "${HOSTS[$1]}" | sed -n 2p)"; }
+
 # The only host dies. It is cut off first: a process that outlives another for a moment would release the lock.
 power_off() {
 	local tree

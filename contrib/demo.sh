@@ -143,6 +143,22 @@ once_per_due_time() {
 	tell
 }
 
+whole_crontab() {
+	title 'With --crontab, every host reads the same file, and each due job runs on one of them.'
+	printf '%s\n' '# netflock: orders' '* * * * * ./job.sh orders 0' '# netflock: report' '15 3 * * * ./job.sh report 0' >shop.cron
+	chmod 644 shop.cron
+	show cat shop.cron
+	sed 's/^/            /' shop.cron
+	# Both calls must be for the same minute, and one counts for the next from second 58 on.
+	while date +%S | grep -q '5[5-9]'; do sleep 0.2; done
+	for host in first second; do
+		show "netflock --crontab shop.cron shop    # the $host host"
+		"$netflock" --crontab shop.cron shop
+		tell
+	done
+	say '    nothing is left to do in this minute'
+}
+
 kill_holder() {
 	title 'Somebody kills netflock itself with -9. Its command is killed too, and the next job runs at once.'
 	begin db4 60
@@ -194,6 +210,7 @@ echo "A private server listens on $dir/s. 'job.sh NAME N' works for N seconds."
 take_turns
 skip
 once_per_due_time
+whole_crontab
 kill_holder
 look_and_reset
 pass_through

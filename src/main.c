@@ -53,7 +53,9 @@ static const struct options_command commands[] = {
 	    .brief = "Run COMMAND while holding the lock NAME.",
 	    .more = "The lock is kept in Redis or Valkey.  All hosts that use "
 		"that server share it.\nWith FD, it locks the path of that "
-		"descriptor until its last copy is closed.",
+		"descriptor until its last copy is closed.\n"
+		"With --crontab, it runs the jobs of FILE: see "
+		"'man netflock-crontab'.",
 	    .example = "# From cron on many hosts: one runs the backup, the "
 		"others skip it.\n"
 		"netflock --schedule '15 3 * * *' nightly "

@@ -37,6 +37,7 @@ setup() { common_setup && examples_setup && $R FLUSHALL; }
 	run --separate-stderr sh "$HERE/contrib/demo.sh" 3>&- 4>&-
 	assert_status 0
 	assert_equal "$(grep -oE '(early|late) begins' <<<"$output")" 'early begins'
+	assert_equal "$(grep -c 'orders begins' <<<"$output")" 1 "runs of the crontab's job"
 }
 
 @test "install: all goes where it says, and away again" {
@@ -45,7 +46,7 @@ setup() { common_setup && examples_setup && $R FLUSHALL; }
 	install_with install
 	assert_equal "$(cd "$root" && find . -type f | sort)" "$(printf './usr/local/%s\n' bin/netflock \
 		share/bash-completion/completions/netflock.bash share/fish/vendor_completions.d/netflock.fish \
-		share/man/man1/netflock{-doctor,-flock,-scripts,-status,}.1 share/man/man5/netflock.conf.5 \
+		share/man/man1/netflock{-doctor,-flock,-scripts,-status,}.1 share/man/man5/netflock{-crontab,.conf}.5 \
 		share/man/man7/netflock-{files,logs}.7 \
 		share/netflock/lua/{acquire,release,renew,reset}.lua share/zsh/site-functions/_netflock)"
 	"$root/usr/local/bin/netflock" --version | grep -q '^netflock '
@@ -78,6 +79,16 @@ far_from_due() { echo "TZ=TEST$(($(date -u +%-H) - 15))"; }
 	assert_notes 'backup --full'
 	as_shell "$(grep -o 'netflock status --check' "$README") nightly"
 	assert_status 0
+}
+
+@test "crontab: it is the recipe, and it runs a job of the file" {
+	assert_equal "$(readme_example crontab)" "$(README=$HERE/docs/recipes.md readme_example crontab)"
+	stub sync-orders
+	echo '* * * * * sync-orders' >"$STUBS/shop.cron"
+	as_cron "$(here "$(readme_example crontab)")"
+	assert_status 0
+	assert_silent
+	assert_notes sync-orders
 }
 
 @test "descriptor: the script holds the lock of the path until it ends, and a second one is busy" {

@@ -505,3 +505,69 @@ assert_reported() {
 	netflock reset -q --retire daily
 	assert_reported "$text" ''
 }
+
+# The recipe for a whole crontab, and the examples of netflock-crontab(5), which need this file's calendar.
+use_shop() {
+	use_calendar
+	cd "$STUBS" || return
+	echo "$1" >shop.cron
+	stub sync-orders
+	stub dump 'echo data; echo dumped >&2'
+}
+pass_at() { at "$@" && as_cron "$(block crontab)"; }
+
+@test "crontab: each job runs once, a missed one is made up, and a host that skips leaves the output alone" {
+	local minute
+	assert_equal "$(manual_example shop-cron)" "$(shown crontab)"
+	use_shop "$(manual_example shop-file)"
+	for minute in 10 10 17 17; do
+		pass_at 1 3 "$minute"
+		assert_status 0
+	done
+	assert_silent
+	assert_ran sync-orders dump
+	assert_equal "$(zcat dump.gz)" data
+	as_shell "netflock status --check $(grep -o 'shop/dump-[0-9a-f]*' "$MAN/netflock-crontab.5")"
+	assert_status 0
+}
+
+@test "crontab: a named job is listed, rerun, checked and paused as the manual shows" {
+	local text
+	use_shop "$(manual_example shop-named)"
+	text=$(here "$(manual_example shop-dry-run)")
+	as_shell "$(sed -n 's/^\$ //p' <<<"$text")"
+	assert_output "$(sed -E "1d; s/[0-9-]{10}/$(date -ud "@$BEGAN" +%F)/" <<<"$text")"
+	pass_at 1 3 15
+	at 2 2 0
+	as_shell "set -e; $(here "$(manual_example shop-rerun)"; manual_example shop-operate)"
+	assert_status 0
+	assert_output_line dumped
+	pass_at 2 3 15
+	assert_status 0
+	assert_ran dump dump
+}
+
+@test "crontab: two jobs take turns" {
+	use_shop "$(manual_example shop-turns)"
+	slow dump
+	slow vacuum
+	start a "exec $(here "$(manual_example shop-loop)")"
+	wait_for_waiters 1 db
+	let_go a
+	wait_for_line "$ERR" ended
+	let_go a
+	kill -TERM "$PID"
+	ends a
+	assert_equal "$(notes | sort | xargs)" 'dump vacuum'
+}
+
+@test "crontab: a container logs its job as process 1, and a host with cron skips that job" {
+	use_shop "$(manual_example shop-file)"
+	start_container a "$(block crontab-container | sed -n 's/^CMD //p' | jq -r @sh)"
+	wait_for_line "$ERR" 'shop/sync-orders-.*: ended'
+	pass_at 0 0 1
+	assert_status 0
+	stop_container a
+	ends a
+	assert_ran sync-orders
+}

@@ -55,6 +55,8 @@ simulate(struct plan_policy policy)
 	deadline_terms(&policy.terms, TTL_MS, -1, -1);
 	if (policy.stop_timeout == 0)
 		policy.stop_timeout = policy.terms.kill_after;
+	/* The defaults have this ratio. */
+	policy.shutdown_grace = policy.terms.kill_after * 3 / 5;
 	for (size_t i = 0; i < sizeof(jobs) / sizeof(jobs[0]); i++) {
 		struct simulation s = simulation_new(&policy, &jobs[i].traits);
 		long wide = search_all(&s, MOVE_COUNT, jobs[i].depth);

@@ -33,6 +33,7 @@ move_name(enum move move)
 		[MOVE_MAIN_FAILS] = "main fails",
 		[MOVE_ALL_EXIT] = "all exit",
 		[MOVE_SIGNAL] = "signal",
+		[MOVE_SHUTDOWN] = "shutdown",
 		[MOVE_OUTPUT_IS_LOST] = "output is lost",
 		[MOVE_KEEPER_STOPS] = "keeper stops",
 		[MOVE_START_FAILS] = "start fails",
@@ -101,6 +102,7 @@ move_is_possible(const struct simulation *s, enum move move)
 	case MOVE_OUTPUT_IS_LOST:
 		return runs && command;
 	case MOVE_SIGNAL:
+	case MOVE_SHUTDOWN:
 		return command && w->front_alive;
 	case MOVE_MAIN_IS_KILLED:
 	case MOVE_MAIN_EXITS:
@@ -219,6 +221,9 @@ play_netflock(struct simulation *s, enum move move)
 		break;
 	case MOVE_SIGNAL:
 		simulation_post(s, PLAN_ON_SIGNAL);
+		break;
+	case MOVE_SHUTDOWN:
+		simulation_post(s, PLAN_ON_SHUTDOWN);
 		break;
 	case MOVE_FILE_RESET:
 		simulation_post(s, PLAN_ON_LOSS);

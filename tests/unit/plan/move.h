@@ -33,6 +33,7 @@ enum move {
 	MOVE_MAIN_FAILS,
 	MOVE_ALL_EXIT,
 	MOVE_SIGNAL, /* one to forward, which ends no process */
+	MOVE_SHUTDOWN,
 	MOVE_OUTPUT_IS_LOST,
 	MOVE_KEEPER_STOPS,
 	MOVE_START_FAILS,

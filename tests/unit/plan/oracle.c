@@ -11,7 +11,8 @@
 #define REACTION_TIME (100 * DEADLINE_MS)
 #define LOSS_MESSAGES (PLAN_SAY_LOST | PLAN_SAY_LOST_AT_END)
 /* These reasons do not concern a daemon. */
-#define SPARING_REASONS ((unsigned)(ORACLE_INTERRUPT | ORACLE_FRONT))
+#define SPARING_REASONS \
+	((unsigned)(ORACLE_INTERRUPT | ORACLE_FRONT | ORACLE_SHUTDOWN))
 
 struct oracle
 oracle_new(void)
@@ -19,6 +20,7 @@ oracle_new(void)
 	return (struct oracle){ .term_at = DEADLINE_NEVER,
 		.kill_at = DEADLINE_NEVER,
 		.interrupted_at = DEADLINE_NEVER,
+		.shutdown_at = DEADLINE_NEVER,
 		.idle_since = DEADLINE_NEVER };
 }
 
@@ -81,6 +83,18 @@ expect_loss(struct oracle *o, const struct world *w, bool gone)
 			w->lease.kill_at));
 }
 
+/* A shutdown shortens a stop that has begun, but spares no daemon from it. */
+static void
+expect_shutdown(struct oracle *o, const struct world *w)
+{
+	int64_t kill_at = w->now + w->policy->shutdown_grace;
+
+	if (was_signalled(w))
+		o->kill_at = deadline_min(o->kill_at, kill_at);
+	else
+		expect_stop(o, ORACLE_SHUTDOWN, w->now, kill_at);
+}
+
 void
 oracle_note_time(struct oracle *o, const struct world *w)
 {
@@ -95,6 +109,16 @@ oracle_note_time(struct oracle *o, const struct world *w)
 	    (o->interrupted_at >= w->now || o->delayed))
 		expect_stop(o, ORACLE_TIMEOUT, w->now,
 		    w->now + w->policy->stop_timeout);
+	if (w->now >= o->shutdown_at)
+		expect_shutdown(o, w);
+}
+
+/* design.md: a shutdown */
+void
+oracle_note_shutdown(struct oracle *o, const struct world *w)
+{
+	if (o->shutdown_at == DEADLINE_NEVER)
+		o->shutdown_at = w->now + w->policy->stop_timeout;
 }
 
 /* design.md: a running trap */
@@ -335,6 +359,9 @@ check_stopping(struct oracle *o, const struct world *w, int64_t until)
 	if (w->policy->max_runtime > 0 && o->reasons == 0)
 		oracle_require(o, until <= w->began + w->policy->max_runtime,
 		    "the keeper wakes up for --max-runtime");
+	if (w->now < o->shutdown_at)
+		oracle_require(o, until <= o->shutdown_at,
+		    "the keeper wakes up for a shutdown");
 }
 
 /* The server is reachable, and something needs the lock. */

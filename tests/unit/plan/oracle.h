@@ -19,14 +19,16 @@ enum oracle_reason {
 	ORACLE_TIMEOUT = 1 << 1,
 	ORACLE_LOSS = 1 << 2,
 	ORACLE_FRONT = 1 << 3,
-	ORACLE_KEEPER = 1 << 4
+	ORACLE_KEEPER = 1 << 4,
+	ORACLE_SHUTDOWN = 1 << 5
 };
 
 struct oracle {
 	const char *broken;	  /* the first rule that was broken; or NULL */
 	int64_t term_at, kill_at; /* when these signals are due */
 	int64_t interrupted_at;
-	int64_t idle_since; /* nothing needs the lock any more */
+	int64_t shutdown_at; /* the job may run until then */
+	int64_t idle_since;  /* nothing needs the lock any more */
 	unsigned reasons;
 	unsigned reports;      /* the actions by which a loss was made known */
 	int takeover_status;   /* for the keeper's failure; or 0 */
@@ -51,6 +53,8 @@ void oracle_note_main_end(struct oracle *o, const struct world *w);
 /* Netflock gets news of KIND about its LOCK. */
 void oracle_note_news(struct oracle *o, const struct world *w,
     enum plan_event_kind kind, enum plan_lock lock);
+/* The keeper receives a shutdown. */
+void oracle_note_shutdown(struct oracle *o, const struct world *w);
 void oracle_note_front_death(struct oracle *o, const struct world *w);
 /* STATUS is netflock's if that ends the job. */
 void oracle_note_keeper_death(

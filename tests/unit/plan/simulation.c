@@ -214,6 +214,9 @@ feed(struct simulation *s, struct simulation_loop *l, struct plan_event e)
 		if (e.kind == PLAN_ON_SIGNAL)
 			oracle_check_forwarding(
 			    &s->oracle, w, forwarded_to(a.todo));
+		else
+			oracle_require(&s->oracle, forwarded_to(a.todo) == 0,
+			    "only a signal is forwarded");
 		if (a.todo != 0)
 			carry_out(s, l, a.todo);
 		if (a.request == PLAN_NO_REQUEST)
@@ -322,6 +325,10 @@ simulation_keeper_turn(struct simulation *s)
 	if (l->plan.stage < PLAN_KILLING) {
 		feed(s, l, reap_job(s));
 		feed_pending(s, l, PLAN_ON_SIGNAL);
+		if (take_pending(s, PLAN_ON_SHUTDOWN)) {
+			oracle_note_shutdown(&s->oracle, w);
+			feed_kind(s, l, PLAN_ON_SHUTDOWN);
+		}
 		if (take_pending(s, PLAN_ON_LOSS) &&
 		    l->plan.stage < PLAN_KILLING)
 			feed_news(s, l,

@@ -1195,6 +1195,8 @@ each_way_to_write_an_option_is_taken(void **state)
 		const char *with = id == OPTION_CERT	   ? "--key=f"
 				   : id == OPTION_KEY	   ? "--cert=f"
 				   : id == OPTION_INTERVAL ? "--watch"
+				   : id == OPTION_LOOP || id == OPTION_DRY_RUN
+				       ? "--crontab=f"
 				   : id >= OPTION_ATTEMPTS && id <= OPTION_RERUN
 				       ? "--schedule=@daily"
 							   : "-v";

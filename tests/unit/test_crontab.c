@@ -1,0 +1,811 @@
+/* SPDX-License-Identifier: MIT */
+/* The parts of src/crontab without I/O. */
+#include "crontab/crontab.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "base/failure.h"
+#include "crontab/line.h"
+#include "crontab/listing.h"
+#include "crontab/name.h"
+
+#define COUNT(array) (sizeof(array) / sizeof(*(array)))
+#define BOM "\xef\xbb\xbf"
+#define MINUTE INT64_C(60000)
+#define HOUR (60 * MINUTE)
+#define MIDNIGHT INT64_C(1767225600000) /* 2026-01-01 UTC */
+
+static struct crontab c;
+static struct crontab_host host;
+static struct zone local;
+static struct failure failure;
+static struct text file, errors, notes, result;
+
+/* ------------------------------------------------------------------ */
+/* The host. */
+
+static int
+find_zone(void *arg, const char *name, struct zone *z, struct failure *f)
+{
+	(void)arg;
+	if (strcmp(name, "Mars") == 0)
+		return failure_set(f, STATUS_CONFIG, "unknown zone");
+	return zone_find(z, name, NULL);
+}
+
+/* The only options are -aATTEMPTS and -gMINUTES. */
+static int
+read_directive(void *arg, const char *options, struct crontab_directive *d,
+    struct failure *f)
+{
+	struct span rest = span_of(options), word;
+
+	(void)arg;
+	while ((word = span_take_word(&rest)).len > 0) {
+		if (span_strip_prefix(&word, "-a"))
+			d->terms.attempts = atoi(word.at);
+		else if (span_strip_prefix(&word, "-g"))
+			d->terms.grace_ms = atoi(word.at) * MINUTE;
+		else if (word.at[0] == '-')
+			return failure_set(f, STATUS_USAGE, "unknown option");
+		else
+			snprintf(
+			    d->name, sizeof(d->name), "%.*s", SPAN_ARGS(word));
+	}
+	return 0;
+}
+
+static int
+take_user(void *arg, struct span *command, const char *path, struct failure *f)
+{
+	(void)arg;
+	(void)path;
+	if (span_strip_prefix(command, "root "))
+		return failure_set(f, STATUS_CONFIG, "another user");
+	(void)span_strip_prefix(command, "caller ");
+	return 0;
+}
+
+static void
+remark(void *arg, enum crontab_remark kind, unsigned line, const char *text)
+{
+	(void)arg;
+	text_format(
+	    kind == CRONTAB_ERROR ? &errors : &notes, "%u: %s\n", line, text);
+}
+
+static int
+set_up(void **state)
+{
+	(void)state;
+	host = (struct crontab_host){ .zone = &local,
+		.terms = { .grace_ms = 5 * MINUTE, .attempts = 1 },
+		.name_max = 50,
+		.find_zone = find_zone,
+		.read_directive = read_directive,
+		.take_user = take_user,
+		.remark = remark };
+	text_empty(&file);
+	return zone_find(&local, "UTC0", NULL);
+}
+
+static int
+tear_down(void **state)
+{
+	(void)state;
+	crontab_free(&c);
+	text_free(&file);
+	text_free(&errors);
+	text_free(&notes);
+	text_free(&result);
+	return 0;
+}
+
+static int
+parse_bytes(const char *bytes, size_t len)
+{
+	crontab_free(&c);
+	text_empty(&errors);
+	text_empty(&notes);
+	return crontab_parse(&c, (struct span){ bytes, len }, &host, &failure);
+}
+
+static void
+parse(const char *text)
+{
+	assert_int_equal(parse_bytes(text, strlen(text)), 0);
+}
+
+/* TEXT must have no errors. */
+static const struct crontab_job *
+last_job(const char *text)
+{
+	parse(text);
+	assert_string_equal(text_string(&errors), "");
+	assert_true(c.count > 0);
+	return c.jobs[c.count - 1];
+}
+
+static void
+assert_begins(const char *text, const char *start)
+{
+	if (strncmp(text, start, strlen(start)) != 0)
+		fail_msg("'%s' does not begin with '%s'", text, start);
+}
+
+/* ------------------------------------------------------------------ */
+/* Names. */
+
+static const char *
+name_of(const char *command)
+{
+	text_empty(&file);
+	text_format(&file, "@daily %s\n", command);
+	return last_job(file.data)->name;
+}
+
+/* Servers store these.  If one changed, two releases would both run its job. */
+static const char *const pinned_names[][2] = {
+	{ "/usr/local/bin/backup.sh", "backup.sh-53cf7a7418" },
+	{ "pg_dump shop | gzip >/backup/shop.gz", "pg_dump-af4b63b8eb" },
+	{ "cd /srv/shop && php artisan schedule:run >/dev/null 2>&1",
+	    "artisan-297d2dcace" },
+	{ "/usr/bin/python3.11 -u manage.py clearsessions",
+	    "manage.py-b38d3373b6" },
+	{ "python3 -m shop.report", "shop.report-51c8808b50" },
+	{ "java -Xmx1g -jar /opt/report.jar", "report.jar-5b87c612b6" },
+	{ "nice -n 19 ionice -c3 rsync -a /srv/ /mnt/", "rsync-d2c2cb4443" },
+	{ "timeout -s KILL 1h ./import", "import-04f2c0aeac" },
+	{ "flock -n /run/sync.lock -c 'sync-mail --all'",
+	    "sync-mail-985a367b0c" },
+	{ "sudo -u postgres vacuumdb --all", "vacuumdb-f956c56567" },
+	{ "/bin/bash -l -c 'cd /app && bundle exec rake purge'",
+	    "bundle-ea0755b443" },
+	{ ". $HOME/.profile; chronic $HOME/bin/digest", "digest-1d4c0c338d" },
+	{ "test -x /usr/bin/certbot && certbot -q renew",
+	    "certbot-65fde7816c" },
+	{ "sleep 30; docker exec web cleanup", "docker-ef6c39b408" },
+	{ "(cd /srv; make)", "make-fae9f1ef37" },
+	{ "tar czf /backup/$(date +\\%F).tgz /etc", "tar-0586bd5406" },
+	{ "mail -s report ops%Hello,%all is well.", "mail-d641e686b5" },
+	{ "echo hello", "echo-5e2095a591" },
+	{ "${BACKUP} --full", "BACKUP-71669bea64" },
+	{ "'/opt/my app/run it'", "job-e26440d50d" },
+	{ "/opt/größe", "job-4895cd6aa1" },
+	{ "a-program-with-a-name-of-more-than-32-bytes",
+	    "a-program-with-a-name-of-more-th-b4bba61c83" },
+	{ "mysqldump -uroot -phunter2 shop", "mysqldump-469437ba17" },
+	{ "env TOKEN=hunter2 deploy", "deploy-e59afca83f" },
+	{ "curl -u ops:hunter2 https://example.org/?key=hunter2",
+	    "curl-71a99e5892" },
+	{ "sshpass -p hunter2 scp a b:", "sshpass-7e99b5181c" },
+	{ "echo hunter2 | kinit", "kinit-705a4cf8d1" },
+	{ "python3 -c 'login(\"hunter2\")'", "python3-ad3a1f1fad" },
+};
+
+static void
+generated_names_never_change(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < COUNT(pinned_names); i++)
+		assert_string_equal(
+		    name_of(pinned_names[i][0]), pinned_names[i][1]);
+	assert_string_equal(
+	    last_job("SHELL=/bin/bash\nPATH=/bin\n@daily job")->name,
+	    "job-5c0e7d0612");
+	assert_string_equal(
+	    last_job("MAILTO=ops\nCRON_TZ=UTC0\n@daily job")->name,
+	    "job-79a25548b7");
+}
+
+static bool
+has_reference_name(const char *text)
+{
+	text_empty(&result);
+	text_put(&result, last_job("A=1\nB=2\n0 3 * * * job x 'y z'\n")->name);
+	return strcmp(last_job(text)->name, result.data) == 0;
+}
+
+static void
+a_name_survives_edits_that_leave_the_job_alone(void **state)
+{
+	static const char *const texts[] = {
+		"A=1\nB=2\n@hourly job x 'y z'",
+		(BOM "A=1\r\nB=2\r\n0 3 * * * job x 'y z'\r\n"),
+		"A=1\rB=2\r0 3 * * * job x 'y z'\r",
+		"\tA = '1'\nB=2 \n 0\t3  * * *\tjob\tx  'y z' \n",
+		"B=2\nA=0\n@daily other\nA=1\n@daily job x 'y z'\nC=3",
+		"SHELL=/bin/sh\nLOGNAME=x\nA=1\nB=2\n@daily job x 'y z'",
+		"A=1\nB=2\n# netflock: -a3\n@daily caller job x 'y z'",
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(texts); i++)
+		if (!has_reference_name(texts[i]))
+			fail_msg("%s", texts[i]);
+}
+
+static void
+another_command_input_or_variable_gives_another_name(void **state)
+{
+	static const char *const texts[] = {
+		"A=1\nB=2\n0 3 * * * job w 'y z'",
+		"A=1\nB=2\n0 3 * * * job x 'y  z'",
+		"A=1\nB=2\n0 3 * * * job x'y z'",
+		"A=1\nB=2\n0 3 * * * job x 'y z'%input",
+		"A=2\nB=1\n0 3 * * * job x 'y z'",
+		"A=1\n0 3 * * * job x 'y z'",
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(texts); i++)
+		if (has_reference_name(texts[i]))
+			fail_msg("%s", texts[i]);
+	assert_true(
+	    name_hash_command("a\\  b", "") != name_hash_command("a\\ b", ""));
+}
+
+static void
+a_name_never_contains_an_argument(void **state)
+{
+	static const char *const commands[] = {
+		"perl -e'print 1' hunter2",
+		"python3 -c'import job' hunter2",
+		"python3 -mshop.report hunter2",
+		"php --file=job.php hunter2",
+		"/opt/env=prod/job hunter2",
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(commands); i++)
+		if (strstr(name_of(commands[i]), "hunter2") != NULL)
+			fail_msg("%s: %s", commands[i], c.jobs[0]->name);
+}
+
+static void
+a_secret_variable_does_not_hide_the_program(void **state)
+{
+	(void)state;
+	assert_string_equal(
+	    name_of("PGPASSWORD=hunter2 psql -c vacuum"), "psql-8852c146ad");
+}
+
+/* ------------------------------------------------------------------ */
+/* Lines and variables. */
+
+static void
+a_value_is_read_as_by_cron(void **state)
+{
+	static const char *const rows[][2] = {
+		{ "A=", "" },
+		{ "A=\"\"", "" },
+		{ "A \t= b  c\t", "b  c" },
+		{ "A=' b '", " b" },
+		{ "A=\"'b '\"", "b " },
+		{ "'A'=b=c", "b=c" },
+		{ "A=$B ~ # 5%", "$B ~ # 5%" },
+		{ "A=it's", "it's" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		parse(rows[i][0]);
+		assert_non_null(variables_get(&c.variables, "A"));
+		assert_string_equal(
+		    variables_get(&c.variables, "A"), rows[i][1]);
+		assert_null(variables_get(&c.variables, "AB"));
+	}
+}
+
+static const char *
+environment_of(const struct crontab_job *job)
+{
+	char **list = variables_list(job->variables);
+
+	text_empty(&result);
+	for (size_t i = 0; list != NULL && list[i] != NULL; i++)
+		text_format(&result, "%s;", list[i]);
+	free(list);
+	return text_string(&result);
+}
+
+static void
+a_job_has_the_variables_above_it(void **state)
+{
+	(void)state;
+	parse("A=1\n@daily job\nAB=2\nA=3\nSHELL=zsh\n@daily job\nA=4\n");
+	assert_int_equal(c.count, 2);
+	assert_string_equal(environment_of(c.jobs[0]), "A=1;SHELL=/bin/sh;");
+	assert_string_equal(environment_of(c.jobs[1]), "SHELL=zsh;A=3;AB=2;");
+	assert_string_equal(c.jobs[0]->shell, "/bin/sh");
+	assert_string_equal(c.jobs[1]->shell, "zsh");
+}
+
+static void
+cron_tz_applies_to_the_lines_after_it(void **state)
+{
+	(void)state;
+	parse("TZ=EST5\n@daily a\nCRON_TZ=JST-9\n@daily b\n"
+	      "CRON_TZ=Mars\n@daily c\nCRON_TZ=\n@daily d\n");
+	assert_string_equal(text_string(&errors), "5: unknown zone\n");
+	assert_true(c.incomplete);
+	assert_int_equal(c.count, 3);
+	assert_ptr_equal(c.jobs[0]->zone, &local);
+	assert_string_equal(c.jobs[1]->zone->rule, "JST-9");
+	assert_ptr_equal(c.jobs[2]->zone, &local);
+	assert_string_equal(c.jobs[2]->command, "d");
+}
+
+static void
+a_command_ends_at_the_first_unescaped_percent_sign(void **state)
+{
+	static const char *const rows[][3] = {
+		{ "* * * * * 7z a; A=1 b # c", "7z a; A=1 b # c", "" },
+		{ "@daily date +\\%F \\n", "date +%F \\n", "" },
+		{ "@daily cat%", "cat", "" },
+		{ "@daily cat%a%b", "cat", "a\nb\n" },
+		{ "@daily cat%a%", "cat", "a\n" },
+		{ "@daily cat%5\\% \\\\ x", "cat", "5% \\\\ x\n" },
+		{ "@daily a\\\\%b", "a\\", "b\n" },
+		{ "@daily a '%b'", "a '", "b'\n" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		const struct crontab_job *job = last_job(rows[i][0]);
+
+		assert_string_equal(job->command, rows[i][1]);
+		assert_string_equal(job->input, rows[i][2]);
+	}
+}
+
+static void
+the_times_of_a_short_line_fit_their_buffer(void **state)
+{
+	struct span line = span_of("*");
+	char times[] = "..guard";
+
+	(void)state;
+	assert_int_equal(line_take_times(&line, times, &failure), -1);
+	assert_string_equal(times + sizeof("*"), "guard");
+}
+
+/* ------------------------------------------------------------------ */
+/* Jobs, errors and limits. */
+
+static void
+a_comment_gives_only_the_next_job_its_name_and_options(void **state)
+{
+	const struct crontab_job *job = last_job(
+	    "#netflock :\t-a3 backup \n@daily a\n# netflock runs\n@daily b\n");
+
+	(void)state;
+	assert_false(job->named);
+	assert_int_equal(job->terms.attempts, 1);
+	job = c.jobs[0];
+	assert_ptr_equal(crontab_find(&c, "backup"), job);
+	assert_null(crontab_find(&c, "back"));
+	assert_true(job->named);
+	assert_int_equal(job->line, 2);
+	assert_string_equal(job->options, "-a3 backup");
+	assert_int_equal(job->terms.attempts, 3);
+}
+
+static void
+lines_with_one_command_are_one_job(void **state)
+{
+	const struct crontab_job *job =
+	    last_job("0 3 * * 1-5 job\n# netflock: -a3\n0 3 * * 1 job\n"
+		     "0  3\t* * 1 job\n0 0 31 2 * job\n@daily job\n");
+
+	(void)state;
+	assert_int_equal(c.count, 1);
+	assert_string_equal(
+	    job->schedule.data, "0 3 * * 1-5; 0 3 * * 1; @daily");
+	assert_int_equal(job->terms.attempts, 3);
+	job = last_job("# netflock: -a2 x\n@daily a\n# netflock: x\n@hourly a");
+	assert_int_equal(c.count, 1);
+	assert_int_equal(job->terms.attempts, 2);
+	last_job("# netflock: x\n@daily a\n# netflock: y\n@hourly a");
+	assert_int_equal(c.count, 2);
+}
+
+static const struct {
+	const char *text, *error;
+	bool incomplete;
+	size_t runnable;
+} bad_lines[] = {
+	{ "job", "1: expected five time fields", true, 0 },
+	{ "* * * * job", "1: the command or one of", true, 0 },
+	{ "@daily", "1: the command or one of", true, 0 },
+	{ "0 0 3 * * * job", "1: more than five", true, 0 },
+	{ "0 0 3 * * MON job", "1: more than five", true, 0 },
+	{ "@daily;@hourly job", "1: a time field has a ';'", true, 0 },
+	{ "61 * * * * job", "1: ", true, 0 },
+	{ "# netflock: x\n61 * * * * job", "2: ", false, 0 },
+	{ "@reboot job", "1: @reboot", false, 0 },
+	{ "@daily job\n@reboot job", "2: @reboot", false, 1 },
+	{ "@daily root job", "1: another user", false, 0 },
+	{ "A='b", "1: the value of A", true, 0 },
+	{ "A='b' c", "1: the value of A", true, 0 },
+	{ "# netflock: -z\n@daily job", "1: unknown option", true, 0 },
+	{ "# netflock: x\n", "1: this '# netflock:'", true, 0 },
+	{ "# netflock: x\nA=1", "1: this '# netflock:'", true, 0 },
+	{ "# netflock: x\n@daily a\n# netflock: x\n@daily b",
+	    "4: the name 'x' is taken by line 2", true, 1 },
+	{ "# netflock: -a2\n@daily a\n# netflock: -a3\n@hourly a",
+	    "4: this is the job of line 2", true, 1 },
+};
+
+static void
+a_bad_line_is_reported_and_the_others_run(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < COUNT(bad_lines); i++) {
+		size_t runnable = 0;
+
+		text_empty(&file);
+		text_format(&file, "%s\n@daily good\n", bad_lines[i].text);
+		parse(file.data);
+		assert_begins(text_string(&errors), bad_lines[i].error);
+		assert_int_equal(c.errors, 1);
+		for (size_t j = 0; j < c.count; j++)
+			runnable += crontab_is_runnable(c.jobs[j]);
+		if (c.incomplete != bad_lines[i].incomplete ||
+		    runnable != bad_lines[i].runnable + 1)
+			fail_msg("%s", bad_lines[i].text);
+		assert_begins(c.jobs[c.count - 1]->name, "good-");
+	}
+	parse("# netflock: last");
+	assert_begins(text_string(&errors), "1: this '# netflock:'");
+}
+
+static void
+a_surprise_gets_a_note_and_is_no_error(void **state)
+{
+	static const char *const rows[][2] = {
+		{ "MAILTO=ops", "1: MAILTO" },
+		{ "HOME=/", "1: jobs run in" },
+		{ "TZ=UTC", "1: TZ" },
+		{ "LOGNAME=x", "1: LOGNAME" },
+		{ "\n@daily date +%F", "2: an unescaped %" },
+		{ "0 0 31 2 * job", "1: this line is never due" },
+		{ "# netflock: x\n#@daily job", "1: this '# netflock:'" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		parse(rows[i][0]);
+		assert_int_equal(c.errors, 0);
+		assert_begins(text_string(&notes), rows[i][1]);
+	}
+	parse("A=1\n@daily date +\\%F");
+	assert_string_equal(text_string(&notes), "");
+}
+
+static void
+a_nul_spoils_its_line_and_utf16_the_file(void **state)
+{
+	static const char nul[] = "@daily a\0b\n@daily c";
+
+	(void)state;
+	assert_int_equal(parse_bytes(nul, sizeof(nul) - 1), 0);
+	assert_begins(text_string(&errors), "1: this line has a NUL");
+	assert_int_equal(c.count, 1);
+	assert_int_equal(parse_bytes("\xff\xfe#\0", 4), -1);
+	assert_int_equal(failure.status, STATUS_CONFIG);
+}
+
+static void
+a_file_may_have_10000_jobs(void **state)
+{
+	(void)state;
+	for (int i = 0; i < 10000; i++)
+		text_format(&file, "@daily job %d\n", i);
+	text_put(&file, "@hourly job 0\n");
+	last_job(file.data);
+	assert_int_equal(c.count, 10000);
+	text_put(&file, "@daily another\n");
+	assert_int_equal(parse_bytes(file.data, file.len), -1);
+	assert_int_equal(failure.status, STATUS_CONFIG);
+}
+
+static void
+lines_names_and_schedules_have_limits(void **state)
+{
+	(void)state;
+	text_put(&file, "@daily job");
+	text_pad(&file, CRONTAB_LINE_MAX - file.len);
+	last_job(file.data);
+	text_put(&file, "x");
+	parse(file.data);
+	assert_begins(text_string(&errors), "1: this line is longer");
+
+	text_empty(&file);
+	for (int i = 0; i < 78; i++)
+		text_format(&file, "%02d %02d * * * job\n", i % 60, i / 60);
+	parse(file.data);
+	assert_begins(text_string(&errors), "78: the schedules of this job");
+	assert_int_equal(c.jobs[0]->schedule.len, 999);
+
+	host.name_max = 3;
+	parse("# netflock: abc\n@daily a\n# netflock: abcd\n@daily b");
+	assert_begins(text_string(&errors), "4: the name of the job is too");
+}
+
+/* ------------------------------------------------------------------ */
+/* What is due. */
+
+static struct due
+hourly_at(int64_t now, uint64_t seed)
+{
+	struct schedule s = { span_of("@hourly"), local };
+
+	return due_find(&s, &host.terms, due_clock(now, 2000), seed);
+}
+
+static void
+a_job_is_due_from_its_minute_to_the_end_of_its_grace(void **state)
+{
+	static const struct {
+		int64_t now, time;
+		enum due_phase phase;
+	} rows[] = {
+		{ -2001, -HOUR, DUE_LATE },
+		{ -2000, 0, DUE_FIRST },
+		{ 57999, 0, DUE_FIRST },
+		{ 58000, 0, DUE_GRACE },
+		{ 5 * MINUTE, 0, DUE_GRACE },
+		{ 5 * MINUTE + 1, 0, DUE_LATE },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		struct due d = hourly_at(MIDNIGHT + rows[i].now, 0);
+
+		assert_int_equal(d.time, MIDNIGHT + rows[i].time);
+		assert_int_equal(d.phase, rows[i].phase);
+		assert_int_equal(d.delay_ms, 0);
+	}
+	host.terms.grace_ms = 0;
+	assert_int_equal(hourly_at(MIDNIGHT + 1000, 0).phase, DUE_FIRST);
+}
+
+/* When the job starts, after midnight.  Exactly one pass must be its first. */
+static int64_t
+jittered_start(uint64_t seed)
+{
+	int64_t start = -1;
+
+	for (int64_t now = 0; now < HOUR; now += MINUTE) {
+		struct due d = hourly_at(MIDNIGHT + now, seed);
+
+		assert_int_equal(d.phase <= DUE_FIRST, start == -1);
+		assert_in_range(d.delay_ms, 0, MINUTE - 1);
+		if (d.phase == DUE_FIRST)
+			start = now + d.delay_ms;
+	}
+	return start;
+}
+
+static void
+jitter_spreads_starts_and_ends_before_the_next_due_time(void **state)
+{
+	static const int64_t rows[][2] = { { 30000, 30000 },
+		{ 10 * MINUTE, 10 * MINUTE }, { 5 * HOUR, HOUR } };
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		int early = 0;
+
+		host.terms.jitter_ms = rows[i][0];
+		for (uint64_t seed = 0; seed < 40; seed++) {
+			int64_t start = jittered_start(seed);
+
+			assert_in_range(start, 0, rows[i][1] - 1);
+			early += start < rows[i][1] / 2;
+		}
+		assert_in_range(early, 10, 30);
+	}
+}
+
+static void
+the_server_is_asked_only_about_what_may_start_or_is_undefined(void **state)
+{
+	/* One digit for each phase: early, first, grace, late. */
+	static const struct {
+		int64_t time, settled;
+		int attempts;
+		const char *asks;
+	} rows[] = {
+		{ MIDNIGHT, 0, 1, "0110" },
+		{ MIDNIGHT, -1, 1, "1111" },
+		{ MIDNIGHT, MIDNIGHT, 3, "1111" },
+		{ MIDNIGHT, MIDNIGHT + 1, 3, "1110" },
+		{ -1, -1, 3, "0000" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		struct due d = { .terms = &host.terms, .time = rows[i].time };
+		char asks[5] = "";
+
+		host.terms.attempts = rows[i].attempts;
+		for (d.phase = DUE_EARLY; d.phase <= DUE_LATE; d.phase++)
+			asks[d.phase] =
+			    "01"[due_needs_answer(&d, rows[i].settled)];
+		assert_string_equal(asks, rows[i].asks);
+	}
+}
+
+static void
+the_answer_and_the_phase_decide_what_starts(void **state)
+{
+	/* One letter for each phase: Start, Yield or Unasked. */
+	static const struct {
+		enum roster_state state;
+		enum due_outage outage;
+		const char *decisions;
+	} rows[] = {
+		{ ROSTER_UNKNOWN, DUE_FAILS, "-UU-" },
+		{ ROSTER_UNKNOWN, DUE_WAITS, "-SU-" },
+		{ ROSTER_UNKNOWN, DUE_RUNS_UNCLAIMED, "-S--" },
+		{ ROSTER_UNCLAIMED, DUE_FAILS, "-SS-" },
+		{ ROSTER_UNCLAIMED, DUE_RUNS_UNCLAIMED, "-S--" },
+		{ ROSTER_PAUSED, DUE_FAILS, "-S--" },
+		{ ROSTER_FAILED, DUE_FAILS, "SSSS" },
+		{ ROSTER_FAILED_HERE, DUE_FAILS, "YYYY" },
+		{ ROSTER_OPEN, DUE_FAILS, "----" },
+		{ ROSTER_DONE, DUE_FAILS, "----" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		struct due d = { .terms = &host.terms, .time = MIDNIGHT };
+		char found[5] = "";
+
+		host.terms.outage = rows[i].outage;
+		for (d.phase = DUE_EARLY; d.phase <= DUE_LATE; d.phase++)
+			found[d.phase] = "-SYU"[due_decide(&d, rows[i].state)];
+		assert_string_equal(found, rows[i].decisions);
+	}
+}
+
+static void
+a_due_time_is_unsettled_while_a_retry_may_follow(void **state)
+{
+	struct due d = { &host.terms, MIDNIGHT, 0, DUE_GRACE };
+
+	(void)state;
+	for (enum roster_state s = 0; s < ROSTER_STATES; s++) {
+		host.terms.attempts = 1;
+		assert_false(due_is_unsettled(&d, s));
+		host.terms.attempts = 2;
+		assert_int_equal(due_is_unsettled(&d, s), s != ROSTER_DONE);
+	}
+	d.phase = DUE_LATE;
+	assert_true(due_is_unsettled(&d, ROSTER_OPEN));
+	assert_false(due_is_unsettled(&d, ROSTER_PAUSED));
+}
+
+/* ------------------------------------------------------------------ */
+/* The listing. */
+
+static const char *
+version_of(char dst[static LISTING_VERSION], const char *text)
+{
+	parse(text);
+	return listing_version(dst, &c, &local);
+}
+
+static void
+the_version_changes_with_what_the_server_stores(void **state)
+{
+	static const char *const others[] = {
+		"@daily a",
+		"@daily a\n@daily c",
+		"@daily a\n@hourly b",
+		"@daily a\n# netflock: -a2\n@daily b",
+		"@daily a\n# netflock: -g9\n@daily b",
+		"@daily a\n@daily b\n@reboot b",
+	};
+	char one[LISTING_VERSION], other[LISTING_VERSION];
+
+	(void)state;
+	version_of(one, "@daily a\n@daily b");
+	assert_string_equal(version_of(other, "#\n@daily\tb\n@daily a\n"), one);
+	for (size_t i = 0; i < COUNT(others); i++) {
+		assert_string_not_equal(version_of(other, others[i]), one);
+		assert_null(strchr(other, '?'));
+	}
+	assert_non_null(strchr(version_of(other, "unreadable"), '?'));
+	assert_string_not_equal(
+	    version_of(one, "CRON_TZ=EST5\n# netflock: x\n@daily a"),
+	    version_of(other, "CRON_TZ=JST-9\n# netflock: x\n@daily a"));
+}
+
+static void
+the_zone_of_the_host_changes_only_the_end_of_the_version(void **state)
+{
+	char plain[LISTING_VERSION], zoned[LISTING_VERSION];
+	char other[LISTING_VERSION];
+
+	(void)state;
+	version_of(plain, "@daily a");
+	version_of(zoned, "CRON_TZ=EST5\n@daily a");
+	assert_int_equal(zone_find(&local, "JST-9", NULL), 0);
+	assert_string_not_equal(version_of(other, "@daily a"), plain);
+	assert_memory_equal(other, plain, strcspn(plain, ".") + 1);
+	assert_string_equal(version_of(other, "CRON_TZ=EST5\n@daily a"), zoned);
+}
+
+static void
+a_broken_job_is_listed_and_one_that_is_never_due_is_not(void **state)
+{
+	(void)state;
+	parse("# netflock: good\n@daily a\n# netflock: off\n0 0 31 2 * a\n"
+	      "# netflock: broken\n61 * * * * a\n");
+	text_empty(&result);
+	listing_names(&result, &c);
+	assert_string_equal(result.data, "good\nbroken\n");
+}
+
+static void
+the_shortest_grace_limits_the_life_of_a_listing(void **state)
+{
+	static const int rows[][2] = { { 0, 90000 }, { 2, 90000 },
+		{ 3, 150000 }, { 4, 210000 }, { 60, 210000 } };
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		host.terms.grace_ms = rows[i][0] * MINUTE;
+		parse("@daily a\n# netflock: -g90\n@daily b");
+		assert_int_equal(listing_life_ms(&c), rows[i][1]);
+	}
+}
+
+#define TEST(name) cmocka_unit_test_setup(name, set_up)
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(generated_names_never_change),
+		TEST(a_name_survives_edits_that_leave_the_job_alone),
+		TEST(another_command_input_or_variable_gives_another_name),
+		TEST(a_name_never_contains_an_argument),
+		TEST(a_secret_variable_does_not_hide_the_program),
+		TEST(a_value_is_read_as_by_cron),
+		TEST(a_job_has_the_variables_above_it),
+		TEST(cron_tz_applies_to_the_lines_after_it),
+		TEST(a_command_ends_at_the_first_unescaped_percent_sign),
+		TEST(the_times_of_a_short_line_fit_their_buffer),
+		TEST(a_comment_gives_only_the_next_job_its_name_and_options),
+		TEST(lines_with_one_command_are_one_job),
+		TEST(a_bad_line_is_reported_and_the_others_run),
+		TEST(a_surprise_gets_a_note_and_is_no_error),
+		TEST(a_nul_spoils_its_line_and_utf16_the_file),
+		TEST(a_file_may_have_10000_jobs),
+		TEST(lines_names_and_schedules_have_limits),
+		TEST(a_job_is_due_from_its_minute_to_the_end_of_its_grace),
+		TEST(jitter_spreads_starts_and_ends_before_the_next_due_time),
+		TEST(
+		    the_server_is_asked_only_about_what_may_start_or_is_undefined),
+		TEST(the_answer_and_the_phase_decide_what_starts),
+		TEST(a_due_time_is_unsettled_while_a_retry_may_follow),
+		TEST(the_version_changes_with_what_the_server_stores),
+		TEST(the_zone_of_the_host_changes_only_the_end_of_the_version),
+		TEST(a_broken_job_is_listed_and_one_that_is_never_due_is_not),
+		TEST(the_shortest_grace_limits_the_life_of_a_listing),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, tear_down);
+}

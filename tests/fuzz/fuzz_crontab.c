@@ -1,0 +1,305 @@
+/* SPDX-License-Identifier: MIT */
+/* A crontab, with the options in its comments. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/failure.h"
+#include "crontab/line.h"
+#include "crontab/listing.h"
+#include "crontab/name.h"
+#include "fuzz.h"
+#include "options/options.h"
+
+#define BOM "\xef\xbb\xbf"
+#define JOB_NAME_MAX 100
+#define NOW INT64_C(1790000001000)
+
+struct parsed {
+	struct crontab crontab;
+	int result;
+	size_t lines, errors;
+	struct text remarks;
+};
+
+static const struct options *
+command_line(void)
+{
+	static const struct options_command commands[] = {
+		{ .word = "run",
+		    .groups = OPTIONS_OF_RUN | OPTIONS_CRONTAB,
+		    .operands = OPTIONS_NAME,
+		    .least = 1,
+		    .most = 1 },
+		{ .word = NULL },
+	};
+	static char words[][32] = { "netflock", "--crontab=FILE",
+		"--url=unix:///nonexistent", "--with=db", "-q", "shop" };
+	static char *argv[] = { words[0], words[1], words[2], words[3],
+		words[4], words[5], NULL };
+	static struct options o = { .commands = commands };
+
+	if (o.crontab == NULL) {
+		setenv("NETFLOCK_CONFIG", "/dev/null", 1);
+		setenv("TZ", "UTC0", 1);
+		REQUIRE(options_parse(&o, 6, argv) == STATUS_OK);
+	}
+	return &o;
+}
+
+static struct due_terms
+terms_of(const struct options *o)
+{
+	return (struct due_terms){ o->grace_ms, o->jitter_ms, o->attempts,
+		DUE_FAILS };
+}
+
+/* A comment can change neither the server nor the form of the call. */
+static void
+check_options(const struct options *job, const struct options *all)
+{
+	REQUIRE(job->command == all->command && job->backend == all->backend);
+	REQUIRE(job->url.unix_socket && job->fallback == NULL);
+	REQUIRE(strcmp(job->prefix, all->prefix) == 0);
+	REQUIRE(strcmp(job->crontab, all->crontab) == 0);
+	REQUIRE(!job->loop && !job->dry_run && !job->rerun);
+	REQUIRE(job->argv == NULL && job->schedule == NULL && job->fd == -1);
+	REQUIRE(job->with_count > 0 && job->with_count <= OPTIONS_WITH_MAX);
+	REQUIRE(job->name == NULL || job->name[0] != '\0');
+	REQUIRE(job->attempts >= 1 && job->skip_status == STATUS_OK);
+	REQUIRE(job->grace_ms >= 0 && job->jitter_ms >= 0);
+	REQUIRE(deadline_terms_fit(&job->terms));
+	REQUIRE(!(job->wait_all && job->kill_all));
+}
+
+static int
+read_directive(void *arg, const char *options, struct crontab_directive *d,
+    struct failure *f)
+{
+	struct options job;
+	int result = options_for_job(&job, command_line(), options, f);
+
+	(void)arg;
+	if (result == 0) {
+		check_options(&job, command_line());
+		d->terms = terms_of(&job);
+		snprintf(d->name, sizeof(d->name), "%s",
+		    job.name != NULL ? job.name : "");
+	} else {
+		REQUIRE(
+		    f->status == STATUS_USAGE || f->status == STATUS_CONFIG);
+	}
+	options_free(&job);
+	return result;
+}
+
+/* Only one zone exists, so that the input cannot name a file. */
+static int
+find_zone(void *arg, const char *name, struct zone *z, struct failure *f)
+{
+	(void)arg;
+	if (strcmp(name, "CET") != 0)
+		return failure_set(f, STATUS_CONFIG, "unknown zone");
+	REQUIRE(zone_find(z, "CET-1CEST,M3.5.0,M10.5.0/3", NULL) == 0);
+	return 0;
+}
+
+static int
+take_user(void *arg, struct span *command, const char *path, struct failure *f)
+{
+	struct span rest = *command, user = line_take_word(&rest);
+
+	(void)arg;
+	(void)path;
+	REQUIRE(user.len > 0);
+	if (rest.len == 0 || !span_is(user, "root"))
+		return 0;
+	*command = rest;
+	return failure_set(f, STATUS_CONFIG, "another user");
+}
+
+static void
+remark(void *arg, enum crontab_remark kind, unsigned line, const char *text)
+{
+	struct parsed *p = arg;
+
+	REQUIRE(line >= 1 && line <= p->lines);
+	REQUIRE(text[0] != '\0' && strchr(text, '\n') == NULL);
+	p->errors += kind == CRONTAB_ERROR;
+	text_format(&p->remarks, "%d %u %s\n", kind, line, text);
+}
+
+/* The jobs must outlive the text, so that is freed at once. */
+static void
+parse(struct parsed *p, struct span text)
+{
+	const struct crontab_host host = { .zone = command_line()->zone,
+		.terms = terms_of(command_line()),
+		.name_max = JOB_NAME_MAX,
+		.find_zone = find_zone,
+		.read_directive = read_directive,
+		.take_user = take_user,
+		.remark = remark,
+		.arg = p };
+	char *copy = fuzz_copy(text.at, text.len);
+	struct failure f;
+
+	*p = (struct parsed){ .lines = 1 };
+	for (size_t i = 0; i < text.len; i++)
+		p->lines += copy[i] == '\n' || copy[i] == '\r';
+	p->result = crontab_parse(
+	    &p->crontab, (struct span){ copy, text.len }, &host, &f);
+	free(copy);
+	REQUIRE(p->result == 0 || f.status == STATUS_CONFIG);
+	REQUIRE(p->crontab.errors == p->errors);
+	REQUIRE(!p->crontab.incomplete || p->errors > 0);
+}
+
+static void
+discard(struct parsed *p)
+{
+	crontab_free(&p->crontab);
+	text_free(&p->remarks);
+}
+
+static void
+check_schedule(const struct crontab_job *job)
+{
+	struct schedule s = crontab_schedule(job), again;
+	struct due due;
+
+	REQUIRE(s.text.len <= SCHEDULE_TEXT_MAX);
+	REQUIRE(schedule_parse(&again, s.text, NULL) == 0);
+	due = due_find(&s, &job->terms, due_clock(NOW, 0), job->identity);
+	REQUIRE(due.time > 0 && due.time <= NOW);
+	REQUIRE(due.delay_ms >= 0 && due.delay_ms < DUE_MINUTE);
+	REQUIRE(due.delay_ms <= job->terms.jitter_ms);
+}
+
+/* Each variable occurs once, and the identity covers exactly these. */
+static void
+check_variables(const struct crontab_job *job)
+{
+	uint64_t identity = name_hash_command(job->command, job->input);
+	char **list = variables_list(job->variables);
+	const char *shell = NULL;
+
+	REQUIRE(list != NULL);
+	for (char **entry = list; *entry != NULL; entry++) {
+		size_t len = strcspn(*entry, "=");
+
+		REQUIRE(len > 0 && (*entry)[len] == '=');
+		for (char **other = list; other < entry; other++)
+			REQUIRE(strncmp(*entry, *other, len + 1) != 0);
+		if (strncmp(*entry, "SHELL=", len + 1) == 0)
+			shell = *entry + len + 1;
+		identity += name_hash(*entry);
+	}
+	REQUIRE(shell != NULL && strcmp(shell, job->shell) == 0);
+	REQUIRE(identity == job->identity);
+	free(list);
+}
+
+/* Without quoting, tabs between the words give the same name. */
+static void
+check_tabs(const struct crontab_job *job)
+{
+	char name[NAME_SIZE], *command;
+
+	if (job->named || strpbrk(job->command, "'\"`\\") != NULL)
+		return;
+	command = fuzz_copy(job->command, strlen(job->command) + 1);
+	for (char *p = command; (p = strchr(p, ' ')) != NULL;)
+		*p = '\t';
+	REQUIRE(name_hash_command(command, "") ==
+		name_hash_command(job->command, ""));
+	REQUIRE(
+	    strcmp(name_make(name, command, job->identity), job->name) == 0);
+	free(command);
+}
+
+static void
+check_job(const struct crontab *c, size_t index)
+{
+	const struct crontab_job *job = c->jobs[index];
+	struct span name = span_of(job->name);
+
+	REQUIRE(name.len > 0 && name.len <= JOB_NAME_MAX);
+	REQUIRE(!span_has(name, '\n')); /* the roster has one name per line */
+	REQUIRE(job->named || (span_only(name, "._-") && name.at[0] != '-'));
+	REQUIRE(crontab_find(c, job->name) == job);
+	for (size_t i = 0; i < index; i++) {
+		REQUIRE(strcmp(c->jobs[i]->name, job->name) != 0);
+		REQUIRE(c->jobs[i]->line < job->line);
+	}
+	REQUIRE(!job->has_bad_line || c->errors > 0);
+	check_tabs(job);
+	check_variables(job);
+	if (job->schedule.len > 0)
+		check_schedule(job);
+}
+
+static void
+describe(struct text *t, const struct parsed *p)
+{
+	char version[LISTING_VERSION];
+
+	text_put(
+	    t, listing_version(version, &p->crontab, command_line()->zone));
+	text_put(t, text_string(&p->remarks));
+	listing_names(t, &p->crontab);
+	for (size_t i = 0; i < p->crontab.count; i++) {
+		const struct crontab_job *job = p->crontab.jobs[i];
+
+		text_format(t, "%u %llx %s\n%s\n%s\n%s\n%s\n", job->line,
+		    (unsigned long long)job->identity, job->name,
+		    text_string(&job->schedule), job->options, job->command,
+		    job->input);
+	}
+}
+
+/* Rewrite TEXT with a BOM, with NEWLINE between lines, and with a SUFFIX. */
+static void
+check_spelling(const char *expected, struct span text, const char *newline,
+    const char *suffix)
+{
+	char separator = span_has(text, '\n') ? '\n' : '\r';
+	struct text file = { 0 }, found = { 0 };
+	struct parsed p;
+
+	(void)span_strip_prefix(&text, BOM);
+	text_put(&file, BOM);
+	for (size_t i = 0; i < text.len; i++) {
+		if (text.at[i] == separator)
+			text_put(&file, newline);
+		else
+			text_add(&file, &text.at[i], 1);
+	}
+	text_put(&file, suffix);
+	parse(&p, (struct span){ text_string(&file), file.len });
+	describe(&found, &p);
+	REQUIRE(p.result == 0 && strcmp(text_string(&found), expected) == 0);
+	discard(&p);
+	text_free(&file);
+	text_free(&found);
+}
+
+int
+LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+	struct span text = { (const char *)data, size };
+	struct text expected = { 0 };
+	struct parsed p;
+
+	parse(&p, text);
+	if (p.result == 0) {
+		for (size_t i = 0; i < p.crontab.count; i++)
+			check_job(&p.crontab, i);
+		describe(&expected, &p);
+		check_spelling(expected.data, text, "\n", "\n");
+		check_spelling(expected.data, text, "\r\n", "");
+	}
+	discard(&p);
+	text_free(&expected);
+	return 0;
+}

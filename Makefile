@@ -229,7 +229,8 @@ help:
 # help:   drill           failovers, restarts and reshards under load, ROUNDS (20) of each
 # help:                   (T chooses operations; see make drill T=--help)
 # help: Measure and draw:
-# help:   bench           the speed next to flock(1); also T=quick, full, start, hand-over, server or jobs
+# help:   bench           the speed next to flock(1); also T=quick or full
+# help:                   (one part: T=start, hand-over, server, jobs or crontab)
 # help:   bench-plots     draw the results of the last full "make bench"
 # help:   pictures        record the demo and draw the layers, in docs/pictures
 

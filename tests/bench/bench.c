@@ -195,6 +195,13 @@ server_rows(enum effort effort)
 }
 
 static void
+crontab_rows(enum effort effort)
+{
+	heading("a crontab: a pass and an idle loop, medians");
+	bench_by_script("tests/bench/crontab.py", effort == QUICK ? 1 : 9);
+}
+
+static void
 all_rows(enum effort effort)
 {
 	bool quick = effort == QUICK;
@@ -209,6 +216,7 @@ all_rows(enum effort effort)
 	bench_scale(quick ? 500 : 10000, quick ? 1 : 3);
 	server_rows(effort);
 	job_rows(effort);
+	crontab_rows(effort);
 	heading("killed with SIGKILL, vanished");
 	bench_kill(quick ? 3 : 15);
 	bench_vanish(quick ? 1 : 5);
@@ -242,6 +250,7 @@ static const struct mode {
 	{ "hand-over", hand_over_rows, NORMAL },
 	{ "server", server_rows, NORMAL },
 	{ "jobs", job_rows, NORMAL },
+	{ "crontab", crontab_rows, NORMAL },
 	{ .name = NULL },
 };
 

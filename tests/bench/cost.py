@@ -28,6 +28,14 @@ YEARLY = ["--schedule", "0 0 1 1 *"]
 SKIPPED = 99
 
 
+def make_due(server, names):
+    """Move the claims of these scheduled jobs back by a day."""
+    for name in names:
+        key = f"netflock:{{{name}}}:freed:#schedule"
+        due, rest = server.call("GET", key).split(" ", 1)
+        server.call("SET", key, f"{int(due) - DAY_MS} {rest}")
+
+
 class Calls:
     """netflock with OPTIONS, which must exit with STATUS.  FIRST has the words of each job's first call."""
 
@@ -46,11 +54,8 @@ class Calls:
             sys.exit(f"{self.what}: exit status {status}")
 
     def prepare(self, server):
-        """If scheduled jobs are to run, move their claims back by a day."""
-        for name in self.names if self.status == 0 and YEARLY[0] in self.words else ():
-            key = f"netflock:{{{name}}}:freed:#schedule"
-            due, rest = server.call("GET", key).split(" ", 1)
-            server.call("SET", key, f"{int(due) - DAY_MS} {rest}")
+        if self.status == 0 and YEARLY[0] in self.words:
+            make_due(server, self.names)
 
     def run(self, _server, count=JOBS):
         for name in self.names[:count]:
@@ -96,15 +101,19 @@ def floor(server, calls):
     return OtherClient(f"{calls.what}: only its commands", lambda: ["bash", "-c", " && ".join(steps)])
 
 
-def all_kinds(server):
+def unit(server):
     def set_nx():
         return f"redis-cli -h {HOST} -p {server.port} SET {random.getrandbits(64)} 1 NX PX 30000".split()
 
+    return OtherClient("a new connection with one SET NX", set_nx)
+
+
+def all_kinds(server):
     def with_floor(*arguments):
         return Calls(*arguments), floor(server, Calls(*arguments))
 
     return [
-        OtherClient("a new connection with one SET NX", set_nx),
+        unit(server),
         Calls("a skip, -n", 1.25, SKIPPED, ["-n"], ["acquire", "--ttl", "1h"]),
         Calls("a skip, --min-hold", 1.25, SKIPPED, ["-n", "--min-hold", "1h"]),
         Calls("a skip, --once-per", 1.25, SKIPPED, ["--once-per", "1d"]),
@@ -127,13 +136,18 @@ def microseconds_per_call(server, kind):
     return (used() - before) * 1e6 / JOBS
 
 
+def in_random_order(server, kinds, rounds):
+    """For each round, {kind: microseconds per call}."""
+    return [{kind: microseconds_per_call(server, kind) for kind in random.sample(kinds, len(kinds))}
+            for _ in range(rounds)]
+
+
 def main(rounds):
     with workplace(), Servers(".") as servers:
         server = servers.start()
         os.environ["NETFLOCK_URL"] = url(server)
         yardstick, *others = kinds = all_kinds(server)
-        results = [{kind: microseconds_per_call(server, kind) for kind in random.sample(kinds, len(kinds))}
-                   for _ in range(rounds)]
+        results = in_random_order(server, kinds, rounds)
     print(f"cost|{yardstick.what}|{median(took[yardstick] for took in results):.3f}|us|")
     for kind in others:
         print(f"cost|{kind.what}|{median(took[kind] / took[yardstick] for took in results):.3f}|x|{kind.goal}")

@@ -1,0 +1,158 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""The rows "crontab": what a pass and an idle --loop cost, with 100 and 1,000 jobs.
+
+usage: crontab.py NETFLOCK ROUNDS    it starts a server of its own, beside the socket that $NETFLOCK_URL names
+
+The server's costs are in the unit of cost.py.  Every job is daily and prints its name, which shows each start.
+"""
+
+import contextlib
+import os
+import random
+import re
+import shlex
+import subprocess
+import sys
+import time
+from pathlib import Path
+from statistics import median
+
+import cost
+from peers import TESTS, workplace
+
+sys.path.insert(0, TESTS)
+from tools.topology import Servers, url, wait_until  # noqa: E402
+
+SIZES = (100, 1000)
+MINUTE = 60
+IDLE_HOURS = 12
+
+
+def row(what, value, unit, goal=""):
+    print(f"crontab|{what}|{value:.3f}|{unit}|{goal}", flush=True)
+
+
+def avoid_minute_change():
+    wait_until(lambda: 2 < time.time() % MINUTE < 50, "the minute has changed")
+
+
+def run(argv, starts):
+    """Return the seconds that ARGV takes.  It must start exactly the jobs STARTS."""
+    began = time.monotonic()
+    done = subprocess.run(argv, capture_output=True, text=True)
+    took, started = time.monotonic() - began, done.stdout.split()
+    if done.returncode != 0 or sorted(started) != sorted(starts):
+        sys.exit(f"{shlex.join(argv)}: status {done.returncode}, {len(started)} of {len(starts)} starts\n"
+                 f"{done.stderr[:500]}")
+    return took
+
+
+class Crontab:
+    """SIZE jobs that were due HOURS_AGO, after their first pass.  Only a job of the current minute starts in that."""
+
+    def __init__(self, size, hours_ago, *options):
+        avoid_minute_change()
+        name, due = f"shop-{random.getrandbits(32):08x}", time.gmtime(time.time() - 3600 * hours_ago)
+        self.size, self.schedule = size, f"{due.tm_min} {due.tm_hour} * * *"
+        self.names = [f"{name}/{n}" for n in range(size)]
+        self.argv = [NETFLOCK, "--crontab", name, *options, name]
+        Path(name).write_text("".join(f"# netflock: {n}\n{self.schedule} echo {name}/{n}\n" for n in range(size)))
+        os.chmod(name, 0o600)
+        run(self.argv, [] if hours_ago else self.names)
+
+
+class SeparateCalls:
+    """A script that starts a call for each job of CRONTAB, side by side as cron does, after its first run."""
+
+    def __init__(self, crontab):
+        self.names = [f"separate-{name}" for name in crontab.names]
+        self.argv = ["/bin/sh", f"separate-{crontab.size}"]
+        calls = ([NETFLOCK, "--schedule", crontab.schedule, name, "-c", f"echo {name}"] for name in self.names)
+        Path(self.argv[1]).write_text("".join(f"{shlex.join(call)} &\n" for call in calls) + "wait\n")
+        run(self.argv, self.names)
+
+
+def count_resources(server, what, crontab):
+    def connections():
+        return int(server.info("stats")["total_connections_received"])
+
+    before = connections()
+    run(["strace", "-o", "trace", "-e", "trace=%process", *crontab.argv], [])
+    row(f"{what}, connections", connections() - before - 1, "", 1)  # INFO has its own
+    row(f"{what}, forks", len(re.findall(r"^(clone3?|v?fork)\(", Path("trace").read_text(), re.M)), "", 0)
+
+
+def units_per_pass(server, crontab, rounds):
+    unit, passes = kinds = cost.unit(server), cost.OtherClient("a pass", lambda: crontab.argv)
+    return median(took[passes] / took[unit] for took in cost.in_random_order(server, kinds, rounds))
+
+
+def measure_idle(server, size, rounds, *options):
+    crontab, what = Crontab(size, IDLE_HOURS, *options), " ".join((f"{size} jobs, idle", *options))
+    count_resources(server, what, crontab)
+    row(f"{what}, server units", units_per_pass(server, crontab, rounds), "x", 3)
+
+
+def measure_claimed(server, crontab, rounds):
+    what = f"{crontab.size} jobs, all claimed"
+    count_resources(server, what, crontab)
+    row(f"{what}, server units per job", units_per_pass(server, crontab, rounds) / crontab.size, "x", 0.5)
+
+
+def measure_due(server, crontab, rounds):
+    def seconds(kind):
+        cost.make_due(server, kind.names)
+        return run(kind.argv, kind.names)
+
+    what, calls = f"{crontab.size} jobs, all due", SeparateCalls(crontab)
+    results = [{kind: seconds(kind) for kind in random.sample([crontab, calls], 2)} for _ in range(rounds)]
+    row(f"{what}, a pass", median(took[crontab] for took in results), "s")
+    row(f"{what}, a pass / separate calls", median(took[crontab] / took[calls] for took in results), "x", 1)
+
+
+def status_field(process, name):
+    return int(re.search(rf"^{name}:\s+(\d+)", Path(f"/proc/{process.pid}/status").read_text(), re.M)[1])
+
+
+def measure_loops(server):
+    """Watch one loop of each size for a minute, which has their second pass."""
+    def requests():
+        return int(re.search(r"calls=(\d+)", server.info("commandstats")["cmdstat_evalsha"])[1])
+
+    crontabs = [Crontab(size, IDLE_HOURS) for size in SIZES]
+    with contextlib.ExitStack() as stack:
+        loops, before = [], requests()
+        for crontab in crontabs:
+            loops.append(stack.enter_context(subprocess.Popen([NETFLOCK, "--loop", *crontab.argv[1:]])))
+            stack.callback(loops[-1].terminate)
+        wait_until(lambda: requests() >= before + len(loops), "the loops have made a pass")
+        time.sleep(1)  # for the rest of that pass
+        avoid_minute_change()
+        before, sleeps = requests(), [status_field(loop, "voluntary_ctxt_switches") for loop in loops]
+        time.sleep(MINUTE)
+        if requests() < before + len(loops):
+            sys.exit("a loop has made no pass within a minute")
+        for size, loop, slept in zip(SIZES, loops, sleeps):
+            what = f"{size} jobs, idle --loop"
+            row(f"{what}, wake-ups per minute", status_field(loop, "voluntary_ctxt_switches") - slept, "", 2)
+            row(f"{what}, resident memory", status_field(loop, "VmRSS") * 1024 / 1e6, "MB", 5)
+            row(f"{what}, peak memory", status_field(loop, "VmHWM") * 1024 / 1e6, "MB", 5)
+
+
+def main(rounds):
+    with workplace(), Servers(".") as servers:
+        server = servers.start()
+        os.environ.update(NETFLOCK_URL=url(server), TZ="UTC")
+        for size in SIZES:
+            measure_idle(server, size, rounds)
+            measure_idle(server, size, rounds, "--attempts", "3")
+            due = Crontab(size, 0, "--grace", "1h")  # so it stays due throughout
+            measure_claimed(server, due, rounds)
+            measure_due(server, due, rounds)
+        measure_loops(server)
+
+
+if __name__ == "__main__":
+    NETFLOCK = os.path.abspath(sys.argv[1])
+    main(int(sys.argv[2]))

@@ -361,11 +361,10 @@ advance(struct scan *s, const char *at)
 	}
 }
 
-char *
-mask_secrets(char *dst, size_t size, const char *text, size_t len)
+static char *
+mask(char *dst, size_t size, struct scan s)
 {
-	struct scan s = { .begin = text, .end = text + len, .one_word = true };
-	const char *at = text;
+	const char *at = s.begin;
 	size_t n = 0;
 
 	while (at < s.end && n + 1 < size) {
@@ -388,4 +387,20 @@ mask_secrets(char *dst, size_t size, const char *text, size_t len)
 	}
 	dst[n] = '\0';
 	return dst;
+}
+
+char *
+mask_secrets(char *dst, size_t size, const char *text, size_t len)
+{
+	return mask(dst, size,
+	    (struct scan){
+		.begin = text, .end = text + len, .one_word = true });
+}
+
+char *
+mask_script(char *dst, size_t size, const char *text)
+{
+	return mask(dst, size,
+	    (struct scan){
+		.begin = text, .end = text + strlen(text), .script = true });
 }

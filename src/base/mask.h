@@ -22,5 +22,7 @@
  * bytes of DST after it has been masked.  Returns DST.
  */
 char *mask_secrets(char *dst, size_t size, const char *text, size_t len);
+/* The same for a shell command alone. */
+char *mask_script(char *dst, size_t size, const char *text);
 
 #endif

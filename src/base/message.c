@@ -42,6 +42,7 @@ static const struct {
 	[MESSAGE_NOTE] = { "other", &info, MESSAGE_VERBOSE },
 	[MESSAGE_ERROR] = { "other", &error, MESSAGE_NORMAL },
 	[MESSAGE_ALWAYS] = { "other", &error, MESSAGE_QUIET },
+	[MESSAGE_SHUTDOWN] = { "other", &notice, MESSAGE_SERVICE },
 	[MESSAGE_WAITING] = { "waiting", &notice, MESSAGE_NORMAL },
 	[MESSAGE_OUTAGE] = { "outage", &warning, MESSAGE_NORMAL },
 	[MESSAGE_RECOVERED] = { "recovered", &notice, MESSAGE_NORMAL },

@@ -40,6 +40,7 @@ enum message_event {
 	MESSAGE_NOTE,	   /* said with -v only */
 	MESSAGE_ERROR,	   /* it went wrong */
 	MESSAGE_ALWAYS,	   /* the same, even with -q: usage, and the like */
+	MESSAGE_SHUTDOWN,  /* of --loop */
 	/* before the command: */
 	MESSAGE_WAITING,
 	MESSAGE_OUTAGE,	   /* and while it runs */

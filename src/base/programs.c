@@ -12,21 +12,23 @@
 static const struct wrapper {
 	const char *names;
 	const char *valued; /* the letters of options that take a value */
-	const char *code;   /* of those that take code instead of a program */
+	const char *code;   /* of those that give code instead of a program */
+	const char *named;  /* of those whose value is the program */
 	int operands;	    /* before the program */
-	bool shell;	    /* that code is a shell script */
+	bool shell;	    /* the code of -c is a shell script */
 } wrappers[] = {
-	{ "sh bash dash ash ksh zsh", "o", "c", 0, true },
-	{ "flock", "wE", "c", 1, true },
-	{ "timeout", "ks", "", 1, false },
-	{ "nice ionice", "cn", "", 0, false },
-	{ "runuser", "gsu", "c", 0, true },
-	{ "env sudo", "Cgu", "", 0, false },
-	{ "chronic cronic exec command nohup setsid time", "", "", 0, false },
-	{ "python", "WX", "c", 0, false },
-	{ "php", "cd", "r", 0, false },
-	{ "perl ruby node", "Ir", "eE", 0, false },
-	{ "java", "p", "", 0, false },
+	{ "sh bash dash ash ksh zsh", "o", "cs", "", 0, true },
+	{ "flock", "wE", "c", "", 1, true },
+	{ "timeout", "ks", "", "", 1, false },
+	{ "nice ionice", "cn", "", "", 0, false },
+	{ "runuser", "gsu", "c", "", 0, true },
+	{ "env sudo", "Cgu", "", "", 0, false },
+	{ "chronic cronic exec command nohup setsid time", "", "", "", 0,
+	    false },
+	{ "python", "WX", "c", "m", 0, false },
+	{ "php", "cd", "r-", "f", 0, false },
+	{ "perl ruby node", "Ir", "eE", "", 0, false },
+	{ "java", "DXp", "", "", 0, false },
 };
 
 /* In a script, a command follows these. */
@@ -72,21 +74,34 @@ find_wrapper(const char *path)
 	return NULL;
 }
 
-/* A long option counts as its initial.  Of several letters, the last has the
- * value. */
+/*
+ * A long option counts as its initial.  Among short ones, the first with a
+ * value takes the rest of the word, or else the next word.
+ */
 static void
 read_option(struct command *c, const char *word)
 {
 	const struct wrapper *w = c->wrapper;
 	bool is_long = word[1] == '-';
-	char letter[] = { word[is_long ? 2 : strlen(word) - 1], '\0' };
+	const char *letter = word + 1 + (is_long && word[2] != '\0');
 
-	if (word[1] == '\0')
+	if (*letter == '\0')
 		c->state = WANT_NOTHING; /* the code is on standard input */
-	else if (strpbrk(w->shell && !is_long ? word : letter, w->code) != NULL)
-		c->state = w->shell ? WANT_SCRIPT : WANT_NOTHING;
-	else if (strpbrk(letter, w->valued) != NULL)
-		c->state = WANT_VALUE;
+	for (; *letter != '\0'; letter++) {
+		bool attached =
+		    is_long ? strchr(word, '=') != NULL : letter[1] != '\0';
+
+		if (strchr(w->code, *letter) != NULL)
+			c->state = w->shell && *letter == 'c' ? WANT_SCRIPT
+							      : WANT_NOTHING;
+		else if (strchr(w->named, *letter) != NULL)
+			c->state = attached ? WANT_NOTHING : WANT_PROGRAM;
+		else if (strchr(w->valued, *letter) != NULL)
+			c->state = attached ? WANT_PROGRAM : WANT_VALUE;
+		else if (!is_long)
+			continue;
+		return;
+	}
 }
 
 /* After a wrapper, a word with a blank is more likely a whole command. */
@@ -120,11 +135,11 @@ read_word(struct command *c, const char *word)
 {
 	switch (c->state) {
 	case WANT_PROGRAM:
-		if (strchr(word, '=') != NULL ||
-		    is_listed(keywords, span_of(word)))
-			break;
 		if (c->wrapper != NULL && word[0] == '-')
 			read_option(c, word);
+		else if (word[strcspn(word, "=/")] == '=' ||
+			 is_listed(keywords, span_of(word)))
+			break;
 		else if (c->operands > 0)
 			c->operands--;
 		else

@@ -6,6 +6,7 @@
 
 #include "base/message.h"
 #include "cmd/cmd.h"
+#include "cmd/probe.h"
 #include "crontab/load.h"
 #include "crontab/pass.h"
 #include "run/report.h"
@@ -73,7 +74,7 @@ make_passes(struct load *load, struct crontab *c)
 	struct passes all = { .o = o, .children.run = run_job };
 	struct due_clock clock = read_clock(o);
 
-	if (children_open(&all.children) == -1) {
+	if (children_open(&all.children, o) == -1) {
 		message_error(o->name, "cannot set up signal handling: %m");
 		return STATUS_OS;
 	}
@@ -116,6 +117,10 @@ rerun(const struct options *o, const struct crontab *c)
 	if (schedule.text.len > 0)
 		s.due_ms = schedule_latest(&schedule, s.due_ms);
 	snprintf(s.name, sizeof(s.name), "%s", o->name);
+	if (probe_is_unscheduled(o))
+		message_say(MESSAGE_WARNING, o->name,
+		    "no pass has listed this job; if the passes use another "
+		    "NAME, this run does not share their lock");
 	o = start_prepare(&s);
 	return o != NULL ? cmd_run(o) : STATUS_OS;
 }

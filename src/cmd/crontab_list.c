@@ -11,11 +11,27 @@
 
 enum { NAME, SCHEDULE, NEXT, COMMAND, COLUMNS };
 
+/* As the shell gets it, so backslashes are not escaped. */
+static void
+put_command(struct text *out, const char *command)
+{
+	static char masked[2 * CRONTAB_LINE_MAX];
+	struct span rest =
+	    span_of(mask_script(masked, sizeof(masked), command));
+
+	for (; rest.len > 0; rest = span_from(rest, 1)) {
+		struct span part = span_until(rest, "\\\t", &rest);
+
+		text_escape(out, part.at, part.len);
+		if (rest.len > 0)
+			text_put(out, rest.at[0] == '\t' ? " " : "\\");
+	}
+}
+
 static void
 put_row(struct table_cell *row, const struct crontab_job *job,
     const struct options *o)
 {
-	static char masked[2 * CRONTAB_LINE_MAX];
 	struct schedule s = crontab_schedule(job);
 	int64_t next = schedule_next(&s, deadline_wall_us() / 1000);
 	char time[SCHEDULE_TIME];
@@ -26,11 +42,7 @@ put_row(struct table_cell *row, const struct crontab_job *job,
 		text_format(&row[SCHEDULE].text, " (%s)", s.zone.name);
 	text_put(
 	    &row[NEXT].text, next != -1 ? schedule_time(time, next) : "never");
-	mask_secrets(
-	    masked, sizeof(masked), job->command, strlen(job->command));
-	for (char *tab = masked; (tab = strchr(tab, '\t')) != NULL;)
-		*tab = ' ';
-	PRINT(&row[COMMAND].text, AS_TEXT(masked));
+	put_command(&row[COMMAND].text, job->command);
 }
 
 /* Returns whether a job has no name of its own. */

@@ -37,22 +37,19 @@ is_held_by_others(const struct options *o, const struct snapshot *lock)
 	return snapshot_is_held(lock);
 }
 
-/* RESULT_BUSY if others hold O->name, RESULT_OK if not; or a failure. */
+/* Read the lock O->name, and its JOB if wanted.  After RESULT_OK, free LOCK. */
 static enum result
-inspect(const struct options *o, int interrupt_fd)
+inspect(
+    const struct options *o, int interrupt_fd, bool job, struct snapshot *lock)
 {
 	enum result result = RESULT_FAILED;
 	struct operator server;
-	struct snapshot lock;
 	struct failure ignored;
 
 	if (cmd_open(&server, o) == STATUS_OK) {
+		server.summaries = server.no_runs = job;
 		operator_interrupt(&server, interrupt_fd);
-		result = operator_inspect(&server, o->name, 0, &lock, &ignored);
-	}
-	if (result == RESULT_OK) {
-		result = is_held_by_others(o, &lock) ? RESULT_BUSY : RESULT_OK;
-		snapshot_free(&lock);
+		result = operator_inspect(&server, o->name, 0, lock, &ignored);
 	}
 	operator_close(&server);
 	return result;
@@ -81,13 +78,30 @@ probe_lock(struct options *o, const char *name, int interrupt_fd)
 {
 	const struct options *query = make_query(o, name);
 	int64_t began = deadline_now(), spent_ms;
-	enum result result = inspect(query, interrupt_fd);
+	struct snapshot lock;
 
-	if (result == RESULT_OK || result == RESULT_BUSY)
-		return result;
+	if (inspect(query, interrupt_fd, false, &lock) == RESULT_OK) {
+		bool busy = is_held_by_others(query, &lock);
+
+		snapshot_free(&lock);
+		return busy ? RESULT_BUSY : RESULT_OK;
+	}
 	spent_ms = deadline_min(
 	    (deadline_now() - began) / DEADLINE_MS, query->connect_ms);
 	o->connect_ms -= spent_ms;
 	o->wait_ms -= o->wait_ms > 0 ? spent_ms : 0;
 	return RESULT_FAILED;
+}
+
+bool
+probe_is_unscheduled(const struct options *o)
+{
+	struct snapshot lock;
+	bool known;
+
+	if (inspect(make_query(o, o->name), -1, true, &lock) != RESULT_OK)
+		return false;
+	known = lock.schedule.known;
+	snapshot_free(&lock);
+	return !known;
 }

@@ -3,6 +3,8 @@
 #ifndef PROBE_H
 #define PROBE_H
 
+#include <stdbool.h>
+
 #include "base/result.h"
 
 struct options;
@@ -13,5 +15,7 @@ struct options;
  * is deducted from O's limits.  It ends early when INTERRUPT_FD is readable.
  */
 enum result probe_lock(struct options *o, const char *name, int interrupt_fd);
+/* Whether the server answers, and has no schedule for the job O->name. */
+bool probe_is_unscheduled(const struct options *o);
 
 #endif

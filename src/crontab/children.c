@@ -4,6 +4,7 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -13,6 +14,7 @@
 #include "base/status.h"
 #include "base/task.h"
 #include "base/title.h"
+#include "options/options.h"
 
 struct child {
 	struct child *next;
@@ -20,10 +22,34 @@ struct child {
 	char name[];
 };
 
-int
-children_open(struct children *c)
+/*
+ * In a container, jobs log to /proc/1/fd/1, which they can open only if that
+ * process is dumpable.  It still dumps no core.
+ */
+static void
+expose_descriptors(struct children *c)
 {
-	if (signals_take(&c->stops) == -1)
+	c->exposed = getrlimit(RLIMIT_CORE, &c->core) == 0 &&
+		     setrlimit(RLIMIT_CORE,
+			 &(struct rlimit){ 0, c->core.rlim_max }) == 0;
+	if (c->exposed)
+		prctl(PR_SET_DUMPABLE, 1);
+}
+
+int
+children_open(struct children *c, const struct options *o)
+{
+	uint64_t ignored = 0;
+
+	if (getpid() == 1 && !o->scrub_env)
+		expose_descriptors(c);
+	c->name = o->name;
+	/* Other services reload on these, and the loop does so anyway. */
+	if (o->loop)
+		ignored = SIGNAL_BIT(SIGUSR1) | SIGNAL_BIT(SIGUSR2) |
+			  (isatty(STDERR_FILENO) ? 0 : SIGNAL_BIT(SIGHUP));
+	if (signals_take(&c->stops) == -1 ||
+	    signals_hide(&c->stops, ignored) == -1)
 		return -1;
 	c->all = c->stops;
 	c->all.fd = -1;
@@ -47,6 +73,10 @@ become_job(struct children *c, const struct start *s, pid_t parent)
 	setsid();
 	task_die_with(parent);
 	title_set_crontab_job();
+	if (c->exposed) {
+		prctl(PR_SET_DUMPABLE, 0);
+		setrlimit(RLIMIT_CORE, &c->core);
+	}
 	signal(SIGTERM, SIG_DFL); /* it carries the shutdown */
 	if (s->delay_ms > 0 &&
 	    signals_sleep(&c->stops, -1, deadline_after_ms(s->delay_ms)) != 0)
@@ -102,6 +132,16 @@ remove_child(struct children *c, pid_t pid, int wstatus)
 	free(child);
 }
 
+static void
+shut_down(struct children *c, int number)
+{
+	c->ended_by = number;
+	for (const struct child *one = c->list; one != NULL; one = one->next)
+		sigqueue(one->pid, SIGTERM, SIGNAL_SHUTDOWN);
+	message_say(MESSAGE_SHUTDOWN, c->name, "shutting down on SIG%s",
+	    signal_name(number));
+}
+
 void
 children_wait(struct children *c, int64_t until)
 {
@@ -112,12 +152,8 @@ children_wait(struct children *c, int64_t until)
 	if (deadline_poll(&fd, 0, c->all.fd, until) != -1)
 		return;
 	number = signals_ending(&c->all);
-	if (number != 0 && c->ended_by == 0) {
-		c->ended_by = number;
-		for (const struct child *one = c->list; one != NULL;
-		     one = one->next)
-			sigqueue(one->pid, SIGTERM, SIGNAL_SHUTDOWN);
-	}
+	if (number != 0 && c->ended_by == 0)
+		shut_down(c, number);
 	while ((pid = waitpid(-1, &wstatus, WNOHANG)) > 0)
 		remove_child(c, pid, wstatus);
 }

@@ -9,6 +9,8 @@
 #ifndef CRONTAB_CHILDREN_H
 #define CRONTAB_CHILDREN_H
 
+#include <sys/resource.h>
+
 #include "crontab/start.h"
 #include "run/workload/signals.h"
 
@@ -23,10 +25,13 @@ struct children {
 	int ended_by; /* the signal that has begun the shutdown, or 0 */
 	int status;   /* the highest so far */
 	struct child *list;
+	const char *name;   /* of the crontab */
+	bool exposed;	    /* jobs may open our descriptors */
+	struct rlimit core; /* if so, the limit that they get back */
 };
 
 /* Returns 0, or -1 (errno). */
-int children_open(struct children *c);
+int children_open(struct children *c, const struct options *o);
 /* Start S, unless a shutdown has begun. */
 void children_start(struct children *c, const struct start *s);
 /* Return after a signal or the end of a child, and by the instant UNTIL. */

@@ -2,6 +2,7 @@
 #include "crontab/crontab.h"
 
 #include <search.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -24,6 +25,7 @@ struct parser {
 	unsigned line;
 	const struct zone *zone; /* NULL: CRON_TZ is invalid */
 	const char *directive;	 /* on the line before, or NULL */
+	struct variables states; /* "bad" after a bad assignment, else "" */
 	struct failure fault;	 /* of this line */
 	struct failure fatal;	 /* if its status is set */
 };
@@ -118,6 +120,39 @@ set_variable(struct parser *p, struct span name, struct span value)
 		fail_without_memory(p);
 	else if (span_is(name, "CRON_TZ"))
 		set_zone(p, variables_get(&p->c->variables, "CRON_TZ"));
+}
+
+static void
+set_state(struct parser *p, struct span name, bool bad)
+{
+	if (variables_set(&p->states, name, span_of(bad ? "bad" : "")) == -1)
+		fail_without_memory(p);
+}
+
+static int
+check_variable(struct parser *p, struct span name)
+{
+	char text[128];
+	const char *state;
+
+	snprintf(text, sizeof(text), "%.*s", SPAN_ARGS(name));
+	state = variables_get(&p->states, text);
+	if (state == NULL || *state == '\0')
+		return 0;
+	return failure_set(&p->fault, STATUS_CONFIG,
+	    "this job needs %s, whose assignment is invalid", text);
+}
+
+/* "rm -rf $DIR/" must not run without its variable. */
+static int
+check_variables(struct parser *p, struct span command)
+{
+	while (command.len > 0)
+		if (check_variable(p, line_take_expansion(&command)) == -1)
+			return -1;
+	return check_variable(p, span_of("SHELL")) == -1
+		   ? -1
+		   : check_variable(p, span_of("CRON_TZ"));
 }
 
 /* ------------------------------------------------------------------ */
@@ -293,12 +328,15 @@ read_job(struct parser *p, struct span line)
 		reject(p, p->line - 1, p->fault.text);
 		return;
 	}
-	if (line_take_times(&line, times, &p->fault) == -1) {
+	if (line_take_times(&line, times, &p->fault) == -1 ||
+	    check_variables(p, line) == -1) {
 		reject(p, p->line, p->fault.text);
 		return;
 	}
 	user = host->take_user(host->arg, &line,
 	    variables_get(&p->c->variables, "PATH"), &p->fault);
+	if (user == 1)
+		note(p, p->line, p->fault.text);
 	command = copy(p, line);
 	job = command != NULL ? enter_job(p, command, &d) : NULL;
 	if (job != NULL && (user == -1 || add_times(p, job, times) == -1)) {
@@ -310,12 +348,12 @@ read_job(struct parser *p, struct span line)
 /* ------------------------------------------------------------------ */
 /* Lines. */
 
-/* This line is no job.  As a comment, it may be one that is switched off. */
+/* This line is no job.  If it is a DISABLED one, that is no mistake. */
 static void
-drop_directive(struct parser *p, bool comment)
+drop_directive(struct parser *p, bool disabled)
 {
 	if (p->directive != NULL)
-		(comment ? note : reject)(p, p->line - 1,
+		(disabled ? note : reject)(p, p->line - 1,
 		    "this '# netflock:' is ignored, because no job follows on "
 		    "the next line");
 	p->directive = NULL;
@@ -332,6 +370,7 @@ read_statement(struct parser *p, struct span line)
 		return;
 	}
 	drop_directive(p, false);
+	set_state(p, name, assigns == -1);
 	if (assigns == 1)
 		set_variable(p, name, value);
 	else
@@ -352,7 +391,7 @@ read_line(struct parser *p, struct span line)
 		drop_directive(p, false);
 		directive = copy(p, options);
 	} else if (line.len == 0 || line.at[0] == '#') {
-		drop_directive(p, line.len > 0);
+		drop_directive(p, line_is_disabled_job(line));
 	} else if (line.len > CRONTAB_LINE_MAX) {
 		reject(p, p->line, "this line is longer than 64 KiB");
 	} else {
@@ -394,6 +433,7 @@ crontab_parse(struct crontab *c, struct span text,
 	     p.fatal.status == 0 && (text.len > 0 || p.directive != NULL);
 	     p.line++)
 		read_line(&p, take_line(&text, separator));
+	variables_free(&p.states);
 	*f = p.fatal;
 	return f->status == 0 ? 0 : -1;
 }

@@ -67,8 +67,7 @@ struct crontab_host {
 	    void *arg, const char *name, struct zone *z, struct failure *f);
 	int (*read_directive)(void *arg, const char *options,
 	    struct crontab_directive *d, struct failure *f);
-	/* Take a user field off COMMAND, even if it fails.  PATH may be NULL.
-	 */
+	/* As user_take_field().  PATH is NULL unless the file sets it. */
 	int (*take_user)(void *arg, struct span *command, const char *path,
 	    struct failure *f);
 	void (*remark)(void *arg, enum crontab_remark kind, unsigned line,

@@ -10,6 +10,7 @@
 #define QUOTES "'\""
 #define FIELD_START "0123456789*?"
 #define FIELDS 5
+#define NO_BREAK_SPACE "\xc2\xa0"
 
 static bool
 begins_with(struct span text, const char *set)
@@ -59,6 +60,28 @@ line_is_directive(struct span line, struct span *options)
 	       take_token(options, ":");
 }
 
+bool
+line_is_disabled_job(struct span line)
+{
+	return begins_with(line, "#") &&
+	       begins_with(span_trim(line, "#" LINE_BLANKS), FIELD_START "@");
+}
+
+struct span
+line_take_expansion(struct span *command)
+{
+	struct span name;
+
+	(void)span_until(*command, "$", command);
+	*command = span_from(*command, 1);
+	(void)span_strip_prefix(command, "{");
+	name = (struct span){ command->at, 0 };
+	while (name.len < command->len &&
+	       span_only((struct span){ name.at + name.len, 1 }, "_"))
+		name.len++;
+	return name;
+}
+
 /* Take what is in quotes, or else precedes STOPS.  False if a quote is open. */
 static bool
 take_quoted(struct span *text, const char *stops, struct span *content)
@@ -77,9 +100,18 @@ int
 line_variable(
     struct span line, struct span *name, struct span *value, struct failure *f)
 {
+	struct span rest = line;
+	bool exported =
+	    span_is(line_take_word(&rest), "export") && !begins_with(rest, "=");
+
+	if (exported)
+		line = rest;
 	if (!take_quoted(&line, LINE_BLANKS "=", name) || name->len == 0 ||
 	    span_has(*name, '=') || !take_token(&line, "="))
 		return 0;
+	if (exported)
+		return failure_set(
+		    f, STATUS_CONFIG, "expected NAME=VALUE, without 'export'");
 	if (!take_quoted(&line, "", value) || line.len > 0)
 		return failure_set(f, STATUS_CONFIG,
 		    "the value of %.*s begins with a quote, so the line must "
@@ -117,20 +149,23 @@ line_take_times(struct span *line, char *dst, struct failure *f)
 	if (!begins_with(*line, FIELD_START "@"))
 		return failure_set(f, STATUS_CONFIG,
 		    "expected five time fields and a command, or NAME=VALUE");
-	for (int i = 0; i < fields; i++) {
+	for (int i = 0; i < fields && line->len > 0; i++) {
 		struct span word = line_take_word(line);
 
+		if (i > 0)
+			*end++ = ' ';
 		end = mempcpy(end, word.at, word.len);
-		*end++ = i + 1 < fields ? ' ' : '\0';
 	}
+	*end = '\0';
+	if (strstr(dst, NO_BREAK_SPACE) != NULL)
+		return failure_set(f, STATUS_CONFIG,
+		    "the times have a no-break space (type the blanks again)");
 	if (line->len == 0)
 		return failure_set(f, STATUS_CONFIG,
 		    "the command or one of the five time fields is missing");
 	if (strchr(dst, ';') != NULL)
 		return failure_set(f, STATUS_CONFIG,
-		    "a time field has a ';' (give five fields, and one line "
-		    "for "
-		    "each schedule)");
+		    "a time field has a ';' (use one line for each schedule)");
 	if (fields == FIELDS && is_field(span_until(*line, LINE_BLANKS, &rest)))
 		return failure_set(f, STATUS_CONFIG,
 		    "more than five time fields (remove the seconds or the "

@@ -19,6 +19,10 @@ struct span line_take_word(struct span *text);
 
 /* Whether LINE is a comment "# netflock: OPTIONS". */
 bool line_is_directive(struct span line, struct span *options);
+/* Whether LINE is a comment that looks like a job. */
+bool line_is_disabled_job(struct span line);
+/* Skip past the next '$' of COMMAND, and return the name there, if any. */
+struct span line_take_expansion(struct span *command);
 /* Returns 1 if LINE sets a variable, 0 if it is no assignment, or -1 with F. */
 int line_variable(
     struct span line, struct span *name, struct span *value, struct failure *f);

@@ -139,7 +139,8 @@ int
 load_crontab(struct load *l, struct crontab *c)
 {
 	const struct options *o = l->o;
-	struct context x = { .load = l, .users.login = o->login };
+	struct context x = { .load = l,
+		.users = { .login = o->login, .thorough = l->notes != NULL } };
 	/* The operand of a rerun is the whole name of a job. */
 	size_t used = o->rerun ? 0 : strlen(o->name) + strlen("/");
 	struct crontab_host host = { .zone = o->zone,

@@ -63,7 +63,7 @@ find_program(char list[static PROGRAMS_SIZE], const char *command)
 	char visible[1024];
 	struct span path, name;
 
-	mask_secrets(visible, sizeof(visible), command, strlen(command));
+	mask_script(visible, sizeof(visible), command);
 	path = span_until(
 	    span_of(programs_list(list, argv, visible)), "\t", &name);
 	if (path.len == 0)

@@ -73,7 +73,6 @@ static void
 visit_roster(struct pass *p)
 {
 	const struct options *o = p->all->o;
-	struct operator* server = & p->all->server;
 	struct failure f;
 
 	snprintf(p->host, sizeof(p->host), "%08" PRIx32 " %s",
@@ -82,11 +81,11 @@ visit_roster(struct pass *p)
 		.host = p->host,
 		.version = listing_version(p->version, p->crontab, o->zone),
 		.life_ms = listing_life_ms(p->crontab) };
-	if (!succeeds(p, operator_visit(server, &p->roster, &f), &f) ||
+	if (!succeeds(p, operator_visit(&p->all->server, &p->roster, &f), &f) ||
 	    p->roster.settled != -1)
 		return;
 	p->roster.names = text_string(&p->names);
-	(void)succeeds(p, operator_visit(server, &p->roster, &f), &f);
+	(void)succeeds(p, operator_visit(&p->all->server, &p->roster, &f), &f);
 }
 
 /* rules.md: the newest file is watched */
@@ -95,9 +94,10 @@ choose_action(const struct pass *p, const struct crontab_job *job)
 {
 	bool alone = strchr(text_string(&p->roster.live), ' ') == NULL;
 
-	return !job->has_bad_line && (alone || p->roster.settled == -1)
-		   ? ROSTER_REPLACE
-		   : ROSTER_KEEP;
+	if (!alone && p->roster.settled != -1)
+		return ROSTER_KEEP;
+	return job->has_bad_line || p->crontab->incomplete ? ROSTER_AMEND
+							   : ROSTER_REPLACE;
 }
 
 static void
@@ -134,6 +134,7 @@ list_requests(struct pass *p)
 	p->candidates = malloc(most * sizeof(*p->candidates));
 	p->requests = (struct roster_jobs){ .name = p->roster.name,
 		.host = p->self.host,
+		.minute = p->clock.minute,
 		.all = malloc(most * sizeof(*p->requests.all)) };
 	if (rest == NULL || p->candidates == NULL || p->requests.all == NULL)
 		return -1;
@@ -171,7 +172,6 @@ commit_roster(struct pass *p)
 static int
 ask_server(struct pass *p)
 {
-	struct operator* server = & p->all->server;
 	struct failure f;
 
 	listing_names(&p->names, p->crontab);
@@ -181,8 +181,9 @@ ask_server(struct pass *p)
 	if (list_requests(p) == -1)
 		return -1;
 	/* In a cluster, the roster's node may be the only one that fails. */
-	if (session_answered(server->session) &&
-	    succeeds(p, operator_enlist(server, &p->requests, &f), &f) &&
+	if (session_answered(p->all->server.session) &&
+	    succeeds(
+		p, operator_enlist(&p->all->server, &p->requests, &f), &f) &&
 	    !p->failed)
 		commit_roster(p);
 	return 0;
@@ -228,8 +229,9 @@ report_failure(struct pass *p, const char *first, size_t unasked)
 	if (unasked > 1)
 		snprintf(more, sizeof(more), " and %zu more", unasked - 1);
 	if (unasked > 0)
-		message_say(MESSAGE_FAILED, name, "%s; not started: %s/%s%s",
-		    f->text, name, first, more);
+		message_say(MESSAGE_FAILED, name,
+		    "%s; not checked or started: %s/%s%s", f->text, name, first,
+		    more);
 	else if (f->status != STATUS_UNAVAILABLE)
 		message_error(name, "%s", f->text);
 	else if (p->all->o->loop && !p->all->outage)

@@ -15,7 +15,7 @@
 /* What a command can begin with, besides a program or an assignment. */
 static const char shell_words[] =
     " cd . source export set umask ulimit exec eval command builtin time if "
-    "for while until case ! { [[ ";
+    "for while until case exit trap read unset wait ! { [[ ";
 
 static bool
 is_listed(const char *list, struct span word)
@@ -70,28 +70,53 @@ continues_command(struct span word)
 	       span_strip_prefix(&word, "2>");
 }
 
+/* Whether FIRST, which this host does not know as a user, must be one. */
+static bool
+is_remote_user(const struct users *u, struct span first, struct span second,
+    const char *path)
+{
+	bool command_follows =
+	    is_listed(" cd if [ ", second) ||
+	    (u->has_fields &&
+		(second.at[0] == '/' || begins_command(second, path)));
+
+	return command_follows && !begins_command(first, path);
+}
+
+static bool
+is_user(const struct users *u, struct span first, struct span second,
+    const char *path)
+{
+	if (!is_listed(text_string(&u->own), first) &&
+	    !is_listed(text_string(&u->others), first))
+		return is_remote_user(u, first, second, path);
+	/* "node app.js" has no user field, but "node node app.js" has. */
+	return !begins_command(first, path) || begins_command(second, path);
+}
+
 int
 user_take_field(
     struct users *u, struct span *command, const char *path, struct failure *f)
 {
 	struct span rest = *command, first = line_take_word(&rest), unused;
 	struct span second = span_until(rest, LINE_BLANKS, &unused);
-	bool own, known;
 
 	if (!span_only(first, "._-") || continues_command(second))
 		return 0;
 	if (!u->loaded)
 		load(u);
-	own = is_listed(text_string(&u->own), first);
-	known = own || is_listed(text_string(&u->others), first);
-	if (!known && !span_is(second, "cd"))
-		return 0;
-	/* "node app.js" has no user field, but "node node app.js" has. */
-	if (begins_command(first, path) &&
-	    !(known && begins_command(second, path)))
-		return 0;
+	if (!is_user(u, first, second, path)) {
+		if (!u->thorough || begins_command(first, path))
+			return 0;
+		failure_set(f, STATUS_OK,
+		    "'%.*s' is taken for a program, but is not in PATH here: "
+		    "if it is a user, remove it",
+		    SPAN_ARGS(first));
+		return 1;
+	}
+	u->has_fields = true;
 	*command = rest;
-	if (own)
+	if (is_listed(text_string(&u->own), first))
 		return 0;
 	return failure_set(f, STATUS_CONFIG,
 	    "'%.*s' is another user, and netflock changes no user (move this "

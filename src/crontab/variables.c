@@ -25,6 +25,16 @@ compare_names(const void *a, const void *b)
 	return memcmp(a, b, len);
 }
 
+/* People remove the variables for cron's mail, which must rename no job. */
+static uint64_t
+hash_entry(const char *entry)
+{
+	if (compare_names(entry, "MAILTO") == 0 ||
+	    compare_names(entry, "MAILFROM") == 0)
+		return 0;
+	return name_hash(entry);
+}
+
 int
 variables_set(struct variables *v, struct span name, struct span value)
 {
@@ -40,14 +50,14 @@ variables_set(struct variables *v, struct span name, struct span value)
 	snprintf(
 	    added->entry, size, "%.*s=%.*s", SPAN_ARGS(name), SPAN_ARGS(value));
 	v->last = added;
-	v->hash += name_hash(added->entry);
+	v->hash += hash_entry(added->entry);
 	slot = tsearch(added->entry, &v->index, compare_names);
 	if (slot == NULL)
 		return -1;
 	if (*slot != added->entry) {
 		old = (void *)(*slot - offsetof(struct variable, entry));
 		old->replaced_by = added->number;
-		v->hash -= name_hash(old->entry);
+		v->hash -= hash_entry(old->entry);
 		*slot = added->entry;
 	}
 	return 0;

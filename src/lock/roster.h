@@ -36,7 +36,8 @@ struct roster {
 
 enum roster_action {
 	ROSTER_KEEP,	/* define the job only if it has no definition */
-	ROSTER_REPLACE, /* in any case */
+	ROSTER_AMEND,	/* also replace one, unless that has more schedules */
+	ROSTER_REPLACE, /* define it in any case */
 	ROSTER_DROP	/* stop watching it */
 };
 
@@ -65,6 +66,7 @@ struct roster_job {
 
 struct roster_jobs {
 	const char *name, *host; /* of the crontab, and of this host */
+	int64_t minute;		 /* of the pass */
 	struct roster_job *all;
 	size_t count;
 	size_t next; /* where the backend goes on; it begins as 0 */

@@ -10,7 +10,7 @@ passes() {
 	local minute file
 	for minute in $(seq "$1" "$2"); do
 		clock "03:$minute:01"
-		assert_alarms
+		[ "$minute" = 15 ] || assert_alarms # before the first pass, a check finds no job
 		for file in "${@:3}"; do FILE=$file quiet_pass; done
 	done
 }
@@ -66,7 +66,7 @@ passes() {
 	pass
 	clock 03:16
 	pass
-	crontab
+	crontab "$(entry other @yearly)"
 	quiet_pass
 	assert_alarms
 	assert_equal "$(netflock history --json shop/gone | jq length)" 2
@@ -112,7 +112,7 @@ passes() {
 @test "the alarm comes for a line that has become invalid" {
 	local line
 	for line in '61 3 * * * true' '20 3 * * true x' '0 20 3 * * * true' '@reboot true' '20 3 * * * nobody true' garbage \
-		$'# netflock: --frob\n20 3 * * * true' $'CRON_TZ=Nowhere\n20 3 * * * true' $'@yearly true\n20 33 * * * true'; do
+		$'# netflock: --frob\n20 3 * * * true' $'CRON_TZ=Nowhere\n20 3 * * * true'; do
 		$R FLUSHALL
 		clock 03:15
 		crontab '20 3 * * * true'
@@ -121,9 +121,49 @@ passes() {
 		pass
 		clock 03:26
 		pass
-		try status --check
-		assert_equal "$status" 1 "$line"
+		assert_equal "$(job .health '*')" overdue "$line"
 	done
+}
+
+@test "the alarm comes if one of a job's two lines has become invalid" {
+	local line
+	for line in '20 33 * * * true x' '20 3 * * true x'; do
+		$R FLUSHALL
+		clock 03:15
+		crontab '@yearly true x' '20 3 * * * true x'
+		quiet_pass
+		crontab '@yearly true x' "$line"
+		clock 03:26
+		pass
+		assert_equal "$(job .health '*')" overdue "$line"
+	done
+}
+
+@test "a change of times counts in spite of bad lines" {
+	for hour in 4 5; do
+		crontab garbage '@reboot true' "0 $hour * * * true"
+		pass
+	done
+	assert_equal "$(job .schedule '*')" '0 5 * * *'
+}
+
+@test "a server whose clock is a moment behind repeats nothing after it has lost its data" {
+	crontab "$(entry old '15 3 * * *')" "$(entry new '16 3 * * *')"
+	quiet_pass
+	$R FLUSHALL
+	host_at '2026-03-02 03:16'
+	quiet_pass
+	quiet_pass
+	assert_noted 'old 02 03:15' 'new 02 03:16'
+}
+
+@test "more attempts retry a failure only within its grace" {
+	crontab "$(entry old '15 3 * * *' '' false)" "$(entry recent '15 3 * * *' '--grace 2h' false)"
+	pass
+	clock 04:00
+	run -1 on_host other --attempts 2
+	assert_noted {old,recent,recent}' 02 03:15'
+	assert_alarms old recent
 }
 
 @test "a line with @reboot does not keep a removed job watched" {

@@ -38,10 +38,10 @@ load crontab
 
 @test "a name survives other times, other jobs and other editors, and has no secret" {
 	local name
-	crontab A=1 '@daily cd /srv && PGPASSWORD=hunter2 nice /bin/pg_dump hunter2 >out'
+	crontab A=1 '@daily PGPASSWORD=hunter2 nice /bin/pg_dump hunter2 >out'
 	name=$(names)
 	assert_matches "$name" '^shop/pg_dump-[0-9a-f]{10}$'
-	printf '\xef\xbb\xbfA\t= "1"\r\n@hourly other\r\n\t1\t2 * * *\tcd /srv\t&& PGPASSWORD=hunter2 nice /bin/pg_dump hunter2 >out ' >"$FILE"
+	printf '\xef\xbb\xbfA\t= "1"\r\nMAILTO=ops\r\n@hourly other\r\n\t1\t2 * * *\tPGPASSWORD=hunter2\tnice /bin/pg_dump hunter2 >out ' >"$FILE"
 	assert_equal "$(TZ=Asia/Tokyo names | tail -n 1)" "$name"
 }
 
@@ -100,8 +100,19 @@ load crontab
 	bad '1: --url is not possible' "$(entry bad '* * * * *' '--url unix:///hunter2')"
 	bad '1: .*one name' "$(entry bad '* * * * *' two)"
 	bad '1: .*no job follows' '# netflock: lost' ''
+	bad '1: .*no job follows' '# netflock: lost' '# an explanation'
+	bad "2: 'no-such-user' is another user" "@yearly $(id -un) true" '* * * * * no-such-user ./note bad'
+	bad '1: .*no-break space' $'*\xc2\xa0* * * * ./note bad'
 	bad '4: .*taken by line 2' "$(entry twice @yearly)" "$(entry twice '* * * * *' '' other)"
 	bad '4: .*other options' "$(entry twice @yearly '-T 1h')" "$(entry twice '* * * * *' '-T 2h')"
+}
+
+@test "a job does not run without a variable whose assignment is bad" {
+	crontab 'DIR="/srv" # scratch' 'export B=b' '* * * * * ./note $DIR/' '* * * * * ./note x${B}' '* * * * * ./note other$DIRS' \
+		B=repaired '* * * * * ./note $B'
+	pass
+	assert_stderr_line 'netflock: shop.cron:3: this job needs DIR, .*'
+	assert_noted {other,repaired}' 02 03:15'
 }
 
 @test "the caller's user field is accepted, and a program may have the name of a user" {
@@ -141,13 +152,15 @@ load crontab
 }
 
 @test "--dry-run lists the jobs and its notes, and needs no server" {
-	crontab MAILTO=ops '# netflock: dump' '@daily mysqldump -phunter2 db' '* * * * * ./note $(date +%F)'
+	crontab MAILTO=ops '# netflock: dump' '@daily mysqldump -phunter2 db' '* * * * * ./note $(date +%F)' '@daily deployer \mv a b'
 	NETFLOCK_URL=unix://$PWD/none pass --dry-run
 	assert_status 0
 	assert_stderr ''
 	assert_output_line 'shop/dump +@daily +2026-03-03 00:00 UTC +mysqldump -p\*\*\* db'
 	assert_output_line 'Note on line 1: MAILTO .*'
 	assert_output_line 'Note on line 4: an unescaped % .*'
+	assert_output_line 'shop/.* deployer \\mv a b'
+	assert_output_line "Note on line 5: 'deployer' is taken for a program.*"
 	assert_output_line 'Note: editing the command .* new job.'
 	crontab '# netflock: day' '@daily date +\%F' '@reboot true'
 	pass --dry-run
@@ -160,12 +173,14 @@ load crontab
 	EXIT=3 pass
 	clock 09:00
 	EXIT=4 try --crontab "$FILE" --rerun shop/db/backup
-	assert_status 4
+	assert_equal "$status:$stderr" 4:
 	assert_alarms db/backup
 	assert_matches "$(netflock history --output shop/db/backup)" said
 	netflock --crontab "$FILE" --rerun shop/db/backup
 	assert_alarms
 	assert_noted 'db/backup 02 03:15'{,,}
+	try --crontab "$FILE" --rerun shpo/backup
+	assert_said_only unlisted-job job=shpo/backup
 	for name in shop/typo backup shop; do
 		try --crontab "$FILE" --rerun $name
 		assert_status 64

@@ -28,7 +28,8 @@ stop() {
 	stop
 	assert_said_in "$ERR" started lock=shop/first
 	assert_said_in "$ERR" ended lock=shop/second status=0
-	assert_equal "$(wc -l <"$ERR")" 4
+	assert_said_in "$ERR" shutting-down signal=SIGTERM
+	assert_equal "$(wc -l <"$ERR")" 5
 }
 
 @test "its log is JSON on request" {
@@ -37,13 +38,14 @@ stop() {
 	wait_for_line "$ERR" 'failed with'
 	stop
 	assert_equal "$(jq -r '"\(.event),\(.name),\(.status)"' "$ERR" | xargs)" \
-		'other,null,null started,shop/job,null ended,shop/job,3 other,shop/job,3'
+		'other,null,null started,shop/job,null ended,shop/job,3 other,shop/job,3 other,shop,null'
 }
 
-@test "it rereads the file, survives its absence, and reports a bad line once" {
+@test "it rereads the file, survives its absence and reload signals, and reports a bad line once" {
 	crontab "$(entry job '15,16 3 * * *')"
 	loop
 	wait_until has_ended 1
+	for signal in HUP USR1 USR2; do kill -$signal "$PID"; done
 	mv "$FILE" away
 	tick 03:16
 	wait_for_line "$ERR" 'No such file'
@@ -100,7 +102,7 @@ stop() {
 		kill -$signal -- "-$PID"
 		wait_for_waiters 0 db
 		tick 03:16
-		timeout "$PATIENCE" tee gate <<<''
+		open_gate
 		finish
 		assert_equal "$status $(job .last_result shop/$signal)" '0 success'
 	done
@@ -137,6 +139,14 @@ stop() {
 	assert_status 0
 	assert_job 'failure 137 0 1 0' shop/stubborn
 	assert_free shop/stubborn
+}
+
+@test "in a container a job can log to /proc/1/fd/1, unless --scrub-env keeps it out of netflock" {
+	contained() { unshare --pid --fork --mount-proc setpriv --bounding-set -sys_ptrace "$NETFLOCK" --crontab "$FILE" "$@"; }
+	crontab '* * * * * echo logged >/proc/1/fd/1'
+	run -0 contained open
+	assert_output logged
+	[[ ${VARIANT:-} == ?san ]] || run -1 contained --scrub-env closed # with a sanitizer it is always dumpable
 }
 
 @test "a single pass dies of its signal, and leaves neither a job nor a lock" {

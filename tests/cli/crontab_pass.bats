@@ -8,7 +8,6 @@ load process
 load rights
 
 offline() { NETFLOCK_URL=unix://$PWD/none "$@" --connect-timeout 50ms; }
-on_host() { unshare --uts sh -c 'hostname "$0" && exec "$@"' "$1" "$NETFLOCK" --crontab "$FILE" shop; }
 has_child() { pgrep -P "$PID"; }
 
 @test "a due time is made up once within its grace, and is overdue after it" {
@@ -22,7 +21,7 @@ has_child() { pgrep -P "$PID"; }
 }
 
 @test "jobs run side by side, and a long one delays no other job and no later pass" {
-	crontab "$(entry long '* * * * *' '' "$BLOCK")" "$(entry short '* * * * *')"
+	crontab "$(entry long '* * * * *' '--ttl 1h' "$BLOCK")" "$(entry short '* * * * *')"
 	background netflock --crontab "$FILE" shop
 	wait_for_line "$STARTS" long
 	wait_for_line "$STARTS" short
@@ -59,10 +58,10 @@ has_child() { pgrep -P "$PID"; }
 }
 
 @test "an attempt that fails long after the grace is retried, until none is left" {
-	crontab "$(entry job '15 3 * * *' '--attempts 3' "[ \$(hostname) != a ] || $BLOCK; false")"
+	crontab "$(entry job '15 3 * * *' '--attempts 3 --ttl 2h' "[ \$(hostname) != a ] || $BLOCK; false")"
 	background on_host a
 	wait_for_line "$STARTS" job
-	clock 03:15:05
+	clock 04:00
 	quiet_pass
 	assert_equal "$(job .skips shop/job)" 0 'calls during the attempt'
 	open_gate

@@ -42,7 +42,7 @@ MUTANTS = [
      ["cli/crontab_pass: long after the grace"]),
     ("crontab: a job that ran without the server runs again", "crontab/due.c", "is_timely", "!= DUE_RUNS_UNCLAIMED", "!= 9",
      ["cli/crontab_pass: runs without a server"]),
-    ("crontab: an old file replaces the new schedule", "crontab/pass.c", "choose_action", "alone ||", "alone || true ||",
+    ("crontab: an old file replaces the new schedule", "crontab/pass.c", "choose_action", "!alone &&", "false && !alone &&",
      ["cli/crontab_edits: old and new files"]),
     ("crontab: a broken line silences its alarm", "crontab/crontab.c", "reject", "incomplete = true", "incomplete = false",
      ["cli/crontab_edits: has become invalid"]),

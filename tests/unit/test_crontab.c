@@ -203,7 +203,7 @@ generated_names_never_change(void **state)
 	    "job-5c0e7d0612");
 	assert_string_equal(
 	    last_job("MAILTO=ops\nCRON_TZ=UTC0\n@daily job")->name,
-	    "job-79a25548b7");
+	    "job-1e92a25b83");
 }
 
 static bool

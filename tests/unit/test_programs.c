@@ -49,6 +49,7 @@ programs_are_found_and_arguments_are_not(void **state)
 		{ "sudo --user x timeout --signal KILL 1h -- a", "a\t" },
 		{ "env -S 'a monday'; $(b monday); c=(monday)", "" },
 		{ "(a <(x) monday) && b &>log monday", "a\tb\t" },
+		{ "bash -es x; sh -s -- x; php -- x; flock -s f a", "a\t" },
 		{ "job \\", "job\t" },
 	};
 

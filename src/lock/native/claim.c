@@ -141,11 +141,11 @@ take_word(char dst[static ZONE_TEXT], struct snapshot_text *left)
 	snprintf(dst, ZONE_TEXT, "%.*s", (int)word.len, word.data);
 }
 
-/* "HOST", or "HOST since TIME". */
+/* "HOST", or "HOST since TIME/ATTEMPTS". */
 static void
 parse_origin(struct definition *d, struct snapshot_text line)
 {
-	struct span time, host;
+	struct span host, time, attempts;
 
 	d->host = (struct span){ line.data, line.len };
 	d->since = -1;
@@ -153,6 +153,7 @@ parse_origin(struct definition *d, struct snapshot_text line)
 	if (!span_strip_suffix(&host, " since"))
 		return;
 	d->host = host;
+	time = span_until(time, "/", &attempts);
 	d->since = number_parse(time.at, time.len, LIMIT_NUMBER);
 }
 

@@ -10,7 +10,7 @@
 #include "lock/walk.h"
 
 #define BATCH 256 /* jobs in one write */
-#define WORDS 3	  /* of a request for one of them */
+#define WORDS 4	  /* of a request for one of them */
 
 /* Places in the reply to a visit. */
 enum { VISIT_SETTLED = 1, VISIT_LIVE, VISIT_OTHER_ZONE, VISIT_DROPPED };
@@ -99,6 +99,7 @@ add_request(struct requests *batch, const char *prefix,
     const struct roster_jobs *jobs, struct roster_job *job)
 {
 	static const char *const actions[] = { [ROSTER_KEEP] = "keep",
+		[ROSTER_AMEND] = "amend",
 		[ROSTER_REPLACE] = "replace",
 		[ROSTER_DROP] = "drop" };
 	char argument[CLAIM_ARGUMENT] = "";
@@ -115,6 +116,7 @@ add_request(struct requests *batch, const char *prefix,
 	}
 	text_format(&batch->words, "%s:{%s/%s}%c%s%c%s%c", prefix, jobs->name,
 	    job->name, '\0', actions[job->action], '\0', argument, '\0');
+	text_format(&batch->words, "%" PRId64 "%c", jobs->minute, '\0');
 	batch->jobs[batch->count++] = job;
 }
 

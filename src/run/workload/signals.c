@@ -103,6 +103,13 @@ signals_take(struct signals *s)
 }
 
 int
+signals_hide(struct signals *s, uint64_t bits)
+{
+	s->watched &= ~bits;
+	return show(s, 0);
+}
+
+int
 signals_watch_children(struct signals *s)
 {
 	return show(s, unignored(HARMLESS));

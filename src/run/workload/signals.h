@@ -40,6 +40,8 @@ struct signals_event {
 
 /* Returns 0, or -1 (errno). */
 int signals_take(struct signals *s);
+/* Stop showing these SIGNAL_BITs, which stay blocked.  Returns ditto. */
+int signals_hide(struct signals *s, uint64_t bits);
 /* Show the harmless ones too.  Returns 0, or -1 (errno). */
 int signals_watch_children(struct signals *s);
 /* Show what stops us, too: signals_stop() then does it.  Returns ditto. */

@@ -90,5 +90,6 @@ def _(w):
     acquire(b, schedule(due, 2, '\nweb1\n'))
     release(b, schedule(due, 2, '\nweb1\n'), 1)
     before = w.dump()
-    equal([state(w, due, 2), state(w, due, 3)], ['done', 'failed-here'])
+    equal(state(w, due, 2), 'done')
     equal(w.dump(), before)
+    equal(state(w, due, 3), 'failed-here')

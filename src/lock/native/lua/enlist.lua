@@ -1,12 +1,13 @@
 -- SPDX-License-Identifier: MIT
--- enlist ACTION SCHEDULE: define or drop the job KEYS[1] of a crontab, and report what a call for
--- its due time would find, without making one (docs/protocol.md, "Crontabs").
+-- enlist ACTION SCHEDULE MINUTE: define or drop the job KEYS[1] of a crontab, and report what a call
+-- for its due time would find, without making one (docs/protocol.md, "Crontabs").
 
 local claims = require('claims')
 local resharding = require('resharding')
 local schedules = require('schedules')
 local store = require('store')
 
+local MINUTE = 60000
 local now = store.now
 local action = ARGV[1]
 local moving = resharding.refusal()
@@ -19,17 +20,34 @@ local call, refused = claims.read(ARGV[2] or '')
 if not call then return refused.err and refused or {'unclaimed'} end  -- the run reports the damage
 local job = call.job
 
--- Store the definition of the call, unless ACTION keeps another.  Returns the job's first minute
--- (rules.md: nothing old starts).
+-- A host that is a moment ahead of the server has begun the next minute already.
+local function this_minute()
+  local minute = now - now % MINUTE
+  return (tonumber(ARGV[3] or '') or 0) > minute and minute + MINUTE or minute
+end
+
+local function replaces()
+  if action ~= 'amend' then return action == 'replace' end
+  return #string.gsub(call.rule, '[^;]', '') >= #string.gsub(job.rule, '[^;]', '')
+end
+
+-- Store the definition of the call, unless ACTION keeps another.  Returns the time before which
+-- nothing is due (rules.md: nothing old starts).
 local function define()
-  local new, since = not require('jobs').is_scheduled(job.key), schedules.since(job)
-  local rule = (new or action == 'replace') and call.rule or job.rule
-  if not new and rule == job.rule and since <= now then return since end
-  if new or since > now or schedules.times(rule) ~= schedules.times(job.rule) then
-    since = now - now % 60000
-    if select(2, schedules.claim(job.last)) == '0' then schedules.begin(job, since) end
+  local new, since, attempts = not require('jobs').is_scheduled(job.key), schedules.terms(job)
+  local restarts = new or since > now + MINUTE
+  if not restarts and (call.rule == job.rule and call.attempts == attempts or not replaces()) then
+    return since
   end
-  schedules.define(job, rule, call.host, since)
+  local claimed, count = schedules.claim(job.last)
+  if restarts or schedules.times(call.rule) ~= schedules.times(job.rule) then
+    since = this_minute()
+    if count == '0' then schedules.begin(job, since) end
+  elseif call.attempts - attempts > 0 and count - attempts >= 0
+      and now - claimed > string.match(call.rule, '^%d+') + 0 then
+    since = math.max(since, claimed + 1)  -- more attempts revive no failure after its grace
+  end
+  schedules.define(job, call, since)
   schedules.write(job)
   if new then require('listed').keep() end
   return since

@@ -36,13 +36,15 @@ function schedules.times(rule)
   return (string.gsub(rule, '^%S+ (%S+) %S+', '%1'))
 end
 
--- A crontab's definition has no due times before SINCE.
-function schedules.define(job, rule, host, since)
-  job.rule, job.host = rule, host .. ' since ' .. since
+-- Give JOB the definition of CALL, which is from a crontab and has no due times before SINCE.
+function schedules.define(job, call, since)
+  job.rule, job.host = call.rule, call.host .. ' since ' .. since .. '/' .. call.attempts
 end
 
-function schedules.since(job)
-  return (string.match(job.host, ' since (%d+)$') or 0) + 0
+-- That time, and the attempts as a string.
+function schedules.terms(job)
+  local since, attempts = string.match(job.host, ' since (%d+)/(%d+)$')
+  return (since or 0) + 0, attempts or '1'
 end
 
 -- The job with the main key KEY, without `last` if none is stored; nil if it is damaged.  All callers

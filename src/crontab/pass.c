@@ -131,11 +131,11 @@ list_requests(struct pass *p)
 	for (size_t i = 0; i < p->roster.dropped.len; i++)
 		most += p->roster.dropped.data[i] == '\n';
 	p->dropped = rest = strdup(text_string(&p->roster.dropped));
-	p->candidates = malloc(most * sizeof(*p->candidates));
+	p->candidates = calloc(most, sizeof(*p->candidates));
 	p->requests = (struct roster_jobs){ .name = p->roster.name,
 		.host = p->self.host,
 		.minute = p->clock.minute,
-		.all = malloc(most * sizeof(*p->requests.all)) };
+		.all = calloc(most, sizeof(*p->requests.all)) };
 	if (rest == NULL || p->candidates == NULL || p->requests.all == NULL)
 		return -1;
 	for (size_t i = 0; i < c->count; i++)

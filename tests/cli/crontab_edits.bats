@@ -7,11 +7,11 @@ load crontab
 
 # passes FIRST LAST FILE...: each of the hosts makes a pass in each of these minutes after 03:00, without an alarm.
 passes() {
-	local minute file
+	local minute path
 	for minute in $(seq "$1" "$2"); do
 		clock "03:$minute:01"
 		[ "$minute" = 15 ] || assert_alarms # before the first pass, a check finds no job
-		for file in "${@:3}"; do FILE=$file quiet_pass; done
+		for path in "${@:3}"; do FILE=$path quiet_pass; done
 	done
 }
 

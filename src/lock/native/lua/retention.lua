@@ -67,4 +67,9 @@ function retention.output(key, tail)
   return retention.summary(key, keep, math.max(keep, retention.WEEK)) or retention.SCHEDULED_LIFE
 end
 
+-- A roster lives as long as its jobs.  This must be the first write (rules.md: a full server).
+function retention.keep_roster(key)
+  redis.call('PEXPIRE', key, retention.SCHEDULED_LIFE)
+end
+
 return retention

@@ -41,7 +41,7 @@ local function renew(host, life)
   local hosts = string.gsub(stored, '(%d+) %S+ ([^\n]*)\n', function(ends, other)
     if other == host or ends - now < 0 or ends - now > LONGEST_LIFE then return '' end
   end) .. now + life .. ' ' .. version .. ' ' .. host .. '\n'
-  redis.call('PEXPIRE', key, retention.SCHEDULED_LIFE)  -- rules.md: a full server
+  retention.keep_roster(key)
   redis.call('HSET', key, 'hosts', hosts)
   local live, before = versions_in(hosts), versions_in(stored)
   for _, one in ipairs(before) do
@@ -85,7 +85,7 @@ local function commit(seen, settled, dropped)
     if dropped ~= '' then invalidate(live) end
     return {'ok'}
   end
-  redis.call('PEXPIRE', key, retention.SCHEDULED_LIFE)
+  retention.keep_roster(key)
   redis.call('HSET', key, 'settled:' .. version, math.min(settled, now) .. '')
   if dropped ~= '' then
     redis.call('HSET', key, 'watched', without(redis.call('HGET', key, 'watched') or '', dropped))

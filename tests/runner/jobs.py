@@ -22,7 +22,8 @@ SHORT = {
     "drill": None,
 }
 # The arguments that --long alone adds to these jobs, because CI has no time for them.
-LONGER = {"schedule/compare": ["20", "2"], "schedule/cron": ["--all-zones"]}
+LONGER = {"schedule/compare": ["20", "2"], "schedule/cron": ["--all-zones"], "schedule/syntax": ["150", "100"],
+          "schedule/fleet": ["--long"]}
 # The jobs of "make check" begin with one of these. With installing and building they must take less than five minutes on two processors.
 # They may use only the packages of $quick in bootstrap.sh.
 QUICK = ("unit/", "fuzz/", "layers", "protocols/directed", "protocols/histories", "protocols/page", "faults/chaos", "faults/matrix",
@@ -80,7 +81,8 @@ def proofs():
         one_round = ["--tap", "--rounds", "1", "--parallel", "10", "--patience", "15"]
         found.append(("drill", [f"{ROOT}/tests/drill/drill.py", *one_round], 300))
         # A sanitizer's library or a static program would keep libfaketime out.
-        found.append(("schedule/cron", [f"{ROOT}/tests/schedule/cron.py"], 300))
+        for name, limit in (("cron", 300), ("syntax", 300), ("fleet", 600)):
+            found.append((f"schedule/{name}", [f"{ROOT}/tests/schedule/{name}.py"], limit))
     longest = 420 + float(os.environ.get("CHAOS_SECONDS") or 0)
     for group in ("protocols", "faults"):
         for path in sorted(glob.glob(f"{ROOT}/tests/{group}/*.py")):

@@ -12,7 +12,6 @@ import calendar
 import dataclasses
 import os
 import sys
-import tempfile
 import time
 
 sys.dont_write_bytecode = True
@@ -130,12 +129,12 @@ def clock_change(zone, change):
     return Scenario(f"the clock change in {zone} at {model.utc(change)} UTC", zone, begin, end, hosts, dues)
 
 
+def all_clock_changes():
+    return [clock_change(zone, at) for zone, year in model.ZONES for at in model.clock_changes(zone, year)]
+
+
 def starts_of(events, job):
     return [event for event in events if (event.kind, event.job) == ("start", job)]
-
-
-def describe(events):
-    return [f"{event.kind} {event.job} on {event.host} at {model.utc(event.clock)}: {event.value}" for event in events]
 
 
 def faults(scenario, events):
@@ -145,17 +144,17 @@ def faults(scenario, events):
         for due in sorted({*dues, *started}):
             if started.count(due) != dues.count(due):
                 yield f"'{text}' has {started.count(due)} starts for {model.utc(due)}, expected {dues.count(due)}"
-        for line in describe(start for start in starts if not 0 <= start.clock - start.value < PROMPT_SECONDS):
-            yield f"'{text}' is not on time: {line}"
-    yield from describe(event for event in events if event.kind != "start" and event.value != 0)
+        for start in starts:
+            if not 0 <= start.clock - start.value < PROMPT_SECONDS:
+                yield f"'{text}' is not on time: {start}"
+    yield from (event for event in events if event.kind != "start" and event.value != 0)
     for host in scenario.hosts:
         if not any(event.host == host.name and event.job != "control" for event in events):
             yield f"the cron of {host.name} has never called netflock --schedule"
 
 
 def check(tap, scenario):
-    with tempfile.TemporaryDirectory(prefix="cron.") as directory:
-        events = simulate(directory, scenario)
+    events = simulate(scenario)
     found = list(faults(scenario, events))
     tap.check(not found, f"{scenario.name}: each due time has one start, and the other calls skip silently", found)
     kinds = [event.kind for event in events if event.job != "control"]
@@ -164,14 +163,14 @@ def check(tap, scenario):
     if control := scenario.control:
         starts = starts_of(events, "control")
         tap.check([start.clock - start.clock % MINUTE for start in starts] == control.starts,
-                  f"{scenario.name}: --min-hold {control.min_hold} {control.name}", describe(starts))
+                  f"{scenario.name}: --min-hold {control.min_hold} {control.name}", starts)
 
 
 def main():
     tap = Tap(timed=True, limit=20)
     scenarios = [skew(), frozen_host(), late_start(), spring(), autumn()]
     if sys.argv[1:] == ["--all-zones"]:
-        scenarios += [clock_change(zone, at) for zone, year in model.ZONES for at in model.clock_changes(zone, year)]
+        scenarios += all_clock_changes()
     for scenario in scenarios:
         check(tap, scenario)
     return tap.finish()

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: MIT
-"""Hosts that run Debian's cron, and one server, in simulated time.
+"""Hosts that run Debian's cron or netflock --loop, and their servers, in simulated time.
 
 Each host has its own name, processes, /etc, /run and /var/spool.  libfaketime gives its cron and its jobs a wall clock
-that stands still until simulate() moves it.  That happens only while every cron sleeps and no job runs, so the load of
-this machine cannot change what a clock shows.  Hosts that wake up in the same second race in real time, and netflock's
-timeouts are real too.  Times are seconds since 1970.
+that stands still until a Simulation moves it.  That happens only while every host sleeps and no job runs, so the load
+of this machine cannot change what a clock shows.  Hosts that wake up in the same second race in real time, and
+netflock's timeouts are real too.  Times are seconds since 1970.
 """
 
 import contextlib
@@ -13,14 +13,19 @@ import glob
 import math
 import os
 import pathlib
+import re
 import select
 import shlex
+import signal
 import subprocess
+import tempfile
 import time
 
+from model import HOUR, MINUTE, utc
 from runner.jobs import ROOT
-from runner.launcher import DIE_WITH_PARENT, Server
+from runner.launcher import DIE_WITH_PARENT
 from runner.pace import factor
+from tools.topology import Servers, url
 
 BUILD = pathlib.Path(ROOT, "build")
 NETFLOCK = os.path.abspath(os.environ.get("NETFLOCK") or BUILD / "netflock")
@@ -32,12 +37,17 @@ mount -n -t tmpfs shm /dev/shm
 for path in /var/spool /run /etc; do mount -n --bind ".$path" "$path"; done
 exec env -i "$@"
 """
+CRONTAB = "etc/shop.cron"
+PASS = [NETFLOCK, "--crontab", f"/{CRONTAB}", "shop"]
+LOOP_LOG = re.compile(r"netflock: shop/\S+: (started as process \d+|ended after .+ with status 0)")  # not events
+CRON_VARIABLES = {"HOME": "/", "LOGNAME": "root", "PATH": "/usr/bin:/bin"}
 FILES = {
     "etc/passwd": "root:x:0:0::/:/bin/sh\n",
     "etc/group": "root:x:0:\n",
     "etc/pam.d/cron": "".join(f"{kind} required pam_permit.so\n" for kind in ("auth", "account", "session")),
     "etc/start": 'echo "start $1 ${NETFLOCK_DUE:--1}" >>/run/events\n',
     "run/events": "",
+    "clock": "",
 }
 
 
@@ -64,6 +74,9 @@ class Event:
     host: str
     clock: int  # of that host
 
+    def __str__(self):
+        return f"{self.kind} {self.job} on {self.host} at {utc(self.clock)}: {self.value}"
+
 
 def faketime_settings(clock):
     libraries = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")
@@ -73,32 +86,40 @@ def faketime_settings(clock):
             "FAKETIME_DONT_FAKE_MONOTONIC": 1, "NO_FAKE_STAT": 1}
 
 
-def crontab(jobs, settings):
-    lines = [f"{name}={value}" for name, value in settings.items()]
-    for job in jobs:
-        call = shlex.join([NETFLOCK, *job.options, job.name, "--", "sh", "/etc/start", job.name])
-        lines.append(f'{job.schedule} root {{ {call}; echo "exit {job.name} $?"; }} >>/run/events 2>&1')
-    return "\n".join([*lines, ""])
+def wait_for(condition, what):
+    """Unlike topology.wait_until(), this polls often enough to be called in each simulated minute."""
+    deadline, pause = time.monotonic() + PATIENCE_SECONDS * factor(), 0.001
+    while not (value := condition()):
+        if time.monotonic() > deadline:
+            raise TimeoutError(f"waited in vain until {what}")
+        time.sleep(pause)
+        pause = min(pause * 1.5, 0.05)
+    return value
 
 
-class Cron:
-    """The cron of HOST, from the reading BEGIN of its clock to the reading END."""
+def assignments(settings):
+    return [f"{name}={value}" for name, value in settings.items()]
 
-    def __init__(self, host, directory, begin, end):
-        self.host, self.root, self.end = host, pathlib.Path(directory, host.name), end
-        self.clock = max(begin, host.boots)  # the reading at which it runs next
-        self.settings = faketime_settings(self.root / "clock")
+
+class Machine:
+    """The files, clock and processes of HOST.  A subclass has boot(), resume() and sleep_seconds() for process 1."""
+
+    def __init__(self, host, simulation):
+        self.host, self.root, self.end = host, simulation.directory / host.name, simulation.end
+        self.clock = max(simulation.begin, host.boots)  # the reading at which it runs next
+        self.faketime = faketime_settings(self.root / "clock")
+        self.settings = {**self.faketime, **simulation.settings}  # for netflock
         self.process, self.seen = None, 0
-
-    def install(self, zone, jobs, url):
-        settings = dict(self.settings, MAILTO='""', NETFLOCK_URL=url,
-                        NETFLOCK_CONNECT_TIMEOUT=f"{PATIENCE_SECONDS // 2}s")
         for path in ("etc/pam.d", "etc/cron.d", "run", "var/spool/cron/crontabs"):
             (self.root / path).mkdir(parents=True)
-        for path, text in {**FILES, "etc/crontab": crontab(jobs, settings), "clock": ""}.items():
-            (self.root / path).write_text(text)
-            (self.root / path).chmod(0o644)  # cron ignores a crontab that others may write
-        (self.root / "etc/localtime").symlink_to(f"/usr/share/zoneinfo/{zone}")
+        for path, text in FILES.items():
+            self.write(path, text)
+        self.write("etc/netflock.conf", f"connect-timeout = {simulation.connect_seconds}s\n")
+        (self.root / "etc/localtime").symlink_to(f"/usr/share/zoneinfo/{simulation.zone}")
+
+    def write(self, path, text, mode=0o644):
+        (self.root / path).write_bytes(text.encode())
+        (self.root / path).chmod(mode)  # cron ignores a crontab that others may write
 
     @property
     def wakes(self):
@@ -106,29 +127,35 @@ class Cron:
         return self.clock - self.host.skew if self.clock <= self.end else math.inf
 
     def wake(self):
-        # libfaketime may be off by microseconds, so stay clear of the second's beginning.
-        os.utime(self.root / "clock", (self.clock + 0.5,) * 2)
+        # libfaketime reads whole seconds and may be microseconds behind, so the host may see the second before.
+        os.utime(self.root / "clock", (self.clock,) * 2)
         if self.process:
-            self.process.stdin.write(b"\n")
-            return
-        settings = dict(self.settings, LD_PRELOAD=f"{BUILD}/tools/cronshim.so:{self.settings['LD_PRELOAD']}")
+            self.resume()
+        else:
+            self.boot()
+
+    def spawn(self, settings, command, **streams):
         self.process = subprocess.Popen(
-            [*DIE_WITH_PARENT, *NAMESPACES, "sh", "-ec", BOOT, self.host.name,
-             *(f"{name}={value}" for name, value in settings.items()), BUILD / "cron", "-f", "-L", "0"],
-            cwd=self.root, stdin=subprocess.PIPE, stdout=subprocess.PIPE, bufsize=0)
+            [*DIE_WITH_PARENT, *NAMESPACES, "sh", "-ec", BOOT, self.host.name, *assignments(settings), *command],
+            cwd=self.root, bufsize=0, **streams)
+
+    def init_pid(self):
+        """Return the number that its process 1 has outside, or 0."""
+        return int(subprocess.run(["pgrep", "-P", str(self.process.pid)], stdout=subprocess.PIPE).stdout or 0)
 
     def wait_until_asleep(self):
         """Return the events since wake()."""
-        ready = select.select([self.process.stdout], [], [], PATIENCE_SECONDS * factor())[0]
-        if not ready or not (seconds := self.process.stdout.readline()):
-            raise ChildProcessError(f"the cron of {self.host.name} has ended, or one of its jobs hangs")
-        lines = (self.root / "run/events").read_text().splitlines()[self.seen:]
-        self.seen += len(lines)
-        events = [self.event(line) for line in lines]
-        self.clock += int(seconds)
+        seconds = self.sleep_seconds()
+        events = self.new_events()
+        self.clock += seconds
         if self.host.frozen[0] <= self.clock < self.host.frozen[1]:
             self.clock = self.host.frozen[1]
         return events
+
+    def new_events(self):
+        lines = (self.root / "run/events").read_text().split("\n")[self.seen:-1]
+        self.seen += len(lines)
+        return [self.event(line) for line in lines if not LOOP_LOG.fullmatch(line)]
 
     def event(self, line):
         if not line.startswith(("start ", "exit ")):
@@ -136,23 +163,107 @@ class Cron:
         kind, job, value = line.split()
         return Event(kind, job, int(value), self.host.name, self.clock)
 
-    def halt(self):
+    def kill(self):
+        """The kernel kills all processes of the host with its process 1."""
         if self.process:
-            self.process.stdin.close()
-            with contextlib.suppress(subprocess.TimeoutExpired):
-                self.process.wait(5 * factor())
             self.process.kill()
-            self.process.wait()
-            self.process.stdout.close()
+            self.process.communicate()
+        self.process, self.clock = None, math.inf
 
 
-class SteppedServer(Server):
-    """Its clock shows the true simulated time, so --min-hold expires as it would in reality."""
+class Cron(Machine):
+    """Process 1 is Debian's cron."""
+
+    def install_calls(self, calls):
+        """Each of CALLS has a schedule, a name for its events, and the words of a command."""
+        lines = [f'{schedule} root {{ {shlex.join(words)}; echo "exit {name} $?"; }} >>/run/events 2>&1'
+                 for schedule, name, words in calls]
+        self.write("etc/crontab", "\n".join([*assignments(self.settings), *lines, ""]))
+
+    def boot(self):
+        settings = dict(self.faketime, LD_PRELOAD=f"{BUILD}/tools/cronshim.so:{self.faketime['LD_PRELOAD']}")
+        self.spawn(settings, [BUILD / "cron", "-f", "-L", "0"], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+
+    def resume(self):
+        self.process.stdin.write(b"\n")
+
+    def sleep_seconds(self):
+        ready = select.select([self.process.stdout], [], [], PATIENCE_SECONDS * factor())[0]
+        if not ready or not (seconds := self.process.stdout.readline()):
+            raise ChildProcessError(f"the cron of {self.host.name} has ended, or one of its jobs hangs")
+        return int(seconds)
+
+
+class CronPass(Cron):
+    """cron calls netflock for CRONTAB each minute."""
+
+    form = "cron"
+
+    def __init__(self, host, simulation):
+        super().__init__(host, simulation)
+        self.install_calls([("* * * * *", "pass", PASS)])
+
+
+class Loop(Machine):
+    """Process 1 is netflock --loop for CRONTAB.  It makes its first pass in the minute in which cron would."""
+
+    form = "--loop"
+
+    def __init__(self, host, simulation):
+        super().__init__(host, simulation)
+        self.clock, self.pid = self.next_pass(), None
+
+    def next_pass(self):
+        """cron wakes in second 2.  The loop is in turn earlier, simultaneous and later, so both forms get jobs."""
+        minute = self.clock // MINUTE + 1
+        return minute * MINUTE + 1 + minute % 3
+
+    def boot(self):
+        with open(self.root / "run/events", "ab") as log:
+            self.spawn({**CRON_VARIABLES, **self.settings}, [PASS[0], "--loop", *PASS[1:]],
+                       stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        self.pid = wait_for(self.init_pid, f"{self.host.name} has a process 1")
+        wait_for(lambda: os.path.samefile(f"/proc/{self.pid}/exe", NETFLOCK) and self.has_wake_signal("SigBlk"),
+                 f"the loop of {self.host.name} handles signals")
+
+    def status(self, field):
+        if self.process.poll() is not None:
+            raise ChildProcessError(f"the loop of {self.host.name} has ended: {self.new_events()}")
+        return re.search(rf"^{field}:\s*(\S+)", pathlib.Path(f"/proc/{self.pid}/status").read_text(), re.MULTILINE)[1]
+
+    def has_wake_signal(self, field):
+        return int(self.status(field), 16) & (1 << (signal.SIGWINCH - 1))
+
+    def resume(self):
+        """The loop reads the wall clock after any signal."""
+        os.kill(self.pid, signal.SIGWINCH)
+
+    def is_waiting(self):
+        return not self.has_wake_signal("ShdPnd") and self.status("State") == "S"
+
+    def has_jobs(self):
+        return sum(map(str.isdigit, os.listdir(f"/proc/{self.pid}/root/proc"))) > 1
+
+    def sleep_seconds(self):
+        """A second signal shows the end of the pass, since it stays pending while the loop waits for the server."""
+        wait_for(self.is_waiting, f"{self.host.name} begins its pass")
+        self.resume()
+        wait_for(lambda: self.is_waiting() and not self.has_jobs(), f"the pass and the jobs of {self.host.name} end")
+        return self.next_pass() - self.clock
+
+
+class SteppedServers(Servers):
+    """Their clocks show the true simulated time, so leases and --min-hold expire as they would in reality."""
 
     def __init__(self, directory):
+        super().__init__(directory)
         self.file, self.offset_ms = pathlib.Path(directory, "offset"), -math.inf
+
+    def start(self, *lines, options=()):
+        if "--sentinel" in options:  # it keeps the real time, because a step would suspend it for 30 s
+            return super().start(*lines, options=options)
         shim = {"SERVER_PRELOAD": f"{BUILD}/tools/clockshim.so", "CLOCKSHIM": str(self.file)}
-        super().__init__(directory, environment={**os.environ, **shim})
+        return super().start("repl-timeout 86400", *lines, options=options, environment={**os.environ, **shim})
 
     def advance(self, now):
         self.offset_ms = max(self.offset_ms, round((now - time.time()) * 1000))
@@ -160,22 +271,58 @@ class SteppedServer(Server):
         self.file.with_suffix(".new").replace(self.file)
 
 
-def simulate(directory, scenario):
-    """Return all events, in the order of the true time."""
-    crons = [Cron(host, directory, scenario.begin, scenario.end) for host in scenario.hosts]
-    server, events = SteppedServer(directory), []
-    with contextlib.ExitStack() as stack:
-        stack.callback(server.kill)
-        server.advance(min(cron.wakes for cron in crons))
-        server.start()
-        for cron in crons:
-            stack.callback(cron.halt)
-            cron.install(scenario.zone, scenario.jobs, f"unix://{server.address}")
-        while (now := min(cron.wakes for cron in crons)) < math.inf:
-            server.advance(now)
-            awake = [cron for cron in crons if cron.wakes == now]
-            for cron in awake:
-                cron.wake()
-            for cron in awake:
-                events += cron.wait_until_asleep()
-    return events
+class Simulation(contextlib.ExitStack):
+    """Hosts in ZONE run from the reading BEGIN of their clocks to the reading END.
+
+    Steps of use: enter it; start_server(), or start servers and put NETFLOCK_URL in the settings; add() each host and
+    give it a crontab; run().  The events are in the order of the true time.
+    """
+
+    def __init__(self, zone, begin, end):
+        super().__init__()
+        self.zone, self.begin, self.end = zone, begin, end
+        self.directory = pathlib.Path(self.enter_context(tempfile.TemporaryDirectory(prefix="cron.")))
+        self.servers = self.enter_context(SteppedServers(self.directory))
+        self.servers.advance(begin - HOUR)  # a fast host begins early
+        self.settings, self.connect_seconds = {}, PATIENCE_SECONDS // 2
+        self.machines, self.events = [], []
+
+    def start_server(self):
+        server = self.servers.start()
+        self.settings["NETFLOCK_URL"] = url(server)
+        return server
+
+    def add(self, kind, host):
+        machine = kind(host, self)
+        self.callback(machine.kill)
+        self.machines.append(machine)
+        return machine
+
+    def step(self, now):
+        self.servers.advance(now)
+        awake = [machine for machine in self.machines if machine.wakes == now]
+        for machine in awake:
+            machine.wake()
+        for machine in awake:
+            self.events += machine.wait_until_asleep()
+
+    def run(self, until=math.inf):
+        """Stop before the true time UNTIL."""
+        while (now := min(machine.wakes for machine in self.machines)) < until:
+            self.step(now)
+
+    def complaints(self):
+        """Return the messages and the exit statuses other than 0."""
+        return [event for event in self.events if event.kind != "start" and event.value != 0]
+
+
+def simulate(scenario):
+    """Return the events of hosts whose cron calls netflock for each job."""
+    calls = [(job.schedule, job.name, [NETFLOCK, *job.options, job.name, "--", "sh", "/etc/start", job.name])
+             for job in scenario.jobs]
+    with Simulation(scenario.zone, scenario.begin, scenario.end) as simulation:
+        simulation.start_server()
+        for host in scenario.hosts:
+            simulation.add(Cron, host).install_calls(calls)
+        simulation.run()
+    return simulation.events

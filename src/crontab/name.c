@@ -30,6 +30,23 @@ name_hash(const char *text)
 	return mix(text_hash(TEXT_HASH, text, strlen(text)));
 }
 
+/* Within double quotes, such an expansion can have quotes of its own. */
+static bool
+may_nest_quotes(const char *p)
+{
+	return *p == '`' || (*p == '$' && (p[1] == '(' || p[1] == '{'));
+}
+
+static size_t
+length_to_last_quote(const char *p)
+{
+	size_t len = strlen(p);
+
+	while (len > 1 && p[len - 1] != '"' && p[len - 1] != '\'')
+		len--;
+	return len;
+}
+
 uint64_t
 name_hash_command(const char *command, const char *input)
 {
@@ -44,10 +61,14 @@ name_hash_command(const char *command, const char *input)
 			continue;
 		}
 		len = *p == '\\' && quote != '\'' && p[1] != '\0' ? 2 : 1;
-		if (*p == quote)
+		if (quote == '"' && may_nest_quotes(p)) {
+			len = length_to_last_quote(p);
 			quote = '\0';
-		else if (quote == '\0' && (*p == '\'' || *p == '"'))
+		} else if (*p == quote) {
+			quote = '\0';
+		} else if (quote == '\0' && (*p == '\'' || *p == '"')) {
 			quote = *p;
+		}
 		h = text_hash(h, p, len);
 	}
 	return mix(text_hash(text_hash(h, "\n", 1), input, strlen(input)));

@@ -36,13 +36,12 @@ struct pass {
 	struct failure failure;	     /* why, if its status is set */
 };
 
-static bool
-succeeds(struct pass *p, enum result result, const struct failure *f)
+static void
+record(struct pass *p, enum result result, const struct failure *f)
 {
 	if (result != RESULT_OK && result != RESULT_INTERRUPTED)
 		p->failure = *f;
 	p->failed |= result != RESULT_OK;
-	return result == RESULT_OK;
 }
 
 static int
@@ -81,11 +80,11 @@ visit_roster(struct pass *p)
 		.host = p->host,
 		.version = listing_version(p->version, p->crontab, o->zone),
 		.life_ms = listing_life_ms(p->crontab) };
-	if (!succeeds(p, operator_visit(&p->all->server, &p->roster, &f), &f) ||
-	    p->roster.settled != -1)
+	record(p, operator_visit(&p->all->server, &p->roster, &f), &f);
+	if (p->failed || p->roster.settled != -1)
 		return;
 	p->roster.names = text_string(&p->names);
-	(void)succeeds(p, operator_visit(&p->all->server, &p->roster, &f), &f);
+	record(p, operator_visit(&p->all->server, &p->roster, &f), &f);
 }
 
 /* rules.md: the newest file is watched */
@@ -165,7 +164,17 @@ commit_roster(struct pass *p)
 	if (!matters || settled == p->roster.settled)
 		return;
 	p->roster.settled = settled;
-	(void)succeeds(p, operator_commit(&p->all->server, &p->roster, &f), &f);
+	record(p, operator_commit(&p->all->server, &p->roster, &f), &f);
+}
+
+/* In a cluster, the roster's node may be the only one that is down. */
+static bool
+may_answer(const struct pass *p)
+{
+	const struct session *s = p->all->server.session;
+
+	return p->failure.status != STATUS_UNAVAILABLE ||
+	       (session_may_move(s) && session_answered(s));
 }
 
 /* Returns 0, or -1 if there is no memory. */
@@ -180,11 +189,10 @@ ask_server(struct pass *p)
 	visit_roster(p);
 	if (list_requests(p) == -1)
 		return -1;
-	/* In a cluster, the roster's node may be the only one that fails. */
-	if (session_answered(p->all->server.session) &&
-	    succeeds(
-		p, operator_enlist(&p->all->server, &p->requests, &f), &f) &&
-	    !p->failed)
+	if (may_answer(p))
+		record(
+		    p, operator_enlist(&p->all->server, &p->requests, &f), &f);
+	if (!p->failed)
 		commit_roster(p);
 	return 0;
 }

@@ -66,8 +66,7 @@ begins_command(struct span word, const char *path)
 static bool
 continues_command(struct span word)
 {
-	return word.len == 0 || strchr("-<>|&;#%", word.at[0]) != NULL ||
-	       span_strip_prefix(&word, "2>");
+	return word.len == 0 || strchr("-|&;#%", word.at[0]) != NULL;
 }
 
 /* Whether FIRST, which this host does not know as a user, must be one. */

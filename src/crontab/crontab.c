@@ -228,6 +228,21 @@ merge(
 	return 0;
 }
 
+/*
+ * People remove the variables for cron's mail, which must rename no job.  So
+ * those count only if an earlier job has the name without them.
+ */
+static void
+name_job(char *dst, const struct crontab *c, const struct crontab_job *line)
+{
+	const struct crontab_job *other =
+	    crontab_find(c, name_make(dst, line->command,
+				line->identity - c->variables.mail_hash));
+
+	if (other != NULL && other->identity != line->identity)
+		name_make(dst, line->command, ~line->identity);
+}
+
 /* The job that runs TEXT, which may be new; NULL after an error. */
 static struct crontab_job *
 enter_job(struct parser *p, char *text, struct crontab_directive *d)
@@ -252,7 +267,7 @@ enter_job(struct parser *p, char *text, struct crontab_directive *d)
 		    "input: write \\% for a percent sign");
 	line.identity = name_hash_command(text, line.input) + variables->hash;
 	if (!line.named)
-		name_make(d->name, text, line.identity);
+		name_job(d->name, p->c, &line);
 	if (strlen(d->name) > p->host->name_max) {
 		reject(p, p->line, "the name of the job is too long");
 		return NULL;

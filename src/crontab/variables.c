@@ -25,14 +25,13 @@ compare_names(const void *a, const void *b)
 	return memcmp(a, b, len);
 }
 
-/* People remove the variables for cron's mail, which must rename no job. */
-static uint64_t
-hash_entry(const char *entry)
+static void
+add_hash(struct variables *v, const char *entry, uint64_t change)
 {
+	v->hash += change;
 	if (compare_names(entry, "MAILTO") == 0 ||
 	    compare_names(entry, "MAILFROM") == 0)
-		return 0;
-	return name_hash(entry);
+		v->mail_hash += change;
 }
 
 int
@@ -50,14 +49,14 @@ variables_set(struct variables *v, struct span name, struct span value)
 	snprintf(
 	    added->entry, size, "%.*s=%.*s", SPAN_ARGS(name), SPAN_ARGS(value));
 	v->last = added;
-	v->hash += hash_entry(added->entry);
+	add_hash(v, added->entry, name_hash(added->entry));
 	slot = tsearch(added->entry, &v->index, compare_names);
 	if (slot == NULL)
 		return -1;
 	if (*slot != added->entry) {
 		old = (void *)(*slot - offsetof(struct variable, entry));
 		old->replaced_by = added->number;
-		v->hash -= hash_entry(old->entry);
+		add_hash(v, old->entry, -name_hash(old->entry));
 		*slot = added->entry;
 	}
 	return 0;

@@ -17,8 +17,9 @@ struct variable;
 
 struct variables {
 	struct variable *last;
-	uint64_t hash; /* of those in effect, in any order */
-	void *index;   /* of the same, for tsearch(3) */
+	uint64_t hash;	    /* of those in effect, in any order */
+	uint64_t mail_hash; /* the part of it for MAILTO and MAILFROM */
+	void *index;	    /* of those in effect, for tsearch(3) */
 };
 
 /* Returns 0, or -1 if there is no memory. */

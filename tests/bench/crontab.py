@@ -124,7 +124,7 @@ def measure_loops(server):
     with contextlib.ExitStack() as stack:
         loops, before = [], requests()
         for crontab in crontabs:
-            loops.append(stack.enter_context(subprocess.Popen([NETFLOCK, "--loop", *crontab.argv[1:]])))
+            loops.append(stack.enter_context(subprocess.Popen([NETFLOCK, "--loop", "-q", *crontab.argv[1:]])))
             stack.callback(loops[-1].terminate)
         wait_until(lambda: requests() >= before + len(loops), "the loops have made a pass")
         time.sleep(1)  # for the rest of that pass

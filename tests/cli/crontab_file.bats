@@ -47,8 +47,8 @@ load crontab
 
 @test "lines with the same command are one job, unless their variables or inputs differ" {
 	crontab A=1 '15 3 * * * ./note $A' '15,16 * * * * ./note $A' A=2 '15 3 * * * ./note $A' '15 3 * * * ./note $A%input' \
-		A=1 '17 3 * * * ./note $A'
-	assert_equal "$(names | wc -l)" 3
+		A=1 '17 3 * * * ./note $A' MAILTO=ops '@yearly ./note $A'
+	assert_equal "$(names | wc -l)" 4
 	for minute in 15 16 17; do
 		clock "03:$minute"
 		quiet_pass

@@ -176,7 +176,7 @@ check_schedule(const struct crontab_job *job)
 	REQUIRE(due.delay_ms <= job->terms.jitter_ms);
 }
 
-/* Each variable occurs once, and the identity covers all but cron's mail. */
+/* Each variable occurs once, and the identity covers exactly these. */
 static void
 check_variables(const struct crontab_job *job)
 {
@@ -193,9 +193,7 @@ check_variables(const struct crontab_job *job)
 			REQUIRE(strncmp(*entry, *other, len + 1) != 0);
 		if (strncmp(*entry, "SHELL=", len + 1) == 0)
 			shell = *entry + len + 1;
-		if (strncmp(*entry, "MAILTO=", len + 1) != 0 &&
-		    strncmp(*entry, "MAILFROM=", len + 1) != 0)
-			identity += name_hash(*entry);
+		identity += name_hash(*entry);
 	}
 	REQUIRE(shell != NULL && strcmp(shell, job->shell) == 0);
 	REQUIRE(identity == job->identity);

@@ -242,7 +242,7 @@ class Loop(Machine):
         return not self.has_wake_signal("ShdPnd") and self.status("State") == "S"
 
     def has_jobs(self):
-        return sum(map(str.isdigit, os.listdir(f"/proc/{self.pid}/root/proc"))) > 1
+        return sum(map(str.isdigit, os.listdir(pathlib.Path("/proc", str(self.pid), "root", "proc")))) > 1
 
     def sleep_seconds(self):
         """A second signal shows the end of the pass, since it stays pending while the loop waits for the server."""

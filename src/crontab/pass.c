@@ -130,6 +130,7 @@ list_requests(struct pass *p)
 	for (size_t i = 0; i < p->roster.dropped.len; i++)
 		most += p->roster.dropped.data[i] == '\n';
 	p->dropped = rest = strdup(text_string(&p->roster.dropped));
+	p->count = 0;
 	p->candidates = calloc(most, sizeof(*p->candidates));
 	p->requests = (struct roster_jobs){ .name = p->roster.name,
 		.host = p->self.host,

@@ -69,28 +69,29 @@ continues_command(struct span word)
 	return word.len == 0 || strchr("-|&;#%", word.at[0]) != NULL;
 }
 
-/* Whether FIRST, which this host does not know as a user, must be one. */
+/* Whether WORD, the second of its line, can hardly be an argument. */
 static bool
-is_remote_user(const struct users *u, struct span first, struct span second,
-    const char *path)
+is_second_command(const struct users *u, struct span word, const char *path)
 {
-	bool command_follows =
-	    is_listed(" cd if [ ", second) ||
-	    (u->has_fields &&
-		(second.at[0] == '/' || begins_command(second, path)));
-
-	return command_follows && !begins_command(first, path);
+	return is_listed(" cd if [ ", word) ||
+	       (u->has_fields &&
+		   (word.at[0] == '/' || begins_command(word, path)));
 }
 
 static bool
 is_user(const struct users *u, struct span first, struct span second,
     const char *path)
 {
+	struct span program;
+
 	if (!is_listed(text_string(&u->own), first) &&
 	    !is_listed(text_string(&u->others), first))
-		return is_remote_user(u, first, second, path);
-	/* "node app.js" has no user field, but "node node app.js" has. */
-	return !begins_command(first, path) || begins_command(second, path);
+		return is_second_command(u, second, path) &&
+		       !begins_command(first, path);
+	/* "git rm old" has no user field, but "node node app.js" has. */
+	(void)span_before_last(second, '/', &program);
+	return !begins_command(first, path) || span_equal(first, program) ||
+	       is_second_command(u, second, path);
 }
 
 int

@@ -118,10 +118,10 @@ load crontab
 @test "the caller's user field is accepted, and a program may have the name of a user" {
 	ln -s note nobody
 	ln -s note "$(id -un)"
-	crontab "PATH=$PWD:$PATH" "* * * * * $(id -un) ./note field" '* * * * * nobody a-program' "* * * * * $(id -un) my-program" \
-		'0 0 31 2 * ./note never'
+	crontab "PATH=$PWD:$PATH" '* * * * * nobody true' "* * * * * $(id -un) /bin/true" "* * * * * $(id -un) $(id -un) twice" \
+		"* * * * * $(id -un) ./note field" '0 0 31 2 * ./note never'
 	quiet_pass
-	assert_noted {field,a-program,my-program}' 02 03:15'
+	assert_noted {true,/bin/true,twice,field}' 02 03:15'
 }
 
 @test "a file that is unsafe, too large or missing is refused as a whole" {

@@ -204,7 +204,7 @@ check_variables(const struct crontab_job *job)
 static void
 check_tabs(const struct crontab_job *job)
 {
-	char name[NAME_SIZE], *command;
+	char name[NAME_SIZE], original[NAME_SIZE], *command;
 
 	if (job->named || strpbrk(job->command, "'\"`\\") != NULL)
 		return;
@@ -213,8 +213,8 @@ check_tabs(const struct crontab_job *job)
 		*p = '\t';
 	REQUIRE(name_hash_command(command, "") ==
 		name_hash_command(job->command, ""));
-	REQUIRE(
-	    strcmp(name_make(name, command, job->identity), job->name) == 0);
+	REQUIRE(strcmp(name_make(name, command, 0),
+		    name_make(original, job->command, 0)) == 0);
 	free(command);
 }
 

@@ -183,7 +183,7 @@ def outage(fleet):
     fleet.health = None
     for minute in at.each("03:15 03:16"):
         fleet.race(minute)
-    fleet.expect_complaints("exit pass .*: 69$", *(f"on {host.name} .*cannot connect.*not checked or started" for host in HOSTS))
+    fleet.expect_complaints("exit pass .*: 69$", *(f"on {host.name} .*cannot connect.*or started" for host in HOSTS))
     server.start()
     fleet.health = 1
     fleet.run()

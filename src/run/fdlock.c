@@ -190,6 +190,17 @@ wait_unmarked(const struct options *o, struct job *job, struct failure *f)
 	return wait_locally(o, job, f);
 }
 
+/* No earlier call can have marked a file that this one has opened. */
+static bool
+defer_marker(const struct options *o, struct fdlock *l)
+{
+	if (o->flock.file == NULL || l->emulated ||
+	    marker_choose(&l->marker, tag_of(o)) == -1)
+		return false;
+	return (o->flock.close && witness_begin_sole(&l->witness) == 0) ||
+	       witness_begin(&l->witness, o->fd) == 0;
+}
+
 /* Two concurrent calls may both withdraw, so their pauses differ. */
 static enum result
 mark(const struct options *o, struct job *job, struct failure *f)
@@ -197,10 +208,7 @@ mark(const struct options *o, struct job *job, struct failure *f)
 	struct backoff backoff = backoff_start(POLL_FIRST, POLL_LIMIT);
 	struct fdlock *l = &job->fdlock;
 
-	/* No earlier call can have marked a file that this one has opened. */
-	if (o->flock.file != NULL && !l->emulated &&
-	    marker_choose(&l->marker, tag_of(o)) == 0 &&
-	    witness_begin(&l->witness, o->fd) == 0)
+	if (defer_marker(o, l))
 		return RESULT_OK;
 	witness_request_marker(o->fd, deadline_now() + RELEASE_TIME);
 	for (;;) {

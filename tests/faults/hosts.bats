@@ -43,9 +43,6 @@ short_of_memory() {
 	cc -shared -fPIC -o "$BATS_TEST_TMPDIR/short.so" "$BATS_TEST_TMPDIR/short.c"
 	env LD_PRELOAD="$BATS_TEST_TMPDIR/short.so" "$@"
 }
-hidepid() {
-	unshare -m -- sh -c 'mount -t proc -o hidepid=2 proc /proc && exec setpriv --reuid 65534 --regid 65534 --clear-groups -- "$@"' sh "$@"
-}
 
 # A namespace of pids whose first process is $SPACE and does SCRIPT: space SCRIPT.  space_ends: with all that is in it.
 space() {

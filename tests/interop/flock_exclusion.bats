@@ -414,8 +414,6 @@ compare_all() { compare theirs ours ours-theirs theirs-ours hosts; }
 		done
 		flock -o f stay command & started
 		signal TERM $!
-		# util-linux cannot ping the keeper, which retains the description (design.md: a deferred marker).
-		[ "$PARTIES" != ours-theirs ] || $OTHER flock f true
 		state_after_close "with -o"
 		leave command; await is_gone $STAYING
 		---

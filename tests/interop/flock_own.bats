@@ -250,6 +250,42 @@ signal.pause()' >pid 3>&- 4>&-
 	assert_status 0
 }
 
+# The front is stopped first, because it would continue the keeper.
+@test "with -o, killing flock frees the file without the keeper's help" {
+	local keeper front
+	background "$OURS/flock" -o f sh -c 'echo $$ >pid; exec sleep 1000'
+	wait_for_line pid .
+	keeper=$(the_keeper)
+	front=$(($(ps -o ppid= -p "$keeper")))
+	kill -STOP "$front"
+	wait_until is_stopped "$front"
+	kill -STOP "$keeper"
+	wait_until is_stopped "$keeper"
+	kill -KILL "$PID"
+	finish
+	run "$THEIRS/flock" -n f true
+	kill -CONT "$front" "$keeper"
+	assert_status 0
+	try_flock f kill "$(<pid)"
+	assert_status 0
+}
+
+@test "with -o, a flock that /proc hides from its keeper holds the lock until the command ends" {
+	needs_root
+	server_tcp
+	mkfifo -m 666 go
+	NETFLOCK_URL=$SERVER_TCP background hidepid \
+		bash -c 'exec -a flock /proc/self/fd/7 -o /proc/self/fd/8 sh -c "echo up; read line <&6"' \
+		6<>go 7<"$NETFLOCK" 8<"$(touch f; echo f)"
+	wait_for_line "$OUT" up
+	try -n "$FILE" true
+	assert_status 75
+	echo >go
+	finish
+	assert_status 0
+	assert_free "$FILE"
+}
+
 @test "after kill -9 of the keeper, its replacement keeps the lock for a daemon, and releases it" {
 	local keeper
 	background "$OURS/flock" f sh -c ': >up; until [ -e go ]; do sleep 0.01; done; sleep 1000 & echo $! >pid'

@@ -63,6 +63,16 @@ witness_begin(struct witness *w, int fd)
 	return -1;
 }
 
+/* Only a pidfd is proof of the end, because /proc may hide the process. */
+int
+witness_begin_sole(struct witness *w)
+{
+	observer_begin(
+	    &w->process, &(struct tree_process){ .pid = getpid() }, -1);
+	w->deferred = w->sole = w->process.pidfd != -1;
+	return w->sole ? 0 : -1;
+}
+
 /*
  * A descriptor of the description, or -1.  It is closed soon: a keeper that
  * hangs with one would keep the lock after the front has taken over.
@@ -72,7 +82,7 @@ borrow(struct witness *w)
 {
 	int fd = -1;
 
-	if (w->deferred)
+	if (w->deferred && !w->sole)
 		w->deferred = transfer(w->socket, &fd, MSG_PEEK);
 	return fd;
 }
@@ -239,12 +249,26 @@ place(struct witness *w, struct marker marker)
 	return placed;
 }
 
+static bool
+update_sole(struct witness *w, const struct witness_facts *facts)
+{
+	struct pollfd ended = { w->process.pidfd, POLLIN, 0 };
+
+	if (facts->awaited && poll(&ended, 1, 0) != 1)
+		return w->deferred;
+	w->deferred = false;
+	forget(w);
+	return false;
+}
+
 bool
 witness_update(struct witness *w, const struct witness_facts *facts)
 {
 	const struct marker *marker = facts->marker;
 	bool requested = w->deferred && is_requested(w);
 
+	if (w->sole)
+		return update_sole(w, facts);
 	if (!w->deferred)
 		return marker_exists(marker);
 	if (!requested && find(w, facts))

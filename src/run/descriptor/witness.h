@@ -24,6 +24,7 @@
 
 struct witness {
 	bool deferred;
+	bool sole; /* only flock has the description; it is not retained */
 	int socket;
 	char lock[96]; /* its lock in fdinfo; "" if that does not identify it */
 	struct observer process; /* its pidfd tells when to update */
@@ -40,6 +41,11 @@ struct witness_facts {
 
 /* Retain the description of FD.  Returns 0, or -1. */
 int witness_begin(struct witness *w, int fd);
+/*
+ * Instead, if the command will not inherit the description.  The caller is then
+ * the only witness, and no marker is needed.  Returns 0, or -1.
+ */
+int witness_begin_sole(struct witness *w);
 /* Read W's own view of the description.  Returns "deferred". */
 bool witness_load(struct witness *w);
 /* After that: whether PID, which is not the calling process, has it. */

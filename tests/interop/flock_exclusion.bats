@@ -41,7 +41,10 @@ compare_all() { compare theirs ours ours-theirs theirs-ours hosts; }
 			flock $option f stay command & started
 			state "with $option"
 			leave command; wait
-			state_after_close afterwards
+			case $option in
+			-F) state_after_command_closed afterwards ;;
+			*) state_after_close afterwards ;;
+			esac
 		done
 		---
 		with -x: exclusive
@@ -374,10 +377,10 @@ compare_all() { compare theirs ours ours-theirs theirs-ours hosts; }
 
 @test "a background child does not keep the lock with -o, with 3>&- or after -u" {
 	compare_all <<-'EOF'
-		child() { started; state_after_close "$1"; leave child; await is_gone $STAYING; }
-		flock -o f -c 'stay child &'; child "with -o"
-		flock f -c 'stay child 3>&- &'; child "with 3>&-"
-		(flock 9; stay child & flock -u 9) 9>f; child "after -u"
+		child() { started; "$@"; leave child; await is_gone $STAYING; }
+		flock -o f -c 'stay child &'; child state_after_close "with -o"
+		flock f -c 'stay child 3>&- &'; child state_after_command_closed "with 3>&-"
+		(flock 9; stay child & flock -u 9) 9>f; child state_after_close "after -u"
 		---
 		with -o: free
 		child ends
@@ -394,7 +397,7 @@ compare_all() { compare theirs ours ours-theirs theirs-ours hosts; }
 		state forked
 		leave command; wait
 		flock -F f sh -c 'exec stay command 3>&-' & started
-		state_after_close "with -F"
+		state_after_command_closed "with -F"
 		leave command; wait
 		---
 		forked: exclusive

@@ -35,6 +35,12 @@ state_after_close() {
 	[ "$PARTIES" != hosts ] || $OTHER flock "${2:-f}" true
 	state "$@"
 }
+# The same if FILE was last closed by the command or its child, not by flock.  The keeper must notice that first, and util-linux
+# cannot ping it (netflock-flock.1, COMPATIBILITY).
+state_after_command_closed() {
+	[ "$PARTIES" != ours-theirs ] || $OTHER flock f true
+	state_after_close "$1"
+}
 
 # Run flock, and print its arguments and status.
 try() {

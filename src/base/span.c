@@ -41,13 +41,25 @@ span_before_last(struct span s, char c, struct span *rest)
 }
 
 struct span
-span_trim(struct span s, const char *set)
+span_trim_start(struct span s, const char *set)
 {
 	while (s.len > 0 && strchr(set, s.at[0]) != NULL)
 		s = span_from(s, 1);
+	return s;
+}
+
+struct span
+span_trim_end(struct span s, const char *set)
+{
 	while (s.len > 0 && strchr(set, s.at[s.len - 1]) != NULL)
 		s.len--;
 	return s;
+}
+
+struct span
+span_trim(struct span s, const char *set)
+{
+	return span_trim_end(span_trim_start(s, set), set);
 }
 
 struct span

@@ -24,7 +24,9 @@ struct span span_from(struct span s, size_t n);
 struct span span_until(struct span s, const char *stops, struct span *rest);
 /* S before its last C, or an empty span.  REST is what follows, or all of S. */
 struct span span_before_last(struct span s, char c, struct span *rest);
-/* S without the bytes of SET at both ends. */
+/* S without the bytes of SET at its start, at its end, or at both. */
+struct span span_trim_start(struct span s, const char *set);
+struct span span_trim_end(struct span s, const char *set);
 struct span span_trim(struct span s, const char *set);
 /* Take the first word off LIST.  It is empty after the last one. */
 struct span span_take_word(struct span *list);

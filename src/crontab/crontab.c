@@ -399,7 +399,7 @@ read_line(struct parser *p, struct span line)
 	const char *directive = NULL;
 	struct span options;
 
-	line = line_skip_blanks(line);
+	line = span_trim_start(line, LINE_BLANKS);
 	if (has_nul) {
 		reject(p, p->line, "this line has a NUL byte");
 	} else if (line_is_directive(line, &options)) {

@@ -19,27 +19,11 @@ begins_with(struct span text, const char *set)
 }
 
 struct span
-line_skip_blanks(struct span text)
-{
-	while (begins_with(text, LINE_BLANKS))
-		text = span_from(text, 1);
-	return text;
-}
-
-static struct span
-trim_end(struct span text)
-{
-	while (text.len > 0 && strchr(LINE_BLANKS, text.at[text.len - 1]))
-		text.len--;
-	return text;
-}
-
-struct span
 line_take_word(struct span *text)
 {
 	struct span word = span_until(*text, LINE_BLANKS, text);
 
-	*text = line_skip_blanks(*text);
+	*text = span_trim_start(*text, LINE_BLANKS);
 	return word;
 }
 
@@ -48,14 +32,14 @@ take_token(struct span *text, const char *token)
 {
 	bool found = span_strip_prefix(text, token);
 
-	*text = line_skip_blanks(*text);
+	*text = span_trim_start(*text, LINE_BLANKS);
 	return found;
 }
 
 bool
 line_is_directive(struct span line, struct span *options)
 {
-	*options = trim_end(line);
+	*options = span_trim_end(line, LINE_BLANKS);
 	return take_token(options, "#") && take_token(options, "netflock") &&
 	       take_token(options, ":");
 }
@@ -118,7 +102,7 @@ line_variable(
 		    "end with the closing quote",
 		    SPAN_ARGS(*name));
 	/* cron trims even a quoted value, and removes a second pair. */
-	*value = trim_end(*value);
+	*value = span_trim_end(*value, LINE_BLANKS);
 	if (value->len >= 2 && begins_with(*value, QUOTES) &&
 	    value->at[value->len - 1] == value->at[0])
 		*value = (struct span){ value->at + 1, value->len - 2 };

@@ -13,7 +13,6 @@ struct failure;
 
 #define LINE_BLANKS " \t"
 
-struct span line_skip_blanks(struct span text);
 /* Take the first word off TEXT, and the blanks after it. */
 struct span line_take_word(struct span *text);
 

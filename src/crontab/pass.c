@@ -83,6 +83,9 @@ visit_roster(struct pass *p)
 	record(p, operator_visit(&p->all->server, &p->roster, &f), &f);
 	if (p->failed || p->roster.settled != -1)
 		return;
+	listing_names(&p->names, p->crontab);
+	if (p->names.failed)
+		return;
 	p->roster.names = text_string(&p->names);
 	record(p, operator_visit(&p->all->server, &p->roster, &f), &f);
 }
@@ -184,11 +187,10 @@ ask_server(struct pass *p)
 {
 	struct failure f;
 
-	listing_names(&p->names, p->crontab);
-	if (p->names.failed || open_server(p->all) == -1)
+	if (open_server(p->all) == -1)
 		return -1;
 	visit_roster(p);
-	if (list_requests(p) == -1)
+	if (p->names.failed || list_requests(p) == -1)
 		return -1;
 	if (may_answer(p))
 		record(

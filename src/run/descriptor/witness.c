@@ -265,10 +265,11 @@ bool
 witness_update(struct witness *w, const struct witness_facts *facts)
 {
 	const struct marker *marker = facts->marker;
-	bool requested = w->deferred && is_requested(w);
+	bool requested;
 
 	if (w->sole)
 		return update_sole(w, facts);
+	requested = w->deferred && is_requested(w);
 	if (!w->deferred)
 		return marker_exists(marker);
 	if (!requested && find(w, facts))

@@ -50,17 +50,6 @@ struct command {
 
 static void read_script(const struct command *shell, const char *text);
 
-static bool
-is_listed(const char *words, struct span word)
-{
-	struct span list = span_of(words), one;
-
-	while ((one = span_take_word(&list)).len > 0)
-		if (span_equal(one, word))
-			return true;
-	return false;
-}
-
 static const struct wrapper *
 find_wrapper(const char *path)
 {
@@ -69,7 +58,7 @@ find_wrapper(const char *path)
 	(void)span_before_last(span_of(path), '/', &name);
 	name = span_trim(name, DIGITS "."); /* python3.11 */
 	for (size_t i = 0; i < sizeof(wrappers) / sizeof(*wrappers); i++)
-		if (is_listed(wrappers[i].names, name))
+		if (span_is_listed(wrappers[i].names, name))
 			return &wrappers[i];
 	return NULL;
 }
@@ -110,7 +99,7 @@ is_plausible(const struct command *c, const char *word)
 {
 	return *word != '\0' && *word != '-' &&
 	       strpbrk(word, c->wrapper != NULL ? " \t\n(" : "\t\n(") == NULL &&
-	       !(c->depth > 0 && is_listed(builtins, span_of(word))) &&
+	       !(c->depth > 0 && span_is_listed(builtins, span_of(word))) &&
 	       strstr(c->visible, word) != NULL;
 }
 
@@ -138,7 +127,7 @@ read_word(struct command *c, const char *word)
 		if (c->wrapper != NULL && word[0] == '-')
 			read_option(c, word);
 		else if (word[strcspn(word, "=/")] == '=' ||
-			 is_listed(keywords, span_of(word)))
+			 span_is_listed(keywords, span_of(word)))
 			break;
 		else if (c->operands > 0)
 			c->operands--;

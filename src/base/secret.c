@@ -15,8 +15,6 @@
 #include "base/limits.h"
 #include "base/utf8.h"
 
-#define BOM "\xef\xbb\xbf"
-
 /* What a file contains decides who may have access to it. */
 enum content { SECRET, CONFIG, CONFIG_WITH_SECRET };
 
@@ -201,9 +199,10 @@ secret_read(const char *what, const char *path, char *dst, size_t size,
 static size_t
 strip_password(char *text, size_t len)
 {
-	if (len >= strlen(BOM) && memcmp(text, BOM, strlen(BOM)) == 0) {
-		len -= strlen(BOM);
-		memmove(text, text + strlen(BOM), len);
+	if (len >= strlen(UTF8_BOM) &&
+	    memcmp(text, UTF8_BOM, strlen(UTF8_BOM)) == 0) {
+		len -= strlen(UTF8_BOM);
+		memmove(text, text + strlen(UTF8_BOM), len);
 	}
 	len -= len > 0 && text[len - 1] == '\n';
 	if (len > 0 && memchr(text, '\r', len) == text + len - 1 &&
@@ -229,7 +228,7 @@ char *
 secret_read_password(const char *path, struct failure *f)
 {
 	/* The NUL's place shows whether the file is longer still. */
-	const size_t size = LIMIT_PASSWORD + sizeof(BOM "\r\n");
+	const size_t size = LIMIT_PASSWORD + sizeof(UTF8_BOM "\r\n");
 	char *text = malloc(size);
 	ssize_t got;
 

@@ -86,6 +86,24 @@ span_is_like(struct span s, const char *word)
 	return span_strip_prefix(&s, word) && s.len == 0;
 }
 
+/* A search is faster than splitting a long list, such as that of all users. */
+bool
+span_is_listed(const char *list, struct span word)
+{
+	const char *at = list, *end = list + strlen(list);
+
+	if (word.len == 0 || span_has(word, ' '))
+		return false;
+	while (
+	    (at = memmem(at, (size_t)(end - at), word.at, word.len)) != NULL) {
+		if ((at == list || at[-1] == ' ') &&
+		    strcspn(at, " ") == word.len)
+			return true;
+		at++;
+	}
+	return false;
+}
+
 bool
 span_has(struct span s, char c)
 {

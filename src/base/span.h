@@ -35,6 +35,8 @@ bool span_equal(struct span a, struct span b);
 bool span_is(struct span s, const char *word);
 /* The same in any letter case. */
 bool span_is_like(struct span s, const char *word);
+/* Whether WORD is one of the words of LIST, which spaces separate. */
+bool span_is_listed(const char *list, struct span word);
 bool span_has(struct span s, char c);
 /* Whether S consists of ASCII letters, digits and bytes of ALLOWED. */
 bool span_only(struct span s, const char *allowed);

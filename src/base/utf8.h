@@ -11,6 +11,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#define UTF8_BOM "\xef\xbb\xbf"
+
 /*
  * How many bytes the character at S (LEN > 0 bytes left) takes; 0 if it is
  * not well-formed UTF-8.  *CHARACTER is its number.

@@ -11,8 +11,6 @@
 #include "crontab/line.h"
 #include "crontab/name.h"
 
-#define BOM "\xef\xbb\xbf"
-
 /* Memory that lasts until crontab_free(). */
 struct crontab_block {
 	struct crontab_block *next;
@@ -423,7 +421,7 @@ take_line(struct span *text, char separator)
 		end != NULL ? (size_t)(end - text->at) : text->len };
 
 	*text = span_from(*text, line.len + 1);
-	(void)span_strip_prefix(&line, BOM); /* files get concatenated */
+	(void)span_strip_prefix(&line, UTF8_BOM); /* files get concatenated */
 	while (span_strip_suffix(&line, "\r"))
 		continue;
 	return line;

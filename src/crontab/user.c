@@ -17,15 +17,6 @@ static const char shell_words[] =
     " cd . source export set umask ulimit exec eval command builtin time if "
     "for while until case exit trap read unset wait ! { [[ ";
 
-static bool
-is_listed(const char *list, struct span word)
-{
-	char padded[LOGIN_NAME_MAX + 2];
-
-	snprintf(padded, sizeof(padded), " %.*s ", SPAN_ARGS(word));
-	return word.len > 0 && strstr(list, padded) != NULL;
-}
-
 /* Not getpwnam(3): it may ask a directory server, for each line. */
 static void
 load(struct users *u)
@@ -41,7 +32,7 @@ load(struct users *u)
 	if (file != NULL)
 		(void)fclose(file);
 	if (u->own.len == 0 && u->login != NULL &&
-	    !is_listed(text_string(&u->others), span_of(u->login)))
+	    !span_is_listed(text_string(&u->others), span_of(u->login)))
 		text_format(&u->own, " %s ", u->login);
 	u->loaded = true;
 }
@@ -53,7 +44,7 @@ begins_command(struct span word, const char *path)
 	bool exists;
 
 	if (word.at[0] == '(' || span_has(word, '=') ||
-	    is_listed(shell_words, word))
+	    span_is_listed(shell_words, word))
 		return true;
 	snprintf(name, sizeof(name), "%.*s", SPAN_ARGS(word));
 	found = search_program(name, path, NULL);
@@ -73,7 +64,7 @@ continues_command(struct span word)
 static bool
 is_second_command(const struct users *u, struct span word, const char *path)
 {
-	return is_listed(" cd if [ ", word) ||
+	return span_is_listed(" cd if [ ", word) ||
 	       (u->has_fields &&
 		   (word.at[0] == '/' || begins_command(word, path)));
 }
@@ -84,8 +75,8 @@ is_user(const struct users *u, struct span first, struct span second,
 {
 	struct span program;
 
-	if (!is_listed(text_string(&u->own), first) &&
-	    !is_listed(text_string(&u->others), first))
+	if (!span_is_listed(text_string(&u->own), first) &&
+	    !span_is_listed(text_string(&u->others), first))
 		return is_second_command(u, second, path) &&
 		       !begins_command(first, path);
 	/* "git rm old" has no user field, but "node node app.js" has. */
@@ -116,7 +107,7 @@ user_take_field(
 	}
 	u->has_fields = true;
 	*command = rest;
-	if (is_listed(text_string(&u->own), first))
+	if (span_is_listed(text_string(&u->own), first))
 		return 0;
 	return failure_set(f, STATUS_CONFIG,
 	    "'%.*s' is another user, and netflock changes no user (move this "

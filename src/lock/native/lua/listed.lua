@@ -27,7 +27,7 @@ function listed.drop()
   if lock then
     -- The last record tells readers that a failure in the summary is that of a dropped job.
     lock.needed = store.now + (tonumber(select(2, settings.read(KEYS[1])) or '') or 0)
-    expire({'', ':holders', ':leases'}, retention.record(lock, store.now))
+    retention.expire_records(lock, store.now)
   end
   expire({':history', jobs.FAILURES, jobs.SETTINGS, jobs.PAUSE}, retention.WEEK_LIFE)
   expire_results(retention.WEEK_LIFE)

@@ -89,9 +89,7 @@ local function retire(lock)
     store.write(lock)
     require('grant').archive(lock.key, run, '0')
   end
-  for _, suffix in ipairs(known and {'', ':holders', ':leases'} or {}) do
-    redis.call('PEXPIRE', lock.key .. suffix, retention.record(lock, now))
-  end
+  if known then retention.expire_records(lock, now) end
   for _, suffix in ipairs({':history', jobs.SUMMARY, jobs.FAILURES, jobs.RUN_OUTPUT,
       jobs.FAILURE_OUTPUT, jobs.SETTINGS, jobs.PAUSE}) do
     known = redis.call('DEL', lock.key .. suffix) == 1 or known

@@ -52,6 +52,14 @@ function retention.record(r, now)
   return retention.life(r.key, till - now)
 end
 
+-- The job of LOCK has lost its schedule at the time NOW, so its records must expire again.
+function retention.expire_records(lock, now)
+  local life = retention.record(lock, now)
+  for _, suffix in ipairs({'', ':holders', ':leases'}) do
+    redis.call('PEXPIRE', lock.key .. suffix, life)
+  end
+end
+
 -- The life of a summary or an output, which has MS left of the --keep-summary KEEP.  For a scheduled
 -- job, the default lasts until the job is retired: then the result is nil.
 function retention.summary(key, keep, ms)

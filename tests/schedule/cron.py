@@ -147,7 +147,7 @@ def faults(scenario, events):
         for start in starts:
             if not 0 <= start.clock - start.value < PROMPT_SECONDS:
                 yield f"'{text}' is not on time: {start}"
-    yield from (event for event in events if event.kind != "start" and event.value != 0)
+    yield from (event for event in events if event.is_complaint())
     for host in scenario.hosts:
         if not any(event.host == host.name and event.job != "control" for event in events):
             yield f"the cron of {host.name} has never called netflock --schedule"

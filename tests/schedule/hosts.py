@@ -74,6 +74,10 @@ class Event:
     host: str
     clock: int  # of that host
 
+    def is_complaint(self):
+        """Whether it is a message, or an exit status other than 0."""
+        return self.kind != "start" and self.value != 0
+
     def __str__(self):
         return f"{self.kind} {self.job} on {self.host} at {utc(self.clock)}: {self.value}"
 
@@ -312,8 +316,7 @@ class Simulation(contextlib.ExitStack):
             self.step(now)
 
     def complaints(self):
-        """Return the messages and the exit statuses other than 0."""
-        return [event for event in self.events if event.kind != "start" and event.value != 0]
+        return [event for event in self.events if event.is_complaint()]
 
 
 def simulate(scenario):

@@ -36,7 +36,7 @@ rules() {
 	echo 'options/.* ; getenv|secure_getenv ; the environment'
 	echo 'redis/tls/tls_dynamic ; dlopen|dlsym ; libraries that are loaded'
 	echo 'redis/tls/tls_linked ; SSL_.*|BIO_.*|X509_.*|EVP_.*|ERR_.*|OPENSSL_.* ; OpenSSL, but by a table of pointers'
-	echo 'redis/session/transport|redis/url/resolve|base/syslog|run/notify|run/supervise/ping|run/descriptor/witness ; socket|connect|getaddrinfo|getnameinfo|setsockopt|getsockopt|sendto|sendmsg|recvfrom ; sockets'
+	echo 'redis/session/transport|redis/url/resolve|base/syslog|run/notify|run/supervise/ping|run/descriptor/witness|run/workload/exits ; socket|connect|getaddrinfo|getnameinfo|setsockopt|getsockopt|sendto|sendmsg|recvfrom ; sockets'
 	echo 'run/supervise/loop|redis/session/transport ; shutdown ; the end of a link'
 	echo 'base/task ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; pthreads'
 	echo 'run/supervise/renewal|lock/file/file_wait|redis/url/resolve|run/workload/relay ; task_thread ; threads'

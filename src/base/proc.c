@@ -244,14 +244,21 @@ proc_sleep_of(pid_t pid)
 						 : PROC_AWAITS_UNKNOWN;
 }
 
+bool
+proc_reads_pipe(pid_t pid)
+{
+	char text[128];
+
+	proc_read(PROC_PATH("%d/wchan", pid), text, sizeof(text));
+	return strstr(text, "pipe_read") != NULL;
+}
+
 size_t
-proc_awaited_children(pid_t pid, pid_t *dst, size_t size)
+proc_children(pid_t pid, pid_t *dst, size_t size)
 {
 	static char text[65536]; /* more than some stacks have */
 	size_t len, count = 0;
 
-	if (proc_sleep_of(pid) != PROC_AWAITS_CHILD)
-		return 0;
 	proc_read(
 	    PROC_PATH("%d/task/%d/children", pid, pid), text, sizeof(text));
 	len = strlen(text);
@@ -260,11 +267,22 @@ proc_awaited_children(pid_t pid, pid_t *dst, size_t size)
 		const char *blank = memrchr(text, ' ', len - 1);
 
 		len = blank == NULL ? 0 : (size_t)(blank - text) + 1;
-		dst[count] = (pid_t)strtol(text + len, NULL, 10);
-		if (count > 0 && !is_piped(dst[count], dst[count - 1]))
-			break;
-		count++;
+		dst[count++] = (pid_t)strtol(text + len, NULL, 10);
 	}
+	return count;
+}
+
+size_t
+proc_awaited_children(pid_t pid, pid_t *dst, size_t size)
+{
+	size_t count;
+
+	if (proc_sleep_of(pid) != PROC_AWAITS_CHILD)
+		return 0;
+	count = proc_children(pid, dst, size);
+	for (size_t i = 1; i < count; i++)
+		if (!is_piped(dst[i], dst[i - 1]))
+			return i;
 	return count;
 }
 

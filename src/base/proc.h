@@ -90,6 +90,10 @@ enum proc_sleep {
 };
 /* What PID sleeps for.  With several threads, that is never just "other". */
 enum proc_sleep proc_sleep_of(pid_t pid);
+/* Whether PID sleeps in a read from a pipe. */
+bool proc_reads_pipe(pid_t pid);
+/* Up to SIZE children of its main thread, youngest first.  Returns how many. */
+size_t proc_children(pid_t pid, pid_t *dst, size_t size);
 /*
  * Put the children that PID appears to wait for into DST, at most SIZE, and
  * return their number.  They are its youngest child and the earlier stages of

@@ -228,18 +228,6 @@ assert_survivors() {
 	done
 }
 
-# Run a command while the keeper and the front are stopped.
-unseen() {
-	local front keeper
-	front=$(the_front) keeper=$(the_keeper)
-	kill -STOP "$front"
-	wait_until is_stopped "$front"
-	kill -STOP "$keeper"
-	wait_until is_stopped "$keeper"
-	"$@"
-	kill -CONT "$keeper" "$front"
-}
-
 # The script's parent does not reap it, so that every kernel shows its status.
 UNREAPED=(sh -c '"$@" & exec sleep 600' sh)
 
@@ -391,34 +379,6 @@ stage.wait()'
 	finish
 	assert_status 143
 	assert_survivors
-}
-
-# Let the script end by a command, and be reaped before the keeper looks.
-end_unseen() {
-	for _ in 1 2 3; do wait_for_renewal; done
-	unseen end_and_reap "$@"
-}
-end_and_reap() {
-	"$@"
-	finish
-}
-
-@test "without an exit status, as before Linux 6.15, a killed script's step keeps the lock, and a background process does not" {
-	terms 1500
-	script='"$TOOLS/refuse" ENOSYS pidfd_info -- "$NETFLOCK" acquire '"$TERMS"' --pid $$ "$lock" || exit
-		sleep 600 & echo $! >worker; sh -c "echo \$\$ >step; read -r _ <>go"; true'
-	background sh -c "$script"
-	wait_until test -s step
-	end_unseen continue_with exit
-	wait_until assert_free
-	kill "$(<worker)"
-	rm step
-	background sh -c "$script"
-	wait_until test -s step
-	end_unseen kill -KILL "$PID"
-	for _ in 1 2 3 4; do wait_for_renewal; done
-	kill "$(<worker)" "$(<step)"
-	wait_until assert_free
 }
 
 @test "a script with two locks that is killed frees both without waiting for KILL" {

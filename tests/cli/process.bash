@@ -130,6 +130,18 @@ bytes_read() { sed -n 's/^rchar: //p' "/proc/$1/task/$1/io"; }
 has_read_more() { is_asleep "$1" && [ "$(bytes_read "$1")" -gt $(($2 + 100)) ]; }
 is_asleep() { grep -q '^State:.S' "/proc/$1/status"; }
 
+# Run a command while the keeper and the front are stopped.
+unseen() {
+	local front keeper
+	front=$(the_front) keeper=$(the_keeper)
+	kill -STOP "$front"
+	wait_until is_stopped "$front"
+	kill -STOP "$keeper"
+	wait_until is_stopped "$keeper"
+	"$@"
+	kill -CONT "$keeper" "$front"
+}
+
 # hidepid COMMAND...: run it as nobody, with a /proc that hides other users and processes that are not dumpable.
 hidepid() {
 	unshare -m -- sh -c 'mount -t proc -o hidepid=2 proc /proc && exec setpriv --reuid 65534 --regid 65534 --clear-groups -- "$@"' sh "$@"

@@ -2,10 +2,11 @@
 # SPDX-License-Identifier: MIT
 """Every form of holding a lock, stopped in every way, with every kind of workload (TAP).
 
-usage: interruptions.py [--rounds N] [--jobs N] [--defaults] [--old-kernel] [FORM/STOP/WORKLOAD]...
+usage: interruptions.py [--rounds N] [--jobs N] [--defaults] [--[no-]old-kernel] [FORM/STOP/WORKLOAD]...
 
 The operands are shell patterns that choose cells.  --defaults uses the default lease and grace instead of short ones.
---old-kernel emulates Linux before 6.15, whose pidfds have no exit status.
+--old-kernel withholds the exit status of a script, as Linux 6.1 does from all but root.
+It is the default before 6.15.
 
 In each cell a second job waits for the lock.  The oracle is outside netflock: the workers write down the time as they
 work, the second job writes down when it started, and no worker's time may be later.  The second job must also get the
@@ -54,6 +55,7 @@ FORMS = {
 # The step that the script is running when it is stopped.  The link's descriptor is 3.
 WORKLOADS = {
     "pipeline": "worker clean progress | worker plain progress",
+    "substitution": "x=$(worker clean progress)",
     "cleanup": "worker clean progress",
     "ignore": "worker ignore progress",
     "group": "timeout 100 worker clean progress",
@@ -182,7 +184,7 @@ class Cell:
     def start_job(self):
         self.write_scripts()
         line = PLAIN_USER * (self.workload == "unkillable") + FORMS[self.form]
-        line = "refuse ENOSYS pidfd_info -- " * self.options.old_kernel + line
+        line = "refuse ENOSYS pidfd_info process_events -- " * self.options.old_kernel + line
         common = {"cwd": self.directory, "env": self.settings()}
         if self.stop in TERMINAL_STOPS:
             master, slave = os.openpty()
@@ -334,7 +336,7 @@ def main():
     parser.add_argument("--rounds", type=int, default=1)
     parser.add_argument("--jobs", type=int, default=16)
     parser.add_argument("--defaults", action="store_true")
-    parser.add_argument("--old-kernel", action="store_true",
+    parser.add_argument("--old-kernel", action=argparse.BooleanOptionalAction,
                         default=tuple(map(int, re.findall(r"\d+", os.uname().release)[:2])) < (6, 15))
     parser.add_argument("cells", nargs="*")
     options = parser.parse_args()

@@ -6,6 +6,7 @@
  */
 #include <errno.h>
 #include <linux/filter.h>
+#include <linux/netlink.h>
 #include <linux/seccomp.h>
 #include <stddef.h>
 #include <stdio.h>
@@ -15,37 +16,41 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-static const struct {
+static const struct call {
 	const char *name;
 	unsigned number;
+	unsigned argument, value; /* unless the value is 0, only calls that have it in this argument fail */
 } calls[] = {
-	{ "getsid", SYS_getsid },
-	{ "close_range", SYS_close_range },
-	{ "inotify_init1", SYS_inotify_init1 },
-	{ "pidfd_info", SYS_ioctl }, /* only PIDFD_GET_INFO */
-	{ "pidfd_open", SYS_pidfd_open },
-	{ "pidfd_send_signal", SYS_pidfd_send_signal },
+	{ "getsid", SYS_getsid, 0, 0 },
+	{ "close_range", SYS_close_range, 0, 0 },
+	{ "inotify_init1", SYS_inotify_init1, 0, 0 },
+	{ "kcmp", SYS_kcmp, 0, 0 },
+	{ "pidfd_info", SYS_ioctl, 1, _IOWR(0xFF, 11, char[64]) },
+	{ "pidfd_open", SYS_pidfd_open, 0, 0 },
+	{ "pidfd_send_signal", SYS_pidfd_send_signal, 0, 0 },
+	{ "process_events", SYS_socket, 2, NETLINK_CONNECTOR },
+	{ "ptrace", SYS_ptrace, 0, 0 },
 };
 
-static int
-number_of(const char *name)
+static const struct call *
+find_call(const char *name)
 {
 	for (size_t i = 0; i < sizeof(calls) / sizeof(*calls); i++)
 		if (strcmp(name, calls[i].name) == 0)
-			return (int)calls[i].number;
-	return -1;
+			return &calls[i];
+	return NULL;
 }
 
 /* Each filter may only make it worse: one for each call. */
 static int
-refuse(unsigned number, unsigned error)
+refuse(const struct call *call, unsigned error)
 {
 	const unsigned low_word = __BYTE_ORDER__ == __ORDER_BIG_ENDIAN__ ? 4 : 0;
 	struct sock_filter code[] = {
 		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
-		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, number, 0, 3),
-		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args[1]) + low_word),
-		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, _IOWR(0xFF, 11, char[64]), 0, number == SYS_ioctl),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call->number, 0, 3),
+		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (unsigned)offsetof(struct seccomp_data, args) + 8 * call->argument + low_word),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call->value, 0, call->value != 0),
 		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | error),
 		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
 	};
@@ -58,14 +63,15 @@ int
 main(int argc, char *argv[])
 {
 	unsigned error = argc > 1 && strcmp(argv[1], "EPERM") == 0 ? EPERM : ENOSYS;
-	int i, number;
+	int i;
 
 	if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == -1)
 		return 71;
 	for (i = 2; i < argc && strcmp(argv[i], "--") != 0; i++) {
-		number = number_of(argv[i]);
-		if (number == -1 || refuse((unsigned)number, error) == -1) {
-			fprintf(stderr, "refuse: %s: %s\n", argv[i], number == -1 ? "not in my table" : strerror(errno));
+		const struct call *call = find_call(argv[i]);
+
+		if (call == NULL || refuse(call, error) == -1) {
+			fprintf(stderr, "refuse: %s: %s\n", argv[i], call == NULL ? "not in my table" : strerror(errno));
 			return 71;
 		}
 	}

@@ -74,7 +74,7 @@ group_signals(const struct census *c)
 static void
 update_job(struct census *c)
 {
-	const struct workload *w = c->loop->job.work;
+	struct workload *w = c->loop->job.work;
 	const struct page *page = c->loop->job.page;
 	uint64_t requests = atomic_load(&page->received) & INTERRUPT_SIGNALS;
 

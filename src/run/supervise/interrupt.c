@@ -84,10 +84,9 @@ uint64_t
 interrupt_traps(const struct traits *t)
 {
 	uint64_t traps = t->caught & INTERRUPT_SIGNALS;
-	bool is_shell = (t->caught & SIGNAL_BIT(SIGCHLD)) != 0;
 
 	/* Shells catch INT even without a trap. */
-	return is_shell && traps == SIGNAL_BIT(SIGINT) ? 0 : traps;
+	return traits_is_shell(t) && traps == SIGNAL_BIT(SIGINT) ? 0 : traps;
 }
 
 bool

@@ -19,6 +19,7 @@
 #include "run/supervise/ping.h"
 #include "run/supervise/renewal.h"
 #include "run/workload/descriptors.h"
+#include "run/workload/inference.h"
 #include "run/workload/relay.h"
 #include "run/workload/scheduling.h"
 #include "run/workload/script.h"
@@ -34,6 +35,7 @@ struct keeper {
 	int pings; /* in the background (ping.h); or -1 */
 	struct survey survey;
 	struct census census;
+	struct inference inference;
 	struct forward forward;
 	bool outlived;	 /* holders outlive the main process; this is logged */
 	bool unkillable; /* the user knows that a process cannot be signalled */
@@ -82,7 +84,8 @@ reap(struct loop *l)
 	struct workload *w = l->job.work;
 	const struct page *page = l->job.page;
 	bool had_ended = w->ended, was_stopped = w->stopped;
-	struct census *census = &((struct keeper *)l)->census;
+	struct keeper *k = (struct keeper *)l;
+	struct census *census = &k->census;
 	struct plan_event e = { .kind = PLAN_ON_REAPED };
 
 	census->cleaning = false;
@@ -105,7 +108,7 @@ reap(struct loop *l)
 	e.end.waiter_died =
 	    w->waiter.pid != 0 && w->wstatus == -1 && !tree_runs(&w->waiter);
 	e.end.step_survives =
-	    e.end.wstatus == -1 && observer_step_survives(&w->observer);
+	    e.end.wstatus == -1 && inference_finds_step(&k->inference, w);
 	return e;
 }
 
@@ -204,6 +207,16 @@ request_sentry(const struct keeper *k)
 		signals_tell_parent(page->front, SIGCHLD);
 }
 
+/* design.md: a script's status */
+static void
+observe_main(struct keeper *k)
+{
+	struct workload *w = k->loop.job.work;
+
+	if (!w->stopping && observer_subscribe(&w->observer))
+		inference_sample(&k->inference, w);
+}
+
 static void
 survey(struct keeper *k)
 {
@@ -214,6 +227,7 @@ survey(struct keeper *k)
 	survey_run(l->job.work, &k->survey,
 	    has_lease(&l->plan) ? &l->job.page->lease : NULL);
 	census_confirm(&k->census);
+	observe_main(k);
 	request_sentry(k);
 	if (had_ended && l->job.work->holders != NULL &&
 	    l->plan.stage == PLAN_RUNNING && !k->outlived) {
@@ -347,6 +361,7 @@ adopt_job(struct keeper *k)
 	setsid();
 	l->job.work->known->spared[1] = getpid();
 	lineage_walked(&l->job.work->lineage);
+	observe_main(k);
 	k->pings = ping_listen(l->job.lock->want.name, &page->ping_index);
 	if (l->plan.stage == PLAN_STARTING &&
 	    deadline_now() >= deadline_cell_term_at(&page->lease))
@@ -404,6 +419,7 @@ keeper_main(const struct loop_job *job, int channel)
 	loop_feed(&k.loop, event);
 	loop_run(&k.loop);
 	descriptors_close(&k.pings);
+	observer_unsubscribe(&job->work->observer);
 	if (!k.loop.plan.policy->foreground) {
 		/* A client that has pinged need not wait for our exit. */
 		scheduling_yield();

@@ -4,9 +4,11 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/syscall.h>
+#include <sys/utsname.h>
 #include <unistd.h>
 
 #include "base/proc.h"
+#include "run/workload/exits.h"
 
 /* The kernel's first struct pidfd_info, which older headers lack. */
 struct process_info {
@@ -23,43 +25,70 @@ observer_begin(struct observer *o, const struct tree_process *p, int pidfd)
 {
 	if (pidfd == -1)
 		pidfd = (int)syscall(SYS_pidfd_open, p->pid, 0);
-	*o = (struct observer){ .process = *p, .pidfd = pidfd };
-}
-
-bool
-observer_sample(struct observer *o)
-{
-	struct tree_process steps[OBSERVER_STEPS] = { { 0 } };
-	pid_t pids[OBSERVER_STEPS];
-	size_t count =
-	    proc_awaited_children(o->process.pid, pids, OBSERVER_STEPS);
-
-	for (size_t i = 0; i < count; i++) {
-		tree_identify(pids[i], &steps[i]);
-		count += proc_awaited_children(
-		    pids[i], pids + count, OBSERVER_STEPS - count);
-	}
-	/* A process that has died meanwhile showed no step. */
-	if (!tree_runs(&o->process))
-		return false;
-	memcpy(o->steps, steps, sizeof(steps));
-	return true;
+	*o = (struct observer){ .process = *p, .pidfd = pidfd, .wstatus = -1 };
 }
 
 /* musl's ioctl(3) takes an int, which this request does not fit. */
-static int
-reaped_status(int pidfd)
+static bool
+read_info(int pidfd, struct process_info *info)
 {
-	struct process_info info = { .mask = INFO_EXIT };
+	*info = (struct process_info){ .mask = INFO_EXIT };
+	return syscall(SYS_ioctl, pidfd, GET_INFO, info) != -1;
+}
 
-	if (syscall(SYS_ioctl, pidfd, GET_INFO, &info) == -1 ||
-	    (info.mask & INFO_EXIT) == 0)
-		return -1;
-	return info.wstatus;
+/* Linux 6.13 and 6.14 answer the request too, but never with a status. */
+static bool
+will_have_status(int pidfd)
+{
+	struct process_info info;
+	struct utsname system;
+
+	return read_info(pidfd, &info) && uname(&system) == 0 &&
+	       strverscmp(system.release, "6.15") >= 0;
+}
+
+bool
+observer_subscribe(struct observer *o)
+{
+	if (o->process.pid == 0)
+		return false;
+	if (o->source == OBSERVER_UNDECIDED && will_have_status(o->pidfd))
+		o->source = OBSERVER_BY_PIDFD;
+	if (o->source == OBSERVER_UNDECIDED) {
+		o->socket = exits_subscribe(o->process.pid);
+		o->source = o->socket != -1 ? OBSERVER_SUBSCRIBED
+					    : OBSERVER_UNSUBSCRIBED;
+		if (!tree_lives(&o->process)) /* its pid may be reused */
+			observer_unsubscribe(o);
+	}
+	return o->source != OBSERVER_BY_PIDFD;
+}
+
+void
+observer_unsubscribe(struct observer *o)
+{
+	if (o->source != OBSERVER_SUBSCRIBED)
+		return;
+	exits_unsubscribe(o->socket);
+	o->source = OBSERVER_UNSUBSCRIBED;
+}
+
+static int
+reaped_status(struct observer *o)
+{
+	struct process_info info;
+
+	if (read_info(o->pidfd, &info) && (info.mask & INFO_EXIT) != 0)
+		return info.wstatus;
+	if (o->source == OBSERVER_SUBSCRIBED) {
+		o->wstatus = exits_status(o->socket);
+		observer_unsubscribe(o);
+	}
+	return o->wstatus;
 }
 
 int
-observer_status(const struct observer *o)
+observer_status(struct observer *o)
 {
 	pid_t pid = o->process.pid;
 	int64_t stat[PROC_FIELDS];
@@ -68,15 +97,6 @@ observer_status(const struct observer *o)
 		return OBSERVER_RUNNING;
 	if (proc_stat_all(pid, stat) == -1 || stat[PROC_EXIT_CODE] == -1 ||
 	    stat[PROC_START_TICKS] != (int64_t)o->process.started)
-		return reaped_status(o->pidfd);
+		return reaped_status(o);
 	return (int)stat[PROC_EXIT_CODE];
-}
-
-bool
-observer_step_survives(const struct observer *o)
-{
-	for (size_t i = 0; i < OBSERVER_STEPS; i++)
-		if (tree_lives(&o->steps[i]))
-			return true;
-	return false;
 }

@@ -3,13 +3,13 @@
  * How a process ends that is not a child of the keeper: a script, or the main
  * process of a descriptor's job.
  *
- * /proc has its wait status until its parent reaps it, and from Linux 6.15 on
- * its pidfd has it afterwards.  On older kernels the parent is usually faster
- * than the keeper.  For that case the observer samples which step the process
- * waits for: a process that ends by itself does not leave that step behind.
+ * /proc has its wait status until its parent reaps it, which is usually sooner
+ * than the keeper looks.  From Linux 6.15 on, its pidfd has it afterwards.
+ * Older kernels send it to a subscriber (exits.h).  If that is refused too, the
+ * status stays unknown, and the keeper turns to inference.h.
  *
- * Steps of use: observer_begin(); observer_sample() from time to time; then
- * observer_status(), and observer_step_survives() if the status is unknown.
+ * Steps of use: observer_begin(); in the keeper, observer_subscribe(), then
+ * observer_status(), and observer_unsubscribe() before it exits.
  */
 #ifndef OBSERVER_H
 #define OBSERVER_H
@@ -18,23 +18,31 @@
 
 #include "run/workload/tree.h"
 
-#define OBSERVER_STEPS 16
 #define OBSERVER_RUNNING (-2)
 
 struct observer {
 	struct tree_process process; /* pid 0: there is none */
 	int pidfd;		     /* -1: there is none */
-	/* The children that it waits for, theirs, and so on; then pid 0. */
-	struct tree_process steps[OBSERVER_STEPS];
+	enum {
+		OBSERVER_UNDECIDED,
+		OBSERVER_BY_PIDFD,
+		OBSERVER_SUBSCRIBED, /* with "socket" */
+		OBSERVER_UNSUBSCRIBED
+	} source;
+	int socket;
+	int wstatus; /* what that has received, or -1 */
 };
 
 /* PIDFD refers to P; with -1 one is opened.  It stays open until the exit. */
 void observer_begin(
     struct observer *o, const struct tree_process *p, int pidfd);
-/* Returns whether the process is still running. */
-bool observer_sample(struct observer *o);
+/*
+ * Subscribe, once, if there is a process and its pidfd will not have the
+ * status. Returns whether that is so: the status may then stay unknown.
+ */
+bool observer_subscribe(struct observer *o);
 /* Its wait status, -1 if that is unknown, or OBSERVER_RUNNING. */
-int observer_status(const struct observer *o);
-bool observer_step_survives(const struct observer *o);
+int observer_status(struct observer *o);
+void observer_unsubscribe(struct observer *o);
 
 #endif

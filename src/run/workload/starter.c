@@ -180,12 +180,11 @@ observe_waiting(const struct traits *parent, const struct traits *child,
 							  : STARTER_UNCLEAR;
 }
 
-/* A shell, which handles SIGCHLD, may be busy starting steps to wait for. */
+/* A shell may be busy starting steps to wait for. */
 static bool
 is_computing(const struct traits *t)
 {
-	return (t->caught & SIGNAL_BIT(SIGCHLD)) == 0 &&
-	       proc_stat(t->pid, PROC_STATE) == 'R' &&
+	return !traits_is_shell(t) && proc_stat(t->pid, PROC_STATE) == 'R' &&
 	       proc_stat(t->pid, PROC_THREADS) == 1;
 }
 

@@ -34,7 +34,7 @@ observe(struct workload *w)
 	workload_signal_all(w, 0);
 	if (w->kind->adopted || w->stopping)
 		return;
-	runs = observer_sample(&w->observer);
+	runs = tree_runs(&w->observer.process);
 	if (runs || w->holders != NULL)
 		tree_forget_daemons(w->known);
 	if (runs)

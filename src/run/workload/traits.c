@@ -59,6 +59,12 @@ traits_is_nohup(const struct traits *t)
 }
 
 bool
+traits_is_shell(const struct traits *t)
+{
+	return (t->caught & SIGNAL_BIT(SIGCHLD)) != 0;
+}
+
+bool
 traits_is_bash_or_zsh(pid_t pid)
 {
 	char path[TARGET_SIZE];

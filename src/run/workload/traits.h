@@ -31,6 +31,8 @@ enum traits_input {
 bool traits_read(pid_t pid, struct traits *t);
 /* Whether T was started by nohup(1), or descends from such a process. */
 bool traits_is_nohup(const struct traits *t);
+/* Whether T may be a shell: all of them handle SIGCHLD. */
+bool traits_is_shell(const struct traits *t);
 bool traits_is_bash_or_zsh(pid_t pid);
 
 /*

@@ -13,7 +13,7 @@
 #define WALKS 5
 
 int
-workload_main_status(const struct workload *w)
+workload_main_status(struct workload *w)
 {
 	bool reported = w->kind->adopted ||
 	    (w->wstatus != -1 && w->known->leader == w->observer.process.pid);

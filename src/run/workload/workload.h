@@ -92,7 +92,7 @@ struct workload {
 };
 
 /* When it has ended: its main process's status, as from observer_status(). */
-int workload_main_status(const struct workload *w);
+int workload_main_status(struct workload *w);
 
 /* Send SIGNAL to PID alone, if it has not ended.  Returns 0, or errno. */
 int workload_signal(const struct workload *w, int signal);

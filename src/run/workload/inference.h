@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * Whether a script was interrupted, if its status is unknown (observer.h).  A
+ * script that ends by itself leaves only background processes.  So it was
+ * interrupted if one of these survives it:
+ *
+ *   - A step of the last sample: a child that it waited for, or whose output it
+ *     read, as in $(step) or <(step).  The steps of a step count too.
+ *   - A process that is younger than that sample, and has no sign of "&".
+ *
+ * "a & b & wait $a" looks like waiting for b.  So a background step proves
+ * nothing once another child of its parent has ended.
+ *
+ * Steps of use: inference_sample() on a zeroed struct, and again from time to
+ * time; inference_finds_step() after the end.
+ */
+#ifndef INFERENCE_H
+#define INFERENCE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "run/workload/moment.h"
+#include "run/workload/traits.h"
+#include "run/workload/tree.h"
+
+#define INFERENCE_CHILDREN 128
+
+struct workload;
+
+struct inference {
+	struct moment sampled;
+	struct traits main;
+	uint64_t input_pipe; /* of the main process, as from proc_pipe() */
+	size_t count;
+	/* The children of the main process and of its steps. */
+	struct inference_child {
+		struct tree_process process;
+		bool step;
+		pid_t
+		    waiter; /* started it, or a step above it, with "&"; or 0 */
+	} children[INFERENCE_CHILDREN];
+};
+
+void inference_sample(struct inference *in, const struct workload *w);
+/* This may examine every process of the host. */
+bool inference_finds_step(const struct inference *in, const struct workload *w);
+
+#endif

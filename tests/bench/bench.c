@@ -201,6 +201,14 @@ crontab_rows(enum effort effort)
 	bench_by_script("tests/bench/crontab.py", effort == QUICK ? 1 : 9);
 }
 
+/* The seconds are a multiple of the 3 s between renewals. */
+static void
+idle_rows(enum effort effort)
+{
+	heading("an idle holder: wake-ups per second, once its job is ten seconds old");
+	bench_by_script("tests/bench/idle.py", effort == QUICK ? 6 : 15);
+}
+
 static void
 all_rows(enum effort effort)
 {
@@ -228,6 +236,7 @@ all_rows(enum effort effort)
 	heading("waiting and holding");
 	bench_waiting("1200ms", quick ? 3 : 10);
 	bench_waiting("30s", quick ? 3 : 20);
+	idle_rows(effort);
 	heading("a busy lock, -n");
 	bench_busy(batches(effort));
 	heading("peers, in turn with netflock");
@@ -251,6 +260,7 @@ static const struct mode {
 	{ "server", server_rows, NORMAL },
 	{ "jobs", job_rows, NORMAL },
 	{ "crontab", crontab_rows, NORMAL },
+	{ "idle", idle_rows, NORMAL },
 	{ .name = NULL },
 };
 

@@ -3,7 +3,7 @@
 #
 # Set the limits for your jobs. To choose locks, add a selector to the metric, such as {lock=~"nightly/.*"}.
 # Several hosts may export the same locks: each rule gives one alert per lock. If you have several lock servers,
-# add the label that tells them apart to each "by".
+# add the label that tells them apart to each "by" and to "on (lock, escaped)".
 #
 # A host that cannot reach the lock server keeps its old netflock.prom. The "unless" clauses ignore that host after
 # ten minutes, and NetflockDataOld fires if no other is left.
@@ -55,6 +55,10 @@ groups:
 
       # Only scheduled jobs have netflock_failed. Others count from their second run, so that a lock that somebody
       # used once by hand raises no alert. The status is -1 if the holder vanished, and 0 if none is known.
+      #
+      # A daemon never ends with a success, so an unscheduled job is taken to be healthy while it runs again. That
+      # run must first last two hours if the alert is already firing, or if the job has failed three times in 12 hours.
+      # Failures count once per ten minutes, so that a rolling restart is no crash loop.
       - alert: NetflockJobFailing
         expr: |
           max by (lock, escaped) (
@@ -66,6 +70,12 @@ groups:
               netflock_last_status != 0
                 and sum without (result) (netflock_runs_total{result!="skipped"}) > 1
                 unless netflock_failed
+                unless netflock_running_seconds > 2 * 3600
+                unless (
+                  netflock_running_seconds
+                  unless on (lock, escaped) ALERTS{alertname="NetflockJobFailing", alertstate="firing"}
+                  unless ignoring (result) changes(netflock_runs_total{result="failure"}[12h:10m]) >= 3
+                )
             )
             unless on (instance) time() - node_textfile_mtime_seconds{file=~".*netflock.prom"} > 600
           )

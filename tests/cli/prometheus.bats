@@ -25,12 +25,13 @@ scrape() {
 	assert_equal "$(sed '/^#/d; s/ [^ ]*$//' "$METRICS" | LC_ALL=C sort | LC_ALL=C uniq -d)" "" "repeated series"
 }
 
-# assert_samples LAST_SUCCESS STATUS DURATION SUCCESSES FAILURES SKIPS HOLDERS WAITERS HELD: those of $lock, and no others.
-# "-" stands for a sample that is absent.
+# assert_samples LAST_SUCCESS STATUS DURATION SUCCESSES FAILURES SKIPS HOLDERS WAITERS HELD [RUNNING]: those of $lock,
+# and no others.  "-" stands for a sample that is absent.
 assert_samples() {
 	local name expected=()
+	set -- "$@" -
 	for name in last_success_timestamp_seconds last_status last_duration_seconds \
-		runs_total,result=\"{success,failure,skipped}\" holders waiters held_seconds; do
+		runs_total,result=\"{success,failure,skipped}\" holders waiters {held,running}_seconds; do
 		[ "$1" = - ] || expected+=("netflock_${name%%,*}{lock=\"$lock\"${name#"${name%%,*}"}} $1")
 		shift
 	done
@@ -60,7 +61,7 @@ held() { sed -n 's/^netflock_held_seconds{.*} //p' "$METRICS"; }
 	assert_equal "$SAMPLES" ""
 	assert_equal "$(sed -n 's/^# TYPE netflock_//p' "$METRICS")" "$(printf '%s\n' \
 		{last_success_timestamp_seconds,last_status,last_duration_seconds}' gauge' 'runs_total counter' \
-		{holders,waiters,held_seconds}' gauge')"
+		{holders,waiters,held_seconds,running_seconds}' gauge')"
 }
 
 @test "a job that never ran is exported if it is named, so that it can be stale" {
@@ -135,7 +136,7 @@ held() { sed -n 's/^netflock_held_seconds{.*} //p' "$METRICS"; }
 	background netflock "$lock" true
 	wait_for_waiters 2
 	scrape
-	assert_samples 0 - - 0 0 0 1 2 "$(held)"
+	assert_samples 0 - - 0 0 0 1 2 "$(held)" "$(held)"
 	assert_seconds "$(held)" 3600000 $(($(server_ms) - before))
 	release_holder
 	finish "$first"
@@ -209,7 +210,9 @@ held() { sed -n 's/^netflock_held_seconds{.*} //p' "$METRICS"; }
 	run promtool test rules "$rules/alerts_test.yml"
 	assert_status 0
 	netflock --schedule @daily "$lock" true
+	hold "$lock"
 	scrape
+	release_holder
 	run grep -ohE '\bnetflock_\w+' "$rules"/*
 	assert_status 0
 	for name in "${lines[@]}"; do
@@ -248,6 +251,27 @@ assert_alerts() {
 	assert_alerts NetflockJobOverdue 80 late 'late is overdue' hourly 'hourly is overdue'
 	assert_alerts NetflockJobFailing 15 failed 'The last run of failed failed with status 3' \
 		unscheduled 'The last run of unscheduled failed with status 1'
+}
+
+@test "a leader that runs again raises no alert, but no other holder hides a failure" {
+	local name pid expected=() failing=(down shared slots maintenance further cooling)
+	for _ in 1 2; do
+		hold leader --kill-all
+		kill "$HOLDER"
+		wait "$HOLDER" || assert_equal $? 143
+		for name in "${failing[@]}"; do try "$name" false; done
+	done
+	try --schedule @yearly scheduled false
+	try --min-hold 1h cooling false
+	netflock acquire -t 1h maintenance
+	hold leader --with further
+	hold shared -s
+	hold slots --slots 2
+	hold scheduled --schedule @yearly --rerun
+	scrape
+	for pid in "${!HOLD_FILES[@]}"; do process_gone "$pid" || release_holder "$pid"; done
+	for name in "${failing[@]}" scheduled; do expected+=("$name" "The last run of $name failed with status 1"); done
+	assert_alerts NetflockJobFailing 15 "${expected[@]}"
 }
 
 # assert_data_alerts FILE_TIMES ALERT: only ALERT, or none, fires after 30 minutes of $SAMPLES in a file with these times.

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/number.h"
+#include "base/span.h"
 #include "base/text.h"
 #include "base/utf8.h"
 #include "cmd/print.h"
@@ -23,6 +24,7 @@ enum series {
 	HOLDERS,
 	WAITERS,
 	HELD,
+	RUNNING,
 	SCHEDULE, /* from here on, only if a job has a schedule */
 	NEXT_DUE,
 	GRACE,
@@ -57,6 +59,9 @@ static const struct {
 	    NULL, false },
 	[HELD] = { "held_seconds", "gauge",
 	    "How long the oldest current holder has had the lock.", NULL,
+	    true },
+	[RUNNING] = { "running_seconds", "gauge",
+	    "How long the job's current exclusive run has lasted.", NULL,
 	    true },
 	[SCHEDULE] = { "schedule_info", "gauge", "The schedule and its zone.",
 	    NULL, false },
@@ -132,6 +137,24 @@ make_labels(const struct metrics *m, const struct snapshot *lock)
 	return labels;
 }
 
+/* ABSENT unless a run of the lock's own job holds it exclusively. */
+static int64_t
+running_ms(const struct snapshot *lock)
+{
+	const struct snapshot_holder *h = snapshot_first(lock);
+	struct snapshot_text job;
+	size_t at = 0;
+
+	if (h == NULL || h->state != SNAPSHOT_HELD ||
+	    h->kind != SNAPSHOT_COMMAND || h->limit != 1)
+		return ABSENT;
+	/* Of several locks, the first names the job. */
+	if (snapshot_name(&h->names, &at, &job) &&
+	    !span_is((struct span){ job.data, job.len }, lock->name))
+		return ABSENT;
+	return h->held_ms;
+}
+
 static void
 fill_runs(int64_t *values, const struct view *v)
 {
@@ -143,6 +166,7 @@ fill_runs(int64_t *values, const struct view *v)
 		values[LAST_STATUS] = run->status;
 	if (run != NULL && run->ran_ms >= 0)
 		values[LAST_DURATION] = run->ran_ms;
+	values[RUNNING] = running_ms(v->lock);
 	values[SUCCESSES] = s->success.count;
 	values[FAILURES] = s->failure.count;
 	values[SKIPS] = s->skip.count;

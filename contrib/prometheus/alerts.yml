@@ -100,11 +100,11 @@ groups:
         annotations:
           summary: "{{ $labels.lock }} has never been called, or the server has forgotten it"
 
-      # Exclude the locks that daemons hold, for example with {lock!="leader"}.
+      # A daemon looks like a job that hangs. "worker" is the lock of leader.service; add yours, as in "worker|mailer".
       - alert: NetflockLockHeldTooLong
         expr: |
           max by (lock, escaped) (
-            netflock_held_seconds > 6 * 3600
+            netflock_held_seconds{lock!~"worker"} > 6 * 3600
             unless on (instance) time() - node_textfile_mtime_seconds{file=~".*netflock.prom"} > 600
           )
         for: 15m

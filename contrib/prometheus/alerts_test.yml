@@ -218,6 +218,7 @@ tests:
     interval: 5m
     input_series:
       - {series: 'netflock_held_seconds{lock="free",instance="a"}', values: 0x12}
+      - {series: 'netflock_held_seconds{lock="worker",instance="a"}', values: 90000+300x12}
       - {series: 'netflock_held_seconds{lock="short",instance="a"}', values: 0+300x12}
       - {series: 'netflock_held_seconds{lock="stuck",instance="a"}', values: 21600+300x7 0x4}
       - {series: 'netflock_held_seconds{lock="stuck",instance="b"}', values: 21590+300x7 0x4}

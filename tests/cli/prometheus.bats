@@ -274,6 +274,14 @@ assert_alerts() {
 	assert_alerts NetflockJobFailing 15 "${expected[@]}"
 }
 
+@test "the lock of leader.service raises no alert, however long it is held" {
+	hold "$(sed -n 's/^ExecStart=.* \([^ ]*\) -- .*/\1/p' "$HERE/contrib/systemd/leader.service")" -t 1d
+	step $((7 * 3600000))
+	scrape
+	release_holder
+	assert_data_alerts 0+60x30 ''
+}
+
 # assert_data_alerts FILE_TIMES ALERT: only ALERT, or none, fires after 30 minutes of $SAMPLES in a file with these times.
 assert_data_alerts() {
 	local file=$BATS_TEST_TMPDIR/alerts_test.json

@@ -270,10 +270,12 @@ watch(struct workload *w, int64_t now)
 
 	if (h->watch_at == 0)
 		h->watch_at = now + WATCH_AFTER;
-	if (now < h->watch_at && !is_attended(w))
+	if (is_attended(w))
+		return RECHECK_LIMIT;
+	if (now < h->watch_at)
 		return POLL_EARLY;
 	if (h->witness->deferred) /* the retained copy hides each close */
-		return POLL_UNWATCHED;
+		return backoff_next(&h->recheck);
 	if (w->event_fd == -1) {
 		w->event_fd = marker_watch(h->marker);
 		backoff_reset(&h->recheck);
@@ -344,8 +346,12 @@ update(struct workload *w)
 						      : &w->lineage.root,
 		.awaited = w->wstatus == -1 };
 	bool deferred = h->witness->deferred;
+	pid_t previous = h->witness->process.process.pid;
 	bool open = witness_update(h->witness, &facts);
 
+	/* A daemon closes its descriptors soon after it has started. */
+	if (h->witness->process.process.pid != previous)
+		backoff_reset(&h->recheck);
 	if (deferred)
 		w->event_fd = h->witness->process.pidfd;
 	return open;

@@ -17,7 +17,8 @@
 
 /*
  * The states of a description, for all that have it.  They are stored as its
- * signal for O_ASYNC, which a lock file has no use for.
+ * signal for O_ASYNC, which a lock file has no use for.  Its owner is the
+ * process to wake for a request.
  */
 #define DEFERRED SIGSTKFLT
 #define REQUESTED SIGPWR
@@ -229,8 +230,10 @@ static bool
 is_requested(struct witness *w)
 {
 	int fd = borrow(w);
-	bool requested = fcntl(fd, F_GETSIG) == REQUESTED;
+	bool requested;
 
+	fcntl(fd, F_SETOWN, getpid());
+	requested = fcntl(fd, F_GETSIG) == REQUESTED;
 	descriptors_close(&fd);
 	return requested;
 }
@@ -287,11 +290,23 @@ witness_update(struct witness *w, const struct witness_facts *facts)
 	return true;
 }
 
+/* A keeper that may not be signalled still wakes up within a second. */
+static void
+request(int fd)
+{
+	pid_t keeper;
+
+	fcntl(fd, F_SETSIG, REQUESTED);
+	keeper = fcntl(fd, F_GETOWN);
+	if (keeper > 0)
+		kill(keeper, SIGCHLD);
+}
+
 void
 witness_request_marker(int fd, int64_t until)
 {
 	if (fcntl(fd, F_GETSIG) == DEFERRED)
-		fcntl(fd, F_SETSIG, REQUESTED);
+		request(fd);
 	while (fcntl(fd, F_GETSIG) == REQUESTED && deadline_now() < until)
 		poll(NULL, 0, 1);
 	if (fcntl(fd, F_GETSIG) == REQUESTED) /* there is no keeper */

@@ -97,6 +97,9 @@ reap(struct loop *l)
 	e.empty = w->empty;
 	if (!w->ended || l->plan.stage >= PLAN_DRAINING)
 		return e;
+	if (!w->kind->adopted) /* only a survey notices the end of the rest */
+		k->survey = (struct survey){ deadline_now(),
+			deadline_now() + ORPHANS_LOOK };
 	if (!w->empty || !w->kind->adopted)
 		census_sample(census);
 	e.synced = atomic_load(&page->sync) == PAGE_SYNC_DONE;

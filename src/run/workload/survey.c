@@ -8,8 +8,6 @@
 
 #define APART_LEAST (10 * DEADLINE_MS)
 #define APART_MOST (1000 * DEADLINE_MS)
-/* Orphans that do not become our children must have been seen in time. */
-#define APART_MOST_UNADOPTED (200 * DEADLINE_MS)
 /* Surveys take at most this fraction of a processor. */
 #define SHARE 50
 /* A young job is surveyed this often in the time that it has run so far. */
@@ -74,7 +72,7 @@ survey_run(struct workload *w, struct survey *s, struct deadline_cell *lease)
 		observe(w);
 	now = deadline_now();
 	used = SHARE * (processor_time() - used);
-	apart = deadline_min(APART_LEAST + (now - s->began) / PER_AGE,
-	    w->kind->adopted ? APART_MOST : APART_MOST_UNADOPTED);
+	apart =
+	    deadline_min(APART_LEAST + (now - s->began) / PER_AGE, APART_MOST);
 	s->at = now + deadline_min(soon, apart > used ? apart : used);
 }

@@ -14,7 +14,7 @@ struct deadline_cell;
 struct workload;
 
 struct survey {
-	int64_t began; /* the job */
+	int64_t began; /* the job, or the wait for the rest of it */
 	int64_t at;    /* when survey_run() is due */
 };
 

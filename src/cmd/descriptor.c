@@ -113,7 +113,9 @@ offer(struct call *call)
 		lock_release_unused(job->lock);
 		return fail(call, &f);
 	}
-	holders_begin(&job->work, o->name, !o->name_given);
+	holders_begin(&job->work, !o->name_given);
+	if (!job->policy.warn_only)
+		holders_warn_if_unstoppable(&job->work, o->name);
 	if (background_start(job, &f) == 0) {
 		job->ended_by = signals_ending(&job->signals);
 		if (job->ended_by == 0)

@@ -212,7 +212,7 @@ check_script(struct options *o, struct options_memory *m)
 	if (o->pid == 1 && o->on_lost != OPTIONS_WARN)
 		return options_refuse(m,
 		    "--pid 1 cannot be stopped when the lock is lost: add "
-		    "--on-lost warn");
+		    "--on-lost warn, or start the container with --init");
 	return 0;
 }
 

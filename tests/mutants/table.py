@@ -454,6 +454,8 @@ MUTANTS = [
      ["cli/old_kernel: a killed script's step keeps the lock"]),
     ("without an exit status, a new step is missed", "run/workload/inference.c", "inference_finds_step", "has_new_step(in, w)", "false",
      ["cli/old_kernel: that the keeper has never seen"]),
+    ("process 1 is not stopped", "run/workload/workload.c", "suspend_init", "init_suspend(signal)", "false",
+     ["cli/process_one: a reset stops process 1"]),
     ("the keeper shows the job's command line", "base/title.c", "set", "if (len >= size)", "if (true)",
      ["cli/interrupted: the keeper does not show"]),
     ("a child that --wait-all waits for is detached", "run/supervise/keeper.c", "start_command", "if (!l->plan.policy->wait_all)", "if (true)",

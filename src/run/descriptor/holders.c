@@ -18,6 +18,7 @@
 #include "lock/file/file_wait.h"
 #include "run/descriptor/marker.h"
 #include "run/descriptor/witness.h"
+#include "run/workload/init.h"
 #include "run/workload/tree.h"
 #include "run/workload/workload.h"
 
@@ -369,7 +370,7 @@ reap(struct workload *w)
 	/* flock reports before it closes, but may have done both just now. */
 	w->wstatus = atomic_load(&h->wstatus);
 	w->abandoned = !h->closed && (w->abandoned || is_abandoned(w));
-	w->ended = h->closed || w->abandoned;
+	w->ended = h->closed || w->abandoned || w->init_suspended;
 	w->reap_at = w->ended ? DEADLINE_NEVER : now + watch(w, now);
 	w->empty = w->ended; /* the result if /proc shows nothing */
 	/* Until the rest is awaited or stopped, only a note depends on it. */
@@ -444,7 +445,7 @@ follow_ancestors(struct workload *w)
 }
 
 void
-holders_begin(struct workload *w, const char *name, bool by_path)
+holders_begin(struct workload *w, bool by_path)
 {
 	struct holders *h = w->holders;
 
@@ -457,10 +458,26 @@ holders_begin(struct workload *w, const char *name, bool by_path)
 		add_ancestors(h, getppid());
 	if (h->likely.count > 1)
 		follow_ancestors(w);
+}
+
+/* With flock -F, the caller becomes the main process. */
+static bool
+is_init(const struct workload *w)
+{
+	return w->lineage.root.pid == 1 && w->waiter.pid != 1;
+}
+
+void
+holders_warn_if_unstoppable(const struct workload *w, const char *name)
+{
 	if (!tree_visible())
 		message_say(MESSAGE_WARNING, name,
 		    "/proc belongs to another PID namespace: if the lock is "
 		    "lost, the job cannot be stopped");
+	else if (is_init(w) && !init_is_stoppable())
+		message_say(MESSAGE_WARNING, name,
+		    "the job is process 1, and may run on if the lock is lost; "
+		    "start the container with --init");
 }
 
 /* The command keeps its limits, and is tagged only to be stopped. */

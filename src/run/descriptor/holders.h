@@ -29,11 +29,10 @@ struct workload;
 /* MARKER and WITNESS must outlive W.  Returns 0, or -1 with F set. */
 int holders_prepare(struct workload *w, const struct marker *marker,
     struct witness *witness, struct failure *f);
-/*
- * Note the ancestors that are holders.  Warn, about the lock NAME, if holders
- * could not be stopped.  BY_PATH: NAME is the file's path.
- */
-void holders_begin(struct workload *w, const char *name, bool by_path);
+/* Note the ancestors that are holders.  BY_PATH: the path names the lock. */
+void holders_begin(struct workload *w, bool by_path);
+/* After that: warn, about the lock NAME, if holders could not be stopped. */
+void holders_warn_if_unstoppable(const struct workload *w, const char *name);
 /*
  * There will be a command.  If the caller WAITS for it, the caller is not
  * stopped.  Returns 0, or -1 with F set.

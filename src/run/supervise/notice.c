@@ -6,6 +6,7 @@
 
 #include "base/duration.h"
 #include "lock/lock.h"
+#include "run/workload/init.h"
 #include "run/workload/workload.h"
 
 #define OVERDUE "it could not be renewed in time"
@@ -320,4 +321,16 @@ notice_waiting(struct loop *l)
 	workload_list(l->job.work, &awaited,
 	    deadline_min(deadline_now() + SEARCH_TIME, l->actions.wake_at));
 	name_processes(l, &awaited, "keeping the lock for");
+}
+
+/* The front dies with the container, so it might not print this. */
+void
+notice_container_ends(const struct loop *l)
+{
+	struct failure cause;
+
+	describe_cause(l, &cause);
+	init_borrow_stderr();
+	message_error(l->job.lock->want.name,
+	    "%s; killing process 1, which ends the container", cause.text);
 }

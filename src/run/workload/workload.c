@@ -8,6 +8,7 @@
 
 #include "base/deadline.h"
 #include "base/proc.h"
+#include "run/workload/init.h"
 
 /* How often we walk, at most, until all can be seen. */
 #define WALKS 5
@@ -115,6 +116,15 @@ workload_includes(struct workload *w, struct tree *t, struct tree_process *p,
 	return true;
 }
 
+/* design.md: process 1.  Returns whether it counts as dead. */
+static bool
+suspend_init(struct workload *w, int signal)
+{
+	if (!w->init_suspended && w->observer.process.pid == 1)
+		w->init_suspended = init_suspend(signal);
+	return w->init_suspended;
+}
+
 /* A tree_found. */
 static void
 deliver(void *arg, const struct tree_process *p)
@@ -126,6 +136,8 @@ deliver(void *arg, const struct tree_process *p)
 	int error;
 
 	if (own != NULL && !workload_includes(r->work, r->tree, own, r->signal))
+		return;
+	if (p->pid == 1 && suspend_init(r->work, r->signal))
 		return;
 	r->count++;
 	r->reached |= p->pid == r->work->pid;

@@ -84,6 +84,7 @@ struct workload {
 	bool ended;	/* PID has ended, or the descriptor is closed ... */
 	int wstatus;	/* ... with this status, see wait(2); -1: not known */
 	bool abandoned;	/* it has ended only because its file was deleted */
+	bool init_suspended; /* its main process, by init_suspend() */
 	bool empty;	/* no process of it is left */
 	int denied;	/* in the last walk: we may not signal so many of them */
 	bool unseen;	/* in the last walk: /proc did not show all of them */

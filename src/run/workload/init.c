@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: MIT */
+#include "run/workload/init.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include "base/proc.h"
+#include "base/signal_names.h"
+#include "run/workload/descriptors.h"
+#include "run/workload/traits.h"
+
+/* These do not end a process. */
+#define HARMLESS                                                           \
+	(SIGNAL_BIT(SIGCHLD) | SIGNAL_BIT(SIGCONT) | SIGNAL_BIT(SIGSTOP) | \
+	    SIGNAL_BIT(SIGURG) | SIGNAL_BIT(SIGWINCH))
+
+static bool
+trace(long request, long options)
+{
+	return syscall(SYS_ptrace, request, 1L, 0L, options) == 0;
+}
+
+/*
+ * Neither test attaches.  Invalid options give EIO unless seccomp refuses the
+ * call, and opening "mem" needs the same permission as tracing.  Process 1
+ * itself always has that permission, so its result would say nothing.
+ */
+bool
+init_is_stoppable(void)
+{
+	int fd;
+
+	if (getpid() == 1 || !proc_in_container() || trace(PTRACE_SEIZE, -1) ||
+	    errno != EIO)
+		return false;
+	fd = proc_open("1/mem");
+	return fd != -1 && close(fd) == 0;
+}
+
+static bool
+would_end(int signal)
+{
+	struct traits t;
+
+	if (signal == SIGKILL)
+		return true;
+	return signal != 0 && traits_read(1, &t) &&
+	       (SIGNAL_BIT(signal) &
+		   (HARMLESS | t.caught | t.ignored | t.blocked)) == 0;
+}
+
+/* The death of the host's own process 1 would be a kernel panic. */
+bool
+init_suspend(int signal)
+{
+	return would_end(signal) && proc_exists("self/ns/pid") &&
+	       proc_in_container() && trace(PTRACE_SEIZE, PTRACE_O_EXITKILL) &&
+	       trace(PTRACE_INTERRUPT, 0);
+}
+
+void
+init_borrow_stderr(void)
+{
+	int fd = open("/proc/1/fd/2",
+	    O_WRONLY | O_APPEND | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+
+	if (fd != -1)
+		dup2(fd, STDERR_FILENO);
+	descriptors_close(&fd);
+}

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * Stopping a job whose main process is process 1 of a container.  From inside
+ * the container, the kernel discards each signal that this process does not
+ * handle, even KILL.  But a tracer can suspend it, and have the kernel kill it
+ * when the tracer exits (design.md: process 1).
+ *
+ * Steps of use: init_is_stoppable() when the lock is acquired; init_suspend()
+ * in place of a stop signal; release the lock; init_borrow_stderr() to say why
+ * the container ends; exit.
+ */
+#ifndef INIT_H
+#define INIT_H
+
+#include <stdbool.h>
+
+/* Whether a keeper that the caller starts may trace process 1. */
+bool init_is_stoppable(void);
+/*
+ * If SIGNAL would end any other process, suspend process 1 until our exit kills
+ * it, and the container with it.  Returns whether that was done.
+ */
+bool init_suspend(int signal);
+/* Make its standard error ours, if possible. */
+void init_borrow_stderr(void);
+
+#endif

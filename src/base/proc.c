@@ -170,6 +170,14 @@ proc_stat(pid_t pid, enum proc_field field)
 	return proc_stat_all(pid, fields) == -1 ? -1 : fields[field];
 }
 
+void
+proc_name(pid_t pid, char dst[static PROC_NAME_SIZE])
+{
+	ssize_t len = proc_read(PROC_PATH("%d/comm", pid), dst, PROC_NAME_SIZE);
+
+	dst[len > 0 ? len - 1 : 0] = '\0'; /* the newline */
+}
+
 uint64_t
 proc_pipe(pid_t pid, int fd)
 {

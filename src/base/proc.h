@@ -68,6 +68,9 @@ enum proc_field {
 int proc_stat_all(pid_t pid, int64_t fields[static PROC_FIELDS]);
 /* One field; -1 if it cannot be read. */
 int64_t proc_stat(pid_t pid, enum proc_field field);
+#define PROC_NAME_SIZE 17
+/* The name of PID, as ps(1) shows it; "" if it cannot be read. */
+void proc_name(pid_t pid, char dst[static PROC_NAME_SIZE]);
 /* The pid that was assigned last, or 0. */
 pid_t proc_newest(void);
 /* Whether this is not the host's PID namespace; true if unknown. */

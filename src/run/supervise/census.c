@@ -7,6 +7,7 @@
 
 #include "base/proc.h"
 #include "base/title.h"
+#include "run/supervise/clients.h"
 #include "run/supervise/loop.h"
 #include "run/workload/workload.h"
 
@@ -106,6 +107,7 @@ census_sample(struct census *c)
 		return;
 	c->sampled = deadline_now();
 	c->step_traps = false;
+	c->clients = clients_of_process(c->main.pid);
 	c->session_count = 0;
 	c->nohup = (struct moment){ 0, 0 };
 }
@@ -117,6 +119,7 @@ census_confirm(struct census *c)
 		return;
 	c->surveyed = c->sampled;
 	c->job.step_traps = c->step_traps;
+	atomic_store(&c->loop->job.page->clients, c->clients);
 }
 
 static enum interrupt_birth
@@ -183,6 +186,10 @@ static void
 note_step(struct census *c, const struct tree_process *p,
     const struct interrupt_process *facts)
 {
+	if (facts->seen && c->job.running) {
+		c->clients |= clients_of_process(p->pid);
+		c->loop->job.page->clients |= c->clients;
+	}
 	c->has_traps |= p->traps != 0;
 	c->cleaning |= interrupt_is_cleanup(&c->job, facts);
 	if (p->session == p->pid && !is_step_session(c, p->session))

@@ -29,8 +29,9 @@ struct census {
 	bool cleaning;	/* see interrupt_is_cleanup(); the caller resets it */
 	/* When this survey began, and the last one without a signal. */
 	int64_t sampled, surveyed;
-	bool step_traps;	   /* as in "job", but found by this survey */
-	int64_t signalled;	   /* when a stop signal came; 0: not known */
+	bool step_traps;   /* as in "job", but found by this survey */
+	unsigned clients;  /* as in the page, but found by this survey */
+	int64_t signalled; /* when a stop signal came; 0: not known */
 	struct moment ending, end; /* see enum interrupt_birth */
 	/* What the children of steps inherit, which proves nothing: */
 	pid_t sessions[CENSUS_SESSIONS]; /* a ring */

@@ -38,11 +38,7 @@ signal_job(struct loop *l, int forwarded)
 	struct workload *w = l->job.work;
 	unsigned todo = l->actions.todo;
 
-	/*
-	 * For the other causes, the user is told that the command is stopped.
-	 */
-	if (!l->plan.policy->foreground || l->plan.cause == PLAN_INTERRUPTED ||
-	    l->plan.cause == PLAN_FRONT_DIED)
+	if (l->plan.cause != PLAN_NO_CAUSE)
 		w->record = &record;
 	if (l->plan.stage >= PLAN_DRAINING && l->plan.stage <= PLAN_OUTLASTING)
 		workload_begin_stop(w, l->plan.sparing);

@@ -6,6 +6,7 @@
 
 #include "base/duration.h"
 #include "lock/lock.h"
+#include "run/supervise/clients.h"
 #include "run/workload/init.h"
 #include "run/workload/workload.h"
 
@@ -285,7 +286,21 @@ describe_processes(const struct loop *l, const struct workload_stopped *r,
 	return at;
 }
 
-/* The log can block, so a keeper without a front writes only at its end. */
+/*
+ * The log can block, so a keeper without a front writes only at its end.
+ * Returns false if TEXT must be offered again.
+ */
+static bool
+say_or_log(struct loop *l, enum message_event event, const char *text)
+{
+	if (l->role->say(l, event, text))
+		return true;
+	if (l->plan.stage == PLAN_DONE)
+		message_say(
+		    MESSAGE_STOPPED, l->job.lock->want.name, "%s", text);
+	return l->plan.stage == PLAN_DONE;
+}
+
 static void
 name_processes(struct loop *l, struct workload_stopped *r, const char *action)
 {
@@ -297,20 +312,71 @@ name_processes(struct loop *l, struct workload_stopped *r, const char *action)
 	while (r != NULL && r->logged < r->count) {
 		size_t next = describe_processes(l, r, action, text);
 
-		if (!l->role->say(l, event, text)) {
-			if (l->plan.stage != PLAN_DONE)
-				return;
-			message_say(MESSAGE_STOPPED, l->job.lock->want.name,
-			    "%s", text);
-		}
+		if (!say_or_log(l, event, text))
+			return;
 		r->logged = next;
+	}
+}
+
+/* Whether processes may have died without being in the workload's record. */
+static bool
+was_interrupted(const struct loop *l)
+{
+	const struct plan *p = &l->plan;
+	const struct interrupt_facts facts = { .wstatus = p->wstatus,
+		.received = atomic_load(&l->job.page->received) };
+
+	if (p->cause == PLAN_TIMEOUT || p->cause == PLAN_LOCK_LOSS)
+		return false;
+	if (p->cause >= PLAN_KEEPER_DIED || p->sparing)
+		return true;
+	return p->policy->foreground &&
+	       interrupt_decide(&facts) != INTERRUPT_LEAVE;
+}
+
+static unsigned
+clients_in(const struct workload_stopped *r)
+{
+	unsigned set = 0;
+
+	for (size_t i = 0; r != NULL && i < r->count; i++)
+		set |= clients_named(r->all[i].name);
+	return set;
+}
+
+/* design.md: clients of daemons */
+static void
+warn_of_clients(struct loop *l)
+{
+	struct page *page = l->job.page;
+	enum message_event event =
+	    l->plan.policy->foreground ? MESSAGE_WARNING : MESSAGE_LEFT_OVER;
+	unsigned set = clients_in(l->job.work->record);
+	const struct client *c;
+	char text[LINE_SIZE];
+
+	if (was_interrupted(l))
+		set |= atomic_load(&page->clients);
+	while ((c = clients_first(set & ~page->warned_clients)) != NULL) {
+		snprintf(text, sizeof(text),
+		    "%s was stopped, but its work may go on %s without the "
+		    "lock: stop it there, and next time run netflock %s",
+		    c->name, c->place, c->place);
+		if (!say_or_log(l, event, text))
+			return;
+		page->warned_clients |= clients_named(c->name);
 	}
 }
 
 void
 notice_stopped(struct loop *l)
 {
-	name_processes(l, l->job.work->record, "stopped");
+	/* Otherwise the user is told that the whole command is stopped. */
+	if (!l->plan.policy->foreground || l->plan.cause == PLAN_INTERRUPTED ||
+	    l->plan.cause == PLAN_FRONT_DIED)
+		name_processes(l, l->job.work->record, "stopped");
+	if (l->plan.stage == PLAN_RELEASING || l->plan.stage == PLAN_DONE)
+		warn_of_clients(l);
 }
 
 void
@@ -320,6 +386,8 @@ notice_waiting(struct loop *l)
 
 	workload_list(l->job.work, &awaited,
 	    deadline_min(deadline_now() + SEARCH_TIME, l->actions.wake_at));
+	if (l->plan.cause == PLAN_NO_CAUSE) /* these may finish their work */
+		l->job.page->clients &= ~clients_in(&awaited);
 	name_processes(l, &awaited, "keeping the lock for");
 }
 

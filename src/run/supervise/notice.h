@@ -12,7 +12,10 @@ void notice_record_loss(struct loop *l);
 /* Carry out the PLAN_SAY_* that EVENT has caused. */
 void notice_actions(struct loop *l, const struct plan_event *event);
 void notice_renewal(struct loop *l, enum message_event event, const char *text);
-/* Log the processes that are new in the workload's record, and the cause. */
+/*
+ * Log the processes that are new in the workload's record, and the cause.  At
+ * the job's end, warn of stopped clients (clients.h).
+ */
 void notice_stopped(struct loop *l);
 /* The keeper's release has failed, or was not replicated, because of L->why. */
 void notice_unreleased(struct loop *l, bool unreplicated);

@@ -27,7 +27,10 @@ struct page {
 	_Atomic int sync;	   /* enum page_sync */
 	pid_t front;
 	struct sentry sentry;
-	int ping_index;		/* of a background keeper (ping.h) */
+	/* Sets (clients.h): seen in or since the last undisturbed survey ... */
+	_Atomic unsigned clients;
+	_Atomic unsigned warned_clients; /* ... and named in a warning */
+	int ping_index;			 /* of a background keeper (ping.h) */
 	struct failure failure; /* why the lock is lost, or nothing started */
 	bool spoken;		/* the keeper has sent a message */
 	bool said;		/* the user knows why the job was stopped */

@@ -31,7 +31,6 @@ prepare_record(const struct workload *w, pid_t pid, int signal)
 {
 	struct workload_stopped *r = w->record;
 	struct workload_name *entry;
-	ssize_t len;
 
 	if (r == NULL || r->count == WORKLOAD_STOPPED_MAX ||
 	    (signal == 0 && !w->listing) || signal == SIGSTOP ||
@@ -41,9 +40,7 @@ prepare_record(const struct workload *w, pid_t pid, int signal)
 		if (entry->pid == pid)
 			return false;
 	entry->pid = pid;
-	len = proc_read(PROC_PATH("%d/comm", pid), entry->name,
-	    sizeof(entry->name));
-	entry->name[len > 0 ? len - 1 : 0] = '\0'; /* the newline */
+	proc_name(pid, entry->name);
 	return true;
 }
 

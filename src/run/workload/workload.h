@@ -16,6 +16,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "base/proc.h"
 #include "run/workload/lineage.h"
 #include "run/workload/observer.h"
 #include "run/workload/tree.h"
@@ -54,7 +55,7 @@ struct workload_stopped {
 	size_t logged; /* for the caller */
 	struct workload_name {
 		pid_t pid;
-		char name[17];
+		char name[PROC_NAME_SIZE];
 	} all[WORKLOAD_STOPPED_MAX];
 };
 

@@ -89,8 +89,8 @@ title_of_keeper(pid_t pid)
 	const char *blank;
 	int64_t command;
 
-	proc_read(PROC_PATH("%d/comm", pid), text, sizeof(text));
-	if (strcmp(text, KEEPER_NAME "\n") != 0)
+	proc_name(pid, text);
+	if (strcmp(text, KEEPER_NAME) != 0)
 		return -1;
 	proc_read(PROC_PATH("%d/cmdline", pid), text, sizeof(text));
 	blank = strchr(text, ' ');

@@ -26,10 +26,10 @@ enum reach { MISSED, UNSURE, REACHED };
 static bool
 signals_whole_job(pid_t sender)
 {
-	char name[32];
+	char name[PROC_NAME_SIZE];
 
-	proc_read(PROC_PATH("%d/comm", sender), name, sizeof(name));
-	return strcmp(name, "systemd\n") == 0 || title_of_keeper(sender) != -1;
+	proc_name(sender, name);
+	return strcmp(name, "systemd") == 0 || title_of_keeper(sender) != -1;
 }
 
 /*

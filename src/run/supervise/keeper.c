@@ -78,6 +78,17 @@ mirror(const struct loop *l, bool had_ended, bool was_stopped)
 	}
 }
 
+static void
+receive_own_signals(struct keeper *k)
+{
+	struct signals_event event;
+
+	while (signals_next(k->loop.job.signals, &event)) {
+		page_note_signal(k->loop.job.page, event.number);
+		forward_note_own(&k->forward, &event);
+	}
+}
+
 static struct plan_event
 reap(struct loop *l)
 {
@@ -102,16 +113,19 @@ reap(struct loop *l)
 			deadline_now() + ORPHANS_LOOK };
 	if (!w->empty || !w->kind->adopted)
 		census_sample(census);
-	e.synced = atomic_load(&page->sync) == PAGE_SYNC_DONE;
-	e.end.received = atomic_load(&page->received);
-	e.end.forwarded = atomic_load(&page->forwarded);
 	e.end.wstatus = workload_main_status(w);
 	e.end.running = e.end.wstatus == OBSERVER_RUNNING;
 	e.end.abandoned = w->abandoned;
 	e.end.waiter_died =
 	    w->waiter.pid != 0 && w->wstatus == -1 && !tree_runs(&w->waiter);
-	e.end.step_survives =
-	    e.end.wstatus == -1 && inference_finds_step(&k->inference, w);
+	if (e.end.wstatus == -1) {
+		e.end.step_survives = inference_finds_step(&k->inference, w);
+		/* A signal to all may have ended the step in the meantime. */
+		receive_own_signals(k);
+	}
+	e.synced = atomic_load(&page->sync) == PAGE_SYNC_DONE;
+	e.end.received = atomic_load(&page->received);
+	e.end.forwarded = atomic_load(&page->forwarded);
 	return e;
 }
 
@@ -262,15 +276,11 @@ static void
 receive(struct loop *l)
 {
 	struct keeper *k = (struct keeper *)l;
-	struct signals_event event;
 
 	if (deadline_now() >= survey_at(k))
 		survey(k);
-	while ((l->signalled || k->forward.count > 0) &&
-	       signals_next(l->job.signals, &event)) {
-		page_note_signal(l->job.page, event.number);
-		forward_note_own(&k->forward, &event);
-	}
+	if (l->signalled || k->forward.count > 0)
+		receive_own_signals(k);
 	if (l->fds[LOOP_LINK].revents != 0 && l->job.link != -1)
 		receive_link(l);
 	if (l->plan.stage < PLAN_KILLING)

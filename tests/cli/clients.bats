@@ -24,7 +24,7 @@ start() {
 }
 assert_warned_of() {
 	finish
-	assert_equal "$(sed -n 's/.*: \([^ ]*\) was stopped, but its work may go on .*/\1/p' "$ERR" | xargs)" "$*" "$(<"$ERR"): clients"
+	assert_equal "$(sed -n 's/.* while running \([^ ]*\), whose work may go on .*/\1/p' "$ERR" | xargs)" "$*" "$(<"$ERR"): clients"
 }
 
 @test "a reset names each kind of client in the tree once, and says what to do" {

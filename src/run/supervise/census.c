@@ -7,8 +7,8 @@
 
 #include "base/proc.h"
 #include "base/title.h"
-#include "run/supervise/clients.h"
 #include "run/supervise/loop.h"
+#include "run/workload/clients.h"
 #include "run/workload/workload.h"
 
 /* A signal handler can have run for this long before netflock notices. */

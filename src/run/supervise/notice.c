@@ -6,7 +6,7 @@
 
 #include "base/duration.h"
 #include "lock/lock.h"
-#include "run/supervise/clients.h"
+#include "run/workload/clients.h"
 #include "run/workload/init.h"
 #include "run/workload/workload.h"
 
@@ -351,7 +351,7 @@ warn_of_clients(struct loop *l)
 	struct page *page = l->job.page;
 	enum message_event event =
 	    l->plan.policy->foreground ? MESSAGE_WARNING : MESSAGE_LEFT_OVER;
-	unsigned set = clients_in(l->job.work->record);
+	unsigned set = l->job.work->clients | clients_in(l->job.work->record);
 	const struct client *c;
 	char text[LINE_SIZE];
 
@@ -359,9 +359,11 @@ warn_of_clients(struct loop *l)
 		set |= atomic_load(&page->clients);
 	while ((c = clients_first(set & ~page->warned_clients)) != NULL) {
 		snprintf(text, sizeof(text),
-		    "%s was stopped, but its work may go on %s without the "
-		    "lock: stop it there, and next time run netflock %s",
-		    c->name, c->place, c->place);
+		    "the job was stopped while running %s, whose work may go "
+		    "on "
+		    "without the lock: stop it %s, and next time run netflock "
+		    "there",
+		    c->name, c->place);
 		if (!say_or_log(l, event, text))
 			return;
 		page->warned_clients |= clients_named(c->name);

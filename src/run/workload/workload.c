@@ -8,6 +8,7 @@
 
 #include "base/deadline.h"
 #include "base/proc.h"
+#include "run/workload/clients.h"
 #include "run/workload/init.h"
 
 /* How often we walk, at most, until all can be seen. */
@@ -148,18 +149,23 @@ deliver(void *arg, const struct tree_process *p)
 		r->work->record->count++;
 }
 
-/* A tree_found. */
+/* A tree_found, before any signal: sudo would pass that on to its client. */
 static void
-tag(void *lineage, const struct tree_process *p)
+prepare_signal(void *arg, const struct tree_process *p)
 {
-	if (!tree_is_daemon(p))
-		lineage_tag(lineage, p->pid);
+	struct workload *w = arg;
+
+	if (tree_is_daemon(p) && !w->kind->adopted)
+		return;
+	lineage_tag(&w->lineage, p->pid);
+	if (w->record != NULL && !w->sparing && !w->killing)
+		w->clients |= clients_of_process(p->pid);
 }
 
 bool
 workload_walk(struct workload *w, struct tree *t, int signal)
 {
-	return tree_walk(t, signal != 0 ? tag : NULL, &w->lineage);
+	return tree_walk(t, signal != 0 ? prepare_signal : NULL, w);
 }
 
 /* design.md: known processes first */

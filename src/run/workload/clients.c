@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/supervise/clients.h"
+#include "run/workload/clients.h"
 
 #include <string.h>
 

@@ -20,6 +20,7 @@ start() {
 	background sh -c 'exec "$@" 2>>/dev/stderr' sh "${CONTAINER[@]}" "$1" -c "$ACQUIRE; $2"
 	wait_for_file ready
 }
+assert_loss_is_logged() { grep -q "^netflock: $lock: lock lost: .*; stopping the job$" "$ERR" || fail "no message:" "$(<"$ERR")"; }
 
 @test "a reset stops process 1 before its next step, lets the current one clean up, and releases the lock" {
 	echo 'trap ": >cleaned; exit" TERM; sleep 600 & : >ready; wait' >step
@@ -28,11 +29,33 @@ start() {
 		netflock reset -q "$lock"
 		finish
 		[ "$status" -ne 0 ]
-		assert_said_in "$ERR" init-killed
+		assert_loss_is_logged
 		assert_free
 		rm cleaned
 		[ ! -e next ]
 	done
+}
+
+@test "so it does after an exec, with all threads" {
+	cat >server.py <<-'END'
+		import threading, time
+		def work():
+		    with open("beats", "w", buffering=1) as beats, open("ready", "w"):
+		        while not time.sleep(0.001):
+		            print(time.clock_gettime_ns(time.CLOCK_BOOTTIME), file=beats)
+		threading.Thread(target=work).start()
+	END
+	start sh 'exec python3 server.py'
+	local container=$PID log=$ERR
+	wait_until test -s beats
+	background "$NETFLOCK" -w 20s "$lock" "$TOOLS/boottime"
+	wait_for_waiters 1
+	netflock reset -q "$lock"
+	finish
+	assert_status 0
+	finish "$container"
+	assert_between "$(tail -n 1 beats)" 0 "$(<"$OUT")"
+	ERR=$log assert_loss_is_logged
 }
 
 @test "process 1 runs its trap, and is dead before its lease ends even if it goes on" {
@@ -45,7 +68,7 @@ start() {
 	server_cont
 	[ -e trapped ]
 	assert_between $(($(tail -n 1 beats) / 1000000 - cut)) 0 $((TTL + $(stall_ms)))
-	assert_said_in "$ERR" init-killed
+	assert_loss_is_logged
 }
 
 @test "process 1 lives if it has unlocked, or if only its subshell has the lock" {

@@ -240,6 +240,8 @@ search(struct workload *w, int signal, tree_found *found, void *arg)
 	if (signal == SIGSTOP)
 		return;
 	witness_load(w->holders->witness);
+	/* A holder that is process 1 has adopted our own processes. */
+	memcpy(likely->spared, w->known->spared, sizeof(likely->spared));
 	if (likely->count > 1)
 		workload_walk(w, likely, signal);
 	report(&s);

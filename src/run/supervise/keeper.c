@@ -20,6 +20,7 @@
 #include "run/supervise/renewal.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/inference.h"
+#include "run/workload/init.h"
 #include "run/workload/relay.h"
 #include "run/workload/scheduling.h"
 #include "run/workload/script.h"
@@ -41,6 +42,19 @@ struct keeper {
 	bool unkillable; /* the user knows that a process cannot be signalled */
 };
 
+/* A loss ends process 1, and the front may die with it before it can print. */
+static bool
+say_in_container(
+    const struct loop *l, enum message_event event, const char *text)
+{
+	if (l->job.work->observer.process.pid != 1 ||
+	    l->plan.lock == PLAN_HELD || event == MESSAGE_STOPPED ||
+	    !init_borrow_stderr() || message_blocked())
+		return false;
+	message_say(event, l->job.lock->want.name, "%s", text);
+	return true;
+}
+
 static bool
 say(struct loop *l, enum message_event event, const char *text)
 {
@@ -48,6 +62,8 @@ say(struct loop *l, enum message_event event, const char *text)
 	int n = snprintf(m.text, sizeof(m.text), "%s", text);
 
 	l->job.page->spoken = true;
+	if (say_in_container(l, event, text))
+		return true;
 	return l->channel != -1 &&
 	       send(l->channel, &m,
 		   offsetof(struct page_message, text) + (size_t)n + 1,

@@ -161,6 +161,4 @@ loop_run(struct loop *l)
 			receive_renewal(l);
 		loop_feed(l, time);
 	}
-	if (l->job.work->init_suspended)
-		notice_container_ends(l);
 }

@@ -7,7 +7,6 @@
 #include "base/duration.h"
 #include "lock/lock.h"
 #include "run/workload/clients.h"
-#include "run/workload/init.h"
 #include "run/workload/workload.h"
 
 #define OVERDUE "it could not be renewed in time"
@@ -391,16 +390,4 @@ notice_waiting(struct loop *l)
 	if (l->plan.cause == PLAN_NO_CAUSE) /* these may finish their work */
 		l->job.page->clients &= ~clients_in(&awaited);
 	name_processes(l, &awaited, "keeping the lock for");
-}
-
-/* The front dies with the container, so it might not print this. */
-void
-notice_container_ends(const struct loop *l)
-{
-	struct failure cause;
-
-	describe_cause(l, &cause);
-	init_borrow_stderr();
-	message_error(l->job.lock->want.name,
-	    "%s; killing process 1, which ends the container", cause.text);
 }

@@ -23,7 +23,5 @@ void notice_unreleased(struct loop *l, bool unreplicated);
 void notice_failure(const struct loop *l, struct failure *f);
 /* Name the processes that keep the lock after the main process has ended. */
 void notice_waiting(struct loop *l);
-/* Tell the log of the container why our exit will end it. */
-void notice_container_ends(const struct loop *l);
 
 #endif

@@ -19,9 +19,9 @@
 	    SIGNAL_BIT(SIGURG) | SIGNAL_BIT(SIGWINCH))
 
 static bool
-trace(long request, long options)
+trace(long request, long thread, long options)
 {
-	return syscall(SYS_ptrace, request, 1L, 0L, options) == 0;
+	return syscall(SYS_ptrace, request, thread, 0L, options) == 0;
 }
 
 /*
@@ -34,8 +34,8 @@ init_is_stoppable(void)
 {
 	int fd;
 
-	if (getpid() == 1 || !proc_in_container() || trace(PTRACE_SEIZE, -1) ||
-	    errno != EIO)
+	if (getpid() == 1 || !proc_in_container() ||
+	    trace(PTRACE_SEIZE, 1, -1) || errno != EIO)
 		return false;
 	fd = proc_open("1/mem");
 	return fd != -1 && close(fd) == 0;
@@ -53,22 +53,43 @@ would_end(int signal)
 		   (HARMLESS | t.caught | t.ignored | t.blocked)) == 0;
 }
 
+/* Returns whether there was a thread that had not been suspended yet. */
+static bool
+suspend_threads(void)
+{
+	struct proc_listing threads;
+	bool found = false;
+	pid_t thread;
+
+	if (!proc_list(&threads, "1/task"))
+		return false;
+	while ((thread = proc_next(&threads)) != -1)
+		found |= trace(PTRACE_SEIZE, thread, PTRACE_O_EXITKILL) &&
+			 trace(PTRACE_INTERRUPT, thread, 0);
+	proc_end(&threads);
+	return found;
+}
+
 /* The death of the host's own process 1 would be a kernel panic. */
 bool
 init_suspend(int signal)
 {
-	return would_end(signal) && proc_exists("self/ns/pid") &&
-	       proc_in_container() && trace(PTRACE_SEIZE, PTRACE_O_EXITKILL) &&
-	       trace(PTRACE_INTERRUPT, 0);
+	bool suspended = false;
+
+	if (would_end(signal) && proc_exists("self/ns/pid") &&
+	    proc_in_container())
+		while (suspend_threads())
+			suspended = true;
+	return suspended;
 }
 
-void
+bool
 init_borrow_stderr(void)
 {
 	int fd = open("/proc/1/fd/2",
 	    O_WRONLY | O_APPEND | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+	bool borrowed = fd != -1 && dup2(fd, STDERR_FILENO) != -1;
 
-	if (fd != -1)
-		dup2(fd, STDERR_FILENO);
 	descriptors_close(&fd);
+	return borrowed;
 }

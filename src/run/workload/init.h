@@ -6,8 +6,7 @@
  * when the tracer exits (design.md: process 1).
  *
  * Steps of use: init_is_stoppable() when the lock is acquired; init_suspend()
- * in place of a stop signal; release the lock; init_borrow_stderr() to say why
- * the container ends; exit.
+ * in place of a stop signal; release the lock; exit.
  */
 #ifndef INIT_H
 #define INIT_H
@@ -21,7 +20,7 @@ bool init_is_stoppable(void);
  * it, and the container with it.  Returns whether that was done.
  */
 bool init_suspend(int signal);
-/* Make its standard error ours, if possible. */
-void init_borrow_stderr(void);
+/* Make the container's log our standard error.  Returns whether it now is. */
+bool init_borrow_stderr(void);
 
 #endif

@@ -76,7 +76,8 @@ assert_lock_is() {
 }
 
 @test "so does a step that the keeper has never seen" {
-	for text in 'step' 'x=$(step; true)' 'read -r _ < <(step)' 'timeout 600 step'; do
+	for text in 'step' 'x=$(step; true)' 'read -r _ < <(step)' 'step | cat' 'step <<<input' 'timeout 600 step'; do
+		[[ $text != timeout* ]] || REFUSED+=(kcmp)
 		start bash "read -r _ <&8; $text"
 		unseen go_on_and_die
 		assert_lock_is kept
@@ -111,11 +112,11 @@ assert_lock_is() {
 	done
 }
 
-# The kernel offers them neither in a container, nor before 6.6 to other users.
+# The kernel offers them to root, but not in a container.
 has_process_events() { is_root && grep -qs cn_proc /proc/net/connector && [ "$(readlink /proc/self/ns/pid)" = 'pid:[4026531836]' ]; }
 
 @test "with the kernel's process events, a killed script's step is stopped; without them it keeps the lock" {
-	REFUSED=(pidfd_info)
+	if has_process_events; then REFUSED=(pidfd_info); fi
 	start_seen sh 'pause & p=$!; step & wait $p'
 	unseen go_on_and_exit
 	assert_lock_is free

@@ -246,7 +246,8 @@ observe_main(struct keeper *k)
 {
 	struct workload *w = k->loop.job.work;
 
-	if (!w->stopping && observer_subscribe(&w->observer))
+	observer_subscribe(&w->observer);
+	if (!w->stopping && observer_may_miss_status(&w->observer))
 		inference_sample(&k->inference, w);
 }
 

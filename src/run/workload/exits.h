@@ -2,7 +2,7 @@
 /*
  * The wait status of a process that is not our child, from the kernel's process
  * events connector.  That serves only the host's PID, user and network
- * namespaces, and before Linux 6.6 only a caller with CAP_NET_ADMIN.
+ * namespaces, and on most kernels only a caller with CAP_NET_ADMIN.
  *
  * Steps of use: exits_subscribe() while the process lives; exits_status() once
  * it is gone; exits_unsubscribe().

@@ -82,7 +82,6 @@ inference_sample(struct inference *in, const struct workload *w)
 	const struct inference_child root = { .process = w->observer.process };
 	struct inference now = {
 		.sampled = moment_at(deadline_now(), proc_newest()),
-		.input_pipe = proc_pipe(root.process.pid, STDIN_FILENO),
 	};
 
 	traits_read(root.process.pid, &now.main);
@@ -114,22 +113,31 @@ static bool
 is_foreground(const struct inference *in, const struct workload *w,
     const struct traits *t)
 {
-	uint64_t pipe = proc_pipe(t->pid, STDIN_FILENO);
-
-	/* Another pipe is that of a filter, as in "exec > >(tee log)". */
 	if (t->session != in->main.session || has_background_sign(w, t) ||
-	    (pipe != 0 && pipe != in->input_pipe))
+	    has_come_to_ignore(t, SIGHUP))
 		return false;
-	/* A subshell and timeout(1) wait, but a daemon in the making does not.
-	 */
+	/* A subshell and timeout(1) wait, but a new daemon does not. */
 	if ((t->forked || t->group != in->main.group) &&
 	    proc_sleep_of(t->pid) != PROC_AWAITS_CHILD)
 		return false;
-	if (w->input == -1 || pipe != 0 || input_of(w, t) == TRAITS_INHERITED)
+	if (w->input == -1 || input_of(w, t) == TRAITS_INHERITED ||
+	    proc_pipe(t->pid, STDIN_FILENO) != 0)
 		return true;
-	/* Its input tells nothing, so its signals must. */
-	return !t->forked &&
-	       ((t->ignored | t->caught) & SIGNAL_BIT(SIGQUIT)) == 0;
+	/* Without kcmp(2), its signals would have had to show the "&". */
+	return !t->forked && (t->ignored & SIGNAL_BIT(SIGINT)) == 0;
+}
+
+/* For a filter, as in "exec > >(tee log)", its writer decides. */
+static bool
+is_filter(const struct tree *orphans, pid_t pid)
+{
+	uint64_t pipe = proc_pipe(pid, STDIN_FILENO);
+
+	for (size_t i = 1; pipe != 0 && i < orphans->count; i++)
+		if (proc_pipe(orphans->known[i].pid, STDOUT_FILENO) == pipe ||
+		    proc_pipe(orphans->known[i].pid, STDERR_FILENO) == pipe)
+			return true;
+	return false;
 }
 
 static bool
@@ -145,7 +153,7 @@ has_new_step(const struct inference *in, const struct workload *w)
 	for (size_t i = 1; i < orphans.count; i++)
 		if (tree_parent(&orphans, &orphans.known[i]) == NULL &&
 		    traits_read(orphans.known[i].pid, &t) &&
-		    is_foreground(in, w, &t))
+		    is_foreground(in, w, &t) && !is_filter(&orphans, t.pid))
 			return true;
 	return false;
 }

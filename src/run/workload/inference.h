@@ -31,14 +31,13 @@ struct workload;
 struct inference {
 	struct moment sampled;
 	struct traits main;
-	uint64_t input_pipe; /* of the main process, as from proc_pipe() */
 	size_t count;
 	/* The children of the main process and of its steps. */
 	struct inference_child {
 		struct tree_process process;
 		bool step;
-		pid_t
-		    waiter; /* started it, or a step above it, with "&"; or 0 */
+		/* Who started it, or a step above it, with "&"; or 0. */
+		pid_t waiter;
 	} children[INFERENCE_CHILDREN];
 };
 

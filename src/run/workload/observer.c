@@ -47,21 +47,25 @@ will_have_status(int pidfd)
 	       strverscmp(system.release, "6.15") >= 0;
 }
 
-bool
+void
 observer_subscribe(struct observer *o)
 {
-	if (o->process.pid == 0)
-		return false;
-	if (o->source == OBSERVER_UNDECIDED && will_have_status(o->pidfd))
-		o->source = OBSERVER_BY_PIDFD;
-	if (o->source == OBSERVER_UNDECIDED) {
-		o->socket = exits_subscribe(o->process.pid);
-		o->source = o->socket != -1 ? OBSERVER_SUBSCRIBED
-					    : OBSERVER_UNSUBSCRIBED;
-		if (!tree_lives(&o->process)) /* its pid may be reused */
-			observer_unsubscribe(o);
-	}
-	return o->source != OBSERVER_BY_PIDFD;
+	if (o->process.pid == 0 || o->source != OBSERVER_UNDECIDED)
+		return;
+	o->source = OBSERVER_BY_PIDFD;
+	if (will_have_status(o->pidfd))
+		return;
+	o->socket = exits_subscribe(o->process.pid);
+	o->source =
+	    o->socket != -1 ? OBSERVER_SUBSCRIBED : OBSERVER_UNSUBSCRIBED;
+	if (!tree_lives(&o->process)) /* its pid may be reused */
+		observer_unsubscribe(o);
+}
+
+bool
+observer_may_miss_status(const struct observer *o)
+{
+	return o->process.pid != 0 && o->source != OBSERVER_BY_PIDFD;
 }
 
 void

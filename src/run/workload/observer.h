@@ -36,11 +36,10 @@ struct observer {
 /* PIDFD refers to P; with -1 one is opened.  It stays open until the exit. */
 void observer_begin(
     struct observer *o, const struct tree_process *p, int pidfd);
-/*
- * Subscribe, once, if there is a process and its pidfd will not have the
- * status. Returns whether that is so: the status may then stay unknown.
- */
-bool observer_subscribe(struct observer *o);
+/* Subscribe, once, if there is a process whose pidfd will have no status. */
+void observer_subscribe(struct observer *o);
+/* After that: whether the status can stay unknown. */
+bool observer_may_miss_status(const struct observer *o);
 /* Its wait status, -1 if that is unknown, or OBSERVER_RUNNING. */
 int observer_status(struct observer *o);
 void observer_unsubscribe(struct observer *o);

@@ -358,10 +358,9 @@ warn_of_clients(struct loop *l)
 		set |= atomic_load(&page->clients);
 	while ((c = clients_first(set & ~page->warned_clients)) != NULL) {
 		snprintf(text, sizeof(text),
-		    "the job was stopped while running %s, whose work may go "
-		    "on "
-		    "without the lock: stop it %s, and next time run netflock "
-		    "there",
+		    "the job was stopped while running %s, whose work "
+		    "may go on without the lock: stop it %s, and next time "
+		    "run netflock there",
 		    c->name, c->place);
 		if (!say_or_log(l, event, text))
 			return;

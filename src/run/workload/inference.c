@@ -17,7 +17,7 @@ input_of(const struct workload *w, const struct traits *t)
 
 /* netflock was a foreground command of the script, so it is the reference. */
 static bool
-has_come_to_ignore(const struct traits *t, int number)
+newly_ignores(const struct traits *t, int number)
 {
 	struct sigaction own = { .sa_handler = SIG_DFL };
 
@@ -30,10 +30,8 @@ has_come_to_ignore(const struct traits *t, int number)
 static bool
 has_background_sign(const struct workload *w, const struct traits *t)
 {
-	return input_of(w, t) == TRAITS_NULL_READ ||
-	       has_come_to_ignore(t, SIGINT) ||
-	       (has_come_to_ignore(t, SIGQUIT) &&
-		   !traits_is_bash_or_zsh(t->pid));
+	return input_of(w, t) == TRAITS_NULL_READ || newly_ignores(t, SIGINT) ||
+	       (newly_ignores(t, SIGQUIT) && !traits_is_bash_or_zsh(t->pid));
 }
 
 /* A launcher that is no shell may read the first words of its daemon. */
@@ -114,7 +112,7 @@ is_foreground(const struct inference *in, const struct workload *w,
     const struct traits *t)
 {
 	if (t->session != in->main.session || has_background_sign(w, t) ||
-	    has_come_to_ignore(t, SIGHUP))
+	    newly_ignores(t, SIGHUP))
 		return false;
 	/* A subshell and timeout(1) wait, but a new daemon does not. */
 	if ((t->forked || t->group != in->main.group) &&

@@ -91,7 +91,7 @@ struct workload {
 	bool unseen;	/* in the last walk: /proc did not show all of them */
 	struct workload_stopped *record; /* NULL: none is kept */
 	bool listing;	/* it also gets the processes that are only counted */
-	unsigned clients; /* when all of it was told to stop (clients.h) */
+	unsigned clients; /* found before the stop signal; see clients.h */
 };
 
 /* When it has ended: its main process's status, as from observer_status(). */

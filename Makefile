@@ -47,6 +47,7 @@ static:
 	MAKEFLAGS= sh contrib/static.sh build/static
 	$(MAKE) VARIANT=static CC=musl-gcc PKG_CONFIG='env PKG_CONFIG_LIBDIR=build/static/lib/pkgconfig $(PKG_CONFIG)' all
 	$(call link_flock,build/static,build/static/libexec/netflock)
+	chmod -R u=rwx,go=rx build/static/netflock build/static/libexec # an image keeps these modes
 
 hash := \#
 define keep

@@ -150,7 +150,7 @@ lint:
 
 # --- packages ---------------------------------------------------------------------------------------------------
 released = $(or $(shell sed -n 's/^$(hash)$(hash) $(VERSION) (\([0-9-]*\))$$/\1/p' CHANGES.md),$(error CHANGES.md has no date for $(VERSION)))
-.PHONY: dist deb check-offline check-packages
+.PHONY: dist deb check-guest check-offline check-packages
 dist:
 	sh contrib/packages/dist.sh $(VERSION) $(released)
 deb: dist
@@ -213,6 +213,7 @@ help:
 # help:   clean           remove build/
 # help: Test (T='cli/help -v' chooses tests; see tests/run --help):
 # help:   check           the quick tests; T=--all runs all tests
+# help:   check-guest     under real systemd, Docker and Linux 6.1, in qemu (as root)
 # help:   check-long      only the long proofs: model, histories, variants, chaos
 # help:   check-offline   for packagers: needs no server, no network and no root
 # help:   check-packages  the .deb and the container in bare Debian 12 and 13 (as root)

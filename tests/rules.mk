@@ -63,6 +63,9 @@ check-offline: $B/netflock $(filter-out %/test_session,$(units))
 check-packages: dist
 	@$(MAKE) -s static last=/dev/null
 	@bash tests/packages.sh $(VERSION)
+check-guest: $B/netflock $(tools)
+	@$(MAKE) -s static last=/dev/null
+	@NETFLOCK=$B/netflock tests/guest/run $(T)
 asan tsan:
 	@$(MAKE) --no-print-directory VARIANT=$@ check
 # Each target for FUZZ_SECONDS; T='reply url' picks.

@@ -1,0 +1,84 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# The units of contrib/systemd, unchanged, under systemd.
+# shellcheck disable=SC2016,SC2030,SC2031,SC2034,SC2154
+load common
+
+# start_unit UNIT LOCK
+start_unit() {
+	unit=$1 lock=$2
+	install_units "$unit.service"
+	systemctl start --no-block "$unit"
+	working
+	assert_held
+}
+ignores_sigpipe() { (("0x$(ps -o ignored= "$WORK" | tr -d ' ')" >> 12 & 1)); }
+
+makes_up_once() {
+	unit=$1 lock=$1
+	install_units "$unit.timer"
+	mkdir -p /var/lib/systemd/timers
+	touch -d '2 days ago' "/var/lib/systemd/timers/stamp-$unit.timer"
+	systemctl start "$unit.timer"
+	working
+	systemctl stop "$unit.timer"
+	assert_held
+	finish_work
+	wait_until unit_is inactive
+	timeout 60 systemctl start "$unit"
+	assert_runs 'ended 0'
+}
+
+@test "nightly.timer makes up for a missed start, and a second start skips the job" { makes_up_once nightly; }
+
+@test "daily.timer makes up for a missed start, and a second start skips the job" { makes_up_once daily; }
+
+@test "stopping nightly.service releases the lock, and records the run" {
+	start_unit nightly nightly
+	systemctl stop nightly
+	assert_runs 'ended 143'
+	assert_free
+}
+
+@test "leader.service leads again after each of two restarts, and hands over when it is stopped" {
+	start_unit leader worker
+	for _ in 1 2; do
+		systemctl restart leader
+		is_gone "$WORK"
+		working
+		assert_held
+	done
+	assert_runs 'running null' 'ended 143' 'ended 143'
+	queue_next
+	systemctl stop leader
+	assert_free
+	next_is alone
+}
+
+@test "a job may finish while crontab.service stops" {
+	write_crontab >/etc/shop.cron
+	start_unit crontab shop/backup
+	systemctl stop --no-block crontab
+	wait_until unit_is deactivating
+	assert_held
+	finish_work
+	wait_until unit_is inactive
+	assert_runs 'ended 0'
+	assert_free
+}
+
+@test "no unit leaves SIGPIPE ignored for its job, as systemd does by default" {
+	local pair
+	write_crontab >/etc/shop.cron
+	for pair in nightly:nightly daily:daily leader:worker crontab:shop/backup; do
+		start_unit "${pair%:*}" "${pair#*:}"
+		! ignores_sigpipe || fail "$unit ignores it"
+		systemctl stop --no-block "$unit"
+		finish_work || :
+		systemctl stop "$unit"
+	done
+	unit=plain
+	systemd-run --collect --unit "$unit" netflock plain backup
+	working
+	ignores_sigpipe
+}

@@ -13,7 +13,8 @@ load recipes
 		/^(    |\t)/ && !named || /```|~~~|`netflock /' "$PAGE")" "" "commands outside a named block"
 	assert_equal "$(grep '^<!-- example: ' "$PAGE" | sort | uniq -d)" "" "names that are used twice"
 	while read -r name; do
-		grep -qE "\(block ${name}[ )]" "$TESTS"/cli/{recipes,moving,prometheus}.bats || fail "$name: no test"
+		grep -qE "\(block ${name}[ )]" "$TESTS"/cli/{recipes,moving,prometheus}.bats ||
+			grep -qF "after_reset ${name#inside-};" "$TESTS/guest/inside.bats" || fail "$name: no test"
 	done < <(sed -n 's/^<!-- example: \(.*\) -->$/\1/p' "$PAGE")
 }
 

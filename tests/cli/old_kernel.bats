@@ -21,7 +21,7 @@ setup() {
 start() {
 	CASE="$*"
 	rm -f pid locked
-	background setsid env --default-signal "$TOOLS/refuse" ENOSYS "${REFUSED[@]}" -- \
+	background setsid env "${SIGNALS---default-signal}" "$TOOLS/refuse" ENOSYS "${REFUSED[@]}" -- \
 		"$1" -c "exec 8<>go; $ACQUIRE || exit; : >locked; $2"$'\ntrue'
 	wait_for_file locked
 }
@@ -109,6 +109,18 @@ assert_lock_is() {
 			unseen go_on_and_exit
 			assert_lock_is free
 		done
+	done
+}
+
+@test "both hold if the script was itself started in the background" {
+	SIGNALS=--ignore-signal=INT,QUIT
+	for shell in sh bash zsh; do
+		start_seen $shell 'pause & p=$!; step & wait $p'
+		unseen go_on_and_exit
+		assert_lock_is free
+		start $shell 'read -r _ <&8; x=$(step)'
+		unseen go_on_and_die
+		assert_lock_is kept
 	done
 }
 

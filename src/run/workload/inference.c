@@ -2,12 +2,16 @@
 #include "run/workload/inference.h"
 
 #include <signal.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include "base/deadline.h"
 #include "base/proc.h"
 #include "base/signal_names.h"
 #include "run/workload/workload.h"
+
+/* For "&", zsh leaves the input alone, but adds this to the nice value. */
+#define ZSH_NICE 5
 
 static enum traits_input
 input_of(const struct workload *w, const struct traits *t)
@@ -30,7 +34,11 @@ newly_ignores(const struct traits *t, int number)
 static bool
 has_background_sign(const struct workload *w, const struct traits *t)
 {
-	return input_of(w, t) == TRAITS_NULL_READ || newly_ignores(t, SIGINT) ||
+	int nicer = getpriority(PRIO_PROCESS, (id_t)t->pid) -
+		    getpriority(PRIO_PROCESS, 0);
+
+	return input_of(w, t) == TRAITS_NULL_READ || nicer == ZSH_NICE ||
+	       newly_ignores(t, SIGINT) ||
 	       (newly_ignores(t, SIGQUIT) && !traits_is_bash_or_zsh(t->pid));
 }
 

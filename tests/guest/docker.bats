@@ -90,7 +90,7 @@ NO_PTRACE='{"defaultAction": "SCMP_ACT_ALLOW", "syscalls": [{"names": ["ptrace"]
 @test "a lost lease stops a script with flock 9 that is process 1" {
 	start_flock_script
 	loses_lease
-	assert_said 'killing process 1'
+	assert_said 'lock lost: .*; stopping the job'
 }
 
 @test "if ptrace is forbidden, that script gets a warning that names --init" {

@@ -4,7 +4,7 @@
 # shellcheck disable=SC2016,SC2030,SC2031,SC2034,SC2154
 load common
 
-# The jobs and their records must outlast a test.
+# The jobs and their records must outlast a test.  Clean up only after the reboot, which empties /run.
 teardown() { :; }
 teardown_file() { [ -e /run/long-jobs ] || server FLUSHALL; }
 both_work() { [ "$(pgrep -cx working)" = 2 ]; }

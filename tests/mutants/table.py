@@ -448,7 +448,7 @@ MUTANTS = [
      ["cli/interrupted: a step that the keeper has never seen"]),
     ("the search for orphans delays KILL", "run/workload/workload.c", "workload_find_orphans", "signal == 0 || signal == SIGKILL", "signal >= 0",
      ["cli/scripts: a slow search of the host"]),
-    ("without an exit status, a script's step loses the lock", "run/supervise/keeper.c", "reap", "inference_finds_step(&k->inference, w)", "false",
+    ("without an exit status, a script's step loses the lock", "run/supervise/keeper.c", "reap", "inference_finds_step(k->inference, w)", "false",
      ["cli/old_kernel: a killed script's step keeps the lock"]),
     ("without an exit status, a substitution is no step", "run/workload/inference.c", "add_children", "is_read_by(&t, &parent)", "false",
      ["cli/old_kernel: a killed script's step keeps the lock"]),

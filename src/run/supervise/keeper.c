@@ -36,7 +36,7 @@ struct keeper {
 	int pings; /* in the background (ping.h); or -1 */
 	struct survey survey;
 	struct census census;
-	struct inference inference;
+	struct inference *inference;
 	struct forward forward;
 	bool outlived;	 /* holders outlive the main process; this is logged */
 	bool unkillable; /* the user knows that a process cannot be signalled */
@@ -135,7 +135,7 @@ reap(struct loop *l)
 	e.end.waiter_died =
 	    w->waiter.pid != 0 && w->wstatus == -1 && !tree_runs(&w->waiter);
 	if (e.end.wstatus == -1) {
-		e.end.step_survives = inference_finds_step(&k->inference, w);
+		e.end.step_survives = inference_finds_step(k->inference, w);
 		/* A signal to all may have ended the step in the meantime. */
 		receive_own_signals(k);
 	}
@@ -248,7 +248,7 @@ observe_main(struct keeper *k)
 
 	observer_subscribe(&w->observer);
 	if (!w->stopping && observer_may_miss_status(&w->observer))
-		inference_sample(&k->inference, w);
+		inference_sample(k->inference, w);
 }
 
 static void
@@ -427,12 +427,14 @@ keeper_main(const struct loop_job *job, int channel)
 {
 	static const struct loop_role role = { LOOP_STDERR, prepare, receive,
 		act, say };
+	static struct inference inference; /* more than some stacks have */
 	struct keeper k = { .loop = { .role = &role,
 				.job = *job,
 				.plan = page_plan(job->page),
 				.failure = &job->page->failure,
 				.channel = channel },
 		.forward = { .sentry = &job->page->sentry },
+		.inference = &inference,
 		.pings = -1 };
 	struct plan_event event = { .kind = PLAN_ON_STARTED };
 	sigset_t all;

@@ -86,10 +86,10 @@ void
 inference_sample(struct inference *in, const struct workload *w)
 {
 	const struct inference_child root = { .process = w->observer.process };
-	struct inference now = {
-		.sampled = moment_at(deadline_now(), proc_newest()),
-	};
+	static struct inference now; /* more than some stacks have */
 
+	now.count = 0;
+	now.sampled = moment_at(deadline_now(), proc_newest());
 	traits_read(root.process.pid, &now.main);
 	add_children(&now, w, &root);
 	for (size_t i = 0; i < now.count; i++)

@@ -444,3 +444,16 @@ assert_child_got() {
 	assert_child_got 64
 	finish
 }
+
+# Start times have ticks of 10 ms, so some of these steps start in the tick of the lock.
+@test "a killed script's first step is stopped even if pids have just wrapped around" {
+	cat >script <<-'END'
+		echo 30000 >/proc/sys/kernel/ns_last_pid
+		"$NETFLOCK" acquire --pid $$ "$lock" >/dev/null || exit
+		echo 300 >/proc/sys/kernel/ns_last_pid
+		sleep 600 & echo $! >go; kill -KILL $$
+	END
+	run unshare --pid --fork --kill-child --mount-proc sh -c 'for _ in 1 2 3 4 5; do
+		"$@" & read -r step <go; "$NETFLOCK" -w 60s "$lock" test ! -e "/proc/$step/exe" || exit; done' sh "${UNREAPED[@]}" sh script
+	assert_status 0
+}

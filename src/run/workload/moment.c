@@ -6,6 +6,9 @@
 #include "base/deadline.h"
 #include "run/workload/tree.h"
 
+/* A pid that is further below one of the same tick has wrapped around. */
+#define PIDS_PER_TICK 1024
+
 struct moment
 moment_at(int64_t instant, pid_t newest)
 {
@@ -17,6 +20,8 @@ moment_at(int64_t instant, pid_t newest)
 bool
 moment_precedes(struct moment m, const struct tree_process *p)
 {
+	bool later = p->pid > m.newest || p->pid < m.newest - PIDS_PER_TICK;
+
 	return p->started == 0 || p->started > m.ticks ||
-	       (p->started == m.ticks && p->pid > m.newest);
+	       (p->started == m.ticks && later);
 }

@@ -170,6 +170,18 @@ proc_stat(pid_t pid, enum proc_field field)
 	return proc_stat_all(pid, fields) == -1 ? -1 : fields[field];
 }
 
+/* PROC_PENDING lacks these: it is the set of the main thread alone. */
+uint64_t
+proc_pending(pid_t pid)
+{
+	static char text[16384]; /* the list of groups comes first */
+	const char *field;
+
+	proc_read(PROC_PATH("%d/status", pid), text, sizeof(text));
+	field = strstr(text, "\nShdPnd:");
+	return field != NULL ? strtoull(strchr(field, ':') + 1, NULL, 16) : 0;
+}
+
 void
 proc_name(pid_t pid, char dst[static PROC_NAME_SIZE])
 {

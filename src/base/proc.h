@@ -71,6 +71,8 @@ int64_t proc_stat(pid_t pid, enum proc_field field);
 #define PROC_NAME_SIZE 17
 /* The name of PID, as ps(1) shows it; "" if it cannot be read. */
 void proc_name(pid_t pid, char dst[static PROC_NAME_SIZE]);
+/* The SIGNAL_BITs that are pending for process PID; 0 if it is hidden. */
+uint64_t proc_pending(pid_t pid);
 /* The pid that was assigned last, or 0. */
 pid_t proc_newest(void);
 /* Whether this is not the host's PID namespace; true if unknown. */

@@ -10,6 +10,7 @@
 #include "base/proc.h"
 
 #define KEEPER_NAME "lock-keeper"
+#define SENTRY_NAME "group-signals"
 
 static char *original, *copy;
 static size_t size;
@@ -73,7 +74,7 @@ title_set_relay(void)
 void
 title_set_sentry(void)
 {
-	set("group-signals", 0);
+	set(SENTRY_NAME, 0);
 }
 
 void
@@ -98,4 +99,13 @@ title_of_keeper(pid_t pid)
 		return 0;
 	command = number_parse(blank + 1, strlen(blank + 1), INT_MAX);
 	return command > 0 ? (pid_t)command : 0;
+}
+
+bool
+title_is_sentry(pid_t pid)
+{
+	char name[PROC_NAME_SIZE];
+
+	proc_name(pid, name);
+	return strcmp(name, SENTRY_NAME) == 0;
 }

@@ -9,6 +9,7 @@
 #ifndef TITLE_H
 #define TITLE_H
 
+#include <stdbool.h>
 #include <sys/types.h>
 
 /*
@@ -33,5 +34,6 @@ void title_set_sentry(void);
 void title_set_crontab_job(void);
 /* The COMMAND that process PID shows; -1 if it is no keeper. */
 pid_t title_of_keeper(pid_t pid);
+bool title_is_sentry(pid_t pid);
 
 #endif

@@ -25,7 +25,6 @@ keep(struct job *job)
 
 	if (job->detached && fork() != 0)
 		_exit(STATUS_OK);
-	setsid();
 	lineage_leave();
 	/* Or we would keep a file system from being unmounted. */
 	if (chdir("/") == -1)
@@ -35,8 +34,13 @@ keep(struct job *job)
 		close(job->fdlock.marker.fd);
 	descriptors_close_inherited();
 	descriptors_null(job->attended ? 2 : 3);
+	if (!job->attended) /* flock reports the status of its command */
+		sentry_start_for_script(&job->page->sentry,
+		    &job->work.lineage.root);
+	setsid();
 	job->work.known->spared[0] = getpid(); /* the job may adopt us */
 	job_run(job, &result);
+	sentry_stop(&job->page->sentry); /* if no keeper has started */
 	if (job->attended && result.verdict.outcome == PLAN_FAILED)
 		message_error(job->lock->want.name, "%s", result.failure.text);
 	if (result.failure.status != 0)

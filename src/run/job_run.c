@@ -107,7 +107,7 @@ supervise(struct job *job, struct front_result *result)
 		return failure_set(&result->failure, STATUS_OS,
 		    "cannot prepare to keep the output: %s", strerror(errno));
 	supervised.relay = job->relay;
-	if (stand_in(job) == -1)
+	if (job->policy.foreground && stand_in(job) == -1)
 		return failure_set(&result->failure, STATUS_OS,
 		    "cannot fork: %s", strerror(errno));
 	if (job_share(job) == -1)

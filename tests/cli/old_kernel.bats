@@ -124,6 +124,93 @@ assert_lock_is() {
 	done
 }
 
+the_sentry() { named group-signals; }
+no_sentry() { [ -z "$(the_sentry)" ]; }
+# The step survives the signal, as it would during a long cleanup.
+STUBBORN='(trap "" INT TERM HUP QUIT; exec step)'
+# signal_group SIGNAL: the script's other children end with it.
+signal_group() {
+	kill "-$1" -- "-$PID"
+	finish
+}
+
+@test "a signal to the script's group leaves the lock with a background step, though its siblings have ended" {
+	while read -r shell signal text; do
+		start_seen "$shell" "$text"
+		unseen signal_group "$signal"
+		assert_lock_is kept
+	done <<-EOF
+		bash INT step & while kill -0 \$!; do sleep 600; done
+		sh QUIT ulimit -c 0; step & while kill -0 \$!; do sleep 600; done
+		sh TERM pause & $STUBBORN & wait
+		bash TERM trap 'exit 143' TERM; pause & $STUBBORN & wait
+		sh KILL pause & timeout 600 step & wait
+	EOF
+}
+
+@test "so it does with a descriptor, with flock -F, and if netflock ran in another group" {
+	ln -s "$NETFLOCK" flock
+	for ACQUIRE in "timeout 600 $ACQUIRE" 'exec 9>file; "$NETFLOCK" --name "$lock" 9'; do
+		start_seen sh "pause & $STUBBORN & wait"
+		unseen signal_group TERM
+		assert_lock_is kept
+	done
+	lock=$(realpath .)/file ACQUIRE=:
+	echo "pause & $STUBBORN 3>&- 4>&- 5>&- 6>&- & wait" >job
+	start_seen sh 'exec ./flock -F file sh job'
+	unseen signal_group TERM
+	assert_lock_is kept
+}
+
+go_on_and_get_signal() {
+	go_on
+	signal_group TERM
+}
+
+@test "so it does for a step that the keeper has never seen, even if the sentry has not run since" {
+	start sh "read -r _ <&8; $STUBBORN & wait"
+	wait_until eval '! no_sentry'
+	kill -STOP "$(the_sentry)"
+	unseen go_on_and_get_signal
+	assert_lock_is kept
+}
+
+@test "a signal that the script ignores, or that stops no job, is no interruption" {
+	start_seen sh 'trap "" INT; trap : HUP USR1; (trap "" HUP USR1; exec step) & until read -r _ <&8; do :; done'
+	for signal in INT HUP USR1 WINCH TSTP CONT; do kill "-$signal" -- "-$PID"; done
+	unseen go_on_and_exit
+	assert_lock_is free
+}
+
+exit_and_get_signal() {
+	go_on_and_exit
+	wait_until no_sentry
+	kill -TERM -- "-$PID"
+}
+
+@test "nor is a signal after the script's end" {
+	start_seen sh "$STUBBORN & pause"
+	unseen exit_and_get_signal
+	assert_lock_is free
+}
+
+@test "the sentry ends with its lock, and another lock of the script does not wait for it" {
+	start_seen sh 'exec 9>file; "$NETFLOCK" 9; step & pause; exec 9>&-; wait'
+	assert_equal "$(the_sentry | wc -w)" 2 sentries
+	go_on
+	wait_until eval '[ "$(the_sentry | wc -w)" = 1 ]'
+	netflock reset -q "$lock"
+	finish
+	wait_until no_keeper
+	wait_until no_sentry
+	start_seen sh '"$NETFLOCK" acquire --pid $$ "$lock.2" >/dev/null; pause & step & wait'
+	# shellcheck disable=SC2046
+	kill -STOP $(the_sentry)
+	signal_group TERM
+	wait_until no_keeper
+	assert_free
+}
+
 # The kernel offers them to root, but not in a container.
 has_process_events() { is_root && grep -qs cn_proc /proc/net/connector && [ "$(readlink /proc/self/ns/pid)" = 'pid:[4026531836]' ]; }
 

@@ -12,7 +12,7 @@ ours() {
 		case $(cat "/proc/$pid/comm" 2>/dev/null) in netflock | lock-keeper) echo "$pid" ;; esac
 	done
 }
-named() { for pid in $(ours); do if grep -qsx "$1" "/proc/$pid/comm"; then echo "$pid"; fi; done; }
+named() { for pid in $(processes_left); do if grep -qsx "$1" "/proc/$pid/comm"; then echo "$pid"; fi; done; }
 the_keeper() { named lock-keeper; }
 no_keeper() { [ -z "$(the_keeper)" ]; }
 the_front() { named netflock; }
@@ -133,7 +133,7 @@ is_asleep() { grep -q '^State:.S' "/proc/$1/status"; }
 # Run a command while the keeper and the front are stopped.
 unseen() {
 	local front keeper
-	front=$(the_front) keeper=$(the_keeper)
+	front=$(named 'netflock\|flock') keeper=$(the_keeper)
 	kill -STOP "$front"
 	wait_until is_stopped "$front"
 	kill -STOP "$keeper"

@@ -66,6 +66,7 @@ WORKLOADS = {
     "forks": "worker fork progress",
     "closed": "worker ignore progress 3>&- 9>&-",
     "closed-forks": "worker fork progress 3>&- 9>&-",
+    "closed-polled": "worker clean progress 3>&- 9>&- & while kill -0 $!; do sleep 3; done; true",
     "sudo": f"sudo {shlex.quote(str(TOOLS / 'worker'))} clean progress",
     "unkillable": "setpriv --reuid 0 --inh-caps -all --ambient-caps -all worker ignore progress 3>&- 9>&-",
 }

@@ -95,6 +95,19 @@ leaves_daemon() {
 	PAUSE=5 killed_in "$POLLING" "$BY_DESCRIPTOR" bash:TERM
 }
 
+@test "a plain user's script whose group is signalled leaves no background step under the next holder" {
+	local acquire body
+	user=nobody
+	for acquire in "$BY_PID" "$BY_DESCRIPTOR"; do
+		for body in "$POLLING" 'env --default-signal sleep 300 9>&- & step 9>&- & wait'; do
+			PAUSE=5 start_script 'env --default-signal setsid bash' "$acquire" "$body"
+			kill -INT -- "-$(<pid)"
+			ends
+			assert_no_overlap
+		done
+	done
+}
+
 @test "a plain user's script that ends normally frees the lock, and its daemon lives" {
 	user=nobody
 	leaves_daemon "$BY_PID"

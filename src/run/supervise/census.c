@@ -57,7 +57,7 @@ note_end(struct census *c)
 	c->ending = moment_at(late ? c->surveyed : now - HANDLER_TIME, 0);
 }
 
-/* Nothing of ours is in a script's process group, so its status must do. */
+/* A script has no sentry on a current kernel, so its status must do. */
 static uint64_t
 group_signals(const struct census *c)
 {

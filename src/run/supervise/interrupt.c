@@ -66,7 +66,7 @@ decide(const struct interrupt_facts *facts)
 	if (facts->unwatched &&
 	    has_stop_request(reported_signal(facts->wstatus), facts->wstatus))
 		return INTERRUPT_WAIT_WORK;
-	return facts->step_survives ? INTERRUPT_WAIT_WORK : INTERRUPT_LEAVE;
+	return facts->inferred ? INTERRUPT_WAIT_WORK : INTERRUPT_LEAVE;
 }
 
 /* design.md: a deleted file */

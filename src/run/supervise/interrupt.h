@@ -38,8 +38,8 @@ struct interrupt_facts {
 	bool running;	  /* the main process has only closed the descriptor */
 	bool waiter_died; /* flock has, without reporting a status */
 	bool abandoned;	  /* the job has only ended because its file is gone */
-	bool step_survives; /* see run/workload/inference.h */
-	bool unwatched;	    /* the job can get signals that netflock does not */
+	bool inferred;	  /* it seems interrupted (workload/inference.h) */
+	bool unwatched;	  /* the job can get signals that netflock does not */
 	bool wait_all, kill_all;
 };
 

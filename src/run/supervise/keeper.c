@@ -135,7 +135,8 @@ reap(struct loop *l)
 	e.end.waiter_died =
 	    w->waiter.pid != 0 && w->wstatus == -1 && !tree_runs(&w->waiter);
 	if (e.end.wstatus == -1) {
-		e.end.step_survives = inference_finds_step(k->inference, w);
+		e.end.inferred = inference_is_interrupted(
+		    k->inference, w, sentry_script_signals(&page->sentry));
 		/* A signal to all may have ended the step in the meantime. */
 		receive_own_signals(k);
 	}

@@ -3,9 +3,10 @@
  * The event loop of the front and of the keeper.  It turns descriptors and
  * timers into events for plan_step(), and carries out the actions.
  *
- * Only its poll(2) waits, with three exceptions: the keeper waits for exec
- * (design.md: exec may hang), a renewal without a thread for its reply, and the
- * release, when nothing is left to supervise, for its reply.
+ * Only its poll(2) waits, with four exceptions: the keeper waits for exec
+ * (design.md: exec may hang), and up to 20 ms for a script's status (exits.h);
+ * a renewal without a thread waits for its reply; and so does the release, when
+ * nothing is left to supervise.
  */
 #ifndef LOOP_H
 #define LOOP_H

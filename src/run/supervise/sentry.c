@@ -2,13 +2,17 @@
 #include "run/supervise/sentry.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/deadline.h"
+#include "base/proc.h"
 #include "base/task.h"
 #include "base/title.h"
 #include "run/supervise/interrupt.h"
+#include "run/workload/descriptors.h"
+#include "run/workload/observer.h"
 
 /*
  * The sentry keeps the front's descriptors and signal mask.  That delays
@@ -52,6 +56,69 @@ sentry_start_if_wanted(struct sentry *s)
 	if (pid == 0)
 		watch(s, front);
 	atomic_store(&s->pid, pid);
+}
+
+/*
+ * The signals stay pending, where the keeper sees them even if the sentry has
+ * not been scheduled since.  It ends with the script, so that later signals do
+ * not count.
+ */
+static _Noreturn void
+watch_script(struct sentry *s, int pidfd)
+{
+	struct pollfd script = { pidfd, POLLIN, 0 };
+	sigset_t set;
+
+	sigfillset(&set);
+	sigprocmask(SIG_BLOCK, &set, NULL);
+	title_set_sentry();
+	descriptors_close_own(pidfd);
+	while (poll(&script, 1, -1) == -1 && errno == EINTR)
+		;
+	sigpending(&set);
+	for (int number = 1; number <= SIGTERM; number++)
+		if (sigismember(&set, number) == 1)
+			s->received |= SIGNAL_BIT(number);
+	atomic_store(&s->complete, true);
+	_exit(0);
+}
+
+void
+sentry_start_for_script(struct sentry *s, const struct tree_process *script)
+{
+	struct observer o;
+	pid_t pid = -1;
+
+	observer_begin(&o, script, -1);
+	if (o.pidfd != -1 && !observer_pidfd_has_status(&o) &&
+	    getsid(script->pid) == getsid(0))
+		pid = fork();
+	if (pid == 0)
+		watch_script(s, o.pidfd);
+	descriptors_close(&o.pidfd);
+	if (pid == -1)
+		return;
+	atomic_store(&s->pid, pid);
+	/* The groups differ after "set -m", and in "timeout 10 netflock". */
+	if (getpgid(script->pid) != getpgrp())
+		setpgid(pid, getpgid(script->pid));
+}
+
+uint64_t
+sentry_script_signals(const struct sentry *s)
+{
+	pid_t pid = atomic_load(&s->pid);
+	uint64_t signals;
+
+	if (pid == 0)
+		return 0;
+	signals = pid > 0 ? proc_pending(pid) : 0;
+	if (pid == -1 || kill(pid, 0) == -1)
+		signals = SIGNAL_BIT(SIGKILL);
+	/* This comes last, because the sentry may have exited just now. */
+	if (atomic_load(&s->complete))
+		signals = atomic_load(&s->received);
+	return signals & (INTERRUPT_SIGNALS | SIGNAL_BIT(SIGKILL));
 }
 
 void

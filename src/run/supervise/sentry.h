@@ -8,6 +8,10 @@
  * Steps of use: the keeper sets "wanted" and wakes the front.  The front calls
  * sentry_start_if_wanted(), sentry_reaped() for each child that it reaps, and
  * sentry_stop() at its end.
+ *
+ * A script's sentry helps where the script's exit status may stay unknown.  The
+ * front calls sentry_start_for_script() before it leaves the script's session,
+ * and the keeper sentry_script_signals() when the script has ended.
  */
 #ifndef SENTRY_H
 #define SENTRY_H
@@ -18,6 +22,8 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+struct tree_process;
+
 /* In shared memory; all zeros at first. */
 struct sentry {
 	_Atomic bool wanted;
@@ -25,10 +31,16 @@ struct sentry {
 	_Atomic uint64_t received; /* SIGNAL_BITs */
 	/* When a process last sent each signal.  A reader may reset it to 0. */
 	_Atomic int64_t received_at[SIGTERM + 1];
+	_Atomic bool complete; /* "received" is final: the script has ended */
 };
 
 /* If this fails, there is no sentry, and every signal is forwarded. */
 void sentry_start_if_wanted(struct sentry *s);
+/* The stop signals must be blocked.  From Linux 6.15 on, none is started. */
+void sentry_start_for_script(
+    struct sentry *s, const struct tree_process *script);
+/* The SIGNAL_BITs, KILL too, that its group has got; 0 without a sentry. */
+uint64_t sentry_script_signals(const struct sentry *s);
 void sentry_reaped(struct sentry *s, pid_t child);
 void sentry_stop(struct sentry *s);
 

@@ -71,6 +71,13 @@ descriptors_close_inherited(void)
 	proc_end(&all);
 }
 
+void
+descriptors_close_own(int except)
+{
+	for (int fd = 3, unused = 0; unused < GAP; fd++)
+		unused = fd == except || close(fd) == 0 ? 0 : unused + 1;
+}
+
 int
 descriptors_write(int fd, const char *data, size_t len)
 {

@@ -14,6 +14,8 @@ void descriptors_close(int *fd);
 void descriptors_null(int count);
 /* Close all of them above 2. */
 void descriptors_close_inherited(void);
+/* After that: close our own too, all but EXCEPT. */
+void descriptors_close_own(int except);
 /* Write all of DATA, even if FD does not block.  Returns 0, or -1 (errno). */
 int descriptors_write(int fd, const char *data, size_t len);
 

@@ -30,7 +30,10 @@ newly_ignores(const struct traits *t, int number)
 	       own.sa_handler != SIG_IGN;
 }
 
-/* As in starter.c, but the parent need not be alive. */
+/*
+ * One sign suffices.  starter.c needs more, and a living parent to compare
+ * with, because its answer decides what is killed.
+ */
 static bool
 has_background_sign(const struct workload *w, const struct traits *t)
 {
@@ -164,9 +167,23 @@ has_new_step(const struct inference *in, const struct workload *w)
 	return false;
 }
 
-bool
-inference_finds_step(const struct inference *in, const struct workload *w)
+/* Whether one of SIGNALS to its process group can have stopped SCRIPT. */
+static bool
+can_stop(const struct traits *script, uint64_t signals)
 {
+	/* Under "ssh -t", this group also gets a HUP after a normal end. */
+	if (script->group == script->session)
+		signals &= ~SIGNAL_BIT(SIGHUP);
+	return (signals & ~script->ignored) != 0 &&
+	       !traits_is_interactive_shell(script);
+}
+
+bool
+inference_is_interrupted(const struct inference *in, const struct workload *w,
+    uint64_t group_signals)
+{
+	if (can_stop(&in->main, group_signals))
+		return true;
 	for (size_t i = 0; i < in->count; i++) {
 		const struct inference_child *c = &in->children[i];
 

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * Whether a script was interrupted, if its status is unknown (observer.h).  A
- * script that ends by itself leaves only background processes.  So it was
- * interrupted if one of these survives it:
+ * Whether a script was interrupted, if its status is unknown (observer.h).  It
+ * was if its process group has got a stop signal.  And a script that ends by
+ * itself leaves only background processes, so it was also interrupted if one of
+ * these survives it:
  *
  *   - A step of the last sample: a child that it waited for, or whose output it
  *     read, as in $(step) or <(step).  The steps of a step count too.
@@ -12,7 +13,7 @@
  * nothing once another child of its parent has ended.
  *
  * Steps of use: inference_sample() on a zeroed struct, and again from time to
- * time; inference_finds_step() after the end.
+ * time; inference_is_interrupted() after the end.
  */
 #ifndef INFERENCE_H
 #define INFERENCE_H
@@ -42,7 +43,8 @@ struct inference {
 };
 
 void inference_sample(struct inference *in, const struct workload *w);
-/* This may examine every process of the host. */
-bool inference_finds_step(const struct inference *in, const struct workload *w);
+/* GROUP_SIGNALS are SIGNAL_BITs.  This may examine all of /proc. */
+bool inference_is_interrupted(const struct inference *in,
+    const struct workload *w, uint64_t group_signals);
 
 #endif

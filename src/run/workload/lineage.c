@@ -6,6 +6,7 @@
 
 #include "base/deadline.h"
 #include "base/proc.h"
+#include "base/title.h"
 
 /* The start time and the pid are below this bit. */
 #define TAG_BASE (UINT64_C(1) << 62)
@@ -71,8 +72,8 @@ is_related(const struct lineage *l, pid_t pid)
 }
 
 /*
- * The root's process group also has the later stages of the root's pipeline,
- * and its number may have been reused.
+ * The root's process group also has sentries and the later stages of the root's
+ * pipeline, and its number may have been reused.
  */
 static bool
 is_stranger(const struct lineage *l, const struct tree_process *p)
@@ -82,7 +83,7 @@ is_stranger(const struct lineage *l, const struct tree_process *p)
 	if (is_tagged(l, p->pid))
 		return false;
 	tree_identify(l->root.pid, &leader);
-	return leader.started > l->root.started ||
+	return leader.started > l->root.started || title_is_sentry(p->pid) ||
 	       (p->parent == l->root.parent && getsid(p->parent) == p->session);
 }
 

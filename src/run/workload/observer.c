@@ -37,13 +37,13 @@ read_info(int pidfd, struct process_info *info)
 }
 
 /* Linux 6.13 and 6.14 answer the request too, but never with a status. */
-static bool
-will_have_status(int pidfd)
+bool
+observer_pidfd_has_status(const struct observer *o)
 {
 	struct process_info info;
 	struct utsname system;
 
-	return read_info(pidfd, &info) && uname(&system) == 0 &&
+	return read_info(o->pidfd, &info) && uname(&system) == 0 &&
 	       strverscmp(system.release, "6.15") >= 0;
 }
 
@@ -53,7 +53,7 @@ observer_subscribe(struct observer *o)
 	if (o->process.pid == 0 || o->source != OBSERVER_UNDECIDED)
 		return;
 	o->source = OBSERVER_BY_PIDFD;
-	if (will_have_status(o->pidfd))
+	if (observer_pidfd_has_status(o))
 		return;
 	o->socket = exits_subscribe(o->process.pid);
 	o->source =

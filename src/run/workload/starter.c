@@ -16,13 +16,6 @@
 
 enum placement { UNSURE, FOREGROUND, BACKGROUND };
 
-static bool
-is_interactive_shell(const struct traits *t)
-{
-	return t->foreground > 0 && t->group == t->pid &&
-	       (t->ignored & SIGNAL_BIT(SIGTSTP)) != 0;
-}
-
 /*
  * For "&", POSIX has a script's shell ignore INT and QUIT, and open /dev/null
  * as the input.  Neither suffices alone: the program may install handlers, and
@@ -34,7 +27,7 @@ placement_of(const struct traits *parent, const struct traits *child)
 	uint64_t changed = (child->ignored | child->caught) & KEYBOARD;
 	enum traits_input input;
 
-	if (is_interactive_shell(parent))
+	if (traits_is_interactive_shell(parent))
 		return child->group == parent->foreground ? FOREGROUND
 							  : BACKGROUND;
 	input = traits_input(child->pid, parent->pid, STDIN_FILENO);

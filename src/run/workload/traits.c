@@ -65,6 +65,13 @@ traits_is_shell(const struct traits *t)
 }
 
 bool
+traits_is_interactive_shell(const struct traits *t)
+{
+	return t->foreground > 0 && t->group == t->pid &&
+	       (t->ignored & SIGNAL_BIT(SIGTSTP)) != 0;
+}
+
+bool
 traits_is_bash_or_zsh(pid_t pid)
 {
 	char path[TARGET_SIZE];

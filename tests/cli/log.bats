@@ -220,6 +220,24 @@ assert_logged_once() { assert_equal "$(grep -cE "^<12>.*$1" "$LOG")" 1 "lines li
 	logger_end
 }
 
+@test "it logs that the work of a stopped client may go on" {
+	local script
+	logger_start
+	lock=$(realpath "$BATS_TEST_TMPDIR")/file
+	printf '%s\n' '#!/bin/sh' ': >runs; sleep 600; exit' | tee "$BATS_TEST_TMPDIR"/{docker,ssh} >/dev/null
+	chmod +x "$BATS_TEST_TMPDIR"/{docker,ssh}
+	for script in '"$NETFLOCK" acquire -k 50ms --pid $$ "$lock" >/dev/null; ./docker' 'exec 9>file; "$NETFLOCK" -k 50ms 9; ./ssh'; do
+		start_job "rm -f runs; $script"' & eval "$job"'
+		wait_for_file "$BATS_TEST_TMPDIR/runs"
+		netflock reset -q "$lock"
+		finish
+		wait_until no_keeper
+		wait_for_line "$LOG" "while running ${script##*/}, "
+		assert_logged_once "$lock: the job was stopped while running ${script##*/}, whose work may go on"
+	done
+	logger_end
+}
+
 @test "it logs which processes keep the lock after the script's end" {
 	local why script
 	logger_start

@@ -175,6 +175,26 @@ go_on_and_get_signal() {
 	assert_lock_is kept
 }
 
+sentry_has_run() { no_sentry || [ "$(state_of "$(the_sentry)")" = S ]; }
+# The parent is stopped in between, so it reaps the script last.
+signal_script_then_group() {
+	kill -STOP "$PID"
+	wait_until is_stopped "$PID"
+	kill "$(<script)"
+	wait_until eval '[ "$(state_of "$(<script)")" = Z ]'
+	wait_until sentry_has_run
+	kill -- "-$PID"
+	signal_group CONT
+}
+
+@test "so it does if the script dies before its group is signalled, as under timeout" {
+	echo "echo \$\$ >script; $ACQUIRE; pause & $STUBBORN & wait" >job
+	ACQUIRE=:
+	start_seen sh 'exec timeout 600 sh job'
+	unseen signal_script_then_group
+	assert_lock_is kept
+}
+
 @test "a signal that the script ignores, or that stops no job, is no interruption" {
 	start_seen sh 'trap "" INT; trap : HUP USR1; (trap "" HUP USR1; exec step) & until read -r _ <&8; do :; done'
 	for signal in INT HUP USR1 WINCH TSTP CONT; do kill "-$signal" -- "-$PID"; done

@@ -6,6 +6,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/backoff.h"
 #include "base/deadline.h"
 #include "base/proc.h"
 #include "base/task.h"
@@ -13,6 +14,9 @@
 #include "run/supervise/interrupt.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/observer.h"
+
+#define POLL_FIRST (1 * DEADLINE_MS)
+#define POLL_LIMIT (1000 * DEADLINE_MS)
 
 /*
  * The sentry keeps the front's descriptors and signal mask.  That delays
@@ -58,23 +62,34 @@ sentry_start_if_wanted(struct sentry *s)
 	atomic_store(&s->pid, pid);
 }
 
+/* timeout(1) signals its child first, then the group, and reaps after that. */
+static void
+await_reaping(const struct observer *script)
+{
+	struct pollfd end = { script->pidfd, POLLIN, 0 };
+	struct backoff backoff = backoff_start(POLL_FIRST, POLL_LIMIT);
+
+	while (poll(&end, 1, -1) == -1 && errno == EINTR)
+		;
+	while (kill(script->process.pid, 0) == 0)
+		poll(NULL, 0, (int)(backoff_next(&backoff) / DEADLINE_MS));
+}
+
 /*
  * The signals stay pending, where the keeper sees them even if the sentry has
  * not been scheduled since.  It ends with the script, so that later signals do
  * not count.
  */
 static _Noreturn void
-watch_script(struct sentry *s, int pidfd)
+watch_script(struct sentry *s, const struct observer *script)
 {
-	struct pollfd script = { pidfd, POLLIN, 0 };
 	sigset_t set;
 
 	sigfillset(&set);
 	sigprocmask(SIG_BLOCK, &set, NULL);
 	title_set_sentry();
-	descriptors_close_own(pidfd);
-	while (poll(&script, 1, -1) == -1 && errno == EINTR)
-		;
+	descriptors_close_own(script->pidfd);
+	await_reaping(script);
 	sigpending(&set);
 	for (int number = 1; number <= SIGTERM; number++)
 		if (sigismember(&set, number) == 1)
@@ -94,7 +109,7 @@ sentry_start_for_script(struct sentry *s, const struct tree_process *script)
 	    getsid(script->pid) == getsid(0))
 		pid = fork();
 	if (pid == 0)
-		watch_script(s, o.pidfd);
+		watch_script(s, &o);
 	descriptors_close(&o.pidfd);
 	if (pid == -1)
 		return;

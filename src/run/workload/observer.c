@@ -96,11 +96,18 @@ observer_status(struct observer *o)
 {
 	pid_t pid = o->process.pid;
 	int64_t stat[PROC_FIELDS];
+	bool dead;
 
 	if (pid == 0 || tree_runs(&o->process))
 		return OBSERVER_RUNNING;
+	if (o->wstatus != -1)
+		return o->wstatus;
+	dead = !tree_lives(&o->process); /* until then it may show status 0 */
 	if (proc_stat_all(pid, stat) == -1 || stat[PROC_EXIT_CODE] == -1 ||
 	    stat[PROC_START_TICKS] != (int64_t)o->process.started)
 		return reaped_status(o);
+	/* Callers must agree, even if it is reaped between their calls. */
+	if (dead)
+		o->wstatus = (int)stat[PROC_EXIT_CODE];
 	return (int)stat[PROC_EXIT_CODE];
 }

@@ -30,7 +30,7 @@ struct observer {
 		OBSERVER_UNSUBSCRIBED
 	} source;
 	int socket;
-	int wstatus; /* what that has received, or -1 */
+	int wstatus; /* from that socket, or from its zombie; or -1 */
 };
 
 /* PIDFD refers to P; with -1 one is opened.  It stays open until the exit. */

@@ -434,6 +434,26 @@ wait_for_probes() { wait_until called_at_least "$1" evalsha $(($(calls "$1" eval
 	assert_equal "$(votes "$mine")" 0 "keys that were left"
 }
 
+@test "a lost lock is also released on a server that has not answered yet" {
+	local n renewals=()
+	NETFLOCK_URL=$THREE
+	try "$lock" -- true # loads the scripts
+	wait_until node_is_alone 3
+	nodes_stop 3
+	for n in 1 2; do renewals[n]=$(calls "$n" pexpire); done
+	hold_long
+	# Between the two deletions, the holder's first renewal would need the vote of server 3.
+	for n in 1 2; do wait_until called_at_least "$n" pexpire $((renewals[n] + 1)); done
+	on 1 DEL "$lock"
+	on 2 DEL "$lock"
+	on 1 CLIENT KILL TYPE normal
+	finish "$HOLDER"
+	assert_status 76
+	nodes_cont 3
+	wait_until node_is_alone 3
+	assert_equal "$(token 3)" ""
+}
+
 @test "a key on a minority is not a busy lock while the server that would decide is down" {
 	NETFLOCK_URL=$THREE
 	on 1 SET "$lock" leftover PX 600000

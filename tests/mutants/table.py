@@ -558,6 +558,8 @@ MUTANTS = [
      ["interop/quorum: granted the lock late"]),
     ("a renewal acquires long after the vote", "lock/key/quorum_node.c", "quorum_send", "deadline_now() < n->acquire_until",
      "n->acquire_until != 0", ["interop/quorum: stays bare for an I/O timeout"]),
+    ("a lost lock is not released on a slow server", "lock/key/quorum.c", "decide", "result != RESULT_PENDING && must_wait(p)",
+     "result == RESULT_OK && must_wait(p)", ["interop/quorum: a lost lock is also released"]),
     ("who got too few servers keeps them", "lock/key/quorum.c", "not_taken", "let_go(p);", "", ["interop/quorum: redis-py's Lock on most servers"]),
 
     # The contract of the backends, and chosen tokens.

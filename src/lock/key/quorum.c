@@ -561,9 +561,10 @@ decide(struct quorum_lock *p, struct lock_outcome *out)
 	case LOCK_RENEW:
 		return renew(p, out);
 	case LOCK_RELEASE:
+		/* Even after a loss: a straggler may still have the key. */
 		result = confirm(p, out);
-		return result == RESULT_OK && must_wait(p) ? RESULT_PENDING
-							   : result;
+		return result != RESULT_PENDING && must_wait(p) ? RESULT_PENDING
+								: result;
 	case LOCK_LEAVE:
 		return must_wait(p) ? RESULT_PENDING : RESULT_OK;
 	case LOCK_HEAR:

@@ -275,7 +275,7 @@ if [ -z "${VARIANT:-}" ] && ! grep -q -e ' -O0' "$build/flags"; then
 	check_finds "a program that is not hardened is found" "$(soft "$tmp/soft")"
 fi
 # A rule is cited by its document and label, on one line.  Numbers, and documents that are not here, lead nowhere.
-labels() { sed -nE 's/^\| \*\*(.*)\*\* \|.*/\1/p' "$1" | paste -sd '|'; }
+labels() { sed -nE -e 's/^\| \*\*(.*)\*\* \|.*/\1/p' -e 's/^- \*\*([^*]*)\*\*: .*/\1/p' "$1" | paste -sd '|'; }
 lost_citations() {
 	local lost='(rules|design)\.md:( |$)|DESIGN( [0-9]|\.md)|[Rr]ules? [0-9]|[Ss]ection [0-9]|\b[GM][0-9]+\)|\bG[1-8]\b| \([0-9]\.[0-9]\)'
 	grep -rnIE --exclude-dir={.git,build,corpus} "$lost" "$@" |

@@ -22,8 +22,10 @@ import redis
 
 JOBS = 100_000
 MODELS = ["held", "failing"] + 8 * ["good"]
+HELD = JOBS // len(MODELS)
 # An option of status, how each of its lines for a lock begins, and the number of those lines.
-FORMS = [("", b"job/", JOBS // len(MODELS)), ("--all", b"job/", JOBS), ("--prometheus", b"netflock_", 9 * JOBS)]
+# Each job has nine metrics, and a running one also has running_seconds.
+FORMS = [("", b"job/", HELD), ("--all", b"job/", JOBS), ("--prometheus", b"netflock_", 9 * JOBS + HELD)]
 SCHEDULED_JOBS = 5000
 ZONES = ["UTC", "Europe/Berlin"]
 YEARLY_GOAL = 2

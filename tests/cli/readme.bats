@@ -7,7 +7,7 @@ load examples
 
 setup() { common_setup && examples_setup && $R FLUSHALL; }
 
-@test "every block has a name, and a test here" {
+@test "every block has a name and a test" {
 	local name names
 	names=$(sed -n 's/^<!-- example: \(.*\) -->$/\1/p' "$README")
 	# Blocks: indented lines after an empty one.
@@ -15,7 +15,7 @@ setup() { common_setup && examples_setup && $R FLUSHALL; }
 		"$(wc -l <<<"$names")" "blocks and names"
 	while read -r name; do
 		[ -n "$(readme_example "$name")" ] || fail "$name: empty"
-		grep -qE "readme_example $name\b" "$BATS_TEST_FILENAME" || fail "$name: no test"
+		grep -qE "readme_example $name\b" "$BATS_TEST_FILENAME" "$TESTS/cli/recipes.bats" || fail "$name: no test"
 	done <<<"$names"
 }
 
@@ -31,8 +31,11 @@ setup() { common_setup && examples_setup && $R FLUSHALL; }
 	assert_output $'page.md: #c\npage.md: none.md'
 }
 
-@test "start: its target is make's, and the demo runs to its end" {
-	grep -q "^$(readme_example start | sed -nE 's/^sh bootstrap.sh ([a-z]+) .*/\1/p'):" "$HERE/tests/rules.mk"
+@test "start: its targets are make's, and the demo runs to its end" {
+	local targets target
+	targets=$(readme_example start | grep -oE '(bootstrap.sh|make) [a-z]+' | cut -d ' ' -f 2 | xargs)
+	assert_equal "$targets" 'demo check install'
+	for target in $targets; do grep -q "^$target:" "$HERE/Makefile" "$HERE/tests/rules.mk"; done
 	sh -n "$HERE/bootstrap.sh"
 	run --separate-stderr sh "$HERE/contrib/demo.sh" 3>&- 4>&-
 	assert_status 0
@@ -57,9 +60,9 @@ setup() { common_setup && examples_setup && $R FLUSHALL; }
 # Only the copying: the build is there.  The documents go next to $root: packages.bats looks at them.
 install_with() { env -u MAKEFLAGS -u VARIANT make -s -C "$HERE" -o build/netflock "$1" DESTDIR="$root" VARIANT= PREFIX=/usr/local DOCDIR=/../doc 3>&- 4>&-; }
 
-@test "start: doctor accepts the server, and the command runs under the lock" {
+@test "first-lock: doctor accepts the server, and the command runs under the lock" {
 	stub rsync 'netflock status -q nightly'
-	as_shell "set -e; unset NETFLOCK_URL; $(here "$(readme_example start | grep -v '^sh bootstrap.sh ')")"
+	as_shell "set -e; unset NETFLOCK_URL; $(here "$(readme_example first-lock)")"
 	assert_status 0
 	assert_stderr ""
 	assert_output_line 'ok +role: master'
@@ -81,8 +84,8 @@ far_from_due() { echo "TZ=TEST$(($(date -u +%-H) - 15))"; }
 	assert_status 0
 }
 
-@test "crontab: it is the recipe, and it runs a job of the file" {
-	assert_equal "$(readme_example crontab)" "$(README=$HERE/docs/recipes.md readme_example crontab)"
+@test "crontab: it is the example of netflock-crontab(5), and it runs a job of the file" {
+	assert_equal "$(readme_example crontab)" "$(manual_example shop-cron)"
 	stub sync-orders
 	echo '* * * * * sync-orders' >"$STUBS/shop.cron"
 	as_cron "$(here "$(readme_example crontab)")"

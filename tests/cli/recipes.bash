@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2016,SC2034
-# For the tests of docs/recipes.md and its files in contrib:
+# For the tests of docs/recipes.md, its files in contrib, and docs/cron.md:
 #   load common; load clock; load examples; load recipes
 #
 #   block NAME           the example NAME of $PAGE, with this test's server and stubs
@@ -26,6 +26,13 @@ setup() {
 
 shown() { README=$PAGE readme_example "$1"; }
 block() { here "$(shown "$1" | grep -v '^# before: ' | sed -n "${2:-}p")"; }
+unnamed_commands() {
+	awk '/^<!-- example: / { named = 1; next } /^[^ \t]/ { named = 0 } /^(    |\t)/ && !named || /```|~~~|`netflock /' "$PAGE"
+}
+# The command of a block that also shows its output.
+prompted() { sed -n 's/^\$ //p' <<<"$1"; }
+# Of a table of "status --all": the heading, and each job's name, state, last result, health and schedule.
+job_table() { sed -E '1 { s/ +/ /g; b }; s/^([^ ]+) +([a-z]+) +([^ ]+) .* (ok|failed|overdue) .*  ([^(]+) \(.*/\1 \2 \3 \4 \5/'; }
 at() { step $((((($1 * 24 + $2) * 60 + $3) * 60 + ${4:-0} - (EPOCHSECONDS - BEGAN)) * 1000)); }
 use_calendar() {
 	needs_glibc

@@ -9,8 +9,7 @@ load recipes
 
 @test "every block of the page has a name and a test" {
 	local name
-	assert_equal "$(awk '/^<!-- example: / { named = 1; next } /^[^ \t]/ { named = 0 }
-		/^(    |\t)/ && !named || /```|~~~|`netflock /' "$PAGE")" "" "commands outside a named block"
+	assert_equal "$(unnamed_commands)" "" "commands outside a named block"
 	assert_equal "$(grep '^<!-- example: ' "$PAGE" | sort | uniq -d)" "" "names that are used twice"
 	while read -r name; do
 		grep -qE "\(block ${name}[ )]" "$TESTS"/cli/{recipes,moving,prometheus}.bats ||
@@ -419,28 +418,7 @@ migrating() {
 	for host in b d a c; do completes "$host"; done
 }
 
-@test "maintenance pause: a running job can be waited for, and the next due time is skipped without an alarm" {
-	use_calendar
-	use_crontab "$(block same-minute)"
-	running 0 3 backup
-	at 1 2 0
-	in_place sh -c "$(block pause)"
-	start b "$(block pause-change 1)"
-	wait_for_waiters 1 nightly
-	completes a
-	ends b
-	use_crontab "$(block same-minute)"
-	tick 1 3 0 1
-	at 1 3 30
-	in_place sh -c "$(block pause-change 2)"
-	tick 1 3 20 1
-	netflock status --check
-	tick 2 3 0 1
-	assert_runs 2/3=0
-	assert_mail ''
-}
-
-@test "maintenance pause: a held lock keeps a job out until it is released" {
+@test "maintenance: a held lock keeps a job out until it is released" {
 	use_calendar
 	use_crontab "$(block same-minute)"
 	at 1 2 0
@@ -491,7 +469,7 @@ assert_reported() {
 
 @test "check: cron gets output only while a job is overdue, has failed, or is named and unknown" {
 	local text
-	text=$(block check)
+	text=$(block same-minute | sed '$d' && echo '30 * * * * netflock status --check')
 	use_calendar
 	use_crontab "$(block once-a-day)"
 	tick 1 3 0 1
@@ -507,7 +485,7 @@ assert_reported() {
 	assert_reported "$text" ''
 }
 
-# The recipe for a whole crontab, and the examples of netflock-crontab(5), which need this file's calendar.
+# The examples of netflock-crontab(5), which need this file's calendar.
 use_shop() {
 	use_calendar
 	cd "$STUBS" || return
@@ -515,11 +493,10 @@ use_shop() {
 	stub sync-orders
 	stub dump 'echo data; echo dumped >&2'
 }
-pass_at() { at "$@" && as_cron "$(block crontab)"; }
+pass_at() { at "$@" && as_cron "$(here "$(manual_example shop-cron)")"; }
 
 @test "crontab: each job runs once, a missed one is made up, and a host that skips leaves the output alone" {
 	local minute
-	assert_equal "$(manual_example shop-cron)" "$(shown crontab)"
 	use_shop "$(manual_example shop-file)"
 	for minute in 10 10 17 17; do
 		pass_at 1 3 "$minute"
@@ -536,7 +513,7 @@ pass_at() { at "$@" && as_cron "$(block crontab)"; }
 	local text
 	use_shop "$(manual_example shop-named)"
 	text=$(here "$(manual_example shop-dry-run)")
-	as_shell "$(sed -n 's/^\$ //p' <<<"$text")"
+	as_shell "$(prompted "$text")"
 	assert_output "$(sed -E "1d; s/[0-9-]{10}/$(date -ud "@$BEGAN" +%F)/" <<<"$text")"
 	pass_at 1 3 15
 	at 2 2 0
@@ -546,6 +523,21 @@ pass_at() { at "$@" && as_cron "$(block crontab)"; }
 	pass_at 2 3 15
 	assert_status 0
 	assert_ran dump dump
+}
+
+@test "crontab: the README's table of job health has the columns and the words that status prints" {
+	local text name
+	text=$(readme_example health)
+	use_shop "$(sed -E '1,2d; s|^shop/([a-z]+) .*  ([^ ]+( [^ ]+){4}) \(.*|# netflock: \1\n\2 \1|' <<<"$text")"
+	for name in backup orders report; do stub "$name"; done
+	pass_at 1 3 15
+	pass_at 1 6 0
+	stub backup 'exit 3'
+	pass_at 2 3 15
+	pass_at 2 6 30
+	at 2 6 32
+	as_shell "$(prompted "$text")"
+	assert_equal "$(job_table <<<"$output")" "$(sed 1d <<<"$text" | job_table)"
 }
 
 @test "crontab: two jobs take turns" {

@@ -63,19 +63,6 @@ shows() { [[ $(netflock status nightly) =~ $1 ]]; }
 	for key in url prefix protocol; do assert_output_line "$key .*"; done
 }
 
-@test "a failed job is examined, paused and retired" {
-	try --schedule @yearly --keep-output 4k nightly -c 'echo no database >&2; exit 3'
-	typed 'netflock history --failed nightly'
-	assert_output_matches ' 3 +/bin/sh '
-	typed 'netflock history --output nightly'
-	assert_output 'no database'
-	typed 'netflock --pause 2h nightly'
-	try --schedule @yearly --attempts 2 -E 9 nightly true
-	assert_status 9
-	typed 'netflock reset --retire nightly'
-	assert_equal "$(netflock status --all --names)" ''
-}
-
 @test "a lock is busy, and a reset frees it" {
 	hold nightly
 	provoke 'busy: held by' -n nightly true

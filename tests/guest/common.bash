@@ -2,7 +2,7 @@
 # shellcheck shell=bash disable=SC2034
 # For the tests in the guest:   load common
 #
-#   block NAME           the example NAME of docs/recipes.md
+#   block NAME           the example NAME of docs/recipes.md, or of docs/$PAGE
 #   start TEXT           run a command in the background, as $JOB, with its output in ./said; "ends [STATUS]" waits for it
 #   working              wait until work.sh runs, as $WORK; it is installed as backup, report, worker and step
 #   queue_next           queue a second job for $lock; "next_is alone" or "next_is overlapping" waits for it
@@ -67,7 +67,7 @@ wait_until() {
 	done
 }
 
-block() { sed -n "/^<!-- example: $1 -->/,/^[^ ]/s/^    //p" "$TREE/docs/recipes.md" | grep .; }
+block() { sed -n "/^<!-- example: $1 -->/,/^[^ ]/s/^    //p" "$TREE/docs/${PAGE:-recipes.md}" | grep .; }
 server() { redis-cli --no-auth-warning -u "$OBSERVER" "$@"; }
 observe() { NETFLOCK_URL=$OBSERVER netflock "$@"; }
 cut_off() { server <<<$'ACL SETUSER default off\nCLIENT KILL USER default' >/dev/null; }

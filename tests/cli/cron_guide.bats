@@ -1,0 +1,289 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# The commands of docs/cron.md do what the page says, and so do the steps of "Moving jobs to --crontab" in docs/install.md.
+# tests/guest/cron_guide.bats repeats the set-up with Debian's own packages.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
+load common
+load clock
+load examples
+load recipes
+
+PAGE=$HERE/docs/cron.md
+
+@test "every block of the guide has a name and a test" {
+	local name
+	assert_equal "$(unnamed_commands)" "" "commands outside a named block"
+	while read -r name; do
+		grep -qE "[( ](block|step_of) ${name}[ )]" "$BATS_TEST_FILENAME" || fail "$name: no test"
+	done < <(sed -n 's/^<!-- example: \(.*\) -->$/\1/p' "$PAGE")
+}
+
+# The server's part and a host's part, in a network of their own.  The server starts with Debian's "bind".
+set_up_in_namespace() {
+	ip link set lo up
+	ip address add 192.0.2.1/32 dev lo
+	trap 'kill -KILL "$server"; wait' EXIT
+	printf '%s\n' 'bind 127.0.0.1 -::1' 'save 3600 1' 'logfile log' "dir $PWD" >redis.conf
+	"$TESTS/tools/redis-server.sh" "$PWD/redis.conf" &
+	server=$!
+	until redis-cli PING &>/dev/null; do kill -0 "$server"; done
+	sh -ec "$1"
+	sh -ec "$2"
+	redis-cli -h 192.0.2.1 PING
+}
+
+@test "server and host: doctor finds only the missing TLS, and the settings are permanent" {
+	local server host line
+	needs_root
+	stub apt
+	stub chown
+	stub su 'exec sh -c "$3"'
+	server=$(block server) host=$(NETFLOCK_URL=redis://192.0.2.1 && block host)
+	export -f set_up_in_namespace
+	run --separate-stderr in_place env -u NETFLOCK_URL NETFLOCK_CONFIG="$STUBS/netflock.conf" \
+		unshare --net bash -ec 'set_up_in_namespace "$@"' - "${server//\/etc/$STUBS}" "${host//\/etc/$STUBS}"
+	assert_status 0
+	assert_equal "$(grep -cx OK <<<"$output")" "$(grep -c ' CONFIG ' <<<"$server")" "lines with OK"
+	assert_equal "$(grep -oE '^(warning|problem|unknown) +[a-z-]+' <<<"$output" | xargs)" 'warning tls'
+	assert_output_line 'NOAUTH .*'
+	for line in 'appendonly yes' 'appendfsync always' 'stop-writes-on-bgsave-error no' 'requirepass "[0-9a-f]{64}"'; do
+		grep -qxE "$line" "$STUBS/redis.conf" || fail "not in redis.conf: $line"
+	done
+	assert_equal "$(grep '^bind 127' "$STUBS/redis.conf")" '' "the old bind line"
+}
+
+# step_of NAME [N]: the block, for this test's user and directories.
+step_of() {
+	local text
+	text=$(block "$@")
+	text=${text//'/srv/shared'/$BATS_TEST_TMPDIR}
+	echo "${text//'-g deploy'/-g $(id -g)}"
+}
+# The user's shell, in the home directory.
+typed() { run --separate-stderr cron_environment NETFLOCK_URL="$NETFLOCK_URL" PATH="$STUBS:/usr/bin:/bin" sh -ec "$1"; }
+succeeds() { typed "$1" && assert_status 0; }
+# cron_at DAY HOUR MINUTE [LINES]: cron starts the last of these lines, which are in a crontab with the pass.
+cron_at() {
+	at "$1" "$2" "$3"
+	as_cron "NETFLOCK_URL=$NETFLOCK_URL"$'\n'"$(step_of pass | sed '$d')"$'\n'"${4:-$(step_of pass)}"
+}
+install_file() {
+	echo "$1" >shop.cron
+	succeeds "$(step_of install)"
+}
+# The guide's file is installed, and has had a pass at 03:10.
+use_shop() {
+	use_calendar
+	cd "$BATS_TEST_TMPDIR/home" || return
+	stub sync-orders 'echo synced'
+	stub dump 'echo data'
+	install_file "$(step_of file)"
+	cron_at 1 3 10
+	assert_output synced
+}
+dump_fails() { stub dump 'echo no database >&2; exit 3'; }
+health_of() { netflock status --json "$1" | jq -r '.[].health'; }
+
+@test "the copy of a crontab is listed as shown" {
+	local text
+	use_calendar
+	cd "$BATS_TEST_TMPDIR/home"
+	shown file >old
+	stub crontab 'cat old'
+	stub dump
+	succeeds "$(step_of copy)"
+	at 0 3 5
+	text=$(block dry-run)
+	succeeds "$(prompted "$text")"
+	assert_output "$(sed -E "1d; s/[0-9-]{10}/$(date -ud "@$BEGAN" +%F)/" <<<"$text")"
+	echo '@reboot start-cache' >>shop.cron
+	typed "$(prompted "$text")"
+	assert_status 78
+	assert_stderr_matches 'shop.cron:5: @reboot'
+}
+
+@test "three hosts run each job once, and status lists a job before its first run" {
+	local text
+	use_shop
+	at 1 3 12
+	text=$(block status)
+	succeeds "$(prompted "$text")"
+	assert_equal "$(job_table <<<"$output")" "$(sed 1d <<<"$text" | job_table)"
+	for _ in web1 web2 web3; do cron_at 1 3 15; done
+	assert_ran sync-orders dump
+	assert_equal "$(<"$BATS_TEST_TMPDIR/shop.sql")" data
+}
+
+@test "mail: a success only goes to the log, and a failed job, a bad line and an outage are mailed" {
+	local cron
+	use_shop
+	cron=$(step_of mail)
+	cron_at 1 4 0 "$cron"
+	assert_silent
+	assert_equal "$(<shop.log)" synced
+	dump_fails
+	cron_at 2 3 15 "$cron"
+	assert_output_matches 'no database.*shop/backup: failed with status 3'
+	cron_at 2 3 16 "$cron"
+	assert_silent
+	NETFLOCK_URL=unix://$PWD/down cron_at 2 4 0 "${cron/--crontab/--connect-timeout 100ms --crontab}"
+	assert_matches "${output##*$'\n'}" 'cannot connect'
+	install_file "$(step_of file; echo '61 * * * * late')"
+	cron_at 2 4 1 "$cron"
+	assert_output_matches 'shop.cron:5: '
+}
+
+# assert_monitors DAY HOUR MINUTE MAIL: the check mails these names and their first words.  Without any, the monitor is pinged.
+assert_monitors() {
+	: >"$NOTES"
+	cron_at "$1" "$2" "$3" "$(step_of check)"
+	assert_equal "$(awk '{ print $1 $2 }' <<<"$output" | xargs)$stderr" "$4" mail
+	cron_at "$1" "$2" "$3" "$(step_of ping)"
+	assert_silent
+	assert_equal "$(grep -c '^curl .* https://monitor.example.com/shop$' "$NOTES")" $((${#4} == 0)) pings
+}
+
+@test "check and ping: they tell of a job that has failed or is overdue, and of no other" {
+	use_shop
+	stub curl
+	assert_monitors 1 3 11 ''
+	dump_fails
+	cron_at 1 3 15
+	assert_monitors 1 3 16 shop/backup:failed
+	assert_monitors 1 3 26 'shop/backup:failed shop/orders:overdue:'
+	stub dump
+	cron_at 1 3 30
+	succeeds "$(step_of rerun)"
+	assert_monitors 1 3 31 ''
+}
+
+@test "check and ping: an outage of the server causes a mail, and no ping" {
+	local down=unix://$BATS_TEST_TMPDIR/down
+	stub curl
+	NETFLOCK_URL=$down cron_at 0 0 0 "$(step_of check | sed 's/status/& --connect-timeout 100ms/')"
+	assert_stderr_matches 'cannot connect'
+	NETFLOCK_URL=$down cron_at 0 0 0 "$(step_of ping | sed 's/status/& --connect-timeout 100ms/')"
+	assert_status 69
+	assert_ran
+}
+
+@test "a failure is read, and a rerun or a further attempt repairs it" {
+	use_shop
+	dump_fails
+	cron_at 1 3 15
+	typed "$(step_of failure 1)"
+	assert_output_matches '^shop/backup: failed with status 3'
+	succeeds "$(step_of failure 2)"
+	assert_output_matches ' 3 +/bin/sh -c dump'
+	succeeds "$(step_of failure 3)"
+	assert_output 'no database'
+	stub dump
+	succeeds "$(step_of rerun)"
+	assert_equal "$(health_of shop/backup)" ok
+	install_file "$(step_of file | sed 's/--keep-output/--attempts 3 &/; /orders/d')"
+	dump_fails
+	: >"$NOTES"
+	cron_at 2 3 15
+	stub dump
+	cron_at 2 3 16
+	cron_at 2 3 17
+	assert_ran dump dump
+	assert_equal "$(health_of shop/backup)" ok
+}
+
+# backup_runs DAY: host a runs the backup, with a lease that outlasts the test's jumps in time.
+backup_runs() {
+	slow dump 'cd "$(dirname "$0")"'
+	at "$1" 3 15
+	start a "exec $(step_of pass | sed -n 's/^\* .* netflock /netflock -t 3d /p')"
+	runs a
+}
+
+@test "pause: a running job can be waited for, and the runs within the pause are skipped without an alarm" {
+	use_shop
+	backup_runs 1
+	at 2 2 0
+	succeeds "$(step_of pause)"
+	assert_output_line 'shop/backup: paused .*(running|runs).*'
+	start b "$(step_of resume 1)"
+	wait_for_waiters 1 shop/backup
+	completes a
+	ends b
+	stub dump
+	: >"$NOTES"
+	cron_at 2 3 15
+	netflock status --check
+	succeeds "$(step_of resume 2)"
+	cron_at 2 3 16
+	assert_ran
+	cron_at 3 3 15
+	assert_equal "$(grep -c dump "$NOTES")" 1 backups
+}
+
+@test "a changed schedule keeps the job's history, and a removed job is no longer watched" {
+	use_shop
+	cron_at 1 3 15
+	install_file "$(step_of file | sed 's/^15 3/15 4/; /orders/d')"
+	cron_at 1 3 30
+	cron_at 1 4 15
+	cron_at 2 3 15
+	cron_at 2 4 15
+	assert_equal "$(netflock history --json shop/backup | jq -r '.[].due[11:16]' | xargs)" '04:15 04:15 03:15'
+	netflock status --check
+}
+
+@test "a host is taken out: its job is shown and stopped, and counts as failed" {
+	use_shop
+	backup_runs 1
+	succeeds "$(step_of host-out)"
+	assert_output_matches "HOLDER.*shop/backup +held +[^ ]+@$(uname -n | cut -d . -f 1)"
+	ends a 1
+	assert_equal "$(health_of shop/backup)" failed
+}
+
+@test "a job with --schedule is overdue after its removal, until it is retired" {
+	use_shop
+	netflock --schedule '15 3 * * *' nightly true
+	at 3 0 0
+	assert_equal "$(health_of nightly)" overdue
+	succeeds "$(step_of retire)"
+	assert_equal "$(netflock status --all --names | sort | xargs)" 'shop/backup shop/orders'
+}
+
+# The job of the recipe, but due every minute.  old_line and new_line MINUTE are hosts before and after their move.
+every_minute() { sed 's/15 3 \* \* \*/* * * * */g'; }
+old_line() { cron_at 1 0 "$1" "$(PAGE=$HERE/docs/recipes.md block same-minute | every_minute)"; }
+new_line() { cron_at 1 0 "$1"; }
+upgrade_step() { PAGE=$HERE/docs/install.md block "$1"; }
+before_the_move() {
+	use_calendar
+	cd "$BATS_TEST_TMPDIR/home" || return
+	stub backup "date -ud @\$NETFLOCK_DUE +%-M >>$PWD/minutes"
+	install_file "$(upgrade_step moved-file | every_minute)"
+	old_line 1
+}
+
+@test "moving to --crontab: each minute has one run, while the hosts change one after the other" {
+	before_the_move
+	succeeds "$(upgrade_step moved-pause)"
+	old_line 2
+	new_line 2
+	new_line 3
+	old_line 3
+	new_line 4
+	succeeds "$(upgrade_step moved-retire)"
+	new_line 5
+	assert_equal "$(xargs <minutes)" '1 2 3 4 5'
+	succeeds 'netflock status --check'
+	assert_equal "$(netflock status --all --names)" shop/nightly
+}
+
+@test "moving to --crontab: the job runs twice without the pause, and if it is retired too early" {
+	before_the_move
+	old_line 2
+	new_line 2
+	succeeds "$(upgrade_step moved-pause; upgrade_step moved-retire)"
+	old_line 3
+	new_line 3
+	assert_equal "$(xargs <minutes)" '1 2 2 3 3'
+}

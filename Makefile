@@ -2,7 +2,7 @@
 # netflock: "make help" lists the targets, and docs/install.md the variables for building and installing.  For development:
 # VARIANT (asan, tsan, fuzz: the same program with a sanitizer, in build/VARIANT; static: see "make static"), T (arguments of
 # tests/run, or the targets of fuzz), FUZZ_SECONDS and FUZZ_CC.
-VERSION    := 1.2.0
+VERSION    := 1.3.0
 PACKAGES   := hiredis argtable2
 # "make install" takes the variant that the last "make" or "make static" has built.
 last       := build/last

@@ -114,23 +114,45 @@ health_of() { netflock status --json "$1" | jq -r '.[].health'; }
 	assert_equal "$(<"$BATS_TEST_TMPDIR/shop.sql")" data
 }
 
-@test "mail: a success only goes to the log, and a failed job, a bad line and an outage are mailed" {
+@test "mail: a success sends none, and a failed job, a bad line and an outage each send their own output" {
 	local cron
 	use_shop
 	cron=$(step_of mail)
 	cron_at 1 4 0 "$cron"
 	assert_silent
-	assert_equal "$(<shop.log)" synced
-	dump_fails
+	stub dump 'printf "%s\n" "no C:\c 100%" >&2; exit 3'
 	cron_at 2 3 15 "$cron"
-	assert_output_matches 'no database.*shop/backup: failed with status 3'
+	assert_equal "${lines[0]}" 'no C:\c 100%'
+	assert_matches "${lines[1]}" 'shop/backup: failed with status 3'
 	cron_at 2 3 16 "$cron"
 	assert_silent
 	NETFLOCK_URL=unix://$PWD/down cron_at 2 4 0 "${cron/--crontab/--connect-timeout 100ms --crontab}"
-	assert_matches "${output##*$'\n'}" 'cannot connect'
+	assert_matches "${lines[0]}" 'cannot connect'
 	install_file "$(step_of file; echo '61 * * * * late')"
 	cron_at 2 4 1 "$cron"
-	assert_output_matches 'shop.cron:5: '
+	assert_matches "${lines[0]}" 'shop.cron:5: '
+}
+
+@test "a pipeline fails with its first command only if it has pipefail" {
+	use_shop
+	dump_fails
+	install_file "$(step_of pipeline)"
+	cron_at 1 3 15
+	assert_equal "$(health_of shop/backup)" failed
+	install_file "$(step_of pipeline | sed 's/-o pipefail//')"
+	cron_at 2 3 15
+	assert_equal "$(health_of shop/backup)" ok
+}
+
+@test "after an outage, a job starts once for the latest time that it missed, if that is within its grace" {
+	use_shop
+	cron_at 1 3 34
+	assert_ran sync-orders sync-orders
+	install_file "$(step_of file | sed 's/--keep-output/--grace 6h &/')"
+	cron_at 1 3 35
+	: >"$NOTES"
+	cron_at 2 8 7
+	assert_ran dump
 }
 
 # assert_monitors DAY HOUR MINUTE MAIL: the check mails these names and their first words.  Without any, the monitor is pinged.
@@ -204,16 +226,19 @@ backup_runs() {
 	backup_runs 1
 	at 2 2 0
 	succeeds "$(step_of pause)"
-	assert_output_line 'shop/backup: paused .*(running|runs).*'
-	start b "$(step_of resume 1)"
-	wait_for_waiters 1 shop/backup
-	completes a
-	ends b
+	assert_output_line 'shop/backup: paused .*still running.*'
+	start b "exec $(step_of watch)"
+	wait_for_line "$OUT" 'shop/backup +held'
+	let_go a
+	wait_for_line "$OUT" 'no lock in use'
+	kill -TERM "$PID"
+	finish "$PID"
+	ends a
 	stub dump
 	: >"$NOTES"
 	cron_at 2 3 15
 	netflock status --check
-	succeeds "$(step_of resume 2)"
+	succeeds "$(step_of resume)"
 	cron_at 2 3 16
 	assert_ran
 	cron_at 3 3 15
@@ -255,17 +280,21 @@ every_minute() { sed 's/15 3 \* \* \*/* * * * */g'; }
 old_line() { cron_at 1 0 "$1" "$(PAGE=$HERE/docs/recipes.md block same-minute | every_minute)"; }
 new_line() { cron_at 1 0 "$1"; }
 upgrade_step() { PAGE=$HERE/docs/install.md block "$1"; }
+# The hosts already make passes, with a file that does not have the job yet.
 before_the_move() {
 	use_calendar
 	cd "$BATS_TEST_TMPDIR/home" || return
 	stub backup "date -ud @\$NETFLOCK_DUE +%-M >>$PWD/minutes"
-	install_file "$(upgrade_step moved-file | every_minute)"
+	install_file ''
 	old_line 1
+	new_line 1
 }
+install_moved_file() { install_file "$(upgrade_step moved-file | every_minute)"; }
 
 @test "moving to --crontab: each minute has one run, while the hosts change one after the other" {
 	before_the_move
 	succeeds "$(upgrade_step moved-pause)"
+	install_moved_file
 	old_line 2
 	new_line 2
 	new_line 3
@@ -278,8 +307,9 @@ before_the_move() {
 	assert_equal "$(netflock status --all --names)" shop/nightly
 }
 
-@test "moving to --crontab: the job runs twice without the pause, and if it is retired too early" {
+@test "moving to --crontab: the job runs twice if the file comes before the pause, or the old job is retired too early" {
 	before_the_move
+	install_moved_file
 	old_line 2
 	new_line 2
 	succeeds "$(upgrade_step moved-pause; upgrade_step moved-retire)"

@@ -78,7 +78,11 @@ shells_and_man_find_their_files() {
 	zsh -fc 'autoload compinit; compinit -D; echo $_comps[netflock]' | grep -x _netflock
 	fish -c 'complete -C "netflock --min-h"' | grep -e --min-hold
 	for page in man/*.[1-8]; do man -w "${page##*.}" "$(basename "${page%.*}")"; done
-	diff -r -x draw.py docs /usr/share/doc/netflock/docs
+	# The package installs CHANGES.md as changelog.gz, and its documents must link to that.
+	cp -R docs /tmp/docs
+	sed -i 's|(\.\./CHANGES\.md)|(../changelog.gz)|' /tmp/docs/*.md
+	diff -r -x draw.py /tmp/docs /usr/share/doc/netflock/docs
+	zcmp CHANGES.md /usr/share/doc/netflock/changelog.gz
 }
 
 purge_leaves_nothing() {

@@ -51,7 +51,8 @@ empty_server_grants_at_once() {
 @test "a run that has yielded asks for the cached script again, which another run may have loaded" {
 	restart_from_snapshot
 	netflock acquire --ttl 1h "$lock" >/dev/null
-	assert_equal "$($R INFO commandstats | grep -oE 'eval(sha)?:calls=[0-9]+' | sort | xargs)" 'eval:calls=2 evalsha:calls=2'
+	# EVAL carries five probes, and the script itself.
+	assert_equal "$($R INFO commandstats | grep -oE 'eval(sha)?:calls=[0-9]+' | sort | xargs)" 'eval:calls=6 evalsha:calls=2'
 }
 
 @test "a new, empty server grants at once" {
@@ -62,6 +63,25 @@ empty_server_grants_at_once() {
 	proxy 'acquire:1:say=-LOADING Redis is loading the dataset in memory'
 	assert_yielded "$(waited -u "$PROXY")"
 	assert_equal "$(asked acquire)" 2 "requests to acquire"
+}
+
+# waited_with_probes RULE: the server seems to have restarted with keys, and the proxy applies RULE to the probes.
+waited_with_probes() {
+	$R SET app data >/dev/null
+	proxy "eval:$1"
+	$R SCRIPT FLUSH >/dev/null
+	WAITED=$(waited -u "$PROXY" --connect-timeout 1m)
+}
+
+@test "the time in which the server stalls does not count for the yield" {
+	waited_with_probes 2:delay=400
+	assert_yielded $((WAITED - 400))
+}
+
+@test "a server that is always slow delays a run, but does not keep it from the lock" {
+	waited_with_probes 1+:delay=100
+	assert_yielded $((WAITED - 5 * 100))
+	assert_equal "$(asked eval)" 5 probes
 }
 
 @test "a run that saw the server down yields, although it comes back empty" {

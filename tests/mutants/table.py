@@ -181,6 +181,8 @@ MUTANTS = [
      ["faults/switchover: outvotes two that have not heard"]),
     ("nobody yields after a restart", "redis/session/session_restart.c", "session_restart_note", "YIELD_TIME", "0",
      ["faults/restart: the first run yields"]),
+    ("a stall of the server counts for the yield", "redis/session/session_restart.c", "session_restart_note",
+     "deadline_now() - s->resume_at", "0", ["faults/restart: the time in which the server stalls"]),
     # The name in a server's certificate.
     ("an announced address may have a certificate for any name", "redis/tls/tls.c", "accepts_other_name", "HOST_FLAGS, NULL) == 1", "HOST_FLAGS, NULL) >= 0",
      ["cli/tls_announced: with a certificate for an unrelated name is refused"]),

@@ -107,6 +107,7 @@ struct session {
 	bool probed;	  /* QUESTION_PROBE has been answered ... */
 	bool uncached;	  /* ... and the server lacks the script */
 	int64_t resume_at; /* the end of PHASE_YIELD */
+	int64_t yield_limit; /* the latest end of a yield; 0: none has begun */
 	size_t awaited;	  /* replies to it that have not come */
 	int64_t began;	  /* for "within 2s" */
 	int64_t deadline; /* of the question */

@@ -69,19 +69,14 @@ static enum result
 proceed(struct session *s)
 {
 	bool yields = s->request.acquires && s->request.kind <= SESSION_ASK;
-	int64_t now = deadline_now();
+	enum session_restart_step step =
+	    yields ? session_restart_next(s) : SESSION_RESTART_SEND;
 
-	if (yields && session_restart_must_probe(s))
+	if (step == SESSION_RESTART_PROBE)
 		return ask(s, QUESTION_PROBE);
-	if (s->phase != PHASE_YIELD)
-		s->resume_at = deadline_min(
-		    s->where->yield_until, now + (s->deadline - now) / 2);
-	s->phase = PHASE_YIELD;
-	if (!yields || now >= s->resume_at)
+	if (step == SESSION_RESTART_SEND)
 		return ask(s, s->uncached ? QUESTION_SCRIPT : QUESTION_REQUEST);
-	/* In a burst, another client will have loaded the script by then. */
-	if (s->resume_at == s->where->yield_until)
-		s->uncached = false;
+	s->phase = PHASE_YIELD;
 	return RESULT_PENDING;
 }
 
@@ -193,7 +188,7 @@ connect_first(struct session *s)
 	s->spoke = false;
 	s->in.start = s->in.end = 0;
 	memset(&s->scan, 0, sizeof(s->scan));
-	s->probed = s->uncached = false;
+	session_restart_reset(s);
 	session_greet(s);
 	return proceed(s);
 }
@@ -496,7 +491,7 @@ session_begin(struct session *s, const struct session_request *q)
 	s->awaited = 1;
 	s->redirects = 0;
 	s->login_repeated = false;
-	s->probed = s->uncached = false;
+	session_restart_reset(s);
 	s->asking_error[0] = '\0';
 	s->began = deadline_now();
 	s->deadline = q->deadline;

@@ -5,6 +5,7 @@
 #include "redis/session/session_inner.h"
 
 #define YIELD_TIME (250 * DEADLINE_MS)
+#define YIELD_STEP (50 * DEADLINE_MS)
 
 /*
  * Returns 0 if the server is known to be empty.  It is sent with the request's
@@ -19,10 +20,37 @@ static const struct script probe = { .name = "probe",
 	"if type(info) ~= 'string' then return 1 end\n"
 	"return string.find(info, 'keys=', 1, true) and 1 or 0\n" };
 
-bool
-session_restart_must_probe(const struct session *s)
+void
+session_restart_reset(struct session *s)
 {
-	return !s->probed && (s->uncached || s->where->down);
+	s->probed = s->uncached = false;
+	s->yield_limit = 0;
+}
+
+enum session_restart_step
+session_restart_next(struct session *s)
+{
+	int64_t now = deadline_now(), end;
+	bool sleeping = s->phase == PHASE_YIELD;
+
+	if (!s->probed && (s->uncached || s->where->down))
+		return SESSION_RESTART_PROBE;
+	if (sleeping && now < s->resume_at)
+		return SESSION_RESTART_SLEEP;
+	if (s->yield_limit == 0)
+		s->yield_limit = now + (s->deadline - now) / 2;
+	end = deadline_min(s->where->yield_until, s->yield_limit);
+	if (sleeping && s->resume_at < end && now < s->yield_limit)
+		return SESSION_RESTART_PROBE;
+	if (now >= end) {
+		s->yield_limit = 0;
+		return SESSION_RESTART_SEND;
+	}
+	s->resume_at = deadline_min(end, now + YIELD_STEP);
+	/* In a burst, another client will have loaded the script by then. */
+	if (s->resume_at == s->where->yield_until)
+		s->uncached = false;
+	return SESSION_RESTART_SLEEP;
 }
 
 struct session_request
@@ -40,12 +68,15 @@ session_restart_note(struct session *s, const struct reply *reply)
 {
 	struct where *w = s->where;
 	bool probing = s->question == QUESTION_PROBE;
+	bool yielding = s->yield_limit != 0;
 
 	w->down |= reply_is_error(reply, "LOADING");
 	if (reply_kind(reply) == REPLY_ERROR)
 		return;
-	if (w->down || (probing && reply_integer(reply, 0) == 1))
+	if (w->down || (probing && !yielding && reply_integer(reply, 0) == 1))
 		w->yield_until = deadline_now() + YIELD_TIME;
+	else if (probing && yielding)
+		w->yield_until += deadline_now() - s->resume_at;
 	w->down = false;
 	s->probed |= probing;
 }

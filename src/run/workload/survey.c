@@ -45,11 +45,6 @@ rehearse(struct workload *w, int64_t due, struct deadline_cell *lease)
 {
 	int64_t woken = deadline_now(), now, left;
 
-	/* A search is costly: rehearse it only if a renewal is overdue. */
-	w->search_until =
-	    woken < deadline_cell_renew_at(lease) + lease->terms.io
-		? 0
-		: deadline_cell_term_at(lease);
 	w->judging = 0; /* no process is judged when the lock is lost */
 	observe(w);
 	now = deadline_now();

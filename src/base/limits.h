@@ -19,6 +19,8 @@
 #define LIMIT_RUNS 1000
 /* Bytes of --keep-output: they travel with the release. */
 #define LIMIT_OUTPUT 65536
+/* Bytes of the list of processes that keep a lock, with its NUL. */
+#define LIMIT_SURVIVORS 256
 /* 2^53: Lua's numbers are doubles, which miss some whole numbers above it. */
 #define LIMIT_NUMBER (INT64_C(1) << 53)
 

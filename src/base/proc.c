@@ -293,17 +293,20 @@ proc_children(pid_t pid, pid_t *dst, size_t size)
 }
 
 size_t
-proc_awaited_children(pid_t pid, pid_t *dst, size_t size)
+proc_pipeline(const pid_t *children, size_t count)
 {
-	size_t count;
-
-	if (proc_sleep_of(pid) != PROC_AWAITS_CHILD)
-		return 0;
-	count = proc_children(pid, dst, size);
 	for (size_t i = 1; i < count; i++)
-		if (!is_piped(dst[i], dst[i - 1]))
+		if (!is_piped(children[i], children[i - 1]))
 			return i;
 	return count;
+}
+
+size_t
+proc_awaited_children(pid_t pid, pid_t *dst, size_t size)
+{
+	if (proc_sleep_of(pid) != PROC_AWAITS_CHILD)
+		return 0;
+	return proc_pipeline(dst, proc_children(pid, dst, size));
 }
 
 pid_t

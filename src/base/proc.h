@@ -57,6 +57,7 @@ enum proc_field {
 	PROC_FLAGS = 9,
 	PROC_THREADS = 20,
 	PROC_START_TICKS = 22,
+	PROC_STACK = 28,
 	PROC_PENDING = 31,
 	PROC_BLOCKED = 32,
 	PROC_IGNORED = 33,
@@ -99,6 +100,8 @@ enum proc_sleep proc_sleep_of(pid_t pid);
 bool proc_reads_pipe(pid_t pid);
 /* Up to SIZE children of its main thread, youngest first.  Returns how many. */
 size_t proc_children(pid_t pid, pid_t *dst, size_t size);
+/* How many of those COUNT CHILDREN form the youngest pipeline. */
+size_t proc_pipeline(const pid_t *children, size_t count);
 /*
  * Put the children that PID appears to wait for into DST, at most SIZE, and
  * return their number.  They are its youngest child and the earlier stages of

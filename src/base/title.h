@@ -23,7 +23,8 @@ void title_publish(void);
 /*
  * Name this process "lock-keeper", without the job's command line, so that
  * "killall netflock" and "pkill -f JOB" leave it to clean up.  COMMAND, unless
- * it is 0, is shown as the only child that the keeper waits for.
+ * it is 0, is shown as the only child that the keeper waits for.  A keeper
+ * whose call has returned shows its own pid.
  */
 void title_set_keeper(pid_t command);
 /* The same for the relay of --keep-output: "output-relay". */

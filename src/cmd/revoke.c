@@ -2,11 +2,13 @@
 #include "cmd/revoke.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "base/deadline.h"
 #include "base/duration.h"
 #include "base/failure.h"
+#include "base/limits.h"
 #include "base/message.h"
 #include "base/seen.h"
 #include "base/token.h"
@@ -15,6 +17,7 @@
 #include "cmd/state.h"
 
 #define WAITERS_AT_A_TIME 500
+#define ADVICE_SIZE (LIMIT_SURVIVORS + 48)
 #define FIRST_PAUSE (10 * DEADLINE_MS)
 #define LAST_PAUSE (500 * DEADLINE_MS)
 
@@ -58,6 +61,12 @@ put_when(struct text *out, int64_t waiting, const struct snapshot_holder *h,
 	    left, sizeof(left), r->lease_ms >= 0 ? r->lease_ms : h->lease_ms);
 	if (!r->runs)
 		text_put(out, "; free now");
+	else if (h->survivors.len > 0 && r->now)
+		PRINT(out, "; free now, but these may keep running: ",
+		    h->survivors);
+	else if (h->survivors.len > 0 && h->state == SNAPSHOT_REVOKED)
+		PRINT(out, "; still kept for ", h->survivors,
+		    "; --now frees it at once");
 	else if (r->now &&
 		 (h->kind == SNAPSHOT_LEASE || h->kind == SNAPSHOT_PROGRAM))
 		text_format(out, "; free now, but its %s may keep running",
@@ -302,22 +311,32 @@ struct loser {
 	const char *name, *token, *id;
 };
 
-/* *HOLDS: whether it still has the lock. */
+/* *HOLDS: whether it still has the lock.  ADVICE: for whom, or "". */
 static enum result
 ask(struct operator *server, const struct loser *who, bool *holds,
-    struct failure *f)
+    char advice[static ADVICE_SIZE], struct failure *f)
 {
 	struct snapshot lock;
 	enum result result;
 
 	*holds = false;
+	advice[0] = '\0';
 	server->token = who->token;
 	result = operator_inspect(server, who->name, 0, &lock, f);
 	if (result != RESULT_OK)
 		return result;
 	*holds = lock.incomplete;
-	for (size_t i = 0; i < lock.holder_count; i++)
-		*holds = *holds || cmd_equal(lock.holders[i].id, who->id);
+	for (size_t i = 0; i < lock.holder_count; i++) {
+		const struct snapshot_holder *h = &lock.holders[i];
+
+		if (!cmd_equal(h->id, who->id))
+			continue;
+		*holds = true;
+		if (h->survivors.len > 0)
+			snprintf(advice, ADVICE_SIZE, ", for %.*s%s",
+			    (int)h->survivors.len, h->survivors.data,
+			    h->endless ? "" : "; --now frees it at once");
+	}
 	snapshot_free(&lock);
 	return RESULT_OK;
 }
@@ -329,12 +348,12 @@ wait_for(struct revoke *r, const struct loser *who, int64_t until)
 	struct backoff backoff = backoff_start(FIRST_PAUSE, LAST_PAUSE);
 	struct failure f;
 	enum result result;
-	char waited[24];
+	char waited[24], advice[ADVICE_SIZE];
 	int64_t now;
 	bool holds;
 
-	while ((result = ask(&r->server, who, &holds, &f)) == RESULT_OK &&
-	       holds && (now = deadline_now()) < until)
+	while ((result = ask(&r->server, who, &holds, advice, &f)) ==
+	       RESULT_OK && holds && (now = deadline_now()) < until)
 		if (!operator_sleep(&r->server, NULL,
 			deadline_min(until, now + backoff_next(&backoff))))
 			return -1;
@@ -344,7 +363,8 @@ wait_for(struct revoke *r, const struct loser *who, int64_t until)
 	duration_format(
 	    waited, sizeof(waited), (deadline_now() - r->began) / DEADLINE_MS);
 	if (holds)
-		message_error(who->name, "still held after %s", waited);
+		message_error(who->name, "still held after %s%s", waited,
+		    advice);
 	else
 		message_note(who->name, "free after %s", waited);
 	return holds ? STATUS_BUSY : STATUS_OK;

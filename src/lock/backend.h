@@ -84,8 +84,9 @@ enum lock_ability {
 	LOCK_HAS_REST = 4096,	/* acquire without --pid: it stays by itself */
 	LOCK_HAS_REPLICAS = 8192, /* --wait-replicas */
 	LOCK_HAS_NODES = 16384,	/* all nodes of a cluster lead to it */
-	LOCK_HAS_KEEPER = 32768	/* acquire --pid: who renews it hears that another
+	LOCK_HAS_KEEPER = 32768, /* acquire --pid: who renews it hears that another
 				   process has given it back */
+	LOCK_HAS_SURVIVORS = 65536 /* status shows lock_name_survivors() */
 };
 
 struct lock_backend {
@@ -120,6 +121,8 @@ struct lock_backend {
 	int (*watch)(const struct lock *, struct pollfd *fds, int64_t *wake_at);
 	/* Another process goes on with it: close our copies.  May be NULL. */
 	void (*abandon)(struct lock *);
+	/* Store lock->survivors.  NULL: a renewal does, or nothing can. */
+	void (*publish)(struct lock *);
 	/* What its user should know before he has it, or NULL.  May be NULL. */
 	const char *(*warning)(const struct lock *);
 	/* What operators can do (operator.h); NULL: nothing. */

@@ -185,6 +185,16 @@ lock_renew(struct lock *lock, int64_t deadline, bool stopping,
 	return lock_do(lock, &call, out);
 }
 
+void
+lock_name_survivors(struct lock *lock, const char *text)
+{
+	if (strcmp(lock->survivors, text) == 0)
+		return;
+	snprintf(lock->survivors, sizeof(lock->survivors), "%s", text);
+	if (lock->backend->publish != NULL)
+		lock->backend->publish(lock);
+}
+
 enum result
 lock_listen(struct lock *lock, int64_t deadline, bool stopping,
     struct lock_outcome *out)

@@ -82,6 +82,7 @@ struct lock_holder {
 	struct owner owner;
 	bool known;	   /* the owner is */
 	char token[TOKEN_MAX + 1]; /* all that some kinds tell of him; cut */
+	char survivors[LIMIT_SURVIVORS]; /* see lock_name_survivors() */
 	bool data;	   /* a stored value that is no token is in the way */
 	bool local;	   /* it has the file of a descriptor locked on this host */
 	bool unavailable;  /* no holder is in the way, but the servers cannot
@@ -115,6 +116,7 @@ struct lock {
 	int64_t fence;	   /* -1: it has none */
 	int64_t slot;	   /* --slots: which one, from 0 on */
 	int64_t lease_end; /* D of the last successful request */
+	char survivors[LIMIT_SURVIVORS]; /* see lock_name_survivors() */
 };
 
 enum lock_loss {
@@ -221,6 +223,11 @@ enum result lock_acquire(struct lock *lock,
  */
 enum result lock_renew(struct lock *lock, int64_t deadline, bool stopping,
     struct lock_outcome *out);
+/*
+ * TEXT names the processes for which the lock is kept after the end of the job's
+ * main process.  Other clients see it after the next renewal, if there is one.
+ */
+void lock_name_survivors(struct lock *lock, const char *text);
 /*
  * Make sure that a reset would be heard, and take what has come: OK.  LOST if
  * there was one.  RETRY: a connection has ended; renew at once.

@@ -77,6 +77,7 @@ struct snapshot_holder {
 	bool anonymous; /* a netflock whose token is unknown ... */
 	bool ancestor;	/* ... and this process runs below it */
 	struct snapshot_text note; /* for people; or zero */
+	struct snapshot_text survivors; /* see lock_name_survivors() */
 };
 
 struct snapshot_waiter {

@@ -2,6 +2,7 @@
 #include "run/background.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
@@ -117,7 +118,15 @@ static bool
 may_leave(const struct page *page, const struct plan *plan)
 {
 	return plan->stage < PLAN_RELEASING ||
-	    (plan->stage == PLAN_DONE && !page->spoken && !proc_in_container());
+	    (plan->stage == PLAN_DONE && page->sent == 0 && !proc_in_container());
+}
+
+/* The caller's stderr must have the keeper's messages before we exit. */
+static void
+await_messages(const struct page *page, int64_t until)
+{
+	while (page->printed < page->sent && deadline_now() < until)
+		poll(NULL, 0, 1);
 }
 
 int
@@ -135,6 +144,8 @@ background_finish(struct job *job)
 	if (plan.lock != PLAN_HELD || !may_leave(page, &plan)) {
 		waitpid(page->front, &wstatus, 0);
 		plan = page_plan(page);
+	} else {
+		await_messages(page, deadline_now() + want->terms.io);
 	}
 	if (plan.lock == PLAN_HELD)
 		return 0;

@@ -32,6 +32,7 @@ describe_holder(char *dst, size_t size, const struct lock_holder *r)
 	int64_t age = (deadline_now() - r->learned) / DEADLINE_MS;
 	const char *what = r->owner.reason[0] != '\0' ? r->owner.reason
 						      : r->owner.command;
+	const char *kept = r->survivors[0] != '\0' ? ", kept for " : "";
 
 	owner_format(who, sizeof(who), &r->owner);
 	duration_format(held, sizeof(held), r->since_ms + age);
@@ -54,10 +55,12 @@ describe_holder(char *dst, size_t size, const struct lock_holder *r)
 	else if (r->state == SNAPSHOT_GRANTED)
 		snprintf(dst, size, "just granted to %s (%s)", who, what);
 	else if (r->state == SNAPSHOT_REVOKED)
-		snprintf(dst, size, "reset, but still held by %s for %s more "
-		    "at most (%s)", who, left, what);
+		snprintf(dst, size, "reset, but still held by %s (%s)%s%s; "
+		    "'netflock reset --now' frees it", who, what, kept,
+		    r->survivors);
 	else
-		snprintf(dst, size, "held by %s for %s (%s)", who, held, what);
+		snprintf(dst, size, "held by %s for %s (%s)%s%s", who, held,
+		    what, kept, r->survivors);
 }
 
 /*
@@ -67,7 +70,7 @@ describe_holder(char *dst, size_t size, const struct lock_holder *r)
 static const char *
 describe(char *dst, size_t size, const struct lock_holder *r, const char *name)
 {
-	char which[208] = "", holder[640], more[32] = "", ahead[32] = "";
+	char which[208] = "", holder[896], more[32] = "", ahead[32] = "";
 
 	if (r->local)
 		return "its file is locked by another process on this host";

@@ -34,6 +34,7 @@ take_options(struct job *job, const struct options *o)
 		.stop_signal = o->signal,
 		.foreground = o->fd == -1 && o->argv != NULL,
 		.warn_only = o->on_lost == OPTIONS_WARN,
+		.init = o->argv != NULL && getpid() == 1,
 		.wait_all = o->wait_all, .kill_all = o->kill_all };
 	job->command = (struct command){ .argv = o->argv,
 		.closed_fds = o->closed_fds, .signals = &job->signals,

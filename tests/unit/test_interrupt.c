@@ -95,65 +95,16 @@ kill_all_spares_nothing(void **state)
 	assert_decides(STOP_ALL, .kill_all = true, .received = TERM);
 }
 
-static bool
-is_spared(struct interrupt_job job, struct interrupt_process p)
-{
-	p.seen = true;
-	p.tie = interrupt_tie(&job, &p);
-	return interrupt_spares(&job, &p);
-}
-#define SPARED(job, ...) \
-	is_spared(job, (struct interrupt_process){ __VA_ARGS__ })
-#define ORPHAN .orphan = true, .left_session = true
-
-static const struct interrupt_job running = { .running = true, .wstatus = -1 };
-static const struct interrupt_job killed = { .wstatus = SIGKILL,
-	.handled = TERM };
-static const struct interrupt_job trapped = { .wstatus = SIGTERM,
-	.handled = TERM };
-
 static void
-a_step_is_work_whatever_it_looks_like(void **state)
+a_timeout_matters_only_after_a_normal_end(void **state)
 {
 	(void)state;
-	assert_false(SPARED(trapped, ORPHAN, .tie = INTERRUPT_AWAITED,
-	    .nohup = true, .forked = true, .input = TRAITS_NULL_READ,
-	    .birth = INTERRUPT_IN_HANDLER));
-	assert_false(SPARED(running, .left_session = true,
-	    .tie = INTERRUPT_AWAITED, .starter = STARTER_WENT_ON));
-	assert_false(SPARED(running, .left_session = true,
-	    .tie = INTERRUPT_DETACHED, .starter = STARTER_WAITS));
-}
-
-static void
-in_doubt_exclusion_wins(void **state)
-{
-	(void)state;
-	assert_false(SPARED(killed, ORPHAN, .input = TRAITS_NULL_READ,
-	    .birth = INTERRUPT_IN_HANDLER));
-	assert_false(SPARED(trapped, ORPHAN, .tie = INTERRUPT_UNCLEAR,
-	    .birth = INTERRUPT_EARLIER));
-	assert_false(SPARED(running, ORPHAN, .birth = INTERRUPT_BEFORE_SIGNAL));
-	assert_false(SPARED(killed, .orphan = true, .nohup = true,
-	    .tie = INTERRUPT_BACKGROUND));
-	assert_false(SPARED(running, .nohup = true, .redirected = true,
-	    .tie = INTERRUPT_DETACHED, .starter = STARTER_MAY_WAIT));
-	assert_false(SPARED(trapped, .orphan = true, .nohup = true,
-	    .input = TRAITS_NULL_READ, .birth = INTERRUPT_EARLIER));
-}
-
-static void
-daemons_and_older_processes_are_spared(void **state)
-{
-	(void)state;
-	assert_true(SPARED(killed, .older = true));
-	assert_true(SPARED(killed, .inherits = true));
-	assert_true(
-	    SPARED(killed, ORPHAN, .forked = true, .input = TRAITS_NULL));
-	assert_true(SPARED(killed, ORPHAN, .tie = INTERRUPT_BACKGROUND));
-	assert_true(SPARED(running, ORPHAN, .birth = INTERRUPT_EARLIER));
-	assert_true(SPARED(trapped, ORPHAN, .birth = INTERRUPT_IN_HANDLER));
-	assert_false(SPARED(killed, .orphan = true, .tie = INTERRUPT_DETACHED));
+	assert_decides(WAIT_TIMED, .timed = true);
+	assert_decides(WAIT_TIMED, .timed = true, .wstatus = EXITED(124));
+	assert_decides(STOP_WORK, .timed = true, .wstatus = SIGKILL);
+	assert_decides(WAIT, .timed = true, .wait_all = true);
+	assert_decides(LEAVE, .timed = true, .abandoned = true);
+	assert_decides(LEAVE, .timed = true, .wstatus = -2, .running = true);
 }
 
 int
@@ -169,9 +120,7 @@ main(void)
 		cmocka_unit_test(
 		    wait_all_waits_unless_netflock_got_the_fatal_signal),
 		cmocka_unit_test(kill_all_spares_nothing),
-		cmocka_unit_test(a_step_is_work_whatever_it_looks_like),
-		cmocka_unit_test(in_doubt_exclusion_wins),
-		cmocka_unit_test(daemons_and_older_processes_are_spared),
+		cmocka_unit_test(a_timeout_matters_only_after_a_normal_end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

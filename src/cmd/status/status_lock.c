@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
 
+#include "base/message.h"
 #include "base/table.h"
 #include "cmd/print.h"
 #include "cmd/state.h"
@@ -157,6 +158,24 @@ put_program(struct text *out, const struct snapshot_holder *h)
 	put_line(out, "note", h->note);
 }
 
+static bool
+has_survivors(const struct snapshot_holder *h)
+{
+	return h->survivors.len > 0 && h->state != SNAPSHOT_COOLING;
+}
+
+static void
+put_survivors(struct text *out, const struct snapshot_holder *h)
+{
+	const char *advice = h->endless ? "'netflock reset' stops them"
+					: MESSAGE_HOW_TO_FREE;
+
+	if (h->state == SNAPSHOT_REVOKED)
+		advice = "end them, or use 'netflock reset --now'";
+	put_line(out, "kept for", h->survivors);
+	put_line(out, "to free", AS_TEXT(advice));
+}
+
 /* The rest of the line that says how long H has had the lock. */
 static void
 put_lease(struct text *out, const struct snapshot *lock,
@@ -172,7 +191,8 @@ put_lease(struct text *out, const struct snapshot *lock,
 	if (h->state == SNAPSHOT_REVOKED) {
 		text_put(out, ", reset");
 		print_reset_by(out, h);
-		text_put(out, h->kind == SNAPSHOT_COMMAND
+		text_put(out, has_survivors(h) ? ""
+			      : h->kind == SNAPSHOT_COMMAND
 				  ? ": its command is being stopped"
 			      : h->kind == SNAPSHOT_SCRIPT
 				  ? ": its script is being stopped"
@@ -199,6 +219,8 @@ put_holder(struct text *out, const struct snapshot *lock,
 	text_put(out, "\n");
 	put_line(out, "command", h->owner.command);
 	put_line(out, "reason", h->owner.reason);
+	if (has_survivors(h))
+		put_survivors(out, h);
 	if (leased && print_others(out, INDENT "with     ", lock, &h->names))
 		text_put(out, "\n");
 	put_line(out, "token", h->token);
@@ -342,6 +364,8 @@ json_holder(struct json *j, const struct snapshot *lock,
 		json_null(j, "connected");
 	else
 		json_bool(j, "connected", h->live);
+	if (has_survivors(h))
+		print_json_text(j, "kept_for", h->survivors);
 	json_close(j, '{');
 }
 

@@ -9,6 +9,7 @@
 #include <errno.h>
 #include <poll.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/file.h>
 #include <unistd.h>
 
@@ -36,6 +37,7 @@ struct file {
 	struct file_names names;
 	struct file_locks locks;
 	pid_t pid;		/* of the process that locked it */
+	int64_t since;		/* the instant of that */
 	struct file_wait *wait; /* while we are in the queue; or NULL */
 };
 
@@ -77,6 +79,8 @@ learn_holder(struct file *p, struct lock_outcome *out)
 			holder->owner = all[i].owner;
 			holder->since_ms = all[i].for_ms;
 			holder->known = true;
+			memcpy(holder->survivors, all[i].survivors,
+			    sizeof(holder->survivors));
 		}
 		itself |= all[i].runs_us && !ancestry_is_detached(all[i].pid);
 	}
@@ -84,14 +88,24 @@ learn_holder(struct file *p, struct lock_outcome *out)
 	return !itself;
 }
 
+static void
+sign(struct lock *lock)
+{
+	const struct file *p = (struct file *)lock;
+
+	for (int i = 0; i < FILE_NAMES_MAX; i++)
+		if (p->locks.fds[i] != -1)
+			file_holder_sign(p->locks.fds[i], p->pid, p->since,
+			    lock);
+}
+
 /* It is ours. */
 static enum result
 take(struct file *p, enum result result)
 {
 	p->pid = getpid();
-	for (int i = 0; i < FILE_NAMES_MAX; i++)
-		if (p->locks.fds[i] != -1)
-			file_holder_sign(p->locks.fds[i], p->pid, &p->lock);
+	p->since = deadline_now();
+	sign(&p->lock);
 	return result;
 }
 
@@ -216,7 +230,7 @@ file_warning(const struct lock *lock)
 
 const struct lock_backend lock_file = {
 	.name = "file:",
-	.can = LOCK_HAS_SHARES | LOCK_HAS_OWNERS,
+	.can = LOCK_HAS_SHARES | LOCK_HAS_OWNERS | LOCK_HAS_SURVIVORS,
 	.size = sizeof(struct file),
 	.open = file_open,
 	.close = leave,
@@ -224,6 +238,7 @@ const struct lock_backend lock_file = {
 	.step = file_step,
 	.watch = file_watch,
 	/* No abandon() (design.md: a file's lock is shared). */
+	.publish = sign,
 	.warning = file_warning,
 	.operator = &file_operator,
 };

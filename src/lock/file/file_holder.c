@@ -16,6 +16,7 @@
 #include "base/deadline.h"
 #include "base/proc.h"
 #include "base/text.h"
+#include "base/title.h"
 #include "lock/file/file_name.h"
 #include "lock/lock.h"
 
@@ -25,8 +26,12 @@
 #define PROCESS "netflock" /* whatever name it was started by */
 #define ATTRIBUTE "user.netflock."
 #define ATTRIBUTE_SIZE 40
-/* Its token, since when, who it is, and its replace_at: separate strings. */
-#define SIGNATURE_SIZE (TOKEN_ROOM + 48 + sizeof(struct owner))
+/*
+ * Its token, since when, who it is, and its replace_at: separate strings.  A
+ * keeper adds the survivors, its own pid, and the limit.
+ */
+#define SIGNATURE_SIZE \
+	(TOKEN_ROOM + 80 + sizeof(struct owner) + LIMIT_SURVIVORS)
 
 /* Several may have the file at a time: each has its own. */
 static const char *
@@ -49,17 +54,22 @@ erase_all(int fd)
 }
 
 void
-file_holder_sign(int fd, pid_t pid, const struct lock *lock)
+file_holder_sign(int fd, pid_t pid, int64_t since, const struct lock *lock)
 {
 	const struct owner *o = lock->want.owner;
 	char name[ATTRIBUTE_SIZE], text[SIGNATURE_SIZE];
 	int len = snprintf(text, sizeof(text),
 	    "%s%c%" PRId64 "%c%s%c%s%c%s%c%s%c%" PRId64, lock->token, 0,
-	    deadline_now() / DEADLINE_MS, 0, o->user, 0, o->host, 0, o->reason,
+	    since / DEADLINE_MS, 0, o->user, 0, o->host, 0, o->reason,
 	    0, o->command, 0, lock->want.replace_at);
 
-	prctl(PR_SET_NAME, PROCESS);
-	if (lock->want.limit == 1)
+	if (pid == getpid())
+		prctl(PR_SET_NAME, PROCESS);
+	else
+		len += snprintf(text + len, sizeof(text) - (size_t)len,
+		    "%c%s%c%d%c%d", 0, lock->survivors, 0, (int)getpid(), 0,
+		    lock->want.limit);
+	if (pid == getpid() && lock->want.limit == 1)
 		erase_all(fd);
 	/* If that cannot be, /proc says enough. */
 	(void)fsetxattr(fd, attribute(name, pid), text, (size_t)len, 0);
@@ -81,23 +91,35 @@ take(const char **at, char *dst, size_t size)
 	*at += strlen(*at) + 1;
 }
 
+static int64_t
+take_number(const char **at)
+{
+	char digits[24];
+
+	take(at, digits, sizeof(digits));
+	return strtoll(digits, NULL, 10);
+}
+
 static void
 read_signature(struct file_holder *h, const char *path)
 {
 	/* Behind its end are as many empty strings as anybody asks for. */
-	char name[ATTRIBUTE_SIZE], text[SIGNATURE_SIZE + 8] = "", since[24];
+	char name[ATTRIBUTE_SIZE], text[SIGNATURE_SIZE + 12] = "";
 	const char *at = text;
 
 	if (getxattr(path, attribute(name, h->pid), text, SIGNATURE_SIZE) <= 0)
 		return;
 	take(&at, h->token, sizeof(h->token));
-	take(&at, since, sizeof(since));
-	h->for_ms = deadline_now() / DEADLINE_MS - strtoll(since, NULL, 10);
+	h->for_ms = deadline_now() / DEADLINE_MS - take_number(&at);
 	take(&at, h->owner.user, sizeof(h->owner.user));
 	take(&at, h->owner.host, sizeof(h->owner.host));
 	take(&at, h->owner.reason, sizeof(h->owner.reason));
 	take(&at, h->owner.command, sizeof(h->owner.command));
-	h->replace_at = strtoll(at, NULL, 10);
+	h->replace_at = take_number(&at);
+	take(&at, h->survivors, sizeof(h->survivors));
+	h->keeper = (pid_t)take_number(&at);
+	if (h->keeper != 0)
+		h->shared = take_number(&at) != 1;
 }
 
 /* ------------------------------------------------------------------ */
@@ -233,6 +255,14 @@ read_locks(struct text *t)
 		t->data[i] = t->data[i] == '\n' ? '\0' : t->data[i];
 }
 
+/* Whether the call H has returned, and has left FILE to its keeper. */
+static bool
+is_left_to_keeper(const struct file_holder *h, const struct stat *file)
+{
+	return h->keeper > 0 && title_of_keeper(h->keeper) == h->keeper &&
+	    has_open(h->keeper, file);
+}
+
 /* Append ONE, which has the file PATH, to ALL unless it is there already. */
 static struct file_holder *
 add(struct file_holder *all, size_t *count, struct file_holder one,
@@ -249,8 +279,33 @@ add(struct file_holder *all, size_t *count, struct file_holder one,
 	read_process(&one, file);
 	if (!one.waits)
 		read_signature(&one, path);
+	if (!is_left_to_keeper(&one, file))
+		one.keeper = 0;
+	one.ours |= one.keeper != 0;
+	one.gone &= one.keeper == 0;
 	more[(*count)++] = one;
 	return more;
+}
+
+/* In a container, /proc/locks omits a lock whose process has exited. */
+static struct file_holder *
+add_returned(struct file_holder *all, size_t *count, const char *path,
+    const struct stat *file)
+{
+	static char names[4096]; /* the stack may be small */
+	ssize_t len = listxattr(path, names, sizeof(names));
+
+	for (const char *at = names; at < names + len; at += strlen(at) + 1) {
+		struct file_holder one = { .pid = 0 };
+
+		if (strncmp(at, ATTRIBUTE, strlen(ATTRIBUTE)) != 0)
+			continue;
+		one.pid = (pid_t)strtol(at + strlen(ATTRIBUTE), NULL, 10);
+		read_signature(&one, path);
+		if (is_left_to_keeper(&one, file))
+			all = add(all, count, one, path, file);
+	}
+	return all;
 }
 
 struct file_holder *
@@ -271,6 +326,7 @@ file_holder_find(const struct file_names *names, size_t *count)
 		     at += strlen(locks.data + at) + 1)
 			if (parse(&one, locks.data + at, path, &file))
 				all = add(all, count, one, path, &file);
+		all = add_returned(all, count, path, &file);
 	}
 	text_free(&locks);
 	return all;

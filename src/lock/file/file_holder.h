@@ -12,6 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/limits.h"
 #include "base/owner.h"
 #include "base/token.h"
 
@@ -29,6 +30,8 @@ struct file_holder {
 	int64_t replace_at; /* as in its lock_request */
 	struct owner owner;
 	char token[TOKEN_ROOM]; /* its pid if it has told none */
+	char survivors[LIMIT_SURVIVORS]; /* see lock_name_survivors() */
+	pid_t keeper;	/* keeps it for them, since PID has exited; or 0 */
 };
 
 /* Those of these files, once each, or NULL.  The caller frees them. */
@@ -36,7 +39,8 @@ struct file_holder *file_holder_find(
     const struct file_names *names, size_t *count);
 
 /* FD is locked by process PID, which wants LOCK; and it will be no more. */
-void file_holder_sign(int fd, pid_t pid, const struct lock *lock);
+void file_holder_sign(int fd, pid_t pid, int64_t since,
+    const struct lock *lock);
 void file_holder_erase(int fd, pid_t pid);
 
 #endif

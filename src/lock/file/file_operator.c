@@ -24,6 +24,7 @@ add_holder(struct snapshot *in, const struct file_holder *process)
 	h.token = snapshot_string(in, process->token);
 	h.owner = snapshot_owner(in, &process->owner);
 	h.id = h.owner.pid;
+	h.survivors = snapshot_string(in, process->survivors);
 	h.held_ms = process->for_ms;
 	h.replace_at = process->replace_at;
 	h.limit = !process->shared;
@@ -118,7 +119,8 @@ stop(const struct file_holder *h, struct operator_removal *removal,
 				 : h->owner.command);
 	if (removal->dry)
 		return RESULT_OK;
-	if (sigqueue(h->pid, SIGTERM, SIGNAL_RESET) == -1 && errno != ESRCH)
+	if (sigqueue(h->keeper != 0 ? h->keeper : h->pid, SIGTERM,
+	    SIGNAL_RESET) == -1 && errno != ESRCH)
 		return failure_as(RESULT_BUSY, f, STATUS_REFUSED,
 		    "cannot signal %s: %s", who, strerror(errno));
 	removal->count++;

@@ -612,7 +612,8 @@ const struct lock_backend lock_netflock = {
 	.can = LOCK_HAS_FENCE | LOCK_HAS_QUEUE | LOCK_HAS_SHARES |
 	       LOCK_HAS_SLOTS | LOCK_HAS_SEVERAL | LOCK_HAS_MEMORY |
 	       LOCK_HAS_OWNERS | LOCK_HAS_HANDBACK | LOCK_HAS_REST |
-	       LOCK_HAS_REPLICAS | LOCK_HAS_NODES | LOCK_HAS_KEEPER,
+	       LOCK_HAS_REPLICAS | LOCK_HAS_NODES | LOCK_HAS_KEEPER |
+	       LOCK_HAS_SURVIVORS,
 	.size = sizeof(struct netflock),
 	.open = netflock_open,
 	.close = netflock_close,

@@ -71,6 +71,7 @@ add_holder(struct snapshot *in, const struct record *r, bool live)
 		.kind = r->kind,
 		.by = r->by,
 		.why = r->why,
+		.survivors = r->survivors,
 		.owner = r->owner,
 		/* A fence is the instant of its grant, in microseconds. */
 		.held_ms = positive(now_ms - r->fence / 1000),

@@ -48,7 +48,7 @@ take_names(struct snapshot_names *names, struct snapshot_text *left)
 		names->list.len = (size_t)(left->data - names->list.data) - 1;
 }
 
-/* "x", "bTEXT", "dDUE", "kMS", "rSTATUS RAN WAITED", and last "oBYTES". */
+/* docs/protocol.md has the notes.  "oBYTES" is the last. */
 static void
 take_notes(struct record *r, struct snapshot_text *left)
 {
@@ -62,6 +62,8 @@ take_notes(struct record *r, struct snapshot_text *left)
 			r->reset = true;
 			r->by = record_until(&note, '\n');
 			r->why = note;
+		} else if (kind == 'w') {
+			r->survivors = note;
 		} else if (kind == 'x') {
 			r->replaces = true;
 		} else if (kind == 'd') {
@@ -109,7 +111,7 @@ record_parse_tail(struct record *r, struct snapshot_text left)
 	int64_t hold;
 
 	r->tail = left;
-	r->by = r->why = (struct snapshot_text){ "", 0 };
+	r->by = r->why = r->survivors = (struct snapshot_text){ "", 0 };
 	r->replaces = r->reset = false;
 	r->status = r->ran_ms = r->waited_ms = r->due = -1;
 	r->summary_ms = INT64_MAX;
@@ -228,6 +230,8 @@ record_tail(struct text *t, const struct lock *lock, const char *id,
 	put(t, o->pid);
 	put(t, o->command);
 	put(t, o->reason);
+	if (lock->survivors[0] != '\0')
+		text_format(t, "w%s%c", lock->survivors, '\0');
 	if (want->sets_history || want->sets_summary) {
 		text_format(t, want->sets_history ? "j%d " : "j ",
 		    want->keep_history);

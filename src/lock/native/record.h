@@ -31,6 +31,7 @@ struct record {
 	struct snapshot_owner owner;
 	bool replaces, reset;
 	struct snapshot_text by, why; /* who did it, and for what reason; or "" */
+	struct snapshot_text survivors; /* see lock_name_survivors() */
 	int64_t status, ran_ms, waited_ms; /* -1: it did not say how it ended */
 	bool has_output;
 	struct snapshot_text output;

@@ -17,6 +17,7 @@
 #include "base/task.h"
 #include "lock/file/file_wait.h"
 #include "run/descriptor/marker.h"
+#include "run/descriptor/suspects.h"
 #include "run/descriptor/witness.h"
 #include "run/workload/init.h"
 #include "run/workload/tree.h"
@@ -56,6 +57,7 @@ struct holders {
 	char path[PATH_MAX]; /* of the file; "": it does not name the lock */
 	/* The main process has left the job; its orphans are not in it. */
 	bool main_left;
+	bool suspected;		      /* the workload has its suspects */
 	bool remote;		      /* a test of the marker can hang */
 	struct tree_process launched; /* the command, once it is ... */
 	_Atomic bool announced;
@@ -143,8 +145,9 @@ classify(struct workload *w, struct tree_process *p, int signal)
 	 * interruption the judge alone decides: any child is a holder until
 	 * exec.
 	 */
-	if (!p->spared && ((w->sparing && !w->holders->main_left) ||
-			      (p->home != -1 && (p->step || w->sparing))))
+	if (!tree_is_spared(p) &&
+	    ((w->sparing && !w->holders->main_left) ||
+		(p->home != -1 && (p->step || w->sparing))))
 		p->home = p->session;
 	if (!is_other(w, p))
 		return false;
@@ -252,8 +255,12 @@ search(struct workload *w, int signal, tree_found *found, void *arg)
 	if (w->ended)
 		return;
 	search_host(&s);
-	if (s.count == 0 && w->known->count == 1 && is_open(w->holders))
-		w->unseen = true;
+	if (s.count > 0 || w->known->count > 1 || !is_open(w->holders))
+		return;
+	w->unseen = true;
+	if (signal == SIGKILL && !w->holders->suspected)
+		suspects_find(w->lineage.began, &w->suspects);
+	w->holders->suspected |= signal == SIGKILL;
 }
 
 /* Whether flock is the witness.  Its end or its ping wakes the keeper. */

@@ -9,6 +9,7 @@
 #include "base/title.h"
 #include "run/supervise/loop.h"
 #include "run/workload/clients.h"
+#include "run/workload/family.h"
 #include "run/workload/workload.h"
 
 /* A signal handler can have run for this long before netflock notices. */
@@ -16,12 +17,29 @@
 /* Beyond this place in a tree, only a new session is worth examining. */
 #define EXAMINED_MAX 512
 
+static bool
+is_step_stack(const struct census *c, int64_t stack)
+{
+	for (size_t i = 0; i < c->stack_count && i < CENSUS_STACKS; i++)
+		if (c->stacks[i] == stack)
+			return true;
+	return false;
+}
+
+static void
+note_stack(struct census *c, int64_t stack)
+{
+	if (stack != 0 && !is_step_stack(c, stack))
+		c->stacks[c->stack_count++ % CENSUS_STACKS] = stack;
+}
+
 /* Returns whether the main process still runs. */
 static bool
 sample_main(struct census *c)
 {
 	const struct workload *w = c->loop->job.work;
 	struct traits t;
+	char name[PROC_NAME_SIZE];
 	bool readable, nohup;
 
 	if (!w->kind->adopted)
@@ -34,12 +52,15 @@ sample_main(struct census *c)
 		return true;
 	readable = traits_read(c->main.pid, &t);
 	nohup = readable && traits_is_nohup(&t);
+	proc_name(c->main.pid, name);
 	if (!tree_runs(&c->main))
 		return false;
 	if (readable) {
 		c->job.handled = t.caught | t.ignored | t.blocked;
 		c->main_is_nohup = nohup;
 		c->main_group = t.group;
+		c->main_is_timeout = starter_is_timeout(name);
+		note_stack(c, t.stack);
 	}
 	return true;
 }
@@ -91,6 +112,8 @@ update_job(struct census *c)
 	c->signalled = c->job.running && (requests & c->job.handled) == 0
 			   ? 0
 			   : atomic_load(&page->signalled);
+	if (c->stopped != 0 && c->signalled == 0)
+		c->signalled = c->stopped;
 }
 
 static bool
@@ -122,19 +145,19 @@ census_confirm(struct census *c)
 	atomic_store(&c->loop->job.page->clients, c->clients);
 }
 
-static enum interrupt_birth
+static enum triage_birth
 birth_of(const struct census *c, const struct tree_process *p)
 {
 	if (!c->job.running && moment_precedes(c->end, p))
-		return INTERRUPT_AFTER_END;
+		return TRIAGE_AFTER_END;
 	if (c->signalled != 0)
 		return moment_precedes(
 			   moment_at(c->signalled - HANDLER_TIME, 0), p)
-			   ? INTERRUPT_IN_HANDLER
-			   : INTERRUPT_BEFORE_SIGNAL;
+			   ? TRIAGE_IN_HANDLER
+			   : TRIAGE_BEFORE_SIGNAL;
 	return !c->job.running && moment_precedes(c->ending, p)
-		   ? INTERRUPT_IN_HANDLER
-		   : INTERRUPT_EARLIER;
+		   ? TRIAGE_IN_HANDLER
+		   : TRIAGE_EARLIER;
 }
 
 static bool
@@ -184,17 +207,19 @@ may_inherit_nohup(const struct census *c, const struct tree_process *p)
 
 static void
 note_step(struct census *c, const struct tree_process *p,
-    const struct interrupt_process *facts)
+    const struct triage_process *facts)
 {
+	if (p->session == p->pid && !is_step_session(c, p->session))
+		c->sessions[c->session_count++ % CENSUS_SESSIONS] = p->session;
+	if (p->verdict != TREE_WORK)
+		return;
 	if (facts->seen && c->job.running) {
 		c->clients |= clients_of_process(p->pid);
 		c->loop->job.page->clients |= c->clients;
 	}
 	c->has_traps |= p->traps != 0;
-	c->cleaning |= interrupt_is_cleanup(&c->job, facts);
-	if (p->session == p->pid && !is_step_session(c, p->session))
-		c->sessions[c->session_count++ % CENSUS_SESSIONS] = p->session;
-	if (facts->nohup && p->tie != INTERRUPT_BACKGROUND)
+	c->cleaning |= triage_is_cleanup(&c->job, facts);
+	if (facts->nohup && p->tie != TRIAGE_WENT_ON)
 		c->nohup = (struct moment){ p->started, p->pid };
 }
 
@@ -208,23 +233,54 @@ is_orphan(const struct tree_process *p, const struct tree_process *parent)
 
 	if (parent == NULL || parent->pid == getpid())
 		return true;
+	if (tree_is_spared(parent))
+		return false;
 	command =
 	    parent->session == parent->pid ? title_of_keeper(parent->pid) : -1;
 	return command > 0 && command != p->pid;
 }
 
-/* Add the facts that only /proc has. */
 static void
-examine(
-    struct census *c, struct tree_process *p, struct interrupt_process *facts)
+examine_starter(const struct tree_process *parent, struct tree_process *p,
+    struct triage_process *facts)
+{
+	struct starter_facts family;
+
+	if (!family_read(p->parent, p->pid, &family))
+		return;
+	facts->starter = starter_decide(&family, &p->starter);
+	/* Until its exec, a child may not have opened its log yet. */
+	p->shares_output =
+	    !family.child.redirected &&
+	    (!family.child.traits.forked || family.child.traits.asleep);
+	p->timed_step |= starter_is_timeout(family.parent.name) ||
+			 (parent->timed_step && starter_is_blocked(&family));
+	p->under_timeout |= p->timed_step;
+}
+
+/* A nested keeper leaves the session, but its command does not. */
+static void
+examine_keeper(pid_t pid, struct triage_process *facts)
+{
+	pid_t command = title_of_keeper(pid);
+
+	facts->essential |= command != -1;
+	facts->lingers = command == pid;
+}
+
+/* Add the facts that only /proc has.  PARENT is NULL if it is not in the job.
+ */
+static void
+examine(struct census *c, const struct tree_process *parent,
+    struct tree_process *p, struct triage_process *facts)
 {
 	struct traits t;
 
 	if (p->started == 0) { /* hidepid shows only its session */
 		update_job(c);
 		facts->seen = facts->hidden = true;
-		facts->birth = c->signalled != 0 ? INTERRUPT_BEFORE_SIGNAL
-						 : INTERRUPT_EARLIER;
+		facts->birth =
+		    c->signalled != 0 ? TRIAGE_BEFORE_SIGNAL : TRIAGE_EARLIER;
 		return;
 	}
 	if (!traits_read(p->pid, &t))
@@ -235,19 +291,20 @@ examine(
 		       : 0;
 	facts->nohup = !may_inherit_nohup(c, p) && traits_is_nohup(&t);
 	facts->forked = t.forked || p->session != p->pid;
+	facts->worker = t.forked && is_step_stack(c, t.stack);
 	facts->ignores_quit = (t.ignored & SIGNAL_BIT(SIGQUIT)) != 0;
 	facts->input = traits_input(p->pid, getpid(), c->loop->job.work->input);
 	facts->hidden = facts->input == TRAITS_OTHER && proc_hides_fds(p->pid);
-	/* A nested keeper leaves the session, but its command does not. */
-	facts->essential |=
-	    t.forked && p->session == p->pid && title_of_keeper(p->pid) != -1;
-	if (facts->orphan && p->tie != INTERRUPT_DETACHED) {
-		/* The signal that ended its parent may have ended the job. */
+	if (t.forked && p->session == p->pid)
+		examine_keeper(p->pid, facts);
+	/* The signal that ended an orphan's parent may have ended the job. */
+	if (facts->orphan && p->tie != TRIAGE_LEFT)
 		update_job(c);
-	} else if (!facts->orphan && p->tie != INTERRUPT_AWAITED) {
-		facts->starter = starter_observe(p->parent, &t, &p->starter);
-		facts->redirected = traits_is_redirected(p->pid, p->parent);
-	}
+	else if (parent != NULL && !facts->orphan && p->tie != TRIAGE_AWAITED)
+		examine_starter(parent, p, facts);
+	/* timeout(1) leaves a process group without a leader. */
+	p->under_timeout |= c->job.ended_normally && !p->judged &&
+			    !is_job_group(c, t.group) && getpgid(t.group) == -1;
 	c->step_traps |= (p->step || facts->starter == STARTER_WAITS) &&
 			 (t.caught & SIGNAL_BIT(SIGTERM)) != 0;
 	facts->birth = birth_of(c, p);
@@ -255,6 +312,40 @@ examine(
 	    moment_at(deadline_now() - INTERRUPT_DETACH_TIME, 0), p);
 	facts->missed =
 	    !p->judged && !moment_precedes(moment_at(c->surveyed, 0), p);
+	if (!t.forked && facts->birth < TRIAGE_IN_HANDLER)
+		note_stack(c, t.stack);
+}
+
+static void
+follow_plan(struct census *c)
+{
+	const struct workload *w = c->loop->job.work;
+	const struct plan *plan = &c->loop->plan;
+
+	if (plan->stage == PLAN_STOPPING && c->job.running && c->stopped == 0)
+		c->stopped = plan->since;
+	c->job.step_traps |= c->step_traps;
+	c->job.group_signals = group_signals(c);
+	c->job.killing = w->killing;
+	c->job.lingering = w->lingering;
+	c->job.ended_normally = plan->ended_normally;
+	c->job.waiting = plan->stage == PLAN_DRAINING &&
+			 !plan->ended_normally &&
+			 plan->cause == PLAN_NO_CAUSE && !w->abandoned;
+}
+
+/* The milder of the verdicts on P's parent and on its session leader. */
+static enum tree_verdict
+inherited_verdict(const struct census *c, struct tree *t,
+    const struct tree_process *p, bool orphan)
+{
+	const struct tree_process *parent = tree_parent(t, p);
+	const struct tree_process *leader = tree_session_leader(t, p);
+	enum tree_verdict verdict = orphan ? TREE_WORK : parent->verdict;
+
+	if (leader == NULL || leader == p || is_job_session(c, p->session))
+		return verdict;
+	return leader->verdict > verdict ? leader->verdict : verdict;
 }
 
 /* A workload_judge.  Parents are judged before their children. */
@@ -264,32 +355,33 @@ judge(void *arg, struct tree *t, struct tree_process *p)
 	struct census *c = arg;
 	const struct workload *w = c->loop->job.work;
 	const struct tree_process *parent = tree_parent(t, p);
-	const struct tree_process *leader =
-	    is_job_session(c, p->session) ? NULL : tree_session_leader(t, p);
-	struct interrupt_process facts = { .tie = p->tie,
-		.essential = p->pid == c->main.pid || p->pid == t->leader,
+	struct triage_process facts = { .tie = p->tie,
+		.previous = p->verdict,
+		.essential = p->pid == c->main.pid || p->pid == t->leader ||
+			     p->signalled,
 		.older = !p->has_lock && !moment_precedes(w->lineage.began, p),
-		.inherits = (parent != NULL && parent->spared) ||
-			    (leader != NULL && leader != p && leader->spared),
+		.orphan = is_orphan(p, parent),
 		.parent_traps = parent != NULL ? parent->traps : 0,
 		.left_session = has_left_session(c, p) };
 
-	c->job.step_traps |= c->step_traps;
-	c->job.group_signals = group_signals(c);
-	c->job.killing = w->killing;
-	c->job.waiting = c->loop->plan.stage == PLAN_DRAINING &&
-			 c->loop->plan.cause == PLAN_NO_CAUSE && !w->abandoned;
-	facts.orphan = !facts.inherits && is_orphan(p, parent);
-	facts.essential |= p->signalled;
-	if (!facts.inherits && !facts.older &&
+	follow_plan(c);
+	facts.ancestor = inherited_verdict(c, t, p, facts.orphan);
+	p->under_timeout |=
+	    c->main_is_timeout || (parent != NULL && parent->under_timeout);
+	if (facts.ancestor == TREE_WORK && !facts.older &&
 	    (p - t->known < EXAMINED_MAX || facts.left_session))
-		examine(c, p, &facts);
-	facts.tie = interrupt_tie(&c->job, &facts);
+		examine(c, parent, p, &facts);
+	facts.shares_output = p->shares_output;
+	facts.under_timeout = p->under_timeout;
+	facts.timed_step = p->timed_step;
+	facts.tie = triage_tie(&c->job, &facts);
 	p->tie = (unsigned char)facts.tie;
-	p->step = facts.tie == INTERRUPT_AWAITED;
-	p->spared = interrupt_spares(&c->job, &facts);
+	p->step = facts.tie == TRIAGE_AWAITED || facts.tie == TRIAGE_CONTESTED;
+	p->verdict = triage_verdict(&c->job, &facts);
+	p->timed_step |= c->job.ended_normally && p->verdict == TREE_DOUBTFUL;
 	p->judged = true;
-	if (!p->spared)
+	c->timed |= p->under_timeout;
+	if (!tree_is_spared(p))
 		note_step(c, p, &facts);
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * The keeper's record of which processes are the job's work.  It collects the
- * facts for the rule in interrupt.h.  Whether a parent waited for a process can
+ * facts for the rule in triage.h.  Whether a parent waited for a process can
  * no longer be seen once that parent is dead, so surveys note it in advance.
  *
  * Steps of use: census_begin(), after which the workload has each process
@@ -11,32 +11,37 @@
 #ifndef CENSUS_H
 #define CENSUS_H
 
-#include "run/supervise/interrupt.h"
+#include "run/supervise/triage.h"
 #include "run/workload/moment.h"
 #include "run/workload/tree.h"
 
 #define CENSUS_SESSIONS 256
+#define CENSUS_STACKS 64
 
 struct loop;
 
 struct census {
 	const struct loop *loop;
-	struct interrupt_job job;
+	struct triage_job job;
 	struct tree_process main;
 	pid_t main_group; /* 0: not known */
-	bool main_is_nohup;
+	bool main_is_nohup, main_is_timeout;
+	bool timed;	/* some process has run under timeout(1) */
 	bool has_traps; /* some of the work has handled stop signals */
-	bool cleaning;	/* see interrupt_is_cleanup(); the caller resets it */
+	bool cleaning;	/* see triage_is_cleanup(); the caller resets it */
 	/* When this survey began, and the last one without a signal. */
 	int64_t sampled, surveyed;
 	bool step_traps;   /* as in "job", but found by this survey */
 	unsigned clients;  /* as in the page, but found by this survey */
 	int64_t signalled; /* when a stop signal came; 0: not known */
-	struct moment ending, end; /* see enum interrupt_birth */
+	int64_t stopped;   /* when netflock sent one to the running job; or 0 */
+	struct moment ending, end; /* see enum triage_birth */
 	/* What the children of steps inherit, which proves nothing: */
 	pid_t sessions[CENSUS_SESSIONS]; /* a ring */
 	size_t session_count;
 	struct moment nohup; /* when the first nohup step began; or zeros */
+	int64_t stacks[CENSUS_STACKS]; /* a ring, to recognize their forks */
+	size_t stack_count;
 };
 
 /* C must last as long as L's workload. */

@@ -98,6 +98,7 @@ print_messages(struct front *front)
 			return;
 		((char *)&m)[n] = '\0';
 		say(l, (enum message_event)m.event, m.text);
+		l->job.page->printed++;
 	}
 }
 

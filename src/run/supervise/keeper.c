@@ -18,8 +18,9 @@
 #include "run/supervise/notice.h"
 #include "run/supervise/ping.h"
 #include "run/supervise/renewal.h"
+#include "run/supervise/survivors.h"
 #include "run/workload/descriptors.h"
-#include "run/workload/inference.h"
+#include "run/workload/sample.h"
 #include "run/workload/init.h"
 #include "run/workload/relay.h"
 #include "run/workload/scheduling.h"
@@ -36,9 +37,9 @@ struct keeper {
 	int pings; /* in the background (ping.h); or -1 */
 	struct survey survey;
 	struct census census;
-	struct inference *inference;
+	struct sample *sample;
 	struct forward forward;
-	bool outlived;	 /* holders outlive the main process; this is logged */
+	bool reset; /* the lock of a file was; the plan does not know yet */
 	bool unkillable; /* the user knows that a process cannot be signalled */
 };
 
@@ -61,13 +62,16 @@ say(struct loop *l, enum message_event event, const char *text)
 	struct page_message m = { .event = (char)event };
 	int n = snprintf(m.text, sizeof(m.text), "%s", text);
 
-	l->job.page->spoken = true;
 	if (say_in_container(l, event, text))
 		return true;
-	return l->channel != -1 &&
-	       send(l->channel, &m,
-		   offsetof(struct page_message, text) + (size_t)n + 1,
-		   MSG_NOSIGNAL | MSG_DONTWAIT) != -1;
+	if (l->channel == -1 ||
+	    (l->plan.detached && l->plan.policy->foreground) ||
+	    send(l->channel, &m,
+		offsetof(struct page_message, text) + (size_t)n + 1,
+		MSG_NOSIGNAL | MSG_DONTWAIT) == -1)
+		return false;
+	l->job.page->sent++;
+	return true;
 }
 
 /*
@@ -102,6 +106,7 @@ receive_own_signals(struct keeper *k)
 	while (signals_next(k->loop.job.signals, &event)) {
 		page_note_signal(k->loop.job.page, event.number);
 		forward_note_own(&k->forward, &event);
+		k->reset |= event.reset;
 	}
 }
 
@@ -122,6 +127,7 @@ reap(struct loop *l)
 	e.wstatus = w->wstatus;
 	e.ended = w->ended;
 	e.empty = w->empty;
+	e.doubtful = w->doubtful.count > 0;
 	if (!w->ended || l->plan.stage >= PLAN_DRAINING)
 		return e;
 	if (!w->kind->adopted) /* only a survey notices the end of the rest */
@@ -132,11 +138,12 @@ reap(struct loop *l)
 	e.end.wstatus = workload_main_status(w);
 	e.end.running = e.end.wstatus == OBSERVER_RUNNING;
 	e.end.abandoned = w->abandoned;
+	e.end.timed = census->timed || interrupt_status(e.end.wstatus) == STATUS_TIMEOUT;
 	e.end.waiter_died =
 	    w->waiter.pid != 0 && w->wstatus == -1 && !tree_runs(&w->waiter);
 	if (e.end.wstatus == -1) {
-		e.end.inferred = inference_is_interrupted(
-		    k->inference, w, sentry_script_signals(&page->sentry));
+		e.end.inferred = sample_shows_interruption(
+		    k->sample, w, sentry_script_signals(&page->sentry));
 		/* A signal to all may have ended the step in the meantime. */
 		receive_own_signals(k);
 	}
@@ -170,6 +177,18 @@ forward_signals(struct keeper *k)
 }
 
 static void
+feed_reset(struct keeper *k)
+{
+	struct loop *l = &k->loop;
+
+	k->reset = false;
+	if (l->plan.stage >= PLAN_KILLING)
+		return;
+	failure_set(&l->why, STATUS_LOST, "it was reset");
+	loop_feed(l, (struct plan_event){ .kind = PLAN_ON_LOSS, .lock = PLAN_FILE_RESET });
+}
+
+static void
 receive_signals(struct keeper *k)
 {
 	struct loop *l = &k->loop;
@@ -182,10 +201,8 @@ receive_signals(struct keeper *k)
 		bool redundant = number == SIGCONT && !l->job.work->stopped &&
 				 l->plan.stage == PLAN_RUNNING;
 
-		if (number == PAGE_RESET && l->plan.stage < PLAN_KILLING) {
-			failure_set(&l->why, STATUS_LOST, "it was reset");
-			loop_feed(l, (struct plan_event){ .kind = PLAN_ON_LOSS,
-					 .lock = PLAN_FILE_RESET });
+		if (number == PAGE_RESET) {
+			feed_reset(k);
 		} else if (number == PAGE_SHUTDOWN) {
 			loop_feed(
 			    l, (struct plan_event){ .kind = PLAN_ON_SHUTDOWN });
@@ -249,7 +266,7 @@ observe_main(struct keeper *k)
 
 	observer_subscribe(&w->observer);
 	if (!w->stopping && observer_may_miss_status(&w->observer))
-		inference_sample(k->inference, w);
+		sample_take(k->sample, w);
 }
 
 static void
@@ -265,9 +282,9 @@ survey(struct keeper *k)
 	observe_main(k);
 	request_sentry(k);
 	if (had_ended && l->job.work->holders != NULL &&
-	    l->plan.stage == PLAN_RUNNING && !k->outlived) {
-		k->outlived = true;
-		notice_waiting(l);
+	    l->plan.stage == PLAN_RUNNING && !l->outlived) {
+		l->outlived = true;
+		survivors_say_waiting(l);
 	}
 	if (l->job.work->denied == 0 || !has_lease(&l->plan) || k->unkillable ||
 	    l->plan.policy->warn_only)
@@ -287,7 +304,7 @@ static bool
 answers_pings(const struct plan *p)
 {
 	return p->stage < PLAN_KILLING &&
-	       (p->stage != PLAN_DRAINING || p->acted);
+	       (p->stage != PLAN_DRAINING || p->acted) && (!p->doubtful || p->detached);
 }
 
 static void
@@ -299,6 +316,8 @@ receive(struct loop *l)
 		survey(k);
 	if (l->signalled || k->forward.count > 0)
 		receive_own_signals(k);
+	if (k->reset)
+		feed_reset(k);
 	if (l->fds[LOOP_LINK].revents != 0 && l->job.link != -1)
 		receive_link(l);
 	if (l->plan.stage < PLAN_KILLING)
@@ -324,7 +343,7 @@ prepare(struct loop *l)
 	l->fds[LOOP_WORKLOAD].fd = open && !w->ended ? w->event_fd : -1;
 	l->fds[LOOP_LINK].fd = l->job.link;
 	l->fds[LOOP_PINGS].fd = answers_pings(&l->plan) ? k->pings : -1;
-	if (l->plan.cause != PLAN_NO_CAUSE && w->ended &&
+	if (l->plan.cause != PLAN_NO_CAUSE && w->ended && l->plan.stage != PLAN_LINGERING &&
 	    (!w->kind->adopted || w->sparing))
 		at = deadline_min(at, deadline_now() + ORPHANS_LOOK);
 	return open ? deadline_min(at, forward_due(&k->forward))
@@ -348,6 +367,15 @@ announce(struct loop *l)
 	descriptors_null(3);
 }
 
+/* The caller must not have to wait for a pipe that only the keeper has. */
+static void
+detach(const struct loop *l)
+{
+	title_set_keeper(getpid());
+	descriptors_close_inherited();
+	signals_tell_parent(l->job.page->front, SIGCHLD);
+}
+
 static void
 act(struct loop *l, struct plan_event *reply)
 {
@@ -355,6 +383,8 @@ act(struct loop *l, struct plan_event *reply)
 		descriptors_close(&l->job.link);
 	if (l->actions.todo & PLAN_ANNOUNCE)
 		announce(l);
+	if ((l->actions.todo & PLAN_DETACH) && l->plan.policy->foreground)
+		detach(l);
 	if (l->actions.todo & PLAN_SYNC) {
 		atomic_store(&l->job.page->sync, PAGE_SYNC_REQUESTED);
 		signals_tell_parent(l->job.page->front, SIGCHLD);
@@ -428,14 +458,14 @@ keeper_main(const struct loop_job *job, int channel)
 {
 	static const struct loop_role role = { LOOP_STDERR, prepare, receive,
 		act, say };
-	static struct inference inference; /* more than some stacks have */
+	static struct sample sample; /* more than some stacks have */
 	struct keeper k = { .loop = { .role = &role,
 				.job = *job,
 				.plan = page_plan(job->page),
 				.failure = &job->page->failure,
 				.channel = channel },
 		.forward = { .sentry = &job->page->sentry },
-		.inference = &inference,
+		.sample = &sample,
 		.pings = -1 };
 	struct plan_event event = { .kind = PLAN_ON_STARTED };
 	sigset_t all;

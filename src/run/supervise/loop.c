@@ -6,6 +6,7 @@
 #include "run/supervise/notice.h"
 #include "run/supervise/release.h"
 #include "run/supervise/renewal.h"
+#include "run/supervise/survivors.h"
 #include "run/workload/script.h"
 #include "run/workload/signals.h"
 #include "run/workload/workload.h"
@@ -42,6 +43,8 @@ signal_job(struct loop *l, int forwarded)
 		w->record = &record;
 	if (l->plan.stage >= PLAN_DRAINING && l->plan.stage <= PLAN_OUTLASTING)
 		workload_begin_stop(w, l->plan.sparing);
+	w->stops_doubtful = l->plan.stops_doubtful;
+	w->lingering = l->plan.stage == PLAN_LINGERING || w->stops_doubtful;
 	if (todo & PLAN_SIGNAL_MAIN)
 		workload_signal(w, forwarded);
 	if (todo & PLAN_SIGNAL_ALL)
@@ -69,7 +72,8 @@ act(struct loop *l, struct plan_event *event)
 
 	if ((l->actions.todo & PLAN_MARK_LOST) && w->kind->lost != NULL)
 		w->kind->lost(w);
-	notice_actions(l, event);
+	notice_actions(l);
+	survivors_say(l, event);
 	signal_job(l, event->number);
 	*event = (struct plan_event){ .kind = PLAN_ON_TIME };
 	l->role->act(l, event);
@@ -79,6 +83,7 @@ act(struct loop *l, struct plan_event *event)
 		event->kind = PLAN_ON_KILLED;
 		event->number = workload_kill(w, l->actions.until);
 		event->denied = event->number == w->denied;
+		event->doubtful = w->doubtful.count > 0;
 		event->wstatus = w->wstatus;
 	} else if (l->actions.request == PLAN_COLLECT) {
 		event->kind = PLAN_ON_COLLECTED;
@@ -87,7 +92,7 @@ act(struct loop *l, struct plan_event *event)
 		event->kind = PLAN_ON_RELEASED;
 		event->lock = release_lock(l);
 	}
-	notice_stopped(l);
+	survivors_say_stopped(l);
 }
 
 void
@@ -127,6 +132,9 @@ tend_renewal(struct loop *l)
 	if (l->renewal == NULL)
 		return DEADLINE_NEVER;
 	l->fds[LOOP_RENEWAL].fd = renewal_fd(l->renewal);
+	survivors_publish(l);
+	if (l->plan.doubtful && !l->plan.policy->warn_only)
+		renewal_confirm_resets(l->renewal);
 	return renewal_tend(l->renewal, l->actions.renew);
 }
 

@@ -6,23 +6,17 @@
 
 #include "base/duration.h"
 #include "lock/lock.h"
-#include "run/workload/clients.h"
 #include "run/workload/workload.h"
 
 #define OVERDUE "it could not be renewed in time"
 #define RAN_LONGER "the command ran longer than %s"
 #define TIME_SIZE 24
 #define END_SIZE 40
-#define LINE_SIZE (sizeof(struct page_message) - 1)
-/*
- * The host is searched this long for the holders of a descriptor, to name them.
- */
-#define SEARCH_TIME (50 * DEADLINE_MS)
 
 void
 notice_say(struct loop *l, enum message_event event, const char *format, ...)
 {
-	char text[LINE_SIZE];
+	char text[NOTICE_SIZE];
 	va_list args;
 
 	va_start(args, format);
@@ -55,8 +49,8 @@ describe_end(const struct loop *l, char text[static END_SIZE])
 	return text;
 }
 
-static const char *
-why(const struct loop *l)
+const char *
+notice_why(const struct loop *l)
 {
 	return l->why.status != 0 ? l->why.text : OVERDUE;
 }
@@ -64,7 +58,7 @@ why(const struct loop *l)
 void
 notice_record_loss(struct loop *l)
 {
-	failure_set(l->failure, STATUS_LOST, "lock lost: %s", why(l));
+	failure_set(l->failure, STATUS_LOST, "lock lost: %s", notice_why(l));
 }
 
 /* rules.md: measured stop time */
@@ -103,39 +97,8 @@ say_lost(struct loop *l)
 		    l->failure->text, l->job.work->kind->noun);
 }
 
-static void
-say_survivors(struct loop *l, int count)
-{
-	const struct workload *w = l->job.work;
-	const char *many = count == 1 ? "" : "es";
-	const char *const fates[] = { [PLAN_UNNEEDED] = "",
-		[PLAN_KEPT] = "; the lock is kept until they have ended",
-		[PLAN_DROPPED] = "; the lock cannot be kept for them: " };
-	char what[160];
-
-	if (w->unseen)
-		snprintf(what, sizeof(what),
-		    "cannot find all processes in /proc: processes of the %s "
-		    "may survive",
-		    w->kind->noun);
-	else if ((l->actions.todo & PLAN_SAY_STUCK) == 0)
-		snprintf(what, sizeof(what),
-		    "%d process%s of the %s did not die in time", count, many,
-		    w->kind->noun);
-	else
-		snprintf(what, sizeof(what),
-		    "%d process%s of the %s cannot be killed (%s)", count, many,
-		    w->kind->noun,
-		    w->denied > 0 ? "owned by another user: stop them as that "
-				    "user; next time, put sudo before netflock"
-				  : "blocked in the kernel: check for a failed "
-				    "disk or NFS mount");
-	notice_say(l, MESSAGE_ERROR, "%s%s%.300s", what, fates[l->plan.keeping],
-	    l->plan.keeping == PLAN_DROPPED ? why(l) : "");
-}
-
 void
-notice_actions(struct loop *l, const struct plan_event *event)
+notice_actions(struct loop *l)
 {
 	unsigned todo = l->actions.todo;
 	char text[END_SIZE];
@@ -151,10 +114,6 @@ notice_actions(struct loop *l, const struct plan_event *event)
 		notice_say(l, MESSAGE_NOTE,
 		    "the command ended and left processes behind; they run "
 		    "without the lock");
-	if (todo & PLAN_SAY_WAITING)
-		notice_waiting(l);
-	if (todo & PLAN_SAY_SURVIVORS)
-		say_survivors(l, event->number);
 	if (todo & PLAN_SAY_RENEWAL_HANGS)
 		notice_say(l, MESSAGE_WARNING,
 		    "cannot release the lock: the renewal hangs; %s",
@@ -235,158 +194,4 @@ notice_failure(const struct loop *l, struct failure *f)
 	else if (plan_verdict(p).outcome == PLAN_TIMED_OUT)
 		failure_set(f, STATUS_TIMEOUT, RAN_LONGER,
 		    format_time(limit, p->policy->max_runtime));
-}
-
-/* Why processes are stopped or awaited. */
-static void
-describe_cause(const struct loop *l, struct failure *f)
-{
-	const struct plan *p = &l->plan;
-	const char *what = "was interrupted";
-
-	if (p->cause == PLAN_FRONT_DIED) {
-		failure_set(f, STATUS_OK, "netflock was killed");
-		return;
-	}
-	if (p->cause > PLAN_INTERRUPTED) {
-		notice_failure(l, f);
-		return;
-	}
-	if (deadline_now() >= p->shutdown_at)
-		what = "did not end within --stop-timeout";
-	else if (p->policy->kill_all)
-		what = "has ended, and --kill-all is set";
-	else if (p->stage == PLAN_RUNNING)
-		what = "has ended, but its descriptor is still open";
-	else if (p->cause == PLAN_NO_CAUSE)
-		what = p->policy->wait_all ? "has ended, and --wait-all is set"
-					   : "seems to have been interrupted";
-	failure_set(f, STATUS_OK, "the %s %s", l->job.work->kind->noun, what);
-}
-
-/* Returns the place in R that follows the last one in TEXT. */
-static size_t
-describe_processes(const struct loop *l, const struct workload_stopped *r,
-    const char *action, char text[static LINE_SIZE])
-{
-	const size_t room = 48; /* for one process, and the ending */
-	size_t at = r->logged, len;
-	struct failure cause;
-
-	describe_cause(l, &cause);
-	len =
-	    (size_t)snprintf(text, LINE_SIZE, "%.300s; %s", cause.text, action);
-	for (; at < r->count && len + room < LINE_SIZE; at++)
-		len += (size_t)snprintf(text + len, LINE_SIZE - len,
-		    "%s %d (%s)", at > r->logged ? "," : "",
-		    (int)r->all[at].pid, r->all[at].name);
-	if (at == WORKLOAD_STOPPED_MAX)
-		snprintf(text + len, LINE_SIZE - len, ", and any others");
-	return at;
-}
-
-/*
- * The log can block, so a keeper without a front writes only at its end.
- * Returns false if TEXT must be offered again.
- */
-static bool
-say_or_log(struct loop *l, enum message_event event, const char *text)
-{
-	if (l->role->say(l, event, text))
-		return true;
-	if (l->plan.stage == PLAN_DONE)
-		message_say(
-		    MESSAGE_STOPPED, l->job.lock->want.name, "%s", text);
-	return l->plan.stage == PLAN_DONE;
-}
-
-static void
-name_processes(struct loop *l, struct workload_stopped *r, const char *action)
-{
-	enum message_event event = l->plan.policy->foreground ? MESSAGE_WARNING
-				   : l->plan.sparing ? MESSAGE_LEFT_OVER
-						     : MESSAGE_STOPPED;
-	char text[LINE_SIZE];
-
-	while (r != NULL && r->logged < r->count) {
-		size_t next = describe_processes(l, r, action, text);
-
-		if (!say_or_log(l, event, text))
-			return;
-		r->logged = next;
-	}
-}
-
-/* Whether processes may have died without being in the workload's record. */
-static bool
-was_interrupted(const struct loop *l)
-{
-	const struct plan *p = &l->plan;
-	const struct interrupt_facts facts = { .wstatus = p->wstatus,
-		.received = atomic_load(&l->job.page->received) };
-
-	if (p->cause == PLAN_TIMEOUT || p->cause == PLAN_LOCK_LOSS)
-		return false;
-	if (p->cause >= PLAN_KEEPER_DIED || p->sparing)
-		return true;
-	return p->policy->foreground &&
-	       interrupt_decide(&facts) != INTERRUPT_LEAVE;
-}
-
-static unsigned
-clients_in(const struct workload_stopped *r)
-{
-	unsigned set = 0;
-
-	for (size_t i = 0; r != NULL && i < r->count; i++)
-		set |= clients_named(r->all[i].name);
-	return set;
-}
-
-/* design.md: clients of daemons */
-static void
-warn_of_clients(struct loop *l)
-{
-	struct page *page = l->job.page;
-	enum message_event event =
-	    l->plan.policy->foreground ? MESSAGE_WARNING : MESSAGE_LEFT_OVER;
-	unsigned set = l->job.work->clients | clients_in(l->job.work->record);
-	const struct client *c;
-	char text[LINE_SIZE];
-
-	if (was_interrupted(l))
-		set |= atomic_load(&page->clients);
-	while ((c = clients_first(set & ~page->warned_clients)) != NULL) {
-		snprintf(text, sizeof(text),
-		    "the job was stopped while running %s, whose work "
-		    "may go on without the lock: stop it %s, and next time "
-		    "run netflock there",
-		    c->name, c->place);
-		if (!say_or_log(l, event, text))
-			return;
-		page->warned_clients |= clients_named(c->name);
-	}
-}
-
-void
-notice_stopped(struct loop *l)
-{
-	/* Otherwise the user is told that the whole command is stopped. */
-	if (!l->plan.policy->foreground || l->plan.cause == PLAN_INTERRUPTED ||
-	    l->plan.cause == PLAN_FRONT_DIED)
-		name_processes(l, l->job.work->record, "stopped");
-	if (l->plan.stage == PLAN_RELEASING || l->plan.stage == PLAN_DONE)
-		warn_of_clients(l);
-}
-
-void
-notice_waiting(struct loop *l)
-{
-	static struct workload_stopped awaited;
-
-	workload_list(l->job.work, &awaited,
-	    deadline_min(deadline_now() + SEARCH_TIME, l->actions.wake_at));
-	if (l->plan.cause == PLAN_NO_CAUSE) /* these may finish their work */
-		l->job.page->clients &= ~clients_in(&awaited);
-	name_processes(l, &awaited, "keeping the lock for");
 }

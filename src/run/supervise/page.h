@@ -32,8 +32,8 @@ struct page {
 	_Atomic unsigned warned_clients; /* ... and named in a warning */
 	int ping_index;			 /* of a background keeper (ping.h) */
 	struct failure failure; /* why the lock is lost, or nothing started */
-	bool spoken;		/* the keeper has sent a message */
-	bool said;		/* the user knows why the job was stopped */
+	_Atomic unsigned sent, printed; /* the keeper's messages */
+	bool said; /* the user knows why the job was stopped */
 };
 
 /* A packet to the front.  One to the keeper is an int: a signal, or PAGE_*. */

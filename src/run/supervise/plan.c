@@ -92,6 +92,46 @@ stop(struct step *s, enum plan_cause cause, int64_t kill_at)
 		s->actions.todo |= PLAN_TERMINATE;
 }
 
+/* No work is left (design.md: processes in doubt). */
+static void
+end_work(struct step *s)
+{
+	struct plan *p = s->plan;
+	int64_t most = s->policy->max_runtime;
+
+	if (p->keeping == PLAN_DROPPED) {
+		finish(s, PLAN_DONE);
+	} else if (!p->doubtful || !s->policy->locked) {
+		finish(s, PLAN_RELEASING);
+	} else if (p->stage != PLAN_LINGERING) {
+		enter(s, PLAN_LINGERING,
+		    most > 0 ? p->started + most : DEADLINE_NEVER);
+		p->ended = s->now;
+		p->kill_at = DEADLINE_NEVER;
+		p->keeping = PLAN_UNNEEDED;
+	}
+}
+
+static void
+linger(struct step *s)
+{
+	struct plan *p = s->plan;
+
+	if (is_gone(p)) {
+		s->actions.todo |= PLAN_SAY_ABANDONED;
+		finish(s, PLAN_RELEASING);
+	} else if (p->lock != PLAN_HELD || s->policy->init ||
+		   is_due(s, p->due)) {
+		p->stops_doubtful = true;
+		stop(s, PLAN_INTERRUPTED, s->now + s->policy->stop_timeout);
+	} else if (!p->detached) {
+		/* The output can be collected only while the front is there. */
+		s->actions.todo |= PLAN_SAY_DOUBTFUL;
+		s->actions.request = PLAN_COLLECT;
+		s->actions.until = s->now + s->policy->terms.io / 2;
+	}
+}
+
 static void
 begin_killing(struct step *s)
 {
@@ -105,6 +145,8 @@ begin_killing(struct step *s)
 static void
 act_on_loss(struct step *s)
 {
+	if (s->plan->stage == PLAN_LINGERING) /* see linger() */
+		return;
 	if (s->plan->stage == PLAN_OFFERED)
 		s->actions.request = PLAN_SETTLE;
 	else if (!is_gone(s->plan))
@@ -131,7 +173,7 @@ lose(struct step *s, enum plan_lock lock)
 			s->actions.todo |= PLAN_SAY_LOST_AT_END;
 		return;
 	}
-	if (first && p->stage != PLAN_OFFERED)
+	if (first && p->stage != PLAN_OFFERED && p->stage != PLAN_LINGERING)
 		s->actions.todo |= PLAN_SAY_LOST;
 	if (is_gone(p) && !s->policy->warn_only)
 		p->kill_at =
@@ -183,10 +225,22 @@ keeper_overdue_at(const struct step *s)
 	return due;
 }
 
+/* The front exits with the keeper's result, and does not release the lock. */
+static void
+leave_keeper(struct step *s)
+{
+	*s->plan = s->event->keeper;
+	s->plan->front = true;
+	s->plan->stage = PLAN_DONE;
+}
+
 static void
 watch(struct step *s)
 {
-	if (is_due(s, keeper_overdue_at(s))) {
+	if (s->policy->foreground && s->event->keeper.detached &&
+	    s->event->keeper.stage == PLAN_LINGERING) {
+		leave_keeper(s);
+	} else if (is_due(s, keeper_overdue_at(s))) {
 		kill_keeper(s, PLAN_KEEPER_LATE);
 	} else if (s->event->keeper.stage == PLAN_STARTING &&
 		   (s->plan->acted || is_due(s, s->lease->renew_at))) {
@@ -220,6 +274,10 @@ take_over(struct step *s)
 	struct plan *p = s->plan;
 	enum plan_cause cause = p->cause;
 
+	if (s->event->keeper.stage == PLAN_LINGERING) {
+		leave_keeper(s);
+		return;
+	}
 	*p = s->event->keeper;
 	p->front = true;
 	if (p->stage >= PLAN_RELEASING) {
@@ -397,8 +455,11 @@ decide_on_rest(struct step *s)
 	} else {
 		p->stage = PLAN_DRAINING;
 		p->until = s->now + INTERRUPT_DETACH_TIME;
-		p->sparing = action == INTERRUPT_STOP_WORK ||
-			     action == INTERRUPT_WAIT_WORK;
+		p->sparing =
+		    action != INTERRUPT_WAIT && action != INTERRUPT_STOP_ALL;
+		p->ended_normally = action == INTERRUPT_WAIT_TIMED;
+		if (p->ended_normally)
+			p->due = DEADLINE_NEVER;
 		if (action >= INTERRUPT_STOP_WORK) {
 			p->cause = PLAN_INTERRUPTED;
 			/* The status is settled: --max-runtime is over. */
@@ -425,15 +486,19 @@ on_reaped(struct step *s)
 {
 	struct plan *p = s->plan;
 	const struct plan_event *e = s->event;
+	/* A process in doubt may be about to exit, or to become a daemon. */
+	bool may_settle =
+	    e->doubtful && p->stage == PLAN_DRAINING && s->now < p->until;
 
 	p->wstatus = e->wstatus;
+	p->doubtful = e->doubtful;
 	if (!e->ended)
 		return;
 	if (p->stage == PLAN_OFFERED) {
 		s->actions.request = PLAN_SETTLE;
-	} else if (e->empty &&
+	} else if (e->empty && !may_settle &&
 		   (s->policy->foreground || p->stage >= PLAN_DRAINING)) {
-		finish(s, PLAN_RELEASING);
+		end_work(s);
 	} else if (p->stage < PLAN_DRAINING) {
 		decide_on_rest(s);
 	} else if (p->stage == PLAN_DRAINING && p->cause == PLAN_INTERRUPTED &&
@@ -490,9 +555,9 @@ on_killed(struct step *s)
 	struct plan *p = s->plan;
 
 	p->wstatus = s->event->wstatus;
+	p->doubtful = s->event->doubtful;
 	if (s->event->number == 0) {
-		finish(
-		    s, p->keeping == PLAN_DROPPED ? PLAN_DONE : PLAN_RELEASING);
+		end_work(s);
 	} else if (p->stage == PLAN_OUTLASTING) {
 		outlast(s);
 	} else if (s->event->denied || s->now >= p->until) {
@@ -542,6 +607,10 @@ on_collected(struct step *s)
 {
 	if (s->event->output_lost && s->plan->wstatus == 0)
 		s->plan->wstatus = STATUS_OS << 8;
+	if (s->plan->stage == PLAN_LINGERING) {
+		s->plan->detached = true;
+		s->actions.todo |= PLAN_DETACH;
+	}
 }
 
 /* rules.md: no false success */
@@ -565,6 +634,8 @@ stop_work(struct step *s, enum plan_cause cause, int64_t kill_at)
 		.wait_all = s->policy->wait_all,
 		.kill_all = s->policy->kill_all };
 
+	if (s->plan->stage == PLAN_LINGERING || s->plan->detached)
+		return;
 	if (s->plan->cause == PLAN_NO_CAUSE)
 		s->plan->sparing =
 		    interrupt_decide(&killed) == INTERRUPT_STOP_WORK;
@@ -611,7 +682,9 @@ static const struct {
 				   STAGES(RELEASING, RELEASING),
 	    on_returned },
 	[PLAN_ON_KEEPING] = { STAGES(OUTLASTING, OUTLASTING), on_keeping },
-	[PLAN_ON_COLLECTED] = { STAGES(RELEASING, RELEASING), on_collected },
+	[PLAN_ON_COLLECTED] = { STAGES(LINGERING, LINGERING) |
+				    STAGES(RELEASING, RELEASING),
+	    on_collected },
 	[PLAN_ON_RELEASED] = { STAGES(RELEASING, RELEASING), on_released },
 	[PLAN_ON_SHUTDOWN] = { STAGES(STARTING, STOPPING), on_shutdown },
 	[PLAN_ON_FRONT_GONE] = { STAGES(RUNNING, STOPPING), on_front_gone },
@@ -687,6 +760,8 @@ advance(struct step *s)
 		p->acted = true;
 		s->actions.todo |= PLAN_SAY_WAITING;
 	}
+	if (p->stage == PLAN_LINGERING)
+		linger(s);
 	if (p->stage == PLAN_STOPPING && is_due(s, p->kill_at))
 		begin_killing(s);
 	if (is_between(p, PLAN_KILLING, PLAN_OUTLASTING) && is_due(s, p->due)) {

@@ -36,6 +36,7 @@ struct plan_policy {
 	bool once; /* a success must be recorded: see lock_needs_success() */
 	bool warn_only;		 /* the job continues after a loss */
 	bool wait_all, kill_all; /* see interrupt.h */
+	bool init; /* the call is process 1, so nothing can outlive it */
 };
 
 enum plan_stage {
@@ -44,6 +45,7 @@ enum plan_stage {
 	PLAN_RUNNING,	 /* its main process runs */
 	PLAN_SYNCING,	 /* that has ended; the front reads pending signals */
 	PLAN_DRAINING,	 /* the other processes keep the lock */
+	PLAN_LINGERING,	 /* only those in doubt are left; the call returns */
 	PLAN_STOPPING,	 /* all have had the stop signal */
 	PLAN_KILLING,	 /* KILL is sent again and again */
 	PLAN_OUTLASTING, /* what has survived it keeps the lock */
@@ -99,6 +101,10 @@ struct plan {
 	bool ran;     /* something has relied on the lock */
 	bool sparing; /* only the work is stopped or awaited (interrupt.h) */
 	bool acted;   /* the stage has done what it does only once */
+	bool ended_normally; /* see INTERRUPT_WAIT_TIMED */
+	bool doubtful;	     /* processes in doubt run besides the work ... */
+	bool stops_doubtful; /* ... or are being stopped after all */
+	bool detached;	     /* the call may return before the release */
 };
 
 enum plan_event_kind {
@@ -109,12 +115,12 @@ enum plan_event_kind {
 	PLAN_ON_CANCELLED,   /* it never will */
 	PLAN_ON_SIGNAL,	     /* number: the front has forwarded it */
 	PLAN_ON_REAPED,	     /* wstatus, end, and the flags up to synced */
-	PLAN_ON_KILLED,	     /* wstatus; number: the survivors; denied */
-	PLAN_ON_LOSS,	     /* lock */
-	PLAN_ON_RETURNED,    /* a script has released the lock itself */
-	PLAN_ON_KEEPING,     /* lock: whether it is kept for the survivors */
-	PLAN_ON_COLLECTED,   /* output_lost */
-	PLAN_ON_RELEASED,    /* lock: as the release found it */
+	PLAN_ON_KILLED,	  /* wstatus; number: the survivors; denied, doubtful */
+	PLAN_ON_LOSS,	  /* lock */
+	PLAN_ON_RETURNED, /* a script has released the lock itself */
+	PLAN_ON_KEEPING,  /* lock: whether it is kept for the survivors */
+	PLAN_ON_COLLECTED, /* output_lost */
+	PLAN_ON_RELEASED,  /* lock: as the release found it */
 	PLAN_ON_SHUTDOWN,
 	PLAN_ON_FRONT_GONE,
 	PLAN_ON_KEEPER_FORKED,
@@ -130,6 +136,7 @@ struct plan_event {
 	int number, wstatus;
 	int64_t began;
 	bool ended, empty; /* the main process has ended; so have all others */
+	bool doubtful;	   /* ... except some that are in doubt */
 	bool cleaning;	   /* a step seems to be running its trap */
 	bool synced;	   /* the front has answered PLAN_SYNC */
 	bool denied;	   /* none of the survivors may be signalled */
@@ -163,7 +170,10 @@ enum plan_action {
 	PLAN_TERMINATE = 1 << 15, /* send the stop signal to all */
 	PLAN_CONTINUE_KEEPER = 1 << 16,
 	PLAN_KILL_KEEPER = 1 << 17,
-	PLAN_EXIT = 1 << 18
+	PLAN_EXIT = 1 << 18,
+	PLAN_SAY_DOUBTFUL = 1 << 19,
+	PLAN_SAY_ABANDONED = 1 << 20, /* they run on without the lock */
+	PLAN_DETACH = 1 << 21	      /* from the caller */
 };
 
 /* The last action of a step.  Its result must be the next event. */

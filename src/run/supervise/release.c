@@ -25,7 +25,8 @@ persist(struct loop *l, const struct lock_run *run, struct lock_outcome *out)
 
 	if (out->unreplicated || l->plan.lock != PLAN_HELD || l->plan.front ||
 	    !(plan_verdict(&l->plan).once || lock_may_move(lock)) ||
-	    l->channel == -1 || until - deadline_now() < lock->want.terms.io)
+	    (l->channel == -1 && !l->plan.detached) ||
+	    until - deadline_now() < lock->want.terms.io)
 		return RESULT_RETRY;
 	lock->interrupt_fd = l->channel;
 	result = lock_release_again(lock, run, until, out);
@@ -72,9 +73,12 @@ release_collect(struct loop *l)
 {
 	static char output[LIMIT_OUTPUT];
 	struct lock_run run = { .output = NULL };
-	bool lost = l->plan.ran &&
-		    relay_tail(l->job.relay, output, &run, l->actions.until);
+	bool lost;
 
+	if (l->plan.detached) /* it was collected before the call returned */
+		return false;
+	lost = l->plan.ran &&
+	       relay_tail(l->job.relay, output, &run, l->actions.until);
 	l->output = run.output;
 	l->output_len = run.output_len;
 	return lost;

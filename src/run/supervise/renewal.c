@@ -28,6 +28,9 @@ struct renewal {
 	struct lock *lock;
 	struct deadline_cell *lease;
 	bool patient;
+	_Atomic bool confirms; /* see renewal_confirm_resets() */
+	char survivors[LIMIT_SURVIVORS]; /* guarded by task_lock() */
+	bool hurried;	  /* restart the thread, so that it renews at once */
 	int stop;	  /* eventfd: the thread is cancelled */
 	int news[2];	  /* pipe: struct renewal_news */
 	_Atomic bool running;
@@ -43,6 +46,7 @@ struct renewal {
 	bool failed;	  /* the last attempt */
 	bool failing;	  /* and said so */
 	bool stopping;	  /* it was reset, and is kept until the command ends */
+	struct renewal_news unconfirmed; /* that reset; or PLAN_ON_TIME */
 	bool listening;
 	int64_t listen_at; /* if not: when to try again ... */
 	struct backoff listen_backoff;
@@ -73,7 +77,7 @@ static bool
 tell_lost(struct renewal *r, const struct lock_outcome *out, bool final)
 {
 	bool reset = out->loss == LOCK_LOSS_RESET;
-	bool pending = reset && r->patient && !final;
+	bool pending = reset && (r->patient || r->confirms) && !final;
 	struct renewal_news news = { .kind = PLAN_ON_LOSS,
 		.lock = pending ? PLAN_RESET_PENDING
 			: reset ? PLAN_RESET : PLAN_LOST,
@@ -83,7 +87,9 @@ tell_lost(struct renewal *r, const struct lock_outcome *out, bool final)
 		news.kind = PLAN_ON_RETURNED;
 	if (r->mode == PLAN_RENEW_OUTLAST)
 		news.kind = PLAN_ON_KEEPING;
-	if (!pending || !r->stopping)
+	if (pending && !r->stopping && r->confirms)
+		r->unconfirmed = news;
+	else if (!pending || !r->stopping)
 		post(r, &news);
 	if (pending) { /* with --now it is gone already: the server knows */
 		r->stopping = true;
@@ -120,6 +126,9 @@ renewed(struct renewal *r, const struct lock_outcome *out, int64_t old_end,
 		deadline_cell_move(r->lease, r->lock->lease_end);
 	else if (!deadline_cell_extend(r->lease, r->lock->lease_end, now))
 		return tell_lost(r, &late, true);
+	if (r->unconfirmed.kind != PLAN_ON_TIME)
+		post(r, &r->unconfirmed);
+	r->unconfirmed.kind = PLAN_ON_TIME;
 	check_clock(r, out->server_left_ms, old_end - now);
 	if (out->warning != NULL)
 		say(r, MESSAGE_WARNING, "%s", out->warning);
@@ -188,8 +197,14 @@ renew(struct renewal *r)
 	int64_t deadline = request_deadline(r, sent);
 	int64_t old_end = deadline_cell_end(r->lease);
 	struct lock_outcome out;
-	enum result result = lock_renew(r->lock, deadline, r->stopping, &out);
+	enum result result;
 
+	if (r->mode != PLAN_RENEW_DEPUTY) { /* a fork must not use the mutex */
+		task_lock();
+		lock_name_survivors(r->lock, r->survivors);
+		task_unlock();
+	}
+	result = lock_renew(r->lock, deadline, r->stopping, &out);
 	if (r->mode == PLAN_RENEW_OUTLAST && result != RESULT_INTERRUPTED) {
 		if (result != RESULT_OK && deadline_now() >= limit(r))
 			result = RESULT_LOST;
@@ -353,7 +368,9 @@ begin(struct renewal *r, enum plan_renewal mode)
 	r->mode = mode;
 	r->start_at = 0;
 	r->stopping = mode == PLAN_RENEW_OUTLAST;
-	r->due = r->stopping ? 0 : deadline_cell_renew_at(r->lease);
+	r->due = r->stopping || r->hurried ? 0
+	    : deadline_cell_renew_at(r->lease);
+	r->hurried = false;
 	r->listen_at = mode == PLAN_RENEW_HOLD ? 0 : DEADLINE_NEVER;
 	/* A server that is back is asked soon (rules.md: no long overlap). */
 	r->backoff =
@@ -412,7 +429,8 @@ renewal_tend(struct renewal *r, enum plan_renewal mode)
 	int64_t retry_at = deadline_now() + BACK_OFF_LEAST;
 	uint64_t count = 1;
 
-	if (mode != r->mode && r->mode != PLAN_RENEW_OFF && !r->cancelled) {
+	if ((mode != r->mode || r->hurried) && r->mode != PLAN_RENEW_OFF &&
+	    !r->cancelled) {
 		if (write(r->stop, &count, sizeof(count)) == -1)
 			return retry_at;
 		r->cancelled = true;
@@ -433,6 +451,23 @@ renewal_tend(struct renewal *r, enum plan_renewal mode)
 		renew(r);
 	}
 	return deadline_min(r->start_at, alone_at(r));
+}
+
+void
+renewal_confirm_resets(struct renewal *r)
+{
+	r->confirms = true;
+}
+
+void
+renewal_name_survivors(struct renewal *r, const char *text, bool prompt)
+{
+	r->hurried |= prompt && r->survivors[0] == '\0' && text[0] != '\0';
+	task_lock();
+	snprintf(r->survivors, sizeof(r->survivors), "%s", text);
+	task_unlock();
+	if (!renewal_is_running(r)) /* a lock without a lease has no thread */
+		lock_name_survivors(r->lock, text);
 }
 
 bool

@@ -37,6 +37,16 @@ struct renewal *renewal_new(struct lock *lock, struct deadline_cell *lease,
  * here, for one I/O timeout at most.  Returns when to call it again.
  */
 int64_t renewal_tend(struct renewal *r, enum plan_renewal mode);
+/*
+ * From now on, report a reset only after asking the server whether it still
+ * excludes others: as PLAN_RESET_PENDING if it does, else as PLAN_RESET.
+ */
+void renewal_confirm_resets(struct renewal *r);
+/*
+ * Pass TEXT to lock_name_survivors() before the next renewal.  If PROMPT, the
+ * first text causes that renewal.
+ */
+void renewal_name_survivors(struct renewal *r, const char *text, bool prompt);
 /* R may be NULL. */
 bool renewal_is_running(const struct renewal *r);
 /* Readable when there is news, or the thread has ended. */

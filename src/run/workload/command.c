@@ -270,8 +270,11 @@ reap(struct workload *w)
 			w->change = w->stopped ? WSTOPSIG(wstatus) : SIGCONT;
 	}
 	/* We are a subreaper: without children we have no descendants. */
-	w->empty = (pid == -1 && errno == ECHILD) ||
-	    (w->sparing && w->ended && only_daemons_left(w));
+	w->empty = pid == -1 && errno == ECHILD;
+	if (w->empty)
+		w->doubtful.count = w->presumed.count = 0;
+	else
+		w->empty = w->sparing && w->ended && only_daemons_left(w);
 }
 
 const struct workload_kind command_kind = {

@@ -12,39 +12,47 @@
  * "a & b & wait $a" looks like waiting for b.  So a background step proves
  * nothing once another child of its parent has ended.
  *
- * Steps of use: inference_sample() on a zeroed struct, and again from time to
- * time; inference_is_interrupted() after the end.
+ * These are pure decisions.  sample.h reads their facts.
  */
 #ifndef INFERENCE_H
 #define INFERENCE_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
-#include "run/workload/moment.h"
 #include "run/workload/traits.h"
-#include "run/workload/tree.h"
 
-#define INFERENCE_CHILDREN 128
-
-struct workload;
-
-struct inference {
-	struct moment sampled;
-	struct traits main;
-	size_t count;
-	/* The children of the main process and of its steps. */
-	struct inference_child {
-		struct tree_process process;
-		bool step;
-		/* Who started it, or a step above it, with "&"; or 0. */
-		pid_t waiter;
-	} children[INFERENCE_CHILDREN];
+/* netflock was a foreground command of the script, so it is the reference. */
+struct inference_process {
+	struct traits traits;
+	uint64_t newly_ignored; /* SIGNAL_BITs that netflock does not ignore */
+	enum traits_input input;
+	int nicer;
+	bool bash_or_zsh;
+	bool waits;	 /* for a child */
+	bool reads_pipe; /* as its standard input */
+	bool null_input; /* the script's own input is /dev/null */
 };
 
-void inference_sample(struct inference *in, const struct workload *w);
-/* GROUP_SIGNALS are SIGNAL_BITs.  This may examine all of /proc. */
-bool inference_is_interrupted(const struct inference *in,
-    const struct workload *w, uint64_t group_signals);
+/* A child of the script, or of one of its steps. */
+struct inference_child {
+	pid_t parent;
+	pid_t waiter; /* who started it, or a step above it, with "&"; or 0 */
+	bool step;
+	bool alive; /* after the script's end */
+};
+
+/* Whether one of SIGNALS to its process group can have stopped SCRIPT. */
+bool inference_can_stop(const struct traits *script, uint64_t signals);
+bool inference_has_background_sign(const struct inference_process *p);
+/* Whether PARENT, which reads the output of CHILD, does so to its end. */
+bool inference_reads_to_end(
+    const struct traits *parent, const struct traits *child);
+bool inference_has_live_step(
+    const struct inference_child *children, size_t count);
+/* Whether P, an orphan, looks like a foreground command of SCRIPT. */
+bool inference_is_foreground(
+    const struct traits *script, const struct inference_process *p);
 
 #endif

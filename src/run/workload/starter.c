@@ -3,18 +3,20 @@
 
 #include <signal.h>
 #include <string.h>
-#include <unistd.h>
 
-#include "base/proc.h"
 #include "base/signal_names.h"
-#include "run/workload/traits.h"
 
-#define STAGES_MAX 16
-/* A poll is over after so many observations that have not found its sleep. */
-#define NOTES_AGE_MAX 3
+/* A polling loop also runs other commands, but not for so many surveys. */
+#define BUSY_MAX 3
 #define KEYBOARD (SIGNAL_BIT(SIGINT) | SIGNAL_BIT(SIGQUIT))
 
 enum placement { UNSURE, FOREGROUND, BACKGROUND };
+
+static bool
+ignores(const struct starter_process *p, int number)
+{
+	return (p->traits.ignored & SIGNAL_BIT(number)) != 0;
+}
 
 /*
  * For "&", POSIX has a script's shell ignore INT and QUIT, and open /dev/null
@@ -22,184 +24,177 @@ enum placement { UNSURE, FOREGROUND, BACKGROUND };
  * the shell's own caller may have ignored the signals.
  */
 static enum placement
-placement_of(const struct traits *parent, const struct traits *child)
+placement_of(
+    const struct starter_process *parent, const struct starter_process *child)
 {
-	uint64_t changed = (child->ignored | child->caught) & KEYBOARD;
-	enum traits_input input;
+	const struct traits *t = &child->traits;
+	uint64_t changed = (t->ignored | t->caught) & KEYBOARD;
 
-	if (traits_is_interactive_shell(parent))
-		return child->group == parent->foreground ? FOREGROUND
-							  : BACKGROUND;
-	input = traits_input(child->pid, parent->pid, STDIN_FILENO);
+	if (traits_is_interactive_shell(&parent->traits))
+		return t->group == parent->traits.foreground ? FOREGROUND
+							     : BACKGROUND;
 	if (changed == 0) /* bash restores the signals in "(step) &" */
-		return input == TRAITS_NULL_READ ? UNSURE : FOREGROUND;
-	if (input == TRAITS_NULL_READ)
+		return child->input == TRAITS_NULL_READ ? UNSURE : FOREGROUND;
+	if (child->input == TRAITS_NULL_READ)
 		return BACKGROUND;
 	/* zsh leaves the input alone, and so does bash for b in "a & b &". */
 	if ((changed & SIGNAL_BIT(SIGQUIT)) == 0 ||
-	    (input == TRAITS_INHERITED && !traits_is_bash_or_zsh(parent->pid)))
+	    (child->input == TRAITS_INHERITED && !parent->bash_or_zsh))
 		return FOREGROUND;
-	if ((parent->ignored & SIGNAL_BIT(SIGINT)) != 0)
+	if (ignores(parent, SIGINT))
 		return UNSURE;
-	if ((child->ignored & KEYBOARD) == KEYBOARD)
+	if ((t->ignored & KEYBOARD) == KEYBOARD)
 		return BACKGROUND;
 	/* These shells always ignore QUIT.  A subshell has neither sign. */
-	if (traits_is_bash_or_zsh(child->pid))
-		return child->forked ? UNSURE : FOREGROUND;
-	return (child->ignored & SIGNAL_BIT(SIGQUIT)) != 0 ? BACKGROUND
-							   : UNSURE;
+	if (child->bash_or_zsh)
+		return t->forked ? UNSURE : FOREGROUND;
+	return ignores(child, SIGQUIT) ? BACKGROUND : UNSURE;
 }
 
 /* A child that a shell does not wait for is in a pipeline, or had an "&". */
 static bool
-is_background(const struct traits *parent, const struct traits *child)
+is_background(const struct starter_facts *f)
 {
-	enum placement placement = placement_of(parent, child);
+	enum placement placement = placement_of(&f->parent, &f->child);
 
 	return placement == BACKGROUND ||
-	       (placement == UNSURE && traits_is_bash_or_zsh(parent->pid) &&
-		   (proc_pipe(child->pid, STDOUT_FILENO) == 0 ||
-		       !traits_is_redirected(child->pid, parent->pid)));
+	       (placement == UNSURE && f->parent.bash_or_zsh &&
+		   !f->child.piped);
 }
 
-/* Between fork and exec, a child has yet to get its signals and streams. */
 static bool
-is_starting(const struct traits *t)
+leads_session(const struct starter_process *p)
 {
-	return t->forked && !t->asleep;
+	return p->traits.session == p->traits.pid;
+}
+
+static bool
+are_started_alike(
+    const struct starter_process *a, const struct starter_process *b)
+{
+	return leads_session(a) == leads_session(b) && a->nohup == b->nohup &&
+	       a->redirected == b->redirected;
 }
 
 /*
- * CHILD if it is in the pipeline that PARENT waits for; otherwise the first
- * stage of that pipeline, or 0.
+ * The parent waits for the child, its sibling or both.  A detached child may be
+ * a service, unless the two are parallel copies of one step.
  */
-static pid_t
-awaited_by(pid_t parent, pid_t child)
+static enum starter_state
+decide_among_siblings(const struct starter_facts *f)
 {
-	pid_t stages[STAGES_MAX];
-	size_t count = proc_awaited_children(parent, stages, STAGES_MAX);
+	bool detached = leads_session(&f->child) || f->child.nohup;
+	bool copies = are_started_alike(&f->child, &f->sibling) &&
+		      strcmp(f->child.name, f->sibling.name) == 0;
 
-	for (size_t i = 0; i < count; i++)
-		if (stages[i] == child)
-			return child;
-	return count > 0 ? stages[count - 1] : 0;
+	return detached && !copies ? STARTER_WAITS_FOR_SOME : STARTER_WAITS;
 }
 
-static bool
-has_no_input(const struct traits *parent, const struct traits *child)
+/* The parent has left the child in the background. */
+static enum starter_state
+decide_by_program(const char *name)
 {
-	return traits_input(child->pid, parent->pid, STDIN_FILENO) >=
-	       TRAITS_NULL;
-}
+	static const char *const watchers[] = { "tail", "less", "watch",
+		"journalctl", "inotifywait", "pidwait", "pwait", "waitpid" };
 
-/* Steps that run side by side, as in "a & b & wait", are started alike. */
-static bool
-are_alike(
-    const struct traits *parent, const struct traits *a, const struct traits *b)
-{
-	return (a->session == a->pid) == (b->session == b->pid) &&
-	       traits_is_nohup(a) == traits_is_nohup(b) &&
-	       traits_is_redirected(a->pid, parent->pid) ==
-		   traits_is_redirected(b->pid, parent->pid);
-}
-
-/* A service has a log of its own, whereas STEP writes where the job does. */
-static bool
-looks_like_service(const struct traits *parent, const struct traits *child,
-    const struct traits *step)
-{
-	bool discards = traits_is_redirected(parent->pid, parent->pid);
-
-	return !are_alike(parent, child, step) &&
-	       traits_is_redirected(child->pid, parent->pid) &&
-	       (discards || !traits_is_redirected(step->pid, parent->pid));
-}
-
-/* Whether PARENT, which waits, has left CHILD for its younger child STEP. */
-static bool
-has_gone_on(const struct traits *parent, const struct traits *child,
-    const struct traits *step, enum placement placement)
-{
-	if (placement == BACKGROUND)
-		return false;
-	if (placement == UNSURE && !looks_like_service(parent, child, step))
-		return false;
-	return is_background(parent, child) ||
-	       (has_no_input(parent, child) && !has_no_input(parent, step));
-}
-
-/* A shell polls if it repeats one sleep(1).  Returns whether it does. */
-static bool
-note_polling(struct starter_notes *notes, pid_t step)
-{
-	struct starter_notes now = { .sleep = step };
-	char words[64] = "";
-	const char *slash;
-
-	proc_read(PROC_PATH("%d/cmdline", step), words,
-	    sizeof(words) - sizeof(now.pause));
-	slash = strrchr(words, '/');
-	if (strcmp(slash != NULL ? slash + 1 : words, "sleep") == 0) {
-		memcpy(now.pause, words + strlen(words) + 1,
-		    sizeof(now.pause) - 1);
-		now.polls = (notes->polls || step != notes->sleep) &&
-			    strcmp(now.pause, notes->pause) == 0;
-		*notes = now;
-	}
-	return notes->polls;
+	for (size_t i = 0; i < sizeof(watchers) / sizeof(*watchers); i++)
+		if (strcmp(name, watchers[i]) == 0)
+			return STARTER_MAY_WAIT;
+	return strcmp(name, "sleep") == 0 ? STARTER_PAUSES : STARTER_WENT_ON;
 }
 
 static enum starter_state
-observe_waiting(const struct traits *parent, const struct traits *child,
-    struct starter_notes *notes)
+decide_in_wait(const struct starter_facts *f)
 {
-	pid_t pid = awaited_by(parent->pid, child->pid);
-	struct traits step;
-	enum placement placement;
+	const struct starter_process *sibling = &f->sibling;
+	bool lacks_input =
+	    f->child.input >= TRAITS_NULL && sibling->input < TRAITS_NULL;
 
-	if (pid != child->pid) {
-		if (pid == 0 || !traits_read(pid, &step) || is_starting(&step))
-			return STARTER_UNCLEAR;
-		placement = placement_of(parent, &step);
-		if (has_gone_on(parent, child, &step, placement))
-			return note_polling(notes, pid) || placement == UNSURE
-				   ? STARTER_MAY_WAIT
-				   : STARTER_WENT_ON;
-		if (!are_alike(parent, child, &step))
-			return STARTER_UNCLEAR;
-	}
-	/* Between two steps, a background process is the youngest child. */
-	return awaited_by(parent->pid, child->pid) == pid ? STARTER_WAITS
-							  : STARTER_UNCLEAR;
+	if (f->youngest &&
+	    (sibling->traits.pid == 0 ||
+		placement_of(&f->parent, &f->child) != BACKGROUND))
+		return STARTER_WAITS;
+	if (f->youngest)
+		return decide_among_siblings(f);
+	/* Between fork and exec, a child lacks its signals and streams. */
+	if (sibling->traits.forked && !sibling->traits.asleep)
+		return STARTER_UNKNOWN;
+	if (placement_of(&f->parent, sibling) == FOREGROUND &&
+	    (is_background(f) || lacks_input))
+		return decide_by_program(f->program.name);
+	return are_started_alike(&f->child, sibling) ? decide_among_siblings(f)
+						     : STARTER_MAY_WAIT;
 }
 
-/* A shell may be busy starting steps to wait for. */
+/* As in "daemon & exec step": the parent's program knows of no child. */
 static bool
-is_computing(const struct traits *t)
+has_replaced_shell(const struct starter_facts *f)
 {
-	return !traits_is_shell(t) && proc_stat(t->pid, PROC_STATE) == 'R' &&
-	       proc_stat(t->pid, PROC_THREADS) == 1;
+	return strcmp(f->parent.name, "sleep") == 0 ||
+	       (ignores(&f->child, SIGQUIT) && ignores(&f->child, SIGINT) &&
+		   !ignores(&f->parent, SIGQUIT));
+}
+
+static enum starter_state
+decide_now(const struct starter_facts *f)
+{
+	/* sudo(8) and script(1) relay the terminal of their command. */
+	bool relayed =
+	    leads_session(&f->child) && f->child.traits.foreground > 0;
+
+	if (f->sleep == PROC_AWAITS_CHILD)
+		return decide_in_wait(f);
+	if (f->child.captured || relayed)
+		return STARTER_READS;
+	/* Any other program can wait for its worker in an event loop. */
+	if (f->child.traits.forked)
+		return STARTER_UNKNOWN;
+	if (!traits_is_shell(&f->parent.traits))
+		return has_replaced_shell(f) ? decide_by_program(f->parent.name)
+					     : STARTER_UNKNOWN;
+	if (f->sleep != PROC_AWAITS_OTHER || !f->parent.traits.asleep ||
+	    !is_background(f))
+		return STARTER_UNKNOWN;
+	/* The shell is in $(step), or in a builtin such as "read". */
+	return !f->youngest && f->sibling.captured
+		   ? decide_by_program(f->program.name)
+		   : STARTER_PAUSES;
 }
 
 enum starter_state
-starter_observe(
-    pid_t parent, const struct traits *child, struct starter_notes *notes)
+starter_decide(const struct starter_facts *f, struct starter_notes *notes)
 {
-	enum proc_sleep sleep = proc_sleep_of(parent);
-	struct traits starter;
+	enum starter_state state = decide_now(f);
 
-	if (notes->age++ == NOTES_AGE_MAX)
-		*notes = (struct starter_notes){ .polls = false };
-	if (!traits_read(parent, &starter))
-		return STARTER_UNCLEAR;
-	if (sleep == PROC_AWAITS_CHILD)
-		return observe_waiting(&starter, child, notes);
-	/* An event loop or a poll can wait for a child, too. */
-	if (!is_background(&starter, child) ||
-	    traits_is_captured(child->pid, parent))
-		return STARTER_UNCLEAR;
-	if (!starter.asleep)
-		return is_computing(&starter) ? STARTER_RUNS : STARTER_UNCLEAR;
-	return sleep == PROC_AWAITS_OTHER && !notes->polls ? STARTER_WENT_ON
-							   : STARTER_UNCLEAR;
+	if (state == STARTER_UNKNOWN)
+		return state;
+	notes->busy = state == STARTER_WENT_ON ? notes->busy + 1 : 0;
+	if (notes->busy > BUSY_MAX)
+		*notes = (struct starter_notes){ .may_wait = false };
+	if (state == STARTER_PAUSES && f->sleep == PROC_AWAITS_CHILD) {
+		/* One sleep after another is a polling loop. */
+		notes->may_wait |=
+		    notes->sleep != 0 && notes->sleep != f->program.pid;
+		notes->sleep = f->program.pid;
+	}
+	if (state == STARTER_PAUSES || state == STARTER_WENT_ON)
+		return notes->may_wait ? STARTER_MAY_WAIT : state;
+	notes->may_wait = true;
+	return state;
+}
+
+bool
+starter_is_blocked(const struct starter_facts *f)
+{
+	if (f->sleep != PROC_AWAITS_CHILD)
+		return f->child.captured && !is_background(f);
+	return f->youngest &&
+	       (f->sibling.traits.pid == 0 ||
+		   placement_of(&f->parent, &f->child) == FOREGROUND);
+}
+
+bool
+starter_is_timeout(const char *name)
+{
+	return strcmp(name, "timeout") == 0;
 }

@@ -3,6 +3,8 @@
  * Whether a parent waits for its child, or has gone on without it.  The kernel
  * shows only that a process sleeps in wait(2), and shells wait for any child.
  * So this is inferred from which of the children run in the background.
+ *
+ * These are pure decisions.  family.h reads their facts.
  */
 #ifndef STARTER_H
 #define STARTER_H
@@ -10,28 +12,59 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-struct traits;
+#include "base/proc.h"
+#include "run/workload/traits.h"
 
 enum starter_state {
-	STARTER_UNCLEAR,
-	STARTER_WAITS,
-	STARTER_WENT_ON,
-	/* It seems to have gone on, but polls, or may be in "a & b & wait". */
-	STARTER_MAY_WAIT,
-	/* The child is in the background, but the parent may wait next. */
-	STARTER_RUNS
+	STARTER_UNKNOWN,	/* this observation shows nothing */
+	STARTER_WAITS,		/* for the child */
+	STARTER_WAITS_FOR_SOME, /* for the child, or for a sibling like it */
+	STARTER_READS,		/* the child's output */
+	STARTER_MAY_WAIT, /* it polls, follows a log, or may be in "wait" */
+	STARTER_PAUSES,	  /* it has gone on, but only sleeps */
+	STARTER_WENT_ON	  /* to other work */
+};
+
+struct starter_process {
+	struct traits traits;
+	char name[PROC_NAME_SIZE];
+	bool bash_or_zsh;
+	/* For a child, compared with its parent: */
+	enum traits_input input;
+	bool nohup;
+	bool redirected; /* its output */
+	bool piped;	 /* ... into a pipe of its own */
+	bool captured;	 /* the parent reads that pipe */
+};
+
+struct starter_facts {
+	struct starter_process parent, child;
+	enum proc_sleep sleep; /* of the parent */
+	bool youngest; /* the child is in the parent's youngest pipeline */
+	/*
+	 * The first stage of that pipeline.  If the child is in it, the next
+	 * older child instead.  Its pid is 0 if there is none.
+	 */
+	struct starter_process sibling;
+	/* What the parent is running, below any subshells and timeout(1). */
+	struct starter_program {
+		pid_t pid;
+		char name[PROC_NAME_SIZE];
+	} program;
 };
 
 /* What earlier observations have found for one child; all zeros at first. */
 struct starter_notes {
-	pid_t sleep;	   /* the parent's last sleep(1) ... */
-	char pause[6];	   /* ... and its argument, truncated */
-	unsigned char age; /* the observations since then */
-	bool polls;
+	pid_t sleep;	    /* the parent's last sleep(1) */
+	unsigned char busy; /* the observations of other work since then */
+	bool may_wait;
 };
 
-/* What PARENT does about CHILD at this moment. */
-enum starter_state starter_observe(
-    pid_t parent, const struct traits *child, struct starter_notes *notes);
+/* What the parent does about the child.  This updates NOTES. */
+enum starter_state starter_decide(
+    const struct starter_facts *f, struct starter_notes *notes);
+/* Whether the parent cannot go on before the child has ended. */
+bool starter_is_blocked(const struct starter_facts *f);
+bool starter_is_timeout(const char *name);
 
 #endif

@@ -34,6 +34,7 @@ traits_read(pid_t pid, struct traits *t)
 		.ignored = (uint64_t)stat[PROC_IGNORED],
 		.caught = (uint64_t)stat[PROC_CAUGHT],
 		.blocked = (uint64_t)stat[PROC_BLOCKED],
+		.stack = stat[PROC_STACK],
 		.asleep = stat[PROC_STATE] == 'S',
 		.forked = (stat[PROC_FLAGS] & FORKED) != 0 };
 	return true;

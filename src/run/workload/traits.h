@@ -14,6 +14,7 @@ struct traits {
 	pid_t pid, group, session;
 	pid_t foreground; /* the group that has its terminal; -1: none */
 	uint64_t ignored, caught, blocked; /* SIGNAL_BITs */
+	int64_t stack; /* its address, which only exec changes; 0: hidden */
 	bool asleep;
 	bool forked; /* it has not called exec since its fork */
 };

@@ -153,6 +153,12 @@ tree_is_daemon(const struct tree_process *p)
 	return p->session != p->home;
 }
 
+bool
+tree_is_spared(const struct tree_process *p)
+{
+	return p->verdict >= TREE_PRESUMED_DAEMON;
+}
+
 void
 tree_inherit(struct tree *t, struct tree_process *p)
 {
@@ -404,7 +410,8 @@ tree_forget_daemons(struct tree *t)
 	for (size_t i = 1; i < t->count; i++) {
 		const struct tree_process *up = tree_parent(t, &t->known[i]);
 
-		if (tree_is_daemon(&t->known[i]) && t->known[i].spared &&
+		if (tree_is_daemon(&t->known[i]) &&
+		    tree_is_spared(&t->known[i]) &&
 		    (up == NULL || up->parent == forgotten))
 			t->known[i].parent = forgotten;
 	}

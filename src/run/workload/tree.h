@@ -9,7 +9,7 @@
  * session and has no terminal; its descendants are daemons, too.  A session
  * with a terminal, as sudo(8) and script(1) start one, is still the job's.
  * This decides what a script or a descriptor takes with it when the lock is
- * lost.  An interruption has its own rule (supervise/interrupt.h).
+ * lost.  An interruption has its own rule (supervise/triage.h).
  *
  * Steps of use: tree_reserve(), in time; tree_begin(); tree_walk(), then
  * tree_lives() of each that was found, just before it is signalled.
@@ -27,6 +27,14 @@
 /* More than this many at once are found by the next walk. */
 #define TREE_MAX 8192
 
+/* What an interruption does with a process.  The last two are spared. */
+enum tree_verdict {
+	TREE_WORK,	      /* it is stopped before the release */
+	TREE_DOUBTFUL,	      /* it runs on, and keeps the lock */
+	TREE_PRESUMED_DAEMON, /* it runs on without the lock, and is named */
+	TREE_DAEMON
+};
+
 /* Numbers are used again: only with its start one means the same process. */
 struct tree_process {
 	pid_t pid;
@@ -42,7 +50,9 @@ struct tree_process {
 	/* Set by that judge: */
 	bool judged;
 	bool step;	  /* the job was seen to wait for it */
-	bool spared;	  /* an interruption leaves it alone */
+	enum tree_verdict verdict;
+	/* Its notes, as in struct triage_process: */
+	bool shares_output, under_timeout, timed_step;
 	unsigned char tie;
 	uint16_t traps;	  /* all so far, since a trap often removes itself */
 	struct starter_notes starter;
@@ -112,6 +122,7 @@ struct tree_process *tree_parent(struct tree *t, const struct tree_process *p);
 struct tree_process *tree_session_leader(struct tree *t,
     const struct tree_process *p);
 bool tree_is_daemon(const struct tree_process *p);
+bool tree_is_spared(const struct tree_process *p);
 /* Give P its parent's home, unless it is at home already. */
 void tree_inherit(struct tree *t, struct tree_process *p);
 /* Forget the daemons whose parents are not in T, if they are spared. */

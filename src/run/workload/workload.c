@@ -92,6 +92,22 @@ struct round {
 	int count;	/* of those that were to get it */
 };
 
+void
+workload_group_add(struct workload_group *g, pid_t pid)
+{
+	for (size_t i = 0; i < g->count; i++)
+		if (g->pids[i] == pid)
+			return;
+	if (g->count < WORKLOAD_GROUP_MAX)
+		g->pids[g->count++] = pid;
+}
+
+static bool
+is_left_in_doubt(const struct workload *w, const struct tree_process *p)
+{
+	return w->sparing && p->verdict == TREE_DOUBTFUL && !w->stops_doubtful;
+}
+
 bool
 workload_is_judged(const struct workload *w)
 {
@@ -108,9 +124,12 @@ workload_includes(struct workload *w, struct tree *t, struct tree_process *p,
 		w->judge(w->judge_arg, t, p);
 		w->judging += deadline_now() - began;
 	}
-	if (w->sparing && p->spared)
+	if (w->sparing && p->verdict == TREE_PRESUMED_DAEMON)
+		workload_group_add(&w->presumed, p->pid);
+	if (w->sparing && tree_is_spared(p))
 		return false;
-	p->signalled |= w->sparing && signal != 0 && signal != SIGCONT;
+	p->signalled |= w->sparing && signal != 0 && signal != SIGCONT &&
+	    !is_left_in_doubt(w, p);
 	return true;
 }
 
@@ -135,8 +154,13 @@ deliver(void *arg, const struct tree_process *p)
 
 	if (own != NULL && !workload_includes(r->work, r->tree, own, r->signal))
 		return;
+	if (is_left_in_doubt(r->work, p)) {
+		workload_group_add(&r->work->doubtful, p->pid);
+		return;
+	}
 	if (p->pid == 1 && suspend_init(r->work, r->signal))
 		return;
+	workload_group_add(&r->work->counted, p->pid);
 	r->count++;
 	r->reached |= p->pid == r->work->pid;
 	new = prepare_record(r->work, p->pid, r->signal);
@@ -175,6 +199,9 @@ workload_find_orphans(struct workload *w, struct tree *t, int signal,
 {
 	bool complete = signal == 0 || signal == SIGKILL;
 
+	/* While the lock is kept anyway, a mere count needs no search. */
+	if (w->lingering && signal == 0 && w->doubtful.count > 0)
+		return;
 	if (w->stopping)
 		lineage_collect(&w->lineage, t,
 		    complete ? DEADLINE_NEVER : w->search_until, found, arg);
@@ -210,6 +237,7 @@ workload_signal_all(struct workload *w, int signal)
 	struct round r = { .work = w, .signal = signal };
 	struct tree *t;
 
+	w->counted.count = w->doubtful.count = w->presumed.count = 0;
 	tree_spend();
 	r.tree = t = w->kind->adopted ? w->kind->tree(w) : w->known;
 	w->unseen = t == NULL || !walk(t, at_once, &r);

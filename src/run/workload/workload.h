@@ -59,6 +59,13 @@ struct workload_stopped {
 	} all[WORKLOAD_STOPPED_MAX];
 };
 
+/* The first processes of one kind that the last walk has found. */
+#define WORKLOAD_GROUP_MAX 32
+struct workload_group {
+	size_t count;
+	pid_t pids[WORKLOAD_GROUP_MAX];
+};
+
 struct workload {
 	const struct workload_kind *kind;
 	pid_t pid;	/* the command, or the script; 0: there is none yet */
@@ -72,6 +79,8 @@ struct workload {
 	pid_t session;	/* of a command, when it started */
 	bool stopping;	/* all that is left of it is stopped, or waited for ... */
 	bool sparing;	/* ... except what the judge spares */
+	bool lingering;	/* only processes in doubt are left */
+	bool stops_doubtful; /* else processes in doubt are only listed */
 	bool killing;	/* KILL has been sent */
 	workload_judge *judge; /* NULL in the front, which spares nothing */
 	void *judge_arg;
@@ -89,6 +98,9 @@ struct workload {
 	bool empty;	/* no process of it is left */
 	int denied;	/* in the last walk: we may not signal so many of them */
 	bool unseen;	/* in the last walk: /proc did not show all of them */
+	/* Those that were counted; and while sparing, two other verdicts: */
+	struct workload_group counted, doubtful, presumed;
+	struct workload_group suspects; /* they may be the unseen holders */
 	struct workload_stopped *record; /* NULL: none is kept */
 	bool listing;	/* it also gets the processes that are only counted */
 	unsigned clients; /* found before the stop signal; see clients.h */
@@ -117,9 +129,12 @@ void workload_terminate(struct workload *w, int signal, int64_t kill_at);
  */
 bool workload_walk(struct workload *w, struct tree *t, int signal);
 
+/* Add PID to G, if it is new and there is room. */
+void workload_group_add(struct workload_group *g, pid_t pid);
+
 /* Whether the judge is asked.  It is not while everything is being stopped. */
 bool workload_is_judged(const struct workload *w);
-/* Have P, which is in T, judged.  Returns whether it is to get SIGNAL. */
+/* Have P, which is in T, judged.  Returns false if it is spared. */
 bool workload_includes(struct workload *w, struct tree *t,
     struct tree_process *p, int signal);
 /* Name in DST the processes that keep the lock.  A search ends at UNTIL. */

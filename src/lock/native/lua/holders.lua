@@ -1,6 +1,7 @@
 -- SPDX-License-Identifier: MIT
 -- The holders of a lock.  The record of an exclusive holder is the lock itself.
 
+local notes = require('notes')
 local record = require('record')
 local store = require('store')
 
@@ -35,11 +36,16 @@ function holders.confirms(own, claim)
     and (own.state ~= record.RESET or claim.killed)
 end
 
+-- The TAIL of a lease that was reset says who did it.  It changes only to name the survivors.
+local function tail_after_reset(own, claim)
+  if not notes.get(claim.tail, notes.SURVIVORS) then return own.tail end
+  return notes.set(claim.tail, notes.RESET_BY, (notes.get(own.tail, notes.RESET_BY)))
+end
+
 -- Make the lease in OWN last until ENDS at least.  The caller writes it.
 function holders.extend(own, claim, ends)
   if own.ends < ends then
-    -- The TAIL of a lease that was reset says who did it.
-    own.ends, own.tail = ends, own.state == record.RESET and own.tail or claim.tail
+    own.ends, own.tail = ends, own.state == record.RESET and tail_after_reset(own, claim) or claim.tail
   end
 end
 

@@ -5,6 +5,7 @@
 
 -- Each name stands for the note's letter, after the NUL that precedes it.
 local notes = {
+  SURVIVORS = '\0w',
   SETTINGS = '\0j',
   DUE = '\0d',
   KEEP_SUMMARY = '\0k',

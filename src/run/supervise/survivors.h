@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * Naming the processes that outlive a job's main process: in messages, and in
+ * the lock's record, where "status" finds them.
+ */
+#ifndef SURVIVORS_H
+#define SURVIVORS_H
+
+#include "run/supervise/loop.h"
+
+/* Carry out those PLAN_SAY_* of EVENT that name processes. */
+void survivors_say(struct loop *l, const struct plan_event *event);
+/* Name the work that keeps the lock after the main process has ended. */
+void survivors_say_waiting(struct loop *l);
+/*
+ * Log the processes that are new in the workload's record, and those that are
+ * only presumed to be daemons.  At the job's end, warn of stopped clients.
+ */
+void survivors_say_stopped(struct loop *l);
+/* Have the renewal store which of them keep the lock. */
+void survivors_publish(struct loop *l);
+
+#endif

@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: MIT */
+#include "run/workload/starter.h"
+
+#include <setjmp.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stddef.h>
+
+#include <cmocka.h>
+
+#include "base/signal_names.h"
+
+#define KEYBOARD (SIGNAL_BIT(SIGINT) | SIGNAL_BIT(SIGQUIT))
+#define SHELL .traits = { .caught = SIGNAL_BIT(SIGCHLD), .asleep = true }
+#define AMPERSAND .traits.ignored = KEYBOARD, .input = TRAITS_NULL_READ
+#define IN_WAIT \
+	.sleep = PROC_AWAITS_CHILD, .parent = { SHELL, .bash_or_zsh = true }
+#define IN_READ .sleep = PROC_AWAITS_OTHER, .parent = { SHELL }
+#define PLAIN .traits.pid = 7
+#define NOHUP PLAIN, AMPERSAND, .nohup = true, .redirected = true
+#define SETSID PLAIN, .traits.session = 7
+
+static const struct {
+	const char *job;
+	enum starter_state expected;
+	struct starter_facts facts;
+} rows[] = {
+	{ "nohup CHILD & wait", STARTER_WAITS,
+	    { IN_WAIT, .child = { NOHUP }, .youngest = true } },
+	{ "a & setsid CHILD", STARTER_WAITS,
+	    { IN_WAIT, .child = { SETSID }, .youngest = true,
+		.sibling = { PLAIN, AMPERSAND } } },
+	{ "nohup CHILD & nohup CHILD & wait", STARTER_WAITS,
+	    { IN_WAIT, .child = { NOHUP }, .sibling = { NOHUP } } },
+	{ "nohup a & CHILD & wait", STARTER_WAITS,
+	    { IN_WAIT, .child = { PLAIN, AMPERSAND }, .youngest = true,
+		.sibling = { NOHUP } } },
+	{ "nohup CHILD & nohup b & wait", STARTER_WAITS_FOR_SOME,
+	    { IN_WAIT, .child = { NOHUP },
+		.sibling = { NOHUP, .name = "b" } } },
+	{ "a & nohup CHILD & wait", STARTER_WAITS_FOR_SOME,
+	    { IN_WAIT, .child = { NOHUP }, .youngest = true,
+		.sibling = { PLAIN, AMPERSAND } } },
+	{ "nohup CHILD & b & wait", STARTER_MAY_WAIT,
+	    { IN_WAIT, .child = { NOHUP }, .sibling = { PLAIN, AMPERSAND } } },
+	{ "nohup CHILD & b, which has handlers", STARTER_MAY_WAIT,
+	    { IN_WAIT, .child = { NOHUP },
+		.sibling = { PLAIN, .traits.caught = KEYBOARD } } },
+	{ "nohup CHILD & tail -f log", STARTER_MAY_WAIT,
+	    { IN_WAIT, .child = { NOHUP }, .sibling = { PLAIN },
+		.program.name = "tail" } },
+	{ "nohup CHILD & sleep 9", STARTER_PAUSES,
+	    { IN_WAIT, .child = { NOHUP }, .sibling = { PLAIN },
+		.program.name = "sleep" } },
+	{ "nohup CHILD & read", STARTER_PAUSES,
+	    { IN_READ, .child = { NOHUP }, .youngest = true } },
+	{ "nohup CHILD & exec sleep 9", STARTER_PAUSES,
+	    { .parent.name = "sleep", .child = { NOHUP } } },
+	{ "nohup CHILD & b", STARTER_WENT_ON,
+	    { IN_WAIT, .child = { NOHUP }, .sibling = { PLAIN } } },
+	{ "nohup CHILD & x=$(b)", STARTER_WENT_ON,
+	    { IN_READ, .child = { NOHUP },
+		.sibling = { PLAIN, .captured = true } } },
+	{ "nohup CHILD & exec b", STARTER_WENT_ON, { .child = { NOHUP } } },
+	{ "x=$(setsid CHILD)", STARTER_READS,
+	    { IN_READ, .child = { SETSID, .captured = true } } },
+	{ "sudo CHILD", STARTER_READS,
+	    { IN_READ, .child = { SETSID, .traits.foreground = 7 } } },
+	{ "nohup CHILD & b, before its exec", STARTER_UNKNOWN,
+	    { IN_WAIT, .child = { NOHUP },
+		.sibling = { PLAIN, .traits.forked = true } } },
+	{ "nohup CHILD & a busy loop", STARTER_UNKNOWN,
+	    { .parent = { SHELL }, .child = { NOHUP } } },
+	{ "a program that polls its fork", STARTER_UNKNOWN,
+	    { IN_READ,
+		.child = { SETSID, AMPERSAND, .traits.forked = true } } },
+	{ "a program that polls another", STARTER_UNKNOWN,
+	    { .sleep = PROC_AWAITS_OTHER,
+		.child = { SETSID, .traits.caught = KEYBOARD,
+		    .input = TRAITS_NULL_READ } } },
+};
+
+static void
+one_observation_shows_what_the_parent_does(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+		struct starter_notes notes = { 0 };
+		enum starter_state got = starter_decide(&rows[i].facts, &notes);
+
+		if (got != rows[i].expected)
+			fail_msg("%s: state %d", rows[i].job, got);
+	}
+}
+
+static void
+a_second_sleep_is_a_poll_until_other_work_has_lasted(void **state)
+{
+	static const struct {
+		struct starter_program program;
+		enum starter_state expected;
+	} steps[] = {
+		{ { 10, "sleep" }, STARTER_PAUSES },
+		{ { 10, "sleep" }, STARTER_PAUSES },
+		{ { 11, "curl" }, STARTER_WENT_ON },
+		{ { 12, "sleep" }, STARTER_MAY_WAIT },
+		{ { 13, "curl" }, STARTER_MAY_WAIT },
+		{ { 14, "rsync" }, STARTER_MAY_WAIT },
+		{ { 14, "rsync" }, STARTER_MAY_WAIT },
+		{ { 14, "rsync" }, STARTER_WENT_ON },
+		{ { 15, "sleep" }, STARTER_PAUSES },
+	};
+	struct starter_facts f = { IN_WAIT, .child = { NOHUP },
+		.sibling = { PLAIN } };
+	struct starter_notes notes = { 0 };
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(steps) / sizeof(*steps); i++) {
+		f.program = steps[i].program;
+		assert_int_equal(starter_decide(&f, &notes), steps[i].expected);
+	}
+}
+
+#define BLOCKED(...) starter_is_blocked(&(struct starter_facts){ __VA_ARGS__ })
+
+static void
+only_a_sole_or_foreground_child_blocks_its_parent(void **state)
+{
+	(void)state;
+	assert_true(BLOCKED(IN_WAIT, .child = { NOHUP }, .youngest = true));
+	assert_true(BLOCKED(IN_WAIT, .child = { PLAIN }, .youngest = true,
+	    .sibling = { NOHUP }));
+	assert_true(BLOCKED(IN_READ, .child = { PLAIN, .captured = true }));
+	assert_false(BLOCKED(IN_WAIT, .child = { NOHUP }, .youngest = true,
+	    .sibling = { NOHUP }));
+	assert_false(BLOCKED(IN_READ, .child = { PLAIN }, .youngest = true));
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(one_observation_shows_what_the_parent_does),
+		cmocka_unit_test(
+		    a_second_sleep_is_a_poll_until_other_work_has_lasted),
+		cmocka_unit_test(
+		    only_a_sole_or_foreground_child_blocks_its_parent),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -147,6 +147,14 @@ tell_unreachable(struct visit *v)
 	tell_failure(v, "reach", advice);
 }
 
+static void
+note_login(struct visit *v, struct url_login login)
+{
+	snprintf(INTO(v->facts.user), "%s",
+	    login.user != NULL ? login.user : "default");
+	v->facts.password = url_has_secret(&login);
+}
+
 /*
  * What was reached, and why no further: by how far the connection came.
  * Returns whether there is a server that can be asked more.
@@ -175,6 +183,7 @@ tell_connection(struct visit *v, enum result r)
 		tell_failure(v, r == RESULT_REFUSED ? "login" : "server", "");
 		return false;
 	}
+	note_login(v, session_effective_login(v->session));
 	tell_judged(v, doctor_judge_login);
 	return true;
 }
@@ -430,12 +439,9 @@ static void
 note_ourselves(struct visit *v)
 {
 	const struct session_settings *s = v->doctor->settings;
-	const struct url_login *login = &s->url->login;
 
 	memcpy(v->facts.endpoint, s->url->endpoint, sizeof(s->url->endpoint));
-	snprintf(INTO(v->facts.user), "%s",
-	    login->user != NULL ? login->user : "default");
-	v->facts.password = url_has_secret(login);
+	note_login(v, s->url->login);
 	v->facts.several = s->url->several.hosts[0] != '\0';
 	v->facts.terms = v->doctor->terms;
 	v->facts.default_ttl = v->doctor->default_ttl;
@@ -458,6 +464,16 @@ tell_availability(struct visit *v)
 		tell_judged(v, doctor_judge_outage);
 	if (v->facts.wait_replicas > 0)
 		tell_judged(v, doctor_judge_replicas);
+}
+
+static bool
+has_dropped_login(const struct visit *v)
+{
+	const struct url_login *given = &v->doctor->settings->url->login;
+	struct url_login used = session_effective_login(v->session);
+
+	return used.user != given->user ||
+	       url_has_secret(&used) != url_has_secret(given);
 }
 
 /* All questions, then all answers. */
@@ -484,6 +500,11 @@ examine(struct visit *v)
 	}
 	v->facts.full = v->rights.full;
 	proved = doctor_lock(v->doctor, &v->f) == 0;
+	/* The remedy is the right password, not rights for the default user. */
+	if (!proved && v->f.status == STATUS_REFUSED && has_dropped_login(v)) {
+		tell_failure(v, "run", "");
+		return;
+	}
 	tell_judged(v, doctor_judge_server);
 	tell_judged(v, doctor_judge_role);
 	tell_judged(v, doctor_judge_latency);

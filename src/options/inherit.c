@@ -7,8 +7,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/secret.h"
 #include "options/inner.h"
 #include "redis/url/url.h"
 
@@ -56,6 +58,15 @@ static const char **
 string_at(struct url *url, size_t offset)
 {
 	return (const char **)(void *)((char *)url + offset);
+}
+
+/* The login of URL that G sets, or NULL if G is about TLS. */
+static struct url_login *
+login_of(struct url *url, const struct group *g)
+{
+	if (g->first == OPTION_SENTINEL_PASSWORD_FILE)
+		return &url->several.login;
+	return g->first == OPTION_USER ? &url->login : NULL;
 }
 
 /* Without verification, any server could answer in place of the file's. */
@@ -141,6 +152,47 @@ is_usable(const struct options_replaced *r, const struct group *g)
 	       (g->first == OPTION_USER && r->urls[0].login.password != NULL);
 }
 
+/* Returns -1 with F set if G needs a password file that would be rejected. */
+static int
+check_password_file(const struct options_memory *m,
+    const struct options_replaced *r, const struct group *g, struct failure *f)
+{
+	const char *path = r->file->values[g->last].text;
+	bool needed = false;
+	struct stat st;
+	char *password;
+
+	for (int i = 0; i < m->server_count; i++) {
+		const struct url_login *login = login_of(r->matches[i], g);
+
+		needed |= login != NULL && login->password == NULL;
+	}
+	if (!needed || path == NULL)
+		return 0;
+	/* A pipe can be read only once. */
+	if (stat(path, &st) == 0 && S_ISFIFO(st.st_mode))
+		return 0;
+	password = secret_read_password(path, f);
+	if (password == NULL)
+		return -1;
+	secret_free(password);
+	return 0;
+}
+
+/* Call this before URL inherits G.  A user that was named is never optional. */
+static void
+mark_optional(
+    const struct options_memory *m, const struct group *g, struct url *url)
+{
+	struct url_login *login = login_of(url, g);
+
+	if (login == NULL || login->optional != URL_OPTIONAL_NONE ||
+	    login->user != NULL || options_given(m, g->first))
+		return;
+	login->optional =
+	    url_has_secret(login) ? URL_OPTIONAL_USER : URL_OPTIONAL_ALL;
+}
+
 static void
 take(struct options_memory *m, const struct options_replaced *r,
     const struct group *g)
@@ -148,6 +200,7 @@ take(struct options_memory *m, const struct options_replaced *r,
 	bool from_url = false;
 
 	for (int i = 0; i < m->server_count; i++) {
+		mark_optional(m, g, &m->servers[i]);
 		for (const size_t *part = g->parts; *part != 0; part++) {
 			const char **ours = string_at(&m->servers[i], *part);
 
@@ -183,6 +236,8 @@ static void
 inherit_group(
     struct options_memory *m, struct options_replaced *r, const struct group *g)
 {
+	struct failure f;
+
 	if (!file_sets(r, g) || (g->first >= OPTION_CACERT && !m->servers->tls))
 		return;
 	if (is_overridden(m, r, g)) {
@@ -192,6 +247,8 @@ inherit_group(
 		leave_hint(m, r, g, r->mismatch);
 	} else if (!is_usable(r, g)) {
 		leave_hint(m, r, g, "it is incomplete or unreadable");
+	} else if (check_password_file(m, r, g, &f) == -1) {
+		leave_hint(m, r, g, f.text);
 	} else {
 		take(m, r, g);
 	}

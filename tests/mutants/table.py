@@ -632,6 +632,8 @@ MUTANTS = [
      "false && !lists_host(", ["cli/inherit: any other server"]),
     ("a file's password goes to a master without TLS", "redis/url/url.c", "url_covers", "known->tls != url->tls",
      "false", ["cli/inherit: less protection"]),
+    ("a refused login that was given explicitly is dropped", "redis/session/session_optional.c", "session_optional_defer",
+     "!s->optional.allowed", "false", ["cli/inherit_refused: that I give"]),
     ("a configuration that others can write is read", "base/secret.c", "excess_permissions", "& (S_IWGRP | S_IWOTH)", "& 0",
      ["cli/config: that others can write is refused"]),
     ("a read-only root counts as a mounted secret", "base/secret.c", "judge", " && !is_on_read_only_root(&st)", " && (true || is_on_read_only_root(&st))",

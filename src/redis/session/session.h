@@ -33,6 +33,7 @@ struct pollfd;
 struct session;
 struct transport;
 struct url;
+struct url_login;
 struct where_finder;
 
 struct session_settings {
@@ -252,6 +253,8 @@ bool session_is_open(const struct session *s);
  * session that shares the server with this one.
  */
 bool session_answered(const struct session *s);
+/* The URL's login, without an optional part that the server has refused. */
+struct url_login session_effective_login(const struct session *s);
 /*
  * An idle session that became readable: closes it if the server did (EOF or
  * unsolicited bytes).  Returns whether it is still open.

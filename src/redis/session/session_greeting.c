@@ -7,6 +7,7 @@
 #include "redis/session/cluster.h"
 #include "redis/session/session_inner.h"
 #include "redis/session/session_login.h"
+#include "redis/session/session_optional.h"
 #include "redis/url/url.h"
 
 static void
@@ -50,11 +51,17 @@ session_greet_node(struct session *s)
 void
 session_greet(struct session *s)
 {
+	const struct url_login *login = &s->settings.url->login;
 	const char *name = s->settings.client_name;
 	char db[16];
 
 	s->greeting_count = s->greetings_heard = 0;
 	s->login_refused = false;
+	s->optional.allowed = login->optional == URL_OPTIONAL_ALL;
+	s->optional.refusal = RESULT_OK;
+	if (login->optional == URL_OPTIONAL_USER && login->user != NULL)
+		greet(s, TOPIC_DEFAULT_AUTH, 2,
+		    (const char *[]){ "AUTH", login->password });
 	authenticate(s, TOPIC_AUTH, session_login_first(s));
 	snprintf(db, sizeof(db), "%d", s->settings.url->db);
 	if (s->settings.url->db != 0)
@@ -85,6 +92,9 @@ greeting_failed(enum session_topic topic, const struct reply *reply)
 
 	if (reply_kind(reply) != REPLY_ERROR || topic == TOPIC_ROUTE)
 		return false;
+	if (topic == TOPIC_DEFAULT_AUTH)
+		return reply_judge(text).result != RESULT_FAILED &&
+		       !reply_is_error(reply, "WRONGPASS");
 	return topic < TOPIC_NAME ||
 	       (reply_judge(text).result != RESULT_FAILED &&
 		   strncmp(text, "NOPERM", 6) != 0);
@@ -98,14 +108,17 @@ judge_login(struct session *s, enum session_topic topic,
 	struct password *file = s->settings.url->login.file;
 	enum result r;
 
+	if (reply_kind(reply) != REPLY_ERROR)
+		s->optional.refusal = RESULT_OK;
 	if (reply_kind(reply) != REPLY_ERROR && file != NULL)
 		session_login_accepted(s, file);
 	if (reply_kind(reply) != REPLY_ERROR || topic == TOPIC_REAUTH)
 		return RESULT_OK;
 	r = session_judge(s, reply_text(reply), topic, &s->why).result;
-	if (r == RESULT_REFUSED && session_login_refused(s, file))
-		return RESULT_RETRY;
-	return r;
+	if (r != RESULT_REFUSED)
+		return r;
+	return session_optional_defer(
+	    s, session_login_refused(s, file) ? RESULT_RETRY : r);
 }
 
 /* What the greeting TOPIC has come to. */
@@ -116,6 +129,8 @@ judge_greeting(struct session *s, enum session_topic topic,
 	const char *role = reply_hello(reply, "role");
 	bool cluster = strcmp(reply_hello(reply, "mode"), "cluster") == 0;
 
+	if (topic == TOPIC_DEFAULT_AUTH)
+		s->optional.allowed = reply_kind(reply) != REPLY_ERROR;
 	if (topic == TOPIC_AUTH || topic == TOPIC_REAUTH)
 		return judge_login(s, topic, reply);
 	if (greeting_failed(topic, reply))
@@ -149,6 +164,8 @@ session_hear_greetings(struct session *s)
 		s->where->down |= reply_is_error(reply, "LOADING");
 		if (s->verdict == RESULT_OK)
 			s->verdict = judge_greeting(s, topic, reply);
+		if (s->verdict == RESULT_REFUSED)
+			session_optional_fail(s);
 		if (topic == TOPIC_ROUTE && s->verdict == RESULT_OK &&
 		    strncmp(reply_text(reply), "MOVED ", 6) == 0 &&
 		    cluster_redirect(s->where, reply_text(reply)))

@@ -5,6 +5,7 @@
  *     session_request.c  requests, from one phase to the next
  *     session_greeting.c what is said in front of the first one
  *     session_login.c    which password AUTH sends
+ *     session_optional.c going on without an inherited login
  *     session_restart.c  whether the server may have lost its locks
  *     session.c          the connection's life, and messages
  *     session_bytes.c    what is sent, and replies out of what is received
@@ -58,6 +59,7 @@ enum session_question {
 
 /* What an answer is to: a greeting, in front of the first request, or that. */
 enum session_topic {
+	TOPIC_DEFAULT_AUTH, /* without the optional user */
 	TOPIC_AUTH,
 	TOPIC_SELECT,
 	TOPIC_REAUTH,
@@ -104,6 +106,11 @@ struct session {
 	char asking_error[400]; /* what a node said against ASKING, or "" */
 	bool login_refused;  /* AUTH was refused on this connection ... */
 	bool login_repeated; /* ... and the other password has been tried */
+	struct { /* of this connection; see session_optional.h */
+		bool allowed;	     /* it may go on if AUTH is refused */
+		enum result refusal; /* of that AUTH, or RESULT_OK */
+		struct failure why;
+	} optional;
 	bool probed;	  /* QUESTION_PROBE has been answered ... */
 	bool uncached;	  /* ... and the server lacks the script */
 	int64_t resume_at; /* the end of PHASE_YIELD */

@@ -13,6 +13,7 @@
 #include "redis/session/cluster.h"
 #include "redis/session/session_inner.h"
 #include "redis/session/session_login.h"
+#include "redis/session/session_optional.h"
 #include "redis/session/session_restart.h"
 #include "redis/url/url.h"
 
@@ -269,7 +270,8 @@ static enum result
 after_failed_greeting(struct session *s)
 {
 	if (s->login_repeated || s->redirects == REDIRECTS_MAX ||
-	    s->request.kind >= SESSION_UNDO || !session_login_has_other(s))
+	    s->awaited > 0 || s->request.kind >= SESSION_UNDO ||
+	    !session_login_has_other(s))
 		return session_drop(s, s->verdict);
 	s->login_repeated = true;
 	s->verdict = RESULT_OK;
@@ -405,6 +407,8 @@ hear(struct session *s, struct reply **reply)
 		r = session_take(s, reply);
 	/* A proxy accepts connections while its server is down. */
 	s->where->down |= r == RESULT_BROKEN && !s->spoke;
+	if (r == RESULT_BROKEN)
+		session_optional_closed(s);
 	if (r != RESULT_OK)
 		return r == RESULT_PENDING ? r : session_drop(s, r);
 	if (s->request.script != NULL)
@@ -415,6 +419,7 @@ hear(struct session *s, struct reply **reply)
 		s->request.argv += s->request.argc;
 	if (kind == SESSION_GOODBYE)
 		return RESULT_OK;
+	session_optional_check(s, *reply);
 	if (follow(s, *reply))
 		r = start_over(s);
 	else if (s->verdict == RESULT_OK && s->awaited == 0 && s->unread &&

@@ -54,6 +54,8 @@ struct url_login {
 	const char *password;  /* may be "" */
 	struct password *file; /* instead of password */
 	const char *hint;      /* why a configured login is not used */
+	/* What only a replaced url's file gives, so a server may refuse it. */
+	enum { URL_OPTIONAL_NONE, URL_OPTIONAL_USER, URL_OPTIONAL_ALL } optional;
 };
 
 /* Whom to ask which server it is: all zero if the URL names just one. */

@@ -138,9 +138,13 @@ assert_summaries_add_up() { # COMMIT
 	assert_summaries_add_up 490fd1d
 }
 
-@test "the claims, attempts and kept output of 1.2.0 open in both directions" {
+@test "so do the summaries of 1.3.0" {
+	assert_summaries_add_up 714850b5
+}
+
+assert_claims_open() { # COMMIT
 	local sides first second call=(--schedule '0 0 29 2 *' --attempts 2 --keep-output 1k -E 9 "$lock")
-	use_release 490fd1d
+	use_release "$1"
 	for sides in "old new" "new old"; do
 		read -r first second <<<"$sides"
 		$R FLUSHALL
@@ -156,6 +160,14 @@ assert_summaries_add_up() { # COMMIT
 		assert_json_kept "$(old netflock status --all --json)" "$(netflock status --all --json)" ago_ms age_ms
 		assert_same_json history "$lock"
 	done
+}
+
+@test "the claims, attempts and kept output of 1.2.0 open in both directions" {
+	assert_claims_open 490fd1d
+}
+
+@test "so do the claims, attempts and kept output of 1.3.0" {
+	assert_claims_open 714850b5
 }
 
 @test "a lock that 1.0.0 acquires for a script is no job" {

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # Released programs share the lock of a scheduled job, and leave its claim alone.
-# for each RELEASE: 02ab648 a37e884 490fd1d
+# for each RELEASE: 02ab648 a37e884 490fd1d 714850b5
 # shellcheck disable=SC2154,SC2030,SC2031
 load ../cli/common
 load ../cli/health
@@ -15,6 +15,8 @@ setup() {
 
 # Due only in leap years, so that no test is likely to meet the next due time.
 LEAP_DAY='0 0 29 2 *'
+
+has_option() { options | grep -q -- " $1 "; }
 
 assert_claimed() {
 	try --schedule "$LEAP_DAY" -E 9 "$lock" -- echo ran
@@ -73,13 +75,15 @@ assert_claimed() {
 	assert_equal "$(job .health other)" failed
 }
 
-@test "an old client ignores a pause, and neither ends it nor stumbles over its key" {
-	local options=()
+@test "an old client neither ends a pause nor stumbles over its key, and before 1.3.0 ignores it" {
+	local options=() expected=ran
 	run netflock --schedule "$LEAP_DAY" "$lock" false
 	netflock --pause 1h "$lock"
-	[ "$RELEASE" != 490fd1d ] || options=(--schedule "$LEAP_DAY" --attempts 2 --grace 1h)
+	if old has_option --schedule; then options=(--schedule "$LEAP_DAY" --attempts 2 --grace 1h); fi
+	if old has_option --pause; then expected=; fi
 	old try "${options[@]}" "$lock" echo ran
-	assert_output ran
+	assert_status 0
+	assert_output "$expected"
 	old netflock reset-all --force
 	old try status
 	assert_status 0
@@ -95,7 +99,7 @@ assert_claimed() {
 	old try status
 	assert_status 0
 	assert_silent
-	if [ "$RELEASE" = 490fd1d ]; then
+	if old has_option --schedule; then
 		assert_equal "$(old netflock status --all --json | jq -r '.[] | .name + " " + .health')" 'shop/job ok'
 	fi
 	assert_equal "$(job '.name, .health' '*') $($R EXISTS 'netflock:{shop/}:freed:#roster')" 'shop/job ok 1'

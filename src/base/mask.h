@@ -10,6 +10,8 @@
  *
  * Each form is also found inside a longer argument, such as that of "sh -c".
  * Where the end of a value is ambiguous, more is masked rather than less.
+ *
+ * Stored job names depend on this module: see crontab/name.h before any edit.
  */
 #ifndef MASK_H
 #define MASK_H

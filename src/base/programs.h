@@ -5,6 +5,8 @@
  *
  *     nice -n 5 python3 report.py 2026-03-02     report.py
  *     sh -c 'cd /srv && ./dump | gzip >out'      ./dump, gzip
+ *
+ * Stored job names depend on this module: see crontab/name.h before any edit.
  */
 #ifndef PROGRAMS_H
 #define PROGRAMS_H

@@ -2,7 +2,8 @@
 /*
  * What identifies a job, and the name of one that has none.  Servers store
  * these names, and hosts with different releases must agree on them:
- * tests/unit/test_crontab.c pins the results.
+ * tests/cli/names_frozen.bats pins the code that they depend on, and
+ * tests/unit/test_crontab.c some results.
  */
 #ifndef CRONTAB_NAME_H
 #define CRONTAB_NAME_H

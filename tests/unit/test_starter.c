@@ -15,6 +15,7 @@
 #define AMPERSAND .traits.ignored = KEYBOARD, .input = TRAITS_NULL_READ
 #define IN_WAIT \
 	.sleep = PROC_AWAITS_CHILD, .parent = { SHELL, .bash_or_zsh = true }
+#define IN_WAITPID(pid) .sleep = PROC_AWAITS_CHILD, .awaited = (pid)
 #define IN_READ .sleep = PROC_AWAITS_OTHER, .parent = { SHELL }
 #define PLAIN .traits.pid = 7
 #define NOHUP PLAIN, AMPERSAND, .nohup = true, .redirected = true
@@ -32,7 +33,7 @@ static const struct {
 		.sibling = { PLAIN, AMPERSAND } } },
 	{ "nohup CHILD & nohup CHILD & wait", STARTER_WAITS,
 	    { IN_WAIT, .child = { NOHUP }, .sibling = { NOHUP } } },
-	{ "nohup a & CHILD & wait", STARTER_WAITS,
+	{ "nohup a & CHILD & wait", STARTER_WAITS_FOR_SOME,
 	    { IN_WAIT, .child = { PLAIN, AMPERSAND }, .youngest = true,
 		.sibling = { NOHUP } } },
 	{ "nohup CHILD & nohup b & wait", STARTER_WAITS_FOR_SOME,
@@ -41,6 +42,12 @@ static const struct {
 	{ "a & nohup CHILD & wait", STARTER_WAITS_FOR_SOME,
 	    { IN_WAIT, .child = { NOHUP }, .youngest = true,
 		.sibling = { PLAIN, AMPERSAND } } },
+	{ "setsid CHILD & b & wait, before it detaches", STARTER_WAITS_FOR_SOME,
+	    { IN_WAIT, .child = { PLAIN, AMPERSAND },
+		.sibling = { PLAIN, AMPERSAND } } },
+	{ "a & setsid CHILD & wait, before its exec", STARTER_WAITS_FOR_SOME,
+	    { IN_WAIT, .child = { PLAIN, .traits.forked = true },
+		.youngest = true, .sibling = { PLAIN, AMPERSAND } } },
 	{ "nohup CHILD & b & wait", STARTER_MAY_WAIT,
 	    { IN_WAIT, .child = { NOHUP }, .sibling = { PLAIN, AMPERSAND } } },
 	{ "nohup CHILD & b, which has handlers", STARTER_MAY_WAIT,
@@ -62,6 +69,18 @@ static const struct {
 	    { IN_READ, .child = { NOHUP },
 		.sibling = { PLAIN, .captured = true } } },
 	{ "nohup CHILD & exec b", STARTER_WENT_ON, { .child = { NOHUP } } },
+	{ "waitpid for an older child", STARTER_WAITS,
+	    { IN_WAITPID(7), .child = { SETSID, .input = TRAITS_NULL },
+		.sibling.traits.pid = 8 } },
+	{ "waitpid for a later step", STARTER_WENT_ON,
+	    { IN_WAITPID(8), .child = { SETSID, .input = TRAITS_NULL },
+		.sibling.traits.pid = 8 } },
+	{ "waitpid that is hidden", STARTER_MAY_WAIT,
+	    { IN_WAITPID(0), .child = { SETSID, .input = TRAITS_NULL },
+		.sibling.traits.pid = 8 } },
+	{ "waitpid for an earlier step", STARTER_WAITS_FOR_SOME,
+	    { IN_WAITPID(6), .child = { SETSID }, .youngest = true,
+		.sibling.traits.pid = 6 } },
 	{ "x=$(setsid CHILD)", STARTER_READS,
 	    { IN_READ, .child = { SETSID, .captured = true } } },
 	{ "sudo CHILD", STARTER_READS,
@@ -130,7 +149,7 @@ only_a_sole_or_foreground_child_blocks_its_parent(void **state)
 	assert_true(BLOCKED(IN_WAIT, .child = { NOHUP }, .youngest = true));
 	assert_true(BLOCKED(IN_WAIT, .child = { PLAIN }, .youngest = true,
 	    .sibling = { NOHUP }));
-	assert_true(BLOCKED(IN_READ, .child = { PLAIN, .captured = true }));
+	assert_false(BLOCKED(IN_READ, .child = { PLAIN, .captured = true }));
 	assert_false(BLOCKED(IN_WAIT, .child = { NOHUP }, .youngest = true,
 	    .sibling = { NOHUP }));
 	assert_false(BLOCKED(IN_READ, .child = { PLAIN }, .youngest = true));

@@ -489,7 +489,7 @@ holders_warn_if_unstoppable(const struct workload *w, const char *name)
 		    "start the container with --init");
 }
 
-/* The command keeps its limits, and is tagged only to be stopped. */
+/* The command keeps its limits, and is tagged only when that is needed. */
 int
 holders_expect_command(struct workload *w, bool waits, struct failure *f)
 {

@@ -41,6 +41,7 @@ sample_main(struct census *c)
 	struct traits t;
 	char name[PROC_NAME_SIZE];
 	bool readable, nohup;
+	uint64_t output;
 
 	if (!w->kind->adopted)
 		c->main = w->observer.process;
@@ -53,12 +54,14 @@ sample_main(struct census *c)
 	readable = traits_read(c->main.pid, &t);
 	nohup = readable && traits_is_nohup(&t);
 	proc_name(c->main.pid, name);
+	output = proc_pipe(c->main.pid, STDOUT_FILENO);
 	if (!tree_runs(&c->main))
 		return false;
 	if (readable) {
 		c->job.handled = t.caught | t.ignored | t.blocked;
 		c->main_is_nohup = nohup;
 		c->main_group = t.group;
+		c->main_output = output;
 		c->main_is_timeout = starter_is_timeout(name);
 		note_stack(c, t.stack);
 	}
@@ -211,6 +214,11 @@ note_step(struct census *c, const struct tree_process *p,
 {
 	if (p->session == p->pid && !is_step_session(c, p->session))
 		c->sessions[c->session_count++ % CENSUS_SESSIONS] = p->session;
+	/* Without a tag, the link would miss the orphans of short tasks. */
+	if (facts->worker && facts->left_session && !facts->orphan) {
+		lineage_tag_if_free(&c->loop->job.work->lineage, p->parent);
+		lineage_tag_if_free(&c->loop->job.work->lineage, p->pid);
+	}
 	if (p->verdict != TREE_WORK)
 		return;
 	if (facts->seen && c->job.running) {
@@ -258,6 +266,24 @@ examine_starter(const struct tree_process *parent, struct tree_process *p,
 	p->under_timeout |= p->timed_step;
 }
 
+/*
+ * ansible-playbook forks a worker for each task.  That takes a new session, and
+ * reads the task's output from a pipe, which a daemon would not write to.
+ */
+static bool
+is_worker(const struct census *c, const struct traits *t,
+    const struct triage_process *facts)
+{
+	uint64_t output;
+
+	if (t->forked)
+		return is_step_stack(c, t->stack);
+	if (!facts->orphan || !facts->left_session || t->session == t->pid)
+		return false;
+	output = proc_pipe(t->pid, STDOUT_FILENO);
+	return output != 0 && output != c->main_output;
+}
+
 /* A nested keeper leaves the session, but its command does not. */
 static void
 examine_keeper(pid_t pid, struct triage_process *facts)
@@ -291,7 +317,9 @@ examine(struct census *c, const struct tree_process *parent,
 		       : 0;
 	facts->nohup = !may_inherit_nohup(c, p) && traits_is_nohup(&t);
 	facts->forked = t.forked || p->session != p->pid;
-	facts->worker = t.forked && is_step_stack(c, t.stack);
+	facts->worker = is_worker(c, &t, facts);
+	/* A runtime with threads, such as Go's, handles every signal. */
+	facts->server = p->alone && traits_is_server(&t);
 	facts->ignores_quit = (t.ignored & SIGNAL_BIT(SIGQUIT)) != 0;
 	facts->input = traits_input(p->pid, getpid(), c->loop->job.work->input);
 	facts->hidden = facts->input == TRAITS_OTHER && proc_hides_fds(p->pid);
@@ -376,7 +404,9 @@ judge(void *arg, struct tree *t, struct tree_process *p)
 	facts.timed_step = p->timed_step;
 	facts.tie = triage_tie(&c->job, &facts);
 	p->tie = (unsigned char)facts.tie;
-	p->step = facts.tie == TRIAGE_AWAITED || facts.tie == TRIAGE_CONTESTED;
+	p->step =
+	    facts.tie == TRIAGE_AWAITED || facts.tie == TRIAGE_CONTESTED ||
+	    (facts.tie <= TRIAGE_UNCLEAR && facts.worker && !facts.orphan);
 	p->verdict = triage_verdict(&c->job, &facts);
 	p->timed_step |= c->job.ended_normally && p->verdict == TREE_DOUBTFUL;
 	p->judged = true;

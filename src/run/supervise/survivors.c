@@ -309,7 +309,7 @@ say_hidden(struct loop *l)
 
 	snprintf(text, sizeof(text),
 	    "cannot stop %s, which has the descriptor and keeps the lock: end "
-	    "it, or use 'netflock reset --now'",
+	    "it, or let other hosts in with 'netflock reset --now'",
 	    describe_survivors(l, list));
 	say_or_log(l, MESSAGE_LEFT_OVER, text);
 }

@@ -60,7 +60,7 @@ was_left(const struct triage_job *job, const struct triage_process *p)
 	       (p->birth == TRIAGE_IN_HANDLER && may_have_run_handler(job));
 }
 
-/* The same question, for an orphan that no survey has classified. */
+/* The same question, where the answer is only likely. */
 static bool
 seems_left(const struct triage_job *job, const struct triage_process *p)
 {
@@ -68,6 +68,10 @@ seems_left(const struct triage_job *job, const struct triage_process *p)
 	bool like_service =
 	    p->hidden || (p->input == TRAITS_NULL_READ && !p->ignores_quit);
 
+	/* pg_ctl polls until its server is up, and may have exited just now. */
+	if (p->server && p->left_session && p->input >= TRAITS_NULL &&
+	    (p->tie == TRIAGE_NEW || p->tie == TRIAGE_UNCLEAR))
+		return true;
 	if (p->tie != TRIAGE_NEW || !p->left_session || p->worker ||
 	    job->killing)
 		return false;
@@ -182,7 +186,9 @@ triage_verdict(const struct triage_job *job, const struct triage_process *p)
 	enum tree_verdict verdict = verdict_after_interruption(job, p);
 
 	if (verdict >= TREE_PRESUMED_DAEMON)
-		return job->ended_normally ? TREE_DAEMON : verdict;
+		return job->ended_normally && !has_outlived_timeout(job, p)
+			   ? TREE_DAEMON
+			   : verdict;
 	/* From now on, a new process can only stem from one in doubt. */
 	if (job->lingering)
 		return p->previous >= TREE_PRESUMED_DAEMON ? p->previous

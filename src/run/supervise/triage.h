@@ -70,9 +70,10 @@ struct triage_process {
 	bool lingers;	    /* it is a nested keeper with processes in doubt */
 	bool nohup;  /* and it has not inherited that from the job or a step */
 	bool forked; /* it has got its session without an exec */
-	bool worker; /* it is a fork of a step of the last undisturbed survey */
+	bool worker; /* it is a fork of a known step, or the task of one */
 	bool young;  /* than INTERRUPT_DETACH_TIME */
 	bool missed; /* as a step, an earlier survey would have found it */
+	bool server; /* see traits_is_server() */
 	bool ignores_quit;
 	bool hidden; /* its descriptors are, because it has another user */
 	uint64_t parent_traps; /* 0 if that has left the process group */

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "run/workload/family.h"
 
+#include <stdlib.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #define CHILDREN_MAX 16
@@ -76,6 +78,21 @@ older_sibling(pid_t parent, const struct children *c)
 	return 0;
 }
 
+/* This file needs the right to trace PID, so it is often hidden. */
+static pid_t
+awaited_by(pid_t pid)
+{
+	pid_t awaited = 0;
+#ifdef SYS_wait4
+	char text[64], *arguments;
+
+	proc_read(PROC_PATH("%d/syscall", pid), text, sizeof(text));
+	if (strtol(text, &arguments, 10) == SYS_wait4)
+		awaited = (pid_t)strtoull(arguments, NULL, 16);
+#endif
+	return awaited > 0 ? awaited : 0;
+}
+
 bool
 family_read(pid_t parent, pid_t child, struct starter_facts *f)
 {
@@ -87,6 +104,11 @@ family_read(pid_t parent, pid_t child, struct starter_facts *f)
 	if (!read_process(parent, &f->parent) ||
 	    !read_child(parent, child, &f->child))
 		return false;
+	/* A shell always waits for any child. */
+	if (f->sleep == PROC_AWAITS_CHILD && c.count > 1 &&
+	    !traits_is_shell(&f->parent.traits) &&
+	    f->child.traits.session == child)
+		f->awaited = awaited_by(parent);
 	if (c.count == 0) /* another thread has started the child */
 		return f->sleep != PROC_AWAITS_CHILD;
 	for (size_t i = 0; i < c.stages; i++)

@@ -43,6 +43,22 @@ lineage_tag(const struct lineage *l, pid_t pid)
 		set_limit(pid, l->tag);
 }
 
+static bool
+has_limit(pid_t pid, rlim_t value)
+{
+	struct rlimit limit;
+
+	return prlimit(pid, RLIMIT_LOCKS, NULL, &limit) == 0 &&
+	       limit.rlim_cur == value;
+}
+
+void
+lineage_tag_if_free(const struct lineage *l, pid_t pid)
+{
+	if (has_limit(pid, RLIM_INFINITY))
+		lineage_tag(l, pid);
+}
+
 void
 lineage_leave(void)
 {
@@ -56,19 +72,11 @@ lineage_walked(struct lineage *l)
 }
 
 static bool
-is_tagged(const struct lineage *l, pid_t pid)
-{
-	struct rlimit limit;
-
-	return prlimit(pid, RLIMIT_LOCKS, NULL, &limit) == 0 &&
-	       limit.rlim_cur == l->tag;
-}
-
-static bool
 is_related(const struct lineage *l, pid_t pid)
 {
-	return pid > 0 && (getpgid(pid) == l->root.pid ||
-			      getsid(pid) == l->root.pid || is_tagged(l, pid));
+	return pid > 0 &&
+	       (getpgid(pid) == l->root.pid || getsid(pid) == l->root.pid ||
+		   has_limit(pid, l->tag));
 }
 
 /*
@@ -80,7 +88,7 @@ is_stranger(const struct lineage *l, const struct tree_process *p)
 {
 	struct tree_process leader;
 
-	if (is_tagged(l, p->pid))
+	if (has_limit(p->pid, l->tag))
 		return false;
 	tree_identify(l->root.pid, &leader);
 	return leader.started > l->root.started || title_is_sentry(p->pid) ||

@@ -32,6 +32,8 @@ struct lineage {
 /* The tag is derived from ROOT, so that all locks of a script share it. */
 void lineage_begin(struct lineage *l, const struct tree_process *root);
 void lineage_tag(const struct lineage *l, pid_t pid);
+/* The same, unless PID has the tag of another lock. */
+void lineage_tag_if_free(const struct lineage *l, pid_t pid);
 /* Remove the inherited tag from the calling process, which is no job's. */
 void lineage_leave(void);
 /*

@@ -76,9 +76,18 @@ are_started_alike(
 	       a->redirected == b->redirected;
 }
 
+/* Such a process has yet to get its signals, streams or session. */
+static bool
+is_starting(const struct starter_process *p)
+{
+	return !p->traits.asleep &&
+	       (p->traits.forked || strcmp(p->name, "setsid") == 0 ||
+		   strcmp(p->name, "nohup") == 0);
+}
+
 /*
- * The parent waits for the child, its sibling or both.  A detached child may be
- * a service, unless the two are parallel copies of one step.
+ * The parent waits for the child, its sibling or both.  The child may be a
+ * service, or become one, unless the two are copies of one detached step.
  */
 static enum starter_state
 decide_among_siblings(const struct starter_facts *f)
@@ -87,7 +96,7 @@ decide_among_siblings(const struct starter_facts *f)
 	bool copies = are_started_alike(&f->child, &f->sibling) &&
 		      strcmp(f->child.name, f->sibling.name) == 0;
 
-	return detached && !copies ? STARTER_WAITS_FOR_SOME : STARTER_WAITS;
+	return detached && copies ? STARTER_WAITS : STARTER_WAITS_FOR_SOME;
 }
 
 /* The parent has left the child in the background. */
@@ -107,20 +116,25 @@ static enum starter_state
 decide_in_wait(const struct starter_facts *f)
 {
 	const struct starter_process *sibling = &f->sibling;
-	bool lacks_input =
-	    f->child.input >= TRAITS_NULL && sibling->input < TRAITS_NULL;
+	/* A program that is no shell starts a service without an input. */
+	bool awaits_step = f->awaited == sibling->traits.pid &&
+			   f->child.input >= TRAITS_NULL &&
+			   sibling->input < TRAITS_NULL;
 
-	if (f->youngest &&
-	    (sibling->traits.pid == 0 ||
-		placement_of(&f->parent, &f->child) != BACKGROUND))
+	if (f->awaited == f->child.traits.pid ||
+	    (f->youngest && sibling->traits.pid == 0))
 		return STARTER_WAITS;
+	if (f->youngest && is_starting(&f->child))
+		return STARTER_WAITS_FOR_SOME;
 	if (f->youngest)
-		return decide_among_siblings(f);
-	/* Between fork and exec, a child lacks its signals and streams. */
-	if (sibling->traits.forked && !sibling->traits.asleep)
+		return f->awaited != 0 ||
+			       placement_of(&f->parent, &f->child) == BACKGROUND
+			   ? decide_among_siblings(f)
+			   : STARTER_WAITS;
+	if (is_starting(sibling))
 		return STARTER_UNKNOWN;
 	if (placement_of(&f->parent, sibling) == FOREGROUND &&
-	    (is_background(f) || lacks_input))
+	    (is_background(f) || awaits_step))
 		return decide_by_program(f->program.name);
 	return are_started_alike(&f->child, sibling) ? decide_among_siblings(f)
 						     : STARTER_MAY_WAIT;
@@ -186,11 +200,11 @@ starter_decide(const struct starter_facts *f, struct starter_notes *notes)
 bool
 starter_is_blocked(const struct starter_facts *f)
 {
-	if (f->sleep != PROC_AWAITS_CHILD)
-		return f->child.captured && !is_background(f);
-	return f->youngest &&
-	       (f->sibling.traits.pid == 0 ||
-		   placement_of(&f->parent, &f->child) == FOREGROUND);
+	bool in_foreground = traits_is_shell(&f->parent.traits) &&
+			     placement_of(&f->parent, &f->child) == FOREGROUND;
+
+	return f->sleep == PROC_AWAITS_CHILD && f->youngest &&
+	       (f->sibling.traits.pid == 0 || in_foreground);
 }
 
 bool

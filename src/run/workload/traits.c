@@ -66,6 +66,15 @@ traits_is_shell(const struct traits *t)
 }
 
 bool
+traits_is_server(const struct traits *t)
+{
+	const uint64_t controls = SIGNAL_BIT(SIGHUP) | SIGNAL_BIT(SIGQUIT) |
+				  SIGNAL_BIT(SIGUSR1) | SIGNAL_BIT(SIGCHLD);
+
+	return (t->caught & controls) == controls;
+}
+
+bool
 traits_is_interactive_shell(const struct traits *t)
 {
 	return t->foreground > 0 && t->group == t->pid &&

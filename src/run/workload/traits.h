@@ -34,6 +34,8 @@ bool traits_read(pid_t pid, struct traits *t);
 bool traits_is_nohup(const struct traits *t);
 /* Whether T may be a shell: all of them handle SIGCHLD. */
 bool traits_is_shell(const struct traits *t);
+/* Whether T handles signals as the master of nginx or PostgreSQL does. */
+bool traits_is_server(const struct traits *t);
 bool traits_is_interactive_shell(const struct traits *t);
 bool traits_is_bash_or_zsh(pid_t pid);
 

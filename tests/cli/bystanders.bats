@@ -1,7 +1,8 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # for each FORM: command file script descriptor link
-# Which processes an interruption spares, by how they were started.  faults/interruptions.py varies how the job is stopped.
+# Which processes an interruption stops, spares or keeps the lock for, by how they were started.
+# faults/interruptions.py varies how the job is stopped.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031  # the helpers set variables; inner shells expand their words
 load common
 load process
@@ -12,16 +13,25 @@ setup() {
 	lock=$(realpath .)/file
 	export lock PATH=$PWD:$PATH
 	ln -s "$NETFLOCK" flock
-	mkfifo go
+	mkfifo go never
 	# "idle NAME" stands for a step or a service.  "server NAME" also handles the signals that "&" and nohup ignore.
-	printf '#!/bin/sh\nexec 3>&- 9>&-; echo $$ >"$1.pid"; exec sleep 600\n' >idle
+	printf '#!/bin/sh\nexec 3>&- 9>&-; echo $$ >"$1.pid"; exec cat never\n' >idle
 	cat >server <<-'EOF'
 		#!/usr/bin/perl
 		$SIG{$_} = sub {} for qw(HUP INT QUIT);
 		open my $file, ">", "$ARGV[0].pid"; print $file "$$\n"; close $file;
 		sleep 600;
 	EOF
-	chmod +x idle server
+	# Like ansible-playbook, this forks a worker that detaches for each task, and polls for its end.
+	cat >playbook <<-'EOF'
+		#!/usr/bin/perl
+		use POSIX;
+		for $task (@ARGV) {
+			unless ($worker = fork) { setsid; open STDIN, "+</dev/null"; `$task`; exit }
+			select undef, undef, undef, 0.05 until waitpid $worker, WNOHANG;
+		}
+	EOF
+	chmod +x idle server playbook
 }
 
 # start SHELL JOB: the script's parent does not reap it, so that every kernel shows its status.
@@ -60,6 +70,25 @@ assert_survivors() {
 	assert_equal "${left[*]}" "$*" "$CASE: survivors"
 }
 
+lock_status() {
+	if [ "$FORM" = file ]; then netflock status -u "file:$PWD" name; else netflock status "$lock"; fi
+}
+is_kept_for() { lock_status | grep -q "kept for.* $(<"$1.pid") ("; }
+# Exactly these run on, are named, and keep the lock until they are ended.
+assert_in_doubt() {
+	local file
+	for file in *.pid; do [[ " $* " == *" ${file%.pid} "* ]] || wait_until process_gone "$(<"$file")"; done
+	case $FORM in
+	script | descriptor) try -n --io-timeout 10s --ttl 5m "$lock" true ;; # this waits for the keeper's decision
+	*) wait_for_line "$ERR" "keeping the lock for.* $(<"$1.pid") .*may still be at work" ;;
+	esac
+	for file; do
+		wait_until is_kept_for "$file" || fail "$CASE: $file does not keep the lock"
+		kill -KILL "$(<"$file.pid")"
+	done
+	assert_survivors
+}
+
 @test "a daemon lives if its starter went on or exited without it" {
 	for shell in dash bash zsh; do
 		start $shell 'setsid -f idle a; setsid idle b & setsid server c & nohup idle d >log 2>&1 & (nohup idle e &)
@@ -88,25 +117,100 @@ assert_survivors() {
 	done <<-'EOF'
 		dash setsid server a </dev/null | setsid server b >log 2>&1
 		dash nohup idle a >log 2>&1 & nohup idle b >log 2>&1 & wait
-		bash setsid idle a >log 2>&1 & sleep 0.3; setsid server b >log 2>&1 & wait
+		bash setsid idle a >log 2>&1 & sleep 0.3; setsid idle b >log 2>&1 & wait
 		bash idle a & x=$(exec setsid server b </dev/null)
-		bash setsid idle a & true; (cd .; exec idle b) & wait
+		bash exec > >(idle a); nohup idle b >log 2>&1 & wait $!
 		bash setsid server a >log 2>&1 & setsid server b >log 2>&1 & wait
-		bash setsid server a & server b & wait
-		bash setsid idle a >log 2>&1 & perl -e '$SIG{INT} = sub {}; `echo $$ >b.pid`; sleep 600' & wait
-		zsh setsid idle a >log 2>&1 & setsid server b >log 2>&1 & wait
+		zsh setsid server a >log 2>&1 & setsid server b >log 2>&1 & wait
 		dash printf 'a\nb\n' | xargs -P2 -n1 setsid server
-		dash idle a & python3 -c 'import subprocess as s; s.run(["server", "b"], start_new_session=True, stdin=s.DEVNULL, stdout=s.DEVNULL, timeout=600)'
 	EOF
 }
 
-# In doubt a nohup process is stopped.  But as with flock(1), one that closes the lock's descriptor gives up the lock.
-assert_doubtful() {
-	case $FORM in
-	descriptor | link) assert_survivors "$1" ;;
-	*) assert_survivors ;;
-	esac
+@test "a detached process keeps the lock if its starter may be waiting for it" {
+	local shell job
+	while read -r shell job; do
+		start "$shell" "$job"
+		started a b
+		interrupt KILL
+		assert_in_doubt a
+	done <<-'EOF'
+		bash setsid idle a & true; (cd .; exec idle b) & wait
+		bash setsid server a & server b & wait
+		bash setsid idle a >log 2>&1 & perl -e '$SIG{INT} = sub {}; `echo $$ >b.pid`; sleep 600' & wait
+		bash nohup idle a >log 2>&1 & server b & wait
+		dash idle b & p=$!; nohup idle a >log 2>&1 & wait $p
+		dash idle b & nohup idle a >log 2>&1 & timeout 600 tail -f /dev/null | cat
+		bash idle b & setsid idle a & while read -r _; do :; done < <(tail -f /dev/null)
+		dash idle b & python3 -c 'import subprocess as s; s.run(["server", "a"], start_new_session=True, stdin=s.DEVNULL, stdout=s.DEVNULL, timeout=600)'
+		dash idle b & playbook 'idle a'
+	EOF
 }
+
+@test "so it does if the shell had gone on, and then waits among other children" {
+	start bash 'nohup idle a >log 2>&1 & cat go; setsid server b >log 2>&1 & wait'
+	started a
+	echo >go
+	started b
+	interrupt TERM
+	assert_in_doubt a b
+}
+
+# next_task_and_die [worker]: with that word, the worker dies too.
+next_task_and_die() {
+	local playbook
+	playbook=$(pgrep -P "$(<shell)")
+	: >go
+	wait_until test -s a.pid
+	interrupt TERM
+	kill -KILL "$playbook" ${1:+$(pgrep -P "$playbook")}
+	wait_until process_gone "$(<shell)"
+}
+
+@test "so does a forked worker that the keeper has never seen, and its task" {
+	for victim in '' worker; do
+		start bash "trap : EXIT; playbook 'cat go' 'idle a'"
+		wait_until eval '[ "$(named cat)" ]'
+		wait_for_survey
+		unseen next_task_and_die $victim
+		assert_in_doubt a
+	done
+}
+
+@test "while its shell sleeps, a process that has only nohup keeps the lock" {
+	start bash 'nohup idle a >log 2>&1 & sleep 600'
+	started a
+	interrupt KILL
+	# Closing the lock's descriptor is a second sign of a service.
+	if [[ $FORM == @(descriptor|link) ]]; then assert_survivors a; else assert_in_doubt a; fi
+	start bash 'setsid idle a & nohup idle b & sleep 600'
+	started a b
+	interrupt KILL
+	if [[ $FORM == @(descriptor|link) ]]; then assert_survivors a b; else assert_survivors a; fi
+}
+
+@test "the step of an expired timeout keeps the lock, even if the job ignores its status" {
+	for rest in '' '|| exit 1'; do
+		start dash "timeout 600 sh -c '(trap \"\" TERM; exec idle a); true' $rest"
+		started a
+		kill -ALRM "$(named timeout)"
+		wait_until process_gone "$(<shell)"
+		assert_in_doubt a
+	done
+}
+
+@test "a timeout does not make other background processes keep the lock" {
+	start dash 'idle a & timeout 600 idle step'
+	started a step
+	kill -ALRM "$(named timeout)"
+	assert_survivors a
+	# The second job is a watchdog, which is killed and leaves its child.
+	start dash "timeout 600 sh -c 'idle a & (idle b; true) & cat go; kill \$!'"
+	started a b
+	echo >go
+	assert_survivors a b
+	assert_equal "$(<"$ERR")" "" stderr
+}
+
 watch_polling() {
 	for _ in 1 2 3; do
 		: >polls
@@ -115,14 +219,14 @@ watch_polling() {
 	done
 }
 
-@test "a nohup step that the script polls for is stopped, and a service lives once the script has stopped polling" {
+@test "a nohup step that the script polls for keeps the lock, and a service is spared once the script has stopped polling" {
 	local poll='until [ -e up ]; do sleep 0.1; echo >>polls; done'
 	for shell in dash bash; do
 		rm -f up
 		start $shell "nohup idle a >log 2>&1 & $poll"
 		watch_polling
 		interrupt KILL
-		assert_doubtful a
+		assert_in_doubt a
 		start $shell "nohup idle a >log 2>&1 & $poll; x=\$(idle step)"
 		watch_polling
 		: >up
@@ -134,17 +238,6 @@ watch_polling() {
 	done
 }
 
-@test "a nohup step is stopped if bash may be waiting for it together with another step" {
-	start bash 'nohup idle a >log 2>&1 & server b & wait'
-	started a b
-	interrupt KILL
-	assert_doubtful a
-	IGNORED=INT,QUIT start bash 'nohup idle a >log 2>&1 & idle b & wait'
-	started a b
-	interrupt KILL
-	assert_doubtful a
-}
-
 @test "what a process inherits from a step or the job does not make it a daemon" {
 	for prefix in setsid nohup 'trap "" HUP;'; do
 		start dash "$prefix"' sh -c "idle a >log 2>&1 & idle b; true"'
@@ -154,13 +247,14 @@ watch_polling() {
 	done
 }
 
-@test "daemons are told from steps if the script's caller has ignored INT and QUIT" {
+@test "no daemon is stopped, and no step is spared, if the script's caller has ignored INT and QUIT" {
 	for shell in dash bash; do
 		IGNORED=INT,QUIT start $shell 'setsid idle daemon >log 2>&1 & setsid server step; true'
 		started daemon step
 		interrupt KILL
-		assert_survivors daemon
-		IGNORED=INT,QUIT start $shell 'setsid idle a >log 2>&1 & setsid server b >log 2>&1 & wait'
+		# In bash, "a & b & wait" looks the same.
+		if [ $shell = bash ]; then assert_in_doubt daemon; else assert_survivors daemon; fi
+		IGNORED=INT,QUIT start $shell 'setsid server a >log 2>&1 & setsid server b >log 2>&1 & wait'
 		started a b
 		interrupt KILL
 		assert_survivors

@@ -177,6 +177,36 @@ one_keeper() { [ "$(the_keeper | wc -l)" = 1 ]; }
 	assert_waiter_saw
 }
 
+start_agent() {
+	echo >"$BATS_TEST_TMPDIR/go"
+	finish
+}
+
+@test "a hidden holder that outlasts a reset is named, and --now frees the lock" {
+	needs_root
+	local agent
+	mkfifo "$BATS_TEST_TMPDIR/go"
+	# Like ssh-agent, it makes itself undumpable.
+	export AGENT='import ctypes, os, time; ctypes.CDLL(None).prctl(4, 0, 0, 0, 0); print(os.getpid(), flush=True); time.sleep(600)'
+	nobody_runs '"$0" -k 100ms 9 && read -r _ <&6 && setsid -f /usr/bin/python3 -c "$AGENT" | head -n 1' 6<>"$BATS_TEST_TMPDIR/go"
+	wait_until eval '! no_keeper'
+	wait_for_survey
+	unseen start_agent
+	agent="a hidden process, perhaps .*$(<"$OUT") \(python3\)"
+	netflock reset -q "$lock"
+	wait_until eval 'netflock status "$lock" | grep -qE "kept for $agent"'
+	try -n "$lock" true
+	assert_stderr_matches "reset, but still held by .*, kept for $agent.*reset --now"
+	try reset -w 50ms "$lock"
+	assert_stderr_matches "still held after .*, for $agent.*--now"
+	try status "$lock"
+	assert_output_matches "reset by root@.*to free .*reset --now"
+	netflock reset -q --now "$lock"
+	assert_free
+	wait_until no_keeper
+	kill "$(<"$OUT")"
+}
+
 # netflock is not dumpable, so /proc hides its descriptors from its own user.
 @test "without root, a reset also stops a netflock that waits for a second lock and has the descriptor" {
 	needs_root

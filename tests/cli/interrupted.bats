@@ -173,6 +173,7 @@ assert_survivors() {
 @test "none of a thousand parallel steps in their own sessions is taken for a daemon" {
 	background "$NETFLOCK" "$lock" -c 'for _ in $(seq 1000); do setsid sleep 600 & echo $! >>steps; done; echo up; wait'
 	wait_for_line "$OUT" up
+	wait_for_survey
 	kill "$PID"
 	finish
 	assert_status 143
@@ -192,7 +193,7 @@ assert_survivors() {
 
 @test "--kill-all and a reset stop daemons, too" {
 	start "$NETFLOCK" --kill-all "$lock" -c "$BODY"
-	continue_with exit
+	continue_with 'exit 1'
 	finish
 	assert_said_in "$ERR" stopped-rest why='has ended, and --kill-all is set' processes="$(<worker) (sleep), $(<daemon) (sleep)"
 	assert_survivors
@@ -200,6 +201,20 @@ assert_survivors() {
 	netflock reset "$lock"
 	finish
 	assert_survivors
+}
+
+@test "a successful run with --wait-all or --kill-all is silent without -v" {
+	ln -s "$(command -v perl)" ssh # a client, which would get its own warning
+	for CASE in --wait-all --kill-all; do
+		try "$CASE" "$lock" -c './ssh -e "open F, q(>go); close F; sleep 1" & cat go'
+		assert_equal "$status $output$stderr" "0 " "$CASE"
+		start "$NETFLOCK" -v "$CASE" "$lock" -c "$BODY"
+		continue_with exit
+		wait_for_line "$ERR" "and $CASE is set; .*$(<worker) "
+		[ "$CASE" = --kill-all ] || kill "$(<worker)" "$(<daemon)"
+		finish
+		assert_status 0
+	done
 }
 
 @test "the keeper does not show the job's command line" {
@@ -245,6 +260,10 @@ UNREAPED=(sh -c '"$@" & exec sleep 600' sh)
 	background "${UNREAPED[@]}" sh -c 'exec 8<>go; "$NETFLOCK" acquire --pid $$ "$lock" || exit; : >locked; read -r _ <&8; '"$BODY"
 	wait_for_file locked
 	unseen start_steps_and_die
+	wait_until process_gone "$(<worker)"
+	try -n "$lock" true # the process in its own session may be a step
+	assert_status 75
+	kill "$(<daemon)"
 	assert_survivors
 	kill "$PID"
 }
@@ -328,11 +347,21 @@ start_steps_and_die() {
 @test "the link names what it stops before it exits" {
 	ln -s "$NETFLOCK" flock
 	lock=$(realpath .)/file
-	start ./flock -o file sh -c "$BODY"
+	ASAN_OPTIONS+=:detect_leaks=0 # which does not work under ptrace
+	printf '%s\n' 'ttl = 5m' 'io-timeout = 20s' 'kill-after = 1m' >conf
+	NETFLOCK_CONFIG=$PWD/conf start ./flock -o file sh -c "${BODY/sleep 600/(trap \"\" TERM; exec sleep 600)}"
+	# The front prints the messages, and is slow to do so.
+	front=$(ps -o ppid= -p "$(the_keeper)")
+	strace -qq -o /dev/null -p $front -e trace=write -e inject=write:delay_enter=200000 3>&- 4>&- &
+	tracer=$!
+	wait_until is_traced $front
 	kill -KILL "$(<shell)"
 	finish
 	assert_status 137
-	assert_equal "$(<"$ERR")" "flock: $lock: the job was interrupted; stopped $(<worker) (sleep)"
+	assert_equal "$(<"$ERR")" "flock: $lock: the job was interrupted; stopped $(<worker) (sleep)
+flock: $lock: left running without the lock, since the job did not seem to wait for it: $(<daemon) (sleep)"
+	kill -KILL "$(<worker)"
+	wait "$tracer"
 	assert_survivors daemon
 }
 
@@ -347,13 +376,15 @@ print(stage.pid, flush=True)
 stage.wait()'
 	wait_for_line "$OUT" .
 	wait_until test -s shell
+	wait_until runs_sleep daemon
+	wait_for_survey
 	kill -KILL "$(<shell)"
 	wait_until assert_free
 	process_gone "$(<worker)"
 	kill "$(<"$OUT")"
 	finish
 	assert_status 0
-	kill "$(<daemon)" 2>/dev/null || :
+	kill "$(<daemon)"
 }
 
 @test "a step in its own session is stopped even if its parent died long before the script" {

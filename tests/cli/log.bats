@@ -4,6 +4,7 @@
 # shellcheck disable=SC2086,SC2154,SC2030,SC2031,SC2016,SC2034
 load common
 load process
+load syslog
 
 # Each line of FILE as Python reads it: "LEVEL EVENT NAME: MESSAGE", or the values of these KEYS.
 objects() {
@@ -18,27 +19,6 @@ for line in open(sys.argv[1]):
 said() { printf '%s\n' "$stderr" >"$BATS_TEST_TMPDIR/said"; objects "$BATS_TEST_TMPDIR/said" "$@"; }
 # assert_object "LEVEL EVENT " MESSAGE [WORD=VALUE]...
 assert_object() { assert_matches "$(said)" "^$(BEGINS=$1 sentence "${@:2}")($|"$'\n'")"; }
-
-# A system log: each message is a line of $LOG.
-logger_start() {
-	needs_glibc
-	export LOGSHIM=$BATS_TEST_TMPDIR/log.socket LOG=$BATS_TEST_TMPDIR/log
-	background python3 -c 'import socket, sys
-s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
-s.bind(sys.argv[1])
-with open(sys.argv[2], "wb", buffering=0) as f:
-    while True:
-        f.write(s.recv(65536) + b"\n")' "$LOGSHIM" "$LOG"
-	LOGGER=$PID
-	wait_for_file "$LOG"
-}
-logger_end() {
-	kill "$LOGGER"
-	finish "$LOGGER"
-}
-logged() {
-	ASAN_OPTIONS="$ASAN_OPTIONS:verify_asan_link_order=0" LD_PRELOAD=$TOOLS/logshim.so "$NETFLOCK" "$@" 3>&- 4>&-
-}
 
 @test "--log json: each message is one object on a line of stderr" {
 	hold "$lock"

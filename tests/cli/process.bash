@@ -133,13 +133,27 @@ is_asleep() { grep -q '^State:.S' "/proc/$1/status"; }
 # Run a command while the keeper and the front are stopped.
 unseen() {
 	local front keeper
-	front=$(named 'netflock\|flock') keeper=$(the_keeper)
+	keeper=$(the_keeper)
+	read -r front < <(ps -o ppid= -p "$keeper")
 	kill -STOP "$front"
 	wait_until is_stopped "$front"
 	kill -STOP "$keeper"
 	wait_until is_stopped "$keeper"
 	"$@"
 	kill -CONT "$keeper" "$front"
+}
+
+# A job that prints the pid of a process which is in doubt, once a survey has seen it.
+DOUBTFUL_JOB='nohup sleep 600 >/dev/null 2>&1 5>&- & echo $!; tail -f /dev/null'
+# leave_in_doubt COMMAND...: run that job under COMMAND, and interrupt it.  Sets $SURVIVOR and $status.
+leave_in_doubt() {
+	background env --default-signal "$@" sh -c "$DOUBTFUL_JOB"
+	wait_for_line "$OUT" .
+	SURVIVOR=$(<"$OUT")
+	wait_for_survey
+	kill "-${SIGNAL:-TERM}" "$PID"
+	wait_until process_gone "$PID"
+	finish
 }
 
 # hidepid COMMAND...: run it as nobody, with a /proc that hides other users and processes that are not dumpable.

@@ -67,6 +67,8 @@ WORKLOADS = {
     "closed": "worker ignore progress 3>&- 9>&-",
     "closed-forks": "worker fork progress 3>&- 9>&-",
     "closed-polled": "worker clean progress 3>&- 9>&- & while kill -0 $!; do sleep 3; done; true",
+    "followed": "nohup worker clean progress >log 2>&1 3>&- 9>&- & tail --pid=$! -f /dev/null; true",
+    "playbook": "perl ./playbook 3>&- 9>&-",
     "sudo": f"sudo {shlex.quote(str(TOOLS / 'worker'))} clean progress",
     "unkillable": "setpriv --reuid 0 --inh-caps -all --ambient-caps -all worker ignore progress 3>&- 9>&-",
 }
@@ -74,6 +76,8 @@ WORKLOADS = {
 CAPABILITIES = "-all,+setuid,+dac_override"
 PLAIN_USER = f"setpriv --reuid 65534 --inh-caps {CAPABILITIES} --ambient-caps {CAPABILITIES} "
 NEED_ROOT = ("sudo", "unkillable")
+IN_DOUBT = ("followed", "playbook")
+POLLING = ("followed", "closed-polled")
 TERMINAL_STOPS = ("ctrl-c", "hangup")
 LOSSES = ("reset", "lost-lease")
 
@@ -95,6 +99,12 @@ def start_lines(bystanders):
 BACKUP = f"""trap 'trap "" HUP; exit 1' HUP
 trap 'sleep 0.3 && {start_lines({"restarted": "setsid -f {} </dev/null"})}' EXIT
 worker clean progress & wait
+"""
+
+# Like ansible-playbook, it forks a worker that detaches as a daemon does, and polls for its end.
+PLAYBOOK = """use POSIX;
+unless ($child = fork) { setsid; open STDIN, "+</dev/null"; system qw(worker clean progress); exit }
+select undef, undef, undef, 0.05 until waitpid $child, WNOHANG;
 """
 
 
@@ -174,10 +184,12 @@ class Cell:
         # After INT a shell waits for a step in the foreground, so it would not die first.
         rest = "& wait $!" if self.stop == "ctrl-c" else "; true"
         step = f"{WORKLOADS[self.workload]} {rest}"
-        if self.stop == "ctrl-c":  # beside a background step, "service &" could be another one
-            step = f"sh -c {shlex.quote(step)}; true"
+        # Beside a background step or a polling loop, "service &" could be another step.
+        if self.stop == "ctrl-c" or self.workload in POLLING:
+            step = f"sh -c {shlex.quote(step)}{' 3>&- 9>&-' * (self.workload in POLLING)}; true"
         (self.directory / "before").write_text(start_lines(OLDER))
         (self.directory / "backup").write_text(BACKUP)
+        (self.directory / "playbook").write_text(PLAYBOOK)
         (self.directory / "job").write_text(f"echo $$ >shell\n{start_lines(SERVICES)}sh ./pause\n{step}\n")
         (self.directory / "pause").write_text("read -r _ <go\n")
         os.mkfifo(self.directory / "go")
@@ -203,7 +215,7 @@ class Cell:
     def survivor_keeps_lock(self):
         """As with flock(1), a process that has the descriptor is stopped only if the lock is taken away."""
         has_descriptor = self.form in ("descriptor", "link") and not self.workload.startswith("closed")
-        keeps = has_descriptor or self.status_is_inferred()
+        keeps = has_descriptor or self.status_is_inferred() or self.workload in IN_DOUBT
         return self.workload == "unkillable" or (keeps and self.stop not in LOSSES)
 
     def status_is_inferred(self):
@@ -281,10 +293,8 @@ class Cell:
             self.await_survey()
 
     def needs_survey(self):
-        """Only a survey shows that a step has a trap, or that one without session and descriptor is the job's."""
-        if self.workload == "closed-session":
-            return self.form == "link" or self.stop in LOSSES
-        return self.workload == "trap"
+        """Only a survey shows that a step has a trap, or that one which has detached is no daemon."""
+        return self.workload in ("trap", "session", "closed-session", *IN_DOUBT)
 
     def clean_up(self):
         while left := processes.living():

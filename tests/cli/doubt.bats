@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # A lock that is kept for a process in doubt.  cli/bystanders has which processes those are, and contract/doubt the backends.
-# shellcheck disable=SC2154,SC2016,SC2086,SC2030,SC2031  # the helpers set variables; inner shells expand their words
+# shellcheck disable=SC2154,SC2016,SC2086,SC2030,SC2031,SC2034  # the helpers set variables; inner shells expand their words
 load common
 load process
 load syslog
@@ -50,15 +50,15 @@ end_survivor() {
 
 @test "the system log has what happens after the call has returned or was killed" {
 	logger_start
-	local netflock=("ASAN_OPTIONS=$ASAN_OPTIONS:verify_asan_link_order=0" "LD_PRELOAD=$TOOLS/logshim.so" "$NETFLOCK")
-	SIGNAL=KILL leave_in_doubt "${netflock[@]}" "$lock"
+	local logging=("ASAN_OPTIONS=$ASAN_OPTIONS:verify_asan_link_order=0" "LD_PRELOAD=$TOOLS/logshim.so" "$NETFLOCK")
+	SIGNAL=KILL leave_in_doubt "${logging[@]}" "$lock"
 	wait_for_line "$LOG" "netflock was killed; keeping the lock for $SURVIVOR "
 	netflock reset -q "$lock"
 	wait_for_line "$LOG" "was reset.*; stopped $SURVIVOR "
 	wait_until no_keeper
 	terms 1200
 	for way in "netflock reset -q --now $lock" server_stop; do
-		leave_in_doubt "${netflock[@]}" $TERMS "$lock"
+		leave_in_doubt "${logging[@]}" $TERMS "$lock"
 		$way
 		wait_for_line "$LOG" "$(BEGINS='' sentence abandoned processes="$SURVIVOR (sleep)")"
 		wait_until no_keeper

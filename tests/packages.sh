@@ -118,43 +118,13 @@ fi
 # --- outside ----------------------------------------------------------------------------------------------------------
 
 cd "$(dirname "$0")/.." || exit 1
-[ "$(id -u)" = 0 ] || { echo 'check-packages: only root can run this' >&2; exit 1; }
-umask 022
-cache=$(realpath -m "${CACHE:-build/packages}")
-mkdir -p build/packages "$cache/archives"
-work=$(mktemp -d "$PWD/build/packages/work.XXXXXX") || exit
-trap 'rm -rf --one-file-system "$work"' EXIT
-. tests/tools/tap.sh
-
-# A bare system of $release in $work/system.
-new_system() {
-	if [ ! -e "$cache/$release.tar" ]; then
-		mmdebstrap --quiet --variant=apt --dpkgopt=force-unsafe-io --aptopt='Acquire::Check-Valid-Until "false"' \
-			"$release" "$work/new.tar" "${DEBIAN_MIRROR:-http://deb.debian.org/debian}" || exit
-		mv "$work/new.tar" "$cache/$release.tar"
-	fi
-	rm -rf --one-file-system "$work/system"
-	mkdir "$work/system"
-	tar -xf "$cache/$release.tar" -C "$work/system" || exit
-	cp /etc/resolv.conf "$work/system/etc"
-}
-
-# step NAME: its mounts and processes end with it.  $work/$release is /srv there.
-step() {
-	local log=build/packages/$release.$1.log
-	local enter='mount --bind "$1" "$1" && cd "$1" && mount -t proc proc proc && mount --rbind /dev dev && mount --rbind /sys sys &&
-		mount --bind "$2" srv && mount --bind "$3" var/cache/apt/archives && shift 3 && exec chroot . "$@"'
-	env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/tmp DEBIAN_FRONTEND=noninteractive unshare -mpf --kill-child \
-		sh -c "$enter" sh "$work/system" "$work/$release" "$cache/archives" bash "$tree/tests/packages.sh" "$version" "$1" \
-		>"$log" 2>&1 </dev/null
-	tap_result $? "$release: ${1//_/ }" "$log:"$'\n'"$(tail -n 15 "$log")"
-}
+. tests/tools/systems.bash
+systems_setup packages
 
 for release in ${RELEASES:-bookworm trixie}; do
 	install -D -t "$work/$release/static" build/static/netflock
 	cp -RP build/static/libexec "$work/$release/static"
-	install -m 644 "build/netflock-$version.tar.gz" "$work/$release"
-	tar -xmf "build/netflock-$version.tar.gz" -C "$work/$release"
+	unpack_source
 	new_system
 	step bootstrap_makes_the_package || continue
 	install -D -m 644 -t "build/packages/$release" "$work/$release"/*.deb

@@ -66,7 +66,7 @@ built := yes
 install: static
 install: B := build/static
 endif
-ifneq ($(if $(built),,$(filter-out check-packages check-trixie clean deb dist help static uninstall,$(or $(MAKECMDGOALS),all))),)
+ifneq ($(if $(built),,$(filter-out check-packages check-readme check-trixie clean deb dist help static uninstall,$(or $(MAKECMDGOALS),all))),)
 ifneq ($(shell $(PKG_CONFIG) --exists $(PACKAGES) 2>/dev/null && echo ok),ok)
 $(error hiredis, argtable2 or pkg-config is missing: apt install pkg-config libhiredis-dev libargtable2-dev \
 	(or: sh bootstrap.sh, which does it))
@@ -150,7 +150,7 @@ lint:
 
 # --- packages ---------------------------------------------------------------------------------------------------
 released = $(or $(shell sed -n 's/^$(hash)$(hash) $(VERSION) (\([0-9-]*\))$$/\1/p' CHANGES.md),$(error CHANGES.md has no date for $(VERSION)))
-.PHONY: dist deb check-guest check-offline check-packages
+.PHONY: dist deb check-guest check-offline check-packages check-readme
 dist:
 	sh contrib/packages/dist.sh $(VERSION) $(released)
 deb: dist
@@ -217,6 +217,7 @@ help:
 # help:   check-long      only the long proofs: model, histories, variants, chaos
 # help:   check-offline   for packagers: needs no server, no network and no root
 # help:   check-packages  the .deb and the container in bare Debian 12 and 13 (as root)
+# help:   check-readme    a new user's commands in bare Debian 12 and 13 (as root)
 # help:   check-servers   the tests on each server of Debian's archive (SERVERS chooses)
 # help:   check-trixie    the tests on Debian 13 and sid (RELEASES chooses)
 # help:   lint            the linters and -Werror, on the files added since 1.0.0

@@ -63,6 +63,8 @@ check-offline: $B/netflock $(filter-out %/test_session,$(units))
 check-packages: dist
 	@$(MAKE) -s static last=/dev/null
 	@bash tests/packages.sh $(VERSION)
+check-readme: dist
+	@bash tests/readme.sh $(VERSION)
 check-guest: $B/netflock $(tools)
 	@$(MAKE) -s static last=/dev/null
 	@NETFLOCK=$B/netflock tests/guest/run $(T)

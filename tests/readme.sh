@@ -1,0 +1,83 @@
+#!/bin/bash
+# SPDX-License-Identifier: MIT
+# Runs the commands of README.md as an ordinary user with sudo, in fresh Debian systems.  Needs root and a Debian mirror.
+# usage: readme.sh VERSION     (make check-readme; environment: RELEASES, by default 'bookworm trixie'; see tools/systems.bash)
+# shellcheck disable=SC2317,SC2016  # the steps are called by name; text for other shells
+set -u
+version=$1
+cd "$(dirname "$0")/.." || exit 1
+
+# --- steps: each runs inside a system, and fails with its first command that fails ------------------------------------
+
+# Run a command line in a login shell of the user, in the user's copy of the source.
+as_user() { runuser --login newcomer -c "cd netflock-$version && $1"; }
+
+# Run the line of the README's first example whose command has this word.  The output also goes to /tmp/output.
+run_readme_line() {
+	local line
+	line=$(readme_example start | sed 's/ *#.*//' | grep -w "$1")
+	as_user "$line" | tee /tmp/output
+}
+
+a_user_has_sudo_and_the_source() {
+	echo "127.0.0.1 localhost $HOSTNAME" >/etc/hosts
+	apt-get update -qq
+	apt-get install -y -qq --no-install-recommends sudo passwd
+	rm -r /var/lib/apt/lists/* # bootstrap.sh must fetch them itself
+	useradd --create-home --shell /bin/bash newcomer
+	echo 'newcomer ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/newcomer
+	runuser --login newcomer -c "tar -xmf /srv/netflock-$version.tar.gz"
+}
+
+the_demo_runs() {
+	run_readme_line demo
+	grep 'orders begins' /tmp/output
+}
+
+the_quick_tests_pass() {
+	run_readme_line check
+	grep -xE '[1-9][0-9]* passed, 0 failed' /tmp/output
+}
+
+the_program_and_its_manual_install() {
+	run_readme_line install
+	[ "$(as_user 'command -v netflock')" = /usr/local/bin/netflock ]
+	as_user 'netflock --version' | grep -F "netflock $version"
+	# "sudo make install" must leave nothing in the source that the user cannot build again.
+	[ -z "$(find ~newcomer ! -user newcomer)" ]
+	apt-get install -y -qq --no-install-recommends man-db
+	as_user 'man netflock && man netflock.conf && man man/netflock.1' >/dev/null
+}
+
+# This uses bats itself, because tests/run would make the user root in a user namespace.
+the_examples_run_with_the_installed_program() {
+	local bats='NETFLOCK=$(command -v netflock) bats --tap'
+	as_user "$bats tests/cli/readme.bats"
+	as_user "$bats -f README tests/cli/recipes.bats" | tee /tmp/output
+	grep '^ok 1 ' /tmp/output
+}
+
+if [ $# = 2 ]; then
+	HERE=$PWD
+	# shellcheck source=tests/cli/examples.bash
+	. tests/cli/examples.bash
+	set -ex -o pipefail
+	"$2"
+	exit
+fi
+
+# --- outside ----------------------------------------------------------------------------------------------------------
+
+# shellcheck source=tests/tools/systems.bash
+. tests/tools/systems.bash
+systems_setup readme
+for release in ${RELEASES:-bookworm trixie}; do
+	unpack_source
+	new_system
+	step a_user_has_sudo_and_the_source || continue
+	step the_demo_runs
+	step the_quick_tests_pass
+	step the_program_and_its_manual_install || continue
+	step the_examples_run_with_the_installed_program
+done
+tap_finish

@@ -2,6 +2,13 @@
 # netflock: "make help" lists the targets, and docs/install.md the variables for building and installing.  For development:
 # VARIANT (asan, tsan, fuzz: the same program with a sanitizer, in build/VARIANT; static: see "make static"), T (arguments of
 # tests/run, or the targets of fuzz), FUZZ_SECONDS and FUZZ_CC.
+# BSD make stops at the .error, which for GNU make is only the text of a variable.
+define bsd_make :=
+.error netflock needs Linux and GNU make
+endef
+ifneq ($(shell uname -s),Linux)
+$(error netflock needs Linux, and this system is $(shell uname -s))
+endif
 VERSION    := 1.3.0
 PACKAGES   := hiredis argtable2
 # "make install" takes the variant that the last "make" or "make static" has built.

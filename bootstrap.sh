@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # Install what is missing, then run make.   usage: sh bootstrap.sh [TARGET]...     (all, demo, check, lint, ...)
 set -eu
+[ "$(uname -s)" = Linux ] || { echo "bootstrap.sh: netflock needs Linux, and this system is $(uname -s)" >&2; exit 1; }
 cd "$(dirname "$0")"
 
 have() { command -v "$1" >/dev/null 2>&1; }
@@ -17,7 +18,7 @@ have npm || node="$node npm"
 quick="$server bats jq libcmocka-dev python3 python3-redis python3-portalocker mandoc procps strace"
 lint='git libcmocka-dev clang clang-format clang-tidy cppcheck shellcheck lua-check flake8 mypy'
 suite="$quick $lint openssl spin mount iproute2 nftables zsh fish bash-completion musl-tools dpkg-dev sudo $node"
-suite="$suite tzdata python3-croniter libfaketime"
+suite="$suite tzdata python3-croniter libfaketime bmake"
 # gcc-multilib builds for 32 bits, and tcc speeds up the model checks.  Other architectures may lack them.
 if [ "$(dpkg --print-architecture 2>/dev/null)" = amd64 ]; then suite="$suite gcc-multilib tcc"; fi
 # For systemd-analyze. The package does not change the init system, but apt would remove elogind for it.
@@ -50,8 +51,8 @@ if ! have dpkg-query || ! have apt-get; then
 	    dnf install  gcc make pkgconf hiredis-devel argtable-devel openssl-devel openssl redis bats jq libcmocka-devel python3 python3-redis python3-portalocker spin mandoc strace iproute2 nftables zsh fish bash-completion
 	    apk add      build-base pkgconf hiredis-dev argtable2-dev openssl-dev openssl redis bats jq cmocka-dev python3 py3-redis py3-portalocker spin mandoc strace iproute2 nftables zsh fish bash-completion
 	    brew install make pkg-config hiredis argtable openssl@3 redis bats-core jq cmocka python3 spin mandoc zsh fish bash-completion
-	                 and, for the tests, what pip calls redis and portalocker
-	The full test suite also needs git, npm, promtool, sudo, croniter, libfaketime, Debian's cron and the linters that CONTRIBUTING.md lists.
+	                 (Homebrew on Linux) and, for the tests, what pip calls redis and portalocker
+	The full test suite also needs git, npm, promtool, sudo, croniter, libfaketime, bmake, Debian's cron and the linters that CONTRIBUTING.md lists.
 	EOF
 	exit 1
 fi

@@ -131,3 +131,24 @@ assert_installs_what_was_built() {
 	make_it build/obj/main.o
 	assert_equal "$(grep -c "Bob's" "$tree/build/obj/main.o")" 0 "mentions of the folder"
 }
+
+@test "on a system other than Linux, make and bootstrap.sh say in one line that netflock needs Linux" {
+	local PATH=$tree/bin:$PATH goal said='netflock needs Linux, and this system is Darwin'
+	printf '#!/bin/sh\necho Darwin\n' | install -D /dev/stdin "$tree/bin/uname"
+	for goal in all static install check; do
+		run make_it PKG_CONFIG=false "$goal"
+		assert_status 2
+		assert_matches "$output" "^Makefile:[0-9]+: \*\*\* $said\.  Stop\.\$"
+	done
+	cp "$HERE/bootstrap.sh" "$tree"
+	run sh "$tree/bootstrap.sh"
+	assert_status 1
+	assert_output "bootstrap.sh: $said"
+	[ ! -e "$tree/build" ]
+}
+
+@test "BSD make says that netflock needs Linux, and reports no syntax errors" {
+	run --separate-stderr env -i PATH="$PATH" bmake -C "$tree"
+	assert_status 1
+	assert_equal "${#stderr_lines[@]} ${stderr##*: }" '1 netflock needs Linux and GNU make'
+}

@@ -129,16 +129,31 @@ has_child() { pgrep -P "$PID"; }
 	assert_noted 'job 02 03:15'
 }
 
+# The delays are a hash of the host, the job and the due time, so a fixed host name makes them the same in every run.
 @test "--jitter spreads jobs over the passes, and each starts once" {
-	local minute counts=()
-	seq -f '15 3 * * * ./note %g' 30 >"$FILE"
-	for minute in 15:57 59:57; do
-		clock "03:$minute"
-		quiet_pass --jitter 44m
-		counts+=("$(wc -l <"$STARTS")")
-	done
-	assert_between "${counts[0]}" 0 15
+	local number hour
+	# assert_pass_starts TIME MIN MAX
+	assert_pass_starts() {
+		local before
+		before=$(wc -l <"$STARTS")
+		clock "$1"
+		run on_host web1 --jitter 20h
+		assert_equal "$status:$output" 0: 'status and output'
+		assert_between $(($(wc -l <"$STARTS") - before)) "$2" "$3" "starts at $1"
+	}
+	for number in {1..30}; do entry "$number" "$NIGHTLY"; done >"$FILE"
+	assert_pass_starts 03:15 0 1
+	for hour in 08 13 18 23; do assert_pass_starts "$hour:15" 3 15; done
 	assert_noted {1..30}' 02 03:15'
+}
+
+@test "--jitter also delays jobs within the minute of their pass" {
+	local number
+	for number in {1..6}; do entry "$number" "$NIGHTLY" '' 'date +\%s >>seconds'; done >"$FILE"
+	clock 03:15
+	on_host web1 --jitter 4s
+	assert_noted {1..6}' 02 03:15'
+	assert_between $(($(sort seconds | tail -n 1) - $(epoch '2026-03-02 03:15'))) 2 59 'second of the last start'
 }
 
 @test "a paused job is skipped once, and not made up" {

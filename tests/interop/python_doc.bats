@@ -115,8 +115,10 @@ both_sides() { # both_sides EXAMPLE HOLDER
 
 # Whether the server has run this command at least so often since its statistics were reset.
 called() { [ "$($R INFO commandstats | sed -nE "s/^cmdstat_$1:calls=([0-9]+).*/\\1/p" | grep . || echo 0)" -ge "$2" ]; }
+# Redis 8 counts a blocking command only when it returns, so the statistics do not show a blocked client.
+blocks_in_blpop() { $R CLIENT LIST | grep -q ' flags=b .* cmd=blpop '; }
 # Whether a Python program waits: it blocks, repeats its SET, or has probed portalocker's channel repeatedly.
-python_waits() { called blpop 1 || called set 2 || called subscribe 4; }
+python_waits() { blocks_in_blpop || called set 2 || called subscribe 4; }
 
 # While the command $1 holds the lock, report.py waits.  Then it makes its report.
 assert_python_waits_for() {

@@ -73,6 +73,8 @@ release_deadline(const struct step *s)
 static void
 finish(struct step *s, enum plan_stage next)
 {
+	if (s->plan->doubtful && is_gone(s->plan))
+		s->actions.todo |= PLAN_SAY_ABANDONED;
 	s->plan->ended = s->now;
 	enter(s, next, release_deadline(s));
 }
@@ -118,7 +120,6 @@ linger(struct step *s)
 	struct plan *p = s->plan;
 
 	if (is_gone(p)) {
-		s->actions.todo |= PLAN_SAY_ABANDONED;
 		finish(s, PLAN_RELEASING);
 	} else if (p->lock != PLAN_HELD || s->policy->init ||
 		   is_due(s, p->due)) {
@@ -257,7 +258,7 @@ static void
 seize(struct step *s)
 {
 	s->plan->ran = true;
-	s->plan->sparing = false;
+	s->plan->sparing = s->plan->doubtful = false;
 	if (s->policy->warn_only && !s->policy->foreground) {
 		s->plan->keeping = PLAN_DROPPED;
 		finish(s, PLAN_DONE);
@@ -276,6 +277,8 @@ take_over(struct step *s)
 
 	if (s->event->keeper.stage == PLAN_LINGERING) {
 		leave_keeper(s);
+		p->lock = PLAN_LOST; /* nobody renews it any more */
+		s->actions.todo |= PLAN_RECORD_LOSS;
 		return;
 	}
 	*p = s->event->keeper;
@@ -480,6 +483,15 @@ await_traps(struct step *s)
 		     : deadline_min(p->due, s->now + INTERRUPT_DETACH_TIME);
 }
 
+/* The status is settled once the call may return: see on_collected(). */
+static void
+note_processes(struct step *s)
+{
+	if (!s->plan->detached)
+		s->plan->wstatus = s->event->wstatus;
+	s->plan->doubtful = s->event->doubtful;
+}
+
 /* A background job's orphans are only searched for from DRAINING on. */
 static void
 on_reaped(struct step *s)
@@ -487,11 +499,10 @@ on_reaped(struct step *s)
 	struct plan *p = s->plan;
 	const struct plan_event *e = s->event;
 	/* A process in doubt may be about to exit, or to become a daemon. */
-	bool may_settle =
-	    e->doubtful && p->stage == PLAN_DRAINING && s->now < p->until;
+	bool may_settle = e->doubtful && s->policy->locked && !is_gone(p) &&
+			  p->stage == PLAN_DRAINING && s->now < p->until;
 
-	p->wstatus = e->wstatus;
-	p->doubtful = e->doubtful;
+	note_processes(s);
 	if (!e->ended)
 		return;
 	if (p->stage == PLAN_OFFERED) {
@@ -554,8 +565,7 @@ on_killed(struct step *s)
 {
 	struct plan *p = s->plan;
 
-	p->wstatus = s->event->wstatus;
-	p->doubtful = s->event->doubtful;
+	note_processes(s);
 	if (s->event->number == 0) {
 		end_work(s);
 	} else if (p->stage == PLAN_OUTLASTING) {
@@ -585,6 +595,10 @@ on_keeping(struct step *s)
 static void
 on_loss(struct step *s)
 {
+	/* The release will find it, unless a process in doubt delays that. */
+	if (is_between(s->plan, PLAN_KILLING, PLAN_OUTLASTING) &&
+	    !s->plan->doubtful)
+		return;
 	if (s->plan->stage == PLAN_WATCHING) {
 		if (s->event->keeper.stage != PLAN_STARTING)
 			return; /* the keeper will find out */
@@ -674,8 +688,7 @@ static const struct {
 	[PLAN_ON_SIGNAL] = { STAGES(RUNNING, STOPPING), on_signal },
 	[PLAN_ON_REAPED] = { STAGES(OFFERED, STOPPING), on_reaped },
 	[PLAN_ON_KILLED] = { STAGES(KILLING, OUTLASTING), on_killed },
-	[PLAN_ON_LOSS] = { STAGES(OFFERED, STOPPING) |
-			       STAGES(RELEASING, RELEASING) |
+	[PLAN_ON_LOSS] = { STAGES(OFFERED, RELEASING) |
 			       STAGES(WATCHING, WATCHING),
 	    on_loss },
 	[PLAN_ON_RETURNED] = { STAGES(OFFERED, STOPPING) |

@@ -45,6 +45,18 @@ static const struct {
 	{ "the worker is another user's", { .denied = PROCESSES_WORKER }, 6, 3,
 	    300 },
 	{ "the work is stuck", { .stuck = PROCESSES_WORK }, 2, 2, 100 },
+	{ "one is in doubt", { .doubtful = true }, 3, 2, 200 },
+	{ "one is in doubt, and all need KILL",
+	    { .doubtful = true, .need_kill = PROCESSES_ALL }, 3, 2, 200 },
+	{ "one is in doubt, and another user's",
+	    { .doubtful = true, .denied = PROCESSES_DOUBTFUL }, 2, 1, 50 },
+	{ "one is in doubt, and the worker is stuck",
+	    { .doubtful = true, .stuck = PROCESSES_WORKER }, 2, 1, 50 },
+	{ "a step outlives its timeout",
+	    { .doubtful = true,
+		.timed = true,
+		.need_kill = PROCESSES_DOUBTFUL },
+	    3, 2, 200 },
 };
 
 static void
@@ -131,6 +143,13 @@ so_is_one_with_a_file_lock_or_without_a_lock(void **state)
 }
 
 static void
+so_is_one_whose_call_is_process_1(void **state)
+{
+	(void)state;
+	simulate_command((struct plan_policy){ .init = true });
+}
+
+static void
 so_is_a_script(void **state)
 {
 	(void)state;
@@ -168,6 +187,7 @@ main(void)
 		cmocka_unit_test(so_is_one_whose_children_are_awaited),
 		cmocka_unit_test(so_is_one_whose_children_are_stopped),
 		cmocka_unit_test(so_is_one_with_a_file_lock_or_without_a_lock),
+		cmocka_unit_test(so_is_one_whose_call_is_process_1),
 		cmocka_unit_test(so_is_a_script),
 		cmocka_unit_test(so_is_a_job_that_may_outlive_a_loss),
 		cmocka_unit_test(those_tests_have_fed_every_kind_of_event),

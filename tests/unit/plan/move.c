@@ -31,6 +31,7 @@ move_name(enum move move)
 		[MOVE_FILE_RESET] = "file reset",
 		[MOVE_SCRIPT_RELEASES] = "script releases",
 		[MOVE_MAIN_FAILS] = "main fails",
+		[MOVE_DOUBTFUL_EXITS] = "doubtful exits",
 		[MOVE_ALL_EXIT] = "all exit",
 		[MOVE_SIGNAL] = "signal",
 		[MOVE_SHUTDOWN] = "shutdown",
@@ -51,7 +52,8 @@ can_fail(const struct simulation *s, enum move move)
 {
 	const struct world *w = &s->world;
 	bool command = w->policy->foreground;
-	bool both_run = w->front_alive && w->keeper == WORLD_KEEPER_RUNS;
+	bool both_run =
+	    w->front_alive && !w->detached && w->keeper == WORLD_KEEPER_RUNS;
 
 	switch (move) {
 	case MOVE_KEEPER_DIES:
@@ -94,7 +96,7 @@ move_is_possible(const struct simulation *s, enum move move)
 		return w->policy->losable && server_excludes(&w->server);
 	case MOVE_FILE_RESET:
 		return w->policy->locked && !w->policy->losable &&
-		       w->front_alive;
+		       (w->front_alive || w->detached);
 	case MOVE_SCRIPT_RELEASES:
 		return !command && runs && w->relies &&
 		       server_inspect(&w->server) == SERVER_HELD;
@@ -111,6 +113,8 @@ move_is_possible(const struct simulation *s, enum move move)
 	case MOVE_WORKER_EXITS:
 	case MOVE_ALL_EXIT:
 		return w->job.alive != 0;
+	case MOVE_DOUBTFUL_EXITS:
+		return (w->job.alive & PROCESSES_DOUBTFUL) != 0;
 	case MOVE_TOKEN_IS_TOLD:
 	case MOVE_OFFER_IS_DROPPED:
 		return w->offered;
@@ -150,6 +154,9 @@ play_job(struct simulation *s, enum move move)
 		break;
 	case MOVE_WORKER_EXITS:
 		end_processes(s, PROCESSES_WORKER, 0);
+		break;
+	case MOVE_DOUBTFUL_EXITS:
+		end_processes(s, PROCESSES_DOUBTFUL, 0);
 		break;
 	case MOVE_ALL_EXIT:
 		end_processes(s, PROCESSES_ALL, 0);

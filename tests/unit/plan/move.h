@@ -2,7 +2,8 @@
 /*
  * What can happen next in a simulation.  An event and the turn of the process
  * that notices it are separate moves.  At most one of the front and the keeper
- * fails (rules.md: any one of us may die).
+ * fails (rules.md: any one of us may die), and nobody watches a keeper whose
+ * call has returned.
  */
 #ifndef SIMULATED_MOVE_H
 #define SIMULATED_MOVE_H
@@ -31,6 +32,7 @@ enum move {
 	MOVE_FILE_RESET,
 	MOVE_SCRIPT_RELEASES,
 	MOVE_MAIN_FAILS,
+	MOVE_DOUBTFUL_EXITS,
 	MOVE_ALL_EXIT,
 	MOVE_SIGNAL, /* one to forward, which ends no process */
 	MOVE_SHUTDOWN,

@@ -10,6 +10,7 @@
 /* How long netflock may take to notice a reset, or the end of a survivor. */
 #define REACTION_TIME (100 * DEADLINE_MS)
 #define LOSS_MESSAGES (PLAN_SAY_LOST | PLAN_SAY_LOST_AT_END)
+#define DOUBT_MESSAGES (PLAN_SAY_DOUBTFUL | PLAN_SAY_ABANDONED)
 /* These reasons do not concern a daemon. */
 #define SPARING_REASONS \
 	((unsigned)(ORACLE_INTERRUPT | ORACLE_FRONT | ORACLE_SHUTDOWN))
@@ -21,6 +22,7 @@ oracle_new(void)
 		.kill_at = DEADLINE_NEVER,
 		.interrupted_at = DEADLINE_NEVER,
 		.shutdown_at = DEADLINE_NEVER,
+		.return_at = DEADLINE_NEVER,
 		.idle_since = DEADLINE_NEVER };
 }
 
@@ -47,11 +49,51 @@ was_signalled(const struct world *w)
 static unsigned
 guarded(const struct oracle *o, const struct world *w)
 {
+	if (o->doubt == ORACLE_STOPPED && !w->returned)
+		return w->job.alive & PROCESSES_DOUBTFUL;
 	if (!w->relies || w->returned || (o->undisturbed && !covers_all(w)))
 		return 0;
 	if (covers_all(w) || (o->reasons & SPARING_REASONS) == 0)
 		return w->job.alive;
 	return w->job.alive & PROCESSES_WORK;
+}
+
+/* design.md: processes in doubt */
+static bool
+is_in_doubt(const struct oracle *o, const struct world *w)
+{
+	unsigned untouched =
+	    w->job.alive & ~(w->job.got_term | w->job.got_kill);
+
+	if ((untouched & PROCESSES_DOUBTFUL) == 0 || !w->relies ||
+	    w->returned || covers_all(w))
+		return false;
+	if (o->doubt == ORACLE_SPARED)
+		return true;
+	return o->undisturbed ? w->traits->timed
+			      : (o->reasons & SPARING_REASONS) != 0;
+}
+
+static bool
+is_kept_in_doubt(const struct oracle *o, const struct world *w)
+{
+	return is_in_doubt(o, w) && w->policy->locked && !o->gone;
+}
+
+static bool
+needs_lock(const struct oracle *o, const struct world *w)
+{
+	return guarded(o, w) != 0 || is_kept_in_doubt(o, w);
+}
+
+/* When a process in doubt is to be stopped, once the work has ended. */
+static int64_t
+doubt_ends_at(const struct oracle *o, const struct world *w)
+{
+	if (o->reset || w->policy->init)
+		return w->now;
+	return w->policy->max_runtime > 0 ? w->began + w->policy->max_runtime
+					  : DEADLINE_NEVER;
 }
 
 static void
@@ -106,10 +148,11 @@ oracle_note_time(struct oracle *o, const struct world *w)
 		expect_loss(o, w, true);
 	if (limit > 0 && w->relies && !w->in_exec &&
 	    w->now >= w->began + limit && !was_signalled(w) &&
+	    o->doubt == ORACLE_UNDECIDED &&
 	    (o->interrupted_at >= w->now || o->delayed))
 		expect_stop(o, ORACLE_TIMEOUT, w->now,
 		    w->now + w->policy->stop_timeout);
-	if (w->now >= o->shutdown_at)
+	if (w->now >= o->shutdown_at && !w->detached)
 		expect_shutdown(o, w);
 }
 
@@ -149,6 +192,7 @@ oracle_note_news(struct oracle *o, const struct world *w,
 		o->idle_since = deadline_min(o->idle_since, w->now);
 	} else if (kind == PLAN_ON_LOSS) {
 		expect_loss(o, w, lock == PLAN_RESET || lock == PLAN_LOST);
+		o->reset |= !o->gone;
 	} else if (lock != PLAN_HELD) {
 		o->maybe_lost = o->gone = true;
 		o->lost |= kind == PLAN_ON_RELEASED || guarded(o, w) != 0;
@@ -159,7 +203,7 @@ oracle_note_news(struct oracle *o, const struct world *w,
 void
 oracle_note_front_death(struct oracle *o, const struct world *w)
 {
-	if (w->policy->foreground)
+	if (w->policy->foreground && !w->detached)
 		expect_stop(o, ORACLE_FRONT, DEADLINE_NEVER, w->now);
 }
 
@@ -184,13 +228,29 @@ void
 oracle_check_actions(struct oracle *o, const struct world *w,
     const struct plan_actions *a, enum plan_renewal renew)
 {
-	o->reports |= a->todo & (PLAN_RECORD_LOSS | LOSS_MESSAGES);
+	o->reports |=
+	    a->todo & (PLAN_RECORD_LOSS | LOSS_MESSAGES | DOUBT_MESSAGES);
 	if (renew == PLAN_RENEW_HOLD && a->renew == PLAN_RENEW_OFF)
-		oracle_require(o, guarded(o, w) == 0 || o->gone,
+		oracle_require(o, !needs_lock(o, w) || o->gone,
 		    "the renewal is not cancelled under a job");
 	if (a->request == PLAN_COLLECT || a->request == PLAN_RELEASE)
 		oracle_require(o, a->until > w->now,
 		    "the release has time for its requests");
+}
+
+/* A process that was spared gets a stop of its own, with the whole grace. */
+static void
+check_end_of_doubt(struct oracle *o, const struct world *w, int number)
+{
+	oracle_require(o, !o->gone, "a loss leaves a process in doubt running");
+	oracle_require(o, w->now >= doubt_ends_at(o, w),
+	    "a process in doubt gets no signal");
+	oracle_require(o, number == SIGTERM && guarded(o, w) == 0,
+	    "a process in doubt gets TERM first, after the work");
+	o->doubt = ORACLE_STOPPED;
+	o->term_at = w->now;
+	o->kill_at = w->now + w->policy->stop_timeout;
+	oracle_note_time(o, w);
 }
 
 void
@@ -200,13 +260,23 @@ oracle_check_signal(
 	/* The front gives no grace and spares nothing when it takes over. */
 	bool takeover = w->keeper == WORLD_KEEPER_GONE && is_at_risk(o, w) &&
 			!w->policy->warn_only;
+	bool reaches_nobody =
+	    o->doubt == ORACLE_SPARED && (set & w->job.alive) == 0;
+	bool ends_doubt = o->doubt == ORACLE_SPARED &&
+			  (set & PROCESSES_DOUBTFUL) != 0 &&
+			  w->keeper != WORLD_KEEPER_GONE;
 
 	oracle_require(o, w->relies, "only a job that has the lock is stopped");
+	if (ends_doubt)
+		check_end_of_doubt(o, w, number);
+	else if ((w->job.alive & ~set & PROCESSES_DOUBTFUL) != 0)
+		o->doubt = ORACLE_SPARED;
 	if (number == SIGTERM) {
-		oracle_require(
-		    o, w->now >= o->term_at, "no TERM before it is due");
+		oracle_require(o, w->now >= o->term_at || reaches_nobody,
+		    "no TERM before it is due");
 		oracle_require(o,
-		    w->job.got_term == 0 || o->takeover_status != 0,
+		    w->job.got_term == 0 || ends_doubt ||
+			o->takeover_status != 0,
 		    "a keeper sends TERM once");
 	} else {
 		oracle_require(o, w->now >= o->kill_at || takeover,
@@ -215,6 +285,9 @@ oracle_check_signal(
 	if (!takeover && !covers_all(w) && (o->reasons & ~SPARING_REASONS) == 0)
 		oracle_require(o, (set & PROCESSES_DAEMON) == 0,
 		    "a daemon survives an interruption");
+	if (!takeover && is_in_doubt(o, w) && o->doubt == ORACLE_UNDECIDED)
+		oracle_require(o, (o->reasons & ~SPARING_REASONS) != 0,
+		    "a process in doubt survives an interruption");
 }
 
 void
@@ -245,7 +318,7 @@ own_status(const struct oracle *o, const struct world *w)
 {
 	int wstatus = w->job.wstatus;
 
-	if (wstatus == 0 && w->output_lost && o->release_sent)
+	if (wstatus == 0 && w->output_lost && (o->release_sent || w->detached))
 		return STATUS_OS;
 	if (wstatus == -1)
 		return -1;
@@ -288,6 +361,8 @@ oracle_check_release(
 	    "a success is recorded as one, and nothing else");
 	oracle_require(o, guarded(o, w) == 0 || !w->policy->locked,
 	    "nothing is released under a job");
+	oracle_require(o, !is_kept_in_doubt(o, w),
+	    "nothing is released under a process in doubt");
 	if (w->relies && w->policy->foreground && w->job.wstatus != -1)
 		oracle_require(o, is_right_status(o, w, v.run_status),
 		    "the server records what has happened");
@@ -300,7 +375,11 @@ oracle_check_exit(
 	int status = v.status;
 	bool right = is_right_status(o, w, status);
 
-	if (status == STATUS_OK && !w->returned)
+	if (w->keeper == WORLD_KEEPER_RUNS)
+		oracle_require(o,
+		    w->detached && !w->policy->init && guarded(o, w) == 0,
+		    "a call leaves its keeper only a process in doubt");
+	if (status == STATUS_OK && !w->returned && !w->detached)
 		oracle_require(o, o->release_sent || o->hung,
 		    "a success releases the lock");
 	if (!w->policy->foreground && (!w->relies || w->returned))
@@ -324,7 +403,8 @@ oracle_check_exit(
 		oracle_require(o,
 		    v.outcome == PLAN_LOST_LOCK &&
 			(o->reports & PLAN_RECORD_LOSS) &&
-			((o->reports & LOSS_MESSAGES) || w->job.got_kill != 0),
+			((o->reports & (LOSS_MESSAGES | PLAN_SAY_ABANDONED)) ||
+			    o->doubt == ORACLE_STOPPED || w->job.got_kill != 0),
 		    "a loss is reported as one");
 }
 
@@ -356,10 +436,11 @@ check_stopping(struct oracle *o, const struct world *w, int64_t until)
 	if (!o->gone)
 		oracle_require(o, until <= w->lease.term_at,
 		    "the keeper wakes up before the lease ends");
-	if (w->policy->max_runtime > 0 && o->reasons == 0)
+	if (w->policy->max_runtime > 0 && o->reasons == 0 &&
+	    o->doubt != ORACLE_STOPPED)
 		oracle_require(o, until <= w->began + w->policy->max_runtime,
 		    "the keeper wakes up for --max-runtime");
-	if (w->now < o->shutdown_at)
+	if (w->now < o->shutdown_at && !w->detached)
 		oracle_require(o, until <= o->shutdown_at,
 		    "the keeper wakes up for a shutdown");
 }
@@ -369,13 +450,15 @@ static void
 check_holding(struct oracle *o, const struct world *w, int64_t until)
 {
 	const struct deadline_terms *t = &w->policy->terms;
+	bool lingers = is_in_doubt(o, w) && until > o->return_at;
 
 	/* design.md: what cannot be killed keeps the lock */
 	if (server_excludes(&w->server) && !o->outage &&
 	    !(w->policy->warn_only && o->gone))
 		oracle_require(o, until < w->server.expires,
 		    "the lease does not expire under a job");
-	if (o->gone || w->job.got_kill != 0 || w->keeper != WORLD_KEEPER_RUNS)
+	if (o->gone || (w->job.got_kill != 0 && !lingers) ||
+	    w->keeper != WORLD_KEEPER_RUNS)
 		return;
 	oracle_require(o,
 	    until <= w->server.expires - t->ttl + t->renew ||
@@ -384,11 +467,12 @@ check_holding(struct oracle *o, const struct world *w, int64_t until)
 	if (!w->in_exec && until > w->began + REACTION_TIME)
 		oracle_require(o,
 		    w->server.lock == SERVER_HELD ||
-			(w->server.lock == SERVER_RESET && o->lost),
+			(w->server.lock == SERVER_RESET &&
+			    (o->lost || o->reset)),
 		    "a reset or a loss is noticed");
 }
 
-/* Whether netflock has nothing left to wait for. */
+/* Whether netflock has nothing left to wait for, except a process in doubt. */
 static bool
 is_idle(const struct oracle *o, const struct world *w)
 {
@@ -396,6 +480,24 @@ is_idle(const struct oracle *o, const struct world *w)
 
 	return guarded(o, w) == 0 && (w->job.alive & signalled) == 0 &&
 	       !w->offered && !w->returned && world_keeper_works(w);
+}
+
+/* A process in doubt first has the time to become a daemon. */
+static void
+check_lingering(struct oracle *o, const struct world *w, int64_t until)
+{
+	o->return_at =
+	    deadline_min(o->return_at, w->now + INTERRUPT_DETACH_TIME);
+	if (until <= o->return_at || o->delayed)
+		return;
+	oracle_require(o, until <= doubt_ends_at(o, w),
+	    "a process in doubt is stopped when that is due");
+	oracle_require(o, !w->policy->foreground || !w->front_alive,
+	    "the call does not wait for a process in doubt");
+	oracle_require(o, (o->reports & PLAN_SAY_DOUBTFUL) != 0,
+	    "a process that keeps the lock is named");
+	oracle_require(o, until <= w->lease.term_at,
+	    "the keeper wakes up before the lease ends");
 }
 
 void
@@ -406,7 +508,7 @@ oracle_check_sleep(struct oracle *o, const struct world *w, int64_t until)
 	    w->renewal_hangs ? w->policy->terms.ttl : REACTION_TIME;
 
 	if (!o->delayed && !w->fork_failed && w->job.got_kill == 0 &&
-	    guarded(o, w) != 0)
+	    needs_lock(o, w))
 		oracle_require(o, w->keeper != WORLD_KEEPER_GONE,
 		    "a job that runs on gets a new keeper");
 	o->delayed |= w->keeper != WORLD_KEEPER_RUNS;
@@ -415,9 +517,13 @@ oracle_check_sleep(struct oracle *o, const struct world *w, int64_t until)
 	oracle_require(o, w->keeper != WORLD_KEEPER_STOPPED,
 	    "a stopped keeper is continued or killed");
 	check_stopping(o, w, until);
-	if (reachable && (guarded(o, w) != 0 || w->offered || w->in_exec))
+	if (reachable && (needs_lock(o, w) || w->offered || w->in_exec))
 		check_holding(o, w, until);
-	if (is_idle(o, w))
+	if (is_in_doubt(o, w) && world_keeper_works(w))
+		o->doubt = ORACLE_SPARED;
+	if (is_idle(o, w) && is_kept_in_doubt(o, w))
+		check_lingering(o, w, until);
+	else if (is_idle(o, w))
 		o->idle_since = deadline_min(o->idle_since, w->now);
 	if (!o->delayed) /* rules.md: no idle lock */
 		oracle_require(o, until - release_time <= o->idle_since,
@@ -427,14 +533,27 @@ oracle_check_sleep(struct oracle *o, const struct world *w, int64_t until)
 void
 oracle_check_end(struct oracle *o, const struct world *w)
 {
+	/* The front cannot name the process. */
+	unsigned report =
+	    o->takeover_status != 0 ? PLAN_RECORD_LOSS : PLAN_SAY_ABANDONED;
+	/* No keeper could be started for it before the lease ran out. */
+	bool expires = o->doubt == ORACLE_SPARED && w->fork_failed && o->gone;
+
+	/* Nobody watches a keeper whose call has returned. */
+	if (w->detached && o->takeover_status != 0 && guarded(o, w) == 0)
+		return;
 	if (is_abandoned(o, w))
 		return;
 	oracle_require(o, (guarded(o, w) & ~w->job.got_kill) == 0,
 	    "no job is left without a supervisor");
+	if (is_in_doubt(o, w) && w->policy->locked)
+		oracle_require(o, o->gone && (o->reports & report),
+		    "a process in doubt is left only after a loss, which is "
+		    "logged");
 	if (o->outage || !server_excludes(&w->server) || !w->policy->locked)
 		return;
 	oracle_require(
 	    o, guarded(o, w) == 0, "what cannot be killed keeps the lock");
-	oracle_require(o, o->release_sent || o->hung,
+	oracle_require(o, o->release_sent || o->hung || expires,
 	    "the lock is released after the job");
 }

@@ -23,14 +23,23 @@ enum oracle_reason {
 	ORACLE_SHUTDOWN = 1 << 5
 };
 
+/* What has become of the process in doubt. */
+enum oracle_doubt {
+	ORACLE_UNDECIDED, /* a loss or a time limit stops it with the job */
+	ORACLE_SPARED,
+	ORACLE_STOPPED /* it was spared at first */
+};
+
 struct oracle {
 	const char *broken;	  /* the first rule that was broken; or NULL */
 	int64_t term_at, kill_at; /* when these signals are due */
 	int64_t interrupted_at;
 	int64_t shutdown_at; /* the job may run until then */
 	int64_t idle_since;  /* nothing needs the lock any more */
+	int64_t return_at; /* the call waits no longer for a process in doubt */
+	enum oracle_doubt doubt;
 	unsigned reasons;
-	unsigned reports;      /* the actions by which a loss was made known */
+	unsigned reports;      /* the actions by which the user was informed */
 	int takeover_status;   /* for the keeper's failure; or 0 */
 	bool takeover_certain; /* the job was running then */
 	bool undisturbed;      /* the main process has exited by itself */
@@ -40,6 +49,7 @@ struct oracle {
 	bool delayed;	       /* time has passed without a working keeper */
 	bool outage; /* time has passed while no renewal could succeed */
 	bool hung;   /* the renewal, throughout the last sleep */
+	bool reset;  /* netflock knows of one that excludes others */
 	bool release_sent;
 };
 

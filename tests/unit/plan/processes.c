@@ -14,6 +14,13 @@ processes_count(unsigned set)
 }
 
 void
+processes_start(struct processes *p, const struct processes_traits *t)
+{
+	p->alive =
+	    t->doubtful ? PROCESSES_ALL : PROCESSES_WORK | PROCESSES_DAEMON;
+}
+
+void
 processes_end(struct processes *p, unsigned set, int wstatus)
 {
 	if (p->alive & set & PROCESSES_MAIN)

@@ -1,17 +1,20 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * The simulated processes of a job: its main process, a worker and a daemon.
- * A set of them is a bit mask.
+ * The simulated processes of a job: its main process, a worker, a daemon, and
+ * in some jobs one that is in doubt.  A set of them is a bit mask.
  */
 #ifndef SIMULATED_PROCESSES_H
 #define SIMULATED_PROCESSES_H
+
+#include <stdbool.h>
 
 enum {
 	PROCESSES_MAIN = 1,
 	PROCESSES_WORKER = 2,
 	PROCESSES_DAEMON = 4,
+	PROCESSES_DOUBTFUL = 8,
 	PROCESSES_WORK = PROCESSES_MAIN | PROCESSES_WORKER,
-	PROCESSES_ALL = PROCESSES_WORK | PROCESSES_DAEMON
+	PROCESSES_ALL = PROCESSES_WORK | PROCESSES_DAEMON | PROCESSES_DOUBTFUL
 };
 
 /* A process that is in none of these sets dies of TERM. */
@@ -20,6 +23,8 @@ struct processes_traits {
 	unsigned need_kill;
 	unsigned denied; /* unkillable: they belong to another user */
 	unsigned stuck;	 /* unkillable: they hang in the kernel */
+	bool doubtful;	 /* the job has a process in doubt ... */
+	bool timed;	 /* ... which has outlived a timeout(1) in the job */
 };
 
 struct processes {
@@ -29,6 +34,7 @@ struct processes {
 };
 
 int processes_count(unsigned set);
+void processes_start(struct processes *p, const struct processes_traits *t);
 /* Those of SET that are alive end with WSTATUS. */
 void processes_end(struct processes *p, unsigned set, int wstatus);
 void processes_terminate(

@@ -24,6 +24,9 @@ renew_for_job(struct renewer *r, struct world *w)
 	if (found == SERVER_HELD || found == SERVER_NO_REPLY ||
 	    (found == SERVER_RESET && r->stopping))
 		return (struct renewer_news){ .kind = PLAN_ON_TIME };
+	if (r->confirms)
+		patient = found == SERVER_RESET && w->now < w->lease.term_at &&
+			  world_renew(w, true) == SERVER_HELD;
 	if (patient && !r->stopping && renewer_translate(found) == PLAN_RESET) {
 		r->stopping = true;
 		return (
@@ -59,6 +62,7 @@ renewer_run(struct renewer *r, struct world *w, enum plan_renewal mode)
 {
 	if (mode != r->mode && !(r->running && w->renewal_hangs))
 		*r = (struct renewer){ .mode = mode,
+			.confirms = r->confirms,
 			.running = mode != PLAN_RENEW_OFF };
 	if (!r->running || w->renewal_hangs)
 		return (struct renewer_news){ .kind = PLAN_ON_TIME };

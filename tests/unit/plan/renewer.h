@@ -11,6 +11,7 @@
 struct renewer {
 	enum plan_renewal mode;
 	bool running;
+	bool confirms; /* see renewal_confirm_resets() */
 	bool stopping; /* it renews although the lock was reset */
 	bool answered; /* whether the lock is kept for survivors */
 };

@@ -131,6 +131,14 @@ start_job(struct search *search, struct simulation *s)
 	extend(search, s, MOVE_KEEPER_TURN); /* the renewal begins */
 }
 
+static void
+raise_doubt(struct search *search, struct simulation *s)
+{
+	extend(search, s,
+	    s->world.traits->timed ? MOVE_MAIN_EXITS : MOVE_MAIN_IS_KILLED);
+	extend(search, s, MOVE_TIME_PASSES);
+}
+
 static struct search
 new_search(int moves)
 {
@@ -148,6 +156,12 @@ search_all(const struct simulation *start, int moves, int depth)
 	explore(&search, &s, depth);
 	start_job(&search, &s);
 	explore(&search, &s, depth);
+	if (s.world.traits->doubtful) {
+		raise_doubt(&search, &s);
+		explore(&search, &s, depth);
+		extend(&search, &s, MOVE_SECOND_PASSES);
+		explore(&search, &s, depth);
+	}
 	return search.failed ? -1 : search.played;
 }
 
@@ -175,6 +189,8 @@ search_sample(const struct simulation *start, int count)
 		search.length = 0;
 		if (i % 2 == 0)
 			start_job(&search, &s);
+		if (i % 4 == 0 && s.world.traits->doubtful)
+			raise_doubt(&search, &s);
 		while (search.length < SEQUENCE_MAX && goes_on(&s)) {
 			enum move move = draw_move(&seed);
 

@@ -67,7 +67,18 @@ simulation_kill_keeper(struct simulation *s, int status)
 static unsigned
 targets(const struct simulation_loop *l)
 {
-	return l->plan.sparing ? PROCESSES_WORK : PROCESSES_ALL;
+	unsigned work =
+	    l->plan.ended_normally ? PROCESSES_MAIN : PROCESSES_WORK;
+
+	if (!l->plan.sparing)
+		return PROCESSES_ALL;
+	return l->plan.stops_doubtful ? work | PROCESSES_DOUBTFUL : work;
+}
+
+static bool
+is_left_in_doubt(const struct processes *job, unsigned set)
+{
+	return (job->alive & ~set & PROCESSES_DOUBTFUL) != 0;
 }
 
 static struct plan_event
@@ -83,9 +94,11 @@ reap_job(const struct simulation *s)
 		.wstatus = job->wstatus,
 		.ended = job->wstatus != -1,
 		.empty = job->wstatus != -1 && rest == 0,
+		.doubtful = is_left_in_doubt(job, targets(&s->keeper)),
 		.cleaning = (job->alive & PROCESSES_WORKER) && s->received,
 		.synced = s->synced,
 		.end = { .wstatus = job->wstatus,
+		    .timed = s->world.traits->timed,
 		    .received = s->received ? SIGNAL_BIT(SIGTERM) : 0 } };
 }
 
@@ -100,6 +113,7 @@ kill_job(struct simulation *s, unsigned set)
 	return (struct plan_event){ .kind = PLAN_ON_KILLED,
 		.wstatus = w->job.wstatus,
 		.number = processes_count(set),
+		.doubtful = is_left_in_doubt(&w->job, set),
 		.denied = (set & ~w->traits->denied) == 0 };
 }
 
@@ -163,6 +177,7 @@ carry_out(struct simulation *s, const struct simulation_loop *l, unsigned todo)
 
 	s->busy |= (todo & ~(unsigned)PLAN_SAY_SLOW) != 0;
 	s->sync_wanted |= (todo & PLAN_SYNC) != 0;
+	w->detached |= (todo & PLAN_DETACH) && w->policy->foreground;
 	if (todo & PLAN_TERMINATE) {
 		oracle_check_signal(&s->oracle, w, SIGTERM, targets(l));
 		processes_terminate(&w->job, w->traits, targets(l));
@@ -178,6 +193,8 @@ carry_out(struct simulation *s, const struct simulation_loop *l, unsigned todo)
 	} else if (todo & PLAN_EXIT) {
 		oracle_check_exit(&s->oracle, w, plan_verdict(&l->plan));
 		w->front_alive = false;
+		if (w->detached)
+			simulation_post(s, PLAN_ON_FRONT_GONE);
 	}
 }
 
@@ -263,6 +280,7 @@ end_turn(
 	if (can_act(s, l))
 		feed_news(s, l, renewer_run(&l->renewer, &s->world, mode));
 	feed_kind(s, l, PLAN_ON_TIME);
+	l->renewer.confirms |= l->plan.doubtful && !s->world.policy->warn_only;
 }
 
 static void
@@ -300,7 +318,7 @@ start_keeper(struct simulation *s)
 		return;
 	}
 	if (first || w->in_exec)
-		w->job.alive = PROCESSES_ALL;
+		processes_start(&w->job, w->traits);
 	w->in_exec = false;
 	oracle_note_time(&s->oracle, w);
 	feed(s, &s->keeper,
@@ -334,7 +352,12 @@ simulation_keeper_turn(struct simulation *s)
 			feed_news(s, l,
 			    (struct renewer_news){
 				PLAN_ON_LOSS, PLAN_FILE_RESET });
-		feed_pending(s, l, PLAN_ON_FRONT_GONE);
+		if (take_pending(s, PLAN_ON_FRONT_GONE)) {
+			/* A stop that has begun since then is cut short, too.
+			 */
+			oracle_note_front_death(&s->oracle, w);
+			feed_kind(s, l, PLAN_ON_FRONT_GONE);
+		}
 	}
 	end_turn(s, l, mode);
 }

@@ -32,8 +32,9 @@ struct world {
 	int keeper_stops;
 	int start_status; /* of a start that has failed; or 0 */
 	bool front_alive;
-	bool in_exec; /* the keeper waits for the command's exec */
-	bool offered; /* a script can still be told its token */
+	bool detached; /* the keeper has let the call of a command return */
+	bool in_exec;  /* the keeper waits for the command's exec */
+	bool offered;  /* a script can still be told its token */
 	bool relies; /* the job was started under the lock, or told its token */
 	bool returned;	  /* the script has released the lock itself */
 	bool group_term;  /* the process group has got TERM */

@@ -210,6 +210,15 @@ idle_rows(enum effort effort)
 }
 
 static void
+outage_rows(enum effort effort)
+{
+	if (effort == QUICK)
+		return;
+	heading("an outage of 10 s: the processor time of 50 holders among 3,000 other processes");
+	bench_by_script("tests/bench/outage.py", 10);
+}
+
+static void
 all_rows(enum effort effort)
 {
 	bool quick = effort == QUICK;
@@ -237,6 +246,7 @@ all_rows(enum effort effort)
 	bench_waiting("1200ms", quick ? 3 : 10);
 	bench_waiting("30s", quick ? 3 : 20);
 	idle_rows(effort);
+	outage_rows(effort);
 	heading("a busy lock, -n");
 	bench_busy(batches(effort));
 	heading("peers, in turn with netflock");
@@ -261,6 +271,7 @@ static const struct mode {
 	{ "jobs", job_rows, NORMAL },
 	{ "crontab", crontab_rows, NORMAL },
 	{ "idle", idle_rows, NORMAL },
+	{ "outage", outage_rows, NORMAL },
 	{ .name = NULL },
 };
 

@@ -72,15 +72,21 @@ class Holder:
         return {thread: sum(map(int, re.findall(r"ctxt_switches:\s+(\d+)", (thread / "status").read_text())))
                 for thread in threads(self.root.pid)}
 
-    def wake_ups_per_second(self, seconds):
+    def await_start(self):
         wait_until((self.directory / "started").exists, f"the job has started ({self.what})")
+
+    def has_lock(self):
+        return subprocess.call(["netflock", "status", "-q", self.environment["LOCK"]], env=self.environment) == 0
+
+    def wake_ups_per_second(self, seconds):
+        self.await_start()
         time.sleep(AGE)
         before = self.switches()
         time.sleep(seconds)
         after = self.switches()
         if before.keys() != after.keys():
             sys.exit(f"{self.what}: a thread has started or ended, so the count is incomplete")
-        if subprocess.call(["netflock", "status", "-q", self.environment["LOCK"]], env=self.environment) != 0:
+        if not self.has_lock():
             sys.exit(f"{self.what}: the lock is not held")
         return (sum(after.values()) - sum(before.values())) / seconds
 
@@ -121,12 +127,16 @@ def set_ups(servers):
             **{f"--protocol {name}": protocol_settings(name) for name in PROTOCOLS}}
 
 
-def write_files(netflock):
-    """The programs that FORMS call, and a crontab whose daily job is due now."""
+def write_programs(netflock):
+    """The programs that FORMS call."""
     os.symlink(netflock, "netflock")
     os.symlink(netflock, "flock")
-    Path("job").write_text("#!/bin/sh\n: >started\nexec sleep infinity\n")
+    Path("job").write_text("#!/bin/sh\necho $$ >started\nexec sleep infinity\n")
     os.chmod("job", 0o700)
+
+
+def write_crontab():
+    """Its daily job is due now."""
     avoid_minute_change()
     Path("crontab").write_text(time.strftime("# netflock: job\n%M %H * * * job\n", time.gmtime()))
     os.chmod("crontab", 0o600)
@@ -137,7 +147,8 @@ def main(netflock, seconds):
         os.environ.update(NETFLOCK_URL=url(servers.start()), TZ="UTC", PATH=f"{os.getcwd()}:{os.environ['PATH']}")
         cases = [(what, *form, {}) for what, form in FORMS.items()]
         cases += [(what, COMMAND, f"job-{n}", settings) for n, (what, settings) in enumerate(set_ups(servers).items())]
-        write_files(netflock)
+        write_programs(netflock)
+        write_crontab()
         holders = [stack.enter_context(contextlib.closing(Holder(*case, **settings))) for *case, settings in cases]
         with ThreadPoolExecutor(len(holders)) as pool:
             for holder, rate in zip(holders, pool.map(lambda each: each.wake_ups_per_second(seconds), holders)):

@@ -180,6 +180,7 @@ struct search {
 	void *arg;
 	int count;
 	size_t next; /* the first place in "likely" that was not reported */
+	const char *path; /* of the file, in the quick pass; or NULL */
 };
 
 static void
@@ -193,6 +194,25 @@ report(struct search *s)
 		s->found(s->arg, &likely->known[s->next]);
 		s->count++;
 	}
+}
+
+static void
+read_path(const struct holders *h, char path[static PATH_MAX])
+{
+	proc_link(PROC_PATH("self/fd/%d", h->marker->probe), path, PATH_MAX);
+}
+
+/* Most holders have the file under the number by which they inherited it. */
+static bool
+is_candidate(const struct search *s, pid_t pid)
+{
+	char path[PATH_MAX] = "";
+
+	if (s->path == NULL)
+		return true;
+	proc_link(PROC_PATH("%d/fd/%d", pid, s->work->holders->marker->fd),
+	    path, sizeof(path));
+	return strcmp(path, s->path) == 0;
 }
 
 /* Search the pids from FIRST to LAST.  Returns false if it ended early. */
@@ -213,7 +233,7 @@ search_pids(struct search *s, pid_t first, pid_t last)
 			h->search_from = pid;
 			break;
 		}
-		if (discover(h, pid, &p)) {
+		if (is_candidate(s, pid) && discover(h, pid, &p)) {
 			tree_graft(&h->likely, &p, NULL, NULL);
 			report(s);
 		}
@@ -222,20 +242,34 @@ search_pids(struct search *s, pid_t first, pid_t last)
 	return pid == -1;
 }
 
-/* Read every descriptor of the host, which can take long. */
+/* PATH: only the descriptor that has the inherited number.  NULL: all. */
 static void
-search_host(struct search *s)
+search_round(struct search *s, const char *path)
 {
 	pid_t from = s->work->holders->search_from;
 
+	s->path = path;
 	if (search_pids(s, from, INT_MAX))
 		search_pids(s, 1, from - 1);
+}
+
+/* Reading every descriptor of the host can take long, so that comes last. */
+static void
+search_host(struct search *s)
+{
+	char path[PATH_MAX];
+
+	if (!may_search(s->work, s->signal))
+		return;
+	read_path(s->work->holders, path);
+	search_round(s, path);
+	search_round(s, NULL);
 }
 
 static void
 search(struct workload *w, int signal, tree_found *found, void *arg)
 {
-	struct search s = { w, signal, found, arg, 0, 1 };
+	struct search s = { w, signal, found, arg, 0, 1, NULL };
 	struct tree *likely = &w->holders->likely;
 
 	adopt_command(w);
@@ -295,12 +329,6 @@ watch(struct workload *w, int64_t now)
 	if (read(w->event_fd, events, sizeof(events)) > 0)
 		backoff_reset(&h->recheck);
 	return backoff_next(&h->recheck);
-}
-
-static void
-read_path(const struct holders *h, char path[static PATH_MAX])
-{
-	proc_link(PROC_PATH("self/fd/%d", h->marker->probe), path, PATH_MAX);
 }
 
 /* A shell moves a descriptor to redirect it, so one search can miss it. */

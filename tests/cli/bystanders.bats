@@ -157,12 +157,16 @@ assert_in_doubt() {
 
 # next_task_and_die [worker]: with that word, the worker dies too.
 next_task_and_die() {
-	local playbook
-	playbook=$(pgrep -P "$(<shell)")
+	local victims
+	victims=$(pgrep -P "$(<shell)")
 	: >go
 	wait_until test -s a.pid
+	victims+=${1:+ $(pgrep -P "$victims")}
 	interrupt TERM
-	kill -KILL "$playbook" ${1:+$(pgrep -P "$playbook")}
+	for pid in $victims; do
+		kill -KILL "$pid"
+		wait_until process_gone "$pid"
+	done
 	wait_until process_gone "$(<shell)"
 }
 

@@ -20,6 +20,7 @@ start() {
 	FRONT=$PID
 	wait_for_line "$UP" up
 	wait_until tree_has 5
+	[[ $* != *"$WORK"* ]] || wait_for_survey # until then, its sessions are in doubt
 	KEEPER=$(keeper_of "$FRONT")
 	COMMAND=$(keeper_of "$KEEPER")
 	BELOW=$(process_tree "$KEEPER" | tail -n +2)

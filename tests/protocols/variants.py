@@ -109,7 +109,7 @@ VARIANTS = [
      'true',
      'LEASE counts for a lease that is restored, but does not undo a reset'),
     ('a renewal forgets who took the lock away',
-     "own.state == 'r' and own.tail or claim.tail",
+     "own.state == 'r' and tail_after_reset(own, claim) or claim.tail",
      'claim.tail',
      'who took a lock away is told also after its holder has renewed it'),
     ('a restore although somebody has had it since',

@@ -29,7 +29,7 @@ LONGER = {"schedule/compare": ["20", "2"], "schedule/cron": ["--all-zones"], "sc
 QUICK = ("unit/", "fuzz/", "layers", "protocols/directed", "protocols/histories", "protocols/page", "faults/chaos", "faults/matrix",
          "interop/python_doc", "cli/config", "cli/deaths", "cli/help", "cli/history", "cli/holding", "cli/interrupted", "cli/names", "cli/once",
          "cli/readme", "cli/recipes", "cli/report", "cli/reset", "cli/shared", "cli/signals", "cli/status", "cli/transparency",
-         "cli/troubleshooting", "cli/advice", "cli/migrate", "cli/bystanders", "cli/crontab_")
+         "cli/troubleshooting", "cli/advice", "cli/migrate", "cli/bystanders/command", "cli/bystanders/link", "cli/crontab_")
 # The jobs of "make asan T=--sanitizers" begin with one of these.
 SANITIZED = ("unit/", "sanitizers/backends", "sanitizers/descriptor", "sanitizers/reports", "cli/migrate", "cli/health", "cli/interpreter")
 TAG = "# bats test_tags=long"

@@ -54,7 +54,7 @@ sample_main(struct census *c)
 	readable = traits_read(c->main.pid, &t);
 	nohup = readable && traits_is_nohup(&t);
 	proc_name(c->main.pid, name);
-	output = proc_pipe(c->main.pid, STDOUT_FILENO);
+	output = traits_output(c->main.pid);
 	if (!tree_runs(&c->main))
 		return false;
 	if (readable) {
@@ -266,6 +266,12 @@ examine_starter(const struct tree_process *parent, struct tree_process *p,
 	p->under_timeout |= p->timed_step;
 }
 
+static bool
+has_job_output(const struct census *c, pid_t pid)
+{
+	return c->main_output != 0 && traits_output(pid) == c->main_output;
+}
+
 /*
  * ansible-playbook forks a worker for each task.  That takes a new session, and
  * reads the task's output from a pipe, which a daemon would not write to.
@@ -274,14 +280,12 @@ static bool
 is_worker(const struct census *c, const struct traits *t,
     const struct triage_process *facts)
 {
-	uint64_t output;
-
 	if (t->forked)
 		return is_step_stack(c, t->stack);
 	if (!facts->orphan || !facts->left_session || t->session == t->pid)
 		return false;
-	output = proc_pipe(t->pid, STDOUT_FILENO);
-	return output != 0 && output != c->main_output;
+	return proc_pipe(t->pid, STDOUT_FILENO) != 0 &&
+	       !has_job_output(c, t->pid);
 }
 
 /* A nested keeper leaves the session, but its command does not. */
@@ -325,6 +329,8 @@ examine(struct census *c, const struct tree_process *parent,
 	facts->hidden = facts->input == TRAITS_OTHER && proc_hides_fds(p->pid);
 	if (t.forked && p->session == p->pid)
 		examine_keeper(p->pid, facts);
+	if (p->tie == TRIAGE_NEW)
+		p->shares_output = has_job_output(c, p->pid);
 	/* The signal that ended an orphan's parent may have ended the job. */
 	if (facts->orphan && p->tie != TRIAGE_LEFT)
 		update_job(c);
@@ -428,6 +434,8 @@ census_begin(struct census *c, const struct loop *l)
 		    .wstatus = -1,
 		    .unwatched = !w->kind->adopted,
 		    .descriptor = w->holders != NULL },
+		.main_output = traits_output(
+		    w->kind->adopted ? w->pid : w->lineage.root.pid),
 		.main_is_nohup = hangup.sa_handler == SIG_IGN };
 	w->judge = judge;
 	w->judge_arg = c;

@@ -25,7 +25,7 @@ struct census {
 	struct triage_job job;
 	struct tree_process main;
 	pid_t main_group;     /* 0: not known */
-	uint64_t main_output; /* as from proc_pipe() */
+	uint64_t main_output; /* as from traits_output() */
 	bool main_is_nohup, main_is_timeout;
 	bool timed;	/* some process has run under timeout(1) */
 	bool has_traps; /* some of the work has handled stop signals */

@@ -96,8 +96,8 @@ tie_to_parent(const struct triage_job *job, const struct triage_process *p)
 		return TRIAGE_AWAITED;
 	if (p->starter == STARTER_WAITS_FOR_SOME)
 		return TRIAGE_CONTESTED;
-	if (p->starter == STARTER_READS)
-		return TRIAGE_READ;
+	if (p->starter == STARTER_ATTACHED)
+		return TRIAGE_ATTACHED;
 	if (p->starter == STARTER_MAY_WAIT)
 		return p->tie == TRIAGE_CONTESTED ? p->tie : TRIAGE_UNCLEAR;
 	if (p->starter != STARTER_UNKNOWN && !disturbed)
@@ -158,7 +158,7 @@ verdict_after_interruption(
 		return TREE_DAEMON;
 	if (p->lingers || (p->ancestor == TREE_DOUBTFUL && !p->essential))
 		return TREE_DOUBTFUL;
-	if (p->tie == TRIAGE_AWAITED || p->tie == TRIAGE_READ ||
+	if (p->tie == TRIAGE_AWAITED || p->tie == TRIAGE_ATTACHED ||
 	    !has_detached(job, p))
 		return TREE_WORK;
 	if (p->tie == TRIAGE_WENT_ON)

@@ -26,7 +26,7 @@ enum triage_tie {
 	TRIAGE_NEW,	  /* nothing yet */
 	TRIAGE_UNCLEAR,	  /* the starter may be waiting for it */
 	TRIAGE_CONTESTED, /* it is waiting, but perhaps for a sibling */
-	TRIAGE_READ,	  /* it is reading the output */
+	TRIAGE_ATTACHED,  /* it reads or shares the streams */
 	TRIAGE_AWAITED,
 	TRIAGE_WENT_ON,	 /* the starter seems to have gone on */
 	TRIAGE_LEFT,	 /* it has exited without waiting */

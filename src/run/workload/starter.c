@@ -87,16 +87,18 @@ is_starting(const struct starter_process *p)
 
 /*
  * The parent waits for the child, its sibling or both.  The child may be a
- * service, or become one, unless the two are copies of one detached step.
+ * service, or become one, unless the two are parallel steps.  Those have
+ * detached alike, and run one program or write where the job does.
  */
 static enum starter_state
 decide_among_siblings(const struct starter_facts *f)
 {
 	bool detached = leads_session(&f->child) || f->child.nohup;
-	bool copies = are_started_alike(&f->child, &f->sibling) &&
-		      strcmp(f->child.name, f->sibling.name) == 0;
+	bool parallel = are_started_alike(&f->child, &f->sibling) &&
+			(!f->child.redirected ||
+			    strcmp(f->child.name, f->sibling.name) == 0);
 
-	return detached && copies ? STARTER_WAITS : STARTER_WAITS_FOR_SOME;
+	return detached && parallel ? STARTER_WAITS : STARTER_WAITS_FOR_SOME;
 }
 
 /* The parent has left the child in the background. */
@@ -155,11 +157,15 @@ decide_now(const struct starter_facts *f)
 	/* sudo(8) and script(1) relay the terminal of their command. */
 	bool relayed =
 	    leads_session(&f->child) && f->child.traits.foreground > 0;
+	/* A fork that becomes a daemon gives up its parent's streams. */
+	bool helper = f->child.traits.forked && f->child.traits.asleep &&
+		      !f->child.redirected && f->child.input < TRAITS_NULL &&
+		      !traits_is_shell(&f->parent.traits);
 
 	if (f->sleep == PROC_AWAITS_CHILD)
 		return decide_in_wait(f);
-	if (f->child.captured || relayed)
-		return STARTER_READS;
+	if (f->child.captured || relayed || helper)
+		return STARTER_ATTACHED;
 	/* Any other program can wait for its worker in an event loop. */
 	if (f->child.traits.forked)
 		return STARTER_UNKNOWN;

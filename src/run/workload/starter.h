@@ -19,7 +19,7 @@ enum starter_state {
 	STARTER_UNKNOWN,	/* this observation shows nothing */
 	STARTER_WAITS,		/* for the child */
 	STARTER_WAITS_FOR_SOME, /* for the child, or for a sibling like it */
-	STARTER_READS,		/* the child's output */
+	STARTER_ATTACHED,	/* it reads or shares the child's streams */
 	STARTER_MAY_WAIT, /* it polls, follows a log, or may be in "wait" */
 	STARTER_PAUSES,	  /* it has gone on, but only sleeps */
 	STARTER_WENT_ON	  /* to other work */

@@ -12,6 +12,7 @@
 
 #include "base/proc.h"
 #include "base/signal_names.h"
+#include "base/text.h"
 
 /* The kernel's PF_FORKNOEXEC and KCMP_FILE. */
 #define FORKED 0x40
@@ -156,6 +157,17 @@ traits_is_redirected(pid_t pid, pid_t starter)
 	return read_target(own, pid, STDOUT_FILENO) &&
 	       read_target(other, starter, STDOUT_FILENO) &&
 	       (strcmp(own, other) != 0 || strcmp(own, NULL_DEVICE) == 0);
+}
+
+uint64_t
+traits_output(pid_t pid)
+{
+	char name[TARGET_SIZE];
+
+	if (!read_target(name, pid, STDOUT_FILENO) ||
+	    strcmp(name, NULL_DEVICE) == 0)
+		return 0;
+	return text_hash(TEXT_HASH, name, strlen(name));
 }
 
 bool

@@ -48,6 +48,8 @@ int traits_keep_input(void);
 enum traits_input traits_input(pid_t pid, pid_t starter, int fd);
 /* Whether PID has another standard output than STARTER, or discards it. */
 bool traits_is_redirected(pid_t pid, pid_t starter);
+/* A hash of the name of its standard output; 0: discarded, or hidden. */
+uint64_t traits_output(pid_t pid);
 /* Whether STARTER reads the standard output or error of PID. */
 bool traits_is_captured(pid_t pid, pid_t starter);
 

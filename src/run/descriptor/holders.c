@@ -57,7 +57,6 @@ struct holders {
 	char path[PATH_MAX]; /* of the file; "": it does not name the lock */
 	/* The main process has left the job; its orphans are not in it. */
 	bool main_left;
-	bool suspected;		      /* the workload has its suspects */
 	bool remote;		      /* a test of the marker can hang */
 	struct tree_process launched; /* the command, once it is ... */
 	_Atomic bool announced;
@@ -292,9 +291,9 @@ search(struct workload *w, int signal, tree_found *found, void *arg)
 	if (s.count > 0 || w->known->count > 1 || !is_open(w->holders))
 		return;
 	w->unseen = true;
-	if (signal == SIGKILL && !w->holders->suspected)
+	if (signal == SIGKILL && !w->suspected)
 		suspects_find(w->lineage.began, &w->suspects);
-	w->holders->suspected |= signal == SIGKILL;
+	w->suspected |= signal == SIGKILL;
 }
 
 /* Whether flock is the witness.  Its end or its ping wakes the keeper. */

@@ -101,6 +101,7 @@ struct workload {
 	/* Those that were counted; and while sparing, two other verdicts: */
 	struct workload_group counted, doubtful, presumed;
 	struct workload_group suspects; /* they may be the unseen holders */
+	bool suspected;	/* this process has searched for them */
 	struct workload_stopped *record; /* NULL: none is kept */
 	bool listing;	/* it also gets the processes that are only counted */
 	unsigned clients; /* found before the stop signal; see clients.h */

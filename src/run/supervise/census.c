@@ -216,6 +216,7 @@ note_step(struct census *c, const struct tree_process *p,
 		c->sessions[c->session_count++ % CENSUS_SESSIONS] = p->session;
 	/* Without a tag, the link would miss the orphans of short tasks. */
 	if (facts->worker && facts->left_session && !facts->orphan) {
+		c->has_workers = true;
 		lineage_tag_if_free(&c->loop->job.work->lineage, p->parent);
 		lineage_tag_if_free(&c->loop->job.work->lineage, p->pid);
 	}
@@ -282,7 +283,8 @@ is_worker(const struct census *c, const struct traits *t,
 {
 	if (t->forked)
 		return is_step_stack(c, t->stack);
-	if (!facts->orphan || !facts->left_session || t->session == t->pid)
+	if (!facts->orphan || is_job_session(c, t->session) ||
+	    t->session == t->pid)
 		return false;
 	return proc_pipe(t->pid, STDOUT_FILENO) != 0 &&
 	       !has_job_output(c, t->pid);
@@ -322,6 +324,7 @@ examine(struct census *c, const struct tree_process *parent,
 	facts->nohup = !may_inherit_nohup(c, p) && traits_is_nohup(&t);
 	facts->forked = t.forked || p->session != p->pid;
 	facts->worker = is_worker(c, &t, facts);
+	facts->task = facts->worker && !t.forked && c->has_workers;
 	/* A runtime with threads, such as Go's, handles every signal. */
 	facts->server = p->alone && traits_is_server(&t);
 	facts->ignores_quit = (t.ignored & SIGNAL_BIT(SIGQUIT)) != 0;

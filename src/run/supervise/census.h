@@ -27,9 +27,10 @@ struct census {
 	pid_t main_group;     /* 0: not known */
 	uint64_t main_output; /* as from traits_output() */
 	bool main_is_nohup, main_is_timeout;
-	bool timed;	/* some process has run under timeout(1) */
-	bool has_traps; /* some of the work has handled stop signals */
-	bool cleaning;	/* see triage_is_cleanup(); the caller resets it */
+	bool timed;	  /* some process has run under timeout(1) */
+	bool has_workers; /* a fork of a step has had a session of its own */
+	bool has_traps;	  /* some of the work has handled stop signals */
+	bool cleaning;	  /* see triage_is_cleanup(); the caller resets it */
 	/* When this survey began, and the last one without a signal. */
 	int64_t sampled, surveyed;
 	bool step_traps;   /* as in "job", but found by this survey */

@@ -32,7 +32,7 @@ struct interrupt_facts {
 	bool abandoned;	  /* the job has only ended because its file is gone */
 	bool inferred;	  /* it seems interrupted (workload/inference.h) */
 	bool unwatched;	  /* the job can get signals that netflock does not */
-	bool timed;	  /* it seems to have run timeout(1) */
+	bool timed;	  /* timeout(1) or the like may have cut off a step */
 	bool wait_all, kill_all;
 };
 

@@ -138,7 +138,7 @@ reap(struct loop *l)
 	e.end.wstatus = workload_main_status(w);
 	e.end.running = e.end.wstatus == OBSERVER_RUNNING;
 	e.end.abandoned = w->abandoned;
-	e.end.timed = census->timed || interrupt_status(e.end.wstatus) == STATUS_TIMEOUT;
+	e.end.timed = census->timed || (census->has_workers && e.end.wstatus > 0) || interrupt_status(e.end.wstatus) == STATUS_TIMEOUT;
 	e.end.waiter_died =
 	    w->waiter.pid != 0 && w->wstatus == -1 && !tree_runs(&w->waiter);
 	if (e.end.wstatus == -1) {

@@ -47,6 +47,8 @@ was_left(const struct triage_job *job, const struct triage_process *p)
 	/* Some launchers wait until their daemon reports that it is ready. */
 	if (p->tie == TRIAGE_AWAITED)
 		return undisturbed && has_daemonized(p);
+	if (p->task && !p->missed)
+		return false;
 	if (p->missed || (undisturbed && !job->killing))
 		return true;
 	/* The workers of ansible-playbook detach just as daemons do. */
@@ -168,14 +170,16 @@ verdict_after_interruption(
 
 /* design.md: an inner timeout */
 static bool
-has_outlived_timeout(
-    const struct triage_job *job, const struct triage_process *p)
+was_cut_off(const struct triage_job *job, const struct triage_process *p)
 {
 	int status = interrupt_status(job->wstatus);
 	/* The last two are from --preserve-status. */
 	bool expired = status == STATUS_TIMEOUT || status == 128 + SIGKILL ||
 		       status == 128 + SIGTERM || status == 128 + SIGINT;
 
+	/* ansible-playbook turns Ctrl-C into an ordinary failure. */
+	if (p->task && status > 0)
+		return true;
 	return p->ancestor == TREE_DOUBTFUL ||
 	       (p->orphan && (p->timed_step || (expired && p->under_timeout)));
 }
@@ -186,15 +190,13 @@ triage_verdict(const struct triage_job *job, const struct triage_process *p)
 	enum tree_verdict verdict = verdict_after_interruption(job, p);
 
 	if (verdict >= TREE_PRESUMED_DAEMON)
-		return job->ended_normally && !has_outlived_timeout(job, p)
-			   ? TREE_DAEMON
-			   : verdict;
+		return job->ended_normally && !was_cut_off(job, p) ? TREE_DAEMON
+								   : verdict;
 	/* From now on, a new process can only stem from one in doubt. */
 	if (job->lingering)
 		return p->previous >= TREE_PRESUMED_DAEMON ? p->previous
 							   : TREE_DOUBTFUL;
 	if (job->ended_normally)
-		return has_outlived_timeout(job, p) ? TREE_DOUBTFUL
-						    : TREE_DAEMON;
+		return was_cut_off(job, p) ? TREE_DOUBTFUL : TREE_DAEMON;
 	return verdict;
 }

@@ -71,6 +71,7 @@ struct triage_process {
 	bool nohup;  /* and it has not inherited that from the job or a step */
 	bool forked; /* it has got its session without an exec */
 	bool worker; /* it is a fork of a known step, or the task of one */
+	bool task;   /* it is such a task, and its worker has died */
 	bool young;  /* than INTERRUPT_DETACH_TIME */
 	bool missed; /* as a step, an earlier survey would have found it */
 	bool server; /* see traits_is_server() */

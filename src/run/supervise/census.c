@@ -218,8 +218,9 @@ note_step(struct census *c, const struct tree_process *p,
 	if (facts->worker && facts->left_session && !facts->orphan) {
 		c->has_workers = true;
 		lineage_tag_if_free(&c->loop->job.work->lineage, p->parent);
-		lineage_tag_if_free(&c->loop->job.work->lineage, p->pid);
 	}
+	if (c->has_workers)
+		lineage_tag_if_free(&c->loop->job.work->lineage, p->pid);
 	if (p->verdict != TREE_WORK)
 		return;
 	if (facts->seen && c->job.running) {

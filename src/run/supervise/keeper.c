@@ -31,6 +31,8 @@
 
 /* How often we look for processes whose end causes no event. */
 #define ORPHANS_LOOK (20 * DEADLINE_MS)
+/* How long a program may take to exit after it has ended its workers. */
+#define EXIT_TIME (3000 * DEADLINE_MS)
 
 struct keeper {
 	struct loop loop;
@@ -135,6 +137,9 @@ reap(struct loop *l)
 			deadline_now() + ORPHANS_LOOK };
 	if (!w->empty || !w->kind->adopted)
 		census_sample(census);
+	/* A task can have lost its worker before the last survey. */
+	if (census->has_workers && census->surveyed > EXIT_TIME)
+		w->lineage.daemons = moment_at(census->surveyed - EXIT_TIME, 0).ticks;
 	e.end.wstatus = workload_main_status(w);
 	e.end.running = e.end.wstatus == OBSERVER_RUNNING;
 	e.end.abandoned = w->abandoned;

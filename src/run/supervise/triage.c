@@ -47,7 +47,7 @@ was_left(const struct triage_job *job, const struct triage_process *p)
 	/* Some launchers wait until their daemon reports that it is ready. */
 	if (p->tie == TRIAGE_AWAITED)
 		return undisturbed && has_daemonized(p);
-	if (p->task && !p->missed)
+	if (p->task)
 		return false;
 	if (p->missed || (undisturbed && !job->killing))
 		return true;

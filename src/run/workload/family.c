@@ -109,8 +109,9 @@ family_read(pid_t parent, pid_t child, struct starter_facts *f)
 	    !traits_is_shell(&f->parent.traits) &&
 	    f->child.traits.session == child)
 		f->awaited = awaited_by(parent);
-	if (c.count == 0) /* another thread has started the child */
-		return f->sleep != PROC_AWAITS_CHILD;
+	f->unlisted = c.count == 0;
+	if (f->unlisted)
+		return true;
 	for (size_t i = 0; i < c.stages; i++)
 		f->youngest |= c.pids[i] == child;
 	sibling =

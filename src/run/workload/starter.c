@@ -126,6 +126,11 @@ decide_in_wait(const struct starter_facts *f)
 	if (f->awaited == f->child.traits.pid ||
 	    (f->youngest && sibling->traits.pid == 0))
 		return STARTER_WAITS;
+	if (f->unlisted)
+		return placement_of(&f->parent, &f->child) == FOREGROUND &&
+			       !is_starting(&f->child)
+			   ? STARTER_WAITS
+			   : STARTER_UNKNOWN;
 	if (f->youngest && is_starting(&f->child))
 		return STARTER_WAITS_FOR_SOME;
 	if (f->youngest)

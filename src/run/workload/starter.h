@@ -41,6 +41,7 @@ struct starter_facts {
 	struct starter_process parent, child;
 	enum proc_sleep sleep; /* of the parent */
 	pid_t awaited; /* by its waitpid(2); 0: any child, or not known */
+	bool unlisted; /* /proc lists no children, so the rest is not known */
 	bool youngest; /* the child is in the parent's youngest pipeline */
 	/*
 	 * The first stage of that pipeline.  If the child is in it, the next

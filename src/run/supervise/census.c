@@ -256,7 +256,8 @@ examine_starter(const struct tree_process *parent, struct tree_process *p,
 {
 	struct starter_facts family;
 
-	if (!family_read(p->parent, p->pid, &family))
+	/* A dying parent has closed the streams to compare with. */
+	if (!family_read(p->parent, p->pid, &family) || !tree_runs(parent))
 		return;
 	facts->starter = starter_decide(&family, &p->starter);
 	/* Until its exec, a child may not have opened its log yet. */

@@ -139,11 +139,14 @@ reap(struct loop *l)
 		census_sample(census);
 	/* A task can have lost its worker before the last survey. */
 	if (census->has_workers && census->surveyed > EXIT_TIME)
-		w->lineage.daemons = moment_at(census->surveyed - EXIT_TIME, 0).ticks;
+		w->lineage.daemons =
+		    moment_at(census->surveyed - EXIT_TIME, 0).ticks;
 	e.end.wstatus = workload_main_status(w);
 	e.end.running = e.end.wstatus == OBSERVER_RUNNING;
 	e.end.abandoned = w->abandoned;
-	e.end.timed = census->timed || (census->has_workers && e.end.wstatus > 0) || interrupt_status(e.end.wstatus) == STATUS_TIMEOUT;
+	e.end.timed = census->timed ||
+		      (census->has_workers && e.end.wstatus > 0) ||
+		      interrupt_status(e.end.wstatus) == STATUS_TIMEOUT;
 	e.end.waiter_died =
 	    w->waiter.pid != 0 && w->wstatus == -1 && !tree_runs(&w->waiter);
 	if (e.end.wstatus == -1) {
@@ -190,7 +193,8 @@ feed_reset(struct keeper *k)
 	if (l->plan.stage >= PLAN_KILLING)
 		return;
 	failure_set(&l->why, STATUS_LOST, "it was reset");
-	loop_feed(l, (struct plan_event){ .kind = PLAN_ON_LOSS, .lock = PLAN_FILE_RESET });
+	loop_feed(l, (struct plan_event){ .kind = PLAN_ON_LOSS,
+			 .lock = PLAN_FILE_RESET });
 }
 
 static void
@@ -309,7 +313,8 @@ static bool
 answers_pings(const struct plan *p)
 {
 	return p->stage < PLAN_KILLING &&
-	       (p->stage != PLAN_DRAINING || p->acted) && (!p->doubtful || p->detached);
+	       (p->stage != PLAN_DRAINING || p->acted) &&
+	       (!p->doubtful || p->detached);
 }
 
 static void
@@ -348,7 +353,8 @@ prepare(struct loop *l)
 	l->fds[LOOP_WORKLOAD].fd = open && !w->ended ? w->event_fd : -1;
 	l->fds[LOOP_LINK].fd = l->job.link;
 	l->fds[LOOP_PINGS].fd = answers_pings(&l->plan) ? k->pings : -1;
-	if (l->plan.cause != PLAN_NO_CAUSE && w->ended && l->plan.stage != PLAN_LINGERING &&
+	if (l->plan.cause != PLAN_NO_CAUSE && w->ended &&
+	    l->plan.stage != PLAN_LINGERING &&
 	    (!w->kind->adopted || w->sparing))
 		at = deadline_min(at, deadline_now() + ORPHANS_LOOK);
 	return open ? deadline_min(at, forward_due(&k->forward))

@@ -204,6 +204,26 @@ crowd() {
 	assert_between $((LEASE_END - dead / 1000000)) $((-$(stall_ms))) "$TTL" "ms from the last one's death to the lease's end"
 }
 
+@test "server away: a long survey does not delay TERM" {
+	local keeper tracer
+	terms 3000 1000 150
+	# A survey calls kcmp(2) for each child, since all have /dev/null as their input.
+	background "$NETFLOCK" $TERMS "$lock" sh -c \
+		'trap "echo TERM; exit" TERM; for _ in $(seq 100); do sleep 600 & done; echo up; wait'
+	wait_for_line "$OUT" up
+	keeper=$(keeper_of "$PID")
+	strace -qq -o "$UP.trace" -p "$keeper" -e trace=kcmp -e "inject=kcmp:delay_enter=$((TTL * 1000 / 30))" 3>&- 4>&- &
+	tracer=$!
+	wait_for_line "$UP.trace" kcmp
+	kill -STOP "$PID" # else it takes over as soon as the keeper is late by one such call
+	server_stop
+	finish
+	server_cont
+	wait "$tracer" || :
+	assert_status 76
+	assert_equal "$(<"$OUT")" $'up\nTERM' "the command's output"
+}
+
 @test "a command that takes too long to find for its lease: when renewals fail the ttl that would do is named" {
 	local keeper tracer
 	terms 1100 100 300

@@ -464,6 +464,8 @@ MUTANTS = [
      ["unit/test_triage", "cli/interrupted: older than the lock"]),
     ("a forked worker is taken for a daemon", "run/supervise/census.c", "is_worker", "is_step_stack(c, t->stack)", "false",
      ["cli/bystanders: a forked worker"]),
+    ("a long survey delays the stop", "run/supervise/census.c", "judge_if_time", "!lease_ends", "true",
+     ["cli/deaths: a long survey"]),
     ("an inner timeout frees the lock under its step", "run/supervise/keeper.c", "reap", "census->timed", "false",
      ["cli/doubt: succeeds despite a timeout"]),
     ("the link exits before its messages are printed", "run/background.c", "await_messages", "page->printed < page->sent", "false",

@@ -387,11 +387,9 @@ inherited_verdict(const struct census *c, struct tree *t,
 	return leader->verdict > verdict ? leader->verdict : verdict;
 }
 
-/* A workload_judge.  Parents are judged before their children. */
 static void
-judge(void *arg, struct tree *t, struct tree_process *p)
+judge(struct census *c, struct tree *t, struct tree_process *p)
 {
-	struct census *c = arg;
 	const struct workload *w = c->loop->job.work;
 	const struct tree_process *parent = tree_parent(t, p);
 	struct triage_process facts = { .tie = p->tie,
@@ -426,6 +424,24 @@ judge(void *arg, struct tree *t, struct tree_process *p)
 		note_step(c, p, &facts);
 }
 
+/*
+ * A workload_judge; parents come before their children.  Judging a large tree
+ * takes long, and must not delay the stop at the end of a lease.  Only an
+ * interrupted job needs verdicts then, and the last ones will do.
+ */
+static void
+judge_if_time(void *arg, struct tree *t, struct tree_process *p)
+{
+	struct census *c = arg;
+	const struct loop *l = c->loop;
+	bool lease_ends =
+	    !l->plan.policy->warn_only &&
+	    deadline_now() >= deadline_cell_term_at(&l->job.page->lease);
+
+	if (!lease_ends || (l->job.work->sparing && !p->judged))
+		judge(c, t, p);
+}
+
 void
 census_begin(struct census *c, const struct loop *l)
 {
@@ -442,6 +458,6 @@ census_begin(struct census *c, const struct loop *l)
 		.main_output = traits_output(
 		    w->kind->adopted ? w->pid : w->lineage.root.pid),
 		.main_is_nohup = hangup.sa_handler == SIG_IGN };
-	w->judge = judge;
+	w->judge = judge_if_time;
 	w->judge_arg = c;
 }

@@ -180,6 +180,18 @@ next_task_and_die() {
 	done
 }
 
+@test "among many children, each gets its own verdict" {
+	local many='for i in $(seq 20); do idle "$i" & done; nohup idle a >log 2>&1 & for i in $(seq 21 40); do idle "$i" & done;'
+	start dash "$many idle step"
+	started {1..40} a step
+	interrupt KILL
+	assert_survivors a
+	start dash "$many wait"
+	started {1..40} a
+	interrupt KILL
+	assert_in_doubt a
+}
+
 @test "while its shell sleeps, a process that has only nohup keeps the lock" {
 	start bash 'nohup idle a >log 2>&1 & sleep 600'
 	started a

@@ -9,7 +9,6 @@
 #include "base/title.h"
 #include "run/supervise/loop.h"
 #include "run/workload/clients.h"
-#include "run/workload/family.h"
 #include "run/workload/workload.h"
 
 /* A signal handler can have run for this long before netflock notices. */
@@ -251,13 +250,13 @@ is_orphan(const struct tree_process *p, const struct tree_process *parent)
 }
 
 static void
-examine_starter(const struct tree_process *parent, struct tree_process *p,
-    struct triage_process *facts)
+examine_starter(struct census *c, const struct tree_process *parent,
+    struct tree_process *p, struct triage_process *facts)
 {
 	struct starter_facts family;
 
 	/* A dying parent has closed the streams to compare with. */
-	if (!family_read(p->parent, p->pid, &family) || !tree_runs(parent))
+	if (!family_read(&c->families, p, &family) || !tree_runs(parent))
 		return;
 	facts->starter = starter_decide(&family, &p->starter);
 	/* Until its exec, a child may not have opened its log yet. */
@@ -340,7 +339,7 @@ examine(struct census *c, const struct tree_process *parent,
 	if (facts->orphan && p->tie != TRIAGE_LEFT)
 		update_job(c);
 	else if (parent != NULL && !facts->orphan && p->tie != TRIAGE_AWAITED)
-		examine_starter(parent, p, facts);
+		examine_starter(c, parent, p, facts);
 	/* timeout(1) leaves a process group without a leader. */
 	p->under_timeout |= c->job.ended_normally && !p->judged &&
 			    !is_job_group(c, t.group) && getpgid(t.group) == -1;

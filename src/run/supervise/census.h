@@ -12,6 +12,7 @@
 #define CENSUS_H
 
 #include "run/supervise/triage.h"
+#include "run/workload/family.h"
 #include "run/workload/moment.h"
 #include "run/workload/tree.h"
 
@@ -38,6 +39,7 @@ struct census {
 	int64_t signalled; /* when a stop signal came; 0: not known */
 	int64_t stopped;   /* when netflock sent one to the running job; or 0 */
 	struct moment ending, end; /* see enum triage_birth */
+	struct family_cache families;
 	/* What the children of steps inherit, which proves nothing: */
 	pid_t sessions[CENSUS_SESSIONS]; /* a ring */
 	size_t session_count;

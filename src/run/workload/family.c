@@ -5,21 +5,19 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#define CHILDREN_MAX 16
+#include "base/deadline.h"
+#include "run/workload/moment.h"
+#include "run/workload/tree.h"
+
 #define WRAPPERS_MAX 4
+#define CACHE_TIME (20 * DEADLINE_MS)
 
-/* The youngest come first.  Of them, "stages" are in the youngest pipeline. */
-struct children {
-	pid_t pids[CHILDREN_MAX];
-	size_t count, stages;
-};
-
-static struct children
+static struct family_children
 children_of(pid_t parent)
 {
-	struct children c = { .count = 0 };
+	struct family_children c = { .count = 0 };
 
-	c.count = proc_children(parent, c.pids, CHILDREN_MAX);
+	c.count = proc_children(parent, c.pids, FAMILY_YOUNGEST);
 	c.stages = proc_pipeline(c.pids, c.count);
 	return c;
 }
@@ -51,7 +49,7 @@ static bool
 read_program(pid_t pid, struct starter_program *program)
 {
 	for (int depth = 0; depth <= WRAPPERS_MAX; depth++) {
-		struct children c;
+		struct family_children c;
 		struct traits t;
 
 		if (!traits_read(pid, &t))
@@ -70,7 +68,7 @@ read_program(pid_t pid, struct starter_program *program)
 
 /* A shell does not wait for its log filter, as in "exec > >(tee log)". */
 static pid_t
-older_sibling(pid_t parent, const struct children *c)
+older_sibling(pid_t parent, const struct family_children *c)
 {
 	for (size_t i = c->stages; i < c->count; i++)
 		if (!traits_is_captured(parent, c->pids[i]))
@@ -93,34 +91,84 @@ awaited_by(pid_t pid)
 	return awaited > 0 ? awaited : 0;
 }
 
-bool
-family_read(pid_t parent, pid_t child, struct starter_facts *f)
+static bool
+is_among(pid_t pid, const pid_t *pids, size_t count)
 {
-	struct children c;
+	for (size_t i = 0; i < count; i++)
+		if (pids[i] == pid)
+			return true;
+	return false;
+}
+
+/* F has the parent already. */
+static bool
+read_subject(
+    pid_t child, const struct family_children *c, struct starter_facts *f)
+{
+	pid_t parent = f->parent.traits.pid;
+
+	if (!read_child(parent, child, &f->child))
+		return false;
+	/* A shell always waits for any child. */
+	f->awaited = f->sleep == PROC_AWAITS_CHILD && c->count > 1 &&
+			     !traits_is_shell(&f->parent.traits) &&
+			     f->child.traits.session == child
+			 ? awaited_by(parent)
+			 : 0;
+	return true;
+}
+
+static bool
+read_all(pid_t parent, pid_t child, struct family_children *c,
+    struct starter_facts *f)
+{
 	pid_t sibling;
 
 	*f = (struct starter_facts){ .sleep = proc_sleep_of(parent) };
-	c = children_of(parent);
-	if (!read_process(parent, &f->parent) ||
-	    !read_child(parent, child, &f->child))
+	*c = children_of(parent);
+	if (!read_process(parent, &f->parent) || !read_subject(child, c, f))
 		return false;
-	/* A shell always waits for any child. */
-	if (f->sleep == PROC_AWAITS_CHILD && c.count > 1 &&
-	    !traits_is_shell(&f->parent.traits) &&
-	    f->child.traits.session == child)
-		f->awaited = awaited_by(parent);
-	f->unlisted = c.count == 0;
+	f->unlisted = c->count == 0;
 	if (f->unlisted)
 		return true;
-	for (size_t i = 0; i < c.stages; i++)
-		f->youngest |= c.pids[i] == child;
+	f->youngest = is_among(child, c->pids, c->stages);
 	sibling =
-	    f->youngest ? older_sibling(parent, &c) : c.pids[c.stages - 1];
+	    f->youngest ? older_sibling(parent, c) : c->pids[c->stages - 1];
 	if (sibling != 0)
 		read_child(parent, sibling, &f->sibling);
 	if (!f->youngest && !read_program(sibling, &f->program))
 		return false;
 	/* Between two steps, a background process is the youngest child. */
 	return proc_sleep_of(parent) == f->sleep &&
-	       children_of(parent).pids[0] == c.pids[0];
+	       children_of(parent).pids[0] == c->pids[0];
+}
+
+static bool
+is_cached(const struct family_cache *cache, const struct tree_process *child)
+{
+	const struct family_children *c = &cache->youngest;
+
+	return cache->facts.parent.traits.pid == child->parent &&
+	       deadline_now() < cache->read_at + CACHE_TIME &&
+	       !moment_precedes(moment_at(cache->read_at, 0), child) &&
+	       !is_among(child->pid, c->pids, c->count);
+}
+
+bool
+family_read(struct family_cache *cache, const struct tree_process *child,
+    struct starter_facts *f)
+{
+	int64_t now = deadline_now();
+	struct family_children c;
+
+	if (is_cached(cache, child)) {
+		*f = cache->facts;
+		return read_subject(child->pid, &cache->youngest, f) &&
+		       proc_sleep_of(child->parent) == f->sleep;
+	}
+	if (!read_all(child->parent, child->pid, &c, f))
+		return false;
+	if (c.count == FAMILY_YOUNGEST && !f->youngest)
+		*cache = (struct family_cache){ now, c, *f };
+	return true;
 }

@@ -170,16 +170,33 @@ proc_stat(pid_t pid, enum proc_field field)
 	return proc_stat_all(pid, fields) == -1 ? -1 : fields[field];
 }
 
+/* What follows LABEL in the status of PID, until the next call; or NULL. */
+static const char *
+status_field(pid_t pid, const char *label)
+{
+	static char text[16384]; /* the list of groups comes early */
+	const char *field;
+
+	proc_read(PROC_PATH("%d/status", pid), text, sizeof(text));
+	field = strstr(text, label);
+	return field != NULL ? field + strlen(label) : NULL;
+}
+
 /* PROC_PENDING lacks these: it is the set of the main thread alone. */
 uint64_t
 proc_pending(pid_t pid)
 {
-	static char text[16384]; /* the list of groups comes first */
-	const char *field;
+	const char *field = status_field(pid, "\nShdPnd:");
 
-	proc_read(PROC_PATH("%d/status", pid), text, sizeof(text));
-	field = strstr(text, "\nShdPnd:");
-	return field != NULL ? strtoull(strchr(field, ':') + 1, NULL, 16) : 0;
+	return field != NULL ? strtoull(field, NULL, 16) : 0;
+}
+
+int64_t
+proc_user(pid_t pid)
+{
+	const char *field = status_field(pid, "\nUid:");
+
+	return field != NULL ? strtoll(field, NULL, 10) : -1;
 }
 
 void

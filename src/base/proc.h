@@ -74,6 +74,8 @@ int64_t proc_stat(pid_t pid, enum proc_field field);
 void proc_name(pid_t pid, char dst[static PROC_NAME_SIZE]);
 /* The SIGNAL_BITs that are pending for process PID; 0 if it is hidden. */
 uint64_t proc_pending(pid_t pid);
+/* The real user id of PID; -1 if it cannot be read. */
+int64_t proc_user(pid_t pid);
 /* The pid that was assigned last, or 0. */
 pid_t proc_newest(void);
 /* Whether this is not the host's PID namespace; true if unknown. */

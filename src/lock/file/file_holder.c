@@ -167,8 +167,7 @@ static void
 read_process(struct file_holder *h, const struct stat *file)
 {
 	char text[2048];
-	const char *uid;
-	int64_t began;
+	int64_t began, uid;
 
 	owner_self(&h->owner, NULL, NULL, NULL);	/* for the host */
 	owner_process(&h->owner, h->pid);
@@ -180,10 +179,9 @@ read_process(struct file_holder *h, const struct stat *file)
 	proc_read(PROC_PATH("%d/comm", h->pid), text, sizeof(text));
 	h->ours = !h->gone && strcmp(text, PROCESS "\n") == 0;
 	h->runs_us = h->ours && proc_is_ancestor(h->pid);
-	proc_read(PROC_PATH("%d/status", h->pid), text, sizeof(text));
-	uid = strstr(text, "\nUid:");
-	if (uid != NULL)
-		owner_user(&h->owner, (uid_t)strtoul(uid + 5, NULL, 10), NULL);
+	uid = proc_user(h->pid);
+	if (uid != -1)
+		owner_user(&h->owner, (uid_t)uid, NULL);
 	else
 		snprintf(h->owner.user, sizeof(h->owner.user), "somebody");
 }

@@ -1,23 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "run/descriptor/suspects.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "base/title.h"
-
-static bool
-has_our_real_user(pid_t pid)
-{
-	char text[512];
-	const char *field;
-
-	proc_read(PROC_PATH("%d/status", pid), text, sizeof(text));
-	field = strstr(text, "\nUid:");
-	return field != NULL &&
-	       strtoul(field + strlen("\nUid:"), NULL, 10) == getuid();
-}
 
 /* All processes of netflock hide their descriptors. */
 static bool
@@ -40,7 +27,7 @@ suspects_find(struct moment locked, struct workload_group *suspects)
 	if (!proc_list(&all, "."))
 		return;
 	while ((pid = proc_next(&all)) != -1)
-		if (proc_hides_fds(pid) && has_our_real_user(pid) &&
+		if (proc_hides_fds(pid) && proc_user(pid) == getuid() &&
 		    tree_identify(pid, &p) && tree_lives(&p) &&
 		    moment_precedes(locked, &p) && !is_netflock(pid))
 			workload_group_add(suspects, pid);

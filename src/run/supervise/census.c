@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/proc.h"
+#include "base/status.h"
 #include "base/title.h"
 #include "run/supervise/loop.h"
 #include "run/workload/clients.h"
@@ -13,23 +14,26 @@
 
 /* A signal handler can have run for this long before netflock notices. */
 #define HANDLER_TIME (50 * DEADLINE_MS)
+/* How long a program may take to exit after it has ended its workers. */
+#define EXIT_TIME (3000 * DEADLINE_MS)
 /* Beyond this place in a tree, only a new session is worth examining. */
 #define EXAMINED_MAX 512
 
 static bool
-is_step_stack(const struct census *c, int64_t stack)
+ring_has(const struct census_ring *ring, int64_t value)
 {
-	for (size_t i = 0; i < c->stack_count && i < CENSUS_STACKS; i++)
-		if (c->stacks[i] == stack)
+	for (size_t i = 0; i < ring->count && i < CENSUS_RING; i++)
+		if (ring->values[i] == value)
 			return true;
 	return false;
 }
 
+/* 0 stands for a value that /proc hides, and is not added. */
 static void
-note_stack(struct census *c, int64_t stack)
+ring_add(struct census_ring *ring, int64_t value)
 {
-	if (stack != 0 && !is_step_stack(c, stack))
-		c->stacks[c->stack_count++ % CENSUS_STACKS] = stack;
+	if (value != 0 && !ring_has(ring, value))
+		ring->values[ring->count++ % CENSUS_RING] = value;
 }
 
 /* Returns whether the main process still runs. */
@@ -62,7 +66,7 @@ sample_main(struct census *c)
 		c->main_group = t.group;
 		c->main_output = output;
 		c->main_is_timeout = starter_is_timeout(name);
-		note_stack(c, t.stack);
+		ring_add(&c->stacks, t.stack);
 	}
 	return true;
 }
@@ -70,7 +74,7 @@ sample_main(struct census *c)
 static void
 note_end(struct census *c)
 {
-	const struct workload *w = c->loop->job.work;
+	struct workload *w = c->loop->job.work;
 	int64_t now = deadline_now();
 	/* While a descriptor stays open, only a survey notices the end. */
 	bool late = w->holders != NULL && !w->ended && c->surveyed != 0;
@@ -78,6 +82,10 @@ note_end(struct census *c)
 	c->job.running = false;
 	c->end = moment_at(now, proc_newest());
 	c->ending = moment_at(late ? c->surveyed : now - HANDLER_TIME, 0);
+	/* A task can have lost its worker before the last survey. */
+	if (c->has_workers && c->surveyed > EXIT_TIME)
+		w->lineage.daemons =
+		    moment_at(c->surveyed - EXIT_TIME, 0).ticks;
 }
 
 /* A script has no sentry on a current kernel, so its status must do. */
@@ -133,7 +141,7 @@ census_sample(struct census *c)
 	c->sampled = deadline_now();
 	c->step_traps = false;
 	c->clients = clients_of_process(c->main.pid);
-	c->session_count = 0;
+	c->sessions.count = 0;
 	c->nohup = (struct moment){ 0, 0 };
 }
 
@@ -145,6 +153,13 @@ census_confirm(struct census *c)
 	c->surveyed = c->sampled;
 	c->job.step_traps = c->step_traps;
 	atomic_store(&c->loop->job.page->clients, c->clients);
+}
+
+bool
+census_may_have_cut_off_step(const struct census *c, int wstatus)
+{
+	return c->has_timeout || interrupt_status(wstatus) == STATUS_TIMEOUT ||
+	       (c->has_workers && wstatus > 0);
 }
 
 static enum triage_birth
@@ -160,15 +175,6 @@ birth_of(const struct census *c, const struct tree_process *p)
 	return !c->job.running && moment_precedes(c->ending, p)
 		   ? TRIAGE_IN_HANDLER
 		   : TRIAGE_EARLIER;
-}
-
-static bool
-is_step_session(const struct census *c, pid_t session)
-{
-	for (size_t i = 0; i < c->session_count && i < CENSUS_SESSIONS; i++)
-		if (c->sessions[i] == session)
-			return true;
-	return false;
 }
 
 static bool
@@ -197,7 +203,7 @@ static bool
 has_left_session(const struct census *c, const struct tree_process *p)
 {
 	return !is_job_session(c, p->session) && !p->terminal &&
-	       (p->session == p->pid || !is_step_session(c, p->session));
+	       (p->session == p->pid || !ring_has(&c->sessions, p->session));
 }
 
 static bool
@@ -211,8 +217,8 @@ static void
 note_step(struct census *c, const struct tree_process *p,
     const struct triage_process *facts)
 {
-	if (p->session == p->pid && !is_step_session(c, p->session))
-		c->sessions[c->session_count++ % CENSUS_SESSIONS] = p->session;
+	if (p->session == p->pid)
+		ring_add(&c->sessions, p->session);
 	/* Without a tag, the link would miss the orphans of short tasks. */
 	if (facts->worker && facts->left_session && !facts->orphan) {
 		c->has_workers = true;
@@ -283,7 +289,7 @@ is_worker(const struct census *c, const struct traits *t,
     const struct triage_process *facts)
 {
 	if (t->forked)
-		return is_step_stack(c, t->stack);
+		return ring_has(&c->stacks, t->stack);
 	if (!facts->orphan || is_job_session(c, t->session) ||
 	    t->session == t->pid)
 		return false;
@@ -301,8 +307,7 @@ examine_keeper(pid_t pid, struct triage_process *facts)
 	facts->lingers = command == pid;
 }
 
-/* Add the facts that only /proc has.  PARENT is NULL if it is not in the job.
- */
+/* Add the facts that only /proc has.  PARENT is NULL if not in the job. */
 static void
 examine(struct census *c, const struct tree_process *parent,
     struct tree_process *p, struct triage_process *facts)
@@ -351,7 +356,7 @@ examine(struct census *c, const struct tree_process *parent,
 	facts->missed =
 	    !p->judged && !moment_precedes(moment_at(c->surveyed, 0), p);
 	if (!t.forked && facts->birth < TRIAGE_IN_HANDLER)
-		note_stack(c, t.stack);
+		ring_add(&c->stacks, t.stack);
 }
 
 static void
@@ -418,7 +423,7 @@ judge(struct census *c, struct tree *t, struct tree_process *p)
 	p->verdict = triage_verdict(&c->job, &facts);
 	p->timed_step |= c->job.ended_normally && p->verdict == TREE_DOUBTFUL;
 	p->judged = true;
-	c->timed |= p->under_timeout;
+	c->has_timeout |= p->under_timeout;
 	if (!tree_is_spared(p))
 		note_step(c, p, &facts);
 }

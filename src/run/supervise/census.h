@@ -16,10 +16,15 @@
 #include "run/workload/moment.h"
 #include "run/workload/tree.h"
 
-#define CENSUS_SESSIONS 256
-#define CENSUS_STACKS 64
+#define CENSUS_RING 256
 
 struct loop;
+
+/* The values that were added last. */
+struct census_ring {
+	int64_t values[CENSUS_RING];
+	size_t count;
+};
 
 struct census {
 	const struct loop *loop;
@@ -28,7 +33,7 @@ struct census {
 	pid_t main_group;     /* 0: not known */
 	uint64_t main_output; /* as from traits_output() */
 	bool main_is_nohup, main_is_timeout;
-	bool timed;	  /* some process has run under timeout(1) */
+	bool has_timeout; /* some process has run under timeout(1) */
 	bool has_workers; /* a fork of a step has had a session of its own */
 	bool has_traps;	  /* some of the work has handled stop signals */
 	bool cleaning;	  /* see triage_is_cleanup(); the caller resets it */
@@ -41,16 +46,19 @@ struct census {
 	struct moment ending, end; /* see enum triage_birth */
 	struct family_cache families;
 	/* What the children of steps inherit, which proves nothing: */
-	pid_t sessions[CENSUS_SESSIONS]; /* a ring */
-	size_t session_count;
+	struct census_ring sessions;
 	struct moment nohup; /* when the first nohup step began; or zeros */
-	int64_t stacks[CENSUS_STACKS]; /* a ring, to recognize their forks */
-	size_t stack_count;
+	struct census_ring stacks; /* to recognize their forks */
 };
 
 /* C must last as long as L's workload. */
 void census_begin(struct census *c, const struct loop *l);
 void census_sample(struct census *c);
 void census_confirm(struct census *c);
+/*
+ * Whether a step can have outlived the timeout(1) or the worker that ran it, in
+ * a job that has ended with WSTATUS (design.md: an inner timeout).
+ */
+bool census_may_have_cut_off_step(const struct census *c, int wstatus);
 
 #endif

@@ -31,8 +31,6 @@
 
 /* How often we look for processes whose end causes no event. */
 #define ORPHANS_LOOK (20 * DEADLINE_MS)
-/* How long a program may take to exit after it has ended its workers. */
-#define EXIT_TIME (3000 * DEADLINE_MS)
 
 struct keeper {
 	struct loop loop;
@@ -137,16 +135,10 @@ reap(struct loop *l)
 			deadline_now() + ORPHANS_LOOK };
 	if (!w->empty || !w->kind->adopted)
 		census_sample(census);
-	/* A task can have lost its worker before the last survey. */
-	if (census->has_workers && census->surveyed > EXIT_TIME)
-		w->lineage.daemons =
-		    moment_at(census->surveyed - EXIT_TIME, 0).ticks;
 	e.end.wstatus = workload_main_status(w);
 	e.end.running = e.end.wstatus == OBSERVER_RUNNING;
 	e.end.abandoned = w->abandoned;
-	e.end.timed = census->timed ||
-		      (census->has_workers && e.end.wstatus > 0) ||
-		      interrupt_status(e.end.wstatus) == STATUS_TIMEOUT;
+	e.end.timed = census_may_have_cut_off_step(census, e.end.wstatus);
 	e.end.waiter_died =
 	    w->waiter.pid != 0 && w->wstatus == -1 && !tree_runs(&w->waiter);
 	if (e.end.wstatus == -1) {

@@ -170,6 +170,14 @@ proc_stat(pid_t pid, enum proc_field field)
 	return proc_stat_all(pid, fields) == -1 ? -1 : fields[field];
 }
 
+bool
+proc_is_exiting(pid_t pid)
+{
+	int64_t flags = proc_stat(pid, PROC_FLAGS);
+
+	return flags == -1 || (flags & PROC_EXITING) != 0;
+}
+
 /* What follows LABEL in the status of PID, until the next call; or NULL. */
 static const char *
 status_field(pid_t pid, const char *label)

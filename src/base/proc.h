@@ -69,6 +69,10 @@ enum proc_field {
 int proc_stat_all(pid_t pid, int64_t fields[static PROC_FIELDS]);
 /* One field; -1 if it cannot be read. */
 int64_t proc_stat(pid_t pid, enum proc_field field);
+/* PF_EXITING in PROC_FLAGS.  A main thread that has ended alone has it too. */
+#define PROC_EXITING 0x4
+/* Whether PID has that flag, or is gone. */
+bool proc_is_exiting(pid_t pid);
 #define PROC_NAME_SIZE 17
 /* The name of PID, as ps(1) shows it; "" if it cannot be read. */
 void proc_name(pid_t pid, char dst[static PROC_NAME_SIZE]);

@@ -180,6 +180,40 @@ next_task_and_die() {
 	done
 }
 
+# slow_to_die [worker]: a dying process has no streams any more while the kernel closes its inotify instances.
+slow_to_die() {
+	cat >slow.py <<-'EOF'
+		import ctypes, os, sys, time
+		if sys.argv[1:] and os.fork() == 0:
+		    os.setsid()
+		    os.dup2(os.open(os.devnull, os.O_RDWR), 0)
+		    print(os.getpid(), file=open("a.pid", "w"), flush=True)
+		else:
+		    libc = ctypes.CDLL(None)
+		    for _ in range(10):
+		        libc.inotify_add_watch(libc.inotify_init(), b"never", 1)
+		    print(os.getpid(), file=open("b.pid", "w"), flush=True)
+		time.sleep(600)
+	EOF
+	echo python3 slow.py "$@"
+}
+
+@test "a worker keeps the lock although its parent is slow to die" {
+	start dash "$(slow_to_die worker); true"
+	started a b
+	interrupt KILL
+	assert_in_doubt a
+}
+
+@test "a service does not pass for the parallel step of a sibling that is slow to die" {
+	start dash "setsid idle a & setsid $(slow_to_die) >log & wait \$!; echo >waited; tail -f /dev/null"
+	started a b
+	kill "$(<b.pid)"
+	wait_for_file waited
+	interrupt KILL
+	assert_in_doubt a
+}
+
 @test "among many children, each gets its own verdict" {
 	local many='for i in $(seq 20); do idle "$i" & done; nohup idle a >log 2>&1 & for i in $(seq 21 40); do idle "$i" & done;'
 	start dash "$many idle step"

@@ -464,6 +464,8 @@ MUTANTS = [
      ["unit/test_triage", "cli/interrupted: older than the lock"]),
     ("a forked worker is taken for a daemon", "run/supervise/census.c", "is_worker", "ring_has(&c->stacks, t->stack)", "false",
      ["cli/bystanders: a forked worker"]),
+    ("the streams of a dying parent look shared", "run/workload/family.c", "read_child", "!proc_is_exiting(parent)", "true",
+     ["cli/bystanders: its parent is slow to die"]),
     ("a long survey delays the stop", "run/supervise/census.c", "judge_if_time", "!lease_ends", "true",
      ["cli/deaths: a long survey"]),
     ("an inner timeout frees the lock under its step", "run/supervise/census.c", "census_may_have_cut_off_step", "c->has_timeout", "false",

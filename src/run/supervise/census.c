@@ -261,8 +261,7 @@ examine_starter(struct census *c, const struct tree_process *parent,
 {
 	struct starter_facts family;
 
-	/* A dying parent has closed the streams to compare with. */
-	if (!family_read(&c->families, p, &family) || !tree_runs(parent))
+	if (!family_read(&c->families, p, &family))
 		return;
 	facts->starter = starter_decide(&family, &p->starter);
 	/* Until its exec, a child may not have opened its log yet. */

@@ -31,6 +31,7 @@ read_process(pid_t pid, struct starter_process *p)
 	return traits_read(pid, &p->traits);
 }
 
+/* The closed streams of an exiting process would look like shared ones. */
 static bool
 read_child(pid_t parent, pid_t pid, struct starter_process *p)
 {
@@ -41,7 +42,7 @@ read_child(pid_t parent, pid_t pid, struct starter_process *p)
 	p->redirected = traits_is_redirected(pid, parent);
 	p->piped = p->redirected && proc_pipe(pid, STDOUT_FILENO) != 0;
 	p->captured = traits_is_captured(pid, parent);
-	return true;
+	return !proc_is_exiting(pid) && !proc_is_exiting(parent);
 }
 
 /* Returns false if a wrapper is between two commands. */
@@ -134,8 +135,11 @@ read_all(pid_t parent, pid_t child, struct family_children *c,
 	f->youngest = is_among(child, c->pids, c->stages);
 	sibling =
 	    f->youngest ? older_sibling(parent, c) : c->pids[c->stages - 1];
-	if (sibling != 0)
-		read_child(parent, sibling, &f->sibling);
+	if (sibling != 0 && !read_child(parent, sibling, &f->sibling)) {
+		if (!f->youngest)
+			return false;
+		f->sibling = (struct starter_process){ .traits.pid = sibling };
+	}
 	if (!f->youngest && !read_program(sibling, &f->program))
 		return false;
 	/* Between two steps, a background process is the youngest child. */

@@ -20,8 +20,7 @@
 /* If a look fails so often that is no accident. */
 #define LOOKS 100
 
-/* The kernel's PF_EXITING, which a main thread that ended alone has, too. */
-#define EXITING 0x4u
+/* The kernel's PF_SIGNALED. */
 #define SIGNALED 0x400u
 /* The kernel queues SIGKILL as soon as any fatal signal is sent. */
 #define KILL_PENDING (1 << (SIGKILL - 1))
@@ -81,7 +80,7 @@ look(pid_t pid)
 		.terminal = stat[PROC_TERMINAL] != 0,
 		.dying = (stat[PROC_PENDING] & KILL_PENDING) != 0 ||
 		    (stat[PROC_FLAGS] & SIGNALED) != 0 ||
-		    (!zombie && (stat[PROC_FLAGS] & EXITING) != 0),
+		    (!zombie && (stat[PROC_FLAGS] & PROC_EXITING) != 0),
 		.alone = stat[PROC_THREADS] == 1 };
 }
 

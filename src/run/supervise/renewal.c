@@ -120,14 +120,15 @@ renewed(struct renewal *r, const struct lock_outcome *out, int64_t old_end,
 {
 	static const struct lock_outcome late = { .loss = LOCK_LOSS_GONE,
 		.failure = { STATUS_LOST, "renewed too late" } };
+	const struct renewal_news reset = r->unconfirmed;
 	int64_t now = deadline_now();
 
 	if (r->mode == PLAN_RENEW_OUTLAST)
 		deadline_cell_move(r->lease, r->lock->lease_end);
 	else if (!deadline_cell_extend(r->lease, r->lock->lease_end, now))
 		return tell_lost(r, &late, true);
-	if (r->unconfirmed.kind != PLAN_ON_TIME)
-		post(r, &r->unconfirmed);
+	if (reset.kind != PLAN_ON_TIME)
+		post(r, &reset);
 	r->unconfirmed.kind = PLAN_ON_TIME;
 	check_clock(r, out->server_left_ms, old_end - now);
 	if (out->warning != NULL)

@@ -121,17 +121,23 @@ tree_find(struct tree *t, const struct tree_process *p)
 	return find(t, p->pid, &p->started);
 }
 
+static void
+add_slot(struct tree *t, size_t place)
+{
+	size_t s = (size_t)t->known[place].pid % SLOTS;
+
+	while (t->slots[s] != 0)
+		s = (s + 1) % SLOTS;
+	t->slots[s] = (uint16_t)(place + 1);
+}
+
 void
 tree_add(struct tree *t, const struct tree_process *p)
 {
-	size_t s = (size_t)p->pid % SLOTS;
-
 	if (t->count == TREE_MAX)
 		return;
-	while (t->slots[s] != 0)
-		s = (s + 1) % SLOTS;
 	t->known[t->count] = *p;
-	t->slots[s] = (uint16_t)++t->count;
+	add_slot(t, t->count++);
 }
 
 struct tree_process *
@@ -170,14 +176,17 @@ tree_inherit(struct tree *t, struct tree_process *p)
 								 : parent->home;
 }
 
-/* Forget all but the first COUNT. */
+/*
+ * Forget all but the first COUNT.  The keeper can be killed at any point, and
+ * its successor goes on with T, so the count never drops below that.
+ */
 static void
 keep_first(struct tree *t, size_t count)
 {
-	t->count = 0;
 	memset(t->slots, 0, sizeof(t->slots));
-	while (t->count < count)
-		tree_add(t, &t->known[t->count]);
+	t->count = count;
+	for (size_t i = 0; i < count; i++)
+		add_slot(t, i);
 }
 
 enum tree_state

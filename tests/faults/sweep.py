@@ -90,6 +90,7 @@ ROLES = {"run": "front,keeper", "waiting": "front,keeper", "reset": "front,keepe
          "acquire": "acquire,front,keeper", "revoke": "acquire,front,keeper",
          "fd": "caller,front,keeper", "fd-reset": "caller,front,keeper",
          "flock": "flock,front,keeper", "flock-reset": "flock,front,keeper", "interrupted": "front,keeper"}
+NOBODY = "nobody"  # no process has this role, so its case runs without a fault and is not traced
 DEAF = "-deaf"
 ROLES.update({name + DEAF: ROLES[name] for name in ("reset", "revoke", "fd-reset", "flock-reset", "interrupted")})
 
@@ -396,8 +397,12 @@ class Sweep:
         self.findings = {}  # {(kind, case): what was seen}
 
     def cases(self, scenario):
-        """By the calls of a run in which nothing goes wrong, from main() on."""
-        calls = self.play(Case(scenario, "", 0, "")).calls
+        """By the calls of a run in which nothing goes wrong, from main() on.
+
+        That run is not judged, because it traces both the keeper and the front.  On a busy host, each of them can then need more
+        than a lease to search /proc.  A case traces only one of them.
+        """
+        calls = Run(self.backend, Case(scenario, "", 0, ""), self.directory, self.metronome).play().calls
         calls = [(role, number, call_names().get(call, "")) for role, number, call in calls]
         names = [name for _, _, name in calls]
         # The last that the loader does is to give back what it knows of libraries.
@@ -426,7 +431,8 @@ class Sweep:
         if only:
             return [c for c in found if any(f"{c} ".startswith(words + " ") for words in only)]
         random.Random(self.options.seed).shuffle(found)
-        return found if self.options.all else found[:self.options.sample]
+        faultless = [Case(scenario, NOBODY, 0, "kill") for scenario in scenarios]
+        return faultless + (found if self.options.all else found[:self.options.sample])
 
     def play(self, case):
         run = Run(self.backend, case, self.directory, self.metronome).play()
@@ -446,7 +452,7 @@ class Sweep:
         with concurrent.futures.ThreadPoolExecutor(self.options.jobs) as pool:
             for run in pool.map(self.play, cases):
                 self.runs += 1
-                self.missed += run.struck is None
+                self.missed += run.struck is None and run.case.role != NOBODY
                 self.late = max(self.late, run.late)
 
     def report(self):

@@ -27,12 +27,12 @@ build/bench-floor: tests/bench/floor.c | build/tools
 	$(CC) -std=c11 -D_GNU_SOURCE -O2 $(warnings) -o $@ $<
 build/bench-floor-static: tests/bench/floor.c | build/tools
 	musl-gcc -std=c11 -D_GNU_SOURCE -O2 $(warnings) -static -no-pie -s -o $@ $<
-# A released commit for the compatibility tests, built by its own Makefile with the default settings.
+# A released commit for the compatibility tests, built by its own Makefile.  Without optimisation that takes less than half as long.
 # Those Makefiles do not quote CURDIR, which only shortens the paths in debugging information.
 build/released/%/build/netflock:
 	@if [ -e .git ] && git cat-file -e '$*^{commit}' 2>/dev/null; then \
 		rm -rf build/released/$* && mkdir -p build/released/$* && git archive $* | tar -xm -C build/released/$* && \
-		env $(addprefix -u ,MAKEFLAGS MAKELEVEL VARIANT $(given)) make -s -C build/released/$* CURDIR=.; \
+		env $(addprefix -u ,MAKEFLAGS MAKELEVEL VARIANT $(given)) make -s -C build/released/$* CURDIR=. CFLAGS=-O0; \
 	else echo 'build/released: git cannot find commit $*, so its compatibility tests will fail; use a full clone' >&2; fi
 build/promtool:
 	@sh tests/tools/promtool.sh $@ || echo '$@: cannot fetch promtool, so cli/prometheus will fail; put one on PATH' >&2

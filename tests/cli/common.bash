@@ -158,7 +158,7 @@ server_wait() {
 	fi
 }
 server_answers() { [ "$($R PING 2>/dev/null)" = PONG ]; }
-server_pid() { cat "$SERVER_DIR/pid"; }
+server_pid() { echo "$(<"$SERVER_DIR/pid")"; }
 server_stop() { kill -STOP "$(server_pid)"; }
 server_cont() { kill -CONT "$(server_pid)"; }
 

@@ -47,7 +47,7 @@ shells_zsh() {
 	cat <<-EOF
 	fpath=("$HERE/completions" \$fpath)
 	autoload -Uz compinit
-	compinit -u -D
+	compinit -u -d "$BATS_FILE_TMPDIR/zcompdump"
 	LISTMAX=1000
 	_frob() { if [[ \$PREFIX == -* ]]; then compadd -- --gamma; else compadd alpha beta; fi }
 	compdef _frob frob

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Whose child is whose, and what a job leaves behind.  The runner is a subreaper: orphans of its jobs come to it."""
 
+import contextlib
 import ctypes
 import os
 import signal
@@ -12,27 +13,32 @@ def adopt_orphans():
     ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
 
 
+def read(path):
+    with open(f"/proc/{path}", "rb", buffering=0) as f:
+        return f.read().decode(errors="replace")
+
+
+def children_of(pid):
+    found = []
+    with contextlib.suppress(OSError):
+        for thread in os.listdir(f"/proc/{pid}/task"):
+            with contextlib.suppress(OSError):
+                found += map(int, read(f"{pid}/task/{thread}/children").split())
+    return found
+
+
 def descendants():
     """{pid: (parent, state, command line)} of everything below this process."""
-    children, about = {}, {}
-    for entry in os.listdir("/proc"):
-        if not entry.isdigit():
-            continue
-        try:
-            with open(f"/proc/{entry}/stat", encoding="utf-8", errors="replace") as f:
-                text = f.read()
-            with open(f"/proc/{entry}/cmdline", "rb") as f:
-                words = f.read().replace(b"\0", b" ").decode(errors="replace").strip()
-        except OSError:
-            continue
-        state, parent = text.rsplit(")", 1)[1].split()[:2]
-        about[int(entry)] = (int(parent), state, words or text.split("(", 1)[1].rsplit(")", 1)[0])
-        children.setdefault(int(parent), []).append(int(entry))
-    found, todo = {}, [os.getpid()]
-    while todo:
-        for pid in children.get(todo.pop(), []):
-            found[pid] = about[pid]
-            todo.append(pid)
+    found, seen = {}, set()
+    # A process that loses its parent during the walk becomes our child.
+    while todo := [pid for pid in children_of(os.getpid()) if pid not in seen]:
+        for pid in todo:
+            seen.add(pid)
+            with contextlib.suppress(OSError):
+                name, _, fields = read(f"{pid}/stat").partition("(")[2].rpartition(")")
+                state, parent = fields.split()[:2]
+                found[pid] = (int(parent), state, read(f"{pid}/cmdline").replace("\0", " ").strip() or name)
+                todo += children_of(pid)
     return found
 
 

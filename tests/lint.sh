@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 # Lint the files that commit $LINT_BASE did not have, including untracked ones.  A moved file stays exempt.
 # usage: lint.sh PREPROCESSOR-OPTION...     (make lint; environment: LINT_BASE; COMPILE, the compiler with its warnings)
+# If $ANALYZED names a commit that has passed, clang's static analyzer skips the files that are unchanged since then.
 # Exits with 1 on a finding, a missing linter or missing history.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -47,8 +48,13 @@ check() {
 	echo >>"$tmp/failed"
 }
 
+is_analyzed() { [ -n "${ANALYZED:-}" ] && private_git diff --quiet "$ANALYZED" -- "$1" .clang-tidy; }
 # Included headers may be exempt.  A new header is checked as a file of its own.
-clang-tidy() { command clang-tidy --quiet --header-filter='^$' "$1" -- "${options[@]}"; }
+clang-tidy() {
+	local checks=()
+	if is_analyzed "$1"; then checks=(--checks='-clang-analyzer-*'); fi
+	command clang-tidy --quiet --header-filter='^$' "${checks[@]}" "$1" -- "${options[@]}"
+}
 compile() {
 	[[ $1 == *.c ]] || set -- -include "$1" -x c /dev/null
 	"${compiler[@]}" "${options[@]}" -Werror -c -o "$tmp/object.$BASHPID" "$@"
@@ -79,10 +85,12 @@ if [ ! -e .git ] || ! git merge-base --is-ancestor "$LINT_BASE" HEAD; then
 fi
 new_files >"$tmp/files"
 mapfile -t files <"$tmp/files"
-# One worker for each processor.  Each is waited for by its id, so that one that dies fails the run.
-workers=() step=$(nproc)
-for ((first = 0; first < step; first++)); do
-	for ((i = first; i < ${#files[@]}; i += step)); do lint "${files[i]}"; done &
+# One worker for each processor claims file after file.  Each is waited for by its id, so that one that dies fails the run.
+workers=()
+for _ in $(seq "$(nproc)"); do
+	for i in "${!files[@]}"; do
+		if mkdir "$tmp/claimed.$i" 2>/dev/null; then lint "${files[i]}"; fi
+	done &
 	workers+=($!)
 done
 for worker in "${workers[@]}"; do wait "$worker"; done

@@ -20,7 +20,7 @@ setup() {
 
 git() { env -i PATH="$PATH" git -c user.name=test -c user.email=test@example.com "$@"; }
 commit() { git add -A && git commit -qm test; }
-lint() { run env -i PATH="$PATH" make -s lint LINT_BASE="$base" 3>&- 4>&-; }
+lint() { run env -i PATH="$PATH" make -s lint LINT_BASE="$base" ANALYZED="${analyzed:-}" 3>&- 4>&-; }
 
 # assert_rejected 'LINTER: FILE'...: exactly these checks fail.
 assert_rejected() {
@@ -54,6 +54,19 @@ assert_rejected() {
 	assert_rejected 'compile: src/a/b/warning.'{c,h} 'clang-format: tests/format.c' 'clang-tidy: src/a/b/macro.h' \
 		'cppcheck: src/modulo.h' 'luacheck: src/a/b/global.lua' 'shellcheck: tests/'{quote.{sh,bash,bats},'a script'} \
 		'flake8: tests/long.py' 'mypy: untyped'
+}
+
+@test "with ANALYZED, only the static analyzer skips a file, and only while it is unchanged" {
+	local analyzed
+	printf 'int divide(int n);\nint\ndivide(int n)\n{\n\tint zero[1] = { n > 0 };\n\n\treturn n > 0 ? 1 : 1 / *zero;\n}\n' |
+		tee src/{same,edited}.c >/dev/null
+	echo '#define NEXT(x) x + 1' >src/macro.h
+	commit
+	assert_rejected 'clang-tidy: src/'{same.c,edited.c,macro.h}
+	analyzed=$(git rev-parse HEAD)
+	cp src/same.c src/untracked.c
+	echo '/* more */' >>src/edited.c
+	assert_rejected 'clang-tidy: src/'{edited.c,untracked.c,macro.h}
 }
 
 @test "a Lua script is also checked after it is assembled" {

@@ -24,6 +24,8 @@ SHORT = {
 # The arguments that --long alone adds to these jobs, because CI has no time for them.
 LONGER = {"schedule/compare": ["20", "2"], "schedule/cron": ["--all-zones"], "schedule/syntax": ["150", "100"],
           "schedule/fleet": ["--long"]}
+# --rest leaves these out, because CI has no time to compile OpenSSL.
+NOT_IN_CI = ("static",)
 # The jobs of "make check" begin with one of these. With installing and building they must take less than five minutes on two processors.
 # They may use only the packages of $quick in bootstrap.sh.
 QUICK = ("unit/", "fuzz/", "layers", "protocols/directed", "protocols/histories", "protocols/page", "faults/chaos", "faults/matrix",

@@ -14,6 +14,8 @@
 #define DYING	 16
 /* One wake-up may be later than another. */
 #define LATENESS 4
+/* Load explains a walk that takes so many times its processor time. */
+#define SLOWDOWN 4
 
 /* With 3 s a holder with the default lease survives an outage of 21 s. */
 #define RENEW_LEAST (3000 * DEADLINE_MS)
@@ -256,12 +258,17 @@ usual(int64_t last[2], int64_t now)
 }
 
 void
-deadline_cell_rehearsed(struct deadline_cell *c, int64_t late, int64_t found)
+deadline_cell_rehearsed(struct deadline_cell *c, int64_t late,
+    struct deadline_cost found)
 {
+	/* A pause uses no processor, so a grown tree can count at once. */
+	int64_t finding = max64(usual(c->last_found, found.elapsed),
+	    deadline_min(found.elapsed, SLOWDOWN * found.used));
+
 	atomic_store(&c->late,
 	    max64(late, max64(c->last_late[0], c->last_late[1])));
-	atomic_store(&c->stopping, LATENESS * usual(c->last_late, late) +
-	    DYING * usual(c->last_found, found));
+	atomic_store(&c->stopping,
+	    LATENESS * usual(c->last_late, late) + DYING * finding);
 }
 
 int64_t

@@ -107,12 +107,16 @@ int64_t deadline_cell_renew_at(const struct deadline_cell *c);
 /* TERM and KILL: so much earlier as it takes to stop the command here. */
 int64_t deadline_cell_term_at(const struct deadline_cell *c);
 int64_t deadline_cell_kill_at(const struct deadline_cell *c);
+struct deadline_cost {
+	int64_t elapsed;
+	int64_t used; /* of a processor */
+};
 /*
  * A rehearsal of stopping the command: we woke up so LATE, and to find its
  * processes took FOUND.  From the usual values follows how early TERM is due.
  */
 void deadline_cell_rehearsed(struct deadline_cell *c, int64_t late,
-    int64_t found);
+    struct deadline_cost found);
 /*
  * 0, or the ttl in ms that the command would need: after a renewal that failed
  * at the last moment there would not be the time to stop it.

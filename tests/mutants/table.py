@@ -430,6 +430,8 @@ MUTANTS = [
      ["unit/test_deadline", "cli/deaths: of a thousand processes that ignore TERM"]),
     ("a renewal is cut short for a large tree", "base/deadline.c", "needed", "deadline_min(atomic_load(&c->stopping) + grace, most)",
      "atomic_load(&c->stopping) + grace + 0 * most", ["unit/test_deadline"]),
+    ("a tree that has grown is taken for a pause of the host", "base/deadline.c", "deadline_cell_rehearsed", "found.used", "0",
+     ["unit/test_deadline"]),
     ("a host that stood still once does so always", "base/deadline.c", "usual", "deadline_min(max64(a, b), now)", "max64(max64(a, b), now)",
      ["unit/test_deadline"]),
     ("nobody is told that a tree is too large for its lease", "run/supervise/notice.c", "warn_if_slow", "if (ttl > 0 &&", "if (false &&",

@@ -160,7 +160,8 @@ rehearsed(struct deadline_cell *c, const struct deadline_terms *t, int64_t late,
 {
 	deadline_cell_init(c, t, 100000 * MS);
 	for (int i = 0; i < 3; i++)
-		deadline_cell_rehearsed(c, late, found);
+		deadline_cell_rehearsed(c, late,
+		    (struct deadline_cost){ .elapsed = found });
 }
 
 static void
@@ -174,11 +175,30 @@ a_host_that_stood_still_once_changes_no_instant(void **state)
 	for (int i = 0; i < 4; i++) {
 		int64_t late = i == 0 ? 900 * MS : 0;
 
-		deadline_cell_rehearsed(&c, late, late);
+		deadline_cell_rehearsed(&c, late,
+		    (struct deadline_cost){ .elapsed = late });
 		assert_int_equal(deadline_cell_term_at(&c),
 		    deadline_term_at(&t, 100000 * MS));
 		assert_int_equal(deadline_cell_kill_at(&c), 99700 * MS);
 	}
+}
+
+static void
+a_tree_that_has_grown_counts_at_once(void **state)
+{
+	struct deadline_terms t = terms_of(30000);
+	struct deadline_cell c;
+
+	(void)state;
+	rehearsed(&c, &t, 0, 0);
+	deadline_cell_rehearsed(&c, 0,
+	    (struct deadline_cost){ .elapsed = 150 * MS, .used = 50 * MS });
+	assert_int_equal(deadline_cell_kill_at(&c), (99700 - 16 * 150) * MS);
+	/* Most of this one was a pause. */
+	rehearsed(&c, &t, 0, 0);
+	deadline_cell_rehearsed(&c, 0,
+	    (struct deadline_cost){ .elapsed = 900 * MS, .used = 1 * MS });
+	assert_int_equal(deadline_cell_kill_at(&c), (99700 - 16 * 4) * MS);
 }
 
 static void
@@ -296,6 +316,7 @@ main(void)
 		cmocka_unit_test(nothing_revives_a_lease_once_term_was_due),
 		cmocka_unit_test(
 		    a_host_that_stood_still_once_changes_no_instant),
+		cmocka_unit_test(a_tree_that_has_grown_counts_at_once),
 		cmocka_unit_test(who_is_slow_to_stop_a_tree_begins_earlier),
 		cmocka_unit_test(no_renewal_is_cut_short_for_a_large_tree),
 		cmocka_unit_test(

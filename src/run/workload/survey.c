@@ -23,6 +23,38 @@ processor_time(void)
 	return (int64_t)t.tv_sec * 1000 * DEADLINE_MS + t.tv_nsec;
 }
 
+static struct deadline_cost
+time_now(void)
+{
+	return (struct deadline_cost){ deadline_now(), processor_time() };
+}
+
+static void
+add_time_since(struct deadline_cost *sum, struct deadline_cost began)
+{
+	struct deadline_cost now = time_now();
+
+	sum->elapsed += now.elapsed - began.elapsed;
+	sum->used += now.used - began.used;
+}
+
+struct timed_judge {
+	workload_judge *judge;
+	void *arg;
+	struct deadline_cost time;
+};
+
+/* A workload_judge. */
+static void
+judge_and_time(void *arg, struct tree *t, struct tree_process *p)
+{
+	struct timed_judge *timed = arg;
+	struct deadline_cost began = time_now();
+
+	timed->judge(timed->arg, t, p);
+	add_time_since(&timed->time, began);
+}
+
 /* Note what can no longer be learned once the main process has died. */
 static void
 observe(struct workload *w)
@@ -39,16 +71,31 @@ observe(struct workload *w)
 		lineage_walked(&w->lineage);
 }
 
+/* Returns the cost of the walk alone, since nothing is judged after a loss. */
+static struct deadline_cost
+observe_and_time(struct workload *w)
+{
+	struct timed_judge timed = { .judge = w->judge, .arg = w->judge_arg };
+	struct deadline_cost began = time_now(), whole = { 0, 0 };
+
+	w->judge = judge_and_time;
+	w->judge_arg = &timed;
+	observe(w);
+	w->judge = timed.judge;
+	w->judge_arg = timed.arg;
+	add_time_since(&whole, began);
+	return (struct deadline_cost){ whole.elapsed - timed.time.elapsed,
+		whole.used - timed.time.used };
+}
+
 /* Returns the longest pause before the next rehearsal: TERM may be near. */
 static int64_t
 rehearse(struct workload *w, int64_t due, struct deadline_cell *lease)
 {
-	int64_t woken = deadline_now(), now, left;
+	int64_t late = deadline_now() - due, now, left;
 
-	w->judging = 0; /* no process is judged when the lock is lost */
-	observe(w);
+	deadline_cell_rehearsed(lease, late, observe_and_time(w));
 	now = deadline_now();
-	deadline_cell_rehearsed(lease, woken - due, now - woken - w->judging);
 	left = deadline_cell_term_at(lease) - now;
 	return left / 4 > now - due + APART_LEAST ? left / 2
 	       : left > APART_LEAST		  ? left

@@ -118,12 +118,8 @@ bool
 workload_includes(struct workload *w, struct tree *t, struct tree_process *p,
     int signal)
 {
-	if (workload_is_judged(w)) {
-		int64_t began = deadline_now();
-
+	if (workload_is_judged(w))
 		w->judge(w->judge_arg, t, p);
-		w->judging += deadline_now() - began;
-	}
 	if (w->sparing && p->verdict == TREE_PRESUMED_DAEMON)
 		workload_group_add(&w->presumed, p->pid);
 	if (w->sparing && tree_is_spared(p))
@@ -294,8 +290,9 @@ workload_terminate(struct workload *w, int signal, int64_t kill_at)
 	w->search_until = kill_at;
 	workload_signal_all(w, signal);
 	w->search_until = 0;
-	/* A process that is stopped does nothing before it gets this. */
-	workload_signal_all(w, SIGCONT);
+	/* A process that is stopped does nothing before this, or KILL. */
+	if (deadline_now() < kill_at)
+		workload_signal_all(w, SIGCONT);
 }
 
 /* What is not adopted by us must not fork any more when the killing begins. */

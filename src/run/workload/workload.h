@@ -84,7 +84,6 @@ struct workload {
 	bool killing;	/* KILL has been sent */
 	workload_judge *judge; /* NULL in the front, which spares nothing */
 	void *judge_arg;
-	int64_t judging; /* the time that it has taken in this survey */
 	int input;	/* from traits_keep_input() */
 	struct holders *holders; /* of a descriptor; else NULL */
 	/* flock, waiting for its command: it is continued, but not stopped. */

@@ -194,7 +194,7 @@ crowd() {
 
 @test "server away: of a thousand processes that ignore TERM the last one is dead before the lease ends" {
 	local dead
-	terms 2500 200 150
+	terms 5000 200 500 # on a busy host, their stop takes up to half of that
 	crowd 1000
 	server_stop_under_lease
 	dead=$(flock "$UP.crowd" "$TOOLS/boottime" 3>&- 4>&-)

@@ -22,7 +22,7 @@ schedule_setup() {
 epoch() { date -ud "$1" +%s; }
 offset_to() { echo $(($(epoch "$1") * 1000 - ${EPOCHREALTIME/./} / 1000)); }
 # Set the callers' clock, or both, to a time in UTC.
-host_at() { offset_to "$1" >"$HOST_CLOCK"; }
+host_at() { CLOCKSHIM=$HOST_CLOCK step "$(offset_to "$1")"; }
 at() {
 	step "$(offset_to "$1")"
 	host_at "$1"

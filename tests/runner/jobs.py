@@ -37,10 +37,11 @@ SANITIZED = ("unit/", "sanitizers/backends", "sanitizers/descriptor", "sanitizer
 TAG = "# bats test_tags=long"
 # A bats file with such a line is run once for each of these words, which it finds in that variable of the environment.
 FOR_EACH = re.compile(r"^# for each ([A-Z]+): (.*)$", re.MULTILINE)
-# These take longest: they begin first, so that none of them is alone at the end.  The drill must not run beside faults/interruptions.
-# With autogroups, the kernel gives each session an equal share: that job has dozens, and the drill's servers would starve in their one.
-SLOW = ("drill", "protocols/variants", "builds", "model", "static", "faults/interruptions", "protocols/histories", "faults/chaos", "faults/sweep", "cli/completions", "cli/scripts", "cli/doctor",
-        "faults/stopping", "cli/reset", "cli/acl", "faults/replies", "cli/reset-all", "faults/refusals", "faults/network", "cli/waiting",
+# These take longest: they begin first, so that none of them is alone at the end.  The drill starts beside three jobs that mostly wait.
+# With autogroups, the kernel gives each session an equal share, and all of the drill's servers would starve in their one.
+SLOW = ("drill", "faults/replies", "faults/network", "cli/waiting",
+        "protocols/variants", "builds", "model", "static", "faults/interruptions", "protocols/histories", "faults/chaos", "faults/sweep", "cli/completions", "cli/scripts", "cli/doctor",
+        "faults/stopping", "cli/reset", "cli/acl", "cli/reset-all", "faults/refusals",
         "cli/deaths", "cli/holding", "cli/interrupted", "cli/completions_quoting", "cli/build", "cli/comparison", "cli/lint")
 
 

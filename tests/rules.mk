@@ -27,7 +27,7 @@ build/bench-floor: tests/bench/floor.c | build/tools
 	$(CC) -std=c11 -D_GNU_SOURCE -O2 $(warnings) -o $@ $<
 build/bench-floor-static: tests/bench/floor.c | build/tools
 	musl-gcc -std=c11 -D_GNU_SOURCE -O2 $(warnings) -static -no-pie -s -o $@ $<
-# A released commit for the compatibility tests, built by its own Makefile.  Without optimisation that takes less than half as long.
+# A released commit for the compatibility tests, built by its own Makefile, and without optimisation to save time.
 # Those Makefiles do not quote CURDIR, which only shortens the paths in debugging information.
 build/released/%/build/netflock:
 	@if [ -e .git ] && git cat-file -e '$*^{commit}' 2>/dev/null; then \

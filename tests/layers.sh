@@ -31,7 +31,7 @@ symbols() { nm -A "$@" | sed -e 's|^.*/obj/\(.*\)\.o:[^ ]* *[A-Za-z] *|\1 |' -e 
 only() { grep -E "^[^ ]* ($2)\$" "$tmp/uses" | grep -vE "^($1) " | sed 's/^\([^ ]*\) \(.*\)/src\/\1.c calls \2/'; }
 
 rules() {
-	echo 'redis/session/reply ; redis[A-Z].* ; hiredis'
+	echo 'redis/session/reply|redis/session/session_bytes ; redis[A-Z].* ; hiredis'
 	echo 'options/.* ; arg_.*|getopt.* ; argtable2 and getopt'
 	echo 'options/.* ; getenv|secure_getenv ; the environment'
 	echo 'redis/tls/tls_dynamic ; dlopen|dlsym ; libraries that are loaded'
@@ -237,8 +237,8 @@ check_layers
 check_run
 check "the picture of the layers shows the includes (make pictures T=layers)" \
 	"$(python3 -B docs/pictures/draw.py layers 2>&1 | diff docs/pictures/layers.svg -)"
-check "only session, reply and version include hiredis" \
-	"$(grep -l '#include <hiredis' "${sources[@]}" | grep -vE '/(session|reply|version)\.c$')"
+check "only the session and version include hiredis" \
+	"$(grep -l '#include <hiredis' "${sources[@]}" | grep -vE '/(session_bytes|reply|version)\.c$')"
 check "only options include argtable2" "$(grep -l '#include <argtable' "${sources[@]}" | grep -v '/options/')"
 check "only task includes pthread.h" "$(grep -l '#include <pthread.h>' "${sources[@]}" | grep -vx src/base/task.c)"
 check "foo.c exports foo_* only" "$(strangers "${objects[@]}")"

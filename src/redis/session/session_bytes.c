@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
+#include <hiredis/hiredis.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/number.h"
 #include "redis/session/session_inner.h"
 #include "redis/url/url.h"
 
@@ -51,32 +51,49 @@ buffer_room(struct session_buffer *b, size_t n)
 /* ------------------------------------------------------------------ */
 /* Sending */
 
-static void
-put(struct session_buffer *b, const char *bytes, size_t len)
+/* The COUNT words as one request.  hiredis's copy may hold a password. */
+static int
+put(struct session_buffer *b, const char **words, const size_t *lens,
+    size_t count)
 {
-	b->failed = b->failed || buffer_room(b, len) != 0;
-	if (b->failed)
-		return;
-	memcpy(b->data + b->end, bytes, len);
-	b->end += len;
+	char *bytes;
+	long long len = redisFormatCommandArgv(&bytes, (int)count, words, lens);
+	int result;
+
+	if (len < 0)
+		return -1;
+	result = buffer_room(b, (size_t)len);
+	if (result == 0) {
+		memcpy(b->data + b->end, bytes, (size_t)len);
+		b->end += (size_t)len;
+	}
+	explicit_bzero(bytes, (size_t)len);
+	redisFreeCommand(bytes);
+	return result;
 }
 
-/* "*3" or "$5": how many words, how many bytes. */
-static void
-put_count(struct session_buffer *b, char sign, size_t count)
+/* The COUNT words of FIRST, followed by those of Q. */
+static int
+put_joined(struct session_buffer *b, const char *const *first, size_t count,
+    const struct session_request *q)
 {
-	char line[24] = { sign };
+	size_t total = count + q->argc;
+	const char **words = calloc(total, sizeof(*words));
+	size_t *lens = calloc(total, sizeof(*lens));
+	int result = -1;
 
-	put(b, line, 1 + number_format(line + 1, count));
-	put(b, "\r\n", 2);
-}
-
-static void
-put_word(struct session_buffer *b, const char *word, size_t len)
-{
-	put_count(b, '$', len);
-	put(b, word, len);
-	put(b, "\r\n", 2);
+	if (words != NULL && lens != NULL) {
+		for (size_t i = 0; i < total; i++) {
+			words[i] = i < count ? first[i] : q->argv[i - count];
+			lens[i] = i < count || q->lens == NULL
+				      ? strlen(words[i])
+				      : q->lens[i - count];
+		}
+		result = put(b, words, lens, total);
+	}
+	free(words);
+	free(lens);
+	return result;
 }
 
 void
@@ -93,12 +110,8 @@ session_put(struct session *s, const struct session_request *q, bool whole)
 		first[2] = nkeys;
 		count = 3;
 	}
-	put_count(&s->out, '*', count + q->argc);
-	for (size_t i = 0; i < count; i++)
-		put_word(&s->out, first[i], strlen(first[i]));
-	for (size_t i = 0; i < q->argc; i++)
-		put_word(&s->out, q->argv[i],
-		    q->lens != NULL ? q->lens[i] : strlen(q->argv[i]));
+	if (put_joined(&s->out, first, count, q) == -1)
+		s->out.failed = true;
 }
 
 enum result

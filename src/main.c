@@ -256,11 +256,5 @@ main(int argc, char **argv)
 	status = options_parse(&o, argc, argv);
 	if (status == STATUS_OK)
 		status = o.command->main(&o);
-#ifndef SANITIZED
-	/* After a fork, the libraries' exit handlers would copy ten pages. */
-	if (o.command->operands == OPTIONS_COMMAND ||
-	    (o.flock.file != NULL && !o.flock.verbose))
-		_exit(status);
-#endif
 	return status;
 }

@@ -27,15 +27,3 @@ number_leading(const char *text, int64_t max, int64_t *number)
 	*number = number_parse(text, len, max);
 	return text + len;
 }
-
-size_t
-number_format(char dst[static 20], uint64_t n)
-{
-	size_t len = 1;
-
-	for (uint64_t rest = n; rest >= 10; rest /= 10)
-		len++;
-	for (size_t i = len; i > 0; n /= 10)
-		dst[--i] = (char)('0' + n % 10);
-	return len;
-}

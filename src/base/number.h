@@ -17,7 +17,4 @@ int64_t number_parse(const char *text, size_t len, int64_t max);
  */
 const char *number_leading(const char *text, int64_t max, int64_t *number);
 
-/* Write N in decimal, without a NUL, faster than printf.  Returns the length. */
-size_t number_format(char dst[static 20], uint64_t n);
-
 #endif

@@ -2,6 +2,7 @@
 #include "base/title.h"
 
 #include <limits.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
@@ -42,14 +43,15 @@ title_publish(void)
 		memcpy(original, copy, size);
 }
 
-/* Without printf, which would cost a new keeper eight page faults. */
 static void
 set(const char *name, pid_t command)
 {
-	char suffix[21] = " ";
-	size_t len =
-	    command != 0 ? 1 + number_format(suffix + 1, (uint64_t)command) : 0;
+	char suffix[16] = "";
+	size_t len;
 
+	if (command != 0)
+		snprintf(suffix, sizeof(suffix), " %d", (int)command);
+	len = strlen(suffix);
 	prctl(PR_SET_NAME, name);
 	if (len >= size)
 		return;

@@ -67,20 +67,6 @@ a_text_may_begin_with_a_number(void **state)
 	assert_int_equal(n, -1);
 }
 
-static void
-a_number_is_written_with_all_its_digits(void **state)
-{
-	char text[20];
-
-	(void)state;
-	assert_int_equal(number_format(text, 0), 1);
-	assert_memory_equal(text, "0", 1);
-	assert_int_equal(number_format(text, 100), 3);
-	assert_memory_equal(text, "100", 3);
-	assert_int_equal(number_format(text, UINT64_MAX), 20);
-	assert_memory_equal(text, "18446744073709551615", 20);
-}
-
 int
 main(void)
 {
@@ -89,7 +75,6 @@ main(void)
 		cmocka_unit_test(
 		    the_limit_itself_is_a_number_and_one_more_is_none),
 		cmocka_unit_test(a_text_may_begin_with_a_number),
-		cmocka_unit_test(a_number_is_written_with_all_its_digits),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/number.h"
 #include "base/span.h"
 #include "base/text.h"
 #include "base/utf8.h"
@@ -257,17 +256,13 @@ by_labels(const void *a, const void *b)
 static void
 put_value(struct text *out, int64_t value, bool ms)
 {
-	char digits[20];
-	uint64_t n = (uint64_t)imaxabs(value);
+	intmax_t n = imaxabs(value);
 
-	text_put(out, value < 0 ? "-" : "");
-	text_add(out, digits, number_format(digits, ms ? n / 1000 : n));
-	if (!ms || n == 0)
-		return;
-	/* The leading 1 keeps the zeros, and becomes the point. */
-	number_format(digits, 1000 + n % 1000);
-	digits[0] = '.';
-	text_add(out, digits, 4);
+	if (ms && n != 0)
+		text_format(out, "%s%jd.%03jd", value < 0 ? "-" : "", n / 1000,
+		    n % 1000);
+	else
+		text_format(out, "%" PRId64, value);
 }
 
 /* printf would take a fifth of the whole time. */

@@ -2,14 +2,16 @@
 #include "run/supervise/ping.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <poll.h>
+#include <stddef.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
 
 #include "base/deadline.h"
-#include "base/number.h"
 #include "base/text.h"
 
 #define KEEPERS_MAX 1024
@@ -19,19 +21,17 @@ struct address {
 	socklen_t len;
 };
 
-/* Without printf, which would cost a new keeper eight page faults. */
+/* An abstract address: it begins with a NUL byte. */
 static struct address
 address_of(const char *name, int index)
 {
-	struct address a = { .un = { AF_UNIX, "\0netflock/" } };
-	uint64_t hash = text_hash(TEXT_HASH, name, strlen(name));
-	char *end = strchr(a.un.sun_path + 1, '\0');
+	struct address a = { .un.sun_family = AF_UNIX };
+	int len = snprintf(a.un.sun_path + 1, sizeof(a.un.sun_path) - 1,
+	    "netflock/%016" PRIx64 "/%d",
+	    text_hash(TEXT_HASH, name, strlen(name)), index);
 
-	for (int shift = 60; shift >= 0; shift -= 4)
-		*end++ = "0123456789abcdef"[(hash >> shift) & 15];
-	*end++ = '/';
-	end += number_format(end, (uint64_t)index);
-	a.len = (socklen_t)(end - (char *)&a.un);
+	a.len = (socklen_t)(offsetof(struct sockaddr_un, sun_path) + 1 +
+			    (size_t)len);
 	return a;
 }
 

@@ -13,7 +13,6 @@
 #include "base/deadline.h"
 #include "base/failure.h"
 #include "base/mask.h"
-#include "base/number.h"
 #include "base/search.h"
 #include "base/task.h"
 #include "run/workload/scheduling.h"
@@ -106,9 +105,13 @@ send_all(pid_t pid, uint64_t signals)
 static void
 put_pid(char *entry, pid_t pid)
 {
-	char *digits = strchr(entry, '=') + 1;
+	char *end = strchr(entry, '=') + 1;
 
-	digits[number_format(digits, (uint64_t)pid)] = '\0';
+	for (pid_t rest = pid; rest > 0; rest /= 10)
+		end++;
+	*end = '\0';
+	for (; pid > 0; pid /= 10)
+		*--end = (char)('0' + pid % 10);
 }
 
 /*

@@ -65,14 +65,14 @@ check_rules() {
 
 # The folders of src from above to below, and main.c: each uses what is in it or below it, so they form no cycle.
 layers() {
-	echo 'main            the table of subcommands'
-	echo 'cmd             the subcommands, and what several of them print'
+	echo 'main            the start of the process'
+	echo 'cmd             the forms of a call, and what several of them print'
 	echo 'crontab         parsing a crontab, and starting its due jobs'
+	echo 'options         the command line, the environment, configuration files'
 	echo 'run             acquiring a lock for a job, and reporting the outcome'
 	echo 'run/descriptor  a lock that belongs to a file descriptor'
 	echo 'run/supervise   the front and the keeper: renewal, deadlines, signals'
 	echo 'run/workload    the processes under a lock: finding and stopping them'
-	echo 'options         the command line, the environment, configuration files'
 	echo 'doctor          whether a server is fit for locks, and we may use it'
 	echo 'lock            a lock as its holder and an operator see it; the lock protocols'
 	echo 'redis/topology  finding the server: Sentinels, failover, cluster nodes'
@@ -101,9 +101,6 @@ across() {
 	awk '{ split($1, user, "/") }
 		split($2, used, "/") == 3 && user[1] == "lock" && used[1] == "lock" && user[2] != used[2] && user[2] != "backends.c" { print "src/" $1 " uses " $3 }'
 }
-
-# Those of such lines that lead from a subfolder of src/run to the options.
-uses_options() { awk '$1 ~ "^run/.*/" && $2 ~ "^options/" { print "src/" $1 " uses " $3 }'; }
 
 # What OBJECTS use besides the pure functions that a plan may call, and what compilers add.
 impure() {
@@ -144,6 +141,7 @@ check_layers() {
 		check_finds "an include from $low up to $high is found" "$(includes "$tmp/src" | upward | grep "^src/$low/low")"
 		check_finds "a call from $low up to $high is found" "$(calls "${made[@]}" | upward | grep "^src/$low/low")"
 	done <<-END
+		options run
 		run base
 		run run/descriptor
 		run/descriptor run/supervise
@@ -160,13 +158,8 @@ check_layers() {
 }
 
 check_run() {
-	local folder made
-	check "no subfolder of run uses the options" "$({ includes src && cat "$tmp/calls"; } | uses_options)"
-	for folder in run/descriptor run/supervise run/workload; do
-		make_cycle options "$folder"
-		check_finds "an include of the options in $folder is found" "$(includes "$tmp/src" | uses_options)"
-		check_finds "a call of the options in $folder is found" "$(calls "${made[@]}" | uses_options)"
-	done
+	local made
+	make_cycle options run
 	check "the plan is a pure function" "$(impure "$build"/obj/run/supervise/plan*.o 2>&1)"
 	check_finds "a plan that calls another module is found" "$(impure "${made[1]}")"
 }

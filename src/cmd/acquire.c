@@ -12,6 +12,8 @@
 #include "base/failure.h"
 #include "base/message.h"
 #include "lock/lock.h"
+#include "options/job.h"
+#include "options/options.h"
 #include "run/background.h"
 #include "run/getting.h"
 #include "run/job.h"
@@ -34,14 +36,14 @@ warn_of_pattern(const char *name)
  * came while we printed counts, and the lock is given back.
  */
 static int
-tell(const struct options *o, struct job *job)
+tell(struct job *job, bool with_fence)
 {
 	fputs(job->lock->token, stdout);
-	if (o->fence)
+	if (with_fence)
 		printf(" %lld", (long long)job->lock->fence);
 	putchar('\n');
 	if (fflush(stdout) == EOF || ferror(stdout)) {
-		message_always(o->name,
+		message_always(job->spec->lock.name,
 		    "cannot write the token to the standard output: %m; the "
 		    "lock is released");
 		return STATUS_OS;
@@ -52,9 +54,9 @@ tell(const struct options *o, struct job *job)
 
 /* If the token cannot be told, nobody could give the lock back: so we do. */
 static int
-hand_over(const struct options *o, struct job *job)
+hand_over(struct job *job, bool with_fence)
 {
-	int status = tell(o, job);
+	int status = tell(job, with_fence);
 
 	if (status != STATUS_OK)
 		lock_release_unused(job->lock);
@@ -62,7 +64,7 @@ hand_over(const struct options *o, struct job *job)
 }
 
 static int
-keep_and_hand_over(const struct options *o, struct job *job)
+keep_and_hand_over(struct job *job, bool with_fence)
 {
 	struct failure f;
 	int status;
@@ -70,12 +72,13 @@ keep_and_hand_over(const struct options *o, struct job *job)
 	script_tag(&job->work);
 	if (background_start(job, &f) == -1)
 		return job->ended_by != 0 ? 128 + job->ended_by
-					  : getting_refuse(o, job, &f);
-	status = tell(o, job);
+					  : getting_refuse(job, &f, "");
+	status = tell(job, with_fence);
 	if (status != STATUS_OK) {
 		background_cancel(job);
 	} else if (background_confirm(job) == -1) {
-		message_error(o->name, "lock lost while the token was printed");
+		message_error(job->spec->lock.name,
+		    "lock lost while the token was printed");
 		return STATUS_LOST;
 	}
 	return status;
@@ -85,17 +88,22 @@ int
 cmd_acquire(const struct options *o)
 {
 	static struct job job; /* as long as the process */
+	const struct job_spec spec = options_job_of_script(o);
+	bool with_fence = options_flag(o, OPTION_FENCE);
 	struct failure f = { .status = STATUS_INTERNAL };
 	int status = STATUS_INTERNAL;
 
-	warn_of_pattern(o->name);
-	for (size_t i = 0; i < o->with_count; i++)
-		warn_of_pattern(o->with[i]);
-	if (job_prepare(&job, o, &f) == 0 &&
-	    getting_acquire(o, &job, &status, &f) == RESULT_OK)
-		status = (o->pid > 0 ? keep_and_hand_over : hand_over)(o, &job);
+	warn_of_pattern(spec.lock.name);
+	for (size_t i = 0; i < spec.lock.with_count; i++)
+		warn_of_pattern(spec.lock.with[i]);
+	if (job_open(&job, &spec, &f) == 0 && job_find_script(&job, &f) == 0 &&
+	    job_make_lock(&job, &f) == 0 &&
+	    getting_acquire(&job, &status, &f) == RESULT_OK)
+		status = spec.lock.renewed
+		    ? keep_and_hand_over(&job, with_fence)
+		    : hand_over(&job, with_fence);
 	else if (f.status != 0)
-		status = getting_refuse(o, &job, &f);
+		status = getting_refuse(&job, &f, "");
 	if (job.ended_by != 0)
 		signals_die(job.ended_by);
 	return status;

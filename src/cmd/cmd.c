@@ -6,35 +6,18 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/deadline.h"
+#include "base/caller.h"
 #include "base/failure.h"
 #include "base/message.h"
 #include "base/owner.h"
 #include "base/span.h"
 #include "lock/operator.h"
-#include "redis/session/session.h"
-
-#define IO_MS 2000 /* for one request, unless --io-timeout says otherwise */
 
 void
 cmd_ignore_write_signals(void)
 {
 	signal(SIGPIPE, SIG_IGN);
 	signal(SIGXFSZ, SIG_IGN);
-}
-
-int
-cmd_open(struct operator *server, const struct options *o)
-{
-	struct session_settings settings = options_session(o, "netflock");
-	struct failure f;
-
-	*server = (struct operator){ .backend = o->backend,
-		.signal_ms = o->signal_ms };
-	settings.attempt_ns = (o->io_ms >= 0 ? o->io_ms : IO_MS) * DEADLINE_MS;
-	if (operator_open(server, &settings, &f) == 0)
-		return STATUS_OK;
-	return cmd_fail(NULL, &f);
 }
 
 int
@@ -78,11 +61,11 @@ cmd_matches(const char *glob, const char *name, size_t len)
 }
 
 char *
-cmd_by(char *dst, size_t size, const struct options *o)
+cmd_by(char *dst, size_t size, const struct caller *caller)
 {
 	struct owner me;
 
-	owner_self(&me, o->login, NULL, NULL);
+	owner_self(&me, caller->login, NULL, NULL);
 	snprintf(dst, size, "%s@%s", me.user, me.host);
 	return dst;
 }

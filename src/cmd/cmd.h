@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * All subcommands, and what several of them do.  main.c has their words and
+ * All subcommands, and what several of them do.  forms.c has their words and
  * their options.  Each has a file of its own; only renew, release and held
  * share one, token.c.
  */
@@ -10,20 +10,24 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "base/status.h"
 #include "lock/operator.h"
 #include "lock/snapshot.h"
-#include "options/options.h"
 
+struct caller;
+struct crontab_call;
 struct failure;
+struct job_spec;
+struct options;
+struct options_typed;
 struct report;
 
 /* Exit status if the answer is no: not held, not fit, not confirmed. */
 #define CMD_NO 1
 
-/* Each returns the exit status, or dies of the signal that ended it. */
+/* The entry points of the forms (options/form.h). */
 int cmd_run(const struct options *o);
 int cmd_crontab(const struct options *o);
-int cmd_crontab_list(const struct options *o); /* its --dry-run */
 int cmd_descriptor(const struct options *o);
 int cmd_flock(const struct options *o);
 int cmd_status(const struct options *o);
@@ -38,26 +42,27 @@ int cmd_held(const struct options *o);
 int cmd_doctor(const struct options *o);
 /* Also for "WORD --help" and "--version". */
 int cmd_help(const struct options *o);
-/* As cmd_run(), but it returns the outcome.  A process can call it once. */
-struct report cmd_run_reported(const struct options *o);
+
+/* The work of cmd_run(), which a process can do once.  Returns the outcome. */
+const struct report *cmd_run_job(
+    const struct job_spec *spec, const struct options_typed *typed);
+/* The work of cmd_descriptor(), for the descriptor FD. */
+int cmd_descriptor_lock(const struct job_spec *spec, int fd);
+/* --crontab FILE --dry-run */
+int cmd_crontab_list(const struct crontab_call *call);
 
 /*
  * For subcommands that start nothing: a write to a pipe without a reader, or
  * beyond the limit of a file's size, fails, and does not end the process.
  */
 void cmd_ignore_write_signals(void);
-/*
- * Make SERVER the one that the options name; nobody is asked yet.  Returns 0,
- * or an exit status, having said why; operator_close() in any case.
- */
-int cmd_open(struct operator *server, const struct options *o);
 /* Say why it failed, of the lock NAME or of none; returns the exit status. */
 int cmd_fail(const char *name, const struct failure *f);
 /* The same for a KEY of the lock NAME that is a TYPE, and no WHAT of ours. */
 int cmd_refuse_key(const char *name, struct snapshot_text key,
     struct snapshot_text type, const char *what);
 /* Who we are, for whoever loses a lock: "ann@web1".  Returns DST. */
-char *cmd_by(char *dst, size_t size, const struct options *o);
+char *cmd_by(char *dst, size_t size, const struct caller *caller);
 /* The same for the lock NAME, which is held anonymously (lock/snapshot.h). */
 int cmd_refuse_untold(const char *name);
 /* Warn of the keys that a walk skipped, if any; COUNTS is by reason. */

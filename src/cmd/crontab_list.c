@@ -30,13 +30,13 @@ put_command(struct text *out, const char *command)
 
 static void
 put_row(struct table_cell *row, const struct crontab_job *job,
-    const struct options *o)
+    const struct crontab_call *call)
 {
 	struct schedule s = crontab_schedule(job);
 	int64_t next = schedule_next(&s, deadline_wall_us() / 1000);
 	char time[SCHEDULE_TIME];
 
-	PRINT(&row[NAME].text, AS_TEXT(o->name), "/", AS_TEXT(job->name));
+	PRINT(&row[NAME].text, AS_TEXT(call->name), "/", AS_TEXT(job->name));
 	PRINT(&row[SCHEDULE].text, AS_TEXT(s.text.len > 0 ? s.text.at : "-"));
 	if (strcmp(s.zone.rule, "UTC0") != 0)
 		text_format(&row[SCHEDULE].text, " (%s)", s.zone.name);
@@ -47,7 +47,8 @@ put_row(struct table_cell *row, const struct crontab_job *job,
 
 /* Returns whether a job has no name of its own. */
 static bool
-put_jobs(struct text *out, const struct crontab *c, const struct options *o)
+put_jobs(
+    struct text *out, const struct crontab *c, const struct crontab_call *call)
 {
 	static const struct table_column columns[COLUMNS] = {
 		{ .title = "NAME" }, { .title = "SCHEDULE" },
@@ -56,7 +57,7 @@ put_jobs(struct text *out, const struct crontab *c, const struct options *o)
 	struct table t = { .columns = columns,
 		.count = COLUMNS,
 		.width = SIZE_MAX,
-		.colour = print_colour(o),
+		.colour = print_colour(&call->defaults.caller),
 		.header = true };
 	bool unnamed = false;
 
@@ -67,28 +68,28 @@ put_jobs(struct text *out, const struct crontab *c, const struct options *o)
 			continue;
 		row = table_row(&t);
 		if (row != NULL)
-			put_row(row, c->jobs[i], o);
+			put_row(row, c->jobs[i], call);
 		out->failed = row == NULL;
 		unnamed |= !c->jobs[i]->named;
 	}
 	if (t.used > 0)
 		table_write(&t, t.used, out);
 	else
-		PRINT(out, AS_TEXT(o->crontab), " has no jobs\n");
+		PRINT(out, AS_TEXT(call->path), " has no jobs\n");
 	return unnamed;
 }
 
 int
-cmd_crontab_list(const struct options *o)
+cmd_crontab_list(const struct crontab_call *call)
 {
 	struct text out = { 0 }, notes = { 0 };
-	struct load load = { .o = o, .notes = &notes };
+	struct load load = { .call = call, .notes = &notes };
 	struct crontab c;
 	int status = load_crontab(&load, &c);
 
 	cmd_ignore_write_signals();
 	if (status == STATUS_OK) {
-		if (put_jobs(&out, &c, o))
+		if (put_jobs(&out, &c, call))
 			text_put(&notes,
 			    "Note: editing the command or the variables of an "
 			    "unnamed job makes a new job.\nTo name a job, put "

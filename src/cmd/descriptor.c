@@ -17,6 +17,8 @@
 #include "base/failure.h"
 #include "base/message.h"
 #include "cmd/cmd.h"
+#include "options/job.h"
+#include "options/options.h"
 #include "run/background.h"
 #include "run/descriptor/holders.h"
 #include "run/getting.h"
@@ -24,7 +26,9 @@
 #include "run/workload/launch.h"
 
 struct call {
-	const struct options *o;
+	const struct job_spec *spec;
+	const struct job_descriptor *how;
+	int fd;
 	struct job *job;
 	int status;
 };
@@ -33,11 +37,10 @@ struct call {
 static bool
 fall_back(struct call *call)
 {
-	const struct options *o = call->o;
 	struct job *job = call->job;
 
-	if (o->flock.file == NULL && !o->unlock && job->signals.fd != -1)
-		(void)fdlock_fall_back(o, job, NULL);
+	if (!call->how->owned && !call->how->unlock && job->signals.fd != -1)
+		(void)fdlock_fall_back(job, NULL);
 	if (job->ended_by != 0)
 		signals_die(job->ended_by);
 	return false;
@@ -50,9 +53,10 @@ fail(struct call *call, const struct failure *f)
 
 	if (call->job->ended_by != 0)
 		signals_die(call->job->ended_by);
-	reported.status = status_unlike(f->status, call->o->conflict_status);
-	call->status = getting_refuse(call->o, call->job, &reported);
-	if (call->o->flock.called || f->status == STATUS_UNAVAILABLE)
+	reported.status =
+	    status_unlike(f->status, call->spec->waiting.conflict_status);
+	call->status = getting_refuse(call->job, &reported, "");
+	if (call->how->local_first || f->status == STATUS_UNAVAILABLE)
 		return fall_back(call);
 	fdlock_cancel(&call->job->fdlock, true);
 	return false;
@@ -63,12 +67,34 @@ acquire(struct call *call, struct failure *f)
 {
 	enum result result;
 
-	if (!call->o->flock.local)
-		return getting_acquire(call->o, call->job, &call->status, f);
+	if (!call->how->local_only)
+		return getting_acquire_descriptor(call->job, &call->status, f);
 	f->status = 0;
-	result = fdlock_fall_back(call->o, call->job, f);
-	call->status = result == RESULT_OK ? 0 : call->o->conflict_status;
+	result = fdlock_fall_back(call->job, f);
+	call->status =
+	    result == RESULT_OK ? 0 : call->spec->waiting.conflict_status;
 	return result;
+}
+
+static int
+prepare(const struct call *call, struct failure *f)
+{
+	struct job *job = call->job;
+	int opened = job_open(job, call->spec, f);
+
+	job->fdlock.fd = call->fd;
+	if (opened == -1)
+		return -1;
+	if (call->how->local_only) {
+		/* An unlock must also succeed if the file cannot be reopened.
+		 */
+		if (call->how->unlock)
+			(void)marker_open(&job->fdlock.marker, call->fd, NULL);
+		return 0;
+	}
+	if (job_find_holders(job, f) == -1)
+		return -1;
+	return call->how->unlock ? 0 : job_make_lock(job, f);
 }
 
 /* Prepare the job, and acquire or unlock the lock of the descriptor. */
@@ -78,12 +104,12 @@ begin(struct call *call)
 	struct failure f = { .status = STATUS_INTERNAL };
 	struct job *job = call->job;
 
-	if (job_prepare(job, call->o, &f) == -1)
+	if (prepare(call, &f) == -1)
 		return fail(call, &f);
-	call->status = call->o->flock.failed;
+	call->status = call->how->failed;
 	if (call->status != 0)
 		return fall_back(call);
-	if (call->o->unlock) {
+	if (call->how->unlock) {
 		fdlock_unlock(&job->fdlock);
 		return true;
 	}
@@ -91,8 +117,8 @@ begin(struct call *call)
 		return true;
 	if (f.status != 0 || job->ended_by != 0)
 		return fail(call, &f);
-	if (call->o->flock.verbose)
-		message_always(NULL, call->o->wait_ms == 0
+	if (call->how->verbose)
+		message_always(NULL, call->spec->waiting.wait_ms == 0
 					 ? "failed to get lock"
 					 : "timeout while waiting to get lock");
 	return false;
@@ -102,20 +128,19 @@ begin(struct call *call)
 static bool
 offer(struct call *call)
 {
-	const struct options *o = call->o;
 	struct job *job = call->job;
 	struct failure f = { .status = STATUS_INTERNAL };
 
 	if (job->acquired == 0)
 		return true;
-	if (o->argv != NULL &&
-	    holders_expect_command(&job->work, !o->flock.no_fork, &f) == -1) {
+	if (job->command.argv != NULL &&
+	    holders_expect_command(&job->work, !call->how->no_fork, &f) == -1) {
 		lock_release_unused(job->lock);
 		return fail(call, &f);
 	}
-	holders_begin(&job->work, !o->name_given);
+	holders_begin(&job->work, !call->how->named);
 	if (!job->policy.warn_only)
-		holders_warn_if_unstoppable(&job->work, o->name);
+		holders_warn_if_unstoppable(&job->work, call->spec->lock.name);
 	if (background_start(job, &f) == 0) {
 		job->ended_by = signals_ending(&job->signals);
 		if (job->ended_by == 0)
@@ -137,7 +162,7 @@ confirm(void *arg)
 
 	if (job->acquired == 0)
 		return 0;
-	if (call->o->argv != NULL && !holders_announce_command(&job->work))
+	if (job->command.argv != NULL && !holders_announce_command(&job->work))
 		return EIO;
 	if (background_confirm(job) == -1)
 		return ECANCELED;
@@ -156,7 +181,7 @@ cancel(struct call *call, int error)
 		    &f, STATUS_LOST, "the lock was lost before anything ran");
 	else
 		failure_set(&f, STATUS_OS, "cannot start '%s': %s",
-		    call->o->argv[0], strerror(error));
+		    call->job->command.argv[0], strerror(error));
 	background_cancel(call->job);
 	fail(call, &f);
 	return call->status;
@@ -164,24 +189,23 @@ cancel(struct call *call, int error)
 
 /* The texts of --verbose are util-linux's, and are buffered in the same way. */
 static void
-report_acquired(const struct options *o, int64_t took)
+report_acquired(char **argv, int64_t took)
 {
 	int64_t us = took / 1000;
 
 	printf("flock: getting lock took %" PRId64 ".%06" PRId64 " seconds\n",
 	    us / 1000000, us % 1000000);
-	if (o->argv != NULL)
-		printf("flock: executing %s\n", o->argv[0]);
+	if (argv != NULL)
+		printf("flock: executing %s\n", argv[0]);
 }
 
 static int
 run_command(struct call *call)
 {
-	const struct options *o = call->o;
 	struct job *job = call->job;
 	struct launch launch = { .command = &job->command,
-		.no_fork = o->flock.no_fork,
-		.close_fd = o->flock.close ? o->fd : -1,
+		.no_fork = call->how->no_fork,
+		.close_fd = call->how->close ? call->fd : -1,
 		.ready = confirm,
 		.arg = call };
 	int error = launch_start(&launch), wstatus;
@@ -194,26 +218,37 @@ run_command(struct call *call)
 	if (job->acquired == 0)
 		return interrupt_status(wstatus);
 	holders_report(&job->work, wstatus);
-	close(o->fd);
+	close(call->fd);
 	if (background_finish(job) == -1)
-		return status_unlike(STATUS_LOST, o->conflict_status);
+		return status_unlike(
+		    STATUS_LOST, call->spec->waiting.conflict_status);
 	return interrupt_status(wstatus);
 }
 
 int
-cmd_descriptor(const struct options *o)
+cmd_descriptor_lock(const struct job_spec *spec, int fd)
 {
 	static struct job job; /* lives as long as the process */
-	struct call call = { .o = o, .job = &job };
+	struct call call = {
+		.spec = spec, .how = &spec->descriptor, .fd = fd, .job = &job
+	};
 	int64_t began = deadline_now();
 	int error;
 
 	if (!begin(&call) || !offer(&call))
 		return call.status;
-	if (o->flock.verbose)
-		report_acquired(o, deadline_now() - began);
-	if (o->argv != NULL)
+	if (call.how->verbose)
+		report_acquired(spec->program.argv, deadline_now() - began);
+	if (spec->program.argv != NULL)
 		return run_command(&call);
 	error = confirm(&call);
 	return error == 0 ? STATUS_OK : cancel(&call, error);
+}
+
+int
+cmd_descriptor(const struct options *o)
+{
+	const struct job_spec spec = options_job_of_descriptor(o);
+
+	return cmd_descriptor_lock(&spec, options_operands(o)->fd);
 }

@@ -9,7 +9,10 @@
 #include "base/wrap.h"
 #include "cmd/doctor_flock.h"
 #include "cmd/print.h"
+#include "cmd/query.h"
 #include "doctor/doctor.h"
+#include "options/options.h"
+#include "options/show.h"
 #include "redis/session/session.h"
 
 #define LEVEL_WIDTH 7
@@ -17,7 +20,8 @@
 #define FROM_WIDTH 12 /* "command line" */
 
 struct printing {
-	const struct options *o;
+	const struct options *o; /* whose settings are examined */
+	struct query query;
 	struct text out;
 	size_t shown;
 	bool problem; /* some finding was DOCTOR_PROBLEM */
@@ -57,7 +61,8 @@ put_finding(struct printing *p, const struct doctor_finding *f)
 	    doctor_level_word(f->level), f->check);
 	PRINT(&line, AS_TEXT(f->text), f->advice[0] != '\0' ? "; " : "",
 	    AS_TEXT(f->advice));
-	wrap_line(&p->out, &line, print_width(p->o), LEVEL_WIDTH + 2);
+	wrap_line(&p->out, &line, print_width(p->query.caller),
+	    LEVEL_WIDTH + 2);
 	text_free(&line);
 }
 
@@ -68,9 +73,9 @@ found(void *arg, const struct doctor_finding *f)
 	struct printing *p = arg;
 
 	p->problem |= f->level == DOCTOR_PROBLEM;
-	if (p->o->quiet)
+	if (p->query.quiet)
 		return;
-	if (p->o->json)
+	if (p->query.json)
 		put_finding_json(p, f);
 	else
 		put_finding(p, f);
@@ -113,24 +118,44 @@ found_at_fallback(void *arg, const struct doctor_finding *f)
 	found(arg, &renamed);
 }
 
-/* O is P's options, or those of their fallback. */
+/* C is the server, or the fallback. */
 static void
-examine(struct printing *p, const struct options *o)
+examine(struct printing *p, const struct connection *c)
 {
-	bool fallback = o != p->o;
-	struct session_settings settings = options_session(o, "netflock");
+	const struct options_lease *lease = options_lease(p->o);
+	bool fallback = c != p->query.server;
+	struct session_settings settings =
+	    connection_settings(c, lease->terms.io);
 	struct options_setting url;
-	struct doctor c = { .settings = &settings,
-		.backend = o->backend,
+	struct doctor doctor = { .settings = &settings,
+		.backend = c->backend,
 		.url_from = setting_from(p->o, fallback ? "fallback" : "url", &url),
-		.connect_ns = o->connect_ms * DEADLINE_MS,
-		.terms = o->terms,
-		.default_ttl = o->default_ttl,
-		.endless = o->endless,
+		.connect_ns = settings.connect_ns,
+		.terms = lease->terms,
+		.default_ttl = !options_given(p->o, OPTION_TTL),
+		.endless = lease->endless,
 		.found = fallback ? found_at_fallback : found,
 		.arg = p };
 
-	doctor_run(&c);
+	settings.name = p->query.name_count > 0 ? p->query.names[0] : NULL;
+	doctor_run(&doctor);
+}
+
+static void
+examine_all(struct printing *p)
+{
+	const struct query *q = &p->query;
+	const struct connection *fallback = options_fallback(p->o);
+	const struct doctor_flock link = {
+		.name = q->name_count > 0 ? q->names[0] : "",
+		.paths = options_text(p->o, OPTION_FLOCK_PATHS),
+		.search = q->caller->search };
+
+	options_warnings(p->o, found_warning, p);
+	examine(p, q->server);
+	if (fallback->url != NULL)
+		examine(p, fallback);
+	doctor_flock_examine(&link, found, p);
 }
 
 /* ------------------------------------------------------------------ */
@@ -138,11 +163,11 @@ examine(struct printing *p, const struct options *o)
 static void
 show_setting(struct printing *p, const struct options_setting *s, size_t width)
 {
-	size_t room = print_width(p->o), indent = width + 2;
+	size_t room = print_width(p->query.caller), indent = width + 2;
 	size_t end = indent + VALUE_WIDTH, columns;
 	struct text line = { 0 };
 
-	if (p->o->json) {
+	if (p->query.json) {
 		struct json j = print_json_object(&p->out, p->shown++);
 
 		json_string(&j, "key", s->key);
@@ -182,19 +207,14 @@ show_config(struct printing *p)
 int
 cmd_doctor(const struct options *o)
 {
-	struct printing p = { .o = o, .status = -1 };
+	struct printing p = { .o = o, .query = query_of(o), .status = -1 };
 
 	cmd_ignore_write_signals();
-	if (o->show_config) {
+	if (options_flag(o, OPTION_SHOW_CONFIG))
 		show_config(&p);
-	} else {
-		options_warnings(o, found_warning, &p);
-		examine(&p, o);
-		if (o->fallback != NULL)
-			examine(&p, o->fallback);
-		doctor_flock_examine(o, found, &p);
-	}
-	if (o->json && !o->quiet)
+	else
+		examine_all(&p);
+	if (p.query.json && !p.query.quiet)
 		print_json_last(&p.out, p.shown);
 	print(&p);
 	text_free(&p.out);

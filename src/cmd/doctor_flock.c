@@ -10,16 +10,15 @@
 #include "base/patterns.h"
 #include "base/search.h"
 #include "doctor/doctor.h"
-#include "options/options.h"
 #include "run/system_flock.h"
 
 /* Report which flock a shell runs.  Returns whether that is the link. */
 static bool
-examine_link(const struct options *o, doctor_flock_found *found, void *arg)
+examine_link(const struct doctor_flock *d, doctor_flock_found *found, void *arg)
 {
 	struct doctor_finding f = { .check = "flock",
 		.text = "there is none in PATH" };
-	char *first = search_program("flock", o->search, NULL);
+	char *first = search_program("flock", d->search, NULL);
 	bool ours = first != NULL && system_flock_is_netflock(first);
 
 	if (first != NULL)
@@ -28,7 +27,7 @@ examine_link(const struct options *o, doctor_flock_found *found, void *arg)
 		    ours ? "which is netflock"
 			 : "which locks on this host only");
 	free(first);
-	if (!ours && strcmp(o->flock.paths, "*") != 0) {
+	if (!ours && strcmp(d->paths, "*") != 0) {
 		f.level = DOCTOR_WARNING;
 		snprintf(f.advice, sizeof(f.advice),
 		    "flock-paths has no effect unless netflock's link comes "
@@ -40,18 +39,18 @@ examine_link(const struct options *o, doctor_flock_found *found, void *arg)
 
 void
 doctor_flock_examine(
-    const struct options *o, doctor_flock_found *found, void *arg)
+    const struct doctor_flock *d, doctor_flock_found *found, void *arg)
 {
-	const char *name = o->name_count > 0 ? o->names[0] : "";
+	const char *name = d->name;
 	struct doctor_finding f = { .check = "flock" };
-	bool linked = examine_link(o, found, arg);
+	bool linked = examine_link(d, found, arg);
 	char path[PATH_MAX];
 
 	if (name[0] != '/' && name[0] != '.' && access(name, F_OK) == -1)
 		return;
 	patterns_resolve(path, name);
 	snprintf(f.text, sizeof(f.text), "'%.512s' %s", path,
-	    !patterns_match(o->flock.paths, path)
+	    !patterns_match(d->paths, path)
 		? "is local: it does not match flock-paths"
 	    : linked ? "is shared across hosts"
 		     : "is shared across hosts only through the link");

@@ -13,6 +13,9 @@
 #include "base/version.h"
 #include "cmd/cmd.h"
 #include "cmd/print.h"
+#include "options/flock.h"
+#include "options/job.h"
+#include "options/options.h"
 #include "run/system_flock.h"
 
 static const char help[] =
@@ -44,16 +47,16 @@ static const char help[] =
     "The manual: man netflock-flock\n";
 
 static int
-show(const struct options *o)
+show(bool version)
 {
 	struct text out = { 0 };
 	int status = STATUS_OK;
 
 	cmd_ignore_write_signals();
-	if (o->show == OPTIONS_SHOW_HELP)
-		text_put(&out, help);
-	else
+	if (version)
 		text_format(&out, "flock from %s", version_text);
+	else
+		text_put(&out, help);
 	(void)print_out(&out, &status);
 	text_free(&out);
 	return status;
@@ -63,17 +66,22 @@ show(const struct options *o)
 static int
 run_system_flock(const struct options *o)
 {
-	char *path = system_flock_find(o);
+	const struct options_flock *flock = options_flock(o);
+	const struct system_flock call = { .argv = options_call(o)->argv,
+		.search = options_caller(o)->search,
+		.wrapped = flock->wrapped,
+		.closed_fds = options_caller(o)->closed_fds };
+	char *path = system_flock_find(&call);
 	int status = path != NULL ? STATUS_UNAVAILABLE : STATUS_USAGE;
 
 	if (path != NULL)
 		message_always(NULL, "failed to execute %s: %s", path,
-		    strerror(system_flock_exec(o, path)));
-	else if (o->flock.byte_range != NULL)
+		    strerror(system_flock_exec(&call, path)));
+	else if (flock->byte_range != NULL)
 		message_always(NULL,
 		    "option '%.60s' needs util-linux's flock, which is not in "
 		    "PATH",
-		    o->flock.byte_range);
+		    flock->byte_range);
 	else
 		status = STATUS_OK;
 	free(path);
@@ -85,18 +93,20 @@ run_system_flock(const struct options *o)
  * and it must not depend on the configuration.
  */
 static int
-lock_locally(const struct options *o)
+lock_locally(const struct options *o, const struct job_spec *spec)
 {
-	bool delegated = o->flock.failed == 0 && !o->unlock;
-	int status = delegated ? run_system_flock(o) : STATUS_OK;
-	static struct options opened; /* the job refers to it */
-	struct failure f;
+	const char *file = options_flock(o)->file;
+	bool delegated =
+	    spec->descriptor.failed == 0 && !spec->descriptor.unlock;
+	int status = delegated ? run_system_flock(o) : STATUS_OK, fd;
+	struct failure f = { .status = STATUS_INTERNAL };
 
 	if (status != STATUS_OK)
 		return status;
-	opened = *o;
-	if (o->flock.file == NULL || options_flock_open(&opened, &f) == 0)
-		return cmd_descriptor(&opened);
+	fd = file != NULL ? options_flock_open(file, &f)
+			  : options_operands(o)->fd;
+	if (fd != -1)
+		return cmd_descriptor_lock(spec, fd);
 	message_always(NULL, "%s", f.text);
 	return f.status;
 }
@@ -104,7 +114,11 @@ lock_locally(const struct options *o)
 int
 cmd_flock(const struct options *o)
 {
-	if (o->flock.local)
-		return lock_locally(o);
-	return o->fd != -1 ? cmd_descriptor(o) : show(o);
+	const struct job_spec spec = options_job_of_flock(o);
+
+	if (options_flag(o, OPTION_HELP) || options_flag(o, OPTION_VERSION))
+		return show(options_flag(o, OPTION_VERSION));
+	if (spec.descriptor.local_only)
+		return lock_locally(o, &spec);
+	return cmd_descriptor_lock(&spec, options_operands(o)->fd);
 }

@@ -5,39 +5,50 @@
 
 #include "base/failure.h"
 #include "base/limits.h"
-#include "cmd/cmd.h"
+#include "base/message.h"
 #include "cmd/probe.h"
 #include "lock/backend.h"
+#include "options/form.h"
+#include "options/hint.h"
+#include "run/job.h"
 
 /* Whether NAME can be a lock, and is not one that the run itself acquires. */
 static bool
-is_other_lock(const struct options *o, const char *name)
+is_other_lock(const struct job *job, const char *name)
 {
-	for (size_t i = 0; i < o->with_count; i++)
-		if (strcmp(name, o->with[i]) == 0)
+	const struct lock_request *want = &job->spec->lock;
+	const struct lock_backend *backend = job->server->backend;
+
+	for (size_t i = 0; i < want->with_count; i++)
+		if (strcmp(name, want->with[i]) == 0)
 			return false;
-	return strcmp(name, o->name) != 0 && name[0] != '\0' &&
+	return strcmp(name, want->name) != 0 && name[0] != '\0' &&
 	       strlen(name) <= LIMIT_NAME &&
-	       (o->backend->unfit == NULL || o->backend->unfit(name) == NULL);
+	       (backend->unfit == NULL || backend->unfit(name) == NULL);
 }
 
 bool
-guess_refuses(struct options *o, int interrupt_fd, struct failure *f)
+guess_refuses(
+    struct job *job, const struct options_typed *typed, struct failure *f)
 {
-	const char *meant = options_hint_guess(o);
-	const struct options_command *c;
-	const char *name = o->argv[0];
+	const char *meant = options_hint_guess(typed);
+	const struct options_form *form;
+	const char *name = typed->argv[0];
+	struct message_facts facts = job_facts(job, STATUS_USAGE);
 	bool takes_name;
 
-	if (meant == NULL || !is_other_lock(o, name) ||
-	    probe_lock(o, name, interrupt_fd) != RESULT_BUSY)
+	if (meant == NULL || !is_other_lock(job, name) ||
+	    probe_lock(job, name) != RESULT_BUSY)
 		return false;
-	c = options_find_command(o->commands, meant);
-	takes_name = c != NULL ? c->most > 0 : strcmp(meant, "--version") != 0;
+	form = options_form_of_word(typed->forms, meant);
+	takes_name =
+	    form != NULL ? form->most > 0 : strcmp(meant, "--version") != 0;
 	failure_set(f, STATUS_USAGE,
 	    "not a subcommand, and the lock '%.200s' is held (did you mean "
 	    "'netflock %s%s%.200s'?); to run it under this name, put -- before "
 	    "it",
 	    name, meant, takes_name ? " " : "", takes_name ? name : "");
+	/* Like other usage errors, this is printed even with -q. */
+	message_tell(MESSAGE_ALWAYS, typed->name, &facts, "%s", f->text);
 	return true;
 }

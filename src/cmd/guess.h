@@ -10,13 +10,15 @@
 #include <stdbool.h>
 
 struct failure;
-struct options;
+struct job;
+struct options_typed;
 
 /*
- * Whether to refuse the run O for that reason; F is set then.  The server is
- * asked only if O looks like a guess (options_hint_guess()), and any failure
- * means no.  See probe_lock() for O and INTERRUPT_FD.
+ * Whether JOB is refused for that reason; F is set and printed then.  The
+ * server is asked only if TYPED looks like a guess (options_hint_guess()), and
+ * any failure means no.
  */
-bool guess_refuses(struct options *o, int interrupt_fd, struct failure *f);
+bool guess_refuses(
+    struct job *job, const struct options_typed *typed, struct failure *f);
 
 #endif

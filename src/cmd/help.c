@@ -9,34 +9,38 @@
 #include "base/text.h"
 #include "base/version.h"
 #include "cmd/print.h"
+#include "options/form.h"
+#include "options/hint.h"
+#include "options/options.h"
+#include "options/show.h"
 
-/* A subcommand has a status if it takes one of these GROUPS of options. */
+/* A subcommand has a status if it takes this option. */
 static const struct {
 	int number;
-	unsigned groups;
+	enum options_id option;
 	const char *meaning;
 } statuses[] = {
-	{ STATUS_USAGE, OPTIONS_MESSAGES, "the command line is wrong" },
-	{ STATUS_UNAVAILABLE, OPTIONS_CONNECTION,
+	{ STATUS_USAGE, OPTION_HELP, "the command line is wrong" },
+	{ STATUS_UNAVAILABLE, OPTION_URL,
 	    "the server cannot be reached, or cannot be used now" },
-	{ STATUS_INTERNAL, OPTIONS_CONNECTION,
+	{ STATUS_INTERNAL, OPTION_URL,
 	    "an internal error, or a process of netflock was killed" },
-	{ STATUS_OS, OPTIONS_MESSAGES,
+	{ STATUS_OS, OPTION_HELP,
 	    "out of system resources (processes, memory, files)" },
-	{ STATUS_BUSY, OPTIONS_GETTING,
+	{ STATUS_BUSY, OPTION_CONFLICT,
 	    "busy: the lock was not acquired (-E changes it; flock has 1)" },
-	{ STATUS_BUSY, OPTIONS_TAKING,
+	{ STATUS_BUSY, OPTION_NOW,
 	    "a lock was still held when --wait expired" },
-	{ STATUS_LOST, OPTIONS_GETTING,
+	{ STATUS_LOST, OPTION_CONFLICT,
 	    "the lock was lost, or may have been lost" },
-	{ STATUS_REFUSED, OPTIONS_CONNECTION,
+	{ STATUS_REFUSED, OPTION_URL,
 	    "the password, a permission or a certificate was refused" },
-	{ STATUS_CONFIG, OPTIONS_CONNECTION,
+	{ STATUS_CONFIG, OPTION_URL,
 	    "the URL or a configuration file is wrong, or a key is not a lock" },
-	{ STATUS_TIMEOUT, OPTIONS_RUNNING,
+	{ STATUS_TIMEOUT, OPTION_MAX_RUNTIME,
 	    "COMMAND was stopped by --max-runtime" },
-	{ STATUS_NOEXEC, OPTIONS_RUNNING, "COMMAND cannot be executed" },
-	{ STATUS_NOTFOUND, OPTIONS_RUNNING, "COMMAND was not found" },
+	{ STATUS_NOEXEC, OPTION_MAX_RUNTIME, "COMMAND cannot be executed" },
+	{ STATUS_NOTFOUND, OPTION_MAX_RUNTIME, "COMMAND was not found" },
 };
 
 static const char connection[] =
@@ -58,54 +62,57 @@ print_lines(const char *text, const char *lead, const char *next)
 }
 
 static void
-print_statuses(const struct options_command *c)
+print_statuses(const struct options_form *c)
 {
-	bool examines = (c->groups & OPTIONS_EXAMINING) != 0;
+	bool examines = options_table_has(c->options, OPTION_SHOW_CONFIG);
 
-	if (c->success == NULL)
+	if (c->help.success == NULL)
 		puts("\nExit status: that of COMMAND, or");
 	else
-		printf("\nExit status:\n%5d  %s\n", STATUS_OK, c->success);
-	if (c->no != NULL)
-		printf("%5d  %s\n", CMD_NO, c->no);
+		printf("\nExit status:\n%5d  %s\n", STATUS_OK, c->help.success);
+	if (c->help.no != NULL)
+		printf("%5d  %s\n", CMD_NO, c->help.no);
 	for (size_t i = 0; i < sizeof(statuses) / sizeof(statuses[0]); i++) {
 		int n = statuses[i].number;
 
 		/* For doctor these two are findings, and its status is 1. */
 		if (examines && (n == STATUS_UNAVAILABLE || n == STATUS_REFUSED))
 			continue;
-		if ((statuses[i].groups & c->groups) != 0)
+		if (options_table_has(c->options, statuses[i].option))
 			printf("%5d  %s\n", n, statuses[i].meaning);
 	}
 }
 
-/* "netflock --help": RUN, the first of the commands, and a list of the rest. */
+/* "netflock --help": RUN, the first of the forms, and a list of the rest. */
 static void
-print_overview(const struct options_command *run)
+print_overview(const struct options_form *run)
 {
 	puts("\nThe main options ('netflock --help all' shows all options):");
 	options_show_main(run);
 	puts("\nSubcommands ('netflock help SUBCOMMAND' explains one):");
-	for (const struct options_command *c = run + 1; c->word != NULL; c++)
-		printf("  %-10s %s\n", c->word, c->brief);
+	for (const struct options_form *c = options_form_next(run); c != NULL;
+	     c = options_form_next(c))
+		printf("  %-10s %s\n", c->name, c->help.brief);
 }
 
 /* "netflock --help all" */
 static void
-print_all(const struct options_command *run)
+print_all(const struct options_form *run)
 {
 	options_show_help(run);
 	puts("\nThe subcommands take some of these options, and their own:");
-	for (const struct options_command *c = run + 1; c->word != NULL; c++) {
-		printf("\nnetflock %s\n  %s\n", c->synopsis, c->brief);
-		options_show_groups(c, c->groups & ~run->groups);
+	for (const struct options_form *c = options_form_next(run); c != NULL;
+	     c = options_form_next(c)) {
+		printf("\nnetflock %s\n  %s\n", c->help.synopsis,
+		    c->help.brief);
+		options_show_beyond(c, run);
 	}
 }
 
 static int
-refuse(const struct options_command *commands, const char *word)
+refuse(const struct options_form *forms, const char *word)
 {
-	const char *near = options_hint_command(commands, word);
+	const char *near = options_hint_command(forms, word);
 
 	if (near != NULL)
 		message_always(NULL,
@@ -117,46 +124,49 @@ refuse(const struct options_command *commands, const char *word)
 }
 
 static int
-print_help(const struct options *o)
+print_help(const struct options_form *forms, const char *word)
 {
-	const char *word = o->name_count > 0 ? o->names[0] : o->subject;
 	bool all = word != NULL && strcmp(word, OPTIONS_HELP_ALL) == 0;
-	const struct options_command *c = o->commands;
+	const struct options_form *c = forms;
 
-	if (word != NULL && !all && (c = options_find_command(c, word)) == NULL)
-		return refuse(o->commands, word);
-	print_lines(c->synopsis, "Usage: netflock ", "   or: netflock ");
-	printf("\n%s\n", c->brief);
-	if (c->more != NULL)
-		puts(c->more);
+	if (word != NULL && !all && (c = options_form_of_word(c, word)) == NULL)
+		return refuse(forms, word);
+	print_lines(c->help.synopsis, "Usage: netflock ", "   or: netflock ");
+	printf("\n%s\n", c->help.brief);
+	if (c->help.more != NULL)
+		puts(c->help.more);
 	if (word == NULL)
 		print_overview(c);
 	else if (all)
 		print_all(c);
 	else
 		options_show_help(c);
-	if ((c->groups & OPTIONS_CONNECTION) != 0)
+	if (options_table_has(c->options, OPTION_URL))
 		fputs(connection, stdout);
 	print_statuses(c);
 	puts("\nExample:");
-	print_lines(c->example, "  ", "  ");
-	printf("\nThe manual: man %s\n", c->manual);
+	print_lines(c->help.example, "  ", "  ");
+	printf("\nThe manual: man %s\n", c->help.manual);
 	return STATUS_OK;
 }
 
 int
 cmd_help(const struct options *o)
 {
+	const struct options_operands *operands = options_operands(o);
+	const struct options_form *forms = options_call(o)->forms;
+	bool help = options_flag(o, OPTION_HELP);
 	struct text printed = { 0 };
 	int status = STATUS_OK;
 
 	cmd_ignore_write_signals();
-	if (o->show == OPTIONS_SHOW_HELP)
-		status = print_help(o);
-	else if (o->show == OPTIONS_SHOW_VERSION)
+	if (!help && options_flag(o, OPTION_VERSION))
 		fputs(version_text, stdout);
+	else if (!help && options_flag(o, OPTION_DUMP))
+		options_show_table(forms);
 	else
-		options_show_table(o->commands);
+		status = print_help(forms,
+		    operands->name_count > 0 ? operands->names[0] : NULL);
 	(void)print_out(&printed, &status);
 	return status;
 }

@@ -10,7 +10,9 @@
 #include "base/table.h"
 #include "cmd/output.h"
 #include "cmd/print.h"
+#include "cmd/query.h"
 #include "lock/operator.h"
+#include "options/options.h"
 
 /* The runs of one lock; freed when none of them is to be shown any more. */
 struct source {
@@ -24,8 +26,16 @@ struct row {
 	struct source *source;
 };
 
+/* Which runs are wanted. */
+struct filter {
+	bool failed;
+	int64_t since_ms; /* 0: any */
+};
+
 struct list {
-	const struct options *o;
+	const struct query *query;
+	struct filter filter;
+	bool output; /* print that of one run instead */
 	const char *name; /* of the one lock; NULL: several */
 	const char *glob; /* which of them; NULL: all */
 	struct row rows[2 * LIMIT_RUNS]; /* pruned whenever it is full */
@@ -77,22 +87,22 @@ prune(struct list *l)
 /* Apply --failed and --since.  NOW_MS is the server's clock. */
 static bool
 is_wanted(
-    const struct options *o, const struct snapshot_run *run, int64_t now_ms)
+    const struct filter *filter, const struct snapshot_run *run, int64_t now_ms)
 {
-	if (o->failed && !snapshot_run_failed(run))
+	if (filter->failed && !snapshot_run_failed(run))
 		return false;
-	return o->since_ms == 0 || run->end == SNAPSHOT_RUNNING ||
-	       run->ended >= now_ms - o->since_ms;
+	return filter->since_ms == 0 || run->end == SNAPSHOT_RUNNING ||
+	       run->ended >= now_ms - filter->since_ms;
 }
 
 static void
 note_cut(struct list *l, const struct snapshot_runs *runs)
 {
-	const struct options *o = l->o;
-	int64_t cut = o->failed ? runs->failures_cut : runs->cut;
+	const struct filter *filter = &l->filter;
+	int64_t cut = filter->failed ? runs->failures_cut : runs->cut;
 
 	if (cut > l->cut &&
-	    (o->since_ms == 0 || cut >= runs->now_ms - o->since_ms))
+	    (filter->since_ms == 0 || cut >= runs->now_ms - filter->since_ms))
 		l->cut = cut;
 }
 
@@ -117,10 +127,10 @@ add_runs(void *arg, const char *name, struct snapshot_runs *runs)
 	s->used = 1; /* by this loop, so that prune() does not free it */
 	note_cut(l, runs);
 	for (size_t i = 0; i < s->runs.count; i++) {
-		if (!is_wanted(l->o, &s->runs.runs[i], s->runs.now_ms))
+		if (!is_wanted(&l->filter, &s->runs.runs[i], s->runs.now_ms))
 			continue;
 		/* The runs between them are gone. */
-		if (s->runs.runs[i].older && !l->o->failed) {
+		if (s->runs.runs[i].older && !l->filter.failed) {
 			l->older++;
 			continue;
 		}
@@ -196,8 +206,8 @@ put_row(struct table_cell *cell, const struct row *r, bool named)
 static void
 show_none(const struct list *l, struct text *out)
 {
-	const struct options *o = l->o;
-	bool filtered = o->failed || o->since_ms > 0;
+	const struct filter *filter = &l->filter;
+	bool filtered = filter->failed || filter->since_ms > 0;
 
 	if (l->name != NULL)
 		PRINT(out, AS_TEXT(l->name), ": ");
@@ -207,10 +217,10 @@ show_none(const struct list *l, struct text *out)
 	else
 		text_put(
 		    out, filtered ? "no run matches" : "no runs are recorded");
-	if (o->failed)
+	if (filter->failed)
 		text_put(out, " --failed");
-	if (o->since_ms > 0)
-		PRINT(out, " --since ", AS_DURATION(o->since_ms));
+	if (filter->since_ms > 0)
+		PRINT(out, " --since ", AS_DURATION(filter->since_ms));
 	text_put(out, "\n");
 }
 
@@ -220,8 +230,8 @@ show_table(const struct list *l, struct text *out)
 	bool named = l->name == NULL;
 	struct table t = { .columns = columns + !named,
 		.count = sizeof(columns) / sizeof(*columns) - !named,
-		.width = print_width(l->o),
-		.colour = print_colour(l->o),
+		.width = print_width(l->query->caller),
+		.colour = print_colour(l->query->caller),
 		.header = true };
 
 	for (size_t i = 0; i < l->count && !out->failed; i++) {
@@ -284,7 +294,7 @@ warn_incomplete(const struct list *l)
 		message_say(MESSAGE_WARNING, l->name,
 		    "the history is cut: %s up to %s UTC are not all kept (see "
 		    "--keep-history)%s",
-		    l->o->failed ? "failures" : "runs",
+		    l->filter.failed ? "failures" : "runs",
 		    print_time(until, l->cut),
 		    l->older > 0 ? "; --failed shows older failures" : "");
 }
@@ -296,7 +306,7 @@ show(struct list *l)
 	int status = STATUS_OK;
 
 	prune(l);
-	(l->o->json ? show_json : show_table)(l, &out);
+	(l->query->json ? show_json : show_table)(l, &out);
 	if (print_out(&out, &status) == 0)
 		warn_incomplete(l);
 	text_free(&out);
@@ -324,9 +334,9 @@ gather(struct list *l, struct operator *server)
 
 	if (operator_history(server, l->name, &runs, &f) != RESULT_OK)
 		return cmd_fail(l->name, &f);
-	if (runs.bad_key.len > 0 || l->o->output) {
+	if (runs.bad_key.len > 0 || l->output) {
 		status = runs.bad_key.len == 0
-			     ? output_print(l->o, &runs)
+			     ? output_print(l->name, l->filter.failed, &runs)
 			     : cmd_refuse_key(l->name, runs.bad_key,
 				   runs.bad_type, "history");
 		snapshot_runs_free(&runs);
@@ -346,17 +356,21 @@ gather(struct list *l, struct operator *server)
 int
 cmd_history(const struct options *o)
 {
-	struct list l = { .o = o, .cut = -1,
-		.name = o->name_count > 0 ? o->names[0] : NULL };
+	const struct query query = query_of(o);
+	struct list l = { .query = &query, .cut = -1,
+		.filter = { .failed = options_flag(o, OPTION_FAILED),
+			.since_ms = options_number(o, OPTION_SINCE) },
+		.output = options_flag(o, OPTION_OUTPUT),
+		.name = query.name_count > 0 ? query.names[0] : NULL };
 	struct operator server;
 	int status;
 
 	cmd_ignore_write_signals();
-	status = cmd_open(&server, o);
-	server.outputs = o->output;
+	status = query_open(&server, &query);
+	server.outputs = l.output;
 	if (status == STATUS_OK)
 		status = (l.name != NULL ? gather : gather_all)(&l, &server);
-	if (status == STATUS_OK && !o->output)
+	if (status == STATUS_OK && !l.output)
 		status = show(&l);
 	operator_close(&server);
 	while (l.count > 0)

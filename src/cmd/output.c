@@ -9,7 +9,6 @@
 #include "base/text.h"
 #include "cmd/print.h"
 #include "lock/snapshot.h"
-#include "options/options.h"
 
 enum filter { ANY = 0, FAILED = 1, WITH_OUTPUT = 2 };
 
@@ -49,7 +48,8 @@ escape(struct text *out, struct snapshot_text output)
 }
 
 int
-output_print(const struct options *o, const struct snapshot_runs *runs)
+output_print(
+    const char *name, bool only_failed, const struct snapshot_runs *runs)
 {
 	const struct snapshot_run *failure = latest(runs, FAILED),
 				  *run = failure;
@@ -58,13 +58,13 @@ output_print(const struct options *o, const struct snapshot_runs *runs)
 	int status = STATUS_OK;
 
 	if (run == NULL || !run->has_output)
-		run = latest(runs, WITH_OUTPUT | (o->failed ? FAILED : ANY));
+		run = latest(runs, WITH_OUTPUT | (only_failed ? FAILED : ANY));
 	if (run == NULL) {
-		message_say(MESSAGE_WARNING, o->names[0],
+		message_say(MESSAGE_WARNING, name,
 		    "no output is kept (run the job with --keep-output 4k)");
 		return status;
 	}
-	message_say(MESSAGE_WARNING, o->names[0],
+	message_say(MESSAGE_WARNING, name,
 	    "output of %s: status %" PRId64 " on %.*s at %s UTC%s",
 	    run == failure	       ? "the latest failure"
 	    : run == latest(runs, ANY) ? "the latest run"

@@ -4,9 +4,11 @@
 #include "base/message.h"
 #include "cmd/cmd.h"
 #include "cmd/print.h"
+#include "cmd/query.h"
 #include "cmd/selection.h"
 #include "cmd/status/health.h"
 #include "cmd/status/view.h"
+#include "options/options.h"
 
 /* Of a damaged lock, not even the schedule is known. */
 static bool
@@ -76,12 +78,9 @@ pause_job(
 
 /* The output comes last: a reader that has gone must not leave jobs out. */
 static int
-pause_jobs(const struct selection *jobs, const struct options *o)
+pause_jobs(
+    const struct selection *jobs, struct operator_pause request, bool quiet)
 {
-	char by[200];
-	struct operator_pause request = { .ms = o->resume ? 0 : o->pause_ms,
-		.by = cmd_by(by, sizeof(by), o),
-		.why = o->reason };
 	struct text out = { 0 };
 	int worst = STATUS_OK, status = STATUS_OK;
 
@@ -93,7 +92,7 @@ pause_jobs(const struct selection *jobs, const struct options *o)
 		if (status > worst)
 			worst = status;
 	}
-	if (!o->quiet && print_out(&out, &status) == -1 && status > worst)
+	if (!quiet && print_out(&out, &status) == -1 && status > worst)
 		worst = status;
 	text_free(&out);
 	return worst;
@@ -102,17 +101,24 @@ pause_jobs(const struct selection *jobs, const struct options *o)
 int
 cmd_pause(const struct options *o)
 {
+	const struct query query = query_of(o);
+	char by[200];
+	/* With --resume the duration is 0. */
+	const struct operator_pause request = { .ms = options_number(
+						    o, OPTION_PAUSE),
+		.by = cmd_by(by, sizeof(by), query.caller),
+		.why = options_reason(o) };
 	struct operator server;
 	struct selection jobs = { .server = &server,
 		.wanted = may_be_scheduled };
 	int status;
 
 	cmd_ignore_write_signals();
-	status = cmd_open(&server, o);
+	status = query_open(&server, &query);
 	if (status == STATUS_OK)
-		status = selection_find(&jobs, o);
+		status = selection_find(&jobs, &query);
 	if (status == STATUS_OK)
-		status = pause_jobs(&jobs, o);
+		status = pause_jobs(&jobs, request, query.quiet);
 	selection_free(&jobs);
 	operator_close(&server);
 	return status;

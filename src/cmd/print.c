@@ -8,6 +8,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include "base/caller.h"
 #include "base/duration.h"
 #include "base/limits.h"
 #include "base/message.h"
@@ -32,13 +33,13 @@ print_string_text(const char *string)
 }
 
 void
-print_server(struct text *out, const struct options *o)
+print_server(struct text *out, const struct url *first)
 {
 	int more = 0;
 
-	for (const struct url *url = o->url.next; url != NULL; url = url->next)
+	for (const struct url *url = first->next; url != NULL; url = url->next)
 		more++;
-	print_text(out, AS_TEXT(o->url.endpoint));
+	print_text(out, AS_TEXT(first->endpoint));
 	if (more > 0)
 		text_format(out, " and %d more", more);
 }
@@ -227,12 +228,12 @@ print_json_last(struct text *out, size_t count)
 }
 
 size_t
-print_width(const struct options *o)
+print_width(const struct caller *caller)
 {
 	struct winsize size;
 
-	if (o->columns > 0)
-		return (size_t)o->columns;
+	if (caller->columns > 0)
+		return (size_t)caller->columns;
 	/* grep, less and mail are to get whole lines. */
 	if (!isatty(STDOUT_FILENO))
 		return SIZE_MAX;
@@ -242,9 +243,9 @@ print_width(const struct options *o)
 }
 
 bool
-print_colour(const struct options *o)
+print_colour(const struct caller *caller)
 {
-	return o->colour && isatty(STDOUT_FILENO);
+	return caller->colour && isatty(STDOUT_FILENO);
 }
 
 int

@@ -11,7 +11,8 @@
 #include "base/text.h"
 #include "lock/snapshot.h"
 
-struct options;
+struct caller;
+struct url;
 struct table_cell;
 
 /*
@@ -89,10 +90,10 @@ void print_json_last(struct text *out, size_t count);
  * How wide a line on the standard output may be (SIZE_MAX if it is no
  * terminal), and whether in colour.
  */
-size_t print_width(const struct options *o);
-bool print_colour(const struct options *o);
+size_t print_width(const struct caller *caller);
+bool print_colour(const struct caller *caller);
 /* "db1:6379", or "db1:6379 and 2 more", escaped. */
-void print_server(struct text *out, const struct options *o);
+void print_server(struct text *out, const struct url *first);
 
 /*
  * Write OUT to the standard output, and empty it.  Returns 0, or -1: *STATUS is

@@ -7,15 +7,16 @@
 
 #include "base/result.h"
 
-struct options;
+struct job;
+struct job_spec;
 
 /*
- * Returns RESULT_BUSY if NAME is held, but not by an ancestor of the run O;
+ * Returns RESULT_BUSY if NAME is held, but not by an ancestor of JOB;
  * RESULT_OK if not; or RESULT_FAILED.  The time that an unreachable server took
- * is deducted from O's limits.  It ends early when INTERRUPT_FD is readable.
+ * is deducted from the job's budget.  A signal ends it early.
  */
-enum result probe_lock(struct options *o, const char *name, int interrupt_fd);
-/* Whether the server answers, and has no schedule for the job O->name. */
-bool probe_is_unscheduled(const struct options *o);
+enum result probe_lock(struct job *job, const char *name);
+/* Whether the server answers, and has no schedule for the job of SPEC. */
+bool probe_is_unscheduled(const struct job_spec *spec);
 
 #endif

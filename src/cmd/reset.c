@@ -5,9 +5,11 @@
 #include "base/seen.h"
 #include "cmd/cmd.h"
 #include "cmd/print.h"
+#include "cmd/query.h"
 #include "cmd/revoke.h"
 #include "cmd/selection.h"
 #include "cmd/status/view.h"
+#include "options/options.h"
 
 static bool
 has_token(
@@ -17,10 +19,18 @@ has_token(
 	return cmd_equal(h->token, arg);
 }
 
+struct reset {
+	struct revoke revoke;
+	bool retire;
+	const char *const *names; /* the operands, or the matching jobs */
+	size_t name_count;
+};
+
 /* Returns the exit status for this name; F has it, too, if the server failed. */
 static int
-reset_name(struct revoke *r, const char *name, struct failure *f)
+reset_name(struct reset *reset, const char *name, struct failure *f)
 {
+	struct revoke *r = &reset->revoke;
 	struct snapshot lock;
 	int status = STATUS_OK;
 	enum result result = RESULT_OK;
@@ -41,13 +51,14 @@ reset_name(struct revoke *r, const char *name, struct failure *f)
 		   seen_has(r->also_lost, lock.name, lock.name_len)) {
 		PRINT(&r->out, AS_NAME(&lock),
 		    ": reset together with another lock of its holder\n");
-	} else if (r->taken == 0 && r->sent_home == 0 && !r->o->retire) {
+	} else if (r->taken == 0 && r->sent_home == 0 && !reset->retire) {
 		status = CMD_NO;
-		if (r->o->token != NULL && snapshot_has_anonymous(&lock))
+		if (r->query->token != NULL && snapshot_has_anonymous(&lock))
 			status = cmd_refuse_untold(name);
-		else if (r->gone == 0 && r->o->token != NULL)
+		else if (r->gone == 0 && r->query->token != NULL)
 			message_error(name, "was not held%s by token '%s'",
-			    r->o->waiters ? " or waited for" : "", r->o->token);
+			    r->terms.waiters ? " or waited for" : "",
+			    r->query->token);
 		else if (r->gone == 0)
 			message_error(name, "was not held%s",
 			    lock.hold_ms > 0
@@ -64,8 +75,9 @@ reset_name(struct revoke *r, const char *name, struct failure *f)
 
 /* Like reset_name(). */
 static int
-retire_name(struct revoke *r, const char *name, struct failure *f)
+retire_name(struct reset *reset, const char *name, struct failure *f)
 {
+	struct revoke *r = &reset->revoke;
 	struct operator_removal removal = { .name = name, .retire = true };
 
 	if (operator_reset(&r->server, &removal, f) != RESULT_OK)
@@ -79,15 +91,16 @@ retire_name(struct revoke *r, const char *name, struct failure *f)
 }
 
 static int
-each_name(struct revoke *r,
-    int (*act)(struct revoke *, const char *, struct failure *),
+each_name(struct reset *reset,
+    int (*act)(struct reset *, const char *, struct failure *),
     struct failure *f)
 {
+	struct revoke *r = &reset->revoke;
 	int worst = STATUS_OK, status;
 
-	for (size_t i = 0; i < r->o->name_count; i++) {
-		status = act(r, r->o->names[i], f);
-		if (r->o->quiet)
+	for (size_t i = 0; i < reset->name_count; i++) {
+		status = act(reset, reset->names[i], f);
+		if (r->query->quiet)
 			text_empty(&r->out);
 		if (print_out(&r->out, &worst) == -1)
 			return worst;
@@ -95,7 +108,7 @@ each_name(struct revoke *r,
 			worst = status;
 		/* The server failed, and would for the other names, too. */
 		if (status != STATUS_OK && status == f->status) {
-			cmd_fail(r->o->names[i], f);
+			cmd_fail(reset->names[i], f);
 			break;
 		}
 	}
@@ -111,30 +124,34 @@ is_job(const struct view *v)
 int
 cmd_reset(const struct options *o)
 {
-	struct revoke r = { .chosen = o->token != NULL ? has_token : NULL,
-		.arg = (char *)(uintptr_t)o->token };
+	const struct query query = query_of(o);
+	struct reset reset = { .retire = options_flag(o, OPTION_RETIRE),
+		.names = query.names, .name_count = query.name_count,
+		.revoke = { .query = &query, .terms = revoke_terms(o),
+			.chosen = query.token != NULL ? has_token : NULL,
+			.arg = (char *)(uintptr_t)query.token } };
+	struct revoke *r = &reset.revoke;
 	struct failure f = { .status = 0 };
-	struct selection jobs = { .server = &r.server, .wanted = is_job };
-	struct options expanded = *o;
+	struct selection jobs = { .server = &r->server, .wanted = is_job };
 	int status, waited;
 
 	cmd_ignore_write_signals();
-	status = revoke_begin(&r, &expanded);
-	if (status == STATUS_OK && o->retire) {
-		status = selection_find(&jobs, o);
-		expanded.names = jobs.names;
-		expanded.name_count = jobs.count;
+	status = revoke_begin(r);
+	if (status == STATUS_OK && reset.retire) {
+		status = selection_find(&jobs, &query);
+		reset.names = (const char *const *)jobs.names;
+		reset.name_count = jobs.count;
 	}
 	if (status == STATUS_OK) {
-		r.server.token = o->token;
-		status = each_name(&r, reset_name, &f);
-		waited = revoke_wait(&r);
+		r->server.token = query.token;
+		status = each_name(&reset, reset_name, &f);
+		waited = revoke_wait(r);
 		status = waited > status ? waited : status;
 	}
 	/* After the wait, since the stopped run would be recorded again. */
-	if (status == STATUS_OK && o->retire)
-		status = each_name(&r, retire_name, &f);
+	if (status == STATUS_OK && reset.retire)
+		status = each_name(&reset, retire_name, &f);
 	selection_free(&jobs);
-	revoke_end(&r);
+	revoke_end(r);
 	return status;
 }

@@ -17,14 +17,17 @@
 #include "base/message.h"
 #include "base/seen.h"
 #include "cmd/print.h"
+#include "cmd/query.h"
 #include "cmd/revoke.h"
+#include "options/options.h"
 #include "run/workload/signals.h"
 
 #define PROGRESS_AFTER (1000 * DEADLINE_MS)
 #define PROGRESS_EVERY (200 * DEADLINE_MS)
 
 struct sweep {
-	const struct options *o;
+	const struct query *query;
+	bool asks; /* for confirmation */
 	struct signals signals;
 	struct operator walker; /* walks, while ... */
 	struct revoke revoke;	/* ... this one has a connection of its own */
@@ -73,7 +76,8 @@ static bool
 can_be_reset(const struct sweep *s, const struct snapshot *lock)
 {
 	return !lock->foreign && lock->bad_key.len == 0 &&
-	       (lock->holder_count > 0 || (s->o->waiters && lock->waiting > 0));
+	       (lock->holder_count > 0 ||
+		   (s->revoke.terms.waiters && lock->waiting > 0));
 }
 
 /* What tells one holder from all others, in s->key. */
@@ -104,7 +108,7 @@ count(void *arg, const struct snapshot *lock)
 {
 	struct sweep *s = arg;
 
-	if (!cmd_matches(s->o->match, lock->name, lock->name_len))
+	if (!cmd_matches(s->query->match, lock->name, lock->name_len))
 		return true;
 	if (!can_be_reset(s, lock)) {
 		if (snapshot_state(lock) == SNAPSHOT_BROKEN) {
@@ -135,7 +139,7 @@ count_skipped(void *arg, const char *name, size_t len, enum operator_skip why)
 {
 	struct sweep *s = arg;
 
-	s->skipped[why] += cmd_matches(s->o->match, name, len);
+	s->skipped[why] += cmd_matches(s->query->match, name, len);
 }
 
 /* The second walk; a dry run only prints. */
@@ -145,7 +149,7 @@ take(void *arg, const struct snapshot *lock)
 	struct sweep *s = arg;
 	bool along = seen_has(s->revoke.also_lost, lock->name, lock->name_len);
 
-	if (!cmd_matches(s->o->match, lock->name, lock->name_len) ||
+	if (!cmd_matches(s->query->match, lock->name, lock->name_len) ||
 	    (!can_be_reset(s, lock) && !along))
 		return true;
 	s->result = revoke_lock(&s->revoke, lock, &s->f);
@@ -156,7 +160,7 @@ take(void *arg, const struct snapshot *lock)
 		s->gone++;
 	else if (s->result == RESULT_OK)
 		s->untouched++;
-	if (s->o->quiet && !s->o->dry_run)
+	if (s->query->quiet && !s->revoke.terms.dry_run)
 		text_empty(&s->revoke.out);
 	if (s->revoke.out.len > 0) {
 		hide_progress(s);
@@ -168,7 +172,7 @@ take(void *arg, const struct snapshot *lock)
 		s->refused = cmd_fail(lock->name, &s->f);
 		s->result = RESULT_OK;
 	}
-	if (!s->o->dry_run)
+	if (!s->revoke.terms.dry_run)
 		show_progress(s, false);
 	return s->result == RESULT_OK;
 }
@@ -177,7 +181,7 @@ static enum result
 walk(struct sweep *s, bool (*found)(void *, const struct snapshot *))
 {
 	struct operator_walk w = { .found = found, .arg = s, .exact = true,
-		.match = s->o->match,
+		.match = s->query->match,
 		.skipped = found == count ? count_skipped : NULL };
 	enum result result;
 
@@ -197,10 +201,11 @@ ask(const struct sweep *s)
 {
 	struct text where = { .len = 0 };
 
-	print_server(&where, s->o);
+	print_server(&where, s->query->server->url);
 	fprintf(stderr, "reset %zu lock%s on '%s'%s? [y/N] ", s->total,
 	    s->total == 1 ? "" : "s", text_string(&where),
-	    s->o->now ? " at once, while their holders may still be running"
+	    s->revoke.terms.now
+		? " at once, while their holders may still be running"
 		      : "");
 	text_free(&where);
 	fflush(stderr);
@@ -248,7 +253,7 @@ confirmed(const struct sweep *s)
 	char line[4096]; /* all that a terminal gives at a time */
 	ssize_t n;
 
-	if (s->o->force || s->o->dry_run)
+	if (!s->asks)
 		return true;
 	n = read_answer(s, line, sizeof(line));
 	if (n <= 0)
@@ -280,13 +285,14 @@ conclude(struct sweep *s, enum result result)
 	}
 	if (result != RESULT_OK)
 		return s->f.status;
-	if (s->o->quiet)
+	if (s->query->quiet)
 		return s->refused;
 	if (s->total == 0)
 		text_put(&s->revoke.out, "no locks to reset");
 	else
 		text_format(&s->revoke.out, "%s %zu of %zu lock%s",
-		    s->o->dry_run ? "would reset" : "reset", s->done, s->total,
+		    s->revoke.terms.dry_run ? "would reset" : "reset",
+		    s->done, s->total,
 		    plural);
 	if (s->gone > 0)
 		text_format(
@@ -339,11 +345,14 @@ sweep(struct sweep *s)
 int
 cmd_reset_all(const struct options *o)
 {
-	struct sweep s = { .o = o, .status = -1 };
+	const struct query query = query_of(o);
+	const struct revoke_terms terms = revoke_terms(o);
+	struct sweep s = { .query = &query,
+		.asks = !options_flag(o, OPTION_FORCE) && !terms.dry_run,
+		.revoke = { .query = &query, .terms = terms }, .status = -1 };
 	int status;
 
-	if (!o->force && !o->dry_run &&
-	    !(isatty(STDIN_FILENO) && isatty(STDERR_FILENO))) {
+	if (s.asks && !(isatty(STDIN_FILENO) && isatty(STDERR_FILENO))) {
 		message_always(NULL, "'reset-all' needs a terminal to ask for "
 				     "confirmation: use --force, or --dry-run "
 				     "to see what it would do");
@@ -353,9 +362,9 @@ cmd_reset_all(const struct options *o)
 	s.revoke.chosen = was_there;
 	s.revoke.arg = &s;
 	s.holders = seen_new(true);
-	status = revoke_begin(&s.revoke, o);
+	status = revoke_begin(&s.revoke);
 	if (status == STATUS_OK)
-		status = cmd_open(&s.walker, o);
+		status = query_open(&s.walker, &query);
 	if (status == STATUS_OK && s.holders == NULL) {
 		message_error(NULL, "out of memory");
 		status = STATUS_OS;

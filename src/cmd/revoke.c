@@ -14,8 +14,11 @@
 #include "base/token.h"
 #include "cmd/cmd.h"
 #include "cmd/print.h"
+#include "cmd/query.h"
 #include "cmd/state.h"
+#include "options/options.h"
 
+#define RETIRE_WAIT_MS 60000
 #define WAITERS_AT_A_TIME 500
 #define ADVICE_SIZE (LIMIT_SURVIVORS + 48)
 #define FIRST_PAUSE (10 * DEADLINE_MS)
@@ -164,10 +167,10 @@ take_from(struct revoke *r, const struct snapshot *lock,
 	/* Nobody has the id "-". */
 	struct operator_removal removal = { .name = lock->name,
 		.id = "-",
-		.now = r->o->now,
-		.dry = r->o->dry_run,
+		.now = r->terms.now,
+		.dry = r->terms.dry_run,
 		.by = r->by,
-		.why = r->o->reason,
+		.why = r->terms.reason,
 		.runs =
 		    h->state == SNAPSHOT_HELD || h->state == SNAPSHOT_REVOKED,
 		.lease_ms = -1 };
@@ -180,7 +183,7 @@ take_from(struct revoke *r, const struct snapshot *lock,
 		    "with --token)");
 		return RESULT_BUSY;
 	}
-	if (r->o->dry_run && !h->foreign) {
+	if (r->terms.dry_run && !h->foreign) {
 		put_dry(&r->out, lock, h);
 		r->taken++;
 		return RESULT_OK;
@@ -206,7 +209,7 @@ take_from(struct revoke *r, const struct snapshot *lock,
 	}
 	remember_others(r, lock, &h->names);
 	put_taken(&r->out, lock, h);
-	put_when(&r->out, r->o->waiters && r->o->token == NULL ? 0
+	put_when(&r->out, r->terms.waiters && r->query->token == NULL ? 0
 	    : lock->waiting - r->sent_home, h, &removal);
 	if (removal.now && removal.runs)
 		r->unstopped = true;
@@ -223,11 +226,11 @@ send_home(struct revoke *r, const struct snapshot *lock, struct failure *f)
 	struct operator_removal removal = { .name = lock->name,
 		.id = "-",
 		.by = r->by,
-		.why = r->o->reason,
+		.why = r->terms.reason,
 		.waiters = WAITERS_AT_A_TIME };
 	enum result result = RESULT_OK;
 
-	if (r->o->dry_run)
+	if (r->terms.dry_run)
 		r->sent_home = lock->waiting;
 	else
 		do {
@@ -240,7 +243,7 @@ send_home(struct revoke *r, const struct snapshot *lock, struct failure *f)
 		PRINT(&r->out, AS_NAME(lock), ": ");
 		text_format(&r->out, "%" PRId64 " waiter%s %s\n",
 		    r->sent_home, r->sent_home == 1 ? "" : "s",
-		    r->o->dry_run ? "would be cancelled" : "cancelled");
+		    r->terms.dry_run ? "would be cancelled" : "cancelled");
 	}
 	return result;
 }
@@ -253,7 +256,7 @@ revoke_lock(struct revoke *r, const struct snapshot *lock, struct failure *f)
 	r->taken = 0;
 	r->gone = 0;
 	r->sent_home = 0;
-	if (r->o->waiters && lock->waiting > 0)
+	if (r->terms.waiters && lock->waiting > 0)
 		result = send_home(r, lock, f);
 	for (size_t i = 0; i < lock->holder_count; i++) {
 		const struct snapshot_holder *h = &lock->holders[i];
@@ -276,13 +279,27 @@ revoke_lock(struct revoke *r, const struct snapshot *lock, struct failure *f)
 	return result;
 }
 
-int
-revoke_begin(struct revoke *r, const struct options *o)
+struct revoke_terms
+revoke_terms(const struct options *o)
 {
-	int status = cmd_open(&r->server, o);
+	/* A run that is still being stopped would be recorded again. */
+	bool retires =
+	    options_flag(o, OPTION_RETIRE) && !options_given(o, OPTION_WAIT);
 
-	cmd_by(r->by, sizeof(r->by), o);
-	r->o = o;
+	return (struct revoke_terms){ .now = options_flag(o, OPTION_NOW),
+		.waiters = options_flag(o, OPTION_WAITERS),
+		.dry_run = options_flag(o, OPTION_DRY_RUN),
+		.reason = options_reason(o),
+		.wait_ms =
+		    retires ? RETIRE_WAIT_MS : options_number(o, OPTION_WAIT) };
+}
+
+int
+revoke_begin(struct revoke *r)
+{
+	int status = query_open(&r->server, r->query);
+
+	cmd_by(r->by, sizeof(r->by), r->query->caller);
 	r->also_lost = seen_new(true);
 	r->began = deadline_now();
 	if (status != STATUS_OK || r->also_lost != NULL)
@@ -374,11 +391,11 @@ int
 revoke_wait(struct revoke *r)
 {
 	const struct text *list = &r->losers;
-	int64_t until = deadline_after_ms(r->o->wait_ms);
+	int64_t until = deadline_after_ms(r->terms.wait_ms);
 	const char *at = list->data;
 	int status = STATUS_OK;
 
-	if (r->o->wait_ms <= 0 || list->failed)
+	if (r->terms.wait_ms <= 0 || list->failed)
 		return list->failed ? STATUS_OS : STATUS_OK;
 	while (at < list->data + list->len &&
 	       (status == STATUS_OK || status == STATUS_BUSY)) {

@@ -18,18 +18,31 @@
 
 struct failure;
 struct options;
+struct query;
 struct seen;
 struct snapshot;
 struct snapshot_holder;
 
+/* How locks are taken away. */
+struct revoke_terms {
+	bool now;	    /* free at once */
+	bool waiters;	    /* cancel them, too */
+	bool dry_run;
+	const char *reason; /* or NULL */
+	int64_t wait_ms;    /* for the holders to end; not if it is 0 or less */
+};
+
+struct revoke_terms revoke_terms(const struct options *o);
+
 struct revoke {
-	/* filled by the caller, or zeroed */
+	/* filled by the caller; the last two may be zeroed */
+	const struct query *query;
+	struct revoke_terms terms;
 	/* Whether a holder is to lose the lock; NULL: each does. */
 	bool (*chosen)(void *arg, const struct snapshot *lock,
 	    const struct snapshot_holder *h);
 	void *arg;
 
-	const struct options *o;
 	struct operator server;
 	int64_t began;	 /* deadline_now() */
 	char by[200];	 /* who we are, for those who lose a lock */
@@ -47,7 +60,7 @@ struct revoke {
 };
 
 /* Returns 0, or an exit status, having said why. */
-int revoke_begin(struct revoke *r, const struct options *o);
+int revoke_begin(struct revoke *r);
 void revoke_end(struct revoke *r);
 
 /*

@@ -8,6 +8,7 @@
 #include "base/message.h"
 #include "base/seen.h"
 #include "cmd/cmd.h"
+#include "cmd/query.h"
 #include "cmd/status/view.h"
 
 static void
@@ -81,15 +82,15 @@ expand(struct selection *s, struct failure *f)
 }
 
 int
-selection_find(struct selection *s, const struct options *o)
+selection_find(struct selection *s, const struct query *q)
 {
 	struct failure f = { .status = STATUS_INTERNAL };
 
 	s->server->summaries = s->server->no_runs = true;
 	s->seen = seen_new(true);
 	s->failed = s->seen == NULL;
-	for (size_t i = 0; i < o->name_count && !s->failed; i++) {
-		s->pattern = o->names[i];
+	for (size_t i = 0; i < q->name_count && !s->failed; i++) {
+		s->pattern = q->names[i];
 		s->matched = false;
 		if (cmd_is_glob(s->pattern) && expand(s, &f) != RESULT_OK)
 			return cmd_fail(s->pattern, &f);

@@ -12,7 +12,7 @@
 #include <stddef.h>
 
 struct operator;
-struct options;
+struct query;
 struct seen;
 struct view;
 
@@ -40,7 +40,7 @@ struct selection {
  * an exit status after a message.  From now on, the server's snapshots have
  * summaries but no runs.
  */
-int selection_find(struct selection *s, const struct options *o);
+int selection_find(struct selection *s, const struct query *q);
 void selection_free(struct selection *s);
 
 #endif

@@ -15,15 +15,27 @@
 #include "base/token.h"
 #include "cmd/cmd.h"
 #include "cmd/print.h"
+#include "cmd/query.h"
 #include "lock/operator.h"
+#include "options/options.h"
 
 /* A longer lease counts as this long, which does not overflow in ns. */
 #define CENTURY_MS (INT64_C(100) * 365 * 24 * 3600 * 1000)
 /* A server adds its clock to a lease, and the sum must fit into 63 bits. */
 #define LEASE_MAX_MS (INT64_MAX - 10 * CENTURY_MS)
 
+/* What renew is asked for. */
+struct extension {
+	int64_t ttl_ms;
+	bool ttl_given; /* on the command line */
+	int64_t add_ms; /* -1: none */
+};
+
 struct lookup {
-	const struct options *o;
+	struct query query;
+	const char *name, *token;
+	struct extension wanted;
+	bool fence; /* held prints it */
 	struct operator server;
 	struct snapshot lock;
 	const struct snapshot_holder *holder; /* with our token; NULL: none */
@@ -42,23 +54,22 @@ has_token(const struct snapshot_holder *holder, const char *token)
 static int
 find(struct lookup *l)
 {
-	const struct options *o = l->o;
 	struct failure f = { .status = STATUS_INTERNAL };
-	int status = cmd_open(&l->server, o);
+	int status = query_open(&l->server, &l->query);
 
 	if (status != STATUS_OK)
 		return status;
-	l->server.token = o->token;
+	l->server.token = l->token;
 	l->asked = deadline_now();
-	if (operator_inspect(&l->server, o->name, 0, &l->lock, &f) != RESULT_OK)
-		return cmd_fail(o->name, &f);
+	if (operator_inspect(&l->server, l->name, 0, &l->lock, &f) != RESULT_OK)
+		return cmd_fail(l->name, &f);
 	if (l->lock.bad_key.len > 0)
-		return cmd_refuse_key(o->name, l->lock.bad_key,
+		return cmd_refuse_key(l->name, l->lock.bad_key,
 		    l->lock.bad_type, "lock");
 	for (size_t i = 0; i < l->lock.holder_count; i++) {
 		const struct snapshot_holder *holder = &l->lock.holders[i];
 
-		if (!has_token(holder, o->token))
+		if (!has_token(holder, l->token))
 			continue;
 		l->holder = holder;
 		memcpy(l->id, holder->id.data, holder->id.len);
@@ -90,14 +101,14 @@ refuse(const struct lookup *l)
 	struct text by = { 0 };
 
 	if (l->holder == NULL && snapshot_has_anonymous(&l->lock))
-		return cmd_refuse_untold(l->o->name);
+		return cmd_refuse_untold(l->name);
 	if (l->holder != NULL && l->holder->state == SNAPSHOT_REVOKED)
 		why = "not held by this token any more: it was reset";
 	else if (l->holder != NULL && l->holder->state == SNAPSHOT_COOLING)
 		why = "not held by this token any more: it was released";
 	if (l->holder != NULL)
 		print_reset_by(&by, l->holder);
-	message_error(l->o->name, "%s%s", why, text_string(&by));
+	message_error(l->name, "%s%s", why, text_string(&by));
 	text_free(&by);
 	return CMD_NO;
 }
@@ -105,7 +116,13 @@ refuse(const struct lookup *l)
 static int
 look_up(const struct options *o, int (*act)(struct lookup *l))
 {
-	struct lookup l = { .o = o };
+	struct lookup l = { .query = query_of(o),
+		.name = options_operands(o)->name,
+		.token = options_operands(o)->token,
+		.wanted = { .ttl_ms = options_lease(o)->ttl_ms,
+			.ttl_given = options_given_here(o, OPTION_TTL),
+			.add_ms = options_number(o, OPTION_ADD) },
+		.fence = options_flag(o, OPTION_FENCE) };
 	int status;
 
 	cmd_ignore_write_signals();
@@ -121,36 +138,35 @@ look_up(const struct options *o, int (*act)(struct lookup *l))
 
 /* How long it is to last from now on; by default as long as it was made for. */
 static int64_t
-wanted_ms(const struct options *o, const struct snapshot_holder *holder)
+wanted_ms(const struct extension *e, const struct snapshot_holder *holder)
 {
-	if (o->add_ms >= 0)
-		return o->add_ms +
-		    deadline_min(holder->lease_ms, LEASE_MAX_MS - o->add_ms);
-	return o->ttl_given || holder->ttl_ms < 0 ? o->ttl_ms : holder->ttl_ms;
+	if (e->add_ms >= 0)
+		return e->add_ms +
+		    deadline_min(holder->lease_ms, LEASE_MAX_MS - e->add_ms);
+	return e->ttl_given || holder->ttl_ms < 0 ? e->ttl_ms : holder->ttl_ms;
 }
 
 static int
 renew(struct lookup *l)
 {
-	const struct options *o = l->o;
 	struct operator_extension extension = {
-		.name = o->name, .token = o->token, .id = l->id,
-		.once = o->add_ms >= 0
+		.name = l->name, .token = l->token, .id = l->id,
+		.once = l->wanted.add_ms >= 0
 	};
 	struct failure f;
 
 	if (!is_held(l))
 		return refuse(l);
 	extension.fence = l->holder->fence;
-	extension.lease_ms = wanted_ms(o, l->holder);
+	extension.lease_ms = wanted_ms(&l->wanted, l->holder);
 	if (operator_extend(&l->server, &extension, &f) != RESULT_OK)
-		return cmd_fail(o->name, &f);
+		return cmd_fail(l->name, &f);
 	if (!extension.ours)
 		return refuse(l);
 	/* Nobody is to count on a lease that he did not get. */
-	if (!o->ttl_given && o->add_ms < 0 &&
+	if (!l->wanted.ttl_given && l->wanted.add_ms < 0 &&
 	    l->holder->lease_ms > extension.lease_ms)
-		message_say(MESSAGE_WARNING, o->name,
+		message_say(MESSAGE_WARNING, l->name,
 		    "not extended: the lease ends in %s, as before; give renew "
 		    "the same --ttl as acquire",
 		    AS_DURATION(l->holder->lease_ms).data);
@@ -170,11 +186,10 @@ cmd_renew(const struct options *o)
 static int
 release(struct lookup *l)
 {
-	const struct options *o = l->o;
 	char by[200];
 	struct operator_removal removal = {
-		.name = o->name, .token = o->token, .id = l->id,
-		.by = cmd_by(by, sizeof(by), o),
+		.name = l->name, .token = l->token, .id = l->id,
+		.by = cmd_by(by, sizeof(by), l->query.caller),
 	};
 	struct failure f;
 
@@ -182,7 +197,7 @@ release(struct lookup *l)
 		return refuse(l);
 	removal.release = l->holder->kind != SNAPSHOT_COMMAND;
 	if (operator_reset(&l->server, &removal, &f) != RESULT_OK)
-		return cmd_fail(o->name, &f);
+		return cmd_fail(l->name, &f);
 	/* One that was reset is freed, but was not held any more. */
 	return removal.count > 0 && l->holder->state != SNAPSHOT_REVOKED
 		   ? STATUS_OK
@@ -204,11 +219,11 @@ held(struct lookup *l)
 	/* Whoever we run under has the lock, and one of them the token. */
 	for (size_t i = 0; i < l->lock.holder_count; i++)
 		if (l->lock.holders[i].ancestor &&
-		    token_is_listed(l->o->chain, l->o->token))
+		    token_is_listed(l->query.caller->chain, l->token))
 			return status;
 	if (!is_held(l))
 		return refuse(l);
-	if (l->o->fence) {
+	if (l->fence) {
 		text_format(&out, "%" PRId64 "\n", l->holder->fence);
 		print_out(&out, &status);
 		text_free(&out);

@@ -14,7 +14,6 @@
 #include "base/status.h"
 #include "base/task.h"
 #include "base/title.h"
-#include "options/options.h"
 
 struct child {
 	struct child *next;
@@ -37,15 +36,15 @@ expose_descriptors(struct children *c)
 }
 
 int
-children_open(struct children *c, const struct options *o)
+children_open(struct children *c, const struct crontab_call *call)
 {
 	uint64_t ignored = 0;
 
-	if (getpid() == 1 && !o->scrub_env)
+	if (getpid() == 1 && !call->defaults.program.scrub)
 		expose_descriptors(c);
-	c->name = o->name;
+	c->name = call->name;
 	/* Other services reload on these, and the loop does so anyway. */
-	if (o->loop)
+	if (call->loop)
 		ignored = SIGNAL_BIT(SIGUSR1) | SIGNAL_BIT(SIGUSR2) |
 			  (isatty(STDERR_FILENO) ? 0 : SIGNAL_BIT(SIGHUP));
 	if (signals_take(&c->stops) == -1 ||

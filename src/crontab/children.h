@@ -31,7 +31,7 @@ struct children {
 };
 
 /* Returns 0, or -1 (errno). */
-int children_open(struct children *c, const struct options *o);
+int children_open(struct children *c, const struct crontab_call *call);
 /* Start S, unless a shutdown has begun. */
 void children_start(struct children *c, const struct start *s);
 /* Return after a signal or the end of a child, and by the instant UNTIL. */

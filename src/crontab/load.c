@@ -10,6 +10,7 @@
 #include "base/failure.h"
 #include "base/message.h"
 #include "crontab/user.h"
+#include "options/job.h"
 #include "options/options.h"
 
 #define FILE_MAX ((size_t)1024 * 1024)
@@ -17,6 +18,7 @@
 /* The argument of the parser's callbacks. */
 struct context {
 	const struct load *load;
+	const struct caller *caller;
 	struct users users;
 	struct text errors; /* "LINE: CAUSE" or " CAUSE", each with a NUL */
 };
@@ -48,28 +50,31 @@ read_open(int fd, bool again, struct text *text, struct failure *f)
 }
 
 static int
-read_file(const struct options *o, struct text *text, struct failure *f)
+read_file(const struct crontab_call *call, struct text *text, struct failure *f)
 {
-	int fd = open(o->crontab,
-	    O_RDONLY | O_CLOEXEC | O_NOCTTY | (o->loop ? O_NONBLOCK : 0));
+	int fd = open(call->path,
+	    O_RDONLY | O_CLOEXEC | O_NOCTTY | (call->loop ? O_NONBLOCK : 0));
 	int result;
 
 	if (fd == -1)
 		return failure_set(f, STATUS_CONFIG, "cannot open it: %m");
-	result = read_open(fd, o->loop, text, f);
+	result = read_open(fd, call->loop, text, f);
 	close(fd);
 	return result;
 }
 
 static struct due_terms
-terms_of(const struct options *o)
+terms_of(const struct job_spec *spec)
 {
-	struct due_terms terms = { o->grace_ms, o->jitter_ms, o->attempts,
-		DUE_FAILS };
+	enum job_unreachable unreachable = spec->waiting.if_unreachable;
+	struct due_terms terms = { .grace_ms = spec->lock.grace_ms,
+		.jitter_ms = spec->waiting.jitter_ms,
+		.attempts = spec->lock.attempts,
+		.outage = DUE_FAILS };
 
-	if (o->if_unreachable == UNREACHABLE_WAIT)
+	if (unreachable == UNREACHABLE_WAIT)
 		terms.outage = DUE_WAITS;
-	if (o->if_unreachable == UNREACHABLE_RUN || o->fallback != NULL)
+	if (unreachable == UNREACHABLE_RUN || spec->fallback.url != NULL)
 		terms.outage = DUE_RUNS_UNCLAIMED;
 	return terms;
 }
@@ -79,7 +84,7 @@ find_zone(void *arg, const char *name, struct zone *z, struct failure *f)
 {
 	const struct context *x = arg;
 
-	if (zone_find(z, name, x->load->o->zone_directory) == 0)
+	if (zone_find(z, name, x->caller->zone_directory) == 0)
 		return 0;
 	return failure_set(f, STATUS_CONFIG,
 	    "unknown time zone '%.60s', so its jobs do not run " ZONE_ADVICE,
@@ -87,20 +92,24 @@ find_zone(void *arg, const char *name, struct zone *z, struct failure *f)
 }
 
 static int
-read_directive(void *arg, const char *options, struct crontab_directive *d,
+read_directive(void *arg, const char *comment, struct crontab_directive *d,
     struct failure *f)
 {
 	const struct context *x = arg;
-	struct options job;
-	int result = options_for_job(&job, x->load->o, options, f);
+	struct options *job =
+	    options_of_comment(x->load->call->options, comment, NULL, f);
+	const struct options_operands *operands;
+	struct job_spec spec;
 
-	if (result == 0) {
-		d->terms = terms_of(&job);
-		snprintf(d->name, sizeof(d->name), "%s",
-		    job.name != NULL ? job.name : "");
-	}
-	options_free(&job);
-	return result;
+	if (job == NULL)
+		return -1;
+	operands = options_operands(job);
+	spec = options_job_of_crontab(job);
+	d->terms = terms_of(&spec);
+	snprintf(d->name, sizeof(d->name), "%s",
+	    operands->name_count > 0 ? operands->names[0] : "");
+	options_free(job);
+	return 0;
 }
 
 static int
@@ -109,7 +118,7 @@ take_user(void *arg, struct span *command, const char *path, struct failure *f)
 	struct context *x = arg;
 
 	return user_take_field(
-	    &x->users, command, path != NULL ? path : x->load->o->search, f);
+	    &x->users, command, path != NULL ? path : x->caller->search, f);
 }
 
 static void
@@ -131,20 +140,24 @@ print_errors(struct load *l, const struct text *errors)
 
 	for (size_t at = 0; hash != l->reported && at < errors->len;
 	     at += strlen(errors->data + at) + 1)
-		message_always(NULL, "%s:%s", l->o->crontab, errors->data + at);
+		message_always(NULL, "%s:%s", l->call->path, errors->data + at);
 	l->reported = hash;
 }
 
 int
 load_crontab(struct load *l, struct crontab *c)
 {
-	const struct options *o = l->o;
+	const struct crontab_call *call = l->call;
+	const struct caller *caller = &call->defaults.caller;
 	struct context x = { .load = l,
-		.users = { .login = o->login, .thorough = l->notes != NULL } };
+		.caller = caller,
+		.users = {
+		    .login = caller->login, .thorough = l->notes != NULL } };
 	/* The operand of a rerun is the whole name of a job. */
-	size_t used = o->rerun ? 0 : strlen(o->name) + strlen("/");
-	struct crontab_host host = { .zone = o->zone,
-		.terms = terms_of(o),
+	size_t used =
+	    call->defaults.lock.rerun ? 0 : strlen(call->name) + strlen("/");
+	struct crontab_host host = { .zone = call->zone,
+		.terms = terms_of(&call->defaults),
 		.name_max = used < LIMIT_NAME ? LIMIT_NAME - used : 0,
 		.find_zone = find_zone,
 		.read_directive = read_directive,
@@ -155,7 +168,7 @@ load_crontab(struct load *l, struct crontab *c)
 	struct text text = { 0 };
 
 	*c = (struct crontab){ 0 };
-	if (read_file(o, &text, &f) == -1 ||
+	if (read_file(call, &text, &f) == -1 ||
 	    crontab_parse(c, (struct span){ text_string(&text), text.len },
 		&host, &f) == -1)
 		text_format(&x.errors, " %s%c", f.text, '\0');

@@ -3,12 +3,11 @@
 #ifndef CRONTAB_LOAD_H
 #define CRONTAB_LOAD_H
 
+#include "crontab/call.h"
 #include "crontab/crontab.h"
 
-struct options;
-
 struct load {
-	const struct options *o;
+	const struct crontab_call *call;
 	struct text *notes; /* gets a line for each; NULL: they are dropped */
 	uint64_t reported;  /* the errors with this hash are not repeated */
 };

@@ -11,7 +11,6 @@
 #include "base/owner.h"
 #include "crontab/listing.h"
 #include "crontab/name.h"
-#include "options/options.h"
 #include "redis/session/session.h"
 
 /* A job that the server is asked about. */
@@ -47,14 +46,18 @@ record(struct pass *p, enum result result, const struct failure *f)
 static int
 open_server(struct passes *all)
 {
-	struct session_settings settings = options_session(all->o, "netflock");
+	const struct job_spec *defaults = &all->call->defaults;
+	struct session_settings settings =
+	    connection_settings(&defaults->server, defaults->lock.terms.io);
 
 	if (all->server.session != NULL)
 		return 0;
-	snprintf(all->pattern, sizeof(all->pattern), "%s/*", all->o->name);
+	snprintf(all->pattern, sizeof(all->pattern), "%s/*", all->call->name);
 	settings.name = all->pattern;
+	settings.with = defaults->lock.with;
+	settings.with_count = defaults->lock.with_count;
 	settings.globs = true;
-	all->server = (struct operator){ .backend = all->o->backend };
+	all->server = (struct operator){ .backend = defaults->server.backend };
 	if (operator_open(&all->server, &settings, NULL) == -1)
 		return -1;
 	operator_interrupt(&all->server, all->children.stops.fd);
@@ -71,14 +74,14 @@ pass_disconnect(struct passes *all)
 static void
 visit_roster(struct pass *p)
 {
-	const struct options *o = p->all->o;
+	const struct crontab_call *call = p->all->call;
 	struct failure f;
 
 	snprintf(p->host, sizeof(p->host), "%08" PRIx32 " %s",
-	    (uint32_t)name_hash(o->crontab), p->self.host);
-	p->roster = (struct roster){ .name = o->name,
+	    (uint32_t)name_hash(call->path), p->self.host);
+	p->roster = (struct roster){ .name = call->name,
 		.host = p->host,
-		.version = listing_version(p->version, p->crontab, o->zone),
+		.version = listing_version(p->version, p->crontab, call->zone),
 		.life_ms = listing_life_ms(p->crontab) };
 	record(p, operator_visit(&p->all->server, &p->roster, &f), &f);
 	if (p->failed || p->roster.settled != -1)
@@ -210,14 +213,14 @@ warn_of_zones(struct pass *p)
 		    "host %s is not in the time zone %s, so jobs run at the "
 		    "times of both; give all hosts one TZ, or set CRON_TZ in "
 		    "the file",
-		    host + 1, p->all->o->zone->name);
+		    host + 1, p->all->call->zone->name);
 	text_empty(&p->roster.other_zone);
 }
 
 static void
 start_job(struct pass *p, const struct candidate *c, int64_t delay_ms)
 {
-	struct start s = { .o = p->all->o,
+	struct start s = { .call = p->all->call,
 		.job = c->job,
 		.due_ms = c->due.time,
 		.delay_ms = delay_ms,
@@ -245,7 +248,7 @@ report_failure(struct pass *p, const char *first, size_t unasked)
 		    more);
 	else if (f->status != STATUS_UNAVAILABLE)
 		message_error(name, "%s", f->text);
-	else if (p->all->o->loop && !p->all->outage)
+	else if (p->all->call->loop && !p->all->outage)
 		message_say(MESSAGE_OUTAGE, name, "%s; still trying", f->text);
 	if (unasked > 0 || f->status != STATUS_UNAVAILABLE)
 		children_fail(&p->all->children, f->status);
@@ -286,7 +289,7 @@ pass_make(struct passes *all, const struct crontab *c, struct due_clock clock)
 	if (ask_server(&p) == 0) {
 		start_jobs(&p);
 	} else {
-		message_always(all->o->name, "out of memory");
+		message_always(all->call->name, "out of memory");
 		children_fail(&all->children, STATUS_OS);
 	}
 	if (p.failed)

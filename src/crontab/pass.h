@@ -3,8 +3,9 @@
  * A pass over a crontab: tell the server about its jobs, ask which of them are
  * to run, and start those.
  *
- * Steps of use: fill "o" and open the children of a zeroed struct; pass_make()
- * once, or each minute; pass_disconnect().  The children have the exit status.
+ * Steps of use: fill "call" and open the children of a zeroed struct;
+ * pass_make() once, or each minute; pass_disconnect().  The children have the
+ * exit status.
  */
 #ifndef CRONTAB_PASS_H
 #define CRONTAB_PASS_H
@@ -13,7 +14,7 @@
 #include "lock/operator.h"
 
 struct passes {
-	const struct options *o;
+	const struct crontab_call *call;
 	struct children children;
 	struct operator server; /* stays connected while nothing starts */
 	char pattern[LIMIT_NAME + sizeof("/*")]; /* for advice on permissions */

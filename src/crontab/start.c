@@ -3,11 +3,13 @@
 
 #include <fcntl.h>
 #include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "base/failure.h"
 #include "base/message.h"
+#include "options/job.h"
 #include "options/options.h"
 #include "run/workload/descriptors.h"
 
@@ -29,46 +31,41 @@ redirect_input(const char *input)
 	return result;
 }
 
-/* --with may name a job of the crontab, which then has that lock already. */
-static void
-drop_own_lock(struct options *o)
+int
+start_prepare(struct start_run *run, const struct start *s)
 {
-	for (size_t i = 0; i < o->with_count; i++)
-		if (strcmp(o->with[i], o->name) == 0)
-			o->with[i] = o->with[--o->with_count];
-}
-
-const struct options *
-start_prepare(const struct start *s)
-{
-	static struct options o, fallback;
-	static struct schedule schedule;
-	static char option[] = "-c", *argv[4];
+	static char option[] = "-c";
+	const struct crontab_job *job = s->job;
 	struct failure f;
 
-	if (options_for_job(&o, s->o, s->job->options, &f) == -1) {
+	*run = (struct start_run){ .schedule = crontab_schedule(job),
+		.argv = { (char *)(uintptr_t)job->shell, option,
+		    (char *)(uintptr_t)job->command } };
+	run->options =
+	    options_of_comment(s->call->options, job->options, s->name, &f);
+	if (run->options == NULL) {
 		message_error(s->name, "%s" MESSAGE_NOT_RUN, f.text);
-		return NULL;
+		return -1;
 	}
-	o.variables = variables_list(s->job->variables);
-	if (o.variables == NULL || redirect_input(s->job->input) == -1) {
+	run->variables = variables_list(job->variables);
+	if (run->variables == NULL || redirect_input(job->input) == -1) {
 		message_error(
 		    s->name, "cannot prepare the job: %m" MESSAGE_NOT_RUN);
-		return NULL;
+		return -1;
 	}
-	argv[0] = (char *)(uintptr_t)s->job->shell;
-	argv[1] = option;
-	argv[2] = (char *)(uintptr_t)s->job->command;
-	schedule = crontab_schedule(s->job);
-	o.name = s->name;
-	o.argv = argv;
-	o.separated = true;
-	o.closed_fds &= ~(1U << STDIN_FILENO);
-	o.schedule = &schedule;
-	o.due_ms = s->due_ms;
-	o.jitter_ms = 0; /* it is in the delay */
-	o.skip_waiting |= s->repeated && !o.nonblock;
-	drop_own_lock(&o);
-	options_derive_fallback(&o, &fallback);
-	return &o;
+	run->spec = options_job_of_line(
+	    run->options, &(struct options_line){ .name = s->name,
+			      .argv = run->argv,
+			      .variables = run->variables,
+			      .schedule = &run->schedule,
+			      .due_ms = s->due_ms,
+			      .repeated = s->repeated });
+	return 0;
+}
+
+void
+start_free(struct start_run *run)
+{
+	options_free(run->options);
+	free(run->variables);
 }

@@ -3,12 +3,11 @@
 #ifndef CRONTAB_START_H
 #define CRONTAB_START_H
 
+#include "crontab/call.h"
 #include "crontab/crontab.h"
 
-struct options;
-
 struct start {
-	const struct options *o;
+	const struct crontab_call *call;
 	const struct crontab_job *job;
 	char name[LIMIT_NAME + 1]; /* "shop/backup" */
 	int64_t due_ms;
@@ -16,10 +15,20 @@ struct start {
 	bool repeated;	  /* an earlier pass may have a run in the queue */
 };
 
+/* The run of a job, and what its spec points to.  It must not move. */
+struct start_run {
+	struct job_spec spec;
+	struct options *options;
+	struct schedule schedule;
+	char *argv[4];
+	char **variables;
+};
+
 /*
- * Give this process the job's standard input, and return the options of its
- * run. They refer to S.  NULL: the reason has been printed.
+ * Give this process the job's standard input, and fill RUN, which refers to S.
+ * Returns 0, or -1 after a message.  start_free() in any case.
  */
-const struct options *start_prepare(const struct start *s);
+int start_prepare(struct start_run *run, const struct start *s);
+void start_free(struct start_run *run);
 
 #endif

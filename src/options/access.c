@@ -15,52 +15,53 @@
 
 /* One server, and the option that names it. */
 struct access {
-	const struct options *o;
-	struct options_memory *m;
+	struct options *o;
 	enum options_id id;
 	struct url *url;
 };
 
 /* The place of the source of option ID in the order of precedence. */
 static int
-rank(const struct options_memory *m, enum options_id id)
+rank(const struct options *o, enum options_id id)
 {
-	const struct options_value *v = &m->values[id];
+	const struct options_value *v = &o->values[id];
 
-	if (id == OPTION_URL && m->url_variable != NULL)
+	if (id == OPTION_URL && o->url_variable != NULL)
 		return 1;
 	if (v->file != NULL)
-		return v->file == m->files[0].path ? 2 : 3;
+		return v->file == o->files[0].path ? 2 : 3;
 	return v->count > 0 ? 0 : 4;
 }
 
 bool
 options_access_url_wins(
-    const struct options_memory *m, enum options_id url, enum options_id id)
+    const struct options *o, enum options_id url, enum options_id id)
 {
-	if (url == OPTION_URL && m->values[id].inherited != NULL)
-		return !options_given(m, id);
-	return rank(m, url) < rank(m, id);
+	if (url == OPTION_URL && o->values[id].inherited != NULL)
+		return !options_given(o, id);
+	return rank(o, url) < rank(o, id);
 }
 
 /* A background keeper rereads *PATH after it has changed to "/". */
 static int
 anchor(const struct access *a, const char **path)
 {
+	bool background =
+	    a->o->operands.fd != -1 || options_given(a->o, OPTION_PID);
 	struct options_path *made;
 	char directory[PATH_MAX];
 	size_t size;
 
-	if (!a->o->background || *path == NULL || **path == '/' ||
+	if (!background || *path == NULL || **path == '/' ||
 	    getcwd(directory, sizeof(directory)) == NULL)
 		return 0;
 	size = strlen(directory) + strlen(*path) + sizeof("/");
 	made = malloc(sizeof(*made) + size);
 	if (made == NULL)
-		return failure_set(&a->m->failure, STATUS_OS, "out of memory");
+		return options_no_memory(a->o);
 	snprintf(made->text, size, "%s/%s", directory, *path);
-	made->next = a->m->paths;
-	a->m->paths = made;
+	made->next = a->o->paths;
+	a->o->paths = made;
 	*path = made->text;
 	return 0;
 }
@@ -70,35 +71,35 @@ static int
 use_password_file(const struct access *a, enum options_id id,
     struct password *file, struct url_login *login)
 {
-	const char *path = a->m->values[id].text;
+	const char *path = a->o->values[id].text;
 
 	if (path == NULL)
 		return 0;
 	login->file = file;
 	if (file->current == NULL &&
 	    (anchor(a, &path) == -1 ||
-		password_open(file, path, &a->m->failure) == -1))
-		return options_blame(a->m, IDS(id));
+		password_open(file, path, &a->o->failure) == -1))
+		return options_blame(a->o, OPTIONS_LIST(id));
 	return 0;
 }
 
 static int
 read_login(const struct access *a)
 {
-	struct options_memory *m = a->m;
+	struct options *o = a->o;
 	struct url_login *login = &a->url->login;
 
-	if (options_given(m, OPTION_USER))
-		login->user = m->values[OPTION_USER].text;
+	if (options_given(o, OPTION_USER))
+		login->user = o->values[OPTION_USER].text;
 	if (login->password != NULL)
 		return 0;
-	if (options_given(m, OPTION_PASSWORD_FILE))
+	if (options_given(o, OPTION_PASSWORD_FILE))
 		return use_password_file(
-		    a, OPTION_PASSWORD_FILE, &m->password, login);
+		    a, OPTION_PASSWORD_FILE, &o->password, login);
 	login->password = options_variable("REDISCLI_AUTH");
-	if (login->password != NULL || !options_given(m, OPTION_USER))
+	if (login->password != NULL || !options_given(o, OPTION_USER))
 		return 0;
-	return options_refuse_values(m, IDS(OPTION_USER),
+	return options_refuse_values(o, OPTIONS_LIST(OPTION_USER),
 	    "--user %.60s has no password: use --password-file or "
 	    "REDISCLI_AUTH",
 	    login->user);
@@ -110,23 +111,23 @@ read_sentinel_login(const struct access *a)
 	const enum options_id id = OPTION_SENTINEL_PASSWORD_FILE;
 	struct url_several *by = &a->url->several;
 
-	if (by->service[0] == '\0' && options_given_here(a->m, id))
-		return options_refuse(a->m,
+	if (by->service[0] == '\0' && options_given_here(a->o, id))
+		return options_refuse(a->o,
 		    "--sentinel-password-file needs Sentinels: --url "
 		    "redis+sentinel://...");
 	if (by->service[0] == '\0' || by->login.password != NULL)
 		return 0;
-	return use_password_file(a, id, &a->m->sentinel_password, &by->login);
+	return use_password_file(a, id, &a->o->sentinel_password, &by->login);
 }
 
 /* SHOWN is the value of the URL's parameter, or NULL if it has none. */
 static bool
 keeps_parameter(const struct access *a, enum options_id id, const char *shown)
 {
-	bool keeps = shown != NULL && options_access_url_wins(a->m, a->id, id);
+	bool keeps = shown != NULL && options_access_url_wins(a->o, a->id, id);
 
-	if (keeps && a->url == a->m->servers)
-		a->m->values[id].from_url = shown;
+	if (keeps && a->url == a->o->servers)
+		a->o->values[id].from_url = shown;
 	return keeps;
 }
 
@@ -134,7 +135,7 @@ static int
 settle_path(const struct access *a, enum options_id id, const char **path)
 {
 	if (!keeps_parameter(a, id, *path))
-		*path = a->m->values[id].text;
+		*path = a->o->values[id].text;
 	return anchor(a, path);
 }
 
@@ -146,14 +147,14 @@ settle_tls(const struct access *a)
 
 	/* In redis-py, the file of the certificate may have the key, too. */
 	if (use->key == NULL &&
-	    options_access_url_wins(a->m, a->id, OPTION_CERT))
+	    options_access_url_wins(a->o, a->id, OPTION_CERT))
 		use->key = use->cert;
 	if (!keeps_parameter(a, OPTION_INSECURE,
 		a->url->wishes.verification ? insecure : NULL))
-		use->insecure = options_given(a->m, OPTION_INSECURE);
-	if (!options_access_url_wins(a->m, a->id, OPTION_CACERT))
+		use->insecure = options_given(a->o, OPTION_INSECURE);
+	if (!options_access_url_wins(a->o, a->id, OPTION_CACERT))
 		use->capath = use->cadata = NULL;
-	use->sni = a->m->values[OPTION_SNI].text;
+	use->sni = a->o->values[OPTION_SNI].text;
 	use->bundle = options_raw_variable("SSL_CERT_FILE");
 	if (settle_path(a, OPTION_CACERT, &use->cacert) == -1 ||
 	    settle_path(a, OPTION_CERT, &use->cert) == -1 ||
@@ -166,35 +167,35 @@ settle_tls(const struct access *a)
 static int
 check_tls(const struct access *a)
 {
-	struct options_memory *m = a->m;
+	struct options *o = a->o;
 	const struct url *url = a->url;
 	bool plain = !url->tls && !url->several.tls;
 
 	if (plain && a->id == OPTION_FALLBACK)
 		return 0;
 	for (enum options_id id = OPTION_CACERT; id <= OPTION_INSECURE; id++) {
-		if (plain && options_given(m, id))
-			return options_refuse_values(m, IDS(id),
+		if (plain && options_given(o, id))
+			return options_refuse_values(o, OPTIONS_LIST(id),
 			    "%s needs a server with TLS: --url rediss://...",
 			    options_table_name(id));
 	}
 	if ((url->use.cert != NULL) == (url->use.key != NULL))
 		return 0;
-	if (!options_given(m, OPTION_CERT) && !options_given(m, OPTION_KEY))
-		return failure_set(&m->failure, STATUS_CONFIG,
+	if (!options_given(o, OPTION_CERT) && !options_given(o, OPTION_KEY))
+		return failure_set(&o->failure, STATUS_CONFIG,
 		    "ssl_keyfile in the URL needs ssl_certfile");
-	return options_refuse_values(m, IDS(OPTION_CERT, OPTION_KEY),
+	return options_refuse_values(o, OPTIONS_LIST(OPTION_CERT, OPTION_KEY),
 	    "--cert and --key need each other (it may be the same file)");
 }
 
 int
-options_access_read(const struct options *o, struct options_memory *m,
-    enum options_id id, struct url *urls, int count)
+options_access_read(
+    struct options *o, enum options_id id, struct url *urls, int count)
 {
-	bool insecure = false, by_option = options_given(m, OPTION_INSECURE);
+	bool insecure = false, by_option = options_given(o, OPTION_INSECURE);
 
 	for (int i = 0; i < count; i++) {
-		const struct access a = { o, m, id, &urls[i] };
+		const struct access a = { o, id, &urls[i] };
 
 		/* Options do not say who we are at the fallback. */
 		if (id == OPTION_URL &&
@@ -205,7 +206,7 @@ options_access_read(const struct options *o, struct options_memory *m,
 		insecure |= urls[i].use.insecure;
 	}
 	if (insecure && (id == OPTION_URL || !by_option))
-		message_error(o->name,
+		message_error(o->operands.name,
 		    "%s: anyone on the network path can read and change the "
 		    "traffic to the server",
 		    by_option ? "--insecure" : "ssl_cert_reqs=none");

@@ -1,96 +1,224 @@
 /* SPDX-License-Identifier: MIT */
-/* The values of the options in a list of words. */
+/*
+ * The options of a command line, parsed by argtable2.  These defects of the
+ * library shape this file, and tests/unit/test_argtable.c shows each of them:
+ *
+ *   - It does not stop at an operand, so it would take the options of the
+ *     user's command.  It therefore gets one word of options at a time.
+ *   - It accepts abbreviations, whose meaning a later option would change.
+ *   - Its own types keep no order, but the last of -s and -x must win.
+ *   - It reports an empty value only for a long option.
+ *   - The code of an error may also be an unknown letter or an index of the
+ *     table, so the rest of the record must tell what it means.
+ */
 #include <argtable2.h>
+#include <ctype.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "options/inner.h"
 
-/* Our one type of argument. */
-struct argument {
+/* Two records, because an odd number misaligns the arrays of arg_end(). */
+#define RECORDS 2
+
+/* What scan() can report. */
+enum { REFUSED = 1, EMPTY };
+
+/* One letter of an option, or all its long names. */
+struct spelling {
 	struct arg_hdr hdr; /* first: argtable2 casts */
+	struct options *o;
 	enum options_id id;
-	struct options_memory *memory;
+	char letter[2]; /* "" for the long names */
 };
 
-/* For arg_hdr.scanfn: 0, or 1 if TEXT is wrong.  The first one is told. */
-static int
-read_argument(void *parent, const char *text)
-{
-	const struct argument *a = parent;
-	struct options_value *v = &a->memory->values[a->id];
-	struct failure *f = &a->memory->failure;
-	int64_t before = v->number;
+struct parser {
+	void **table; /* the spellings, and then END */
+	struct spelling *spellings;
+	size_t count;
+	struct arg_end *end;
+};
 
-	if (v->all != NULL)
-		v->all[v->count] = text;
-	v->count++;
-	v->text = text != NULL ? text : "yes";
-	v->number = 1;
-	if (options_table[a->id].value == NULL)
-		return 0;
-	if (options_value_read(a->id, options_table_name(a->id), text,
-		&v->number, f->status == 0 ? f : NULL) == -1)
-		return 1;
-	v->changed |= v->count > 1 && v->number != before;
+/* It follows each word, so that argtable2 shows whether that needs a value. */
+static char placeholder[] = "";
+
+/* argtable2 calls this for each option that it has matched. */
+static int
+scan(void *parent, const char *text)
+{
+	const struct spelling *s = parent;
+
+	s->o->values[s->id].letter = s->letter[0];
+	if (options_table[s->id].refusal != NULL)
+		return REFUSED;
+	if (text != NULL && text[0] == '\0')
+		return EMPTY;
+	options_value_add(s->o, s->id, text);
 	return 0;
 }
 
-/*
- * Values by argtable2.  It cannot stop at the first operand, takes
- * abbreviations, and its own messages are wrong or unsafe: so words.c goes
- * first and hands over nothing but well-formed options.
- */
-int
-options_arguments_read(struct options_memory *m)
+static void
+add(struct parser *p, struct options *o, enum options_id id, char letter)
 {
-	struct argument arguments[OPTIONS_ROWS] = { 0 };
-	void *table[OPTIONS_ROWS + 1];
-	/* Even: an odd number misaligns arrays inside of struct arg_end. */
-	struct arg_end *end = arg_end(20);
-	int wrong;
+	const struct options_row *row = &options_table[id];
+	struct spelling *s = &p->spellings[p->count];
+	/* An option that is refused needs no value for that. */
+	bool has_value = row->value != NULL && row->refusal == NULL;
 
-	if (end == NULL)
-		return failure_set(&m->failure, STATUS_OS, "out of memory");
-	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
-		const struct options_row *row = &options_table[id];
-		struct argument *a = table[id] = &arguments[id];
-
-		a->id = id;
-		a->memory = m;
-		a->hdr.parent = a;
-		a->hdr.flag = row->value != NULL ? ARG_HASVALUE : 0;
-		a->hdr.shortopts = row->letters;
-		a->hdr.longopts = row->taken != NULL ? row->taken : row->words;
-		a->hdr.maxcount = 1; /* nobody counts: the last one is taken */
-		a->hdr.scanfn = read_argument;
-	}
-	table[OPTIONS_ROWS] = end;
-	wrong = arg_parse(m->option_count, m->options, table);
-	/* The arguments are ours; arg_freetable() would free them. */
-	arg_freetable(&table[OPTIONS_ROWS], 1);
-	if (wrong > 0 && m->failure.status == 0)
-		failure_set(&m->failure, STATUS_INTERNAL,
-		    "internal error: inconsistent option parsing");
-	return wrong > 0 ? -1 : 0;
+	*s = (struct spelling){ .o = o, .id = id, .letter = { letter } };
+	s->hdr = (struct arg_hdr){ .flag = has_value ? ARG_HASVALUE : 0,
+		.shortopts = letter != '\0' ? s->letter : NULL,
+		.longopts = letter != '\0' ? NULL : options_table_words(id),
+		.parent = s,
+		.scanfn = scan };
+	p->table[p->count++] = s;
 }
 
-struct options_memory *
-options_arguments_new(int argc, char **argv, size_t more)
+/* Letters come first: at index 0, "--flag=value" would count as unknown. */
+static int
+open_parser(struct parser *p, struct options *o)
 {
-	size_t room = (argc > 0 ? (size_t)argc : 1) + more + 1;
-	struct options_memory *m =
-	    calloc(1, sizeof(*m) + 4 * room * sizeof(m->words[0]));
+	size_t room = OPTIONS_ROWS + strlen(OPTIONS_LETTERS);
 
-	if (m == NULL)
-		return NULL;
-	m->argc = argc;
-	m->argv = argv;
-	m->at = 1;
-	m->options = m->words;
-	m->options[m->option_count++] = argv[0];
-	m->names = m->words + room;
-	options_values_begin(m->values);
-	m->values[OPTION_WITH].all = (const char **)(m->names + room);
-	m->values[OPTION_URL].all = m->values[OPTION_WITH].all + room;
-	return m;
+	p->table = malloc((room + 1) * sizeof(*p->table));
+	p->spellings = malloc(room * sizeof(*p->spellings));
+	p->end = arg_end(RECORDS);
+	if (p->table == NULL || p->spellings == NULL || p->end == NULL)
+		return options_no_memory(o);
+	for (enum options_id id = 0; id < OPTIONS_ROWS; id++)
+		for (const char *l = options_table[id].letters; l && *l; l++)
+			add(p, o, id, *l);
+	for (enum options_id id = 0; id < OPTIONS_ROWS; id++)
+		add(p, o, id, '\0');
+	p->table[p->count] = p->end;
+	return 0;
+}
+
+static void
+close_parser(struct parser *p)
+{
+	void *end = p->end;
+
+	arg_freetable(&end, 1);
+	free(p->spellings);
+	free(p->table);
+}
+
+/* The first error record of a word. */
+struct record {
+	enum {
+		FINE,
+		NO_MEMORY,
+		UNKNOWN,
+		UNKNOWN_LETTER,
+		NEEDS_VALUE,
+		TAKES_NO_VALUE,
+		IS_REFUSED
+	} error;
+	const struct spelling *option; /* if scan() has made the record */
+	const char *argval;
+	char letter; /* the unknown one */
+};
+
+static struct record
+read_record(const struct arg_end *end, const char *word)
+{
+	struct record r = { .argval = end->argval[0] };
+	int code = end->error[0];
+
+	if (end->parent[0] != end) {
+		r.option = end->parent[0];
+		r.error = code == REFUSED ? IS_REFUSED : NEEDS_VALUE;
+	} else if (r.argval != NULL) {
+		/* ARG_ENOMATCH is about the placeholder, which was not needed.
+		 */
+		r.error = code == ARG_ENOMATCH	 ? FINE
+			  : code == ARG_EMISSARG ? NEEDS_VALUE
+						 : UNKNOWN;
+	} else if (code == ARG_EMALLOC && strchr(word, ARG_EMALLOC) == NULL) {
+		r.error = NO_MEMORY;
+	} else {
+		r.letter = (char)code;
+		r.error = word[1] == '-' ? TAKES_NO_VALUE : UNKNOWN_LETTER;
+	}
+	return r;
+}
+
+static struct record
+parse(struct parser *p, char *word, char *next)
+{
+	char *argv[] = { placeholder, word, next };
+
+	if (arg_parse(3, argv, p->table) == 0)
+		return (struct record){ .error = FINE };
+	return read_record(p->end, word);
+}
+
+/* Word the error R of WORD.  A value may be a secret, and is never shown. */
+static int
+refuse(struct options *o, const char *word, const struct record *r)
+{
+	int len = (int)strcspn(word, "=");
+	char letter[] = { '-', r->letter, '\0' };
+
+	switch (r->error) {
+	case NO_MEMORY:
+		return options_no_memory(o);
+	case IS_REFUSED:
+		return options_usage_refused(o, r->option->id);
+	case TAKES_NO_VALUE:
+		return options_refuse(
+		    o, "option '%.*s' takes no value", len, word);
+	case NEEDS_VALUE:
+		if (word[1] != '-')
+			return options_refuse(o,
+			    "option '-%s' requires a value", r->option->letter);
+		return options_refuse(
+		    o, "option '%.*s' requires a value", len, word);
+	case UNKNOWN_LETTER:
+		if (isgraph((unsigned char)r->letter))
+			return options_usage_unknown(o, letter, 2);
+		return options_usage_unknown(o, word, (int)strlen(word));
+	default:
+		return options_usage_unknown(o, word, len);
+	}
+}
+
+/* Parse the next word, and the one after it if that is its value. */
+static int
+read_word(struct parser *p, struct options *o)
+{
+	char *word = o->call.argv[o->at++];
+	struct record r = { .error = UNKNOWN };
+
+	if (word[1] != '-' || !options_table_abbreviates(word + 2))
+		r = parse(p, word, placeholder);
+	/* The flags of "-nw 5" are matched twice, which changes nothing. */
+	if (r.error == NEEDS_VALUE && r.argval == placeholder &&
+	    o->at < o->call.argc)
+		r = parse(p, word, o->call.argv[o->at++]);
+	return r.error == FINE ? 0 : refuse(o, word, &r);
+}
+
+static bool
+is_at_option(const struct options *o)
+{
+	const char *word = o->at < o->call.argc ? o->call.argv[o->at] : "";
+
+	return word[0] == '-' && word[1] != '\0' && strcmp(word, "--") != 0;
+}
+
+int
+options_arguments_read(struct options *o)
+{
+	struct parser p = { 0 };
+	int result = is_at_option(o) ? open_parser(&p, o) : 0;
+
+	while (result == 0 && is_at_option(o))
+		result = read_word(&p, o);
+	close_parser(&p);
+	o->dashes =
+	    o->at < o->call.argc && strcmp(o->call.argv[o->at], "--") == 0;
+	o->at += o->dashes;
+	return result;
 }

@@ -1,32 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-/* --crontab, and the options that a comment gives to one of its jobs. */
+/* The options that a comment gives to one job of a crontab. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "options/inner.h"
+#include "options/job.h"
 
 #define BLANKS " \t"
-#define JOB_GROUPS                                            \
-	(OPTIONS_GETTING | OPTIONS_PATIENCE | OPTIONS_LEASE | \
-	    OPTIONS_RUNNING | OPTIONS_STOPPING)
-
-int
-options_crontab_check(const struct options *o, struct options_memory *m)
-{
-	if ((o->command->groups & OPTIONS_CRONTAB) == 0)
-		return 0;
-	if (o->crontab == NULL && (o->loop || o->dry_run))
-		return options_refuse(m, "%s needs --crontab FILE",
-		    options_table_name(o->loop ? OPTION_LOOP : OPTION_DRY_RUN));
-	if (m->values[OPTION_CRONTAB].count > 1)
-		return options_refuse(
-		    m, "--crontab takes one FILE: use one call for each");
-	if (o->crontab != NULL && o->report != NULL && !o->rerun)
-		return options_refuse(m,
-		    "--report describes one run: give it in the comment "
-		    "'# netflock:' of a job");
-	return 0;
-}
 
 /* Copy the word at *TEXT to DST.  Returns its end; NULL: a quote is open. */
 static char *
@@ -74,71 +54,84 @@ split(const char *text, int *argc, struct failure *f)
 }
 
 static int
-check_words(const struct options *job, struct options_memory *m)
+read_words(struct options *job)
 {
-	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
-		const struct options_row *row = &options_table[id];
+	const struct options_operands *operands = &job->operands;
+	enum options_id stranger;
 
-		if (m->values[id].turn > 0 &&
-		    ((row->group & JOB_GROUPS) == 0 ||
-			row->family == OPTIONS_REPETITION ||
-			id == OPTION_RERUN || id == OPTION_FALLBACK))
-			return options_refuse(m,
-			    "%s is not possible for a single job of a crontab",
-			    options_table_name(id));
-	}
-	if (job->name_count > 1)
-		return options_refuse(m,
+	if (options_arguments_read(job) == -1 || options_words_names(job) == -1)
+		return -1;
+	stranger = options_words_stranger(
+	    job, OPTIONS_LIST(OPTIONS_OF_REQUEST, OPTIONS_OF_LEASE,
+		     OPTIONS_OF_STOP, OPTIONS_OF_COMMAND));
+	if (stranger != OPTIONS_ROWS)
+		return options_refuse(job,
+		    "%s is not possible for a single job of a crontab",
+		    options_table_name(stranger));
+	if (operands->name_count > 1)
+		return options_refuse(job,
 		    "'# netflock:' takes options and one name, but '%.60s' "
 		    "follows '%.60s'",
-		    job->names[1], job->names[0]);
-	if (job->name_count == 1 && job->names[0][0] == '\0')
-		return options_refuse(m, "the name of the job is empty");
-	return 0;
+		    operands->names[1], operands->names[0]);
+	if (operands->name_count == 1 && operands->names[0][0] == '\0')
+		return options_refuse(job, "the name of the job is empty");
+	/* Only now does a bad value count: see options_value_add(). */
+	return job->failure.status != 0 ? -1 : 0;
 }
 
 static int
-read_job(struct options *job, struct options_memory *m, const struct options *o)
+read_job(struct options *job, const struct options *all)
 {
-	const struct options_memory *all = o->tables;
-	struct options_value *with = &m->values[OPTION_WITH];
+	const struct options_value *common = &all->values[OPTION_WITH];
+	struct options_value *with = &job->values[OPTION_WITH];
 
-	for (size_t i = 0; i < o->with_count; i++)
-		with->all[with->count++] = o->with[i];
-	if (options_words_of_job(job, m) == -1 || check_words(job, m) == -1 ||
-	    (m->turns > 0 && options_arguments_read(m) == -1))
+	job->backend = all->backend;
+	job->operands.name = all->operands.name;
+	for (; with->count < common->count; with->count++)
+		with->all[with->count] = common->all[with->count];
+	if (read_words(job) == -1)
 		return -1;
-	options_files_apply(m, all->values, ~0U);
-	m->url = all->url;
-	m->url_variable = all->url_variable;
-	options_values_take(job, m);
-	if (options_check(job, m) == -1 || options_check_with(job, m) == -1)
+	options_files_apply(job, all->values, NULL);
+	options_values_settle(job);
+	if (options_check_comment(job) == -1)
 		return -1;
-	options_server_adopt(job, m, o);
-	job->name = job->name_count > 0 ? job->names[0] : NULL;
+	options_server_adopt(job, all);
 	return 0;
 }
 
-int
-options_for_job(struct options *job, const struct options *o, const char *text,
-    struct failure *f)
+/* --with may name a job of the crontab, which then has that lock already. */
+static void
+drop_own_lock(struct options_value *with, const char *lock)
 {
-	struct options_memory *m;
-	int argc;
-	char **argv = split(text, &argc, f);
+	for (int i = 0; lock != NULL && i < with->count; i++)
+		if (strcmp(with->all[i], lock) == 0)
+			with->all[i] = with->all[--with->count];
+}
 
-	*job = *o;
-	job->tables = NULL;
-	if (argv == NULL)
-		return -1;
-	job->tables = m = options_arguments_new(argc, argv, o->with_count);
-	if (m == NULL) {
-		free(argv);
-		return failure_set(f, STATUS_OS, "out of memory");
+struct options *
+options_of_comment(const struct options *all, const char *comment,
+    const char *lock, struct failure *f)
+{
+	struct options_call call = { .forms = all->call.forms,
+		.form = all->form,
+		.closed_fds = all->call.closed_fds };
+	struct options *job;
+
+	call.argv = split(comment, &call.argc, f);
+	if (call.argv == NULL)
+		return NULL;
+	job = options_new(&call, (size_t)all->values[OPTION_WITH].count);
+	if (job == NULL) {
+		free(call.argv);
+		failure_set(f, STATUS_OS, "out of memory");
+		return NULL;
 	}
-	m->own_argv = argv;
-	if (read_job(job, m, o) == 0)
-		return 0;
-	*f = m->failure;
-	return -1;
+	job->own_argv = call.argv;
+	if (read_job(job, all) == -1) {
+		*f = job->failure;
+		options_free(job);
+		return NULL;
+	}
+	drop_own_lock(&job->values[OPTION_WITH], lock);
+	return job;
 }

@@ -153,55 +153,47 @@ stance(enum options_id id, const struct options_value *v)
  * settings that go with it.
  */
 void
-options_files_apply(struct options_memory *m,
-    const struct options_value values[static OPTIONS_ROWS], unsigned groups)
+options_files_apply(struct options *o,
+    const struct options_value values[static OPTIONS_ROWS],
+    const enum options_id *among)
 {
 	bool other = values[OPTION_URL].count > 0 &&
-		     (options_given(m, OPTION_URL) || m->url != NULL);
-	unsigned settled = options_given_families(m), said = 0, says;
+		     (options_given(o, OPTION_URL) || o->url != NULL);
+	unsigned settled = options_given_families(o), said = 0, says;
 
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++)
-		said |= stance(id, &m->values[id]);
+		said |= stance(id, &o->values[id]);
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
 		says = stance(id, &values[id]);
 		if ((values[id].line == 0 && values[id].count == 0) ||
-		    options_given(m, id) || m->values[id].file != NULL ||
-		    (options_table[id].group & groups) == 0 ||
+		    options_given(o, id) || o->values[id].file != NULL ||
+		    !options_table_has(among, id) ||
 		    (options_table[id].family & settled) != 0 ||
 		    (says != 0 && (said & ~says) != 0))
 			continue;
 		if (!other || id < OPTION_URL || id > OPTION_INSECURE)
-			m->values[id] = values[id];
-		else if (m->discarded[id] == NULL && values[id].count > 0)
-			m->discarded[id] = &values[id];
+			o->values[id] = values[id];
+		else if (o->discarded[id] == NULL && values[id].count > 0)
+			o->discarded[id] = &values[id];
 	}
 }
 
 /* PATH lives as long as the options. */
 static int
-read_file(const struct options *o, struct options_memory *m, const char *path,
+read_file(struct options *o, const char *path,
     bool must)
 {
-	struct options_file *file = &m->files[m->file_count++];
-	unsigned groups = o->command->groups | o->command->reads;
+	struct options_file *file = &o->files[o->file_count++];
 
-	if (options_file_read(file, path, must, &m->failure) == -1)
+	if (options_file_read(file, path, must, &o->failure) == -1)
 		return -1;
-	/* How long runs wait, and why there are, is not about a reset. */
-	if ((groups & OPTIONS_TAKING) != 0)
-		groups &= ~(unsigned)OPTIONS_PATIENCE;
-	/* Nor is their reason that of a pause. */
-	groups &= ~(unsigned)OPTIONS_EXPLAINING;
-	/* A file must not change the meaning of flock's command line. */
-	if (o->flock.called)
-		groups &= ~(unsigned)(OPTIONS_GETTING | OPTIONS_PATIENCE);
-	options_files_apply(m, file->values, groups);
+	options_files_apply(o, file->values, options_form_settings(o->form));
 	return 0;
 }
 
 /* As the XDG Base Directory Specification has it; false: nowhere. */
 static bool
-find_user_file(struct options_memory *m)
+find_user_file(struct options *o)
 {
 	const char *directory = options_variable("XDG_CONFIG_HOME");
 	const char *below = "";
@@ -213,22 +205,22 @@ find_user_file(struct options_memory *m)
 	}
 	if (directory == NULL || directory[0] != '/')
 		return false;
-	len = snprintf(m->user_file, sizeof(m->user_file), "%s%s/" FILE_NAME,
+	len = snprintf(o->user_file, sizeof(o->user_file), "%s%s/" FILE_NAME,
 	    directory, below);
-	return (size_t)len < sizeof(m->user_file);
+	return (size_t)len < sizeof(o->user_file);
 }
 
 /* A file that is named is the only one; else the user's goes first. */
 int
-options_files_read(const struct options *o, struct options_memory *m)
+options_files_read(struct options *o)
 {
-	const char *path = m->values[OPTION_CONFIG].text;
+	const char *path = o->values[OPTION_CONFIG].text;
 
 	if (path == NULL)
 		path = options_variable("NETFLOCK_CONFIG");
 	if (path != NULL)
-		return read_file(o, m, path, true);
-	if (find_user_file(m) && read_file(o, m, m->user_file, false) == -1)
+		return read_file(o, path, true);
+	if (find_user_file(o) && read_file(o, o->user_file, false) == -1)
 		return -1;
-	return read_file(o, m, SYSTEM_FILE, false);
+	return read_file(o, SYSTEM_FILE, false);
 }

@@ -2,12 +2,15 @@
 /*
  * The command line of util-linux's flock(1), as of version 2.38, and --fd of
  * later versions.  It is read with getopt_long(3), because scripts rely on its
- * abbreviations.  The result is the descriptor form.
+ * abbreviations.  The result is in the values of netflock's own options.
  */
+#include "options/flock.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <getopt.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/duration.h"
 #include "base/patterns.h"
@@ -38,11 +41,11 @@ static const struct option words[] = {
 
 /* As if option ID had been given to netflock. */
 static int
-set(struct options_memory *m, enum options_id id, int64_t number)
+set(struct options *o, enum options_id id, int64_t number)
 {
-	m->values[id].count = 1;
-	m->values[id].number = number;
-	m->values[id].turn = ++m->turns;
+	o->values[id].count = 1;
+	o->values[id].number = number;
+	o->values[id].turn = ++o->turns;
 	return 0;
 }
 
@@ -61,16 +64,16 @@ read_number(const char *text, int most)
 }
 
 static int
-read_fd(struct options *o, struct options_memory *m, const char *text)
+read_fd(struct options *o, const char *text)
 {
-	o->fd = read_number(text, INT_MAX);
-	return o->fd != -1
+	o->operands.fd = read_number(text, INT_MAX);
+	return o->operands.fd != -1
 		   ? 0
-		   : options_refuse(m, "bad file descriptor: '%.60s'", text);
+		   : options_refuse(o, "bad file descriptor: '%.60s'", text);
 }
 
 static int
-read_timeout(struct options_memory *m, const char *text)
+read_timeout(struct options *o, const char *text)
 {
 	char *end;
 	double ms = strtod(text, &end) * 1000;
@@ -78,26 +81,26 @@ read_timeout(struct options_memory *m, const char *text)
 	/* The comparison also fails for NaN. */
 	if (end == text || *end != '\0' || !(ms >= 0))
 		return options_refuse(
-		    m, "invalid timeout value: '%.60s'", text);
+		    o, "invalid timeout value: '%.60s'", text);
 	if (ms >= (double)DURATION_MAX_MS)
-		return set(m, OPTION_WAIT, -1);
-	return set(m, OPTION_WAIT, (int64_t)(ms + 0.999));
+		return set(o, OPTION_WAIT, -1);
+	return set(o, OPTION_WAIT, (int64_t)(ms + 0.999));
 }
 
 static int
-read_status(struct options_memory *m, const char *text)
+read_status(struct options *o, const char *text)
 {
 	int status = read_number(text, 255);
 
 	if (status == -1)
 		return options_refuse(
-		    m, "invalid exit code: '%.60s' (use 0 to 255)", text);
-	return set(m, OPTION_CONFLICT, status);
+		    o, "invalid exit code: '%.60s' (use 0 to 255)", text);
+	return set(o, OPTION_CONFLICT, status);
 }
 
 /* WORD is the element of argv in which getopt_long() found OPTION. */
 static int
-take(struct options *o, struct options_memory *m, int option, const char *word)
+take(struct options *o, int option, const char *word)
 {
 	switch (option) {
 	case 'o':
@@ -110,60 +113,56 @@ take(struct options *o, struct options_memory *m, int option, const char *word)
 		o->flock.verbose = true;
 		return 0;
 	case 'u':
-		return set(m, OPTION_UNLOCK, 1);
+		return set(o, OPTION_UNLOCK, 1);
 	case 's':
 	case 'x':
 	case 'e':
-		m->values[OPTION_UNLOCK] = (struct options_value){ 0 };
-		o->limit = option != 's';
+		o->values[OPTION_UNLOCK] = (struct options_value){ 0 };
 		return set(
-		    m, option == 's' ? OPTION_SHARED : OPTION_EXCLUSIVE, 1);
+		    o, option == 's' ? OPTION_SHARED : OPTION_EXCLUSIVE, 1);
 	case 'n':
-		return set(m, OPTION_NONBLOCK, 1);
+		return set(o, OPTION_NONBLOCK, 1);
 	case 'w':
-		return read_timeout(m, optarg);
+		return read_timeout(o, optarg);
 	case 'E':
-		return read_status(m, optarg);
+		return read_status(o, optarg);
 	case DESCRIPTOR:
-		return read_fd(o, m, optarg);
+		return read_fd(o, optarg);
 	case BYTE_RANGE:
 		o->flock.byte_range = word;
 		return 0;
 	case ':':
 		return options_refuse(
-		    m, "option '%.60s' requires a value", word);
+		    o, "option '%.60s' requires a value", word);
 	default:
-		return options_refuse(m, "unknown option '%.60s'", word);
+		return options_refuse(o, "unknown option '%.60s'", word);
 	}
 }
 
 /* Returns 1 for --help and --version, which end the command line. */
 static int
-read_options(struct options *o, struct options_memory *m)
+read_options(struct options *o)
 {
-	set(m, OPTION_CONFLICT, 1);
-	o->limit = 1;
+	set(o, OPTION_CONFLICT, 1);
 	opterr = 0;
 	optind = 0; /* a new scan, which begins at 1 */
-	for (m->at = 1; m->at < m->argc; m->at = optind) {
-		const char *word = m->argv[m->at];
+	for (o->at = 1; o->at < o->call.argc; o->at = optind) {
+		const char *word = o->call.argv[o->at];
 		int option;
 
-		if (o->fd != -1 && options_words_is_shell(word))
+		if (o->operands.fd != -1 && options_operands_is_shell(word))
 			return 0;
 		option = getopt_long(
-		    m->argc, m->argv, "+:sexnoFuw:E:hV", words, NULL);
+		    o->call.argc, o->call.argv, "+:sexnoFuw:E:hV", words, NULL);
 		if (option == -1) {
-			m->at = optind;
+			o->at = optind;
 			return 0;
 		}
 		if (option == 'h' || option == 'V') {
-			o->show = option == 'h' ? OPTIONS_SHOW_HELP
-						: OPTIONS_SHOW_VERSION;
-			o->fd = -1;
+			set(o, option == 'h' ? OPTION_HELP : OPTION_VERSION, 1);
 			return 1;
 		}
-		if (take(o, m, option, word) == -1)
+		if (take(o, option, word) == -1)
 			return -1;
 	}
 	return 0;
@@ -171,108 +170,142 @@ read_options(struct options *o, struct options_memory *m)
 
 /* Not close-on-exec: the command inherits it. */
 int
-options_flock_open(struct options *o, struct failure *f)
+options_flock_open(const char *file, struct failure *f)
 {
-	const char *path = o->flock.file;
+	int fd = open(file, O_RDONLY | O_NOCTTY | O_CREAT, 0666);
 	int status = STATUS_NOINPUT;
 
-	o->fd = open(path, O_RDONLY | O_NOCTTY | O_CREAT, 0666);
-	if (o->fd == -1 && errno == EISDIR)
-		o->fd = open(path, O_RDONLY | O_NOCTTY);
-	if (o->fd != -1)
-		return 0;
+	if (fd == -1 && errno == EISDIR)
+		fd = open(file, O_RDONLY | O_NOCTTY);
+	if (fd != -1)
+		return fd;
 	if (errno == ENOMEM || errno == EMFILE || errno == ENFILE)
 		status = STATUS_OS;
 	if (errno == EROFS || errno == ENOSPC)
 		status = STATUS_CANTCREAT;
-	return failure_set(f, status, "cannot open lock file %.500s: %m", path);
+	return failure_set(f, status, "cannot open lock file %.500s: %m", file);
 }
 
 static int
-read_command(struct options *o, struct options_memory *m)
+read_command(struct options *o)
 {
 	const char *shell = options_variable("SHELL");
 
-	if (m->at == m->argc)
-		return options_refuse(m, "--fd needs a COMMAND");
-	o->argv = m->argv + m->at;
-	if (!options_words_is_shell(o->argv[0]))
+	if (o->at == o->call.argc)
+		return options_refuse(o, "--fd needs a COMMAND");
+	o->operands.argv = o->call.argv + o->at;
+	if (!options_operands_is_shell(o->operands.argv[0]))
 		return 0;
-	return options_words_shell(o, m, shell);
+	return options_operands_shell(o, shell);
 }
 
 static int
-read_operands(struct options *o, struct options_memory *m)
+read_operands(struct options *o)
 {
 	const char *operand;
 
-	if (o->fd != -1)
-		return read_command(o, m);
-	if (m->at >= m->argc)
+	if (o->operands.fd != -1)
+		return read_command(o);
+	if (o->at >= o->call.argc)
 		return options_refuse(
-		    m, "requires file descriptor, file or directory");
-	operand = m->argv[m->at++];
-	if (m->at == m->argc)
-		return read_fd(o, m, operand);
+		    o, "requires file descriptor, file or directory");
+	operand = o->call.argv[o->at++];
+	if (o->at == o->call.argc)
+		return read_fd(o, operand);
 	o->flock.file = operand;
-	return read_command(o, m);
+	return read_command(o);
 }
 
 int
-options_flock_read(struct options *o, struct options_memory *m)
+options_flock_read(struct options *o)
 {
-	int result = read_options(o, m);
+	int result = read_options(o);
 
 	if (result != 0)
 		return result;
 	if (o->flock.no_fork && o->flock.close)
 		return options_refuse(
-		    m, "the --no-fork and --close options are incompatible");
+		    o, "the --no-fork and --close options are incompatible");
 	/* -n wins over -w. */
-	if (options_given(m, OPTION_NONBLOCK))
-		set(m, OPTION_WAIT, 0);
+	if (options_given(o, OPTION_NONBLOCK))
+		set(o, OPTION_WAIT, 0);
 	/* A call with a byte range is delegated or refused, also with -u. */
 	if (o->flock.byte_range != NULL)
-		m->values[OPTION_UNLOCK] = (struct options_value){ 0 };
-	o->flock.argv = m->argv;
-	m->flock_valid = read_operands(o, m) == 0;
-	return m->flock_valid ? 0 : -1;
+		o->values[OPTION_UNLOCK] = (struct options_value){ 0 };
+	o->flock_valid = read_operands(o) == 0;
+	return o->flock_valid ? 0 : -1;
+}
+
+static int
+check_open(struct options *o)
+{
+	if (options_descriptor_is_open(o))
+		return 0;
+	return failure_set(&o->failure, STATUS_DATA, "%d: %s", o->operands.fd,
+	    strerror(EBADF));
+}
+
+/* Set o->flock.local.  An unlock must work without /proc. */
+static int
+choose_place(struct options *o)
+{
+	const char *file = o->flock.file;
+
+	if (options_flag(o, OPTION_UNLOCK)) {
+		o->flock.local = true;
+		return file == NULL ? check_open(o) : 0;
+	}
+	if (!options_given(o, OPTION_FLOCK_PATHS))
+		return 0;
+	if (file != NULL)
+		patterns_resolve(o->path, file);
+	else if (check_open(o) == -1 || options_descriptor_path(o) == -1)
+		return -1;
+	o->flock.local =
+	    !patterns_match(options_text(o, OPTION_FLOCK_PATHS), o->path);
+	return 0;
 }
 
 int
-options_flock_choose(struct options *o, struct options_memory *m)
+options_flock_choose(struct options *o)
 {
-	bool selective = options_given(m, OPTION_FLOCK_PATHS);
-
-	if (o->flock.file == NULL && (selective || o->unlock) &&
-	    options_descriptor_path(o, m) == -1)
-		return -1;
-	if (o->flock.file != NULL && selective)
-		patterns_resolve(m->path, o->flock.file);
-	o->flock.local =
-	    o->unlock ||
-	    (selective && !patterns_match(o->flock.paths, m->path));
 	o->flock.wrapped = options_variable("NETFLOCK_WRAPPED") != NULL;
+	if (choose_place(o) == -1)
+		return -1;
 	if (o->flock.local)
 		return 0;
-	if (o->flock.byte_range == NULL)
-		return o->flock.file != NULL
-			   ? options_flock_open(o, &m->failure)
-			   : 0;
-	return options_refuse(m,
-	    "option '%.60s' is not supported: netflock has no fcntl or "
-	    "byte-range locks; leave this path out of flock-paths",
-	    o->flock.byte_range);
+	if (o->flock.byte_range != NULL)
+		return options_refuse(o,
+		    "option '%.60s' is not supported: netflock has no fcntl or "
+		    "byte-range locks; leave this path out of flock-paths",
+		    o->flock.byte_range);
+	if (o->flock.file != NULL)
+		o->operands.fd = options_flock_open(o->flock.file, &o->failure);
+	return o->operands.fd != -1 ? 0 : -1;
+}
+
+int
+options_flock_name(struct options *o)
+{
+	if (check_open(o) == -1 ||
+	    options_descriptor_name(o, STATUS_DATA) == -1)
+		return -1;
+	return options_operands_check_name(o, o->operands.name);
 }
 
 bool
-options_flock_fall_back(struct options *o, struct options_memory *m, int status)
+options_flock_fall_back(struct options *o, int status)
 {
-	if (!m->flock_valid || o->flock.file != NULL ||
+	if (!o->flock_valid || o->flock.file != NULL ||
 	    o->flock.byte_range != NULL)
 		return false;
-	options_values_take(o, m);
 	o->flock.local = true;
 	o->flock.failed = status;
-	return !o->unlock;
+	return !options_flag(o, OPTION_UNLOCK);
+}
+
+const struct options_flock *
+options_flock(const struct options *o)
+{
+	return &o->flock;
 }

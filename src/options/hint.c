@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/*
- * What somebody perhaps meant.  Any word may be the NAME of a lock, so nothing
- * is refused for its looks: hints come with a failure only, or if the command
- * names a lock that is held (cmd/guess.h).
- */
+#include "options/hint.h"
+
 #include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -77,7 +74,8 @@ static const char *const synonyms[OPTIONS_ROWS] = {
 };
 
 const char *
-options_hint_option(const char *word, unsigned groups, char *dst, size_t size)
+options_hint_option(const char *word, const enum options_id *among,
+    bool drastic, char *dst, size_t size)
 {
 	const char *w, *begins = NULL;
 	size_t len = strlen(word), n, begins_len = 0, begin_count = 0;
@@ -86,7 +84,8 @@ options_hint_option(const char *word, unsigned groups, char *dst, size_t size)
 	dst[0] = '\0';
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
 		if (options_table[id].help == NULL ||
-		    (options_table[id].group & groups) == 0)
+		    !options_table_has(among, id) ||
+		    (options_table[id].drastic && !drastic))
 			continue;
 		n = 0;
 		w = options_table[id].words;
@@ -132,18 +131,19 @@ static const struct {
 };
 
 const char *
-options_hint_command(const struct options_command *commands, const char *word)
+options_hint_command(const struct options_form *forms, const char *word)
 {
 	size_t len = strlen(word);
 
-	for (const struct options_command *c = commands; c->word; c++) {
-		if (strcmp(word, c->word) == 0)
+	for (const struct options_form *c = forms; c != NULL;
+	     c = options_form_next(c)) {
+		if (strcmp(word, c->name) == 0)
 			continue;
 		/* One slip or other capitals; or an abbreviation. */
-		if (slips(word, len, c->word, strlen(c->word)) <= 1 ||
+		if (slips(word, len, c->name, strlen(c->name)) <= 1 ||
 		    (len >= LEAST_LETTERS &&
-			strncasecmp(word, c->word, len) == 0))
-			return c->word;
+			strncasecmp(word, c->name, len) == 0))
+			return c->name;
 	}
 	for (size_t i = 0; i < sizeof(guesses) / sizeof(guesses[0]); i++) {
 		if (is_listed(guesses[i].words, word))
@@ -152,14 +152,23 @@ options_hint_command(const struct options_command *commands, const char *word)
 	return NULL;
 }
 
-const char *
-options_hint_guess(const struct options *o)
+struct options_typed
+options_typed(const struct options *o)
 {
-	const struct options_memory *m = o->tables;
+	return (struct options_typed){ .name = o->operands.name,
+		.argv = o->operands.argv,
+		.separated = o->operands.separated,
+		.marked = o->word != NULL || o->dashes,
+		.forms = o->call.forms,
+		.search = o->caller.search };
+}
 
-	if (m->word != NULL || m->dashes || o->separated || o->argv[1] != NULL)
+const char *
+options_hint_guess(const struct options_typed *run)
+{
+	if (run->marked || run->separated || run->argv[1] != NULL)
 		return NULL;
-	return options_hint_command(o->commands, o->name);
+	return options_hint_command(run->forms, run->name);
 }
 
 static bool
@@ -193,41 +202,44 @@ is_shell_word(const char *word)
 }
 
 bool
-options_hint_lacks_name(const struct options *o)
+options_hint_lacks_name(const struct options_typed *run)
 {
-	return !o->separated && (is_command(o->name, o->search) ||
-	    is_shell_word(o->name) || strchr(o->name, '=') != NULL);
+	return !run->separated && (is_command(run->name, run->search) ||
+	    is_shell_word(run->name) || strchr(run->name, '=') != NULL);
 }
 
 const char *
-options_hint(const struct options *o, int status, char *dst, size_t size)
+options_hint(const struct options_typed *run, int status,
+    char dst[static OPTIONS_HINT_SIZE])
 {
-	const char *near = options_hint_command(o->commands, o->name);
+	const size_t size = OPTIONS_HINT_SIZE;
+	const char *near =
+	    run->separated ? NULL : options_hint_command(run->forms, run->name);
 
 	dst[0] = '\0';
 	/* "." is a directory, so it gives 126. */
-	if ((status == STATUS_NOTFOUND && is_for_shell(o->argv[0])) ||
+	if ((status == STATUS_NOTFOUND && is_for_shell(run->argv[0])) ||
 	    ((status == STATUS_NOTFOUND || status == STATUS_NOEXEC) &&
-		is_shell_word(o->argv[0])))
+		is_shell_word(run->argv[0])))
 		snprintf(dst, size,
 		    " (a shell command needs -c: netflock NAME -c "
 		    "'SHELL COMMAND')");
-	else if (o->separated)
+	else if (run->separated)
 		return dst; /* no doubt which is which */
 	/* "netflock ls" looks for locks, "netflock ls -l" for files. */
-	else if ((o->argv != NULL || near == NULL) &&
-		 is_command(o->name, o->search))
+	else if ((run->argv != NULL || near == NULL) &&
+		 is_command(run->name, run->search))
 		snprintf(dst, size,
 		    " (if '%.60s' is the COMMAND, the NAME of the lock is "
 		    "missing: netflock NAME %.60s ...)",
-		    o->name, o->name);
+		    run->name, run->name);
 	/* Only who has the token can release a lock. */
-	else if (strcasecmp(o->name, "unlock") == 0)
+	else if (strcasecmp(run->name, "unlock") == 0)
 		snprintf(dst, size,
 		    " (did you mean 'netflock reset' or 'netflock release'?)");
 	else if (near != NULL)
 		snprintf(dst, size, " (did you mean 'netflock %s'?)", near);
-	else if (o->argv == NULL && is_for_shell(o->name))
+	else if (run->argv == NULL && is_for_shell(run->name))
 		snprintf(dst, size,
 		    " (if this is a shell command, the NAME of the lock is "
 		    "missing: netflock NAME -c 'SHELL COMMAND')");

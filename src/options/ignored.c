@@ -9,6 +9,7 @@
 #include "base/message.h"
 #include "lock/backend.h"
 #include "options/inner.h"
+#include "options/show.h"
 #include "redis/url/url.h"
 
 #define WARNING_SIZE 640
@@ -32,51 +33,52 @@ names_the_same(const char *list, const struct url *in_effect)
 static const struct options_value *
 overridden_url(const struct options *o)
 {
-	const struct options_memory *m = o->tables;
-	const struct options_value *url = m->discarded[OPTION_URL];
+	const struct options_value *url = o->discarded[OPTION_URL];
 
-	if (m->url_variable == NULL ||
-	    strcmp(m->url_variable, "REDIS_URL") != 0)
+	if (o->url_variable == NULL ||
+	    strcmp(o->url_variable, "REDIS_URL") != 0)
 		return NULL;
-	return url != NULL && !names_the_same(url->text, &o->url) ? url : NULL;
+	return url != NULL && !names_the_same(url->text, o->servers) ? url
+								     : NULL;
 }
 
-/* Whether the kind of lock of O does without option ID, which a file sets. */
+/* Whether BACKEND does without option ID, which a file sets. */
 static bool
-is_dropped(const struct options *o, enum options_id id)
+is_dropped(const struct options *o, const struct lock_backend *backend,
+    enum options_id id)
 {
-	const struct options_memory *m = o->tables;
-	const struct options_value *v = &m->values[id];
+	const struct options_value *v = &o->values[id];
 
 	if (v->file == NULL || v->count == 0)
 		return false;
 	if (id == OPTION_PROTOCOL)
 		return options_server_kind(o) == OPTION_URL;
 	if (id == OPTION_PREFIX)
-		return o->backend != lock_backends[0];
+		return backend != lock_backends[0];
 	if (id == OPTION_TTL)
-		return v->number < 0 && !o->endless;
-	return (options_table[id].needs & ~o->backend->can) != 0;
+		return v->number < 0 && !o->lease.endless;
+	return (options_table[id].needs & ~backend->can) != 0;
 }
 
 /* The value of ID that was discarded with its url and not replaced. */
 static const struct options_value *
-discarded(const struct options_memory *m, enum options_id id)
+discarded(const struct options *o, enum options_id id)
 {
-	if (id == OPTION_URL || m->values[id].file != NULL)
+	if (id == OPTION_URL || o->values[id].file != NULL)
 		return NULL;
-	return m->discarded[id];
+	return o->discarded[id];
 }
 
-/* O or its fallback, whichever is the first to drop option ID; or NULL. */
-static const struct options *
+/* The server or the fallback, whichever is the first to drop option ID; or
+ * NULL. */
+static const struct connection *
 dropped_by(const struct options *o, enum options_id id)
 {
-	if (is_dropped(o, id))
-		return o;
-	if (o->fallback != NULL && options_table[id].guards &&
-	    is_dropped(o->fallback, id))
-		return o->fallback;
+	if (is_dropped(o, o->server.backend, id))
+		return &o->server;
+	if (o->fallback.url != NULL && options_table[id].guards &&
+	    is_dropped(o, o->fallback.backend, id))
+		return &o->fallback;
 	return NULL;
 }
 
@@ -84,11 +86,10 @@ void
 options_ignored_note(
     const struct options *o, enum options_id id, char *dst, size_t size)
 {
-	const struct options_memory *m = o->tables;
-	const struct options *by = dropped_by(o, id);
+	const struct connection *by = dropped_by(o, id);
 	const struct options_value *url =
 	    id == OPTION_URL ? overridden_url(o) : NULL;
-	const struct options_value *lost = discarded(m, id);
+	const struct options_value *lost = discarded(o, id);
 
 	dst[0] = '\0';
 	if (url != NULL)
@@ -98,12 +99,13 @@ options_ignored_note(
 		snprintf(dst, size,
 		    "%.200s:%u is ignored with the url of that file",
 		    lost->file, lost->line);
-	else if (id == OPTION_FALLBACK && m->unfit_fallback[0] != '\0')
-		snprintf(dst, size, "ignored: %.280s", m->unfit_fallback);
+	else if (id == OPTION_FALLBACK && o->unfit_fallback[0] != '\0')
+		snprintf(dst, size, "ignored: %.280s", o->unfit_fallback);
 	else if (by != NULL)
 		snprintf(dst, size, "ignored with %s %s",
-		    options_table_name(
-			by != o ? OPTION_FALLBACK : options_server_kind(o)),
+		    options_table_name(by != &o->server
+					   ? OPTION_FALLBACK
+					   : options_server_kind(o)),
 		    by->backend->name);
 }
 
@@ -111,7 +113,6 @@ options_ignored_note(
 static const char *
 find_override(const struct options *o, char text[static WARNING_SIZE])
 {
-	const struct options_memory *m = o->tables;
 	const struct options_value *url = overridden_url(o);
 	char ours[160], theirs[160];
 
@@ -120,29 +121,29 @@ find_override(const struct options *o, char text[static WARNING_SIZE])
 	snprintf(text, WARNING_SIZE,
 	    "$REDIS_URL (%s) overrides url in %.200s:%u (%s), so jobs "
 	    "without that variable do not share these locks",
-	    options_urls_mask(ours, sizeof(ours), m->url, true), url->file,
+	    options_urls_mask(ours, sizeof(ours), o->url, true), url->file,
 	    url->line,
 	    options_urls_mask(theirs, sizeof(theirs), url->text, true));
 	return "unset REDIS_URL for netflock, or name the server of "
 	       "the locks in NETFLOCK_URL or --url";
 }
 
-void
-options_warnings(const struct options *o, options_report *report, void *arg)
+/* Without its fallback a job fails, which is safe, so only THOROUGH reports it.
+ */
+static void
+report_all(
+    const struct options *o, bool thorough, options_report *report, void *arg)
 {
-	const struct options_memory *m = o->tables;
-	bool examines = (o->command->groups & OPTIONS_EXAMINING) != 0;
 	char text[WARNING_SIZE], note[300];
 	const char *advice = find_override(o, text);
 
 	if (advice != NULL)
 		report(arg, text, advice);
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
-		const struct options_value *v = &m->values[id];
+		const struct options_value *v = &o->values[id];
 
-		/* Without its fallback a job fails, which is safe. */
 		if (id == OPTION_FALLBACK
-			? !examines
+			? !thorough
 			: !options_table[id].guards || v->number == 0)
 			continue;
 		options_ignored_note(o, id, note, sizeof(note));
@@ -153,6 +154,12 @@ options_warnings(const struct options *o, options_report *report, void *arg)
 		report(arg, text,
 		    "remove it, or give this job a file of its own (--config)");
 	}
+}
+
+void
+options_warnings(const struct options *o, options_report *report, void *arg)
+{
+	report_all(o, true, report, arg);
 }
 
 static void
@@ -166,8 +173,7 @@ print_warning(void *arg, const char *text, const char *advice)
 void
 options_ignored_warn(const struct options *o)
 {
-	const char *name = o->name;
+	const char *name = o->operands.name;
 
-	if ((o->command->groups & OPTIONS_EXAMINING) == 0)
-		options_warnings(o, print_warning, &name);
+	report_all(o, false, print_warning, &name);
 }

@@ -124,17 +124,17 @@ url_overrides(const struct options_file *file, const struct group *g,
 
 /* --user or --cert alone is incomplete, so only the last option counts. */
 static bool
-is_overridden(const struct options_memory *m, const struct options_replaced *r,
+is_overridden(const struct options *o, const struct options_replaced *r,
     const struct group *g)
 {
-	const struct options_value *v = &m->values[g->last];
+	const struct options_value *v = &o->values[g->last];
 
-	for (int i = 0; i < m->server_count; i++)
-		if (url_overrides(r->file, g, &m->servers[i], r->matches[i]))
+	for (int i = 0; i < o->server_count; i++)
+		if (url_overrides(r->file, g, &o->servers[i], r->matches[i]))
 			return true;
 	if (g->first == OPTION_USER && options_variable("REDISCLI_AUTH"))
 		return true;
-	if (g->first == OPTION_INSECURE && options_given(m, OPTION_CACERT))
+	if (g->first == OPTION_INSECURE && options_given(o, OPTION_CACERT))
 		return true;
 	return v->count > 0 || v->file != NULL;
 }
@@ -154,15 +154,15 @@ is_usable(const struct options_replaced *r, const struct group *g)
 
 /* Returns -1 with F set if G needs a password file that would be rejected. */
 static int
-check_password_file(const struct options_memory *m,
-    const struct options_replaced *r, const struct group *g, struct failure *f)
+check_password_file(const struct options *o, const struct options_replaced *r,
+    const struct group *g, struct failure *f)
 {
 	const char *path = r->file->values[g->last].text;
 	bool needed = false;
 	struct stat st;
 	char *password;
 
-	for (int i = 0; i < m->server_count; i++) {
+	for (int i = 0; i < o->server_count; i++) {
 		const struct url_login *login = login_of(r->matches[i], g);
 
 		needed |= login != NULL && login->password == NULL;
@@ -181,103 +181,101 @@ check_password_file(const struct options_memory *m,
 
 /* Call this before URL inherits G.  A user that was named is never optional. */
 static void
-mark_optional(
-    const struct options_memory *m, const struct group *g, struct url *url)
+mark_optional(const struct options *o, const struct group *g, struct url *url)
 {
 	struct url_login *login = login_of(url, g);
 
 	if (login == NULL || login->optional != URL_OPTIONAL_NONE ||
-	    login->user != NULL || options_given(m, g->first))
+	    login->user != NULL || options_given(o, g->first))
 		return;
 	login->optional =
 	    url_has_secret(login) ? URL_OPTIONAL_USER : URL_OPTIONAL_ALL;
 }
 
 static void
-take(struct options_memory *m, const struct options_replaced *r,
-    const struct group *g)
+take(struct options *o, const struct options_replaced *r, const struct group *g)
 {
 	bool from_url = false;
 
-	for (int i = 0; i < m->server_count; i++) {
-		mark_optional(m, g, &m->servers[i]);
+	for (int i = 0; i < o->server_count; i++) {
+		mark_optional(o, g, &o->servers[i]);
 		for (const size_t *part = g->parts; *part != 0; part++) {
-			const char **ours = string_at(&m->servers[i], *part);
+			const char **ours = string_at(&o->servers[i], *part);
 
 			if (*ours != NULL)
 				continue;
 			*ours = *string_at(r->matches[i], *part);
 			from_url |= *ours != NULL;
 		}
-		*string_at(&m->servers[i], g->hint) = NULL;
+		*string_at(&o->servers[i], g->hint) = NULL;
 	}
 	for (enum options_id id = g->first; id <= g->last; id++) {
-		if (!options_given(m, id))
-			m->values[id] = r->file->values[id];
+		if (!options_given(o, id))
+			o->values[id] = r->file->values[id];
 		if (from_url)
-			m->values[id].inherited = &r->file->values[OPTION_URL];
+			o->values[id].inherited = &r->file->values[OPTION_URL];
 	}
 }
 
 static void
-leave_hint(struct options_memory *m, struct options_replaced *r,
-    const struct group *g, const char *why)
+leave_hint(struct options *o, struct options_replaced *r, const struct group *g,
+    const char *why)
 {
 	char *hint = r->hints[g - groups];
 
 	(void)snprintf(hint, HINT_SIZE,
 	    "%s in '%.150s' is ignored, because %.190s", g->name, r->file->path,
 	    why);
-	for (int i = 0; i < m->server_count; i++)
-		*string_at(&m->servers[i], g->hint) = hint;
+	for (int i = 0; i < o->server_count; i++)
+		*string_at(&o->servers[i], g->hint) = hint;
 }
 
 static void
 inherit_group(
-    struct options_memory *m, struct options_replaced *r, const struct group *g)
+    struct options *o, struct options_replaced *r, const struct group *g)
 {
 	struct failure f;
 
-	if (!file_sets(r, g) || (g->first >= OPTION_CACERT && !m->servers->tls))
+	if (!file_sets(r, g) || (g->first >= OPTION_CACERT && !o->servers->tls))
 		return;
-	if (is_overridden(m, r, g)) {
+	if (is_overridden(o, r, g)) {
 		if (r->all_match)
-			leave_hint(m, r, g, "another source overrides it");
+			leave_hint(o, r, g, "another source overrides it");
 	} else if (!r->all_match) {
-		leave_hint(m, r, g, r->mismatch);
+		leave_hint(o, r, g, r->mismatch);
 	} else if (!is_usable(r, g)) {
-		leave_hint(m, r, g, "it is incomplete or unreadable");
-	} else if (check_password_file(m, r, g, &f) == -1) {
-		leave_hint(m, r, g, f.text);
+		leave_hint(o, r, g, "it is incomplete or unreadable");
+	} else if (check_password_file(o, r, g, &f) == -1) {
+		leave_hint(o, r, g, f.text);
 	} else {
-		take(m, r, g);
+		take(o, r, g);
 	}
 }
 
 int
 options_inherit(
-    struct options_memory *m, struct options_file *file, const char *source)
+    struct options *o, struct options_file *file, const char *source)
 {
 	const struct options_value *url = &file->values[OPTION_URL];
 	struct options_replaced *r;
 
-	if (url->count == 0 || url->text == m->url)
+	if (url->count == 0 || url->text == o->url)
 		return 0;
 	r = file->replaced = calloc(1, sizeof(*r));
 	if (r == NULL)
-		return failure_set(&m->failure, STATUS_OS, "out of memory");
+		return options_no_memory(o);
 	r->file = file;
 	(void)snprintf(r->mismatch, sizeof(r->mismatch),
 	    "%.150s differs from the url of that file", source);
 	/* An invalid url matches nothing. */
 	r->count = options_urls_parse(url->text, r->urls, LIMIT_SERVERS, NULL);
 	r->all_match = true;
-	for (int i = 0; i < m->server_count; i++) {
-		r->matches[i] = find_match(r, &m->servers[i]);
+	for (int i = 0; i < o->server_count; i++) {
+		r->matches[i] = find_match(r, &o->servers[i]);
 		r->all_match &= r->matches[i] != NULL;
 	}
 	for (size_t i = 0; i < GROUPS; i++)
-		inherit_group(m, r, &groups[i]);
+		inherit_group(o, r, &groups[i]);
 	return 0;
 }
 

@@ -1,26 +1,34 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * What the files of options share, and nobody else sees, in the order in
- * which a command line goes through them:
+ * What the files of options share, and nobody else sees.  A call goes through
+ * them in one direction, and options.c has the steps.
  *
- *     options.c  options_parse(): the steps, one after another
- *     words.c    what is an option, the subcommand, an operand
- *     arguments.c  their values, by argtable2
- *     flock.c    the same for the command line of flock(1)
- *     values.c   what options take: how it is read, from whom it is
- *     files.c    configuration files, and what counts of them
- *     syntax.c   the lines of one such file
- *     check.c    what does not go together, and what gives way
- *     schedule.c  --schedule, its zone and its due time
- *     crontab.c  --crontab, and the options of one of its jobs
- *     descriptor.c  the file of a descriptor, and its name
- *     server.c   which servers, and the timeouts in their URLs
- *     urls.c     lists of URLs as text, and the passwords in them
- *     inherit.c  what a URL keeps of the file whose url it replaces
- *     access.c   the user, the password, TLS
- *     ignored.c  settings of files that have no effect
- *     hint.c     what somebody perhaps meant
- *     show.c     what --help and doctor --show-config print
+ * Words, files and the environment become values:
+ *     words.c        which form it is, and which words are operands
+ *     form.c         looking up a form
+ *     arguments.c    the options, by argtable2
+ *     usage.c        the messages for words that do not belong
+ *     flock.c        the command line of flock(1)
+ *     crontab.c      the words of a comment in a crontab
+ *     values.c       how a value is read, and which source has given it
+ *     files.c        configuration files, and what counts of them
+ *     syntax.c       the lines of one such file
+ * The values are checked:
+ *     check_forms.c  the check of each form
+ *     check.c        the rules that several forms share
+ *     derived.c      what follows from several values
+ *     schedule.c     --schedule, its zone and its due time
+ *     operands.c     names, the token, the command
+ *     descriptor.c   the file of a descriptor, and its name
+ *     ignored.c      settings of files that have no effect
+ *     hint.c         what the user perhaps meant
+ * They become the structs of other modules:
+ *     server.c       the connection: which servers, and their timeouts
+ *     urls.c         lists of URLs as text, and the passwords in them
+ *     inherit.c      what a URL keeps of the file whose url it replaces
+ *     access.c       the user, the password, TLS
+ *     job.c          the job
+ *     show.c         what --help and doctor --show-config print
  *
  * All of them go by the table of options (table.h).
  */
@@ -37,8 +45,12 @@
 #include "base/password.h"
 #include "base/schedule.h"
 #include "base/text.h"
+#include "options/flock.h"
+#include "options/form.h"
 #include "options/options.h"
 #include "options/table.h"
+#include "redis/url/url.h"
+#include "run/job_spec.h"
 
 #define OPTIONS_LETTERS          \
 	"abcdefghijklmnopqrstuvwxyz" \
@@ -75,88 +87,134 @@ struct options_file {
 	struct options_replaced *replaced; /* see inherit.c; or NULL */
 };
 
-/* What parsing needs besides; lives as long as the options. */
-struct options_memory {
-	int argc;
-	char **argv;
-	char **own_argv;  /* the same, if it is freed with the options */
-	int at;		  /* the next word of it */
+/* Each step fills its own part. */
+struct options {
+	struct options_call call;
+	char **own_argv; /* that of the call, if it is freed with the options */
+	struct caller caller;
+	struct failure failure;
+
+	/* The command line. */
+	const struct options_form *form;
+	int at;		  /* its next word */
 	bool dashes;	  /* the one before was "--" */
 	int turns;	  /* options so far */
 	const char *word; /* of the subcommand, if one was given */
+	struct options_operands operands;
+	char *shell_argv[4]; /* /bin/sh -c STRING */
+	char path[PATH_MAX]; /* of the descriptor */
+	struct options_flock flock;
+	bool flock_valid; /* flock's command line has been read */
+
 	/* What is in force: of the command line, and then of files. */
 	struct options_value values[OPTIONS_ROWS];
 	/* A file's url that another URL replaces, and what goes with it. */
 	const struct options_value *discarded[OPTIONS_ROWS];
-	bool flock_valid;    /* flock's command line has been read */
-	char *shell_argv[4]; /* /bin/sh -c STRING */
-	char path[PATH_MAX]; /* of the descriptor */
-	char reason[256];    /* --reason without its passwords */
-	struct schedule schedule;
-	struct failure failure;
-	struct password password, sentinel_password; /* of their files */
-	struct options_path *paths;	     /* made absolute */
-	char timeouts[2][32];		     /* of the URL, as text */
-	char unfit_fallback[300];	     /* why that of a file is ignored */
-	struct options_file files[2];	     /* the user's, the system's */
+	struct options_file files[2]; /* the user's, the system's */
 	int file_count;
 	char user_file[PATH_MAX];
 	const char *url;	  /* in force; or several, with blanks between */
 	struct text urls;	  /* several of the command line */
-	struct url *servers;	  /* that it names */
-	int server_room, server_count;
 	const char *url_variable; /* of the environment: it says so; or NULL */
-	struct options *fallback; /* or NULL */
-	char **names;		  /* room for every word */
-	int option_count;
-	char **options; /* the words that are options, and their values */
-	char *words[];	/* room for options, for names, for --with, for --url */
+
+	/* What follows from the values. */
+	const struct lock_backend *backend;
+	char reason[256]; /* --reason without its passwords */
+	struct options_lease lease;
+	struct schedule schedule;
+	int64_t due_ms;
+	char unfit_fallback[300]; /* why that of a file is ignored */
+
+	/* The connections, and what they point to. */
+	struct connection server, fallback;
+	struct url *servers, *fallback_url;
+	int server_room, server_count;
+	struct password password, sentinel_password; /* of their files */
+	struct options_path *paths;		     /* made absolute */
+	char timeouts[2][32];			     /* of the URL, as text */
+
+	const char *lists[]; /* room for the names, for --with, for --url */
 };
 
-/* Each step returns 0, or -1 with m->failure set, mostly by this: */
-#define options_refuse(m, ...) \
-	failure_set(&(m)->failure, STATUS_USAGE, __VA_ARGS__)
+/* Each step returns 0, or -1 with o->failure set, mostly by these: */
+#define options_refuse(o, ...) \
+	failure_set(&(o)->failure, STATUS_USAGE, __VA_ARGS__)
+#define options_no_memory(o) \
+	failure_set(&(o)->failure, STATUS_OS, "out of memory")
 
-/* options/arguments.c ------------------------------------------------ */
+/* options/options.c -------------------------------------------------- */
 
-/* With room for MORE words besides those of ARGV.  NULL: out of memory. */
-struct options_memory *options_arguments_new(int argc, char **argv, size_t more);
-/* The values of the options that words.c has found. */
-int options_arguments_read(struct options_memory *m);
+/* With room for MORE words besides those of CALL.  NULL: out of memory. */
+struct options *options_new(const struct options_call *call, size_t more);
 
 /* options/words.c ---------------------------------------------------- */
 
-/* Which command it is, its options unread, and o->names if it takes words. */
-int options_words_read(struct options *o, struct options_memory *m);
-/* The same for the words of a comment in a crontab. */
-int options_words_of_job(struct options *o, struct options_memory *m);
-/* Its operands: o->name, o->argv, o->token, or whether o->names will do. */
-int options_words_operands(struct options *o, struct options_memory *m);
-/* Whether WORD is -c or --command. */
-bool options_words_is_shell(const char *word);
-/* The next words are -c STRING: o->argv runs it with SHELL; NULL: /bin/sh. */
-int options_words_shell(
-    struct options *o, struct options_memory *m, const char *shell);
+/* All of the command line, up to a COMMAND.  Returns 1 for --help and so on. */
+int options_words_read(struct options *o);
+/* The remaining words are names, with options between them. */
+int options_words_names(struct options *o);
+/* An option among the words that is not TAKEN; OPTIONS_ROWS: there is none. */
+enum options_id options_words_stranger(
+    const struct options *o, const enum options_id *taken);
+
+/* options/form.c ----------------------------------------------------- */
+
+const struct options_form *options_form_of_number(
+    const struct options_form *forms);
+/* The options that FORM takes from files. */
+const enum options_id *options_form_settings(const struct options_form *form);
+/* The last form that has one of its selectors given, or NULL. */
+const struct options_form *options_form_of_selectors(const struct options *o);
+/* The name of the first selector that is given, or NULL. */
+const char *options_form_selector(const struct options *o);
+
+/* options/arguments.c ------------------------------------------------ */
+
+/* The options up to the next operand, which is the next word then. */
+int options_arguments_read(struct options *o);
+
+/* options/usage.c: each of these refuses the call -------------------- */
+
+/* There is no OPTION, "-f" or "--frob", of LEN bytes. */
+int options_usage_unknown(struct options *o, const char *option, int len);
+/* Option ID is one of other forms. */
+int options_usage_foreign(struct options *o, enum options_id id);
+/* Its row has a refusal. */
+int options_usage_refused(struct options *o, enum options_id id);
+/* The form takes no command: "acquire NAME -- COMMAND". */
+int options_usage_command(struct options *o);
 
 /* options/flock.c ---------------------------------------------------- */
 
 /* All of the command line.  Returns 1 for --help and --version. */
-int options_flock_read(struct options *o, struct options_memory *m);
+int options_flock_read(struct options *o);
 /* After the files: set o->flock.local, or else open FILE. */
-int options_flock_choose(struct options *o, struct options_memory *m);
+int options_flock_choose(struct options *o);
+/* Whether the descriptor can be locked.  Its path becomes the name. */
+int options_flock_name(struct options *o);
 /*
  * Parsing has failed with STATUS.  Returns whether the caller's descriptor is
  * to be locked on this host all the same (design.md: the local lock stays).
  */
-bool options_flock_fall_back(
-    struct options *o, struct options_memory *m, int status);
+bool options_flock_fall_back(struct options *o, int status);
+
+/* options/operands.c ------------------------------------------------- */
+
+/* Complete o->operands, or refuse them. */
+int options_operands_read(struct options *o);
+int options_operands_check_name(struct options *o, const char *name);
+/* Whether WORD is -c or --command. */
+bool options_operands_is_shell(const char *word);
+/* The next words are -c STRING: the command is SHELL with it; NULL: /bin/sh. */
+int options_operands_shell(struct options *o, const char *shell);
 
 /* options/descriptor.c ----------------------------------------------- */
 
-/* Whether o->fd is open.  Its path is put into m->path. */
-int options_descriptor_path(const struct options *o, struct options_memory *m);
-/* Whether o->fd can be locked.  Its path is the default of o->name. */
-int options_descriptor_check(struct options *o, struct options_memory *m);
+bool options_descriptor_is_open(const struct options *o);
+/* Put its path into o->path. */
+int options_descriptor_path(struct options *o);
+/* Set the name: --name, or that path.  What is no file fails with STATUS. */
+int options_descriptor_name(struct options *o, int status);
 /* Warn if the NAME of another form looks as if flock(1) were meant. */
 void options_descriptor_warn(const struct options *o);
 
@@ -174,14 +232,16 @@ const char *options_value_noun(enum options_id id);
 bool options_value_is_chain(const char *text);
 
 void options_values_begin(struct options_value values[static OPTIONS_ROWS]);
-/* Fill the members of O that rows of the table name. */
-void options_values_take(struct options *o, struct options_memory *m);
+/*
+ * The command line has option ID, with TEXT or NULL.  The first bad value is
+ * left in o->failure: errors of syntax come before it, and --help ignores it.
+ */
+void options_value_add(struct options *o, enum options_id id, const char *text);
+/* All sources have been read. */
+void options_values_settle(struct options *o);
 
-bool options_given(const struct options_memory *m, enum options_id id);
-/* Not in a file. */
-bool options_given_here(const struct options_memory *m, enum options_id id);
 /* The families of the options that are given, as bits. */
-unsigned options_given_families(const struct options_memory *m);
+unsigned options_given_families(const struct options *o);
 /* A variable of the environment; an empty one counts as unset: NULL. */
 const char *options_variable(const char *name);
 /* The same, but an empty one is "". */
@@ -191,11 +251,10 @@ const char *options_raw_variable(const char *name);
  * a file, say where.  If none is in the command line, the file is wrong.
  * Returns -1.
  */
-int options_blame(struct options_memory *m, const enum options_id *ids);
-#define IDS(...) ((enum options_id[]){ __VA_ARGS__, OPTIONS_ROWS })
+int options_blame(struct options *o, const enum options_id *ids);
 /* options_refuse(), for values that may come from a file. */
-#define options_refuse_values(m, ids, ...) \
-	(options_refuse(m, __VA_ARGS__), options_blame(m, ids))
+#define options_refuse_values(o, ids, ...) \
+	(options_refuse(o, __VA_ARGS__), options_blame(o, ids))
 
 /* options/files.c ---------------------------------------------------- */
 
@@ -204,10 +263,11 @@ int options_blame(struct options_memory *m, const enum options_id *ids);
  * with it is said by the first netflock that meets it: "FILE:LINE: what",
  * STATUS_CONFIG.
  */
-int options_files_read(const struct options *o, struct options_memory *m);
-/* Take from VALUES, a weaker source, what M leaves open among GROUPS. */
-void options_files_apply(struct options_memory *m,
-    const struct options_value values[static OPTIONS_ROWS], unsigned groups);
+int options_files_read(struct options *o);
+/* Take from VALUES, a weaker source, what O leaves open; AMONG NULL: all. */
+void options_files_apply(struct options *o,
+    const struct options_value values[static OPTIONS_ROWS],
+    const enum options_id *among);
 /*
  * Read the file PATH, which outlives FILE.  Unless it MUST be there, a missing
  * one is an empty one, and so is one in a directory that is closed to us.
@@ -228,44 +288,73 @@ void options_file_free(struct options_file *file);
 int options_file_parse(
     struct options_file *file, char *text, size_t len, struct failure *f);
 
+/* options/check_forms.c ---------------------------------------------- */
+
+/* The check for the values of one job of a crontab. */
+int options_check_comment(struct options *o);
+
 /* options/check.c ---------------------------------------------------- */
 
+/* What the kind of lock cannot do, and options that exclude each other. */
+int options_check_common(struct options *o);
+int options_check_limit(struct options *o);
+/* Sets o->lease.ttl_ms. */
+int options_check_ttl(struct options *o);
+/* Sets all of o->lease, which must leave time to renew and to stop. */
+int options_check_lease(struct options *o);
+/* Whether -u looks like the option of flock(1). */
+int options_check_url_option(struct options *o);
+/* The names of --with: each once, and not NAME. */
+int options_check_with(struct options *o);
+int options_check_chain(struct options *o);
 /* Whether TEXT may be a token of this kind of lock. */
 bool options_check_token(const struct options *o, const char *text);
-/* Sets o->limit and o->terms, which follow from several options. */
-int options_check(struct options *o, struct options_memory *m);
-/* The names of --with: each once, and not NAME. */
-int options_check_with(const struct options *o, struct options_memory *m);
+
+/* options/derived.c -------------------------------------------------- */
+
+/* What follows from -n, --wait and --replace. */
+struct options_patience {
+	bool nonblock;
+	int64_t wait_ms;
+};
+struct options_patience options_patience(const struct options *o);
+/* What follows from -s, -x and --slots, as in a struct lock_request. */
+int options_limit(const struct options *o);
+/* The time in --wait-replicas "2:500ms"; INT64_MAX if it has none. */
+int64_t options_replicas_ms(const struct options *o);
+/* Whether a request of IO_MS has room for twice that time. */
+bool options_replicas_fit(const struct options *o, int64_t io_ms);
 
 /* options/schedule.c ------------------------------------------------- */
 
-/* Sets o->schedule, o->due_ms and o->skip_status.  The clock is read here. */
-int options_schedule_read(struct options *o, struct options_memory *m);
-
-/* options/crontab.c -------------------------------------------------- */
-
-/* What needs --crontab, and what it rules out. */
-int options_crontab_check(const struct options *o, struct options_memory *m);
+/* With --schedule, sets o->schedule and o->due_ms.  The clock is read here. */
+int options_schedule_read(struct options *o);
+/* For a crontab, whose schedules are in its file: the rules, and the zone. */
+int options_schedule_check(struct options *o);
+int options_schedule_read_zone(struct options *o);
 
 /* options/server.c --------------------------------------------------- */
 
-int options_server_read(struct options *o, struct options_memory *m);
-/* Instead of that, for a job of the crontab O: use the servers of O. */
-void options_server_adopt(struct options *job, const struct options_memory *m,
-    const struct options *o);
-/* Before files: the server's URL, if anybody else says it, in M->url. */
-void options_server_find(struct options_memory *m);
+/* Before files: the server's URL, if anybody else says it, in o->url. */
+void options_server_find(struct options *o);
 /* After files: the kind of lock that the URL of option ID leads to. */
 const struct lock_backend *options_server_backend(
-    const struct options_memory *m, enum options_id id);
+    const struct options *o, enum options_id id);
 /* What says which kind of lock it is: OPTION_URL or OPTION_PROTOCOL. */
 enum options_id options_server_kind(const struct options *o);
+bool options_server_has_prefix(const struct lock_backend *backend);
+/* Sets o->server and o->fallback.  A URL's timeout may change o->lease. */
+int options_server_read(struct options *o);
+/* The same for a JOB, from the servers of its crontab ALL. */
+void options_server_adopt(struct options *job, const struct options *all);
+/* Warn if no server is named. */
+void options_server_warn(const struct options *o);
 
 /* options/inherit.c -------------------------------------------------- */
 
-/* Complete M's servers and values from FILE, if SOURCE replaces its url. */
+/* Complete O's servers and values from FILE, if SOURCE replaces its url. */
 int options_inherit(
-    struct options_memory *m, struct options_file *file, const char *source);
+    struct options *o, struct options_file *file, const char *source);
 void options_inherit_free(struct options_replaced *r);
 
 /* options/urls.c ----------------------------------------------------- */
@@ -291,18 +380,18 @@ bool options_urls_have_password(const char *list);
 /* options/access.c --------------------------------------------------- */
 
 /* Complete the login and TLS of the COUNT URLS, which option ID names. */
-int options_access_read(const struct options *o, struct options_memory *m,
+int options_access_read(struct options *o,
     enum options_id id, struct url *urls, int count);
 /*
  * Whether a parameter of the URL in option URL goes before option ID: only if
  * that URL has the stronger source.
  */
 bool options_access_url_wins(
-    const struct options_memory *m, enum options_id url, enum options_id id);
+    const struct options *o, enum options_id url, enum options_id id);
 
 /* options/ignored.c -------------------------------------------------- */
 
-/* Print options_warnings(), unless the command is doctor. */
+/* Print those of options_warnings() that can let a job run twice. */
 void options_ignored_warn(const struct options *o);
 /* The note of struct options_setting for option ID. */
 void options_ignored_note(
@@ -310,8 +399,11 @@ void options_ignored_note(
 
 /* options/hint.c ----------------------------------------------------- */
 
-/* The word closest to a mistyped one, among GROUPS; NULL if none is near. */
-const char *options_hint_option(
-    const char *word, unsigned groups, char *dst, size_t size);
+/*
+ * The long name that is closest to WORD, AMONG these options or (NULL) all;
+ * NULL if none is near.  A drastic option counts only with DRASTIC.
+ */
+const char *options_hint_option(const char *word, const enum options_id *among,
+    bool drastic, char *dst, size_t size);
 
 #endif

@@ -9,181 +9,205 @@
 
 #define COLUMNS_MAX 10000
 
-/* --help, --version: the command "help" does it, whatever else is given. */
-static bool
-asks_for_help(struct options *o, const struct options_memory *m)
+static struct caller
+read_caller(unsigned closed_fds)
 {
-	if (m->values[OPTION_HELP].turn > 0)
-		o->show = OPTIONS_SHOW_HELP;
-	else if (m->values[OPTION_VERSION].turn > 0)
-		o->show = OPTIONS_SHOW_VERSION;
-	else if (m->values[OPTION_DUMP].turn > 0)
-		o->show = OPTIONS_SHOW_DUMP;
-	else
-		return false;
-	o->subject = m->word;
-	if (m->word == NULL && m->at < m->argc &&
-	    strcmp(m->argv[m->at], OPTIONS_HELP_ALL) == 0)
-		o->subject = OPTIONS_HELP_ALL;
-	o->command = options_find_command(o->commands, "help");
-	o->name_count = 0;
-	return true;
+	const char *chain = options_variable("NETFLOCK_CHAIN");
+	const char *login = options_variable("LOGNAME");
+	const char *columns = options_variable("COLUMNS");
+	const char *term = options_variable("TERM");
+	long n = columns != NULL ? strtol(columns, NULL, 10) : 0;
+	bool dumb = term == NULL || strcmp(term, "dumb") == 0;
+
+	return (struct caller){ .closed_fds = closed_fds,
+		.chain = chain != NULL ? chain : "",
+		.login = login != NULL ? login : options_variable("USER"),
+		.search = options_variable("PATH"),
+		.notify = options_variable("NOTIFY_SOCKET"),
+		.zone_directory = options_variable("TZDIR"),
+		/* See no-color.org, and what ls(1) does about COLUMNS. */
+		.columns = n > 0 && n <= COLUMNS_MAX ? (int)n : 0,
+		.dumb = dumb,
+		.colour = options_variable("NO_COLOR") == NULL && !dumb };
+}
+
+struct options *
+options_new(const struct options_call *call, size_t more)
+{
+	size_t room = (size_t)call->argc + more + 1;
+	struct options *o =
+	    calloc(1, sizeof(*o) + 3 * room * sizeof(o->lists[0]));
+
+	if (o == NULL)
+		return NULL;
+	o->call = *call;
+	o->form = call->form;
+	o->caller = read_caller(call->closed_fds);
+	o->at = 1;
+	o->operands.fd = -1;
+	o->operands.names = o->lists;
+	options_values_begin(o->values);
+	o->values[OPTION_WITH].all = o->lists + room;
+	o->values[OPTION_URL].all = o->lists + 2 * room;
+	return o;
 }
 
 static void
-set_level(const struct options_memory *m)
+set_level(const struct options *o)
 {
-	if (options_given(m, OPTION_QUIET))
+	if (options_given(o, OPTION_QUIET))
 		message_level(MESSAGE_QUIET);
-	else if (options_given(m, OPTION_VERBOSE))
+	else if (options_given(o, OPTION_VERBOSE))
 		message_level(MESSAGE_VERBOSE);
-	else if (options_given(m, OPTION_LOOP))
+	else if (options_given(o, OPTION_LOOP))
 		message_level(MESSAGE_SERVICE);
 	else
 		message_level(MESSAGE_NORMAL);
 	message_form(
-	    m->values[OPTION_LOG].number == 1, options_given(m, OPTION_SYSLOG));
+	    o->values[OPTION_LOG].number == 1, options_given(o, OPTION_SYSLOG));
 }
 
-/* What the environment says, but about the server. */
+/* Returns 1 for help, which a broken configuration must not prevent. */
 static int
-read_environment(struct options *o, struct options_memory *m)
+read_command_line(struct options *o)
 {
-	const char *chain = options_variable("NETFLOCK_CHAIN");
-	const char *columns = options_variable("COLUMNS");
-	const char *term = options_variable("TERM");
-	long n = columns != NULL ? strtol(columns, NULL, 10) : 0;
-
-	o->chain = chain != NULL ? chain : "";
-	if (chain != NULL && !options_value_is_chain(chain))
-		return options_refuse(m,
-		    "$NETFLOCK_CHAIN: invalid list of tokens '%.60s' (netflock "
-		    "sets it for its command)",
-		    chain);
-	o->login = options_variable("LOGNAME");
-	if (o->login == NULL)
-		o->login = options_variable("USER");
-	o->notify = options_variable("NOTIFY_SOCKET");
-	/* See no-color.org, and what ls(1) does about COLUMNS. */
-	o->columns = n > 0 && n <= COLUMNS_MAX ? (int)n : 0;
-	o->dumb = term == NULL || strcmp(term, "dumb") == 0;
-	o->colour = options_variable("NO_COLOR") == NULL && !o->dumb;
-	return 0;
+	return o->form->chosen_by == OPTIONS_BY_PROGRAM ? options_flock_read(o)
+							: options_words_read(o);
 }
 
-/* Returns 1 if help is wanted, which a broken configuration must not prevent. */
+/* An unlock must not depend on the configuration. */
 static int
-read_command_line(struct options *o, struct options_memory *m)
+read_configuration(struct options *o)
 {
-	if (o->flock.called)
-		return options_flock_read(o, m);
-	if (options_words_read(o, m) == -1)
-		return -1;
-	if (asks_for_help(o, m))
-		return 1;
-	return m->turns > 0 ? options_arguments_read(m) : 0;
+	if (!options_table_has(options_form_settings(o->form), OPTION_URL) ||
+	    options_flag(o, OPTION_UNLOCK))
+		return 0;
+	options_server_find(o);
+	return options_files_read(o);
 }
 
 static int
-parse(struct options *o, struct options_memory *m)
+parse(struct options *o)
 {
-	int result = read_command_line(o, m);
-	bool connects = (o->command->groups & OPTIONS_CONNECTION) != 0 &&
-			!options_given(m, OPTION_UNLOCK);
+	int result = read_command_line(o);
 
 	if (result != 0)
 		return result == 1 ? 0 : -1;
-	if (connects)
-		options_server_find(m);
-	if (connects && options_files_read(o, m) == -1)
+	if (read_configuration(o) == -1)
 		return -1;
-	set_level(m);
-	options_values_take(o, m);
-	if (o->flock.called && options_flock_choose(o, m) == -1)
-		return -1;
-	if (o->flock.local)
-		return 0;
-	if (options_crontab_check(o, m) == -1 || options_check(o, m) == -1 ||
-	    options_words_operands(o, m) == -1 || options_check_with(o, m) == -1)
-		return -1;
-	if (!connects)
-		return 0;
-	if (read_environment(o, m) == -1)
-		return -1;
-	if (o->crontab != NULL && o->dry_run)
-		return 0;
-	if (options_server_read(o, m) == -1)
-		return -1;
-	options_ignored_warn(o);
-	options_descriptor_warn(o);
-	return 0;
+	set_level(o);
+	options_values_settle(o);
+	o->backend = options_server_backend(o, OPTION_URL);
+	return o->form->check(o);
 }
 
 /*
- * Who wrote the command line sees that it was not run.  A file that somebody
- * else broke stops the jobs of all.
+ * Print the failure, and return its exit status.  Who wrote the command line
+ * sees that it was not run.  A file that somebody else broke stops the jobs of
+ * all.
  */
-static void
-say_why(const struct options *o, const struct failure *f)
+static int
+say_why(const struct options *o)
 {
+	const struct failure *f = &o->failure;
 	struct message_facts facts = { NULL, -1, -1, -1, f->status };
-	bool told = f->status == STATUS_CONFIG && o->command != NULL &&
-		    o->command->operands == OPTIONS_COMMAND;
+	bool broken = f->status == STATUS_CONFIG;
 
 	message_tell(MESSAGE_ALWAYS, NULL, &facts, "%s%s", f->text,
-	    told ? MESSAGE_NOT_RUN : "");
+	    broken && o->form->operands == OPTIONS_COMMAND ? MESSAGE_NOT_RUN
+							   : "");
+	if (broken && o->form->operands == OPTIONS_FD)
+		return status_unlike(
+		    f->status, (int)options_number(o, OPTION_CONFLICT));
+	return f->status;
 }
 
 int
-options_parse(struct options *o, int argc, char **argv)
+options_parse(struct options **o, const struct options_call *call)
 {
-	struct options_memory *m = options_arguments_new(argc, argv, 0);
 	int status;
 
-	if (m == NULL) {
+	*o = options_new(call, 0);
+	if (*o == NULL) {
 		message_always(NULL, "out of memory");
 		return STATUS_OS;
 	}
-	o->tables = m;
-	o->fd = -1;
-	o->search = options_variable("PATH");
-	if (parse(o, m) == 0)
+	if (parse(*o) == 0)
 		return STATUS_OK;
-
-	say_why(o, &m->failure);
-	status = m->failure.status;
-	if ((o->fd != -1 || o->flock.called) && status == STATUS_CONFIG)
-		status = status_unlike(
-		    status, (int)m->values[OPTION_CONFLICT].number);
-	return options_flock_fall_back(o, m, status) ? STATUS_OK : status;
+	status = say_why(*o);
+	return options_flock_fall_back(*o, status) ? STATUS_OK : status;
 }
 
 void
 options_free(struct options *o)
 {
-	struct options_memory *m = o->tables;
-
-	if (m == NULL)
+	if (o == NULL)
 		return;
-	password_close(&m->password);
-	password_close(&m->sentinel_password);
-	for (int i = 0; i < m->file_count; i++)
-		options_file_free(&m->files[i]);
-	if (m->urls.data != NULL)
-		explicit_bzero(m->urls.data, m->urls.size);
-	text_free(&m->urls);
-	options_urls_free(m->servers, m->server_room);
-	free(m->servers);
-	if (m->fallback != NULL)
-		url_free(&m->fallback->url);
-	free(m->fallback);
-	while (m->paths != NULL) {
-		struct options_path *path = m->paths;
+	password_close(&o->password);
+	password_close(&o->sentinel_password);
+	for (int i = 0; i < o->file_count; i++)
+		options_file_free(&o->files[i]);
+	if (o->urls.data != NULL)
+		explicit_bzero(o->urls.data, o->urls.size);
+	text_free(&o->urls);
+	options_urls_free(o->servers, o->server_room);
+	free(o->servers);
+	options_urls_free(o->fallback_url, o->fallback_url != NULL);
+	free(o->fallback_url);
+	while (o->paths != NULL) {
+		struct options_path *path = o->paths;
 
-		m->paths = path->next;
+		o->paths = path->next;
 		free(path);
 	}
-	free(m->own_argv);
-	free(m);
-	o->tables = NULL;
+	free(o->own_argv);
+	free(o);
+}
+
+const struct options_form *
+options_form(const struct options *o)
+{
+	return o->form;
+}
+
+const struct options_call *
+options_call(const struct options *o)
+{
+	return &o->call;
+}
+
+const struct options_operands *
+options_operands(const struct options *o)
+{
+	return &o->operands;
+}
+
+const struct options_lease *
+options_lease(const struct options *o)
+{
+	return &o->lease;
+}
+
+const struct caller *
+options_caller(const struct options *o)
+{
+	return &o->caller;
+}
+
+const struct connection *
+options_server(const struct options *o)
+{
+	return &o->server;
+}
+
+const struct connection *
+options_fallback(const struct options *o)
+{
+	return &o->fallback;
+}
+
+const struct zone *
+options_zone(const struct options *o)
+{
+	return &o->schedule.zone;
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* --schedule: its zone and due time, and the defaults that it changes. */
+/* --schedule: its zone and its due time. */
 #include "base/schedule.h"
 
 #include <stdio.h>
@@ -39,89 +39,71 @@ read_zone(struct zone *zone, struct span *text, struct failure *f)
 }
 
 static int
-read_schedule(struct options *o, struct options_memory *m)
+read_schedule(struct options *o)
 {
-	struct span text = span_of(m->values[OPTION_SCHEDULE].text);
+	struct span text = span_of(o->values[OPTION_SCHEDULE].text);
 	struct failure f;
 
-	if (read_zone(&m->schedule.zone, &text, &f) == -1 ||
-	    schedule_parse(&m->schedule, text, &f) == -1)
-		return options_refuse(m, "--schedule: %s", f.text);
-	o->schedule = &m->schedule;
+	if (read_zone(&o->schedule.zone, &text, &f) == -1 ||
+	    schedule_parse(&o->schedule, text, &f) == -1)
+		return options_refuse(o, "--schedule: %s", f.text);
 	o->due_ms = schedule_latest(
-	    o->schedule, deadline_wall_us() / 1000 + SCHEDULE_TOLERANCE_MS);
+	    &o->schedule, deadline_wall_us() / 1000 + SCHEDULE_TOLERANCE_MS);
 	if (o->due_ms != -1)
 		return 0;
-	return options_refuse(m,
+	return options_refuse(o,
 	    "--schedule: %s'%.60s' is never due: none of its months has that "
 	    "day, or this host's clock is not set",
-	    span_has(text, ';') ? "a part of " : "", o->schedule->text.at);
+	    span_has(text, ';') ? "a part of " : "", o->schedule.text.at);
 }
 
-/* The schedules themselves are in the file. */
-static int
-read_crontab_zone(struct options *o, struct options_memory *m)
+int
+options_schedule_read_zone(struct options *o)
 {
 	struct span none = span_of("");
 
-	if (o->zone != NULL)
-		return 0;
-	o->zone = &m->schedule.zone;
-	o->zone_directory = options_variable("TZDIR");
-	return read_zone(&m->schedule.zone, &none, &m->failure);
+	return read_zone(&o->schedule.zone, &none, &o->failure);
 }
 
 /* In a file, these options are defaults for the calls that have a schedule. */
 static int
-check_unscheduled(struct options_memory *m)
+check_unscheduled(struct options *o)
 {
 	static const enum options_id dependents[] = { OPTION_RERUN,
 		OPTION_ATTEMPTS, OPTION_GRACE };
 
 	for (size_t i = 0; i < sizeof(dependents) / sizeof(*dependents); i++)
-		if (options_given_here(m, dependents[i]))
-			return options_refuse(m,
+		if (options_given_here(o, dependents[i]))
+			return options_refuse(o,
 			    "%s needs --schedule (to run a scheduled job now, "
 			    "add --rerun to its unchanged line)",
 			    options_table_name(dependents[i]));
 	return 0;
 }
 
-/* A rerun starts at once, and status 0 always means that it has succeeded. */
-static void
-settle_rerun(struct options *o)
+int
+options_schedule_check(struct options *o)
 {
-	o->jitter_ms = 0;
-	o->min_hold_ms = 0; /* it could outlast the next due time */
-	if (o->conflict_status == STATUS_OK)
-		o->conflict_status = STATUS_BUSY;
+	if (!options_flag(o, OPTION_REPLACE) ||
+	    options_number(o, OPTION_ATTEMPTS) == 1)
+		return 0;
+	return options_refuse_values(o,
+	    OPTIONS_LIST(OPTION_ATTEMPTS, OPTION_REPLACE),
+	    "--attempts and --replace exclude each other: "
+	    "the hosts would stop each other's attempts");
 }
 
 int
-options_schedule_read(struct options *o, struct options_memory *m)
+options_schedule_read(struct options *o)
 {
-	o->skip_status = o->conflict_status;
-	if (!options_given(m, OPTION_SCHEDULE) && o->crontab == NULL)
-		return check_unscheduled(m);
-	if (o->replace && o->attempts > 1)
-		return options_refuse_values(m,
-		    IDS(OPTION_ATTEMPTS, OPTION_REPLACE),
-		    "--attempts and --replace exclude each other: "
-		    "the hosts would stop each other's attempts");
-	if ((o->crontab != NULL ? read_crontab_zone : read_schedule)(o, m) ==
-	    -1)
+	if (!options_given(o, OPTION_SCHEDULE))
+		return check_unscheduled(o);
+	if (options_schedule_check(o) == -1 || read_schedule(o) == -1)
 		return -1;
-	if (m->values[OPTION_SCHEDULE].count > 1)
+	if (o->values[OPTION_SCHEDULE].count > 1)
 		message_say(MESSAGE_HAZARD, NULL,
 		    "only the last --schedule, '%.60s', is used: for several, "
 		    "write --schedule 'FIRST; SECOND'",
-		    m->values[OPTION_SCHEDULE].text);
-	o->nonblock |= !options_given(m, OPTION_WAIT) && !o->replace;
-	if (!options_given(m, OPTION_CONFLICT) || o->crontab != NULL)
-		o->skip_status = STATUS_OK;
-	if (!options_given(m, OPTION_GRACE))
-		o->grace_ms += o->jitter_ms;
-	if (o->rerun)
-		settle_rerun(o);
+		    options_text(o, OPTION_SCHEDULE));
 	return 0;
 }

@@ -13,43 +13,48 @@
 #include "lock/backend.h"
 #include "base/title.h"
 #include "options/inner.h"
-#include "redis/session/session.h"
-#include "redis/topology/discovery.h"
 #include "redis/url/url.h"
 
 /* One hung request must leave time for several more. */
 #define IO_SHARE_OF_TTL 6
 
 void
-options_server_find(struct options_memory *m)
+options_server_find(struct options *o)
 {
-	const struct options_value *v = &m->values[OPTION_URL];
+	const struct options_value *v = &o->values[OPTION_URL];
 
 	for (int i = 0; v->count > 1 && i < v->count; i++)
-		text_format(&m->urls, "%s%s", i > 0 ? " " : "", v->all[i]);
-	m->url = v->count > 1 ? text_string(&m->urls) : v->text;
-	if (m->url != NULL)
+		text_format(&o->urls, "%s%s", i > 0 ? " " : "", v->all[i]);
+	o->url = v->count > 1 ? text_string(&o->urls) : v->text;
+	if (o->url != NULL)
 		return;
-	m->url = options_variable(m->url_variable = "NETFLOCK_URL");
-	if (m->url == NULL)
-		m->url = options_variable(m->url_variable = "REDIS_URL");
-	if (m->url == NULL)
-		m->url_variable = NULL;
+	o->url = options_variable(o->url_variable = "NETFLOCK_URL");
+	if (o->url == NULL)
+		o->url = options_variable(o->url_variable = "REDIS_URL");
+	if (o->url == NULL)
+		o->url_variable = NULL;
 }
 
 const struct lock_backend *
-options_server_backend(const struct options_memory *m, enum options_id id)
+options_server_backend(const struct options *o, enum options_id id)
 {
-	const char *url = id == OPTION_URL && m->url != NULL
-			      ? m->url
-			      : m->values[id].text;
+	const char *url = id == OPTION_URL && o->url != NULL
+			      ? o->url
+			      : o->values[id].text;
 	struct span text = span_trim(span_of(url != NULL ? url : ""), SPAN_SPACE);
 
 	if (url != NULL && id == OPTION_URL && options_urls_are_several(url))
 		return &lock_quorum;
 	return span_strip_prefix(&text, "file:")
 		   ? &lock_file
-		   : lock_backends[m->values[OPTION_PROTOCOL].number];
+		   : lock_backends[o->values[OPTION_PROTOCOL].number];
+}
+
+/* The first kind is netflock's own. */
+bool
+options_server_has_prefix(const struct lock_backend *backend)
+{
+	return backend == lock_backends[0] || backend == &lock_file;
 }
 
 enum options_id
@@ -62,13 +67,13 @@ options_server_kind(const struct options *o)
 
 /* Where the URL of option ID was said. */
 static char *
-name_url(const struct options_memory *m, enum options_id id, char *dst,
+name_url(const struct options *o, enum options_id id, char *dst,
     size_t size)
 {
-	const struct options_value *v = &m->values[id];
+	const struct options_value *v = &o->values[id];
 
-	if (id == OPTION_URL && m->url_variable != NULL)
-		snprintf(dst, size, "$%s", m->url_variable);
+	if (id == OPTION_URL && o->url_variable != NULL)
+		snprintf(dst, size, "$%s", o->url_variable);
 	else if (v->file != NULL)
 		snprintf(dst, size, "%.200s:%u: %s", v->file, v->line,
 		    options_table_name(id) + 2);
@@ -82,17 +87,16 @@ name_url(const struct options_memory *m, enum options_id id, char *dst,
  * can see it until then: this only makes that time short.
  */
 static void
-hide_password(const struct options *o, const struct options_memory *m,
-    enum options_id id)
+hide_password(const struct options *o, enum options_id id)
 {
-	const struct options_value *v = &m->values[id];
+	const struct options_value *v = &o->values[id];
 
 	/* Words of argv, which are ours to write to. */
 	options_urls_hide((char *)(uintptr_t)v->text);
 	for (int i = 0; v->all != NULL && i < v->count; i++)
 		options_urls_hide((char *)(uintptr_t)v->all[i]);
 	title_publish();
-	message_error(o->name,
+	message_error(o->operands.name,
 	    "the password in %s can be read by every user of this machine "
 	    "(ps): use --password-file or NETFLOCK_URL",
 	    options_table_name(id));
@@ -133,19 +137,16 @@ check_urls(const struct url *urls, int count, bool here, struct failure *f)
 	return 0;
 }
 
-/*
- * Hosts that each lock in a server of their own do not keep each other out.
- * doctor judges by itself.
- */
-static void
-announce_default(const struct options *o)
+/* Hosts that each lock in a server of their own do not keep each other out. */
+void
+options_server_warn(const struct options *o)
 {
-	if ((o->command->groups & OPTIONS_EXAMINING) != 0)
+	if (o->url_variable != NULL || options_given(o, OPTION_URL))
 		return;
-	message_say(MESSAGE_HAZARD, o->name,
+	message_say(MESSAGE_HAZARD, o->operands.name,
 	    "no server is named: using " URL_DEFAULT ", %s; name one with "
 	    "NETFLOCK_URL, or with url in netflock.conf",
-	    o->chain[0] == '\0'
+	    o->caller.chain[0] == '\0'
 		? "which other hosts do not share"
 		: "but the netflock that runs this command may use another "
 		  "one, which --url and --scrub-env hide");
@@ -153,190 +154,170 @@ announce_default(const struct options *o)
 
 /* Complete the COUNT servers in effect from the files that name them too. */
 static int
-inherit_from_files(struct options_memory *m, int count)
+inherit_from_files(struct options *o, int count)
 {
 	char source[240];
 
-	m->server_count = count;
-	name_url(m, OPTION_URL, source, sizeof(source));
-	for (int i = 0; i < m->file_count; i++)
-		if (options_inherit(m, &m->files[i], source) == -1)
+	o->server_count = count;
+	name_url(o, OPTION_URL, source, sizeof(source));
+	for (int i = 0; i < o->file_count; i++)
+		if (options_inherit(o, &o->files[i], source) == -1)
 			return -1;
 	return 0;
 }
 
 /* TEXT, which option ID says, into URLS, which has room for MOST. */
 static int
-read_urls(const struct options *o, struct options_memory *m, enum options_id id,
+read_urls(struct options *o, enum options_id id,
     const char *text, struct url *urls, int most)
 {
-	struct failure *f = &m->failure;
+	struct failure *f = &o->failure;
 	int count = options_urls_parse(text, urls, most, f);
-	bool here = options_given_here(m, id);
+	bool here = options_given_here(o, id);
 	char from[240];
 
 	if (count == -1 || check_urls(urls, count, here, f) == -1)
 		return failure_set(f, f->status, "%s: %s",
-		    name_url(m, id, from, sizeof(from)), f->text);
+		    name_url(o, id, from, sizeof(from)), f->text);
 	for (int i = 0; i < count; i++) {
 		/* redis://$HOST:6379, with the variable unset. */
 		if (urls[i].no_host)
-			message_say(MESSAGE_HAZARD, o->name,
+			message_say(MESSAGE_HAZARD, o->operands.name,
 			    "%s has no host: using %s, which other hosts do "
 			    "not share",
-			    name_url(m, id, from, sizeof(from)),
+			    name_url(o, id, from, sizeof(from)),
 			    urls[i].endpoint);
 		if (i > 0)
 			urls[i - 1].next = &urls[i];
 	}
 	if (here && options_urls_have_password(text))
-		hide_password(o, m, id);
-	if (id == OPTION_URL && inherit_from_files(m, count) == -1)
+		hide_password(o, id);
+	if (id == OPTION_URL && inherit_from_files(o, count) == -1)
 		return -1;
-	return options_access_read(o, m, id, urls, count);
+	return options_access_read(o, id, urls, count);
 }
 
 /* An application chose MS without regard to our lease, so it is never refused. */
 static bool
 take_io_timeout(struct options *o, int64_t ms)
 {
-	struct deadline_terms terms = o->terms;
+	struct deadline_terms terms = o->lease.terms;
 
 	if (terms.ttl > 0) {
 		terms.io = deadline_min(
 		    ms * DEADLINE_MS, terms.ttl / IO_SHARE_OF_TTL);
 		ms = terms.io / DEADLINE_MS;
-		if (!deadline_terms_fit(&terms) ||
-		    (o->replicas_ms != INT64_MAX && o->replicas_ms > ms / 2))
+		if (!deadline_terms_fit(&terms) || !options_replicas_fit(o, ms))
 			return false;
 	}
-	o->terms = terms;
-	o->io_ms = ms;
+	o->lease.terms = terms;
+	o->lease.io_ms = ms;
 	return true;
 }
 
 /*
- * The timeouts in the URLs of option ID; with several, the longest.  The lease
- * and its timeout stay the same with a fallback.
+ * The timeouts in URL, which option ID names; of several URLs, the longest.
+ * Each is 0 if there is none, or if a stronger source has its option.
  */
-static void
-take_timeouts(struct options *o, struct options_memory *m, enum options_id id)
+static struct url_wishes
+timeouts_of(const struct options *o, enum options_id id, const struct url *url)
 {
-	int64_t io = 0, connect = 0;
+	struct url_wishes most = { 0 };
 
-	for (const struct url *url = &o->url; url != NULL; url = url->next) {
-		io = url->wishes.io_ms > io ? url->wishes.io_ms : io;
-		if (url->wishes.connect_ms > connect)
-			connect = url->wishes.connect_ms;
+	for (; url != NULL; url = url->next) {
+		if (url->wishes.io_ms > most.io_ms)
+			most.io_ms = url->wishes.io_ms;
+		if (url->wishes.connect_ms > most.connect_ms)
+			most.connect_ms = url->wishes.connect_ms;
 	}
-	if (!options_access_url_wins(m, id, OPTION_CONNECT_TIMEOUT))
-		connect = 0;
-	if (connect > 0)
-		o->connect_ms = connect;
-	if (id != OPTION_URL)
-		return;
-	if (connect > 0)
-		m->values[OPTION_CONNECT_TIMEOUT].from_url = duration_format(
-		    m->timeouts[0], sizeof(m->timeouts[0]), connect);
-	if (io > 0 && options_access_url_wins(m, id, OPTION_IO_TIMEOUT) &&
-	    take_io_timeout(o, io))
-		m->values[OPTION_IO_TIMEOUT].from_url = duration_format(
-		    m->timeouts[1], sizeof(m->timeouts[1]), o->io_ms);
+	if (!options_access_url_wins(o, id, OPTION_IO_TIMEOUT))
+		most.io_ms = 0;
+	if (!options_access_url_wins(o, id, OPTION_CONNECT_TIMEOUT))
+		most.connect_ms = 0;
+	return most;
 }
 
-/* All is as without it, but the server, and who we are there. */
-static int
-read_fallback(struct options *o, struct options_memory *m)
+/* A CONNECT_MS of 0 stands for the value of --connect-timeout. */
+static struct connection
+connection_of(const struct options *o, const struct lock_backend *backend,
+    const struct url *url, int64_t connect_ms)
 {
-	struct options *other;
+	return (struct connection){ .backend = backend,
+		.url = url,
+		.prefix = options_server_has_prefix(backend)
+			      ? options_text(o, OPTION_PREFIX)
+			      : "",
+		.connect_ms = connect_ms > 0
+				  ? connect_ms
+				  : options_number(o, OPTION_CONNECT_TIMEOUT),
+		.io_ms = o->lease.io_ms,
+		.replicas = (int)options_number(o, OPTION_WAIT_REPLICAS),
+		.replicas_ms = options_replicas_ms(o) };
+}
 
-	if (!options_given(m, OPTION_FALLBACK))
-		return 0;
-	other = m->fallback = malloc(sizeof(*other));
-	if (other == NULL)
-		return failure_set(&m->failure, STATUS_OS, "out of memory");
-	*other = *o;
-	if (read_urls(o, m, OPTION_FALLBACK, m->values[OPTION_FALLBACK].text,
-		&other->url, 1) == -1)
+static int
+read_server(struct options *o)
+{
+	/* Each takes most of a page. */
+	int room = options_urls_are_several(o->url) ? LIMIT_SERVERS : 1;
+	struct url_wishes wish;
+
+	o->servers = calloc((size_t)room, sizeof(*o->servers));
+	if (o->servers == NULL)
+		return options_no_memory(o);
+	o->server_room = room;
+	if (read_urls(o, OPTION_URL, o->url, o->servers, room) == -1)
 		return -1;
-	other->connect_ms = m->values[OPTION_CONNECT_TIMEOUT].number;
-	take_timeouts(other, m, OPTION_FALLBACK);
-	other->backend = options_server_backend(m, OPTION_FALLBACK);
-	if (other->backend == lock_backends[0])
-		other->prefix = m->values[OPTION_PREFIX].text;
-	o->fallback = other;
+	wish = timeouts_of(o, OPTION_URL, o->servers);
+	if (wish.connect_ms > 0)
+		o->values[OPTION_CONNECT_TIMEOUT].from_url = duration_format(
+		    o->timeouts[0], sizeof(o->timeouts[0]), wish.connect_ms);
+	if (wish.io_ms > 0 && take_io_timeout(o, wish.io_ms))
+		o->values[OPTION_IO_TIMEOUT].from_url = duration_format(
+		    o->timeouts[1], sizeof(o->timeouts[1]), o->lease.io_ms);
+	o->server = connection_of(o, o->backend, o->servers, wish.connect_ms);
+	return 0;
+}
+
+/* The lease and its timeout stay the same with a fallback. */
+static int
+read_fallback(struct options *o)
+{
+	const enum options_id id = OPTION_FALLBACK;
+	struct url *url = o->fallback_url = calloc(1, sizeof(*url));
+
+	if (url == NULL)
+		return options_no_memory(o);
+	if (read_urls(o, id, options_text(o, id), url, 1) == -1)
+		return -1;
+	o->fallback = connection_of(o, options_server_backend(o, id), url,
+	    timeouts_of(o, id, url).connect_ms);
 	return 0;
 }
 
 int
-options_server_read(struct options *o, struct options_memory *m)
+options_server_read(struct options *o)
 {
-	bool unnamed;
-	int room;
-
-	if (m->url == NULL)
-		m->url = m->values[OPTION_URL].text;
-	unnamed = m->url == NULL;
-	if (unnamed)
-		m->url = URL_DEFAULT;
-	/* Each takes most of a page. */
-	room = options_urls_are_several(m->url) ? LIMIT_SERVERS : 1;
-	m->servers = calloc((size_t)room, sizeof(*m->servers));
-	if (m->servers == NULL)
-		return failure_set(&m->failure, STATUS_OS, "out of memory");
-	m->server_room = room;
-	if (read_urls(o, m, OPTION_URL, m->url, m->servers, room) == -1)
+	if (o->url == NULL)
+		o->url = options_text(o, OPTION_URL);
+	if (o->url == NULL)
+		o->url = URL_DEFAULT;
+	if (read_server(o) == -1)
 		return -1;
-	o->url = m->servers[0];
-	take_timeouts(o, m, OPTION_URL);
-	if (read_fallback(o, m) == -1)
-		return -1;
-	if (unnamed)
-		announce_default(o);
-	return 0;
+	return options_given(o, OPTION_FALLBACK) ? read_fallback(o) : 0;
 }
 
 void
-options_server_adopt(
-    struct options *job, const struct options_memory *m, const struct options *o)
+options_server_adopt(struct options *job, const struct options *all)
 {
-	const struct options_memory *all = o->tables;
+	const struct connection *server = &all->server;
+	const struct connection *fallback = &all->fallback;
 
-	job->connect_ms = o->connect_ms;
 	if (all->values[OPTION_IO_TIMEOUT].from_url != NULL)
-		(void)take_io_timeout(job, o->io_ms);
-	if (!options_given(m, OPTION_FALLBACK))
-		job->fallback = NULL;
-}
-
-void
-options_derive_fallback(struct options *job, struct options *room)
-{
-	if (job->fallback == NULL)
-		return;
-	*room = *job;
-	room->url = job->fallback->url;
-	room->connect_ms = job->fallback->connect_ms;
-	room->fallback = NULL;
-	job->fallback = room;
-}
-
-struct session_settings
-options_session(const struct options *o, const char *client_name)
-{
-	bool words = o->name == NULL && o->name_count > 0;
-
-	return (struct session_settings){ .url = &o->url,
-		.finder = &discovery,
-		.no_cluster = (o->backend->can & LOCK_HAS_NODES) == 0,
-		.client_name = client_name,
-		.prefix = o->prefix,
-		.name = words ? o->names[0] : o->name,
-		.with = words ? (const char *const *)o->names + 1 : o->with,
-		.with_count = words ? o->name_count - 1 : o->with_count,
-		.globs = o->command->globs,
-		.connect_ns = o->connect_ms * DEADLINE_MS,
-		.attempt_ns = o->terms.io,
-		.replicas = o->replicas,
-		.replicas_ms = o->replicas_ms };
+		(void)take_io_timeout(job, all->lease.io_ms);
+	job->server =
+	    connection_of(job, job->backend, server->url, server->connect_ms);
+	if (options_given(job, OPTION_FALLBACK))
+		job->fallback = connection_of(job, fallback->backend,
+		    fallback->url, fallback->connect_ms);
 }

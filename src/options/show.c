@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* What the table of options has for people, and what is in force. */
+#include "options/show.h"
+
 #include <argtable2.h>
 #include <stdio.h>
 #include <string.h>
@@ -25,44 +27,64 @@ show_line(enum options_id id, const char *word)
 }
 
 void
-options_show_main(const struct options_command *c)
+options_show_main(const struct options_form *form)
 {
 	static const enum options_id ids[] = { OPTION_URL, OPTION_NONBLOCK,
 		OPTION_WAIT, OPTION_CONFLICT, OPTION_SCHEDULE, OPTION_ATTEMPTS,
 		OPTION_SLOTS, OPTION_MAX_RUNTIME, OPTION_TTL, OPTION_VERBOSE };
 
 	for (size_t i = 0; i < sizeof(ids) / sizeof(ids[0]); i++)
-		show_line(ids[i], c->word);
+		show_line(ids[i], form->name);
+}
+
+/* Whether the help of FORM shows option ID, and in GROUP. */
+static bool
+is_in(const struct options_form *form, enum options_id id,
+    enum options_group group)
+{
+	return options_table[id].help != NULL &&
+	       options_table_has(form->options, id) &&
+	       options_table_group(id, form->name) == group;
+}
+
+static bool
+has_group(const struct options_form *form, enum options_group group)
+{
+	for (enum options_id id = 0; id < OPTIONS_ROWS; id++)
+		if (is_in(form, id, group))
+			return true;
+	return false;
 }
 
 void
-options_show_groups(const struct options_command *c, unsigned groups)
+options_show_beyond(
+    const struct options_form *form, const struct options_form *other)
 {
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
-		if ((options_table[id].group & groups) != 0 &&
-		    options_table[id].help != NULL)
-			show_line(id, c->word);
+		enum options_group group = options_table_group(id, form->name);
+
+		if (is_in(form, id, group) && !has_group(other, group))
+			show_line(id, form->name);
 	}
 }
 
 void
-options_show_help(const struct options_command *c)
+options_show_help(const struct options_form *form)
 {
-	for (const struct options_title *t = options_titles; t->title; t++) {
-		if ((c->groups & t->group) == 0)
-			continue;
-		printf("\n%s:\n", t->title);
-		options_show_groups(c, t->group);
+	for (enum options_group g = OPTIONS_GETTING; g < OPTIONS_GROUPS; g++) {
+		if (has_group(form, g))
+			printf("\n%s:\n", options_titles[g]);
+		for (enum options_id id = 0; id < OPTIONS_ROWS; id++)
+			if (is_in(form, id, g))
+				show_line(id, form->name);
 	}
 }
 
-/* What the option is in the subcommand C. */
+/* What the option is in the subcommand WORD. */
 static void
-show_option(enum options_id id, const struct options_command *c)
+show_option(enum options_id id, const char *word)
 {
-	const char *word = c->word;
 	const struct options_row *row = &options_table[id];
-	const struct options_title *t = options_titles;
 	const char *w = row->words, *lead = "option\t", *p;
 	char help[80];
 	size_t n = 0;
@@ -71,10 +93,8 @@ show_option(enum options_id id, const struct options_command *c)
 		printf("%s-%c", lead, *p);
 	for (; (w = options_table_next(w, &n)) != NULL; lead = ",")
 		printf("%s--%.*s", lead, (int)n, w);
-	while ((t->group & row->group & c->groups) == 0)
-		t++;
-	printf("\t%s\t%s\t%s", t->title, word,
-	    options_table_help(id, word, help, sizeof(help)));
+	printf("\t%s\t%s\t%s", options_titles[options_table_group(id, word)],
+	    word, options_table_help(id, word, help, sizeof(help)));
 	if (row->value != NULL)
 		printf("\t%s\t%s\t", row->value, options_value_noun(id));
 	for (n = 0; (w = options_table_choice(id, n)) != NULL; n++)
@@ -83,21 +103,21 @@ show_option(enum options_id id, const struct options_command *c)
 }
 
 void
-options_show_table(const struct options_command *commands)
+options_show_table(const struct options_form *forms)
 {
-	const struct options_command *c;
+	const struct options_form *c;
 
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
-		for (c = commands; c->word != NULL; c++) {
+		for (c = forms; c != NULL; c = options_form_next(c)) {
 			if (options_table[id].help != NULL &&
-			    (options_table[id].group & c->groups) != 0)
-				show_option(id, c);
+			    options_table_has(c->options, id))
+				show_option(id, c->name);
 		}
 	}
-	for (c = commands; c->word != NULL; c++) {
-		printf("command\t%s\t%d\t%.*s\n", c->word,
+	for (c = forms; c != NULL; c = options_form_next(c)) {
+		printf("command\t%s\t%d\t%.*s\n", c->name,
 		    c->most == SIZE_MAX ? -1 : (int)c->most,
-		    (int)strcspn(c->brief, ".,\n"), c->brief);
+		    (int)strcspn(c->help.brief, ".,\n"), c->help.brief);
 	}
 }
 
@@ -105,12 +125,12 @@ options_show_table(const struct options_command *commands)
 #define PASSWORD_AFTER OPTION_PASSWORD_FILE
 
 static void
-say_place(struct options_setting *s, const struct options_memory *m,
+say_place(struct options_setting *s, const struct options *o,
     const struct options_value *v)
 {
-	if (v == &m->values[OPTION_URL] && m->url_variable != NULL)
+	if (v == &o->values[OPTION_URL] && o->url_variable != NULL)
 		snprintf(s->from, sizeof(s->from), "environment %s",
-		    m->url_variable);
+		    o->url_variable);
 	else if (v->file != NULL)
 		snprintf(
 		    s->from, sizeof(s->from), "%.250s:%u", v->file, v->line);
@@ -121,18 +141,18 @@ say_place(struct options_setting *s, const struct options_memory *m,
 
 /* The URL that has the parameter for option ID. */
 static const struct options_value *
-url_of(const struct options_memory *m, enum options_id id)
+url_of(const struct options *o, enum options_id id)
 {
-	const struct options_value *url = m->values[id].inherited;
+	const struct options_value *url = o->values[id].inherited;
 
-	return url != NULL ? url : &m->values[OPTION_URL];
+	return url != NULL ? url : &o->values[OPTION_URL];
 }
 
 static void
-show_password(const struct options *o, const struct options_memory *m,
+show_password(const struct options *o,
     struct options_setting *s)
 {
-	const struct url_login *login = &o->url.login;
+	const struct url_login *login = &o->servers->login;
 	bool none = login->password == NULL && login->file == NULL;
 
 	snprintf(s->key, sizeof(s->key), "password");
@@ -144,28 +164,27 @@ show_password(const struct options *o, const struct options_memory *m,
 	else if (login->password == options_variable("REDISCLI_AUTH"))
 		snprintf(s->from, sizeof(s->from), "environment REDISCLI_AUTH");
 	else
-		say_place(s, m, url_of(m, OPTION_PASSWORD_FILE));
+		say_place(s, o, url_of(o, OPTION_PASSWORD_FILE));
 }
 
 static void
 show_row(const struct options *o, enum options_id id, struct options_setting *s)
 {
-	const struct options_memory *m = o->tables;
-	const struct options_value *v = &m->values[id];
+	const struct options_value *v = &o->values[id];
 	/* Another option says what this one would. */
 	bool displaced = v->count == 0 && (options_table[id].family &
-					      options_given_families(m)) != 0;
+					      options_given_families(o)) != 0;
 	const char *text = v->from_url != NULL ? v->from_url
 			   : displaced	       ? NULL
 					       : v->text;
 
 	/* The long name without its dashes. */
 	snprintf(s->key, sizeof(s->key), "%s", options_table_name(id) + 2);
-	say_place(s, m, v->from_url != NULL ? url_of(m, id) : v);
+	say_place(s, o, v->from_url != NULL ? url_of(o, id) : v);
 	options_ignored_note(o, id, s->note, sizeof(s->note));
 	if (id == OPTION_URL)
-		options_urls_mask(s->value, sizeof(s->value), m->url,
-		    !url_has_secret(&o->url.login));
+		options_urls_mask(s->value, sizeof(s->value), o->url,
+		    !url_has_secret(&o->servers->login));
 	else if (text != NULL && options_table[id].kind == OPTIONS_KIND_URL)
 		options_urls_mask(s->value, sizeof(s->value), text, true);
 	else if (text != NULL)
@@ -178,8 +197,6 @@ show_row(const struct options *o, enum options_id id, struct options_setting *s)
 bool
 options_setting(const struct options *o, size_t n, struct options_setting *s)
 {
-	const struct options_memory *m = o->tables;
-
 	s->note[0] = '\0';
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
 		if (!options_table_in_file(id))
@@ -189,7 +206,7 @@ options_setting(const struct options *o, size_t n, struct options_setting *s)
 			return true;
 		}
 		if (id == PASSWORD_AFTER && n-- == 0) {
-			show_password(o, m, s);
+			show_password(o, s);
 			return true;
 		}
 	}

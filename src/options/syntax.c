@@ -234,7 +234,8 @@ refuse_unknown(const char *key, const char *value, struct failure *f)
 		return failure_set(f, STATUS_CONFIG,
 		    "unknown key (not shown: it may be a password)");
 	if (!is_key(word))
-		word = options_hint_option(word, ~0U, near, sizeof(near));
+		word =
+		    options_hint_option(word, NULL, true, near, sizeof(near));
 	if (word == NULL || !is_key(word))
 		return failure_set(f, STATUS_CONFIG, "unknown key '%s'", key);
 	return failure_set(f, STATUS_CONFIG,

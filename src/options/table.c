@@ -5,33 +5,29 @@
 #include <string.h>
 
 #include "base/duration.h"
+#include "base/limits.h"
+#include "base/schedule.h"
 #include "lock/backend.h"
-#include "options/inner.h"
 
 #define YEAR (INT64_C(365) * 86400 * 1000)
 #define TAKES(what, how) .value = (what), .kind = OPTIONS_KIND_##how
 #define CHOICES(...) .choices = (const char *const[]){ __VA_ARGS__, NULL }
-#define FILLS(name)                                          \
-	.member = offsetof(struct options, name),            \
-	.type = _Generic(((struct options *)NULL)->name,     \
-	    bool: OPTIONS_BOOL, int64_t: OPTIONS_INT64,      \
-	    const char *: OPTIONS_TEXT, default: OPTIONS_INT)
 
 /* What is added up with others is a year at most, so that no sum overflows. */
 const struct options_row options_table[OPTIONS_ROWS] = {
 	[OPTION_NONBLOCK] = { OPTIONS_GETTING, "n", "nonblock",
-	    "do not wait if the lock is busy", FILLS(nonblock),
+	    "do not wait if the lock is busy",
 	    .taken = "nonblock,nb,nonblocking", .family = OPTIONS_WAITING },
 	[OPTION_IF_WAITING] = { OPTIONS_GETTING, NULL, "if-waiting",
 	    "when others wait: wait or skip (default: %s)",
-	    TAKES("HOW", ACTION), FILLS(skip_waiting), CHOICES("wait", "skip"),
+	    TAKES("HOW", ACTION), CHOICES("wait", "skip"),
 	    .needs = LOCK_HAS_QUEUE },
 	[OPTION_REPLACE] = { OPTIONS_GETTING, NULL, "replace",
-	    "stop the holder of the lock, as reset does", FILLS(replace),
+	    "stop the holder of the lock, as reset does",
 	    .needs = LOCK_HAS_OWNERS, .command_line_only = true },
 	[OPTION_CONFLICT] = { OPTIONS_GETTING, "E", "conflict-exit-code",
 	    "exit status if the lock is busy (default: %s)", TAKES("N", STATUS),
-	    FILLS(conflict_status), .standard = "75", CHOICES("0", "75") },
+	    .standard = "75", CHOICES("0", "75") },
 	[OPTION_EXCLUSIVE] = { OPTIONS_GETTING, "xe", "exclusive",
 	    "hold the lock alone (the default)", .standard = "yes",
 	    .family = OPTIONS_LIMIT },
@@ -48,37 +44,37 @@ const struct options_row options_table[OPTIONS_ROWS] = {
 	    .command_line_only = true },
 	[OPTION_MIN_HOLD] = { OPTIONS_GETTING, NULL, "min-hold",
 	    "keep the lock at least that long", TAKES("DUR", DURATION),
-	    .most = YEAR, FILLS(min_hold_ms), .needs = LOCK_HAS_MEMORY,
+	    .most = YEAR, .needs = LOCK_HAS_MEMORY,
 	    .guards = true },
 	[OPTION_JITTER] = { OPTIONS_GETTING, NULL, "jitter",
 	    "random delay before the first attempt", TAKES("DUR", DURATION),
-	    .most = DURATION_MAX_MS, FILLS(jitter_ms) },
+	    .most = DURATION_MAX_MS },
 
 	[OPTION_POLL] = { OPTIONS_GETTING, NULL, "poll",
 	    "polling interval (default: %s)",
-	    TAKES("DUR", DURATION), .least = 1, .most = YEAR, FILLS(poll_ms),
+	    TAKES("DUR", DURATION), .least = 1, .most = YEAR,
 	    .standard = "as its library", .needs = LOCK_HAS_POLLING },
 
 	[OPTION_WAIT] = { OPTIONS_PATIENCE, "w", "wait,timeout",
 	    "wait at most that long (default: %s)", TAKES("DUR", DURATION),
-	    .most = DURATION_MAX_MS, FILLS(wait_ms), .standard = "for ever",
+	    .most = DURATION_MAX_MS, .standard = "for ever",
 	    .family = OPTIONS_WAITING },
-	[OPTION_REASON] = { OPTIONS_PATIENCE | OPTIONS_EXPLAINING, NULL, "reason",
-	    "a note that waiters and status show", TAKES("TEXT", TEXT), .most = 200,
-	    FILLS(reason), .needs = LOCK_HAS_OWNERS },
+	[OPTION_REASON] = { OPTIONS_PATIENCE, NULL, "reason",
+	    "a note that waiters and status show", TAKES("TEXT", TEXT),
+	    .most = 200, .needs = LOCK_HAS_OWNERS },
 
 	[OPTION_TTL] = { OPTIONS_LEASE, "t", "ttl",
 	    "the lease, renewed automatically (default: %s)",
-	    TAKES("DUR", LEASE), .least = -1, .most = YEAR, FILLS(ttl_ms),
+	    TAKES("DUR", LEASE), .least = -1, .most = YEAR,
 	    .standard = "30s" },
 	[OPTION_WAIT_REPLICAS] = { OPTIONS_LEASE, NULL, "wait-replicas",
 	    "N replicas must confirm the lock, too",
-	    TAKES("N", REPLICAS), .most = 100, FILLS(replicas),
+	    TAKES("N", REPLICAS), .most = 100,
 	    .needs = LOCK_HAS_REPLICAS, .guards = true },
 
 	[OPTION_SIGNAL_EXPIRE] = { OPTIONS_FREEING, NULL, "signal-expire",
 	    "lifetime of the wake-up signal (default: %s)",
-	    TAKES("DUR", DURATION), .least = 1, .most = YEAR, FILLS(signal_ms),
+	    TAKES("DUR", DURATION), .least = 1, .most = YEAR,
 	    .standard = "1s", .needs = LOCK_HAS_SIGNAL },
 
 	[OPTION_SHELL] = { OPTIONS_RUNNING, "c", NULL,
@@ -92,57 +88,56 @@ const struct options_row options_table[OPTIONS_ROWS] = {
 	    .command_line_only = true },
 	[OPTION_ATTEMPTS] = { OPTIONS_RUNNING, NULL, "attempts",
 	    "starts per due time, until success (default: %s)",
-	    TAKES("N", NUMBER), .least = 1, .most = 1000000, FILLS(attempts),
+	    TAKES("N", NUMBER), .least = 1, .most = 1000000,
 	    .standard = "1" },
 	[OPTION_GRACE] = { OPTIONS_RUNNING, NULL, "grace",
 	    "overdue after that (default: %s plus --jitter)",
-	    TAKES("DUR", DURATION), .most = YEAR, FILLS(grace_ms),
+	    TAKES("DUR", DURATION), .most = YEAR,
 	    .standard = "5m" },
 	[OPTION_RERUN] = { OPTIONS_RUNNING, NULL, "rerun",
-	    "run a scheduled job now, even if it has run", FILLS(rerun),
+	    "run a scheduled job now, even if it has run",
 	    .needs = LOCK_HAS_MEMORY, .command_line_only = true },
 	[OPTION_ONCE_PER] = { OPTIONS_RUNNING, NULL, "once-per",
 	    "skip if a run has succeeded in this period",
-	    TAKES("DUR", DURATION), .least = 1, .most = YEAR, FILLS(once_ms),
+	    TAKES("DUR", DURATION), .least = 1, .most = YEAR,
 	    .needs = LOCK_HAS_MEMORY, .family = OPTIONS_REPETITION,
 	    .guards = true },
 	[OPTION_IF_UNREACHABLE] = { OPTIONS_RUNNING, NULL, "if-unreachable",
 	    "without a server: fail, wait, run (default: %s)",
-	    TAKES("HOW", ACTION), FILLS(if_unreachable),
+	    TAKES("HOW", ACTION),
 	    CHOICES("fail", "wait", "run") },
-	[OPTION_FALLBACK] = { OPTIONS_RUNNING | OPTIONS_EXAMINING, NULL,
-	    "fallback",
+	[OPTION_FALLBACK] = { OPTIONS_RUNNING, NULL, "fallback",
 	    "without a server: acquire the lock there",
 	    TAKES("URL", URL) },
 	[OPTION_MAX_RUNTIME] = { OPTIONS_RUNNING, "T", "max-runtime",
 	    "stop COMMAND after that long, status 124", TAKES("DUR", DURATION),
-	    .most = DURATION_MAX_MS, FILLS(max_runtime_ms) },
+	    .most = DURATION_MAX_MS },
 	[OPTION_WAIT_ALL] = { OPTIONS_RUNNING, NULL, "wait-all",
-	    "hold the lock until COMMAND's children end, too", FILLS(wait_all),
+	    "hold the lock until COMMAND's children end, too",
 	    .family = OPTIONS_LEFT_BEHIND },
 	[OPTION_KILL_ALL] = { OPTIONS_RUNNING, NULL, "kill-all",
-	    "kill the children that COMMAND leaves behind", FILLS(kill_all),
+	    "kill the children that COMMAND leaves behind",
 	    .family = OPTIONS_LEFT_BEHIND },
 	[OPTION_SCRUB_ENV] = { OPTIONS_RUNNING, NULL, "scrub-env",
-	    "hide the server's URL and password from COMMAND",
-	    FILLS(scrub_env) },
+	    "hide the server's URL and password from COMMAND" },
 	[OPTION_READY] = { OPTIONS_RUNNING, NULL, "ready",
-	    "tell systemd when COMMAND has been started", FILLS(ready) },
+	    "tell systemd when COMMAND has been started" },
 	[OPTION_REPORT] = { OPTIONS_RUNNING, NULL, "report",
 	    "write the result to FILE, as JSON", TAKES("FILE", REPORT),
-	    FILLS(report), .command_line_only = true },
+	    .command_line_only = true },
 	[OPTION_KEEP_HISTORY] = { OPTIONS_RUNNING, NULL, "keep-history",
 	    "runs that \"history\" can show (default: %s)", TAKES("N", NUMBER),
-	    .most = LIMIT_RUNS, FILLS(keep_history), .standard = "20",
+	    .most = LIMIT_RUNS, .standard = "20",
 	    CHOICES("0", "20", "100", "1000"), .needs = LOCK_HAS_MEMORY },
 	[OPTION_KEEP_SUMMARY] = { OPTIONS_RUNNING, NULL, "keep-summary",
 	    "keep the job in \"status --all\" (default: %s)",
-	    TAKES("DUR", DURATION), .most = 10 * YEAR, FILLS(keep_summary_ms),
+	    TAKES("DUR", DURATION), .most = 10 * YEAR,
 	    .standard = "40d", .needs = LOCK_HAS_MEMORY },
 	[OPTION_KEEP_OUTPUT] = { OPTIONS_RUNNING, NULL, "keep-output",
 	    "store the output's tail, up to 64k (default: %s)",
-	    TAKES("SIZE", SIZE), .most = LIMIT_OUTPUT, FILLS(keep_output),
-	    .standard = "0", CHOICES("0", "4k", "64k"), .needs = LOCK_HAS_MEMORY },
+	    TAKES("SIZE", SIZE), .most = LIMIT_OUTPUT,
+	    .standard = "0", CHOICES("0", "4k", "64k"),
+	    .needs = LOCK_HAS_MEMORY },
 	[OPTION_CLOSE] = { OPTIONS_RUNNING, "o", "close",
 	    .help = "does nothing: COMMAND never inherits the lock" },
 	[OPTION_NO_FORK] = { OPTIONS_RUNNING, "F", "no-fork", .refusal =
@@ -150,105 +145,102 @@ const struct options_row options_table[OPTIONS_ROWS] = {
 
 	[OPTION_NAME] = { OPTIONS_FILES, NULL, "name",
 	    "name of the lock, instead of the file's path", TAKES("NAME", NAME),
-	    .most = LIMIT_NAME, FILLS(name) },
+	    .most = LIMIT_NAME },
 	[OPTION_UNLOCK] = { OPTIONS_FILES, NULL, "unlock",
-	    "release the lock of FD", FILLS(unlock) },
+	    "release the lock of FD" },
 	[OPTION_FLOCK_PATHS] = { OPTIONS_LINK, NULL, "flock-paths",
 	    "paths that flock locks across hosts", TAKES("GLOBS", PATTERNS),
-	    FILLS(flock.paths), .standard = "*" },
+	    .standard = "*" },
 
 	[OPTION_CRONTAB] = { OPTIONS_CRONTAB, NULL, "crontab",
 	    "run the due jobs of FILE, once across all hosts",
-	    TAKES("FILE", PATH), FILLS(crontab), .needs = LOCK_HAS_MEMORY,
+	    TAKES("FILE", PATH), .needs = LOCK_HAS_MEMORY,
 	    .family = OPTIONS_REPETITION },
 	[OPTION_LOOP] = { OPTIONS_CRONTAB, NULL, "loop",
-	    "keep running, and do that each minute", FILLS(loop) },
+	    "keep running, and do that each minute" },
 
 	[OPTION_PAUSE] = { OPTIONS_PAUSING, NULL, "pause",
 	    "skip the scheduled calls of jobs for that long",
-	    TAKES("DUR", DURATION), .least = 1, .most = YEAR, FILLS(pause_ms),
+	    TAKES("DUR", DURATION), .least = 1, .most = YEAR,
 	    .needs = LOCK_HAS_MEMORY },
 	[OPTION_RESUME] = { OPTIONS_PAUSING, NULL, "resume",
-	    "end the pause of jobs", FILLS(resume), .needs = LOCK_HAS_MEMORY },
+	    "end the pause of jobs", .needs = LOCK_HAS_MEMORY },
 
 	[OPTION_KILL_AFTER] = { OPTIONS_STOPPING, "k", "kill-after",
 	    "between TERM and KILL (default: %s)", TAKES("DUR", DURATION),
 	    .most = YEAR, .standard = "ttl/6, 5s at most" },
 	[OPTION_STOP_TIMEOUT] = { OPTIONS_STOPPING, NULL, "stop-timeout",
 	    "as -k, after -T or a reset; may exceed --ttl",
-	    TAKES("DUR", DURATION), .most = YEAR, FILLS(stop_ms),
+	    TAKES("DUR", DURATION), .most = YEAR,
 	    .standard = "none" },
 	[OPTION_SIGNAL] = { OPTIONS_STOPPING, NULL, "signal",
 	    "first signal to stop it with (default: %s)", TAKES("SIG", SIGNAL),
-	    FILLS(signal), CHOICES("TERM", "INT", "HUP", "QUIT", "USR1", "USR2",
+	    CHOICES("TERM", "INT", "HUP", "QUIT", "USR1", "USR2",
 	    "KILL", "SIGTERM", "SIGINT", "SIGHUP", "SIGQUIT", "SIGUSR1",
 	    "SIGUSR2", "SIGKILL") },
 	[OPTION_ON_LOST] = { OPTIONS_STOPPING, NULL, "on-lost",
 	    "when the lock is lost (default: %s)", TAKES("kill|warn", ACTION),
-	    FILLS(on_lost), CHOICES("kill", "warn") },
+	    CHOICES("kill", "warn") },
 
 	[OPTION_PID] = { OPTIONS_KEEPING, NULL, "pid",
 	    "renew the lock while this process lives", TAKES("PID", PROCESS),
-	    .least = 1, .most = INT32_MAX, FILLS(pid),
+	    .least = 1, .most = INT32_MAX,
 	    .needs = LOCK_HAS_KEEPER },
 	[OPTION_ADD] = { OPTIONS_EXTENDING, NULL, "add",
 	    "extend the lease by that much", TAKES("DUR", DURATION),
-	    .least = 1, .most = YEAR, FILLS(add_ms), .standard = "none" },
+	    .least = 1, .most = YEAR, .standard = "none" },
 	[OPTION_FENCE] = { OPTIONS_FENCING, NULL, "fence",
-	    "print the fence number", FILLS(fence), .needs = LOCK_HAS_FENCE },
+	    "print the fence number", .needs = LOCK_HAS_FENCE },
 
 	[OPTION_JSON] = { OPTIONS_OUTPUT, NULL, "json",
-	    "print JSON, for programs", FILLS(json) },
+	    "print JSON, for programs" },
 	[OPTION_WATCH] = { OPTIONS_LOOKING, NULL, "watch",
-	    "refresh until Ctrl-C", FILLS(watch) },
+	    "refresh until Ctrl-C" },
 	[OPTION_INTERVAL] = { OPTIONS_LOOKING, NULL, "interval",
 	    "refresh interval of --watch (default: %s)",
 	    TAKES("DUR", DURATION), .least = 1, .most = YEAR,
-	    FILLS(interval_ms), .standard = "1s" },
+	    .standard = "1s" },
 	[OPTION_NAMES] = { OPTIONS_LOOKING, NULL, "names",
-	    "print the names only, one per line", FILLS(names_only) },
+	    "print the names only, one per line" },
 	[OPTION_ALL] = { OPTIONS_HEALTH, NULL, "all",
-	    "list free jobs too, each with its last result", FILLS(all),
+	    "list free jobs too, each with its last result",
 	    .needs = LOCK_HAS_MEMORY },
 	[OPTION_CHECK] = { OPTIONS_HEALTH, NULL, "check",
-	    "list scheduled jobs that are overdue or failed", FILLS(check),
+	    "list scheduled jobs that are overdue or failed",
 	    .needs = LOCK_HAS_MEMORY },
 	[OPTION_MAX_AGE] = { OPTIONS_HEALTH, NULL, "max-age",
 	    "list jobs without a success in that time",
 	    TAKES("DUR", DURATION), .least = 1, .most = DURATION_MAX_MS,
-	    FILLS(max_age_ms), .needs = LOCK_HAS_MEMORY },
+	    .needs = LOCK_HAS_MEMORY },
 	[OPTION_PROMETHEUS] = { OPTIONS_HEALTH, NULL, "prometheus",
-	    "print metrics in the Prometheus text format", FILLS(prometheus),
+	    "print metrics in the Prometheus text format",
 	    .needs = LOCK_HAS_MEMORY },
 	[OPTION_FAILED] = { OPTIONS_FILTERING, NULL, "failed",
-	    "only runs that did not succeed", FILLS(failed) },
+	    "only runs that did not succeed" },
 	[OPTION_SINCE] = { OPTIONS_FILTERING, NULL, "since",
 	    "only runs that ended in that time, or still run",
-	    TAKES("DUR", DURATION), .least = 1, .most = DURATION_MAX_MS,
-	    FILLS(since_ms) },
+	    TAKES("DUR", DURATION), .least = 1, .most = DURATION_MAX_MS },
 	[OPTION_OUTPUT] = { OPTIONS_FILTERING, NULL, "output",
-	    "print the output of the latest failure or run", FILLS(output) },
+	    "print the output of the latest failure or run" },
 	[OPTION_SHOW_CONFIG] = { OPTIONS_EXAMINING, NULL, "show-config",
-	    "print the settings, and where each comes from",
-	    FILLS(show_config) },
+	    "print the settings, and where each comes from" },
 	[OPTION_NOW] = { OPTIONS_TAKING, NULL, "now",
-	    "free at once, while the command may still run", FILLS(now) },
+	    "free at once, while the command may still run", .drastic = true },
 	[OPTION_WAITERS] = { OPTIONS_TAKING, NULL, "waiters",
-	    "cancel the waiters, too", FILLS(waiters),
+	    "cancel the waiters, too", .drastic = true,
 	    .needs = LOCK_HAS_QUEUE },
 	[OPTION_TOKEN] = { OPTIONS_CHOOSING, NULL, "token",
 	    "take it from the holder with this token only",
-	    TAKES("TOKEN", TOKEN), FILLS(token) },
+	    TAKES("TOKEN", TOKEN) },
 	[OPTION_RETIRE] = { OPTIONS_RETIRING, NULL, "retire",
-	    "forget the job's schedule, summary and history", FILLS(retire),
+	    "forget the job's schedule, summary and history",
 	    .needs = LOCK_HAS_MEMORY },
 	[OPTION_MATCH] = { OPTIONS_MATCHING, NULL, "match",
-	    "only locks whose name matches: * ? [a-z]", TAKES("GLOB", TEXT),
-	    FILLS(match) },
-	[OPTION_DRY_RUN] = { OPTIONS_SWEEPING | OPTIONS_CRONTAB, NULL, "dry-run",
-	    "show what would be done, and change nothing", FILLS(dry_run) },
+	    "only locks whose name matches: * ? [a-z]", TAKES("GLOB", TEXT) },
+	[OPTION_DRY_RUN] = { OPTIONS_SWEEPING, NULL, "dry-run",
+	    "show what would be done, and change nothing" },
 	[OPTION_FORCE] = { OPTIONS_SWEEPING, NULL, "force",
-	    "do not ask", FILLS(force) },
+	    "do not ask" },
 
 	[OPTION_CONFIG] = { OPTIONS_CONNECTION, NULL, "config",
 	    "read the settings from FILE only", TAKES("FILE", PATH),
@@ -280,14 +272,14 @@ const struct options_row options_table[OPTIONS_ROWS] = {
 	[OPTION_CONNECT_TIMEOUT] = { OPTIONS_CONNECTION, NULL,
 	    "connect-timeout",
 	    "until the server first answers (default: %s)",
-	    TAKES("DUR", DURATION), .least = 1, .most = YEAR, FILLS(connect_ms),
+	    TAKES("DUR", DURATION), .least = 1, .most = YEAR,
 	    .standard = "5s" },
 	[OPTION_IO_TIMEOUT] = { OPTIONS_CONNECTION, NULL, "io-timeout",
 	    "for one request (default: 2s)", TAKES("DUR", DURATION), .least = 1,
-	    .most = YEAR, FILLS(io_ms), .standard = "2s, at most ttl/10" },
+	    .most = YEAR, .standard = "2s, at most ttl/10" },
 	[OPTION_PREFIX] = { OPTIONS_CONNECTION, NULL, "prefix",
 	    "first part of the keys (default: %s)", TAKES("WORD", PREFIX),
-	    FILLS(prefix), .standard = "netflock" },
+	    .standard = "netflock" },
 
 	[OPTION_QUIET] = { OPTIONS_MESSAGES, "q", "quiet",
 	    "print only usage errors and safety warnings",
@@ -342,33 +334,51 @@ static const struct {
 	    "print nothing; status 1: there is a problem" },
 };
 
-const struct options_title options_titles[] = {
-	{ OPTIONS_GETTING, "Acquiring the lock" },
-	{ OPTIONS_PATIENCE, "Waiting" },
-	{ OPTIONS_LEASE, "The lease" },
-	{ OPTIONS_FREEING, "Releasing the lock" },
-	{ OPTIONS_RUNNING, "Running the command" },
-	{ OPTIONS_FILES, "Locking a descriptor" },
-	{ OPTIONS_CRONTAB, "Running a crontab" },
-	{ OPTIONS_PAUSING, "Pausing scheduled jobs" },
-	{ OPTIONS_STOPPING, "Stopping the command" },
-	{ OPTIONS_KEEPING, "Keeping the lock for a script" },
-	{ OPTIONS_EXTENDING, "Extending the lease" },
-	{ OPTIONS_FENCING, "Fence number" },
-	{ OPTIONS_OUTPUT, "Output" },
-	{ OPTIONS_LOOKING, "Inspecting locks" },
-	{ OPTIONS_HEALTH, "Checking jobs" },
-	{ OPTIONS_FILTERING, "Which runs" },
-	{ OPTIONS_EXAMINING, "Examining" },
-	{ OPTIONS_TAKING, "Resetting locks" },
-	{ OPTIONS_RETIRING, "Retiring jobs" },
-	{ OPTIONS_CHOOSING, "Which holder" },
-	{ OPTIONS_MATCHING, "Which locks" },
-	{ OPTIONS_SWEEPING, "Confirmation" },
-	{ OPTIONS_CONNECTION, "Connection" },
-	{ OPTIONS_MESSAGES, "Messages" },
-	{ 0, NULL },
+const char *const options_titles[OPTIONS_GROUPS] = {
+	[OPTIONS_GETTING] = "Acquiring the lock",
+	[OPTIONS_PATIENCE] = "Waiting",
+	[OPTIONS_LEASE] = "The lease",
+	[OPTIONS_FREEING] = "Releasing the lock",
+	[OPTIONS_RUNNING] = "Running the command",
+	[OPTIONS_FILES] = "Locking a descriptor",
+	[OPTIONS_LINK] = "The flock link",
+	[OPTIONS_CRONTAB] = "Running a crontab",
+	[OPTIONS_PAUSING] = "Pausing scheduled jobs",
+	[OPTIONS_STOPPING] = "Stopping the command",
+	[OPTIONS_KEEPING] = "Keeping the lock for a script",
+	[OPTIONS_EXTENDING] = "Extending the lease",
+	[OPTIONS_FENCING] = "Fence number",
+	[OPTIONS_OUTPUT] = "Output",
+	[OPTIONS_LOOKING] = "Inspecting locks",
+	[OPTIONS_HEALTH] = "Checking jobs",
+	[OPTIONS_FILTERING] = "Which runs",
+	[OPTIONS_EXAMINING] = "Examining",
+	[OPTIONS_TAKING] = "Resetting locks",
+	[OPTIONS_RETIRING] = "Retiring jobs",
+	[OPTIONS_CHOOSING] = "Which holder",
+	[OPTIONS_MATCHING] = "Which locks",
+	[OPTIONS_SWEEPING] = "Confirmation",
+	[OPTIONS_CONNECTION] = "Connection",
+	[OPTIONS_MESSAGES] = "Messages",
 };
+
+bool
+options_table_has(const enum options_id *list, enum options_id id)
+{
+	while (list != NULL && *list != id && *list != OPTIONS_ROWS)
+		list++;
+	return list == NULL || *list == id;
+}
+
+enum options_group
+options_table_group(enum options_id id, const char *word)
+{
+	if (id == OPTION_DRY_RUN && strcmp(word, "run") == 0)
+		return OPTIONS_CRONTAB;
+	if (id == OPTION_FALLBACK && strcmp(word, "doctor") == 0)
+		return OPTIONS_EXAMINING;
+	return options_table[id].group;
+}
 
 char *
 options_table_help(enum options_id id, const char *word, char *dst, size_t size)
@@ -418,15 +428,29 @@ options_table_next(const char *list, size_t *len)
 	return *len > 0 ? list : NULL;
 }
 
-enum options_id
-options_table_letter(char letter)
+const char *
+options_table_words(enum options_id id)
+{
+	const struct options_row *row = &options_table[id];
+
+	return row->taken != NULL ? row->taken : row->words;
+}
+
+/* The first option whose long name is WORD or, unless WHOLE, begins so. */
+static enum options_id
+find_word(const char *word, size_t len, bool whole)
 {
 	enum options_id id;
 
 	for (id = 0; id < OPTIONS_ROWS; id++) {
-		if (options_table[id].letters != NULL && letter != '\0' &&
-		    strchr(options_table[id].letters, letter) != NULL)
-			break;
+		const char *w = options_table_words(id);
+		size_t n = 0;
+
+		while ((w = options_table_next(w, &n)) != NULL) {
+			if ((whole ? n == len : n >= len) &&
+			    memcmp(w, word, len) == 0)
+				return id;
+		}
 	}
 	return id;
 }
@@ -434,19 +458,16 @@ options_table_letter(char letter)
 enum options_id
 options_table_word(const char *word, size_t len)
 {
-	enum options_id id;
+	return find_word(word, len, true);
+}
 
-	for (id = 0; id < OPTIONS_ROWS; id++) {
-		const struct options_row *row = &options_table[id];
-		const char *w = row->taken != NULL ? row->taken : row->words;
-		size_t n = 0;
+bool
+options_table_abbreviates(const char *word)
+{
+	size_t len = strcspn(word, "=");
 
-		while ((w = options_table_next(w, &n)) != NULL) {
-			if (n == len && memcmp(w, word, len) == 0)
-				return id;
-		}
-	}
-	return id;
+	return find_word(word, len, true) == OPTIONS_ROWS &&
+	       find_word(word, len, false) != OPTIONS_ROWS;
 }
 
 const char *
@@ -469,5 +490,5 @@ options_table_in_file(enum options_id id)
 
 	return row->words != NULL && row->help != NULL &&
 	       row->refusal == NULL && !row->command_line_only &&
-	       (row->group & (OPTIONS_OF_RUN | OPTIONS_LINK)) != 0;
+	       options_table_has(OPTIONS_LIST(OPTIONS_OF_FILE), id);
 }

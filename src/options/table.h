@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * The table of options, and looking things up in it.  A new option is one
- * identifier here and one row in options/table.c, which says all about it:
- * how it is written, what it takes, its limits, its default, and which member
- * of struct options it fills.
+ * identifier here and one row in options/table.c, which says how it is written,
+ * what it takes, its limits and its default.  A form takes the options that its
+ * row lists (form.h), most of them by way of the sets below.
  */
 #ifndef OPTIONS_TABLE_H
 #define OPTIONS_TABLE_H
@@ -11,8 +11,6 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-
-#include "options/options.h"
 
 enum options_id {
 	OPTION_NONBLOCK,
@@ -107,6 +105,79 @@ enum options_id {
 	OPTIONS_ROWS
 };
 
+/* A list of options, which ends with OPTIONS_ROWS. */
+#define OPTIONS_LIST(...) \
+	((const enum options_id[]){ __VA_ARGS__, OPTIONS_ROWS })
+
+/* Parts of such lists, which several forms share. */
+#define OPTIONS_OF_MESSAGES                                                   \
+	OPTION_QUIET, OPTION_VERBOSE, OPTION_LOG, OPTION_SYSLOG, OPTION_HELP, \
+	    OPTION_VERSION, OPTION_DUMP
+/* Of every form that talks to a server. */
+#define OPTIONS_OF_CLIENT                                                    \
+	OPTION_CONFIG, OPTION_URL, OPTION_USER, OPTION_PASSWORD_FILE,        \
+	    OPTION_SENTINEL_PASSWORD_FILE, OPTION_CACERT, OPTION_CERT,       \
+	    OPTION_KEY, OPTION_SNI, OPTION_INSECURE, OPTION_PROTOCOL,        \
+	    OPTION_CONNECT_TIMEOUT, OPTION_IO_TIMEOUT, OPTION_PREFIX,        \
+	    OPTIONS_OF_MESSAGES
+#define OPTIONS_OF_REQUEST                                                   \
+	OPTION_NONBLOCK, OPTION_IF_WAITING, OPTION_REPLACE, OPTION_CONFLICT, \
+	    OPTION_EXCLUSIVE, OPTION_SHARED, OPTION_SLOTS, OPTION_WITH,      \
+	    OPTION_MIN_HOLD, OPTION_JITTER, OPTION_POLL, OPTION_WAIT,        \
+	    OPTION_REASON
+#define OPTIONS_OF_LEASE OPTION_TTL, OPTION_WAIT_REPLICAS
+#define OPTIONS_OF_STOP \
+	OPTION_KILL_AFTER, OPTION_STOP_TIMEOUT, OPTION_SIGNAL, OPTION_ON_LOST
+#define OPTIONS_OF_COMMAND                                                   \
+	OPTION_SHELL, OPTION_ATTEMPTS, OPTION_GRACE, OPTION_IF_UNREACHABLE,  \
+	    OPTION_MAX_RUNTIME, OPTION_WAIT_ALL, OPTION_KILL_ALL,            \
+	    OPTION_SCRUB_ENV, OPTION_READY, OPTION_REPORT,                   \
+	    OPTION_KEEP_HISTORY, OPTION_KEEP_SUMMARY, OPTION_KEEP_OUTPUT,    \
+	    OPTION_CLOSE, OPTION_NO_FORK
+/* Of every form that holds a lock. */
+#define OPTIONS_OF_HOLDER                                       \
+	OPTIONS_OF_REQUEST, OPTIONS_OF_LEASE, OPTIONS_OF_STOP, \
+	    OPTION_SIGNAL_EXPIRE, OPTIONS_OF_CLIENT
+/* Of every form that starts commands. */
+#define OPTIONS_OF_RUN                                                        \
+	OPTIONS_OF_HOLDER, OPTIONS_OF_COMMAND, OPTION_SCHEDULE, OPTION_RERUN, \
+	    OPTION_ONCE_PER, OPTION_FALLBACK
+/* What a configuration file may set, unless the row says otherwise. */
+#define OPTIONS_OF_FILE OPTIONS_OF_RUN, OPTION_FLOCK_PATHS
+
+/* The groups only arrange the help, in this order. */
+enum options_group {
+	OPTIONS_GETTING = 1,
+	OPTIONS_PATIENCE,
+	OPTIONS_LEASE,
+	OPTIONS_FREEING,
+	OPTIONS_RUNNING,
+	OPTIONS_FILES,
+	OPTIONS_LINK,
+	OPTIONS_CRONTAB,
+	OPTIONS_PAUSING,
+	OPTIONS_STOPPING,
+	OPTIONS_KEEPING,
+	OPTIONS_EXTENDING,
+	OPTIONS_FENCING,
+	OPTIONS_OUTPUT,
+	OPTIONS_LOOKING,
+	OPTIONS_HEALTH,
+	OPTIONS_FILTERING,
+	OPTIONS_EXAMINING,
+	OPTIONS_TAKING,
+	OPTIONS_RETIRING,
+	OPTIONS_CHOOSING,
+	OPTIONS_MATCHING,
+	OPTIONS_SWEEPING,
+	OPTIONS_CONNECTION,
+	OPTIONS_MESSAGES,
+	OPTIONS_GROUPS
+};
+
+/* In the order of the choices of --on-lost. */
+enum options_on_lost { OPTIONS_KILL, OPTIONS_WARN };
+
 /*
  * Those of a family take each other's place: what a stronger source says of
  * one is the end of what a weaker one says of another.
@@ -145,16 +216,8 @@ enum options_kind {
 	OPTIONS_KIND_TEXT
 };
 
-/* The type of a member of struct options; an enum is an int. */
-enum options_type {
-	OPTIONS_BOOL,
-	OPTIONS_INT,
-	OPTIONS_INT64,
-	OPTIONS_TEXT
-};
-
 struct options_row {
-	unsigned group;	     /* OPTIONS_GETTING, ...; rarely several */
+	enum options_group group;
 	const char *letters; /* "xe": each is one, or NULL */
 	const char *words;   /* "wait,timeout", or NULL */
 	/* One line, where %s is the default; NULL: the option is not shown. */
@@ -172,25 +235,23 @@ struct options_row {
 	 * is no value, as "for ever", is the number -1.
 	 */
 	const char *standard;
-	size_t member; /* of struct options, which it fills; 0: none */
-	enum options_type type;
 
 	bool guards;	/* a job is less safe without it: warn if it is dropped */
 	unsigned needs; /* what the lock must be able to do: LOCK_HAS_... */
 	const char *refusal; /* why it is refused, or NULL */
 	enum options_family family; /* or 0 */
-	bool command_line_only; /* whatever its group (options_table_in_file) */
+	bool command_line_only; /* even if OPTIONS_OF_FILE has it */
+	bool drastic; /* it is not suggested for a mistyped letter */
 };
 
 extern const struct options_row options_table[OPTIONS_ROWS];
 
-/* The groups in the order of --help; ends with a NULL title. */
-struct options_title {
-	enum options_group group;
-	const char *title;
-};
-extern const struct options_title options_titles[];
+extern const char *const options_titles[OPTIONS_GROUPS];
 
+/* Whether LIST has option ID.  NULL has all. */
+bool options_table_has(const enum options_id *list, enum options_id id);
+/* Its group in the help of the subcommand WORD. */
+enum options_group options_table_group(enum options_id id, const char *word);
 /* What the option does in the subcommand WORD, in one line.  Returns DST. */
 char *options_table_help(
     enum options_id id, const char *word, char *dst, size_t size);
@@ -199,9 +260,12 @@ const char *options_table_default(enum options_id id);
 /* The Nth of its choices, from 0 on; NULL: there are no more. */
 const char *options_table_choice(enum options_id id, size_t n);
 
-/* Rows by how an option is written; OPTIONS_ROWS if there is none. */
-enum options_id options_table_letter(char letter);
+/* All long names that are accepted for it, separated by commas. */
+const char *options_table_words(enum options_id id);
+/* The option with this long name; OPTIONS_ROWS if there is none. */
 enum options_id options_table_word(const char *word, size_t len);
+/* Whether WORD, up to a "=", is no long name, but the beginning of one. */
+bool options_table_abbreviates(const char *word);
 /*
  * The next word of a row's list: its start, and *LEN; NULL at the end.
  * Begin with the list and *LEN = 0.

@@ -322,63 +322,78 @@ options_values_begin(struct options_value values[static OPTIONS_ROWS])
 }
 
 void
-options_values_take(struct options *o, struct options_memory *m)
+options_value_add(struct options *o, enum options_id id, const char *text)
 {
-	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
-		const struct options_value *v = &m->values[id];
-		void *member = (char *)o + options_table[id].member;
+	struct options_value *v = &o->values[id];
+	struct failure *f = o->failure.status == 0 ? &o->failure : NULL;
+	int64_t before = v->number;
 
-		if (options_table[id].member == 0)
-			continue;
-		switch (options_table[id].type) {
-		case OPTIONS_BOOL:
-			*(bool *)member = v->number != 0;
-			break;
-		case OPTIONS_INT:
-			*(int *)member = (int)v->number;
-			break;
-		case OPTIONS_INT64:
-			*(int64_t *)member = v->number;
-			break;
-		case OPTIONS_TEXT:
-			*(const char **)member = v->text;
-			break;
-		}
-	}
-	if (o->reason != NULL)
-		o->reason = mask_secrets(
-		    m->reason, sizeof(m->reason), o->reason, strlen(o->reason));
-	o->with = m->values[OPTION_WITH].all;
-	o->with_count = (size_t)m->values[OPTION_WITH].count;
-	/* In a file it is about messages, not about what a command does. */
-	o->quiet = options_given_here(m, OPTION_QUIET);
-	o->ttl_given = options_given_here(m, OPTION_TTL);
-	o->background = o->pid > 0 || o->fd != -1;
-	o->sets_history = options_given(m, OPTION_KEEP_HISTORY);
-	o->sets_summary = options_given(m, OPTION_KEEP_SUMMARY);
-	o->sets_kill_after = options_given(m, OPTION_KILL_AFTER);
-	o->default_ttl = !options_given(m, OPTION_TTL);
+	if (v->all != NULL)
+		v->all[v->count] = text;
+	v->count++;
+	v->turn = ++o->turns;
+	v->text = text != NULL ? text : "yes";
+	v->number = 1;
+	if (text != NULL &&
+	    options_value_read(id, options_table_name(id), text, &v->number,
+		f) == 0)
+		v->changed |= v->count > 1 && v->number != before;
+}
+
+void
+options_values_settle(struct options *o)
+{
+	const char *reason = options_text(o, OPTION_REASON);
+
+	if (reason != NULL)
+		(void)mask_secrets(
+		    o->reason, sizeof(o->reason), reason, strlen(reason));
+	o->lease.io_ms = options_number(o, OPTION_IO_TIMEOUT);
+}
+
+const char *
+options_reason(const struct options *o)
+{
+	return options_given(o, OPTION_REASON) ? o->reason : NULL;
 }
 
 bool
-options_given(const struct options_memory *m, enum options_id id)
+options_flag(const struct options *o, enum options_id id)
 {
-	return m->values[id].count > 0;
+	return o->values[id].number != 0;
+}
+
+int64_t
+options_number(const struct options *o, enum options_id id)
+{
+	return o->values[id].number;
+}
+
+const char *
+options_text(const struct options *o, enum options_id id)
+{
+	return o->values[id].text;
 }
 
 bool
-options_given_here(const struct options_memory *m, enum options_id id)
+options_given(const struct options *o, enum options_id id)
 {
-	return options_given(m, id) && m->values[id].file == NULL;
+	return o->values[id].count > 0;
+}
+
+bool
+options_given_here(const struct options *o, enum options_id id)
+{
+	return options_given(o, id) && o->values[id].file == NULL;
 }
 
 unsigned
-options_given_families(const struct options_memory *m)
+options_given_families(const struct options *o)
 {
 	unsigned families = 0;
 
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++)
-		if (options_given(m, id))
+		if (options_given(o, id))
 			families |= options_table[id].family;
 	return families;
 }
@@ -398,20 +413,20 @@ options_variable(const char *name)
 }
 
 int
-options_blame(struct options_memory *m, const enum options_id *ids)
+options_blame(struct options *o, const enum options_id *ids)
 {
 	const struct options_value *v, *from = NULL;
 	int status = STATUS_CONFIG;
 
 	for (; *ids != OPTIONS_ROWS; ids++) {
-		v = &m->values[*ids];
+		v = &o->values[*ids];
 		if (v->count > 0 && v->file == NULL)
-			status = m->failure.status;
+			status = o->failure.status;
 		else if (v->count > 0 && from == NULL)
 			from = v;
 	}
 	if (from == NULL)
 		return -1;
-	return failure_set(&m->failure, status, "%.200s:%u: %s", from->file,
-	    from->line, m->failure.text);
+	return failure_set(&o->failure, status, "%.200s:%u: %s", from->file,
+	    from->line, o->failure.text);
 }

@@ -59,7 +59,9 @@ count_entries(char *const *entries)
 static bool
 is_replaced(const char *entry, const struct job *job)
 {
-	for (char *const *v = job->variables; v != NULL && *v != NULL; v++)
+	char *const *v = job->spec->program.variables;
+
+	for (; v != NULL && *v != NULL; v++)
 		if (strncmp(entry, *v, strcspn(*v, "=") + 1) == 0)
 			return true;
 	return false;
@@ -86,6 +88,7 @@ add_ours(struct environment *e, const struct job *job)
 {
 	const struct lock *lock = job->lock;
 	unsigned can = lock->backend->can;
+	const char *chain = job->spec->caller.chain;
 	bool held = job->acquired != 0;
 	char mark[LOCK_MARK];
 
@@ -104,16 +107,17 @@ add_ours(struct environment *e, const struct job *job)
 	add(e, "NETFLOCK_WAITED_MS=%lld", (long long)job->waited_ms);
 	add(e, "NETFLOCK_HELD=%d", held);
 	add(e, "NETFLOCK_FALLBACK=%d", job->fallback);
-	add(e, "NETFLOCK_CHAIN=%s%s%s", job->chain,
-	    *job->chain != '\0' ? "," : "", lock_mark(lock, mark));
+	add(e, "NETFLOCK_CHAIN=%s%s%s", chain,
+	    *chain != '\0' ? "," : "", lock_mark(lock, mark));
 }
 
 char **
 environment_make(const struct job *job, int *pid_count)
 {
+	const struct job_program *program = &job->spec->program;
 	struct environment e = { .count = 0 };
 	size_t theirs = count_entries(environ);
-	size_t added = count_entries(job->variables);
+	size_t added = count_entries(program->variables);
 
 	e.entries = calloc(theirs + added + sizeof(ours) / sizeof(*ours),
 	    sizeof(*e.entries));
@@ -127,12 +131,12 @@ environment_make(const struct job *job, int *pid_count)
 	for (size_t i = 0; i < theirs; i++)
 		if (!is_among(environ[i], ours) && !names_us(environ[i], job) &&
 		    !is_replaced(environ[i], job) &&
-		    !(job->scrub && is_among(environ[i], secrets)) &&
+		    !(program->scrub && is_among(environ[i], secrets)) &&
 		    !(*pid_count > 0 && is_among(environ[i], pidfd_ids)))
 			e.entries[e.count++] = environ[i];
 	for (size_t i = 0; i < added; i++)
-		if (!is_among(job->variables[i], ours))
-			e.entries[e.count++] = job->variables[i];
+		if (!is_among(program->variables[i], ours))
+			e.entries[e.count++] = program->variables[i];
 	add_ours(&e, job);
 	return e.failed ? NULL : e.entries;
 }

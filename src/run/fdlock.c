@@ -11,7 +11,6 @@
 #include "base/proc.h"
 #include "base/text.h"
 #include "lock/file/file_wait.h"
-#include "options/options.h"
 #include "run/descriptor/local.h"
 #include "run/job.h"
 
@@ -30,22 +29,24 @@
 
 /* A path is left out, because the file may be renamed between two calls. */
 static uint32_t
-tag_of(const struct options *o)
+tag_of(const struct job_spec *spec)
 {
-	const char *name = o->name_given ? o->name : "";
+	const struct lock_request *want = &spec->lock;
+	const char *name = spec->descriptor.named ? want->name : "";
 	uint64_t hash = text_hash(TEXT_HASH, name, strlen(name) + 1);
 
-	for (size_t i = 0; i < o->with_count; i++)
-		hash = text_hash(hash, o->with[i], strlen(o->with[i]) + 1);
+	for (size_t i = 0; i < want->with_count; i++)
+		hash =
+		    text_hash(hash, want->with[i], strlen(want->with[i]) + 1);
 	return (uint32_t)(hash * MODES +
-			  (o->limit > 1 ? 2U : (unsigned)o->limit)) &
+			  (want->limit > 1 ? 2U : (unsigned)want->limit)) &
 	       ((1U << MARKER_TAG_BITS) - 1);
 }
 
 static int
-operation_of(const struct options *o)
+operation_of(const struct job *job)
 {
-	return o->limit == 1 ? LOCK_EX : LOCK_SH;
+	return job->spec->lock.limit == 1 ? LOCK_EX : LOCK_SH;
 }
 
 /* Report that the file cannot be locked because of errno. */
@@ -57,9 +58,12 @@ refuse(struct failure *f)
 }
 
 static enum result
-try_locally(const struct options *o, struct fdlock *l, struct failure *f)
+try_locally(struct job *job, struct failure *f)
 {
-	l->local = l->emulated || flock(o->fd, operation_of(o) | LOCK_NB) == 0;
+	struct fdlock *l = &job->fdlock;
+
+	l->local =
+	    l->emulated || flock(l->fd, operation_of(job) | LOCK_NB) == 0;
 	if (l->local)
 		return RESULT_OK;
 	return errno == EWOULDBLOCK ? RESULT_BUSY : refuse(f);
@@ -84,33 +88,35 @@ release(const struct marker *held)
  * on this host gets in between.  RETRY: the old lock is released.
  */
 static enum result
-convert(const struct options *o, struct fdlock *l, const struct marker *held,
-    struct failure *f)
+convert(struct job *job, const struct marker *held, struct failure *f)
 {
-	if (marker_tag(held) / MODES != tag_of(o) / MODES)
+	struct fdlock *l = &job->fdlock;
+
+	if (marker_tag(held) / MODES != tag_of(job->spec) / MODES)
 		return lock_fail(f, STATUS_USAGE,
 		    "descriptor %d holds a lock of another name: unlock it "
 		    "first",
-		    o->fd);
+		    l->fd);
 	/* util-linux's flock -u may have removed the local lock. */
-	if (try_locally(o, l, f) != RESULT_OK)
-		flock(o->fd, LOCK_UN);
-	l->repeated = l->local && marker_tag(held) == tag_of(o);
+	if (try_locally(job, f) != RESULT_OK)
+		flock(l->fd, LOCK_UN);
+	l->repeated = l->local && marker_tag(held) == tag_of(job->spec);
 	if (l->repeated)
 		return RESULT_OK;
-	l->downgraded = l->local && o->limit != 1;
+	l->downgraded = l->local && job->spec->lock.limit != 1;
 	release(held);
 	return RESULT_RETRY;
 }
 
 /* OK: the marker is the only one, or the call is repeated.  BUSY, RETRY. */
 static enum result
-try_marking(const struct options *o, struct fdlock *l, struct failure *f)
+try_marking(struct job *job, struct failure *f)
 {
+	struct fdlock *l = &job->fdlock;
 	struct marker other;
 	enum marker_state state;
 
-	if (marker_choose(&l->marker, tag_of(o)) == -1 ||
+	if (marker_choose(&l->marker, tag_of(job->spec)) == -1 ||
 	    marker_place(&l->marker) == -1) {
 		if (errno != EAGAIN)
 			return refuse(f);
@@ -119,7 +125,7 @@ try_marking(const struct options *o, struct fdlock *l, struct failure *f)
 		 * that is emulated, it may be our own from fdlock_fall_back().
 		 */
 		if (l->local || l->emulated)
-			flock(o->fd, LOCK_UN);
+			flock(l->fd, LOCK_UN);
 		l->local = false;
 		return RESULT_BUSY;
 	}
@@ -128,14 +134,15 @@ try_marking(const struct options *o, struct fdlock *l, struct failure *f)
 		return RESULT_OK;
 	marker_remove(&l->marker);
 	l->local = false; /* it is the other call's */
-	return state == MARKER_HELD ? convert(o, l, &other, f) : RESULT_BUSY;
+	return state == MARKER_HELD ? convert(job, &other, f) : RESULT_BUSY;
 }
 
 /* The instant at which -n or -w gives up, but not before LEAST_MS. */
 static int64_t
-wait_until(const struct options *o, const struct job *job, int64_t least_ms)
+wait_until(
+    const struct job *job, const struct job_budget *budget, int64_t least_ms)
 {
-	int64_t ms = o->nonblock ? 0 : o->wait_ms;
+	int64_t ms = budget->nonblock ? 0 : budget->wait_ms;
 
 	if (ms < 0)
 		return DEADLINE_NEVER;
@@ -152,19 +159,20 @@ has_other_call(const struct fdlock *l)
 }
 
 static enum result
-wait_locally(const struct options *o, struct job *job, struct failure *f)
+wait_locally(
+    struct job *job, const struct job_budget *budget, struct failure *f)
 {
-	int64_t until = wait_until(o, job, 0);
-	enum result result = try_locally(o, &job->fdlock, f);
+	int64_t until = wait_until(job, budget, 0);
+	enum result result = try_locally(job, f);
 
 	/* A keeper may have a copy of a descriptor that its job has closed. */
-	if (result == RESULT_BUSY && !o->flock.local) {
-		job_ping(job, o);
-		result = try_locally(o, &job->fdlock, f);
+	if (result == RESULT_BUSY && !job->spec->descriptor.local_only) {
+		job_ping(job);
+		result = try_locally(job, f);
 	}
 	while (result == RESULT_BUSY && deadline_now() < until) {
-		int number =
-		    local_wait(o->fd, operation_of(o), until, &job->signals);
+		int number = local_wait(
+		    job->fdlock.fd, operation_of(job), until, &job->signals);
 
 		if (number == -1)
 			return refuse(f);
@@ -175,52 +183,55 @@ wait_locally(const struct options *o, struct job *job, struct failure *f)
 		/* A failed attempt would drop a lock of the other mode. */
 		if (deadline_now() >= until && has_other_call(&job->fdlock))
 			break;
-		result = try_locally(o, &job->fdlock, f);
+		result = try_locally(job, f);
 	}
 	return result;
 }
 
 /* The marker of a waiter would conflict with the fcntl locks of the holder. */
 static enum result
-wait_unmarked(const struct options *o, struct job *job, struct failure *f)
+wait_unmarked(struct job *job, struct failure *f)
 {
-	if (!o->flock.called || job->fdlock.emulated ||
+	if (!job->spec->descriptor.local_first || job->fdlock.emulated ||
 	    has_other_call(&job->fdlock))
 		return RESULT_OK;
-	return wait_locally(o, job, f);
+	return wait_locally(job, &job->budget, f);
 }
 
 /* No earlier call can have marked a file that this one has opened. */
 static bool
-defer_marker(const struct options *o, struct fdlock *l)
+defer_marker(struct job *job)
 {
-	if (o->flock.file == NULL || l->emulated ||
-	    marker_choose(&l->marker, tag_of(o)) == -1)
+	const struct job_descriptor *how = &job->spec->descriptor;
+	struct fdlock *l = &job->fdlock;
+
+	if (!how->owned || l->emulated ||
+	    marker_choose(&l->marker, tag_of(job->spec)) == -1)
 		return false;
-	return (o->flock.close && witness_begin_sole(&l->witness) == 0) ||
-	       witness_begin(&l->witness, o->fd) == 0;
+	return (how->close && witness_begin_sole(&l->witness) == 0) ||
+	       witness_begin(&l->witness, l->fd) == 0;
 }
 
 /* Two concurrent calls may both withdraw, so their pauses differ. */
 static enum result
-mark(const struct options *o, struct job *job, struct failure *f)
+mark(struct job *job, struct failure *f)
 {
 	struct backoff backoff = backoff_start(POLL_FIRST, POLL_LIMIT);
 	struct fdlock *l = &job->fdlock;
 
-	if (defer_marker(o, l))
+	if (defer_marker(job))
 		return RESULT_OK;
-	witness_request_marker(o->fd, deadline_now() + RELEASE_TIME);
+	witness_request_marker(l->fd, deadline_now() + RELEASE_TIME);
 	for (;;) {
-		enum result result = wait_unmarked(o, job, f);
+		enum result result = wait_unmarked(job, f);
 
 		if (result != RESULT_OK)
 			return result;
-		result = try_marking(o, l, f);
+		result = try_marking(job, f);
 		if (result == RESULT_RETRY)
 			continue;
 		if (result != RESULT_BUSY ||
-		    deadline_now() >= wait_until(o, job, GRACE_MS))
+		    deadline_now() >= wait_until(job, &job->budget, GRACE_MS))
 			return result;
 		job->ended_by = signals_sleep(&job->signals, -1,
 		    deadline_now() + POLL_FIRST +
@@ -232,70 +243,67 @@ mark(const struct options *o, struct job *job, struct failure *f)
 
 /* RETRY: another program has the file, and other hosts must not wait for it. */
 static enum result
-acquire_in_turn(const struct options *o, struct job *job,
+acquire_in_turn(struct job *job, const struct job_budget *budget,
     fdlock_request *request, struct failure *f)
 {
-	enum result result = request(o, job, f);
+	enum result result = request(job, budget, f);
 
 	if (result != RESULT_OK)
 		return result;
-	result = try_locally(o, &job->fdlock, f);
+	result = try_locally(job, f);
 	if (result != RESULT_OK)
 		lock_release_unused(job->lock);
 	if (result != RESULT_BUSY)
 		return result;
-	return job_make_lock(job, o, f) == 0 ? RESULT_RETRY : RESULT_FAILED;
+	return job_make_lock(job, f) == 0 ? RESULT_RETRY : RESULT_FAILED;
 }
 
 /* design.md: lock order */
 static enum result
-acquire(const struct options *o, struct job *job, fdlock_request *request,
-    struct failure *f)
+acquire(struct job *job, const struct job_budget *budget,
+    fdlock_request *request, struct failure *f)
 {
-	enum result result = o->flock.called
+	enum result result = job->spec->descriptor.local_first
 				 ? RESULT_RETRY
-				 : acquire_in_turn(o, job, request, f);
+				 : acquire_in_turn(job, budget, request, f);
 
 	if (result != RESULT_RETRY)
 		return result;
 	job->outcome.holder = (struct lock_holder){ .local = true };
-	result = wait_locally(o, job, f);
-	return result == RESULT_OK ? request(o, job, f) : result;
+	result = wait_locally(job, budget, f);
+	return result == RESULT_OK ? request(job, budget, f) : result;
 }
 
 /* design.md: the local lock stays */
 static bool
-keeps_local_lock(
-    const struct options *o, const struct job *job, enum result result)
+keeps_local_lock(const struct job *job, enum result result)
 {
 	if (result == RESULT_INTERRUPTED)
-		return o->flock.called && !job->outcome.answered;
+		return job->spec->descriptor.local_first &&
+		       !job->outcome.answered;
 	return result == RESULT_FAILED || result == RESULT_SENT_HOME;
 }
 
 enum result
-fdlock_acquire(const struct options *o, struct job *job,
-    fdlock_request *request, struct failure *f)
+fdlock_acquire(struct job *job, fdlock_request *request, struct failure *f)
 {
 	struct fdlock *l = &job->fdlock;
-	struct options patient;
+	struct job_budget budget = job->budget;
 	enum result result;
 
-	l->emulated = file_wait_is_emulated(PROC_FD_PATH(o->fd));
-	result = mark(o, job, f);
+	l->emulated = file_wait_is_emulated(PROC_FD_PATH(l->fd));
+	result = mark(job, f);
 	job->outcome.holder.local = result == RESULT_BUSY;
 	/* After a downgrade, a local waiter has the lock for a moment. */
 	if (l->downgraded &&
-	    wait_until(o, job, 0) < wait_until(o, job, GRACE_MS)) {
-		patient = *o;
-		patient.nonblock = false;
-		patient.wait_ms = GRACE_MS;
-		o = &patient;
+	    wait_until(job, &budget, 0) < wait_until(job, &budget, GRACE_MS)) {
+		budget.nonblock = false;
+		budget.wait_ms = GRACE_MS;
 	}
 	if (result == RESULT_OK && !l->repeated)
-		result = acquire(o, job, request, f);
+		result = acquire(job, &budget, request, f);
 	if (result != RESULT_OK)
-		fdlock_cancel(l, !keeps_local_lock(o, job, result));
+		fdlock_cancel(l, !keeps_local_lock(job, result));
 	return result;
 }
 
@@ -316,13 +324,13 @@ fdlock_confirm(struct fdlock *l)
 }
 
 enum result
-fdlock_fall_back(const struct options *o, struct job *job, struct failure *f)
+fdlock_fall_back(struct job *job, struct failure *f)
 {
 	fdlock_cancel(&job->fdlock, false);
 	if (job->began == 0)
 		job->began = deadline_now();
 	job->fdlock.emulated = false;
-	return wait_locally(o, job, f);
+	return wait_locally(job, &job->budget, f);
 }
 
 void

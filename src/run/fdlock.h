@@ -24,9 +24,10 @@
 
 struct failure;
 struct job;
-struct options;
+struct job_budget;
 
 struct fdlock {
+	int fd; /* filled by the caller */
 	struct marker marker;
 	struct witness witness;
 	bool emulated;	 /* the marker takes the place of flock(2) */
@@ -37,7 +38,7 @@ struct fdlock {
 
 /* Acquires the lock on the server, and returns what lock_acquire() does. */
 typedef enum result fdlock_request(
-    const struct options *o, struct job *job, struct failure *f);
+    struct job *job, const struct job_budget *budget, struct failure *f);
 
 /*
  * Acquire all parts of JOB->fdlock; the result is as for REQUEST.  A lock of
@@ -45,8 +46,8 @@ typedef enum result fdlock_request(
  * earlier keeper has the lock, and nothing remains to be done.  After BUSY
  * or CROWDED nothing is locked; otherwise flock(2) may be left.
  */
-enum result fdlock_acquire(const struct options *o, struct job *job,
-    fdlock_request *request, struct failure *f);
+enum result fdlock_acquire(
+    struct job *job, fdlock_request *request, struct failure *f);
 /* The keeper runs: leave the lock to it. */
 void fdlock_confirm(struct fdlock *l);
 /* Remove the marker, and with LOCAL_TOO the flock(2) of fdlock_acquire(). */
@@ -55,8 +56,7 @@ void fdlock_cancel(struct fdlock *l, bool local_too);
  * Remove the marker, and acquire flock(2) alone, waiting as flock(1) would.
  * Returns OK, BUSY, INTERRUPTED, or FAILED with F set.
  */
-enum result fdlock_fall_back(
-    const struct options *o, struct job *job, struct failure *f);
+enum result fdlock_fall_back(struct job *job, struct failure *f);
 /* Release the lock, if there is one, and wait for its keeper to do so. */
 void fdlock_unlock(struct fdlock *l);
 

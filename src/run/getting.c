@@ -13,7 +13,7 @@
 #include "base/duration.h"
 #include "base/message.h"
 #include "lock/backend.h"
-#include "options/options.h"
+#include "redis/url/url.h"
 #include "run/job.h"
 #include "run/notify.h"
 #include "run/outage.h"
@@ -92,8 +92,8 @@ describe(char *dst, size_t size, const struct lock_holder *r, const char *name)
 
 /* What is said while we wait. */
 struct talk {
-	const struct options *o;
 	const struct job *job;
+	const struct job_budget *budget;
 	char holder[256]; /* whom we named last ... */
 	int64_t again_at; /* ... and when to do so again */
 	bool answered;	  /* the server has, before a signal interrupted us */
@@ -106,9 +106,10 @@ struct talk {
  * flock(1) waits silently.
  */
 static bool
-watched(const struct options *o)
+watched(const struct job *job)
 {
-	return !o->flock.called && (message_verbose() || isatty(STDERR_FILENO));
+	return !job->spec->waiting.silent &&
+	    (message_verbose() || isatty(STDERR_FILENO));
 }
 
 /*
@@ -127,14 +128,14 @@ say_outage(void *arg, const struct failure *f)
 	if (f == NULL && talk->outage)
 		message_tell(MESSAGE_RECOVERED, lock->want.name, &facts,
 		    "the server answers again");
-	talk->outage = f != NULL && (watched(talk->o) ||
-	    (answered && !talk->o->nonblock) ||
-	    talk->o->if_unreachable == UNREACHABLE_WAIT);
+	talk->outage = f != NULL && (watched(talk->job) ||
+	    (answered && !talk->budget->nonblock) ||
+	    talk->job->spec->waiting.if_unreachable == UNREACHABLE_WAIT);
 	if (!talk->outage)
 		return;
 	message_tell(MESSAGE_OUTAGE, lock->want.name, &facts,
 	    "%s; still trying", f->text);
-	notify_status(talk->o->notify, f->text);
+	notify_status(talk->job->spec->caller.notify, f->text);
 	talk->again_at = 0;	/* what is waited for, once that is over */
 }
 
@@ -180,23 +181,25 @@ static bool
 say_waiting(void *arg, const struct lock_holder *holder)
 {
 	struct talk *talk = arg;
-	const struct lock *lock = talk->job->lock;
-	const struct options *o = talk->o;
-	struct message_facts facts = job_facts(talk->job, -1);
+	const struct job *job = talk->job;
+	const struct lock *lock = job->lock;
+	const struct caller *caller = &job->spec->caller;
+	struct message_facts facts = job_facts(job, -1);
 	char rival[960], text[1000];
 	/* A script's wait is not left silent by timeout(1)'s process group. */
-	bool drawn = watched(o) && !o->dumb &&
-	    (o->argv != NULL || message_in_foreground()) && draw(lock, *holder);
+	bool drawn = watched(job) && !caller->dumb &&
+	    (job->command.argv != NULL || message_in_foreground()) &&
+	    draw(lock, *holder);
 
 	if (!is_news(talk, holder))
 		return true;
 	snprintf(text, sizeof(text), "waiting: %s",
 	    describe(rival, sizeof(rival), holder, lock->want.name));
-	notify_status(o->notify, text);
-	if (watched(o) && !drawn)
+	notify_status(caller->notify, text);
+	if (watched(job) && !drawn)
 		message_tell(MESSAGE_WAITING, lock->want.name, &facts, "%s",
 		    text);
-	return watched(o) || o->notify != NULL;
+	return watched(job) || caller->notify != NULL;
 }
 
 static bool
@@ -204,7 +207,7 @@ keep_waiting(void *arg, int64_t lasted, struct failure *f)
 {
 	struct talk *talk = arg;
 
-	return outage_keep_waiting(&talk->wait, talk->o, lasted, f);
+	return outage_keep_waiting(&talk->wait, talk->job, lasted, f);
 }
 
 /* --replace */
@@ -213,21 +216,21 @@ replace(void *arg, bool again, struct failure *f)
 {
 	const struct talk *talk = arg;
 
-	return replace_holders(talk->o, talk->job, again, f);
+	return replace_holders(talk->job, again, f);
 }
 
 /* Say WHY the command is not started. */
 static void
-say_not_run(const struct options *o, const struct job *job,
-    enum message_event event, int status, const char *why)
+say_not_run(const struct job *job, enum message_event event, int status,
+    const char *why)
 {
 	struct message_facts facts = job_facts(job, status);
 	/* "cannot run ..." says it already. */
 	bool said = event == MESSAGE_FAILED &&
 	    (status == STATUS_NOEXEC || status == STATUS_NOTFOUND);
 
-	message_tell(event, o->name, &facts, "%s%s", why,
-	    o->argv != NULL && !said ? MESSAGE_NOT_RUN : "");
+	message_tell(event, job->spec->lock.name, &facts, "%s%s", why,
+	    job->command.argv != NULL && !said ? MESSAGE_NOT_RUN : "");
 }
 
 /* The message for a run that --once-per skips because of the success H. */
@@ -247,30 +250,32 @@ describe_success(char *dst, size_t size, const struct lock_holder *h)
 
 /* A wait that ends without the lock is not one of --schedule's silent skips. */
 static bool
-is_scheduled_skip(const struct options *o, enum result result)
+is_scheduled_skip(const struct job_spec *spec, enum result result)
 {
-	return o->schedule != NULL && !o->rerun && (o->nonblock ||
-	    result == RESULT_NEEDLESS || result == RESULT_CROWDED);
+	return spec->lock.schedule != NULL && !spec->lock.rerun &&
+	    (spec->waiting.nonblock || result == RESULT_NEEDLESS ||
+		result == RESULT_CROWDED);
 }
 
 static void
-say_given_up(const struct options *o, const struct job *job, enum result result,
-    int status)
+say_given_up(const struct job *job, enum result result, int status)
 {
+	const struct lock_request *want = &job->spec->lock;
 	const struct lock_holder *h = &job->outcome.holder;
 	char buffer[960], wait[24], text[1100];
 	const char *rival;
-	bool skip = is_scheduled_skip(o, result);
+	bool skip = is_scheduled_skip(job->spec, result);
 	/* On a terminal, silence and status 0 would look like a success. */
-	bool by_hand = o->schedule != NULL && !o->rerun && isatty(STDERR_FILENO);
+	bool by_hand =
+	    want->schedule != NULL && !want->rerun && isatty(STDERR_FILENO);
 
 	/* With -E 0 this is no news, unless all is to be told. */
 	if ((status == 0 || skip) && !message_verbose() && !by_hand)
 		return;
-	if (o->flock.called && result == RESULT_BUSY)
+	if (job->spec->waiting.silent && result == RESULT_BUSY)
 		return;
 	rival = describe(buffer, sizeof(buffer), h, job->lock->want.name);
-	if (result == RESULT_NEEDLESS && o->schedule != NULL)
+	if (result == RESULT_NEEDLESS && want->schedule != NULL)
 		snprintf(text, sizeof(text), "%s: %s",
 		    skip ? "skipped" : "busy", job->outcome.failure.text);
 	else if (result == RESULT_NEEDLESS)
@@ -282,33 +287,37 @@ say_given_up(const struct options *o, const struct job *job, enum result result,
 		snprintf(text, sizeof(text), "%s after %s",
 		    job->outcome.failure.text,
 		    duration_format(wait, sizeof(wait), job->waited_ms));
-	else if (o->nonblock)
+	else if (job->budget.nonblock)
 		snprintf(text, sizeof(text), "busy: %s", rival);
 	else
 		snprintf(text, sizeof(text), "gave up after %s: %s",
-		    duration_format(wait, sizeof(wait), o->wait_ms), rival);
+		    duration_format(wait, sizeof(wait), job->budget.wait_ms),
+		    rival);
 	if (by_hand)
 		snprintf(text + strlen(text), sizeof(text) - strlen(text),
 		    " (add --rerun to run it %s)", result == RESULT_NEEDLESS ||
 		    h->state == SNAPSHOT_COOLING ? "now" : "once the lock is free");
-	say_not_run(o, job, result == RESULT_BUSY || result == RESULT_SENT_HOME ||
-	    o->rerun ? MESSAGE_BUSY : MESSAGE_SKIPPED, status, text);
+	say_not_run(job, result == RESULT_BUSY || result == RESULT_SENT_HOME ||
+	    want->rerun ? MESSAGE_BUSY : MESSAGE_SKIPPED, status, text);
 }
 
 /* Returns the signal that ended it, or 0. */
 static int
-sleep_jitter(const struct options *o, struct signals *signals)
+sleep_jitter(struct job *job)
 {
+	int64_t most_ms = job->spec->waiting.jitter_ms;
 	uint64_t random = 0;
 	char text[24];
 
-	if (o->jitter_ms == 0 ||
+	if (most_ms == 0 ||
 	    getrandom(&random, sizeof(random), 0) != sizeof(random))
 		return 0;
-	random %= (uint64_t)o->jitter_ms + 1;
-	message_note(o->name, "sleeping for %s before the first attempt",
+	random %= (uint64_t)most_ms + 1;
+	message_note(job->spec->lock.name,
+	    "sleeping for %s before the first attempt",
 	    duration_format(text, sizeof(text), (int64_t)random));
-	return signals_sleep(signals, -1, deadline_after_ms((int64_t)random));
+	return signals_sleep(&job->signals, -1,
+	    deadline_after_ms((int64_t)random));
 }
 
 /*
@@ -332,12 +341,13 @@ reap_strangers(bool by_kernel)
  * half of --wait for the other one.
  */
 static int64_t
-connect_time(const struct options *o)
+connect_time(const struct job *job, const struct job_budget *budget)
 {
-	int64_t time = o->connect_ms * DEADLINE_MS;
+	int64_t time = budget->connect_ms * DEADLINE_MS;
+	bool may_fall_back = job->spec->fallback.url != NULL && !job->fallback;
 
-	return o->fallback != NULL && o->wait_ms > 0
-	    ? deadline_min(time, o->wait_ms * DEADLINE_MS / 2) : time;
+	return may_fall_back && budget->wait_ms > 0
+	    ? deadline_min(time, budget->wait_ms * DEADLINE_MS / 2) : time;
 }
 
 static void
@@ -355,30 +365,32 @@ say_warning(const struct lock *lock)
  * the same chain, because the job and its keeper may have ended meanwhile.
  */
 static bool
-drop_detached(const struct options *o, struct job *job, struct failure *f)
+drop_detached(struct job *job, struct failure *f)
 {
 	if (!job->outcome.nested || job->waiting_chain != NULL)
 		return false;
-	job->waiting_chain = ancestry_waiting(job->chain);
-	return job->waiting_chain != NULL && job_make_lock(job, o, f) == 0;
+	job->waiting_chain = ancestry_waiting(job->spec->caller.chain);
+	return job->waiting_chain != NULL && job_make_lock(job, f) == 0;
 }
 
 /* A signal that does not end us only interrupts: then we ask again. */
 static enum result
-pursue(const struct options *o, struct job *job, struct failure *f)
+pursue(struct job *job, const struct job_budget *budget, struct failure *f)
 {
+	const struct job_waiting *how = &job->spec->waiting;
 	struct lock *lock = job->lock;
-	struct talk talk = { .o = o, .job = job, .wait = OUTAGE_INIT };
-	int64_t until = deadline_after_ms(o->wait_ms);
+	struct talk talk = { .job = job, .budget = budget,
+		.wait = OUTAGE_INIT };
+	int64_t until = deadline_after_ms(budget->wait_ms);
 	struct lock_patience patience = {
-		.nonblock = o->nonblock,
-		.full_attempt = o->fd != -1,
-		.alone = o->skip_waiting,
-		.persistent = o->if_unreachable == UNREACHABLE_WAIT,
+		.nonblock = budget->nonblock,
+		.full_attempt = how->full_attempt,
+		.alone = how->alone,
+		.persistent = how->if_unreachable == UNREACHABLE_WAIT,
 		.wait_until = until == DEADLINE_NEVER ? until
 		    : until - (deadline_now() - job->began),
-		.connect_ns = connect_time(o),
-		.busy = o->replace ? replace : NULL,
+		.connect_ns = connect_time(job, budget),
+		.busy = how->replace ? replace : NULL,
 		.waiting = say_waiting,
 		.outage = say_outage,
 		.keep_waiting = keep_waiting,
@@ -388,8 +400,8 @@ pursue(const struct options *o, struct job *job, struct failure *f)
 	bool reached = false;
 
 	say_warning(lock);
-	if (o->nonblock || (o->fd != -1 && o->wait_ms != -1))
-		job_ping(job, o);
+	if (budget->nonblock || (how->full_attempt && budget->wait_ms != -1))
+		job_ping(job);
 	do {
 		lock = job->lock;
 		lock->interrupt_fd = job->signals.fd;
@@ -407,7 +419,7 @@ pursue(const struct options *o, struct job *job, struct failure *f)
 		}
 	} while (result == RESULT_INTERRUPTED
 	    ? job->ended_by == 0 && lock_start_over(lock, f) == 0
-	    : drop_detached(o, job, f));
+	    : drop_detached(job, f));
 	outage_end(&talk.wait);
 	job->waited_ms = (deadline_now() - job->began) / DEADLINE_MS;
 	return result;
@@ -415,11 +427,10 @@ pursue(const struct options *o, struct job *job, struct failure *f)
 
 /* Without a command or a background keeper none of our processes goes on. */
 static void
-rise(const struct options *o, struct job *job)
+rise(struct job *job)
 {
-	if ((o->argv != NULL || o->background) &&
-	    scheduling_rise(&job->scheduling) == -1)
-		message_say(MESSAGE_WARNING, o->name,
+	if (job->spec->lock.renewed && scheduling_rise(&job->scheduling) == -1)
+		message_say(MESSAGE_WARNING, job->spec->lock.name,
 		    "netflock cannot run above the command's real-time "
 		    "priority %d, so a command that never sleeps can outlive "
 		    "the lock; lower that priority, or raise ulimit -r",
@@ -442,26 +453,27 @@ is_unreachable(const struct job *job, enum result result,
 
 /* --fallback: the same again, elsewhere. */
 static enum result
-fall_back(const struct options *o, struct job *job, struct failure *f)
+fall_back(struct job *job, struct failure *f)
 {
-	message_say(MESSAGE_FALLBACK, o->name, "%s; falling back to '%s'",
-	    f->text, o->fallback->url.endpoint);
-	if (job_make_lock(job, o->fallback, f) == -1)
+	job_use(job, &job->spec->fallback);
+	message_say(MESSAGE_FALLBACK, job->spec->lock.name,
+	    "%s; falling back to '%s'", f->text, job->server->url->endpoint);
+	if (job_make_lock(job, f) == -1)
 		return RESULT_FAILED;
 	job->fallback = true;
-	return pursue(o->fallback, job, f);
+	return pursue(job, &job->budget, f);
 }
 
 /* --if-unreachable run: the lock becomes one that keeps nobody out. */
 static bool
-runs_anyway(const struct options *o, struct job *job, struct failure *f)
+runs_anyway(struct job *job, struct failure *f)
 {
 	struct lock *wanted = job->lock, *none;
 	struct lock_request request = wanted->want;
 
-	if (o->if_unreachable != UNREACHABLE_RUN)
+	if (job->spec->waiting.if_unreachable != UNREACHABLE_RUN)
 		return false;
-	message_say(MESSAGE_UNLOCKED, o->name,
+	message_say(MESSAGE_UNLOCKED, request.name,
 	    "%s; running the command WITHOUT THE LOCK", f->text);
 	request.backend = &lock_none;
 	none = lock_new(&request, NULL, f);
@@ -471,58 +483,63 @@ runs_anyway(const struct options *o, struct job *job, struct failure *f)
 	lock_free(wanted);
 	job->lock = none;
 	job->fallback = false;
-	rise(o, job);
+	rise(job);
 	return true;
 }
 
-enum result
-getting_acquire(const struct options *o, struct job *job, int *status,
-    struct failure *f)
+/* Returns false if a signal has ended the jitter. */
+static bool
+begin(struct job *job)
 {
-	struct lock *lock;
-	enum result result = RESULT_INTERRUPTED;
-	struct message_facts facts;
+	reap_strangers(true);
+	job->ended_by = sleep_jitter(job);
+	job->began = deadline_now();
+	return job->ended_by == 0;
+}
+
+static void
+say_acquired(const struct job *job)
+{
+	struct message_facts facts = job_facts(job, -1);
 	char waited[24], fence[32] = "";
 
-	reap_strangers(true);
-	job->ended_by = sleep_jitter(o, &job->signals);
-	job->began = deadline_now();
-	if (job->ended_by == 0)
-		result = o->fd != -1 ? fdlock_acquire(o, job, pursue, f)
-				     : pursue(o, job, f);
-	if (o->fallback != NULL && is_unreachable(job, result, f))
-		result = fall_back(o, job, f);
+	if (job->lock->fence >= 0)
+		snprintf(fence, sizeof(fence), ", fence %lld",
+		    (long long)job->lock->fence);
+	message_tell(MESSAGE_ACQUIRED, job->spec->lock.name, &facts,
+	    "locked after %s%s",
+	    duration_format(waited, sizeof(waited), job->waited_ms), fence);
+	notify_status(job->spec->caller.notify, "the lock is held");
+}
+
+/* Turn the RESULT of the wait into that of getting_acquire(). */
+static enum result
+conclude(struct job *job, enum result result, int *status, struct failure *f)
+{
+	const struct job_spec *spec = job->spec;
+
 	reap_strangers(false);
 	message_live(NULL);
 	if (job->fdlock.repeated)
 		return result;
-	lock = job->lock;
 	if (job->outcome.disagreement != NULL)
-		message_say(MESSAGE_HAZARD, o->name, "%s",
+		message_say(MESSAGE_HAZARD, spec->lock.name, "%s",
 		    job->outcome.disagreement);
 	switch (result) {
 	case RESULT_OK:
 		job->acquired = deadline_now();
-		facts = job_facts(job, -1);
-		if (lock->fence >= 0)
-			snprintf(fence, sizeof(fence), ", fence %lld",
-			    (long long)lock->fence);
-		message_tell(MESSAGE_ACQUIRED, o->name, &facts,
-		    "locked after %s%s",
-		    duration_format(waited, sizeof(waited), job->waited_ms),
-		    fence);
-		notify_status(o->notify, "the lock is held");
-		rise(o, job);
+		say_acquired(job);
+		rise(job);
 		return RESULT_OK;
 	case RESULT_BUSY:
 	case RESULT_SENT_HOME:
 	case RESULT_CROWDED:
 	case RESULT_NEEDLESS:
-		*status = is_scheduled_skip(o, result) ? o->skip_status
-						       : o->conflict_status;
-		say_given_up(o, job, result, *status);
+		*status = is_scheduled_skip(spec, result)
+		    ? spec->waiting.skip_status : spec->waiting.conflict_status;
+		say_given_up(job, result, *status);
 		f->status = 0;
-		return o->rerun ? RESULT_BUSY : result;
+		return spec->lock.rerun ? RESULT_BUSY : result;
 	case RESULT_INTERRUPTED:
 		if (job->ended_by == 0)	/* F says why not */
 			return RESULT_FAILED;
@@ -530,21 +547,38 @@ getting_acquire(const struct options *o, struct job *job, int *status,
 		*status = 128 + job->ended_by;
 		return result;
 	default:
-		return is_unreachable(job, result, f) && runs_anyway(o, job, f)
+		return is_unreachable(job, result, f) && runs_anyway(job, f)
 		    ? RESULT_OK : result;
 	}
 }
 
-int
-getting_refuse(const struct options *o, const struct job *job,
-    const struct failure *f)
+enum result
+getting_acquire(struct job *job, int *status, struct failure *f)
 {
-	char advice[256] = "", text[sizeof(f->text) + sizeof(advice)];
+	enum result result =
+	    begin(job) ? pursue(job, &job->budget, f) : RESULT_INTERRUPTED;
 
-	/* "netflock histroy nightly" is the command "nightly". */
-	if (f->status == STATUS_NOTFOUND || f->status == STATUS_NOEXEC)
-		options_hint(o, f->status, advice, sizeof(advice));
+	if (job->spec->fallback.url != NULL && is_unreachable(job, result, f))
+		result = fall_back(job, f);
+	return conclude(job, result, status, f);
+}
+
+enum result
+getting_acquire_descriptor(struct job *job, int *status, struct failure *f)
+{
+	enum result result =
+	    begin(job) ? fdlock_acquire(job, pursue, f) : RESULT_INTERRUPTED;
+
+	return conclude(job, result, status, f);
+}
+
+int
+getting_refuse(const struct job *job, const struct failure *f,
+    const char *advice)
+{
+	char text[sizeof(f->text) + 256];
+
 	snprintf(text, sizeof(text), "%s%s", f->text, advice);
-	say_not_run(o, job, MESSAGE_FAILED, f->status, text);
+	say_not_run(job, MESSAGE_FAILED, f->status, text);
 	return f->status;
 }

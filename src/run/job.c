@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include "lock/backend.h"
-#include "options/options.h"
 #include "redis/session/session.h"
 #include "run/descriptor/holders.h"
 #include "run/notify.h"
@@ -15,43 +14,51 @@
 #include "run/workload/script.h"
 #include "run/workload/traits.h"
 
-_Static_assert(OPTIONS_WITH_MAX + 1 == LOCK_NAMES_MAX, "NAME and --with");
-
 #define HOUR_MS (INT64_C(3600) * 1000)
-/* With the default --stop-timeout and a release, this fits Docker's 10 s. */
-#define SHUTDOWN_GRACE (3000 * DEADLINE_MS)
 
-static void
-take_options(struct job *job, const struct options *o)
+int
+job_open(struct job *job, const struct job_spec *spec, struct failure *f)
 {
+	char **argv = spec->program.argv;
+
 	memset(job, 0, sizeof(*job));
-	job->policy = (struct plan_policy){
-		.max_runtime = o->max_runtime_ms * DEADLINE_MS,
-		.stop_timeout = o->stop_ms >= 0 ? o->stop_ms * DEADLINE_MS
-						: o->terms.kill_after,
-		.shutdown_grace = deadline_min(o->terms.kill_after,
-		    o->sets_kill_after ? DEADLINE_NEVER : SHUTDOWN_GRACE),
-		.stop_signal = o->signal,
-		.foreground = o->fd == -1 && o->argv != NULL,
-		.warn_only = o->on_lost == OPTIONS_WARN,
-		.init = o->argv != NULL && getpid() == 1,
-		.wait_all = o->wait_all, .kill_all = o->kill_all };
-	job->command = (struct command){ .argv = o->argv,
-		.closed_fds = o->closed_fds, .signals = &job->signals,
+	job->spec = spec;
+	job_use(job, &spec->server);
+	job->policy = spec->policy;
+	job->policy.init = argv != NULL && getpid() == 1;
+	job->command = (struct command){ .argv = argv,
+		.closed_fds = spec->caller.closed_fds, .signals = &job->signals,
 		.scheduling = &job->scheduling, .streams = { -1, -1 } };
-	job->notify = o->ready ? o->notify : NULL;
-	job->variables = o->variables;
-	job->keeps_definition = o->crontab != NULL;
-	job->scrub = o->scrub_env;
-	job->chain = o->chain;
+	job->notify = spec->program.ready ? spec->caller.notify : NULL;
+	job->keeps_definition = spec->lock.keeps_definition;
 	job->link = job->relay = job->fdlock.marker.probe = -1;
-	job->keep_output = job->policy.foreground ? (size_t)o->keep_output : 0;
-	job->detached = o->flock.no_fork && o->argv != NULL;
-	job->attended = o->flock.called && !o->flock.no_fork && o->argv != NULL;
 	job->work.pidfd = job->work.event_fd = job->work.wstatus = -1;
 	job->work.input = traits_keep_input();
 	job->work.reap_at = DEADLINE_NEVER;
-	owner_self(&job->owner, o->login, o->argv, o->reason);
+	owner_self(&job->owner, spec->caller.login, argv, spec->reason);
+	scheduling_take(&job->scheduling);
+	if (signals_take(&job->signals) == 0)
+		return 0;
+	return failure_set(f, STATUS_OS, "cannot set up signal handling: %s",
+	    strerror(errno));
+}
+
+void
+job_use(struct job *job, const struct connection *server)
+{
+	job->server = server;
+	job->budget = (struct job_budget){
+		.nonblock = job->spec->waiting.nonblock,
+		.wait_ms = job->spec->waiting.wait_ms,
+		.connect_ms = server->connect_ms };
+}
+
+int64_t
+job_contact_ms(const struct job_budget *budget)
+{
+	return budget->wait_ms > 0
+	    ? deadline_min(budget->wait_ms, budget->connect_ms)
+	    : budget->connect_ms;
 }
 
 /*
@@ -76,44 +83,43 @@ job_once_window(int64_t period_ms)
 
 /* What a file says of slots is not for locks that have none. */
 static int
-limit(const struct options *o)
+limit(const struct lock_backend *backend, int wanted)
 {
-	bool counts = (o->backend->can & LOCK_HAS_SLOTS) != 0;
+	return (backend->can & LOCK_HAS_SLOTS) != 0 || wanted == 0 ? wanted : 1;
+}
 
-	return counts || o->limit == 0 ? o->limit : 1;
+struct session_settings
+job_settings(const struct job *job)
+{
+	const struct lock_request *want = &job->spec->lock;
+	struct session_settings settings =
+	    connection_settings(job->server, want->terms.io);
+
+	settings.name = want->name;
+	settings.with = want->with;
+	settings.with_count = want->with_count;
+	return settings;
 }
 
 int
-job_make_lock(struct job *job, const struct options *o, struct failure *f)
+job_make_lock(struct job *job, struct failure *f)
 {
-	char name[32] = "";
+	struct session_settings settings = job_settings(job);
+	struct lock_request request = job->spec->lock;
 	struct lock *lock;
-	struct session_settings settings = options_session(o, name);
-	struct lock_request request = { .backend = o->backend,
-		.name = o->name, .prefix = o->prefix,
-		.chain = job->waiting_chain != NULL ? job->waiting_chain : o->chain,
-		.with = o->with, .with_count = o->with_count,
-		.owner = &job->owner, .terms = o->terms, .limit = limit(o),
-		.token = o->token, .handback = o->argv == NULL && o->fd == -1,
-		.renewed = o->argv != NULL || o->background,
-		.min_hold_ms = o->min_hold_ms,
-		.once_ms = job_once_window(o->once_ms),
-		.schedule = o->schedule, .due_ms = o->due_ms,
-		.grace_ms = o->grace_ms, .attempts = o->attempts,
-		.argv = o->argv, .rerun = o->rerun,
-		.keeps_definition = job->keeps_definition,
-		.keep_history = o->keep_history,
-		/* Without a command there is no exit status to record. */
-		.summary_ms = o->argv != NULL ? o->keep_summary_ms : -1,
-		.sets_history = o->argv != NULL && o->sets_history,
-		.sets_summary = o->argv != NULL && o->sets_summary,
-		.endless = o->endless, .poll_ms = o->poll_ms,
-		.signal_ms = o->signal_ms,
-		.replace_at = o->replace ? deadline_now() : 0 };
+	char name[32];
 
-	request.default_ttl = o->default_ttl && request.renewed;
-	settings.detects_cluster = request.default_ttl && !settings.no_cluster;
+	request.backend = job->server->backend;
+	request.prefix = job->server->prefix;
+	request.limit = limit(request.backend, request.limit);
+	request.owner = &job->owner;
+	request.chain = job->waiting_chain != NULL ? job->waiting_chain
+						   : job->spec->caller.chain;
+	request.keeps_definition = job->keeps_definition;
+	request.replace_at = job->spec->waiting.replace ? deadline_now() : 0;
 	snprintf(name, sizeof(name), "netflock-%d", (int)getpid());
+	settings.client_name = name;
+	settings.detects_cluster = request.default_ttl && !settings.no_cluster;
 	lock = lock_new(&request, &settings, f);
 	if (lock == NULL)
 		return -1;
@@ -122,21 +128,22 @@ job_make_lock(struct job *job, const struct options *o, struct failure *f)
 	return 0;
 }
 
-static int
-find_command(struct job *job, const struct options *o, struct failure *f)
+int
+job_find_command(struct job *job, struct failure *f)
 {
 	job->work.kind = &command_kind;
-	job->command.search = o->search;
+	job->command.search = job->spec->caller.search;
 	return command_find(&job->command, f);
 }
 
 /* Without --pid others see whoever has started us. */
-static int
-find_script(struct job *job, const struct options *o, struct failure *f)
+int
+job_find_script(struct job *job, struct failure *f)
 {
-	pid_t pid = o->pid > 0 ? (pid_t)o->pid : getppid();
+	pid_t given = job->spec->program.pid;
+	pid_t pid = given > 0 ? given : getppid();
 
-	if (o->pid > 0 &&
+	if (given > 0 &&
 	    script_find(&job->work, pid, !job->policy.warn_only, f) == -1)
 		return -1;
 	if (pid > 0)
@@ -145,35 +152,18 @@ find_script(struct job *job, const struct options *o, struct failure *f)
 }
 
 /* Others see the command of flock, or else whoever has started us. */
-static int
-find_holders(struct job *job, const struct options *o, struct failure *f)
+int
+job_find_holders(struct job *job, struct failure *f)
 {
 	struct fdlock *l = &job->fdlock;
+	bool has_command = job->command.argv != NULL;
 
-	if (marker_open(&l->marker, o->fd, f) == -1 ||
+	job->detached = has_command && job->spec->descriptor.no_fork;
+	job->attended = has_command && !job->detached;
+	if (marker_open(&l->marker, l->fd, f) == -1 ||
 	    holders_prepare(&job->work, &l->marker, &l->witness, f) == -1)
 		return -1;
-	return o->argv == NULL ? find_script(job, o, f) : 0;
-}
-
-int
-job_prepare(struct job *job, const struct options *o, struct failure *f)
-{
-	take_options(job, o);
-	scheduling_take(&job->scheduling);
-	if (signals_take(&job->signals) == -1)
-		return failure_set(f, STATUS_OS, "cannot set up signal "
-		    "handling: %s",
-		    strerror(errno));
-	/* An unlock must also succeed for a file that cannot be reopened. */
-	if (o->flock.local && o->unlock)
-		(void)marker_open(&job->fdlock.marker, o->fd, NULL);
-	if (o->flock.local)
-		return 0;
-	if ((o->fd != -1 ? find_holders : o->argv != NULL ? find_command
-	    : find_script)(job, o, f) == -1)
-		return -1;
-	return o->unlock ? 0 : job_make_lock(job, o, f);
+	return has_command ? 0 : job_find_script(job, f);
 }
 
 /*
@@ -181,11 +171,11 @@ job_prepare(struct job *job, const struct options *o, struct failure *f)
  * indexes.  Each unused index costs a system call, which a plain run would notice.
  */
 void
-job_ping(const struct job *job, const struct options *o)
+job_ping(const struct job *job)
 {
-	ping_keepers(&(struct ping){ .name = o->name,
-	    .gap = o->background ? 128 : 8,
-	    .until = deadline_now() + o->terms.io,
+	ping_keepers(&(struct ping){ .name = job->spec->lock.name,
+	    .gap = job->spec->outlives_call ? 128 : 8,
+	    .until = deadline_now() + job->spec->lock.terms.io,
 	    .interrupt_fd = job->signals.fd });
 }
 

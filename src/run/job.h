@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * One job: what to run, under which lock, and how to stop it.  Made by
- * cmd_run from the options; then job_run() has it supervised.  That of
- * cmd_acquire has no command: the lock is for a script that runs already, and
- * is kept as long as that lives, if its process is known.  That of the
- * descriptor form is kept as long as the descriptor is open.
+ * One job, from its preparation to its end; job_spec.h has what the user wants
+ * of it.  Most jobs have a command.  That of cmd_acquire has none: the lock is
+ * for a script that runs already, and is kept as long as that lives, if its
+ * process is known.  That of the descriptor form is kept as long as the
+ * descriptor is open.
  *
- * Steps of use: job_prepare(), before anything is locked; the lock is
- * acquired (getting.h); job_run().  Its memory is the process's.
+ * Steps of use: job_open(), one of job_find_*() and job_make_lock(), before
+ * anything is locked; the lock is acquired (getting.h); job_run().  A process
+ * has one job, whose memory is never freed.
  */
 #ifndef JOB_H
 #define JOB_H
@@ -19,6 +20,7 @@
 #include "base/owner.h"
 #include "lock/lock.h"
 #include "run/fdlock.h"
+#include "run/job_spec.h"
 #include "run/supervise/plan.h"
 #include "run/workload/command.h"
 #include "run/workload/scheduling.h"
@@ -26,10 +28,19 @@
 #include "run/workload/workload.h"
 
 struct front_result;
-struct options;
 struct page;
 
+/* The time that a job has left for acquiring its lock. */
+struct job_budget {
+	bool nonblock;
+	int64_t wait_ms;    /* -1: for ever */
+	int64_t connect_ms; /* until the server first answers */
+};
+
 struct job {
+	const struct job_spec *spec;
+	const struct connection *server; /* the spec's server or fallback */
+	struct job_budget budget;
 	struct lock *lock;	/* the front's, then the keeper's */
 	struct workload work;	/* what runs under it */
 	struct owner owner;	/* who we are, for those who wait */
@@ -39,14 +50,10 @@ struct job {
 	/* The start of a command: */
 	struct command command;
 	bool keeps_definition;	/* see struct lock_request */
-	char *const *variables;	/* see struct options */
-	bool scrub;		/* the server's address from the environment */
-	const char *chain;	/* tokens of our ancestors */
-	char *waiting_chain;	/* without those we are detached from; or NULL */
+	char *waiting_chain;	/* the ancestors that wait for us; NULL: all */
 	const char *notify;	/* who is told that it started, or NULL ... */
 	pid_t stand_in;		/* ... by that process of ours; 0: this one */
-	size_t keep_output;	/* bytes; 0: none */
-	int relay;		/* of that output (relay.h), or -1 */
+	int relay;		/* of its output (relay.h), or -1 */
 	/* A script: */
 	int link;		/* to whoever waits for the keeper (script.h), or -1 */
 	/* A descriptor: */
@@ -66,17 +73,26 @@ struct job {
 	bool fallback;		/* the lock is that of --fallback */
 };
 
+/* Each of these returns 0, or -1 with F set. */
+
+/* Fill JOB from SPEC, which must outlive its use, and take the signals. */
+int job_open(struct job *job, const struct job_spec *spec, struct failure *f);
+/* Find what runs under the lock: a command, a script, or who has fdlock.fd. */
+int job_find_command(struct job *job, struct failure *f);
+int job_find_script(struct job *job, struct failure *f);
+int job_find_holders(struct job *job, struct failure *f);
 /*
- * Fill JOB from O, which must outlive it: the command is found, or the script's
- * process; signals are taken, the lock is made (if a server is used) but not
- * asked for.  Returns 0, or -1 with F set.
+ * Make the lock on JOB->server without asking for it, in place of one that is
+ * not held.  After a failure the lock is the old one.
  */
-int job_prepare(struct job *job, const struct options *o, struct failure *f);
-/*
- * Make the lock that O describes, in place of one that is not held.  Returns 0,
- * or -1 with F set, and the lock is the old one.
- */
-int job_make_lock(struct job *job, const struct options *o, struct failure *f);
+int job_make_lock(struct job *job, struct failure *f);
+
+/* From now on JOB uses SERVER, one of its spec's, with a whole budget. */
+void job_use(struct job *job, const struct connection *server);
+/* The settings of a session with JOB->server, for the locks of JOB. */
+struct session_settings job_settings(const struct job *job);
+/* How long a contact with the server that is not an acquisition may take. */
+int64_t job_contact_ms(const struct job_budget *budget);
 /*
  * The lock is held: make JOB->page, unless it exists.  A process that does so
  * before it forks the front can follow the keeper.  Returns 0, or -1 (errno).
@@ -92,8 +108,8 @@ void job_run(struct job *job, struct front_result *result);
  * and where clocks are put forward by up to three hours.
  */
 int64_t job_once_window(int64_t period_ms);
-/* Have this host's keepers of O's lock release it if their job has ended. */
-void job_ping(const struct job *job, const struct options *o);
+/* Have this host's keepers of JOB's lock release it if their job has ended. */
+void job_ping(const struct job *job);
 /* Tell JOB->notify that the command runs, or the user why that cannot be. */
 void job_ready(const struct job *job);
 /* What messages tell of JOB now; it ends with STATUS, or -1: not known yet. */

@@ -57,11 +57,11 @@ notify_started(void *arg)
 static int
 start_relay(struct job *job)
 {
-	if (job->keep_output == 0 ||
-	    (job->lock->backend->can & LOCK_HAS_MEMORY) == 0)
+	size_t size = job->spec->program.keep_output;
+
+	if (size == 0 || (job->lock->backend->can & LOCK_HAS_MEMORY) == 0)
 		return 0;
-	job->relay =
-	    relay_start(job->lock, job->keep_output, job->command.streams);
+	job->relay = relay_start(job->lock, size, job->command.streams);
 	return job->relay != -1 ? 0 : -1;
 }
 
@@ -90,7 +90,7 @@ supervise(struct job *job, struct front_result *result)
 		.waited_ms = job->waited_ms,
 		.work = &job->work,
 		.command = &job->command,
-		.keep_output = job->keep_output,
+		.keep_output = job->spec->program.keep_output,
 		.signals = &job->signals,
 		.link = job->link,
 		.attended = job->attended,
@@ -137,7 +137,8 @@ job_run(struct job *job, struct front_result *result)
 	}
 	result->verdict.outcome = PLAN_NOT_STARTED;
 	result->verdict.status = result->failure.status;
-	run = release_failed_start(&result->failure, line, job->keep_output);
+	run = release_failed_start(
+	    &result->failure, line, job->spec->program.keep_output);
 	lock_release(job->lock, job->policy.foreground ? &run : NULL,
 	    deadline_now() + job->lock->want.terms.io, NULL);
 }

@@ -13,7 +13,7 @@
 #include <stdint.h>
 
 struct failure;
-struct options;
+struct job;
 
 struct outage {
 	int socket; /* marks this call as the one that waits; or -1 */
@@ -25,10 +25,10 @@ struct outage {
 	}
 
 /*
- * Whether the call O goes on, after the server has failed with F for LASTED ns.
+ * Whether JOB goes on, after the server has failed with F for LASTED ns.
  * If not, adds the reason to F.
  */
-bool outage_keep_waiting(struct outage *state, const struct options *o,
+bool outage_keep_waiting(struct outage *state, const struct job *job,
     int64_t lasted, struct failure *f);
 void outage_end(struct outage *state);
 

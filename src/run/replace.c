@@ -6,7 +6,6 @@
 #include "base/message.h"
 #include "base/span.h"
 #include "lock/operator.h"
-#include "options/options.h"
 #include "run/job.h"
 
 #define WAITERS_SEEN 100
@@ -225,27 +224,28 @@ take(struct pass *p, const char *name, struct failure *f)
 }
 
 enum result
-replace_holders(const struct options *o, const struct job *job, bool again,
-    struct failure *f)
+replace_holders(const struct job *job, bool again, struct failure *f)
 {
-	struct session_settings settings = options_session(o, "netflock");
+	const struct lock_request *want = &job->lock->want;
+	const char *reason = job->spec->reason;
+	struct session_settings settings = job_settings(job);
 	enum result result = RESULT_FAILED;
 	struct failure why = { .status = 0 };
 	char by[256];
 	struct pass p = {
 		.server = { .backend = job->lock->backend, .no_runs = true },
 		.removal = { .by = owner_format(by, sizeof(by), &job->owner),
-		    .why = o->reason != NULL ? o->reason : "replaced" },
+		    .why = reason != NULL ? reason : "replaced" },
 		.lock = job->lock,
 		.again = again,
 	};
 
 	if (operator_open(&p.server, &settings, &why) == 0) {
 		operator_interrupt(&p.server, job->signals.fd);
-		result = take(&p, o->name, &why);
+		result = take(&p, want->name, &why);
 	}
-	for (size_t i = 0; i < o->with_count && result == RESULT_OK; i++)
-		result = take(&p, o->with[i], &why);
+	for (size_t i = 0; i < want->with_count && result == RESULT_OK; i++)
+		result = take(&p, want->with[i], &why);
 	operator_close(&p.server);
 	if (result == RESULT_INTERRUPTED)
 		return result;

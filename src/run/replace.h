@@ -10,13 +10,12 @@
 #include "lock/lock.h"
 
 struct job;
-struct options;
 
 /*
  * Make room in JOB's locks; AGAIN: it is queued already.  RESULT_RETRY: ask for
  * them again; RESULT_INTERRUPTED; RESULT_SENT_HOME or RESULT_FAILED with F set.
  */
-enum result replace_holders(const struct options *o, const struct job *job,
-    bool again, struct failure *f);
+enum result replace_holders(const struct job *job, bool again,
+    struct failure *f);
 
 #endif

@@ -38,6 +38,7 @@ report_ended(struct report *r, const struct front_result *result)
 void
 report_refused(struct report *r, const struct failure *f)
 {
+	r->status = f->status;
 	r->message = f->text;
 	r->outcome = f->status == STATUS_UNAVAILABLE ? "unreachable"
 	    : f->status == STATUS_REFUSED	     ? "refused"
@@ -52,6 +53,14 @@ report_given_up(struct report *r, enum result result)
 	r->outcome = r->signal != 0 ? "interrupted"
 	    : result == RESULT_BUSY || result == RESULT_SENT_HOME ? "busy"
 								  : "skipped";
+}
+
+int
+report_exit(const struct report *r)
+{
+	if (r->signal != 0)
+		signals_die(r->signal);
+	return r->status;
 }
 
 /* ------------------------------------------------------------------ */
@@ -73,12 +82,14 @@ open_beside(const char *path, char temp[static PATH_MAX])
 }
 
 int
-report_check(const char *path, struct failure *f)
+report_open(struct report *r, const struct job *job, struct failure *f)
 {
+	const char *path = job->spec->report;
 	char temp[PATH_MAX];
 	struct stat st;
 	int fd;
 
+	*r = (struct report){ .name = job->spec->lock.name, .job = job };
 	if (path == NULL)
 		return 0;
 	/* A device, or a link to elsewhere, would be replaced by a file. */
@@ -92,6 +103,7 @@ report_check(const char *path, struct failure *f)
 		    strerror(errno));
 	close(fd);
 	unlink(temp);
+	r->path = path;
 	return 0;
 }
 
@@ -172,8 +184,9 @@ put_all(struct json *j, const struct report *r)
 }
 
 int
-report_write(const char *path, const struct report *r, struct failure *f)
+report_write(const struct report *r, struct failure *f)
 {
+	const char *path = r->path;
 	struct text text = { 0 };
 	struct json j = { .out = &text };
 	int result = 0;

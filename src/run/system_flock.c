@@ -11,7 +11,6 @@
 #include <unistd.h>
 
 #include "base/search.h"
-#include "options/options.h"
 #include "run/workload/command.h"
 
 /* Every release contains this text, and so do most wrapper scripts. */
@@ -45,11 +44,11 @@ system_flock_is_netflock(const char *path)
 }
 
 static char *
-find_in(const struct options *o, const char *directories)
+find_in(const struct system_flock *call, const char *directories)
 {
 	/* The second name is the one that dpkg-divert gives it. */
 	static const char *const names[] = { "flock", "flock.distrib" };
-	enum kind least = o->flock.wrapped ? PROGRAM : SCRIPT;
+	enum kind least = call->wrapped ? PROGRAM : SCRIPT;
 	char directory[PATH_MAX];
 
 	for (const char *p = directories; p != NULL;) {
@@ -69,11 +68,11 @@ find_in(const struct options *o, const char *directories)
 }
 
 char *
-system_flock_find(const struct options *o)
+system_flock_find(const struct system_flock *call)
 {
-	char *path = find_in(o, o->search);
+	char *path = find_in(call, call->search);
 
-	return path != NULL ? path : find_in(o, "/usr/bin:/bin");
+	return path != NULL ? path : find_in(call, "/usr/bin:/bin");
 }
 
 /* A script may run the link again, which must then skip that script. */
@@ -95,14 +94,14 @@ environment_for_script(void)
 }
 
 int
-system_flock_exec(const struct options *o, char *path)
+system_flock_exec(const struct system_flock *call, char *path)
 {
 	bool script = classify(path) == SCRIPT;
-	struct command command = { .argv = o->flock.argv,
+	struct command command = { .argv = call->argv,
 		.path = path,
 		.envp = script ? environment_for_script() : environ,
 		.streams = { -1, -1 },
-		.closed_fds = o->closed_fds };
+		.closed_fds = call->closed_fds };
 	int error = command.envp != NULL ? command_exec(&command) : ENOMEM;
 
 	if (script)

@@ -5,10 +5,12 @@
 #include <string.h>
 
 #include "base/failure.h"
+#include "cmd/forms.h"
 #include "crontab/line.h"
 #include "crontab/listing.h"
 #include "crontab/name.h"
 #include "fuzz.h"
+#include "options/job.h"
 #include "options/options.h"
 
 #define BOM "\xef\xbb\xbf"
@@ -25,72 +27,81 @@ struct parsed {
 static const struct options *
 command_line(void)
 {
-	static const struct options_command commands[] = {
-		{ .word = "run",
-		    .groups = OPTIONS_OF_RUN | OPTIONS_CRONTAB,
-		    .operands = OPTIONS_NAME,
-		    .least = 1,
-		    .most = 1 },
-		{ .word = NULL },
-	};
 	static char words[][32] = { "netflock", "--crontab=FILE",
 		"--url=unix:///nonexistent", "--with=db", "-q", "shop" };
 	static char *argv[] = { words[0], words[1], words[2], words[3],
 		words[4], words[5], NULL };
-	static struct options o = { .commands = commands };
+	static const struct options_call call = {
+		.forms = forms, .form = forms, .argc = 6, .argv = argv
+	};
+	static struct options *o;
 
-	if (o.crontab == NULL) {
+	if (o == NULL) {
 		setenv("NETFLOCK_CONFIG", "/dev/null", 1);
 		setenv("TZ", "UTC0", 1);
-		REQUIRE(options_parse(&o, 6, argv) == STATUS_OK);
+		REQUIRE(options_parse(&o, &call) == STATUS_OK);
 	}
-	return &o;
+	return o;
 }
 
 static struct due_terms
 terms_of(const struct options *o)
 {
-	return (struct due_terms){ o->grace_ms, o->jitter_ms, o->attempts,
-		DUE_FAILS };
+	struct job_spec job = options_job_of_crontab(o);
+
+	return (struct due_terms){ job.lock.grace_ms, job.waiting.jitter_ms,
+		job.lock.attempts, DUE_FAILS };
 }
 
 /* A comment can change neither the server nor the form of the call. */
 static void
-check_options(const struct options *job, const struct options *all)
+check_options(const struct options *o, const struct options *all)
 {
-	REQUIRE(job->command == all->command && job->backend == all->backend);
-	REQUIRE(job->url.unix_socket && job->fallback == NULL);
-	REQUIRE(strcmp(job->prefix, all->prefix) == 0);
-	REQUIRE(strcmp(job->crontab, all->crontab) == 0);
-	REQUIRE(!job->loop && !job->dry_run && !job->rerun);
-	REQUIRE(job->argv == NULL && job->schedule == NULL && job->fd == -1);
-	REQUIRE(job->with_count > 0 && job->with_count <= OPTIONS_WITH_MAX);
-	REQUIRE(job->name == NULL || job->name[0] != '\0');
-	REQUIRE(job->attempts >= 1 && job->skip_status == STATUS_OK);
-	REQUIRE(job->grace_ms >= 0 && job->jitter_ms >= 0);
-	REQUIRE(deadline_terms_fit(&job->terms));
-	REQUIRE(!(job->wait_all && job->kill_all));
+	const struct connection *server = options_server(all);
+	struct job_spec job = options_job_of_line(
+	    o, &(struct options_line){ .name = "shop/job" });
+
+	REQUIRE(options_form(o) == options_form(all));
+	REQUIRE(job.server.backend == server->backend);
+	REQUIRE(job.server.url == server->url && job.fallback.url == NULL);
+	REQUIRE(strcmp(job.server.prefix, server->prefix) == 0);
+	REQUIRE(options_text(o, OPTION_CRONTAB) ==
+		options_text(all, OPTION_CRONTAB));
+	REQUIRE(!options_flag(o, OPTION_LOOP) &&
+		!options_flag(o, OPTION_DRY_RUN) && !job.lock.rerun);
+	REQUIRE(
+	    options_operands(o)->argv == NULL && options_operands(o)->fd == -1);
+	REQUIRE(!options_given(o, OPTION_SCHEDULE));
+	REQUIRE(
+	    job.lock.with_count > 0 && job.lock.with_count < LOCK_NAMES_MAX);
+	REQUIRE(job.lock.attempts >= 1 && job.waiting.skip_status == STATUS_OK);
+	REQUIRE(terms_of(o).grace_ms >= 0 && terms_of(o).jitter_ms >= 0);
+	REQUIRE(deadline_terms_fit(&job.lock.terms));
+	REQUIRE(!(job.policy.wait_all && job.policy.kill_all));
 }
 
 static int
-read_directive(void *arg, const char *options, struct crontab_directive *d,
+read_directive(void *arg, const char *comment, struct crontab_directive *d,
     struct failure *f)
 {
-	struct options job;
-	int result = options_for_job(&job, command_line(), options, f);
+	struct options *job =
+	    options_of_comment(command_line(), comment, NULL, f);
+	const struct options_operands *operands;
 
 	(void)arg;
-	if (result == 0) {
-		check_options(&job, command_line());
-		d->terms = terms_of(&job);
-		snprintf(d->name, sizeof(d->name), "%s",
-		    job.name != NULL ? job.name : "");
-	} else {
+	if (job == NULL) {
 		REQUIRE(
 		    f->status == STATUS_USAGE || f->status == STATUS_CONFIG);
+		return -1;
 	}
-	options_free(&job);
-	return result;
+	check_options(job, command_line());
+	operands = options_operands(job);
+	REQUIRE(operands->name_count == 0 || operands->names[0][0] != '\0');
+	d->terms = terms_of(job);
+	snprintf(d->name, sizeof(d->name), "%s",
+	    operands->name_count > 0 ? operands->names[0] : "");
+	options_free(job);
+	return 0;
 }
 
 /* Only one zone exists, so that the input cannot name a file. */
@@ -133,7 +144,7 @@ remark(void *arg, enum crontab_remark kind, unsigned line, const char *text)
 static void
 parse(struct parsed *p, struct span text)
 {
-	const struct crontab_host host = { .zone = command_line()->zone,
+	const struct crontab_host host = { .zone = options_zone(command_line()),
 		.terms = terms_of(command_line()),
 		.name_max = JOB_NAME_MAX,
 		.find_zone = find_zone,
@@ -244,8 +255,8 @@ describe(struct text *t, const struct parsed *p)
 {
 	char version[LISTING_VERSION];
 
-	text_put(
-	    t, listing_version(version, &p->crontab, command_line()->zone));
+	text_put(t, listing_version(
+			version, &p->crontab, options_zone(command_line())));
 	text_put(t, text_string(&p->remarks));
 	listing_names(t, &p->crontab);
 	for (size_t i = 0; i < p->crontab.count; i++) {

@@ -8,8 +8,12 @@
 
 #include "base/message.h"
 #include "base/status.h"
+#include "cmd/forms.h"
 #include "fuzz.h"
+#include "lock/backend.h"
+#include "options/job.h"
 #include "options/options.h"
+#include "redis/url/url.h"
 
 #define WORDS_MOST 40
 
@@ -50,106 +54,96 @@ message_verbose(void)
 	return false;
 }
 
-static int
-nothing(const struct options *o)
-{
-	(void)o;
-	return 0;
-}
+/* The entry points of the forms use these, but are not called. */
+#define UNUSED(result, declaration) \
+	result declaration { abort(); }
+UNUSED(bool, message_is_shown(enum message_event event __attribute__((unused))))
+UNUSED(bool, message_live(const char *text __attribute__((unused))))
+UNUSED(bool, message_plain(void))
+UNUSED(bool, message_blocked(void))
+UNUSED(bool, message_in_foreground(void))
 
-static const struct options_command commands[] = {
-	{ .word = "run",
-	    .main = nothing,
-	    .groups = OPTIONS_GETTING | OPTIONS_PATIENCE | OPTIONS_LEASE |
-		      OPTIONS_RUNNING | OPTIONS_STOPPING |
-		      OPTIONS_CONNECTION | OPTIONS_MESSAGES,
-	    .operands = OPTIONS_COMMAND },
-	{ .word = "acquire",
-	    .main = nothing,
-	    .groups = OPTIONS_GETTING | OPTIONS_PATIENCE | OPTIONS_LEASE |
-		      OPTIONS_STOPPING | OPTIONS_KEEPING | OPTIONS_FENCING |
-		      OPTIONS_CHOOSING |
-		      OPTIONS_CONNECTION | OPTIONS_MESSAGES,
-	    .operands = OPTIONS_NAME,
-	    .least = 1,
-	    .most = 1 },
-	{ .word = "renew",
-	    .main = nothing,
-	    .groups = OPTIONS_LEASE | OPTIONS_EXTENDING | OPTIONS_FENCING |
-		      OPTIONS_CONNECTION | OPTIONS_MESSAGES,
-	    .operands = OPTIONS_HOLDER,
-	    .least = 2,
-	    .most = 2 },
-	{ .word = "status",
-	    .main = nothing,
-	    .groups = OPTIONS_LOOKING | OPTIONS_CONNECTION | OPTIONS_MESSAGES,
-	    .operands = OPTIONS_NAMES,
-	    .most = SIZE_MAX },
-	{ .word = "reset",
-	    .main = nothing,
-	    .groups = OPTIONS_TAKING | OPTIONS_CHOOSING | OPTIONS_SWEEPING |
-		      OPTIONS_CONNECTION | OPTIONS_MESSAGES,
-	    .operands = OPTIONS_NAMES,
-	    .least = 1,
-	    .most = SIZE_MAX },
-	{ .word = "help",
-	    .main = nothing,
-	    .groups = OPTIONS_MESSAGES,
-	    .operands = OPTIONS_NAMES,
-	    .most = 1 },
-	{ .word = NULL },
-};
+static void
+check_job(const struct job_spec *job)
+{
+	REQUIRE(job->lock.name != NULL && job->lock.name[0] != '\0');
+	REQUIRE(strlen(job->lock.name) <= 512);
+	REQUIRE(deadline_terms_fit(&job->lock.terms));
+	REQUIRE(job->waiting.conflict_status >= 0 &&
+	    job->waiting.conflict_status <= 255);
+	REQUIRE(job->policy.stop_signal >= 1 &&
+	    job->policy.stop_signal <= SIGRTMAX);
+	REQUIRE(job->waiting.wait_ms >= -1 && job->policy.max_runtime >= 0);
+	REQUIRE(job->lock.min_hold_ms >= 0 && job->waiting.jitter_ms >= 0);
+	REQUIRE(job->waiting.nonblock || job->waiting.wait_ms != 0);
+	REQUIRE(!(job->policy.wait_all && job->policy.kill_all));
+}
 
 static void
 check_run(const struct options *o)
 {
-	REQUIRE(o->name != NULL && o->name[0] != '\0');
-	REQUIRE(strlen(o->name) <= 512);
-	REQUIRE(o->argv != NULL && o->argv[0] != NULL);
-	REQUIRE(deadline_terms_fit(&o->terms));
-	REQUIRE(o->terms.ttl == o->ttl_ms * DEADLINE_MS);
-	REQUIRE(o->conflict_status >= 0 && o->conflict_status <= 255);
-	REQUIRE(o->signal >= 1 && o->signal <= SIGRTMAX);
-	REQUIRE(o->wait_ms >= -1 && o->max_runtime_ms >= 0);
-	REQUIRE(o->min_hold_ms >= 0 && o->jitter_ms >= 0);
-	REQUIRE(o->nonblock || o->wait_ms != 0);
-	REQUIRE(!(o->wait_all && o->kill_all));
+	struct job_spec job = options_job_of_command(o);
+
+	check_job(&job);
+	REQUIRE(job.program.argv != NULL && job.program.argv[0] != NULL);
+	REQUIRE(job.lock.terms.ttl == options_lease(o)->ttl_ms * DEADLINE_MS);
 }
 
 static void
 check_script(const struct options *o)
 {
-	REQUIRE(o->name == o->names[0]);
-	if (o->command->operands == OPTIONS_HOLDER) {
-		REQUIRE(o->token == o->names[1] && o->token[0] != '\0');
-		REQUIRE(strpbrk(o->token, " /,\n") == NULL);
-		return;
-	}
-	REQUIRE(o->argv == NULL && deadline_terms_fit(&o->terms));
-	REQUIRE(o->conflict_status != 0);
-	REQUIRE(o->pid == 0 || o->pid > 1);
+	struct job_spec job = options_job_of_script(o);
+
+	check_job(&job);
+	REQUIRE(job.lock.name == options_operands(o)->names[0]);
+	REQUIRE(job.program.argv == NULL && job.waiting.conflict_status != 0);
+	REQUIRE(job.program.pid != 1 || job.policy.warn_only);
+}
+
+static void
+check_holder(const struct options *o)
+{
+	const struct options_operands *operands = options_operands(o);
+	bool any = (options_server(o)->backend->can & LOCK_HAS_ANY_TOKEN) != 0;
+
+	REQUIRE(operands->name == operands->names[0]);
+	REQUIRE(operands->token[0] != '\0');
+	REQUIRE(any || strpbrk(operands->token, " /,\n") == NULL);
+}
+
+static void
+check_server(const struct connection *server)
+{
+	const struct url *url = server->url;
+
+	REQUIRE(server->prefix[0] != '\0' || server->backend != &lock_netflock);
+	REQUIRE(strpbrk(server->prefix, "{}*?[]\\") == NULL);
+	REQUIRE(server->connect_ms > 0);
+	REQUIRE((url->host[0] != '\0') + url->unix_socket +
+	    (url->directory[0] != '\0') == 1);
 }
 
 static void
 check(const struct options *o)
 {
-	REQUIRE(o->command != NULL && o->command->main != NULL);
-	if (o->command->operands == OPTIONS_COMMAND)
+	const struct options_form *form = options_form(o);
+	const struct options_operands *operands = options_operands(o);
+
+	REQUIRE(operands->name_count <= form->most);
+	for (size_t i = 0; i < operands->name_count; i++)
+		REQUIRE(operands->names[i][0] != '\0');
+	if (form->check == options_check_command)
 		check_run(o);
-	else
-		REQUIRE(o->name_count <= o->command->most);
-	if (o->command->operands == OPTIONS_NAME ||
-	    o->command->operands == OPTIONS_HOLDER)
+	if (form->check == options_check_acquire)
 		check_script(o);
-	for (size_t i = 0; i < o->name_count; i++)
-		REQUIRE(o->names[i][0] != '\0' || o->command->most == 1);
-	if ((o->command->groups & OPTIONS_CONNECTION) == 0)
-		return;
-	REQUIRE(o->prefix != NULL && o->prefix[0] != '\0');
-	REQUIRE(strpbrk(o->prefix, "{}*?[]\\") == NULL);
-	REQUIRE(o->connect_ms > 0);
-	REQUIRE((o->url.host[0] != '\0') + o->url.unix_socket +
-	    (o->url.directory[0] != '\0') == 1);
+	if (form->operands == OPTIONS_HOLDER)
+		check_holder(o);
+	if (options_server(o)->url != NULL)
+		check_server(options_server(o));
+	else
+		REQUIRE(form->check == options_check_help ||
+		    options_flag(o, OPTION_UNLOCK) ||
+		    options_flag(o, OPTION_DRY_RUN));
 }
 
 static void
@@ -165,7 +159,7 @@ int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct fuzz_input in = { data, size };
-	struct options o = { .commands = commands };
+	struct options *o;
 	char program[] = "netflock", *words[WORDS_MOST + 2] = { program };
 	char *copies[WORDS_MOST + 2] = { NULL };
 	int argc = 1, status;
@@ -179,15 +173,19 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	for (; in.size > 0 && argc <= WORDS_MOST; argc++)
 		words[argc] = copies[argc] = fuzz_word(&in, '\0', &len);
 	said[0] = '\0';
-	status = options_parse(&o, argc, words);
+	status = options_parse(&o, &(struct options_call){ .forms = forms,
+	    .form = forms, .argc = argc, .argv = words });
 	if (status == STATUS_OK) {
-		check(&o);
+		check(o);
 		REQUIRE(said[0] == '\0');
 	} else {
-		REQUIRE(status == STATUS_USAGE || status == STATUS_CONFIG);
+		/* With a descriptor, -E 78 displaces that status. */
+		REQUIRE(status == STATUS_USAGE || status == STATUS_CONFIG ||
+		    (status == STATUS_INTERNAL &&
+			options_number(o, OPTION_CONFLICT) == STATUS_CONFIG));
 		REQUIRE(said[0] != '\0' && strlen(said) < 1000);
 	}
-	options_free(&o);
+	options_free(o);
 	for (int i = 1; i < argc; i++)
 		free(copies[i]);
 	free(url);

@@ -11,39 +11,6 @@
 
 #include <cmocka.h>
 
-#include "options/options.h"
-#include "redis/session/session.h"
-
-/* Nobody connects here. */
-struct session_settings
-options_session(const struct options *o, const char *client_name)
-{
-	(void)o;
-	(void)client_name;
-	abort();
-}
-
-void
-session_abandon(struct session *s)
-{
-	(void)s;
-	abort();
-}
-
-bool
-session_is_unsettled(const struct session *s)
-{
-	(void)s;
-	abort();
-}
-
-bool
-session_may_move(const struct session *s)
-{
-	(void)s;
-	abort();
-}
-
 #define MINUTE (INT64_C(60) * 1000)
 #define HOUR (60 * MINUTE)
 #define DAY (24 * HOUR)

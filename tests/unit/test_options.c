@@ -19,68 +19,70 @@
 #include "base/status.h"
 #include "lock/backend.h"
 #include "options/inner.h"
+#include "options/job.h"
+#include "options/show.h"
 
 /* Instead of the program's: one that can do all, and one that can do nothing. */
 static const struct lock_backend able = { .name = "able", .can = ~(unsigned)LOCK_HAS_ANY_TOKEN },
 				 plain = { .name = "plain" };
 const struct lock_backend *const lock_backends[] = { &able, &plain, NULL };
 
-/* A table like main's, with a subcommand of each sort. */
-
-static int
-nothing(const struct options *o)
-{
-	(void)o;
-	return STATUS_OK;
-}
-
-static const struct options_command commands[] = {
-	{ .word = "run",
-	    .main = nothing,
-	    .groups = OPTIONS_GETTING | OPTIONS_PATIENCE | OPTIONS_LEASE |
-		      OPTIONS_RUNNING | OPTIONS_STOPPING | OPTIONS_FILES |
-		      OPTIONS_CONNECTION | OPTIONS_MESSAGES,
-	    .operands = OPTIONS_COMMAND },
-	{ .word = "look",
-	    .main = nothing,
-	    .groups = OPTIONS_CONNECTION | OPTIONS_MESSAGES,
+/* A table like that of cmd/forms.c, with a subcommand of each sort. */
+static const struct options_form forms[] = {
+	{ .name = "run",
+	    .options = OPTIONS_LIST(OPTIONS_OF_RUN, OPTION_NAME, OPTION_UNLOCK),
+	    .operands = OPTIONS_COMMAND,
+	    .check = options_check_command },
+	{ .name = "FD",
+	    .chosen_by = OPTIONS_BY_NUMBER,
+	    .options = OPTIONS_LIST(OPTIONS_OF_HOLDER),
+	    .operands = OPTIONS_FD,
+	    .check = options_check_descriptor },
+	{ .name = "look",
+	    .options = OPTIONS_LIST(OPTIONS_OF_CLIENT),
 	    .operands = OPTIONS_NAMES,
 	    .least = 1,
-	    .most = 3 },
-	{ .word = "operate",
-	    .main = nothing,
-	    .groups = ~(unsigned)(OPTIONS_GETTING | OPTIONS_PATIENCE |
-		      OPTIONS_LEASE | OPTIONS_RUNNING | OPTIONS_STOPPING |
-		      OPTIONS_FILES),
+	    .most = 3,
+	    .check = options_check_query },
+	{ .name = "operate",
+	    .options = OPTIONS_LIST(OPTIONS_OF_CLIENT, OPTION_CRONTAB,
+		OPTION_LOOP, OPTION_PAUSE, OPTION_RESUME, OPTION_PID, OPTION_ADD,
+		OPTION_FENCE, OPTION_JSON, OPTION_WATCH, OPTION_INTERVAL,
+		OPTION_NAMES, OPTION_ALL, OPTION_CHECK, OPTION_MAX_AGE,
+		OPTION_PROMETHEUS, OPTION_FAILED, OPTION_SINCE, OPTION_OUTPUT,
+		OPTION_SHOW_CONFIG, OPTION_NOW, OPTION_WAITERS, OPTION_TOKEN,
+		OPTION_RETIRE, OPTION_MATCH, OPTION_DRY_RUN, OPTION_FORCE),
 	    .operands = OPTIONS_NAMES,
-	    .most = 3 },
-	{ .word = "take",
-	    .main = nothing,
-	    .groups =
-		OPTIONS_GETTING | OPTIONS_CONNECTION | OPTIONS_MESSAGES,
+	    .most = 3,
+	    .check = options_check_status },
+	{ .name = "take",
+	    .options = OPTIONS_LIST(OPTIONS_OF_REQUEST, OPTIONS_OF_CLIENT),
 	    .operands = OPTIONS_NAMES,
 	    .most = 1,
-	    .needs = LOCK_HAS_HANDBACK },
-	{ .word = "renew",
-	    .main = nothing,
-	    .groups = OPTIONS_LEASE | OPTIONS_EXTENDING |
-		      OPTIONS_CONNECTION | OPTIONS_MESSAGES,
+	    .needs = LOCK_HAS_HANDBACK,
+	    .check = options_check_query },
+	{ .name = "renew",
+	    .options =
+		OPTIONS_LIST(OPTIONS_OF_LEASE, OPTION_ADD, OPTIONS_OF_CLIENT),
 	    .operands = OPTIONS_HOLDER,
-	    .most = 2 },
-	{ .word = "help",
-	    .main = nothing,
-	    .groups = OPTIONS_MESSAGES,
+	    .most = 2,
+	    .check = options_check_renew },
+	{ .name = "help",
+	    .options = OPTIONS_LIST(OPTIONS_OF_MESSAGES),
 	    .operands = OPTIONS_NAMES,
-	    .most = 1 },
-	{ .word = NULL },
+	    .most = 1,
+	    .check = options_check_help },
+	{ .name = NULL },
 };
 
 #define WORDS_MAX 110
+#define WITH_MAX 99
 
 /* Ends with NULL; the program's name is put in front. */
 typedef const char *words[WORDS_MAX];
 
-static struct options o;
+static struct options *o;
+static struct job_spec job; /* as O would describe a run */
 static int saved_stderr, printed_fd;
 
 static const char *const variables[] = { "NETFLOCK_URL", "REDIS_URL",
@@ -99,7 +101,6 @@ set_up(void **state)
 	saved_stderr = dup(STDERR_FILENO);
 	if (printed_fd == -1 || saved_stderr == -1)
 		return -1;
-	memset(&o, 0, sizeof(o));
 	return dup2(printed_fd, STDERR_FILENO) == -1;
 }
 
@@ -107,7 +108,8 @@ static int
 tear_down(void **state)
 {
 	(void)state;
-	options_free(&o);
+	options_free(o);
+	o = NULL;
 	dup2(saved_stderr, STDERR_FILENO);
 	close(saved_stderr);
 	close(printed_fd);
@@ -122,11 +124,9 @@ parse(const words argv)
 {
 	static char *copy[WORDS_MAX + 1];
 	static char name[] = "netflock";
-	int argc = 1;
+	int argc = 1, status;
 
-	options_free(&o);
-	memset(&o, 0, sizeof(o));
-	o.commands = commands;
+	options_free(o);
 	/* Words that may be written to, as those of a process. */
 	for (int i = 1; i <= WORDS_MAX && copy[i] != NULL; i++)
 		free(copy[i]);
@@ -138,7 +138,10 @@ parse(const words argv)
 	if (ftruncate(printed_fd, 0) == -1)
 		fail();
 	lseek(printed_fd, 0, SEEK_SET);
-	return options_parse(&o, argc, copy);
+	status = options_parse(&o, &(struct options_call){ .forms = forms,
+	    .form = forms, .argc = argc, .argv = copy });
+	job = options_job_of_command(o);
+	return status;
 }
 
 #define PARSE(...) parse((words){ __VA_ARGS__ })
@@ -160,8 +163,8 @@ command(void)
 	static char text[1024];
 
 	text[0] = '\0';
-	for (char **p = o.argv; *p != NULL; p++) {
-		if (p != o.argv)
+	for (char **p = o->operands.argv; *p != NULL; p++) {
+		if (p != o->operands.argv)
 			strcat(text, "|");
 		strcat(text, *p);
 	}
@@ -177,35 +180,35 @@ the_defaults_are_those_of_the_manual(void **state)
 	(void)state;
 	assert_int_equal(PARSE("backup", "true"), 0);
 	assert_non_null(strstr(printed(), "backup: no server is named"));
-	assert_string_equal(o.command->word, "run");
-	assert_string_equal(o.name, "backup");
+	assert_string_equal(o->form->name, "run");
+	assert_string_equal(o->operands.name, "backup");
 	assert_string_equal(command(), "true");
-	assert_false(o.nonblock);
-	assert_int_equal(o.wait_ms, -1);
-	assert_int_equal(o.conflict_status, 75);
-	assert_int_equal(o.limit, 1);
-	assert_int_equal(o.with_count, 0);
-	assert_int_equal(o.ttl_ms, 30000);
-	assert_int_equal(o.terms.kill_after, 5000 * DEADLINE_MS);
-	assert_int_equal(o.terms.io, 2000 * DEADLINE_MS);
-	assert_int_equal(o.signal, SIGTERM);
-	assert_int_equal(o.on_lost, OPTIONS_KILL);
-	assert_int_equal(o.max_runtime_ms, 0);
-	assert_false(o.wait_all);
-	assert_false(o.kill_all);
-	assert_int_equal(o.min_hold_ms, 0);
-	assert_int_equal(o.jitter_ms, 0);
-	assert_false(o.scrub_env);
-	assert_null(o.reason);
-	assert_string_equal(o.url.host, "127.0.0.1");
-	assert_string_equal(o.url.port, "6379");
-	assert_null(o.url.login.user);
-	assert_null(o.url.login.password);
-	assert_string_equal(o.prefix, "netflock");
-	assert_int_equal(o.connect_ms, 5000);
-	assert_int_equal(o.io_ms, -1);
-	assert_string_equal(o.chain, "");
-	assert_null(o.login);
+	assert_false(job.waiting.nonblock);
+	assert_int_equal(job.waiting.wait_ms, -1);
+	assert_int_equal(job.waiting.conflict_status, 75);
+	assert_int_equal(job.lock.limit, 1);
+	assert_int_equal(job.lock.with_count, 0);
+	assert_int_equal(o->lease.ttl_ms, 30000);
+	assert_int_equal(job.lock.terms.kill_after, 5000 * DEADLINE_MS);
+	assert_int_equal(job.lock.terms.io, 2000 * DEADLINE_MS);
+	assert_int_equal(job.policy.stop_signal, SIGTERM);
+	assert_false(job.policy.warn_only);
+	assert_int_equal(job.policy.max_runtime, 0);
+	assert_false(job.policy.wait_all);
+	assert_false(job.policy.kill_all);
+	assert_int_equal(job.lock.min_hold_ms, 0);
+	assert_int_equal(job.waiting.jitter_ms, 0);
+	assert_false(job.program.scrub);
+	assert_null(job.reason);
+	assert_string_equal(job.server.url->host, "127.0.0.1");
+	assert_string_equal(job.server.url->port, "6379");
+	assert_null(job.server.url->login.user);
+	assert_null(job.server.url->login.password);
+	assert_string_equal(job.server.prefix, "netflock");
+	assert_int_equal(job.server.connect_ms, 5000);
+	assert_int_equal(job.server.io_ms, -1);
+	assert_string_equal(job.caller.chain, "");
+	assert_null(job.caller.login);
 }
 
 static void
@@ -218,34 +221,34 @@ every_option_reaches_its_place(void **state)
 		"--min-hold", "5m", "--jitter=10", "--reason", "release 4.2",
 		"--scrub-env", "n", "c"),
 	    0);
-	assert_int_equal(o.wait_ms, 60000);
-	assert_int_equal(o.conflict_status, 0);
-	assert_int_equal(o.ttl_ms, 120000);
-	assert_int_equal(o.terms.ttl, 120000 * DEADLINE_MS);
-	assert_int_equal(o.terms.kill_after, 0);
-	assert_int_equal(o.signal, SIGINT);
-	assert_int_equal(o.on_lost, OPTIONS_WARN);
-	assert_int_equal(o.max_runtime_ms, 3600000);
-	assert_true(o.wait_all);
-	assert_int_equal(o.min_hold_ms, 300000);
-	assert_int_equal(o.jitter_ms, 10000);
-	assert_string_equal(o.reason, "release 4.2");
-	assert_true(o.scrub_env);
+	assert_int_equal(job.waiting.wait_ms, 60000);
+	assert_int_equal(job.waiting.conflict_status, 0);
+	assert_int_equal(o->lease.ttl_ms, 120000);
+	assert_int_equal(job.lock.terms.ttl, 120000 * DEADLINE_MS);
+	assert_int_equal(job.lock.terms.kill_after, 0);
+	assert_int_equal(job.policy.stop_signal, SIGINT);
+	assert_true(job.policy.warn_only);
+	assert_int_equal(job.policy.max_runtime, 3600000 * DEADLINE_MS);
+	assert_true(job.policy.wait_all);
+	assert_int_equal(job.lock.min_hold_ms, 300000);
+	assert_int_equal(job.waiting.jitter_ms, 10000);
+	assert_string_equal(job.reason, "release 4.2");
+	assert_true(job.program.scrub);
 
 	setenv("REDISCLI_AUTH", "sesame", 1);
 	assert_int_equal(PARSE("-nxeo", "--kill-all", "-u", "redis://h:1/2",
 			     "--user=ops", "--connect-timeout=1",
 			     "--io-timeout=100ms", "--prefix=jobs", "n", "c"),
 	    0);
-	assert_true(o.nonblock);
-	assert_true(o.kill_all);
-	assert_string_equal(o.url.host, "h");
-	assert_int_equal(o.url.db, 2);
-	assert_string_equal(o.url.login.user, "ops");
-	assert_int_equal(o.connect_ms, 1000);
-	assert_int_equal(o.io_ms, 100);
-	assert_int_equal(o.terms.io, 100 * DEADLINE_MS);
-	assert_string_equal(o.prefix, "jobs");
+	assert_true(job.waiting.nonblock);
+	assert_true(job.policy.kill_all);
+	assert_string_equal(job.server.url->host, "h");
+	assert_int_equal(job.server.url->db, 2);
+	assert_string_equal(job.server.url->login.user, "ops");
+	assert_int_equal(job.server.connect_ms, 1000);
+	assert_int_equal(job.server.io_ms, 100);
+	assert_int_equal(job.lock.terms.io, 100 * DEADLINE_MS);
+	assert_string_equal(job.server.prefix, "jobs");
 }
 
 static void
@@ -253,18 +256,18 @@ waiting_for_no_time_is_not_waiting(void **state)
 {
 	(void)state;
 	assert_int_equal(PARSE("-w", "0", "n", "c"), 0);
-	assert_true(o.nonblock);
+	assert_true(job.waiting.nonblock);
 	assert_int_equal(PARSE("--timeout=0s", "-n", "n", "c"), 0);
-	assert_true(o.nonblock);
+	assert_true(job.waiting.nonblock);
 	/* As flock has it, too. */
 	assert_int_equal(PARSE("--nb", "n", "c"), 0);
-	assert_true(o.nonblock);
+	assert_true(job.waiting.nonblock);
 	assert_int_equal(PARSE("--nonblocking", "n", "c"), 0);
-	assert_true(o.nonblock);
+	assert_true(job.waiting.nonblock);
 	assert_int_equal(PARSE("-w", ".5", "n", "c"), 0);
-	assert_int_equal(o.wait_ms, 500);
+	assert_int_equal(job.waiting.wait_ms, 500);
 	assert_int_equal(PARSE("-T", "0", "n", "c"), 0);
-	assert_int_equal(o.max_runtime_ms, 0);
+	assert_int_equal(job.policy.max_runtime, 0);
 }
 
 static void
@@ -275,12 +278,12 @@ the_last_of_a_repeated_option_wins(void **state)
 	(void)state;
 	assert_int_equal(
 	    PARSE("-w5", "--wait=6", "--timeout", "7", "n", "c"), 0);
-	assert_int_equal(o.wait_ms, 7000);
+	assert_int_equal(job.waiting.wait_ms, 7000);
 	assert_int_equal(
 	    PARSE("-n", "-n", "-nn", "-w", "5", "-w0", "n", "c"), 0);
-	assert_true(o.nonblock);
+	assert_true(job.waiting.nonblock);
 	assert_int_equal(PARSE("-E", "1", "run", "-E", "2", "n", "c"), 0);
-	assert_int_equal(o.conflict_status, 2);
+	assert_int_equal(job.waiting.conflict_status, 2);
 	/* argtable2 overran a buffer here, once. */
 	memset(longest, 'x', sizeof(longest));
 	longest[199] = '\0';
@@ -297,9 +300,9 @@ the_commands_own_options_are_left_alone(void **state)
 {
 	(void)state;
 	assert_int_equal(PARSE("-n", "n", "ls", "-l", "-w", "--", "--ttl"), 0);
-	assert_string_equal(o.name, "n");
+	assert_string_equal(o->operands.name, "n");
 	assert_string_equal(command(), "ls|-l|-w|--|--ttl");
-	assert_int_equal(o.wait_ms, -1);
+	assert_int_equal(job.waiting.wait_ms, -1);
 	assert_int_equal(PARSE("n", "--", "ls", "--help"), 0);
 	assert_string_equal(command(), "ls|--help");
 	assert_int_equal(PARSE("n", "ls", "--version", "-h", "-V"), 0);
@@ -344,16 +347,16 @@ a_lock_may_be_called_like_a_subcommand(void **state)
 {
 	(void)state;
 	assert_int_equal(PARSE("run", "look", "c"), 0);
-	assert_string_equal(o.command->word, "run");
-	assert_string_equal(o.name, "look");
+	assert_string_equal(o->form->name, "run");
+	assert_string_equal(o->operands.name, "look");
 	assert_int_equal(PARSE("--", "look", "c"), 0);
-	assert_string_equal(o.name, "look");
+	assert_string_equal(o->operands.name, "look");
 	assert_int_equal(PARSE("-n", "--", "look", "--", "c"), 0);
-	assert_string_equal(o.name, "look");
+	assert_string_equal(o->operands.name, "look");
 	assert_int_equal(PARSE("run", "--", "help", "c"), 0);
-	assert_string_equal(o.name, "help");
+	assert_string_equal(o->operands.name, "help");
 	assert_int_equal(PARSE("run", "run", "run"), 0);
-	assert_string_equal(o.name, "run");
+	assert_string_equal(o->operands.name, "run");
 	assert_string_equal(command(), "run");
 	/* Neither abbreviated nor in capitals, nor the second operand. */
 	assert_int_equal(PARSE("hel", "c"), 0);
@@ -371,16 +374,16 @@ a_name_is_any_512_bytes(void **state)
 	memset(name, '\xff', sizeof(name));
 	name[512] = '\0';
 	assert_int_equal(PARSE(name, "c"), 0);
-	assert_string_equal(o.name, name);
+	assert_string_equal(o->operands.name, name);
 	name[512] = '\n';
 	name[513] = '\0';
 	assert_int_equal(PARSE(name, "c"), 64);
 	assert_int_equal(PARSE("-", "c"), 0);
-	assert_string_equal(o.name, "-");
+	assert_string_equal(o->operands.name, "-");
 	assert_int_equal(PARSE("a b\n{*}", "c"), 0);
-	assert_string_equal(o.name, "a b\n{*}");
+	assert_string_equal(o->operands.name, "a b\n{*}");
 	assert_int_equal(PARSE("--", "-n", "c"), 0);
-	assert_string_equal(o.name, "-n");
+	assert_string_equal(o->operands.name, "-n");
 }
 
 static void
@@ -388,11 +391,11 @@ options_may_stand_before_and_after_the_subcommand(void **state)
 {
 	(void)state;
 	assert_int_equal(PARSE("-q", "look", "--prefix=p", "n"), 0);
-	assert_string_equal(o.command->word, "look");
-	assert_string_equal(o.prefix, "p");
+	assert_string_equal(o->form->name, "look");
+	assert_string_equal(job.server.prefix, "p");
 	assert_int_equal(PARSE("--prefix", "p", "run", "-n", "n", "c"), 0);
-	assert_string_equal(o.prefix, "p");
-	assert_true(o.nonblock);
+	assert_string_equal(job.server.prefix, "p");
+	assert_true(job.waiting.nonblock);
 }
 
 static void
@@ -400,16 +403,16 @@ other_subcommands_take_options_anywhere(void **state)
 {
 	(void)state;
 	assert_int_equal(PARSE("look", "a", "--prefix=p", "b", "-q", "c"), 0);
-	assert_string_equal(o.command->word, "look");
-	assert_int_equal(o.name_count, 3);
-	assert_string_equal(o.names[0], "a");
-	assert_string_equal(o.names[1], "b");
-	assert_string_equal(o.names[2], "c");
-	assert_string_equal(o.prefix, "p");
+	assert_string_equal(o->form->name, "look");
+	assert_int_equal(o->operands.name_count, 3);
+	assert_string_equal(o->operands.names[0], "a");
+	assert_string_equal(o->operands.names[1], "b");
+	assert_string_equal(o->operands.names[2], "c");
+	assert_string_equal(job.server.prefix, "p");
 	assert_int_equal(PARSE("look", "a", "--", "-q", "--"), 0);
-	assert_int_equal(o.name_count, 3);
-	assert_string_equal(o.names[1], "-q");
-	assert_string_equal(o.names[2], "--");
+	assert_int_equal(o->operands.name_count, 3);
+	assert_string_equal(o->operands.names[1], "-q");
+	assert_string_equal(o->operands.names[2], "--");
 }
 
 static void
@@ -428,24 +431,24 @@ help_and_version_come_before_everything_else(void **state)
 {
 	(void)state;
 	assert_int_equal(PARSE("--help"), 0);
-	assert_string_equal(o.command->word, "help");
-	assert_int_equal(o.show, OPTIONS_SHOW_HELP);
-	assert_null(o.subject);
+	assert_string_equal(o->form->name, "help");
+	assert_true(options_flag(o, OPTION_HELP));
+	assert_int_equal(o->operands.name_count, 0);
 	assert_int_equal(PARSE("-w", "5x", "-h", "n"), 0);
-	assert_string_equal(o.command->word, "help");
+	assert_string_equal(o->form->name, "help");
 	assert_int_equal(PARSE("look", "n", "--help"), 0);
-	assert_string_equal(o.command->word, "help");
-	assert_string_equal(o.subject, "look");
-	assert_int_equal(o.name_count, 0);
+	assert_string_equal(o->form->name, "help");
+	assert_string_equal(o->operands.names[0], "look");
+	assert_int_equal(o->operands.name_count, 1);
 	assert_int_equal(PARSE("--help", "look"), 0);
-	assert_string_equal(o.subject, "look");
+	assert_string_equal(o->operands.names[0], "look");
 	assert_int_equal(PARSE("help", "look"), 0);
-	assert_string_equal(o.command->word, "help");
-	assert_string_equal(o.names[0], "look");
+	assert_string_equal(o->form->name, "help");
+	assert_string_equal(o->operands.names[0], "look");
 	assert_int_equal(PARSE("-V"), 0);
-	assert_int_equal(o.show, OPTIONS_SHOW_VERSION);
+	assert_true(options_flag(o, OPTION_VERSION));
 	assert_int_equal(PARSE("run", "--version", "n", "c"), 0);
-	assert_int_equal(o.show, OPTIONS_SHOW_VERSION);
+	assert_true(options_flag(o, OPTION_VERSION));
 	setenv("NETFLOCK_URL", "nonsense", 1);
 	assert_int_equal(PARSE("help"), 0);
 	assert_int_equal(PARSE("--version"), 0);
@@ -786,7 +789,7 @@ the_last_of_shared_and_exclusive_says_how_many_may_hold_it(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		assert_int_equal(parse(cases[i].argv), 0);
-		assert_int_equal(o.limit, cases[i].limit);
+		assert_int_equal(job.lock.limit, cases[i].limit);
 	}
 }
 
@@ -796,17 +799,17 @@ every_name_of_with_is_kept_in_its_order(void **state)
 	(void)state;
 	assert_int_equal(PARSE("--with", "b", "run", "--with=a", "-n",
 			     "--with", "--", "n", "--", "c"), 0);
-	assert_string_equal(o.name, "n");
-	assert_int_equal(o.with_count, 3);
-	assert_string_equal(o.with[0], "b");
-	assert_string_equal(o.with[1], "a");
-	assert_string_equal(o.with[2], "--");
+	assert_string_equal(o->operands.name, "n");
+	assert_int_equal(job.lock.with_count, 3);
+	assert_string_equal(job.lock.with[0], "b");
+	assert_string_equal(job.lock.with[1], "a");
+	assert_string_equal(job.lock.with[2], "--");
 }
 
 static void
 with_takes_names_of_512_bytes_and_99_of_them(void **state)
 {
-	static char numbers[OPTIONS_WITH_MAX + 1][16], name[514];
+	static char numbers[WITH_MAX + 1][16], name[514];
 	static words argv;
 	int n;
 
@@ -816,14 +819,14 @@ with_takes_names_of_512_bytes_and_99_of_them(void **state)
 	memset(name, 'n', 513);
 	assert_int_equal(PARSE("--with", name, "n", "c"), 64);
 	assert_non_null(strstr(printed(), "(at most 512 bytes)"));
-	for (n = 0; n <= OPTIONS_WITH_MAX; n++) {
+	for (n = 0; n <= WITH_MAX; n++) {
 		snprintf(numbers[n], sizeof(numbers[n]), "--with=%d", n);
 		argv[n] = numbers[n];
 	}
 	argv[n] = "c";
 	argv[n - 1] = "n";
 	assert_int_equal(parse(argv), 0);
-	assert_int_equal(o.with_count, OPTIONS_WITH_MAX);
+	assert_int_equal(job.lock.with_count, WITH_MAX);
 	argv[n - 1] = numbers[n - 1];
 	argv[n] = "n";
 	argv[n + 1] = "c";
@@ -900,7 +903,7 @@ a_lease_without_room_names_the_options_and_the_ttl_that_works(void **state)
 	snprintf(ttl, sizeof(ttl), "%.*s", (int)strcspn(number, ";"), number);
 	assert_int_equal(
 	    PARSE("-t", ttl, "-k30s", "--io-timeout=1s", "n", "c"), 0);
-	snprintf(ttl, sizeof(ttl), "%lldms", (long long)o.ttl_ms - 1);
+	snprintf(ttl, sizeof(ttl), "%lldms", (long long)o->lease.ttl_ms - 1);
 	assert_int_equal(
 	    PARSE("-t", ttl, "-k30s", "--io-timeout=1s", "n", "c"), 64);
 	/* The defaults shrink with the ttl: it may be small. */
@@ -927,18 +930,18 @@ the_servers_url_comes_from_option_or_environment(void **state)
 	(void)state;
 	setenv("REDIS_URL", "redis://redis-url", 1);
 	assert_int_equal(PARSE("n", "c"), 0);
-	assert_string_equal(o.url.host, "redis-url");
+	assert_string_equal(job.server.url->host, "redis-url");
 	setenv("NETFLOCK_URL", "redis://netflock-url", 1);
 	assert_int_equal(PARSE("n", "c"), 0);
-	assert_string_equal(o.url.host, "netflock-url");
+	assert_string_equal(job.server.url->host, "netflock-url");
 	assert_int_equal(PARSE("-u", "/run/redis.sock", "n", "c"), 0);
-	assert_true(o.url.unix_socket);
-	assert_string_equal(o.url.path, "/run/redis.sock");
+	assert_true(job.server.url->unix_socket);
+	assert_string_equal(job.server.url->path, "/run/redis.sock");
 	/* Empty is unset. */
 	setenv("NETFLOCK_URL", "", 1);
 	setenv("REDIS_URL", "", 1);
 	assert_int_equal(PARSE("n", "c"), 0);
-	assert_string_equal(o.url.host, "127.0.0.1");
+	assert_string_equal(job.server.url->host, "127.0.0.1");
 }
 
 static void
@@ -966,12 +969,12 @@ the_password_of_the_url_wins(void **state)
 	(void)state;
 	setenv("REDISCLI_AUTH", "from-environment", 1);
 	assert_int_equal(PARSE("n", "c"), 0);
-	assert_string_equal(o.url.login.password, "from-environment");
+	assert_string_equal(job.server.url->login.password, "from-environment");
 	assert_int_equal(PARSE("-u", "redis://:from-url@h", "n", "c"), 0);
-	assert_string_equal(o.url.login.password, "from-url");
+	assert_string_equal(job.server.url->login.password, "from-url");
 	setenv("REDISCLI_AUTH", "", 1);
 	assert_int_equal(PARSE("n", "c"), 0);
-	assert_null(o.url.login.password);
+	assert_null(job.server.url->login.password);
 }
 
 /* The hosts of all servers, and what each is told as a password. */
@@ -982,7 +985,7 @@ servers(void)
 	size_t len = 0;
 
 	all[0] = '\0';
-	for (const struct url *url = &o.url; url != NULL; url = url->next)
+	for (const struct url *url = job.server.url; url != NULL; url = url->next)
 		len += (size_t)snprintf(all + len, sizeof(all) - len, " %s:%s",
 		    url->host,
 		    url->login.password != NULL ? url->login.password : "-");
@@ -996,7 +999,7 @@ several_urls_are_the_servers_of_one_lock(void **state)
 	assert_int_equal(
 	    PARSE("-u", "redis://a", "--url=redis://b", "-u", "/c", "n", "c"), 0);
 	assert_string_equal(servers(), "a:- b:- :-");
-	assert_ptr_equal(o.backend, &lock_quorum);
+	assert_ptr_equal(job.server.backend, &lock_quorum);
 	setenv("NETFLOCK_URL", " redis://:1@a redis://b  redis://me:3@c ", 1);
 	setenv("REDISCLI_AUTH", "2", 1);
 	assert_int_equal(PARSE("n", "c"), 0);
@@ -1041,7 +1044,7 @@ a_password_in_the_command_line_is_warned_of_and_overwritten(void **state)
 	(void)state;
 	assert_int_equal(
 	    PARSE("-u", "redis://me:s%40same@h:7/1", "n", "c"), 0);
-	assert_string_equal(o.url.login.password, "s@same");
+	assert_string_equal(job.server.url->login.password, "s@same");
 	assert_string_equal(given[2], "redis://me:********@h:7/1");
 	assert_string_equal(printed(),
 	    "netflock: n: the password in --url can be read by every user of "
@@ -1093,7 +1096,7 @@ a_user_needs_a_password_from_somewhere(void **state)
 	    PARSE("--user", "ops", "-u", "redis://x:@h", "n", "c"), 0);
 	setenv("REDISCLI_AUTH", "sesame", 1);
 	assert_int_equal(PARSE("--user", "ops", "n", "c"), 0);
-	assert_string_equal(o.url.login.password, "sesame");
+	assert_string_equal(job.server.url->login.password, "sesame");
 	assert_int_equal(PARSE("--password-file", "/none", "n", "c"), 78);
 	assert_string_equal(printed(),
 	    "netflock: cannot open the password file '/none': No such file or "
@@ -1117,7 +1120,7 @@ a_chain_is_a_list_of_tokens(void **state)
 	for (size_t i = 0; i < sizeof(good) / sizeof(good[0]); i++) {
 		setenv("NETFLOCK_CHAIN", good[i], 1);
 		assert_int_equal(PARSE("n", "c"), 0);
-		assert_string_equal(o.chain, good[i]);
+		assert_string_equal(job.caller.chain, good[i]);
 	}
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
 		setenv("NETFLOCK_CHAIN", bad[i], 1);
@@ -1134,7 +1137,7 @@ a_chain_is_a_list_of_tokens(void **state)
 	assert_int_equal(PARSE("n", "c"), 64);
 	setenv("NETFLOCK_CHAIN", "", 1);
 	assert_int_equal(PARSE("n", "c"), 0);
-	assert_string_equal(o.chain, "");
+	assert_string_equal(job.caller.chain, "");
 }
 
 static void
@@ -1143,14 +1146,14 @@ the_login_is_logname_or_user(void **state)
 	(void)state;
 	setenv("USER", "user", 1);
 	assert_int_equal(PARSE("n", "c"), 0);
-	assert_string_equal(o.login, "user");
+	assert_string_equal(job.caller.login, "user");
 	setenv("LOGNAME", "logname", 1);
 	assert_int_equal(PARSE("n", "c"), 0);
-	assert_string_equal(o.login, "logname");
+	assert_string_equal(job.caller.login, "logname");
 	setenv("LOGNAME", "", 1);
 	assert_int_equal(PARSE("n", "c"), 0);
-	assert_string_equal(o.login, "user");
-	assert_string_equal(o.search, getenv("PATH"));
+	assert_string_equal(job.caller.login, "user");
+	assert_string_equal(job.caller.search, getenv("PATH"));
 }
 
 /* ------------------------------------------------------------------ */
@@ -1190,13 +1193,11 @@ each_way_to_write_an_option_is_taken(void **state)
 		const struct options_row *row = &options_table[id];
 		/* The subcommand that has it. */
 		const char *sub =
-		    (commands[0].groups & row->group) != 0 ? "run" : "operate";
+		    options_table_has(forms[0].options, id) ? "run" : "operate";
 		/* What an option needs; most need nothing. */
 		const char *with = id == OPTION_CERT	   ? "--key=f"
 				   : id == OPTION_KEY	   ? "--cert=f"
 				   : id == OPTION_INTERVAL ? "--watch"
-				   : id == OPTION_LOOP || id == OPTION_DRY_RUN
-				       ? "--crontab=f"
 				   : id >= OPTION_ATTEMPTS && id <= OPTION_RERUN
 				       ? "--schedule=@daily"
 							   : "-v";
@@ -1238,21 +1239,21 @@ tls_goes_with_the_url(void **state)
 {
 	(void)state;
 	assert_int_equal(PARSE("-u", "rediss://h", "n", "c"), 0);
-	assert_true(o.url.tls);
-	assert_null(o.url.use.cacert);
-	assert_null(o.url.use.cert);
-	assert_null(o.url.use.key);
-	assert_null(o.url.use.sni);
-	assert_false(o.url.use.insecure);
+	assert_true(job.server.url->tls);
+	assert_null(job.server.url->use.cacert);
+	assert_null(job.server.url->use.cert);
+	assert_null(job.server.url->use.key);
+	assert_null(job.server.url->use.sni);
+	assert_false(job.server.url->use.insecure);
 	assert_int_equal(PARSE("-u", "rediss://h", "--cacert", "a", "--cert=b",
 			     "--key", "c", "--sni=db-1.example", "n", "c"),
 	    0);
-	assert_string_equal(o.url.use.cacert, "a");
-	assert_string_equal(o.url.use.cert, "b");
-	assert_string_equal(o.url.use.key, "c");
-	assert_string_equal(o.url.use.sni, "db-1.example");
+	assert_string_equal(job.server.url->use.cacert, "a");
+	assert_string_equal(job.server.url->use.cert, "b");
+	assert_string_equal(job.server.url->use.key, "c");
+	assert_string_equal(job.server.url->use.sni, "db-1.example");
 	assert_int_equal(PARSE("-u", "rediss://h", "--insecure", "n", "c"), 0);
-	assert_true(o.url.use.insecure);
+	assert_true(job.server.url->use.insecure);
 	assert_non_null(strstr(printed(), "netflock: n: --insecure: "));
 }
 
@@ -1300,17 +1301,17 @@ a_file_says_what_the_command_line_does_not(void **state)
 	configure("ttl = 1m\nwait = 5m\nscrub-env = yes\nkill-all = no\n"
 		  "url = redis://file:1\nquiet = yes\n");
 	assert_int_equal(PARSE("n", "c"), 0);
-	assert_int_equal(o.ttl_ms, 60000);
-	assert_int_equal(o.wait_ms, 300000);
-	assert_true(o.scrub_env);
-	assert_false(o.kill_all);
-	assert_string_equal(o.url.host, "file");
+	assert_int_equal(o->lease.ttl_ms, 60000);
+	assert_int_equal(job.waiting.wait_ms, 300000);
+	assert_true(job.program.scrub);
+	assert_false(job.policy.kill_all);
+	assert_string_equal(job.server.url->host, "file");
 	/* It is what status -q and reset -q look at. */
-	assert_false(o.quiet);
+	assert_false(options_given_here(o, OPTION_QUIET));
 	assert_int_equal(PARSE("-t", "50s", "--wait", "0", "-q", "n", "c"), 0);
-	assert_int_equal(o.ttl_ms, 50000);
-	assert_int_equal(o.wait_ms, 0);
-	assert_true(o.quiet);
+	assert_int_equal(o->lease.ttl_ms, 50000);
+	assert_int_equal(job.waiting.wait_ms, 0);
+	assert_true(options_given_here(o, OPTION_QUIET));
 }
 
 static void
@@ -1319,10 +1320,10 @@ what_excludes_it_takes_the_place_of_what_a_file_says(void **state)
 	(void)state;
 	configure("wait = 5m\nkill-all = yes\n");
 	assert_int_equal(PARSE("-n", "--wait-all", "n", "c"), 0);
-	assert_true(o.nonblock);
-	assert_true(o.wait_all);
-	assert_int_equal(o.wait_ms, -1);
-	assert_false(o.kill_all);
+	assert_true(job.waiting.nonblock);
+	assert_true(job.policy.wait_all);
+	assert_int_equal(job.waiting.wait_ms, -1);
+	assert_false(job.policy.kill_all);
 }
 
 static void
@@ -1331,17 +1332,17 @@ how_many_may_hold_it_may_stand_in_a_file(void **state)
 	(void)state;
 	configure("slots = 4\n");
 	assert_int_equal(PARSE("n", "c"), 0);
-	assert_int_equal(o.limit, 4);
+	assert_int_equal(job.lock.limit, 4);
 	assert_int_equal(PARSE("-x", "n", "c"), 0);
-	assert_int_equal(o.limit, 1);
+	assert_int_equal(job.lock.limit, 1);
 	assert_int_equal(PARSE("-s", "n", "c"), 0);
-	assert_int_equal(o.limit, 0);
+	assert_int_equal(job.lock.limit, 0);
 	unlink(config_path);
 	configure("shared = yes\n");
 	assert_int_equal(PARSE("n", "c"), 0);
-	assert_int_equal(o.limit, 0);
+	assert_int_equal(job.lock.limit, 0);
 	assert_int_equal(PARSE("--slots", "3", "n", "c"), 0);
-	assert_int_equal(o.limit, 3);
+	assert_int_equal(job.lock.limit, 3);
 	unlink(config_path);
 	configure("shared = yes\nexclusive = yes\n");
 	assert_int_equal(PARSE("n", "c"), STATUS_CONFIG);
@@ -1362,9 +1363,9 @@ what_a_protocol_cannot_do_is_refused_wherever_it_is_said(void **state)
 {
 	(void)state;
 	assert_int_equal(PARSE("--slots", "3", "n", "c"), 0);
-	assert_ptr_equal(o.backend, &able);
+	assert_ptr_equal(job.server.backend, &able);
 	assert_int_equal(PARSE("--protocol", "plain", "-n", "n", "c"), 0);
-	assert_ptr_equal(o.backend, &plain);
+	assert_ptr_equal(job.server.backend, &plain);
 	assert_int_equal(PARSE("--protocol=plain", "--prefix=p", "n", "c"),
 	    STATUS_USAGE);
 	assert_string_equal(printed(), "netflock: --prefix is not possible with "
@@ -1391,10 +1392,10 @@ no_end_in_a_file_is_for_those_who_can_have_none(void **state)
 	(void)state;
 	configure("protocol = able\nttl = none\n");
 	assert_int_equal(PARSE("n", "c"), 0);
-	assert_true(o.endless);
+	assert_true(job.lock.endless);
 	assert_int_equal(PARSE("--protocol=plain", "n", "c"), 0);
-	assert_false(o.endless);
-	assert_int_equal(o.ttl_ms, 30000);
+	assert_false(job.lock.endless);
+	assert_int_equal(o->lease.ttl_ms, 30000);
 	assert_int_equal(
 	    PARSE("--protocol=plain", "-t", "none", "n", "c"), STATUS_USAGE);
 	assert_int_equal(PARSE("renew", "n", "t"), 0);
@@ -1415,9 +1416,9 @@ a_fallback_of_a_file_is_for_the_runs_that_it_can_serve(void **state)
 	    "n", "c"), STATUS_USAGE);
 	configure("fallback = redis://b\n");
 	assert_int_equal(PARSE("n", "c"), 0);
-	assert_non_null(o.fallback);
+	assert_non_null(job.fallback.url);
 	assert_int_equal(PARSE("--if-unreachable=wait", "n", "c"), 0);
-	assert_null(o.fallback);
+	assert_null(job.fallback.url);
 }
 
 static void
@@ -1428,13 +1429,13 @@ what_goes_with_another_server_stays_in_the_file(void **state)
 		  "password-file = /nowhere\nprefix = jobs\n");
 	setenv("NETFLOCK_URL", "redis://environment", 1);
 	assert_int_equal(PARSE("n", "c"), 0);
-	assert_string_equal(o.url.host, "environment");
-	assert_null(o.url.login.user);
-	assert_null(o.url.login.password);
-	assert_string_equal(o.prefix, "jobs");
+	assert_string_equal(job.server.url->host, "environment");
+	assert_null(job.server.url->login.user);
+	assert_null(job.server.url->login.password);
+	assert_string_equal(job.server.prefix, "jobs");
 	unsetenv("NETFLOCK_URL");
 	assert_int_equal(PARSE("-u", "redis://line", "n", "c"), 0);
-	assert_string_equal(o.url.host, "line");
+	assert_string_equal(job.server.url->host, "line");
 	assert_int_equal(PARSE("n", "c"), STATUS_CONFIG);
 	assert_string_equal(printed_of_file(),
 	    ":4: cannot open the password file '/nowhere': No such file or "
@@ -1449,7 +1450,7 @@ what_goes_with_any_server_is_taken_from_a_file_without_one(void **state)
 	configure("cacert = /ca\n");
 	setenv("NETFLOCK_URL", "rediss://environment", 1);
 	assert_int_equal(PARSE("n", "c"), 0);
-	assert_string_equal(o.url.use.cacert, "/ca");
+	assert_string_equal(job.server.url->use.cacert, "/ca");
 	setenv("NETFLOCK_URL", "redis://environment", 1);
 	assert_int_equal(PARSE("n", "c"), STATUS_CONFIG);
 	assert_string_equal(printed_of_file(),
@@ -1463,8 +1464,8 @@ a_file_may_say_what_a_subcommand_has_not(void **state)
 	(void)state;
 	configure("ttl = 1s\nnonblock = yes\nwait = 5m\nprefix = jobs\n");
 	assert_int_equal(PARSE("look", "n"), 0);
-	assert_string_equal(o.prefix, "jobs");
-	assert_false(o.nonblock);
+	assert_string_equal(job.server.prefix, "jobs");
+	assert_false(job.waiting.nonblock);
 	assert_int_equal(PARSE("n", "c"), STATUS_CONFIG);
 	assert_string_equal(printed_of_file(),
 	    ":2: --nonblock and --wait 5m exclude each other" MESSAGE_NOT_RUN
@@ -1520,7 +1521,7 @@ setting(const char *key)
 	struct options_setting s;
 	const char *from;
 
-	for (size_t i = 0; options_setting(&o, i, &s); i++) {
+	for (size_t i = 0; options_setting(o, i, &s); i++) {
 		if (strcmp(s.key, key) != 0)
 			continue;
 		from = strstr(s.from, config_path);
@@ -1564,7 +1565,7 @@ every_setting_says_where_it_comes_from(void **state)
 	assert_string_equal(setting("wait"), "for ever default");
 	assert_string_equal(setting("wait-all"), "no default");
 	assert_string_equal(setting("config"), "no such setting");
-	for (i = 0; options_setting(&o, i, &s); i++)
+	for (i = 0; options_setting(o, i, &s); i++)
 		assert_null(strstr(s.value, "secret"));
 	assert_true(i > 25);
 	setenv("NETFLOCK_URL", "redis://h", 1);
@@ -1583,8 +1584,9 @@ no_option_is_written_like_another(void **state)
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
 		const struct options_row *row = &options_table[id];
 
-		for (const char *l = row->letters; l && *l != '\0'; l++)
-			assert_int_equal(options_table_letter(*l), id);
+		for (enum options_id other = 0; row->letters && other < id; other++)
+			assert_true(options_table[other].letters == NULL ||
+			    !strpbrk(options_table[other].letters, row->letters));
 		snprintf(words_copy, sizeof(words_copy), "%s",
 		    row->words ? row->words : "");
 		word = strtok(words_copy, ",");
@@ -1628,18 +1630,18 @@ no_words_break_the_parser(void **state)
 			assert_true(status == 64 || status == 78);
 			continue;
 		}
-		if (strcmp(o.command->word, "run") != 0)
+		if (strcmp(o->form->name, "run") != 0)
 			continue;
 		ran++;
-		assert_non_null(o.argv[0]);
-		if (strcmp(o.argv[0], "/bin/sh") == 0)
+		assert_non_null(o->operands.argv[0]);
+		if (strcmp(o->operands.argv[0], "/bin/sh") == 0)
 			continue;
-		for (int i = count; o.argv[count - i] != NULL; i--)
+		for (int i = count; o->operands.argv[count - i] != NULL; i--)
 			assert_true(i > 0);
-		for (count--, status = 0; o.argv[status + 1] != NULL;)
+		for (count--, status = 0; o->operands.argv[status + 1] != NULL;)
 			status++;
 		for (; status >= 0; status--, count--)
-			assert_ptr_equal(o.argv[status], given[count + 1]);
+			assert_ptr_equal(o->operands.argv[status], given[count + 1]);
 	}
 	assert_true(ran > 100);
 }
@@ -1650,8 +1652,8 @@ no_arguments_at_all_are_a_usage_error(void **state)
 	char *argv[] = { NULL };
 
 	(void)state;
-	o.commands = commands;
-	assert_int_equal(options_parse(&o, 0, argv), 64);
+	assert_int_equal(options_parse(&o, &(struct options_call){
+	    .forms = forms, .form = forms, .argv = argv }), 64);
 }
 
 #define options_test(test) \

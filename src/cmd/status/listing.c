@@ -7,11 +7,12 @@
 
 #include "base/message.h"
 #include "cmd/print.h"
+#include "cmd/query.h"
 #include "cmd/status/scope.h"
 #include "cmd/status/status.h"
 #include "cmd/status/view.h"
 #include "lock/backend.h"
-#include "options/options.h"
+#include "lock/connection.h"
 
 /* Rows that are sorted and laid out together: memory stays constant. */
 #define BLOCK 500
@@ -30,7 +31,7 @@ struct listing_format {
 static void
 flush(struct listing *l)
 {
-	if (l->o->quiet)
+	if (l->query->quiet)
 		text_empty(&l->out);
 	if (l->rows_max == 0 && l->status == -1)
 		print_out(&l->out, &l->status);
@@ -131,9 +132,10 @@ add_details(struct listing *l, const struct view *v)
 	const struct snapshot *lock = v->lock;
 	struct text *out = begin_item(l, v);
 
-	status_lock_details(out, v, print_colour(l->o));
-	if ((l->o->backend->can & LOCK_HAS_MEMORY) != 0 && !lock->exists &&
-	    lock->waiting == 0 && !lock->last.known && !v->is_job)
+	status_lock_details(out, v, print_colour(l->query->caller));
+	if ((l->query->server->backend->can & LOCK_HAS_MEMORY) != 0 &&
+	    !lock->exists && lock->waiting == 0 && !lock->last.known &&
+	    !v->is_job)
 		text_put(out, "  unknown  the server has never seen this name, "
 			      "or has forgotten it\n");
 }
@@ -252,22 +254,22 @@ static const struct listing_format as_metrics = {
 };
 
 static const struct listing_format *
-format_of(const struct options *o, const struct scope *scope)
+format_of(const struct listing *l)
 {
-	if (o->prometheus)
+	if (l->mode->prometheus)
 		return &as_metrics;
-	if (o->json)
+	if (l->query->json)
 		return &as_json;
-	if (o->names_only)
+	if (l->mode->names_only)
 		return &as_names;
-	return scope_is_check(scope) ? &as_lines : &as_text;
+	return scope_is_check(l->scope) ? &as_lines : &as_text;
 }
 
 void
 listing_begin(struct listing *l)
 {
-	l->scope = scope_of(l->o);
-	l->format = format_of(l->o, l->scope);
+	l->scope = scope_of(l->mode);
+	l->format = format_of(l);
 	text_empty(&l->out);
 	l->out.failed = l->alarm = false;
 	l->shown = l->left_out = 0;
@@ -276,7 +278,7 @@ listing_begin(struct listing *l)
 	if (l->scope->table != NULL)
 		l->table = *l->scope->table;
 	l->table.width = l->width;
-	l->table.colour = print_colour(l->o);
+	l->table.colour = print_colour(l->query->caller);
 	l->table.header = true;
 }
 
@@ -297,7 +299,7 @@ void
 listing_add(struct listing *l, const struct view *v, bool named)
 {
 	if (scope_is_check(l->scope)) {
-		if (!l->scope->fails(v, l->o))
+		if (!l->scope->fails(v, l->mode))
 			return;
 		l->alarm = true;
 	}

@@ -16,13 +16,15 @@
 #include "cmd/status/metrics.h"
 
 struct listing_format;
-struct options;
+struct query;
 struct scope;
+struct status_mode;
 struct view;
 
 struct listing {
 	/* Filled by the caller. */
-	const struct options *o;
+	const struct query *query;
+	const struct status_mode *mode;
 	size_t width; /* of a line */
 	/* Unless 0, print nothing, and leave this many rows in "out". */
 	size_t rows_max;

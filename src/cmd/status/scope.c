@@ -3,7 +3,6 @@
 
 #include "cmd/status/status.h"
 #include "cmd/status/view.h"
-#include "options/options.h"
 
 static bool
 is_in_use(const struct view *v)
@@ -30,17 +29,17 @@ has_health(const struct view *v)
 }
 
 static bool
-fails_check(const struct view *v, const struct options *o)
+fails_check(const struct view *v, const struct status_mode *mode)
 {
-	(void)o;
+	(void)mode;
 	return v->health != VIEW_OK && v->health != VIEW_PAUSED;
 }
 
 static bool
-fails_max_age(const struct view *v, const struct options *o)
+fails_max_age(const struct view *v, const struct status_mode *mode)
 {
 	return v->health != VIEW_PAUSED &&
-	       !view_succeeded_within(v, o->max_age_ms);
+	       !view_succeeded_within(v, mode->max_age_ms);
 }
 
 static const struct scope locks = {
@@ -81,13 +80,13 @@ static const struct scope max_age = {
 };
 
 const struct scope *
-scope_of(const struct options *o)
+scope_of(const struct status_mode *mode)
 {
-	if (o->check)
+	if (mode->check)
 		return &check;
-	if (o->max_age_ms > 0)
+	if (mode->max_age_ms > 0)
 		return &max_age;
-	return o->all || o->prometheus ? &jobs : &locks;
+	return mode->all || mode->prometheus ? &jobs : &locks;
 }
 
 bool

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * What "status" lists: the locks in use, all jobs, or the jobs that fail
- * --check or --max-age.  The options choose one scope, which has all that
+ * --check or --max-age.  The mode chooses one scope, which has all that
  * differs between them.
  */
 #ifndef SCOPE_H
@@ -10,7 +10,7 @@
 #include <stdbool.h>
 
 struct json;
-struct options;
+struct status_mode;
 struct table;
 struct text;
 struct view;
@@ -23,7 +23,7 @@ struct scope {
 	void (*json)(struct json *j, const struct view *v);
 
 	/* A check shows only the jobs that fail it, each in one line. */
-	bool (*fails)(const struct view *v, const struct options *o);
+	bool (*fails)(const struct view *v, const struct status_mode *mode);
 	void (*line)(struct text *out, const struct view *v);
 
 	/* The others show a table, or EMPTY on a terminal. */
@@ -32,7 +32,7 @@ struct scope {
 	const char *empty;
 };
 
-const struct scope *scope_of(const struct options *o);
+const struct scope *scope_of(const struct status_mode *mode);
 bool scope_is_check(const struct scope *s);
 
 #endif

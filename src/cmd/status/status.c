@@ -4,20 +4,22 @@
 #include "base/failure.h"
 #include "cmd/cmd.h"
 #include "cmd/print.h"
+#include "cmd/query.h"
 #include "cmd/status/listing.h"
 #include "cmd/status/scope.h"
 #include "lock/operator.h"
+#include "options/options.h"
 
 /* With -q, which prints nothing: whether all that were named are held. */
 static int
-all_held(struct operator *server, const struct options *o)
+all_held(struct operator *server, const struct query *q)
 {
 	struct failure f = { .status = STATUS_INTERNAL };
 	struct snapshot lock;
 	bool held = true;
 
-	for (size_t i = 0; i < o->name_count; i++) {
-		if (operator_inspect(server, o->names[i], 0, &lock, &f) !=
+	for (size_t i = 0; i < q->name_count; i++) {
+		if (operator_inspect(server, q->names[i], 0, &lock, &f) !=
 		    RESULT_OK)
 			return f.status;
 		held = held && snapshot_is_held(&lock);
@@ -27,10 +29,12 @@ all_held(struct operator *server, const struct options *o)
 }
 
 static int
-list_once(struct operator *server, const struct options *o)
+list_once(struct operator *server, const struct query *q,
+    const struct status_mode *mode)
 {
 	struct failure f = { .status = STATUS_INTERNAL };
-	struct listing l = { .o = o, .width = print_width(o) };
+	struct listing l = { .query = q, .mode = mode,
+		.width = print_width(q->caller) };
 	size_t skipped[OPERATOR_SKIPS] = { 0 };
 
 	if (status_list_print(server, &l, skipped, &f) != RESULT_OK)
@@ -46,17 +50,25 @@ list_once(struct operator *server, const struct options *o)
 int
 cmd_status(const struct options *o)
 {
+	const struct query query = query_of(o);
+	const struct status_mode mode = {
+		.names_only = options_flag(o, OPTION_NAMES),
+		.prometheus = options_flag(o, OPTION_PROMETHEUS),
+		.all = options_flag(o, OPTION_ALL),
+		.check = options_flag(o, OPTION_CHECK),
+		.max_age_ms = options_number(o, OPTION_MAX_AGE),
+		.interval_ms = options_number(o, OPTION_INTERVAL) };
 	struct operator server;
 	int status;
 
-	if (o->watch)
-		return status_watch(o);
+	if (options_flag(o, OPTION_WATCH))
+		return status_watch(&query, &mode);
 	cmd_ignore_write_signals();
-	status = cmd_open(&server, o);
+	status = query_open(&server, &query);
 	if (status == STATUS_OK)
-		status = (o->quiet && !scope_is_check(scope_of(o))
-			      ? all_held
-			      : list_once)(&server, o);
+		status = query.quiet && !scope_is_check(scope_of(&mode))
+			     ? all_held(&server, &query)
+			     : list_once(&server, &query, &mode);
 	operator_close(&server);
 	return status;
 }

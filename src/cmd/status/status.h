@@ -18,6 +18,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #include "base/json.h"
 #include "base/result.h"
@@ -27,11 +28,19 @@
 
 struct failure;
 struct listing;
-struct options;
+struct query;
 struct snapshot;
 struct view;
 
-int status_watch(const struct options *o);
+/* The options of status itself. */
+struct status_mode {
+	bool names_only, prometheus; /* the format, unless it is text or JSON */
+	bool all, check;
+	int64_t max_age_ms;  /* 0: not given */
+	int64_t interval_ms; /* of --watch */
+};
+
+int status_watch(const struct query *query, const struct status_mode *mode);
 
 /*
  * Ask SERVER, and print to OUT.  Even if that is OK, OUT->status may say why it

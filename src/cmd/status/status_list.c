@@ -6,6 +6,7 @@
 
 #include "base/seen.h"
 #include "cmd/cmd.h"
+#include "cmd/query.h"
 #include "cmd/status/listing.h"
 #include "cmd/status/scope.h"
 #include "cmd/status/view.h"
@@ -20,7 +21,7 @@ struct status_glob {
 };
 
 struct status_list {
-	const struct options *o;
+	const struct query *query;
 	struct operator* server;
 	struct listing *out;
 	bool of_jobs;		   /* see scope.h */
@@ -35,8 +36,9 @@ struct status_list {
 static bool
 is_wanted(struct status_list *l, const char *name, size_t len, bool shown)
 {
-	bool wanted = l->o->match == NULL ? l->o->name_count == 0
-					  : cmd_matches(l->o->match, name, len);
+	bool wanted = l->query->match == NULL
+			  ? l->query->name_count == 0
+			  : cmd_matches(l->query->match, name, len);
 
 	for (size_t i = 0; i < l->glob_count; i++) {
 		if (!cmd_matches(l->globs[i].text, name, len))
@@ -65,7 +67,7 @@ found(void *arg, const struct snapshot *lock)
 	if (!listing_finds(l->out, &v) ||
 	    !is_wanted(l, lock->name, lock->name_len, true))
 		return true;
-	l->matched += cmd_matches(l->o->match, lock->name, lock->name_len);
+	l->matched += cmd_matches(l->query->match, lock->name, lock->name_len);
 	if (!seen_has(l->named, lock->name, lock->name_len))
 		listing_add(l->out, &v, false);
 	return l->out->status == -1;
@@ -128,10 +130,10 @@ list_name(struct status_list *l, const char *name, bool may_be_glob,
 }
 
 static bool
-is_repeated(const struct options *o, size_t n)
+is_repeated(const struct query *q, size_t n)
 {
 	for (size_t i = 0; i < n; i++) {
-		if (strcmp(o->names[i], o->names[n]) == 0)
+		if (strcmp(q->names[i], q->names[n]) == 0)
 			return true;
 	}
 	return false;
@@ -141,21 +143,21 @@ is_repeated(const struct options *o, size_t n)
 static enum result
 list_names(struct status_list *l, struct failure *f)
 {
-	const struct options *o = l->o;
+	const struct query *q = l->query;
 	enum result result = RESULT_OK;
 
-	for (size_t i = 0; i < o->name_count; i++) {
-		if (l->of_jobs && is_repeated(o, i))
+	for (size_t i = 0; i < q->name_count; i++) {
+		if (l->of_jobs && is_repeated(q, i))
 			continue;
-		result = list_name(l, o->names[i], true, f);
+		result = list_name(l, q->names[i], true, f);
 		if (result != RESULT_OK || l->out->status != -1)
 			return result;
 	}
 	/* A server finds only what one pattern says. */
-	if (l->glob_count == 1 && o->match == NULL)
+	if (l->glob_count == 1 && q->match == NULL)
 		result = list_matches(l, l->globs[0].text, f);
-	else if (l->glob_count > 0 || o->match != NULL)
-		result = list_matches(l, o->match, f);
+	else if (l->glob_count > 0 || q->match != NULL)
+		result = list_matches(l, q->match, f);
 	listing_write_rows(l->out);
 	for (size_t i = 0; i < l->glob_count && result == RESULT_OK; i++) {
 		const struct status_glob *glob = &l->globs[i];
@@ -172,13 +174,13 @@ enum result
 status_list_print(struct operator* server, struct listing *out,
     size_t skips[OPERATOR_SKIPS], struct failure *f)
 {
-	const struct options *o = out->o;
-	const struct scope *scope = scope_of(o);
-	struct status_list l = { .o = o,
+	const struct query *q = out->query;
+	const struct scope *scope = scope_of(out->mode);
+	struct status_list l = { .query = q,
 		.server = server,
 		.out = out,
 		.of_jobs = scope->of_jobs,
-		.globs = calloc(o->name_count + 1, sizeof(*l.globs)),
+		.globs = calloc(q->name_count + 1, sizeof(*l.globs)),
 		.named = seen_new(true),
 		.skipped = skips };
 	enum result result = RESULT_OK;
@@ -186,13 +188,13 @@ status_list_print(struct operator* server, struct listing *out,
 	listing_begin(out);
 	if (l.globs == NULL || l.named == NULL)
 		out->out.failed = true; /* listing_end() says so */
-	else if (o->name_count > 0)
+	else if (q->name_count > 0)
 		result = list_names(&l, f);
 	else
-		result = list_matches(&l, o->match, f);
+		result = list_matches(&l, q->match, f);
 	if (result == RESULT_OK && scope_is_check(scope) && l.matched == 0 &&
-	    (o->match != NULL || o->name_count == 0))
-		listing_no_match(out, o->match);
+	    (q->match != NULL || q->name_count == 0))
+		listing_no_match(out, q->match);
 	listing_end(out, result == RESULT_OK);
 	seen_free(l.named);
 	free(l.globs);

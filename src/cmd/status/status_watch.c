@@ -20,8 +20,10 @@
 #include "base/utf8.h"
 #include "cmd/cmd.h"
 #include "cmd/print.h"
+#include "cmd/query.h"
 #include "cmd/status/listing.h"
 #include "cmd/status/status.h"
+#include "lock/connection.h"
 #include "lock/operator.h"
 #include "run/workload/signals.h"
 
@@ -32,7 +34,6 @@
 #define CLEAR_BELOW "\x1b[J"
 
 struct watch {
-	const struct options *o;
 	struct signals signals;
 	struct listing list;
 	bool tty;
@@ -95,7 +96,7 @@ measure(struct watch *w)
 	struct winsize size;
 
 	w->rows = 24;
-	w->list.width = print_width(w->o);
+	w->list.width = print_width(w->list.query->caller);
 	if (!w->tty)
 		return;
 	if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 &&
@@ -142,11 +143,11 @@ draw(struct watch *w, const char *wrong)
 	if (gmtime_r(&now, &tm) != NULL)
 		strftime(clock, sizeof(clock), "%H:%M:%S", &tm);
 	PRINT(&top, AS_TEXT(clock), " UTC, every ",
-	    AS_DURATION(w->o->interval_ms), ", ");
+	    AS_DURATION(w->list.mode->interval_ms), ", ");
 	if (wrong != NULL)
 		print_text(&top, AS_TEXT(wrong));
 	else
-		print_server(&top, w->o);
+		print_server(&top, w->list.query->server->url);
 	text_put(&screen, HOME);
 	put_line(&screen, span_of(text_string(&top)), w->list.width);
 	for (size_t row = 1; body.len > 0 && row < w->rows; row++) {
@@ -213,7 +214,7 @@ hear_signal(struct watch *w)
 static int
 rest(struct watch *w)
 {
-	int64_t until = deadline_after_ms(w->o->interval_ms);
+	int64_t until = deadline_after_ms(w->list.mode->interval_ms);
 	struct pollfd fds[2] = {
 		{ w->shown && isatty(STDIN_FILENO) ? STDIN_FILENO : -1, POLLIN,
 		    0 }
@@ -262,20 +263,21 @@ watch(struct watch *w, struct operator *server)
 }
 
 int
-status_watch(const struct options *o)
+status_watch(const struct query *query, const struct status_mode *mode)
 {
-	struct watch w = { .o = o, .list = { .o = o }, .status = -1 };
+	struct watch w = { .list = { .query = query, .mode = mode },
+		.status = -1 };
 	struct operator server;
 	int status, number;
 
-	w.tty = isatty(STDOUT_FILENO) == 1 && !o->json && !o->names_only;
+	w.tty = isatty(STDOUT_FILENO) == 1 && !query->json && !mode->names_only;
 	if (signals_take(&w.signals) == -1 ||
 	    signals_watch_children(&w.signals) == -1 ||
 	    signals_watch_stops(&w.signals) == -1) {
 		message_error(NULL, "cannot set up signal handling: %m");
 		return STATUS_OS;
 	}
-	status = cmd_open(&server, o);
+	status = query_open(&server, query);
 	if (status != STATUS_OK)
 		return status;
 	operator_interrupt(&server, w.signals.fd);

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: MIT */
+/* What the command line says of a crontab. */
+#ifndef CRONTAB_CALL_H
+#define CRONTAB_CALL_H
+
+#include "run/job_spec.h"
+
+struct options;
+struct zone;
+
+struct crontab_call {
+	const char *path;
+	const char *name; /* of the crontab; in a rerun, of its one job */
+	bool loop;
+	const struct zone *zone;       /* of lines without CRON_TZ */
+	struct job_spec defaults;      /* for a job without a comment */
+	const struct options *options; /* which a comment adds to */
+};
+
+#endif

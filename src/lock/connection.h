@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: MIT */
+/* Where locks are kept, of which kind they are, and how long a server may take.
+ */
+#ifndef CONNECTION_H
+#define CONNECTION_H
+
+#include <stdint.h>
+
+#include "redis/session/session.h"
+
+struct lock_backend;
+
+struct connection {
+	const struct lock_backend *backend;
+	const struct url *url; /* with its login and TLS; NULL: no server */
+	const char *prefix;    /* of the keys; "" for those of other programs */
+	int64_t connect_ms;    /* until the first reply */
+	int64_t io_ms;	     /* for one request; -1: the user has not set it */
+	int replicas;	     /* that must confirm a lock ... */
+	int64_t replicas_ms; /* ... within this time */
+};
+
+/*
+ * The settings of a session with C whose requests may take IO_NS.  The caller
+ * adds the names of its locks.
+ */
+struct session_settings connection_settings(
+    const struct connection *c, int64_t io_ns);
+
+#endif

@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: MIT */
+/* The options for help and completions, and the settings for doctor. */
+#ifndef OPTIONS_SHOW_H
+#define OPTIONS_SHOW_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+struct options;
+struct options_form;
+
+/* On stdout: the options of FORM under the titles of their groups. */
+void options_show_help(const struct options_form *form);
+/* Without titles: those in groups that OTHER does not have. */
+void options_show_beyond(
+    const struct options_form *form, const struct options_form *other);
+/* The ten that most users need. */
+void options_show_main(const struct options_form *form);
+/*
+ * All there is, for programs: completions and tests.  A line for each option
+ * in each subcommand that takes it, and one for each subcommand; the fields
+ * are separated by tabs:
+ *     option   -w,--wait  group  subcommand  help  value  what it is  choices
+ *     command  its word  how many words it takes (-1: any)  what it does
+ */
+void options_show_table(const struct options_form *forms);
+
+/* A value that is in effect, and its source; no secrets. */
+struct options_setting {
+	char key[32];
+	char value[600];
+	char from[300]; /* "default", "FILE:LINE", "environment NAME", ... */
+	char note[300]; /* why it is ignored, or what it overrides; or "" */
+};
+
+/* The Nth setting, from 0 on; false if there are no more. */
+bool options_setting(
+    const struct options *o, size_t n, struct options_setting *s);
+
+/*
+ * Call REPORT for each setting of a file that the user may wrongly believe to
+ * be in effect.
+ */
+typedef void options_report(void *arg, const char *text, const char *advice);
+void options_warnings(
+    const struct options *o, options_report *report, void *arg);
+
+#endif

@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * What the user wants of one job: which lock, where, how long to wait for it,
+ * what runs under it, and how that is stopped.  It has been checked, and never
+ * changes.  Whatever does change is in struct job (job.h).
+ */
+#ifndef JOB_SPEC_H
+#define JOB_SPEC_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+#include "base/caller.h"
+#include "lock/connection.h"
+#include "lock/lock.h"
+#include "run/supervise/plan.h"
+
+/* In the order of the choices of --if-unreachable. */
+enum job_unreachable { UNREACHABLE_FAIL, UNREACHABLE_WAIT, UNREACHABLE_RUN };
+
+/* What to do while the lock cannot be acquired. */
+struct job_waiting {
+	bool nonblock;
+	int64_t wait_ms;   /* -1: for ever */
+	int64_t jitter_ms; /* the longest delay of the first attempt */
+	bool alone;	   /* skip the job if the lock has waiters */
+	bool replace;	   /* stop the holders */
+	enum job_unreachable if_unreachable;
+	int conflict_status; /* the exit status if the lock is busy */
+	int skip_status;     /* the same, if a scheduled call is skipped */
+	/* As with flock(2), even the shortest wait acquires a free lock. */
+	bool full_attempt;
+	bool silent; /* as flock(1), which reports neither wait nor conflict */
+};
+
+/* What runs under the lock. */
+struct job_program {
+	char **argv; /* the command; NULL: the program is running already */
+	pid_t pid;   /* of that program; 0: not known */
+	/* NAME=VALUE for the command alone, NULL-terminated; or NULL. */
+	char *const *variables;
+	bool scrub;	    /* hide the URL and the password from the command */
+	bool ready;	    /* notify the service manager of its start */
+	size_t keep_output; /* bytes; 0: none */
+};
+
+/* How a descriptor is locked (fdlock.h). */
+struct job_descriptor {
+	bool unlock;
+	bool named; /* the name of the lock is not the path of the file */
+	/* The rest is for the flock link. */
+	bool local_first; /* design.md: lock order */
+	bool local_only;  /* no server is used */
+	int failed;	  /* if that is due to a printed error: its status */
+	bool owned;	  /* this call has opened the file */
+	bool close, no_fork, verbose; /* the options of flock(1) */
+};
+
+struct job_spec {
+	struct connection server;
+	struct connection fallback; /* its url is NULL if there is none */
+	/* job_make_lock() adds what depends on the server or the process. */
+	struct lock_request lock;
+	struct job_waiting waiting;
+	struct plan_policy policy; /* job_share() completes it */
+	struct job_program program;
+	struct job_descriptor descriptor;
+	struct caller caller;
+	const char *reason; /* which waiters and status show; or NULL */
+	const char *report; /* the path of --report, or NULL */
+	bool outlives_call; /* a keeper renews it after netflock has returned */
+};
+
+#endif

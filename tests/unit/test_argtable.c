@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * The defects of argtable2 that options/arguments.c works around.  If a test
+ * fails with a later version, that workaround may no longer be needed.
+ */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+
+#include <argtable2.h>
+#include <cmocka.h>
+
+static struct arg_lit *shared, *exclusive;
+static struct arg_str *wait_time, *operands;
+static struct arg_end *end;
+static void *table[5];
+
+static int
+set_up(void **state)
+{
+	(void)state;
+	table[0] = shared = arg_litn("s", "shared", 0, 9, NULL);
+	table[1] = exclusive = arg_litn("x", "exclusive", 0, 9, NULL);
+	table[2] = wait_time = arg_str0("w", "wait", NULL, NULL);
+	table[3] = operands = arg_strn(NULL, NULL, NULL, 0, 9, NULL);
+	table[4] = end = arg_end(2);
+	return unsetenv("POSIXLY_CORRECT") == -1 || arg_nullcheck(table) != 0;
+}
+
+static int
+tear_down(void **state)
+{
+	(void)state;
+	arg_freetable(table, 5);
+	return 0;
+}
+
+/* Returns the number of errors. */
+static int
+parse(const char *const *words)
+{
+	int count = 0;
+
+	while (words[count] != NULL)
+		count++;
+	return arg_parse(count, (char **)(uintptr_t)words, table);
+}
+
+#define PARSE(...) parse((const char *[]){ "netflock", __VA_ARGS__, NULL })
+
+static void
+it_takes_the_options_of_the_users_command(void **state)
+{
+	(void)state;
+	assert_int_equal(PARSE("backup", "ls", "-s"), 0);
+	assert_int_equal(shared->count, 1);
+	assert_int_equal(operands->count, 2);
+}
+
+static void
+it_accepts_abbreviations(void **state)
+{
+	(void)state;
+	assert_int_equal(PARSE("--sha"), 0);
+	assert_int_equal(shared->count, 1);
+}
+
+static void
+its_types_do_not_tell_which_option_came_last(void **state)
+{
+	(void)state;
+	assert_int_equal(PARSE("-sx"), 0);
+	assert_true(shared->count == 1 && exclusive->count == 1);
+	assert_int_equal(PARSE("-xs"), 0);
+	assert_true(shared->count == 1 && exclusive->count == 1);
+}
+
+static void
+it_reports_an_empty_value_only_for_a_long_option(void **state)
+{
+	(void)state;
+	assert_int_equal(PARSE("--wait", ""), 1);
+	assert_int_equal(end->error[0], ARG_EMISSARG);
+	assert_int_equal(PARSE("-w", ""), 0);
+	assert_int_equal(wait_time->count, 1);
+}
+
+static void
+the_code_of_an_error_is_ambiguous(void **state)
+{
+	const char letter[] = { '-', ARG_EMALLOC, '\0' };
+
+	(void)state;
+	assert_int_equal(PARSE(letter), 1);
+	assert_int_equal(end->error[0], ARG_EMALLOC);
+	/* A value for a flag gives the index of that flag ... */
+	assert_int_equal(PARSE("--exclusive=yes"), 1);
+	assert_int_equal(end->error[0], ARG_ELIMIT);
+	/* ... unless that is 0. */
+	assert_int_equal(PARSE("--shared=yes"), 1);
+	assert_int_equal(end->error[0], ARG_ELONGOPT);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(it_takes_the_options_of_the_users_command),
+		cmocka_unit_test(it_accepts_abbreviations),
+		cmocka_unit_test(its_types_do_not_tell_which_option_came_last),
+		cmocka_unit_test(
+		    it_reports_an_empty_value_only_for_a_long_option),
+		cmocka_unit_test(the_code_of_an_error_is_ambiguous),
+	};
+
+	return cmocka_run_group_tests(tests, set_up, tear_down);
+}

@@ -1,0 +1,39 @@
+# SPDX-License-Identifier: MIT
+"""The deliberate changes since 1.3.0 that cases can reach. CHANGES.md describes them."""
+
+import re
+
+from runner import HUNG
+
+URL_LINE = re.compile(r"\burl\s*=\s*['\"]?\w+://(?:\S*@)?([^\s?'\"]+)", re.IGNORECASE)
+LOGIN = re.compile(r"password[-_]file\s*=|\buser\s*=|://\S+@|password=", re.IGNORECASE)
+STILL_HELD = re.compile(r"(reset, but still held by \S+ pid \d+) for \w+ more at most( \([^)]*\))")
+
+
+def repeats_url_of_login(case):
+    """Whether the environment or the command line names the server of a configuration file that has a login."""
+    words = [*case.environment.values(), *case.argv]
+    for content, _ in case.files.values():
+        url = URL_LINE.search(content)
+        if url and LOGIN.search(content) and any(url[1] in word for word in words):
+            return True
+    return False
+
+
+def failed_on_login(result):
+    text = "".join(result["stdout"] + result["stderr"] + result["syslog"])
+    blames_login = re.search(r"password file|WRONGPASS|ERR AUTH", text) is not None
+    return result["status"] == ["77"] or (result["status"] != ["0"] and blames_login)
+
+
+def with_advice_to_waiter(result):
+    """RESULT as it is now: a waiter names "reset --now" instead of the time that a reset holder has left."""
+    advised = r"\1\2; 'netflock reset --now' frees it"
+    return {aspect: [STILL_HELD.sub(advised, line) for line in lines] for aspect, lines in result.items()}
+
+
+def explains(case, old, new):
+    if with_advice_to_waiter(old) == new:
+        return True
+    # A repeated URL now does without the file's login if that is refused, or if its password file is invalid.
+    return repeats_url_of_login(case) and failed_on_login(old) and new["status"] != [HUNG]

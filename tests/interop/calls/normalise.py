@@ -1,0 +1,97 @@
+# SPDX-License-Identifier: MIT
+"""Turn what a run did into lines of text, without what must differ between two runs.
+
+The sandbox makes paths, the host name and the wall clock the same, and with the clock all due times, fences and ages.
+What remains is random or measured, or names the version.
+"""
+
+import itertools
+import re
+
+from sandbox import SCRIPT_PID
+
+EVERYWHERE = [
+    (r"(?<![0-9a-f])[0-9a-f]{32}(?![0-9a-f])", "<token>"),
+    # The main process always has the same ID. Those of its children depend on the order in which they start.
+    (rf"(?<!\d)(?!{SCRIPT_PID}|{SCRIPT_PID + 1}){SCRIPT_PID // 100}\d\d(?!\d)", "<pid>"),
+]
+DURATION = r"\d[\d.]*m?s"
+IN_REQUESTS = [
+    (r"(?<=\x1fREDIRECT\x1f)\d+", "<client>"),
+    # How long a run took and waited, in the note of its release.
+    (r"(\x1fr\d+) \d+ \d+\0", r"\1 <ran> <waited>\000"),
+    (r"(\x1fr\d+) - \d+\0", r"\1 - <waited>\000"),
+]
+IN_TEXT = [
+    (r"(?<=netflock )\d+\.\d+\.\d+\S*(?=\n|$)", "<version>"),
+    # With redilock, the chain has a hash of the random token.
+    (r"(export NETFLOCK_CHAIN='(?:.*,)?)[0-9a-f]{16}'", r"\1<token>'"),
+    (r"(?<=NETFLOCK_WAITED_MS=')\d+", "<ms>"),
+    (r'("(?:waited|held|ran)_ms":)\d+', r"\1<ms>"),
+    (rf"((?:locked|ended|released|held|gave up) after |sleeping for ){DURATION}", r"\1<duration>"),
+    # A report subtracts measured durations from the wall clock.
+    (r'("(?:began|acquired|started|ended)":")2031-03-05T03:1[45]:[\d.]+Z', r"\1<time>"),
+    (r"(?<=getting lock took )[\d.]+", "<seconds>"),
+    (rf"{DURATION}(, the median of \d+ requests, ){DURATION}", r"<duration>\1<duration>"),
+    (rf"(?<=agree within ){DURATION}", "<duration>"),
+]
+
+
+def replace(rules, text):
+    for pattern, replacement in rules:
+        text = re.sub(pattern, replacement, text)
+    return text
+
+
+def lines(data):
+    return replace(EVERYWHERE + IN_TEXT, data.decode(errors="backslashreplace")).splitlines(keepends=True)
+
+
+def script_arguments(arguments):
+    """With --once-per, acquire and release have ONCE, and then WANTED: how many ms ago the call began."""
+    has_tail = len(arguments) > 5 and arguments[0].endswith(b"\0")
+    wanted = 6 if has_tail and arguments[2] in (b"e", b"n") else 5
+    if has_tail and len(arguments) > wanted and arguments[wanted].isdigit():
+        arguments[wanted] = b"<wanted>"
+    return arguments
+
+
+def request(words):
+    if words[0] in (b"EVAL", b"EVALSHA"):
+        keys_end = 3 + (int(words[2]) if words[2].isdigit() else 0)
+        words = [words[0], b"<script>", *words[2:keys_end], *script_arguments(words[keys_end:])]
+    text = replace(EVERYWHERE + IN_REQUESTS, "\x1f".join(word.decode(errors="backslashreplace") for word in words))
+    return " ".join(map(repr, text.split("\x1f")))
+
+
+def without_polling(transcripts):
+    """A waiter with --replace looks at the lock on a new connection and asks again, as often as time allows."""
+    kept = [transcript for transcript in transcripts if not transcript[-1].endswith(":freed:' '100' '0' ''")]
+    return [[line for line, _ in itertools.groupby(transcript)] for transcript in kept]
+
+
+def requests(case, connections):
+    """The order within a connection counts. The order of the connections does not."""
+    transcripts = [[f"connection to {server}", *map(request, sent)] for server, sent in connections]
+    if case.populated and "--replace" in case.argv:
+        transcripts = without_polling(transcripts)
+    return [line for transcript in sorted(transcripts) for line in transcript]
+
+
+def is_from_command(line):
+    """The command's own complaints race with the message that it has started."""
+    return line.startswith(("complaint", "/bin/sh: "))
+
+
+def normalise(case, result):
+    """{aspect: lines}"""
+    order = sorted if case.concurrent else list
+    return {
+        "status": [str(result["status"])],
+        "stdout": order(lines(result["stdout"])),
+        "stderr": sorted(order(lines(result["stderr"])), key=is_from_command),
+        "syslog": order(lines(b"\n".join(result["syslog"]))),
+        "commands": [line for record in sorted(map(lines, result["commands"])) for line in record],
+        "files": [line for path, data in sorted(result["files"].items()) for line in [ascii(path), *lines(data)]],
+        "requests": requests(case, result["requests"]),
+    }

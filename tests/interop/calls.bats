@@ -1,0 +1,55 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# Seeded command lines, environments and configuration files have the same effects as in 1.3.0: see calls/compare.py.
+# shellcheck disable=SC2154,SC2016
+load ../cli/common
+load released
+
+setup() {
+	common_setup
+	use_release 714850b5
+}
+
+# compare PROGRAM [OPTION]...
+compare() { run "$TESTS/interop/calls/compare.py" "$OLD" "$@"; }
+
+assert_no_difference() { # SEED COUNT
+	compare "$NETFLOCK" --allow-corrections --seed "$1" --count "$2"
+	echo "$output"
+	assert_status 0
+	assert_equal "${lines[-1]}" "0 of $2 cases differ"
+}
+
+# assert_detected ASPECT CODE: a program that is 1.3.0 after the shell code CODE differs in this aspect only.
+assert_detected() {
+	local dir=$BATS_TEST_TMPDIR
+	ln -s "$OLD" "$dir/netflock"
+	ln -s "$OLD" "$dir/flock"
+	printf '#!/bin/sh\nprogram="%s/${0##*/}"\n%s\nexec "$program" "$@"\n' "$dir" "$2" >"$dir/changed"
+	chmod +x "$dir/changed"
+	compare "$dir/changed" --count 50
+	echo "$output"
+	assert_status 1
+	[[ ${lines[-2]} =~ ^differences:\ $1=[0-9]+$ ]] || fail "expected differences in $1 only"
+}
+
+@test "calls have the same status, output, messages and requests as in 1.3.0" {
+	assert_no_difference 1 1200
+}
+
+# bats test_tags=long
+@test "the same for 6,000 other calls" {
+	assert_no_difference 2 6000
+}
+
+@test "the comparison detects a change in a request only" {
+	assert_detected requests 'case $1 in job | other) set -- --keep-history 21 "$@" ;; esac'
+}
+
+@test "the comparison detects a change in a message only" {
+	assert_detected stderr '[ "$1" != doctor ] || echo "netflock: one more line" >&2'
+}
+
+@test "the comparison detects a change in a status only" {
+	assert_detected status '[ "$2" != --show-config ] || { "$program" "$@"; exit 99; }'
+}

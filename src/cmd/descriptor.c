@@ -86,8 +86,7 @@ prepare(const struct call *call, struct failure *f)
 	if (opened == -1)
 		return -1;
 	if (call->how->local_only) {
-		/* An unlock must also succeed if the file cannot be reopened.
-		 */
+		/* An unlock must succeed even if this fails. */
 		if (call->how->unlock)
 			(void)marker_open(&job->fdlock.marker, call->fd, NULL);
 		return 0;

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Where locks are kept, of which kind they are, and how long a server may take.
- */
+/* Where locks are kept, of which kind, and how long the server may take. */
 #ifndef CONNECTION_H
 #define CONNECTION_H
 

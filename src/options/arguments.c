@@ -130,8 +130,7 @@ read_record(const struct arg_end *end, const char *word)
 		r.option = end->parent[0];
 		r.error = code == REFUSED ? IS_REFUSED : NEEDS_VALUE;
 	} else if (r.argval != NULL) {
-		/* ARG_ENOMATCH is about the placeholder, which was not needed.
-		 */
+		/* ARG_ENOMATCH: the placeholder was not needed. */
 		r.error = code == ARG_ENOMATCH	 ? FINE
 			  : code == ARG_EMISSARG ? NEEDS_VALUE
 						 : UNKNOWN;

@@ -180,8 +180,7 @@ options_files_apply(struct options *o,
 
 /* PATH lives as long as the options. */
 static int
-read_file(struct options *o, const char *path,
-    bool must)
+read_file(struct options *o, const char *path, bool must)
 {
 	struct options_file *file = &o->files[o->file_count++];
 

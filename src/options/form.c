@@ -67,21 +67,17 @@ given_selector(const struct options *o, const struct options_form *form)
 const struct options_form *
 options_form_of_selectors(const struct options *o)
 {
-	const struct options_form *form, *last = NULL;
+	const struct options_form *form = o->call.forms;
 
-	for (form = o->call.forms; form->name != NULL; form++)
-		if (given_selector(o, form) != NULL)
-			last = form;
-	return last;
+	while (form->name != NULL && given_selector(o, form) == NULL)
+		form++;
+	return form->name != NULL ? form : NULL;
 }
 
 const char *
 options_form_selector(const struct options *o)
 {
-	const struct options_form *form = o->call.forms;
-	const char *selector = NULL;
+	const struct options_form *form = options_form_of_selectors(o);
 
-	for (; form->name != NULL && selector == NULL; form++)
-		selector = given_selector(o, form);
-	return selector;
+	return form != NULL ? given_selector(o, form) : NULL;
 }

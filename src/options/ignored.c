@@ -69,8 +69,7 @@ discarded(const struct options *o, enum options_id id)
 	return o->discarded[id];
 }
 
-/* The server or the fallback, whichever is the first to drop option ID; or
- * NULL. */
+/* The first of the server and the fallback that drops option ID; or NULL. */
 static const struct connection *
 dropped_by(const struct options *o, enum options_id id)
 {
@@ -128,8 +127,7 @@ find_override(const struct options *o, char text[static WARNING_SIZE])
 	       "the locks in NETFLOCK_URL or --url";
 }
 
-/* Without its fallback a job fails, which is safe, so only THOROUGH reports it.
- */
+/* A job without its fallback fails safely, so only THOROUGH reports that. */
 static void
 report_all(
     const struct options *o, bool thorough, options_report *report, void *arg)

@@ -163,9 +163,9 @@ const struct options_form *options_form_of_number(
     const struct options_form *forms);
 /* The options that FORM takes from files. */
 const enum options_id *options_form_settings(const struct options_form *form);
-/* The last form that has one of its selectors given, or NULL. */
+/* The first form that has one of its selectors given, or NULL. */
 const struct options_form *options_form_of_selectors(const struct options *o);
-/* The name of the first selector that is given, or NULL. */
+/* The name of that selector, or NULL. */
 const char *options_form_selector(const struct options *o);
 
 /* options/arguments.c ------------------------------------------------ */

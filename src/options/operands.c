@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The operands of each shape (form.h): whether they will do, and what they are.
- */
+/* The operands of each shape (form.h), and whether they will do. */
 #include <string.h>
 
 #include "lock/backend.h"

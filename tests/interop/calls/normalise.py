@@ -32,6 +32,8 @@ IN_TEXT = [
     # A report subtracts measured durations from the wall clock.
     (r'("(?:began|acquired|started|ended)":")2031-03-05T03:1[45]:[\d.]+Z', r"\1<time>"),
     (r"(?<=getting lock took )[\d.]+", "<seconds>"),
+    # The length of a measured duration decides where doctor wraps its line.
+    (r"(?m)^\w+ +(?:latency|clock):.*(?:\n {9}.*)*", lambda finding: " ".join(finding[0].split())),
     (rf"{DURATION}(, the median of \d+ requests, ){DURATION}", r"<duration>\1<duration>"),
     (rf"(?<=agree within ){DURATION}", "<duration>"),
 ]

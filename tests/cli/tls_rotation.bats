@@ -92,6 +92,22 @@ holder_ends_well() {
 	assert_equal "$(holder_stderr)" ""
 }
 
+@test "the keeper of the flock link follows files that the URL names by relative paths" {
+	cd "$DIR" || return
+	ln -s "$NETFLOCK" flock
+	printf 'ttl = %sms\nkill-after = %sms\nio-timeout = %sms\n' "$TTL" "$KILL_AFTER" "$IO_TIMEOUT" >conf
+	NETFLOCK_CONFIG=$DIR/conf NETFLOCK_URL="$NETFLOCK_URL?ssl_ca_certs=ca&ssl_certfile=cert&ssl_keyfile=key" \
+		background ./flock "$DIR/file" sh -c ': >up; until [ -e done ]; do sleep 0.02; done; exit 5'
+	wait_for_file up
+	cp "$CERTS"/new/* .
+	rotate_server
+	disconnect
+	lock=$(realpath file) wait_for_renewal
+	: >"done"
+	finish
+	assert_status 5
+}
+
 @test "a CA from a pipe stays in use when the client certificate is replaced" {
 	hold "$lock" --cacert <(cat "$DIR/ca") --cert "$DIR/cert" --key "$DIR/key" $TERMS
 	cp -p "$CERTS/new/cert" "$CERTS/new/key" "$DIR"

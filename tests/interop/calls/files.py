@@ -15,8 +15,9 @@ ODD_CONFIG_LINES = [
 NEUTRAL_CONFIG_LINES = ["", "# comment", "; comment", "[netflock]", " [ NetFlock ] # section"]
 DUE = ["15 3 * * *", "* * * * *", "*/5 1-4 * mar wed"]
 NOT_DUE = ["0 12 * * *", "@monthly", "30 6 1,15 * *", "@weekly"]
-JOB_COMMANDS = ["probe", "probe a 'b c'", "fail", "probe %line one%line two", "probe \\%F", "root probe", "missing",
-                "probe $COLOR >/dev/null"]
+# The shell writes its error message in pieces, which would mix with the lines of another job.
+JOB_COMMANDS = ["probe", "probe a 'b c'", "fail", "probe %line one%line two", "probe \\%F", "root probe",
+                "missing 2>/dev/null", "probe $COLOR >/dev/null"]
 CRONTAB_LINES = ["", "# comment", "COLOR=red", "COLOR = 'dark blue'", "MAILTO=ann", f"SHELL={BIN}/shell",
                  "CRON_TZ=UTC", "LOGNAME=eve", "TZ=Asia/Tokyo"]
 ODD_CRONTAB_LINES = ["@reboot probe", "61 * * * * probe", "* * * *", "0 12 * * *", "0 12 * * * ann probe", "garbage",

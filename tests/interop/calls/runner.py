@@ -154,8 +154,11 @@ def read(path):
 def start_script():
     """Start a process that lives until the returned descriptor is closed."""
     source, sink = os.pipe()
-    os.posix_spawn("/bin/cat", ["cat"], {}, file_actions=[(os.POSIX_SPAWN_DUP2, source, 0)])
+    pid = os.posix_spawn("/bin/cat", ["cat"], {}, file_actions=[(os.POSIX_SPAWN_DUP2, source, 0)])
     os.close(source)
+    # posix_spawn returns before the kernel has stored the arguments, which netflock sends to the server.
+    while not pathlib.Path(f"/proc/{pid}/cmdline").read_bytes().startswith(b"cat"):
+        os.sched_yield()
     return sink
 
 

@@ -207,17 +207,25 @@ is_at_option(const struct options *o)
 	return word[0] == '-' && word[1] != '\0' && strcmp(word, "--") != 0;
 }
 
-int
-options_arguments_read(struct options *o)
+static int
+read_words(struct options *o)
 {
 	struct parser p = { 0 };
-	int result = is_at_option(o) ? open_parser(&p, o) : 0;
+	int result = open_parser(&p, o);
 
 	while (result == 0 && is_at_option(o))
 		result = read_word(&p, o);
 	close_parser(&p);
+	return result;
+}
+
+int
+options_arguments_read(struct options *o)
+{
+	if (is_at_option(o) && read_words(o) == -1)
+		return -1;
 	o->dashes =
 	    o->at < o->call.argc && strcmp(o->call.argv[o->at], "--") == 0;
 	o->at += o->dashes;
-	return result;
+	return 0;
 }

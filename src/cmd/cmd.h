@@ -43,7 +43,10 @@ int cmd_doctor(const struct options *o);
 /* Also for "WORD --help" and "--version". */
 int cmd_help(const struct options *o);
 
-/* The work of cmd_run(), which a process can do once.  Returns the outcome. */
+/*
+ * The work of cmd_run(), which a process can do once.  Returns the outcome,
+ * whose name, path and job are valid only as long as SPEC.
+ */
 const struct report *cmd_run_job(
     const struct job_spec *spec, const struct options_typed *typed);
 /* The work of cmd_descriptor(), for the descriptor FD. */

@@ -6,7 +6,8 @@
  *   - It does not stop at an operand, so it would take the options of the
  *     user's command.  It therefore gets one word of options at a time.
  *   - It accepts abbreviations, whose meaning a later option would change.
- *   - Its own types keep no order, but the last of -s and -x must win.
+ *   - Its own types keep no order, though the last of -s and -x must win, and
+ *     count anew in each call.  So scan() keeps the order and the counts.
  *   - It reports an empty value only for a long option.
  *   - The code of an error may also be an unknown letter or an index of the
  *     table, so the rest of the record must tell what it means.
@@ -202,9 +203,10 @@ read_word(struct parser *p, struct options *o)
 static bool
 is_at_option(const struct options *o)
 {
-	const char *word = o->at < o->call.argc ? o->call.argv[o->at] : "";
+	const char *word = o->at < o->call.argc ? o->call.argv[o->at] : NULL;
 
-	return word[0] == '-' && word[1] != '\0' && strcmp(word, "--") != 0;
+	return word != NULL && word[0] == '-' && word[1] != '\0' &&
+	       strcmp(word, "--") != 0;
 }
 
 static int

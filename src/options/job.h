@@ -20,10 +20,9 @@ struct job_spec options_job_of_crontab(const struct options *o);
 /*
  * The values for one job of the crontab ALL: those in COMMENT, which follows
  * "# netflock:", and those of ALL that it leaves open.  The name in COMMENT, if
- * there is one, is among the operands' names.  LOCK is the job's own lock,
- * which
- * --with need not name again; or NULL.  Returns NULL with F set, or else the
- * caller owes options_free().
+ * there is one, is among the operands' names.  LOCK, unless it is NULL, is the
+ * job's own lock, and is dropped from --with.  Returns NULL with F set, or else
+ * the caller owes options_free().
  */
 struct options *options_of_comment(const struct options *all,
     const char *comment, const char *lock, struct failure *f);

@@ -78,6 +78,27 @@ its_types_do_not_tell_which_option_came_last(void **state)
 }
 
 static void
+its_types_count_anew_in_each_call(void **state)
+{
+	(void)state;
+	assert_int_equal(PARSE("-s"), 0);
+	assert_int_equal(PARSE("-x"), 0);
+	assert_int_equal(shared->count, 0);
+}
+
+static void
+its_error_records_are_aligned_only_in_even_numbers(void **state)
+{
+	struct arg_end *odd = arg_end(1);
+
+	(void)state;
+	assert_int_equal((uintptr_t)end->parent % sizeof(void *), 0);
+	assert_int_equal((uintptr_t)odd->parent % sizeof(void *),
+	    sizeof(int) % sizeof(void *));
+	free(odd);
+}
+
+static void
 it_reports_an_empty_value_only_for_a_long_option(void **state)
 {
 	(void)state;
@@ -110,6 +131,9 @@ main(void)
 		cmocka_unit_test(it_takes_the_options_of_the_users_command),
 		cmocka_unit_test(it_accepts_abbreviations),
 		cmocka_unit_test(its_types_do_not_tell_which_option_came_last),
+		cmocka_unit_test(its_types_count_anew_in_each_call),
+		cmocka_unit_test(
+		    its_error_records_are_aligned_only_in_even_numbers),
 		cmocka_unit_test(
 		    it_reports_an_empty_value_only_for_a_long_option),
 		cmocka_unit_test(the_code_of_an_error_is_ambiguous),

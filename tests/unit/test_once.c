@@ -11,6 +11,39 @@
 
 #include <cmocka.h>
 
+#include "lock/connection.h"
+#include "redis/session/session.h"
+
+/* Nobody connects here. */
+struct session_settings
+connection_settings(const struct connection *c, int64_t io_ns)
+{
+	(void)c;
+	(void)io_ns;
+	abort();
+}
+
+void
+session_abandon(struct session *s)
+{
+	(void)s;
+	abort();
+}
+
+bool
+session_is_unsettled(const struct session *s)
+{
+	(void)s;
+	abort();
+}
+
+bool
+session_may_move(const struct session *s)
+{
+	(void)s;
+	abort();
+}
+
 #define MINUTE (INT64_C(60) * 1000)
 #define HOUR (60 * MINUTE)
 #define DAY (24 * HOUR)

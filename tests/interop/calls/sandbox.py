@@ -29,7 +29,7 @@ for node in null zero urandom; do : >/run/dev/$node; mount -n --bind /dev/$node 
 mount -n --rbind /dev/shm /run/dev/shm
 ln -s /proc/self/fd /run/dev/fd
 cp /etc/ld.so.cache /run/etc
-printf '%s\\n' root:x:0:0::/root:/bin/sh ann:x:1000:1000::/home/ann:/bin/sh >/run/etc/passwd
+printf '%s\\n' root:x:0:0::/root:/bin/sh ann:x:1000:1000::/:/bin/sh >/run/etc/passwd
 mount -n --rbind /run/dev /dev
 mount -n --bind /run/etc /etc
 """

@@ -305,7 +305,8 @@ signal.pause()' >pid 3>&- 4>&-
 
 @test "after an interruption, deleting the file does not free the lock under the job's workers, and stops none" {
 	local worker daemon shell
-	background setsid "$OURS/flock" f sh -c 'sleep 1000 & w=$!; setsid sleep 1000 & echo $w $! $$ >pids; wait'
+	# A subshell starts the daemon, because a child of the waiting shell would be in doubt once a survey has seen it.
+	background setsid "$OURS/flock" f sh -c 'd=$(setsid sleep 1000 >/dev/null & echo $!); sleep 1000 & echo $! $d $$ >pids; wait'
 	wait_for_line pids .
 	read -r worker daemon shell <pids
 	wait_until leads_session "$daemon"
@@ -316,7 +317,7 @@ signal.pause()' >pid 3>&- 4>&-
 	try_flock -n f true
 	assert_status 1
 	kill "$worker"
-	try_flock f true
+	try_flock -w 60 f true
 	assert_status 0
 	kill "$daemon"
 }

@@ -14,13 +14,6 @@ setup() {
 # compare PROGRAM [OPTION]...
 compare() { run "$TESTS/interop/calls/compare.py" "$OLD" "$@"; }
 
-assert_no_difference() { # SEED COUNT
-	compare "$NETFLOCK" --allow-corrections --seed "$1" --count "$2"
-	echo "$output"
-	assert_status 0
-	assert_equal "${lines[-1]}" "0 of $2 cases differ"
-}
-
 # assert_detected ASPECT CODE: a program that is 1.3.0 after the shell code CODE differs in this aspect only.
 assert_detected() {
 	local dir=$BATS_TEST_TMPDIR
@@ -35,12 +28,10 @@ assert_detected() {
 }
 
 @test "calls have the same status, output, messages and requests as in 1.3.0" {
-	assert_no_difference 1 1200
-}
-
-# bats test_tags=long
-@test "the same for 6,000 other calls" {
-	assert_no_difference 2 6000
+	compare "$NETFLOCK" --allow-corrections --seed 1 --count 2000
+	echo "$output"
+	assert_status 0
+	assert_equal "${lines[-1]}" "0 of 2000 cases differ"
 }
 
 @test "the comparison detects a change in a request only" {

@@ -265,7 +265,6 @@ put_value(struct text *out, int64_t value, bool ms)
 		text_format(out, "%" PRId64, value);
 }
 
-/* printf would take a fifth of the whole time. */
 static void
 put_sample(struct text *out, const struct metrics_lock *lock, size_t i)
 {

@@ -26,6 +26,11 @@ def failed_on_login(result):
     return result["status"] == ["77"] or (result["status"] != ["0"] and blames_login)
 
 
+def undid_record(old, new):
+    """Whether the only difference is the request that 1.3.0 sent after it had recorded a failed start."""
+    return old["status"][0] in ("126", "127") and dict(old, requests=old["requests"][:-1]) == new
+
+
 def with_advice_to_waiter(result):
     """RESULT as it is now: a waiter names "reset --now" instead of the time that a reset holder has left."""
     advised = r"\1\2; 'netflock reset --now' frees it"
@@ -36,4 +41,4 @@ def explains(case, old, new):
     if with_advice_to_waiter(old) == new:
         return True
     # A repeated URL now does without the file's login if that is refused, or if its password file is invalid.
-    return repeats_url_of_login(case) and failed_on_login(old) and new["status"] != [HUNG]
+    return repeats_url_of_login(case) and (failed_on_login(old) and new["status"] != [HUNG] or undid_record(old, new))

@@ -17,7 +17,7 @@ EVERYWHERE = [
 ]
 DURATION = r"\d[\d.]*m?s"
 IN_REQUESTS = [
-    (r"(?<=\x1fREDIRECT\x1f)\d+", "<client>"),
+    (r"(\x1f(?:REDIRECT|UNBLOCK)\x1f)\d+", r"\1<client>"),
     # How long a run took and waited, in the note of its release.
     (r"(\x1fr\d+) \d+ \d+\0", r"\1 <ran> <waited>\000"),
     (r"(\x1fr\d+) - \d+\0", r"\1 - <waited>\000"),
@@ -92,7 +92,7 @@ def normalise(case, result):
         "status": [str(result["status"])],
         "stdout": order(lines(result["stdout"])),
         "stderr": sorted(order(lines(result["stderr"])), key=is_from_command),
-        "syslog": order(lines(b"\n".join(result["syslog"]))),
+        "syslog": order(lines(b"".join(line + b"\n" for line in result["syslog"]))),
         "commands": [line for record in sorted(map(lines, result["commands"])) for line in record],
         "files": [line for path, data in sorted(result["files"].items()) for line in [ascii(path), *lines(data)]],
         "requests": requests(case, result["requests"]),

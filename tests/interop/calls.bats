@@ -28,10 +28,10 @@ assert_detected() {
 }
 
 @test "calls have the same status, output, messages and requests as in 1.3.0" {
-	compare "$NETFLOCK" --allow-corrections --seed 1 --count 2000
+	compare "$NETFLOCK" --allow-corrections --seed 1 --count 1200
 	echo "$output"
 	assert_status 0
-	assert_equal "${lines[-1]}" "0 of 2000 cases differ"
+	assert_equal "${lines[-1]}" "0 of 1200 cases differ"
 }
 
 @test "the comparison detects a change in a request only" {

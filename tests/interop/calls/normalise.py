@@ -22,6 +22,7 @@ IN_REQUESTS = [
     (r"(\x1fr\d+) \d+ \d+\0", r"\1 <ran> <waited>\000"),
     (r"(\x1fr\d+) - \d+\0", r"\1 - <waited>\000"),
 ]
+RENEWAL = re.compile(r"^'EVALSHA' .* '<token> [^']*' '\d+' '-'")
 IN_TEXT = [
     (r"(?<=netflock )\d+\.\d+\.\d+\S*(?=\n|$)", "<version>"),
     # With redilock, the chain has a hash of the random token.
@@ -72,9 +73,17 @@ def without_polling(transcripts):
     return [[line for line, _ in itertools.groupby(transcript)] for transcript in kept]
 
 
+def without_listening(transcripts):
+    """Only a command that lasts long enough, as on a busy host, makes its keeper subscribe and then renew."""
+    kept = [transcript for transcript in transcripts if not transcript[-1].startswith("'SUBSCRIBE' ")]
+    return [[line for line in transcript if not RENEWAL.search(line)] for transcript in kept]
+
+
 def requests(case, connections):
     """The order within a connection counts. The order of the connections does not."""
     transcripts = [[f"connection to {server}", *map(request, sent)] for server, sent in connections]
+    if not case.holder_leaves:
+        transcripts = without_listening(transcripts)
     if case.populated and "--replace" in case.argv:
         transcripts = without_polling(transcripts)
     return [line for transcript in sorted(transcripts) for line in transcript]

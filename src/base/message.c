@@ -191,20 +191,23 @@ message_in_foreground(void)
 	return group == -1 || group == getpgrp();
 }
 
+static const char erase[] = "\r\x1b[K";
+
+void
+message_erase_live(void)
+{
+	if (live && message_in_foreground())
+		put_line(erase, sizeof(erase) - 1);
+	live = false;
+}
+
 bool
 message_live(const char *text)
 {
-	static const char erase[] = "\r\x1b[K";
 	char line[MESSAGE_LINE];
 	struct winsize size = { .ws_col = 80 };
 	size_t begin = sizeof(erase) - 1, len;
 
-	if (text == NULL) {
-		if (live && message_in_foreground())
-			put_line(erase, begin);
-		live = false;
-		return false;
-	}
 	if (!message_plain() || !isatty(STDERR_FILENO))
 		return false;
 	/* The line is another job's; after "fg" we draw again. */
@@ -279,7 +282,7 @@ put(enum message_event event, char *line, size_t len)
 	if (event == MESSAGE_STOPPED || (always && level == MESSAGE_QUIET) ||
 	    (logged && to_syslog && !isatty(STDERR_FILENO)))
 		return;
-	message_live(NULL);
+	message_erase_live();
 	line[len++] = '\n';
 	put_line(line, len);
 }

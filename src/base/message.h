@@ -102,10 +102,11 @@ void message_tell(enum message_event event, const char *name,
 
 /*
  * A line on the terminal that is drawn in place of the last one: "netflock: "
- * and TEXT, cut to the width.  Whatever else is said erases it first.  NULL
- * erases it.  Returns false if there can be none: no terminal, or another form
- * was asked for.  In the background of a shell nothing is drawn.
+ * and TEXT, cut to the width.  Whatever else is said erases it first.  Returns
+ * false if there can be none: no terminal, or another form was asked for.  In
+ * the background of a shell nothing is drawn.
  */
 bool message_live(const char *text);
+void message_erase_live(void);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <poll.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -12,7 +13,7 @@
 
 #define FACILITY 1 /* user */
 #define PATIENCE_MS 1000
-#define LINE 4400 /* a message, and what is put before it */
+#define HEADER_SIZE 80
 
 /* Full for so long that we do not wait for it any more. */
 static bool stuck;
@@ -33,42 +34,43 @@ open_log(const char *path)
 }
 
 /* As syslog(3) writes it.  We have no locale, so the months are English. */
-static int
-format(char *line, size_t size, int severity, const char *text)
+static size_t
+format_header(char header[HEADER_SIZE], int severity)
 {
 	time_t now = time(NULL);
 	char date[32] = "";
 	struct tm tm;
-	int n;
 
 	tzset(); /* see zone_leave() */
 	if (localtime_r(&now, &tm) != NULL)
 		strftime(date, sizeof(date), "%b %e %T", &tm);
-	n = snprintf(line, size, "<%d>%s netflock[%d]: %s",
-	    FACILITY * 8 + severity, date, (int)getpid(), text);
-	return n < (int)size ? n : (int)size - 1;
+	snprintf(header, HEADER_SIZE, "<%d>%s netflock[%d]: ",
+	    FACILITY * 8 + severity, date, (int)getpid());
+	return strlen(header);
 }
 
 bool
 syslog_send(const char *path, int severity, const char *text)
 {
 	static const char own[] = "netflock: ";
-	char line[LINE];
+	char header[HEADER_SIZE];
+	struct iovec parts[2];
+	struct msghdr datagram = { .msg_iov = parts, .msg_iovlen = 2 };
 	struct pollfd p = { .fd = open_log(path), .events = POLLOUT };
 	ssize_t n;
-	int len;
 
 	if (p.fd == -1)
 		return false;
 	/* The tag says that already. */
 	if (strncmp(text, own, sizeof(own) - 1) == 0)
 		text += sizeof(own) - 1;
-	len = format(line, sizeof(line), severity, text);
-	n = send(p.fd, line, (size_t)len, MSG_NOSIGNAL);
+	parts[0] = (struct iovec){ header, format_header(header, severity) };
+	parts[1] = (struct iovec){ (void *)(uintptr_t)text, strlen(text) };
+	n = sendmsg(p.fd, &datagram, MSG_NOSIGNAL);
 	if (n == -1 && errno == EAGAIN &&
 	    poll(&p, 1, stuck ? 0 : PATIENCE_MS) > 0)
-		n = send(p.fd, line, (size_t)len, MSG_NOSIGNAL);
+		n = sendmsg(p.fd, &datagram, MSG_NOSIGNAL);
 	stuck = n == -1 && errno == EAGAIN;
 	close(p.fd);
-	return n == len;
+	return n != -1;
 }

@@ -18,7 +18,7 @@
 static bool
 names_the_same(const char *list, const struct url *in_effect)
 {
-	struct url urls[LIMIT_SERVERS];
+	static struct url urls[LIMIT_SERVERS]; /* the stack may be small */
 	int count = options_urls_parse(list, urls, LIMIT_SERVERS, NULL);
 	int total = 0, shared = 0;
 

@@ -264,7 +264,7 @@ static int
 check_url(
     enum options_id id, const char *key, const char *text, struct failure *f)
 {
-	struct url urls[LIMIT_SERVERS];
+	static struct url urls[LIMIT_SERVERS]; /* the stack may be small */
 	int count = options_urls_parse(
 	    text, urls, id == OPTION_URL ? LIMIT_SERVERS : 1, f);
 

@@ -519,7 +519,7 @@ conclude(struct job *job, enum result result, int *status, struct failure *f)
 	const struct job_spec *spec = job->spec;
 
 	reap_strangers(false);
-	message_live(NULL);
+	message_erase_live();
 	if (job->fdlock.repeated)
 		return result;
 	if (job->outcome.disagreement != NULL)

@@ -80,9 +80,13 @@ settled() { [ -s "$UP" ] || process_gone "$PID"; }
 # ---------------------------------------------------------------------------------------------------------- the stack
 
 # Do ARG... with a stack of SIZE kB, of which a large environment would take its part.
+# The kernel wastes a random part of it, up to 8 kB.  If randomization can be turned off, the worst case is tested each time.
 with_stack() {
-	background bash -c 'ulimit -s "$0" && exec env -i PATH="$PATH" MARK="$MARK" NETFLOCK_CONFIG=/dev/null "$@"' "$1" \
-		"$NETFLOCK" --url "$NETFLOCK_URL" "${@:2}"
+	local size=$1 fixed=() config=$BATS_TEST_TMPDIR/netflock.conf
+	if setarch -R true 2>/dev/null; then size=$((size - 8)) fixed=(setarch -R); fi
+	echo "url = $NETFLOCK_URL" >"$config"
+	background bash -c 'ulimit -s "$0" && exec env -i PATH="$PATH" MARK="$MARK" "$@"' "$size" NETFLOCK_CONFIG="$config" \
+		"${fixed[@]}" "$NETFLOCK" "${@:2}"
 }
 
 @test "a small stack suffices to run, to wait, to lose the lock, to clean up, and for a script" {

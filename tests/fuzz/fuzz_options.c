@@ -59,6 +59,7 @@ message_verbose(void)
 	result declaration { abort(); }
 UNUSED(bool, message_is_shown(enum message_event event __attribute__((unused))))
 UNUSED(bool, message_live(const char *text __attribute__((unused))))
+UNUSED(void, message_erase_live(void))
 UNUSED(bool, message_plain(void))
 UNUSED(bool, message_blocked(void))
 UNUSED(bool, message_in_foreground(void))

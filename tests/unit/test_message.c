@@ -263,7 +263,7 @@ nothing_is_drawn_where_there_is_no_terminal(void **state)
 {
 	(void)state;
 	assert_false(message_live("waiting"));
-	assert_false(message_live(NULL));
+	message_erase_live();
 	assert_string_equal(printed(), "");
 }
 

@@ -37,7 +37,7 @@ struct keeper {
 	int pings; /* in the background (ping.h); or -1 */
 	struct survey survey;
 	struct census census;
-	struct sample *sample;
+	struct sample sample;
 	struct forward forward;
 	bool reset; /* the lock of a file was; the plan does not know yet */
 	bool unkillable; /* the user knows that a process cannot be signalled */
@@ -143,7 +143,7 @@ reap(struct loop *l)
 	    w->waiter.pid != 0 && w->wstatus == -1 && !tree_runs(&w->waiter);
 	if (e.end.wstatus == -1) {
 		e.end.inferred = sample_shows_interruption(
-		    k->sample, w, sentry_script_signals(&page->sentry));
+		    &k->sample, w, sentry_script_signals(&page->sentry));
 		/* A signal to all may have ended the step in the meantime. */
 		receive_own_signals(k);
 	}
@@ -267,7 +267,7 @@ observe_main(struct keeper *k)
 
 	observer_subscribe(&w->observer);
 	if (!w->stopping && observer_may_miss_status(&w->observer))
-		sample_take(k->sample, w);
+		sample_take(&k->sample, w);
 }
 
 static void
@@ -461,18 +461,17 @@ keeper_main(const struct loop_job *job, int channel)
 {
 	static const struct loop_role role = { LOOP_STDERR, prepare, receive,
 		act, say };
-	static struct sample sample; /* more than some stacks have */
-	struct keeper k = { .loop = { .role = &role,
-				.job = *job,
-				.plan = page_plan(job->page),
-				.failure = &job->page->failure,
-				.channel = channel },
-		.forward = { .sentry = &job->page->sentry },
-		.sample = &sample,
-		.pings = -1 };
+	static struct keeper k; /* more than some stacks have */
 	struct plan_event event = { .kind = PLAN_ON_STARTED };
 	sigset_t all;
 
+	k.loop = (struct loop){ .role = &role,
+		.job = *job,
+		.plan = page_plan(job->page),
+		.failure = &job->page->failure,
+		.channel = channel };
+	k.forward.sentry = &job->page->sentry;
+	k.pings = -1;
 	sigfillset(&all);
 	sigprocmask(SIG_BLOCK, &all, NULL);
 	title_set_keeper(0);

@@ -217,13 +217,12 @@ release(struct lock *lock, const struct lock_run *run, int64_t deadline,
 	    backoff_start(LOCK_RETRY_FIRST, LOCK_RETRY_LIMIT);
 	struct lock_call call = { .operation = LOCK_RELEASE, .run = run };
 	struct lock_outcome unwanted;
+	int64_t now = deadline_now();
 	enum result result;
 
 	if (out == NULL)
 		out = &unwanted;
 	for (;;) {
-		int64_t now = deadline_now();
-
 		call.deadline =
 		    deadline_min(now + lock->want.terms.io, deadline);
 		result = lock_do(lock, &call, out);
@@ -241,6 +240,13 @@ release(struct lock *lock, const struct lock_run *run, int64_t deadline,
 		if (result != RESULT_RETRY || now + backoff.delay >= deadline ||
 		    lock_sleep(lock, now + backoff_next(&backoff), false) ==
 			LOCK_SIGNALLED)
+			return result;
+		/*
+		 * WAIT may outlast a shortened attempt, and that timeout would
+		 * hide that the master has released the lock.
+		 */
+		now = deadline_now();
+		if (out->unreplicated && now + lock->want.terms.io >= deadline)
 			return result;
 	}
 }

@@ -134,7 +134,8 @@ fails() {
 
 @test "--wait-replicas: a success that only the master has recorded is reported as that" {
 	NETFLOCK_URL=redis://$(address a)
-	terms 4000 200 200
+	# WAIT gets half of the I/O timeout.  The other half must outlast the 100 ms by which the server's timer may be late.
+	terms 6000 200 600
 	# shellcheck disable=SC2086  # a list of words
 	hold "$lock" $TERMS --wait-replicas 1 --once-per 1d
 	kill -STOP "$(node_pid b)"

@@ -344,6 +344,8 @@ MUTANTS = [
     ("a reset forgets what it took along", "cmd/revoke.c", "remember_others", "seen_add(", "(void)(", ["cli/shared: a reset of one name is a reset of all"]),
     ("a release is tried once", "lock/lock.c", "release", "if (result != RESULT_RETRY ||", "if (true ||",
      ["faults/replies: the reply to the release never comes"]),
+    ("an unreplicated release is retried with a shortened timeout", "lock/lock.c", "release", "if (out->unreplicated &&", "if (false &&",
+     ["unit/test_release"]),
     ("a replica's refusal ends the search at once", "redis/session/reply_errors.c", "reply_judge", "if (m != NULL)",
      "if (m != NULL && strncmp(text, \"READONLY\", 8) != 0)", ["unit/test_reply"]),
 

@@ -12,5 +12,9 @@ if [ -z "$server" ]; then
 	echo "${REDIS_SERVER:-redis-server, valkey-server and redis-check-rdb (Debian: redis-tools)}: not found" >&2
 	exit 1
 fi
-[ -z "${SERVER_PRELOAD:-}" ] || export LD_PRELOAD=$SERVER_PRELOAD
+if [ -n "${SERVER_PRELOAD:-}" ]; then
+	export LD_PRELOAD=$SERVER_PRELOAD
+	# If the library sets the clock back, the timed waits of jemalloc's thread end at once, and it spins.
+	set -- "$@" --jemalloc-bg-thread no
+fi
 exec -a redis-server "$server" "$@"

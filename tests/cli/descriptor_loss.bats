@@ -89,6 +89,47 @@ end_others() {
 	assert_waiter_saw
 }
 
+# $CHILD is an orphan that a survey has seen with the descriptor, as it can see any child before its redirections.
+start_seen_orphan() {
+	mkfifo "$FILE.orphan" "$FILE.close"
+	send '( (read -r _ <"$FILE.close"; exec sleep 1000 9>&-) & echo $! >"$FILE.pid"; read -r _ <"$FILE.orphan" )'
+	wait_for_line "$FILE.pid" .
+	CHILD=$(<"$FILE.pid")
+	wait_for_survey
+	echo >"$FILE.orphan"
+	receive
+}
+let_orphan_close() {
+	echo >"$FILE.close"
+	wait_until runs_sleep "$CHILD"
+}
+
+@test "reset stops the shell's orphan, even if that had the descriptor at first" {
+	lock_shell -k 200ms
+	start_seen_orphan
+	let_orphan_close
+	wait_for_survey
+	start_waiter "$CHILD"
+	netflock reset -q "$lock"
+	assert_waiter_saw
+}
+
+@test "reset leaves an orphan alone that has closed the descriptor after the shell's end" {
+	local holder
+	lock_shell -k 200ms
+	start_sleep 'sleep 1000 & echo $!'
+	holder=$CHILD
+	start_seen_orphan
+	close_shell
+	let_orphan_close
+	OTHERS=$CHILD
+	wait_for_survey
+	start_waiter "$holder" $OTHERS
+	netflock reset -q "$lock"
+	assert_waiter_saw $OTHERS
+	end_others
+}
+
 @test "reset leaves a shell alone that has handed the descriptor to a child, and what that shell starts" {
 	local holder
 	lock_shell -k 200ms

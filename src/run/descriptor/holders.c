@@ -119,9 +119,23 @@ is_holder(const struct workload *w, const struct tree_process *p)
 }
 
 /*
+ * Whether P is an orphan of a main process that is still in the job.  A survey
+ * can take it for a holder, because every child is one until its redirections.
+ */
+static bool
+is_orphan_of_main(const struct workload *w, const struct tree_process *p)
+{
+	return !w->holders->main_left &&
+	       tree_parent(&w->holders->likely, p) == NULL &&
+	       lineage_is_orphan(&w->lineage, p) &&
+	       (w->stopping || tree_runs(&w->observer.process));
+}
+
+/*
  * Whether P belongs to the job; its parent was classified before it.  A holder
- * that closes the descriptor leaves the job, unless its parent is in it.  Its
- * children go with it, except those that are already being stopped.
+ * that closes the descriptor leaves the job, unless it descends from a process
+ * that is in it.  Its children go with it, except those that are already being
+ * stopped.
  */
 static bool
 classify(struct workload *w, struct tree_process *p, int signal)
@@ -134,7 +148,8 @@ classify(struct workload *w, struct tree_process *p, int signal)
 	if (holder)
 		p->home = p->session;
 	else if (p->role == HOLDER || !settled)
-		p->home = -1;
+		p->home =
+		    is_orphan_of_main(w, p) ? w->lineage.root.session : -1;
 	p->role = holder ? HOLDER : NO_HOLDER;
 	p->has_lock = holder;
 	tree_inherit(likely, p);

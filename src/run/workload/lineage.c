@@ -96,11 +96,11 @@ is_stranger(const struct lineage *l, const struct tree_process *p)
 }
 
 /* A process whose parent is related is left to the walk from that parent. */
-static bool
-is_orphan(const struct lineage *l, const struct tree_process *p)
+bool
+lineage_is_orphan(const struct lineage *l, const struct tree_process *p)
 {
-	return p->started != 0 && moment_precedes(l->began, p) &&
-	       !is_related(l, p->parent) &&
+	return l->tag != 0 && p->started != 0 && moment_precedes(l->began, p) &&
+	       is_related(l, p->pid) && !is_related(l, p->parent) &&
 	       (p->session == l->root.session || p->started >= l->daemons) &&
 	       !is_stranger(l, p);
 }
@@ -117,7 +117,7 @@ lineage_collect(const struct lineage *l, struct tree *t, int64_t until,
 		return;
 	while ((pid = proc_next(&all)) != -1 && deadline_now() < until) {
 		if (!is_related(l, pid) || !tree_identify(pid, &p) ||
-		    tree_find(t, &p) != NULL || !is_orphan(l, &p))
+		    tree_find(t, &p) != NULL || !lineage_is_orphan(l, &p))
 			continue;
 		p.home = l->root.session;
 		tree_graft(t, &p, found, arg);

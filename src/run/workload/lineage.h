@@ -16,6 +16,7 @@
 #ifndef LINEAGE_H
 #define LINEAGE_H
 
+#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 
@@ -41,6 +42,8 @@ void lineage_leave(void);
  * steps of it; without this call none is.
  */
 void lineage_walked(struct lineage *l);
+/* Whether P is one of the orphans that lineage_collect() looks for. */
+bool lineage_is_orphan(const struct lineage *l, const struct tree_process *p);
 /*
  * Add the job's orphans and their descendants to T, and pass them to FOUND.
  * This examines every process of the host, but ends at the instant UNTIL.

@@ -23,7 +23,7 @@
 
 bats_require_minimum_version 1.8.0 # tags
 
-HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+HERE=$(cd "${BASH_SOURCE[0]%/*}/../.." && pwd)
 # LD_PRELOAD cannot name a path with a space, so such a tree is used through a link.
 if [[ $HERE == *' '* ]]; then
 	[ -L "$BATS_RUN_TMPDIR/tree" ] || ln -s "$HERE" "$BATS_RUN_TMPDIR/tree"
@@ -67,7 +67,9 @@ common_teardown_file() {
 }
 
 common_setup() {
-	EARLIER_STALLS=$(stall_log | wc -l) MISSED_BOUNDS=$BATS_FILE_TMPDIR/missed.$BASHPID
+	local stalls=()
+	[ ! -e "$STALL_LOG" ] || mapfile stalls <"$STALL_LOG"
+	EARLIER_STALLS=${#stalls[@]} MISSED_BOUNDS=$BATS_FILE_TMPDIR/missed.$BASHPID
 	# bats notes the line of each command, which takes longer than the command: for those of the test it may, not for ours.
 	set +T
 	declare -ft "$BATS_TEST_NAME"
@@ -368,7 +370,8 @@ pause() {
 	printf -v seconds 0.%03d "$1"
 	read -rt "$seconds" <>"$BATS_FILE_TMPDIR/never" || :
 }
-wait_for_line() { wait_until grep -sqE -e "$2" "$1"; }
+wait_for_line() { wait_until file_matches "$1" "$2"; }
+file_matches() { [ -s "$1" ] && grep -sqE -e "$2" "$1"; } # no process is started to poll an empty file
 wait_for_file() { wait_until test -e "$1"; }
 wait_for_waiters() { wait_until waiters_are "$1" "${2:-$lock}"; }
 waiters_are() { [ "$($R ZCARD "netflock:{$2}:queue")" = "$1" ]; }
@@ -417,7 +420,8 @@ lag() {
 }
 # The longest stall that the runner has measured during this test.  Nothing else may extend a bound on an overlap.
 stall_ms() { stall_log | awk -v earlier="$EARLIER_STALLS" 'NR > earlier && $1 > ms { ms = $1 } END { print ms + 0 }'; }
-stall_log() { cat "${NETFLOCK_TIME_FACTOR_FILE:-/dev/null}.stalls" 2>/dev/null || :; }
+STALL_LOG=${NETFLOCK_TIME_FACTOR_FILE:-/dev/null}.stalls
+stall_log() { cat "$STALL_LOG" 2>/dev/null || :; }
 # Options for a lease of TTL ms, and in ms from its renewal on: the next one ($RENEWAL), TERM, KILL, the end.  They have room for
 # a machine that is four times slower, and for one that stands still for as long as it has already; where that is not enough they are
 # longer.  (src/base/deadline.h has the formulas.)

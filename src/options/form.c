@@ -77,7 +77,5 @@ options_form_of_selectors(const struct options *o)
 const char *
 options_form_selector(const struct options *o)
 {
-	const struct options_form *form = options_form_of_selectors(o);
-
-	return form != NULL ? given_selector(o, form) : NULL;
+	return given_selector(o, o->form);
 }

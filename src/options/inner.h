@@ -165,7 +165,7 @@ const struct options_form *options_form_of_number(
 const enum options_id *options_form_settings(const struct options_form *form);
 /* The first form that has one of its selectors given, or NULL. */
 const struct options_form *options_form_of_selectors(const struct options *o);
-/* The name of that selector, or NULL. */
+/* The name of the option that has chosen O's form, or NULL. */
 const char *options_form_selector(const struct options *o);
 
 /* options/arguments.c ------------------------------------------------ */

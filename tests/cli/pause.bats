@@ -298,6 +298,7 @@ names_printed() { cut -d: -f1 <<<"$output" | xargs; }
 	refused 'no command' --pause 1h "$lock" -- true
 	refused 'no command' --resume "$lock" -c true
 	refused "'--schedule' is not possible with --pause" --pause 1h --schedule @daily "$lock"
+	refused "'--pause' is not possible with --crontab" --crontab /dev/null "$lock" --pause 1h
 	refused "'status' takes no option '--pause'" status --pause 1h "$lock"
 	for backend in --protocol={redis-py,portalocker} --url="file:$BATS_TEST_TMPDIR"; do
 		refused '--resume is not possible with' --resume "$backend" "$lock"

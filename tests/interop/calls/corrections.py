@@ -7,6 +7,7 @@ from runner import HUNG
 
 URL_LINE = re.compile(r"\burl\s*=\s*['\"]?\w+://(?:\S*@)?([^\s?'\"]+)", re.IGNORECASE)
 LOGIN = re.compile(r"password[-_]file\s*=|\buser\s*=|://\S+@|password=", re.IGNORECASE)
+BLAMES_PAUSE = re.compile(r"is not possible with --(pause|resume)")
 STILL_HELD = re.compile(r"(reset, but still held by \S+ pid \d+) for \w+ more at most( \([^)]*\))")
 
 
@@ -37,8 +38,14 @@ def with_advice_to_waiter(result):
     return {aspect: [STILL_HELD.sub(advised, line) for line in lines] for aspect, lines in result.items()}
 
 
+def with_blame_on_crontab(result):
+    """RESULT as it is now if --pause or --resume follows the NAME of a crontab."""
+    blamed = "is not possible with --crontab"
+    return {aspect: [BLAMES_PAUSE.sub(blamed, line) for line in lines] for aspect, lines in result.items()}
+
+
 def explains(case, old, new):
-    if with_advice_to_waiter(old) == new:
+    if new in (with_advice_to_waiter(old), with_blame_on_crontab(old)):
         return True
     # A repeated URL now does without the file's login if that is refused, or if its password file is invalid.
     return repeats_url_of_login(case) and (failed_on_login(old) and new["status"] != [HUNG] or undid_record(old, new))

@@ -18,6 +18,7 @@
 struct finding {
 	bool detached;
 	bool settled; /* no ancestor was runnable */
+	bool stale;   /* an ancestor has exited during the climb */
 };
 
 /* Whether CHILD's output goes to a pipe that OWNER has probably made to read.
@@ -48,17 +49,24 @@ is_awaited(pid_t parent, pid_t child)
 	       is_captured(parent, child);
 }
 
+static pid_t
+parent_of(pid_t pid)
+{
+	return pid == getpid() ? getppid() : (pid_t)proc_stat(pid, PROC_PARENT);
+}
+
 /* The finding at the last of at most KEEPERS keepers below the process TOP. */
 static struct finding
 climb(int keepers, pid_t top)
 {
 	struct finding found = { .settled = true }, path = found;
-	pid_t child = getpid(), parent = getppid();
+	pid_t child = getpid(), parent = parent_of(child);
 	bool child_is_keeper = false;
 
 	while (parent > 0 && parent != top && keepers > 0) {
 		pid_t command = title_of_keeper(parent);
 		int64_t state = proc_stat(parent, PROC_STATE);
+		pid_t grandparent = parent_of(parent);
 
 		path.settled &= state != 'R' && state != 'D';
 		if (command != -1) {
@@ -70,9 +78,11 @@ climb(int keepers, pid_t top)
 		} else if (!child_is_keeper && getsid(child) == child) {
 			path.detached |= !is_awaited(parent, child);
 		}
+		if (parent_of(child) != parent)
+			return (struct finding){ .stale = true };
 		child_is_keeper = command != -1;
 		child = parent;
-		parent = (pid_t)proc_stat(child, PROC_PARENT);
+		parent = grandparent;
 	}
 	return found;
 }
@@ -83,7 +93,8 @@ is_detached(int keepers, pid_t top, int64_t until)
 	const struct timespec pause = { 0, 2 * DEADLINE_MS };
 	struct finding found;
 
-	while (!(found = climb(keepers, top)).settled && deadline_now() < until)
+	while ((found = climb(keepers, top)).stale ||
+	       (!found.settled && deadline_now() < until))
 		nanosleep(&pause, NULL);
 	return found.detached;
 }

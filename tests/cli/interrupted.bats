@@ -454,6 +454,18 @@ assert_child_got() {
 	done
 }
 
+@test "so does a child whose parent exits while netflock examines it" {
+	cat >parent <<-'EOF'
+		strace -D -qq -o trace -e trace=getppid -e inject=getppid:delay_exit=400000:when=1 "$NETFLOCK" -w 60s "$lock" true &
+		until [ -s trace ]; do sleep 0.01; done
+	EOF
+	in_job $'sh ./parent\nread -r _ <&8'
+	wait_for_waiters 1
+	continue_with exit
+	finish
+	assert_status 0
+}
+
 @test "so does the child of a job that ends at once" {
 	for CASE in {1..10}; do
 		in_job './child &'

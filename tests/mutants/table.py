@@ -162,6 +162,8 @@ MUTANTS = [
      ["cli/descriptor_loss: a holder of another user cannot be stopped"]),
     ("descriptor: the descendants of holders are not stopped", "run/descriptor/holders.c", "classify", "return included && !tree_is_daemon(p);", "return holder;",
      ["cli/descriptor_loss: a netflock that waits for a second lock", "cli/descriptor_loss: reset stops exactly the holders"]),
+    ("a parent that exits hides that its child is detached", "base/ancestry.c", "climb", "if (parent_of(child) != parent)", "if (false)",
+     ["cli/interrupted: whose parent exits while netflock examines it"]),
     ("descriptor: an orphan escapes by closing it", "run/descriptor/holders.c", "classify", "is_orphan_of_main(w, p)", "false && is_orphan_of_main(w, p)",
      ["cli/descriptor_loss: even if that had the descriptor at first"]),
     ("descriptor: a daemon that has closed it is stopped", "run/descriptor/holders.c", "classify", "return included && !tree_is_daemon(p);", "return true;",

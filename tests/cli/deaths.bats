@@ -208,11 +208,12 @@ crowd() {
 	local keeper tracer
 	terms 3000 1000 150
 	# A survey calls kcmp(2) for each child, since all have /dev/null as their input.
+	# strace slows the walk as well.  With many children, the measured stop time would leave no time for TERM.
 	background "$NETFLOCK" $TERMS "$lock" sh -c \
-		'trap "echo TERM; exit" TERM; for _ in $(seq 100); do sleep 600 & done; echo up; wait'
+		'trap "echo TERM; exit" TERM; for _ in $(seq 20); do sleep 600 & done; echo up; wait'
 	wait_for_line "$OUT" up
 	keeper=$(keeper_of "$PID")
-	strace -qq -o "$UP.trace" -p "$keeper" -e trace=kcmp -e "inject=kcmp:delay_enter=$((TTL * 1000 / 30))" 3>&- 4>&- &
+	strace -qq -o "$UP.trace" -p "$keeper" -e trace=kcmp -e "inject=kcmp:delay_enter=$((TTL * 1000 / 12))" 3>&- 4>&- &
 	tracer=$!
 	wait_for_line "$UP.trace" kcmp
 	kill -STOP "$PID" # else it takes over as soon as the keeper is late by one such call

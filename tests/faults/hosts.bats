@@ -19,30 +19,7 @@ setup() {
 no_children() { env LD_PRELOAD="$TOOLS/childlessshim.so" "$@"; }
 no_pidfd() { "$TOOLS/refuse" ENOSYS pidfd_open pidfd_send_signal -- "$@"; }
 pidfd_forbidden() { "$TOOLS/refuse" EPERM pidfd_open pidfd_send_signal -- "$@"; }
-# Every other forty looks at a process fail.
-short_of_memory() {
-	cat >"$BATS_TEST_TMPDIR/short.c" <<-'END'
-		#include <errno.h>
-		#include <string.h>
-		#include <sys/syscall.h>
-		#include <unistd.h>
-
-		int
-		openat(int directory, const char *path, int flags, unsigned mode)
-		{
-			static unsigned looks;
-
-			if ((strstr(path, "/stat") != NULL || strstr(path, "/children") != NULL) && looks++ / 40 % 2 == 0) {
-				errno = ENOMEM;
-				return -1;
-			}
-			return (int)syscall(SYS_openat, directory, path, flags, mode);
-		}
-		int openat64(int directory, const char *path, int flags, unsigned mode) __attribute__((alias("openat")));
-	END
-	cc -shared -fPIC -o "$BATS_TEST_TMPDIR/short.so" "$BATS_TEST_TMPDIR/short.c"
-	env LD_PRELOAD="$BATS_TEST_TMPDIR/short.so" "$@"
-}
+short_of_memory() { env LD_PRELOAD="$TOOLS/enomemshim.so" "$@"; }
 
 # A namespace of pids whose first process is $SPACE and does SCRIPT: space SCRIPT.  space_ends: with all that is in it.
 space() {
@@ -121,7 +98,13 @@ survives() {
 @test "a kernel without the files that list a process's children" { needs_preload; survives no_children; }
 @test "a kernel without pidfd" { survives no_pidfd; }
 @test "a container that forbids pidfd" { survives pidfd_forbidden; }
-@test "no memory to look at a process, again and again" { needs_preload; survives short_of_memory; }
+
+# A step in its own session is stopped only if a survey saw the job wait for it, which is chance here.  Otherwise it keeps the
+# lock: cli/bystanders tests that.
+@test "no memory to look at a process, again and again" {
+	needs_preload
+	WORK=${WORK/setsid /} survives short_of_memory
+}
 
 @test "pids that are used again at once, by strangers who come and go" {
 	local hit=$BATS_TEST_TMPDIR/hit

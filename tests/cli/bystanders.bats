@@ -333,3 +333,18 @@ watch_polling() {
 	interrupt KILL
 	assert_survivors daemon
 }
+
+@test "a step that the surveys had no memory to find keeps the lock" {
+	needs_preload
+	touch short
+	ENOMEM_WHILE=$PWD/short LD_PRELOAD=$TOOLS/enomemshim.so start dash 'read -r _ <go; setsid idle step; true'
+	wait_until test -s shell
+	wait_for_survey # the link tags its command only now
+	echo >go
+	started step
+	wait_for_survey
+	interrupt KILL
+	wait_until process_gone "$(<shell)"
+	rm short
+	assert_in_doubt step
+}

@@ -475,6 +475,8 @@ MUTANTS = [
      ["cli/bystanders: a forked worker"]),
     ("the streams of a dying parent look shared", "run/workload/family.c", "read_child", "!proc_is_exiting(parent)", "true",
      ["cli/bystanders: its parent is slow to die"]),
+    ("a step that an incomplete survey missed is a daemon", "run/supervise/census.c", "census_confirm", "!c->loop->job.work->incomplete", "true",
+     ["cli/bystanders: no memory to find"]),
     ("a long survey delays the stop", "run/supervise/census.c", "judge_if_time", "!lease_ends", "true",
      ["cli/deaths: a long survey"]),
     ("an inner timeout frees the lock under its step", "run/supervise/census.c", "census_may_have_cut_off_step", "c->has_timeout", "false",

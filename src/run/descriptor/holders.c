@@ -293,8 +293,10 @@ search(struct workload *w, int signal, tree_found *found, void *arg)
 	witness_load(w->holders->witness);
 	/* A holder that is process 1 has adopted our own processes. */
 	memcpy(likely->spared, w->known->spared, sizeof(likely->spared));
-	if (likely->count > 1)
+	if (likely->count > 1) {
 		workload_walk(w, likely, signal);
+		w->incomplete |= likely->incomplete;
+	}
 	report(&s);
 	if (!w->holders->main_left &&
 	    (signal != 0 || s.count == 0 || w->listing))

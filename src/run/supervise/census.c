@@ -151,6 +151,8 @@ census_confirm(struct census *c)
 	if (!is_undisturbed(c))
 		return;
 	c->surveyed = c->sampled;
+	if (!c->loop->job.work->incomplete)
+		c->complete = c->sampled;
 	c->job.step_traps = c->step_traps;
 	atomic_store(&c->loop->job.page->clients, c->clients);
 }
@@ -219,12 +221,12 @@ note_step(struct census *c, const struct tree_process *p,
 {
 	if (p->session == p->pid)
 		ring_add(&c->sessions, p->session);
-	/* Without a tag, the link would miss the orphans of short tasks. */
+	/* Without a tag, the link would miss the orphans that no survey saw. */
 	if (facts->worker && facts->left_session && !facts->orphan) {
 		c->has_workers = true;
 		lineage_tag_if_free(&c->loop->job.work->lineage, p->parent);
 	}
-	if (c->has_workers)
+	if (c->has_workers || c->loop->job.work->incomplete)
 		lineage_tag_if_free(&c->loop->job.work->lineage, p->pid);
 	if (p->verdict != TREE_WORK)
 		return;
@@ -353,7 +355,7 @@ examine(struct census *c, const struct tree_process *parent,
 	facts->young = moment_precedes(
 	    moment_at(deadline_now() - INTERRUPT_DETACH_TIME, 0), p);
 	facts->missed =
-	    !p->judged && !moment_precedes(moment_at(c->surveyed, 0), p);
+	    !p->judged && !moment_precedes(moment_at(c->complete, 0), p);
 	if (!t.forked && facts->birth < TRIAGE_IN_HANDLER)
 		ring_add(&c->stacks, t.stack);
 }

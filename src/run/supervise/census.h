@@ -39,6 +39,7 @@ struct census {
 	bool cleaning;	  /* see triage_is_cleanup(); the caller resets it */
 	/* When this survey began, and the last one without a signal. */
 	int64_t sampled, surveyed;
+	int64_t complete;  /* the last of those that found every process */
 	bool step_traps;   /* as in "job", but found by this survey */
 	unsigned clients;  /* as in the page, but found by this survey */
 	int64_t signalled; /* when a stop signal came; 0: not known */

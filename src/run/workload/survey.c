@@ -67,7 +67,7 @@ observe(struct workload *w)
 	runs = tree_runs(&w->observer.process);
 	if (runs || w->holders != NULL)
 		tree_forget_daemons(w->known);
-	if (runs)
+	if (runs && !w->incomplete)
 		lineage_walked(&w->lineage);
 }
 

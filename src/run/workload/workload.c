@@ -237,6 +237,7 @@ workload_signal_all(struct workload *w, int signal)
 	tree_spend();
 	r.tree = t = w->kind->adopted ? w->kind->tree(w) : w->known;
 	w->unseen = t == NULL || !walk(t, at_once, &r);
+	w->incomplete = w->unseen || t->incomplete;
 	if (w->unseen) {	/* PID can be reached, and nobody else */
 		workload_signal(w, signal);
 		return w->empty ? 0 : 1;

@@ -334,7 +334,8 @@ watch_polling() {
 	assert_survivors daemon
 }
 
-@test "a step that the surveys had no memory to find keeps the lock" {
+# Start a detached step.  No list of children can be read until the job's shell has ended by COMMAND.
+end_without_memory() {
 	needs_preload
 	touch short
 	ENOMEM_WHILE=$PWD/short LD_PRELOAD=$TOOLS/enomemshim.so start dash 'read -r _ <go; setsid idle step; true'
@@ -343,8 +344,21 @@ watch_polling() {
 	echo >go
 	started step
 	wait_for_survey
-	interrupt KILL
+	"$@"
 	wait_until process_gone "$(<shell)"
 	rm short
+}
+reset_lock() {
+	if [ "$FORM" = file ]; then netflock reset -q -u "file:$PWD" name; else netflock reset -q "$lock"; fi
+}
+
+@test "a step that the surveys had no memory to find keeps the lock" {
+	end_without_memory interrupt KILL
 	assert_in_doubt step
+}
+
+@test "a reset stops a step that the surveys had no memory to find" {
+	printf 'kill-after = 1s\n' >config # the step is found too late for TERM
+	NETFLOCK_CONFIG=$PWD/config end_without_memory reset_lock
+	assert_survivors
 }

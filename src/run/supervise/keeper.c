@@ -424,7 +424,7 @@ adopt_job(struct keeper *k)
 
 	setsid();
 	l->job.work->known->spared[1] = getpid();
-	lineage_walked(&l->job.work->lineage);
+	lineage_walked(&l->job.work->lineage, true);
 	observe_main(k);
 	k->pings = ping_listen(l->job.lock->want.name, &page->ping_index);
 	if (l->plan.stage == PLAN_STARTING &&

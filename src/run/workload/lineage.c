@@ -66,9 +66,14 @@ lineage_leave(void)
 }
 
 void
-lineage_walked(struct lineage *l)
+lineage_walked(struct lineage *l, bool complete)
 {
-	l->daemons = moment_at(deadline_now(), 0).ticks;
+	uint64_t now = moment_at(deadline_now(), 0).ticks;
+
+	if (complete)
+		l->daemons = now;
+	else
+		l->incomplete = now;
 }
 
 static bool
@@ -120,6 +125,7 @@ lineage_collect(const struct lineage *l, struct tree *t, int64_t until,
 		    tree_find(t, &p) != NULL || !lineage_is_orphan(l, &p))
 			continue;
 		p.home = l->root.session;
+		p.step = p.started <= l->incomplete;
 		tree_graft(t, &p, found, arg);
 	}
 	proc_end(&all);

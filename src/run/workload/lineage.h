@@ -27,6 +27,7 @@ struct lineage {
 	uint64_t tag;	     /* 0: there is none */
 	struct moment began; /* when the lock was acquired */
 	uint64_t daemons;    /* daemons older than this tick are left out */
+	uint64_t incomplete; /* the tick of the last incomplete walk; or 0 */
 	struct tree_process root;
 };
 
@@ -38,10 +39,11 @@ void lineage_tag_if_free(const struct lineage *l, pid_t pid);
 /* Remove the inherited tag from the calling process, which is no job's. */
 void lineage_leave(void);
 /*
- * The job was just walked, and runs.  The daemons among its orphans are no
- * steps of it; without this call none is.
+ * The job was just walked, and runs.  After a COMPLETE walk, the daemons among
+ * its orphans are no steps of it; without one, none is left out.  An orphan
+ * that an incomplete walk may have missed counts as a step.
  */
-void lineage_walked(struct lineage *l);
+void lineage_walked(struct lineage *l, bool complete);
 /* Whether P is one of the orphans that lineage_collect() looks for. */
 bool lineage_is_orphan(const struct lineage *l, const struct tree_process *p);
 /*

@@ -67,8 +67,8 @@ observe(struct workload *w)
 	runs = tree_runs(&w->observer.process);
 	if (runs || w->holders != NULL)
 		tree_forget_daemons(w->known);
-	if (runs && !w->incomplete)
-		lineage_walked(&w->lineage);
+	if (runs)
+		lineage_walked(&w->lineage, !w->incomplete);
 }
 
 /* Returns the cost of the walk alone, since nothing is judged after a loss. */

@@ -280,7 +280,7 @@ void
 workload_begin_stop(struct workload *w, bool sparing)
 {
 	if (!w->kind->adopted && !w->stopping && tree_runs(&w->observer.process))
-		lineage_walked(&w->lineage);
+		lineage_walked(&w->lineage, !w->incomplete);
 	w->stopping = true;
 	w->sparing = sparing;
 }

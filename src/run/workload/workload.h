@@ -97,7 +97,7 @@ struct workload {
 	bool empty;	/* no process of it is left */
 	int denied;	/* in the last walk: we may not signal so many of them */
 	bool unseen;	/* in the last walk: /proc did not show all of them */
-	bool incomplete; /* in the last walk: a read of /proc has failed */
+	bool incomplete; /* one of its trees is incomplete (tree.h) */
 	/* Those that were counted; and while sparing, two other verdicts: */
 	struct workload_group counted, doubtful, presumed;
 	struct workload_group suspects; /* they may be the unseen holders */

@@ -45,7 +45,9 @@ def with_blame_on_crontab(result):
 
 
 def explains(case, old, new):
-    if new in (with_advice_to_waiter(old), with_blame_on_crontab(old)):
+    if new == with_advice_to_waiter(old):
+        return True
+    if any(word.startswith("--crontab") for word in case.argv) and new == with_blame_on_crontab(old):
         return True
     # A repeated URL now does without the file's login if that is refused, or if its password file is invalid.
     return repeats_url_of_login(case) and (failed_on_login(old) and new["status"] != [HUNG] or undid_record(old, new))

@@ -89,6 +89,62 @@ end_others() {
 	assert_waiter_saw
 }
 
+# The process resets the lock as soon as it has detached, so the next survey usually comes too late.  Hence the repetitions.
+DETACH_AND_RESET='setsid sh -c "echo \$\$ >\"$FILE.pid\"; \"$NETFLOCK\" reset -q \"$FILE\"; exec sleep 1000"'
+
+@test "reset stops a step that has detached since the last survey" {
+	for step in "$DETACH_AND_RESET 9>&-" "$DETACH_AND_RESET 9>&- | cat" "echo \$(exec $DETACH_AND_RESET 9>&-)"; do
+		lock_shell -k 200ms
+		wait_for_survey
+		send "$step"
+		finish "$SH"
+		wait_until no_keeper
+		process_gone "$(<"$FILE.pid")" || fail "this runs on without the lock: $step"
+	done
+}
+
+@test "reset leaves a daemon alone that was still a fork of the shell in the last survey" {
+	mkfifo "$FILE.go"
+	for _ in 1 2 3; do
+		lock_shell -k 200ms
+		spawn "(read -r _ <\"\$FILE.go\"; exec $DETACH_AND_RESET) 9>&-"
+		OTHERS=$CHILD
+		wait_for_survey
+		echo >"$FILE.go"
+		finish "$SH"
+		wait_until runs_sleep "$CHILD"
+		end_others
+	done
+}
+
+# A daemon detaches a child of its own, and the shell a step.  Then the lease ends, and the keeper gets signal $1.
+detach_and_outlast_lease() {
+	echo >"$FILE.go"
+	wait_for_line "$FILE.child" .
+	send 'setsid sh -c "echo \$\$ >\"$FILE.pid\"; exec sleep 1000" 9>&-'
+	wait_for_line "$FILE.pid" .
+	wait_until lock_is_free
+	kill "-$1" "$(the_keeper)"
+}
+
+@test "after the lease, the keeper or the front stops a detached child that no survey has seen, unless it is a daemon's" {
+	mkfifo "$FILE.go"
+	for signal in 0 KILL; do
+		rm -f "$FILE.child" "$FILE.pid"
+		terms 1500
+		lock_shell $TERMS
+		spawn 'setsid sh -c "read -r _ <\"$FILE.go\"; setsid sleep 1000 & echo \$! >\"$FILE.child\"; wait" 9>&-'
+		wait_until grep -qx sh "/proc/$CHILD/comm"
+		wait_for_survey
+		unseen detach_and_outlast_lease $signal
+		finish "$SH"
+		wait_until none_of_ours
+		process_gone "$(<"$FILE.pid")" || fail "signal $signal: the step runs on without the lock"
+		OTHERS="$CHILD $(<"$FILE.child")"
+		end_others
+	done
+}
+
 # $CHILD is an orphan that a survey has seen with the descriptor, as it can see any child before its redirections.
 start_seen_orphan() {
 	mkfifo "$FILE.orphan" "$FILE.close"

@@ -57,6 +57,7 @@ struct holders {
 	char path[PATH_MAX]; /* of the file; "": it does not name the lock */
 	/* The main process has left the job; its orphans are not in it. */
 	bool main_left;
+	bool final_survey;	      /* see before_stop() */
 	bool remote;		      /* a test of the marker can hang */
 	struct tree_process launched; /* the command, once it is ... */
 	_Atomic bool announced;
@@ -132,6 +133,20 @@ is_orphan_of_main(const struct workload *w, const struct tree_process *p)
 }
 
 /*
+ * Whether the final survey finds P as a child of the job that is either work or
+ * too new to tell.  No later survey could decide that.
+ */
+static bool
+counts_as_step(const struct workload *w, const struct tree_process *p)
+{
+	const struct tree_process *parent = tree_parent(&w->holders->likely, p);
+
+	return w->holders->final_survey && parent != NULL &&
+	       !tree_is_daemon(parent) &&
+	       (p->verdict == TREE_WORK || p->tie == 0);
+}
+
+/*
  * Whether P belongs to the job; its parent was classified before it.  A holder
  * that closes the descriptor leaves the job, unless it descends from a process
  * that is in it.  Its children go with it, except those that are already being
@@ -154,6 +169,7 @@ classify(struct workload *w, struct tree_process *p, int signal)
 	p->has_lock = holder;
 	tree_inherit(likely, p);
 	included = workload_includes(w, likely, p, signal);
+	p->step |= counts_as_step(w, p);
 	/*
 	 * A step is in the job even if it has a session of its own.  After an
 	 * interruption the judge alone decides: any child is a holder until
@@ -441,10 +457,24 @@ lost(struct workload *w)
 		marker_advance(w->holders->marker, MARKER_LOST);
 }
 
+/* Once its parent has been signalled, a new step looks like a daemon. */
+static void
+before_stop(struct workload *w)
+{
+	struct holders *h = w->holders;
+
+	if (w->ended || h->likely.count == 1)
+		return;
+	h->final_survey = true;
+	workload_signal_all(w, 0);
+	h->final_survey = false;
+}
+
 static const struct workload_kind holders_kind = {
 	.noun = "job",
 	.search = search,
 	.lost = lost,
+	.before_stop = before_stop,
 	.reap = reap,
 };
 

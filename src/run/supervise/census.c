@@ -366,7 +366,8 @@ follow_plan(struct census *c)
 	const struct workload *w = c->loop->job.work;
 	const struct plan *plan = &c->loop->plan;
 
-	if (plan->stage == PLAN_STOPPING && c->job.running && c->stopped == 0)
+	if (plan->stage == PLAN_STOPPING && w->stopping && c->job.running &&
+	    c->stopped == 0)
 		c->stopped = plan->since;
 	c->job.step_traps |= c->step_traps;
 	c->job.group_signals = group_signals(c);
@@ -431,19 +432,21 @@ judge(struct census *c, struct tree *t, struct tree_process *p)
 
 /*
  * A workload_judge; parents come before their children.  Judging a large tree
- * takes long, and must not delay the stop at the end of a lease.  Only an
- * interrupted job needs verdicts then, and the last ones will do.
+ * takes long, and must delay neither the stop at the end of a lease nor KILL.
+ * Only an interrupted job needs verdicts then, and the last ones will do.
  */
 static void
 judge_if_time(void *arg, struct tree *t, struct tree_process *p)
 {
 	struct census *c = arg;
 	const struct loop *l = c->loop;
-	bool lease_ends =
-	    !l->plan.policy->warn_only &&
-	    deadline_now() >= deadline_cell_term_at(&l->job.page->lease);
+	int64_t now = deadline_now();
+	bool lease_ends = !l->plan.policy->warn_only &&
+			  now >= deadline_cell_term_at(&l->job.page->lease);
+	bool kill_is_due = !l->job.work->stopping && now >= l->plan.kill_at;
 
-	if (!lease_ends || (l->job.work->sparing && !p->judged))
+	if ((!lease_ends && !kill_is_due) ||
+	    (l->job.work->sparing && !p->judged))
 		judge(c, t, p);
 }
 

@@ -53,7 +53,7 @@ struct tree_process {
 	enum tree_verdict verdict;
 	/* Its notes, as in struct triage_process: */
 	bool shares_output, under_timeout, timed_step;
-	unsigned char tie;
+	unsigned char tie; /* 0: nothing is known yet */
 	uint16_t traps;	  /* all so far, since a trap often removes itself */
 	struct starter_notes starter;
 };

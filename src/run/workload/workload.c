@@ -279,6 +279,8 @@ workload_list(struct workload *w, struct workload_stopped *dst, int64_t until)
 void
 workload_begin_stop(struct workload *w, bool sparing)
 {
+	if (!w->stopping && !sparing && w->kind->before_stop != NULL)
+		w->kind->before_stop(w);
 	if (!w->kind->adopted && !w->stopping && tree_runs(&w->observer.process))
 		lineage_walked(&w->lineage, !w->incomplete);
 	w->stopping = true;

@@ -41,6 +41,8 @@ struct workload_kind {
 	    void *arg);
 	/* The lock is lost; called before any signal is sent.  May be NULL. */
 	void (*lost)(struct workload *w);
+	/* Called before a stop without a judge begins.  May be NULL. */
+	void (*before_stop)(struct workload *w);
 	/* Set the members below that say what has ended or stopped. */
 	void (*reap)(struct workload *w);
 };

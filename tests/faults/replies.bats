@@ -332,9 +332,9 @@ two_listen() { [ "$($R PUBSUB CHANNELS "netflock:*" | wc -l)" -ge 3 ]; }
 }
 
 @test "the keeper dies while it releases: the front does, with the run and --min-hold" {
-	proxy release:{1,2,3,4,5,6,7}:say=-LOADING # a second until the next one
-	background "$NETFLOCK" -u "$PROXY" --min-hold 1m "$lock" -- sh -c 'exit 7'
-	wait_until asked_at_least release 7
+	proxy 'release:1:say=$100' # not executed, and the rest of the reply never comes
+	background "$NETFLOCK" -u "$PROXY" --ttl 10m --io-timeout 1m --min-hold 1m "$lock" -- sh -c 'exit 7'
+	wait_until asked_at_least release 1
 	kill -KILL "$(cut -d' ' -f1 "/proc/$PID/task/$PID/children")"
 	finish
 	assert_status 7

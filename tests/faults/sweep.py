@@ -107,8 +107,6 @@ ERRORS = ("ENOMEM", "EMFILE", "EINTR", "EIO", "EPERM")
 STALLS = ("stop", "before", "after")
 # What never returns; and a command that is stopped keeps its lock.
 POINTLESS = (("after", "exit"), ("after", "exit_group"), ("after", "rt_sigreturn"), ("stop", "execve"))
-# These have no errors.
-FAITHFUL = ("exit", "exit_group", "rt_sigreturn", "brk", "getpid", "getppid", "gettid", "getuid", "geteuid", "getgid", "getegid", "set_tid_address")
 KINDS = ("survivor", "hang", "silent zero", "wrong word")
 
 
@@ -411,7 +409,7 @@ class Sweep:
         for place, (role, number, name) in enumerate(calls[loaded + 1:], loaded + 1):
             if (role, number) in repeated:
                 continue
-            actions = ["kill"] + [e for e in ERRORS if name not in FAITHFUL]
+            actions = ["kill", *ERRORS]
             actions += [s for s in STALLS if (s, name) not in POINTLESS]
             # Before the lock is asked for a stall is a later start, and the scenarios are the same: but what was prepared
             # badly shows only where something must be killed.
@@ -436,12 +434,7 @@ class Sweep:
 
     def play(self, case):
         run = Run(self.backend, case, self.directory, self.metronome).play()
-        # Call numbers drift between runs, so an error can hit a call that has none.  libc takes an error from brk for an
-        # address, and crashes.  All other findings still count.
-        impossible = case.action in ERRORS and run.call() in FAITHFUL
         for kind, what in run.findings():
-            if impossible and kind == "wrong word":
-                continue
             self.findings[kind, case] = run.describe(kind, what)
             print("# found: " + self.findings[kind, case], flush=True)
         return run

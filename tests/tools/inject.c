@@ -12,7 +12,8 @@
  *
  *     "keeper 37 kill 0"       its process is killed before it
  *     "keeper 37 stop 0"       ... gets SIGSTOP, and nobody continues it
- *     "keeper 37 fail ERRNO"   it is not executed, and fails
+ *     "keeper 37 fail ERRNO"   it is not executed, and fails; if it cannot
+ *                              fail, the next one that can does
  *     "keeper 37 before MS"    the thread stands still before it, for so long
  *     "keeper 37 after MS"     ... when it has been executed
  *     ""                       nothing: the first LISTED calls are told instead
@@ -197,14 +198,30 @@ action_is(const char *action)
 	return strcmp(fault.action, action) == 0;
 }
 
+/* libc does not check these, so it would take an error for a pid or address. */
+static bool
+can_fail(long number)
+{
+	static const long infallible[] = { SYS_exit, SYS_exit_group,
+		SYS_rt_sigreturn, SYS_brk, SYS_getpid, SYS_getppid, SYS_gettid,
+		SYS_getuid, SYS_geteuid, SYS_getgid, SYS_getegid,
+		SYS_set_tid_address };
+
+	for (size_t i = 0; i < sizeof(infallible) / sizeof(*infallible); i++)
+		if (number == infallible[i])
+			return false;
+	return true;
+}
+
 static void
 begin_call(struct task *t, long number)
 {
 	t->calls++;
 	if (fault.role[0] == '\0' && t->calls > 0)
 		dprintf(events, "call %s %ld %ld\n", t->role, t->calls, number);
-	if (fault.over || t->calls != fault.call ||
-	    strcmp(t->role, fault.role) != 0) {
+	if (fault.over || t->calls < fault.call ||
+	    strcmp(t->role, fault.role) != 0 ||
+	    (action_is("fail") && !can_fail(number))) {
 		resume(t, 0);
 		return;
 	}

@@ -431,22 +431,35 @@ judge(struct census *c, struct tree *t, struct tree_process *p)
 }
 
 /*
+ * The survey just before a stop delays its first signal.  It needs verdicts
+ * only on processes that could be spared, and only until KILL is due.
+ */
+static bool
+would_delay_stop(const struct census *c, const struct tree_process *p)
+{
+	int64_t kill_at = c->loop->plan.kill_at;
+
+	return !c->loop->job.work->stopping && kill_at != DEADLINE_NEVER &&
+	       (!has_left_session(c, p) || deadline_now() >= kill_at);
+}
+
+/*
  * A workload_judge; parents come before their children.  Judging a large tree
- * takes long, and must delay neither the stop at the end of a lease nor KILL.
- * Only an interrupted job needs verdicts then, and the last ones will do.
+ * takes long, and must not delay the stop at the end of a lease.  Only an
+ * interrupted job needs verdicts then, and the last ones will do.
  */
 static void
 judge_if_time(void *arg, struct tree *t, struct tree_process *p)
 {
 	struct census *c = arg;
 	const struct loop *l = c->loop;
-	int64_t now = deadline_now();
-	bool lease_ends = !l->plan.policy->warn_only &&
-			  now >= deadline_cell_term_at(&l->job.page->lease);
-	bool kill_is_due = !l->job.work->stopping && now >= l->plan.kill_at;
+	bool lease_ends =
+	    !l->plan.policy->warn_only &&
+	    deadline_now() >= deadline_cell_term_at(&l->job.page->lease);
 
-	if ((!lease_ends && !kill_is_due) ||
-	    (l->job.work->sparing && !p->judged))
+	if (would_delay_stop(c, p))
+		return;
+	if (!lease_ends || (l->job.work->sparing && !p->judged))
 		judge(c, t, p);
 }
 

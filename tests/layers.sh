@@ -238,8 +238,9 @@ check "foo.c exports foo_* only" "$(strangers "${objects[@]}")"
 check_rules
 check "the verdict on a job is a pure function" "$(impure "$build"/obj/cmd/status/view.o 2>&1 | grep -vE ' (snapshot_last_run|snapshot_no_event|imaxabs)$')"
 spelled_notes() { grep -nE "(%z|\\\\0|'\^)[a-z]" "$@" /dev/null; }
-check "only notes.lua spells a note" "$(spelled_notes src/lock/native/lua/*.lua | grep -vE "/notes\.lua:|'\^h:")"
-check_finds "a note that is spelled is found" "$(spelled_notes src/lock/native/lua/notes.lua)"
+check "only tails.lua and tail_writer.lua spell a note" "$(spelled_notes src/lock/native/lua/*.lua | grep -vE "/tail(s|_writer)\.lua:|'\^h:")"
+echo "tail:find('%zk')" >"$tmp/note.lua"
+check_finds "a note that is spelled is found" "$(spelled_notes "$tmp/note.lua")"
 check "no function is longer than 60 lines" "$(long_functions "${sources[@]}")"
 { echo '{'; yes ';' | head -70; echo '}'; } >"$tmp/long.c"
 check_finds "a long function is found" "$(long_functions "$tmp/long.c")"

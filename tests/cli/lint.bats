@@ -74,32 +74,31 @@ assert_rejected() {
 	printf 'return {\n  ONE = %s,\n  two = 2,\n}\n' "'1'" >src/lock/a/lua/numbers.lua
 	printf "local numbers = require('numbers')\nreturn numbers.ONE + numbers.two\n" >src/lock/a/lua/good.lua
 	assert_rejected
-	# Each file is clean, but the first two have a name that the assembler uses.
-	echo 'return {}' >src/lock/a/lua/empty.lua
-	printf "local module_empty = require('empty')\nreturn module_empty\n" >src/lock/a/lua/clash.lua
-	printf "local numbers = require('good')\nreturn numbers\n" >src/lock/a/lua/hides.lua
+	# Each file is clean, but the first has a name that the bundle uses.
+	printf "local modules = require('numbers')\nreturn modules\n" >src/lock/a/lua/clash.lua
 	echo "return require('absent')" >src/lock/a/lua/incomplete.lua
-	printf "local other = require('numbers')\nreturn other.ONE\n" >src/lock/a/lua/renamed.lua
-	assert_rejected 'assembled: '{clash,hides,incomplete,renamed}
+	assert_rejected 'assembled: '{clash,incomplete}
 }
 
-@test "an assembled script has the functions that it can reach, and no others" {
+@test "an assembled script has the code of its modules unchanged, and runs each once, when it is first required" {
 	mkdir -p src/lock/a/lua
 	cat >src/lock/a/lua/words.lua <<-'END'
-		local words = {}
-		local function helper() return require('late') end
-		local function private() return require('never') end
-		function words.used() return helper() end
-		function words.unused() return private() end
+		local words = {
+		  FIRST = 'a',
+		}
+		function words.used() return require('late') end
+		function words.unused() return require('never') end
 		return words
 	END
-	echo "return 'late'" >src/lock/a/lua/late.lua
-	echo "return 'never'" >src/lock/a/lua/never.lua
-	echo "return 'a'..require('words').used()" >src/lock/a/lua/main.lua
+	printf "%s\n" "-- require('unrelated')" "return 'late'" >src/lock/a/lua/late.lua
+	echo "error('never')" >src/lock/a/lua/never.lua
+	echo "return 'unrelated'" >src/lock/a/lua/unrelated.lua
+	printf "%s\n" "local other = require('words')" "return other == require('words') and other.FIRST .. other.used()" >src/lock/a/lua/main.lua
 	sh src/assemble.sh main >main.lua
 	run $R --eval main.lua
 	assert_equal "$output" alate
-	run grep -cE 'unused|private|never' main.lua
+	[[ $(<main.lua) == *"$(<src/lock/a/lua/words.lua)"* ]] || fail 'words.lua is changed'
+	run grep -c unrelated main.lua
 	assert_equal "$output" 0
 }
 

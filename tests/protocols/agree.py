@@ -498,12 +498,12 @@ WANTED = ('acquire held', 'acquire busy', 'acquire queued', 'renew ok',
 # Wounds to the scripts that this test must find by itself: name, what to
 # replace by what.
 WOUNDS = (
-    ('whose attempt it is does not count', 'if lock.id == id then return lock end',
+    ('whose attempt it is does not count', 'if lock.tail.id == id then return lock end',
      'if true then return lock end'),
     ('nobody is granted the lock at a release',
-     'scheduler.serve(ctx, KEYS)\nlocal more', 'local more'),
-    ('an earlier holder comes back', 'return tonumber(lock.fence) < fence end',
-     'return true end'),
+     'scheduler.serve(ctx, KEYS)\n  local more', 'local more'),
+    ('an earlier holder comes back', 'return tonumber(lock.fence) < tonumber(request.fence)',
+     'return true'),
 )
 
 

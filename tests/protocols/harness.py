@@ -5,6 +5,7 @@ What the files in operations/ are made of is at the end: @test, World, Party.
 """
 
 import atexit
+import functools
 import json
 import mmap
 import os
@@ -29,6 +30,7 @@ PATIENCE = 10  # seconds: a script that never ends is a failure, not a hang
 START_US = 1_700_000_000_000_000
 
 
+@functools.cache
 def scripts():
     """All scripts: from $NETFLOCK_LUA, or made from the sources."""
     ready = os.environ.get('NETFLOCK_LUA')

@@ -6,6 +6,7 @@ usage: released.py [seconds seeds [first-seed]]
 
 For each seed, every scenario of histories.py runs for SECONDS, and SECONDS histories of job_requests.py follow.
 Some of the latter's requests meet a full server, or lack the permission for one command.
+corrections.py lists the deliberate differences.
 """
 
 import collections
@@ -16,6 +17,7 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 import histories  # noqa: E402
 from comparison import Comparison, differences, drain  # noqa: E402
+from corrections import correction  # noqa: E402
 from harness import HERE, START_US, Server, Tap, World, scripts  # noqa: E402
 from job_requests import JobRequests  # noqa: E402
 
@@ -73,8 +75,10 @@ def compare_job(comparison, seed, counts):
         if denied:
             server.do('ACL', 'SETUSER', 'restricted', '+@all', '-' + denied)
         old, new = comparison.run(op, keys, words, full, denied and restricted)
-        assert_same((seed, op, keys, words, {'denied': denied, 'full': full}), old, new)
-        counts[f'{op} {new.reply[0]}'] += 1
+        cause = old != new and correction((op, keys, words), comparison.data_before(), denied, old, new)
+        if not cause:
+            assert_same((seed, op, keys, words, {'denied': denied, 'full': full}), old, new)
+        counts[f'({cause})' if cause else f'{op} {new.reply[0]}'] += 1
         return new.reply
 
     try:

@@ -1,44 +1,81 @@
 -- SPDX-License-Identifier: MIT
--- What the sharers of a scheduled job's lock mean for its health.  They may be attempts that end in
--- any order, or readers that have nothing to do with the job.
+-- What the schedule records about an attempt after its claim.  RUN has the client's `tail`, `fence`
+-- and `schedule`.
 
-local notes = require('notes')
+local calls = require('calls')
+local now = require('clock').now
 local record = require('record')
 local schedules = require('schedules')
-local store = require('store')
 
-local attempts = {}
-
--- Whether the lock of JOB has been shared without a break since before its last claim.  Then that
--- attempt shared it, although 1.2.0 has not stored its LIMIT.
-local function was_shared(job)
-  local lock = store.read({}, job.key)
-  if not lock or lock.shared == '-' then return false end
-  local sum, _, _, _, fence = require('sharers').summary(lock), schedules.claim(job.last)
-  return fence - sum.alone > 0 and sum.born - fence <= 1
+-- Claim again for RUN, if the server has lost that.
+local function restore_claim(call, run)
+  local last = call.job.last
+  if last.id == run.tail.id or tonumber(last.fence) >= tonumber(run.fence) then return end
+  calls.claim(call, run.tail.id, run.fence)
+  call.job.limit = run.tail.limit
 end
 
--- Mark REQUEST, which has no schedule, as no run of the job KEY if it admits more holders than the
--- job's own calls (rules.md: a reader).
-function attempts.mark_reader(key, request)
-  local job = schedules.read(key)
-  if not job or job.limit == '0' or request.limit > 0 and request.limit <= job.limit + 0 then return end
-  if job.limit == '1' and was_shared(job) then return end
-  request.tail = notes.set(request.tail, notes.KEEP_SUMMARY, '-')
+-- The lease of RUN has been restored.
+local function restored(run)
+  local call = calls.read(run.schedule)
+  if not call then return end
+  restore_claim(call, run)
+  schedules.write(call.job)
 end
 
--- The record RUN leaves the sharers of the job KEY.  The claims show neither when an attempt ended
--- nor more than two attempts, so store its result once attempts have overlapped
--- (rules.md: the last attempt decides).
-function attempts.left(key, run)
-  local job = schedules.read(key)
-  if not job or not job.ended and schedules.is_of(job.last, run.id) then return end
-  local ran = run.state == record.ENDED or require('holders').may_run(run)
-  if not ran or not notes.get(run.tail, notes.DUE) then return end
-  -- A time in the future must not hide new results (rules.md: a clock set back).
-  if job.ended and job.ended > run.ends and job.ended <= store.now then return end
-  job.ended, job.status = run.ends, notes.result(run.tail) or '-'
+-- CLAIM with the status of RUN, if it is the claim of RUN and has none yet.
+local function with_status(claim, run)
+  return run.tail.status and claim.id == run.tail.id and claim.status == '-'
+    and {due = claim.due, count = claim.count, status = run.tail.status, fence = claim.fence, id = claim.id}
+end
+
+-- RUN has ended, or has released the lock without starting.
+local function released(run)
+  local call = calls.read(run.schedule)
+  if not call then return end
+  local job = call.job
+  if run.state ~= record.ENDED then
+    if calls.withdraw(call, run.tail.id) then schedules.write(job) end
+    return
+  end
+  restore_claim(call, run)
+  local last = with_status(job.last, run)
+  job.last, job.before = last or job.last, with_status(job.before, run) or job.before
+  -- rules.md: the last attempt decides
+  local another_ended_meanwhile = job.result and job.result.ended >= math.floor(run.fence / 1000)
+  if last and another_ended_meanwhile then job.result = {ended = now, status = last.status} end
   schedules.write(job)
 end
 
-return attempts
+-- RUN could not start.  It claims nothing, but readers must know the job.  Its status is the job's
+-- result unless the call would have been skipped (rules.md: a failed start).
+local function not_started(run)
+  local call = calls.read(run.schedule)
+  if not call or call.definition.rule == '' then return end
+  call.rerun = false  -- one that never ran must not undo a success
+  -- As for a sharer, since RUN has not waited for a running attempt.
+  local refusal = require('claims').refusal(call, {id = run.tail.id, limit = 0})
+  if refusal and refusal[1] == 'ahead' then return end
+  local job = call.job
+  if job.definition.rule ~= call.definition.rule then job.definition = call.definition end
+  job.limit = run.tail.limit
+  if not refusal then job.result = {ended = now, status = run.tail.status} end
+  schedules.write(job)
+end
+
+-- The record SHARER leaves the lock of its job.  The claims show neither when an attempt ended nor
+-- more than two attempts, so store its result once attempts have overlapped
+-- (rules.md: the last attempt decides).
+local function left(sharer)
+  local job = schedules.read(sharer.key)
+  local ran = sharer.state == record.ENDED or require('holders').may_run(sharer)
+  if not job or not ran or not sharer.tail.due then return end
+  local claim_shows_it = not job.result and job.last.id == sharer.tail.id
+  -- A time in the future must not hide new results (rules.md: a clock set back).
+  local has_later_result = job.result and job.result.ended > sharer.ends and job.result.ended <= now
+  if claim_shows_it or has_later_result then return end
+  job.result = {ended = sharer.ends, status = sharer.tail.status or '-'}
+  schedules.write(job)
+end
+
+return {restored = restored, released = released, not_started = not_started, left = left}

@@ -2,28 +2,27 @@
 -- End the --min-hold of a job's earlier runs, so that a rerun can start (rules.md: a rerun).
 
 local holders = require('holders')
+local now = require('clock').now
 local record = require('record')
+local requests = require('requests')
 local store = require('store')
-local tails = require('tails')
 
-local now = store.now
 local cooling = {}
 
 -- Whether only --min-hold keeps HOLDER in its lock, and it was a run of the job KEYS[1].
 local function is_cooling(holder)
   if not holder or holder.kept <= now then return false end
-  local client = tails.client(holder.tail, holder.key)
+  local client = requests.client(holder.tail, holder.key)
   return (holder.state == record.ENDED or holder.ends <= now) and client and client.keys[1] == KEYS[1]
 end
 
 -- Nothing changes if an exclusive holder keeps the rerun out anyway.
 function cooling.cut_short(locks)
   local found = {}
-  for _, key in ipairs(KEYS) do
-    local lock = locks[key]
-    if require('parts').foreign(key) or not store.is_free(lock) and not is_cooling(lock) then return end
+  for _, lock in ipairs(locks) do
+    if require('parts').foreign(lock.key) or not store.is_free(lock) and not is_cooling(lock) then return end
     if is_cooling(lock) then found[#found + 1] = lock end
-    for _, id in ipairs(redis.call('ZRANGE', key .. ':leases', '0', '-1')) do
+    for _, id in ipairs(redis.call('ZRANGE', lock.key .. ':leases', '0', '-1')) do
       local sharer = holders.find(lock, id)
       if is_cooling(sharer) then found[#found + 1] = sharer end
     end

@@ -12,27 +12,38 @@
 -- If the history or the failures are damaged, the last element is the reply 'foreign' for that key.
 -- A sharer or a waiter is {id, text, subscribed, score}.
 
+local clock = require('clock')
 local jobs = require('jobs')
-local now = require('store').now
 local parts = require('parts')
 local queue = require('queue')
 local record = require('record')
-local tails = require('tails')
+local requests = require('requests')
+local tail_writer = require('tail_writer')
 
 local MAX_LISTED, MAX_RUNS = 500, 1000
 local key, waiter_count, run_count, token = KEYS[1], tonumber(ARGV[1]), tonumber(ARGV[2]), ARGV[3]
 
--- The client in the record TEXT, and TEXT with the TAIL that it requested.
-local function holder_in(text)
-  local holder = record.decode(text)
-  if not holder then return nil, text end
-  local head = string.sub(text, 1, -#holder.tail - 1)
-  return tails.client(holder.tail, key), head .. tails.requested(holder.tail)
+-- The client of the record HOLDER, and its text with the ttl that the client requested.
+local function as_requested(holder)
+  local client, ttl = requests.client(holder.tail, key), holder.tail.requested_ttl
+  if not ttl then return client, holder.text end
+  holder.tail = tail_writer.new({ttl = ttl}, tail_writer.with_note(holder.tail, 'requested_ttl', nil))
+  return client, record.encode(holder)
+end
+
+local function decode_sharer(text)
+  return record.decode(text, key, {key = key})
+end
+
+local function sharer_in(text)
+  local sharer = decode_sharer(text)
+  if not sharer then return nil, text end
+  return as_requested(sharer)
 end
 
 local function waiter_in(text)
-  local _, _, tail = queue.decode(text)
-  return tail and tails.client(tail, key), text
+  local waiter = queue.decode(text)
+  return waiter and requests.client(waiter.tail, key), text
 end
 
 local function subscribed(client)
@@ -57,8 +68,8 @@ local function sharers()
   -- The latest lease first, so that expired ones cannot fill the list.
   for i = #ids, 1, -1 do
     local text = ids[i] ~= token and redis.call('HGET', holders, ids[i])
-    local holder = text and string.find(text, token, 1, true) and record.decode(text)
-    if holder and tails.has_token(holder.tail, token) then
+    local holder = text and string.find(text, token, 1, true) and decode_sharer(text)
+    if holder and requests.has_token(holder.tail, token) then
       found[#found + 1] = {id = ids[i], text = text, score = ''}
       if #found == MAX_LISTED then break end
     end
@@ -80,31 +91,34 @@ local function part()
   local lock_key, suffix = string.match(key, '^(.*})(.*)$')
   local text = suffix ~= '' and redis.call('HGET', key, token)
     or redis.call('TYPE', key).ok == 'string' and redis.call('GET', key)
-  local found = text and record.decode(text)
+  local found = text and (suffix == '' and record.decode or decode_sharer)(text, key)
   if not found then return require('resharding').try_again() end
-  if suffix == '' and found.shared ~= '-' then return {'shared'} end
+  if found.sharing then return {'shared'} end
   key = lock_key
-  local holder, shown = holder_in(text)
-  return {'lock', now, shown, {}, 0, {}, 0, {}, subscribed(holder)}
+  local holder, shown = as_requested(found)
+  return {'lock', clock.now, shown, {}, 0, {}, 0, {}, subscribed(holder)}
 end
 
+if clock.refusal then return clock.refusal end
 if ARGV[4] == '1' then return part() end
 local foreign = parts.foreign(key, {'', ':leases', ':holders', ':queue', ':waiters'})
 if foreign then return foreign end
 local stored = redis.call('GET', key)
-local holder, text = holder_in(stored or '')
+local lock = stored and record.decode(stored, key)
+local holder, text = nil, ''
+if lock then holder, text = as_requested(lock) end
 if stored and not holder then return {'foreign', key, 'string'} end
 local waiters = waiter_count >= 1
   and parts.list(key .. ':queue', key .. ':waiters', waiter_count - 1)
-local schedule = run_count ~= 0 and jobs.text(key, jobs.SCHEDULE) or ''
+local schedule = run_count ~= 0 and parts.text(key, jobs.SCHEDULE) or ''
 -- The health of a scheduled job can depend on any of its runs.
 local history, damaged_history = runs(':history', schedule ~= '' and MAX_RUNS or run_count)
 local kept, damaged_failures = runs(jobs.FAILURES, run_count)
 for _, suffix in ipairs(ARGV[5] == '1' and {jobs.FAILURE_OUTPUT, jobs.RUN_OUTPUT} or {}) do
   kept[#kept + 1] = redis.call('GET', key .. suffix) or nil
 end
-return {'lock', now, text,
-  describe(sharers(), holder_in), redis.call('ZCARD', key .. ':leases'),
+return {'lock', clock.now, text,
+  describe(sharers(), sharer_in), redis.call('ZCARD', key .. ':leases'),
   describe(waiters or {}, waiter_in), redis.call('ZCARD', key .. ':queue'),
-  history, subscribed(holder), run_count ~= 0 and jobs.text(key, jobs.SUMMARY) or '',
-  schedule, kept, schedule ~= '' and jobs.text(key, jobs.PAUSE) or '', damaged_history or damaged_failures}
+  history, subscribed(holder), run_count ~= 0 and parts.text(key, jobs.SUMMARY) or '',
+  schedule, kept, schedule ~= '' and parts.text(key, jobs.PAUSE) or '', damaged_history or damaged_failures}

@@ -1,36 +1,30 @@
 -- SPDX-License-Identifier: MIT
 -- The keys that describe a job, beside those of its lock (docs/protocol.md, "Keys").  Their suffixes
--- begin with ':freed:', since 1.0.0 reports any other new one as foreign.
+-- begin with ':freed:', since 1.0.0 reports any other new one as foreign.  A new key also needs a
+-- group in lifecycle.lua.
 
-local jobs = {
+local SCHEDULE = ':freed:#schedule'
+local cache = {}  -- by main key
+
+-- The schedule key of the job KEY.  Whoever changes the key updates this table.
+--
+--   text        the reply to a GET: a string, false or an error
+--   is_defined  the job has a schedule and is not retired.  Only then has the text a second line.  It
+--               is not decoded, so that the records of a job with a damaged schedule do not expire.
+local function schedule(key)
+  if cache[key] then return cache[key] end
+  local text = redis.pcall('GET', key .. SCHEDULE)
+  cache[key] = {text = text, is_defined = text and type(text) == 'string' and text:find('\n', 1, true) ~= nil}
+  return cache[key]
+end
+
+return {
   SUMMARY = ':freed:#summary',
-  SCHEDULE = ':freed:#schedule',
+  SCHEDULE = SCHEDULE,
   PAUSE = ':freed:#pause',
   SETTINGS = ':freed:#retention',
   FAILURES = ':freed:#failures',
   RUN_OUTPUT = ':freed:#output',
   FAILURE_OUTPUT = ':freed:#failure-output',
-  -- By main key: the text of the schedule, or false if there is none or the job is retired.
-  -- Whoever reads or writes a schedule updates it.
-  schedules = {},
+  schedule = schedule,
 }
-
--- Whether the job KEY has a schedule and is not retired.
-function jobs.is_scheduled(key)
-  local text = jobs.schedules[key]
-  if text == nil then
-    text = redis.pcall('GET', key .. jobs.SCHEDULE)
-    -- Only a definition has a second line.
-    text = text and type(text) == 'string' and string.find(text, '\n', 1, true) and text or false
-    jobs.schedules[key] = text
-  end
-  return text ~= false
-end
-
--- The string with SUFFIX; empty if there is none, and '?' if it cannot be read.
-function jobs.text(key, suffix)
-  local text = redis.pcall('GET', key .. suffix) or ''
-  return type(text) == 'string' and text or '?'
-end
-
-return jobs

@@ -1,78 +1,73 @@
 -- SPDX-License-Identifier: MIT
--- What a waiter knows of the holders, so that a loss of data is noticed (rules.md: hold back).
--- KNEW is 'HOLD:FENCE/ENDS,...': for each key the latest holder, which renews within HOLD ms.
+-- What a waiter knows of the holders, so that a loss of data is noticed (rules.md: hold back).  The
+-- text in its `knew` has the `fence` of each key's latest holder, and when that lease `ends`.  All
+-- these holders renew within `hold` ms.
 
 local grant = require('grant')
 local holders = require('holders')
+local now = require('clock').now
 local parts = require('parts')
 local record = require('record')
-local store = require('store')
-local tails = require('tails')
 
-local YEAR_MS = 31449600000
-local now = store.now
+local HOUR_MS, YEAR_MS = 3600000, 31449600000
 local knew = {}
 
--- A list of {FENCE, ENDS}.
-local function decode(text)
-  local list = {}
-  for one in string.gmatch(string.match(text, ':(.*)$') or '', '[^,]+') do
-    list[#list + 1] = {string.match(one, '^(%d+)/(%d+)$')}
+-- A list of the holders that WAITER knows, with `hold`.  Their fields are strings, or nil if damaged.
+local function known_to(waiter)
+  if waiter.known then return waiter.known end
+  waiter.known = {hold = tonumber(waiter.knew:match('^%d*')) or 0}
+  for one in string.gmatch(waiter.knew:match(':(.*)$') or '', '[^,]+') do
+    local fence, ends = one:match('^(%d+)/(%d+)$')
+    table.insert(waiter.known, {fence = fence, ends = ends})
   end
-  return list
+  return waiter.known
 end
 
 -- Add the current holders.  A later holder stays, even if the server went back to an earlier one.
 function knew.update(ctx, request)
-  local hold, list = tonumber(string.match(request.knew, '^%d+')) or 0, decode(request.knew)
+  local known, texts = known_to(request), {}
   for i, key in ipairs(request.keys) do
-    local lock, fence, ends = ctx:lock(key), unpack(list[i] or {})
-    local shared = lock.shared ~= '-'
-    local last = shared and parts.score(key .. ':leases', '-1') or lock.ends
-    local later = tonumber(lock.fence) - (tonumber(fence) or 0)
-    local newer = later > 0 or later == 0 and last > tonumber(ends or 0)
-    if shared then
-      hold = holders.RETURN_MS
-      if newer then fence, ends = lock.fence, last end
-    elseif newer and last > now and lock.state ~= record.HELD_BACK then
-      fence, ends = lock.fence, last
-      hold = math.max(hold, (tails.request(lock.tail, key) or {}).hold or holders.RETURN_MS)
+    local lock, holder = ctx:lock(key), known[i] and known[i].fence and known[i] or {fence = '0', ends = '0'}
+    local ends = lock.sharing and parts.score(key .. ':leases', '-1') or lock.ends
+    local fence, known_fence = tonumber(lock.fence), tonumber(holder.fence)
+    local is_newer = fence > known_fence or fence == known_fence and ends > tonumber(holder.ends)
+    if lock.sharing then
+      known.hold = holders.RETURN_MS
+      if is_newer then holder = {fence = lock.fence, ends = ends} end
+    elseif is_newer and ends > now and lock.state ~= record.HELD_BACK then
+      known.hold = math.max(known.hold, lock.tail.hold or holders.RETURN_MS)
+      holder = {fence = lock.fence, ends = ends}
     end
-    list[i] = (fence or 0) .. '/' .. (ends or 0)
+    known[i], texts[i] = holder, holder.fence .. '/' .. holder.ends
   end
-  request.knew = hold .. ':' .. table.concat(list, ',', 1, #request.keys)
+  request.knew = known.hold .. ':' .. table.concat(texts, ',')
 end
 
 -- Hold LOCK back if it has lost a grant or a renewal that WAITER knows of; true if so.  LOCK is
 -- the waiter's Ith key.
 function knew.hold_back(lock, waiter, i)
-  waiter.known = waiter.known or decode(waiter.knew)
-  local fence, ends = unpack(waiter.known[i] or {})
-  fence, ends = tonumber(fence), tonumber(ends)
-  local last = tonumber(lock.fence)
-  if not fence or fence < last or fence <= grant.awaited_fence(lock)
-      or fence > (now + YEAR_MS) * 1000 then
+  local known = known_to(waiter)
+  if not known[i] or not known[i].fence then return false end
+  local fence, ends, stored_fence = tonumber(known[i].fence), tonumber(known[i].ends), tonumber(lock.fence)
+  local is_outdated = fence < stored_fence or fence <= grant.awaited_fence(lock)
+  local is_implausible = fence > (now + YEAR_MS) * 1000
+  if is_outdated or is_implausible then return false end
+  local lost_grant, lost_renewal = fence > stored_fence, lock.ends > 0 and ends > lock.ends
+  if lost_grant then
+    require('history').archive(lock.key, lock)
+  elseif not lost_renewal then
     return false
-  end
-  if fence > last then
-    grant.archive(lock.key, lock, '-')
-  elseif lock.ends == 0 or ends <= lock.ends then
-    return false
-  elseif lock.shared ~= '-' then
-    local sharers = require('sharers')
-    if sharers.summary(lock).limits ~= '' then return false end
-    sharers.restart(lock, sharers.summary(lock).alone)
-  elseif holders.lasts(lock)
-      -- A longer lease is from before the clock was set back.
-      and ends <= now + (tails.request(lock.tail, lock.key) or waiter).ttl then
+  elseif lock.sharing then
+    if #lock.sharing.limits > 0 then return false end
+    require('sharers').restart(lock, lock.sharing.last_exclusive)
+  else
+    local clock_was_set_back = ends > now + (lock.tail.ttl or waiter.tail.ttl)
+    if clock_was_set_back or not holders.lasts(lock) then return false end
     -- Forget the holder, so that its renewal restores the lease.
     lock.fence = string.format('%.0f', fence - 1)
-  else
-    return false
   end
-  local hold = tonumber(string.match(waiter.knew, '^%d+')) or 0
   -- Never 0: the waiter asks again when the time ends, and for a free lock only after 30 s.
-  holders.hold_back(lock, math.max(1, math.min(hold, 3600000)), fence)
+  holders.hold_back(lock, math.max(1, math.min(known.hold, HOUR_MS)), fence)
   return true
 end
 

@@ -6,15 +6,17 @@
 -- script.  The reply is one that the named script could give, or {'migrated'},
 -- which tells the client to repeat the request.
 
+local cancellations = require('cancellations')
+local clock = require('clock')
 local jobs = require('jobs')
-local notes = require('notes')
 local parts = require('parts')
 local queue = require('queue')
 local record = require('record')
+local requests = require('requests')
 local resharding = require('resharding')
 local retention = require('retention')
-local sharers = require('sharers')
-local store = require('store')
+local sharing = require('sharing')
+local tail_writer = require('tail_writer')
 local tails = require('tails')
 
 -- A release wakes the head of the queue; polling finds an expired lease.
@@ -25,7 +27,8 @@ local FIELDS = {born = true, fence = true, order = true, granted = true, hold = 
 local STATES = {pending = record.GRANTED, held = record.HELD, revoked = record.RESET,
   cooling = record.VACANT}
 
-local now, operation = store.now, table.remove(ARGV)
+if clock.refusal then return clock.refusal end
+local now, operation = clock.now, table.remove(ARGV)
 local full = operation == 'acquire' and resharding.out_of_memory()
 
 local function number(value)
@@ -93,7 +96,8 @@ local function find_holder(lock, field, value)
 end
 
 local function key_ttl(lock)
-  return retention.life(lock.key, retention.WEEK + math.max(now, number(lock.kept), lock.last_end) - now)
+  local needed = math.max(now, number(lock.kept), lock.last_end) - now
+  return retention.life(lock.key, needed + require('retention_fixed').FORMAT_1_MARGIN)
 end
 
 local function subscribed(client)
@@ -104,16 +108,16 @@ end
 
 -- The TAIL of a holder, a waiter or a finished run.
 local function tail(from)
-  local text = tails.encode({id = from.id, ttl = number(from.requested_ttl or from.ttl),
+  local text = tail_writer.new({id = from.id, ttl = number(from.requested_ttl or from.ttl),
     limit = number(from.limit or 1), min_hold = number(from.state == 'cooling' and from.ttl),
-    keep = not from.handback and '1000', keys = from.names})
+    keep_history = not from.handback and 1000, keys = from.names}).text
   local kind = not from.handback and 'c' or subscribed(from) and 's' or 'l'
   text = text .. (from.token or '') .. '\0' .. kind .. '\0'
   for _, field in ipairs({'user', 'host', 'pid', 'command', 'reason'}) do
     text = text .. string.gsub(tostring(from[field] or ''), '%z', ' ') .. '\0'
   end
-  if from.state == 'revoked' then text = notes.set(text, notes.RESET_BY, from.by or '') end
-  return text
+  if from.state ~= 'revoked' then return tails.decode(text) end
+  return tail_writer.with_note(tails.decode(text), 'reset_by', from.by or '')
 end
 
 local function holder_record(holder)
@@ -124,7 +128,8 @@ local function holder_record(holder)
 end
 
 local function run_record(run, kept)
-  local ended = notes.set_result(tail(run), decimal(run.status), decimal(run.ran), decimal(run.waited))
+  local ended = tail_writer.with_note(tail(run), 'result',
+    {status = decimal(run.status), ran = decimal(run.ran), waited = decimal(run.waited)})
   return record.encode({state = record.ENDED, fence = decimal(run.fence), ends = decimal(run.ended),
     kept = decimal(kept), tail = ended})
 end
@@ -137,8 +142,8 @@ end
 local function lock_record(lock, shared)
   local held_back = number(lock.hold) > now
   return record.encode({state = held_back and record.HELD_BACK or record.VACANT,
-    fence = decimal(lock.fence), ends = decimal(held_back and lock.hold), shared = shared,
-    tail = record.NOBODY})
+    fence = decimal(lock.fence), ends = decimal(held_back and lock.hold), sharing = shared,
+    tail = tail_writer.nobody()})
 end
 
 -- The runs up to the list index LAST, newest first.
@@ -162,9 +167,10 @@ end
 local function waiters(key, last)
   local list = parts.list(key .. ':queue', key .. ':waiters', last)
   for i, one in ipairs(list) do
-    local client = tails.client(select(3, queue.decode(one.text)) or '', key)
+    local stored = queue.decode(one.text)
+    local client = stored and requests.client(stored.tail, key)
     list[i] = decode_client(one.text, one.id)
-      or {token = one.id, names = client and client.keys or {key}, record = one.text}
+      or {token = one.id, names = client and client.keys or {key}, record = one.text, tail = client and stored.tail}
     list[i].order = one.score
   end
   return list
@@ -221,19 +227,19 @@ end
 -- Store the holders that --min-hold keeps; returns the record for the lock.
 local function convert_holders(lock, ttl)
   local records, leases = lock.key .. ':holders', lock.key .. ':leases'
-  local sum = {alone = 0, born = 0, limits = ''}
+  local shared = sharing.new(0, 0)
   redis.call('DEL', records, leases)
   for _, holder in ipairs(lock.holders) do
-    local limit = decimal(holder.limit)
+    local limit = number(holder.limit)
     detach(holder, lock.key)
-    if limit == '1' then return holder_record(holder) end
-    sharers.count(sum, limit, 1)
+    if limit == 1 then return holder_record(holder) end
+    sharing.count(shared, limit, 1)
     redis.call('HSET', records, holder.id, holder_record(holder))
     redis.call('ZADD', leases, holder.ends, holder.id)
   end
   redis.call('PEXPIRE', records, ttl)
   redis.call('PEXPIRE', leases, ttl)
-  return lock_record(lock, sum.limits ~= '' and sharers.encode(sum))
+  return lock_record(lock, #shared.limits > 0 and shared)
 end
 
 -- Redis does not roll a script back.  Format 1 data is therefore replaced
@@ -288,13 +294,13 @@ local function cancel_waiters(key, by, token)
   local cancelled, remaining = 0, 0
   for _, waiter in ipairs(waiters(key, -1)) do
     local chosen = not token or waiter.token == token
-      or tails.has_token(select(3, queue.decode(waiter.record or '')) or '', token)
+      or waiter.tail and requests.has_token(waiter.tail, token)
     if chosen and waiter.record then
       parts.dequeue(key, waiter.token)
       if token then
-        queue.cancel_one(key, number(waiter.order), by)
+        cancellations.cancel_one(key, number(waiter.order), by)
       else
-        queue.cancel(key, math.max(store.now_us, number(waiter.order)), by)
+        cancellations.cancel_up_to(key, math.max(clock.now_us, number(waiter.order)), by)
       end
       wake(waiter)
       cancelled = cancelled + 1
@@ -311,7 +317,7 @@ local function already_succeeded(lock, once, wanted)
   if not tonumber(once) then return nil end
   local run = lock.index == 1 and decode(lock.done)
   local text = run and success_record(run) or redis.call('GET', KEYS[1] .. ':done')
-  return require('successes').refusal(text, once, wanted)
+  return require('successes').refusal(text, {period = once, waited = wanted})
 end
 
 -- The reply if an ancestor process holds the lock, so waiting would deadlock.
@@ -339,17 +345,17 @@ function operations.acquire(lock, ...)
     local ahead = redis.call('ZCARD', lock.key .. ':queue')
     return {'busy', ahead, '', lock.index, holder, others, now}
   end
-  local id = record.split_tail(request)
+  local id = tails.decode(request).id
   local by = order ~= '0' and not redis.call('ZSCORE', lock.key .. ':queue', id)
-    and queue.cancelled_by(lock.key, number(order))
+    and cancellations.cancelled_by(lock.key, number(order))
   if order == '0' then
     if full then return full end
-    order = decimal(math.max(store.now_us, queue.cancelled(lock.key) + 1))
+    order = decimal(math.max(clock.now_us, cancellations.read(lock.key).highest + 1))
   elseif by then
     return {'home', lock.index, by}
   end
   queue.insert(lock.key, order, id)
-  queue.save(lock.key, {id = id, due = now + queue.GRACE_MS, tail = request})
+  queue.save(lock.key, {id = id, due = now + queue.GRACE_MS, tail = tails.decode(request)})
   local position = redis.call('ZRANK', lock.key .. ':queue', id) + 1
   return {'queued', order, position, POLL_MS, knew, lock.index, holder, others, now}
 end
@@ -358,20 +364,21 @@ end
 function operations.release(lock, request, fence, _, note)
   if fence ~= '0' then return {'lost', lock.index, '', 0} end
   -- Only format 2 can record a failed start.
-  if notes.result(request .. (note or '')) and not in_use(lock) then return convert(lock) end
-  for _, key in ipairs(KEYS) do leave(key, (record.split_tail(request))) end
+  if tails.decode(request .. (note or '')).status and not in_use(lock) then return convert(lock) end
+  for _, key in ipairs(KEYS) do leave(key, tails.decode(request).id) end
   return {'ok', 0, 0}
 end
 
 function operations.renew(lock, request, ...)
-  local id, ttl = record.split_tail(request)
+  local sent = tails.decode(request)
+  local id, ttl = sent.id, decimal(sent.ttl)
   local lease = tonumber((select(4, ...))) or number(ttl)
   local holder = find_holder(lock, 'id', id)
   if not holder or holder.state ~= 'held' then return {'lost', lock.index, '', 0} end
   local left = holder.ends - now
   if lease > left then
     holder.ends, holder.ttl = decimal(now + lease), decimal(math.max(lease, ttl))
-    -- Format 1 also cuts a lease to its `ttl` (see tails.stored).
+    -- Format 1 also cuts a lease to its `ttl` (see renew.lua).
     holder.requested_ttl = lease > number(ttl) and ttl or nil
     update(holder)
   end
@@ -420,7 +427,7 @@ function operations.inspect(lock, waiter_count, run_count, token)
   local waiting = redis.call('ZCARD', lock.key .. ':queue')
   return {'lock', now, lock_record(lock), active, #lock.holders, listed,
     waiting, number(run_count) > 0 and history(lock, run_count - 1) or {}, 0,
-    number(run_count) > 1 and jobs.text(lock.key, jobs.SUMMARY) or ''}
+    number(run_count) > 1 and parts.text(lock.key, jobs.SUMMARY) or ''}
 end
 
 for index, key in ipairs(KEYS) do

@@ -14,7 +14,18 @@ function parts.foreign(key, suffixes)
   end
 end
 
--- The score at INDEX of a sorted set, or 0.  INDEX is a string: formatting a number is slow.
+-- The reply 'foreign' for KEY, whose value cannot be decoded.
+function parts.refuse(key)
+  return {'foreign', key, redis.call('TYPE', key).ok}
+end
+
+-- The string with SUFFIX; empty if there is none, and '?' if it cannot be read.
+function parts.text(key, suffix)
+  local text = redis.pcall('GET', key .. suffix) or ''
+  return type(text) == 'string' and text or '?'
+end
+
+-- The score at INDEX of a sorted set, or 0.
 function parts.score(set, index)
   return tonumber(redis.call('ZRANGE', set, index, index, 'WITHSCORES')[2]) or 0
 end

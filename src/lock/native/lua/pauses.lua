@@ -4,10 +4,10 @@
 -- one and why, unless that one was ended early.
 
 local jobs = require('jobs')
+local now = require('clock').now
 local retention = require('retention')
-local store = require('store')
+local rules = require('rules')
 
-local now = store.now
 local pauses = {
   MOST = 100,
 }
@@ -17,7 +17,7 @@ function pauses.decode(text)
   local times, by = string.match(type(text) == 'string' and text or '', '^([^\n]*)\n?(.*)$')
   local list = {by = by ~= '' and by or nil}
   local rest = string.gsub(times .. ' ', '(%d+) (%d+) ', function(from, till)
-    list[#list + 1] = {from = from + 0, till = till + 0}
+    list[#list + 1] = {from = tonumber(from), till = tonumber(till)}
     return ''
   end)
   return rest == '' and list or {}
@@ -30,7 +30,7 @@ function pauses.write(key, list)
     times[#times + 1] = string.format('%.0f %.0f', list[i].from, list[i].till)
   end
   local text = table.concat(times, ' ') .. (list.by and '\n' .. list.by or '')
-  redis.call('SET', key .. jobs.PAUSE, text, 'PX', retention.life(key, 0))
+  redis.call('SET', key .. jobs.PAUSE, text, 'PX', retention.life(key))
 end
 
 -- The pause that has not ended, or nil.
@@ -39,11 +39,26 @@ function pauses.current(list)
 end
 
 -- The pause that a call for DUE falls into, or nil (rules.md: a pause).
-function pauses.covering(list, due)
+local function covering(list, due)
   local current = pauses.current(list)
   for _, pause in ipairs(list) do
     if due < pause.till and (due >= pause.from or pause == current) then return pause end
   end
+end
+
+-- The reply if a pause in the stored TEXT keeps CALL from starting.  CALL has its verdict (claims.lua).
+function pauses.refusal(call, text)
+  local list, job = pauses.decode(text), call.job
+  local pause = covering(list, call.due)
+  local is_current = pause and pause == pauses.current(list)
+  if not pause or not is_current and not call.verdict.unclaimed then return nil end
+  -- A new schedule can have due times before the pause, for which nobody could call.
+  local has_new_times = rules.decode(call.definition.rule).times ~= rules.decode(job.definition.rule).times
+  if has_new_times and call.due >= pause.from then
+    pause.from = math.min(pause.from, job.last.due)
+    pauses.write(job.key, list)
+  end
+  return {'paused', pause.till, is_current and list.by or ''}
 end
 
 return pauses

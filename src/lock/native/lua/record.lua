@@ -1,45 +1,50 @@
 -- SPDX-License-Identifier: MIT
--- The codec of a record, '2 STATE FENCE ENDS KEPT SHARED TAIL', which describes a lock, a sharer
--- or a finished run.  docs/protocol.md defines the fields and the states.
+-- The codec of a record, which describes a lock, a sharer or a finished run (docs/protocol.md,
+-- "Records").  A decoded record has these fields:
+--
+--   key      the main key of its lock
+--   text     the record as it is stored; nil if it is not
+--   state    one of the constants below
+--   fence    the fencing token of its grant, as a string (rules.md: numbers are text)
+--   ends     when the lease ends or ended
+--   kept     until when --min-hold keeps the lock taken, or 0
+--   tail     the holder; see tails.lua
+--   sharing  only in a shared lock: see sharing.lua
+--   lock     only in a sharer: the record of its lock
+--   slot     only in a sharer: its slot, if it has one
 
-local record = {
+local tails = require('tails')
+
+-- The record in TEXT, or nil.  LOCK is given for a sharer.  Without a KEY, only `state` and the times
+-- are decoded.
+local function decode(text, key, lock)
+  local state, fence, ends, kept, shared, tail_at = text:match('^2 (%a) (%d+) (%d+) (%d+) (%S+) ()')
+  if not state then return nil end
+  local record = {key = key, text = text, state = state, fence = fence, ends = ends + 0, kept = kept + 0}
+  if not key then return record end
+  record.tail = tails.decode(text:sub(tail_at))
+  if not record.tail.id then return nil end
+  if lock then
+    record.lock, record.slot = lock, tonumber(shared)
+  elseif shared ~= '-' then
+    record.sharing = require('sharing').decode(shared, fence)
+  end
+  return record
+end
+
+local function encode(record)
+  local shared = record.sharing and require('sharing').encode(record.sharing) or record.slot or '-'
+  return '2 ' .. record.state .. ' ' .. record.fence .. ' ' .. record.ends .. ' '
+    .. (record.kept ~= 0 and record.kept or '0') .. ' ' .. shared .. ' ' .. record.tail.text
+end
+
+return {
   HELD = 'h',
-  GRANTED = 'p',  -- to a waiter that has not asked again yet
-  RESET = 'r',
+  GRANTED = 'p',  -- to a waiter that has not confirmed it yet
+  RESET = 'r',  -- the holder has to stop
   ENDED = 'e',  -- released after a run
-  VACANT = 'n',
-  HELD_BACK = 'b',
-  -- Patterns for a part of what split_tail() returns.  Each capture costs time.
-  ID_AND_TTL = '^(%S+) (%d+)',
-  KEEP_AND_COUNT = '^%S+ %d+ %d+ %d+ (%S+) %d+ (%d+) ()',
-  NOBODY = '- 0 1 0 - 0 1 ',  -- the TAIL of a lock without an exclusive holder
+  VACANT = 'n',  -- released without a run, or never held
+  HELD_BACK = 'b',  -- reserved for a holder that the server has lost
+  decode = decode,
+  encode = encode,
 }
-
--- The record in TEXT, or nil.  The fence stays a string (rules.md: numbers are text).  In all
--- modules, `digits + 0` is tonumber() in half the time.
-function record.decode(text, key)
-  local state, fence, ends, kept, shared, at = string.match(text, '^2 (%a) (%d+) (%d+) (%d+) (%S+) ()%S')
-  local space = at and string.find(text, ' ', at, true)
-  return space and {key = key, text = text, state = state, fence = fence, ends = ends + 0,
-    kept = kept == '0' and 0 or kept + 0, shared = shared, tail = string.sub(text, at),
-    id = string.sub(text, at, space - 1)}
-end
-
-function record.encode(r)
-  -- Formatting a number is slow.
-  local ends, kept = r.ends ~= 0 and r.ends or '0', r.kept ~= 0 and r.kept or '0'
-  return '2 ' .. r.state .. ' ' .. r.fence .. ' ' .. ends .. ' ' .. kept .. ' '
-    .. (r.shared or '-') .. ' ' .. r.tail
-end
-
--- What the history and the summary need of R, before it is overwritten.
-function record.copy(r)
-  return {state = r.state, fence = r.fence, ends = r.ends, tail = r.tail, text = r.text}
-end
-
--- ID, TTL, LIMIT, COOL, KEEP, HOLD and COUNT as strings, and the position of the rest; or nil.
-function record.split_tail(tail)
-  return string.match(tail, '^(%S+) (%d+) (%d+) (%d+) (%S+) (%d+) (%d+) ()')
-end
-
-return record

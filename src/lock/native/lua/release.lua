@@ -2,58 +2,47 @@
 -- release TAIL FENCE STATE NOTE COOLS [ONCE WANTED SCHEDULE OUTPUT]: end a lease; with FENCE 0, a
 -- wait too.
 
-local notes = require('notes')
+local clock = require('clock')
+local finish = require('finish')
+local holds_all = require('holds_all')
 local record = require('record')
-local retention = require('retention')
 local store = require('store')
+local tails = require('tails')
 
-local now = store.now
-local tail, fence, state, note, cools, once, waited, schedule, output = unpack(ARGV, 1, 9)
-local locks = {}
-local first = KEYS[1] and store.read(locks, KEYS[1])
--- Most leases are stored with the TAIL as it was sent, which need not be parsed again.
-local id = first and first.tail == tail and first.id or record.split_tail(tail)
-if not id or not string.find(fence, '^%d+$') then
-  return redis.error_reply('NETFLOCK bad request')
-end
-once, schedule = once ~= '' and once, schedule ~= '' and schedule
+if clock.refusal then return clock.refusal end
+local run = {
+  tail = tails.decode(ARGV[1]), fence = ARGV[2], ends = clock.now,
+  state = ARGV[3],  -- ENDED after a run, and otherwise VACANT
+  note = ARGV[4],  -- its result, or why it is skipped, as a note of tails.lua
+  keeps_min_hold = ARGV[5] == '1',
+  once_per = (ARGV[6] or '') ~= '' and {period = ARGV[6], waited = ARGV[7]},  -- only after a success
+  schedule = ARGV[8] ~= '' and ARGV[8],
+}
+if ARGV[9] then run.output = ARGV[9] end
+if run.tail.damaged or not run.fence:find('^%d+$') then return redis.error_reply('NETFLOCK bad request') end
+local locks, foreign = store.read_all()
+if foreign then return foreign end
 
--- Fast path: the client holds all locks exclusively, and they have no waiters.
-local held = true
-local fast = not output and (state == record.ENDED or note == '' and not once and not schedule)
-for i = 1, #KEYS do
-  local lock = store.read(locks, KEYS[i])
-  if not lock then return {'foreign', KEYS[i], redis.call('TYPE', KEYS[i]).ok} end
-  held = held and lock.id == id and lock.fence == fence and lock.state == record.HELD
-    and lock.ends > now
-  fast = fast and held and redis.pcall('ZCARD', lock.key .. ':queue') == 0
+local held = holds_all(locks, run.tail.id, run.fence)
+local is_periodic = run.once_per or run.schedule
+local is_ordinary = not run.output and (run.state == record.ENDED or run.note == '' and not is_periodic)
+local uncontended = held and is_ordinary
+for i = 1, #KEYS do uncontended = uncontended and redis.pcall('ZCARD', KEYS[i] .. ':queue') == 0 end
+local moving = (is_periodic or not uncontended) and require('resharding').refusal()
+if moving then
+  -- No key may be created, so the record in the lock must be enough (rules.md: a moving slot).  Without
+  -- a retry to prevent, readers take the result of a scheduled run from it.
+  local call = run.schedule and require('calls').decode(run.schedule)
+  local needs_schedule = run.schedule and not (call and call.attempts == 1 and run.state == record.ENDED)
+  if not held or run.once_per or needs_schedule then return moving end
+elseif not uncontended then
+  return require('release_slow')(locks, run)
 end
-local moving = (not fast or once or schedule) and require('resharding').refusal()
-if not fast and not moving then return require('release_slow')(locks, unpack(ARGV, 1, 9)) end
--- In a moving slot the queue is unknown.  The fast path is still correct if it creates no key: its
--- message makes all waiters ask again (rules.md: a moving slot).  Without a retry to prevent,
--- readers can take a scheduled run's result from its record.
-if moving and (not held or once
-    or schedule and (state ~= record.ENDED or not string.find(schedule, '^%d+ 1 '))) then
-  return moving
+
+-- There is no queue to serve.  In a moving slot it is unknown, but the message makes all waiters ask.
+finish(locks, run, {holders = locks, moving = moving})
+for i = 1, #locks do
+  if locks[i].kept > clock.now then require('leases').shorten(locks[i]) end
+  redis.pcall('PUBLISH', KEYS[i], 'free')  -- rules.md: free is said aloud
 end
-for i = 1, #KEYS do
-  local lock = locks[KEYS[i]]
-  -- The skips of other hosts may have changed the settings.
-  if once or schedule then require('settings').apply(lock) end
-  lock.state, lock.ends, lock.tail = state, now, lock.tail .. note
-  -- While the slot moves, the schedule may be on the other node.
-  if moving and schedule and i == 1 then lock.needed = now + retention.SCHEDULED end
-  if cools ~= '1' then lock.kept = 0 end
-  if once and i == 1 then require('successes').store(lock, lock, once, waited) end
-  if lock.kept <= now or not store.shorten(lock) then store.write(lock) end
-  local needed = state == record.ENDED and require('summary').released(lock.key, lock)
-  if needed then
-    lock.needed = math.max(needed, lock.needed or 0)
-    lock.tail = notes.set(lock.tail, notes.UNCOUNTED, '')
-    store.write(lock)
-  end
-  redis.pcall('PUBLISH', lock.key, 'free')  -- rules.md: free is said aloud
-end
-if schedule and not moving then require('claims').released(schedule, first, (notes.result(first.tail))) end
 return {'ok', 0, 0}

@@ -1,46 +1,42 @@
 -- SPDX-License-Identifier: MIT
 -- renew TAIL FENCE SLOT [KILLED LEASE PART SCHEDULE]: extend a lease, or restore a lost one.
 
-local record = require('record')
+local clock = require('clock')
+local holds_all = require('holds_all')
 local store = require('store')
+local tails = require('tails')
 
-local now = store.now
-local tail, fence, lease = ARGV[1], ARGV[2], ARGV[5] ~= '' and ARGV[5]
-local id, ttl, limit, _, keep = record.split_tail(tail)
-if not id or not string.find(fence, '^%d+$')
-    or lease and (not string.find(lease, '^%d+$') or tonumber(lease) > 1e13) then
+if clock.refusal then return clock.refusal end
+local tail, fence, length, is_part = tails.decode(ARGV[1]), ARGV[2], ARGV[5] ~= '' and ARGV[5], ARGV[6] == '1'
+if tail.damaged or not fence:find('^%d+$') or length and (not length:find('^%d+$') or tonumber(length) > 1e13) then
   return redis.error_reply('NETFLOCK bad request')
 end
-local locks, ends, part = {}, now + (lease or ttl), ARGV[6] == '1'
+length = tonumber(length or tail.ttl)
 -- Most leases are stored with the TAIL as it was sent, so the job has no settings to put into it.
-local first = not part and store.read(locks, KEYS[1])
-if not first or first.tail ~= tail then
-  local request = {tail = tail, limit = limit + 0, keep = keep}
-  require('settings').apply(request)
-  tail = request.tail
+local first = not is_part and store.read(KEYS[1])
+if not first or first.tail.text ~= tail.text then tail = require('settings').apply(tail) end
+-- The scripts of all releases cut a lease to its stored ttl (rules.md: a clock set back).
+if length > tail.ttl then
+  local tail_writer = require('tail_writer')
+  tail = tail_writer.with_note(tail_writer.new({ttl = length}, tail), 'requested_ttl', tail.ttl)
 end
-if lease then tail = require('tails').stored(tail, lease) end
-if part then return require('renew_parts')(ends, true, tail, unpack(ARGV, 2, 4)) end
 
--- Fast path: the client holds all locks exclusively, and its lease has not ended.
-local left, fast = math.huge, true
-for i = 1, #KEYS do
-  local lock = store.read(locks, KEYS[i])
-  if not lock then return {'foreign', KEYS[i], redis.call('TYPE', KEYS[i]).ok} end
-  fast = fast and lock.id == id and lock.fence == fence and lock.state == record.HELD
-    and lock.ends > now
-  left = math.min(left, lock.ends - now)
+local renewal = {
+  tail = tail, fence = fence, ends = clock.now + length, slot = tonumber(ARGV[3] or ''), schedule = ARGV[7],
+  stopping = ARGV[4] == '1',  -- the work runs on although it was told to stop
+}
+if is_part then return require('renew_parts').one(renewal) end
+local locks, foreign = store.read_all()
+if foreign then return foreign end
+if not holds_all(locks, tail.id, fence) then
+  if require('resharding').refusal() then return require('renew_parts').all(renewal) end
+  return require('renew_slow')(locks, renewal)
 end
-if not fast then
-  if require('resharding').refusal() then
-    return require('renew_parts')(ends, false, tail, unpack(ARGV, 2, 4))
-  end
-  return require('renew_slow')(locks, ends, tail, unpack(ARGV, 2, 7))
-end
-for i = 1, #KEYS do
-  local lock = locks[KEYS[i]]
+local left = math.huge
+for _, lock in ipairs(locks) do
+  left = math.min(left, lock.ends - clock.now)
   -- Never shorten it: another process may have extended it (rules.md: by token).
-  if lock.ends < ends then lock.ends, lock.tail = ends, tail end
+  if lock.ends < renewal.ends then lock.ends, lock.tail = renewal.ends, tail end
   store.write(lock)
 end
 return {'ok', left, 0}

@@ -2,30 +2,32 @@
 -- reset ID FORCE BY WAITERS BACK [TOKEN RETIRE]: revoke a lease (rules.md: a reset waits), release a
 -- script's lease for it (rules.md: by token), cancel the waiters, or retire the job.
 
+local cancellations = require('cancellations')
+local clock = require('clock')
+local context = require('context')
+local end_lease = require('end_lease')
 local holders = require('holders')
-local jobs = require('jobs')
-local notes = require('notes')
 local parts = require('parts')
 local queue = require('queue')
 local record = require('record')
-local retention = require('retention')
+local requests = require('requests')
 local scheduler = require('scheduler')
 local store = require('store')
-local tails = require('tails')
+local tail_writer = require('tail_writer')
 
-local now = store.now
+local now = clock.now
 local id, force, by, most, back = ARGV[1], ARGV[2] == '1', ARGV[3], ARGV[4], ARGV[5] == '1'
 
-local function end_lease(holder)
+local function revoke_one(holder)
   local state = holder.state
   if not holders.may_run(holder) then
     if back then return end
-    scheduler.release(holder, state == record.ENDED and state or record.VACANT, 0)
+    end_lease(holder, state == record.ENDED and state or record.VACANT, 0)
   elseif back then
-    scheduler.release(holder, record.VACANT, state == record.HELD and holder.kept or 0)
+    end_lease(holder, record.VACANT, state == record.HELD and holder.kept or 0)
   else
-    if state == record.HELD then holder.tail = notes.set(holder.tail, notes.RESET_BY, by) end
-    if force or holder.ends <= now then return scheduler.release(holder, record.RESET, 0) end
+    if state == record.HELD then holder.tail = tail_writer.with_note(holder.tail, 'reset_by', by) end
+    if force or holder.ends <= now then return end_lease(holder, record.RESET, 0) end
     holder.state, holder.kept = record.RESET, 0
     store.write(holder)
   end
@@ -33,26 +35,25 @@ end
 
 -- End the lease of HOLDER in all its locks, and return their keys.
 local function revoke(ctx, holder)
-  local request = tails.request(holder.tail, holder.key)
-    or {keys = {holder.key}, id = holder.id, ttl = 60000}
+  local request = requests.of(holder.tail, holder.key) or {keys = {holder.key}, id = holder.tail.id}
   local running = holders.may_run(holder)
   for _, key in ipairs(request.keys) do
     local own = ctx:lock(key) and holders.find(ctx:lock(key), request.id)
-    if own and own.fence == holder.fence then end_lease(own) end
+    if own and own.fence == holder.fence then revoke_one(own) end
   end
   if running then queue.notify(request, back and 'released' or 'revoked ' .. by) end
   for _, key in ipairs(back and request.keys or {}) do
     -- For a keeper that misses the message.
-    redis.call('SET', key .. ':freed:' .. request.id, '', 'PX', string.format('%.0f', request.ttl))
+    redis.call('SET', key .. ':freed:' .. request.id, '', 'PX', string.format('%.0f', holder.tail.ttl or 60000))
   end
   return request.keys
 end
 
 -- Cancel all waiters, and wake up to COUNT of them.  Returns how many were woken.
 local function cancel_waiters(ctx, key, count)
-  local last, woken = math.max(store.now_us, parts.score(key .. ':queue', '-1')), 0
+  local last, woken = math.max(clock.now_us, parts.score(key .. ':queue', '-1')), 0
   queue.touch(key)
-  queue.cancel(key, last, by)
+  cancellations.cancel_up_to(key, last, by)
   while woken < count do
     local head = scheduler.head(ctx, key)
     if not head then break end
@@ -67,10 +68,10 @@ end
 local function cancel_token(ctx, key, count, token)
   local woken = 0
   for _, one in ipairs(parts.list(key .. ':queue', key .. ':waiters', -1)) do
-    local tail = string.find(one.text, token, 1, true) and select(3, queue.decode(one.text))
-    local waiter = tail and tails.has_token(tail, token) and tails.request(tail, key)
+    local stored = string.find(one.text, token, 1, true) and queue.decode(one.text)
+    local waiter = stored and requests.has_token(stored.tail, token) and requests.of(stored.tail, key)
     if waiter and woken < count then
-      queue.cancel_one(key, tonumber(one.score), by)
+      cancellations.cancel_one(key, tonumber(one.score), by)
       queue.notify(waiter, 'head 0')
       scheduler.dequeue(ctx, waiter)
       woken = woken + 1
@@ -79,30 +80,13 @@ local function cancel_token(ctx, key, count, token)
   return woken
 end
 
--- Forget the job of LOCK; returns whether one was known.  Readers rebuild a summary from the
--- records of its runs, so these go too.
-local function retire(lock)
-  local known = require('claims').retire()
-  local run = lock.id ~= '-' and store.is_free(lock) and record.copy(lock)
-  if run then
-    lock.state, lock.tail, lock.id = record.VACANT, record.NOBODY, '-'
-    store.write(lock)
-    require('grant').archive(lock.key, run, '0')
-  end
-  if known then retention.expire_records(lock, now) end
-  for _, suffix in ipairs({':history', jobs.SUMMARY, jobs.FAILURES, jobs.RUN_OUTPUT,
-      jobs.FAILURE_OUTPUT, jobs.SETTINGS, jobs.PAUSE}) do
-    known = redis.call('DEL', lock.key .. suffix) == 1 or known
-  end
-  return known
-end
-
-local ctx, key = store.context({}), KEYS[1]
-local lock = store.read(ctx.locks, key)
-if not lock then return {'foreign', key, redis.call('TYPE', key).ok} end
+if clock.refusal then return clock.refusal end
+local ctx, key = context.new(), KEYS[1]
+local lock = store.read(key)
+if not lock then return parts.refuse(key) end
 local moving = require('resharding').refusal()
 if moving then return moving end
-if ARGV[7] == '1' then return {'ok', retire(lock) and record.VACANT or '', 0, 0} end
+if ARGV[7] == '1' then return {'ok', require('lifecycle').retire(lock) and record.VACANT or '', 0, 0} end
 local holder, state, left, keys = id ~= '' and holders.find(lock, id), '', 0, {key}
 if holder and math.max(holder.ends, holder.kept) > now then
   state, left = holder.state, holder.ends - now

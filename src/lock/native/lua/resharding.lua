@@ -6,29 +6,27 @@
 -- commands with several keys.  DEL is the only such command in the documented ACLs, so the probe
 -- deletes two keys that never exist: they have no valid ID.
 
-local resharding = {}
-
-function resharding.try_again()
+local function try_again()
   return redis.error_reply('TRYAGAIN the lock is being moved to another node')
 end
 
 -- The error reply if the slot is moving, else nil.  That cannot change while the script runs.
-function resharding.refusal()
+local function refusal()
   local absent = KEYS[1] .. ':freed:'
   local reply = redis.pcall('DEL', absent, absent .. '?')
   -- With an empty hash tag, the keys of a lock share no slot that could be probed.
   if type(reply) == 'number' or string.find(absent, '^[^{]*{}') then return nil end
   if string.find(reply.err, 'non local key') or string.find(reply.err, 'rehashing') then
-    return resharding.try_again()
+    return try_again()
   end
   redis.call('DEL', absent, absent .. '?')  -- raises the same error
 end
 
 -- The error reply if the server is out of memory.  Call it before refusal(): after the first write
 -- of a script, a full server allows all others (rules.md: a full server).
-function resharding.out_of_memory()
+local function out_of_memory()
   local reply = redis.pcall('SET', KEYS[1] .. ':freed:', '', 'XX')
   return reply and reply.err and string.find(reply.err, 'OOM', 1, true) and reply
 end
 
-return resharding
+return {try_again = try_again, refusal = refusal, out_of_memory = out_of_memory}

@@ -5,20 +5,31 @@
 --   roster 'visit' VERSION HOST LIFE [NAMES]
 --   roster 'commit' VERSION LIVE SETTLED DROPPED
 
-local now = require('store').now
-local retention = require('retention')
+local clock = require('clock')
+local retention_fixed = require('retention_fixed')
 
+if clock.refusal then return clock.refusal end
 local LONGEST_LIFE = 600000
-local key, version = KEYS[1], ARGV[2]
+local now, key, version = clock.now, KEYS[1], ARGV[2]
 local kind = redis.call('TYPE', key).ok
 if kind ~= 'hash' and kind ~= 'none' then return {'foreign', key, kind} end
-local stored = redis.call('HGET', key, 'hosts') or ''
 
--- The versions in the lines HOSTS: a sorted list that also maps each of them to one of its hosts.
-local function versions_in(hosts)
+-- Each host has a `name`, a `version` of the file, and a time when it `expires`.
+local hosts = {}
+for line, expires, has, name in string.gmatch(redis.call('HGET', key, 'hosts') or '', '((%d+) (%S+) ([^\n]*)\n)') do
+  hosts[#hosts + 1] = {line = line, expires = tonumber(expires), version = has, name = name}
+end
+
+-- This must be the first write (rules.md: a full server).
+local function keep_roster()
+  redis.call('PEXPIRE', key, retention_fixed.ROSTER)
+end
+
+-- The versions of SOME hosts: a sorted list that also maps each version to the name of one of them.
+local function versions_of(some)
   local versions = {}
-  for one, host in string.gmatch(hosts, '%d+ (%S+) ([^\n]*)\n') do
-    if not versions[one] then versions[#versions + 1], versions[one] = one, host end
+  for _, host in ipairs(some) do
+    if not versions[host.version] then versions[#versions + 1], versions[host.version] = host.version, host.name end
   end
   table.sort(versions)
   return versions
@@ -36,14 +47,17 @@ local function invalidate(versions)
   for _, one in ipairs(versions) do redis.call('HDEL', key, 'settled:' .. one) end
 end
 
--- Renew the line of HOST, and remove those that have expired.  Returns the live versions.
-local function renew(host, life)
-  local hosts = string.gsub(stored, '(%d+) %S+ ([^\n]*)\n', function(ends, other)
-    if other == host or ends - now < 0 or ends - now > LONGEST_LIFE then return '' end
-  end) .. now + life .. ' ' .. version .. ' ' .. host .. '\n'
-  retention.keep_roster(key)
-  redis.call('HSET', key, 'hosts', hosts)
-  local live, before = versions_in(hosts), versions_in(stored)
+-- Renew the host NAME, and remove those that have expired.  Returns the live versions.
+local function renew(name, life)
+  local remaining, lines = {}, {}
+  for _, host in ipairs(hosts) do
+    local is_live = host.expires >= now and host.expires <= now + LONGEST_LIFE
+    if is_live and host.name ~= name then remaining[#remaining + 1], lines[#lines + 1] = host, host.line end
+  end
+  remaining[#remaining + 1] = {version = version, name = name}
+  keep_roster()
+  redis.call('HSET', key, 'hosts', table.concat(lines) .. now + life .. ' ' .. version .. ' ' .. name .. '\n')
+  local live, before = versions_of(remaining), versions_of(hosts)
   for _, one in ipairs(before) do
     if not live[one] then
       redis.call('HDEL', key, 'names:' .. one)
@@ -79,13 +93,13 @@ local function visit(host, life, names)
 end
 
 local function commit(seen, settled, dropped)
-  local live = versions_in(stored)
+  local live = versions_of(hosts)
   if table.concat(live, ' ') ~= seen then
     -- A version that has arrived meanwhile may list a job that was dropped.
     if dropped ~= '' then invalidate(live) end
     return {'ok'}
   end
-  retention.keep_roster(key)
+  keep_roster()
   redis.call('HSET', key, 'settled:' .. version, math.min(settled, now) .. '')
   if dropped ~= '' then
     redis.call('HSET', key, 'watched', without(redis.call('HGET', key, 'watched') or '', dropped))

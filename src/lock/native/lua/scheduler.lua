@@ -1,12 +1,12 @@
 -- SPDX-License-Identifier: MIT
--- Decide whose turn it is, remove dead waiters, and grant locks to the live ones.  Modules that some
--- requests do not need are required late, since loading one costs as much as several commands.
+-- Decide whose turn it is, remove dead waiters, and grant locks to the live ones.
 
+local leases = require('leases')
+local now = require('clock').now
 local parts = require('parts')
 local record = require('record')
 local store = require('store')
 
-local now = store.now
 local scheduler = {}
 
 -- Remove WAITER from the queues of all its keys.
@@ -38,7 +38,7 @@ function scheduler.head(ctx, key)
 end
 
 function scheduler.has_room(ctx, lock, request)
-  return lock.shared == '-' or require('sharers').has_room(ctx, lock, request.limit)
+  return not lock.sharing or require('sharers').has_room(ctx, lock, request.limit)
 end
 
 -- Whether all locks of REQUEST admit it, with no live waiter ahead (rules.md: all names or none).
@@ -48,7 +48,7 @@ function scheduler.is_next(ctx, request)
   for i, key in ipairs(request.keys) do
     local lock = ctx:lock(key)
     -- In this order, since counting the sharers may hold the lock back.
-    if not lock or not scheduler.has_room(ctx, lock, request) or store.is_taken(lock) then
+    if not lock or not scheduler.has_room(ctx, lock, request) or leases.is_taken(lock) then
       return false
     end
     local head = scheduler.head(ctx, key)
@@ -60,31 +60,6 @@ function scheduler.is_next(ctx, request)
   return true
 end
 
--- Give REQUEST all its locks and dequeue it.
-function scheduler.admit(ctx, request, lease)
-  local add = request.limit == 1 and require('grant').exclusive or require('sharers').join
-  for _, key in ipairs(request.keys) do add(ctx:lock(key), request, lease) end
-  scheduler.dequeue(ctx, request)
-end
-
--- End a lease in STATE, with NOTE added to its TAIL.  --min-hold keeps the lock until KEPT.
-function scheduler.release(holder, state, kept, note)
-  local lock = holder.lock
-  -- A waiter may know this lease end, and must not conclude that data was lost (see knew.lua).
-  if lock and lock.state ~= record.HELD_BACK then lock.ends = math.max(lock.ends, holder.ends) end
-  holder.state, holder.ends, holder.kept = state, math.min(holder.ends, now), kept
-  holder.tail = holder.tail .. (note or '')
-  if not lock or kept > now then
-    store.write(holder)
-  else
-    holder.text =
-      record.encode({state = state, fence = holder.fence, ends = holder.ends, tail = holder.tail})
-    local sum = require('sharers').remove(lock, holder)
-    if lock.state ~= record.HELD_BACK and sum.limits == '' then lock.ends = 0 end
-  end
-  if lock then store.write(lock) end
-end
-
 -- In how many ms a lock of WAITER can change without a request.
 function scheduler.next_change(ctx, waiter)
   if ctx.queue_budget <= 0 or ctx.unfinished then return 1 end
@@ -94,7 +69,7 @@ function scheduler.next_change(ctx, waiter)
     -- The waiter may be allowed to read what this user is not.
     if not lock then return 1 end
     local till = store.is_free(lock) and 0 or math.max(lock.ends, lock.kept)
-    if till <= now and lock.shared ~= '-' then till = parts.score(key .. ':leases', '0') end
+    if till <= now and lock.sharing then till = parts.score(key .. ':leases', '0') end
     if till > now then soonest = math.min(soonest, till - now) end
   end
   return soonest
@@ -103,20 +78,21 @@ end
 -- Grant LOCK to all whose turn it is, and tell the next when to ask (rules.md: the head watches).
 local function serve(ctx, lock)
   local head = scheduler.head(ctx, lock.key)
-  if not head and not store.is_taken(lock) then
+  if not head and not leases.is_taken(lock) then
     redis.pcall('PUBLISH', lock.key, 'free')  -- rules.md: free is said aloud
   end
-  while head and head.id ~= ctx.caller and head.ttl > 0 do
+  while head and head.id ~= ctx.caller and (head.tail.ttl or 0) > 0 do
     local queue = require('queue')
     if not scheduler.is_next(ctx, head) then
       queue.notify(head, 'head ' .. scheduler.next_change(ctx, head))
       return
     end
-    local fence = require('grant').next_fence(ctx.locks, head)
+    local fence = require('grant').next_fence(head)
     -- rules.md: tell, then grant
     if not fence or not queue.notify(head, 'granted ' .. fence) then return end
-    local ends = now + math.min(queue.GRACE_MS, head.ttl)
-    scheduler.admit(ctx, head, {state = record.GRANTED, fence = fence, ends = ends})
+    local ends = now + math.min(queue.GRACE_MS, head.tail.ttl)
+    require('grant').all(head, {state = record.GRANTED, fence = fence, ends = ends})
+    scheduler.dequeue(ctx, head)
     ctx.queue_budget = ctx.queue_budget - 5 * #head.keys
     head = scheduler.head(ctx, lock.key)
   end

@@ -1,90 +1,100 @@
 -- SPDX-License-Identifier: MIT
--- The codec of a job's schedule key (docs/protocol.md, "The schedule").  A job has these fields:
+-- The codec of a job's schedule (docs/protocol.md, "The schedule").  A job has these fields:
 --
---   last, before   the two latest claims.  They stay text, since most requests change none.
---   rule           the first line of the definition; empty if the job is retired
---   host           the second line, with the newline before it
---   ended, status  a result that the claims do not show, or nil
---   limit          the LIMIT of its scheduled calls, as a string
---   caller         the fence of a claim, its host and its programs, a line each; or nil
+--   key           the main key of its lock
+--   last, before  the two latest claims; nil if nothing is stored
+--   definition    when to expect the job
+--   limit         how many holders its scheduled calls admit
+--   result        the time `ended` and the `status` of a run that the claims do not show, or nil
+--   caller        the `fence` of a claim, with its `host` and its `programs`; or nil
+--
+-- A claim says that the attempt `id` with `fence` is number `count` for the time `due`.  Its exit
+-- `status` is '-' until the release.  With the count 0, the job is only expected from `due` on.  A
+-- stored claim has its `text`, so it is replaced and never modified.
+--
+-- A definition has the `host` that sent it and a `rule` (rules.lua), which is empty if the job is
+-- retired.  A crontab adds the allowed `attempts`, and the time `since` which the job has due times.
 
 local jobs = require('jobs')
-local retention = require('retention')
+local now = require('clock').now
 
-local cache = {}
-local schedules = {}
+local cache = {}  -- by key
 
--- DUE, COUNT, STATUS, FENCE and ID, as strings.
-function schedules.claim(text)
-  local due, count, status, fence, at = string.match(text, '^(%d+) (%d+) (%S+) (%d+) ()')
-  return due, count, status, fence, string.sub(text, at)
+-- The claim at the position AT of TEXT, and the position after it; or nil.
+local function decode_claim(text, at)
+  local own_text, due, count, status, fence, id, after = text:match('^((%d+) (%d+) (%S+) (%d+) ([^ ]+)) ()', at)
+  return own_text and {text = own_text, due = due + 0, count = count + 0, status = status,
+    fence = fence, id = id}, after
 end
 
--- Whether CLAIM is that of the attempt ID.
-function schedules.is_of(claim, id)
-  return string.sub(claim, #claim - #id) == ' ' .. id
+local function encode_claim(claim)
+  return claim.text
+    or claim.due .. ' ' .. claim.count .. ' ' .. claim.status .. ' ' .. claim.fence .. ' ' .. claim.id
 end
 
--- JOB has no claim yet, and is expected to run from the time DUE on.
-function schedules.begin(job, due)
-  job.last = due .. ' 0 - 0 -'
-  job.before = job.last
+local function encode_definition(definition)
+  local terms = definition.since and ' since ' .. definition.since .. '/' .. definition.attempts or ''
+  return definition.rule .. (definition.host and '\n' .. definition.host .. terms or '')
 end
 
--- RULE without the grace and the name of the zone, which move no due time.
-function schedules.times(rule)
-  return (string.gsub(rule, '^%S+ (%S+) %S+', '%1'))
+local function decode(text, key)
+  local last, before_at = decode_claim(text, 1)
+  local before, rule_at = decode_claim(text, before_at)
+  if not before then return nil end
+  local rule, newline, origin, result_at = text:match('^([^\n]*)(\n?)([^\n]*)()', rule_at)
+  local job = {key = key, last = last, before = before, limit = 1,
+    definition = {rule = rule, host = newline ~= '' and origin}}
+  local host, since, attempts = origin:match('^(.*) since (%d+)/(%d+)$')
+  if host then job.definition = {rule = rule, host = host, since = since + 0, attempts = attempts + 0} end
+  local ended, status, limit, caller_at = text:match('^\n(%d+) (%S+) ?(%d*) ?()', result_at)
+  if not ended then return job end
+  local fence, caller_host, programs = text:match('^(%d+)\n([^\n]*)\n(.*)$', caller_at)
+  job.result = ended ~= '0' and {ended = ended + 0, status = status}
+  job.limit = tonumber(limit) or 1
+  job.caller = fence and {fence = fence, host = caller_host, programs = programs}
+  return job
 end
 
--- Give JOB the definition of CALL, which is from a crontab and has no due times before SINCE.
-function schedules.define(job, call, since)
-  job.rule, job.host = call.rule, call.host .. ' since ' .. since .. '/' .. call.attempts
+local function encode(job)
+  local text, result, caller = encode_claim(job.last) .. ' ' .. encode_claim(job.before) .. ' ', job.result, job.caller
+  if job.definition.rule == '' then return text end
+  local has_limit = caller or job.limit ~= 1
+  return text .. encode_definition(job.definition)
+    .. (result and '\n' .. result.ended .. ' ' .. result.status or has_limit and '\n0 0' or '')
+    .. (has_limit and ' ' .. job.limit or '')
+    .. (caller and ' ' .. caller.fence .. '\n' .. caller.host .. '\n' .. caller.programs or '')
 end
 
--- That time, and the attempts as a string.
-function schedules.terms(job)
-  local since, attempts = string.match(job.host, ' since (%d+)/(%d+)$')
-  return (since or 0) + 0, attempts or '1'
-end
-
--- The job with the main key KEY, without `last` if none is stored; nil if it is damaged.  All callers
--- in one request share it.
-function schedules.read(key)
+-- The job with the main key KEY; nil if it is damaged.  All callers in one request share it.
+local function read(key)
   if cache[key] then return cache[key] end
-  local text = jobs.schedules[key] or redis.pcall('GET', key .. jobs.SCHEDULE)
-  local last, before, rule, host, rest = string.match(type(text) == 'string' and text or '',
-    '^(%d+ %d+ %S+ %d+ %S+) (%d+ %d+ %S+ %d+ %S+) ([^\n]*)(\n?[^\n]*)(.*)$')
-  if text and not last then return nil end
-  jobs.schedules[key] = rule ~= '' and text
-  local ended, status, limit, at
-  if last and rest ~= '' then ended, status, limit, at = string.match(rest, '^\n(%d+) (%S+) ?(%d*) ?()') end
-  cache[key] = {key = key, last = last, before = before, rule = rule, host = host,
-    caller = at and at < #rest and string.sub(rest, at),
-    ended = ended and ended ~= '0' and ended + 0 or nil, status = status, limit = limit ~= '' and limit or '1'}
+  local text = jobs.schedule(key).text
+  if not text then
+    cache[key] = {key = key, definition = {rule = ''}, limit = 1}
+  elseif type(text) == 'string' then
+    cache[key] = decode(text, key)
+  end
   return cache[key]
 end
 
-function schedules.write(job)
-  local stored = jobs.schedules[job.key]
-  local text = job.last .. ' ' .. job.before .. ' ' .. job.rule
-  if job.rule ~= '' then
-    local limit = job.caller and ' ' .. job.limit .. ' ' .. job.caller or job.limit ~= '1' and ' ' .. job.limit
-    local result = job.ended and job.ended .. ' ' .. job.status or limit and '0 0'
-    text = text .. job.host .. (result and '\n' .. result .. (limit or '') or '')
+local function write(job)
+  local key, text, stored = job.key, encode(job), jobs.schedule(job.key)
+  local was_defined, is_retired = stored.is_defined, job.definition.rule == ''
+  if is_retired then
+    redis.call('SET', key .. jobs.SCHEDULE, text, 'PX', require('retention_fixed').RETIRED_CLAIMS)
+  elseif text ~= stored.text then
+    redis.call('SET', key .. jobs.SCHEDULE, text)
   end
-  if text == stored then return end
-  jobs.schedules[job.key] = job.rule ~= '' and text
-  if job.rule == '' then
-    redis.call('SET', job.key .. jobs.SCHEDULE, text, 'PX', retention.RETIRED_LIFE)
-    return
-  end
-  redis.call('SET', job.key .. jobs.SCHEDULE, text)
-  if stored then return end
-  -- The runs from before the job had a schedule are kept like the later ones.
-  for _, suffix in ipairs({'', ':holders', ':leases', ':history', jobs.FAILURES, jobs.SETTINGS,
-      jobs.PAUSE}) do
-    redis.call('PEXPIRE', job.key .. suffix, retention.life(job.key, 0))
-  end
+  stored.text, stored.is_defined = text, not is_retired
+  if stored.is_defined and not was_defined then require('lifecycle').scheduled(key) end
 end
 
-return schedules
+-- Expect JOB from the time DUE on, unless it has a claim.  One that is more than three hours ahead
+-- does not count (rules.md: a claim from the future).
+local function begin_if_needed(job, due)
+  if job.last and job.last.due <= now + 3 * 3600000 then return end
+  job.last = {due = due, count = 0, status = '-', fence = '0', id = '-'}
+  job.before = job.last
+end
+
+return {read = read, write = write, encode_definition = encode_definition, begin_if_needed = begin_if_needed}

@@ -1,72 +1,45 @@
 -- SPDX-License-Identifier: MIT
 -- The holders of a shared lock.  Each has its record in ':holders' and the end of its lease in
--- ':leases'.  The lock's field SHARED, 'ALONE:BORN:LIMITS:SLOTS', is a summary of all that a
--- decision needs to know about them (docs/protocol.md, "Records").
+-- ':leases'.  The lock's `sharing` (sharing.lua) has all that a decision needs to know about them.
 
+local clock = require('clock')
 local grant = require('grant')
+local history = require('history')
 local holders = require('holders')
 local jobs = require('jobs')
+local leases = require('leases')
 local record = require('record')
+local sharing = require('sharing')
 local store = require('store')
+local tail_writer = require('tail_writer')
 
-local FORGOTTEN, TAKEN, FREED = '0', '1', '2'  -- the digits of SLOTS
-local now = store.now
+local now = clock.now
 local sharers = {}
 
-function sharers.summary(lock)
-  local alone, born, limits, slots = string.match(lock.shared, '^(%d+):(%d+):([^:]*):(%d*)$')
-  return {alone = alone or lock.fence, born = born or lock.fence, limits = limits or '',
-    slots = slots or ''}
-end
-
-function sharers.encode(sum)
-  return sum.alone .. ':' .. sum.born .. ':' .. sum.limits .. ':' .. (sum.slots or '')
-end
-
--- Add CHANGE to the number of sharers that have LIMIT.
-function sharers.count(sum, limit, change)
-  local entry = ',' .. limit .. '='
-  local count = (tonumber(string.match(sum.limits, entry .. '(%d+)')) or 0) + change
-  sum.limits = string.gsub(sum.limits, entry .. '%d+', '') .. (count > 0 and entry .. count or '')
-end
-
-local function mark(sum, slot, digit)
-  slot = tonumber(slot)
-  if not slot or slot > 100000 then return end
-  local slots = sum.slots .. string.rep(FORGOTTEN, slot + 1 - #sum.slots)
-  sum.slots = string.sub(slots, 1, slot) .. digit .. string.sub(slots, slot + 2)
-end
-
--- Move a sharer to the history, mark its slot with DIGIT, and return the summary.  The caller
--- writes LOCK.
-function sharers.remove(lock, holder, digit)
-  local sum, request = sharers.summary(lock), require('tails').request(holder.tail, lock.key)
-  redis.call('ZREM', lock.key .. ':leases', holder.id)
-  redis.call('HDEL', lock.key .. ':holders', holder.id)
-  if not request then return sum end
-  grant.archive(lock.key, holder, request.keep)
-  if lock.key == request.keys[1] and jobs.is_scheduled(lock.key) then
-    require('attempts').left(lock.key, holder)
-  end
-  sharers.count(sum, request.limit, -1)
-  mark(sum, holder.shared, digit or FREED)
-  lock.shared = sharers.encode(sum)
-  return sum
+-- Move HOLDER to the history.  Its slot is freed, unless it MAY_RETURN.  The caller writes LOCK.
+function sharers.remove(lock, holder, may_return)
+  local request = require('requests').of(holder.tail, lock.key)
+  redis.call('ZREM', lock.key .. ':leases', holder.tail.id)
+  redis.call('HDEL', lock.key .. ':holders', holder.tail.id)
+  if not request then return end
+  history.archive(lock.key, holder, request.keep_history)
+  if lock.key == request.keys[1] and jobs.schedule(lock.key).is_defined then require('attempts').left(holder) end
+  sharing.count(lock.sharing, request.limit, -1)
+  sharing.set_slot(lock.sharing, holder.slot, may_return and sharing.SLOT_UNKNOWN or sharing.SLOT_FREED)
 end
 
 function sharers.remove_all(lock)
   redis.call('DEL', lock.key .. ':leases', lock.key .. ':holders')
 end
 
--- Begin an empty summary, so that all earlier sharers may come back.  The caller writes LOCK.
-function sharers.restart(lock, alone)
+-- Forget all sharers, so that those after the fence LAST_EXCLUSIVE may come back.  The caller writes LOCK.
+function sharers.restart(lock, last_exclusive)
   sharers.remove_all(lock)
-  local born = string.format('%.0f', math.max(store.now_us, tonumber(lock.fence)) + 1)
-  lock.shared = sharers.encode({alone = alone, born = born, limits = ''})
+  lock.sharing = sharing.new(last_exclusive, math.max(clock.now_us, tonumber(lock.fence)) + 1)
 end
 
 local function sharers_lost(lock)
-  sharers.restart(lock, sharers.summary(lock).alone)
+  sharers.restart(lock, lock.sharing.last_exclusive)
   holders.hold_back(lock, holders.RETURN_MS)
 end
 
@@ -77,15 +50,13 @@ local function expire(ctx, lock)
     local id, ends = unpack(redis.call('ZRANGE', lock.key .. ':leases', '0', '0', 'WITHSCORES'))
     if not id or tonumber(ends) > now then break end
     if ctx.expiry_budget <= 0 then ctx.unfinished = true break end
-    ctx.expiry_budget = ctx.expiry_budget - 1000 - #lock.shared
+    ctx.expiry_budget = ctx.expiry_budget - 1000 - #sharing.encode(lock.sharing)
     local holder = holders.find(lock, id)
-    -- The summary cannot be corrected without the record.
+    -- The counts cannot be corrected without the record.
     if not holder then return sharers_lost(lock) end
-    local sum = sharers.remove(lock, holder, holders.lasts(holder) and FORGOTTEN)
-    if holders.lasts(holder) and tonumber(sum.born) <= tonumber(holder.fence) then
-      sum.born = string.format('%.0f', holder.fence + 1)
-      lock.shared = sharers.encode(sum)
-    end
+    local may_return = holders.lasts(holder)
+    sharers.remove(lock, holder, may_return)
+    if may_return then lock.sharing.complete_since = math.max(lock.sharing.complete_since, holder.fence + 1) end
     if lock.state ~= record.HELD_BACK then
       lock.ends = math.max(lock.ends, holder.ends, holder.kept)
     end
@@ -97,9 +68,9 @@ end
 local function count_sharers(ctx, lock)
   expire(ctx, lock)
   local count, lowest = 0, math.huge
-  for limit, number in string.gmatch(sharers.summary(lock).limits, ',(%d+)=(%d+)') do
-    if limit ~= '0' then lowest = math.min(lowest, tonumber(limit)) end
-    count = count + number
+  for _, group in ipairs(lock.sharing.limits) do
+    if group.limit > 0 then lowest = math.min(lowest, group.limit) end
+    count = count + group.count
   end
   if redis.call('ZCARD', lock.key .. ':leases') == count then return count, lowest end
   sharers_lost(lock)
@@ -112,7 +83,7 @@ function sharers.has_room(ctx, lock, limit)
   if count < lowest and (limit == 0 or count < limit) then return true end
   local latest = redis.call('ZRANGE', lock.key .. ':leases', '-100', '-1')
   for i = #latest, 1, -1 do
-    if not store.shorten(holders.find(lock, latest[i]) or lock) then return false end
+    if not leases.shorten(holders.find(lock, latest[i]) or lock) then return false end
   end
   ctx.unfinished = ctx.unfinished or #latest == 100
   return false
@@ -120,48 +91,42 @@ end
 
 -- Add REQUEST as a sharer, in its earlier slot or the lowest free one.
 function sharers.join(lock, request, lease)
-  local previous = record.copy(lock)
-  local first, sum, slot = lock.shared == '-', sharers.summary(lock), '-'
-  -- A new key has forgotten nobody since this grant.
-  if first and not lock.text then sum.born = lease.fence end
+  local previous, is_first, nobody = history.copy(lock), not lock.sharing, tail_writer.nobody()
+  local sharer = {key = lock.key, lock = lock, tail = request.tail, state = lease.state, fence = lease.fence,
+    ends = lease.ends, kept = grant.kept(request, lease.state)}
+  -- A new key knows the sharers only from this grant on.
+  if is_first then lock.sharing = sharing.new(lock.fence, lock.text and lock.fence or lease.fence) end
   if request.limit > 1 and lock.key == request.keys[1] then
-    slot = request.slot or (string.find(sum.slots, '[^1]') or #sum.slots + 1) - 1
-    request.slot = slot
-    mark(sum, slot, TAKEN)
+    request.slot = request.slot or sharing.lowest_free_slot(lock.sharing)
+    sharer.slot = request.slot
+    sharing.set_slot(lock.sharing, sharer.slot, sharing.SLOT_TAKEN)
   end
   if lock.state ~= record.HELD_BACK or lock.ends <= now then
-    lock.state, lock.ends, lock.kept, lock.tail, lock.id = record.VACANT, 0, 0, record.NOBODY, '-'
+    lock.state, lock.ends, lock.kept, lock.tail = record.VACANT, 0, 0, nobody
   end
   if tonumber(lease.fence) > tonumber(lock.fence) then lock.fence = lease.fence end
-  sharers.count(sum, request.limit, 1)
-  lock.shared = sharers.encode(sum)
+  sharing.count(lock.sharing, request.limit, 1)
   store.write(lock)
   -- They may be left over from a main key that was lost.
-  if first then sharers.remove_all(lock) end
-  if previous.tail ~= record.NOBODY then grant.archive(lock.key, previous, request.keep) end
-  store.write({lock = lock, key = lock.key, id = request.id, tail = request.tail, shared = slot,
-    state = lease.state, fence = lease.fence, ends = lease.ends,
-    kept = grant.kept(request, lease.state)})
+  if is_first then sharers.remove_all(lock) end
+  if previous.tail.text ~= nobody.text then history.archive(lock.key, previous, request.keep_history) end
+  store.write(sharer)
 end
 
--- Whether CLAIM shares LOCK although HOLDER, its record, is missing or older: nobody has held the
+-- Whether REQUEST shares LOCK although OWN, its record, is missing or older: nobody has held the
 -- lock exclusively since (rules.md: who shares comes back).
-function sharers.still_shares(ctx, lock, claim, holder)
+function sharers.still_shares(ctx, lock, request, own)
   count_sharers(ctx, lock)
-  local sum, fence = sharers.summary(lock), tonumber(claim.fence)
-  if tonumber(sum.alone) >= fence then return false end
-  if tonumber(sum.born) <= fence and tonumber(lock.fence) < fence
-      or not holder and redis.call('ZSCORE', lock.key .. ':leases', claim.id) then
-    -- The lock is older than the grant, or has the lease without its record.
+  local fence = tonumber(request.fence)
+  if lock.sharing.last_exclusive >= fence then return false end
+  local may_be_forgotten = fence < lock.sharing.complete_since
+  local lock_predates_grant = not may_be_forgotten and tonumber(lock.fence) < fence
+  -- The second case is a lease without its record.
+  if lock_predates_grant or not own and redis.call('ZSCORE', lock.key .. ':leases', request.id) then
     sharers_lost(lock)
     return true
   end
-  return tonumber(sum.born) > fence
-end
-
--- Whether the summary knows of a holder of SLOT, or of a later one.
-function sharers.used_since(lock, slot)
-  return string.find(sharers.summary(lock).slots, '^[12]', slot + 1)
+  return may_be_forgotten
 end
 
 return sharers

@@ -1,44 +1,42 @@
 -- SPDX-License-Identifier: MIT
--- The last success of a job with --once-per, in ':done' (rules.md: once per period).
+-- The last success of a job with --once-per, in ':done' (rules.md: once per period).  The `once_per` of
+-- a request has the `period`, and for how many ms the client has `waited` since it first wanted the lock.
 
-local record = require('record')
-local retention = require('retention')
-local store = require('store')
+local now = require('clock').now
 
-local now = store.now
-local successes = {}
-
--- When the success wanted the lock, and where its record begins.  TEXT is the reply to a GET.
+-- When the success began to want the lock, and the text of its record.  TEXT is the reply to a GET.
 local function decode(text)
   local wanted, at = string.match(type(text) == 'string' and text or '', '^(%d+) ()2 ')
-  return tonumber(wanted), at
+  return wanted and {wanted = tonumber(wanted), record = text:sub(at)}
 end
 
--- The reply 'done' if TEXT makes a run unnecessary that has wanted the lock for WAITED ms.  A time
--- in the future means that the clock was set back.
-function successes.refusal(text, period, waited)
-  local wanted = decode(text)
-  if not wanted then return nil end
-  local apart = now - (tonumber(waited) or 0) - wanted
-  return (wanted > now and -apart or apart) < tonumber(period) and {'done', text, now}
+-- The reply 'done' if TEXT makes a run with ONCE_PER unnecessary.
+local function refusal(text, once_per)
+  local last = decode(text)
+  if not last then return nil end
+  local apart = now - (tonumber(once_per.waited) or 0) - last.wanted
+  -- A success in the future is from before the clock was set back.
+  if last.wanted > now then apart = -apart end
+  return apart < tonumber(once_per.period) and {'done', text, now}
 end
 
--- Store RUN as a success for PERIOD ms, unless the stored one wanted the lock later.  If it is
--- stored, the caller writes LOCK, which must last as long.
-function successes.store(lock, run, period, waited)
-  local key, wanted = lock.key .. ':done', now - waited
-  local text = redis.pcall('GET', key)
-  local last, at = decode(text)
-  local stored = at and record.decode(string.sub(text, at))
-  local known = stored and stored.state == record.ENDED
-  if known and last > wanted and last <= now then return false end
-  -- A week more, since a client that waits long checks only then.
-  lock.needed = math.max(known and stored.kept or 0, now + period + retention.WEEK)
-  text = record.encode({state = record.ENDED, fence = run.fence, ends = now, kept = lock.needed,
-    tail = run.tail})
-  redis.pcall('SET', key, wanted .. ' ' .. text, 'PX', string.format('%.0f', lock.needed - now))
-  redis.pcall('PEXPIRE', lock.key .. ':history', retention.life(lock.key, lock.needed - now))
-  return true
+-- Store RUN with TAIL as a success, unless the stored one wanted the lock later.  LOCK and its
+-- history last as long.  The success's record has that time in `kept`.
+local function store(lock, run, tail)
+  local record, retention = require('record'), require('retention')
+  local key, wanted = lock.key .. ':done', now - run.once_per.waited
+  local expires = now + run.once_per.period + require('retention_fixed').SUCCESS_MARGIN
+  local last = decode(redis.pcall('GET', key))
+  local last_run = last and record.decode(last.record)
+  if last_run and last_run.state == record.ENDED then
+    if last.wanted > wanted and last.wanted <= now then return end
+    expires = math.max(expires, last_run.kept)
+  end
+  local text = record.encode({state = record.ENDED, fence = run.fence, ends = now, kept = expires, tail = tail})
+  redis.pcall('SET', key, wanted .. ' ' .. text, 'PX', string.format('%.0f', expires - now))
+  redis.pcall('PEXPIRE', lock.key .. ':history', retention.life(lock.key, expires - now))
+  lock.success_expires = expires
+  require('store').write(lock)
 end
 
-return successes
+return {refusal = refusal, store = store}

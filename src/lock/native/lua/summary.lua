@@ -1,113 +1,96 @@
 -- SPDX-License-Identifier: MIT
--- The summary of a job: its last success, failure and skip (docs/protocol.md, "The summary").
+-- The summary of a job (docs/protocol.md, "The summary").  It has the entries `success`, `failure`
+-- and `skip`, and the `host` of the last run.  An entry has these fields:
+--
+--   count    how many such events there were
+--   time     when the last one ended, or 0
+--   outcome  for how long that one ran, and its exit status or the reason for the skip; each may be '-'
+--   text     all three as they are stored
+--
 -- An error here never fails the request.
 
-local jobs = require('jobs')
-local notes = require('notes')
-local record = require('record')
-local retention = require('retention')
-local store = require('store')
+local now = require('clock').now
+local retention_results = require('retention_results')
 
-local now = store.now
--- The fields of FORMAT.  Each entry has three: COUNT, TIME, and RAN with DETAIL.
-local SUCCESS, FAILURE, SKIP, HOST = 1, 4, 7, 10
-local FORMAT = '^(%d+) (%d+) (%S+ %S+) (%d+) (%d+) (%S+ %S+) (%d+) (%d+) (%S+ %S+) (.*)$'
-local summary = {}
-
--- HOST, and how long to keep the summary; nil if TAIL is not of the job KEY.
--- Its further locks are those of other jobs, whose failures it must not hide.
-local function job(key, tail)
-  local history, count, at = string.match(tail, record.KEEP_AND_COUNT)
-  if count ~= '1' then
-    at = at and string.match(tail, '^%Z*', at) == key and require('tails').token_at(tail)
-  end
-  if not at or history == '-' then return nil end
-  local host = string.match(tail, '^%Z*%z%Z*%z%Z*%z(%Z*)%z', at)
-  local keep = host and retention.keep_summary(tail, retention.DEFAULT_SUMMARY)
-  if keep then return string.sub(host, 1, 32), keep end
+local function set_entry(entry, count, time, outcome)
+  entry.count, entry.time, entry.outcome, entry.text = count, time, outcome, count .. ' ' .. time .. ' ' .. outcome
 end
 
--- The fields; nil if KEY cannot be written.  Only a stable slot shows that the key is absent, and
--- not on another node (rules.md: a moving slot).
-local function read(key)
-  local text = redis.pcall('GET', key)
-  if type(text) == 'table' or not text and select(2, pcall(require('resharding').refusal)) then
-    return nil
-  end
-  local fields = {string.match(text or '', FORMAT)}
-  return fields[1] and fields or {'0', '0', '- -', '0', '0', '- -', '0', '0', '- -', ''}
+-- The entry at the position AT of TEXT, and the position after it; or nil.
+local function decode_entry(text, at)
+  if not at then return nil end
+  local own_text, count, time, outcome, after = text:match('^((%d+) (%d+) (%S+ %S+)) ()', at)
+  local entry = own_text and {count = count, time = time + 0, outcome = outcome, text = own_text}
+  -- A time in the future must not hide new events (rules.md: a clock set back).
+  if entry and entry.time > now then set_entry(entry, count, now - 1, outcome) end
+  return entry, after
 end
 
--- The TIME of ENTRY.  One in the future must not hide new ones (rules.md: a clock set back).
-local function time_of(fields, entry)
-  local at = fields[entry + 1] + 0
-  if at > now then at, fields[entry + 1] = now - 1, now - 1 end
-  return at
+-- A damaged summary starts anew.
+local function decode(text)
+  local success, failure_at = decode_entry(text, 1)
+  local failure, skip_at = decode_entry(text, failure_at)
+  local skip, host_at = decode_entry(text, skip_at)
+  if not skip then return decode('0 0 - - 0 0 - - 0 0 - - ') end
+  return {success = success, failure = failure, skip = skip, host = text:sub(host_at)}
 end
 
--- Count EVENT, unless ENTRY is later than `event.unless_after`.  False if KEY is unavailable.
-local function add(key, entry, event)
-  local summary_key = key .. jobs.SUMMARY
-  local fields = read(summary_key)
-  if not fields then return false end
-  local last = time_of(fields, entry)
-  if last <= event.unless_after then
-    fields[entry] = fields[entry] + 1
-  elseif fields[entry + 2] ~= '- -' then  -- else a vanished run may still report how it ended
-    return true
-  end
-  if event.at >= last then fields[entry + 1], fields[entry + 2] = event.at, event.details end
-  local last_run = math.max(time_of(fields, SUCCESS), time_of(fields, FAILURE))
-  if last_run == 0 or entry ~= SKIP and event.at >= last_run then fields[HOST] = event.host end
-  local left = math.max(last_run, time_of(fields, SKIP)) + event.keep - now
-  if left <= 0 then return type(redis.pcall('DEL', summary_key)) == 'number' end
-  local text, life = table.concat(fields, ' '), retention.summary(key, event.keep, left)
-  if life then return not redis.pcall('SET', summary_key, text, 'PX', life).err end
-  return not redis.pcall('SET', summary_key, text).err
+-- Store SUMMARY in KEY for LIFE ms, or without an expiry.  Returns whether it is written.
+local function write(key, summary, life)
+  local text = summary.success.text .. ' ' .. summary.failure.text .. ' ' .. summary.skip.text .. ' ' .. summary.host
+  local reply = life and redis.pcall('SET', key, text, 'PX', tostring(life)) or redis.pcall('SET', key, text)
+  return not reply.err
 end
 
--- Count RUN, a record that has ended, unless its entry is later than UNLESS_AFTER.  If the summary
--- is unavailable, returns until when the record must be kept in its place.
-local function add_run(key, run, unless_after)
-  local host, keep = job(key, run.tail)
-  if not host then return nil end
+-- Count an EVENT of the job KEY: its `kind`, `time` and `outcome`.  If the last event of that kind is
+-- later than `counted_after`, it is taken for this one.  TAIL is the client's.  If the summary is
+-- unavailable, returns for how many ms it would have been kept.
+local function add(key, tail, event)
+  -- The further locks of a run are those of other jobs, whose failures it must not hide.
+  local is_of_job = tail.keep_history and tail.host and (not tail.keys or tail.keys[1] == key)
+  if not is_of_job or tail.keep_summary == false then return nil end
+  local keep, age = tail.keep_summary or retention_results.DEFAULT_KEEP_SUMMARY, now - event.time
   -- The record of a scheduled job can outlive its --keep-summary.
-  local age = now - run.ends
-  if age > retention.WEEK and age > keep and retention.summary(key, keep, 0) then return nil end
-  local status, ran = notes.result(run.tail)
-  if status and run.state ~= record.ENDED then status = '76' end
-  local event = {at = math.min(run.ends, now), host = host, keep = keep, unless_after = unless_after,
-    details = string.sub(ran or '-', 1, 13) .. ' ' .. (status or '-')}
-  if not add(key, status == '0' and SUCCESS or FAILURE, event) then return event.at + keep end
-end
+  if age > keep and age > tonumber(retention_results.of_run(key, keep)) then return nil end
 
--- RUN has just been released for the first time.
-function summary.released(key, run)
-  return add_run(key, run, math.huge)
-end
-
--- RUN may have been counted since it began: by its successor, or by an earlier release.
-function summary.late(key, run)
-  add_run(key, run, math.floor(run.fence / 1000))
-end
-
--- RUN leaves the lock.  It is not counted yet if its holder died, or if it was released by 1.0.0 or
--- in a moving slot.  Sharers overlap, so another one's failure says nothing about a dead one.
-function summary.archived(key, run)
-  if run.state == record.ENDED then
-    add_run(key, run, math.min(run.ends, now - 1) - 1)  -- an end in the future: see time_of()
-  elseif run.lock then
-    add_run(key, run, math.huge)
-  else
-    summary.late(key, run)
+  local summary_key = key .. require('jobs').SUMMARY
+  local text = redis.pcall('GET', summary_key)
+  if type(text) == 'table' then return keep end
+  if not text then
+    -- The key may be on another node (rules.md: a moving slot).
+    local probed, moving = pcall(require('resharding').refusal)
+    if not probed or moving then return keep end
   end
+
+  local summary = decode(text or '')
+  local entry = summary[event.kind]
+  local counted = event.counted_after and entry.time > event.counted_after
+  -- A run that was counted as vanished may still report how it ended.
+  if counted and entry.outcome ~= '- -' then return nil end
+  local latest = event.time >= entry.time and event or entry
+  set_entry(entry, counted and entry.count or entry.count + 1, latest.time, latest.outcome)
+  local last_run = math.max(summary.success.time, summary.failure.time)
+  local is_last_run = event.kind ~= 'skip' and event.time >= last_run
+  if is_last_run or last_run == 0 then summary.host = tail.host:sub(1, 32) end
+
+  local left = math.max(last_run, summary.skip.time) + keep - now
+  if left <= 0 then return type(redis.pcall('DEL', summary_key)) ~= 'number' and keep end
+  local life = not retention_results.are_permanent(key, keep) and left
+  if write(summary_key, summary, life) then return nil end
+  -- A full server accepts the SET after this write, which changes nothing (rules.md: a full server).
+  redis.pcall('PEXPIRE', key .. ':freed:', '1')
+  return not write(summary_key, summary, life) and keep
+end
+
+-- Count the run with TAIL, which ended at TIME with STATUS, if that is known.  See add() for the rest.
+local function count_run(key, tail, time, status, counted_after)
+  return add(key, tail, {kind = status == '0' and 'success' or 'failure', time = time,
+    outcome = status and tail.ran:sub(1, 13) .. ' ' .. status or '- -', counted_after = counted_after})
 end
 
 -- The client with TAIL gives up without a run, for REASON.
-function summary.skipped(tail, reason)
-  local host, keep = job(KEYS[1], tail)
-  if not host then return end
-  add(KEYS[1], SKIP, {at = now, host = host, keep = keep, unless_after = now, details = '- ' .. reason})
+local function count_skip(tail, reason)
+  add(KEYS[1], tail, {kind = 'skip', time = now, outcome = '- ' .. reason})
 end
 
-return summary
+return {count_run = count_run, count_skip = count_skip}

@@ -1,77 +1,82 @@
 -- SPDX-License-Identifier: MIT
--- The parts of a TAIL that the fast paths do not need (docs/protocol.md, "The TAIL").
+-- Decode a TAIL, which describes a request and its client (docs/protocol.md, "The TAIL").
+-- A decoded tail is never modified; tail_writer.lua makes new ones.  It has these fields:
+--
+--   text           the TAIL itself
+--   id             the name of this attempt
+--   ttl, min_hold  the length of the lease, and --min-hold
+--   limit          how many clients may hold the lock together; 0 means any number
+--   keep_history   --keep-history; false for the lease of a shell script, which is no run
+--   hold           the longest time between two renewals
+--   keys           the keys of all its locks if there are several; empty if that list is damaged
+--   token, host    the holder's chosen name, which may be empty, and its host; nil if there is no client
+--
+-- Its notes add these fields, each of which can be absent:
+--
+--   survivors      the processes that keep the lock after the command has ended
+--   settings       a change of the job's settings, for settings.lua
+--   due            the due time that the run is an attempt for
+--   keep_summary   --keep-summary in ms; false if the run must stay out of the summary
+--   requested_ttl  the client's ttl, if the stored one is longer
+--   reset_by       who has reset the lock, and why
+--   status         the exit status, with the ms that the run `ran` and `waited`; all are strings
+--   uncounted      the release could not write the summary
+--   skipped        why the client has given up without a run
+--
+-- A damaged tail has only `text`, `id` and `damaged`.
 
-local notes = require('notes')
-local record = require('record')
+local decoded = {}  -- by text: a request and the records of its locks usually have the same TAIL
 
-local tails = {}
-
--- The request in a TAIL stored under KEY, with all its keys; nil if it is invalid.  Stored data
--- can lead a script to other keys, but only to locks with the same prefix.
-function tails.request(tail, key)
-  local id, ttl, limit, min_hold, keep, hold, count, at = record.split_tail(tail)
-  local request = id and {id = id, ttl = ttl + 0, limit = limit + 0, keep = keep,
-    min_hold = min_hold + 0, hold = hold + 0, tail = tail, keys = {key},
-    fence = nil}  -- makes room for the callers' fields: a table that grows is copied
-  if not request or count == '1' then return request end
-  local prefix, found = string.match(key, '^[^{]*{'), false
-  for i = 1, math.min(tonumber(count), 100) do
-    local other, after = string.match(tail, '^(%Z+)%z()', at)
-    if not other or string.sub(other, 1, #prefix) ~= prefix or string.sub(other, -1) ~= '}' then
-      return nil
+-- Add the notes of TAIL from the position AT on, and return it.  A note is a letter, a value and a
+-- NUL.  Unknown ones are ignored.
+local function decode_notes(tail, at)
+  local text = tail.text
+  while at and at <= #text do
+    local letter, value, after = text:match('^(%Z?)(%Z*)%z()', at)
+    if letter == 'k' then
+      local ms = tonumber(value)
+      tail.keep_summary = ms ~= nil and (ms < 1e13 and ms or 1e13)
+    elseif letter == 'r' then tail.status, tail.ran, tail.waited = value:match('^(%d+) (%S+) ?(%S*)')
+    elseif letter == 'd' then tail.due = value
+    elseif letter == 'j' then tail.settings = value
+    elseif letter == 'w' then tail.survivors = value
+    elseif letter == 't' then tail.requested_ttl = tonumber(value)
+    elseif letter == 'b' then tail.reset_by = value
+    elseif letter == 'u' then tail.uncounted = true
+    elseif letter == 's' then tail.skipped = value
     end
-    request.keys[i], at, found = other, after, found or other == key
+    at = after
   end
-  return found and request or nil
+  return tail
 end
 
--- Only the id and the first key, unchecked: enough to find the client's channel.
-function tails.client(tail, key)
-  local id, _, _, _, _, _, count, at = record.split_tail(tail)
-  return id and {id = id, keys = {count == '1' and key or string.match(tail, '^%Z*', at)}}
-end
-
--- The position of TOKEN in TAIL, or nil.
-function tails.token_at(tail)
-  local count, at = select(7, record.split_tail(tail))
-  for _ = 1, at and count ~= '1' and tonumber(count) or 0 do
-    at = string.match(tail, '^%Z*%z()', at)
-    if not at then break end
+local function decode(text)
+  if decoded[text] then return decoded[text] end
+  local id, ttl, limit, min_hold, keep_history, hold, key_count, at =
+    text:match('^([^ ]+) (%d+) (%d+) (%d+) (%S+) (%d+) (%d+) ()')
+  if not id then return {text = text, id = text:match('^(%S+) '), damaged = true} end
+  local keys = key_count ~= '1' and {}
+  for i = 1, keys and tonumber(key_count) or 0 do
+    local key, after = text:match('^(%Z+)%z()', at)
+    if not key then keys = {} break end
+    keys[i], at = key, after
   end
-  return at
+  -- The fields are the token, kind, user, host, pid, command and reason.
+  local token, host, notes_at = text:match('^(%Z*)%z%Z*%z%Z*%z(%Z*)%z%Z*%z%Z*%z%Z*%z()', at)
+  notes_at = notes_at or #text + 1
+  -- In the decoders, `digits + 0` is tonumber() in a third of the time.
+  local tail = {text = text, id = id, ttl = ttl + 0, limit = limit + 0, min_hold = min_hold + 0,
+    keep_history = tonumber(keep_history) or false, hold = hold + 0, token = token, host = host,
+    client_at = at, notes_at = notes_at}
+  if keys then tail.keys = keys end
+  decoded[text] = decode_notes(tail, notes_at)
+  return tail
 end
 
--- Whether TOKEN is the id or the chosen token of TAIL.
-function tails.has_token(tail, token)
-  local at = tails.token_at(tail)
-  return at and (record.split_tail(tail) == token or string.match(tail, '^%Z*', at) == token)
+-- TAIL with the encoded NOTES at its end.
+local function append(tail, notes)
+  local added = {text = tail.text .. notes, status = nil, ran = nil, waited = nil}  -- room for the usual note
+  return setmetatable(decode_notes(added, #tail.text + 1), {__index = tail})
 end
 
-local function with_ttl(tail, ms)
-  local id, ttl = record.split_tail(tail)
-  return id .. ' ' .. ms .. string.sub(tail, #id + #ttl + 2)
-end
-
--- TAIL as it is stored with a lease of MS.  The scripts of all releases cut a lease to its TTL
--- (rules.md: a clock set back), so TTL must cover it, and a note keeps the requested one.
-function tails.stored(tail, ms)
-  local _, ttl = record.split_tail(tail)
-  if tonumber(ms) <= tonumber(ttl) then return tail end
-  return notes.set(with_ttl(tail, ms), notes.REQUESTED_TTL, ttl)
-end
-
--- The reverse: a stored TAIL as it was requested.
-function tails.requested(tail)
-  local ttl = notes.get(tail, notes.REQUESTED_TTL)
-  return ttl and with_ttl(notes.set(tail, notes.REQUESTED_TTL, nil), ttl) or tail
-end
-
--- A TAIL up to its TOKEN.
-function tails.encode(request)
-  local keys = request.keys or {}
-  return (request.id or '-') .. string.format(' %.0f %.0f %.0f %s %.0f %d ', request.ttl or 0,
-    request.limit or 1, request.min_hold or 0, request.keep or '-', request.hold or 0,
-    math.max(#keys, 1)) .. (#keys > 1 and table.concat(keys, '\0') .. '\0' or '')
-end
-
-return tails
+return {decode = decode, append = append}

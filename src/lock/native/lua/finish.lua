@@ -1,0 +1,74 @@
+-- SPDX-License-Identifier: MIT
+-- Record the end of a run: in its locks, the summary, the schedule, the output and the last success.
+-- Every release calls this.  RUN has the arguments of release.lua, and FOUND what the LOCKS say:
+--
+--   holders       by the index of each lock that has the lease: its record
+--   forgotten     by the index of each lock that has lost the lease, and has had no later holder: true
+--   lost          the index of the first lock that had another holder
+--   repeated      an earlier request has released it (rules.md: a lost reply)
+--   reset         a lock was reset
+--   failed_start  the command could not be started
+--   moving        only the locks and an existing summary can be written (rules.md: a moving slot)
+--   request       the client's request; needed only if `forgotten`, `lost` or `failed_start` is set
+
+local end_lease = require('end_lease')
+local record = require('record')
+local settings = require('settings')
+local summary = require('summary')
+local tails = require('tails')
+
+-- TAIL with the note of RUN.  Other calls may have changed the job's settings while it ran.
+local function final_tail(tail, run)
+  local current = run.state == record.ENDED and settings.read(KEYS[1])
+  if current then
+    -- A sharer's --keep-history also trims the history of its further locks, so it keeps its own.
+    if tail.limit ~= 1 then current = {keep_summary = current.keep_summary} end
+    tail = require('settings_codec').insert(tail, current)
+  end
+  return tails.append(tail, run.note)
+end
+
+-- End the lease in each lock that has it, and count the run with the tail COUNTED in the summary.
+local function end_leases(locks, run, found, counted)
+  for i = 1, #locks do
+    local holder, counts = found.holders[i], i == 1 and run.state == record.ENDED
+    if holder then
+      local kept = run.keeps_min_hold and holder.state ~= record.RESET and holder.kept or 0
+      if holder.ends < run.ends then holder.ends = run.ends end
+      local missed = counts and summary.count_run(KEYS[1], counted, run.ends, counted.status)
+      if missed then require('outcomes').mark_uncounted(holder, missed) end
+      end_lease(holder, run.state, kept)
+    elseif found.forgotten[i] then
+      holder = require('forgotten').release(locks[i], found.request, run)
+      -- An earlier release, which the lock has lost too, may have counted it since its grant.
+      local granted = math.floor(run.fence / 1000)
+      local missed = counts and summary.count_run(KEYS[1], counted, run.ends, counted.status, granted)
+      if missed and holder then require('store').write(require('outcomes').mark_uncounted(holder, missed)) end
+    end
+  end
+end
+
+return function(locks, run, found)
+  local first, interrupted = found.holders[1], found.lost or found.reset
+  local has_run = run.state == record.ENDED
+  if interrupted and has_run then require('outcomes').mark_lost(run) end
+  local sent = run.tail
+  run.tail = final_tail(sent, run)
+  for i = 1, #locks do
+    local holder = found.holders[i]
+    if holder then holder.tail = holder.tail == sent and run.tail or final_tail(holder.tail, run) end
+  end
+  -- An exclusive holder's record has the job's settings even if their key is unavailable.  A sharer's
+  -- record does not show whether it has become a reader of the job meanwhile.
+  local counted = first and not first.lock and first.tail or run.tail
+  if found.moving and run.schedule then first.may_be_scheduled = true end
+  end_leases(locks, run, found, counted)
+  if found.moving then return end
+
+  local is_new = not found.repeated
+  if run.schedule then require('attempts').released(run) end
+  if found.failed_start then is_new = require('outcomes').store_failed_start(run, found.request) end
+  if run.output and is_new then require('outcomes').store_output(run) end
+  if run.once_per and is_new and not interrupted then require('successes').store(locks[1], run, counted) end
+  if found.lost and has_run then require('outcomes').store_lost(KEYS[found.lost], run, found.request) end
+end

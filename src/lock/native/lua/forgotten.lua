@@ -1,0 +1,81 @@
+-- SPDX-License-Identifier: MIT
+-- A lease that the server has lost is still valid if the lock has had no later holder
+-- (rules.md: the highest fence).  REQUEST is from requests.of_holder().
+
+local grant = require('grant')
+local history = require('history')
+local holders = require('holders')
+local now = require('clock').now
+local parts = require('parts')
+local queue = require('queue')
+local record = require('record')
+local requests = require('requests')
+local sharers = require('sharers')
+local sharing = require('sharing')
+local store = require('store')
+
+local forgotten = {}
+
+local function joins_sharers(lock, request)
+  return request.limit ~= 1 and lock.sharing
+end
+
+-- Whether REQUEST has held LOCK until now, although OWN, its record, is missing or older.
+function forgotten.has_held(ctx, lock, request, own)
+  if joins_sharers(lock, request) then return sharers.still_shares(ctx, lock, request, own) end
+  return tonumber(lock.fence) < tonumber(request.fence)
+end
+
+-- Whether it may also go on holding it.  A sharer needs room and its slot.
+function forgotten.can_restore(ctx, lock, request, own)
+  if own and tonumber(own.fence) >= tonumber(request.fence) then return false end
+  if not forgotten.has_held(ctx, lock, request, own) then return false end
+  if not joins_sharers(lock, request) then return true end
+  if not sharers.has_room(ctx, lock, request.limit) then return false end
+  local has_slot = request.slot and lock.key == request.keys[1]
+  return not (has_slot and sharing.slot_was_used(lock.sharing, request.slot))
+end
+
+-- Give REQUEST its lease again, until ENDS.
+function forgotten.restore(lock, request, ends)
+  local own = holders.find(lock, request.id)
+  if own and own.lock then sharers.remove(lock, own) end
+  if not joins_sharers(lock, request) then
+    -- The current holder has an earlier fence, so it loses the lock.
+    if lock.ends > now and lock.state ~= record.HELD_BACK then
+      queue.notify(requests.of(lock.tail, lock.key) or {keys = {lock.key}, id = lock.tail.id}, 'displaced')
+    end
+    sharers.remove_all(lock)
+  end
+  local lease = {state = record.HELD, fence = request.fence, ends = ends}
+  if request.limit == 1 then return grant.exclusive(lock, request, lease) end
+  if not lock.sharing then sharers.restart(lock, lock.fence) end
+  sharers.join(lock, request, lease)
+  -- The other sharers may come back too.
+  holders.hold_back(lock, request.tail.hold)
+end
+
+-- Store that the lease of REQUEST has ended as RUN says.  Returns LOCK if that has the record now.
+function forgotten.release(lock, request, run)
+  if joins_sharers(lock, request) then return nil end
+  -- An earlier holder that has come back must stop before the next one starts.
+  local sharers_end, earlier_fence = parts.score(lock.key .. ':leases', '-1'), lock.fence
+  local till = lock.sharing and sharers_end or 0
+  if holders.may_run(lock) then
+    till = lock.ends
+    queue.notify({keys = {lock.key}, id = lock.tail.id}, 'displaced')
+  end
+  request.tail, request.min_hold = run.tail, run.keeps_min_hold and request.min_hold or 0
+  grant.exclusive(lock, request, run)
+  if request.limit ~= 1 then
+    -- The other sharers may come back.
+    sharers.restart(lock, earlier_fence)
+    till = math.max(till, now + request.tail.hold)
+  end
+  if till <= now then return lock end
+  history.archive(lock.key, lock, request.keep_history)
+  lock.state, lock.ends, lock.kept = record.HELD_BACK, till, 0
+  store.write(lock)
+end
+
+return forgotten

@@ -1,0 +1,54 @@
+-- SPDX-License-Identifier: MIT
+-- The steps of finish.lua that most runs do not need.
+
+local clock = require('clock')
+local jobs = require('jobs')
+local record = require('record')
+local retention_results = require('retention_results')
+local summary = require('summary')
+local tail_writer = require('tail_writer')
+local tails = require('tails')
+
+local outcomes = {}
+
+-- RUN has lost a lock, which overrides its exit status (rules.md: one result).
+function outcomes.mark_lost(run)
+  local reported = tails.append(run.tail, run.note)
+  if not reported.status then return end
+  run.note = tail_writer.note('result',
+    {status = tail_writer.STATUS_LOST, ran = reported.ran, waited = reported.waited})
+end
+
+-- The summary, which lasts for KEEP_SUMMARY ms, could not count the run of HOLDER.  The record takes
+-- its place, and is counted when it is archived.  Returns HOLDER, which the caller writes.
+function outcomes.mark_uncounted(holder, keep_summary)
+  holder.tail, holder.keep_summary = tail_writer.with_note(holder.tail, 'uncounted', ''), keep_summary
+  return holder
+end
+
+-- Nobody else knows how RUN ended after it had lost the lock KEY.
+function outcomes.store_lost(key, run, request)
+  local unreleased = {state = record.HELD, fence = run.fence, ends = run.ends, tail = run.tail}
+  require('history').archive(key, unreleased, request.keep_history)
+end
+
+-- RUN could not start its command (rules.md: a failed start).  Returns false if an earlier request
+-- has recorded that.
+function outcomes.store_failed_start(run, request)
+  if redis.call('GET', KEYS[1] .. ':freed:' .. request.id) then return false end
+  run.state = record.ENDED
+  if run.fence == '0' then run.fence = string.format('%.0f', clock.now_us) end
+  -- First, since the schedule decides how long the rest is kept.
+  if run.schedule then require('attempts').not_started(run) end
+  summary.count_run(KEYS[1], run.tail, run.ends, run.tail.status)
+  require('history').archive(KEYS[1], run, request.keep_history)
+  return true
+end
+
+function outcomes.store_output(run)
+  local suffix = run.tail.status == '0' and jobs.RUN_OUTPUT or jobs.FAILURE_OUTPUT
+  redis.pcall('SET', KEYS[1] .. suffix, record.encode(run) .. tail_writer.note('output', run.output),
+    'PX', retention_results.of_run(KEYS[1], run.tail.keep_summary))
+end
+
+return outcomes

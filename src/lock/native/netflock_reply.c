@@ -72,8 +72,8 @@ take_holder(struct lock_holder *holder, const char *name,
 
 	*holder = (struct lock_holder){ .name = name, .learned = deadline_now(),
 		.state = SNAPSHOT_FREE, .ends_ms = -1 };
-	holder->known = record_parse(&r, text) && r.state != 'b';
-	if (text.len > 0 && r.state == 'b') {
+	holder->known = record_parse(&r, text) && r.state != RECORD_HELD_BACK;
+	if (text.len > 0 && r.state == RECORD_HELD_BACK) {
 		holder->state = SNAPSHOT_FORGOTTEN;
 		holder->ends_ms = r.ends - now_ms;
 	}
@@ -243,11 +243,11 @@ explain(struct netflock *n, const struct record *now, bool known, bool freed,
 	    memcmp(now->id.data, n->id, now->id.len) == 0;
 
 	if (lock->want.handback &&
-	    (freed || (own && (now->state == 'n' || now->state == 'e')))) {
+	    (freed || (own && record_is_released(now)))) {
 		*loss = LOCK_LOSS_RELEASED;
 		return "it was released";
 	}
-	if (own && now->state == 'r') {
+	if (own && now->state == RECORD_RESET) {
 		*loss = LOCK_LOSS_RESET;
 		return "it was reset";
 	}
@@ -276,7 +276,7 @@ lose(struct netflock *n, const struct reply *r, struct lock_outcome *out)
 	take_holder(&out->holder, name_of(&lock->want, number_at(r, LOST_NAME)),
 	    text, 0);
 	/* Our own record is nobody else's, and who has had it has it no more. */
-	if (!known || now.state != 'h')
+	if (!known || now.state != RECORD_HELD)
 		out->holder.known = false;
 	if (out->holder.name != lock->want.name)
 		snprintf(name, sizeof(name), "'%.200s': ", out->holder.name);

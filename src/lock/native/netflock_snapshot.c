@@ -50,7 +50,7 @@ unlisted(const struct reply *counted, const struct reply *listed)
 static bool
 holds(const struct record *r, int64_t now_ms)
 {
-	bool over = r->state == 'e' || r->state == 'n' || r->state == 'b';
+	bool over = record_is_released(r) || r->state == RECORD_HELD_BACK;
 
 	return (!over && r->ends > now_ms) || r->kept > now_ms;
 }
@@ -181,7 +181,7 @@ is_run(const struct record *r)
 static void
 fill_run(struct snapshot_run *run, const struct record *r, int64_t now_ms)
 {
-	bool over = r->state == 'e' || r->state == 'n' || r->ends <= now_ms;
+	bool over = record_is_released(r) || r->ends <= now_ms;
 
 	*run = (struct snapshot_run){ .known = true,
 		.owner = r->owner,
@@ -204,7 +204,7 @@ fill_run(struct snapshot_run *run, const struct record *r, int64_t now_ms)
 		run->ran_ms = positive(r->ends - run->began);
 	else if (r->status < 0)
 		run->end = SNAPSHOT_VANISHED;
-	else if (r->state != 'e')
+	else if (r->state != RECORD_ENDED)
 		run->end = SNAPSHOT_LOST;
 }
 
@@ -360,7 +360,7 @@ static bool
 take_lock(struct snapshot *in, const struct record *r)
 {
 	in->fence = r->fence;
-	if (r->state == 'b' && r->ends > in->now_ms)
+	if (r->state == RECORD_HELD_BACK && r->ends > in->now_ms)
 		in->hold_ms = r->ends - in->now_ms;
 	return holds(r, in->now_ms);
 }

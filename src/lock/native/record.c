@@ -48,29 +48,40 @@ take_names(struct snapshot_names *names, struct snapshot_text *left)
 		names->list.len = (size_t)(left->data - names->list.data) - 1;
 }
 
-/* docs/protocol.md has the notes.  "oBYTES" is the last. */
+/* The letters of the notes that a client reads. */
+enum {
+	NOTE_SURVIVORS = 'w',
+	NOTE_REPLACES = 'x',
+	NOTE_DUE = 'd',
+	NOTE_KEEP_SUMMARY = 'k',
+	NOTE_RESET_BY = 'b',
+	NOTE_RESULT = 'r',
+	NOTE_OUTPUT = 'o',
+};
+
+/* The output is the last note, and can contain NUL. */
 static void
 take_notes(struct record *r, struct snapshot_text *left)
 {
-	while (left->len > 0 && left->data[0] != 'o') {
+	while (left->len > 0 && left->data[0] != NOTE_OUTPUT) {
 		struct snapshot_text note = record_until(left, '\0');
 		char kind = note.len > 0 ? note.data[0] : '\0';
 
 		note.data += kind != '\0';
 		note.len -= kind != '\0';
-		if (kind == 'b') {
+		if (kind == NOTE_RESET_BY) {
 			r->reset = true;
 			r->by = record_until(&note, '\n');
 			r->why = note;
-		} else if (kind == 'w') {
+		} else if (kind == NOTE_SURVIVORS) {
 			r->survivors = note;
-		} else if (kind == 'x') {
+		} else if (kind == NOTE_REPLACES) {
 			r->replaces = true;
-		} else if (kind == 'd') {
+		} else if (kind == NOTE_DUE) {
 			r->due = record_number(&note);
-		} else if (kind == 'k') {
+		} else if (kind == NOTE_KEEP_SUMMARY) {
 			r->summary_ms = record_number(&note);
-		} else if (kind == 'r') {
+		} else if (kind == NOTE_RESULT) {
 			r->status = record_number(&note);
 			r->ran_ms = record_number(&note);
 			r->waited_ms = record_number(&note);
@@ -167,17 +178,24 @@ record_is_of_job(const struct record *r, const char *name)
 bool
 record_has_begun(const struct record *r)
 {
-	return strchr("her", r->state) != NULL;
+	return r->state == RECORD_HELD || r->state == RECORD_RESET ||
+	       r->state == RECORD_ENDED;
+}
+
+bool
+record_is_released(const struct record *r)
+{
+	return r->state == RECORD_ENDED || r->state == RECORD_VACANT;
 }
 
 enum snapshot_state
 record_state(const struct record *r, int64_t now_ms)
 {
-	if (r->ends <= now_ms || r->state == 'e' || r->state == 'n')
+	if (r->ends <= now_ms || record_is_released(r))
 		return SNAPSHOT_COOLING;
-	return r->state == 'p'   ? SNAPSHOT_GRANTED
-	       : r->state == 'r' ? SNAPSHOT_REVOKED
-				 : SNAPSHOT_HELD;
+	return r->state == RECORD_GRANTED ? SNAPSHOT_GRANTED
+	       : r->state == RECORD_RESET ? SNAPSHOT_REVOKED
+					  : SNAPSHOT_HELD;
 }
 
 char *

@@ -19,8 +19,18 @@ struct text;
 /* The first word of a text: other editions have other ones. */
 #define RECORD_EDITION "2"
 
+/* The stored state of a record, named as in lua/record.lua. */
+enum {
+	RECORD_HELD = 'h',
+	RECORD_GRANTED = 'p',  /* to a waiter that has not confirmed it yet */
+	RECORD_RESET = 'r',    /* the holder has to stop */
+	RECORD_ENDED = 'e',    /* released after a run */
+	RECORD_VACANT = 'n',   /* released without a run, or never held */
+	RECORD_HELD_BACK = 'b' /* reserved for a holder that the server lost */
+};
+
 struct record {
-	char state;		    /* 'h': see docs/protocol.md */
+	char state;		    /* RECORD_HELD, and so on */
 	int64_t fence, ends, kept;  /* instants: ms, the server's clock */
 	struct snapshot_text shared;
 	struct snapshot_text tail;  /* all that follows */
@@ -60,6 +70,8 @@ char *record_reset_by(char *dst, size_t size, struct snapshot_text by);
 bool record_is_of_job(const struct record *r, const char *name);
 /* Whether its state is that of a run: held, reset, or released after one. */
 bool record_has_begun(const struct record *r);
+/* Whether its holder has released it, with or without a run. */
+bool record_is_released(const struct record *r);
 /* What became of it by the instant NOW_MS; not for those that are held back. */
 enum snapshot_state record_state(const struct record *r, int64_t now_ms);
 

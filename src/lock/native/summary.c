@@ -44,7 +44,7 @@ summary_parse(struct snapshot_summary *s, struct snapshot_text text)
 static bool
 add_run(struct snapshot_summary *s, const struct record *r, int64_t now_ms)
 {
-	bool released = r->state == 'e';
+	bool released = r->state == RECORD_ENDED;
 	int64_t status = released || r->status < 0 ? r->status : STATUS_LOST;
 	struct snapshot_event *e = status == 0 ? &s->success : &s->failure;
 	const struct snapshot_event *last = snapshot_last_run(s);
@@ -80,8 +80,9 @@ static void
 add_attempt(struct snapshot_summary *s, const struct record *r, int64_t now_ms)
 {
 	/* Neither a failed start, nor a late report after a loss. */
-	bool ran = r->state == 'e' ? r->ran_ms >= 0
-				   : record_has_begun(r) && r->status < 0;
+	bool ran = r->state == RECORD_ENDED
+		       ? r->ran_ms >= 0
+		       : record_has_begun(r) && r->status < 0;
 
 	if (ran && r->due >= 0 && r->limit != 1 && r->ends <= now_ms &&
 	    r->ends > s->shared_attempt.at)

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: MIT
 """Where a release may store something else than in 1.3.0, whose two paths disagreed.
 
-Each correction has a cause, which must be present, and excuses only its own effects.  Replies and messages never
-differ.  operations/paths.py has the right values.
+Each correction has a cause, which must be present, and excuses only its own effects.
+operations/paths.py has the right values.
 """
 
 import re
@@ -61,10 +61,12 @@ def is_excused(key, was, now, found):
 def correction(request, before, denied, old, new):
     """The cause that explains why the outcomes OLD and NEW of REQUEST on the data BEFORE differ, or None."""
     op, keys, words = request
-    if op != 'release' or (old.reply, old.messages) != (new.reply, new.messages):
+    if op != 'release' or old.messages != new.messages:
         return None
-    if new.reply[0] == 'error' and (denied in ('zrem', 'hdel') or 'WRONGTYPE' in new.reply[1]):
+    if old.reply[0] == new.reply[0] == 'error' and (denied in ('zrem', 'hdel') or 'WRONGTYPE' in old.reply[1]):
         return 'the queue fails after the run is recorded'  # in 1.3.0, after half of that
+    if old.reply != new.reply:
+        return None
     found = words[2] == 'e' and causes(keys, words[0], {key: one.value for key, one in before.items()}, denied)
     different = [key for key in {*old.data, *new.data} if old.data.get(key) != new.data.get(key)]
     if found and all(is_excused(key, old.data.get(key), new.data.get(key), found) for key in different):

@@ -64,7 +64,7 @@ class JobRequests:
         due = self.chance(self.scheduled) and self.due()
         history, summary, notes = '', '', []
         if self.chance(self.configured):
-            history, summary = self.pick('', 0, 1, 3), self.pick('', 0, HOUR, 40 * DAY, 90 * DAY)
+            history, summary = self.pick('', 0, 1, 3), self.pick('', 0, HOUR, 40 * DAY, 90 * DAY, 10 ** 14)
             notes.append(f'j{history} {summary}')
         notes += self.pick([], [], ['x']) + ([f'd{due}'] if due else [])
         notes += [f'k{summary}'] if summary != '' else self.pick(*6 * [[f'k{40 * DAY}']], ['k-'], [])

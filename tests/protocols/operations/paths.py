@@ -145,7 +145,8 @@ def _(w):
         for path, cron, end in each_release(w, notes):
             acquire(w.party('b', keep=20, notes='j %d\0k%d\0' % (changed, changed) if changed else NOTES), *cron)
             end()
-            keep = changed or own
+            # A server that has lost the lease may have settings from before the run.
+            keep = own if path == 'forgotten' and notes != NOTES else changed or own
             permanent = cron[1] and keep == 40 * DAY
             equal((path, w.do('PTTL', SUMMARY)), (path, -1 if permanent else keep))
             equal(w.history()[0].notes[-2], 'k%d' % keep)

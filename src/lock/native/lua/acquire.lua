@@ -37,7 +37,7 @@ if rerun and not out_of_memory and not require('unnecessary')(request) then requ
 
 -- The shortcut is for a first, exclusive try, if no lock has sharers or waiters.
 local uncontended = order == '' and knew == '' and abandoned == '' and tail.limit == 1 and not out_of_memory
-local taken  -- the index of the first lock that is
+local taken  -- the index of the first lock that keeps everybody out
 for i = 1, #locks do
   local lock = locks[i]
   uncontended = uncontended and not lock.sharing and lock.tail.id ~= tail.id

@@ -1,8 +1,8 @@
 -- SPDX-License-Identifier: MIT
 -- The waiters that a reset has cancelled, by their numbers in the queue (docs/protocol.md, "Cancelled
--- waiters").  Each learns it when it asks again, even without a message.
+-- waiters").  Each gets the reply 'home' when it asks again, even without a message.
 
-local retention_fixed = require('retention_fixed')
+local retention_other = require('retention_other')
 
 local cancellations = {}
 
@@ -15,14 +15,14 @@ function cancellations.read(key)
 end
 
 function cancellations.cancel_up_to(key, order, by)
-  redis.call('SET', key .. ':home', string.format('%.0f ', order) .. by, 'PX', retention_fixed.QUEUE)
+  redis.call('SET', key .. ':home', string.format('%.0f ', order) .. by, 'PX', retention_other.QUEUE)
 end
 
 -- The scripts of 1.0.0 read the highest number alone, but only for a waiter that is not in the queue.
 function cancellations.cancel_one(key, order, by)
   local cancelled = cancellations.read(key)
   local list = string.format('%.0f%s%.0f ', cancelled.up_to, cancelled.single, order)
-  -- After the newline, 1.0.0 would take the list for a reason.
+  -- BY ends with a newline if it has no reason, and 1.0.0 would take the list for one.
   cancellations.cancel_up_to(key, math.max(cancelled.highest, order), by:gsub('\n$', '') .. '\0' .. list)
 end
 

@@ -10,8 +10,9 @@ return function(key, run)
   local status = run.tail.status
   local counted_after
   if run.state == record.ENDED then
-    -- The summary reads a time in the future as now - 1.
-    counted_after = math.min(run.ends, now - 1) - 1
+    -- An event at or after its end is its own.  The summary reads a time in the future as now - 1.
+    local ended = math.min(run.ends, now - 1)
+    counted_after = ended - 1
   else
     status = status and require('tail_writer').STATUS_LOST
     -- A failure since its grant is its own.  That does not hold for sharers, which overlap.

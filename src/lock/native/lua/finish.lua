@@ -28,22 +28,22 @@ local function final_tail(tail, run)
   return tails.append(tail, run.note)
 end
 
--- End the lease in each lock that has it, and count the run with the tail COUNTED in the summary.
-local function end_leases(locks, run, found, counted)
+-- End the lease in each lock that has it, and count the run with TAIL in the summary.
+local function end_leases(locks, run, found, tail)
   for i = 1, #locks do
     local holder, counts = found.holders[i], i == 1 and run.state == record.ENDED
     if holder then
       local kept = run.keeps_min_hold and holder.state ~= record.RESET and holder.kept or 0
       if holder.ends < run.ends then holder.ends = run.ends end
-      local missed = counts and summary.count_run(KEYS[1], counted, run.ends, counted.status)
-      if missed then require('outcomes').mark_uncounted(holder, missed) end
+      local missed = counts and not summary.count_run(KEYS[1], tail, run.ends, tail.status)
+      if missed then require('outcomes').mark_uncounted(holder) end
       end_lease(holder, run.state, kept)
     elseif found.forgotten[i] then
       holder = require('forgotten').release(locks[i], found.request, run)
       -- An earlier release, which the lock has lost too, may have counted it since its grant.
       local granted = math.floor(run.fence / 1000)
-      local missed = counts and summary.count_run(KEYS[1], counted, run.ends, counted.status, granted)
-      if missed and holder then require('store').write(require('outcomes').mark_uncounted(holder, missed)) end
+      local missed = counts and not summary.count_run(KEYS[1], tail, run.ends, tail.status, granted)
+      if missed and holder then require('store').write(require('outcomes').mark_uncounted(holder)) end
     end
   end
 end
@@ -53,22 +53,25 @@ return function(locks, run, found)
   local has_run = run.state == record.ENDED
   if interrupted and has_run then require('outcomes').mark_lost(run) end
   local sent = run.tail
-  run.tail = final_tail(sent, run)
+  -- If the server has lost the lease, its settings may be older than those of the run.
+  local is_forgotten = not first and found.forgotten[1]
+  run.tail = is_forgotten and tails.append(sent, run.note) or final_tail(sent, run)
   for i = 1, #locks do
     local holder = found.holders[i]
     if holder then holder.tail = holder.tail == sent and run.tail or final_tail(holder.tail, run) end
   end
-  -- An exclusive holder's record has the job's settings even if their key is unavailable.  A sharer's
-  -- record does not show whether it has become a reader of the job meanwhile.
-  local counted = first and not first.lock and first.tail or run.tail
+  -- The summary and the success prefer the stored tail, which has the job's settings even if their key
+  -- is unavailable.  For a sharer, only the request's tail shows whether it is a reader now (is_reader.lua).
+  local is_exclusive = first == locks[1]
+  local tail = is_exclusive and not first.tail.damaged and first.tail or run.tail
   if found.moving and run.schedule then first.may_be_scheduled = true end
-  end_leases(locks, run, found, counted)
+  end_leases(locks, run, found, tail)
   if found.moving then return end
 
   local is_new = not found.repeated
   if run.schedule then require('attempts').released(run) end
   if found.failed_start then is_new = require('outcomes').store_failed_start(run, found.request) end
   if run.output and is_new then require('outcomes').store_output(run) end
-  if run.once_per and is_new and not interrupted then require('successes').store(locks[1], run, counted) end
+  if run.once_per and is_new and not interrupted then require('successes').store(locks[1], run, tail) end
   if found.lost and has_run then require('outcomes').store_lost(KEYS[found.lost], run, found.request) end
 end

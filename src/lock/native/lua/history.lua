@@ -31,12 +31,13 @@ local function archive(key, run, keep)
   if ran and not is_counted then require('count_late')(key, run) end
   if released and not tail.damaged then
     -- Its release may be repeated (rules.md: a lost reply).
-    redis.pcall('SET', key .. ':freed:' .. tail.id, '', 'PX', tostring(tail.ttl))
+    redis.pcall('SET', key .. ':freed:' .. tail.id, '', 'PX', tail.ttl_text)
   end
   local stored = settings.read(key)
   keep = math.min(stored and stored.keep_history or keep or 1000, 1000)
   -- The main key has the newest run, unless the lock is shared.
-  local most = run.lock and math.min(keep, 999) or keep - 1
+  local is_sharer = run.lock
+  local most = is_sharer and math.min(keep, 999) or keep - 1
   if most < 1 then
     redis.pcall('DEL', key .. ':history')
   elseif ran or tail.reset_by then

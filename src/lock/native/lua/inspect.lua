@@ -92,7 +92,7 @@ local function part()
   local text = suffix ~= '' and redis.call('HGET', key, token)
     or redis.call('TYPE', key).ok == 'string' and redis.call('GET', key)
   local found = text and (suffix == '' and record.decode or decode_sharer)(text, key)
-  if not found then return require('resharding').try_again() end
+  if not found then return require('try_again') end
   if found.sharing then return {'shared'} end
   key = lock_key
   local holder, shown = as_requested(found)

@@ -4,7 +4,7 @@
 local jobs = require('jobs')
 local record = require('record')
 local retention = require('retention')
-local retention_results = require('retention_results')
+local retention_other = require('retention_other')
 local schedules = require('schedules')
 local settings = require('settings')
 local store = require('store')
@@ -56,7 +56,7 @@ end
 
 -- A crontab has defined the job, which it may have dropped before.
 function lifecycle.listed(key)
-  expire(key, RESULTS, retention_results.after_listing(key, chosen_keep_summary(key)))
+  expire(key, RESULTS, retention_other.after_listing(key, chosen_keep_summary(key)))
 end
 
 -- No crontab lists the job any more, so let its keys expire.
@@ -69,7 +69,7 @@ function lifecycle.drop(key)
     expire(key, LOCK, retention.of_record(lock))
   end
   expire(key, RECORDS, retention.life(key))
-  expire(key, RESULTS, retention_results.after_listing(key, chosen_keep_summary(key)))
+  expire(key, RESULTS, retention_other.after_listing(key, chosen_keep_summary(key)))
 end
 
 -- Forget the job of LOCK; returns whether one was known.  Readers rebuild a summary from the

@@ -97,7 +97,7 @@ end
 
 local function key_ttl(lock)
   local needed = math.max(now, number(lock.kept), lock.last_end) - now
-  return retention.life(lock.key, needed + require('retention_fixed').FORMAT_1_MARGIN)
+  return retention.life(lock.key, needed + require('retention_other').FORMAT_1_MARGIN)
 end
 
 local function subscribed(client)

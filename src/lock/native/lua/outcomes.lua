@@ -4,7 +4,7 @@
 local clock = require('clock')
 local jobs = require('jobs')
 local record = require('record')
-local retention_results = require('retention_results')
+local retention_other = require('retention_other')
 local summary = require('summary')
 local tail_writer = require('tail_writer')
 local tails = require('tails')
@@ -19,10 +19,11 @@ function outcomes.mark_lost(run)
     {status = tail_writer.STATUS_LOST, ran = reported.ran, waited = reported.waited})
 end
 
--- The summary, which lasts for KEEP_SUMMARY ms, could not count the run of HOLDER.  The record takes
--- its place, and is counted when it is archived.  Returns HOLDER, which the caller writes.
-function outcomes.mark_uncounted(holder, keep_summary)
-  holder.tail, holder.keep_summary = tail_writer.with_note(holder.tail, 'uncounted', ''), keep_summary
+-- The summary could not count the run of HOLDER.  The record takes its place, and is counted when it
+-- is archived.  Returns HOLDER, which the caller writes.
+function outcomes.mark_uncounted(holder)
+  holder.tail = tail_writer.with_note(holder.tail, 'uncounted', '')
+  holder.keep_summary = holder.tail.keep_summary or require('retention_summary').DEFAULT_KEEP
   return holder
 end
 
@@ -48,7 +49,7 @@ end
 function outcomes.store_output(run)
   local suffix = run.tail.status == '0' and jobs.RUN_OUTPUT or jobs.FAILURE_OUTPUT
   redis.pcall('SET', KEYS[1] .. suffix, record.encode(run) .. tail_writer.note('output', run.output),
-    'PX', retention_results.of_run(KEYS[1], run.tail.keep_summary))
+    'PX', retention_other.of_run(KEYS[1], run.tail.keep_summary))
 end
 
 return outcomes

@@ -4,7 +4,7 @@
 
 local now = require('clock').now
 local requests = require('requests')
-local retention_fixed = require('retention_fixed')
+local retention_other = require('retention_other')
 local tails = require('tails')
 
 local LATEST_DUE_MS = 45000  -- no waiter promises to ask again later than this
@@ -39,12 +39,12 @@ end
 
 function queue.save(key, waiter)
   redis.call('HSET', key .. ':waiters', waiter.id, queue.encode(waiter))
-  redis.call('PEXPIRE', key .. ':waiters', retention_fixed.QUEUE)
+  redis.call('PEXPIRE', key .. ':waiters', retention_other.QUEUE)
 end
 
 -- Keep the queue.  A full server allows this, and then all writes (rules.md: a full server).
 function queue.touch(key)
-  redis.call('PEXPIRE', key .. ':queue', retention_fixed.QUEUE)
+  redis.call('PEXPIRE', key .. ':queue', retention_other.QUEUE)
 end
 
 function queue.insert(key, order, id)

@@ -15,8 +15,8 @@
 
 local tails = require('tails')
 
--- The record in TEXT, or nil.  LOCK is given for a sharer.  Without a KEY, only `state` and the times
--- are decoded.
+-- The record in TEXT, or nil.  LOCK is given for a sharer.  Without a KEY, the record has no `tail`,
+-- `sharing` or `slot`.
 local function decode(text, key, lock)
   local state, fence, ends, kept, shared, tail_at = text:match('^2 (%a) (%d+) (%d+) (%d+) (%S+) ()')
   if not state then return nil end

@@ -30,8 +30,8 @@ local uncontended = held and is_ordinary
 for i = 1, #KEYS do uncontended = uncontended and redis.pcall('ZCARD', KEYS[i] .. ':queue') == 0 end
 local moving = (is_periodic or not uncontended) and require('resharding').refusal()
 if moving then
-  -- No key may be created, so the record in the lock must be enough (rules.md: a moving slot).  Without
-  -- a retry to prevent, readers take the result of a scheduled run from it.
+  -- No key may be created, so the record in the lock must be enough (rules.md: a moving slot).  With a
+  -- single attempt, no retry depends on the claim's status, and `netflock status` finds it in the record.
   local call = run.schedule and require('calls').decode(run.schedule)
   local needs_schedule = run.schedule and not (call and call.attempts == 1 and run.state == record.ENDED)
   if not held or run.once_per or needs_schedule then return moving end

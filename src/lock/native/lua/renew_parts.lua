@@ -7,12 +7,11 @@ local holders = require('holders')
 local now = require('clock').now
 local record = require('record')
 local requests = require('requests')
-local resharding = require('resharding')
-local retention_fixed = require('retention_fixed')
+local retention_other = require('retention_other')
 local store = require('store')
 
 local function keep(key)
-  redis.call('PEXPIRE', key, retention_fixed.MOVING)
+  redis.call('PEXPIRE', key, retention_other.MOVING)
 end
 
 local function lost(renewal, found)
@@ -75,7 +74,7 @@ local function renew(renewal, keys, suffixes)
   for _, key in ipairs(keys) do
     for i = 1, request.limit == 1 and 1 or #suffixes do
       local left, reply = PARTS[suffixes[i]](key, renewal)
-      if not left then return reply or resharding.try_again() end
+      if not left then return reply or require('try_again') end
       least = math.min(least, left)
     end
   end

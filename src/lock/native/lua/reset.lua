@@ -16,14 +16,20 @@ local store = require('store')
 local tail_writer = require('tail_writer')
 
 local now = clock.now
-local id, force, by, most, back = ARGV[1], ARGV[2] == '1', ARGV[3], ARGV[4], ARGV[5] == '1'
+local id = ARGV[1]  -- of the holder to revoke, or ''
+local force = ARGV[2] == '1'  -- free the lock without waiting for the holder
+local by = ARGV[3]  -- who resets it, a newline, and why
+local max_waiters = tonumber(ARGV[4] or '') or 0  -- cancel the waiters, and wake this many
+local releases = ARGV[5] == '1'  -- a script releases its own lease, so there is no work to stop
+local waiter_token = ARGV[6] ~= '' and ARGV[6]  -- cancel only the waiters that have it
+local retires = ARGV[7] == '1'
 
 local function revoke_one(holder)
   local state = holder.state
   if not holders.may_run(holder) then
-    if back then return end
+    if releases then return end
     end_lease(holder, state == record.ENDED and state or record.VACANT, 0)
-  elseif back then
+  elseif releases then
     end_lease(holder, record.VACANT, state == record.HELD and holder.kept or 0)
   else
     if state == record.HELD then holder.tail = tail_writer.with_note(holder.tail, 'reset_by', by) end
@@ -41,9 +47,9 @@ local function revoke(ctx, holder)
     local own = ctx:lock(key) and holders.find(ctx:lock(key), request.id)
     if own and own.fence == holder.fence then revoke_one(own) end
   end
-  if running then queue.notify(request, back and 'released' or 'revoked ' .. by) end
-  for _, key in ipairs(back and request.keys or {}) do
-    -- For a keeper that misses the message.
+  if running then queue.notify(request, releases and 'released' or 'revoked ' .. by) end
+  for _, key in ipairs(releases and request.keys or {}) do
+    -- In case the process that renews the lease misses the message.
     redis.call('SET', key .. ':freed:' .. request.id, '', 'PX', string.format('%.0f', holder.tail.ttl or 60000))
   end
   return request.keys
@@ -86,13 +92,13 @@ local lock = store.read(key)
 if not lock then return parts.refuse(key) end
 local moving = require('resharding').refusal()
 if moving then return moving end
-if ARGV[7] == '1' then return {'ok', require('lifecycle').retire(lock) and record.VACANT or '', 0, 0} end
+if retires then return {'ok', require('lifecycle').retire(lock) and record.VACANT or '', 0, 0} end
 local holder, state, left, keys = id ~= '' and holders.find(lock, id), '', 0, {key}
 if holder and math.max(holder.ends, holder.kept) > now then
   state, left = holder.state, holder.ends - now
   keys = revoke(ctx, holder)
 end
-local cancel = (ARGV[6] or '') ~= '' and cancel_token or cancel_waiters
-local woken = (tonumber(most) or 0) > 0 and cancel(ctx, key, tonumber(most), ARGV[6]) or 0
+local cancel = waiter_token and cancel_token or cancel_waiters
+local woken = max_waiters > 0 and cancel(ctx, key, max_waiters, waiter_token) or 0
 scheduler.serve(ctx, keys)
 return {'ok', state, left, woken}

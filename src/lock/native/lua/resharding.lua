@@ -6,10 +6,6 @@
 -- commands with several keys.  DEL is the only such command in the documented ACLs, so the probe
 -- deletes two keys that never exist: they have no valid ID.
 
-local function try_again()
-  return redis.error_reply('TRYAGAIN the lock is being moved to another node')
-end
-
 -- The error reply if the slot is moving, else nil.  That cannot change while the script runs.
 local function refusal()
   local absent = KEYS[1] .. ':freed:'
@@ -17,7 +13,7 @@ local function refusal()
   -- With an empty hash tag, the keys of a lock share no slot that could be probed.
   if type(reply) == 'number' or string.find(absent, '^[^{]*{}') then return nil end
   if string.find(reply.err, 'non local key') or string.find(reply.err, 'rehashing') then
-    return try_again()
+    return require('try_again')
   end
   redis.call('DEL', absent, absent .. '?')  -- raises the same error
 end
@@ -29,4 +25,4 @@ local function out_of_memory()
   return reply and reply.err and string.find(reply.err, 'OOM', 1, true) and reply
 end
 
-return {try_again = try_again, refusal = refusal, out_of_memory = out_of_memory}
+return {refusal = refusal, out_of_memory = out_of_memory}

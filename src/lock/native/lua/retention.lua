@@ -1,7 +1,7 @@
 -- SPDX-License-Identifier: MIT
--- How long the keys with records live (rules.md: one retention rule).  retention_results.lua and
--- retention_fixed.lua decide that for all other keys.  A life is the argument of PX or PEXPIRE: a
--- string of ms.  KEY is the main key of a lock.
+-- How long the keys with records live (rules.md: one retention rule).  retention_summary.lua and
+-- retention_other.lua have the rest.  A life is the argument of PX or PEXPIRE: a string of ms.  KEY is
+-- the main key of a lock.
 
 local jobs = require('jobs')
 local now = require('clock').now
@@ -11,8 +11,8 @@ local WEEK = '604800000'
 -- limit.  The documented ACLs do not allow PERSIST.
 local SCHEDULED = '259200000000'
 
--- Records and settings live for a week, for the ms that they are NEEDED, if that is given, and while
--- the job is scheduled.
+-- Records and settings live for a week, or for SCHEDULED while the job is.  The optional ms that they
+-- are NEEDED count if that is longer.
 local function life(key, needed)
   local least = jobs.schedule(key).is_defined and SCHEDULED or WEEK
   if not needed or needed <= tonumber(least) then return least end
@@ -31,7 +31,7 @@ local function of_record(holder)
     now + (holder.keep_summary or 0), holder.may_be_scheduled and now + SCHEDULED or 0)
   if lock.sharing then
     till = math.max(till, lock.needed_until or require('parts').score(lock.key .. ':leases', '-1'))
-    lock.needed_until = till
+    lock.needed_until = till  -- for the later writes of this request
   elseif lock.state == require('record').HELD and not jobs.schedule(lock.key).is_defined then
     -- If the holder dies, only this record tells the summary.
     till = math.max(till, lock.ends + (lock.tail.keep_summary or 0))

@@ -4,9 +4,12 @@
 --
 --   roster 'visit' VERSION HOST LIFE [NAMES]
 --   roster 'commit' VERSION LIVE SETTLED DROPPED
+--
+-- A version is a hash of the file's jobs, a dot, and a hash of the time zone.  A '?' follows if an
+-- invalid line may hide a job.
 
 local clock = require('clock')
-local retention_fixed = require('retention_fixed')
+local retention_other = require('retention_other')
 
 if clock.refusal then return clock.refusal end
 local LONGEST_LIFE = 600000
@@ -22,7 +25,7 @@ end
 
 -- This must be the first write (rules.md: a full server).
 local function keep_roster()
-  redis.call('PEXPIRE', key, retention_fixed.ROSTER)
+  redis.call('PEXPIRE', key, retention_other.ROSTER)
 end
 
 -- The versions of SOME hosts: a sorted list that also maps each version to the name of one of them.

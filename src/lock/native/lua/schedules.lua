@@ -29,7 +29,7 @@ end
 
 local function encode_claim(claim)
   return claim.text
-    or claim.due .. ' ' .. claim.count .. ' ' .. claim.status .. ' ' .. claim.fence .. ' ' .. claim.id
+    or string.format('%.0f %d ', claim.due, claim.count) .. claim.status .. ' ' .. claim.fence .. ' ' .. claim.id
 end
 
 local function encode_definition(definition)
@@ -73,6 +73,7 @@ local function read(key)
     cache[key] = {key = key, definition = {rule = ''}, limit = 1}
   elseif type(text) == 'string' then
     cache[key] = decode(text, key)
+    if cache[key] then jobs.schedule(key).is_defined = cache[key].definition.rule ~= '' end
   end
   return cache[key]
 end
@@ -81,7 +82,7 @@ local function write(job)
   local key, text, stored = job.key, encode(job), jobs.schedule(job.key)
   local was_defined, is_retired = stored.is_defined, job.definition.rule == ''
   if is_retired then
-    redis.call('SET', key .. jobs.SCHEDULE, text, 'PX', require('retention_fixed').RETIRED_CLAIMS)
+    redis.call('SET', key .. jobs.SCHEDULE, text, 'PX', require('retention_other').RETIRED_CLAIMS)
   elseif text ~= stored.text then
     redis.call('SET', key .. jobs.SCHEDULE, text)
   end

@@ -12,10 +12,14 @@ local function decode(text)
   return history ~= nil and {keep_history = tonumber(history), keep_summary = tonumber(summary)}
 end
 
+local function digits(value)
+  return value and string.format('%.0f', value) or ''
+end
+
 -- TAIL with the VALUES of settings in place of its own.
 local function insert(tail, values)
   if tail.keep_summary and values.keep_summary and values.keep_summary ~= tail.keep_summary then
-    tail = require('tail_writer').with_note(tail, 'keep_summary', values.keep_summary)
+    tail = require('tail_writer').with_note(tail, 'keep_summary', digits(values.keep_summary))
   end
   if tail.keep_history and values.keep_history and values.keep_history ~= tail.keep_history then
     tail = require('tail_writer').new({keep_history = values.keep_history}, tail)
@@ -39,7 +43,7 @@ local function merge(tail, save)
     -- 0 forgets the summary once: it must not keep later runs from being watched.
     if values.keep_summary == 0 then values.keep_summary = nil end
     settings.cache[key] = values
-    redis.pcall('SET', key .. jobs.SETTINGS, (values.keep_history or '') .. ' ' .. (values.keep_summary or ''),
+    redis.pcall('SET', key .. jobs.SETTINGS, digits(values.keep_history) .. ' ' .. digits(values.keep_summary),
       'PX', retention.life(key, tail.keep_summary))
   end
   return tail

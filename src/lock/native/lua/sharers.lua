@@ -81,6 +81,7 @@ end
 function sharers.has_room(ctx, lock, limit)
   local count, lowest = count_sharers(ctx, lock)
   if count < lowest and (limit == 0 or count < limit) then return true end
+  -- There is no room.  Cut up to 100 leases from before the clock was set back, the longest first.
   local latest = redis.call('ZRANGE', lock.key .. ':leases', '-100', '-1')
   for i = #latest, 1, -1 do
     if not leases.shorten(holders.find(lock, latest[i]) or lock) then return false end

@@ -34,7 +34,7 @@ local function read_all()
 end
 
 -- Write a lock (rules.md: one text) or a sharer.  On a full server, the write begins with a command
--- that it still allows (rules.md: a full server).
+-- that it still allows (rules.md: a full server).  A lock remembers the `life` that its key was given.
 local function write(holder)
   local key, life = holder.key, require('retention').of_record(holder)
   holder.text = record.encode(holder)

@@ -20,12 +20,12 @@ local function refusal(text, once_per)
   return apart < tonumber(once_per.period) and {'done', text, now}
 end
 
--- Store RUN with TAIL as a success, unless the stored one wanted the lock later.  LOCK and its
--- history last as long.  The success's record has that time in `kept`.
+-- Store RUN with TAIL as a success, unless the stored one wanted the lock later.  The `kept` of its
+-- record says when it expires.  LOCK and its history last until then.
 local function store(lock, run, tail)
   local record, retention = require('record'), require('retention')
   local key, wanted = lock.key .. ':done', now - run.once_per.waited
-  local expires = now + run.once_per.period + require('retention_fixed').SUCCESS_MARGIN
+  local expires = now + run.once_per.period + require('retention_other').SUCCESS_MARGIN
   local last = decode(redis.pcall('GET', key))
   local last_run = last and record.decode(last.record)
   if last_run and last_run.state == record.ENDED then

@@ -10,7 +10,7 @@
 -- An error here never fails the request.
 
 local now = require('clock').now
-local retention_results = require('retention_results')
+local retention_summary = require('retention_summary')
 
 local function set_entry(entry, count, time, outcome)
   entry.count, entry.time, entry.outcome, entry.text = count, time, outcome, count .. ' ' .. time .. ' ' .. outcome
@@ -35,38 +35,38 @@ local function decode(text)
   return {success = success, failure = failure, skip = skip, host = text:sub(host_at)}
 end
 
--- Store SUMMARY in KEY for LIFE ms, or without an expiry.  Returns whether it is written.
+-- Store SUMMARY in KEY with LIFE, or without an expiry.  Returns whether it is written.
 local function write(key, summary, life)
   local text = summary.success.text .. ' ' .. summary.failure.text .. ' ' .. summary.skip.text .. ' ' .. summary.host
-  local reply = life and redis.pcall('SET', key, text, 'PX', tostring(life)) or redis.pcall('SET', key, text)
+  local reply = life and redis.pcall('SET', key, text, 'PX', life) or redis.pcall('SET', key, text)
   return not reply.err
 end
 
 -- Count an EVENT of the job KEY: its `kind`, `time` and `outcome`.  If the last event of that kind is
--- later than `counted_after`, it is taken for this one.  TAIL is the client's.  If the summary is
--- unavailable, returns for how many ms it would have been kept.
+-- later than `counted_after`, it is taken for this one.  TAIL is the client's.  Returns false if the
+-- summary is unavailable.
 local function add(key, tail, event)
   -- The further locks of a run are those of other jobs, whose failures it must not hide.
   local is_of_job = tail.keep_history and tail.host and (not tail.keys or tail.keys[1] == key)
-  if not is_of_job or tail.keep_summary == false then return nil end
-  local keep, age = tail.keep_summary or retention_results.DEFAULT_KEEP_SUMMARY, now - event.time
+  if not is_of_job or tail.keep_summary == false then return true end
+  local keep, age = tail.keep_summary or retention_summary.DEFAULT_KEEP, now - event.time
   -- The record of a scheduled job can outlive its --keep-summary.
-  if age > keep and age > tonumber(retention_results.of_run(key, keep)) then return nil end
+  if age > keep and age > tonumber(require('retention_other').of_run(key, keep)) then return true end
 
   local summary_key = key .. require('jobs').SUMMARY
   local text = redis.pcall('GET', summary_key)
-  if type(text) == 'table' then return keep end
+  if type(text) == 'table' then return false end
   if not text then
     -- The key may be on another node (rules.md: a moving slot).
     local probed, moving = pcall(require('resharding').refusal)
-    if not probed or moving then return keep end
+    if not probed or moving then return false end
   end
 
   local summary = decode(text or '')
   local entry = summary[event.kind]
   local counted = event.counted_after and entry.time > event.counted_after
   -- A run that was counted as vanished may still report how it ended.
-  if counted and entry.outcome ~= '- -' then return nil end
+  if counted and entry.outcome ~= '- -' then return true end
   local latest = event.time >= entry.time and event or entry
   set_entry(entry, counted and entry.count or entry.count + 1, latest.time, latest.outcome)
   local last_run = math.max(summary.success.time, summary.failure.time)
@@ -74,12 +74,12 @@ local function add(key, tail, event)
   if is_last_run or last_run == 0 then summary.host = tail.host:sub(1, 32) end
 
   local left = math.max(last_run, summary.skip.time) + keep - now
-  if left <= 0 then return type(redis.pcall('DEL', summary_key)) ~= 'number' and keep end
-  local life = not retention_results.are_permanent(key, keep) and left
-  if write(summary_key, summary, life) then return nil end
+  if left <= 0 then return type(redis.pcall('DEL', summary_key)) == 'number' end
+  local life = retention_summary.life(key, keep, left)
+  if write(summary_key, summary, life) then return true end
   -- A full server accepts the SET after this write, which changes nothing (rules.md: a full server).
   redis.pcall('PEXPIRE', key .. ':freed:', '1')
-  return not write(summary_key, summary, life) and keep
+  return write(summary_key, summary, life)
 end
 
 -- Count the run with TAIL, which ended at TIME with STATUS, if that is known.  See add() for the rest.

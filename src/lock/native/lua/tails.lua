@@ -4,12 +4,13 @@
 --
 --   text           the TAIL itself
 --   id             the name of this attempt
---   ttl, min_hold  the length of the lease, and --min-hold
+--   ttl, min_hold  the length of the lease, and --min-hold; `ttl_text` is the former as a string
 --   limit          how many clients may hold the lock together; 0 means any number
 --   keep_history   --keep-history; false for the lease of a shell script, which is no run
---   hold           the longest time between two renewals
+--   hold           the longest time between two renewals; a lock that is held back has a fence here
 --   keys           the keys of all its locks if there are several; empty if that list is damaged
---   token, host    the holder's chosen name, which may be empty, and its host; nil if there is no client
+--   token, host    the holder's chosen name and its host; either may be nil
+--   client_at      where the token begins in `text`, and `notes_at` where the notes do
 --
 -- Its notes add these fields, each of which can be absent:
 --
@@ -23,7 +24,7 @@
 --   uncounted      the release could not write the summary
 --   skipped        why the client has given up without a run
 --
--- A damaged tail has only `text`, `id` and `damaged`.
+-- A damaged tail has only `damaged`, `text` and perhaps `id`.
 
 local decoded = {}  -- by text: a request and the records of its locks usually have the same TAIL
 
@@ -65,17 +66,18 @@ local function decode(text)
   local token, host, notes_at = text:match('^(%Z*)%z%Z*%z%Z*%z(%Z*)%z%Z*%z%Z*%z%Z*%z()', at)
   notes_at = notes_at or #text + 1
   -- In the decoders, `digits + 0` is tonumber() in a third of the time.
-  local tail = {text = text, id = id, ttl = ttl + 0, limit = limit + 0, min_hold = min_hold + 0,
-    keep_history = tonumber(keep_history) or false, hold = hold + 0, token = token, host = host,
+  local tail = {text = text, id = id, ttl = ttl + 0, ttl_text = ttl, limit = limit + 0, min_hold = min_hold + 0,
+    keep_history = tonumber(keep_history) or false, hold = hold + 0, host = host,
     client_at = at, notes_at = notes_at}
+  if token ~= '' then tail.token = token end
   if keys then tail.keys = keys end
   decoded[text] = decode_notes(tail, notes_at)
   return tail
 end
 
--- TAIL with the encoded NOTES at its end.
+-- TAIL with the encoded NOTES at its end.  The result inherits all other fields from TAIL.
 local function append(tail, notes)
-  local added = {text = tail.text .. notes, status = nil, ran = nil, waited = nil}  -- room for the usual note
+  local added = {text = tail.text .. notes, status = nil, ran = nil, waited = nil}  -- nil only reserves room
   return setmetatable(decode_notes(added, #tail.text + 1), {__index = tail})
 end
 

@@ -6,6 +6,7 @@ usage: cost.py NETFLOCK ROUNDS    it starts a server of its own, beside the sock
 
 Every call is a new process with default settings and a TCP connection.  In each round, every kind of call is made once
 for each of JOBS jobs that have run before.  The kinds take turns in random order; a row is the median of its ratios.
+Then each kind takes turns with the same calls of release 1.3.0, if that is built.
 """
 
 import ast
@@ -15,6 +16,8 @@ import re
 import socket
 import subprocess
 import sys
+from collections import namedtuple
+from itertools import cycle, islice
 from statistics import median
 
 from peers import TESTS, workplace
@@ -26,6 +29,18 @@ JOBS = 40
 DAY_MS = 86_400_000
 YEARLY = ["--schedule", "0 0 1 1 *"]
 SKIPPED = 99
+RELEASED = os.path.join(TESTS, "../build/released/714850b5/build/netflock")
+Case = namedtuple("Case", "what status options first has_floor", defaults=(None, False))
+CASES = [
+    Case("a skip, -n", SKIPPED, ["-n"], first=["acquire", "--ttl", "1h"]),
+    Case("a skip, --min-hold", SKIPPED, ["-n", "--min-hold", "1h"]),
+    Case("a skip, --once-per", SKIPPED, ["--once-per", "1d"]),
+    Case("a skip, --schedule", SKIPPED, YEARLY, has_floor=True),
+    Case("a run", 0, [], has_floor=True),
+    Case("a run, --min-hold and --once-per", 0, ["-n", "--min-hold", "1ms", "--once-per", "1ms"]),
+    Case("a run, --schedule", 0, YEARLY, has_floor=True),
+    Case("a run, --protocol redis-py", 0, ["--protocol", "redis-py"]),
+]
 
 
 def make_due(server, names):
@@ -37,18 +52,18 @@ def make_due(server, names):
 
 
 class Calls:
-    """netflock with OPTIONS, which must exit with STATUS.  FIRST has the words of each job's first call."""
+    """PROGRAM with the options of CASE, which must exit with its status.  `first` replaces each job's first call."""
 
-    def __init__(self, what, goal, status, options, first=None):
-        self.what, self.goal, self.status = what, goal, status
-        self.words = ["run", *options]
+    def __init__(self, program, server, case):
+        self.program, self.server, self.what, self.status = program, server, case.what, case.status
+        self.words = ["run", *case.options]
         self.names = [f"job-{random.getrandbits(32):08x}" for _ in range(JOBS)]
         for name in self.names:
-            self.call(name, first or self.words, 0)
+            self.call(name, case.first or self.words, 0)
 
     def call(self, name, words, expected):
         command = ["--", "/bin/true"] if words[0] == "run" else []
-        argv = [NETFLOCK, *words, "-q", "-E", str(SKIPPED), name, *command]
+        argv = [self.program, *words, "--url", url(self.server), "-q", "-E", str(SKIPPED), name, *command]
         status = subprocess.call(argv, stdout=subprocess.DEVNULL)
         if status != expected:
             sys.exit(f"{self.what}: exit status {status}")
@@ -64,8 +79,6 @@ class Calls:
 
 class OtherClient:
     """The program whose arguments COMMAND() returns."""
-
-    goal = ""
 
     def __init__(self, what, command):
         self.what, self.command = what, command
@@ -108,23 +121,6 @@ def unit(server):
     return OtherClient("a new connection with one SET NX", set_nx)
 
 
-def all_kinds(server):
-    def with_floor(*arguments):
-        return Calls(*arguments), floor(server, Calls(*arguments))
-
-    return [
-        unit(server),
-        Calls("a skip, -n", 1.25, SKIPPED, ["-n"], ["acquire", "--ttl", "1h"]),
-        Calls("a skip, --min-hold", 1.25, SKIPPED, ["-n", "--min-hold", "1h"]),
-        Calls("a skip, --once-per", 1.25, SKIPPED, ["--once-per", "1d"]),
-        *with_floor("a skip, --schedule", 1.25, SKIPPED, YEARLY),
-        *with_floor("a run", 1.7, 0, []),
-        Calls("a run, --min-hold and --once-per", 2.2, 0, ["-n", "--min-hold", "1ms", "--once-per", "1ms"]),
-        *with_floor("a run, --schedule", 2.2, 0, YEARLY),
-        Calls("a run, --protocol redis-py", "", 0, ["--protocol", "redis-py"]),
-    ]
-
-
 def microseconds_per_call(server, kind):
     def used():
         cpu = server.info("cpu")
@@ -142,17 +138,39 @@ def in_random_order(server, kinds, rounds):
             for _ in range(rounds)]
 
 
-def main(rounds):
-    with workplace(), Servers(".") as servers:
-        server = servers.start()
-        os.environ["NETFLOCK_URL"] = url(server)
-        yardstick, *others = kinds = all_kinds(server)
-        results = in_random_order(server, kinds, rounds)
+def print_ratio(what, results, kind, reference):
+    print(f"cost|{what}|{median(took[kind] / took[reference] for took in results):.3f}|x|", flush=True)
+
+
+def in_units(netflock, server, rounds):
+    yardstick, kinds = unit(server), []
+    for case in CASES:
+        kinds.append(Calls(netflock, server, case))
+        if case.has_floor:
+            kinds.append(floor(server, Calls(netflock, server, case)))
+    results = in_random_order(server, [yardstick, *kinds], rounds)
     print(f"cost|{yardstick.what}|{median(took[yardstick] for took in results):.3f}|us|")
-    for kind in others:
-        print(f"cost|{kind.what}|{median(took[kind] / took[yardstick] for took in results):.3f}|x|{kind.goal}")
+    for kind in kinds:
+        print_ratio(kind.what, results, kind, yardstick)
+
+
+def against_release(netflock, servers, rounds):
+    # On one server, each release would pay for the garbage that the other's scripts leave.  Equal server processes
+    # differ by a few per cent, so each release gets several.
+    ours, theirs = ([servers.start() for _ in range(4)] for _ in range(2))
+    for case in CASES:
+        pairs = [(Calls(netflock, one, case), Calls(RELEASED, other, case)) for one, other in zip(ours, theirs)]
+        results = [{calls.program: microseconds_per_call(calls.server, calls) for calls in random.sample(pair, 2)}
+                   for pair in islice(cycle(pairs), rounds)]
+        print_ratio(f"{case.what} / 1.3.0", results, netflock, RELEASED)
+
+
+def main(netflock, rounds):
+    with workplace(), Servers(".") as servers:
+        in_units(netflock, servers.start(), rounds)
+        if os.path.exists(RELEASED):
+            against_release(netflock, servers, 2 * rounds)
 
 
 if __name__ == "__main__":
-    NETFLOCK = os.path.abspath(sys.argv[1])
-    main(int(sys.argv[2]))
+    main(os.path.abspath(sys.argv[1]), int(sys.argv[2]))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Where a release may store something else than in 1.3.0, whose two paths disagreed.
+"""Where an outcome may differ from that of 1.3.0, mostly because its two paths of a release disagreed.
 
 Each correction has a cause, which must be present, and excuses only its own effects.
 operations/paths.py has the right values.
@@ -61,6 +61,9 @@ def is_excused(key, was, now, found):
 def correction(request, before, denied, old, new):
     """The cause that explains why the outcomes OLD and NEW of REQUEST on the data BEFORE differ, or None."""
     op, keys, words = request
+    unreadable = old.reply[0] == 'error' and (denied == 'hget' or 'WRONGTYPE' in old.reply[1])
+    if op == 'enlist' and unreadable and new.reply[0] != 'error' and old.data == new.data:
+        return 'enlist reads the sharers only for a retry'
     if op != 'release' or old.messages != new.messages:
         return None
     if old.reply[0] == new.reply[0] == 'error' and (denied in ('zrem', 'hdel') or 'WRONGTYPE' in old.reply[1]):

@@ -17,10 +17,10 @@ local function refusal(call, request)
   if call.due > now + MAX_AHEAD_MS then return {'ahead', now} end
   calls.withdraw(call, request.id)
   local last = call.job.last
-  -- The lock keeps an exclusive request away from a running attempt, but not a sharer.
-  local overlaps = request.limit ~= 1 and require('holders').is_running(KEYS[1], last.id)
   local previous = call.due == last.due and last
   local may_retry = previous and (call.rerun or last.count < call.attempts and last.status ~= '0')
+  -- The lock keeps an exclusive request away from a running attempt, but not a sharer.
+  local overlaps = may_retry and request.limit ~= 1 and require('holders').is_running(KEYS[1], last.id)
   local unclaimed = last.count == 0 or call.due > last.due or may_retry and not overlaps
   call.verdict = {previous = previous, may_retry = may_retry, unclaimed = unclaimed}
   local pauses = not call.rerun and redis.pcall('GET', KEYS[1] .. jobs.PAUSE)

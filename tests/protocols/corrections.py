@@ -58,17 +58,24 @@ def is_excused(key, was, now, found):
     return len(values) == 1 and (was.life == now.life or set(patterns) - {LEASE})
 
 
+def unquoted(outcome, keys):
+    """The reply, with the key in place of a lock's record that it quotes.  That record is compared as data."""
+    records = {str(outcome.data[key].value): key for key in keys if key in outcome.data}
+    return [records.get(word, word) for word in outcome.reply]
+
+
 def correction(request, before, denied, old, new):
     """The cause that explains why the outcomes OLD and NEW of REQUEST on the data BEFORE differ, or None."""
     op, keys, words = request
     unreadable = old.reply[0] == 'error' and (denied == 'hget' or 'WRONGTYPE' in old.reply[1])
-    if op == 'enlist' and unreadable and new.reply[0] != 'error' and old.data == new.data:
-        return 'enlist reads the sharers only for a retry'
+    answers = new.reply[0] != 'error' if op == 'enlist' else (op, new.reply[0]) == ('acquire', 'foreign')
+    if unreadable and answers and old.data == new.data:
+        return 'a claim reads the sharers only for a retry'
     if op != 'release' or old.messages != new.messages:
         return None
     if old.reply[0] == new.reply[0] == 'error' and (denied in ('zrem', 'hdel') or 'WRONGTYPE' in old.reply[1]):
         return 'the queue fails after the run is recorded'  # in 1.3.0, after half of that
-    if old.reply != new.reply:
+    if unquoted(old, keys) != unquoted(new, keys):
         return None
     found = words[2] == 'e' and causes(keys, words[0], {key: one.value for key, one in before.items()}, denied)
     different = [key for key in {*old.data, *new.data} if old.data.get(key) != new.data.get(key)]

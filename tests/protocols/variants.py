@@ -278,7 +278,7 @@ VARIANTS = [
      'if true then',
      'once per day: a run that failed,'),
     ('a reset tells nobody',
-     "queue.notify(request, back and 'released' or 'revoked ' .. by)",
+     "queue.notify(request, releases and 'released' or 'revoked ' .. by)",
      '',
      "a script's lease is free at once when it is given back from outside"),
     ('a reset of one name leaves the others',

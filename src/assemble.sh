@@ -42,7 +42,7 @@ if [ -n "$modules" ]; then
 	# A table that grows is copied each time.  Nine entries make room for sixteen.
 	cat <<-END
 		end
-		local modules = {$(echo "$modules" | sed 's/\.lua/ = nil,/; 9q' | paste -sd ' ' -)}
+		local modules = {$(echo "$modules" | sed 's/\.lua/ = nil,/; 9q')}
 		local function require(name)
 		  local module = modules[name]
 		  if module then return module end

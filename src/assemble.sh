@@ -25,6 +25,10 @@ fi
 
 script=$1.lua
 set -- */lua/"$script"
+if [ $# != 1 ] || [ ! -f "$1" ]; then
+	echo "assemble.sh: need exactly one file */lua/$script" >&2
+	exit 1
+fi
 cd "${1%/*}"
 modules=
 # shellcheck disable=SC2086  # a list of words

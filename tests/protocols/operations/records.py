@@ -225,7 +225,8 @@ def _(w):
 def _(w):
     good = 't1 30000 1 0 - 0 1 '
     bad = ['', 'x', 't1', 't1 x 1 0 - 0 1 ', 't1 -1 1 0 - 0 1 ', ' 1 1 0 - 0 1 ',
-           't1 30000 1 0 - 0 1', 't1 0 1 0 - 0 1 ', 't1 1.5 1 0 - 0 1 ']
+           't1 30000 1 0 - 0 1', 't1 0 1 0 - 0 1 ', 't1 1.5 1 0 - 0 1 ',
+           't\t1 1 1 0 - 0 1 ', 't\n1 1 1 0 - 0 1 ']
     for tail in bad:
         for op in ('acquire', 'renew', 'release'):
             if ' 0 1 0' in tail and op != 'acquire':

@@ -22,7 +22,7 @@ local cache = {}  -- by key
 
 -- The claim at the position AT of TEXT, and the position after it; or nil.
 local function decode_claim(text, at)
-  local own_text, due, count, status, fence, id, after = text:match('^((%d+) (%d+) (%S+) (%d+) ([^ ]+)) ()', at)
+  local own_text, due, count, status, fence, id, after = text:match('^((%d+) (%d+) (%S+) (%d+) (%S+)) ()', at)
   return own_text and {text = own_text, due = due + 0, count = count + 0, status = status,
     fence = fence, id = id}, after
 end

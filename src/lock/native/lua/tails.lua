@@ -54,7 +54,7 @@ end
 local function decode(text)
   if decoded[text] then return decoded[text] end
   local id, ttl, limit, min_hold, keep_history, hold, key_count, at =
-    text:match('^([^ ]+) (%d+) (%d+) (%d+) (%S+) (%d+) (%d+) ()')
+    text:match('^(%S+) (%d+) (%d+) (%d+) (%S+) (%d+) (%d+) ()')
   if not id then return {text = text, id = text:match('^(%S+) '), damaged = true} end
   local keys = key_count ~= '1' and {}
   for i = 1, keys and tonumber(key_count) or 0 do
@@ -65,7 +65,7 @@ local function decode(text)
   -- The fields are the token, kind, user, host, pid, command and reason.
   local token, host, notes_at = text:match('^(%Z*)%z%Z*%z%Z*%z(%Z*)%z%Z*%z%Z*%z%Z*%z()', at)
   notes_at = notes_at or #text + 1
-  -- In the decoders, `digits + 0` is tonumber() in a third of the time.
+  -- In the decoders, `digits + 0` is a cheaper tonumber().
   local tail = {text = text, id = id, ttl = ttl + 0, ttl_text = ttl, limit = limit + 0, min_hold = min_hold + 0,
     keep_history = tonumber(keep_history) or false, hold = hold + 0, host = host,
     client_at = at, notes_at = notes_at}

@@ -229,6 +229,26 @@ schedule_same_fields(const struct schedule *a, const struct schedule *b)
 	return contains_all(a->text, b->text) && contains_all(b->text, a->text);
 }
 
+uint64_t
+schedule_hash(struct span text)
+{
+	struct expression e;
+	uint64_t sum = 0;
+
+	while (next_expression(&e, &text)) {
+		uint64_t h = 1U + e.either_day + 2U * e.fixed_time;
+
+		for (int field = 0; field < FIELDS; field++) {
+			h = h * UINT64_C(0x9e3779b97f4a7c15) + e.sets[field];
+			h = (h ^ h >> 32) * UINT64_C(0xbf58476d1ce4e5b9);
+			h ^= h >> 32;
+		}
+		if (!contains(text, &e))
+			sum += h;
+	}
+	return sum;
+}
+
 static bool
 has(const struct expression *e, int field, int64_t value)
 {

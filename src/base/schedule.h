@@ -34,6 +34,9 @@ struct schedule {
 int schedule_parse(struct schedule *s, struct span text, struct failure *f);
 /* Whether A and B mean the same fields, however they were written. */
 bool schedule_same_fields(const struct schedule *a, const struct schedule *b);
+/* A hash of those fields, for the valid TEXT of a schedule.  Servers store it.
+ */
+uint64_t schedule_hash(struct span text);
 /* Whether the calendar has a day for its first expression, in any zone. */
 bool schedule_has_days(const struct schedule *s);
 

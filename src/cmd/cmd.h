@@ -15,7 +15,9 @@
 #include "lock/snapshot.h"
 
 struct caller;
+struct crontab;
 struct crontab_call;
+struct start;
 struct failure;
 struct job_spec;
 struct options;
@@ -53,6 +55,13 @@ const struct report *cmd_run_job(
 int cmd_descriptor_lock(const struct job_spec *spec, int fd);
 /* --crontab FILE --dry-run */
 int cmd_crontab_list(const struct crontab_call *call);
+/* --crontab FILE --rerun, called in MINUTE */
+int cmd_crontab_rerun(
+    const struct crontab_call *call, const struct crontab *c, int64_t minute);
+/* Returns the outcome, or NULL if the run could not be prepared. */
+const struct report *cmd_crontab_run(const struct start *s);
+/* The same in a child of a pass.  Returns what the pass is to exit with. */
+int cmd_crontab_child(const struct start *s);
 
 /*
  * For subcommands that start nothing: a write to a pipe without a reader, or

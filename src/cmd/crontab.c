@@ -1,57 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 /* netflock --crontab: one pass, a loop of passes, or a rerun of one job. */
 #include <malloc.h>
-#include <stdio.h>
-#include <string.h>
 
 #include "base/message.h"
 #include "cmd/cmd.h"
-#include "cmd/probe.h"
+#include "crontab/handover.h"
 #include "crontab/load.h"
-#include "crontab/pass.h"
-#include "options/hint.h"
 #include "options/job.h"
 #include "options/options.h"
-#include "run/report.h"
-#include "run/supervise/front.h"
-
-/* Returns the outcome, or NULL if the run could not be prepared. */
-static const struct report *
-run(const struct start *s)
-{
-	struct options_typed typed = { .name = s->name, .separated = true };
-	const struct report *r = NULL;
-	struct start_run prepared;
-
-	if (start_prepare(&prepared, s) == 0) {
-		typed.argv = prepared.argv;
-		r = cmd_run_job(&prepared.spec, &typed);
-	}
-	start_free(&prepared);
-	return r;
-}
-
-/* In the child.  A run explains all its failures, except its command's. */
-static int
-run_job(const struct start *s)
-{
-	const struct report *r = run(s);
-	struct message_facts facts = { NULL, -1, -1, -1, -1 };
-
-	if (r == NULL)
-		return STATUS_OS;
-	if (r->status == STATUS_OK || (r->result == NULL && r->signal != 0))
-		return STATUS_OK;
-	if (r->result == NULL && r->message != NULL &&
-	    r->status < STATUS_NOEXEC)
-		return r->status; /* it could not ask */
-	facts.status = r->status;
-	if (r->result != NULL && r->result->verdict.outcome == PLAN_ENDED)
-		message_tell(MESSAGE_ERROR, s->name, &facts,
-		    "failed with status %d (line %u of %s)", r->status,
-		    s->job->line, s->call->path);
-	return CHILDREN_JOB_FAILED;
-}
 
 /* The loop wakes on time, so only a pass from cron can be early. */
 static struct due_clock
@@ -70,18 +26,39 @@ await_next_minute(struct passes *all, struct due_clock *clock)
 {
 	int64_t last = clock->minute;
 
+	roster_free(&all->member.roster);
 #ifdef __GLIBC__
 	malloc_trim(0);
 #endif
 	children_wait(&all->children, 0);
 	while (all->children.ended_by == 0) {
-		*clock = read_clock(all->call);
+		*clock = read_clock(all->member.call);
 		if (clock->minute != last)
 			return true;
-		children_wait(&all->children,
-		    deadline_after_ms(last + DUE_MINUTE - clock->now));
+		handover_wait(
+		    all, deadline_after_ms(last + DUE_MINUTE - clock->now));
 	}
 	return false;
+}
+
+static void
+make_pass(struct passes *all, const struct crontab *c, struct due_clock clock)
+{
+	pass_make(all, c, clock);
+	handover_consider(all);
+}
+
+/* A pass keeps no idle connection while its jobs run. */
+static void
+await_children(struct passes *all)
+{
+	children_wait(&all->children, 0);
+	while (children_are_busy(&all->children) ||
+	       all->children.results.len > 0) {
+		if (children_are_busy(&all->children))
+			member_disconnect(&all->member);
+		handover_wait(all, DEADLINE_NEVER);
+	}
 }
 
 /* C is what LOAD has read for the first pass. */
@@ -89,59 +66,33 @@ static int
 make_passes(struct load *load, struct crontab *c)
 {
 	const struct crontab_call *call = load->call;
-	struct passes all = { .call = call, .children.run = run_job };
+	struct passes all = { .member.call = call,
+		.children.run = cmd_crontab_child };
 	struct due_clock clock = read_clock(call);
 
 	if (children_open(&all.children, call) == -1) {
 		message_error(call->name, "cannot set up signal handling: %m");
 		return STATUS_OS;
 	}
+	all.member.interrupt_fd = all.children.stops.fd;
 	if (c->errors > 0)
 		children_fail(&all.children, STATUS_CONFIG);
-	pass_make(&all, c, clock);
+	make_pass(&all, c, clock);
 	crontab_free(c);
 	while (call->loop && await_next_minute(&all, &clock)) {
 		if (load_crontab(load, c) == STATUS_OK)
-			pass_make(&all, c, clock);
+			make_pass(&all, c, clock);
 		crontab_free(c);
 	}
-	pass_disconnect(&all);
-	children_finish(&all.children);
+	if (call->loop)
+		handover_leave(&all);
+	await_children(&all);
+	member_free(&all.member);
 	if (call->loop)
 		return STATUS_OK;
 	if (all.children.ended_by != 0)
 		signals_die(all.children.ended_by);
 	return all.children.status;
-}
-
-static int
-rerun(const struct crontab_call *call, const struct crontab *c)
-{
-	struct start s = { .call = call, .due_ms = read_clock(call).minute };
-	const char *slash = call->name;
-	const struct report *r;
-	struct schedule schedule;
-
-	/* Both parts of the name may have slashes of their own. */
-	while (s.job == NULL && (slash = strchr(slash + 1, '/')) != NULL)
-		s.job = crontab_find(c, slash + 1);
-	if (s.job == NULL || !crontab_is_runnable(s.job)) {
-		message_always(call->name,
-		    "%s has no valid job of this name (give NAME/JOB, as "
-		    "--dry-run lists it)",
-		    call->path);
-		return c->errors > 0 ? STATUS_CONFIG : STATUS_USAGE;
-	}
-	schedule = crontab_schedule(s.job);
-	if (schedule.text.len > 0)
-		s.due_ms = schedule_latest(&schedule, s.due_ms);
-	snprintf(s.name, sizeof(s.name), "%s", call->name);
-	if (probe_is_unscheduled(&call->defaults))
-		message_say(MESSAGE_WARNING, call->name,
-		    "no pass has listed this job; if the passes use another "
-		    "NAME, this run does not share their lock");
-	r = run(&s);
-	return r != NULL ? report_exit(r) : STATUS_OS;
 }
 
 int
@@ -162,8 +113,10 @@ cmd_crontab(const struct options *o)
 		return cmd_crontab_list(&call);
 	status = load_crontab(&load, &c);
 	if (status == STATUS_OK)
-		status = call.defaults.lock.rerun ? rerun(&call, &c)
-						  : make_passes(&load, &c);
+		status =
+		    call.defaults.lock.rerun
+			? cmd_crontab_rerun(&call, &c, read_clock(&call).minute)
+			: make_passes(&load, &c);
 	crontab_free(&c);
 	return status;
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "crontab/children.h"
 
+#include <fcntl.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,6 +19,8 @@
 struct child {
 	struct child *next;
 	pid_t pid;
+	size_t job; /* its index in the file */
+	bool awaited, started;
 	char name[];
 };
 
@@ -47,7 +50,8 @@ children_open(struct children *c, const struct crontab_call *call)
 	if (call->loop)
 		ignored = SIGNAL_BIT(SIGUSR1) | SIGNAL_BIT(SIGUSR2) |
 			  (isatty(STDERR_FILENO) ? 0 : SIGNAL_BIT(SIGHUP));
-	if (signals_take(&c->stops) == -1 ||
+	if (pipe2(c->starts, O_CLOEXEC | O_NONBLOCK) == -1 ||
+	    signals_take(&c->stops) == -1 ||
 	    signals_hide(&c->stops, ignored) == -1)
 		return -1;
 	c->all = c->stops;
@@ -62,6 +66,16 @@ children_fail(struct children *c, int status)
 		c->status = status;
 }
 
+/* If the pipe is full, the standbys only check the jobs in vain. */
+static void
+announce_start(void *arg)
+{
+	const struct children *c = arg;
+	pid_t pid = getsid(0);
+
+	(void)!write(c->starts[1], &pid, sizeof(pid));
+}
+
 /*
  * As under cron, each job has its own session.  So its "kill 0" spares the
  * others, and Ctrl-C leaves it the time to finish.
@@ -69,6 +83,10 @@ children_fail(struct children *c, int status)
 static _Noreturn void
 become_job(struct children *c, const struct start *s, pid_t parent)
 {
+	struct start own = *s;
+
+	own.started = announce_start;
+	own.arg = c;
 	setsid();
 	task_die_with(parent);
 	title_set_crontab_job();
@@ -83,7 +101,7 @@ become_job(struct children *c, const struct start *s, pid_t parent)
 	close(c->stops.fd);
 	close(c->all.fd);
 	signals_give_back(&c->stops);
-	_exit(c->run(s));
+	_exit(c->run(&own));
 }
 
 void
@@ -100,26 +118,75 @@ children_start(struct children *c, const struct start *s)
 	if (child == NULL || (child->pid = fork()) == -1) {
 		message_error(s->name, "cannot fork: %m" MESSAGE_NOT_RUN);
 		children_fail(c, STATUS_OS);
+		c->tally.failed += s->awaited;
 		free(child);
 		return;
 	}
 	memcpy(child->name, s->name, size);
+	child->job = s->job->index;
+	child->awaited = s->awaited;
+	child->started = false;
+	c->tally.pending += s->awaited;
 	child->next = c->list;
 	c->list = child;
 	if (child->pid == 0)
 		become_job(c, s, parent);
 }
 
+/* The link to the child PID, or the one at the end of the list. */
+static struct child **
+find_child(struct children *c, pid_t pid)
+{
+	struct child **link = &c->list;
+
+	while (*link != NULL && (*link)->pid != pid)
+		link = &(*link)->next;
+	return link;
+}
+
+static void
+read_starts(struct children *c)
+{
+	pid_t pid;
+
+	while (read(c->starts[0], &pid, sizeof(pid)) == sizeof(pid)) {
+		struct child *child = *find_child(c, pid);
+
+		if (child == NULL)
+			continue;
+		c->tally.pending -= child->awaited;
+		child->awaited = false;
+		child->started = true;
+	}
+}
+
+/* A skip, or a server that is down, says nothing about this host. */
+static void
+count_result(struct children *c, const struct child *child, int wstatus)
+{
+	int status =
+	    WIFEXITED(wstatus) ? WEXITSTATUS(wstatus) : CHILDREN_JOB_FAILED;
+
+	c->tally.pending -= child->awaited;
+	c->tally.skipped += child->awaited && status == STATUS_OK;
+	c->tally.failed += child->awaited && status != STATUS_OK;
+	if (child->started ||
+	    (status != STATUS_OK && status != STATUS_UNAVAILABLE))
+		text_format(&c->results, "%c%zu",
+		    status == STATUS_OK ? '+' : '-', child->job);
+}
+
 /* Process 1 also reaps orphans, which are not in the list. */
 static void
 remove_child(struct children *c, pid_t pid, int wstatus)
 {
-	struct child **link = &c->list, *child;
+	struct child **link = find_child(c, pid), *child = *link;
 
-	while ((child = *link) != NULL && child->pid != pid)
-		link = &child->next;
 	if (child == NULL)
 		return;
+	if (!child->started)
+		read_starts(c);
+	count_result(c, child, wstatus);
 	if (WIFEXITED(wstatus)) {
 		children_fail(c, WEXITSTATUS(wstatus));
 	} else if (c->ended_by == 0) {
@@ -144,11 +211,13 @@ shut_down(struct children *c, int number)
 void
 children_wait(struct children *c, int64_t until)
 {
-	struct pollfd fd;
-	int number, wstatus;
+	struct pollfd fds[2] = { { .fd = c->starts[0], .events = POLLIN } };
+	int ready = deadline_poll(fds, 1, c->all.fd, until), number, wstatus;
 	pid_t pid;
 
-	if (deadline_poll(&fd, 0, c->all.fd, until) != -1)
+	if (fds[0].revents != 0)
+		read_starts(c);
+	if (ready != -1)
 		return;
 	number = signals_ending(&c->all);
 	if (number != 0 && c->ended_by == 0)
@@ -157,10 +226,16 @@ children_wait(struct children *c, int64_t until)
 		remove_child(c, pid, wstatus);
 }
 
-void
-children_finish(struct children *c)
+bool
+children_are_busy(const struct children *c)
 {
-	children_wait(c, 0);
-	while (c->list != NULL)
-		children_wait(c, DEADLINE_NEVER);
+	return c->list != NULL;
+}
+
+void
+children_reset_tally(struct children *c)
+{
+	c->tally = (struct children_tally){ 0 };
+	for (struct child *one = c->list; one != NULL; one = one->next)
+		one->awaited = false;
 }

@@ -4,7 +4,7 @@
  * ordinary run, so this only starts and reaps them (design.md: a shutdown).
  *
  * Steps of use: fill "run" of a zeroed struct; children_open(); any number of
- * children_start() and children_wait(); children_finish().
+ * children_start() and children_wait(), until children_are_busy() is false.
  */
 #ifndef CRONTAB_CHILDREN_H
 #define CRONTAB_CHILDREN_H
@@ -17,6 +17,11 @@
 /* The exit status of a pass in which a job has failed. */
 #define CHILDREN_JOB_FAILED 1
 
+/* Those of the awaited starts whose command has not run. */
+struct children_tally {
+	size_t pending, skipped, failed;
+};
+
 struct children {
 	/* Called in the child.  Returns what the pass is to exit with. */
 	int (*run)(const struct start *s);
@@ -24,7 +29,10 @@ struct children {
 	struct signals all;
 	int ended_by; /* the signal that has begun the shutdown, or 0 */
 	int status;   /* the highest so far */
+	struct children_tally tally;
+	struct text results; /* for ROSTER_REPORT; the caller frees it */
 	struct child *list;
+	int starts[2]; /* a pipe; a child writes its id once its command runs */
 	const char *name;   /* of the crontab */
 	bool exposed;	    /* jobs may open our descriptors */
 	struct rlimit core; /* if so, the limit that they get back */
@@ -34,10 +42,11 @@ struct children {
 int children_open(struct children *c, const struct crontab_call *call);
 /* Start S, unless a shutdown has begun. */
 void children_start(struct children *c, const struct start *s);
-/* Return after a signal or the end of a child, and by the instant UNTIL. */
+/* Return after a signal or news of a child, and by the instant UNTIL. */
 void children_wait(struct children *c, int64_t until);
-/* Wait until no child is left. */
-void children_finish(struct children *c);
+bool children_are_busy(const struct children *c);
+/* Await none of the starts so far. */
+void children_reset_tally(struct children *c);
 /* Raise the exit status to STATUS. */
 void children_fail(struct children *c, int status);
 

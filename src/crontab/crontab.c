@@ -65,10 +65,19 @@ note(const struct parser *p, unsigned line, const char *text)
 }
 
 static void
-report(const struct parser *p, unsigned line, const char *text)
+count_error(const struct parser *p, unsigned line, const char *text)
 {
 	p->c->errors++;
 	p->host->remark(p->host->arg, CRONTAB_ERROR, line, text);
+}
+
+/* Report an error that keeps a job from running. */
+static void
+report(const struct parser *p, unsigned line, const char *text)
+{
+	if (p->c->bad_job_line == 0)
+		p->c->bad_job_line = line;
+	count_error(p, line, text);
 }
 
 /* Report an error that leaves open which job it concerns. */
@@ -77,6 +86,14 @@ reject(const struct parser *p, unsigned line, const char *text)
 {
 	p->c->incomplete = true;
 	report(p, line, text);
+}
+
+/* Report a bad variable or comment.  Jobs run, but may have other names. */
+static void
+ignore(const struct parser *p, unsigned line, const char *text)
+{
+	p->c->incomplete = true;
+	count_error(p, line, text);
 }
 
 /* ------------------------------------------------------------------ */
@@ -184,6 +201,7 @@ append_job(struct parser *p, const struct crontab_job *line)
 	if (job == NULL || p->fatal.status != 0)
 		return NULL;
 	*job = *line;
+	job->index = p->c->count;
 	job->name = copy(p, span_of(line->name));
 	if (job->name != NULL &&
 	    tsearch(job, &p->c->index, compare_jobs) != NULL)
@@ -366,7 +384,7 @@ static void
 drop_directive(struct parser *p, bool disabled)
 {
 	if (p->directive != NULL)
-		(disabled ? note : reject)(p, p->line - 1,
+		(disabled ? note : ignore)(p, p->line - 1,
 		    "this '# netflock:' is ignored, because no job follows on "
 		    "the next line");
 	p->directive = NULL;
@@ -387,7 +405,7 @@ read_statement(struct parser *p, struct span line)
 	if (assigns == 1)
 		set_variable(p, name, value);
 	else
-		reject(p, p->line, p->fault.text);
+		ignore(p, p->line, p->fault.text);
 }
 
 static void

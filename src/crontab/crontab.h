@@ -5,8 +5,10 @@
  *
  *     line.c, variables.c, name.c   parts of the parser
  *     load.c, user.c                the file, and the host's answers
- *     due.c                         which jobs start; also without I/O
- *     pass.c, listing.c             one pass, with its requests
+ *     role.c, catalog.c, due.c      who starts what; also without I/O
+ *     member.c, listing.c           this host in the server's roster
+ *     turn.c, edit.c, pass.c        one pass, with its requests
+ *     handover.c                    what follows from the results
  *     children.c, start.c           a process and an ordinary run for each job
  *
  * Steps of use: crontab_parse(); read the jobs; crontab_free() in any case.
@@ -27,6 +29,7 @@ struct failure;
 
 struct crontab_job {
 	const char *name;  /* without that of the crontab */
+	size_t index;	   /* among the jobs */
 	unsigned line;	   /* its first */
 	uint64_t identity; /* a hash of the command, its input and variables */
 	const char *shell, *command, *input;
@@ -43,7 +46,9 @@ struct crontab {
 	struct crontab_job **jobs; /* in the order of the file */
 	size_t count;
 	size_t errors;
-	bool incomplete; /* a bad line may belong to a job that is missing */
+	unsigned
+	    bad_job_line; /* the first that keeps a job from running, or 0 */
+	bool incomplete;  /* a bad line may belong to a job that is missing */
 	/* The parser's own: */
 	struct variables variables;
 	void *index;

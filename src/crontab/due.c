@@ -32,9 +32,11 @@ struct due
 due_find(const struct schedule *s, const struct due_terms *terms,
     struct due_clock clock, uint64_t seed)
 {
-	struct due d = { terms, schedule_latest(s, clock.minute), 0, DUE_LATE };
+	struct due d = { .terms = terms, .time = -1, .phase = DUE_LATE };
 	int64_t start;
 
+	if (s->text.len > 0)
+		d.time = schedule_latest(s, clock.minute);
 	if (d.time == -1)
 		return d;
 	start = d.time + jitter(s, &d, seed);
@@ -50,8 +52,8 @@ due_find(const struct schedule *s, const struct due_terms *terms,
 }
 
 /* A job that runs without a claim may have run, so it is not made up. */
-static bool
-is_timely(const struct due *d)
+bool
+due_is_timely(const struct due *d)
 {
 	return d->phase == DUE_FIRST ||
 	       (d->phase == DUE_GRACE &&
@@ -59,39 +61,90 @@ is_timely(const struct due *d)
 }
 
 bool
-due_needs_answer(const struct due *d, int64_t settled)
+due_needs_active_host(const struct due *d, const struct roster *r)
 {
-	if (d->time == -1)
+	bool any_host_may_win = d->terms->jitter_ms > 0 && r->in_sync;
+
+	return due_is_timely(d) && !any_host_may_win &&
+	       (d->phase == DUE_FIRST || d->time >= r->progress.claimed);
+}
+
+static bool
+may_start(
+    const struct due *d, enum due_duty duty, const struct due_fleet *fleet)
+{
+	const struct roster_progress *p = &fleet->progress;
+	bool open_to_all =
+	    d->terms->jitter_ms > 0 || (p->served && p->leftovers);
+
+	if (duty == DUE_BACKUP)
+		return due_is_timely(d) && open_to_all && d->time >= p->claimed;
+	return duty == DUE_OWN && due_is_timely(d);
+}
+
+/* A failure during the wait of a standby is for the next pass to retry. */
+static bool
+may_retry(
+    const struct due *d, enum due_duty duty, const struct due_fleet *fleet)
+{
+	const struct roster_progress *p = &fleet->progress;
+	bool is_final = d->phase == DUE_LATE && d->time < p->settled;
+	bool may_have_failed = !p->served || p->retries;
+	bool too_recent = fleet->waited && d->phase == DUE_FIRST;
+
+	if (d->terms->attempts == 1 || is_final)
 		return false;
-	return is_timely(d) || settled == -1 ||
-	       (d->terms->attempts > 1 &&
-		   (d->time >= settled || d->phase != DUE_LATE));
+	return duty == DUE_OWN ||
+	       (duty == DUE_BACKUP && may_have_failed && !too_recent);
+}
+
+bool
+due_needs_answer(
+    const struct due *d, enum due_duty duty, const struct due_fleet *fleet)
+{
+	return may_start(d, duty, fleet) || may_retry(d, duty, fleet);
 }
 
 enum due_decision
-due_decide(const struct due *d, enum roster_state state)
+due_decide(const struct due *d, enum due_duty duty,
+    const struct due_fleet *fleet, enum roster_state state)
 {
+	bool starts = may_start(d, duty, fleet);
+	bool first = d->phase == DUE_FIRST && duty == DUE_OWN;
+
 	switch (state) {
 	case ROSTER_UNKNOWN:
-		if (d->phase == DUE_FIRST && d->terms->outage != DUE_FAILS)
+		if (first && d->terms->outage != DUE_FAILS)
 			return DUE_START;
-		return is_timely(d) ? DUE_UNASKED : DUE_NOTHING;
+		return starts ? DUE_UNASKED : DUE_NOTHING;
 	case ROSTER_UNCLAIMED:
-		return is_timely(d) ? DUE_START : DUE_NOTHING;
+		return starts ? DUE_START : DUE_NOTHING;
 	case ROSTER_PAUSED: /* the run records the skip */
-		return d->phase == DUE_FIRST ? DUE_START : DUE_NOTHING;
+		return first ? DUE_START : DUE_NOTHING;
 	case ROSTER_FAILED:
-		return DUE_START;
+		return may_retry(d, duty, fleet) ? DUE_START : DUE_NOTHING;
 	case ROSTER_FAILED_HERE:
-		return DUE_YIELD;
+		return may_retry(d, duty, fleet) ? DUE_YIELD : DUE_NOTHING;
 	default:
 		return DUE_NOTHING;
 	}
 }
 
-bool
-due_is_unsettled(const struct due *d, enum roster_state state)
+void
+due_limit_progress(
+    const struct due *d, enum roster_state state, struct roster_progress *p)
 {
-	return d->terms->attempts > 1 && state != ROSTER_DONE &&
-	       (state != ROSTER_PAUSED || d->phase != DUE_LATE);
+	bool unanswered = state == ROSTER_UNKNOWN && due_is_timely(d);
+	bool unclaimed = state == ROSTER_UNCLAIMED && due_is_timely(d);
+	bool unsettled = d->terms->attempts > 1 && state != ROSTER_DONE &&
+			 (state != ROSTER_PAUSED || d->phase != DUE_LATE);
+
+	if (d->time == -1)
+		return;
+	if (unanswered || unclaimed || d->phase == DUE_EARLY)
+		p->claimed = deadline_min(p->claimed, d->time);
+	if (unsettled)
+		p->settled = deadline_min(p->settled, d->time);
+	p->leftovers |= unanswered;
+	p->retries |= state == ROSTER_FAILED || state == ROSTER_FAILED_HERE;
 }

@@ -3,8 +3,11 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
+#include <unistd.h>
 
 #include "base/deadline.h"
+#include "base/owner.h"
 #include "crontab/name.h"
 
 /* rules.md: a listed job is watched */
@@ -14,8 +17,9 @@ is_listed(const struct crontab_job *job)
 	return job->schedule.len > 0 || job->has_bad_line;
 }
 
-char *
-listing_version(char dst[static LISTING_VERSION], const struct crontab *c,
+/* netflock 1.3.0 computes the same. */
+static void
+make_version(char dst[static ROSTER_VERSION], const struct crontab *c,
     const struct zone *local)
 {
 	char line[LIMIT_NAME + SCHEDULE_TEXT_MAX + ZONE_TEXT + 64];
@@ -33,9 +37,66 @@ listing_version(char dst[static LISTING_VERSION], const struct crontab *c,
 		if (job->zone == local)
 			zone = name_hash(local->rule);
 	}
-	snprintf(dst, LISTING_VERSION, "%" PRIx64 ".%" PRIx32 "%s", jobs,
+	snprintf(dst, ROSTER_VERSION, "%" PRIx64 ".%" PRIx32 "%s", jobs,
 	    (uint32_t)zone, c->incomplete ? "?" : "");
-	return dst;
+}
+
+/* Names and variables do not count, since those may differ between hosts. */
+static uint64_t
+hash_content(const struct crontab *c, const struct zone *local)
+{
+	char line[ZONE_TEXT + 64];
+	uint64_t sum = 0;
+
+	for (size_t i = 0; i < c->count; i++) {
+		const struct crontab_job *job = c->jobs[i];
+
+		if (job->schedule.len == 0)
+			continue;
+		snprintf(line, sizeof(line), "%" PRIx64 " %" PRIx64 " %s",
+		    name_hash_command(job->command, job->input),
+		    schedule_hash(span_of(job->schedule.data)),
+		    job->zone != local ? job->zone->rule : "");
+		sum += name_hash(line);
+	}
+	return sum;
+}
+
+/* Keep the SEPARATORS of the roster's lines out of TEXT. */
+static char *
+make_field(char *text, const char *separators)
+{
+	for (char *at = text; (at = strpbrk(at, separators)) != NULL;)
+		*at = '_';
+	return text;
+}
+
+struct roster_host
+listing_host(const struct crontab *c, const struct crontab_call *call)
+{
+	struct roster_host h = { .content = hash_content(c, call->zone),
+		.bad_line = c->bad_job_line,
+		.uid = getuid() };
+	struct owner self;
+
+	owner_self(&self, call->defaults.caller.login, NULL, NULL);
+	snprintf(h.id, sizeof(h.id), "%08" PRIx32 " %s",
+	    (uint32_t)name_hash(call->path), make_field(self.host, "\n"));
+	make_version(h.version, c, call->zone);
+	snprintf(h.user, sizeof(h.user), "%s",
+	    make_field(self.user, SPAN_SPACE "\f\v"));
+	snprintf(h.zone, sizeof(h.zone), "%s", call->zone->name);
+	return h;
+}
+
+size_t
+listing_count(const char *names)
+{
+	size_t count = 0;
+
+	for (; *names != '\0'; names++)
+		count += *names == '\n' || names[1] == '\0';
+	return count;
 }
 
 void

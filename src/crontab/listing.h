@@ -3,18 +3,19 @@
 #ifndef CRONTAB_LISTING_H
 #define CRONTAB_LISTING_H
 
+#include "crontab/call.h"
 #include "crontab/crontab.h"
 
-#define LISTING_VERSION 40
-
 /*
- * The same for all files that mean the same to the server.  LOCAL is the zone
- * of lines without CRON_TZ.  Returns DST.
+ * This host with the file C.  The version is the same for all files that mean
+ * the same to the server.
  */
-char *listing_version(char dst[static LISTING_VERSION], const struct crontab *c,
-    const struct zone *local);
+struct roster_host listing_host(
+    const struct crontab *c, const struct crontab_call *call);
 /* A line for each job that is to be watched. */
 void listing_names(struct text *names, const struct crontab *c);
+/* How many lines such a list has. */
+size_t listing_count(const char *names);
 /* How long the listing of a host lasts after its last pass. */
 int64_t listing_life_ms(const struct crontab *c);
 

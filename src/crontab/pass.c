@@ -1,234 +1,159 @@
 /* SPDX-License-Identifier: MIT */
 #include "crontab/pass.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/failure.h"
 #include "base/message.h"
-#include "base/owner.h"
-#include "crontab/listing.h"
 #include "crontab/name.h"
-#include "redis/session/session.h"
+#include "crontab/turn.h"
 
-/* A job that the server is asked about. */
-struct candidate {
-	const struct crontab_job *job;
-	struct due due;
-};
+/* Twice this is still within the head start. */
+#define PROGRESS_MS 2000
 
 struct pass {
 	struct passes *all;
+	struct member *member;
 	const struct crontab *crontab;
-	struct due_clock clock;
-	struct owner self;
-	char host[160], version[LISTING_VERSION];
-	struct text names;
-	struct roster roster;
-	struct candidate *candidates;
-	size_t count;
-	struct roster_jobs requests; /* the candidates, then dropped jobs */
-	char *dropped;		     /* the names of those */
-	bool failed;		     /* a request has; or it was interrupted */
-	struct failure failure;	     /* why, if its status is set */
+	int64_t began; /* the instant at which the clock was read */
+	struct turn turn;
+	/* For each job of the file; one that is not asked about is DONE. */
+	struct edit_job *jobs;
+	struct roster_job *requests;
+	int64_t progress_at; /* when the standbys need a sign of life */
+	bool warned;	     /* of the zones */
 };
 
 static void
-record(struct pass *p, enum result result, const struct failure *f)
+find_due_times(struct pass *p, struct due_clock clock)
 {
-	if (result != RESULT_OK && result != RESULT_INTERRUPTED)
-		p->failure = *f;
-	p->failed |= result != RESULT_OK;
+	uint64_t host = name_hash(roster_host_name(&p->member->self));
+
+	for (size_t i = 0; i < p->crontab->count; i++) {
+		const struct crontab_job *job = p->crontab->jobs[i];
+		struct schedule schedule = crontab_schedule(job);
+
+		p->jobs[i].due = due_find(
+		    &schedule, &job->terms, clock, name_hash(job->name) + host);
+	}
 }
 
-static int
-open_server(struct passes *all)
-{
-	const struct job_spec *defaults = &all->call->defaults;
-	struct session_settings settings =
-	    connection_settings(&defaults->server, defaults->lock.terms.io);
-
-	if (all->server.session != NULL)
-		return 0;
-	snprintf(all->pattern, sizeof(all->pattern), "%s/*", all->call->name);
-	settings.name = all->pattern;
-	settings.with = defaults->lock.with;
-	settings.with_count = defaults->lock.with_count;
-	settings.globs = true;
-	all->server = (struct operator){ .backend = defaults->server.backend };
-	if (operator_open(&all->server, &settings, NULL) == -1)
-		return -1;
-	operator_interrupt(&all->server, all->children.stops.fd);
-	return 0;
-}
-
-void
-pass_disconnect(struct passes *all)
-{
-	operator_close(&all->server);
-}
-
-/* Only a version that is new to the server costs more than one request. */
-static void
-visit_roster(struct pass *p)
-{
-	const struct crontab_call *call = p->all->call;
-	struct failure f;
-
-	snprintf(p->host, sizeof(p->host), "%08" PRIx32 " %s",
-	    (uint32_t)name_hash(call->path), p->self.host);
-	p->roster = (struct roster){ .name = call->name,
-		.host = p->host,
-		.version = listing_version(p->version, p->crontab, call->zone),
-		.life_ms = listing_life_ms(p->crontab) };
-	record(p, operator_visit(&p->all->server, &p->roster, &f), &f);
-	if (p->failed || p->roster.settled != -1)
-		return;
-	listing_names(&p->names, p->crontab);
-	if (p->names.failed)
-		return;
-	p->roster.names = text_string(&p->names);
-	record(p, operator_visit(&p->all->server, &p->roster, &f), &f);
-}
-
-/* rules.md: the newest file is watched */
+/* rules.md: the active file is watched */
 static enum roster_action
 choose_action(const struct pass *p, const struct crontab_job *job)
 {
-	bool alone = strchr(text_string(&p->roster.live), ' ') == NULL;
-
-	if (!alone && p->roster.settled != -1)
-		return ROSTER_KEEP;
+	if (p->jobs[job->index].duty != DUE_OWN)
+		return ROSTER_ASK;
+	/* Without a name, a dropped job may be another one's counterpart. */
+	if (p->turn.role == TURN_ALONE)
+		return job->named ? ROSTER_KEEP : ROSTER_ASK;
 	return job->has_bad_line || p->crontab->incomplete ? ROSTER_AMEND
 							   : ROSTER_REPLACE;
 }
 
 static void
-add_candidate(struct pass *p, const struct crontab_job *job)
+ask_jobs(struct pass *p)
 {
-	struct schedule schedule = crontab_schedule(job);
-	struct due due = due_find(&schedule, &job->terms, p->clock,
-	    name_hash(job->name) + name_hash(p->self.host));
+	struct member *m = p->member;
+	size_t count = 0;
 
-	if (!due_needs_answer(&due, p->roster.settled))
-		return;
-	p->candidates[p->count++] = (struct candidate){ job, due };
-	p->requests.all[p->requests.count++] =
-	    (struct roster_job){ .name = job->name,
-		    .action = choose_action(p, job),
-		    .schedule = job->schedule.data,
-		    .zone = job->zone,
-		    .due_ms = due.time,
-		    .grace_ms = job->terms.grace_ms,
-		    .attempts = job->terms.attempts };
-}
+	for (size_t i = 0; i < p->crontab->count; i++) {
+		const struct crontab_job *job = p->crontab->jobs[i];
+		const struct edit_job *own = &p->jobs[i];
+		bool defines = p->turn.defines && own->duty == DUE_OWN &&
+			       own->due.time != -1;
 
-/* Returns 0, or -1 if there is no memory. */
-static int
-list_requests(struct pass *p)
-{
-	const struct crontab *c = p->crontab;
-	size_t most = c->count + 1;
-	char *rest, *name;
-
-	for (size_t i = 0; i < p->roster.dropped.len; i++)
-		most += p->roster.dropped.data[i] == '\n';
-	p->dropped = rest = strdup(text_string(&p->roster.dropped));
-	p->count = 0;
-	p->candidates = calloc(most, sizeof(*p->candidates));
-	p->requests = (struct roster_jobs){ .name = p->roster.name,
-		.host = p->self.host,
-		.minute = p->clock.minute,
-		.all = calloc(most, sizeof(*p->requests.all)) };
-	if (rest == NULL || p->candidates == NULL || p->requests.all == NULL)
-		return -1;
-	for (size_t i = 0; i < c->count; i++)
-		if (c->jobs[i]->schedule.len > 0)
-			add_candidate(p, c->jobs[i]);
-	while ((name = strsep(&rest, "\n")) != NULL && *name != '\0')
-		p->requests.all[p->requests.count++] =
-		    (struct roster_job){ .name = name, .action = ROSTER_DROP };
-	return 0;
-}
-
-/* Record what later passes need not ask again, if there is any such thing. */
-static void
-commit_roster(struct pass *p)
-{
-	int64_t settled = p->clock.minute + 1;
-	bool matters = p->roster.settled == -1;
-	struct failure f;
-
-	for (size_t i = 0; i < p->count; i++) {
-		const struct due *due = &p->candidates[i].due;
-
-		matters |= due->terms->attempts > 1;
-		if (due_is_unsettled(due, p->requests.all[i].state))
-			settled = deadline_min(settled, due->time);
+		p->requests[i].state = ROSTER_DONE;
+		if (!defines &&
+		    !due_needs_answer(&own->due, own->duty, &p->turn.fleet))
+			continue;
+		p->requests[i] = (struct roster_job){ .name = job->name,
+			.action = choose_action(p, job),
+			.schedule = job->schedule.data,
+			.zone = job->zone,
+			.due_ms = own->due.time,
+			.grace_ms = job->terms.grace_ms,
+			.attempts = job->terms.attempts };
+		count = i + 1;
 	}
-	if (!matters || settled == p->roster.settled)
-		return;
-	p->roster.settled = settled;
-	record(p, operator_commit(&p->all->server, &p->roster, &f), &f);
+	(void)member_enlist(m, p->requests, count);
+	if (p->turn.role == TURN_ACTIVE && p->turn.defines &&
+	    !p->turn.postponed && !m->failed)
+		(void)member_ask(
+		    m, (struct roster_request){ .operation = ROSTER_SYNCED });
 }
 
-/* In a cluster, the roster's node may be the only one that is down. */
+/* The first part of a version covers all but the zone. */
 static bool
-may_answer(const struct pass *p)
+have_same_jobs(const struct roster_host *a, const struct roster_host *b)
 {
-	const struct session *s = p->all->server.session;
-
-	return p->failure.status != STATUS_UNAVAILABLE ||
-	       (session_may_move(s) && session_answered(s));
-}
-
-/* Returns 0, or -1 if there is no memory. */
-static int
-ask_server(struct pass *p)
-{
-	struct failure f;
-
-	if (open_server(p->all) == -1)
-		return -1;
-	visit_roster(p);
-	if (p->names.failed || list_requests(p) == -1)
-		return -1;
-	if (may_answer(p))
-		record(
-		    p, operator_enlist(&p->all->server, &p->requests, &f), &f);
-	if (!p->failed)
-		commit_roster(p);
-	return 0;
+	return strncmp(a->version, b->version, strcspn(a->version, ".") + 1) ==
+	       0;
 }
 
 static void
 warn_of_zones(struct pass *p)
 {
-	const char *host = strchr(text_string(&p->roster.other_zone), ' ');
+	const struct member *m = p->member;
 
-	if (host != NULL)
-		message_say(MESSAGE_HAZARD, p->roster.name,
-		    "host %s is not in the time zone %s, so jobs run at the "
-		    "times of both; give all hosts one TZ, or set CRON_TZ in "
-		    "the file",
-		    host + 1, p->all->call->zone->name);
-	text_empty(&p->roster.other_zone);
+	for (size_t i = 0; i < m->roster.host_count && !p->warned; i++) {
+		const struct roster_host *h = &m->roster.hosts[i];
+
+		p->warned = h->up && roster_zones_differ(h, &m->self) &&
+			    have_same_jobs(h, &m->self);
+		if (p->warned)
+			message_say(MESSAGE_HAZARD, m->call->name,
+			    "host %s is not in the time zone %s, so a takeover "
+			    "can repeat or skip a run; give all hosts one TZ, "
+			    "or set CRON_TZ in the file",
+			    roster_host_name(h), m->self.zone);
+	}
+	p->warned = true;
+}
+
+/* Starting thousands of jobs takes longer than the head start. */
+static void
+show_progress(struct pass *p)
+{
+	if (p->turn.role != TURN_ACTIVE || deadline_now() < p->progress_at)
+		return;
+	p->progress_at = DEADLINE_NEVER;
+	if (member_notify(p->member,
+		(struct roster_request){ .operation = ROSTER_PROGRESS }))
+		p->progress_at = deadline_after_ms(PROGRESS_MS);
+}
+
+static enum due_decision
+decide(const struct pass *p, size_t i)
+{
+	return due_decide(&p->jobs[i].due, p->jobs[i].duty, &p->turn.fleet,
+	    p->requests[i].state);
+}
+
+/* Whether the standbys wait until this start has claimed its due time. */
+static bool
+is_awaited(const struct pass *p, size_t i)
+{
+	return p->requests[i].state == ROSTER_UNCLAIMED &&
+	       decide(p, i) == DUE_START && p->jobs[i].due.delay_ms == 0;
 }
 
 static void
-start_job(struct pass *p, const struct candidate *c, int64_t delay_ms)
+start_job(struct pass *p, size_t i, int64_t delay_ms)
 {
-	struct start s = { .call = p->all->call,
-		.job = c->job,
-		.due_ms = c->due.time,
+	const struct due *due = &p->jobs[i].due;
+	struct start s = { .call = p->member->call,
+		.job = p->crontab->jobs[i],
+		.due_ms = due->time,
 		.delay_ms = delay_ms,
-		.repeated = c->due.phase != DUE_FIRST };
+		.repeated = due->phase != DUE_FIRST,
+		.awaited = is_awaited(p, i) };
 
-	snprintf(s.name, sizeof(s.name), "%s/%s", p->roster.name, c->job->name);
+	snprintf(s.name, sizeof(s.name), "%s/%s", s.call->name, s.job->name);
 	warn_of_zones(p);
-	pass_disconnect(p->all); /* the child must not inherit it */
+	show_progress(p);
+	member_disconnect(p->member); /* the child must not inherit it */
 	children_start(&p->all->children, &s);
 }
 
@@ -236,8 +161,9 @@ start_job(struct pass *p, const struct candidate *c, int64_t delay_ms)
 static void
 report_failure(struct pass *p, const char *first, size_t unasked)
 {
-	const struct failure *f = &p->failure;
-	const char *name = p->roster.name;
+	const struct failure *f = &p->member->failure;
+	const struct crontab_call *call = p->member->call;
+	const char *name = call->name;
 	char more[40] = "";
 
 	if (unasked > 1)
@@ -248,7 +174,7 @@ report_failure(struct pass *p, const char *first, size_t unasked)
 		    more);
 	else if (f->status != STATUS_UNAVAILABLE)
 		message_error(name, "%s", f->text);
-	else if (p->all->call->loop && !p->all->outage)
+	else if (call->loop && !p->all->outage)
 		message_say(MESSAGE_OUTAGE, name, "%s; still trying", f->text);
 	if (unasked > 0 || f->status != STATUS_UNAVAILABLE)
 		children_fail(&p->all->children, f->status);
@@ -257,48 +183,111 @@ report_failure(struct pass *p, const char *first, size_t unasked)
 static void
 start_jobs(struct pass *p)
 {
+	int64_t elapsed_ms = (deadline_now() - p->began) / DEADLINE_MS;
+	const struct member *m = p->member;
 	const char *first = NULL;
 	size_t unasked = 0;
 
-	if (p->all->outage && !p->failed)
-		message_say(MESSAGE_RECOVERED, p->roster.name,
+	if (p->all->outage && !m->failed)
+		message_say(MESSAGE_RECOVERED, m->call->name,
 		    "the server answers again");
-	for (size_t i = 0; i < p->count; i++) {
-		const struct candidate *c = &p->candidates[i];
-		enum due_decision decision =
-		    due_decide(&c->due, p->requests.all[i].state);
+	children_reset_tally(&p->all->children);
+	for (size_t i = 0; i < p->crontab->count; i++) {
+		enum due_decision decision = decide(p, i);
 
 		if (decision == DUE_START)
-			start_job(p, c, c->due.delay_ms);
+			start_job(p, i, p->jobs[i].due.delay_ms - elapsed_ms);
 		else if (decision == DUE_YIELD)
-			start_job(p, c, DUE_YIELD_MS);
+			start_job(p, i, DUE_YIELD_MS);
 		else if (decision == DUE_UNASKED && unasked++ == 0)
-			first = c->job->name;
+			first = p->crontab->jobs[i]->name;
 	}
-	if (p->failure.status != 0)
+	if (m->failure.status != 0)
 		report_failure(p, first, unasked);
-	p->all->outage = p->failed;
+	p->all->outage = m->failed;
+}
+
+/* A run may wait for its lock for long, so give up when none gets further. */
+static void
+await_claims(struct pass *p)
+{
+	struct children *c = &p->all->children;
+	int64_t until = deadline_after_ms(PROGRESS_MS);
+
+	while (c->tally.pending > 0 && c->ended_by == 0 &&
+	       deadline_now() < until) {
+		size_t pending = c->tally.pending;
+
+		show_progress(p);
+		children_wait(c, until);
+		if (c->tally.pending < pending)
+			until = deadline_after_ms(PROGRESS_MS);
+	}
+}
+
+static struct roster_progress
+progress_of(const struct pass *p)
+{
+	const struct children_tally *tally = &p->all->children.tally;
+	struct roster_progress progress = { .served = true,
+		.leftovers = tally->pending > 0 || tally->failed > 0,
+		.claimed = p->member->minute + 1,
+		.settled = p->member->minute + 1 };
+	bool all_started = !progress.leftovers && tally->skipped == 0;
+
+	for (size_t i = 0; i < p->crontab->count; i++) {
+		enum roster_state state = p->requests[i].state;
+
+		if (p->jobs[i].duty != DUE_OWN)
+			state = ROSTER_UNCLAIMED; /* it is postponed */
+		else if (all_started && is_awaited(p, i))
+			state = ROSTER_OPEN;
+		due_limit_progress(&p->jobs[i].due, state, &progress);
+	}
+	return progress;
+}
+
+/* The visit of an idle pass has done this already. */
+static void
+serve_minute(struct pass *p)
+{
+	struct roster_request q = { .operation = ROSTER_PROGRESS };
+
+	await_claims(p);
+	q.progress = progress_of(p);
+	if (p->all->children.ended_by != 0)
+		return;
+	if (!p->turn.fleet.progress.served || q.progress.retries ||
+	    q.progress.leftovers)
+		(void)member_notify(p->member, q);
 }
 
 void
 pass_make(struct passes *all, const struct crontab *c, struct due_clock clock)
 {
-	struct pass p = { .all = all, .crontab = c, .clock = clock };
+	struct pass p = { .all = all,
+		.member = &all->member,
+		.crontab = c,
+		.began = deadline_now(),
+		.jobs = calloc(c->count + 1, sizeof(*p.jobs)),
+		.requests = calloc(c->count + 1, sizeof(*p.requests)),
+		.progress_at = deadline_after_ms(PROGRESS_MS) };
 
-	owner_self(&p.self, NULL, NULL, NULL);
-	if (ask_server(&p) == 0) {
+	member_begin(p.member, c, clock.minute);
+	if (p.jobs != NULL && p.requests != NULL) {
+		find_due_times(&p, clock);
+		p.turn = turn_find(p.member, &all->children, c, p.jobs);
+		all->has_roster = p.turn.role != TURN_ALONE;
+		ask_jobs(&p);
 		start_jobs(&p);
+		if (p.turn.role == TURN_ACTIVE)
+			serve_minute(&p);
 	} else {
-		message_always(all->call->name, "out of memory");
-		children_fail(&all->children, STATUS_OS);
+		(void)member_lacks_memory(p.member);
+		report_failure(&p, NULL, 0);
 	}
-	if (p.failed)
-		pass_disconnect(all);
-	free(p.candidates);
-	free(p.requests.all);
-	free(p.dropped);
-	text_free(&p.names);
-	text_free(&p.roster.live);
-	text_free(&p.roster.other_zone);
-	text_free(&p.roster.dropped);
+	if (p.member->failed)
+		member_disconnect(p.member);
+	free(p.jobs);
+	free(p.requests);
 }

@@ -1,29 +1,27 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * A pass over a crontab: tell the server about its jobs, ask which of them are
- * to run, and start those.
+ * A pass over a crontab: find this host's duties, ask the server which of those
+ * jobs are to run, start them, and tell the standbys.
  *
- * Steps of use: fill "call" and open the children of a zeroed struct;
- * pass_make() once, or each minute; pass_disconnect().  The children have the
- * exit status.
+ * Steps of use: prepare the first two members of a zeroed struct; pass_make()
+ * once, or each minute; member_free().  The children have the exit status.
  */
 #ifndef CRONTAB_PASS_H
 #define CRONTAB_PASS_H
 
 #include "crontab/children.h"
-#include "lock/operator.h"
+#include "crontab/member.h"
 
 struct passes {
-	const struct crontab_call *call;
+	struct member member;
 	struct children children;
-	struct operator server; /* stays connected while nothing starts */
-	char pattern[LIMIT_NAME + sizeof("/*")]; /* for advice on permissions */
-	bool outage;				 /* one has been logged */
+	bool outage;	   /* one has been logged */
+	bool has_roster;   /* the latest pass could use it */
+	int64_t report_at; /* when the children's results are sent, or 0 */
 };
 
-/* Returns without waiting for the jobs.  Failures have been printed. */
+/* Returns without waiting for the jobs to end.  Failures have been printed. */
 void pass_make(
     struct passes *all, const struct crontab *c, struct due_clock clock);
-void pass_disconnect(struct passes *all);
 
 #endif

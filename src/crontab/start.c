@@ -60,6 +60,8 @@ start_prepare(struct start_run *run, const struct start *s)
 			      .schedule = &run->schedule,
 			      .due_ms = s->due_ms,
 			      .repeated = s->repeated });
+	run->spec.program.started = s->started;
+	run->spec.program.arg = s->arg;
 	return 0;
 }
 

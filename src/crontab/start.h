@@ -13,6 +13,10 @@ struct start {
 	int64_t due_ms;
 	int64_t delay_ms; /* before it asks for the lock */
 	bool repeated;	  /* an earlier pass may have a run in the queue */
+	bool awaited;	  /* it counts in the tally of the children */
+	/* Called once the command runs; or NULL. */
+	void (*started)(void *arg);
+	void *arg;
 };
 
 /* The run of a job, and what its spec points to.  It must not move. */

@@ -140,13 +140,13 @@ operator_pause(
 }
 
 enum result
-operator_visit(
-    struct operator *a, struct roster *roster, struct failure *f)
+operator_roster(struct operator *a, const struct roster_request *q,
+    struct roster *roster, struct failure *f)
 {
 	enum result result = RESULT_PENDING;
 
 	while (must_ask(a, &result))
-		result = a->backend->operator->visit(a, roster, f);
+		result = a->backend->operator->roster(a, q, roster, f);
 	return result;
 }
 
@@ -158,17 +158,6 @@ operator_enlist(
 
 	while (must_ask(a, &result))
 		result = a->backend->operator->enlist(a, jobs, f);
-	return result;
-}
-
-enum result
-operator_commit(
-    struct operator *a, const struct roster *roster, struct failure *f)
-{
-	enum result result = RESULT_PENDING;
-
-	while (must_ask(a, &result))
-		result = a->backend->operator->commit(a, roster, f);
 	return result;
 }
 

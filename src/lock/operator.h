@@ -27,6 +27,7 @@ struct lock_backend;
 struct nodes;
 struct roster;
 struct roster_jobs;
+struct roster_request;
 struct seen;
 struct session;
 struct session_settings;
@@ -110,14 +111,12 @@ struct operator_pause {
 enum result operator_pause(
     struct operator *a, struct operator_pause *request, struct failure *f);
 
-/* A pass over a crontab (lock/roster.h).  These need LOCK_HAS_MEMORY too. */
-enum result operator_visit(
-    struct operator *a, struct roster *roster, struct failure *f);
+/* A crontab (lock/roster.h).  These need LOCK_HAS_MEMORY too. */
+enum result operator_roster(struct operator *a, const struct roster_request *q,
+    struct roster *roster, struct failure *f);
 /* Even after a failure, some of the jobs may have their state. */
 enum result operator_enlist(
     struct operator *a, struct roster_jobs *jobs, struct failure *f);
-enum result operator_commit(
-    struct operator *a, const struct roster *roster, struct failure *f);
 
 /* A lease that is to end later: this very attempt's, or nobody's. */
 struct operator_extension {
@@ -195,11 +194,9 @@ struct lock_operator {
 	    struct failure *);
 	enum result (*pause)(struct operator *, struct operator_pause *,
 	    struct failure *);
-	enum result (*visit)(struct operator *, struct roster *,
-	    struct failure *);
+	enum result (*roster)(struct operator *, const struct roster_request *,
+	    struct roster *, struct failure *);
 	enum result (*enlist)(struct operator *, struct roster_jobs *,
-	    struct failure *);
-	enum result (*commit)(struct operator *, const struct roster *,
 	    struct failure *);
 	/* NULL: such a lock has no end that could be moved. */
 	enum result (*extend)(struct operator *, struct operator_extension *,

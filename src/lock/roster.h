@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * What a server knows of a crontab: the arguments of operator_visit(),
- * operator_enlist() and operator_commit(), which a pass calls in this order.
+ * What a server knows of a crontab as a whole: its hosts, which of them is
+ * active, and its pause (docs/protocol.md, "Crontabs").  The roster chooses the
+ * host that tries to start a job.  The job's own claim and lock still decide
+ * whether it runs.
  *
- * The roster has the version of the file that each host has, and the names of
- * its jobs.  It only saves requests and finds removed jobs.  The claims alone
- * decide who runs a job.
+ * Steps of use: set "name" in a zeroed struct roster; operator_roster() any
+ * number of times; roster_free().  Times are ms since 1970.
  */
 #ifndef ROSTER_H
 #define ROSTER_H
@@ -14,62 +15,120 @@
 #include <stdint.h>
 
 #include "base/text.h"
+#include "base/zone.h"
 
-struct zone;
+#define ROSTER_ID 160
+#define ROSTER_VERSION 40
+
+struct roster_host {
+	/* A hash of the file's path, a blank, and the name of the host. */
+	char id[ROSTER_ID];
+	char version[ROSTER_VERSION]; /* crontab/listing.h; may be "" */
+	int64_t expires;
+	bool up; /* it has neither expired nor left */
+	bool active;
+	bool legacy; /* it runs netflock 1.3.0, so the rest is unknown */
+
+	uint64_t content; /* a hash of its commands and their times */
+	int64_t bad_line; /* the first that keeps a job from running, or 0 */
+	int64_t uid;
+	char user[64], zone[ZONE_TEXT];
+	int64_t seen, clock; /* its last pass, by the server's and its clock */
+	int64_t failures;    /* of its latest runs, in a row */
+	bool excused;	     /* the last of those jobs has succeeded since */
+	int64_t succeeded;   /* when its last success was, or 0 */
+};
+
+/* What the active host tells the others about its minute. */
+struct roster_progress {
+	bool served;	 /* it has tried to start all that was due */
+	bool retries;	 /* an attempt has failed */
+	bool leftovers;	 /* a job has neither started nor been skipped */
+	int64_t claimed; /* no due time before this needs a start */
+	int64_t settled; /* no due time before this needs a retry */
+};
+
+/* The last --pause or --resume. */
+struct roster_pause {
+	struct text text; /* as it is stored */
+	bool current;	  /* the crontab is paused now */
+	int64_t until;
+	struct text by, why;
+};
 
 struct roster {
 	const char *name; /* of the crontab */
-	const char *host; /* a word for the file's path, a blank, the host */
-	const char *version;
-	int64_t life_ms;   /* the host counts as gone after that */
-	const char *names; /* a line for each job; NULL: do not send them */
+
+	/* Each reply sets these.  No hosts: the server has no such crontab. */
+	bool stale; /* the operation was refused */
+	int64_t now;
+	struct roster_host *hosts; /* with some that are not up any more */
+	size_t host_count;
+	int64_t differs_since; /* the contents of the hosts; 0: they agreed */
+	struct roster_pause pause;
+	int64_t revision; /* rises with each change of "active" or "catalog" */
+	char active[ROSTER_ID];	 /* "": none */
+	int64_t minute, updated; /* the last one claimed; its last progress */
+	int64_t missed; /* the first later minute that a standby saw, or 0 */
+	struct roster_progress progress;
+	bool in_sync; /* all jobs are defined as the caller's version says */
+
+	/* Only some operations set these.  Each has a line for each job. */
+	struct text watched;	 /* all that may be scheduled */
+	struct text catalog;	 /* crontab/catalog.h */
+	struct text unlisted;	 /* those that no host lists */
+	struct text of_standbys; /* those of the standbys' other versions */
+	struct text stamp;	 /* one line: the versions that were compared */
+};
+
+/* The words in quotes are members of the request, and those after "sets" of the
+ * roster. */
+enum roster_operation {
+	/* These need no "self", and the first two no permission to write. */
+	ROSTER_READ,
+	ROSTER_WATCHED, /* sets watched */
+	/* For "ms", or resume if that is 0.  "text": BY, newline, WHY.  Sets
+	   watched. */
+	ROSTER_PAUSE,
+
 	/*
-	 * No due time before this needs a retry.  -1: the jobs of this version
-	 * must be defined.  A visit reads it, and a commit writes it.
+	 * Renew "self" for "ms", and claim the minute if it is the active host.
+	 * Stale: the minute is too far ahead of the server's clock.
 	 */
-	int64_t settled;
-	/* The results of a visit, which the caller frees: */
-	struct text live;	/* all versions, separated by blanks */
-	struct text other_zone; /* a host with this file in another zone */
-	struct text dropped;	/* with NAMES: the jobs that nobody lists */
+	ROSTER_VISIT,
+	/* Claim the minute, unless a host has acted since the last reply. */
+	ROSTER_TAKE,
+	/* Send the names of the jobs in "text".  Sets catalog and what follows
+	   it. */
+	ROSTER_LIST,
+	/* Replace the catalog with "text", unless the revision has changed. */
+	ROSTER_STORE,
+	ROSTER_SYNCED,	  /* all jobs are defined, and the unlisted dropped */
+	ROSTER_PROGRESS,  /* store "progress"; unless served, only the time */
+	ROSTER_REPORT,	  /* "text" has results: "+3-4" for jobs 3 and 4 */
+	ROSTER_HAND_OVER, /* to the host with the id "text" */
+	ROSTER_LEAVE
 };
 
-enum roster_action {
-	ROSTER_KEEP,	/* define the job only if it has no definition */
-	ROSTER_AMEND,	/* also replace one, unless that has more schedules */
-	ROSTER_REPLACE, /* define it in any case */
-	ROSTER_DROP	/* stop watching it */
+struct roster_request {
+	enum roster_operation operation;
+	const struct roster_host *self;
+	int64_t minute; /* of its pass */
+	int64_t ms;
+	const char *text;
+	/* For a visit: the latest due times that it may start, and retry. */
+	int64_t latest_due, latest_retryable;
+	bool has_extras; /* the catalog has jobs that the active host lacks */
+	struct roster_progress progress;
 };
 
-/* The state of one due time. */
-enum roster_state {
-	ROSTER_UNKNOWN, /* the server has not answered */
-	ROSTER_UNCLAIMED,
-	ROSTER_PAUSED,
-	ROSTER_FAILED,	    /* and an attempt is left */
-	ROSTER_FAILED_HERE, /* the same, and the last one ran on this host */
-	ROSTER_OPEN, /* a retry may follow a running attempt, or a pause */
-	ROSTER_DONE,
-	ROSTER_STATES
-};
-
-struct roster_job {
-	const char *name; /* without that of the crontab */
-	enum roster_action action;
-	/* Unless it is dropped: */
-	const char *schedule;
-	const struct zone *zone;
-	int64_t due_ms, grace_ms;
-	int attempts;
-	enum roster_state state; /* the result; it begins as UNKNOWN */
-};
-
-struct roster_jobs {
-	const char *name, *host; /* of the crontab, and of this host */
-	int64_t minute;		 /* of the pass */
-	struct roster_job *all;
-	size_t count;
-	size_t next; /* where the backend goes on; it begins as 0 */
-};
+/* The host with this ID, or NULL.  It lasts until the next request. */
+struct roster_host *roster_find(const struct roster *r, const char *id);
+const char *roster_host_name(const struct roster_host *host);
+/* Whether both have schedules in their local time zones, and those differ. */
+bool roster_zones_differ(
+    const struct roster_host *a, const struct roster_host *b);
+/* Afterwards R can be used for further requests. */
+void roster_free(struct roster *r);
 
 #endif

@@ -47,7 +47,9 @@ notify_started(void *arg)
 {
 	const struct job *job = arg;
 
-	if (job->stand_in != 0)
+	if (job->spec->program.started != NULL)
+		job->spec->program.started(job->spec->program.arg);
+	else if (job->stand_in != 0)
 		kill(job->stand_in, STAND_IN_READY);
 	else
 		job_ready(job);
@@ -117,8 +119,8 @@ supervise(struct job *job, struct front_result *result)
 	if (job->policy.foreground) {
 		job->command.envp =
 		    environment_make(job, &job->command.pid_count);
-		supervised.started =
-		    job->notify != NULL ? notify_started : NULL;
+		if (job->notify != NULL || job->spec->program.started != NULL)
+			supervised.started = notify_started;
 	}
 	return front_run(&supervised, result);
 }

@@ -44,6 +44,9 @@ struct job_program {
 	bool scrub;	    /* hide the URL and the password from the command */
 	bool ready;	    /* notify the service manager of its start */
 	size_t keep_output; /* bytes; 0: none */
+	/* Called in the front once the command runs; or NULL. */
+	void (*started)(void *arg);
+	void *arg;
 };
 
 /* How a descriptor is locked (fdlock.h). */

@@ -9,6 +9,7 @@
 
 #include "base/failure.h"
 #include "base/limits.h"
+#include "lock/native/enlist.h"
 #include "lock/native/migrate.h"
 #include "lock/native/netflock.h"
 #include "lock/native/netflock_snapshot.h"
@@ -293,9 +294,8 @@ const struct lock_operator netflock_operator = {
 	.history = history,
 	.reset = reset,
 	.pause = set_pause,
-	.visit = rosters_visit,
-	.enlist = rosters_enlist,
-	.commit = rosters_commit,
+	.roster = rosters_ask,
+	.enlist = enlist_jobs,
 	.extend = extend,
 	.list = netflock_list,
 };

@@ -1,6 +1,7 @@
 -- SPDX-License-Identifier: MIT
--- enlist ACTION SCHEDULE MINUTE: define or drop the job KEYS[1] of a crontab, and report what a call
--- for its due time would find, without making one (docs/protocol.md, "Crontabs").
+-- enlist ACTION SCHEDULE MINUTE [REVISION TEXT]: define, move or drop the job KEYS[1] of a crontab, and
+-- report what a call for its due time would find, without making one (docs/protocol.md, "Crontabs").
+-- lock/roster_jobs.h describes the actions.  TEXT is the state to import, or else the crontab's pause.
 
 local calls = require('calls')
 local claims = require('claims')
@@ -11,6 +12,7 @@ local schedules = require('schedules')
 
 local MINUTE = 60000
 local now, action, host_minute = clock.now, ARGV[1], tonumber(ARGV[3] or '') or 0
+local revision, text = tonumber(ARGV[4] or '') or 0, ARGV[5] or ''
 
 -- A host that is a moment ahead of the server has begun the next minute already.
 local function this_minute()
@@ -54,14 +56,54 @@ local function state_of(call)
   return call.verdict.may_retry and 'open' or 'done'
 end
 
+local function answer(call)
+  local stored = jobs.schedule(KEYS[1])
+  local is_new, is_blocked = not stored.is_defined, call.job.last.id:find('^moved:')
+  if action == 'ask' and is_new and stored.text then return 'done' end
+  local may_unblock = action == 'replace' or action == 'amend'
+  if is_blocked and not (may_unblock and require('transfers').unblock(call.job, revision)) then return 'done' end
+  local since = define(call)
+  if text ~= '' then require('roster_pause')(KEYS[1], text, is_new) end
+  if call.due < since then return 'done' end
+  call.definition = call.job.definition
+  return state_of(call)
+end
+
+-- The actions that define nothing.  JOB is nil if it is damaged; then it has no state to move.
+local actions = {}
+
+function actions.drop()
+  require('lifecycle').drop(KEYS[1])
+  return 'done'
+end
+
+function actions.shelve(job)
+  if job and not job.last then
+    schedules.begin_if_needed(job, 0)
+    schedules.write(job)
+  end
+  return actions.drop()
+end
+
+function actions.export(job)
+  if not job then return 'done', '' end
+  local state = require('transfers').export(job, calls.decode(ARGV[2]).due, this_minute(), revision)
+  return state and 'done' or 'open', state
+end
+
+function actions.import(job)
+  return (not job or text == '' or require('transfers').import(job, text, revision)) and 'done' or 'open'
+end
+
+function actions.running(job)
+  local claimed_here = job and job.caller and job.caller.host == calls.decode(ARGV[2]).host
+  local may_run = claimed_here and (job.last.status == '-' or job.limit ~= 1)
+  return may_run and require('transfers').is_in_use(KEYS[1]) and 'open' or 'done'
+end
+
 local refusal = clock.refusal or resharding.refusal()
 if refusal then return refusal end
-if action == 'drop' then
-  require('lifecycle').drop(KEYS[1])
-  return {'done'}
-end
+if actions[action] then return {actions[action](schedules.read(KEYS[1]))} end
 local call, refused = calls.read(ARGV[2] or '')
 if not call then return refused.err and refused or {'unclaimed'} end  -- the run reports the damage
-if call.due < define(call) then return {'done'} end
-call.definition = call.job.definition
-return {state_of(call)}
+return {answer(call)}

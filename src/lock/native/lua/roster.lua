@@ -1,117 +1,144 @@
 -- SPDX-License-Identifier: MIT
--- The roster of a crontab: which hosts have which version of the file, and which jobs each version
--- lists (docs/protocol.md, "Crontabs").  It is one key, so a moving slot cannot split it.
+-- roster OPERATION HOST VERSION MINUTE [ARGUMENT]...: read or change the roster of a crontab
+-- (docs/protocol.md, "Crontabs").  It is one key, so a moving slot cannot split it.  lock/roster.h
+-- describes the operations.
 --
---   roster 'visit' VERSION HOST LIFE [NAMES]
---   roster 'commit' VERSION LIVE SETTLED DROPPED
---
--- A version is a hash of the file's jobs, a dot, and a hash of the time zone.  A '?' follows if an
--- invalid line may hide a job.
+-- Reply: 'ok' or 'stale', the time, whether the catalog is in sync with VERSION, the fields `state`,
+-- `hosts`, `members` and `pause`, and then the results of the operation.
 
 local clock = require('clock')
-local retention_other = require('retention_other')
 
 if clock.refusal then return clock.refusal end
-local LONGEST_LIFE = 600000
-local now, key, version = clock.now, KEYS[1], ARGV[2]
+local now, key = clock.now, KEYS[1]
+local host, version, minute = ARGV[2], ARGV[3], tonumber(ARGV[4] or '')
 local kind = redis.call('TYPE', key).ok
 if kind ~= 'hash' and kind ~= 'none' then return {'foreign', key, kind} end
 
--- Each host has a `name`, a `version` of the file, and a time when it `expires`.
-local hosts = {}
-for line, expires, has, name in string.gmatch(redis.call('HGET', key, 'hosts') or '', '((%d+) (%S+) ([^\n]*)\n)') do
-  hosts[#hosts + 1] = {line = line, expires = tonumber(expires), version = has, name = name}
+local fields = require('roster_fields')
+local members = require('roster_members')
+local states = require('roster_state')
+local versions = require('roster_versions')
+
+local state = states.read()
+local operations, STALE = {}, {}
+
+local function is_in_sync()
+  return state.synced == versions.stamp(version)
 end
 
--- This must be the first write (rules.md: a full server).
-local function keep_roster()
-  redis.call('PEXPIRE', key, retention_other.ROSTER)
+local function revise()
+  state.revision = math.max(now, state.revision + 1)
 end
 
--- The versions of SOME hosts: a sorted list that also maps each version to the name of one of them.
-local function versions_of(some)
-  local versions = {}
-  for _, host in ipairs(some) do
-    if not versions[host.version] then versions[#versions + 1], versions[host.version] = host.version, host.name end
+local function set_active(new_host, new_version)
+  if state.host ~= new_host or state.version ~= new_version then revise() end
+  state.host, state.version = new_host, new_version
+end
+
+local function claim_minute()
+  set_active(host, version)
+  if not is_in_sync() then state.synced = '' end
+  if state.minute ~= minute then state.retries, state.leftovers = 0, 0 end
+  state.minute, state.updated, state.served, state.missed = minute, now, 0, 0
+end
+
+-- A deployment may change the path of the file, so only the name of the host counts in a new minute.
+local function has_head_start()
+  local has_same_name = state.host:match(' .*') == host:match(' .*')
+  return state.revision == 0 or state.host == host or has_same_name and state.minute ~= minute
+end
+
+function operations.read() end
+
+function operations.watched()
+  return {fields.get('watched')}
+end
+
+function operations.visit(life, content, about, latest_due, latest_retryable)
+  if state.revision == 0 then state.settled = versions.settled_by_1_3() end
+  if versions.renew(host, version, now + life) then state.synced = '' end
+  local agree = members.renew(host, now + life, content, about)
+  state.differs = agree and 0 or state.differs > 0 and math.min(state.differs, now) or now
+  if states.is_too_far_ahead(minute) then return STALE end
+  if has_head_start() then
+    claim_minute()
+    local is_idle = tonumber(latest_due) < state.claimed and tonumber(latest_retryable) < state.settled
+    state.served = is_idle and is_in_sync() and 1 or 0
+  elseif state.minute ~= minute and (state.missed == 0 or state.missed > minute) then
+    state.missed = minute
   end
-  table.sort(versions)
-  return versions
 end
 
--- The lines of NAMES that OTHERS does not have.
-local function without(names, others)
-  local known = {}
-  for line in string.gmatch(others, '[^\n]+\n') do known[line] = '' end
-  return (string.gsub(names, '[^\n]+\n', known))
+function operations.take(revision, updated)
+  if state.revision ~= tonumber(revision) or state.updated ~= tonumber(updated) then return STALE end
+  claim_minute()
 end
 
--- Have the next pass of each of VERSIONS define its jobs again.
-local function invalidate(versions)
-  for _, one in ipairs(versions) do redis.call('HDEL', key, 'settled:' .. one) end
+function operations.list(names)
+  local listings = require('roster_listings')
+  listings.store(version, names)
+  -- Comparing lists of names is slow, so a standby gets the result only if it can need it.
+  if state.host ~= host and state.extras == 0 then return {fields.get('catalog')} end
+  local stamp = listings.are_complete() and versions.stamp(version) or '-'
+  return {fields.get('catalog'), listings.unlisted(), state.host == host and listings.of_standbys(version) or '', stamp}
 end
 
--- Renew the host NAME, and remove those that have expired.  Returns the live versions.
-local function renew(name, life)
-  local remaining, lines = {}, {}
-  for _, host in ipairs(hosts) do
-    local is_live = host.expires >= now and host.expires <= now + LONGEST_LIFE
-    if is_live and host.name ~= name then remaining[#remaining + 1], lines[#lines + 1] = host, host.line end
+function operations.store(revision, extras, catalog)
+  if state.revision ~= tonumber(revision) then
+    state.synced = ''  -- the active host must undo the transfers of this pass
+    return STALE
   end
-  remaining[#remaining + 1] = {version = version, name = name}
-  keep_roster()
-  redis.call('HSET', key, 'hosts', table.concat(lines) .. now + life .. ' ' .. version .. ' ' .. name .. '\n')
-  local live, before = versions_of(remaining), versions_of(hosts)
-  for _, one in ipairs(before) do
-    if not live[one] then
-      redis.call('HDEL', key, 'names:' .. one)
-      invalidate(before)
-    end
-  end
-  return live
+  fields.set('catalog', catalog)
+  state.extras = tonumber(extras)
+  revise()
 end
 
--- Watch NAMES.  Returns the watched jobs that none of the LIVE versions lists
--- (rules.md: a listed job is watched).
-local function list(names, live)
-  local watched = redis.call('HGET', key, 'watched') or ''
-  redis.call('HSET', key, 'names:' .. version, names, 'watched', watched .. without(names, watched))
-  for _, one in ipairs(live) do
-    local listed = not string.find(one, '?', 1, true) and redis.call('HGET', key, 'names:' .. one)
-    if not listed then return '' end
-    watched = without(watched, listed)
-  end
-  return watched
+function operations.synced(stamp, dropped)
+  local is_current = state.host == host and state.version == version and stamp == versions.stamp(version)
+  state.synced = is_current and stamp or ''
+  if dropped == '' then return end
+  -- A version that has arrived meanwhile may list a job that was dropped.
+  if is_current then require('roster_listings').forget(dropped) else versions.invalidate(versions.live()) end
 end
 
-local function visit(host, life, names)
-  local live, other_zone = renew(host, life), ''
-  for _, one in ipairs(live) do
-    if one ~= version and string.match(one, '^%x*') == string.match(version, '^%x*') then
-      other_zone = live[one]
-    end
-  end
-  local settled = tonumber(redis.call('HGET', key, 'settled:' .. version) or '') or -1
-  return {'ok', settled <= now and settled or 0, table.concat(live, ' '), other_zone,
-    names and list(names, live) or ''}
+function operations.progress(served, retries, leftovers, claimed, settled)
+  if state.host ~= host or state.version ~= version or state.minute ~= minute then return STALE end
+  state.updated = now
+  if served == '0' then return end
+  state.served, state.leftovers, state.claimed = 1, tonumber(leftovers), tonumber(claimed)
+  state.retries = math.max(state.retries, retries)
+  -- The active host cannot tell whether the jobs of other hosts need a retry.
+  if state.extras == 0 then state.settled = math.max(state.settled, math.min(settled, now)) end
 end
 
-local function commit(seen, settled, dropped)
-  local live = versions_of(hosts)
-  if table.concat(live, ' ') ~= seen then
-    -- A version that has arrived meanwhile may list a job that was dropped.
-    if dropped ~= '' then invalidate(live) end
-    return {'ok'}
-  end
-  keep_roster()
-  redis.call('HSET', key, 'settled:' .. version, math.min(settled, now) .. '')
-  if dropped ~= '' then
-    redis.call('HSET', key, 'watched', without(redis.call('HGET', key, 'watched') or '', dropped))
-  end
-  return {'ok'}
+function operations.report(results)
+  members.count(host, results)
+  if results:find('-', 1, true) then state.retries = 1 end
 end
 
-local operation = ARGV[1] == 'visit' and visit or ARGV[1] == 'commit' and ARGV[5] and commit
-if not operation or not string.find(ARGV[4] or '', '^%d+$') or not string.find(version, '^%S+$') then
-  return redis.error_reply('NETFLOCK bad request')
+function operations.hand_over(successor)
+  if state.host ~= host then return STALE end
+  members.change(successor, {failures = 0, job = '-'})
+  set_active(successor, '')
 end
-return operation(unpack(ARGV, 3, 5))
+
+function operations.leave()
+  members.change(host, {presence = 'left'})
+  if state.host == host then set_active('', '') end
+end
+
+function operations.pause(ms, by)
+  fields.set('pause', now .. ' ' .. now + ms .. '\n' .. by)
+  return operations.watched()
+end
+
+local operation = operations[ARGV[1]]
+if not operation or not minute then return redis.error_reply('NETFLOCK bad request') end
+local results = STALE
+-- Only a visit creates a roster.
+if kind == 'hash' or operation == operations.visit then
+  results = operation(unpack(ARGV, 5)) or {}
+  if operation ~= operations.read and operation ~= operations.watched then states.write(state) end
+end
+return {results == STALE and 'stale' or 'ok', now, is_in_sync() and 1 or 0, states.encode(state),
+  fields.get('hosts'), fields.get('members'), fields.get('pause'), unpack(results)}

@@ -98,4 +98,5 @@ local function begin_if_needed(job, due)
   job.before = job.last
 end
 
-return {read = read, write = write, encode_definition = encode_definition, begin_if_needed = begin_if_needed}
+return {read = read, write = write, decode = decode, encode_definition = encode_definition,
+  begin_if_needed = begin_if_needed}

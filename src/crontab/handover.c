@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: MIT */
+#include "crontab/handover.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/message.h"
+#include "crontab/listing.h"
+#include "crontab/role.h"
+
+#define REPORT_DELAY_MS 1000 /* results within this time share a request */
+
+/* Under cron, the passes of earlier minutes are other processes. */
+static bool
+runs_nothing(struct member *m)
+{
+	struct roster_job *jobs;
+	char *rest, *name;
+	size_t count = 0;
+	bool idle;
+
+	if (!member_notify(
+		m, (struct roster_request){ .operation = ROSTER_WATCHED }))
+		return false;
+	jobs = calloc(
+	    listing_count(text_string(&m->roster.watched)) + 1, sizeof(*jobs));
+	if (jobs == NULL)
+		return false;
+	rest = m->roster.watched.data;
+	while ((name = strsep(&rest, "\n")) != NULL && *name != '\0')
+		jobs[count++] = (struct roster_job){ .name = name,
+			.action = ROSTER_RUNNING };
+	idle = member_enlist(m, jobs, count);
+	for (size_t i = 0; i < count; i++)
+		idle &= jobs[i].state == ROSTER_DONE;
+	free(jobs);
+	text_free(&m->roster.watched);
+	return idle;
+}
+
+void
+handover_consider(struct passes *all)
+{
+	struct member *m = &all->member;
+	const struct roster_host *found =
+	    role_successor(&m->roster, m->self.id);
+	struct roster_host successor;
+	struct roster_request q = { .operation = ROSTER_HAND_OVER,
+		.text = successor.id };
+
+	if (found == NULL || m->failed || children_are_busy(&all->children) ||
+	    all->children.results.len > 0)
+		return;
+	successor = *found;
+	if (runs_nothing(m) && member_notify(m, q) && !m->roster.stale)
+		message_note(m->call->name,
+		    "the last runs on this host have failed, so host %s is "
+		    "active now",
+		    roster_host_name(&successor));
+}
+
+static void
+report(struct passes *all)
+{
+	struct text *results = &all->children.results;
+	struct roster_request q = { .operation = ROSTER_REPORT,
+		.text = text_string(results) };
+	/* A run that a shutdown stops says nothing about its host. */
+	bool sent = all->has_roster && all->children.ended_by == 0 &&
+		    member_notify(&all->member, q);
+
+	text_free(results);
+	all->report_at = 0;
+	if (sent)
+		handover_consider(all);
+}
+
+void
+handover_wait(struct passes *all, int64_t until)
+{
+	struct children *c = &all->children;
+
+	if (c->results.len == 0) {
+		children_wait(c, until);
+		return;
+	}
+	if (all->report_at == 0)
+		all->report_at = deadline_after_ms(REPORT_DELAY_MS);
+	if (children_are_busy(c) && deadline_now() < all->report_at)
+		children_wait(c, deadline_min(until, all->report_at));
+	else
+		report(all);
+}
+
+void
+handover_leave(struct passes *all)
+{
+	(void)member_notify(
+	    &all->member, (struct roster_request){ .operation = ROSTER_LEAVE });
+}

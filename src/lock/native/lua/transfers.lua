@@ -1,0 +1,112 @@
+-- SPDX-License-Identifier: MIT
+-- Move the state of a crontab's job to its counterpart (rules.md: a counterpart).  The two may be on
+-- different nodes, so the client carries the state from export() to import() as one text.
+--
+-- Until the roster's catalog names the counterpart, a slow pass could still start the old job.  So the
+-- export blocks that job with a claim that lies ahead, and keeps the real claim as the one before.
+-- A pass that has read a later REVISION of the roster, and still finds the job there, lifts the block.
+
+local jobs = require('jobs')
+local now = require('clock').now
+local parts = require('parts')
+local retention = require('retention')
+local schedules = require('schedules')
+
+local BLOCK_MS = 120000  -- covers a host whose clock is ahead
+local WAITERS_CHECKED = 10
+
+local transfers = {}
+
+-- The revision of the pass that has blocked JOB, or nil.
+local function blocked_at(job)
+  return job.last and tonumber(job.last.id:match('^moved:(%d+)$') or '')
+end
+
+local function lift(job)
+  if blocked_at(job) then job.last = job.before end
+end
+
+-- Lift the block of JOB, if a pass with REVISION may.  Returns false if it stays.
+function transfers.unblock(job, revision)
+  if not blocked_at(job) then return true end
+  if blocked_at(job) >= revision and job.last.due >= now then return false end
+  lift(job)
+  schedules.write(job)
+  return true
+end
+
+local function has_waiter(key)
+  for _, entry in ipairs(parts.list(key .. ':queue', key .. ':waiters', WAITERS_CHECKED - 1)) do
+    local waiter = require('queue').decode(entry.text)
+    if waiter and waiter.due > now then return true end
+  end
+  return false
+end
+
+-- Whether the lock KEY has a holder or a waiter, or --min-hold keeps it.
+function transfers.is_in_use(key)
+  local lock = require('store').read(key, true)
+  return lock and (require('leases').is_taken(lock) or parts.score(key .. ':leases', '-1') > now or has_waiter(key))
+end
+
+-- The counterpart cannot see the running attempt of JOB, and would report it as vanished.
+local function repeat_previous_result(job)
+  local last, status = job.last, job.before.status
+  job.last = {due = last.due, count = last.count, status = status ~= '-' and status or '0', fence = last.fence,
+    id = last.id}
+end
+
+-- The state of JOB, or nil while it is in use.  The latest due time of its counterpart is DUE.
+function transfers.export(job, due, minute, revision)
+  revision = math.max(revision, blocked_at(job) or 0)
+  lift(job)
+  schedules.begin_if_needed(job, 0)
+  if transfers.is_in_use(job.key) then
+    local overlaps_now = job.limit == 0 and due > job.last.due
+    if not overlaps_now then return nil end
+    if job.last.status == '-' then repeat_previous_result(job) end
+  end
+  job.before, job.last = job.last, {due = math.max(minute + BLOCK_MS, job.last.due), count = 1, status = '0',
+    fence = job.last.fence, id = 'moved:' .. revision}
+  schedules.write(job)
+  local schedule, pause = jobs.schedule(job.key).text, parts.text(job.key, jobs.PAUSE)
+  local keep_summary = (require('settings').read(job.key) or {}).keep_summary
+  return string.format('%d %d %.0f ', #schedule, #pause, keep_summary or retention.SCHEDULED)
+    .. schedule .. pause .. parts.text(job.key, jobs.SUMMARY)
+end
+
+local function decode(text, key)
+  local schedule_length, pause_length, summary_life, schedule_at = text:match('^(%d+) (%d+) (%d+) ()')
+  local pause_at = schedule_at + schedule_length
+  local summary_at = pause_at + pause_length
+  return {job = schedules.decode(text:sub(schedule_at, pause_at - 1), key), pause = text:sub(pause_at, summary_at - 1),
+    summary = text:sub(summary_at), summary_life = summary_life}
+end
+
+-- A host without the roster, or with netflock 1.3.0, may have run the counterpart already.
+local function is_as_recent(own, claim)
+  if not own or own.count == 0 then return false end
+  return own.due > claim.due or own.due == claim.due and tonumber(own.fence) >= tonumber(claim.fence)
+end
+
+-- Let JOB continue from the state TEXT.  Returns false if a later pass has moved JOB itself.
+function transfers.import(job, text, revision)
+  if not transfers.unblock(job, revision) then return false end
+  local state, pauses = decode(text, job.key), require('pauses')
+  local old = state.job
+  lift(old)
+  if not is_as_recent(job.last, old.last) then
+    job.last, job.before = old.last, old.last
+    if state.summary:find('^%d') then
+      redis.call('SET', job.key .. jobs.SUMMARY, state.summary, 'PX', state.summary_life)
+    end
+  end
+  if job.last.fence == old.last.fence then job.result, job.limit, job.caller = old.result, old.limit, old.caller end
+  if old.definition.rule ~= '' then job.definition = old.definition end
+  schedules.write(job)
+  if state.summary_life == retention.SCHEDULED then require('lifecycle').listed(job.key) end
+  pauses.write(job.key, pauses.decode(state.pause))
+  return true
+end
+
+return transfers

@@ -1,0 +1,176 @@
+/* SPDX-License-Identifier: MIT */
+#include "lock/native/rosters_reply.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lock/native/record.h"
+#include "redis/session/reply.h"
+
+#define LONGEST_LIFE_MS 600000 /* rules.md: a clock set back */
+
+/* Places in the reply. */
+enum { NOW = 1, IN_SYNC, STATE, HOSTS, MEMBERS, PAUSE, RESULTS };
+enum { CATALOG = RESULTS, UNLISTED, OF_STANDBYS, STAMP };
+
+static void
+take_field(char *dst, size_t size, struct snapshot_text *left, char end)
+{
+	struct snapshot_text field = record_until(left, end);
+
+	snprintf(dst, size, "%.*s", (int)field.len, field.data);
+}
+
+/* Returns false if there is no memory. */
+static bool
+copy(struct text *dst, struct snapshot_text text)
+{
+	text_empty(dst);
+	text_add(dst, text.data, text.len);
+	return !dst->failed;
+}
+
+static void
+parse_state(struct roster *r, struct snapshot_text text)
+{
+	struct snapshot_text numbers = record_until(&text, '\n');
+
+	r->revision = record_number(&numbers);
+	r->minute = record_number(&numbers);
+	r->updated = record_number(&numbers);
+	r->progress.served = record_number(&numbers) == 1;
+	r->progress.retries = record_number(&numbers) == 1;
+	r->progress.leftovers = record_number(&numbers) == 1;
+	r->missed = record_number(&numbers);
+	r->progress.claimed = record_number(&numbers);
+	r->progress.settled = record_number(&numbers);
+	(void)record_number(&numbers); /* only the script needs EXTRAS */
+	r->differs_since = record_number(&numbers);
+	take_field(r->active, sizeof(r->active), &text, '\n');
+}
+
+static bool
+is_live(const struct roster *r, int64_t expires)
+{
+	return expires >= r->now && expires - LONGEST_LIFE_MS <= r->now;
+}
+
+static void
+add_member(struct roster *r, struct snapshot_text line)
+{
+	struct roster_host h = { .expires = record_number(&line) };
+	char word[24];
+
+	take_field(word, sizeof(word), &line, ' ');
+	h.up = strcmp(word, "up") == 0 && is_live(r, h.expires);
+	take_field(word, sizeof(word), &line, ' ');
+	h.content = strtoull(word, NULL, 16);
+	h.failures = record_number(&line);
+	take_field(word, sizeof(word), &line, ' ');
+	h.excused = strcmp(word, "-") == 0;
+	h.succeeded = record_number(&line);
+	h.seen = record_number(&line);
+	h.clock = record_number(&line);
+	h.bad_line = record_number(&line);
+	h.uid = record_number(&line);
+	take_field(h.user, sizeof(h.user), &line, ' ');
+	take_field(h.zone, sizeof(h.zone), &line, ' ');
+	take_field(h.id, sizeof(h.id), &line, '\n');
+	h.active = strcmp(h.id, r->active) == 0;
+	if (h.expires >= 0 && h.seen >= 0 && h.clock >= 0 && h.id[0] != '\0')
+		r->hosts[r->host_count++] = h;
+}
+
+/* netflock 1.3.0 renews only this line, and not that in "members". */
+static void
+add_version(struct roster *r, struct snapshot_text line)
+{
+	struct roster_host h = { .expires = record_number(&line),
+		.legacy = true };
+	struct roster_host *member;
+
+	h.up = is_live(r, h.expires);
+	take_field(h.version, sizeof(h.version), &line, ' ');
+	take_field(h.id, sizeof(h.id), &line, '\n');
+	if (h.expires < 0 || h.id[0] == '\0')
+		return;
+	member = roster_find(r, h.id);
+	if (member == NULL)
+		r->hosts[r->host_count++] = h;
+	else if (member->expires != h.expires)
+		*member = h;
+	else
+		memcpy(member->version, h.version, sizeof(h.version));
+}
+
+static size_t
+count_lines(struct snapshot_text text)
+{
+	size_t count = 0;
+
+	for (; text.len > 0; count++)
+		(void)record_until(&text, '\n');
+	return count;
+}
+
+static bool
+parse_hosts(struct roster *r, const struct reply *reply)
+{
+	struct snapshot_text members = record_at(reply, MEMBERS);
+	struct snapshot_text hosts = record_at(reply, HOSTS);
+
+	free(r->hosts);
+	r->host_count = 0;
+	r->hosts = calloc(
+	    count_lines(members) + count_lines(hosts) + 1, sizeof(*r->hosts));
+	if (r->hosts == NULL)
+		return false;
+	while (members.len > 0)
+		add_member(r, record_until(&members, '\n'));
+	while (hosts.len > 0)
+		add_version(r, record_until(&hosts, '\n'));
+	return true;
+}
+
+static bool
+parse_pause(struct roster *r, struct snapshot_text text)
+{
+	struct snapshot_text why = text;
+	struct snapshot_text times = record_until(&why, '\n');
+	struct snapshot_text by = record_until(&why, '\n');
+	struct roster_pause *p = &r->pause;
+	int64_t given = record_number(&times);
+
+	p->until = record_number(&times);
+	p->current = given >= 0 && p->until > given && p->until > r->now;
+	return copy(&p->text, text) && copy(&p->by, by) && copy(&p->why, why);
+}
+
+static bool
+parse_results(struct roster *r, enum roster_operation operation,
+    const struct reply *reply)
+{
+	if (operation == ROSTER_WATCHED || operation == ROSTER_PAUSE)
+		return copy(&r->watched, record_at(reply, RESULTS));
+	if (operation != ROSTER_LIST)
+		return true;
+	return copy(&r->catalog, record_at(reply, CATALOG)) &&
+	       copy(&r->unlisted, record_at(reply, UNLISTED)) &&
+	       copy(&r->of_standbys, record_at(reply, OF_STANDBYS)) &&
+	       copy(&r->stamp, record_at(reply, STAMP));
+}
+
+int
+rosters_reply_parse(struct roster *roster, enum roster_operation operation,
+    const struct reply *r)
+{
+	roster->stale = strcmp(reply_word(r), "stale") == 0;
+	roster->now = reply_integer(reply_at(r, NOW), 0);
+	roster->in_sync = reply_integer(reply_at(r, IN_SYNC), 0) == 1;
+	parse_state(roster, record_at(r, STATE));
+	if (!parse_hosts(roster, r) ||
+	    !parse_pause(roster, record_at(r, PAUSE)))
+		return -1;
+	return parse_results(roster, operation, r) ? 0 : -1;
+}

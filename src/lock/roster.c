@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: MIT */
+#include "lock/roster.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+struct roster_host *
+roster_find(const struct roster *r, const char *id)
+{
+	for (size_t i = 0; i < r->host_count; i++)
+		if (strcmp(r->hosts[i].id, id) == 0)
+			return &r->hosts[i];
+	return NULL;
+}
+
+const char *
+roster_host_name(const struct roster_host *host)
+{
+	const char *blank = strchr(host->id, ' ');
+
+	return blank != NULL ? blank + 1 : host->id;
+}
+
+/* The hash of the local zone, or 0 if no schedule uses it. */
+static unsigned long
+zone_of(const struct roster_host *host)
+{
+	const char *dot = strchr(host->version, '.');
+
+	return dot != NULL ? strtoul(dot + 1, NULL, 16) : 0;
+}
+
+bool
+roster_zones_differ(const struct roster_host *a, const struct roster_host *b)
+{
+	return zone_of(a) != 0 && zone_of(b) != 0 && zone_of(a) != zone_of(b);
+}
+
+void
+roster_free(struct roster *r)
+{
+	free(r->hosts);
+	text_free(&r->pause.text);
+	text_free(&r->pause.by);
+	text_free(&r->pause.why);
+	text_free(&r->watched);
+	text_free(&r->catalog);
+	text_free(&r->unlisted);
+	text_free(&r->of_standbys);
+	text_free(&r->stamp);
+	*r = (struct roster){ .name = r->name };
+}

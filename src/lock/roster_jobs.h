@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: MIT */
+/* Requests about the jobs of a crontab: the arguments of operator_enlist(). */
+#ifndef ROSTER_JOBS_H
+#define ROSTER_JOBS_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/text.h"
+
+struct roster;
+struct zone;
+
+enum roster_action {
+	/* These need a schedule, and return the state of the due time. */
+	ROSTER_ASK,	/* define the job only if the server has never had it */
+	ROSTER_KEEP,	/* also if it was dropped */
+	ROSTER_AMEND,	/* also replace one, unless that has more schedules */
+	ROSTER_REPLACE, /* define it in any case */
+	/* These return DONE, or else OPEN. */
+	ROSTER_DROP,   /* stop watching it */
+	ROSTER_SHELVE, /* the same, and count even an unknown job as dropped */
+	ROSTER_EXPORT, /* block it and fill "carried"; OPEN: it is in use */
+	ROSTER_IMPORT, /* continue from "carried"; OPEN: the pass is outdated */
+	ROSTER_RUNNING /* OPEN: it runs on this host */
+};
+
+/* The state of one due time. */
+enum roster_state {
+	ROSTER_UNKNOWN, /* the server has not answered */
+	ROSTER_UNCLAIMED,
+	ROSTER_PAUSED,
+	ROSTER_FAILED,	    /* and an attempt is left */
+	ROSTER_FAILED_HERE, /* the same, and the last one ran on this host */
+	ROSTER_OPEN, /* a retry may follow a running attempt, or a pause */
+	ROSTER_DONE,
+	ROSTER_STATES
+};
+
+struct roster_job {
+	const char *name; /* without that of the crontab */
+	enum roster_action action;
+	const char *schedule; /* or NULL */
+	const struct zone *zone;
+	int64_t due_ms, grace_ms;
+	int attempts;
+	struct text carried;	 /* the caller frees it */
+	enum roster_state state; /* the result; only UNKNOWN jobs are sent */
+};
+
+struct roster_jobs {
+	const struct roster *roster; /* for its name, revision and pause */
+	const char *host;	     /* the name of this one */
+	int64_t minute;		     /* of the pass */
+	struct roster_job *all;
+	size_t count;
+	size_t next; /* where the backend goes on; it begins as 0 */
+};
+
+#endif

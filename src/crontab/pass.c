@@ -195,6 +195,9 @@ start_jobs(struct pass *p)
 	for (size_t i = 0; i < p->crontab->count; i++) {
 		enum due_decision decision = decide(p, i);
 
+		if (p->jobs[i].duty == DUE_NONE &&
+		    p->jobs[i].due.phase == DUE_FIRST)
+			warn_of_zones(p);
 		if (decision == DUE_START)
 			start_job(p, i, p->jobs[i].due.delay_ms - elapsed_ms);
 		else if (decision == DUE_YIELD)

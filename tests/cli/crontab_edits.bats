@@ -93,11 +93,11 @@ passes() {
 	FILE=b crontab "$(entry same '*/10 * * * *')" "$(entry new '18 * * * *')" "$(entry moved '19 * * * *')"
 	passes 15 20 a b
 	FILE=a quiet_pass
-	assert_equal "$(watched), $(job .schedule shop/moved)" 'moved new old same, 19 * * * *'
+	assert_equal "$(watched), $(job .schedule shop/moved)" 'moved new old same, 17,23 * * * *'
 	passes 21 24 b
-	assert_equal "$(watched)" 'moved new same'
+	assert_equal "$(watched), $(job .schedule shop/moved)" 'moved new same, 19 * * * *'
 	passes 30 30 b
-	assert_noted 'same 02 03:'{20,30} 'old 02 03:'{16,20} 'new 02 03:18' 'moved 02 03:'{17,19}
+	assert_noted 'same 02 03:'{20,30} 'old 02 03:'{16,20} 'new 02 03:18' 'moved 02 03:17'
 }
 
 @test "a rollback restores the old schedule and drops the new job" {

@@ -10,7 +10,7 @@ FROZEN='594792789 base/mask.c
 1744337452 base/span.h SPAN_SPACE
 3824690272 base/text.c text_hash
 4192412205 base/text.h TEXT_HASH
-2043677499 crontab/crontab.c set_variable name_job enter_job read_job read_statement read_line take_line crontab_parse
+2265302939 crontab/crontab.c set_variable name_job enter_job read_job read_statement read_line take_line crontab_parse
 3384529420 crontab/line.c QUOTES begins_with line_take_word take_token take_quoted line_variable line_take_times copy_input line_split_input
 1204099965 crontab/line.h LINE_BLANKS
 1273586296 crontab/name.c

@@ -25,7 +25,7 @@ class JobRequests:
         self.clients = []
         self.weights = {self.arrive: 10, self.acquire: 5, self.renew: 5, self.release: 12, self.wait: 8,
                         self.inspect: 2}
-        for action in (self.reset, self.pause, self.enlist, self.roster, self.fault):
+        for action in (self.reset, self.pause, self.enlist, self.fault):
             self.weights[action] = self.pick(0, 1, 4)
         if self.chance(.1):
             world.format1_holder('old', 'token', limit=self.pick(1, 0))
@@ -131,13 +131,6 @@ class JobRequests:
     def enlist(self):
         action = self.pick('replace', 'replace', 'amend', 'keep', 'drop')
         self.send('enlist', [self.key()], (action, self.schedule(self.due(), RULES), self.due()))
-
-    def roster(self):
-        keys, version = [key_of('shop/') + ':freed:#roster'], self.pick('a.0', 'a.1', 'b.0', 'c.0?')
-        names = self.pick([], ['one\n'], ['one\ntwo\n'])
-        reply = self.send('roster', keys, ('visit', version, self.pick('1 web1', '1 web2', '2 web2'), 210000, *names))
-        if reply[0] == 'ok':
-            self.send('roster', keys, ('commit', version, self.pick(reply[2], 'a.0'), self.due(), reply[4]))
 
     def fault(self):
         world, key = self.world, self.key() + self.pick(*SUFFIXES)

@@ -13,6 +13,7 @@
 #include <cmocka.h>
 
 #include "base/failure.h"
+#include "crontab/catalog.h"
 #include "crontab/line.h"
 #include "crontab/listing.h"
 #include "crontab/name.h"
@@ -618,7 +619,7 @@ jitter_spreads_starts_and_ends_before_the_next_due_time(void **state)
 }
 
 static void
-the_server_is_asked_only_about_what_may_start_or_is_undefined(void **state)
+the_server_is_asked_only_about_what_may_start(void **state)
 {
 	/* One digit for each phase: early, first, grace, late. */
 	static const struct {
@@ -627,21 +628,21 @@ the_server_is_asked_only_about_what_may_start_or_is_undefined(void **state)
 		const char *asks;
 	} rows[] = {
 		{ MIDNIGHT, 0, 1, "0110" },
-		{ MIDNIGHT, -1, 1, "1111" },
 		{ MIDNIGHT, MIDNIGHT, 3, "1111" },
 		{ MIDNIGHT, MIDNIGHT + 1, 3, "1110" },
-		{ -1, -1, 3, "0000" },
 	};
 
 	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct due d = { .terms = &host.terms, .time = rows[i].time };
+		struct due_fleet fleet = { .progress.settled =
+					       rows[i].settled };
 		char asks[5] = "";
 
 		host.terms.attempts = rows[i].attempts;
 		for (d.phase = DUE_EARLY; d.phase <= DUE_LATE; d.phase++)
 			asks[d.phase] =
-			    "01"[due_needs_answer(&d, rows[i].settled)];
+			    "01"[due_needs_answer(&d, DUE_OWN, &fleet)];
 		assert_string_equal(asks, rows[i].asks);
 	}
 }
@@ -670,13 +671,122 @@ the_answer_and_the_phase_decide_what_starts(void **state)
 	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct due d = { .terms = &host.terms, .time = MIDNIGHT };
+		struct due_fleet fleet = { 0 };
 		char found[5] = "";
 
+		host.terms.attempts = 2;
 		host.terms.outage = rows[i].outage;
 		for (d.phase = DUE_EARLY; d.phase <= DUE_LATE; d.phase++)
-			found[d.phase] = "-SYU"[due_decide(&d, rows[i].state)];
+			found[d.phase] = "-SYU"[due_decide(
+			    &d, DUE_OWN, &fleet, rows[i].state)];
 		assert_string_equal(found, rows[i].decisions);
 	}
+}
+
+static void
+a_standby_starts_only_retries_leftovers_and_jobs_with_jitter(void **state)
+{
+	static const struct {
+		const char *unclaimed, *failed;
+		int64_t jitter_ms;
+		struct due_fleet fleet;
+	} rows[] = {
+		{ "----", "SSSS", 0, { .waited = false } },
+		{ "----", "S-SS", 0, { .waited = true } },
+		{ "----", "SSS-", 0, { .progress.settled = MIDNIGHT + 1 } },
+		{ "----", "----", 0, { .progress.served = true } },
+		{ "-SS-", "----", 1, { .progress.served = true } },
+		{ "----", "SSSS", 0,
+		    { .progress = { .served = true, .retries = true } } },
+		{ "-SS-", "----", 0,
+		    { .progress = { .served = true, .leftovers = true } } },
+	};
+
+	(void)state;
+	host.terms.attempts = 2;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		const struct due_fleet *fleet = &rows[i].fleet;
+		struct due d = { .terms = &host.terms, .time = MIDNIGHT };
+
+		host.terms.jitter_ms = rows[i].jitter_ms;
+		for (d.phase = DUE_EARLY; d.phase <= DUE_LATE; d.phase++) {
+			assert_int_equal("-SYU"[due_decide(&d, DUE_BACKUP,
+					     fleet, ROSTER_UNCLAIMED)],
+			    rows[i].unclaimed[d.phase]);
+			assert_int_equal("-SYU"[due_decide(&d, DUE_BACKUP,
+					     fleet, ROSTER_FAILED)],
+			    rows[i].failed[d.phase]);
+			assert_false(due_needs_answer(&d, DUE_NONE, fleet));
+		}
+	}
+}
+
+/* Compare TEXT with the catalog in "file", and store the new one there. */
+static const char *
+compare_with_catalog(const char *text, bool active)
+{
+	struct catalog_facts facts = { &c, text_string(&file), "", active };
+	struct catalog catalog;
+
+	parse(text);
+	assert_int_equal(catalog_compare(&catalog, &facts), 0);
+	text_empty(&result);
+	for (size_t i = 0; i < catalog.job_count; i++) {
+		const struct catalog_job *job = &catalog.jobs[i];
+
+		if (job->inherits)
+			text_format(
+			    &result, "%td", job->entry - catalog.entries);
+		else
+			text_format(&result, "%c", "-BO"[job->duty]);
+	}
+	text_empty(&file);
+	(void)catalog_format(&catalog, &file);
+	catalog_free(&catalog);
+	return text_string(&result);
+}
+
+static void
+the_catalog_decides_who_starts_a_job_and_what_it_continues(void **state)
+{
+	/* For each job: Own, Backup, or the index of the job that it continues.
+	 */
+	static const struct {
+		const char *old, *edited, *standby, *active;
+	} rows[] = {
+		{ "@daily a", "@daily a\n@daily b", "BO", "OO" },
+		{ "@daily a", "@hourly a", "-", "O" },
+		{ "@daily a", "@hourly b", "O", "O" },
+		{ "@daily a", "0 0 * * * b", "-", "0" },
+		{ "@daily a\n@daily b", "@daily c\n@daily d\n@daily e", "--O",
+		    "01O" },
+		{ "@daily a\n@daily b", "X=1\n@daily b\n@daily a", "--", "10" },
+		{ "@daily /41/a", "@daily /42/b\n@daily /42/a", "O-", "O0" },
+		{ "@daily a", "# netflock: x\n@daily a", "-", "0" },
+		{ "@daily a", "# netflock: x\n@daily b", "O", "O" },
+		{ "# netflock: x\n@daily a", "# netflock: y\n@daily a", "O",
+		    "O" },
+		{ "@daily a", "@reboot a\n@daily b", "-O", "-O" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		text_empty(&file);
+		compare_with_catalog(rows[i].old, true);
+		assert_string_equal(compare_with_catalog(rows[i].edited, false),
+		    rows[i].standby);
+		assert_string_equal(
+		    compare_with_catalog(rows[i].edited, true), rows[i].active);
+	}
+}
+
+static bool
+is_unsettled(const struct due *d, enum roster_state state)
+{
+	struct roster_progress progress = { .settled = d->time + 1 };
+
+	due_limit_progress(d, state, &progress);
+	return progress.settled == d->time;
 }
 
 static void
@@ -687,23 +797,27 @@ a_due_time_is_unsettled_while_a_retry_may_follow(void **state)
 	(void)state;
 	for (enum roster_state s = 0; s < ROSTER_STATES; s++) {
 		host.terms.attempts = 1;
-		assert_false(due_is_unsettled(&d, s));
+		assert_false(is_unsettled(&d, s));
 		host.terms.attempts = 2;
-		assert_int_equal(due_is_unsettled(&d, s), s != ROSTER_DONE);
+		assert_int_equal(is_unsettled(&d, s), s != ROSTER_DONE);
 	}
 	d.phase = DUE_LATE;
-	assert_true(due_is_unsettled(&d, ROSTER_OPEN));
-	assert_false(due_is_unsettled(&d, ROSTER_PAUSED));
+	assert_true(is_unsettled(&d, ROSTER_OPEN));
+	assert_false(is_unsettled(&d, ROSTER_PAUSED));
 }
 
 /* ------------------------------------------------------------------ */
 /* The listing. */
 
 static const char *
-version_of(char dst[static LISTING_VERSION], const char *text)
+version_of(char dst[static ROSTER_VERSION], const char *text)
 {
+	const struct crontab_call call = { .path = "file", .zone = &local };
+	struct roster_host self;
+
 	parse(text);
-	return listing_version(dst, &c, &local);
+	self = listing_host(&c, &call);
+	return memcpy(dst, self.version, ROSTER_VERSION);
 }
 
 static void
@@ -717,7 +831,7 @@ the_version_changes_with_what_the_server_stores(void **state)
 		"@daily a\n# netflock: -g9\n@daily b",
 		"@daily a\n@daily b\n@reboot b",
 	};
-	char one[LISTING_VERSION], other[LISTING_VERSION];
+	char one[ROSTER_VERSION], other[ROSTER_VERSION];
 
 	(void)state;
 	version_of(one, "@daily a\n@daily b");
@@ -735,8 +849,8 @@ the_version_changes_with_what_the_server_stores(void **state)
 static void
 the_zone_of_the_host_changes_only_the_end_of_the_version(void **state)
 {
-	char plain[LISTING_VERSION], zoned[LISTING_VERSION];
-	char other[LISTING_VERSION];
+	char plain[ROSTER_VERSION], zoned[ROSTER_VERSION];
+	char other[ROSTER_VERSION];
 
 	(void)state;
 	version_of(plain, "@daily a");
@@ -797,9 +911,12 @@ main(void)
 		TEST(lines_names_and_schedules_have_limits),
 		TEST(a_job_is_due_from_its_minute_to_the_end_of_its_grace),
 		TEST(jitter_spreads_starts_and_ends_before_the_next_due_time),
-		TEST(
-		    the_server_is_asked_only_about_what_may_start_or_is_undefined),
+		TEST(the_server_is_asked_only_about_what_may_start),
 		TEST(the_answer_and_the_phase_decide_what_starts),
+		TEST(
+		    a_standby_starts_only_retries_leftovers_and_jobs_with_jitter),
+		TEST(
+		    the_catalog_decides_who_starts_a_job_and_what_it_continues),
 		TEST(a_due_time_is_unsettled_while_a_retry_may_follow),
 		TEST(the_version_changes_with_what_the_server_stores),
 		TEST(the_zone_of_the_host_changes_only_the_end_of_the_version),

@@ -8,23 +8,30 @@ KEY = key_of('shop/') + ':freed:#roster'
 LIFE = 210000
 
 
-def roster(w, *words):
-    return w.do('EVALSHA', w.server.sha['roster'], 1, KEY, *words)
+def roster(w, operation, host, version, *words):
+    reply = w.do('EVALSHA', w.server.sha['roster'], 1, KEY, operation, '0 ' + host, version, minute(w), *words)
+    return dict(zip(('word', 'now', 'in sync', 'state', 'hosts', 'members', 'pause', 'catalog', 'unlisted',
+                     'of standbys', 'stamp'), reply))
 
 
-def visit(w, version, host, *names):
-    reply = roster(w, 'visit', version, host, LIFE, *names)
-    return dict(zip(('word', 'settled', 'live', 'other zone', 'dropped'), reply))
+def visit(w, version, host):
+    return roster(w, 'visit', host, version, LIFE, 'c0', '0 0 0 root UTC', -1, -1)
+
+
+def listing(w, version, host, names):
+    visit(w, version, host)
+    return roster(w, 'list', host, version, names)
 
 
 def commit(w, version, seen):
-    equal(roster(w, 'commit', version, seen['live'], 7, seen['dropped']), ['ok'])
+    equal(roster(w, 'synced', 'web1', version, seen['stamp'], seen['unlisted'])['word'], 'ok')
 
 
-def register(w, version, host, names):
-    seen = visit(w, version, host, names)
+def register(w, version, names):
+    """The pass of the active host.  Returns the jobs that it drops."""
+    seen = listing(w, version, 'web1', names)
     commit(w, version, seen)
-    return seen['dropped']
+    return seen['unlisted']
 
 
 def state(w, *arguments):
@@ -37,40 +44,61 @@ def minute(w):
 
 @test('roster: a job is dropped when its last host has expired, and nothing of that version stays')
 def _(w):
-    register(w, 'a.0', 'web1', 'kept\nold\n')
-    equal(register(w, 'b.0', 'web2', 'kept\n'), '')
+    register(w, 'a.0', 'kept\nold\n')
+    visit(w, 'a.0', 'web2')
+    equal(register(w, 'b.0', 'kept\n'), '')
     w.pass_ms(LIFE - 1000)
-    equal(visit(w, 'b.0', 'web2')['settled'], 7)
+    equal(visit(w, 'b.0', 'web1')['in sync'], 1)
     w.pass_ms(2000)
-    equal(visit(w, 'b.0', 'web2')['settled'], -1)
-    equal(register(w, 'b.0', 'web2', 'kept\n'), 'old\n')
-    equal(sorted(w.do('HKEYS', KEY)), ['hosts', 'names:b.0', 'settled:b.0', 'watched'])
+    equal(visit(w, 'b.0', 'web1')['in sync'], 0)
+    equal(register(w, 'b.0', 'kept\n'), 'old\n')
+    equal(sorted(w.do('HKEYS', KEY)), ['hosts', 'members', 'names:b.0', 'state', 'watched'])
     equal(w.do('HGET', KEY, 'watched'), 'kept\n')
 
 
 @test('roster: a pass that dies before its commit leaves the drop to the next')
 def _(w):
-    register(w, 'a.0', 'web1', 'old\n')
+    register(w, 'a.0', 'old\n')
     for _ in range(2):
-        seen = visit(w, 'b.0', 'web1', '')
-        equal((seen['settled'], seen['dropped']), (-1, 'old\n'))
+        seen = listing(w, 'b.0', 'web1', '')
+        equal((seen['in sync'], seen['unlisted']), (0, 'old\n'))
 
 
 @test('roster: nothing is dropped while a live version has not sent its names')
 def _(w):
-    register(w, 'a.0', 'web1', 'one\ntwo\n')
+    register(w, 'a.0', 'one\ntwo\n')
     visit(w, 'c.0', 'web2')
-    equal(register(w, 'b.0', 'web1', ''), '')
-    equal(register(w, 'c.0', 'web2', 'one\n'), 'two\n')
+    equal(register(w, 'b.0', ''), '')
+    listing(w, 'c.0', 'web2', 'one\n')
+    equal(visit(w, 'b.0', 'web1')['in sync'], 0)
+    equal(register(w, 'b.0', ''), 'two\n')
 
 
-@test('roster: a version that arrives during a drop defines its jobs again')
+@test('roster: a version that arrives during a drop keeps its jobs watched, and 1.3.0 defines them again')
 def _(w):
-    register(w, 'a.0', 'web1', 'job\n')
-    dropping = visit(w, 'b.0', 'web1', '')
-    register(w, 'a.0', 'web2', 'job\n')
+    register(w, 'a.0', 'job\n')
+    dropping = listing(w, 'b.0', 'web1', '')
+    listing(w, 'a.0', 'web2', 'job\n')
+    w.do('HSET', KEY, 'settled:a.0', 7)
     commit(w, 'b.0', dropping)
-    equal(visit(w, 'a.0', 'web2')['settled'], -1)
+    equal([w.do('HGET', KEY, 'watched'), w.do('HEXISTS', KEY, 'settled:a.0')], ['job\n', 0])
+
+
+@test('roster: only one standby takes a minute, and the earlier host can store no catalog then')
+def _(w):
+    revision, _, updated = visit(w, 'a.0', 'web1')['state'].split()[:3]
+    equal([roster(w, 'take', host, 'a.0', revision, updated)['word'] for host in ('web2', 'web3')], ['ok', 'stale'])
+    equal(roster(w, 'store', 'web1', 'a.0', revision, 0, '')['word'], 'stale')
+
+
+@test('enlist: an export blocks the job for runs and slow passes, but not for a later pass')
+def _(w):
+    due, client = minute(w), w.party('pass')
+    state(w, due)
+    equal(client.call('enlist', 'export', schedule(due), due, 5)[0], 'done')
+    equal(w.party('slow').call('enlist', 'replace', schedule(due), due, 5), ['done'])
+    equal(acquire(w.party('a'), schedule(due))[0], 'claimed')
+    equal(client.call('enlist', 'replace', schedule(due), due, 6), ['unclaimed'])
 
 
 @test('enlist: nothing before the minute of a definition is to run')

@@ -1,0 +1,179 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# --crontab: the active host, its standbys, and the counterparts of edited jobs.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
+load common
+load crontab
+load process
+
+ROSTER='netflock:{shop/}:freed:#roster'
+active() { $R HGET "$ROSTER" state | sed -n '2s/.* //p'; }
+last_visitor_is() { $R HGET "$ROSTER" members | sed -n 1p | grep " $1\$"; }
+# release NUMBER [SCHEDULE [MORE]]: a file whose unnamed job has another name in each release.
+release() { crontab "RELEASE=$1" "${2:-* * * * *} ./note \$RELEASE; ${3:-}"; }
+# rounds MINUTE...: the active host makes its pass, and then the other of a and b.
+rounds() {
+	local minute first
+	for minute; do
+		clock "03:$minute"
+		first=$(active)
+		run on_host "${first:-a}"
+		run on_host "$(tr ab ba <<<"${first:-a}")"
+	done
+}
+
+@test "jobs stay on the active host until it does not come, and its return moves nothing" {
+	crontab '* * * * * uname -n >>hosts'
+	late() { # STANDBY ACTIVE
+		background on_host "$1"
+		wait_until last_visitor_is "$1"
+		on_host "$2"
+		finish
+		assert_status 0
+	}
+	on_host a
+	clock 03:16
+	late b a
+	clock 03:17
+	on_host b
+	clock 03:18
+	late a b
+	assert_equal "$(xargs <hosts)" 'a a b b'
+}
+
+@test "a standby makes one request if the jobs have started or nothing is due" {
+	seq -f '15 3 * * * true %g' 5 >"$FILE"
+	on_host a
+	for minute in 15 16; do
+		clock "03:$minute:10"
+		$R CONFIG RESETSTAT
+		on_host b
+		assert_equal "$(scripts_run) $(active)" '1 a'
+	done
+}
+
+@test "a host that dies between its minute and its jobs loses none of them" {
+	release 1
+	run unshare --uts sh -c 'hostname a && exec "$@"' sh strace -o /dev/null -e inject=clone,clone3:error=EAGAIN:signal=KILL \
+		"$NETFLOCK" --crontab "$FILE" shop
+	assert_equal "$status $(active)" '137 a'
+	clock 03:15:30
+	release 2
+	on_host b
+	assert_noted '2 02 03:15'
+}
+
+@test "a loop that is stopped leaves the crontab to the next host" {
+	release 1 "$NIGHTLY"
+	background "$NETFLOCK" --crontab "$FILE" --loop shop
+	wait_for_line "$ERR" 'ended after'
+	kill "$PID"
+	finish
+	on_host b
+	assert_equal "$(active)" b
+	assert_noted '1 02 03:15'
+}
+
+@test "a failing host hands over, but not back until the job has succeeded" {
+	crontab '* * * * * uname -n >>hosts; test -e mended'
+	rounds {15..22}
+	touch mended
+	rounds 23
+	rm mended
+	rounds {24..27}
+	assert_equal "$(xargs <hosts)" 'a a a b b b b b b b b b a'
+}
+
+@test "a failing host keeps the crontab while one of its jobs runs" {
+	crontab '16-30 * * * * false' "$(entry long "$NIGHTLY" '--ttl 1h' "$BLOCK; false")"
+	background on_host a
+	wait_for_line "$STARTS" long
+	rounds {16..19}
+	assert_equal "$(active)" a
+	open_gate
+	finish
+	assert_equal "$(active)" b
+}
+
+@test "edits and rollbacks on either host repeat no due time" {
+	for minute in 15 16; do
+		clock "03:$minute"
+		for step in a1 b2 a2 b1 a3 a1; do
+			release "${step#?}"
+			on_host "${step%?}"
+		done
+	done
+	assert_noted '1 02 03:1'{5,6}
+	assert_equal "shop/$(watched)" "$(names)"
+	assert_alarms
+}
+
+@test "an edited job continues the missed time, the failure and the pause of its counterpart" {
+	deploy() { # RELEASE DAY TIME
+		release "$1" '20 3 * * *' false
+		clock "$2" "$3"
+		pass
+		job .health "$(names)" >>health
+	}
+	deploy 1 02 03:15
+	deploy 2 02 03:22
+	deploy 3 02 09:00
+	deploy 4 03 09:00
+	netflock --pause 2d "$(names)"
+	deploy 5 04 03:20
+	assert_equal "$(xargs <health)" 'ok failed failed overdue paused'
+	assert_noted '2 02 03:20'
+}
+
+@test "an edited job does not overlap its running counterpart, and gets its result" {
+	release 1 '15,16 3 * * *' "$BLOCK; false"
+	background netflock --crontab "$FILE" --ttl 1h shop
+	wait_for_line "$STARTS" 1
+	release 2 '15,16 3 * * *'
+	clock 03:16
+	quiet_pass
+	assert_alarms
+	open_gate
+	finish
+	release 3 '15,16 3 * * *'
+	clock 03:17
+	quiet_pass
+	assert_noted '1 02 03:15' '3 02 03:16'
+	assert_equal "$(job '.failures, .successes' "$(names)")" '1 1'
+}
+
+@test "a job that only standbys have starts once, also when the active host gets it" {
+	crontab
+	on_host a
+	for host in b c a; do
+		release $host
+		on_host $host
+	done
+	assert_noted 'b 02 03:15'
+}
+
+@test "without the roster, a standby does not start its own name for a job" {
+	for minute in 15 16 17; do
+		clock "03:$minute"
+		[ $minute != 17 ] || $R SET "$ROSTER" data
+		for host in a b; do
+			release $host
+			run on_host $host
+		done
+	done
+	assert_noted 'a 02 03:1'{5,6,7}
+}
+
+@test "an unrelated edit does not retry a rerun that failed long ago" {
+	crontab "$(entry job '15 3 2 * *' '--attempts 3' 'test ! -e broken')"
+	quiet_pass
+	clock 03:16
+	quiet_pass
+	clock 05 10:00
+	touch broken
+	run -1 netflock --crontab "$FILE" --rerun shop/job
+	clock 20 14:00
+	entry other @daily >>"$FILE"
+	quiet_pass
+	assert_noted 'job 02 03:15'{,}
+}

@@ -55,6 +55,9 @@ const struct report *cmd_run_job(
 int cmd_descriptor_lock(const struct job_spec *spec, int fd);
 /* --crontab FILE --dry-run */
 int cmd_crontab_list(const struct crontab_call *call);
+/* Returns 0, or an exit status after a message if NAME/JOB lacks --rerun. */
+int cmd_crontab_check_name(
+    const struct crontab_call *call, const struct crontab *c);
 /* --crontab FILE --rerun, called in MINUTE */
 int cmd_crontab_rerun(
     const struct crontab_call *call, const struct crontab *c, int64_t minute);

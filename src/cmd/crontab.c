@@ -113,6 +113,8 @@ cmd_crontab(const struct options *o)
 		return cmd_crontab_list(&call);
 	status = load_crontab(&load, &c);
 	if (status == STATUS_OK)
+		status = cmd_crontab_check_name(&call, &c);
+	if (status == STATUS_OK)
 		status =
 		    call.defaults.lock.rerun
 			? cmd_crontab_rerun(&call, &c, read_clock(&call).minute)

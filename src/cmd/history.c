@@ -11,6 +11,7 @@
 #include "cmd/output.h"
 #include "cmd/print.h"
 #include "cmd/query.h"
+#include "cmd/scope.h"
 #include "lock/operator.h"
 #include "options/options.h"
 
@@ -38,6 +39,7 @@ struct list {
 	bool output; /* print that of one run instead */
 	const char *name; /* of the one lock; NULL: several */
 	const char *glob; /* which of them; NULL: all */
+	struct text crontab_glob; /* what glob points to, for a crontab */
 	struct row rows[2 * LIMIT_RUNS]; /* pruned whenever it is full */
 	size_t count;
 	size_t matches; /* runs that passed the filters, shown or not */
@@ -325,6 +327,30 @@ gather_all(struct list *l, struct operator *server)
 	return STATUS_OK;
 }
 
+/*
+ * Gather the runs of the crontab l->name, if there is one.  A walk also finds
+ * the jobs that an edit has renamed or removed.
+ */
+static int
+gather_crontab(struct list *l, struct operator *server)
+{
+	struct failure f;
+	bool found;
+
+	if (scope_find_crontab(server, l->name, &found, &f) != RESULT_OK)
+		return cmd_fail(l->name, &f);
+	if (!found)
+		return STATUS_OK;
+	for (const char *c = l->name; *c != '\0'; c++)
+		text_format(
+		    &l->crontab_glob, "%s%c", *c == '\\' ? "\\" : "", *c);
+	text_put(&l->crontab_glob, "/*");
+	l->glob = l->crontab_glob.data;
+	l->name = NULL;
+	l->no_memory = l->crontab_glob.failed;
+	return l->no_memory ? STATUS_OK : gather_all(l, server);
+}
+
 static int
 gather(struct list *l, struct operator *server)
 {
@@ -343,8 +369,10 @@ gather(struct list *l, struct operator *server)
 		return status;
 	}
 	if (runs.count > 0 || !cmd_is_glob(l->name)) {
+		bool has_run = runs.count > 0 || runs.cut >= 0;
+
 		add_runs(l, l->name, &runs);
-		return STATUS_OK;
+		return has_run ? STATUS_OK : gather_crontab(l, server);
 	}
 	/* Only if no lock is called "a*" this is a pattern. */
 	snapshot_runs_free(&runs);
@@ -373,6 +401,7 @@ cmd_history(const struct options *o)
 	if (status == STATUS_OK && !l.output)
 		status = show(&l);
 	operator_close(&server);
+	text_free(&l.crontab_glob);
 	while (l.count > 0)
 		release_source(l.rows[--l.count].source);
 	return status;

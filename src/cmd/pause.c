@@ -1,14 +1,28 @@
 /* SPDX-License-Identifier: MIT */
 /* netflock --pause and --resume (rules.md: a pause). */
+#include <stdio.h>
+#include <string.h>
+
 #include "base/failure.h"
 #include "base/message.h"
 #include "cmd/cmd.h"
 #include "cmd/print.h"
 #include "cmd/query.h"
+#include "cmd/scope.h"
 #include "cmd/selection.h"
 #include "cmd/status/health.h"
 #include "cmd/status/view.h"
+#include "lock/roster.h"
 #include "options/options.h"
+
+struct pausing {
+	struct selection jobs;
+	size_t selected; /* the jobs after these come from rosters */
+	struct operator_pause request;
+	struct text out;
+	int status;	  /* the worst so far */
+	bool server_lost; /* further requests would only wait in vain */
+};
 
 /* Of a damaged lock, not even the schedule is known. */
 static bool
@@ -45,57 +59,107 @@ put_resumed(struct text *out, const struct view *v, bool was_paused)
 	health_next_due(out, v);
 }
 
-/* Returns the exit status for this job, and adds its line to OUT. */
+/* Call this after the pause, so that no run can start unseen. */
 static int
-pause_job(
-    struct operator* server, struct operator_pause *request, struct text *out)
+report_job(struct pausing *p, const struct operator_pause *request)
 {
 	struct failure f = { .status = STATUS_INTERNAL };
 	struct snapshot lock;
 	struct view v;
 
-	if (operator_pause(server, request, &f) != RESULT_OK)
-		return cmd_fail(request->name, &f);
-	if (!request->scheduled) {
-		message_error(request->name,
-		    "no scheduled job matches (netflock status "
-		    "--all lists the jobs)");
-		return CMD_NO;
-	}
-	/* Only now, so that no run can start unseen. */
-	if (operator_inspect(server, request->name, 0, &lock, &f) != RESULT_OK)
+	if (operator_inspect(p->jobs.server, request->name, 0, &lock, &f) !=
+	    RESULT_OK)
 		return cmd_fail(request->name, &f);
 	v = view_of(&lock);
-	PRINT(out, AS_NAME(&lock), ": ");
+	PRINT(&p->out, AS_NAME(&lock), ": ");
 	if (request->ms > 0)
-		put_paused(out, &v);
+		put_paused(&p->out, &v);
 	else
-		put_resumed(out, &v, request->was_paused);
-	text_put(out, "\n");
+		put_resumed(&p->out, &v, request->was_paused);
+	text_put(&p->out, "\n");
 	snapshot_free(&lock);
 	return STATUS_OK;
 }
 
-/* The output comes last: a reader that has gone must not leave jobs out. */
+/* Pause or resume the roster of NAME, if there is one, and select its jobs. */
 static int
-pause_jobs(
-    const struct selection *jobs, struct operator_pause request, bool quiet)
+pause_crontab(struct pausing *p, const char *name)
 {
-	struct text out = { 0 };
-	int worst = STATUS_OK, status = STATUS_OK;
+	char by[1024]; /* as much as the pause of a job can store */
+	const struct roster_request request = {
+		.operation = ROSTER_PAUSE, .ms = p->request.ms, .text = by
+	};
+	struct failure f = { .status = STATUS_INTERNAL };
+	struct roster roster = { .name = name };
+	int status;
 
-	/* Without the server, each further job would only wait in vain. */
-	for (size_t i = 0; i < jobs->count && status != STATUS_UNAVAILABLE;
-	     i++) {
-		request.name = jobs->names[i];
-		status = pause_job(jobs->server, &request, &out);
-		if (status > worst)
-			worst = status;
-	}
-	if (!quiet && print_out(&out, &status) == -1 && status > worst)
-		worst = status;
-	text_free(&out);
-	return worst;
+	snprintf(by, sizeof(by), "%s\n%s", p->request.by,
+	    p->request.why != NULL ? p->request.why : "");
+	if (operator_roster(p->jobs.server, &request, &roster, &f) == RESULT_OK)
+		status = selection_add_watched(&p->jobs, &roster);
+	else
+		status = cmd_fail(name, &f);
+	roster_free(&roster);
+	return status;
+}
+
+/* Pause or resume the selected job INDEX, or else the crontab of that name. */
+static int
+pause_name(struct pausing *p, size_t index)
+{
+	const char *name = p->jobs.names[index];
+	struct operator_pause request = p->request;
+	struct failure f = { .status = STATUS_INTERNAL };
+	bool answered, is_crontab = false;
+
+	request.name = name;
+	answered = operator_pause(p->jobs.server, &request, &f) == RESULT_OK;
+	if (answered && request.scheduled)
+		return report_job(p, &request);
+	if (index >= p->selected)
+		return answered ? STATUS_OK : cmd_fail(name, &f);
+	/* An ACL for the jobs of a crontab does not cover its bare name. */
+	if ((answered || f.status == STATUS_REFUSED) &&
+	    scope_find_crontab(p->jobs.server, name, &is_crontab, &f) !=
+		RESULT_OK)
+		return cmd_fail(name, &f);
+	if (is_crontab)
+		return pause_crontab(p, name);
+	if (!answered)
+		return cmd_fail(name, &f);
+	message_error(name, "no scheduled job matches (netflock status "
+			    "--all lists the jobs)");
+	return CMD_NO;
+}
+
+static void
+record_status(struct pausing *p, int status)
+{
+	p->server_lost = status == STATUS_UNAVAILABLE;
+	if (status > p->status)
+		p->status = status;
+}
+
+/*
+ * A roster comes before its jobs, so that passes pause what they add meanwhile.
+ * The output comes last: a reader that has gone must not leave jobs out.
+ */
+static int
+pause_all(struct pausing *p, bool quiet)
+{
+	const struct text *crontabs = &p->jobs.crontabs;
+	int status = STATUS_OK;
+
+	p->selected = p->jobs.count;
+	for (size_t at = 0; at < crontabs->len && !p->server_lost;
+	     at += strlen(crontabs->data + at) + 1)
+		record_status(p, pause_crontab(p, crontabs->data + at));
+	for (size_t i = 0; i < p->jobs.count && !p->server_lost; i++)
+		record_status(p, pause_name(p, i));
+	if (!quiet && print_out(&p->out, &status) == -1)
+		record_status(p, status);
+	text_free(&p->out);
+	return p->status;
 }
 
 int
@@ -109,17 +173,17 @@ cmd_pause(const struct options *o)
 		.by = cmd_by(by, sizeof(by), query.caller),
 		.why = options_reason(o) };
 	struct operator server;
-	struct selection jobs = { .server = &server,
-		.wanted = may_be_scheduled };
+	struct pausing p = { .request = request,
+		.jobs = { .server = &server, .wanted = may_be_scheduled } };
 	int status;
 
 	cmd_ignore_write_signals();
 	status = query_open(&server, &query);
 	if (status == STATUS_OK)
-		status = selection_find(&jobs, &query);
+		status = selection_find(&p.jobs, &query);
 	if (status == STATUS_OK)
-		status = pause_jobs(&jobs, request, query.quiet);
-	selection_free(&jobs);
+		status = pause_all(&p, query.quiet);
+	selection_free(&p.jobs);
 	operator_close(&server);
 	return status;
 }

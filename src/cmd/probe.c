@@ -8,10 +8,13 @@
 #include "base/token.h"
 #include "lock/backend.h"
 #include "lock/operator.h"
+#include "lock/roster.h"
 #include "run/job.h"
 
 /* The check may use a quarter of the run's time limits. */
 #define SHARE 4
+
+enum presence { UNKNOWN, ABSENT, PRESENT };
 
 struct probe {
 	const struct job_spec *spec;
@@ -46,27 +49,38 @@ is_held_by_others(const struct probe *p, const struct snapshot *lock)
 	return snapshot_is_held(lock);
 }
 
-/* After RESULT_OK, free LOCK. */
-static enum result
-inspect(const struct probe *p, struct snapshot *lock)
+/* Call operator_close() in any case. */
+static bool
+open_server(const struct probe *p, struct operator* server)
 {
 	const struct connection *c = &p->spec->server;
 	int64_t io_ms =
 	    c->io_ms >= 0 ? deadline_min(c->io_ms, p->limit_ms) : p->limit_ms;
 	struct session_settings settings =
 	    connection_settings(c, io_ms * DEADLINE_MS);
-	struct operator server = { .backend = c->backend,
-		.summaries = p->summary,
-		.no_runs = p->summary };
-	enum result result = RESULT_FAILED;
 	struct failure ignored;
 
+	*server = (struct operator){ .backend = c->backend,
+		.summaries = p->summary,
+		.no_runs = p->summary };
 	settings.name = p->name;
 	settings.connect_ns = p->limit_ms * DEADLINE_MS;
-	if (operator_open(&server, &settings, &ignored) == 0) {
-		operator_interrupt(&server, p->interrupt_fd);
+	if (operator_open(server, &settings, &ignored) == -1)
+		return false;
+	operator_interrupt(server, p->interrupt_fd);
+	return true;
+}
+
+/* After RESULT_OK, free LOCK. */
+static enum result
+inspect(const struct probe *p, struct snapshot *lock)
+{
+	enum result result = RESULT_FAILED;
+	struct operator server;
+	struct failure ignored;
+
+	if (open_server(p, &server))
 		result = operator_inspect(&server, p->name, 0, lock, &ignored);
-	}
 	operator_close(&server);
 	return result;
 }
@@ -95,8 +109,9 @@ probe_lock(struct job *job, const char *name)
 	return RESULT_FAILED;
 }
 
-bool
-probe_is_unscheduled(const struct job_spec *spec)
+/* Open SERVER, and look for the job's schedule.  Close it in any case. */
+static enum presence
+find_schedule(const struct job_spec *spec, struct operator* server)
 {
 	const struct job_budget budget = { .wait_ms = spec->waiting.wait_ms,
 		.connect_ms = spec->server.connect_ms };
@@ -106,11 +121,52 @@ probe_is_unscheduled(const struct job_spec *spec)
 		.interrupt_fd = -1,
 		.summary = true };
 	struct snapshot lock;
+	struct failure ignored;
 	bool known;
 
-	if (inspect(&p, &lock) != RESULT_OK)
-		return false;
+	if (!open_server(&p, server) ||
+	    operator_inspect(server, p.name, 0, &lock, &ignored) != RESULT_OK)
+		return UNKNOWN;
 	known = lock.schedule.known;
 	snapshot_free(&lock);
-	return !known;
+	return known ? PRESENT : ABSENT;
+}
+
+static enum presence
+find_roster(struct operator* server, struct roster *roster)
+{
+	const struct roster_request request = { .operation = ROSTER_READ };
+	struct failure ignored;
+
+	if (operator_roster(server, &request, roster, &ignored) != RESULT_OK)
+		return UNKNOWN;
+	return roster->stale ? ABSENT : PRESENT;
+}
+
+bool
+probe_is_unscheduled(const struct job_spec *spec, struct roster *roster)
+{
+	struct operator server;
+	enum presence schedule = find_schedule(spec, &server);
+
+	if (schedule == PRESENT)
+		(void)find_roster(&server, roster);
+	operator_close(&server);
+	return schedule == ABSENT;
+}
+
+bool
+probe_is_job_of(const struct job_spec *spec, const char *crontab)
+{
+	struct roster parent = { .name = crontab };
+	struct roster own = { .name = spec->lock.name };
+	struct operator server;
+	bool is_job = find_schedule(spec, &server) == PRESENT &&
+		      find_roster(&server, &parent) == PRESENT &&
+		      find_roster(&server, &own) == ABSENT;
+
+	operator_close(&server);
+	roster_free(&own);
+	roster_free(&parent);
+	return is_job;
 }

@@ -9,6 +9,7 @@
 
 struct job;
 struct job_spec;
+struct roster;
 
 /*
  * Returns RESULT_BUSY if NAME is held, but not by an ancestor of JOB;
@@ -16,7 +17,15 @@ struct job_spec;
  * is deducted from the job's budget.  A signal ends it early.
  */
 enum result probe_lock(struct job *job, const char *name);
-/* Whether the server answers, and has no schedule for the job of SPEC. */
-bool probe_is_unscheduled(const struct job_spec *spec);
+/*
+ * Whether the server answers, and has no schedule for the job of SPEC.  If it
+ * has one, read the ROSTER of the job's crontab too, if possible.
+ */
+bool probe_is_unscheduled(const struct job_spec *spec, struct roster *roster);
+/*
+ * Whether the server answers that the name in SPEC is a scheduled job, that
+ * CRONTAB exists, and that the name is no crontab itself.
+ */
+bool probe_is_job_of(const struct job_spec *spec, const char *crontab);
 
 #endif

@@ -1,15 +1,19 @@
 /* SPDX-License-Identifier: MIT */
 #include "cmd/selection.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/failure.h"
+#include "base/limits.h"
 #include "base/message.h"
 #include "base/seen.h"
 #include "cmd/cmd.h"
 #include "cmd/query.h"
+#include "cmd/scope.h"
 #include "cmd/status/view.h"
+#include "lock/roster.h"
 
 static void
 add(struct selection *s, const char *name)
@@ -49,6 +53,12 @@ found(void *arg, const struct snapshot *lock)
 		s->matched = true;
 		add(s, lock->name);
 	}
+	/* A walk reports the roster of "shop" as the lock "shop/". */
+	if (!lock->foreign && scope_covers(s->pattern, lock->name)) {
+		text_add(&s->crontabs, lock->name, lock->name_len - 1);
+		text_add(&s->crontabs, "", 1);
+		s->failed |= s->crontabs.failed;
+	}
 	return !s->failed;
 }
 
@@ -56,6 +66,23 @@ static int
 by_name(const void *a, const void *b)
 {
 	return strcmp(*(char *const *)a, *(char *const *)b);
+}
+
+static void
+sort_from(struct selection *s, size_t first)
+{
+	if (s->count > first)
+		qsort(s->names + first, s->count - first, sizeof(*s->names),
+		    by_name);
+}
+
+static int
+check_memory(const struct selection *s)
+{
+	if (!s->failed && !seen_failed(s->seen))
+		return STATUS_OK;
+	message_error(NULL, "out of memory");
+	return STATUS_OS;
 }
 
 /* Add the matches of s->pattern, unless a job has that very name. */
@@ -75,9 +102,7 @@ expand(struct selection *s, struct failure *f)
 	if (!is_wanted(s, &lock))
 		result = operator_list(s->server, &walk, f);
 	snapshot_free(&lock);
-	if (s->count > first)
-		qsort(s->names + first, s->count - first, sizeof(*s->names),
-		    by_name);
+	sort_from(s, first);
 	return result;
 }
 
@@ -97,10 +122,25 @@ selection_find(struct selection *s, const struct query *q)
 		if (!s->matched)
 			add(s, s->pattern);
 	}
-	if (!s->failed && !seen_failed(s->seen))
-		return STATUS_OK;
-	message_error(NULL, "out of memory");
-	return STATUS_OS;
+	return check_memory(s);
+}
+
+int
+selection_add_watched(struct selection *s, const struct roster *r)
+{
+	const char *line = text_string(&r->watched), *end;
+	size_t first = s->count;
+	char name[LIMIT_NAME + 1];
+
+	for (; (end = strchr(line, '\n')) != NULL; line = end + 1) {
+		int len = snprintf(name, sizeof(name), "%s/%.*s", r->name,
+		    (int)(end - line), line);
+
+		if (len <= LIMIT_NAME)
+			add(s, name);
+	}
+	sort_from(s, first);
+	return check_memory(s);
 }
 
 void
@@ -109,5 +149,6 @@ selection_free(struct selection *s)
 	for (size_t i = 0; i < s->count; i++)
 		free(s->names[i]);
 	free(s->names);
+	text_free(&s->crontabs);
 	seen_free(s->seen);
 }

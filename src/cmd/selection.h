@@ -11,8 +11,11 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "base/text.h"
+
 struct operator;
 struct query;
+struct roster;
 struct seen;
 struct view;
 
@@ -28,6 +31,8 @@ struct selection {
 	 */
 	char **names;
 	size_t count;
+	/* The possible crontabs that a pattern covers; each ends with a NUL. */
+	struct text crontabs;
 
 	size_t room;
 	struct seen *seen;
@@ -41,6 +46,8 @@ struct selection {
  * summaries but no runs.
  */
 int selection_find(struct selection *s, const struct query *q);
+/* Then append the jobs that R watches, sorted.  It returns the same. */
+int selection_add_watched(struct selection *s, const struct roster *r);
 void selection_free(struct selection *s);
 
 #endif

@@ -6,6 +6,9 @@
 local jobs = require('jobs')
 local now = require('clock').now
 
+-- The roster and the job may be on nodes whose clocks differ.
+local SKEW_MS = 60000
+
 return function(key, text, is_new)
   local given, till, by = text:match('^(%d+) (%d+)\n(.+)$')
   if not given then return end
@@ -17,7 +20,10 @@ return function(key, text, is_new)
   local list = pauses.decode(redis.pcall('GET', key .. jobs.PAUSE))
   local last, current = list[#list], pauses.current(list)
   local has_outdated_pause = is_new and current and current.from < given
-  local lacks_pause = is_paused and (not last or last.till < given or list.by and not current and is_new)
+  -- The command itself reaches a scheduled job, so a --resume at about that time came after it.
+  local ended_before = not last or not current and last.till < given - (is_new and 0 or SKEW_MS)
+  local expired_while_dropped = is_new and list.by and not current
+  local lacks_pause = is_paused and (ended_before or expired_while_dropped)
   if has_outdated_pause then
     current.till = till
   elseif lacks_pause then

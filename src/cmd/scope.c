@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: MIT */
+#include "cmd/scope.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/failure.h"
+#include "base/limits.h"
+#include "base/span.h"
+#include "cmd/cmd.h"
+#include "lock/roster.h"
+
+bool
+scope_covers(const char *glob, const char *prefix)
+{
+	const char *wildcards = glob + span_trim_end(span_of(glob), "*?").len;
+	struct span name = span_of(prefix);
+	char shortest[LIMIT_NAME + 2];
+
+	if (!span_strip_suffix(&name, "/") || strchr(wildcards, '*') == NULL)
+		return false;
+	/* The name of a job has at least one byte, which a '?' may match. */
+	snprintf(shortest, sizeof(shortest), "%s%s", prefix,
+	    strchr(wildcards, '?') != NULL ? "x" : "");
+	return cmd_matches(glob, shortest, strlen(shortest));
+}
+
+enum result
+scope_find_crontab(
+    struct operator* server, const char *name, bool *found, struct failure *f)
+{
+	const struct roster_request request = { .operation = ROSTER_READ };
+	struct failure why = { .status = STATUS_INTERNAL };
+	struct roster roster = { .name = name };
+	enum result result = operator_roster(server, &request, &roster, &why);
+
+	*found = result == RESULT_OK && !roster.stale;
+	roster_free(&roster);
+	if (result == RESULT_OK || why.status == STATUS_REFUSED)
+		return RESULT_OK;
+	*f = why;
+	return result;
+}

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: MIT */
+/* Whether an operand stands for a whole crontab. */
+#ifndef SCOPE_H
+#define SCOPE_H
+
+#include <stdbool.h>
+
+#include "base/result.h"
+
+struct failure;
+struct operator;
+
+/* Whether PREFIX ends in a slash, and GLOB matches every name below it. */
+bool scope_covers(const char *glob, const char *prefix);
+/*
+ * Set *FOUND to whether the server has the crontab NAME.  One that the user may
+ * not read counts as absent.  F changes only if the result is not RESULT_OK.
+ */
+enum result scope_find_crontab(
+    struct operator* server, const char *name, bool *found, struct failure *f);
+
+#endif

@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: MIT */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "cmd/scope.h"
+#include "crontab/rerun.h"
+
+static void
+a_pattern_covers_a_crontab_if_it_matches_every_possible_job(void **state)
+{
+	static const char *const whole[] = { "*", "sh*", "shop/*", "*/*",
+		"s[gh]op/**", "shop/?*", "shop/*?", "*o*" };
+	static const char *const partial[] = { "shop", "shop/", "*/", "shop/?",
+		"shop/??*", "shop/x*", "*x", "*x*", "shop/[!a]*", "shop/\\*",
+		"shop/*/*", "shops*" };
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(whole) / sizeof(*whole); i++)
+		assert_true(scope_covers(whole[i], "shop/"));
+	for (size_t i = 0; i < sizeof(partial) / sizeof(*partial); i++)
+		assert_false(scope_covers(partial[i], "shop/"));
+	assert_false(scope_covers("*", "shop"));
+}
+
+static void
+a_user_is_the_same_by_id_or_by_name(void **state)
+{
+	const struct roster_host self = { .uid = 1, .user = "ann" };
+	const struct roster_host bob = { .uid = 2, .user = "bob", .up = true };
+	const struct roster_host legacy = { .legacy = true };
+	struct {
+		struct roster_host hosts[2];
+		const char *other;
+	} rows[] = {
+		{ { legacy, legacy }, "none" },
+		{ { legacy, bob }, "bob" },
+		{ { legacy, { .uid = 2, .user = "bob" } }, "bob" },
+		{ { bob, self }, "bob" },
+		{ { bob, { .uid = 1, .user = "uid1", .up = true } }, "none" },
+		{ { bob, { .uid = 3, .user = "ann", .up = true } }, "none" },
+		{ { bob, { .user = "root", .up = true, .active = true } },
+		    "root" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+		const struct roster r = { .hosts = rows[i].hosts,
+			.host_count = 2 };
+		const char *other = rerun_other_user(&r, &self);
+
+		assert_string_equal(
+		    other != NULL ? other : "none", rows[i].other);
+	}
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(
+		    a_pattern_covers_a_crontab_if_it_matches_every_possible_job),
+		cmocka_unit_test(a_user_is_the_same_by_id_or_by_name),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -70,6 +70,15 @@ format_entry(struct text *out, const struct catalog_entry *e, bool extra)
 	    e->named, e->times, e->zone, e->command, e->outline, e->name);
 }
 
+void
+catalog_add(struct text *out, const char *name, const char *schedule)
+{
+	struct catalog_entry e = { .name = name,
+		.times = (uint32_t)schedule_hash(span_of(schedule)) };
+
+	format_entry(out, &e, true);
+}
+
 static void
 pair(struct catalog_job *job, struct catalog_entry *entry)
 {

@@ -8,6 +8,7 @@
  *     role.c, catalog.c, due.c      who starts what; also without I/O
  *     member.c, listing.c           this host in the server's roster
  *     turn.c, edit.c, pass.c        one pass, with its requests
+ *     upgrade.c                     the first pass after netflock 1.3.0
  *     handover.c                    what follows from the results
  *     children.c, start.c           a process and an ordinary run for each job
  *

@@ -7,12 +7,14 @@
 #include "base/seen.h"
 #include "crontab/catalog.h"
 #include "crontab/listing.h"
+#include "crontab/upgrade.h"
 
 struct edit {
 	struct member *member;
 	const struct crontab *file;
 	struct edit_job *jobs;
 	struct catalog catalog;
+	struct text upgraded;	     /* in place of a missing catalog */
 	struct roster_job *requests; /* with room for any step */
 	size_t count;
 	bool postponed;
@@ -41,11 +43,14 @@ compare(struct edit *e, bool active)
 			     (struct roster_request){ .operation = ROSTER_LIST,
 				 .text = text_string(&names) });
 	text_free(&names);
+	if (answered && r->catalog.len == 0)
+		answered = upgrade_catalog(e->member, e->file, &e->upgraded);
 	if (!answered)
 		return EDIT_FAILED;
 	if (r->stale || r->revision != revision)
 		return EDIT_CONFLICT;
-	facts.stored = text_string(&r->catalog);
+	facts.stored =
+	    text_string(r->catalog.len > 0 ? &r->catalog : &e->upgraded);
 	facts.unlisted = text_string(&r->unlisted);
 	e->requests =
 	    calloc(e->file->count + listing_count(facts.unlisted) +
@@ -179,6 +184,7 @@ edit_apply(struct member *m, const struct crontab *file, struct edit_job *jobs,
 			jobs[i].duty = e.catalog.jobs[i].duty;
 	}
 	catalog_free(&e.catalog);
+	text_free(&e.upgraded);
 	free(e.requests);
 	return result == EDIT_DONE && e.postponed ? EDIT_POSTPONED : result;
 }

@@ -22,7 +22,8 @@ enum roster_action {
 	ROSTER_SHELVE, /* the same, and count even an unknown job as dropped */
 	ROSTER_EXPORT, /* block it and fill "carried"; OPEN: it is in use */
 	ROSTER_IMPORT, /* continue from "carried"; OPEN: the pass is outdated */
-	ROSTER_RUNNING /* OPEN: it runs on this host */
+	ROSTER_DESCRIBE, /* put its schedule, if any, into "carried" */
+	ROSTER_RUNNING	 /* OPEN: it runs on this host */
 };
 
 /* The state of one due time. */

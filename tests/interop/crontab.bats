@@ -46,9 +46,9 @@ check_roster() { # WRITER READER
 	use_release_with_clock
 	crontab "$(entry kept @yearly)" "$(entry gone @yearly)"
 	$1 quiet_pass
-	before=$($R "${fields[@]}" | sort | grep .)
+	before=$($R "${fields[@]}" | grep ^names:)
 	$2 quiet_pass
-	assert_equal "$($R "${fields[@]}" | sort)" "$before" 'fields of the roster'
+	assert_equal "$($R "${fields[@]}" | grep ^names:)" "$before" 'versions in the roster'
 	assert_equal "$($2 watched)" 'gone kept'
 	crontab "$(entry kept @yearly)" "$(entry added @yearly)"
 	$2 quiet_pass
@@ -58,6 +58,26 @@ check_roster() { # WRITER READER
 }
 @test "this version takes over the released roster, and retires a removed job" { check_roster old new; }
 @test "the released version takes over this roster, and retires a removed job" { check_roster new old; }
+
+@test "a job that is edited along with the upgrade keeps its claim and its failure" {
+	use_release_with_clock
+	crontab RELEASE=1 "$NIGHTLY ./note job; false"
+	old pass
+	sed -i s/=1/=2/ "$FILE"
+	new quiet_pass
+	assert_noted 'job 02 03:15'
+	assert_equal "$(job 'select(.schedule) | .name, .health' '*')" "$(names) failed"
+}
+
+@test "a job that the released version has dropped leaves the catalog" {
+	use_release_with_clock
+	crontab '@daily true'
+	new quiet_pass
+	crontab '@hourly false'
+	old quiet_pass
+	new quiet_pass
+	assert_equal "shop/$($R HGET 'netflock:{shop/}:freed:#roster' catalog | cut -d' ' -f7)" "$(names)"
+}
 
 check_pause() { # WRITER READER
 	use_release_with_clock

@@ -32,6 +32,7 @@ add_request(struct requests *batch, const char *prefix,
 		[ROSTER_SHELVE] = "shelve",
 		[ROSTER_EXPORT] = "export",
 		[ROSTER_IMPORT] = "import",
+		[ROSTER_DESCRIBE] = "describe",
 		[ROSTER_RUNNING] = "running" };
 	const struct roster *roster = jobs->roster;
 	const struct text *text =
@@ -96,7 +97,7 @@ take_state(void *arg, size_t i, struct reply *reply)
 	for (int state = ROSTER_UNCLAIMED; state < ROSTER_STATES; state++)
 		if (strcmp(reply_word(reply), words[state]) == 0)
 			jobs[i]->state = (enum roster_state)state;
-	if (jobs[i]->action == ROSTER_EXPORT && jobs[i]->state == ROSTER_DONE)
+	if (jobs[i]->state == ROSTER_DONE && reply_count(reply) > 1)
 		text_put(&jobs[i]->carried, reply_text(reply_at(reply, 1)));
 	reply_free(reply);
 }

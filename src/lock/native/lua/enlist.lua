@@ -95,6 +95,10 @@ function actions.import(job)
   return (not job or text == '' or require('transfers').import(job, text, revision)) and 'done' or 'open'
 end
 
+function actions.describe(job)
+  return 'done', job and require('rules').decode(job.definition.rule).schedule
+end
+
 function actions.running(job)
   local claimed_here = job and job.caller and job.caller.host == calls.decode(ARGV[2]).host
   local may_run = claimed_here and (job.last.status == '-' or job.limit ~= 1)

@@ -31,7 +31,9 @@ end
 
 -- The watched jobs that no live version lists (rules.md: a listed job is watched).
 function listings.unlisted()
-  local watched = fields.get('watched')
+  -- netflock 1.3.0 removes a job from `watched`, but not from the catalog.
+  local watched, cataloged = fields.get('watched'), fields.get('catalog'):gsub('%d %d %x+ %x+ %x+ %x+ ([^\n]*\n)', '%1')
+  watched = watched .. without(cataloged, watched)
   for _, version in ipairs(versions.live()) do
     local listed = not version:find('?', 1, true) and fields.find('names:' .. version)
     if not listed then return '' end

@@ -4,11 +4,13 @@
 
 local rules = {}
 
--- The `grace` in ms, the number of `expressions`, and in `times` all that decides the due times.
+-- The `grace` in ms, the `schedule` and the number of its `expressions`, and in `times` all that
+-- decides the due times.
 function rules.decode(rule)
   local grace, zone, expressions = rule:match('^(%S+) (%S+) %S+(.*)$')
   local _, semicolons = rule:gsub(';', '')
-  return {grace = tonumber(grace or ''), expressions = semicolons + 1, times = zone and zone .. expressions or rule}
+  return {grace = tonumber(grace or ''), expressions = semicolons + 1, times = zone and zone .. expressions or rule,
+    schedule = expressions and expressions:sub(2)}
 end
 
 return rules

@@ -66,7 +66,7 @@ check_roster() { # WRITER READER
 	sed -i s/=1/=2/ "$FILE"
 	new quiet_pass
 	assert_noted 'job 02 03:15'
-	assert_equal "$(job 'select(.schedule) | .name, .health' '*')" "$(names) failed"
+	assert_equal "shop/$(watched) $(job .health "$(names)")" "$(names) failed"
 }
 
 @test "a job that the released version has dropped leaves the catalog" {

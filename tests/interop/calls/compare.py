@@ -24,6 +24,7 @@ import sys
 import corrections
 import sandbox
 from generator import generate
+from rosters import without_roster
 from runner import HUNG
 
 SHOWN_WIDTH = 1000
@@ -98,6 +99,8 @@ def main():
     failed, corrected = 0, []
     for index, _, old, new in rows:
         case = generate(arguments.seed, index)
+        if arguments.allow_corrections:
+            old, new = without_roster(old), without_roster(new)
         problems = [aspect for aspect in old if old[aspect] != new[aspect]] + [HUNG] * (old["status"] == [HUNG])
         if problems and arguments.allow_corrections and corrections.explains(case, old, new):
             corrected.append(index)

@@ -54,8 +54,12 @@ class Fleet(Simulation):
         self.found = []
 
     def deploy(self, text, hosts=HOSTS):
+        """The first host makes the first pass, and so becomes active."""
         for kind, host in zip(self.kinds, hosts):
-            self.add(kind, host).write(CRONTAB, text)
+            machine = self.add(kind, host)
+            machine.write(CRONTAB, text)
+            if kind is Loop:
+                machine.clock += (1 if host is hosts[0] else 3) - machine.clock % MINUTE
 
     def expect(self, job, dues, started=None):
         self.expected.update((job, due, started or due) for due in dues)
@@ -84,6 +88,8 @@ class Fleet(Simulation):
 
     def step(self, now):
         super().step(now)
+        if any(machine.in_pass for machine in self.machines):
+            return
         if self.health is not None and self.events and now >= self.checked + self.check_seconds:
             self.checked = now
             result = self.status("--check")
@@ -220,6 +226,16 @@ def failover(fleet, planned):
     fleet.run()
 
 
+def schedules_in_force(files):
+    """rules.md: one active host.  That is the first one, and it dies only when the others agree."""
+    active, *standbys = filter(None, files)
+    schedules = dict(active)
+    for jobs in standbys:
+        counterparts = [times for job, times in active.items() if job not in jobs]
+        schedules.update({job: times for job, times in jobs.items() if job not in active and times not in counterparts})
+    return schedules
+
+
 def roll(fleet, old, edits):
     """All hosts begin with the jobs OLD.  EDITS has (minute, index of a host, its new jobs or None for its death)."""
     fleet.start_server()
@@ -232,9 +248,9 @@ def roll(fleet, old, edits):
                 fleet.machines[index].write(CRONTAB, crontab(jobs))
             else:
                 fleet.machines[index].kill()
-        # rules.md: the newest file is watched
-        for job in {job for jobs in files for job, times in jobs.items() if Entry(times).has(time.gmtime(minute))}:
-            fleet.expect(job, [minute])
+        for job, times in schedules_in_force(files).items():
+            if Entry(times).has(time.gmtime(minute)):
+                fleet.expect(job, [minute])
         fleet.run(minute + MINUTE - 5)
         fleet.step(minute + MINUTE - 5)  # no host wakes, so this only checks the health
     watched = sorted(job["schedule"] for job in fleet.watched())
@@ -245,9 +261,10 @@ def roll(fleet, old, edits):
 
 def rolling_edit(fleet):
     """Each stage outlasts the grace.  The new file has times just before its arrival, which must not start."""
-    old = {"kept": "*/2 * * * *", "removed": "*/3 * * * *", "changed": "*/5 * * * *"}
-    new = {"added": "2-59/4 * * * *", "kept": "*/2 * * * *", "changed": "14,20,27,43 * * * *"}
-    roll(fleet, old, [(minute, index, new) for index, minute in enumerate(at.each("03:15 03:22 03:29"))])
+    old = {"kept": "*/2 * * * *", "removed": "*/3 * * * *", "changed": "*/5 * * * *", "release1": "*/7 * * * *"}
+    new = {"added": "2-59/4 * * * *", "kept": "*/2 * * * *", "changed": "14,21,27,43 * * * *",
+           "release2": "*/7 * * * *"}
+    roll(fleet, old, [(minute, index, new) for index, minute in zip((1, 0, 2), at.each("03:15 03:22 03:29"))])
 
 
 def random_edit(fleet, seed):
@@ -286,7 +303,8 @@ class Scenario:
 
 def clock_change(source, firsts):
     """SOURCE is a scenario of cron.py.  The other hosts lag, so they cannot hide a start that the first omits."""
-    hosts = [HOSTS[0], *(dataclasses.replace(host, skew=host.skew - 5) for host in source.hosts[1:])]
+    hosts = [HOSTS[0], *(dataclasses.replace(host, skew=host.skew - 5, boots=max(host.boots, source.begin + 30))
+                         for host in source.hosts[1:])]
 
     def play(fleet):
         jobs = {f"job{number}": times for number, times in enumerate(source.dues)}

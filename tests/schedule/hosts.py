@@ -4,7 +4,8 @@
 Each host has its own name, processes, /etc, /run and /var/spool.  libfaketime gives its cron and its jobs a wall clock
 that stands still until a Simulation moves it.  That happens only while every host sleeps and no job runs, so the load
 of this machine cannot change what a clock shows.  Hosts that wake up in the same second race in real time, and
-netflock's timeouts are real too.  Times are seconds since 1970.
+netflock's timeouts are real too, but a standby waits in simulated time (tools/sleepshim.c).
+Times are seconds since 1970.
 """
 
 import contextlib
@@ -16,7 +17,6 @@ import pathlib
 import re
 import select
 import shlex
-import signal
 import subprocess
 import tempfile
 import time
@@ -106,20 +106,28 @@ def assignments(settings):
 
 
 class Machine:
-    """The files, clock and processes of HOST.  A subclass has boot(), resume() and sleep_seconds() for process 1."""
+    """The files, clock and processes of HOST.  A subclass has boot(), resume() and next_reading() for process 1."""
 
     def __init__(self, host, simulation):
         self.host, self.root, self.end = host, simulation.directory / host.name, simulation.end
         self.clock = max(simulation.begin, host.boots)  # the reading at which it runs next
         self.faketime = faketime_settings(self.root / "clock")
         self.settings = {**self.faketime, **simulation.settings}  # for netflock
+        self.settings["LD_PRELOAD"] = f"{BUILD}/tools/sleepshim.so:{self.faketime['LD_PRELOAD']}"
         self.process, self.seen = None, 0
+        self.in_pass = False  # it sleeps in the middle of a pass
+        self.resumed = None  # the reading at which process 1 last woke up
         for path in ("etc/pam.d", "etc/cron.d", "run", "var/spool/cron/crontabs"):
             (self.root / path).mkdir(parents=True)
         for path, text in FILES.items():
             self.write(path, text)
         self.write("etc/netflock.conf", f"connect-timeout = {simulation.connect_seconds}s\n")
         (self.root / "etc/localtime").symlink_to(f"/usr/share/zoneinfo/{simulation.zone}")
+        self.sleeps, self.wakeups = (simulation.enter_context(self.fifo(path)) for path in ("run/asleep", "run/wake"))
+
+    def fifo(self, path):
+        os.mkfifo(self.root / path)
+        return open(self.root / path, "r+b", buffering=0)
 
     def write(self, path, text, mode=0o644):
         (self.root / path).write_bytes(text.encode())
@@ -128,11 +136,15 @@ class Machine:
     @property
     def wakes(self):
         """By the true time."""
-        return self.clock - self.host.skew if self.clock <= self.end else math.inf
+        return self.clock - self.host.skew if self.clock <= self.end or self.in_pass else math.inf
 
     def wake(self):
         # libfaketime reads whole seconds and may be microseconds behind, so the host may see the second before.
         os.utime(self.root / "clock", (self.clock,) * 2)
+        if self.in_pass:
+            self.wakeups.write(b"\n")
+            return
+        self.resumed = self.clock
         if self.process:
             self.resume()
         else:
@@ -143,15 +155,18 @@ class Machine:
             [*DIE_WITH_PARENT, *NAMESPACES, "sh", "-ec", BOOT, self.host.name, *assignments(settings), *command],
             cwd=self.root, bufsize=0, **streams)
 
-    def init_pid(self):
-        """Return the number that its process 1 has outside, or 0."""
-        return int(subprocess.run(["pgrep", "-P", str(self.process.pid)], stdout=subprocess.PIPE).stdout or 0)
+    def await_sleep(self, *streams):
+        """Return the one of STREAMS that reports a sleep, and the seconds."""
+        ready = select.select(streams, [], [], PATIENCE_SECONDS * factor())[0]
+        if not ready or not (seconds := ready[0].readline()):
+            raise ChildProcessError(f"process 1 of {self.host.name} has ended, or a job hangs: {self.new_events()}")
+        return ready[0], int(seconds)
 
     def wait_until_asleep(self):
         """Return the events since wake()."""
-        seconds = self.sleep_seconds()
+        reading = self.next_reading()
         events = self.new_events()
-        self.clock += seconds
+        self.clock = reading
         if self.host.frozen[0] <= self.clock < self.host.frozen[1]:
             self.clock = self.host.frozen[1]
         return events
@@ -172,7 +187,7 @@ class Machine:
         if self.process:
             self.process.kill()
             self.process.communicate()
-        self.process, self.clock = None, math.inf
+        self.process, self.clock, self.in_pass = None, math.inf, False
 
 
 class Cron(Machine):
@@ -191,11 +206,10 @@ class Cron(Machine):
     def resume(self):
         self.process.stdin.write(b"\n")
 
-    def sleep_seconds(self):
-        ready = select.select([self.process.stdout], [], [], PATIENCE_SECONDS * factor())[0]
-        if not ready or not (seconds := self.process.stdout.readline()):
-            raise ChildProcessError(f"the cron of {self.host.name} has ended, or one of its jobs hangs")
-        return int(seconds)
+    def next_reading(self):
+        stream, seconds = self.await_sleep(self.sleeps, self.process.stdout)
+        self.in_pass = stream is self.sleeps
+        return (self.clock if self.in_pass else self.resumed) + seconds
 
 
 class CronPass(Cron):
@@ -215,10 +229,10 @@ class Loop(Machine):
 
     def __init__(self, host, simulation):
         super().__init__(host, simulation)
-        self.clock, self.pid = self.next_pass(), None
+        self.clock = self.next_pass()
 
     def next_pass(self):
-        """cron wakes in second 2.  The loop is in turn earlier, simultaneous and later, so both forms get jobs."""
+        """cron wakes in second 2.  The loop is in turn earlier, simultaneous and later, so both forms must wait."""
         minute = self.clock // MINUTE + 1
         return minute * MINUTE + 1 + minute % 3
 
@@ -226,34 +240,14 @@ class Loop(Machine):
         with open(self.root / "run/events", "ab") as log:
             self.spawn({**CRON_VARIABLES, **self.settings}, [PASS[0], "--loop", *PASS[1:]],
                        stdin=subprocess.DEVNULL, stdout=log, stderr=log)
-        self.pid = wait_for(self.init_pid, f"{self.host.name} has a process 1")
-        wait_for(lambda: os.path.samefile(f"/proc/{self.pid}/exe", NETFLOCK) and self.has_wake_signal("SigBlk"),
-                 f"the loop of {self.host.name} handles signals")
-
-    def status(self, field):
-        if self.process.poll() is not None:
-            raise ChildProcessError(f"the loop of {self.host.name} has ended: {self.new_events()}")
-        return re.search(rf"^{field}:\s*(\S+)", pathlib.Path(f"/proc/{self.pid}/status").read_text(), re.MULTILINE)[1]
-
-    def has_wake_signal(self, field):
-        return int(self.status(field), 16) & (1 << (signal.SIGWINCH - 1))
 
     def resume(self):
-        """The loop reads the wall clock after any signal."""
-        os.kill(self.pid, signal.SIGWINCH)
+        self.wakeups.write(b"\n")
 
-    def is_waiting(self):
-        return not self.has_wake_signal("ShdPnd") and self.status("State") == "S"
-
-    def has_jobs(self):
-        return sum(map(str.isdigit, os.listdir(pathlib.Path("/proc", str(self.pid), "root", "proc")))) > 1
-
-    def sleep_seconds(self):
-        """A second signal shows the end of the pass, since it stays pending while the loop waits for the server."""
-        wait_for(self.is_waiting, f"{self.host.name} begins its pass")
-        self.resume()
-        wait_for(lambda: self.is_waiting() and not self.has_jobs(), f"the pass and the jobs of {self.host.name} end")
-        return self.next_pass() - self.clock
+    def next_reading(self):
+        reading = self.clock + self.await_sleep(self.sleeps)[1]
+        self.in_pass = reading // MINUTE == self.clock // MINUTE
+        return reading if self.in_pass else self.next_pass()
 
 
 class SteppedServers(Servers):

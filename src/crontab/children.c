@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "crontab/children.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <stdlib.h>
@@ -15,12 +16,14 @@
 #include "base/status.h"
 #include "base/task.h"
 #include "base/title.h"
+#include "crontab/room.h"
 
 struct child {
 	struct child *next;
 	pid_t pid;
 	size_t job; /* its index in the file */
 	bool awaited, started;
+	int64_t grown_at; /* from this instant on, no room is kept for it */
 	char name[];
 };
 
@@ -104,7 +107,20 @@ become_job(struct children *c, const struct start *s, pid_t parent)
 	_exit(c->run(&own));
 }
 
-void
+static size_t
+count_reserve(const struct children *c)
+{
+	int64_t now = deadline_now();
+	size_t jobs = 0, growing = 0;
+
+	for (const struct child *one = c->list; one != NULL; one = one->next) {
+		jobs++;
+		growing += now < one->grown_at;
+	}
+	return room_reserve(jobs, growing);
+}
+
+bool
 children_start(struct children *c, const struct start *s)
 {
 	size_t size = strlen(s->name) + 1;
@@ -113,24 +129,30 @@ children_start(struct children *c, const struct start *s)
 
 	children_wait(c, 0);
 	if (c->ended_by != 0)
-		return;
+		return true;
 	child = malloc(sizeof(*child) + size);
-	if (child == NULL || (child->pid = fork()) == -1) {
+	if (child == NULL || (child->pid = room_fork(count_reserve(c))) == -1) {
+		if (errno == EAGAIN) {
+			free(child);
+			return false;
+		}
 		message_error(s->name, "cannot fork: %m" MESSAGE_NOT_RUN);
 		children_fail(c, STATUS_OS);
 		c->tally.failed += s->awaited;
 		free(child);
-		return;
+		return true;
 	}
 	memcpy(child->name, s->name, size);
 	child->job = s->job->index;
 	child->awaited = s->awaited;
 	child->started = false;
+	child->grown_at = DEADLINE_NEVER;
 	c->tally.pending += s->awaited;
 	child->next = c->list;
 	c->list = child;
 	if (child->pid == 0)
 		become_job(c, s, parent);
+	return true;
 }
 
 /* The link to the child PID, or the one at the end of the list. */
@@ -157,6 +179,7 @@ read_starts(struct children *c)
 		c->tally.pending -= child->awaited;
 		child->awaited = false;
 		child->started = true;
+		child->grown_at = deadline_after_ms(ROOM_GROWTH_MS);
 	}
 }
 

@@ -40,8 +40,8 @@ struct children {
 
 /* Returns 0, or -1 (errno). */
 int children_open(struct children *c, const struct crontab_call *call);
-/* Start S, unless a shutdown has begun. */
-void children_start(struct children *c, const struct start *s);
+/* Start S, unless a shutdown has begun.  False: there is no room for it now. */
+bool children_start(struct children *c, const struct start *s);
 /* Return after a signal or news of a child, and by the instant UNTIL. */
 void children_wait(struct children *c, int64_t until);
 bool children_are_busy(const struct children *c);

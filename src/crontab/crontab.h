@@ -11,6 +11,7 @@
  *     upgrade.c                     the first pass after netflock 1.3.0
  *     handover.c                    what follows from the results
  *     children.c, start.c           a process and an ordinary run for each job
+ *     room.c                        whether that fits under the process limit
  *
  * Steps of use: crontab_parse(); read the jobs; crontab_free() in any case.
  */

@@ -14,6 +14,8 @@
 #include "options/options.h"
 
 #define FILE_MAX ((size_t)1024 * 1024)
+/* Cron mails the errors of each pass. */
+#define ERRORS_MAX 20
 
 /* The argument of the parser's callbacks. */
 struct context {
@@ -133,14 +135,23 @@ remark(void *arg, enum crontab_remark kind, unsigned line, const char *text)
 		    x->load->notes, "Note on line %u: %s.\n", line, text);
 }
 
+/* A dry run prints them all, since that is how the user finds the rest. */
 static void
 print_errors(struct load *l, const struct text *errors)
 {
 	uint64_t hash = text_hash(TEXT_HASH, errors->data, errors->len);
+	size_t limit = l->notes != NULL ? SIZE_MAX : ERRORS_MAX, count = 0;
 
 	for (size_t at = 0; hash != l->reported && at < errors->len;
 	     at += strlen(errors->data + at) + 1)
-		message_always(NULL, "%s:%s", l->call->path, errors->data + at);
+		/* An error of the whole file says why no job runs. */
+		if (errors->data[at] == ' ' || ++count <= limit)
+			message_always(
+			    NULL, "%s:%s", l->call->path, errors->data + at);
+	if (count > limit)
+		message_always(NULL,
+		    "%s: %zu more error%s (--dry-run lists all)", l->call->path,
+		    count - limit, count - limit == 1 ? "" : "s");
 	l->reported = hash;
 }
 

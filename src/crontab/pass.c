@@ -7,10 +7,13 @@
 
 #include "base/message.h"
 #include "crontab/name.h"
+#include "crontab/room.h"
 #include "crontab/turn.h"
 
 /* Twice this is still within the head start. */
 #define PROGRESS_MS 2000
+/* No event announces the end of a process that is not our child. */
+#define ROOM_POLL_MS 100
 
 struct pass {
 	struct passes *all;
@@ -23,6 +26,10 @@ struct pass {
 	struct roster_job *requests;
 	int64_t progress_at; /* when the standbys need a sign of life */
 	bool warned;	     /* of the zones */
+	int64_t room_until;  /* the end of the wait for room */
+	/* The jobs that have found none: */
+	const char *first_unstarted;
+	size_t unstarted;
 };
 
 static void
@@ -139,22 +146,57 @@ is_awaited(const struct pass *p, size_t i)
 	       decide(p, i) == DUE_START && p->jobs[i].due.delay_ms == 0;
 }
 
+/* Returns false if no room has come in time.  S asks at the instant ASK_AT. */
+static bool
+start_with_room(struct pass *p, struct start *s, int64_t ask_at)
+{
+	struct children *c = &p->all->children;
+
+	for (;;) {
+		show_progress(p);
+		member_disconnect(
+		    p->member); /* the child must not inherit it */
+		s->delay_ms = (ask_at - deadline_now()) / DEADLINE_MS;
+		if (children_start(c, s))
+			return true;
+		if (deadline_now() >= p->room_until)
+			return false;
+		children_wait(c, deadline_after_ms(ROOM_POLL_MS));
+	}
+}
+
 static void
-start_job(struct pass *p, size_t i, int64_t delay_ms)
+start_job(struct pass *p, size_t i, int64_t ask_at)
 {
 	const struct due *due = &p->jobs[i].due;
 	struct start s = { .call = p->member->call,
 		.job = p->crontab->jobs[i],
 		.due_ms = due->time,
-		.delay_ms = delay_ms,
 		.repeated = due->phase != DUE_FIRST,
 		.awaited = is_awaited(p, i) };
 
 	snprintf(s.name, sizeof(s.name), "%s/%s", s.call->name, s.job->name);
 	warn_of_zones(p);
-	show_progress(p);
-	member_disconnect(p->member); /* the child must not inherit it */
-	children_start(&p->all->children, &s);
+	if (start_with_room(p, &s, ask_at))
+		return;
+	p->all->children.tally.failed += s.awaited;
+	if (p->unstarted++ == 0)
+		p->first_unstarted = s.job->name;
+}
+
+static void
+report_unstarted(struct pass *p)
+{
+	const char *name = p->member->call->name;
+	char more[40] = "";
+
+	if (p->unstarted > 1)
+		snprintf(more, sizeof(more), " and %zu more", p->unstarted - 1);
+	message_say(MESSAGE_FAILED, name,
+	    "no room under the process limit (raise ulimit -u or pids.max); "
+	    "not started by this pass: %s/%s%s",
+	    name, p->first_unstarted, more);
+	children_fail(&p->all->children, STATUS_OS);
 }
 
 /* FIRST is the first of UNASKED jobs that are due. */
@@ -183,7 +225,6 @@ report_failure(struct pass *p, const char *first, size_t unasked)
 static void
 start_jobs(struct pass *p)
 {
-	int64_t elapsed_ms = (deadline_now() - p->began) / DEADLINE_MS;
 	const struct member *m = p->member;
 	const char *first = NULL;
 	size_t unasked = 0;
@@ -199,12 +240,15 @@ start_jobs(struct pass *p)
 		    p->jobs[i].due.phase == DUE_FIRST)
 			warn_of_zones(p);
 		if (decision == DUE_START)
-			start_job(p, i, p->jobs[i].due.delay_ms - elapsed_ms);
+			start_job(p, i,
+			    p->began + p->jobs[i].due.delay_ms * DEADLINE_MS);
 		else if (decision == DUE_YIELD)
-			start_job(p, i, DUE_YIELD_MS);
+			start_job(p, i, deadline_after_ms(DUE_YIELD_MS));
 		else if (decision == DUE_UNASKED && unasked++ == 0)
 			first = p->crontab->jobs[i]->name;
 	}
+	if (p->unstarted > 0)
+		report_unstarted(p);
 	if (m->failure.status != 0)
 		report_failure(p, first, unasked);
 	p->all->outage = m->failed;
@@ -274,6 +318,8 @@ pass_make(struct passes *all, const struct crontab *c, struct due_clock clock)
 		.began = deadline_now(),
 		.jobs = calloc(c->count + 1, sizeof(*p.jobs)),
 		.requests = calloc(c->count + 1, sizeof(*p.requests)),
+		.room_until = deadline_after_ms(
+		    room_patience_ms(clock.now - clock.minute)),
 		.progress_at = deadline_after_ms(PROGRESS_MS) };
 
 	member_begin(p.member, c, clock.minute);

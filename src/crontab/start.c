@@ -60,6 +60,7 @@ start_prepare(struct start_run *run, const struct start *s)
 			      .schedule = &run->schedule,
 			      .due_ms = s->due_ms,
 			      .repeated = s->repeated });
+	run->spec.program.retries_fork = true;
 	run->spec.program.started = s->started;
 	run->spec.program.arg = s->arg;
 	return 0;

@@ -43,6 +43,7 @@ struct job_program {
 	char *const *variables;
 	bool scrub;	    /* hide the URL and the password from the command */
 	bool ready;	    /* notify the service manager of its start */
+	bool retries_fork;  /* see command_retries_fork() */
 	size_t keep_output; /* bytes; 0: none */
 	/* Called in the front once the command runs; or NULL. */
 	void (*started)(void *arg);

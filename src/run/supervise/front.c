@@ -51,8 +51,11 @@ fork_keeper(struct front *front)
 	if (l->plan.policy->foreground && signals_wake_by(&life) == -1)
 		return -1;
 	descriptors_close(&l->channel);
-	pid = task_fork(
-	    SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, &l->channel);
+	do
+		pid = task_fork(
+		    SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, &l->channel);
+	while (pid == -1 && command_retries_fork(
+				l->job.command, &l->job.page->lease, errno));
 	if (pid == 0)
 		keeper_main(&l->job, l->channel);
 	descriptors_close(&life);

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -20,6 +21,7 @@
 #include "run/workload/workload.h"
 
 #define SHELL "/bin/sh"
+#define FORK_PAUSE_MS 50
 
 static int
 not_started(struct failure *f, const char *file, int error)
@@ -201,6 +203,19 @@ spawn_shell(struct start s, int *error)
 /* ------------------------------------------------------------------ */
 /* The command as a workload. */
 
+bool
+command_retries_fork(const struct command *c, const struct deadline_cell *lease,
+    int error)
+{
+	int64_t left = deadline_cell_renew_at(lease) - deadline_now();
+	bool has_lease = left <= lease->terms.ttl;
+
+	if (!c->retries_fork || error != EAGAIN || !has_lease || left <= 0)
+		return false;
+	poll(NULL, 0, FORK_PAUSE_MS);
+	return true;
+}
+
 int
 command_start(struct workload *w, const struct command *c,
     struct command_state *state, const struct deadline_cell *lease,
@@ -211,6 +226,8 @@ command_start(struct workload *w, const struct command *c,
 	pid_t pid = -1;
 
 	if (c->envp != NULL)
+		pid = spawn(&s, &error);
+	while (pid == -1 && command_retries_fork(c, lease, error))
 		pid = spawn(&s, &error);
 	if (pid == -1 && error == ENOEXEC)
 		pid = spawn_shell(s, &error);

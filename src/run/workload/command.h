@@ -28,6 +28,7 @@ struct command {
 	char **envp;   /* ... this environment; NULL: there was no memory */
 	int pid_count; /* so many of its first entries are given the pid */
 	int streams[2]; /* its stdout and stderr; -1: the caller's */
+	bool retries_fork;
 	/* What the caller had, and the command gets back: */
 	unsigned closed_fds; /* bit N: descriptor N (0-2) was closed */
 	const struct signals *signals;
@@ -52,6 +53,12 @@ int command_find(struct command *c, struct failure *f);
 void command_restore(const struct command *c);
 /* After that, become the command.  Returns errno. */
 int command_exec(const struct command *c);
+/*
+ * A fork that C needs has failed with ERROR.  Returns true, after a pause, if it
+ * is to be repeated: at a process limit, until LEASE is due for renewal.
+ */
+bool command_retries_fork(const struct command *c,
+    const struct deadline_cell *lease, int error);
 /*
  * Start it as the child that W stands for, unless TERM is due under LEASE.
  * Waits for exec.  Returns 0, or -1 with F set.

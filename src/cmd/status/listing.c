@@ -8,6 +8,7 @@
 #include "base/message.h"
 #include "cmd/print.h"
 #include "cmd/query.h"
+#include "cmd/status/fleet.h"
 #include "cmd/status/scope.h"
 #include "cmd/status/status.h"
 #include "cmd/status/view.h"
@@ -129,13 +130,11 @@ add_row(struct listing *l, const struct view *v)
 static void
 add_details(struct listing *l, const struct view *v)
 {
-	const struct snapshot *lock = v->lock;
 	struct text *out = begin_item(l, v);
 
 	status_lock_details(out, v, print_colour(l->query->caller));
 	if ((l->query->server->backend->can & LOCK_HAS_MEMORY) != 0 &&
-	    !lock->exists && lock->waiting == 0 && !lock->last.known &&
-	    !v->is_job)
+	    view_is_unknown(v))
 		text_put(out, "  unknown  the server has never seen this name, "
 			      "or has forgotten it\n");
 }
@@ -218,6 +217,7 @@ end_metrics(struct listing *l)
 	while (l->status == -1 && metrics_next(&l->metrics, &l->out))
 		if (l->out.len >= FLUSH)
 			flush(l);
+	fleet_metrics_write(&l->fleet_metrics, &l->out);
 }
 
 /* ------------------------------------------------------------------ */
@@ -265,6 +265,17 @@ format_of(const struct listing *l)
 	return scope_is_check(l->scope) ? &as_lines : &as_text;
 }
 
+static struct table
+new_table(const struct listing *l, const struct table *empty)
+{
+	struct table table = *empty;
+
+	table.width = l->width;
+	table.colour = print_colour(l->query->caller);
+	table.header = true;
+	return table;
+}
+
 void
 listing_begin(struct listing *l)
 {
@@ -276,10 +287,7 @@ listing_begin(struct listing *l)
 	l->status = -1;
 	l->metrics.for_terminal = isatty(STDOUT_FILENO);
 	if (l->scope->table != NULL)
-		l->table = *l->scope->table;
-	l->table.width = l->width;
-	l->table.colour = print_colour(l->query->caller);
-	l->table.header = true;
+		l->table = new_table(l, l->scope->table);
 }
 
 bool
@@ -322,6 +330,22 @@ listing_no_match(struct listing *l, const char *pattern)
 	l->shown++;
 }
 
+bool
+listing_is_idle(const struct listing *l)
+{
+	bool is_empty = l->shown == 0 && l->table.used == 0;
+
+	return is_empty && l->format == &as_text && !l->scope->of_jobs &&
+	       isatty(STDOUT_FILENO);
+}
+
+void
+listing_point_to_jobs(struct listing *l)
+{
+	text_put(next_item(l),
+	    "no locks in use; 'netflock status --all' lists the idle jobs\n");
+}
+
 void
 listing_end(struct listing *l, bool complete)
 {
@@ -331,4 +355,105 @@ listing_end(struct listing *l, bool complete)
 		l->format->end(l);
 	flush(l);
 	metrics_free(&l->metrics);
+	fleet_metrics_free(&l->fleet_metrics);
+}
+
+/* ------------------------------------------------------------------ */
+/* Crontabs */
+
+/* Leaves the item and its member "crontab" open. */
+static struct json
+open_crontab_json(
+    struct listing *l, const struct view *v, const struct fleet *fleet)
+{
+	struct json j = { .out = begin_item(l, v) };
+
+	json_open(&j, NULL, '{');
+	l->scope->json(&j, v);
+	json_open(&j, "crontab", '{');
+	status_crontab_json(&j, fleet);
+	return j;
+}
+
+/* To a program, the alarm looks like that of a broken job. */
+static void
+add_crontab_alarm(struct listing *l, const struct fleet *fleet)
+{
+	struct snapshot lock;
+	const struct view v = { .lock = &lock, .health = VIEW_BROKEN };
+
+	snapshot_begin(&lock, fleet->roster->name);
+	l->alarm = true;
+	if (l->format == &as_json) {
+		struct json j = open_crontab_json(l, &v, fleet);
+
+		json_close(&j, '{');
+		json_close(&j, '{');
+	} else if (l->format == &as_names) {
+		add_name(l, &v, false);
+	} else {
+		struct text *out = begin_item(l, &v);
+
+		PRINT(out, AS_NAME(&lock), ": broken: ");
+		status_crontab_problem(out, fleet);
+		text_put(out, "\n");
+	}
+}
+
+bool
+listing_monitors_crontabs(const struct listing *l)
+{
+	return l->mode->check || l->mode->prometheus;
+}
+
+void
+listing_monitor_crontab(struct listing *l, const struct fleet *fleet)
+{
+	if (l->mode->prometheus)
+		fleet_metrics_add(&l->fleet_metrics, fleet);
+	else if (l->mode->check && fleet->broken)
+		add_crontab_alarm(l, fleet);
+}
+
+void
+listing_open_crontab(
+    struct listing *l, const struct view *v, const struct fleet *fleet)
+{
+	struct table hosts = new_table(l, &status_crontab_table);
+
+	if (l->format == &as_json) {
+		l->crontab_json = open_crontab_json(l, v, fleet);
+		json_open(&l->crontab_json, "jobs", '[');
+	} else {
+		status_crontab_details(begin_item(l, v), fleet, &hosts);
+		l->crontab_jobs = new_table(l, &status_job_table);
+	}
+}
+
+void
+listing_add_crontab_job(void *listing, const struct view *job)
+{
+	struct listing *l = listing;
+
+	if (l->format == &as_json) {
+		json_open(&l->crontab_json, NULL, '{');
+		status_job_json(&l->crontab_json, job);
+		json_close(&l->crontab_json, '{');
+	} else {
+		l->out.failed |= status_job_row(&l->crontab_jobs, job) == -1;
+	}
+}
+
+void
+listing_close_crontab(struct listing *l)
+{
+	if (l->format == &as_json) {
+		json_close(&l->crontab_json, '[');
+		json_close(&l->crontab_json, '{');
+		json_close(&l->crontab_json, '{');
+	} else if (l->crontab_jobs.used > 0) {
+		text_put(&l->out, "\n");
+		table_sort(&l->crontab_jobs);
+		table_write(&l->crontab_jobs, l->crontab_jobs.used, &l->out);
+	}
 }

@@ -11,8 +11,10 @@
 #ifndef LISTING_H
 #define LISTING_H
 
+#include "base/json.h"
 #include "base/table.h"
 #include "base/text.h"
+#include "cmd/status/fleet_metrics.h"
 #include "cmd/status/metrics.h"
 
 struct listing_format;
@@ -39,6 +41,9 @@ struct listing {
 	const struct listing_format *format;
 	struct table table;
 	struct metrics metrics;
+	struct fleet_metrics fleet_metrics;
+	struct table crontab_jobs; /* of the crontab that is open, as text */
+	struct json crontab_json;  /* or as JSON */
 	struct text alarms; /* to be sorted: each a name, NUL, its text, NUL */
 	size_t alarm_count;
 	size_t shown; /* items and rows so far */
@@ -51,6 +56,22 @@ bool listing_finds(const struct listing *l, const struct view *v);
 bool listing_needs_waiters(const struct listing *l);
 /* NAMED: it was asked for by its exact name. */
 void listing_add(struct listing *l, const struct view *v, bool named);
+
+/* Whether it reports on crontabs: as metrics, or as the alarms of --check. */
+bool listing_monitors_crontabs(const struct listing *l);
+void listing_monitor_crontab(struct listing *l, const struct fleet *fleet);
+/*
+ * A crontab in detail, as text or JSON, in place of the unknown lock V: open
+ * it, add its jobs, and close it.  LISTING is L.
+ */
+void listing_open_crontab(
+    struct listing *l, const struct view *v, const struct fleet *fleet);
+void listing_add_crontab_job(void *listing, const struct view *job);
+void listing_close_crontab(struct listing *l);
+
+/* Whether it would only tell a terminal that there are no locks. */
+bool listing_is_idle(const struct listing *l);
+void listing_point_to_jobs(struct listing *l);
 /* Write the rows so far, so that later items follow them. */
 void listing_write_rows(struct listing *l);
 /* PATTERN, or the whole server if it is NULL, has nothing to show. */

@@ -100,9 +100,8 @@ put_label(struct text *out, const char *name, const char *value, size_t len)
 	text_put(out, "\"");
 }
 
-/* For a text that people read.  It need not be UTF-8. */
-static void
-put_escaped_label(
+void
+metrics_put_label(
     struct text *out, const char *name, struct snapshot_text value)
 {
 	struct text escaped = { 0 };
@@ -128,7 +127,7 @@ make_labels(const struct metrics *m, const struct snapshot *lock)
 	if (valid && !m->for_terminal)
 		put_label(&out, "lock", lock->name, lock->name_len);
 	else
-		put_escaped_label(&out, "lock", AS_NAME(lock));
+		metrics_put_label(&out, "lock", AS_NAME(lock));
 	if (!valid)
 		text_put(&out, ",escaped=\"true\"");
 	labels = out.failed ? NULL : strdup(out.data);
@@ -199,8 +198,8 @@ fill_health(struct metrics_lock *one, const struct view *v)
 	one->values[PAUSED] = s->pause.current;
 	if (s->pause.current) {
 		one->values[PAUSED_UNTIL] = s->pause.until;
-		put_escaped_label(&one->pause, ",by", s->pause.by);
-		put_escaped_label(&one->pause, ",reason", s->pause.why);
+		metrics_put_label(&one->pause, ",by", s->pause.by);
+		metrics_put_label(&one->pause, ",reason", s->pause.why);
 	}
 	if (s->next_due < 0)
 		return;

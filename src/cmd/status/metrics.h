@@ -13,6 +13,7 @@
 #include <stddef.h>
 
 struct metrics_lock;
+struct snapshot_text;
 struct text;
 struct view;
 
@@ -33,5 +34,9 @@ int metrics_add(struct metrics *m, const struct view *v, bool job);
 bool metrics_next(struct metrics *m, struct text *out);
 /* M is as new afterwards. */
 void metrics_free(struct metrics *m);
+
+/* NAME="VALUE", for a text that people read.  It need not be UTF-8. */
+void metrics_put_label(
+    struct text *out, const char *name, struct snapshot_text value);
 
 #endif

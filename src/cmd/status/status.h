@@ -5,13 +5,17 @@
  *     status.c        the subcommand: once, or by the exit status alone
  *     status_watch.c  --watch: again and again, on one screen
  *     status_list.c   asks the server for the names and patterns
+ *     crontabs.c      asks it for a crontab and its jobs
  *     listing.c       writes what it finds, as text, names, JSON or metrics
  *     scope.c         which locks or jobs are listed, and which fail a check
  *     metrics.c       all of them, for Prometheus
+ *     fleet_metrics.c the same for crontabs and their hosts
  *     status_job.c    one job: as a row, as the line of a check, or as JSON
  *     status_lock.c   one lock: as a row, in detail, or as JSON
  *     health.c        a job's health and schedule, for the last two
+ *     status_crontab.c  one crontab: in detail, or as JSON
  *     view.c          the verdict on a job, which all of these print
+ *     fleet.c         the verdict on the hosts of a crontab
  */
 #ifndef CMD_STATUS_H
 #define CMD_STATUS_H
@@ -27,8 +31,10 @@
 #include "lock/operator.h"
 
 struct failure;
+struct fleet;
 struct listing;
 struct query;
+struct roster_host;
 struct snapshot;
 struct view;
 
@@ -68,5 +74,15 @@ void status_job_json(struct json *j, const struct view *v);
 /* One line about a job that fails --check, or --max-age. */
 void status_job_unhealthy(struct text *out, const struct view *v);
 void status_job_stale(struct text *out, const struct view *v);
+
+/* One crontab, without its jobs.  HOSTS is a copy of the empty table. */
+extern const struct table status_crontab_table;
+void status_crontab_details(
+    struct text *out, const struct fleet *fleet, struct table *hosts);
+void status_crontab_json(struct json *j, const struct fleet *fleet);
+/* Why it is broken; nothing if it is not. */
+void status_crontab_problem(struct text *out, const struct fleet *fleet);
+/* The hash of the host's commands and times; nothing if it is unknown. */
+void status_crontab_hash(struct text *out, const struct roster_host *host);
 
 #endif

@@ -4,12 +4,17 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/failure.h"
+#include "base/message.h"
 #include "base/seen.h"
 #include "cmd/cmd.h"
 #include "cmd/query.h"
+#include "cmd/status/crontabs.h"
+#include "cmd/status/fleet.h"
 #include "cmd/status/listing.h"
 #include "cmd/status/scope.h"
 #include "cmd/status/view.h"
+#include "lock/backend.h"
 #include "lock/operator.h"
 
 #define WAITERS_MAX 500 /* the script tells of no more */
@@ -30,6 +35,8 @@ struct status_list {
 	struct seen *named; /* jobs that were listed by their exact names */
 	size_t matched;	    /* locks that the walk selected */
 	size_t *skipped;
+	struct text crontabs; /* names that the walk found, each with a NUL */
+	size_t crontab_jobs;  /* those found of the last named crontab */
 };
 
 /* All are wanted if there are neither names nor patterns. */
@@ -57,6 +64,55 @@ skipped(void *arg, const char *name, size_t len, enum operator_skip why)
 	l->skipped[why] += is_wanted(l, name, len, false);
 }
 
+static void
+monitor_crontab(struct status_list *l, const struct roster *roster)
+{
+	struct fleet fleet = fleet_of(roster);
+
+	/* With its NUL, the name differs from that of any job. */
+	if (seen_add(l->named, roster->name, strlen(roster->name) + 1))
+		listing_monitor_crontab(l->out, &fleet);
+}
+
+/* A walk reports the roster of the crontab "shop" as the lock "shop/". */
+static void
+note_crontab(struct status_list *l, const struct snapshot *lock)
+{
+	size_t len = lock->name_len;
+
+	if (lock->foreign || len < 2 || lock->name[len - 1] != '/' ||
+	    !is_wanted(l, lock->name, len, false))
+		return;
+	text_add(&l->crontabs, lock->name, len - 1);
+	text_add(&l->crontabs, "", 1);
+}
+
+/* One unreadable roster must not hide the other alarms and metrics. */
+static enum result
+monitor_noted_crontabs(struct status_list *l, struct failure *f)
+{
+	const struct text *names = &l->crontabs;
+
+	l->out->out.failed |= names->failed;
+	for (size_t at = 0; at < names->len && !names->failed;
+	     at += strlen(names->data + at) + 1) {
+		struct roster roster = { .name = names->data + at };
+		enum result result =
+		    crontabs_read(l->server, ROSTER_READ, &roster, f);
+
+		if (result == RESULT_OK && roster.host_count > 0)
+			monitor_crontab(l, &roster);
+		roster_free(&roster);
+		if (result == RESULT_OK)
+			continue;
+		if (result == RESULT_INTERRUPTED ||
+		    (f->status != STATUS_CONFIG && f->status != STATUS_REFUSED))
+			return result;
+		message_error(roster.name, "%s", f->text);
+	}
+	return RESULT_OK;
+}
+
 /* operator_list() calls it for each lock. */
 static bool
 found(void *arg, const struct snapshot *lock)
@@ -64,6 +120,8 @@ found(void *arg, const struct snapshot *lock)
 	struct status_list *l = arg;
 	struct view v = view_of(lock);
 
+	if (listing_monitors_crontabs(l->out))
+		note_crontab(l, lock);
 	if (!listing_finds(l->out, &v) ||
 	    !is_wanted(l, lock->name, lock->name_len, true))
 		return true;
@@ -85,9 +143,111 @@ list_matches(struct status_list *l, const char *match, struct failure *f)
 		.skipped = l->skipped != NULL ? skipped : NULL,
 		.arg = l
 	};
+	enum result result;
 
 	l->server->summaries = l->of_jobs;
-	return operator_list(l->server, &walk, f);
+	result = operator_list(l->server, &walk, f);
+	return result == RESULT_OK ? monitor_noted_crontabs(l, f) : result;
+}
+
+static bool
+stop_at_job(void *arg, const struct snapshot *lock)
+{
+	bool *has_jobs = arg;
+
+	*has_jobs |= view_of(lock).is_job;
+	return !*has_jobs;
+}
+
+/* This is only a hint, so a failure is ignored, and --watch does without. */
+static void
+point_to_idle_jobs(struct status_list *l)
+{
+	bool has_jobs = false;
+	struct operator_walk walk = { .found = stop_at_job, .arg = &has_jobs };
+	struct failure ignored = { 0 };
+
+	if (!listing_is_idle(l->out) || l->out->rows_max > 0 ||
+	    (l->server->backend->can & LOCK_HAS_MEMORY) == 0)
+		return;
+	l->server->summaries = true;
+	(void)operator_list(l->server, &walk, &ignored);
+	if (has_jobs)
+		listing_point_to_jobs(l->out);
+}
+
+/* A job can be named both by itself and through its crontab. */
+static void
+add_named(struct status_list *l, const struct view *v)
+{
+	if (seen_has(l->named, v->lock->name, v->lock->name_len))
+		return;
+	if (l->of_jobs)
+		seen_add(l->named, v->lock->name, v->lock->name_len);
+	listing_add(l->out, v, true);
+}
+
+static void
+add_crontab_job(void *arg, const struct view *v)
+{
+	struct status_list *l = arg;
+
+	if (!listing_finds(l->out, v))
+		return;
+	l->crontab_jobs++;
+	add_named(l, v);
+}
+
+static enum result
+list_crontab_jobs(
+    struct status_list *l, const struct roster *roster, struct failure *f)
+{
+	enum result result;
+
+	monitor_crontab(l, roster);
+	l->crontab_jobs = 0;
+	result = crontabs_each_job(l->server, roster, add_crontab_job, l, f);
+	if (result == RESULT_OK && l->crontab_jobs == 0)
+		listing_no_match(l->out, roster->name);
+	return result;
+}
+
+static enum result
+show_crontab(struct status_list *l, const struct view *v,
+    const struct roster *roster, struct failure *f)
+{
+	struct fleet fleet = fleet_of(roster);
+	enum result result;
+
+	listing_open_crontab(l->out, v, &fleet);
+	result = crontabs_each_job(
+	    l->server, roster, listing_add_crontab_job, l->out, f);
+	listing_close_crontab(l->out);
+	return result;
+}
+
+/*
+ * An unknown name may be that of a crontab.  If the roster cannot be read, as
+ * with an ACL for just this lock, the name stays an unknown lock.
+ */
+static enum result
+list_literal(struct status_list *l, const struct view *v, struct failure *f)
+{
+	struct roster roster = { .name = v->lock->name };
+	bool only_echoes = l->out->mode->names_only && !l->of_jobs;
+	enum result result = RESULT_OK;
+
+	if (view_is_unknown(v) && !only_echoes)
+		result = crontabs_read(l->server, ROSTER_WATCHED, &roster, f);
+	if (result == RESULT_OK && roster.host_count > 0) {
+		result = l->of_jobs ? list_crontab_jobs(l, &roster, f)
+				    : show_crontab(l, v, &roster, f);
+	} else if (result != RESULT_INTERRUPTED) {
+		add_named(l, v);
+		result = RESULT_OK;
+	}
+	roster_free(&roster);
+	return result;
 }
 
 /* Whether a name that may be a pattern is that of V. */
@@ -121,10 +281,8 @@ list_name(struct status_list *l, const char *name, bool may_be_glob,
 	if (!literal || (l->of_jobs && cmd_is_surely_glob(name)))
 		l->globs[l->glob_count++] =
 		    (struct status_glob){ .text = name, .matched = literal };
-	if (literal && l->of_jobs)
-		seen_add(l->named, name, lock.name_len);
 	if (literal)
-		listing_add(l->out, &v, true);
+		result = list_literal(l, &v, f);
 	snapshot_free(&lock);
 	return result;
 }
@@ -195,7 +353,10 @@ status_list_print(struct operator* server, struct listing *out,
 	if (result == RESULT_OK && scope_is_check(scope) && l.matched == 0 &&
 	    (q->match != NULL || q->name_count == 0))
 		listing_no_match(out, q->match);
+	if (result == RESULT_OK && q->name_count == 0 && q->match == NULL)
+		point_to_idle_jobs(&l);
 	listing_end(out, result == RESULT_OK);
+	text_free(&l.crontabs);
 	seen_free(l.named);
 	free(l.globs);
 	return result;

@@ -99,6 +99,13 @@ view_of(const struct snapshot *lock)
 }
 
 bool
+view_is_unknown(const struct view *v)
+{
+	return !v->lock->exists && v->lock->waiting == 0 &&
+	       !v->lock->last.known && !v->is_job;
+}
+
+bool
 view_succeeded_within(const struct view *v, int64_t ms)
 {
 	const struct snapshot_event *success = &v->lock->summary.success;

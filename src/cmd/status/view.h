@@ -45,6 +45,8 @@ struct view {
 
 /* LOCK outlives the view. */
 struct view view_of(const struct snapshot *lock);
+/* Whether the server has neither a lock nor a job of this name. */
+bool view_is_unknown(const struct view *v);
 /* Whether the job is known to have succeeded in the last MS. */
 bool view_succeeded_within(const struct view *v, int64_t ms);
 

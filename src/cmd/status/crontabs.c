@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: MIT */
+#include "cmd/status/crontabs.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/limits.h"
+#include "base/span.h"
+#include "cmd/status/view.h"
+#include "lock/backend.h"
+
+static int
+by_name(const void *left, const void *right)
+{
+	const struct roster_host *a = left, *b = right;
+	int order = strcmp(roster_host_name(a), roster_host_name(b));
+
+	return order != 0 ? order : strcmp(a->id, b->id);
+}
+
+enum result
+crontabs_read(struct operator* server, enum roster_operation operation,
+    struct roster *roster, struct failure *f)
+{
+	const struct roster_request request = { .operation = operation };
+	enum result result;
+
+	if (server->backend->operator->roster == NULL)
+		return RESULT_OK;
+	result = operator_roster(server, &request, roster, f);
+	if (result == RESULT_OK && roster->host_count > 1)
+		qsort(roster->hosts, roster->host_count, sizeof(*roster->hosts),
+		    by_name);
+	return result;
+}
+
+enum result
+crontabs_each_job(struct operator* server, const struct roster *roster,
+    void (*each)(void *arg, const struct view *v), void *arg, struct failure *f)
+{
+	struct span left = span_of(text_string(&roster->watched));
+
+	server->summaries = true;
+	for (; left.len > 0; left = span_from(left, 1)) {
+		struct span job = span_until(left, "\n", &left);
+		char name[LIMIT_NAME + 1];
+		struct snapshot lock;
+		enum result result;
+		struct view v;
+
+		snprintf(name, sizeof(name), "%s/%.*s", roster->name,
+		    (int)job.len, job.at);
+		result = operator_inspect(server, name, 0, &lock, f);
+		if (result != RESULT_OK)
+			return result;
+		v = view_of(&lock);
+		if (v.is_job)
+			each(arg, &v);
+		snapshot_free(&lock);
+	}
+	return RESULT_OK;
+}

@@ -1,0 +1,137 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# status of a crontab as a whole.  No job is due while two hosts take part, so no standby waits.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
+load common
+load crontab
+
+# fleet FILTER: the values of a jq filter on the member "crontab".
+fleet() { netflock status --json shop | jq -r "[.[].crontab | $1] | map(tostring) | join(\" \")"; }
+metric() { netflock status --prometheus "${@:2}" | sed -n "s/^netflock_crontab_$1{.*} //p" | xargs; }
+needs_host_names() { unshare --uts true 2>/dev/null || skip "cannot change the host name"; }
+
+# assert_check [LINE]: what each way to check the crontab prints.
+assert_check() {
+	local name
+	for name in shop 'shop/*' '--match=shop/*' ''; do
+		try status --check ${name:+"$name"}
+		assert_equal "$status:$(timeless):$stderr" "$#:${1:-}:" "--check $name" || return
+	done
+	assert_equal "$(metric broken)" $#
+}
+
+@test "the name of a crontab shows its hosts and jobs, also as JSON and metrics" {
+	needs_host_names
+	clock 03:15
+	crontab "$(entry b @monthly)" "$(entry a @monthly)"
+	TZ=UTC0 on_host web2
+	TZ=UTC0 on_host web1
+	local rest
+	rest="AGE ago $(id -un) $(fleet '.hosts[0] | .zone, .file_hash')"
+	try status shop
+	assert_equal "$(timeless | head -n 6)" "$(printf '%s\n' 'shop: crontab on 2 hosts' ' files agree' '' \
+		'HOST ROLE LAST PASS USER ZONE FILE HASH' "web1 standby $rest" "web2 active $rest")"
+	assert_equal "$(tail -n +8 <<<"$output")" "$(netflock status --all 'shop/*')"
+	assert_equal "$(fleet '.problem, .files_agree, (.hosts[] | .host, .role), (.jobs | map(.name) | sort[])')" \
+		'null true web1 standby web2 active shop/a shop/b'
+	assert_equal "$(metric host_active shop 'shop/*')" '0 1'
+	assert_equal "$(netflock status --prometheus shop shop/a)" "$(netflock status --prometheus)"
+	assert_equal "$(netflock status --all --names 'shop/*' | sort | xargs)" 'shop/a shop/b'
+	assert_equal "$(netflock status --all --json | jq length)" 2
+	assert_check
+}
+
+@test "a check of the name covers the jobs, unless a job has that name" {
+	clock 03:15
+	crontab "$(entry a '15 3 * * *' '' false)" "$(entry b '15 3 * * *')"
+	pass
+	try status --check --names shop shop/a
+	assert_equal "$status:$output" 1:shop/a
+	netflock --schedule '15 3 * * *' shop true
+	netflock status --check shop
+	assert_equal "$(fleet .)" null
+}
+
+@test "an invalid line fails the check until it is corrected, even if no job is valid" {
+	clock 03:15
+	netflock --schedule '15 3 * * *' other true
+	crontab '61 * * * * true'
+	pass
+	assert_alarms shop
+	crontab '61 * * * * true' "$(entry a @monthly)"
+	pass
+	assert_check "shop: broken: line 1 of the file on $(fleet '.hosts[0].host') is invalid"
+	try status --check --json
+	assert_equal "$(jq -c 'map([.name, .health, .crontab.hosts[0].invalid_line])' <<<"$output")" '[["shop","broken",1]]'
+	netflock status --check 'oth*' shop/a
+	crontab "$(entry a @monthly)"
+	quiet_pass
+	assert_check
+}
+
+@test "another zone fails the check until its host is gone" {
+	needs_host_names
+	clock 03:15
+	crontab "$(entry a @monthly)"
+	TZ=EST5 on_host web1
+	TZ=CET-1 on_host web2
+	assert_check 'shop: broken: the time zones of web1 (EST5) and web2 (CET-1) differ'
+	clock 03:30
+	TZ=EST5 on_host web1
+	assert_check
+	assert_equal "$(fleet '.hosts[].role')" 'active gone'
+}
+
+@test "different commands fail the check after an hour, and different variables do not" {
+	needs_host_names
+	local time
+	crontab A=1 "$(entry a @monthly)"
+	FILE=other.cron crontab A=2 "$(entry a @monthly '' true)"
+	for time in 03:{00..57..3} 03:59; do
+		clock "$time"
+		on_host web1
+		FILE=other.cron on_host web2
+	done
+	assert_check
+	assert_equal "$(fleet .files_agree) $(metric files_agree)" 'false 0'
+	clock 04:01
+	assert_check 'shop: broken: the files on web1 and web2 have differed for AGE'
+	FILE=other.cron crontab A=2 "$(entry a @monthly)"
+	FILE=other.cron on_host web2
+	assert_check
+}
+
+@test "status shows the pause of a crontab while it lasts" {
+	clock 03:15
+	crontab "$(entry a @monthly)"
+	quiet_pass
+	netflock --pause 2h --reason move shop
+	try status shop
+	[[ ${lines[1]} == '  paused   until 2026-03-02 05:15:'*' (move)' ]] || fail "$output"
+	assert_equal "$(fleet .pause.reason) $(metric paused)" 'move 1'
+	clock 05:16
+	assert_equal "$(fleet .pause) $(metric paused)" 'null 0'
+}
+
+@test "an unreadable roster leaves the name unknown, and hides no job" {
+	clock 03:15
+	netflock --schedule '15 3 * * *' other true
+	local before
+	before=$(netflock status shop)
+	$R set 'netflock:{shop/}:freed:#roster' data
+	try status shop
+	assert_equal "$status:$output:$stderr" "0:$before:"
+	try status --prometheus
+	assert_status 0
+	[[ $output == *'netflock_failed{lock="other"} 0'* ]] || fail "$output"
+}
+
+@test "plain status points to idle jobs, but only on a terminal" {
+	clock 03:15
+	crontab "$(entry a @monthly)"
+	quiet_pass
+	run env TERM=xterm python3 "$TESTS/tools/pty.py" -- "$NETFLOCK" status
+	assert_equal "${output//$'\r'/}" "no locks in use; 'netflock status --all' lists the idle jobs"
+	try status
+	assert_silent
+}

@@ -23,10 +23,18 @@ add_number(struct text *words, int64_t number)
 	text_format(words, "%" PRId64 "%c", number, '\0');
 }
 
+static const struct roster_host *
+sender_of(const struct roster_request *q)
+{
+	static const struct roster_host nobody = { .id = "" };
+
+	return q->self != NULL ? q->self : &nobody;
+}
+
 static void
 add_visit(struct text *words, const struct roster_request *q)
 {
-	const struct roster_host *h = q->self;
+	const struct roster_host *h = sender_of(q);
 
 	add_number(words, q->ms);
 	text_format(words, "%" PRIx64 "%c", h->content, '\0');
@@ -91,8 +99,8 @@ add_request(
 		[ROSTER_LEAVE] = "leave" };
 
 	add_word(words, operations[q->operation]);
-	add_word(words, q->self != NULL ? q->self->id : "");
-	add_word(words, q->self != NULL ? q->self->version : "");
+	add_word(words, sender_of(q)->id);
+	add_word(words, sender_of(q)->version);
 	add_number(words, q->minute);
 	add_arguments(words, q, r);
 }

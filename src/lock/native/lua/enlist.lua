@@ -58,7 +58,7 @@ end
 
 local function answer(call)
   local stored = jobs.schedule(KEYS[1])
-  local is_new, is_blocked = not stored.is_defined, call.job.last.id:find('^moved:')
+  local is_new, is_blocked = not stored.is_defined, call.job.last.id:find('moved:', 1, true)
   if action == 'ask' and is_new and stored.text then return 'done' end
   local may_unblock = action == 'replace' or action == 'amend'
   if is_blocked and not (may_unblock and require('transfers').unblock(call.job, revision)) then return 'done' end

@@ -19,7 +19,7 @@ local transfers = {}
 
 -- The revision of the pass that has blocked JOB, or nil.
 local function blocked_at(job)
-  return job.last and tonumber(job.last.id:match('^moved:(%d+)$') or '')
+  return job.last and tonumber(job.last.id:match('moved:(%d+)$') or '')
 end
 
 local function lift(job)

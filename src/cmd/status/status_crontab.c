@@ -109,7 +109,7 @@ put_pause(struct text *out, const struct roster_pause *p)
 	    AS_TEXT(text_string(&p->by)));
 	if (p->why.len > 0)
 		PRINT(out, " (", AS_TEXT(text_string(&p->why)), ")");
-	text_put(out, "\n");
+	PRINT(out, "\n");
 }
 
 void
@@ -135,7 +135,7 @@ status_crontab_details(
 		    AS_TIME(r->differs_since), " UTC\n");
 	else if (fleet->files_known > 1)
 		text_put(out, "  files    agree\n");
-	text_put(out, "\n");
+	PRINT(out, "\n");
 	for (size_t i = 0; i < r->host_count; i++) {
 		struct table_cell *row = table_row(hosts);
 

@@ -120,6 +120,14 @@ count_reserve(const struct children *c)
 	return room_reserve(jobs, growing);
 }
 
+void
+children_give_up(struct children *c, const struct start *s)
+{
+	children_fail(c, STATUS_OS);
+	c->tally.failed += s->awaited;
+	text_format(&c->results, "-%zu", s->job->index);
+}
+
 bool
 children_start(struct children *c, const struct start *s)
 {
@@ -137,8 +145,7 @@ children_start(struct children *c, const struct start *s)
 			return false;
 		}
 		message_error(s->name, "cannot fork: %m" MESSAGE_NOT_RUN);
-		children_fail(c, STATUS_OS);
-		c->tally.failed += s->awaited;
+		children_give_up(c, s);
 		free(child);
 		return true;
 	}

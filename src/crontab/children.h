@@ -42,6 +42,8 @@ struct children {
 int children_open(struct children *c, const struct crontab_call *call);
 /* Start S, unless a shutdown has begun.  False: there is no room for it now. */
 bool children_start(struct children *c, const struct start *s);
+/* S will not start.  That counts as a failure of this host. */
+void children_give_up(struct children *c, const struct start *s);
 /* Return after a signal or news of a child, and by the instant UNTIL. */
 void children_wait(struct children *c, int64_t until);
 bool children_are_busy(const struct children *c);

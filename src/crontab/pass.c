@@ -154,8 +154,8 @@ start_with_room(struct pass *p, struct start *s, int64_t ask_at)
 
 	for (;;) {
 		show_progress(p);
-		member_disconnect(
-		    p->member); /* the child must not inherit it */
+		/* The child must not inherit the connection. */
+		member_disconnect(p->member);
 		s->delay_ms = (ask_at - deadline_now()) / DEADLINE_MS;
 		if (children_start(c, s))
 			return true;
@@ -179,7 +179,7 @@ start_job(struct pass *p, size_t i, int64_t ask_at)
 	warn_of_zones(p);
 	if (start_with_room(p, &s, ask_at))
 		return;
-	p->all->children.tally.failed += s.awaited;
+	children_give_up(&p->all->children, &s);
 	if (p->unstarted++ == 0)
 		p->first_unstarted = s.job->name;
 }
@@ -196,7 +196,6 @@ report_unstarted(struct pass *p)
 	    "no room under the process limit (raise ulimit -u or pids.max); "
 	    "not started by this pass: %s/%s%s",
 	    name, p->first_unstarted, more);
-	children_fail(&p->all->children, STATUS_OS);
 }
 
 /* FIRST is the first of UNASKED jobs that are due. */

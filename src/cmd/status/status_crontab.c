@@ -112,6 +112,16 @@ put_pause(struct text *out, const struct roster_pause *p)
 	PRINT(out, "\n");
 }
 
+static void
+put_files(struct text *out, const struct fleet *fleet)
+{
+	if (fleet->files[0] != NULL)
+		PRINT(out, "  files    differ since ",
+		    AS_TIME(fleet->roster->differs_since), " UTC\n");
+	else if (fleet->files_known > 1)
+		text_put(out, "  files    agree\n");
+}
+
 void
 status_crontab_details(
     struct text *out, const struct fleet *fleet, struct table *hosts)
@@ -130,12 +140,8 @@ status_crontab_details(
 	}
 	if (r->pause.current)
 		put_pause(out, &r->pause);
-	if (fleet->files[0] != NULL)
-		PRINT(out, "  files    differ since ",
-		    AS_TIME(r->differs_since), " UTC\n");
-	else if (fleet->files_known > 1)
-		text_put(out, "  files    agree\n");
-	PRINT(out, "\n");
+	put_files(out, fleet);
+	text_put(out, "\n");
 	for (size_t i = 0; i < r->host_count; i++) {
 		struct table_cell *row = table_row(hosts);
 

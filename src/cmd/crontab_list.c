@@ -92,7 +92,7 @@ cmd_crontab_list(const struct crontab_call *call)
 		if (put_jobs(&out, &c, call))
 			text_put(&notes,
 			    "Note: editing the command or the variables of an "
-			    "unnamed job makes a new job.\nTo name a job, put "
+			    "unnamed job changes its name.\nTo name a job, put "
 			    "'# netflock: NAME' on the line before it.\n");
 		PRINT(&out, notes.len > 0 ? "\n" : "", text_string(&notes));
 		(void)print_out(&out, &status);

@@ -71,14 +71,14 @@ install_file() {
 	echo "$1" >shop.cron
 	succeeds "$(step_of install)"
 }
-# The guide's file is installed, and has had a pass at 03:10.
+# The guide's file is installed, and has had a pass at 03:10.  $1 may replace the line of that pass.
 use_shop() {
 	use_calendar
 	cd "$BATS_TEST_TMPDIR/home" || return
 	stub sync-orders 'echo synced'
 	stub dump 'echo data'
 	install_file "$(step_of file)"
-	cron_at 1 3 10
+	cron_at 1 3 10 "${1-}"
 	assert_output synced
 }
 dump_fails() { stub dump 'echo no database >&2; exit 3'; }
@@ -102,14 +102,23 @@ health_of() { netflock status --json "$1" | jq -r '.[].health'; }
 	assert_stderr_matches 'shop.cron:5: @reboot'
 }
 
-@test "three hosts run each job once, and status lists a job before its first run" {
-	local text
-	use_shop
-	at 1 3 12
+# pass_on HOST: the line of the pass, with that host name.
+pass_on() { step_of pass | sed "s/netflock .*/unshare --uts sh -c 'hostname $1 \&\& &'/"; }
+# The output of "status shop", without times, users, zones and hashes.
+crontab_view() {
+	sed -E '/^NAME/,$d; s/ +[^ ]+ ago .*//; /^HOST/s/ +/ /g' <<<"$1"
+	sed -n '/^NAME/,$p' <<<"$1" | job_table
+}
+
+@test "three hosts run each job once, and status lists the hosts, and a job before its first run" {
+	local text host
+	needs_root
+	use_shop "$(pass_on web1)"
+	for host in web3 web2 web1; do cron_at 1 3 12 "$(pass_on "$host")"; done
 	text=$(block status)
 	succeeds "$(prompted "$text")"
-	assert_equal "$(job_table <<<"$output")" "$(sed 1d <<<"$text" | job_table)"
-	for _ in web1 web2 web3; do cron_at 1 3 15; done
+	assert_equal "$(crontab_view "$output")" "$(crontab_view "$(sed 1d <<<"$text")")"
+	for host in web1 web2 web3; do cron_at 1 3 15 "$(pass_on "$host")"; done
 	assert_ran sync-orders dump
 	assert_equal "$(<"$BATS_TEST_TMPDIR/shop.sql")" data
 }

@@ -161,7 +161,7 @@ load crontab
 	assert_output_line 'Note on line 4: an unescaped % .*'
 	assert_output_line 'shop/.* deployer \\mv a b'
 	assert_output_line "Note on line 5: 'deployer' is taken for a program.*"
-	assert_output_line 'Note: editing the command .* new job.'
+	assert_output_line 'Note: editing the command .* changes its name.'
 	crontab '# netflock: day' '@daily date +\%F' '@reboot true'
 	pass --dry-run
 	assert_equal "$status ${#lines[@]} $($R DBSIZE)" '78 2 0'

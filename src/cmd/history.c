@@ -11,7 +11,7 @@
 #include "cmd/output.h"
 #include "cmd/print.h"
 #include "cmd/query.h"
-#include "cmd/scope.h"
+#include "cmd/target.h"
 #include "lock/operator.h"
 #include "options/options.h"
 
@@ -337,7 +337,7 @@ gather_crontab(struct list *l, struct operator *server)
 	struct failure f;
 	bool found;
 
-	if (scope_find_crontab(server, l->name, &found, &f) != RESULT_OK)
+	if (target_find_crontab(server, l->name, &found, &f) != RESULT_OK)
 		return cmd_fail(l->name, &f);
 	if (!found)
 		return STATUS_OK;

@@ -8,10 +8,10 @@
 #include "cmd/cmd.h"
 #include "cmd/print.h"
 #include "cmd/query.h"
-#include "cmd/scope.h"
 #include "cmd/selection.h"
 #include "cmd/status/health.h"
 #include "cmd/status/view.h"
+#include "cmd/target.h"
 #include "lock/roster.h"
 #include "options/options.h"
 
@@ -120,7 +120,7 @@ pause_name(struct pausing *p, size_t index)
 		return answered ? STATUS_OK : cmd_fail(name, &f);
 	/* An ACL for the jobs of a crontab does not cover its bare name. */
 	if ((answered || f.status == STATUS_REFUSED) &&
-	    scope_find_crontab(p->jobs.server, name, &is_crontab, &f) !=
+	    target_find_crontab(p->jobs.server, name, &is_crontab, &f) !=
 		RESULT_OK)
 		return cmd_fail(name, &f);
 	if (is_crontab)

@@ -11,8 +11,8 @@
 #include "base/seen.h"
 #include "cmd/cmd.h"
 #include "cmd/query.h"
-#include "cmd/scope.h"
 #include "cmd/status/view.h"
+#include "cmd/target.h"
 #include "lock/roster.h"
 
 static void
@@ -54,7 +54,7 @@ found(void *arg, const struct snapshot *lock)
 		add(s, lock->name);
 	}
 	/* A walk reports the roster of "shop" as the lock "shop/". */
-	if (!lock->foreign && scope_covers(s->pattern, lock->name)) {
+	if (!lock->foreign && target_covers(s->pattern, lock->name)) {
 		text_add(&s->crontabs, lock->name, lock->name_len - 1);
 		text_add(&s->crontabs, "", 1);
 		s->failed |= s->crontabs.failed;

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "cmd/scope.h"
+#include "cmd/target.h"
 #include "crontab/rerun.h"
 
 static void
@@ -20,10 +20,10 @@ a_pattern_covers_a_crontab_if_it_matches_every_possible_job(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(whole) / sizeof(*whole); i++)
-		assert_true(scope_covers(whole[i], "shop/"));
+		assert_true(target_covers(whole[i], "shop/"));
 	for (size_t i = 0; i < sizeof(partial) / sizeof(*partial); i++)
-		assert_false(scope_covers(partial[i], "shop/"));
-	assert_false(scope_covers("*", "shop"));
+		assert_false(target_covers(partial[i], "shop/"));
+	assert_false(target_covers("*", "shop"));
 }
 
 static void

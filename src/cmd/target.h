@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* Whether an operand stands for a whole crontab. */
-#ifndef SCOPE_H
-#define SCOPE_H
+#ifndef TARGET_H
+#define TARGET_H
 
 #include <stdbool.h>
 
@@ -11,12 +11,12 @@ struct failure;
 struct operator;
 
 /* Whether PREFIX ends in a slash, and GLOB matches every name below it. */
-bool scope_covers(const char *glob, const char *prefix);
+bool target_covers(const char *glob, const char *prefix);
 /*
  * Set *FOUND to whether the server has the crontab NAME.  One that the user may
  * not read counts as absent.  F changes only if the result is not RESULT_OK.
  */
-enum result scope_find_crontab(
+enum result target_find_crontab(
     struct operator* server, const char *name, bool *found, struct failure *f);
 
 #endif

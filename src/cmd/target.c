@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cmd/scope.h"
+#include "cmd/target.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -11,7 +11,7 @@
 #include "lock/roster.h"
 
 bool
-scope_covers(const char *glob, const char *prefix)
+target_covers(const char *glob, const char *prefix)
 {
 	const char *wildcards = glob + span_trim_end(span_of(glob), "*?").len;
 	struct span name = span_of(prefix);
@@ -26,7 +26,7 @@ scope_covers(const char *glob, const char *prefix)
 }
 
 enum result
-scope_find_crontab(
+target_find_crontab(
     struct operator* server, const char *name, bool *found, struct failure *f)
 {
 	const struct roster_request request = { .operation = ROSTER_READ };

@@ -164,6 +164,23 @@ rounds() {
 	assert_noted 'a 02 03:1'{5,6,7}
 }
 
+@test "after an outage, the runs that have waited for the server start one of the counterparts" {
+	local pids=()
+	for host in a b a; do
+		FILE=$host release $host '20 3 * * *'
+		FILE=$host on_host $host
+	done
+	clock 03:20
+	for host in a b; do
+		FILE=$host NETFLOCK_URL=unix://$PWD/link background on_host $host -v --if-unreachable wait --connect-timeout "$(lasting 300)ms"
+		wait_for_line "$ERR" 'shop/note.*still trying'
+		pids+=("$PID")
+	done
+	ln -s "${NETFLOCK_URL#unix://}" link
+	for PID in "${pids[@]}"; do finish; done
+	assert_noted 'a 02 03:20'
+}
+
 @test "an unrelated edit does not retry a rerun that failed long ago" {
 	crontab "$(entry job '15 3 2 * *' '--attempts 3' 'test ! -e broken')"
 	quiet_pass

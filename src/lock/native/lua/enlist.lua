@@ -78,10 +78,7 @@ function actions.drop()
 end
 
 function actions.shelve(job)
-  if job and not job.last then
-    schedules.begin_if_needed(job, 0)
-    schedules.write(job)
-  end
+  if job then require('transfers').mark(job) end
   return actions.drop()
 end
 

@@ -35,6 +35,19 @@ function transfers.unblock(job, revision)
   return true
 end
 
+-- Make BLOCK the last claim of JOB.  It has the `due` time, `count` and `status` of a claim.
+local function store_block(job, block, revision)
+  job.before, job.last = job.last, {due = block.due, count = block.count, status = block.status,
+    fence = job.last.fence, id = 'moved:' .. revision}
+  schedules.write(job)
+end
+
+-- JOB is only a standby's name for another job.  Any pass that defines it lifts this block.
+function transfers.mark(job)
+  schedules.begin_if_needed(job, 0)
+  if not blocked_at(job) then store_block(job, job.last, 0) end
+end
+
 local function has_waiter(key)
   for _, entry in ipairs(parts.list(key .. ':queue', key .. ':waiters', WAITERS_CHECKED - 1)) do
     local waiter = require('queue').decode(entry.text)
@@ -66,9 +79,7 @@ function transfers.export(job, due, minute, revision)
     if not overlaps_now then return nil end
     if job.last.status == '-' then repeat_previous_result(job) end
   end
-  job.before, job.last = job.last, {due = math.max(minute + BLOCK_MS, job.last.due), count = 1, status = '0',
-    fence = job.last.fence, id = 'moved:' .. revision}
-  schedules.write(job)
+  store_block(job, {due = math.max(minute + BLOCK_MS, job.last.due), count = 1, status = '0'}, revision)
   local schedule, pause = jobs.schedule(job.key).text, parts.text(job.key, jobs.PAUSE)
   local keep_summary = (require('settings').read(job.key) or {}).keep_summary
   return string.format('%d %d %.0f ', #schedule, #pause, keep_summary or retention.SCHEDULED)

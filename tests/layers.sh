@@ -40,7 +40,7 @@ rules() {
 	echo 'run/supervise/loop|redis/session/transport ; shutdown ; the end of a link'
 	echo 'base/task ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; pthreads'
 	echo 'run/supervise/renewal|lock/file/file_wait|redis/url/resolve|run/workload/relay ; task_thread ; threads'
-	echo 'base/task|run/workload/command|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/supervise/renewal|run/stand_in|run/background|run/workload/launch|run/descriptor/local|run/workload/relay|crontab/children ; task_fork|fork|vfork|_Fork|clone|posix_spawn.* ; processes'
+	echo 'base/task|run/workload/command|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/supervise/renewal|run/stand_in|run/background|run/workload/launch|run/descriptor/local|run/workload/relay|crontab/room ; task_fork|fork|vfork|_Fork|clone|posix_spawn.* ; processes'
 	echo 'redis/url/resolve|run/workload/descriptors|run/workload/scheduling|run/workload/script|run/workload/signals|base/proc|run/workload/workload|run/workload/observer|run/workload/init|run/workload/traits ; syscall ; system calls by their number'
 	echo 'run/workload/command ; exec[lv].* ; exec'
 	echo 'run/workload/command|run/workload/workload|run/workload/tree|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/stand_in|run/job_run|run/workload/signals|run/descriptor/local|run/descriptor/witness|lock/file/file_operator|crontab/children ; kill|sigqueue|killpg|pidfd_send_signal|tgkill ; signals to others'

@@ -85,6 +85,19 @@ groups:
         annotations:
           summary: "The last run of {{ $labels.lock }} failed{{ if $value }} with status {{ $value }}{{ end }}"
 
+      # The hosts of a crontab differ in their zones or files, or a job's line is invalid.
+      - alert: NetflockCrontabBroken
+        expr: |
+          max by (crontab) (
+            netflock_crontab_broken == 1
+            unless on (instance) time() - node_textfile_mtime_seconds{file=~".*netflock.prom"} > 600
+          )
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The crontab {{ $labels.crontab }} is broken"
+
       # Only a job that you name to --prometheus has metrics without any run, skip, holder or schedule.
       - alert: NetflockJobUnknown
         expr: |

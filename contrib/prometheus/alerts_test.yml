@@ -254,3 +254,15 @@ tests:
       - {alertname: NetflockJobOverdue, eval_time: 30m, exp_alerts: []}
       - {alertname: NetflockJobFailing, eval_time: 30m, exp_alerts: []}
       - {alertname: NetflockLockHeldTooLong, eval_time: 30m, exp_alerts: []}
+
+  - name: only a broken crontab raises its alert
+    interval: 1m
+    input_series:
+      - {series: 'netflock_crontab_broken{crontab="shop"}', values: 1x10}
+      - {series: 'netflock_crontab_broken{crontab="wiki"}', values: 0x10}
+    alert_rule_test:
+      - alertname: NetflockCrontabBroken
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {crontab: shop, severity: warning}
+            exp_annotations: {summary: The crontab shop is broken}

@@ -253,10 +253,11 @@ check_job(const struct crontab *c, size_t index)
 static void
 describe(struct text *t, const struct parsed *p)
 {
-	char version[LISTING_VERSION];
+	const struct crontab_call own = { .path = "",
+		.zone = options_zone(command_line()) };
+	const struct roster_host self = listing_host(&p->crontab, &own);
 
-	text_put(t, listing_version(
-			version, &p->crontab, options_zone(command_line())));
+	text_put(t, self.version);
 	text_put(t, text_string(&p->remarks));
 	listing_names(t, &p->crontab);
 	for (size_t i = 0; i < p->crontab.count; i++) {

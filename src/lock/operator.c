@@ -16,6 +16,7 @@ operator_open(struct operator *a, const struct session_settings *settings,
     struct failure *f)
 {
 	a->answered = false;
+	a->unreachable = (struct text){ 0 };
 	a->url = settings->url;
 	a->prefix = settings->prefix;
 	a->connect_ns = settings->connect_ns;
@@ -43,6 +44,7 @@ operator_close(struct operator *a)
 		a->backend->operator->close(a);
 	session_free(a->session);
 	a->session = NULL;
+	text_free(&a->unreachable);
 }
 
 bool
@@ -155,9 +157,16 @@ operator_enlist(
     struct operator *a, struct roster_jobs *jobs, struct failure *f)
 {
 	enum result result = RESULT_PENDING;
+	bool had_all_nodes = a->unreachable.len == 0;
 
-	while (must_ask(a, &result))
+	while (must_ask(a, &result)) {
+		/* A node that refused the connection may be back. */
+		if (had_all_nodes)
+			text_empty(&a->unreachable);
 		result = a->backend->operator->enlist(a, jobs, f);
+	}
+	if (result == RESULT_OK && had_all_nodes)
+		text_empty(&a->unreachable);
 	return result;
 }
 

@@ -16,6 +16,7 @@
 #include <stdint.h>
 
 #include "base/backoff.h"
+#include "base/failure.h"
 #include "base/result.h"
 #include "base/text.h"
 #include "redis/topology/reshard.h"
@@ -48,6 +49,9 @@ struct operator {
 	void *state; /* private to the backend */
 	int interrupt_fd;
 	bool answered; /* the server has given a usable answer */
+	/* The nodes that operator_enlist() leaves out (unreachable.h). */
+	struct text unreachable;
+	struct failure node_failure; /* of the last of them */
 	/* The call under way: */
 	int64_t until;	  /* time for all its requests */
 	int64_t deadline; /* of the present one */
@@ -114,7 +118,10 @@ enum result operator_pause(
 /* A crontab (lock/roster.h).  These need LOCK_HAS_MEMORY too. */
 enum result operator_roster(struct operator *a, const struct roster_request *q,
     struct roster *roster, struct failure *f);
-/* Even after a failure, some of the jobs may have their state. */
+/*
+ * Even after a failure, some of the jobs may have their state.  Once a call has
+ * given up on a node of a cluster, its jobs fail at once until operator_close().
+ */
 enum result operator_enlist(
     struct operator *a, struct roster_jobs *jobs, struct failure *f);
 

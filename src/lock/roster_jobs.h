@@ -3,6 +3,7 @@
 #ifndef ROSTER_JOBS_H
 #define ROSTER_JOBS_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -47,6 +48,7 @@ struct roster_job {
 	int attempts;
 	struct text carried;	 /* the caller frees it */
 	enum roster_state state; /* the result; only UNKNOWN jobs are sent */
+	bool left_out; /* private to the backend: its node is unreachable */
 };
 
 struct roster_jobs {

@@ -23,6 +23,40 @@ teardown_file() {
 	common_teardown_file
 }
 
+# The cluster must not notice the outage, since a failover would end it.
+without_failover() {
+	local usual
+	usual=$(on a CONFIG GET cluster-node-timeout | tail -1)
+	everywhere CONFIG SET cluster-node-timeout 600000
+	"$@"
+	everywhere CONFIG SET cluster-node-timeout "$usual"
+}
+while_c_hangs() {
+	kill -STOP "$(node_pid c)"
+	"$@"
+	kill -CONT "$(node_pid c)"
+}
+while_c_is_down() {
+	node_kill c
+	"$@"
+	node_back c --cluster-enabled yes --repl-diskless-sync-delay 0
+}
+# crontab_on NODE: the crontab $lock has its roster there.  Of its due jobs, those in $SOUND are not on c.
+crontab_on() {
+	local i
+	until [ "$(owner "$lock/")" = "$1" ]; do lock+=x; done
+	FILE=$BATS_TEST_TMPDIR/crontab
+	seq -f '0 0 29 2 * : %g' 900 >"$FILE"
+	for i in {1..20}; do printf '# netflock: %s\n* * * * * echo %s\n' "$i" "$i"; done >>"$FILE"
+	SOUND=$(for i in {1..20}; do [[ $(on c EXISTS "{$lock/$i}") != MOVED* ]] || echo "$i"; done)
+}
+short_pass() { try --crontab "$FILE" --io-timeout "$(lasting 500)ms" --connect-timeout "$(lasting 500)ms" "$lock"; }
+assert_sound_jobs_ran() {
+	assert_status 69
+	assert_equal "$(sort -n <<<"$output")" "$SOUND"
+	assert_stderr_matches ".*'$(address c)'.*not checked or started.*"
+}
+
 @test "whatever node has a lock, it is taken, shown, remembered and taken away" {
 	local name locks=() holders=()
 	for name in a b c; do
@@ -62,6 +96,30 @@ teardown_file() {
 	echo '0 0 29 2 * : 1' >"$file"
 	netflock --crontab "$file" "$lock"
 	assert_equal "$(watched)" 1
+}
+
+@test "a hung node costs a crontab's pass one request, and the jobs of the other nodes start" {
+	crontab_on a
+	mv "$FILE" "$FILE.new"
+	seq -f '0 1 29 2 * : old %g' 30 >"$FILE" # the pass has to drop these first
+	netflock --crontab "$FILE" "$lock"
+	mv "$FILE.new" "$FILE"
+	on c CONFIG RESETSTAT
+	without_failover while_c_hangs short_pass
+	assert_sound_jobs_ran
+	assert_equal "$(on c INFO commandstats | grep -o 'evalsha:calls=[0-9]*')" evalsha:calls=1
+}
+
+@test "if the node of a crontab's roster hangs, the jobs of the other nodes start" {
+	crontab_on c
+	NETFLOCK_URL=redis://$(address a) without_failover while_c_hangs short_pass
+	assert_sound_jobs_ran
+}
+
+@test "if the node of a crontab's roster is down, the jobs of the other nodes start" {
+	crontab_on c
+	without_failover while_c_is_down short_pass
+	assert_sound_jobs_ran
 }
 
 @test "the jobs of all nodes are listed and checked" {

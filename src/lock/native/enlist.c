@@ -9,13 +9,16 @@
 #include "lock/roster.h"
 #include "lock/roster_jobs.h"
 #include "lock/walk.h"
+#include "redis/topology/unreachable.h"
 
 #define BATCH 256 /* jobs in one write */
 #define WORDS 6	  /* of a request for one of them */
 
 struct requests {
+	struct operator* server;
 	struct roster_job *jobs[BATCH];
 	size_t count;
+	size_t offset;	   /* of the first job that send_here() has sent */
 	struct text words; /* each ends with a NUL */
 	const char *argv[WORDS * BATCH];
 };
@@ -58,6 +61,12 @@ add_request(struct requests *batch, const char *prefix,
 	batch->jobs[batch->count++] = job;
 }
 
+static bool
+is_pending(const struct roster_job *job)
+{
+	return job->state == ROSTER_UNKNOWN && !job->left_out;
+}
+
 /* The next jobs that have no answer yet. */
 static void
 fill(struct requests *batch, const char *prefix, struct roster_jobs *jobs)
@@ -70,7 +79,7 @@ fill(struct requests *batch, const char *prefix, struct roster_jobs *jobs)
 		struct roster_job *job =
 		    &jobs->all[(jobs->next + i) % jobs->count];
 
-		if (job->state == ROSTER_UNKNOWN)
+		if (is_pending(job))
 			add_request(batch, prefix, jobs, job);
 	}
 	word = batch->words.data;
@@ -82,7 +91,7 @@ fill(struct requests *batch, const char *prefix, struct roster_jobs *jobs)
 }
 
 static void
-take_state(void *arg, size_t i, struct reply *reply)
+take_state(struct roster_job *job, struct reply *reply)
 {
 	static const char *const words[ROSTER_STATES] = {
 		[ROSTER_UNCLAIMED] = "unclaimed",
@@ -92,65 +101,130 @@ take_state(void *arg, size_t i, struct reply *reply)
 		[ROSTER_OPEN] = "open",
 		[ROSTER_DONE] = "done",
 	};
-	struct roster_job **jobs = arg;
 
 	for (int state = ROSTER_UNCLAIMED; state < ROSTER_STATES; state++)
 		if (strcmp(reply_word(reply), words[state]) == 0)
-			jobs[i]->state = (enum roster_state)state;
-	if (jobs[i]->state == ROSTER_DONE && reply_count(reply) > 1)
-		text_put(&jobs[i]->carried, reply_text(reply_at(reply, 1)));
+			job->state = (enum roster_state)state;
+	if (job->state == ROSTER_DONE && reply_count(reply) > 1)
+		text_put(&job->carried, reply_text(reply_at(reply, 1)));
 	reply_free(reply);
 }
 
-/*
- * The first job goes alone: that finds its node and loads the script.  Errors
- * for the others, such as MOVED, leave them to a later batch.
- */
-static enum result
-send_batch(struct operator* a, struct requests *batch, struct failure *f)
+static void
+take_reply(void *arg, size_t i, struct reply *reply)
 {
-	struct session_request first = { .script = &script_enlist,
-		.nkeys = 1,
-		.argc = WORDS,
-		.argv = batch->argv };
-	struct session_batch rest = { .kind = SESSION_ASK,
+	const struct requests *batch = arg;
+	struct roster_job *job = batch->jobs[batch->offset + i];
+
+	job->left_out = unreachable_is_target(
+	    &batch->server->unreachable, batch->server->session, reply);
+	take_state(job, reply);
+}
+
+/* Errors from the current node, such as MOVED, leave a job without a state. */
+static enum result
+send_here(
+    struct requests *batch, size_t offset, size_t count, struct failure *f)
+{
+	struct operator* a = batch->server;
+	struct session_batch q = { .kind = SESSION_ASK,
 		.script = &script_enlist,
 		.nkeys = 1,
 		.argc = WORDS,
-		.argv = batch->argv + WORDS,
-		.count = batch->count - 1,
-		.each = take_state,
-		.arg = batch->jobs + 1 };
+		.argv = batch->argv + WORDS * offset,
+		.count = count,
+		.each = take_reply,
+		.arg = batch };
+	enum result result;
+
+	batch->offset = offset;
+	a->deadline = deadline_now() + a->io_ns;
+	session_follow_redirects(a->session, false);
+	result = session_many(a->session, &q, a->deadline, f);
+	session_follow_redirects(a->session, true);
+	return result;
+}
+
+/* The first job goes alone: that finds its node and loads the script. */
+static enum result
+send_first(struct requests *batch, struct failure *f)
+{
+	struct operator* a = batch->server;
+	struct roster_job *job = batch->jobs[0];
+	struct session_request q = { .script = &script_enlist,
+		.nkeys = 1,
+		.argc = WORDS,
+		.argv = batch->argv };
 	struct reply *reply;
 	enum result result;
 
 	(void)session_stop_asking(a->session);
-	result = walk_call(a, &first, &reply, f);
+	/* See where a redirect leads before following it. */
+	if (a->unreachable.len > 0) {
+		result = send_here(batch, 0, 1, f);
+		if (result != RESULT_OK || !is_pending(job))
+			return result;
+	}
+	result = walk_call(a, &q, &reply, f);
 	if (result != RESULT_OK)
 		return result;
-	take_state(batch->jobs, 0, reply);
-	if (batch->jobs[0]->state == ROSTER_UNKNOWN)
-		return walk_unexpected(script_enlist.name, f);
-	return session_many(a->session, &rest, deadline_now() + a->io_ns, f);
+	take_state(job, reply);
+	return is_pending(job) ? walk_unexpected(script_enlist.name, f)
+			       : RESULT_OK;
+}
+
+/* Send batches until one fails. */
+static enum result
+send_pending(struct operator* a, struct roster_jobs *jobs, struct failure *f)
+{
+	struct requests batch = { .server = a };
+	enum result result = RESULT_OK;
+
+	for (bool first = true; result == RESULT_OK; first = false) {
+		fill(&batch, a->prefix, jobs);
+		if (batch.count == 0)
+			break;
+		/* With less time, a sound node could seem to hang. */
+		if (!first || session_in_cluster(a->session))
+			a->deadline = deadline_now() + a->io_ns;
+		/* A job whose slot moves must not block those behind it. */
+		jobs->next = (size_t)(batch.jobs[0] - jobs->all) + 1;
+		result = batch.words.failed
+			     ? lock_fail(f, STATUS_OS, "out of memory")
+			     : send_first(&batch, f);
+		if (result == RESULT_OK)
+			result = send_here(&batch, 1, batch.count - 1, f);
+	}
+	text_free(&batch.words);
+	return result;
+}
+
+static bool
+has_lost_node(const struct operator* a, enum result result)
+{
+	return (result == RESULT_TIMEOUT || result == RESULT_BROKEN) &&
+	       session_in_cluster(a->session);
 }
 
 enum result
 enlist_jobs(struct operator* a, struct roster_jobs *jobs, struct failure *f)
 {
-	struct requests batch = { .count = 0 };
-	enum result result = RESULT_OK;
+	bool may_retry = a->unreachable.len == 0, incomplete = false;
+	enum result result = send_pending(a, jobs, f);
 
-	while (result == RESULT_OK) {
-		fill(&batch, a->prefix, jobs);
-		if (batch.count == 0)
-			break;
-		/* A job whose node fails must not block those behind it. */
-		jobs->next = (size_t)(batch.jobs[0] - jobs->all) + 1;
-		result = batch.words.failed
-			     ? lock_fail(f, STATUS_OS, "out of memory")
-			     : send_batch(a, &batch, f);
-		a->deadline = deadline_now() + a->io_ns;
+	while (has_lost_node(a, result) &&
+	       unreachable_add(&a->unreachable, a->session)) {
+		a->node_failure = *f;
+		/* A second timeout would delay the jobs of the other nodes. */
+		may_retry &= deadline_now() < a->deadline;
+		result = send_pending(a, jobs, f);
 	}
-	text_free(&batch.words);
-	return result;
+	for (size_t i = 0; i < jobs->count; i++) {
+		incomplete |= jobs->all[i].left_out;
+		jobs->all[i].left_out = false;
+	}
+	if (result != RESULT_OK || !incomplete)
+		return result;
+	*f = a->node_failure;
+	return may_retry ? RESULT_RETRY : RESULT_FAILED;
 }

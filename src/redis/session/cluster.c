@@ -7,17 +7,28 @@
 #include "redis/url/where.h"
 
 bool
-cluster_redirect(struct where *w, const char *text)
+cluster_parse_redirect(const char *text, struct cluster_target *to)
 {
 	bool asking = strncmp(text, "ASK ", 4) == 0;
 	const char *at = strrchr(text, ' '), *colon = strrchr(text, ':');
-	char host[256];
 
 	if ((!asking && strncmp(text, "MOVED ", 6) != 0) || colon == NULL ||
-	    colon < at || (size_t)(colon - at) > sizeof(host))
+	    colon < at || (size_t)(colon - at) > sizeof(to->host))
 		return false;
-	snprintf(host, sizeof(host), "%.*s", (int)(colon - at) - 1, at + 1);
-	return where_redirect(w, where_host(w, host), colon + 1, asking);
+	snprintf(
+	    to->host, sizeof(to->host), "%.*s", (int)(colon - at) - 1, at + 1);
+	to->port = colon + 1;
+	to->asking = asking;
+	return true;
+}
+
+bool
+cluster_redirect(struct where *w, const char *text)
+{
+	struct cluster_target to;
+
+	return cluster_parse_redirect(text, &to) &&
+	       where_redirect(w, where_host(w, to.host), to.port, to.asking);
 }
 
 bool

@@ -10,6 +10,16 @@
 
 struct where;
 
+#define CLUSTER_HOST 256
+
+struct cluster_target {
+	char host[CLUSTER_HOST]; /* see where_host() */
+	const char *port;	 /* points into the error */
+	bool asking;
+};
+
+/* False if the error TEXT is no valid redirect. */
+bool cluster_parse_redirect(const char *text, struct cluster_target *to);
 /* Go where the error TEXT sends us.  False if it is no such one, or odd. */
 bool cluster_redirect(struct where *w, const char *text);
 /* Whether TEXT quotes an error about keys in a slot that is being moved. */

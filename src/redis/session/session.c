@@ -76,6 +76,12 @@ session_stop_asking(struct session *s)
 }
 
 void
+session_follow_redirects(struct session *s, bool follow)
+{
+	s->settings.no_redirects = !follow;
+}
+
+void
 session_keep(struct session *s)
 {
 	s->kept = true;
@@ -167,6 +173,12 @@ bool
 session_is_unsettled(const struct session *s)
 {
 	return s->where->down || s->where->unsettled;
+}
+
+bool
+session_in_cluster(const struct session *s)
+{
+	return s->where->cluster;
 }
 
 bool

@@ -93,6 +93,8 @@ void session_route(struct session *s, const char *key);
  * Returns whether S was sending it.
  */
 bool session_stop_asking(struct session *s);
+/* Change whether S follows MOVED and ASK (settings: no_redirects). */
+void session_follow_redirects(struct session *s, bool follow);
 /*
  * Its owner has acquired a lock.  A promotion that stalls no longer blocks its
  * requests (rules.md: the Sentinels confirm).
@@ -237,6 +239,8 @@ const struct transport *session_transport(const struct session *s);
  */
 bool session_is_unsettled(const struct session *s);
 bool session_has_sentinels(const struct session *s);
+/* Whether the server is known to be a node of a cluster. */
+bool session_in_cluster(const struct session *s);
 /* Whether other servers are known that can take the place of this one. */
 bool session_may_move(const struct session *s);
 /*

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * The nodes of a cluster that a session has failed to reach.  Redirects show
+ * which keys they have, so this needs no permission for CLUSTER SLOTS.
+ *
+ * NODES begins empty, and gets a line for each.
+ */
+#ifndef UNREACHABLE_H
+#define UNREACHABLE_H
+
+#include <stdbool.h>
+
+struct reply;
+struct session;
+struct text;
+
+/* Add the node of the latest request.  False: it is known, or no memory. */
+bool unreachable_add(struct text *nodes, const struct session *s);
+/* Whether REPLY, which S has just received, redirects to one of NODES. */
+bool unreachable_is_target(const struct text *nodes, const struct session *s,
+    const struct reply *reply);
+
+#endif

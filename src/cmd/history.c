@@ -359,7 +359,9 @@ gather(struct list *l, struct operator *server)
 	int status;
 
 	if (operator_history(server, l->name, &runs, &f) != RESULT_OK)
-		return cmd_fail(l->name, &f);
+		return !l->output &&
+		    target_is_crontab_instead(server, l->name, &f)
+		    ? gather_crontab(l, server) : cmd_fail(l->name, &f);
 	if (runs.bad_key.len > 0 || l->output) {
 		status = runs.bad_key.len == 0
 			     ? output_print(l->name, l->filter.failed, &runs)

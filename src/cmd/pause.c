@@ -118,10 +118,11 @@ pause_name(struct pausing *p, size_t index)
 		return report_job(p, &request);
 	if (index >= p->selected)
 		return answered ? STATUS_OK : cmd_fail(name, &f);
-	/* An ACL for the jobs of a crontab does not cover its bare name. */
-	if ((answered || f.status == STATUS_REFUSED) &&
-	    target_find_crontab(p->jobs.server, name, &is_crontab, &f) !=
-		RESULT_OK)
+	if (!answered)
+		is_crontab =
+		    target_is_crontab_instead(p->jobs.server, name, &f);
+	else if (target_find_crontab(p->jobs.server, name, &is_crontab, &f) !=
+		 RESULT_OK)
 		return cmd_fail(name, &f);
 	if (is_crontab)
 		return pause_crontab(p, name);

@@ -8,6 +8,7 @@
 #include "base/limits.h"
 #include "base/span.h"
 #include "cmd/cmd.h"
+#include "lock/backend.h"
 #include "lock/roster.h"
 
 bool
@@ -40,4 +41,17 @@ target_find_crontab(
 		return RESULT_OK;
 	*f = why;
 	return result;
+}
+
+bool
+target_is_crontab_instead(
+    struct operator* server, const char *name, const struct failure *f)
+{
+	struct failure ignored;
+	bool found = false;
+
+	if (f->status == STATUS_REFUSED &&
+	    server->backend->operator->roster != NULL)
+		(void)target_find_crontab(server, name, &found, &ignored);
+	return found;
 }

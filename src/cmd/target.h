@@ -18,5 +18,11 @@ bool target_covers(const char *glob, const char *prefix);
  */
 enum result target_find_crontab(
     struct operator* server, const char *name, bool *found, struct failure *f);
+/*
+ * Whether F refuses access to the lock NAME, but there is a crontab of that
+ * name.  An ACL for the jobs of a crontab does not cover its bare name.
+ */
+bool target_is_crontab_instead(
+    struct operator* server, const char *name, const struct failure *f);
 
 #endif

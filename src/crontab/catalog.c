@@ -35,9 +35,8 @@ entry_of(const struct crontab_job *job)
 		.named = job->named,
 		.times = (uint32_t)schedule_hash(span_of(job->schedule.data)),
 		.zone = (uint32_t)name_hash(job->zone->rule),
-		.command =
-		    (uint32_t)name_hash_command(job->command, job->input),
-		.outline = hash_outline(job->command) };
+		.command = (uint32_t)listing_hash_masked(job),
+		.outline = job->named ? 0 : hash_outline(job->command) };
 }
 
 static uint32_t

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/deadline.h"
+#include "base/mask.h"
 #include "base/owner.h"
 #include "crontab/name.h"
 
@@ -41,7 +42,19 @@ make_version(char dst[static ROSTER_VERSION], const struct crontab *c,
 	    (uint32_t)zone, c->incomplete ? "?" : "");
 }
 
-/* Names and variables do not count, since those may differ between hosts. */
+uint64_t
+listing_hash_masked(const struct crontab_job *job)
+{
+	static char masked[2 * CRONTAB_LINE_MAX];
+
+	return name_hash_command(
+	    mask_script(masked, sizeof(masked), job->command), "");
+}
+
+/*
+ * Names and variables do not count, since those may differ between hosts.  A
+ * generated name already has a hash of the passwords and the input of its job.
+ */
 static uint64_t
 hash_content(const struct crontab *c, const struct zone *local)
 {
@@ -54,7 +67,8 @@ hash_content(const struct crontab *c, const struct zone *local)
 		if (job->schedule.len == 0)
 			continue;
 		snprintf(line, sizeof(line), "%" PRIx64 " %" PRIx64 " %s",
-		    name_hash_command(job->command, job->input),
+		    job->named ? listing_hash_masked(job)
+			       : name_hash_command(job->command, job->input),
 		    schedule_hash(span_of(job->schedule.data)),
 		    job->zone != local ? job->zone->rule : "");
 		sum += name_hash(line);

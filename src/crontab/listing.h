@@ -12,6 +12,8 @@
  */
 struct roster_host listing_host(
     const struct crontab *c, const struct crontab_call *call);
+/* A hash of the command that cannot confirm a guess of a password in it. */
+uint64_t listing_hash_masked(const struct crontab_job *job);
 /* A line for each job that is to be watched. */
 void listing_names(struct text *names, const struct crontab *c);
 /* How many lines such a list has. */

@@ -4,11 +4,11 @@
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
 load common
 load crontab
+load rights
 
 # fleet FILTER: the values of a jq filter on the member "crontab".
 fleet() { netflock status --json shop | jq -r "[.[].crontab | $1] | map(tostring) | join(\" \")"; }
 metric() { netflock status --prometheus "${@:2}" | sed -n "s/^netflock_crontab_$1{.*} //p" | xargs; }
-needs_host_names() { unshare --uts true 2>/dev/null || skip "cannot change the host name"; }
 
 # assert_check [LINE]: what each way to check the crontab prints.
 assert_check() {
@@ -21,7 +21,6 @@ assert_check() {
 }
 
 @test "the name of a crontab shows its hosts and jobs, also as JSON and metrics" {
-	needs_host_names
 	clock 03:15
 	crontab "$(entry b @monthly)" "$(entry a @monthly)"
 	TZ=UTC0 on_host web2
@@ -70,7 +69,6 @@ assert_check() {
 }
 
 @test "another zone fails the check until its host is gone" {
-	needs_host_names
 	clock 03:15
 	crontab "$(entry a @monthly)"
 	TZ=EST5 on_host web1
@@ -83,7 +81,6 @@ assert_check() {
 }
 
 @test "different commands fail the check after an hour, and different variables do not" {
-	needs_host_names
 	local time
 	crontab A=1 "$(entry a @monthly)"
 	FILE=other.cron crontab A=2 "$(entry a @monthly '' true)"
@@ -134,4 +131,29 @@ assert_check() {
 	assert_equal "${output//$'\r'/}" "no locks in use; 'netflock status --all' lists the idle jobs"
 	try status
 	assert_silent
+}
+
+@test "a user with only the keys of the crontab can use its name, but no other" {
+	local words command
+	crontab "$(entry job "$NIGHTLY")"
+	quiet_pass
+	for command in status history; do
+		mapfile -t words < <(rule "nf-$command")
+		$R "${words[@]}" resetkeys '~netflock:{shop/*'
+		REDISCLI_AUTH=PASSWORD try $command --user "nf-$command" shop
+		assert_output_line '.*shop/job.*'
+		REDISCLI_AUTH=PASSWORD try $command --user "nf-$command" wiki
+		assert_status 77
+	done
+}
+
+@test "no stored hash depends on a password in the command of a named job" {
+	local password
+	for password in one two; do
+		$R FLUSHALL
+		crontab '# netflock: job' "@daily dump --password=$password %$password"
+		quiet_pass
+		echo "$(fleet '.hosts[].file_hash') $($R HGET 'netflock:{shop/}:freed:#roster' catalog)" >>hashes
+	done
+	assert_equal "$(sort -u hashes | grep -c ' job$')" 1
 }

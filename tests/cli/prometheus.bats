@@ -210,13 +210,14 @@ held() { sed -n 's/^netflock_held_seconds{.*} //p' "$METRICS"; }
 	run promtool test rules "$rules/alerts_test.yml"
 	assert_status 0
 	netflock --schedule @daily "$lock" true
+	netflock --crontab <(echo) shop
 	hold "$lock"
 	scrape
 	release_holder
 	run grep -ohE '\bnetflock_\w+' "$rules"/*
 	assert_status 0
 	for name in "${lines[@]}"; do
-		grep -q "^$name{lock=" "$METRICS" || fail "$name: netflock does not print it"
+		grep -qE "^$name\{(lock|crontab)=" "$METRICS" || fail "$name: netflock does not print it"
 	done
 }
 

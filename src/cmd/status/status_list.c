@@ -14,6 +14,7 @@
 #include "cmd/status/listing.h"
 #include "cmd/status/scope.h"
 #include "cmd/status/view.h"
+#include "cmd/target.h"
 #include "lock/backend.h"
 #include "lock/operator.h"
 
@@ -273,7 +274,10 @@ list_name(struct status_list *l, const char *name, bool may_be_glob,
 
 	l->server->summaries = true;
 	result = operator_inspect(l->server, name, WAITERS_MAX, &lock, f);
-	if (result != RESULT_OK)
+	if (result == RESULT_FAILED &&
+	    target_is_crontab_instead(l->server, name, f))
+		snapshot_begin(&lock, name);
+	else if (result != RESULT_OK)
 		return result;
 	v = view_of(&lock);
 	literal = !may_be_glob || is_literal(l, &v);

@@ -253,3 +253,9 @@ shows() { [[ $(netflock status nightly) =~ $1 ]]; }
 	explains 64 'netflock run release' release -- make all install
 	cured run release -- true
 }
+
+@test "the status of a crontab names its active host" {
+	netflock --crontab <(echo '0 0 29 2 * true') shop
+	typed 'netflock status shop'
+	assert_output_line '.* active .*'
+}

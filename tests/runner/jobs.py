@@ -23,7 +23,7 @@ SHORT = {
 }
 # The arguments that --long alone adds to these jobs, because CI has no time for them.
 LONGER = {"schedule/compare": ["20", "2"], "schedule/cron": ["--all-zones"], "schedule/syntax": ["150", "100"],
-          "schedule/fleet": ["--long"]}
+          "schedule/fleet": ["--long"], "schedule/month": ["--long"]}
 # --rest leaves these out, because CI has no time to compile OpenSSL.
 NOT_IN_CI = ("static",)
 # The jobs of "make check" begin with one of these. With installing and building they must take less than five minutes on two processors.
@@ -85,7 +85,7 @@ def proofs():
         one_round = ["--tap", "--rounds", "1", "--parallel", "10", "--patience", "15"]
         found.append(("drill", [f"{ROOT}/tests/drill/drill.py", *one_round], 300))
         # A sanitizer's library or a static program would keep libfaketime out.
-        for name, limit in (("cron", 300), ("syntax", 300), ("fleet", 600)):
+        for name, limit in (("cron", 300), ("syntax", 300), ("fleet", 600), ("month", 600)):
             found.append((f"schedule/{name}", [f"{ROOT}/tests/schedule/{name}.py"], limit))
     longest = 420 + float(os.environ.get("CHAOS_SECONDS") or 0)
     for group in ("protocols", "faults"):

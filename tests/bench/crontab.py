@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""The rows "crontab": what a pass and an idle --loop cost, with 100 and 1,000 jobs.
+"""The rows "crontab": what a pass, a takeover and an idle --loop cost, with 100 and 1,000 jobs.
 
 usage: crontab.py NETFLOCK ROUNDS    it starts a server of its own, beside the socket that $NETFLOCK_URL names
 
-The server's costs are in the unit of cost.py.  Every job is daily and prints its name, which shows each start.
+The server's costs are in the unit of cost.py.  Every job prints its name, which shows each start.
 """
 
 import contextlib
@@ -27,14 +27,18 @@ from tools.topology import Servers, url, wait_until  # noqa: E402
 SIZES = (100, 1000)
 MINUTE = 60
 IDLE_HOURS = 12
+HEADS = {"same file": "", "own variable": "NODE={}\n"}
+# Followed by a host name and a command.
+ON_HOST = ["unshare", "--uts", *(["--map-root-user"] if os.getuid() else []), "sh", "-c", 'hostname "$0" && exec "$@"']
 
 
 def row(what, value, unit, goal=""):
     print(f"crontab|{what}|{value:.3f}|{unit}|{goal}", flush=True)
 
 
-def avoid_minute_change():
-    wait_until(lambda: 2 < time.time() % MINUTE < 50, "the minute has changed")
+def avoid_minute_change(margin=10):
+    if not 2 < time.time() % MINUTE < MINUTE - margin:
+        time.sleep((2 - time.time()) % MINUTE)
 
 
 def run(argv, starts):
@@ -73,31 +77,32 @@ class SeparateCalls:
         run(self.argv, self.names)
 
 
-def count_resources(server, what, crontab):
+def count_resources(server, what, argv):
     def connections():
         return int(server.info("stats")["total_connections_received"])
 
     before = connections()
-    run(["strace", "-o", "trace", "-e", "trace=%process", *crontab.argv], [])
+    run(["strace", "-o", "trace", "-e", "trace=%process", *argv], [])
+    trace = Path("trace").read_text().split(f'execve("{NETFLOCK}"', 1)[1]  # ON_HOST has its own fork
     row(f"{what}, connections", connections() - before - 1, "", 1)  # INFO has its own
-    row(f"{what}, forks", len(re.findall(r"^(clone3?|v?fork)\(", Path("trace").read_text(), re.M)), "", 0)
+    row(f"{what}, forks", len(re.findall(r"^(clone3?|v?fork)\(", trace, re.M)), "", 0)
 
 
-def units_per_pass(server, crontab, rounds):
-    unit, passes = kinds = cost.unit(server), cost.OtherClient("a pass", lambda: crontab.argv)
+def units_per_pass(server, argv, rounds):
+    unit, passes = kinds = cost.unit(server), cost.OtherClient("a pass", lambda: argv)
     return median(took[passes] / took[unit] for took in cost.in_random_order(server, kinds, rounds))
 
 
 def measure_idle(server, size, rounds, *options):
     crontab, what = Crontab(size, IDLE_HOURS, *options), " ".join((f"{size} jobs, idle", *options))
-    count_resources(server, what, crontab)
-    row(f"{what}, server units", units_per_pass(server, crontab, rounds), "x", 3)
+    count_resources(server, what, crontab.argv)
+    row(f"{what}, server units", units_per_pass(server, crontab.argv, rounds), "x", 3)
 
 
 def measure_claimed(server, crontab, rounds):
     what = f"{crontab.size} jobs, all claimed"
-    count_resources(server, what, crontab)
-    row(f"{what}, server units per job", units_per_pass(server, crontab, rounds) / crontab.size, "x", 0.5)
+    count_resources(server, what, crontab.argv)
+    row(f"{what}, server units per job", units_per_pass(server, crontab.argv, rounds) / crontab.size, "x", 0.5)
 
 
 def measure_due(server, crontab, rounds):
@@ -109,6 +114,69 @@ def measure_due(server, crontab, rounds):
     results = [{kind: seconds(kind) for kind in random.sample([crontab, calls], 2)} for _ in range(rounds)]
     row(f"{what}, a pass", median(took[crontab] for took in results), "s")
     row(f"{what}, a pass / separate calls", median(took[crontab] / took[calls] for took in results), "x", 1)
+
+
+class Fleet:
+    """Two hosts with SIZE unnamed jobs, which the active one has started.  Each file begins with HEAD for its host."""
+
+    def __init__(self, size, head):
+        avoid_minute_change()
+        name, self.minute = f"shop-{random.getrandbits(32):08x}", time.time() // MINUTE
+        self.names = [str(n) for n in range(size)]
+        jobs = "".join(f"* * * * * echo {n}\n" for n in self.names)
+        self.active, self.standby = (self.host(name, host, head.format(host) + jobs) for host in "ab")
+        run(self.active, self.names)
+        self.serve_minute()
+        run(self.standby, [])
+
+    @staticmethod
+    def host(name, host, text):
+        file = Path(f"{name}.{host}")
+        file.touch(0o600)
+        file.write_text(text)
+        return [*ON_HOST, host, NETFLOCK, "--crontab", str(file), name]
+
+    def serve_minute(self):
+        """The active host makes a pass, early enough for a measurement in the same minute."""
+        avoid_minute_change(margin=20)
+        previous, self.minute = self.minute, time.time() // MINUTE
+        run(self.active, self.names if self.minute > previous else [])
+
+
+def measure_standby(server, fleet, what, rounds):
+    def units():
+        fleet.serve_minute()
+        return units_per_pass(server, fleet.standby, 1)
+
+    fleet.serve_minute()
+    count_resources(server, what, fleet.standby)
+    row(f"{what}, server units", median(units() for _ in range(rounds)), "x", 4)
+
+
+def measure_takeover(fleet, what):
+    """The active host misses a minute.  The delay is from the standby's call to the output of its first job."""
+    time.sleep(max(0, (fleet.minute + 1) * MINUTE - time.time()))
+    avoid_minute_change(margin=20)
+    began = time.monotonic()
+    with subprocess.Popen(fleet.standby, stdout=subprocess.PIPE, text=True) as standby:
+        starts = [(line.strip(), time.monotonic() - began) for line in standby.stdout]
+    if standby.returncode != 0 or sorted(name for name, _ in starts) != sorted(fleet.names):
+        sys.exit(f"{what}: status {standby.returncode}, {len(starts)} of {len(fleet.names)} starts")
+    row(f"{what}, takeover delay", starts[0][1], "s", 10)
+
+
+def measure_fleets(server, rounds):
+    if subprocess.call([*ON_HOST, "a", "true"]) != 0:
+        print("crontab.py: no rows for a standby, which needs a UTS namespace", file=sys.stderr)
+        return
+    for size in SIZES:
+        fleets = {}
+        for files, head in HEADS.items():
+            what = f"{size} jobs, standby, {files}"
+            fleets[what] = Fleet(size, head)
+            measure_standby(server, fleets[what], what, rounds)
+        for what, fleet in fleets.items():
+            measure_takeover(fleet, what)
 
 
 def status_field(process, name):
@@ -150,6 +218,7 @@ def main(rounds):
             due = Crontab(size, 0, "--grace", "1h")  # so it stays due throughout
             measure_claimed(server, due, rounds)
             measure_due(server, due, rounds)
+        measure_fleets(server, rounds)
         measure_loops(server)
 
 

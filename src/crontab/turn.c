@@ -101,6 +101,34 @@ assign_all(const struct search *s, enum due_duty duty)
 		s->jobs[i].duty = duty;
 }
 
+static struct due_fleet
+known_fleet(const struct search *s)
+{
+	const struct member *m = s->member;
+	struct due_fleet fleet = { m->roster.progress, s->waited };
+
+	fleet.progress.served &= role_is_claimed(&m->roster, m->minute);
+	return fleet;
+}
+
+/*
+ * With a variable of its own, a standby is never in sync.  It can do without
+ * the catalog if the active host runs the same commands at the same times.
+ */
+static bool
+needs_catalog(const struct search *s)
+{
+	const struct roster *r = &s->member->roster;
+	const struct roster_host *active = roster_find(r, r->active);
+	struct due_fleet fleet = known_fleet(s);
+	bool needs = !r->listed || r->has_extras || active == NULL ||
+		     active->content != s->member->self.content;
+
+	for (size_t i = 0; i < s->file->count && !needs; i++)
+		needs = due_needs_answer(&s->jobs[i].due, DUE_BACKUP, &fleet);
+	return needs;
+}
+
 /* Returns false after a conflict. */
 static bool
 try_turn(struct search *s, struct turn *t)
@@ -114,6 +142,8 @@ try_turn(struct search *s, struct turn *t)
 		assign_all(s, t->role == TURN_ACTIVE ? DUE_OWN : DUE_BACKUP);
 		return true;
 	}
+	if (t->role == TURN_STANDBY && !needs_catalog(s))
+		return true;
 	result =
 	    edit_apply(s->member, s->file, s->jobs, t->role == TURN_ACTIVE);
 	if (result == EDIT_FAILED)
@@ -138,8 +168,7 @@ turn_find(struct member *m, struct children *children,
 	assign_all(&s, DUE_NONE);
 	for (int i = 0; !try_turn(&s, &t) && i < CONFLICTS_MAX; i++)
 		continue;
-	t.fleet = (struct due_fleet){ m->roster.progress, s.waited };
-	t.fleet.progress.served &= role_is_claimed(&m->roster, m->minute);
+	t.fleet = known_fleet(&s);
 	if (t.role == TURN_ALONE) {
 		assign_all(&s, DUE_OWN);
 		/* Only the roster knows which old failures are final. */

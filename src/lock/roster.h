@@ -71,7 +71,10 @@ struct roster {
 	int64_t minute, updated; /* the last one claimed; its last progress */
 	int64_t missed; /* the first later minute that a standby saw, or 0 */
 	struct roster_progress progress;
-	bool in_sync; /* all jobs are defined as the caller's version says */
+	bool has_extras; /* the catalog has jobs that the active host lacks */
+	bool in_sync;	 /* all jobs are defined as the caller's version says */
+
+	bool listed; /* by a visit: the names of that version are stored */
 
 	/* Only some operations set these.  Each has a line for each job. */
 	struct text watched;	 /* all that may be scheduled */

@@ -44,11 +44,15 @@ rounds() {
 @test "a standby makes one request if the jobs have started or nothing is due" {
 	seq -f '15 3 * * * true %g' 5 >"$FILE"
 	on_host a
+	sed 1iHOST=c "$FILE" >own
+	FILE=own on_host c
+	on_host a
 	for minute in 15 16; do
 		clock "03:$minute:10"
 		$R CONFIG RESETSTAT
 		on_host b
-		assert_equal "$(scripts_run) $(active)" '1 a'
+		FILE=own on_host c
+		assert_equal "$(scripts_run) $(active)" '2 a'
 	done
 }
 

@@ -45,7 +45,7 @@ parse_state(struct roster *r, struct snapshot_text text)
 	r->missed = record_number(&numbers);
 	r->progress.claimed = record_number(&numbers);
 	r->progress.settled = record_number(&numbers);
-	(void)record_number(&numbers); /* only the script needs EXTRAS */
+	r->has_extras = record_number(&numbers) == 1;
 	r->differs_since = record_number(&numbers);
 	take_field(r->active, sizeof(r->active), &text, '\n');
 }
@@ -151,6 +151,8 @@ static bool
 parse_results(struct roster *r, enum roster_operation operation,
     const struct reply *reply)
 {
+	if (operation == ROSTER_VISIT)
+		r->listed = reply_integer(reply_at(reply, RESULTS), 0) == 1;
 	if (operation == ROSTER_WATCHED || operation == ROSTER_PAUSE)
 		return copy(&r->watched, record_at(reply, RESULTS));
 	if (operation != ROSTER_LIST)

@@ -67,6 +67,7 @@ function operations.visit(life, content, about, latest_due, latest_retryable)
   elseif state.minute ~= minute and (state.missed == 0 or state.missed > minute) then
     state.missed = minute
   end
+  return {(is_in_sync() or fields.find('names:' .. version)) and 1 or 0}
 end
 
 function operations.take(revision, updated)

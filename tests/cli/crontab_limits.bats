@@ -9,7 +9,6 @@ load crontab
 limited() {
 	needs_root
 	local user=(setpriv --reuid $((40000 + $$ % 20000)) --securebits +no_setuid_fixup --inh-caps +dac_override --ambient-caps +dac_override)
-	"${user[@]}" true || skip "no ambient capabilities here"
 	background "${user[@]}" prlimit --nproc="$1" "$NETFLOCK" --crontab "$FILE" "${@:2}" shop
 }
 two_jobs() { crontab "$(entry first '15 3 * * *' '' "${1:-}")" "$(entry second '15 3 * * *')"; }
@@ -74,7 +73,6 @@ two_jobs() { crontab "$(entry first '15 3 * * *' '' "${1:-}")" "$(entry second '
 }
 
 @test "the limit of a cgroup counts too" {
-	unshare --mount mount -t tmpfs none /sys/fs/cgroup || skip "no mount namespaces here"
 	with_tasks() {
 		mkdir -p cgroup/pids
 		echo 100 | tee cgroup/pids.max >cgroup/pids/pids.max

@@ -44,8 +44,14 @@ def with_blame_on_crontab(result):
     return {aspect: [BLAMES_PAUSE.sub(blamed, line) for line in lines] for aspect, lines in result.items()}
 
 
+def with_note_on_names(result):
+    """RESULT as it is now: the note of --dry-run no longer says that an edit makes a new job."""
+    return dict(result, stdout=[line.replace("job makes a new job.", "job changes its name.")
+                                for line in result["stdout"]])
+
+
 def explains(case, old, new):
-    if new == with_advice_to_waiter(old):
+    if new in (with_advice_to_waiter(old), with_note_on_names(old)):
         return True
     if any(word.startswith("--crontab") for word in case.argv) and new == with_blame_on_crontab(old):
         return True

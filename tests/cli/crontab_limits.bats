@@ -88,7 +88,6 @@ two_jobs() { crontab "$(entry first '15 3 * * *' '' "${1:-}")" "$(entry second '
 }
 
 @test "a fork that fails after the claim is repeated, but not for ever" {
-	[ -z "${VARIANT:-}" ] || skip "a sanitizer starts tasks of its own"
 	failing() { strace -fqq -o trace -e "inject=?fork,?vfork,clone:error=EAGAIN:when=$1" "$NETFLOCK" --crontab "$FILE" "${@:2}"; }
 	crontab '# netflock: job' '15 3 * * * echo ran >>"$STARTS"'
 	run -0 failing 1 shop

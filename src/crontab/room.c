@@ -2,7 +2,6 @@
 #include "crontab/room.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -10,6 +9,8 @@
 #include <string.h>
 #include <sys/resource.h>
 #include <unistd.h>
+
+#include "base/proc.h"
 
 /* The keeper, its thread, the shell and one program. */
 #define TASKS_LEAST 4
@@ -34,20 +35,6 @@ room_patience_ms(int64_t elapsed_ms)
 	return left_ms > PATIENCE_LEAST_MS ? left_ms : PATIENCE_LEAST_MS;
 }
 
-/* DST is empty if PATH cannot be read. */
-static void
-read_text(const char *path, char *dst, size_t size)
-{
-	int fd = open(path, O_RDONLY | O_CLOEXEC);
-	ssize_t n = 0;
-
-	if (fd != -1) {
-		n = read(fd, dst, size - 1);
-		close(fd);
-	}
-	dst[n > 0 ? n : 0] = '\0';
-}
-
 /* Returns 0 for "max", and for a file that is missing. */
 static size_t
 read_count(const char *mount, const char *group, const char *file)
@@ -55,7 +42,7 @@ read_count(const char *mount, const char *group, const char *file)
 	char path[PATH_MAX], text[24];
 
 	snprintf(path, sizeof(path), "%s%s/%s", mount, group, file);
-	read_text(path, text, sizeof(text));
+	(void)proc_read(path, text, sizeof(text));
 	return strtoul(text, NULL, 10);
 }
 
@@ -66,7 +53,7 @@ cgroup_has_room(size_t tasks)
 	const char *mount = "/sys/fs/cgroup/pids";
 	char groups[PATH_MAX - 64], *group, *end;
 
-	read_text("/proc/self/cgroup", groups, sizeof(groups));
+	(void)proc_read("/proc/self/cgroup", groups, sizeof(groups));
 	group = strstr(groups, ":pids:/");
 	if (group == NULL) {
 		mount = "/sys/fs/cgroup";

@@ -102,6 +102,7 @@ cmd_crontab(const struct options *o)
 					       options_text(o, OPTION_CRONTAB),
 		.name = options_operands(o)->name,
 		.loop = options_flag(o, OPTION_LOOP),
+		.as_cron = options_flag(o, OPTION_AS_CRON),
 		.zone = options_zone(o),
 		.defaults = options_job_of_crontab(o),
 		.options = o };

@@ -11,7 +11,7 @@ struct zone;
 struct crontab_call {
 	const char *path;
 	const char *name; /* of the crontab; in a rerun, of its one job */
-	bool loop;
+	bool loop, as_cron;
 	const struct zone *zone;       /* of lines without CRON_TZ */
 	struct job_spec defaults;      /* for a job without a comment */
 	const struct options *options; /* which a comment adds to */

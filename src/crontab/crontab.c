@@ -202,6 +202,7 @@ append_job(struct parser *p, const struct crontab_job *line)
 		return NULL;
 	*job = *line;
 	job->index = p->c->count;
+	job->mails_only_failure = line_take_quiet_flag(&job->command);
 	job->name = copy(p, span_of(line->name));
 	if (job->name != NULL &&
 	    tsearch(job, &p->c->index, compare_jobs) != NULL)
@@ -275,6 +276,7 @@ enter_job(struct parser *p, char *text, struct crontab_directive *d)
 		.options = p->directive != NULL ? p->directive : "",
 		.terms = d->terms,
 		.zone = p->zone,
+		.plain = p->host->as_cron,
 		.named = d->name[0] != '\0' };
 
 	if (input != NULL)
@@ -310,15 +312,25 @@ has_times(const struct crontab_job *job, const char *times)
 }
 
 static int
+add_line(struct parser *p, struct crontab_job *job, const char *times)
+{
+	struct crontab_line *line = allocate(p, sizeof(*line));
+
+	if (line != NULL) {
+		*line = (struct crontab_line){ .previous = job->last_line,
+			.number = p->line,
+			.times = times };
+		job->last_line = line;
+	}
+	return 0;
+}
+
+static int
 add_times(struct parser *p, struct crontab_job *job, const char *times)
 {
 	const char *separator = job->schedule.len > 0 ? "; " : "";
 	struct schedule s;
 
-	if (span_is_like(span_of(times), "@reboot"))
-		return failure_set(&p->fault, STATUS_CONFIG,
-		    "@reboot has no due time that hosts could share (keep this "
-		    "line in each host's own crontab)");
 	if (schedule_parse(&s, span_of(times), &p->fault) == -1) {
 		/* If a field is missing, this is not the command. */
 		p->c->incomplete |= !job->named;
@@ -330,7 +342,7 @@ add_times(struct parser *p, struct crontab_job *job, const char *times)
 		return 0;
 	}
 	if (has_times(job, times))
-		return 0;
+		return add_line(p, job, times);
 	if (job->schedule.len + strlen(separator) + s.text.len >
 	    SCHEDULE_TEXT_MAX)
 		return failure_set(&p->fault, STATUS_CONFIG,
@@ -340,7 +352,20 @@ add_times(struct parser *p, struct crontab_job *job, const char *times)
 	text_format(&job->schedule, "%s%s", separator, times);
 	if (job->schedule.failed)
 		fail_without_memory(p);
-	return 0;
+	return add_line(p, job, times);
+}
+
+/* Cron accepts the line, but only the host's own cron can run it. */
+static void
+leave_to_cron(struct parser *p, struct crontab_job *job, const char *why)
+{
+	if (p->host->as_cron) {
+		job->has_local_line = true;
+		p->host->remark(p->host->arg, CRONTAB_LOCAL, p->line, why);
+	} else {
+		job->has_bad_line = true;
+		report(p, p->line, why);
+	}
 }
 
 static void
@@ -370,7 +395,16 @@ read_job(struct parser *p, struct span line)
 		note(p, p->line, p->fault.text);
 	command = copy(p, line);
 	job = command != NULL ? enter_job(p, command, &d) : NULL;
-	if (job != NULL && (user == -1 || add_times(p, job, times) == -1)) {
+	if (job == NULL)
+		return;
+	job->plain &= p->directive == NULL;
+	if (user == -1) {
+		leave_to_cron(p, job, p->fault.text);
+	} else if (span_is_like(span_of(times), "@reboot")) {
+		leave_to_cron(p, job,
+		    "@reboot has no due time that hosts could share (keep this "
+		    "line in each host's own crontab)");
+	} else if (add_times(p, job, times) == -1) {
 		job->has_bad_line = true;
 		report(p, p->line, p->fault.text);
 	}
@@ -472,7 +506,8 @@ crontab_parse(struct crontab *c, struct span text,
 bool
 crontab_is_runnable(const struct crontab_job *job)
 {
-	return job->schedule.len > 0 || !job->has_bad_line;
+	return job->schedule.len > 0 ||
+	       !(job->has_bad_line || job->has_local_line);
 }
 
 struct schedule

@@ -29,6 +29,13 @@ struct failure;
 /* With a command and its input, a line must fit an argument and a pipe. */
 #define CRONTAB_LINE_MAX 65536
 
+/* A valid line of a job that is ever due. */
+struct crontab_line {
+	struct crontab_line *previous;
+	unsigned number;
+	const char *times;
+};
+
 struct crontab_job {
 	const char *name;  /* without that of the crontab */
 	size_t index;	   /* among the jobs */
@@ -40,7 +47,11 @@ struct crontab_job {
 	struct due_terms terms;
 	struct text schedule; /* of all valid lines; empty: it is never due */
 	const struct zone *zone;
+	struct crontab_line *last_line; /* or NULL */
 	bool named;
+	bool plain; /* --as-cron, and none of its lines has that comment */
+	bool mails_only_failure; /* cronie's -n, which is not in "command" */
+	bool has_local_line;	 /* one is left to the host's own cron */
 	bool has_bad_line;
 };
 
@@ -63,13 +74,18 @@ struct crontab_directive {
 	struct due_terms terms;
 };
 
-enum crontab_remark { CRONTAB_NOTE, CRONTAB_ERROR };
+enum crontab_remark {
+	CRONTAB_NOTE,
+	CRONTAB_LOCAL, /* the line is left to the host's own cron */
+	CRONTAB_ERROR
+};
 
 /* The functions that return an int return 0, or -1 with F set. */
 struct crontab_host {
 	const struct zone *zone; /* without CRON_TZ */
 	struct due_terms terms;	 /* without a comment */
 	size_t name_max;
+	bool as_cron;
 	int (*find_zone)(
 	    void *arg, const char *name, struct zone *z, struct failure *f);
 	int (*read_directive)(void *arg, const char *options,
@@ -87,7 +103,7 @@ int crontab_parse(struct crontab *c, struct span text,
     const struct crontab_host *host, struct failure *f);
 /* The job with this NAME, or NULL. */
 struct crontab_job *crontab_find(const struct crontab *c, const char *name);
-/* False if JOB is only known from bad lines. */
+/* False if JOB is only known from bad or local lines. */
 bool crontab_is_runnable(const struct crontab_job *job);
 /* It refers to the text of JOB. */
 struct schedule crontab_schedule(const struct crontab_job *job);

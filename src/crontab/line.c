@@ -157,6 +157,17 @@ line_take_times(struct span *line, char *dst, struct failure *f)
 	return 0;
 }
 
+bool
+line_take_quiet_flag(const char **command)
+{
+	struct span rest = span_of(*command);
+
+	if (!span_is(line_take_word(&rest), "-n") || rest.len == 0)
+		return false;
+	*command = rest.at;
+	return true;
+}
+
 /*
  * Unlike in the command, "\\" stays as it is.  Like cron, add a last newline
  * unless only backslashes follow the previous one.

@@ -30,6 +30,8 @@ int line_variable(
  * has room for LINE and a NUL.  Returns 0, or -1 with F set.
  */
 int line_take_times(struct span *line, char *dst, struct failure *f);
+/* Take cronie's "-n" off COMMAND.  Returns whether it was there. */
+bool line_take_quiet_flag(const char **command);
 /*
  * Cut TEXT at its first unescaped '%', in place.  The command stays in TEXT.
  * TEXT has room for one more byte.  Returns the standard input, or NULL if

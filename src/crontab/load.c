@@ -170,6 +170,7 @@ load_crontab(struct load *l, struct crontab *c)
 	struct crontab_host host = { .zone = call->zone,
 		.terms = terms_of(&call->defaults),
 		.name_max = used < LIMIT_NAME ? LIMIT_NAME - used : 0,
+		.as_cron = call->as_cron,
 		.find_zone = find_zone,
 		.read_directive = read_directive,
 		.take_user = take_user,

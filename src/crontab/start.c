@@ -59,6 +59,7 @@ start_prepare(struct start_run *run, const struct start *s)
 			      .variables = run->variables,
 			      .schedule = &run->schedule,
 			      .due_ms = s->due_ms,
+			      .plain = job->plain,
 			      .repeated = s->repeated });
 	run->spec.program.retries_fork = true;
 	run->spec.program.started = s->started;

@@ -70,6 +70,14 @@ variables_get(const struct variables *v, const char *name)
 	return slot != NULL ? *slot + strlen(name) + 1 : NULL;
 }
 
+const char *
+variables_find(const struct variable *last, const char *name)
+{
+	while (last != NULL && compare_names(last->entry, name) != 0)
+		last = last->previous;
+	return last != NULL ? last->entry + strlen(name) + 1 : NULL;
+}
+
 char **
 variables_list(struct variable *last)
 {

@@ -26,6 +26,8 @@ struct variables {
 int variables_set(struct variables *v, struct span name, struct span value);
 /* The value in effect, which lasts until variables_free(); or NULL. */
 const char *variables_get(const struct variables *v, const char *name);
+/* The value in effect after LAST, or NULL. */
+const char *variables_find(const struct variable *last, const char *name);
 /* The entries in effect after LAST, for free().  NULL: out of memory. */
 char **variables_list(struct variable *last);
 void variables_free(struct variables *v);

@@ -57,12 +57,13 @@ check_request(struct options *o)
 int
 options_check_command(struct options *o)
 {
-	enum options_id id =
-	    options_flag(o, OPTION_LOOP) ? OPTION_LOOP : OPTION_DRY_RUN;
+	static const enum options_id of_crontabs[] = { OPTION_LOOP,
+		OPTION_DRY_RUN, OPTION_AS_CRON };
 
-	if (options_flag(o, id))
-		return options_refuse(
-		    o, "%s needs --crontab FILE", options_table_name(id));
+	for (size_t i = 0; i < sizeof(of_crontabs) / sizeof(*of_crontabs); i++)
+		if (options_flag(o, of_crontabs[i]))
+			return options_refuse(o, "%s needs --crontab FILE",
+			    options_table_name(of_crontabs[i]));
 	if (check_request(o) == -1 || options_schedule_read(o) == -1 ||
 	    finish(o) == -1)
 		return -1;

@@ -162,6 +162,20 @@ options_job_of_crontab(const struct options *o)
 	return spec;
 }
 
+/* The command line can still ask for exclusion, but netflock.conf cannot. */
+static void
+apply_cron(struct job_spec *spec, const struct options *o)
+{
+	bool excludes = options_given_here(o, OPTION_EXCLUSIVE) ||
+			options_given_here(o, OPTION_SLOTS) ||
+			options_given_here(o, OPTION_REPLACE);
+
+	if (excludes)
+		return;
+	spec->lock.limit = 0;
+	spec->policy.survives_outage = !options_given_here(o, OPTION_ON_LOST);
+}
+
 struct job_spec
 options_job_of_line(const struct options *o, const struct options_line *line)
 {
@@ -169,6 +183,8 @@ options_job_of_line(const struct options *o, const struct options_line *line)
 
 	spec.policy.foreground = true;
 	apply_schedule(&spec, o);
+	if (line->plain)
+		apply_cron(&spec, o);
 	spec.waiting.skip_status = STATUS_OK;
 	spec.waiting.alone |= line->repeated && !spec.waiting.nonblock;
 	/* The pass has slept, stored the schedule and opened the input. */

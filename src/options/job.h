@@ -35,6 +35,7 @@ struct options_line {
 	const struct schedule *schedule;
 	int64_t due_ms;
 	bool repeated; /* an earlier pass may have a run in the queue */
+	bool plain;    /* it behaves as under cron: see struct crontab_job */
 };
 
 /* The result also points to what LINE points to. */

@@ -156,6 +156,8 @@ const struct options_row options_table[OPTIONS_ROWS] = {
 	    "run the due jobs of FILE, once across all hosts",
 	    TAKES("FILE", PATH), .needs = LOCK_HAS_MEMORY,
 	    .family = OPTIONS_REPETITION },
+	[OPTION_AS_CRON] = { OPTIONS_CRONTAB, NULL, "as-cron",
+	    .help = "let jobs overlap and mail their output, as cron does" },
 	[OPTION_LOOP] = { OPTIONS_CRONTAB, NULL, "loop",
 	    .help = "keep running, and do that each minute" },
 

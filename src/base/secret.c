@@ -52,6 +52,15 @@ is_on_read_only_root(const struct stat *st)
 	       statvfs("/", &mount) == 0 && (mount.f_flag & ST_RDONLY) != 0;
 }
 
+bool
+secret_is_read_only(int fd)
+{
+	struct stat st;
+
+	return is_read_only(fd) && fstat(fd, &st) == 0 && S_ISREG(st.st_mode) &&
+	       !is_on_read_only_root(&st);
+}
+
 static bool
 has_private_group(int fd, const struct stat *st)
 {
@@ -107,7 +116,7 @@ judge(int fd, enum content content)
 	foreign = st.st_uid != geteuid() && st.st_uid != 0;
 	excess = excess_permissions(&st, content);
 	read_only = (foreign || excess != 0) && is_read_only(fd);
-	if (read_only && S_ISREG(st.st_mode) && !is_on_read_only_root(&st))
+	if (read_only && secret_is_read_only(fd))
 		excess &= S_IWOTH;
 	else if (foreign)
 		return (struct verdict){ .fault = "belongs to another user" };

@@ -21,6 +21,9 @@
 
 struct failure;
 
+/* Whether FD is a regular file on such a mount. */
+bool secret_is_read_only(int fd);
+
 /*
  * Read the file PATH, at most SIZE bytes, into DST.  Returns how many, or -1
  * with F set (STATUS_CONFIG), where the file is called WHAT ("password file").

@@ -78,6 +78,7 @@ make_passes(struct load *load, struct crontab *c)
 	if (c->errors > 0)
 		children_fail(&all.children, STATUS_CONFIG);
 	make_pass(&all, c, clock);
+	findings_print_once(&load->findings, &all.member);
 	crontab_free(c);
 	while (call->loop && await_next_minute(&all, &clock)) {
 		if (load_crontab(load, c) == STATUS_OK)
@@ -103,6 +104,8 @@ cmd_crontab(const struct options *o)
 		.name = options_operands(o)->name,
 		.loop = options_flag(o, OPTION_LOOP),
 		.as_cron = options_flag(o, OPTION_AS_CRON),
+		.makes_passes = !options_flag(o, OPTION_DRY_RUN) &&
+				!options_flag(o, OPTION_RERUN),
 		.zone = options_zone(o),
 		.defaults = options_job_of_crontab(o),
 		.options = o };
@@ -120,6 +123,7 @@ cmd_crontab(const struct options *o)
 		    call.defaults.lock.rerun
 			? cmd_crontab_rerun(&call, &c, read_clock(&call).minute)
 			: make_passes(&load, &c);
+	findings_free(&load.findings);
 	crontab_free(&c);
 	return status;
 }

@@ -3,6 +3,7 @@
 #include "base/message.h"
 #include "cmd/cmd.h"
 #include "crontab/children.h"
+#include "crontab/overrun.h"
 #include "options/hint.h"
 #include "run/report.h"
 #include "run/supervise/front.h"
@@ -17,6 +18,7 @@ cmd_crontab_run(const struct start *s)
 	if (start_prepare(&prepared, s) == 0) {
 		typed.argv = prepared.argv;
 		r = cmd_run_job(&prepared.spec, &typed);
+		overrun_report(s, r);
 	}
 	start_free(&prepared);
 	return r;

@@ -12,6 +12,7 @@ struct crontab_call {
 	const char *path;
 	const char *name; /* of the crontab; in a rerun, of its one job */
 	bool loop, as_cron;
+	bool makes_passes;	       /* it is neither a dry run nor a rerun */
 	const struct zone *zone;       /* of lines without CRON_TZ */
 	struct job_spec defaults;      /* for a job without a comment */
 	const struct options *options; /* which a comment adds to */

@@ -101,6 +101,8 @@ become_job(struct children *c, const struct start *s, pid_t parent)
 	if (s->delay_ms > 0 &&
 	    signals_sleep(&c->stops, -1, deadline_after_ms(s->delay_ms)) != 0)
 		_exit(STATUS_OK);
+	if (s->copies.is_copy && !copies_await(&s->copies, &c->stops))
+		_exit(STATUS_OK);
 	close(c->stops.fd);
 	close(c->all.fd);
 	signals_give_back(&c->stops);

@@ -4,13 +4,14 @@
  * asks its caller for whatever depends on the host.  The other files here:
  *
  *     line.c, variables.c, name.c   parts of the parser
- *     load.c, user.c                the file, and the host's answers
+ *     load.c, user.c, findings.c    the file, and the host's answers
  *     role.c, catalog.c, due.c      who starts what; also without I/O
  *     member.c, listing.c           this host in the server's roster
  *     turn.c, edit.c, pass.c        one pass, with its requests
  *     upgrade.c                     the first pass after netflock 1.3.0
  *     handover.c                    what follows from the results
  *     children.c, start.c           a process and an ordinary run for each job
+ *     copies.c, overrun.c           a repeated line, and a lost due time
  *     room.c                        whether that fits under the process limit
  *
  * Steps of use: crontab_parse(); read the jobs; crontab_free() in any case.

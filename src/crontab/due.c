@@ -61,6 +61,16 @@ due_is_timely(const struct due *d)
 }
 
 bool
+due_expires(const struct due *d, const struct schedule *s, int64_t minute)
+{
+	int64_t next_pass = minute + DUE_MINUTE;
+
+	return d->terms->outage == DUE_RUNS_UNCLAIMED ||
+	       next_pass - d->time >= d->terms->grace_ms ||
+	       schedule_latest(s, next_pass) != d->time;
+}
+
+bool
 due_needs_active_host(const struct due *d, const struct roster *r)
 {
 	bool any_host_may_win = d->terms->jitter_ms > 0 && r->in_sync;

@@ -68,6 +68,8 @@ struct due due_find(const struct schedule *s, const struct due_terms *terms,
     struct due_clock clock, uint64_t seed);
 /* Whether it is neither too early nor too late for a first attempt. */
 bool due_is_timely(const struct due *d);
+/* Whether no pass after that of MINUTE would make a first attempt for D. */
+bool due_expires(const struct due *d, const struct schedule *s, int64_t minute);
 /* Whether D is a reason for a standby to wait, and then to take over. */
 bool due_needs_active_host(const struct due *d, const struct roster *r);
 bool due_needs_answer(

@@ -9,20 +9,18 @@
 
 #include "base/failure.h"
 #include "base/message.h"
+#include "base/secret.h"
 #include "crontab/user.h"
 #include "options/job.h"
 #include "options/options.h"
 
 #define FILE_MAX ((size_t)1024 * 1024)
-/* Cron mails the errors of each pass. */
-#define ERRORS_MAX 20
 
 /* The argument of the parser's callbacks. */
 struct context {
-	const struct load *load;
+	struct load *load;
 	const struct caller *caller;
 	struct users users;
-	struct text errors; /* "LINE: CAUSE" or " CAUSE", each with a NUL */
 };
 
 static int
@@ -36,7 +34,7 @@ read_open(int fd, bool again, struct text *text, struct failure *f)
 		return failure_set(f, STATUS_CONFIG, "cannot examine it: %m");
 	if (!S_ISREG(st.st_mode) && (again || !S_ISFIFO(st.st_mode)))
 		return failure_set(f, STATUS_CONFIG, "not a regular file");
-	if ((st.st_mode & S_IWOTH) != 0)
+	if ((st.st_mode & S_IWOTH) != 0 && !secret_is_read_only(fd))
 		return failure_set(f, STATUS_CONFIG,
 		    "everybody may write to it, and so run commands (chmod "
 		    "o-w)");
@@ -128,31 +126,38 @@ remark(void *arg, enum crontab_remark kind, unsigned line, const char *text)
 {
 	struct context *x = arg;
 
-	if (kind == CRONTAB_ERROR)
-		text_format(&x->errors, "%u: %s%c", line, text, '\0');
+	if (kind == CRONTAB_ERROR ||
+	    (kind == CRONTAB_LOCAL && x->load->call->makes_passes))
+		findings_add(&x->load->findings, kind, line, text);
 	else if (x->load->notes != NULL)
 		text_format(
 		    x->load->notes, "Note on line %u: %s.\n", line, text);
 }
 
-/* A dry run prints them all, since that is how the user finds the rest. */
-static void
-print_errors(struct load *l, const struct text *errors)
+/* Only the server can tell a pass from cron what earlier ones have printed. */
+static bool
+defers_findings(const struct crontab_call *call)
 {
-	uint64_t hash = text_hash(TEXT_HASH, errors->data, errors->len);
-	size_t limit = l->notes != NULL ? SIZE_MAX : ERRORS_MAX, count = 0;
+	bool by_hand = message_verbose() || isatty(STDERR_FILENO);
 
-	for (size_t at = 0; hash != l->reported && at < errors->len;
-	     at += strlen(errors->data + at) + 1)
-		/* An error of the whole file says why no job runs. */
-		if (errors->data[at] == ' ' || ++count <= limit)
-			message_always(
-			    NULL, "%s:%s", l->call->path, errors->data + at);
-	if (count > limit)
-		message_always(NULL,
-		    "%s: %zu more error%s (--dry-run lists all)", l->call->path,
-		    count - limit, count - limit == 1 ? "" : "s");
+	return call->as_cron && call->makes_passes && !call->loop && !by_hand;
+}
+
+/* F says why no job runs, if its status is set. */
+static void
+print_findings(struct load *l, const struct failure *f)
+{
+	uint64_t hash = text_hash(l->findings.hash, f->text, strlen(f->text));
+	bool is_dry_run = options_flag(l->call->options, OPTION_DRY_RUN);
+
+	if (hash != l->reported) {
+		findings_print(&l->findings, l->call->path,
+		    is_dry_run ? SIZE_MAX : FINDINGS_MAX);
+		if (f->status != STATUS_OK)
+			message_always(NULL, "%s: %s", l->call->path, f->text);
+	}
 	l->reported = hash;
+	findings_free(&l->findings);
 }
 
 int
@@ -180,12 +185,14 @@ load_crontab(struct load *l, struct crontab *c)
 	struct text text = { 0 };
 
 	*c = (struct crontab){ 0 };
-	if (read_file(call, &text, &f) == -1 ||
-	    crontab_parse(c, (struct span){ text_string(&text), text.len },
-		&host, &f) == -1)
-		text_format(&x.errors, " %s%c", f.text, '\0');
-	print_errors(l, &x.errors);
-	text_free(&x.errors);
+	if (read_file(call, &text, &f) == 0)
+		(void)crontab_parse(c,
+		    (struct span){ text_string(&text), text.len }, &host, &f);
+	if (call->as_cron && l->findings.hash != 0)
+		l->findings.hash =
+		    text_hash(l->findings.hash, text.data, text.len);
+	if (f.status != STATUS_OK || !defers_findings(call))
+		print_findings(l, &f);
 	text_free(&text);
 	user_free(&x.users);
 	return f.status;

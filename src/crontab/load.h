@@ -4,12 +4,14 @@
 #define CRONTAB_LOAD_H
 
 #include "crontab/call.h"
-#include "crontab/crontab.h"
+#include "crontab/findings.h"
 
 struct load {
 	const struct crontab_call *call;
 	struct text *notes; /* gets a line for each; NULL: they are dropped */
 	uint64_t reported;  /* the errors with this hash are not repeated */
+	/* What is left for findings_print_once().  The caller frees it. */
+	struct findings findings;
 };
 
 /* Returns 0 even if lines are bad, else an exit status.  crontab_free(C). */

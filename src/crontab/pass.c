@@ -165,23 +165,44 @@ start_with_room(struct pass *p, struct start *s, int64_t ask_at)
 	}
 }
 
+static bool
+start_run(struct pass *p, struct start *s, int64_t ask_at)
+{
+	if (start_with_room(p, s, ask_at))
+		return true;
+	children_give_up(&p->all->children, s);
+	if (p->unstarted++ == 0)
+		p->first_unstarted = s->job->name;
+	return false;
+}
+
 static void
 start_job(struct pass *p, size_t i, int64_t ask_at)
 {
 	const struct due *due = &p->jobs[i].due;
+	const struct schedule schedule = crontab_schedule(p->crontab->jobs[i]);
+	bool is_first_attempt = p->requests[i].state == ROSTER_UNCLAIMED ||
+				p->requests[i].state == ROSTER_UNKNOWN;
 	struct start s = { .call = p->member->call,
 		.job = p->crontab->jobs[i],
 		.due_ms = due->time,
 		.repeated = due->phase != DUE_FIRST,
+		.last_chance = is_first_attempt && p->jobs[i].duty == DUE_OWN &&
+			       due_expires(due, &schedule, p->member->minute),
 		.awaited = is_awaited(p, i) };
+	bool started;
 
 	snprintf(s.name, sizeof(s.name), "%s/%s", s.call->name, s.job->name);
 	warn_of_zones(p);
-	if (start_with_room(p, &s, ask_at))
-		return;
-	children_give_up(&p->all->children, &s);
-	if (p->unstarted++ == 0)
-		p->first_unstarted = s.job->name;
+	if (is_first_attempt && start_overlaps(s.call, s.job) &&
+	    copies_open(&s.copies, s.job, s.due_ms) == -1)
+		message_error(s.name, "cannot start it more than once: %m");
+	started = start_run(p, &s, ask_at);
+	copies_follow(&s.copies);
+	s.awaited = s.last_chance = false;
+	for (size_t n = 0; started && n < s.copies.count; n++)
+		(void)start_run(p, &s, 0);
+	copies_close(&s.copies);
 }
 
 static void
@@ -217,6 +238,8 @@ report_failure(struct pass *p, const char *first, size_t unasked)
 		message_error(name, "%s", f->text);
 	else if (call->loop && !p->all->outage)
 		message_say(MESSAGE_OUTAGE, name, "%s; still trying", f->text);
+	else if (!call->loop)
+		message_note(name, "%s", f->text);
 	if (unasked > 0 || f->status != STATUS_UNAVAILABLE)
 		children_fail(&p->all->children, f->status);
 }

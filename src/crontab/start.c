@@ -31,6 +31,33 @@ redirect_input(const char *input)
 	return result;
 }
 
+bool
+start_overlaps(const struct crontab_call *call, const struct crontab_job *job)
+{
+	const struct options_line line = { .plain = true };
+
+	return job->plain &&
+	       options_job_of_line(call->options, &line).lock.limit == 0;
+}
+
+static const char *
+directory_of(const struct start *s)
+{
+	const char *home = variables_find(s->job->variables, "HOME");
+
+	return s->call->as_cron && home != NULL && *home != '\0' ? home : NULL;
+}
+
+static void
+notify_started(void *arg)
+{
+	const struct start *s = arg;
+
+	copies_release(&s->copies);
+	if (s->started != NULL)
+		s->started(s->arg);
+}
+
 int
 start_prepare(struct start_run *run, const struct start *s)
 {
@@ -53,17 +80,18 @@ start_prepare(struct start_run *run, const struct start *s)
 		    s->name, "cannot prepare the job: %m" MESSAGE_NOT_RUN);
 		return -1;
 	}
-	run->spec = options_job_of_line(
-	    run->options, &(struct options_line){ .name = s->name,
-			      .argv = run->argv,
-			      .variables = run->variables,
-			      .schedule = &run->schedule,
-			      .due_ms = s->due_ms,
-			      .plain = job->plain,
-			      .repeated = s->repeated });
+	run->spec = options_job_of_line(run->options,
+	    &(struct options_line){ .name = s->name,
+		.argv = run->argv,
+		.variables = run->variables,
+		.schedule = s->copies.is_copy ? NULL : &run->schedule,
+		.due_ms = s->due_ms,
+		.plain = job->plain,
+		.repeated = s->repeated });
 	run->spec.program.retries_fork = true;
-	run->spec.program.started = s->started;
-	run->spec.program.arg = s->arg;
+	run->spec.program.directory = directory_of(s);
+	run->spec.program.started = notify_started;
+	run->spec.program.arg = (void *)(uintptr_t)s;
 	return 0;
 }
 

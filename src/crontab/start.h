@@ -4,6 +4,7 @@
 #define CRONTAB_START_H
 
 #include "crontab/call.h"
+#include "crontab/copies.h"
 #include "crontab/crontab.h"
 
 struct start {
@@ -14,6 +15,8 @@ struct start {
 	int64_t delay_ms; /* before it asks for the lock */
 	bool repeated;	  /* an earlier pass may have a run in the queue */
 	bool awaited;	  /* it counts in the tally of the children */
+	bool last_chance; /* the due time is lost if this run is skipped */
+	struct copies copies;
 	/* Called once the command runs; or NULL. */
 	void (*started)(void *arg);
 	void *arg;
@@ -28,6 +31,9 @@ struct start_run {
 	char **variables;
 };
 
+/* Whether JOB is plain, and the command line does not limit its runs. */
+bool start_overlaps(
+    const struct crontab_call *call, const struct crontab_job *job);
 /*
  * Give this process the job's standard input, and fill RUN, which refers to S.
  * Returns 0, or -1 after a message.  start_free() in any case.

@@ -81,6 +81,7 @@ struct lock_holder {
 	const char *name;  /* of the lock that he has: one of the request's */
 	struct owner owner;
 	bool known;	   /* the owner is */
+	bool scheduled;	   /* it runs for a due time */
 	char token[TOKEN_MAX + 1]; /* all that some kinds tell of him; cut */
 	char survivors[LIMIT_SURVIVORS]; /* see lock_name_survivors() */
 	bool data;	   /* a stored value that is no token is in the way */

@@ -110,6 +110,7 @@ enum roster_operation {
 	ROSTER_PROGRESS,  /* store "progress"; unless served, only the time */
 	ROSTER_REPORT,	  /* "text" has results: "+3-4" for jobs 3 and 4 */
 	ROSTER_HAND_OVER, /* to the host with the id "text" */
+	ROSTER_FINDINGS,  /* store their hash "text"; stale: it is known */
 	ROSTER_LEAVE
 };
 

@@ -48,6 +48,7 @@ waiting_of(const struct options *o)
 	int conflict_status = (int)options_number(o, OPTION_CONFLICT);
 
 	return (struct job_waiting){ .nonblock = patience.nonblock,
+		.expects_busy = patience.nonblock,
 		.wait_ms = patience.wait_ms,
 		.jitter_ms = options_number(o, OPTION_JITTER),
 		.alone = options_flag(o, OPTION_IF_WAITING),

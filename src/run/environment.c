@@ -102,7 +102,7 @@ add_ours(struct environment *e, const struct job *job)
 	if (!lock->want.endless)
 		add(e, "NETFLOCK_TTL_MS=%lld",
 		    (long long)(lock->want.terms.ttl / DEADLINE_MS));
-	if (lock->want.schedule != NULL)
+	if (lock->want.due_ms > 0)
 		add(e, "NETFLOCK_DUE=%lld", (long long)(lock->want.due_ms / 1000));
 	add(e, "NETFLOCK_WAITED_MS=%lld", (long long)job->waited_ms);
 	add(e, "NETFLOCK_HELD=%d", held);

@@ -27,6 +27,7 @@ job_open(struct job *job, const struct job_spec *spec, struct failure *f)
 	job->policy = spec->policy;
 	job->policy.init = argv != NULL && getpid() == 1;
 	job->command = (struct command){ .argv = argv,
+		.directory = spec->program.directory,
 		.retries_fork = spec->program.retries_fork,
 		.closed_fds = spec->caller.closed_fds, .signals = &job->signals,
 		.scheduling = &job->scheduling, .streams = { -1, -1 } };

@@ -23,6 +23,7 @@ enum job_unreachable { UNREACHABLE_FAIL, UNREACHABLE_WAIT, UNREACHABLE_RUN };
 /* What to do while the lock cannot be acquired. */
 struct job_waiting {
 	bool nonblock;
+	bool expects_busy; /* "nonblock" is not just a default */
 	int64_t wait_ms;   /* -1: for ever */
 	int64_t jitter_ms; /* the longest delay of the first attempt */
 	bool alone;	   /* skip the job if the lock has waiters */
@@ -41,6 +42,7 @@ struct job_program {
 	pid_t pid;   /* of that program; 0: not known */
 	/* NAME=VALUE for the command alone, NULL-terminated; or NULL. */
 	char *const *variables;
+	const char *directory; /* of the command; NULL: the caller's */
 	bool scrub;	    /* hide the URL and the password from the command */
 	bool ready;	    /* notify the service manager of its start */
 	bool retries_fork;  /* see command_retries_fork() */

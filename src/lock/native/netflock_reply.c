@@ -82,6 +82,7 @@ take_holder(struct lock_holder *holder, const char *name,
 	take_owner(&holder->owner, &r.owner);
 	copy(holder->token, sizeof(holder->token), r.token);
 	copy(holder->survivors, sizeof(holder->survivors), r.survivors);
+	holder->scheduled = r.due != -1;
 	holder->state = record_state(&r, now_ms);
 	holder->since_ms = now_ms - r.fence / 1000;
 	holder->ends_ms = (r.ends > r.kept ? r.ends : r.kept) - now_ms;

@@ -96,6 +96,7 @@ add_request(
 		[ROSTER_PROGRESS] = "progress",
 		[ROSTER_REPORT] = "report",
 		[ROSTER_HAND_OVER] = "hand_over",
+		[ROSTER_FINDINGS] = "findings",
 		[ROSTER_LEAVE] = "leave" };
 
 	add_word(words, operations[q->operation]);

@@ -43,6 +43,17 @@ not_started(struct failure *f, const char *file, int error)
 	    "cannot run '%s': %s", file, strerror(error));
 }
 
+static int
+check_directory(const struct command *c, struct failure *f)
+{
+	int fd = open(c->directory, O_PATH | O_DIRECTORY | O_CLOEXEC);
+
+	if (fd != -1 && close(fd) == 0 && access(c->directory, X_OK) == 0)
+		return 0;
+	return failure_set(f, STATUS_NOEXEC, "cannot run in HOME '%s': %s",
+	    c->directory, strerror(errno));
+}
+
 int
 command_find(struct command *c, struct failure *f)
 {
@@ -52,7 +63,7 @@ command_find(struct command *c, struct failure *f)
 	c->path = search_program(c->argv[0], c->search, culprit);
 	c->lacks_interpreter = culprit[0] != '\0';
 	if (c->path != NULL)
-		return 0;
+		return c->directory != NULL ? check_directory(c, f) : 0;
 	not_started(f, c->argv[0], errno);
 	if (c->lacks_interpreter)
 		failure_set(f, f->status, "%s (its interpreter '%s'%s)", f->text,
@@ -74,6 +85,8 @@ command_restore(const struct command *c)
 int
 command_exec(const struct command *c)
 {
+	if (c->directory != NULL && chdir(c->directory) == -1)
+		return errno;
 	for (int i = 0; i < 2; i++)
 		if (c->streams[i] != -1 && dup2(c->streams[i], i + 1) == -1)
 			return errno;

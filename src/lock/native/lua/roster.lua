@@ -19,6 +19,8 @@ local members = require('roster_members')
 local states = require('roster_state')
 local versions = require('roster_versions')
 
+local FINDINGS_BYTES = 256 * 17
+
 local state = states.read()
 local operations, STALE = {}, {}
 
@@ -121,6 +123,13 @@ function operations.hand_over(successor)
   if state.host ~= host then return STALE end
   members.change(successor, {failures = 0, job = '-'})
   set_active(successor, '')
+end
+
+-- One version stands for many files, such as those of hosts with variables of their own.
+function operations.findings(hash)
+  local known = fields.get('findings:' .. version)
+  if known:find(hash, 1, true) then return STALE end
+  fields.set('findings:' .. version, (hash .. ' ' .. known):sub(1, FINDINGS_BYTES))
 end
 
 function operations.leave()

@@ -64,6 +64,7 @@ function versions.renew(name, version, expires)
   for _, one in ipairs(before) do
     if not live[one] then
       fields.delete('names:' .. one)
+      fields.delete('findings:' .. one)
       has_lost = true
     end
   end

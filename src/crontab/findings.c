@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: MIT */
+#include "crontab/findings.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/message.h"
+#include "crontab/member.h"
+
+void
+findings_add(struct findings *f, enum crontab_remark kind, unsigned line,
+    const char *text)
+{
+	text_format(kind == CRONTAB_ERROR ? &f->errors : &f->local, "%u: %s%c",
+	    line, text, '\0');
+	f->hash = text_hash(f->hash + line, text, strlen(text));
+}
+
+static void
+print_list(const struct text *list, enum message_event event, const char *noun,
+    const char *path, size_t limit)
+{
+	size_t count = 0;
+
+	for (size_t at = 0; at < list->len; at += strlen(list->data + at) + 1)
+		if (++count <= limit)
+			message_say(
+			    event, NULL, "%s:%s", path, list->data + at);
+	if (count > limit)
+		message_say(event, NULL,
+		    "%s: %zu more %s%s (--dry-run lists all)", path,
+		    count - limit, noun, count - limit == 1 ? "" : "s");
+}
+
+void
+findings_print(const struct findings *f, const char *path, size_t limit)
+{
+	print_list(&f->errors, MESSAGE_ALWAYS, "error", path, limit);
+	print_list(&f->local, MESSAGE_WARNING, "such line", path, limit);
+}
+
+/* If only the reply is lost, no later pass would print them. */
+void
+findings_print_once(const struct findings *f, struct member *m)
+{
+	char hash[17];
+	struct roster_request q = { .operation = ROSTER_FINDINGS,
+		.text = hash };
+
+	if (f->errors.len + f->local.len == 0 || m->roster.host_count == 0)
+		return;
+	snprintf(hash, sizeof(hash), "%016" PRIx64, f->hash);
+	if (!member_notify(m, q) || !m->roster.stale)
+		findings_print(f, m->call->path, FINDINGS_MAX);
+}
+
+void
+findings_free(struct findings *f)
+{
+	text_free(&f->errors);
+	text_free(&f->local);
+	f->hash = 0;
+}

@@ -117,7 +117,7 @@ judge(int fd, enum content content)
 	excess = excess_permissions(&st, content);
 	read_only = (foreign || excess != 0) && is_read_only(fd);
 	if (read_only && secret_is_read_only(fd))
-		excess &= S_IWOTH;
+		excess &= content == CONFIG ? 0 : S_IWOTH;
 	else if (foreign)
 		return (struct verdict){ .fault = "belongs to another user" };
 	if (excess == 0 || (content != SECRET && (excess & S_IRWXO) == 0 &&

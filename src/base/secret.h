@@ -33,7 +33,8 @@ ssize_t secret_read(const char *what, const char *path, char *dst, size_t size,
 
 /*
  * The same for a configuration file that is open as FD, and stays open.  Others
- * may read it, and the user's private group may write to it.  Not thread-safe.
+ * may read it, and the user's private group may write to it.  On a read-only
+ * mount it may have any mode.  Not thread-safe.
  */
 ssize_t secret_read_config(
     int fd, const char *path, char *dst, size_t size, struct failure *f);

@@ -10,6 +10,9 @@ spec:
   # A cluster that was off must not start the job many hours late.
   startingDeadlineSeconds: 600
   concurrencyPolicy: Forbid
+  # Keep all pods of a day. Otherwise those that skip the job displace the one that has its log.
+  successfulJobsHistoryLimit: 7
+  failedJobsHistoryLimit: 7
   jobTemplate:
     spec:
       # The schedule does the retries. An immediate retry would be skipped,
@@ -18,9 +21,18 @@ spec:
       template:
         spec:
           restartPolicy: Never
+          # The Pod Security level "restricted". Set the user ID of your image.
+          securityContext:
+            runAsNonRoot: true
+            runAsUser: 1000
+            runAsGroup: 1000
+            seccompProfile: {type: RuntimeDefault}
           containers:
             - name: report
               image: registry.example.com/app:1.0
+              securityContext:
+                allowPrivilegeEscalation: false
+                capabilities: {drop: [ALL]}
               # The pod does not get timeZone, so repeat it here. Other zones than UTC need tzdata in the image.
               # A node whose clock is behind the controller's can miss the due time. The next pod then catches up.
               # A pod waits for the lock server until the next due time. To limit that, add "-w", "50m".

@@ -18,6 +18,11 @@ metadata:
   name: shop-cron
 spec:
   replicas: 2
+  # An old pod stops only when a new one has passed its probe and stayed up.
+  minReadySeconds: 10
+  strategy:
+    rollingUpdate:
+      maxUnavailable: 0
   selector:
     matchLabels:
       app: shop-cron
@@ -27,15 +32,34 @@ spec:
         app: shop-cron
     spec:
       # Keep this at least 5 s longer than the longest --stop-timeout.
-      terminationGracePeriodSeconds: 70
+      terminationGracePeriodSeconds: 3610
+      # The Pod Security level "restricted". Set the user ID of your image.
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        seccompProfile: {type: RuntimeDefault}
       containers:
+        # If one job runs out of memory, Kubernetes kills this container with all of its jobs.
         - name: cron
           image: registry.example.com/app:1.0
-          command: ["netflock", "--crontab", "/etc/shop/shop.cron", "--loop"]
-          args: ["--stop-timeout", "60s", "shop"]
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+          command: ["netflock", "--crontab", "/etc/shop/shop.cron", "--as-cron", "--loop"]
+          # In a rollout, running jobs have this long to finish, while the new pods start the next ones.
+          args: ["--stop-timeout", "1h", "shop"]
+          # The probe does not see the arguments, so configure the connection here or in netflock.conf.
           env:
             - name: NETFLOCK_URL
               value: redis://locks.example.com
+          # A new pod must be able to acquire a lock. The lock's name begins like those of the jobs, for the sake of ACLs.
+          startupProbe:
+            exec:
+              command: ["netflock", "-s", "--keep-history", "0", "--keep-summary", "0", "shop/startup-probe", "-c", "true"]
+            timeoutSeconds: 20
+            # A pod that starts during an outage of the lock server needs no restart.
+            failureThreshold: 1000000
           volumeMounts:
             # Mount the whole directory: with subPath, the pod would not see edits.
             - name: crontab

@@ -17,9 +17,18 @@ spec:
       labels:
         app: app
     spec:
+      # The Pod Security level "restricted". Set the user ID of your image.
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        seccompProfile: {type: RuntimeDefault}
       initContainers:
         - name: migrate
           image: registry.example.com/app:1.0
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
           command: ["netflock", "-w", "30m", "migrate", "--"]
           args: ["./manage.py", "migrate"]
           env:
@@ -28,4 +37,7 @@ spec:
       containers:
         - name: serve
           image: registry.example.com/app:1.0
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
           command: ["./serve"]

@@ -9,7 +9,6 @@ load examples
 load recipes
 load process
 
-contrib() { here "$(<"$HERE/contrib/$1")"; }
 # The command in the crontab of a recipe.
 # A recipe's crontab line with only the job's program, since units and pods have no shell.
 line_in() { block "$1" | tail -n 1 | sed "s#-c '.* | \(.*\)'#-- $STUBS/\1#"; }
@@ -39,8 +38,8 @@ command_in() { line_in "$1" | cut -d' ' -f6-; }
 }
 
 setting() { contrib "systemd/$1" | sed -n "s/^$2=//p"; }
-# start_unit HOST UNIT: only the unit names the server.
-start_unit() { NETFLOCK_URL='' start "$1" "$(setting "$2" Environment) exec $(setting "$2" ExecStart)"; }
+# start_unit HOST UNIT: only the unit or netflock.conf names the server. Messages stay out of the system log.
+start_unit() { NETFLOCK_URL='' start "$1" "$(setting "$2" Environment) exec $(setting "$2" ExecStart | sed 's/ --syslog//')"; }
 unit_ends() { start_unit a "$1" && ends a "$2"; }
 
 @test "systemd: systemd-analyze verify has nothing to say about the units" {
@@ -184,7 +183,9 @@ running_crontab() {
 	use_calendar
 	printf '%s\n' '# netflock: backup' '@daily backup' >"$STUBS/shop.cron"
 	slow backup 'echo $$ >job; setsid -f sh -c "echo \$\$ >daemon; exec sleep 1000" </dev/null >/dev/null 2>&1'
-	start_unit a crontab.service
+	stub sendmail 'cat >/dev/null'
+	echo "url = $NETFLOCK_URL" >"$STUBS/netflock.conf"
+	NETFLOCK_CONFIG=$STUBS/netflock.conf start_unit a crontab.service
 	runs a
 	wait_until test -s "$STUBS/daemon"
 }
@@ -194,8 +195,9 @@ end_daemon() {
 }
 # assert_time_to_stop SECONDS COMMAND
 assert_time_to_stop() {
-	[[ $2 =~ --stop-timeout\ ([0-9]+)s ]] || fail "no --stop-timeout in: $2"
-	[ "$1" -ge $((BASH_REMATCH[1] + 5)) ] || fail "$1 s are too short for: $2"
+	local -A seconds=([s]=1 [h]=3600)
+	[[ $2 =~ --stop-timeout\ ([0-9]+)([sh]) ]] || fail "no --stop-timeout in: $2"
+	[ "$1" -ge $((BASH_REMATCH[1] * ${seconds[${BASH_REMATCH[2]}]} + 5)) ] || fail "$1 s are too short for: $2"
 }
 
 @test "systemctl stop, KillMode=process: a crontab's job may finish, and its daemon lives" {
@@ -317,6 +319,7 @@ start_pod() {
 	use_calendar
 	slow backup
 	stub sync-orders
+	NOTES=/dev/null stub sendmail 'cat >/dev/null'
 	at 1 3 15
 	start_pod a crontab.yaml
 	runs a

@@ -26,6 +26,7 @@ setup() {
 
 shown() { README=$PAGE readme_example "$1"; }
 block() { here "$(shown "$1" | grep -v '^# before: ' | sed -n "${2:-}p")"; }
+contrib() { here "$(<"$HERE/contrib/$1")"; }
 unnamed_commands() {
 	awk '/^<!-- example: / { named = 1; next } /^[^ \t]/ { named = 0 } /^(    |\t)/ && !named || /```|~~~|`netflock /' "$PAGE"
 }

@@ -141,7 +141,8 @@ bool
 snapshot_run_failed(const struct snapshot_run *run)
 {
 	return run->end != SNAPSHOT_RUNNING &&
-	       (run->status != 0 || run->end == SNAPSHOT_LOST);
+	       ((run->status != 0 && !run->tolerated) ||
+		   run->end == SNAPSHOT_LOST);
 }
 
 void

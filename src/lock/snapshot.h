@@ -101,6 +101,7 @@ struct snapshot_run {
 	bool known;
 	struct snapshot_owner owner;
 	int64_t status, ran_ms;
+	bool tolerated; /* its status is not 0, but is no failure */
 	int64_t began, ended; /* ms since 1970, the server's clock */
 	enum snapshot_end end;
 	bool reset; /* it was told to stop ... */
@@ -118,7 +119,7 @@ struct snapshot_event {
 	int64_t count;
 	/* Of the last one: */
 	int64_t at; /* its end, in ms since 1970 by the server's clock */
-	int64_t ran_ms, status;
+	int64_t ran_ms, status; /* a success can have a tolerated status */
 };
 
 /* How an attempt of a scheduled job has ended. */

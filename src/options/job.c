@@ -184,6 +184,7 @@ options_job_of_line(const struct options *o, const struct options_line *line)
 
 	spec.policy.foreground = true;
 	apply_schedule(&spec, o);
+	spec.policy.tolerant = line->plain;
 	if (line->plain)
 		apply_cron(&spec, o);
 	spec.waiting.skip_status = STATUS_OK;

@@ -31,6 +31,7 @@ report_ended(struct report *r, const struct front_result *result)
 	r->outcome = outcomes[v->outcome];
 	r->status = v->status;
 	r->signal = v->signal;
+	r->tolerated = v->tolerated;
 	r->message = v->outcome != PLAN_ENDED ? result->failure.text : NULL;
 	return v->outcome != PLAN_NOT_STARTED && v->outcome != PLAN_FAILED;
 }

@@ -64,6 +64,13 @@ def unquoted(outcome, keys):
     return [records.get(word, word) for word in outcome.reply]
 
 
+def may_be_stopped(key, schedule, before):
+    """Whether SCHEDULE allows several attempts, and the one that has claimed its due time holds the lock KEY."""
+    due, attempts = schedule.split(' ')[:2]
+    claim = re.match(rf'{due} \d+ - \d+ (\S+) ', str(before.get(key + ':freed:#schedule')))
+    return int(attempts) > 1 and claim and any(one.state in 'hr' for one in own_records(before, [key], claim[1]))
+
+
 def correction(request, before, denied, old, new):
     """The cause that explains why the outcomes OLD and NEW of REQUEST on the data BEFORE differ, or None."""
     op, keys, words = request
@@ -71,13 +78,17 @@ def correction(request, before, denied, old, new):
     answers = new.reply[0] != 'error' if op == 'enlist' else (op, new.reply[0]) == ('acquire', 'foreign')
     if unreadable and answers and old.data == new.data:
         return 'a claim reads the sharers only for a retry'
+    values = {key: one.value for key, one in before.items()}
+    stays_open = (op, old.reply[0], new.reply[0]) == ('enlist', 'done', 'open') and old.data == new.data
+    if stays_open and may_be_stopped(keys[0], words[1], values):
+        return 'a shutdown may stop the last attempt'
     if op != 'release' or old.messages != new.messages:
         return None
     if old.reply[0] == new.reply[0] == 'error' and (denied in ('zrem', 'hdel') or 'WRONGTYPE' in old.reply[1]):
         return 'the queue fails after the run is recorded'  # in 1.3.0, after half of that
     if unquoted(old, keys) != unquoted(new, keys):
         return None
-    found = words[2] == 'e' and causes(keys, words[0], {key: one.value for key, one in before.items()}, denied)
+    found = words[2] == 'e' and causes(keys, words[0], values, denied)
     different = [key for key in {*old.data, *new.data} if old.data.get(key) != new.data.get(key)]
     if found and all(is_excused(key, old.data.get(key), new.data.get(key), found) for key in different):
         return next(iter(found))

@@ -161,7 +161,7 @@ fill_runs(int64_t *values, const struct view *v)
 
 	values[LAST_SUCCESS] = s->success.count > 0 ? s->success.at : 0;
 	if (run != NULL)
-		values[LAST_STATUS] = run->status;
+		values[LAST_STATUS] = view_last_failure(v);
 	if (run != NULL && run->ran_ms >= 0)
 		values[LAST_DURATION] = run->ran_ms;
 	values[RUNNING] = running_ms(v->lock);

@@ -72,18 +72,19 @@ result_word(const struct view *v)
 	return v->last_run == &s->success ? "success" : "failure";
 }
 
-/* "success", "failure 2", "failure, vanished", "skipped" or "-". */
+/* "success", "success 1", "failure 2", "failure, vanished", "skipped" or "-".
+ */
 static void
 put_result(struct text *out, const struct view *v)
 {
-	const struct snapshot_event *failure = &v->lock->summary.failure;
+	const struct snapshot_event *run = v->last_run;
 	const char *word = result_word(v);
 
 	text_put(out, word != NULL ? word : "-");
-	if (v->last_run != failure)
+	if (run == NULL || run->status == 0)
 		return;
-	if (failure->status >= 0)
-		text_format(out, " %" PRId64, failure->status);
+	if (run->status > 0)
+		text_format(out, " %" PRId64, run->status);
 	else
 		text_put(out, ", vanished");
 }

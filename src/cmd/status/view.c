@@ -28,7 +28,18 @@ is_running(const struct snapshot *lock, const struct snapshot_claim *claim)
 		if (lock->holders[i].fence == claim->fence &&
 		    lock->holders[i].state != SNAPSHOT_COOLING)
 			return true;
-	return false;
+	/* The server lists only some of many sharers, the expired ones first.
+	 */
+	return claim->status < 0 &&
+	       lock->holder_total > (int64_t)lock->holder_count;
+}
+
+int64_t
+view_last_failure(const struct view *v)
+{
+	const struct snapshot_event *failure = &v->lock->summary.failure;
+
+	return v->last_run == failure ? failure->status : 0;
 }
 
 /* Whether RESULT is the latest, given an attempt that began at GRANTED. */
@@ -63,7 +74,7 @@ deciding_status(const struct view *v)
 	if (is_latest(result, success, granted))
 		return result.status;
 	if (!finished)
-		return v->last_run != NULL ? v->last_run->status : 0;
+		return view_last_failure(v);
 	/* A run by hand; or this attempt, whose release could not say so. */
 	if (success->at > granted && success->at - success->ran_ms >= granted)
 		return 0;

@@ -49,5 +49,7 @@ struct view view_of(const struct snapshot *lock);
 bool view_is_unknown(const struct view *v);
 /* Whether the job is known to have succeeded in the last MS. */
 bool view_succeeded_within(const struct view *v, int64_t ms);
+/* The status of the last run if that has failed, and otherwise 0. */
+int64_t view_last_failure(const struct view *v);
 
 #endif

@@ -164,7 +164,12 @@ add_end(struct netflock *n)
 
 	add_number(w, n->lock.fence);
 	add(w, known && started ? "e" : "n");
-	if (known && started)
+	if (known && (run->tolerated_status != 0 || run->shut_down))
+		len = snprintf(w->note, sizeof(w->note),
+		    "r%d %" PRId64 " %" PRId64 " %d %d", run->status,
+		    run->ran_ms, run->waited_ms, run->tolerated_status,
+		    run->shut_down) + 1;
+	else if (known && started)
 		len = snprintf(w->note, sizeof(w->note),
 		    "r%d %" PRId64 " %" PRId64, run->status, run->ran_ms,
 		    run->waited_ms) + 1;

@@ -185,7 +185,8 @@ fill_run(struct snapshot_run *run, const struct record *r, int64_t now_ms)
 
 	*run = (struct snapshot_run){ .known = true,
 		.owner = r->owner,
-		.status = r->status,
+		.status = r->status != 0 ? r->status : r->tolerated_status,
+		.tolerated = r->tolerated_status != 0,
 		.ran_ms = over ? r->ran_ms : positive(now_ms - r->fence / 1000),
 		.began = r->fence / 1000,
 		.ended = over ? r->ends : -1,

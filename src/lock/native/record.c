@@ -59,6 +59,18 @@ enum {
 	NOTE_OUTPUT = 'o',
 };
 
+static void
+take_result(struct record *r, struct snapshot_text note)
+{
+	int64_t tolerated;
+
+	r->status = record_number(&note);
+	r->ran_ms = record_number(&note);
+	r->waited_ms = record_number(&note);
+	tolerated = record_number(&note);
+	r->tolerated_status = r->status == 0 && tolerated > 0 ? tolerated : 0;
+}
+
 /* The output is the last note, and can contain NUL. */
 static void
 take_notes(struct record *r, struct snapshot_text *left)
@@ -82,9 +94,7 @@ take_notes(struct record *r, struct snapshot_text *left)
 		} else if (kind == NOTE_KEEP_SUMMARY) {
 			r->summary_ms = record_number(&note);
 		} else if (kind == NOTE_RESULT) {
-			r->status = record_number(&note);
-			r->ran_ms = record_number(&note);
-			r->waited_ms = record_number(&note);
+			take_result(r, note);
 		}
 	}
 	r->has_output = left->len > 0;
@@ -125,6 +135,7 @@ record_parse_tail(struct record *r, struct snapshot_text left)
 	r->by = r->why = r->survivors = (struct snapshot_text){ "", 0 };
 	r->replaces = r->reset = false;
 	r->status = r->ran_ms = r->waited_ms = r->due = -1;
+	r->tolerated_status = 0;
 	r->summary_ms = INT64_MAX;
 	r->id = record_until(&left, ' ');
 	r->ttl = record_number(&left);
@@ -262,7 +273,7 @@ record_tail(struct text *t, const struct lock *lock, const char *id,
 	if (want->handback)
 		return;
 	/* The scripts of all releases look for k at the end. */
-	if (want->schedule != NULL)
+	if (want->schedule != NULL || want->due_ms > 0)
 		text_format(t, "d%" PRId64 "%c", want->due_ms, '\0');
 	if (want->summary_ms < 0)
 		put(t, "k-");

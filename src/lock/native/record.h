@@ -43,6 +43,7 @@ struct record {
 	struct snapshot_text by, why; /* who did it, and for what reason; or "" */
 	struct snapshot_text survivors; /* see lock_name_survivors() */
 	int64_t status, ran_ms, waited_ms; /* -1: it did not say how it ended */
+	int64_t tolerated_status; /* the command's, if "status" is 0; or 0 */
 	bool has_output;
 	struct snapshot_text output;
 	int64_t due;	    /* by its schedule; -1: it has none */

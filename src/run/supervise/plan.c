@@ -650,6 +650,8 @@ stop_work(struct step *s, enum plan_cause cause, int64_t kill_at)
 
 	if (s->plan->stage == PLAN_LINGERING || s->plan->detached)
 		return;
+	s->plan->shut_down |= s->plan->stage == PLAN_RUNNING &&
+			      s->plan->shutdown_at != DEADLINE_NEVER;
 	if (s->plan->cause == PLAN_NO_CAUSE)
 		s->plan->sparing =
 		    interrupt_decide(&killed) == INTERRUPT_STOP_WORK;
@@ -830,6 +832,19 @@ judge_takeover(const struct plan *p, struct plan_verdict *v)
 		    p->cause == PLAN_KEEPER_SLOW ? PLAN_LOST_LOCK : PLAN_FAILED;
 }
 
+/* rules.md: a tolerated status */
+static bool
+is_tolerated(const struct plan *p, const struct plan_verdict *v)
+{
+	bool ended_by_itself = v->outcome == PLAN_ENDED && !p->shut_down;
+	bool not_run =
+	    v->status == STATUS_NOEXEC || v->status == STATUS_NOTFOUND;
+	bool killed = v->status > 128 && v->status < 128 + NSIG;
+
+	return p->policy->tolerant && v->status > 0 && ended_by_itself &&
+	       !not_run && !killed;
+}
+
 static void
 judge_run(const struct plan *p, struct plan_verdict *v)
 {
@@ -842,11 +857,14 @@ judge_run(const struct plan *p, struct plan_verdict *v)
 		v->status = STATUS_TIMEOUT;
 	v->run_status =
 	    p->lock != PLAN_HELD && v->status >= 0 ? STATUS_LOST : v->status;
-	v->once = p->policy->once && v->run_status == STATUS_OK;
 	if (p->lock != PLAN_HELD && !terminated) {
 		v->outcome = PLAN_LOST_LOCK;
 		v->status = STATUS_LOST;
 	}
+	v->tolerated = is_tolerated(p, v);
+	if (v->tolerated)
+		v->run_status = STATUS_OK;
+	v->once = p->policy->once && v->run_status == STATUS_OK;
 }
 
 struct plan_verdict

@@ -37,6 +37,7 @@ struct plan_policy {
 	bool warn_only;		 /* the job continues after a loss */
 	bool survives_outage;	 /* only a reset stops it */
 	bool wait_all, kill_all; /* see interrupt.h */
+	bool tolerant;		 /* rules.md: a tolerated status */
 	bool init; /* the call is process 1, so nothing can outlive it */
 };
 
@@ -106,6 +107,7 @@ struct plan {
 	bool doubtful;	     /* processes in doubt run besides the work ... */
 	bool stops_doubtful; /* ... or are being stopped after all */
 	bool detached;	     /* the call may return before the release */
+	bool shut_down;	     /* a shutdown has stopped the main process */
 };
 
 enum plan_event_kind {
@@ -219,6 +221,7 @@ struct plan_verdict {
 	int64_t started; /* 0: never */
 	int64_t ran_ms;	 /* -1: not known */
 	bool once;	 /* the release records a success for policy->once */
+	bool tolerated;	 /* the status is not 0, but counts as a success */
 };
 
 /* The first keeper's plan, or the front's.  POLICY must outlive it. */

@@ -9,6 +9,9 @@
 
 local schedules = require('schedules')
 
+-- Ends the id of a claim that uses up no attempt (rules.md: a stopped attempt).  No client's id has a '/'.
+local STOPPED = '/stopped'
+
 -- The call in TEXT, without its job; nil if it is invalid.
 local function decode(text)
   local due, attempts, rule, newline, host, rest = text:match('^(%d+) (%d+) ([^\n]*)(\n?)([^\n]*)(.*)$')
@@ -32,10 +35,17 @@ local function read(text)
   return call
 end
 
+-- How many of the attempts of CALL the last claim has used up.
+local function used_attempts(call)
+  local last = call.job.last
+  local is_exempt = call.attempts ~= 1 and last.id:find(STOPPED, 1, true)
+  return is_exempt and last.count - 1 or last.count
+end
+
 -- Claim the due time of CALL for the attempt ID.  The caller writes the job.
 local function claim(call, id, fence)
   local job = call.job
-  local earlier_attempts = job.last.due == call.due and job.last.count or 0
+  local earlier_attempts = job.last.due == call.due and used_attempts(call) or 0
   job.before, job.last = job.last, {due = call.due, count = earlier_attempts + 1, status = '-', fence = fence, id = id}
   job.caller = call.programs and {fence = fence, host = call.host, programs = call.programs}
 end
@@ -49,4 +59,5 @@ local function withdraw(call, id)
   return own
 end
 
-return {decode = decode, read = read, claim = claim, withdraw = withdraw}
+return {STOPPED = STOPPED, decode = decode, read = read, used_attempts = used_attempts,
+  claim = claim, withdraw = withdraw}

@@ -18,7 +18,7 @@ local function refusal(call, request)
   calls.withdraw(call, request.id)
   local last = call.job.last
   local previous = call.due == last.due and last
-  local may_retry = previous and (call.rerun or last.count < call.attempts and last.status ~= '0')
+  local may_retry = previous and (call.rerun or calls.used_attempts(call) < call.attempts and last.status ~= '0')
   -- The lock keeps an exclusive request away from a running attempt, but not a sharer.
   local overlaps = may_retry and request.limit ~= 1 and require('holders').is_running(KEYS[1], last.id)
   local unclaimed = last.count == 0 or call.due > last.due or may_retry and not overlaps

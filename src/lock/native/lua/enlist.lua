@@ -31,7 +31,7 @@ local function define(call)
   local new, old = rules.decode(call.definition.rule), rules.decode(job.definition.rule)
   local replaces = action == 'replace' or action == 'amend' and new.expressions >= old.expressions
   if not restarts and not replaces then return since end
-  local revives_failure = call.attempts > attempts and job.last.count >= attempts
+  local revives_failure = call.attempts > attempts and calls.used_attempts(call) >= attempts
   if restarts or new.times ~= old.times then
     since = this_minute()
     if job.last.count == 0 then job.last = nil end
@@ -53,7 +53,10 @@ local function state_of(call)
   local was_attempted = call.verdict.previous and call.verdict.previous.count > 0
   if not was_attempted then return word == 'claimed' and 'done' or word or 'unclaimed' end
   if not refusal then return claims.own_programs(call) and 'failed-here' or 'failed' end
-  return call.verdict.may_retry and 'open' or 'done'
+  -- rules.md: a stopped attempt
+  local last = call.job.last
+  local may_be_stopped = call.attempts > 1 and last.status == '-' and require('holders').is_running(KEYS[1], last.id)
+  return (call.verdict.may_retry or may_be_stopped) and 'open' or 'done'
 end
 
 local function answer(call)

@@ -21,6 +21,7 @@
 --   requested_ttl  the client's ttl, if the stored one is longer
 --   reset_by       who has reset the lock, and why
 --   status         the exit status, with the ms that the run `ran` and `waited`; all are strings
+--   shut_down      the run has failed because a shutdown stopped it
 --   uncounted      the release could not write the summary
 --   skipped        why the client has given up without a run
 --
@@ -37,7 +38,10 @@ local function decode_notes(tail, at)
     if letter == 'k' then
       local ms = tonumber(value)
       tail.keep_summary = ms ~= nil and (ms < 1e13 and ms or 1e13)
-    elseif letter == 'r' then tail.status, tail.ran, tail.waited = value:match('^(%d+) (%S+) ?(%S*)')
+    elseif letter == 'r' then
+      local shut_down
+      tail.status, tail.ran, tail.waited, shut_down = value:match('^(%d+) (%S+) ?(%S*) ?%d* ?(1?)')
+      if shut_down == '1' then tail.shut_down = true end
     elseif letter == 'd' then tail.due = value
     elseif letter == 'j' then tail.settings = value
     elseif letter == 'w' then tail.survivors = value

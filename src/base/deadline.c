@@ -22,6 +22,8 @@
 #define RENEW_MOST  (10000 * DEADLINE_MS)
 /* A dead host blocks its locks for a whole lease. */
 #define COVER_MOST  (300000 * DEADLINE_MS)
+/* Stands for never, but sums with it do not overflow. */
+#define FAR (DEADLINE_NEVER / 2)
 
 int64_t
 deadline_now(void)
@@ -208,8 +210,7 @@ deadline_cell_init(struct deadline_cell *c, const struct deadline_terms *t,
 int64_t
 deadline_cell_end(const struct deadline_cell *c)
 {
-	/* If it never ends: so far away that sums with it do not overflow. */
-	return deadline_min(atomic_load(&c->end), DEADLINE_NEVER / 2);
+	return deadline_min(atomic_load(&c->end), FAR);
 }
 
 int64_t
@@ -235,15 +236,21 @@ needed(const struct deadline_cell *c, int64_t grace)
 }
 
 int64_t
+deadline_cell_dead_at(const struct deadline_cell *c)
+{
+	return c->advisory ? FAR : deadline_cell_end(c);
+}
+
+int64_t
 deadline_cell_term_at(const struct deadline_cell *c)
 {
-	return deadline_cell_end(c) - needed(c, c->terms.kill_after);
+	return deadline_cell_dead_at(c) - needed(c, c->terms.kill_after);
 }
 
 int64_t
 deadline_cell_kill_at(const struct deadline_cell *c)
 {
-	return deadline_cell_end(c) - needed(c, 0);
+	return deadline_cell_dead_at(c) - needed(c, 0);
 }
 
 /* The middle one of three, so that one pause of the host does not count. */

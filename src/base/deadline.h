@@ -90,6 +90,7 @@ bool deadline_may_start(const struct deadline_terms *t, int64_t lease_end,
 /* The lease's end as two threads (and the front, on a shared page) see it. */
 struct deadline_cell {
 	struct deadline_terms terms;
+	bool advisory;	     /* the command may run on after D */
 	_Atomic int64_t end; /* D */
 	_Atomic int64_t extended; /* how often it was moved */
 	/* What rehearsals have shown; the last two are one thread's alone. */
@@ -104,6 +105,8 @@ void deadline_cell_init(struct deadline_cell *c,
 int64_t deadline_cell_end(const struct deadline_cell *c);
 /* When the lease is to be renewed. */
 int64_t deadline_cell_renew_at(const struct deadline_cell *c);
+/* When the command must be dead: at D, or practically never if advisory. */
+int64_t deadline_cell_dead_at(const struct deadline_cell *c);
 /* TERM and KILL: so much earlier as it takes to stop the command here. */
 int64_t deadline_cell_term_at(const struct deadline_cell *c);
 int64_t deadline_cell_kill_at(const struct deadline_cell *c);

@@ -56,6 +56,7 @@ struct lock_request {
 	struct deadline_terms terms;
 	bool default_ttl;	/* lock_acquire() may lengthen it */
 	int limit;		/* 1 exclusive, N slots, 0 shared */
+	bool advisory;		/* rules.md: an advisory lease */
 	int64_t min_hold_ms;
 	int64_t once_ms;	/* needless if a run succeeded that was wanted
 				   less before ours */

@@ -163,18 +163,27 @@ options_job_of_crontab(const struct options *o)
 	return spec;
 }
 
-/* The command line can still ask for exclusion, but netflock.conf cannot. */
+/* Like -s, --as-cron overrides netflock.conf, but not the command line. */
 static void
 apply_cron(struct job_spec *spec, const struct options *o)
 {
+	struct lock_request *lock = &spec->lock;
 	bool excludes = options_given_here(o, OPTION_EXCLUSIVE) ||
 			options_given_here(o, OPTION_SLOTS) ||
-			options_given_here(o, OPTION_REPLACE);
+			options_given_here(o, OPTION_REPLACE) ||
+			lock->with_count > 0 ||
+			options_given_here(o, OPTION_MIN_HOLD);
 
 	if (excludes)
 		return;
-	spec->lock.limit = 0;
-	spec->policy.survives_outage = !options_given_here(o, OPTION_ON_LOST);
+	lock->limit = 0;
+	if (options_given_here(o, OPTION_ON_LOST))
+		return;
+	spec->policy.warn_only = false;
+	/* The next attempt starts when the lease of this one has expired. */
+	lock->advisory = lock->attempts == 1;
+	/* A rerun must stay within reach of Ctrl-C. */
+	spec->program.own_session = lock->advisory && !lock->rerun;
 }
 
 struct job_spec

@@ -29,6 +29,7 @@ job_open(struct job *job, const struct job_spec *spec, struct failure *f)
 	job->command = (struct command){ .argv = argv,
 		.directory = spec->program.directory,
 		.retries_fork = spec->program.retries_fork,
+		.own_session = spec->program.own_session,
 		.closed_fds = spec->caller.closed_fds, .signals = &job->signals,
 		.scheduling = &job->scheduling, .streams = { -1, -1 } };
 	job->notify = spec->program.ready ? spec->caller.notify : NULL;

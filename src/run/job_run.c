@@ -24,6 +24,7 @@ job_share(struct job *job)
 	job->policy.locked = job->acquired != 0;
 	job->policy.losable =
 	    lock->lease_end != DEADLINE_NEVER || lock->want.endless;
+	job->policy.advisory = lock->want.advisory;
 	job->policy.once = lock_needs_success(lock);
 	job->page = page_new(&job->policy, lock->lease_end);
 	return job->page != NULL ? 0 : -1;

@@ -46,6 +46,7 @@ struct job_program {
 	bool scrub;	    /* hide the URL and the password from the command */
 	bool ready;	    /* notify the service manager of its start */
 	bool retries_fork;  /* see command_retries_fork() */
+	bool own_session;   /* see workload/command.h */
 	size_t keep_output; /* bytes; 0: none */
 	/* Called in the front once the command runs; or NULL. */
 	void (*started)(void *arg);

@@ -709,6 +709,12 @@ MUTANTS = [
      '"SCAN", walk->cursor, "MATCH", match, "COUNT",\n\t\tPAGE', '"KEYS", match', ["cli/acl: the line for reset-all: all locks"]),
     ("globs in the prefix are let through", "options/values.c", "read_prefix", '" {}*?[]\\\\"',
      "false", ["cli/reset-all: the prefix is taken literally"]),
+    ("a plain line with --attempts outlives its lease", "options/job.c", "apply_cron", "lock->attempts == 1", "true",
+     ["cli/crontab_outage: exclusion or retries"]),
+    ("a plain line shares the lock of --with", "options/job.c", "apply_cron", "lock->with_count > 0", "false",
+     ["cli/crontab_outage: exclusion or retries"]),
+    ("a plain line ignores a reset that it has not received", "run/supervise/renewal.c", "renew", "out.loss == LOCK_LOSS_GONE", "true",
+     ["cli/crontab_outage: misses the message"]),
     ("--scrub-env leaves the server's address", "run/environment.c", "environment_make", "program->scrub &&", "false &&",
      ["cli/transparency: --scrub-env hides"]),
 ]

@@ -107,6 +107,17 @@ a_timeout_matters_only_after_a_normal_end(void **state)
 	assert_decides(LEAVE, .timed = true, .wstatus = -2, .running = true);
 }
 
+static void
+an_advisory_lease_leaves_all_unless_an_option_says_otherwise(void **state)
+{
+	(void)state;
+	assert_decides(LEAVE, .advisory = true, .wstatus = SIGKILL);
+	assert_decides(LEAVE, .advisory = true, .received = TERM);
+	assert_decides(LEAVE, .advisory = true, .timed = true);
+	assert_decides(WAIT, .advisory = true, .wait_all = true);
+	assert_decides(STOP_ALL, .advisory = true, .kill_all = true);
+}
+
 int
 main(void)
 {
@@ -121,6 +132,8 @@ main(void)
 		    wait_all_waits_unless_netflock_got_the_fatal_signal),
 		cmocka_unit_test(kill_all_spares_nothing),
 		cmocka_unit_test(a_timeout_matters_only_after_a_normal_end),
+		cmocka_unit_test(
+		    an_advisory_lease_leaves_all_unless_an_option_says_otherwise),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -270,6 +270,8 @@ record_tail(struct text *t, const struct lock *lock, const char *id,
 	}
 	if (want->replace_at != 0)
 		put(t, "x");
+	if (want->advisory)
+		put(t, "v");
 	if (want->handback)
 		return;
 	/* The scripts of all releases look for k at the end. */

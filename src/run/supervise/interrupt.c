@@ -75,6 +75,8 @@ interrupt_decide(const struct interrupt_facts *facts)
 {
 	enum interrupt_action action = decide(facts);
 
+	if (facts->advisory && !facts->wait_all && !facts->kill_all)
+		return INTERRUPT_LEAVE;
 	if (facts->abandoned)
 		return action != INTERRUPT_LEAVE ? INTERRUPT_WAIT_WORK : action;
 	if (action == INTERRUPT_LEAVE && facts->timed && !facts->running)

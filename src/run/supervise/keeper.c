@@ -234,7 +234,7 @@ receive_link(struct loop *l)
 static bool
 has_lease(const struct plan *p)
 {
-	return p->policy->losable && p->lock < PLAN_RESET;
+	return p->policy->losable && !p->policy->advisory && p->lock < PLAN_RESET;
 }
 
 static int64_t

@@ -22,7 +22,7 @@ decide(struct loop *l, struct plan_event *event)
 		event->keeper = page_plan(page);
 	event->lease = (struct plan_lease){ deadline_cell_renew_at(lease),
 		deadline_cell_term_at(lease), deadline_cell_kill_at(lease),
-		deadline_cell_end(lease) };
+		deadline_cell_dead_at(lease) };
 	event->executing = atomic_load(&page->command.executing);
 	event->renewing = renewal_is_running(l->renewal);
 	l->actions = plan_step(&l->plan, event, now);

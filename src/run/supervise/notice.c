@@ -13,12 +13,25 @@
 #define TIME_SIZE 24
 #define END_SIZE 40
 
+/* Cron would mail a warning about a lock that the job does not need. */
+static bool
+is_silent(const struct loop *l, enum message_event event)
+{
+	bool harmless = event == MESSAGE_WARNING || event == MESSAGE_OUTAGE ||
+			event == MESSAGE_RECOVERED || event == MESSAGE_RESTORED;
+	bool is_logged = message_is_shown(MESSAGE_STARTED);
+
+	return l->plan.policy->advisory && harmless && !is_logged;
+}
+
 void
 notice_say(struct loop *l, enum message_event event, const char *format, ...)
 {
 	char text[NOTICE_SIZE];
 	va_list args;
 
+	if (is_silent(l, event))
+		return;
 	va_start(args, format);
 	vsnprintf(text, sizeof(text), format, args);
 	va_end(args);
@@ -42,6 +55,8 @@ describe_end(const struct loop *l, char text[static END_SIZE])
 	int64_t end = deadline_cell_end(&l->job.page->lease);
 	char left[TIME_SIZE];
 
+	if (l->plan.policy->advisory && l->plan.stage < PLAN_STOPPING)
+		return "and the command continues";
 	if (l->job.lock->want.endless)
 		return "it stays until 'netflock reset'";
 	snprintf(text, END_SIZE, "it expires in %s",

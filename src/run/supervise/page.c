@@ -11,6 +11,7 @@ page_new(const struct plan_policy *policy, int64_t lease_end)
 	if (page == NULL)
 		return NULL;
 	deadline_cell_init(&page->lease, &policy->terms, lease_end);
+	page->lease.advisory = policy->advisory;
 	page->plans[0] = plan_new(policy, false);
 	return page;
 }

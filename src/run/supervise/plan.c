@@ -348,7 +348,7 @@ on_keeper_forked(struct step *s)
 static void
 on_keeper_stopped(struct step *s)
 {
-	if (++s->plan->count == 1)
+	if (s->policy->advisory || ++s->plan->count == 1)
 		s->actions.todo |= PLAN_CONTINUE_KEEPER;
 	else
 		kill_keeper(s, PLAN_KEEPER_STOPPED);
@@ -443,6 +443,7 @@ decide_on_rest(struct step *s)
 	enum interrupt_action action;
 
 	facts.unwatched = !s->policy->foreground;
+	facts.advisory = s->policy->advisory;
 	facts.wait_all = s->policy->wait_all;
 	facts.kill_all = s->policy->kill_all;
 	action = interrupt_decide(&facts);

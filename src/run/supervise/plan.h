@@ -35,7 +35,7 @@ struct plan_policy {
 	bool losable;	 /* the lock has a lease, or a server can lose it */
 	bool once; /* a success must be recorded: see lock_needs_success() */
 	bool warn_only;		 /* the job continues after a loss */
-	bool survives_outage;	 /* only a reset stops it */
+	bool advisory;		 /* rules.md: an advisory lease */
 	bool wait_all, kill_all; /* see interrupt.h */
 	bool tolerant;		 /* rules.md: a tolerated status */
 	bool init; /* the call is process 1, so nothing can outlive it */

@@ -212,6 +212,10 @@ renew(struct renewal *r)
 		if (result != RESULT_LOST)
 			post(r, &kept);
 	}
+	/* It can be restored once the other holder has left. */
+	if (result == RESULT_LOST && out.loss == LOCK_LOSS_GONE &&
+	    r->lease->advisory && !r->stopping)
+		result = RESULT_RETRY;
 	switch (result) {
 	case RESULT_OK:
 		return renewed(r, &out, old_end, sent);

@@ -180,6 +180,7 @@ was_interrupted(const struct loop *l)
 {
 	const struct plan *p = &l->plan;
 	const struct interrupt_facts facts = { .wstatus = p->wstatus,
+		.advisory = p->policy->advisory,
 		.received = atomic_load(&l->job.page->received) };
 
 	if (p->cause == PLAN_TIMEOUT || p->cause == PLAN_LOCK_LOSS)

@@ -139,6 +139,8 @@ become(const struct start *s, pid_t parent, int report)
 	int error;
 
 	task_die_with(parent);
+	if (s->command.own_session)
+		setsid();
 	for (int i = 0; i < s->command.pid_count; i++)
 		put_pid(s->command.envp[i], getpid());
 	/* They are blocked still: one that we have got, too, comes once. */
@@ -247,7 +249,7 @@ command_start(struct workload *w, const struct command *c,
 	if (pid == -1)
 		return not_started(f, c->argv[0], error);
 	w->pid = pid;
-	w->session = getsid(0);
+	w->session = c->own_session ? pid : getsid(0);
 	/*
 	 * What the terminal sent between our last look and the vfork reached us
 	 * alone.  A later signal has already ended or stopped the command.

@@ -30,6 +30,7 @@ struct command {
 	int pid_count; /* so many of its first entries are given the pid */
 	int streams[2]; /* its stdout and stderr; -1: the caller's */
 	bool retries_fork;
+	bool own_session; /* as under cron: "kill 0" reaches only the job */
 	/* What the caller had, and the command gets back: */
 	unsigned closed_fds; /* bit N: descriptor N (0-2) was closed */
 	const struct signals *signals;

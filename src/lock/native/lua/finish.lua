@@ -41,7 +41,8 @@ local function end_leases(locks, run, found, tail)
     elseif found.forgotten[i] then
       holder = require('forgotten').release(locks[i], found.request, run)
       -- An earlier release, which the lock has lost too, may have counted it since its grant.
-      local granted = math.floor(run.fence / 1000)
+      -- With an advisory lease, that is more likely to be an overlapping run.
+      local granted = not tail.advisory and math.floor(run.fence / 1000)
       local missed = counts and not summary.count_run(KEYS[1], tail, run.ends, tail.status, granted)
       if missed and holder then require('store').write(require('outcomes').mark_uncounted(holder)) end
     end

@@ -22,12 +22,14 @@ end
 
 -- Whether REQUEST has held LOCK until now, although OWN, its record, is missing or older.
 function forgotten.has_held(ctx, lock, request, own)
+  if request.tail.advisory then return require('advisory').has_held(lock, request, own) end
   if joins_sharers(lock, request) then return sharers.still_shares(ctx, lock, request, own) end
   return tonumber(lock.fence) < tonumber(request.fence)
 end
 
 -- Whether it may also go on holding it.  A sharer needs room and its slot.
 function forgotten.can_restore(ctx, lock, request, own)
+  if request.tail.advisory then return require('advisory').can_restore(ctx, lock, request, own) end
   if own and tonumber(own.fence) >= tonumber(request.fence) then return false end
   if not forgotten.has_held(ctx, lock, request, own) then return false end
   if not joins_sharers(lock, request) then return true end
@@ -52,11 +54,12 @@ function forgotten.restore(lock, request, ends)
   if not lock.sharing then sharers.restart(lock, lock.fence) end
   sharers.join(lock, request, lease)
   -- The other sharers may come back too.
-  holders.hold_back(lock, request.tail.hold)
+  if not request.tail.advisory then holders.hold_back(lock, request.tail.hold) end
 end
 
 -- Store that the lease of REQUEST has ended as RUN says.  Returns LOCK if that has the record now.
 function forgotten.release(lock, request, run)
+  if request.tail.advisory then return require('advisory').release(lock, request, run) end
   if joins_sharers(lock, request) then return nil end
   -- An earlier holder that has come back must stop before the next one starts.
   local sharers_end, earlier_fence = parts.score(lock.key .. ':leases', '-1'), lock.fence

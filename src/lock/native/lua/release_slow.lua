@@ -24,7 +24,7 @@ local function examine(ctx, lock, i, found)
   elseif fence > 0 then
     -- A server that went back may have the client in a queue.
     found.queued = true
-    if not redis.call('GET', lock.key .. ':freed:' .. request.id) then
+    if redis.call('GET', lock.key .. ':freed:' .. request.id) ~= '' then
       found.forgotten[i] = require('forgotten').has_held(ctx, lock, request, own)
       return found.forgotten[i]
     end

@@ -24,7 +24,7 @@ return function(locks, renewal)
       left = math.min(left, own.ends - now)
     elseif not require('forgotten').can_restore(ctx, lock, request, own) then
       local freed = redis.call('GET', lock.key .. ':freed:' .. request.id)
-      return {'lost', i, (own or lock).text or '', freed and 1 or 0}
+      return {'lost', i, freed ~= '' and freed or (own or lock).text or '', freed and 1 or 0}
     end
   end
   for _, lock in ipairs(locks) do

@@ -16,14 +16,23 @@ local tail_writer = require('tail_writer')
 local now = clock.now
 local sharers = {}
 
+-- Store what must be known of HOLDER, the record of REQUEST, once it is no longer in LOCK.
+function sharers.archive(lock, holder, request)
+  history.archive(lock.key, holder, request.keep_history)
+  if lock.key == request.keys[1] and jobs.schedule(lock.key).is_defined then require('attempts').left(holder) end
+  if holder.tail.advisory and holder.state == record.RESET then
+    -- Its client may have missed the message, and would restore the lease.
+    redis.pcall('SET', lock.key .. ':freed:' .. request.id, holder.text, 'PX', require('retention').WEEK)
+  end
+end
+
 -- Move HOLDER to the history.  Its slot is freed, unless it MAY_RETURN.  The caller writes LOCK.
 function sharers.remove(lock, holder, may_return)
   local request = require('requests').of(holder.tail, lock.key)
   redis.call('ZREM', lock.key .. ':leases', holder.tail.id)
   redis.call('HDEL', lock.key .. ':holders', holder.tail.id)
   if not request then return end
-  history.archive(lock.key, holder, request.keep_history)
-  if lock.key == request.keys[1] and jobs.schedule(lock.key).is_defined then require('attempts').left(holder) end
+  sharers.archive(lock, holder, request)
   sharing.count(lock.sharing, request.limit, -1)
   sharing.set_slot(lock.sharing, holder.slot, may_return and sharing.SLOT_UNKNOWN or sharing.SLOT_FREED)
 end

@@ -16,6 +16,7 @@
 --
 --   survivors      the processes that keep the lock after the command has ended
 --   settings       a change of the job's settings, for settings.lua
+--   advisory       the work of this sharer goes on without the lease; see advisory.lua
 --   due            the due time that the run is an attempt for
 --   keep_summary   --keep-summary in ms; false if the run must stay out of the summary
 --   requested_ttl  the client's ttl, if the stored one is longer
@@ -43,6 +44,7 @@ local function decode_notes(tail, at)
       tail.status, tail.ran, tail.waited, shut_down = value:match('^(%d+) (%S+) ?(%S*) ?%d* ?(1?)')
       if shut_down == '1' then tail.shut_down = true end
     elseif letter == 'd' then tail.due = value
+    elseif letter == 'v' then tail.advisory = tail.limit == 0
     elseif letter == 'j' then tail.settings = value
     elseif letter == 'w' then tail.survivors = value
     elseif letter == 't' then tail.requested_ttl = tonumber(value)

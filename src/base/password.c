@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/failure.h"
 #include "base/secret.h"
 
 int
@@ -13,6 +14,18 @@ password_open(struct password *p, const char *path, struct failure *f)
 	p->current = secret_read_password(path, f);
 	p->version = 1;
 	return p->current != NULL ? 0 : -1;
+}
+
+int
+password_copy(struct password *p, const char *path,
+    const struct password *other, struct failure *f)
+{
+	*p = *other;
+	p->path = path;
+	p->current = strdup(other->current);
+	p->previous = other->previous != NULL ? strdup(other->previous) : NULL;
+	return p->current != NULL ? 0
+				  : failure_set(f, STATUS_OS, "out of memory");
 }
 
 void

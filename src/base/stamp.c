@@ -15,6 +15,15 @@ names_descriptor(const char *path)
 }
 
 bool
+stamp_is_stream(const char *path)
+{
+	struct stat st;
+
+	return names_descriptor(path) ||
+	       (stat(path, &st) == 0 && S_ISFIFO(st.st_mode));
+}
+
+bool
 stamp_refresh(struct stamp *stamp, const char *path)
 {
 	struct stamp now;

@@ -22,5 +22,7 @@ struct stamp {
  * descriptor (/dev/fd/3), which may refer to an unrelated file by now.
  */
 bool stamp_refresh(struct stamp *stamp, const char *path);
+/* Whether PATH is a pipe or a descriptor, and so can be read only once. */
+bool stamp_is_stream(const char *path);
 
 #endif

@@ -6,6 +6,7 @@
 #include "cmd/cmd.h"
 #include "crontab/handover.h"
 #include "crontab/load.h"
+#include "crontab/reload.h"
 #include "options/job.h"
 #include "options/options.h"
 
@@ -63,9 +64,9 @@ await_children(struct passes *all)
 
 /* C is what LOAD has read for the first pass. */
 static int
-make_passes(struct load *load, struct crontab *c)
+make_passes(struct crontab_call *call, struct load *load, struct crontab *c)
 {
-	const struct crontab_call *call = load->call;
+	struct reload reload = { .call = call };
 	struct passes all = { .member.call = call,
 		.children.run = cmd_crontab_child };
 	struct due_clock clock = read_clock(call);
@@ -81,6 +82,7 @@ make_passes(struct load *load, struct crontab *c)
 	findings_print_once(&load->findings, &all.member);
 	crontab_free(c);
 	while (call->loop && await_next_minute(&all, &clock)) {
+		reload_settings(&reload, &all);
 		if (load_crontab(load, c) == STATUS_OK)
 			make_pass(&all, c, clock);
 		crontab_free(c);
@@ -89,6 +91,7 @@ make_passes(struct load *load, struct crontab *c)
 		handover_leave(&all);
 	await_children(&all);
 	member_free(&all.member);
+	reload_free(&reload);
 	if (call->loop)
 		return STATUS_OK;
 	if (all.children.ended_by != 0)
@@ -99,8 +102,7 @@ make_passes(struct load *load, struct crontab *c)
 int
 cmd_crontab(const struct options *o)
 {
-	const struct crontab_call call = { .path =
-					       options_text(o, OPTION_CRONTAB),
+	struct crontab_call call = { .path = options_text(o, OPTION_CRONTAB),
 		.name = options_operands(o)->name,
 		.loop = options_flag(o, OPTION_LOOP),
 		.as_cron = options_flag(o, OPTION_AS_CRON),
@@ -122,7 +124,7 @@ cmd_crontab(const struct options *o)
 		status =
 		    call.defaults.lock.rerun
 			? cmd_crontab_rerun(&call, &c, read_clock(&call).minute)
-			: make_passes(&load, &c);
+			: make_passes(&call, &load, &c);
 	findings_free(&load.findings);
 	crontab_free(&c);
 	return status;

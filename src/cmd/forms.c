@@ -28,7 +28,8 @@ const struct options_form forms[] = {
 			  "[run] [OPTION]... NAME [--] COMMAND [ARG]...\n"
 			  "[run] [OPTION]... NAME -c 'SHELL COMMAND'\n"
 			  "[run] [OPTION]... FD\n"
-			  "--crontab FILE [--loop] [OPTION]... NAME\n"
+			  "--crontab FILE [--as-cron] [--loop] [OPTION]... "
+			  "NAME\n"
 			  "{--pause DUR | --resume} [OPTION]... NAME...",
 		.brief = "Run COMMAND while holding the lock NAME.",
 		.more =

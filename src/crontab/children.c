@@ -24,7 +24,9 @@ struct child {
 	size_t job; /* its index in the file */
 	bool awaited, started;
 	int64_t grown_at; /* from this instant on, no room is kept for it */
-	char name[];
+	struct children_run run;
+	bool former, waits_for_server;
+	char name[]; /* and then the options of the run */
 };
 
 /*
@@ -41,13 +43,31 @@ expose_descriptors(struct children *c)
 		prctl(PR_SET_DUMPABLE, 1);
 }
 
+static void
+hide_descriptors(struct children *c)
+{
+	if (c->exposed) {
+		prctl(PR_SET_DUMPABLE, 0);
+		setrlimit(RLIMIT_CORE, &c->core);
+	}
+	c->exposed = false;
+}
+
+void
+children_configure(struct children *c, const struct crontab_call *call)
+{
+	if (call->defaults.program.scrub)
+		hide_descriptors(c);
+	else if (getpid() == 1 && !c->exposed)
+		expose_descriptors(c);
+}
+
 int
 children_open(struct children *c, const struct crontab_call *call)
 {
 	uint64_t ignored = 0;
 
-	if (getpid() == 1 && !call->defaults.program.scrub)
-		expose_descriptors(c);
+	children_configure(c, call);
 	c->name = call->name;
 	/* Other services reload on these, and the loop does so anyway. */
 	if (call->loop)
@@ -93,10 +113,7 @@ become_job(struct children *c, const struct start *s, pid_t parent)
 	setsid();
 	task_die_with(parent);
 	title_set_crontab_job();
-	if (c->exposed) {
-		prctl(PR_SET_DUMPABLE, 0);
-		setrlimit(RLIMIT_CORE, &c->core);
-	}
+	hide_descriptors(c);
 	signal(SIGTERM, SIG_DFL); /* it carries the shutdown */
 	if (s->delay_ms > 0 &&
 	    signals_sleep(&c->stops, -1, deadline_after_ms(s->delay_ms)) != 0)
@@ -134,13 +151,14 @@ bool
 children_start(struct children *c, const struct start *s)
 {
 	size_t size = strlen(s->name) + 1;
+	size_t options_size = strlen(s->job->options) + 1;
 	pid_t parent = getpid();
 	struct child *child;
 
 	children_wait(c, 0);
 	if (c->ended_by != 0)
 		return true;
-	child = malloc(sizeof(*child) + size);
+	child = malloc(sizeof(*child) + size + options_size);
 	if (child == NULL || (child->pid = room_fork(count_reserve(c))) == -1) {
 		if (errno == EAGAIN) {
 			free(child);
@@ -152,6 +170,12 @@ children_start(struct children *c, const struct start *s)
 		return true;
 	}
 	memcpy(child->name, s->name, size);
+	child->run = (struct children_run){ .name = child->name,
+		.options =
+		    memcpy(child->name + size, s->job->options, options_size),
+		.plain = s->job->plain };
+	child->former = false;
+	child->waits_for_server = s->job->terms.outage == DUE_WAITS;
 	child->job = s->job->index;
 	child->awaited = s->awaited;
 	child->started = false;
@@ -262,6 +286,27 @@ bool
 children_are_busy(const struct children *c)
 {
 	return c->list != NULL;
+}
+
+void
+children_mark_former(struct children *c)
+{
+	for (struct child *one = c->list; one != NULL; one = one->next)
+		one->former = true;
+}
+
+/* A child that waits for its server does not count: that may never return. */
+const struct children_run *
+children_next_former(const struct child **cursor)
+{
+	while (*cursor != NULL) {
+		const struct child *one = *cursor;
+
+		*cursor = one->next;
+		if (one->former && (one->started || !one->waits_for_server))
+			return &one->run;
+	}
+	return NULL;
 }
 
 void

@@ -22,6 +22,13 @@ struct children_tally {
 	size_t pending, skipped, failed;
 };
 
+/* What determines the locks of a child; as in struct crontab_job. */
+struct children_run {
+	const char *name; /* "shop/backup" */
+	const char *options;
+	bool plain;
+};
+
 struct children {
 	/* Called in the child.  Returns what the pass is to exit with. */
 	int (*run)(const struct start *s);
@@ -40,6 +47,8 @@ struct children {
 
 /* Returns 0, or -1 (errno). */
 int children_open(struct children *c, const struct crontab_call *call);
+/* Follow the settings of CALL, which may have changed. */
+void children_configure(struct children *c, const struct crontab_call *call);
 /* Start S, unless a shutdown has begun.  False: there is no room for it now. */
 bool children_start(struct children *c, const struct start *s);
 /* S will not start.  That counts as a failure of this host. */
@@ -47,6 +56,10 @@ void children_give_up(struct children *c, const struct start *s);
 /* Return after a signal or news of a child, and by the instant UNTIL. */
 void children_wait(struct children *c, int64_t until);
 bool children_are_busy(const struct children *c);
+/* The children so far use a server that the loop has left. */
+void children_mark_former(struct children *c);
+/* The next of those, or NULL.  *CURSOR begins as the member "list". */
+const struct children_run *children_next_former(const struct child **cursor);
 /* Await none of the starts so far. */
 void children_reset_tally(struct children *c);
 /* Raise the exit status to STATUS. */

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/message.h"
+#include "crontab/former.h"
 #include "crontab/name.h"
 #include "crontab/room.h"
 #include "crontab/turn.h"
@@ -136,6 +137,32 @@ decide(const struct pass *p, size_t i)
 {
 	return due_decide(&p->jobs[i].due, p->jobs[i].duty, &p->turn.fleet,
 	    p->requests[i].state);
+}
+
+/* rules.md: a change of server */
+static void
+respect_former_server(struct pass *p, size_t i)
+{
+	const struct crontab_call *call = p->member->call;
+	const struct crontab_job *job = p->crontab->jobs[i];
+	const struct due *due = &p->jobs[i].due;
+	enum roster_state *state = &p->requests[i].state;
+	const char *rival;
+
+	if (*state == ROSTER_UNCLAIMED && due->phase == DUE_GRACE &&
+	    due->time <= p->all->former_minute)
+		*state = ROSTER_DONE;
+	if (*state == ROSTER_PAUSED || decide(p, i) == DUE_NOTHING)
+		return;
+	rival = former_find_rival(&p->all->children, call, job);
+	if (rival == NULL)
+		return;
+	*state = ROSTER_OPEN;
+	if (due->phase == DUE_FIRST)
+		message_say(MESSAGE_WARNING, call->name,
+		    "%s is not started while a run of %s still uses the "
+		    "previous server",
+		    job->name, rival);
 }
 
 /* Whether the standbys wait until this start has claimed its due time. */
@@ -350,6 +377,8 @@ pass_make(struct passes *all, const struct crontab *c, struct due_clock clock)
 		p.turn = turn_find(p.member, &all->children, c, p.jobs);
 		all->has_roster = p.turn.role != TURN_ALONE;
 		ask_jobs(&p);
+		for (size_t i = 0; i < c->count; i++)
+			respect_former_server(&p, i);
 		start_jobs(&p);
 		if (p.turn.role == TURN_ACTIVE)
 			serve_minute(&p);

@@ -15,9 +15,10 @@
 struct passes {
 	struct member member;
 	struct children children;
-	bool outage;	   /* one has been logged */
-	bool has_roster;   /* the latest pass could use it */
-	int64_t report_at; /* when the children's results are sent, or 0 */
+	bool outage;	       /* one has been logged */
+	bool has_roster;       /* the latest pass could use it */
+	int64_t report_at;     /* when the children's results are sent, or 0 */
+	int64_t former_minute; /* the last that another server has served */
 };
 
 /* Returns without waiting for the jobs to end.  Failures have been printed. */

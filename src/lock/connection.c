@@ -1,8 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include "lock/connection.h"
 
+#include <stdio.h>
+#include <string.h>
+
 #include "lock/backend.h"
 #include "redis/topology/discovery.h"
+#include "redis/url/url.h"
 
 struct session_settings
 connection_settings(const struct connection *c, int64_t io_ns)
@@ -16,4 +20,19 @@ connection_settings(const struct connection *c, int64_t io_ns)
 		.no_cluster = (c->backend->can & LOCK_HAS_NODES) == 0,
 		.replicas = c->replicas,
 		.replicas_ms = c->replicas_ms };
+}
+
+bool
+connection_is_same(const struct connection *a, const struct connection *b)
+{
+	return a->backend == b->backend && url_is_same(a->url, b->url) &&
+	       strcmp(a->prefix, b->prefix) == 0;
+}
+
+char *
+connection_describe(char *dst, size_t size, const struct connection *c)
+{
+	snprintf(dst, size, "'%s' (database %d, prefix %s)", c->url->endpoint,
+	    c->url->db, c->prefix);
+	return dst;
 }

@@ -25,5 +25,9 @@ struct connection {
  */
 struct session_settings connection_settings(
     const struct connection *c, int64_t io_ns);
+/* Whether both lead to the same locks.  Each has a single URL. */
+bool connection_is_same(const struct connection *a, const struct connection *b);
+/* Where its locks are, for a message; without secrets.  Returns DST. */
+char *connection_describe(char *dst, size_t size, const struct connection *c);
 
 #endif

@@ -66,6 +66,23 @@ anchor(const struct access *a, const char **path)
 	return 0;
 }
 
+/* A reload keeps what a pipe has given, and the state of a rotation. */
+static int
+open_password(struct options *o, struct password *file, const char *path)
+{
+	if (o->previous != NULL) {
+		const struct password *old =
+		    file == &o->password ? &o->previous->password
+					 : &o->previous->sentinel_password;
+
+		if (old->current != NULL && strcmp(old->path, path) == 0)
+			return password_copy(file, path, old, &o->failure);
+	}
+	if (options_files_check_path(o, path) == -1)
+		return -1;
+	return password_open(file, path, &o->failure);
+}
+
 /* Give LOGIN the file of option ID, if there is one.  It is opened once. */
 static int
 use_password_file(const struct access *a, enum options_id id,
@@ -77,8 +94,7 @@ use_password_file(const struct access *a, enum options_id id,
 		return 0;
 	login->file = file;
 	if (file->current == NULL &&
-	    (anchor(a, &path) == -1 ||
-		password_open(file, path, &a->o->failure) == -1))
+	    (anchor(a, &path) == -1 || open_password(a->o, file, path) == -1))
 		return options_blame(a->o, OPTIONS_LIST(id));
 	return 0;
 }

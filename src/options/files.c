@@ -79,6 +79,7 @@ read_open(struct options_file *file, int fd, struct failure *f)
 	if ((size_t)len > OPTIONS_FILE_MAX)
 		return failure_set(f, STATUS_CONFIG,
 		    WHAT " '%.200s' is longer than 64 KiB", file->path);
+	file->hash = text_hash(TEXT_HASH, file->text, (size_t)len);
 	if (options_file_parse(file, file->text, (size_t)len, f) == -1)
 		return -1;
 	if (check_secret(file, OPTION_URL, fd, f) == -1)
@@ -178,13 +179,26 @@ options_files_apply(struct options *o,
 	}
 }
 
+int
+options_files_check_path(struct options *o, const char *path)
+{
+	if (o->previous == NULL || !stamp_is_stream(path))
+		return 0;
+	return failure_set(&o->failure, STATUS_CONFIG,
+	    "'%.200s' is a pipe or a descriptor, which a loop reads only at "
+	    "its start",
+	    path);
+}
+
 /* PATH lives as long as the options. */
 static int
 read_file(struct options *o, const char *path, bool must)
 {
 	struct options_file *file = &o->files[o->file_count++];
 
-	if (options_file_read(file, path, must, &o->failure) == -1)
+	file->read_once = options_flag(o, OPTION_LOOP) && stamp_is_stream(path);
+	if (options_files_check_path(o, path) == -1 ||
+	    options_file_read(file, path, must, &o->failure) == -1)
 		return -1;
 	options_files_apply(o, file->values, options_form_settings(o->form));
 	return 0;

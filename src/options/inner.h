@@ -13,6 +13,7 @@
  *     values.c       how a value is read, and which source has given it
  *     files.c        configuration files, and what counts of them
  *     syntax.c       the lines of one such file
+ *     reload.c       all of it again, in a loop
  * The values are checked:
  *     check_forms.c  the check of each form
  *     check.c        the rules that several forms share
@@ -82,6 +83,8 @@ struct options_path {
 struct options_file {
 	const char *path; /* NULL: there is no such file */
 	char *text;	  /* of the file, cut up; values point into it */
+	uint64_t hash;	  /* of the text as it was read; 0 without one */
+	bool read_once;	  /* it is a pipe or a descriptor */
 	/* Of what stands in it, file is PATH and line its line. */
 	struct options_value values[OPTIONS_ROWS];
 	struct options_replaced *replaced; /* see inherit.c; or NULL */
@@ -90,7 +93,8 @@ struct options_file {
 /* Each step fills its own part. */
 struct options {
 	struct options_call call;
-	char **own_argv; /* that of the call, if it is freed with the options */
+	char **own_argv; /* that of the call or its copy, if it is to be freed */
+	const struct options *previous; /* during a reload; otherwise NULL */
 	struct caller caller;
 	struct failure failure;
 
@@ -146,6 +150,11 @@ struct options {
 
 /* With room for MORE words besides those of CALL.  NULL: out of memory. */
 struct options *options_new(const struct options_call *call, size_t more);
+/* The steps after the command line: read the files, then check all values. */
+int options_read_configuration(struct options *o);
+int options_settle(struct options *o);
+/* Make messages obey O. */
+void options_set_level(const struct options *o);
 
 /* options/words.c ---------------------------------------------------- */
 
@@ -264,6 +273,8 @@ int options_blame(struct options *o, const enum options_id *ids);
  * STATUS_CONFIG.
  */
 int options_files_read(struct options *o);
+/* During a reload, refuse a PATH whose opening could block the loop. */
+int options_files_check_path(struct options *o, const char *path);
 /* Take from VALUES, a weaker source, what O leaves open; AMONG NULL: all. */
 void options_files_apply(struct options *o,
     const struct options_value values[static OPTIONS_ROWS],
@@ -347,6 +358,8 @@ bool options_server_has_prefix(const struct lock_backend *backend);
 int options_server_read(struct options *o);
 /* The same for a JOB, from the servers of its crontab ALL. */
 void options_server_adopt(struct options *job, const struct options *all);
+/* False if the default server applies. */
+bool options_server_is_named(const struct options *o);
 /* Warn if no server is named. */
 void options_server_warn(const struct options *o);
 

@@ -52,8 +52,8 @@ options_new(const struct options_call *call, size_t more)
 	return o;
 }
 
-static void
-set_level(const struct options *o)
+void
+options_set_level(const struct options *o)
 {
 	if (options_given(o, OPTION_QUIET))
 		message_level(MESSAGE_QUIET);
@@ -76,14 +76,43 @@ read_command_line(struct options *o)
 }
 
 /* An unlock must not depend on the configuration. */
-static int
-read_configuration(struct options *o)
+int
+options_read_configuration(struct options *o)
 {
 	if (!options_table_has(options_form_settings(o->form), OPTION_URL) ||
 	    options_flag(o, OPTION_UNLOCK))
 		return 0;
 	options_server_find(o);
 	return options_files_read(o);
+}
+
+int
+options_settle(struct options *o)
+{
+	options_set_level(o);
+	options_values_settle(o);
+	o->backend = options_server_backend(o, OPTION_URL);
+	return o->form->check(o);
+}
+
+/* A reload needs them with their passwords, which the check overwrites. */
+static int
+keep_arguments(struct options *o)
+{
+	size_t count = (size_t)o->call.argc, size = 0;
+	char *next;
+
+	for (size_t i = 0; i < count; i++)
+		size += strlen(o->call.argv[i]) + 1;
+	o->own_argv = calloc(1, (count + 1) * sizeof(*o->own_argv) + size);
+	if (o->own_argv == NULL)
+		return options_no_memory(o);
+	next = (char *)(o->own_argv + count + 1);
+	for (size_t i = 0; i < count; i++) {
+		o->own_argv[i] = next;
+		next = stpcpy(next, o->call.argv[i]) + 1;
+	}
+	return 0;
 }
 
 static int
@@ -93,12 +122,9 @@ parse(struct options *o)
 
 	if (result != 0)
 		return result == 1 ? 0 : -1;
-	if (read_configuration(o) == -1)
+	if (options_flag(o, OPTION_LOOP) && keep_arguments(o) == -1)
 		return -1;
-	set_level(o);
-	options_values_settle(o);
-	o->backend = options_server_backend(o, OPTION_URL);
-	return o->form->check(o);
+	return options_read_configuration(o) == -1 ? -1 : options_settle(o);
 }
 
 /*

@@ -8,6 +8,7 @@
  *     form.h     the forms of a call
  *     job.h      what the values say of a job, for run/
  *     flock.h    the command line of flock(1)
+ *     reload.h   reading the files again, in a loop
  *     hint.h     what the user perhaps meant
  *     show.h     help, and the settings in effect
  *

@@ -137,11 +137,17 @@ check_urls(const struct url *urls, int count, bool here, struct failure *f)
 	return 0;
 }
 
+bool
+options_server_is_named(const struct options *o)
+{
+	return o->url_variable != NULL || options_given(o, OPTION_URL);
+}
+
 /* Hosts that each lock in a server of their own do not keep each other out. */
 void
 options_server_warn(const struct options *o)
 {
-	if (o->url_variable != NULL || options_given(o, OPTION_URL))
+	if (options_server_is_named(o))
 		return;
 	message_say(MESSAGE_HAZARD, o->operands.name,
 	    "no server is named: using " URL_DEFAULT ", %s; name one with "
@@ -190,7 +196,7 @@ read_urls(struct options *o, enum options_id id,
 		if (i > 0)
 			urls[i - 1].next = &urls[i];
 	}
-	if (here && options_urls_have_password(text))
+	if (here && o->previous == NULL && options_urls_have_password(text))
 		hide_password(o, id);
 	if (id == OPTION_URL && inherit_from_files(o, count) == -1)
 		return -1;

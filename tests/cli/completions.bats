@@ -209,6 +209,7 @@ TIMES='500ms 2s 10s 30s 5m 1h'
 	offers 'netflock --crontab file ' fro-job
 	offers 'netflock run --crontab=file --rerun fro' fro-job
 	offers 'netflock --crontab file shop --loo' --loop
+	offers 'netflock --crontab file --as' --as-cron
 	offers 'netflock --crontab file shop fro' ''
 	offers 'netflock --crontab file status fro' ''
 	in_every_shell

@@ -41,7 +41,7 @@ struct where;
  *
  * The connections of a process share a cache without a mutex.  So only the
  * thread that owns the sessions may call, and the strings of the URL's struct
- * url_tls must stay valid until the last call.
+ * url_tls must stay valid until tls_drop().
  */
 struct tls *tls_new(struct where *where, struct failure *f);
 /*

@@ -15,6 +15,8 @@
 #include <sys/stat.h>
 
 #include "base/failure.h"
+#include "base/secret.h"
+#include "base/text.h"
 #include "redis/tls/pem_cache.h"
 #include "redis/tls/tls_inner.h"
 
@@ -26,7 +28,7 @@ struct files {
 
 struct cached_context {
 	struct cached_context *next;
-	struct url_tls use;
+	char *key;
 	SSL_CTX *context; /* the last one that could be built */
 	unsigned serial;  /* of the files that it was built from */
 };
@@ -270,38 +272,43 @@ read_files(const struct url_tls *use, struct files *files, struct failure *f)
 	return 0;
 }
 
-static bool
-same_text(const char *a, const char *b)
+/*
+ * The key of USE in the cache, which outlives its strings; or NULL.  The other
+ * members are applied to each connection, in tls.c.
+ */
+static char *
+make_key(const struct url_tls *use)
 {
-	return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
-}
+	const char *const parts[] = { use->cacert, use->capath, use->cadata,
+		use->cert, use->key, use->ciphers, use->passphrase };
+	struct text key = { 0 };
 
-/* The other members are applied to each connection, in tls.c. */
-static bool
-same_context(const struct url_tls *a, const struct url_tls *b)
-{
-	return same_text(a->cacert, b->cacert) &&
-	       same_text(a->capath, b->capath) &&
-	       same_text(a->cadata, b->cadata) && same_text(a->cert, b->cert) &&
-	       same_text(a->key, b->key) &&
-	       same_text(a->passphrase, b->passphrase) &&
-	       same_text(a->ciphers, b->ciphers) &&
-	       a->min_version == b->min_version && a->insecure == b->insecure;
+	text_format(&key, "%d %d", use->min_version, use->insecure);
+	for (size_t i = 0; i < sizeof(parts) / sizeof(*parts); i++)
+		if (parts[i] != NULL)
+			text_format(
+			    &key, " %zu:%zu:%s", i, strlen(parts[i]), parts[i]);
+	if (key.failed)
+		text_free(&key);
+	return key.data;
 }
 
 static struct cached_context *
 find_or_add(const struct url_tls *use)
 {
-	struct cached_context *entry;
+	struct cached_context *entry = cache;
+	char *key = make_key(use);
 
-	for (entry = cache; entry != NULL; entry = entry->next)
-		if (same_context(&entry->use, use))
-			return entry;
-	entry = malloc(sizeof(*entry));
-	if (entry == NULL)
+	if (key == NULL)
 		return NULL;
-	*entry = (struct cached_context){ .next = cache, .use = *use };
-	cache = entry;
+	while (entry != NULL && strcmp(entry->key, key) != 0)
+		entry = entry->next;
+	if (entry == NULL && (entry = malloc(sizeof(*entry))) != NULL) {
+		*entry = (struct cached_context){ .next = cache, .key = key };
+		cache = entry;
+	} else {
+		secret_free(key);
+	}
 	return entry;
 }
 

@@ -157,7 +157,7 @@ const struct options_row options_table[OPTIONS_ROWS] = {
 	    TAKES("FILE", PATH), .needs = LOCK_HAS_MEMORY,
 	    .family = OPTIONS_REPETITION },
 	[OPTION_AS_CRON] = { OPTIONS_CRONTAB, NULL, "as-cron",
-	    .help = "let jobs overlap and mail their output, as cron does" },
+	    .help = "as under cron: jobs overlap, and output is mailed" },
 	[OPTION_LOOP] = { OPTIONS_CRONTAB, NULL, "loop",
 	    .help = "keep running, and do that each minute" },
 

@@ -8,8 +8,11 @@
 
 #include "base/failure.h"
 #include "base/utf8.h"
+#include "crontab/comment.h"
 #include "crontab/line.h"
 #include "crontab/name.h"
+#include "crontab/notes.h"
+#include "crontab/times.h"
 
 /* Memory that lasts until crontab_free(). */
 struct crontab_block {
@@ -17,12 +20,21 @@ struct crontab_block {
 	max_align_t data[];
 };
 
+/* What the comments since the last job mean for the next one. */
+struct preamble {
+	const char *options; /* of "# netflock:", or NULL */
+	unsigned line;	     /* of that comment */
+	unsigned second;     /* the line of a further one, or 0 */
+	unsigned near_miss;  /* the line of a remark that resembles one, or 0 */
+	bool distant; /* a variable or a possible job follows the comment */
+};
+
 struct parser {
 	struct crontab *c;
 	const struct crontab_host *host;
 	unsigned line;
 	const struct zone *zone; /* NULL: CRON_TZ is invalid */
-	const char *directive;	 /* on the line before, or NULL */
+	struct preamble preamble;
 	struct variables states; /* "bad" after a bad assignment, else "" */
 	struct failure fault;	 /* of this line */
 	struct failure fatal;	 /* if its status is set */
@@ -56,12 +68,6 @@ copy(struct parser *p, struct span text)
 	char *string = allocate(p, text.len + 2);
 
 	return string != NULL ? memcpy(string, text.at, text.len) : NULL;
-}
-
-static void
-note(const struct parser *p, unsigned line, const char *text)
-{
-	p->host->remark(p->host->arg, CRONTAB_NOTE, line, text);
 }
 
 static void
@@ -115,20 +121,7 @@ set_zone(struct parser *p, const char *name)
 static void
 set_variable(struct parser *p, struct span name, struct span value)
 {
-	static const char *const notes[][2] = {
-		{ "MAILTO",
-		    "MAILTO has no effect here: set it in the crontab "
-		    "that calls netflock, whose cron mails the output" },
-		{ "HOME", "jobs run in netflock's directory, but cron would "
-			  "run them in HOME: start netflock there" },
-		{ "TZ", "TZ applies only to the commands: CRON_TZ sets the "
-			"zone of the schedules" },
-		{ "LOGNAME", "LOGNAME is ignored, as it is by cron" },
-	};
-
-	for (size_t i = 0; i < sizeof(notes) / sizeof(*notes); i++)
-		if (span_is(name, notes[i][0]))
-			note(p, p->line, notes[i][1]);
+	notes_on_variable(p->host, p->line, name);
 	if (span_is(name, "LOGNAME"))
 		return;
 	if (variables_set(&p->c->variables, name, value) == -1)
@@ -202,7 +195,6 @@ append_job(struct parser *p, const struct crontab_job *line)
 		return NULL;
 	*job = *line;
 	job->index = p->c->count;
-	job->mails_only_failure = line_take_quiet_flag(&job->command);
 	job->name = copy(p, span_of(line->name));
 	if (job->name != NULL &&
 	    tsearch(job, &p->c->index, compare_jobs) != NULL)
@@ -242,6 +234,7 @@ merge(
 		    job->line);
 	job->options = line->options;
 	job->terms = line->terms;
+	job->overlaps = line->overlaps;
 	return 0;
 }
 
@@ -249,7 +242,7 @@ merge(
  * People remove the variables for cron's mail, which must rename no job.  So
  * those count only if an earlier job has the name without them.
  */
-static void
+static const char *
 name_job(char *dst, const struct crontab *c, const struct crontab_job *line)
 {
 	const struct crontab_job *other =
@@ -258,14 +251,17 @@ name_job(char *dst, const struct crontab *c, const struct crontab_job *line)
 
 	if (other != NULL && other->identity != line->identity)
 		name_make(dst, line->command, ~line->identity);
+	return dst;
 }
 
 /* The job that runs TEXT, which may be new; NULL after an error. */
 static struct crontab_job *
-enter_job(struct parser *p, char *text, struct crontab_directive *d)
+enter_job(struct parser *p, char *text, struct crontab_directive *d,
+    enum user_field user)
 {
 	const struct variables *variables = &p->c->variables;
 	const char *input = line_split_input(text);
+	char former[NAME_SIZE];
 	struct crontab_job *job;
 	struct crontab_job line = { .name = d->name,
 		.line = p->line,
@@ -273,19 +269,28 @@ enter_job(struct parser *p, char *text, struct crontab_directive *d)
 		.command = text,
 		.input = input != NULL ? input : "",
 		.variables = variables->last,
-		.options = p->directive != NULL ? p->directive : "",
+		.options =
+		    p->preamble.options != NULL ? p->preamble.options : "",
 		.terms = d->terms,
+		.overlaps = d->overlaps,
 		.zone = p->zone,
 		.plain = p->host->as_cron,
 		.named = d->name[0] != '\0' };
 
 	if (input != NULL)
-		note(p, p->line,
+		notes_add(p->host, p->line,
 		    "an unescaped % ends the command, and the rest is its "
 		    "input: write \\% for a percent sign");
 	line.identity = name_hash_command(text, line.input) + variables->hash;
 	if (!line.named)
 		name_job(d->name, p->c, &line);
+	else if (p->preamble.line != p->line - 1)
+		line.former_name =
+		    copy(p, span_of(name_job(former, p->c, &line)));
+	/* The name covers "-n" and a user before it, as in 1.3.0. */
+	if (user == USER_BEFORE_FLAG)
+		line.command += strcspn(text, LINE_BLANKS);
+	line.mails_only_failure = line_take_quiet_flag(&line.command);
 	if (strlen(d->name) > p->host->name_max) {
 		reject(p, p->line, "the name of the job is too long");
 		return NULL;
@@ -311,7 +316,7 @@ has_times(const struct crontab_job *job, const char *times)
 	return false;
 }
 
-static int
+static void
 add_line(struct parser *p, struct crontab_job *job, const char *times)
 {
 	struct crontab_line *line = allocate(p, sizeof(*line));
@@ -321,16 +326,20 @@ add_line(struct parser *p, struct crontab_job *job, const char *times)
 			.number = p->line,
 			.times = times };
 		job->last_line = line;
+		notes_on_job(p->host, job);
 	}
-	return 0;
 }
 
 static int
-add_times(struct parser *p, struct crontab_job *job, const char *times)
+add_times(struct parser *p, struct crontab_job *job, char *times)
 {
 	const char *separator = job->schedule.len > 0 ? "; " : "";
 	struct schedule s;
 
+	if (p->host->as_cron && times_repair(times))
+		notes_add(p->host, p->line,
+		    "a part of these times is invalid, and is ignored as it is "
+		    "by cron");
 	if (schedule_parse(&s, span_of(times), &p->fault) == -1) {
 		/* If a field is missing, this is not the command. */
 		p->c->incomplete |= !job->named;
@@ -338,21 +347,24 @@ add_times(struct parser *p, struct crontab_job *job, const char *times)
 	}
 	/* People switch a line off with "0 0 31 2 *", and cron accepts that. */
 	if (!schedule_has_days(&s)) {
-		note(p, p->line, "this line is never due");
+		notes_add(p->host, p->line, "this line is never due");
 		return 0;
 	}
-	if (has_times(job, times))
-		return add_line(p, job, times);
+	if (has_times(job, times)) {
+		add_line(p, job, times);
+		return 0;
+	}
 	if (job->schedule.len + strlen(separator) + s.text.len >
 	    SCHEDULE_TEXT_MAX)
 		return failure_set(&p->fault, STATUS_CONFIG,
 		    "the schedules of this job have more than %d bytes (give "
 		    "this line its own name)",
 		    SCHEDULE_TEXT_MAX);
+	add_line(p, job, times);
 	text_format(&job->schedule, "%s%s", separator, times);
 	if (job->schedule.failed)
 		fail_without_memory(p);
-	return add_line(p, job, times);
+	return 0;
 }
 
 /* Cron accepts the line, but only the host's own cron can run it. */
@@ -368,22 +380,51 @@ leave_to_cron(struct parser *p, struct crontab_job *job, const char *why)
 	}
 }
 
+/* Returns -1 after an error, since the job's name or limits are unknown. */
+static int
+apply_preamble(struct parser *p, struct crontab_directive *d)
+{
+	const struct preamble *above = &p->preamble;
+	const struct crontab_host *host = p->host;
+
+	if (above->near_miss != 0)
+		notes_add(host, above->near_miss,
+		    "this is only a remark: a job's name and options need one "
+		    "line that begins exactly with '# netflock:'");
+	if (above->options == NULL)
+		return 0;
+	if (above->second != 0) {
+		failure_set(&p->fault, STATUS_CONFIG,
+		    "line %u is a second '# netflock:' for the job of line %u, "
+		    "so that job does not run (join them, or remove one)",
+		    above->second, p->line);
+	} else if (host->read_directive(
+		       host->arg, above->options, d, &p->fault) == 0) {
+		notes_on_name(host, above->line, d->name, above->options);
+		if (above->distant)
+			notes_add(host, above->line,
+			    "this '# netflock:' applies to the next job, and "
+			    "only to that: put it directly before its job");
+		return 0;
+	}
+	reject(p, above->line, p->fault.text);
+	return -1;
+}
+
 static void
 read_job(struct parser *p, struct span line)
 {
 	const struct crontab_host *host = p->host;
-	struct crontab_directive d = { .terms = host->terms };
+	struct crontab_directive d = { .terms = host->terms,
+		.overlaps = host->overlaps };
 	char *times = copy(p, line), *command;
 	struct crontab_job *job;
-	int user;
+	enum user_field user;
 
 	if (times == NULL || p->zone == NULL)
 		return;
-	if (p->directive != NULL && host->read_directive(host->arg,
-					p->directive, &d, &p->fault) == -1) {
-		reject(p, p->line - 1, p->fault.text);
+	if (apply_preamble(p, &d) == -1)
 		return;
-	}
 	if (line_take_times(&line, times, &p->fault) == -1 ||
 	    check_variables(p, line) == -1) {
 		reject(p, p->line, p->fault.text);
@@ -391,14 +432,14 @@ read_job(struct parser *p, struct span line)
 	}
 	user = host->take_user(host->arg, &line,
 	    variables_get(&p->c->variables, "PATH"), &p->fault);
-	if (user == 1)
-		note(p, p->line, p->fault.text);
+	if (user == USER_DOUBTFUL)
+		notes_add(p->host, p->line, p->fault.text);
 	command = copy(p, line);
-	job = command != NULL ? enter_job(p, command, &d) : NULL;
+	job = command != NULL ? enter_job(p, command, &d, user) : NULL;
 	if (job == NULL)
 		return;
-	job->plain &= p->directive == NULL;
-	if (user == -1) {
+	job->plain &= p->preamble.options == NULL;
+	if (user == USER_OTHER) {
 		leave_to_cron(p, job, p->fault.text);
 	} else if (span_is_like(span_of(times), "@reboot")) {
 		leave_to_cron(p, job,
@@ -413,15 +454,30 @@ read_job(struct parser *p, struct span line)
 /* ------------------------------------------------------------------ */
 /* Lines. */
 
-/* This line is no job.  If it is a DISABLED one, that is no mistake. */
 static void
-drop_directive(struct parser *p, bool disabled)
+read_comment(struct parser *p, struct span line)
 {
-	if (p->directive != NULL)
-		(disabled ? note : ignore)(p, p->line - 1,
-		    "this '# netflock:' is ignored, because no job follows on "
-		    "the next line");
-	p->directive = NULL;
+	struct preamble *above = &p->preamble;
+	struct span options;
+
+	if (comment_is_directive(line, &options)) {
+		if (above->options != NULL) {
+			above->second = p->line;
+			return;
+		}
+		above->options = copy(p, options);
+		above->line = p->line;
+	} else if (comment_is_disabled_job(line)) {
+		if (above->options != NULL)
+			notes_add(p->host, above->line,
+			    "this '# netflock:' is ignored, because its job is "
+			    "commented out");
+		*above = (struct preamble){ 0 };
+	} else if (notes_is_near_miss(p->host, line)) {
+		above->near_miss = p->line;
+	} else if (above->options != NULL) {
+		above->distant |= comment_mentions_job(line);
+	}
 }
 
 static void
@@ -432,9 +488,10 @@ read_statement(struct parser *p, struct span line)
 
 	if (assigns == 0) {
 		read_job(p, line);
+		p->preamble = (struct preamble){ 0 };
 		return;
 	}
-	drop_directive(p, false);
+	p->preamble.distant = p->preamble.options != NULL;
 	set_state(p, name, assigns == -1);
 	if (assigns == 1)
 		set_variable(p, name, value);
@@ -445,24 +502,18 @@ read_statement(struct parser *p, struct span line)
 static void
 read_line(struct parser *p, struct span line)
 {
-	bool has_nul = span_has(line, '\0');
-	const char *directive = NULL;
-	struct span options;
-
 	line = span_trim_start(line, LINE_BLANKS);
-	if (has_nul) {
+	if (span_has(line, '\0')) {
 		reject(p, p->line, "this line has a NUL byte");
-	} else if (line_is_directive(line, &options)) {
-		drop_directive(p, false);
-		directive = copy(p, options);
+		p->preamble = (struct preamble){ 0 };
 	} else if (line.len == 0 || line.at[0] == '#') {
-		drop_directive(p, line_is_disabled_job(line));
+		read_comment(p, line);
 	} else if (line.len > CRONTAB_LINE_MAX) {
 		reject(p, p->line, "this line is longer than 64 KiB");
+		p->preamble = (struct preamble){ 0 };
 	} else {
 		read_statement(p, line);
 	}
-	p->directive = directive;
 }
 
 static struct span
@@ -494,10 +545,11 @@ crontab_parse(struct crontab *c, struct span text,
 	if (c->jobs == NULL)
 		fail_without_memory(&p);
 	set_variable(&p, span_of("SHELL"), span_of("/bin/sh"));
-	for (p.line = 1;
-	     p.fatal.status == 0 && (text.len > 0 || p.directive != NULL);
-	     p.line++)
+	for (p.line = 1; p.fatal.status == 0 && text.len > 0; p.line++)
 		read_line(&p, take_line(&text, separator));
+	if (p.preamble.options != NULL)
+		ignore(&p, p.preamble.line,
+		    "this '# netflock:' is ignored, because no job follows");
 	variables_free(&p.states);
 	*f = p.fatal;
 	return f->status == 0 ? 0 : -1;

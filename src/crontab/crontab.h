@@ -4,6 +4,8 @@
  * asks its caller for whatever depends on the host.  The other files here:
  *
  *     line.c, variables.c, name.c   parts of the parser
+ *     times.c                       mistakes in the times that cron accepts
+ *     comment.c, notes.c            comments, and what may be a mistake
  *     load.c, user.c, findings.c    the file, and the host's answers
  *     role.c, catalog.c, due.c      who starts what; also without I/O
  *     member.c, listing.c           this host in the server's roster
@@ -22,6 +24,7 @@
 #include "base/limits.h"
 #include "base/text.h"
 #include "crontab/due.h"
+#include "crontab/user.h"
 #include "crontab/variables.h"
 
 struct failure;
@@ -38,7 +41,9 @@ struct crontab_line {
 };
 
 struct crontab_job {
-	const char *name;  /* without that of the crontab */
+	const char *name; /* without that of the crontab */
+	/* Its name in 1.3.0, which ignores a comment further up; or NULL. */
+	const char *former_name;
 	size_t index;	   /* among the jobs */
 	unsigned line;	   /* its first */
 	uint64_t identity; /* a hash of the command, its input and variables */
@@ -50,7 +55,8 @@ struct crontab_job {
 	const struct zone *zone;
 	struct crontab_line *last_line; /* or NULL */
 	bool named;
-	bool plain; /* --as-cron, and none of its lines has that comment */
+	bool overlaps; /* its options allow several runs at once */
+	bool plain;    /* --as-cron, and none of its lines has that comment */
 	bool mails_only_failure; /* cronie's -n, which is not in "command" */
 	bool has_local_line;	 /* one is left to the host's own cron */
 	bool has_bad_line;
@@ -73,6 +79,7 @@ struct crontab {
 struct crontab_directive {
 	char name[LIMIT_NAME + 1]; /* or "" */
 	struct due_terms terms;
+	bool overlaps;
 };
 
 enum crontab_remark {
@@ -85,15 +92,17 @@ enum crontab_remark {
 struct crontab_host {
 	const struct zone *zone; /* without CRON_TZ */
 	struct due_terms terms;	 /* without a comment */
+	bool overlaps;		 /* likewise */
+	const char *name;	 /* of the crontab */
 	size_t name_max;
-	bool as_cron;
+	bool as_cron, wants_notes;
 	int (*find_zone)(
 	    void *arg, const char *name, struct zone *z, struct failure *f);
 	int (*read_directive)(void *arg, const char *options,
 	    struct crontab_directive *d, struct failure *f);
 	/* As user_take_field().  PATH is NULL unless the file sets it. */
-	int (*take_user)(void *arg, struct span *command, const char *path,
-	    struct failure *f);
+	enum user_field (*take_user)(void *arg, struct span *command,
+	    const char *path, struct failure *f);
 	void (*remark)(void *arg, enum crontab_remark kind, unsigned line,
 	    const char *text);
 	void *arg;

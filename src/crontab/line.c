@@ -27,28 +27,13 @@ line_take_word(struct span *text)
 	return word;
 }
 
-static bool
-take_token(struct span *text, const char *token)
+bool
+line_take_token(struct span *text, const char *token)
 {
 	bool found = span_strip_prefix(text, token);
 
 	*text = span_trim_start(*text, LINE_BLANKS);
 	return found;
-}
-
-bool
-line_is_directive(struct span line, struct span *options)
-{
-	*options = span_trim_end(line, LINE_BLANKS);
-	return take_token(options, "#") && take_token(options, "netflock") &&
-	       take_token(options, ":");
-}
-
-bool
-line_is_disabled_job(struct span line)
-{
-	return begins_with(line, "#") &&
-	       begins_with(span_trim(line, "#" LINE_BLANKS), FIELD_START "@");
 }
 
 struct span
@@ -77,7 +62,7 @@ take_quoted(struct span *text, const char *stops, struct span *content)
 		stops = quote;
 	}
 	*content = span_until(span_from(*text, strlen(quote)), stops, text);
-	return take_token(text, quote);
+	return line_take_token(text, quote);
 }
 
 int
@@ -91,7 +76,7 @@ line_variable(
 	if (exported)
 		line = rest;
 	if (!take_quoted(&line, LINE_BLANKS "=", name) || name->len == 0 ||
-	    span_has(*name, '=') || !take_token(&line, "="))
+	    span_has(*name, '=') || !line_take_token(&line, "="))
 		return 0;
 	if (exported)
 		return failure_set(
@@ -109,9 +94,8 @@ line_variable(
 	return 1;
 }
 
-/* Whether WORD is a further time field, and not a program such as 7z. */
-static bool
-is_field(struct span word)
+bool
+line_is_field(struct span word)
 {
 	char text[64];
 	struct schedule s;
@@ -150,7 +134,8 @@ line_take_times(struct span *line, char *dst, struct failure *f)
 	if (strchr(dst, ';') != NULL)
 		return failure_set(f, STATUS_CONFIG,
 		    "a time field has a ';' (use one line for each schedule)");
-	if (fields == FIELDS && is_field(span_until(*line, LINE_BLANKS, &rest)))
+	if (fields == FIELDS &&
+	    line_is_field(span_until(*line, LINE_BLANKS, &rest)))
 		return failure_set(f, STATUS_CONFIG,
 		    "more than five time fields (remove the seconds or the "
 		    "year)");
@@ -160,7 +145,7 @@ line_take_times(struct span *line, char *dst, struct failure *f)
 bool
 line_take_quiet_flag(const char **command)
 {
-	struct span rest = span_of(*command);
+	struct span rest = span_trim_start(span_of(*command), LINE_BLANKS);
 
 	if (!span_is(line_take_word(&rest), "-n") || rest.len == 0)
 		return false;

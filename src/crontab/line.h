@@ -15,11 +15,11 @@ struct failure;
 
 /* Take the first word off TEXT, and the blanks after it. */
 struct span line_take_word(struct span *text);
+/* The same for TOKEN, in any letter case.  False if TEXT begins otherwise. */
+bool line_take_token(struct span *text, const char *token);
 
-/* Whether LINE is a comment "# netflock: OPTIONS". */
-bool line_is_directive(struct span line, struct span *options);
-/* Whether LINE is a comment that looks like a job. */
-bool line_is_disabled_job(struct span line);
+/* Whether WORD is a numeric time field or weekdays, unlike the program 7z. */
+bool line_is_field(struct span word);
 /* Skip past the next '$' of COMMAND, and return the name there, if any. */
 struct span line_take_expansion(struct span *command);
 /* Returns 1 if LINE sets a variable, 0 if it is no assignment, or -1 with F. */

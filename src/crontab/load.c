@@ -106,13 +106,14 @@ read_directive(void *arg, const char *comment, struct crontab_directive *d,
 	operands = options_operands(job);
 	spec = options_job_of_crontab(job);
 	d->terms = terms_of(&spec);
+	d->overlaps = spec.lock.limit != 1;
 	snprintf(d->name, sizeof(d->name), "%s",
 	    operands->name_count > 0 ? operands->names[0] : "");
 	options_free(job);
 	return 0;
 }
 
-static int
+static enum user_field
 take_user(void *arg, struct span *command, const char *path, struct failure *f)
 {
 	struct context *x = arg;
@@ -132,6 +133,9 @@ remark(void *arg, enum crontab_remark kind, unsigned line, const char *text)
 	else if (x->load->notes != NULL)
 		text_format(
 		    x->load->notes, "Note on line %u: %s.\n", line, text);
+	else if (kind == CRONTAB_NOTE)
+		message_say(MESSAGE_WARNING, NULL, "%s:%u: note: %s",
+		    x->load->call->path, line, text);
 }
 
 /* Only the server can tell a pass from cron what earlier ones have printed. */
@@ -165,17 +169,20 @@ load_crontab(struct load *l, struct crontab *c)
 {
 	const struct crontab_call *call = l->call;
 	const struct caller *caller = &call->defaults.caller;
+	bool wants_notes = l->notes != NULL || (call->loop && !l->noted);
 	struct context x = { .load = l,
 		.caller = caller,
-		.users = {
-		    .login = caller->login, .thorough = l->notes != NULL } };
+		.users = { .login = caller->login, .thorough = wants_notes } };
 	/* The operand of a rerun is the whole name of a job. */
 	size_t used =
 	    call->defaults.lock.rerun ? 0 : strlen(call->name) + strlen("/");
 	struct crontab_host host = { .zone = call->zone,
 		.terms = terms_of(&call->defaults),
+		.overlaps = call->defaults.lock.limit != 1,
+		.name = call->name,
 		.name_max = used < LIMIT_NAME ? LIMIT_NAME - used : 0,
 		.as_cron = call->as_cron,
+		.wants_notes = wants_notes,
 		.find_zone = find_zone,
 		.read_directive = read_directive,
 		.take_user = take_user,
@@ -193,6 +200,7 @@ load_crontab(struct load *l, struct crontab *c)
 		    text_hash(l->findings.hash, text.data, text.len);
 	if (f.status != STATUS_OK || !defers_findings(call))
 		print_findings(l, &f);
+	l->noted = true;
 	text_free(&text);
 	user_free(&x.users);
 	return f.status;

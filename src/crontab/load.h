@@ -8,7 +8,8 @@
 
 struct load {
 	const struct crontab_call *call;
-	struct text *notes; /* gets a line for each; NULL: they are dropped */
+	struct text *notes; /* of a dry run: gets a line for each */
+	bool noted;	    /* a loop has logged them, at its start */
 	uint64_t reported;  /* the errors with this hash are not repeated */
 	/* What is left for findings_print_once().  The caller frees it. */
 	struct findings findings;

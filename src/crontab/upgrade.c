@@ -41,7 +41,7 @@ upgrade_catalog(
 	for (size_t i = 0; i < count; i++) {
 		if (jobs[i].carried.len > 0)
 			catalog_add(
-			    catalog, jobs[i].name, jobs[i].carried.data);
+			    catalog, file, jobs[i].name, jobs[i].carried.data);
 		text_free(&jobs[i].carried);
 	}
 	free(jobs);

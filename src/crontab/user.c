@@ -70,13 +70,25 @@ is_second_command(const struct users *u, struct span word, const char *path)
 }
 
 static bool
+is_caller(const struct users *u, struct span word)
+{
+	return span_is_listed(text_string(&u->own), word);
+}
+
+static bool
+is_known(const struct users *u, struct span word)
+{
+	return is_caller(u, word) ||
+	       span_is_listed(text_string(&u->others), word);
+}
+
+static bool
 is_user(const struct users *u, struct span first, struct span second,
     const char *path)
 {
 	struct span program;
 
-	if (!span_is_listed(text_string(&u->own), first) &&
-	    !span_is_listed(text_string(&u->others), first))
+	if (!is_known(u, first))
 		return is_second_command(u, second, path) &&
 		       !begins_command(first, path);
 	/* "git rm old" has no user field, but "node node app.js" has. */
@@ -85,35 +97,56 @@ is_user(const struct users *u, struct span first, struct span second,
 	       is_second_command(u, second, path);
 }
 
-int
+/* For a line whose FIRST word is taken for a program. */
+static enum user_field
+doubt(const struct users *u, struct span first, struct span second,
+    const char *path, struct failure *f)
+{
+	const char *reason;
+
+	if (!u->thorough)
+		return USER_CALLER;
+	if (!begins_command(first, path))
+		reason = "is not in PATH here";
+	else if (is_known(u, first) &&
+		 (second.at[0] == '/' || begins_command(second, path)))
+		reason = "a user has that name too";
+	else
+		return USER_CALLER;
+	failure_set(f, STATUS_OK,
+	    "'%.*s' is taken for a program, but %s: if it is a user, remove it",
+	    SPAN_ARGS(first), reason);
+	return USER_DOUBTFUL;
+}
+
+enum user_field
 user_take_field(
     struct users *u, struct span *command, const char *path, struct failure *f)
 {
-	struct span rest = *command, first = line_take_word(&rest), unused;
-	struct span second = span_until(rest, LINE_BLANKS, &unused);
+	struct span rest = *command, first = line_take_word(&rest), more;
+	struct span second = span_until(rest, LINE_BLANKS, &more);
+	bool has_flag =
+	    span_is(second, "-n") && span_trim(more, LINE_BLANKS).len > 0;
 
-	if (!span_only(first, "._-") || continues_command(second))
-		return 0;
+	if (!span_only(first, "._-") || span_is(first, "-n") ||
+	    (continues_command(second) && !has_flag))
+		return USER_CALLER;
 	if (!u->loaded)
 		load(u);
-	if (!is_user(u, first, second, path)) {
-		if (!u->thorough || begins_command(first, path))
-			return 0;
-		failure_set(f, STATUS_OK,
-		    "'%.*s' is taken for a program, but is not in PATH here: "
-		    "if it is a user, remove it",
-		    SPAN_ARGS(first));
-		return 1;
-	}
+	if (has_flag && is_caller(u, first) && !begins_command(first, path))
+		return USER_BEFORE_FLAG;
+	if (has_flag || !is_user(u, first, second, path))
+		return doubt(u, first, second, path, f);
 	u->has_fields = true;
 	*command = rest;
-	if (span_is_listed(text_string(&u->own), first))
-		return 0;
-	return failure_set(f, STATUS_CONFIG,
+	if (is_caller(u, first))
+		return USER_CALLER;
+	failure_set(f, STATUS_CONFIG,
 	    "'%.*s' is another user, and netflock changes no user (move this "
 	    "line to a crontab of that user; if it is a program, give its "
 	    "path)",
 	    SPAN_ARGS(first));
+	return USER_OTHER;
 }
 
 void

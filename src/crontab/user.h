@@ -22,12 +22,19 @@ struct users {
 	struct text own, others; /* names, each between blanks */
 };
 
+enum user_field {
+	USER_CALLER,	  /* the field names the caller, or there is none */
+	USER_BEFORE_FLAG, /* the caller precedes cronie's -n, and is not taken
+			   */
+	USER_DOUBTFUL,	  /* the command may still begin with a user */
+	USER_OTHER
+};
+
 /*
  * Take the user field off COMMAND, if it has one.  PATH is where its programs
- * are.  Returns 0, -1 if that user is not the caller, or 1 if the command may
- * still begin with a user.  F has the text for the last two.
+ * are.  F has a text for USER_DOUBTFUL and USER_OTHER.
  */
-int user_take_field(
+enum user_field user_take_field(
     struct users *u, struct span *command, const char *path, struct failure *f);
 void user_free(struct users *u);
 

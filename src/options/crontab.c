@@ -61,9 +61,7 @@ read_words(struct options *job)
 
 	if (options_arguments_read(job) == -1 || options_words_names(job) == -1)
 		return -1;
-	stranger = options_words_stranger(
-	    job, OPTIONS_LIST(OPTIONS_OF_REQUEST, OPTIONS_OF_LEASE,
-		     OPTIONS_OF_STOP, OPTIONS_OF_COMMAND));
+	stranger = options_words_stranger(job, OPTIONS_LIST(OPTIONS_OF_JOB));
 	if (stranger != OPTIONS_ROWS)
 		return options_refuse(job,
 		    "%s is not possible for a single job of a crontab",

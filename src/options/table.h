@@ -135,6 +135,10 @@ enum options_id {
 	    OPTION_SCRUB_ENV, OPTION_READY, OPTION_REPORT,                   \
 	    OPTION_KEEP_HISTORY, OPTION_KEEP_SUMMARY, OPTION_KEEP_OUTPUT,    \
 	    OPTION_CLOSE, OPTION_NO_FORK
+/* Of one job of a crontab. */
+#define OPTIONS_OF_JOB                                         \
+	OPTIONS_OF_REQUEST, OPTIONS_OF_LEASE, OPTIONS_OF_STOP, \
+	    OPTIONS_OF_COMMAND
 /* Of every form that holds a lock. */
 #define OPTIONS_OF_HOLDER                                       \
 	OPTIONS_OF_REQUEST, OPTIONS_OF_LEASE, OPTIONS_OF_STOP, \

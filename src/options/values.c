@@ -369,6 +369,12 @@ options_number(const struct options *o, enum options_id id)
 	return o->values[id].number;
 }
 
+char
+options_letter(const struct options *o, enum options_id id)
+{
+	return o->values[id].letter;
+}
+
 const char *
 options_text(const struct options *o, enum options_id id)
 {

@@ -65,7 +65,7 @@ load crontab
 	assert_noted {4,5}'0000 02 03:15'
 }
 
-@test "a comment names only the next line" {
+@test "a job that is commented out takes its comment with it" {
 	crontab '# netflock: off' '#* * * * * old' '* * * * * ./note other'
 	quiet_pass
 	assert_matches "$(watched)" '^note-[0-9a-f]+$'
@@ -99,8 +99,6 @@ load crontab
 	bad '1: --max-runtime' "$(entry bad '* * * * *' '-T soon')"
 	bad '1: --url is not possible' "$(entry bad '* * * * *' '--url unix:///hunter2')"
 	bad '1: .*one name' "$(entry bad '* * * * *' two)"
-	bad '1: .*no job follows' '# netflock: lost' ''
-	bad '1: .*no job follows' '# netflock: lost' '# an explanation'
 	bad "2: 'no-such-user' is another user" "@yearly $(id -un) true" '* * * * * no-such-user ./note bad'
 	bad '1: .*no-break space' $'*\xc2\xa0* * * * ./note bad'
 	bad '4: .*taken by line 2' "$(entry twice @yearly)" "$(entry twice '* * * * *' '' other)"
@@ -156,15 +154,15 @@ load crontab
 	NETFLOCK_URL=unix://$PWD/none pass --dry-run
 	assert_status 0
 	assert_stderr ''
-	assert_output_line 'shop/dump +@daily +2026-03-03 00:00 UTC +mysqldump -p\*\*\* db'
+	assert_matches "${lines[*]:0:3}" '^shop/dump +@daily +command: mysqldump -p\*\*\* db +next: +2026-03-03 00:00 UTC$'
 	assert_output_line 'Note on line 1: MAILTO .*'
 	assert_output_line 'Note on line 4: an unescaped % .*'
-	assert_output_line 'shop/.* deployer \\mv a b'
+	assert_output_line ' +command: deployer \\mv a b'
 	assert_output_line "Note on line 5: 'deployer' is taken for a program.*"
 	assert_output_line 'Note: editing the command .* changes its name.'
 	crontab '# netflock: day' '@daily date +\%F' '@reboot true'
 	pass --dry-run
-	assert_equal "$status ${#lines[@]} $($R DBSIZE)" '78 2 0'
+	assert_equal "$status ${#lines[@]} $($R DBSIZE)" '78 3 0'
 	assert_noted
 }
 

@@ -115,7 +115,7 @@ find_zone(void *arg, const char *name, struct zone *z, struct failure *f)
 	return 0;
 }
 
-static int
+static enum user_field
 take_user(void *arg, struct span *command, const char *path, struct failure *f)
 {
 	struct span rest = *command, user = line_take_word(&rest);
@@ -124,9 +124,10 @@ take_user(void *arg, struct span *command, const char *path, struct failure *f)
 	(void)path;
 	REQUIRE(user.len > 0);
 	if (rest.len == 0 || !span_is(user, "root"))
-		return 0;
+		return USER_CALLER;
 	*command = rest;
-	return failure_set(f, STATUS_CONFIG, "another user");
+	failure_set(f, STATUS_CONFIG, "another user");
+	return USER_OTHER;
 }
 
 static void
@@ -142,10 +143,13 @@ remark(void *arg, enum crontab_remark kind, unsigned line, const char *text)
 
 /* The jobs must outlive the text, so that is freed at once. */
 static void
-parse(struct parsed *p, struct span text)
+parse(struct parsed *p, struct span text, bool as_cron)
 {
 	const struct crontab_host host = { .zone = options_zone(command_line()),
 		.terms = terms_of(command_line()),
+		.name = "shop",
+		.as_cron = as_cron,
+		.wants_notes = true,
 		.name_max = JOB_NAME_MAX,
 		.find_zone = find_zone,
 		.read_directive = read_directive,
@@ -207,7 +211,8 @@ check_variables(const struct crontab_job *job)
 		identity += name_hash(*entry);
 	}
 	REQUIRE(shell != NULL && strcmp(shell, job->shell) == 0);
-	REQUIRE(identity == job->identity);
+	/* It also covers a "-n", which is not in the command. */
+	REQUIRE((identity == job->identity) != job->mails_only_failure);
 	free(list);
 }
 
@@ -288,12 +293,25 @@ check_spelling(const char *expected, struct span text, const char *newline,
 			text_add(&file, &text.at[i], 1);
 	}
 	text_put(&file, suffix);
-	parse(&p, (struct span){ text_string(&file), file.len });
+	parse(&p, (struct span){ text_string(&file), file.len }, false);
 	describe(&found, &p);
 	REQUIRE(p.result == 0 && strcmp(text_string(&found), expected) == 0);
 	discard(&p);
 	text_free(&file);
 	text_free(&found);
+}
+
+/* Hosts with and without --as-cron must claim the same names. */
+static void
+check_as_cron(const struct crontab *c, struct span text)
+{
+	struct parsed p;
+
+	parse(&p, text, true);
+	REQUIRE(p.result == 0 && p.crontab.count == c->count);
+	for (size_t i = 0; i < c->count; i++)
+		REQUIRE(strcmp(p.crontab.jobs[i]->name, c->jobs[i]->name) == 0);
+	discard(&p);
 }
 
 int
@@ -303,10 +321,11 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct text expected = { 0 };
 	struct parsed p;
 
-	parse(&p, text);
+	parse(&p, text, false);
 	if (p.result == 0) {
 		for (size_t i = 0; i < p.crontab.count; i++)
 			check_job(&p.crontab, i);
+		check_as_cron(&p.crontab, text);
 		describe(&expected, &p);
 		check_spelling(expected.data, text, "\n", "\n");
 		check_spelling(expected.data, text, "\r\n", "");

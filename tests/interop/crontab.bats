@@ -69,6 +69,21 @@ check_roster() { # WRITER READER
 	assert_equal "shop/$(watched) $(job .health "$(names)")" "$(names) failed"
 }
 
+@test "a job whose comment the released version ignores starts once at the upgrade, and keeps its failure" {
+	local remark
+	use_release_with_clock
+	for remark in '' '# 3 attempts'; do
+		$R FLUSHALL
+		: >"$STARTS"
+		clock 03:15
+		crontab '# netflock: job' "$remark" "$NIGHTLY ./note job; false"
+		old pass
+		new quiet_pass
+		assert_noted 'job 02 03:15'
+		assert_equal "$(watched) $(job .health shop/job)" 'job failed'
+	done
+}
+
 @test "a job that the released version has dropped leaves the catalog" {
 	use_release_with_clock
 	crontab '@daily true'

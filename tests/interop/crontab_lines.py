@@ -13,7 +13,7 @@ import sys
 
 # Masking changes a name only if it hides the program, as in the forms with "pw" and "./job" as a value.
 FORMS = ["{} ./job", "{} 5 ./job", "{} -c ./job ./other", "nice --{} ./job", "./{}=pw", "A={} nice -p ./job",
-         "A={} nice -P ./job", "A={} nice -a ./job"]
+         "A={} nice -P ./job", "A={} nice -a ./job", "root -n {}"]
 WRAPPERS = ["nice", "sudo", "env", "sh", "/bin/bash", "flock", "timeout", "python3.11", "php", "perl", "java",
             "runuser"]
 SYNTAX = ["&&", ";", "|", ">out", "2>&1", "<<END", "(", ")", "$(date)", "`id`", "${HOME}/x", "A=1", "#", "%input",
@@ -42,6 +42,8 @@ def main():
     words = vocabulary(sys.argv[3:])
     commands = [form.format(word) for word in words for form in FORMS]
     commands += [random_command(words) for _ in range(int(sys.argv[2]))]
+    # After a line with a user field, 1.3.0 can refuse "-n" as another user.
+    commands = ["-n ./job", "-n nice job", *(command for command in commands if not command.startswith("-n "))]
     for command in commands:
         if random.random() < 0.02:
             print(random.choice(VARIABLES))

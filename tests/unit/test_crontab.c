@@ -64,15 +64,19 @@ read_directive(void *arg, const char *options, struct crontab_directive *d,
 	return 0;
 }
 
-static int
+static enum user_field
 take_user(void *arg, struct span *command, const char *path, struct failure *f)
 {
 	(void)arg;
 	(void)path;
+	failure_set(f, STATUS_CONFIG, "another user");
 	if (span_strip_prefix(command, "root "))
-		return failure_set(f, STATUS_CONFIG, "another user");
+		return USER_OTHER;
+	if (span_strip_prefix(
+		&(struct span){ command->at, command->len }, "caller -n "))
+		return USER_BEFORE_FLAG;
 	(void)span_strip_prefix(command, "caller ");
-	return 0;
+	return USER_CALLER;
 }
 
 static void
@@ -89,7 +93,9 @@ set_up(void **state)
 	(void)state;
 	host = (struct crontab_host){ .zone = &local,
 		.terms = { .grace_ms = 5 * MINUTE, .attempts = 1 },
+		.name = "shop",
 		.name_max = 50,
+		.wants_notes = true,
 		.find_zone = find_zone,
 		.read_directive = read_directive,
 		.take_user = take_user,
@@ -401,6 +407,165 @@ a_comment_gives_only_the_next_job_its_name_and_options(void **state)
 }
 
 static void
+a_comment_belongs_to_the_next_job_even_if_that_is_disabled(void **state)
+{
+	static const struct {
+		const char *between;
+		bool taken, noted;
+	} rows[] = {
+		{ .between = " \n\n#" },
+		{ .between = "# 3 attempts, because it is flaky" },
+		{ .between = "# @alice asked" },
+		{ .between = "# 2026-03-02 moved" },
+		{ .between = "# 3 * 60 seconds are enough" },
+		{ .between = "# * * * * *" },
+		{ .between = "#A=1" },
+		{ .between = "A=1", .noted = true },
+		{ .between = "# was: 0 3 * * * a", .noted = true },
+		{ .between = "#@reboot a", .taken = true, .noted = true },
+		{ .between = "#\n## @daily a", .taken = true, .noted = true },
+		{ .between = "#0 3 * jan mon a", .taken = true, .noted = true },
+		{ .between = "# 61 3 * * a", .taken = true, .noted = true },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		const struct crontab_job *job;
+
+		text_empty(&file);
+		text_format(
+		    &file, "# netflock: -a3 x\n%s\n@daily b", rows[i].between);
+		job = last_job(file.data);
+		if (job->named == rows[i].taken ||
+		    (job->terms.attempts == 3) != job->named ||
+		    (notes.len > 0) != rows[i].noted)
+			fail_msg("%s", rows[i].between);
+	}
+}
+
+static void
+as_cron_makes_jobs_plain_and_lines_local(void **state)
+{
+	static const struct {
+		const char *text;
+		bool commented, local, absent;
+	} rows[] = {
+		{ .text = "# remark\n@daily a" },
+		{ .text = "# netflock: x\n#@daily b\n@daily a" },
+		{ .text = "# netflock:\n@daily a\n@hourly a",
+		    .commented = true },
+		{ .text = "@daily a\n# netflock:\n@hourly a",
+		    .commented = true },
+		{ .text = "@reboot a\n@daily a", .local = true },
+		{ .text = "@reboot a", .local = true, .absent = true },
+		{ .text = "@daily root a", .local = true, .absent = true },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		const struct crontab_job *job;
+
+		host.as_cron = true;
+		job = last_job(rows[i].text);
+		assert_int_equal(job->plain, !rows[i].commented);
+		assert_int_equal(job->has_local_line, rows[i].local);
+		assert_int_equal(crontab_is_runnable(job), !rows[i].absent);
+		host.as_cron = false;
+		parse(rows[i].text);
+		assert_false(c.jobs[0]->plain || c.jobs[0]->has_local_line);
+		assert_int_equal(c.errors, rows[i].local);
+	}
+}
+
+static void
+the_quiet_flag_is_not_part_of_the_command(void **state)
+{
+	static const char *const rows[][2] = {
+		{ "-n a -n", "a -n" },
+		{ "-n\t a", "a" },
+		{ "caller -n a", "a" },
+		{ "a -n b", "a -n b" },
+		{ "-nice a", "-nice a" },
+		{ "-n", "-n" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		(void)name_of(rows[i][0]);
+		assert_string_equal(c.jobs[0]->command, rows[i][1]);
+		assert_int_equal(c.jobs[0]->mails_only_failure,
+		    strcmp(rows[i][0], rows[i][1]) != 0);
+	}
+}
+
+static void
+a_job_lists_its_lines_that_are_ever_due(void **state)
+{
+	(void)state;
+	parse("@daily a\n@reboot a\n@daily a\n0 0 31 2 * a\n61 * * * * a\n1  2 "
+	      "* * * a");
+	text_empty(&result);
+	for (const struct crontab_line *line = c.jobs[0]->last_line;
+	     line != NULL; line = line->previous)
+		text_format(&result, "%u:%s;", line->number, line->times);
+	assert_string_equal(result.data, "6:1 2 * * *;3:@daily;1:@daily;");
+}
+
+static void
+only_what_differs_from_cron_gets_a_note(void **state)
+{
+	static const struct {
+		const char *text;
+		bool differs;
+	} rows[] = {
+		{ "@daily a 2>&1 | /bin/grep -v 'b|c' >>log 2>&1", true },
+		{ "@daily [ $(date | cut -c1) = M ] && a | b;", true },
+		{ "@daily cd /; test -x a && find -exec a \\; -ls", true },
+		{ "@daily a\n0 */2 * * 1 a", true },
+		{ "@daily a\n1 * * * * a", false },
+		{ "@daily a | grep b | c", false },
+		{ "@daily a | grep b || true", false },
+		{ "@daily test -x a && a; b", false },
+		{ "@daily pgrep a || a", false },
+		{ "@daily if [ -e a ] && [ -e b ]; then c; fi", false },
+		{ "@daily cd test && echo '| grep'", false },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		parse(rows[i].text);
+		if ((notes.len > 0) != rows[i].differs)
+			fail_msg("%s", rows[i].text);
+	}
+}
+
+static void
+as_cron_ignores_in_the_times_what_cron_ignores(void **state)
+{
+	static const char *const rows[][2] = {
+		{ "0 22-2,0,1-3/2 * * * a", "0 0,1-3/2 * * *" },
+		{ "*\\5 ** * * 3#1,4 a", "* * * * 3" },
+		{ "0.5 0:00 * jan. * a", "0 0 * jan *" },
+		{ "0 22-2 * * * a", "" },
+		{ "* ,5 * * * a", "" },
+		{ "61.5 * * * * a", "" },
+		{ "* * * * ./a b", "" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		host.as_cron = true;
+		parse(rows[i][0]);
+		assert_string_equal(
+		    text_string(&c.jobs[0]->schedule), rows[i][1]);
+		assert_true(*rows[i][1] != '\0' ? notes.len > 0 : c.errors > 0);
+		host.as_cron = false;
+		parse(rows[i][0]);
+		assert_int_equal(c.errors, 1);
+	}
+}
+
+static void
 lines_with_one_command_are_one_job(void **state)
 {
 	const struct crontab_job *job =
@@ -438,8 +603,9 @@ static const struct {
 	{ "A='b", "1: the value of A", true, 0 },
 	{ "A='b' c", "1: the value of A", true, 0 },
 	{ "# netflock: -z\n@daily job", "1: unknown option", true, 0 },
-	{ "# netflock: x\n", "1: this '# netflock:'", true, 0 },
-	{ "# netflock: x\nA=1", "1: this '# netflock:'", true, 0 },
+	{ "# netflock: x\n\n# netflock: -a2\n@daily a", "1: line 3 is a second",
+	    true, 0 },
+	{ "# netflock: -z\n\n@daily a", "1: unknown option", true, 0 },
 	{ "# netflock: x\n@daily a\n# netflock: x\n@daily b",
 	    "4: the name 'x' is taken by line 2", true, 1 },
 	{ "# netflock: -a2\n@daily a\n# netflock: -a3\n@hourly a",
@@ -903,6 +1069,13 @@ main(void)
 		TEST(a_command_ends_at_the_first_unescaped_percent_sign),
 		TEST(the_times_of_a_short_line_fit_their_buffer),
 		TEST(a_comment_gives_only_the_next_job_its_name_and_options),
+		TEST(
+		    a_comment_belongs_to_the_next_job_even_if_that_is_disabled),
+		TEST(as_cron_makes_jobs_plain_and_lines_local),
+		TEST(the_quiet_flag_is_not_part_of_the_command),
+		TEST(a_job_lists_its_lines_that_are_ever_due),
+		TEST(only_what_differs_from_cron_gets_a_note),
+		TEST(as_cron_ignores_in_the_times_what_cron_ignores),
 		TEST(lines_with_one_command_are_one_job),
 		TEST(a_bad_line_is_reported_and_the_others_run),
 		TEST(a_surprise_gets_a_note_and_is_no_error),

@@ -8,6 +8,8 @@ from runner import HUNG
 URL_LINE = re.compile(r"\burl\s*=\s*['\"]?\w+://(?:\S*@)?([^\s?'\"]+)", re.IGNORECASE)
 LOGIN = re.compile(r"password[-_]file\s*=|\buser\s*=|://\S+@|password=", re.IGNORECASE)
 BLAMES_PAUSE = re.compile(r"is not possible with --(pause|resume)")
+LISTED_JOB = re.compile(r"(.+?)  +(.+)\n +command: (.*)\n(?: +options: .*\n)? +next: +(.*)\n")
+NOTE = re.compile(r"^Note[^:]*:", re.MULTILINE)
 STILL_HELD = re.compile(r"(reset, but still held by \S+ pid \d+) for \w+ more at most( \([^)]*\))")
 
 
@@ -44,14 +46,32 @@ def with_blame_on_crontab(result):
     return {aspect: [BLAMES_PAUSE.sub(blamed, line) for line in lines] for aspect, lines in result.items()}
 
 
-def with_note_on_names(result):
-    """RESULT as it is now: the note of --dry-run no longer says that an edit makes a new job."""
-    return dict(result, stdout=[line.replace("job makes a new job.", "job changes its name.")
-                                for line in result["stdout"]])
+def without_as_cron(result):
+    """RESULT without the line of --as-cron in the help or in the table of options."""
+    return dict(result, stdout=[line for line in result["stdout"] if not re.match(r"(option)?\s+--as-cron\s", line)])
+
+
+def lists_same_jobs(old, new):
+    """Whether a dry run differs only in its layout, and in added options and notes."""
+    before, after = "".join(old["stdout"]), "".join(new["stdout"])
+    jobs = [tuple(re.split("  +", row, maxsplit=3)) for row in before.split("\n\n")[0].splitlines()[1:]]
+    blocks = [(name, times.replace(" (starts once)", ""), due, command)
+              for name, times, command, due in LISTED_JOB.findall(re.sub(r"\n {13}", " ", after))]
+    keeps_notes = set(NOTE.findall(before)) <= set(NOTE.findall(after))
+    return jobs == blocks and keeps_notes and dict(old, stdout=new["stdout"]) == new
+
+
+def detached_comment(result):
+    """Whether 1.3.0 has ignored a "# netflock:" that now belongs to a later job."""
+    return "no job follows on the next line" in "".join(result["stderr"] + result["syslog"])
 
 
 def explains(case, old, new):
-    if new in (with_advice_to_waiter(old), with_note_on_names(old)):
+    if new == with_advice_to_waiter(old) or old == without_as_cron(new):
+        return True
+    if case.form == "crontab" and "--dry-run" in case.argv and lists_same_jobs(old, new):
+        return True
+    if detached_comment(old) and new["status"][0] in ("0", "1", "78", old["status"][0]):
         return True
     if any(word.startswith("--crontab") for word in case.argv) and new == with_blame_on_crontab(old):
         return True

@@ -96,7 +96,7 @@ def is_from_command(line):
 
 def normalise(case, result):
     """{aspect: lines}"""
-    order = sorted if case.concurrent else list
+    order = sorted if case.concurrent and "--dry-run" not in case.argv else list
     return {
         "status": [str(result["status"])],
         "stdout": order(lines(result["stdout"])),

@@ -14,6 +14,7 @@ plain() {
 	lock=$(names)
 }
 statuses() { netflock history --json "$@" | jq '.[].status' | sort -n | xargs; }
+has_failed() { [ "$(job .failures)" = 1 ]; }
 has_starts() { [ "$(wc -l <"$STARTS")" = "$1" ]; }
 # start_on HOST [OPTION]...: $PID is a pass that has started one job.
 start_on() {
@@ -107,6 +108,32 @@ assert_check() { # STATUS, also for 1.3.0
 	on_host a --as-cron
 	assert_check 0
 	for PID in "${passes[@]:1}"; do stop; done
+}
+
+@test "a run has not vanished because the server lists only 500 others" {
+	plain "./note job; $BLOCK"
+	start_on a --as-cron
+	$R EVAL "local id, ends = unpack(redis.call('ZRANGE', KEYS[1], 0, 0, 'WITHSCORES'))
+		for i = 1, 500 do
+			redis.call('ZADD', KEYS[1], ends - i, i)
+			redis.call('HSET', KEYS[2], i, (redis.call('HGET', KEYS[2], id):gsub('^2 h %d+', '2 h ' .. i)))
+		end" 2 "netflock:{$lock}:"{leases,holders}
+	assert_equal "$(job '.holder_count, .health')" '501 ok'
+	open_gate
+	finish
+}
+
+@test "the death of a repeated line's copy is a failure of the job" {
+	plain 'echo $NETFLOCK_FENCE $$ >>"$STARTS"; exec sleep 1000'
+	crontab "$(cat "$FILE" "$FILE")"
+	background "$NETFLOCK" --crontab "$FILE" --as-cron --stop-timeout 100ms shop
+	wait_until has_starts 2
+	assert_check 0
+	kill -KILL "$(sort -n "$STARTS" | sed -n '2s/.* //p')"
+	wait_until has_failed
+	assert_equal "$(statuses --failed shop)" 137
+	assert_check 1
+	stop
 }
 
 @test "shutdowns use up no attempt, but failures do" {

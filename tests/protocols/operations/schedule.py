@@ -65,6 +65,18 @@ def _(w):
         equal(acquire(w.party('late'), schedule(due, 3))[:4], ['claimed', str(due), len(statuses), str(status)])
 
 
+@test('schedule: a stopped attempt is repeated only if both calls allow several')
+def _(w):
+    for due, (first, second, word) in enumerate(((1, 1, 'claimed'), (2, 1, 'claimed'), (2, 2, 'held')), 1):
+        a = w.party('a%d' % due)
+        acquire(a, schedule(due, first))
+        for _ in range(2):  # the first reply is lost
+            a.call('release', a.tail(), a.fence, 'e', 'r143 0 0 0 1\0', 0, '', '', schedule(due, first))
+        equal(w.do('GET', KEY).count(' a%d/stopped ' % due), int(first > 1))
+        equal(acquire(w.party('b'), schedule(due, second))[0], word)
+        equal(w.do('GET', KEY).split()[:2], [str(due), '1'])
+
+
 @test('schedule: a sharer starts the next attempt only when the last one has ended')
 def _(w):
     acquire(w.party('a', limit=0), schedule(60000, 2))

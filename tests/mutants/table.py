@@ -701,7 +701,7 @@ MUTANTS = [
      "!s->optional.allowed", "false", ["cli/inherit_refused: that I give"]),
     ("a configuration that others can write is read", "base/secret.c", "excess_permissions", "& (S_IWGRP | S_IWOTH)", "& 0",
      ["cli/config: that others can write is refused"]),
-    ("a read-only root counts as a mounted secret", "base/secret.c", "secret_is_read_only", " && !is_on_read_only_root(&st)", " && (true || is_on_read_only_root(&st))",
+    ("a read-only root counts as a mounted secret", "base/secret.c", "secret_is_read_only", "!is_on_read_only_root(&st)", "(true || is_on_read_only_root(&st))",
      ["cli/secrets: does not excuse an open password file"]),
     ("a terminal is waited for", "base/message.c", "open_terminal", "if (!isatty(STDERR_FILENO))", "if (true)", ["unit/test_message"]),
     ("a line is drawn on a terminal that is full", "base/message.c", "message_live", "if (message_blocked())", "if (false)", ["unit/test_message"]),

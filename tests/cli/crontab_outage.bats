@@ -147,7 +147,7 @@ assert_ends_well() {
 
 @test "what a line leaves behind is neither stopped nor awaited, however the line ends" {
 	local end
-	for end in : 'exit 143' 'kill $$' 'kill -9 $$' 'trap "" TERM; kill $PPID'; do
+	for end in : 'exit 143' 'kill $$' 'kill -9 $$'; do
 		$R FLUSHALL
 		plain "exec >/dev/null 2>&1; sleep 1000 & echo \$! >pid; $end"
 		pass --as-cron

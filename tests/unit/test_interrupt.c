@@ -108,11 +108,11 @@ a_timeout_matters_only_after_a_normal_end(void **state)
 }
 
 static void
-an_advisory_lease_leaves_all_unless_an_option_says_otherwise(void **state)
+an_advisory_lease_leaves_all_unless_the_user_says_otherwise(void **state)
 {
 	(void)state;
 	assert_decides(LEAVE, .advisory = true, .wstatus = SIGKILL);
-	assert_decides(LEAVE, .advisory = true, .received = TERM);
+	assert_decides(STOP_WORK, .advisory = true, .received = TERM);
 	assert_decides(LEAVE, .advisory = true, .timed = true);
 	assert_decides(WAIT, .advisory = true, .wait_all = true);
 	assert_decides(STOP_ALL, .advisory = true, .kill_all = true);
@@ -133,7 +133,7 @@ main(void)
 		cmocka_unit_test(kill_all_spares_nothing),
 		cmocka_unit_test(a_timeout_matters_only_after_a_normal_end),
 		cmocka_unit_test(
-		    an_advisory_lease_leaves_all_unless_an_option_says_otherwise),
+		    an_advisory_lease_leaves_all_unless_the_user_says_otherwise),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

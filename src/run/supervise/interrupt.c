@@ -74,8 +74,10 @@ enum interrupt_action
 interrupt_decide(const struct interrupt_facts *facts)
 {
 	enum interrupt_action action = decide(facts);
+	bool user_decides = facts->wait_all || facts->kill_all ||
+			    has_stop_request(facts->received, facts->wstatus);
 
-	if (facts->advisory && !facts->wait_all && !facts->kill_all)
+	if (facts->advisory && !user_decides)
 		return INTERRUPT_LEAVE;
 	if (facts->abandoned)
 		return action != INTERRUPT_LEAVE ? INTERRUPT_WAIT_WORK : action;

@@ -33,7 +33,7 @@ struct interrupt_facts {
 	bool inferred;	  /* it seems interrupted (workload/inference.h) */
 	bool unwatched;	  /* the job can get signals that netflock does not */
 	bool timed;	  /* timeout(1) or the like may have cut off a step */
-	bool advisory;	  /* they need no lock */
+	bool advisory;	  /* the job's processes need no lock */
 	bool wait_all, kill_all;
 };
 

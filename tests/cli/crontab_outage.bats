@@ -5,9 +5,13 @@
 load common
 load crontab
 
-# MAILTO keeps the tests from sending mail.  The passes reach the server through $LINK.
+# Any mail goes to the file "mails".  The passes reach the server through $LINK.
 plain() { # [COMMAND]
-	crontab 'MAILTO=""' "* * * * * ${1:-exec 9<>gate; ./note run; read -r _ <&9}"
+	printf '#!/bin/sh\ncat >>%q\n' "$PWD/mails" >sendmail
+	chmod +x sendmail
+	: >mails
+	PATH=$PWD:$PATH
+	crontab "* * * * * ${1:-exec 9<>gate; ./note run; read -r _ <&9}"
 	lock=$(names) LINK=$SERVER_DIR/link
 	terms 1500
 	connect
@@ -30,7 +34,7 @@ holders_are() { [ "$(netflock status --json "$lock" | jq '.[0].holder_count')" =
 assert_history() { assert_equal "$(netflock history --json "$lock" | jq -r '.[].status' | xargs)" "$*" history; }
 assert_ends_well() {
 	finish
-	assert_equal "$status:$(cat "$OUT" "$ERR")" 0: 'status and output'
+	assert_equal "$status:$(cat "$OUT" "$ERR" mails)" 0: 'status and output'
 	assert_alarms
 }
 
@@ -47,6 +51,21 @@ assert_ends_well() {
 	assert_ends_well
 	assert_history 0
 	assert_noted 'run 02 03:15'
+}
+
+@test "a run that ends during an outage is silent, except with -v" {
+	local verbose log
+	plain
+	NAME=verbose begin -v
+	verbose=$PID log=$ERR
+	begin
+	disconnect
+	wait_for_line "$log" 'cannot renew the lock: .*; still trying, and the command continues'
+	printf '\n\n' 1<>gate
+	finish
+	assert_equal "$status:$(cat "$OUT" "$ERR" mails)" 0: 'status and output'
+	finish "$verbose"
+	assert_status 0
 }
 
 @test "a restored run delays no other, and each kind of reset stops both" {
@@ -124,7 +143,7 @@ assert_ends_well() {
 	spared+=("$PID")
 	begin -s -w 1m
 	spared+=("$PID")
-	sed -i '2i# netflock: -s' "$FILE"
+	sed -i '1i# netflock: -s' "$FILE"
 	NAME=commented begin
 	disconnect
 	wait_until processes_gone "${stopped[@]}" "$PID"

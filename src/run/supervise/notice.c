@@ -13,15 +13,16 @@
 #define TIME_SIZE 24
 #define END_SIZE 40
 
-/* Cron would mail a warning about a lock that the job does not need. */
-static bool
-is_silent(const struct loop *l, enum message_event event)
+/* A warning about an advisory lease must not cause a mail. */
+static enum message_event
+demote(enum message_event event)
 {
-	bool harmless = event == MESSAGE_WARNING || event == MESSAGE_OUTAGE ||
-			event == MESSAGE_RECOVERED || event == MESSAGE_RESTORED;
 	bool is_logged = message_is_shown(MESSAGE_STARTED);
 
-	return l->plan.policy->advisory && harmless && !is_logged;
+	if (event == MESSAGE_OUTAGE || event == MESSAGE_RECOVERED ||
+	    event == MESSAGE_RESTORED)
+		return is_logged ? event : MESSAGE_NOTE;
+	return event == MESSAGE_WARNING ? MESSAGE_NOTE : event;
 }
 
 void
@@ -30,8 +31,8 @@ notice_say(struct loop *l, enum message_event event, const char *format, ...)
 	char text[NOTICE_SIZE];
 	va_list args;
 
-	if (is_silent(l, event))
-		return;
+	if (l->plan.policy->advisory)
+		event = demote(event);
 	va_start(args, format);
 	vsnprintf(text, sizeof(text), format, args);
 	va_end(args);

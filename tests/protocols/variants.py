@@ -180,7 +180,7 @@ VARIANTS = [
      '',
      '--min-hold survives a server that forgot it, if its holder lives'),
     ('a release whose reply was lost is a lost lock',
-     "if not redis.call('GET', lock.key .. ':freed:' .. request.id) then",
+     "if redis.call('GET', lock.key .. ':freed:' .. request.id) ~= '' then",
      'if true then',
      'once per day: a success that is told again counts only once'),
     ('a release wakes nobody',

@@ -17,12 +17,12 @@
 #include "base/json.h"
 #include "base/limits.h"
 #include "base/owner.h"
+#include "base/span.h"
 #include "base/syslog.h"
 #include "base/text.h"
 #include "base/utf8.h"
 
 #define MESSAGE_TEXT (LIMIT_NAME + 2560) /* before it is escaped */
-#define MESSAGE_LINE 4096 /* PIPE_BUF: lines of several writers never mix */
 #define MESSAGE_PATIENCE_MS 1000
 
 /* What is grave, in the words of --log json, and the numbers of syslog(3). */
@@ -57,6 +57,7 @@ static const struct {
 	[MESSAGE_LOST] = { "lost", &error, MESSAGE_NORMAL },
 	[MESSAGE_RESET] = { "reset", &error, MESSAGE_NORMAL },
 	[MESSAGE_TIMED_OUT] = { "timed_out", &warning, MESSAGE_NORMAL },
+	[MESSAGE_OUTPUT] = { "output", &info, MESSAGE_QUIET },
 	[MESSAGE_ENDED] = { "ended", &info, MESSAGE_SERVICE },
 	[MESSAGE_STOPPED] = { "other", &warning, MESSAGE_QUIET },
 	[MESSAGE_LEFT_OVER] = { "other", &warning, MESSAGE_QUIET },
@@ -68,6 +69,8 @@ static bool json, to_syslog;
 static bool live; /* the cursor stands behind the line of message_live() */
 /* How long we still wait for who reads stderr; all of it once he has read. */
 static int64_t patience_ms = MESSAGE_PATIENCE_MS;
+static bool (*diversion)(void *, enum message_event, const char *);
+static void *diversion_arg;
 
 void
 message_program(const char *name)
@@ -98,6 +101,33 @@ bool
 message_is_shown(enum message_event event)
 {
 	return level >= events[event].from;
+}
+
+bool
+message_is_json(void)
+{
+	return json;
+}
+
+/* With -v, even a successful run reports what it leaves over. */
+bool
+message_is_problem(enum message_event event)
+{
+	bool is_about_server =
+	    event == MESSAGE_OUTAGE || event == MESSAGE_RESTORED;
+
+	if (event == MESSAGE_LEFT_OVER)
+		return level != MESSAGE_QUIET && level != MESSAGE_VERBOSE;
+	return events[event].grade->severity <= warning.severity &&
+	    !is_about_server && event != MESSAGE_STOPPED;
+}
+
+void
+message_divert(bool (*take)(void *, enum message_event, const char *),
+    void *arg)
+{
+	diversion = take;
+	diversion_arg = arg;
 }
 
 bool
@@ -227,15 +257,28 @@ message_live(const char *text)
 	return true;
 }
 
-/* An object on one line of SIZE bytes at most; 0: no memory. */
+/* LEN, or up to three less, so that no character of the longer TEXT is cut. */
+static size_t
+cut(const char *text, size_t len)
+{
+	for (size_t back = 0; back <= 3 && back < len; back++)
+		if (((unsigned char)text[len - back] & 0xc0) != 0x80)
+			return len - back;
+	return len;
+}
+
+/*
+ * An object on one line of SIZE bytes at most; 0: no memory.  WHAT becomes the
+ * part that fits.
+ */
 static size_t
 make_json(char *line, size_t size, enum message_event event, const char *name,
-    const struct message_facts *facts, const char *what)
+    const struct message_facts *facts, struct span *what)
 {
 	static const struct message_facts none = { NULL, -1, -1, -1, -1 };
 	struct text text = { 0 };
 	int64_t now = deadline_wall_us() / 1000;
-	size_t len = strlen(what), used;
+	size_t len = what->len, used;
 
 	/* Escaped, all may be six times as long. */
 	for (;;) {
@@ -249,29 +292,55 @@ make_json(char *line, size_t size, enum message_event event, const char *name,
 		json_string(&j, "event", events[event].word);
 		json_number(&j, "pid", getpid());
 		json_string(&j, "name", name);
-		json_text(&j, "message", what, len);
+		json_text(&j, "message", what->at, len);
 		owner_json(&j, "holder", f->holder);
 		json_number(&j, "waited_ms", f->waited_ms);
 		json_number(&j, "held_ms", f->held_ms);
 		json_number(&j, "status", f->status);
 		json_number(&j, "fence", f->fence);
 		/* Log consumers written for 0.1 read this key. */
-		json_text(&j, "text", what, len);
+		json_text(&j, "text", what->at, len);
 		json_close(&j, '{');
 		if (text.len < size || (len == 0 && facts == NULL))
 			break;
 		if (len == 0)
 			facts = NULL;
-		len /= 2;
+		len = cut(what->at, len / 2);
 	}
+	what->len = len;
 	used = !text.failed && text.len < size ? text.len : 0;
 	memcpy(line, text_string(&text), used);
 	text_free(&text);
 	return used;
 }
 
+size_t
+message_format_output(char line[static MESSAGE_LINE], const char *name,
+    const char *data, size_t *len)
+{
+	struct span part = { data, *len };
+	size_t used = 0;
+
+	if (json)
+		used = make_json(
+		    line, MESSAGE_LINE - 1, MESSAGE_OUTPUT, name, NULL, &part);
+	if (used > 0) {
+		*len = part.len;
+	} else {
+		used = utf8_escape(line, MESSAGE_LINE / 2, name, strlen(name));
+		line[used++] = ':';
+		line[used++] = ' ';
+		if (used + *len >= MESSAGE_LINE)
+			*len = cut(data, MESSAGE_LINE - 1 - used);
+		memcpy(line + used, data, *len);
+		used += *len;
+	}
+	line[used] = '\0';
+	return used;
+}
+
 static void
-put(enum message_event event, char *line, size_t len)
+put(enum message_event event, char *line, size_t len, bool diverted)
 {
 	bool always = event == MESSAGE_STOPPED || event == MESSAGE_LEFT_OVER;
 	bool logged;
@@ -279,7 +348,8 @@ put(enum message_event event, char *line, size_t len)
 	line[len] = '\0';
 	logged = (to_syslog || always) &&
 	    syslog_send(SYSLOG_SOCKET, events[event].grade->severity, line);
-	if (event == MESSAGE_STOPPED || (always && level == MESSAGE_QUIET) ||
+	if (diverted || event == MESSAGE_STOPPED ||
+	    (always && level == MESSAGE_QUIET) ||
 	    (logged && to_syslog && !isatty(STDERR_FILENO)))
 		return;
 	message_erase_live();
@@ -294,6 +364,7 @@ message_tell(enum message_event event, const char *name,
 	char text[MESSAGE_TEXT], line[MESSAGE_LINE];
 	size_t len = 0;
 	int saved = errno, n;
+	bool diverted = false;
 	va_list args;
 
 	if (!message_is_shown(event))
@@ -304,12 +375,16 @@ message_tell(enum message_event event, const char *name,
 	va_start(args, format);
 	vsnprintf(text + n, sizeof(text) - (size_t)n, format, args);
 	va_end(args);
+	if (diversion != NULL) {
+		utf8_escape(line, sizeof(line) - 1, text, strlen(text));
+		diverted = diversion(diversion_arg, event, line);
+	}
 	if (json)
-		len = make_json(
-		    line, sizeof(line) - 1, event, name, facts, text + n);
+		len = make_json(line, sizeof(line) - 1, event, name, facts,
+		    &(struct span){ text + n, strlen(text + n) });
 	if (len == 0)
 		len = utf8_escape(
 		    line, sizeof(line) - 1, text, strlen(text));
-	put(event, line, len);
+	put(event, line, len, diverted);
 	errno = saved;
 }

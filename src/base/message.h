@@ -22,6 +22,8 @@
 
 struct owner;
 
+#define MESSAGE_LINE 4096 /* PIPE_BUF: lines of several writers never mix */
+
 enum message_level {
 	MESSAGE_QUIET,
 	MESSAGE_NORMAL,
@@ -57,6 +59,7 @@ enum message_event {
 	MESSAGE_LOST,
 	MESSAGE_RESET,	   /* that is why it is lost */
 	MESSAGE_TIMED_OUT,
+	MESSAGE_OUTPUT,	   /* see message_format_output() */
 	MESSAGE_ENDED,
 	MESSAGE_STOPPED,   /* always, and only to the system log */
 	MESSAGE_LEFT_OVER, /* always to the system log, and also a warning */
@@ -83,6 +86,23 @@ void message_level(enum message_level level);
 void message_form(bool json, bool to_syslog);
 bool message_verbose(void);
 bool message_is_shown(enum message_event event);
+bool message_is_json(void);
+/* Whether EVENT is an error or a warning that deserves a mail. */
+bool message_is_problem(enum message_event event);
+/*
+ * Offer each message to TAKE (or NULL), as a line of text without its newline.
+ * If that returns true, the message does not go to stderr.
+ */
+void message_divert(
+    bool (*take)(void *arg, enum message_event event, const char *line),
+    void *arg);
+/*
+ * Make LINE of a line of output of the job NAME: "NAME: " and the bytes as they
+ * are, or a JSON event.  *LEN is the length of DATA, and becomes that of the
+ * part which fits.  Returns the length of LINE, which has no newline.
+ */
+size_t message_format_output(char line[static MESSAGE_LINE], const char *name,
+    const char *data, size_t *len);
 /* Whether lines for people, of text, go to stderr. */
 bool message_plain(void);
 /* Whether what is said must wait for stderr: it takes nothing now. */

@@ -56,9 +56,13 @@ await_children(struct passes *all)
 	children_wait(&all->children, 0);
 	while (children_are_busy(&all->children) ||
 	       all->children.results.len > 0) {
-		if (children_are_busy(&all->children))
+		int64_t until = DEADLINE_NEVER;
+
+		if (children_are_busy(&all->children)) {
 			member_disconnect(&all->member);
-		handover_wait(all, DEADLINE_NEVER);
+			until = output_mail_held(&all->children.outputs);
+		}
+		handover_wait(all, until);
 	}
 }
 
@@ -91,6 +95,7 @@ make_passes(struct crontab_call *call, struct load *load, struct crontab *c)
 		handover_leave(&all);
 	await_children(&all);
 	member_free(&all.member);
+	children_finish(&all.children);
 	reload_free(&reload);
 	if (call->loop)
 		return STATUS_OK;

@@ -31,6 +31,8 @@ cmd_crontab_child(const struct start *s)
 	const struct report *r = cmd_crontab_run(s);
 	struct message_facts facts = { NULL, -1, -1, -1, -1 };
 
+	if (r == NULL || r->status != STATUS_OK)
+		output_fail(s->output);
 	if (r == NULL)
 		return STATUS_OS;
 	if (r->status == STATUS_OK || r->tolerated ||

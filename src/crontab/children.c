@@ -79,7 +79,9 @@ children_open(struct children *c, const struct crontab_call *call)
 		return -1;
 	c->all = c->stops;
 	c->all.fd = -1;
-	return signals_watch_children(&c->all);
+	if (signals_watch_children(&c->all) == -1)
+		return -1;
+	return output_open(&c->outputs, call, &c->stops);
 }
 
 void
@@ -103,13 +105,16 @@ announce_start(void *arg)
  * As under cron, each job has its own session.  So its "kill 0" spares the
  * others, and Ctrl-C leaves it the time to finish.
  */
-static _Noreturn void
-become_job(struct children *c, const struct start *s, pid_t parent)
+static int
+become_job(struct children *c, const struct start *s, struct output *output,
+    pid_t parent)
 {
 	struct start own = *s;
 
 	own.started = announce_start;
 	own.arg = c;
+	own.output = output;
+	output_attach(&c->outputs, output);
 	setsid();
 	task_die_with(parent);
 	title_set_crontab_job();
@@ -117,13 +122,13 @@ become_job(struct children *c, const struct start *s, pid_t parent)
 	signal(SIGTERM, SIG_DFL); /* it carries the shutdown */
 	if (s->delay_ms > 0 &&
 	    signals_sleep(&c->stops, -1, deadline_after_ms(s->delay_ms)) != 0)
-		_exit(STATUS_OK);
+		return STATUS_OK;
 	if (s->copies.is_copy && !copies_await(&s->copies, &c->stops))
-		_exit(STATUS_OK);
+		return STATUS_OK;
 	close(c->stops.fd);
 	close(c->all.fd);
 	signals_give_back(&c->stops);
-	_exit(c->run(&own));
+	return c->run(&own);
 }
 
 static size_t
@@ -139,6 +144,30 @@ count_reserve(const struct children *c)
 	return room_reserve(jobs, growing);
 }
 
+/* Returns the pid of the job's front, or -1 (errno). */
+static pid_t
+fork_job(struct children *c, const struct start *s)
+{
+	size_t reserve = count_reserve(c);
+	pid_t parent = getpid(), pid;
+	struct output output;
+
+	if (output_start(&c->outputs, &output, s, reserve + 1) == -1)
+		return -1;
+	/* The fork of a collector has checked the room for the front too. */
+	pid = output.pipe != -1 ? fork() : room_fork(reserve);
+	if (pid == 0) {
+		int status = become_job(c, s, &output, parent);
+
+		output_end(&output);
+		_exit(status);
+	}
+	if (pid == -1)
+		output_end(&output);
+	output_close(&output);
+	return pid;
+}
+
 void
 children_give_up(struct children *c, const struct start *s)
 {
@@ -152,14 +181,13 @@ children_start(struct children *c, const struct start *s)
 {
 	size_t size = strlen(s->name) + 1;
 	size_t options_size = strlen(s->job->options) + 1;
-	pid_t parent = getpid();
 	struct child *child;
 
 	children_wait(c, 0);
 	if (c->ended_by != 0)
 		return true;
 	child = malloc(sizeof(*child) + size + options_size);
-	if (child == NULL || (child->pid = room_fork(count_reserve(c))) == -1) {
+	if (child == NULL || (child->pid = fork_job(c, s)) == -1) {
 		if (errno == EAGAIN) {
 			free(child);
 			return false;
@@ -183,8 +211,6 @@ children_start(struct children *c, const struct start *s)
 	c->tally.pending += s->awaited;
 	child->next = c->list;
 	c->list = child;
-	if (child->pid == 0)
-		become_job(c, s, parent);
 	return true;
 }
 
@@ -232,7 +258,7 @@ count_result(struct children *c, const struct child *child, int wstatus)
 		    status == STATUS_OK ? '+' : '-', child->job);
 }
 
-/* Process 1 also reaps orphans, which are not in the list. */
+/* Collectors, and the orphans that process 1 reaps, are not in the list. */
 static void
 remove_child(struct children *c, pid_t pid, int wstatus)
 {
@@ -258,6 +284,7 @@ static void
 shut_down(struct children *c, int number)
 {
 	c->ended_by = number;
+	output_stop(&c->outputs);
 	for (const struct child *one = c->list; one != NULL; one = one->next)
 		sigqueue(one->pid, SIGTERM, SIGNAL_SHUTDOWN);
 	message_say(MESSAGE_SHUTDOWN, c->name, "shutting down on SIG%s",
@@ -307,6 +334,15 @@ children_next_former(const struct child **cursor)
 			return &one->run;
 	}
 	return NULL;
+}
+
+void
+children_finish(struct children *c)
+{
+	int number = output_finish(&c->outputs);
+
+	if (number != 0)
+		c->ended_by = number;
 }
 
 void

@@ -4,13 +4,15 @@
  * ordinary run, so this only starts and reaps them (design.md: a shutdown).
  *
  * Steps of use: fill "run" of a zeroed struct; children_open(); any number of
- * children_start() and children_wait(), until children_are_busy() is false.
+ * children_start() and children_wait(), until children_are_busy() is false;
+ * children_finish().
  */
 #ifndef CRONTAB_CHILDREN_H
 #define CRONTAB_CHILDREN_H
 
 #include <sys/resource.h>
 
+#include "crontab/output.h"
 #include "crontab/start.h"
 #include "run/workload/signals.h"
 
@@ -39,6 +41,7 @@ struct children {
 	struct children_tally tally;
 	struct text results; /* for ROSTER_REPORT; the caller frees it */
 	struct child *list;
+	struct outputs outputs;
 	int starts[2]; /* a pipe; a child writes its id once its command runs */
 	const char *name;   /* of the crontab */
 	bool exposed;	    /* jobs may open our descriptors */
@@ -60,6 +63,8 @@ bool children_are_busy(const struct children *c);
 void children_mark_former(struct children *c);
 /* The next of those, or NULL.  *CURSOR begins as the member "list". */
 const struct children_run *children_next_former(const struct child **cursor);
+/* Wait until the output of the jobs is mailed or logged. */
+void children_finish(struct children *c);
 /* Await none of the starts so far. */
 void children_reset_tally(struct children *c);
 /* Raise the exit status to STATUS. */

@@ -9,6 +9,7 @@
 
 #include "base/failure.h"
 #include "base/message.h"
+#include "crontab/output.h"
 #include "options/job.h"
 #include "options/options.h"
 #include "run/workload/descriptors.h"
@@ -88,6 +89,8 @@ start_prepare(struct start_run *run, const struct start *s)
 		.due_ms = s->due_ms,
 		.plain = job->plain,
 		.repeated = s->repeated });
+	if (s->output != NULL && s->output->pipe != -1)
+		run->spec.program.output = s->output->pipe;
 	run->spec.program.retries_fork = true;
 	run->spec.program.directory = directory_of(s);
 	run->spec.program.started = notify_started;

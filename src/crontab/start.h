@@ -7,6 +7,8 @@
 #include "crontab/copies.h"
 #include "crontab/crontab.h"
 
+struct output;
+
 struct start {
 	const struct crontab_call *call;
 	const struct crontab_job *job;
@@ -17,6 +19,7 @@ struct start {
 	bool awaited;	  /* it counts in the tally of the children */
 	bool last_chance; /* the due time is lost if this run is skipped */
 	struct copies copies;
+	const struct output *output; /* in the child of a pass; else NULL */
 	/* Called once the command runs; or NULL. */
 	void (*started)(void *arg);
 	void *arg;

@@ -155,3 +155,15 @@ user_free(struct users *u)
 	text_free(&u->own);
 	text_free(&u->others);
 }
+
+void
+user_find_name(char *dst, size_t size)
+{
+	struct users u = { .login = NULL };
+
+	load(&u);
+	if (u.own.len > 0)
+		snprintf(dst, size, "%.*s", (int)strcspn(u.own.data + 1, " "),
+		    u.own.data + 1);
+	user_free(&u);
+}

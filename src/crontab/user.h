@@ -37,5 +37,7 @@ enum user_field {
 enum user_field user_take_field(
     struct users *u, struct span *command, const char *path, struct failure *f);
 void user_free(struct users *u);
+/* The caller's name in /etc/passwd.  DST stays as it is if there is none. */
+void user_find_name(char *dst, size_t size);
 
 #endif

@@ -37,6 +37,12 @@ is_among(const char *entry, const char *const *names)
 	return false;
 }
 
+bool
+environment_is_secret(const char *entry)
+{
+	return is_among(entry, secrets);
+}
+
 /* Whether ENTRY says that something is meant for us. */
 static bool
 names_us(const char *entry, const struct job *job)

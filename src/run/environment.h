@@ -3,6 +3,8 @@
 #ifndef ENVIRONMENT_H
 #define ENVIRONMENT_H
 
+#include <stdbool.h>
+
 struct job;
 
 /*
@@ -15,5 +17,7 @@ struct job;
  * NULL: no memory.  It is never freed, since the process execs or exits.
  */
 char **environment_make(const struct job *job, int *pid_count);
+/* Whether ENTRY, NAME=VALUE, is one of those that are scrubbed. */
+bool environment_is_secret(const char *entry);
 
 #endif

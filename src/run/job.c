@@ -32,6 +32,11 @@ job_open(struct job *job, const struct job_spec *spec, struct failure *f)
 		.own_session = spec->program.own_session,
 		.closed_fds = spec->caller.closed_fds, .signals = &job->signals,
 		.scheduling = &job->scheduling, .streams = { -1, -1 } };
+	if (spec->program.output > 0) {
+		job->command.streams[0] = spec->program.output;
+		job->command.streams[1] = spec->program.output;
+		job->command.closed_fds = 0;
+	}
 	job->notify = spec->program.ready ? spec->caller.notify : NULL;
 	job->keeps_definition = spec->lock.keeps_definition;
 	job->link = job->relay = job->fdlock.marker.probe = -1;

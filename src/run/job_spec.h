@@ -48,6 +48,8 @@ struct job_program {
 	bool retries_fork;  /* see command_retries_fork() */
 	bool own_session;   /* see workload/command.h */
 	size_t keep_output; /* bytes; 0: none */
+	/* Its stdout and stderr, which the run closes; 0: the caller's. */
+	int output;
 	/* Called in the front once the command runs; or NULL. */
 	void (*started)(void *arg);
 	void *arg;

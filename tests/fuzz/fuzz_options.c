@@ -63,6 +63,15 @@ UNUSED(void, message_erase_live(void))
 UNUSED(bool, message_plain(void))
 UNUSED(bool, message_blocked(void))
 UNUSED(bool, message_in_foreground(void))
+UNUSED(bool, message_is_json(void))
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wunused-parameter"
+UNUSED(bool, message_is_problem(enum message_event event))
+UNUSED(void, message_divert(
+    bool (*take)(void *, enum message_event, const char *), void *arg))
+UNUSED(size_t, message_format_output(char line[static MESSAGE_LINE],
+    const char *name, const char *data, size_t *len))
+#pragma GCC diagnostic pop
 
 static void
 check_job(const struct job_spec *job)

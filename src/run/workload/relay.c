@@ -264,6 +264,8 @@ open_streams(struct relay *r, int streams[static 2])
 	    fstat(STDERR_FILENO, &err) == -1)
 		return -1;
 	r->count = out.st_dev == err.st_dev && out.st_ino == err.st_ino ? 1 : 2;
+	if (streams[0] != -1)
+		r->count = 1;
 	for (int i = 0; i < r->count; i++) {
 		if (pipe2(ends, O_CLOEXEC) == -1 ||
 		    fcntl(ends[0], F_SETFL, O_NONBLOCK) == -1)
@@ -283,7 +285,7 @@ int
 relay_start(struct lock *lock, size_t size, int streams[static 2])
 {
 	static struct relay r;
-	int channel;
+	int channel, target = streams[0];
 	char ready;
 	pid_t pid;
 
@@ -294,6 +296,9 @@ relay_start(struct lock *lock, size_t size, int streams[static 2])
 	pid = task_fork(SOCK_SEQPACKET | SOCK_CLOEXEC, &channel);
 	if (pid == 0 && fork() != 0)
 		_exit(0);
+	if (pid == 0 && target != -1)
+		dup2(target, STDERR_FILENO);
+	descriptors_close(&target);
 	if (pid == 0) {
 		lock_abandon(lock);
 		relay_close_streams(streams);

@@ -24,7 +24,8 @@ struct signals;
 
 /*
  * Keep SIZE bytes for the job of LOCK.  STREAMS become the command's stdout and
- * stderr.  Returns a socket for the functions below, or -1 (errno).
+ * stderr.  If they hold a descriptor, the relay takes it over, and writes there
+ * instead.  Returns a socket for the functions below, or -1 (errno).
  */
 int relay_start(struct lock *lock, size_t size, int streams[static 2]);
 /* Close our copies, so that the relay sees the job's last close.  -1: none. */

@@ -12,7 +12,7 @@ setup() {
 	BEATS=$BATS_TEST_TMPDIR/beats
 	step 0
 }
-renewing() { [ "$($R PUBSUB CHANNELS 'netflock:*' | wc -l)" -ge 1 ]; }
+renewing() { [ -n "$($R PUBSUB CHANNELS 'netflock:*')" ]; }
 beat() {
 	background "$NETFLOCK" $TERMS "$lock" -- "$TOOLS/beat" -t "$BEATS"
 	wait_for_file "$BEATS"

@@ -24,7 +24,7 @@ beat() {
 	wait_for_file "$BEATS"
 }
 last_beat() { tail -1 "$BEATS" | cut -d' ' -f3; }
-renewing() { [ "$($R PUBSUB CHANNELS 'netflock:*' | wc -l)" -ge 1 ]; }
+renewing() { [ -n "$($R PUBSUB CHANNELS 'netflock:*')" ]; }
 
 @test "the server stops for less than the lease: the command goes on, one warning and one all clear" {
 	terms 3000 100 200

@@ -16,13 +16,28 @@ setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 }
 
+settings() { netflock doctor --show-config --json --config "$PWD/conf"; }
+
+# try_setting KEY: if the release accepts ./conf, append its settings to before/KEY, and the current program's to after/KEY.
+try_setting() {
+	NETFLOCK_URL='' old settings >accepted 2>/dev/null || return 0
+	echo "$(<accepted)" >>"before/$1"
+	NETFLOCK_URL='' settings >>"after/$1"
+}
+
+# from_file DIRECTORY/KEY...: {KEY: [each of its settings that is no default]}.  jq is slow to start, so it gets all files at once.
+from_file() {
+	jq -cn 'reduce (inputs | (input_filename | split("/")[1]) as $key | .[] | select(.key == $key and .from != "default")) as $setting
+		({}; .[$setting.key] += [$setting])' "$@"
+}
+
 @test "every setting that a configuration file could have keeps its value" {
-	settings() { netflock doctor --show-config --json --config "$PWD/conf"; }
+	mkdir before after
 	(umask 077 && echo secret >file && : >conf)
 	keys=$(old settings | jq -r '.[].key' | grep -vx password)
 	assert_equal "$(wc -l <<<"$keys")" "${SETTINGS[$RELEASE]}" keys
 	for key in $keys; do
-		before='' after='' other=''
+		other=''
 		case $key in
 		poll) other=protocol=redis-py ;;
 		user) other=password-file=$PWD/file ;;
@@ -33,13 +48,12 @@ setup() {
 		esac
 		for value in yes no 3 1.5 2m skip run warn json HUP redis-py "$PWD/file" rediss://u:p@db:7000/2 'a # b'; do
 			printf '# comment\n\n %s =\t%s \n%s' "$key" "$value" "$other" >conf
-			accepted=$(NETFLOCK_URL='' old settings 2>/dev/null) || continue
-			before+=$accepted
-			after+=$(NETFLOCK_URL='' settings)
+			try_setting "$key"
 		done
-		from_file="map(.[] | select(.key == \"$key\" and .from != \"default\"))"
-		assert_json_kept "$(jq -s "$from_file" <<<"$before")" "$(jq -s "$from_file" <<<"$after")" || fail "key: $key"
 	done
+	before=$(from_file before/*)
+	assert_equal "$(jq -r 'keys[]' <<<"$before" | sort)" "$(sort <<<"$keys")" "keys with an accepted value"
+	assert_json_kept "$before" "$(from_file after/*)"
 }
 
 check_statuses() {

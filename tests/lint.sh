@@ -10,7 +10,7 @@ options=("$@")
 read -ra compiler <<<"$COMPILE"
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
-touch "$tmp/failed"
+touch "$tmp/"{failed,clang-format,flake8}
 
 # A private index makes untracked files visible to rename detection.
 private_git() { GIT_INDEX_FILE=$tmp/index git -c core.quotePath=false "$@"; }
@@ -48,6 +48,14 @@ check() {
 	echo >>"$tmp/failed"
 }
 
+# check_listed LINTER [OPTION]...: start the linter once for the files in $tmp/LINTER, and for each of them only if that fails.
+check_listed() {
+	local listed file
+	mapfile -t listed <"$tmp/$1"
+	if [ ${#listed[@]} = 0 ] || "$@" "${listed[@]}" &>/dev/null; then return; fi
+	for file in "${listed[@]}"; do check "$file" "$@"; done
+}
+
 is_analyzed() { [ -n "${ANALYZED:-}" ] && private_git diff --quiet "$ANALYZED" -- "$1" .clang-tidy; }
 # Included headers may be exempt.  A new header is checked as a file of its own.
 clang-tidy() {
@@ -65,7 +73,7 @@ lint() {
 	case $(language "$1") in
 	c | h)
 		check "$1" compile
-		check "$1" clang-format --dry-run --Werror
+		echo "$1" >>"$tmp/clang-format"
 		check "$1" clang-tidy
 		check "$1" cppcheck --quiet --language=c --std=c11 --enable=warning,portability,performance --inline-suppr \
 			--error-exitcode=1 --suppress=ctuuninitvar --suppress=ctunullpointer -Isrc
@@ -73,7 +81,7 @@ lint() {
 	sh) check "$1" shellcheck --external-sources ;;
 	lua) check "$1" luacheck --no-color ;;
 	py)
-		check "$1" flake8
+		echo "$1" >>"$tmp/flake8"
 		[[ $1 == tests/* ]] || check "$1" mypy
 		;;
 	esac
@@ -93,10 +101,12 @@ for _ in $(seq "$(nproc)"); do
 	done &
 	workers+=($!)
 done
-for worker in "${workers[@]}"; do wait "$worker"; done
 # A script is checked as the server gets it too, whatever the age of its modules.
 scripts=$(sh src/assemble.sh --list)
 for name in $scripts; do check "$name" assembled; done
+for worker in "${workers[@]}"; do wait "$worker"; done
+check_listed clang-format --dry-run --Werror
+check_listed flake8
 failures=$(wc -l <"$tmp/failed")
 echo "lint: ${#files[@]} new files, $failures failed checks"
 [ "$failures" = 0 ]

@@ -22,6 +22,14 @@ options+=(-O0 -std=c11 -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 '-DNETFLOCK_VERSION=
 # These need the libraries.
 with_library() { case ${1#test_} in argtable | crontab_name | doctor | forms | options | release | reply | request | session) ;; *) false ;; esac; }
 
+# compile SOURCE COMMAND...: only the simulation of the plan runs long enough to repay optimisation.
+compile() {
+	case $1 in
+	*/test_plan.c | */supervise/plan.c | */base/deadline.c) "${@:2}" "${options[@]}" -O2 ;;
+	*) "${@:2}" "${options[@]}" ;;
+	esac
+}
+
 # build DIRECTORY COMPILER...: what it says goes to DIRECTORY/said, and what the tests say that fail to DIRECTORY/failed.
 build() {
 	local dir=$1 source name
@@ -29,14 +37,14 @@ build() {
 	mkdir "$dir"
 	for source in src/*.c src/*/*.c src/*/*/*.c build/script.c; do
 		name=${source%.c} name=${name//\//.}
-		"$@" "${options[@]}" -c -o "$dir/$name.o" "$source" || echo "$source does not compile"
+		compile "$source" "$@" -c -o "$dir/$name.o" "$source" || echo "$source does not compile"
 	done >"$dir/said" 2>&1
 	rm -f "$dir/src.main.o"
 	ar rcs "$dir/all.a" "$dir"/*.o
 	for source in tests/unit/test_*.c; do
 		name=$(basename "$source" .c)
 		with_library "$name" && continue
-		"$@" "${options[@]}" -o "$dir/$name" "$source" "$dir/all.a" -pthread >"$dir/$name.said" 2>&1 &&
+		compile "$source" "$@" -o "$dir/$name" "$source" "$dir/all.a" -pthread >"$dir/$name.said" 2>&1 &&
 			"$dir/$name" >>"$dir/$name.said" 2>&1 && continue
 		echo "$name:"
 		tail -n 5 "$dir/$name.said"

@@ -9,6 +9,7 @@ setup() {
 	tree=$BATS_TEST_TMPDIR/tree
 	mkdir "$tree" "$tree/tests"
 	cp -r "$HERE"/{Makefile,README.md,src,man,completions} "$tree"
+	find "$tree"/src/{cmd,crontab,lock,options,run} -name '*.c' -delete # each would cost three processes in every build
 	cp -r "$HERE/tests/rules.mk" "$tree/tests"
 	cat >"$tree/cc" <<-'END'
 		#!/bin/sh

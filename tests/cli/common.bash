@@ -35,6 +35,8 @@ export LC_ALL=C.UTF-8 # for $EPOCHREALTIME's point
 export NETFLOCK=${NETFLOCK:-$HERE/build/netflock}
 export TOOLS=$HERE/build/tools
 export TESTS=$HERE/tests
+REDIS_CLI=$TOOLS/query # starts faster
+[ -x "$REDIS_CLI" ] || REDIS_CLI=redis-cli
 MAN=$HERE/man # the pages of the manual
 PATIENCE=${PATIENCE:-30} # seconds on an idle machine; spent only when something fails
 
@@ -47,7 +49,8 @@ teardown() { common_teardown; }
 
 # Arguments: further server options.
 common_setup_file() {
-	local name
+	local - name
+	set +T # see common_setup
 	for name in $(compgen -v NETFLOCK_); do
 		case $name in NETFLOCK_BUILD | NETFLOCK_TIME_FACTOR* | NETFLOCK_JOB) ;; *) unset "$name" ;; esac
 	done
@@ -145,7 +148,7 @@ no_report_left() {
 # Start this file's server on a unix socket; further arguments are the server's options (without blanks).
 server_start() {
 	SERVER_DIR=$(mktemp -d "${TMPDIR:-/tmp}/s.XXXXXX")
-	export SERVER_DIR NETFLOCK_URL="unix://$SERVER_DIR/s" R="redis-cli -s $SERVER_DIR/s"
+	export SERVER_DIR NETFLOCK_URL="unix://$SERVER_DIR/s" R="$REDIS_CLI -s $SERVER_DIR/s"
 	# shellcheck disable=SC2086  # words that run it elsewhere: tests/faults/network.bats
 	setpriv --pdeathsig KILL -- ${SERVER_IN:-} "$TESTS/tools/server.sh" "$SERVER_DIR" "$@" 3>&- 4>&- &
 	SUPERVISOR=$!
@@ -475,7 +478,7 @@ times_said() {
 	line=$(sentence "${@:2}") || return 2
 	grep -scxE -e "$line" "$1" || :
 }
-file_said() { [ "$(times_said "$@")" -gt 0 ]; }
+file_said() { [[ -s $1 || ! -f $1 ]] && [ "$(times_said "$@")" -gt 0 ]; }
 holder_said() { file_said "${HOLD_FILES[$HOLDER]}.err" "$@"; }
 assert_said_in() { file_said "$@" || fail "$1:" "$(cat "$1")" "has no line: '$(sentence "${@:2}")'"; }
 assert_holder_said() { assert_said_in "${HOLD_FILES[$HOLDER]}.err" "$@"; }

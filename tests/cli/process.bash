@@ -9,10 +9,14 @@ command_of() { keeper_of "$(keeper_of "${1:-$PID}")"; }
 ours() {
 	local pid
 	for pid in $(processes_left); do
-		case $(cat "/proc/$pid/comm" 2>/dev/null) in netflock | lock-keeper) echo "$pid" ;; esac
+		if has_name "$pid" netflock || has_name "$pid" lock-keeper; then echo "$pid"; fi
 	done
 }
-named() { for pid in $(processes_left); do if grep -qsx "$1" "/proc/$pid/comm"; then echo "$pid"; fi; done; }
+named() { for pid in $(processes_left); do if has_name "$pid" "$1"; then echo "$pid"; fi; done; }
+has_name() {
+	local name
+	{ read -r name <"/proc/$1/comm"; } 2>/dev/null && [ "$name" = "$2" ]
+}
 the_keeper() { named lock-keeper; }
 no_keeper() { [ -z "$(the_keeper)" ]; }
 the_front() { named netflock; }
@@ -127,8 +131,15 @@ wait_for_survey() {
 	done
 }
 bytes_read() { sed -n 's/^rchar: //p' "/proc/$1/task/$1/io"; }
-has_read_more() { is_asleep "$1" && [ "$(bytes_read "$1")" -gt $(($2 + 100)) ]; }
-is_asleep() { grep -q '^State:.S' "/proc/$1/status"; }
+# These are polled for seconds, so they start no process.
+has_read_more() {
+	local bytes
+	is_asleep "$1" && read -r _ bytes <"/proc/$1/task/$1/io" && [ "$bytes" -gt $(($2 + 100)) ]
+}
+is_asleep() {
+	local line
+	read -r line <"/proc/$1/stat" && [[ ${line##*) } == S* ]]
+}
 
 # Run a command while the keeper and the front are stopped.
 unseen() {

@@ -9,7 +9,7 @@ second_server() {
 	# shellcheck disable=SC2086  # words that run it elsewhere: tests/faults/network.bats
 	background ${SERVER_IN:-} "$TESTS/tools/server.sh" "$dir" "$@"
 	SUPERVISOR2=$PID
-	S=unix://$dir/s RS="redis-cli -s $dir/s"
+	S=unix://$dir/s RS="$REDIS_CLI -s $dir/s"
 	wait_until second_answers
 	SECOND=$(cat "$dir/pid")
 }

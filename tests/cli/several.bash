@@ -41,7 +41,7 @@ node() {
 	NODES+=" $!"
 	wait_until node_answers "$name"
 }
-on() { redis-cli -s "$NODES_DIR/$1/s" "${@:2}"; }
+on() { "$REDIS_CLI" -s "$NODES_DIR/$1/s" "${@:2}"; }
 node_answers() { [ "$(on "$1" PING 2>/dev/null)" = PONG ]; }
 node_pid() { cat "$NODES_DIR/$1/pid"; }
 node_kill() {
@@ -83,6 +83,9 @@ sentinel() {
 	wait_until node_answers "$name"
 }
 
+# For wait_until, while servers find each other: that takes seconds, and each poll starts several processes.
+slowly() { "$@" || { pause 100 && false; }; }
+
 # How many follow the node NAME; whether the Sentinel NAME knows all.
 followed_by() { [ "$(on "$2" INFO replication | grep -c state=online)" = "$1" ]; }
 knows_all() { on "$1" SENTINEL MASTER db | paste -sd ' ' | grep -q 'num-slaves 2 num-other-sentinels 2 '; }
@@ -91,9 +94,9 @@ with_replicas() {
 	node a --repl-diskless-sync-delay 0
 	"$@"
 	for name in b c; do node "$name" --repl-diskless-sync-delay 0 --replicaof "$(host a)" "$(port a)"; done
-	wait_until followed_by 2 a
+	wait_until slowly followed_by 2 a
 	for name in x y z; do sentinel "$name" a; done
-	for name in x y z; do wait_until knows_all "$name"; done
+	for name in x y z; do wait_until slowly knows_all "$name"; done
 	NETFLOCK_URL=redis+sentinel://$(addresses x y z)/db
 }
 # Which node the Sentinel x calls the master; whether that is another one than NAME, and ready.
@@ -110,7 +113,7 @@ in_cluster() {
 	done
 	# shellcheck disable=SC2046,SC2086  # lists of words
 	${SERVER_IN:-} redis-cli --cluster create $(addresses a b c d e f | tr , ' ') --cluster-replicas 1 --cluster-yes >"$NODES_DIR/create"
-	wait_until cluster_is_up
+	wait_until slowly cluster_is_up
 	NETFLOCK_URL=redis://$(addresses a b c)
 }
 cluster_is_up() {

@@ -73,7 +73,7 @@ is_blocked() { grep -q -- "-> FLOCK .*:$(stat -c %i "$DIR/$lock") " /proc/locks;
 each_server() { answers "$@" >/dev/null; }
 answers() {
 	local socket
-	for socket in ${SOCKETS:-}; do redis-cli -e -s "$socket" "$@" || return; done
+	for socket in ${SOCKETS:-}; do "$REDIS_CLI" -e -s "$socket" "$@" || return; done
 }
 ask() { answers "$@" | uniq; }
 ask_majority() { answers "$@" | sort -n | awk '{ line[NR] = $0 } END { print line[(NR + 1) / 2] }'; }

@@ -16,7 +16,7 @@ setup() {
 	local name
 	common_setup
 	for name in a b c d e f; do kill -CONT "$(node_pid "$name")"; done
-	wait_until cluster_is_up
+	wait_until slowly cluster_is_up
 }
 teardown_file() {
 	nodes_end

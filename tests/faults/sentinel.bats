@@ -124,7 +124,7 @@ more_sections() { [ "$(sections)" -gt $(($1 + 5)) ]; }
 		KILL) node_back "$old" --repl-diskless-sync-delay 0 ;;
 		STOP) kill -CONT "$(node_pid "$old")" ;;
 		esac
-		wait_until master_has_replicas
+		wait_until slowly master_has_replicas
 	done
 	wait_until more_sections "$(sections)"
 	: >"$BEATS.end"

@@ -40,7 +40,7 @@ peer_hold() {
 	wait_until peer_settled
 	peer_has || fail "not held: $(cat "${PEER_OUT[PEER]}" "${PEER_ERR[PEER]}")"
 }
-peer_has() { grep -q ^held "${PEER_OUT[${1:-$PEER}]}"; }
+peer_has() { file_matches "${PEER_OUT[${1:-$PEER}]}" ^held; }
 peer_settled() { peer_has || process_gone "$PEER"; }
 peer_end() {
 	local pid=${1:-$PEER}

@@ -61,7 +61,7 @@ age() {
 # How many servers say that TOKEN has the lock; whether it is this many.
 votes() {
 	local n count=0
-	for n in {1..5}; do [ "$(timeout 1 redis-cli -s "$NODES_DIR/$n/s" GET "$lock" 2>/dev/null)" != "$1" ] || count=$((count + 1)); done
+	for n in {1..5}; do [ "$(timeout 1 "$REDIS_CLI" -s "$NODES_DIR/$n/s" GET "$lock" 2>/dev/null)" != "$1" ] || count=$((count + 1)); done
 	echo "$count"
 }
 votes_are() { [ "$(votes "$1")" = "$2" ]; }

@@ -35,6 +35,8 @@ QUICK = ("unit/", "fuzz/", "layers", "protocols/directed", "protocols/histories"
 # The jobs of "make asan T=--sanitizers" begin with one of these.
 SANITIZED = ("unit/", "sanitizers/backends", "sanitizers/descriptor", "sanitizers/reports", "cli/migrate", "cli/health", "cli/interpreter")
 TAG = "# bats test_tags=long"
+# bats parses a file almost twice as fast in this locale.  cli/common.bash sets UTF-8 for the tests.
+BATS_LOCALE = {"LC_ALL": "C"}
 # A bats file with such a line is run once for each of these words, which it finds in that variable of the environment.
 FOR_EACH = re.compile(r"^# for each ([A-Z]+): (.*)$", re.MULTILINE)
 # These take longest: they begin first, so that none of them is alone at the end.  The drill starts beside three jobs that mostly wait.
@@ -120,7 +122,7 @@ def find_bats(short, long):
             only = [] if short and (long or not tagged) else ["--filter-tags", "long" if long else "!long"]
             if short or tagged:
                 for name, env in each_of(f"{group}/{named(path)}", text):
-                    yield Job(name, ["bats", "--tap", "-T", *only, path], 300, env)
+                    yield Job(name, ["bats", "--tap", "-T", *only, path], 300, {**BATS_LOCALE, **env})
 
 
 def each_of(name, text):
@@ -132,7 +134,7 @@ def each_of(name, text):
 def find_contract():
     """One job for each backend in the table of the contract."""
     for name in re.findall(r"^[a-z][a-z-]*", text_of(f"{ROOT}/tests/contract/backends.txt"), re.MULTILINE):
-        yield Job(f"contract/{name}", [f"{ROOT}/tests/contract/run", name, "--tap", "-T"], 300)
+        yield Job(f"contract/{name}", [f"{ROOT}/tests/contract/run", name, "--tap", "-T"], 300, BATS_LOCALE)
 
 
 def find_programs(build):

@@ -809,7 +809,7 @@ every_name_of_with_is_kept_in_its_order(void **state)
 static void
 with_takes_names_of_512_bytes_and_99_of_them(void **state)
 {
-	static char numbers[WITH_MAX + 1][16], name[514];
+	static char numbers[WITH_MAX + 1][20], name[514];
 	static words argv;
 	int n;
 

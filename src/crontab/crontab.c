@@ -24,7 +24,7 @@ struct crontab_block {
 struct preamble {
 	const char *options; /* of "# netflock:", or NULL */
 	unsigned line;	     /* of that comment */
-	unsigned second;     /* the line of a further one, or 0 */
+	unsigned earlier;    /* the line of one that it replaces, or 0 */
 	unsigned near_miss;  /* the line of a remark that resembles one, or 0 */
 	bool distant; /* a variable or a possible job follows the comment */
 };
@@ -393,22 +393,27 @@ apply_preamble(struct parser *p, struct crontab_directive *d)
 		    "line that begins exactly with '# netflock:'");
 	if (above->options == NULL)
 		return 0;
-	if (above->second != 0) {
-		failure_set(&p->fault, STATUS_CONFIG,
-		    "line %u is a second '# netflock:' for the job of line %u, "
-		    "so that job does not run (join them, or remove one)",
-		    above->second, p->line);
-	} else if (host->read_directive(
-		       host->arg, above->options, d, &p->fault) == 0) {
-		notes_on_name(host, above->line, d->name, above->options);
-		if (above->distant)
-			notes_add(host, above->line,
-			    "this '# netflock:' applies to the next job, and "
-			    "only to that: put it directly before its job");
-		return 0;
+	if (host->read_directive(host->arg, above->options, d, &p->fault) ==
+	    -1) {
+		reject(p, above->line, p->fault.text);
+		return -1;
 	}
-	reject(p, above->line, p->fault.text);
-	return -1;
+	if (above->earlier != 0 && d->name[0] == '\0') {
+		reject(p, above->earlier,
+		    "a second '# netflock:' follows, so the job does not run "
+		    "(join them, or remove one)");
+		return -1;
+	}
+	if (above->earlier != 0)
+		ignore(p, above->earlier,
+		    "this '# netflock:' is ignored, because a second one "
+		    "follows");
+	notes_on_name(host, above->line, d->name, above->options);
+	if (above->distant)
+		notes_add(host, above->line,
+		    "this '# netflock:' applies to the next job, and only to "
+		    "that: put it directly before its job");
+	return 0;
 }
 
 static void
@@ -461,10 +466,8 @@ read_comment(struct parser *p, struct span line)
 	struct span options;
 
 	if (comment_is_directive(line, &options)) {
-		if (above->options != NULL) {
-			above->second = p->line;
-			return;
-		}
+		above->earlier = above->line;
+		above->distant = false;
 		above->options = copy(p, options);
 		above->line = p->line;
 	} else if (comment_is_disabled_job(line)) {

@@ -91,12 +91,17 @@ shop/many  @daily (starts once)
 	assert_noted {a,b,-n}' 02 03:15'
 }
 
-@test "a job with two comments does not run" {
-	crontab '# netflock: -T 1h' "$(entry job '* * * * *')"
+@test "two comments are an error, and the job runs only if the second one names it" {
+	crontab '# netflock: job' '# netflock: -T 1h' '* * * * * ./note job'
 	pass
 	assert_status 78
 	assert_said_only second-comment
 	assert_noted
+	crontab '# netflock: deleted' '' "$(entry job '* * * * *')"
+	pass
+	assert_status 78
+	assert_equal "$(watched)" job
+	assert_noted 'job 02 03:15'
 }
 
 @test "a loop logs the notes once, and a single pass does not" {

@@ -72,7 +72,7 @@ MUTANTS = [
      ["cli/crontab_pass: runs without a server"]),
     ("crontab: a standby follows its own schedule", "crontab/catalog.c", "choose_duty", "DUE_BACKUP : DUE_NONE", "DUE_BACKUP : DUE_OWN",
      ["cli/crontab_edits: old and new files"]),
-    ("crontab: a job runs without its second comment", "crontab/crontab.c", "apply_preamble", "above->second != 0", "false",
+    ("crontab: a job runs without its first comment", "crontab/crontab.c", "apply_preamble", "above->earlier != 0 &&", "false &&",
      ["cli/crontab_notes: two comments"]),
     ("crontab: a broken line silences its alarm", "crontab/crontab.c", "reject", "incomplete = true", "incomplete = false",
      ["cli/crontab_edits: has become invalid"]),

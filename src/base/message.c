@@ -66,6 +66,7 @@ static const struct {
 static const char *program = "netflock";
 static enum message_level level = MESSAGE_NORMAL;
 static bool json, to_syslog;
+static bool with_priority; /* lines on stderr begin with <SEVERITY> */
 static bool live; /* the cursor stands behind the line of message_live() */
 /* How long we still wait for who reads stderr; all of it once he has read. */
 static int64_t patience_ms = MESSAGE_PATIENCE_MS;
@@ -89,6 +90,15 @@ message_form(bool as_json, bool in_syslog)
 {
 	json = as_json;
 	to_syslog = in_syslog;
+}
+
+void
+message_prefer_journal(const char *stream)
+{
+	if (to_syslog && syslog_is_journal(STDERR_FILENO, stream)) {
+		to_syslog = false;
+		with_priority = true;
+	}
 }
 
 bool
@@ -340,6 +350,15 @@ message_format_output(char line[static MESSAGE_LINE], const char *name,
 }
 
 static void
+put_with_priority(int severity, const char *line, size_t len)
+{
+	char whole[MESSAGE_LINE + 3] = { '<', (char)('0' + severity), '>' };
+
+	memcpy(whole + 3, line, len);
+	put_line(whole, len + 3);
+}
+
+static void
 put(enum message_event event, char *line, size_t len, bool diverted)
 {
 	bool always = event == MESSAGE_STOPPED || event == MESSAGE_LEFT_OVER;
@@ -354,7 +373,10 @@ put(enum message_event event, char *line, size_t len, bool diverted)
 		return;
 	message_erase_live();
 	line[len++] = '\n';
-	put_line(line, len);
+	if (with_priority)
+		put_with_priority(events[event].grade->severity, line, len);
+	else
+		put_line(line, len);
 }
 
 void

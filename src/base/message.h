@@ -84,6 +84,12 @@ struct message_facts {
 void message_program(const char *name);
 void message_level(enum message_level level);
 void message_form(bool json, bool to_syslog);
+/*
+ * If stderr is systemd's journal, reach the system log through it.  The journal
+ * cannot assign a datagram to its unit once the sender has exited.  STREAM is
+ * as for syslog_is_journal().  Call this after message_form().
+ */
+void message_prefer_journal(const char *stream);
 bool message_verbose(void);
 bool message_is_shown(enum message_event event);
 bool message_is_json(void);

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 #include <time.h>
 #include <unistd.h>
@@ -73,4 +74,17 @@ syslog_send(const char *path, int severity, const char *text)
 	stuck = n == -1 && errno == EAGAIN;
 	close(p.fd);
 	return n != -1;
+}
+
+bool
+syslog_is_journal(int fd, const char *stream)
+{
+	char identity[48];
+	struct stat st;
+
+	if (stream == NULL || fstat(fd, &st) == -1)
+		return false;
+	snprintf(identity, sizeof(identity), "%ju:%ju", (uintmax_t)st.st_dev,
+	    (uintmax_t)st.st_ino);
+	return strcmp(stream, identity) == 0;
 }

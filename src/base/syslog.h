@@ -18,4 +18,7 @@
  */
 bool syslog_send(const char *path, int severity, const char *text);
 
+/* Whether FD is systemd's journal.  STREAM is $JOURNAL_STREAM, or NULL. */
+bool syslog_is_journal(int fd, const char *stream);
+
 #endif

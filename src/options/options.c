@@ -65,6 +65,8 @@ options_set_level(const struct options *o)
 		message_level(MESSAGE_NORMAL);
 	message_form(
 	    o->values[OPTION_LOG].number == 1, options_given(o, OPTION_SYSLOG));
+	if (options_given(o, OPTION_AS_CRON) && options_given(o, OPTION_LOOP))
+		message_prefer_journal(options_variable("JOURNAL_STREAM"));
 }
 
 /* Returns 1 for help, which a broken configuration must not prevent. */

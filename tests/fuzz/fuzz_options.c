@@ -26,6 +26,12 @@ message_level(enum message_level level)
 }
 
 void
+message_prefer_journal(const char *stream)
+{
+	(void)stream;
+}
+
+void
 message_form(bool json, bool to_syslog)
 {
 	(void)json;

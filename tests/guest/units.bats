@@ -67,6 +67,37 @@ makes_up_once() {
 	assert_free
 }
 
+@test "a job of crontab.service has the variables of /etc/environment, and outlasts a reload" {
+	echo 'APP_ENV="in production"' >/etc/environment
+	write_crontab >/etc/shop.cron
+	start_unit crontab shop/backup
+	: >/etc/environment
+	grep -qzx 'APP_ENV=in production' "/proc/$WORK/environ"
+	systemctl reload crontab
+	assert_held
+	assert_equal "$(systemctl show -P NRestarts crontab)" 0
+	systemctl stop --no-block crontab
+	finish_work
+	wait_until unit_is inactive
+	assert_runs 'ended 0'
+}
+
+journal_has() { journalctl -u "$unit" -p "$1" | grep -e "$2"; }
+
+@test "crontab.service logs a failure as a warning, but not output or a success, even if the journal lags" {
+	unit=crontab lock=shop/bad
+	printf '# netflock: %s\n* * * * * %s\n' good 'echo routine' bad 'exit 3' >/etc/shop.cron
+	install_units crontab.service
+	# The journal cannot look up the unit of a process that has exited.
+	systemctl kill --signal STOP systemd-journald
+	{ systemctl start crontab && wait_until assert_runs 'ended 3' && systemctl stop crontab; } || :
+	systemctl kill --signal CONT systemd-journald
+	wait_until journal_has warning 'shop/bad: .*status 3'
+	wait_until journal_has info 'shop/good: routine'
+	wait_until journal_has info 'shop/good: ended'
+	! journal_has warning shop/good
+}
+
 @test "no unit leaves SIGPIPE ignored for its job, as systemd does by default" {
 	local pair
 	write_crontab >/etc/shop.cron

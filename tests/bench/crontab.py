@@ -2,16 +2,19 @@
 # SPDX-License-Identifier: MIT
 """The rows "crontab": what a pass, a takeover and an idle --loop cost, with 100 and 1,000 jobs.
 
-usage: crontab.py NETFLOCK ROUNDS    it starts a server of its own, beside the socket that $NETFLOCK_URL names
+usage: crontab.py NETFLOCK ROUNDS [--as-cron]    --as-cron: only the rows for that option
 
+It starts a server of its own, beside the socket that $NETFLOCK_URL names.
 The server's costs are in the unit of cost.py.  Every job prints its name, which shows each start.
 """
 
 import contextlib
+import json
 import os
 import random
 import re
 import shlex
+import shutil
 import subprocess
 import sys
 import time
@@ -116,6 +119,51 @@ def measure_due(server, crontab, rounds):
     row(f"{what}, a pass / separate calls", median(took[crontab] / took[calls] for took in results), "x", 1)
 
 
+class SilentCrontab:
+    """SIZE jobs without a comment, after their first pass.  They print their names only to a file."""
+
+    def __init__(self, size, *options):
+        avoid_minute_change()
+        name, due = f"shop-{random.getrandbits(32):08x}", time.gmtime()
+        self.size, self.argv = size, [NETFLOCK, "--crontab", name, "--grace", "1h", *options, name]
+        Path(name).write_text("".join(f"{due.tm_min} {due.tm_hour} * * * echo {n} >>starts\n" for n in range(size)))
+        os.chmod(name, 0o600)
+        self.time_pass()
+        listed = json.loads(subprocess.check_output([NETFLOCK, "status", "--all", "--json", f"{name}/*"]))
+        self.names = [job["name"] for job in listed if job.get("schedule")]
+
+    def time_pass(self):
+        Path("starts").write_text("")
+        took, started = run(self.argv, []), Path("starts").read_text().split()
+        if sorted(map(int, started)) != list(range(self.size)):
+            sys.exit(f"{shlex.join(self.argv)}: {len(started)} of {self.size} starts")
+        return took
+
+
+def measure_silent(server, what, rounds):
+    def seconds(kind):
+        cost.make_due(server, kind.names)
+        return kind.time_pass()
+
+    default, as_cron = kinds = SilentCrontab(SIZES[0]), SilentCrontab(SIZES[0], "--as-cron")
+    results = [{kind: seconds(kind) for kind in random.sample(kinds, 2)} for _ in range(rounds)]
+    row(f"{default.size} silent jobs, {what}, --as-cron / without",
+        median(took[as_cron] / took[default] for took in results), "x", 1.3)
+
+
+def measure_as_cron(server, rounds):
+    if shutil.which("sendmail", path=f"{os.environ['PATH']}:/usr/sbin"):
+        print("crontab.py: no row for a host without a sendmail, because this one has one", file=sys.stderr)
+    else:
+        measure_silent(server, "no sendmail", rounds)
+    Path("sendmail").write_text("#!/bin/sh\ncat >>mail\n")
+    os.chmod("sendmail", 0o700)
+    os.environ["PATH"] = f"{os.getcwd()}:{os.environ['PATH']}"
+    measure_silent(server, "sendmail", rounds)
+    if os.path.exists("mail"):
+        sys.exit("a silent job has caused a mail")
+
+
 class Fleet:
     """Two hosts with SIZE unnamed jobs, which the active one has started.  Each file begins with HEAD for its host."""
 
@@ -208,10 +256,13 @@ def measure_loops(server):
             row(f"{what}, peak memory", status_field(loop, "VmHWM") * 1024 / 1e6, "MB", 5)
 
 
-def main(rounds):
+def main(rounds, only_as_cron):
     with workplace(), Servers(".") as servers:
         server = servers.start()
         os.environ.update(NETFLOCK_URL=url(server), TZ="UTC")
+        measure_as_cron(server, rounds)
+        if only_as_cron:
+            return
         for size in SIZES:
             measure_idle(server, size, rounds)
             measure_idle(server, size, rounds, "--attempts", "3")
@@ -224,4 +275,4 @@ def main(rounds):
 
 if __name__ == "__main__":
     NETFLOCK = os.path.abspath(sys.argv[1])
-    main(int(sys.argv[2]))
+    main(int(sys.argv[2]), sys.argv[3:] == ["--as-cron"])

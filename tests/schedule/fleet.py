@@ -278,6 +278,25 @@ def random_edit(fleet, seed):
     roll(fleet, old, [(minute, *step) for minute, step in zip(minutes, steps)])
 
 
+def switch_as_cron(fleet):
+    """After the passes of each minute, one host restarts with or without --as-cron.  A loop then makes another pass."""
+    fleet.start_server()
+    fleet.deploy(crontab({"plain": "* * * * *", "named": "* * * * *"}, {"named": ""})
+                 + crontab({"repeated": "* * * * *"}) * 2)
+    for minute, index in zip(at.minutes("03:10", "03:15"), (1, 0, 2, 0, 1, 2)):
+        fleet.run(minute + 20)
+        fleet.expect("plain", [minute])
+        fleet.expect("named", [minute])
+        fleet.expect("repeated", [minute] * (2 if fleet.machines[0].host.as_cron else 1))
+        machine = fleet.machines[index]
+        machine.kill()
+        machine.host = dataclasses.replace(machine.host, as_cron=not machine.host.as_cron)
+        machine.clock = minute + 20
+        if isinstance(machine, CronPass):
+            machine.install_pass()
+    fleet.run()
+
+
 def separate_databases(fleet):
     """The control: hosts that share no claims must each start every job, and faults() must report that."""
     server = fleet.start_server()
@@ -331,6 +350,7 @@ def scenarios(long):
     yield Scenario("the death of two idle hosts", idle_death)
     yield Scenario("a host's death during two jobs", death_during_jobs)
     yield Scenario("a rolling edit", rolling_edit, end=at("03:45:30"))
+    yield Scenario("a switch to --as-cron and back", switch_as_cron, other, end=at("03:15:30"))
     yield Scenario("the control with separate databases", separate_databases, one)
     if long:
         for seed in range(RANDOM_EDITS):

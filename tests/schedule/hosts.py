@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: MIT
 """Hosts that run Debian's cron or netflock --loop, and their servers, in simulated time.
 
-Each host has its own name, processes, /etc, /run and /var/spool.  libfaketime gives its cron and its jobs a wall clock
-that stands still until a Simulation moves it.  That happens only while every host sleeps and no job runs, so the load
-of this machine cannot change what a clock shows.  Hosts that wake up in the same second race in real time, and
+Each host has its own name, processes, /etc, /run, /usr/sbin and /var/spool.  libfaketime gives its cron and its jobs a
+wall clock that stands still until a Simulation moves it.  That happens only while every host sleeps and no job runs, so
+the load of this machine cannot change what a clock shows.  Hosts that wake up in the same second race in real time, and
 netflock's timeouts are real too, but a standby waits in simulated time (tools/sleepshim.c).
+While a host has the file /run/overlap, its cron sleeps although jobs run, and the test must wait for their events.
 Times are seconds since 1970.
 """
 
@@ -34,12 +35,13 @@ NAMESPACES = ["unshare", "--mount", "--uts", "--pid", "--kill-child", "--mount-p
 # libfaketime keeps files in /dev/shm.
 BOOT = """hostname "$0"
 mount -n -t tmpfs shm /dev/shm
-for path in /var/spool /run /etc; do mount -n --bind ".$path" "$path"; done
+for path in /usr/sbin /var/spool /run /etc; do mount -n --bind ".$path" "$path"; done
+cd /
 exec env -i "$@"
 """
 CRONTAB = "etc/shop.cron"
-PASS = [NETFLOCK, "--crontab", f"/{CRONTAB}", "shop"]
 LOOP_LOG = re.compile(r"netflock: shop/\S+: (started as process \d+|ended after .+ with status 0)")  # not events
+LOOP_NOTE = re.compile(rf"netflock: /{CRONTAB}:\d+: note: ")
 CRON_VARIABLES = {"HOME": "/", "LOGNAME": "root", "PATH": "/usr/bin:/bin"}
 FILES = {
     "etc/passwd": "root:x:0:0::/:/bin/sh\n",
@@ -57,6 +59,11 @@ class Host:
     skew: int = 0  # its clock is so far ahead
     frozen: tuple = (0, 0)  # nothing runs on it between these readings of its clock
     boots: int = 0  # the reading at which it comes up, if that is after the others
+    as_cron: bool = False
+
+    def call(self, *options):
+        """The command for a pass."""
+        return [NETFLOCK, *options, "--crontab", f"/{CRONTAB}", *["--as-cron"] * self.as_cron, "shop"]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -68,7 +75,7 @@ class Job:
 
 @dataclasses.dataclass
 class Event:
-    kind: str  # "start" of the command, "exit" of netflock, or "output"
+    kind: str  # "start" of the command, "exit" of netflock, "mail" or "output"
     job: str
     value: object  # NETFLOCK_DUE or -1, the status, or the text
     host: str
@@ -117,7 +124,7 @@ class Machine:
         self.process, self.seen = None, 0
         self.in_pass = False  # it sleeps in the middle of a pass
         self.resumed = None  # the reading at which process 1 last woke up
-        for path in ("etc/pam.d", "etc/cron.d", "run", "var/spool/cron/crontabs"):
+        for path in ("etc/pam.d", "etc/cron.d", "run", "usr/sbin", "var/spool/cron/crontabs"):
             (self.root / path).mkdir(parents=True)
         for path, text in FILES.items():
             self.write(path, text)
@@ -177,7 +184,7 @@ class Machine:
         return [self.event(line) for line in lines if not LOOP_LOG.fullmatch(line)]
 
     def event(self, line):
-        if not line.startswith(("start ", "exit ")):
+        if not line.startswith(("start ", "exit ", "mail ")):
             return Event("output", "", line, self.host.name, self.clock)
         kind, job, value = line.split()
         return Event(kind, job, int(value), self.host.name, self.clock)
@@ -219,7 +226,10 @@ class CronPass(Cron):
 
     def __init__(self, host, simulation):
         super().__init__(host, simulation)
-        self.install_calls([("* * * * *", "pass", PASS)])
+        self.install_pass()
+
+    def install_pass(self):
+        self.install_calls([("* * * * *", "pass", self.host.call())])
 
 
 class Loop(Machine):
@@ -238,11 +248,14 @@ class Loop(Machine):
 
     def boot(self):
         with open(self.root / "run/events", "ab") as log:
-            self.spawn({**CRON_VARIABLES, **self.settings}, [PASS[0], "--loop", *PASS[1:]],
+            self.spawn({**CRON_VARIABLES, **self.settings}, self.host.call("--loop"),
                        stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
     def resume(self):
         self.wakeups.write(b"\n")
+
+    def new_events(self):
+        return [event for event in super().new_events() if not LOOP_NOTE.match(str(event.value))]
 
     def next_reading(self):
         reading = self.clock + self.await_sleep(self.sleeps)[1]

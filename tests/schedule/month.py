@@ -5,8 +5,8 @@
 usage: month.py [--long] [--verbose] [SEED]...     (as root, or through tests/run)
 
 Deployments rewrite all lines, and some are rolled back.  There are pauses, deaths, outages, failing jobs and 30 s of
-skew.  The hosts make passes only in the windows around due times.  Without --long, only the days of two clock changes
-are simulated.  --verbose prints what happens to standard error.
+skew.  Hosts switch to and from --as-cron.  They make passes only in the windows around due times.
+Without --long, only the days of two clock changes are simulated.  --verbose prints what happens to standard error.
 """
 
 import collections
@@ -23,7 +23,7 @@ import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-from hosts import CRON_VARIABLES, CRONTAB, FILES, NETFLOCK, PASS, Cron, Host, Loop, Simulation  # noqa: E402
+from hosts import CRON_VARIABLES, CRONTAB, FILES, NETFLOCK, Cron, Host, Loop, Simulation  # noqa: E402
 from model import DAY, HOUR, MINUTE, Entry, clock_changes, due_times, main_loop, utc  # noqa: E402
 from oracle import GRACE, SKEW, Check, Oracle, Start, overlaps  # noqa: E402
 from runner.tap import Tap  # noqa: E402
@@ -38,6 +38,7 @@ SKEWS = ((0, 0, 0), (0, 1, 3), (0, 0, SKEW), (-SKEW, 0, 0), (-SKEW // 2, 0, SKEW
 # The server's clock runs on during a step, so checks and pauses keep away from each other and from the minute's end.
 CHECK_SECOND, PAUSE_SECOND = 35, 10
 OUTAGE_MESSAGE = re.compile("cannot connect|connection|no reply|answers again|exit pass .*: 69$")
+END_MESSAGE = re.compile("ended after .* with status 3")
 FAILURE_MESSAGE = re.compile("with status 3|exit pass .*: 1$")
 
 
@@ -48,7 +49,7 @@ class Passes(Cron):
         return (self.clock // MINUTE + 1) * MINUTE + 2
 
     def boot(self):
-        call = shlex.join(["env", *(f"{name}={value}" for name, value in self.settings.items()), *PASS])
+        call = shlex.join(["env", *(f"{name}={value}" for name, value in self.settings.items()), *self.host.call()])
         script = f'while {{ {call}; echo "exit pass $?"; }} >>/run/events 2>&1; echo 60; read -r _; do :; done'
         self.spawn(CRON_VARIABLES, ["sh", "-c", script], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
 
@@ -77,12 +78,13 @@ def windows(dues):
 class Month(Simulation):
     """Each plan_*() puts the actions of one incident on the agenda of a window."""
 
-    def __init__(self, zone, begin, end, seed):
+    def __init__(self, zone, begin, end, seed, switches=False):
         super().__init__(zone, begin, end)
         looks = list(main_loop(zone, begin, end))
         self.oracle = Oracle({job: due_times(Entry(times), looks) for job, times in JOBS.items()}, HOSTS)
         self.rng, self.now, self.agenda = random.Random(seed), begin, []
         self.release, self.releases = 0, itertools.count(1)
+        self.switches = switches  # each restart adds or removes --as-cron
         self.failing = {}  # the jobs for each host
         self.incidents, self.unexplained = collections.Counter(), []
         self.server, self.connect_seconds = self.start_server(), 15
@@ -110,7 +112,9 @@ class Month(Simulation):
             self.hosts[host].write(f"etc/{job}", FILES["etc/start"].replace("$1", job) + "exit 3\n" * (job in jobs))
 
     def kill(self, host):
-        self.hosts[host].kill()
+        machine = self.hosts[host]
+        machine.kill()
+        machine.host = dataclasses.replace(machine.host, as_cron=self.switches and not machine.host.as_cron)
 
     def revive(self, host):
         machine = self.hosts[host]
@@ -201,10 +205,16 @@ class Month(Simulation):
             self.incidents[plan.__name__.removeprefix("plan_")] += 1
             plan(window)
 
+    def alarming(self, host):
+        """Return the jobs whose exit status on HOST counts as a failure."""
+        return [job for job in self.failing[host] if job in NAMED or not self.hosts[host].host.as_cron]
+
     def is_explained(self, complaint):
         if OUTAGE_MESSAGE.search(str(complaint)):
             return overlaps(self.oracle.outages, self.now - 2 * MINUTE, self.now)
-        return FAILURE_MESSAGE.search(str(complaint)) and self.failing[complaint.host]
+        if END_MESSAGE.search(str(complaint)):
+            return self.failing[complaint.host]
+        return FAILURE_MESSAGE.search(str(complaint)) and self.alarming(complaint.host)
 
     def step(self, now):
         self.now, self.events = now, []
@@ -212,7 +222,8 @@ class Month(Simulation):
         for event in self.events:
             self.log(event)
             if event.kind == "start":
-                failed = event.job in self.failing[event.host]
+                failed = event.job in self.alarming(event.host)
+                self.incidents["start with --as-cron"] += self.hosts[event.host].host.as_cron
                 self.oracle.jobs[event.job].starts.append(Start(now, event.value, failed))
             elif event.is_complaint() and not self.is_explained(event):
                 self.unexplained.append(f"false complaint: {event}")
@@ -274,7 +285,8 @@ def main(words):
     tap, seeds = Tap(limit=20), [word for word in words if not word.startswith("--")] or [DEFAULT_SEED]
     for seed, (name, zone, begin, end) in itertools.product(seeds, spans("--long" in words)):
         began = time.monotonic()
-        with Month(zone, begin, end, f"{seed} {begin}") as month:
+        # That day has the short run's failures, for which --as-cron would raise no alarm.
+        with Month(zone, begin, end, f"{seed} {begin}", switches="spring" not in name) as month:
             faults = month.play()
         tap.check(not faults, f"{name}, seed {seed}: each due time has one start or an alarm with a cause", faults)
         tap.note(f"{month.oracle.summary()}; {dict(month.incidents)}; {time.monotonic() - began:.1f} s")

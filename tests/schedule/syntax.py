@@ -4,8 +4,9 @@
 
 usage: syntax.py [COUNT [FIRST_SEED]]     (default: 8 and 0; as root, or through tests/run)
 
-Each start records the shell's arguments, environment and standard input, and the minute.  These differences are meant:
-  - Lines with the same command and variables are one job, so cron's identical starts in one minute count as one.
+Each start records the shell's arguments, environment, directory and standard input, and the minute.  With --as-cron,
+jobs also print, and each mail records its recipients, its body and the minute.  These differences are meant:
+  - Without --as-cron, cron's identical starts in one minute count as one, and HOME does not set the directory.
   - A job inherits netflock's environment and directory, and gets NETFLOCK_*.
   - cron removes only one blank after a user field, and leaves the others for the shell to skip.
   - cron ignores CRON_TZ, and a whole file with a bad line or with "NAME=", so the crontabs have none of these.
@@ -14,15 +15,17 @@ Each start records the shell's arguments, environment and standard input, and th
 import collections
 import dataclasses
 import datetime
+import fcntl
 import os
 import random
+import re
 import sys
 import zoneinfo
 
 sys.dont_write_bytecode = True
 sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 from compare import NICKNAMES, random_field  # noqa: E402
-from hosts import CRONTAB, Cron, CronPass, Host, Loop, Simulation  # noqa: E402
+from hosts import CRONTAB, Cron, CronPass, Host, Loop, Simulation, wait_for  # noqa: E402
 from model import MINUTE, utc  # noqa: E402
 from runner.tap import Tap  # noqa: E402
 
@@ -30,8 +33,14 @@ from runner.tap import Tap  # noqa: E402
 RECORDER = "/etc/record"
 SEPARATOR = "\x1e"
 RECORD = """#!/bin/sh
-LD_PRELOAD= /bin/cat /proc/$$/cmdline /etc/separator /proc/$$/environ /etc/separator - >/run/record.$$
+LD_PRELOAD= /bin/cat /proc/$$/cmdline /etc/separator /proc/$$/environ /etc/separator - /etc/separator >/run/record.$$
+pwd -P >>/run/record.$$
 echo "start $$ -1" >>/run/events
+"""
+PRINT = '[ -z "$A" ] || { printf "%s\\n" "$A" . ""; echo "$HOME" >&2; echo end; }\n'
+SENDMAIL = """#!/bin/sh
+LD_PRELOAD= /bin/cat /proc/$$/cmdline /etc/separator - >/run/record.$$
+echo "mail $$ 0" >>/run/events
 """
 LINES = 40
 ZONES = ("UTC", "Europe/Berlin", "America/New_York", "Asia/Kathmandu")
@@ -43,9 +52,10 @@ PREFIXES = ("", "", "", "cd / && ", "X=1; ", "X='a  b'\t", "(:) ; ", "{ :; }; ",
 PROGRAMS = ("7z", "backup", "./run", "~/bin/run", "$HOME/run", '"/opt/my app/run"', "A=b", "rooted")
 VARIABLES = ("A", "A", "AB", "a", "_b2", "a.b", "LOGNAME", "USER")
 SETTINGS = {"PATH": ("/bin", "/opt/my bin:/usr/bin", "$PATH:~/bin"), "HOME": ("/run", "/etc"), "TZ": ("Asia/Tokyo",),
-            "MAILTO": ("", "ops"), "SHELL": ("/bin/sh", "/bin/bash", RECORDER, RECORDER)}
+            "MAILTO": ("", "ops", "a@example.com,b"), "SHELL": ("/bin/sh", "/bin/bash", RECORDER, RECORDER)}
 
-Start = collections.namedtuple("Start", "minute arguments input variables")
+Start = collections.namedtuple("Start", "minute arguments input variables directory")
+Mail = collections.namedtuple("Mail", "minute recipients body")
 
 
 @dataclasses.dataclass
@@ -56,6 +66,8 @@ class Case:
     kind: type = CronPass
     zone: str = "UTC"
     time: str = TIMES[0]  # the middle one of five minutes
+    as_cron: bool = False
+    play: object = Simulation.run
 
 
 class Writer:
@@ -125,45 +137,61 @@ def random_case(seed):
     text = "".join(writer.line() for _ in range(LINES))
     copy = rng.choice((text, text, text[:-1], "\ufeff" + text.replace("\n", "\r\n")))
     return Case(text, copy, writer.user_field, (CronPass, Loop)[seed // 2 % 2], rng.choice(ZONES),
-                TIMES[seed % len(TIMES)])
+                TIMES[seed % len(TIMES)], as_cron=seed // 4 % 2 == 1)
 
 
-def read_start(machine, event):
-    record = (machine.root / f"run/record.{event.job}").read_bytes().decode(errors="surrogateescape")
-    arguments, environment, text = record.split(SEPARATOR)
+def read_start(machine, minute, parts):
+    arguments, environment, text, directory = parts
     inherited = ("NETFLOCK_", "PWD=", "FAKETIME_SHARED=", *(f"{name}=" for name in machine.faketime))
     variables = sorted(entry for entry in environment.split("\0")[:-1] if not entry.startswith(inherited))
     *shell, command = arguments.split("\0")[:-1]
     if machine.host.name == "cron":
         command = command.lstrip(" \t")
-    return Start(utc(event.clock - event.clock % MINUTE), (*shell, command), text, tuple(variables))
+    return Start(minute, (*shell, command), text, tuple(variables), directory if machine.host.as_cron else None)
+
+
+def read_mail(minute, parts):
+    arguments, (header, body) = parts[0].split("\0")[2:-1], parts[1].split("\n\n", 1)
+    lists = [word for previous, word in zip(["", *arguments], arguments) if word[0] != "-" and previous != "-f"]
+    if "-t" in arguments:
+        lists += re.findall("^To:(.*)", header, re.M)
+    return Mail(minute, tuple(address.strip() for each in lists for address in each.split(",")), body)
+
+
+def read_records(machine, events):
+    for event in events:
+        if event.host == machine.host.name and event.kind in ("start", "mail"):
+            record = (machine.root / f"run/record.{event.job}").read_bytes().decode(errors="surrogateescape")
+            minute, parts = utc(event.clock - event.clock % MINUTE), record.split(SEPARATOR)
+            yield read_start(machine, minute, parts) if event.kind == "start" else read_mail(minute, parts)
 
 
 def run(case):
-    """Return the starts under cron, those under netflock, and netflock's complaints."""
+    """Return the starts and mails under cron, those under netflock, and netflock's complaints."""
     middle = int(datetime.datetime.fromisoformat(case.time).replace(tzinfo=zoneinfo.ZoneInfo(case.zone)).timestamp())
     with Simulation(case.zone, middle - 150, middle + 150) as simulation:
         simulation.start_server()
-        cron, netflock = simulation.add(Cron, Host("cron")), simulation.add(case.kind, Host("netflock"))
+        cron, netflock = (simulation.add(kind, Host(name, as_cron=case.as_cron))
+                          for kind, name in ((Cron, "cron"), (case.kind, "netflock")))
         cron.write("etc/cron.d/shop" if case.user_field else "var/spool/cron/crontabs/root", case.text, 0o600)
         netflock.write(CRONTAB, case.copy)
         for machine in (cron, netflock):
-            machine.write(RECORDER[1:], RECORD, 0o755)
+            machine.write(RECORDER[1:], RECORD + PRINT * case.as_cron, 0o755)
+            machine.write("usr/sbin/sendmail", SENDMAIL, 0o755)
             machine.write("etc/separator", SEPARATOR)
-        simulation.run()
-        expected, seen = ([read_start(machine, event) for event in simulation.events
-                           if (event.kind, event.host) == ("start", machine.host.name)] for machine in (cron, netflock))
-    return collections.Counter(set(expected)), collections.Counter(seen), simulation.complaints()
+        case.play(simulation)
+        expected, seen = (collections.Counter(read_records(machine, simulation.events)) for machine in (cron, netflock))
+    return expected if case.as_cron else collections.Counter(set(expected)), seen, simulation.complaints()
 
 
 def check(tap, name, case):
-    """Return the number of starts under cron."""
+    """Return the numbers of starts and mails under cron."""
     expected, seen, faults = run(case)
-    faults += [f"only under cron: {start}" for start in sorted(expected - seen)]
-    faults += [f"only under netflock: {start}" for start in sorted(seen - expected)]
+    faults += [f"only under cron: {record}" for record in sorted(expected - seen)]
+    faults += [f"only under netflock: {record}" for record in sorted(seen - expected)]
     faults += [] if expected else ["cron has started nothing"]
     tap.check(not faults, name, [*faults[:12], case.text])
-    return len(expected)
+    return collections.Counter(map(type, expected.elements()))
 
 
 def check_control(tap):
@@ -183,15 +211,80 @@ def check_rare_lines(tap):
     check(tap, "commands that differ in the blanks within nested quotes stay different", Case(text, text))
 
 
+def check_as_cron_control(tap):
+    text = f"A=x\nHOME=/run\nMAILTO=ops\n0 * * * * . {RECORDER}\n"
+    copy = f"A=x\nHOME=/etc\nMAILTO=dev\n1 * * * * . {RECORDER}\n"
+    expected, seen, _ = run(Case(text, copy, as_cron=True))
+    equal = [name for one, other in zip(expected, seen) for name, a, b in zip(one._fields, one, other) if a == b]
+    tap.check(len(expected) == len(seen) == 2 and equal == ["arguments", "input"],
+              "the comparison finds a difference in the directory, and in each part of a mail", [expected, seen])
+
+
+def check_as_cron_lines(tap):
+    text = f"""0 * * * * . {RECORDER}; exit 1
+        A=text
+        1 * * * * . {RECORDER}; exit 2
+        HOME=/run
+        MAILTO=a@example.com,b
+        0 * * * * . {RECORDER} # three times
+        0 * * * * . {RECORDER} # three times
+        @hourly . {RECORDER} # three times
+        59,0 * * * * . {RECORDER} # twice in one of three minutes
+        0,1 * * * * . {RECORDER} # twice in one of three minutes
+        MAILTO=""
+        0 * * * * . {RECORDER} # three times\n"""
+    counts = check(tap, "with --as-cron, repeated lines, HOME, MAILTO and exit statuses have cron's effects",
+                   Case(text, text, as_cron=True))
+    tap.check(counts == {Start: 10, Mail: 8}, "cron has started and mailed each of those lines", [counts])
+
+
+def await_mail(simulation, machine, minutes):
+    """Wait until each of MINUTES has had its two starts and its mail."""
+    def arrived():
+        simulation.events += [dataclasses.replace(event, clock=machine.resumed) for event in machine.new_events()]
+        kinds = [event.kind for event in simulation.events if event.host == machine.host.name]
+        return kinds.count("start") >= 2 * minutes and kinds.count("mail") >= minutes
+
+    wait_for(arrived, f"{machine.host.name} has started both jobs and mailed the short one's output {minutes} times")
+
+
+def play_overlap(simulation):
+    """A job that waits for the lock on /run/overlap runs until the last minute."""
+    simulation.run(simulation.begin + MINUTE)  # the server learns of the jobs
+    simulation.servers.advance(simulation.end)  # a later step would expire the leases
+    gates = [simulation.enter_context(open(machine.root / "run/overlap", "w")) for machine in simulation.machines]
+    for gate in gates:
+        fcntl.flock(gate, fcntl.LOCK_EX)
+    for minutes in (1, 2, 3):
+        simulation.run(simulation.begin + (1 + minutes) * MINUTE)
+        for machine in simulation.machines:
+            await_mail(simulation, machine, minutes)
+    for gate in gates:
+        os.unlink(gate.name)
+        gate.close()
+    simulation.run()
+
+
+def check_overlap(tap):
+    text = (f"A=text\n59,0,1 * * * * exec 9</run/overlap; . {RECORDER}; flock -s 9; echo long\n"
+            f"59,0,1 * * * * . {RECORDER}\n")
+    check(tap, "with --as-cron, three runs of a line overlap, and each mail is sent when its own job ends",
+          Case(text, text, as_cron=True, play=play_overlap))
+
+
 def main(count=8, first=0):
-    tap, starts = Tap(timed=True), 0
+    tap, counts = Tap(timed=True), collections.Counter()
     check_control(tap)
     check_rare_lines(tap)
+    check_as_cron_control(tap)
+    check_as_cron_lines(tap)
+    check_overlap(tap)
     for seed in range(first, first + count):
         case = random_case(seed)
         file = "a file of cron.d" if case.user_field else "a user's crontab"
-        starts += check(tap, f"seed {seed}: {file} has cron's starts, with passes from {case.kind.form}", case)
-    tap.note(f"{count} random crontabs of {LINES} lines, {starts} starts")
+        effects = "starts and mails under --as-cron" if case.as_cron else "starts"
+        counts += check(tap, f"seed {seed}: {file} has cron's {effects}, with passes from {case.kind.form}", case)
+    tap.note(f"{count} random crontabs of {LINES} lines, {counts[Start]} starts, {counts[Mail]} mails")
     return tap.finish()
 
 

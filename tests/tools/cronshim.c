@@ -9,15 +9,19 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* Wait for all jobs, print SECONDS, and return when a byte arrives. */
+/*
+ * Wait for all jobs, print SECONDS, and return when a byte arrives.  While
+ * /run/overlap exists, the jobs are left running.
+ */
 unsigned
 sleep(unsigned seconds)
 {
 	ssize_t len;
 	char byte;
 
-	while (wait(NULL) != -1 || errno == EINTR)
-		continue;
+	if (access("/run/overlap", F_OK) == -1)
+		while (wait(NULL) != -1 || errno == EINTR)
+			continue;
 	dprintf(STDOUT_FILENO, "%u\n", seconds);
 	do
 		len = read(STDIN_FILENO, &byte, 1);

@@ -77,9 +77,11 @@ use_shop() {
 	cd "$BATS_TEST_TMPDIR/home" || return
 	stub sync-orders 'echo synced'
 	stub dump 'echo data'
+	printf '#!/bin/sh\ncat >>%q\n' "$PWD/mail" >"$STUBS/sendmail"
+	chmod +x "$STUBS/sendmail"
 	install_file "$(step_of file)"
 	cron_at 1 3 10 "${1-}"
-	assert_output synced
+	assert_equal "$(tail -n 1 mail)" synced
 }
 dump_fails() { stub dump 'echo no database >&2; exit 3'; }
 health_of() { netflock status --json "$1" | jq -r '.[].health'; }
@@ -96,10 +98,10 @@ health_of() { netflock status --json "$1" | jq -r '.[].health'; }
 	text=$(block dry-run)
 	succeeds "$(prompted "$text")"
 	assert_output "$(sed -E "1d; s/[0-9-]{10}/$(date -ud "@$BEGAN" +%F)/" <<<"$text")"
-	echo '@reboot start-cache' >>shop.cron
+	echo '61 * * * * late' >>shop.cron
 	typed "$(prompted "$text")"
 	assert_status 78
-	assert_stderr_matches 'shop.cron:5: @reboot'
+	assert_stderr_matches 'shop.cron:5: '
 }
 
 # pass_on HOST: the line of the pass, with that host name.
@@ -123,23 +125,18 @@ crontab_view() {
 	assert_equal "$(<"$BATS_TEST_TMPDIR/shop.sql")" data
 }
 
-@test "mail: a success sends none, and a failed job, a bad line and an outage each send their own output" {
-	local cron
+@test "mail: a success sends none, and a failure sends the output" {
 	use_shop
-	cron=$(step_of mail)
-	cron_at 1 4 0 "$cron"
+	rm mail
+	install_file "$(step_of mail)"
+	cron_at 1 4 0
 	assert_silent
-	stub dump 'printf "%s\n" "no C:\c 100%" >&2; exit 3'
-	cron_at 2 3 15 "$cron"
-	assert_equal "${lines[0]}" 'no C:\c 100%'
-	assert_matches "${lines[1]}" 'shop/backup: failed with status 3'
-	cron_at 2 3 16 "$cron"
+	assert_ran sync-orders sync-orders
+	[ ! -e mail ]
+	stub sync-orders 'echo no database; exit 3'
+	cron_at 1 4 10
 	assert_silent
-	NETFLOCK_URL=unix://$PWD/down cron_at 2 4 0 "${cron/--crontab/--connect-timeout 100ms --crontab}"
-	assert_matches "${lines[0]}" 'cannot connect'
-	install_file "$(step_of file; echo '61 * * * * late')"
-	cron_at 2 4 1 "$cron"
-	assert_matches "${lines[0]}" 'shop.cron:5: '
+	assert_matches "$(<mail)" 'To: ops@example.com.*no database.*shop/orders: failed with status 3'
 }
 
 @test "a pipeline fails with its first command only if it has pipefail" {

@@ -61,17 +61,10 @@ def lists_same_jobs(old, new):
     return jobs == blocks and keeps_notes and dict(old, stdout=new["stdout"]) == new
 
 
-def detached_comment(result):
-    """Whether 1.3.0 has ignored a "# netflock:" that now belongs to a later job."""
-    return "no job follows on the next line" in "".join(result["stderr"] + result["syslog"])
-
-
 def explains(case, old, new):
     if new == with_advice_to_waiter(old) or old == without_as_cron(new):
         return True
     if case.form == "crontab" and "--dry-run" in case.argv and lists_same_jobs(old, new):
-        return True
-    if detached_comment(old) and new["status"][0] in ("0", "1", "78", old["status"][0]):
         return True
     if any(word.startswith("--crontab") for word in case.argv) and new == with_blame_on_crontab(old):
         return True

@@ -21,7 +21,7 @@ JOB_COMMANDS = ["probe", "probe a 'b c'", "fail", "probe %line one%line two", "p
 CRONTAB_LINES = ["", "# comment", "COLOR=red", "COLOR = 'dark blue'", "MAILTO=ann", f"SHELL={BIN}/shell",
                  "CRON_TZ=UTC", "LOGNAME=eve", "TZ=Asia/Tokyo"]
 ODD_CRONTAB_LINES = ["@reboot probe", "61 * * * * probe", "* * * *", "0 12 * * *", "0 12 * * * ann probe", "garbage",
-                     "CRON_TZ=Mars/Base", "COLOR='open", "0 0 30 2 * probe", "# netflock: stray\n",
+                     "CRON_TZ=Mars/Base", "COLOR='open", "0 0 30 2 * probe", "# netflock: stray\n# @daily probe",
                      "0 0 12 * * * probe", "# netflock: job0\n@yearly probe other", "#netflock -n"]
 ODD_COMMENT_WORDS = ["'open", "second third", "''", "--frob", "-c probe", "-- x", "# note", "--ttl", "-é", "a/b", "-h"]
 

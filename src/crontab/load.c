@@ -147,6 +147,14 @@ defers_findings(const struct crontab_call *call)
 	return call->as_cron && call->makes_passes && !call->loop && !by_hand;
 }
 
+/* The server stores this, so it is too short to confirm a guessed password. */
+static uint64_t
+fingerprint(const struct text *file)
+{
+	return (uint64_t)file->len << 8 |
+	       (text_hash(TEXT_HASH, file->data, file->len) & 0xff);
+}
+
 /* F says why no job runs, if its status is set. */
 static void
 print_findings(struct load *l, const struct failure *f)
@@ -196,8 +204,7 @@ load_crontab(struct load *l, struct crontab *c)
 		(void)crontab_parse(c,
 		    (struct span){ text_string(&text), text.len }, &host, &f);
 	if (call->as_cron && l->findings.hash != 0)
-		l->findings.hash =
-		    text_hash(l->findings.hash, text.data, text.len);
+		l->findings.hash += fingerprint(&text);
 	if (f.status != STATUS_OK || !defers_findings(call))
 		print_findings(l, &f);
 	l->noted = true;

@@ -42,9 +42,9 @@ has_succeeded() { as_deploy 'netflock status --max-age 1h shop/orders'; }
 	sh -ec "$(block host)"
 	printf '#!/bin/sh\ncat >>~deploy/mail\n' | install /dev/stdin /usr/sbin/sendmail
 	printf '#!/bin/sh\necho "$LOGNAME $PWD"\n[ ! -e ran ] && touch ran\n' | install /dev/stdin /usr/local/bin/sync-orders
-	block file | sed 's|^\*/10|*|; /backup/,$d' >shop.cron
+	block mail | sed 's|^\*/10|*|' >shop.cron
 	sh -ec "$(block install)"
-	block mail | crontab -u deploy -
+	block pass | crontab -u deploy -
 	wait_until has_succeeded
 	wait_until grep -qs 'shop/orders: failed with status 1' ~deploy/mail
 	crontab -u deploy -r

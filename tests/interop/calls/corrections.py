@@ -47,8 +47,9 @@ def with_blame_on_crontab(result):
 
 
 def without_as_cron(result):
-    """RESULT without the line of --as-cron in the help or in the table of options."""
-    return dict(result, stdout=[line for line in result["stdout"] if not re.match(r"(option)?\s+--as-cron\s", line)])
+    """RESULT without --as-cron in the help or in the table of options."""
+    return dict(result, stdout=[line.replace(" [--as-cron]", "") for line in result["stdout"]
+                                if not re.match(r"(option)?\s+--as-cron\s", line)])
 
 
 def lists_same_jobs(old, new):

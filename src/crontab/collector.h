@@ -29,8 +29,7 @@ struct collector_shared {
 
 struct collector_links {
 	int pipe, front;
-	/* Readable when the pass is about to exit, which waits for our close.
-	 */
+	/* Readable when the pass waits only for us to close it. */
 	int pass;
 	const struct collector_shared *shared;
 	struct signals *stops;

@@ -45,8 +45,7 @@ void output_close(struct output *o);
 int64_t output_mail_held(struct outputs *all);
 /* A shutdown has begun. */
 void output_stop(struct outputs *all);
-/* Wait until the output is passed on.  Returns a stop signal that came, or 0.
- */
+/* Wait until the output is passed on.  Returns a stop signal, or 0. */
 int output_finish(struct outputs *all);
 
 /* From now on, the errors and warnings of this process go into O's mail. */

@@ -492,6 +492,7 @@ use_shop() {
 	echo "$1" >shop.cron
 	stub sync-orders
 	stub dump 'echo data; echo dumped >&2'
+	printf '#!/bin/sh\ncat >/dev/null\n' | install /dev/stdin "$STUBS/sendmail"
 }
 pass_at() { at "$@" && as_cron "$(here "$(manual_example shop-cron)")"; }
 

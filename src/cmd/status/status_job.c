@@ -72,8 +72,7 @@ result_word(const struct view *v)
 	return v->last_run == &s->success ? "success" : "failure";
 }
 
-/* "success", "success 1", "failure 2", "failure, vanished", "skipped" or "-".
- */
+/* Such as "success", "success 1", "failure 2" or "failure, vanished". */
 static void
 put_result(struct text *out, const struct view *v)
 {

@@ -28,8 +28,7 @@ is_running(const struct snapshot *lock, const struct snapshot_claim *claim)
 		if (lock->holders[i].fence == claim->fence &&
 		    lock->holders[i].state != SNAPSHOT_COOLING)
 			return true;
-	/* The server lists only some of many sharers, the expired ones first.
-	 */
+	/* Of many sharers, the server lists some, the expired ones first. */
 	return claim->status < 0 &&
 	       lock->holder_total > (int64_t)lock->holder_count;
 }

@@ -95,7 +95,7 @@ journal_has() { journalctl -u "$unit" -p "$1" | grep -e "$2"; }
 	wait_until journal_has warning 'shop/bad: .*status 3'
 	wait_until journal_has info 'shop/good: routine'
 	wait_until journal_has info 'shop/good: ended'
-	! journal_has warning shop/good
+	! journal_has warning shop/good || fail "a routine line is a warning"
 }
 
 @test "no unit leaves SIGPIPE ignored for its job, as systemd does by default" {

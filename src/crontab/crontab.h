@@ -13,8 +13,11 @@
  *     upgrade.c                     the first pass after netflock 1.3.0
  *     handover.c                    what follows from the results
  *     children.c, start.c           a process and an ordinary run for each job
- *     copies.c, overrun.c           a repeated line, and a lost due time
  *     room.c                        whether that fits under the process limit
+ *     copies.c, overrun.c           a repeated line, and a lost due time
+ *     output.c, collector.c         a job's pipe, and the process that reads it
+ *     spool.c, mail.c, sendmail.c   from there to a mail or the log
+ *     reload.c, former.c            a loop's new settings, and its old server
  *
  * Steps of use: crontab_parse(); read the jobs; crontab_free() in any case.
  */

@@ -7,6 +7,7 @@
 #include "base/seen.h"
 #include "crontab/catalog.h"
 #include "crontab/listing.h"
+#include "crontab/start.h"
 #include "crontab/upgrade.h"
 
 struct edit {
@@ -61,6 +62,12 @@ compare(struct edit *e, bool active)
 	return EDIT_DONE;
 }
 
+static bool
+overlaps(const struct edit *e, const struct crontab_job *job)
+{
+	return job->overlaps || start_overlaps(e->member->call, job);
+}
+
 /* Send ACTION for each job that inherits, and postpone those where it fails. */
 static void
 transfer(struct edit *e, enum roster_action action)
@@ -75,6 +82,8 @@ transfer(struct edit *e, enum roster_action action)
 		if (!job->inherits)
 			continue;
 		q->action = action;
+		if (action == ROSTER_EXPORT && overlaps(e, e->file->jobs[i]))
+			q->action = ROSTER_EXPORT_SHARED;
 		q->name =
 		    action == ROSTER_EXPORT ? job->entry->name : job->own.name;
 		q->due_ms = e->jobs[i].due.time > 0 ? e->jobs[i].due.time : 0;
@@ -87,6 +96,7 @@ transfer(struct edit *e, enum roster_action action)
 		if (q->state == ROSTER_DONE && !q->carried.failed)
 			continue;
 		catalog_postpone(&e->catalog.jobs[i]);
+		e->jobs[i].blocked = q->state == ROSTER_UNCLAIMED;
 		e->postponed = true;
 	}
 }

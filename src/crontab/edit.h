@@ -13,6 +13,7 @@
 struct edit_job {
 	struct due due; /* its time is -1 if the job has no schedule */
 	enum due_duty duty;
+	bool blocked; /* an earlier run of its counterpart keeps it out */
 };
 
 enum edit_result {

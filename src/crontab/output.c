@@ -218,7 +218,7 @@ await_log(const struct output *o)
 		(void)recv(o->channel, &byte, 1, 0);
 }
 
-/* What a pass prints, cron would mail a second time. */
+/* What a pass prints, cron would mail a second time.  JSON is for a log. */
 static bool
 mail_message(void *arg, enum message_event event, const char *line)
 {
@@ -226,7 +226,8 @@ mail_message(void *arg, enum message_event event, const char *line)
 
 	if (message_is_problem(event) && mail_route(&o->source) != MAIL_LOG)
 		return send_packet(o, COLLECTOR_MESSAGE, line) &&
-		       !o->source.call->loop && !isatty(STDERR_FILENO);
+		       !o->source.call->loop && !message_is_json() &&
+		       !isatty(STDERR_FILENO);
 	if (event == MESSAGE_ENDED || event == MESSAGE_ERROR)
 		await_log(o);
 	return false;

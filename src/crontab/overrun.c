@@ -4,6 +4,8 @@
 #include <string.h>
 
 #include "crontab/start.h"
+#include "options/job.h"
+#include "options/options.h"
 #include "run/job.h"
 #include "run/report.h"
 
@@ -25,20 +27,16 @@ is_blocked_by_own_run(const struct report *r)
 	       strcmp(holder->name, r->name) == 0;
 }
 
-void
-overrun_report(const struct start *s, const struct report *r)
+static void
+warn(const struct start *s, const struct job_spec *spec,
+    struct overrun_facts facts)
 {
-	const struct job_spec *spec = r->job->spec;
-	const struct overrun_facts facts = { .blocked =
-						 is_blocked_by_own_run(r),
-		.last_chance = s->last_chance,
-		/* A wait that runs out has its own message. */
-		.intended =
-		    spec->waiting.expects_busy || !spec->waiting.nonblock,
-		.as_cron = s->call->as_cron,
-		.loop = s->call->loop };
 	char time[SCHEDULE_TIME];
 
+	facts.last_chance = s->last_chance;
+	facts.intended |= spec->waiting.expects_busy;
+	facts.as_cron = s->call->as_cron;
+	facts.loop = s->call->loop;
 	if (overrun_is_reported(&facts))
 		message_say(MESSAGE_WARNING, s->name,
 		    "skipped the run of %s, because the previous one is still "
@@ -48,4 +46,29 @@ overrun_report(const struct start *s, const struct report *r)
 			? " with an exclusive lock"
 			: " (in the job's '# netflock:' comment, -s lets runs "
 			  "overlap, and -n skips them silently)");
+}
+
+/* A wait that runs out has its own message. */
+void
+overrun_report(const struct start *s, const struct report *r)
+{
+	warn(s, r->job->spec,
+	    (struct overrun_facts){ .blocked = is_blocked_by_own_run(r),
+		.intended = !r->job->spec->waiting.nonblock });
+}
+
+void
+overrun_report_counterpart(const struct start *s)
+{
+	const struct options_line line = { .plain = s->job->plain };
+	struct failure ignored;
+	struct options *o = options_of_comment(
+	    s->call->options, s->job->options, s->name, &ignored);
+	struct job_spec spec;
+
+	if (o == NULL)
+		return;
+	spec = options_job_of_line(o, &line);
+	warn(s, &spec, (struct overrun_facts){ .blocked = true });
+	options_free(o);
 }

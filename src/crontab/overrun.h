@@ -18,5 +18,7 @@ struct overrun_facts {
 bool overrun_is_reported(const struct overrun_facts *facts);
 /* R is how the run of S has come out. */
 void overrun_report(const struct start *s, const struct report *r);
+/* S is not started, because a run under its former name goes on. */
+void overrun_report_counterpart(const struct start *s);
 
 #endif

@@ -8,6 +8,7 @@
 #include "base/message.h"
 #include "crontab/former.h"
 #include "crontab/name.h"
+#include "crontab/overrun.h"
 #include "crontab/room.h"
 #include "crontab/turn.h"
 
@@ -203,23 +204,32 @@ start_run(struct pass *p, struct start *s, int64_t ask_at)
 	return false;
 }
 
-static void
-start_job(struct pass *p, size_t i, int64_t ask_at)
+static struct start
+describe_start(const struct pass *p, size_t i)
 {
 	const struct due *due = &p->jobs[i].due;
 	const struct schedule schedule = crontab_schedule(p->crontab->jobs[i]);
-	bool is_first_attempt = p->requests[i].state == ROSTER_UNCLAIMED ||
-				p->requests[i].state == ROSTER_UNKNOWN;
 	struct start s = { .call = p->member->call,
 		.job = p->crontab->jobs[i],
 		.due_ms = due->time,
 		.repeated = due->phase != DUE_FIRST,
-		.last_chance = is_first_attempt && p->jobs[i].duty == DUE_OWN &&
+		.last_chance = due_is_timely(due) &&
 			       due_expires(due, &schedule, p->member->minute),
 		.awaited = is_awaited(p, i) };
-	bool started;
 
 	snprintf(s.name, sizeof(s.name), "%s/%s", s.call->name, s.job->name);
+	return s;
+}
+
+static void
+start_job(struct pass *p, size_t i, int64_t ask_at)
+{
+	bool is_first_attempt = p->requests[i].state == ROSTER_UNCLAIMED ||
+				p->requests[i].state == ROSTER_UNKNOWN;
+	struct start s = describe_start(p, i);
+	bool started;
+
+	s.last_chance &= is_first_attempt && p->jobs[i].duty == DUE_OWN;
 	warn_of_zones(p);
 	if (is_first_attempt && start_overlaps(s.call, s.job) &&
 	    copies_open(&s.copies, s.job, s.due_ms) == -1)
@@ -288,6 +298,12 @@ start_jobs(struct pass *p)
 		if (p->jobs[i].duty == DUE_NONE &&
 		    p->jobs[i].due.phase == DUE_FIRST)
 			warn_of_zones(p);
+		if (p->jobs[i].duty == DUE_NONE && p->jobs[i].blocked &&
+		    !m->roster.pause.current) {
+			struct start s = describe_start(p, i);
+
+			overrun_report_counterpart(&s);
+		}
 		if (decision == DUE_START)
 			start_job(p, i,
 			    p->began + p->jobs[i].due.delay_ms * DEADLINE_MS);

@@ -21,7 +21,12 @@ enum roster_action {
 	/* These return DONE, or else OPEN. */
 	ROSTER_DROP,   /* stop watching it */
 	ROSTER_SHELVE, /* the same, and count even an unknown job as dropped */
-	ROSTER_EXPORT, /* block it and fill "carried"; OPEN: it is in use */
+	/*
+	 * Block it and fill "carried".  While it is in use, the result is OPEN,
+	 * or UNCLAIMED if it has not claimed "due_ms".
+	 */
+	ROSTER_EXPORT,
+	ROSTER_EXPORT_SHARED, /* for a counterpart whose runs may overlap */
 	ROSTER_IMPORT, /* continue from "carried"; OPEN: the pass is outdated */
 	ROSTER_DESCRIBE, /* put its schedule, if any, into "carried" */
 	ROSTER_RUNNING	 /* OPEN: it runs on this host */

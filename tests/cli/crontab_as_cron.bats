@@ -79,6 +79,32 @@ end_slow_run() {
 	end_slow_run
 }
 
+@test "a running plain job overlaps its edited line, but keeps out a named one, with a warning" {
+	local line="* * * * * ./note job; $FIRST_BLOCKS"
+	crontab "$line"
+	start_slow_run --as-cron
+	crontab '# netflock: job' "$line"
+	quiet_cron_pass
+	clock 03:16
+	cron_pass
+	assert_matches "$said" 'shop/job: skipped the run of 2026-03-02 03:16 UTC'
+	crontab '# netflock: -n job' "$line"
+	clock 03:17
+	quiet_cron_pass
+	crontab EDITED=1 "$line"
+	clock 03:18
+	quiet_cron_pass
+	assert_noted 'job 02 03:1'{5,8}
+	end_slow_run
+}
+
+@test "a failure is an event of the JSON log, and is mailed too" {
+	crontab "$(entry job '* * * * *' '' 'exit 3')"
+	cron_pass --log json
+	assert_equal "$(jq -r '"\(.level) \(.status)"' <<<"$stderr")" 'error 3'
+	assert_matches "$(<mail)" 'failed with status 3'
+}
+
 @test "another holder of the lock, and --min-hold, are no overrun" {
 	crontab "$(entry held '* * * * *')" "$(entry cooling '* * * * *' '--min-hold 10m')"
 	background "$NETFLOCK" -t 1h shop/held sh -c "$FIRST_BLOCKS"

@@ -34,6 +34,7 @@ add_request(struct requests *batch, const char *prefix,
 		[ROSTER_DROP] = "drop",
 		[ROSTER_SHELVE] = "shelve",
 		[ROSTER_EXPORT] = "export",
+		[ROSTER_EXPORT_SHARED] = "export_shared",
 		[ROSTER_IMPORT] = "import",
 		[ROSTER_DESCRIBE] = "describe",
 		[ROSTER_RUNNING] = "running" };

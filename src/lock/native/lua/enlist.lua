@@ -87,9 +87,12 @@ end
 
 function actions.export(job)
   if not job then return 'done', '' end
-  local state = require('transfers').export(job, calls.decode(ARGV[2]).due, this_minute(), revision)
-  return state and 'done' or 'open', state
+  local counterpart = {due = calls.decode(ARGV[2]).due, overlaps = action == 'export_shared'}
+  local state = require('transfers').export(job, counterpart, this_minute(), revision)
+  if state then return 'done', state end
+  return counterpart.due > job.last.due and 'unclaimed' or 'open'
 end
+actions.export_shared = actions.export
 
 function actions.import(job)
   return (not job or text == '' or require('transfers').import(job, text, revision)) and 'done' or 'open'

@@ -69,13 +69,13 @@ local function repeat_previous_result(job)
     id = last.id}
 end
 
--- The state of JOB, or nil while it is in use.  The latest due time of its counterpart is DUE.
-function transfers.export(job, due, minute, revision)
+-- The state of JOB, or nil while it is in use.  COUNTERPART has its latest `due` time, and whether it `overlaps`.
+function transfers.export(job, counterpart, minute, revision)
   revision = math.max(revision, blocked_at(job) or 0)
   lift(job)
   schedules.begin_if_needed(job, 0)
   if transfers.is_in_use(job.key) then
-    local overlaps_now = job.limit == 0 and due > job.last.due
+    local overlaps_now = job.limit == 0 and counterpart.overlaps and counterpart.due > job.last.due
     if not overlaps_now then return nil end
     if job.last.status == '-' then repeat_previous_result(job) end
   end

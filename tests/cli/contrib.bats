@@ -38,7 +38,7 @@ command_in() { line_in "$1" | cut -d' ' -f6-; }
 }
 
 setting() { contrib "systemd/$1" | sed -n "s/^$2=//p"; }
-# start_unit HOST UNIT: only the unit or netflock.conf names the server. Messages stay out of the system log.
+# start_unit HOST UNIT: only the unit names the server. Messages stay out of the system log.
 start_unit() { NETFLOCK_URL='' start "$1" "$(setting "$2" Environment) exec $(setting "$2" ExecStart | sed 's/ --syslog//')"; }
 unit_ends() { start_unit a "$1" && ends a "$2"; }
 
@@ -184,8 +184,7 @@ running_crontab() {
 	printf '%s\n' '# netflock: backup' '@daily backup' >"$STUBS/shop.cron"
 	slow backup 'echo $$ >job; setsid -f sh -c "echo \$\$ >daemon; exec sleep 1000" </dev/null >/dev/null 2>&1'
 	stub sendmail 'cat >/dev/null'
-	echo "url = $NETFLOCK_URL" >"$STUBS/netflock.conf"
-	NETFLOCK_CONFIG=$STUBS/netflock.conf start_unit a crontab.service
+	start_unit a crontab.service
 	runs a
 	wait_until test -s "$STUBS/daemon"
 }

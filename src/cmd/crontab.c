@@ -7,6 +7,7 @@
 #include "crontab/handover.h"
 #include "crontab/load.h"
 #include "crontab/reload.h"
+#include "crontab/upgrade.h"
 #include "options/job.h"
 #include "options/options.h"
 
@@ -45,7 +46,8 @@ await_next_minute(struct passes *all, struct due_clock *clock)
 static void
 make_pass(struct passes *all, const struct crontab *c, struct due_clock clock)
 {
-	pass_make(all, c, clock);
+	pass_make(
+	    all, upgrade_choose_file(&all->member, c, clock.minute), clock);
 	handover_consider(all);
 }
 

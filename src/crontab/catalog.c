@@ -70,19 +70,11 @@ format_entry(struct text *out, const struct catalog_entry *e, bool extra)
 }
 
 void
-catalog_add(struct text *out, const struct crontab *file, const char *name,
-    const char *schedule)
+catalog_add(struct text *out, const char *name, const char *schedule)
 {
 	struct catalog_entry e = { .name = name,
 		.times = (uint32_t)schedule_hash(span_of(schedule)) };
 
-	for (size_t i = 0; i < file->count; i++) {
-		const struct crontab_job *job = file->jobs[i];
-
-		if (job->former_name != NULL &&
-		    strcmp(job->former_name, name) == 0)
-			e.command = (uint32_t)listing_hash_masked(job);
-	}
 	format_entry(out, &e, true);
 }
 

@@ -55,12 +55,8 @@ void catalog_postpone(struct catalog_job *job);
 bool catalog_format(const struct catalog *c, struct text *out);
 /* Whether that text still has ENTRY's name. */
 bool catalog_keeps(const struct catalog *c, const struct catalog_entry *entry);
-/*
- * Add an unnamed job of 1.3.0 to the text OUT.  Only its SCHEDULE is known,
- * unless NAME is the former name of a job in FILE.
- */
-void catalog_add(struct text *out, const struct crontab *file, const char *name,
-    const char *schedule);
+/* Add an unnamed job of which only the SCHEDULE is known to the text OUT. */
+void catalog_add(struct text *out, const char *name, const char *schedule);
 void catalog_free(struct catalog *c);
 
 #endif

@@ -242,7 +242,7 @@ merge(
  * People remove the variables for cron's mail, which must rename no job.  So
  * those count only if an earlier job has the name without them.
  */
-static const char *
+static void
 name_job(char *dst, const struct crontab *c, const struct crontab_job *line)
 {
 	const struct crontab_job *other =
@@ -251,7 +251,6 @@ name_job(char *dst, const struct crontab *c, const struct crontab_job *line)
 
 	if (other != NULL && other->identity != line->identity)
 		name_make(dst, line->command, ~line->identity);
-	return dst;
 }
 
 /* The job that runs TEXT, which may be new; NULL after an error. */
@@ -261,7 +260,6 @@ enter_job(struct parser *p, char *text, struct crontab_directive *d,
 {
 	const struct variables *variables = &p->c->variables;
 	const char *input = line_split_input(text);
-	char former[NAME_SIZE];
 	struct crontab_job *job;
 	struct crontab_job line = { .name = d->name,
 		.line = p->line,
@@ -284,9 +282,6 @@ enter_job(struct parser *p, char *text, struct crontab_directive *d,
 	line.identity = name_hash_command(text, line.input) + variables->hash;
 	if (!line.named)
 		name_job(d->name, p->c, &line);
-	else if (p->preamble.line != p->line - 1)
-		line.former_name =
-		    copy(p, span_of(name_job(former, p->c, &line)));
 	/* The name covers "-n" and a user before it, as in 1.3.0. */
 	if (user == USER_BEFORE_FLAG)
 		line.command += strcspn(text, LINE_BLANKS);
@@ -384,8 +379,9 @@ leave_to_cron(struct parser *p, struct crontab_job *job, const char *why)
 static int
 apply_preamble(struct parser *p, struct crontab_directive *d)
 {
-	const struct preamble *above = &p->preamble;
+	struct preamble *above = &p->preamble;
 	const struct crontab_host *host = p->host;
+	bool is_adjacent = above->line == p->line - 1;
 
 	if (above->near_miss != 0)
 		notes_add(host, above->near_miss,
@@ -393,6 +389,10 @@ apply_preamble(struct parser *p, struct crontab_directive *d)
 		    "line that begins exactly with '# netflock:'");
 	if (above->options == NULL)
 		return 0;
+	if (host->legacy && !is_adjacent) {
+		above->options = ""; /* the job stays exclusive */
+		return 0;
+	}
 	if (host->read_directive(host->arg, above->options, d, &p->fault) ==
 	    -1) {
 		reject(p, above->line, p->fault.text);
@@ -408,6 +408,7 @@ apply_preamble(struct parser *p, struct crontab_directive *d)
 		ignore(p, above->earlier,
 		    "this '# netflock:' is ignored, because a second one "
 		    "follows");
+	p->c->has_distant_name |= !is_adjacent && d->name[0] != '\0';
 	notes_on_name(host, above->line, d->name, above->options);
 	if (above->distant)
 		notes_add(host, above->line,
@@ -572,8 +573,8 @@ crontab_schedule(const struct crontab_job *job)
 		*job->zone };
 }
 
-void
-crontab_free(struct crontab *c)
+static void
+free_contents(struct crontab *c)
 {
 	for (size_t i = 0; i < c->count; i++) {
 		(void)tdelete(c->jobs[i], &c->index, compare_jobs);
@@ -587,5 +588,14 @@ crontab_free(struct crontab *c)
 		c->blocks = block->next;
 		free(block);
 	}
+}
+
+void
+crontab_free(struct crontab *c)
+{
+	if (c->legacy != NULL)
+		free_contents(c->legacy);
+	free(c->legacy);
+	free_contents(c);
 	*c = (struct crontab){ 0 };
 }

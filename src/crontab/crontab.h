@@ -10,7 +10,7 @@
  *     role.c, catalog.c, due.c      who starts what; also without I/O
  *     member.c, listing.c           this host in the server's roster
  *     turn.c, edit.c, pass.c        one pass, with its requests
- *     upgrade.c                     the first pass after netflock 1.3.0
+ *     upgrade.c                     passes after and beside netflock 1.3.0
  *     handover.c                    what follows from the results
  *     children.c, start.c           a process and an ordinary run for each job
  *     room.c                        whether that fits under the process limit
@@ -44,9 +44,7 @@ struct crontab_line {
 };
 
 struct crontab_job {
-	const char *name; /* without that of the crontab */
-	/* Its name in 1.3.0, which ignores a comment further up; or NULL. */
-	const char *former_name;
+	const char *name;  /* without that of the crontab */
 	size_t index;	   /* among the jobs */
 	unsigned line;	   /* its first */
 	uint64_t identity; /* a hash of the command, its input and variables */
@@ -72,6 +70,9 @@ struct crontab {
 	unsigned
 	    bad_job_line; /* the first that keeps a job from running, or 0 */
 	bool incomplete;  /* a bad line may belong to a job that is missing */
+	bool has_distant_name; /* a comment names a job further down */
+	/* If so, load.c adds the file as 1.3.0 reads it (upgrade.h). */
+	struct crontab *legacy;
 	/* The parser's own: */
 	struct variables variables;
 	void *index;
@@ -99,6 +100,7 @@ struct crontab_host {
 	const char *name;	 /* of the crontab */
 	size_t name_max;
 	bool as_cron, wants_notes;
+	bool legacy; /* a comment counts only directly before its job */
 	int (*find_zone)(
 	    void *arg, const char *name, struct zone *z, struct failure *f);
 	int (*read_directive)(void *arg, const char *options,

@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -138,6 +139,37 @@ remark(void *arg, enum crontab_remark kind, unsigned line, const char *text)
 		    x->load->call->path, line, text);
 }
 
+static void
+ignore_remark(
+    void *arg, enum crontab_remark kind, unsigned line, const char *text)
+{
+	(void)arg;
+	(void)kind;
+	(void)line;
+	(void)text;
+}
+
+/* HOST is a copy, since the second reading needs other settings. */
+static void
+parse(struct crontab *c, struct span text, struct crontab_host host,
+    struct failure *f)
+{
+	struct context *x = host.arg;
+
+	if (crontab_parse(c, text, &host, f) == -1 || !c->has_distant_name)
+		return;
+	user_free(&x->users);
+	x->users = (struct users){ .login = x->caller->login };
+	host.legacy = true;
+	host.wants_notes = false;
+	host.remark = ignore_remark;
+	c->legacy = malloc(sizeof(*c->legacy));
+	if (c->legacy == NULL)
+		failure_set(f, STATUS_OS, "out of memory");
+	else
+		(void)crontab_parse(c->legacy, text, &host, f);
+}
+
 /* Only the server can tell a pass from cron what earlier ones have printed. */
 static bool
 defers_findings(const struct crontab_call *call)
@@ -201,8 +233,8 @@ load_crontab(struct load *l, struct crontab *c)
 
 	*c = (struct crontab){ 0 };
 	if (read_file(call, &text, &f) == 0)
-		(void)crontab_parse(c,
-		    (struct span){ text_string(&text), text.len }, &host, &f);
+		parse(
+		    c, (struct span){ text_string(&text), text.len }, host, &f);
 	if (call->as_cron && l->findings.hash != 0)
 		l->findings.hash += fingerprint(&text);
 	if (f.status != STATUS_OK || !defers_findings(call))

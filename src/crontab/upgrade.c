@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/message.h"
 #include "crontab/catalog.h"
 #include "crontab/listing.h"
 
@@ -41,10 +42,57 @@ upgrade_catalog(
 	for (size_t i = 0; i < count; i++) {
 		if (jobs[i].carried.len > 0)
 			catalog_add(
-			    catalog, file, jobs[i].name, jobs[i].carried.data);
+			    catalog, jobs[i].name, jobs[i].carried.data);
 		text_free(&jobs[i].carried);
 	}
 	free(jobs);
 	text_free(watched);
 	return !catalog->failed || member_lacks_memory(m);
+}
+
+/*
+ * An expired host counts until a visit removes it, since all hosts expire in an
+ * outage.  So does this host's own last pass with 1.3.0: the catalog must get
+ * the generated names before their counterparts can be found.
+ */
+static const struct roster_host *
+find_legacy_host(const struct roster *r)
+{
+	for (size_t i = 0; i < r->host_count; i++)
+		if (r->hosts[i].legacy)
+			return &r->hosts[i];
+	return NULL;
+}
+
+/* Whether only 1.3.0 finds one of NAMES in FILE.  This splits NAMES. */
+static bool
+has_legacy_name(char *names, const struct crontab *file)
+{
+	const char *name;
+
+	while ((name = strsep(&names, "\n")) != NULL)
+		if (crontab_find(file->legacy, name) != NULL &&
+		    crontab_find(file, name) == NULL)
+			return true;
+	return false;
+}
+
+const struct crontab *
+upgrade_choose_file(
+    struct member *m, const struct crontab *file, int64_t minute)
+{
+	const struct roster_request q = { .operation = ROSTER_WATCHED };
+	const struct roster_host *host;
+
+	if (file->legacy == NULL)
+		return file;
+	member_begin(m, file, minute);
+	host = member_notify(m, q) ? find_legacy_host(&m->roster) : NULL;
+	if (host == NULL || !has_legacy_name(m->roster.watched.data, file))
+		return file;
+	message_note(m->call->name,
+	    "host %s made its last pass with netflock 1.3.0, so a "
+	    "'# netflock:' counts only directly before its job",
+	    roster_host_name(host));
+	return file->legacy;
 }

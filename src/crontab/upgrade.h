@@ -1,18 +1,23 @@
 /* SPDX-License-Identifier: MIT */
-/*
- * A roster of netflock 1.3.0 has no catalog.  The deployment that upgrades a
- * host may also edit its file, so the counterparts must be found without one.
- */
+/* What a pass does for a roster that netflock 1.3.0 has written. */
 #ifndef CRONTAB_UPGRADE_H
 #define CRONTAB_UPGRADE_H
 
 #include "crontab/member.h"
 
 /*
+ * Such a roster has no catalog, but the upgrade may come with an edit.
  * Add to CATALOG the scheduled jobs with generated names that FILE lacks.
  * Returns false if the pass has failed.
  */
 bool upgrade_catalog(
     struct member *m, const struct crontab *file, struct text *catalog);
+/*
+ * 1.3.0 generates a name for a job whose comment is not directly before it.
+ * Under two names the job would run twice, so this returns FILE as 1.3.0 reads
+ * it while such a host takes part, and otherwise FILE itself.
+ */
+const struct crontab *upgrade_choose_file(
+    struct member *m, const struct crontab *file, int64_t minute);
 
 #endif

@@ -11,7 +11,7 @@ FROZEN='594792789 base/mask.c
 3824690272 base/text.c text_hash
 4192412205 base/text.h TEXT_HASH
 168897641 crontab/comment.c KEYWORD comment_is_directive skip is_month comment_is_disabled_job
-3470749343 crontab/crontab.c set_variable name_job enter_job apply_preamble read_job read_comment read_statement read_line take_line crontab_parse
+3338666051 crontab/crontab.c set_variable name_job enter_job apply_preamble read_job read_comment read_statement read_line take_line crontab_parse
 599955003 crontab/line.c QUOTES begins_with line_take_word line_take_token take_quoted line_variable line_is_field line_take_times copy_input line_split_input
 1204099965 crontab/line.h LINE_BLANKS
 1273586296 crontab/name.c

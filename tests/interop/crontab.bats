@@ -79,9 +79,66 @@ check_roster() { # WRITER READER
 		crontab '# netflock: job' "$remark" "$NIGHTLY ./note job; false"
 		old pass
 		new quiet_pass
+		clock 03:16
+		new quiet_pass
 		assert_noted 'job 02 03:15'
 		assert_equal "$(watched) $(job .health shop/job)" 'job failed'
 	done
+}
+
+released_on_host() { NETFLOCK=$OLD run -78 on_host "$1"; }
+
+@test "such a job starts once while the hosts are upgraded one by one, and then gets its name" {
+	local generated
+	use_release_with_clock
+	crontab '# netflock: job' '' '* * * * * ./note job'
+	released_on_host b
+	generated=$(watched)
+	on_host a --as-cron
+	for minute in 16 17 18 40; do # the last one follows an outage
+		clock "03:$minute"
+		on_host a --as-cron
+		released_on_host b
+	done
+	assert_equal "$(watched)" "$generated"
+	assert_alarms
+	run -0 on_host a -v
+	assert_matches "$output" 'host b made its last pass with netflock 1.3.0'
+	for minute in 41 42 43; do
+		clock "03:$minute"
+		on_host a --as-cron
+		on_host b --as-cron
+	done
+	assert_noted 'job 02 03:'{15,16,17,18,40,41,42,43}
+	assert_equal "$(watched)" job
+	assert_alarms
+}
+
+@test "such a job follows a host that goes back to the released version, and stays exclusive" {
+	use_release_with_clock
+	crontab '# netflock: job' '' '20 3 * * * ./note job; false'
+	on_host a --as-cron
+	released_on_host b
+	for minute in 16 20; do
+		clock "03:$minute"
+		run "-$((minute == 20))" on_host a --as-cron
+		released_on_host b
+	done
+	assert_noted 'job 02 03:20'
+	assert_alarms "$(watched)"
+	run -1 netflock --crontab "$FILE" --rerun "shop/$(watched)"
+	assert_noted 'job 02 03:'{20,20}
+}
+
+@test "a job keeps its name beside a released host whose file has the comment directly before it" {
+	use_release_with_clock
+	crontab '# netflock: job' '* * * * * ./note job'
+	NETFLOCK=$OLD on_host b
+	sed -i 1G "$FILE"
+	clock 03:16
+	on_host a
+	assert_equal "$(watched)" job
+	assert_noted 'job 02 03:'{15,16}
 }
 
 @test "a job that the released version has dropped leaves the catalog" {

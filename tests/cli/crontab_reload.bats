@@ -97,7 +97,7 @@ moves() { times_said "$ERR" server-changed; }
 
 @test "with an unusable file it keeps its settings, and reports each fault once" {
 	local n=1
-	next() { n=$((n + 1)) && tick "03:$((14 + n))" $n; }
+	next() { n=$((n + 1)); tick "03:$((14 + n))" $n; }
 	each_minute
 	on 0
 	loop

@@ -26,12 +26,13 @@ LONGER = {"schedule/compare": ["20", "2"], "schedule/cron": ["--all-zones"], "sc
           "schedule/fleet": ["--long"], "schedule/month": ["--long"]}
 # --rest leaves these out, because CI has no time to compile OpenSSL.
 NOT_IN_CI = ("static",)
-# The jobs of "make check" begin with one of these. With installing and building they must take less than five minutes on two processors.
-# They may use only the packages of $quick in bootstrap.sh.
+# The jobs of "make check" begin with one of these. With installing and building they must take less than four minutes on two processors.
+# They may use only the packages of $quick in bootstrap.sh, and no released program.
 QUICK = ("unit/", "fuzz/", "layers", "protocols/directed", "protocols/histories", "protocols/page", "faults/chaos", "faults/matrix",
-         "interop/python_doc", "cli/config", "cli/deaths", "cli/help", "cli/history", "cli/holding", "cli/interrupted", "cli/names", "cli/once",
-         "cli/readme", "cli/recipes", "cli/report", "cli/reset", "cli/shared", "cli/signals", "cli/status", "cli/transparency",
-         "cli/troubleshooting", "cli/advice", "cli/migrate", "cli/bystanders/command", "cli/bystanders/link", "cli/crontab_")
+         "cli/config", "cli/deaths", "cli/help", "cli/history", "cli/holding", "cli/names", "cli/once",
+         "cli/readme", "cli/recipes", "cli/report", "cli/reset", "cli/signals", "cli/status", "cli/transparency",
+         "cli/advice", "cli/migrate", "cli/bystanders/command",
+         "cli/crontab_as_cron", "cli/crontab_edits", "cli/crontab_file", "cli/crontab_hosts", "cli/crontab_mail", "cli/crontab_pass")
 # The jobs of "make asan T=--sanitizers" begin with one of these.
 SANITIZED = ("unit/", "sanitizers/backends", "sanitizers/descriptor", "sanitizers/reports", "cli/migrate", "cli/health", "cli/interpreter")
 TAG = "# bats test_tags=long"

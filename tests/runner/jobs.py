@@ -40,9 +40,11 @@ TAG = "# bats test_tags=long"
 BATS_LOCALE = {"LC_ALL": "C"}
 # A bats file with such a line is run once for each of these words, which it finds in that variable of the environment.
 FOR_EACH = re.compile(r"^# for each ([A-Z]+): (.*)$", re.MULTILINE)
-# These take longest: they begin first, so that none of them is alone at the end.  The drill starts beside three jobs that mostly wait.
-# With autogroups, the kernel gives each session an equal share, and all of the drill's servers would starve in their one.
-SLOW = ("drill", "faults/replies", "faults/network", "cli/waiting",
+# No other job starts while this one runs, and it is the first of SLOW.  With autogroups, the kernel gives each session an equal
+# share, so the drill's servers would starve in their one, and each outage would last several times as long as planned.
+ALONE = "drill"
+# These take longest: they begin first, so that none of them is alone at the end.
+SLOW = (ALONE, "faults/replies", "faults/network", "cli/waiting",
         "protocols/variants", "builds", "model", "static", "faults/interruptions", "protocols/histories", "faults/chaos", "faults/sweep", "cli/completions", "cli/scripts", "cli/doctor",
         "faults/stopping", "cli/reset", "cli/acl", "cli/reset-all", "faults/refusals",
         "cli/deaths", "cli/holding", "cli/interrupted", "cli/completions_quoting", "cli/build", "cli/comparison", "cli/lint")
@@ -84,8 +86,8 @@ def proofs():
     if not os.environ.get("VARIANT"):
         found.append(("builds", ["bash", f"{ROOT}/tests/builds.sh"], 120))
         found.append(("static", ["bash", f"{ROOT}/tests/static.sh"], 600))
-        # One round of each operation, all at once: they mostly wait.  "make drill" runs twenty.
-        one_round = ["--tap", "--rounds", "1", "--parallel", "10", "--patience", "15"]
+        # One round of each operation.  More at once would saturate two processors.  "make drill" runs twenty.
+        one_round = ["--tap", "--rounds", "1", "--parallel", "5", "--patience", "15"]
         found.append(("drill", [f"{ROOT}/tests/drill/drill.py", *one_round], 300))
         # A sanitizer's library or a static program would keep libfaketime out.
         for name, limit in (("cron", 300), ("syntax", 300), ("fleet", 600), ("month", 600)):

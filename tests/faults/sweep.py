@@ -83,8 +83,9 @@ SCRIPT = 'read -r word && $0 "$1" "$2"; exit 0'
 KILLED_SHELL = '$0 "$1" "$2" & until [ -s "$3" ]; do sleep 0.02; done; sleep 0.2; kill -KILL $$'
 # The script opens the lock file itself: if this process ever had the descriptor, netflock might stop it as a holder.
 # Its arguments: the work (3), the lock file, the file for stderr, and the command line of inject.
-# inject must be a daemon: if it were stopped as a step of the script, netflock would die with it.
-FD_SCRIPT = 'exec 9>"$3"; setsid "${@:5}" </dev/null 2>"$4" & events=$6; exec {events}>&-; ' + SCRIPT
+# inject must not be a child of the script.  A front that takes over stops a new child as a step, even one with its own session.
+# netflock would then die with its tracer, and nobody would report its status.
+FD_SCRIPT = 'exec 9>"$3"; setsid --fork "${@:5}" </dev/null 2>"$4"; events=$6; exec {events}>&-; ' + SCRIPT
 ALIVE = 42  # the competitor's status if the first one's tree lives
 ROLES = {"run": "front,keeper", "waiting": "front,keeper", "reset": "front,keeper",
          "acquire": "acquire,front,keeper", "revoke": "acquire,front,keeper",

@@ -699,8 +699,7 @@ is_not_held() { ! is_held; }
 	assert_status 69
 	assert_equal "$(cat "$OUT")" ""
 	wait_until assert_free
-	: >"$SLOW_GO"
-	kill -CONT "$front"
+	: >"$SLOW_GO" # the keeper continues the front when it exits
 	wait_until none_of_ours
 }
 

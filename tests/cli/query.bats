@@ -12,7 +12,7 @@ assert_agrees() { cmp <(outcome "$TOOLS/query" "$@") <(outcome redis-cli "$@") |
 	printf 'a\0b\r\n\xff' | $R -x SET binary
 	$R SET empty ''
 	for words in PING 'GET '{binary,empty,none} 'EXISTS binary' ROLE 'PUBSUB '{CHANNELS,'NUMSUB a b'} 'INFO keyspace' \
-		'CLIENT LIST TYPE pubsub' FLUSHALL; do
+		'CLIENT LIST TYPE pubsub' 'CONFIG GET save' 'KEYS binary' 'KEYS none' 'SET empty a NX' 'PTTL none' FLUSHALL; do
 		assert_agrees -s "$SERVER_DIR/s" $words
 		PATH=/none "$TOOLS/query" -e -s "$SERVER_DIR/s" $words
 	done

@@ -21,19 +21,37 @@ static const struct command {
 	const char *name, *subcommand;
 	bool verbatim; /* no newline is added */
 } commands[] = {
+	{ .name = "ACL", .subcommand = "DELUSER" },
+	{ .name = "ACL", .subcommand = "SETUSER" },
 	{ .name = "CLIENT", .subcommand = "LIST", .verbatim = true },
 	{ .name = "CLUSTER", .subcommand = "INFO", .verbatim = true },
+	{ .name = "CLUSTER", .subcommand = "KEYSLOT" },
+	{ .name = "CLUSTER", .subcommand = "MYID" },
 	{ .name = "CLUSTER", .subcommand = "NODES", .verbatim = true },
+	{ .name = "CONFIG", .subcommand = "GET" },
+	{ .name = "CONFIG", .subcommand = "RESETSTAT" },
+	{ .name = "CONFIG", .subcommand = "SET" },
+	{ .name = "DBSIZE" },
+	{ .name = "DEL" },
 	{ .name = "EXISTS" },
 	{ .name = "FLUSHALL" },
 	{ .name = "GET" },
+	{ .name = "HGET" },
 	{ .name = "INFO", .verbatim = true },
+	{ .name = "KEYS" },
+	{ .name = "LRANGE" },
 	{ .name = "PING" },
+	{ .name = "PTTL" },
 	{ .name = "PUBSUB" },
 	{ .name = "ROLE" },
 	{ .name = "SENTINEL", .subcommand = "GET-MASTER-ADDR-BY-NAME" },
 	{ .name = "SENTINEL", .subcommand = "MASTER" },
+	{ .name = "SET" },
+	{ .name = "TIME" },
+	{ .name = "TTL" },
+	{ .name = "TYPE" },
 	{ .name = "ZCARD" },
+	{ .name = "ZRANGE" },
 };
 
 static bool

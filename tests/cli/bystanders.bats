@@ -205,6 +205,37 @@ slow_to_die() {
 	assert_in_doubt a
 }
 
+has_no_memory() { [ -z "$(tr -d '\0' <"/proc/$1/cmdline")" ]; }
+is_gone_or_kept_for() { process_gone "$(<"$1.pid")" || is_kept_for "$1"; }
+next_task_and_die_slowly() {
+	next_task_and_die
+	kill -KILL "$(<b.pid)"
+	wait_until has_no_memory "$(<b.pid)"
+}
+
+# While the kernel frees its memory, a dying process has no stack, but still has its streams.
+@test "a task is not spared because its worker is slow to die" {
+	cat >slow.py <<-'EOF'
+		import mmap, os, subprocess
+		for task, pages in (["cat", "go"], 1), (["idle", "a"], 100000):
+		    if os.fork() == 0:
+		        os.setsid()
+		        os.dup2(os.open(os.devnull, os.O_RDWR), 0)
+		        memory = mmap.mmap(-1, pages * 4096, mmap.MAP_SHARED | mmap.MAP_POPULATE)
+		        print(os.getpid(), file=open("b.pid", "w"), flush=True)
+		        os._exit(subprocess.call(task, stdout=subprocess.PIPE))
+		    os.wait()
+	EOF
+	start dash 'python3 slow.py; true'
+	wait_until eval '[ "$(named cat)" ]'
+	wait_for_survey
+	unseen next_task_and_die_slowly
+	# It is stopped only if the keeper still finds the worker.
+	wait_until is_gone_or_kept_for a
+	kill -KILL "$(<a.pid)" || process_gone "$(<a.pid)"
+	assert_survivors
+}
+
 @test "a service does not pass for the parallel step of a sibling that is slow to die" {
 	start dash "setsid idle a & setsid $(slow_to_die) >log & wait \$!; echo >waited; tail -f /dev/null"
 	started a b

@@ -493,6 +493,8 @@ MUTANTS = [
      ["unit/test_triage", "cli/interrupted: older than the lock"]),
     ("a forked worker is taken for a daemon", "run/supervise/census.c", "is_worker", "ring_has(&c->stacks, t->stack)", "false",
      ["cli/bystanders: a forked worker"]),
+    ("a dying worker is taken for a daemon", "run/supervise/census.c", "is_worker", "proc_is_exiting(t->pid)", "false",
+     ["cli/bystanders: its worker is slow to die"]),
     ("the streams of a dying parent look shared", "run/workload/family.c", "read_child", "!proc_is_exiting(parent)", "true",
      ["cli/bystanders: its parent is slow to die"]),
     ("a step that an incomplete survey missed is a daemon", "run/supervise/census.c", "census_confirm", "!c->loop->job.work->incomplete", "true",

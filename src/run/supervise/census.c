@@ -289,6 +289,9 @@ static bool
 is_worker(const struct census *c, const struct traits *t,
     const struct triage_process *facts)
 {
+	/* An exiting one has no stack, and its task inherits its verdict. */
+	if (t->forked && t->stack == 0)
+		return facts->orphan && proc_is_exiting(t->pid);
 	if (t->forked)
 		return ring_has(&c->stacks, t->stack);
 	if (!facts->orphan || is_job_session(c, t->session) ||

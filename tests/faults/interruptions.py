@@ -2,11 +2,12 @@
 # SPDX-License-Identifier: MIT
 """Every form of holding a lock, stopped in every way, with every kind of workload (TAP).
 
-usage: interruptions.py [--rounds N] [--jobs N] [--defaults] [--[no-]old-kernel] [FORM/STOP/WORKLOAD]...
+usage: interruptions.py [--rounds N] [--jobs N] [--defaults] [--[no-]old-kernel] [--sample] [FORM/STOP/WORKLOAD]...
 
 The operands are shell patterns that choose cells.  --defaults uses the default lease and grace instead of short ones.
 --old-kernel withholds the exit status of a script, as Linux 6.1 does from all but root.
 It is the default before 6.15.
+--sample runs each pair of a stop and a workload in only one form.  The forms are shuffled, so each run has other cells.
 
 In each cell a second job waits for the lock.  The oracle is outside netflock: the workers write down the time as they
 work, the second job writes down when it started, and no worker's time may be later.  The second job must also get the
@@ -23,6 +24,7 @@ import fnmatch
 import itertools
 import multiprocessing
 import os
+import random
 import re
 import shlex
 import signal
@@ -294,7 +296,9 @@ class Cell:
 
     def needs_survey(self):
         """Only a survey shows that a step has a trap, or that one which has detached is no daemon."""
-        return self.workload in ("trap", "session", "closed-session", *IN_DOUBT)
+        # A step that ignores HUP looks like nohup.  Only an input that it shares with a job without a terminal refutes that.
+        like_nohup = self.workload in ("ignore", "closed") and self.stop in TERMINAL_STOPS
+        return like_nohup or self.workload in ("trap", "session", "closed-session", *IN_DOUBT)
 
     def clean_up(self):
         while left := processes.living():
@@ -318,15 +322,22 @@ def run_cell(name, root):
     return None
 
 
-def choose_cells(patterns):
-    names = ["/".join(words) for words in itertools.product(FORMS, STOPS, WORKLOADS)]
+def sample_cells():
+    """As in a Latin square, each form meets each stop and each workload."""
+    forms = random.sample(list(FORMS), len(FORMS))
+    return [(forms[(i + j) % len(forms)], stop, workload)
+            for i, stop in enumerate(STOPS) for j, workload in enumerate(WORKLOADS)]
+
+
+def choose_cells(patterns, sample):
+    names = ["/".join(words) for words in (sample_cells() if sample else itertools.product(FORMS, STOPS, WORKLOADS))]
     # Nothing can stop it, and nothing can keep the lock for it: this is the documented limit.
     names = [name for name in names if not name.endswith("/lost-lease/unkillable")]
     return [name for name in names if any(fnmatch.fnmatchcase(name, pattern) for pattern in patterns or ["*"])]
 
 
 def run_all(options, root):
-    names, failed, tap = choose_cells(options.cells), 0, Tap(limit=3)
+    names, failed, tap = choose_cells(options.cells, options.sample), 0, Tap(limit=3)
     is_root = os.getuid() == 0 and "PRETENDED_ROOT" not in os.environ
     context = multiprocessing.get_context("fork")
     with concurrent.futures.ProcessPoolExecutor(options.jobs, context, processes.adopt_orphans) as pool:
@@ -349,6 +360,7 @@ def main():
     parser.add_argument("--defaults", action="store_true")
     parser.add_argument("--old-kernel", action=argparse.BooleanOptionalAction,
                         default=tuple(map(int, re.findall(r"\d+", os.uname().release)[:2])) < (6, 15))
+    parser.add_argument("--sample", action="store_true")
     parser.add_argument("cells", nargs="*")
     options = parser.parse_args()
     with tempfile.TemporaryDirectory(prefix="interruptions") as directory:

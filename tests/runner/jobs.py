@@ -17,6 +17,7 @@ SHORT = {
     "protocols/histories": ["100", "1", "2"],  # seed 2: the full run has seeds 0 and 1
     "protocols/agree": ["250"],
     "faults/chaos": ["--seconds", "11"],
+    "faults/interruptions": ["--sample"],
     "builds": None,
     "static": None,
     "drill": None,

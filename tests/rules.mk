@@ -42,9 +42,10 @@ build/lua build/tools $B/obj $B/unit $B/targets:
 	@mkdir -p $@
 
 # "programs" is what the quick tests need.  "suite" adds what needs more than the source tree.
+# The largest release is built first, so that it is not alone at the end.
 .PHONY: programs
 programs: $B/netflock $(units) $(if $(filter --sanitizers,$(T)),,$(fuzzers)) $(tools) $(if $(filter asan,$(VARIANT)),$B/faulty-netflock)
-suite: programs $B/due-times build/node build/promtool build/cron $(patsubst %,build/released/%/build/netflock,a1bdf3a 02ab648 a37e884 490fd1d 714850b5)
+suite: programs $B/due-times build/node build/promtool build/cron $(patsubst %,build/released/%/build/netflock,714850b5 490fd1d a37e884 02ab648 a1bdf3a)
 selection := $(or $(T),$(if $(VARIANT),,--quick))
 check: $(if $(filter --quick --sanitizers,$(selection)),programs,suite)
 	@NETFLOCK=$(here)/$B/netflock NETFLOCK_BUILD=$(here)/$B VARIANT=$(VARIANT) tests/run $(selection)

@@ -171,6 +171,7 @@ refute_run() {
 		as_script "$(manual_example import | sed "1s|.*|#!/usr/bin/env $shell|; s/acquire/& -k 200ms/")"
 		assert_status 143
 		assert_notes fetch-orders
+		wait_until no_process_left # the keeper releases the lock after the output has ended
 		lock=import assert_free
 	done
 }

@@ -296,7 +296,7 @@ class Cell:
 
     def needs_survey(self):
         """Only a survey shows that a step has a trap, or that one which has detached is no daemon."""
-        # A step that ignores HUP looks like nohup.  Only an input that it shares with a job without a terminal refutes that.
+        # A step that ignores HUP looks like nohup.  At a terminal, its input cannot refute that.
         like_nohup = self.workload in ("ignore", "closed") and self.stop in TERMINAL_STOPS
         return like_nohup or self.workload in ("trap", "session", "closed-session", *IN_DOUBT)
 

@@ -5,8 +5,9 @@ import subprocess
 
 LUA = ("src/lock/native/lua", "src/assemble.sh", "tests/protocols")
 COMPLETIONS = ("completions", "src/options", "src/cmd", "tests/cli/shells.bash")
-# What the long form of each job tests, and the job's own files.  Its short form still runs after any other change.
+# What the long form of each job tests, and the job's own files.  After any other change only its short form runs.
 SUBJECTS = {
+    "builds": ("src", "Makefile", "tests/unit", "tests/tools/cmocka.h", "tests/builds.sh"),
     "model": ("tests/model",),
     "protocols/agree": LUA,
     "protocols/histories": LUA,

@@ -365,6 +365,22 @@ flock: $lock: left running without the lock, since the job did not seem to wait 
 	assert_survivors daemon
 }
 
+@test "the link names what it spares, although it is slow to report its command's end" {
+	ln -s "$NETFLOCK" flock
+	lock=$(realpath .)/file
+	start ./flock -o file sh -c "$BODY"
+	kill -STOP "$PID"
+	wait_until is_stopped "$PID"
+	kill -KILL "$(<shell)"
+	wait_until process_gone "$(<shell)"
+	wait_for_survey
+	kill -CONT "$PID"
+	finish
+	assert_status 137
+	assert_matches "$(<"$ERR")" "left running without the lock, .*: $(<daemon) \(sleep\)"
+	assert_survivors daemon
+}
+
 @test "a killed script leaves the next stage of its pipeline alone" {
 	# That stage starts later than the lock, and is in the script's process group.
 	echo '"$NETFLOCK" acquire --pid $$ "$lock" || exit; '"$BODY" >script

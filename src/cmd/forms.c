@@ -37,13 +37,17 @@ const struct options_form forms[] = {
 		    "that server share it.\nWith FD, it locks the path of that "
 		    "descriptor until its last copy is closed.\n"
 		    "With --crontab, it runs the jobs of FILE: see "
-		    "'man netflock-crontab'.",
+		    "'netflock help crontab'.",
 		.example =
 		    "# From cron on many hosts: one runs the backup, the "
 		    "others skip it.\n"
 		    "netflock --schedule '15 3 * * *' nightly "
 		    "-c 'find /srv | backup --full'",
-		.manual = "netflock" } },
+		.manual = "netflock",
+		.main_options = OPTIONS_LIST(OPTION_URL, OPTION_NONBLOCK,
+		    OPTION_WAIT, OPTION_CONFLICT, OPTION_SCHEDULE,
+		    OPTION_ATTEMPTS, OPTION_SLOTS, OPTION_MAX_RUNTIME,
+		    OPTION_TTL, OPTION_VERBOSE) } },
 	{ .name = "netflock FD",
 	    .chosen_by = OPTIONS_BY_NUMBER,
 	    .options = OPTIONS_LIST(OF_DESCRIPTOR),
@@ -63,7 +67,18 @@ const struct options_form forms[] = {
 	    .most = SIZE_MAX,
 	    .globs = true,
 	    .check = options_check_query,
-	    .main = cmd_pause },
+	    .main = cmd_pause,
+	    .help = { .synopsis = "--pause DUR [OPTION]... NAME...\n"
+				  "--resume [OPTION]... NAME...",
+		.brief = "Pause scheduled jobs on all hosts, or resume them.",
+		.more = "NAME is a job, a crontab or a pattern.  A job that is "
+			"running goes on.",
+		.success = "the jobs were paused or resumed",
+		.no = "a NAME matches no scheduled job and no crontab",
+		.example = "netflock --pause 2h --reason 'upgrade' shop",
+		.manual = "netflock",
+		.main_options = OPTIONS_LIST(OPTION_PAUSE, OPTION_RESUME,
+		    OPTION_REASON, OPTION_URL, OPTION_HELP) } },
 	{ .name = "netflock --crontab",
 	    .chosen_by = OPTIONS_BY_OPTION,
 	    .selectors = OPTIONS_LIST(OPTION_CRONTAB),
@@ -74,7 +89,27 @@ const struct options_form forms[] = {
 	    .no_command = "expected one NAME and no command: a crontab's "
 			  "commands come from its lines",
 	    .check = options_check_crontab,
-	    .main = cmd_crontab },
+	    .main = cmd_crontab,
+	    .help = { .synopsis =
+			  "--crontab FILE [--as-cron] [--loop] [OPTION]... "
+			  "NAME\n"
+			  "--crontab FILE [--as-cron] --rerun [OPTION]... "
+			  "NAME/JOB",
+		.brief = "Run each due job of the crontab FILE once across all "
+			 "hosts.",
+		.more = "Call it from cron every minute on each host, or add "
+			"--loop.  NAME names the\ncrontab.  A comment such as "
+			"'# netflock: -T 1h backup' before a line gives that\n"
+			"job options and a name.",
+		.success = "no job has failed; --rerun has the status of its job",
+		.no = "a job has failed",
+		.example = "netflock --crontab /etc/shop.cron --as-cron "
+			   "--dry-run shop",
+		.manual = "netflock-crontab",
+		.main_options = OPTIONS_LIST(OPTION_CRONTAB, OPTION_AS_CRON,
+		    OPTION_LOOP, OPTION_DRY_RUN, OPTION_RERUN, OPTION_GRACE,
+		    OPTION_ATTEMPTS, OPTION_KEEP_OUTPUT, OPTION_URL,
+		    OPTION_VERBOSE, OPTION_HELP) } },
 	{ .name = "flock",
 	    .chosen_by = OPTIONS_BY_PROGRAM,
 	    /* Those of flock(1), and a file must not change their meaning. */

@@ -61,10 +61,11 @@ print_lines(const char *text, const char *lead, const char *next)
 	}
 }
 
+/* The statuses of form C, and those that come with OPTIONS. */
 static void
-print_statuses(const struct options_form *c)
+print_statuses(const struct options_form *c, const enum options_id *options)
 {
-	bool examines = options_table_has(c->options, OPTION_SHOW_CONFIG);
+	bool examines = options_table_has(options, OPTION_SHOW_CONFIG);
 
 	if (c->help.success == NULL)
 		puts("\nExit status: that of COMMAND, or");
@@ -78,17 +79,23 @@ print_statuses(const struct options_form *c)
 		/* For doctor these two are findings, and its status is 1. */
 		if (examines && (n == STATUS_UNAVAILABLE || n == STATUS_REFUSED))
 			continue;
-		if (options_table_has(c->options, statuses[i].option))
+		if (options_table_has(options, statuses[i].option))
 			printf("%5d  %s\n", n, statuses[i].meaning);
 	}
+}
+
+static void
+print_main_options(const struct options_form *c, const struct options_form *run)
+{
+	puts("\nThe main options ('netflock --help all' shows all options):");
+	options_show_list(c->help.main_options, run);
 }
 
 /* "netflock --help": RUN, the first of the forms, and a list of the rest. */
 static void
 print_overview(const struct options_form *run)
 {
-	puts("\nThe main options ('netflock --help all' shows all options):");
-	options_show_main(run);
+	print_main_options(run, run);
 	puts("\nSubcommands ('netflock help SUBCOMMAND' explains one):");
 	for (const struct options_form *c = options_form_next(run); c != NULL;
 	     c = options_form_next(c))
@@ -127,10 +134,13 @@ static int
 print_help(const struct options_form *forms, const char *word)
 {
 	bool all = word != NULL && strcmp(word, OPTIONS_HELP_ALL) == 0;
-	const struct options_form *c = forms;
+	const struct options_form *c =
+	    word == NULL || all ? forms : options_form_of_topic(forms, word);
+	bool is_subcommand;
 
-	if (word != NULL && !all && (c = options_form_of_word(c, word)) == NULL)
+	if (c == NULL)
 		return refuse(forms, word);
+	is_subcommand = c->chosen_by == OPTIONS_BY_WORD;
 	print_lines(c->help.synopsis, "Usage: netflock ", "   or: netflock ");
 	printf("\n%s\n", c->help.brief);
 	if (c->help.more != NULL)
@@ -139,11 +149,13 @@ print_help(const struct options_form *forms, const char *word)
 		print_overview(c);
 	else if (all)
 		print_all(c);
-	else
+	else if (is_subcommand)
 		options_show_help(c);
+	else
+		print_main_options(c, forms);
 	if (options_table_has(c->options, OPTION_URL))
 		fputs(connection, stdout);
-	print_statuses(c);
+	print_statuses(c, is_subcommand ? c->options : c->help.main_options);
 	puts("\nExample:");
 	print_lines(c->help.example, "  ", "  ");
 	printf("\nThe manual: man %s\n", c->help.manual);

@@ -34,6 +34,24 @@ options_form_of_word(const struct options_form *forms, const char *word)
 }
 
 const struct options_form *
+options_form_of_topic(const struct options_form *forms, const char *word)
+{
+	enum options_id id = options_table_word(word, strlen(word));
+	const struct options_form *form = options_form_of_word(forms, word);
+
+	if (form != NULL || id == OPTIONS_ROWS)
+		return form;
+	for (form = forms; form->name != NULL; form++)
+		if (form->chosen_by == OPTIONS_BY_OPTION &&
+		    options_table_has(form->selectors, id))
+			return form;
+	form = forms;
+	while (form != NULL && !options_table_has(form->options, id))
+		form = options_form_next(form);
+	return form;
+}
+
+const struct options_form *
 options_form_next(const struct options_form *form)
 {
 	return find(form + 1, OPTIONS_BY_WORD, NULL);

@@ -35,7 +35,7 @@ enum options_shape {
 	OPTIONS_HOLDER	 /* NAME and TOKEN: also name, token */
 };
 
-/* What "netflock help" prints of a subcommand. */
+/* What "netflock help" prints of a form. */
 struct options_help {
 	const char *synopsis; /* what follows "netflock", one form per line */
 	const char *brief;    /* what it does, in one line */
@@ -44,6 +44,8 @@ struct options_help {
 	const char *no;	      /* what status 1 means; NULL: it has none */
 	const char *example;  /* lines for a shell: tests/cli/help.bats */
 	const char *manual;   /* the page that describes it */
+	/* The options that most users need; NULL for a subcommand but "run". */
+	const enum options_id *main_options;
 };
 
 struct options_form {
@@ -73,6 +75,12 @@ const struct options_form *options_form_of_program(
     const struct options_form *forms, const char *program);
 /* The subcommand WORD, or NULL. */
 const struct options_form *options_form_of_word(
+    const struct options_form *forms, const char *word);
+/*
+ * The form whose help explains WORD, which is a subcommand or the long name of
+ * an option; or NULL.
+ */
+const struct options_form *options_form_of_topic(
     const struct options_form *forms, const char *word);
 /* The subcommand after FORM, or NULL. */
 const struct options_form *options_form_next(const struct options_form *form);

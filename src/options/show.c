@@ -27,14 +27,10 @@ show_line(enum options_id id, const char *word)
 }
 
 void
-options_show_main(const struct options_form *form)
+options_show_list(const enum options_id *ids, const struct options_form *form)
 {
-	static const enum options_id ids[] = { OPTION_URL, OPTION_NONBLOCK,
-		OPTION_WAIT, OPTION_CONFLICT, OPTION_SCHEDULE, OPTION_ATTEMPTS,
-		OPTION_SLOTS, OPTION_MAX_RUNTIME, OPTION_TTL, OPTION_VERBOSE };
-
-	for (size_t i = 0; i < sizeof(ids) / sizeof(ids[0]); i++)
-		show_line(ids[i], form->name);
+	for (; *ids != OPTIONS_ROWS; ids++)
+		show_line(*ids, form->name);
 }
 
 /* Whether the help of FORM shows option ID, and in GROUP. */

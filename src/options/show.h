@@ -6,6 +6,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "options/table.h"
+
 struct options;
 struct options_form;
 
@@ -14,8 +16,9 @@ void options_show_help(const struct options_form *form);
 /* Without titles: those in groups that OTHER does not have. */
 void options_show_beyond(
     const struct options_form *form, const struct options_form *other);
-/* The ten that most users need. */
-void options_show_main(const struct options_form *form);
+/* Without titles: the options IDS, as the subcommand FORM describes them. */
+void options_show_list(
+    const enum options_id *ids, const struct options_form *form);
 /*
  * All there is, for programs: completions and tests.  A line for each option
  * in each subcommand that takes it, and one for each subcommand; the fields

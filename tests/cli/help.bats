@@ -28,6 +28,26 @@ example_of() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')";
 	assert_equal "$(netflock -h all)" "$output"
 }
 
+@test "help explains a crontab and a pause, and their examples run" {
+	try help crontab
+	assert_status 0
+	assert_matches "$(options_shown <<<"$output" | xargs)" '^--crontab --as-cron --loop --dry-run --rerun '
+	assert_equal "$(sed -nE 's/^ +([0-9]+)  .*/\1/p' <<<"$output" | xargs)" '0 1 64 69 70 71 77 78' statuses
+	assert_equal "$(netflock help resume)" "$(netflock help pause)"
+	echo '0 0 29 2 * true' >"$STUBS/shop.cron"
+	netflock --crontab "$STUBS/shop.cron" shop
+	as_shell "set -e; $(example_of crontab; example_of pause)"
+	assert_status 0
+	assert_output_matches 'next: .*: paused '
+}
+
+@test "help with the name of an option shows a subcommand that takes it" {
+	assert_equal "$(netflock help schedule)" "$(netflock help run)"
+	assert_equal "$(netflock help retire)" "$(netflock help reset)"
+	try help no-such-topic
+	assert_status 64
+}
+
 @test "a lock may be called 'all'" {
 	try all printenv NETFLOCK_NAME
 	assert_output all
@@ -41,10 +61,10 @@ example_of() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')";
 
 @test "no line of help is longer than 80 columns, and each help names a page of the manual that exists" {
 	local word
-	for word in '' all $(subcommands); do
+	for word in '' all crontab pause $(subcommands); do
 		try help $word
 		assert_equal "$(awk 'length > 80' <<<"$output")" "" "long lines of help $word"
-		[ -f "$HERE/man/${lines[-1]#The manual: man }.1" ] || fail "help $word: ${lines[-1]}"
+		compgen -G "$HERE/man/${lines[-1]#The manual: man }.[15]" || fail "help $word: ${lines[-1]}"
 	done
 }
 

@@ -47,9 +47,10 @@ def with_blame_on_crontab(result):
 
 
 def without_as_cron(result):
-    """RESULT without --as-cron in the help or in the table of options."""
-    return dict(result, stdout=[line.replace(" [--as-cron]", "") for line in result["stdout"]
-                                if not re.match(r"(option)?\s+--as-cron\s", line)])
+    """RESULT without --as-cron in the help or in the table of options, and with the old pointer to crontabs."""
+    lines = [line.replace(" [--as-cron]", "").replace("netflock help crontab", "man netflock-crontab")
+             for line in result["stdout"] if not re.match(r"(option)?\s+--as-cron\s", line)]
+    return dict(result, stdout=lines)
 
 
 def lists_same_jobs(old, new):

@@ -8,6 +8,7 @@
 #include <strings.h>
 
 #include "base/search.h"
+#include "base/span.h"
 #include "options/inner.h"
 
 #define NEAR_LONGEST 32
@@ -71,7 +72,32 @@ is_listed(const char *list, const char *word)
 /* What other programs call an option. */
 static const char *const synonyms[OPTIONS_ROWS] = {
 	[OPTION_ATTEMPTS] = "retries,retry,tries,max-retries,max-attempts",
+	[OPTION_NONBLOCK] = "nowait,no-wait,noblock,no-block",
+	[OPTION_RESUME] = "unpause,un-pause,no-pause",
 };
+
+/* Whether NEGATED is PLAIN after a negating prefix, as in "unpause". */
+static bool
+negates(struct span negated, struct span plain)
+{
+	char prefix[8];
+
+	if (negated.len <= plain.len ||
+	    negated.len - plain.len >= sizeof(prefix))
+		return false;
+	snprintf(prefix, negated.len - plain.len + 1, "%s", negated.at);
+	return is_listed("un,no,in", prefix) &&
+	       strncasecmp(negated.at + strlen(prefix), plain.at, plain.len) == 0;
+}
+
+/* The opposite of an option is only two letters away, but is never meant. */
+static int
+distance_to(struct span word, struct span option)
+{
+	if (negates(word, option) || negates(option, word))
+		return NEAR_LONGEST;
+	return slips(word.at, word.len, option.at, option.len);
+}
 
 const char *
 options_hint_option(const char *word, const enum options_id *among,
@@ -92,7 +118,8 @@ options_hint_option(const char *word, const enum options_id *among,
 		while ((w = options_table_next(w, &n)) != NULL) {
 			distance = is_listed(synonyms[id], word)
 				       ? 0
-				       : slips(word, len, w, n);
+				       : distance_to(span_of(word),
+					     (struct span){ w, n });
 			if (distance < best) {
 				best = distance;
 				snprintf(dst, size, "%.*s", (int)n, w);

@@ -65,6 +65,14 @@ options_schedule_read_zone(struct options *o)
 	return read_zone(&o->schedule.zone, &none, &o->failure);
 }
 
+/* "netflock --rerun shop/backup": the only operand names a crontab's job. */
+static bool
+lacks_crontab(const struct options *o)
+{
+	return options_flag(o, OPTION_RERUN) && o->at + 1 == o->call.argc &&
+	       strchr(o->call.argv[o->at], '/') != NULL;
+}
+
 /* In a file, these options are defaults for the calls that have a schedule. */
 static int
 check_unscheduled(struct options *o)
@@ -72,6 +80,11 @@ check_unscheduled(struct options *o)
 	static const enum options_id dependents[] = { OPTION_RERUN,
 		OPTION_ATTEMPTS, OPTION_GRACE };
 
+	if (lacks_crontab(o))
+		return options_refuse(o,
+		    "--rerun needs the file that has the job's command: "
+		    "netflock --crontab FILE [--as-cron] --rerun %.200s",
+		    o->call.argv[o->at]);
 	for (size_t i = 0; i < sizeof(dependents) / sizeof(*dependents); i++)
 		if (options_given_here(o, dependents[i]))
 			return options_refuse(o,

@@ -128,6 +128,16 @@ setup() { schedule_setup; }
 	assert_equal "$($R DBSIZE)" 0
 }
 
+@test "--rerun with only the name of a crontab's job asks for the crontab" {
+	try --rerun shop/backup
+	assert_status 64
+	assert_said_only needs-crontab job=shop/backup
+	try --rerun shop/backup true
+	assert_said_only needs-schedule option=--rerun
+	try --rerun backup
+	assert_said_only needs-schedule option=--rerun
+}
+
 @test "on a terminal a skip says why and names --rerun, unless it is quiet" {
 	typed() { run script -qec "'$NETFLOCK' $* --schedule '$NIGHTLY' $lock -c true" /dev/null </dev/null; }
 	hold "$lock"

@@ -88,6 +88,20 @@ manual_item() {
 	assert_said_only not-run trouble=@unknown-key key=retries known=attempts
 }
 
+@test "options: a hint never names the opposite of what was typed" {
+	local pair
+	for pair in unpause:resume nowait:nonblock no-wait:nonblock pasue:pause unlokc:unlock; do
+		try "--${pair%:*}" "$lock" true
+		assert_status 64
+		assert_stderr_matches "did you mean '--${pair#*:}'"
+	done
+	for pair in secure:insecure lock:unlock unshared:shared noquiet:quiet; do
+		try "--${pair%:*}" "$lock" true
+		assert_status 64
+		[[ $stderr != *"'--${pair#*:}'"* ]] || fail "$stderr"
+	done
+}
+
 @test "help: what it says of an option is true in this subcommand" {
 	help_of() { "$NETFLOCK" help "$1" | sed -nE "s/^ +(-., )*$2[=A-Z]* +//p"; }
 	assert_equal "$(help_of run --ttl)" "the lease, renewed automatically (default: 30s)"

@@ -219,8 +219,8 @@ doctor_judge_server(const struct doctor_facts *facts, struct doctor_finding *f)
 			  "are not found: name several, HOST,HOST");
 	} else if (!product->tested) {
 		f->level = DOCTOR_WARNING;
-		advise(f, "netflock is tested with Redis, Valkey, Redict and "
-			  "Kvrocks only");
+		advise(f, "netflock is tested with Redis, Valkey and Redict "
+			  "only");
 	}
 }
 

@@ -12,10 +12,7 @@ static const struct doctor_product products[] = {
 	    .marker = "valkey_version",
 	    .tested = true,
 	    .oldest = 6 },
-	{ .kind = "kvrocks",
-	    .marker = "kvrocks_version",
-	    .tested = true,
-	    .on_disk = true },
+	{ .kind = "kvrocks", .marker = "kvrocks_version", .on_disk = true },
 	{ .kind = "dragonfly", .marker = "dragonfly_version" },
 	{ .kind = "keydb", .marker = "mvcc_depth", .version = "redis_version" },
 	/* Neither INFO nor CONFIG GET shows whether that option is set. */

@@ -147,7 +147,7 @@ info() {
 	fake "$(info redis_version:4.0.0 kvrocks_version:2.14.0)" 'config => reply *0'
 	try doctor -u "$FAKE"
 	assert_status 0
-	assert_finding server ok server-is kind=kvrocks version=2.14.0
+	assert_finding server warning server-of-another-kind finding=@server-is kind=kvrocks version=2.14.0
 	assert_equal "$(grep ^unknown <<<"$output" | grep -v clients:)" ""
 	fake "$(info redis_version:7.4.0 dragonfly_version:df-v1.30.0)"
 	try doctor -u "$FAKE"

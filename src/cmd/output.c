@@ -47,6 +47,18 @@ escape(struct text *out, struct snapshot_text output)
 	text_put(out, output.len > 0 && end[-1] != '\n' ? "\n" : "");
 }
 
+/* Why RUN, the one that the user asks about, has no output.  It may be NULL. */
+static const char *
+explain_absence(const struct snapshot_run *run, bool only_failed)
+{
+	if (run == NULL)
+		return only_failed ? "no run has failed" : "no run has ended";
+	if (run->end == SNAPSHOT_VANISHED)
+		return "the run vanished, and output is stored only when a run "
+		       "reports its end";
+	return "run the job with --keep-output 4k";
+}
+
 int
 output_print(
     const char *name, bool only_failed, const struct snapshot_runs *runs)
@@ -60,8 +72,9 @@ output_print(
 	if (run == NULL || !run->has_output)
 		run = latest(runs, WITH_OUTPUT | (only_failed ? FAILED : ANY));
 	if (run == NULL) {
-		message_say(MESSAGE_WARNING, name,
-		    "no output is kept (run the job with --keep-output 4k)");
+		run = latest(runs, only_failed ? FAILED : ANY);
+		message_say(MESSAGE_WARNING, name, "no output is kept (%s)",
+		    explain_absence(run, only_failed));
 		return status;
 	}
 	message_say(MESSAGE_WARNING, name,

@@ -54,6 +54,28 @@ is_free() { ! netflock status -q "$lock"; }
 	assert_equal "$($R KEYS "*{$lock}*#*")" ''
 }
 
+@test "history --output advises --keep-output only if that would have kept some" {
+	local tree
+	assert_explained() { # CAUSE [OPTION]
+		try history --output "${@:2}" "$lock"
+		assert_status 0
+		assert_said_only no-output "cause=$1"
+	}
+	assert_explained 'no run has ended'
+	netflock "$lock" true
+	assert_explained 'run the job with --keep-output 4k'
+	assert_explained 'no run has failed' --failed
+	terms 2000
+	# shellcheck disable=SC2086  # a list of words
+	hold "$lock" $TERMS --keep-output 1k
+	mapfile -t tree < <(process_tree "$HOLDER")
+	kill -STOP "${tree[@]}"
+	wait_until is_free
+	assert_explained 'the run vanished, and output is stored only when a run reports its end'
+	kill -CONT "${tree[@]}"
+	finish "$HOLDER"
+}
+
 @test "a blocked reader delays neither the stop nor the release, and gets all output later" {
 	mkfifo fifo
 	exec 8<>fifo

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/deadline.h"
 #include "base/duration.h"
@@ -382,9 +383,20 @@ wait_for(struct revoke *r, const struct loser *who, int64_t until)
 	if (holds)
 		message_error(who->name, "still held after %s%s", waited,
 		    advice);
-	else
-		message_note(who->name, "free after %s", waited);
 	return holds ? STATUS_BUSY : STATUS_OK;
+}
+
+/* Without a terminal this needs -v: the status says it, and cron would mail. */
+static void
+report_release(const struct revoke *r, const char *name)
+{
+	char waited[24];
+
+	duration_format(
+	    waited, sizeof(waited), (deadline_now() - r->began) / DEADLINE_MS);
+	/* --token may have left other holders alone. */
+	message_say(isatty(STDERR_FILENO) ? MESSAGE_NOTICE : MESSAGE_NOTE, name,
+	    "%s after %s", r->query->token != NULL ? "released" : "free", waited);
 }
 
 int
@@ -393,6 +405,7 @@ revoke_wait(struct revoke *r)
 	const struct text *list = &r->losers;
 	int64_t until = deadline_after_ms(r->terms.wait_ms);
 	const char *at = list->data;
+	const char *still_held = "";
 	int status = STATUS_OK;
 
 	if (r->terms.wait_ms <= 0 || list->failed)
@@ -400,14 +413,21 @@ revoke_wait(struct revoke *r)
 	while (at < list->data + list->len &&
 	       (status == STATUS_OK || status == STATUS_BUSY)) {
 		struct loser who = { .name = at };
+		bool is_last_holder;
 		int result;
 
 		who.token = who.name + strlen(who.name) + 1;
 		who.id = who.token + strlen(who.token) + 1;
 		at = who.id + strlen(who.id) + 1;
 		result = wait_for(r, &who, until);
-		if (result != STATUS_OK)
+		if (result != STATUS_OK) {
 			status = result;
+			still_held = who.name;
+		}
+		is_last_holder =
+		    at == list->data + list->len || strcmp(at, who.name) != 0;
+		if (is_last_holder && strcmp(still_held, who.name) != 0)
+			report_release(r, who.name);
 	}
 	if (status != STATUS_OK || !r->unstopped)
 		return status;

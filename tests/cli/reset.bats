@@ -376,6 +376,25 @@ reset_goes_on() {
 	assert_status 64
 }
 
+@test "-w says on a terminal when the last holder has released the lock, unless it is quiet" {
+	local token holders=()
+	for token in a b c; do
+		hold "$lock" -s --token "$token"
+		holders+=("$HOLDER")
+	done
+	hold "$lock.b"
+	pty -- "$NETFLOCK" reset -w 1m --token a "$lock"
+	assert_status 0
+	assert_output_matches "$lock: released after "
+	pty -- "$NETFLOCK" reset -w 1m "$lock"
+	assert_status 0
+	assert_equal "$(grep -c "$lock: free after " <<<"$output")" 1 "lines that call it free"
+	pty -- "$NETFLOCK" reset -q -w 1m "$lock.b"
+	assert_status 0
+	assert_output ''
+	for HOLDER in "${holders[@]}" "$HOLDER"; do finish "$HOLDER"; done
+}
+
 @test "how long runs wait by netflock.conf is not how long reset does" {
 	local tree
 	printf 'wait = 1m\n' >"$BATS_TEST_TMPDIR/conf"

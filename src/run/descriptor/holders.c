@@ -385,7 +385,7 @@ is_in_use(const struct workload *w)
 	for (size_t i = 0; i < h->caller_count; i++)
 		if (keeps_descriptor(h, &h->callers[i]))
 			return true;
-	return w->wstatus == -1 && w->waiter.pid != 0 && tree_runs(&w->waiter);
+	return workload_report(w) == WORKLOAD_REPORT_PENDING;
 }
 
 /* design.md: a deleted file */

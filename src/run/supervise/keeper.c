@@ -139,8 +139,7 @@ reap(struct loop *l)
 	e.end.running = e.end.wstatus == OBSERVER_RUNNING;
 	e.end.abandoned = w->abandoned;
 	e.end.timed = census_may_have_cut_off_step(census, e.end.wstatus);
-	e.end.waiter_died =
-	    w->waiter.pid != 0 && w->wstatus == -1 && !tree_runs(&w->waiter);
+	e.end.waiter_died = workload_report(w) == WORKLOAD_REPORT_LOST;
 	if (e.end.wstatus == -1) {
 		e.end.inferred = sample_shows_interruption(
 		    &k->sample, w, sentry_script_signals(&page->sentry));

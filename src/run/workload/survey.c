@@ -55,13 +55,6 @@ judge_and_time(void *arg, struct tree *t, struct tree_process *p)
 	add_time_since(&timed->time, began);
 }
 
-/* flock may yet report an interruption, after which the spared are named. */
-static bool
-awaits_report(const struct workload *w)
-{
-	return w->waiter.pid != 0 && w->wstatus == -1 && tree_runs(&w->waiter);
-}
-
 /* Note what can no longer be learned once the main process has died. */
 static void
 observe(struct workload *w)
@@ -72,7 +65,9 @@ observe(struct workload *w)
 	if (w->kind->adopted || w->stopping)
 		return;
 	runs = tree_runs(&w->observer.process);
-	if (runs || (w->holders != NULL && !awaits_report(w)))
+	/* If flock reports an interruption, the spared are still to be named. */
+	if (runs || (w->holders != NULL &&
+			workload_report(w) != WORKLOAD_REPORT_PENDING))
 		tree_forget_daemons(w->known);
 	if (runs)
 		lineage_walked(&w->lineage, !w->incomplete);

@@ -23,6 +23,15 @@ workload_main_status(struct workload *w)
 	return reported ? w->wstatus : observer_status(&w->observer);
 }
 
+enum workload_report
+workload_report(const struct workload *w)
+{
+	if (w->waiter.pid == 0 || w->wstatus != -1)
+		return WORKLOAD_REPORT_NOT_DUE;
+	return tree_runs(&w->waiter) ? WORKLOAD_REPORT_PENDING
+				     : WORKLOAD_REPORT_LOST;
+}
+
 /*
  * Before SIGNAL is sent, since the name ends with the process.  Returns whether
  * PID is new in the record; it stays there only if the caller counts it.

@@ -112,6 +112,14 @@ struct workload {
 /* When it has ended: its main process's status, as from observer_status(). */
 int workload_main_status(struct workload *w);
 
+/* The WAITER's report of how its command has ended. */
+enum workload_report {
+	WORKLOAD_REPORT_NOT_DUE, /* there is no waiter, or it has reported */
+	WORKLOAD_REPORT_PENDING,
+	WORKLOAD_REPORT_LOST /* the waiter has died */
+};
+enum workload_report workload_report(const struct workload *w);
+
 /* Send SIGNAL to PID alone, if it has not ended.  Returns 0, or errno. */
 int workload_signal(const struct workload *w, int signal);
 

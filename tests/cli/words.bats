@@ -26,8 +26,8 @@ options_of() { dump | awk -F '\t' -v word="$1" '$1 == "option" && $4 == word { g
 
 # A part of netflock(1), or of the page $3: from the line $1 to the next that begins with $2.
 part() { awk -v from="$1" -v to="$2" 'on && index($0, to) == 1 { exit } on { print } $0 == from { on = 1 }' "$MAN/${3:-netflock.1}"; }
-# The section with this title, of all pages.
-sections() { awk -v title=".Sh $1" '/^\.Sh/ { on = $0 == title } on' "$MAN"/*.[1-8]; }
+# The section with this title, and its sequel, of all pages.
+sections() { awk -v title="^.Sh (MORE )?$1$" '/^\.Sh/ { on = $0 ~ title } on' "$MAN"/*.[1-8]; }
 manual_subcommands() { part '.Ss Subcommands' '.El' | sed -n 's/^\.It Cm //p' | grep -oE '[a-z-]+'; }
 # "NAME<tab>METAVAR<tab>PAGE" as the manual has it: .It Fl t , Fl -ttl Ar DUR
 manual_table() {

@@ -9,7 +9,7 @@ endef
 ifneq ($(shell uname -s),Linux)
 $(error netflock needs Linux, and this system is $(shell uname -s))
 endif
-VERSION    := 1.3.0
+VERSION    := 1.4.0
 PACKAGES   := hiredis argtable2
 # "make install" takes the variant that the last "make" or "make static" has built.
 last       := build/last
@@ -165,8 +165,8 @@ deb: dist
 
 # --- documents --------------------------------------------------------------------------------------------------
 # The documents and examples keep their paths, so that the links between them work.
-documents = README.md CHANGES.md CONTRIBUTING.md COPYING docs/*.md docs/*/*.svg src/rules.md tests/*/README.md \
-	tests/bench/compare.sh contrib/cron.d/* contrib/systemd/* contrib/kubernetes/* contrib/prometheus/* contrib/entrypoint.sh contrib/client.py
+documents = README.md CHANGES.md COPYING docs/*.md docs/pictures/*.svg docs/plots/*.svg docs/internals/protocol.md \
+	contrib/cron.d/* contrib/systemd/* contrib/kubernetes/* contrib/prometheus/* contrib/entrypoint.sh contrib/client.py
 document_files   = $(wildcard $(documents))
 document_folders = $(filter-out ./,$(sort $(dir $(document_files))))
 .PHONY: install-documents uninstall-documents
@@ -198,7 +198,7 @@ install: $(if $(built),,$B/netflock)
 	$(if $(wildcard completions/_netflock),$(call place,completions/_netflock,$(ZSHDIR),644))
 	$(if $(wildcard completions/netflock.fish),$(call place,completions/netflock.fish,$(FISHDIR),644))
 	$(call place,$(scripts),$(DATADIR)/netflock/lua,644)
-# For clients in other languages: docs/protocol.md.
+# For clients in other languages: docs/internals/protocol.md.
 scripts := $(patsubst %,build/lua/%.lua,acquire renew release reset)
 install: $(scripts)
 uninstall:
@@ -243,6 +243,6 @@ help:
 # help:                   (one part: T=start, hand-over, server, jobs, crontab, idle
 # help:                   or outage)
 # help:   bench-plots     draw the results of the last full "make bench"
-# help:   pictures        record the demo and draw the layers, in docs/pictures
+# help:   pictures        record the demo and draw the layers
 
 -include $(wildcard $B/obj/*.d $B/obj/*/*.d $B/obj/*/*/*.d $B/unit/*.d $B/targets/*.d)

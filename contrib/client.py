@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""An exclusive netflock lock for Python. It needs Linux and redis-py. The steps are those of docs/protocol.md.
+"""An exclusive netflock lock for Python. It needs Linux and redis-py. It follows docs/internals/protocol.md.
 
     with Lock("redis://locks.example.com", "import", wait=60_000) as lock:   # All times are in milliseconds.
         for row in rows:

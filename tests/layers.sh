@@ -229,7 +229,7 @@ if [ "$(wc -l <"$tmp/uses")" -lt 100 ]; then check "there are objects to look at
 check_layers
 check_run
 check "the picture of the layers shows the includes (make pictures T=layers)" \
-	"$(python3 -B docs/pictures/draw.py layers 2>&1 | diff docs/pictures/layers.svg -)"
+	"$(python3 -B docs/pictures/draw.py layers 2>&1 | diff docs/internals/layers.svg -)"
 check "only the session and version include hiredis" \
 	"$(grep -l '#include <hiredis' "${sources[@]}" | grep -vE '/(session_bytes|reply|version)\.c$')"
 check "only options include argtable2" "$(grep -l '#include <argtable' "${sources[@]}" | grep -v '/options/')"
@@ -273,9 +273,10 @@ labels() { sed -nE -e 's/^\| \*\*(.*)\*\* \|.*/\1/p' -e 's/^- \*\*([^*]*)\*\*: .
 lost_citations() {
 	local lost='(rules|design)\.md:( |$)|DESIGN( [0-9]|\.md)|[Rr]ules? [0-9]|[Ss]ection [0-9]|\b[GM][0-9]+\)|\bG[1-8]\b| \([0-9]\.[0-9]\)'
 	grep -rnIE --exclude-dir={.git,build,corpus} "$lost" "$@" |
-		sed -E -e "s/rules\.md: ($(labels src/rules.md))\b//g" -e "s/design\.md: ($(labels docs/design.md))\b//g" | grep -E "$lost"
+		sed -E -e "s/rules\.md: ($(labels src/rules.md))\b//g" \
+			-e "s/design\.md: ($(labels docs/internals/design.md))\b//g" | grep -E "$lost"
 }
-check "every rule that is cited is in src/rules.md or docs/design.md" "$(lost_citations .)"
+check "every rule that is cited is in src/rules.md or docs/internals/design.md" "$(lost_citations .)"
 for cited in 'rules.md'': one limits' 'design.md'': one limit' 'DESIGN'' 7' 'rule'' 8' 'G''2' '(M''33)'; do
 	echo "# $cited" >"$tmp/citation"
 	check_finds "a citation that leads nowhere is found: $cited" "$(lost_citations "$tmp/citation")"

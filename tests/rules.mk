@@ -115,4 +115,4 @@ bench-plots:
 .PHONY: pictures
 pictures: $B/netflock
 	@for name in $(or $(T),demo layers); do \
-		python3 -B docs/pictures/draw.py $$name >build/$$name.svg && mv build/$$name.svg docs/pictures || exit; done
+		python3 -B docs/pictures/draw.py $$name >build/$$name.svg && mv build/$$name.svg docs/*/$$name.svg || exit; done

@@ -5,7 +5,6 @@ kind: ConfigMap
 metadata:
   name: shop-cron
 data:
-  # The pods see an edit at different times. With names, an edited job still runs only once.
   shop.cron: |
     # netflock: orders
     */10 * * * * sync-orders

@@ -59,6 +59,8 @@ groups:
       # A daemon never ends with a success, so an unscheduled job is taken to be healthy while it runs again. That
       # run must first last two hours if the alert is already firing, or if the job has failed three times in 12 hours.
       # Failures count once per ten minutes, so that a rolling restart is no crash loop.
+      # A job counts as running only while it holds its lock exclusively, so exclude daemons that use --slots.
+      # A daemon that exits with 0 does not fail. To notice that, name it to --prometheus and watch netflock_holders.
       - alert: NetflockJobFailing
         expr: |
           max by (lock, escaped) (

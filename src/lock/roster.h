@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * What a server knows of a crontab as a whole: its hosts, which of them is
- * active, and its pause (docs/protocol.md, "Crontabs").  The roster chooses the
+ * active, and its pause (protocol.md, "Crontabs").  The roster chooses the
  * host that tries to start a job.  The job's own claim and lock still decide
  * whether it runs.
  *

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * How fast netflock is, next to flock(1), in one run; docs/performance.md explains the rows.
+ * How fast netflock is, next to flock(1), in one run; docs/internals/benchmark.md explains the rows.
  * Absolute times move from machine to machine, so the goals are ratios; the two
  * programs take turns and medians are shown.  A table goes to stdout, the same as JSON to build/bench.json.
  *

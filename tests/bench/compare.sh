@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# The experiments of docs/guarantees.md.  Each one starts private servers from the programs on PATH, and prints what it saw.
+# The experiments of docs/internals/comparison.md.  Each one starts private servers from the programs on PATH, and prints what it saw.
 # usage: compare.sh netflock|flock|consul|etcd|postgres|kubernetes [EXPERIMENT]...
 # Environment: WATCH, how many seconds to wait for a command to start; LATER, how many to wait then for the old one to end;
 # NETFLOCK, the program; OPTIONS, for netflock or consul lock.

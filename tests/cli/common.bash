@@ -525,7 +525,7 @@ assert_took() {
 		assert_between "$@"
 	fi
 }
-# What the server keeps of a lock, as words (docs/protocol.md): lock_text [NAME]; ... | lock_word N
+# What the server keeps of a lock, as words (protocol.md): lock_text [NAME]; ... | lock_word N
 lock_text() { $R GET "netflock:{${1:-$lock}}" | tr '\0' '\n' | tr -d '\r'; }
 lock_word() { head -1 | cut -d' ' -f"$1"; }
 lock_fence() { lock_text "$@" | lock_word 3; }

@@ -1,12 +1,12 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# The columns of netflock and flock in docs/guarantees.md say what tests/bench/compare.sh sees.
+# The columns of netflock and flock in docs/internals/comparison.md say what tests/bench/compare.sh sees.
 # shellcheck disable=SC2154
 load common
 
 # cell TOOL EXPERIMENT: what the page says, up to the first comma.
 cell() {
-	tr -d '`' <"$HERE/docs/guarantees.md" | awk -F ' *[|] *' -v tool="$1" -v name="$2" '
+	tr -d '`' <"$HERE/docs/internals/comparison.md" | awk -F ' *[|] *' -v tool="$1" -v name="$2" '
 		$2 == "Experiment" { for (i = 3; i < NF; i++) if ($i == tool) column = i }
 		index($2, name ":") == 1 && column { sub(/,.*/, "", $column); print $column }'
 }

@@ -272,15 +272,6 @@ backup_runs() {
 	assert_equal "$(health_of shop/backup)" failed
 }
 
-@test "a job with --schedule is overdue after its removal, until it is retired" {
-	use_shop
-	netflock --schedule '15 3 * * *' nightly true
-	at 3 0 0
-	assert_equal "$(health_of nightly)" overdue
-	succeeds "$(step_of retire)"
-	assert_equal "$(netflock status --all --names | sort | xargs)" 'shop/backup shop/orders'
-}
-
 # The job of the recipe, but due every minute.  old_line and new_line MINUTE are hosts before and after their move.
 every_minute() { sed 's/15 3 \* \* \*/* * * * */g'; }
 old_line() { cron_at 1 0 "$1" "$(PAGE=$HERE/docs/recipes.md block same-minute | every_minute)"; }

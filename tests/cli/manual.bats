@@ -71,7 +71,7 @@ make_into() { env -u MAKEFLAGS -u VARIANT make -s -C "$HERE" B="$STUBS" -o "$STU
 @test "cron: without its PATH line nothing is found, and a bare % ends the command" {
 	local text
 	stub backup
-	text=$(here "$(readme_example same-minute)")
+	text=$(here "$(README=$HERE/docs/recipes.md readme_example same-minute)")
 	as_cron "$(sed '/^PATH=/d' <<<"$text")"
 	assert_status 127
 	as_cron "${text/--full/--full 5%}"

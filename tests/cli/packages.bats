@@ -44,8 +44,9 @@ dead_links() { find "$1" -name '*.md' -exec python3 "$TESTS/tools/links.py" {} +
 @test "make install: the links of the installed documents work, and uninstall removes only what is ours" {
 	make_in "$HERE" install DESTDIR="$PWD" DOCDIR=/doc B="${NETFLOCK_BUILD:-build}" built=yes
 	assert_equal "$(dead_links doc)" "" "links to files that are not among the Makefile's documents"
-	rm doc/src/rules.md
-	assert_matches "$(dead_links doc)" 'rules\.md'
+	assert_equal "$(ls doc/docs/internals)" protocol.md "the pages for contributors"
+	rm doc/docs/internals/protocol.md
+	assert_matches "$(dead_links doc)" 'protocol\.md'
 	touch doc/mine
 	make_in "$HERE" uninstall DESTDIR="$PWD" DOCDIR=/doc
 	assert_equal "$(ls doc)" mine

@@ -45,7 +45,7 @@ assert_locks() {
 }
 
 seconds() { if [ "$1" = 0 ]; then echo 0; else printf '%d.%03d\n' $(($1 / 1000)) $(($1 % 1000)); fi; }
-# A word of the stored summary (docs/protocol.md), in seconds.
+# A word of the stored summary (protocol.md), in seconds.
 stored() { seconds "$($R GET "netflock:{$lock}:freed:#summary" | cut -d' ' -f"$1")"; }
 success_at() { stored 2; }
 success_took() { stored 3; }

@@ -24,7 +24,7 @@ setup() { common_setup && examples_setup && $R FLUSHALL; }
 }
 
 @test "every link in the documents leads to a file, and to a heading there" {
-	run python3 "$TESTS/tools/links.py" "$HERE"/*.md "$HERE"/docs/*.md
+	run python3 "$TESTS/tools/links.py" "$HERE"/{.,docs,docs/internals,src}/*.md "$HERE"/tests/*/README.md
 	assert_output ""
 	printf '# A b\n[1](#a-b) [2](#c) [3](none.md)\n' >"$BATS_TEST_TMPDIR/page.md"
 	run python3 "$TESTS/tools/links.py" "$BATS_TEST_TMPDIR/page.md"
@@ -69,29 +69,15 @@ install_with() { env -u MAKEFLAGS -u VARIANT make -s -C "$HERE" -o build/netfloc
 	assert_notes 'rsync -a /srv backup:'
 }
 
-# A line for a crontab: it is about 15:00 in this zone, so no due time comes during the test.
-far_from_due() { echo "TZ=TEST$(($(date -u +%-H) - 15))"; }
-
-@test "same-minute: the first host runs the job, and the next one skips it silently" {
-	local host
-	stub backup
-	for host in first next; do
-		as_cron "$(far_from_due; here "$(readme_example same-minute)")"
-		assert_equal "$status $output$stderr" "0 " "status and output of the $host host"
-	done
-	assert_notes 'backup --full'
-	as_shell "$(grep -o 'netflock status --check' "$README") nightly"
-	assert_status 0
-}
-
-@test "crontab: it is the example of netflock-crontab(5), and it runs a job of the file" {
-	assert_equal "$(readme_example crontab)" "$(manual_example shop-cron)"
+@test "crontab: it runs a job of the file, which then passes the check" {
 	stub sync-orders
 	echo '* * * * * sync-orders' >"$STUBS/shop.cron"
 	as_cron "$(here "$(readme_example crontab)")"
 	assert_status 0
 	assert_silent
 	assert_notes sync-orders
+	as_shell "$(grep -o 'netflock status --check' "$README")"
+	assert_status 0
 }
 
 @test "descriptor: the script holds the lock of the path until it ends, and a second one is busy" {
@@ -115,7 +101,6 @@ states() { awk '{ print $1, $2, ($2 == "slots" ? $3 " " $5 : "") }'; }
 
 @test "status: what is shown is what is printed" {
 	local pid
-	netflock --min-hold 5m report -- true
 	hold nightly
 	hold encode --slots 4
 	hold encode --slots 4
@@ -125,13 +110,15 @@ states() { awk '{ print $1, $2, ($2 == "slots" ? $3 " " $5 : "") }'; }
 	for pid in "${!HOLD_FILES[@]}"; do release_holder "$pid"; done
 }
 
-@test "operate: holder and queue are shown, the holder is stopped, and the waiter runs" {
+@test "operate: holder and queue are shown, the holder is stopped, the waiter runs, and a dry run resets nothing" {
 	hold nightly
 	background "$NETFLOCK" nightly -- true
 	wait_for_waiters 1 nightly
+	netflock acquire --ttl 1h other
 	as_shell "set -e; $(readme_example operate)"
 	assert_status 0
-	assert_matches "$output" "holder .* pid $HOLDER.*queue +1\. .* pid $PID"
+	assert_matches "$output" "holder .* pid $HOLDER.*queue +1\. .* pid $PID.*other: held by .*would reset"
+	netflock status -q other
 	finish "$PID"
 	assert_status 0
 	finish "$HOLDER"

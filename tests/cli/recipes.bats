@@ -95,6 +95,18 @@ assert_mail() { assert_equal "$(<"$MAIL_FILE")" "$1" mail; }
 	assert_ran dump vacuum
 }
 
+@test "same minute: a job is overdue after its removal, until it is retired" {
+	use_calendar
+	use_crontab "$(block same-minute)"
+	tick 1 3 0 1
+	at 3 0 0
+	try status --check
+	assert_output_matches '^nightly: overdue'
+	as_shell "$(block retire)"
+	assert_status 0
+	assert_equal "$(netflock status --all --names)" ''
+}
+
 @test "same minute: with --rerun the job runs again" {
 	use_calendar
 	use_crontab "$(block same-minute)"
@@ -494,7 +506,7 @@ use_shop() {
 	stub dump 'echo data; echo dumped >&2'
 	printf '#!/bin/sh\ncat >/dev/null\n' | install /dev/stdin "$STUBS/sendmail"
 }
-pass_at() { at "$@" && as_cron "$(here "$(manual_example shop-cron)")"; }
+pass_at() { at "$@" && as_cron "$(here "$(readme_example crontab)")"; }
 
 @test "crontab: each job runs once, a missed one is made up, and a host that skips leaves the output alone" {
 	local minute
@@ -506,24 +518,9 @@ pass_at() { at "$@" && as_cron "$(here "$(manual_example shop-cron)")"; }
 	assert_silent
 	assert_ran sync-orders dump
 	assert_equal "$(zcat dump.gz)" data
-	as_shell "netflock status --check $(grep -o 'shop/dump-[0-9a-f]*' "$MAN/netflock-crontab.5")"
+	as_shell "netflock status --check $(grep -o 'shop/sync-orders-[0-9a-f]*' "$MAN/netflock-crontab.5")"
 	assert_status 0
-}
-
-@test "crontab: a named job is listed, rerun, checked and paused as the manual shows" {
-	local text
-	use_shop "$(manual_example shop-named)"
-	text=$(here "$(manual_example shop-dry-run)")
-	as_shell "$(prompted "$text")"
-	assert_output "$(sed -E "1d; s/[0-9-]{10}/$(date -ud "@$BEGAN" +%F)/" <<<"$text")"
-	pass_at 1 3 15
-	at 2 2 0
-	as_shell "set -e; $(here "$(manual_example shop-rerun)"; manual_example shop-operate)"
-	assert_status 0
-	assert_output_line dumped
-	pass_at 2 3 15
-	assert_status 0
-	assert_ran dump dump
+	assert_equal "$(netflock history -q --output shop/backup)" dumped
 }
 
 @test "crontab: the README's table of job health has the columns and the words that status prints" {
@@ -545,7 +542,7 @@ pass_at() { at "$@" && as_cron "$(here "$(manual_example shop-cron)")"; }
 	use_shop "$(manual_example shop-turns)"
 	slow dump
 	slow vacuum
-	start a "exec $(here "$(manual_example shop-loop)")"
+	start a 'exec netflock --crontab shop.cron --as-cron --loop shop'
 	wait_for_waiters 1 db
 	let_go a
 	wait_for_line "$ERR" ended

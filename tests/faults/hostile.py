@@ -111,7 +111,7 @@ VALUES = {
     "an integer": Raw(b":-5\r\n"),
 }
 
-# A lock as the server keeps it (docs/protocol.md), word by word.
+# A lock as the server keeps it (protocol.md), word by word.
 WORDS = {"edition": b"2", "state": b"h", "fence": b"1700000000000000", "ends": b"1700000009000", "kept": b"0", "shared": b"-",
          "id": b"i", "ttl": b"1100", "limit": b"1", "cool": b"0", "keep": b"20", "hold": b"900", "count": b"1"}
 TEXTS = {"token": b"t", "kind": b"c", "user": b"ops", "host": b"db3", "pid": b"4711", "command": b"pg_dump", "reason": b"r",

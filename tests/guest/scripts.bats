@@ -88,7 +88,7 @@ leaves_daemon() {
 	killed_in "$PROCESS_SUBSTITUTION" "$BY_DESCRIPTOR" bash:KILL
 }
 
-# A kill between two sleeps is a limit: docs/guarantees.md, "Scripts on older kernels".
+# A kill between two sleeps is a limit: docs/internals/limits.md, "Scripts on older kernels".
 @test "a plain user's script killed in the sleep of a polling loop leaves no step under the next holder" {
 	user=nobody
 	PAUSE=5 killed_in "$POLLING" "$BY_PID" bash:KILL dash:TERM

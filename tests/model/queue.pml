@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * The protocol (docs/protocol.md) for one exclusive lock: what the scripts do,
+ * The protocol (protocol.md) for one exclusive lock: what the scripts do,
  * what the clients do, and what can go wrong between them.  README.md in this
  * directory says what is left out; check.sh runs it.
  *

@@ -138,7 +138,7 @@ STATES = {'h': 'held', 'p': 'pending', 'r': 'revoked', 'e': 'ended',
 
 
 class Record:
-    """What a lock, or one of those who share it, says: docs/protocol.md."""
+    """What a lock, or one of those who share it, says: protocol.md."""
 
     def __init__(self, text):
         version, state, fence, ends, kept, self.shared, tail = text.split(' ', 6)

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""The example in docs/protocol.md, as it stands there, on a real server (TAP)."""
+"""The example in protocol.md, as it stands there, on a real server (TAP)."""
 
 import ast
 import collections
@@ -54,7 +54,7 @@ class Exchange:
 
 
 def main():
-    with open(os.path.join(HERE, '../../docs/protocol.md'), encoding='utf-8') as f:
+    with open(os.path.join(HERE, '../../docs/internals/protocol.md'), encoding='utf-8') as f:
         example = re.search(r'```exchange\n(.*?)\n```', f.read(), re.S)[1]
     definitions, *steps = example.replace('\n    ', ' ').split('\n\n')
     assert steps, 'the example has no steps'

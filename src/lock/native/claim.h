@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * The client's side of lua/claims.lua: what a request with a schedule sends,
- * and what the server stores of it (docs/protocol.md, "The schedule").
+ * and what the server stores of it (protocol.md, "The schedule").
  */
 #ifndef CLAIM_H
 #define CLAIM_H

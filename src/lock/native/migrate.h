@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * Routing of requests for locks in format 1 (docs/protocol.md).
+ * Routing of requests for locks in format 1 (protocol.md).
  *
  * The usual scripts answer "foreign" for such a lock.  The request then goes
  * to lua/migrate.lua, which either answers in their place or converts the lock

@@ -20,7 +20,7 @@
  *     parts.c              the keys of a lock and its job
  *     record.c             the text of a lock, of a waiter, of a run
  *
- * docs/protocol.md says what goes over the wire.
+ * protocol.md says what goes over the wire.
  */
 #ifndef NETFLOCK_H
 #define NETFLOCK_H

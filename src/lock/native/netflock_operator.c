@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * The default protocol as operators use it: inspect, reset, pause and extend.
- * docs/protocol.md says what is sent and what comes back.
+ * protocol.md says what is sent and what comes back.
  */
 #include <inttypes.h>
 #include <stdio.h>

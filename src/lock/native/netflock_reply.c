@@ -15,7 +15,7 @@
 #define MESSAGE_BY 600
 #define LEAST_PAUSE 10 /* ms, whatever the server says */
 
-/* Places of the words in replies: docs/protocol.md. */
+/* Places of the words in replies: protocol.md. */
 enum { HELD_FENCE = 1, HELD_SLOT };
 enum { BUSY_AHEAD = 1, BUSY_KNEW };
 enum { QUEUED_ORDER = 1, QUEUED_POSITION, QUEUED_AGAIN, QUEUED_KNEW };

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* The keys of a lock and its job (docs/protocol.md, "Keys"). */
+/* The keys of a lock and its job (protocol.md, "Keys"). */
 #ifndef PARTS_H
 #define PARTS_H
 

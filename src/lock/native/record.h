@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * What the default kind of lock keeps on the server of a holder, a waiter, a run:
- * one text, laid out as docs/protocol.md says.  The scripts read its first words;
+ * one text, laid out as protocol.md says.  The scripts read its first words;
  * all the rest is written here, and read here.
  *
  * Steps of use: record_tail() writes the part of who asks; record_parse() reads

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * The summary of a job (docs/protocol.md, "The summary").  The scripts write
+ * The summary of a job (protocol.md, "The summary").  The scripts write
  * it.  They count some runs late, and those of 1.0.0 not always, so the records
  * of the lock complete it.
  *

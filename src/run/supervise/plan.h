@@ -3,7 +3,7 @@
  * The supervisor's state machine.  It alone decides when the job is signalled
  * or killed, when the lock is renewed or released, when the front takes over,
  * and with which status netflock exits.  It makes no system call.
- * docs/design.md has its table of stages and events.
+ * design.md has its table of stages and events.
  *
  * Steps of use: plan_new(); then, for every event and at the latest at the
  * actions' wake_at: plan_step(), publish the plan to the front, carry out the

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The notes of a TAIL are found by name (docs/protocol.md, "Notes")."""
+"""The notes of a TAIL are found by name (protocol.md, "Notes")."""
 
 import itertools
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The roster of a crontab, and the definitions of its jobs (docs/protocol.md, "Crontabs")."""
+"""The roster of a crontab, and the definitions of its jobs (protocol.md, "Crontabs")."""
 
 from harness import TTL, equal, key_of, test
 from operations.schedule import acquire, release, schedule

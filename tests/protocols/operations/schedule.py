@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The claim of a due time (docs/protocol.md, "The schedule")."""
+"""The claim of a due time (protocol.md, "The schedule")."""
 
 from harness import TTL, equal, key_of, refused, test
 

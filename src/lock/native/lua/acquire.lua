@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: MIT
 -- acquire TAIL [ORDER KNEW CHAIN ONCE WANTED SKIP ABANDONED SCHEDULE]: acquire all KEYS, or wait.
--- docs/protocol.md has the arguments and replies of all scripts, and src/rules.md the reasons.
+-- protocol.md has the arguments and replies of all scripts, and src/rules.md the reasons.
 
 local clock = require('clock')
 local resharding = require('resharding')

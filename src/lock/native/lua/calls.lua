@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- A call is the argument SCHEDULE of a request (docs/protocol.md, "The schedule"):
+-- A call is the argument SCHEDULE of a request (protocol.md, "The schedule"):
 --
 --   due, attempts   the due time, and how many attempts it may have
 --   rerun           one more attempt is wanted, even if the due time is claimed

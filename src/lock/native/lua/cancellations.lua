@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- The waiters that a reset has cancelled, by their numbers in the queue (docs/protocol.md, "Cancelled
+-- The waiters that a reset has cancelled, by their numbers in the queue (protocol.md, "Cancelled
 -- waiters").  Each gets the reply 'home' when it asks again, even without a message.
 
 local retention_other = require('retention_other')

@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: MIT
 -- enlist ACTION SCHEDULE MINUTE [REVISION TEXT]: define, move or drop the job KEYS[1] of a crontab, and
--- report what a call for its due time would find, without making one (docs/protocol.md, "Crontabs").
+-- report what a call for its due time would find, without making one (protocol.md, "Crontabs").
 -- lock/roster_jobs.h describes the actions.  TEXT is the state to import, or else the crontab's pause.
 
 local calls = require('calls')

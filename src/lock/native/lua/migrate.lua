@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: MIT
 -- migrate: serve a request that another script refused because the lock is a
--- format 1 hash.  docs/protocol.md has that format, and docs/install.md the rules.
+-- format 1 hash.  protocol.md has that format, and docs/install.md the rules.
 --
 -- KEYS and ARGV are those of the refused request, followed by the name of its
 -- script.  The reply is one that the named script could give, or {'migrated'},

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- The keys beside a lock's main key, named by their suffixes (docs/protocol.md, "Keys").
+-- The keys beside a lock's main key, named by their suffixes (protocol.md, "Keys").
 
 local TYPES = {[''] = 'string', [':queue'] = 'zset', [':waiters'] = 'hash', [':leases'] = 'zset',
   [':holders'] = 'hash', [':history'] = 'list'}

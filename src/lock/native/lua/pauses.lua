@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- The codec of a job's pause key (docs/protocol.md, "Pauses"), and what it means for a call.  The
+-- The codec of a job's pause key (protocol.md, "Pauses"), and what it means for a call.  The
 -- pauses of a job are a list of {from, till}, oldest first.  Its field `by` says who began the last
 -- one and why, unless that one was ended early.
 

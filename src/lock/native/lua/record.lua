@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- The codec of a record, which describes a lock, a sharer or a finished run (docs/protocol.md,
+-- The codec of a record, which describes a lock, a sharer or a finished run (protocol.md,
 -- "Records").  A decoded record has these fields:
 --
 --   key      the main key of its lock

@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: MIT
 -- roster OPERATION HOST VERSION MINUTE [ARGUMENT]...: read or change the roster of a crontab
--- (docs/protocol.md, "Crontabs").  It is one key, so a moving slot cannot split it.  lock/roster.h
+-- (protocol.md, "Crontabs").  It is one key, so a moving slot cannot split it.  lock/roster.h
 -- describes the operations.
 --
 -- Reply: 'ok' or 'stale', the time, whether the catalog is in sync with VERSION, the fields `state`,

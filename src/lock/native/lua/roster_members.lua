@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- The roster's field `members` (docs/protocol.md, "Crontabs"): what is known of each host.
+-- The roster's field `members` (protocol.md, "Crontabs"): what is known of each host.
 
 local fields = require('roster_fields')
 local now = require('clock').now

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- The codec of the roster's field `state` (docs/protocol.md, "Crontabs").  A damaged one starts anew.
+-- The codec of the roster's field `state` (protocol.md, "Crontabs").  A damaged one starts anew.
 
 local fields = require('roster_fields')
 local now = require('clock').now

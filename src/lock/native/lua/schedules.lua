@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- The codec of a job's schedule (docs/protocol.md, "The schedule").  A job has these fields:
+-- The codec of a job's schedule (protocol.md, "The schedule").  A job has these fields:
 --
 --   key           the main key of its lock
 --   last, before  the two latest claims; nil if nothing is stored

@@ -1,6 +1,6 @@
 -- SPDX-License-Identifier: MIT
 -- A job's `keep_history` and `keep_summary`, stored for the requests that do not set them
--- (docs/protocol.md, "Settings").  Either may be nil.  An error here never fails the request.
+-- (protocol.md, "Settings").  Either may be nil.  An error here never fails the request.
 
 local jobs = require('jobs')
 

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- The codec of what the record of a shared lock says about its sharers (docs/protocol.md, "Records"):
+-- The codec of what the record of a shared lock says about its sharers (protocol.md, "Records"):
 --
 --   last_exclusive  the fence of the last exclusive holder
 --   complete_since  the server knows all sharers from this fence on, and may have lost earlier ones

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- The summary of a job (docs/protocol.md, "The summary").  It has the entries `success`, `failure`
+-- The summary of a job (protocol.md, "The summary").  It has the entries `success`, `failure`
 -- and `skip`, and the `host` of the last run.  An entry has these fields:
 --
 --   count    how many such events there were

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MIT
--- Decode a TAIL, which describes a request and its client (docs/protocol.md, "The TAIL").
+-- Decode a TAIL, which describes a request and its client (protocol.md, "The TAIL").
 -- A decoded tail is never modified; tail_writer.lua makes new ones.  It has these fields:
 --
 --   text           the TAIL itself

@@ -152,8 +152,8 @@ whole_crontab() {
 	# Both calls must be for the same minute, and one counts for the next from second 58 on.
 	while date +%S | grep -q '5[5-9]'; do sleep 0.2; done
 	for host in first second; do
-		show "netflock --crontab shop.cron shop    # the $host host"
-		"$netflock" --crontab shop.cron shop
+		show "netflock --crontab shop.cron --as-cron shop    # the $host host"
+		"$netflock" --crontab shop.cron --as-cron shop
 		tell
 	done
 	say '    nothing is left to do in this minute'

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * A list of shell patterns for absolute paths; netflock.conf(5) has its syntax
+ * A list of shell patterns for absolute paths; netflock-flock(1) has its syntax
  * under flock-paths.  Paths are compared in their canonical form, so that all
  * spellings of a file get the same answer.
  */

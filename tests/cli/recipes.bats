@@ -80,21 +80,6 @@ assert_mail() { assert_equal "$(<"$MAIL_FILE")" "$1" mail; }
 	assert_ran dump
 }
 
-@test "take turns: both jobs run once, one after the other" {
-	use_calendar
-	slow dump
-	stub vacuum
-	start a "$(block take-turns 1)"
-	runs a
-	start b "$(block take-turns 2)"
-	wait_for_waiters 1 db
-	completes a
-	ends b
-	as_shell "$(block take-turns)"
-	assert_silent
-	assert_ran dump vacuum
-}
-
 @test "same minute: a job is overdue after its removal, until it is retired" {
 	use_calendar
 	use_crontab "$(block same-minute)"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The deliberate changes since 1.3.0 that cases can reach. CHANGES.md describes them."""
+"""The deliberate changes since 1.3.0 that cases can reach."""
 
 import re
 

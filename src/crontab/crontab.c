@@ -371,7 +371,8 @@ leave_to_cron(struct parser *p, struct crontab_job *job, const char *why)
 		p->host->remark(p->host->arg, CRONTAB_LOCAL, p->line, why);
 	} else {
 		job->has_bad_line = true;
-		report(p, p->line, why);
+		/* A file that passed the check in 1.3.0 must need no edit. */
+		count_error(p, p->line, why);
 	}
 }
 

@@ -211,6 +211,17 @@ end_slow_run() {
 	assert_noted 'job 02 03:15'
 }
 
+@test "without --as-cron, a local line is an error of each pass, but only a bad line fails the check" {
+	crontab '@reboot ./note boot' '* * * * * daemon cd . && ./note other' '15 3 * * * ./note job'
+	pass
+	assert_status 78
+	assert_stderr_matches "shop.cron:1: @reboot.*shop.cron:2: 'daemon' is another user"
+	assert_alarms
+	echo '61 * * * * true' >>"$FILE"
+	pass
+	assert_alarms shop
+}
+
 @test "a bad line is mailed once, and again if it returns; the status, the check and -v always show it" {
 	crontab '61 * * * * true'
 	NETFLOCK_URL=unix://$PWD/down cron_pass --connect-timeout 100ms

@@ -474,6 +474,7 @@ as_cron_makes_jobs_plain_and_lines_local(void **state)
 		parse(rows[i].text);
 		assert_false(c.jobs[0]->plain || c.jobs[0]->has_local_line);
 		assert_int_equal(c.errors, rows[i].local);
+		assert_int_equal(c.bad_job_line, 0);
 	}
 }
 

@@ -39,7 +39,6 @@ static const struct {
 } events[MESSAGE_EVENTS] = {
 	[MESSAGE_WARNING] = { "other", &warning, MESSAGE_NORMAL },
 	[MESSAGE_HAZARD] = { "other", &warning, MESSAGE_QUIET },
-	[MESSAGE_NOTICE] = { "other", &notice, MESSAGE_NORMAL },
 	[MESSAGE_NOTE] = { "other", &info, MESSAGE_VERBOSE },
 	[MESSAGE_ERROR] = { "other", &error, MESSAGE_NORMAL },
 	[MESSAGE_ALWAYS] = { "other", &error, MESSAGE_QUIET },

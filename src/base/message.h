@@ -39,8 +39,7 @@ enum message_event {
 	/* what has no word of its own: */
 	MESSAGE_WARNING,   /* it goes on */
 	MESSAGE_HAZARD,	   /* the same, even with -q: a job may run twice */
-	MESSAGE_NOTICE,	   /* all is well */
-	MESSAGE_NOTE,	   /* the same, said with -v only */
+	MESSAGE_NOTE,	   /* said with -v only */
 	MESSAGE_ERROR,	   /* it went wrong */
 	MESSAGE_ALWAYS,	   /* the same, even with -q: usage, and the like */
 	MESSAGE_SHUTDOWN,  /* of --loop */

@@ -4,7 +4,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/deadline.h"
 #include "base/duration.h"
@@ -291,6 +290,7 @@ revoke_terms(const struct options *o)
 		.waiters = options_flag(o, OPTION_WAITERS),
 		.dry_run = options_flag(o, OPTION_DRY_RUN),
 		.reason = options_reason(o),
+		.reports_release = !retires,
 		.wait_ms =
 		    retires ? RETIRE_WAIT_MS : options_number(o, OPTION_WAIT) };
 }
@@ -386,17 +386,20 @@ wait_for(struct revoke *r, const struct loser *who, int64_t until)
 	return holds ? STATUS_BUSY : STATUS_OK;
 }
 
-/* Without a terminal this needs -v: the status says it, and cron would mail. */
+/*
+ * This goes where the line for the holder has gone, so that no call which was
+ * silent causes a mail.
+ */
 static void
-report_release(const struct revoke *r, const char *name)
+report_release(struct revoke *r, const char *name, int *status)
 {
-	char waited[24];
-
-	duration_format(
-	    waited, sizeof(waited), (deadline_now() - r->began) / DEADLINE_MS);
+	if (r->query->quiet || !r->terms.reports_release)
+		return;
 	/* --token may have left other holders alone. */
-	message_say(isatty(STDERR_FILENO) ? MESSAGE_NOTICE : MESSAGE_NOTE, name,
-	    "%s after %s", r->query->token != NULL ? "released" : "free", waited);
+	PRINT(&r->out, AS_TEXT(name), ": ",
+	    AS_TEXT(r->query->token != NULL ? "released" : "free"), " after ",
+	    AS_DURATION((deadline_now() - r->began) / DEADLINE_MS), "\n");
+	(void)print_out(&r->out, status);
 }
 
 int
@@ -427,7 +430,7 @@ revoke_wait(struct revoke *r)
 		is_last_holder =
 		    at == list->data + list->len || strcmp(at, who.name) != 0;
 		if (is_last_holder && strcmp(still_held, who.name) != 0)
-			report_release(r, who.name);
+			report_release(r, who.name, &status);
 	}
 	if (status != STATUS_OK || !r->unstopped)
 		return status;

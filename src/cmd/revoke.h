@@ -30,6 +30,7 @@ struct revoke_terms {
 	bool dry_run;
 	const char *reason; /* or NULL */
 	int64_t wait_ms;    /* for the holders to end; not if it is 0 or less */
+	bool reports_release; /* print when that wait has ended */
 };
 
 struct revoke_terms revoke_terms(const struct options *o);

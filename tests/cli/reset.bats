@@ -362,6 +362,7 @@ reset_goes_on() {
 	try reset -w "$(lasting 100)ms" "$lock"
 	assert_status 75
 	assert_said_only still-held lock="$lock"
+	[[ $output != *'free after'* ]] || fail "$output"
 	local holder=$PID
 	background "$NETFLOCK" reset -w 1m "$lock"
 	local reset=$PID
@@ -376,22 +377,22 @@ reset_goes_on() {
 	assert_status 64
 }
 
-@test "-w says on a terminal when the last holder has released the lock, unless it is quiet" {
+@test "-w says when the last holder has released the lock, unless it is quiet" {
 	local token holders=()
 	for token in a b c; do
 		hold "$lock" -s --token "$token"
 		holders+=("$HOLDER")
 	done
 	hold "$lock.b"
-	pty -- "$NETFLOCK" reset -w 1m --token a "$lock"
+	try reset -w 1m --token a "$lock"
+	assert_equal "$status $stderr" '0 '
+	assert_matches "${lines[*]:1}" "^$lock: released after [0-9.]+m?s$"
+	try reset -w 1m "$lock"
+	assert_equal "$status $stderr" '0 '
+	assert_matches "${lines[*]:2}" "^$lock: free after [0-9.]+m?s$"
+	try reset -q -w 1m "$lock.b"
 	assert_status 0
-	assert_output_matches "$lock: released after "
-	pty -- "$NETFLOCK" reset -w 1m "$lock"
-	assert_status 0
-	assert_equal "$(grep -c "$lock: free after " <<<"$output")" 1 "lines that call it free"
-	pty -- "$NETFLOCK" reset -q -w 1m "$lock.b"
-	assert_status 0
-	assert_output ''
+	assert_silent
 	for HOLDER in "${holders[@]}" "$HOLDER"; do finish "$HOLDER"; done
 }
 

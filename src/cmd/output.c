@@ -47,12 +47,17 @@ escape(struct text *out, struct snapshot_text output)
 	text_put(out, output.len > 0 && end[-1] != '\n' ? "\n" : "");
 }
 
-/* Why RUN, the one that the user asks about, has no output.  It may be NULL. */
+/* Why the run that the user asks about has no output. */
 static const char *
-explain_absence(const struct snapshot_run *run, bool only_failed)
+explain_absence(const struct snapshot_runs *runs, bool only_failed)
 {
+	const struct snapshot_run *run =
+	    latest(runs, only_failed ? FAILED : ANY);
+
+	if (latest(runs, ANY) == NULL)
+		return "no job of exactly this name has a finished run";
 	if (run == NULL)
-		return only_failed ? "no run has failed" : "no run has ended";
+		return "no run has failed";
 	if (run->end == SNAPSHOT_VANISHED)
 		return "the run vanished, and output is stored only when a run "
 		       "reports its end";
@@ -72,9 +77,8 @@ output_print(
 	if (run == NULL || !run->has_output)
 		run = latest(runs, WITH_OUTPUT | (only_failed ? FAILED : ANY));
 	if (run == NULL) {
-		run = latest(runs, only_failed ? FAILED : ANY);
 		message_say(MESSAGE_WARNING, name, "no output is kept (%s)",
-		    explain_absence(run, only_failed));
+		    explain_absence(runs, only_failed));
 		return status;
 	}
 	message_say(MESSAGE_WARNING, name,

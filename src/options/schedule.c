@@ -82,8 +82,8 @@ check_unscheduled(struct options *o)
 
 	if (lacks_crontab(o))
 		return options_refuse(o,
-		    "--rerun needs the file that has the job's command: "
-		    "netflock --crontab FILE [--as-cron] --rerun %.200s",
+		    "--rerun needs the options of the crontab's pass, as in: "
+		    "netflock --crontab FILE --as-cron --rerun %.200s",
 		    o->call.argv[o->at]);
 	for (size_t i = 0; i < sizeof(dependents) / sizeof(*dependents); i++)
 		if (options_given_here(o, dependents[i]))

@@ -61,7 +61,7 @@ is_free() { ! netflock status -q "$lock"; }
 		assert_status 0
 		assert_said_only no-output "cause=$1"
 	}
-	assert_explained 'no run has ended'
+	assert_explained 'no job of exactly this name has a finished run'
 	netflock "$lock" true
 	assert_explained 'run the job with --keep-output 4k'
 	assert_explained 'no run has failed' --failed

@@ -29,6 +29,7 @@ assert_statuses() {
 		finish "$pid"
 		all+=("$status")
 	done
+	tail "$BATS_TEST_TMPDIR"/*.err # shown only if the test fails
 	assert_equal "$(printf '%s\n' "${all[@]}" | sort -n | xargs)" "$*"
 }
 

@@ -101,7 +101,8 @@ const struct options_form forms[] = {
 			"--loop.  NAME names the\ncrontab.  A comment such as "
 			"'# netflock: -T 1h backup' before a line gives that\n"
 			"job options and a name.",
-		.success = "no job has failed; --rerun has the status of its job",
+		.success =
+		    "no job has failed; --rerun has the status of its job",
 		.no = "a job has failed",
 		.example = "netflock --crontab /etc/shop.cron --as-cron "
 			   "--dry-run shop",

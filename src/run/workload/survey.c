@@ -65,7 +65,7 @@ observe(struct workload *w)
 	if (w->kind->adopted || w->stopping)
 		return;
 	runs = tree_runs(&w->observer.process);
-	/* If flock reports an interruption, the spared are still to be named. */
+	/* flock may yet report an interruption, and the spared be named. */
 	if (runs || (w->holders != NULL &&
 			workload_report(w) != WORKLOAD_REPORT_PENDING))
 		tree_forget_daemons(w->known);

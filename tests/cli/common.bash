@@ -36,7 +36,8 @@ export NETFLOCK=${NETFLOCK:-$HERE/build/netflock}
 export TOOLS=$HERE/build/tools
 export TESTS=$HERE/tests
 REDIS_CLI=$TOOLS/query # starts faster
-[ -x "$REDIS_CLI" ] || REDIS_CLI=redis-cli
+# The processes of a test inherit this as a resource limit (tools/marked.c).  A pid would not be unique across PID namespaces.
+PROCESS_MARK=$(((1 << 32) + SRANDOM))
 MAN=$HERE/man # the pages of the manual
 PATIENCE=${PATIENCE:-30} # seconds on an idle machine; spent only when something fails
 
@@ -62,6 +63,7 @@ common_setup_file() {
 	export UBSAN_OPTIONS="log_path=$REPORTS/ubsan:print_stacktrace=1"
 	export TSAN_OPTIONS="log_path=$REPORTS/tsan:die_after_fork=0:second_deadlock_stack=1"
 	[ -x "$NETFLOCK" ] || fail "$NETFLOCK: not there: run make"
+	[ -x "$TOOLS/marked" ] || fail "$TOOLS/marked: not there: run make programs"
 	server_start "$@"
 }
 
@@ -77,7 +79,7 @@ common_setup() {
 	set +T
 	declare -ft "$BATS_TEST_NAME"
 	lock=t$BATS_TEST_NUMBER.$BASHPID
-	export MARK=$BATS_TEST_NAME.$BASHPID
+	ulimit -S -m "$PROCESS_MARK"
 	declare -gA HOLD_FILES=()
 	BACKGROUND=0
 }
@@ -116,16 +118,20 @@ common_teardown() {
 	return $bad
 }
 
-# Pids of what this test started and still lives (by the mark in its environment), but this very shell.
-processes_left() {
-	local mark="MARK=$MARK"
-	MARK='' grep -lszxF "$mark" /proc/[0-9]*/environ | while IFS=/ read -r _ _ pid _; do
-		process_gone "$pid" || echo "$pid"
-	done
+# processes_left [NAME]...: the pids of what this test started and still lives, except for the calling shells.
+processes_left() { "$TOOLS/marked" "$PROCESS_MARK" "$@" || [ $? = 1 ]; }
+no_process_left() {
+	local result=0
+	"$TOOLS/marked" "$PROCESS_MARK" "$@" >/dev/null || result=$?
+	[ $result = 1 ]
 }
-no_process_left() { [ -z "$(processes_left)" ]; }
+# exec_unmarked COMMAND... &: start a process that does not count as this test's.
+exec_unmarked() {
+	ulimit -S -m hard
+	exec "$@"
+}
 
-# No client but the one that asks, if there is a server: netflock with a scrubbed environment is found by its connection.
+# No client but the one that asks, if there is a server: netflock that has lost the mark is found by its connection.
 no_connection_left() { [[ $($R CLIENT LIST 2>/dev/null) != *$'\n'* ]]; }
 
 # Sanitizers write to files, since the keeper's stderr is closed.

@@ -70,10 +70,11 @@ assert_name() {
 }
 
 @test "--name replaces the path, so different files exclude each other" {
-	lock_shell --name "$MARK"
-	assert_held "$MARK"
+	export lock
+	lock_shell --name "$lock.named"
+	assert_held "$lock.named"
 	assert_free
-	script_of 'netflock -n --name "$MARK" 9 9>other'
+	script_of 'netflock -n --name "$lock.named" 9 9>other'
 	assert_status 75
 	close_shell
 }
@@ -232,9 +233,10 @@ os.execv(sys.argv[1], sys.argv[1:])" "$NETFLOCK" 9'
 	local daemon=$output
 	wait_until lock_is_free
 	kill "$daemon"
-	script_of 'exec 9>file; netflock --name "$MARK" 9; sleep 1000 >/dev/null 2>&1 & echo $!; rm file'
+	export lock
+	script_of 'exec 9>file; netflock --name "$lock.named" 9; sleep 1000 >/dev/null 2>&1 & echo $!; rm file'
 	daemon=$output
-	try -n "$MARK" true
+	try -n "$lock.named" true
 	assert_status 75
 	kill "$daemon"
 }

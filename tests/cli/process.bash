@@ -6,19 +6,14 @@
 keeper_of() { cut -d' ' -f1 "/proc/${1:-$PID}/task/${1:-$PID}/children"; }
 command_of() { keeper_of "$(keeper_of "${1:-$PID}")"; }
 # All processes of netflock that this test has, wherever they are; the keeper and the front if there is one of each.
-ours() {
-	local pid
-	for pid in $(processes_left); do
-		if has_name "$pid" netflock || has_name "$pid" lock-keeper; then echo "$pid"; fi
-	done
-}
-named() { for pid in $(processes_left); do if has_name "$pid" "$1"; then echo "$pid"; fi; done; }
+ours() { processes_left netflock lock-keeper; }
+named() { processes_left "$1"; }
 has_name() {
 	local name
 	{ read -r name <"/proc/$1/comm"; } 2>/dev/null && [ "$name" = "$2" ]
 }
 the_keeper() { named lock-keeper; }
-no_keeper() { [ -z "$(the_keeper)" ]; }
+no_keeper() { no_process_left lock-keeper; }
 the_front() { named netflock; }
 state_of() { sed 's/.*) //; s/ .*//' "/proc/$1/stat"; }
 is_stopped() { [ "$(state_of "$1")" = T ]; }
@@ -124,17 +119,33 @@ slow_start() {
 }
 
 # Until each keeper of this test has walked its job twice, which shows in the bytes that its main thread has read.
+# Without the privilege to see those, count how often it went to sleep, and allow for two wake-ups by signals.
 wait_for_survey() {
-	local keeper
+	local keeper count
 	for keeper in $(the_keeper); do
-		for _ in 1 2; do wait_until has_read_more "$keeper" "$(bytes_read "$keeper")"; done
+		if count_bytes_read "$keeper" 2>/dev/null; then
+			for _ in 1 2; do wait_for_increase count_bytes_read "$keeper" 100; done
+		else
+			for _ in 1 2 3 4; do wait_for_increase count_sleeps "$keeper" 0; done
+		fi
 	done
 }
-bytes_read() { sed -n 's/^rchar: //p' "/proc/$1/task/$1/io"; }
-# These are polled for seconds, so they start no process.
-has_read_more() {
-	local bytes
-	is_asleep "$1" && read -r _ bytes <"/proc/$1/task/$1/io" && [ "$bytes" -gt $(($2 + 100)) ]
+# wait_for_increase COUNTER PID AMOUNT: until the process is asleep, and the counter has grown by more than AMOUNT.
+wait_for_increase() { "$1" "$2" && wait_until counter_exceeds "$1" "$2" $((count + $3)); }
+counter_exceeds() { is_asleep "$2" && "$1" "$2" && [ "$count" -gt "$3" ]; }
+# The counters set the caller's $count.  They are polled for seconds, so they start no process.
+count_bytes_read() { read -r _ count <"/proc/$1/task/$1/io"; }
+count_sleeps() { read_status_field count "$1" voluntary_ctxt_switches; }
+# read_status_field VARIABLE PID FIELD
+read_status_field() {
+	local rows row
+	mapfile -t rows <"/proc/$2/status" || return
+	for row in "${rows[@]}"; do
+		[[ $row == "$3":* ]] || continue
+		printf -v "$1" %s "${row#*:?}"
+		return 0
+	done
+	return 1
 }
 is_asleep() {
 	local line

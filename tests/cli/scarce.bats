@@ -85,7 +85,7 @@ with_stack() {
 	local size=$1 fixed=() config=$BATS_TEST_TMPDIR/netflock.conf
 	if setarch -R true 2>/dev/null; then size=$((size - 8)) fixed=(setarch -R); fi
 	echo "url = $NETFLOCK_URL" >"$config"
-	background bash -c 'ulimit -s "$0" && exec env -i PATH="$PATH" MARK="$MARK" "$@"' "$size" NETFLOCK_CONFIG="$config" \
+	background bash -c 'ulimit -s "$0" && exec env -i PATH="$PATH" "$@"' "$size" NETFLOCK_CONFIG="$config" \
 		"${fixed[@]}" "$NETFLOCK" "${@:2}"
 }
 

@@ -36,7 +36,7 @@ node() {
 	node_begin "$name"
 	# A test that ends must not take them with it, if they are the file's.
 	# shellcheck disable=SC2086  # a list of words
-	MARK='' setpriv --pdeathsig KILL -- ${SERVER_IN:-} "$TESTS/tools/server.sh" "$NODES_DIR/$name" --bind "$(host "$name")" \
+	exec_unmarked setpriv --pdeathsig KILL -- ${SERVER_IN:-} "$TESTS/tools/server.sh" "$NODES_DIR/$name" --bind "$(host "$name")" \
 		--port "$(port "$name")" --protected-mode no "$@" 3>&- 4>&- &
 	NODES+=" $!"
 	wait_until node_answers "$name"
@@ -77,7 +77,7 @@ sentinel() {
 		"sentinel monitor db $(host "$watched") $(port "$watched") 2" "sentinel down-after-milliseconds db $silence" \
 		"sentinel failover-timeout db $((2 * silence + 3000))" "$@" >"$dir/conf"
 	# shellcheck disable=SC2086  # a list of words
-	MARK='' setpriv --pdeathsig KILL -- ${SERVER_IN:-} "$TESTS/tools/redis-server.sh" "$dir/conf" --sentinel 3>&- 4>&- &
+	exec_unmarked setpriv --pdeathsig KILL -- ${SERVER_IN:-} "$TESTS/tools/redis-server.sh" "$dir/conf" --sentinel 3>&- 4>&- &
 	NODES+=" $!"
 	echo $! >"$dir/pid"
 	wait_until node_answers "$name"

@@ -271,13 +271,16 @@ has_command() { [ -n "$(command_of)" ]; }
 
 @test "TERM during --jitter ends it before anything is locked" {
 	start --jitter 1000h "$lock" true
-	wait_until has_signalfd "$PID"
+	wait_until sleeps_with_term_blocked "$PID"
 	kill -TERM "$PID"
 	finish
 	assert_status 143
 	assert_equal "$($R EXISTS "netflock:{$lock}")" 0
 }
-has_signalfd() { readlink /proc/"$1"/fd/* | grep -q signalfd; }
+sleeps_with_term_blocked() {
+	local mask
+	has_name "$1" netflock && is_asleep "$1" && read_status_field mask "$1" SigBlk && ((16#$mask & 1 << (15 - 1)))
+}
 
 @test "TERM that comes together with the grant starts nothing and leaves no lock" {
 	hold "$lock"

@@ -59,7 +59,8 @@ RENEW_MS = TTL_MS / 3
 OVERLAP = (RENEW_MS + IO_MS + KILL_MS) / 1e3  # seconds (rules.md: no long overlap)
 WAIT = 10  # seconds: the -w of a contender
 ROUND = 120  # seconds: a longer run is several, with the seeds that follow
-MARK = f"CHAOS={os.getpid()}.{time.time_ns()}"
+MARK = (1 << 32) + random.SystemRandom().getrandbits(32)  # see tools/marked.c
+WITH_MARK = ["prlimit", f"--rss={MARK * 1024}:", "--"]
 
 
 def boottime():
@@ -165,13 +166,11 @@ def children(pid):
 def marked():
     """Processes of this run: {pid: command}"""
     found = {}
-    for entry in os.listdir("/proc"):
+    search = subprocess.run([os.path.join(os.path.dirname(BEAT), "marked"), str(MARK)], stdout=subprocess.PIPE, text=True)
+    if search.returncode != 1:
+        search.check_returncode()
+    for entry in search.stdout.split():
         try:
-            if not entry.isdigit():
-                continue
-            with open(f"/proc/{entry}/environ", "rb") as f:
-                if (MARK + "\0").encode() not in f.read() + b"\0":
-                    continue
             with open(f"/proc/{entry}/cmdline", "rb") as f:
                 found[int(entry)] = f.read().replace(b"\0", b" ").decode(errors="replace")
         except OSError:
@@ -210,10 +209,9 @@ class Contender(threading.Thread):
             options += ["-n"] if self.newcomer else ["-w", f"{WAIT}s"]
             options += self.scene.backend.options
             env = dict(os.environ, NETFLOCK_URL=self.scene.url)
-            env.update([MARK.split("=")])
             with open(file + ".err", "w+", encoding="utf-8") as err:
                 began = boottime()
-                process = subprocess.Popen([NETFLOCK, *OPTIONS, *options, self.lock, "--", *job], env=env,
+                process = subprocess.Popen([*WITH_MARK, NETFLOCK, *OPTIONS, *options, self.lock, "--", *job], env=env,
                                            stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=err)
                 run = checker.Run(self.lock, f"{self.lock}.{self.number}.{count}", process.pid, ms, began)
                 self.scene.add(run)

@@ -23,7 +23,7 @@ short_of_memory() { env LD_PRELOAD="$TOOLS/enomemshim.so" "$@"; }
 
 # A namespace of pids whose first process is $SPACE and does SCRIPT: space SCRIPT.  space_ends: with all that is in it.
 space() {
-	MARK=none setpriv --pdeathsig KILL -- unshare --pid --fork --kill-child --mount-proc -- sh -c "$1" 3>&- 4>&- &
+	exec_unmarked setpriv --pdeathsig KILL -- unshare --pid --fork --kill-child --mount-proc -- sh -c "$1" 3>&- 4>&- &
 	UNSHARE=$!
 	wait_until space_is_there
 }

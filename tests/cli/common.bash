@@ -23,7 +23,10 @@
 
 bats_require_minimum_version 1.8.0 # tags
 
-HERE=$(cd "${BASH_SOURCE[0]%/*}/../.." && pwd)
+# These helpers run for thousands of tests, so the common ones avoid subshells and external programs.
+pushd "${BASH_SOURCE[0]%/*}/../.." >/dev/null || return
+HERE=$PWD
+popd >/dev/null || return
 # LD_PRELOAD cannot name a path with a space, so such a tree is used through a link.
 if [[ $HERE == *' '* ]]; then
 	[ -L "$BATS_RUN_TMPDIR/tree" ] || ln -s "$HERE" "$BATS_RUN_TMPDIR/tree"
@@ -52,7 +55,7 @@ teardown() { common_teardown; }
 common_setup_file() {
 	local - name
 	set +T # see common_setup
-	for name in $(compgen -v NETFLOCK_); do
+	for name in "${!NETFLOCK_@}"; do
 		case $name in NETFLOCK_BUILD | NETFLOCK_TIME_FACTOR* | NETFLOCK_JOB) ;; *) unset "$name" ;; esac
 	done
 	unset REDIS_URL REDISCLI_AUTH NO_COLOR POSIXLY_CORRECT
@@ -132,7 +135,8 @@ exec_unmarked() {
 }
 
 # No client but the one that asks, if there is a server: netflock that has lost the mark is found by its connection.
-no_connection_left() { [[ $($R CLIENT LIST 2>/dev/null) != *$'\n'* ]]; }
+# shellcheck disable=SC2086  # a list of words
+no_connection_left() { [[ $(exec $R CLIENT LIST 2>/dev/null) != *$'\n'* ]]; }
 
 # Sanitizers write to files, since the keeper's stderr is closed.
 no_report_left() {
@@ -158,6 +162,7 @@ server_start() {
 	# shellcheck disable=SC2086  # words that run it elsewhere: tests/faults/network.bats
 	setpriv --pdeathsig KILL -- ${SERVER_IN:-} "$TESTS/tools/server.sh" "$SERVER_DIR" "$@" 3>&- 4>&- &
 	SUPERVISOR=$!
+	wait_until test -S "$SERVER_DIR/s" || : # server_wait reports the failure
 	server_wait
 }
 
@@ -168,10 +173,15 @@ server_wait() {
 		fail "the server does not answer"
 	fi
 }
-server_answers() { [ "$($R PING 2>/dev/null)" = PONG ]; }
+# shellcheck disable=SC2086  # a list of words
+server_answers() { [ "$(exec $R PING 2>/dev/null)" = PONG ]; }
 server_pid() { echo "$(<"$SERVER_DIR/pid")"; }
-server_stop() { kill -STOP "$(server_pid)"; }
-server_cont() { kill -CONT "$(server_pid)"; }
+server_stop() { server_signal STOP; }
+server_cont() { server_signal CONT; }
+server_signal() {
+	local pid
+	read -r pid <"$SERVER_DIR/pid" && kill "-$1" "$pid"
+}
 
 # SIGKILL, and wait until it is dead.
 server_kill() {
@@ -252,7 +262,7 @@ free_port() {
 
 server_end() {
 	[ -n "${SERVER_DIR:-}" ] || return 0
-	kill -CONT "$(server_pid)" 2>/dev/null || :
+	server_cont 2>/dev/null || :
 	server_tell quit
 	wait "$SUPERVISOR" || :
 	rm -rf "$SERVER_DIR"
@@ -274,7 +284,22 @@ needs_preload() {
 	[ -z "${VARIANT:-}" ] || skip "the shim must be loaded before the sanitizer"
 }
 
-try() { run --separate-stderr netflock "$@"; }
+# This sets the same variables as "run --separate-stderr netflock", which would start mktemp(1).
+try() {
+	local try_stderr=$BATS_TEST_TMPDIR/separate-stderr-$SRANDOM
+	output=$(netflock "$@" 2>>"$try_stderr") && status=0 || status=$?
+	read -d '' -r stderr <"$try_stderr" || :
+	split_lines lines "$output"
+	split_lines stderr_lines "$stderr"
+}
+# split_lines ARRAY TEXT: empty lines are dropped.
+split_lines() {
+	local - IFS=$'\n'
+	local -n split_result=$1
+	set -f
+	# shellcheck disable=SC2206  # "read" would make a system call for each byte
+	split_result=($2)
+}
 
 background() {
 	BACKGROUND=$((BACKGROUND + 1))
@@ -392,8 +417,8 @@ now() {
 	echo $((BOOTED + ${up/./}0))
 }
 # Never ahead of another clock: /proc/uptime counts in 10 ms.
-BOOTED=${EPOCHREALTIME/./}
-BOOTED=$((BOOTED / 1000 - 10 - $(BOOTED=0 now)))
+read -r BOOTED _ </proc/uptime
+BOOTED=$((${EPOCHREALTIME/./} / 1000 - 10 - ${BOOTED/./}0))
 # What the runner has measured (runner/pace.py), into the caller's $factor, $slow, $late and $stall.
 measured() {
 	factor=${NETFLOCK_TIME_FACTOR:-1} slow=${NETFLOCK_TIME_FACTOR:-1} late=0 stall=0
@@ -401,10 +426,15 @@ measured() {
 }
 # An upper bound of MS on a machine and a build as slow as this one: ask after what is bounded, since the runner measures all the time.
 stretch() {
+	local stretched
+	stretch_into stretched "$1"
+	echo "$stretched"
+}
+stretch_into() { # VARIABLE MS
 	local factor slow late stall
 	measured
 	printf -v factor %.0f "${factor}e2"
-	echo $(($1 * factor / 100))
+	printf -v "$1" %d $(($2 * factor / 100))
 }
 # So long that what takes MS on an idle machine has happened here: for a wait that is spent, of which "stretch" would make too much.
 lasting() {
@@ -420,7 +450,8 @@ longest_stall() {
 	echo "$stall"
 }
 # The runner's limit for a test is from when the job began; bats' clock starts when this file has been read.
-[ -z "${BATS_TEST_TIMEOUT:-}" ] || [ "$BATS_TEST_TIMEOUT" -ge "$(stretch 120)" ] || BATS_TEST_TIMEOUT=$(stretch 120)
+stretch_into MIN_TEST_TIMEOUT 120
+[ "${BATS_TEST_TIMEOUT:-$MIN_TEST_TIMEOUT}" -ge "$MIN_TEST_TIMEOUT" ] || BATS_TEST_TIMEOUT=$MIN_TEST_TIMEOUT
 # How much later than on an idle machine somebody may be woken up: 0 there.
 # Unless there was a stall, it stays within the 50 ms between $KILL_AT and the end of the lease.
 lag() {
@@ -428,16 +459,21 @@ lag() {
 	echo $((ms < limit ? ms : limit))
 }
 # The longest stall that the runner has measured during this test.  Nothing else may extend a bound on an overlap.
-stall_ms() { stall_log | awk -v earlier="$EARLIER_STALLS" 'NR > earlier && $1 > ms { ms = $1 } END { print ms + 0 }'; }
+stall_ms() {
+	local stalls=() ms longest=0
+	[ ! -e "$STALL_LOG" ] || mapfile -t -s "${EARLIER_STALLS:-0}" stalls <"$STALL_LOG"
+	for ms in "${stalls[@]}"; do longest=$((ms > longest ? ms : longest)); done
+	echo "$longest"
+}
 STALL_LOG=${NETFLOCK_TIME_FACTOR_FILE:-/dev/null}.stalls
-stall_log() { cat "$STALL_LOG" 2>/dev/null || :; }
 # Options for a lease of TTL ms, and in ms from its renewal on: the next one ($RENEWAL), TERM, KILL, the end.  They have room for
 # a machine that is four times slower, and for one that stands still for as long as it has already; where that is not enough they are
 # longer.  (src/base/deadline.h has the formulas.)
 terms() {
-	local percent slack stall
-	stall=$((100 + 210 * $(longest_stall) / $1))
-	percent=$(($(stretch 100) / 4))
+	local percent slack factor slow late stall
+	measured
+	stall=$((100 + 210 * stall / $1))
+	stretch_into percent 25
 	[ "$percent" -ge "$stall" ] || percent=$stall
 	[ "$percent" -ge 100 ] || percent=100
 	[ "$percent" -le 1000 ] || percent=1000 # a host that stood still for once: the test's own limit is from before that
@@ -469,36 +505,53 @@ assert_stderr() { assert_equal "$stderr" "$1" stderr; }
 assert_output_matches() { assert_matches "$output" "$1" stdout; }
 assert_stderr_matches() { assert_matches "$stderr" "$1" stderr; }
 # One line of it matches the whole REGEX.
-assert_output_line() { grep -qxE -e "$1" <<<"$output" || fail "stdout: '$output'" "has no line: '$1'"; }
-assert_stderr_line() { grep -qxE -e "$1" <<<"$stderr" || fail "stderr: '$stderr'" "has no line: '$1'"; }
-refute_stderr_line() { ! grep -qxE -e "$1" <<<"$stderr" || fail "stderr: '$stderr'" "has the line: '$1'"; }
-assert_stderr_lines() { assert_equal "$(grep -c '' <<<"$stderr")" "$1" "lines of stderr: '$stderr'; how many"; }
+assert_output_line() { text_has_line "$output" "$1" || fail "stdout: '$output'" "has no line: '$1'"; }
+assert_stderr_line() { text_has_line "$stderr" "$1" || fail "stderr: '$stderr'" "has no line: '$1'"; }
+refute_stderr_line() { ! text_has_line "$stderr" "$1" || fail "stderr: '$stderr'" "has the line: '$1'"; }
+assert_stderr_lines() { assert_line_count "$stderr" "$1" stderr; }
+assert_line_count() { # TEXT COUNT LABEL
+	local rows
+	mapfile rows <<<"$1"
+	assert_equal "${#rows[@]}" "$2" "lines of $3: '$1'; how many"
+}
+# text_has_line TEXT REGEX: as "grep -xE".  That still handles long texts, lists of patterns, back-references, and
+# whatever bash cannot compile.
+text_has_line() {
+	local rest=$1$'\n' regex="^($2)\$" result=1 groups=("${BASH_REMATCH[@]}")
+	[[ ${#1} -lt 1000 && $2 != *$'\n'* && $2 != *\\[1-9]* ]] || result=2
+	while [[ $result == 1 && -n $rest ]]; do
+		# shellcheck disable=SC2319  # the status of the match is meant
+		[[ ${rest%%$'\n'*} =~ $regex ]] && result=0 || result=$?
+		rest=${rest#*$'\n'}
+	done
+	BASH_REMATCH=("${groups[@]}")
+	[ "$result" = 2 ] || return "$result"
+	grep -qxE -e "$2" <<<"$1"
+}
 # MESSAGE of tests/messages.txt as an extended regex for the whole line.  {WORD} is what WORD=VALUE says, a piece that stands there
 # itself with WORD=@MESSAGE, or WORD~REGEX; {lock} is $lock; what is not said is anything.
-sentence() {
-	LC_ALL=C awk -v begins="${BEGINS-netflock: }" -f "$TESTS/tools/sentence.awk" "$TESTS/messages.txt" "$@" "lock=${lock-}"
+sentence() { compile_sentence "$@" && printf '%s\n' "$SENTENCE_REGEX"; }
+# The same into $SENTENCE_REGEX.  The last result is cached, because a poll asks for it many times.
+compile_sentence() {
+	local arguments=(-v begins="${BEGINS-netflock: }" -f "$TESTS/tools/sentence.awk" "$TESTS/messages.txt" "$@" "lock=${lock-}")
+	[ "${SENTENCE_KEY-}" != "${arguments[*]@Q}" ] || return 0
+	SENTENCE_KEY=
+	SENTENCE_REGEX=$(LC_ALL=C exec awk "${arguments[@]}") && SENTENCE_KEY=${arguments[*]@Q}
 }
 # How often FILE has it; whether it has (wait_until file_said "$ERR" outage).
 times_said() {
-	local line
-	line=$(sentence "${@:2}") || return 2
-	grep -scxE -e "$line" "$1" || :
+	compile_sentence "${@:2}" || return 2
+	grep -scxE -e "$SENTENCE_REGEX" "$1" || :
 }
-file_said() { [[ -s $1 || ! -f $1 ]] && [ "$(times_said "$@")" -gt 0 ]; }
+file_said() { [[ -s $1 || ! -f $1 ]] && compile_sentence "${@:2}" && grep -sqxE -e "$SENTENCE_REGEX" "$1"; }
 holder_said() { file_said "${HOLD_FILES[$HOLDER]}.err" "$@"; }
 assert_said_in() { file_said "$@" || fail "$1:" "$(cat "$1")" "has no line: '$(sentence "${@:2}")'"; }
 assert_holder_said() { assert_said_in "${HOLD_FILES[$HOLDER]}.err" "$@"; }
-assert_said() {
-	local line
-	line=$(sentence "$@") && assert_stderr_line "$line"
-}
+assert_said() { compile_sentence "$@" && assert_stderr_line "$SENTENCE_REGEX"; }
 # The same for what stdout has: no "netflock: " in front.
 answer() { BEGINS='' sentence "$@"; }
-assert_answered() {
-	local line
-	line=$(answer "$@") && assert_output_line "$line"
-}
-assert_answered_only() { assert_answered "$@" && assert_equal "$(grep -c '' <<<"$output")" 1 "lines of stdout: '$output'; how many"; }
+assert_answered() { BEGINS='' compile_sentence "$@" && assert_output_line "$SENTENCE_REGEX"; }
+assert_answered_only() { assert_answered "$@" && assert_line_count "$output" 1 stdout; }
 # For lists of cases, MESSAGE [WORD=VALUE]... -- ARG...: these become $MESSAGE and $ARGS.
 take_message() {
 	MESSAGE=()
@@ -509,10 +562,7 @@ take_message() {
 	ARGS=("${@:2}")
 }
 assert_said_only() { assert_said "$@" && assert_stderr_lines 1; }
-refute_said() {
-	local line
-	line=$(sentence "$@") && refute_stderr_line "$line"
-}
+refute_said() { compile_sentence "$@" && refute_stderr_line "$SENTENCE_REGEX"; }
 # Nothing on stdout and stderr.
 assert_silent() {
 	assert_equal "$output" "" stdout
@@ -535,10 +585,18 @@ assert_took() {
 lock_text() { $R GET "netflock:{${1:-$lock}}" | tr '\0' '\n' | tr -d '\r'; }
 lock_word() { head -1 | cut -d' ' -f"$1"; }
 lock_fence() { lock_text "$@" | lock_word 3; }
+# The first line of lock_text, into the caller's $header.
+read_lock_header() {
+	# shellcheck disable=SC2086  # a list of words
+	IFS='' read -r -d '' header < <(exec $R GET "netflock:{${1:-$lock}}") || :
+	header=${header%%$'\n'*}
+	header=${header//$'\r'/}
+}
 # Whether somebody has it alone: by its state, and the end of the lease.
 lock_is_held() {
-	local state ends
-	read -r _ state _ ends _ < <(lock_text "$@"; echo)
+	local header state ends
+	read_lock_header "$@"
+	read -r _ state _ ends _ <<<"$header"
 	[[ $state == [hpr] ]] && [ "$ends" -gt $((${EPOCHREALTIME/./} / 1000)) ]
 }
 lock_is_free() { ! lock_is_held "$@"; }

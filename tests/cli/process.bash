@@ -3,7 +3,11 @@
 # What the tests of processes and signals share:   load common; load process
 
 # The processes below a netflock in the background ($PID, or the one given).
-keeper_of() { cut -d' ' -f1 "/proc/${1:-$PID}/task/${1:-$PID}/children"; }
+keeper_of() {
+	local children
+	mapfile -t -d ' ' children <"/proc/${1:-$PID}/task/${1:-$PID}/children" || return
+	[ ${#children[@]} = 0 ] || echo "${children[0]}"
+}
 command_of() { keeper_of "$(keeper_of "${1:-$PID}")"; }
 # All processes of netflock that this test has, wherever they are; the keeper and the front if there is one of each.
 ours() { processes_left netflock lock-keeper; }
@@ -15,13 +19,26 @@ has_name() {
 the_keeper() { named lock-keeper; }
 no_keeper() { no_process_left lock-keeper; }
 the_front() { named netflock; }
-state_of() { sed 's/.*) //; s/ .*//' "/proc/$1/stat"; }
-is_stopped() { [ "$(state_of "$1")" = T ]; }
+state_of() {
+	local line
+	read -r line <"/proc/$1/stat" || return
+	line=${line##*) }
+	echo "${line%% *}"
+}
+process_is_in_state() {
+	local line
+	read -r line <"/proc/$1/stat" && [[ ${line##*) } == "$2"* ]]
+}
+is_stopped() { process_is_in_state "$1" T; }
 is_traced() { ! grep -q '^TracerPid:[[:space:]]*0$' "/proc/$1/status"; }
-is_running() { [ "$(state_of "$1")" != T ]; }
+is_running() { ! process_is_in_state "$1" T; }
 
 # The end of the lease of the only holder, as the server counts it (ms since the epoch, or "").
-lease_end() { lock_text | sed -nE '1s/^2 [hpr] [0-9]+ ([0-9]+) .*/\1/p'; }
+lease_end() {
+	local header
+	read_lock_header "$lock"
+	[[ ! $header =~ ^2\ [hpr]\ [0-9]+\ ([0-9]+)\  ]] || echo "${BASH_REMATCH[1]}"
+}
 boottime_ms() { echo $(($("$TOOLS/boottime") / 1000000)); }
 lease_is_not() { [ "$(lease_end)" != "$1" ]; }
 # Wait for a renewal: the next one is ttl/3 away.
@@ -147,10 +164,7 @@ read_status_field() {
 	done
 	return 1
 }
-is_asleep() {
-	local line
-	read -r line <"/proc/$1/stat" && [[ ${line##*) } == S* ]]
-}
+is_asleep() { process_is_in_state "$1" S; }
 
 # Run a command while the keeper and the front are stopped.
 unseen() {

@@ -12,6 +12,7 @@
 #                             command with STATUS, waits for it and sets $status
 #   background CMD...         any command: $PID, its output in $OUT and $ERR (files); finish [PID] waits, sets $status
 #   wait_until CMD...         until CMD succeeds, at most $PATIENCE seconds; wait_for_line FILE REGEX; wait_for_waiters N [NAME]
+#   "$WITH_HOSTNAME" NAME CMD...   run a program for which the host has that name
 #   terms TTL [KILL_AFTER [IO_TIMEOUT]]   $TERMS, options for a short lease; when what is due under it
 #   server_stop _cont _kill _restart [OPTION]... ; server_start [OPTION]... (in setup_file); server_tcp; server_set NAME VALUE...
 #   assert_status, assert_output, assert_stderr, ... : below
@@ -41,6 +42,7 @@ export TESTS=$HERE/tests
 REDIS_CLI=$TOOLS/query # starts faster
 # The processes of a test inherit this as a resource limit (tools/marked.c).  A pid would not be unique across PID namespaces.
 PROCESS_MARK=$(((1 << 32) + SRANDOM))
+WITH_HOSTNAME=$TESTS/tools/with-hostname.sh
 MAN=$HERE/man # the pages of the manual
 PATIENCE=${PATIENCE:-30} # seconds on an idle machine; spent only when something fails
 

@@ -105,7 +105,7 @@ health_of() { netflock status --json "$1" | jq -r '.[].health'; }
 }
 
 # pass_on HOST: the line of the pass, with that host name.
-pass_on() { step_of pass | sed "s/netflock .*/unshare --uts sh -c 'hostname $1 \&\& &'/"; }
+pass_on() { step_of pass | sed "s|netflock .*|'$WITH_HOSTNAME' $1 &|"; }
 # The output of "status shop", without times, users, zones and hashes.
 crontab_view() {
 	sed -E '/^NAME/,$d; s/ +[^ ]+ ago .*//; /^HOST/s/ +/ /g' <<<"$1"

@@ -22,7 +22,7 @@ crontab() { printf '%s\n' "$@" >"$FILE"; }
 # entry NAME SCHEDULE [OPTIONS [MORE]]: a named job that records its starts, and then runs MORE.
 entry() { printf '# netflock: %s %s\n%s ./note %s; %s\n' "${3:-}" "$1" "$2" "$1" "${4:-}"; }
 pass() { try --crontab "$FILE" "$@" shop; }
-on_host() { unshare --uts sh -c 'hostname "$0" && exec "$@"' "$1" "$NETFLOCK" --crontab "$FILE" "${@:2}" shop; }
+on_host() { "$WITH_HOSTNAME" "$1" "$NETFLOCK" --crontab "$FILE" "${@:2}" shop; }
 quiet_pass() {
 	pass "$@"
 	assert_equal "$status:$output:$stderr" 0:: 'status, stdout and stderr'

@@ -158,7 +158,6 @@ end_slow_run() {
 }
 
 @test "hosts with and without the option start each due time once, whichever is active" {
-	needs_root
 	crontab '* * * * * ./note job' '@reboot ./note boot' "$(entry named '* * * * *')"
 	run on_host a
 	on_host b --as-cron

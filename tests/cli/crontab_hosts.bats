@@ -58,7 +58,7 @@ rounds() {
 
 @test "a host that dies between its minute and its jobs loses none of them" {
 	release 1
-	run unshare --uts sh -c 'hostname a && exec "$@"' sh strace -o /dev/null -e inject=clone,clone3:error=EAGAIN:signal=KILL \
+	run "$WITH_HOSTNAME" a strace -o /dev/null -e inject=clone,clone3:error=EAGAIN:signal=KILL \
 		"$NETFLOCK" --crontab "$FILE" shop
 	assert_equal "$status $(active)" '137 a'
 	clock 03:15:30

@@ -139,9 +139,7 @@ all_jobs() { netflock status --all --names "$@" | sort | paste -sd ' '; }
 	printf -v host 'h%063d' 0
 	at=$(($(now) - HOUR))
 	$R SET "$(summary_key)" "525599 $at 59999 0 9999 $at 59999 255 999999 $at - cancelled x"
-	unshare --map-root-user --uts python3 -c 'import os, socket, sys
-socket.sethostname(sys.argv[1])
-os.execv(sys.argv[2], sys.argv[2:])' "$host" "$NETFLOCK" "$lock" true 3>&- 4>&-
+	"$WITH_HOSTNAME" "$host" "$NETFLOCK" "$lock" true 3>&- 4>&-
 	assert_job 'success 0 525600 9999 999999'
 	assert_equal "$(job .host)" "$host" host
 	assert_between "$($R MEMORY USAGE "$(summary_key)")" 1 250 bytes

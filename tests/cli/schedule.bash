@@ -12,7 +12,7 @@ schedule_setup() {
 	export TZ=UTC STARTS=$BATS_TEST_TMPDIR/starts
 	: >"$STARTS"
 	HOST_CLOCK=$BATS_TEST_TMPDIR/clock
-	printf '#!/bin/sh\nCLOCKSHIM=%q LD_PRELOAD=%q ASAN_OPTIONS=$ASAN_OPTIONS:verify_asan_link_order=0 exec %q "$@"\n' \
+	printf '#!/bin/sh\nCLOCKSHIM=%q LD_PRELOAD=%q${LD_PRELOAD:+:$LD_PRELOAD} ASAN_OPTIONS=$ASAN_OPTIONS:verify_asan_link_order=0 exec %q "$@"\n' \
 		"$HOST_CLOCK" "$TOOLS/clockshim.so" "$NETFLOCK" >"$BATS_TEST_TMPDIR/netflock"
 	chmod +x "$BATS_TEST_TMPDIR/netflock"
 	NETFLOCK=$BATS_TEST_TMPDIR/netflock

@@ -458,10 +458,9 @@ teardown() {
 		try --schedule "$NIGHTLY" "$@"
 		assert_stderr ''
 	}
-	needs_root
 	quiet "$lock" -- touch "$BATS_TEST_TMPDIR/monday"
 	quiet "$lock" -c '/usr/bin/touch tuesday && uname'
-	run --separate-stderr unshare --uts sh -c 'hostname other; exec "$@"' sh "$NETFLOCK" --schedule "$NIGHTLY" "$lock" id
+	run --separate-stderr "$WITH_HOSTNAME" other "$NETFLOCK" --schedule "$NIGHTLY" "$lock" id
 	assert_skipped claimed
 	at '2026-03-03 03:15'
 	quiet "$lock" false

@@ -13,6 +13,7 @@
 #   background CMD...         any command: $PID, its output in $OUT and $ERR (files); finish [PID] waits, sets $status
 #   wait_until CMD...         until CMD succeeds, at most $PATIENCE seconds; wait_for_line FILE REGEX; wait_for_waiters N [NAME]
 #   "$WITH_HOSTNAME" NAME CMD...   run a program for which the host has that name
+#   needs_root, needs_namespaces, needs_ptrace   skip a test that lacks a privilege: privileges.bash
 #   terms TTL [KILL_AFTER [IO_TIMEOUT]]   $TERMS, options for a short lease; when what is due under it
 #   server_stop _cont _kill _restart [OPTION]... ; server_start [OPTION]... (in setup_file); server_tcp; server_set NAME VALUE...
 #   assert_status, assert_output, assert_stderr, ... : below
@@ -45,6 +46,8 @@ PROCESS_MARK=$(((1 << 32) + SRANDOM))
 WITH_HOSTNAME=$TESTS/tools/with-hostname.sh
 MAN=$HERE/man # the pages of the manual
 PATIENCE=${PATIENCE:-30} # seconds on an idle machine; spent only when something fails
+# shellcheck source=tests/cli/privileges.bash
+. "$TESTS/cli/privileges.bash"
 
 # ---------------------------------------------------------------------------------------------------- files and tests
 
@@ -277,9 +280,6 @@ netflock() { "$NETFLOCK" "$@" 3>&- 4>&-; }
 subcommands() { netflock --dump-options | awk -F '\t' '$1 == "command" { print $2 }'; }
 # For a test that has a library loaded before the others, or one of glibc's own calls fail.
 needs_glibc() { case $NETFLOCK in */static/*) skip "a static program has all its libraries in it" ;; esac; }
-# For other users, disks and priorities: to be root in a user namespace, as tests/run arranges it, is not enough.
-is_root() { [ "$UID${PRETENDED_ROOT:-}" = 0 ]; }
-needs_root() { is_root || skip "needs the real root"; }
 # For one that loads it with LD_PRELOAD, before all others.
 needs_preload() {
 	needs_glibc

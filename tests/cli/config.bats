@@ -212,6 +212,7 @@ refused() {
 }
 
 @test "the user's private group may write to the file, unless somebody else is in it" {
+	needs_namespaces
 	needs_root
 	cd "$BATS_TEST_TMPDIR"
 	with_groups() {

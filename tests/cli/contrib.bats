@@ -221,6 +221,7 @@ assert_time_to_stop() {
 }
 
 @test "entrypoint: a container serves as process 1, and not after a failure or a stop" {
+	needs_namespaces
 	local n
 	assert_equal "$(contrib entrypoint.sh | grep ^netflock)& exec ./serve" "$(block migrate)"
 	slow manage.py 'trap "echo TERM >>heard" TERM'
@@ -243,6 +244,7 @@ assert_time_to_stop() {
 }
 
 @test "entrypoint: the stop signals of other images stop a waiter and a migration" {
+	needs_namespaces
 	local signal n=0
 	slow manage.py 'trap "echo TERM >>heard" TERM'
 	for signal in QUIT WINCH INT USR1 HUP; do
@@ -280,6 +282,7 @@ start_pod() {
 }
 
 @test "Kubernetes: the CronJob is the recipe with retries, and its pods succeed once, whatever their zone" {
+	needs_namespaces
 	local hour zone
 	use_calendar
 	zone=$(contrib kubernetes/cronjob.yaml | sed -n 's/^  timeZone: //p')
@@ -296,6 +299,7 @@ start_pod() {
 }
 
 @test "Kubernetes: the init container is the migration recipe, and the next pod migrates after a failure" {
+	needs_namespaces
 	assert_equal "$(pod_command init-container.yaml) && exec ./serve" "$(block migrate)"
 	slow manage.py
 	start_pod a init-container.yaml
@@ -307,6 +311,7 @@ start_pod() {
 }
 
 @test "Kubernetes: pods run the crontab of the ConfigMap, and one retries the job that failed in another" {
+	needs_namespaces
 	local text mount
 	text=$(contrib kubernetes/crontab.yaml)
 	assert_time_to_stop "$(sed -n 's/^ *terminationGracePeriodSeconds: //p' <<<"$text")" "$(pod_command crontab.yaml)"

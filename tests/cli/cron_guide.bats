@@ -33,6 +33,7 @@ set_up_in_namespace() {
 }
 
 @test "server and host: doctor finds only the missing TLS, and the settings are permanent" {
+	needs_namespaces
 	local server host line
 	needs_root
 	stub apt
@@ -114,7 +115,6 @@ crontab_view() {
 
 @test "three hosts run each job once, and status lists the hosts, and a job before its first run" {
 	local text host
-	needs_root
 	use_shop "$(pass_on web1)"
 	for host in web3 web2 web1; do cron_at 1 3 12 "$(pass_on "$host")"; done
 	text=$(block status)

@@ -249,6 +249,7 @@ end_slow_run() {
 }
 
 @test "a crontab and a configuration with mode 777 are accepted only on a read-only mount" {
+	needs_namespaces
 	needs_root
 	mkdir map
 	echo '* * * * * ./note job' >map/tab

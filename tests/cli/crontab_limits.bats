@@ -73,6 +73,7 @@ two_jobs() { crontab "$(entry first '15 3 * * *' '' "${1:-}")" "$(entry second '
 }
 
 @test "the limit of a cgroup counts too" {
+	needs_namespaces
 	with_tasks() {
 		mkdir -p cgroup/pids
 		echo 100 | tee cgroup/pids.max >cgroup/pids/pids.max

@@ -123,6 +123,7 @@ stop() {
 }
 
 @test "as process 1 it reaps orphans, and with defaults releases all locks within ten seconds" {
+	needs_namespaces
 	local init began
 	has_one_child() { [ "$(pgrep -cP "$init")" = 1 ]; }
 	crontab "$(entry stubborn '15 3 * * *' '' "trap '' TERM; touch ready; sleep 600")" "$(entry parent '15 3 * * *' '' "$BLOCK &")"
@@ -142,6 +143,7 @@ stop() {
 }
 
 @test "in a container a job can log to /proc/1/fd/1, unless --scrub-env keeps it out of netflock" {
+	needs_namespaces
 	contained() { unshare --pid --fork --mount-proc setpriv --bounding-set -sys_ptrace "$NETFLOCK" --crontab "$FILE" "$@"; }
 	crontab '* * * * * echo logged >/proc/1/fd/1'
 	run -0 contained open

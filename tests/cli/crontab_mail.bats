@@ -14,9 +14,14 @@ use_sendmail() {
 	chmod +x bin/sendmail
 	PATH=$PWD/bin:$PATH
 }
-# Runs its arguments where every sendmail of the machine is hidden.
-NO_SENDMAIL=(unshare --mount bash -c
-	'for file in $(PATH=$PATH:/usr/sbin type -aP sendmail); do mount --bind /dev/null "$file" || exit; done; exec "$@"' -)
+# Sets $NO_SENDMAIL, which runs its arguments where every sendmail of the machine is hidden.
+needs_no_sendmail() {
+	NO_SENDMAIL=(env)
+	PATH=$PATH:/usr/sbin type -P sendmail >/dev/null || return 0
+	needs_namespaces
+	NO_SENDMAIL=(unshare --mount bash -c
+		'for file in $(PATH=$PATH:/usr/sbin type -aP sendmail); do mount --bind /dev/null "$file" || exit; done; exec "$@"' -)
+}
 AS_CRON=(--crontab shop.cron --as-cron)
 named() { printf '# netflock: %s\n* * * * * %s\n' "$1" "$2"; }
 has_mails() { [ "$(find inbox -type f | wc -l)" = "$1" ]; }
@@ -153,6 +158,7 @@ print(email.message_from_file(sys.stdin, policy=email.policy.default)["Subject"]
 }
 
 @test "as process 1, a loop stops without losing output, despite a daemon and a sendmail that hangs" {
+	needs_namespaces
 	use_sendmail 'sleep 600'
 	crontab "$(named job 'printf last; setsid -f sleep 600')"
 	background unshare --pid --kill-child --mount-proc "$NETFLOCK" "${AS_CRON[@]}" --loop shop
@@ -178,6 +184,7 @@ print(email.message_from_file(sys.stdin, policy=email.policy.default)["Subject"]
 }
 
 @test "without a sendmail, whole lines are printed at once with their job's name" {
+	needs_no_sendmail
 	crontab 'MAILTO=""' "$(named a '-n seq 20000')" "$(named b "seq 20000 >&2; $BLOCK")"
 	background "${NO_SENDMAIL[@]}" sh -c '"$@" | cat' - "$NETFLOCK" "${AS_CRON[@]}" -q shop
 	wait_for_line "$OUT" 'b: 20000'
@@ -187,6 +194,7 @@ print(email.message_from_file(sys.stdin, policy=email.policy.default)["Subject"]
 }
 
 @test "with --log json, any output becomes valid events" {
+	needs_no_sendmail
 	printf '€"\1%.0s' {1..5000} >long
 	crontab "$(named long 'cat long')" "$(named binary 'head -c 50000 "$PROGRAM"')"
 	PROGRAM=$NETFLOCK "${NO_SENDMAIL[@]}" "$NETFLOCK" "${AS_CRON[@]}" --log json shop 2>log

@@ -161,6 +161,7 @@ as() { REDISCLI_AUTH=PASSWORD try --user "$@"; }
 }
 
 @test "a rerun as another user than the passes' warns, and runs" {
+	needs_namespaces
 	deploy 03:00 a
 	try --crontab "$FILE" --rerun shop/a
 	assert_silent

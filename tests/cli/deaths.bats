@@ -205,6 +205,7 @@ crowd() {
 }
 
 @test "server away: a long survey does not delay TERM" {
+	needs_ptrace
 	local keeper tracer
 	terms 3000 1000 150
 	# A survey calls kcmp(2) for each child, since all have /dev/null as their input.
@@ -226,6 +227,7 @@ crowd() {
 }
 
 @test "a command that takes too long to find for its lease: when renewals fail the ttl that would do is named" {
+	needs_ptrace
 	local keeper tracer
 	terms 1100 100 300
 	background "$NETFLOCK" $TERMS "$lock" sh -c 'echo up; exec sleep 6000'

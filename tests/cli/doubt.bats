@@ -105,6 +105,7 @@ end_survivor() {
 SELF_KILLING='setsid sleep 600 & timeout 1 tail -f /dev/null; kill -KILL $$'
 
 @test "as process 1, netflock stops the process and releases the lock, because nothing outlives it" {
+	needs_namespaces
 	run unshare --pid --fork --mount-proc "$NETFLOCK" "$lock" -c "$SELF_KILLING"
 	assert_status 137
 	assert_output_matches 'stopped [0-9]+ .sleep'
@@ -112,6 +113,7 @@ SELF_KILLING='setsid sleep 600 & timeout 1 tail -f /dev/null; kill -KILL $$'
 }
 
 @test "in a container, status and reset find the lock of a file after the call has returned" {
+	needs_namespaces
 	run unshare --pid --fork --mount-proc sh -c 'export NETFLOCK_URL=file:$PWD
 		"$NETFLOCK" name -c "$0"; "$NETFLOCK" status name && "$NETFLOCK" reset name && "$NETFLOCK" -w 60 name true' \
 		"$SELF_KILLING"

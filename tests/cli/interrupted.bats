@@ -141,6 +141,7 @@ assert_survivors() {
 }
 
 @test "a command is interrupted even if the front reads the signal only after its end" {
+	needs_ptrace
 	local tracer
 	ASAN_OPTIONS+=:detect_leaks=0 # which does not work under ptrace
 	start setsid "$NETFLOCK" -k 200ms "$lock" -c "trap 'exit 0' TERM; (trap '' TERM; exec sleep 600) & ${BODY/sleep 600 &/}"
@@ -345,6 +346,7 @@ start_steps_and_die() {
 }
 
 @test "the link names what it stops before it exits" {
+	needs_ptrace
 	ln -s "$NETFLOCK" flock
 	lock=$(realpath .)/file
 	ASAN_OPTIONS+=:detect_leaks=0 # which does not work under ptrace
@@ -506,6 +508,7 @@ assert_child_got() {
 
 # Start times have ticks of 10 ms, so some of these steps start in the tick of the lock.
 @test "a killed script's first step is stopped even if pids have just wrapped around" {
+	needs_namespaces
 	cat >script <<-'END'
 		echo 30000 >/proc/sys/kernel/ns_last_pid
 		"$NETFLOCK" acquire --pid $$ "$lock" >/dev/null || exit

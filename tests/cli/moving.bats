@@ -53,6 +53,7 @@ in_own_system() {
 }
 
 @test "flock without edits: in flock's own place, the link reaches sudo, su - and scripts that set PATH" {
+	needs_namespaces
 	needs_root
 	local file calls
 	file=$(realpath "$BATS_TEST_TMPDIR")/sync

@@ -23,6 +23,7 @@ start() {
 assert_loss_is_logged() { grep -q "^netflock: $lock: lock lost: .*; stopping the job$" "$ERR" || fail "no message:" "$(<"$ERR")"; }
 
 @test "a reset stops process 1 before its next step, lets the current one clean up, and releases the lock" {
+	needs_namespaces
 	echo 'trap ": >cleaned; exit" TERM; sleep 600 & : >ready; wait' >step
 	for shell in sh bash; do
 		start $shell 'sh step; : >next; sleep 600'
@@ -37,6 +38,7 @@ assert_loss_is_logged() { grep -q "^netflock: $lock: lock lost: .*; stopping the
 }
 
 @test "so it does after an exec, with all threads" {
+	needs_namespaces
 	cat >server.py <<-'END'
 		import threading, time
 		def work():
@@ -59,6 +61,7 @@ assert_loss_is_logged() { grep -q "^netflock: $lock: lock lost: .*; stopping the
 }
 
 @test "process 1 runs its trap, and is dead before its lease ends even if it goes on" {
+	needs_namespaces
 	terms 1500
 	start sh 'trap ": >trapped" TERM; : >ready; while :; do "$TOOLS/boottime" >>beats; sleep 0.02; done'
 	wait_for_renewal
@@ -72,6 +75,7 @@ assert_loss_is_logged() { grep -q "^netflock: $lock: lock lost: .*; stopping the
 }
 
 @test "process 1 lives if it has unlocked, or if only its subshell has the lock" {
+	needs_namespaces
 	run "${CONTAINER[@]}" sh -c "$ACQUIRE"'; "$NETFLOCK" --unlock 9; grep TracerPid /proc/1/status'
 	assert_output $'TracerPid:\t0'
 	background "${CONTAINER[@]}" sh -c "($ACQUIRE"'; : >ready; sleep 600); "$NETFLOCK" "$lock" true'
@@ -82,6 +86,7 @@ assert_loss_is_logged() { grep -q "^netflock: $lock: lock lost: .*; stopping the
 }
 
 @test "if process 1 cannot be stopped, the lock comes with a warning, but not behind an init process" {
+	needs_namespaces
 	local refused=("${CONTAINER[@]}" "$TOOLS/refuse" EPERM ptrace --) script=$ACQUIRE'; "$NETFLOCK" --unlock 9'
 	run --separate-stderr "${refused[@]}" sh -c "$script"
 	assert_status 0

@@ -538,6 +538,7 @@ pass_at() { at "$@" && as_cron "$(here "$(readme_example crontab)")"; }
 }
 
 @test "crontab: a container logs its job as process 1, and a host with cron skips that job" {
+	needs_namespaces
 	use_shop "$(manual_example shop-file)"
 	start_container a "$(block crontab-container | sed -n 's/^CMD //p' | jq -r @sh)"
 	wait_for_line "$ERR" 'shop/sync-orders-.*: ended'

@@ -53,7 +53,7 @@ settled() { [ -s "$UP" ] || process_gone "$PID"; }
 }
 
 @test "without /proc it warns once, and the command runs" {
-	unshare --pid --fork true 2>/dev/null || skip "no pid namespaces here"
+	needs_namespaces
 	run --separate-stderr unshare --pid --fork -- "$NETFLOCK" "$lock" sh -c 'exit 3' 3>&- 4>&-
 	assert_status 3
 	assert_said_only no-proc
@@ -61,7 +61,7 @@ settled() { [ -s "$UP" ] || process_gone "$PID"; }
 }
 
 @test "a caller with children, whose next child starts a pid namespace, runs the command" {
-	unshare --pid --fork true 2>/dev/null || skip "no pid namespaces here"
+	needs_namespaces
 	run --separate-stderr sh -c 'sleep 600 >/dev/null 2>&1 & echo $! >"$0"; exec unshare --pid "$@"' "$UP" \
 		"$NETFLOCK" "$lock" sh -c 'echo ran; exit 3' 3>&- 4>&-
 	kill "$(<"$UP")" # fails unless the child was there throughout

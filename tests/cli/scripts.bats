@@ -721,6 +721,7 @@ is_not_held() { ! is_held; }
 }
 
 @test "the same while the processes that kept it are not gone yet" {
+	needs_ptrace
 	local front keeper tracer
 	ASAN_OPTIONS+=:detect_leaks=0 # which does not work under ptrace
 	mkfifo "$BATS_TEST_TMPDIR/pipe"
@@ -1100,6 +1101,7 @@ has_renewal_thread() { [ -n "$(renewal_thread)" ]; }
 }
 
 @test "--pid 1 --on-lost warn: a lock for a container's first process, which a reset leaves alone" {
+	needs_namespaces
 	# The first process is this shell; it waits for nobody but those it started.
 	run --separate-stderr unshare --pid --fork --mount-proc sh -c '
 		token=$("$NETFLOCK" acquire --pid $$ --on-lost warn "$lock") || exit
@@ -1112,6 +1114,7 @@ has_renewal_thread() { [ -n "$(renewal_thread)" ]; }
 }
 
 @test "where the first process reaps nobody, each acquire --pid leaves one zombie" {
+	needs_namespaces
 	local code='import os, subprocess
 flock, lock = os.environ["NETFLOCK"], os.environ["lock"]
 def lives(name):

@@ -111,6 +111,7 @@ mounted() {
 }
 
 @test "a secret on a read-only mount may have the owner and mode that Docker or Kubernetes give it" {
+	needs_namespaces
 	needs_root
 	local secret volume=$BATS_TEST_TMPDIR/volume
 	for secret in 0:444 65533:444 65533:600 65533:664; do
@@ -133,6 +134,7 @@ mounted() {
 }
 
 @test "a read-only root file system does not excuse an open password file" {
+	needs_namespaces
 	needs_root
 	file=/bin/sh
 	run --separate-stderr unshare -m sh -c 'mount -o remount,bind,ro / && exec "$@"' - \
@@ -241,6 +243,7 @@ mounted() {
 }
 
 @test "ps shows no password, neither of the front nor of the keeper, and the command inherits none" {
+	needs_ptrace
 	local pid all
 	for options in "-u redis://ops:$ENCODED@127.0.0.1:$SERVER_PORT" "--url=redis://ops:$ENCODED@127.0.0.1:$SERVER_PORT" \
 		"--user ops --password-file $file"; do

@@ -51,6 +51,7 @@ entered() { [ "$(sort -n "$LOG" | xargs)" = "$1" ]; }
 # ------------------------------------------------------------------------------------------------- several at a time
 
 @test "NETFLOCK_SLOT: each of N holders has a number of its own, from 0 on, which the next one takes over" {
+	needs_ptrace
 	local i
 	for i in 1 2 3; do
 		hold "$lock" --slots 3 -t 1200ms

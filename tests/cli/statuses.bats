@@ -44,6 +44,7 @@ no_key() { assert_equal "$($R EXISTS "netflock:{$lock}")" 0 "keys of the lock"; 
 }
 
 @test "as PID 1 of a container it exits with 128+N instead" {
+	needs_namespaces
 	local n
 	for n in TERM:143 KILL:137 INT:130 SEGV:139; do
 		run unshare --pid --fork --mount-proc "$NETFLOCK" "$lock" -- sh -c "kill -${n%:*} \$\$" 3>&- 4>&-

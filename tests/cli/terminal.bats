@@ -290,6 +290,7 @@ at_prompt() { [ "$(tail -n 1 "$OUT")" = "> " ]; }
 }
 
 @test "in a new pid namespace the command still reads its terminal" {
+	needs_namespaces
 	pty 'expect:what\?' 'send:answer\n' 'expect:it was answer' -- unshare --pid --fork --mount-proc \
 		"$NETFLOCK" "$lock" -- sh -c 'printf "what?"; read x; echo "it was $x"; exit 3'
 	assert_status 3

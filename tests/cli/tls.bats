@@ -467,6 +467,7 @@ while True:
 }
 
 @test "a server that is stopped in the handshake: within the connect timeout, or at a signal" {
+	needs_ptrace
 	local began ms
 	ms=$(lasting 400)
 	server_stop
@@ -511,6 +512,7 @@ connected() { readlink /proc/"$1"/fd/* | grep -q socket; }
 assert_linked() { assert_matches "$(readelf -dW "$NETFLOCK")" 'NEEDED.*libssl\.so\.3.*libcrypto\.so\.3'; }
 
 @test "OpenSSL is loaded for rediss:// only" {
+	needs_ptrace
 	local maps
 	# Except after "make WITH_TLS=link".
 	if grep -qsx 'WITH_TLS := link' "${NETFLOCK%/*}/given"; then

@@ -91,9 +91,12 @@ same() {
 }
 
 @test "the command may be traced, dumps core, and has no parent death to inherit" {
-	needs_root
 	same grep -E 'NoNewPrivs|Seccomp:|Groups|CapInh|CapAmb|CapBnd' /proc/self/status
 	same stat -c %u:%g:%a /proc/self/fd
+}
+
+@test "another user is told that the server is unavailable" {
+	needs_root
 	run setpriv --reuid 65534 --clear-groups "$NETFLOCK" --url "unix:///nonexistent" "$lock" true 3>&- 4>&-
 	assert_status 69
 }

@@ -24,6 +24,7 @@ mount_disk() {
 in_kernel() { [ "$(state_of "$1")" = D ]; }
 
 @test "a command that is stuck in the kernel keeps its lock until it wakes up" {
+	needs_namespaces
 	needs_root
 	mount_disk 2>/dev/null || { echo "no file system can be mounted here"; return 0; }
 	MOUNTED=yes

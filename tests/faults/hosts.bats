@@ -90,6 +90,7 @@ survives() {
 }
 
 @test "/proc hides the processes of others (hidepid=2), and netflock is run by a user" {
+	needs_namespaces
 	needs_root
 	server_tcp # the socket is in a directory of ours
 	export NETFLOCK_URL=$SERVER_TCP
@@ -107,6 +108,7 @@ survives() {
 }
 
 @test "pids that are used again at once, by strangers who come and go" {
+	needs_namespaces
 	local hit=$BATS_TEST_TMPDIR/hit
 	# A line for each that did not end by itself.
 	space "while echo 300 >/proc/sys/kernel/ns_last_pid; do sh -c 'true; /bin/true || exit 1' || echo hit >>$hit; done"
@@ -141,12 +143,16 @@ number_changes_hands() {
 }
 
 @test "a process that is to be stopped dies, and its number is a stranger's: that one lives" {
+	needs_namespaces
+	needs_ptrace
 	space 'exec sleep 1000'
 	number_changes_hands pidfd_open
 	space_ends
 }
 
 @test "a number becomes a stranger's while the tree is looked at: his children live" {
+	needs_namespaces
+	needs_ptrace
 	space 'exec sleep 1000'
 	number_changes_hands openat PID/task/PID/children
 	space_ends

@@ -6,6 +6,8 @@ load ../cli/common
 load ../cli/process
 
 @test "in an outage, the descriptors of unrelated processes are not read until the job must be stopped" {
+	needs_namespaces
+	needs_ptrace
 	local trace=$BATS_TEST_TMPDIR/trace beats=$BATS_TEST_TMPDIR/beats host tracer descriptors
 	terms 6000
 	# In a PID namespace the search is short.  The job ignores TERM, so its descriptor stays open during the search.

@@ -9,7 +9,7 @@ load ../cli/fake
 
 setup_file() {
 	# What is mounted for it goes with it.
-	[ "$(id -u)" != 0 ] || SERVER_IN="unshare -m --"
+	! may_create_namespaces || SERVER_IN="unshare -m --"
 	common_setup_file --lua-time-limit 50
 	server_tcp
 }
@@ -77,7 +77,7 @@ allow_misconf() {
 # Its disk is full.
 REPLY_full=MISCONF
 refuse_full() {
-	[ "$(id -u)" = 0 ] || skip "needs root: a small disk"
+	needs_namespaces
 	mkdir -p "$FULL"
 	in_server mount -t tmpfs -o size=64k tmpfs "$FULL"
 	in_server dd if=/dev/zero of="$FULL/ballast" bs=4k >/dev/null 2>&1 || :

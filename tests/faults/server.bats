@@ -417,6 +417,7 @@ all_listen() { [ "$($R PUBSUB CHANNELS 'netflock:*' | wc -l)" = 4 ]; }
 }
 
 @test "flock's keeper stalls before it can report a reset: 76, and it says why the lock was lost" {
+	needs_ptrace
 	local tracer
 	cd "$BATS_TEST_TMPDIR"
 	ln -s "$NETFLOCK" flock

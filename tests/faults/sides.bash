@@ -10,10 +10,9 @@
 # Its teardown_file ends them.
 
 why_not() {
-	[ "$(id -u)" = 0 ] || { echo "needs root: network namespaces"; return 0; }
+	may_create_namespaces || { echo "missing privilege: namespaces"; return 0; }
 	command -v ip >/dev/null || { echo "needs iproute2"; return 0; }
 	command -v nft >/dev/null || { echo "needs nftables"; return 0; }
-	unshare -n true 2>/dev/null || { echo "network namespaces are not allowed here"; return 0; }
 	return 1
 }
 

@@ -210,6 +210,7 @@ time.sleep(100)' "$1"
 }
 
 @test "a keeper that stalls after reset --now: the front kills the command long before the lease ends, 76" {
+	needs_ptrace
 	local keeper tree tracer end
 	terms 4000 200
 	background "$NETFLOCK" $TERMS "$lock" -- "$TOOLS/beat" -t "$BEATS"
@@ -231,6 +232,7 @@ time.sleep(100)' "$1"
 }
 
 @test "a keeper that stalls while it kills: the front finishes that before the lease ends, and the loss is said once" {
+	needs_ptrace
 	local keeper tree tracer
 	terms 6000 200
 	background "$NETFLOCK" $TERMS "$lock" -- sh -c 'trap "" TERM; "$TOOLS/beat" -t "$0" & wait' "$BEATS"
@@ -270,6 +272,7 @@ time.sleep(100)' "$1"
 }
 
 @test "a lock that is lost at the moment when the command ends: 76, and it is said" {
+	needs_ptrace
 	local keeper tracer
 	hold "$lock" -t 1h
 	wait_until holder_listens

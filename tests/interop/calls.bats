@@ -7,6 +7,7 @@ load released
 
 setup() {
 	common_setup
+	needs_namespaces
 	[ -z "${VARIANT:-}" ] || skip "the frozen clock must be the first library that is loaded"
 	use_release 714850b5
 }

@@ -420,7 +420,7 @@ is_free() { flock -n "$FILE" true; }
 }
 
 @test "a file of another file system is another one, though it has the same number" {
-	unshare --mount true 2>/dev/null || skip "no mounts here"
+	needs_namespaces
 	cd "$DIR"
 	run --separate-stderr unshare --mount bash -ec 'mkdir a b; mount -t tmpfs a a; mount -t tmpfs b b; : >a/x; : >b/y
 		stat -c %i a/x b/y | uniq | wc -l

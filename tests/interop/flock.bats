@@ -325,6 +325,7 @@ load flock
 }
 
 @test "a file that cannot be opened gives 66, or 73 on a read-only or full file system" {
+	needs_namespaces
 	compare <<-'EOF'
 		ln -s loop loop
 		: >secret; chmod 0 secret

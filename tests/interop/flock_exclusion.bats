@@ -7,12 +7,17 @@ load flock
 
 setup_file() {
 	flock_setup_file
-	other_host_start
+	if may_create_namespaces; then other_host_start; fi
+}
+
+setup() {
+	common_setup
+	needs_namespaces
 }
 
 teardown_file() {
 	common_teardown_file
-	kill "$OTHER_HOST"
+	[ -z "${OTHER_HOST:-}" ] || kill "$OTHER_HOST"
 }
 
 compare_all() { compare theirs ours ours-theirs theirs-ours hosts; }

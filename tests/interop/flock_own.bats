@@ -92,6 +92,7 @@ assert_failure() {
 }
 
 @test "the configuration file names the server" {
+	needs_namespaces
 	echo "url = $NETFLOCK_URL" >conf
 	# Without a network, the default server cannot answer instead.
 	run --separate-stderr unshare --net env -u NETFLOCK_URL NETFLOCK_CONFIG=conf "$OURS/flock" f "$NETFLOCK" status "$FILE" 3>&- 4>&-
@@ -271,6 +272,7 @@ signal.pause()' >pid 3>&- 4>&-
 }
 
 @test "with -o, a flock that /proc hides from its keeper holds the lock until the command ends" {
+	needs_namespaces
 	needs_root
 	server_tcp
 	mkfifo -m 666 go

@@ -65,6 +65,7 @@ assert_lock() {
 }
 
 @test "without /proc, -u releases the local lock" {
+	needs_namespaces
 	run --separate-stderr unshare --mount sh -c 'exec 9>f; /usr/bin/flock 9; mount -t tmpfs none /proc
 		ASAN_OPTIONS=detect_leaks=0 "$0" -u 9 && /usr/bin/flock -n f echo free' "$OURS/flock" 3>&- 4>&-
 	assert_output free
@@ -120,6 +121,7 @@ assert_lock() {
 }
 
 @test "without another flock, the link locks a local path itself" {
+	needs_namespaces
 	cp "$(realpath "$THEIRS/flock")" real
 	run --separate-stderr unshare --mount env NETFLOCK_URL=http://wrong PATH=/usr/bin:/bin sh -c '
 		mount --bind "$NETFLOCK" /usr/bin/flock

@@ -445,12 +445,6 @@ lasting() {
 	printf -v slow %.0f "${slow}e2"
 	echo $(($1 * slow / 100 + 5 * late)) # some are woken up late, one after the other
 }
-# For how many ms the machine has ever stood still since the suite began.
-longest_stall() {
-	local factor slow late stall
-	measured
-	echo "$stall"
-}
 # The runner's limit for a test is from when the job began; bats' clock starts when this file has been read.
 stretch_into MIN_TEST_TIMEOUT 120
 [ "${BATS_TEST_TIMEOUT:-$MIN_TEST_TIMEOUT}" -ge "$MIN_TEST_TIMEOUT" ] || BATS_TEST_TIMEOUT=$MIN_TEST_TIMEOUT

@@ -5,22 +5,33 @@
  */
 #undef _FORTIFY_SOURCE /* It would define gethostname() inline. */
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
 #include <sys/utsname.h>
 #include <unistd.h>
 
 int
-gethostname(char *name, size_t len)
+uname(struct utsname *name)
 {
 	const char *host = getenv("HOSTSHIM");
-	struct utsname kernel;
 
-	if (host == NULL) {
-		if (uname(&kernel) == -1)
-			return -1;
-		host = kernel.nodename;
-	}
+	if (syscall(SYS_uname, name) == -1)
+		return -1;
+	if (host != NULL)
+		snprintf(name->nodename, sizeof(name->nodename), "%s", host);
+	return 0;
+}
+
+int
+gethostname(char *name, size_t len)
+{
+	struct utsname names;
+	const char *host = names.nodename;
+
+	if (uname(&names) == -1)
+		return -1;
 	if (strlen(host) >= len) {
 		errno = ENAMETOOLONG;
 		return -1;

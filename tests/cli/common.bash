@@ -65,6 +65,8 @@ common_setup_file() {
 	done
 	unset REDIS_URL REDISCLI_AUTH NO_COLOR POSIXLY_CORRECT
 	export NETFLOCK_CONFIG=/dev/null # whatever this machine's netflock.conf says
+	# netflock takes the name of an ordinary user from the environment, and a container does not set it.
+	if [ "$UID" != 0 ] && name=$(id -un 2>/dev/null); then export LOGNAME=$name; fi
 	export REPORTS=$BATS_FILE_TMPDIR/reports
 	mkdir "$REPORTS"
 	export ASAN_OPTIONS="log_path=$REPORTS/asan:abort_on_error=0:detect_leaks=1"

@@ -12,7 +12,21 @@ is_gone() { ! grep -qs '^State:.[^ZX]' "/proc/$1/status"; }
 # Wait until somebody waits for f, in the kernel or on the server.
 queued() { await is_awaited "$(stat -c %i f)"; }
 queued_locally() { await is_awaited_locally "$(stat -c %i f)"; }
-is_awaited_locally() { grep -qe "-> FLOCK .*:$1 " /proc/locks; }
+is_awaited_locally() { grep -qe "-> FLOCK .*:$1 " /proc/locks || has_hidden_waiter "$1"; }
+# In a PID namespace, /proc/locks omits a lock and its waiters once the process that took it has exited, as "flock 9" does.
+# A waiter then shows only as a flock that stays asleep, which is the last background command or its child.
+has_hidden_waiter() {
+	[ "$PARTIES" != hosts ] && ! is_in_initial_pid_namespace && ! grep -q "FLOCK .*:$1 " /proc/locks || return
+	for candidate in $! $(pgrep -P $!); do
+		snapshot=$(scheduling_of "$candidate")
+		case $snapshot in
+		*flock*sleeping*) sleep 0.05 && [ "$(scheduling_of "$candidate")" = "$snapshot" ] && return ;;
+		esac
+	done
+	return 1
+}
+scheduling_of() { grep -sE '^(Name|State|voluntary_ctxt_switches):' "/proc/$1/status"; }
+is_in_initial_pid_namespace() { [ "$(readlink /proc/self/ns/pid)" = 'pid:[4026531836]' ]; }
 is_awaited() { is_awaited_locally "$1" || [ "$($R ZCARD "netflock:{$PWD/f}:queue")" != 0 ]; }
 
 # Run a command here, and on the other host if there is one.

@@ -12,10 +12,13 @@ cd "$(dirname "$0")/.." || exit 1
 # Run a command line in a login shell of the user, in the user's copy of the source.
 as_user() { runuser --login newcomer -c "cd netflock-$version && $1"; }
 
-# Run the line of the README's first example whose command has this word.  The output also goes to /tmp/output.
+# Print the line of the README's first example whose command has this word.
+readme_line() { readme_example start | sed 's/ *#.*//' | grep -w "$1"; }
+
+# Run that line.  The output also goes to /tmp/output.
 run_readme_line() {
 	local line
-	line=$(readme_example start | sed 's/ *#.*//' | grep -w "$1")
+	line=$(readme_line "$1")
 	as_user "$line" | tee /tmp/output
 }
 
@@ -36,7 +39,28 @@ the_demo_runs() {
 
 the_quick_tests_pass() {
 	run_readme_line check
-	grep -xE '[1-9][0-9]* passed, 0 failed' /tmp/output
+	assert_passed_with_few_skips
+}
+
+# The summary in /tmp/output has no failure, and fewer than 20 skips.
+assert_passed_with_few_skips() { grep -xE '[1-9][0-9]* passed, 0 failed(, 1?[0-9] skipped)?' /tmp/output; }
+
+# Run the quick tests through a function that takes a command line, and that must withhold namespaces and ptrace.
+check_without_privileges() {
+	"$1" 'unshare --map-root-user true; [ $? = 1 ]'
+	"$1" 'unshare --mount true; [ $? = 1 ]'
+	"$1" 'build/tools/may_trace; [ $? = 1 ]'
+	"$1" "$(readme_line check)" | tee /tmp/output
+	assert_passed_with_few_skips
+}
+as_restricted_user() { as_user "build/tools/refuse EPERM unshare -- sh -c ${1@Q}"; }
+as_container_root() { env -C /root/netflock HOME=/root tests/tools/container.sh sh -c "$1"; }
+
+the_quick_tests_pass_without_user_namespaces() { check_without_privileges as_restricted_user; }
+
+the_quick_tests_pass_as_root_in_a_container() {
+	cp -r --preserve=timestamps ~newcomer/"netflock-$version" /root/netflock
+	check_without_privileges as_container_root
 }
 
 the_program_and_its_manual_install() {
@@ -77,6 +101,8 @@ for release in ${RELEASES:-bookworm trixie}; do
 	step a_user_has_sudo_and_the_source || continue
 	step the_demo_runs
 	step the_quick_tests_pass
+	step the_quick_tests_pass_without_user_namespaces
+	step the_quick_tests_pass_as_root_in_a_container
 	step the_program_and_its_manual_install || continue
 	step the_examples_run_with_the_installed_program
 done

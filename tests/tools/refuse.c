@@ -30,6 +30,7 @@ static const struct call {
 	{ "pidfd_send_signal", SYS_pidfd_send_signal, 0, 0 },
 	{ "process_events", SYS_socket, 2, NETLINK_CONNECTOR },
 	{ "ptrace", SYS_ptrace, 0, 0 },
+	{ "unshare", SYS_unshare, 0, 0 },
 };
 
 static const struct call *

@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# Seeded command lines, environments and configuration files have the same effects as in 1.3.0: see calls/compare.py.
+# Seeded command lines, environments and configuration files have the same effects as in 1.4.0: see calls/compare.py.
+# TEST_SEED chooses the cases.
 # shellcheck disable=SC2154,SC2016
 load ../cli/common
 load released
@@ -9,27 +10,28 @@ setup() {
 	common_setup
 	needs_namespaces
 	[ -z "${VARIANT:-}" ] || skip "the frozen clock must be the first library that is loaded"
-	use_release 714850b5
+	use_release 2378856f
 }
 
 # compare PROGRAM [OPTION]...
 compare() { run "$TESTS/interop/calls/compare.py" "$OLD" "$@"; }
 
-# assert_detected ASPECT CODE: a program that is 1.3.0 after the shell code CODE differs in this aspect only.
+# assert_detected ASPECT CODE: a program that is 1.4.0 after the shell code CODE differs in this aspect only.
+# The seed is fixed, because a few cases of another seed might not reach CODE.
 assert_detected() {
 	local dir=$BATS_TEST_TMPDIR
 	ln -s "$OLD" "$dir/netflock"
 	ln -s "$OLD" "$dir/flock"
 	printf '#!/bin/sh\nprogram="%s/${0##*/}"\n%s\nexec "$program" "$@"\n' "$dir" "$2" >"$dir/changed"
 	chmod +x "$dir/changed"
-	compare "$dir/changed" --count 50
+	compare "$dir/changed" --seed 1 --count 50
 	echo "$output"
 	assert_status 1
 	[[ ${lines[-2]} =~ ^differences:\ $1=[0-9]+$ ]] || fail "expected differences in $1 only"
 }
 
-@test "calls have the same status, output, messages and requests as in 1.3.0" {
-	compare "$NETFLOCK" --allow-corrections --seed 1 --count 1200
+@test "calls have the same status, output, messages and requests as in 1.4.0" {
+	compare "$NETFLOCK" --allow-corrections --count 1200
 	echo "$output"
 	assert_status 0
 	assert_equal "${lines[-1]}" "0 of 1200 cases differ"

@@ -21,10 +21,9 @@ import shlex
 import subprocess
 import sys
 
-import corrections
 import sandbox
+from corrections import CORRECTIONS
 from generator import generate
-from rosters import without_roster
 from runner import HUNG
 
 SHOWN_WIDTH = 1000
@@ -34,10 +33,10 @@ def parse_arguments():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("old", type=os.path.abspath, help="the program that gives the expected results")
     parser.add_argument("new", type=os.path.abspath)
-    parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--seed", type=int, default=os.environ.get("TEST_SEED") or 1, help="default: $TEST_SEED, or 1")
     parser.add_argument("--count", type=int, default=1000)
     parser.add_argument("--only", type=int, metavar="INDEX", help="run one case, and show all that it does")
-    parser.add_argument("--allow-corrections", action="store_true", help="OLD is 1.3.0: see corrections.py")
+    parser.add_argument("--allow-corrections", action="store_true", help="accept the changes in corrections.py")
     parser.add_argument("--jobs", type=int, default=2, help="the number of workers")
     return parser.parse_args()
 
@@ -99,10 +98,8 @@ def main():
     failed, corrected = 0, []
     for index, _, old, new in rows:
         case = generate(arguments.seed, index)
-        if arguments.allow_corrections:
-            old, new = without_roster(old), without_roster(new)
         problems = [aspect for aspect in old if old[aspect] != new[aspect]] + [HUNG] * (old["status"] == [HUNG])
-        if problems and arguments.allow_corrections and corrections.explains(case, old, new):
+        if problems and arguments.allow_corrections and any(explains(case, old, new) for explains in CORRECTIONS):
             corrected.append(index)
             problems = []
         forms[case.form] += 1
@@ -119,7 +116,7 @@ def main():
     show_counts("cases with", effects)
     print("slowest: " + ", ".join(f"{row[0]} ({row[1]:.1f} s)" for row in sorted(rows, key=lambda row: -row[1])[:5]))
     if corrected:
-        print("corrected since 1.3.0:", *corrected)
+        print("deliberate changes:", *corrected)
     if failed:
         show_counts("differences", differences)
     print(f"{failed} of {len(rows)} cases differ")

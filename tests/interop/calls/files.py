@@ -17,12 +17,13 @@ DUE = ["15 3 * * *", "* * * * *", "*/5 1-4 * mar wed"]
 NOT_DUE = ["0 12 * * *", "@monthly", "30 6 1,15 * *", "@weekly"]
 # The shell writes its error message in pieces, which would mix with the lines of another job.
 JOB_COMMANDS = ["probe", "probe a 'b c'", "fail", "probe %line one%line two", "probe \\%F", "root probe",
-                "missing 2>/dev/null", "probe $COLOR >/dev/null"]
+                "missing 2>/dev/null", "probe $COLOR >/dev/null", "-n probe", "-n fail"]
 CRONTAB_LINES = ["", "# comment", "COLOR=red", "COLOR = 'dark blue'", "MAILTO=ann", f"SHELL={BIN}/shell",
                  "CRON_TZ=UTC", "LOGNAME=eve", "TZ=Asia/Tokyo"]
 ODD_CRONTAB_LINES = ["@reboot probe", "61 * * * * probe", "* * * *", "0 12 * * *", "0 12 * * * ann probe", "garbage",
                      "CRON_TZ=Mars/Base", "COLOR='open", "0 0 30 2 * probe", "# netflock: stray\n# @daily probe",
-                     "0 0 12 * * * probe", "# netflock: job0\n@yearly probe other", "#netflock -n"]
+                     "0 0 12 * * * probe", "# netflock: job0\n@yearly probe other", "#netflock -n",
+                     "# netflock: stray\n", "0 12 * * 1/2/3 probe"]
 ODD_COMMENT_WORDS = ["'open", "second third", "''", "--frob", "-c probe", "-- x", "# note", "--ttl", "-é", "a/b", "-h"]
 
 
@@ -70,7 +71,8 @@ def crontab(draft, due_count):
         lines += draft.choices(CRONTAB_LINES, k=draft.randrange(2))
         if draft.errs():
             lines.append(draft.choice(ODD_CRONTAB_LINES))
-        if draft.chance(0.85):
+        if draft.chance(0.7):
             lines.append(comment(draft, f"job{number}" if draft.chance(0.85) else None))
+            lines += draft.choices(CRONTAB_LINES, k=draft.choice([0, 0, 0, 1]))
         lines.append(f"{draft.choice(DUE if number < due_count else NOT_DUE)} {draft.choice(JOB_COMMANDS)}")
     return "\n".join(lines) + "\n", 0o666 if draft.errs() and draft.errs() else 0o644

@@ -113,6 +113,8 @@ def crontab(draft):
     mode = draft.choice([[], [], [], [("--dry-run",)], [("--rerun",)]])
     operand = draft.choice(["shop/job0"] * 4 + ["shop/job1", "shop"]) if mode == [("--rerun",)] else "shop"
     groups = [draft.spell("crontab"), *mode, *options(draft, "crontab")]
+    if draft.chance(0.4):
+        groups.append(draft.spell("as-cron"))
     return interleave(draft, groups, [name(draft) if draft.errs() else (operand,)])
 
 
@@ -144,7 +146,8 @@ def show_config(draft):
 
 def help_text(draft):
     word = (draft.choice(SUBCOMMANDS),)
-    topic = draft.choice([[], [("all",)], [name(draft)], [word], [word]])
+    option = (draft.choice(["crontab", "pause", draft.choice(vocabulary.ALL)]),)
+    topic = draft.choice([[], [("all",)], [name(draft)], [word], [word], [option]])
     if draft.chance(0.4):
         return [("help",), *topic, *draft.options(OPTIONS_OF["help"], [0, 0, 1])]
     flags = [draft.spell(option) for option in draft.some(["help", "help", "version", "dump-options"], [1, 1, 2])]

@@ -19,10 +19,12 @@ DURATION = r"\d[\d.]*m?s"
 IN_REQUESTS = [
     (r"(\x1f(?:REDIRECT|UNBLOCK)\x1f)\d+", r"\1<client>"),
     # How long a run took and waited, in the note of its release.
-    (r"(\x1fr\d+) \d+ \d+\0", r"\1 <ran> <waited>\000"),
+    (r"(\x1fr\d+) \d+ \d+(?=[ \0])", r"\1 <ran> <waited>"),
     (r"(\x1fr\d+) - \d+\0", r"\1 - <waited>\000"),
 ]
 RENEWAL = re.compile(r"^'EVALSHA' .* '<token> [^']*' '\d+' '-'")
+NOTIFICATION = re.compile(r"(.*:#roster' '(progress|report)'(?: '[^']*'){3}) (.*)")
+GREETING = ("connection to ", "'AUTH' ", "'SELECT' ", "'CLIENT' 'SETNAME' ")
 IN_TEXT = [
     (r"(?<=netflock )\d+\.\d+\.\d+\S*(?=\n|$)", "<version>"),
     # With redilock, the chain has a hash of the random token.
@@ -79,9 +81,27 @@ def without_listening(transcripts):
     return [[line for line in transcript if not RENEWAL.search(line)] for transcript in kept]
 
 
+def split_notification(match):
+    """A report has the results that came within a second. Only a slow pass shows progress before it has served."""
+    head, operation, arguments = match.groups()
+    if operation == "report":
+        return [f"{head} '{result}'" for result in re.split(r"(?<=\d)(?=[+-])", arguments.strip("'"))]
+    return [] if arguments.startswith("'0' ") else [match[0]]
+
+
+def with_separate_notifications(transcript):
+    """Give each notification of a roster its own transcript, because a pass reconnects whenever it has waited."""
+    greeting = [line for line in transcript if line.startswith(GREETING)]
+    others = [line for line in transcript if not NOTIFICATION.match(line)]
+    matches = list(filter(None, map(NOTIFICATION.match, transcript)))
+    separate = [[*greeting, line] for match in matches for line in split_notification(match)]
+    return separate if matches and others == greeting else [others, *separate]
+
+
 def requests(case, connections):
     """The order within a connection counts. The order of the connections does not."""
     transcripts = [[f"connection to {server}", *map(request, sent)] for server, sent in connections]
+    transcripts = [part for transcript in transcripts for part in with_separate_notifications(transcript)]
     if not case.holder_leaves:
         transcripts = without_listening(transcripts)
     if case.populated and "--replace" in case.argv:

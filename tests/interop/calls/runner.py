@@ -33,7 +33,10 @@ JOBS = [
     ["--schedule=*/5 * * * *", "--keep-output=1k", "prod/failed", "fail"],
     ["--schedule=15 3 * * *", "paused", "probe"],
     ["--pause=2h", "paused"],
+    [f"--crontab={WORK}/crontab", "shop"],
 ]
+# A case with a crontab has the same path and name, so it edits this one.
+CRONTAB = "# netflock: job1\n@monthly probe\n15 3 * * * fail\n"
 
 
 class Runner:
@@ -61,7 +64,7 @@ class Runner:
                        stdin=subprocess.DEVNULL, capture_output=True)
 
     def populate(self):
-        sandbox.prepare(self.reference, {})
+        sandbox.prepare(self.reference, {f"{WORK}/crontab": (CRONTAB, 0o644)})
         for age_seconds, calls in ((HOLDER_AGE_SECONDS, HOLDERS), (10, JOBS)):
             sandbox.set_clock(sandbox.NOW - age_seconds)
             for arguments in calls:

@@ -47,6 +47,7 @@ COMMANDS = {
     "probe": RECORD + "echo output",
     "fail": RECORD + "echo complaint >&2; exit 3",
     "shell": RECORD,
+    "sendmail": RECORD,
     "flock": RECORD,  # stands for util-linux's
     "ls": RECORD,  # also a guess at "status"
     "nap": "#!/bin/sh\nexec /bin/sleep 600",

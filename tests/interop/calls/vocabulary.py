@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The options of 1.3.0 and values for them. It is written out, so that it does not depend on a program under test.
+"""The options of 1.4.0 and values for them. It is written out, so that it does not depend on a program under test.
 
 A valid value must not make a case slow, or its result depend on the load: no long jitter, and no short timeout.
 """
@@ -133,13 +133,13 @@ OPTIONS_OF = {
     "help": ["quiet"],
 }
 # Not here: --watch and --loop, which do not end.
-ALL = sorted({*VALUES, *LETTERS, *COMMON, *TLS, "rerun", "resume", "force", "show-config", "dump-options",
+ALL = sorted({*VALUES, *LETTERS, *COMMON, *TLS, "as-cron", "rerun", "resume", "force", "show-config", "dump-options",
               *(name for names in OPTIONS_OF.values() for name in names)})
 IN_FILES = sorted({*GETTING, *RUNNING, *STOPPING, *SCHEDULED, *POLLING, *COMMON, "once-per", "fallback", "ready",
                    "flock-paths"} - {"replace", "with", "config", "url"})
 
 NAMES = ["job"] * 6 + ["other", "prod/db", "é ü", "/srv/x.lock", "./locks", "a{b}c"]
-POPULATED_NAMES = ["busy", "busy", "busy", "done", "paused", "prod/failed", "prod/pool", "job"]
+POPULATED_NAMES = ["busy", "busy", "busy", "done", "paused", "prod/failed", "prod/pool", "job", "shop"]
 ODD_NAMES = ["", "n" * 513, "n" * 512, "-", "7", "a\nb", "\udcff", "*", "probe", "ls", "cd", "A=1", "probe -x",
              "stauts", "Status", "stat", "list", "unlock", "lock", "logs", "version", "pause", "resume", "extend",
              "all", "res"]

@@ -77,14 +77,6 @@ class Comparison:
     def undo(self):
         self.server.do('EVAL', RESTORE, 0, self.saved)
 
-    def data_before(self):
-        """The data on which the last request ran."""
-        current = self.server.do('EVAL', SAVE, 0)
-        self.undo()
-        before = self.data()
-        self.server.do('EVAL', RESTORE, 0, current)
-        return before
-
     def run(self, op, keys, words, full=False, connection=None):
         """The release's outcome and ours, which stays until undo().  FULL denies memory to the request."""
         drain(self.subscriber)

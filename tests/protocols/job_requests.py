@@ -25,7 +25,7 @@ class JobRequests:
         self.clients = []
         self.weights = {self.arrive: 10, self.acquire: 5, self.renew: 5, self.release: 12, self.wait: 8,
                         self.inspect: 2}
-        for action in (self.reset, self.pause, self.enlist, self.fault):
+        for action in (self.reset, self.pause, self.enlist, self.transfer, self.fault):
             self.weights[action] = self.pick(0, 1, 4)
         if self.chance(.1):
             world.format1_holder('old', 'token', limit=self.pick(1, 0))
@@ -128,9 +128,19 @@ class JobRequests:
     def pause(self):
         self.send('pause', [self.key()], (self.pick(0, 5000, 2 * MINUTE), 'root@adm\n'))
 
+    def send_enlist(self, action, text):
+        words = action, self.schedule(self.due(), RULES), self.due(), self.pick(0, 1, 2), text
+        return self.send('enlist', [self.key()], words)
+
     def enlist(self):
-        action = self.pick('replace', 'replace', 'amend', 'keep', 'drop')
-        self.send('enlist', [self.key()], (action, self.schedule(self.due(), RULES), self.due()))
+        action = self.pick('replace', 'replace', 'amend', 'keep', 'ask', 'drop', 'shelve', 'describe', 'running')
+        paused_at = self.due()
+        self.send_enlist(action, self.pick('', '', f'{paused_at} {paused_at + self.pick(0, HOUR)}\nroot@adm\n'))
+
+    def transfer(self):
+        word, *state = self.send_enlist(self.pick('export', 'export_shared'), '')
+        if word == 'done' and self.chance(.8):
+            self.send_enlist('import', state[0])
 
     def fault(self):
         world, key = self.world, self.key() + self.pick(*SUFFIXES)

@@ -1,15 +1,16 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""In random histories, each request has the reply, messages, stored bytes and lifetimes that it has in 1.3.0 (TAP).
+"""In random histories, each request has the reply, messages, stored bytes and lifetimes that it has in 1.4.0 (TAP).
 
-usage: released.py [seconds seeds [first-seed]]
+usage: released.py [seconds seeds [first-seed]]      (the default first seed is $TEST_SEED, or 1)
 
-For each seed, every scenario of histories.py runs for SECONDS, and SECONDS histories of job_requests.py follow.
-Some of the latter's requests meet a full server, or lack the permission for one command.
+For each seed, every scenario of histories.py runs for SECONDS. Then job_requests.py and roster_requests.py each make
+SECONDS histories, in which some requests meet a full server or lack the permission for one command.
 corrections.py lists the deliberate differences.
 """
 
 import collections
+import os
 import random
 import sys
 from pathlib import Path
@@ -17,11 +18,13 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 import histories  # noqa: E402
 from comparison import Comparison, differences, drain  # noqa: E402
-from corrections import correction  # noqa: E402
+from corrections import CORRECTIONS  # noqa: E402
 from harness import HERE, START_US, Server, Tap, World, scripts  # noqa: E402
 from job_requests import JobRequests  # noqa: E402
+from roster_requests import RosterRequests  # noqa: E402
 
-RELEASED = Path(HERE, '../../build/released/714850b5/build/lua')
+RELEASED = Path(HERE, '../../build/released/2378856f/build/lua')
+SEED = int(os.environ.get('TEST_SEED') or 1)
 STEPS = 80
 COMMANDS = 'time type get set del pexpire hget hset hdel zadd zcard zrange zrank zrem zscore lpush ltrim publish pubsub'
 # What the comparison must notice, and a change of the scripts that affects only that.
@@ -33,9 +36,9 @@ class Different(Exception):
     pass
 
 
-def assert_same(request, old, new):
-    if old != new:
-        raise Different('\n'.join([repr(request), *differences(old, new)]))
+def assert_same(request, old, new, **context):
+    if old != new and not any(explains(request, old, new) for explains in CORRECTIONS):
+        raise Different('\n'.join([f'{request} {context}', *differences(old, new)]))
 
 
 def compare_clients(comparison, seconds, seed, counts):
@@ -47,7 +50,7 @@ def compare_clients(comparison, seconds, seed, counts):
         def call(self, client, id, op, keys, words):
             server.do('CONFIG', 'SET', 'maxmemory', 0)
             old, new = comparison.run(op, keys, words, self.full)
-            assert_same((seed, op, keys, words), old, new)
+            assert_same((op, keys, words), old, new, seed=seed)
             counts[f'{op} {new.reply[0]}'] += 1
             comparison.undo()
             drain(subscriber)
@@ -60,7 +63,7 @@ def compare_clients(comparison, seconds, seed, counts):
     subscriber.close()
 
 
-def compare_job(comparison, seed, counts):
+def compare_history(comparison, generator, seed, counts):
     server, rnd = comparison.server, random.Random(seed)
     server.set_us(START_US)
     world = World(server)
@@ -75,14 +78,12 @@ def compare_job(comparison, seed, counts):
         if denied:
             server.do('ACL', 'SETUSER', 'restricted', '+@all', '-' + denied)
         old, new = comparison.run(op, keys, words, full, denied and restricted)
-        cause = old != new and correction((op, keys, words), comparison.data_before(), denied, old, new)
-        if not cause:
-            assert_same((seed, op, keys, words, {'denied': denied, 'full': full}), old, new)
-        counts[f'({cause})' if cause else f'{op} {new.reply[0]}'] += 1
+        assert_same((op, keys, words), old, new, history=seed, denied=denied, full=full)
+        counts[f'{op} {new.reply[0]}'] += 1
         return new.reply
 
     try:
-        requests = JobRequests(world, rnd, send)
+        requests = generator(world, rnd, send)
         for _ in range(STEPS):
             requests.step()
     finally:
@@ -92,7 +93,12 @@ def compare_job(comparison, seed, counts):
 
 def compare_jobs(comparison, count, seed, counts):
     for number in range(seed * count, (seed + 1) * count):
-        compare_job(comparison, number, counts)
+        compare_history(comparison, JobRequests, number, counts)
+
+
+def compare_rosters(comparison, count, seed, counts):
+    for number in range(seed * count, (seed + 1) * count):
+        compare_history(comparison, RosterRequests, number, counts)
 
 
 def first_difference(compare, comparison, size, seeds):
@@ -106,19 +112,22 @@ def first_difference(compare, comparison, size, seeds):
     return '', counts
 
 
-def main(seconds=40, count=1, first=0):
+def main(seconds=40, count=1, first=SEED):
     if not RELEASED.is_dir():
-        sys.exit('Bail out! 1.3.0 is not built: run "make suite" in a full git clone')
+        sys.exit('Bail out! 1.4.0 is not built: run "make suite" in a full git clone')
     server, tap = Server(), Tap(timed=True)
     comparison = Comparison(server, RELEASED)
-    for name, compare in (('clients', compare_clients), ('jobs', compare_jobs)):
+    tap.note(f'first seed: {first}')
+    for name, compare in (('clients', compare_clients), ('jobs', compare_jobs), ('rosters', compare_rosters)):
         difference, counts = first_difference(compare, comparison, seconds, range(first, first + count))
-        tap.check(not difference, f'random histories of {name} have the same outcomes as in 1.3.0', difference)
+        tap.check(not difference, f'random histories of {name} have the same outcomes as in 1.4.0', difference)
         tap.note(f'{counts.total()} requests: ' + ', '.join('%s %d' % item for item in sorted(counts.items())))
     sources = scripts()
     for what, old, new in CONTROLS:
         server.load({op: source.replace(old, new) for op, source in sources.items()})
         tap.check(first_difference(compare_jobs, comparison, 40, [0])[0], f'the comparison notices a change of {what}')
+    server.load(dict(sources, roster=sources['roster'].replace("'catalog'", "'katalog'")))
+    tap.check(first_difference(compare_rosters, comparison, 40, [0])[0], 'the comparison notices a change of a roster')
     sys.exit(tap.finish())
 
 

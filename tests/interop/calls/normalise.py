@@ -22,9 +22,11 @@ IN_REQUESTS = [
     (r"(\x1fr\d+) \d+ \d+(?=[ \0])", r"\1 <ran> <waited>"),
     (r"(\x1fr\d+) - \d+\0", r"\1 - <waited>\000"),
 ]
-RENEWAL = re.compile(r"^'EVALSHA' .* '<token> [^']*' '\d+' '-'")
+# A renewal has a fence and a slot. The request of a waiter has a fence in place of the slot.
+RENEWAL = re.compile(r"""^'EVALSHA' .* (?:'<token> (?:[^'\\]|\\.)*'|"<token> [^"]*") '\d+' '(?:-|\d{1,4})'""")
 NOTIFICATION = re.compile(r"(.*:#roster' '(progress|report)'(?: '[^']*'){3}) (.*)")
 GREETING = ("connection to ", "'AUTH' ", "'SELECT' ", "'CLIENT' 'SETNAME' ")
+BEFORE_SUBSCRIPTION = (*GREETING, "'TYPE' ", "'CLIENT' 'ID'")
 IN_TEXT = [
     (r"(?<=netflock )\d+\.\d+\.\d+\S*(?=\n|$)", "<version>"),
     # With redilock, the chain has a hash of the random token.
@@ -75,9 +77,16 @@ def without_polling(transcripts):
     return [[line for line, _ in itertools.groupby(transcript)] for transcript in kept]
 
 
+def is_subscriber(transcript, transcripts):
+    """The command may end before the keeper has subscribed on its second connection to the server."""
+    is_unfinished = all(line.startswith(BEFORE_SUBSCRIPTION) for line in transcript)
+    is_second = any(other[0] == transcript[0] and "<token>" in "".join(other) for other in transcripts)
+    return transcript[-1].startswith("'SUBSCRIBE' ") or (is_unfinished and is_second)
+
+
 def without_listening(transcripts):
     """Only a command that lasts long enough, as on a busy host, makes its keeper subscribe and then renew."""
-    kept = [transcript for transcript in transcripts if not transcript[-1].startswith("'SUBSCRIBE' ")]
+    kept = [transcript for transcript in transcripts if not is_subscriber(transcript, transcripts)]
     return [[line for line in transcript if not RENEWAL.search(line)] for transcript in kept]
 
 
@@ -98,11 +107,11 @@ def with_separate_notifications(transcript):
     return separate if matches and others == greeting else [others, *separate]
 
 
-def requests(case, connections):
+def requests(case, connections, has_queued):
     """The order within a connection counts. The order of the connections does not."""
     transcripts = [[f"connection to {server}", *map(request, sent)] for server, sent in connections]
     transcripts = [part for transcript in transcripts for part in with_separate_notifications(transcript)]
-    if not case.holder_leaves:
+    if not (case.holder_leaves and has_queued):
         transcripts = without_listening(transcripts)
     if case.populated and "--replace" in case.argv:
         transcripts = without_polling(transcripts)
@@ -114,9 +123,17 @@ def is_from_command(line):
     return line.startswith(("complaint", "/bin/sh: "))
 
 
+def with_start_before_overrun(messages):
+    """On a busy host, a short --max-runtime can expire before the start of the command is logged."""
+    for i in range(len(messages) - 1):
+        if "the command ran longer" in messages[i] and "started as process" in messages[i + 1]:
+            messages[i], messages[i + 1] = messages[i + 1], messages[i]
+    return messages
+
+
 def normalise(case, result):
     """{aspect: lines}"""
-    order = sorted if case.concurrent and "--dry-run" not in case.argv else list
+    order = sorted if case.concurrent and "--dry-run" not in case.argv else with_start_before_overrun
     return {
         "status": [str(result["status"])],
         "stdout": order(lines(result["stdout"])),
@@ -124,5 +141,5 @@ def normalise(case, result):
         "syslog": order(lines(b"".join(line + b"\n" for line in result["syslog"]))),
         "commands": [line for record in sorted(map(lines, result["commands"])) for line in record],
         "files": [line for path, data in sorted(result["files"].items()) for line in [ascii(path), *lines(data)]],
-        "requests": requests(case, result["requests"]),
+        "requests": requests(case, result["requests"], result["has_queued"]),
     }

@@ -105,7 +105,8 @@ class Runner:
         if not self.wait_for_rest(deadline):
             status = HUNG
         return {"status": status, "stdout": read(f"{BASE}/stdout"), "stderr": read(f"{BASE}/stderr"),
-                "syslog": self.logged, "requests": self.proxy.requests(), **collect_files(case)}
+                "syslog": self.logged, "requests": self.proxy.requests(), "has_queued": self.proxy.has_queued,
+                **collect_files(case)}
 
     def serve(self, timeout):
         events = self.selector.select(timeout)

@@ -1,27 +1,22 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# for each RELEASE: 714850b5
+# for each RELEASE: 714850b5 2378856f
 # Hosts with a released program and with this one share a crontab: its job names, its roster and its pauses.
 # shellcheck disable=SC2153,SC2154,SC2030,SC2031
 load ../cli/common
 load ../cli/crontab
 load released
 
-# Like use_release, but the released program has the test's clock too.
-use_release_with_clock() {
-	use_release "${RELEASE:=714850b5}"
-	printf '#!/bin/sh\nCLOCKSHIM=%q LD_PRELOAD=%q exec %q "$@"\n' "$HOST_CLOCK" "$TOOLS/clockshim.so" "$OLD" >released
-	chmod +x released
-	OLD=$PWD/released
-}
+: "${RELEASE:=2378856f}"
 
 assert_same_jobs() {
 	assert_json_kept "$(old netflock status --all --json)" "$(netflock status --all --json)" ago_ms age_ms
 }
 
 @test "both versions generate the same names for thousands of lines" {
-	use_release_with_clock
-	python3 "$TESTS/interop/crontab_lines.py" 1 4000 {"$HERE","$RELEASED"}/src/base/{programs,mask}.c >"$FILE"
+	use_release_with_clock "$RELEASE"
+	python3 "$TESTS/interop/crontab_lines.py" "${TEST_SEED:-1}" 4000 \
+		{"$HERE","$RELEASED"}/src/base/{programs,mask}.c >"$FILE"
 	old names >old.names 2>/dev/null
 	new names >new.names 2>/dev/null
 	assert_between "$(wc -l <old.names)" 5000 10000 jobs
@@ -29,7 +24,7 @@ assert_same_jobs() {
 }
 
 @test "an unnamed job starts once for each due time, whichever version is first" {
-	use_release_with_clock
+	use_release_with_clock "$RELEASE"
 	crontab 'A=1' '* * * * * cd . && nice -n 5 ./note job'
 	old quiet_pass
 	new quiet_pass
@@ -43,7 +38,7 @@ assert_same_jobs() {
 
 check_roster() { # WRITER READER
 	local fields=(HKEYS 'netflock:{shop/}:freed:#roster') before
-	use_release_with_clock
+	use_release_with_clock "$RELEASE"
 	crontab "$(entry kept @yearly)" "$(entry gone @yearly)"
 	$1 quiet_pass
 	before=$($R "${fields[@]}" | grep ^names:)
@@ -60,7 +55,7 @@ check_roster() { # WRITER READER
 @test "the released version takes over this roster, and retires a removed job" { check_roster new old; }
 
 @test "a job that is edited along with the upgrade keeps its claim and its failure" {
-	use_release_with_clock
+	use_release_with_clock "$RELEASE"
 	crontab RELEASE=1 "$NIGHTLY ./note job; false"
 	old pass
 	sed -i s/=1/=2/ "$FILE"
@@ -69,9 +64,10 @@ check_roster() { # WRITER READER
 	assert_equal "shop/$(watched) $(job .health "$(names)")" "$(names) failed"
 }
 
-@test "a job whose comment the released version ignores starts once at the upgrade, and keeps its failure" {
+# bats test_tags=long
+@test "a job whose comment 1.3.0 ignores starts once at the upgrade, and keeps its failure" {
 	local remark
-	use_release_with_clock
+	use_release_with_clock 714850b5
 	for remark in '' '# 3 attempts'; do
 		$R FLUSHALL
 		: >"$STARTS"
@@ -88,9 +84,10 @@ check_roster() { # WRITER READER
 
 released_on_host() { NETFLOCK=$OLD run -78 on_host "$1"; }
 
+# bats test_tags=long
 @test "such a job starts once while the hosts are upgraded one by one, and then gets its name" {
 	local generated
-	use_release_with_clock
+	use_release_with_clock 714850b5
 	crontab '# netflock: job' '' '* * * * * ./note job'
 	released_on_host b
 	generated=$(watched)
@@ -114,8 +111,9 @@ released_on_host() { NETFLOCK=$OLD run -78 on_host "$1"; }
 	assert_alarms
 }
 
-@test "such a job follows a host that goes back to the released version, and stays exclusive" {
-	use_release_with_clock
+# bats test_tags=long
+@test "such a job follows a host that goes back to 1.3.0, and stays exclusive" {
+	use_release_with_clock 714850b5
 	crontab '# netflock: job' '' '20 3 * * * ./note job; false'
 	on_host a --as-cron
 	released_on_host b
@@ -130,8 +128,9 @@ released_on_host() { NETFLOCK=$OLD run -78 on_host "$1"; }
 	assert_noted 'job 02 03:'{20,20}
 }
 
-@test "a job keeps its name beside a released host whose file has the comment directly before it" {
-	use_release_with_clock
+# bats test_tags=long
+@test "a job keeps its name beside a 1.3.0 host whose file has the comment directly before it" {
+	use_release_with_clock 714850b5
 	crontab '# netflock: job' '* * * * * ./note job'
 	NETFLOCK=$OLD on_host b
 	sed -i 1G "$FILE"
@@ -142,7 +141,7 @@ released_on_host() { NETFLOCK=$OLD run -78 on_host "$1"; }
 }
 
 @test "a job that the released version has dropped leaves the catalog" {
-	use_release_with_clock
+	use_release_with_clock "$RELEASE"
 	crontab '@daily true'
 	new quiet_pass
 	crontab '@hourly false'
@@ -152,7 +151,7 @@ released_on_host() { NETFLOCK=$OLD run -78 on_host "$1"; }
 }
 
 check_pause() { # WRITER READER
-	use_release_with_clock
+	use_release_with_clock "$RELEASE"
 	crontab '* * * * * ./note job'
 	$1 quiet_pass
 	$1 netflock --pause 1h --reason why 'shop/*'

@@ -35,16 +35,25 @@ connected() { netflock status --json "$lock" | jq -e '.[0].holders | all(.connec
 	assert_json_kept "$before" "$(netflock history --json "$lock" | jq '.[1:]')"
 }
 
-@test "1.0.0 uses a migrated lock, and its --once-per success survives a later failure" {
+assert_uses_migrated_lock() { # COMMIT
 	old netflock --once-per 1d "$lock" -- true
 	old try "$lock" -- false
 	try --once-per 1d "$lock" -- true
 	assert_status 75
-	use_release 02ab648
+	use_release "$1"
 	assert_same_json history "$lock"
 	old try --once-per 1d "$lock" -- true
 	assert_status 75
 	old netflock -n "$lock" -- true
+}
+
+# bats test_tags=long
+@test "1.0.0 uses a migrated lock, and its --once-per success survives a later failure" {
+	assert_uses_migrated_lock 02ab648
+}
+
+@test "1.4.0 uses a migrated lock, and its --once-per success survives a later failure" {
+	assert_uses_migrated_lock 2378856f
 }
 
 @test "--min-hold is kept, and reset ends it before or after the migration" {

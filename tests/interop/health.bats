@@ -9,7 +9,6 @@ load released
 setup() {
 	common_setup
 	$R FLUSHALL
-	use_release 02ab648
 }
 
 assert_healthy() {
@@ -35,7 +34,9 @@ requests() {
 	rm "$log" # the next call has the same file, and must not find these lines
 }
 
+# bats test_tags=long
 @test "1.0.0 sees nothing foreign in a summary, and its reset-all leaves it alone" {
+	use_release 02ab648
 	netflock "$lock" true
 	netflock expired true
 	$R DEL 'netflock:{expired}'
@@ -53,7 +54,8 @@ requests() {
 	assert_job 'success 0 1 0 0'
 }
 
-@test "a run, a failure and a skip take the same requests as with 1.0.0" {
+assert_same_requests() { # COMMIT
+	use_release "$1"
 	netflock acquire -t 1h busy
 	for args in "$lock true" "$lock false" "--shared $lock true" "--with other $lock true" "-n busy true"; do
 		expected=$(requests old netflock $args)
@@ -62,7 +64,18 @@ requests() {
 	done
 }
 
+# bats test_tags=long
+@test "a run, a failure and a skip take the same requests as with 1.0.0" {
+	assert_same_requests 02ab648
+}
+
+@test "a run, a failure and a skip take the same requests as with 1.4.0" {
+	assert_same_requests 2378856f
+}
+
+# bats test_tags=long
 @test "a success under 1.0.0 counts, also after its later failure and while it holds the lock" {
+	use_release 02ab648
 	old netflock "$lock" true
 	assert_healthy
 	assert_job 'success 0 1 0 0'
@@ -74,7 +87,9 @@ requests() {
 	release_holder "$HOLDER" 1
 }
 
+# bats test_tags=long
 @test "a success under 1.0.0 counts with --shared, --slots, --min-hold and --once-per" {
+	use_release 02ab648
 	for options in --shared '--slots 2' '--min-hold 1h' '--once-per 1h'; do
 		$R FLUSHALL
 		old netflock $options "$lock" true
@@ -83,7 +98,9 @@ requests() {
 	done
 }
 
+# bats test_tags=long
 @test "a success under 1.0.0 is not lost when the job then fails under this version" {
+	use_release 02ab648
 	old netflock "$lock" true
 	success=$(job .last_success.time)
 	for _ in 1 2 3; do try --keep-history 1 "$lock" false; done
@@ -92,7 +109,8 @@ requests() {
 	assert_equal "$(job .last_success.time)" "$success"
 }
 
-@test "runs of both versions in turn are each counted once" {
+assert_counted_once() { # COMMIT
+	use_release "$1"
 	for side in new old new old new; do $side netflock "$lock" true; done
 	assert_job 'success 0 5 0 0'
 	hold "$lock"
@@ -104,7 +122,17 @@ requests() {
 	assert_job 'success 0 8 0 0'
 }
 
-@test "a success counts if 1.0.0 hands the lock over to a run that fails" {
+# bats test_tags=long
+@test "runs of 1.0.0 and this version in turn are each counted once" {
+	assert_counted_once 02ab648
+}
+
+@test "runs of 1.4.0 and this version in turn are each counted once" {
+	assert_counted_once 2378856f
+}
+
+assert_hand_over_counts() { # COMMIT
+	use_release "$1"
 	old hold "$lock"
 	background "$NETFLOCK" "$lock" false
 	wait_for_waiters 1
@@ -112,6 +140,15 @@ requests() {
 	finish
 	assert_healthy
 	assert_equal "$(job '.successes, .failures, .skips')" '1 1 0'
+}
+
+# bats test_tags=long
+@test "a success counts if 1.0.0 hands the lock over to a run that fails" {
+	assert_hand_over_counts 02ab648
+}
+
+@test "a success counts if 1.4.0 hands the lock over to a run that fails" {
+	assert_hand_over_counts 2378856f
 }
 
 assert_summaries_add_up() { # COMMIT
@@ -130,16 +167,23 @@ assert_summaries_add_up() { # COMMIT
 	assert_same_json history "$lock"
 }
 
+# bats test_tags=long
 @test "the summaries of 1.1.0 open in both directions, and runs of both versions add up" {
 	assert_summaries_add_up a37e884
 }
 
+# bats test_tags=long
 @test "so do the summaries of 1.2.0" {
 	assert_summaries_add_up 490fd1d
 }
 
+# bats test_tags=long
 @test "so do the summaries of 1.3.0" {
 	assert_summaries_add_up 714850b5
+}
+
+@test "the summaries of 1.4.0 open in both directions, and runs of both versions add up" {
+	assert_summaries_add_up 2378856f
 }
 
 assert_claims_open() { # COMMIT
@@ -162,15 +206,23 @@ assert_claims_open() { # COMMIT
 	done
 }
 
+# bats test_tags=long
 @test "the claims, attempts and kept output of 1.2.0 open in both directions" {
 	assert_claims_open 490fd1d
 }
 
+# bats test_tags=long
 @test "so do the claims, attempts and kept output of 1.3.0" {
 	assert_claims_open 714850b5
 }
 
+@test "the claims, attempts and kept output of 1.4.0 open in both directions" {
+	assert_claims_open 2378856f
+}
+
+# bats test_tags=long
 @test "a lock that 1.0.0 acquires for a script is no job" {
+	use_release 02ab648
 	old netflock release "$lock" "$(old netflock acquire "$lock")"
 	try status --all --names
 	assert_silent
@@ -202,9 +254,9 @@ assert_claims_open() { # COMMIT
 	release_holder
 }
 
-@test "1.2.0 reads the results that decide a job's health as this version does" {
+assert_same_health() { # COMMIT
 	local first rare=(--schedule '0 0 29 2 *')
-	use_release 490fd1d
+	use_release "$1"
 	try "${rare[@]}" "$lock.read" false
 	netflock -s "$lock.read" true
 	netflock "${rare[@]}" --slots 2 "$lock.deployed" true
@@ -222,6 +274,16 @@ assert_claims_open() { # COMMIT
 	assert_status 9
 }
 
+# bats test_tags=long
+@test "1.2.0 reads the results that decide a job's health as this version does" {
+	assert_same_health 490fd1d
+}
+
+@test "1.4.0 reads the results that decide a job's health as this version does" {
+	assert_same_health 2378856f
+}
+
+# bats test_tags=long
 @test "the history shows that an old client's reader, or its failed start after a success, decides nothing" {
 	local release token rare=(--schedule '0 0 29 2 *')
 	health() { echo "$(job .health) $(job .health "--match=$lock")"; }
@@ -248,6 +310,7 @@ assert_claims_open() { # COMMIT
 	assert_equal "$(health)" 'ok ok'
 }
 
+# bats test_tags=long
 @test "a job with slots that has failed under 1.2.0 is repaired by a run by hand" {
 	use_release 490fd1d
 	old try --schedule '0 0 29 2 *' --slots 2 "$lock" false

@@ -1,18 +1,18 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# for each RELEASE: a1bdf3a 02ab648 a37e884 490fd1d 714850b5
+# for each RELEASE: a1bdf3a 02ab648 a37e884 490fd1d 714850b5 2378856f
 # The settings, exit statuses, environment and JSON of a release still work. Its program gives the expected values.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086
 load ../cli/common
 load released
 
 # How many settings each release has, without the password.
-declare -gA SETTINGS=([a1bdf3a]=36 [02ab648]=44 [a37e884]=46 [490fd1d]=50 [714850b5]=50)
+declare -gA SETTINGS=([a1bdf3a]=36 [02ab648]=44 [a37e884]=46 [490fd1d]=50 [714850b5]=50 [2378856f]=50)
 
 setup() {
 	common_setup
 	$R FLUSHALL
-	use_release "${RELEASE:=02ab648}"
+	use_release "${RELEASE:=2378856f}"
 	cd "$BATS_TEST_TMPDIR" || return
 }
 

@@ -10,6 +10,15 @@ use_release() {
 	[ -x "$OLD" ] || fail "$OLD is missing: run 'make suite' in a clone that has commit $1"
 }
 
+# Like use_release, but the released program has the clock of schedule.bash too.
+use_release_with_clock() {
+	use_release "$1"
+	printf '#!/bin/sh\nCLOCKSHIM=%q LD_PRELOAD=%q${LD_PRELOAD:+:$LD_PRELOAD} exec %q "$@"\n' \
+		"$HOST_CLOCK" "$TOOLS/clockshim.so" "$OLD" >released
+	chmod +x released
+	OLD=$PWD/released
+}
+
 # Run a helper with the released program or the current one: "old try -n ...", "new hold ...".
 old() { NETFLOCK=$OLD "$@"; }
 new() { "$@"; }

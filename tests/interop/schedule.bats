@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # Released programs share the lock of a scheduled job, and leave its claim alone.
-# for each RELEASE: 02ab648 a37e884 490fd1d 714850b5
+# for each RELEASE: 02ab648 a37e884 490fd1d 714850b5 2378856f
 # shellcheck disable=SC2154,SC2030,SC2031
 load ../cli/common
 load ../cli/health
@@ -10,7 +10,7 @@ load released
 setup() {
 	common_setup
 	$R FLUSHALL
-	use_release "${RELEASE:=a37e884}"
+	use_release "${RELEASE:=2378856f}"
 }
 
 # Due only in leap years, so that no test is likely to meet the next due time.

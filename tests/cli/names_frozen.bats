@@ -1,50 +1,69 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# Examples cannot notice a new row in a table, so this pins the code that generated job names depend on.
+# Crontab jobs keep their released names.  The corpus, names_frozen.txt, describes its own format.
 
-# A checksum, a file in src, and its functions or macros that count.  Without any, the whole file counts.
-FROZEN='594792789 base/mask.c
-122710371 base/programs.c
-667762599 base/programs.h PROGRAMS_SIZE
-3739828763 base/span.c
-1744337452 base/span.h SPAN_SPACE
-3824690272 base/text.c text_hash
-4192412205 base/text.h TEXT_HASH
-168897641 crontab/comment.c KEYWORD comment_is_directive skip is_month comment_is_disabled_job
-3338666051 crontab/crontab.c set_variable name_job enter_job apply_preamble read_job read_comment read_statement read_line take_line crontab_parse
-599955003 crontab/line.c QUOTES begins_with line_take_word line_take_token take_quoted line_variable line_is_field line_take_times copy_input line_split_input
-1204099965 crontab/line.h LINE_BLANKS
-1273586296 crontab/name.c
-3130392616 crontab/name.h NAME_SIZE
-1038395041 crontab/user.c
-1153314904 crontab/variables.c compare_names add_hash variables_set'
+CORPUS=$BATS_TEST_DIRNAME/names_frozen.txt
+NETFLOCK=${NETFLOCK:-$BATS_TEST_DIRNAME/../../build/netflock}
 
-source_of() { # FILE [NAME]...
-	local name
-	[ $# -gt 1 ] || cat "$1"
-	for name in "${@:2}"; do sed -n "/^#define $name /p; /^$name(/,/^}/p" "$1"; done
+# Write each section of the corpus to N.crontab and its names to N.expected, where N is the line of its heading.
+split_corpus() { # USER
+	LC_ALL=C awk -v user="$1" '
+		function expand(text, run, count) {
+			gsub(/<SPACE>/, " ", text)
+			gsub(/<TAB>/, "\t", text)
+			gsub(/<CR>/, "\r", text)
+			gsub(/<BOM>/, "\357\273\277", text)
+			gsub(/<USER>/, user, text)
+			gsub(/<NUL>/, "\001", text)
+			while (match(text, /<[0-9]+ x>/)) {
+				count = substr(text, RSTART + 1) + 0
+				for (run = "x"; length(run) < count; ) run = run run
+				text = substr(text, 1, RSTART - 1) substr(run, 1, count) substr(text, RSTART + RLENGTH)
+			}
+			return sub(/<EOF>$/, "", text) ? text : text "\n"
+		}
+		/^(#|$)/ { next }
+		/^==/ { section = NR; next }
+		$1 != "|" { print $1 >(section ".expected") }
+		{ sub(/^[^|]*\| ?/, ""); printf "%s", expand($0) >(section ".crontab") }' "$CORPUS"
 }
 
-# The checksum of the C tokens on standard input, so that comments and layout do not count.
-checksum() {
-	LC_ALL=C grep -zoE '/\*([^*]|\*+[^*/])*\*+/|"([^"\]|\\.)*"|'"'([^'\\]|\\\\.)*'"'|\w+|\S' |
-		LC_ALL=C grep -zv '^/\*' | cksum | cut -d' ' -f1
+# Whether a word is a user field depends on the programs in PATH, so the test has its own.
+make_programs() { # PATH...
+	local path
+	for path; do
+		mkdir -p "${path%/*}"
+		printf '#!/bin/sh\n' >"$path"
+		chmod +x "$path"
+	done
 }
 
-@test "the code that generates the names of jobs is unchanged" {
-	local pinned file names actual changed=
-	while read -r pinned file names; do
-		# shellcheck disable=SC2086  # a list of words
-		actual=$(source_of "$BATS_TEST_DIRNAME/../../src/$file" $names | checksum)
-		[ "$actual" = "$pinned" ] || changed+="src/$file has the checksum $actual, not $pinned."$'\n'
-	done <<<"$FROZEN"
-	[ -n "$changed" ] || return 0
-	cat <<-EOF
-		${changed}The generated names of crontab jobs depend on this code, and servers store those names.
-		If two versions name a job differently, each due time runs twice, and the job loses its history and its pause.
-		- If the edit changes a result for any input, as a new row in a table does, then names must keep the old
-		  behaviour: give src/crontab a copy of the old code, and pin that copy instead.
-		- Otherwise run "make check T=interop/crontab", which compares names with 1.3.0, and update the checksum.
+# Print the differences between the expected and the actual names.
+compare_section() { # N USER
+	local status=0
+	tr '\001' '\000' <"$1.crontab" >input
+	LOGNAME=$2 PATH=$PWD/bin NETFLOCK_CONFIG=/dev/null "$NETFLOCK" --crontab input --dry-run corpus \
+		>listing 2>errors || status=$?
+	# Some sections have invalid lines, which give the status 78.
+	[[ $status == 0 || $status == 78 ]] || echo "netflock exited with $status: $(tail errors)"
+	sed -n 's|^corpus/\([^ ]*\).*|\1|p' listing | diff "$1.expected" - >changes && return
+	echo "The section at names_frozen.txt:$1 has other names (<: released, >: now):"
+	head -n 20 changes
+	sed -n 's/^< //p' changes | grep -m 10 -nFf - "$CORPUS" || true
+}
+
+@test "the jobs of the corpus have their released names" {
+	local user file
+	cd "$BATS_TEST_TMPDIR"
+	user=$(id -un 2>/dev/null) || user=corpus-caller
+	make_programs bin/installed users/{root,"$user"}
+	split_corpus "$user"
+	for file in *.crontab; do compare_section "${file%.*}" "$user"; done >report
+	[ -s report ] || return 0
+	cat report - <<-EOF
+		Servers store the names of crontab jobs, so a name must never change.  If two releases name a job
+		differently, each due time runs twice, and the job loses its history and its pause.
+		Fix the code, not the corpus.  src/crontab/frozen.h says how to improve masking without renaming jobs.
 	EOF
 	return 1
 }

@@ -4,63 +4,72 @@
 #include <stdio.h>
 #include <string.h>
 
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define DIGITS "0123456789"
 #define SCRIPT_SIZE 1024
 #define DEPTH_MAX 3 /* of shells within shells */
 
-/* Programs that run the one in their arguments. */
-static const struct wrapper {
-	const char *names;
-	const char *valued; /* the letters of options that take a value */
-	const char *code;   /* of those that give code instead of a program */
-	const char *named;  /* of those whose value is the program */
-	int operands;	    /* before the program */
-	bool shell;	    /* the code of -c is a shell script */
-} wrappers[] = {
-	{ "sh bash dash ash ksh zsh", "o", "cs", "", 0, true },
-	{ "flock", "wE", "c", "", 1, true },
-	{ "timeout", "ks", "", "", 1, false },
-	{ "nice ionice", "cn", "", "", 0, false },
-	{ "runuser", "gsu", "c", "", 0, true },
-	{ "env sudo", "Cgu", "", "", 0, false },
-	{ "chronic cronic exec command nohup setsid time", "", "", "", 0,
-	    false },
-	{ "python", "WX", "c", "m", 0, false },
-	{ "php", "cd", "r-", "f", 0, false },
-	{ "perl ruby node", "Ir", "eE", "", 0, false },
-	{ "java", "DXp", "", "", 0, false },
+static const struct programs_wrapper wrappers[] = {
+	{ .names = "sh bash dash ash ksh zsh",
+	    .valued = "o",
+	    .code = "cs",
+	    .shell = true },
+	{ .names = "flock",
+	    .valued = "wE",
+	    .code = "c",
+	    .operands = 1,
+	    .shell = true },
+	{ .names = "timeout", .valued = "ks", .operands = 1 },
+	{ .names = "nice ionice", .valued = "cn" },
+	{ .names = "runuser", .valued = "gsu", .code = "c", .shell = true },
+	{ .names = "env sudo", .valued = "Cgu" },
+	{ .names = "chronic cronic exec command nohup setsid time" },
+	{ .names = "python", .valued = "WX", .code = "c", .named = "m" },
+	{ .names = "php", .valued = "cd", .code = "r-", .named = "f" },
+	{ .names = "perl ruby node", .valued = "Ir", .code = "eE" },
+	{ .names = "java", .valued = "DXp" },
 };
 
-/* In a script, a command follows these. */
-static const char keywords[] = "if then elif else while until do ! {";
-/* These say nothing about what a script is for. */
-static const char builtins[] = "cd . source export set unset umask ulimit trap "
-			       "test [ [[ echo printf read sleep wait true "
-			       "false : exit for case fi done esac }";
+static const struct programs_tables display_tables = {
+	.wrappers = wrappers,
+	.wrapper_count = COUNT(wrappers),
+	.keywords = "if then elif else while until do ! {",
+	.builtins =
+	    "cd . source export set unset umask ulimit trap test [ [[ echo "
+	    "printf read sleep wait true false : exit for case fi done esac }",
+};
 
 /* One simple command, while its words are read. */
 struct command {
+	const struct programs_tables *tables;
 	char *list;
 	const char *visible;
 	int depth; /* 0: it is not part of a script */
 	enum { WANT_PROGRAM, WANT_VALUE, WANT_SCRIPT, WANT_NOTHING } state;
-	const struct wrapper *wrapper; /* the last one so far, or NULL */
-	int operands;		       /* that it still takes */
+	const struct programs_wrapper
+	    *wrapper; /* the last one so far, or NULL */
+	int operands; /* that it still takes */
 };
 
 static void read_script(const struct command *shell, const char *text);
 
-static const struct wrapper *
-find_wrapper(const char *path)
+static const struct programs_wrapper *
+find_wrapper(const struct programs_tables *tables, const char *path)
 {
 	struct span name;
 
 	(void)span_before_last(span_of(path), '/', &name);
 	name = span_trim(name, DIGITS "."); /* python3.11 */
-	for (size_t i = 0; i < sizeof(wrappers) / sizeof(*wrappers); i++)
-		if (span_is_listed(wrappers[i].names, name))
-			return &wrappers[i];
+	for (size_t i = 0; i < tables->wrapper_count; i++)
+		if (span_is_listed(tables->wrappers[i].names, name))
+			return &tables->wrappers[i];
 	return NULL;
+}
+
+static bool
+has_letter(const char *letters, char letter)
+{
+	return letters != NULL && strchr(letters, letter) != NULL;
 }
 
 /*
@@ -70,7 +79,7 @@ find_wrapper(const char *path)
 static void
 read_option(struct command *c, const char *word)
 {
-	const struct wrapper *w = c->wrapper;
+	const struct programs_wrapper *w = c->wrapper;
 	bool is_long = word[1] == '-';
 	const char *letter = word + 1 + (is_long && word[2] != '\0');
 
@@ -80,12 +89,12 @@ read_option(struct command *c, const char *word)
 		bool attached =
 		    is_long ? strchr(word, '=') != NULL : letter[1] != '\0';
 
-		if (strchr(w->code, *letter) != NULL)
+		if (has_letter(w->code, *letter))
 			c->state = w->shell && *letter == 'c' ? WANT_SCRIPT
 							      : WANT_NOTHING;
-		else if (strchr(w->named, *letter) != NULL)
+		else if (has_letter(w->named, *letter))
 			c->state = attached ? WANT_NOTHING : WANT_PROGRAM;
-		else if (strchr(w->valued, *letter) != NULL)
+		else if (has_letter(w->valued, *letter))
 			c->state = attached ? WANT_PROGRAM : WANT_VALUE;
 		else if (!is_long)
 			continue;
@@ -99,14 +108,15 @@ is_plausible(const struct command *c, const char *word)
 {
 	return *word != '\0' && *word != '-' &&
 	       strpbrk(word, c->wrapper != NULL ? " \t\n(" : "\t\n(") == NULL &&
-	       !(c->depth > 0 && span_is_listed(builtins, span_of(word))) &&
+	       !(c->depth > 0 &&
+		   span_is_listed(c->tables->builtins, span_of(word))) &&
 	       strstr(c->visible, word) != NULL;
 }
 
 static void
 read_program(struct command *c, const char *word)
 {
-	const struct wrapper *wrapper = find_wrapper(word);
+	const struct programs_wrapper *wrapper = find_wrapper(c->tables, word);
 	size_t used = strlen(c->list);
 
 	if (wrapper != NULL) {
@@ -127,7 +137,7 @@ read_word(struct command *c, const char *word)
 		if (c->wrapper != NULL && word[0] == '-')
 			read_option(c, word);
 		else if (word[strcspn(word, "=/")] == '=' ||
-			 span_is_listed(keywords, span_of(word)))
+			 span_is_listed(c->tables->keywords, span_of(word)))
 			break;
 		else if (c->operands > 0)
 			c->operands--;
@@ -179,7 +189,8 @@ take_word(char word[static SCRIPT_SIZE], const char *p)
 static void
 read_script(const struct command *shell, const char *text)
 {
-	const struct command fresh = { .list = shell->list,
+	const struct command fresh = { .tables = shell->tables,
+		.list = shell->list,
 		.visible = shell->visible,
 		.depth = shell->depth + 1 };
 	struct command c = fresh;
@@ -211,7 +222,16 @@ char *
 programs_list(
     char dst[static PROGRAMS_SIZE], char *const *argv, const char *visible)
 {
-	struct command c = { .list = dst, .visible = visible };
+	return programs_list_with(&display_tables, dst, argv, visible);
+}
+
+char *
+programs_list_with(const struct programs_tables *tables,
+    char dst[static PROGRAMS_SIZE], char *const *argv, const char *visible)
+{
+	struct command c = {
+		.tables = tables, .list = dst, .visible = visible
+	};
 
 	dst[0] = '\0';
 	for (; *argv != NULL && c.state != WANT_NOTHING; argv++)

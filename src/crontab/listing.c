@@ -9,6 +9,7 @@
 #include "base/deadline.h"
 #include "base/mask.h"
 #include "base/owner.h"
+#include "crontab/frozen.h"
 #include "crontab/name.h"
 
 /* rules.md: a listed job is watched */
@@ -47,8 +48,8 @@ listing_hash_masked(const struct crontab_job *job)
 {
 	static char masked[2 * CRONTAB_LINE_MAX];
 
-	return name_hash_command(
-	    mask_script(masked, sizeof(masked), job->command), "");
+	mask_script_with(&frozen_mask, masked, sizeof(masked), job->command);
+	return name_hash_command(masked, "");
 }
 
 /*

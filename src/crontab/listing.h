@@ -12,7 +12,10 @@
  */
 struct roster_host listing_host(
     const struct crontab *c, const struct crontab_call *call);
-/* A hash of the command that cannot confirm a guess of a password in it. */
+/*
+ * A hash of the command without the passwords that the tables of frozen.h find,
+ * so that it cannot confirm a guess of them.
+ */
 uint64_t listing_hash_masked(const struct crontab_job *job);
 /* A line for each job that is to be watched. */
 void listing_names(struct text *names, const struct crontab *c);

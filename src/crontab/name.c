@@ -8,6 +8,7 @@
 #include "base/mask.h"
 #include "base/programs.h"
 #include "base/text.h"
+#include "crontab/frozen.h"
 #include "crontab/line.h"
 
 #define PROGRAM_MAX 32
@@ -84,9 +85,9 @@ find_program(char list[static PROGRAMS_SIZE], const char *command)
 	char visible[1024];
 	struct span path, name;
 
-	mask_script(visible, sizeof(visible), command);
-	path = span_until(
-	    span_of(programs_list(list, argv, visible)), "\t", &name);
+	mask_script_with(&frozen_mask, visible, sizeof(visible), command);
+	programs_list_with(&frozen_programs, list, argv, visible);
+	path = span_until(span_of(list), "\t", &name);
 	if (path.len == 0)
 		path =
 		    span_until(span_of(command), LINE_BLANKS ";&|<>=", &name);

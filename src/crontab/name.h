@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * What identifies a job, and the name of one that has none.  Servers store
- * these names, and hosts with different releases must agree on them:
- * tests/cli/names_frozen.bats pins the code that they depend on, and
- * tests/unit/test_crontab.c some results.
+ * these names, and hosts with different releases must agree on them.  So they
+ * use the tables of frozen.h, and tests/cli/names_frozen.txt pins the results.
  */
 #ifndef CRONTAB_NAME_H
 #define CRONTAB_NAME_H

@@ -54,12 +54,12 @@ check_without_privileges() {
 	assert_passed_with_few_skips
 }
 as_restricted_user() { as_user "build/tools/refuse EPERM unshare -- sh -c ${1@Q}"; }
-as_container_root() { env -C /root/netflock HOME=/root tests/tools/container.sh sh -c "$1"; }
+as_container_root() { env -C /srv/container tests/tools/container.sh sh -c "$1"; }
 
 the_quick_tests_pass_without_user_namespaces() { check_without_privileges as_restricted_user; }
 
 the_quick_tests_pass_as_root_in_a_container() {
-	cp -r --preserve=timestamps ~newcomer/"netflock-$version" /root/netflock
+	cp -r --preserve=timestamps ~newcomer/"netflock-$version" /srv/container
 	check_without_privileges as_container_root
 }
 

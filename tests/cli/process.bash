@@ -29,7 +29,12 @@ process_is_in_state() {
 	local line
 	read -r line <"/proc/$1/stat" && [[ ${line##*) } == "$2"* ]]
 }
-is_stopped() { process_is_in_state "$1" T; }
+# kill(2) returns before the threads stop, and one that waits in flock(2) can still acquire its lock until then.
+is_stopped() {
+	local thread
+	for thread in "/proc/$1/task/"*; do process_is_in_state "${thread#/proc/}" T || return; done
+}
+stop_process() { kill -STOP "$1" && wait_until is_stopped "$1"; }
 is_traced() { ! grep -q '^TracerPid:[[:space:]]*0$' "/proc/$1/status"; }
 is_running() { ! process_is_in_state "$1" T; }
 

@@ -101,11 +101,11 @@ start_slow_job() {
 	background "$NETFLOCK" run $AS -v --replace "$lock" -- sh -c 'echo older >>"$0"; exec sleep 1000' "$log"
 	older=$PID
 	wait_for_line "$ERR" 'waiting: '
-	kill -STOP "$older" # so it does not see the newer call
+	stop_process "$older" # so it does not see the newer call
 	background "$NETFLOCK" run $AS -v --replace "$lock" -- sh -c 'echo newer >>"$0"' "$log"
 	newer=$PID
 	wait_for_line "$ERR" 'waiting: '
-	kill -STOP "$newer"
+	stop_process "$newer"
 	touch "$GO"
 	finish_job 76
 	kill -CONT "$older"
@@ -124,7 +124,7 @@ start_slow_job() {
 	background "$NETFLOCK" run $AS -v --replace "$lock" -- echo older
 	older=$PID errors=$ERR
 	wait_for_line "$ERR" 'waiting: '
-	can queue || kill -STOP "$older" # a queue lets nobody overtake
+	can queue || stop_process "$older" # a queue lets nobody overtake
 	background "$NETFLOCK" run $AS --replace "$lock" -- sh -c 'echo newer >"$0"; exec sleep 1000' "$log"
 	if can queue; then wait_for_line "$errors" 'replaced by'; fi
 	touch "$GO"

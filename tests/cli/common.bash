@@ -92,6 +92,7 @@ common_setup() {
 	ulimit -S -m "$PROCESS_MARK"
 	declare -gA HOLD_FILES=()
 	BACKGROUND=0
+	RANDOM=${TEST_SEED:-1}
 }
 
 common_teardown() {
@@ -279,6 +280,9 @@ server_end() {
 
 netflock() { "$NETFLOCK" "$@" 3>&- 4>&-; }
 
+# gojq starts ten times as fast as jq 1.6.  It sorts the keys of objects, so a test of their order uses "command jq".
+if hash gojq 2>/dev/null; then jq() { gojq "$@"; }; fi
+
 subcommands() { netflock --dump-options | awk -F '\t' '$1 == "command" { print $2 }'; }
 # For a test that has a library loaded before the others, or one of glibc's own calls fail.
 needs_glibc() { case $NETFLOCK in */static/*) skip "a static program has all its libraries in it" ;; esac; }
@@ -421,8 +425,9 @@ now() {
 	echo $((BOOTED + ${up/./}0))
 }
 # Never ahead of another clock: /proc/uptime counts in 10 ms.
-read -r BOOTED _ </proc/uptime
-BOOTED=$((${EPOCHREALTIME/./} / 1000 - 10 - ${BOOTED/./}0))
+BOOTED=${EPOCHREALTIME/./}
+read -r UPTIME _ </proc/uptime
+BOOTED=$((BOOTED / 1000 - 10 - ${UPTIME/./}0))
 # What the runner has measured (runner/pace.py), into the caller's $factor, $slow, $late and $stall.
 measured() {
 	factor=${NETFLOCK_TIME_FACTOR:-1} slow=${NETFLOCK_TIME_FACTOR:-1} late=0 stall=0

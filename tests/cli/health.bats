@@ -304,7 +304,7 @@ three_jobs() {
 	netflock "$lock" true
 	step $((3 * HOUR))
 	exits 0 status --all --json
-	assert_equal "$(jq -c '.[] | del(.. | .time?, .epoch?, .age_ms?, .ran_ms?)' <<<"$output")" "$(jq -c . <<-EOF
+	assert_equal "$(command jq -c '.[] | del(.. | .time?, .epoch?, .age_ms?, .ran_ms?)' <<<"$output")" "$(command jq -c . <<-EOF
 		{"name": "$lock", "name_hex": null, "state": "free", "holder_count": 0, "waiters": 0, "last_result": "success",
 		"host": "$host", "status": 0, "last_success": {"status": 0}, "last_failure": {"status": 7},
 		"last_skip": {"reason": "busy"}, "successes": 1, "failures": 1, "skips": 1,

@@ -7,7 +7,7 @@ load process
 
 # A column of the table, all rows, on one line.
 column() { awk -v n="$1" 'NR > 1 { print $n }' <<<"$output" | xargs; }
-object() { python3 -c 'import json, sys; r = json.load(sys.stdin); print(eval(sys.argv[1]))' "$1" <<<"$output"; }
+object() { python3 -Sc 'import json, sys; r = json.load(sys.stdin); print(eval(sys.argv[1]))' "$1" <<<"$output"; }
 
 @test "the last runs, newest first: when, who, how long it waited and ran, how it ended, what it was" {
 	local i

@@ -11,7 +11,7 @@ setup() {
 }
 
 # report EXPRESSION: of the object r, as Python writes it.
-report() { python3 -c 'import json, sys; r = json.load(open(sys.argv[1])); print(eval(sys.argv[2]))' "$FILE" "$1"; }
+report() { python3 -Sc 'import json, sys; r = json.load(open(sys.argv[1])); print(eval(sys.argv[2]))' "$FILE" "$1"; }
 assert_report() { assert_equal "$(report "(r['outcome'], r['exit_status'], r['signal'])")" "$1" report; }
 # MESSAGE of tests/messages.txt, which there has no name of a lock in front.
 assert_message() { assert_matches "$lock: $(report "r['message']")" "^$(answer "$@")$"; }

@@ -12,7 +12,7 @@ setup() {
 	$R FLUSHALL >/dev/null
 }
 
-on_terminal() { env TERM=xterm python3 "$TESTS/tools/pty.py" "$@"; }
+on_terminal() { env TERM=xterm python3 -S "$TESTS/tools/pty.py" "$@"; }
 # N locks of a host that is gone: put_locks N PREFIX
 put_locks() {
 	"$TESTS/tools/locks.py" --count "$1" "$2" id since 19800000 | $R --pipe >/dev/null

@@ -89,7 +89,7 @@ at_terminal() {
 	local text steps=()
 	for text in "${TEXTS[@]}"; do steps+=("send:$text\\t\\x14" expect:DONE 'send:\x15'); done
 	PATH=$DOT/bin:$PATH TERM=dumb ZDOTDIR=$DOT HOME=$DOT HISTFILE='' INPUTRC=/dev/null \
-		python3 "$TESTS/tools/pty.py" --size 200x200 'expect:READY> ' "${steps[@]}" 'send:exit\n' -- "$@" 3>&- 4>&-
+		python3 -S "$TESTS/tools/pty.py" --size 200x200 'expect:READY> ' "${steps[@]}" 'send:exit\n' -- "$@" 3>&- 4>&-
 }
 in_fish() {
 	PATH=$DOT/bin:$PATH HOME=$DOT fish --no-config -c '

@@ -23,7 +23,7 @@ mask() {
 put_holder() {
 	"$TESTS/tools/locks.py" "$@" | $R --pipe >/dev/null
 }
-longest_line() { python3 -c 'import sys; print(max(map(len, sys.stdin.read().split("\n"))))'; }
+longest_line() { python3 -Sc 'import sys; print(max(map(len, sys.stdin.read().split("\n"))))'; }
 
 # ---------------------------------------------------------------------------------------------------------- the table
 
@@ -483,7 +483,7 @@ b"
 
 # ---------------------------------------------------------------------------------------------------- on a terminal
 
-on_terminal() { env TERM=xterm python3 "$TESTS/tools/pty.py" "$@"; }
+on_terminal() { env TERM=xterm python3 -S "$TESTS/tools/pty.py" "$@"; }
 
 @test "colour only on a terminal, and not with NO_COLOR or TERM=dumb" {
 	put_holder a t1

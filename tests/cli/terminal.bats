@@ -10,7 +10,7 @@ p = subprocess.Popen(sys.argv[1:])
 print("status", p.wait(), flush=True)'
 
 # What bash starts in the background ignores Ctrl-C.
-background_pty() { background env --default-signal=INT,QUIT python3 "$TESTS/tools/pty.py" "$@"; }
+background_pty() { background env --default-signal=INT,QUIT python3 -S "$TESTS/tools/pty.py" "$@"; }
 
 SHELLS=("bash --norc --noediting -i" "zsh -f +Z -o nopromptsp -i" "dash -i")
 PLAIN=(env "PS1=> " ENV= TERM=dumb)

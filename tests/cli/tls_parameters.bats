@@ -25,7 +25,7 @@ teardown() {
 	common_teardown
 }
 
-encoded() { jq -sRr @uri "$@"; }
+encoded() { command jq -sRr @uri "$@"; }
 # ca_directory CA: make a hashed directory with only this CA in it, or replace its CA.  Prints its path.
 ca_directory() {
 	local dir=$BATS_TEST_TMPDIR/cas

@@ -24,6 +24,10 @@ B          := build$(if $(VARIANT),/$(VARIANT))
 OPS        := acquire renew release reset pause roster enlist inspect migrate \
               key_acquire key_renew key_release key_inspect portalocker_look
 
+# "prefix" is the GNU spelling of PREFIX.  It counts only on the command line, where PREFIX outranks it.
+ifeq ($(origin prefix),$(filter-out $(origin PREFIX),command line))
+override PREFIX := $(prefix)
+endif
 # What "make" was given holds for what comes after it, as "make check" and "make install", which may be given less.
 given      := CC CFLAGS CPPFLAGS LDFLAGS WITH_TLS AR PKG_CONFIG INSTALL \
               PREFIX BINDIR LIBEXECDIR DATADIR MANDIR DOCDIR BASHDIR ZSHDIR FISHDIR
@@ -45,9 +49,9 @@ PKG_CONFIG ?= pkg-config
 
 .SUFFIXES:
 .DELETE_ON_ERROR:
-.PHONY: all static suite check check-long check-servers check-trixie fuzz install uninstall clean lint asan tsan valgrind bench bench-plots demo drill mutants soak sweep help FORCE
+.PHONY: all static suite check check-servers check-trixie fuzz install uninstall clean distclean lint asan tsan valgrind bench bench-plots demo drill mutants soak sweep help FORCE
 all: $B/netflock
-	@: $(file >$B/given,$(foreach v,$(given),$(if $(filter command environment,$(firstword $(origin $v))),$(call keep,$v))))
+	@: $(file >$B/given,$(foreach v,$(given),$(if $(filter command environment override,$(firstword $(origin $v))),$(call keep,$v))))
 	@echo '$(VARIANT)' >$(last)
 # One file for any Linux of its processor: with musl, and libraries of its own.
 static:
@@ -73,7 +77,7 @@ built := yes
 install: static
 install: B := build/static
 endif
-ifneq ($(if $(built),,$(filter-out check-packages check-readme check-trixie clean deb dist help static uninstall,$(or $(MAKECMDGOALS),all))),)
+ifneq ($(if $(built),,$(filter-out check-packages check-readme check-trixie clean deb dist distclean help static uninstall,$(or $(MAKECMDGOALS),all))),)
 ifneq ($(shell $(PKG_CONFIG) --exists $(PACKAGES) 2>/dev/null && echo ok),ok)
 $(error hiredis, argtable2 or pkg-config is missing: apt install pkg-config libhiredis-dev libargtable2-dev \
 	(or: sh bootstrap.sh, which does it))
@@ -208,6 +212,8 @@ uninstall:
 	rmdir '$(DESTDIR)$(DATADIR)/netflock/lua' '$(DESTDIR)$(DATADIR)/netflock' '$(DESTDIR)$(LIBEXECDIR)/netflock' 2>/dev/null || :
 clean:
 	rm -rf build
+distclean: clean
+	find . -name __pycache__ -prune -exec rm -r {} +
 help:
 	@sed -n "s/^# help: //p" Makefile
 # help: Build and install (docs/install.md has the variables):
@@ -217,11 +223,12 @@ help:
 # help:   dist            build/netflock-VERSION.tar.gz, always the same bytes
 # help:   deb             build/netflock_VERSION-1_ARCH.deb
 # help:   demo            show jobs that compete for a lock, on a private server
-# help:   clean           remove build/
+# help:   clean           remove build/; distclean also removes Python's caches
 # help: Test (T='cli/help -v' chooses tests; see tests/run --help):
-# help:   check           the quick tests; T=--all runs all tests
+# help:   check           the quick tests; "test" is the same
+# help:   check-all       all tests, sanitizers, mutants and lint, with a fresh seed
+# help:                   (AREA=crontab runs all of one area; see tests/run --help)
 # help:   check-guest     under real systemd, Docker and Linux 6.1, in qemu (as root)
-# help:   check-long      only the long proofs: model, histories, variants, chaos
 # help:   check-offline   for packagers: needs no server, no network and no root
 # help:   check-packages  the .deb and the container in bare Debian 12 and 13 (as root)
 # help:   check-readme    a new user's commands in bare Debian 12 and 13 (as root)
@@ -229,7 +236,7 @@ help:
 # help:   check-trixie    the tests on Debian 13 and sid (RELEASES chooses)
 # help:   lint            the linters and -Werror, on the files added since 1.0.0
 # help:   asan, tsan      the tests with the address or the thread sanitizer
-# help:                   (asan includes UBSan; CI runs asan T=--sanitizers)
+# help:                   (asan includes UBSan; check-sanitizers is the part that CI runs)
 # help:   valgrind        the unit and command line tests under valgrind
 # help:   fuzz            each fuzz target for FUZZ_SECONDS (60), with clang
 # help:   mutants         put faults into the program, and see that tests catch them

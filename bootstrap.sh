@@ -15,7 +15,7 @@ server='redis-tools'
 # npm comes with nodejs where that is not Debian's, which then conflicts with Debian's npm.
 node='nodejs'
 have npm || node="$node npm"
-quick="$server bats jq libcmocka-dev python3 python3-redis python3-portalocker mandoc procps strace tzdata zsh"
+quick="$server bats jq gojq libcmocka-dev python3 python3-redis python3-portalocker mandoc procps strace tzdata zsh"
 lint='git libcmocka-dev clang clang-format clang-tidy cppcheck shellcheck lua-check flake8 mypy'
 suite="$quick $lint openssl spin mount iproute2 nftables fish bash-completion musl-tools dpkg-dev sudo $node"
 suite="$suite python3-croniter libfaketime bmake"
@@ -31,15 +31,17 @@ if asked check-packages; then packages="$packages musl-tools dpkg-dev mmdebstrap
 if asked check-readme; then packages="$packages mmdebstrap mount"; fi
 if asked check-guest; then packages="$packages musl-tools dpkg-dev mmdebstrap mount e2fsprogs qemu-system-x86"; fi
 if asked bench; then packages="$packages $server openssl ca-certificates strace daemontools python3-redis python3-portalocker $node"; fi
-if asked check; then
+if asked check || asked test; then
 	# T and VARIANT can select any test.
 	case " $targets ${T:+T=} ${VARIANT:+VARIANT=}" in
 	*" T="* | *" VARIANT="*) packages="$packages $suite" ;;
 	*) packages="$packages $quick" ;;
 	esac
 fi
-if asked suite || asked check-long || asked soak; then packages="$packages $suite"; fi
-if asked asan || asked tsan; then packages="$packages $suite libasan8 libubsan1 libtsan2"; fi
+if asked suite || asked mutants || asked soak; then packages="$packages $suite"; fi
+if asked asan || asked tsan || asked check-sanitizers || asked check-all; then
+	packages="$packages $suite libasan8 libubsan1 libtsan2"
+fi
 if asked valgrind; then packages="$packages $suite valgrind libc6-dbg"; fi
 if asked fuzz; then packages="$packages clang"; fi
 if asked lint; then packages="$packages $lint"; fi

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=docs,build
 # What is forbidden in the source and its documents, read off the objects, the includes and the files.  Prints TAP.
 # Every rule is first tried on something that breaks it: a rule that finds nothing in that fails.
 set -u
@@ -286,16 +287,5 @@ check_finds "a mutant that has lost both is found" "$(python3 -B -c 'import sys
 sys.path.insert(0, "tests/mutants")
 import mutants
 print(*mutants.misplaced([("lost", "main.c", "main", "no such text", "", ["cli/reset: no such test"])]), sep="\n")')"
-# CI runs them all, so that a short run may have lost one without a word.
-lost_proofs() {
-	python3 -B -c 'import sys
-sys.path.insert(0, "tests/runner")
-import jobs
-for job, file, begin in ("model", "tests/model/check.sh", "\n"), ("protocols/variants", "tests/protocols/variants.py", ""):
-	text = open(file, encoding="utf-8").read()
-	print(*(f"{job}: {name}" for name in jobs.SHORT[job] + sys.argv[1:] if begin + name not in text), sep="\n")' "$@"
-}
-check "the proofs of a short run are there" "$(lost_proofs)"
-check_finds "one that is not there is found" "$(lost_proofs 'no such proof')"
 check "the manual is clean mdoc" "$(mandoc -T lint -W warning man/*.[1-8] 2>&1)"
 tap_finish

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # Lint the files that commit $LINT_BASE did not have, including untracked ones.  A moved file stays exempt.
 # usage: lint.sh PREPROCESSOR-OPTION...     (make lint; environment: LINT_BASE; COMPILE, the compiler with its warnings)
-# If $ANALYZED names a commit that has passed, clang's static analyzer skips the files that are unchanged since then.
+# ANALYZER=no leaves out clang's static analyzer, which takes most of the time.
 # Exits with 1 on a finding, a missing linter or missing history.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -56,11 +56,10 @@ check_listed() {
 	for file in "${listed[@]}"; do check "$file" "$@"; done
 }
 
-is_analyzed() { [ -n "${ANALYZED:-}" ] && private_git diff --quiet "$ANALYZED" -- "$1" .clang-tidy; }
 # Included headers may be exempt.  A new header is checked as a file of its own.
 clang-tidy() {
 	local checks=()
-	if is_analyzed "$1"; then checks=(--checks='-clang-analyzer-*'); fi
+	if [ "${ANALYZER:-}" = no ]; then checks=(--checks='-clang-analyzer-*'); fi
 	command clang-tidy --quiet --header-filter='^$' "${checks[@]}" "$1" -- "${options[@]}"
 }
 compile() {

@@ -41,8 +41,8 @@ for release in ${RELEASES:-trixie sid}; do
 	: >"$SAID"
 	nice "$mmdebstrap" --variant=apt --include=clang --dpkgopt=force-unsafe-io --aptopt='Acquire::Check-Valid-Until "false"' \
 		--customize-hook="$hook" "$release" /dev/null "$mirror" >>"$SAID" 2>&1
-	result=$(grep -E '^[0-9]+ passed, [0-9]+ failed$' "$SAID" || grep -m 1 -E '(^E|error): ' "$SAID")
+	result=$(grep -E '^[0-9]+ passed, [0-9]+ failed(, [0-9]+ skipped)?$' "$SAID" || grep -m 1 -E '(^E|error): ' "$SAID")
 	echo "$release$(sed -n 's/^with / with /p' "$SAID"): $result"
-	[[ $result == *" passed, 0 failed" ]] || failed=1
+	[[ $result == *" passed, 0 failed"* ]] || failed=1
 done
 exit "$failed"

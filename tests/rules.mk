@@ -41,17 +41,22 @@ build/cron:
 build/lua build/tools $B/obj $B/unit $B/targets:
 	@mkdir -p $@
 
-# "programs" is what the quick tests need.  "suite" adds what needs more than the source tree.
+# What each tier needs: "programs" for the quick tests, "ci-programs" for the second tier, and "suite" for all tests.
 # The largest release is built first, so that it is not alone at the end.
-.PHONY: programs
+release = $(patsubst %,build/released/%/build/netflock,$1)
+.PHONY: programs ci-programs test check-all check-sanitizers
 programs: $B/netflock $(units) $(if $(filter --sanitizers,$(T)),,$(fuzzers)) $(tools) $(if $(filter asan,$(VARIANT)),$B/faulty-netflock)
-suite: programs $B/due-times build/node build/promtool build/cron $(patsubst %,build/released/%/build/netflock,714850b5 490fd1d a37e884 02ab648 a1bdf3a)
+ci-programs: $(call release,2378856f 02ab648 a1bdf3a) programs $B/due-times build/promtool
+suite: ci-programs build/node build/cron $(call release,714850b5 490fd1d a37e884)
 selection := $(or $(T),$(if $(VARIANT),,--quick))
-check: $(if $(filter --quick --sanitizers,$(selection)),programs,suite)
+check: $(if $(filter --quick --sanitizers,$(selection)),programs,$(if $(filter --ci,$(selection)),ci-programs,suite))
 	@NETFLOCK=$(here)/$B/netflock NETFLOCK_BUILD=$(here)/$B VARIANT=$(VARIANT) tests/run $(selection)
-# The long proofs in full.
-check-long:
-	@$(MAKE) --no-print-directory check T='--long $(T)'
+test: check
+# These flags compile in half the time, and reports still name their lines.
+check-sanitizers:
+	@$(MAKE) --no-print-directory VARIANT=asan CFLAGS='-O1 -g1' check T='--sanitizers $(T)'
+check-all:
+	@MAKE='$(MAKE)' sh tests/all.sh $(AREA)
 # On every server that Debian has, and with the compilers and libraries of its next releases.
 check-servers: suite
 	@NETFLOCK=$(here)/$B/netflock NETFLOCK_BUILD=$(here)/$B tests/servers.sh $(T)
@@ -86,7 +91,7 @@ BACKEND ?= netflock
 soak: $B/netflock $(tools)
 	python3 -B tests/protocols/histories.py 3600 20
 	@NETFLOCK=$(here)/$B/netflock NETFLOCK_BUILD=$(here)/$B CHAOS_SECONDS=$(CHAOS_SECONDS) CHAOS_BACKEND=$(BACKEND) \
-		tests/run --long -v faults/chaos
+		TEST_SEED=$${TEST_SEED:-$$(date +%s)} tests/run --all -v faults/chaos
 # T="--only 'run keeper'" picks.
 sweep: $B/netflock $(tools)
 	@NETFLOCK=$(here)/$B/netflock python3 -B tests/faults/sweep.py --all --backend $(BACKEND) $(T)
@@ -94,9 +99,9 @@ sweep: $B/netflock $(tools)
 drill: $(if $(NETFLOCK),,$B/netflock) build/tools/clockshim.so
 	@PATH="/usr/bin:$$PATH" NETFLOCK='$(or $(NETFLOCK),$B/netflock)' tests/drill/drill.py \
 		$(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(PARALLEL),--parallel $(PARALLEL)) $(T)
-mutants: $B/netflock $(tools)
+mutants: ci-programs
 	@COMPILE=$(call quote,$(filter-out -MMD -MP,$(compile))) LINK='$(link)' LIBS='$(pkg_libs)' NETFLOCK_BUILD=$(here)/$B \
-		python3 -B tests/mutants/mutants.py $(T)
+		PATH="/usr/bin:/usr/sbin:$$PATH" python3 -B tests/mutants/mutants.py $(T)
 # Peers that are not installed: Debian's etcd-server would start a daemon.  If a fetch fails, the benchmark omits that peer and the
 # test that needs it fails.
 build/node:

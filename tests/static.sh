@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=build early limit=600 plain-only long-only namespaces
 # "make static": one file that runs where there is nothing else.  In a directory with only that file, a certificate and a
 # resolv.conf, which is all the file system it sees, in a network of its own.  Prints TAP.
 set -u

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=connection,docs
 # Follow the advice of docs/operations.md and of doctor on a server that also holds an application's data.
 # shellcheck disable=SC2154,SC2030,SC2031  # bats sets output, and runs each test in a subshell
 load common

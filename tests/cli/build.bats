@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=build
 # Who builds with flags of his own, tests and installs that program.  The compiler here only notes what it was told.
 # shellcheck disable=SC2154
 load common
@@ -81,6 +82,28 @@ assert_installs_what_was_built() {
 	ls "$root"/{b/netflock,m/man1/netflock.1,d/README.md,bash/netflock.bash,zsh/_netflock,fish/netflock.fish}
 	make_it install DESTDIR="$root" BINDIR=/other
 	ls "$root/other/netflock"
+}
+
+@test "prefix= on the command line means PREFIX=, for make and for make install" {
+	local root=$BATS_TEST_TMPDIR/root
+	make_it CC=./cc prefix=/built
+	make_it install DESTDIR="$root"
+	make_it install DESTDIR="$root" prefix=/lower
+	make_it install DESTDIR="$root" prefix=/ignored PREFIX=/upper
+	env -i PATH="$PATH" prefix=/ignored make -s -C "$tree" install DESTDIR="$root"
+	assert_equal "$(cd "$root" && echo */bin/netflock */share/man)" "$(echo {built,lower,upper}/bin/netflock {built,lower,upper}/share/man)"
+	make_it uninstall DESTDIR="$root" prefix=/lower
+	assert_equal "$(find "$root/lower" -name '*flock*')" ""
+}
+
+@test "make test runs the quick tests, and make distclean restores the tree without needing the libraries" {
+	local before
+	printf '#!/bin/sh\necho "run $*"\n' | install /dev/stdin "$tree/tests/run"
+	before=$(find "$tree" | sort)
+	assert_equal "$(make_it CC=./cc test)" 'run --quick'
+	install -D /dev/null "$tree/tests/__pycache__/a.pyc"
+	make_it distclean PKG_CONFIG=false
+	assert_equal "$(find "$tree" | sort)" "$before"
 }
 
 @test "make install: flock is a relative link in a folder of its own, wherever the program is" {

@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# for each FORM: command file script descriptor link
+# suite: tier=quick area=supervisor others=full
+# for each FORM: file script descriptor link command
 # Which processes an interruption stops, spares or keeps the lock for, by how they were started.
 # faults/interruptions.py varies how the job is stopped.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031  # the helpers set variables; inner shells expand their words

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=docs early
 # The columns of netflock and flock in docs/internals/comparison.md say what tests/bench/compare.sh sees.
 # shellcheck disable=SC2154
 load common

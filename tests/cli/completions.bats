@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# The completions, tried in bash, zsh and fish; that they know every option is in words.bats.  Most are for "make check-long".
+# suite: tier=full area=options
+# The completions, tried in bash, zsh and fish; that they know every option is in words.bats.  Most are for "make check-all".
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086
 load common
 load shells

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=options early
 # Completed names stay text.  The cases are in keystrokes.py, which types them into each shell and presses Enter.
 # shellcheck disable=SC2154,SC2016
 load common

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=docs
 # The files in contrib for cron, systemd, containers and Kubernetes are the recipes, and they work.
 # These tests imitate systemd and Docker; tests/guest runs the real ones.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=crontab,docs
 # The commands of docs/cron.md do what the page says, and so do the steps of "Moving jobs to --crontab" in docs/install.md.
 # tests/guest/cron_guide.bats repeats the set-up with Debian's own packages.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034

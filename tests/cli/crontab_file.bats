@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=crontab
 # --crontab: the file, the names and options of its jobs, --dry-run and --rerun.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
 load common

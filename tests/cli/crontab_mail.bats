@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=crontab
 # The output of jobs under --as-cron: mails, and the log if there is no sendmail.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119,SC2120
 load common

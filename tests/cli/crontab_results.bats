@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=ci area=crontab,releases
 # Which runs of a crontab count as failed: exit statuses with --as-cron, and attempts that a shutdown stops.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
 load common

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=supervisor,operator
 # However a run ends, its exit status, report, history, summary, metrics and --once-per agree.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086
 load common

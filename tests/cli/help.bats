@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=options
 # What --help shows and leaves out; its examples run, and its exit statuses are the real ones.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2086
 load common

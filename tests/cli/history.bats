@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=operator
 # netflock history: the last runs under a lock.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086
 load common

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=harness
 # The helpers find the processes that a test leaves behind, and need no privilege for that.
 # shellcheck disable=SC2154  # common.bash sets $lock
 load common

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=harness
 # "make lint" in a scratch repository whose first commit is the exempt one.
 # shellcheck disable=SC2154,SC2016  # bats sets $output; the samples are literal text
 load common
@@ -20,7 +21,7 @@ setup() {
 
 git() { env -i PATH="$PATH" git -c user.name=test -c user.email=test@example.com "$@"; }
 commit() { git add -A && git commit -qm test; }
-lint() { run env -i PATH="$PATH" make -s lint LINT_BASE="$base" ANALYZED="${analyzed:-}" 3>&- 4>&-; }
+lint() { run env -i PATH="$PATH" make -s lint LINT_BASE="$base" ANALYZER="${analyzer:-}" 3>&- 4>&-; }
 
 # assert_rejected 'LINTER: FILE'...: exactly these checks fail.
 assert_rejected() {
@@ -56,17 +57,11 @@ assert_rejected() {
 		'flake8: tests/long.py' 'mypy: untyped'
 }
 
-@test "with ANALYZED, only the static analyzer skips a file, and only while it is unchanged" {
-	local analyzed
-	printf 'int divide(int n);\nint\ndivide(int n)\n{\n\tint zero[1] = { n > 0 };\n\n\treturn n > 0 ? 1 : 1 / *zero;\n}\n' |
-		tee src/{same,edited}.c >/dev/null
+@test "ANALYZER=no leaves out the static analyzer, and no other check" {
+	printf 'int divide(int n);\nint\ndivide(int n)\n{\n\tint zero[1] = { n > 0 };\n\n\treturn n > 0 ? 1 : 1 / *zero;\n}\n' >src/divide.c
 	echo '#define NEXT(x) x + 1' >src/macro.h
-	commit
-	assert_rejected 'clang-tidy: src/'{same.c,edited.c,macro.h}
-	analyzed=$(git rev-parse HEAD)
-	cp src/same.c src/untracked.c
-	echo '/* more */' >>src/edited.c
-	assert_rejected 'clang-tidy: src/'{edited.c,untracked.c,macro.h}
+	assert_rejected 'clang-tidy: src/'{divide.c,macro.h}
+	analyzer=no assert_rejected 'clang-tidy: src/macro.h'
 }
 
 @test "a Lua script is also checked after it is assembled" {

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=crontab,docs
 # The probe and the settings of the manifests in contrib/kubernetes. contrib.bats runs their containers.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2034
 load common

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=protocol,releases sanitized
 # Locks in format 1, written by the test. interop/format1.bats has the cases that need the old program.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031
 load common

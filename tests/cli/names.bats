@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=protocol
 # Names of locks: anything but NUL, 512 bytes, each a lock of its own, none of anybody else's business.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2046,SC2314,SC2251,SC2034
 load common

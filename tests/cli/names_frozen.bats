@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=crontab,base,releases
 # Crontab jobs keep their released names.  The corpus, names_frozen.txt, describes its own format.
 
 CORPUS=$BATS_TEST_DIRNAME/names_frozen.txt

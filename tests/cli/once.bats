@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=protocol,schedule
 # --once-per: a run that began in that time and succeeded makes the next one needless.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
 load common

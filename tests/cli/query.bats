@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=harness
 # tests/tools/query.c, through which the other tests read the server, agrees with redis-cli.
 # shellcheck disable=SC2154,SC2086  # bats sets $status; lists of words
 load common

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=docs
 # What README.md shows is run as it stands there, and prints what is shown there.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086
 load common

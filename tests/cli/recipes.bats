@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=docs
 # The commands of docs/recipes.md do what the page says. moving.bats has its last section, contrib.bats its files.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
 load common

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=supervisor
 # --report FILE: one object of JSON on how it went, whatever happens.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086
 load common

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=operator
 # reset-all: asks, or needs --force; takes locks from those that had them when it was asked.
 
 # Words for inner shells; what bats and common.bash set.

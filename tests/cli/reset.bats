@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=protocol,operator
 # reset: a remote stop.  No overlap unless --now; whoever got the lock since is left alone.
 
 # Words for inner shells; what bats and common.bash set.

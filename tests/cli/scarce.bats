@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=supervisor
 # No descriptor, no thread, no /proc, no stack, no processor: what is promised holds, or nothing is started.
 # shellcheck disable=SC2016,SC2154,SC2086  # quotes for inner shells, lists of options
 load common

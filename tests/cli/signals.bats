@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=supervisor
 # shellcheck shell=bash disable=SC2016,SC2154,SC2086  # quotes for inner shells, lists of pids
 load common
 load process

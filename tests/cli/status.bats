@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=operator
 # status: the table, one lock in detail, JSON, --watch, and what others left under our prefix.
 
 # Words for inner shells; what bats and common.bash set.

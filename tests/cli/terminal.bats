@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=supervisor
 # shellcheck shell=bash disable=SC2016,SC2030,SC2031,SC2034,SC2086,SC2154  # quotes for inner shells
 load common
 load process

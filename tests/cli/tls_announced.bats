@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=connection
 # Which certificate is accepted from a server whose address a cluster or a Sentinel announces.
 # shellcheck disable=SC2154,SC2030,SC2031
 load common

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=connection
 # The second connection of a run resumes the TLS session of the first.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2086
 load common

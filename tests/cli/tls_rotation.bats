@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=connection
 # The files of --cacert, --cert and --key change or disappear while netflock runs.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2086
 load common

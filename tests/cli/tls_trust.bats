@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=connection
 # Which servers the system's trust store accepts: the bundle (SSL_CERT_FILE) and the hashed directory (SSL_CERT_DIR).
 # The expected results are those of SSL_CTX_set_default_verify_paths() in OpenSSL 3.0.  trust.bash makes the files.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2086

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=supervisor
 # shellcheck shell=bash disable=SC2016,SC2030,SC2031,SC2154,SC2002  # quotes for inner shells; bats' subshells are meant
 load common
 load process

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=schedule,operator
 # Which run decides the health of a scheduled job, and that every output of status has the same verdict.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086  # lists of options
 load common

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=supervisor early
 # Who waits on a terminal sees whom for, in one line that is kept up to date; and a signal ends the wait at once.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2314
 load common

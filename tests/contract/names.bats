@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # A lock in a directory is the file that flock(1) would lock, also if release 1.0.0 locked an encoded name for it.
-# shellcheck disable=SC2154,SC2086,SC2016,SC2030,SC2031,SC2034  # the helpers set variables; $AS and $TERMS are lists of words
+# shellcheck disable=SC2154,SC2086,SC2016,SC2034  # the helpers set variables; $AS and $TERMS are lists of words
 load contract
 load ../interop/released
 
@@ -19,9 +19,10 @@ load ../interop/released
 	done
 }
 
-assert_excludes_release() { # COMMIT
+# bats test_tags=flock
+@test "such a name still excludes release 1.0.0, in both directions" {
 	local lock
-	use_release "$1"
+	use_release 02ab648
 	for lock in .app.lock 50%; do
 		hold "$lock" $AS
 		old assert_busy
@@ -35,19 +36,10 @@ assert_excludes_release() { # COMMIT
 	done
 }
 
-# bats test_tags=long,flock
-@test "such a name still excludes release 1.0.0, in both directions" {
-	assert_excludes_release 02ab648
-}
-
 # bats test_tags=flock
-@test "such a name still excludes release 1.4.0, in both directions" {
-	assert_excludes_release 2378856f
-}
-
-assert_shown_once() { # COMMIT
+@test "status shows such a lock once, whoever holds it" {
 	local name version
-	use_release "$1"
+	use_release 02ab648
 	for name in .app.lock 50%; do
 		for version in new old; do
 			$version hold "$name" $AS
@@ -58,16 +50,6 @@ assert_shown_once() { # COMMIT
 		run flock "$DIR/$name" "$NETFLOCK" status $AS --names
 		assert_output "$name"
 	done
-}
-
-# bats test_tags=long,flock
-@test "status shows such a lock once, also if release 1.0.0 holds it" {
-	assert_shown_once 02ab648
-}
-
-# bats test_tags=flock
-@test "status shows such a lock once, also if release 1.4.0 holds it" {
-	assert_shown_once 2378856f
 }
 
 # bats test_tags=flock

@@ -1,5 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=connection name=drill plain-only long-only alone
+# suite: long='--tap --rounds 1 --parallel 5 --patience 15'
+# It runs alone: with autogroups, the kernel gives each session an equal share, so the servers would starve in theirs,
+# and each outage would last several times as long as planned.  More than five rounds at once saturate two processors.
 """Do routine maintenance on real servers while jobs run with netflock's default settings, and count the damage.
 
 A planned operation fails on any overlap, double run, lost due time or killed job, and on a stall of 5 s.  An unplanned
@@ -23,6 +27,7 @@ import argparse
 import concurrent.futures
 import multiprocessing
 import os
+import random
 import shutil
 import signal
 import sys
@@ -77,6 +82,7 @@ def parse_arguments():
 
 def start_worker():
     die_with_parent()
+    random.seed(os.environ.get("TEST_SEED"))
     for number in SIGNALS:
         signal.signal(number, signal.SIG_DFL)
 

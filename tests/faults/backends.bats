@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=supervisor,backends early
 # A short round of chaos and of the sweep.  The native backend has the jobs faults/chaos and faults/sweep.
 # for each BACKEND: redis-py redilock python-redis-lock quorum portalocker file
 

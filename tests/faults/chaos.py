@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=supervisor,protocol limit=420 plain-only short='--seconds 11'
 """Twelve contenders on four locks, while whoever holds one is stopped, killed, cut off or robbed (TAP).
 
-usage: chaos.py [--backend NAME] [--seconds S] [--seed N] [--only SCENE]...       (also: CHAOS_BACKEND, CHAOS_SECONDS, CHAOS_SEED)
+usage: chaos.py [--backend NAME] [--seconds S] [--seed N] [--only SCENE]...       (also: CHAOS_BACKEND, CHAOS_SECONDS, TEST_SEED)
 
 The scenes, one after the other, each with a private server behind a proxy of its own:
 
@@ -647,7 +648,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter, usage=argparse.SUPPRESS)
     parser.add_argument("--backend", choices=BACKENDS, default=os.environ.get("CHAOS_BACKEND") or "netflock")
     parser.add_argument("--seconds", type=float, default=float(os.environ.get("CHAOS_SECONDS") or 66))
-    parser.add_argument("--seed", type=int, default=int(os.environ.get("CHAOS_SEED") or random.SystemRandom().randrange(1 << 31)))
+    parser.add_argument("--seed", type=int, default=int(os.environ.get("TEST_SEED") or random.SystemRandom().randrange(1 << 31)))
     parser.add_argument("--only", action="append", choices=[s.name for s in SCENES])
     options = parser.parse_args()
     for variable in [v for v in os.environ if v.startswith("NETFLOCK_") or v in ("REDIS_URL", "REDISCLI_AUTH")]:
@@ -655,7 +656,7 @@ def main():
             del os.environ[variable]
     print(f"## seed {options.seed}, {options.seconds:.0f} s: --backend {options.backend} --seed {options.seed} "
           f"--seconds {options.seconds:.0f} draws the same again")
-    tap, metronome = Tap(limit=12, hint=f"CHAOS_SEED={options.seed}"), Metronome()
+    tap, metronome = Tap(limit=12, hint=f"TEST_SEED={options.seed}"), Metronome()
     for sentence, good in checker.self_test():
         tap.check(good, sentence)
     scenes = [s for s in SCENES if not options.only or s.name in options.only]

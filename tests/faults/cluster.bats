@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=connection
 # A cluster: three masters, which have some of the locks each, and a replica for each of them.
 # shellcheck disable=SC2154,SC2034,SC2016
 load ../cli/common

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=protocol,connection
 # The address leads to another server from now on: a replica was promoted, and the old master lives on as its replica.
 # shellcheck disable=SC2086,SC2154,SC2034,SC2016
 load ../cli/common

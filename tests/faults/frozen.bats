@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=supervisor
 # A process that waits in the kernel and cannot be killed: it writes to a file system that is frozen.
 # shellcheck disable=SC2154,SC2086  # lists of options
 load ../cli/common

@@ -1,5 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=protocol,connection limit=420
 """A hostile server neither crashes netflock, nor makes it use more than 16 MiB, nor keeps it past its deadline (TAP).
 
 usage: hostile.py [-v] [--all] [PART OF A NAME]...

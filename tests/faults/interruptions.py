@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=supervisor limit=420 plain-only short=--sample
 """Every form of holding a lock, stopped in every way, with every kind of workload (TAP).
 
 usage: interruptions.py [--rounds N] [--jobs N] [--defaults] [--[no-]old-kernel] [--sample] [FORM/STOP/WORKLOAD]...
@@ -324,7 +325,7 @@ def run_cell(name, root):
 
 def sample_cells():
     """As in a Latin square, each form meets each stop and each workload."""
-    forms = random.sample(list(FORMS), len(FORMS))
+    forms = random.Random(os.environ.get("TEST_SEED")).sample(list(FORMS), len(FORMS))
     return [(forms[(i + j) % len(forms)], stop, workload)
             for i, stop in enumerate(STOPS) for j, workload in enumerate(WORKLOADS)]
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=docs
 # README.md names a test for everything that can go wrong.
 # shellcheck disable=SC2016 # quotes of Markdown
 

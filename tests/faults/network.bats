@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=connection early
 # The network drops, rejects, loses or goes away: the server is on the left side of it, and the client on the right one.
 # shellcheck disable=SC2153,SC2154,SC2030,SC2031,SC2016,SC2034,SC2314,SC2251,SC2086
 load ../cli/common

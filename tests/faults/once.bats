@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=schedule
 # A daily crontab on ten hosts, --once-per 1d, for thirty days of the server's clock.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086
 load ../cli/common

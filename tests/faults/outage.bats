@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=supervisor,connection
 # What a holder does to its host while the server does not answer.  "make bench T=outage" measures the cost.
 # shellcheck disable=SC2154,SC2016,SC2086
 load ../cli/common

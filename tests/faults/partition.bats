@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=backends,connection
 # A network falls apart into two sides, with servers on both.  Somebody on the left has the lock, three on the right wait for it.
 # shellcheck disable=SC2086,SC2153,SC2154,SC2034
 load ../cli/common

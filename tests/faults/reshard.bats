@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=protocol,connection
 # A slot that is moved from the node a to the node b, and stays half-moved for a while (rules.md: a moving slot).
 # tests/protocols/resharding.py tries the scripts with every subset of moved keys.
 # shellcheck disable=SC2154,SC2034,SC2016,SC2086  # $TERMS is a list of words

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=protocol,connection
 # After a restart the holders restore their locks before anybody else acquires one (rules.md: holders first).
 # shellcheck disable=SC2154,SC2034,SC2016
 load ../cli/common

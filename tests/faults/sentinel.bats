@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=connection
 # A master with two replicas, and three Sentinels that make one of them the master when it is gone.
 # shellcheck disable=SC2086,SC2154,SC2034,SC2016
 load ../cli/common

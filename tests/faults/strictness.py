@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
+# suite: tier=ci area=harness
 """Test that the test harness neither retries nor excuses a safety finding (TAP)."""
 
 import contextlib

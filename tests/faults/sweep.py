@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=supervisor,protocol limit=420 plain-only
 """Every system call of every process of netflock goes wrong once, while somebody else waits for the lock (TAP).
 
 usage: sweep.py [--backend NAME] [--all | --sample N] [--seed S] [--jobs N] [--only 'SCENARIO [ROLE [NUMBER [ACTION]]]']...
@@ -481,7 +482,7 @@ def main():
     parser.add_argument("--backend", choices=BACKENDS, default="netflock")
     parser.add_argument("--all", action="store_true")
     parser.add_argument("--sample", type=int, default=150)
-    parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(1 << 31))
+    parser.add_argument("--seed", type=int, default=int(os.environ.get("TEST_SEED") or random.SystemRandom().randrange(1 << 31)))
     parser.add_argument("--jobs", type=int, default=24)
     parser.add_argument("--only", action="append", default=[])
     options = parser.parse_args()

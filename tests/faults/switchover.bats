@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=connection
 # Sentinels replace a master that goes on accepting writes (rules.md: the Sentinels confirm).
 # The Sentinels are scripted, so that each test meets one exact moment.  tests/drill has real ones under load.
 # shellcheck disable=SC2154,SC2034,SC2016

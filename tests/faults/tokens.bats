@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=backends
 # A key lock with a chosen token, when a reply or a message comes late and the next holder has chosen the same token.
 # shellcheck disable=SC2154,SC2086,SC2034,SC2119  # the helpers set variables; $AS and $TERMS are lists of words
 load ../cli/common

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=options */
 /* A configuration file, whatever is in it. */
 #include <stdio.h>
 #include <stdlib.h>

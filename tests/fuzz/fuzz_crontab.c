@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=crontab */
 /* A crontab, with the options in its comments. */
 #include <stdio.h>
 #include <stdlib.h>

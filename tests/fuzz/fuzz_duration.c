@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=base */
 /* Durations: read, written, read again. */
 #include <inttypes.h>
 #include <stdio.h>

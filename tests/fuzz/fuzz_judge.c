@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=connection */
 /* What an error means, and that no secret of ours is in what is said of it. */
 #include <stdlib.h>
 #include <string.h>

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=options */
 /* The command line and the environment, as anybody may give them. */
 #include <signal.h>
 #include <stdarg.h>

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=backends */
 /* What anybody may send to the subscribers of a channel, and what they answer. */
 #include <stdlib.h>
 #include <string.h>

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=connection */
 /* Where a reply ends, what is in it: bytes that come in pieces. */
 #include <hiredis/hiredis.h>
 #include <stdlib.h>

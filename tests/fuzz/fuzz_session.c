@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=connection */
 /*
  * Sessions that hear whatever the input says.  The transport is here instead
  * of sockets, so that pieces, ends and time-outs come where the input wants

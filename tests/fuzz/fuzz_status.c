@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=protocol,operator */
 /* What a hostile server says of a lock, as "status" shows it. */
 #include <stdlib.h>
 #include <string.h>

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=connection */
 /* URLs: whatever is wrong with one, the message never holds its password. */
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * Runs a fuzz target without a fuzzer: every file of the directories given,
- * and mutations of each, always the same ones.  Prints TAP.
+ * and mutations of each, which $TEST_SEED chooses.  Prints TAP.
  *
  * usage: TARGET [-n MUTATIONS-OF-EACH] DIRECTORY|FILE...
  */
@@ -149,8 +149,11 @@ main(int argc, char **argv)
 		SIGSEGV, SIGBUS, SIGFPE, SIGILL
 #endif
 	};
+	const char *seed = getenv("TEST_SEED");
 	int at = 1;
 
+	if (seed != NULL)
+		state = strtoull(seed, NULL, 10) * 2 - 1; /* never 0 */
 	for (size_t i = 0; i < sizeof(fatal) / sizeof(*fatal); i++)
 		signal(fatal[i], on_signal);
 	if (at + 1 < argc && strcmp(argv[at], "-n") == 0) {

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=options,releases early namespaces
 # Seeded command lines, environments and configuration files have the same effects as in 1.4.0: see calls/compare.py.
 # TEST_SEED chooses the cases.
 # shellcheck disable=SC2154,SC2016

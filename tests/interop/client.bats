@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=protocol
 # contrib/client.py, which follows protocol.md, uses the same locks as netflock.
 # shellcheck disable=SC2154,SC2034,SC2016,SC2030,SC2031,SC2086
 load ../cli/common

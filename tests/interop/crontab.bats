@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=ci area=crontab,releases others=full
 # for each RELEASE: 714850b5 2378856f
 # Hosts with a released program and with this one share a crontab: its job names, its roster and its pauses.
 # shellcheck disable=SC2153,SC2154,SC2030,SC2031
@@ -16,7 +17,7 @@ assert_same_jobs() {
 @test "both versions generate the same names for thousands of lines" {
 	use_release_with_clock "$RELEASE"
 	python3 "$TESTS/interop/crontab_lines.py" "${TEST_SEED:-1}" 4000 \
-		{"$HERE","$RELEASED"}/src/base/{programs,mask}.c >"$FILE"
+		{"$HERE","$RELEASED"}/src/base/{programs,mask}.c "$HERE/src/crontab/frozen.c" >"$FILE"
 	old names >old.names 2>/dev/null
 	new names >new.names 2>/dev/null
 	assert_between "$(wc -l <old.names)" 5000 10000 jobs

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=supervisor,backends
 # On a bad day, the link excludes whatever util-linux's flock excludes on one host.  flock.bash explains the format.
 # shellcheck disable=SC2030,SC2031  # each test has its own environment
 load ../cli/common

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=ci area=protocol,releases
 # Locks that netflock 0.1 has stored, or still uses (docs/install.md).
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086
 load ../cli/common

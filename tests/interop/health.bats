@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=ci area=operator,releases
 # The summaries of jobs on a server that released programs use, too.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2086
 load ../cli/common

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=ci area=options,releases others=full
 # for each RELEASE: a1bdf3a 02ab648 a37e884 490fd1d 714850b5 2378856f
 # The settings, exit statuses, environment and JSON of a release still work. Its program gives the expected values.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=ci area=protocol,releases others=full
 # for each RELEASE: 02ab648 a37e884 490fd1d 714850b5 2378856f
 # What was stored by a 1.x release, or written for it, still works. The released program gives the expected values.
 # interface.bats has the checks that apply to every release.

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=backends
 # for each PROTOCOL: redis-py python-redis-lock redilock
 # What must hold between netflock and a Python program, whatever library that uses.  tests/run runs this file once for each
 # of them; by hand: PROTOCOL=redilock bats tests/interop/protocols.bats

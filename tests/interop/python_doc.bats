@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=backends,docs
 # Runs the examples and the tables of docs/python.md as they stand, from both sides.
 #
 # The libraries that Debian lacks are stand-ins from libraries/.  To check the page against the real ones, set REAL_PYTHON to

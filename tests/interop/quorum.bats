@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=backends
 # --url several times: most of the servers decide, for netflock as for every program with Redlock.
 # shellcheck disable=SC2154,SC2034,SC2086,SC2016,SC2153
 load ../cli/common

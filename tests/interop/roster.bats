@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=ci area=crontab,releases
 # for each RELEASE: 2378856f
 # A release with standbys and this version read each other's rosters, and their hosts share a crontab.
 # The tests use only what the programs do and print, so they do not depend on how a roster is stored.

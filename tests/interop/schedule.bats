@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=ci area=schedule,releases others=full
 # Released programs share the lock of a scheduled job, and leave its claim alone.
 # for each RELEASE: 02ab648 a37e884 490fd1d 714850b5 2378856f
 # shellcheck disable=SC2154,SC2030,SC2031

@@ -3,7 +3,7 @@
 """Every wound to the program makes the test fail that is there for it (TAP, then a table).
 
 usage: make mutants [T='part of a name'...]
-       make mutants T='--sample N'   N mutants, each against its first test: "tests/run --mutants", a stage of CI
+       make mutants T='--area AREA'...   those that a test of that area catches
        mutants.py --misplaced    only names what has lost its place in the source, or its test
 
 A mutant is one small change to one function of src; its file is compiled anew, the rest is the program as it was built.
@@ -11,15 +11,13 @@ The tests named with it must pass with the program as it is and fail with the mu
 more fails, too.  The wounds to the scripts are in tests/protocols/variants.py.
 The second walk of the tree (design.md: two empty walks) has no mutant: what it would leave behind fills the process table.
 
-The hash of HEAD chooses the sample.  Without git it is always the same one.  The sample leaves out chaos, which is random.
-
 environment: COMPILE, LINK, LIBS as the Makefile has them; NETFLOCK_BUILD: where obj/ is.
 """
 
+import argparse
 import concurrent.futures
 import ctypes
 import glob
-import hashlib
 import os
 import re
 import shlex
@@ -35,7 +33,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(1, os.path.join(HERE, "..", "runner"))
 import pace  # noqa: E402
 from table import AND, MUTANTS  # noqa: E402
-from tap import Tap, is_excused  # noqa: E402
+from tap import Tap, is_excused, total  # noqa: E402
 
 ROOT = os.path.join(HERE, "..", "..")
 BUILD = os.environ.get("NETFLOCK_BUILD", os.path.join(ROOT, "build"))
@@ -239,13 +237,18 @@ def misplaced(mutants):
                         yield f"{mutant[0]}: no such test: {test}"
 
 
-def sample(count):
-    """COUNT mutants by the hash of HEAD, each with one test."""
-    git = shutil.which("git") and os.path.exists(os.path.join(ROOT, ".git"))
-    head = subprocess.run(["git", "rev-parse", "HEAD"], cwd=ROOT, capture_output=True, text=True).stdout.strip() if git else ""
-    print(f"## the sample of {'commit ' + head if head else 'a tree without git'}")
-    ranked = sorted(MUTANTS, key=lambda m: hashlib.sha256((head + m[0]).encode()).digest())
-    return [(*m[:5], tests[:1]) for m in ranked if (tests := [t for t in m[5] if not t.startswith("chaos ")])][:count]
+def job_of(test):
+    """The job of tests/run that has TEST, without the word of a "for each"."""
+    kind = test.partition(": ")[0]
+    if kind.startswith("chaos "):
+        return "faults/chaos"
+    return "contract" if kind.startswith("contract/") else "/".join(kind.split("/")[:2])
+
+
+def of_areas(mutants, areas):
+    listing = [os.path.join(ROOT, "tests/run"), "--list", "--all", *(f"--area={area}" for area in areas)]
+    jobs = set(map(job_of, subprocess.run(listing, check=True, stdout=subprocess.PIPE, text=True).stdout.split()))
+    return [(*m[:5], tests) for m in mutants if (tests := [test for test in m[5] if job_of(test) in jobs])]
 
 
 class Campaign:
@@ -318,12 +321,16 @@ class Campaign:
 
 
 def main():
-    words = sys.argv[1:]
-    if words == ["--misplaced"]:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter, usage=argparse.SUPPRESS)
+    parser.add_argument("--misplaced", action="store_true")
+    parser.add_argument("--area", action="append")
+    parser.add_argument("words", nargs="*")
+    options = parser.parse_args()
+    if options.misplaced:
         print("".join(line + "\n" for line in misplaced(MUTANTS)), end="")
         return 0
-    sampled = words[:1] == ["--sample"]
-    chosen = sample(int(words[1])) if sampled else [m for m in MUTANTS if not words or any(w in m[0] for w in words)]
+    named = [m for m in MUTANTS if not options.words or any(word in m[0] for word in options.words)]
+    chosen = of_areas(named, options.area) if options.area else named
     ctypes.CDLL(None).prctl(36, 1, 0, 0, 0)  # a subreaper: orphans are killed by their mark and must not hang about
     threading.Thread(target=reap_orphans, daemon=True).start()
     began = time.monotonic()
@@ -335,7 +342,11 @@ def main():
         print(f"## {name:{width}}  {verdict:9} {test}")
     survived = sum(row[2] == SURVIVED for row in campaign.table)
     print(f"## {len(chosen)} mutants, {survived} survived, {campaign.tap.failed} failed, {time.monotonic() - began:.0f} s")
-    return campaign.tap.finish() or not chosen
+    tap = campaign.tap
+    skipped = len(campaign.skips) + sum(row[1] in campaign.skips for row in campaign.table)
+    status = tap.finish()
+    print(total(tap.count - tap.failed - skipped, tap.failed, skipped))
+    return status or not named
 
 
 if __name__ == "__main__":

@@ -1,5 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=protocol limit=420 short='250 $SEED' long='2500 $SEED'
 """The scripts and the model take the same decisions (TAP).
 
 usage: agree.py [--fail-fast] [histories [first-seed]]

@@ -1,5 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=protocol,crontab
 """The scripts of the netflock protocol, one sentence per behaviour (TAP).
 
 usage: directed.py [--fail-fast] [part of a sentence]...

@@ -1,5 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=protocol limit=420 short='100 1 $SEED' long='600 2 $SEED'
 """Random histories of the netflock protocol against its real scripts (TAP).
 
 usage: histories.py [--fail-fast] [seconds seeds [first-seed]] [scenario]...

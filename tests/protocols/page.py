@@ -1,5 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
+# suite: tier=quick area=protocol,docs
 """The example in protocol.md, as it stands there, on a real server (TAP)."""
 
 import ast

@@ -1,5 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=protocol,crontab,releases limit=420
 """In random histories, each request has the reply, messages, stored bytes and lifetimes that it has in 1.4.0 (TAP).
 
 usage: released.py [seconds seeds [first-seed]]      (the default first seed is $TEST_SEED, or 1)

@@ -1,5 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
+# suite: tier=ci area=protocol
 """Every request, on both nodes of a half-moved slot, for every subset of moved keys (TAP).
 
 usage: resharding.py [--fail-fast]

@@ -7,8 +7,8 @@ import time
 
 # A test of what an old server cannot do may be skipped, if that server was asked for by name.
 NOT_ON_THIS_SERVER = "# skip not on this server: "
-# So may a test of what only root can do, if another user runs the tests.
-NEEDS_ROOT = "# skip needs the real root"
+# So may a test that needs a privilege which is missing.
+MISSING_PRIVILEGE = "missing privilege: "
 
 
 class Tap:
@@ -47,13 +47,16 @@ class Verdict:
 
     def __init__(self):
         self.passed = 0
-        self.skipped = 0
+        self.skips = []  # their reasons
         self.failures = []
 
 
 def is_excused(skip):
-    return ((NOT_ON_THIS_SERVER in skip and "REDIS_SERVER" in os.environ)
-            or (NEEDS_ROOT in skip and "PRETENDED_ROOT" in os.environ))
+    return (NOT_ON_THIS_SERVER in skip and "REDIS_SERVER" in os.environ) or f"# skip {MISSING_PRIVILEGE}" in skip
+
+
+def total(passed, failed, skipped):
+    return f"{passed} passed, {failed} failed" + (f", {skipped} skipped" if skipped else "")
 
 
 def read_tap(text, skips_allowed):
@@ -87,9 +90,9 @@ def read_tap(text, skips_allowed):
             keep()
             failing = None
             ran += 1
-            directive = re.search(r"#\s*(skip|todo)\b.*", line, re.I)
-            if directive and (skips_allowed or is_excused(line)):
-                v.skipped += 1
+            directive = re.search(r"#\s*(?:skip|todo)\b *(.*)", line, re.I)
+            if directive and not result.group(1) and (skips_allowed or is_excused(line)):
+                v.skips.append(directive[1])
             elif directive:
                 v.failures.append(line + "\n# neither skips nor todos pass: what is needed must be there")
             elif result.group(1):

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=ci area=supervisor,protocol,backends sanitized asan-only
 # One short scenario per backend: acquire, wait, renew, inspect, hand over and release.
 # for each BACKEND: netflock redis-py python-redis-lock redilock portalocker quorum file
 # shellcheck disable=SC2154,SC2086  # the helpers set variables; $TERMS is a list of words

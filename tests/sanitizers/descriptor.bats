@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=ci area=supervisor sanitized asan-only
 # One short scenario for the descriptor form.
 # shellcheck disable=SC2154  # the helpers set variables
 load ../cli/common

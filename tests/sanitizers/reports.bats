@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
+# suite: tier=ci area=harness sanitized asan-only
 # A sanitizer report fails a test even if it comes from a process without stderr.  fault.c has the faults.
 # shellcheck disable=SC2016  # text for the inner test
 load ../cli/common

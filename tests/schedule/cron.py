@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=schedule early plain-only namespaces long=--all-zones
 """Debian's cron calls netflock --schedule on three hosts, and each due time has exactly one start.  Prints TAP.
 
 usage: cron.py [--all-zones]     (as root, or through tests/run)

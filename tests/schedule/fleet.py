@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=crontab early limit=600 plain-only namespaces long=--long
 """Three hosts run one crontab, from cron and with --loop, and each due time has exactly one start.  Prints TAP.
 
 usage: fleet.py [--long] [PART OF A NAME]     (as root, or through tests/run)
@@ -353,7 +354,8 @@ def scenarios(long):
     yield Scenario("a switch to --as-cron and back", switch_as_cron, other, end=at("03:15:30"))
     yield Scenario("the control with separate databases", separate_databases, one)
     if long:
-        for seed in range(RANDOM_EDITS):
+        first = int(os.environ.get("TEST_SEED", 1))
+        for seed in range(first, first + RANDOM_EDITS):
             yield Scenario(f"random rolling edit {seed}", functools.partial(random_edit, seed=seed), (both[seed % 2],),
                            end=at("03:55:30"))
         for number, source in enumerate(cron.all_clock_changes()):

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
+# suite: tier=full area=crontab early limit=600 plain-only namespaces long='--long $SEED'
 """Three hosts run one crontab through a seeded month of incidents, and oracle.py judges the result.  Prints TAP.
 
 usage: month.py [--long] [--verbose] [SEED]...     (as root, or through tests/run)

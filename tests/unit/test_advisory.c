@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=supervisor,crontab sanitized */
 /* What the plan does when an advisory lease has long expired. */
 #include "run/supervise/page.h"
 

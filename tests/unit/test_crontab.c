@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=crontab sanitized */
 /* The parts of src/crontab without I/O. */
 #include "crontab/crontab.h"
 

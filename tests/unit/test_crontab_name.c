@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=crontab sanitized */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=supervisor,protocol sanitized */
 #include "base/deadline.h"
 
 #include <setjmp.h>

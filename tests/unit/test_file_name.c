@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=backends sanitized */
 #include "lock/file/file_name.h"
 
 #include <setjmp.h>

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=crontab,operator sanitized */
 #include "cmd/status/fleet.h"
 
 #include <setjmp.h>

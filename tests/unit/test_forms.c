@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=options sanitized */
 /* The table of forms, and the job that each form makes of its values. */
 #include "cmd/forms.h"
 

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=connection sanitized */
 #include "redis/session/grant.h"
 
 #include <setjmp.h>

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=base sanitized */
 #include "base/group.h"
 
 #include <setjmp.h>

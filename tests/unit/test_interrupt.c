@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=supervisor sanitized */
 #include "run/supervise/interrupt.h"
 
 #include <setjmp.h>

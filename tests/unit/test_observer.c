@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=supervisor sanitized */
 #include "run/workload/observer.h"
 
 #include <setjmp.h>

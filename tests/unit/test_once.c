@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=schedule sanitized */
 #include "run/job.h"
 
 #include <setjmp.h>

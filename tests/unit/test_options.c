@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=options sanitized */
 #include "options/options.h"
 
 #include <limits.h>

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=crontab sanitized */
 #include "crontab/overrun.h"
 
 #include <setjmp.h>

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=supervisor sanitized */
 /*
  * The supervisor's plan in simulated time, for every kind of job.  In plan/:
  *

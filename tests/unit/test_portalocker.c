@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=backends sanitized */
 #include "lock/portalocker/portalocker.h"
 
 #include <setjmp.h>

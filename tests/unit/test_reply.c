@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=connection sanitized */
 #include "redis/session/reply.h"
 
 #include <setjmp.h>

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=protocol sanitized */
 /* The bytes of a request, and the copies of them that are left in memory. */
 #include <setjmp.h>
 #include <stdarg.h>

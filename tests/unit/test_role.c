@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=crontab sanitized */
 /* Which host runs a crontab.  Host "a" is active, and host "b" stands by. */
 #include "crontab/role.h"
 

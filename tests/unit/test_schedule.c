@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=schedule sanitized */
 /* Zones are POSIX rules here, so that these tests need no tzdata. */
 #include "base/schedule.h"
 

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=connection sanitized */
 #include "base/secret.h"
 
 #include <setjmp.h>

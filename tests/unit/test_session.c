@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=connection sanitized */
 /*
  * Against a private server and tests/tools/fakeredis.py, both started here;
  * to be run from the top of the tree.  Names are resolved by a getaddrinfo()

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=supervisor sanitized */
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=supervisor sanitized */
 #include "run/workload/starter.h"
 
 #include <setjmp.h>

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=protocol sanitized */
 #include "base/token.h"
 
 #include <setjmp.h>

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=supervisor sanitized */
 /* A tree in shared memory outlives the keeper that was walking it. */
 #include "run/workload/tree.h"
 

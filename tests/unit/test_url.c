@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=connection sanitized */
 #include "redis/url/url.h"
 
 #include <setjmp.h>

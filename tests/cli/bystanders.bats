@@ -91,6 +91,7 @@ assert_in_doubt() {
 }
 
 @test "a daemon lives if its starter went on or exited without it" {
+	needs_kcmp
 	for shell in dash bash zsh; do
 		start $shell 'setsid -f idle a; setsid idle b & setsid server c & nohup idle d >log 2>&1 & (nohup idle e &)
 			setsid sh -c "idle f &"; python3 -c "import subprocess as s; s.Popen([\"idle\", \"g\"], start_new_session=True)"
@@ -128,6 +129,7 @@ assert_in_doubt() {
 }
 
 @test "a detached process keeps the lock if its starter may be waiting for it" {
+	needs_kcmp
 	local shell job
 	while read -r shell job; do
 		start "$shell" "$job"
@@ -148,6 +150,7 @@ assert_in_doubt() {
 }
 
 @test "so it does if the shell had gone on, and then waits among other children" {
+	needs_kcmp
 	start bash 'nohup idle a >log 2>&1 & cat go; setsid server b >log 2>&1 & wait'
 	started a
 	echo >go
@@ -200,6 +203,7 @@ slow_to_die() {
 }
 
 @test "a worker keeps the lock although its parent is slow to die" {
+	needs_kcmp
 	start dash "$(slow_to_die worker); true"
 	started a b
 	interrupt KILL
@@ -330,6 +334,7 @@ watch_polling() {
 }
 
 @test "no daemon is stopped, and no step is spared, if the script's caller has ignored INT and QUIT" {
+	needs_kcmp
 	for shell in dash bash; do
 		IGNORED=INT,QUIT start $shell 'setsid idle daemon >log 2>&1 & setsid server step; true'
 		started daemon step

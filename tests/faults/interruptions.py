@@ -347,7 +347,8 @@ def run_all(options, root):
         for name in names:
             failures = [text for run in runs.get(name, ()) if (text := run.result())]
             failed += len(failures)
-            note = f": {len(failures)} of {options.rounds} failed" if name in runs else " # skip missing privilege: root"
+            result = f": {len(failures)} of {options.rounds} failed"
+            note = result if name in runs else " # skip missing privilege: root"
             tap.check(not failures, name + note, failures)
     print(f"## {len(runs) * options.rounds} runs, {failed} failed")
     return tap.finish() or not names

@@ -22,7 +22,7 @@ has_starts() { [ "$(wc -l <"$STARTS")" = "$1" ]; }
 start_on() {
 	local before
 	before=$(wc -l <"$STARTS")
-	background unshare --uts sh -c 'hostname "$0" && exec "$@"' "$1" \
+	background "$WITH_HOSTNAME" "$1" \
 		"$NETFLOCK" --crontab "$FILE" --ttl 9h "${@:2}" shop
 	wait_until has_starts $((before + 1))
 }

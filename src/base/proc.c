@@ -17,6 +17,8 @@
 #define HALF_PAGE 2048
 /* Enough for the name and 51 numbers of 64 bits. */
 #define STAT_SIZE 1280
+/* The kernel's FIRST_PROCESS_ENTRY. */
+#define FIRST_PROCESS 256
 
 /* The kernel's linux_dirent64, which libcs name differently. */
 struct entry {
@@ -100,13 +102,16 @@ proc_list(struct proc_listing *l, const char *path)
 	return l->fd != -1;
 }
 
-/* The position of a process is its pid plus a small constant. */
+/*
+ * The position of a process is its pid plus a little more than FIRST_PROCESS.
+ * Lower positions belong to other files, and an unused one ends the listing.
+ */
 bool
 proc_list_from(struct proc_listing *l, pid_t first)
 {
 	if (!proc_list(l, "."))
 		return false;
-	(void)lseek(l->fd, first, SEEK_SET);
+	(void)lseek(l->fd, (off_t)first + FIRST_PROCESS, SEEK_SET);
 	return true;
 }
 

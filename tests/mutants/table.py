@@ -145,6 +145,7 @@ MUTANTS = [
      "poll(&ended, 1, 0) != 1 && tree_runs(facts->waiter)", ["interop/flock_own: with -o, a flock that /proc hides"]),
     ("link: a hidden daemon does not keep the lock", "run/descriptor/witness.c", "witness_update", "!marker_exists(marker)", "true",
      ["interop/flock_own: a daemon that /proc hides"]),
+    ("link: a daemon with a low pid is not found", "base/proc.c", "proc_list_from", "+ FIRST_PROCESS", "", ["unit/test_proc"]),
     ("link: a waiter has a marker", "run/fdlock.c", "wait_unmarked", "!job->spec->descriptor.local_first", "true",
      ["interop/flock_trouble: a script that waits for the file"]),
     ("link: an upgrade gives up the local lock", "run/fdlock.c", "convert",

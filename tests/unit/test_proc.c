@@ -65,6 +65,29 @@ a_missing_file_leaves_an_empty_string(void **state)
 	assert_string_equal(text, "");
 }
 
+static void
+assert_listed_from(pid_t first)
+{
+	struct proc_listing all;
+	pid_t pid;
+
+	assert_true(proc_list_from(&all, first));
+	do
+		pid = proc_next(&all);
+	while (pid != -1 && pid != getpid());
+	proc_end(&all);
+	assert_int_equal(pid, getpid());
+}
+
+static void
+a_listing_can_begin_at_the_low_pids_of_a_container(void **state)
+{
+	(void)state;
+	for (pid_t first = 1; first < 300 && first < getpid(); first++)
+		assert_listed_from(first);
+	assert_listed_from(getpid());
+}
+
 int
 main(void)
 {
@@ -74,6 +97,8 @@ main(void)
 		cmocka_unit_test(
 		    a_file_of_several_pages_is_read_until_the_buffer_is_full),
 		cmocka_unit_test(a_missing_file_leaves_an_empty_string),
+		cmocka_unit_test(
+		    a_listing_can_begin_at_the_low_pids_of_a_container),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

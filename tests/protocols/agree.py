@@ -306,7 +306,7 @@ class Real:
         self.ear.do('SUBSCRIBE', KEY)
 
     def clear(self, seed):
-        self.server.set_us(1_700_000_000_000_000 + seed * 10 ** 10)
+        self.server.set_us(1_700_000_000_000_000 + seed % 10 ** 5 * 10 ** 10)
         self.server.do('FLUSHALL')
 
     def subscribe(self, t, on):

@@ -46,15 +46,15 @@ build/lua build/tools $B/obj $B/unit $B/targets:
 release = $(patsubst %,build/released/%/build/netflock,$1)
 .PHONY: programs ci-programs test check-all check-sanitizers
 programs: $B/netflock $(units) $(if $(filter --sanitizers,$(T)),,$(fuzzers)) $(tools) $(if $(filter asan,$(VARIANT)),$B/faulty-netflock)
-ci-programs: $(call release,2378856f 02ab648 a1bdf3a) programs $B/due-times build/promtool
-suite: ci-programs build/node build/cron $(call release,714850b5 490fd1d a37e884)
+ci-programs: $(call release,2378856f 02ab648 a1bdf3a) programs $B/due-times build/promtool build/cron
+suite: ci-programs build/node $(call release,714850b5 490fd1d a37e884)
 selection := $(or $(T),$(if $(VARIANT),,--quick))
 check: $(if $(filter --quick --sanitizers,$(selection)),programs,$(if $(filter --ci,$(selection)),ci-programs,suite))
 	@NETFLOCK=$(here)/$B/netflock NETFLOCK_BUILD=$(here)/$B VARIANT=$(VARIANT) tests/run $(selection)
 test: check
 # These flags compile in half the time, and reports still name their lines.
 check-sanitizers:
-	@$(MAKE) --no-print-directory VARIANT=asan CFLAGS='-O1 -g1' check T='--sanitizers $(T)'
+	@$(MAKE) --no-print-directory VARIANT=asan CFLAGS='-Og -g1' check T='--sanitizers $(T)'
 check-all:
 	@MAKE='$(MAKE)' sh tests/all.sh $(AREA)
 # On every server that Debian has, and with the compilers and libraries of its next releases.

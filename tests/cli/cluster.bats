@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=protocol,connection
+# suite: tier=ci area=protocol,connection
 # Keys that a cluster has in different slots.
 # shellcheck disable=SC2154
 load common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=crontab
+# suite: tier=ci area=crontab
 # A crontab under a process limit, and one with many errors.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
 load common

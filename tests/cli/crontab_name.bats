@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=crontab
+# suite: tier=ci area=crontab
 # The name of a crontab in --pause, --resume and history, and the name of its job in --crontab.
 # shellcheck disable=SC2154,SC2016
 load common

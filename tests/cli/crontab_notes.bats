@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=crontab
+# suite: tier=ci area=crontab
 # --crontab: the list of --dry-run, the notes, and which job a comment belongs to.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
 load common

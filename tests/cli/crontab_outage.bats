@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=crontab
+# suite: tier=ci area=crontab
 # With --as-cron, a line without a comment does not depend on its lock (rules.md: an advisory lease).
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086,SC2119
 load common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=crontab
+# suite: tier=ci area=crontab
 # A loop follows its configuration files.  Database 1 of the server stands for another server.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119,SC2120
 load common

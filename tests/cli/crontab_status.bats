@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=crontab,operator
+# suite: tier=ci area=crontab,operator
 # status of a crontab as a whole.  No job is due while two hosts take part, so no standby waits.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
 load common

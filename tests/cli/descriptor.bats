@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=supervisor
+# suite: tier=ci area=supervisor
 # "netflock FD": the name of the lock, what is refused, and how calls on one file affect each other.
 # shellcheck disable=SC2154,SC2086,SC2016,SC2034  # the helpers set variables; $TERMS is a list of words
 load common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=supervisor
+# suite: tier=ci area=supervisor
 # A lock that is kept for a process in doubt.  cli/bystanders has which processes those are, and contract/doubt the backends.
 # shellcheck disable=SC2154,SC2016,SC2086,SC2030,SC2031,SC2034  # the helpers set variables; inner shells expand their words
 load common

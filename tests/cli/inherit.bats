@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=connection,options
+# suite: tier=ci area=connection,options
 # What a URL keeps of the file whose url it replaces.  doctor --show-config connects to nothing.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031
 load common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=crontab
+# suite: tier=ci area=crontab
 # A loop with --as-cron and --syslog logs through stderr if that is systemd's journal.
 # shellcheck disable=SC2154,SC2030,SC2031
 load common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=base
+# suite: tier=ci area=base
 # The passwords in a command are neither stored nor shown.  unit/test_mask.c has the forms that are recognized.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016
 load common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=connection
+# suite: tier=ci area=connection
 # A URL with several hosts: which of them is the master, and what its replicas know.
 # shellcheck disable=SC2154,SC2034
 load common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=supervisor
+# suite: tier=ci area=supervisor
 # What systemd(1) is told through NOTIFY_SOCKET.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2153
 load common

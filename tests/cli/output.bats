@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=supervisor,operator
+# suite: tier=ci area=supervisor,operator
 # --keep-output and history --output.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031
 load common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=build
+# suite: tier=ci area=build
 # What packages are made of.  The packages themselves are for "make check-packages" (tests/packages.sh).
 # shellcheck disable=SC2154
 load common

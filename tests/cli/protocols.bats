@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=backends
+# suite: tier=ci area=backends
 # --protocol: locks of other programs.  What those send is said here with redis-cli, as redis-py's Lock does.
 # shellcheck disable=SC2154,SC2086,SC2034
 load common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=protocol
+# suite: tier=ci area=protocol
 # Waiting for a lock: in order, each once, whoever dies meanwhile.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2046,SC2314,SC2251,SC2034,SC2086
 load common

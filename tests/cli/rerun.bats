@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=schedule
+# suite: tier=ci area=schedule
 # --rerun: a further attempt for the latest due time, at an operator's request.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
 load common

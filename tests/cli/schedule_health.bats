@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=schedule,operator
+# suite: tier=ci area=schedule,operator
 # Watching scheduled jobs: status --check, --all and --prometheus, and reset --retire.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
 load common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=connection
+# suite: tier=ci area=connection
 # Passwords: where they may come from, and that they are seen nowhere else.
 # shellcheck disable=SC2086,SC2154,SC2034,SC2314,SC2016,SC2030,SC2031
 load common

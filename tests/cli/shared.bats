@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=protocol
+# suite: tier=ci area=protocol
 # Locks that several hold at a time (-s, --slots), and several locks at a time (--with).
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2046,SC2086,SC2153
 load common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=connection
+# suite: tier=ci area=connection
 # --if-unreachable: no server answers before the command starts.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
 load common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=connection,options
+# suite: tier=ci area=connection,options
 # The URL of an application: its parameters, its secrets, and the settings that it overrides.
 # shellcheck disable=SC2154,SC2086,SC2016,SC2030,SC2031
 load common

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=protocol early name=model limit=420
+# suite: tier=full area=protocol early name=model limit=420
 # suite: short='lose-lock limits-late lease-prompt NOHOLD LIMITS_OWN LEASE_FRONT'
 #
 # Checks the models of the queue protocol, queue.pml, of limits and several

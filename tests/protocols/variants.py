@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=protocol early limit=420
+# suite: tier=full area=protocol early limit=420
 # suite: short='"renew does not look at the attempt" "a restore although somebody"'
 # suite: short='"nobody holds back" "a reset frees a held lock at once"'
 """Every broken variant of the scripts is caught (TAP).

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=crontab early plain-only namespaces long='150 $SEED'
+# suite: tier=ci area=crontab early plain-only namespaces long='150 $SEED'
 """Run random crontabs under Debian's cron and under netflock --crontab, and compare what the shells get.  Prints TAP.
 
 usage: syntax.py [COUNT [FIRST_SEED]]     (default: 8 and 0; as root, or through tests/run)

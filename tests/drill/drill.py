@@ -41,7 +41,7 @@ from clusters import ClusterDeath, ClusterFailover, Reshard, ReshardKeyByKey  # 
 from failovers import Failover, SentinelDeath, SentinelFailover  # noqa: E402
 from restarts import CleanRestart, CrashRestart, RollingRestart  # noqa: E402
 from rounds import run_rounds  # noqa: E402
-from runner.jobs import ROOT  # noqa: E402
+from runner.files import ROOT  # noqa: E402
 from runner.launcher import die_with_parent  # noqa: E402
 from runner.processes import adopt_orphans, kill_all, living  # noqa: E402
 

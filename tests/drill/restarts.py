@@ -6,7 +6,7 @@ import random
 import time
 
 from operation import Operation, verify
-from runner.jobs import ROOT
+from runner.files import ROOT
 from tools.topology import url, wait_until
 
 DOWNTIME_SECONDS = (0.5, 2.0)

@@ -9,6 +9,7 @@ netflock follows cron, and croniter 1.3.5 does not in these cases, so only the m
   - A day field that begins with "*", such as "*/2", makes cron require both day fields.  croniter accepts either.
   - croniter takes a day field that has all values, such as "1-31", for "*".  cron still accepts either field.
   - croniter gives up on "0 0 29 2 *", and on "0 0 30 2 mon", which cron runs on the Mondays of February.
+  - In "0 0 2,31 * *", croniter counts on to 31 February, and so passes over 2 March.
   - croniter has no rule for fixed-time jobs at a clock change, so it is asked only about zones without one.
 It also accepts much that cron refuses, such as "5/10" and "L", so tests/unit/test_schedule.c lists what is invalid.
 """
@@ -29,7 +30,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 import model  # noqa: E402
 from model import BOUNDS, DAY, HOUR, MINUTE, NAMES, Entry  # noqa: E402
-from runner.jobs import ROOT  # noqa: E402
+from runner.files import ROOT  # noqa: E402
 from runner.tap import Tap  # noqa: E402
 
 PROGRAM = os.path.join(os.environ.get("NETFLOCK_BUILD", os.path.join(ROOT, "build")), "due-times")
@@ -81,7 +82,8 @@ def croniter_has_other_days(text):
     entry, (_, _, days, _, weekdays) = Entry(text), text.split()
     full = len(entry.days) == 31 or len(entry.weekdays) == 7
     rare = min(entry.days) > max(calendar.monthrange(2023, month)[1] for month in entry.months)
-    return rare or "*" not in (days, weekdays) and (entry.both_days or full)
+    overshoots = min(entry.days) <= 2 and max(entry.days) >= 30 and 29 not in entry.days and {2, 3} <= set(entry.months)
+    return rare or overshoots or "*" not in (days, weekdays) and (entry.both_days or full)
 
 
 def ask_croniter(text, zone, at):

@@ -23,7 +23,7 @@ import tempfile
 import time
 
 from model import HOUR, MINUTE, utc
-from runner.jobs import ROOT
+from runner.files import ROOT
 from runner.launcher import DIE_WITH_PARENT
 from runner.pace import factor
 from tools.topology import Servers, url

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=build early plain-only long-only
+# suite: tier=full area=build early plain-only long-only limit=120
 # Another libc (musl: Alpine) and a processor of 32 bits: everything compiles there without a warning, and what needs neither
 # hiredis nor argtable2 passes its unit tests.  Prints TAP.
 set -u

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# suite: tier=quick area=docs,build
+# suite: tier=quick area=docs,build limit=120
 # What is forbidden in the source and its documents, read off the objects, the includes and the files.  Prints TAP.
 # Every rule is first tried on something that breaks it: a rule that finds nothing in that fails.
 set -u

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=options */
+/* suite: tier=quick area=options limit=120 */
 /* A configuration file, whatever is in it. */
 #include <stdio.h>
 #include <stdlib.h>

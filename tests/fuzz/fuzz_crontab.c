@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=crontab */
+/* suite: tier=quick area=crontab limit=120 */
 /* A crontab, with the options in its comments. */
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=base */
+/* suite: tier=quick area=base limit=120 */
 /* Durations: read, written, read again. */
 #include <inttypes.h>
 #include <stdio.h>

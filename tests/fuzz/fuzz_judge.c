@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=connection */
+/* suite: tier=quick area=connection limit=120 */
 /* What an error means, and that no secret of ours is in what is said of it. */
 #include <stdlib.h>
 #include <string.h>

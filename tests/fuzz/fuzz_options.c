@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=options */
+/* suite: tier=quick area=options limit=120 */
 /* The command line and the environment, as anybody may give them. */
 #include <signal.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=backends */
+/* suite: tier=quick area=backends limit=120 */
 /* What anybody may send to the subscribers of a channel, and what they answer. */
 #include <stdlib.h>
 #include <string.h>

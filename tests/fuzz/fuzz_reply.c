@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=connection */
+/* suite: tier=quick area=connection limit=120 */
 /* Where a reply ends, what is in it: bytes that come in pieces. */
 #include <hiredis/hiredis.h>
 #include <stdlib.h>

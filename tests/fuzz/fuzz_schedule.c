@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=schedule */
+/* suite: tier=quick area=schedule limit=120 */
 /*
  * Schedules and zones, from a user and from a server.  The input is the lines
  * SECONDS, ZONE and SCHEDULE, and then the text that the server has stored.  A

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=connection */
+/* suite: tier=quick area=connection limit=120 */
 /*
  * Sessions that hear whatever the input says.  The transport is here instead
  * of sockets, so that pieces, ends and time-outs come where the input wants

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=protocol,operator */
+/* suite: tier=quick area=protocol,operator limit=120 */
 /* What a hostile server says of a lock, as "status" shows it. */
 #include <stdlib.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=base */
+/* suite: tier=quick area=base limit=120 */
 /* What came from outside, on its way to a terminal or into JSON. */
 #include <stdlib.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=connection */
+/* suite: tier=quick area=connection limit=120 */
 /* URLs: whatever is wrong with one, the message never holds its password. */
 #include <stdio.h>
 #include <stdlib.h>

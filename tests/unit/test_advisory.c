@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=supervisor,crontab sanitized */
+/* suite: tier=quick area=supervisor,crontab sanitized limit=60 */
 /* What the plan does when an advisory lease has long expired. */
 #include "run/supervise/page.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=options sanitized */
+/* suite: tier=quick area=options sanitized limit=60 */
 /*
  * The defects of argtable2 that options/arguments.c works around.  If a test
  * fails with a later version, that workaround may no longer be needed.

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=options sanitized */
+/* suite: tier=quick area=options sanitized limit=60 */
 #include "options/inner.h"
 
 #include <fcntl.h>

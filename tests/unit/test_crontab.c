@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=crontab sanitized */
+/* suite: tier=quick area=crontab sanitized limit=60 */
 /* The parts of src/crontab without I/O. */
 #include "crontab/crontab.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=crontab sanitized */
+/* suite: tier=quick area=crontab sanitized limit=60 */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

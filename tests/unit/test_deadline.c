@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=supervisor,protocol sanitized */
+/* suite: tier=quick area=supervisor,protocol sanitized limit=60 */
 #include "base/deadline.h"
 
 #include <setjmp.h>

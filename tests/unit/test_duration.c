@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=base sanitized */
+/* suite: tier=quick area=base sanitized limit=60 */
 #include "base/duration.h"
 
 #include <setjmp.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=backends sanitized */
+/* suite: tier=quick area=backends sanitized limit=60 */
 #include "lock/file/file_name.h"
 
 #include <setjmp.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=crontab,operator sanitized */
+/* suite: tier=quick area=crontab,operator sanitized limit=60 */
 #include "cmd/status/fleet.h"
 
 #include <setjmp.h>

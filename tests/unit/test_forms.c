@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=options sanitized */
+/* suite: tier=quick area=options sanitized limit=60 */
 /* The table of forms, and the job that each form makes of its values. */
 #include "cmd/forms.h"
 

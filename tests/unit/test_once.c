@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=schedule sanitized */
+/* suite: tier=quick area=schedule sanitized limit=60 */
 #include "run/job.h"
 
 #include <setjmp.h>

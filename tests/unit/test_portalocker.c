@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=backends sanitized */
+/* suite: tier=quick area=backends sanitized limit=60 */
 #include "lock/portalocker/portalocker.h"
 
 #include <setjmp.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=supervisor sanitized */
+/* suite: tier=quick area=supervisor sanitized limit=60 */
 /* Whether a release is retried, on a backend whose first attempt fails. */
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=protocol sanitized */
+/* suite: tier=quick area=protocol sanitized limit=60 */
 /* The bytes of a request, and the copies of them that are left in memory. */
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=crontab sanitized */
+/* suite: tier=quick area=crontab sanitized limit=60 */
 /* Which host runs a crontab.  Host "a" is active, and host "b" stands by. */
 #include "crontab/role.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=schedule sanitized */
+/* suite: tier=quick area=schedule sanitized limit=60 */
 /* Zones are POSIX rules here, so that these tests need no tzdata. */
 #include "base/schedule.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=connection sanitized */
+/* suite: tier=quick area=connection sanitized limit=60 */
 #include "base/secret.h"
 
 #include <setjmp.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=connection sanitized */
+/* suite: tier=quick area=connection sanitized limit=60 */
 /*
  * Against a private server and tests/tools/fakeredis.py, both started here;
  * to be run from the top of the tree.  Names are resolved by a getaddrinfo()

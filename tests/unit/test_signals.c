@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=supervisor sanitized */
+/* suite: tier=quick area=supervisor sanitized limit=60 */
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>

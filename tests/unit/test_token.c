@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=protocol sanitized */
+/* suite: tier=quick area=protocol sanitized limit=60 */
 #include "base/token.h"
 
 #include <setjmp.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=supervisor sanitized */
+/* suite: tier=quick area=supervisor sanitized limit=60 */
 /* A tree in shared memory outlives the keeper that was walking it. */
 #include "run/workload/tree.h"
 

@@ -118,3 +118,9 @@ shop/many  @daily (starts once)
 	finish
 	assert_equal "$(jq -r .message "$ERR" | grep -c '^shop.cron:1: note: MAILTO')" 1
 }
+
+@test "the notes on TZ and LOGNAME stay with --as-cron" {
+	crontab TZ=UTC LOGNAME=ann '@daily work'
+	assert_notes '1 2'
+	assert_notes '1 2' --as-cron
+}

@@ -179,3 +179,13 @@ KEYS='acquired began command due ended exit_status fallback fence held_ms holder
 	assert_equal "$(report "r['name_hex']")" "$(printf '%s' "$lock"$'\xff"\n' | od -An -v -tx1 | tr -d ' \n')"
 	assert_equal "$(LC_ALL=C tr -d '[:print:]\n' <"$FILE" | LC_ALL=C tr -d '\357\277\275' | wc -c)" 0 "raw bytes"
 }
+
+@test "a waiter that reset --waiters cancels is reported as busy" {
+	hold "$lock"
+	background "$NETFLOCK" --report "$FILE" "$lock" -- true
+	wait_for_waiters 1
+	netflock reset --waiters "$lock"
+	finish
+	assert_report "('busy', 75, None)"
+	release_holder
+}

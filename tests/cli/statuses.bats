@@ -277,6 +277,16 @@ no_key() { assert_equal "$($R EXISTS "netflock:{$lock}")" 0 "keys of the lock"; 
 	assert_status 0
 }
 
+@test "netflock also dies of the command's signal if it has inherited a child from a shell" {
+	run script "$lock" <<-'EOF'
+		import subprocess, sys
+		job = 'cat <&5 & exec "$NETFLOCK" "$0" -- sh -c "kill -USR1 \\$\\$"'
+		with subprocess.Popen(["sh", "-c", "exec 5<&0; " + job, sys.argv[1]], stdin=subprocess.PIPE) as shell:
+		    print(shell.wait())
+	EOF
+	assert_output "-$(kill -l USR1)"
+}
+
 @test "--signal is the first signal, -k 0 is KILL at once" {
 	local file=$BATS_TEST_TMPDIR/got
 	try -T 100ms --signal USR1 "$lock" bash -c "trap 'echo USR1 >$file; exit 0' USR1; sleep 600 & wait"

@@ -296,6 +296,19 @@ for _ in range(40):
 	assert_equal "$(python3 -c 'import os, sys; print(os.listxattr(sys.argv[1]))' "$FILE")" "[]"
 }
 
+waiter_limits_are() { [ "$(netflock status --json "$lock" | jq -c '[.[0].queue[].limit]')" = "$1" ]; }
+
+@test "status tells an exclusive waiter from a shared one" {
+	local mode
+	for mode in x:1 s:0; do
+		hold "$lock"
+		background "$NETFLOCK" "-${mode%:*}" "$lock" -- true
+		wait_until waiter_limits_are "[${mode#*:}]"
+		release_holder
+		finish
+	done
+}
+
 @test "what killed holders have left with a file is gone with the next one" {
 	hold "$lock"
 	front=$HOLDER

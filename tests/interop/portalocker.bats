@@ -215,6 +215,16 @@ journal_has() { [ "$($R LLEN "journal:$lock")" -ge "$1" ]; }
 	assert_status 1
 }
 
+@test "status lists a Python lock whose name contains -lock" {
+	local generation lock=$lock-lock-b
+	for generation in 2 4; do
+		python_hold $generation
+		try status $AS
+		assert_output_line "$lock +held .*"
+		python_end
+	done
+}
+
 @test "status sees who has the lock, whatever token he has chosen" {
 	hold "$lock" $AS --token "$lock-guard"
 	try status $AS "$lock"

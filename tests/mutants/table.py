@@ -210,7 +210,7 @@ MUTANTS = [
     ("descriptor: the server's lock is kept while waiting for the file", "run/fdlock.c", "acquire_in_turn",
      "lock_release_unused(job->lock);", "",
      ["cli/descriptor: the call waits without the lock on the server"]),
-    ("descriptor: a failed call leaves its marker", "run/fdlock.c", "fdlock_cancel", "marker_remove(&l->marker);", "",
+    ("descriptor: a failed call leaves its marker", "run/fdlock.c", "fdlock_cancel", "marker_remove(&l->marker)", "(void)0",
      ["cli/descriptor: a signal while waiting"]),
     ("descriptor: a read lock of the whole file may hide the marker", "run/descriptor/marker.c", "marker_place", "!is_locked(m->fd, m->offset)", "true",
      ["cli/descriptor: an fcntl lock of the whole file"]),
@@ -224,6 +224,8 @@ MUTANTS = [
     # Planned failovers and restarts.
     ("a reply counts without the Sentinels' confirmation", "redis/session/session_request.c", "answer", "is_guarded(s)", "false",
      ["faults/switchover: a grant does not count if the failover begins"]),
+    ("a stalled promotion blocks a holder", "redis/session/session.c", "session_hold", "holding = true", "holding = false",
+     ["faults/switchover: a promotion that never ends"]),
     ("a promotion is not waited for", "redis/topology/discovery_sentinels.c", "discovery_end_round", "if (!promoting || w->unsettled)", "if (true)",
      ["faults/switchover: no lock is acquired while a Sentinel promotes"]),
     ("a promotion is forgotten while its address is late", "redis/topology/discovery_sentinels.c", "is_ahead", "a->view.epoch > d->epoch", "false",

@@ -430,8 +430,8 @@ cores() { compgen -G 'core*' >/dev/null; }
 	cd "$BATS_TEST_TMPDIR"
 	ulimit -c unlimited
 	# The command gets the signal as well, and has nothing to hide.
-	background "$NETFLOCK" --user ops --password-file "$file" "$lock" -- sh -c 'ulimit -c 0; exec sleep 600'
-	wait_until held
+	background "$NETFLOCK" --user ops --password-file "$file" "$lock" -- sh -c 'ulimit -c 0; echo up; exec sleep 600'
+	wait_for_line "$OUT" up
 	kill -SEGV "$PID"
 	finish
 	assert_status 139

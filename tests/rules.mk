@@ -54,7 +54,7 @@ check: $(if $(filter --quick --sanitizers,$(selection)),programs,$(if $(filter -
 test: check
 # These flags compile in half the time, and reports still name their lines.
 check-sanitizers:
-	@$(MAKE) --no-print-directory VARIANT=asan CFLAGS='-Og -g1' check T='--sanitizers $(T)'
+	@$(MAKE) --no-print-directory VARIANT=asan CFLAGS='-O1 -g1' check T='--sanitizers $(T)'
 check-all:
 	@MAKE='$(MAKE)' sh tests/all.sh $(AREA)
 # On every server that Debian has, and with the compilers and libraries of its next releases.

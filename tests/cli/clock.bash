@@ -14,3 +14,11 @@ step() {
 	echo "$1" >"$CLOCKSHIM.new"
 	mv "$CLOCKSHIM.new" "$CLOCKSHIM"
 }
+
+# write_clock_wrapper FILE PROGRAM CLOCK [ASSIGNMENT]: write a script that runs PROGRAM with the offset in the file CLOCK.
+# shellcheck disable=SC2016
+write_clock_wrapper() {
+	printf '#!/bin/sh\n%s CLOCKSHIM=%q LD_PRELOAD=%q${LD_PRELOAD:+:$LD_PRELOAD} ASAN_OPTIONS=${ASAN_OPTIONS:-%q}:verify_asan_link_order=0 exec %q "$@"\n' \
+		"${4:-}" "$3" "$TOOLS/clockshim.so" "$ASAN_OPTIONS" "$2" >"$1"
+	chmod +x "$1"
+}

@@ -33,6 +33,8 @@ open_gate() { timeout "$PATIENCE" tee gate <<<""; }
 
 names() { netflock --crontab "$FILE" --dry-run shop | grep -o '^shop/[^ ]*'; }
 watched() { job 'select(.schedule) | .name' '*' | sed 's|shop/||' | sort | xargs; }
+# fleet FILTER: the values of a jq filter on the status of the crontab.
+fleet() { netflock status --json shop | jq -r "[.[].crontab | $1] | map(tostring) | join(\" \")"; }
 # Jobs run side by side, so the order does not count.
 assert_noted() { assert_equal "$(sort "$STARTS")" "$(printf '%s\n' "$@" | sort)" starts; }
 assert_alarms() { # NAME...

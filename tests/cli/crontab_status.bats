@@ -7,8 +7,6 @@ load common
 load crontab
 load rights
 
-# fleet FILTER: the values of a jq filter on the member "crontab".
-fleet() { netflock status --json shop | jq -r "[.[].crontab | $1] | map(tostring) | join(\" \")"; }
 metric() { netflock status --prometheus "${@:2}" | sed -n "s/^netflock_crontab_$1{.*} //p" | xargs; }
 
 # assert_check [LINE]: what each way to check the crontab prints.

@@ -41,9 +41,7 @@ use_calendar() {
 	BEGAN=$(((EPOCHSECONDS / 86400 + 1) * 86400))
 	at 0 0 0
 	rm "$STUBS/netflock"
-	printf '#!/bin/sh\nTZ=${TZ:-UTC} CLOCKSHIM=%q LD_PRELOAD=%q${LD_PRELOAD:+:$LD_PRELOAD} ASAN_OPTIONS=%q exec %q "$@"\n' \
-		"$CLOCKSHIM" "$TOOLS/clockshim.so" "$ASAN_OPTIONS:verify_asan_link_order=0" "$NETFLOCK" >"$STUBS/netflock"
-	chmod +x "$STUBS/netflock"
+	write_clock_wrapper "$STUBS/netflock" "$NETFLOCK" "$CLOCKSHIM" 'TZ=${TZ:-UTC}'
 }
 assert_ran() { assert_notes "$(printf '%s\n' "$@")"; }
 

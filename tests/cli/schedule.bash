@@ -12,9 +12,7 @@ schedule_setup() {
 	export TZ=UTC STARTS=$BATS_TEST_TMPDIR/starts
 	: >"$STARTS"
 	HOST_CLOCK=$BATS_TEST_TMPDIR/clock
-	printf '#!/bin/sh\nCLOCKSHIM=%q LD_PRELOAD=%q${LD_PRELOAD:+:$LD_PRELOAD} ASAN_OPTIONS=$ASAN_OPTIONS:verify_asan_link_order=0 exec %q "$@"\n' \
-		"$HOST_CLOCK" "$TOOLS/clockshim.so" "$NETFLOCK" >"$BATS_TEST_TMPDIR/netflock"
-	chmod +x "$BATS_TEST_TMPDIR/netflock"
+	write_clock_wrapper "$BATS_TEST_TMPDIR/netflock" "$NETFLOCK" "$HOST_CLOCK"
 	NETFLOCK=$BATS_TEST_TMPDIR/netflock
 	at '2026-03-02 03:15'
 }

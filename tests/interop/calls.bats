@@ -9,7 +9,6 @@ load released
 
 setup() {
 	common_setup
-	needs_namespaces
 	[ -z "${VARIANT:-}" ] || skip "the frozen clock must be the first library that is loaded"
 	use_release 2378856f
 }

@@ -13,9 +13,7 @@ use_release() {
 # Like use_release, but the released program has the clock of schedule.bash too.
 use_release_with_clock() {
 	use_release "$1"
-	printf '#!/bin/sh\nCLOCKSHIM=%q LD_PRELOAD=%q${LD_PRELOAD:+:$LD_PRELOAD} exec %q "$@"\n' \
-		"$HOST_CLOCK" "$TOOLS/clockshim.so" "$OLD" >released
-	chmod +x released
+	write_clock_wrapper released "$OLD" "$HOST_CLOCK"
 	OLD=$PWD/released
 }
 

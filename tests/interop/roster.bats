@@ -12,8 +12,6 @@ load released
 
 : "${RELEASE:=2378856f}"
 
-# fleet FILTER: the values of a jq filter on the status of the crontab.
-fleet() { netflock status --json shop | jq -r "[.[].crontab | $1] | map(tostring) | join(\" \")"; }
 # edition NUMBER: a file whose unnamed job has another name in each edition.
 edition() { crontab "EDITION=$1" '* * * * * ./note $EDITION'; }
 # pass_on HOST [OPTION]...: a pass whose jobs find HOST in $WHERE.

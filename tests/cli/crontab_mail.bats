@@ -106,6 +106,19 @@ print(email.message_from_file(sys.stdin, policy=email.policy.default)["Subject"]
 	assert_equal "$(netflock history --output shop/job)" text
 }
 
+@test "if a job's netflock is killed, the pass fails, and the mail has the output that -n had withheld" {
+	use_sendmail
+	crontab "$(named job "-n echo text; ps -o ppid= \$PPID >front; $BLOCK")"
+	background "$NETFLOCK" "${AS_CRON[@]}" shop
+	wait_for_line front '[0-9]'
+	kill -KILL $(($(<front)))
+	finish
+	assert_status 1
+	assert_equal "$(<"$ERR")" 'netflock: shop/job: its netflock was killed by SIGKILL'
+	wait_until has_mails 1
+	assert_equal "$(bodies | grep -cxE "text|netflock: this job's netflock was killed")" 2
+}
+
 @test "a loop also logs the failure, and its other events send no mail" {
 	use_sendmail
 	crontab "$(named bad 'exit 3')" "$(named good true)"

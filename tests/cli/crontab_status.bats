@@ -59,6 +59,9 @@ assert_check() {
 	crontab '61 * * * * true' "$(entry a @monthly)"
 	pass
 	assert_check "shop: broken: line 1 of the file on $(fleet '.hosts[0].host') is invalid"
+	try status shop
+	assert_output_line '  health   broken: line 1 of the file on .* is invalid'
+	assert_output_line '.* ago .* [0-9a-f]{8} +1'
 	try status --check --json
 	assert_equal "$(jq -c 'map([.name, .health, .crontab.hosts[0].invalid_line])' <<<"$output")" '[["shop","broken",1]]'
 	netflock status --check 'oth*' shop/a
@@ -90,6 +93,8 @@ assert_check() {
 	done
 	assert_check
 	assert_equal "$(fleet .files_agree) $(metric files_agree)" 'false 0'
+	try status shop
+	assert_output_line '  files    differ since 2026-03-02 03:00:[0-9]{2} UTC'
 	clock 04:01
 	assert_check 'shop: broken: the files on web1 and web2 have differed for AGE'
 	FILE=other.cron crontab A=2 "$(entry a @monthly)"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=supervisor
+# suite: tier=ci area=supervisor
 # "netflock FD": on a loss the holders of the descriptor and their descendants are stopped before the lock passes on, and no
 # others are.
 # shellcheck disable=SC2154,SC2086,SC2016,SC2034  # the helpers set variables; $TERMS is a list of words

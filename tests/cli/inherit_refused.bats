@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=connection
+# suite: tier=ci area=connection
 # The server refuses the login that a URL inherits from a configuration file.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086
 load common

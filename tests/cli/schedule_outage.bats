@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=schedule
+# suite: tier=ci area=schedule
 # Scheduled calls wait for an unreachable server, and do not pile up.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
 load common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=supervisor
+# suite: tier=ci area=supervisor
 # acquire, renew, release, held: a lock for a script that runs already, with and without a keeper in the background.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086
 load common

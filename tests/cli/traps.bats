@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=supervisor
+# suite: tier=ci area=supervisor
 # A stop signal reaches a job's traps once, and they run to their end.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2046  # the helpers set variables; inner shells expand their words
 load common

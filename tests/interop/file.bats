@@ -472,6 +472,19 @@ os.read(ours, 1)' "$FILE"
 	assert_output_line "problem  reach: .*$DIR/none.*: no such directory.*"
 }
 
+@test "doctor reports a lock file that cannot be opened, and a directory that takes no new file" {
+	try doctor "$lock"
+	assert_status 0
+	assert_output_line "ok       lock: '$FILE.*'"
+	ln -s "$FILE" "$FILE"
+	try doctor "$lock"
+	assert_status 1
+	assert_output_line "problem  lock: cannot open '$FILE': .*"
+	try doctor -u file:/dev/null
+	assert_status 1
+	assert_output_line "problem  run: cannot lock a new file there: .*"
+}
+
 # ---------------------------------------------------------------------------------------------------------- --fallback
 
 nowhere() { try -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 100ms --fallback "file:$DIR" "$@"; }

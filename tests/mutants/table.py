@@ -732,6 +732,15 @@ MUTANTS = [
      ["cli/crontab_outage: misses the message"]),
     ("--scrub-env leaves the server's address", "run/environment.c", "environment_make", "program->scrub &&", "false &&",
      ["cli/transparency: --scrub-env hides"]),
+    # Degraded hosts and servers.
+    ("degraded: without the kernel's lists of children, descendants are not found", "run/workload/tree.c", "add_all", "sight.parent > 0", "false",
+     ["faults/hosts: without the files that list"]),
+    ("degraded: without a thread, the lease is not renewed", "run/supervise/renewal.c", "renewal_tend", "renew(r);", "",
+     ["cli/scarce: without a thread for the renewal"]),
+    ("degraded: a quorum without a majority is reported as busy", "lock/key/quorum.c", "blocked_by_outage", "unavailable = true", "unavailable = false",
+     ["interop/quorum: a key on a minority is not a busy lock"]),
+    ("degraded: a pass asks a hung node once for each job", "redis/topology/unreachable.c", "unreachable_is_target", "== REPLY_ERROR", "== REPLY_ERROR && false",
+     ["faults/cluster: a hung node costs a crontab's pass"]),
 ]
 
 # What has a second line of defence needs a second wound: by the name above.

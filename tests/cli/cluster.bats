@@ -7,7 +7,8 @@ load common
 load fake
 
 setup_file() {
-	common_setup_file --cluster-enabled yes
+	# Without a port of its own, the cluster bus would always listen on 10000.
+	common_setup_file --cluster-enabled yes --bind 127.0.0.1 --port "$(free_port)"
 	$R CLUSTER ADDSLOTS {0..16383} >/dev/null
 	wait_until slots_served
 }

@@ -331,6 +331,12 @@ assert_run_and_doctor_agree() {
 	assert_finding clock ok clock-far-off finding=@clock-differs time~'2h|1h59m|1h59m59s' where=behind
 }
 
+@test "a single slow reply is reported as the slowest" {
+	fake 'time#4 => delay 1100; forward'
+	doctor -u "$FAKE"
+	assert_finding latency warning slow time=2s finding=@latency most~'1[.0-9]*m?s'
+}
+
 @test "a slow server" {
 	fake 'time => delay 60; forward'
 	doctor -u "$FAKE"

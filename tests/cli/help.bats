@@ -27,6 +27,7 @@ example_of() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')";
 	assert_equal "$(options_shown <<<"$output" | sort -u)" "$(netflock --dump-options | awk -F '[\t,]' '$1 == "option" { print $2 }' | sort -u)"
 	assert_equal "$(netflock help all)" "$output"
 	assert_equal "$(netflock -h all)" "$output"
+	assert_equal "$(netflock run --help all)" "$(netflock help run)"
 }
 
 @test "help explains a crontab and a pause, and their examples run" {

@@ -88,6 +88,21 @@ is_free() { ! netflock status -q "$lock"; }
 	assert_equal "$(head -c 100004 <&8 | tail -c 4)" end
 }
 
+@test "after the command's end, a blocked reader delays the exit only for the rest of --max-runtime" {
+	needs_glibc
+	mkfifo fifo
+	exec 8<>fifo
+	export BOOTSHIM=$PWD/ahead
+	echo 0 >ahead
+	# By that clock, the command takes almost the whole hour.
+	ASAN_OPTIONS+=:verify_asan_link_order=0 background sh -c 'LD_PRELOAD=$TOOLS/bootshim.so exec "$@" >fifo 8<&-' - "$NETFLOCK" \
+		--keep-output 4 -T 1h --ttl 5h "$lock" -c "head -c 100000 /dev/zero; echo $((3600000 - $(lasting 3000))) >new; mv new ahead"
+	wait_until test ! -e "/proc/$PID"
+	finish
+	assert_status 0
+	assert_equal "$(head -c 100000 <&8 | wc -c)" 100000
+}
+
 @test "a daemon that keeps the pipe does not keep the lock, and its output still arrives" {
 	mkfifo fifo
 	netflock --keep-output 1k "$lock" -c '(read -r word <fifo; echo $word) & echo early' >out

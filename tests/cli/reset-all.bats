@@ -152,6 +152,21 @@ lock_state() { netflock status --json "$1" | "$TESTS/tools/status_schema.py" 0.s
 	assert_equal "$status" 0
 }
 
+@test "so does a new holder that has the token of the old one" {
+	hold "$lock" --token web1
+	background on_terminal 'expect:y/N' 'expect:go' 'send:y\n' -- \
+		bash -c '(until [ -e "$1" ]; do sleep 0.02; done; echo go) & exec "$0" reset-all' "$NETFLOCK" "$BATS_TEST_TMPDIR/up"
+	local asking=$PID asked=$OUT
+	wait_for_line "$asked" 'y/N'
+	release_holder
+	hold "$lock" --token web1
+	: >"$BATS_TEST_TMPDIR/up"
+	finish "$asking"
+	assert_matches "$(<"$asked")" "$(answer reset-but count=0 locks="1 lock" others=1)"
+	release_holder
+	assert_status 0
+}
+
 @test "foreign and broken keys are named and left alone" {
 	put_locks 1 job
 	$R SET 'netflock:{string}' x >/dev/null

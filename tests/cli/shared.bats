@@ -199,6 +199,7 @@ slot_of() {
 	hold "$lock" -s
 	first=$HOLDER
 	hold "$lock" -s
+	assert_equal "$(json "$lock" 0.holders.0.pid)" "$first" 'the first holder in the list'
 	token=$(json "$lock" 0.holders.0.token)
 	try reset --token "$token" "$lock"
 	assert_status 0

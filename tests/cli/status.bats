@@ -375,6 +375,13 @@ last_run_is() { netflock status "$lock" | grep -A 1 '^  last run' | grep -q "UTC
 	try status -q 'a?'
 	assert_status 1
 }
+
+@test "so is a free one that has only a last run" {
+	put_holder b1 t1
+	netflock --keep-summary 0 'b[1]' true
+	try status 'b[1]'
+	assert_equal "${lines[0]}" 'b[1]: free'
+}
 refute_line() { ! grep -qE "$1" <<<"$output" || fail "stdout: '$output'" "has a line '$1'"; }
 
 @test "a free lock says so, and who ran last" {

@@ -66,6 +66,12 @@ empty_server_grants_at_once() {
 	assert_equal "$(asked acquire)" 2 "requests to acquire"
 }
 
+@test "a run yields again after a second restart" {
+	proxy acquire:{1,2}':say=-LOADING Redis is loading the dataset in memory'
+	assert_yielded $(($(waited -u "$PROXY" --connect-timeout 1m) - YIELD))
+	assert_equal "$(grep -oE '^(acquire|eval)' "$ASKED" | uniq | xargs)" 'acquire eval acquire eval acquire' 'requests and probes'
+}
+
 # waited_with_probes RULE: the server seems to have restarted with keys, and the proxy applies RULE to the probes.
 waited_with_probes() {
 	$R SET app data >/dev/null

@@ -215,6 +215,14 @@ journal_has() { [ "$($R LLEN "journal:$lock")" -ge "$1" ]; }
 	assert_status 1
 }
 
+@test "status tells a holder's ttl from the rest of its lease" {
+	hold "$lock" $AS --ttl 1h
+	try status $AS --json "$lock"
+	assert_equal "$(jq '.[].holders[].ttl_ms' <<<"$output")" 3600000
+	assert_between "$(jq '.[].holders[].lease_ms' <<<"$output")" 3000000 3599999 lease_ms
+	release_holder
+}
+
 @test "status lists a Python lock whose name contains -lock" {
 	local generation lock=$lock-lock-b
 	for generation in 2 4; do

@@ -732,6 +732,8 @@ MUTANTS = [
      ["cli/crontab_outage: misses the message"]),
     ("--scrub-env leaves the server's address", "run/environment.c", "environment_make", "program->scrub &&", "false &&",
      ["cli/transparency: --scrub-env hides"]),
+    ("an orphan whose output the job reads queues for the job's lock", "base/ancestry.c", "climb", " && !is_captured(command, child)", "",
+     ["cli/interrupted: a child that its job waits for is still refused"]),
     # Degraded hosts and servers.
     ("degraded: without the kernel's lists of children, descendants are not found", "run/workload/tree.c", "add_all", "sight.parent > 0", "false",
      ["faults/hosts: without the files that list"]),
@@ -741,6 +743,8 @@ MUTANTS = [
      ["interop/quorum: a key on a minority is not a busy lock"]),
     ("degraded: a pass asks a hung node once for each job", "redis/topology/unreachable.c", "unreachable_is_target", "== REPLY_ERROR", "== REPLY_ERROR && false",
      ["faults/cluster: a hung node costs a crontab's pass"]),
+    ("degraded: a run yields only after the first restart", "redis/session/session_restart.c", "session_restart_reset", "s->probed = ", "",
+     ["faults/restart: yields again after a second restart"]),
 ]
 
 # What has a second line of defence needs a second wound: by the name above.

@@ -43,7 +43,7 @@ find_zone(void *arg, const char *name, struct zone *z, struct failure *f)
 	return zone_find(z, name, NULL);
 }
 
-/* The only options are -aATTEMPTS and -gMINUTES. */
+/* The only options are -aATTEMPTS, -gMINUTES and -s. */
 static int
 read_directive(void *arg, const char *options, struct crontab_directive *d,
     struct failure *f)
@@ -56,6 +56,8 @@ read_directive(void *arg, const char *options, struct crontab_directive *d,
 			d->terms.attempts = atoi(word.at);
 		else if (span_strip_prefix(&word, "-g"))
 			d->terms.grace_ms = atoi(word.at) * MINUTE;
+		else if (span_strip_prefix(&word, "-s"))
+			d->overlaps = true;
 		else if (word.at[0] == '-')
 			return failure_set(f, STATUS_USAGE, "unknown option");
 		else
@@ -571,7 +573,7 @@ static void
 lines_with_one_command_are_one_job(void **state)
 {
 	const struct crontab_job *job =
-	    last_job("0 3 * * 1-5 job\n# netflock: -a3\n0 3 * * 1 job\n"
+	    last_job("0 3 * * 1-5 job\n# netflock: -a3 -s\n0 3 * * 1 job\n"
 		     "0  3\t* * 1 job\n0 0 31 2 * job\n@daily job\n");
 
 	(void)state;
@@ -579,6 +581,7 @@ lines_with_one_command_are_one_job(void **state)
 	assert_string_equal(
 	    job->schedule.data, "0 3 * * 1-5; 0 3 * * 1; @daily");
 	assert_int_equal(job->terms.attempts, 3);
+	assert_true(job->overlaps);
 	job = last_job("# netflock: -a2 x\n@daily a\n# netflock: x\n@hourly a");
 	assert_int_equal(c.count, 1);
 	assert_int_equal(job->terms.attempts, 2);

@@ -187,6 +187,14 @@ def _(w):
     equal([(run.id, run.state) for run in w.history()], [('b', 'held'), ('a', 'ended')])
 
 
+@test('a failed start is one failure, even if its release is repeated')
+def _(w):
+    a = w.party('a', keep=20, notes=NOTES).held()
+    for _ in range(2):
+        a.call('release', a.tail(), a.fence, 'n', 'r127 - 0\0', 0)
+        equal([(run.id, run.state) for run in w.history()], [('a', 'ended')])
+
+
 @test('a try that knows of a holder which the server has lost leaves it time to come back')
 def _(w):
     for once in ('', 60000):

@@ -51,7 +51,14 @@ crontab_on() {
 	for i in {1..20}; do printf '# netflock: %s\n* * * * * echo %s\n' "$i" "$i"; done >>"$FILE"
 	SOUND=$(for i in {1..20}; do [[ $(on c EXISTS "{$lock/$i}") != MOVED* ]] || echo "$i"; done)
 }
-short_pass() { try --crontab "$FILE" --io-timeout "$(lasting 500)ms" --connect-timeout "$(lasting 500)ms" "$lock"; }
+minute_has_left() { [ $(((60 - EPOCHSECONDS % 60) * 1000)) -gt "$1" ]; } # MS
+short_pass() {
+	local timeout
+	timeout=$(lasting 500)
+	# New jobs do not start if the pass defines them only in the next minute (rules.md: nothing old starts).
+	PATIENCE=60 wait_until minute_has_left $((4 * timeout + 5000))
+	try --crontab "$FILE" --io-timeout "${timeout}ms" --connect-timeout "${timeout}ms" "$lock"
+}
 assert_sound_jobs_ran() {
 	assert_status 69
 	assert_equal "$(sort -n <<<"$output")" "$SOUND"

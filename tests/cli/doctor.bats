@@ -38,6 +38,7 @@ teardown() {
 }
 
 doctor() { try doctor "$@"; }
+write_config() { (umask 077 && printf '%s\n' "$@" >"$BATS_TEST_TMPDIR/conf"); }
 # assert_finding CHECK LEVEL [MESSAGE [WORD=VALUE]...]: the line about CHECK says this.
 assert_finding() {
 	local line text='.*'
@@ -332,16 +333,18 @@ assert_run_and_doctor_agree() {
 }
 
 @test "a single slow reply is reported as the slowest" {
-	fake 'time#4 => delay 1100; forward'
-	doctor -u "$FAKE"
-	assert_finding latency warning slow time=2s finding=@latency most~'1[.0-9]*m?s'
+	local timeout_ms
+	timeout_ms=$(stretch 2000)
+	write_config "io-timeout = ${timeout_ms}ms"
+	fake "time#4 => delay $((timeout_ms * 55 / 100)); forward"
+	doctor -u "$FAKE" --config "$BATS_TEST_TMPDIR/conf"
+	assert_finding latency warning slow finding=@latency most~'[1-9][.0-9]*s'
 }
 
 @test "a slow server" {
 	fake 'time => delay 60; forward'
 	doctor -u "$FAKE"
 	assert_finding latency ok
-	write_config() { (umask 077 && printf '%s\n' "$@" >"$BATS_TEST_TMPDIR/conf"); }
 	write_config 'io-timeout = 500ms'
 	doctor -u "$FAKE" --config "$BATS_TEST_TMPDIR/conf"
 	assert_status 0

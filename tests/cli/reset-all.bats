@@ -132,17 +132,21 @@ lock_state() { netflock status --json "$1" | "$TESTS/tools/status_schema.py" 0.s
 	assert_status 0
 }
 
+# Start reset-all on a terminal and wait for its prompt about one lock.  It is confirmed when FILE exists.  Sets PID and OUT.
+prompt_until() { # FILE
+	background on_terminal "expect:$(answer reset-question locks="1 lock") " 'expect:go' 'send:y\n' -- \
+		bash -c '(until [ -e "$1" ]; do sleep 0.02; done; echo go) & exec "$0" reset-all' "$NETFLOCK" "$1"
+	wait_for_line "$OUT" 'y/N'
+}
+
 @test "who gets a lock while the question stands keeps it" {
 	hold "$lock"
 	local first=$HOLDER
 	background netflock "$lock" sh -c ': >"$0"; until [ -e "$0.go" ]; do sleep 0.02; done' "$BATS_TEST_TMPDIR/up"
 	local second=$PID
 	wait_for_waiters 1
-	background on_terminal "expect:$(answer reset-question locks="1 lock") " 'expect:go' 'send:y\n' -- \
-		bash -c '(until [ -e "$1" ]; do sleep 0.02; done; echo go) & exec "$0" reset-all' "$NETFLOCK" \
-		"$BATS_TEST_TMPDIR/up"
+	prompt_until "$BATS_TEST_TMPDIR/up"
 	local asking=$PID asked=$OUT
-	wait_for_line "$asked" 'y/N'
 	release_holder "$first"
 	finish "$asking"
 	assert_equal "$status" 0
@@ -154,10 +158,8 @@ lock_state() { netflock status --json "$1" | "$TESTS/tools/status_schema.py" 0.s
 
 @test "so does a new holder that has the token of the old one" {
 	hold "$lock" --token web1
-	background on_terminal 'expect:y/N' 'expect:go' 'send:y\n' -- \
-		bash -c '(until [ -e "$1" ]; do sleep 0.02; done; echo go) & exec "$0" reset-all' "$NETFLOCK" "$BATS_TEST_TMPDIR/up"
+	prompt_until "$BATS_TEST_TMPDIR/up"
 	local asking=$PID asked=$OUT
-	wait_for_line "$asked" 'y/N'
 	release_holder
 	hold "$lock" --token web1
 	: >"$BATS_TEST_TMPDIR/up"

@@ -42,9 +42,9 @@ rules() {
 	echo 'base/task ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; pthreads'
 	echo 'run/supervise/renewal|lock/file/file_wait|redis/url/resolve|run/workload/relay ; task_thread ; threads'
 	echo 'base/task|run/workload/command|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/supervise/renewal|run/stand_in|run/background|run/workload/launch|run/descriptor/local|run/workload/relay|crontab/room|crontab/children|crontab/sendmail ; task_fork|fork|vfork|_Fork|clone|posix_spawn.* ; processes'
-	echo 'redis/url/resolve|run/workload/descriptors|run/workload/scheduling|run/workload/script|run/workload/signals|base/proc|run/workload/workload|run/workload/observer|run/workload/init|run/workload/traits ; syscall ; system calls by their number'
+	echo 'redis/url/resolve|run/workload/descriptors|run/workload/scheduling|run/workload/script|run/workload/signals|base/proc|run/workload/workload|run/workload/observer|run/workload/init|run/verdict/traits ; syscall ; system calls by their number'
 	echo 'run/workload/command ; exec[lv].* ; exec'
-	echo 'run/workload/command|run/workload/workload|run/workload/tree|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/stand_in|run/job_run|run/workload/signals|run/descriptor/local|run/descriptor/witness|lock/file/file_operator|crontab/children|crontab/sendmail ; kill|sigqueue|killpg|pidfd_send_signal|tgkill ; signals to others'
+	echo 'run/workload/command|run/workload/workload|run/verdict/tree|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/stand_in|run/job_run|run/workload/signals|run/descriptor/local|run/descriptor/witness|lock/file/file_operator|crontab/children|crontab/sendmail ; kill|sigqueue|killpg|pidfd_send_signal|tgkill ; signals to others'
 	echo 'cmd/.*|options/.*|base/message ; printf|fprintf|vprintf|vfprintf|puts|fputs|putchar|putc|fputc|fwrite|perror|stdout|stderr|dprintf|vdprintf ; the terminal'
 	echo 'run/workload/scheduling ; sched_.*|setpriority|nice ; policies and priorities'
 	echo 'main ; setlocale ; a locale (118 system calls)'
@@ -74,6 +74,7 @@ layers() {
 	echo 'run/descriptor  a lock that belongs to a file descriptor'
 	echo 'run/supervise   the front and the keeper: renewal, deadlines, signals'
 	echo 'run/workload    the processes under a lock: finding and stopping them'
+	echo 'run/verdict     which of those processes are work, and which are daemons'
 	echo 'doctor          whether a server is fit for locks, and we may use it'
 	echo 'lock            a lock as its holder and an operator see it; the lock protocols'
 	echo 'redis/topology  finding the server: Sentinels, failover, cluster nodes'
@@ -147,6 +148,7 @@ check_layers() {
 		run run/descriptor
 		run/descriptor run/supervise
 		run/supervise run/workload
+		run/workload run/verdict
 		redis/topology redis/session
 		redis/session redis/tls
 		redis/tls redis/url

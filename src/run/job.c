@@ -12,7 +12,7 @@
 #include "run/notify.h"
 #include "run/supervise/ping.h"
 #include "run/workload/script.h"
-#include "run/workload/traits.h"
+#include "run/verdict/traits.h"
 
 #define HOUR_MS (INT64_C(3600) * 1000)
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=supervisor sanitized limit=60 */
-#include "run/workload/inference.h"
+#include "run/verdict/inference.h"
 
 #include <setjmp.h>
 #include <signal.h>

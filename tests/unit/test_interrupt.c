@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=supervisor sanitized limit=60 */
-#include "run/supervise/interrupt.h"
+#include "run/verdict/interrupt.h"
 
 #include <setjmp.h>
 #include <signal.h>

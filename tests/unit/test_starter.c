@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=supervisor sanitized limit=60 */
-#include "run/workload/starter.h"
+#include "run/verdict/starter.h"
 
 #include <setjmp.h>
 #include <signal.h>

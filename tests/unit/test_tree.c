@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=supervisor sanitized limit=60 */
-#include "run/workload/tree.h"
+#include "run/verdict/tree.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=supervisor sanitized limit=60 */
 /* A tree in shared memory outlives the keeper that was walking it. */
-#include "run/workload/tree.h"
+#include "run/verdict/tree.h"
 
 #include <setjmp.h>
 #include <signal.h>

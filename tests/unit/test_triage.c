@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=supervisor sanitized limit=60 */
-#include "run/supervise/triage.h"
+#include "run/verdict/triage.h"
 
 #include <setjmp.h>
 #include <signal.h>
@@ -41,7 +41,7 @@ struct row {
 };
 
 static void
-assert_verdicts(enum tree_verdict expected, const struct row *rows)
+assert_verdicts(enum triage_verdict expected, const struct row *rows)
 {
 	for (; rows->name != NULL; rows++) {
 		struct triage_process p = rows->process;
@@ -81,7 +81,7 @@ what_has_not_detached_or_is_awaited_is_work(void **state)
 	};
 
 	(void)state;
-	assert_verdicts(TREE_WORK, rows);
+	assert_verdicts(TRIAGE_WORK, rows);
 }
 
 static void
@@ -121,7 +121,7 @@ what_may_be_a_step_or_a_service_is_in_doubt(void **state)
 			.ignores_quit = true } },
 		{ "an unseen nohup &", &broken_pipe, { ORPHAN, NOHUP } },
 		{ "a child of a process in doubt", &killed,
-		    { .ancestor = TREE_DOUBTFUL } },
+		    { .ancestor = TRIAGE_DOUBTFUL } },
 		{ "its orphan", &lingering,
 		    { ORPHAN, NOHUP, .birth = TRIAGE_AFTER_END } },
 		{ "a nested keeper that lingers", &killed,
@@ -134,7 +134,7 @@ what_may_be_a_step_or_a_service_is_in_doubt(void **state)
 	};
 
 	(void)state;
-	assert_verdicts(TREE_DOUBTFUL, rows);
+	assert_verdicts(TRIAGE_DOUBTFUL, rows);
 }
 
 static void
@@ -166,7 +166,7 @@ what_only_seems_left_behind_is_named(void **state)
 	};
 
 	(void)state;
-	assert_verdicts(TREE_PRESUMED_DAEMON, rows);
+	assert_verdicts(TRIAGE_PRESUMED_DAEMON, rows);
 }
 
 static void
@@ -175,7 +175,7 @@ daemons_and_older_processes_are_spared(void **state)
 	static const struct row rows[] = {
 		{ "older than the lock", &killed, { .older = true } },
 		{ "a daemon's child", &killed,
-		    { .ancestor = TREE_PRESUMED_DAEMON } },
+		    { .ancestor = TRIAGE_PRESUMED_DAEMON } },
 		{ "an unseen daemon(3)", &killed, { DAEMONIZED } },
 		{ "an orphan of an undisturbed job", &running,
 		    { DAEMONIZED, .worker = true, .tie = TRIAGE_UNCLEAR } },
@@ -186,7 +186,7 @@ daemons_and_older_processes_are_spared(void **state)
 		{ "started by a process in doubt", &lingering,
 		    { ORPHAN, SESSION, .birth = TRIAGE_AFTER_END } },
 		{ "spared earlier", &lingering,
-		    { ORPHAN, .previous = TREE_DAEMON } },
+		    { ORPHAN, .previous = TRIAGE_DAEMON } },
 		{ "9>&- and status 143", &reported,
 		    { ORPHAN, NOHUP, .tie = TRIAGE_UNCLEAR } },
 		{ "left by a script that ends in time", &succeeded,
@@ -200,7 +200,7 @@ daemons_and_older_processes_are_spared(void **state)
 	};
 
 	(void)state;
-	assert_verdicts(TREE_DAEMON, rows);
+	assert_verdicts(TRIAGE_DAEMON, rows);
 }
 
 int

@@ -20,7 +20,7 @@
 #include "run/descriptor/suspects.h"
 #include "run/descriptor/witness.h"
 #include "run/workload/init.h"
-#include "run/workload/tree.h"
+#include "run/verdict/tree.h"
 #include "run/workload/workload.h"
 
 /*
@@ -143,7 +143,7 @@ counts_as_step(const struct workload *w, const struct tree_process *p)
 
 	return w->holders->final_survey && parent != NULL &&
 	       !tree_is_daemon(parent) &&
-	       (p->verdict == TREE_WORK || p->tie == 0);
+	       (p->verdict == TRIAGE_WORK || p->tie == 0);
 }
 
 /*

@@ -228,7 +228,7 @@ note_step(struct census *c, const struct tree_process *p,
 	}
 	if (c->has_workers || c->loop->job.work->incomplete)
 		lineage_tag_if_free(&c->loop->job.work->lineage, p->pid);
-	if (p->verdict != TREE_WORK)
+	if (p->verdict != TRIAGE_WORK)
 		return;
 	if (facts->seen && c->job.running) {
 		c->clients |= clients_of_process(p->pid);
@@ -383,13 +383,13 @@ follow_plan(struct census *c)
 }
 
 /* The milder of the verdicts on P's parent and on its session leader. */
-static enum tree_verdict
+static enum triage_verdict
 inherited_verdict(const struct census *c, struct tree *t,
     const struct tree_process *p, bool orphan)
 {
 	const struct tree_process *parent = tree_parent(t, p);
 	const struct tree_process *leader = tree_session_leader(t, p);
-	enum tree_verdict verdict = orphan ? TREE_WORK : parent->verdict;
+	enum triage_verdict verdict = orphan ? TRIAGE_WORK : parent->verdict;
 
 	if (leader == NULL || leader == p || is_job_session(c, p->session))
 		return verdict;
@@ -414,7 +414,7 @@ judge(struct census *c, struct tree *t, struct tree_process *p)
 	facts.ancestor = inherited_verdict(c, t, p, facts.orphan);
 	p->under_timeout |=
 	    c->main_is_timeout || (parent != NULL && parent->under_timeout);
-	if (facts.ancestor == TREE_WORK && !facts.older &&
+	if (facts.ancestor == TRIAGE_WORK && !facts.older &&
 	    (p - t->known < EXAMINED_MAX || facts.left_session))
 		examine(c, parent, p, &facts);
 	facts.shares_output = p->shares_output;
@@ -426,7 +426,7 @@ judge(struct census *c, struct tree *t, struct tree_process *p)
 	    facts.tie == TRIAGE_AWAITED || facts.tie == TRIAGE_CONTESTED ||
 	    (facts.tie <= TRIAGE_UNCLEAR && facts.worker && !facts.orphan);
 	p->verdict = triage_verdict(&c->job, &facts);
-	p->timed_step |= c->job.ended_normally && p->verdict == TREE_DOUBTFUL;
+	p->timed_step |= c->job.ended_normally && p->verdict == TRIAGE_DOUBTFUL;
 	p->judged = true;
 	c->has_timeout |= p->under_timeout;
 	if (!tree_is_spared(p))

@@ -11,10 +11,10 @@
 #ifndef CENSUS_H
 #define CENSUS_H
 
-#include "run/supervise/triage.h"
-#include "run/workload/family.h"
-#include "run/workload/moment.h"
-#include "run/workload/tree.h"
+#include "run/verdict/triage.h"
+#include "run/verdict/family.h"
+#include "run/verdict/moment.h"
+#include "run/verdict/tree.h"
 
 #define CENSUS_RING 256
 

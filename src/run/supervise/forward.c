@@ -7,10 +7,10 @@
 #include "base/deadline.h"
 #include "base/proc.h"
 #include "base/title.h"
-#include "run/supervise/interrupt.h"
-#include "run/workload/moment.h"
+#include "run/verdict/interrupt.h"
+#include "run/verdict/moment.h"
 #include "run/workload/signals.h"
-#include "run/workload/tree.h"
+#include "run/verdict/tree.h"
 
 /* timeout(1) and systemd signal netflock first, and the others after it. */
 #define DELAY (50 * DEADLINE_MS)

@@ -16,7 +16,7 @@
 #include "run/workload/descriptors.h"
 #include "run/workload/relay.h"
 #include "run/workload/signals.h"
-#include "run/workload/tree.h"
+#include "run/verdict/tree.h"
 
 struct front {
 	struct loop loop;

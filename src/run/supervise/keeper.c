@@ -20,7 +20,7 @@
 #include "run/supervise/renewal.h"
 #include "run/supervise/survivors.h"
 #include "run/workload/descriptors.h"
-#include "run/workload/sample.h"
+#include "run/verdict/sample.h"
 #include "run/workload/init.h"
 #include "run/workload/relay.h"
 #include "run/workload/scheduling.h"
@@ -110,6 +110,12 @@ receive_own_signals(struct keeper *k)
 	}
 }
 
+static struct sample_script
+script_of(const struct workload *w)
+{
+	return (struct sample_script){ &w->observer.process, &w->lineage, w->input };
+}
+
 static struct plan_event
 reap(struct loop *l)
 {
@@ -142,7 +148,7 @@ reap(struct loop *l)
 	e.end.waiter_died = workload_report(w) == WORKLOAD_REPORT_LOST;
 	if (e.end.wstatus == -1) {
 		e.end.inferred = sample_shows_interruption(
-		    &k->sample, w, sentry_script_signals(&page->sentry));
+		    &k->sample, script_of(w), sentry_script_signals(&page->sentry));
 		/* A signal to all may have ended the step in the meantime. */
 		receive_own_signals(k);
 	}
@@ -266,7 +272,7 @@ observe_main(struct keeper *k)
 
 	observer_subscribe(&w->observer);
 	if (!w->stopping && observer_may_miss_status(&w->observer))
-		sample_take(&k->sample, w);
+		sample_take(&k->sample, script_of(w));
 }
 
 static void

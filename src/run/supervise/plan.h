@@ -16,7 +16,7 @@
 #include <stdint.h>
 
 #include "base/deadline.h"
-#include "run/supervise/interrupt.h"
+#include "run/verdict/interrupt.h"
 
 /*
  * Renewal and surveys start after this time: most commands have ended by then,

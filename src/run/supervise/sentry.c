@@ -11,7 +11,7 @@
 #include "base/proc.h"
 #include "base/task.h"
 #include "base/title.h"
-#include "run/supervise/interrupt.h"
+#include "run/verdict/interrupt.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/observer.h"
 

@@ -11,7 +11,7 @@
 #include "base/proc.h"
 #include "base/signal_names.h"
 #include "run/workload/descriptors.h"
-#include "run/workload/traits.h"
+#include "run/verdict/traits.h"
 
 /* These do not end a process. */
 #define HARMLESS                                                           \

@@ -16,7 +16,7 @@
 
 #include <stdbool.h>
 
-#include "run/workload/tree.h"
+#include "run/verdict/tree.h"
 
 #define OBSERVER_RUNNING (-2)
 

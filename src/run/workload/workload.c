@@ -114,7 +114,7 @@ workload_group_add(struct workload_group *g, pid_t pid)
 static bool
 is_left_in_doubt(const struct workload *w, const struct tree_process *p)
 {
-	return w->sparing && p->verdict == TREE_DOUBTFUL && !w->stops_doubtful;
+	return w->sparing && p->verdict == TRIAGE_DOUBTFUL && !w->stops_doubtful;
 }
 
 bool
@@ -129,7 +129,7 @@ workload_includes(struct workload *w, struct tree *t, struct tree_process *p,
 {
 	if (workload_is_judged(w))
 		w->judge(w->judge_arg, t, p);
-	if (w->sparing && p->verdict == TREE_PRESUMED_DAEMON)
+	if (w->sparing && p->verdict == TRIAGE_PRESUMED_DAEMON)
 		workload_group_add(&w->presumed, p->pid);
 	if (w->sparing && tree_is_spared(p))
 		return false;

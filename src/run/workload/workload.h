@@ -17,9 +17,9 @@
 #include <sys/types.h>
 
 #include "base/proc.h"
-#include "run/workload/lineage.h"
+#include "run/verdict/lineage.h"
 #include "run/workload/observer.h"
-#include "run/workload/tree.h"
+#include "run/verdict/tree.h"
 
 struct holders;
 struct workload;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/workload/traits.h"
+#include "run/verdict/traits.h"
 
 #include <fcntl.h>
 #include <signal.h>

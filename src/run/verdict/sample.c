@@ -1,15 +1,14 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/workload/sample.h"
+#include "run/verdict/sample.h"
 
 #include <sys/resource.h>
 #include <unistd.h>
 
 #include "base/deadline.h"
 #include "base/proc.h"
-#include "run/workload/workload.h"
 
 static bool
-read_process(const struct workload *w, pid_t pid, struct inference_process *p)
+read_process(struct sample_script w, pid_t pid, struct inference_process *p)
 {
 	struct traits t, own;
 
@@ -17,20 +16,20 @@ read_process(const struct workload *w, pid_t pid, struct inference_process *p)
 		return false;
 	*p = (struct inference_process){ .traits = t,
 		.newly_ignored = t.ignored & ~own.ignored,
-		.input = traits_input(pid, own.pid, w->input),
+		.input = traits_input(pid, own.pid, w.input),
 		.nicer = getpriority(PRIO_PROCESS, (id_t)pid) -
 			 getpriority(PRIO_PROCESS, 0),
 		.bash_or_zsh = traits_is_bash_or_zsh(pid),
 		.waits = proc_sleep_of(pid) == PROC_AWAITS_CHILD,
 		.reads_pipe = proc_pipe(pid, STDIN_FILENO) != 0,
-		.null_input = w->input != -1 };
+		.null_input = w.input != -1 };
 	return true;
 }
 
 /* PID is the main process, or a step with that WAITER. */
 static void
 add_children(
-    struct sample *s, const struct workload *w, pid_t pid, pid_t waiter)
+    struct sample *s, struct sample_script w, pid_t pid, pid_t waiter)
 {
 	pid_t all[SAMPLE_CHILDREN], awaited[SAMPLE_CHILDREN];
 	size_t count = proc_children(pid, all, SAMPLE_CHILDREN - s->count);
@@ -55,16 +54,16 @@ add_children(
 			continue;
 		if (c->step && waiter == 0 && inference_has_background_sign(&p))
 			c->waiter = pid;
-		c->step |= moment_precedes(w->lineage.began, process) &&
+		c->step |= moment_precedes(w.lineage->began, process) &&
 			   inference_reads_to_end(&parent, &p.traits) &&
 			   traits_is_captured(all[i], pid);
 	}
 }
 
 void
-sample_take(struct sample *s, const struct workload *w)
+sample_take(struct sample *s, struct sample_script w)
 {
-	const struct tree_process *script = &w->observer.process;
+	const struct tree_process *script = w.process;
 	static struct sample now; /* more than some stacks have */
 
 	now.count = 0;
@@ -97,10 +96,10 @@ is_filter(const struct tree *orphans, pid_t pid)
 }
 
 static bool
-has_new_step(const struct sample *s, const struct workload *w)
+has_new_step(const struct sample *s, struct sample_script w)
 {
 	static struct tree orphans; /* more than some stacks have */
-	struct lineage recent = w->lineage;
+	struct lineage recent = *w.lineage;
 	struct inference_process p;
 
 	recent.began = s->taken;
@@ -117,7 +116,7 @@ has_new_step(const struct sample *s, const struct workload *w)
 
 bool
 sample_shows_interruption(
-    struct sample *s, const struct workload *w, uint64_t group_signals)
+    struct sample *s, struct sample_script w, uint64_t group_signals)
 {
 	for (size_t i = 0; i < s->count; i++)
 		s->children[i].alive = tree_lives(&s->processes[i]);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/workload/lineage.h"
+#include "run/verdict/lineage.h"
 
 #include <sys/resource.h>
 #include <unistd.h>

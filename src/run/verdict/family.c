@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/workload/family.h"
+#include "run/verdict/family.h"
 
 #include <stdlib.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
 #include "base/deadline.h"
-#include "run/workload/moment.h"
-#include "run/workload/tree.h"
+#include "run/verdict/moment.h"
+#include "run/verdict/tree.h"
 
 #define WRAPPERS_MAX 4
 #define CACHE_TIME (20 * DEADLINE_MS)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/workload/starter.h"
+#include "run/verdict/starter.h"
 
 #include <signal.h>
 #include <string.h>

@@ -20,8 +20,8 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "run/workload/moment.h"
-#include "run/workload/tree.h"
+#include "run/verdict/moment.h"
+#include "run/verdict/tree.h"
 
 struct lineage {
 	uint64_t tag;	     /* 0: there is none */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/supervise/interrupt.h"
+#include "run/verdict/interrupt.h"
 
 #include <signal.h>
 #include <sys/wait.h>

@@ -3,7 +3,7 @@
 #ifndef FAMILY_H
 #define FAMILY_H
 
-#include "run/workload/starter.h"
+#include "run/verdict/starter.h"
 
 #define FAMILY_YOUNGEST 16
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/workload/moment.h"
+#include "run/verdict/moment.h"
 
 #include <unistd.h>
 
 #include "base/deadline.h"
-#include "run/workload/tree.h"
+#include "run/verdict/tree.h"
 
 /* A pid that is further below one of the same tick has wrapped around. */
 #define PIDS_PER_TICK 1024

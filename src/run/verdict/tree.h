@@ -9,7 +9,7 @@
  * session and has no terminal; its descendants are daemons, too.  A session
  * with a terminal, as sudo(8) and script(1) start one, is still the job's.
  * This decides what a script or a descriptor takes with it when the lock is
- * lost.  An interruption has its own rule (supervise/triage.h).
+ * lost.  An interruption has its own rule (verdict/triage.h).
  *
  * Steps of use: tree_reserve(), in time; tree_begin(); tree_walk(), then
  * tree_lives() of each that was found, just before it is signalled.
@@ -22,17 +22,17 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "run/workload/starter.h"
+#include "run/verdict/starter.h"
 
 /* More than this many at once are found by the next walk. */
 #define TREE_MAX 8192
 
 /* What an interruption does with a process.  The last two are spared. */
-enum tree_verdict {
-	TREE_WORK,	      /* it is stopped before the release */
-	TREE_DOUBTFUL,	      /* it runs on, and keeps the lock */
-	TREE_PRESUMED_DAEMON, /* it runs on without the lock, and is named */
-	TREE_DAEMON
+enum triage_verdict {
+	TRIAGE_WORK,	      /* it is stopped before the release */
+	TRIAGE_DOUBTFUL,	      /* it runs on, and keeps the lock */
+	TRIAGE_PRESUMED_DAEMON, /* it runs on without the lock, and is named */
+	TRIAGE_DAEMON
 };
 
 /* Numbers are used again: only with its start one means the same process. */
@@ -50,7 +50,7 @@ struct tree_process {
 	/* Set by that judge: */
 	bool judged;
 	bool step;	  /* the job was seen to wait for it */
-	enum tree_verdict verdict;
+	enum triage_verdict verdict;
 	/* Its notes, as in struct triage_process: */
 	bool shares_output, under_timeout, timed_step;
 	unsigned char tie; /* 0: nothing is known yet */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/workload/tree.h"
+#include "run/verdict/tree.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -9,7 +9,6 @@
 #include <unistd.h>
 
 #include "base/proc.h"
-#include "run/workload/descriptors.h"
 
 /*
  * A walk needs two at the same time, for a directory and a file in it.  As many
@@ -40,8 +39,11 @@ tree_reserve(void)
 void
 tree_spend(void)
 {
-	for (int i = 0; i < SPARES; i++)
-		descriptors_close(&spares[i]);
+	for (int i = 0; i < SPARES; i++) {
+		if (spares[i] != -1)
+			close(spares[i]);
+		spares[i] = -1;
+	}
 }
 
 /* Whether ERROR leaves open if the process has ended, or hides from us. */
@@ -161,7 +163,7 @@ tree_is_daemon(const struct tree_process *p)
 bool
 tree_is_spared(const struct tree_process *p)
 {
-	return p->verdict >= TREE_PRESUMED_DAEMON;
+	return p->verdict >= TRIAGE_PRESUMED_DAEMON;
 }
 
 void

@@ -13,7 +13,7 @@
 #include <sys/types.h>
 
 #include "base/proc.h"
-#include "run/workload/traits.h"
+#include "run/verdict/traits.h"
 
 enum starter_state {
 	STARTER_UNKNOWN,	/* this observation shows nothing */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/workload/inference.h"
+#include "run/verdict/inference.h"
 
 #include <signal.h>
 

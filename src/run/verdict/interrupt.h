@@ -15,7 +15,7 @@
 
 #include "base/deadline.h"
 #include "base/signal_names.h"
-#include "run/workload/traits.h"
+#include "run/verdict/traits.h"
 
 #define INTERRUPT_REQUESTS \
 	(SIGNAL_BIT(SIGTERM) | SIGNAL_BIT(SIGINT) | SIGNAL_BIT(SIGQUIT))
@@ -30,7 +30,7 @@ struct interrupt_facts {
 	bool running;	  /* the main process has only closed the descriptor */
 	bool waiter_died; /* flock has, without reporting a status */
 	bool abandoned;	  /* the job has only ended because its file is gone */
-	bool inferred;	  /* it seems interrupted (workload/inference.h) */
+	bool inferred;	  /* it seems interrupted (verdict/inference.h) */
 	bool unwatched;	  /* the job can get signals that netflock does not */
 	bool timed;	  /* timeout(1) or the like may have cut off a step */
 	bool advisory;	  /* the job's processes need no lock */

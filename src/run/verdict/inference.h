@@ -21,7 +21,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "run/workload/traits.h"
+#include "run/verdict/traits.h"
 
 /* netflock was a foreground command of the script, so it is the reference. */
 struct inference_process {

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
-#include "run/supervise/triage.h"
+#include "run/verdict/triage.h"
 
 #include <signal.h>
 #include <sys/wait.h>
 
 #include "base/status.h"
-#include "run/supervise/interrupt.h"
+#include "run/verdict/interrupt.h"
 
 bool
 triage_is_cleanup(const struct triage_job *job, const struct triage_process *p)
@@ -114,11 +114,11 @@ tie_to_parent(const struct triage_job *job, const struct triage_process *p)
 enum triage_tie
 triage_tie(const struct triage_job *job, const struct triage_process *p)
 {
-	if (p->ancestor >= TREE_PRESUMED_DAEMON)
+	if (p->ancestor >= TRIAGE_PRESUMED_DAEMON)
 		return TRIAGE_INHERITED;
 	if (p->essential)
 		return TRIAGE_AWAITED;
-	if (p->ancestor == TREE_DOUBTFUL)
+	if (p->ancestor == TRIAGE_DOUBTFUL)
 		return TRIAGE_UNCLEAR;
 	if (!p->orphan)
 		return tie_to_parent(job, p);
@@ -151,21 +151,21 @@ has_detached(const struct triage_job *job, const struct triage_process *p)
 	return p->tie == TRIAGE_LEFT || !p->shares_output || job->descriptor;
 }
 
-static enum tree_verdict
+static enum triage_verdict
 verdict_after_interruption(
     const struct triage_job *job, const struct triage_process *p)
 {
 	if (p->tie == TRIAGE_INHERITED || (p->older && !p->essential) ||
 	    has_declined_lock(job, p))
-		return TREE_DAEMON;
-	if (p->lingers || (p->ancestor == TREE_DOUBTFUL && !p->essential))
-		return TREE_DOUBTFUL;
+		return TRIAGE_DAEMON;
+	if (p->lingers || (p->ancestor == TRIAGE_DOUBTFUL && !p->essential))
+		return TRIAGE_DOUBTFUL;
 	if (p->tie == TRIAGE_AWAITED || p->tie == TRIAGE_ATTACHED ||
 	    !has_detached(job, p))
-		return TREE_WORK;
+		return TRIAGE_WORK;
 	if (p->tie == TRIAGE_WENT_ON)
-		return TREE_PRESUMED_DAEMON;
-	return p->tie == TRIAGE_LEFT ? TREE_DAEMON : TREE_DOUBTFUL;
+		return TRIAGE_PRESUMED_DAEMON;
+	return p->tie == TRIAGE_LEFT ? TRIAGE_DAEMON : TRIAGE_DOUBTFUL;
 }
 
 /* design.md: an inner timeout */
@@ -180,23 +180,23 @@ was_cut_off(const struct triage_job *job, const struct triage_process *p)
 	/* ansible-playbook turns Ctrl-C into an ordinary failure. */
 	if (p->task && status > 0)
 		return true;
-	return p->ancestor == TREE_DOUBTFUL ||
+	return p->ancestor == TRIAGE_DOUBTFUL ||
 	       (p->orphan && (p->timed_step || (expired && p->under_timeout)));
 }
 
-enum tree_verdict
+enum triage_verdict
 triage_verdict(const struct triage_job *job, const struct triage_process *p)
 {
-	enum tree_verdict verdict = verdict_after_interruption(job, p);
+	enum triage_verdict verdict = verdict_after_interruption(job, p);
 
-	if (verdict >= TREE_PRESUMED_DAEMON)
-		return job->ended_normally && !was_cut_off(job, p) ? TREE_DAEMON
+	if (verdict >= TRIAGE_PRESUMED_DAEMON)
+		return job->ended_normally && !was_cut_off(job, p) ? TRIAGE_DAEMON
 								   : verdict;
 	/* From now on, a new process can only stem from one in doubt. */
 	if (job->lingering)
-		return p->previous >= TREE_PRESUMED_DAEMON ? p->previous
-							   : TREE_DOUBTFUL;
+		return p->previous >= TRIAGE_PRESUMED_DAEMON ? p->previous
+							   : TRIAGE_DOUBTFUL;
 	if (job->ended_normally)
-		return was_cut_off(job, p) ? TREE_DOUBTFUL : TREE_DAEMON;
+		return was_cut_off(job, p) ? TRIAGE_DOUBTFUL : TRIAGE_DAEMON;
 	return verdict;
 }

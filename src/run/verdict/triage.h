@@ -18,8 +18,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "run/workload/starter.h"
-#include "run/workload/tree.h"
+#include "run/verdict/starter.h"
+#include "run/verdict/tree.h"
 
 /* What is known about a process and its starter. */
 enum triage_tie {
@@ -57,8 +57,8 @@ struct triage_job {
 
 struct triage_process {
 	enum triage_tie tie;	    /* as last decided */
-	enum tree_verdict previous; /* ditto */
-	enum tree_verdict ancestor; /* of its parent or session leader */
+	enum triage_verdict previous; /* ditto */
+	enum triage_verdict ancestor; /* of its parent or session leader */
 	bool essential;	   /* it is work by its role, or is being stopped */
 	bool older;	   /* than the lock, and without its descriptor */
 	bool left_session; /* of the job, and of the job's steps */
@@ -87,7 +87,7 @@ struct triage_process {
 enum triage_tie triage_tie(
     const struct triage_job *job, const struct triage_process *p);
 /* The verdict on P, which has that tie. */
-enum tree_verdict triage_verdict(
+enum triage_verdict triage_verdict(
     const struct triage_job *job, const struct triage_process *p);
 /*
  * Whether P may belong to the running trap of a step that has got the

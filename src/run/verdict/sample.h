@@ -8,13 +8,17 @@
 #ifndef SAMPLE_H
 #define SAMPLE_H
 
-#include "run/workload/inference.h"
-#include "run/workload/moment.h"
-#include "run/workload/tree.h"
+#include "run/verdict/inference.h"
+#include "run/verdict/lineage.h"
+#include "run/verdict/tree.h"
 
 #define SAMPLE_CHILDREN 128
 
-struct workload;
+struct sample_script {
+	const struct tree_process *process;
+	const struct lineage *lineage;
+	int input; /* from traits_keep_input() */
+};
 
 struct sample {
 	struct moment taken;
@@ -24,9 +28,9 @@ struct sample {
 	struct tree_process processes[SAMPLE_CHILDREN]; /* in the same order */
 };
 
-void sample_take(struct sample *s, const struct workload *w);
+void sample_take(struct sample *s, struct sample_script script);
 /* GROUP_SIGNALS are SIGNAL_BITs.  This may examine all of /proc. */
 bool sample_shows_interruption(
-    struct sample *s, const struct workload *w, uint64_t group_signals);
+    struct sample *s, struct sample_script script, uint64_t group_signals);
 
 #endif

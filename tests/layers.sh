@@ -42,7 +42,7 @@ rules() {
 	echo 'base/task ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; pthreads'
 	echo 'run/supervise/renewal|lock/file/file_wait|redis/url/resolve|run/workload/relay ; task_thread ; threads'
 	echo 'base/task|run/workload/command|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/supervise/renewal|run/stand_in|run/background|run/workload/launch|run/descriptor/local|run/workload/relay|crontab/room|crontab/children|crontab/sendmail ; task_fork|fork|vfork|_Fork|clone|posix_spawn.* ; processes'
-	echo 'redis/url/resolve|run/workload/descriptors|run/workload/scheduling|run/workload/script|run/workload/signals|base/proc|run/workload/workload|run/workload/observer|run/workload/init|run/verdict/traits ; syscall ; system calls by their number'
+	echo 'redis/url/resolve|run/workload/descriptors|run/workload/scheduling|run/workload/script|run/workload/signals|base/proc|run/workload/workload|run/workload/observer|run/workload/init|run/verdict/streams ; syscall ; system calls by their number'
 	echo 'run/workload/command ; exec[lv].* ; exec'
 	echo 'run/workload/command|run/workload/workload|run/verdict/tree|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/stand_in|run/job_run|run/workload/signals|run/descriptor/local|run/descriptor/witness|lock/file/file_operator|crontab/children|crontab/sendmail ; kill|sigqueue|killpg|pidfd_send_signal|tgkill ; signals to others'
 	echo 'cmd/.*|options/.*|base/message ; printf|fprintf|vprintf|vfprintf|puts|fputs|putchar|putc|fputc|fwrite|perror|stdout|stderr|dprintf|vdprintf ; the terminal'
@@ -164,6 +164,10 @@ check_run() {
 	local made
 	make_cycle options run
 	check "the plan is a pure function" "$(impure "$build"/obj/run/supervise/plan*.o 2>&1)"
+	check "the verdicts on processes are pure functions" \
+		"$(impure "$build"/obj/run/verdict/{verdict,job_notes,proctab,family,starter,triage,inference}.o 2>&1 |
+			grep -vE ' uses ((job_notes|proctab|family|starter|triage|moment)_.*|strcmp|__memcpy_chk)$' |
+			grep -vE ' uses (tree_(parent|session_leader|is_spared)|traits_is_(.*shell|server|timeout))$')"
 	check_finds "a plan that calls another module is found" "$(impure "${made[1]}")"
 }
 

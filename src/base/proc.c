@@ -145,19 +145,23 @@ proc_end(struct proc_listing *l)
 }
 
 int
-proc_stat_all(pid_t pid, int64_t fields[static PROC_FIELDS])
+proc_stat_named(pid_t pid, int64_t fields[static PROC_FIELDS], char *name)
 {
 	char line[STAT_SIZE];
-	const char *at;
+	const char *opening, *at;
 
 	if (proc_read(PROC_PATH("%d/stat", pid), line, sizeof(line)) == -1)
 		return -1;
 	/* The second field, the name, may contain blanks and parentheses. */
+	opening = strchr(line, '(');
 	at = strrchr(line, ')');
-	if (at == NULL) {
+	if (opening == NULL || at == NULL) {
 		errno = ESRCH;
 		return -1;
 	}
+	if (name != NULL)
+		snprintf(name, PROC_NAME_SIZE, "%.*s", (int)(at - opening) - 1,
+		    opening + 1);
 	for (int i = PROC_STATE; i < PROC_FIELDS; i++) {
 		at = at == NULL ? NULL : strchr(at + 1, ' ');
 		fields[i] = at == NULL	      ? -1
@@ -167,20 +171,18 @@ proc_stat_all(pid_t pid, int64_t fields[static PROC_FIELDS])
 	return 0;
 }
 
+int
+proc_stat_all(pid_t pid, int64_t fields[static PROC_FIELDS])
+{
+	return proc_stat_named(pid, fields, NULL);
+}
+
 int64_t
 proc_stat(pid_t pid, enum proc_field field)
 {
 	int64_t fields[PROC_FIELDS];
 
 	return proc_stat_all(pid, fields) == -1 ? -1 : fields[field];
-}
-
-bool
-proc_is_exiting(pid_t pid)
-{
-	int64_t flags = proc_stat(pid, PROC_FLAGS);
-
-	return flags == -1 || (flags & PROC_EXITING) != 0;
 }
 
 /* What follows LABEL in the status of PID, until the next call; or NULL. */
@@ -290,17 +292,8 @@ proc_sleep_of(pid_t pid)
 	if (strstr(text, "do_wait") != NULL ||
 	    strstr(text, "sigsuspend") != NULL)
 		return PROC_AWAITS_CHILD;
-	return proc_stat(pid, PROC_THREADS) == 1 ? PROC_AWAITS_OTHER
-						 : PROC_AWAITS_UNKNOWN;
-}
-
-bool
-proc_reads_pipe(pid_t pid)
-{
-	char text[128];
-
-	proc_read(PROC_PATH("%d/wchan", pid), text, sizeof(text));
-	return strstr(text, "pipe_read") != NULL;
+	return strstr(text, "pipe_read") != NULL ? PROC_AWAITS_PIPE
+						 : PROC_AWAITS_OTHER;
 }
 
 size_t
@@ -323,20 +316,17 @@ proc_children(pid_t pid, pid_t *dst, size_t size)
 }
 
 size_t
-proc_pipeline(const pid_t *children, size_t count)
-{
-	for (size_t i = 1; i < count; i++)
-		if (!is_piped(children[i], children[i - 1]))
-			return i;
-	return count;
-}
-
-size_t
 proc_awaited_children(pid_t pid, pid_t *dst, size_t size)
 {
+	size_t count;
+
 	if (proc_sleep_of(pid) != PROC_AWAITS_CHILD)
 		return 0;
-	return proc_pipeline(dst, proc_children(pid, dst, size));
+	count = proc_children(pid, dst, size);
+	for (size_t i = 1; i < count; i++)
+		if (!is_piped(dst[i], dst[i - 1]))
+			return i;
+	return count;
 }
 
 pid_t

@@ -67,12 +67,12 @@ enum proc_field {
 };
 /* Returns 0, or -1 (errno).  A field that the kernel lacks is -1. */
 int proc_stat_all(pid_t pid, int64_t fields[static PROC_FIELDS]);
+/* The same, with what proc_name() gives in NAME, unless that is NULL. */
+int proc_stat_named(pid_t pid, int64_t fields[static PROC_FIELDS], char *name);
 /* One field; -1 if it cannot be read. */
 int64_t proc_stat(pid_t pid, enum proc_field field);
 /* PF_EXITING in PROC_FLAGS.  A main thread that has ended alone has it too. */
 #define PROC_EXITING 0x4
-/* Whether PID has that flag, or is gone. */
-bool proc_is_exiting(pid_t pid);
 #define PROC_NAME_SIZE 17
 /* The name of PID, as ps(1) shows it; "" if it cannot be read. */
 void proc_name(pid_t pid, char dst[static PROC_NAME_SIZE]);
@@ -98,16 +98,13 @@ bool proc_hides_fds(pid_t pid);
 enum proc_sleep {
 	PROC_AWAITS_UNKNOWN, /* it runs, or /proc does not tell */
 	PROC_AWAITS_OTHER,
+	PROC_AWAITS_PIPE, /* to read from it */
 	PROC_AWAITS_CHILD /* in wait(2), or for shells in sigsuspend(2) */
 };
-/* What PID sleeps for.  With several threads, that is never just "other". */
+/* What the main thread of PID sleeps for. */
 enum proc_sleep proc_sleep_of(pid_t pid);
-/* Whether PID sleeps in a read from a pipe. */
-bool proc_reads_pipe(pid_t pid);
 /* Up to SIZE children of its main thread, youngest first.  Returns how many. */
 size_t proc_children(pid_t pid, pid_t *dst, size_t size);
-/* How many of those COUNT CHILDREN form the youngest pipeline. */
-size_t proc_pipeline(const pid_t *children, size_t count);
 /*
  * Put the children that PID appears to wait for into DST, at most SIZE, and
  * return their number.  They are its youngest child and the earlier stages of

@@ -12,7 +12,7 @@
 #include "run/notify.h"
 #include "run/supervise/ping.h"
 #include "run/workload/script.h"
-#include "run/verdict/traits.h"
+#include "run/verdict/streams.h"
 
 #define HOUR_MS (INT64_C(3600) * 1000)
 
@@ -41,7 +41,7 @@ job_open(struct job *job, const struct job_spec *spec, struct failure *f)
 	job->keeps_definition = spec->lock.keeps_definition;
 	job->link = job->relay = job->fdlock.marker.probe = -1;
 	job->work.pidfd = job->work.event_fd = job->work.wstatus = -1;
-	job->work.input = traits_keep_input();
+	job->work.input = streams_keep_input();
 	job->work.reap_at = DEADLINE_NEVER;
 	owner_self(&job->owner, spec->caller.login, argv, spec->reason);
 	scheduling_take(&job->scheduling);

@@ -7,91 +7,9 @@
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031  # the helpers set variables; inner shells expand their words
 load common
 load process
-
-setup() {
-	common_setup
-	cd "$BATS_TEST_TMPDIR" || return
-	lock=$(realpath .)/file
-	export lock PATH=$PWD:$PATH
-	ln -s "$NETFLOCK" flock
-	mkfifo go never
-	# "idle NAME" stands for a step or a service.  "server NAME" also handles the signals that "&" and nohup ignore.
-	printf '#!/bin/sh\nexec 3>&- 9>&-; echo $$ >"$1.pid"; exec cat never\n' >idle
-	cat >server <<-'EOF'
-		#!/usr/bin/perl
-		$SIG{$_} = sub {} for qw(HUP INT QUIT);
-		open my $file, ">", "$ARGV[0].pid"; print $file "$$\n"; close $file;
-		sleep 600;
-	EOF
-	# Like ansible-playbook, this forks a worker that detaches for each task, and polls for its end.
-	cat >playbook <<-'EOF'
-		#!/usr/bin/perl
-		use POSIX;
-		for $task (@ARGV) {
-			unless ($worker = fork) { setsid; open STDIN, "+</dev/null"; `$task`; exit }
-			select undef, undef, undef, 0.05 until waitpid $worker, WNOHANG;
-		}
-	EOF
-	chmod +x idle server playbook
-}
-
-# start SHELL JOB: the script's parent does not reap it, so that every kernel shows its status.
-start() {
-	local words=("$1" job) take=''
-	case ${FORM:=command} in
-	command) words=("$NETFLOCK" "$lock" "${words[@]}") ;;
-	file) words=("$NETFLOCK" -u "file:$PWD" name "${words[@]}") ;;
-	script) take='"$NETFLOCK" acquire --pid $$ "$lock" >/dev/null || exit' ;;
-	descriptor) take='exec 9>file; flock 9 || exit' ;;
-	link) words=(setsid flock -o file "${words[@]}") ;;
-	esac
-	CASE="$1: $2"
-	rm -f ./*.pid shell
-	printf '%s\n' "$take" 'echo $$ >shell' "{ $2" '} 9>&-' >job
-	background sh -c 'env --default-signal "$@" & exec sleep 600' sh ${IGNORED:+"--ignore-signal=$IGNORED"} "${words[@]}"
-}
-started() {
-	local name
-	for name; do wait_until test -s "$name.pid"; done
-	wait_for_survey
-}
-interrupt() { kill "-$1" "$(<shell)"; }
-
-# Exactly these run when the keeper has released the lock.  They are ended afterwards.
-assert_survivors() {
-	local file left=()
-	wait_until no_keeper
-	for file; do wait_until test -s "$file.pid"; done
-	for file in *.pid; do
-		process_gone "$(<"$file")" && continue
-		left+=("${file%.pid}")
-		kill "$(<"$file")"
-	done
-	kill "$PID"
-	assert_equal "${left[*]}" "$*" "$CASE: survivors"
-}
-
-lock_status() {
-	if [ "$FORM" = file ]; then netflock status -u "file:$PWD" name; else netflock status "$lock"; fi
-}
-is_kept_for() { lock_status | grep -q "kept for.* $(<"$1.pid") ("; }
-# Exactly these run on, are named, and keep the lock until they are ended.
-assert_in_doubt() {
-	local file
-	for file in *.pid; do [[ " $* " == *" ${file%.pid} "* ]] || wait_until process_gone "$(<"$file")"; done
-	case $FORM in
-	script | descriptor) try -n --io-timeout 10s --ttl 5m "$lock" true ;; # this waits for the keeper's decision
-	*) wait_for_line "$ERR" "keeping the lock for.* $(<"$1.pid") .*may still be at work" ;;
-	esac
-	for file; do
-		wait_until is_kept_for "$file" || fail "$CASE: $file does not keep the lock"
-		kill -KILL "$(<"$file.pid")"
-	done
-	assert_survivors
-}
+load bystanders
 
 @test "a daemon lives if its starter went on or exited without it" {
-	needs_kcmp
 	for shell in dash bash zsh; do
 		start $shell 'setsid -f idle a; setsid idle b & setsid server c & nohup idle d >log 2>&1 & (nohup idle e &)
 			setsid sh -c "idle f &"; python3 -c "import subprocess as s; s.Popen([\"idle\", \"g\"], start_new_session=True)"
@@ -129,7 +47,6 @@ assert_in_doubt() {
 }
 
 @test "a detached process keeps the lock if its starter may be waiting for it" {
-	needs_kcmp
 	local shell job
 	while read -r shell job; do
 		start "$shell" "$job"
@@ -142,112 +59,45 @@ assert_in_doubt() {
 		bash setsid idle a >log 2>&1 & perl -e '$SIG{INT} = sub {}; `echo $$ >b.pid`; sleep 600' & wait
 		bash nohup idle a >log 2>&1 & server b & wait
 		dash idle b & p=$!; nohup idle a >log 2>&1 & wait $p
-		dash idle b & nohup idle a >log 2>&1 & timeout 600 tail -f /dev/null | cat
-		bash idle b & setsid idle a & while read -r _; do :; done < <(tail -f /dev/null)
 		dash idle b & python3 -c 'import subprocess as s; s.run(["server", "a"], start_new_session=True, stdin=s.DEVNULL, stdout=s.DEVNULL, timeout=600)'
 		dash idle b & playbook 'idle a'
 	EOF
 }
 
-@test "so it does if the shell had gone on, and then waits among other children" {
-	needs_kcmp
+# In the descriptor form, the job's shell closes the descriptor for all that it starts.
+assert_in_doubt_unless_closed() { if [ "$FORM" = descriptor ]; then assert_survivors "$@"; else assert_in_doubt "$@"; fi; }
+
+@test "so it does if its shell follows a log, unless that has closed the descriptor for it" {
+	local shell job
+	while read -r shell job; do
+		start "$shell" "$job"
+		started a b
+		interrupt KILL
+		assert_in_doubt_unless_closed a
+	done <<-'EOF'
+		dash idle b & nohup idle a >log 2>&1 & timeout 600 tail -f /dev/null | cat
+		bash idle b & setsid idle a & while read -r _; do :; done < <(tail -f /dev/null)
+	EOF
+}
+
+@test "without kcmp, a background sibling is still told from a step" {
+	REFUSED=kcmp start bash 'setsid idle a & true; (cd .; exec idle b) & wait'
+	started a b
+	interrupt KILL
+	assert_in_doubt a
+	REFUSED=kcmp start bash 'setsid idle a & idle b; true'
+	started a b
+	interrupt KILL
+	assert_survivors a
+}
+
+@test "a process keeps the lock if the shell had gone on, and then waits among other children" {
 	start bash 'nohup idle a >log 2>&1 & cat go; setsid server b >log 2>&1 & wait'
 	started a
 	echo >go
 	started b
 	interrupt TERM
 	assert_in_doubt a b
-}
-
-# next_task_and_die [worker]: with that word, the worker dies too.
-next_task_and_die() {
-	local victims
-	victims=$(pgrep -P "$(<shell)")
-	: >go
-	wait_until test -s a.pid
-	victims+=${1:+ $(pgrep -P "$victims")}
-	interrupt TERM
-	for pid in $victims; do
-		kill -KILL "$pid"
-		wait_until process_gone "$pid"
-	done
-	wait_until process_gone "$(<shell)"
-}
-
-@test "so does a forked worker that the keeper has never seen, and its task" {
-	for victim in '' worker; do
-		start bash "trap : EXIT; playbook 'cat go' 'idle a'"
-		wait_until eval '[ "$(named cat)" ]'
-		wait_for_survey
-		unseen next_task_and_die $victim
-		assert_in_doubt a
-	done
-}
-
-# slow_to_die [worker]: a dying process has no streams any more while the kernel closes its inotify instances.
-slow_to_die() {
-	cat >slow.py <<-'EOF'
-		import ctypes, os, sys, time
-		if sys.argv[1:] and os.fork() == 0:
-		    os.setsid()
-		    os.dup2(os.open(os.devnull, os.O_RDWR), 0)
-		    print(os.getpid(), file=open("a.pid", "w"), flush=True)
-		else:
-		    libc = ctypes.CDLL(None)
-		    for _ in range(10):
-		        libc.inotify_add_watch(libc.inotify_init(), b"never", 1)
-		    print(os.getpid(), file=open("b.pid", "w"), flush=True)
-		time.sleep(600)
-	EOF
-	echo python3 slow.py "$@"
-}
-
-@test "a worker keeps the lock although its parent is slow to die" {
-	needs_kcmp
-	start dash "$(slow_to_die worker); true"
-	started a b
-	interrupt KILL
-	assert_in_doubt a
-}
-
-has_no_memory() { [ -z "$(tr -d '\0' <"/proc/$1/cmdline")" ]; }
-is_gone_or_kept_for() { process_gone "$(<"$1.pid")" || is_kept_for "$1"; }
-next_task_and_die_slowly() {
-	next_task_and_die ''
-	kill -KILL "$(<b.pid)"
-	wait_until has_no_memory "$(<b.pid)"
-}
-
-# While the kernel frees its memory, a dying process has no stack, but still has its streams.
-@test "a task is not spared because its worker is slow to die" {
-	cat >slow.py <<-'EOF'
-		import mmap, os, subprocess
-		for task, pages in (["cat", "go"], 1), (["idle", "a"], 100000):
-		    if os.fork() == 0:
-		        os.setsid()
-		        os.dup2(os.open(os.devnull, os.O_RDWR), 0)
-		        memory = mmap.mmap(-1, pages * 4096, mmap.MAP_SHARED | mmap.MAP_POPULATE)
-		        print(os.getpid(), file=open("b.pid", "w"), flush=True)
-		        os._exit(subprocess.call(task, stdout=subprocess.PIPE))
-		    os.wait()
-	EOF
-	start dash 'python3 slow.py; true'
-	wait_until eval '[ "$(named cat)" ]'
-	wait_for_survey
-	unseen next_task_and_die_slowly
-	# It is stopped only if the keeper still finds the worker.
-	wait_until is_gone_or_kept_for a
-	kill -KILL "$(<a.pid)" || process_gone "$(<a.pid)"
-	assert_survivors
-}
-
-@test "a service does not pass for the parallel step of a sibling that is slow to die" {
-	start dash "setsid idle a & setsid $(slow_to_die) >log & wait \$!; echo >waited; tail -f /dev/null"
-	started a b
-	kill "$(<b.pid)"
-	wait_for_file waited
-	interrupt KILL
-	assert_in_doubt a
 }
 
 @test "among many children, each gets its own verdict" {
@@ -312,7 +162,7 @@ watch_polling() {
 		start $shell "nohup idle a >log 2>&1 & $poll"
 		watch_polling
 		interrupt KILL
-		assert_in_doubt a
+		assert_in_doubt_unless_closed a
 		start $shell "nohup idle a >log 2>&1 & $poll; x=\$(idle step)"
 		watch_polling
 		: >up
@@ -334,7 +184,6 @@ watch_polling() {
 }
 
 @test "no daemon is stopped, and no step is spared, if the script's caller has ignored INT and QUIT" {
-	needs_kcmp
 	for shell in dash bash; do
 		IGNORED=INT,QUIT start $shell 'setsid idle daemon >log 2>&1 & setsid server step; true'
 		started daemon step

@@ -13,7 +13,7 @@
 #   background CMD...         any command: $PID, its output in $OUT and $ERR (files); finish [PID] waits, sets $status
 #   wait_until CMD...         until CMD succeeds, at most $PATIENCE seconds; wait_for_line FILE REGEX; wait_for_waiters N [NAME]
 #   "$WITH_HOSTNAME" NAME CMD...   run a program for which the host has that name
-#   needs_root, needs_namespaces, needs_ptrace, needs_kcmp   skip a test that lacks a privilege: privileges.bash
+#   needs_root, needs_namespaces, needs_ptrace   skip a test that lacks a privilege: privileges.bash
 #   terms TTL [KILL_AFTER [IO_TIMEOUT]]   $TERMS, options for a short lease; when what is due under it
 #   server_stop _cont _kill _restart [OPTION]... ; server_start [OPTION]... (in setup_file); server_tcp; server_set NAME VALUE...
 #   assert_status, assert_output, assert_stderr, ... : below

@@ -6,7 +6,6 @@
 #   needs_root         it acts as another user, or gives files to one; root in a user namespace cannot
 #   needs_namespaces   it creates or enters namespaces, or mounts something
 #   needs_ptrace       it attaches to netflock, or reads its private entries in /proc, such as fd, maps and environ
-#   needs_kcmp         netflock must tell two openings of /dev/null apart, which takes kcmp(2)
 #
 # Each probe tries the operation, because seccomp, AppArmor and Yama can refuse what the uid and the capabilities allow.
 
@@ -16,4 +15,3 @@ may_create_namespaces() { unshare --net --pid --fork --mount-proc true 2>/dev/nu
 needs_root() { is_root || skip "missing privilege: root"; }
 needs_namespaces() { may_create_namespaces || skip "missing privilege: namespaces"; }
 needs_ptrace() { "$TOOLS/may_trace" || skip "missing privilege: ptrace"; }
-needs_kcmp() { "$TOOLS/may_kcmp" || skip "missing privilege: kcmp"; }

@@ -26,13 +26,13 @@ static const struct triage_job trapped = { .wstatus = SIGTERM,
 	.handled = TERM };
 static const struct triage_job broken_pipe = { .wstatus = SIGPIPE };
 static const struct triage_job reported = {
-	.wstatus = 143 << 8, .descriptor = true, .waiting = true
+	.wstatus = 143 << 8, .descriptor = true, .phase.waiting = true
 };
 static const struct triage_job lingering = { .wstatus = SIGKILL,
-	.lingering = true };
+	.phase.lingering = true };
 static const struct triage_job timed_out = { .wstatus = 124 << 8,
-	.ended_normally = true };
-static const struct triage_job succeeded = { .ended_normally = true };
+	.phase.ended_normally = true };
+static const struct triage_job succeeded = { .phase.ended_normally = true };
 
 struct row {
 	const char *name;
@@ -93,8 +93,11 @@ what_may_be_a_step_or_a_service_is_in_doubt(void **state)
 		{ "other work, then a poll", &running,
 		    { SESSION, .tie = TRIAGE_WENT_ON,
 			.starter = STARTER_MAY_WAIT } },
-		{ "a poll after 9>&-", &descriptor,
+		{ "a possible wait after 9>&-", &descriptor,
 		    { NOHUP, .starter = STARTER_MAY_WAIT } },
+		{ "9>&-, then wait -n in a loop", &descriptor,
+		    { NOHUP, .tie = TRIAGE_CONTESTED,
+			.starter = STARTER_DISOWNS } },
 		{ "one of two children", &running,
 		    { NOHUP, .starter = STARTER_WAITS_FOR_SOME } },
 		{ "the same after status 143", &reported,
@@ -147,6 +150,9 @@ what_only_seems_left_behind_is_named(void **state)
 		    { SESSION, .starter = STARTER_PAUSES } },
 		{ "nohup and 9>&-, then sleep", &descriptor,
 		    { NOHUP, .starter = STARTER_PAUSES } },
+		{ "nohup and 9>&-, then a poll", &descriptor,
+		    { NOHUP, .tie = TRIAGE_UNCLEAR,
+			.starter = STARTER_DISOWNS } },
 		{ "a service while the trap sleeps", &running,
 		    { NOHUP, .tie = TRIAGE_WENT_ON, .starter = STARTER_PAUSES,
 			.birth = TRIAGE_BEFORE_SIGNAL } },
@@ -186,7 +192,7 @@ daemons_and_older_processes_are_spared(void **state)
 		{ "started by a process in doubt", &lingering,
 		    { ORPHAN, SESSION, .birth = TRIAGE_AFTER_END } },
 		{ "spared earlier", &lingering,
-		    { ORPHAN, .previous = TRIAGE_DAEMON } },
+		    { ORPHAN, .verdict = TRIAGE_DAEMON } },
 		{ "9>&- and status 143", &reported,
 		    { ORPHAN, NOHUP, .tie = TRIAGE_UNCLEAR } },
 		{ "left by a script that ends in time", &succeeded,

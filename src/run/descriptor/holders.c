@@ -19,8 +19,8 @@
 #include "run/descriptor/marker.h"
 #include "run/descriptor/suspects.h"
 #include "run/descriptor/witness.h"
+#include "run/verdict/verdict.h"
 #include "run/workload/init.h"
-#include "run/verdict/tree.h"
 #include "run/workload/workload.h"
 
 /*
@@ -57,7 +57,6 @@ struct holders {
 	char path[PATH_MAX]; /* of the file; "": it does not name the lock */
 	/* The main process has left the job; its orphans are not in it. */
 	bool main_left;
-	bool final_survey;	      /* see before_stop() */
 	bool remote;		      /* a test of the marker can hang */
 	struct tree_process launched; /* the command, once it is ... */
 	_Atomic bool announced;
@@ -120,70 +119,60 @@ is_holder(const struct workload *w, const struct tree_process *p)
 }
 
 /*
- * Whether P is an orphan of a main process that is still in the job.  A survey
+ * Whether the orphan P is of a main process that is still in the job.  A survey
  * can take it for a holder, because every child is one until its redirections.
  */
 static bool
 is_orphan_of_main(const struct workload *w, const struct tree_process *p)
 {
-	return !w->holders->main_left &&
-	       tree_parent(&w->holders->likely, p) == NULL &&
-	       lineage_is_orphan(&w->lineage, p) &&
+	return !w->holders->main_left && lineage_is_orphan(&w->lineage, p) &&
 	       (w->stopping || tree_runs(&w->observer.process));
 }
 
 /*
- * Whether the final survey finds P as a child of the job that is either work or
- * too new to tell.  No later survey could decide that.
+ * Set the home of P, after that of its parent.  A holder that closes the
+ * descriptor leaves the job, unless it descends from a process that is in it.
+ * Its children go with it, except those that are already being stopped.
  */
-static bool
-counts_as_step(const struct workload *w, const struct tree_process *p)
+static void
+locate(const struct workload *w, struct tree_process *p)
 {
 	const struct tree_process *parent = tree_parent(&w->holders->likely, p);
+	bool settled = parent == NULL || (w->stopping && p->role != UNTESTED);
 
-	return w->holders->final_survey && parent != NULL &&
-	       !tree_is_daemon(parent) &&
-	       (p->verdict == TRIAGE_WORK || p->tie == 0);
+	p->has_lock = is_holder(w, p);
+	if (p->has_lock)
+		p->home = p->session;
+	else if (p->role == HOLDER && parent == NULL)
+		p->home =
+		    is_orphan_of_main(w, p) ? w->lineage.root.session : -1;
+	else if (p->role == HOLDER || !settled)
+		p->home = parent->home;
+	p->role = p->has_lock ? HOLDER : NO_HOLDER;
+	if (p->pid == w->observer.process.pid && is_other(w, p))
+		w->holders->main_left = p->home == -1;
 }
 
-/*
- * Whether P belongs to the job; its parent was classified before it.  A holder
- * that closes the descriptor leaves the job, unless it descends from a process
- * that is in it.  Its children go with it, except those that are already being
- * stopped.
- */
+/* Whether P belongs to the job; its parent was classified before it. */
 static bool
 classify(struct workload *w, struct tree_process *p, int signal)
 {
 	struct tree *likely = &w->holders->likely;
-	bool holder = is_holder(w, p), included;
-	bool settled = tree_parent(likely, p) == NULL ||
-		       (w->stopping && p->role != UNTESTED);
+	bool included = workload_includes(w, likely, p, signal);
 
-	if (holder)
-		p->home = p->session;
-	else if (p->role == HOLDER || !settled)
-		p->home =
-		    is_orphan_of_main(w, p) ? w->lineage.root.session : -1;
-	p->role = holder ? HOLDER : NO_HOLDER;
-	p->has_lock = holder;
-	tree_inherit(likely, p);
-	included = workload_includes(w, likely, p, signal);
-	p->step |= counts_as_step(w, p);
 	/*
-	 * A step is in the job even if it has a session of its own.  After an
-	 * interruption the judge alone decides: any child is a holder until
-	 * exec.
+	 * After an interruption the verdict alone decides, because any child is
+	 * a holder until its exec.
 	 */
-	if (!tree_is_spared(p) &&
-	    ((w->sparing && !w->holders->main_left) ||
-		(p->home != -1 && (p->step || w->sparing))))
+	if (w->sparing && included && !w->holders->main_left)
 		p->home = p->session;
-	if (!is_other(w, p))
+	p->outside = verdict_is_outside(likely, p);
+	if (p->outside || !included)
 		return false;
-	if (p->pid == w->observer.process.pid)
-		w->holders->main_left = tree_is_daemon(p);
-	return included && !tree_is_daemon(p);
+	/* What is being stopped stays in the job when its parent dies. */
+	if (w->stopping && signal != 0 && signal != SIGCONT)
+		p->home = p->session;
+	return is_other(w, p);
 }
 
 /* Returns whether PID is a holder that was not known as a likely one. */
@@ -218,6 +207,8 @@ report(struct search *s)
 {
 	struct tree *likely = &s->work->holders->likely;
 
+	for (size_t i = s->next; i < likely->count; i++)
+		locate(s->work, &likely->known[i]);
 	for (; s->next < likely->count; s->next++) {
 		if (!classify(s->work, &likely->known[s->next], s->signal))
 			continue;
@@ -465,9 +456,15 @@ before_stop(struct workload *w)
 
 	if (w->ended || h->likely.count == 1)
 		return;
-	h->final_survey = true;
 	workload_signal_all(w, 0);
-	h->final_survey = false;
+}
+
+static bool
+is_holder_now(void *arg, pid_t pid)
+{
+	const struct holders *h = ((const struct workload *)arg)->holders;
+
+	return !h->closed && has_descriptor(h, pid);
 }
 
 static const struct workload_kind holders_kind = {
@@ -475,6 +472,7 @@ static const struct workload_kind holders_kind = {
 	.search = search,
 	.lost = lost,
 	.before_stop = before_stop,
+	.is_holder = is_holder_now,
 	.reap = reap,
 };
 

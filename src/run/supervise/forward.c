@@ -9,8 +9,8 @@
 #include "base/title.h"
 #include "run/verdict/interrupt.h"
 #include "run/verdict/moment.h"
-#include "run/workload/signals.h"
 #include "run/verdict/tree.h"
+#include "run/workload/signals.h"
 
 /* timeout(1) and systemd signal netflock first, and the others after it. */
 #define DELAY (50 * DEADLINE_MS)

@@ -110,12 +110,6 @@ receive_own_signals(struct keeper *k)
 	}
 }
 
-static struct sample_script
-script_of(const struct workload *w)
-{
-	return (struct sample_script){ &w->observer.process, &w->lineage, w->input };
-}
-
 static struct plan_event
 reap(struct loop *l)
 {
@@ -126,9 +120,9 @@ reap(struct loop *l)
 	struct census *census = &k->census;
 	struct plan_event e = { .kind = PLAN_ON_REAPED };
 
-	census->cleaning = false;
+	census->notes.cleaning = false;
 	w->kind->reap(w);
-	e.cleaning = census->cleaning;
+	e.cleaning = census->notes.cleaning;
 	mirror(l, had_ended, was_stopped);
 	e.wstatus = w->wstatus;
 	e.ended = w->ended;
@@ -148,7 +142,7 @@ reap(struct loop *l)
 	e.end.waiter_died = workload_report(w) == WORKLOAD_REPORT_LOST;
 	if (e.end.wstatus == -1) {
 		e.end.inferred = sample_shows_interruption(
-		    &k->sample, script_of(w), sentry_script_signals(&page->sentry));
+		    &k->sample, sentry_script_signals(&page->sentry));
 		/* A signal to all may have ended the step in the meantime. */
 		receive_own_signals(k);
 	}
@@ -259,7 +253,7 @@ request_sentry(const struct keeper *k)
 {
 	struct page *page = k->loop.job.page;
 
-	if (k->census.has_traps && k->loop.plan.policy->foreground &&
+	if (k->census.notes.has_traps && k->loop.plan.policy->foreground &&
 	    !atomic_exchange(&page->sentry.wanted, true))
 		signals_tell_parent(page->front, SIGCHLD);
 }
@@ -272,14 +266,14 @@ observe_main(struct keeper *k)
 
 	observer_subscribe(&w->observer);
 	if (!w->stopping && observer_may_miss_status(&w->observer))
-		sample_take(&k->sample, script_of(w));
+		sample_take(&k->sample);
 }
 
 static void
 survey(struct keeper *k)
 {
 	struct loop *l = &k->loop;
-	bool had_ended = !k->census.job.running;
+	bool had_ended = !k->census.notes.job.running;
 
 	census_sample(&k->census);
 	survey_run(l->job.work, &k->survey,
@@ -430,6 +424,9 @@ adopt_job(struct keeper *k)
 	setsid();
 	l->job.work->known->spared[1] = getpid();
 	lineage_walked(&l->job.work->lineage, true);
+	k->sample.script = &l->job.work->observer.process;
+	k->sample.lineage = &l->job.work->lineage;
+	k->sample.reader.input = streams_of_job(l->job.work->input);
 	observe_main(k);
 	k->pings = ping_listen(l->job.lock->want.name, &page->ping_index);
 	if (l->plan.stage == PLAN_STARTING &&

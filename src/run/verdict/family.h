@@ -1,33 +1,24 @@
 /* SPDX-License-Identifier: MIT */
-/* What /proc shows of a child, its parent and its siblings, for starter.h. */
+/* A child, its parent and its siblings in a snapshot.  These are pure. */
 #ifndef FAMILY_H
 #define FAMILY_H
 
+#include "run/verdict/proctab.h"
 #include "run/verdict/starter.h"
 
-#define FAMILY_YOUNGEST 16
+/* How many subshells and timeouts are followed to the program below them. */
+#define FAMILY_WRAPPERS_MAX 4
 
-struct tree_process;
-
-/* The youngest come first.  Of them, "stages" are in the youngest pipeline. */
-struct family_children {
-	pid_t pids[FAMILY_YOUNGEST];
-	size_t count, stages;
-};
-
-/*
- * The kernel lists all children to show the youngest, which would make a survey
- * quadratic.  So the older children of a parent share one reading of the rest
- * of their family.  All zeros at first.
- */
-struct family_cache {
-	int64_t read_at;
-	struct family_children youngest;
-	struct starter_facts facts;
-};
-
-/* Returns false if the family of CHILD has changed meanwhile, or is hidden. */
-bool family_read(struct family_cache *cache, const struct tree_process *child,
+/* How many children of PARENT are known to form its youngest pipeline. */
+size_t family_stages(
+    const struct proctab *s, const struct proctab_process *parent);
+/* The next older child that PARENT may be waiting for; 0: there is none. */
+pid_t family_older_child(
+    const struct proctab *s, const struct proctab_process *parent);
+/* Whether P only runs another program. */
+bool family_is_wrapper(const struct proctab_process *p);
+/* Fill F as far as it is known.  Returns whether that is all of it. */
+bool family_gather(const struct proctab *s, pid_t parent_pid, pid_t child,
     struct starter_facts *f);
 
 #endif

@@ -36,13 +36,6 @@ inference_has_background_sign(const struct inference_process *p)
 	       (newly_ignores(p, SIGQUIT) && !p->bash_or_zsh);
 }
 
-/* A launcher that is no shell may read the first words of its daemon. */
-bool
-inference_reads_to_end(const struct traits *parent, const struct traits *child)
-{
-	return traits_is_shell(parent) || child->session == parent->session;
-}
-
 static bool
 may_have_awaited_other(
     const struct inference_child *children, size_t count, pid_t waiter)

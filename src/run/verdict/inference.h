@@ -12,7 +12,8 @@
  * "a & b & wait $a" looks like waiting for b.  So a background step proves
  * nothing once another child of its parent has ended.
  *
- * These are pure decisions.  sample.h reads their facts.
+ * These are pure decisions.  sample.h has their facts, and asks starter.h which
+ * children are steps.
  */
 #ifndef INFERENCE_H
 #define INFERENCE_H
@@ -46,9 +47,6 @@ struct inference_child {
 /* Whether one of SIGNALS to its process group can have stopped SCRIPT. */
 bool inference_can_stop(const struct traits *script, uint64_t signals);
 bool inference_has_background_sign(const struct inference_process *p);
-/* Whether PARENT, which reads the output of CHILD, does so to its end. */
-bool inference_reads_to_end(
-    const struct traits *parent, const struct traits *child);
 bool inference_has_live_step(
     const struct inference_child *children, size_t count);
 /* Whether P, an orphan, looks like a foreground command of SCRIPT. */

@@ -124,8 +124,8 @@ lineage_collect(const struct lineage *l, struct tree *t, int64_t until,
 		if (!is_related(l, pid) || !tree_identify(pid, &p) ||
 		    tree_find(t, &p) != NULL || !lineage_is_orphan(l, &p))
 			continue;
-		p.home = l->root.session;
-		p.step = p.started <= l->incomplete;
+		if (p.started > l->incomplete)
+			p.home = l->root.session;
 		tree_graft(t, &p, found, arg);
 	}
 	proc_end(&all);

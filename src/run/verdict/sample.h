@@ -1,36 +1,34 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * What /proc shows of a script and its steps, for inference.h.
+ * The last known steps of a script, and the other facts for inference.h.
  *
- * Steps of use: sample_take() on a zeroed struct, and again from time to time;
- * sample_shows_interruption() after the script's end.
+ * Steps of use: set the first members of a zeroed struct; sample_take() from
+ * time to time; sample_shows_interruption() after the script's end.
  */
 #ifndef SAMPLE_H
 #define SAMPLE_H
 
 #include "run/verdict/inference.h"
 #include "run/verdict/lineage.h"
-#include "run/verdict/tree.h"
+#include "run/verdict/reader.h"
 
 #define SAMPLE_CHILDREN 128
 
-struct sample_script {
-	const struct tree_process *process;
-	const struct lineage *lineage;
-	int input; /* from traits_keep_input() */
-};
-
 struct sample {
-	struct moment taken;
-	struct traits main;
-	size_t count;
-	struct inference_child children[SAMPLE_CHILDREN];
-	struct tree_process processes[SAMPLE_CHILDREN]; /* in the same order */
+	const struct tree_process *script;
+	const struct lineage *lineage;
+	struct reader reader;
+	struct sample_steps {
+		struct moment taken;
+		struct traits main;
+		size_t count;
+		struct inference_child children[SAMPLE_CHILDREN];
+		struct tree_process processes[SAMPLE_CHILDREN]; /* the same */
+	} last;
 };
 
-void sample_take(struct sample *s, struct sample_script script);
+void sample_take(struct sample *s);
 /* GROUP_SIGNALS are SIGNAL_BITs.  This may examine all of /proc. */
-bool sample_shows_interruption(
-    struct sample *s, struct sample_script script, uint64_t group_signals);
+bool sample_shows_interruption(struct sample *s, uint64_t group_signals);
 
 #endif

@@ -59,7 +59,16 @@ is_background(const struct starter_facts *f)
 
 	return placement == BACKGROUND ||
 	       (placement == UNSURE && f->parent.bash_or_zsh &&
-		   !f->child.piped);
+		   !f->child.piped && !f->child.hidden);
+}
+
+/* An unknown input may be the only sign of "&". */
+static bool
+runs_sibling_in_foreground(const struct starter_facts *f)
+{
+	return placement_of(&f->parent, &f->sibling) == FOREGROUND &&
+	       (f->sibling.input != TRAITS_UNKNOWN ||
+		   traits_is_interactive_shell(&f->parent.traits));
 }
 
 static bool
@@ -81,8 +90,8 @@ static bool
 is_starting(const struct starter_process *p)
 {
 	return !p->traits.asleep &&
-	       (p->traits.forked || strcmp(p->name, "setsid") == 0 ||
-		   strcmp(p->name, "nohup") == 0);
+	       (p->traits.forked || strcmp(p->traits.name, "setsid") == 0 ||
+		   strcmp(p->traits.name, "nohup") == 0);
 }
 
 /*
@@ -94,9 +103,10 @@ static enum starter_state
 decide_among_siblings(const struct starter_facts *f)
 {
 	bool detached = leads_session(&f->child) || f->child.nohup;
-	bool parallel = are_started_alike(&f->child, &f->sibling) &&
-			(!f->child.redirected ||
-			    strcmp(f->child.name, f->sibling.name) == 0);
+	bool parallel =
+	    are_started_alike(&f->child, &f->sibling) &&
+	    (!f->child.redirected ||
+		strcmp(f->child.traits.name, f->sibling.traits.name) == 0);
 
 	return detached && parallel ? STARTER_WAITS : STARTER_WAITS_FOR_SOME;
 }
@@ -110,8 +120,17 @@ decide_by_program(const char *name)
 
 	for (size_t i = 0; i < sizeof(watchers) / sizeof(*watchers); i++)
 		if (strcmp(name, watchers[i]) == 0)
-			return STARTER_MAY_WAIT;
+			return STARTER_POLLS;
 	return strcmp(name, "sleep") == 0 ? STARTER_PAUSES : STARTER_WENT_ON;
+}
+
+/* As in "daemon & exec step": the parent's program knows of no child. */
+static bool
+has_replaced_shell(const struct starter_facts *f)
+{
+	return strcmp(f->parent.traits.name, "sleep") == 0 ||
+	       (ignores(&f->child, SIGQUIT) && ignores(&f->child, SIGINT) &&
+		   !ignores(&f->parent, SIGQUIT));
 }
 
 static enum starter_state
@@ -122,6 +141,7 @@ decide_in_wait(const struct starter_facts *f)
 	bool awaits_step = f->awaited == sibling->traits.pid &&
 			   f->child.input >= TRAITS_NULL &&
 			   sibling->input < TRAITS_NULL;
+	bool may_await_child = f->awaited == -1 && !has_replaced_shell(f);
 
 	if (f->awaited == f->child.traits.pid ||
 	    (f->youngest && sibling->traits.pid == 0))
@@ -134,26 +154,27 @@ decide_in_wait(const struct starter_facts *f)
 	if (f->youngest && is_starting(&f->child))
 		return STARTER_WAITS_FOR_SOME;
 	if (f->youngest)
-		return f->awaited != 0 ||
+		return f->awaited > 0 ||
 			       placement_of(&f->parent, &f->child) == BACKGROUND
 			   ? decide_among_siblings(f)
 			   : STARTER_WAITS;
 	if (is_starting(sibling))
 		return STARTER_UNKNOWN;
-	if (placement_of(&f->parent, sibling) == FOREGROUND &&
+	if (runs_sibling_in_foreground(f) && !may_await_child &&
 	    (is_background(f) || awaits_step))
 		return decide_by_program(f->program.name);
 	return are_started_alike(&f->child, sibling) ? decide_among_siblings(f)
 						     : STARTER_MAY_WAIT;
 }
 
-/* As in "daemon & exec step": the parent's program knows of no child. */
-static bool
-has_replaced_shell(const struct starter_facts *f)
+bool
+starter_is_visible(const struct starter_facts *f)
 {
-	return strcmp(f->parent.name, "sleep") == 0 ||
-	       (ignores(&f->child, SIGQUIT) && ignores(&f->child, SIGINT) &&
-		   !ignores(&f->parent, SIGQUIT));
+	bool hides_sleep =
+	    f->sleep == PROC_AWAITS_UNKNOWN && f->parent.traits.asleep;
+
+	return !hides_sleep && !f->unlisted && !f->child.hidden &&
+	       (f->youngest || !f->sibling.hidden);
 }
 
 static enum starter_state
@@ -172,18 +193,27 @@ decide_now(const struct starter_facts *f)
 	if (f->child.captured || relayed || helper)
 		return STARTER_ATTACHED;
 	/* Any other program can wait for its worker in an event loop. */
-	if (f->child.traits.forked)
+	if (f->child.traits.forked || !starter_is_visible(f))
 		return STARTER_UNKNOWN;
 	if (!traits_is_shell(&f->parent.traits))
-		return has_replaced_shell(f) ? decide_by_program(f->parent.name)
-					     : STARTER_UNKNOWN;
-	if (f->sleep != PROC_AWAITS_OTHER || !f->parent.traits.asleep ||
+		return has_replaced_shell(f)
+			   ? decide_by_program(f->parent.traits.name)
+			   : STARTER_UNKNOWN;
+	if (f->parent.traits.threaded || !f->parent.traits.asleep ||
 	    !is_background(f))
 		return STARTER_UNKNOWN;
 	/* The shell is in $(step), or in a builtin such as "read". */
 	return !f->youngest && f->sibling.captured
 		   ? decide_by_program(f->program.name)
 		   : STARTER_PAUSES;
+}
+
+/* Python closes descriptors by itself, but a shell only if it is told to. */
+static bool
+has_closed_lock_on_purpose(const struct starter_facts *f)
+{
+	return f->child.closed_lock &&
+	       (traits_is_shell(&f->parent.traits) || has_replaced_shell(f));
 }
 
 enum starter_state
@@ -202,10 +232,22 @@ starter_decide(const struct starter_facts *f, struct starter_notes *notes)
 		    notes->sleep != 0 && notes->sleep != f->program.pid;
 		notes->sleep = f->program.pid;
 	}
-	if (state == STARTER_PAUSES || state == STARTER_WENT_ON)
-		return notes->may_wait ? STARTER_MAY_WAIT : state;
-	notes->may_wait = true;
-	return state;
+	if (state != STARTER_PAUSES && state != STARTER_WENT_ON)
+		notes->may_wait = true;
+	else if (notes->may_wait)
+		state = STARTER_POLLS;
+	return state == STARTER_POLLS && has_closed_lock_on_purpose(f)
+		   ? STARTER_DISOWNS
+		   : state;
+}
+
+/* The second case is $(sudo step), whose output is hidden. */
+bool
+starter_may_be_blocked(const struct starter_facts *f)
+{
+	return f->youngest &&
+	       (f->sleep == PROC_AWAITS_CHILD ||
+		   (f->sleep == PROC_AWAITS_PIPE && f->child.hidden));
 }
 
 bool
@@ -218,8 +260,11 @@ starter_is_blocked(const struct starter_facts *f)
 	       (f->sibling.traits.pid == 0 || in_foreground);
 }
 
+/* A launcher that is no shell may read the first words of its daemon. */
 bool
-starter_is_timeout(const char *name)
+starter_reads_to_end(const struct starter_facts *f)
 {
-	return strcmp(name, "timeout") == 0;
+	return f->child.captured &&
+	       (traits_is_shell(&f->parent.traits) ||
+		   f->child.traits.session == f->parent.traits.session);
 }

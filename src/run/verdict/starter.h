@@ -4,7 +4,7 @@
  * shows only that a process sleeps in wait(2), and shells wait for any child.
  * So this is inferred from which of the children run in the background.
  *
- * These are pure decisions.  family.h reads their facts.
+ * These are pure decisions.  family.h gathers their facts.
  */
 #ifndef STARTER_H
 #define STARTER_H
@@ -20,27 +20,30 @@ enum starter_state {
 	STARTER_WAITS,		/* for the child */
 	STARTER_WAITS_FOR_SOME, /* for the child, or for a sibling like it */
 	STARTER_ATTACHED,	/* it reads or shares the child's streams */
-	STARTER_MAY_WAIT, /* it polls, follows a log, or may be in "wait" */
-	STARTER_PAUSES,	  /* it has gone on, but only sleeps */
-	STARTER_WENT_ON	  /* to other work */
+	STARTER_MAY_WAIT,	/* it may be in "wait" */
+	STARTER_POLLS,		/* or follows a log */
+	STARTER_DISOWNS,	/* the same, after "child 9>&- &" */
+	STARTER_PAUSES,		/* it has gone on, but only sleeps */
+	STARTER_WENT_ON		/* to other work */
 };
 
 struct starter_process {
 	struct traits traits;
-	char name[PROC_NAME_SIZE];
 	bool bash_or_zsh;
 	/* For a child, compared with its parent: */
 	enum traits_input input;
 	bool nohup;
-	bool redirected; /* its output */
-	bool piped;	 /* ... into a pipe of its own */
-	bool captured;	 /* the parent reads that pipe */
+	bool closed_lock; /* only the parent has the lock's descriptor */
+	bool hidden;	  /* the streams of either are: the rest is unknown */
+	bool redirected;  /* its output */
+	bool piped;	  /* ... into a pipe of its own */
+	bool captured;	  /* the parent reads that pipe */
 };
 
 struct starter_facts {
 	struct starter_process parent, child;
 	enum proc_sleep sleep; /* of the parent */
-	pid_t awaited; /* by its waitpid(2); 0: any child, or not known */
+	pid_t awaited; /* by its waitpid(2); 0: any child; -1: unknown */
 	bool unlisted; /* /proc lists no children, so the rest is not known */
 	bool youngest; /* the child is in the parent's youngest pipeline */
 	/*
@@ -65,8 +68,13 @@ struct starter_notes {
 /* What the parent does about the child.  This updates NOTES. */
 enum starter_state starter_decide(
     const struct starter_facts *f, struct starter_notes *notes);
-/* Whether the parent cannot go on before the child has ended. */
+/* Whether /proc shows each way in which the parent could be waiting. */
+bool starter_is_visible(const struct starter_facts *f);
+/* Whether the parent sleeps until a child ends, and this is its youngest. */
+bool starter_may_be_blocked(const struct starter_facts *f);
+/* Whether, moreover, it cannot go on before this one has ended. */
 bool starter_is_blocked(const struct starter_facts *f);
-bool starter_is_timeout(const char *name);
+/* Whether the parent reads all of the child's output. */
+bool starter_reads_to_end(const struct starter_facts *f);
 
 #endif

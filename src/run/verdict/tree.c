@@ -155,27 +155,9 @@ tree_session_leader(struct tree *t, const struct tree_process *p)
 }
 
 bool
-tree_is_daemon(const struct tree_process *p)
-{
-	return p->session != p->home;
-}
-
-bool
 tree_is_spared(const struct tree_process *p)
 {
-	return p->verdict >= TRIAGE_PRESUMED_DAEMON;
-}
-
-void
-tree_inherit(struct tree *t, struct tree_process *p)
-{
-	const struct tree_process *parent = tree_parent(t, p);
-
-	if (t->leader != 0 && p->session == t->leader)
-		p->home = p->session;
-	else if (parent != NULL && tree_is_daemon(p))
-		p->home = p->terminal && !tree_is_daemon(parent) ? p->session
-								 : parent->home;
+	return p->notes.verdict >= TRIAGE_PRESUMED_DAEMON;
 }
 
 /*
@@ -247,14 +229,17 @@ look_above(pid_t pid)
 static void
 consider(struct tree *t, pid_t pid, bool listed)
 {
-	struct tree_process p = { .pid = pid, .home = -1,
+	struct tree_process p = { .pid = pid,
 		.parent = listed ? lister->pid : 0 };
 	enum tree_state state = tree_climb(t, &p, look_above);
 
 	t->incomplete |= state == TREE_UNSURE;
 	if ((state == TREE_SEEN || (state == TREE_HIDDEN && listed)) &&
 	    tree_find(t, &p) == NULL) {
-		tree_inherit(t, &p);
+		const struct tree_process *parent = tree_parent(t, &p);
+
+		p.home = parent != NULL ? parent->home : 0;
+		p.outside = parent != NULL && parent->outside;
 		tree_add(t, &p);
 	}
 }
@@ -406,8 +391,6 @@ drop_dead(struct tree *t)
 			t->known[live++] = p;
 	}
 	keep_first(t, live);
-	for (size_t i = 1; i < t->count; i++)
-		tree_inherit(t, &t->known[i]);
 }
 
 void
@@ -420,8 +403,7 @@ tree_forget_daemons(struct tree *t)
 	for (size_t i = 1; i < t->count; i++) {
 		const struct tree_process *up = tree_parent(t, &t->known[i]);
 
-		if (tree_is_daemon(&t->known[i]) &&
-		    tree_is_spared(&t->known[i]) &&
+		if (t->known[i].outside &&
 		    (up == NULL || up->parent == forgotten))
 			t->known[i].parent = forgotten;
 	}
@@ -462,6 +444,7 @@ bool
 tree_walk(struct tree *t, tree_found *found, void *arg)
 {
 	t->incomplete = false;
+	t->judged = 0;
 	if (!tree_visible())
 		return false;
 	drop_dead(t);
@@ -487,10 +470,18 @@ tree_lives(const struct tree_process *p)
 	return p->pid != 0 && is(p, look(p->pid));
 }
 
-bool
-tree_runs(const struct tree_process *p)
+enum tree_state
+tree_state_of(const struct tree_process *p)
 {
 	struct tree_sight sight = look(p->pid);
 
-	return is(p, sight) && !sight.dying;
+	if (!is(p, sight) || sight.dying)
+		return TREE_GONE;
+	return sight.state == TREE_UNSURE ? TREE_UNSURE : TREE_SEEN;
+}
+
+bool
+tree_runs(const struct tree_process *p)
+{
+	return tree_state_of(p) != TREE_GONE;
 }

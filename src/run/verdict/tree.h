@@ -5,12 +5,6 @@
  * has it.  Zombies are dead.  A walk is no snapshot: who forks while it is
  * taken may be missed, so callers walk again until nothing is left.
  *
- * A walk also tells daemons from the job proper.  A daemon has left the job's
- * session and has no terminal; its descendants are daemons, too.  A session
- * with a terminal, as sudo(8) and script(1) start one, is still the job's.
- * This decides what a script or a descriptor takes with it when the lock is
- * lost.  An interruption has its own rule (verdict/triage.h).
- *
  * Steps of use: tree_reserve(), in time; tree_begin(); tree_walk(), then
  * tree_lives() of each that was found, just before it is signalled.
  */
@@ -22,18 +16,10 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "run/verdict/starter.h"
+#include "run/verdict/triage.h"
 
 /* More than this many at once are found by the next walk. */
 #define TREE_MAX 8192
-
-/* What an interruption does with a process.  The last two are spared. */
-enum triage_verdict {
-	TRIAGE_WORK,	      /* it is stopped before the release */
-	TRIAGE_DOUBTFUL,	      /* it runs on, and keeps the lock */
-	TRIAGE_PRESUMED_DAEMON, /* it runs on without the lock, and is named */
-	TRIAGE_DAEMON
-};
 
 /* Numbers are used again: only with its start one means the same process. */
 struct tree_process {
@@ -43,25 +29,20 @@ struct tree_process {
 	bool terminal;	  /* ... and a controlling terminal */
 	char role;	  /* for the tree's user; 0 at first */
 	pid_t parent, session;
-	pid_t home;	  /* the session in which it is no daemon; -1: none */
-	/* For the workload's judge (workload.h); 0 at first: */
+	/* For verdict.h.  A new child gets the first two from its parent. */
+	pid_t home;	  /* in this session it is in the job; -1: in none */
+	bool outside;	  /* the job, as from verdict_is_outside() */
 	bool has_lock;	  /* it has asked for the lock, or has its descriptor */
 	bool signalled;	  /* it was told to stop */
-	/* Set by that judge: */
-	bool judged;
-	bool step;	  /* the job was seen to wait for it */
-	enum triage_verdict verdict;
-	/* Its notes, as in struct triage_process: */
-	bool shares_output, under_timeout, timed_step;
-	unsigned char tie; /* 0: nothing is known yet */
-	uint16_t traps;	  /* all so far, since a trap often removes itself */
-	struct starter_notes starter;
+	bool judged;	  /* it has notes */
+	struct triage_process notes;
 };
 
 struct tree {
 	pid_t spared[2]; /* not these, nor what is below them; 0: nobody */
 	pid_t leader;	 /* a session that it leads is the job's; 0: nobody */
 	size_t count;
+	size_t judged;	 /* the places before this one are, since the walk began */
 	bool incomplete; /* something could not be seen now: walk again */
 	struct tree_process known[TREE_MAX]; /* the root (pid 0: none), dead or not */
 	uint16_t slots[2 * TREE_MAX]; /* hashed by pid: place in known + 1 */
@@ -121,17 +102,16 @@ struct tree_process *tree_parent(struct tree *t, const struct tree_process *p);
 /* The same for the leader of P's session. */
 struct tree_process *tree_session_leader(struct tree *t,
     const struct tree_process *p);
-bool tree_is_daemon(const struct tree_process *p);
 bool tree_is_spared(const struct tree_process *p);
-/* Give P its parent's home, unless it is at home already. */
-void tree_inherit(struct tree *t, struct tree_process *p);
-/* Forget the daemons whose parents are not in T, if they are spared. */
+/* Forget the orphans that are outside the job, and their descendants. */
 void tree_forget_daemons(struct tree *t);
 
 /* Whether it is that very process still, and alive. */
 bool tree_lives(const struct tree_process *p);
 /* The same, and it is not dying. */
 bool tree_runs(const struct tree_process *p);
+/* The same as TREE_SEEN, unless that is only assumed: TREE_UNSURE. */
+enum tree_state tree_state_of(const struct tree_process *p);
 
 /*
  * Whether P->pid belongs to T: LOOK at its parent, and so on, up to one that is

@@ -15,6 +15,19 @@ triage_is_cleanup(const struct triage_job *job, const struct triage_process *p)
 	       (!job->unwatched || p->birth >= TRIAGE_IN_HANDLER);
 }
 
+bool
+triage_is_step(const struct triage_process *p)
+{
+	return p->tie == TRIAGE_AWAITED || p->tie == TRIAGE_CONTESTED ||
+	       (p->tie <= TRIAGE_UNCLEAR && p->worker && !p->orphan);
+}
+
+bool
+triage_is_detached_worker(const struct triage_process *p)
+{
+	return p->worker && p->left_session && !p->orphan;
+}
+
 /* Whether the job could still start something after a signal. */
 static bool
 may_have_run_handler(const struct triage_job *job)
@@ -49,14 +62,14 @@ was_left(const struct triage_job *job, const struct triage_process *p)
 		return undisturbed && has_daemonized(p);
 	if (p->task)
 		return false;
-	if (p->missed || (undisturbed && !job->killing))
+	if (p->missed || (undisturbed && !job->phase.killing))
 		return true;
 	/* The workers of ansible-playbook detach just as daemons do. */
-	if (p->worker || (job->lingering && !p->left_session))
+	if (p->worker || (job->phase.lingering && !p->left_session))
 		return false;
 	if (p->tie == TRIAGE_NEW && has_daemonized(p))
 		return true;
-	if (job->killing)
+	if (job->phase.killing)
 		return false;
 	return p->birth == TRIAGE_AFTER_END ||
 	       (p->birth == TRIAGE_IN_HANDLER && may_have_run_handler(job));
@@ -67,29 +80,28 @@ static bool
 seems_left(const struct triage_job *job, const struct triage_process *p)
 {
 	/* A step has the job's input; in "step & wait" it ignores QUIT. */
-	bool like_service =
-	    p->hidden || (p->input == TRAITS_NULL_READ && !p->ignores_quit);
+	bool like_service = p->input == TRAITS_NULL_READ && !p->ignores_quit;
 
 	/* pg_ctl polls until its server is up, and may have exited just now. */
 	if (p->server && p->left_session && p->input >= TRAITS_NULL &&
-	    (p->tie == TRIAGE_NEW || p->tie == TRIAGE_UNCLEAR))
+	    !p->unread && (p->tie == TRIAGE_NEW || p->tie == TRIAGE_UNCLEAR))
 		return true;
 	if (p->tie != TRIAGE_NEW || !p->left_session || p->worker ||
-	    job->killing)
+	    job->phase.killing)
 		return false;
 	/* A process that dies of its own write was not waiting for a step. */
 	if (job->wstatus == SIGPIPE)
 		return true;
 	/* If netflock has missed the signal, a trap can have run for long. */
 	return like_service && may_have_run_handler(job) &&
-	       (p->birth == TRIAGE_EARLIER || p->hidden);
+	       p->birth == TRIAGE_EARLIER;
 }
 
 static enum triage_tie
 tie_to_parent(const struct triage_job *job, const struct triage_process *p)
 {
 	/* A shell that a signal takes out of "wait" only seems to go on. */
-	bool disturbed = p->birth == TRIAGE_BEFORE_SIGNAL ||
+	bool disturbed = job->unknown || p->birth == TRIAGE_BEFORE_SIGNAL ||
 			 (!job->running && p->birth == TRIAGE_EARLIER);
 	/* With a descriptor, only those that have closed it need a verdict. */
 	bool only_nohup = !p->left_session && !job->descriptor;
@@ -100,13 +112,15 @@ tie_to_parent(const struct triage_job *job, const struct triage_process *p)
 		return TRIAGE_CONTESTED;
 	if (p->starter == STARTER_ATTACHED)
 		return TRIAGE_ATTACHED;
-	if (p->starter == STARTER_MAY_WAIT)
+	if (p->starter == STARTER_MAY_WAIT || p->starter == STARTER_POLLS ||
+	    (p->starter == STARTER_DISOWNS && p->tie == TRIAGE_CONTESTED))
 		return p->tie == TRIAGE_CONTESTED ? p->tie : TRIAGE_UNCLEAR;
 	if (p->starter != STARTER_UNKNOWN && !disturbed)
 		return p->starter == STARTER_PAUSES && only_nohup
 			   ? TRIAGE_UNCLEAR
 			   : TRIAGE_WENT_ON;
-	if (p->tie == TRIAGE_INHERITED || (p->tie == TRIAGE_NEW && !p->young))
+	if (p->tie == TRIAGE_INHERITED ||
+	    (p->tie == TRIAGE_NEW && !(p->young && p->seen)))
 		return TRIAGE_UNCLEAR;
 	return p->tie;
 }
@@ -122,7 +136,7 @@ triage_tie(const struct triage_job *job, const struct triage_process *p)
 		return TRIAGE_UNCLEAR;
 	if (!p->orphan)
 		return tie_to_parent(job, p);
-	if (p->tie == TRIAGE_INHERITED || !p->seen)
+	if (p->tie == TRIAGE_INHERITED || !p->seen || job->unknown)
 		return p->tie;
 	if (was_left(job, p))
 		return TRIAGE_LEFT;
@@ -133,9 +147,9 @@ triage_tie(const struct triage_job *job, const struct triage_process *p)
 static bool
 has_declined_lock(const struct triage_job *job, const struct triage_process *p)
 {
-	return job->descriptor && job->waiting && job->wstatus != -1 &&
+	return job->descriptor && job->phase.waiting && job->wstatus != -1 &&
 	       p->tie != TRIAGE_AWAITED && p->tie != TRIAGE_CONTESTED &&
-	       p->birth != TRIAGE_AFTER_END &&
+	       p->birth != TRIAGE_AFTER_END && !p->unread &&
 	       (p->input == TRAITS_NULL_READ || (p->nohup && p->ignores_quit));
 }
 
@@ -190,13 +204,14 @@ triage_verdict(const struct triage_job *job, const struct triage_process *p)
 	enum triage_verdict verdict = verdict_after_interruption(job, p);
 
 	if (verdict >= TRIAGE_PRESUMED_DAEMON)
-		return job->ended_normally && !was_cut_off(job, p) ? TRIAGE_DAEMON
-								   : verdict;
+		return job->phase.ended_normally && !was_cut_off(job, p)
+			   ? TRIAGE_DAEMON
+			   : verdict;
 	/* From now on, a new process can only stem from one in doubt. */
-	if (job->lingering)
-		return p->previous >= TRIAGE_PRESUMED_DAEMON ? p->previous
-							   : TRIAGE_DOUBTFUL;
-	if (job->ended_normally)
+	if (job->phase.lingering)
+		return p->verdict >= TRIAGE_PRESUMED_DAEMON ? p->verdict
+							    : TRIAGE_DOUBTFUL;
+	if (job->phase.ended_normally)
 		return was_cut_off(job, p) ? TRIAGE_DOUBTFUL : TRIAGE_DAEMON;
 	return verdict;
 }

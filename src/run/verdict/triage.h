@@ -1,17 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/*
- * The verdict on each process that outlives an interruption.  A process has
- * detached if it has left the session or runs under nohup(1).
- *
- *   - It is work if it has not detached, or if its starter was waiting for it.
- *   - It is a daemon if it has detached, and its starter has exited
- * undisturbed, was running a trap, or has gone on to other work.  So is a
- * process that is older than the lock, and does not have its descriptor.
- *   - Any other process is in doubt.
- *
- * Descendants inherit the last two verdicts.  These are pure decisions, whose
- * facts census.h collects.
- */
+/* The verdict on one process, by the rules in verdict.h.  These are pure. */
 #ifndef TRIAGE_H
 #define TRIAGE_H
 
@@ -19,7 +7,14 @@
 #include <stdint.h>
 
 #include "run/verdict/starter.h"
-#include "run/verdict/tree.h"
+
+/* What an interruption does with a process.  The last two are spared. */
+enum triage_verdict {
+	TRIAGE_WORK,		/* it is stopped before the release */
+	TRIAGE_DOUBTFUL,	/* it runs on, and keeps the lock */
+	TRIAGE_PRESUMED_DAEMON, /* it runs on without the lock, and is named */
+	TRIAGE_DAEMON
+};
 
 /* What is known about a process and its starter. */
 enum triage_tie {
@@ -41,23 +36,31 @@ enum triage_birth {
 	TRIAGE_AFTER_END      /* of the main process */
 };
 
+/* What the keeper is doing about the job. */
+struct triage_phase {
+	bool sparing;	     /* it acts on the verdicts */
+	bool waiting;	     /* for the work, because of the job's status */
+	bool killing;	     /* the work has got KILL */
+	bool lingering;	     /* the work has ended */
+	bool ended_normally; /* only a timeout(1) in the job may have fired */
+};
+
 struct triage_job {
-	bool running;		/* its main process */
+	bool running;		/* its main process ... */
+	bool unknown;		/* ... when that could last be read */
 	int wstatus;		/* of that process; -1: not known */
 	uint64_t handled;	/* SIGNAL_BITs that do not end it at once */
 	uint64_t group_signals; /* those that may have reached its steps */
 	bool unwatched;		/* those are a guess from its status */
 	bool step_traps;	/* a step handles TERM */
 	bool descriptor;	/* the lock belongs to one */
-	bool waiting;		/* for its work, because of its status */
-	bool killing;		/* its work has got KILL */
-	bool lingering;		/* its work has ended */
-	bool ended_normally;	/* only a timeout(1) within it may have fired */
+	struct triage_phase phase;
 };
 
+/* The notes on a process, all zeros at first. */
 struct triage_process {
-	enum triage_tie tie;	    /* as last decided */
-	enum triage_verdict previous; /* ditto */
+	enum triage_tie tie;	      /* as last decided */
+	enum triage_verdict verdict;  /* ditto */
 	enum triage_verdict ancestor; /* of its parent or session leader */
 	bool essential;	   /* it is work by its role, or is being stopped */
 	bool older;	   /* than the lock, and without its descriptor */
@@ -66,21 +69,25 @@ struct triage_process {
 	bool shares_output; /* with its starter */
 	bool under_timeout; /* it descends from timeout(1) ... */
 	bool timed_step;    /* ... which could not end normally before it */
-	bool seen;	    /* the other members are known */
-	bool lingers;	    /* it is a nested keeper with processes in doubt */
-	bool nohup;  /* and it has not inherited that from the job or a step */
-	bool forked; /* it has got its session without an exec */
-	bool worker; /* it is a fork of a known step, or the task of one */
-	bool task;   /* it is such a task, and its worker has died */
-	bool young;  /* than INTERRUPT_DETACH_TIME */
-	bool missed; /* as a step, an earlier survey would have found it */
-	bool server; /* see traits_is_server() */
+	bool unread;  /* its family was never visible, though it had one */
+	bool seen;    /* otherwise the rest is from earlier snapshots */
+	bool lingers; /* it is a nested keeper with processes in doubt */
+	bool nohup;   /* and it has not inherited that from the job or a step */
+	bool forked;  /* it has got its session without an exec */
+	bool worker;  /* it is a fork of a known step, or the task of one */
+	bool task;    /* it is such a task, and its worker has died */
+	bool young;   /* than INTERRUPT_DETACH_TIME */
+	bool missed;  /* as a step, an earlier survey would have found it */
+	bool server;  /* see traits_is_server() */
 	bool ignores_quit;
-	bool hidden; /* its descriptors are, because it has another user */
-	uint64_t parent_traps; /* 0 if that has left the process group */
+	/* All so far, since a trap often removes itself; 0 outside the group:
+	 */
+	uint16_t traps, parent_traps;
+	pid_t command; /* if it is a nested keeper */
 	enum triage_birth birth;
 	enum traits_input input;    /* compared with the job's */
 	enum starter_state starter; /* unless it is an orphan */
+	struct starter_notes history;
 };
 
 /* The tie of P after this observation. */
@@ -95,5 +102,9 @@ enum triage_verdict triage_verdict(
  */
 bool triage_is_cleanup(
     const struct triage_job *job, const struct triage_process *p);
+/* Whether the job was seen to wait for P, or has forked it as a worker. */
+bool triage_is_step(const struct triage_process *p);
+/* Whether P is such a worker with a session of its own. */
+bool triage_is_detached_worker(const struct triage_process *p);
 
 #endif

@@ -10,8 +10,8 @@
 
 #include "base/proc.h"
 #include "base/signal_names.h"
-#include "run/workload/descriptors.h"
 #include "run/verdict/traits.h"
+#include "run/workload/descriptors.h"
 
 /* These do not end a process. */
 #define HARMLESS                                                           \

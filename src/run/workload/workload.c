@@ -114,7 +114,8 @@ workload_group_add(struct workload_group *g, pid_t pid)
 static bool
 is_left_in_doubt(const struct workload *w, const struct tree_process *p)
 {
-	return w->sparing && p->verdict == TRIAGE_DOUBTFUL && !w->stops_doubtful;
+	return w->sparing && p->notes.verdict == TRIAGE_DOUBTFUL &&
+	    !w->stops_doubtful;
 }
 
 bool
@@ -127,9 +128,11 @@ bool
 workload_includes(struct workload *w, struct tree *t, struct tree_process *p,
     int signal)
 {
-	if (workload_is_judged(w))
-		w->judge(w->judge_arg, t, p);
-	if (w->sparing && p->verdict == TRIAGE_PRESUMED_DAEMON)
+	size_t place = (size_t)(p - t->known);
+
+	if (workload_is_judged(w) && place >= t->judged)
+		t->judged = w->judge(w->judge_arg, t, place);
+	if (w->sparing && p->notes.verdict == TRIAGE_PRESUMED_DAEMON)
 		workload_group_add(&w->presumed, p->pid);
 	if (w->sparing && tree_is_spared(p))
 		return false;
@@ -184,7 +187,7 @@ prepare_signal(void *arg, const struct tree_process *p)
 {
 	struct workload *w = arg;
 
-	if (tree_is_daemon(p) && !w->kind->adopted)
+	if (p->outside && !w->kind->adopted)
 		return;
 	lineage_tag(&w->lineage, p->pid);
 	if (w->record != NULL && !w->sparing && !w->killing)

@@ -43,12 +43,14 @@ struct workload_kind {
 	void (*lost)(struct workload *w);
 	/* Called before a stop without a judge begins.  May be NULL. */
 	void (*before_stop)(struct workload *w);
+	/* As in struct reader; ARG is the workload.  May be NULL. */
+	bool (*is_holder)(void *arg, pid_t pid);
 	/* Set the members below that say what has ended or stopped. */
 	void (*reap)(struct workload *w);
 };
 
-/* Sets the last members of P, which is in T. */
-typedef void workload_judge(void *arg, struct tree *t, struct tree_process *p);
+/* Judges some processes of T from place FIRST on.  Returns the next place. */
+typedef size_t workload_judge(void *arg, struct tree *t, size_t first);
 
 /* A record of the processes that netflock has stopped, or waits for. */
 #define WORKLOAD_STOPPED_MAX 1024
@@ -86,7 +88,7 @@ struct workload {
 	bool killing;	/* KILL has been sent */
 	workload_judge *judge; /* NULL in the front, which spares nothing */
 	void *judge_arg;
-	int input;	/* from traits_keep_input() */
+	int input;	/* from streams_keep_input() */
 	struct holders *holders; /* of a descriptor; else NULL */
 	/* flock, waiting for its command: it is continued, but not stopped. */
 	struct tree_process waiter;

@@ -69,12 +69,18 @@ end_survivor() {
 	logger_end
 }
 
-@test "--max-runtime still ends the lock" {
-	leave_in_doubt "$NETFLOCK" --max-runtime "$(lasting 3000)ms" "$lock"
+@test "--max-runtime ends with the call, but stops all of a job that still runs" {
+	local limit
+	limit=$(lasting 3000)ms
+	leave_in_doubt "$NETFLOCK" --max-runtime "$limit" "$lock"
 	assert_status 143
-	try -w "$(stretch 30000)ms" "$lock" test ! -e "/proc/$SURVIVOR/exe"
-	assert_status 0
-	wait_until no_keeper
+	# This call also waits out the limit of the first.
+	try --max-runtime "$limit" "$lock.2" -c "$DOUBTFUL_JOB"
+	assert_status 124
+	process_gone "$output"
+	assert_free "$lock.2"
+	assert_kept
+	end_survivor
 }
 
 @test "both locks of a nested job are kept" {

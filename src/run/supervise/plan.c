@@ -99,21 +99,20 @@ static void
 end_work(struct step *s)
 {
 	struct plan *p = s->plan;
-	int64_t most = s->policy->max_runtime;
 
 	if (p->keeping == PLAN_DROPPED) {
 		finish(s, PLAN_DONE);
 	} else if (!p->doubtful || !s->policy->locked) {
 		finish(s, PLAN_RELEASING);
 	} else if (p->stage != PLAN_LINGERING) {
-		enter(s, PLAN_LINGERING,
-		    most > 0 ? p->started + most : DEADLINE_NEVER);
+		enter(s, PLAN_LINGERING, DEADLINE_NEVER);
 		p->ended = s->now;
 		p->kill_at = DEADLINE_NEVER;
 		p->keeping = PLAN_UNNEEDED;
 	}
 }
 
+/* No time limit applies here: nobody would see that a service is stopped. */
 static void
 linger(struct step *s)
 {
@@ -121,8 +120,7 @@ linger(struct step *s)
 
 	if (is_gone(p)) {
 		finish(s, PLAN_RELEASING);
-	} else if (p->lock != PLAN_HELD || s->policy->init ||
-		   is_due(s, p->due)) {
+	} else if (p->lock != PLAN_HELD || s->policy->init) {
 		p->stops_doubtful = true;
 		stop(s, PLAN_INTERRUPTED, s->now + s->policy->stop_timeout);
 	} else if (!p->detached) {

@@ -33,9 +33,7 @@ describe_cause(const struct loop *l, struct failure *f)
 		notice_failure(l, f);
 		return;
 	}
-	if (p->stops_doubtful && !p->policy->init)
-		what = "has reached --max-runtime";
-	else if (p->ended_normally)
+	if (p->ended_normally)
 		what = "has ended before its step";
 	else if (deadline_now() >= p->shutdown_at)
 		what = "did not end within --stop-timeout";

@@ -90,10 +90,7 @@ needs_lock(const struct oracle *o, const struct world *w)
 static int64_t
 doubt_ends_at(const struct oracle *o, const struct world *w)
 {
-	if (o->reset || w->policy->init)
-		return w->now;
-	return w->policy->max_runtime > 0 ? w->began + w->policy->max_runtime
-					  : DEADLINE_NEVER;
+	return o->reset || w->policy->init ? w->now : DEADLINE_NEVER;
 }
 
 static void

@@ -109,6 +109,12 @@ struct lock_run {
 	size_t output_len;
 };
 
+/* A run that has failed, while other processes of the job keep its lock. */
+struct lock_failed_run {
+	int status; /* 0: there is none */
+	int64_t ran_ms;
+};
+
 /* A lock's identity and its lease.  A backend's own struct begins with it. */
 struct lock {
 	const struct lock_backend *backend;
@@ -121,6 +127,7 @@ struct lock {
 	int64_t slot;	   /* --slots: which one, from 0 on */
 	int64_t lease_end; /* D of the last successful request */
 	char survivors[LIMIT_SURVIVORS]; /* see lock_name_survivors() */
+	struct lock_failed_run failed_run; /* renewals report it */
 };
 
 enum lock_loss {

@@ -27,7 +27,7 @@ const struct snapshot_event snapshot_no_event = NO_EVENT;
 
 const struct snapshot_summary snapshot_no_summary = { .success = NO_EVENT,
 	.failure = NO_EVENT, .skip = NO_EVENT, .reason = EMPTY, .host = EMPTY,
-	.shared_attempt = { -1, -1 } };
+	.attempt = { -1, -1 } };
 
 struct snapshot_block {
 	struct snapshot_block *next;

@@ -78,6 +78,7 @@ struct snapshot_holder {
 	bool ancestor;	/* ... and this process runs below it */
 	struct snapshot_text note; /* for people; or zero */
 	struct snapshot_text survivors; /* see lock_name_survivors() */
+	bool failed; /* its run has, and only the survivors are left */
 };
 
 struct snapshot_waiter {
@@ -133,8 +134,8 @@ struct snapshot_summary {
 	struct snapshot_event success, failure, skip;
 	struct snapshot_text reason; /* of the last skip */
 	struct snapshot_text host;   /* of the last run, else of the last skip */
-	/* The last to end of the attempts that shared the lock, by its record. */
-	struct snapshot_result shared_attempt;
+	/* The last to end of the attempts that the claims may not show. */
+	struct snapshot_result attempt;
 	bool only_readers; /* have succeeded since the last attempt failed */
 };
 

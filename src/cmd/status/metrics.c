@@ -143,7 +143,7 @@ running_ms(const struct snapshot *lock)
 	struct snapshot_text job;
 	size_t at = 0;
 
-	if (h == NULL || h->state != SNAPSHOT_HELD ||
+	if (h == NULL || h->state != SNAPSHOT_HELD || h->failed ||
 	    h->kind != SNAPSHOT_COMMAND || h->limit != 1)
 		return ABSENT;
 	/* Of several locks, the first names the job. */

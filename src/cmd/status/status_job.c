@@ -127,7 +127,7 @@ put_running(struct text *out, const struct snapshot *lock)
 	for (size_t i = 0; i < lock->holder_count && out->len == 0; i++) {
 		const struct snapshot_holder *h = &lock->holders[i];
 
-		if (h->kind == SNAPSHOT_COMMAND &&
+		if (h->kind == SNAPSHOT_COMMAND && !h->failed &&
 		    (h->state == SNAPSHOT_HELD || h->state == SNAPSHOT_REVOKED))
 			print_text(out, AS_DURATION(h->held_ms));
 	}
@@ -193,6 +193,9 @@ put_summary(struct text *out, const struct view *v)
 	if (snapshot_is_held(lock))
 		text_format(
 		    out, "; now %s", state_text(state, sizeof(state), lock));
+	if (v->kept != NULL)
+		PRINT(out, ", kept for ", v->kept->survivors, " on ",
+		    v->kept->owner.host);
 }
 
 void
@@ -270,4 +273,6 @@ status_job_json(struct json *j, const struct view *v)
 	json_number(j, "failures", s->failure.count);
 	json_number(j, "skips", s->skip.count);
 	health_json(j, v);
+	if (v->kept != NULL)
+		print_json_text(j, "kept_for", v->kept->survivors);
 }

@@ -68,8 +68,8 @@ deciding_status(const struct view *v)
 	int64_t granted = finished ? claim->fence / 1000 : 0;
 	struct snapshot_result result = s->result;
 
-	if (lock->summary.shared_attempt.at > result.at)
-		result = lock->summary.shared_attempt;
+	if (lock->summary.attempt.at > result.at)
+		result = lock->summary.attempt;
 	if (is_latest(result, success, granted))
 		return result.status;
 	if (!finished)
@@ -80,12 +80,22 @@ deciding_status(const struct view *v)
 	return claim->count > 0 ? claim->status : 0;
 }
 
+static const struct snapshot_holder *
+find_kept(const struct snapshot *lock)
+{
+	for (size_t i = lock->holder_count; i-- > 0;)
+		if (lock->holders[i].failed)
+			return &lock->holders[i];
+	return NULL;
+}
+
 struct view
 view_of(const struct snapshot *lock)
 {
 	const struct snapshot_schedule *s = &lock->schedule;
 	struct view v = { .lock = lock,
 		.defect = find_defect(lock),
+		.kept = find_kept(lock),
 		.last_run = snapshot_last_run(&lock->summary) };
 	bool broken = v.defect != VIEW_SOUND;
 

@@ -41,6 +41,8 @@ struct view {
 	int64_t status; /* of the attempt that decides; -1: it vanished */
 	/* The last success or failure, whichever is later; or NULL. */
 	const struct snapshot_event *last_run;
+	/* The newest holder that keeps the lock after a failure; or NULL. */
+	const struct snapshot_holder *kept;
 };
 
 /* LOCK outlives the view. */

@@ -72,6 +72,7 @@ add_holder(struct snapshot *in, const struct record *r, bool live)
 		.by = r->by,
 		.why = r->why,
 		.survivors = r->survivors,
+		.failed = record_is_kept_after_failure(r, now_ms),
 		.owner = r->owner,
 		/* A fence is the instant of its grant, in microseconds. */
 		.held_ms = positive(now_ms - r->fence / 1000),

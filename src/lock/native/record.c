@@ -51,6 +51,7 @@ take_names(struct snapshot_names *names, struct snapshot_text *left)
 /* The letters of the notes that a client reads. */
 enum {
 	NOTE_SURVIVORS = 'w',
+	NOTE_FAILED = 'f',
 	NOTE_REPLACES = 'x',
 	NOTE_DUE = 'd',
 	NOTE_KEEP_SUMMARY = 'k',
@@ -87,6 +88,9 @@ take_notes(struct record *r, struct snapshot_text *left)
 			r->why = note;
 		} else if (kind == NOTE_SURVIVORS) {
 			r->survivors = note;
+		} else if (kind == NOTE_FAILED) {
+			r->failed_status = record_number(&note);
+			r->failed_after_ms = record_number(&note);
 		} else if (kind == NOTE_REPLACES) {
 			r->replaces = true;
 		} else if (kind == NOTE_DUE) {
@@ -135,6 +139,7 @@ record_parse_tail(struct record *r, struct snapshot_text left)
 	r->by = r->why = r->survivors = (struct snapshot_text){ "", 0 };
 	r->replaces = r->reset = false;
 	r->status = r->ran_ms = r->waited_ms = r->due = -1;
+	r->failed_status = r->failed_after_ms = -1;
 	r->tolerated_status = 0;
 	r->summary_ms = INT64_MAX;
 	r->id = record_until(&left, ' ');
@@ -209,6 +214,14 @@ record_state(const struct record *r, int64_t now_ms)
 					  : SNAPSHOT_HELD;
 }
 
+bool
+record_is_kept_after_failure(const struct record *r, int64_t now_ms)
+{
+	bool has_lease = !record_is_released(r) && r->ends > now_ms;
+
+	return has_lease && r->failed_status > 0 && r->failed_after_ms >= 0;
+}
+
 char *
 record_reset_by(char *dst, size_t size, struct snapshot_text why)
 {
@@ -261,6 +274,9 @@ record_tail(struct text *t, const struct lock *lock, const char *id,
 	put(t, o->reason);
 	if (lock->survivors[0] != '\0')
 		text_format(t, "w%s%c", lock->survivors, '\0');
+	if (lock->failed_run.status != 0)
+		text_format(t, "f%d %" PRId64 "%c", lock->failed_run.status,
+		    lock->failed_run.ran_ms, '\0');
 	if (want->sets_history || want->sets_summary) {
 		text_format(t, want->sets_history ? "j%d " : "j ",
 		    want->keep_history);

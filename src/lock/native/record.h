@@ -42,6 +42,7 @@ struct record {
 	bool replaces, reset;
 	struct snapshot_text by, why; /* who did it, and for what reason; or "" */
 	struct snapshot_text survivors; /* see lock_name_survivors() */
+	int64_t failed_status, failed_after_ms; /* see lock_failed_run; or -1 */
 	int64_t status, ran_ms, waited_ms; /* -1: it did not say how it ended */
 	int64_t tolerated_status; /* the command's, if "status" is 0; or 0 */
 	bool has_output;
@@ -75,6 +76,8 @@ bool record_has_begun(const struct record *r);
 bool record_is_released(const struct record *r);
 /* What became of it by the instant NOW_MS; not for those that are held back. */
 enum snapshot_state record_state(const struct record *r, int64_t now_ms);
+/* Whether its run has reported a failure, and still has the lease. */
+bool record_is_kept_after_failure(const struct record *r, int64_t now_ms);
 
 /* A tail alone, as those who wait have it. */
 bool record_parse_tail(struct record *r, struct snapshot_text text);

@@ -78,7 +78,7 @@ add_run(struct snapshot_summary *s, const struct record *r, int64_t now_ms)
 	return status != 0;
 }
 
-/* Note the result of R, if it is an attempt that shared the lock. */
+/* Note the result of R, if it is an attempt that has ended. */
 static void
 add_attempt(struct snapshot_summary *s, const struct record *r, int64_t now_ms)
 {
@@ -87,10 +87,23 @@ add_attempt(struct snapshot_summary *s, const struct record *r, int64_t now_ms)
 		       ? r->ran_ms >= 0
 		       : record_has_begun(r) && r->status < 0;
 
-	if (ran && r->due >= 0 && r->limit != 1 && r->ends <= now_ms &&
-	    r->ends > s->shared_attempt.at)
-		s->shared_attempt =
-		    (struct snapshot_result){ r->ends, r->status };
+	if (ran && r->due >= 0 && r->ends <= now_ms && r->ends > s->attempt.at)
+		s->attempt = (struct snapshot_result){ r->ends, r->status };
+}
+
+/* Add R as if released when it failed (rules.md: a failure shows at once). */
+static void
+add_kept_failure(struct snapshot_summary *s, struct record r, int64_t now_ms)
+{
+	/* A fence is the time of its grant, in microseconds. */
+	int64_t failed_at = r.fence / 1000 + r.failed_after_ms;
+
+	r.state = RECORD_ENDED;
+	r.status = r.failed_status;
+	r.ran_ms = r.failed_after_ms;
+	r.ends = failed_at < now_ms ? failed_at : now_ms;
+	add_attempt(s, &r, now_ms);
+	(void)add_run(s, &r, now_ms);
 }
 
 bool
@@ -100,6 +113,9 @@ summary_add(struct snapshot *in, struct snapshot_text text)
 
 	if (!record_parse(&r, text) || !record_is_of_job(&r, in->name))
 		return true;
-	add_attempt(&in->summary, &r, in->now_ms);
+	if (record_is_kept_after_failure(&r, in->now_ms))
+		add_kept_failure(&in->summary, r, in->now_ms);
+	else if (r.limit != 1) /* the claims show an exclusive attempt */
+		add_attempt(&in->summary, &r, in->now_ms);
 	return add_run(&in->summary, &r, in->now_ms);
 }

@@ -864,6 +864,8 @@ judge_run(const struct plan *p, struct plan_verdict *v)
 	if (v->tolerated)
 		v->run_status = STATUS_OK;
 	v->once = p->policy->once && v->run_status == STATUS_OK;
+	v->failed_early =
+	    p->detached && p->lock == PLAN_HELD && v->run_status > 0;
 }
 
 struct plan_verdict

@@ -7,7 +7,8 @@
  *
  * Steps of use: plan_new(); then, for every event and at the latest at the
  * actions' wake_at: plan_step(), publish the plan to the front, carry out the
- * actions.  From PLAN_RELEASING on: plan_verdict().  Times are in nanoseconds.
+ * actions.  From PLAN_RELEASING on, or once the plan is detached:
+ * plan_verdict().  Times are in nanoseconds.
  */
 #ifndef PLAN_H
 #define PLAN_H
@@ -215,13 +216,14 @@ enum plan_outcome {
 
 struct plan_verdict {
 	enum plan_outcome outcome;
-	int status;	 /* netflock's, as a shell sees it */
-	int signal;	 /* that ended the command, if that is the outcome */
-	int run_status;	 /* for the server; -1: not known */
-	int64_t started; /* 0: never */
-	int64_t ran_ms;	 /* -1: not known */
-	bool once;	 /* the release records a success for policy->once */
-	bool tolerated;	 /* the status is not 0, but counts as a success */
+	int status;	   /* netflock's, as a shell sees it */
+	int signal;	   /* that ended the command, if that is the outcome */
+	int run_status;	   /* for the server; -1: not known */
+	int64_t started;   /* 0: never */
+	int64_t ran_ms;	   /* -1: not known */
+	bool once;	   /* the release records a success for policy->once */
+	bool tolerated;	   /* the status is not 0, but counts as a success */
+	bool failed_early; /* rules.md: a failure shows at once */
 };
 
 /* The first keeper's plan, or the front's.  POLICY must outlive it. */

@@ -30,6 +30,7 @@ struct renewal {
 	bool patient;
 	_Atomic bool confirms; /* see renewal_confirm_resets() */
 	char survivors[LIMIT_SURVIVORS]; /* guarded by task_lock() */
+	struct lock_failed_run failed_run; /* ditto */
 	bool hurried;	  /* restart the thread, so that it renews at once */
 	int stop;	  /* eventfd: the thread is cancelled */
 	int news[2];	  /* pipe: struct renewal_news */
@@ -203,6 +204,7 @@ renew(struct renewal *r)
 	if (r->mode != PLAN_RENEW_DEPUTY) { /* a fork must not use the mutex */
 		task_lock();
 		lock_name_survivors(r->lock, r->survivors);
+		r->lock->failed_run = r->failed_run;
 		task_unlock();
 	}
 	result = lock_renew(r->lock, deadline, r->stopping, &out);
@@ -473,6 +475,17 @@ renewal_name_survivors(struct renewal *r, const char *text, bool prompt)
 	task_unlock();
 	if (!renewal_is_running(r)) /* a lock without a lease has no thread */
 		lock_name_survivors(r->lock, text);
+}
+
+void
+renewal_report_failure(struct renewal *r, struct lock_failed_run run)
+{
+	if (r->failed_run.status != 0)
+		return;
+	r->hurried = true;
+	task_lock();
+	r->failed_run = run;
+	task_unlock();
 }
 
 bool

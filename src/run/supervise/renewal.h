@@ -16,6 +16,7 @@
 #include "run/supervise/plan.h"
 
 struct lock;
+struct lock_failed_run;
 struct renewal;
 
 struct renewal_news {
@@ -47,6 +48,8 @@ void renewal_confirm_resets(struct renewal *r);
  * first text causes that renewal.
  */
 void renewal_name_survivors(struct renewal *r, const char *text, bool prompt);
+/* Renew at once, and report RUN from then on.  Only the first call counts. */
+void renewal_report_failure(struct renewal *r, struct lock_failed_run run);
 /* R may be NULL. */
 bool renewal_is_running(const struct renewal *r);
 /* Readable when there is news, or the thread has ended. */

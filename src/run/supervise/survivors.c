@@ -95,13 +95,19 @@ survivors_publish(struct loop *l)
 	const struct plan *p = &l->plan;
 	bool awaited = (p->stage == PLAN_RUNNING && l->outlived) ||
 		       (p->stage == PLAN_DRAINING && p->acted);
+	struct plan_verdict verdict = plan_verdict(p);
 	char text[LIMIT_SURVIVORS];
 
-	if (l->renewal != NULL && p->stage < PLAN_RELEASING &&
-	    (l->job.lock->backend->can & LOCK_HAS_SURVIVORS) != 0 &&
-	    (awaited || p->doubtful || p->stage == PLAN_OUTLASTING))
+	if (l->renewal == NULL || p->stage >= PLAN_RELEASING ||
+	    (l->job.lock->backend->can & LOCK_HAS_SURVIVORS) == 0)
+		return;
+	if (awaited || p->doubtful || p->stage == PLAN_OUTLASTING)
 		renewal_name_survivors(l->renewal, describe_survivors(l, text),
 		    p->lock == PLAN_HELD && p->stage < PLAN_KILLING);
+	if (verdict.failed_early)
+		renewal_report_failure(l->renewal,
+		    (struct lock_failed_run){ .status = verdict.run_status,
+			.ran_ms = verdict.ran_ms });
 }
 
 /* cron mails any output, so a run that has succeeded is silent without -v. */

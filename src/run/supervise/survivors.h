@@ -17,7 +17,7 @@ void survivors_say_waiting(struct loop *l);
  * only presumed to be daemons.  At the job's end, warn of stopped clients.
  */
 void survivors_say_stopped(struct loop *l);
-/* Have the renewal store which of them keep the lock. */
+/* Have the renewal store which of them keep the lock, and a failed run. */
 void survivors_publish(struct loop *l);
 
 #endif

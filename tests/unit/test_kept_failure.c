@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=supervisor,operator sanitized limit=60 */
+/* Both ends of "a failure shows at once" in rules.md. */
+#include <setjmp.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdio.h>
+
+#include <cmocka.h>
+
+#include "lock/native/summary.h"
+#include "run/supervise/plan.h"
+
+#define EXITED(status) ((status) << 8)
+#define RETURNED .ran = true, .detached = true
+
+static void
+a_keeper_reports_only_a_settled_failure(void **state)
+{
+	static const struct {
+		struct plan plan;
+		bool tolerant, reported;
+	} rows[] = {
+		{ { RETURNED, .wstatus = SIGTERM }, .reported = true },
+		{ { RETURNED, .wstatus = EXITED(3) }, .reported = true },
+		{ { RETURNED, .wstatus = EXITED(0) }, .reported = false },
+		{ { RETURNED, .wstatus = -1 }, .reported = false },
+		{ { RETURNED, .wstatus = EXITED(3) }, .tolerant = true },
+		{ { RETURNED, .wstatus = SIGTERM }, .tolerant = true,
+		    .reported = true },
+		{ { RETURNED, .lock = PLAN_RESET_PENDING }, .reported = false },
+		{ { .ran = true, .wstatus = SIGTERM }, .reported = false },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+		struct plan_policy policy = { .tolerant = rows[i].tolerant };
+		struct plan plan = rows[i].plan;
+
+		plan.policy = &policy;
+		if (plan_verdict(&plan).failed_early != rows[i].reported)
+			fail_msg("row %zu", i);
+	}
+}
+
+/* At 5000, for an attempt that was granted at 1000.  '|' stands for NUL. */
+static struct snapshot_summary
+summary_of(char state, int ends, const char *notes)
+{
+	char text[200];
+	size_t len = (size_t)snprintf(text, sizeof(text),
+	    "2 %c 1000000 %d 0 - id 30000 1 0 20 0 1 |c|ann|web1|7|job||d0|%s|",
+	    state, ends, notes);
+	struct snapshot lock;
+
+	for (size_t i = 0; i < len; i++)
+		if (text[i] == '|')
+			text[i] = '\0';
+	snapshot_begin(&lock, "job");
+	lock.now_ms = 5000;
+	(void)summary_add(&lock, (struct snapshot_text){ text, len });
+	return lock.summary;
+}
+
+static void
+a_reported_failure_counts_while_the_lease_lasts(void **state)
+{
+	static const struct {
+		char state;
+		int ends;
+		const char *notes;
+		struct snapshot_result failure;
+	} rows[] = {
+		{ 'h', 9000, "w8 (sleep)", { -1, -1 } },
+		{ 'h', 9000, "f143 500", { 1500, 143 } },
+		{ 'r', 9000, "f143 500", { 1500, 143 } },
+		{ 'h', 9000, "f143 7000", { 5000, 143 } }, /* a clock step */
+		{ 'h', 9000, "f143 500|k-", { -1, -1 } },  /* no job */
+		{ 'h', 9000, "f143", { -1, -1 } },
+		{ 'h', 9000, "f0 500", { -1, -1 } },
+		{ 'h', 4000, "f143 500", { 4000, -1 } }, /* vanished */
+		{ 'e', 4000, "f143 500|r76 3000 0", { 4000, 76 } },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+		struct snapshot_summary s =
+		    summary_of(rows[i].state, rows[i].ends, rows[i].notes);
+
+		if (s.failure.at != rows[i].failure.at ||
+		    s.failure.status != rows[i].failure.status ||
+		    s.success.count != 0)
+			fail_msg("row %zu", i);
+	}
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_keeper_reports_only_a_settled_failure),
+		cmocka_unit_test(
+		    a_reported_failure_counts_while_the_lease_lasts),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

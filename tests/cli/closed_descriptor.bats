@@ -6,6 +6,7 @@
 load common
 load process
 load bystanders
+load syslog
 
 @test "a service without the descriptor does not keep the lock while its shell follows a log, but a step does" {
 	for FORM in descriptor inheriting-link; do
@@ -47,6 +48,17 @@ start_holder() {
 	server_stop
 	assert_survivors daemon
 	server_cont
+}
+
+@test "the system log names what a reset spares only because its shell went on" {
+	needs_preload
+	logger_start
+	LD_PRELOAD=$TOOLS/logshim.so start_holder 'idle step'
+	started daemon step
+	netflock reset -q "$lock"
+	wait_for_line "$LOG" "left running without the lock.* $(<daemon.pid) "
+	assert_survivors daemon
+	logger_end
 }
 
 @test "reset stops a step that a holder starts after its TERM" {

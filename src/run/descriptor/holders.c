@@ -167,6 +167,9 @@ classify(struct workload *w, struct tree_process *p, int signal)
 	if (w->sparing && included && !w->holders->main_left)
 		p->home = p->session;
 	p->outside = verdict_is_outside(likely, p);
+	if (w->holders->state == MARKER_LOST && p->outside && p->home != -1 &&
+	    p->notes.verdict == TRIAGE_PRESUMED_DAEMON)
+		workload_group_add(&w->presumed, p->pid);
 	if (p->outside || !included)
 		return false;
 	/* What is being stopped stays in the job when its parent dies. */

@@ -256,7 +256,7 @@ survivors_say_stopped(struct loop *l)
 	if (!l->plan.policy->foreground || l->plan.cause == PLAN_INTERRUPTED ||
 	    l->plan.cause == PLAN_FRONT_DIED || l->plan.stops_doubtful)
 		name_processes(l, l->job.work->record, "stopped");
-	if (l->plan.sparing && !l->named_spared &&
+	if (l->job.work->stopping && !l->named_spared &&
 	    (l->plan.stage > PLAN_DRAINING || l->plan.acted))
 		l->named_spared = say_presumed(l);
 	if (l->plan.stage == PLAN_LINGERING ||

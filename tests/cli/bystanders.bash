@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash
-# shellcheck disable=SC2154,SC2016,SC2030,SC2031  # the helpers set variables; inner shells expand their words
+# shellcheck disable=SC2119,SC2120,SC2154,SC2016,SC2030,SC2031  # the helpers set variables; inner shells expand their words
 # A job in the form $FORM, and what becomes of its processes after an interruption.
 
 setup() {

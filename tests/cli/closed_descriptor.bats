@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=supervisor
 # Detached processes that lack the lock's descriptor: a service that the shell has closed it for, and a step that Python has.
-# shellcheck disable=SC2154,SC2016,SC2030,SC2031  # the helpers set variables; inner shells expand their words
+# shellcheck disable=SC2034,SC2154,SC2016,SC2030,SC2031  # the helpers set variables; inner shells expand their words
 load common
 load process
 load bystanders

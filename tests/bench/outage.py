@@ -63,10 +63,14 @@ def running_holders(what, script, lock):
         yield holders
 
 
-def processor_seconds(holders):
+def pids_of(holders):
+    return {int(thread.parts[2]) for holder in holders for thread in threads(holder.root.pid)}
+
+
+def processor_seconds(pids):
     """The jobs and the shells sleep throughout.  Unlike /proc, these clocks do not round to ticks."""
     libc, clock, total = ctypes.CDLL(None), ctypes.c_int(), 0
-    for pid in {int(thread.parts[2]) for holder in holders for thread in threads(holder.root.pid)}:
+    for pid in pids:
         if libc.clock_getcpuclockid(pid, ctypes.byref(clock)) != 0:
             sys.exit(f"process {pid} has ended, so the sum is incomplete")
         total += time.clock_gettime(clock.value)
@@ -78,16 +82,24 @@ def job_runs(holder):
     return os.path.exists(f"/proc/{int((holder.directory / 'started').read_text())}/exe")
 
 
+def suspend(server, seconds):
+    server.process.send_signal(signal.SIGSTOP)
+    time.sleep(seconds)
+    server.process.send_signal(signal.SIGCONT)
+
+
+def check_recovery(holders):
+    time.sleep(RECOVERY)
+    if stopped := [holder.what for holder in holders if not (job_runs(holder) and holder.has_lock())]:
+        sys.exit(f"the outage has stopped {len(stopped)} of {len(holders)} jobs, such as '{stopped[0]}'")
+
+
 def measure(server, what, seconds):
     with running_holders(what, *FORMS[what]) as holders:
-        before = processor_seconds(holders)
-        server.process.send_signal(signal.SIGSTOP)
-        time.sleep(seconds)
-        server.process.send_signal(signal.SIGCONT)
-        used = processor_seconds(holders) - before
-        time.sleep(RECOVERY)
-        if stopped := sum(not (job_runs(holder) and holder.has_lock()) for holder in holders):
-            sys.exit(f"{what}: an outage of {seconds:g} s has stopped {stopped} of {HOLDERS} jobs")
+        before = processor_seconds(pids_of(holders))
+        suspend(server, seconds)
+        used = processor_seconds(pids_of(holders)) - before
+        check_recovery(holders)
     print(f"outage|{what}|{used:.3f}|s|{GOAL_PER_SECOND * seconds:g}", flush=True)
 
 

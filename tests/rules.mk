@@ -27,13 +27,17 @@ build/bench-floor: tests/bench/floor.c | build/tools
 	$(CC) -std=c11 -D_GNU_SOURCE -O2 $(warnings) -o $@ $<
 build/bench-floor-static: tests/bench/floor.c | build/tools
 	musl-gcc -std=c11 -D_GNU_SOURCE -O2 $(warnings) -static -no-pie -s -o $@ $<
-# A released commit for the compatibility tests, built by its own Makefile, and without optimisation to save time.
+# $(call build_release,FOLDER,SETTINGS): the released commit $*, built by its own Makefile.
 # Those Makefiles do not quote CURDIR, which only shortens the paths in debugging information.
+build_release = if [ -e .git ] && git cat-file -e '$*^{commit}' 2>/dev/null; then \
+		rm -rf $1/$* && mkdir -p $1/$* && git archive $* | tar -xm -C $1/$* && \
+		env $(addprefix -u ,MAKEFLAGS MAKELEVEL VARIANT $(given)) make -s -C $1/$* CURDIR=. $2; \
+	else echo '$1: git cannot find commit $*, so its compatibility tests will fail; use a full clone' >&2; fi
+# The compatibility tests do without optimisation to save time.  The benchmark needs the flags of the program that it measures.
 build/released/%/build/netflock:
-	@if [ -e .git ] && git cat-file -e '$*^{commit}' 2>/dev/null; then \
-		rm -rf build/released/$* && mkdir -p build/released/$* && git archive $* | tar -xm -C build/released/$* && \
-		env $(addprefix -u ,MAKEFLAGS MAKELEVEL VARIANT $(given)) make -s -C build/released/$* CURDIR=. CFLAGS=-O0; \
-	else echo 'build/released: git cannot find commit $*, so its compatibility tests will fail; use a full clone' >&2; fi
+	@$(call build_release,build/released,CFLAGS=-O0)
+build/optimised/%/build/netflock:
+	@$(call build_release,build/optimised,CC=$(call quote,$(CC)) CFLAGS=$(call quote,$(CFLAGS)))
 build/promtool:
 	@sh tests/tools/promtool.sh $@ || echo '$@: cannot fetch promtool, so cli/prometheus will fail; put one on PATH' >&2
 build/cron:
@@ -111,8 +115,9 @@ build/bench-etcd:
 	@(rm -rf $@.new && mkdir -p $@.new/deb && cd $@.new/deb && timeout 60 apt-get download etcd-server etcd-client && \
 		for package in *; do dpkg -x "$$package" .. || exit; done && mv ../../$(@F).new ../../$(@F)) >/dev/null 2>&1 || :
 bench: $B/netflock build/bench build/bench-floor $(if $(wildcard build/static/netflock),build/bench-floor-static) build/tools/rss \
-		$(if $(filter start hand-over jobs crontab idle outage,$(T)),,build/released/714850b5/build/netflock) \
-		$(if $(filter start hand-over server jobs crontab idle outage,$(T)),,build/bench-etcd build/node)
+		$(if $(filter start hand-over jobs crontab idle outage supervisor,$(T)),,build/released/714850b5/build/netflock) \
+		$(if $(filter all full supervisor,$(or $(T),all)),build/optimised/2378856f/build/netflock) \
+		$(if $(filter start hand-over server jobs crontab idle outage supervisor,$(T)),,build/bench-etcd build/node)
 	@build/bench $B/netflock $(T)
 bench-plots:
 	@python3 -B tests/bench/plots.py

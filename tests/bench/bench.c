@@ -219,6 +219,15 @@ outage_rows(enum effort effort)
 }
 
 static void
+supervisor_rows(enum effort effort)
+{
+	if (effort == QUICK)
+		return;
+	heading("watching a job: processor time relative to 1.4.0, medians");
+	bench_by_script("tests/bench/supervisor.py", 3);
+}
+
+static void
 all_rows(enum effort effort)
 {
 	bool quick = effort == QUICK;
@@ -247,6 +256,7 @@ all_rows(enum effort effort)
 	bench_waiting("30s", quick ? 3 : 20);
 	idle_rows(effort);
 	outage_rows(effort);
+	supervisor_rows(effort);
 	heading("a busy lock, -n");
 	bench_busy(batches(effort));
 	heading("peers, in turn with netflock");
@@ -272,6 +282,7 @@ static const struct mode {
 	{ "crontab", crontab_rows, NORMAL },
 	{ "idle", idle_rows, NORMAL },
 	{ "outage", outage_rows, NORMAL },
+	{ "supervisor", supervisor_rows, NORMAL },
 	{ .name = NULL },
 };
 

@@ -23,6 +23,8 @@ suite="$suite python3-croniter libfaketime bmake"
 if [ "$(dpkg --print-architecture 2>/dev/null)" = amd64 ]; then suite="$suite gcc-multilib tcc"; fi
 # For systemd-analyze. The package does not change the init system, but apt would remove elogind for it.
 have systemd-analyze || have loginctl || suite="$suite systemd"
+# Only the third tier needs this.  make unpacks nginx, because its package would start a daemon.
+full='ansible-core'
 if asked demo; then packages="$packages $server"; fi
 if asked static; then packages="$packages musl-tools dpkg-dev"; fi
 if asked check-offline; then packages="$packages libcmocka-dev"; fi
@@ -34,11 +36,13 @@ if asked bench; then packages="$packages $server openssl ca-certificates strace 
 if asked check || asked test; then
 	# T and VARIANT can select any test.
 	case " $targets ${T:+T=} ${VARIANT:+VARIANT=}" in
-	*" T="* | *" VARIANT="*) packages="$packages $suite" ;;
+	*" T=--ci "*) packages="$packages $suite" ;;
+	*" T="* | *" VARIANT="*) packages="$packages $suite $full" ;;
 	*) packages="$packages $quick" ;;
 	esac
 fi
 if asked suite || asked mutants || asked soak; then packages="$packages $suite"; fi
+if asked suite || asked check-all; then packages="$packages $full"; fi
 if asked asan || asked tsan || asked check-sanitizers || asked check-all; then
 	packages="$packages $suite libasan8 libubsan1 libtsan2"
 fi
@@ -54,7 +58,7 @@ if ! have dpkg-query || ! have apt-get; then
 	    apk add      build-base pkgconf hiredis-dev argtable2-dev openssl-dev openssl redis bats jq cmocka-dev python3 py3-redis py3-portalocker spin mandoc strace iproute2 nftables zsh fish bash-completion
 	    brew install make pkg-config hiredis argtable openssl@3 redis bats-core jq cmocka python3 spin mandoc zsh fish bash-completion
 	                 (Homebrew on Linux) and, for the tests, what pip calls redis and portalocker
-	The full test suite also needs git, npm, promtool, sudo, croniter, libfaketime, bmake, Debian's cron and the linters that CONTRIBUTING.md lists.
+	The full test suite also needs git, npm, promtool, sudo, croniter, libfaketime, bmake, ansible-core, Debian's cron and nginx, and the linters that CONTRIBUTING.md lists.
 	EOF
 	exit 1
 fi

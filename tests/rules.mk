@@ -42,6 +42,8 @@ build/promtool:
 	@sh tests/tools/promtool.sh $@ || echo '$@: cannot fetch promtool, so cli/prometheus will fail; put one on PATH' >&2
 build/cron:
 	@sh tests/tools/unpack.sh cron /usr/sbin/cron $@ || echo '$@: cannot fetch the package cron, so schedule/cron will fail' >&2
+build/nginx:
+	@sh tests/tools/unpack.sh nginx /usr/sbin/nginx $@ || echo '$@: cannot fetch the package nginx, so faults/programs will fail' >&2
 build/lua build/tools $B/obj $B/unit $B/targets:
 	@mkdir -p $@
 
@@ -51,7 +53,7 @@ release = $(patsubst %,build/released/%/build/netflock,$1)
 .PHONY: programs ci-programs test check-all check-sanitizers
 programs: $B/netflock $(units) $(if $(filter --sanitizers,$(T)),,$(fuzzers)) $(tools) $(if $(filter asan,$(VARIANT)),$B/faulty-netflock)
 ci-programs: $(call release,2378856f 02ab648 a1bdf3a) programs $B/due-times build/promtool build/cron
-suite: ci-programs build/node $(call release,714850b5 490fd1d a37e884)
+suite: ci-programs build/nginx build/node $(call release,714850b5 490fd1d a37e884)
 selection := $(or $(T),$(if $(VARIANT),,--quick))
 check: $(if $(filter --quick --sanitizers,$(selection)),programs,$(if $(filter --ci,$(selection)),ci-programs,suite))
 	@NETFLOCK=$(here)/$B/netflock NETFLOCK_BUILD=$(here)/$B VARIANT=$(VARIANT) tests/run $(selection)

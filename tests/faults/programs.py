@@ -1,0 +1,155 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+# suite: tier=full area=supervisor limit=420 plain-only short=--sample
+"""Real ansible-playbook, nginx, node and Python, interrupted under each form of holding a lock (TAP).
+
+usage: programs.py [--rounds N] [--jobs N] [--defaults] [--[no-]old-kernel] [--sample] [FORM/STOP/WORKLOAD]...
+
+The options and the oracle are those of interruptions.py.  In each cell, the job starts all DAEMONS and then runs one of
+the WORKLOADS.  That work must not overlap the next job.  The daemons must not keep the lock, and must survive unless
+the manual says that a reset or a lost lease stops them.
+"""
+
+import contextlib
+import os
+import shlex
+import shutil
+import socket
+import sys
+
+sys.dont_write_bytecode = True
+import interruptions  # noqa: E402
+from interruptions import LOSSES, SURVIVE_LOSS, TOOLS, Failure, await_true  # noqa: E402
+
+NGINX = str(TOOLS.parent / "nginx")
+FORMS = ("command", "--pid", "descriptor", "link")
+STOPS = ("term-group", "ctrl-c", "kill-shell", "reset", "lost-lease")
+PROGRESS_BEFORE_STOP = 100  # lines, of which a worker writes one every 10 ms
+# As root, nginx switches to the user nobody, which the user namespace of tests/run lacks.
+WITHOUT_ROOT = "unshare --map-user=1 " * ("PRETENDED_ROOT" in os.environ)
+
+
+def python(code):
+    return shlex.join(["python3", "-c", f"from subprocess import DEVNULL, Popen, run; {code}"])
+
+
+def node(code):
+    return shlex.join(["node", "-e", f"const {{spawn}} = require('child_process'); {code}"])
+
+
+def popen_daemon(name):
+    return ("daemon = Popen(['sleep', '600'], start_new_session=True, stdin=DEVNULL, stdout=DEVNULL, stderr=DEVNULL); "
+            f"print(daemon.pid, file=open('{name}.pid', 'w'), flush=True)")
+
+
+# Each launcher writes NAME.pid and exits.  Unlike nginx, node and Python do not pass on the locked descriptor.
+DAEMONS = {
+    "nginx": f'{WITHOUT_ROOT}{shlex.quote(NGINX)} -p "$PWD" -c nginx.conf 3>&- 9>&-',
+    "node": node("const daemon = spawn('sleep', ['600'], {detached: true, stdio: 'ignore'}); daemon.unref(); "
+                 "require('fs').writeFileSync('node.pid', String(daemon.pid))"),
+    "python": python(popen_daemon("python")),
+}
+WORKLOADS = {
+    "ansible": "ansible-playbook --connection local --inventory localhost, playbook.yml >log",
+    "node": node("spawn('worker', ['clean', 'progress'], {stdio: 'inherit'})"),
+    "node-detached": node("spawn('worker', ['clean', 'progress'], {detached: true, stdio: 'inherit'})"),
+    "node-piped": node("spawn('worker', ['clean', 'progress'], {detached: true})"),
+    "python": python("run(['worker', 'clean', 'progress'], start_new_session=True)"),
+    "python-timeout": python("run(['worker', 'clean', 'progress'], start_new_session=True, timeout=3600)"),
+    "python-service": python(f"{popen_daemon('service')}; run(['worker', 'clean', 'progress'])"),
+}
+# The step has left the session, and its starter polls or is in an event loop.
+IN_DOUBT = ("node-detached", "node-piped", "python-timeout")
+
+FILES = {
+    "ansible.cfg": """[defaults]
+interpreter_python = /usr/bin/python3
+remote_tmp = $HOME/tmp
+no_target_syslog = true
+""",
+    "playbook.yml": """- hosts: all
+  gather_facts: false
+  tasks:
+    - command: worker clean progress
+""",
+    "nginx.conf": """pid nginx.pid;
+error_log nginx.log;
+events {}
+http {
+    access_log off;
+    client_body_temp_path temp;
+    fastcgi_temp_path temp;
+    proxy_temp_path temp;
+    scgi_temp_path temp;
+    uwsgi_temp_path temp;
+    server {
+        listen unix:nginx.sock;
+        return 200 served;
+    }
+}
+""",
+}
+
+
+class ProgramCell(interruptions.Cell):
+    def settings(self):
+        return {**super().settings(), "HOME": str(self.directory), "LANG": "C.UTF-8"}
+
+    def write_scripts(self):
+        """The program runs in the foreground, so that its own handler gets Ctrl-C."""
+        job = ["echo $$ >shell", *DAEMONS.values(), "read -r _ <go", WORKLOADS[self.workload], "true\n"]
+        for name, text in {**FILES, "before": "", "job": "\n".join(job)}.items():
+            (self.directory / name).write_text(text)
+        os.mkfifo(self.directory / "go")
+
+    def await_discovery(self):
+        """A step that is too new to judge is stopped in any case, which would hide a wrong verdict."""
+        await_true("the work stalls", lambda: len(self.read("progress").split()) >= PROGRESS_BEFORE_STOP)
+        self.await_survey()
+
+    def survivor_keeps_lock(self):
+        """The program has the descriptor, and survives if only its shell is killed."""
+        has_descriptor = self.form in ("descriptor", "link") and self.stop == "kill-shell"
+        return self.stop not in LOSSES and (has_descriptor or self.status_is_inferred() or self.workload in IN_DOUBT)
+
+    def bystanders(self):
+        return set(DAEMONS)
+
+    def nginx_answers(self):
+        with contextlib.suppress(OSError), socket.socket(socket.AF_UNIX) as client, client.makefile("rb") as reply:
+            client.settimeout(5)
+            client.connect(str(self.directory / "nginx.sock"))
+            client.sendall(b"GET / HTTP/1.0\r\n\r\n")
+            return reply.read().endswith(b"served")
+        return False
+
+    def check_bystanders(self):
+        """The kinds are those of SURVIVE_LOSS.  Unlike the DAEMONS, the service is still a child of its starter."""
+        kinds = dict.fromkeys(DAEMONS, "daemon")
+        if self.workload == "python-service":
+            kinds["service"] = "session"
+        spared = SURVIVE_LOSS.get(self.form, ()) if self.stop in LOSSES else kinds.values()
+        alive, expected = set(filter(self.is_alive, kinds)), {name for name in kinds if kinds[name] in spared}
+        if alive != expected:
+            raise Failure(f"stopped: {sorted(expected - alive)}; left alive: {sorted(alive - expected)}")
+        if "nginx" in expected:
+            await_true("nginx does not answer", self.nginx_answers)
+            # Its master would replace a worker that was stopped.
+            if log := self.read("nginx.log"):
+                raise Failure(f"nginx was disturbed: {log!r}")
+        elif self.nginx_answers():
+            raise Failure("a worker of nginx was left alive")
+
+
+def main():
+    if missing := [name for name in ("ansible-playbook", "node", NGINX) if not shutil.which(name)]:
+        sys.exit(f"missing: {', '.join(missing)}; 'sh bootstrap.sh suite' fetches them")
+    # The driver of interruptions.py runs this matrix instead of its own.
+    interruptions.__doc__, interruptions.Cell, interruptions.WORKLOADS = __doc__, ProgramCell, WORKLOADS
+    interruptions.FORMS = {name: interruptions.FORMS[name] for name in FORMS}
+    interruptions.STOPS = {name: interruptions.STOPS[name] for name in STOPS}
+    return interruptions.main()
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -61,7 +61,7 @@ read_job(struct census *c)
 	job.received = atomic_load(&page->received);
 	job.to_group = (job.received & ~atomic_load(&page->forwarded)) |
 		       atomic_load(&page->sentry.received);
-	job.group = getpgid(page->front);
+	job.group = w->kind->adopted ? getpgid(page->front) : 0;
 	job.signalled = atomic_load(&page->signalled);
 	job.stopped =
 	    plan->stage == PLAN_STOPPING && w->stopping ? plan->since : 0;
@@ -146,6 +146,7 @@ take_snapshot(struct census *c, struct tree *t, size_t first)
 {
 	struct proctab *s = reader_begin();
 
+	c->reader.finds_leaders = c->loop->plan.ended_normally;
 	s->first = first;
 	for (s->end = first; s->end < t->count && reader_has_room(); s->end++) {
 		const struct tree_process *p = &t->known[s->end];

@@ -29,7 +29,7 @@ family_older_child(
 		const struct proctab_process *p =
 		    proctab_find(s, parent->children[i]);
 
-		if (p == NULL || !proctab_is_filter(p, parent))
+		if (p == NULL || !p->filter)
 			return parent->children[i];
 	}
 	return 0;

@@ -30,11 +30,3 @@ proctab_is_piped(struct proctab_stream a, struct proctab_stream b)
 {
 	return a.kind == PROCTAB_PIPE && a.id == b.id;
 }
-
-bool
-proctab_is_filter(
-    const struct proctab_process *reader, const struct proctab_process *writer)
-{
-	return proctab_is_piped(reader->in, writer->out) ||
-	       proctab_is_piped(reader->in, writer->err);
-}

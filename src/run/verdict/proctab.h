@@ -43,6 +43,7 @@ struct proctab_process {
 	bool compared;
 	enum traits_input input;
 	bool captured;	  /* its parent reads its output or its errors */
+	bool filter;	  /* the reverse */
 	bool closed_lock; /* only its parent has the lock's descriptor */
 	bool bash_or_zsh; /* this is also known of a parent */
 
@@ -90,8 +91,5 @@ size_t proctab_place(const struct proctab *s, pid_t pid);
 const struct proctab_process *proctab_find(const struct proctab *s, pid_t pid);
 /* Whether A and B are ends of one pipe. */
 bool proctab_is_piped(struct proctab_stream a, struct proctab_stream b);
-/* Whether READER has the output or the errors of WRITER as its input. */
-bool proctab_is_filter(
-    const struct proctab_process *reader, const struct proctab_process *writer);
 
 #endif

@@ -103,8 +103,7 @@ reader_examine(const struct reader *r, pid_t pid)
 		return;
 	p->examined = true;
 	p->job_input = streams_compare(p, r->input);
-	p->leaderless =
-	    p->traits.group != pid && getpgid(p->traits.group) == -1;
+	p->leaderless = r->finds_leaders && getpgid(p->traits.group) == -1;
 	if (p->traits.forked && p->traits.session == pid) {
 		p->command = title_of_keeper(pid);
 		p->keeper = p->command != -1;
@@ -138,7 +137,8 @@ read_child(
 	p->closed_lock = parent->holder &&
 			 (p->nohup || p->traits.session == pid) &&
 			 !r->is_holder(r->arg, pid);
-	p->compared = streams_read_capture(p, parent);
+	p->compared = streams_read_capture(p, parent, &p->captured) &&
+		      streams_read_capture(parent, p, &p->filter);
 }
 
 /* This file needs the right to trace PID, so it is often hidden. */

@@ -17,6 +17,7 @@ struct reader {
 	/* Whether PID has the lock's descriptor.  NULL: there is none. */
 	bool (*is_holder)(void *arg, pid_t pid);
 	void *arg;
+	bool finds_leaders; /* of process groups, which is rarely needed */
 };
 
 struct proctab *reader_begin(void);

@@ -89,7 +89,8 @@ is_filter(const struct proctab *orphans, pid_t pid)
 	const struct proctab_process *p = proctab_find(orphans, pid);
 
 	for (size_t i = 0; i < orphans->count; i++)
-		if (proctab_is_filter(p, &orphans->processes[i]))
+		if (proctab_is_piped(p->in, orphans->processes[i].out) ||
+		    proctab_is_piped(p->in, orphans->processes[i].err))
 			return true;
 	return false;
 }

@@ -62,13 +62,25 @@ is_background(const struct starter_facts *f)
 		   !f->child.piped && !f->child.hidden);
 }
 
-/* An unknown input may be the only sign of "&". */
+/* As in "daemon & exec step": the parent's program knows of no child. */
 static bool
-runs_sibling_in_foreground(const struct starter_facts *f)
+has_replaced_shell(const struct starter_facts *f)
 {
-	return placement_of(&f->parent, &f->sibling) == FOREGROUND &&
-	       (f->sibling.input != TRAITS_UNKNOWN ||
-		   traits_is_interactive_shell(&f->parent.traits));
+	return strcmp(f->parent.traits.name, "sleep") == 0 ||
+	       (ignores(&f->child, SIGQUIT) && ignores(&f->child, SIGINT) &&
+		   !ignores(&f->parent, SIGQUIT));
+}
+
+/*
+ * As in "child 9>&- &".  Python closes the descriptors of its children unasked,
+ * and ssh(1) closes its own, but a shell must be told to.
+ */
+static bool
+has_closed_lock_on_purpose(const struct starter_facts *f)
+{
+	return f->child.closed_lock && !f->child.hidden &&
+	       strcmp(f->child.traits.name, "ssh") != 0 &&
+	       (traits_is_shell(&f->parent.traits) || has_replaced_shell(f));
 }
 
 static bool
@@ -124,27 +136,40 @@ decide_by_program(const char *name)
 	return strcmp(name, "sleep") == 0 ? STARTER_PAUSES : STARTER_WENT_ON;
 }
 
-/* As in "daemon & exec step": the parent's program knows of no child. */
-static bool
-has_replaced_shell(const struct starter_facts *f)
+/* The parent is in wait(2), and has started the sibling after the child. */
+static enum starter_state
+decide_for_older(const struct starter_facts *f)
 {
-	return strcmp(f->parent.traits.name, "sleep") == 0 ||
-	       (ignores(&f->child, SIGQUIT) && ignores(&f->child, SIGINT) &&
-		   !ignores(&f->parent, SIGQUIT));
+	const struct starter_process *sibling = &f->sibling;
+	enum placement placement = placement_of(&f->parent, sibling);
+	enum starter_state doing = decide_by_program(f->program.name);
+	/* A program that is no shell starts a service without an input. */
+	bool awaits_step = f->awaited == sibling->traits.pid &&
+			   f->child.input >= TRAITS_NULL &&
+			   sibling->input < TRAITS_NULL;
+	bool disowned = has_closed_lock_on_purpose(f) && !f->child.piped;
+	bool went_on = placement == FOREGROUND &&
+		       (is_background(f) || awaits_step || disowned);
+	/* timeout(1) handles the signals that would show an "&". */
+	bool follows_log =
+	    disowned && placement == UNSURE && doing == STARTER_POLLS;
+
+	if (!went_on && !follows_log)
+		return are_started_alike(&f->child, sibling)
+			   ? decide_among_siblings(f)
+			   : STARTER_MAY_WAIT;
+	/* An input can be the only sign of "&". */
+	if (sibling->input == TRAITS_UNKNOWN ||
+	    (f->awaited == -1 && !has_replaced_shell(f)))
+		return STARTER_UNKNOWN;
+	return doing;
 }
 
 static enum starter_state
 decide_in_wait(const struct starter_facts *f)
 {
-	const struct starter_process *sibling = &f->sibling;
-	/* A program that is no shell starts a service without an input. */
-	bool awaits_step = f->awaited == sibling->traits.pid &&
-			   f->child.input >= TRAITS_NULL &&
-			   sibling->input < TRAITS_NULL;
-	bool may_await_child = f->awaited == -1 && !has_replaced_shell(f);
-
 	if (f->awaited == f->child.traits.pid ||
-	    (f->youngest && sibling->traits.pid == 0))
+	    (f->youngest && f->sibling.traits.pid == 0))
 		return STARTER_WAITS;
 	if (f->unlisted)
 		return placement_of(&f->parent, &f->child) == FOREGROUND &&
@@ -158,13 +183,7 @@ decide_in_wait(const struct starter_facts *f)
 			       placement_of(&f->parent, &f->child) == BACKGROUND
 			   ? decide_among_siblings(f)
 			   : STARTER_WAITS;
-	if (is_starting(sibling))
-		return STARTER_UNKNOWN;
-	if (runs_sibling_in_foreground(f) && !may_await_child &&
-	    (is_background(f) || awaits_step))
-		return decide_by_program(f->program.name);
-	return are_started_alike(&f->child, sibling) ? decide_among_siblings(f)
-						     : STARTER_MAY_WAIT;
+	return is_starting(&f->sibling) ? STARTER_UNKNOWN : decide_for_older(f);
 }
 
 bool
@@ -174,7 +193,8 @@ starter_is_visible(const struct starter_facts *f)
 	    f->sleep == PROC_AWAITS_UNKNOWN && f->parent.traits.asleep;
 
 	return !hides_sleep && !f->unlisted && !f->child.hidden &&
-	       (f->youngest || !f->sibling.hidden);
+	       f->awaited != -1 &&
+	       (f->youngest || f->sibling.input != TRAITS_UNKNOWN);
 }
 
 static enum starter_state
@@ -208,12 +228,14 @@ decide_now(const struct starter_facts *f)
 		   : STARTER_PAUSES;
 }
 
-/* Python closes descriptors by itself, but a shell only if it is told to. */
+/* Whether nothing in F, which has given STATE, suggests "child & wait". */
 static bool
-has_closed_lock_on_purpose(const struct starter_facts *f)
+lacks_sign_of_wait(const struct starter_facts *f, enum starter_state state)
 {
-	return f->child.closed_lock &&
-	       (traits_is_shell(&f->parent.traits) || has_replaced_shell(f));
+	if (state != STARTER_MAY_WAIT)
+		return state > STARTER_MAY_WAIT;
+	return f->sibling.input < TRAITS_UNKNOWN &&
+	       placement_of(&f->parent, &f->sibling) == UNSURE;
 }
 
 enum starter_state
@@ -236,6 +258,8 @@ starter_decide(const struct starter_facts *f, struct starter_notes *notes)
 		notes->may_wait = true;
 	else if (notes->may_wait)
 		state = STARTER_POLLS;
+	notes->disowned |=
+	    has_closed_lock_on_purpose(f) && lacks_sign_of_wait(f, state);
 	return state == STARTER_POLLS && has_closed_lock_on_purpose(f)
 		   ? STARTER_DISOWNS
 		   : state;

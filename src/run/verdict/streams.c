@@ -129,39 +129,42 @@ streams_compare(const struct proctab_process *p, struct streams_reference other)
 	return (flags & O_ACCMODE) == O_RDONLY ? TRAITS_NULL_READ : TRAITS_NULL;
 }
 
+/* No process reads the pipe that it writes to. */
 static bool
-is_own_pipe(struct proctab_stream stream, const struct proctab_process *parent)
+may_be_read_by(
+    struct proctab_stream stream, const struct proctab_process *reader)
 {
-	return stream.kind == PROCTAB_PIPE && stream.id != parent->out.id &&
-	       stream.id != parent->err.id;
+	return stream.kind == PROCTAB_PIPE && stream.id != reader->out.id &&
+	       stream.id != reader->err.id;
 }
 
 bool
-streams_read_capture(
-    struct proctab_process *p, const struct proctab_process *parent)
+streams_read_capture(const struct proctab_process *writer,
+    const struct proctab_process *reader, bool *captured)
 {
-	pid_t pid = parent->traits.pid;
+	pid_t pid = reader->traits.pid;
 	struct proc_listing fds;
 	struct proctab_stream stream;
 	bool complete = true;
 	int fd;
 
-	p->captured = false;
-	if (parent->out.kind == PROCTAB_HIDDEN ||
-	    (!is_own_pipe(p->out, parent) && !is_own_pipe(p->err, parent)))
+	*captured = false;
+	if (reader->out.kind == PROCTAB_HIDDEN ||
+	    (!may_be_read_by(writer->out, reader) &&
+		!may_be_read_by(writer->err, reader)))
 		return true;
 	if (!proc_list(&fds, PROC_PATH("%d/fd", pid)))
 		return false;
-	while (!p->captured && (fd = proc_next(&fds)) != -1) {
+	while (!*captured && (fd = proc_next(&fds)) != -1) {
 		complete &= streams_read(pid, fd, &stream);
-		if (proctab_is_piped(stream, p->out) ||
-		    proctab_is_piped(stream, p->err)) {
+		if (proctab_is_piped(stream, writer->out) ||
+		    proctab_is_piped(stream, writer->err)) {
 			long flags = read_flags(pid, fd);
 
 			complete &= flags != -1;
-			p->captured = (flags & O_ACCMODE) == O_RDONLY;
+			*captured = (flags & O_ACCMODE) == O_RDONLY;
 		}
 	}
 	complete &= proc_end(&fds);
-	return p->captured || (complete && !traits_is_exiting(pid));
+	return *captured || (complete && !traits_is_exiting(pid));
 }

@@ -25,8 +25,11 @@ bool streams_read(pid_t pid, int fd, struct proctab_stream *stream);
 /* Compare the standard input of P with OTHER. */
 enum traits_input streams_compare(
     const struct proctab_process *p, struct streams_reference other);
-/* Set P->captured.  Returns false after an error. */
-bool streams_read_capture(
-    struct proctab_process *p, const struct proctab_process *parent);
+/*
+ * Find out whether READER reads the output or the errors of WRITER.  Returns
+ * false after an error.
+ */
+bool streams_read_capture(const struct proctab_process *writer,
+    const struct proctab_process *reader, bool *captured);
 
 #endif

@@ -149,8 +149,20 @@ has_declined_lock(const struct triage_job *job, const struct triage_process *p)
 {
 	return job->descriptor && job->phase.waiting && job->wstatus != -1 &&
 	       p->tie != TRIAGE_AWAITED && p->tie != TRIAGE_CONTESTED &&
-	       p->birth != TRIAGE_AFTER_END && !p->unread &&
+	       p->birth != TRIAGE_AFTER_END && p->seen && !p->unread &&
 	       (p->input == TRAITS_NULL_READ || (p->nohup && p->ignores_quit));
+}
+
+/*
+ * In doubt, an interruption only keeps the lock, but a loss kills.  The manual
+ * promises that a service with 9>&- survives that, whatever step follows it.
+ */
+static bool
+is_exempt_from_loss(
+    const struct triage_job *job, const struct triage_process *p)
+{
+	return !job->phase.sparing && p->tie == TRIAGE_UNCLEAR &&
+	       p->history.disowned && p->left_session && !p->orphan;
 }
 
 static bool
@@ -177,7 +189,7 @@ verdict_after_interruption(
 	if (p->tie == TRIAGE_AWAITED || p->tie == TRIAGE_ATTACHED ||
 	    !has_detached(job, p))
 		return TRIAGE_WORK;
-	if (p->tie == TRIAGE_WENT_ON)
+	if (p->tie == TRIAGE_WENT_ON || is_exempt_from_loss(job, p))
 		return TRIAGE_PRESUMED_DAEMON;
 	return p->tie == TRIAGE_LEFT ? TRIAGE_DAEMON : TRIAGE_DOUBTFUL;
 }

@@ -46,6 +46,10 @@ static const struct {
 	"sh           reads",
 	"  daemon     exec setsid 9>&-                          PRESUMED OUTSIDE",
 } },
+{ "an orphan that cannot be read is in doubt, even in a running job", {
+	"--",
+	"sh           dash",
+	"worker       setsid exits                              DOUBT" } },
 { "a worker that no survey has seen is in doubt", {
 	"--",
 	"sh           dash waits",
@@ -199,6 +203,37 @@ static const struct {
 	"python       waits",
 	"  step       setsid <>/dev/null 9>&-                   DOUBT INSIDE",
 	"  tail       9>&- awaited-by:python" } },
+{ "ssh closes the descriptor by itself", {
+	"-- descriptor",
+	"sh           bash waits",
+	"  ssh        nohup >log 9>&- &                         DOUBT",
+	"  tail" } },
+{ "a service with 9>&- needs no other sign, even beside timeout", {
+	"-- descriptor",
+	"sh           bash waits",
+	"  node       setsid resets 9>&-                        PRESUMED",
+	"  timeout    server waits",
+	"    tail",
+	"-- killed",
+	"node                                                   PRESUMED" } },
+{ "a loss spares it beside a step that may be in the background", {
+	"-- descriptor",
+	"sh           bash waits",
+	"  service    setsid 9>&- &                             OUTSIDE",
+	"    child                                              OUTSIDE",
+	"  docker     server",
+	"-- killed",
+	"service                                                DOUBT",
+	"  child                                                DOUBT" } },
+{ "and beside a background step, if the shell had gone on before", {
+	"-- descriptor",
+	"sh           bash waits",
+	"  service    setsid 9>&- &",
+	"  curl",
+	"--",
+	"sh           waits",
+	"  service                                              OUTSIDE",
+	"  step       &" } },
 { "a loss stops the step that Python polls for", {
 	"-- descriptor",
 	"sh           bash waits",

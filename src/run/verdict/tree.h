@@ -42,7 +42,7 @@ struct tree {
 	pid_t spared[2]; /* not these, nor what is below them; 0: nobody */
 	pid_t leader;	 /* a session that it leads is the job's; 0: nobody */
 	size_t count;
-	size_t judged;	 /* the places before this one are, since the walk began */
+	size_t judged;	 /* the first place that this walk has not judged */
 	bool incomplete; /* something could not be seen now: walk again */
 	struct tree_process known[TREE_MAX]; /* the root (pid 0: none), dead or not */
 	uint16_t slots[2 * TREE_MAX]; /* hashed by pid: place in known + 1 */

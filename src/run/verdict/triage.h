@@ -86,7 +86,7 @@ struct triage_process {
 	pid_t command; /* if it is a nested keeper */
 	enum triage_birth birth;
 	enum traits_input input;    /* compared with the job's */
-	enum starter_state starter; /* unless it is an orphan */
+	enum starter_state starter; /* in this snapshot */
 	struct starter_notes history;
 };
 

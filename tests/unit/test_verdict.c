@@ -85,7 +85,7 @@ assert_damage_spares_no_work(const char *const *scene, int rounds)
 		if (work == 0)
 			continue;
 		for (const char *const *line = scene; *line != NULL; line++)
-			print_error("%s\n", *line);
+			fprintf(stderr, "%s\n", *line);
 		fail_msg("process number %d is spared after:%s", ffs((int)work),
 		    log);
 	}

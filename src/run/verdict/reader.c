@@ -122,6 +122,12 @@ reader_is_bash_or_zsh(pid_t pid)
 				   strncmp(name, "/zsh", strlen("/zsh")) == 0);
 }
 
+static bool
+is_holder(const struct reader *r, pid_t pid)
+{
+	return r->is_holder != NULL && r->is_holder(r->arg, pid);
+}
+
 static void
 read_child(
     const struct reader *r, const struct proctab_process *parent, pid_t pid)
@@ -136,7 +142,7 @@ read_child(
 	p->input = streams_compare(p, input);
 	p->closed_lock = parent->holder &&
 			 (p->nohup || p->traits.session == pid) &&
-			 !r->is_holder(r->arg, pid);
+			 !is_holder(r, pid);
 	p->compared = streams_read_capture(p, parent, &p->captured) &&
 		      streams_read_capture(parent, p, &p->filter);
 }
@@ -184,7 +190,7 @@ read_parent(const struct reader *r, struct proctab_process *p, int depth)
 	size_t stages;
 
 	p->listed = true;
-	p->holder = r->is_holder != NULL && r->is_holder(r->arg, pid);
+	p->holder = is_holder(r, pid);
 	p->bash_or_zsh = reader_is_bash_or_zsh(pid);
 	p->sleep = proc_sleep_of(pid);
 	p->child_count = proc_children(pid, p->children, PROCTAB_YOUNGEST);

@@ -3,18 +3,14 @@
 #include <fcntl.h>
 #include <stddef.h>
 #include <sys/auxv.h>
-#include <sys/prctl.h>
 #include <unistd.h>
 
 #include "base/message.h"
+#include "base/privacy.h"
 #include "base/status.h"
 #include "base/title.h"
 #include "cmd/forms.h"
 #include "options/options.h"
-
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-#define SANITIZED
-#endif
 
 /*
  * Descriptors 0 to 2 that the caller closed would be taken by our sockets:
@@ -54,10 +50,7 @@ prepare(struct options_call *call)
 				     "or with capabilities");
 		return STATUS_INTERNAL;
 	}
-#ifndef SANITIZED
-	/* The password is in our memory: no core, no ptrace by our user. */
-	prctl(PR_SET_DUMPABLE, 0);
-#endif
+	privacy_protect();
 	if (title_copy_arguments(call->argc, call->argv) == -1) {
 		message_always(NULL, "out of memory");
 		return STATUS_OS;

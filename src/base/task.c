@@ -69,6 +69,12 @@ task_fork(int type, int *end)
 	return pid;
 }
 
+int
+task_after_fork(void (*run)(void))
+{
+	return pthread_atfork(NULL, NULL, run);
+}
+
 void *
 task_share(size_t size)
 {

@@ -6,12 +6,12 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/deadline.h"
 #include "base/message.h"
+#include "base/privacy.h"
 #include "base/signal_names.h"
 #include "base/status.h"
 #include "base/task.h"
@@ -29,45 +29,12 @@ struct child {
 	char name[]; /* and then the options of the run */
 };
 
-/*
- * In a container, jobs log to /proc/1/fd/1, which they can open only if that
- * process is dumpable.  It still dumps no core.
- */
-static void
-expose_descriptors(struct children *c)
-{
-	c->exposed = getrlimit(RLIMIT_CORE, &c->core) == 0 &&
-		     setrlimit(RLIMIT_CORE,
-			 &(struct rlimit){ 0, c->core.rlim_max }) == 0;
-	if (c->exposed)
-		prctl(PR_SET_DUMPABLE, 1);
-}
-
-static void
-hide_descriptors(struct children *c)
-{
-	if (c->exposed) {
-		prctl(PR_SET_DUMPABLE, 0);
-		setrlimit(RLIMIT_CORE, &c->core);
-	}
-	c->exposed = false;
-}
-
-void
-children_configure(struct children *c, const struct crontab_call *call)
-{
-	if (call->defaults.program.scrub)
-		hide_descriptors(c);
-	else if (getpid() == 1 && !c->exposed)
-		expose_descriptors(c);
-}
-
 int
 children_open(struct children *c, const struct crontab_call *call)
 {
 	uint64_t ignored = 0;
 
-	children_configure(c, call);
+	privacy_configure(call->defaults.program.scrub);
 	c->name = call->name;
 	/* Other services reload on these, and the loop does so anyway. */
 	if (call->loop)
@@ -118,7 +85,6 @@ become_job(struct children *c, const struct start *s, struct output *output,
 	setsid();
 	task_die_with(parent);
 	title_set_crontab_job();
-	hide_descriptors(c);
 	signal(SIGTERM, SIG_DFL); /* it carries the shutdown */
 	if (s->delay_ms > 0 &&
 	    signals_sleep(&c->stops, -1, deadline_after_ms(s->delay_ms)) != 0)

@@ -10,8 +10,6 @@
 #ifndef CRONTAB_CHILDREN_H
 #define CRONTAB_CHILDREN_H
 
-#include <sys/resource.h>
-
 #include "crontab/output.h"
 #include "crontab/start.h"
 #include "run/workload/signals.h"
@@ -43,15 +41,11 @@ struct children {
 	struct child *list;
 	struct outputs outputs;
 	int starts[2]; /* a pipe; a child writes its id once its command runs */
-	const char *name;   /* of the crontab */
-	bool exposed;	    /* jobs may open our descriptors */
-	struct rlimit core; /* if so, the limit that they get back */
+	const char *name; /* of the crontab */
 };
 
 /* Returns 0, or -1 (errno). */
 int children_open(struct children *c, const struct crontab_call *call);
-/* Follow the settings of CALL, which may have changed. */
-void children_configure(struct children *c, const struct crontab_call *call);
 /* Start S, unless a shutdown has begun.  False: there is no room for it now. */
 bool children_start(struct children *c, const struct start *s);
 /* S will not start.  That counts as a failure of this host. */

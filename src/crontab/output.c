@@ -4,7 +4,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -96,7 +95,6 @@ fork_collector(struct outputs *all, struct output *o, size_t reserve)
 		output_close(o);
 	if (pid == 0) {
 		setsid();
-		prctl(PR_SET_DUMPABLE, 0);
 		title_set_relay();
 		message_divert(NULL, NULL);
 		close(all->link[0]);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/message.h"
+#include "base/privacy.h"
 #include "crontab/handover.h"
 #include "options/job.h"
 #include "options/options.h"
@@ -50,7 +51,7 @@ adopt(struct reload *r, struct passes *all, struct options *o)
 	options_free(r->options);
 	r->call->options = r->options = o;
 	r->call->defaults = options_job_of_crontab(o);
-	children_configure(&all->children, r->call);
+	privacy_configure(r->call->defaults.program.scrub);
 }
 
 void

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/privacy.h"
 #include "lock/backend.h"
 #include "redis/session/session.h"
 #include "run/descriptor/holders.h"
@@ -26,6 +27,8 @@ job_open(struct job *job, const struct job_spec *spec, struct failure *f)
 	job_use(job, &spec->server);
 	job->policy = spec->policy;
 	job->policy.init = argv != NULL && getpid() == 1;
+	if (job->policy.init)
+		privacy_configure(spec->program.scrub);
 	job->command = (struct command){ .argv = argv,
 		.directory = spec->program.directory,
 		.retries_fork = spec->program.retries_fork,

@@ -38,11 +38,11 @@ build_app() {
 	next_is alone
 }
 
-@test "the command can write to /proc/1/fd/1 with --init, but not if netflock is process 1" {
+@test "the command can write to /proc/1/fd/1 with --init, and if netflock is process 1" {
 	local job="--rm $WITH_NETFLOCK shop netflock $lock -c 'echo logged >/proc/1/fd/1'"
 	start "$RUN $job"
-	ends 1
-	assert_said 'Permission denied'
+	ends 0
+	assert_said '^logged$'
 	start "$RUN --init $job"
 	ends 0
 	assert_said '^logged$'

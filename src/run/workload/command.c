@@ -14,6 +14,7 @@
 #include "base/deadline.h"
 #include "base/failure.h"
 #include "base/mask.h"
+#include "base/privacy.h"
 #include "base/search.h"
 #include "base/task.h"
 #include "run/workload/scheduling.h"
@@ -93,6 +94,7 @@ command_exec(const struct command *c)
 	for (int fd = 0; fd < 3; fd++)
 		if (c->closed_fds & (1U << fd))
 			close(fd);
+	privacy_restore_limit();
 	if (c->path == NULL)
 		execvp(c->argv[0], c->argv);
 	else

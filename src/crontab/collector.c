@@ -25,13 +25,14 @@ struct collector {
 	struct collector_links links; /* a descriptor is -1 after its end */
 	struct spool spool;
 	bool failed;
-	int64_t ended_at, flush_at, detach_at;
+	int64_t ended_at, detach_at;
+	int64_t log_at, mail_at; /* when to flush each */
 };
 
 static void
-flush_within(struct collector *c, int64_t ms)
+mail_within(struct collector *c, int64_t ms)
 {
-	c->flush_at = deadline_min(c->flush_at, deadline_after_ms(ms));
+	c->mail_at = deadline_min(c->mail_at, deadline_after_ms(ms));
 }
 
 /* Read no more than is there now, so that a flood starves no other event. */
@@ -52,21 +53,18 @@ drain(struct collector *c)
 	if (poll(&end, 1, 0) != 1 || (end.revents & POLLIN) != 0)
 		return;
 	descriptors_close(&c->links.pipe);
-	if (c->spool.text.len > 0)
-		flush_within(
-		    c, c->spool.route == MAIL_SEND ? STATUS_WAIT_MS : 0);
+	spool_flush_log(&c->spool);
+	if (c->spool.body.len > 0)
+		mail_within(c, STATUS_WAIT_MS);
 }
 
 static void
 end_run(struct collector *c)
 {
-	bool logs = c->spool.routed && c->spool.route == MAIL_LOG;
-
 	descriptors_close(&c->links.front);
 	c->ended_at = deadline_now();
-	flush_within(c, logs	    ? FILTER_WAIT_MS
-			: c->failed ? FAILURE_WAIT_MS
-				    : SUCCESS_WAIT_MS);
+	c->log_at = deadline_after_ms(FILTER_WAIT_MS);
+	mail_within(c, c->failed ? FAILURE_WAIT_MS : SUCCESS_WAIT_MS);
 }
 
 /* In a shutdown, TERM can end a front that has not begun its run. */
@@ -75,8 +73,7 @@ end_killed_run(struct collector *c)
 {
 	c->failed = true;
 	c->spool.withheld = false;
-	if (c->links.shared->stopped_at == 0 &&
-	    spool_route(&c->spool) == MAIL_SEND)
+	if (c->links.shared->stopped_at == 0 && spool_route(&c->spool).mails)
 		spool_add_message(
 		    &c->spool, "netflock: this job's netflock was killed");
 	end_run(c);
@@ -96,11 +93,9 @@ receive(struct collector *c)
 	switch (packet[0]) {
 	case COLLECTOR_MESSAGE:
 		spool_add_message(&c->spool, packet + 1);
-		flush_within(c, SUCCESS_WAIT_MS);
+		mail_within(c, SUCCESS_WAIT_MS);
 		break;
 	case COLLECTOR_SYNC:
-		if (c->links.pipe == -1 && c->spool.route == MAIL_LOG)
-			spool_flush(&c->spool);
 		send(c->links.front, "", 1, MSG_NOSIGNAL);
 		break;
 	case COLLECTOR_FAILED:
@@ -123,12 +118,12 @@ detach(struct collector *c)
 	const struct collector_shared *shared = c->links.shared;
 
 	drain(c);
-	if (shared->is_init || shared->stopped_at != 0 || c->links.pipe == -1 ||
-	    spool_route(&c->spool) == MAIL_LOG)
-		spool_flush(&c->spool);
+	spool_flush_log(&c->spool);
+	if (shared->is_init || shared->stopped_at != 0 || c->links.pipe == -1)
+		spool_flush_mail(&c->spool);
 	c->spool.until = &never;
-	c->spool.to_syslog =
-	    shared->logs_to_cron && spool_route(&c->spool) != MAIL_LOG;
+	c->spool.to_syslog = shared->logs_to_cron &&
+			     !spool_route(&c->spool).logs && !c->spool.diverted;
 	if (c->spool.to_syslog)
 		message_form(message_is_json(), true);
 	descriptors_null(c->spool.to_syslog ? 3 : 1);
@@ -145,11 +140,12 @@ await_event(struct collector *c)
 	struct pollfd fds[4] = { { l->pipe, POLLIN, 0 },
 		{ c->detach_at == DEADLINE_NEVER ? l->pass : -1, POLLIN, 0 },
 		{ l->front, POLLIN, 0 } };
+	int64_t flush_at = deadline_min(c->log_at, c->mail_at);
 
 	if (deadline_poll(fds, 3, l->pass == -1 ? l->stops->fd : -1,
-		deadline_min(c->flush_at, c->detach_at)) == -1 &&
+		deadline_min(flush_at, c->detach_at)) == -1 &&
 	    signals_ending(l->stops) != 0)
-		flush_within(c, 0);
+		c->log_at = c->mail_at = deadline_now();
 	if (fds[0].revents != 0)
 		drain(c);
 	if (l->front != -1 && (fds[1].revents | fds[2].revents) != 0)
@@ -165,19 +161,23 @@ collector_run(const struct mail_source *source, struct collector_links links)
 		.spool = { .source = source,
 		    .until = &links.shared->until,
 		    .withheld = source->only_failure },
-		.flush_at = DEADLINE_NEVER,
+		.log_at = DEADLINE_NEVER,
+		.mail_at = DEADLINE_NEVER,
 		.detach_at = DEADLINE_NEVER };
 
 	while (c.links.pipe != -1 || c.links.front != -1) {
-		if (deadline_now() >= c.flush_at) {
-			c.flush_at = DEADLINE_NEVER;
-			spool_flush(&c.spool);
+		if (deadline_now() >= c.log_at) {
+			c.log_at = DEADLINE_NEVER;
+			spool_flush_log(&c.spool);
+		} else if (deadline_now() >= c.mail_at) {
+			c.mail_at = DEADLINE_NEVER;
+			spool_flush_mail(&c.spool);
 		} else if (deadline_now() >= c.detach_at) {
 			detach(&c);
 		} else {
 			await_event(&c);
 		}
 	}
-	spool_flush(&c.spool);
+	spool_flush_mail(&c.spool);
 	_exit(0);
 }

@@ -65,17 +65,16 @@ find_program(const struct mail_source *s)
 	return NULL;
 }
 
-enum mail_route
+struct route
 mail_route(const struct mail_source *s)
 {
-	const char *to = find_variable(s, "MAILTO");
 	char *program = find_program(s);
+	const struct route_facts facts = { .loop = s->call->loop,
+		.has_sendmail = program != NULL,
+		.mailto = find_variable(s, "MAILTO") };
 
-	if (program == NULL)
-		return MAIL_LOG;
 	free(program);
-	return to != NULL && to[strspn(to, ", \t")] == '\0' ? MAIL_DISCARD
-							    : MAIL_SEND;
+	return route_choose(&facts);
 }
 
 static bool

@@ -9,6 +9,7 @@
 #define CRONTAB_MAIL_H
 
 #include "base/text.h"
+#include "crontab/route.h"
 
 struct crontab_call;
 struct failure;
@@ -29,13 +30,7 @@ struct mail {
 	struct text head; /* with its empty line */
 };
 
-enum mail_route {
-	MAIL_LOG,     /* there is no sendmail */
-	MAIL_DISCARD, /* MAILTO is empty */
-	MAIL_SEND
-};
-
-enum mail_route mail_route(const struct mail_source *s);
+struct route mail_route(const struct mail_source *s);
 /* Returns 0, or -1 with F set.  mail_free() in any case. */
 int mail_prepare(
     struct mail *m, const struct mail_source *s, struct failure *f);

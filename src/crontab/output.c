@@ -42,7 +42,7 @@ hold_message(void *arg, enum message_event event, const char *line)
 {
 	struct outputs *all = arg;
 
-	if (!message_is_problem(event) || mail_route(&all->own) != MAIL_SEND)
+	if (!message_is_problem(event) || !mail_route(&all->own).mails)
 		return false;
 	if (all->held.len == 0)
 		all->mail_at = deadline_after_ms(HOLD_MS);
@@ -222,10 +222,16 @@ mail_message(void *arg, enum message_event event, const char *line)
 {
 	const struct output *o = arg;
 
-	if (message_is_problem(event) && mail_route(&o->source) != MAIL_LOG)
-		return send_packet(o, COLLECTOR_MESSAGE, line) &&
-		       !o->source.call->loop && !message_is_json() &&
-		       !isatty(STDERR_FILENO);
+	if (message_is_problem(event)) {
+		struct route route = mail_route(&o->source);
+
+		if (!route.logs)
+			return send_packet(o, COLLECTOR_MESSAGE, line) &&
+			       !o->source.call->loop && !message_is_json() &&
+			       !isatty(STDERR_FILENO);
+		if (route.mails)
+			(void)send_packet(o, COLLECTOR_MESSAGE, line);
+	}
 	if (event == MESSAGE_ENDED || event == MESSAGE_ERROR)
 		await_log(o);
 	return false;

@@ -9,6 +9,7 @@
 #include "base/failure.h"
 #include "base/message.h"
 #include "base/syslog.h"
+#include "crontab/call.h"
 #include "crontab/sendmail.h"
 #include "run/workload/descriptors.h"
 
@@ -16,7 +17,7 @@
 #define BODY_MAX 8000000
 #define SEVERITY_WARNING 4
 
-enum mail_route
+struct route
 spool_route(struct spool *s)
 {
 	if (!s->routed)
@@ -26,11 +27,11 @@ spool_route(struct spool *s)
 }
 
 static void
-consume(struct spool *s, size_t len)
+consume(struct text *text, size_t len)
 {
-	s->text.len -= len;
+	text->len -= len;
 	if (len > 0)
-		memmove(s->text.data, s->text.data + len, s->text.len + 1);
+		memmove(text->data, text->data + len, text->len + 1);
 }
 
 /*
@@ -44,9 +45,9 @@ log_lines(struct spool *s, bool all)
 	size_t done = 0, used = 0;
 	int fd = message_is_json() ? STDERR_FILENO : STDOUT_FILENO;
 
-	while (done < s->text.len) {
-		const char *at = s->text.data + done;
-		size_t left = s->text.len - done, size;
+	while (done < s->log.len) {
+		const char *at = s->log.data + done;
+		size_t left = s->log.len - done, size;
 		size_t len = left < sizeof(line) ? left : sizeof(line);
 		const char *end = memchr(at, '\n', len);
 
@@ -67,7 +68,25 @@ log_lines(struct spool *s, bool all)
 		used += size;
 	}
 	(void)descriptors_write(fd, batch, used);
-	consume(s, done);
+	consume(&s->log, done);
+}
+
+static void
+abandon_mail(struct spool *s, const struct failure *f)
+{
+	s->route.mails = false;
+	s->diverted = !s->route.logs;
+	if (s->diverted) {
+		message_always(s->source->name,
+		    "cannot mail the output, so it follows here: %s", f->text);
+		s->log = s->body; /* which now owns the memory */
+		s->body = (struct text){ 0 };
+	} else {
+		message_always(s->source->name,
+		    "cannot mail the output, so it is only in this log: %s",
+		    f->text);
+		text_free(&s->body);
+	}
 }
 
 static void
@@ -84,68 +103,93 @@ send_mail(struct spool *s, size_t len)
 	s->omitted = 0;
 	if (result == 0)
 		result = sendmail_run(
-		    &m, (struct span){ s->text.data, len }, s->until, &f);
+		    &m, (struct span){ s->body.data, len }, s->until, &f);
 	mail_free(&m);
-	if (result == 0) {
-		consume(s, len);
-		return;
-	}
-	message_always(s->source->name,
-	    "cannot mail the output, so it follows here: %s", f.text);
-	s->route = MAIL_LOG;
+	if (result == 0)
+		consume(&s->body, len);
+	else
+		abandon_mail(s, &f);
 }
 
 /* Of withheld output the end is kept, since it explains a failure. */
 static void
 make_room(struct spool *s)
 {
-	size_t half = s->text.len / 2;
+	size_t half = s->body.len / 2;
 	const char *end =
-	    memrchr(s->text.data + half, '\n', s->text.len - half);
+	    memrchr(s->body.data + half, '\n', s->body.len - half);
 
 	if (s->withheld) {
 		s->omitted += half;
-		consume(s, half);
+		consume(&s->body, half);
 	} else {
-		send_mail(s, end != NULL ? (size_t)(end + 1 - s->text.data)
-					 : s->text.len);
+		send_mail(s, end != NULL ? (size_t)(end + 1 - s->body.data)
+					 : s->body.len);
 	}
+}
+
+static void
+add_to_log(struct spool *s, const char *data, size_t len)
+{
+	text_add(&s->log, data, len);
+	log_lines(s, false);
+}
+
+/* make_room() can find that mail fails. */
+static void
+add_to_mail(struct spool *s, const char *data, size_t len)
+{
+	if (s->body.len + len > BODY_MAX)
+		make_room(s);
+	if (spool_route(s).mails)
+		text_add(&s->body, data, len);
+	if (s->body.failed && s->body.len > 0) {
+		s->body.failed = false;
+		make_room(s);
+		if (s->route.mails)
+			text_add(&s->body, data, len);
+	}
+	if (s->diverted)
+		add_to_log(s, data, len);
 }
 
 void
 spool_add(struct spool *s, const char *data, size_t len)
 {
-	if (spool_route(s) == MAIL_DISCARD)
-		return;
-	if (s->text.len + len > BODY_MAX)
-		make_room(s);
-	text_add(&s->text, data, len);
-	if (s->text.failed && s->route == MAIL_SEND && s->text.len > 0) {
-		s->text.failed = false;
-		make_room(s);
-		text_add(&s->text, data, len);
-	}
-	if (s->route == MAIL_LOG)
-		log_lines(s, false);
+	if (spool_route(s).logs)
+		add_to_log(s, data, len);
+	add_to_mail(s, data, len);
 }
 
+/* In a loop, the front has logged the message itself. */
 void
 spool_add_message(struct spool *s, const char *line)
 {
+	const struct text *before = spool_route(s).mails ? &s->body : &s->log;
+	void (*add)(struct spool *, const char *, size_t) =
+	    s->source->call->loop ? add_to_mail : spool_add;
+
 	s->withheld = false;
-	if (s->text.len > 0 && s->text.data[s->text.len - 1] != '\n')
-		spool_add(s, "\n", 1);
-	spool_add(s, line, strlen(line));
-	spool_add(s, "\n", 1);
+	if (before->len > 0 && before->data[before->len - 1] != '\n')
+		add(s, "\n", 1);
+	add(s, line, strlen(line));
+	add(s, "\n", 1);
 }
 
 void
-spool_flush(struct spool *s)
+spool_flush_log(struct spool *s)
 {
-	if (s->text.len == 0 || (s->route == MAIL_SEND && s->withheld))
-		return;
-	if (s->route == MAIL_SEND)
-		send_mail(s, s->text.len);
 	log_lines(s, true);
-	text_free(&s->text);
+	text_free(&s->log);
+}
+
+void
+spool_flush_mail(struct spool *s)
+{
+	if (s->body.len == 0 || s->withheld)
+		return;
+	send_mail(s, s->body.len);
+	text_free(&s->body);
+	if (s->diverted)
+		spool_flush_log(s);
 }

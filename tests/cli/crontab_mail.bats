@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=quick area=crontab
-# The output of jobs under --as-cron: mails, and the log if there is no sendmail.
+# The output of jobs under --as-cron: mails, and the log.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119,SC2120
 load common
 load crontab
@@ -130,6 +130,77 @@ print(email.message_from_file(sys.stdin, policy=email.policy.default)["Subject"]
 	assert_equal "$(bodies)" "$(grep 'failed with' "$ERR")"
 }
 
+start_loop() { background "$NETFLOCK" "${AS_CRON[@]}" --loop "$@"; }
+have_ended() { [ "$(grep -c 'ended after' "$ERR")" = "$1" ]; }
+stop_loop_after() { # RUNS
+	wait_until have_ended "$1"
+	kill "$PID"
+	finish
+	assert_status 0
+}
+
+@test "without MAILTO, a loop logs a line while its job runs, and mails it too" {
+	local options n=0
+	use_sendmail
+	for options in '' '--keep-output 1k'; do
+		rm -f inbox/*
+		crontab "$(named "$options job" "echo first; printf sec >&2; $BLOCK; printf ond; exit 3")"
+		start_loop "shop$((++n))"
+		wait_for_line "$OUT" first
+		has_mails 0
+		open_gate
+		stop_loop_after 1
+		assert_equal "$(<"$OUT")" "$(printf "shop$n/job: %s\n" first second)"
+		has_mails 1
+		assert_equal "$(bodies)" "$(echo first && echo second && grep 'failed with' "$ERR")"
+	done
+	assert_equal "$(netflock history --output shop2/job)" $'first\nsecond'
+}
+
+@test "only a recipient in MAILTO, of the file or else of the caller, keeps output from a loop's log" {
+	use_sendmail
+	crontab '* * * * * echo caller' MAILTO=ops '* * * * * echo named' 'MAILTO=""' '* * * * * echo empty'
+	logged_and_mailed() { echo "$(cut -d ' ' -f 2 "$OUT" | sort | xargs):$(bodies | sort | xargs)"; }
+	MAILTO=ops start_loop shop1
+	stop_loop_after 3
+	assert_equal "$(logged_and_mailed)" 'empty:caller named'
+	rm inbox/*
+	MAILTO='' start_loop shop2
+	stop_loop_after 3
+	assert_equal "$(logged_and_mailed)" 'caller empty:named'
+}
+
+@test "a loop logs what -n does not mail, and a last line whose pipe stays open" {
+	use_sendmail
+	crontab "$(named job "-n printf text; $BLOCK &")"
+	start_loop shop
+	wait_for_line "$OUT" 'shop/job: text'
+	open_gate
+	stop_loop_after 1
+	has_mails 0
+}
+
+@test "if sendmail fails, a loop logs no line twice, even of more than one mail" {
+	local count
+	use_sendmail 'exit 75'
+	for count in 2 9000; do
+		crontab "$(named a "seq -f '\%0999g' $count")" MAILTO=ops "$(named b "seq -f '\%0999g' $count")"
+		start_loop "shop$count"
+		stop_loop_after 2
+		cmp <(sort -s -k 1,1 "$OUT") <(seq -f "shop$count/a: %0999g" $count; seq -f "shop$count/b: %0999g" $count)
+		assert_said_in "$ERR" only-logged job="shop$count/a"
+		assert_said_in "$ERR" not-mailed job="shop$count/b"
+	done
+}
+
+@test "without a sendmail, a loop logs despite a recipient, and its own message once" {
+	needs_no_sendmail
+	crontab MAILTO=ops "$(named job 'echo text; exit 3')"
+	background "${NO_SENDMAIL[@]}" "$NETFLOCK" "${AS_CRON[@]}" --loop shop
+	stop_loop_after 1
+	assert_equal "$(<"$OUT"):$(grep -c 'failed with' "$ERR")" 'shop/job: text:1'
+}
+
 @test "a background process holds neither the pass nor its pipe, and its output joins the mail" {
 	use_sendmail
 	crontab "* * * * * echo early; ($BLOCK; echo late) &"
@@ -174,7 +245,7 @@ print(email.message_from_file(sys.stdin, policy=email.policy.default)["Subject"]
 @test "as process 1, a loop stops without losing output, despite a daemon and a sendmail that hangs" {
 	needs_namespaces
 	use_sendmail 'sleep 600'
-	crontab "$(named job 'printf last; setsid -f sleep 600')"
+	crontab MAILTO=ops "$(named job 'printf last; setsid -f sleep 600')"
 	background unshare --pid --kill-child --mount-proc "$NETFLOCK" "${AS_CRON[@]}" --loop shop
 	wait_for_line "$ERR" ended
 	kill "$(pgrep -P "$PID")"
@@ -205,6 +276,21 @@ print(email.message_from_file(sys.stdin, policy=email.policy.default)["Subject"]
 	open_gate
 	finish
 	cmp <(sort -s -k 1,1 "$OUT") <(seq -f 'shop/a: %g' 20000; seq -f 'shop/b: %g' 20000)
+}
+
+@test "a pass prints a failure once, even if a sendmail is installed during the run" {
+	needs_no_sendmail
+	use_sendmail
+	mv bin/sendmail .
+	crontab "$(named job "echo text; $BLOCK; exit 3")"
+	for action in true 'mv sendmail bin'; do
+		background "${NO_SENDMAIL[@]}" "$NETFLOCK" "${AS_CRON[@]}" "shop-${action%% *}"
+		wait_for_line "$OUT" text
+		$action
+		open_gate
+		finish
+		assert_equal "$(cat "$OUT" "$ERR" | grep -c 'failed with')" 1 "$action"
+	done
 }
 
 @test "with --log json, any output becomes valid events" {

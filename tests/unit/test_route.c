@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=crontab sanitized limit=60 */
+#include "crontab/route.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+static void
+a_loop_logs_unless_a_recipient_gets_the_mail(void **state)
+{
+	const struct route discarded = { 0 };
+	const struct route logged = { .logs = true };
+	const struct route mailed = { .mails = true };
+	const struct route both = { .mails = true, .logs = true };
+	const struct {
+		struct route_facts facts;
+		struct route route;
+	} rows[] = {
+		{ { .mailto = NULL }, logged },
+		{ { .mailto = "" }, logged },
+		{ { .mailto = " ,\t" }, logged },
+		{ { .mailto = ", ops" }, logged },
+		{ { .has_sendmail = true, .mailto = NULL }, mailed },
+		{ { .has_sendmail = true, .mailto = "" }, discarded },
+		{ { .has_sendmail = true, .mailto = " ,\t" }, discarded },
+		{ { .has_sendmail = true, .mailto = ", ops" }, mailed },
+		{ { .loop = true, .mailto = NULL }, logged },
+		{ { .loop = true, .mailto = "" }, logged },
+		{ { .loop = true, .mailto = " ,\t" }, logged },
+		{ { .loop = true, .mailto = ", ops" }, logged },
+		{ { .loop = true, .has_sendmail = true, .mailto = NULL },
+		    both },
+		{ { .loop = true, .has_sendmail = true, .mailto = "" },
+		    logged },
+		{ { .loop = true, .has_sendmail = true, .mailto = " ,\t" },
+		    logged },
+		{ { .loop = true, .has_sendmail = true, .mailto = ", ops" },
+		    mailed },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+		struct route route = route_choose(&rows[i].facts);
+
+		assert_int_equal(route.mails, rows[i].route.mails);
+		assert_int_equal(route.logs, rows[i].route.logs);
+	}
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_loop_logs_unless_a_recipient_gets_the_mail),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -465,6 +465,7 @@ lock_acquire(struct lock *lock, const struct lock_patience *patience,
 	p.notice_at = p.begin + NOTICE_TIME;
 	do {
 		result = attempt(&p);
+		out->retried |= result != RESULT_OK;
 		if (result == RESULT_RETRY && !may_retry(&p))
 			result = out_of_time(&p);
 	} while (result == RESULT_RETRY);

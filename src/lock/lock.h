@@ -145,6 +145,7 @@ struct lock_outcome {
 	enum lock_loss loss;	/* RESULT_LOST: the cause */
 	bool reached;		/* there is a server, even if it refuses */
 	bool answered;		/* lock_acquire(): it gave a usable answer */
+	bool retried;		/* lock_acquire(): one attempt was not enough */
 	bool connected;		/* false: the next request must connect first */
 	bool unsettled;		/* see session_is_unsettled() */
 	bool subscribed;	/* a notification would reach us */

@@ -406,6 +406,7 @@ pursue(struct job *job, const struct job_budget *budget, struct failure *f)
 		lock = job->lock;
 		lock->interrupt_fd = job->signals.fd;
 		result = lock_acquire(lock, &patience, &job->outcome);
+		job->retried |= job->outcome.retried;
 		talk.answered |= job->outcome.answered;
 		reached = job->outcome.reached |= reached;
 		*f = job->outcome.failure;

@@ -67,6 +67,7 @@ struct job {
 	/* Set by getting_acquire(), for the report, too: */
 	struct lock_outcome outcome; /* of the last lock_acquire() */
 	int64_t waited_ms;
+	bool retried;		/* the first attempt did not get the lock */
 	int ended_by;		/* the signal that ended the wait; 0: none */
 	int64_t began;		/* an instant; 0: never */
 	int64_t acquired;	/* ditto; 0: it may run, but without the lock */

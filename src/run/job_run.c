@@ -86,6 +86,18 @@ await_output(struct job *job, const struct plan_verdict *v)
 	relay_finish(job->relay, &job->signals, limit > until ? limit : until);
 }
 
+/*
+ * During a wait, a holder may have deployed another version.  waited_ms cannot
+ * tell, since it includes the round trip for a free lock.
+ */
+static bool
+must_find_again(const struct job *job)
+{
+	bool has_waited = job->retried || job->spec->waiting.jitter_ms > 0;
+
+	return has_waited || job->command.path == NULL;
+}
+
 static int
 supervise(struct job *job, struct front_result *result)
 {
@@ -100,9 +112,7 @@ supervise(struct job *job, struct front_result *result)
 		.log = log_event,
 		.arg = job };
 
-	/* The previous holder may have deployed another version. */
-	if (job->policy.foreground &&
-	    (job->waited_ms > 0 || job->command.path == NULL) &&
+	if (job->policy.foreground && must_find_again(job) &&
 	    command_find(&job->command, &result->failure) == -1)
 		return -1;
 	/* First: as process 1 we adopt the relay, and need a stand-in. */

@@ -145,3 +145,34 @@ assert_refused() { # STATUS WHY [MESSAGE]
 	release_holder
 	assert_status 0
 }
+
+# traced OPTION...: run ./job, and record each time that netflock opens it.  Connecting takes 5 ms, as over a network.
+traced() {
+	ASAN_OPTIONS=${ASAN_OPTIONS:-}:detect_leaks=0 strace -o trace -e 'trace=/^open,connect' -e inject=connect:delay_exit=5000 \
+		"$NETFLOCK" "$@" "$lock" ./job
+}
+assert_opened() { assert_equal "$(grep -cF '"./job"' trace)" "$1" "${2:-opens}"; }
+
+@test "the command is read once for a free lock" {
+	needs_ptrace
+	cp /bin/true job
+	for option in --wait=1m --nonblock --with=other --protocol={redis-py,portalocker} "--url=file:$PWD"; do
+		traced "$option"
+		assert_opened 1 "$option"
+	done
+}
+
+@test "the command is read again after a wait for a holder or a server, and after --jitter" {
+	needs_ptrace
+	cp /bin/true job
+	hold "$lock"
+	background traced
+	wait_for_waiters 1
+	release_holder
+	finish "$PID"
+	assert_opened 2
+	traced --url "unix://$PWD/no-server" --connect-timeout "$(lasting 200)ms" --fallback "file:$PWD"
+	assert_opened 2
+	traced --jitter 1ms
+	assert_opened 2
+}

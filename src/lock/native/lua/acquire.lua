@@ -17,7 +17,7 @@ local once_per = (ARGV[5] or '') ~= '' and {period = ARGV[5], waited = ARGV[6]} 
 local skips = ARGV[7]  -- the client gives up if the lock is 'busy', or only if it has 'waiters'
 local abandoned = ARGV[8] or ''  -- the ids of the client's earlier attempts
 local schedule = ARGV[9] ~= '' and ARGV[9]  -- see calls.lua
-if tail.damaged or tail.ttl == 0 or tail.ttl + tail.min_hold > 1e13 or #tail.text > 16384
+if tail.damaged or tail.ttl == 0 or tail.ttl > 1e13 - tail.min_hold or #tail.text > 16384
     or #KEYS == 0 or #KEYS > 100 then
   return redis.error_reply('NETFLOCK bad request')
 end

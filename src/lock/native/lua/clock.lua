@@ -6,4 +6,4 @@ local time = redis.pcall('TIME')
 -- Servers refuse TIME in words of their own, so name it.
 if time.err then return {refusal = {err = time.err .. ' [TIME]'}} end
 local now_us = time[1] * 1000000 + time[2]
-return {now = (now_us - now_us % 1000) / 1000, now_us = now_us}
+return {now = math.floor(now_us / 1000), now_us = now_us}

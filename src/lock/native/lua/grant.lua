@@ -33,7 +33,8 @@ local function next_fence(request)
   for i = 1, #request.keys do
     local lock = store.read(request.keys[i])
     local last = math.max(tonumber(lock.fence), awaited_fence(lock))
-    if last >= fence then fence = last + 1 end
+    -- In Lua 5.4, an integer could wrap around.
+    if last >= fence then fence = last + 1.0 end
   end
   return fence < 2 ^ 53 and string.format('%.0f', fence)
 end

@@ -31,8 +31,9 @@ if clock.refusal then return clock.refusal end
 local now, operation = clock.now, table.remove(ARGV)
 local full = operation == 'acquire' and resharding.out_of_memory()
 
+-- In Lua 5.4, cjson decodes every number as a float.
 local function number(value)
-  return tonumber(value) or 0
+  return math.floor(tonumber(value) or 0)
 end
 
 local function decimal(value)
@@ -377,7 +378,7 @@ function operations.renew(lock, request, ...)
   if not holder or holder.state ~= 'held' then return {'lost', lock.index, '', 0} end
   local left = holder.ends - now
   if lease > left then
-    holder.ends, holder.ttl = decimal(now + lease), decimal(math.max(lease, ttl))
+    holder.ends, holder.ttl = decimal(now + lease), decimal(math.max(lease, sent.ttl))
     -- Format 1 also cuts a lease to its `ttl` (see renew.lua).
     holder.requested_ttl = lease > number(ttl) and ttl or nil
     update(holder)

@@ -35,7 +35,8 @@ function parts.list(set, hash, last)
   local flat, list = redis.call('ZRANGE', set, 0, last, 'WITHSCORES'), {}
   for i = 1, #flat, 2 do
     local text = redis.call('HGET', hash, flat[i]) or ''
-    list[#list + 1] = {id = flat[i], score = flat[i + 1], text = text}
+    -- Dragonfly gives a score as a number.
+    list[#list + 1] = {id = flat[i], score = tostring(flat[i + 1]), text = text}
   end
   return list
 end

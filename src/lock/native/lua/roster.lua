@@ -109,9 +109,9 @@ function operations.progress(served, retries, leftovers, claimed, settled)
   state.updated = now
   if served == '0' then return end
   state.served, state.leftovers, state.claimed = 1, tonumber(leftovers), tonumber(claimed)
-  state.retries = math.max(state.retries, retries)
+  state.retries = math.max(state.retries, tonumber(retries))
   -- The active host cannot tell whether the jobs of other hosts need a retry.
-  if state.extras == 0 then state.settled = math.max(state.settled, math.min(settled, now)) end
+  if state.extras == 0 then state.settled = math.max(state.settled, math.min(tonumber(settled), now)) end
 end
 
 function operations.report(results)

@@ -15,7 +15,7 @@ local function read(key, optional)
     lock = {key = key, state = record.VACANT, fence = '0', ends = 0, kept = 0, tail = require('tail_writer').nobody()}
   elseif type(text) == 'string' then
     lock = record.decode(text, key) or false
-  elseif not optional and not text.err:find('^WRONGTYPE') then
+  elseif not optional and not text.err:find('^%-?WRONGTYPE') then  -- Dragonfly keeps the '-'
     redis.call('GET', key)  -- raises the same error
   end
   if lock and optional and require('parts').foreign(key) then lock = false end

@@ -38,7 +38,7 @@ local function decode_notes(tail, at)
     local letter, value, after = text:match('^(%Z?)(%Z*)%z()', at)
     if letter == 'k' then
       local ms = tonumber(value)
-      tail.keep_summary = ms ~= nil and (ms < 1e13 and ms or 1e13)
+      tail.keep_summary = ms ~= nil and (ms < 10000000000000 and ms or 10000000000000)
     elseif letter == 'r' then
       local shut_down
       tail.status, tail.ran, tail.waited, shut_down = value:match('^(%d+) (%S+) ?(%S*) ?%d* ?(1?)')

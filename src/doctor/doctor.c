@@ -18,7 +18,6 @@
 
 #define SAMPLES 7
 #define INFO_MAX ((size_t)1024 * 1024)
-#define CLOCK_MAX_S (INT64_C(1) << 40) /* in microseconds it still fits */
 
 /* Where text goes, and how much has room there. */
 #define INTO(array) array, sizeof(array)
@@ -234,19 +233,13 @@ as_number(const char *text, int64_t max)
 static void
 note_clock(struct doctor_facts *facts, const struct reply *reply, int64_t us)
 {
-	int64_t half = us / 2 + 1, seconds, rest;
+	int64_t half = us / 2 + 1, now_us = reply_time_us(reply);
 
-	if (reply_count(reply) != 2 ||
-	    (facts->clock && half >= facts->error_us))
-		return;
-	seconds = as_number(reply_text(reply_at(reply, 0)), CLOCK_MAX_S);
-	rest = as_number(reply_text(reply_at(reply, 1)), 999999);
-	if (seconds <= 0 || rest < 0)
+	if (now_us == -1 || (facts->clock && half >= facts->error_us))
 		return;
 	facts->clock = true;
 	facts->error_us = half;
-	facts->ahead_us = seconds * 1000000 + rest -
-	    (deadline_wall_us() - half);
+	facts->ahead_us = now_us - (deadline_wall_us() - half);
 }
 
 /* What TIME costs, even if it is refused. */

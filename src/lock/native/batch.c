@@ -271,8 +271,7 @@ take_time(void *arg, size_t i, struct reply *reply)
 	struct batch *b = arg;
 
 	(void)i;
-	b->now_ms = strtoll(reply_text(reply_at(reply, 0)), NULL, 10) * 1000 +
-		    strtoll(reply_text(reply_at(reply, 1)), NULL, 10) / 1000;
+	b->now_ms = reply_time_us(reply) / 1000;
 	reply_free(reply);
 }
 

@@ -28,11 +28,7 @@ enum { OK_RESET = 1, OK_MORE };
 static int64_t
 number_at(const struct reply *r, size_t i)
 {
-	const struct reply *word = reply_at(r, i);
-
-	if (reply_kind(word) == REPLY_INTEGER)
-		return reply_integer(word, -1);
-	return number_parse(reply_text(word), reply_length(word), LIMIT_NUMBER);
+	return reply_number(reply_at(r, i));
 }
 
 static void

@@ -5,12 +5,14 @@
 #include <hiredis/hiredis.h>
 #include <string.h>
 
+#include "base/limits.h"
 #include "base/number.h"
 
 /* The shortest value, "+" and CRLF: no reply has more values than this. */
 #define VALUE_MIN 3
 /* No length has more digits, not even zeros. */
 #define LENGTH_DIGITS 12
+#define CLOCK_MAX_S (INT64_C(1) << 40) /* in microseconds it still fits */
 
 /* A value has come, an array of MORE values.  Returns whether that is possible.
  */
@@ -175,6 +177,26 @@ int64_t
 reply_integer(const struct reply *r, int64_t otherwise)
 {
 	return reply_kind(r) == REPLY_INTEGER ? r->inner.integer : otherwise;
+}
+
+int64_t
+reply_number(const struct reply *r)
+{
+	return reply_integer(
+	    r, number_parse(reply_text(r), reply_length(r), LIMIT_NUMBER));
+}
+
+/* Redis answers with two texts, and Dragonfly with two integers. */
+int64_t
+reply_time_us(const struct reply *r)
+{
+	int64_t seconds = reply_number(reply_at(r, 0));
+	int64_t rest = reply_number(reply_at(r, 1));
+
+	if (reply_count(r) != 2 || seconds <= 0 || seconds > CLOCK_MAX_S ||
+	    rest < 0 || rest > 999999)
+		return -1;
+	return seconds * 1000000 + rest;
 }
 
 bool

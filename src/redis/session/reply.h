@@ -39,6 +39,10 @@ const struct reply *reply_at(const struct reply *r, size_t i); /* or NULL */
 const char *reply_text(const struct reply *r); /* NUL-terminated, or "" */
 size_t reply_length(const struct reply *r); /* of reply_text, NULs included */
 int64_t reply_integer(const struct reply *r, int64_t otherwise);
+/* An integer, or the number in a text of digits up to LIMIT_NUMBER; or -1. */
+int64_t reply_number(const struct reply *r);
+/* The microseconds since 1970 in the reply to TIME, or -1. */
+int64_t reply_time_us(const struct reply *r);
 /* Whether R is an error that begins with PREFIX. */
 bool reply_is_error(const struct reply *r, const char *prefix);
 

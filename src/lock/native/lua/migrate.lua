@@ -8,6 +8,7 @@
 
 local cancellations = require('cancellations')
 local clock = require('clock')
+local expiring = require('expiring')
 local jobs = require('jobs')
 local parts = require('parts')
 local queue = require('queue')
@@ -253,7 +254,7 @@ local function convert(lock)
   redis.call('SET', key, '', 'NX')
   if #runs > 0 then redis.call('LTRIM', key .. ':history', 0, -1) end
   local text = convert_holders(lock, ttl)
-  if done then redis.call('SET', key .. ':done', success_record(done, now + ttl), 'PX', ttl) end
+  if done then expiring.set(key .. ':done', success_record(done, now + ttl), ttl) end
   for _, waiter in ipairs(waiters(key, -1)) do
     -- A format 1 waiter is about to be refused, and then cannot leave by itself.
     -- Its other locks may be forbidden to this user.
@@ -267,7 +268,7 @@ local function convert(lock)
     redis.call('LTRIM', key .. ':history', 0, #runs - 1)
     redis.call('PEXPIRE', key .. ':history', ttl)
   end
-  redis.call('SET', key, text, 'PX', ttl)
+  expiring.set(key, text, ttl)
   return {'migrated'}
 end
 

@@ -48,8 +48,8 @@ end
 
 function outcomes.store_output(run)
   local suffix = run.tail.status == '0' and jobs.RUN_OUTPUT or jobs.FAILURE_OUTPUT
-  redis.pcall('SET', KEYS[1] .. suffix, record.encode(run) .. tail_writer.note('output', run.output),
-    'PX', retention_other.of_run(KEYS[1], run.tail.keep_summary))
+  require('expiring').try_set(KEYS[1] .. suffix, record.encode(run) .. tail_writer.note('output', run.output),
+    retention_other.of_run(KEYS[1], run.tail.keep_summary))
 end
 
 return outcomes

@@ -30,7 +30,7 @@ function pauses.write(key, list)
     times[#times + 1] = string.format('%.0f %.0f', list[i].from, list[i].till)
   end
   local text = table.concat(times, ' ') .. (list.by and '\n' .. list.by or '')
-  redis.call('SET', key .. jobs.PAUSE, text, 'PX', retention.life(key))
+  require('expiring').set(key .. jobs.PAUSE, text, retention.life(key))
 end
 
 -- The pause that has not ended, or nil.

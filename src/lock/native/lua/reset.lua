@@ -50,7 +50,7 @@ local function revoke(ctx, holder)
   if running then queue.notify(request, releases and 'released' or 'revoked ' .. by) end
   for _, key in ipairs(releases and request.keys or {}) do
     -- In case the process that renews the lease misses the message.
-    redis.call('SET', key .. ':freed:' .. request.id, '', 'PX', string.format('%.0f', holder.tail.ttl or 60000))
+    require('expiring').set(key .. ':freed:' .. request.id, '', string.format('%.0f', holder.tail.ttl or 60000))
   end
   return request.keys
 end

@@ -82,7 +82,7 @@ local function write(job)
   local key, text, stored = job.key, encode(job), jobs.schedule(job.key)
   local was_defined, is_retired = stored.is_defined, job.definition.rule == ''
   if is_retired then
-    redis.call('SET', key .. jobs.SCHEDULE, text, 'PX', require('retention_other').RETIRED_CLAIMS)
+    require('expiring').set(key .. jobs.SCHEDULE, text, require('retention_other').RETIRED_CLAIMS)
   elseif text ~= stored.text then
     redis.call('SET', key .. jobs.SCHEDULE, text)
   end

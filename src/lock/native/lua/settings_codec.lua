@@ -43,8 +43,8 @@ local function merge(tail, save)
     -- 0 forgets the summary once: it must not keep later runs from being watched.
     if values.keep_summary == 0 then values.keep_summary = nil end
     settings.cache[key] = values
-    redis.pcall('SET', key .. jobs.SETTINGS, digits(values.keep_history) .. ' ' .. digits(values.keep_summary),
-      'PX', retention.life(key, tail.keep_summary))
+    require('expiring').try_set(key .. jobs.SETTINGS, digits(values.keep_history) .. ' ' .. digits(values.keep_summary),
+      retention.life(key, tail.keep_summary))
   end
   return tail
 end

@@ -50,7 +50,7 @@ local function write(holder)
   holder.life = life
   if redis.pcall('SET', key, holder.text, 'PX', life).err then
     redis.call('PEXPIRE', key, life)
-    redis.call('SET', key, holder.text, 'PX', life)
+    require('expiring').set(key, holder.text, life)
   end
 end
 

@@ -33,7 +33,7 @@ local function store(lock, run, tail)
     expires = math.max(expires, last_run.kept)
   end
   local text = record.encode({state = record.ENDED, fence = run.fence, ends = now, kept = expires, tail = tail})
-  redis.pcall('SET', key, wanted .. ' ' .. text, 'PX', string.format('%.0f', expires - now))
+  require('expiring').try_set(key, wanted .. ' ' .. text, string.format('%.0f', expires - now))
   redis.pcall('PEXPIRE', lock.key .. ':history', retention.life(lock.key, expires - now))
   lock.success_expires = expires
   require('store').write(lock)

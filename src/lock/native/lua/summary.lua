@@ -39,6 +39,7 @@ end
 local function write(key, summary, life)
   local text = summary.success.text .. ' ' .. summary.failure.text .. ' ' .. summary.skip.text .. ' ' .. summary.host
   local reply = life and redis.pcall('SET', key, text, 'PX', life) or redis.pcall('SET', key, text)
+  if reply.err and life then return require('expiring').try_set(key, text, life) end
   return not reply.err
 end
 

@@ -109,7 +109,7 @@ function transfers.import(job, text, revision)
   if not is_as_recent(job.last, old.last) then
     job.last, job.before = old.last, old.last
     if state.summary:find('^%d') then
-      redis.call('SET', job.key .. jobs.SUMMARY, state.summary, 'PX', state.summary_life)
+      require('expiring').set(job.key .. jobs.SUMMARY, state.summary, state.summary_life)
     end
   end
   if job.last.fence == old.last.fence then job.result, job.limit, job.caller = old.result, old.limit, old.caller end

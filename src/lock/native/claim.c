@@ -7,7 +7,6 @@
 
 #include "base/duration.h"
 #include "base/limits.h"
-#include "base/number.h"
 #include "base/status.h"
 #include "lock/lock.h"
 #include "lock/native/pauses.h"
@@ -154,7 +153,7 @@ parse_origin(struct definition *d, struct snapshot_text line)
 		return;
 	d->host = host;
 	time = span_until(time, "/", &attempts);
-	d->since = number_parse(time.at, time.len, LIMIT_NUMBER);
+	d->since = record_time(&(struct snapshot_text){ time.at, time.len });
 }
 
 static bool
@@ -163,7 +162,7 @@ parse_definition(struct definition *d, struct snapshot_text text)
 	struct snapshot_text line = record_until(&text, '\n');
 
 	parse_origin(d, record_until(&text, '\n'));
-	d->result.at = record_number(&text);
+	d->result.at = record_time(&text);
 	d->result.status = record_number(&text);
 	d->grace_ms = record_number(&line);
 	take_word(d->rule, &line);

@@ -4,8 +4,6 @@
 #include <string.h>
 
 #include "base/failure.h"
-#include "base/limits.h"
-#include "base/number.h"
 #include "base/status.h"
 #include "lock/native/netflock.h"
 #include "lock/native/parts.h"
@@ -167,13 +165,9 @@ static enum result
 take_done(const struct lock *lock, const struct reply *r,
     struct lock_outcome *out)
 {
-	struct snapshot_text run = record_at(r, 1);
-	const char *blank = memchr(run.data, ' ', run.len);
-	size_t skip = blank != NULL ? (size_t)(blank - run.data) + 1 : run.len;
-	int64_t now_ms = number_at(r, 2), wanted;
-	struct snapshot_text text = { run.data + skip, run.len - skip };
+	struct snapshot_text text = record_at(r, 1);
+	int64_t now_ms = number_at(r, 2), wanted = record_time(&text);
 
-	wanted = skip > 0 ? number_parse(run.data, skip - 1, LIMIT_NUMBER) : -1;
 	take_holder(&out->holder, lock->want.name, text, now_ms);
 	out->holder.since_ms = wanted >= 0 && wanted < now_ms ? now_ms - wanted
 								 : 0;

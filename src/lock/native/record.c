@@ -37,6 +37,16 @@ record_number(struct snapshot_text *left)
 	return number_parse(word.data, word.len, LIMIT_NUMBER);
 }
 
+int64_t
+record_time(struct snapshot_text *left)
+{
+	struct snapshot_text word = record_until(left, ' ');
+	struct span digits = { word.data, word.len };
+
+	(void)span_strip_suffix(&digits, ".0");
+	return number_parse(digits.at, digits.len, LIMIT_NUMBER);
+}
+
 /* The keys of all the locks, if there are several. */
 static void
 take_names(struct snapshot_names *names, struct snapshot_text *left)
@@ -172,8 +182,8 @@ record_parse(struct record *r, struct snapshot_text left)
 	state = record_until(&left, ' ');
 	r->state = state.len == 1 ? state.data[0] : '\0';
 	r->fence = record_number(&left);
-	r->ends = record_number(&left);
-	r->kept = record_number(&left);
+	r->ends = record_time(&left);
+	r->kept = record_time(&left);
 	r->shared = record_until(&left, ' ');
 	return edition.len == strlen(RECORD_EDITION) &&
 	       memcmp(edition.data, RECORD_EDITION, edition.len) == 0 &&

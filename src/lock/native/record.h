@@ -59,6 +59,8 @@ struct snapshot_text record_at(const struct reply *r, size_t i);
 /* Take the field before END, or a number before a space, off LEFT. */
 struct snapshot_text record_until(struct snapshot_text *left, char end);
 int64_t record_number(struct snapshot_text *left);
+/* The same for a time that a script wrote (rules.md: a time with a fraction). */
+int64_t record_time(struct snapshot_text *left);
 
 /* Text and all members of *R are the caller's.  False: this is no record. */
 bool record_parse(struct record *r, struct snapshot_text text);

@@ -140,9 +140,9 @@ parse_pause(struct roster *r, struct snapshot_text text)
 	struct snapshot_text times = record_until(&why, '\n');
 	struct snapshot_text by = record_until(&why, '\n');
 	struct roster_pause *p = &r->pause;
-	int64_t given = record_number(&times);
+	int64_t given = record_time(&times);
 
-	p->until = record_number(&times);
+	p->until = record_time(&times);
 	p->current = given >= 0 && p->until > given && p->until > r->now;
 	return copy(&p->text, text) && copy(&p->by, by) && copy(&p->why, why);
 }

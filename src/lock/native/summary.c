@@ -12,7 +12,7 @@ take_event(struct snapshot_event *e, struct snapshot_text *detail,
     struct snapshot_text *left)
 {
 	e->count = record_number(left);
-	e->at = record_number(left);
+	e->at = record_time(left);
 	e->ran_ms = record_number(left);
 	*detail = record_until(left, ' ');
 	e->status = number_parse(detail->data, detail->len, LIMIT_NUMBER);

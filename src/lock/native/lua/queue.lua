@@ -29,7 +29,8 @@ end
 
 -- A waiter's `due`, `knew` (knew.lua) and `tail`, or nil.
 function queue.decode(text)
-  local due, knew, tail_at = text:match('^(%d+) (%S+) ()')
+  -- rules.md: a time with a fraction
+  local due, knew, tail_at = text:match('^(%d+)%.?0?%f[%D] (%S+) ()')
   return due and {due = tonumber(due), knew = knew, tail = tails.decode(text:sub(tail_at))}
 end
 

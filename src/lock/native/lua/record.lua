@@ -18,7 +18,9 @@ local tails = require('tails')
 -- The record in TEXT, or nil.  LOCK is given for a sharer.  Without a KEY, the record has no `tail`,
 -- `sharing` or `slot`.
 local function decode(text, key, lock)
-  local state, fence, ends, kept, shared, tail_at = text:match('^2 (%a) (%d+) (%d+) (%d+) (%S+) ()')
+  -- rules.md: a time with a fraction
+  local state, fence, ends, kept, shared, tail_at =
+    text:match('^2 (%a) (%d+) (%d+)%.?0?%f[%D] (%d+)%.?0?%f[%D] (%S+) ()')
   if not state then return nil end
   local record = {key = key, text = text, state = state, fence = fence, ends = ends + 0, kept = kept + 0}
   if not key then return record end

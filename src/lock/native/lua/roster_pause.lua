@@ -10,7 +10,8 @@ local now = require('clock').now
 local SKEW_MS = 60000
 
 return function(key, text, is_new)
-  local given, till, by = text:match('^(%d+) (%d+)\n(.+)$')
+  -- rules.md: a time with a fraction
+  local given, till, by = text:match('^(%d+)%.?0?%f[%D] (%d+)%.?0?%f[%D]\n(.+)$')
   if not given then return end
   given, till = tonumber(given), tonumber(till)
   local is_paused = till > now and till > given

@@ -44,9 +44,10 @@ local function decode(text, key)
   local rule, newline, origin, result_at = text:match('^([^\n]*)(\n?)([^\n]*)()', rule_at)
   local job = {key = key, last = last, before = before, limit = 1,
     definition = {rule = rule, host = newline ~= '' and origin}}
-  local host, since, attempts = origin:match('^(.*) since (%d+)/(%d+)$')
+  -- rules.md: a time with a fraction
+  local host, since, attempts = origin:match('^(.*) since (%d+)%.?0?%f[%D]/(%d+)$')
   if host then job.definition = {rule = rule, host = host, since = since + 0, attempts = attempts + 0} end
-  local ended, status, limit, caller_at = text:match('^\n(%d+) (%S+) ?(%d*) ?()', result_at)
+  local ended, status, limit, caller_at = text:match('^\n(%d+)%.?0?%f[%D] (%S+) ?(%d*) ?()', result_at)
   if not ended then return job end
   local fence, caller_host, programs = text:match('^(%d+)\n([^\n]*)\n(.*)$', caller_at)
   job.result = ended ~= '0' and {ended = ended + 0, status = status}

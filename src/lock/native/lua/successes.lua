@@ -6,7 +6,8 @@ local now = require('clock').now
 
 -- When the success began to want the lock, and the text of its record.  TEXT is the reply to a GET.
 local function decode(text)
-  local wanted, at = string.match(type(text) == 'string' and text or '', '^(%d+) ()2 ')
+  -- rules.md: a time with a fraction
+  local wanted, at = string.match(type(text) == 'string' and text or '', '^(%d+)%.?0?%f[%D] ()2 ')
   return wanted and {wanted = tonumber(wanted), record = text:sub(at)}
 end
 

@@ -19,7 +19,8 @@ end
 -- The entry at the position AT of TEXT, and the position after it; or nil.
 local function decode_entry(text, at)
   if not at then return nil end
-  local own_text, count, time, outcome, after = text:match('^((%d+) (%d+) (%S+ %S+)) ()', at)
+  -- rules.md: a time with a fraction
+  local own_text, count, time, outcome, after = text:match('^((%d+) (%d+)%.?0?%f[%D] (%S+ %S+)) ()', at)
   local entry = own_text and {count = count, time = time + 0, outcome = outcome, text = own_text}
   -- A time in the future must not hide new events (rules.md: a clock set back).
   if entry and entry.time > now then set_entry(entry, count, now - 1, outcome) end

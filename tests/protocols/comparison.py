@@ -52,11 +52,11 @@ def differences(old, new):
 
 
 class Comparison:
-    """SERVER has our scripts, and DIRECTORY those of the release."""
+    """SERVER has our scripts, and SOURCES those of the release."""
 
-    def __init__(self, server, directory):
+    def __init__(self, server, sources):
         self.server = server
-        self.released = {op: server.do('SCRIPT', 'LOAD', (directory / f'{op}.lua').read_text()) for op in OPERATIONS}
+        self.released = {op: server.do('SCRIPT', 'LOAD', sources[op]) for op in OPERATIONS}
         # The scripts do not count a subscription to a pattern.
         self.subscriber = server.connect()
         self.subscriber.do('PSUBSCRIBE', '*')

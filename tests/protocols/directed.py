@@ -39,21 +39,28 @@ def run(server, tap, sentence, function):
         w.close()
 
 
-def main():
+def load():
     for path in sorted(glob.glob(os.path.join(HERE, 'operations', '*.py'))):
         name = os.path.basename(path)[:-3]
         importlib.import_module('operations.' + name)
-    words = sys.argv[1:]
+    return TESTS
+
+
+def run_all(server, tap, tests, words):
     fail_fast = '--fail-fast' in words
     words = [word for word in words if word != '--fail-fast']
-    server = Server()
-    tap = Tap(timed=True)
-    for sentence, function in TESTS:
+    for sentence, function in tests:
         if words and not any(word in sentence for word in words):
             continue
         run(server, tap, sentence, function)
         if fail_fast and tap.failed:
             break
+
+
+def main():
+    server = Server()
+    tap = Tap(timed=True)
+    run_all(server, tap, load(), sys.argv[1:])
     sys.exit(tap.finish())
 
 

@@ -102,6 +102,9 @@ def compare_rosters(comparison, count, seed, counts):
         compare_history(comparison, RosterRequests, number, counts)
 
 
+KINDS = (('clients', compare_clients), ('jobs', compare_jobs), ('rosters', compare_rosters))
+
+
 def first_difference(compare, comparison, size, seeds):
     """Its description or '', and how often each reply came until then."""
     counts = collections.Counter()
@@ -117,9 +120,9 @@ def main(seconds=40, count=1, first=SEED):
     if not RELEASED.is_dir():
         sys.exit('Bail out! 1.4.0 is not built: run "make suite" in a full git clone')
     server, tap = Server(), Tap(timed=True)
-    comparison = Comparison(server, RELEASED)
+    comparison = Comparison(server, {path.stem: path.read_text() for path in RELEASED.glob('*.lua')})
     tap.note(f'first seed: {first}')
-    for name, compare in (('clients', compare_clients), ('jobs', compare_jobs), ('rosters', compare_rosters)):
+    for name, compare in KINDS:
         difference, counts = first_difference(compare, comparison, seconds, range(first, first + count))
         tap.check(not difference, f'random histories of {name} have the same outcomes as in 1.4.0', difference)
         tap.note(f'{counts.total()} requests: ' + ', '.join('%s %d' % item for item in sorted(counts.items())))

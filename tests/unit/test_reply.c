@@ -388,6 +388,33 @@ parsed(struct redisReader **reader, const char *text)
 }
 
 static void
+the_time_comes_as_texts_or_as_integers(void **state)
+{
+	static const struct {
+		const char *reply;
+		int64_t us;
+	} cases[] = {
+		{ "*2\r\n$1\r\n7\r\n$6\r\n000089\r\n", 7000089 },
+		{ "*2\r\n:7\r\n:999999\r\n", 7999999 },
+		{ "*2\r\n:7\r\n:1000000\r\n", -1 },
+		{ "*2\r\n:7\r\n:-2\r\n", -1 },
+		{ "*2\r\n:9223372036854775807\r\n:0\r\n", -1 },
+		{ "*2\r\n$1\r\nx\r\n:0\r\n", -1 },
+		{ "*3\r\n:7\r\n:0\r\n:0\r\n", -1 },
+	};
+	struct redisReader *reader = NULL;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		struct reply *r = parsed(&reader, cases[i].reply);
+
+		assert_int_equal(reply_time_us(r), cases[i].us);
+		reply_free(r);
+	}
+	reply_forget(&reader);
+}
+
+static void
 pairs_are_found_by_name(void **state)
 {
 	struct redisReader *reader = NULL;
@@ -502,6 +529,7 @@ main(void)
 		cmocka_unit_test(what_to_do_is_told_where_that_is_clear),
 		cmocka_unit_test(a_command_that_the_server_has_not_is_named),
 		cmocka_unit_test(what_tells_of_no_right_gives_none),
+		cmocka_unit_test(the_time_comes_as_texts_or_as_integers),
 		cmocka_unit_test(pairs_are_found_by_name),
 		cmocka_unit_test(accessors_give_nothing_for_what_is_not_there),
 		cmocka_unit_test(no_bytes_do_harm),

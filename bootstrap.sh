@@ -18,7 +18,7 @@ have npm || node="$node npm"
 quick="$server bats jq gojq libcmocka-dev python3 python3-redis python3-portalocker mandoc procps strace tzdata zsh"
 lint='git libcmocka-dev clang clang-format clang-tidy cppcheck shellcheck lua-check flake8 mypy'
 suite="$quick $lint openssl spin mount iproute2 nftables fish bash-completion musl-tools dpkg-dev sudo $node"
-suite="$suite python3-croniter libfaketime bmake"
+suite="$suite python3-croniter libfaketime bmake lua5.4"
 # gcc-multilib builds for 32 bits, and tcc speeds up the model checks.  Other architectures may lack them.
 if [ "$(dpkg --print-architecture 2>/dev/null)" = amd64 ]; then suite="$suite gcc-multilib tcc"; fi
 # For systemd-analyze. The package does not change the init system, but apt would remove elogind for it.

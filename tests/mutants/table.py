@@ -5,6 +5,10 @@
 # What it is; file and function; what to replace by what; the tests that must notice: "FILE.bats: part of the test's name",
 # the same with "interop/protocols/PROTOCOL" or "contract/FILE/BACKEND", "unit/NAME", or "chaos SCENE: the check that must fail".
 MUTANTS = [
+    ("emulated: status takes Dragonfly's time for 0", "redis/session/reply.c", "reply_time_us",
+     "reply_count(r) != 2", "reply_kind(reply_at(r, 0)) != REPLY_TEXT", ["cli/emulated: status and doctor know the server's time"]),
+    ("emulated: a holder whose time ends in .0 is not shown", "lock/native/record.c", "record_time",
+     '".0"', '".1"', ["cli/emulated: a job that runs under 1.4.0 keeps its lock"]),
     # The plan, in simulated time.  The first is the fault of 1.1.0.
     ("plan: a command that exits after Ctrl-C or timeout frees the lock under its workers", "run/verdict/interrupt.c", "decide",
      "has_stop_request(received, facts->wstatus)", "false", ["unit/test_plan"]),

@@ -31,6 +31,12 @@ privacy_protect(void)
 #if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
 	prctl(PR_SET_DUMPABLE, 0);
 #endif
+}
+
+static void
+hide(void)
+{
+	privacy_protect();
 	privacy_restore_limit();
 	exposed = false;
 }
@@ -42,7 +48,7 @@ expose(void)
 	struct rlimit limit;
 
 	if (!has_handler)
-		has_handler = task_after_fork(privacy_protect) == 0;
+		has_handler = task_after_fork(hide) == 0;
 	if (!has_handler || getrlimit(RLIMIT_CORE, &callers_limit) == -1)
 		return;
 	limit = callers_limit;
@@ -56,7 +62,7 @@ void
 privacy_configure(bool scrub)
 {
 	if (scrub)
-		privacy_protect();
+		hide();
 	else if (!exposed && getpid() == 1)
 		expose();
 }

@@ -15,7 +15,7 @@
 
 #include <stdbool.h>
 
-/* Make this process undumpable, with the core limit of its caller. */
+/* Make this process undumpable. */
 void privacy_protect(void);
 /* Make process 1 dumpable, unless SCRUB: jobs must not learn the password. */
 void privacy_configure(bool scrub);

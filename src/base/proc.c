@@ -185,6 +185,13 @@ proc_stat(pid_t pid, enum proc_field field)
 	return proc_stat_all(pid, fields) == -1 ? -1 : fields[field];
 }
 
+/* Without a terminal, Linux gives -1 as the foreground group. */
+bool
+proc_is_opaque(const int64_t fields[static PROC_FIELDS])
+{
+	return fields[PROC_TERMINAL] == 0 && fields[PROC_FOREGROUND] == 0;
+}
+
 /* What follows LABEL in the status of PID, until the next call; or NULL. */
 static const char *
 status_field(pid_t pid, const char *label)
@@ -212,6 +219,14 @@ proc_user(pid_t pid)
 	const char *field = status_field(pid, "\nUid:");
 
 	return field != NULL ? strtoll(field, NULL, 10) : -1;
+}
+
+bool
+proc_is_thread(pid_t pid)
+{
+	const char *field = status_field(pid, "\nTgid:");
+
+	return field != NULL && strtol(field, NULL, 10) != pid;
 }
 
 void
@@ -294,6 +309,12 @@ proc_sleep_of(pid_t pid)
 		return PROC_AWAITS_CHILD;
 	return strstr(text, "pipe_read") != NULL ? PROC_AWAITS_PIPE
 						 : PROC_AWAITS_OTHER;
+}
+
+bool
+proc_lists_children(void)
+{
+	return proc_exists(PROC_PATH("self/task/%d/children", getpid()));
 }
 
 size_t

@@ -71,6 +71,11 @@ int proc_stat_all(pid_t pid, int64_t fields[static PROC_FIELDS]);
 int proc_stat_named(pid_t pid, int64_t fields[static PROC_FIELDS], char *name);
 /* One field; -1 if it cannot be read. */
 int64_t proc_stat(pid_t pid, enum proc_field field);
+/*
+ * Whether FIELDS have zeros in place of the terminal, the flags, the stack, the
+ * signals and the exit code, as in gVisor.
+ */
+bool proc_is_opaque(const int64_t fields[static PROC_FIELDS]);
 /* PF_EXITING in PROC_FLAGS.  A main thread that has ended alone has it too. */
 #define PROC_EXITING 0x4
 #define PROC_NAME_SIZE 17
@@ -80,6 +85,8 @@ void proc_name(pid_t pid, char dst[static PROC_NAME_SIZE]);
 uint64_t proc_pending(pid_t pid);
 /* The real user id of PID; -1 if it cannot be read. */
 int64_t proc_user(pid_t pid);
+/* Whether PID is known to be a thread, and not the main one. */
+bool proc_is_thread(pid_t pid);
 /* The pid that was assigned last, or 0. */
 pid_t proc_newest(void);
 /* Whether this is not the host's PID namespace; true if unknown. */
@@ -103,6 +110,8 @@ enum proc_sleep {
 };
 /* What the main thread of PID sleeps for. */
 enum proc_sleep proc_sleep_of(pid_t pid);
+/* Whether the kernel has CONFIG_PROC_CHILDREN. */
+bool proc_lists_children(void);
 /* Up to SIZE children of its main thread, youngest first.  Returns how many. */
 size_t proc_children(pid_t pid, pid_t *dst, size_t size);
 /*

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/task.h"
 
+#include <errno.h>
 #include <pthread.h>
 #include <signal.h>
 #include <sys/mman.h>
@@ -67,6 +68,18 @@ task_fork(int type, int *end)
 	else
 		*end = ends[pid == 0];
 	return pid;
+}
+
+/*
+ * A peer that ends with unread messages causes ECONNRESET.  Linux reports that
+ * once, before the peer's own messages, and gVisor for ever after them.
+ */
+ssize_t
+task_receive(int end, void *dst, size_t size)
+{
+	ssize_t n = recv(end, dst, size, 0);
+
+	return n == -1 && errno == ECONNRESET ? recv(end, dst, size, 0) : n;
 }
 
 int

@@ -18,6 +18,8 @@ void task_die_with(pid_t parent);
  * gets its own end in *END.  On failure that is -1, like the result.
  */
 pid_t task_fork(int type, int *end);
+/* recv(2) from such an END, also what a peer has sent before it ended. */
+ssize_t task_receive(int end, void *dst, size_t size);
 /* Call RUN in the child of each later fork(2).  Returns 0, or an errno. */
 int task_after_fork(void (*run)(void));
 /* Zeroed memory that later children share; never freed.  NULL: errno. */

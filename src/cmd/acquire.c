@@ -17,6 +17,7 @@
 #include "run/background.h"
 #include "run/getting.h"
 #include "run/job.h"
+#include "run/workload/platform.h"
 #include "run/workload/script.h"
 #include "run/workload/signals.h"
 
@@ -66,9 +67,12 @@ hand_over(struct job *job, bool with_fence)
 static int
 keep_and_hand_over(struct job *job, bool with_fence)
 {
+	const char *warning = platform_warning(PLATFORM_SCRIPT, -1);
 	struct failure f;
 	int status;
 
+	if (warning != NULL && !job->policy.warn_only)
+		message_say(MESSAGE_HAZARD, job->spec->lock.name, "%s", warning);
 	script_tag(&job->work);
 	if (background_start(job, &f) == -1)
 		return job->ended_by != 0 ? 128 + job->ended_by

@@ -14,6 +14,7 @@
 #include "options/options.h"
 #include "options/show.h"
 #include "redis/session/session.h"
+#include "run/workload/platform.h"
 
 #define LEVEL_WIDTH 7
 #define VALUE_WIDTH 30
@@ -142,6 +143,17 @@ examine(struct printing *p, const struct connection *c)
 }
 
 static void
+found_gap(void *arg, const struct platform_gap *gap)
+{
+	struct doctor_finding f = { .check = "kernel",
+		.level = gap->fatal ? DOCTOR_PROBLEM : DOCTOR_WARNING };
+
+	snprintf(f.text, sizeof(f.text), "%s", gap->text);
+	snprintf(f.advice, sizeof(f.advice), "%s", gap->advice);
+	found(arg, &f);
+}
+
+static void
 examine_all(struct printing *p)
 {
 	const struct query *q = &p->query;
@@ -155,6 +167,7 @@ examine_all(struct printing *p)
 	examine(p, q->server);
 	if (fallback->url != NULL)
 		examine(p, fallback);
+	platform_examine(found_gap, p);
 	doctor_flock_examine(&link, found, p);
 }
 

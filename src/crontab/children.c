@@ -86,6 +86,11 @@ become_job(struct children *c, const struct start *s, struct output *output,
 	task_die_with(parent);
 	title_set_crontab_job();
 	signal(SIGTERM, SIG_DFL); /* it carries the shutdown */
+	if (signals_reopen(&c->stops, 0) == -1) {
+		message_error(s->name,
+		    "cannot set up signal handling: %m" MESSAGE_NOT_RUN);
+		return STATUS_OS;
+	}
 	if (s->delay_ms > 0 &&
 	    signals_sleep(&c->stops, -1, deadline_after_ms(s->delay_ms)) != 0)
 		return STATUS_OK;

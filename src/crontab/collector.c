@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "crontab/collector.h"
 
-#include <errno.h>
 #include <poll.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
@@ -9,6 +8,7 @@
 
 #include "base/deadline.h"
 #include "base/message.h"
+#include "base/task.h"
 #include "crontab/spool.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/signals.h"
@@ -83,11 +83,8 @@ static void
 receive(struct collector *c)
 {
 	static char packet[1 + MESSAGE_LINE];
-	ssize_t n = recv(c->links.front, packet, sizeof(packet) - 1, 0);
+	ssize_t n = task_receive(c->links.front, packet, sizeof(packet) - 1);
 
-	/* The front has left a reply unread; its packets still follow. */
-	if (n == -1 && errno == ECONNRESET)
-		return;
 	packet[n > 0 ? n : 0] = '\0';
 	drain(c);
 	switch (packet[0]) {

@@ -15,6 +15,7 @@
 #include "crontab/start.h"
 #include "options/options.h"
 #include "run/workload/descriptors.h"
+#include "run/workload/outlet.h"
 #include "run/workload/signals.h"
 
 #define SOCKET_TYPE (SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK)
@@ -83,18 +84,16 @@ fork_collector(struct outputs *all, struct output *o, size_t reserve)
 	int ends[2] = { -1, -1 }, channel[2] = { -1, -1 };
 	pid_t pid = -1;
 
-	if (pipe2(ends, O_CLOEXEC) == 0 &&
-	    socketpair(AF_UNIX, SOCKET_TYPE, 0, channel) == 0) {
-		/* After "sudo -u", opening /dev/stderr checks this mode. */
-		(void)fchmod(ends[1], 0666);
+	if (outlet_open(ends, o->source.name) == 0 &&
+	    socketpair(AF_UNIX, SOCKET_TYPE, 0, channel) == 0)
 		pid = room_fork(reserve);
-	}
 	o->pipe = ends[1];
 	o->channel = channel[1];
 	if (pid <= 0)
 		output_close(o);
 	if (pid == 0) {
 		setsid();
+		(void)signals_reopen(all->stops, 0); /* they only hurry it */
 		title_set_relay();
 		message_divert(NULL, NULL);
 		close(all->link[0]);

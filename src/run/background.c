@@ -28,7 +28,7 @@ keep(struct job *job)
 		_exit(STATUS_OK);
 	lineage_leave();
 	/* Or we would keep a file system from being unmounted. */
-	if (chdir("/") == -1)
+	if (chdir("/") == -1 || signals_reopen(&job->signals, 0) == -1)
 		_exit(STATUS_OS);
 	/* The listing can fail, and our copy would keep the lock for ever. */
 	if (job->work.holders != NULL)

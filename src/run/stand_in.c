@@ -104,5 +104,5 @@ stand_in(struct job *job)
 	}
 	task_die_with(us);
 	job->stand_in = us;
-	return 0;
+	return signals_reopen(&job->signals, 0);
 }

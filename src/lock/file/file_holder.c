@@ -18,6 +18,7 @@
 #include "base/text.h"
 #include "base/title.h"
 #include "lock/file/file_name.h"
+#include "lock/file/file_openers.h"
 #include "lock/lock.h"
 
 /* ------------------------------------------------------------------ */
@@ -27,8 +28,8 @@
 #define ATTRIBUTE "user.netflock."
 #define ATTRIBUTE_SIZE 40
 /*
- * Its token, since when, who it is, and its replace_at: separate strings.  A
- * keeper adds the survivors, its own pid, and the limit.
+ * Its token, since when, who it is, and its replace_at: separate strings.  Then
+ * the survivors and the pid of their keeper (or 0), and the limit.
  */
 #define SIGNATURE_SIZE \
 	(TOKEN_ROOM + 80 + sizeof(struct owner) + LIMIT_SURVIVORS)
@@ -65,10 +66,9 @@ file_holder_sign(int fd, pid_t pid, int64_t since, const struct lock *lock)
 
 	if (pid == getpid())
 		prctl(PR_SET_NAME, PROCESS);
-	else
-		len += snprintf(text + len, sizeof(text) - (size_t)len,
-		    "%c%s%c%d%c%d", 0, lock->survivors, 0, (int)getpid(), 0,
-		    lock->want.limit);
+	len += snprintf(text + len, sizeof(text) - (size_t)len, "%c%s%c%d%c%d", 0,
+	    lock->survivors, 0, pid != getpid() ? (int)getpid() : 0, 0,
+	    lock->want.limit);
 	if (pid == getpid() && lock->want.limit == 1)
 		erase_all(fd);
 	/* If that cannot be, /proc says enough. */
@@ -118,7 +118,7 @@ read_signature(struct file_holder *h, const char *path)
 	h->replace_at = take_number(&at);
 	take(&at, h->survivors, sizeof(h->survivors));
 	h->keeper = (pid_t)take_number(&at);
-	if (h->keeper != 0)
+	if (*at != '\0')
 		h->shared = take_number(&at) != 1;
 }
 
@@ -140,29 +140,6 @@ append(struct text *t, const char *path)
 	close(fd);
 }
 
-/*
- * Whether process PID has FILE open: it may have left the lock to others, or be
- * another one, which has its number now.  Who may not see that believes the
- * kernel, which says that PID locked it.
- */
-static bool
-has_open(pid_t pid, const struct stat *file)
-{
-	struct proc_listing fds;
-	struct stat one;
-	bool found = false;
-	int fd;
-
-	if (!proc_list(&fds, PROC_PATH("%d/fd", pid)))
-		return errno == EACCES;
-	while (!found && (fd = proc_next(&fds)) != -1)
-		found = fstatat(fds.fd, PROC_PATH("%d", fd), &one, 0) == -1
-		    ? errno == EACCES
-		    : one.st_dev == file->st_dev && one.st_ino == file->st_ino;
-	proc_end(&fds);
-	return found;
-}
-
 static void
 read_process(struct file_holder *h, const struct stat *file)
 {
@@ -175,7 +152,8 @@ read_process(struct file_holder *h, const struct stat *file)
 	began = proc_stat(h->pid, PROC_START_TICKS);
 	h->for_ms = began == -1 ? -1 : deadline_now() / DEADLINE_MS -
 	    began * 1000 / sysconf(_SC_CLK_TCK);
-	h->gone = !has_open(h->pid, file);
+	/* It may have left the lock to others, or its pid was reused. */
+	h->gone = !file_openers_include(h->pid, file);
 	proc_read(PROC_PATH("%d/comm", h->pid), text, sizeof(text));
 	h->ours = !h->gone && strcmp(text, PROCESS "\n") == 0;
 	h->runs_us = h->ours && proc_is_ancestor(h->pid);
@@ -258,7 +236,7 @@ static bool
 is_left_to_keeper(const struct file_holder *h, const struct stat *file)
 {
 	return h->keeper > 0 && title_of_keeper(h->keeper) == h->keeper &&
-	    has_open(h->keeper, file);
+	    file_openers_include(h->keeper, file);
 }
 
 /* Append ONE, which has the file PATH, to ALL unless it is there already. */
@@ -285,7 +263,10 @@ add(struct file_holder *all, size_t *count, struct file_holder one,
 	return more;
 }
 
-/* In a container, /proc/locks omits a lock whose process has exited. */
+/*
+ * In a container, /proc/locks omits a lock whose process has exited.  gVisor has
+ * no such list.
+ */
 static struct file_holder *
 add_returned(struct file_holder *all, size_t *count, const char *path,
     const struct stat *file)
@@ -300,9 +281,41 @@ add_returned(struct file_holder *all, size_t *count, const char *path,
 			continue;
 		one.pid = (pid_t)strtol(at + strlen(ATTRIBUTE), NULL, 10);
 		read_signature(&one, path);
-		if (is_left_to_keeper(&one, file))
+		if (is_left_to_keeper(&one, file) ||
+		    (!proc_exists("locks") &&
+		    file_openers_include(one.pid, file)))
 			all = add(all, count, one, path, file);
 	}
+	return all;
+}
+
+/*
+ * Without /proc/locks, ALL has only those who have signed.  Any other process
+ * that has the file open counts as a holder, unless it cannot be one.
+ */
+static struct file_holder *
+add_openers(struct file_holder *all, size_t *count, const char *path,
+    const struct stat *file)
+{
+	struct proc_listing pids;
+	struct file_holder one = { .pid = 0 };
+	bool excluded = *count > 0 && all->ours && !all->waits && !all->shared;
+	char name[PROC_NAME_SIZE];
+
+	if (!proc_list(&pids, "."))
+		return all;
+	while ((one.pid = file_openers_next(&pids, file)) != -1) {
+		bool known = false;
+
+		for (size_t i = 0; i < *count; i++)
+			known |= all[i].pid == one.pid || all[i].keeper == one.pid;
+		proc_name(one.pid, name);
+		one.waits = excluded || (strcmp(name, PROCESS) == 0 &&
+		    proc_stat(one.pid, PROC_THREADS) > 1); /* see file_wait.h */
+		if (!known)
+			all = add(all, count, one, path, file);
+	}
+	proc_end(&pids);
 	return all;
 }
 
@@ -325,6 +338,8 @@ file_holder_find(const struct file_names *names, size_t *count)
 			if (parse(&one, locks.data + at, path, &file))
 				all = add(all, count, one, path, &file);
 		all = add_returned(all, count, path, &file);
+		if (!proc_exists("locks") && file_openers_are_visible())
+			all = add_openers(all, count, path, &file);
 	}
 	text_free(&locks);
 	return all;

@@ -12,6 +12,7 @@
 #include "base/signal_names.h"
 #include "lock/file/file_holder.h"
 #include "lock/file/file_name.h"
+#include "lock/file/file_openers.h"
 #include "lock/lock.h"
 #include "lock/operator.h"
 #include "redis/url/url.h"
@@ -56,7 +57,7 @@ check(const struct operator *a, const char *path, struct failure *f)
 	static const char locks[] = "/proc/locks";
 	struct stat file;
 
-	if (access(locks, R_OK) == -1)
+	if (!file_openers_are_visible() && access(locks, R_OK) == -1)
 		return file_name_refuse("read", locks, errno, f);
 	if (stat(path, &file) == -1 &&
 	    (errno != ENOENT || access(a->url->directory, F_OK) == -1))

@@ -21,6 +21,7 @@
 #include "run/descriptor/witness.h"
 #include "run/verdict/verdict.h"
 #include "run/workload/init.h"
+#include "run/workload/platform.h"
 #include "run/workload/workload.h"
 
 /*
@@ -554,10 +555,13 @@ is_init(const struct workload *w)
 void
 holders_warn_if_unstoppable(const struct workload *w, const char *name)
 {
-	if (!tree_visible())
-		message_say(MESSAGE_WARNING, name,
-		    "/proc belongs to another PID namespace: if the lock is "
-		    "lost, the job cannot be stopped");
+	const struct holders *h = w->holders;
+	const char *warning = platform_warning(
+	    h->witness->deferred ? PLATFORM_LINK : PLATFORM_DESCRIPTOR,
+	    h->marker->fd);
+
+	if (warning != NULL)
+		message_say(MESSAGE_HAZARD, name, "%s", warning);
 	else if (is_init(w) && !init_is_stoppable())
 		message_say(MESSAGE_WARNING, name,
 		    "the job is process 1, and may run on if the lock is lost; "

@@ -31,17 +31,22 @@ transfer(int socket, int *fd, int flags)
 		struct cmsghdr header;
 		char bytes[CMSG_SPACE(sizeof(int))];
 	} control = { .bytes = { 0 } };
-	struct msghdr m = { .msg_control = &control,
+	char byte = 0; /* gVisor passes no descriptor in an empty message */
+	struct msghdr m = { .msg_iov = &(struct iovec){ &byte, 1 },
+		.msg_iovlen = 1,
+		.msg_control = &control,
 		.msg_controllen = sizeof(control) };
+	ssize_t n;
 
 	control.header = (struct cmsghdr){ .cmsg_len = CMSG_LEN(sizeof(int)),
 		.cmsg_level = SOL_SOCKET,
 		.cmsg_type = SCM_RIGHTS };
 	memcpy(CMSG_DATA(&control.header), fd, sizeof(int));
 	if (*fd != -1)
-		return sendmsg(socket, &m, MSG_NOSIGNAL) == 0;
-	if (recvmsg(socket, &m, flags | MSG_CMSG_CLOEXEC) == -1)
-		return errno != EAGAIN;
+		return sendmsg(socket, &m, MSG_NOSIGNAL) == 1;
+	n = recvmsg(socket, &m, flags | MSG_CMSG_CLOEXEC);
+	if (n <= 0)
+		return n == -1 && errno != EAGAIN;
 	memcpy(fd, CMSG_DATA(&control.header), sizeof(int));
 	return true;
 }

@@ -93,10 +93,7 @@ print_messages(struct front *front)
 		    l->plan.stage != PLAN_DONE && message_blocked();
 		if (front->blocked)
 			return;
-		n = recv(l->channel, &m, sizeof(m) - 1, 0);
-		/* It has ended before it read all of ours: this comes once. */
-		if (n == -1 && errno == ECONNRESET)
-			continue;
+		n = task_receive(l->channel, &m, sizeof(m) - 1);
 		if (n <= (ssize_t)offsetof(struct page_message, text))
 			return;
 		((char *)&m)[n] = '\0';

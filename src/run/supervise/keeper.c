@@ -11,6 +11,7 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
+#include "base/kernel.h"
 #include "base/title.h"
 #include "lock/lock.h"
 #include "run/supervise/census.h"
@@ -22,6 +23,7 @@
 #include "run/verdict/sample.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/init.h"
+#include "run/workload/platform.h"
 #include "run/workload/relay.h"
 #include "run/workload/scheduling.h"
 #include "run/workload/script.h"
@@ -358,7 +360,9 @@ announce(struct loop *l)
 	const struct failure none = { .status = 0 };
 
 	if (l->plan.policy->foreground) {
-		setsid(); /* design.md: keeper session */
+		/* design.md: keeper session */
+		if (kernel_is_gvisor() || setsid() == -1)
+			setpgid(0, 0);
 		if (l->job.started != NULL || message_is_shown(MESSAGE_STARTED))
 			notice_say(l, MESSAGE_STARTED, "started as process %d",
 			    (int)l->job.work->pid);
@@ -399,12 +403,10 @@ static int
 start_command(struct loop *l)
 {
 	struct workload *w = l->job.work;
+	const char *warning = platform_warning(PLATFORM_COMMAND, -1);
 
-	if (!tree_visible())
-		notice_say(l, MESSAGE_WARNING,
-		    "/proc is not mounted, or belongs to another PID "
-		    "namespace: if the command must be stopped, its child "
-		    "processes may survive");
+	if (warning != NULL)
+		notice_say(l, MESSAGE_HAZARD, "%s", warning);
 	if (command_start(w, l->job.command, &l->job.page->command,
 		&l->job.page->lease, l->failure) == -1)
 		return -1;
@@ -443,7 +445,10 @@ start(struct keeper *k, int64_t *began)
 	struct loop *l = &k->loop;
 	const struct plan_policy *policy = l->plan.policy;
 
-	l->timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
+	/* TERM carries the reset of a file lock, even if it is ignored. */
+	if (signals_reopen(l->job.signals, SIGNAL_BIT(SIGTERM)) == 0)
+		l->timer =
+		    timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
 	/* What the command leaves when it ends must become our child. */
 	if (l->timer == -1 || prctl(PR_SET_CHILD_SUBREAPER, 1) == -1)
 		return failure_set(l->failure, STATUS_OS,
@@ -471,7 +476,8 @@ keeper_main(const struct loop_job *job, int channel)
 		.job = *job,
 		.plan = page_plan(job->page),
 		.failure = &job->page->failure,
-		.channel = channel };
+		.channel = channel,
+		.timer = -1 };
 	k.forward.sentry = &job->page->sentry;
 	k.pings = -1;
 	sigfillset(&all);

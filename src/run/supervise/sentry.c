@@ -8,6 +8,7 @@
 
 #include "base/backoff.h"
 #include "base/deadline.h"
+#include "base/kernel.h"
 #include "base/proc.h"
 #include "base/task.h"
 #include "base/title.h"
@@ -105,8 +106,9 @@ sentry_start_for_script(struct sentry *s, const struct tree_process *script)
 	pid_t pid = -1;
 
 	observer_begin(&o, script, -1);
+	/* The caller's setsid(2) follows (design.md: keeper session). */
 	if (o.pidfd != -1 && !observer_pidfd_has_status(&o) &&
-	    getsid(script->pid) == getsid(0))
+	    getsid(script->pid) == getsid(0) && !kernel_is_gvisor())
 		pid = fork();
 	if (pid == 0)
 		watch_script(s, &o);

@@ -91,6 +91,8 @@ interrupt_traps(const struct traits *t)
 {
 	uint64_t traps = t->caught & INTERRUPT_SIGNALS;
 
+	if (t->opaque)
+		return INTERRUPT_SIGNALS;
 	/* Shells catch INT even without a trap. */
 	return traits_is_shell(t) && traps == SIGNAL_BIT(SIGINT) ? 0 : traps;
 }

@@ -30,6 +30,7 @@ note_main(struct job_notes *n, const struct proctab_process *p)
 	const struct traits *t = &p->traits;
 
 	n->job.handled = t->caught | t->ignored | t->blocked;
+	n->knows_handled = !t->opaque;
 	n->main_is_nohup = p->nohup;
 	n->main_is_timeout = traits_is_timeout(t);
 	n->group = t->group;
@@ -44,6 +45,8 @@ note_end(struct job_notes *n, const struct proctab_job *job)
 
 	n->job.running = false;
 	n->end = moment_at(job->now, job->newest);
+	if (job->newest == 0) /* any process of this tick may be older */
+		n->end.ticks++;
 	n->ending = moment_at(late ? n->surveyed : job->now - HANDLER_TIME, 0);
 }
 
@@ -51,8 +54,9 @@ static void
 note_signals(struct job_notes *n, const struct proctab_job *job)
 {
 	/* If a fatal signal has not ended it, netflock alone has got that. */
-	bool unaffected = n->job.running && (job->received & INTERRUPT_SIGNALS &
-						n->job.handled) == 0;
+	bool unaffected =
+	    n->job.running && n->knows_handled &&
+	    (job->received & INTERRUPT_SIGNALS & n->job.handled) == 0;
 
 	if (n->job.running && n->stopped == 0)
 		n->stopped = job->stopped;

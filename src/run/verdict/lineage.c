@@ -24,16 +24,25 @@ lineage_begin(struct lineage *l, const struct tree_process *root)
 	};
 }
 
-static void
+static bool
 set_limit(pid_t pid, rlim_t value)
 {
 	struct rlimit limit;
 
 	if (prlimit(pid, RLIMIT_LOCKS, NULL, &limit) == -1 ||
 	    limit.rlim_max != RLIM_INFINITY)
-		return;
+		return false;
 	limit.rlim_cur = value;
-	(void)prlimit(pid, RLIMIT_LOCKS, &limit, NULL);
+	return prlimit(pid, RLIMIT_LOCKS, &limit, NULL) == 0;
+}
+
+bool
+lineage_can_tag(void)
+{
+	struct rlimit limit;
+
+	return prlimit(0, RLIMIT_LOCKS, NULL, &limit) == 0 &&
+	       set_limit(0, limit.rlim_cur);
 }
 
 void

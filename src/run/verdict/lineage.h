@@ -31,6 +31,8 @@ struct lineage {
 	struct tree_process root;
 };
 
+/* False with such a hard limit, and in gVisor. */
+bool lineage_can_tag(void);
 /* The tag is derived from ROOT, so that all locks of a script share it. */
 void lineage_begin(struct lineage *l, const struct tree_process *root);
 void lineage_tag(const struct lineage *l, pid_t pid);

@@ -104,7 +104,7 @@ reader_examine(const struct reader *r, pid_t pid)
 	p->examined = true;
 	p->job_input = streams_compare(p, r->input);
 	p->leaderless = r->finds_leaders && getpgid(p->traits.group) == -1;
-	if (p->traits.forked && p->traits.session == pid) {
+	if ((p->traits.forked || p->traits.opaque) && p->traits.group == pid) {
 		p->command = title_of_keeper(pid);
 		p->keeper = p->command != -1;
 	}

@@ -280,6 +280,10 @@ starter_is_blocked(const struct starter_facts *f)
 	bool in_foreground = traits_is_shell(&f->parent.traits) &&
 			     placement_of(&f->parent, &f->child) == FOREGROUND;
 
+	/* gVisor shows neither the wait nor the "&". */
+	if (f->parent.traits.opaque)
+		return f->parent.traits.asleep && f->youngest &&
+		       !leads_session(&f->child);
 	return f->sleep == PROC_AWAITS_CHILD && f->youngest &&
 	       (f->sibling.traits.pid == 0 || in_foreground);
 }

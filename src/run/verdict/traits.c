@@ -30,7 +30,8 @@ traits_read(pid_t pid, struct traits *t)
 		.threaded = stat[PROC_THREADS] > 1,
 		.exiting = stat[PROC_STATE] != 'Z' &&
 			   (stat[PROC_FLAGS] & PROC_EXITING) != 0,
-		.forked = (stat[PROC_FLAGS] & FORKED) != 0 };
+		.forked = (stat[PROC_FLAGS] & FORKED) != 0,
+		.opaque = proc_is_opaque(stat) };
 	memcpy(t->name, name, sizeof(name));
 	return true;
 }

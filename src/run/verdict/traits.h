@@ -17,6 +17,7 @@ struct traits {
 	char name[PROC_NAME_SIZE];
 	bool asleep, threaded, exiting;
 	bool forked; /* it has not called exec since its fork */
+	bool opaque; /* see proc_is_opaque() */
 };
 
 /* The standard input of a process, compared with that of its starter. */

@@ -75,6 +75,10 @@ look(pid_t pid)
 	zombie = stat[PROC_STATE] == 'Z';
 	if ((zombie || stat[PROC_STATE] == 'X') && stat[PROC_THREADS] <= 1)
 		return (struct tree_sight){ .state = TREE_GONE };
+	/* gVisor lists a child's threads too, and each would get our signal. */
+	if (stat[PROC_THREADS] > 1 && proc_is_opaque(stat) &&
+	    proc_is_thread(pid))
+		return (struct tree_sight){ .state = TREE_GONE };
 	return (struct tree_sight){ .state = TREE_SEEN,
 		.parent = (pid_t)stat[PROC_PARENT],
 		.session = (pid_t)stat[PROC_SESSION],
@@ -427,7 +431,7 @@ descend(struct tree *t, size_t from, tree_found *found, void *arg)
 {
 	size_t before = t->count;
 
-	if (!proc_exists(PROC_PATH("self/task/%d/children", getpid()))) {
+	if (!proc_lists_children()) {
 		add_all(t);
 		tell(t, before, found, arg);
 		return;

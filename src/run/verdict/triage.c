@@ -80,7 +80,8 @@ static bool
 seems_left(const struct triage_job *job, const struct triage_process *p)
 {
 	/* A step has the job's input; in "step & wait" it ignores QUIT. */
-	bool like_service = p->input == TRAITS_NULL_READ && !p->ignores_quit;
+	bool like_service =
+	    p->input == TRAITS_NULL_READ && !p->ignores_quit && !p->opaque;
 
 	/* pg_ctl polls until its server is up, and may have exited just now. */
 	if (p->server && p->left_session && p->input >= TRAITS_NULL &&

@@ -80,6 +80,7 @@ struct triage_process {
 	bool missed;  /* as a step, an earlier survey would have found it */
 	bool server;  /* see traits_is_server() */
 	bool ignores_quit;
+	bool opaque; /* /proc does not show its signals */
 	/* All so far, since a trap often removes itself; 0 outside the group:
 	 */
 	uint16_t traps, parent_traps;

@@ -137,6 +137,7 @@ note_process(const struct job_notes *n, struct tree_process *p,
 	notes->task = notes->worker && !t->forked && n->has_workers;
 	notes->server = traits_is_server(t);
 	notes->ignores_quit = (t->ignored & SIGNAL_BIT(SIGQUIT)) != 0;
+	notes->opaque = t->opaque;
 	notes->input = facts->job_input;
 	/* A nested keeper leaves the session, but its command does not. */
 	notes->essential |= facts->keeper;

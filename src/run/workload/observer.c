@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "run/workload/observer.h"
 
+#include <errno.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/syscall.h>
@@ -8,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/proc.h"
+#include "run/workload/descriptors.h"
 #include "run/workload/exits.h"
 
 /* The kernel's first struct pidfd_info, which older headers lack. */
@@ -26,6 +28,18 @@ observer_begin(struct observer *o, const struct tree_process *p, int pidfd)
 	if (pidfd == -1)
 		pidfd = (int)syscall(SYS_pidfd_open, p->pid, 0);
 	*o = (struct observer){ .process = *p, .pidfd = pidfd, .wstatus = -1 };
+}
+
+bool
+observer_has_pidfds(void)
+{
+	int fd = (int)syscall(SYS_pidfd_open, getpid(), 0);
+	bool refused = (fd == -1 || syscall(SYS_pidfd_send_signal, fd, 0, NULL,
+					0) == -1) &&
+		       (errno == ENOSYS || errno == EPERM);
+
+	descriptors_close(&fd);
+	return !refused;
 }
 
 /* musl's ioctl(3) takes an int, which this request does not fit. */
@@ -103,7 +117,8 @@ observer_status(struct observer *o)
 	if (o->wstatus != -1)
 		return o->wstatus;
 	dead = !tree_lives(&o->process); /* until then it may show status 0 */
-	if (proc_stat_all(pid, stat) == -1 || stat[PROC_EXIT_CODE] == -1 ||
+	if (proc_stat_all(pid, stat) == -1 || proc_is_opaque(stat) ||
+	    stat[PROC_EXIT_CODE] == -1 ||
 	    stat[PROC_START_TICKS] != (int64_t)o->process.started)
 		return reaped_status(o);
 	/* Callers must agree, even if it is reaped between their calls. */

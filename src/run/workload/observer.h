@@ -36,6 +36,8 @@ struct observer {
 /* PIDFD refers to P; with -1 one is opened.  It stays open until the exit. */
 void observer_begin(
     struct observer *o, const struct tree_process *p, int pidfd);
+/* False before Linux 5.3, in gVisor, and under some seccomp filters. */
+bool observer_has_pidfds(void);
 /* Whether its pidfd will have the status once the process is reaped. */
 bool observer_pidfd_has_status(const struct observer *o);
 /* Subscribe, once, if there is a process whose pidfd will have no status. */

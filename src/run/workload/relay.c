@@ -18,6 +18,7 @@
 #include "base/title.h"
 #include "lock/lock.h"
 #include "run/workload/descriptors.h"
+#include "run/workload/outlet.h"
 #include "run/workload/signals.h"
 
 #define CHUNK 65536
@@ -133,6 +134,7 @@ copy(void *arg)
 	struct stream *s = arg;
 	char data[CHUNK];
 	size_t n;
+	int handle;
 
 	while ((n = receive(s, data)) > 0 && deliver(s, data, n)) {
 		s->delivered += n;
@@ -140,12 +142,13 @@ copy(void *arg)
 	}
 	task_lock();
 	peek(s);
-	close(s->in);
+	handle = outlet_close(s->in);
 	s->in = -1;
 	task_unlock();
 	close(s->out);
 	s->delivered = UINT64_MAX;
 	eventfd_write(s->relay->progress, 1);
+	outlet_reject_writers(handle);
 	return NULL;
 }
 
@@ -267,11 +270,9 @@ open_streams(struct relay *r, int streams[static 2])
 	if (streams[0] != -1)
 		r->count = 1;
 	for (int i = 0; i < r->count; i++) {
-		if (pipe2(ends, O_CLOEXEC) == -1 ||
+		if (outlet_open(ends, r->name) == -1 ||
 		    fcntl(ends[0], F_SETFL, O_NONBLOCK) == -1)
 			return -1;
-		/* After "sudo -u", opening /dev/stderr checks this mode. */
-		(void)fchmod(ends[1], 0666);
 		r->streams[i].relay = r;
 		r->streams[i].in = ends[0];
 		r->streams[i].out =

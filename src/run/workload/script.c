@@ -11,6 +11,7 @@
 #include "base/failure.h"
 #include "base/proc.h"
 #include "base/task.h"
+#include "run/workload/platform.h"
 #include "run/workload/workload.h"
 
 /* If a call fails so often that is no accident. */
@@ -21,6 +22,9 @@
 static int
 not_found(struct failure *f, pid_t pid, int error)
 {
+	if (!observer_has_pidfds())
+		return failure_set(f, STATUS_OS,
+		    PLATFORM_NO_PIDFD "; " PLATFORM_USE_COMMAND);
 	if (error == ESRCH)
 		return failure_set(
 		    f, STATUS_USAGE, "--pid %d: no such process", (int)pid);

@@ -75,6 +75,7 @@ unignored(uint64_t bits)
 	return bits;
 }
 
+/* For an existing descriptor gVisor returns 0, which is the standard input. */
 static int
 show(struct signals *s, uint64_t bits)
 {
@@ -82,10 +83,28 @@ show(struct signals *s, uint64_t bits)
 
 	s->watched |= bits;
 	fd = signalfd(s->fd, SET(s->watched), SFD_CLOEXEC | SFD_NONBLOCK);
-	if (fd == -1)
-		return -1;
-	s->fd = fd;
-	return 0;
+	if (s->fd == -1)
+		s->fd = fd;
+	return fd == -1 ? -1 : 0;
+}
+
+/*
+ * Closing comes first, because no other descriptor may be free.  A write to S
+ * would cost each run the copy of a page.
+ */
+int
+signals_reopen(struct signals *s, uint64_t bits)
+{
+	struct signals own = { .fd = -1, .watched = s->watched };
+
+	close(s->fd);
+	if (show(&own, bits) == -1) {
+		s->fd = -1;
+	} else if (own.fd != s->fd) {
+		s->fd = dup3(own.fd, s->fd, O_CLOEXEC);
+		close(own.fd);
+	}
+	return s->fd == -1 ? -1 : 0;
 }
 
 int
@@ -152,11 +171,12 @@ told_to_all(const struct signalfd_siginfo *info)
 	return (SIGNAL_BIT(info->ssi_signo) & TO_ALL) != 0;
 }
 
+/* gVisor reports the value of sigqueue(3) as the status. */
 static bool
 is_term_with(const struct signalfd_siginfo *info, int value)
 {
 	return info->ssi_signo == SIGTERM && info->ssi_code == SI_QUEUE &&
-	    info->ssi_int == value;
+	    (info->ssi_int == value || info->ssi_status == value);
 }
 
 bool

@@ -40,6 +40,12 @@ struct signals_event {
 
 /* Returns 0, or -1 (errno). */
 int signals_take(struct signals *s);
+/*
+ * A forked child must call this before it uses S: in gVisor, a descriptor shows
+ * the signals of its creator.  The new one has the same number, and also shows
+ * these SIGNAL_BITs until its next change.  Returns ditto.
+ */
+int signals_reopen(struct signals *s, uint64_t bits);
 /* Stop showing these SIGNAL_BITs, which stay blocked.  Returns ditto. */
 int signals_hide(struct signals *s, uint64_t bits);
 /* Show the harmless ones too.  Returns 0, or -1 (errno). */

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/deadline.h"
+#include "base/kernel.h"
 #include "base/proc.h"
 #include "run/workload/clients.h"
 #include "run/workload/init.h"
@@ -328,7 +329,8 @@ workload_kill(struct workload *w, int64_t until)
 
 	w->search_until = 0;
 	w->killing = true;
-	if (!w->kind->adopted)
+	/* gVisor hangs up an orphaned group that has a stopped process. */
+	if (!w->kind->adopted && !kernel_is_gvisor())
 		freeze(w, until);
 	for (int walks = 0; walks < 2 && left == 0; walks++) {
 		left = workload_signal_all(w, SIGKILL);

@@ -228,6 +228,7 @@ help:
 # help:   check           the quick tests; "test" is the same
 # help:   check-all       all tests, sanitizers, mutants and lint, with a fresh seed
 # help:                   (AREA=crontab runs all of one area; see tests/run --help)
+# help:   check-gvisor    the demo, the quick tests and the contract in gVisor (as root)
 # help:   check-guest     under real systemd, Docker and Linux 6.1, in qemu (as root)
 # help:   check-offline   for packagers: needs no server, no network and no root
 # help:   check-packages  the .deb and the container in bare Debian 12 and 13 (as root)

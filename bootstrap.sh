@@ -41,7 +41,7 @@ if asked check || asked test; then
 	*) packages="$packages $quick" ;;
 	esac
 fi
-if asked suite || asked mutants || asked soak; then packages="$packages $suite"; fi
+if asked suite || asked mutants || asked soak || asked check-gvisor; then packages="$packages $suite"; fi
 if asked suite || asked check-all; then packages="$packages $full"; fi
 if asked asan || asked tsan || asked check-sanitizers || asked check-all; then
 	packages="$packages $suite libasan8 libubsan1 libtsan2"

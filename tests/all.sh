@@ -16,5 +16,6 @@ sanitized=$(VARIANT=asan tests/run --list --sanitizers $areas) || exit
 stage "$MAKE" -s check T="--all$areas"
 [ -z "$sanitized" ] || stage "$MAKE" -s check-sanitizers T="$areas"
 stage "$MAKE" -s mutants T="$areas"
+[ -n "$areas" ] || stage "$MAKE" -s check-gvisor
 echo "== TEST_SEED=$TEST_SEED repeats this run"
 stages_finish

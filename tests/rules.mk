@@ -44,13 +44,15 @@ build/cron:
 	@sh tests/tools/unpack.sh cron /usr/sbin/cron $@ || echo '$@: cannot fetch the package cron, so schedule/cron will fail' >&2
 build/nginx:
 	@sh tests/tools/unpack.sh nginx /usr/sbin/nginx $@ || echo '$@: cannot fetch the package nginx, so faults/programs will fail' >&2
+build/runsc:
+	@sh tests/tools/unpack.sh runsc /usr/bin/runsc $@ trixie
 build/lua build/tools $B/obj $B/unit $B/targets:
 	@mkdir -p $@
 
 # What each tier needs: "programs" for the quick tests, "ci-programs" for the second tier, and "suite" for all tests.
 # The largest release is built first, so that it is not alone at the end.
 release = $(patsubst %,build/released/%/build/netflock,$1)
-.PHONY: programs ci-programs test check-all check-sanitizers
+.PHONY: programs ci-programs test check-all check-gvisor check-sanitizers
 programs: $B/netflock $(units) $(if $(filter --sanitizers,$(T)),,$(fuzzers)) $(tools) $(if $(filter asan,$(VARIANT)),$B/faulty-netflock)
 ci-programs: $(call release,2378856f 02ab648 a1bdf3a) programs $B/due-times build/promtool build/cron
 suite: ci-programs build/nginx build/node $(call release,714850b5 490fd1d a37e884)
@@ -63,6 +65,10 @@ check-sanitizers:
 	@$(MAKE) --no-print-directory VARIANT=asan CFLAGS='-O1 -g1' check T='--sanitizers $(T)'
 check-all:
 	@MAKE='$(MAKE)' sh tests/all.sh $(AREA)
+# The README's two commands and the contract, or with T the tests that it picks.
+check-gvisor: ci-programs build/runsc
+	@$(if $(T),tests/gvisor.sh tests/run $(T),. tests/tools/stages.sh; for command in 'sh bootstrap.sh demo' 'sh bootstrap.sh check' \
+		'tests/run contract/'; do stage env MAKEFLAGS= tests/gvisor.sh $$command; done; stages_finish)
 # On every server that Debian has, and with the compilers and libraries of its next releases.
 check-servers: suite
 	@NETFLOCK=$(here)/$B/netflock NETFLOCK_BUILD=$(here)/$B tests/servers.sh $(T)

@@ -86,3 +86,24 @@ assert_in_doubt() {
 	done
 	assert_survivors
 }
+
+# Without this feature of the kernel, a daemon may be stopped or keep the lock.  But no other process may outlive the lock.
+# shellcheck disable=SC2317  # the tests call them
+check_only_safety_without() {
+	! "kernel_has_$1" || return 0
+	assert_survivors() { assert_spares_at_most "$@"; }
+	assert_in_doubt() { assert_spares_at_most; }
+}
+has_decided() { no_keeper || file_matches "$ERR" 'keeping the lock for'; }
+is_gone_or_kept_for() { process_gone "$(<"$1.pid")" || is_kept_for "$1"; }
+assert_spares_at_most() {
+	local file
+	wait_until has_decided
+	for file in *.pid; do
+		[[ " $* " == *" ${file%.pid} "* ]] || wait_until is_gone_or_kept_for "${file%.pid}" || fail "$CASE: $file is spared"
+	done
+	netflock reset-all --force -q || :
+	wait_until no_keeper
+	for file in *.pid; do process_gone "$(<"$file")" || kill "$(<"$file")"; done
+	kill "$PID"
+}

@@ -10,6 +10,7 @@ load process
 load bystanders
 
 @test "a daemon lives if its starter went on or exited without it" {
+	check_only_safety_without wchan
 	for shell in dash bash zsh; do
 		start $shell 'setsid -f idle a; setsid idle b & setsid server c & nohup idle d >log 2>&1 & (nohup idle e &)
 			setsid sh -c "idle f &"; python3 -c "import subprocess as s; s.Popen([\"idle\", \"g\"], start_new_session=True)"
@@ -21,6 +22,7 @@ load bystanders
 }
 
 @test "a nohup service that handles SIGHUP lives if bash has started it" {
+	check_only_safety_without wchan
 	start bash 'nohup ./server service >log 2>&1 & server worker >log 2>&1 & idle step'
 	started service worker step
 	interrupt TERM
@@ -28,6 +30,7 @@ load bystanders
 }
 
 @test "a step that the job waits for is stopped, even in its own session or under nohup" {
+	check_only_safety_without wchan
 	local shell job
 	while read -r shell job; do
 		start "$shell" "$job"
@@ -47,6 +50,7 @@ load bystanders
 }
 
 @test "a detached process keeps the lock if its starter may be waiting for it" {
+	check_only_safety_without signal_masks
 	local shell job
 	while read -r shell job; do
 		start "$shell" "$job"
@@ -68,6 +72,7 @@ load bystanders
 assert_in_doubt_unless_closed() { if [ "$FORM" = descriptor ]; then assert_survivors "$@"; else assert_in_doubt "$@"; fi; }
 
 @test "so it does if its shell follows a log, unless that has closed the descriptor for it" {
+	check_only_safety_without signal_masks
 	local shell job
 	while read -r shell job; do
 		start "$shell" "$job"
@@ -81,6 +86,7 @@ assert_in_doubt_unless_closed() { if [ "$FORM" = descriptor ]; then assert_survi
 }
 
 @test "without kcmp, a background sibling is still told from a step" {
+	check_only_safety_without wchan
 	REFUSED=kcmp start bash 'setsid idle a & true; (cd .; exec idle b) & wait'
 	started a b
 	interrupt KILL
@@ -101,6 +107,7 @@ assert_in_doubt_unless_closed() { if [ "$FORM" = descriptor ]; then assert_survi
 }
 
 @test "among many children, each gets its own verdict" {
+	check_only_safety_without wchan
 	local many='for i in $(seq 20); do idle "$i" & done; nohup idle a >log 2>&1 & for i in $(seq 21 40); do idle "$i" & done;'
 	start dash "$many idle step"
 	started {1..40} a step
@@ -113,6 +120,7 @@ assert_in_doubt_unless_closed() { if [ "$FORM" = descriptor ]; then assert_survi
 }
 
 @test "while its shell sleeps, a process that has only nohup keeps the lock" {
+	check_only_safety_without wchan
 	start bash 'nohup idle a >log 2>&1 & sleep 600'
 	started a
 	interrupt KILL
@@ -156,6 +164,7 @@ watch_polling() {
 }
 
 @test "a nohup step that the script polls for keeps the lock, and a service is spared once the script has stopped polling" {
+	check_only_safety_without wchan
 	local poll='until [ -e up ]; do sleep 0.1; echo >>polls; done'
 	for shell in dash bash; do
 		rm -f up
@@ -175,6 +184,7 @@ watch_polling() {
 }
 
 @test "what a process inherits from a step or the job does not make it a daemon" {
+	check_only_safety_without wchan
 	for prefix in setsid nohup 'trap "" HUP;'; do
 		start dash "$prefix"' sh -c "idle a >log 2>&1 & idle b; true"'
 		started a b
@@ -184,6 +194,7 @@ watch_polling() {
 }
 
 @test "no daemon is stopped, and no step is spared, if the script's caller has ignored INT and QUIT" {
+	check_only_safety_without wchan
 	for shell in dash bash; do
 		IGNORED=INT,QUIT start $shell 'setsid idle daemon >log 2>&1 & setsid server step; true'
 		started daemon step
@@ -198,6 +209,7 @@ watch_polling() {
 }
 
 @test "the daemon of an EXIT trap lives, and the step that the script was waiting for does not" {
+	check_only_safety_without wchan
 	for restart in 'setsid -f idle daemon </dev/null' 'setsid idle daemon &' 'setsid -f idle daemon </dev/null; sleep 0.5'; do
 		start bash "trap '$restart' EXIT; setsid idle step & wait"
 		started step
@@ -214,6 +226,7 @@ watch_polling() {
 }
 
 @test "the daemon of a nested job lives" {
+	check_only_safety_without wchan
 	start dash '"$NETFLOCK" "$lock.2" -c "setsid -f idle daemon; setsid idle step; true"'
 	started daemon step
 	interrupt KILL

@@ -38,10 +38,10 @@ check_all() {
 @test "the third tier gives a fresh seed to all stages, prints it, and accepts it back" {
 	local seed
 	TEST_SEED='' check_all
-	assert_equal "$status ${lines[-1]}" '0 8 passed, 0 failed, 4 skipped'
+	assert_equal "$status ${lines[-1]}" '0 10 passed, 0 failed, 5 skipped'
 	read -r seed _ <calls
 	assert_output_line "== TEST_SEED=$seed repeats this run"
-	assert_equal "$(<calls)" "$(printf "$seed -s %s\n" lint 'check T=--all' 'check-sanitizers T=' 'mutants T=')"
+	assert_equal "$(<calls)" "$(printf "$seed -s %s\n" lint 'check T=--all' 'check-sanitizers T=' 'mutants T=' check-gvisor)"
 	TEST_SEED='' check_all
 	[[ $(<calls) != "$seed "* ]]
 	TEST_SEED=7 check_all crontab

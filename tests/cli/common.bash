@@ -14,6 +14,7 @@
 #   wait_until CMD...         until CMD succeeds, at most $PATIENCE seconds; wait_for_line FILE REGEX; wait_for_waiters N [NAME]
 #   "$WITH_HOSTNAME" NAME CMD...   run a program for which the host has that name
 #   needs_root, needs_namespaces, needs_ptrace   skip a test that lacks a privilege: privileges.bash
+#   needs_kernel FEATURE...   skip a test where the kernel lacks that: kernel.bash
 #   terms TTL [KILL_AFTER [IO_TIMEOUT]]   $TERMS, options for a short lease; when what is due under it
 #   server_stop _cont _kill _restart [OPTION]... ; server_start [OPTION]... (in setup_file); server_tcp; server_set NAME VALUE...
 #   assert_status, assert_output, assert_stderr, ... : below
@@ -48,6 +49,8 @@ MAN=$HERE/man # the pages of the manual
 PATIENCE=${PATIENCE:-30} # seconds on an idle machine; spent only when something fails
 # shellcheck source=tests/cli/privileges.bash
 . "$TESTS/cli/privileges.bash"
+# shellcheck source=tests/cli/kernel.bash
+. "$TESTS/cli/kernel.bash"
 
 # ---------------------------------------------------------------------------------------------------- files and tests
 
@@ -379,6 +382,7 @@ processes_gone() {
 # PID and all its descendants, one per line: take it while they live, wait for "processes_gone" of it later.
 process_tree() {
 	local pid children
+	! is_gvisor || grep -qsx "Tgid:.$1" "/proc/$1/status" || return 0 # gVisor lists threads as children
 	echo "$1"
 	children=$(cat "/proc/$1/task/"*/children 2>/dev/null) || return 0
 	for pid in $children; do process_tree "$pid"; done

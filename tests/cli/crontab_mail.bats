@@ -243,6 +243,7 @@ stop_loop_after() { # RUNS
 }
 
 @test "as process 1, a loop stops without losing output, despite a daemon and a sendmail that hangs" {
+	not_in_gvisor 'a nested PID namespace that ends with its process 1'
 	needs_namespaces
 	use_sendmail 'sleep 600'
 	crontab MAILTO=ops "$(named job 'printf last; setsid -f sleep 600')"

@@ -13,6 +13,7 @@ setup() {
 	TREE='sleep 61 & setsid sleep 62 & (setsid sh -c "sleep 63 & sleep 64" & ) ; echo up >>$UP; wait; sleep 65'
 	# The same without a daemon, which an interruption would spare: the command waits for the sessions that it starts.
 	WORK='(sleep 61 &); setsid sleep 62 & setsid sh -c "sleep 63 & sleep 64" & echo up >>$UP; wait; sleep 65'
+	kernel_has_wchan || WORK=${WORK//setsid /} # they would be in doubt
 }
 
 # Start a tree under the lock and set FRONT, KEEPER, COMMAND and BELOW (the command and all below it).

@@ -71,6 +71,7 @@ example_of() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')";
 }
 
 @test "the example of each subcommand runs" {
+	needs_kernel pidfd
 	local word script='set -e' order='run history reset acquire renew held release status reset-all doctor help'
 	assert_equal "$(xargs -n 1 <<<"$order" | sort)" "$(subcommands | sort)" "subcommands"
 	for word in $order; do

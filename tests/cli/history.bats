@@ -355,6 +355,7 @@ put_runs() {
 }
 
 @test "it shows who reset a script's lock and why, and no script that released its own" {
+	needs_kernel pidfd
 	local rows='[.[] | [.state, .status, .reset, .reset_reason]]' token
 	token=$(netflock acquire "$lock")
 	netflock release "$lock" "$token"

@@ -7,6 +7,7 @@ load common
 load process
 
 @test "netflock's processes are found by a caller who may not read their environment" {
+	not_in_gvisor 'a private /proc/PID/environ'
 	local unprivileged=(setpriv --inh-caps -all --bounding-set -all)
 	"${unprivileged[@]}" true || unprivileged=()
 	hold "$lock"

@@ -186,6 +186,7 @@ unseen() {
 
 # A job that prints the pid of a process which is in doubt, once a survey has seen it.
 DOUBTFUL_JOB='nohup sleep 600 >/dev/null 2>&1 5>&- & echo $!; tail -f /dev/null'
+! is_gvisor || DOUBTFUL_JOB=${DOUBTFUL_JOB/nohup/setsid} # gVisor does not show nohup
 # leave_in_doubt COMMAND...: run that job under COMMAND, and interrupt it.  Sets $SURVIVOR and $status.
 leave_in_doubt() {
 	background env --default-signal "$@" sh -c "$DOUBTFUL_JOB"

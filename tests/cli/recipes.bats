@@ -429,6 +429,7 @@ migrating() {
 }
 
 @test "script: two steps have the lock, and it does not go on if a step fails or the lock is busy or lost" {
+	needs_kernel pidfd
 	local name text='#!/bin/sh
 set -e
 token=$(netflock acquire -n --pid $$ import)

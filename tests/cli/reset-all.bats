@@ -126,6 +126,7 @@ lock_state() { netflock status --json "$1" | "$TESTS/tools/status_schema.py" 0.s
 }
 
 @test "the question is asked again after Ctrl-Z and fg" {
+	not_in_gvisor 'a terminal that takes Ctrl-Z out of the input'
 	put_locks 2 job
 	run on_terminal 'expect:[$#] ' "send:$NETFLOCK reset-all\n" 'expect:\[y/N\] ' 'send:\x1a' expect:Stopped 'expect:[$#] ' 'send:fg\n' \
 		'expect:\[y/N\] ' 'send:y\n' 'expect:reset 2 of 2' 'expect:[$#] ' 'send:exit 0\n' -- bash --norc --noediting -i

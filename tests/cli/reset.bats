@@ -346,6 +346,7 @@ reset_goes_on() {
 }
 
 @test "a script's lock that is kept for it: the script is stopped" {
+	needs_kernel pidfd
 	background bash -c '"$NETFLOCK" acquire --pid $$ "$0" >"$1"; while :; do sleep 0.1; done' "$lock" "$BATS_TEST_TMPDIR/token"
 	wait_until test -s "$BATS_TEST_TMPDIR/token"
 	try reset "$lock"

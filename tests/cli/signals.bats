@@ -271,6 +271,7 @@ has_command() { [ -n "$(command_of)" ]; }
 }
 
 @test "TERM during --jitter ends it before anything is locked" {
+	needs_kernel signal_masks
 	start --jitter 1000h "$lock" true
 	wait_until sleeps_with_term_blocked "$PID"
 	kill -TERM "$PID"

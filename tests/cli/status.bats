@@ -256,7 +256,8 @@ beta held ops@db3:4711 DUR DUR 0 FENCE pg_dump"
 	PY
 	# Under 2 s on a machine that has nothing else to do: 1 s, and the suite runs in parallel.
 	assert_took $(($(now) - start)) 0 "$(stretch 6000)" "milliseconds"
-	if [ -z "${VARIANT:-}" ]; then assert_between "$(cat "$most")" 1 16000 "KiB"; fi
+	# The figure is at least the size of Python before the exec, which in gVisor exceeds the bound.
+	if [ -z "${VARIANT:-}" ] && ! is_gvisor; then assert_between "$(cat "$most")" 1 16000 "KiB"; fi
 	$R FLUSHALL >/dev/null
 }
 

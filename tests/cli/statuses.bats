@@ -199,6 +199,7 @@ no_key() { assert_equal "$($R EXISTS "netflock:{$lock}")" 0 "keys of the lock"; 
 }
 
 @test "an environment that only our variables make too long gives 126 and leaves no lock" {
+	not_in_gvisor 'a limit on arguments that follows RLIMIT_STACK'
 	run script "$lock" <<-'EOF'
 		import os, resource, subprocess, sys
 		# With this stack the kernel grants 256 KiB to arguments and environment, 128 KiB to each.

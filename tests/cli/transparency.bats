@@ -60,6 +60,7 @@ same() {
 }
 
 @test "signal mask and dispositions are as the caller left them" {
+	needs_kernel signal_masks
 	local what='SigBlk|SigIgn|SigCgt|ShdPnd|SigPnd'
 	same grep -E "$what" /proc/self/status
 	BEFORE="nohup" same grep -E "$what" /proc/self/status
@@ -85,7 +86,8 @@ same() {
 	ulimit -S -n 200
 	ulimit -S -s 4000
 	BEFORE="nice -n 7" same sh -c 'umask; pwd; nice; cat /proc/self/limits'
-	same cat /proc/self/oom_score_adj /proc/self/loginuid /proc/self/cgroup
+	same cat /proc/self/oom_score_adj /proc/self/cgroup
+	[ ! -e /proc/self/loginuid ] || same cat /proc/self/loginuid
 	BEFORE="chrt -b 0" same sh -c 'chrt -p $$ | sed "s/pid [0-9]*//"'
 	if chrt -f 10 true 2>/dev/null; then BEFORE="chrt -f 10" same sh -c 'chrt -p $$ | sed "s/pid [0-9]*//"'; fi
 	BEFORE="taskset 1" same sh -c 'taskset -p $$ | sed "s/pid [0-9]*//"'

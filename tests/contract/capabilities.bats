@@ -72,6 +72,7 @@ assert_refusal() {
 	start_script
 	while read -r capability words; do
 		can "$capability" || continue
+		[ "$capability" != pid ] || kernel_has_pidfd || continue
 		probe $words
 		case $words in reset*) expected=1 ;; *) expected=0 ;; esac # nobody holds the lock
 		assert_equal "$status" $expected "stderr: $stderr; status of '$words'"

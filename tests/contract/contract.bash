@@ -66,7 +66,14 @@ delete_file() { rm "$DIR/$lock"; }
 is_queued() { waiters_are 1 "$lock"; }
 is_listening() { answers CLIENT LIST | grep -qE " name=netflock-$PID .*( sub=[1-9]| cmd=blpop )"; }
 has_pinged() { answers CLIENT LIST | grep -qE " name=netflock-$PID .* cmd=(publish|evalsha|eval) "; }
-is_blocked() { grep -q -- "-> FLOCK .*:$(stat -c %i "$DIR/$lock") " /proc/locks; }
+is_blocked() {
+	local threads=("/proc/$PID/task/"*)
+	if kernel_has_lock_lists; then
+		grep -q -- "-> FLOCK .*:$(stat -c %i "$DIR/$lock") " /proc/locks
+	else
+		[ ${#threads[@]} = 2 ] && is_asleep "${threads[0]##*/}" && is_asleep "${threads[1]##*/}"
+	fi
+}
 
 # ------------------------------------------------------------------------------------------------------------ servers
 

@@ -10,6 +10,7 @@ load ../cli/descriptor
 PATIENT="-t 5m --io-timeout 30s"
 
 @test "a descriptor is locked if the backend can do that, and refused otherwise" {
+	needs_kernel lock_lists
 	use_file
 	script_of 'netflock "$@" 9 9>"$FILE"' $AS
 	if can descriptor; then
@@ -64,6 +65,7 @@ PATIENT="-t 5m --io-timeout 30s"
 
 # bats test_tags=pid
 @test "-n succeeds at once after the script of acquire --pid has ended" {
+	needs_kernel pidfd
 	script_of 'for i in {1..10}; do
 		(script=$BASHPID; netflock acquire -n --pid "$script" "$@"; exit) && netflock run -n "$@" true || exit
 	done' $AS $PATIENT "$lock"
@@ -72,6 +74,7 @@ PATIENT="-t 5m --io-timeout 30s"
 
 # bats test_tags=descriptor
 @test "reset stops the holders of a descriptor and their children, but no daemon that has closed it" {
+	needs_kernel lock_lists
 	local holder step
 	use_file
 	terms 1500 # a quorum notices a reset only at its next renewal

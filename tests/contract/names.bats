@@ -21,6 +21,7 @@ load ../interop/released
 
 # bats test_tags=flock
 @test "such a name still excludes release 1.0.0, in both directions" {
+	not_in_gvisor 'the signalfd that older releases need'
 	local lock
 	use_release 02ab648
 	for lock in .app.lock 50%; do
@@ -38,6 +39,7 @@ load ../interop/released
 
 # bats test_tags=flock
 @test "status shows such a lock once, whoever holds it" {
+	not_in_gvisor 'the signalfd that older releases need'
 	local name version
 	use_release 02ab648
 	for name in .app.lock 50%; do

@@ -27,6 +27,7 @@ acquire() {
 
 # bats test_tags=server
 @test "a script holds the lock from acquire to release, and another token cannot release it" {
+	can lease || needs_kernel pidfd
 	local token verb
 	start_script
 	acquire
@@ -66,6 +67,7 @@ acquire() {
 
 # bats test_tags=pid
 @test "acquire --pid releases the lock when the script ends" {
+	needs_kernel pidfd
 	start_script
 	acquire --pid "$SCRIPT"
 	assert_status 0
@@ -76,6 +78,7 @@ acquire() {
 
 # bats test_tags=pid
 @test "acquire --pid stops the script after a reset, but not after its own release" {
+	needs_kernel pidfd
 	start_script
 	acquire --pid "$SCRIPT" --token web1
 	assert_status 0
@@ -105,6 +108,7 @@ acquire() {
 
 # bats test_tags=pid
 @test "a script that waited behind a holder with the same token is stopped when it loses the lock" {
+	needs_kernel pidfd
 	local first cause
 	terms 1500
 	for cause in reset vanish; do

@@ -42,6 +42,7 @@ sys.dont_write_bytecode = True
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path[:0] = [os.path.join(HERE, "..", "tools"), os.path.join(HERE, "..", "runner")]
 import checker  # noqa: E402
+import gvisor  # noqa: E402
 import pace  # noqa: E402
 import proxy  # noqa: E402
 from backends import BACKENDS  # noqa: E402
@@ -54,7 +55,9 @@ NETFLOCK = os.environ.get("NETFLOCK", os.path.join(BUILD, "netflock"))
 BEAT = os.path.join(BUILD, "tools", "beat")
 
 CONTENDERS, LOCKS = 12, ("l0", "l1", "l2", "l3")
-TTL_MS, KILL_MS, IO_MS, SLACK_MS = 1200, 150, 100, 50  # the slack follows from the ttl (rules.md: dead before the end)
+SCALE = 4 if gvisor.INSIDE else 1  # there, twelve contenders can delay a reply by more than 100 ms
+TTL_MS, KILL_MS, IO_MS = 1200 * SCALE, 150 * SCALE, 100 * SCALE
+SLACK_MS = 50  # the slack follows from the ttl (rules.md: dead before the end)
 OPTIONS = ["-t", f"{TTL_MS}ms", "-k", f"{KILL_MS}ms", "--io-timeout", f"{IO_MS}ms"]
 RENEW_MS = TTL_MS / 3
 OVERLAP = (RENEW_MS + IO_MS + KILL_MS) / 1e3  # seconds (rules.md: no long overlap)
@@ -664,7 +667,7 @@ def main():
     rounds = math.ceil(options.seconds / ROUND)
     for n in range(rounds):
         for plan in scenes:
-            scene = Scene(BACKENDS[options.backend], plan, options.seconds / rounds * plan.share / share, options.seed + n)
+            scene = Scene(BACKENDS[options.backend], plan, SCALE * options.seconds / rounds * plan.share / share, options.seed + n)
             scene.play()
             judge(scene, metronome, tap)
     metronome.stop()

@@ -6,6 +6,7 @@ import re
 import string
 
 from .files import ROOT
+from .gvisor import job_prefix
 from .privileges import can_unshare
 from .selection import LONG_TEST, Part, parts_of
 from .tap import MISSING_PRIVILEGE
@@ -69,6 +70,8 @@ def find_jobs(entries, request, build):
     for entry in sorted(entries, key=start_order):
         for part in parts_of(entry, request):
             argv, env = command(entry, part, build)
+            if entry.path.suffix != ".c":
+                argv = job_prefix() + argv
             yield Job(entry.name + ("/long" if part == Part.NAMED_LONG else ""), argv,
                       limit=entry.header.limit + float(os.environ.get("CHAOS_SECONDS") or 0),
                       env={**env, **entry.env}, alone="alone" in entry.header.flags)

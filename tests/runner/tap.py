@@ -9,6 +9,8 @@ import time
 NOT_ON_THIS_SERVER = "# skip not on this server: "
 # So may a test that needs a privilege which is missing.
 MISSING_PRIVILEGE = "missing privilege: "
+# ... or a feature that the kernel lacks.
+MISSING_FEATURE = "missing in this kernel: "
 
 
 class Tap:
@@ -52,7 +54,8 @@ class Verdict:
 
 
 def is_excused(skip):
-    return (NOT_ON_THIS_SERVER in skip and "REDIS_SERVER" in os.environ) or f"# skip {MISSING_PRIVILEGE}" in skip
+    return (NOT_ON_THIS_SERVER in skip and "REDIS_SERVER" in os.environ) or any(
+        f"# skip {reason}" in skip for reason in (MISSING_PRIVILEGE, MISSING_FEATURE))
 
 
 def total(passed, failed, skipped):

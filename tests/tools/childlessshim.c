@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * A kernel without CONFIG_PROC_CHILDREN, preloaded into netflock (build/tools/childlessshim.so): there is no
- * /proc/PID/task/TID/children.
+ * /proc/PID/task/TID/children.  With HIDDEN_FILE, the paths that contain that text are missing instead.
  */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdarg.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -13,10 +14,9 @@
 static int
 missing(const char *path)
 {
-	static const char name[] = "/children";
-	size_t len = strlen(path), n = sizeof(name) - 1;
+	const char *name = getenv("HIDDEN_FILE");
 
-	if (len < n || strcmp(path + len - n, name) != 0)
+	if (strstr(path, name != NULL ? name : "/children") == NULL)
 		return 0;
 	errno = ENOENT;
 	return 1;

@@ -5,6 +5,7 @@
  * usage: refuse ENOSYS|EPERM CALL... -- COMMAND [ARG]...
  */
 #include <errno.h>
+#include <fcntl.h>
 #include <linux/filter.h>
 #include <linux/netlink.h>
 #include <linux/seccomp.h>
@@ -30,6 +31,16 @@ static const struct call {
 	{ "pidfd_send_signal", SYS_pidfd_send_signal, 0, 0 },
 	{ "process_events", SYS_socket, 2, NETLINK_CONNECTOR },
 	{ "ptrace", SYS_ptrace, 0, 0 },
+	{ "death_signal", SYS_prctl, 0, PR_SET_PDEATHSIG },
+	{ "subreaper", SYS_prctl, 0, PR_SET_CHILD_SUBREAPER },
+	{ "eventfd", SYS_eventfd2, 0, 0 },
+	{ "fchmod", SYS_fchmod, 0, 0 },
+	{ "ofd_get", SYS_fcntl, 1, F_OFD_GETLK },
+	{ "ofd_set", SYS_fcntl, 1, F_OFD_SETLK },
+	{ "setsid", SYS_setsid, 0, 0 },
+	{ "signalfd", SYS_signalfd4, 0, 0 },
+	{ "timerfd_create", SYS_timerfd_create, 0, 0 },
+	{ "uname", SYS_uname, 0, 0 },
 	{ "unshare", SYS_unshare, 0, 0 },
 };
 

@@ -10,6 +10,7 @@
 
 #include <cmocka.h>
 
+#include "base/kernel.h"
 #include "run/workload/descriptors.h"
 
 static void
@@ -18,6 +19,8 @@ a_zombies_status_stays_known_after_it_is_reaped(void **state)
 	struct tree_process process;
 	struct observer o;
 	siginfo_t info;
+	/* gVisor shows 0, which must not pass for a success. */
+	int expected = kernel_is_gvisor() ? -1 : SIGKILL;
 	pid_t pid = fork();
 
 	(void)state;
@@ -30,9 +33,9 @@ a_zombies_status_stays_known_after_it_is_reaped(void **state)
 	assert_int_equal(observer_status(&o), OBSERVER_RUNNING);
 	assert_int_equal(kill(pid, SIGKILL), 0);
 	assert_int_equal(waitid(P_PID, (id_t)pid, &info, WEXITED | WNOWAIT), 0);
-	assert_int_equal(observer_status(&o), SIGKILL);
+	assert_int_equal(observer_status(&o), expected);
 	assert_int_equal(waitpid(pid, NULL, 0), pid);
-	assert_int_equal(observer_status(&o), SIGKILL);
+	assert_int_equal(observer_status(&o), expected);
 }
 
 int

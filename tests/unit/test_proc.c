@@ -13,6 +13,8 @@
 
 #include <cmocka.h>
 
+#include "base/kernel.h"
+
 static void
 a_name_that_looks_like_fields_is_skipped(void **state)
 {
@@ -38,7 +40,9 @@ a_zombie_has_an_exit_code_until_it_is_reaped(void **state)
 		_exit(3);
 	assert_int_equal(waitid(P_PID, (id_t)pid, &info, WEXITED | WNOWAIT), 0);
 	assert_int_equal(proc_stat(pid, PROC_STATE), 'Z');
-	assert_int_equal(proc_stat(pid, PROC_EXIT_CODE), 3 << 8);
+	assert_int_equal(proc_stat_all(pid, stat), 0);
+	assert_int_equal(proc_is_opaque(stat), kernel_is_gvisor());
+	assert_int_equal(stat[PROC_EXIT_CODE], kernel_is_gvisor() ? 0 : 3 << 8);
 	assert_int_equal(waitpid(pid, NULL, 0), pid);
 	assert_int_equal(proc_stat_all(pid, stat), -1);
 	assert_int_equal(errno, ENOENT);

@@ -54,15 +54,15 @@ each_scene_has_its_verdicts(void **state)
 
 /* Returns the set of processes that were spared at some time. */
 static unsigned
-spared_in(const char *const *scene, bool damaged, char *log, size_t size)
+spared_in(const char *const *scene, damage *apply, char *log, size_t size)
 {
 	struct replay r = replay_begin(scene);
 	unsigned spared = 0;
 
 	*log = '\0';
 	while (replay_next(&r, &snapshot)) {
-		if (damaged)
-			damage_snapshot(&r, &snapshot, log, size);
+		if (apply != NULL)
+			apply(&r, &snapshot, log, size);
 		replay_judge(&r, &snapshot);
 		for (size_t i = 0; i < r.count; i++)
 			if (tree_is_spared(&r.all[i].node) ||
@@ -76,11 +76,12 @@ static void
 assert_damage_spares_no_work(const char *const *scene, int rounds)
 {
 	char log[1024];
-	unsigned daemons = spared_in(scene, false, log, sizeof(log));
+	unsigned daemons = spared_in(scene, NULL, log, sizeof(log));
 
 	while (rounds-- > 0) {
+		damage *apply = rounds > 0 ? damage_snapshot : damage_as_gvisor;
 		unsigned work =
-		    spared_in(scene, true, log, sizeof(log)) & ~daemons;
+		    spared_in(scene, apply, log, sizeof(log)) & ~daemons;
 
 		if (work == 0)
 			continue;

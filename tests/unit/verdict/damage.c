@@ -91,6 +91,23 @@ damage_process(struct replay *r, struct proctab *s, struct proctab_process *p)
 }
 
 void
+damage_as_gvisor(struct replay *r, struct proctab *s, char *log, size_t size)
+{
+	(void)r;
+	snprintf(log, size, " [all is as gVisor shows it]");
+	s->job.newest = 0;
+	for (size_t i = 0; i < s->count; i++) {
+		struct proctab_process *p = &s->processes[i];
+
+		p->traits.ignored = p->traits.caught = p->traits.blocked = 0;
+		p->traits.stack = p->traits.foreground = p->awaited = 0;
+		p->traits.forked = p->closed_lock = false;
+		p->traits.opaque = true;
+		p->sleep = PROC_AWAITS_UNKNOWN;
+	}
+}
+
+void
 damage_snapshot(struct replay *r, struct proctab *s, char *log, size_t size)
 {
 	snprintf(log + strlen(log), size - strlen(log), " --");

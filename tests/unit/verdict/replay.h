@@ -47,7 +47,10 @@ struct replay_process *words_find(struct replay *r, const char *name);
 /* A number below LIMIT, which follows from TEST_SEED. */
 size_t damage_random(size_t limit);
 /* Make some random facts of S unknown, and append which to LOG. */
-void damage_snapshot(
+typedef void damage(
     struct replay *r, struct proctab *s, char *log, size_t size);
+damage damage_snapshot;
+/* Instead, all that gVisor does not show. */
+damage damage_as_gvisor;
 
 #endif

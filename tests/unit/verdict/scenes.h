@@ -249,6 +249,24 @@ static const struct {
 	"    child    setsid                                    DAEMON OUTSIDE",
 	"  step       setsid 9>&-                               WORK INSIDE",
 } },
+{ "a step is not left behind by a starter that a signal has ended", {
+	"--",
+	"sh           bash trap waits",
+	"  wrapper    dash waits",
+	"    step     setsid                                    WORK",
+	"-- signalled",
+	"sh           waits",
+	"step                                                   WORK" } },
+{ "a background step that no survey has seen is no service of a trap", {
+	"--",
+	"sh           bash trap",
+	"-- exit-143",
+	"step         setsid &                                  DOUBT" } },
+{ "a step from the tick of the job's end is not younger than that", {
+	"--",
+	"sh           dash",
+	"-- killed",
+	"step         setsid newest                             DOUBT" } },
 };
 /* clang-format on */
 

@@ -164,6 +164,8 @@ words_describe(struct replay *r, struct replay_process *p, const char *word)
 	else if (IS("new")) /* otherwise it is half a second old */
 		p->node.started =
 		    moment_at(r->job.now - 20 * DEADLINE_MS, 0).ticks;
+	else if (IS("newest"))
+		p->node.started = moment_at(r->job.now, 0).ticks;
 	else if (!describe_program(&p->facts, word) &&
 		 !describe_streams(&p->facts, word) &&
 		 !describe_activity(&p->facts, word) &&

@@ -182,7 +182,10 @@ def run(case):
             machine.write("etc/separator", SEPARATOR)
         case.play(simulation)
         expected, seen = (collections.Counter(read_records(machine, simulation.events)) for machine in (cron, netflock))
-    return expected if case.as_cron else collections.Counter(set(expected)), seen, simulation.complaints()
+    # A loop also logs the lines of its jobs; cli/crontab_mail checks which.
+    logs = case.as_cron and case.kind is Loop
+    complaints = [event for event in simulation.complaints() if not (logs and str(event.value).startswith("shop/"))]
+    return expected if case.as_cron else collections.Counter(set(expected)), seen, complaints
 
 
 def check(tap, name, case):

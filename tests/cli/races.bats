@@ -59,7 +59,6 @@ slow_to_die() {
 }
 
 has_no_memory() { [ -z "$(tr -d '\0' <"/proc/$1/cmdline")" ]; }
-is_gone_or_kept_for() { process_gone "$(<"$1.pid")" || is_kept_for "$1"; }
 next_task_and_die_slowly() {
 	next_task_and_die ''
 	kill -KILL "$(<b.pid)"

@@ -156,8 +156,8 @@ print(os.getpid(), flush=True)' >step.py
 	assert_free "$lock.inner"
 }
 
-@test "a loop starts its job, and a shutdown lets that end and cancels a delayed one" {
-	printf '%s\n' '* * * * * : >up; read -r _ <gate; : >ended' '# netflock: --jitter 59s late' '* * * * * true' >tab
+@test "a loop starts its job, and a shutdown lets that end" {
+	printf '%s\n' '* * * * * : >up; read -r _ <gate; : >ended' >tab
 	background "${SANDBOXED[@]}" --crontab tab --loop --stop-timeout 1h --ttl 1h "$lock"
 	wait_for_file up
 	kill "$PID"

@@ -73,8 +73,7 @@ enum starter_state starter_decide(
 bool starter_is_visible(const struct starter_facts *f);
 /* Whether the parent sleeps until a child ends, and this is its youngest. */
 bool starter_may_be_blocked(const struct starter_facts *f);
-/* Whether, moreover, it cannot go on before this one has ended, or hides that.
- */
+/* Whether, moreover, it cannot go on before this one ends, or hides that. */
 bool starter_is_blocked(const struct starter_facts *f);
 /* Whether the parent reads all of the child's output. */
 bool starter_reads_to_end(const struct starter_facts *f);

@@ -66,9 +66,10 @@ check-sanitizers:
 check-all:
 	@MAKE='$(MAKE)' sh tests/all.sh $(AREA)
 # The README's two commands and the contract, or with T the tests that it picks.
+# gVisor counts a wait for the host's processor as processor time, so contract/idle must not be crowded.
 check-gvisor: ci-programs build/runsc
 	@$(if $(T),tests/gvisor.sh tests/run $(T),. tests/tools/stages.sh; for command in 'sh bootstrap.sh demo' 'sh bootstrap.sh check' \
-		'tests/run contract/'; do stage env MAKEFLAGS= tests/gvisor.sh $$command; done; stages_finish)
+		'tests/run -j 1 contract/'; do stage env MAKEFLAGS= tests/gvisor.sh $$command; done; stages_finish)
 # On every server that Debian has, and with the compilers and libraries of its next releases.
 check-servers: suite
 	@NETFLOCK=$(here)/$B/netflock NETFLOCK_BUILD=$(here)/$B tests/servers.sh $(T)

@@ -88,7 +88,7 @@ same() {
 	BEFORE="nice -n 7" same sh -c 'umask; pwd; nice; cat /proc/self/limits'
 	same cat /proc/self/oom_score_adj /proc/self/cgroup
 	[ ! -e /proc/self/loginuid ] || same cat /proc/self/loginuid
-	BEFORE="chrt -b 0" same sh -c 'chrt -p $$ | sed "s/pid [0-9]*//"'
+	if chrt -b 0 true 2>/dev/null; then BEFORE="chrt -b 0" same sh -c 'chrt -p $$ | sed "s/pid [0-9]*//"'; fi
 	if chrt -f 10 true 2>/dev/null; then BEFORE="chrt -f 10" same sh -c 'chrt -p $$ | sed "s/pid [0-9]*//"'; fi
 	BEFORE="taskset 1" same sh -c 'taskset -p $$ | sed "s/pid [0-9]*//"'
 }

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "base/deadline.h"
+#include "base/kernel.h"
 #include "base/proc.h"
 #include "base/text.h"
 #include "base/title.h"
@@ -289,17 +290,15 @@ add_returned(struct file_holder *all, size_t *count, const char *path,
 	return all;
 }
 
-/*
- * Without /proc/locks, ALL has only those who have signed.  Any other process
- * that has the file open counts as a holder, unless it cannot be one.
- */
+/* Without /proc/locks, ALL has only the processes that have signed. */
 static struct file_holder *
 add_openers(struct file_holder *all, size_t *count, const char *path,
     const struct stat *file)
 {
 	struct proc_listing pids;
 	struct file_holder one = { .pid = 0 };
-	bool excluded = *count > 0 && all->ours && !all->waits && !all->shared;
+	struct file_openers_facts opener = { .excluded = *count > 0 &&
+	    all->ours && !all->waits && !all->shared };
 	char name[PROC_NAME_SIZE];
 
 	if (!proc_list(&pids, "."))
@@ -310,8 +309,9 @@ add_openers(struct file_holder *all, size_t *count, const char *path,
 		for (size_t i = 0; i < *count; i++)
 			known |= all[i].pid == one.pid || all[i].keeper == one.pid;
 		proc_name(one.pid, name);
-		one.waits = excluded || (strcmp(name, PROCESS) == 0 &&
-		    proc_stat(one.pid, PROC_THREADS) > 1); /* see file_wait.h */
+		opener.is_netflock = strcmp(name, PROCESS) == 0;
+		opener.has_threads = proc_stat(one.pid, PROC_THREADS) > 1;
+		one.waits = file_openers_is_waiter(&opener);
 		if (!known)
 			all = add(all, count, one, path, file);
 	}
@@ -338,7 +338,7 @@ file_holder_find(const struct file_names *names, size_t *count)
 			if (parse(&one, locks.data + at, path, &file))
 				all = add(all, count, one, path, &file);
 		all = add_returned(all, count, path, &file);
-		if (!proc_exists("locks") && file_openers_are_visible())
+		if (!proc_exists("locks") && kernel_is_gvisor())
 			all = add_openers(all, count, path, &file);
 	}
 	text_free(&locks);

@@ -27,8 +27,9 @@ file_openers_include(pid_t pid, const struct stat *file)
 	return found;
 }
 
-bool
-file_openers_are_visible(void)
+/* Linux can omit processes, but the locks of gVisor stay in its sandbox. */
+static bool
+are_all_visible(void)
 {
 	struct proc_listing all;
 	pid_t pid;
@@ -41,6 +42,12 @@ file_openers_are_visible(void)
 	return proc_end(&all) && pid == -1;
 }
 
+bool
+file_openers_can_find_holders(void)
+{
+	return are_all_visible() || access("/proc/locks", R_OK) == 0;
+}
+
 pid_t
 file_openers_next(struct proc_listing *all, const struct stat *file)
 {
@@ -48,8 +55,15 @@ file_openers_next(struct proc_listing *all, const struct stat *file)
 
 	while ((pid = proc_next(all)) != -1)
 		if (pid != getpid() && file_openers_include(pid, file) &&
+		    !proc_hides_fds(pid) &&
 		    !file_openers_include(
 			(pid_t)proc_stat(pid, PROC_PARENT), file))
 			break;
 	return pid;
+}
+
+bool
+file_openers_is_waiter(const struct file_openers_facts *opener)
+{
+	return opener->excluded || (opener->is_netflock && opener->has_threads);
 }

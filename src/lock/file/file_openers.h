@@ -15,14 +15,24 @@ struct stat;
 /* Whether process PID has FILE open.  True if /proc hides its descriptors. */
 bool file_openers_include(pid_t pid, const struct stat *file);
 /*
- * Whether /proc shows every process that could lock a file.  Linux can omit
- * some, but the locks of gVisor do not reach beyond its sandbox.
+ * Whether /proc reveals every holder of a file lock, in /proc/locks or as an
+ * opener.  If not, errno says why /proc/locks cannot be read.
  */
-bool file_openers_are_visible(void);
+bool file_openers_can_find_holders(void);
 /*
- * The next process of the listing ALL that has FILE open although its parent
- * has not; -1 at the end.  The caller is left out.
+ * The next process of the listing ALL that visibly has FILE open although its
+ * parent has not; -1 at the end.  The caller is left out.
  */
 pid_t file_openers_next(struct proc_listing *all, const struct stat *file);
+
+/* An opener that has not recorded itself as a holder. */
+struct file_openers_facts {
+	bool excluded; /* another netflock holds the lock exclusively */
+	bool is_netflock;
+	bool has_threads; /* a netflock waits in a thread (file_wait.h) */
+};
+
+/* It counts as a holder unless it cannot be one. */
+bool file_openers_is_waiter(const struct file_openers_facts *opener);
 
 #endif

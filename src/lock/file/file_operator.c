@@ -54,11 +54,10 @@ add_waiter(struct snapshot *in, const struct file_holder *process)
 static enum result
 check(const struct operator *a, const char *path, struct failure *f)
 {
-	static const char locks[] = "/proc/locks";
 	struct stat file;
 
-	if (!file_openers_are_visible() && access(locks, R_OK) == -1)
-		return file_name_refuse("read", locks, errno, f);
+	if (!file_openers_can_find_holders())
+		return file_name_refuse("read", "/proc/locks", errno, f);
 	if (stat(path, &file) == -1 &&
 	    (errno != ENOENT || access(a->url->directory, F_OK) == -1))
 		return file_name_refuse("examine", path, errno, f);

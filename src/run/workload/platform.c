@@ -128,7 +128,7 @@ static bool
 lacks_lock_list(int fd)
 {
 	(void)fd;
-	return !was_opened(proc_open("locks")) && !file_openers_are_visible();
+	return !file_openers_can_find_holders();
 }
 
 static bool

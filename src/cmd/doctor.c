@@ -95,14 +95,20 @@ setting_from(
 }
 
 static void
-found_warning(void *arg, const char *text, const char *advice)
+report(void *arg, const char *check, enum doctor_level level, const char *text,
+    const char *advice)
 {
-	struct doctor_finding f = { .check = "settings",
-		.level = DOCTOR_WARNING };
+	struct doctor_finding f = { .check = check, .level = level };
 
 	snprintf(f.text, sizeof(f.text), "%s", text);
 	snprintf(f.advice, sizeof(f.advice), "%s", advice);
 	found(arg, &f);
+}
+
+static void
+found_warning(void *arg, const char *text, const char *advice)
+{
+	report(arg, "settings", DOCTOR_WARNING, text, advice);
 }
 
 /* Of the fallback, only the proof and what needs attention are shown. */
@@ -145,12 +151,8 @@ examine(struct printing *p, const struct connection *c)
 static void
 found_gap(void *arg, const struct platform_gap *gap)
 {
-	struct doctor_finding f = { .check = "kernel",
-		.level = gap->fatal ? DOCTOR_PROBLEM : DOCTOR_WARNING };
-
-	snprintf(f.text, sizeof(f.text), "%s", gap->text);
-	snprintf(f.advice, sizeof(f.advice), "%s", gap->advice);
-	found(arg, &f);
+	report(arg, "kernel", gap->fatal ? DOCTOR_PROBLEM : DOCTOR_WARNING,
+	    gap->text, gap->advice);
 }
 
 static void

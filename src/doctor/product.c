@@ -19,7 +19,8 @@ static const struct doctor_product products[] = {
 	{ .kind = "garnet",
 	    .marker = "garnet_version",
 	    .caveat = "two jobs can hold one lock unless it was started with "
-		      "--lua-transaction-mode, which it does not report" },
+		      "--lua-transaction-mode, which it does not report; even "
+		      "that mode does not protect --with" },
 };
 #define COUNT (sizeof(products) / sizeof(*products))
 

@@ -97,11 +97,12 @@ interpreter_read(struct interpreter *dst, const char *file)
 
 	if (fd == -1)
 		return false;
+	found = pread(fd, head.text, INTERPRETER_SIZE, 0) > 0;
 	dst->program[0] = '\0';
-	found = pread(fd, head.text, INTERPRETER_SIZE, 0) > 0 &&
-		(memcmp(head.text, "#!", 2) == 0
-			? from_script(dst, head.text)
-			: from_elf(dst->path, fd, &head.elf));
+	dst->is_loader = memcmp(head.text, "#!", 2) != 0;
+	if (found)
+		found = dst->is_loader ? from_elf(dst->path, fd, &head.elf)
+				       : from_script(dst, head.text);
 	close(fd);
 	return found;
 }

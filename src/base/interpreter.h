@@ -12,6 +12,7 @@ struct interpreter {
 	char path[INTERPRETER_SIZE];
 	/* If that is env(1), what it will search for in PATH; "": not known. */
 	char program[INTERPRETER_SIZE];
+	bool is_loader; /* the kernel loads no interpreter for a loader */
 };
 
 /* Returns false if FILE needs none, or if only exec can tell. */

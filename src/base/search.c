@@ -36,9 +36,9 @@ static struct candidate
 examine(const char *path)
 {
 	struct candidate c = { .error = executable(path) };
-	struct interpreter next;
+	struct interpreter next = { .is_loader = false };
 
-	for (int i = 0; i < NESTING_MAX && c.error == 0 &&
+	for (int i = 0; i < NESTING_MAX && c.error == 0 && !next.is_loader &&
 	    interpreter_read(&next, i == 0 ? path : c.culprit); i++) {
 		memcpy(c.culprit, next.path, sizeof(c.culprit));
 		if (next.program[0] != '\0')

@@ -153,13 +153,14 @@ traced() {
 }
 assert_opened() { assert_equal "$(grep -cF '"./job"' trace)" "$1" "${2:-opens}"; }
 
-@test "the command is read once for a free lock" {
+@test "the command is read once for a free lock, and its loader is not read" {
 	needs_ptrace
 	cp /bin/true job
 	for option in --wait=1m --nonblock --with=other --protocol={redis-py,portalocker} "--url=file:$PWD"; do
 		traced "$option"
 		assert_opened 1 "$option"
 	done
+	run -1 grep -E '/ld-(linux|musl)' trace
 }
 
 @test "the command is read again after a wait for a holder or a server, and after --jitter" {

@@ -30,6 +30,7 @@ session_new(const struct session_settings *settings)
 	s->own.lost = true;
 	s->where = &s->own;
 	s->transport.fd = -1;
+	transport_shut(&s->transport);
 	return s;
 }
 
@@ -129,6 +130,9 @@ session_stop_search(struct session *s)
 void
 session_close(struct session *s)
 {
+	/* It was never used.  After a fork, each write would copy a page. */
+	if (s->began == 0)
+		return;
 	session_stop_search(s);
 	transport_shut(&s->transport);
 	session_wipe(s);

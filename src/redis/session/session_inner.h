@@ -116,7 +116,7 @@ struct session {
 	int64_t resume_at; /* the end of PHASE_YIELD */
 	int64_t yield_limit; /* the latest end of a yield; 0: none has begun */
 	size_t awaited;	  /* replies to it that have not come */
-	int64_t began;	  /* for "within 2s" */
+	int64_t began;	  /* for "within 2s"; 0 before the first request */
 	int64_t deadline; /* of the question */
 	int64_t attempt_ends; /* until when a server that was found answers */
 	/* What the request comes to, whatever is heard later; or RESULT_OK. */

@@ -80,6 +80,17 @@ settled(struct ratios *r)
 }
 
 void
+shuffle(size_t *order, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		size_t k = (size_t)random() % (i + 1);
+
+		order[i] = k < i ? order[k] : i;
+		order[k] = i;
+	}
+}
+
+void
 say_unsettled(struct ratios *r)
 {
 	if (r->n > 0 && spread(r) > 0.05)

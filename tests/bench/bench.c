@@ -179,6 +179,15 @@ hand_over_rows(enum effort effort)
 }
 
 static void
+baseline_rows(enum effort effort)
+{
+	if (effort == QUICK)
+		return;
+	heading("a wrap and a hand-over relative to 1.4.0, medians");
+	bench_baseline();
+}
+
+static void
 job_rows(enum effort effort)
 {
 	heading("job health: a tenth of the jobs is held and a tenth is failing, medians");
@@ -234,6 +243,7 @@ all_rows(enum effort effort)
 
 	start_rows(effort);
 	hand_over_rows(effort);
+	baseline_rows(effort);
 	bench_link(quick ? 3 : 9);
 	heading("requests: round trips, and commands (several travel in one write)");
 	bench_requests();
@@ -277,6 +287,7 @@ static const struct mode {
 	{ "full", all_rows, FULL },
 	{ "start", start_rows, NORMAL },
 	{ "hand-over", hand_over_rows, NORMAL },
+	{ "baseline", baseline_rows, NORMAL },
 	{ "server", server_rows, NORMAL },
 	{ "jobs", job_rows, NORMAL },
 	{ "crontab", crontab_rows, NORMAL },

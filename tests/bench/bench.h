@@ -11,6 +11,7 @@
 
 #define MAX_WAITERS 1000
 #define NO_GOAL (-1.0)
+#define ARGV(...) ((const char *const[]){ __VA_ARGS__, NULL })
 
 extern const char *netflock, *self;
 extern char dir[64], flock_link[96], flock_file[96], log_file[96], hold_fifo[96];
@@ -32,6 +33,7 @@ struct ratios {
 	size_t n;
 };
 bool settled(struct ratios *r); /* sorts them */
+void shuffle(size_t *order, size_t n); /* a random permutation of 0 to N - 1 */
 void say_unsettled(struct ratios *r);
 void open_results(void);
 void close_results(void);
@@ -74,6 +76,7 @@ struct line {
 
 struct how {
 	bool by_flock;
+	const char *program; /* NULL: the netflock that is measured */
 	const char *url;   /* NULL: the unix socket */
 	const char *cacert; /* NULL: none */
 	const char *ttl;   /* NULL: the default */
@@ -95,6 +98,8 @@ void bench_start_without_locale(size_t batches);
 void bench_by_script(const char *script, size_t rounds);
 void bench_busy(size_t batches);
 void bench_hand_over(int waiters, int rounds, double goal);
+double hand_over_us(const char *program, int waiters); /* the median, while one queue drains */
+void bench_baseline(void);
 void bench_hand_over_tls(int waiters, int rounds);
 void bench_fairness(int contenders, int seconds);
 void bench_link(int rounds);

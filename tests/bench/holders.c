@@ -111,7 +111,8 @@ contend(const struct how *how, const char *id, int old)
 {
 	static char fifo_text[128];
 	char old_text[16];
-	const char *argv[16] = { how->by_flock ? "flock" : netflock, "-w", "300" };
+	const char *program = how->program != NULL ? how->program : netflock;
+	const char *argv[16] = { how->by_flock ? "flock" : program, "-w", "300" };
 	char *envp[5];
 	int n = 3;
 

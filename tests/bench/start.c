@@ -11,7 +11,6 @@
 #define STATIC "build/static/netflock"
 #define FLOOR "build/bench-floor"
 #define STATIC_FLOOR "build/bench-floor-static"
-#define ARGV(...) ((const char *const[]){ __VA_ARGS__, NULL })
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 /* The first contender of a race is flock(1). */
@@ -46,18 +45,6 @@ time_once(const struct contender *c, const char *locale)
 		envp[4] = cert_dir;
 	}
 	return timed(envp, c->argv);
-}
-
-/* Fill ORDER with a random permutation of 0 to N - 1. */
-static void
-shuffle(size_t *order, size_t n)
-{
-	for (size_t i = 0; i < n; i++) {
-		size_t k = (size_t)random() % (i + 1);
-
-		order[i] = k < i ? order[k] : i;
-		order[k] = i;
-	}
 }
 
 /* Time all of them in turn, BATCH times each from FIRST on, and add the ratios that are judged.  Returns whether they are enough. */

@@ -46,6 +46,15 @@ drain_once(const struct how *how, int waiters, struct drain *d)
 	d->took_ns += lines[n - 1].at - lines[1].at;
 }
 
+double
+hand_over_us(const char *program, int waiters)
+{
+	struct drain d = { .n = 0 };
+
+	drain_once(&(struct how){ .program = program }, waiters, &d);
+	return median_us(d.gaps, d.n);
+}
+
 /* So many gaps give one ratio. */
 #define GAPS 10
 

@@ -89,10 +89,12 @@ next_task_and_die_slowly() {
 }
 
 @test "a service does not pass for the parallel step of a sibling that is slow to die" {
-	start dash "setsid idle a & setsid $(slow_to_die) >log & wait \$!; echo >waited; tail -f /dev/null"
+	start dash "setsid idle a & setsid $(slow_to_die) >log & wait \$!; tail -f /dev/null"
 	started a b
 	kill "$(<b.pid)"
-	wait_for_file waited
+	wait_until eval '[ "$(named tail)" ]'
+	wait_for_survey
 	interrupt KILL
-	assert_in_doubt a
+	# With "9>&-", a service that the script has left behind has given up the lock.
+	if [ "$FORM" = descriptor ]; then assert_survivors a; else assert_in_doubt a; fi
 }

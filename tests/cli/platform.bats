@@ -135,6 +135,13 @@ assert_doctor_repeats_it() { assert_equal "$(findings | head -n 1)" "warning ${s
 	assert_matches "$(findings)" '^warning /proc/locks cannot be read'
 }
 
+@test "without /proc/locks, status does not call a file lock free" {
+	hide locks
+	run ! --separate-stderr "${HOST[@]}" "$NETFLOCK" status -u "file:$PWD" job
+	assert_equal "$output" ''
+	assert_stderr_matches 'cannot read .*/proc/locks'
+}
+
 @test "the keeper has its own session, or else its own process group" {
 	leads() { [ "$(ps -o "$1=" -p "$2")" -eq "$2" ]; }
 	for words in 'sid kcmp' 'pgid setsid'; do

@@ -45,7 +45,12 @@ are_all_visible(void)
 bool
 file_openers_can_find_holders(void)
 {
-	return are_all_visible() || access("/proc/locks", R_OK) == 0;
+	int fd;
+
+	if (are_all_visible())
+		return true;
+	fd = proc_open("locks");
+	return fd != -1 && close(fd) == 0;
 }
 
 pid_t

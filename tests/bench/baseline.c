@@ -50,10 +50,7 @@ time_hand_over(const struct installed *version)
 	return hand_over_us(version->program, WAITERS);
 }
 
-/*
- * Copies of one file differ in speed, by their place in the page cache.  So
- * each batch has new ones.
- */
+/* Each batch has new copies, to even out their placement in memory. */
 static void
 install(struct installed *dst, size_t version)
 {

@@ -86,6 +86,8 @@ assert_in_doubt() {
 	done
 	assert_survivors
 }
+# In the descriptor form, the job's shell closes the descriptor for all that it starts.
+assert_in_doubt_unless_closed() { if [ "$FORM" = descriptor ]; then assert_survivors "$@"; else assert_in_doubt "$@"; fi; }
 
 # Without this feature of the kernel, a daemon may be stopped or keep the lock.  But no other process may outlive the lock.
 # shellcheck disable=SC2317  # the tests call them

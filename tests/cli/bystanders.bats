@@ -68,9 +68,6 @@ load bystanders
 	EOF
 }
 
-# In the descriptor form, the job's shell closes the descriptor for all that it starts.
-assert_in_doubt_unless_closed() { if [ "$FORM" = descriptor ]; then assert_survivors "$@"; else assert_in_doubt "$@"; fi; }
-
 @test "so it does if its shell follows a log, unless that has closed the descriptor for it" {
 	check_only_safety_without signal_masks
 	local shell job

@@ -95,6 +95,5 @@ next_task_and_die_slowly() {
 	wait_until eval '[ "$(named tail)" ]'
 	wait_for_survey
 	interrupt KILL
-	# With "9>&-", a service that the script has left behind has given up the lock.
-	if [ "$FORM" = descriptor ]; then assert_survivors a; else assert_in_doubt a; fi
+	assert_in_doubt_unless_closed a
 }

@@ -98,8 +98,17 @@ common_setup() {
 	RANDOM=${TEST_SEED:-1}
 }
 
+process_is_in_state() {
+	local line
+	read -r line <"/proc/$1/stat" && [[ ${line##*) } == "$2"* ]]
+}
+# bats cancels the watchdog of a test with a signal, which is lost if the watchdog has not run yet, as next to a real-time job.
+# It would then keep the file's output open until the test's time limit.
+watchdog_has_run() { [ ! -e "/proc/${BATS_killer_pid:-none}" ] || process_is_in_state "$BATS_killer_pid" S; }
+
 common_teardown() {
 	local left bad=0
+	wait_until watchdog_has_run
 	server_cont 2>/dev/null
 	[ -n "${BATS_TEST_COMPLETED:-}" ] || PATIENCE=1 # it has failed already
 	if ! wait_until no_process_left; then

@@ -25,10 +25,6 @@ state_of() {
 	line=${line##*) }
 	echo "${line%% *}"
 }
-process_is_in_state() {
-	local line
-	read -r line <"/proc/$1/stat" && [[ ${line##*) } == "$2"* ]]
-}
 # kill(2) returns before the threads stop, and one that waits in flock(2) can still acquire its lock until then.
 is_stopped() {
 	local thread

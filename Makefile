@@ -145,7 +145,7 @@ $B/flags: FORCE | $B/obj
 	@echo $(call quote,$(compile) $(link)) | cmp -s - $@ || echo $(call quote,$(compile) $(link)) >$@
 
 # The scripts go to the server without comments, indentation and empty lines.
-build/lua/%.lua: src/assemble.sh $(wildcard src/lock/*/lua/*.lua) | build/lua
+build/lua/%.lua: src/assemble.sh $(wildcard src/lock/*/lua/*.lua src/lock/*/lua/*/*.lua) | build/lua
 	sh $< $* >$@
 build/script.c: src/embed.sh $(OPS:%=build/lua/%.lua)
 	sh $^ >$@

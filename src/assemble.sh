@@ -1,35 +1,36 @@
 #!/bin/sh
 # SPDX-License-Identifier: MIT
-# Bundle lock/*/lua/NAME.lua with the modules that it requires, and print it.
+# Bundle NAME.lua, from below lock/*/lua, with the modules that it requires, and
+# print it.
 #
 # usage: assemble.sh NAME
 #        assemble.sh --list    the scripts: the files that nobody requires
 #
-# Redis has no require(), so the bundle defines it: require('x') runs x.lua of
-# the same folder once per request, and returns what that file returns.  The
-# files are copied as they are, without their empty lines and comment lines.
+# Redis has no require(), so the bundle defines it: require('x/y') runs
+# lua/x/y.lua once per request, and returns what that file returns.  The files
+# are copied as they are, without their empty lines and comment lines.
 set -eu
 cd "$(dirname "$0")/lock"
 
 code() { sed -E '/^ *(--|$)/d' "$@"; }
-required() { code "$@" | grep -o "require('[a-z0-9_]*')" | sed "s/.*('//; s/')/.lua/" | awk '!seen[$0]++'; }
+required() { code "$@" | grep -o "require('[a-z0-9_/]*')" | sed "s/.*('//; s/')/.lua/" | awk '!seen[$0]++'; }
 
 if [ "${1:?usage: assemble.sh NAME}" = --list ]; then
-	for file in */lua/*.lua; do
+	for file in */lua/*.lua */lua/*/*.lua; do
 		[ -f "$file" ] || continue
-		name=$(basename "$file" .lua)
-		grep -qF "require('$name')" "${file%/*}"/*.lua || echo "$name"
+		module=${file#*/lua/}
+		grep -rqF "require('${module%.lua}')" "${file%%/*}/lua" || basename "$file" .lua
 	done
 	exit
 fi
 
-script=$1.lua
-set -- */lua/"$script"
-if [ $# != 1 ] || [ ! -f "$1" ]; then
-	echo "assemble.sh: need exactly one file */lua/$script" >&2
+path=$(find . -path './*/lua/*' -name "$1.lua")
+if [ ! -f "$path" ]; then
+	echo "assemble.sh: need exactly one file $1.lua below */lua" >&2
 	exit 1
 fi
-cd "${1%/*}"
+cd "${path%/lua/*}/lua"
+script=${path#*/lua/}
 modules=
 # shellcheck disable=SC2086  # a list of words
 while found=$(required "$script" $modules) && [ "$found" != "$modules" ]; do modules=$found; done
@@ -46,7 +47,7 @@ if [ -n "$modules" ]; then
 	# A table that grows is copied each time.  Nine entries make room for sixteen.
 	cat <<-END
 		end
-		local modules = {$(echo "$modules" | sed 's/\.lua/ = nil,/; 9q')}
+		local modules = {$(echo "$modules" | sed 's|.*/||; s/\.lua/ = nil,/; 9q')}
 		local function require(name)
 		  local module = modules[name]
 		  if module then return module end

@@ -41,10 +41,10 @@ rules() {
 	echo 'run/supervise/loop|redis/session/transport ; shutdown ; the end of a link'
 	echo 'base/task ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; pthreads'
 	echo 'run/supervise/renewal|lock/file/file_wait|redis/url/resolve|run/workload/relay ; task_thread ; threads'
-	echo 'base/task|run/workload/command|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/supervise/renewal|run/stand_in|run/background|run/workload/launch|run/descriptor/local|run/workload/relay|crontab/room|crontab/children|crontab/sendmail ; task_fork|fork|vfork|_Fork|clone|posix_spawn.* ; processes'
+	echo 'base/task|run/workload/command|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/supervise/renewal|run/stand_in|run/background|run/workload/launch|run/descriptor/local|run/workload/relay|crontab/jobs/room|crontab/jobs/children|crontab/mail/sendmail ; task_fork|fork|vfork|_Fork|clone|posix_spawn.* ; processes'
 	echo 'redis/url/resolve|run/workload/descriptors|run/workload/scheduling|run/workload/script|run/workload/signals|base/proc|run/workload/workload|run/workload/observer|run/workload/init|run/verdict/streams ; syscall ; system calls by their number'
 	echo 'run/workload/command ; exec[lv].* ; exec'
-	echo 'run/workload/command|run/workload/workload|run/verdict/tree|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/stand_in|run/job_run|run/workload/signals|run/descriptor/local|run/descriptor/witness|lock/file/file_operator|crontab/children|crontab/sendmail ; kill|sigqueue|killpg|pidfd_send_signal|tgkill ; signals to others'
+	echo 'run/workload/command|run/workload/workload|run/verdict/tree|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/stand_in|run/job_run|run/workload/signals|run/descriptor/local|run/descriptor/witness|lock/file/file_operator|crontab/jobs/children|crontab/mail/sendmail ; kill|sigqueue|killpg|pidfd_send_signal|tgkill ; signals to others'
 	echo 'cmd/.*|options/.*|base/message ; printf|fprintf|vprintf|vfprintf|puts|fputs|putchar|putc|fputc|fwrite|perror|stdout|stderr|dprintf|vdprintf ; the terminal'
 	echo 'run/workload/scheduling ; sched_.*|setpriority|nice ; policies and priorities'
 	echo 'main ; setlocale ; a locale (118 system calls)'
@@ -68,7 +68,12 @@ check_rules() {
 layers() {
 	echo 'main            the start of the process'
 	echo 'cmd             the forms of a call, and what several of them print'
-	echo 'crontab         parsing a crontab, and starting its due jobs'
+	echo 'crontab         the pass of one minute, and what happens between passes'
+	echo 'crontab/jobs    the processes that run the jobs'
+	echo 'crontab/mail    their output, on its way to a mail or the log'
+	echo 'crontab/server  the requests of a pass'
+	echo 'crontab/plan    which host starts which job, and when'
+	echo 'crontab/parse   the file, its jobs and their options'
 	echo 'options         the command line, the environment, configuration files'
 	echo 'run             acquiring a lock for a job, and reporting the outcome'
 	echo 'run/descriptor  a lock that belongs to a file descriptor'
@@ -143,6 +148,11 @@ check_layers() {
 		check_finds "an include from $low up to $high is found" "$(includes "$tmp/src" | upward | grep "^src/$low/low")"
 		check_finds "a call from $low up to $high is found" "$(calls "${made[@]}" | upward | grep "^src/$low/low")"
 	done <<-END
+		crontab crontab/jobs
+		crontab/jobs crontab/mail
+		crontab/mail crontab/server
+		crontab/server crontab/plan
+		crontab/plan crontab/parse
 		options run
 		run base
 		run run/descriptor
@@ -245,7 +255,7 @@ check "foo.c exports foo_* only" "$(strangers "${objects[@]}")"
 check_rules
 check "the verdict on a job is a pure function" "$(impure "$build"/obj/cmd/status/view.o 2>&1 | grep -vE ' (snapshot_last_run|snapshot_no_event|imaxabs)$')"
 spelled_notes() { grep -nE "(%z|\\\\0|'\^)[a-z]" "$@" /dev/null; }
-check "only tails.lua and tail_writer.lua spell a note" "$(spelled_notes src/lock/native/lua/*.lua | grep -vE "/tail(s|_writer)\.lua:|'\^h:")"
+check "only tails.lua and tail_writer.lua spell a note" "$(spelled_notes src/lock/native/lua/{,*/}*.lua | grep -vE "/tail(s|_writer)\.lua:|'\^h:")"
 echo "tail:find('%zk')" >"$tmp/note.lua"
 check_finds "a note that is spelled is found" "$(spelled_notes "$tmp/note.lua")"
 check "no function is longer than 60 lines" "$(long_functions "${sources[@]}")"

@@ -12,7 +12,7 @@
  * Where the end of a value is ambiguous, more is masked rather than less.
  *
  * The tables in mask.c may change.  Stored job names depend on the code, so a
- * new rule must be enabled by a table member: see crontab/frozen.h.
+ * new rule must be enabled by a table member: see crontab/parse/frozen.h.
  */
 #ifndef MASK_H
 #define MASK_H

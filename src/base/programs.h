@@ -7,7 +7,7 @@
  *     sh -c 'cd /srv && ./dump | gzip >out'      ./dump, gzip
  *
  * The tables in programs.c may change.  Stored job names depend on the code, so
- * a new rule must be enabled by a table member: see crontab/frozen.h.
+ * a new rule must be enabled by a table member: see crontab/parse/frozen.h.
  */
 #ifndef PROGRAMS_H
 #define PROGRAMS_H

@@ -7,7 +7,7 @@
 #include "crontab/handover.h"
 #include "crontab/load.h"
 #include "crontab/reload.h"
-#include "crontab/upgrade.h"
+#include "crontab/server/upgrade.h"
 #include "options/job.h"
 #include "options/options.h"
 
@@ -28,13 +28,13 @@ await_next_minute(struct passes *all, struct due_clock *clock)
 {
 	int64_t last = clock->minute;
 
-	roster_free(&all->member.roster);
+	roster_free(&all->client.roster);
 #ifdef __GLIBC__
 	malloc_trim(0);
 #endif
 	children_wait(&all->children, 0);
 	while (all->children.ended_by == 0) {
-		*clock = read_clock(all->member.call);
+		*clock = read_clock(all->client.call);
 		if (clock->minute != last)
 			return true;
 		handover_wait(
@@ -47,7 +47,7 @@ static void
 make_pass(struct passes *all, const struct crontab *c, struct due_clock clock)
 {
 	pass_make(
-	    all, upgrade_choose_file(&all->member, c, clock.minute), clock);
+	    all, upgrade_choose_file(&all->client, c, clock.minute), clock);
 	handover_consider(all);
 }
 
@@ -61,7 +61,7 @@ await_children(struct passes *all)
 		int64_t until = DEADLINE_NEVER;
 
 		if (children_are_busy(&all->children)) {
-			member_disconnect(&all->member);
+			client_disconnect(&all->client);
 			until = output_mail_held(&all->children.outputs);
 		}
 		handover_wait(all, until);
@@ -73,7 +73,7 @@ static int
 make_passes(struct crontab_call *call, struct load *load, struct crontab *c)
 {
 	struct reload reload = { .call = call };
-	struct passes all = { .member.call = call,
+	struct passes all = { .client.call = call,
 		.children.run = cmd_crontab_child };
 	struct due_clock clock = read_clock(call);
 
@@ -81,11 +81,11 @@ make_passes(struct crontab_call *call, struct load *load, struct crontab *c)
 		message_error(call->name, "cannot set up signal handling: %m");
 		return STATUS_OS;
 	}
-	all.member.interrupt_fd = all.children.stops.fd;
+	all.client.interrupt_fd = all.children.stops.fd;
 	if (c->errors > 0)
 		children_fail(&all.children, STATUS_CONFIG);
 	make_pass(&all, c, clock);
-	findings_print_once(&load->findings, &all.member);
+	findings_print_once(&load->findings, &all.client);
 	crontab_free(c);
 	while (call->loop && await_next_minute(&all, &clock)) {
 		reload_settings(&reload, &all);
@@ -96,7 +96,7 @@ make_passes(struct crontab_call *call, struct load *load, struct crontab *c)
 	if (call->loop)
 		handover_leave(&all);
 	await_children(&all);
-	member_free(&all.member);
+	client_free(&all.client);
 	children_finish(&all.children);
 	reload_free(&reload);
 	if (call->loop)

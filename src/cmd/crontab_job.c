@@ -2,8 +2,8 @@
 /* The run of one job of a crontab. */
 #include "base/message.h"
 #include "cmd/cmd.h"
-#include "crontab/children.h"
-#include "crontab/overrun.h"
+#include "crontab/jobs/children.h"
+#include "crontab/jobs/overrun.h"
 #include "options/hint.h"
 #include "run/report.h"
 #include "run/supervise/front.h"

@@ -7,8 +7,8 @@
 #include "base/utf8.h"
 #include "cmd/cmd.h"
 #include "cmd/print.h"
+#include "crontab/jobs/start.h"
 #include "crontab/load.h"
-#include "crontab/start.h"
 #include "options/job.h"
 #include "options/options.h"
 

@@ -5,9 +5,9 @@
 #include "base/message.h"
 #include "cmd/cmd.h"
 #include "cmd/probe.h"
-#include "crontab/listing.h"
-#include "crontab/rerun.h"
-#include "crontab/start.h"
+#include "crontab/jobs/start.h"
+#include "crontab/plan/host.h"
+#include "crontab/plan/rerun.h"
 #include "run/report.h"
 
 int
@@ -29,7 +29,7 @@ static void
 compare_with_passes(const struct crontab_call *call, const struct crontab *c,
     const char *crontab)
 {
-	const struct roster_host self = listing_host(c, call);
+	const struct roster_host self = host_describe(c, call);
 	struct roster roster = { .name = crontab };
 	const char *user;
 

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/message.h"
-#include "crontab/member.h"
+#include "crontab/server/client.h"
 
 void
 findings_add(struct findings *f, enum crontab_remark kind, unsigned line,
@@ -42,17 +42,17 @@ findings_print(const struct findings *f, const char *path, size_t limit)
 
 /* If only the reply is lost, no later pass would print them. */
 void
-findings_print_once(const struct findings *f, struct member *m)
+findings_print_once(const struct findings *f, struct client *client)
 {
 	char hash[17];
 	struct roster_request q = { .operation = ROSTER_FINDINGS,
 		.text = hash };
 
-	if (f->errors.len + f->local.len == 0 || m->roster.host_count == 0)
+	if (f->errors.len + f->local.len == 0 || client->roster.host_count == 0)
 		return;
 	snprintf(hash, sizeof(hash), "%016" PRIx64, f->hash);
-	if (!member_notify(m, q) || !m->roster.stale)
-		findings_print(f, m->call->path, FINDINGS_MAX);
+	if (!client_notify(client, q) || !client->roster.stale)
+		findings_print(f, client->call->path, FINDINGS_MAX);
 }
 
 void

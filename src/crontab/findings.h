@@ -9,9 +9,9 @@
 #ifndef CRONTAB_FINDINGS_H
 #define CRONTAB_FINDINGS_H
 
-#include "crontab/crontab.h"
+#include "crontab/parse/crontab.h"
 
-struct member;
+struct client;
 
 /* So many are printed, since cron mails them. */
 #define FINDINGS_MAX 20
@@ -26,7 +26,7 @@ void findings_add(struct findings *f, enum crontab_remark kind, unsigned line,
 /* Print up to LIMIT of each kind, for the file PATH. */
 void findings_print(const struct findings *f, const char *path, size_t limit);
 /* After a pass of M: print them, unless a host has or the server is down. */
-void findings_print_once(const struct findings *f, struct member *m);
+void findings_print_once(const struct findings *f, struct client *client);
 void findings_free(struct findings *f);
 
 #endif

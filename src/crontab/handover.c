@@ -5,55 +5,56 @@
 #include <string.h>
 
 #include "base/message.h"
-#include "crontab/listing.h"
-#include "crontab/role.h"
+#include "crontab/plan/host.h"
+#include "crontab/plan/role.h"
 
 #define REPORT_DELAY_MS 1000 /* results within this time share a request */
 
 /* Under cron, the passes of earlier minutes are other processes. */
 static bool
-runs_nothing(struct member *m)
+runs_nothing(struct client *client)
 {
 	struct roster_job *jobs;
 	char *rest, *name;
 	size_t count = 0;
 	bool idle;
 
-	if (!member_notify(
-		m, (struct roster_request){ .operation = ROSTER_WATCHED }))
+	if (!client_notify(
+		client, (struct roster_request){ .operation = ROSTER_WATCHED }))
 		return false;
-	jobs = calloc(
-	    listing_count(text_string(&m->roster.watched)) + 1, sizeof(*jobs));
+	jobs = calloc(host_count(text_string(&client->roster.watched)) + 1,
+	    sizeof(*jobs));
 	if (jobs == NULL)
 		return false;
-	rest = m->roster.watched.data;
+	rest = client->roster.watched.data;
 	while ((name = strsep(&rest, "\n")) != NULL && *name != '\0')
 		jobs[count++] = (struct roster_job){ .name = name,
 			.action = ROSTER_RUNNING };
-	idle = member_enlist(m, jobs, count);
+	idle = client_enlist(client, jobs, count);
 	for (size_t i = 0; i < count; i++)
 		idle &= jobs[i].state == ROSTER_DONE;
 	free(jobs);
-	text_free(&m->roster.watched);
+	text_free(&client->roster.watched);
 	return idle;
 }
 
 void
 handover_consider(struct passes *all)
 {
-	struct member *m = &all->member;
+	struct client *client = &all->client;
 	const struct roster_host *found =
-	    role_successor(&m->roster, m->self.id);
+	    role_successor(&client->roster, client->self.id);
 	struct roster_host successor;
 	struct roster_request q = { .operation = ROSTER_HAND_OVER,
 		.text = successor.id };
 
-	if (found == NULL || m->failed || children_are_busy(&all->children) ||
-	    all->children.results.len > 0)
+	if (found == NULL || client->failed ||
+	    children_are_busy(&all->children) || all->children.results.len > 0)
 		return;
 	successor = *found;
-	if (runs_nothing(m) && member_notify(m, q) && !m->roster.stale)
-		message_note(m->call->name,
+	if (runs_nothing(client) && client_notify(client, q) &&
+	    !client->roster.stale)
+		message_note(client->call->name,
 		    "the last runs on this host have failed, so host %s is "
 		    "active now",
 		    roster_host_name(&successor));
@@ -67,7 +68,7 @@ report(struct passes *all)
 		.text = text_string(results) };
 	/* A run that a shutdown stops says nothing about its host. */
 	bool sent = all->has_roster && all->children.ended_by == 0 &&
-		    member_notify(&all->member, q);
+		    client_notify(&all->client, q);
 
 	text_free(results);
 	all->report_at = 0;
@@ -95,6 +96,6 @@ handover_wait(struct passes *all, int64_t until)
 void
 handover_leave(struct passes *all)
 {
-	(void)member_notify(
-	    &all->member, (struct roster_request){ .operation = ROSTER_LEAVE });
+	(void)client_notify(
+	    &all->client, (struct roster_request){ .operation = ROSTER_LEAVE });
 }

@@ -11,7 +11,7 @@
 #include "base/failure.h"
 #include "base/message.h"
 #include "base/secret.h"
-#include "crontab/user.h"
+#include "crontab/parse/user.h"
 #include "options/job.h"
 #include "options/options.h"
 

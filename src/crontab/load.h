@@ -3,8 +3,8 @@
 #ifndef CRONTAB_LOAD_H
 #define CRONTAB_LOAD_H
 
-#include "crontab/call.h"
 #include "crontab/findings.h"
+#include "crontab/parse/call.h"
 
 struct load {
 	const struct crontab_call *call;

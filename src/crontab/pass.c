@@ -6,10 +6,10 @@
 #include <string.h>
 
 #include "base/message.h"
-#include "crontab/former.h"
-#include "crontab/name.h"
-#include "crontab/overrun.h"
-#include "crontab/room.h"
+#include "crontab/jobs/former.h"
+#include "crontab/jobs/overrun.h"
+#include "crontab/jobs/room.h"
+#include "crontab/parse/name.h"
 #include "crontab/turn.h"
 
 /* Twice this is still within the head start. */
@@ -19,7 +19,7 @@
 
 struct pass {
 	struct passes *all;
-	struct member *member;
+	struct client *client;
 	const struct crontab *crontab;
 	int64_t began; /* the instant at which the clock was read */
 	struct turn turn;
@@ -37,12 +37,14 @@ struct pass {
 static void
 find_due_times(struct pass *p, struct due_clock clock)
 {
-	uint64_t host = name_hash(roster_host_name(&p->member->self));
+	uint64_t host = name_hash(roster_host_name(&p->client->self));
 
 	for (size_t i = 0; i < p->crontab->count; i++) {
 		const struct crontab_job *job = p->crontab->jobs[i];
 		struct schedule schedule = crontab_schedule(job);
 
+		p->jobs[i].overlaps =
+		    job->overlaps || start_overlaps(p->client->call, job);
 		p->jobs[i].due = due_find(
 		    &schedule, &job->terms, clock, name_hash(job->name) + host);
 	}
@@ -64,7 +66,7 @@ choose_action(const struct pass *p, const struct crontab_job *job)
 static void
 ask_jobs(struct pass *p)
 {
-	struct member *m = p->member;
+	struct client *client = p->client;
 	size_t count = 0;
 
 	for (size_t i = 0; i < p->crontab->count; i++) {
@@ -86,11 +88,11 @@ ask_jobs(struct pass *p)
 			.attempts = job->terms.attempts };
 		count = i + 1;
 	}
-	(void)member_enlist(m, p->requests, count);
+	(void)client_enlist(client, p->requests, count);
 	if (p->turn.role == TURN_ACTIVE && p->turn.defines &&
-	    !p->turn.postponed && !m->failed)
-		(void)member_ask(
-		    m, (struct roster_request){ .operation = ROSTER_SYNCED });
+	    !p->turn.postponed && !client->failed)
+		(void)client_ask(client,
+		    (struct roster_request){ .operation = ROSTER_SYNCED });
 }
 
 /* The first part of a version covers all but the zone. */
@@ -104,19 +106,19 @@ have_same_jobs(const struct roster_host *a, const struct roster_host *b)
 static void
 warn_of_zones(struct pass *p)
 {
-	const struct member *m = p->member;
+	const struct client *client = p->client;
 
-	for (size_t i = 0; i < m->roster.host_count && !p->warned; i++) {
-		const struct roster_host *h = &m->roster.hosts[i];
+	for (size_t i = 0; i < client->roster.host_count && !p->warned; i++) {
+		const struct roster_host *h = &client->roster.hosts[i];
 
-		p->warned = h->up && roster_zones_differ(h, &m->self) &&
-			    have_same_jobs(h, &m->self);
+		p->warned = h->up && roster_zones_differ(h, &client->self) &&
+			    have_same_jobs(h, &client->self);
 		if (p->warned)
-			message_say(MESSAGE_HAZARD, m->call->name,
+			message_say(MESSAGE_HAZARD, client->call->name,
 			    "host %s is not in the time zone %s, so a takeover "
 			    "can repeat or skip a run; give all hosts one TZ, "
 			    "or set CRON_TZ in the file",
-			    roster_host_name(h), m->self.zone);
+			    roster_host_name(h), client->self.zone);
 	}
 	p->warned = true;
 }
@@ -128,7 +130,7 @@ show_progress(struct pass *p)
 	if (p->turn.role != TURN_ACTIVE || deadline_now() < p->progress_at)
 		return;
 	p->progress_at = DEADLINE_NEVER;
-	if (member_notify(p->member,
+	if (client_notify(p->client,
 		(struct roster_request){ .operation = ROSTER_PROGRESS }))
 		p->progress_at = deadline_after_ms(PROGRESS_MS);
 }
@@ -144,7 +146,7 @@ decide(const struct pass *p, size_t i)
 static void
 respect_former_server(struct pass *p, size_t i)
 {
-	const struct crontab_call *call = p->member->call;
+	const struct crontab_call *call = p->client->call;
 	const struct crontab_job *job = p->crontab->jobs[i];
 	const struct due *due = &p->jobs[i].due;
 	enum roster_state *state = &p->requests[i].state;
@@ -183,7 +185,7 @@ start_with_room(struct pass *p, struct start *s, int64_t ask_at)
 	for (;;) {
 		show_progress(p);
 		/* The child must not inherit the connection. */
-		member_disconnect(p->member);
+		client_disconnect(p->client);
 		s->delay_ms = (ask_at - deadline_now()) / DEADLINE_MS;
 		if (children_start(c, s))
 			return true;
@@ -209,12 +211,12 @@ describe_start(const struct pass *p, size_t i)
 {
 	const struct due *due = &p->jobs[i].due;
 	const struct schedule schedule = crontab_schedule(p->crontab->jobs[i]);
-	struct start s = { .call = p->member->call,
+	struct start s = { .call = p->client->call,
 		.job = p->crontab->jobs[i],
 		.due_ms = due->time,
 		.repeated = due->phase != DUE_FIRST,
 		.last_chance = due_is_timely(due) &&
-			       due_expires(due, &schedule, p->member->minute),
+			       due_expires(due, &schedule, p->client->minute),
 		.awaited = is_awaited(p, i) };
 
 	snprintf(s.name, sizeof(s.name), "%s/%s", s.call->name, s.job->name);
@@ -245,7 +247,7 @@ start_job(struct pass *p, size_t i, int64_t ask_at)
 static void
 report_unstarted(struct pass *p)
 {
-	const char *name = p->member->call->name;
+	const char *name = p->client->call->name;
 	char more[40] = "";
 
 	if (p->unstarted > 1)
@@ -260,8 +262,8 @@ report_unstarted(struct pass *p)
 static void
 report_failure(struct pass *p, const char *first, size_t unasked)
 {
-	const struct failure *f = &p->member->failure;
-	const struct crontab_call *call = p->member->call;
+	const struct failure *f = &p->client->failure;
+	const struct crontab_call *call = p->client->call;
 	const char *name = call->name;
 	char more[40] = "";
 
@@ -284,12 +286,12 @@ report_failure(struct pass *p, const char *first, size_t unasked)
 static void
 start_jobs(struct pass *p)
 {
-	const struct member *m = p->member;
+	const struct client *client = p->client;
 	const char *first = NULL;
 	size_t unasked = 0;
 
-	if (p->all->outage && !m->failed)
-		message_say(MESSAGE_RECOVERED, m->call->name,
+	if (p->all->outage && !client->failed)
+		message_say(MESSAGE_RECOVERED, client->call->name,
 		    "the server answers again");
 	children_reset_tally(&p->all->children);
 	for (size_t i = 0; i < p->crontab->count; i++) {
@@ -299,7 +301,7 @@ start_jobs(struct pass *p)
 		    p->jobs[i].due.phase == DUE_FIRST)
 			warn_of_zones(p);
 		if (p->jobs[i].duty == DUE_NONE && p->jobs[i].blocked &&
-		    !m->roster.pause.current) {
+		    !client->roster.pause.current) {
 			struct start s = describe_start(p, i);
 
 			overrun_report_counterpart(&s);
@@ -314,9 +316,9 @@ start_jobs(struct pass *p)
 	}
 	if (p->unstarted > 0)
 		report_unstarted(p);
-	if (m->failure.status != 0)
+	if (client->failure.status != 0)
 		report_failure(p, first, unasked);
-	p->all->outage = m->failed;
+	p->all->outage = client->failed;
 }
 
 /* A run may wait for its lock for long, so give up when none gets further. */
@@ -341,10 +343,10 @@ static struct roster_progress
 progress_of(const struct pass *p)
 {
 	const struct children_tally *tally = &p->all->children.tally;
-	struct roster_progress progress = { .served = true,
+	struct roster_progress progress = { .dispatched = true,
 		.leftovers = tally->pending > 0 || tally->failed > 0,
-		.claimed = p->member->minute + 1,
-		.settled = p->member->minute + 1 };
+		.start_from = p->client->minute + 1,
+		.retry_from = p->client->minute + 1 };
 	bool all_started = !progress.leftovers && tally->skipped == 0;
 
 	for (size_t i = 0; i < p->crontab->count; i++) {
@@ -369,16 +371,16 @@ serve_minute(struct pass *p)
 	q.progress = progress_of(p);
 	if (p->all->children.ended_by != 0)
 		return;
-	if (!p->turn.fleet.progress.served || q.progress.retries ||
+	if (!p->turn.fleet.progress.dispatched || q.progress.retries ||
 	    q.progress.leftovers)
-		(void)member_notify(p->member, q);
+		(void)client_notify(p->client, q);
 }
 
 void
 pass_make(struct passes *all, const struct crontab *c, struct due_clock clock)
 {
 	struct pass p = { .all = all,
-		.member = &all->member,
+		.client = &all->client,
 		.crontab = c,
 		.began = deadline_now(),
 		.jobs = calloc(c->count + 1, sizeof(*p.jobs)),
@@ -387,10 +389,10 @@ pass_make(struct passes *all, const struct crontab *c, struct due_clock clock)
 		    room_patience_ms(clock.now - clock.minute)),
 		.progress_at = deadline_after_ms(PROGRESS_MS) };
 
-	member_begin(p.member, c, clock.minute);
+	client_begin(p.client, c, clock.minute);
 	if (p.jobs != NULL && p.requests != NULL) {
 		find_due_times(&p, clock);
-		p.turn = turn_find(p.member, &all->children, c, p.jobs);
+		p.turn = turn_find(p.client, &all->children, c, p.jobs);
 		all->has_roster = p.turn.role != TURN_ALONE;
 		ask_jobs(&p);
 		for (size_t i = 0; i < c->count; i++)
@@ -399,11 +401,11 @@ pass_make(struct passes *all, const struct crontab *c, struct due_clock clock)
 		if (p.turn.role == TURN_ACTIVE)
 			serve_minute(&p);
 	} else {
-		(void)member_lacks_memory(p.member);
+		(void)client_lacks_memory(p.client);
 		report_failure(&p, NULL, 0);
 	}
-	if (p.member->failed)
-		member_disconnect(p.member);
+	if (p.client->failed)
+		client_disconnect(p.client);
 	free(p.jobs);
 	free(p.requests);
 }

@@ -4,16 +4,16 @@
  * jobs are to run, start them, and tell the standbys.
  *
  * Steps of use: prepare the first two members of a zeroed struct; pass_make()
- * once, or each minute; member_free().  The children have the exit status.
+ * once, or each minute; client_free().  The children have the exit status.
  */
 #ifndef CRONTAB_PASS_H
 #define CRONTAB_PASS_H
 
-#include "crontab/children.h"
-#include "crontab/member.h"
+#include "crontab/jobs/children.h"
+#include "crontab/server/client.h"
 
 struct passes {
-	struct member member;
+	struct client client;
 	struct children children;
 	bool outage;	       /* one has been logged */
 	bool has_roster;       /* the latest pass could use it */

@@ -47,7 +47,7 @@ adopt(struct reload *r, struct passes *all, struct options *o)
 		message_note(r->call->name, "reloaded the configuration");
 	else
 		leave_server(r, all, next);
-	member_disconnect(&all->member);
+	client_disconnect(&all->client);
 	options_free(r->options);
 	r->call->options = r->options = o;
 	r->call->defaults = options_job_of_crontab(o);
@@ -57,14 +57,14 @@ adopt(struct reload *r, struct passes *all, struct options *o)
 void
 reload_settings(struct reload *r, struct passes *all)
 {
-	const struct member *m = &all->member;
+	const struct client *client = &all->client;
 	/* A password file that was ignored may have become readable. */
-	bool force = m->failure.status == STATUS_REFUSED;
+	bool force = client->failure.status == STATUS_REFUSED;
 	struct failure f;
 	struct options *o = options_reload(r->call->options, force, &f);
 
-	if (!m->failed)
-		r->answered = m->minute;
+	if (!client->failed)
+		r->answered = client->minute;
 	report(r, &f);
 	if (o != NULL)
 		adopt(r, all, o);

@@ -2,14 +2,14 @@
 #include "crontab/turn.h"
 
 #include "base/message.h"
-#include "crontab/listing.h"
-#include "crontab/role.h"
+#include "crontab/plan/host.h"
+#include "crontab/plan/role.h"
 
 /* Each conflict means that another host has made progress. */
 #define CONFLICTS_MAX 8
 
 struct search {
-	struct member *member;
+	struct client *client;
 	struct children *children;
 	const struct crontab *file;
 	struct edit_job *jobs;
@@ -21,7 +21,7 @@ static bool
 visit(struct search *s)
 {
 	struct roster_request q = { .operation = ROSTER_VISIT,
-		.ms = listing_life_ms(s->file),
+		.ms = host_ttl_ms(s->file),
 		.latest_due = -1,
 		.latest_retryable = -1 };
 
@@ -33,25 +33,26 @@ visit(struct search *s)
 		if (d->terms->attempts > 1 && d->time > q.latest_retryable)
 			q.latest_retryable = d->time;
 	}
-	s->member->self.clock = deadline_wall_us() / 1000;
-	if (!member_ask(s->member, q))
+	s->client->self.clock = deadline_wall_us() / 1000;
+	if (!client_ask(s->client, q))
 		return false;
 	if (s->arrived == 0)
 		s->arrived = deadline_now();
-	return !s->member->roster.stale;
+	return !s->client->roster.stale;
 }
 
 static struct role
 decide(const struct search *s)
 {
-	const struct member *m = s->member;
-	struct role_facts facts = { .roster = &m->roster,
-		.self = m->self.id,
-		.minute = m->minute,
+	const struct client *client = s->client;
+	struct role_facts facts = { .roster = &client->roster,
+		.self = client->self.id,
+		.minute = client->minute,
 		.waited_ms = (deadline_now() - s->arrived) / DEADLINE_MS };
 
 	for (size_t i = 0; i < s->file->count && !facts.due; i++)
-		facts.due = due_needs_active_host(&s->jobs[i].due, &m->roster);
+		facts.due =
+		    due_needs_active_host(&s->jobs[i].due, &client->roster);
 	return role_decide(&facts);
 }
 
@@ -70,7 +71,7 @@ sleep_for(struct search *s, int64_t ms)
 static enum turn_role
 await_role(struct search *s)
 {
-	struct member *m = s->member;
+	struct client *client = s->client;
 	bool answered = visit(s);
 
 	while (answered) {
@@ -84,12 +85,13 @@ await_role(struct search *s)
 		else if (role.kind == ROLE_STANDBY ||
 			 !sleep_for(s, role.wait_ms))
 			return TURN_STANDBY;
-		answered = member_ask(m, q);
-		if (answered && m->roster.revision == 0)
+		answered = client_ask(client, q);
+		if (answered && client->roster.revision == 0)
 			answered = visit(s); /* the server has lost its data */
 		else if (answered && q.operation == ROSTER_TAKE &&
-			 !m->roster.stale)
-			message_note(m->call->name, "this host is active now");
+			 !client->roster.stale)
+			message_note(
+			    client->call->name, "this host is active now");
 	}
 	return TURN_ALONE;
 }
@@ -104,10 +106,11 @@ assign_all(const struct search *s, enum due_duty duty)
 static struct due_fleet
 known_fleet(const struct search *s)
 {
-	const struct member *m = s->member;
-	struct due_fleet fleet = { m->roster.progress, s->waited };
+	const struct client *client = s->client;
+	struct due_fleet fleet = { client->roster.progress, s->waited };
 
-	fleet.progress.served &= role_is_claimed(&m->roster, m->minute);
+	fleet.progress.dispatched &=
+	    role_is_claimed(&client->roster, client->minute);
 	return fleet;
 }
 
@@ -118,11 +121,11 @@ known_fleet(const struct search *s)
 static bool
 needs_catalog(const struct search *s)
 {
-	const struct roster *r = &s->member->roster;
+	const struct roster *r = &s->client->roster;
 	const struct roster_host *active = roster_find(r, r->active);
 	struct due_fleet fleet = known_fleet(s);
 	bool needs = !r->listed || r->has_extras || active == NULL ||
-		     active->content != s->member->self.content;
+		     active->content != s->client->self.content;
 
 	for (size_t i = 0; i < s->file->count && !needs; i++)
 		needs = due_needs_answer(&s->jobs[i].due, DUE_BACKUP, &fleet);
@@ -138,14 +141,14 @@ try_turn(struct search *s, struct turn *t)
 	*t = (struct turn){ .role = await_role(s) };
 	if (s->children->ended_by != 0 || t->role == TURN_ALONE)
 		return true;
-	if (s->member->roster.in_sync) {
+	if (s->client->roster.in_sync) {
 		assign_all(s, t->role == TURN_ACTIVE ? DUE_OWN : DUE_BACKUP);
 		return true;
 	}
 	if (t->role == TURN_STANDBY && !needs_catalog(s))
 		return true;
 	result =
-	    edit_apply(s->member, s->file, s->jobs, t->role == TURN_ACTIVE);
+	    edit_apply(s->client, s->file, s->jobs, t->role == TURN_ACTIVE);
 	if (result == EDIT_FAILED)
 		t->role = TURN_ALONE;
 	else if (result == EDIT_CONFLICT)
@@ -157,12 +160,13 @@ try_turn(struct search *s, struct turn *t)
 }
 
 struct turn
-turn_find(struct member *m, struct children *children,
+turn_find(struct client *client, struct children *children,
     const struct crontab *file, struct edit_job *jobs)
 {
-	struct search s = {
-		.member = m, .children = children, .file = file, .jobs = jobs
-	};
+	struct search s = { .client = client,
+		.children = children,
+		.file = file,
+		.jobs = jobs };
 	struct turn t;
 
 	assign_all(&s, DUE_NONE);
@@ -172,7 +176,7 @@ turn_find(struct member *m, struct children *children,
 	if (t.role == TURN_ALONE) {
 		assign_all(&s, DUE_OWN);
 		/* Only the roster knows which old failures are final. */
-		t.fleet.progress.settled = INT64_MAX;
+		t.fleet.progress.retry_from = INT64_MAX;
 	}
 	return t;
 }

@@ -6,8 +6,8 @@
 #ifndef CRONTAB_TURN_H
 #define CRONTAB_TURN_H
 
-#include "crontab/children.h"
-#include "crontab/edit.h"
+#include "crontab/jobs/children.h"
+#include "crontab/server/edit.h"
 
 struct turn {
 	enum turn_role {
@@ -23,7 +23,7 @@ struct turn {
 
 /* JOBS have their due times, and get their duties.  A shutdown ends the wait.
  */
-struct turn turn_find(struct member *m, struct children *children,
+struct turn turn_find(struct client *client, struct children *children,
     const struct crontab *file, struct edit_job *jobs);
 
 #endif

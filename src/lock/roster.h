@@ -23,7 +23,7 @@
 struct roster_host {
 	/* A hash of the file's path, a blank, and the name of the host. */
 	char id[ROSTER_ID];
-	char version[ROSTER_VERSION]; /* crontab/listing.h; may be "" */
+	char version[ROSTER_VERSION]; /* crontab/plan/host.h; may be "" */
 	int64_t expires;
 	bool up; /* it has neither expired nor left */
 	bool active;
@@ -41,11 +41,11 @@ struct roster_host {
 
 /* What the active host tells the others about its minute. */
 struct roster_progress {
-	bool served;	 /* it has tried to start all that was due */
-	bool retries;	 /* an attempt has failed */
-	bool leftovers;	 /* a job has neither started nor been skipped */
-	int64_t claimed; /* no due time before this needs a start */
-	int64_t settled; /* no due time before this needs a retry */
+	bool dispatched;    /* it has tried to start all that was due */
+	bool retries;	    /* an attempt has failed */
+	bool leftovers;	    /* a job has neither started nor been skipped */
+	int64_t start_from; /* no due time before this needs a start */
+	int64_t retry_from; /* no due time before this needs a retry */
 };
 
 /* The last --pause or --resume. */
@@ -78,7 +78,7 @@ struct roster {
 
 	/* Only some operations set these.  Each has a line for each job. */
 	struct text watched;	 /* all that may be scheduled */
-	struct text catalog;	 /* crontab/catalog.h */
+	struct text catalog;	 /* crontab/plan/catalog.h */
 	struct text unlisted;	 /* those that no host lists */
 	struct text of_standbys; /* those of the standbys' other versions */
 	struct text stamp;	 /* one line: the versions that were compared */
@@ -107,7 +107,8 @@ enum roster_operation {
 	/* Replace the catalog with "text", unless the revision has changed. */
 	ROSTER_STORE,
 	ROSTER_SYNCED,	  /* all jobs are defined, and the unlisted dropped */
-	ROSTER_PROGRESS,  /* store "progress"; unless served, only the time */
+	ROSTER_PROGRESS,  /* store "progress"; unless dispatched, only the time
+			   */
 	ROSTER_REPORT,	  /* "text" has results: "+3-4" for jobs 3 and 4 */
 	ROSTER_HAND_OVER, /* to the host with the id "text" */
 	ROSTER_FINDINGS,  /* store their hash "text"; stale: it is known */

@@ -7,9 +7,9 @@
 
 #include "base/failure.h"
 #include "cmd/forms.h"
-#include "crontab/line.h"
-#include "crontab/listing.h"
-#include "crontab/name.h"
+#include "crontab/parse/line.h"
+#include "crontab/parse/name.h"
+#include "crontab/plan/host.h"
 #include "fuzz.h"
 #include "options/job.h"
 #include "options/options.h"
@@ -261,11 +261,11 @@ describe(struct text *t, const struct parsed *p)
 {
 	const struct crontab_call own = { .path = "",
 		.zone = options_zone(command_line()) };
-	const struct roster_host self = listing_host(&p->crontab, &own);
+	const struct roster_host self = host_describe(&p->crontab, &own);
 
 	text_put(t, self.version);
 	text_put(t, text_string(&p->remarks));
-	listing_names(t, &p->crontab);
+	host_list_jobs(t, &p->crontab);
 	for (size_t i = 0; i < p->crontab.count; i++) {
 		const struct crontab_job *job = p->crontab.jobs[i];
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=crontab sanitized limit=60 */
 /* The parts of src/crontab without I/O. */
-#include "crontab/crontab.h"
+#include "crontab/parse/crontab.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -14,10 +14,10 @@
 #include <cmocka.h>
 
 #include "base/failure.h"
-#include "crontab/catalog.h"
-#include "crontab/line.h"
-#include "crontab/listing.h"
-#include "crontab/name.h"
+#include "crontab/parse/line.h"
+#include "crontab/parse/name.h"
+#include "crontab/plan/catalog.h"
+#include "crontab/plan/host.h"
 
 #define COUNT(array) (sizeof(array) / sizeof(*(array)))
 #define BOM "\xef\xbb\xbf"
@@ -794,7 +794,7 @@ the_server_is_asked_only_about_what_may_start(void **state)
 {
 	/* One digit for each phase: early, first, grace, late. */
 	static const struct {
-		int64_t time, settled;
+		int64_t time, retry_from;
 		int attempts;
 		const char *asks;
 	} rows[] = {
@@ -806,8 +806,8 @@ the_server_is_asked_only_about_what_may_start(void **state)
 	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct due d = { .terms = &host.terms, .time = rows[i].time };
-		struct due_fleet fleet = { .progress.settled =
-					       rows[i].settled };
+		struct due_fleet fleet = { .progress.retry_from =
+					       rows[i].retry_from };
 		char asks[5] = "";
 
 		host.terms.attempts = rows[i].attempts;
@@ -864,13 +864,13 @@ a_standby_starts_only_retries_leftovers_and_jobs_with_jitter(void **state)
 	} rows[] = {
 		{ "----", "SSSS", 0, { .waited = false } },
 		{ "----", "S-SS", 0, { .waited = true } },
-		{ "----", "SSS-", 0, { .progress.settled = MIDNIGHT + 1 } },
-		{ "----", "----", 0, { .progress.served = true } },
-		{ "-SS-", "----", 1, { .progress.served = true } },
+		{ "----", "SSS-", 0, { .progress.retry_from = MIDNIGHT + 1 } },
+		{ "----", "----", 0, { .progress.dispatched = true } },
+		{ "-SS-", "----", 1, { .progress.dispatched = true } },
 		{ "----", "SSSS", 0,
-		    { .progress = { .served = true, .retries = true } } },
+		    { .progress = { .dispatched = true, .retries = true } } },
 		{ "-SS-", "----", 0,
-		    { .progress = { .served = true, .leftovers = true } } },
+		    { .progress = { .dispatched = true, .leftovers = true } } },
 	};
 
 	(void)state;
@@ -954,10 +954,10 @@ the_catalog_decides_who_starts_a_job_and_what_it_continues(void **state)
 static bool
 is_unsettled(const struct due *d, enum roster_state state)
 {
-	struct roster_progress progress = { .settled = d->time + 1 };
+	struct roster_progress progress = { .retry_from = d->time + 1 };
 
 	due_limit_progress(d, state, &progress);
-	return progress.settled == d->time;
+	return progress.retry_from == d->time;
 }
 
 static void
@@ -987,7 +987,7 @@ version_of(char dst[static ROSTER_VERSION], const char *text)
 	struct roster_host self;
 
 	parse(text);
-	self = listing_host(&c, &call);
+	self = host_describe(&c, &call);
 	return memcpy(dst, self.version, ROSTER_VERSION);
 }
 
@@ -1039,7 +1039,7 @@ a_broken_job_is_listed_and_one_that_is_never_due_is_not(void **state)
 	parse("# netflock: good\n@daily a\n# netflock: off\n0 0 31 2 * a\n"
 	      "# netflock: broken\n61 * * * * a\n");
 	text_empty(&result);
-	listing_names(&result, &c);
+	host_list_jobs(&result, &c);
 	assert_string_equal(result.data, "good\nbroken\n");
 }
 
@@ -1053,7 +1053,7 @@ the_shortest_grace_limits_the_life_of_a_listing(void **state)
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		host.terms.grace_ms = rows[i][0] * MINUTE;
 		parse("@daily a\n# netflock: -g90\n@daily b");
-		assert_int_equal(listing_life_ms(&c), rows[i][1]);
+		assert_int_equal(host_ttl_ms(&c), rows[i][1]);
 	}
 }
 

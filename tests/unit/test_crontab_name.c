@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "cmd/target.h"
-#include "crontab/rerun.h"
+#include "crontab/plan/rerun.h"
 
 static void
 a_pattern_covers_a_crontab_if_it_matches_every_possible_job(void **state)

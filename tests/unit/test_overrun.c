@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=crontab sanitized limit=60 */
-#include "crontab/overrun.h"
+#include "crontab/jobs/overrun.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "crontab/due.h"
+#include "crontab/plan/due.h"
 
 #define LOST .blocked = true, .last_chance = true
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=crontab sanitized limit=60 */
 /* Which host runs a crontab.  Host "a" is active, and host "b" stands by. */
-#include "crontab/role.h"
+#include "crontab/plan/role.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -16,12 +16,12 @@
 static const struct standby_case {
 	int64_t waited_ms, silent_ms, ahead_ms, failures;
 	enum role_kind role;
-	bool idle, claimed, served, vacant, expired, missed;
+	bool idle, claimed, dispatched, vacant, expired, missed;
 } standby_cases[] = {
 	{ .waited_ms = 4999, .role = ROLE_WAIT },
 	{ .waited_ms = 5000, .role = ROLE_TAKE_OVER },
-	{ .served = true, .role = ROLE_WAIT },
-	{ .claimed = true, .served = true, .role = ROLE_STANDBY },
+	{ .dispatched = true, .role = ROLE_WAIT },
+	{ .claimed = true, .dispatched = true, .role = ROLE_STANDBY },
 	{ .claimed = true, .waited_ms = 9000, .role = ROLE_WAIT },
 	{ .claimed = true, .silent_ms = 5000, .role = ROLE_TAKE_OVER },
 	{ .vacant = true, .role = ROLE_TAKE_OVER },
@@ -59,7 +59,7 @@ a_standby_waits_for_the_head_start_if_something_is_due(void **state)
 			.minute = row->claimed ? NOW : NOW - 2 * MINUTE,
 			.updated = NOW - row->silent_ms,
 			.missed = row->missed ? NOW - MINUTE : NOW,
-			.progress.served = row->served };
+			.progress.dispatched = row->dispatched };
 		struct role_facts facts = { .roster = &r,
 			.self = "b",
 			.minute = NOW,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=crontab sanitized limit=60 */
-#include "crontab/room.h"
+#include "crontab/jobs/room.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

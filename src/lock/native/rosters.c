@@ -68,11 +68,11 @@ add_arguments(
 		add_word(words, text_string(&r->unlisted));
 		break;
 	case ROSTER_PROGRESS:
-		add_number(words, q->progress.served);
+		add_number(words, q->progress.dispatched);
 		add_number(words, q->progress.retries);
 		add_number(words, q->progress.leftovers);
-		add_number(words, q->progress.claimed);
-		add_number(words, q->progress.settled);
+		add_number(words, q->progress.start_from);
+		add_number(words, q->progress.retry_from);
 		break;
 	default:
 		break;

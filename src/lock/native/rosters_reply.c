@@ -39,12 +39,12 @@ parse_state(struct roster *r, struct snapshot_text text)
 	r->revision = record_number(&numbers);
 	r->minute = record_number(&numbers);
 	r->updated = record_number(&numbers);
-	r->progress.served = record_number(&numbers) == 1;
+	r->progress.dispatched = record_number(&numbers) == 1;
 	r->progress.retries = record_number(&numbers) == 1;
 	r->progress.leftovers = record_number(&numbers) == 1;
 	r->missed = record_number(&numbers);
-	r->progress.claimed = record_number(&numbers);
-	r->progress.settled = record_number(&numbers);
+	r->progress.start_from = record_number(&numbers);
+	r->progress.retry_from = record_number(&numbers);
 	r->has_extras = record_number(&numbers) == 1;
 	r->differs_since = record_number(&numbers);
 	take_field(r->active, sizeof(r->active), &text, '\n');

@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * The processes that run the jobs of a crontab.  Each one is the front of an
+ * ordinary run, so this only starts and reaps them (design.md: a shutdown).
+ *
+ * Steps of use: fill "run" of a zeroed struct; children_open(); any number of
+ * children_start() and children_wait(), until children_are_busy() is false;
+ * children_finish().
+ */
+#ifndef CRONTAB_CHILDREN_H
+#define CRONTAB_CHILDREN_H
+
+#include "crontab/jobs/output.h"
+#include "crontab/jobs/start.h"
+#include "run/workload/signals.h"
+
+/* The exit status of a pass in which a job has failed. */
+#define CHILDREN_JOB_FAILED 1
+
+/* Those of the awaited starts whose command has not run. */
+struct children_tally {
+	size_t pending, skipped, failed;
+};
+
+/* What determines the locks of a child; as in struct crontab_job. */
+struct children_run {
+	const char *name; /* "shop/backup" */
+	const char *options;
+	bool plain;
+};
+
+struct children {
+	/* Called in the child.  Returns what the pass is to exit with. */
+	int (*run)(const struct start *s);
+	struct signals stops; /* its descriptor shows only what ends us */
+	struct signals all;
+	int ended_by; /* the signal that has begun the shutdown, or 0 */
+	int status;   /* the highest so far */
+	struct children_tally tally;
+	struct text results; /* for ROSTER_REPORT; the caller frees it */
+	struct child *list;
+	struct outputs outputs;
+	int starts[2]; /* a pipe; a child writes its id once its command runs */
+	const char *name; /* of the crontab */
+};
+
+/* Returns 0, or -1 (errno). */
+int children_open(struct children *c, const struct crontab_call *call);
+/* Start S, unless a shutdown has begun.  False: there is no room for it now. */
+bool children_start(struct children *c, const struct start *s);
+/* S will not start.  That counts as a failure of this host. */
+void children_give_up(struct children *c, const struct start *s);
+/* Return after a signal or news of a child, and by the instant UNTIL. */
+void children_wait(struct children *c, int64_t until);
+bool children_are_busy(const struct children *c);
+/* The children so far use a server that the loop has left. */
+void children_mark_former(struct children *c);
+/* The next of those, or NULL.  *CURSOR begins as the member "list". */
+const struct children_run *children_next_former(const struct child **cursor);
+/* Wait until the output of the jobs is mailed or logged. */
+void children_finish(struct children *c);
+/* Await none of the starts so far. */
+void children_reset_tally(struct children *c);
+/* Raise the exit status to STATUS. */
+void children_fail(struct children *c, int status);
+
+#endif

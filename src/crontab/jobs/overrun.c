@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: MIT */
+#include "crontab/jobs/overrun.h"
+
+#include <string.h>
+
+#include "crontab/jobs/start.h"
+#include "options/job.h"
+#include "options/options.h"
+#include "run/job.h"
+#include "run/report.h"
+
+/* Without --as-cron, a pass must not send a mail that 1.3.0 did not. */
+bool
+overrun_is_reported(const struct overrun_facts *facts)
+{
+	return facts->blocked && facts->last_chance && !facts->intended &&
+	       (facts->as_cron || facts->loop);
+}
+
+static bool
+is_blocked_by_own_run(const struct report *r)
+{
+	const struct lock_holder *holder = &r->job->outcome.holder;
+
+	return strcmp(r->outcome, "busy") == 0 && holder->scheduled &&
+	       holder->state != SNAPSHOT_COOLING &&
+	       strcmp(holder->name, r->name) == 0;
+}
+
+static void
+warn(const struct start *s, const struct job_spec *spec,
+    struct overrun_facts facts)
+{
+	char time[SCHEDULE_TIME];
+
+	facts.last_chance = s->last_chance;
+	facts.intended |= spec->waiting.expects_busy;
+	facts.as_cron = s->call->as_cron;
+	facts.loop = s->call->loop;
+	if (overrun_is_reported(&facts))
+		message_say(MESSAGE_WARNING, s->name,
+		    "skipped the run of %s, because the previous one is still "
+		    "running%s",
+		    schedule_time(time, s->due_ms),
+		    spec->lock.limit == 0
+			? " with an exclusive lock"
+			: " (in the job's '# netflock:' comment, -s lets runs "
+			  "overlap, and -n skips them silently)");
+}
+
+/* A wait that runs out has its own message. */
+void
+overrun_report(const struct start *s, const struct report *r)
+{
+	warn(s, r->job->spec,
+	    (struct overrun_facts){ .blocked = is_blocked_by_own_run(r),
+		.intended = !r->job->spec->waiting.nonblock });
+}
+
+void
+overrun_report_counterpart(const struct start *s)
+{
+	const struct options_line line = { .plain = s->job->plain };
+	struct failure ignored;
+	struct options *o = options_of_comment(
+	    s->call->options, s->job->options, s->name, &ignored);
+	struct job_spec spec;
+
+	if (o == NULL)
+		return;
+	spec = options_job_of_line(o, &line);
+	warn(s, &spec, (struct overrun_facts){ .blocked = true });
+	options_free(o);
+}

@@ -1,0 +1,262 @@
+/* SPDX-License-Identifier: MIT */
+#include "crontab/mail/mail.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/failure.h"
+#include "base/mask.h"
+#include "base/owner.h"
+#include "base/search.h"
+#include "base/utf8.h"
+#include "crontab/parse/call.h"
+#include "crontab/parse/user.h"
+#include "crontab/parse/variables.h"
+#include "run/environment.h"
+
+/* With the names, a subject stays within the 998 bytes of RFC 5322. */
+#define COMMAND_SIZE 256
+/* With a last character and "?=", a word has the 75 bytes of RFC 2047. */
+#define WORD_FULL 61
+
+static const char *const options[] = { "sendmail", "-FCronDaemon", "-i",
+	"-B8BITMIME", "-oem" };
+
+/* The value that the job sees, or NULL. */
+static const char *
+find_variable(const struct mail_source *s, const char *name)
+{
+	const char *value = variables_find(s->variables, name);
+	size_t len = strlen(name);
+
+	for (char **entry = environ; value == NULL && *entry != NULL; entry++)
+		if (strncmp(*entry, name, len) == 0 && (*entry)[len] == '=')
+			value = *entry + len + 1;
+	return value;
+}
+
+/* Alpine's images have this SMTP client as sendmail, but no server for it. */
+static bool
+is_busybox(const char *path)
+{
+	struct stat own, busybox;
+
+	return stat("/bin/busybox", &busybox) == 0 && stat(path, &own) == 0 &&
+	       own.st_dev == busybox.st_dev && own.st_ino == busybox.st_ino;
+}
+
+static char *
+find_program(const struct mail_source *s)
+{
+	const char *paths[] = { s->call->defaults.caller.search,
+		variables_find(s->variables, "PATH"), "/usr/sbin" };
+
+	for (size_t i = 0; i < sizeof(paths) / sizeof(*paths); i++) {
+		char *found = paths[i] != NULL
+				  ? search_program("sendmail", paths[i], NULL)
+				  : NULL;
+
+		if (found != NULL && !is_busybox(found))
+			return found;
+		free(found);
+	}
+	return NULL;
+}
+
+struct route
+mail_route(const struct mail_source *s)
+{
+	char *program = find_program(s);
+	const struct route_facts facts = { .loop = s->call->loop,
+		.has_sendmail = program != NULL,
+		.mailto = find_variable(s, "MAILTO") };
+
+	free(program);
+	return route_choose(&facts);
+}
+
+static bool
+is_control(char c)
+{
+	return (unsigned char)c < ' ' || c == '\x7f';
+}
+
+/* To sendmail, the others are an option, a program, a file or a list file. */
+static bool
+is_address(const char *text)
+{
+	for (const char *p = text; *p != '\0'; p++)
+		if (is_control(*p))
+			return false;
+	return strchr("-|/:", text[strspn(text, " \"\\<")]) == NULL;
+}
+
+static void
+put_text(struct text *head, const char *text)
+{
+	for (; *text != '\0'; text++)
+		text_add(head, is_control(*text) ? " " : text, 1);
+}
+
+static void
+put_header(struct text *head, const char *name, const char *value,
+    const char *standard)
+{
+	text_format(head, "%s: ", name);
+	put_text(head, value != NULL && *value != '\0' ? value : standard);
+	text_put(head, "\n");
+}
+
+/* One encoded word of RFC 2047.  Returns the rest of TEXT. */
+static const char *
+put_word(struct text *head, const char *text)
+{
+	size_t full = head->len + WORD_FULL;
+	uint32_t c;
+
+	text_put(head, "=?UTF-8?Q?");
+	while (*text != '\0' && head->len < full) {
+		size_t len = utf8_decode(text, strlen(text), &c);
+
+		if (len == 0 || c == ' ' || is_control(*text))
+			text_put(head, "_");
+		else if (len == 1 && strchr("=?_", *text) == NULL)
+			text_add(head, text, 1);
+		else
+			for (size_t i = 0; i < len; i++)
+				text_format(
+				    head, "=%02X", (unsigned char)text[i]);
+		text += len > 0 ? len : 1;
+	}
+	text_put(head, "?=");
+	return text;
+}
+
+/* A server without SMTPUTF8 refuses a header that is not ASCII. */
+static void
+put_phrase(struct text *head, const char *text)
+{
+	bool plain = strstr(text, "=?") == NULL;
+
+	for (const char *p = text; *p != '\0'; p++)
+		plain &= (unsigned char)*p < 0x80;
+	if (plain)
+		put_text(head, text);
+	else
+		while (*(text = put_word(head, text)) != '\0')
+			text_put(head, "\n ");
+}
+
+static void
+put_subject(
+    struct text *head, const struct mail_source *s, const struct owner *self)
+{
+	char command[COMMAND_SIZE];
+
+	text_put(head, "Subject: Cron <");
+	put_text(head, self->user);
+	text_format(
+	    head, "@%.*s> ", (int)strcspn(self->host, ".\r\n"), self->host);
+	put_phrase(head, s->name);
+	text_put(head, " - ");
+	put_phrase(head, mask_script(command, sizeof(command), s->command));
+	text_put(head, "\n");
+}
+
+/* Blanks separate addresses too, except in "Name <address>". */
+static int
+fill_arguments(struct mail *m, const char *from, struct failure *f)
+{
+	const char **next = mempcpy(m->argv, options, sizeof(options));
+	char *rest = m->recipients, *to;
+	const char *separators = strpbrk(rest, "<(") != NULL ? "," : ", \t";
+
+	if (from != NULL && strchr(from, ' ') == NULL) {
+		*next++ = "-f";
+		*next++ = from;
+	}
+	while ((to = strsep(&rest, separators)) != NULL) {
+		to += strspn(to, " \t");
+		if (*to == '\0')
+			continue;
+		if (!is_address(to))
+			return failure_set(f, STATUS_CONFIG,
+			    "'%s' in MAILTO is not an address", to);
+		*next++ = to;
+	}
+	return 0;
+}
+
+/* The job's environment, without the server's password.  NULL: no memory. */
+static const char **
+make_environment(const struct mail_source *s)
+{
+	char **own = s->variables != NULL ? variables_list(s->variables)
+					  : calloc(1, sizeof(*own));
+	size_t count = 0, inherited = 0;
+	const char **all;
+
+	if (own == NULL)
+		return NULL;
+	while (own[count] != NULL)
+		count++;
+	while (environ[inherited] != NULL)
+		inherited++;
+	all = calloc(count + inherited + 1, sizeof(*all));
+	if (all != NULL)
+		memcpy(all, own, count * sizeof(*all));
+	for (size_t i = 0; all != NULL && i < inherited; i++)
+		if (!environment_is_secret(environ[i]) &&
+		    variables_find(s->variables, environ[i]) == NULL)
+			all[count++] = environ[i];
+	free(own);
+	return all;
+}
+
+int
+mail_prepare(struct mail *m, const struct mail_source *s, struct failure *f)
+{
+	const char *login = s->call->defaults.caller.login;
+	const char *to = find_variable(s, "MAILTO");
+	const char *from = find_variable(s, "MAILFROM");
+	struct owner self;
+
+	owner_self(&self, login, NULL, NULL);
+	user_find_name(self.user, sizeof(self.user));
+	if (to == NULL)
+		to = self.user;
+	if (from != NULL && !is_address(from))
+		from = NULL;
+	*m = (struct mail){ .program = find_program(s),
+		.argv = calloc(
+		    1, sizeof(options) + (strlen(to) + 3) * sizeof(*m->argv)),
+		.envp = make_environment(s),
+		.recipients = strdup(to) };
+	put_header(&m->head, "From", from, "root (Cron Daemon)");
+	put_header(&m->head, "To", to, "");
+	put_subject(&m->head, s, &self);
+	text_put(&m->head, "MIME-Version: 1.0\n");
+	put_header(&m->head, "Content-Type", find_variable(s, "CONTENT_TYPE"),
+	    "text/plain; charset=UTF-8");
+	put_header(&m->head, "Content-Transfer-Encoding",
+	    find_variable(s, "CONTENT_TRANSFER_ENCODING"), "8bit");
+	text_put(&m->head, "Auto-Submitted: auto-generated\n\n");
+	if (m->argv == NULL || m->envp == NULL || m->recipients == NULL ||
+	    m->head.failed)
+		return failure_set(f, STATUS_OS, "out of memory");
+	if (m->program == NULL)
+		return failure_set(f, STATUS_OS, "sendmail has been removed");
+	return fill_arguments(m, from, f);
+}
+
+void
+mail_free(struct mail *m)
+{
+	free(m->program);
+	free(m->argv);
+	free(m->envp);
+	free(m->recipients);
+	text_free(&m->head);
+}

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * The addresses and headers of a job's mail, as in Debian's cron 3.0pl1.  There
+ * are no X-Cron-Env headers, since variables hold passwords.
+ *
+ * Steps of use: mail_prepare(); sendmail_run(); mail_free().
+ */
+#ifndef CRONTAB_MAIL_H
+#define CRONTAB_MAIL_H
+
+#include "base/text.h"
+#include "crontab/mail/route.h"
+
+struct crontab_call;
+struct failure;
+struct variable;
+
+/* What a mail is about: a job, or a pass. */
+struct mail_source {
+	const struct crontab_call *call;
+	const char *name, *command;
+	struct variable *variables; /* the last one above the job, or NULL */
+	bool only_failure;	    /* cronie's -n */
+};
+
+struct mail {
+	char *program;
+	const char **argv, **envp;
+	char *recipients; /* argv points into this */
+	struct text head; /* with its empty line */
+};
+
+struct route mail_route(const struct mail_source *s);
+/* Returns 0, or -1 with F set.  mail_free() in any case. */
+int mail_prepare(
+    struct mail *m, const struct mail_source *s, struct failure *f);
+void mail_free(struct mail *m);
+
+#endif

@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * The output of one job on its way to a mail, to netflock's log, or to both. It
+ * is kept in bounded memory and in no file, which a container may not allow.
+ * Once a mail has failed, it and all later output go to the log, but not twice.
+ *
+ * Steps of use: fill the first three members of a zeroed struct; then call the
+ * functions in any order.  Adding and flushing can block.
+ */
+#ifndef CRONTAB_SPOOL_H
+#define CRONTAB_SPOOL_H
+
+#include "crontab/mail/mail.h"
+
+struct spool {
+	const struct mail_source *source;
+	const _Atomic int64_t *until; /* as for sendmail_run() */
+	bool withheld;		      /* -n, and nothing has failed so far */
+	bool to_syslog;		      /* netflock's log is closed */
+	bool routed;
+	struct route route;
+	bool diverted;	  /* the log stands in for a mail that has failed */
+	struct text body; /* of the next mail */
+	struct text log;  /* a line that waits for its newline */
+	uint64_t omitted; /* bytes that did not fit while it was withheld */
+};
+
+struct route spool_route(struct spool *s);
+/* Whole lines are logged at once, and a full mail is sent. */
+void spool_add(struct spool *s, const char *data, size_t len);
+/* Add a message of netflock on a line of its own, and withhold nothing more. */
+void spool_add_message(struct spool *s, const char *line);
+/* Log a last line that has no newline. */
+void spool_flush_log(struct spool *s);
+/* Send the mail, unless it is withheld. */
+void spool_flush_mail(struct spool *s);
+
+#endif

@@ -1,0 +1,174 @@
+/* SPDX-License-Identifier: MIT */
+#include "crontab/parse/comment.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/duration.h"
+#include "base/schedule.h"
+#include "base/utf8.h"
+#include "crontab/parse/line.h"
+
+#define KEYWORD "netflock"
+
+bool
+comment_is_directive(struct span line, struct span *options)
+{
+	*options = span_trim_end(line, LINE_BLANKS);
+	return line_take_token(options, "#") &&
+	       line_take_token(options, KEYWORD) &&
+	       line_take_token(options, ":");
+}
+
+/* TEXT without the leading bytes that are in SET or not ASCII. */
+static struct span
+skip(struct span text, const char *set)
+{
+	while (text.len > 0 &&
+	       (!isascii(text.at[0]) || strchr(set, text.at[0]) != NULL))
+		text = span_from(text, 1);
+	return text;
+}
+
+static bool
+is_month(struct span word)
+{
+	char text[64];
+	struct schedule s;
+
+	snprintf(text, sizeof(text), "* * * %.*s *", SPAN_ARGS(word));
+	return schedule_parse(&s, span_of(text), NULL) == 0;
+}
+
+bool
+comment_is_disabled_job(struct span remark)
+{
+	struct span rest = skip(remark, "#" LINE_BLANKS);
+	struct span word = line_take_word(&rest);
+	struct schedule s;
+	int fields = 0;
+
+	if (span_is_like(word, "@reboot") || span_is_like(word, "@every") ||
+	    schedule_parse(&s, word, NULL) == 0)
+		return rest.len > 0;
+	/* A job may lack a field, or have those for seconds and years. */
+	for (; fields < 7 && (line_is_field(word) || is_month(word)); fields++)
+		word = line_take_word(&rest);
+	return fields >= 4 && word.len > 0;
+}
+
+bool
+comment_mentions_job(struct span remark)
+{
+	while (remark.len > 0 && !comment_is_disabled_job(remark)) {
+		remark = skip(remark, "#" LINE_BLANKS);
+		(void)line_take_word(&remark);
+	}
+	return remark.len > 0;
+}
+
+/* Whether WORD is the keyword, except for two adjacent letters within it. */
+static bool
+resembles_keyword(struct span word)
+{
+	size_t len = strlen(KEYWORD), head = 0, tail = 0;
+
+	if (word.len < len - 1 || word.len > len + 1)
+		return false;
+	while (head < len - 1 &&
+	       tolower((unsigned char)word.at[head]) == KEYWORD[head])
+		head++;
+	while (tail < len - 1 &&
+	       tolower((unsigned char)word.at[word.len - 1 - tail]) ==
+		   KEYWORD[len - 1 - tail])
+		tail++;
+	return tail > 0 && head + tail >= len - 2;
+}
+
+bool
+comment_resembles_directive(struct span remark, struct span *options)
+{
+	struct span text = skip(remark, "#!@" LINE_BLANKS),
+		    word = { text.at, 0 };
+
+	while (word.len < text.len &&
+	       span_only((struct span){ text.at + word.len, 1 }, "-_./'"))
+		word.len++;
+	if (word.len > 0 && word.at[0] == '-') {
+		*options = text;
+		return span_trim(word, "-").len > 0;
+	}
+	*options = skip(span_from(text, word.len), ":;=," LINE_BLANKS);
+	return options->len > 0 && resembles_keyword(word);
+}
+
+/* Word processors and web pages put in such spaces, dashes and quotes. */
+static bool
+has_typography(const char *name)
+{
+	uint32_t c;
+
+	for (; *name != '\0'; name++) {
+		if (isascii(*name) || utf8_decode(name, strlen(name), &c) == 0)
+			continue;
+		if (utf8_spaces(name) > 0 || utf8_hidden(c) ||
+		    (c >= U'‐' && c <= U'‟') || c == U'−' || c == U'«')
+			return true;
+	}
+	return false;
+}
+
+static bool
+is_unit(const char *word)
+{
+	char text[32];
+	int64_t ms;
+
+	snprintf(text, sizeof(text), "1%s", word);
+	return duration_parse(text, &ms) == DURATION_OK ||
+	       span_is_listed(
+		   "k K kb kB KB KiB M MB MiB bytes times", span_of(word));
+}
+
+/* As in "-T 2 hours", "-T 1h 30m" and "-s 3". */
+static bool
+continues_value(const char *name, const char *options)
+{
+	struct span rest = span_of(options), previous = line_take_word(&rest);
+
+	while (rest.len > 0) {
+		struct span word = line_take_word(&rest);
+		bool follows_number =
+		    isdigit((unsigned char)previous.at[previous.len - 1]);
+
+		if (span_is(word, name))
+			return is_unit(name) &&
+			       (follows_number ||
+				   isdigit((unsigned char)*name));
+		previous = word;
+	}
+	return false;
+}
+
+const char *
+comment_doubt_name(const char *name, const char *options, const char *crontab)
+{
+	struct span rest = span_of(name);
+
+	if (has_typography(name) || !utf8_is_valid(rest.at, rest.len))
+		return "it has a special space, dash or quote, so type it "
+		       "again";
+	if (continues_value(name, options))
+		return "if that belongs to an option, write its value as one "
+		       "word, as in '-T 1h30m'";
+	if (span_has(rest, '=') ||
+	    span_is_listed("shared exclusive nonblock", rest))
+		return "if that is an option, begin it with '--'";
+	if (strpbrk(name, "#,;`") != NULL ||
+	    span_trim(rest, ":.").len < rest.len)
+		return "the punctuation is part of that name";
+	if (span_strip_prefix(&rest, crontab) && span_strip_prefix(&rest, "/"))
+		return "leave out the crontab's name, which netflock adds";
+	return NULL;
+}

@@ -1,0 +1,273 @@
+/* SPDX-License-Identifier: MIT */
+#include "crontab/plan/catalog.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/seen.h"
+#include "crontab/parse/name.h"
+#include "crontab/plan/host.h"
+
+/* How alike two jobs with the same times are.  The closest pair up first. */
+enum likeness { SAME_COMMAND, SAME_OUTLINE, SAME_TIMES, LIKENESSES };
+
+/* The parts that a deployment rewrites, such as a release, have digits. */
+static uint32_t
+hash_outline(const char *command)
+{
+	uint64_t h = TEXT_HASH;
+
+	while (*command != '\0') {
+		struct span rest, word = { command, strcspn(command, " \t/=") };
+
+		if (span_until(word, "0123456789", &rest).len == word.len)
+			h = text_hash(h, word.at, word.len);
+		command += word.len + (command[word.len] != '\0');
+	}
+	return (uint32_t)(h ^ h >> 32);
+}
+
+static struct catalog_entry
+entry_of(const struct crontab_job *job)
+{
+	return (struct catalog_entry){ .name = job->name,
+		.named = job->named,
+		.times = (uint32_t)schedule_hash(span_of(job->schedule.data)),
+		.zone = (uint32_t)name_hash(job->zone->rule),
+		.command = (uint32_t)host_hash_command(job),
+		.outline = job->named ? 0 : hash_outline(job->command) };
+}
+
+static uint32_t
+take_number(char **line)
+{
+	const char *word = strsep(line, " ");
+
+	return word != NULL ? (uint32_t)strtoul(word, NULL, 16) : 0;
+}
+
+/* Returns whether LINE is complete. */
+static bool
+parse_entry(struct catalog_entry *e, char *line)
+{
+	e->extra = take_number(&line) != 0;
+	e->named = take_number(&line) != 0;
+	e->times = take_number(&line);
+	e->zone = take_number(&line);
+	e->command = take_number(&line);
+	e->outline = take_number(&line);
+	e->name = line;
+	return line != NULL && *line != '\0';
+}
+
+static void
+format_entry(struct text *out, const struct catalog_entry *e, bool extra)
+{
+	text_format(out,
+	    "%d %d %" PRIx32 " %" PRIx32 " %" PRIx32 " %" PRIx32 " %s\n", extra,
+	    e->named, e->times, e->zone, e->command, e->outline, e->name);
+}
+
+void
+catalog_add(struct text *out, const char *name, const char *schedule)
+{
+	struct catalog_entry e = { .name = name,
+		.times = (uint32_t)schedule_hash(span_of(schedule)) };
+
+	format_entry(out, &e, true);
+}
+
+static void
+pair(struct catalog_job *job, struct catalog_entry *entry)
+{
+	job->entry = entry;
+	entry->job = job;
+}
+
+/* Parse c->text, and pair the entries with the jobs of the same name. */
+static void
+read_entries(
+    struct catalog *c, const struct crontab *file, const struct seen *unlisted)
+{
+	char *rest = c->text, *line;
+
+	while ((line = strsep(&rest, "\n")) != NULL) {
+		struct catalog_entry *e = &c->entries[c->entry_count];
+		const struct crontab_job *job;
+
+		if (!parse_entry(e, line))
+			continue;
+		c->entry_count++;
+		job = crontab_find(file, e->name);
+		e->unlisted = seen_has(unlisted, e->name, strlen(e->name));
+		e->in_file = job != NULL;
+		if (job != NULL && job->schedule.len > 0)
+			pair(&c->jobs[job->index], e);
+	}
+}
+
+/* A job that only gains or loses its name stays the same job. */
+static bool
+are_counterparts(const struct catalog_entry *a, const struct catalog_entry *b,
+    enum likeness likeness)
+{
+	if (a->times != b->times || (a->named && b->named))
+		return false;
+	if (likeness == SAME_COMMAND)
+		return a->command == b->command;
+	return !a->named && !b->named &&
+	       (likeness == SAME_TIMES || a->outline == b->outline);
+}
+
+static void
+find_counterpart(
+    struct catalog *c, struct catalog_job *job, enum likeness likeness)
+{
+	for (size_t i = 0; i < c->entry_count && job->entry == NULL; i++) {
+		struct catalog_entry *e = &c->entries[i];
+
+		if (!e->in_file && e->job == NULL &&
+		    are_counterparts(&job->own, e, likeness))
+			pair(job, e);
+	}
+}
+
+static enum due_duty
+choose_duty(const struct catalog_job *job, bool active)
+{
+	const struct catalog_entry *e = job->entry;
+	bool same_due_times;
+
+	if (job->own.name == NULL)
+		return DUE_NONE;
+	if (active || e == NULL)
+		return DUE_OWN;
+	/* Another standby may be running the counterpart. */
+	if (e->extra)
+		return e->in_file || e->unlisted ? DUE_OWN : DUE_NONE;
+	same_due_times = e->times == job->own.times && e->zone == job->own.zone;
+	return e->in_file && same_due_times ? DUE_BACKUP : DUE_NONE;
+}
+
+static void
+assign_jobs(struct catalog *c)
+{
+	for (int likeness = 0; likeness < LIKENESSES; likeness++)
+		for (size_t i = 0; i < c->job_count; i++)
+			if (c->jobs[i].own.name != NULL)
+				find_counterpart(
+				    c, &c->jobs[i], (enum likeness)likeness);
+	for (size_t i = 0; i < c->job_count; i++) {
+		struct catalog_job *job = &c->jobs[i];
+
+		job->duty = choose_duty(job, c->active);
+		job->inherits = job->duty == DUE_OWN && job->entry != NULL &&
+				!job->entry->in_file;
+	}
+}
+
+int
+catalog_compare(struct catalog *c, const struct catalog_facts *f)
+{
+	struct seen *unlisted = seen_new(true);
+	struct span rest = span_of(f->unlisted);
+	bool failed;
+
+	*c = (struct catalog){ .active = f->active,
+		.jobs = calloc(f->file->count + 1, sizeof(*c->jobs)),
+		.entries =
+		    calloc(host_count(f->stored) + 1, sizeof(*c->entries)),
+		.text = strdup(f->stored) };
+	for (; unlisted != NULL && rest.len > 0; rest = span_from(rest, 1)) {
+		struct span name = span_until(rest, "\n", &rest);
+
+		(void)seen_add(unlisted, name.at, name.len);
+	}
+	failed = c->jobs == NULL || c->entries == NULL || c->text == NULL ||
+		 seen_failed(unlisted);
+	if (!failed) {
+		c->job_count = f->file->count;
+		for (size_t i = 0; i < c->job_count; i++)
+			if (f->file->jobs[i]->schedule.len > 0)
+				c->jobs[i].own = entry_of(f->file->jobs[i]);
+		read_entries(c, f->file, unlisted);
+		assign_jobs(c);
+	}
+	seen_free(unlisted);
+	return failed ? -1 : 0;
+}
+
+void
+catalog_postpone(struct catalog_job *job)
+{
+	job->duty = DUE_NONE;
+	job->inherits = false;
+}
+
+bool
+catalog_keeps(const struct catalog *c, const struct catalog_entry *entry)
+{
+	if (entry->job != NULL)
+		return !entry->job->inherits;
+	return !c->active || !entry->unlisted;
+}
+
+/* The jobs of the active host come first, in the order of its file. */
+static bool
+format_as_active(const struct catalog *c, struct text *out)
+{
+	size_t own_len;
+
+	for (size_t i = 0; i < c->job_count; i++) {
+		const struct catalog_job *job = &c->jobs[i];
+
+		if (job->duty == DUE_OWN)
+			format_entry(out, &job->own, false);
+		else if (job->entry != NULL)
+			format_entry(out, job->entry, false);
+	}
+	own_len = out->len;
+	for (size_t i = 0; i < c->entry_count; i++)
+		if (c->entries[i].job == NULL &&
+		    catalog_keeps(c, &c->entries[i]))
+			format_entry(out, &c->entries[i], true);
+	return out->len > own_len;
+}
+
+/* A standby changes only extra jobs. */
+static bool
+format_as_standby(const struct catalog *c, struct text *out)
+{
+	bool has_extras = false;
+
+	for (size_t i = 0; i < c->entry_count; i++) {
+		const struct catalog_entry *e = &c->entries[i];
+
+		format_entry(
+		    out, catalog_keeps(c, e) ? e : &e->job->own, e->extra);
+		has_extras |= e->extra;
+	}
+	for (size_t i = 0; i < c->job_count; i++) {
+		if (c->jobs[i].duty != DUE_OWN || c->jobs[i].entry != NULL)
+			continue;
+		format_entry(out, &c->jobs[i].own, true);
+		has_extras = true;
+	}
+	return has_extras;
+}
+
+bool
+catalog_format(const struct catalog *c, struct text *out)
+{
+	return c->active ? format_as_active(c, out) : format_as_standby(c, out);
+}
+
+void
+catalog_free(struct catalog *c)
+{
+	free(c->jobs);
+	free(c->entries);
+	free(c->text);
+	*c = (struct catalog){ 0 };
+}

@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: MIT */
+#include "crontab/plan/host.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/deadline.h"
+#include "base/mask.h"
+#include "base/owner.h"
+#include "crontab/parse/frozen.h"
+#include "crontab/parse/name.h"
+
+/* rules.md: a listed job is watched */
+static bool
+is_listed(const struct crontab_job *job)
+{
+	return job->schedule.len > 0 || job->has_bad_line;
+}
+
+/* netflock 1.3.0 computes the same. */
+static void
+make_version(char dst[static ROSTER_VERSION], const struct crontab *c,
+    const struct zone *local)
+{
+	char line[LIMIT_NAME + SCHEDULE_TEXT_MAX + ZONE_TEXT + 64];
+	uint64_t jobs = 0, zone = 0;
+
+	for (size_t i = 0; i < c->count; i++) {
+		const struct crontab_job *job = c->jobs[i];
+
+		snprintf(line, sizeof(line), "%s\n%s\n%s %" PRId64 " %d %d %d",
+		    job->name, text_string(&job->schedule),
+		    job->zone != local ? job->zone->rule : "",
+		    job->terms.grace_ms, job->terms.attempts, job->has_bad_line,
+		    c->incomplete);
+		jobs += name_hash(line);
+		if (job->zone == local)
+			zone = name_hash(local->rule);
+	}
+	snprintf(dst, ROSTER_VERSION, "%" PRIx64 ".%" PRIx32 "%s", jobs,
+	    (uint32_t)zone, c->incomplete ? "?" : "");
+}
+
+uint64_t
+host_hash_command(const struct crontab_job *job)
+{
+	static char masked[2 * CRONTAB_LINE_MAX];
+
+	mask_script_with(&frozen_mask, masked, sizeof(masked), job->command);
+	return name_hash_command(masked, "");
+}
+
+/*
+ * Names and variables do not count, since those may differ between hosts.  A
+ * generated name already has a hash of the passwords and the input of its job.
+ */
+static uint64_t
+hash_content(const struct crontab *c, const struct zone *local)
+{
+	char line[ZONE_TEXT + 64];
+	uint64_t sum = 0;
+
+	for (size_t i = 0; i < c->count; i++) {
+		const struct crontab_job *job = c->jobs[i];
+
+		if (job->schedule.len == 0)
+			continue;
+		snprintf(line, sizeof(line), "%" PRIx64 " %" PRIx64 " %s",
+		    job->named ? host_hash_command(job)
+			       : name_hash_command(job->command, job->input),
+		    schedule_hash(span_of(job->schedule.data)),
+		    job->zone != local ? job->zone->rule : "");
+		sum += name_hash(line);
+	}
+	return sum;
+}
+
+/* Keep the SEPARATORS of the roster's lines out of TEXT. */
+static char *
+make_field(char *text, const char *separators)
+{
+	for (char *at = text; (at = strpbrk(at, separators)) != NULL;)
+		*at = '_';
+	return text;
+}
+
+struct roster_host
+host_describe(const struct crontab *c, const struct crontab_call *call)
+{
+	struct roster_host h = { .content = hash_content(c, call->zone),
+		.bad_line = c->bad_job_line,
+		.uid = getuid() };
+	struct owner self;
+
+	owner_self(&self, call->defaults.caller.login, NULL, NULL);
+	snprintf(h.id, sizeof(h.id), "%08" PRIx32 " %s",
+	    (uint32_t)name_hash(call->path), make_field(self.host, "\n"));
+	make_version(h.version, c, call->zone);
+	snprintf(h.user, sizeof(h.user), "%s",
+	    make_field(self.user, SPAN_SPACE "\f\v"));
+	snprintf(h.zone, sizeof(h.zone), "%s", call->zone->name);
+	return h;
+}
+
+size_t
+host_count(const char *names)
+{
+	size_t count = 0;
+
+	for (; *names != '\0'; names++)
+		count += *names == '\n' || names[1] == '\0';
+	return count;
+}
+
+void
+host_list_jobs(struct text *names, const struct crontab *c)
+{
+	for (size_t i = 0; i < c->count; i++)
+		if (is_listed(c->jobs[i]))
+			text_format(names, "%s\n", c->jobs[i]->name);
+}
+
+/*
+ * A host may miss two passes.  But if it is gone, another host must drop its
+ * jobs before they are overdue, so a short grace allows fewer.
+ */
+int64_t
+host_ttl_ms(const struct crontab *c)
+{
+	int64_t passes = 3;
+
+	for (size_t i = 0; i < c->count; i++)
+		passes = deadline_min(
+		    passes, c->jobs[i]->terms.grace_ms / DUE_MINUTE - 1);
+	return (passes > 1 ? passes : 1) * DUE_MINUTE + DUE_MINUTE / 2;
+}

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: MIT */
+/* How a host presents its crontab to the roster (lock/roster.h). */
+#ifndef CRONTAB_HOST_H
+#define CRONTAB_HOST_H
+
+#include "crontab/parse/call.h"
+#include "crontab/parse/crontab.h"
+#include "crontab/plan/due.h"
+
+/*
+ * This host with the file C.  The version is the same for all files that mean
+ * the same to the server.
+ */
+struct roster_host host_describe(
+    const struct crontab *c, const struct crontab_call *call);
+/*
+ * A hash of the command without the passwords that the tables of frozen.h find,
+ * so that it cannot confirm a guess of them.
+ */
+uint64_t host_hash_command(const struct crontab_job *job);
+/* A line for each job that is to be watched. */
+void host_list_jobs(struct text *names, const struct crontab *c);
+/* How many lines such a list has. */
+size_t host_count(const char *names);
+/* How long the listing of a host lasts after its last pass. */
+int64_t host_ttl_ms(const struct crontab *c);
+
+#endif

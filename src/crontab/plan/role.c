@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: MIT */
+#include "crontab/plan/role.h"
+
+#include <string.h>
+
+#include "base/deadline.h"
+
+#define FAILURES_MAX 3
+#define FIRST_POLL_MS 250
+#define DEFERENCE_MS 2000 /* of a failing host to the other standbys */
+#define SKEW_MAX_MS 40000 /* that a failing host waits for */
+#define WAIT_MAX_MS 50000 /* a pass must end before the next one */
+#define RECENT_MS (60000 + ROLE_HEAD_START_MS)
+
+bool
+role_is_claimed(const struct roster *r, int64_t minute)
+{
+	bool recent = r->updated <= r->now && r->now - r->updated < RECENT_MS;
+
+	return r->minute == minute || (r->minute > minute && recent);
+}
+
+static bool
+is_failing(const struct roster_host *h)
+{
+	return h->failures >= FAILURES_MAX;
+}
+
+static bool
+takes_part(const struct roster_host *h)
+{
+	return h->up && !h->legacy;
+}
+
+/* A failing host lets all sound ones go first, even if its clock is ahead. */
+static int64_t
+deference_ms(const struct roster *r, const struct roster_host *self)
+{
+	int64_t most = 0;
+
+	if (self == NULL || !is_failing(self))
+		return 0;
+	for (size_t i = 0; i < r->host_count; i++) {
+		const struct roster_host *h = &r->hosts[i];
+		int64_t lag = (h->seen - h->clock) - (self->seen - self->clock);
+		int64_t ms =
+		    DEFERENCE_MS + deadline_min(lag > 0 ? lag : 0, SKEW_MAX_MS);
+
+		if (takes_part(h) && !is_failing(h) && ms > most)
+			most = ms;
+	}
+	return most;
+}
+
+/* For how long the active host has kept this pass waiting. */
+static int64_t
+silence_ms(const struct role_facts *f)
+{
+	const struct roster *r = f->roster;
+
+	if (role_is_claimed(r, f->minute) && r->updated <= r->now)
+		return r->now - r->updated;
+	return f->waited_ms;
+}
+
+/* After an outage all hosts have expired, and that alone must move nothing. */
+static bool
+is_abandoned(const struct roster *r, int64_t minute)
+{
+	const struct roster_host *active = roster_find(r, r->active);
+
+	return (active == NULL || !takes_part(active)) && r->missed != 0 &&
+	       r->missed < minute;
+}
+
+struct role
+role_decide(const struct role_facts *f)
+{
+	const struct roster *r = f->roster;
+	bool vacant = r->active[0] == '\0';
+	bool served = role_is_claimed(r, f->minute) && r->progress.dispatched;
+	int64_t deference = deference_ms(r, roster_find(r, f->self));
+	int64_t left = ROLE_HEAD_START_MS + deference - silence_ms(f);
+	int64_t poll =
+	    f->waited_ms > FIRST_POLL_MS ? f->waited_ms : FIRST_POLL_MS;
+
+	if (strcmp(r->active, f->self) == 0)
+		return (struct role){ .kind = r->minute == f->minute
+						  ? ROLE_ACTIVE
+						  : ROLE_TAKE_OVER };
+	if (deference == 0 &&
+	    (vacant || (!f->due && is_abandoned(r, f->minute))))
+		return (struct role){ .kind = ROLE_TAKE_OVER };
+	if (served || !f->due || f->waited_ms >= WAIT_MAX_MS)
+		return (struct role){ .kind = ROLE_STANDBY };
+	if (left <= 0)
+		return (struct role){ .kind = ROLE_TAKE_OVER };
+	return (struct role){ ROLE_WAIT, deadline_min(poll, left) };
+}
+
+/* rules.md: a failing host hands over */
+const struct roster_host *
+role_successor(const struct roster *r, const char *self)
+{
+	const struct roster_host *own = roster_find(r, self), *best = NULL;
+
+	if (own == NULL || !own->active || !is_failing(own))
+		return NULL;
+	for (size_t i = 0; i < r->host_count; i++) {
+		const struct roster_host *h = &r->hosts[i];
+		bool may_do_better = !is_failing(h) || h->excused ||
+				     h->succeeded > own->succeeded;
+
+		if (h != own && takes_part(h) && may_do_better &&
+		    (best == NULL || h->failures < best->failures))
+			best = h;
+	}
+	return best;
+}

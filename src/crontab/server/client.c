@@ -1,0 +1,135 @@
+/* SPDX-License-Identifier: MIT */
+#include "crontab/server/client.h"
+
+#include <stdio.h>
+
+#include "crontab/plan/host.h"
+#include "redis/session/session.h"
+
+#define NOTIFY_PATIENCE (2000 * DEADLINE_MS)
+
+void
+client_begin(struct client *client, const struct crontab *c, int64_t minute)
+{
+	client->self = host_describe(c, client->call);
+	client->minute = minute;
+	client->roster.name = client->call->name;
+	roster_free(&client->roster);
+	client->failed = false;
+	client->failure.status = STATUS_OK;
+}
+
+bool
+client_lacks_memory(struct client *client)
+{
+	failure_set(&client->failure, STATUS_OS, "out of memory");
+	client->failed = true;
+	return false;
+}
+
+static bool
+open_server(struct client *client)
+{
+	const struct job_spec *defaults = &client->call->defaults;
+	struct session_settings settings =
+	    connection_settings(&defaults->server, defaults->lock.terms.io);
+
+	if (client->server.session != NULL)
+		return true;
+	snprintf(client->pattern, sizeof(client->pattern), "%s/*",
+	    client->call->name);
+	settings.name = client->pattern;
+	settings.with = defaults->lock.with;
+	settings.with_count = defaults->lock.with_count;
+	settings.globs = true;
+	client->server =
+	    (struct operator){ .backend = defaults->server.backend };
+	if (operator_open(&client->server, &settings, NULL) == -1)
+		return client_lacks_memory(client);
+	operator_interrupt(&client->server, client->interrupt_fd);
+	return true;
+}
+
+static bool
+record(struct client *client, enum result result, const struct failure *f)
+{
+	if (result != RESULT_OK && result != RESULT_INTERRUPTED)
+		client->failure = *f;
+	client->failed |= result != RESULT_OK;
+	return result == RESULT_OK;
+}
+
+static enum result
+send_request(struct client *client, struct roster_request q, struct failure *f)
+{
+	q.self = &client->self;
+	q.minute = client->minute;
+	return operator_roster(&client->server, &q, &client->roster, f);
+}
+
+bool
+client_ask(struct client *client, struct roster_request q)
+{
+	struct failure f;
+
+	return open_server(client) &&
+	       record(client, send_request(client, q, &f), &f);
+}
+
+bool
+client_notify(struct client *client, struct roster_request q)
+{
+	struct failure ignored;
+	enum result result;
+	int64_t usual;
+
+	if (!open_server(client))
+		return false;
+	usual = client->server.connect_ns;
+	client->server.connect_ns = deadline_min(usual, NOTIFY_PATIENCE);
+	result = send_request(client, q, &ignored);
+	client->server.connect_ns = usual;
+	if (result != RESULT_OK)
+		client_disconnect(client);
+	return result == RESULT_OK;
+}
+
+/* In a cluster, the node that has failed may be the only one that is down. */
+static bool
+may_answer(const struct client *client)
+{
+	const struct session *s = client->server.session;
+
+	return client->failure.status != STATUS_UNAVAILABLE ||
+	       (session_may_move(s) && session_answered(s));
+}
+
+bool
+client_enlist(struct client *client, struct roster_job *jobs, size_t count)
+{
+	struct roster_jobs requests = { .roster = &client->roster,
+		.host = roster_host_name(&client->self),
+		.minute = client->minute,
+		.all = jobs,
+		.count = count };
+	struct failure f;
+
+	if (count == 0)
+		return true;
+	return open_server(client) && may_answer(client) &&
+	       record(
+		   client, operator_enlist(&client->server, &requests, &f), &f);
+}
+
+void
+client_disconnect(struct client *client)
+{
+	operator_close(&client->server);
+}
+
+void
+client_free(struct client *client)
+{
+	client_disconnect(client);
+	roster_free(&client->roster);
+}

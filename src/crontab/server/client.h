@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * This host's connection to the roster of its crontab.
+ *
+ * Steps of use: fill the first two members of a zeroed struct; for each pass,
+ * client_begin() and then any requests; client_free().
+ */
+#ifndef CRONTAB_CLIENT_H
+#define CRONTAB_CLIENT_H
+
+#include "base/failure.h"
+#include "crontab/parse/call.h"
+#include "crontab/parse/crontab.h"
+#include "crontab/plan/due.h"
+#include "lock/operator.h"
+
+struct client {
+	const struct crontab_call *call;
+	int interrupt_fd; /* ends a request */
+
+	struct roster_host self;
+	int64_t minute;		/* of the latest pass */
+	struct roster roster;	/* as of the latest reply */
+	bool failed;		/* a request has; or it was interrupted */
+	struct failure failure; /* why, if its status is set */
+	struct operator server; /* stays connected while nothing starts */
+	char pattern[LIMIT_NAME + sizeof("/*")]; /* for advice on permissions */
+};
+
+void client_begin(
+    struct client *client, const struct crontab *c, int64_t minute);
+/* These two return whether all was answered.  Q needs no self or minute. */
+bool client_ask(struct client *client, struct roster_request q);
+bool client_enlist(
+    struct client *client, struct roster_job *jobs, size_t count);
+/* As client_ask(), but it gives up soon, and that is no failure of the pass. */
+bool client_notify(struct client *client, struct roster_request q);
+/* Record the lack of memory as the failure of the pass.  Returns false. */
+bool client_lacks_memory(struct client *client);
+/* The next request connects again. */
+void client_disconnect(struct client *client);
+void client_free(struct client *client);
+
+#endif

@@ -1,0 +1,99 @@
+/* SPDX-License-Identifier: MIT */
+#include "crontab/server/upgrade.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/message.h"
+#include "crontab/plan/catalog.h"
+#include "crontab/plan/host.h"
+
+#define HASH_DIGITS 10 /* name.c */
+
+static bool
+is_generated(const char *name)
+{
+	const char *dash = strrchr(name, '-');
+
+	return dash != NULL && strlen(dash + 1) == HASH_DIGITS &&
+	       strspn(dash + 1, "0123456789abcdef") == HASH_DIGITS;
+}
+
+bool
+upgrade_catalog(
+    struct client *client, const struct crontab *file, struct text *catalog)
+{
+	struct text *watched = &client->roster.watched;
+	struct roster_job *jobs;
+	char *rest, *name;
+	size_t count = 0;
+
+	if (!client_ask(
+		client, (struct roster_request){ .operation = ROSTER_WATCHED }))
+		return false;
+	jobs = calloc(host_count(text_string(watched)) + 1, sizeof(*jobs));
+	if (jobs == NULL)
+		return client_lacks_memory(client);
+	for (rest = watched->data; (name = strsep(&rest, "\n")) != NULL;)
+		if (is_generated(name) && crontab_find(file, name) == NULL)
+			jobs[count++] = (struct roster_job){ .name = name,
+				.action = ROSTER_DESCRIBE };
+	(void)client_enlist(client, jobs, count);
+	for (size_t i = 0; i < count; i++) {
+		if (jobs[i].carried.len > 0)
+			catalog_add(
+			    catalog, jobs[i].name, jobs[i].carried.data);
+		text_free(&jobs[i].carried);
+	}
+	free(jobs);
+	text_free(watched);
+	return !catalog->failed || client_lacks_memory(client);
+}
+
+/*
+ * An expired host counts until a visit removes it, since all hosts expire in an
+ * outage.  So does this host's own last pass with 1.3.0: the catalog must get
+ * the generated names before their counterparts can be found.
+ */
+static const struct roster_host *
+find_legacy_host(const struct roster *r)
+{
+	for (size_t i = 0; i < r->host_count; i++)
+		if (r->hosts[i].legacy)
+			return &r->hosts[i];
+	return NULL;
+}
+
+/* Whether only 1.3.0 finds one of NAMES in FILE.  This splits NAMES. */
+static bool
+has_legacy_name(char *names, const struct crontab *file)
+{
+	const char *name;
+
+	while ((name = strsep(&names, "\n")) != NULL)
+		if (crontab_find(file->legacy, name) != NULL &&
+		    crontab_find(file, name) == NULL)
+			return true;
+	return false;
+}
+
+const struct crontab *
+upgrade_choose_file(
+    struct client *client, const struct crontab *file, int64_t minute)
+{
+	const struct roster_request q = { .operation = ROSTER_WATCHED };
+	const struct roster_host *host;
+
+	if (file->legacy == NULL)
+		return file;
+	client_begin(client, file, minute);
+	host =
+	    client_notify(client, q) ? find_legacy_host(&client->roster) : NULL;
+	if (host == NULL || !has_legacy_name(client->roster.watched.data, file))
+		return file;
+	message_note(client->call->name,
+	    "host %s made its last pass with netflock 1.3.0, so a "
+	    "'# netflock:' counts only directly before its job",
+	    roster_host_name(host));
+	return file->legacy;
+}

@@ -1,0 +1,116 @@
+-- SPDX-License-Identifier: MIT
+-- enlist ACTION SCHEDULE MINUTE [REVISION TEXT]: define, move or drop the job KEYS[1] of a crontab, and
+-- report what a call for its due time would find, without making one (protocol.md, "Crontabs").
+-- lock/roster_jobs.h describes the actions.  TEXT is the state to import, or else the crontab's pause.
+
+local calls = require('calls')
+local claims = require('claims')
+local clock = require('clock')
+local jobs = require('jobs')
+local resharding = require('resharding')
+local schedules = require('schedules')
+
+local MINUTE = 60000
+local now, action, host_minute = clock.now, ARGV[1], tonumber(ARGV[3] or '') or 0
+local revision, text = tonumber(ARGV[4] or '') or 0, ARGV[5] or ''
+
+-- A host that is a moment ahead of the server has begun the next minute already.
+local function this_minute()
+  local minute = now - now % MINUTE
+  return host_minute > minute and minute + MINUTE or minute
+end
+
+-- Store the definition of CALL, unless ACTION keeps another.  Returns the time before which nothing
+-- is due (rules.md: nothing old starts).
+local function define(call)
+  local job, is_new = call.job, not jobs.schedule(KEYS[1]).is_defined
+  local since, attempts = job.definition.since or 0, job.definition.attempts or 1
+  local restarts = is_new or since > now + MINUTE
+  if not restarts and call.definition.rule == job.definition.rule and call.attempts == attempts then return since end
+  local rules = require('rules')
+  local new, old = rules.decode(call.definition.rule), rules.decode(job.definition.rule)
+  local replaces = action == 'replace' or action == 'amend' and new.expressions >= old.expressions
+  if not restarts and not replaces then return since end
+  local revives_failure = call.attempts > attempts and calls.used_attempts(call) >= attempts
+  if restarts or new.times ~= old.times then
+    since = this_minute()
+    if job.last.count == 0 then job.last = nil end
+    schedules.begin_if_needed(job, since)
+  elseif revives_failure and now > job.last.due + new.grace then
+    since = math.max(since, job.last.due + 1)
+  end
+  job.definition = {rule = call.definition.rule, host = call.host, since = since, attempts = call.attempts}
+  schedules.write(job)
+  if is_new then require('lifecycle').listed(job.key) end
+  return since
+end
+
+local function state_of(call)
+  -- As for a sharer, since no lock keeps this request away from a running attempt.
+  local refusal = claims.refusal(call, {id = '?', limit = 0})
+  local word = refusal and refusal[1]
+  if word == 'ahead' then return 'unclaimed' end  -- the run reports the clock
+  local was_attempted = call.verdict.previous and call.verdict.previous.count > 0
+  if not was_attempted then return word == 'claimed' and 'done' or word or 'unclaimed' end
+  if not refusal then return claims.own_programs(call) and 'failed-here' or 'failed' end
+  -- rules.md: a stopped attempt
+  local last = call.job.last
+  local may_be_stopped = call.attempts > 1 and last.status == '-' and require('holders').is_running(KEYS[1], last.id)
+  return (call.verdict.may_retry or may_be_stopped) and 'open' or 'done'
+end
+
+local function answer(call)
+  local stored = jobs.schedule(KEYS[1])
+  local is_new, is_blocked = not stored.is_defined, call.job.last.id:find('moved:', 1, true)
+  if action == 'ask' and is_new and stored.text then return 'done' end
+  local may_unblock = action == 'replace' or action == 'amend'
+  if is_blocked and not (may_unblock and require('crontab/transfers').unblock(call.job, revision)) then return 'done' end
+  local since = define(call)
+  if text ~= '' then require('crontab/apply_pause')(KEYS[1], text, is_new) end
+  if call.due < since then return 'done' end
+  call.definition = call.job.definition
+  return state_of(call)
+end
+
+-- The actions that define nothing.  JOB is nil if it is damaged; then it has no state to move.
+local actions = {}
+
+function actions.drop()
+  require('lifecycle').drop(KEYS[1])
+  return 'done'
+end
+
+function actions.shelve(job)
+  if job then require('crontab/transfers').mark(job) end
+  return actions.drop()
+end
+
+function actions.export(job)
+  if not job then return 'done', '' end
+  local counterpart = {due = calls.decode(ARGV[2]).due, overlaps = action == 'export_shared'}
+  local state = require('crontab/transfers').export(job, counterpart, this_minute(), revision)
+  if state then return 'done', state end
+  return counterpart.due > job.last.due and 'unclaimed' or 'open'
+end
+actions.export_shared = actions.export
+
+function actions.import(job)
+  return (not job or text == '' or require('crontab/transfers').import(job, text, revision)) and 'done' or 'open'
+end
+
+function actions.describe(job)
+  return 'done', job and require('rules').decode(job.definition.rule).schedule
+end
+
+function actions.running(job)
+  local claimed_here = job and job.caller and job.caller.host == calls.decode(ARGV[2]).host
+  local may_run = claimed_here and (job.last.status == '-' or job.limit ~= 1)
+  return may_run and require('crontab/transfers').is_in_use(KEYS[1]) and 'open' or 'done'
+end
+
+local refusal = clock.refusal or resharding.refusal()
+if refusal then return refusal end
+if actions[action] then return {actions[action](schedules.read(KEYS[1]))} end
+local call, refused = calls.read(ARGV[2] or '')
+if not call then return refused.err and refused or {'unclaimed'} end  -- the run reports the damage
+return {answer(call)}

@@ -1,0 +1,38 @@
+-- SPDX-License-Identifier: MIT
+-- The codec of the roster's field `state` (protocol.md, "Crontabs").  A damaged one starts anew.
+
+local fields = require('crontab/fields')
+local now = require('clock').now
+
+local NUMBERS = {'revision', 'minute', 'updated', 'served', 'retries', 'leftovers', 'missed', 'claimed', 'settled',
+  'extras', 'differs'}
+
+local states = {}
+
+-- rules.md: a claim from the future
+function states.is_too_far_ahead(time)
+  return time > now + 600000
+end
+
+function states.read()
+  local numbers, host, version, synced = fields.get('state'):match('^([%d ]+)\n([^\n]*)\n([^\n]*)\n([^\n]*)')
+  local state = {host = host or '', version = version or '', synced = synced or ''}
+  local next_number = (numbers or ''):gmatch('%d+')
+  for _, name in ipairs(NUMBERS) do state[name] = tonumber(next_number() or 0) end
+  -- rules.md: a clock set back
+  if states.is_too_far_ahead(state.claimed) then state.claimed = 0 end
+  if state.settled > now then state.settled = 0 end
+  return state
+end
+
+function states.encode(state)
+  local numbers = {}
+  for i, name in ipairs(NUMBERS) do numbers[i] = state[name] end
+  return table.concat({table.concat(numbers, ' '), state.host, state.version, state.synced}, '\n')
+end
+
+function states.write(state)
+  fields.set('state', states.encode(state))
+end
+
+return states

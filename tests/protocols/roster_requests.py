@@ -20,7 +20,7 @@ class RosterRequests:
         self.versions = dict.fromkeys(HOSTS, 'a.0')
         self.revision, self.updated = 0, 0
         self.weights = {self.visit: 6, self.synchronize: 4, self.operate: 12, self.edit: 1, self.wait: 3,
-                        self.fault: self.pick(0, 1)}
+                        self.inspect: 2, self.fault: self.pick(0, 1)}
         self.visit()
 
     def pick(self, *values):
@@ -62,6 +62,9 @@ class RosterRequests:
             take, take, progress, progress, ('read',), ('watched',), ('leave',), ('hand_over', self.pick(*HOSTS)),
             ('report', self.pick('+0', '-0', '+0-1', '-0-1')), ('findings', 16 * self.pick('a', 'b')),
             ('pause', self.pick(0, 2 * MINUTE), 'root@adm\nwhy')))
+
+    def inspect(self):
+        self.send('roster', [KEY], (self.pick('read', 'watched'), '', '', 0))
 
     def edit(self):
         self.versions[self.host] = self.pick(*NAMES)

@@ -17,7 +17,7 @@ end
 function fields.set(name, text)
   if fields.find(name) == text then return end
   -- This must be the first write (rules.md: a full server).
-  is_prolonged = is_prolonged or redis.call('PEXPIRE', KEYS[1], require('retention_other').ROSTER) == 1
+  if not is_prolonged then is_prolonged = redis.call('PEXPIRE', KEYS[1], require('retention_other').ROSTER) == 1 end
   redis.call('HSET', KEYS[1], name, text)
   cache[name] = text
 end
@@ -25,6 +25,12 @@ end
 function fields.delete(name)
   redis.call('HDEL', KEYS[1], name)
   cache[name] = false
+end
+
+-- How CONDITION is stored and sent.
+function fields.flag(condition)
+  if condition then return 1 end
+  return 0
 end
 
 return fields

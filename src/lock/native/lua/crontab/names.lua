@@ -1,62 +1,61 @@
 -- SPDX-License-Identifier: MIT
--- The roster's fields `names:VERSION` and `watched`, which find the jobs that no file lists any more.
--- Each has a line for each job.
+-- The roster's lists of job names, which find the jobs that no file lists any more.  The field
+-- `names:VERSION` has those of one version, and `watched` those of all.  Each name is a line.
 
 local fields = require('crontab/fields')
 local versions = require('crontab/versions')
 
-local listings = {}
+local names = {}
 
--- The lines of NAMES that OTHERS does not have.
-local function without(names, others)
+-- The lines of LIST that OTHERS does not have.
+local function without(list, others)
   local known = {}
   for line in others:gmatch('[^\n]+\n') do known[line] = '' end
-  return (names:gsub('[^\n]+\n', known))
+  return (list:gsub('[^\n]+\n', known))
 end
 
-function listings.store(version, names)
+function names.store(version, list)
   if fields.find('names:' .. version) then return end
-  local watched = fields.get('watched')
-  fields.set('names:' .. version, names)
-  fields.set('watched', watched .. without(names, watched))
+  local all = fields.get('watched')
+  fields.set('names:' .. version, list)
+  fields.set('watched', all .. without(list, all))
 end
 
 -- Whether all live versions have sent their names.
-function listings.are_complete()
+function names.are_complete()
   for _, version in ipairs(versions.live()) do
     if not fields.find('names:' .. version) then return false end
   end
   return true
 end
 
--- The watched jobs that no live version lists (rules.md: a listed job is watched).
-function listings.unlisted()
-  -- netflock 1.3.0 removes a job from `watched`, but not from the catalog.
-  local watched, cataloged = fields.get('watched'), fields.get('catalog'):gsub('%d %d %x+ %x+ %x+ %x+ ([^\n]*\n)', '%1')
-  watched = watched .. without(cataloged, watched)
-  for _, version in ipairs(versions.live()) do
-    local listed = not version:find('?', 1, true) and fields.find('names:' .. version)
-    if not listed then return '' end
-    watched = without(watched, listed)
+-- The jobs that no live version lists (rules.md: a listed job is watched).
+function names.unlisted()
+  local lists = {}
+  for i, version in ipairs(versions.live()) do
+    lists[i] = fields.find('names:' .. version)
+    if not lists[i] or version:find('?', 1, true) then return '' end
   end
-  return watched
+  -- netflock 1.3.0 removes a job from `watched`, but not from the catalog.
+  local all, cataloged = fields.get('watched'), fields.get('catalog'):gsub('%d %d %x+ %x+ %x+ %x+ ([^\n]*\n)', '%1')
+  return without(all .. without(cataloged, all), table.concat(lists, '\n'))
 end
 
 -- The jobs of the versions other than OWN.  A host with netflock 1.3.0 is no standby: it runs all its jobs.
-function listings.of_standbys(own)
-  local members, is_excluded, names = require('crontab/hosts').read(), {[own] = true}, {}
+function names.of_standbys(own)
+  local is_standby, is_excluded, lists = {}, {[own] = true}, {}
+  for _, entry in ipairs(require('crontab/hosts').main) do is_standby[entry.name] = entry.version ~= nil end
   for _, host in ipairs(versions.hosts) do
-    local is_member = members[host.name] and members[host.name].expires == host.expires
-    if not is_member then is_excluded[host.version] = true end
+    if not is_standby[host.name] then is_excluded[host.version] = true end
   end
   for _, version in ipairs(versions.live()) do
-    if not is_excluded[version] then names[#names + 1] = fields.get('names:' .. version) end
+    if not is_excluded[version] then lists[#lists + 1] = fields.get('names:' .. version) end
   end
-  return table.concat(names)
+  return table.concat(lists)
 end
 
-function listings.forget(dropped)
+function names.forget(dropped)
   fields.set('watched', without(fields.get('watched'), dropped))
 end
 
-return listings
+return names

@@ -3,8 +3,8 @@
 -- (protocol.md, "Crontabs").  It is one key, so a moving slot cannot split it.  lock/roster.h
 -- describes the operations.
 --
--- Reply: 'ok' or 'stale', the time, whether the catalog is in sync with VERSION, the fields `state`,
--- `hosts`, `members` and `pause`, and then the results of the operation.
+-- Reply: 'ok' or 'stale', the time, whether the catalog is in sync with VERSION, the field `state`, two
+-- texts about the hosts (views.lua), the field `pause`, and then the results of the operation.
 
 local clock = require('clock')
 
@@ -15,7 +15,7 @@ local kind = redis.call('TYPE', key).ok
 if kind ~= 'hash' and kind ~= 'none' then return {'foreign', key, kind} end
 
 local fields = require('crontab/fields')
-local members = require('crontab/hosts')
+local hosts = require('crontab/hosts')
 local states = require('crontab/state')
 local versions = require('crontab/versions')
 
@@ -41,13 +41,21 @@ local function claim_minute()
   set_active(host, version)
   if not is_in_sync() then state.synced = '' end
   if state.minute ~= minute then state.retries, state.leftovers = 0, 0 end
-  state.minute, state.updated, state.served, state.missed = minute, now, 0, 0
+  state.minute, state.updated, state.dispatched, state.missed = minute, now, 0, 0
 end
 
 -- A deployment may change the path of the file, so only the name of the host counts in a new minute.
 local function has_head_start()
-  local has_same_name = state.host:match(' .*') == host:match(' .*')
-  return state.revision == 0 or state.host == host or has_same_name and state.minute ~= minute
+  if state.revision == 0 or state.host == host then return true end
+  return state.minute ~= minute and state.host:match(' .*') == host:match(' .*')
+end
+
+local function note_agreement(content)
+  if hosts.agree_on(content) then
+    state.differs = 0
+  elseif state.differs == 0 or state.differs > now then
+    state.differs = now
+  end
 end
 
 function operations.read() end
@@ -57,33 +65,39 @@ function operations.watched()
 end
 
 function operations.visit(life, content, about, latest_due, latest_retryable)
-  if state.revision == 0 then state.settled = versions.settled_by_1_3() end
-  if versions.renew(host, version, now + life) then state.synced = '' end
-  local agree = members.renew(host, now + life, content, about)
-  state.differs = agree and 0 or state.differs > 0 and math.min(state.differs, now) or now
+  local visitor = {name = host, version = version, expires = now + life, presence = 'up', content = content,
+    about = now .. ' ' .. about}
+  if state.revision == 0 then state.retry_from = versions.legacy_retry_from() end
+  if hosts.renew(visitor, has_head_start(), state) then state.synced = '' end
+  note_agreement(content)
   if states.is_too_far_ahead(minute) then return STALE end
   if has_head_start() then
     claim_minute()
-    local is_idle = tonumber(latest_due) < state.claimed and tonumber(latest_retryable) < state.settled
-    state.served = is_idle and is_in_sync() and 1 or 0
+    local is_idle = tonumber(latest_due) < state.start_from and tonumber(latest_retryable) < state.retry_from
+    state.dispatched = fields.flag(is_idle and is_in_sync())
   elseif state.minute ~= minute and (state.missed == 0 or state.missed > minute) then
     state.missed = minute
   end
-  return {(is_in_sync() or fields.find('names:' .. version)) and 1 or 0}
+  return {fields.flag(is_in_sync() or hosts.is_version_omitted(host, version) or fields.find('names:' .. version))}
 end
 
 function operations.take(revision, updated)
   if state.revision ~= tonumber(revision) or state.updated ~= tonumber(updated) then return STALE end
+  hosts.promote(host)
   claim_minute()
 end
 
-function operations.list(names)
-  local listings = require('crontab/names')
-  listings.store(version, names)
-  -- Comparing lists of names is slow, so a standby gets the result only if it can need it.
-  if state.host ~= host and state.extras == 0 then return {fields.get('catalog')} end
-  local stamp = listings.are_complete() and versions.stamp(version) or '-'
-  return {fields.get('catalog'), listings.unlisted(), state.host == host and listings.of_standbys(version) or '', stamp}
+function operations.list(list)
+  local names, of_standbys, stamp = require('crontab/names'), '', '-'
+  if not hosts.is_version_omitted(host, version) then names.store(version, list) end
+  if state.host == host then
+    hosts.rebalance(state)  -- older releases change the main list without that
+    of_standbys = names.of_standbys(version)
+  elseif state.extras == 0 then
+    return {fields.get('catalog')}  -- comparing the names is slow, and this standby cannot need the result
+  end
+  if names.are_complete() then stamp = versions.stamp(version) end
+  return {fields.get('catalog'), names.unlisted(), of_standbys, stamp}
 end
 
 function operations.store(revision, extras, catalog)
@@ -91,6 +105,7 @@ function operations.store(revision, extras, catalog)
     state.synced = ''  -- the active host must undo the transfers of this pass
     return STALE
   end
+  hosts.promote(host)  -- its jobs must not count as unlisted
   fields.set('catalog', catalog)
   state.extras = tonumber(extras)
   revise()
@@ -98,30 +113,31 @@ end
 
 function operations.synced(stamp, dropped)
   local is_current = state.host == host and state.version == version and stamp == versions.stamp(version)
-  state.synced = is_current and stamp or ''
+  if is_current then state.synced = stamp else state.synced = '' end
   if dropped == '' then return end
   -- A version that has arrived meanwhile may list a job that was dropped.
   if is_current then require('crontab/names').forget(dropped) else versions.invalidate(versions.live()) end
 end
 
-function operations.progress(served, retries, leftovers, claimed, settled)
+function operations.progress(dispatched, retries, leftovers, start_from, retry_from)
   if state.host ~= host or state.version ~= version or state.minute ~= minute then return STALE end
   state.updated = now
-  if served == '0' then return end
-  state.served, state.leftovers, state.claimed = 1, tonumber(leftovers), tonumber(claimed)
+  if dispatched == '0' then return end
+  state.dispatched, state.leftovers, state.start_from = 1, tonumber(leftovers), tonumber(start_from)
   state.retries = math.max(state.retries, tonumber(retries))
   -- The active host cannot tell whether the jobs of other hosts need a retry.
-  if state.extras == 0 then state.settled = math.max(state.settled, math.min(tonumber(settled), now)) end
+  if state.extras == 0 then state.retry_from = math.max(state.retry_from, math.min(tonumber(retry_from), now)) end
 end
 
 function operations.report(results)
-  members.count(host, results)
+  hosts.count(host, results, state)
   if results:find('-', 1, true) then state.retries = 1 end
 end
 
 function operations.hand_over(successor)
   if state.host ~= host then return STALE end
-  members.change(successor, {failures = 0, job = '-'})
+  hosts.promote(successor)
+  hosts.change(successor, {failures = 0, job = '-'}, state)
   set_active(successor, '')
 end
 
@@ -133,13 +149,23 @@ function operations.findings(hash)
 end
 
 function operations.leave()
-  members.change(host, {presence = 'left'})
+  hosts.change(host, {presence = 'left'}, state)
   if state.host == host then set_active('', '') end
 end
 
 function operations.pause(ms, by)
   fields.set('pause', now .. ' ' .. now + ms .. '\n' .. by)
   return operations.watched()
+end
+
+-- A failing host compares itself with the others, and `watched` also serves to find hosts with netflock 1.3.0.
+local function show_hosts(operation)
+  local views = require('crontab/views')
+  if host == '' then return views.all() end
+  local own = hosts.find(host)
+  local has_failures = own and own.failures > 0
+  if has_failures or operation == operations.watched then return views.main(host) end
+  return views.of_pass(host, version, state.host)
 end
 
 local operation = operations[ARGV[1]]
@@ -150,5 +176,7 @@ if kind == 'hash' or operation == operations.visit then
   results = operation(unpack(ARGV, 5)) or {}
   if operation ~= operations.read and operation ~= operations.watched then states.write(state) end
 end
-return {results == STALE and 'stale' or 'ok', now, is_in_sync() and 1 or 0, states.encode(state),
-  fields.get('hosts'), fields.get('members'), fields.get('pause'), unpack(results)}
+local word, host_lines, entry_lines = 'ok', show_hosts(operation)
+if results == STALE then word = 'stale' end
+return {word, now, fields.flag(is_in_sync()), states.encode(state), host_lines, entry_lines, fields.get('pause'),
+  unpack(results)}

@@ -4,8 +4,8 @@
 local fields = require('crontab/fields')
 local now = require('clock').now
 
-local NUMBERS = {'revision', 'minute', 'updated', 'served', 'retries', 'leftovers', 'missed', 'claimed', 'settled',
-  'extras', 'differs'}
+local NUMBERS = {'revision', 'minute', 'updated', 'dispatched', 'retries', 'leftovers', 'missed', 'start_from',
+  'retry_from', 'extras', 'differs'}
 
 local states = {}
 
@@ -20,8 +20,8 @@ function states.read()
   local next_number = (numbers or ''):gmatch('%d+')
   for _, name in ipairs(NUMBERS) do state[name] = tonumber(next_number() or 0) end
   -- rules.md: a clock set back
-  if states.is_too_far_ahead(state.claimed) then state.claimed = 0 end
-  if state.settled > now then state.settled = 0 end
+  if states.is_too_far_ahead(state.start_from) then state.start_from = 0 end
+  if state.retry_from > now then state.retry_from = 0 end
   return state
 end
 

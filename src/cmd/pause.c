@@ -96,7 +96,7 @@ pause_crontab(struct pausing *p, const char *name)
 	snprintf(by, sizeof(by), "%s\n%s", p->request.by,
 	    p->request.why != NULL ? p->request.why : "");
 	if (operator_roster(p->jobs.server, &request, &roster, &f) == RESULT_OK)
-		status = selection_add_watched(&p->jobs, &roster);
+		status = selection_add_crontab(&p->jobs, &roster);
 	else
 		status = cmd_fail(name, &f);
 	roster_free(&roster);

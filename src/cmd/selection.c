@@ -126,15 +126,14 @@ selection_find(struct selection *s, const struct query *q)
 }
 
 int
-selection_add_watched(struct selection *s, const struct roster *r)
+selection_add_crontab(struct selection *s, const struct roster *r)
 {
-	const char *line = text_string(&r->watched), *end;
 	size_t first = s->count;
 	char name[LIMIT_NAME + 1];
 
-	for (; (end = strchr(line, '\n')) != NULL; line = end + 1) {
-		int len = snprintf(name, sizeof(name), "%s/%.*s", r->name,
-		    (int)(end - line), line);
+	for (size_t i = 0; i < r->names.count; i++) {
+		int len = snprintf(
+		    name, sizeof(name), "%s/%s", r->name, r->names.all[i]);
 
 		if (len <= LIMIT_NAME)
 			add(s, name);

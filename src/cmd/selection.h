@@ -47,7 +47,7 @@ struct selection {
  */
 int selection_find(struct selection *s, const struct query *q);
 /* Then append the jobs that R watches, sorted.  It returns the same. */
-int selection_add_watched(struct selection *s, const struct roster *r);
+int selection_add_crontab(struct selection *s, const struct roster *r);
 void selection_free(struct selection *s);
 
 #endif

@@ -2,10 +2,8 @@
 #include "crontab/handover.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/message.h"
-#include "crontab/plan/host.h"
 #include "crontab/plan/role.h"
 
 #define REPORT_DELAY_MS 1000 /* results within this time share a request */
@@ -14,27 +12,24 @@
 static bool
 runs_nothing(struct client *client)
 {
+	struct lines *names = &client->roster.names;
 	struct roster_job *jobs;
-	char *rest, *name;
-	size_t count = 0;
 	bool idle;
 
-	if (!client_notify(
-		client, (struct roster_request){ .operation = ROSTER_WATCHED }))
+	if (!client_notify(client,
+		(struct roster_request){ .operation = ROSTER_READ_NAMES }))
 		return false;
-	jobs = calloc(host_count(text_string(&client->roster.watched)) + 1,
-	    sizeof(*jobs));
+	jobs = calloc(names->count + 1, sizeof(*jobs));
 	if (jobs == NULL)
 		return false;
-	rest = client->roster.watched.data;
-	while ((name = strsep(&rest, "\n")) != NULL && *name != '\0')
-		jobs[count++] = (struct roster_job){ .name = name,
+	for (size_t i = 0; i < names->count; i++)
+		jobs[i] = (struct roster_job){ .name = names->all[i],
 			.action = ROSTER_RUNNING };
-	idle = client_enlist(client, jobs, count);
-	for (size_t i = 0; i < count; i++)
+	idle = client_enlist(client, jobs, names->count);
+	for (size_t i = 0; i < names->count; i++)
 		idle &= jobs[i].state == ROSTER_DONE;
 	free(jobs);
-	text_free(&client->roster.watched);
+	lines_free(names);
 	return idle;
 }
 

@@ -18,7 +18,7 @@ struct passes {
 	bool outage;	       /* one has been logged */
 	bool has_roster;       /* the latest pass could use it */
 	int64_t report_at;     /* when the children's results are sent, or 0 */
-	int64_t former_minute; /* the last that another server has served */
+	int64_t former_minute; /* the last that used another server */
 };
 
 /* Returns without waiting for the jobs to end.  Failures have been printed. */

@@ -57,6 +57,14 @@ operator_sleep(const struct operator *a, const struct session *s, int64_t until)
 	return deadline_poll(fds, s != NULL, a->interrupt_fd, until) != -1;
 }
 
+void
+operator_renew_patience(struct operator *a)
+{
+	a->until = deadline_now() + a->connect_ns;
+	if (a->answered)
+		a->until += a->io_ns;
+}
+
 /*
  * Whether to ask, or ask again: until there is an answer, or time is up.
  * *RESULT is RESULT_PENDING at first, then that of the last request, and in the
@@ -66,9 +74,7 @@ static bool
 must_ask(struct operator *a, enum result *result)
 {
 	if (*result == RESULT_PENDING) {
-		a->until = deadline_now() + a->connect_ns;
-		if (a->answered)
-			a->until += a->io_ns;
+		operator_renew_patience(a);
 		a->backoff =
 		    backoff_start(LOCK_RETRY_FIRST, LOCK_RETRY_LIMIT / 2);
 	} else {

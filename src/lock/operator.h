@@ -65,6 +65,8 @@ struct operator {
 int operator_open(struct operator *a, const struct session_settings *settings,
     struct failure *f);
 void operator_close(struct operator *a);
+/* For a backend that has made progress: the time for retries begins anew. */
+void operator_renew_patience(struct operator *a);
 /* Calls end when FD is readable; -1 for never. */
 void operator_interrupt(struct operator *a, int fd);
 

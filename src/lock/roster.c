@@ -43,10 +43,10 @@ roster_free(struct roster *r)
 	text_free(&r->pause.text);
 	text_free(&r->pause.by);
 	text_free(&r->pause.why);
-	text_free(&r->watched);
+	lines_free(&r->names);
 	text_free(&r->catalog);
-	text_free(&r->unlisted);
-	text_free(&r->of_standbys);
+	lines_free(&r->unlisted);
+	lines_free(&r->of_standbys);
 	text_free(&r->stamp);
 	*r = (struct roster){ .name = r->name };
 }

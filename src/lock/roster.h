@@ -14,6 +14,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/lines.h"
 #include "base/text.h"
 #include "base/zone.h"
 
@@ -74,24 +75,26 @@ struct roster {
 	bool has_extras; /* the catalog has jobs that the active host lacks */
 	bool in_sync;	 /* all jobs are defined as the caller's version says */
 
-	bool listed; /* by a visit: the names of that version are stored */
+	bool needs_names; /* set by a visit: the caller owes ROSTER_LIST */
 
-	/* Only some operations set these.  Each has a line for each job. */
-	struct text watched;	 /* all that may be scheduled */
-	struct text catalog;	 /* crontab/plan/catalog.h */
-	struct text unlisted;	 /* those that no host lists */
-	struct text of_standbys; /* those of the standbys' other versions */
-	struct text stamp;	 /* one line: the versions that were compared */
+	/* Only some operations set these.  The lines are names of jobs. */
+	struct lines names;	  /* all that may be scheduled */
+	struct text catalog;	  /* crontab/plan/catalog.h */
+	struct lines unlisted;	  /* those that no host lists */
+	struct lines of_standbys; /* those of the standbys' other versions */
+	struct text stamp;	  /* the versions that were compared */
 };
 
-/* The words in quotes are members of the request, and those after "sets" of the
- * roster. */
+/*
+ * The words in quotes are members of the request, and those after "sets" of the
+ * roster.  Only a request without "self" gets all hosts (views.lua).
+ */
 enum roster_operation {
 	/* These need no "self", and the first two no permission to write. */
 	ROSTER_READ,
-	ROSTER_WATCHED, /* sets watched */
+	ROSTER_READ_NAMES, /* sets names */
 	/* For "ms", or resume if that is 0.  "text": BY, newline, WHY.  Sets
-	   watched. */
+	   names. */
 	ROSTER_PAUSE,
 
 	/*

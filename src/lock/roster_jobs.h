@@ -62,6 +62,8 @@ struct roster_jobs {
 	int64_t minute;		     /* of the pass */
 	struct roster_job *all;
 	size_t count;
+	void (*on_batch)(void *arg); /* called after each that is answered */
+	void *arg;
 	size_t next; /* where the backend goes on; it begins as 0 */
 };
 

@@ -83,7 +83,7 @@ MUTANTS = [
      ["cli/schedule: up to two seconds early"]),
     ("crontab: a due time is made up after its grace", "crontab/plan/due.c", "due_find", "clock.now - d.time <= terms->grace_ms", "true",
      ["cli/crontab_pass: within its grace"]),
-    ("crontab: all jobs get the same jitter", "crontab/pass.c", "find_due_times", "name_hash(job->name) +", "",
+    ("crontab: all jobs get the same jitter", "crontab/plan/planner.c", "planner_find_due_times", "name_hash(job->name) +", "",
      ["cli/crontab_pass: spreads jobs"]),
     ("crontab: no job sleeps for its jitter", "crontab/plan/due.c", "due_find", "= start - clock.now", "= 0",
      ["cli/crontab_pass: within the minute"]),

@@ -896,7 +896,9 @@ a_standby_starts_only_retries_leftovers_and_jobs_with_jitter(void **state)
 static const char *
 compare_with_catalog(const char *text, bool active)
 {
-	struct catalog_facts facts = { &c, text_string(&file), "", active };
+	struct catalog_facts facts = {
+		.file = &c, .stored = text_string(&file), .active = active
+	};
 	struct catalog catalog;
 
 	parse(text);

@@ -17,6 +17,7 @@ static const struct standby_case {
 	int64_t waited_ms, silent_ms, ahead_ms, failures;
 	enum role_kind role;
 	bool idle, claimed, dispatched, vacant, expired, missed;
+	bool working; /* on an earlier minute */
 } standby_cases[] = {
 	{ .waited_ms = 4999, .role = ROLE_WAIT },
 	{ .waited_ms = 5000, .role = ROLE_TAKE_OVER },
@@ -24,6 +25,23 @@ static const struct standby_case {
 	{ .claimed = true, .dispatched = true, .role = ROLE_STANDBY },
 	{ .claimed = true, .waited_ms = 9000, .role = ROLE_WAIT },
 	{ .claimed = true, .silent_ms = 5000, .role = ROLE_TAKE_OVER },
+	{ .working = true,
+	    .waited_ms = 9000,
+	    .silent_ms = 4999,
+	    .role = ROLE_WAIT },
+	{ .working = true,
+	    .waited_ms = 9000,
+	    .silent_ms = 5000,
+	    .role = ROLE_TAKE_OVER },
+	{ .working = true,
+	    .waited_ms = 5000,
+	    .silent_ms = -1,
+	    .role = ROLE_TAKE_OVER },
+	{ .working = true,
+	    .idle = true,
+	    .expired = true,
+	    .missed = true,
+	    .role = ROLE_STANDBY },
 	{ .vacant = true, .role = ROLE_TAKE_OVER },
 	{ .expired = true, .role = ROLE_WAIT },
 	{ .idle = true, .expired = true, .role = ROLE_STANDBY },
@@ -57,7 +75,9 @@ a_standby_waits_for_the_head_start_if_something_is_due(void **state)
 			.host_count = 2,
 			.active = { row->vacant ? '\0' : 'a' },
 			.minute = row->claimed ? NOW : NOW - 2 * MINUTE,
-			.updated = NOW - row->silent_ms,
+			.updated =
+			    NOW - (row->claimed || row->working ? row->silent_ms
+								: MINUTE),
 			.missed = row->missed ? NOW - MINUTE : NOW,
 			.progress.dispatched = row->dispatched };
 		struct role_facts facts = { .roster = &r,

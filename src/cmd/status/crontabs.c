@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "base/limits.h"
-#include "base/span.h"
 #include "cmd/status/view.h"
 #include "lock/backend.h"
 
@@ -39,18 +38,15 @@ enum result
 crontabs_each_job(struct operator* server, const struct roster *roster,
     void (*each)(void *arg, const struct view *v), void *arg, struct failure *f)
 {
-	struct span left = span_of(text_string(&roster->watched));
-
 	server->summaries = true;
-	for (; left.len > 0; left = span_from(left, 1)) {
-		struct span job = span_until(left, "\n", &left);
+	for (size_t i = 0; i < roster->names.count; i++) {
 		char name[LIMIT_NAME + 1];
 		struct snapshot lock;
 		enum result result;
 		struct view v;
 
-		snprintf(name, sizeof(name), "%s/%.*s", roster->name,
-		    (int)job.len, job.at);
+		snprintf(name, sizeof(name), "%s/%s", roster->name,
+		    roster->names.all[i]);
 		result = operator_inspect(server, name, 0, &lock, f);
 		if (result != RESULT_OK)
 			return result;

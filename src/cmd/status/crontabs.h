@@ -15,7 +15,7 @@ struct view;
  */
 enum result crontabs_read(struct operator* server,
     enum roster_operation operation, struct roster *roster, struct failure *f);
-/* Call EACH for the jobs of a roster that was read with ROSTER_WATCHED. */
+/* Call EACH for the jobs of a roster that was read with ROSTER_READ_NAMES. */
 enum result crontabs_each_job(struct operator* server,
     const struct roster *roster, void (*each)(void *arg, const struct view *v),
     void *arg, struct failure *f);

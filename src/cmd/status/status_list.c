@@ -239,7 +239,8 @@ list_literal(struct status_list *l, const struct view *v, struct failure *f)
 	enum result result = RESULT_OK;
 
 	if (view_is_unknown(v) && !only_echoes)
-		result = crontabs_read(l->server, ROSTER_WATCHED, &roster, f);
+		result =
+		    crontabs_read(l->server, ROSTER_READ_NAMES, &roster, f);
 	if (result == RESULT_OK && roster.host_count > 0) {
 		result = l->of_jobs ? list_crontab_jobs(l, &roster, f)
 				    : show_crontab(l, v, &roster, f);

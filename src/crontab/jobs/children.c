@@ -319,7 +319,7 @@ children_finish(struct children *c)
 void
 children_reset_tally(struct children *c)
 {
-	c->tally = (struct children_tally){ 0 };
+	c->tally = (struct planner_tally){ 0 };
 	for (struct child *one = c->list; one != NULL; one = one->next)
 		one->awaited = false;
 }

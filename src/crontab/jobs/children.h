@@ -12,15 +12,11 @@
 
 #include "crontab/jobs/output.h"
 #include "crontab/jobs/start.h"
+#include "crontab/plan/planner.h"
 #include "run/workload/signals.h"
 
 /* The exit status of a pass in which a job has failed. */
 #define CHILDREN_JOB_FAILED 1
-
-/* Those of the awaited starts whose command has not run. */
-struct children_tally {
-	size_t pending, skipped, failed;
-};
 
 /* What determines the locks of a child; as in struct crontab_job. */
 struct children_run {
@@ -36,7 +32,7 @@ struct children {
 	struct signals all;
 	int ended_by; /* the signal that has begun the shutdown, or 0 */
 	int status;   /* the highest so far */
-	struct children_tally tally;
+	struct planner_tally tally;
 	struct text results; /* for ROSTER_REPORT; the caller frees it */
 	struct child *list;
 	struct outputs outputs;

@@ -9,6 +9,8 @@
 #include "crontab/parse/name.h"
 #include "crontab/plan/host.h"
 
+#define BUCKETS 509
+
 /* How alike two jobs with the same times are.  The closest pair up first. */
 enum likeness { SAME_COMMAND, SAME_OUTLINE, SAME_TIMES, LIKENESSES };
 
@@ -85,18 +87,16 @@ pair(struct catalog_job *job, struct catalog_entry *entry)
 	entry->job = job;
 }
 
-/* Parse c->text, and pair the entries with the jobs of the same name. */
+/* Parse c->lines, and pair the entries with the jobs of the same name. */
 static void
 read_entries(
     struct catalog *c, const struct crontab *file, const struct seen *unlisted)
 {
-	char *rest = c->text, *line;
-
-	while ((line = strsep(&rest, "\n")) != NULL) {
+	for (size_t i = 0; i < c->lines.count; i++) {
 		struct catalog_entry *e = &c->entries[c->entry_count];
 		const struct crontab_job *job;
 
-		if (!parse_entry(e, line))
+		if (!parse_entry(e, c->lines.all[i]))
 			continue;
 		c->entry_count++;
 		job = crontab_find(file, e->name);
@@ -109,27 +109,62 @@ read_entries(
 
 /* A job that only gains or loses its name stays the same job. */
 static bool
-are_counterparts(const struct catalog_entry *a, const struct catalog_entry *b,
-    enum likeness likeness)
+may_pair(const struct catalog_entry *e, enum likeness likeness)
 {
-	if (a->times != b->times || (a->named && b->named))
-		return false;
-	if (likeness == SAME_COMMAND)
-		return a->command == b->command;
-	return !a->named && !b->named &&
-	       (likeness == SAME_TIMES || a->outline == b->outline);
+	return e->name != NULL && (!e->named || likeness == SAME_COMMAND);
 }
 
-static void
-find_counterpart(
-    struct catalog *c, struct catalog_job *job, enum likeness likeness)
+/* Counterparts have the same key. */
+static uint64_t
+key_of(const struct catalog_entry *e, enum likeness likeness)
 {
-	for (size_t i = 0; i < c->entry_count && job->entry == NULL; i++) {
-		struct catalog_entry *e = &c->entries[i];
+	const uint32_t details[LIKENESSES] = {
+		[SAME_COMMAND] = e->command, [SAME_OUTLINE] = e->outline
+	};
 
-		if (!e->in_file && e->job == NULL &&
-		    are_counterparts(&job->own, e, likeness))
-			pair(job, e);
+	return (uint64_t)details[likeness] << 32 | e->times;
+}
+
+/* Take the first counterpart of JOB out of the bucket at LINK. */
+static void
+find_counterpart(struct catalog_entry **link, struct catalog_job *job,
+    enum likeness likeness)
+{
+	for (; *link != NULL; link = &(*link)->next) {
+		bool both_named = job->own.named && (*link)->named;
+
+		if (!both_named &&
+		    key_of(*link, likeness) == key_of(&job->own, likeness)) {
+			pair(job, *link);
+			*link = (*link)->next;
+			return;
+		}
+	}
+}
+
+/* Comparing all pairs of 10,000 jobs could outlast the head start. */
+static void
+find_counterparts(struct catalog *c, enum likeness likeness)
+{
+	struct catalog_entry *buckets[BUCKETS] = { NULL };
+
+	for (size_t i = c->entry_count; i-- > 0;) {
+		struct catalog_entry *e = &c->entries[i];
+		struct catalog_entry **bucket =
+		    &buckets[key_of(e, likeness) % BUCKETS];
+
+		if (!e->in_file && e->job == NULL && may_pair(e, likeness)) {
+			e->next = *bucket;
+			*bucket = e;
+		}
+	}
+	for (size_t i = 0; i < c->job_count; i++) {
+		struct catalog_job *job = &c->jobs[i];
+
+		if (job->entry == NULL && may_pair(&job->own, likeness))
+			find_counterpart(
+			    &buckets[key_of(&job->own, likeness) % BUCKETS],
+			    job, likeness);
 	}
 }
 
@@ -154,10 +189,7 @@ static void
 assign_jobs(struct catalog *c)
 {
 	for (int likeness = 0; likeness < LIKENESSES; likeness++)
-		for (size_t i = 0; i < c->job_count; i++)
-			if (c->jobs[i].own.name != NULL)
-				find_counterpart(
-				    c, &c->jobs[i], (enum likeness)likeness);
+		find_counterparts(c, (enum likeness)likeness);
 	for (size_t i = 0; i < c->job_count; i++) {
 		struct catalog_job *job = &c->jobs[i];
 
@@ -171,21 +203,16 @@ int
 catalog_compare(struct catalog *c, const struct catalog_facts *f)
 {
 	struct seen *unlisted = seen_new(true);
-	struct span rest = span_of(f->unlisted);
 	bool failed;
 
 	*c = (struct catalog){ .active = f->active,
-		.jobs = calloc(f->file->count + 1, sizeof(*c->jobs)),
-		.entries =
-		    calloc(host_count(f->stored) + 1, sizeof(*c->entries)),
-		.text = strdup(f->stored) };
-	for (; unlisted != NULL && rest.len > 0; rest = span_from(rest, 1)) {
-		struct span name = span_until(rest, "\n", &rest);
-
-		(void)seen_add(unlisted, name.at, name.len);
-	}
-	failed = c->jobs == NULL || c->entries == NULL || c->text == NULL ||
-		 seen_failed(unlisted);
+		.jobs = calloc(f->file->count + 1, sizeof(*c->jobs)) };
+	if (lines_split(&c->lines, span_of(f->stored)) == 0)
+		c->entries = calloc(c->lines.count + 1, sizeof(*c->entries));
+	for (size_t i = 0; unlisted != NULL && i < f->unlisted.count; i++)
+		(void)seen_add(
+		    unlisted, f->unlisted.all[i], strlen(f->unlisted.all[i]));
+	failed = c->jobs == NULL || c->entries == NULL || seen_failed(unlisted);
 	if (!failed) {
 		c->job_count = f->file->count;
 		for (size_t i = 0; i < c->job_count; i++)
@@ -268,6 +295,6 @@ catalog_free(struct catalog *c)
 {
 	free(c->jobs);
 	free(c->entries);
-	free(c->text);
+	lines_free(&c->lines);
 	*c = (struct catalog){ 0 };
 }

@@ -22,7 +22,8 @@ struct catalog_entry {
 	uint32_t times, zone, command, outline;
 	bool unlisted; /* no host has this name any more */
 	bool in_file;
-	struct catalog_job *job; /* by name or as a counterpart; or NULL */
+	struct catalog_job *job;    /* by name or as a counterpart; or NULL */
+	struct catalog_entry *next; /* in its bucket, during the search */
 };
 
 /* A job of the file. */
@@ -35,8 +36,9 @@ struct catalog_job {
 
 struct catalog_facts {
 	const struct crontab *file;
-	const char *stored, *unlisted; /* from the roster */
-	bool active;		       /* this host is */
+	const char *stored;    /* from the roster */
+	struct lines unlisted; /* likewise */
+	bool active;	       /* this host is */
 };
 
 struct catalog {
@@ -45,7 +47,7 @@ struct catalog {
 	struct catalog_entry *entries;
 	size_t entry_count;
 	bool active;
-	char *text; /* that the entries refer to */
+	struct lines lines; /* that the entries refer to */
 };
 
 /* The file outlives C.  Returns 0, or -1 if there is no memory. */

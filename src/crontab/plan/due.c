@@ -147,14 +147,14 @@ due_limit_progress(
 {
 	bool unanswered = state == ROSTER_UNKNOWN && due_is_timely(d);
 	bool unclaimed = state == ROSTER_UNCLAIMED && due_is_timely(d);
-	bool unsettled = d->terms->attempts > 1 && state != ROSTER_DONE &&
-			 (state != ROSTER_PAUSED || d->phase != DUE_LATE);
+	bool may_need_retry = d->terms->attempts > 1 && state != ROSTER_DONE &&
+			      (state != ROSTER_PAUSED || d->phase != DUE_LATE);
 
 	if (d->time == -1)
 		return;
 	if (unanswered || unclaimed || d->phase == DUE_EARLY)
 		p->start_from = deadline_min(p->start_from, d->time);
-	if (unsettled)
+	if (may_need_retry)
 		p->retry_from = deadline_min(p->retry_from, d->time);
 	p->leftovers |= unanswered;
 	p->retries |= state == ROSTER_FAILED || state == ROSTER_FAILED_HERE;

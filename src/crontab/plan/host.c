@@ -104,16 +104,6 @@ host_describe(const struct crontab *c, const struct crontab_call *call)
 	return h;
 }
 
-size_t
-host_count(const char *names)
-{
-	size_t count = 0;
-
-	for (; *names != '\0'; names++)
-		count += *names == '\n' || names[1] == '\0';
-	return count;
-}
-
 void
 host_list_jobs(struct text *names, const struct crontab *c)
 {
@@ -135,4 +125,26 @@ host_ttl_ms(const struct crontab *c)
 		passes = deadline_min(
 		    passes, c->jobs[i]->terms.grace_ms / DUE_MINUTE - 1);
 	return (passes > 1 ? passes : 1) * DUE_MINUTE + DUE_MINUTE / 2;
+}
+
+/* The first part of a version covers all but the zone. */
+static bool
+have_same_jobs(const struct roster_host *a, const struct roster_host *b)
+{
+	size_t len = strcspn(a->version, ".") + 1;
+
+	return strncmp(a->version, b->version, len) == 0;
+}
+
+const struct roster_host *
+host_find_other_zone(const struct roster *r, const struct roster_host *self)
+{
+	for (size_t i = 0; i < r->host_count; i++) {
+		const struct roster_host *h = &r->hosts[i];
+
+		if (h->up && roster_zones_differ(h, self) &&
+		    have_same_jobs(h, self))
+			return h;
+	}
+	return NULL;
 }

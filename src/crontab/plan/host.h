@@ -18,11 +18,12 @@ struct roster_host host_describe(
  * so that it cannot confirm a guess of them.
  */
 uint64_t host_hash_command(const struct crontab_job *job);
-/* A line for each job that is to be watched. */
+/* A line for each job that this host lists. */
 void host_list_jobs(struct text *names, const struct crontab *c);
-/* How many lines such a list has. */
-size_t host_count(const char *names);
-/* How long the listing of a host lasts after its last pass. */
+/* How long the entry of a host lasts after its last pass. */
 int64_t host_ttl_ms(const struct crontab *c);
+/* A host that is up, and has the jobs of SELF in another zone; or NULL. */
+const struct roster_host *host_find_other_zone(
+    const struct roster *r, const struct roster_host *self);
 
 #endif

@@ -12,10 +12,17 @@
 #define WAIT_MAX_MS 50000 /* a pass must end before the next one */
 #define RECENT_MS (60000 + ROLE_HEAD_START_MS)
 
+/* The time since the active host's last progress, in any minute. */
+static int64_t
+progress_age_ms(const struct roster *r)
+{
+	return r->updated <= r->now ? r->now - r->updated : INT64_MAX;
+}
+
 bool
 role_is_claimed(const struct roster *r, int64_t minute)
 {
-	bool recent = r->updated <= r->now && r->now - r->updated < RECENT_MS;
+	bool recent = progress_age_ms(r) < RECENT_MS;
 
 	return r->minute == minute || (r->minute > minute && recent);
 }
@@ -52,15 +59,15 @@ deference_ms(const struct roster *r, const struct roster_host *self)
 	return most;
 }
 
-/* For how long the active host has kept this pass waiting. */
+/* A loop claims no minute while its previous pass goes on. */
 static int64_t
 silence_ms(const struct role_facts *f)
 {
-	const struct roster *r = f->roster;
+	int64_t age = progress_age_ms(f->roster);
 
-	if (role_is_claimed(r, f->minute) && r->updated <= r->now)
-		return r->now - r->updated;
-	return f->waited_ms;
+	if (role_is_claimed(f->roster, f->minute) && age != INT64_MAX)
+		return age;
+	return deadline_min(age, f->waited_ms);
 }
 
 /* After an outage all hosts have expired, and that alone must move nothing. */
@@ -68,9 +75,11 @@ static bool
 is_abandoned(const struct roster *r, int64_t minute)
 {
 	const struct roster_host *active = roster_find(r, r->active);
+	bool is_gone = active == NULL || !takes_part(active);
+	bool has_missed_minute = r->missed != 0 && r->missed < minute;
 
-	return (active == NULL || !takes_part(active)) && r->missed != 0 &&
-	       r->missed < minute;
+	return is_gone && has_missed_minute &&
+	       progress_age_ms(r) >= ROLE_HEAD_START_MS;
 }
 
 struct role
@@ -78,7 +87,8 @@ role_decide(const struct role_facts *f)
 {
 	const struct roster *r = f->roster;
 	bool vacant = r->active[0] == '\0';
-	bool served = role_is_claimed(r, f->minute) && r->progress.dispatched;
+	bool dispatched =
+	    role_is_claimed(r, f->minute) && r->progress.dispatched;
 	int64_t deference = deference_ms(r, roster_find(r, f->self));
 	int64_t left = ROLE_HEAD_START_MS + deference - silence_ms(f);
 	int64_t poll =
@@ -91,7 +101,7 @@ role_decide(const struct role_facts *f)
 	if (deference == 0 &&
 	    (vacant || (!f->due && is_abandoned(r, f->minute))))
 		return (struct role){ .kind = ROLE_TAKE_OVER };
-	if (served || !f->due || f->waited_ms >= WAIT_MAX_MS)
+	if (dispatched || !f->due || f->waited_ms >= WAIT_MAX_MS)
 		return (struct role){ .kind = ROLE_STANDBY };
 	if (left <= 0)
 		return (struct role){ .kind = ROLE_TAKE_OVER };

@@ -23,6 +23,8 @@ struct role {
 	enum role_kind {
 		ROLE_ACTIVE,
 		ROLE_STANDBY,
+		ROLE_ISOLATED, /* no roster, so only the claims decide */
+		/* The role is still open: */
 		ROLE_TAKE_OVER,
 		ROLE_WAIT /* read the roster again after "wait_ms" */
 	} kind;

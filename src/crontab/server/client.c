@@ -7,6 +7,9 @@
 #include "redis/session/session.h"
 
 #define NOTIFY_PATIENCE (2000 * DEADLINE_MS)
+/* With one request of the default I/O timeout, this is within the head start.
+ */
+#define HEARTBEAT_MS 1000
 
 void
 client_begin(struct client *client, const struct crontab *c, int64_t minute)
@@ -68,15 +71,6 @@ send_request(struct client *client, struct roster_request q, struct failure *f)
 }
 
 bool
-client_ask(struct client *client, struct roster_request q)
-{
-	struct failure f;
-
-	return open_server(client) &&
-	       record(client, send_request(client, q, &f), &f);
-}
-
-bool
 client_notify(struct client *client, struct roster_request q)
 {
 	struct failure ignored;
@@ -92,6 +86,61 @@ client_notify(struct client *client, struct roster_request q)
 	if (result != RESULT_OK)
 		client_disconnect(client);
 	return result == RESULT_OK;
+}
+
+void
+client_enable_heartbeat(struct client *client, bool enabled)
+{
+	client->heartbeat_ms = enabled ? HEARTBEAT_MS : 0;
+	client->heartbeat_at = deadline_after_ms(HEARTBEAT_MS);
+}
+
+/*
+ * It has its own connection and reply.  The client may be in the midst of its
+ * batches, and an edit must keep the revision that it has read.
+ */
+static bool
+send_heartbeat(const struct client *client)
+{
+	struct client own = { .call = client->call,
+		.interrupt_fd = client->interrupt_fd,
+		.self = client->self,
+		.minute = client->minute,
+		.roster.name = client->roster.name };
+	bool answered = client_notify(
+	    &own, (struct roster_request){ .operation = ROSTER_PROGRESS });
+
+	client_free(&own);
+	return answered;
+}
+
+void
+client_heartbeat(struct client *client)
+{
+	if (client->heartbeat_ms == 0 || deadline_now() < client->heartbeat_at)
+		return;
+	/* A roster that hangs must not keep delaying the jobs. */
+	client->heartbeat_ms =
+	    send_heartbeat(client) ? HEARTBEAT_MS : 2 * client->heartbeat_ms;
+	client->heartbeat_at = deadline_after_ms(client->heartbeat_ms);
+}
+
+bool
+client_ask(struct client *client, struct roster_request q)
+{
+	struct failure f;
+
+	if (!open_server(client) ||
+	    !record(client, send_request(client, q, &f), &f))
+		return false;
+	client_heartbeat(client);
+	return true;
+}
+
+static void
+on_batch(void *client)
+{
+	client_heartbeat(client);
 }
 
 /* In a cluster, the node that has failed may be the only one that is down. */
@@ -111,7 +160,9 @@ client_enlist(struct client *client, struct roster_job *jobs, size_t count)
 		.host = roster_host_name(&client->self),
 		.minute = client->minute,
 		.all = jobs,
-		.count = count };
+		.count = count,
+		.on_batch = on_batch,
+		.arg = client };
 	struct failure f;
 
 	if (count == 0)

@@ -25,6 +25,8 @@ struct client {
 	struct failure failure; /* why, if its status is set */
 	struct operator server; /* stays connected while nothing starts */
 	char pattern[LIMIT_NAME + sizeof("/*")]; /* for advice on permissions */
+	int64_t heartbeat_ms; /* the interval; 0: this host sends none */
+	int64_t heartbeat_at;
 };
 
 void client_begin(
@@ -35,6 +37,11 @@ bool client_enlist(
     struct client *client, struct roster_job *jobs, size_t count);
 /* As client_ask(), but it gives up soon, and that is no failure of the pass. */
 bool client_notify(struct client *client, struct roster_request q);
+/* During its pass, the active host shows the standbys that it makes progress.
+ */
+void client_enable_heartbeat(struct client *client, bool enabled);
+/* Call this after any progress other than a request. */
+void client_heartbeat(struct client *client);
 /* Record the lack of memory as the failure of the pass.  Returns false. */
 bool client_lacks_memory(struct client *client);
 /* The next request connects again. */

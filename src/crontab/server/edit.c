@@ -12,7 +12,7 @@
 struct edit {
 	struct client *client;
 	const struct crontab *file;
-	struct edit_job *jobs;
+	struct planner_job *jobs;
 	struct catalog catalog;
 	struct text upgraded;	     /* in place of a missing catalog */
 	struct roster_job *requests; /* with room for any step */
@@ -51,9 +51,9 @@ compare(struct edit *e, bool active)
 		return EDIT_CONFLICT;
 	facts.stored =
 	    text_string(r->catalog.len > 0 ? &r->catalog : &e->upgraded);
-	facts.unlisted = text_string(&r->unlisted);
-	e->requests = calloc(e->file->count + host_count(facts.unlisted) +
-				 host_count(text_string(&r->of_standbys)) + 1,
+	facts.unlisted = r->unlisted;
+	e->requests = calloc(
+	    e->file->count + r->unlisted.count + r->of_standbys.count + 1,
 	    sizeof(*e->requests));
 	if (e->requests == NULL || catalog_compare(&e->catalog, &facts) == -1)
 		return fail_without_memory(e);
@@ -118,7 +118,7 @@ static void
 add_drop(struct edit *e, struct seen *handled, const char *name,
     enum roster_action action)
 {
-	if (*name != '\0' && seen_add(handled, name, strlen(name)))
+	if (seen_add(handled, name, strlen(name)))
 		e->requests[e->count++] =
 		    (struct roster_job){ .name = name, .action = action };
 }
@@ -128,62 +128,60 @@ add_drop(struct edit *e, struct seen *handled, const char *name,
  * which cannot reach the roster does not take them for new jobs.
  */
 static void
-list_drops(struct edit *e, struct seen *handled, char *unlisted, char *others)
+list_drops(struct edit *e, struct seen *handled)
 {
 	const struct catalog *c = &e->catalog;
-	const char *name;
+	const struct roster *r = &e->client->roster;
 
 	for (size_t i = 0; i < c->entry_count; i++) {
-		name = c->entries[i].name;
+		const char *name = c->entries[i].name;
+
 		if (catalog_keeps(c, &c->entries[i]))
 			(void)seen_add(handled, name, strlen(name));
 		else if (c->entries[i].job != NULL)
 			add_drop(e, handled, name, ROSTER_DROP);
 	}
-	while (c->active && (name = strsep(&unlisted, "\n")) != NULL)
-		add_drop(e, handled, name, ROSTER_DROP);
-	while (c->active && (name = strsep(&others, "\n")) != NULL)
-		if (crontab_find(e->file, name) == NULL)
-			add_drop(e, handled, name, ROSTER_SHELVE);
+	if (!c->active)
+		return;
+	for (size_t i = 0; i < r->unlisted.count; i++)
+		add_drop(e, handled, r->unlisted.all[i], ROSTER_DROP);
+	for (size_t i = 0; i < r->of_standbys.count; i++)
+		if (crontab_find(e->file, r->of_standbys.all[i]) == NULL)
+			add_drop(
+			    e, handled, r->of_standbys.all[i], ROSTER_SHELVE);
 }
 
 static void
 drop(struct edit *e)
 {
-	const struct roster *r = &e->client->roster;
-	char *unlisted = strdup(text_string(&r->unlisted));
-	char *others = strdup(text_string(&r->of_standbys));
 	struct seen *handled = seen_new(true);
 
 	if (handled != NULL)
-		list_drops(e, handled, unlisted, others);
-	if (unlisted == NULL || others == NULL || seen_failed(handled))
+		list_drops(e, handled);
+	if (seen_failed(handled))
 		(void)client_lacks_memory(e->client);
 	else
 		(void)client_enlist(e->client, e->requests, e->count);
 	seen_free(handled);
-	free(others);
-	free(unlisted);
 }
 
 enum edit_result
-edit_apply(struct client *client, const struct crontab *file,
-    struct edit_job *jobs, bool active)
+edit_apply(struct client *client, struct planner *p)
 {
-	struct edit e = { .client = client, .file = file, .jobs = jobs };
-	enum edit_result result = compare(&e, active);
+	struct edit e = { .client = client, .file = p->file, .jobs = p->jobs };
+	enum edit_result result = compare(&e, p->role == ROLE_ACTIVE);
 
 	if (result == EDIT_DONE) {
 		transfer(&e, ROSTER_EXPORT);
 		transfer(&e, ROSTER_IMPORT);
-		for (size_t i = 0; i < file->count; i++)
+		for (size_t i = 0; i < e.file->count; i++)
 			text_free(&e.requests[i].carried);
 		result = store(&e);
 	}
 	if (result == EDIT_DONE) {
 		drop(&e);
-		for (size_t i = 0; i < file->count; i++)
-			jobs[i].duty = e.catalog.jobs[i].duty;
+		for (size_t i = 0; i < e.file->count; i++)
+			e.jobs[i].duty = e.catalog.jobs[i].duty;
 	}
 	catalog_free(&e.catalog);
 	text_free(&e.upgraded);

@@ -7,15 +7,8 @@
 #ifndef CRONTAB_EDIT_H
 #define CRONTAB_EDIT_H
 
+#include "crontab/plan/planner.h"
 #include "crontab/server/client.h"
-
-/* What a pass knows of one job of the file. */
-struct edit_job {
-	struct due due; /* its time is -1 if the job has no schedule */
-	enum due_duty duty;
-	bool overlaps; /* several runs may go on at once */
-	bool blocked;  /* an earlier run of its counterpart keeps it out */
-};
 
 enum edit_result {
 	EDIT_DONE,
@@ -24,8 +17,7 @@ enum edit_result {
 	EDIT_FAILED
 };
 
-/* Sets the duties in JOBS, unless the result is one of the last two. */
-enum edit_result edit_apply(struct client *client, const struct crontab *file,
-    struct edit_job *jobs, bool active);
+/* Sets the duties in P, unless the result is one of the last two. */
+enum edit_result edit_apply(struct client *client, struct planner *p);
 
 #endif

@@ -6,7 +6,6 @@
 
 #include "base/message.h"
 #include "crontab/plan/catalog.h"
-#include "crontab/plan/host.h"
 
 #define HASH_DIGITS 10 /* name.c */
 
@@ -23,21 +22,22 @@ bool
 upgrade_catalog(
     struct client *client, const struct crontab *file, struct text *catalog)
 {
-	struct text *watched = &client->roster.watched;
+	const struct lines *names = &client->roster.names;
 	struct roster_job *jobs;
-	char *rest, *name;
 	size_t count = 0;
 
-	if (!client_ask(
-		client, (struct roster_request){ .operation = ROSTER_WATCHED }))
+	if (!client_ask(client,
+		(struct roster_request){ .operation = ROSTER_READ_NAMES }))
 		return false;
-	jobs = calloc(host_count(text_string(watched)) + 1, sizeof(*jobs));
+	jobs = calloc(names->count + 1, sizeof(*jobs));
 	if (jobs == NULL)
 		return client_lacks_memory(client);
-	for (rest = watched->data; (name = strsep(&rest, "\n")) != NULL;)
-		if (is_generated(name) && crontab_find(file, name) == NULL)
-			jobs[count++] = (struct roster_job){ .name = name,
-				.action = ROSTER_DESCRIBE };
+	for (size_t i = 0; i < names->count; i++)
+		if (is_generated(names->all[i]) &&
+		    crontab_find(file, names->all[i]) == NULL)
+			jobs[count++] =
+			    (struct roster_job){ .name = names->all[i],
+				    .action = ROSTER_DESCRIBE };
 	(void)client_enlist(client, jobs, count);
 	for (size_t i = 0; i < count; i++) {
 		if (jobs[i].carried.len > 0)
@@ -46,7 +46,6 @@ upgrade_catalog(
 		text_free(&jobs[i].carried);
 	}
 	free(jobs);
-	text_free(watched);
 	return !catalog->failed || client_lacks_memory(client);
 }
 
@@ -64,15 +63,13 @@ find_legacy_host(const struct roster *r)
 	return NULL;
 }
 
-/* Whether only 1.3.0 finds one of NAMES in FILE.  This splits NAMES. */
+/* Whether only 1.3.0 finds one of NAMES in FILE. */
 static bool
-has_legacy_name(char *names, const struct crontab *file)
+has_legacy_name(const struct lines *names, const struct crontab *file)
 {
-	const char *name;
-
-	while ((name = strsep(&names, "\n")) != NULL)
-		if (crontab_find(file->legacy, name) != NULL &&
-		    crontab_find(file, name) == NULL)
+	for (size_t i = 0; i < names->count; i++)
+		if (crontab_find(file->legacy, names->all[i]) != NULL &&
+		    crontab_find(file, names->all[i]) == NULL)
 			return true;
 	return false;
 }
@@ -81,7 +78,7 @@ const struct crontab *
 upgrade_choose_file(
     struct client *client, const struct crontab *file, int64_t minute)
 {
-	const struct roster_request q = { .operation = ROSTER_WATCHED };
+	const struct roster_request q = { .operation = ROSTER_READ_NAMES };
 	const struct roster_host *host;
 
 	if (file->legacy == NULL)
@@ -89,7 +86,7 @@ upgrade_choose_file(
 	client_begin(client, file, minute);
 	host =
 	    client_notify(client, q) ? find_legacy_host(&client->roster) : NULL;
-	if (host == NULL || !has_legacy_name(client->roster.watched.data, file))
+	if (host == NULL || !has_legacy_name(&client->roster.names, file))
 		return file;
 	message_note(client->call->name,
 	    "host %s made its last pass with netflock 1.3.0, so a "

@@ -181,7 +181,7 @@ send_pending(struct operator* a, struct roster_jobs *jobs, struct failure *f)
 	struct requests batch = { .server = a };
 	enum result result = RESULT_OK;
 
-	for (bool first = true; result == RESULT_OK; first = false) {
+	for (bool first = true;; first = false) {
 		fill(&batch, a->prefix, jobs);
 		if (batch.count == 0)
 			break;
@@ -195,6 +195,10 @@ send_pending(struct operator* a, struct roster_jobs *jobs, struct failure *f)
 			     : send_first(&batch, f);
 		if (result == RESULT_OK)
 			result = send_here(&batch, 1, batch.count - 1, f);
+		if (result != RESULT_OK)
+			break;
+		jobs->on_batch(jobs->arg);
+		operator_renew_patience(a);
 	}
 	text_free(&batch.words);
 	return result;

@@ -65,7 +65,9 @@ add_arguments(
 		break;
 	case ROSTER_SYNCED:
 		add_word(words, text_string(&r->stamp));
-		add_word(words, text_string(&r->unlisted));
+		for (size_t i = 0; i < r->unlisted.count; i++)
+			text_format(words, "%s\n", r->unlisted.all[i]);
+		add_word(words, "");
 		break;
 	case ROSTER_PROGRESS:
 		add_number(words, q->progress.dispatched);
@@ -86,7 +88,7 @@ add_request(
     struct text *words, const struct roster_request *q, const struct roster *r)
 {
 	static const char *const operations[] = { [ROSTER_READ] = "read",
-		[ROSTER_WATCHED] = "watched",
+		[ROSTER_READ_NAMES] = "watched",
 		[ROSTER_PAUSE] = "pause",
 		[ROSTER_VISIT] = "visit",
 		[ROSTER_TAKE] = "take",

@@ -11,7 +11,7 @@
 #define LONGEST_LIFE_MS 600000 /* rules.md: a clock set back */
 
 /* Places in the reply. */
-enum { NOW = 1, IN_SYNC, STATE, HOSTS, MEMBERS, PAUSE, RESULTS };
+enum { NOW = 1, IN_SYNC, STATE, VERSIONS, ENTRIES, PAUSE, RESULTS };
 enum { CATALOG = RESULTS, UNLISTED, OF_STANDBYS, STAMP };
 
 static void
@@ -29,6 +29,12 @@ copy(struct text *dst, struct snapshot_text text)
 	text_empty(dst);
 	text_add(dst, text.data, text.len);
 	return !dst->failed;
+}
+
+static bool
+split(struct lines *dst, struct snapshot_text text)
+{
+	return lines_split(dst, (struct span){ text.data, text.len }) == 0;
 }
 
 static void
@@ -57,7 +63,7 @@ is_live(const struct roster *r, int64_t expires)
 }
 
 static void
-add_member(struct roster *r, struct snapshot_text line)
+add_entry(struct roster *r, struct snapshot_text line)
 {
 	struct roster_host h = { .expires = record_number(&line) };
 	char word[24];
@@ -88,20 +94,20 @@ add_version(struct roster *r, struct snapshot_text line)
 {
 	struct roster_host h = { .expires = record_number(&line),
 		.legacy = true };
-	struct roster_host *member;
+	struct roster_host *entry;
 
 	h.up = is_live(r, h.expires);
 	take_field(h.version, sizeof(h.version), &line, ' ');
 	take_field(h.id, sizeof(h.id), &line, '\n');
 	if (h.expires < 0 || h.id[0] == '\0')
 		return;
-	member = roster_find(r, h.id);
-	if (member == NULL)
+	entry = roster_find(r, h.id);
+	if (entry == NULL)
 		r->hosts[r->host_count++] = h;
-	else if (member->expires != h.expires)
-		*member = h;
+	else if (entry->expires != h.expires)
+		*entry = h;
 	else
-		memcpy(member->version, h.version, sizeof(h.version));
+		memcpy(entry->version, h.version, sizeof(h.version));
 }
 
 static size_t
@@ -117,19 +123,19 @@ count_lines(struct snapshot_text text)
 static bool
 parse_hosts(struct roster *r, const struct reply *reply)
 {
-	struct snapshot_text members = record_at(reply, MEMBERS);
-	struct snapshot_text hosts = record_at(reply, HOSTS);
+	struct snapshot_text entries = record_at(reply, ENTRIES);
+	struct snapshot_text versions = record_at(reply, VERSIONS);
 
 	free(r->hosts);
 	r->host_count = 0;
-	r->hosts = calloc(
-	    count_lines(members) + count_lines(hosts) + 1, sizeof(*r->hosts));
+	r->hosts = calloc(count_lines(entries) + count_lines(versions) + 1,
+	    sizeof(*r->hosts));
 	if (r->hosts == NULL)
 		return false;
-	while (members.len > 0)
-		add_member(r, record_until(&members, '\n'));
-	while (hosts.len > 0)
-		add_version(r, record_until(&hosts, '\n'));
+	while (entries.len > 0)
+		add_entry(r, record_until(&entries, '\n'));
+	while (versions.len > 0)
+		add_version(r, record_until(&versions, '\n'));
 	return true;
 }
 
@@ -152,14 +158,15 @@ parse_results(struct roster *r, enum roster_operation operation,
     const struct reply *reply)
 {
 	if (operation == ROSTER_VISIT)
-		r->listed = reply_integer(reply_at(reply, RESULTS), 0) == 1;
-	if (operation == ROSTER_WATCHED || operation == ROSTER_PAUSE)
-		return copy(&r->watched, record_at(reply, RESULTS));
+		r->needs_names =
+		    reply_integer(reply_at(reply, RESULTS), 0) != 1;
+	if (operation == ROSTER_READ_NAMES || operation == ROSTER_PAUSE)
+		return split(&r->names, record_at(reply, RESULTS));
 	if (operation != ROSTER_LIST)
 		return true;
 	return copy(&r->catalog, record_at(reply, CATALOG)) &&
-	       copy(&r->unlisted, record_at(reply, UNLISTED)) &&
-	       copy(&r->of_standbys, record_at(reply, OF_STANDBYS)) &&
+	       split(&r->unlisted, record_at(reply, UNLISTED)) &&
+	       split(&r->of_standbys, record_at(reply, OF_STANDBYS)) &&
 	       copy(&r->stamp, record_at(reply, STAMP));
 }
 

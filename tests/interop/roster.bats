@@ -185,3 +185,41 @@ check_extra_job() {
 }
 @test "a job that reaches a standby of this version first starts once" { check_extra_job old new; }
 @test "a job that reaches a standby of the release first starts once" { check_extra_job new old; }
+
+# From the ninth host on, this version stores standbys where the release does not look.
+# bats test_tags=long
+@test "a large fleet stays whole through an upgrade and a downgrade, and both programs see a host that differs" {
+	local minute=15 program host
+	use_release_with_clock "$RELEASE"
+	crontab '* * * * * ./note $WHERE'
+	{ cat "$FILE"; entry extra @monthly; echo '61 * * * * true'; } >own
+	for program in old new new old; do
+		clock "03:$((minute++))"
+		for host in {a..k}; do
+			$program pass_on "$host"
+			((minute == 16)) || assert_equal "$(new fleet '.hosts[].host')" "$(echo {a..l})" hosts
+		done
+		FILE=own run -78 "$program" on_host l
+		assert_fleet '.files_agree, .hosts[-1].invalid_line, (.jobs | length)' 'false 4 2'
+	done
+	assert_same_crontab
+	assert_noted 'a 02 03:'{15..18}
+}
+
+# bats test_tags=long
+@test "a job of the last host stays watched when hosts of the release stop listing it" {
+	local host
+	use_release_with_clock "$RELEASE"
+	crontab "$(entry job @monthly)"
+	new on_host a
+	for host in {b..h}; do old on_host "$host"; done
+	new on_host i
+	crontab
+	new on_host a
+	for host in {b..h}; do old on_host "$host"; done
+	new on_host a
+	assert_equal "$(watched)" job
+	new on_host i
+	new on_host a
+	assert_equal "$(watched)" ''
+}

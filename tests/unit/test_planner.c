@@ -1,0 +1,281 @@
+/* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=crontab sanitized limit=60 */
+/* The planner, for a file whose one job is due each minute. */
+#include "crontab/plan/planner.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+
+#include <cmocka.h>
+
+#define COUNT(array) (sizeof(array) / sizeof(*(array)))
+#define NOW (1000 * DUE_MINUTE)
+
+/* The zeros mean the active host, and the first pass for the due time. */
+struct facts {
+	enum role_kind role;
+	enum roster_state state;
+	enum due_outage outage;
+	int delay_ms;
+	bool in_grace, late, no_duty, retries, hourly;
+	bool named, bad_line, incomplete;
+	bool defines, paused, leftovers, blocked, rival, moved;
+};
+
+static struct due_terms terms;
+static struct zone zone;
+static struct crontab_job job;
+static struct crontab file;
+static struct planner_job planned;
+
+static struct planner
+arrange(const struct facts *f)
+{
+	terms = (struct due_terms){ .grace_ms = 5 * DUE_MINUTE,
+		.attempts = f->retries ? 2 : 1,
+		.outage = f->outage };
+	text_free(&job.schedule);
+	job = (struct crontab_job){ .name = "job",
+		.zone = &zone,
+		.named = f->named,
+		.has_bad_line = f->bad_line };
+	text_put(&job.schedule, f->hourly ? "40 * * * *" : "* * * * *");
+	file = (struct crontab){ .count = 1, .incomplete = f->incomplete };
+	planned = (struct planner_job){ .job = &job,
+		.due = { .terms = &terms,
+		    .time = NOW,
+		    .delay_ms = f->delay_ms,
+		    .phase = f->in_grace ? DUE_GRACE : DUE_FIRST },
+		.duty = f->role == ROLE_STANDBY ? DUE_BACKUP : DUE_OWN,
+		.blocked = f->blocked,
+		.state = f->state,
+		.has_rival = f->rival };
+	if (f->late)
+		planned.due.phase = DUE_LATE;
+	if (f->no_duty)
+		planned.duty = DUE_NONE;
+	return (struct planner){ .file = &file,
+		.jobs = &planned,
+		.minute = NOW,
+		.former_minute = f->moved ? NOW : 0,
+		.role = f->role,
+		.fleet.progress = { .dispatched = true,
+		    .leftovers = f->leftovers },
+		.paused = f->paused,
+		.defines = f->defines };
+}
+
+static const struct duty_case {
+	struct facts facts;
+	enum due_duty duty;
+	bool in_sync, other_content, needs_names, has_extras, vacant;
+	bool needs_catalog;
+} duty_cases[] = {
+	{ .in_sync = true, .duty = DUE_OWN },
+	{ .needs_catalog = true },
+	{ .facts.role = ROLE_ISOLATED, .duty = DUE_OWN },
+	{ .facts.role = ROLE_STANDBY, .in_sync = true, .duty = DUE_BACKUP },
+	{ .facts.role = ROLE_STANDBY, .duty = DUE_NONE },
+	{ .facts.role = ROLE_STANDBY,
+	    .other_content = true,
+	    .needs_catalog = true },
+	{ .facts.role = ROLE_STANDBY,
+	    .needs_names = true,
+	    .needs_catalog = true },
+	{ .facts.role = ROLE_STANDBY,
+	    .has_extras = true,
+	    .needs_catalog = true },
+	{ .facts.role = ROLE_STANDBY, .vacant = true, .needs_catalog = true },
+	{ .facts = { .role = ROLE_STANDBY, .leftovers = true },
+	    .needs_catalog = true },
+};
+
+static void
+the_catalog_is_needed_only_if_the_roster_leaves_the_duties_open(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < COUNT(duty_cases); i++) {
+		const struct duty_case *row = &duty_cases[i];
+		struct planner p = arrange(&row->facts);
+		struct roster_host active = { .id = "a" };
+		const struct roster_host self = { .content =
+						      row->other_content };
+		const struct roster r = { .hosts = &active,
+			.host_count = !row->vacant,
+			.active = "a",
+			.in_sync = row->in_sync,
+			.needs_names = row->needs_names,
+			.has_extras = row->has_extras };
+
+		planned.duty = DUE_NONE;
+		if (planner_assign_duties(&p, &r, &self) ==
+			row->needs_catalog ||
+		    planned.duty != row->duty)
+			fail_msg("row %zu", i);
+	}
+}
+
+static const struct request_case {
+	struct facts facts;
+	enum roster_action action;
+	bool none;
+} request_cases[] = {
+	{ .action = ROSTER_REPLACE },
+	{ .facts.bad_line = true, .action = ROSTER_AMEND },
+	{ .facts.incomplete = true, .action = ROSTER_AMEND },
+	{ .facts.late = true, .none = true },
+	{ .facts = { .late = true, .defines = true },
+	    .action = ROSTER_REPLACE },
+	{ .facts = { .no_duty = true, .defines = true }, .none = true },
+	{ .facts = { .role = ROLE_STANDBY, .defines = true }, .none = true },
+	{ .facts = { .role = ROLE_STANDBY, .leftovers = true },
+	    .action = ROSTER_ASK },
+	{ .facts.role = ROLE_ISOLATED, .action = ROSTER_ASK },
+	{ .facts = { .role = ROLE_ISOLATED, .named = true },
+	    .action = ROSTER_KEEP },
+};
+
+static void
+a_host_defines_only_its_own_jobs(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < COUNT(request_cases); i++) {
+		const struct request_case *row = &request_cases[i];
+		const struct planner p = arrange(&row->facts);
+		const struct roster_job q = planner_request(&p, &planned);
+
+		if (q.state != (row->none ? ROSTER_DONE : ROSTER_UNKNOWN) ||
+		    q.action != row->action)
+			fail_msg("row %zu", i);
+	}
+}
+
+enum { FIRST = 1, AWAITED = 2, LAST_CHANCE = 4, ZONES = 8, ALL = 15 };
+
+static const struct step_case {
+	struct facts facts;
+	enum planner_action action;
+	int flags;
+} step_cases[] = {
+	{ { .state = ROSTER_UNCLAIMED }, PLANNER_START, ALL },
+	{ { .state = ROSTER_UNCLAIMED, .hourly = true }, PLANNER_START,
+	    ALL - LAST_CHANCE },
+	{ { .state = ROSTER_UNCLAIMED, .delay_ms = 1 }, PLANNER_START,
+	    ALL - AWAITED },
+	{ { .state = ROSTER_UNCLAIMED, .late = true }, PLANNER_NOTHING, 0 },
+	{ { .state = ROSTER_DONE }, PLANNER_NOTHING, 0 },
+	{ { .state = ROSTER_PAUSED }, PLANNER_START, ZONES },
+	{ { .state = ROSTER_FAILED, .retries = true }, PLANNER_START, ZONES },
+	{ { .state = ROSTER_FAILED_HERE, .retries = true }, PLANNER_YIELD,
+	    ZONES },
+	/* Without a server. */
+	{ { .state = ROSTER_UNKNOWN }, PLANNER_UNANSWERED, 0 },
+	{ { .state = ROSTER_UNKNOWN, .outage = DUE_WAITS }, PLANNER_START,
+	    ALL - AWAITED },
+	/* On a standby. */
+	{ { .state = ROSTER_UNCLAIMED, .role = ROLE_STANDBY }, PLANNER_NOTHING,
+	    0 },
+	{ { .state = ROSTER_UNCLAIMED,
+	      .role = ROLE_STANDBY,
+	      .leftovers = true },
+	    PLANNER_START, ALL - LAST_CHANCE },
+	/* During an edit. */
+	{ { .no_duty = true }, PLANNER_NOTHING, ZONES },
+	{ { .no_duty = true, .late = true }, PLANNER_NOTHING, 0 },
+	{ { .no_duty = true, .blocked = true }, PLANNER_BLOCKED,
+	    LAST_CHANCE | ZONES },
+	{ { .no_duty = true, .blocked = true, .hourly = true }, PLANNER_BLOCKED,
+	    ZONES },
+	{ { .no_duty = true, .blocked = true, .paused = true }, PLANNER_NOTHING,
+	    ZONES },
+	/* After a change of server. */
+	{ { .state = ROSTER_UNCLAIMED, .in_grace = true }, PLANNER_START, ALL },
+	{ { .state = ROSTER_UNCLAIMED, .in_grace = true, .moved = true },
+	    PLANNER_NOTHING, 0 },
+	{ { .state = ROSTER_UNCLAIMED, .rival = true }, PLANNER_EXCLUDED, 0 },
+	{ { .state = ROSTER_UNCLAIMED, .rival = true, .in_grace = true },
+	    PLANNER_NOTHING, 0 },
+	{ { .state = ROSTER_PAUSED, .rival = true }, PLANNER_START, ZONES },
+	{ { .state = ROSTER_OPEN, .rival = true }, PLANNER_NOTHING, 0 },
+};
+
+static void
+each_answer_becomes_a_step(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < COUNT(step_cases); i++) {
+		const struct step_case *row = &step_cases[i];
+		const struct planner p = arrange(&row->facts);
+		const struct planner_step step = planner_step(&p, &planned);
+		int flags =
+		    step.first_attempt * FIRST + step.awaited * AWAITED +
+		    step.last_chance * LAST_CHANCE + step.checks_zones * ZONES;
+
+		if (step.action != row->action || flags != row->flags)
+			fail_msg("row %zu: action %d, flags %d", i,
+			    (int)step.action, flags);
+	}
+}
+
+static const struct progress_case {
+	struct planner_tally tally;
+	struct facts facts;
+	bool needs_start, needs_retry, leftovers;
+} progress_cases[] = {
+	{ .facts.state = ROSTER_UNCLAIMED },
+	{ .facts.state = ROSTER_UNCLAIMED,
+	    .tally.skipped = 1,
+	    .needs_start = true },
+	{ .facts.state = ROSTER_UNCLAIMED,
+	    .tally.pending = 1,
+	    .needs_start = true,
+	    .leftovers = true },
+	{ .facts.state = ROSTER_UNCLAIMED,
+	    .tally.failed = 1,
+	    .needs_start = true,
+	    .leftovers = true },
+	{ .facts = { .state = ROSTER_UNCLAIMED, .delay_ms = 1 },
+	    .needs_start = true },
+	{ .facts = { .state = ROSTER_UNCLAIMED, .retries = true },
+	    .needs_retry = true },
+	{ .facts = { .state = ROSTER_DONE, .retries = true } },
+	{ .facts = { .state = ROSTER_DONE, .no_duty = true },
+	    .needs_start = true },
+	{ .facts.state = ROSTER_UNKNOWN,
+	    .needs_start = true,
+	    .leftovers = true },
+};
+
+static void
+the_standbys_learn_what_is_left(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < COUNT(progress_cases); i++) {
+		const struct progress_case *row = &progress_cases[i];
+		const struct planner p = arrange(&row->facts);
+		const struct roster_progress got =
+		    planner_progress(&p, &row->tally);
+
+		if (got.start_from != NOW + !row->needs_start ||
+		    got.retry_from != NOW + !row->needs_retry ||
+		    got.leftovers != row->leftovers || !got.dispatched)
+			fail_msg("row %zu", i);
+	}
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(
+		    the_catalog_is_needed_only_if_the_roster_leaves_the_duties_open),
+		cmocka_unit_test(a_host_defines_only_its_own_jobs),
+		cmocka_unit_test(each_answer_becomes_a_step),
+		cmocka_unit_test(the_standbys_learn_what_is_left),
+	};
+
+	if (zone_find(&zone, "UTC", NULL) == -1)
+		return 1;
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -14,12 +14,6 @@
 #include "crontab/parse/notes.h"
 #include "crontab/parse/times.h"
 
-/* Memory that lasts until crontab_free(). */
-struct crontab_block {
-	struct crontab_block *next;
-	max_align_t data[];
-};
-
 /* What the comments since the last job mean for the next one. */
 struct preamble {
 	const char *options; /* of "# netflock:", or NULL */
@@ -50,15 +44,11 @@ fail_without_memory(struct parser *p)
 static void *
 allocate(struct parser *p, size_t size)
 {
-	struct crontab_block *block = calloc(1, sizeof(*block) + size);
+	void *memory = arena_allocate(&p->c->arena, size);
 
-	if (block == NULL) {
+	if (memory == NULL)
 		fail_without_memory(p);
-		return NULL;
-	}
-	block->next = p->c->blocks;
-	p->c->blocks = block;
-	return block->data;
+	return memory;
 }
 
 /* As a string, with the spare byte that line_split_input() needs. */
@@ -583,12 +573,7 @@ free_contents(struct crontab *c)
 	}
 	free(c->jobs);
 	variables_free(&c->variables);
-	while (c->blocks != NULL) {
-		struct crontab_block *block = c->blocks;
-
-		c->blocks = block->next;
-		free(block);
-	}
+	arena_free(&c->arena);
 }
 
 void

@@ -11,6 +11,7 @@
 #include "base/limits.h"
 #include "base/schedule.h"
 #include "base/text.h"
+#include "crontab/parse/arena.h"
 #include "crontab/parse/terms.h"
 #include "crontab/parse/user.h"
 #include "crontab/parse/variables.h"
@@ -61,7 +62,7 @@ struct crontab {
 	/* The parser's own: */
 	struct variables variables;
 	void *index;
-	struct crontab_block *blocks;
+	struct arena arena;
 };
 
 /* What the comment "# netflock:" means for a job. */

@@ -2,15 +2,11 @@
 /* netflock --crontab FILE --dry-run */
 #include <string.h>
 
-#include "base/failure.h"
 #include "base/mask.h"
 #include "base/utf8.h"
 #include "cmd/cmd.h"
 #include "cmd/print.h"
-#include "crontab/jobs/start.h"
 #include "crontab/load.h"
-#include "options/job.h"
-#include "options/options.h"
 
 #define WIDTH 80
 #define NOTE_INDENT 4
@@ -103,7 +99,7 @@ put_heading(struct text *out, const struct crontab_job *job,
 
 		text_format(&line, "%s%.*s", line.len > 0 ? "; " : "",
 		    SPAN_ARGS(times));
-		if (count > 1 && start_overlaps(call, job))
+		if (count > 1 && job->settings->starts_copies)
 			text_format(&line, " (starts %zu times)", count);
 		else if (count > 1)
 			text_put(&line, " (starts once)");
@@ -115,44 +111,12 @@ put_heading(struct text *out, const struct crontab_job *job,
 	text_free(&line);
 }
 
-static void
-put_option(struct text *out, const struct options *o, enum options_id id,
-    const char *value)
-{
-	const char letter[] = { '-', options_letter(o, id), '\0' };
-
-	PRINT(out, out->len > 0 ? " " : "",
-	    letter[1] != '\0' ? letter : options_table_name(id));
-	if (options_table[id].value != NULL)
-		text_format(out,
-		    strpbrk(value, " \t") != NULL ? " '%s'" : " %s", value);
-}
-
-/* Those of the comment and of the command line that are in effect. */
-static void
-put_options(
-    struct text *out, const struct options *o, const struct job_spec *spec)
-{
-	const enum options_id *id = OPTIONS_LIST(OPTIONS_OF_JOB);
-	struct text words = { 0 };
-
-	for (; *id != OPTIONS_ROWS; id++)
-		if (*id != OPTION_WITH && options_given_here(o, *id))
-			put_option(&words, o, *id, options_text(o, *id));
-	for (size_t i = 0; i < spec->lock.with_count; i++)
-		put_option(&words, o, OPTION_WITH, spec->lock.with[i]);
-	if (words.len > 0)
-		put_field(out, "options:", words.data);
-	out->failed |= words.failed;
-	text_free(&words);
-}
-
 static const char *
-describe_mode(const struct crontab_job *job, const struct job_spec *spec)
+describe_mode(const struct settings *settings)
 {
-	if (spec->lock.limit == 1)
+	if (!settings->overlaps)
 		return "exclusive (one run at a time)";
-	return job->plain && spec->lock.limit == 0
+	return settings->starts_copies
 		   ? "plain (as under cron, so runs may overlap)"
 		   : "shared (runs may overlap)";
 }
@@ -164,26 +128,17 @@ put_job(struct text *out, const struct crontab_job *job,
 	struct schedule s = crontab_schedule(job);
 	int64_t next = schedule_next(&s, deadline_wall_us() / 1000);
 	char time[SCHEDULE_TIME];
-	struct failure f;
-	struct options *o =
-	    options_of_comment(call->options, job->options, NULL, &f);
-	struct job_spec spec;
 
-	out->failed |= o == NULL;
-	if (o == NULL)
-		return;
-	spec = options_job_of_line(o,
-	    &(struct options_line){ .name = job->name, .plain = job->plain });
 	put_heading(out, job, call);
 	put_field(out, "command:", job->command);
-	put_options(out, o, &spec);
+	if (job->settings->text != NULL)
+		put_field(out, "options:", job->settings->text);
 	if (call->as_cron)
-		put_field(out, "mode:", describe_mode(job, &spec));
+		put_field(out, "mode:", describe_mode(job->settings));
 	if (call->as_cron && job->mails_only_failure)
 		put_field(out, "mail:", "only after a failure (-n)");
 	put_field(
 	    out, "next:", next != -1 ? schedule_time(time, next) : "never");
-	options_free(o);
 }
 
 /* Returns whether a job has no name of its own. */

@@ -91,7 +91,7 @@ start_job(struct dispatch *d, const struct planner_job *j,
 	struct start s = describe_start(d, j, step);
 	bool started;
 
-	if (step.first_attempt && start_overlaps(s.call, s.job) &&
+	if (step.first_attempt && s.job->settings->starts_copies &&
 	    copies_open(&s.copies, s.job, s.due_ms) == -1)
 		message_error(s.name, "cannot start it more than once: %m");
 	started = start_run(d, &s, ask_at);

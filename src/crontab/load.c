@@ -12,7 +12,6 @@
 #include "base/message.h"
 #include "base/secret.h"
 #include "crontab/parse/user.h"
-#include "options/job.h"
 #include "options/options.h"
 
 #define FILE_MAX ((size_t)1024 * 1024)
@@ -22,6 +21,7 @@ struct context {
 	struct load *load;
 	const struct caller *caller;
 	struct users users;
+	struct settings_pool *pool;
 };
 
 static int
@@ -64,22 +64,6 @@ read_file(const struct crontab_call *call, struct text *text, struct failure *f)
 	return result;
 }
 
-static struct due_terms
-terms_of(const struct job_spec *spec)
-{
-	enum job_unreachable unreachable = spec->waiting.if_unreachable;
-	struct due_terms terms = { .grace_ms = spec->lock.grace_ms,
-		.jitter_ms = spec->waiting.jitter_ms,
-		.attempts = spec->lock.attempts,
-		.outage = DUE_FAILS };
-
-	if (unreachable == UNREACHABLE_WAIT)
-		terms.outage = DUE_WAITS;
-	if (unreachable == UNREACHABLE_RUN || spec->fallback.url != NULL)
-		terms.outage = DUE_RUNS_UNCLAIMED;
-	return terms;
-}
-
 static int
 find_zone(void *arg, const char *name, struct zone *z, struct failure *f)
 {
@@ -97,20 +81,13 @@ read_directive(void *arg, const char *comment, struct crontab_directive *d,
     struct failure *f)
 {
 	const struct context *x = arg;
-	struct options *job =
-	    options_of_comment(x->load->call->options, comment, NULL, f);
-	const struct options_operands *operands;
-	struct job_spec spec;
+	const struct settings_comment *found =
+	    settings_of_comment(x->pool, comment, f);
 
-	if (job == NULL)
+	if (found == NULL)
 		return -1;
-	operands = options_operands(job);
-	spec = options_job_of_crontab(job);
-	d->terms = terms_of(&spec);
-	d->overlaps = spec.lock.limit != 1;
-	snprintf(d->name, sizeof(d->name), "%s",
-	    operands->name_count > 0 ? operands->names[0] : "");
-	options_free(job);
+	d->settings = found->settings;
+	snprintf(d->name, sizeof(d->name), "%s", found->name);
 	return 0;
 }
 
@@ -149,14 +126,38 @@ ignore_remark(
 	(void)text;
 }
 
-/* HOST is a copy, since the second reading needs other settings. */
+/* Only after the last line is it known which jobs are plain. */
+static int
+read_jobs(struct crontab *c, struct span text, const struct crontab_host *host,
+    struct failure *f)
+{
+	const struct context *x = host->arg;
+
+	if (crontab_parse(c, text, host, f) == -1)
+		return -1;
+	for (size_t i = 0; i < c->count; i++) {
+		struct crontab_job *job = c->jobs[i];
+
+		job->settings = settings_of_job(
+		    x->pool, job->settings, job->name, job->plain);
+		if (job->settings == NULL)
+			return failure_set(f, STATUS_OS, "out of memory");
+	}
+	return 0;
+}
+
+/* HOST is a copy, since each reading adjusts it. */
 static void
 parse(struct crontab *c, struct span text, struct crontab_host host,
     struct failure *f)
 {
 	struct context *x = host.arg;
 
-	if (crontab_parse(c, text, &host, f) == -1 || !c->has_distant_name)
+	x->pool = settings_open(x->load->call->options, f);
+	if (x->pool == NULL)
+		return;
+	host.settings = settings_default(x->pool);
+	if (read_jobs(c, text, &host, f) == -1 || !c->has_distant_name)
 		return;
 	user_free(&x->users);
 	x->users = (struct users){ .login = x->caller->login };
@@ -167,7 +168,7 @@ parse(struct crontab *c, struct span text, struct crontab_host host,
 	if (c->legacy == NULL)
 		failure_set(f, STATUS_OS, "out of memory");
 	else
-		(void)crontab_parse(c->legacy, text, &host, f);
+		(void)read_jobs(c->legacy, text, &host, f);
 }
 
 /* Only the server can tell a pass from cron what earlier ones have printed. */
@@ -217,8 +218,6 @@ load_crontab(struct load *l, struct crontab *c)
 	size_t used =
 	    call->defaults.lock.rerun ? 0 : strlen(call->name) + strlen("/");
 	struct crontab_host host = { .zone = call->zone,
-		.terms = terms_of(&call->defaults),
-		.overlaps = call->defaults.lock.limit != 1,
 		.name = call->name,
 		.name_max = used < LIMIT_NAME ? LIMIT_NAME - used : 0,
 		.as_cron = call->as_cron,
@@ -235,6 +234,7 @@ load_crontab(struct load *l, struct crontab *c)
 	if (read_file(call, &text, &f) == 0)
 		parse(
 		    c, (struct span){ text_string(&text), text.len }, host, &f);
+	c->pool = x.pool; /* for crontab_free() */
 	if (call->as_cron && l->findings.hash != 0)
 		l->findings.hash += fingerprint(&text);
 	if (f.status != STATUS_OK || !defers_findings(call))

@@ -15,7 +15,10 @@ struct load {
 	struct findings findings;
 };
 
-/* Returns 0 even if lines are bad, else an exit status.  crontab_free(C). */
+/*
+ * Returns 0 even if lines are bad, else an exit status.  C points into the
+ * options of the call, so crontab_free(C) before those are reloaded.
+ */
 int load_crontab(struct load *l, struct crontab *c);
 
 #endif

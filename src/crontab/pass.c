@@ -154,10 +154,6 @@ pass_make(struct passes *all, const struct crontab *c, struct due_clock clock)
 	if (begin_pass(&p, all, c, clock)) {
 		planner_find_due_times(
 		    &p.planner, clock, roster_host_name(&p.client->self));
-		for (size_t i = 0; i < c->count; i++)
-			p.planner.jobs[i].overlaps =
-			    c->jobs[i]->overlaps ||
-			    start_overlaps(p.client->call, c->jobs[i]);
 		do
 			assume_role(&p, election_hold(&p.election));
 		while (!find_duties(&p) && conflicts++ < CONFLICTS_MAX);

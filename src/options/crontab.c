@@ -97,18 +97,9 @@ read_job(struct options *job, const struct options *all)
 	return 0;
 }
 
-/* --with may name a job of the crontab, which then has that lock already. */
-static void
-drop_own_lock(struct options_value *with, const char *lock)
-{
-	for (int i = 0; lock != NULL && i < with->count; i++)
-		if (strcmp(with->all[i], lock) == 0)
-			with->all[i] = with->all[--with->count];
-}
-
 struct options *
-options_of_comment(const struct options *all, const char *comment,
-    const char *lock, struct failure *f)
+options_of_comment(
+    const struct options *all, const char *comment, struct failure *f)
 {
 	struct options_call call = { .forms = all->call.forms,
 		.form = all->form,
@@ -130,6 +121,42 @@ options_of_comment(const struct options *all, const char *comment,
 		options_free(job);
 		return NULL;
 	}
-	drop_own_lock(&job->values[OPTION_WITH], lock);
 	return job;
+}
+
+void
+options_comment_key(struct text *key, const struct options *job)
+{
+	const char *name =
+	    job->operands.name_count > 0 ? job->operands.names[0] : NULL;
+
+	for (int i = 1; i < job->call.argc; i++)
+		if (job->call.argv[i] != name)
+			text_format(key, "%s\n", job->call.argv[i]);
+}
+
+static void
+put_option(struct text *out, const struct options *o, enum options_id id,
+    const char *value)
+{
+	const char letter[] = { '-', options_letter(o, id), '\0' };
+
+	text_format(out, "%s%s", out->len > 0 ? " " : "",
+	    letter[1] != '\0' ? letter : options_table_name(id));
+	if (options_table[id].value != NULL)
+		text_format(out,
+		    strpbrk(value, BLANKS) != NULL ? " '%s'" : " %s", value);
+}
+
+void
+options_comment_describe(struct text *out, const struct options *job)
+{
+	const enum options_id *id = OPTIONS_LIST(OPTIONS_OF_JOB);
+	const struct options_value *with = &job->values[OPTION_WITH];
+
+	for (; *id != OPTIONS_ROWS; id++)
+		if (*id != OPTION_WITH && options_given_here(job, *id))
+			put_option(out, job, *id, options_text(job, *id));
+	for (int i = 0; i < with->count; i++)
+		put_option(out, job, OPTION_WITH, with->all[i]);
 }

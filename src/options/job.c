@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "options/job.h"
 
-#include <unistd.h>
-
 #include "options/inner.h"
 #include "run/job.h"
 
@@ -10,11 +8,12 @@
 #define SHUTDOWN_GRACE (3000 * DEADLINE_MS)
 
 static struct lock_request
-lock_of(const struct options *o, const struct options_line *line)
+lock_of(const struct options *o)
 {
-	bool has_command = line->argv != NULL;
+	bool has_command =
+	    o->operands.argv != NULL || options_given(o, OPTION_CRONTAB);
 
-	return (struct lock_request){ .name = line->name,
+	return (struct lock_request){ .name = o->operands.name,
 		.with = o->values[OPTION_WITH].all,
 		.with_count = (size_t)o->values[OPTION_WITH].count,
 		.token = o->operands.token,
@@ -24,11 +23,12 @@ lock_of(const struct options *o, const struct options_line *line)
 		.limit = options_limit(o),
 		.min_hold_ms = options_number(o, OPTION_MIN_HOLD),
 		.once_ms = job_once_window(options_number(o, OPTION_ONCE_PER)),
-		.schedule = line->schedule,
-		.due_ms = line->due_ms,
+		.schedule =
+		    options_given(o, OPTION_SCHEDULE) ? &o->schedule : NULL,
+		.due_ms = o->due_ms,
 		.grace_ms = options_number(o, OPTION_GRACE),
 		.attempts = (int)options_number(o, OPTION_ATTEMPTS),
-		.argv = line->argv,
+		.argv = o->operands.argv,
 		.rerun = options_flag(o, OPTION_RERUN),
 		.keep_history = (int)options_number(o, OPTION_KEEP_HISTORY),
 		/* Without a command there is no exit status to record. */
@@ -82,11 +82,10 @@ policy_of(const struct options *o)
 }
 
 static struct job_program
-program_of(const struct options *o, const struct options_line *line)
+program_of(const struct options *o)
 {
-	return (struct job_program){ .argv = line->argv,
+	return (struct job_program){ .argv = o->operands.argv,
 		.pid = (pid_t)options_number(o, OPTION_PID),
-		.variables = line->variables,
 		.scrub = options_flag(o, OPTION_SCRUB_ENV),
 		.ready = options_flag(o, OPTION_READY),
 		.keep_output = (size_t)options_number(o, OPTION_KEEP_OUTPUT) };
@@ -94,27 +93,17 @@ program_of(const struct options *o, const struct options_line *line)
 
 /* What all forms have in common. */
 static struct job_spec
-job_of(const struct options *o, const struct options_line *line)
+job_of(const struct options *o)
 {
 	return (struct job_spec){ .server = o->server,
 		.fallback = o->fallback,
-		.lock = lock_of(o, line),
+		.lock = lock_of(o),
 		.waiting = waiting_of(o),
 		.policy = policy_of(o),
-		.program = program_of(o, line),
+		.program = program_of(o),
 		.caller = o->caller,
 		.reason = options_reason(o),
 		.report = options_text(o, OPTION_REPORT) };
-}
-
-static struct options_line
-command_line(const struct options *o)
-{
-	return (struct options_line){ .name = o->operands.name,
-		.argv = o->operands.argv,
-		.schedule =
-		    options_given(o, OPTION_SCHEDULE) ? &o->schedule : NULL,
-		.due_ms = o->due_ms };
 }
 
 /* ------------------------------------------------------------------ */
@@ -144,11 +133,10 @@ apply_schedule(struct job_spec *spec, const struct options *o)
 struct job_spec
 options_job_of_command(const struct options *o)
 {
-	struct options_line line = command_line(o);
-	struct job_spec spec = job_of(o, &line);
+	struct job_spec spec = job_of(o);
 
 	spec.policy.foreground = true;
-	if (line.schedule != NULL)
+	if (spec.lock.schedule != NULL)
 		apply_schedule(&spec, o);
 	return spec;
 }
@@ -156,52 +144,9 @@ options_job_of_command(const struct options *o)
 struct job_spec
 options_job_of_crontab(const struct options *o)
 {
-	struct options_line line = command_line(o);
-	struct job_spec spec = job_of(o, &line);
+	struct job_spec spec = job_of(o);
 
 	apply_schedule(&spec, o);
-	return spec;
-}
-
-/* Like -s, --as-cron overrides netflock.conf, but not the command line. */
-static void
-apply_cron(struct job_spec *spec, const struct options *o)
-{
-	struct lock_request *lock = &spec->lock;
-	bool excludes = options_given_here(o, OPTION_EXCLUSIVE) ||
-			options_given_here(o, OPTION_SLOTS) ||
-			options_given_here(o, OPTION_REPLACE) ||
-			lock->with_count > 0 ||
-			options_given_here(o, OPTION_MIN_HOLD);
-
-	if (excludes)
-		return;
-	lock->limit = 0;
-	if (options_given_here(o, OPTION_ON_LOST))
-		return;
-	spec->policy.warn_only = false;
-	/* The next attempt starts when the lease of this one has expired. */
-	lock->advisory = lock->attempts == 1;
-	/* A rerun must stay within reach of Ctrl-C. */
-	spec->program.own_session = lock->advisory && !lock->rerun;
-}
-
-struct job_spec
-options_job_of_line(const struct options *o, const struct options_line *line)
-{
-	struct job_spec spec = job_of(o, line);
-
-	spec.policy.foreground = true;
-	apply_schedule(&spec, o);
-	spec.policy.tolerant = line->plain;
-	if (line->plain)
-		apply_cron(&spec, o);
-	spec.waiting.skip_status = STATUS_OK;
-	spec.waiting.alone |= line->repeated && !spec.waiting.nonblock;
-	/* The pass has slept, stored the schedule and opened the input. */
-	spec.waiting.jitter_ms = 0;
-	spec.lock.keeps_definition = true;
-	spec.caller.closed_fds &= ~(1U << STDIN_FILENO);
 	return spec;
 }
 
@@ -212,8 +157,7 @@ options_job_of_line(const struct options *o, const struct options_line *line)
 static struct job_spec
 job_of_caller(const struct options *o)
 {
-	struct options_line line = command_line(o);
-	struct job_spec spec = job_of(o, &line);
+	struct job_spec spec = job_of(o);
 
 	/* In a file, -E 0 is meant for calls that run a command. */
 	if (spec.waiting.conflict_status == STATUS_OK &&

@@ -20,6 +20,7 @@
 
 struct parsed {
 	struct crontab crontab;
+	struct settings_pool *pool;
 	int result;
 	size_t lines, errors;
 	struct text remarks;
@@ -45,22 +46,12 @@ command_line(void)
 	return o;
 }
 
-static struct due_terms
-terms_of(const struct options *o)
-{
-	struct job_spec job = options_job_of_crontab(o);
-
-	return (struct due_terms){ job.lock.grace_ms, job.waiting.jitter_ms,
-		job.lock.attempts, DUE_FAILS };
-}
-
 /* A comment can change neither the server nor the form of the call. */
 static void
 check_options(const struct options *o, const struct options *all)
 {
 	const struct connection *server = options_server(all);
-	struct job_spec job = options_job_of_line(
-	    o, &(struct options_line){ .name = "shop/job" });
+	struct job_spec job = options_job_of_crontab(o);
 
 	REQUIRE(options_form(o) == options_form(all));
 	REQUIRE(job.server.backend == server->backend);
@@ -75,21 +66,37 @@ check_options(const struct options *o, const struct options *all)
 	REQUIRE(!options_given(o, OPTION_SCHEDULE));
 	REQUIRE(
 	    job.lock.with_count > 0 && job.lock.with_count < LOCK_NAMES_MAX);
-	REQUIRE(job.lock.attempts >= 1 && job.waiting.skip_status == STATUS_OK);
-	REQUIRE(terms_of(o).grace_ms >= 0 && terms_of(o).jitter_ms >= 0);
+	REQUIRE(job.lock.attempts >= 1);
+	REQUIRE(job.lock.grace_ms >= 0 && job.waiting.jitter_ms >= 0);
 	REQUIRE(deadline_terms_fit(&job.lock.terms));
 	REQUIRE(!(job.policy.wait_all && job.policy.kill_all));
+}
+
+/* S may come from another comment, and must agree with O all the same. */
+static void
+check_settings(const struct settings *s, const struct options *o)
+{
+	struct job_spec job = options_job_of_crontab(o);
+
+	REQUIRE(s->spec.waiting.skip_status == STATUS_OK);
+	REQUIRE(s->terms.grace_ms == job.lock.grace_ms);
+	REQUIRE(s->spec.lock.limit == job.lock.limit);
+	REQUIRE(s->spec.lock.with_count == job.lock.with_count);
+	for (size_t i = 0; i < job.lock.with_count; i++)
+		REQUIRE(strcmp(s->spec.lock.with[i], job.lock.with[i]) == 0);
 }
 
 static int
 read_directive(void *arg, const char *comment, struct crontab_directive *d,
     struct failure *f)
 {
-	struct options *job =
-	    options_of_comment(command_line(), comment, NULL, f);
+	struct options *job = options_of_comment(command_line(), comment, f);
+	const struct parsed *p = arg;
+	const struct settings_comment *found =
+	    settings_of_comment(p->pool, comment, f);
 	const struct options_operands *operands;
 
-	(void)arg;
+	REQUIRE((job == NULL) == (found == NULL));
 	if (job == NULL) {
 		REQUIRE(
 		    f->status == STATUS_USAGE || f->status == STATUS_CONFIG);
@@ -98,9 +105,9 @@ read_directive(void *arg, const char *comment, struct crontab_directive *d,
 	check_options(job, command_line());
 	operands = options_operands(job);
 	REQUIRE(operands->name_count == 0 || operands->names[0][0] != '\0');
-	d->terms = terms_of(job);
-	snprintf(d->name, sizeof(d->name), "%s",
-	    operands->name_count > 0 ? operands->names[0] : "");
+	check_settings(found->settings, job);
+	d->settings = found->settings;
+	snprintf(d->name, sizeof(d->name), "%s", found->name);
 	options_free(job);
 	return 0;
 }
@@ -146,8 +153,9 @@ remark(void *arg, enum crontab_remark kind, unsigned line, const char *text)
 static void
 parse(struct parsed *p, struct span text, bool as_cron)
 {
+	struct settings_pool *pool = settings_open(command_line(), NULL);
 	const struct crontab_host host = { .zone = options_zone(command_line()),
-		.terms = terms_of(command_line()),
+		.settings = settings_default(pool),
 		.name = "shop",
 		.as_cron = as_cron,
 		.wants_notes = true,
@@ -160,7 +168,7 @@ parse(struct parsed *p, struct span text, bool as_cron)
 	char *copy = fuzz_copy(text.at, text.len);
 	struct failure f;
 
-	*p = (struct parsed){ .lines = 1 };
+	*p = (struct parsed){ .pool = pool, .lines = 1 };
 	for (size_t i = 0; i < text.len; i++)
 		p->lines += copy[i] == '\n' || copy[i] == '\r';
 	p->result = crontab_parse(
@@ -175,6 +183,7 @@ static void
 discard(struct parsed *p)
 {
 	crontab_free(&p->crontab);
+	settings_close(p->pool);
 	text_free(&p->remarks);
 }
 
@@ -186,10 +195,11 @@ check_schedule(const struct crontab_job *job)
 
 	REQUIRE(s.text.len <= SCHEDULE_TEXT_MAX);
 	REQUIRE(schedule_parse(&again, s.text, NULL) == 0);
-	due = due_find(&s, &job->terms, due_clock(NOW, 0), job->identity);
+	due = due_find(
+	    &s, &job->settings->terms, due_clock(NOW, 0), job->identity);
 	REQUIRE(due.time > 0 && due.time <= NOW);
 	REQUIRE(due.delay_ms >= 0 && due.delay_ms < DUE_MINUTE);
-	REQUIRE(due.delay_ms <= job->terms.jitter_ms);
+	REQUIRE(due.delay_ms <= job->settings->terms.jitter_ms);
 }
 
 /* Each variable occurs once, and the identity covers exactly these. */

@@ -27,6 +27,7 @@
 
 static struct crontab c;
 static struct crontab_host host;
+static struct settings defaults;
 static struct zone local;
 static struct failure failure;
 static struct text file, errors, notes, result;
@@ -49,15 +50,18 @@ read_directive(void *arg, const char *options, struct crontab_directive *d,
     struct failure *f)
 {
 	struct span rest = span_of(options), word;
+	struct settings *s = arena_allocate(&c.arena, sizeof(*s));
 
 	(void)arg;
+	*s = defaults;
+	d->settings = s;
 	while ((word = span_take_word(&rest)).len > 0) {
 		if (span_strip_prefix(&word, "-a"))
-			d->terms.attempts = atoi(word.at);
+			s->terms.attempts = atoi(word.at);
 		else if (span_strip_prefix(&word, "-g"))
-			d->terms.grace_ms = atoi(word.at) * MINUTE;
+			s->terms.grace_ms = atoi(word.at) * MINUTE;
 		else if (span_strip_prefix(&word, "-s"))
-			d->overlaps = true;
+			s->overlaps = true;
 		else if (word.at[0] == '-')
 			return failure_set(f, STATUS_USAGE, "unknown option");
 		else
@@ -94,8 +98,10 @@ static int
 set_up(void **state)
 {
 	(void)state;
+	defaults.terms =
+	    (struct due_terms){ .grace_ms = 5 * MINUTE, .attempts = 1 };
 	host = (struct crontab_host){ .zone = &local,
-		.terms = { .grace_ms = 5 * MINUTE, .attempts = 1 },
+		.settings = &defaults,
 		.name = "shop",
 		.name_max = 50,
 		.wants_notes = true,
@@ -399,14 +405,14 @@ a_comment_gives_only_the_next_job_its_name_and_options(void **state)
 
 	(void)state;
 	assert_false(job->named);
-	assert_int_equal(job->terms.attempts, 1);
+	assert_int_equal(job->settings->terms.attempts, 1);
 	job = c.jobs[0];
 	assert_ptr_equal(crontab_find(&c, "backup"), job);
 	assert_null(crontab_find(&c, "back"));
 	assert_true(job->named);
 	assert_int_equal(job->line, 2);
 	assert_string_equal(job->options, "-a3 backup");
-	assert_int_equal(job->terms.attempts, 3);
+	assert_int_equal(job->settings->terms.attempts, 3);
 }
 
 static void
@@ -440,7 +446,7 @@ a_comment_belongs_to_the_next_job_even_if_that_is_disabled(void **state)
 		    &file, "# netflock: -a3 x\n%s\n@daily b", rows[i].between);
 		job = last_job(file.data);
 		if (job->named == rows[i].taken ||
-		    (job->terms.attempts == 3) != job->named ||
+		    (job->settings->terms.attempts == 3) != job->named ||
 		    (notes.len > 0) != rows[i].noted)
 			fail_msg("%s", rows[i].between);
 	}
@@ -580,11 +586,11 @@ lines_with_one_command_are_one_job(void **state)
 	assert_int_equal(c.count, 1);
 	assert_string_equal(
 	    job->schedule.data, "0 3 * * 1-5; 0 3 * * 1; @daily");
-	assert_int_equal(job->terms.attempts, 3);
-	assert_true(job->overlaps);
+	assert_int_equal(job->settings->terms.attempts, 3);
+	assert_true(job->settings->overlaps);
 	job = last_job("# netflock: -a2 x\n@daily a\n# netflock: x\n@hourly a");
 	assert_int_equal(c.count, 1);
-	assert_int_equal(job->terms.attempts, 2);
+	assert_int_equal(job->settings->terms.attempts, 2);
 	last_job("# netflock: x\n@daily a\n# netflock: y\n@hourly a");
 	assert_int_equal(c.count, 2);
 }
@@ -721,7 +727,7 @@ hourly_at(int64_t now, uint64_t seed)
 {
 	struct schedule s = { span_of("@hourly"), local };
 
-	return due_find(&s, &host.terms, due_clock(now, 2000), seed);
+	return due_find(&s, &defaults.terms, due_clock(now, 2000), seed);
 }
 
 static void
@@ -747,7 +753,7 @@ a_job_is_due_from_its_minute_to_the_end_of_its_grace(void **state)
 		assert_int_equal(d.phase, rows[i].phase);
 		assert_int_equal(d.delay_ms, 0);
 	}
-	host.terms.grace_ms = 0;
+	defaults.terms.grace_ms = 0;
 	assert_int_equal(hourly_at(MIDNIGHT + 1000, 0).phase, DUE_FIRST);
 }
 
@@ -778,7 +784,7 @@ jitter_spreads_starts_and_ends_before_the_next_due_time(void **state)
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		int early = 0;
 
-		host.terms.jitter_ms = rows[i][0];
+		defaults.terms.jitter_ms = rows[i][0];
 		for (uint64_t seed = 0; seed < 40; seed++) {
 			int64_t start = jittered_start(seed);
 
@@ -805,12 +811,13 @@ the_server_is_asked_only_about_what_may_start(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
-		struct due d = { .terms = &host.terms, .time = rows[i].time };
+		struct due d = { .terms = &defaults.terms,
+			.time = rows[i].time };
 		struct due_fleet fleet = { .progress.retry_from =
 					       rows[i].retry_from };
 		char asks[5] = "";
 
-		host.terms.attempts = rows[i].attempts;
+		defaults.terms.attempts = rows[i].attempts;
 		for (d.phase = DUE_EARLY; d.phase <= DUE_LATE; d.phase++)
 			asks[d.phase] =
 			    "01"[due_needs_answer(&d, DUE_OWN, &fleet)];
@@ -841,12 +848,12 @@ the_answer_and_the_phase_decide_what_starts(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
-		struct due d = { .terms = &host.terms, .time = MIDNIGHT };
+		struct due d = { .terms = &defaults.terms, .time = MIDNIGHT };
 		struct due_fleet fleet = { 0 };
 		char found[5] = "";
 
-		host.terms.attempts = 2;
-		host.terms.outage = rows[i].outage;
+		defaults.terms.attempts = 2;
+		defaults.terms.outage = rows[i].outage;
 		for (d.phase = DUE_EARLY; d.phase <= DUE_LATE; d.phase++)
 			found[d.phase] = "-SYU"[due_decide(
 			    &d, DUE_OWN, &fleet, rows[i].state)];
@@ -874,12 +881,12 @@ a_standby_starts_only_retries_leftovers_and_jobs_with_jitter(void **state)
 	};
 
 	(void)state;
-	host.terms.attempts = 2;
+	defaults.terms.attempts = 2;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		const struct due_fleet *fleet = &rows[i].fleet;
-		struct due d = { .terms = &host.terms, .time = MIDNIGHT };
+		struct due d = { .terms = &defaults.terms, .time = MIDNIGHT };
 
-		host.terms.jitter_ms = rows[i].jitter_ms;
+		defaults.terms.jitter_ms = rows[i].jitter_ms;
 		for (d.phase = DUE_EARLY; d.phase <= DUE_LATE; d.phase++) {
 			assert_int_equal("-SYU"[due_decide(&d, DUE_BACKUP,
 					     fleet, ROSTER_UNCLAIMED)],
@@ -965,13 +972,13 @@ is_unsettled(const struct due *d, enum roster_state state)
 static void
 a_due_time_is_unsettled_while_a_retry_may_follow(void **state)
 {
-	struct due d = { &host.terms, MIDNIGHT, 0, DUE_GRACE };
+	struct due d = { &defaults.terms, MIDNIGHT, 0, DUE_GRACE };
 
 	(void)state;
 	for (enum roster_state s = 0; s < ROSTER_STATES; s++) {
-		host.terms.attempts = 1;
+		defaults.terms.attempts = 1;
 		assert_false(is_unsettled(&d, s));
-		host.terms.attempts = 2;
+		defaults.terms.attempts = 2;
 		assert_int_equal(is_unsettled(&d, s), s != ROSTER_DONE);
 	}
 	d.phase = DUE_LATE;
@@ -1053,7 +1060,7 @@ the_shortest_grace_limits_the_life_of_a_listing(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
-		host.terms.grace_ms = rows[i][0] * MINUTE;
+		defaults.terms.grace_ms = rows[i][0] * MINUTE;
 		parse("@daily a\n# netflock: -g90\n@daily b");
 		assert_int_equal(host_ttl_ms(&c), rows[i][1]);
 	}

@@ -174,21 +174,20 @@ only_a_script_without_a_pid_has_a_lease_that_nobody_renews(void **state)
 static void
 a_comment_changes_its_own_job_and_no_other(void **state)
 {
-	const struct options_line line = { .name = "shop/a" };
 	struct options *commented;
 	struct job_spec job, all;
 
 	(void)state;
 	parse("netflock --crontab=f -t1m -T1h --with=shop/a --fallback=/other "
 	      "shop");
-	commented = options_of_comment(o, "a -t2m --with db", line.name, NULL);
-	job = options_job_of_line(commented, &line);
+	commented = options_of_comment(o, "a -t2m --with db", NULL);
+	job = options_job_of_crontab(commented);
 	all = options_job_of_crontab(o);
 	assert_int_equal(job.lock.terms.ttl, 2 * MINUTE * DEADLINE_MS);
 	assert_int_equal(all.lock.terms.ttl, MINUTE * DEADLINE_MS);
 	assert_int_equal(job.policy.max_runtime, 60 * MINUTE * DEADLINE_MS);
-	assert_int_equal(job.lock.with_count, 1);
-	assert_string_equal(job.lock.with[0], "db");
+	assert_int_equal(job.lock.with_count, 2);
+	assert_string_equal(job.lock.with[1], "db");
 	assert_int_equal(all.lock.with_count, 1);
 	assert_string_equal(all.lock.with[0], "shop/a");
 	assert_ptr_equal(job.server.url, all.server.url);

@@ -26,7 +26,7 @@ struct child {
 	int64_t grown_at; /* from this instant on, no room is kept for it */
 	struct children_run run;
 	bool former, waits_for_server;
-	char name[]; /* and then the options of the run */
+	char name[]; /* and then those of --with */
 };
 
 int
@@ -147,17 +147,42 @@ children_give_up(struct children *c, const struct start *s)
 	text_format(&c->results, "-%zu", s->job->index);
 }
 
+static struct child *
+new_child(const struct start *s)
+{
+	const struct settings *settings = s->job->settings;
+	const struct lock_request *lock = &settings->spec.lock;
+	size_t size = strlen(s->name) + 1;
+	struct child *child;
+	char *end;
+
+	for (size_t i = 0; i < lock->with_count; i++)
+		size += strlen(lock->with[i]) + 1;
+	child = malloc(sizeof(*child) + size);
+	if (child == NULL)
+		return NULL;
+	*child = (struct child){ .job = s->job->index,
+		.awaited = s->awaited,
+		.grown_at = DEADLINE_NEVER,
+		.run = { .name = child->name,
+		    .name_count = 1 + lock->with_count,
+		    .shared = lock->limit == 0 },
+		.waits_for_server = settings->terms.outage == DUE_WAITS };
+	end = stpcpy(child->name, s->name);
+	for (size_t i = 0; i < lock->with_count; i++)
+		end = stpcpy(end + 1, lock->with[i]);
+	return child;
+}
+
 bool
 children_start(struct children *c, const struct start *s)
 {
-	size_t size = strlen(s->name) + 1;
-	size_t options_size = strlen(s->job->options) + 1;
 	struct child *child;
 
 	children_wait(c, 0);
 	if (c->ended_by != 0)
 		return true;
-	child = malloc(sizeof(*child) + size + options_size);
+	child = new_child(s);
 	if (child == NULL || (child->pid = fork_job(c, s)) == -1) {
 		if (errno == EAGAIN) {
 			free(child);
@@ -168,17 +193,6 @@ children_start(struct children *c, const struct start *s)
 		free(child);
 		return true;
 	}
-	memcpy(child->name, s->name, size);
-	child->run = (struct children_run){ .name = child->name,
-		.options =
-		    memcpy(child->name + size, s->job->options, options_size),
-		.plain = s->job->plain };
-	child->former = false;
-	child->waits_for_server = s->job->terms.outage == DUE_WAITS;
-	child->job = s->job->index;
-	child->awaited = s->awaited;
-	child->started = false;
-	child->grown_at = DEADLINE_NEVER;
 	c->tally.pending += s->awaited;
 	child->next = c->list;
 	c->list = child;

@@ -18,11 +18,11 @@
 /* The exit status of a pass in which a job has failed. */
 #define CHILDREN_JOB_FAILED 1
 
-/* What determines the locks of a child; as in struct crontab_job. */
+/* The locks of a child, which outlives the crontab that it was started from. */
 struct children_run {
-	const char *name; /* "shop/backup" */
-	const char *options;
-	bool plain;
+	const char *name; /* "shop/backup"; those of --with follow its NUL */
+	size_t name_count;
+	bool shared;
 };
 
 struct children {

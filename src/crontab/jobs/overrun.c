@@ -4,8 +4,6 @@
 #include <string.h>
 
 #include "crontab/jobs/start.h"
-#include "options/job.h"
-#include "options/options.h"
 #include "run/job.h"
 #include "run/report.h"
 
@@ -28,9 +26,9 @@ is_blocked_by_own_run(const struct report *r)
 }
 
 static void
-warn(const struct start *s, const struct job_spec *spec,
-    struct overrun_facts facts)
+warn(const struct start *s, struct overrun_facts facts)
 {
+	const struct job_spec *spec = &s->job->settings->spec;
 	char time[SCHEDULE_TIME];
 
 	facts.last_chance = s->last_chance;
@@ -52,23 +50,12 @@ warn(const struct start *s, const struct job_spec *spec,
 void
 overrun_report(const struct start *s, const struct report *r)
 {
-	warn(s, r->job->spec,
-	    (struct overrun_facts){ .blocked = is_blocked_by_own_run(r),
-		.intended = !r->job->spec->waiting.nonblock });
+	warn(s, (struct overrun_facts){ .blocked = is_blocked_by_own_run(r),
+		    .intended = !r->job->spec->waiting.nonblock });
 }
 
 void
 overrun_report_counterpart(const struct start *s)
 {
-	const struct options_line line = { .plain = s->job->plain };
-	struct failure ignored;
-	struct options *o = options_of_comment(
-	    s->call->options, s->job->options, s->name, &ignored);
-	struct job_spec spec;
-
-	if (o == NULL)
-		return;
-	spec = options_job_of_line(o, &line);
-	warn(s, &spec, (struct overrun_facts){ .blocked = true });
-	options_free(o);
+	warn(s, (struct overrun_facts){ .blocked = true });
 }

@@ -7,11 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/failure.h"
 #include "base/message.h"
 #include "crontab/jobs/output.h"
-#include "options/job.h"
-#include "options/options.h"
 #include "run/workload/descriptors.h"
 
 /* A pipe, as under cron.  It holds all of INPUT, so it needs no writer. */
@@ -32,15 +29,6 @@ redirect_input(const char *input)
 	return result;
 }
 
-bool
-start_overlaps(const struct crontab_call *call, const struct crontab_job *job)
-{
-	const struct options_line line = { .plain = true };
-
-	return job->plain &&
-	       options_job_of_line(call->options, &line).lock.limit == 0;
-}
-
 static const char *
 directory_of(const struct start *s)
 {
@@ -59,48 +47,47 @@ notify_started(void *arg)
 		s->started(s->arg);
 }
 
+/* The job's settings, and what only this run knows. */
+static struct job_spec
+spec_of(struct start_run *run, const struct start *s)
+{
+	struct job_spec spec = s->job->settings->spec;
+
+	spec.lock.name = s->name;
+	spec.lock.argv = spec.program.argv = run->argv;
+	spec.lock.schedule = s->copies.is_copy ? NULL : &run->schedule;
+	spec.lock.due_ms = s->due_ms;
+	spec.waiting.alone |= s->repeated && !spec.waiting.nonblock;
+	spec.program.variables = run->variables;
+	spec.program.directory = directory_of(s);
+	if (s->output != NULL && s->output->pipe != -1)
+		spec.program.output = s->output->pipe;
+	spec.program.started = notify_started;
+	spec.program.arg = (void *)(uintptr_t)s;
+	return spec;
+}
+
 int
 start_prepare(struct start_run *run, const struct start *s)
 {
 	static char option[] = "-c";
 	const struct crontab_job *job = s->job;
-	struct failure f;
 
 	*run = (struct start_run){ .schedule = crontab_schedule(job),
 		.argv = { (char *)(uintptr_t)job->shell, option,
 		    (char *)(uintptr_t)job->command } };
-	run->options =
-	    options_of_comment(s->call->options, job->options, s->name, &f);
-	if (run->options == NULL) {
-		message_error(s->name, "%s" MESSAGE_NOT_RUN, f.text);
-		return -1;
-	}
 	run->variables = variables_list(job->variables);
 	if (run->variables == NULL || redirect_input(job->input) == -1) {
 		message_error(
 		    s->name, "cannot prepare the job: %m" MESSAGE_NOT_RUN);
 		return -1;
 	}
-	run->spec = options_job_of_line(run->options,
-	    &(struct options_line){ .name = s->name,
-		.argv = run->argv,
-		.variables = run->variables,
-		.schedule = s->copies.is_copy ? NULL : &run->schedule,
-		.due_ms = s->due_ms,
-		.plain = job->plain,
-		.repeated = s->repeated });
-	if (s->output != NULL && s->output->pipe != -1)
-		run->spec.program.output = s->output->pipe;
-	run->spec.program.retries_fork = true;
-	run->spec.program.directory = directory_of(s);
-	run->spec.program.started = notify_started;
-	run->spec.program.arg = (void *)(uintptr_t)s;
+	run->spec = spec_of(run, s);
 	return 0;
 }
 
 void
 start_free(struct start_run *run)
 {
-	options_free(run->options);
 	free(run->variables);
 }

@@ -28,15 +28,11 @@ struct start {
 /* The run of a job, and what its spec points to.  It must not move. */
 struct start_run {
 	struct job_spec spec;
-	struct options *options;
 	struct schedule schedule;
 	char *argv[4];
 	char **variables;
 };
 
-/* Whether JOB is plain, and the command line does not limit its runs. */
-bool start_overlaps(
-    const struct crontab_call *call, const struct crontab_job *job);
 /*
  * Give this process the job's standard input, and fill RUN, which refers to S.
  * Returns 0, or -1 after a message.  start_free() in any case.

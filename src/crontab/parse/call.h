@@ -14,7 +14,7 @@ struct crontab_call {
 	bool loop, as_cron;
 	bool makes_passes;	       /* it is neither a dry run nor a rerun */
 	const struct zone *zone;       /* of lines without CRON_TZ */
-	struct job_spec defaults;      /* for a job without a comment */
+	struct job_spec defaults;      /* for the pass itself */
 	const struct options *options; /* which a comment adds to */
 };
 

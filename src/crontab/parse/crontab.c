@@ -223,8 +223,7 @@ merge(
 		    "once, or give each line its own name)",
 		    job->line);
 	job->options = line->options;
-	job->terms = line->terms;
-	job->overlaps = line->overlaps;
+	job->settings = line->settings;
 	return 0;
 }
 
@@ -259,8 +258,7 @@ enter_job(struct parser *p, char *text, struct crontab_directive *d,
 		.variables = variables->last,
 		.options =
 		    p->preamble.options != NULL ? p->preamble.options : "",
-		.terms = d->terms,
-		.overlaps = d->overlaps,
+		.settings = d->settings,
 		.zone = p->zone,
 		.plain = p->host->as_cron,
 		.named = d->name[0] != '\0' };
@@ -412,8 +410,7 @@ static void
 read_job(struct parser *p, struct span line)
 {
 	const struct crontab_host *host = p->host;
-	struct crontab_directive d = { .terms = host->terms,
-		.overlaps = host->overlaps };
+	struct crontab_directive d = { .settings = host->settings };
 	char *times = copy(p, line), *command;
 	struct crontab_job *job;
 	enum user_field user;
@@ -583,5 +580,6 @@ crontab_free(struct crontab *c)
 		free_contents(c->legacy);
 	free(c->legacy);
 	free_contents(c);
+	settings_close(c->pool);
 	*c = (struct crontab){ 0 };
 }

@@ -12,7 +12,7 @@
 #include "base/schedule.h"
 #include "base/text.h"
 #include "crontab/parse/arena.h"
-#include "crontab/parse/terms.h"
+#include "crontab/parse/settings.h"
 #include "crontab/parse/user.h"
 #include "crontab/parse/variables.h"
 
@@ -37,13 +37,12 @@ struct crontab_job {
 	const char *shell, *command, *input;
 	struct variable *variables;
 	const char *options; /* of its comment "# netflock:", or "" */
-	struct due_terms terms;
+	const struct settings *settings;
 	struct text schedule; /* of all valid lines; empty: it is never due */
 	const struct zone *zone;
 	struct crontab_line *last_line; /* or NULL */
 	bool named;
-	bool overlaps; /* its options allow several runs at once */
-	bool plain;    /* --as-cron, and none of its lines has that comment */
+	bool plain; /* --as-cron, and none of its lines has that comment */
 	bool mails_only_failure; /* cronie's -n, which is not in "command" */
 	bool has_local_line;	 /* one is left to the host's own cron */
 	bool has_bad_line;
@@ -59,6 +58,7 @@ struct crontab {
 	bool has_distant_name; /* a comment names a job further down */
 	/* If so, load.c adds the file as 1.3.0 reads it (upgrade.h). */
 	struct crontab *legacy;
+	struct settings_pool *pool; /* of both readings; load.c adds it */
 	/* The parser's own: */
 	struct variables variables;
 	void *index;
@@ -68,8 +68,7 @@ struct crontab {
 /* What the comment "# netflock:" means for a job. */
 struct crontab_directive {
 	char name[LIMIT_NAME + 1]; /* or "" */
-	struct due_terms terms;
-	bool overlaps;
+	const struct settings *settings;
 };
 
 enum crontab_remark {
@@ -80,10 +79,9 @@ enum crontab_remark {
 
 /* The functions that return an int return 0, or -1 with F set. */
 struct crontab_host {
-	const struct zone *zone; /* without CRON_TZ */
-	struct due_terms terms;	 /* without a comment */
-	bool overlaps;		 /* likewise */
-	const char *name;	 /* of the crontab */
+	const struct zone *zone;	 /* without CRON_TZ */
+	const struct settings *settings; /* without a comment */
+	const char *name;		 /* of the crontab */
 	size_t name_max;
 	bool as_cron, wants_notes;
 	bool legacy; /* a comment counts only directly before its job */

@@ -214,7 +214,7 @@ notes_on_job(const struct crontab_host *host, const struct crontab_job *job)
 		add_difference(host, job,
 		    "a test or grep can end this command with status 1, which "
 		    "counts as a failure, unlike under cron");
-	if (is_scheduler(job->command) && !job->overlaps)
+	if (is_scheduler(job->command) && !job->settings->overlaps)
 		add_difference(host, job,
 		    "this scheduler can lose tasks after a slow one, because "
 		    "its runs do not overlap as under cron");

@@ -33,7 +33,8 @@ make_version(char dst[static ROSTER_VERSION], const struct crontab *c,
 		snprintf(line, sizeof(line), "%s\n%s\n%s %" PRId64 " %d %d %d",
 		    job->name, text_string(&job->schedule),
 		    job->zone != local ? job->zone->rule : "",
-		    job->terms.grace_ms, job->terms.attempts, job->has_bad_line,
+		    job->settings->terms.grace_ms,
+		    job->settings->terms.attempts, job->has_bad_line,
 		    c->incomplete);
 		jobs += name_hash(line);
 		if (job->zone == local)
@@ -122,8 +123,8 @@ host_ttl_ms(const struct crontab *c)
 	int64_t passes = 3;
 
 	for (size_t i = 0; i < c->count; i++)
-		passes = deadline_min(
-		    passes, c->jobs[i]->terms.grace_ms / DUE_MINUTE - 1);
+		passes = deadline_min(passes,
+		    c->jobs[i]->settings->terms.grace_ms / DUE_MINUTE - 1);
 	return (passes > 1 ? passes : 1) * DUE_MINUTE + DUE_MINUTE / 2;
 }
 

@@ -15,7 +15,7 @@ planner_find_due_times(
 		struct schedule schedule = crontab_schedule(job);
 
 		p->jobs[i] = (struct planner_job){ .job = job,
-			.due = due_find(&schedule, &job->terms, clock,
+			.due = due_find(&schedule, &job->settings->terms, clock,
 			    name_hash(job->name) + seed),
 			.duty = DUE_NONE };
 	}

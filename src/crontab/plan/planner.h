@@ -17,7 +17,6 @@ struct planner_job {
 	const struct crontab_job *job;
 	struct due due; /* its time is -1 if the job has no schedule */
 	enum due_duty duty;
-	bool overlaps;
 	bool blocked;		 /* a run of its counterpart keeps it out */
 	enum roster_state state; /* DONE if the server was not asked */
 	bool has_rival;		 /* a run on the former server excludes it */

@@ -74,7 +74,8 @@ transfer(struct edit *e, enum roster_action action)
 		if (!job->inherits)
 			continue;
 		q->action = action;
-		if (action == ROSTER_EXPORT && e->jobs[i].overlaps)
+		if (action == ROSTER_EXPORT &&
+		    e->file->jobs[i]->settings->overlaps)
 			q->action = ROSTER_EXPORT_SHARED;
 		q->name =
 		    action == ROSTER_EXPORT ? job->entry->name : job->own.name;

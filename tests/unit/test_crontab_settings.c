@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=crontab sanitized limit=60 */
+/* The resolved options of a crontab's jobs. */
+#include "crontab/parse/settings.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+#include "base/failure.h"
+#include "cmd/forms.h"
+#include "options/options.h"
+
+static struct options *all;
+static struct settings_pool *pool;
+static struct failure failure;
+
+static int
+set_up(void **state)
+{
+	static char words[][32] = { "netflock", "--crontab=FILE", "--dry-run",
+		"shop" };
+	static char *argv[] = { words[0], words[1], words[2], words[3], NULL };
+	const struct options_call call = {
+		.forms = forms, .form = forms, .argc = 4, .argv = argv
+	};
+
+	(void)state;
+	setenv("NETFLOCK_CONFIG", "/dev/null", 1);
+	setenv("TZ", "UTC0", 1);
+	if (options_parse(&all, &call) == STATUS_OK)
+		pool = settings_open(all, &failure);
+	return pool != NULL ? 0 : -1;
+}
+
+static int
+tear_down(void **state)
+{
+	(void)state;
+	settings_close(pool);
+	options_free(all);
+	return 0;
+}
+
+static const struct settings *
+job(const char *comment)
+{
+	const struct settings_comment *c =
+	    settings_of_comment(pool, comment, &failure);
+
+	assert_non_null(c);
+	return settings_of_job(pool, c->settings, c->name, false);
+}
+
+static void
+jobs_with_the_same_options_share_their_settings(void **state)
+{
+	(void)state;
+	assert_ptr_equal(job("a"), settings_default(pool));
+	assert_ptr_equal(job("a -T 1h"), job("-T  '1h' b # remark"));
+	assert_ptr_not_equal(job("a -s -x"), job("a -x -s"));
+	assert_ptr_not_equal(job("a --reason a"), job("b --reason b"));
+	assert_ptr_not_equal(job("--reason 'a -s'"), job("--reason a -s"));
+}
+
+static void
+only_plain_jobs_start_copies(void **state)
+{
+	const struct settings *s = settings_default(pool);
+	const struct settings *plain = settings_of_job(pool, s, "a", true);
+
+	(void)state;
+	assert_ptr_equal(plain, settings_of_job(pool, s, "b", true));
+	assert_true(plain->overlaps && plain->starts_copies);
+	assert_false(s->overlaps || s->starts_copies);
+	assert_true(job("-s")->overlaps && !job("-s")->starts_copies);
+}
+
+static void
+a_job_does_not_ask_twice_for_its_own_lock(void **state)
+{
+	const struct settings *a = job("a --with shop/a --with db");
+	const struct settings *b = job("b --with shop/a --with db");
+
+	(void)state;
+	assert_int_equal(a->spec.lock.with_count, 1);
+	assert_string_equal(a->spec.lock.with[0], "db");
+	assert_string_equal(a->text, "--with shop/a --with db");
+	assert_int_equal(b->spec.lock.with_count, 2);
+	assert_string_equal(b->spec.lock.with[0], "shop/a");
+	assert_int_equal(job("a --with SHOP/a")->spec.lock.with_count, 1);
+}
+
+static void
+settings_have_their_own_strings(void **state)
+{
+	const struct settings *s = job("--reason one --report /one");
+
+	(void)state;
+	(void)job("--reason two --report /two");
+	assert_string_equal(s->spec.reason, "one");
+	assert_string_equal(s->spec.report, "/one");
+}
+
+static void
+a_bad_comment_fails_each_time(void **state)
+{
+	(void)state;
+	for (int i = 0; i < 2; i++) {
+		failure.status = STATUS_OK;
+		assert_null(settings_of_comment(pool, "a b", &failure));
+		assert_int_equal(failure.status, STATUS_USAGE);
+	}
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(
+		    jobs_with_the_same_options_share_their_settings),
+		cmocka_unit_test(only_plain_jobs_start_copies),
+		cmocka_unit_test(a_job_does_not_ask_twice_for_its_own_lock),
+		cmocka_unit_test(settings_have_their_own_strings),
+		cmocka_unit_test(a_bad_comment_fails_each_time),
+	};
+
+	return cmocka_run_group_tests(tests, set_up, tear_down);
+}

@@ -52,7 +52,7 @@ VARIANTS = [
      'state.revision ~= tonumber(revision) or state.updated ~= tonumber(updated)', 'false',
      'only one standby takes'),
     ('a slow pass starts a job that has moved to its counterpart',
-     'blocked_at(job) >= revision', 'false',
+     'blocks.revision(job) >= revision', 'false',
      'an export blocks'),
     ('a paused job starts',
      'return paused or ',

@@ -23,7 +23,9 @@ local function refusal(call, request)
   local overlaps = may_retry and request.limit ~= 1 and require('holders').is_running(KEYS[1], last.id)
   local unclaimed = last.count == 0 or call.due > last.due or may_retry and not overlaps
   -- A run that has waited out an outage may be for a job that its counterpart has replaced (transfers.lua).
-  if call.definition.rule == '' and not call.rerun and last.id:find('moved:', 1, true) then unclaimed = false end
+  if call.definition.rule == '' and not call.rerun and require('crontab/blocks').is_block(last) then
+    unclaimed = false
+  end
   call.verdict = {previous = previous, may_retry = may_retry, unclaimed = unclaimed}
   local pauses = not call.rerun and redis.pcall('GET', KEYS[1] .. jobs.PAUSE)
   local paused = pauses and require('pauses').refusal(call, pauses)

@@ -3,6 +3,7 @@
 -- report what a call for its due time would find, without making one (protocol.md, "Crontabs").
 -- lock/roster_jobs.h describes the actions.  TEXT is the state to import, or else the crontab's pause.
 
+local blocks = require('crontab/blocks')
 local calls = require('calls')
 local claims = require('claims')
 local clock = require('clock')
@@ -61,7 +62,7 @@ end
 
 local function answer(call)
   local stored = jobs.schedule(KEYS[1])
-  local is_new, is_blocked = not stored.is_defined, call.job.last.id:find('moved:', 1, true)
+  local is_new, is_blocked = not stored.is_defined, blocks.is_block(call.job.last)
   if action == 'ask' and is_new and stored.text then return 'done' end
   local may_unblock = action == 'replace' or action == 'amend'
   if is_blocked and not (may_unblock and require('crontab/transfers').unblock(call.job, revision)) then return 'done' end

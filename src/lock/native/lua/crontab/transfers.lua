@@ -6,6 +6,7 @@
 -- export blocks that job with a claim that lies ahead, and keeps the real claim as the one before.
 -- A pass that has read a later REVISION of the roster, and still finds the job there, lifts the block.
 
+local blocks = require('crontab/blocks')
 local jobs = require('jobs')
 local now = require('clock').now
 local parts = require('parts')
@@ -17,19 +18,14 @@ local WAITERS_CHECKED = 10
 
 local transfers = {}
 
--- The revision of the pass that has blocked JOB, or nil.
-local function blocked_at(job)
-  return job.last and tonumber(job.last.id:match('moved:(%d+)$') or '')
-end
-
 local function lift(job)
-  if blocked_at(job) then job.last = job.before end
+  if blocks.revision(job) then job.last = job.before end
 end
 
 -- Lift the block of JOB, if a pass with REVISION may.  Returns false if it stays.
 function transfers.unblock(job, revision)
-  if not blocked_at(job) then return true end
-  if blocked_at(job) >= revision and job.last.due >= now then return false end
+  if not blocks.revision(job) then return true end
+  if blocks.revision(job) >= revision and job.last.due >= now then return false end
   lift(job)
   schedules.write(job)
   return true
@@ -38,14 +34,14 @@ end
 -- Make BLOCK the last claim of JOB.  It has the `due` time, `count` and `status` of a claim.
 local function store_block(job, block, revision)
   job.before, job.last = job.last, {due = block.due, count = block.count, status = block.status,
-    fence = job.last.fence, id = 'moved:' .. revision}
+    fence = job.last.fence, id = blocks.id(revision)}
   schedules.write(job)
 end
 
 -- JOB is only a standby's name for another job.  Any pass that defines it lifts this block.
 function transfers.mark(job)
   schedules.begin_if_needed(job, 0)
-  if not blocked_at(job) then store_block(job, job.last, 0) end
+  if not blocks.revision(job) then store_block(job, job.last, 0) end
 end
 
 local function has_waiter(key)
@@ -71,7 +67,7 @@ end
 
 -- The state of JOB, or nil while it is in use.  COUNTERPART has its latest `due` time, and whether it `overlaps`.
 function transfers.export(job, counterpart, minute, revision)
-  revision = math.max(revision, blocked_at(job) or 0)
+  revision = math.max(revision, blocks.revision(job) or 0)
   lift(job)
   schedules.begin_if_needed(job, 0)
   if transfers.is_in_use(job.key) then

@@ -9,6 +9,16 @@ local now = require('clock').now
 -- The roster and the job may be on nodes whose clocks differ.
 local SKEW_MS = 60000
 
+-- Whether the pauses in LIST, none of which is current, lack the crontab's pause of the time GIVEN.
+local function lacks_pause(list, given, is_new)
+  local last = list[#list]
+  if not last then return true end
+  -- The command itself reaches a scheduled job, so a --resume at about that time came after it.
+  if not is_new then return last.till < given - SKEW_MS end
+  local expired_while_dropped = list.by
+  return last.till < given or expired_while_dropped
+end
+
 return function(key, text, is_new)
   -- rules.md: a time with a fraction
   local given, till, by = text:match('^(%d+)%.?0?%f[%D] (%d+)%.?0?%f[%D]\n(.+)$')
@@ -20,18 +30,17 @@ return function(key, text, is_new)
   local pauses = require('pauses')
   local list = pauses.decode(redis.pcall('GET', key .. jobs.PAUSE))
   local last, current = list[#list], pauses.current(list)
-  local has_outdated_pause = is_new and current and current.from < given
-  -- The command itself reaches a scheduled job, so a --resume at about that time came after it.
-  local ended_before = not last or not current and last.till < given - (is_new and 0 or SKEW_MS)
-  local expired_while_dropped = is_new and list.by and not current
-  local lacks_pause = is_paused and (ended_before or expired_while_dropped)
-  if has_outdated_pause then
+  if current then
+    local is_outdated = is_new and current.from < given
+    if not is_outdated then return end
     current.till = till
-  elseif lacks_pause then
-    list[#list + 1] = {from = math.max(given, last and last.till or 0), till = till}
+  elseif is_paused and lacks_pause(list, given, is_new) then
+    local from = given
+    if last then from = math.max(given, last.till) end
+    list[#list + 1] = {from = from, till = till}
   else
     return
   end
-  list.by = is_paused and by or nil
+  if is_paused then list.by = by else list.by = nil end
   pauses.write(key, list)
 end

@@ -18,7 +18,8 @@ local revision, text = tonumber(ARGV[4] or '') or 0, ARGV[5] or ''
 -- A host that is a moment ahead of the server has begun the next minute already.
 local function this_minute()
   local minute = now - now % MINUTE
-  return host_minute > minute and minute + MINUTE or minute
+  if host_minute > minute then return minute + MINUTE end
+  return minute
 end
 
 -- Store the definition of CALL, unless ACTION keeps another.  Returns the time before which nothing
@@ -52,20 +53,30 @@ local function state_of(call)
   local word = refusal and refusal[1]
   if word == 'ahead' then return 'unclaimed' end  -- the run reports the clock
   local was_attempted = call.verdict.previous and call.verdict.previous.count > 0
-  if not was_attempted then return word == 'claimed' and 'done' or word or 'unclaimed' end
-  if not refusal then return claims.own_programs(call) and 'failed-here' or 'failed' end
+  if not was_attempted then
+    if word == 'claimed' then return 'done' end
+    return word or 'unclaimed'
+  end
+  if not refusal then
+    if claims.own_programs(call) then return 'failed-here' end
+    return 'failed'
+  end
   -- rules.md: a stopped attempt
   local last = call.job.last
   local may_be_stopped = call.attempts > 1 and last.status == '-' and require('holders').is_running(KEYS[1], last.id)
-  return (call.verdict.may_retry or may_be_stopped) and 'open' or 'done'
+  if call.verdict.may_retry or may_be_stopped then return 'open' end
+  return 'done'
 end
 
 local function answer(call)
   local stored = jobs.schedule(KEYS[1])
-  local is_new, is_blocked = not stored.is_defined, blocks.is_block(call.job.last)
+  local is_new = not stored.is_defined
   if action == 'ask' and is_new and stored.text then return 'done' end
-  local may_unblock = action == 'replace' or action == 'amend'
-  if is_blocked and not (may_unblock and require('crontab/transfers').unblock(call.job, revision)) then return 'done' end
+  if blocks.is_block(call.job.last) then
+    local may_unblock = action == 'replace' or action == 'amend'
+    if not may_unblock then return 'done' end
+    if not require('crontab/transfers').unblock(call.job, revision) then return 'done' end
+  end
   local since = define(call)
   if text ~= '' then require('crontab/apply_pause')(KEYS[1], text, is_new) end
   if call.due < since then return 'done' end
@@ -91,27 +102,33 @@ function actions.export(job)
   local counterpart = {due = calls.decode(ARGV[2]).due, overlaps = action == 'export_shared'}
   local state = require('crontab/transfers').export(job, counterpart, this_minute(), revision)
   if state then return 'done', state end
-  return counterpart.due > job.last.due and 'unclaimed' or 'open'
+  if counterpart.due > job.last.due then return 'unclaimed' end
+  return 'open'
 end
 actions.export_shared = actions.export
 
 function actions.import(job)
-  return (not job or text == '' or require('crontab/transfers').import(job, text, revision)) and 'done' or 'open'
+  if not job or text == '' then return 'done' end
+  if require('crontab/transfers').import(job, text, revision) then return 'done' end
+  return 'open'
 end
 
 function actions.describe(job)
-  return 'done', job and require('rules').decode(job.definition.rule).schedule
+  if not job then return 'done' end
+  return 'done', require('rules').decode(job.definition.rule).schedule
 end
 
 function actions.running(job)
   local claimed_here = job and job.caller and job.caller.host == calls.decode(ARGV[2]).host
   local may_run = claimed_here and (job.last.status == '-' or job.limit ~= 1)
-  return may_run and require('crontab/transfers').is_in_use(KEYS[1]) and 'open' or 'done'
+  if may_run and require('crontab/transfers').is_in_use(KEYS[1]) then return 'open' end
+  return 'done'
 end
 
 local refusal = clock.refusal or resharding.refusal()
 if refusal then return refusal end
 if actions[action] then return {actions[action](schedules.read(KEYS[1]))} end
 local call, refused = calls.read(ARGV[2] or '')
-if not call then return refused.err and refused or {'unclaimed'} end  -- the run reports the damage
-return {answer(call)}
+if call then return {answer(call)} end
+if refused.err then return refused end
+return {'unclaimed'}  -- the run reports the damage

@@ -55,14 +55,15 @@ end
 -- Whether the lock KEY has a holder or a waiter, or --min-hold keeps it.
 function transfers.is_in_use(key)
   local lock = require('store').read(key, true)
-  return lock and (require('leases').is_taken(lock) or parts.score(key .. ':leases', '-1') > now or has_waiter(key))
+  if not lock then return false end
+  return require('leases').is_taken(lock) or parts.score(key .. ':leases', '-1') > now or has_waiter(key)
 end
 
 -- The counterpart cannot see the running attempt of JOB, and would report it as vanished.
 local function repeat_previous_result(job)
   local last, status = job.last, job.before.status
-  job.last = {due = last.due, count = last.count, status = status ~= '-' and status or '0', fence = last.fence,
-    id = last.id}
+  if status == '-' then status = '0' end
+  job.last = {due = last.due, count = last.count, status = status, fence = last.fence, id = last.id}
 end
 
 -- The state of JOB, or nil while it is in use.  COUNTERPART has its latest `due` time, and whether it `overlaps`.
@@ -93,7 +94,8 @@ end
 -- A host without the roster, or with netflock 1.3.0, may have run the counterpart already.
 local function is_as_recent(own, claim)
   if not own or own.count == 0 then return false end
-  return own.due > claim.due or own.due == claim.due and tonumber(own.fence) >= tonumber(claim.fence)
+  if own.due ~= claim.due then return own.due > claim.due end
+  return tonumber(own.fence) >= tonumber(claim.fence)
 end
 
 -- Let JOB continue from the state TEXT.  Returns false if a later pass has moved JOB itself.

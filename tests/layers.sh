@@ -258,6 +258,9 @@ spelled_notes() { grep -nE "(%z|\\\\0|'\^)[a-z]" "$@" /dev/null; }
 check "only tails.lua and tail_writer.lua spell a note" "$(spelled_notes src/lock/native/lua/{,*/}*.lua | grep -vE "/tail(s|_writer)\.lua:|'\^h:")"
 echo "tail:find('%zk')" >"$tmp/note.lua"
 check_finds "a note that is spelled is found" "$(spelled_notes "$tmp/note.lua")"
+max_ahead() { grep -oP 'MAX_AHEAD_MS[ =]+\K\d+' "$1" || echo "no MAX_AHEAD_MS in $1"; }
+check "status and the scripts agree on how far ahead a claim may be" \
+	"$(diff <(max_ahead src/cmd/status/view.c) <(max_ahead src/lock/native/lua/clock.lua))"
 check "no function is longer than 60 lines" "$(long_functions "${sources[@]}")"
 { echo '{'; yes ';' | head -70; echo '}'; } >"$tmp/long.c"
 check_finds "a long function is found" "$(long_functions "$tmp/long.c")"

@@ -3,7 +3,8 @@
 
 #include <inttypes.h>
 
-#define AHEAD_MS 600000 /* rules.md: a claim from the future */
+/* As in clock.lua (rules.md: a claim from the future). */
+#define MAX_AHEAD_MS 600000
 
 static enum view_defect
 find_defect(const struct snapshot *lock)
@@ -16,7 +17,7 @@ find_defect(const struct snapshot *lock)
 		return VIEW_SCHEDULE_UNREADABLE;
 	if (lock->damaged != NULL)
 		return VIEW_KEY_DAMAGED;
-	if (s->known && s->last.due > lock->now_ms + AHEAD_MS)
+	if (s->known && s->last.due > lock->now_ms + MAX_AHEAD_MS)
 		return VIEW_CLAIM_AHEAD;
 	return VIEW_SOUND;
 }

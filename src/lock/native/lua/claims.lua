@@ -2,11 +2,9 @@
 -- Whether a call (calls.lua) may claim its due time (rules.md: once per due time).
 
 local calls = require('calls')
+local clock = require('clock')
 local jobs = require('jobs')
-local now = require('clock').now
 local schedules = require('schedules')
-
-local MAX_AHEAD_MS = 600000  -- rules.md: a claim from the future
 
 -- The reply if REQUEST must not start, even if the lock is free.  Sets `verdict` in CALL:
 --
@@ -14,7 +12,7 @@ local MAX_AHEAD_MS = 600000  -- rules.md: a claim from the future
 --   may_retry  that claim allows another attempt once its own has ended
 --   unclaimed  the claims let the call start now
 local function refusal(call, request)
-  if call.due > now + MAX_AHEAD_MS then return {'ahead', now} end
+  if call.due > clock.now + clock.MAX_AHEAD_MS then return {'ahead', clock.now} end
   calls.withdraw(call, request.id)
   local last = call.job.last
   local previous = call.due == last.due and last

@@ -11,7 +11,7 @@ local states = {}
 
 -- rules.md: a claim from the future
 function states.is_too_far_ahead(time)
-  return time > now + 600000
+  return time > now + require('clock').MAX_AHEAD_MS
 end
 
 function states.read()

@@ -39,7 +39,7 @@ put_paused(struct text *out, const struct view *v)
 	text_put(out, "paused");
 	if (lock->schedule.pause.current) {
 		text_put(out, " ");
-		health_pause(out, v);
+		health_pause(out, &lock->schedule.pause);
 	}
 	for (size_t i = 0; i < lock->holder_count; i++) {
 		if (lock->holders[i].state != SNAPSHOT_HELD)

@@ -53,10 +53,8 @@ health_defect(struct text *out, const struct view *v)
 }
 
 void
-health_pause(struct text *out, const struct view *v)
+health_pause(struct text *out, const struct snapshot_pause *p)
 {
-	const struct snapshot_pause *p = &v->lock->schedule.pause;
-
 	PRINT(out, "until ", AS_TIME(p->until), " UTC by ", p->by);
 	if (p->why.len > 0)
 		PRINT(out, " (", p->why, ")");
@@ -103,7 +101,7 @@ health_explain(struct text *out, const struct view *v, bool in_colour)
 		break;
 	case VIEW_PAUSED:
 		text_put(out, " ");
-		health_pause(out, v);
+		health_pause(out, &v->lock->schedule.pause);
 		break;
 	case VIEW_BROKEN:
 		text_put(out, ": ");
@@ -130,8 +128,8 @@ health_details(struct text *out, const struct view *v, bool in_colour)
 	text_put(out, "\n");
 }
 
-static void
-json_pause(struct json *j, const struct snapshot_pause *p)
+void
+health_pause_json(struct json *j, const struct snapshot_pause *p)
 {
 	if (!p->current) {
 		json_null(j, "pause");
@@ -155,5 +153,5 @@ health_json(struct json *j, const struct view *v)
 	json_number(j, "grace_ms", s->grace_ms);
 	json_time(j, "last_due", s->last.count > 0 ? s->last.due : -1);
 	json_time(j, "next_due", s->next_due);
-	json_pause(j, &s->pause);
+	health_pause_json(j, &s->pause);
 }

@@ -3,6 +3,7 @@
 
 #include "cmd/print.h"
 #include "cmd/status/fleet.h"
+#include "cmd/status/health.h"
 #include "cmd/status/status.h"
 
 #define AS_HOST(host) AS_TEXT(roster_host_name(host))
@@ -102,13 +103,23 @@ fill_host(struct table_cell *row, const struct roster_host *host, int64_t now)
 	}
 }
 
-static void
-put_pause(struct text *out, const struct roster_pause *p)
+/* The result borrows the texts of R, and has no start time. */
+static struct snapshot_pause
+pause_of(const struct roster *r)
 {
-	PRINT(out, "  paused   until ", AS_TIME(p->until), " UTC by ",
-	    AS_TEXT(text_string(&p->by)));
-	if (p->why.len > 0)
-		PRINT(out, " (", AS_TEXT(text_string(&p->why)), ")");
+	return (struct snapshot_pause){ .current = r->pause.current,
+		.until = r->pause.until,
+		.by = AS_TEXT(text_string(&r->pause.by)),
+		.why = AS_TEXT(text_string(&r->pause.why)) };
+}
+
+static void
+put_pause(struct text *out, const struct roster *r)
+{
+	const struct snapshot_pause pause = pause_of(r);
+
+	PRINT(out, "  paused   ");
+	health_pause(out, &pause);
 	PRINT(out, "\n");
 }
 
@@ -139,7 +150,7 @@ status_crontab_details(
 		text_put(out, "\n");
 	}
 	if (r->pause.current)
-		put_pause(out, &r->pause);
+		put_pause(out, r);
 	put_files(out, fleet);
 	text_put(out, "\n");
 	for (size_t i = 0; i < r->host_count; i++) {
@@ -175,24 +186,11 @@ json_host(struct json *j, const struct roster_host *host)
 	text_free(&hash);
 }
 
-static void
-json_pause(struct json *j, const struct roster_pause *p)
-{
-	if (!p->current) {
-		json_null(j, "pause");
-		return;
-	}
-	json_open(j, "pause", '{');
-	json_string(j, "by", text_string(&p->by));
-	json_string(j, "reason", text_string(&p->why));
-	json_time(j, "until", p->until);
-	json_close(j, '{');
-}
-
 void
 status_crontab_json(struct json *j, const struct fleet *fleet)
 {
 	const struct roster *r = fleet->roster;
+	const struct snapshot_pause pause = pause_of(r);
 	bool agree = fleet->files[0] == NULL;
 	struct text problem = { 0 };
 
@@ -203,7 +201,7 @@ status_crontab_json(struct json *j, const struct fleet *fleet)
 	json_bool(j, "zones_agree", fleet->zones[0] == NULL);
 	json_bool(j, "files_agree", agree);
 	json_time(j, "files_differ_since", agree ? -1 : r->differs_since);
-	json_pause(j, &r->pause);
+	health_pause_json(j, &pause);
 	json_open(j, "hosts", '[');
 	for (size_t i = 0; i < r->host_count; i++)
 		json_host(j, &r->hosts[i]);

@@ -97,7 +97,7 @@ put_pause(struct table_cell *cell, const struct view *v)
 	PRINT(&cell->text, "for ", AS_DURATION(left), " ");
 	cell->optional[0] = (struct table_part){ cell->text.len,
 		sizeof("until 2026-11-21 05:00:00 UTC") };
-	health_pause(&cell->text, v);
+	health_pause(&cell->text, &v->lock->schedule.pause);
 }
 
 static void

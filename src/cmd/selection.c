@@ -53,10 +53,9 @@ found(void *arg, const struct snapshot *lock)
 		s->matched = true;
 		add(s, lock->name);
 	}
-	/* A walk reports the roster of "shop" as the lock "shop/". */
-	if (!lock->foreign && target_covers(s->pattern, lock->name)) {
-		text_add(&s->crontabs, lock->name, lock->name_len - 1);
-		text_add(&s->crontabs, "", 1);
+	if (target_may_be_roster(lock) &&
+	    target_covers(s->pattern, lock->name)) {
+		target_add_crontab(&s->crontabs, lock);
 		s->failed |= s->crontabs.failed;
 	}
 	return !s->failed;

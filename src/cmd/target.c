@@ -10,6 +10,21 @@
 #include "cmd/cmd.h"
 #include "lock/backend.h"
 #include "lock/roster.h"
+#include "lock/snapshot.h"
+
+bool
+target_may_be_roster(const struct snapshot *lock)
+{
+	return !lock->foreign && lock->name_len > 1 &&
+	       lock->name[lock->name_len - 1] == '/';
+}
+
+void
+target_add_crontab(struct text *names, const struct snapshot *roster)
+{
+	text_add(names, roster->name, roster->name_len - 1);
+	text_add(names, "", 1);
+}
 
 bool
 target_covers(const char *glob, const char *prefix)

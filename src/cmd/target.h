@@ -9,7 +9,13 @@
 
 struct failure;
 struct operator;
+struct snapshot;
+struct text;
 
+/* A walk reports the roster of the crontab "shop" as the lock "shop/". */
+bool target_may_be_roster(const struct snapshot *lock);
+/* Append the name of that crontab, with its NUL, to NAMES. */
+void target_add_crontab(struct text *names, const struct snapshot *roster);
 /* Whether PREFIX ends in a slash, and GLOB matches every name below it. */
 bool target_covers(const char *glob, const char *prefix);
 /*

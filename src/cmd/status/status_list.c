@@ -75,19 +75,6 @@ monitor_crontab(struct status_list *l, const struct roster *roster)
 		listing_monitor_crontab(l->out, &fleet);
 }
 
-/* A walk reports the roster of the crontab "shop" as the lock "shop/". */
-static void
-note_crontab(struct status_list *l, const struct snapshot *lock)
-{
-	size_t len = lock->name_len;
-
-	if (lock->foreign || len < 2 || lock->name[len - 1] != '/' ||
-	    !is_wanted(l, lock->name, len, false))
-		return;
-	text_add(&l->crontabs, lock->name, len - 1);
-	text_add(&l->crontabs, "", 1);
-}
-
 /* One unreadable roster must not hide the other alarms and metrics. */
 static enum result
 monitor_noted_crontabs(struct status_list *l, struct failure *f)
@@ -121,8 +108,9 @@ found(void *arg, const struct snapshot *lock)
 	struct status_list *l = arg;
 	struct view v = view_of(lock);
 
-	if (listing_monitors_crontabs(l->out))
-		note_crontab(l, lock);
+	if (listing_monitors_crontabs(l->out) && target_may_be_roster(lock) &&
+	    is_wanted(l, lock->name, lock->name_len, false))
+		target_add_crontab(&l->crontabs, lock);
 	if (!listing_finds(l->out, &v) ||
 	    !is_wanted(l, lock->name, lock->name_len, true))
 		return true;

@@ -38,6 +38,19 @@ def state(w, *arguments):
     return w.party('pass').call('enlist', 'replace', schedule(*arguments))[0]
 
 
+def export(w, due, revision=5):
+    return w.party('pass').call('enlist', 'export', schedule(due), minute(w), revision)
+
+
+def counterpart(w, action, due, text=''):
+    return w.do('EVALSHA', w.server.sha['enlist'], 1, key_of('b'), action, schedule(due), minute(w), 5, text)[0]
+
+
+def move_to_counterpart(w, due):
+    _, exported = export(w, due)
+    equal(counterpart(w, 'import', due, exported), 'done')
+
+
 def minute(w):
     return w.server.now_ms() // 60000 * 60000
 
@@ -95,10 +108,59 @@ def _(w):
 def _(w):
     due, client = minute(w), w.party('pass')
     state(w, due)
-    equal(client.call('enlist', 'export', schedule(due), due, 5)[0], 'done')
+    equal(export(w, due, revision=5)[0], 'done')
     equal(w.party('slow').call('enlist', 'replace', schedule(due), due, 5), ['done'])
     equal(acquire(w.party('a'), schedule(due))[0], 'claimed')
     equal(client.call('enlist', 'replace', schedule(due), due, 6), ['unclaimed'])
+
+
+@test('enlist: an export waits until the run of the job has ended')
+def _(w):
+    due, run = minute(w), w.party('a')
+    state(w, due)
+    acquire(run, schedule(due))
+    equal([export(w, due), export(w, due + 60000)], [['open'], ['unclaimed']])
+    release(run, schedule(due), 0)
+    equal(export(w, due)[0], 'done')
+
+
+@test('enlist: a counterpart does not repeat a due time')
+def _(w):
+    due, run = minute(w), w.party('a')
+    state(w, due)
+    acquire(run, schedule(due))
+    release(run, schedule(due), 0)
+    move_to_counterpart(w, due)
+    equal([counterpart(w, 'replace', time) for time in (due, due + 60000)], ['done', 'unclaimed'])
+
+
+@test('enlist: the counterpart of a paused job is paused')
+def _(w):
+    due = minute(w)
+    state(w, due)
+    w.party('operator').call('pause', 60000, 'ann\n')
+    move_to_counterpart(w, due)
+    equal(counterpart(w, 'replace', due), 'paused')
+
+
+@test('enlist: a slow pass lifts a block neither by an export nor by an import')
+def _(w):
+    due, slow = minute(w), w.party('slow')
+    state(w, due)
+    export(w, due, revision=5)
+    _, exported = export(w, due, revision=3)
+    equal(slow.call('enlist', 'import', schedule(due), due, 4, exported), ['open'])
+    equal(acquire(w.party('a'), schedule(due))[0], 'claimed')
+
+
+@test('enlist: a moved job that was dropped refuses a late run')
+def _(w):
+    due = minute(w)
+    state(w, due)
+    export(w, due)
+    w.party('pass').call('enlist', 'drop')
+    w.pass_ms(300000)
+    equal(acquire(w.party('a'), schedule(minute(w), 1, '\nweb1\n'))[0], 'claimed')
 
 
 @test('enlist: nothing before the minute of a definition is to run')

@@ -12,7 +12,7 @@ metric() { netflock status --prometheus "${@:2}" | sed -n "s/^netflock_crontab_$
 # assert_check [LINE]: what each way to check the crontab prints.
 assert_check() {
 	local name
-	for name in shop 'shop/*' '--match=shop/*' ''; do
+	for name in shop {,--match=}'shop/'{'*','?*'} ''; do
 		try status --check ${name:+"$name"}
 		assert_equal "$status:$(timeless):$stderr" "$#:${1:-}:" "--check $name" || return
 	done

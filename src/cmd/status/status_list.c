@@ -57,6 +57,18 @@ is_wanted(struct status_list *l, const char *name, size_t len, bool shown)
 	return wanted;
 }
 
+/* The patterns may cover all jobs of a crontab, or match its ROSTER itself. */
+static bool
+is_crontab_wanted(struct status_list *l, const struct snapshot *roster)
+{
+	const char *match = l->query->match;
+	bool covered = match != NULL && target_covers(match, roster->name);
+
+	for (size_t i = 0; i < l->glob_count; i++)
+		covered |= target_covers(l->globs[i].text, roster->name);
+	return covered || is_wanted(l, roster->name, roster->name_len, false);
+}
+
 static void
 skipped(void *arg, const char *name, size_t len, enum operator_skip why)
 {
@@ -109,7 +121,7 @@ found(void *arg, const struct snapshot *lock)
 	struct view v = view_of(lock);
 
 	if (listing_monitors_crontabs(l->out) && target_may_be_roster(lock) &&
-	    is_wanted(l, lock->name, lock->name_len, false))
+	    is_crontab_wanted(l, lock))
 		target_add_crontab(&l->crontabs, lock);
 	if (!listing_finds(l->out, &v) ||
 	    !is_wanted(l, lock->name, lock->name_len, true))

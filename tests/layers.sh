@@ -178,6 +178,9 @@ check_run() {
 		"$(impure "$build"/obj/run/verdict/{verdict,job_notes,proctab,family,starter,triage,inference}.o 2>&1 |
 			grep -vE ' uses ((job_notes|proctab|family|starter|triage|moment)_.*|strcmp|__memcpy_chk)$' |
 			grep -vE ' uses (tree_(parent|session_leader|is_spared)|traits_is_(.*shell|server|timeout))$')"
+	check "the planner of a crontab is pure" \
+		"$(impure "$build"/obj/crontab/plan/{planner,due,role}.o 2>&1 |
+			grep -vE ' uses ((due|role|schedule)_.*|(name|text)_hash|crontab_schedule|host_ttl_ms|roster_find|strcmp)$')"
 	check_finds "a plan that calls another module is found" "$(impure "${made[1]}")"
 }
 

@@ -124,9 +124,10 @@ build/bench-etcd:
 	@(rm -rf $@.new && mkdir -p $@.new/deb && cd $@.new/deb && timeout 60 apt-get download etcd-server etcd-client && \
 		for package in *; do dpkg -x "$$package" .. || exit; done && mv ../../$(@F).new ../../$(@F)) >/dev/null 2>&1 || :
 bench: $B/netflock build/bench build/bench-floor $(if $(wildcard build/static/netflock),build/bench-floor-static) build/tools/rss \
-		$(if $(filter start hand-over baseline jobs crontab idle outage supervisor,$(T)),,build/released/714850b5/build/netflock) \
+		build/tools/clockshim.so build/tools/fastclockshim.so build/tools/hostshim.so \
+		$(if $(filter start hand-over baseline jobs crontab fleet idle outage supervisor,$(T)),,build/released/714850b5/build/netflock) \
 		$(if $(filter all full baseline supervisor,$(or $(T),all)),build/optimised/2378856f/build/netflock) \
-		$(if $(filter start hand-over baseline server jobs crontab idle outage supervisor,$(T)),,build/bench-etcd build/node)
+		$(if $(filter start hand-over baseline server jobs crontab fleet idle outage supervisor,$(T)),,build/bench-etcd build/node)
 	@build/bench $B/netflock $(T)
 bench-plots:
 	@python3 -B tests/bench/plots.py

@@ -210,6 +210,13 @@ crontab_rows(enum effort effort)
 	bench_by_script("tests/bench/crontab.py", effort == QUICK ? 1 : 9);
 }
 
+static void
+fleet_rows(enum effort effort)
+{
+	heading("an idle pass among 1,000 hosts and among 3: the server's time and bytes");
+	bench_by_script("tests/bench/fleet.py", effort == FULL ? 15 : 3);
+}
+
 /* The seconds are a multiple of the 3 s between renewals. */
 static void
 idle_rows(enum effort effort)
@@ -253,6 +260,8 @@ all_rows(enum effort effort)
 	server_rows(effort);
 	job_rows(effort);
 	crontab_rows(effort);
+	if (!quick)
+		fleet_rows(effort);
 	heading("killed with SIGKILL, vanished");
 	bench_kill(quick ? 3 : 15);
 	bench_vanish(quick ? 1 : 5);
@@ -291,6 +300,7 @@ static const struct mode {
 	{ "server", server_rows, NORMAL },
 	{ "jobs", job_rows, NORMAL },
 	{ "crontab", crontab_rows, NORMAL },
+	{ "fleet", fleet_rows, NORMAL },
 	{ "idle", idle_rows, NORMAL },
 	{ "outage", outage_rows, NORMAL },
 	{ "supervisor", supervisor_rows, NORMAL },

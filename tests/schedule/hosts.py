@@ -60,10 +60,11 @@ class Host:
     frozen: tuple = (0, 0)  # nothing runs on it between these readings of its clock
     boots: int = 0  # the reading at which it comes up, if that is after the others
     as_cron: bool = False
+    program: str = NETFLOCK
 
     def call(self, *options):
         """The command for a pass."""
-        return [NETFLOCK, *options, "--crontab", f"/{CRONTAB}", *["--as-cron"] * self.as_cron, "shop"]
+        return [self.program, *options, "--crontab", f"/{CRONTAB}", *["--as-cron"] * self.as_cron, "shop"]
 
 
 @dataclasses.dataclass(frozen=True)

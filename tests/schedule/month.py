@@ -33,7 +33,6 @@ JOBS = {"poll": "0-8/2 12,18 * * *", "import": "1 12,18 * * *", "report": "3,7 1
         "invoice": "5 12,18 * * *", "remind": "5 12,18 * * *", "sweep": "*/30 2 * * *", "backup": "30 2 * * *"}
 NAMED = ("report",)
 CRONTAB_NAMES = ("shop", "shop/*")
-HOSTS = "abc"
 DEFAULT_SEED = "3"  # even its short run has each kind of incident
 SKEWS = ((0, 0, 0), (0, 1, 3), (0, 0, SKEW), (-SKEW, 0, 0), (-SKEW // 2, 0, SKEW // 2))
 # The server's clock runs on during a step, so checks and pauses keep away from each other and from the minute's end.
@@ -79,10 +78,12 @@ def windows(dues):
 class Month(Simulation):
     """Each plan_*() puts the actions of one incident on the agenda of a window."""
 
+    names = "abc"  # of the hosts
+
     def __init__(self, zone, begin, end, seed, switches=False):
         super().__init__(zone, begin, end)
         looks = list(main_loop(zone, begin, end))
-        self.oracle = Oracle({job: due_times(Entry(times), looks) for job, times in JOBS.items()}, HOSTS)
+        self.oracle = Oracle({job: due_times(Entry(times), looks) for job, times in JOBS.items()}, self.names)
         self.rng, self.now, self.agenda = random.Random(seed), begin, []
         self.release, self.releases = 0, itertools.count(1)
         self.switches = switches  # each restart adds or removes --as-cron
@@ -90,9 +91,9 @@ class Month(Simulation):
         self.incidents, self.unexplained = collections.Counter(), []
         self.server, self.connect_seconds = self.start_server(), 15
         self.settings["SLEEPSHIM_RETRIES"] = "1"
-        self.hosts = {name: self.add(kind, Host(name))
-                      for name, kind in zip(HOSTS, (Passes, Loop, self.rng.choice((Passes, Loop))))}
-        for host in HOSTS:
+        kinds = [Passes, Loop, *(self.rng.choice((Passes, Loop)) for _ in self.names[2:])]
+        self.hosts = {name: self.add(kind, Host(name)) for name, kind in zip(self.names, kinds)}
+        for host in self.names:
             self.install(host, self.release)
             self.set_failing(host, ())
 
@@ -100,9 +101,12 @@ class Month(Simulation):
         if "--verbose" in sys.argv:
             print(utc(self.now), *words, file=sys.stderr)
 
+    def operator_program(self):
+        return NETFLOCK
+
     def netflock(self, *words):
-        return subprocess.run([NETFLOCK, *words], env={**self.settings, "NETFLOCK_CONFIG": os.devnull}, text=True,
-                              capture_output=True)
+        return subprocess.run([self.operator_program(), *words], env={**self.settings, "NETFLOCK_CONFIG": os.devnull},
+                              text=True, capture_output=True)
 
     def install(self, host, release):
         self.hosts[host].write(CRONTAB, crontab(release))
@@ -151,20 +155,26 @@ class Month(Simulation):
         begin = self.rng.randrange(window.start, window.stop - GRACE - MINUTE)
         return range(begin, min(begin + self.rng.randrange(MINUTE, 10 * MINUTE), window.stop))
 
+    def draw_edits(self):
+        return [self.rng.choice((self.plan_deployment, self.plan_rollback))]
+
+    def draw_pause_target(self):
+        return self.rng.choice([*CRONTAB_NAMES, self.rng.choice(list(JOBS))])
+
     def roll_out(self, window, steps):
         for when, step in zip(sorted(self.rng.sample(window[:-3 * MINUTE], len(steps))), steps):
             self.plan(when, self.install, *step)
 
     def plan_deployment(self, window):
         self.release = next(self.releases)
-        self.roll_out(window, [(host, self.release) for host in self.rng.sample(HOSTS, len(HOSTS))])
+        self.roll_out(window, [(host, self.release) for host in self.rng.sample(self.names, len(self.names))])
 
     def plan_rollback(self, window):
-        hosts = self.rng.sample(HOSTS, self.rng.randint(1, len(HOSTS)))
+        hosts = self.rng.sample(self.names, self.rng.randint(1, len(self.names)))
         self.roll_out(window, [(host, release) for release in (next(self.releases), self.release) for host in hosts])
 
     def plan_death(self, window):
-        for host in self.rng.sample(HOSTS, self.rng.randint(1, len(HOSTS))):
+        for host in self.rng.sample(self.names, self.rng.randint(1, len(self.names))):
             period = self.draw_period(window)
             self.oracle.downtimes[host].append(range(period.start, period.stop + 1))
             self.plan(period.start, self.kill, host)
@@ -179,7 +189,8 @@ class Month(Simulation):
     def plan_failure(self, window):
         """One host fails all jobs, or all hosts fail one."""
         period = self.draw_period(window)
-        hosts, jobs = self.rng.choice(((self.rng.choice(HOSTS), list(JOBS)), (HOSTS, [self.rng.choice(list(JOBS))])))
+        hosts, jobs = self.rng.choice(((self.rng.choice(self.names), list(JOBS)),
+                                       (self.names, [self.rng.choice(list(JOBS))])))
         for host in hosts:
             self.plan(period.start, self.set_failing, host, jobs)
             self.plan(period.stop, self.set_failing, host, ())
@@ -187,7 +198,7 @@ class Month(Simulation):
     def plan_pause(self, window):
         period = self.draw_period(window)
         begin, end = (when - when % MINUTE + PAUSE_SECOND for when in (period.start, period.stop))
-        target = self.rng.choice([*CRONTAB_NAMES, self.rng.choice(list(JOBS))])
+        target = self.draw_pause_target()
         if any(overlaps(self.oracle.outages, when, when) for when in (begin, end)):
             self.incidents["pause"] -= 1
             return
@@ -201,8 +212,7 @@ class Month(Simulation):
 
     def plan_incidents(self, window):
         chances = {self.plan_death: 0.5, self.plan_outage: 0.25, self.plan_failure: 0.25, self.plan_pause: 0.35}
-        edit = self.rng.choice((self.plan_deployment, self.plan_rollback))
-        for plan in (edit, *(plan for plan, chance in chances.items() if self.rng.random() < chance)):
+        for plan in (*self.draw_edits(), *(plan for plan, chance in chances.items() if self.rng.random() < chance)):
             self.incidents[plan.__name__.removeprefix("plan_")] += 1
             plan(window)
 
@@ -234,7 +244,8 @@ class Month(Simulation):
         while any(machine.in_pass for machine in self.machines):
             self.step(min(machine.wakes for machine in self.machines))
         self.now = when
-        for machine, skew in zip(self.machines, self.rng.sample(self.rng.choice(SKEWS), len(HOSTS))):
+        skews = list(itertools.islice(itertools.cycle(self.rng.choice(SKEWS)), len(self.names)))
+        for machine, skew in zip(self.machines, self.rng.sample(skews, len(self.names))):
             machine.host = dataclasses.replace(machine.host, skew=skew)
             self.revive(machine.host.name)
             self.log(machine.host, type(machine).__name__)

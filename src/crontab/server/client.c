@@ -117,11 +117,19 @@ send_heartbeat(const struct client *client)
 void
 client_heartbeat(struct client *client)
 {
+	bool answered;
+
 	if (client->heartbeat_ms == 0 || deadline_now() < client->heartbeat_at)
 		return;
-	/* A roster that hangs must not keep delaying the jobs. */
+	/*
+	 * One lost heartbeat must not cost the crontab, and a roster that hangs
+	 * must not keep delaying the jobs.
+	 */
+	answered = send_heartbeat(client);
+	if (!answered && client->heartbeat_ms == HEARTBEAT_MS)
+		answered = send_heartbeat(client);
 	client->heartbeat_ms =
-	    send_heartbeat(client) ? HEARTBEAT_MS : 2 * client->heartbeat_ms;
+	    answered ? HEARTBEAT_MS : 4 * client->heartbeat_ms;
 	client->heartbeat_at = deadline_after_ms(client->heartbeat_ms);
 }
 

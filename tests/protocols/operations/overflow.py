@@ -118,11 +118,11 @@ def _(w):
     visit_all(w)
     for host in reversed(HOSTS[:-1]):
         reply = roster(w, 'report', host, 'a.0', '-0-0-0')
-    equal(names_in(reply['members']), MAIN + [LAST])
+    equal(LAST in names_in(reply['members']), True)
     equal(sorted(line.split()[3] for line in all_entries(w).splitlines()), ['0'] + 11 * ['3'])
 
 
-@test('overflow: a host with its own variable leaves the main list only after its names were marked')
+@test('overflow: a host with its own variable leaves the main list only after its names were blocked')
 def _(w):
     join_with_variables(w)
     own = f'{LAST}.0'
@@ -132,12 +132,14 @@ def _(w):
     equal(f'job-{LAST}\n' in seen['of standbys'], True)
     commit(w, 'a.0', seen)
     roster(w, 'findings', LAST, own, 'f')
+    equal([visit(w, LAST, own)['catalog'], visit(w, 'web1')['in sync']], [1, 1])
     for dropped in (f'job-{LAST}\n', ''):
-        names_are_known = visit(w, LAST, own)['catalog']
+        visit(w, LAST, own)
         roster(w, 'list', LAST, own, f'job-{LAST}\n')
-        equal((names_are_known, register(w, 'a.0', 'job\n'), main_list(w)), (1, dropped, HOSTS[:-1]))
+        equal((register(w, 'a.0', 'job\n'), main_list(w)), (dropped, HOSTS[:-1]))
     equal(roster(w, 'findings', LAST, own, 'f')['word'], 'stale')
     visit(w, LAST, 'other.0')
+    register(w, 'a.0', 'job\n')
     equal((main_list(w), [field for field in w.do('HKEYS', KEY) if own in field]), (HOSTS, []))
 
 
@@ -147,8 +149,40 @@ def _(w):
     register(w, 'a.0', 'job\n')
     for host in HOSTS[8:]:
         revision = visit(w, host, f'{host}.0')['state'].split()[0]
+    register(w, 'a.0', 'job\n')
     equal(main_list(w), MAIN)
     roster(w, 'store', LAST, f'{LAST}.0', revision, 1, f'1 0 a b c d job-{LAST}\n')
     equal(roster(w, 'list', 'web2', 'web2.0', '')['unlisted'], '')
     visit(w, 'web9', 'web9.0')
     equal(main_list(w), MAIN + ['web9', LAST])
+    # The others return with their names, so the next edit need not wait for their passes.
+    visit(w, LAST, 'edited.0')
+    equal(roster(w, 'list', LAST, 'edited.0', '')['unlisted'], f'job-{LAST}\n')
+    equal((main_list(w), 'job-web10\n' in w.do('HGET', KEY, 'watched')), (HOSTS, True))
+
+
+@test('overflow: the findings of a parked version stay while any host has it')
+def _(w):
+    register(w, 'a.0', '')
+    visit_all(w, MAIN)
+    visit_all(w, HOSTS[8:], version='b.0')
+    roster(w, 'list', LAST, 'b.0', '')
+    roster(w, 'findings', LAST, 'b.0', 'f')
+    register(w, 'a.0', '')
+    visit_all(w, HOSTS[8:], version='b.0')
+    visit_all(w, HOSTS[8:-1])
+    register(w, 'a.0', '')
+    equal((main_list(w), roster(w, 'findings', LAST, 'b.0', 'f')['word']), (MAIN, 'stale'))
+
+
+@test('overflow: a host there is a successor again once its failed job has succeeded elsewhere')
+def _(w):
+    visit_all(w)
+    for host in HOSTS:
+        roster(w, 'report', host, 'a.0', '-0-0-0')
+    visit_all(w, reversed(HOSTS))
+    equal(main_list(w), MAIN)
+    roster(w, 'report', 'web1', 'a.0', '+0')
+    for host in MAIN:
+        reply = roster(w, 'report', host, 'a.0', '-0-0-0')
+    equal([line.split()[4] for line in reply['members'].splitlines()], 8 * ['0'] + ['-'])

@@ -7,7 +7,8 @@ local entries = require('crontab/entries')
 local fields = require('crontab/fields')
 local now = require('clock').now
 local overflow = require('crontab/overflow')
-local placement = require('crontab/placement')
+local parked = require('crontab/parked')
+local peers = require('crontab/peers')
 local versions = require('crontab/versions')
 
 -- The main list has room for so many.  Expired hosts fill it up, so that an outage does not clear their failures.
@@ -32,12 +33,17 @@ end
 
 local function add_to_main(entry, position)
   table.insert(hosts.main, position, entry)
-  table.insert(versions.hosts, versions.host_of(entry))
+  versions.add(entry)
   overflow.remove(entry)
 end
 
-local function describe_main(state)
-  return {entries = hosts.main, versions = versions.live(), has_extras = state.extras ~= 0}
+-- While there are extra jobs, standbys may run them under their own names, so each version counts.
+local function stays_parked(version, state)
+  return state.extras == 0 and parked.has(version)
+end
+
+local function has_peer(entry)
+  return not peers.is_missing(entry, hosts.main)
 end
 
 function hosts.find(name)
@@ -57,37 +63,36 @@ function hosts.overflow()
   return entries.filter(overflow.all(), function(entry) return not is_in_main[entry.name] end)
 end
 
+local function finish_promotion(promoted)
+  parked.restore(promoted)
+  versions.write()
+  write_main()
+end
+
 -- Move the host NAME to the main list, if it is not there.
 function hosts.promote(name)
   local entry = hosts.find_in_overflow(name)
   if not entry then return end
   add_to_main(entry, #hosts.main + 1)
-  versions.write()
-  write_main()
+  finish_promotion({entry})
 end
 
--- Promote the hosts that are no longer represented.
+-- Promote the hosts that are no longer represented, and forget those that have expired.
 function hosts.rebalance(state)
-  local main, count = describe_main(state), #hosts.main
+  local live, promoted, added, used = versions.live(), {}, {}, {}
   for _, entry in ipairs(hosts.overflow()) do
+    local version = entry.version
     if not entries.is_live(entry) then
       overflow.remove(entry)
-    elseif not placement.is_represented(entry, main) then
+    elseif (live[version] or added[version] or stays_parked(version, state)) and has_peer(entry) then
+      used[version] = true
+    else
       add_to_main(entry, #hosts.main + 1)
-      main.versions[entry.version] = true
+      promoted[#promoted + 1], added[version] = entry, true
     end
   end
-  if #hosts.main == count then return end
-  versions.write()
-  write_main()
-end
-
--- Whether the main list lacks a peer for one of the entries FORMER, which it has had.
-local function has_lost_peer(former)
-  for _, entry in ipairs(former) do
-    if entry.version and entry.presence == 'up' and not placement.has_peer(entry, hosts.main) then return true end
-  end
-  return false
+  if #promoted > 0 then finish_promotion(promoted) end
+  parked.keep_only(used)
 end
 
 -- Apply CHANGES to the host NAME, if it is known.
@@ -96,9 +101,11 @@ function hosts.change(name, changes, state)
   if entry then
     hosts.main[index] = entries.with(entry, changes)
     write_main()
-    if has_lost_peer({entry}) then hosts.rebalance(state) end
+    if not has_peer(entry) then hosts.rebalance(state) end
   elseif overflow.find(name) then
-    overflow.put(entries.with(overflow.find(name), changes))
+    entry = entries.with(overflow.find(name), changes)
+    overflow.put(entry)
+    if not has_peer(entry) then hosts.promote(name) end
   end
 end
 
@@ -111,7 +118,7 @@ local function prune(name)
     if not is_other or not is_live then former[#former + 1] = entry end
   end
   hosts.main = remaining
-  versions.hosts = entries.filter(versions.hosts, function(host) return host.name ~= name and entries.is_live(host) end)
+  versions.prune(name)
   return former
 end
 
@@ -121,25 +128,35 @@ local function lost_versions(before, own)
   return entries.filter(before, function(version) return not live[version] and version ~= own.version end)
 end
 
-local function renewed_entry(visitor, state)
-  local old = hosts.find(visitor.name) or {failures = 0, job = '-', succeeded = 0}
-  local own = entries.with(old, visitor)
-  if old.version ~= own.version or not old.is_synced then
-    own.is_synced = versions.is_standby_in(state.synced, own.version)
+-- Park VERSION, if the active host has blocked its job names.  The catalog stays in sync.
+local function try_to_park(version, state)
+  local stamp = versions.stamp_without(state.synced, version)
+  if not stamp or state.extras ~= 0 or not fields.find('names:' .. version) then return false end
+  parked.add(version)
+  state.synced = stamp
+  return true
+end
+
+local function try_overflow(own, state)
+  if #versions.hosts < MAIN_SIZE or not has_peer(own) then return false end
+  if not versions.live()[own.version] and not stays_parked(own.version, state) then
+    if not try_to_park(own.version, state) then return false end
   end
-  return own
+  overflow.put(own)
+  return true
 end
 
 -- Record a visit.  VISITOR has the new values of its entry.  Returns whether a version has lost its last host.
 function hosts.renew(visitor, is_active, state)
-  local own, before = renewed_entry(visitor, state), versions.live()
+  local own = entries.with(hosts.find(visitor.name) or {failures = 0, job = '-', succeeded = 0}, visitor)
+  local before = versions.live()
   local former = prune(own.name)
-  if is_active or #versions.hosts < MAIN_SIZE or not placement.is_represented(own, describe_main(state)) then
+  if is_active or not try_overflow(own, state) then
     add_to_main(own, 1)
-  else
-    overflow.put(own)
+    parked.restore({own})
   end
-  if has_lost_peer(former) or #lost_versions(before, own) > 0 then hosts.rebalance(state) end
+  local has_lost_peer = #entries.filter(former, has_peer) < #former
+  if has_lost_peer or #lost_versions(before, own) > 0 then hosts.rebalance(state) end
   versions.write()
   local lost = lost_versions(before, own)
   for _, version in ipairs(lost) do
@@ -147,7 +164,6 @@ function hosts.renew(visitor, is_active, state)
     fields.delete('findings:' .. version)
   end
   if #lost > 0 then versions.invalidate(before) end
-  if before[own.version] and not versions.live()[own.version] then fields.delete('names:' .. own.version) end
   write_main()
   return #lost > 0
 end
@@ -160,9 +176,16 @@ function hosts.agree_on(content)
   return true
 end
 
--- Whether the host NAME is in the overflow, and its VERSION is not in the main list.
-function hosts.is_version_omitted(name, version)
-  return overflow.find(name) ~= nil and not versions.live()[version]
+-- Excuse the hosts whose last failed job is in the set SUCCEEDED (rules.md: a failing host hands over).
+local function excuse(succeeded)
+  local has_found = false
+  for i, entry in ipairs(hosts.main) do
+    if succeeded[entry.job] then hosts.main[i], has_found = entries.with(entry, {job = '-'}), true end
+  end
+  if not has_found then return end  -- such a host in the overflow has such a peer
+  for _, entry in ipairs(hosts.overflow()) do
+    if succeeded[entry.job] then overflow.put(entries.with(entry, {job = '-'})) end
+  end
 end
 
 -- Count the RESULTS of the host NAME: '+' for a success or '-' for a failure, each with the number of its job.
@@ -178,10 +201,7 @@ function hosts.count(name, results, state)
       changes.failures, changes.job = changes.failures + 1, job
     end
   end
-  -- rules.md: a failing host hands over
-  for i, other in ipairs(hosts.main) do
-    if succeeded[other.job] then hosts.main[i] = entries.with(other, {job = '-'}) end
-  end
+  excuse(succeeded)
   hosts.change(name, changes, state)
   write_main()
 end

@@ -14,11 +14,20 @@ local function without(list, others)
   return (list:gsub('[^\n]+\n', known))
 end
 
+-- Add those names of LIST to `watched` that it lacks.
+function names.add(list)
+  local lines, known = {fields.get('watched')}, {}
+  for line in lines[1]:gmatch('[^\n]+\n') do known[line] = true end
+  for line in list:gmatch('[^\n]+\n') do
+    if not known[line] then lines[#lines + 1], known[line] = line, true end
+  end
+  fields.set('watched', table.concat(lines))
+end
+
 function names.store(version, list)
   if fields.find('names:' .. version) then return end
-  local all = fields.get('watched')
   fields.set('names:' .. version, list)
-  fields.set('watched', all .. without(list, all))
+  names.add(list)
 end
 
 -- Whether all live versions have sent their names.

@@ -5,7 +5,6 @@
 
 local entries = require('crontab/entries')
 local fields = require('crontab/fields')
-local versions = require('crontab/versions')
 
 local overflow, buckets = {}, {}
 
@@ -16,9 +15,9 @@ end
 local function read(field)
   if buckets[field] then return buckets[field] end
   buckets[field] = {}
-  for is_synced, version, line in fields.get(field):gmatch('([01]) (%S+) ([^\n]*\n)') do
+  for version, line in fields.get(field):gmatch('(%S+) ([^\n]*\n)') do
     for _, entry in ipairs(entries.decode(line)) do
-      entry.is_synced, entry.version = is_synced == '1', version
+      entry.version = version
       table.insert(buckets[field], entry)
     end
   end
@@ -27,24 +26,16 @@ end
 
 local function write(field, list)
   local lines = {}
-  for i, entry in ipairs(list) do
-    lines[i] = fields.flag(entry.is_synced) .. ' ' .. entry.version .. ' ' .. entry.line
-  end
+  for i, entry in ipairs(list) do lines[i] = entry.version .. ' ' .. entry.line end
   buckets[field] = list
   if #list == 0 then fields.delete(field) else fields.set(field, table.concat(lines)) end
 end
 
 -- The bucket of the host OWN, without that host and without those that have expired.
 local function others_in_bucket(own)
-  local others = {}
-  for _, entry in ipairs(read(field_of(own.name))) do
-    if entry.name ~= own.name and entries.is_live(entry) then
-      others[#others + 1] = entry
-    elseif not (entry.version == own.version and entries.is_live(own)) and not versions.live()[entry.version] then
-      fields.delete('findings:' .. entry.version)
-    end
-  end
-  return others
+  return entries.filter(read(field_of(own.name)), function(entry)
+    return entry.name ~= own.name and entries.is_live(entry)
+  end)
 end
 
 function overflow.find(name)

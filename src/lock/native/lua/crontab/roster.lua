@@ -16,6 +16,7 @@ if kind ~= 'hash' and kind ~= 'none' then return {'foreign', key, kind} end
 
 local fields = require('crontab/fields')
 local hosts = require('crontab/hosts')
+local parked = require('crontab/parked')
 local states = require('crontab/state')
 local versions = require('crontab/versions')
 
@@ -78,7 +79,7 @@ function operations.visit(life, content, about, latest_due, latest_retryable)
   elseif state.minute ~= minute and (state.missed == 0 or state.missed > minute) then
     state.missed = minute
   end
-  return {fields.flag(is_in_sync() or hosts.is_version_omitted(host, version) or fields.find('names:' .. version))}
+  return {fields.flag(is_in_sync() or parked.has(version) or fields.find('names:' .. version))}
 end
 
 function operations.take(revision, updated)
@@ -89,7 +90,7 @@ end
 
 function operations.list(list)
   local names, of_standbys, stamp = require('crontab/names'), '', '-'
-  if not hosts.is_version_omitted(host, version) then names.store(version, list) end
+  if not parked.has(version) then names.store(version, list) end
   if state.host == host then
     hosts.rebalance(state)  -- older releases change the main list without that
     of_standbys = names.of_standbys(version)

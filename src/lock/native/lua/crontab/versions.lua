@@ -8,14 +8,15 @@ local entries = require('crontab/entries')
 local fields = require('crontab/fields')
 
 -- Each of `hosts` has a `name`, a `version` of the file, and a time when it `expires`.
-local versions = {hosts = {}}
+local versions, live = {hosts = {}}, nil
 for line, expires, version, name in fields.get('hosts'):gmatch('((%d+) (%S+) ([^\n]*)\n)') do
   table.insert(versions.hosts, {line = line, expires = tonumber(expires), version = version, name = name})
 end
 
--- The versions of the hosts: a sorted list that is also a set.
+-- The versions in the main list: a sorted list that is also a set.
 function versions.live()
-  local live = {}
+  if live then return live end
+  live = {}
   for _, host in ipairs(versions.hosts) do
     if not live[host.version] then live[#live + 1], live[host.version] = host.version, true end
   end
@@ -28,9 +29,10 @@ function versions.stamp(version)
   return version .. ' ' .. table.concat(versions.live(), ' ')
 end
 
--- Whether a standby had VERSION when STAMP was made, and the active host did not.
-function versions.is_standby_in(stamp, version)
-  return stamp:match('^%S*') ~= version and (stamp .. ' '):find(' ' .. version .. ' ', 1, true) ~= nil
+-- STAMP without VERSION; or nil, unless that was a version of standbys only.
+function versions.stamp_without(stamp, version)
+  local from, to = (stamp .. ' '):find(' ' .. version .. ' ', 1, true)
+  if from and stamp:match('^%S*') ~= version then return stamp:sub(1, from - 1) .. stamp:sub(to) end
 end
 
 -- The part for the jobs, and the rest.
@@ -57,6 +59,17 @@ end
 function versions.host_of(entry)
   return {line = entry.expires .. ' ' .. entry.version .. ' ' .. entry.name .. '\n', expires = entry.expires,
     version = entry.version, name = entry.name}
+end
+
+function versions.add(entry)
+  table.insert(versions.hosts, versions.host_of(entry))
+  live = nil
+end
+
+-- Remove the host NAME, and those that have expired.
+function versions.prune(name)
+  versions.hosts = entries.filter(versions.hosts, function(host) return host.name ~= name and entries.is_live(host) end)
+  live = nil
 end
 
 function versions.write()

@@ -81,6 +81,21 @@ ask_about_jobs(struct pass *p)
 		    (struct roster_request){ .operation = ROSTER_SYNCED });
 }
 
+/* OUTAGE: the previous pass has logged one. */
+static void
+report_delays(const struct pass *p, bool outage)
+{
+	const char *name = p->client->call->name;
+
+	if (outage && !p->client->failed)
+		message_say(
+		    MESSAGE_RECOVERED, name, "the server answers again");
+	if (planner_edit_was_late(&p->planner, deadline_wall_us() / 1000))
+		message_say(MESSAGE_WARNING, name,
+		    "applying the edit took more than a minute, so runs that "
+		    "were due meanwhile are late or lost");
+}
+
 static void
 take_steps(struct pass *p)
 {
@@ -158,9 +173,7 @@ pass_make(struct passes *all, const struct crontab *c, struct due_clock clock)
 			assume_role(&p, election_hold(&p.election));
 		while (!find_duties(&p) && conflicts++ < CONFLICTS_MAX);
 		ask_about_jobs(&p);
-		if (all->outage && !p.client->failed)
-			message_say(MESSAGE_RECOVERED, p.client->call->name,
-			    "the server answers again");
+		report_delays(&p, all->outage);
 		take_steps(&p);
 	}
 	dispatch_report(&p.dispatch, all->outage);

@@ -25,11 +25,11 @@ prepare_edit() {
 	on_host b
 	sed -i 1s/1/2/ "$FILE"
 }
-# delay_batches MS: the proxy delays one reply in each batch.
+# delay_batches MS [RULE]: the proxy delays one reply in each batch.
 delay_batches() {
 	local rules
 	mapfile -t rules < <(seq -f "enlist:%g:delay=$1" 2 "$BATCH" $((STEPS * JOBS)))
-	proxy "${rules[@]}"
+	proxy "${rules[@]}" "${@:2}"
 	DELAYS=${#rules[@]}
 }
 # begin_edit [OPTION]...: host a makes its pass in the background, through the proxy.
@@ -48,9 +48,9 @@ assert_kept() {
 	assert_equal "$(asked 'enlist delay=.*')" "$DELAYS" 'delayed batches'
 }
 
-check_slow_edit() { # JOBS DELAY_MS
+check_slow_edit() { # JOBS DELAY_MS [RULE]
 	prepare_edit "$1"
-	delay_batches "$2"
+	delay_batches "${@:2}"
 	clock 03:17
 	begin_edit
 	standby_pass 0
@@ -59,7 +59,14 @@ check_slow_edit() { # JOBS DELAY_MS
 	assert_kept
 }
 
-@test "a host keeps the crontab while its edit outlasts the head start" { check_slow_edit $((2 * BATCH)) 1000; }
+@test "a host keeps the crontab while its edit outlasts the head start" { check_slow_edit $((2 * BATCH)) 1500; }
+
+# The visit and the list of names precede the first heartbeat.
+# bats test_tags=long
+@test "a host keeps the crontab although one heartbeat is lost" {
+	check_slow_edit $((2 * BATCH)) 1000 "roster:3:until=$PWD/never"
+	assert_equal "$(asked 'roster until=.*')" 1
+}
 
 # Each step alone outlasts the head start.
 # bats test_tags=long
@@ -81,6 +88,17 @@ check_slow_edit() { # JOBS DELAY_MS
 	finish
 	assert_status 0
 	assert_kept
+}
+
+@test "a host warns if its edit has outlasted a minute in which a job was due" {
+	prepare_edit 2
+	proxy "enlist:1:hold=$PWD/late"
+	clock 03:16
+	begin_edit
+	clock 03:18
+	touch late
+	finish
+	assert_matches "$status:$(<"$ERR")" '^0:.*runs that were due meanwhile are late or lost$'
 }
 
 check_stall() { # STEP

@@ -151,6 +151,33 @@ a_host_defines_only_its_own_jobs(void **state)
 	}
 }
 
+static const struct edit_case {
+	struct facts facts;
+	int seconds;
+	bool late;
+} edit_cases[] = {
+	{ .facts.defines = true, .seconds = 119 },
+	{ .facts.defines = true, .seconds = 120, .late = true },
+	{ .facts = { .defines = true, .hourly = true }, .seconds = 120 },
+	{ .facts = { .defines = true, .paused = true }, .seconds = 120 },
+	{ .facts = { .defines = true, .role = ROLE_STANDBY }, .seconds = 120 },
+	{ .seconds = 120 },
+};
+
+static void
+an_edit_is_late_only_if_it_outlasts_a_minute_with_work(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < COUNT(edit_cases); i++) {
+		const struct edit_case *row = &edit_cases[i];
+		const struct planner p = arrange(&row->facts);
+
+		if (planner_edit_was_late(
+			&p, NOW + row->seconds * INT64_C(1000)) != row->late)
+			fail_msg("row %zu", i);
+	}
+}
+
 enum { FIRST = 1, AWAITED = 2, LAST_CHANCE = 4, ZONES = 8, ALL = 15 };
 
 static const struct step_case {
@@ -271,6 +298,8 @@ main(void)
 		cmocka_unit_test(
 		    the_catalog_is_needed_only_if_the_roster_leaves_the_duties_open),
 		cmocka_unit_test(a_host_defines_only_its_own_jobs),
+		cmocka_unit_test(
+		    an_edit_is_late_only_if_it_outlasts_a_minute_with_work),
 		cmocka_unit_test(each_answer_becomes_a_step),
 		cmocka_unit_test(the_standbys_learn_what_is_left),
 	};

@@ -129,6 +129,24 @@ planner_request(const struct planner *p, const struct planner_job *j)
 		.state = ROSTER_UNKNOWN };
 }
 
+bool
+planner_edit_was_late(const struct planner *p, int64_t now)
+{
+	int64_t last_full_minute = now - now % DUE_MINUTE - DUE_MINUTE;
+
+	if (p->role != ROLE_ACTIVE || !p->defines || p->paused ||
+	    last_full_minute <= p->minute)
+		return false;
+	for (size_t i = 0; i < p->file->count; i++) {
+		const struct schedule s = crontab_schedule(p->jobs[i].job);
+
+		if (s.text.len > 0 &&
+		    schedule_latest(&s, last_full_minute) > p->minute)
+			return true;
+	}
+	return false;
+}
+
 static bool
 is_excluded(const struct planner *p, const struct planner_job *j)
 {

@@ -73,6 +73,8 @@ bool planner_assign_duties(
 /* What to ask about J.  The state of the result is DONE if there is nothing. */
 struct roster_job planner_request(
     const struct planner *p, const struct planner_job *j);
+/* Whether an edit until NOW has outlasted a later minute with a due job. */
+bool planner_edit_was_late(const struct planner *p, int64_t now);
 struct planner_step planner_step(
     const struct planner *p, const struct planner_job *j);
 /* What the active host publishes after its steps. */

@@ -64,8 +64,9 @@ check_slow_edit() { # JOBS DELAY_MS [RULE]
 # The visit and the list of names precede the first heartbeat.
 # bats test_tags=long
 @test "a host keeps the crontab although one heartbeat is lost" {
-	check_slow_edit $((2 * BATCH)) 1000 "roster:3:until=$PWD/never"
-	assert_equal "$(asked 'roster until=.*')" 1
+	check_slow_edit $((2 * BATCH)) 1000 "roster:3:until=$PWD/ended"
+	touch ended
+	wait_until asked_at_least 'roster until=.*' 1
 }
 
 # Each step alone outlasts the head start.

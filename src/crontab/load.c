@@ -22,6 +22,7 @@ struct context {
 	const struct caller *caller;
 	struct users users;
 	struct settings_pool *pool;
+	struct arena settings;
 };
 
 static int
@@ -153,7 +154,7 @@ parse(struct crontab *c, struct span text, struct crontab_host host,
 {
 	struct context *x = host.arg;
 
-	x->pool = settings_open(x->load->call->options, f);
+	x->pool = settings_open(x->load->call->options, &x->settings, f);
 	if (x->pool == NULL)
 		return;
 	host.settings = settings_default(x->pool);
@@ -234,7 +235,8 @@ load_crontab(struct load *l, struct crontab *c)
 	if (read_file(call, &text, &f) == 0)
 		parse(
 		    c, (struct span){ text_string(&text), text.len }, host, &f);
-	c->pool = x.pool; /* for crontab_free() */
+	settings_close(x.pool);
+	c->settings = x.settings; /* for crontab_free() */
 	if (call->as_cron && l->findings.hash != 0)
 		l->findings.hash += fingerprint(&text);
 	if (f.status != STATUS_OK || !defers_findings(call))

@@ -21,6 +21,7 @@
 struct parsed {
 	struct crontab crontab;
 	struct settings_pool *pool;
+	struct arena arena;
 	int result;
 	size_t lines, errors;
 	struct text remarks;
@@ -153,9 +154,7 @@ remark(void *arg, enum crontab_remark kind, unsigned line, const char *text)
 static void
 parse(struct parsed *p, struct span text, bool as_cron)
 {
-	struct settings_pool *pool = settings_open(command_line(), NULL);
-	const struct crontab_host host = { .zone = options_zone(command_line()),
-		.settings = settings_default(pool),
+	struct crontab_host host = { .zone = options_zone(command_line()),
 		.name = "shop",
 		.as_cron = as_cron,
 		.wants_notes = true,
@@ -168,7 +167,9 @@ parse(struct parsed *p, struct span text, bool as_cron)
 	char *copy = fuzz_copy(text.at, text.len);
 	struct failure f;
 
-	*p = (struct parsed){ .pool = pool, .lines = 1 };
+	*p = (struct parsed){ .lines = 1 };
+	p->pool = settings_open(command_line(), &p->arena, NULL);
+	host.settings = settings_default(p->pool);
 	for (size_t i = 0; i < text.len; i++)
 		p->lines += copy[i] == '\n' || copy[i] == '\r';
 	p->result = crontab_parse(
@@ -184,6 +185,7 @@ discard(struct parsed *p)
 {
 	crontab_free(&p->crontab);
 	settings_close(p->pool);
+	arena_free(&p->arena);
 	text_free(&p->remarks);
 }
 

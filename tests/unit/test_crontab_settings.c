@@ -13,9 +13,11 @@
 
 #include "base/failure.h"
 #include "cmd/forms.h"
+#include "crontab/parse/arena.h"
 #include "options/options.h"
 
 static struct options *all;
+static struct arena arena;
 static struct settings_pool *pool;
 static struct failure failure;
 
@@ -33,7 +35,7 @@ set_up(void **state)
 	setenv("NETFLOCK_CONFIG", "/dev/null", 1);
 	setenv("TZ", "UTC0", 1);
 	if (options_parse(&all, &call) == STATUS_OK)
-		pool = settings_open(all, &failure);
+		pool = settings_open(all, &arena, &failure);
 	return pool != NULL ? 0 : -1;
 }
 
@@ -42,6 +44,7 @@ tear_down(void **state)
 {
 	(void)state;
 	settings_close(pool);
+	arena_free(&arena);
 	options_free(all);
 	return 0;
 }

@@ -580,6 +580,6 @@ crontab_free(struct crontab *c)
 		free_contents(c->legacy);
 	free(c->legacy);
 	free_contents(c);
-	settings_close(c->pool);
+	arena_free(&c->settings);
 	*c = (struct crontab){ 0 };
 }

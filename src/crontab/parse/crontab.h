@@ -58,7 +58,7 @@ struct crontab {
 	bool has_distant_name; /* a comment names a job further down */
 	/* If so, load.c adds the file as 1.3.0 reads it (upgrade.h). */
 	struct crontab *legacy;
-	struct settings_pool *pool; /* of both readings; load.c adds it */
+	struct arena settings; /* of both readings; load.c adds it */
 	/* The parser's own: */
 	struct variables variables;
 	void *index;

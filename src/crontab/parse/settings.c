@@ -2,7 +2,6 @@
 #include "crontab/parse/settings.h"
 
 #include <search.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/failure.h"
@@ -23,7 +22,7 @@ struct settings_pool {
 	struct settings plain;
 	/* Trees of entries: by a comment, and by options_comment_key(). */
 	void *by_text, *by_options;
-	struct arena arena;
+	struct arena *arena;
 };
 
 /* ------------------------------------------------------------------ */
@@ -104,10 +103,10 @@ make_plain(struct settings s, const struct options *all)
 static const struct settings *
 drop_with(struct settings_pool *pool, const struct settings *s, size_t index)
 {
-	struct settings *own = arena_allocate(&pool->arena, sizeof(*own));
-	const char **with = copy_with(&pool->arena, &s->spec.lock);
+	struct settings *own = arena_allocate(pool->arena, sizeof(*own));
+	const char **with = copy_with(pool->arena, &s->spec.lock);
 
-	if (pool->arena.failed)
+	if (pool->arena->failed)
 		return NULL;
 	*own = *s;
 	with[index] = with[--own->spec.lock.with_count];
@@ -157,12 +156,12 @@ intern(struct settings_pool *pool, const struct options *o)
 	options_comment_key(&key, o);
 	if (!key.failed)
 		known =
-		    look_up(&pool->arena, &pool->by_options, text_string(&key));
+		    look_up(pool->arena, &pool->by_options, text_string(&key));
 	text_free(&key);
 	if (known == NULL)
 		return NULL;
 	if (known->settings == NULL)
-		known->settings = resolve(&pool->arena, o);
+		known->settings = resolve(pool->arena, o);
 	return known->settings;
 }
 
@@ -170,8 +169,7 @@ const struct settings_comment *
 settings_of_comment(
     struct settings_pool *pool, const char *text, struct failure *f)
 {
-	struct settings_comment *c =
-	    look_up(&pool->arena, &pool->by_text, text);
+	struct settings_comment *c = look_up(pool->arena, &pool->by_text, text);
 
 	if (c != NULL && c->settings == NULL) {
 		struct options *o = options_of_comment(pool->all, text, f);
@@ -181,21 +179,21 @@ settings_of_comment(
 			return NULL;
 		operands = options_operands(o);
 		c->name = operands->name_count > 0
-			      ? arena_copy(&pool->arena, operands->names[0])
+			      ? arena_copy(pool->arena, operands->names[0])
 			      : "";
 		c->settings = intern(pool, o);
 		options_free(o);
 	}
-	if (c != NULL && c->settings != NULL && !pool->arena.failed)
+	if (c != NULL && c->settings != NULL && !pool->arena->failed)
 		return c;
 	failure_set(f, STATUS_OS, "out of memory");
 	return NULL;
 }
 
 struct settings_pool *
-settings_open(const struct options *all, struct failure *f)
+settings_open(const struct options *all, struct arena *a, struct failure *f)
 {
-	struct settings_pool *pool = calloc(1, sizeof(*pool));
+	struct settings_pool *pool = arena_allocate(a, sizeof(*pool));
 	const struct settings_comment *empty;
 
 	if (pool == NULL) {
@@ -203,6 +201,7 @@ settings_open(const struct options *all, struct failure *f)
 		return NULL;
 	}
 	pool->all = all;
+	pool->arena = a;
 	empty = settings_of_comment(pool, "", f);
 	if (empty == NULL) {
 		settings_close(pool);
@@ -257,6 +256,4 @@ settings_close(struct settings_pool *pool)
 		return;
 	tdestroy(pool->by_text, leave_to_arena);
 	tdestroy(pool->by_options, leave_to_arena);
-	arena_free(&pool->arena);
-	free(pool);
 }

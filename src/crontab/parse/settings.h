@@ -6,7 +6,7 @@
  *
  * Steps of use: settings_open(); settings_of_comment() for each comment;
  * settings_of_job() once all lines are read; settings_close().  All results
- * belong to the pool, and point into the options that it was opened with.
+ * last as long as the arena and the options that the pool was opened with.
  */
 #ifndef CRONTAB_SETTINGS_H
 #define CRONTAB_SETTINGS_H
@@ -14,6 +14,7 @@
 #include "crontab/parse/terms.h"
 #include "run/job_spec.h"
 
+struct arena;
 struct failure;
 struct options;
 struct settings_pool;
@@ -34,7 +35,7 @@ struct settings_comment {
 
 /* ALL are the options of the crontab.  Returns NULL with F set if it fails. */
 struct settings_pool *settings_open(
-    const struct options *all, struct failure *f);
+    const struct options *all, struct arena *a, struct failure *f);
 /* Those of a line without a comment. */
 const struct settings *settings_default(const struct settings_pool *pool);
 /* TEXT follows "# netflock:".  Returns NULL with F set if it is invalid. */

@@ -19,8 +19,8 @@ enum roster_action {
 	ROSTER_AMEND,	/* also replace one, unless that has more schedules */
 	ROSTER_REPLACE, /* define it in any case */
 	/* These return DONE, or else OPEN. */
-	ROSTER_DROP,   /* stop watching it */
-	ROSTER_SHELVE, /* the same, and count even an unknown job as dropped */
+	ROSTER_DROP,  /* stop watching it */
+	ROSTER_BLOCK, /* the same, and block even an unknown job */
 	/*
 	 * Block it and fill "carried".  While it is in use, the result is OPEN,
 	 * or UNCLAIMED if it has not claimed "due_ms".

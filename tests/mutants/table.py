@@ -116,7 +116,7 @@ MUTANTS = [
     ("crontab: an edit drops no old name", "crontab/server/edit.c", "edit_apply",
      "drop(&e);", "", ["cli/crontab_hosts: edits and rollbacks"]),
     ("crontab: an edit does not mark the standbys' names", "crontab/server/edit.c", "list_drops",
-     "ROSTER_SHELVE", "ROSTER_DROP", ["cli/crontab_hosts: without the roster"]),
+     "ROSTER_BLOCK", "ROSTER_DROP", ["cli/crontab_hosts: without the roster"]),
     ("crontab: the batches of an edit do not count as progress", "lock/native/enlist.c", "send_pending",
      "jobs->on_batch(jobs->arg);", "", ["cli/crontab_progress: outlasts the head start"]),
     ("crontab: a job runs without its first comment", "crontab/parse/crontab.c", "apply_preamble", "above->earlier != 0 &&", "false &&",

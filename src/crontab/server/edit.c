@@ -149,7 +149,7 @@ list_drops(struct edit *e, struct seen *handled)
 	for (size_t i = 0; i < r->of_standbys.count; i++)
 		if (crontab_find(e->file, r->of_standbys.all[i]) == NULL)
 			add_drop(
-			    e, handled, r->of_standbys.all[i], ROSTER_SHELVE);
+			    e, handled, r->of_standbys.all[i], ROSTER_BLOCK);
 }
 
 static void

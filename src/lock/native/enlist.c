@@ -174,6 +174,16 @@ send_first(struct requests *batch, struct failure *f)
 			       : RESULT_OK;
 }
 
+/* Redirects to an unreachable node are no progress, and can recur for ever. */
+static bool
+has_answer(const struct requests *batch)
+{
+	for (size_t i = 0; i < batch->count; i++)
+		if (batch->jobs[i]->state != ROSTER_UNKNOWN)
+			return true;
+	return false;
+}
+
 /* Send batches until one fails. */
 static enum result
 send_pending(struct operator* a, struct roster_jobs *jobs, struct failure *f)
@@ -197,8 +207,10 @@ send_pending(struct operator* a, struct roster_jobs *jobs, struct failure *f)
 			result = send_here(&batch, 1, batch.count - 1, f);
 		if (result != RESULT_OK)
 			break;
-		jobs->on_batch(jobs->arg);
-		operator_renew_patience(a);
+		if (has_answer(&batch)) {
+			jobs->on_batch(jobs->arg);
+			operator_renew_patience(a);
+		}
 	}
 	text_free(&batch.words);
 	return result;

@@ -10,7 +10,7 @@ load syslog
 
 @test "a service without the descriptor does not keep the lock while its shell follows a log, but a step does" {
 	for FORM in descriptor inheriting-link; do
-		start bash '{ nohup idle a >log 2>&1 & tail -f log; } 3>&-'
+		start bash ': >log; { nohup idle a >log 2>&1 & tail -f log; } 3>&-'
 		started a
 		interrupt TERM
 		assert_survivors a

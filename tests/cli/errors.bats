@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=connection
+# suite: tier=full area=connection
 # No server, not a server, or one that refuses: the right status, one clear line, nothing run, nothing left behind.
 # shellcheck disable=SC2086,SC2154,SC2030,SC2031,SC2016,SC2046,SC2314,SC2251,SC2034
 load common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=supervisor
+# suite: tier=full area=supervisor
 # Scripts whose pidfd has no exit status, as before Linux 6.15.  tests/guest has a real kernel of that age.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031  # the helpers set variables; inner shells expand their words
 load common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=operator
+# suite: tier=full area=operator
 # status --prometheus, the alert rules in contrib/prometheus, and the recipe for the textfile collector.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
 load common

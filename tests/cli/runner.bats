@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=harness others=full
+# suite: tier=full area=harness
 # tests/run in a scratch tree: which tests the headers select, and how skips and left-overs count.
 # shellcheck disable=SC2154,SC2016  # bats sets $lines; text for other shells
 load common

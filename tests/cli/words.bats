@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=options,docs
+# suite: tier=full area=options,docs
 # What exists is written in each place, and nothing else is: options, subcommands, defaults, exit statuses, variables,
 # JSON keys.  The truth is the program's own table (--dump-options), src/base/status.h, the source, and what status prints.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086

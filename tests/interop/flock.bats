@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=backends
+# suite: tier=full area=backends
 # The command line of util-linux's flock and of ours, compared on one host.  flock.bash explains the format.
 load ../cli/common
 load flock

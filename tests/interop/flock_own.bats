@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=supervisor,backends
+# suite: tier=full area=supervisor,backends
 # netflock called as "flock", where util-linux 2.38 is no reference: the server, the configuration, resets, later options and
 # the known differences.  flock.bash explains the format of "compare".
 # shellcheck disable=SC2016,SC2030,SC2031,SC2034,SC2154  # words for inner shells; what bats and common.bash set

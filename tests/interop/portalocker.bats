@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=backends
+# suite: tier=full area=backends
 # --protocol portalocker, next to Python programs: Debian's portalocker is "2", what 4.0 and later send is "4" (subscriber.py).
 # shellcheck disable=SC2154,SC2034,SC2086,SC2016,SC2030,SC2031
 load ../cli/common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=connection
+# suite: tier=full area=connection
 # A URL leads netflock and redis-py to the same server, database and user.
 # shellcheck disable=SC2154,SC2086
 load ../cli/common

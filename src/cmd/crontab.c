@@ -7,7 +7,6 @@
 #include "crontab/handover.h"
 #include "crontab/load.h"
 #include "crontab/reload.h"
-#include "crontab/server/upgrade.h"
 #include "options/job.h"
 #include "options/options.h"
 
@@ -46,8 +45,7 @@ await_next_minute(struct passes *all, struct due_clock *clock)
 static void
 make_pass(struct passes *all, const struct crontab *c, struct due_clock clock)
 {
-	pass_make(
-	    all, upgrade_choose_file(&all->client, c, clock.minute), clock);
+	pass_make(all, c, clock);
 	handover_consider(all);
 }
 

@@ -2,17 +2,33 @@
 #include "crontab/dispatch.h"
 
 #include <stdio.h>
+#include <unistd.h>
 
 #include "base/message.h"
+#include "base/seen.h"
 #include "crontab/jobs/former.h"
 #include "crontab/jobs/overrun.h"
 #include "crontab/jobs/room.h"
 #include "crontab/plan/host.h"
+#include "crontab/plan/retry.h"
 
 /* A run may wait for its lock for long.  This is well within the head start. */
 #define CLAIM_PATIENCE_MS 2000
 /* No event announces the end of a process that is not our child. */
 #define ROOM_POLL_MS 100
+
+static int64_t
+time_for_retries_ms(const struct crontab_call *call, int64_t minute)
+{
+	const struct retry_facts facts = {
+		.elapsed_ms = deadline_wall_us() / 1000 - minute,
+		.loop = call->loop,
+		.on_terminal = isatty(STDERR_FILENO),
+		.sets_timeout = call->defaults.server.sets_connect
+	};
+
+	return retry_window_ms(&facts);
+}
 
 struct dispatch
 dispatch_begin(
@@ -23,7 +39,18 @@ dispatch_begin(
 		.children = children,
 		.began = deadline_now(),
 		.room_until = deadline_after_ms(
-		    room_patience_ms(clock.now - clock.minute)) };
+		    room_patience_ms(clock.now - clock.minute)),
+		.retry_until = deadline_after_ms(
+		    time_for_retries_ms(client->call, clock.minute)),
+		.handled = seen_new(true) };
+}
+
+void
+dispatch_begin_steps(struct dispatch *d)
+{
+	d->failure = d->client->failure;
+	d->unanswered.count = 0;
+	d->loses_due_time = false;
 }
 
 static void
@@ -76,6 +103,7 @@ describe_start(const struct dispatch *d, const struct planner_job *j,
 	struct start s = { .call = d->client->call,
 		.job = j->job,
 		.due_ms = j->due.time,
+		.retry_until = d->retry_until,
 		.repeated = j->due.phase != DUE_FIRST,
 		.last_chance = step.last_chance,
 		.awaited = step.awaited };
@@ -102,6 +130,20 @@ start_job(struct dispatch *d, const struct planner_job *j,
 	copies_close(&s.copies);
 }
 
+/* A job's name and index depend on upgrade_choose_file(), but not its line. */
+static bool
+is_first_step(struct dispatch *d, const struct crontab_job *job,
+    enum planner_action action)
+{
+	const char *line = (const char *)&job->line;
+
+	if (seen_failed(d->handled))
+		return true; /* then there is only one attempt */
+	if (action == PLANNER_NOTHING || action == PLANNER_UNANSWERED)
+		return !seen_has(d->handled, line, sizeof(job->line));
+	return seen_add(d->handled, line, sizeof(job->line));
+}
+
 void
 dispatch_step(
     struct dispatch *d, const struct planner_job *j, struct planner_step step)
@@ -111,6 +153,8 @@ dispatch_step(
 
 	if (step.checks_zones && !d->checked_zones)
 		check_zones(d);
+	if (!is_first_step(d, j->job, step.action))
+		return;
 	switch (step.action) {
 	case PLANNER_NOTHING:
 		break;
@@ -122,6 +166,7 @@ dispatch_step(
 		break;
 	case PLANNER_UNANSWERED:
 		add_to_group(&d->unanswered, j->job);
+		d->loses_due_time |= step.last_chance;
 		break;
 	case PLANNER_BLOCKED:
 		blocked = describe_start(d, j, step);
@@ -148,10 +193,10 @@ report_group(const struct dispatch_group *group, const char *crontab,
 	    crontab, group->first, more);
 }
 
-void
-dispatch_report(const struct dispatch *d, bool outage)
+static void
+report_failures(const struct dispatch *d, bool outage)
 {
-	const struct failure *f = &d->client->failure;
+	const struct failure *f = &d->failure;
 	const struct crontab_call *call = d->client->call;
 
 	if (d->without_room.count > 0)
@@ -190,4 +235,23 @@ dispatch_await_claims(const struct dispatch *d)
 		if (c->tally.pending < pending)
 			until = deadline_after_ms(CLAIM_PATIENCE_MS);
 	}
+}
+
+/* The wall clock may have been stepped in either direction. */
+bool
+dispatch_needs_retry(const struct dispatch *d)
+{
+	bool has_time =
+	    deadline_now() < d->retry_until &&
+	    time_for_retries_ms(d->client->call, d->client->minute) > 0;
+
+	return d->loses_due_time && d->failure.status == STATUS_UNAVAILABLE &&
+	       has_time && !seen_failed(d->handled);
+}
+
+void
+dispatch_end(struct dispatch *d, bool outage)
+{
+	report_failures(d, outage);
+	seen_free(d->handled);
 }

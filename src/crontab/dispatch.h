@@ -3,8 +3,9 @@
  * Carry out the planner's steps: start the runs, or report why one does not
  * start.
  *
- * Steps of use: dispatch_begin(); dispatch_step() for each job;
- * dispatch_report(); on the active host, dispatch_await_claims().
+ * Steps of use: dispatch_begin(); for each attempt of the pass,
+ * dispatch_begin_steps(), dispatch_step() for each job, on the active host
+ * dispatch_await_claims(), and dispatch_needs_retry(); dispatch_end().
  */
 #ifndef CRONTAB_DISPATCH_H
 #define CRONTAB_DISPATCH_H
@@ -22,20 +23,32 @@ struct dispatch_group {
 struct dispatch {
 	struct client *client;
 	struct children *children;
-	int64_t began;	    /* the instant at which the clock was read */
-	int64_t room_until; /* the end of the wait for room */
+	int64_t began;	      /* the instant at which the clock was read */
+	int64_t room_until;   /* the end of the wait for room */
+	int64_t retry_until;  /* no attempt begins after this instant */
+	struct seen *handled; /* the lines of the jobs that have had a step */
 	bool checked_zones;
-	struct dispatch_group without_room, unanswered;
+	struct dispatch_group without_room;
+
+	/* Of the latest attempt: */
+	struct failure failure;
+	struct dispatch_group unanswered;
+	bool loses_due_time; /* of one of those jobs */
 };
 
 /* CLOCK has just been read. */
 struct dispatch dispatch_begin(
     struct client *client, struct children *children, struct due_clock clock);
+/* Call this when the client has made its requests. */
+void dispatch_begin_steps(struct dispatch *d);
+/* A job gets one step in a pass, apart from PLANNER_UNANSWERED. */
 void dispatch_step(
     struct dispatch *d, const struct planner_job *j, struct planner_step step);
-/* Print the failures of the pass.  OUTAGE: the previous one has logged one. */
-void dispatch_report(const struct dispatch *d, bool outage);
 /* Wait until the awaited runs have started, or none gets further. */
 void dispatch_await_claims(const struct dispatch *d);
+/* Whether the pass must make another attempt (rules.md: a short outage). */
+bool dispatch_needs_retry(const struct dispatch *d);
+/* Print the failures of the pass.  OUTAGE: the previous one has logged one. */
+void dispatch_end(struct dispatch *d, bool outage);
 
 #endif

@@ -22,21 +22,10 @@ decide(const struct election *e)
 		.self = client->self.id,
 		.minute = client->minute,
 		.due = planner_needs_active_host(e->planner, &client->roster),
+		.after_outage = e->after_outage,
 		.waited_ms = (deadline_now() - e->arrived) / DEADLINE_MS };
 
 	return role_decide(&facts);
-}
-
-/* Returns false at a shutdown. */
-static bool
-sleep_for(struct election *e, int64_t ms)
-{
-	int64_t until = deadline_after_ms(ms);
-
-	e->waited = true;
-	while (e->children->ended_by == 0 && deadline_now() < until)
-		children_wait(e->children, until);
-	return e->children->ended_by == 0;
 }
 
 enum role_kind
@@ -53,8 +42,9 @@ election_hold(struct election *e)
 			q.operation = ROSTER_TAKE;
 		else if (role.kind != ROLE_WAIT)
 			return role.kind;
-		else if (!sleep_for(e, role.wait_ms))
+		else if (!children_sleep(e->children, role.wait_ms))
 			return ROLE_STANDBY;
+		e->waited |= role.kind == ROLE_WAIT;
 		answered = client_ask(client, q);
 		if (answered && client->roster.revision == 0)
 			answered = visit(e); /* the server has lost its data */

@@ -3,7 +3,7 @@
  * Find this host's role in a pass: visit the roster, wait for the active host
  * if something is due, and take over if that host makes no progress.
  *
- * Steps of use: fill the first three members of a zeroed struct;
+ * Steps of use: fill the first four members of a zeroed struct;
  * election_hold(), again after each conflict.
  */
 #ifndef CRONTAB_ELECTION_H
@@ -17,7 +17,8 @@ struct election {
 	struct client *client;
 	struct children *children;
 	const struct planner *planner;
-	int64_t arrived; /* the instant of the first answer, or 0 */
+	bool after_outage; /* an earlier attempt of this pass has failed */
+	int64_t arrived;   /* the instant of the first answer, or 0 */
 	bool waited;
 };
 

@@ -8,16 +8,19 @@
 #include "crontab/election.h"
 #include "crontab/jobs/former.h"
 #include "crontab/server/edit.h"
+#include "crontab/server/upgrade.h"
 
 /* Each conflict means that another host has made progress. */
 #define CONFLICTS_MAX 8
+#define RETRY_PAUSE_MS 500
 
+/* One attempt of a pass. */
 struct pass {
 	struct client *client;
 	struct children *children;
 	struct planner planner;
 	struct election election;
-	struct dispatch dispatch;
+	struct dispatch *dispatch;   /* of all attempts */
 	struct roster_job *requests; /* one for each job */
 	bool edit_is_complete;	     /* no job waits for its counterpart */
 };
@@ -96,16 +99,21 @@ report_delays(const struct pass *p, bool outage)
 		    "were due meanwhile are late or lost");
 }
 
+/* After a shutdown, the failure of the previous attempt stands. */
 static void
 take_steps(struct pass *p)
 {
+	children_wait(p->children, 0);
+	if (p->children->ended_by != 0)
+		return;
+	dispatch_begin_steps(p->dispatch);
 	for (size_t i = 0; i < p->planner.file->count; i++) {
 		struct planner_job *j = &p->planner.jobs[i];
 
 		j->has_rival = j->state != ROSTER_DONE &&
 			       former_find_rival(p->children, p->client->call,
 				   j->job) != NULL;
-		dispatch_step(&p->dispatch, j, planner_step(&p->planner, j));
+		dispatch_step(p->dispatch, j, planner_step(&p->planner, j));
 	}
 }
 
@@ -115,7 +123,7 @@ publish_progress(struct pass *p)
 {
 	struct roster_request q = { .operation = ROSTER_PROGRESS };
 
-	dispatch_await_claims(&p->dispatch);
+	dispatch_await_claims(p->dispatch);
 	q.progress = planner_progress(&p->planner, &p->children->tally);
 	if (p->children->ended_by != 0)
 		return;
@@ -124,35 +132,53 @@ publish_progress(struct pass *p)
 		(void)client_notify(p->client, q);
 }
 
-/* Returns false if there is no memory.  end_pass() in any case. */
-static bool
-begin_pass(struct pass *p, struct passes *all, const struct crontab *c,
-    struct due_clock clock)
+static void
+make_attempt(struct pass *p, struct due_clock clock, bool outage)
 {
+	int conflicts = 0;
+
+	if (p->planner.jobs == NULL || p->requests == NULL) {
+		(void)client_lacks_memory(p->client);
+		dispatch_begin_steps(p->dispatch);
+		return;
+	}
+	planner_find_due_times(
+	    &p->planner, clock, roster_host_name(&p->client->self));
+	do
+		assume_role(p, election_hold(&p->election));
+	while (!find_duties(p) && conflicts++ < CONFLICTS_MAX);
+	ask_about_jobs(p);
+	report_delays(p, outage);
+	take_steps(p);
+	if (p->planner.role == ROLE_ACTIVE)
+		publish_progress(p);
+}
+
+static void
+begin_attempt(struct pass *p, struct passes *all, struct dispatch *dispatch,
+    const struct crontab *c, int64_t minute)
+{
+	c = upgrade_choose_file(&all->client, c, minute);
 	*p = (struct pass){ .client = &all->client,
 		.children = &all->children,
 		.planner = { .file = c,
 		    .jobs = calloc(c->count + 1, sizeof(*p->planner.jobs)),
-		    .minute = clock.minute,
+		    .minute = minute,
 		    .former_minute = all->former_minute,
 		    .role = ROLE_ISOLATED },
 		.election = { .client = &all->client,
 		    .children = &all->children,
-		    .planner = &p->planner },
-		.dispatch = dispatch_begin(&all->client, &all->children, clock),
+		    .planner = &p->planner,
+		    .after_outage = dispatch->failure.status != STATUS_OK },
+		.dispatch = dispatch,
 		.requests = calloc(c->count + 1, sizeof(*p->requests)) };
-	client_begin(p->client, c, clock.minute);
-	if (p->planner.jobs != NULL && p->requests != NULL)
-		return true;
-	(void)client_lacks_memory(p->client);
-	return false;
+	client_begin(p->client, c, minute);
 }
 
 static void
-end_pass(struct pass *p, struct passes *all)
+end_attempt(struct pass *p, struct passes *all)
 {
 	all->has_roster = p->planner.role != ROLE_ISOLATED;
-	all->outage = p->client->failed;
 	client_enable_heartbeat(p->client, false);
 	if (p->client->failed)
 		client_disconnect(p->client);
@@ -163,21 +189,16 @@ end_pass(struct pass *p, struct passes *all)
 void
 pass_make(struct passes *all, const struct crontab *c, struct due_clock clock)
 {
+	struct dispatch dispatch =
+	    dispatch_begin(&all->client, &all->children, clock);
 	struct pass p;
-	int conflicts = 0;
 
-	if (begin_pass(&p, all, c, clock)) {
-		planner_find_due_times(
-		    &p.planner, clock, roster_host_name(&p.client->self));
-		do
-			assume_role(&p, election_hold(&p.election));
-		while (!find_duties(&p) && conflicts++ < CONFLICTS_MAX);
-		ask_about_jobs(&p);
-		report_delays(&p, all->outage);
-		take_steps(&p);
-	}
-	dispatch_report(&p.dispatch, all->outage);
-	if (p.planner.role == ROLE_ACTIVE)
-		publish_progress(&p);
-	end_pass(&p, all);
+	do {
+		begin_attempt(&p, all, &dispatch, c, clock.minute);
+		make_attempt(&p, clock, all->outage);
+		end_attempt(&p, all);
+	} while (dispatch_needs_retry(&dispatch) &&
+		 children_sleep(&all->children, RETRY_PAUSE_MS));
+	dispatch_end(&dispatch, all->outage);
+	all->outage = all->client.failed;
 }

@@ -53,6 +53,8 @@ limit(const struct pursuit *p)
 {
 	int64_t first = p->begin + p->patience->connect_ns;
 
+	if (first < p->patience->retry_until)
+		first = p->patience->retry_until;
 	if ((p->patience->nonblock && !p->patience->persistent) ||
 	    (p->patience->full_attempt && !p->queued))
 		return first;

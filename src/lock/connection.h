@@ -14,6 +14,7 @@ struct connection {
 	const struct url *url; /* with its login and TLS; NULL: no server */
 	const char *prefix;    /* of the keys; "" for those of other programs */
 	int64_t connect_ms;    /* until the first reply */
+	bool sets_connect;     /* that is not just the default */
 	int64_t io_ms;	     /* for one request; -1: the user has not set it */
 	int replicas;	     /* that must confirm a lock ... */
 	int64_t replicas_ms; /* ... within this time */

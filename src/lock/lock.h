@@ -171,6 +171,7 @@ struct lock_patience {
 	bool persistent;	/* connect_ns is for each attempt, not for all */
 	int64_t wait_until;	/* total budget, DEADLINE_NEVER for ever */
 	int64_t connect_ns;	/* until the first usable reply */
+	int64_t retry_until;	/* if that is later, attempts go on until then */
 	/*
 	 * Called when a wait exceeds a second, and every second from then on
 	 * as long as it returns true; may be NULL.

@@ -256,6 +256,9 @@ connection_of(const struct options *o, const struct lock_backend *backend,
 		.connect_ms = connect_ms > 0
 				  ? connect_ms
 				  : options_number(o, OPTION_CONNECT_TIMEOUT),
+		.sets_connect =
+		    options_given(o, OPTION_CONNECT_TIMEOUT) ||
+		    o->values[OPTION_CONNECT_TIMEOUT].from_url != NULL,
 		.io_ms = o->lease.io_ms,
 		.replicas = (int)options_number(o, OPTION_WAIT_REPLICAS),
 		.replicas_ms = options_replicas_ms(o) };

@@ -29,6 +29,7 @@ struct job_waiting {
 	bool alone;	   /* skip the job if the lock has waiters */
 	bool replace;	   /* stop the holders */
 	enum job_unreachable if_unreachable;
+	int64_t retry_until; /* no server is unreachable before this instant */
 	int conflict_status; /* the exit status if the lock is busy */
 	int skip_status;     /* the same, if a scheduled call is skipped */
 	/* As with flock(2), even the shortest wait acquires a free lock. */

@@ -295,6 +295,16 @@ children_wait(struct children *c, int64_t until)
 }
 
 bool
+children_sleep(struct children *c, int64_t ms)
+{
+	int64_t until = deadline_after_ms(ms);
+
+	while (c->ended_by == 0 && deadline_now() < until)
+		children_wait(c, until);
+	return c->ended_by == 0;
+}
+
+bool
 children_are_busy(const struct children *c)
 {
 	return c->list != NULL;

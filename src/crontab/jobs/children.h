@@ -48,6 +48,8 @@ bool children_start(struct children *c, const struct start *s);
 void children_give_up(struct children *c, const struct start *s);
 /* Return after a signal or news of a child, and by the instant UNTIL. */
 void children_wait(struct children *c, int64_t until);
+/* Reap children for MS.  Returns false, and sooner, at a shutdown. */
+bool children_sleep(struct children *c, int64_t ms);
 bool children_are_busy(const struct children *c);
 /* The children so far use a server that the loop has left. */
 void children_mark_former(struct children *c);

@@ -18,6 +18,7 @@ struct planner_job {
 	struct due due; /* its time is -1 if the job has no schedule */
 	enum due_duty duty;
 	bool blocked;		 /* a run of its counterpart keeps it out */
+	bool transfer_failed;	 /* the server has not answered for that */
 	enum roster_state state; /* DONE if the server was not asked */
 	bool has_rival;		 /* a run on the former server excludes it */
 };

@@ -59,13 +59,17 @@ deference_ms(const struct roster *r, const struct roster_host *self)
 	return most;
 }
 
-/* A loop claims no minute while its previous pass goes on. */
+/*
+ * A loop claims no minute while its previous pass goes on, and no host can show
+ * progress during an outage.
+ */
 static int64_t
 silence_ms(const struct role_facts *f)
 {
 	int64_t age = progress_age_ms(f->roster);
 
-	if (role_is_claimed(f->roster, f->minute) && age != INT64_MAX)
+	if (role_is_claimed(f->roster, f->minute) && age != INT64_MAX &&
+	    !f->after_outage)
 		return age;
 	return deadline_min(age, f->waited_ms);
 }

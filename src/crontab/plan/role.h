@@ -16,6 +16,7 @@ struct role_facts {
 	const char *self;  /* the id of this host */
 	int64_t minute;	   /* of its pass */
 	bool due;	   /* its file has a job that may still need a start */
+	bool after_outage; /* in this minute */
 	int64_t waited_ms; /* since its visit */
 };
 

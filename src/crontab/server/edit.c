@@ -90,6 +90,7 @@ transfer(struct edit *e, enum roster_action action)
 			continue;
 		catalog_postpone(&e->catalog.jobs[i]);
 		e->jobs[i].blocked = q->state == ROSTER_UNCLAIMED;
+		e->jobs[i].transfer_failed = q->state == ROSTER_UNKNOWN;
 		e->postponed = true;
 	}
 }

@@ -35,8 +35,9 @@ cmd_crontab_child(const struct start *s)
 		output_fail(s->output);
 	if (r == NULL)
 		return STATUS_OS;
-	if (r->status == STATUS_OK || r->tolerated ||
-	    (r->result == NULL && r->signal != 0))
+	if (r->tolerated)
+		return CHILDREN_JOB_TOLERATED;
+	if (r->status == STATUS_OK || (r->result == NULL && r->signal != 0))
 		return STATUS_OK;
 	if (r->result == NULL && r->message != NULL &&
 	    r->status < STATUS_NOEXEC)

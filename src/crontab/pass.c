@@ -137,6 +137,9 @@ make_attempt(struct pass *p, struct due_clock clock, bool outage)
 {
 	int conflicts = 0;
 
+	if (p->election.after_outage)
+		message_note(p->client->call->name, "%s; still trying",
+		    p->dispatch->failure.text);
 	if (p->planner.jobs == NULL || p->requests == NULL) {
 		(void)client_lacks_memory(p->client);
 		dispatch_begin_steps(p->dispatch);

@@ -38,6 +38,8 @@ struct roster_host {
 	int64_t failures;    /* of its latest runs, in a row */
 	bool excused;	     /* the last of those jobs has succeeded since */
 	int64_t succeeded;   /* when its last success was, or 0 */
+	/* It has not had its turn at a job that keeps failing on the caller. */
+	bool untried;
 };
 
 /* What the active host tells the others about its minute. */
@@ -109,10 +111,15 @@ enum roster_operation {
 	ROSTER_LIST,
 	/* Replace the catalog with "text", unless the revision has changed. */
 	ROSTER_STORE,
-	ROSTER_SYNCED,	  /* all jobs are defined, and the unlisted dropped */
-	ROSTER_PROGRESS,  /* store "progress"; unless dispatched, only the time
-			   */
-	ROSTER_REPORT,	  /* "text" has results: "+3-4" for jobs 3 and 4 */
+	ROSTER_SYNCED,	 /* all jobs are defined, and the unlisted dropped */
+	ROSTER_PROGRESS, /* store "progress"; unless dispatched, only the time
+			  */
+	/*
+	 * "text" has a line for each run, such as "-3 backup": '+' for a
+	 * success, '-' for a failure or '=' for neither, and the job's index
+	 * and name.  Sets "untried" in the hosts.
+	 */
+	ROSTER_REPORT,
 	ROSTER_HAND_OVER, /* to the host with the id "text" */
 	ROSTER_FINDINGS,  /* store their hash "text"; stale: it is known */
 	ROSTER_LEAVE

@@ -139,12 +139,20 @@ fork_job(struct children *c, const struct start *s)
 	return pid;
 }
 
+/* LOCK is the job's full name. */
+static void
+add_result(struct children *c, char sign, size_t job, const char *lock)
+{
+	text_format(
+	    &c->results, "%c%zu %s\n", sign, job, lock + strlen(c->name) + 1);
+}
+
 void
 children_give_up(struct children *c, const struct start *s)
 {
 	children_fail(c, STATUS_OS);
 	c->tally.failed += s->awaited;
-	text_format(&c->results, "-%zu", s->job->index);
+	add_result(c, '-', s->job->index, s->name);
 }
 
 static struct child *
@@ -227,20 +235,25 @@ read_starts(struct children *c)
 	}
 }
 
-/* A skip, or a server that is down, says nothing about this host. */
+/*
+ * A skip, or a server that is down, says nothing about this host.  Nor does a
+ * tolerated status, but a hand-over may be waiting for the end of that run.
+ */
 static void
-count_result(struct children *c, const struct child *child, int wstatus)
+count_result(struct children *c, const struct child *child, int status)
 {
-	int status =
-	    WIFEXITED(wstatus) ? WEXITSTATUS(wstatus) : CHILDREN_JOB_FAILED;
+	bool tolerated = status == CHILDREN_JOB_TOLERATED;
+	bool failed = status != STATUS_OK && !tolerated;
 
 	c->tally.pending -= child->awaited;
-	c->tally.skipped += child->awaited && status == STATUS_OK;
-	c->tally.failed += child->awaited && status != STATUS_OK;
-	if (child->started ||
-	    (status != STATUS_OK && status != STATUS_UNAVAILABLE))
-		text_format(&c->results, "%c%zu",
-		    status == STATUS_OK ? '+' : '-', child->job);
+	c->tally.skipped += child->awaited && !failed;
+	c->tally.failed += child->awaited && failed;
+	if (tolerated)
+		add_result(c, '=', child->job, child->name);
+	else if (child->started || (failed && status != STATUS_UNAVAILABLE))
+		add_result(c, failed ? '-' : '+', child->job, child->name);
+	if (failed)
+		children_fail(c, status);
 }
 
 /* Collectors, and the orphans that process 1 reaps, are not in the list. */
@@ -253,14 +266,11 @@ remove_child(struct children *c, pid_t pid, int wstatus)
 		return;
 	if (!child->started)
 		read_starts(c);
-	count_result(c, child, wstatus);
-	if (WIFEXITED(wstatus)) {
-		children_fail(c, WEXITSTATUS(wstatus));
-	} else if (c->ended_by == 0) {
+	count_result(c, child,
+	    WIFEXITED(wstatus) ? WEXITSTATUS(wstatus) : CHILDREN_JOB_FAILED);
+	if (!WIFEXITED(wstatus) && c->ended_by == 0)
 		message_error(child->name, "its netflock was killed by SIG%s",
 		    signal_name(WTERMSIG(wstatus)));
-		children_fail(c, CHILDREN_JOB_FAILED);
-	}
 	*link = child->next;
 	free(child);
 }

@@ -118,14 +118,16 @@ role_successor(const struct roster *r, const char *self)
 {
 	const struct roster_host *own = roster_find(r, self), *best = NULL;
 
-	if (own == NULL || !own->active || !is_failing(own))
+	if (own == NULL || !own->active)
 		return NULL;
 	for (size_t i = 0; i < r->host_count; i++) {
 		const struct roster_host *h = &r->hosts[i];
 		bool may_do_better = !is_failing(h) || h->excused ||
 				     h->succeeded > own->succeeded;
+		/* rules.md: a failing job hands over */
+		bool is_needed = is_failing(own) || h->untried;
 
-		if (h != own && takes_part(h) && may_do_better &&
+		if (h != own && is_needed && takes_part(h) && may_do_better &&
 		    (best == NULL || h->failures < best->failures))
 			best = h;
 	}

@@ -153,6 +153,20 @@ parse_pause(struct roster *r, struct snapshot_text text)
 	return copy(&p->text, text) && copy(&p->by, by) && copy(&p->why, why);
 }
 
+static void
+parse_untried(struct roster *r, struct snapshot_text ids)
+{
+	while (ids.len > 0) {
+		char id[ROSTER_ID];
+		struct roster_host *host;
+
+		take_field(id, sizeof(id), &ids, '\n');
+		host = roster_find(r, id);
+		if (host != NULL)
+			host->untried = true;
+	}
+}
+
 static bool
 parse_results(struct roster *r, enum roster_operation operation,
     const struct reply *reply)
@@ -160,6 +174,8 @@ parse_results(struct roster *r, enum roster_operation operation,
 	if (operation == ROSTER_VISIT)
 		r->needs_names =
 		    reply_integer(reply_at(reply, RESULTS), 0) != 1;
+	if (operation == ROSTER_REPORT)
+		parse_untried(r, record_at(reply, RESULTS));
 	if (operation == ROSTER_READ_NAMES || operation == ROSTER_PAUSE)
 		return split(&r->names, record_at(reply, RESULTS));
 	if (operation != ROSTER_LIST)

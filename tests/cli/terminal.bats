@@ -377,7 +377,7 @@ sleeps() { grep -q '^State:.S' "/proc/$1/status" && grep -q '^ShdPnd:.0*$' "/pro
 			"send:${SLOW[*]} $NETFLOCK --wait-all $lock env -u LD_PRELOAD sh -c 'trap \"\" TSTP; echo u\"\"p; read x; ${left}kill -STOP $(server_pid)'; echo status=\$?\n" \
 			'expect:^up' 'send:\x1a' 'expect:ready' 'send:text\n' 'expect:^status=0' 'send:exit 0\n' -- bash --norc --noediting -i
 		wait_until is_stopped "$(server_pid)"
-		wait_until sleeps "$(the_keeper)" # the front hears of Ctrl-Z only now
+		wait_until eval 'sleeps "$(the_keeper)"' # the front hears of Ctrl-Z only now
 		: >"$SLOW_GO"
 		pause 300
 		: >"$go"

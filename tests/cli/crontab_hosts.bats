@@ -12,14 +12,14 @@ active() { $R HGET "$ROSTER" state | sed -n '2s/.* //p'; }
 last_visitor_is() { $R HGET "$ROSTER" members | sed -n 1p | grep " $1\$"; }
 # release NUMBER [SCHEDULE [MORE]]: a file whose unnamed job has another name in each release.
 release() { crontab "RELEASE=$1" "${2:-* * * * *} ./note \$RELEASE; ${3:-}"; }
-# rounds MINUTE...: the active host makes its pass, and then the other of a and b.
+# rounds MINUTE...: the active host makes its pass, and then the other of a and b.  Both use $OPTIONS.
 rounds() {
 	local minute first
 	for minute; do
 		clock "03:$minute"
 		first=$(active)
-		run on_host "${first:-a}"
-		run on_host "$(tr ab ba <<<"${first:-a}")"
+		run on_host "${first:-a}" "${OPTIONS[@]}"
+		run on_host "$(tr ab ba <<<"${first:-a}")" "${OPTIONS[@]}"
 	done
 }
 
@@ -87,6 +87,36 @@ rounds() {
 	rm mended
 	rounds {24..27}
 	assert_equal "$(xargs <hosts)" 'a a a b b b b b b b b b a'
+}
+
+@test "a tolerated status is neither a success nor a failure of its host" {
+	OPTIONS=(--as-cron)
+	crontab 'MAILTO=""' '15-17,19,21 * * * * false' "$(for m in 18 20 22; do entry "job$m" "$m * * * *" '' false; done)"
+	rounds {15..21}
+	assert_equal "$(active)" a
+	rounds 22
+	assert_equal "$(active)" b
+}
+
+@test "a job that keeps failing among successes gives each host one turn" {
+	crontab '1-59/2 * * * * uname -n >>hosts; false' '*/2 * * * * true'
+	rounds {15..29}
+	assert_equal "$(xargs <hosts)" 'a a a b b b b b'
+	sed -i s/true/false/ "$FILE"
+	rounds 30 31
+	assert_equal "$(active)" a 'the active host, once all jobs fail on b'
+}
+
+@test "a hand-over follows the end of a run with a tolerated status" {
+	OPTIONS=(--as-cron)
+	crontab 'MAILTO=""' "$NIGHTLY ./note long; $BLOCK; false" "$(entry job '16-30 * * * *' '' false)"
+	background on_host a --as-cron --ttl 1h
+	wait_for_line "$STARTS" long
+	rounds {16..18}
+	assert_equal "$(active)" a
+	open_gate
+	finish
+	assert_equal "$status $(active)" '0 b'
 }
 
 @test "a failing host keeps the crontab while one of its jobs runs" {

@@ -130,6 +130,23 @@ assert_sound_jobs_ran() {
 	assert_sound_jobs_ran
 }
 
+@test "a pass starts the jobs of the other nodes, and then those of a node that comes back within the minute" {
+	local node
+	sound_jobs_ran() { [ "$(sort -n "$OUT")" = "$SOUND" ]; }
+	begin_pass() {
+		PATIENCE=60 wait_until minute_has_left 45000
+		NETFLOCK_URL=redis://$(address a) background "$NETFLOCK" --crontab "$FILE" "$lock"
+		PATIENCE=60 wait_until sound_jobs_ran
+	}
+	for node in a c; do
+		crontab_on $node
+		without_failover while_c_hangs begin_pass
+		finish
+		assert_equal "$status:$(<"$ERR")" 0: 'status and messages'
+		assert_equal "$(sort -n "$OUT")" "$(seq 20)"
+	done
+}
+
 @test "the jobs of all nodes are listed and checked" {
 	local name jobs=()
 	for name in a b c; do

@@ -2,6 +2,7 @@
 /* suite: tier=quick area=crontab sanitized limit=60 */
 /* The planner, for a file whose one job is due each minute. */
 #include "crontab/plan/planner.h"
+#include "crontab/plan/retry.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -21,6 +22,7 @@ struct facts {
 	bool in_grace, late, no_duty, retries, hourly;
 	bool named, bad_line, incomplete;
 	bool defines, paused, leftovers, blocked, rival, moved;
+	bool transfer_failed;
 };
 
 static struct due_terms terms;
@@ -49,6 +51,7 @@ arrange(const struct facts *f)
 		    .phase = f->in_grace ? DUE_GRACE : DUE_FIRST },
 		.duty = f->role == ROLE_STANDBY ? DUE_BACKUP : DUE_OWN,
 		.blocked = f->blocked,
+		.transfer_failed = f->transfer_failed,
 		.state = f->state,
 		.has_rival = f->rival };
 	if (f->late)
@@ -197,7 +200,12 @@ static const struct step_case {
 	{ { .state = ROSTER_FAILED_HERE, .retries = true }, PLANNER_YIELD,
 	    ZONES },
 	/* Without a server. */
-	{ { .state = ROSTER_UNKNOWN }, PLANNER_UNANSWERED, 0 },
+	{ { .state = ROSTER_UNKNOWN }, PLANNER_UNANSWERED, LAST_CHANCE },
+	{ { .state = ROSTER_UNKNOWN, .hourly = true }, PLANNER_UNANSWERED, 0 },
+	{ { .no_duty = true, .transfer_failed = true }, PLANNER_UNANSWERED,
+	    LAST_CHANCE },
+	{ { .no_duty = true, .transfer_failed = true, .late = true },
+	    PLANNER_NOTHING, 0 },
 	{ { .state = ROSTER_UNKNOWN, .outage = DUE_WAITS }, PLANNER_START,
 	    ALL - AWAITED },
 	/* On a standby. */
@@ -291,10 +299,35 @@ the_standbys_learn_what_is_left(void **state)
 	}
 }
 
+static void
+an_unattended_pass_retries_until_shortly_before_the_next(void **state)
+{
+	static const struct {
+		struct retry_facts facts;
+		int64_t window_ms;
+	} rows[] = {
+		{ { .elapsed_ms = 1000 }, 53000 },
+		{ { .elapsed_ms = -2000 }, 56000 },
+		{ { .elapsed_ms = 53999 }, 1 },
+		{ { .elapsed_ms = 70000 }, 0 },
+		{ { .on_terminal = true }, 0 },
+		{ { .on_terminal = true, .loop = true }, 54000 },
+		{ { .sets_timeout = true }, 0 },
+		{ { .sets_timeout = true, .loop = true }, 0 },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++)
+		assert_int_equal(
+		    retry_window_ms(&rows[i].facts), rows[i].window_ms);
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(
+		    an_unattended_pass_retries_until_shortly_before_the_next),
 		cmocka_unit_test(
 		    the_catalog_is_needed_only_if_the_roster_leaves_the_duties_open),
 		cmocka_unit_test(a_host_defines_only_its_own_jobs),

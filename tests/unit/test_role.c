@@ -17,6 +17,7 @@ static const struct standby_case {
 	int64_t waited_ms, silent_ms, ahead_ms, failures;
 	enum role_kind role;
 	bool idle, claimed, dispatched, vacant, expired, missed;
+	bool after_outage;
 	bool working; /* on an earlier minute */
 } standby_cases[] = {
 	{ .waited_ms = 4999, .role = ROLE_WAIT },
@@ -25,6 +26,16 @@ static const struct standby_case {
 	{ .claimed = true, .dispatched = true, .role = ROLE_STANDBY },
 	{ .claimed = true, .waited_ms = 9000, .role = ROLE_WAIT },
 	{ .claimed = true, .silent_ms = 5000, .role = ROLE_TAKE_OVER },
+	{ .claimed = true,
+	    .after_outage = true,
+	    .silent_ms = 30000,
+	    .waited_ms = 4999,
+	    .role = ROLE_WAIT },
+	{ .claimed = true,
+	    .after_outage = true,
+	    .silent_ms = 30000,
+	    .waited_ms = 5000,
+	    .role = ROLE_TAKE_OVER },
 	{ .working = true,
 	    .waited_ms = 9000,
 	    .silent_ms = 4999,
@@ -84,6 +95,7 @@ a_standby_waits_for_the_head_start_if_something_is_due(void **state)
 			.self = "b",
 			.minute = NOW,
 			.due = !row->idle,
+			.after_outage = row->after_outage,
 			.waited_ms = row->waited_ms };
 
 		assert_int_equal(role_decide(&facts).kind, row->role);
@@ -105,6 +117,10 @@ a_failing_host_hands_over_to_one_that_may_do_better(void **state)
 		{ 9, false, { .up = true, .failures = 3 } },
 		{ 3, true, { .up = true, .failures = 3, .excused = true } },
 		{ 3, true, { .up = true, .failures = 3, .succeeded = 1 } },
+		/* One job keeps failing. */
+		{ 0, true, { .up = true, .untried = true } },
+		{ 0, false, { .up = false, .untried = true } },
+		{ 0, false, { .up = true, .untried = true, .failures = 3 } },
 	};
 
 	(void)state;

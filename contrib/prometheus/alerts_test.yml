@@ -93,7 +93,7 @@ tests:
           - exp_labels: {lock: first, severity: warning}
             exp_annotations: {summary: The last run of first failed with status 3}
           - exp_labels: {lock: unreadable, severity: warning}
-            exp_annotations: {summary: The last run of unreadable failed}
+            exp_annotations: {summary: 'The last run of unreadable failed, or its runs have piled up'}
       - {alertname: NetflockJobFailing, eval_time: 35m, exp_alerts: []}
 
   - name: another job is failing from 15 minutes after a failure until its next success, unless it ran only once
@@ -266,3 +266,16 @@ tests:
         exp_alerts:
           - exp_labels: {crontab: shop, severity: warning}
             exp_annotations: {summary: The crontab shop is broken}
+
+  - name: a job whose runs have piled up is failing, although its last run has succeeded
+    interval: 5m
+    input_series:
+      - {series: 'netflock_last_status{lock="hung",instance="a"}', values: 0x6}
+      - {series: 'netflock_failed{lock="hung",instance="a"}', values: 1x4 0x1}
+    alert_rule_test:
+      - alertname: NetflockJobFailing
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {lock: hung, severity: warning}
+            exp_annotations: {summary: 'The last run of hung failed, or its runs have piled up'}
+      - {alertname: NetflockJobFailing, eval_time: 25m, exp_alerts: []}

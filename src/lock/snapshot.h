@@ -11,6 +11,7 @@
 #ifndef SNAPSHOT_H
 #define SNAPSHOT_H
 
+#include <inttypes.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -191,6 +192,7 @@ struct snapshot {
 	struct snapshot_run last;
 	struct snapshot_summary summary; /* if it was asked for (operator.h) */
 	struct snapshot_schedule schedule; /* ditto */
+	int64_t piled_up; /* how many runs, or 0 (rules.md: a pile of runs) */
 	const char *damaged; /* the job's "history", for example; or NULL */
 	struct snapshot_location *locations;
 	size_t location_count;
@@ -199,6 +201,11 @@ struct snapshot {
 	bool incomplete; /* a possible holder did not answer */
 	bool failed; /* out of memory */
 };
+
+/* The format that describes "piled_up", for a check and for a pass. */
+#define SNAPSHOT_PILE_FORMAT \
+	"%" PRId64 " runs have piled up, and none has ended since the oldest " \
+	"began (-T limits how long a run may take)"
 
 /* Templates for the functions below: nothing is known of them. */
 extern const struct snapshot_holder snapshot_new_holder;

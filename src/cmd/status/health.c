@@ -90,7 +90,10 @@ health_explain(struct text *out, const struct view *v, bool in_colour)
 	case VIEW_OK:
 		break;
 	case VIEW_FAILED:
-		if (v->status < 0)
+		if (v->lock->piled_up > 0)
+			text_format(
+			    out, ": " SNAPSHOT_PILE_FORMAT, v->lock->piled_up);
+		else if (v->status < 0)
 			text_put(out, ": its last attempt vanished");
 		else
 			text_format(out, " with status %" PRId64, v->status);

@@ -103,7 +103,8 @@ view_of(const struct snapshot *lock)
 	if (s->known && !broken)
 		v.status = deciding_status(&v);
 	v.is_job = lock->summary.known || s->known || broken;
-	v.failed = broken || (v.status != 0 && !s->pause.current);
+	v.failed = broken ||
+		   ((v.status != 0 || lock->piled_up > 0) && !s->pause.current);
 	v.overdue =
 	    s->next_due >= 0 && lock->now_ms - s->next_due > s->grace_ms;
 	if (broken)

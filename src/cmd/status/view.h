@@ -13,7 +13,7 @@
 enum view_health {
 	VIEW_UNSCHEDULED, /* nothing is expected of it */
 	VIEW_OK,
-	VIEW_FAILED,
+	VIEW_FAILED, /* by its status, or because runs have piled up */
 	VIEW_OVERDUE,
 	VIEW_PAUSED,
 	VIEW_BROKEN

@@ -28,7 +28,8 @@ enum {
 	SCHEDULE,
 	KEPT,
 	PAUSES,
-	DAMAGED
+	DAMAGED,
+	PILED_UP
 };
 /* ... and of each who shares or waits. */
 enum { ONE_ID, ONE_RECORD, ONE_LIVE, ONE_PLACE };
@@ -406,6 +407,7 @@ netflock_snapshot(
 		take_last(in, record_at(reply_at(reply, RUNS), 0));
 	take_last(in, record_at(reply_at(reply, KEPT), 0));
 	in->damaged = parts[damaged_list(reply)].content;
+	in->piled_up = positive(reply_integer(reply_at(reply, PILED_UP), 0));
 	take_summary(in, reply);
 	if (claim_parse(in, record_at(reply, SCHEDULE), record_at(reply, PAUSES)))
 		legacy_correct(in, text, reply_at(reply, RUNS));

@@ -9,7 +9,8 @@
 -- Reply: 'lock', the time, the main record, the sharers, their number, the waiters, their number,
 -- the runs, whether the exclusive holder is subscribed, and, unless RUNS is 0, the summary, the
 -- schedule, the failures and the pauses.  With OUTPUT, the failures end with the records that have one.
--- If the history or the failures are damaged, the last element is the reply 'foreign' for that key.
+-- If the history or the failures are damaged, the next element is the reply 'foreign' for that key.
+-- If runs have piled up, that element may be empty, and their number follows.
 -- A sharer or a waiter is {id, text, subscribed, score}.
 
 local clock = require('clock')
@@ -117,8 +118,11 @@ local kept, damaged_failures = runs(jobs.FAILURES, run_count)
 for _, suffix in ipairs(ARGV[5] == '1' and {jobs.FAILURE_OUTPUT, jobs.RUN_OUTPUT} or {}) do
   kept[#kept + 1] = redis.call('GET', key .. suffix) or nil
 end
+local sharer_count = redis.call('ZCARD', key .. ':leases')
+local piled_up = schedule ~= '' and sharer_count > 0 and require('pile').find(key, 0) or nil
 return {'lock', clock.now, text,
-  describe(sharers(), sharer_in), redis.call('ZCARD', key .. ':leases'),
+  describe(sharers(), sharer_in), sharer_count,
   describe(waiters or {}, waiter_in), redis.call('ZCARD', key .. ':queue'),
   history, subscribed(holder), run_count ~= 0 and parts.text(key, jobs.SUMMARY) or '',
-  schedule, kept, schedule ~= '' and parts.text(key, jobs.PAUSE) or '', damaged_history or damaged_failures}
+  schedule, kept, schedule ~= '' and parts.text(key, jobs.PAUSE) or '',
+  damaged_history or damaged_failures or piled_up and {}, piled_up}

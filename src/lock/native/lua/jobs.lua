@@ -22,6 +22,7 @@ return {
   SUMMARY = ':freed:#summary',
   SCHEDULE = SCHEDULE,
   PAUSE = ':freed:#pause',
+  PILE = ':freed:#pile',
   SETTINGS = ':freed:#retention',
   FAILURES = ':freed:#failures',
   RUN_OUTPUT = ':freed:#output',

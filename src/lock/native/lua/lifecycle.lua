@@ -12,7 +12,7 @@ local tail_writer = require('tail_writer')
 
 -- The keys of a job, besides the schedule itself.
 local LOCK = {'', ':holders', ':leases'}
-local RECORDS = {':history', jobs.FAILURES, jobs.SETTINGS, jobs.PAUSE}
+local RECORDS = {':history', jobs.FAILURES, jobs.SETTINGS, jobs.PAUSE, jobs.PILE}
 local RESULTS = {jobs.SUMMARY, jobs.RUN_OUTPUT, jobs.FAILURE_OUTPUT}
 
 local lifecycle = {}

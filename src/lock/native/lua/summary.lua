@@ -95,4 +95,10 @@ local function count_skip(tail, reason)
   add(KEYS[1], tail, {kind = 'skip', time = now, outcome = '- ' .. reason})
 end
 
-return {count_run = count_run, count_skip = count_skip}
+-- When the last counted run of the job KEY ended, or 0.
+local function last_end(key)
+  local summary = decode(require('parts').text(key, require('jobs').SUMMARY))
+  return math.max(summary.success.time, summary.failure.time)
+end
+
+return {count_run = count_run, count_skip = count_skip, last_end = last_end}

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "crontab/pass.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/message.h"
@@ -65,6 +66,17 @@ find_duties(struct pass *p)
 }
 
 static void
+report_pile(const char *crontab, const struct roster_job *job)
+{
+	char name[LIMIT_NAME + 1];
+
+	if (job->piled_up <= 0)
+		return;
+	snprintf(name, sizeof(name), "%s/%s", crontab, job->name);
+	message_say(MESSAGE_WARNING, name, SNAPSHOT_PILE_FORMAT, job->piled_up);
+}
+
+static void
 ask_about_jobs(struct pass *p)
 {
 	struct planner *planner = &p->planner;
@@ -76,8 +88,10 @@ ask_about_jobs(struct pass *p)
 			count = i + 1;
 	}
 	(void)client_enlist(p->client, p->requests, count);
-	for (size_t i = 0; i < planner->file->count; i++)
+	for (size_t i = 0; i < planner->file->count; i++) {
 		planner->jobs[i].state = p->requests[i].state;
+		report_pile(p->client->call->name, &p->requests[i]);
+	}
 	if (planner->role == ROLE_ACTIVE && p->edit_is_complete &&
 	    !p->client->failed)
 		(void)client_ask(p->client,

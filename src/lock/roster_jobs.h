@@ -53,7 +53,8 @@ struct roster_job {
 	int attempts;
 	struct text carried;	 /* the caller frees it */
 	enum roster_state state; /* the result; only UNKNOWN jobs are sent */
-	bool left_out; /* private to the backend: its node is unreachable */
+	int64_t piled_up; /* with UNCLAIMED: how many runs to warn of, or 0 */
+	bool left_out;	  /* private to the backend: its node is unreachable */
 };
 
 struct roster_jobs {

@@ -81,7 +81,9 @@ local function answer(call)
   if text ~= '' then require('crontab/apply_pause')(KEYS[1], text, is_new) end
   if call.due < since then return 'done' end
   call.definition = call.job.definition
-  return state_of(call)
+  local state = state_of(call)
+  local may_pile_up = state == 'unclaimed' and call.job.limit ~= 1
+  return state, may_pile_up and require('pile').claim_warning(call.job, host_minute .. ' ' .. call.host) or nil
 end
 
 -- The actions that define nothing.  JOB is nil if it is damaged; then it has no state to move.

@@ -183,6 +183,8 @@ MUTANTS = [
      ["cli/schedule: its release is refused for a while"]),
     ("schedule: a vanished attempt looks healthy", "cmd/status/view.c", "view_of", "v.status != 0", "v.status > 0",
      ["cli/schedule_health: a vanished attempt is a failure"]),
+    ("verdict: a pile of runs looks healthy", "cmd/status/view.c", "view_of", "lock->piled_up > 0", "false",
+     ["cli/crontab_pile: the 61st run that hangs"]),
     ("verdict: the last attempt to begin decides", "cmd/status/view.c", "deciding_status", "is_latest(result, success, granted)",
      "false && is_latest(result, success, granted)", ["cli/verdict: of overlapping attempts"]),
     ("verdict: a walk ignores the types of keys", "lock/native/netflock_walk.c", "take_type", "key->suspect = ", "key->suspect = false && ",

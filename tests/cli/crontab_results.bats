@@ -46,7 +46,7 @@ check_plain_status() {
 		assert_check 0
 	done
 	netflock status --max-age 1h "$lock"
-	netflock status --all | grep 'success 3'
+	netflock status --all | grep 'exit 3'
 	netflock status "$lock" | grep 'status 3'
 	netflock status --prometheus | grep '^netflock_last_status.* 0$'
 	run -3 netflock --crontab "$FILE" --as-cron --rerun "$lock"

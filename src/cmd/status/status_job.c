@@ -72,12 +72,28 @@ result_word(const struct view *v)
 	return v->last_run == &s->success ? "success" : "failure";
 }
 
-/* Such as "success", "success 1", "failure 2" or "failure, vanished". */
+bool
+status_job_is_tolerated(const struct view *v)
+{
+	const struct snapshot_event *success = &v->lock->summary.success;
+
+	return v->last_run == success && success->status > 0;
+}
+
+static const char *
+result_colour(const struct view *v)
+{
+	if (status_job_is_tolerated(v))
+		return "33";
+	return v->last_run == &v->lock->summary.success ? "32" : "31";
+}
+
+/* Such as "success", "exit 1", "failure 2" or "failure, vanished". */
 static void
 put_result(struct text *out, const struct view *v)
 {
 	const struct snapshot_event *run = v->last_run;
-	const char *word = result_word(v);
+	const char *word = status_job_is_tolerated(v) ? "exit" : result_word(v);
 
 	text_put(out, word != NULL ? word : "-");
 	if (run == NULL || run->status == 0)
@@ -146,7 +162,7 @@ status_job_row(struct table *t, const struct view *v)
 	put_running(&row[RUNNING].text, lock);
 	put_result(&row[RESULT].text, v);
 	if (run != NULL)
-		row[RESULT].colour = run == &s->success ? "32" : "31";
+		row[RESULT].colour = result_colour(v);
 	print_host_cell(&row[HOST], s->host);
 	if (run != NULL)
 		print_text(&row[RAN].text, AS_DURATION(run->ran_ms));

@@ -262,6 +262,9 @@ put_last(struct text *out, const struct snapshot *lock)
 	    " UTC)");
 	text_put(out, run->status >= 0 ? ", status " : ", ");
 	print_end(out, run);
+	if (run->tolerated)
+		text_format(
+		    out, " (exit %" PRId64 " raises no alarm)", run->status);
 	text_put(out, "\n");
 	put_line(out, "command", run->owner.command);
 }

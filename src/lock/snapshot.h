@@ -72,6 +72,7 @@ struct snapshot_holder {
 	struct snapshot_names names;
 	bool live;     /* somebody listens on its channel */
 	bool foreign;  /* a process that no reset ends */
+	bool advisory; /* rules.md: an advisory lease */
 	bool endless;  /* it has no lease that could expire */
 	bool partial;  /* it keeps others out, but does not hold the lock */
 	bool data;     /* a stored value that is no token: never print it */

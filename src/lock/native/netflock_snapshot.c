@@ -84,6 +84,7 @@ add_holder(struct snapshot *in, const struct record *r, bool live)
 		.replace_at = r->replaces,
 		.limit = r->limit,
 		.names = r->names,
+		.advisory = r->advisory,
 		.live = live };
 
 	if (h.state == SNAPSHOT_COOLING)

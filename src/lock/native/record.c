@@ -63,6 +63,7 @@ enum {
 	NOTE_SURVIVORS = 'w',
 	NOTE_FAILED = 'f',
 	NOTE_REPLACES = 'x',
+	NOTE_ADVISORY = 'v',
 	NOTE_DUE = 'd',
 	NOTE_KEEP_SUMMARY = 'k',
 	NOTE_RESET_BY = 'b',
@@ -103,6 +104,8 @@ take_notes(struct record *r, struct snapshot_text *left)
 			r->failed_after_ms = record_number(&note);
 		} else if (kind == NOTE_REPLACES) {
 			r->replaces = true;
+		} else if (kind == NOTE_ADVISORY) {
+			r->advisory = true;
 		} else if (kind == NOTE_DUE) {
 			r->due = record_number(&note);
 		} else if (kind == NOTE_KEEP_SUMMARY) {
@@ -147,7 +150,7 @@ record_parse_tail(struct record *r, struct snapshot_text left)
 
 	r->tail = left;
 	r->by = r->why = r->survivors = (struct snapshot_text){ "", 0 };
-	r->replaces = r->reset = false;
+	r->replaces = r->advisory = r->reset = false;
 	r->status = r->ran_ms = r->waited_ms = r->due = -1;
 	r->failed_status = r->failed_after_ms = -1;
 	r->tolerated_status = 0;

@@ -39,7 +39,7 @@ struct record {
 	struct snapshot_names names;
 	enum snapshot_kind kind;
 	struct snapshot_owner owner;
-	bool replaces, reset;
+	bool replaces, advisory, reset;
 	struct snapshot_text by, why; /* who did it, and for what reason; or "" */
 	struct snapshot_text survivors; /* see lock_name_survivors() */
 	int64_t failed_status, failed_after_ms; /* see lock_failed_run; or -1 */

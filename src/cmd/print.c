@@ -16,6 +16,7 @@
 #include "base/status.h"
 #include "base/table.h"
 #include "cmd/cmd.h"
+#include "cmd/state.h"
 #include "redis/url/url.h"
 
 #define WIDTH 80 /* of a terminal that does not tell */
@@ -132,6 +133,18 @@ print_problem(struct text *out, const struct snapshot *lock)
 	if (lock->bad_type.len > 0)
 		PRINT(out, "a ", lock->bad_type, ", ");
 	text_put(out, "not a lock of this version of netflock");
+}
+
+const char *
+print_state(char dst[static PRINT_ROOM], const struct snapshot *lock)
+{
+	/* Scripts look for "shared". */
+	if (!state_is_advisory(lock) || !isatty(STDOUT_FILENO))
+		return state_text(dst, PRINT_ROOM, lock);
+	if (state_held(lock) == 1)
+		return "running";
+	snprintf(dst, PRINT_ROOM, "running %" PRId64, state_held(lock));
+	return dst;
 }
 
 const char *

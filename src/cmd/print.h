@@ -45,6 +45,9 @@ struct table_cell;
 struct snapshot_text print_string_text(const char *string);
 const char *print_duration(char dst[static PRINT_ROOM], int64_t ms);
 const char *print_time(char dst[static PRINT_ROOM], int64_t ms);
+/* As state_text(), but a terminal gets "running [N]" for a plain job. */
+const char *print_state(
+    char dst[static PRINT_ROOM], const struct snapshot *lock);
 
 /* "ops@db3 pid 4711", escaped. */
 void print_who(struct text *out, const struct snapshot_owner *who);

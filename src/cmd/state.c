@@ -64,6 +64,15 @@ state_word(const struct snapshot *in)
 	return limit == 0 ? "shared" : "slots";
 }
 
+bool
+state_is_advisory(const struct snapshot *in)
+{
+	for (size_t i = 0; i < in->holder_count; i++)
+		if (!in->holders[i].advisory)
+			return false;
+	return strcmp(state_word(in), "shared") == 0;
+}
+
 char *
 state_text(char *dst, size_t size, const struct snapshot *in)
 {

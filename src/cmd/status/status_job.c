@@ -189,7 +189,7 @@ put_summary(struct text *out, const struct view *v)
 {
 	const struct snapshot *lock = v->lock;
 	const struct snapshot_summary *s = &lock->summary;
-	char state[48];
+	char state[PRINT_ROOM];
 
 	if (s->success.count > 0)
 		PRINT(out, "last success ",
@@ -207,8 +207,7 @@ put_summary(struct text *out, const struct view *v)
 		PRINT(out, "; skipped ", AS_DURATION(age_ms(lock, &s->skip)),
 		    " ago (", s->reason, ")");
 	if (snapshot_is_held(lock))
-		text_format(
-		    out, "; now %s", state_text(state, sizeof(state), lock));
+		text_format(out, "; now %s", print_state(state, lock));
 	if (v->kept != NULL)
 		PRINT(out, ", kept for ", v->kept->survivors, " on ",
 		    v->kept->owner.host);

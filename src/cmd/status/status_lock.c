@@ -78,13 +78,12 @@ struct table_cell *
 status_lock_begin_row(struct table *t, const struct snapshot *lock)
 {
 	struct table_cell *row = table_row(t);
-	char state[48];
+	char state[PRINT_ROOM];
 
 	if (row == NULL)
 		return NULL;
 	text_escape(&row[NAME].text, lock->name, lock->name_len);
-	text_put(&row[STATE].text,
-	    state_text(state, sizeof(state), lock));
+	text_put(&row[STATE].text, print_state(state, lock));
 	row[STATE].colour = colours[snapshot_state(lock)];
 	return row;
 }
@@ -293,10 +292,10 @@ status_lock_details(
 {
 	const struct snapshot *lock = v->lock;
 	const char *colour = in_colour ? colours[snapshot_state(lock)] : NULL;
-	char state[48];
+	char state[PRINT_ROOM];
 
 	PRINT(out, AS_NAME(lock), ": ");
-	text_colour(out, colour, state_text(state, sizeof(state), lock));
+	text_colour(out, colour, print_state(state, lock));
 	if (lock->bad_key.len > 0) {
 		text_put(out, ": ");
 		print_problem(out, lock);

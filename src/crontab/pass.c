@@ -8,6 +8,7 @@
 #include "crontab/dispatch.h"
 #include "crontab/election.h"
 #include "crontab/jobs/former.h"
+#include "crontab/server/draining.h"
 #include "crontab/server/edit.h"
 #include "crontab/server/upgrade.h"
 
@@ -94,8 +95,7 @@ ask_about_jobs(struct pass *p)
 	}
 	if (planner->role == ROLE_ACTIVE && p->edit_is_complete &&
 	    !p->client->failed)
-		(void)client_ask(p->client,
-		    (struct roster_request){ .operation = ROSTER_SYNCED });
+		draining_sync(p->client);
 }
 
 /* OUTAGE: the previous pass has logged one. */

@@ -48,5 +48,6 @@ roster_free(struct roster *r)
 	lines_free(&r->unlisted);
 	lines_free(&r->of_standbys);
 	text_free(&r->stamp);
+	lines_free(&r->draining);
 	*r = (struct roster){ .name = r->name };
 }

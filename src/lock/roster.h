@@ -85,6 +85,7 @@ struct roster {
 	struct lines unlisted;	  /* those that no host lists */
 	struct lines of_standbys; /* those of the standbys' other versions */
 	struct text stamp;	  /* the versions that were compared */
+	struct lines draining;	  /* not in "names", but they may still run */
 };
 
 /*
@@ -94,7 +95,7 @@ struct roster {
 enum roster_operation {
 	/* These need no "self", and the first two no permission to write. */
 	ROSTER_READ,
-	ROSTER_READ_NAMES, /* sets names */
+	ROSTER_READ_NAMES, /* sets names and draining */
 	/* For "ms", or resume if that is 0.  "text": BY, newline, WHY.  Sets
 	   names. */
 	ROSTER_PAUSE,
@@ -111,9 +112,10 @@ enum roster_operation {
 	ROSTER_LIST,
 	/* Replace the catalog with "text", unless the revision has changed. */
 	ROSTER_STORE,
-	ROSTER_SYNCED,	 /* all jobs are defined, and the unlisted dropped */
-	ROSTER_PROGRESS, /* store "progress"; unless dispatched, only the time
-			  */
+	/* All jobs are defined, and the unlisted dropped.  "text": draining. */
+	ROSTER_SYNCED,
+	/* Store "progress"; unless it is dispatched, only the time. */
+	ROSTER_PROGRESS,
 	/*
 	 * "text" has a line for each run, such as "-3 backup": '+' for a
 	 * success, '-' for a failure or '=' for neither, and the job's index

@@ -37,6 +37,7 @@ add_request(struct requests *batch, const char *prefix,
 		[ROSTER_EXPORT_SHARED] = "export_shared",
 		[ROSTER_IMPORT] = "import",
 		[ROSTER_DESCRIBE] = "describe",
+		[ROSTER_IN_USE] = "in_use",
 		[ROSTER_RUNNING] = "running" };
 	const struct roster *roster = jobs->roster;
 	const struct text *text =

@@ -12,7 +12,8 @@
 
 /* Places in the reply. */
 enum { NOW = 1, IN_SYNC, STATE, VERSIONS, ENTRIES, PAUSE, RESULTS };
-enum { CATALOG = RESULTS, UNLISTED, OF_STANDBYS, STAMP };
+enum { CATALOG = RESULTS, UNLISTED, OF_STANDBYS, STAMP, LIST_DRAINING };
+enum { NAMES = RESULTS, DRAINING };
 
 static void
 take_field(char *dst, size_t size, struct snapshot_text *left, char end)
@@ -177,13 +178,15 @@ parse_results(struct roster *r, enum roster_operation operation,
 	if (operation == ROSTER_REPORT)
 		parse_untried(r, record_at(reply, RESULTS));
 	if (operation == ROSTER_READ_NAMES || operation == ROSTER_PAUSE)
-		return split(&r->names, record_at(reply, RESULTS));
+		return split(&r->names, record_at(reply, NAMES)) &&
+		       split(&r->draining, record_at(reply, DRAINING));
 	if (operation != ROSTER_LIST)
 		return true;
 	return copy(&r->catalog, record_at(reply, CATALOG)) &&
 	       split(&r->unlisted, record_at(reply, UNLISTED)) &&
 	       split(&r->of_standbys, record_at(reply, OF_STANDBYS)) &&
-	       copy(&r->stamp, record_at(reply, STAMP));
+	       copy(&r->stamp, record_at(reply, STAMP)) &&
+	       split(&r->draining, record_at(reply, LIST_DRAINING));
 }
 
 int

@@ -127,6 +127,13 @@ function actions.running(job)
   return 'done'
 end
 
+-- An expired sharer counts, since its run may outlast an outage (rules.md: an advisory lease).
+function actions.in_use()
+  local has_sharer = redis.call('TYPE', KEYS[1] .. ':leases').ok == 'zset'
+  if has_sharer or require('crontab/transfers').is_in_use(KEYS[1]) then return 'open' end
+  return 'done'
+end
+
 local refusal = clock.refusal or resharding.refusal()
 if refusal then return refusal end
 if actions[action] then return {actions[action](schedules.read(KEYS[1]))} end

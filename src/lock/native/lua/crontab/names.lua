@@ -67,4 +67,14 @@ function names.forget(dropped)
   fields.set('watched', without(fields.get('watched'), dropped))
 end
 
+-- The field `draining` has the forgotten jobs that were in use at the last edit.  A later file may list one again.
+function names.draining()
+  if not fields.find('draining') then return '' end
+  return without(fields.get('draining'), fields.get('watched'))
+end
+
+function names.set_draining(list)
+  if list ~= fields.get('draining') then fields.set('draining', list) end
+end
+
 return names

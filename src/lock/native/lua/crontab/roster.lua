@@ -62,7 +62,7 @@ end
 function operations.read() end
 
 function operations.watched()
-  return {fields.get('watched')}
+  return {fields.get('watched'), require('crontab/names').draining()}
 end
 
 function operations.visit(life, content, about, latest_due, latest_retryable)
@@ -98,7 +98,7 @@ function operations.list(list)
     return {fields.get('catalog')}  -- comparing the names is slow, and this standby cannot need the result
   end
   if names.are_complete() then stamp = versions.stamp(version) end
-  return {fields.get('catalog'), names.unlisted(), of_standbys, stamp}
+  return {fields.get('catalog'), names.unlisted(), of_standbys, stamp, names.draining()}
 end
 
 function operations.store(revision, extras, catalog)
@@ -112,9 +112,10 @@ function operations.store(revision, extras, catalog)
   revise()
 end
 
-function operations.synced(stamp, dropped)
+function operations.synced(stamp, dropped, draining)
   local is_current = state.host == host and state.version == version and stamp == versions.stamp(version)
   if is_current then state.synced = stamp else state.synced = '' end
+  if is_current and draining then require('crontab/names').set_draining(draining) end
   if dropped == '' then return end
   -- A version that has arrived meanwhile may list a job that was dropped.
   if is_current then require('crontab/names').forget(dropped) else versions.invalidate(versions.live()) end

@@ -34,25 +34,39 @@ crontabs_read(struct operator* server, enum roster_operation operation,
 	return result;
 }
 
+/* With a schedule, the name now belongs to a job outside the crontab. */
+static bool
+is_draining(const struct snapshot *lock)
+{
+	return !lock->schedule.known &&
+	       (snapshot_is_held(lock) || lock->waiting > 0);
+}
+
 enum result
 crontabs_each_job(struct operator* server, const struct roster *roster,
-    void (*each)(void *arg, const struct view *v), void *arg, struct failure *f)
+    const struct crontabs_visitor *visitor, struct failure *f)
 {
+	const struct lines *names = &roster->names;
+
 	server->summaries = true;
-	for (size_t i = 0; i < roster->names.count; i++) {
+	for (size_t i = 0; i < names->count + roster->draining.count; i++) {
+		bool watched = i < names->count;
 		char name[LIMIT_NAME + 1];
 		struct snapshot lock;
 		enum result result;
 		struct view v;
 
 		snprintf(name, sizeof(name), "%s/%s", roster->name,
-		    roster->names.all[i]);
+		    watched ? names->all[i]
+			    : roster->draining.all[i - names->count]);
 		result = operator_inspect(server, name, 0, &lock, f);
 		if (result != RESULT_OK)
 			return result;
 		v = view_of(&lock);
-		if (v.is_job)
-			each(arg, &v);
+		if (watched && v.is_job)
+			visitor->job(visitor->arg, &v);
+		else if (is_draining(&lock))
+			visitor->draining(visitor->arg, &v);
 		snapshot_free(&lock);
 	}
 	return RESULT_OK;

@@ -199,15 +199,30 @@ add_crontab_job(void *arg, const struct view *v)
 	add_named(l, v);
 }
 
+/* No success is expected of it, so a monitor gets it only if it has failed. */
+static void
+add_draining_job(void *arg, const struct view *v)
+{
+	struct status_list *l = arg;
+	bool reports_health = listing_monitors_crontabs(l->out);
+	bool checks_age = l->out->mode->max_age_ms > 0;
+
+	if (reports_health ? v->failed : !checks_age)
+		add_crontab_job(l, v);
+}
+
 static enum result
 list_crontab_jobs(
     struct status_list *l, const struct roster *roster, struct failure *f)
 {
+	const struct crontabs_visitor visitor = {
+		.job = add_crontab_job, .draining = add_draining_job, .arg = l
+	};
 	enum result result;
 
 	monitor_crontab(l, roster);
 	l->crontab_jobs = 0;
-	result = crontabs_each_job(l->server, roster, add_crontab_job, l, f);
+	result = crontabs_each_job(l->server, roster, &visitor, f);
 	if (result == RESULT_OK && l->crontab_jobs == 0)
 		listing_no_match(l->out, roster->name);
 	return result;
@@ -217,12 +232,16 @@ static enum result
 show_crontab(struct status_list *l, const struct view *v,
     const struct roster *roster, struct failure *f)
 {
+	const struct crontabs_visitor visitor = {
+		.job = listing_add_crontab_job,
+		.draining = listing_add_crontab_job,
+		.arg = l->out,
+	};
 	struct fleet fleet = fleet_of(roster);
 	enum result result;
 
 	listing_open_crontab(l->out, v, &fleet);
-	result = crontabs_each_job(
-	    l->server, roster, listing_add_crontab_job, l->out, f);
+	result = crontabs_each_job(l->server, roster, &visitor, f);
 	listing_close_crontab(l->out);
 	return result;
 }

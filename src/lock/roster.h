@@ -30,8 +30,9 @@ struct roster_host {
 	bool active;
 	bool legacy; /* it runs netflock 1.3.0, so the rest is unknown */
 
-	uint64_t content; /* a hash of its commands and their times */
-	int64_t bad_line; /* the first that keeps a job from running, or 0 */
+	uint64_t content;  /* a hash of its commands and their times */
+	int64_t variables; /* a hash of those of its jobs; 0: unknown */
+	int64_t bad_line;  /* the first that keeps a job from running, or 0 */
 	int64_t uid;
 	char user[64], zone[ZONE_TEXT];
 	int64_t seen, clock; /* its last pass, by the server's and its clock */
@@ -95,7 +96,7 @@ struct roster {
 enum roster_operation {
 	/* These need no "self", and the first two no permission to write. */
 	ROSTER_READ,
-	ROSTER_READ_NAMES, /* sets names and draining */
+	ROSTER_READ_NAMES, /* sets names, draining and the hosts' variables */
 	/* For "ms", or resume if that is 0.  "text": BY, newline, WHY.  Sets
 	   names. */
 	ROSTER_PAUSE,

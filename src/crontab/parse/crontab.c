@@ -260,6 +260,7 @@ enter_job(struct parser *p, char *text, struct crontab_directive *d,
 		    p->preamble.options != NULL ? p->preamble.options : "",
 		.settings = d->settings,
 		.zone = p->zone,
+		.variables_hash = variables->hash,
 		.plain = p->host->as_cron,
 		.named = d->name[0] != '\0' };
 

@@ -36,6 +36,7 @@ struct crontab_job {
 	uint64_t identity; /* a hash of the command, its input and variables */
 	const char *shell, *command, *input;
 	struct variable *variables;
+	uint64_t variables_hash;
 	const char *options; /* of its comment "# netflock:", or "" */
 	const struct settings *settings;
 	struct text schedule; /* of all valid lines; empty: it is never due */

@@ -78,6 +78,20 @@ hash_content(const struct crontab *c, const struct zone *local)
 	return sum;
 }
 
+/* The server stores this, so it is too short to confirm a guessed password. */
+static uint8_t
+hash_variables(const struct crontab *c)
+{
+	char text[17];
+	uint64_t sum = 0;
+
+	for (size_t i = 0; i < c->count; i++)
+		if (c->jobs[i]->schedule.len > 0)
+			sum += c->jobs[i]->variables_hash;
+	snprintf(text, sizeof(text), "%" PRIx64, sum);
+	return (uint8_t)(1 + name_hash(text) % UINT8_MAX);
+}
+
 /* Keep the SEPARATORS of the roster's lines out of TEXT. */
 static char *
 make_field(char *text, const char *separators)
@@ -91,6 +105,7 @@ struct roster_host
 host_describe(const struct crontab *c, const struct crontab_call *call)
 {
 	struct roster_host h = { .content = hash_content(c, call->zone),
+		.variables = hash_variables(c),
 		.bad_line = c->bad_job_line,
 		.uid = getuid() };
 	struct owner self;

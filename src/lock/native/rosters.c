@@ -8,7 +8,7 @@
 #include "lock/native/rosters_reply.h"
 #include "lock/walk.h"
 
-#define WORDS_MAX 10
+#define WORDS_MAX 11
 
 /* In WORDS, each ends with a NUL. */
 static void
@@ -42,6 +42,7 @@ add_visit(struct text *words, const struct roster_request *q)
 	    h->clock, h->bad_line, h->uid, h->user, h->zone, '\0');
 	add_number(words, q->latest_due);
 	add_number(words, q->latest_retryable);
+	add_number(words, h->variables);
 }
 
 static void

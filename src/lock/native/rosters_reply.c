@@ -13,7 +13,7 @@
 /* Places in the reply. */
 enum { NOW = 1, IN_SYNC, STATE, VERSIONS, ENTRIES, PAUSE, RESULTS };
 enum { CATALOG = RESULTS, UNLISTED, OF_STANDBYS, STAMP, LIST_DRAINING };
-enum { NAMES = RESULTS, DRAINING };
+enum { NAMES = RESULTS, DRAINING, VARIABLES };
 
 static void
 take_field(char *dst, size_t size, struct snapshot_text *left, char end)
@@ -154,17 +154,39 @@ parse_pause(struct roster *r, struct snapshot_text text)
 	return copy(&p->text, text) && copy(&p->by, by) && copy(&p->why, why);
 }
 
+/* The host whose id is the next line of LEFT, or NULL. */
+static struct roster_host *
+take_host(const struct roster *r, struct snapshot_text *left)
+{
+	char id[ROSTER_ID];
+
+	take_field(id, sizeof(id), left, '\n');
+	return roster_find(r, id);
+}
+
 static void
 parse_untried(struct roster *r, struct snapshot_text ids)
 {
 	while (ids.len > 0) {
-		char id[ROSTER_ID];
-		struct roster_host *host;
+		struct roster_host *host = take_host(r, &ids);
 
-		take_field(id, sizeof(id), &ids, '\n');
-		host = roster_find(r, id);
 		if (host != NULL)
 			host->untried = true;
+	}
+}
+
+/* A line counts only if it is from the last pass of its host. */
+static void
+parse_variables(struct roster *r, struct snapshot_text text)
+{
+	while (text.len > 0) {
+		struct snapshot_text line = record_until(&text, '\n');
+		int64_t expires = record_number(&line);
+		int64_t hash = record_number(&line);
+		struct roster_host *host = take_host(r, &line);
+
+		if (host != NULL && host->expires == expires && hash > 0)
+			host->variables = hash;
 	}
 }
 
@@ -177,6 +199,8 @@ parse_results(struct roster *r, enum roster_operation operation,
 		    reply_integer(reply_at(reply, RESULTS), 0) != 1;
 	if (operation == ROSTER_REPORT)
 		parse_untried(r, record_at(reply, RESULTS));
+	if (operation == ROSTER_READ_NAMES)
+		parse_variables(r, record_at(reply, VARIABLES));
 	if (operation == ROSTER_READ_NAMES || operation == ROSTER_PAUSE)
 		return split(&r->names, record_at(reply, NAMES)) &&
 		       split(&r->draining, record_at(reply, DRAINING));

@@ -62,15 +62,16 @@ end
 function operations.read() end
 
 function operations.watched()
-  return {fields.get('watched'), require('crontab/names').draining()}
+  return {fields.get('watched'), require('crontab/names').draining(), fields.get('variables')}
 end
 
-function operations.visit(life, content, about, latest_due, latest_retryable)
+function operations.visit(life, content, about, latest_due, latest_retryable, variables)
   local visitor = {name = host, version = version, expires = now + life, presence = 'up', content = content,
     about = now .. ' ' .. about}
   if state.revision == 0 then state.retry_from = versions.legacy_retry_from() end
   if hosts.renew(visitor, has_head_start(), state) then state.synced = '' end
   note_agreement(content)
+  if variables then require('crontab/variables').record(visitor, variables) end
   if states.is_too_far_ahead(minute) then return STALE end
   if has_head_start() then
     claim_minute()

@@ -36,6 +36,15 @@ roster_zones_differ(const struct roster_host *a, const struct roster_host *b)
 	return zone_of(a) != 0 && zone_of(b) != 0 && zone_of(a) != zone_of(b);
 }
 
+/* The first part of a version covers all but the zone. */
+bool
+roster_have_same_jobs(const struct roster_host *a, const struct roster_host *b)
+{
+	size_t len = strcspn(a->version, ".") + 1;
+
+	return strncmp(a->version, b->version, len) == 0;
+}
+
 void
 roster_free(struct roster *r)
 {

@@ -146,6 +146,9 @@ const char *roster_host_name(const struct roster_host *host);
 /* Whether both have schedules in their local time zones, and those differ. */
 bool roster_zones_differ(
     const struct roster_host *a, const struct roster_host *b);
+/* Whether their versions are equal, apart from the time zone. */
+bool roster_have_same_jobs(
+    const struct roster_host *a, const struct roster_host *b);
 /* Afterwards R can be used for further requests. */
 void roster_free(struct roster *r);
 

@@ -16,7 +16,9 @@ struct fleet {
 	int64_t hosts_up;
 	int64_t files_known; /* the hosts whose files can be compared */
 	/* Two hosts that differ in this respect, or NULLs. */
-	const struct roster_host *zones[2], *files[2];
+	const struct roster_host *zones[2], *files[2], *variables[2];
+	/* Two that differ in variables, job names or options; or NULLs. */
+	const struct roster_host *versions[2];
 	bool files_overdue;		   /* they have differed for too long */
 	const struct roster_host *invalid; /* one with a bad line, or NULL */
 	bool broken; /* the crontab fails a check, even during a pause */
@@ -24,5 +26,11 @@ struct fleet {
 
 /* ROSTER outlives the result. */
 struct fleet fleet_of(const struct roster *roster);
+/*
+ * By how many minutes the clock of HOST is ahead of the server's (negative:
+ * behind).  It is 0 if the host is gone, or if the offset rounds to less
+ * than 2.
+ */
+int64_t fleet_clock_minutes(const struct roster_host *host);
 
 #endif

@@ -124,13 +124,38 @@ put_pause(struct text *out, const struct roster *r)
 }
 
 static void
+put_difference(
+    struct text *out, const struct roster_host *const pair[2], const char *what)
+{
+	PRINT(out, "  files    ", AS_HOST(pair[0]), " and ", AS_HOST(pair[1]),
+	    " differ in ", what, "\n");
+}
+
+static void
 put_files(struct text *out, const struct fleet *fleet)
 {
 	if (fleet->files[0] != NULL)
 		PRINT(out, "  files    differ since ",
 		    AS_TIME(fleet->roster->differs_since), " UTC\n");
+	else if (fleet->variables[0] != NULL)
+		put_difference(out, fleet->variables, "a variable");
+	else if (fleet->versions[0] != NULL)
+		put_difference(out, fleet->versions,
+		    "a variable, or in a job's name or options");
 	else if (fleet->files_known > 1)
 		text_put(out, "  files    agree\n");
+}
+
+static void
+put_clock(struct text *out, const struct roster_host *host)
+{
+	int64_t minutes = fleet_clock_minutes(host);
+
+	if (minutes == 0)
+		return;
+	PRINT(out, "  clock    ", AS_HOST(host));
+	text_format(out, " is %jd minutes %s the server\n", imaxabs(minutes),
+	    minutes > 0 ? "ahead of" : "behind");
 }
 
 void
@@ -151,7 +176,11 @@ status_crontab_details(
 	}
 	if (r->pause.current)
 		put_pause(out, r);
+	if (fleet->hosts_up == 0)
+		text_put(out, "  hosts    no host is left to start the jobs\n");
 	put_files(out, fleet);
+	for (size_t i = 0; i < r->host_count; i++)
+		put_clock(out, &r->hosts[i]);
 	text_put(out, "\n");
 	for (size_t i = 0; i < r->host_count; i++) {
 		struct table_cell *row = table_row(hosts);

@@ -143,15 +143,6 @@ host_ttl_ms(const struct crontab *c)
 	return (passes > 1 ? passes : 1) * DUE_MINUTE + DUE_MINUTE / 2;
 }
 
-/* The first part of a version covers all but the zone. */
-static bool
-have_same_jobs(const struct roster_host *a, const struct roster_host *b)
-{
-	size_t len = strcspn(a->version, ".") + 1;
-
-	return strncmp(a->version, b->version, len) == 0;
-}
-
 const struct roster_host *
 host_find_other_zone(const struct roster *r, const struct roster_host *self)
 {
@@ -159,7 +150,7 @@ host_find_other_zone(const struct roster *r, const struct roster_host *self)
 		const struct roster_host *h = &r->hosts[i];
 
 		if (h->up && roster_zones_differ(h, self) &&
-		    have_same_jobs(h, self))
+		    roster_have_same_jobs(h, self))
 			return h;
 	}
 	return NULL;

@@ -76,11 +76,68 @@ only_hosts_that_are_up_break_a_crontab(void **state)
 	}
 }
 
+static void
+variables_are_compared_only_for_the_same_lines(void **state)
+{
+	static const struct {
+		struct roster_host other;
+		bool variables, versions;
+	} pairs[] = {
+		{ .other = UP(.version = "a.0", .variables = 1) },
+		{ .other = UP(.version = "b.0", .variables = 1) },
+		{ .other = UP(.version = "a.0", .variables = 2),
+		    .variables = true },
+		{ .other = UP(.version = "a.1") },
+		{ .other = UP(.version = "b.0"), .versions = true },
+		{ .other = UP(.version = "b.0", .legacy = true) },
+		{ .other = UP(.version = "b.0", .bad_line = 1) },
+		{ .other = UP(.variables = 2, .content = 1) },
+		{ .other = { .variables = 2 } },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(pairs) / sizeof(*pairs); i++) {
+		struct roster_host hosts[] = {
+			UP(.version = "a.0", .variables = 1), pairs[i].other
+		};
+		const struct roster roster = { .hosts = hosts,
+			.host_count = 2 };
+		struct fleet fleet = fleet_of(&roster);
+
+		if ((fleet.variables[0] != NULL) != pairs[i].variables ||
+		    (fleet.versions[0] != NULL) != pairs[i].versions)
+			fail_msg("pair %zu", i);
+	}
+}
+
+static void
+a_clock_is_off_from_90_seconds_on(void **state)
+{
+	static const struct {
+		struct roster_host host;
+		int64_t minutes;
+	} clocks[] = {
+		{ .host = UP(.clock = 89999) },
+		{ .host = UP(.seen = 89999) },
+		{ .host = UP(.clock = 90000), .minutes = 2 },
+		{ .host = UP(.seen = 90000), .minutes = -2 },
+		{ .host = { .clock = HOUR } },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(clocks) / sizeof(*clocks); i++)
+		assert_int_equal(
+		    fleet_clock_minutes(&clocks[i].host), clocks[i].minutes);
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_hosts_that_are_up_break_a_crontab),
+		cmocka_unit_test(
+		    variables_are_compared_only_for_the_same_lines),
+		cmocka_unit_test(a_clock_is_off_from_90_seconds_on),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -16,6 +16,16 @@ def shows_fewer_hosts(request, old, new):
     return old._replace(reply=reply) == new
 
 
+def appends_results(request, old, new):
+    """Three replies end with `draining` or `variables`, which the requests of the release leave empty."""
+    operation, _, words = request
+    if operation != 'roster' or words[0] not in ('watched', 'pause', 'list') or old.reply[0] != 'ok':
+        return False
+    known, added = new.reply[:len(old.reply)], new.reply[len(old.reply):]
+    return not any(added) and (old == new._replace(reply=known) or
+                               shows_fewer_hosts(request, old, new._replace(reply=known)))
+
+
 # Each entry is a function (request, old, new) that returns whether its change explains all differences between two
 # outcomes (comparison.Outcome). A request is (operation, keys, words).
-CORRECTIONS = [shows_fewer_hosts]
+CORRECTIONS = [shows_fewer_hosts, appends_results]

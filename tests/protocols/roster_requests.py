@@ -52,7 +52,7 @@ class RosterRequests:
         extra = self.pick(0, 0, 1)
         self.call('store', self.revision, extra, ''.join(f'{extra} 1 a b c d {name}\n' for name in names.split()))
         if len(results) > 1:
-            _, unlisted, _, stamp = results
+            _, unlisted, _, stamp = results[:4]
             self.call('synced', self.pick(stamp, stamp, '-'), unlisted)
 
     def operate(self):

@@ -200,8 +200,6 @@ put_row(struct table_cell *cell, const struct row *r, bool named)
 	print_text(&cell++->text, AS_DURATION(run->ran_ms));
 	if (snapshot_run_failed(run) || run->reset)
 		cell->colour = "31";
-	if (run->tolerated)
-		text_put(&cell->text, "exit ");
 	print_end(&cell++->text, run);
 	print_text(&cell++->text, run->owner.command);
 	PRINT(&cell->text, run->by, run->why.len > 0 ? ": " : "", run->why);

@@ -42,7 +42,7 @@ assert_no_alarm() {
 	assert_output_line 'shop/.* free +exit 2 .* ok .*'
 	assert_output_line ".*'# netflock: NAME'.*"
 	netflock status "$(names)" | grep 'exit 2 raises no alarm'
-	netflock history shop | grep ' exit 2 '
+	netflock history shop | grep ' 2 '
 	assert_no_alarm
 	clock 03:17
 	crontab 'MAILTO=""' '# netflock: job' '* * * * * exit $CODE'

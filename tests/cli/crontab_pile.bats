@@ -62,6 +62,24 @@ end_runs() {
 }
 
 # bats test_tags=long
+@test "a deployment does not end the alarm, but the end of the runs does" {
+	local name
+	hang_sixty
+	name=$(names)
+	hang 61
+	crontab 'MAILTO=""' '* * * * * true'
+	clock 03:17
+	quiet_pass --as-cron
+	run -1 netflock status --check --names shop
+	assert_equal "$output" "$name"
+	netflock status --prometheus | grep -Fx "netflock_failed{lock=\"$name\"} 1"
+	assert_alarms "${name#shop/}"
+	end_runs
+	assert_alarms
+	netflock status --check shop
+}
+
+# bats test_tags=long
 @test "a loop logs the warning once" {
 	hang_sixty
 	AS_CRON+=(--loop)

@@ -34,7 +34,7 @@ local function find(key, starting)
   local sharers = redis.pcall('ZCARD', key .. ':leases')
   if type(sharers) ~= 'number' or sharers + starting <= MAX_RUNS then return nil end
   local job = schedules.read(key)
-  if not job or job.limit == 1 or parts.foreign(key) then return nil end
+  if not job or parts.foreign(key) then return nil end
   local runs = runs_of(key)
   local ended, size, oldest = last_end(job, runs), starting, math.huge
   for _, run in ipairs(runs) do

@@ -4,6 +4,7 @@
 #include <ctype.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/duration.h"
 #include "base/schedule.h"
@@ -11,6 +12,8 @@
 #include "crontab/parse/line.h"
 
 #define KEYWORD "netflock"
+/* This bounds the search in a very long remark. */
+#define LABEL_MAX 256
 
 bool
 comment_is_directive(struct span line, struct span *options)
@@ -66,6 +69,76 @@ comment_mentions_job(struct span remark)
 		(void)line_take_word(&remark);
 	}
 	return remark.len > 0;
+}
+
+/* As before the times in "was: 0 3 * * * dump", which is about the next job. */
+static bool
+begins_prose(struct span text)
+{
+	struct span words = span_of(
+	    "at be e.g example formerly from is previously runs schedule was");
+	struct span last;
+
+	text = span_trim(text, "#:." LINE_BLANKS);
+	(void)span_before_last(text, ' ', &last);
+	while (words.len > 0) {
+		struct span word = span_take_word(&words);
+
+		if (word.len == last.len &&
+		    strncasecmp(word.at, last.at, last.len) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* As after the times in "@daily at night" or "0 3 * * * (UTC)". */
+static bool
+continues_prose(struct span text)
+{
+	static const char words[] =
+	    "UTC after and are as at because before but by every "
+	    "from in instead is like means now on only or rather since so "
+	    "to was when which with would";
+	struct span rest, word = span_until(text, LINE_BLANKS ",", &rest);
+
+	/* These can also begin a shell script. */
+	if (text.at[0] == '(' || span_is_listed("for if until while", word))
+		return span_until(text, "/;&|>", &rest).len == text.len;
+	return line_is_field(word) || span_trim(word, "-=>#").len == 0 ||
+	       span_is_listed(words, word);
+}
+
+/* Remove valid times from the beginning of TEXT.  False if there are none. */
+static bool
+take_times(struct span *text)
+{
+	struct span times = *text;
+	struct schedule s;
+
+	if (!span_has(span_of("0123456789*@"), times.at[0]))
+		return false;
+	for (int words = times.at[0] == '@' ? 1 : 5; words > 0; words--)
+		(void)line_take_word(text);
+	times.len -= text->len;
+	times = span_trim_end(times, LINE_BLANKS);
+	/* Five plain numbers are more often a list. */
+	if (times.at[0] != '@' && !span_has(times, '*'))
+		return false;
+	return span_is_like(times, "@reboot") ||
+	       schedule_parse(&s, times, NULL) == 0;
+}
+
+/* The label need not end with a blank, as in "#OFF#0 3 * * * dump". */
+bool
+comment_is_labelled_job(struct span remark)
+{
+	for (size_t at = 0; at < remark.len && at < LABEL_MAX; at++) {
+		struct span rest = span_from(remark, at);
+
+		if (take_times(&rest) && rest.len > 0 && !continues_prose(rest))
+			return !begins_prose((struct span){ remark.at, at });
+	}
+	return false;
 }
 
 /* Whether WORD is the keyword, except for two adjacent letters within it. */

@@ -12,7 +12,9 @@
 bool comment_is_directive(struct span line, struct span *options);
 /* Whether REMARK is a job that is commented out, even one with a mistake. */
 bool comment_is_disabled_job(struct span remark);
-/* The same after any words, as in "# off: @daily dump". */
+/* Whether it is a valid job after a label, as in "# off: @daily dump". */
+bool comment_is_labelled_job(struct span remark);
+/* Whether any words of it resemble a job, as those of some prose do. */
 bool comment_mentions_job(struct span remark);
 /*
  * Whether REMARK begins almost like a directive, or with an option.  It is a

@@ -460,7 +460,8 @@ read_comment(struct parser *p, struct span line)
 		above->distant = false;
 		above->options = copy(p, options);
 		above->line = p->line;
-	} else if (comment_is_disabled_job(line)) {
+	} else if (comment_is_disabled_job(line) ||
+		   (above->options != NULL && comment_is_labelled_job(line))) {
 		if (above->options != NULL)
 			notes_add(p->host, above->line,
 			    "this '# netflock:' is ignored, because its job is "

@@ -97,6 +97,14 @@ text_colour(struct text *t, const char *colour, const char *string)
 }
 
 void
+text_remove(struct text *t, size_t at, size_t len)
+{
+	t->len -= len;
+	if (len > 0)
+		memmove(t->data + at, t->data + at + len, t->len - at + 1);
+}
+
+void
 text_empty(struct text *t)
 {
 	t->len = 0;

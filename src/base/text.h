@@ -27,6 +27,8 @@ void text_escape(struct text *t, const char *bytes, size_t len);
 void text_pad(struct text *t, size_t columns);
 /* STRING in a COLOUR, which is SGR parameters ("1;31"), or NULL for none. */
 void text_colour(struct text *t, const char *colour, const char *string);
+/* Remove LEN bytes, beginning with the one at AT. */
+void text_remove(struct text *t, size_t at, size_t len);
 /* Forget the text, keep the memory. */
 void text_empty(struct text *t);
 /* The text, "" if there is none. */

@@ -33,7 +33,7 @@ recipients_of() { mail_with "$1" | sed -n '1s/.*-oem]//p'; }
 @test "a job's output is one mail as from cron, handed over before the pass exits" {
 	use_sendmail "sleep 0.2; $STORE"
 	crontab "$(named job 'echo a; echo . >/dev/stderr; printf b # --password=secret')" '* * * * * true'
-	quiet_pass --as-cron
+	HOME=/ USER=me PATH=$PWD/bin:/usr/bin:/bin PASSWORD=secret quiet_pass --as-cron
 	assert_equal "$(cat inbox/*)" "[-FCronDaemon][-i][-B8BITMIME][-oem][$(id -un)]
 From: root (Cron Daemon)
 To: $(id -un)
@@ -42,6 +42,11 @@ MIME-Version: 1.0
 Content-Type: text/plain; charset=UTF-8
 Content-Transfer-Encoding: 8bit
 Auto-Submitted: auto-generated
+X-Cron-Env: <SHELL=/bin/sh>
+X-Cron-Env: <HOME=/>
+X-Cron-Env: <PATH=$PWD/bin:/usr/bin:/bin>
+X-Cron-Env: <USER=me>
+X-Cron-Env: <LOGNAME=$(id -un)>
 
 a
 .
@@ -80,7 +85,7 @@ b"
 	local word=größenänderungsübersichtsprüfung
 	use_sendmail
 	crontab "$(named job "echo a # $word"$'\rBcc: b')"
-	MAILFROM=$'a\nBcc: b' CONTENT_TYPE=$'text/plain\nBcc: b' quiet_pass --as-cron
+	HOME=/$word USER=$'a>\nBcc: b' MAILFROM=$'a\nBcc: b' CONTENT_TYPE=$'text/plain\nBcc: b' quiet_pass --as-cron
 	LC_ALL=C run -1 grep -E '^Bcc|[^ -~]' inbox/*
 	run -0 python3 -X utf8 -c 'import email.policy, sys
 print(email.message_from_file(sys.stdin, policy=email.policy.default)["Subject"])' < <(sed 1d inbox/*)
@@ -255,18 +260,61 @@ stop_loop_after() { # RUNS
 	assert_said_in "$ERR" not-mailed cause='sendmail did not finish in time'
 }
 
-@test "much output becomes several mails, and -n keeps its end" {
+@test "much output becomes several mails, and -n keeps its beginning and its end" {
 	use_sendmail
 	crontab '* * * * * head -c 17000000 /dev/zero'
 	quiet_pass --as-cron
 	has_mails 3
 	assert_equal "$(bodies | tr -d '\n' | wc -c)" 17000000
 	rm inbox/*
-	crontab '* * * * * -n seq 1500000; exit 1'
+	crontab '* * * * * -n seq 2500000; exit 1'
 	clock 03:16:00
 	pass --as-cron
 	has_mails 1
-	assert_equal "$(grep -cE 'bytes are omitted$|^1500000$' inbox/*)" 2
+	assert_equal "$(grep -cE 'bytes are omitted$|^1$|^2500000$' inbox/*)" 3
+}
+
+FLOOD='yes flooding | head -n 3000000'
+# The bytes of the flood in the input, and those that it declares omitted.
+flooded() { awk '/flooding$/ { n += 9 } /bytes are omitted$/ { n += $(NF - 3) } END { print n }'; }
+
+@test "a flood is mailed with its beginning, its end, its failure and the size of its gap" {
+	use_sendmail
+	crontab "$(named job "echo first; $FLOOD; echo last; exit 3")"
+	pass --as-cron
+	has_mails 2
+	assert_equal "$(cat inbox/* | grep -cxE 'first|last|.*failed with.*'):$(cat inbox/* | flooded)" 3:27000000
+}
+
+# bats test_tags=long
+@test "after a flood, the failure does not wait for a background process, whose end is in the third mail" {
+	use_sendmail
+	crontab "$(named job "$FLOOD; setsid -f sh -c '$BLOCK; $FLOOD; echo last'; exit 3")"
+	run -1 "$NETFLOCK" "${AS_CRON[@]}" shop
+	wait_until has_mails 2
+	grep -q 'failed with' inbox/*
+	open_gate
+	wait_until grep -rqx last inbox
+	has_mails 3
+	assert_equal "$(cat inbox/* | flooded)" 54000000
+}
+
+# bats test_tags=long
+@test "a message in the midst of a flood is not omitted" {
+	use_sendmail
+	crontab "$(named job "$FLOOD; setsid -f sh -c '$FLOOD; $FLOOD; echo last'; exit 3")"
+	pass --as-cron
+	wait_until grep -rqx last inbox
+	assert_equal "$(cat inbox/* | grep -c 'failed with')" 1
+}
+
+# bats test_tags=long
+@test "if sendmail fails after the first mail of a flood, the rest is printed with its gap" {
+	use_sendmail "mkdir once && $STORE"
+	crontab "$(named job "$FLOOD; exit 3")"
+	background "$NETFLOCK" "${AS_CRON[@]}" shop
+	finish
+	assert_equal "$(cat inbox/* "$OUT" | flooded):$(grep -c 'failed with' "$OUT")" 27000000:1
 }
 
 @test "without a sendmail, whole lines are printed at once with their job's name" {

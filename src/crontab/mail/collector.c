@@ -20,6 +20,8 @@
 #define SUCCESS_WAIT_MS 60000
 /* The pass waits this long for a log filter, as in "exec > >(ts)". */
 #define FILTER_WAIT_MS 250
+/* One for the end of the run, and one for the end of its output. */
+#define RESERVED_MAILS 2
 
 struct collector {
 	struct collector_links links; /* a descriptor is -1 after its end */
@@ -53,8 +55,9 @@ drain(struct collector *c)
 	if (poll(&end, 1, 0) != 1 || (end.revents & POLLIN) != 0)
 		return;
 	descriptors_close(&c->links.pipe);
+	c->spool.reserved--;
 	spool_flush_log(&c->spool);
-	if (c->spool.body.len > 0)
+	if (spool_has_mail(&c->spool))
 		mail_within(c, STATUS_WAIT_MS);
 }
 
@@ -62,6 +65,7 @@ static void
 end_run(struct collector *c)
 {
 	descriptors_close(&c->links.front);
+	c->spool.reserved--;
 	c->ended_at = deadline_now();
 	c->log_at = deadline_after_ms(FILTER_WAIT_MS);
 	mail_within(c, c->failed ? FAILURE_WAIT_MS : SUCCESS_WAIT_MS);
@@ -117,7 +121,7 @@ detach(struct collector *c)
 	drain(c);
 	spool_flush_log(&c->spool);
 	if (shared->is_init || shared->stopped_at != 0 || c->links.pipe == -1)
-		spool_flush_mail(&c->spool);
+		spool_finish(&c->spool);
 	c->spool.until = &never;
 	c->spool.to_syslog = shared->logs_to_cron &&
 			     !spool_route(&c->spool).logs && !c->spool.diverted;
@@ -138,13 +142,14 @@ await_event(struct collector *c)
 		{ c->detach_at == DEADLINE_NEVER ? l->pass : -1, POLLIN, 0 },
 		{ l->front, POLLIN, 0 } };
 	int64_t flush_at = deadline_min(c->log_at, c->mail_at);
+	bool stopped = deadline_poll(fds, 3, l->pass == -1 ? l->stops->fd : -1,
+			   deadline_min(flush_at, c->detach_at)) == -1 &&
+		       signals_ending(l->stops) != 0;
 
-	if (deadline_poll(fds, 3, l->pass == -1 ? l->stops->fd : -1,
-		deadline_min(flush_at, c->detach_at)) == -1 &&
-	    signals_ending(l->stops) != 0)
-		c->log_at = c->mail_at = deadline_now();
 	if (fds[0].revents != 0)
 		drain(c);
+	if (stopped)
+		spool_finish(&c->spool);
 	if (l->front != -1 && (fds[1].revents | fds[2].revents) != 0)
 		receive(c);
 	else if (fds[1].revents != 0)
@@ -157,7 +162,8 @@ collector_run(const struct mail_source *source, struct collector_links links)
 	struct collector c = { .links = links,
 		.spool = { .source = source,
 		    .until = &links.shared->until,
-		    .withheld = source->only_failure },
+		    .withheld = source->only_failure,
+		    .reserved = RESERVED_MAILS },
 		.log_at = DEADLINE_NEVER,
 		.mail_at = DEADLINE_NEVER,
 		.detach_at = DEADLINE_NEVER };
@@ -175,6 +181,6 @@ collector_run(const struct mail_source *source, struct collector_links links)
 			await_event(&c);
 		}
 	}
-	spool_flush_mail(&c.spool);
+	spool_finish(&c.spool);
 	_exit(0);
 }

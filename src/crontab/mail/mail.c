@@ -20,6 +20,8 @@
 #define COMMAND_SIZE 256
 /* With a last character and "?=", a word has the 75 bytes of RFC 2047. */
 #define WORD_FULL 61
+/* With its name, a variable stays within the same limit as a subject. */
+#define VALUE_MAX 960
 
 static const char *const options[] = { "sendmail", "-FCronDaemon", "-i",
 	"-B8BITMIME", "-oem" };
@@ -93,6 +95,15 @@ is_address(const char *text)
 	return strchr("-|/:", text[strspn(text, " \"\\<")]) == NULL;
 }
 
+static bool
+is_ascii(const char *text)
+{
+	for (; *text != '\0'; text++)
+		if ((unsigned char)*text >= 0x80)
+			return false;
+	return true;
+}
+
 static void
 put_text(struct text *head, const char *text)
 {
@@ -138,11 +149,7 @@ put_word(struct text *head, const char *text)
 static void
 put_phrase(struct text *head, const char *text)
 {
-	bool plain = strstr(text, "=?") == NULL;
-
-	for (const char *p = text; *p != '\0'; p++)
-		plain &= (unsigned char)*p < 0x80;
-	if (plain)
+	if (is_ascii(text) && strstr(text, "=?") == NULL)
 		put_text(head, text);
 	else
 		while (*(text = put_word(head, text)) != '\0')
@@ -163,6 +170,28 @@ put_subject(
 	text_put(head, " - ");
 	put_phrase(head, mask_script(command, sizeof(command), s->command));
 	text_put(head, "\n");
+}
+
+static void
+put_variable(struct text *head, const char *name, const char *value)
+{
+	if (value == NULL || !is_ascii(value) || strlen(value) > VALUE_MAX)
+		return;
+	text_format(head, "X-Cron-Env: <%s=", name);
+	put_text(head, value);
+	text_put(head, ">\n");
+}
+
+/* Filters recognize cron's mail by these.  Cron always sets LOGNAME itself. */
+static void
+put_variables(struct text *head, const struct mail_source *s, const char *user)
+{
+	static const char *const harmless[] = { "MAILTO", "SHELL", "HOME",
+		"PATH", "USER" };
+
+	for (size_t i = 0; i < sizeof(harmless) / sizeof(*harmless); i++)
+		put_variable(head, harmless[i], find_variable(s, harmless[i]));
+	put_variable(head, "LOGNAME", user);
 }
 
 /* Blanks separate addresses too, except in "Name <address>". */
@@ -242,7 +271,9 @@ mail_prepare(struct mail *m, const struct mail_source *s, struct failure *f)
 	    "text/plain; charset=UTF-8");
 	put_header(&m->head, "Content-Transfer-Encoding",
 	    find_variable(s, "CONTENT_TRANSFER_ENCODING"), "8bit");
-	text_put(&m->head, "Auto-Submitted: auto-generated\n\n");
+	text_put(&m->head, "Auto-Submitted: auto-generated\n");
+	put_variables(&m->head, s, self.user);
+	text_put(&m->head, "\n");
 	if (m->argv == NULL || m->envp == NULL || m->recipients == NULL ||
 	    m->head.failed)
 		return failure_set(f, STATUS_OS, "out of memory");

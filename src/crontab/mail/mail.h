@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * The addresses and headers of a job's mail, as in Debian's cron 3.0pl1.  There
- * are no X-Cron-Env headers, since variables hold passwords.
+ * The addresses and headers of a job's mail, as in Debian's cron 3.0pl1.  Only
+ * a few variables get an X-Cron-Env header, since others may hold passwords.
  *
  * Steps of use: mail_prepare(); sendmail_run(); mail_free().
  */

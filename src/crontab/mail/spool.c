@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "crontab/mail/spool.h"
 
-#include <inttypes.h>
 #include <limits.h>
 #include <string.h>
 #include <unistd.h>
@@ -15,6 +14,10 @@
 
 /* By default, Postfix refuses a mail of more than 10,240,000 bytes. */
 #define BODY_MAX 8000000
+#define MAILS_MAX 3
+/* What the mails after the first can carry. */
+#define HELD_MAX ((size_t)(MAILS_MAX - 1) * BODY_MAX)
+#define MESSAGES_MAX 65536
 #define SEVERITY_WARNING 4
 
 struct route
@@ -24,14 +27,6 @@ spool_route(struct spool *s)
 		s->route = mail_route(s->source);
 	s->routed = true;
 	return s->route;
-}
-
-static void
-consume(struct text *text, size_t len)
-{
-	text->len -= len;
-	if (len > 0)
-		memmove(text->data, text->data + len, text->len + 1);
 }
 
 /*
@@ -68,64 +63,80 @@ log_lines(struct spool *s, bool all)
 		used += size;
 	}
 	(void)descriptors_write(fd, batch, used);
-	consume(&s->log, done);
+	text_remove(&s->log, 0, done);
+}
+
+static bool
+ends_within_line(const struct text *t)
+{
+	return t->len > 0 && t->data[t->len - 1] != '\n';
 }
 
 static void
-abandon_mail(struct spool *s, const struct failure *f)
+append_messages(struct spool *s)
 {
+	if (s->messages.len == 0)
+		return;
+	if (ends_within_line(&s->body.text))
+		body_add(&s->body, "\n", 1);
+	body_add(&s->body, s->messages.data, s->messages.len);
+	text_free(&s->messages);
+}
+
+static void
+abandon_mail(struct spool *s, const char *cause)
+{
+	append_messages(s);
 	s->route.mails = false;
 	s->diverted = !s->route.logs;
 	if (s->diverted) {
 		message_always(s->source->name,
-		    "cannot mail the output, so it follows here: %s", f->text);
-		s->log = s->body; /* which now owns the memory */
-		s->body = (struct text){ 0 };
+		    "cannot mail the output, so it follows here: %s", cause);
+		s->log = s->body.text; /* which now owns the memory */
 	} else {
 		message_always(s->source->name,
 		    "cannot mail the output, so it is only in this log: %s",
-		    f->text);
-		text_free(&s->body);
+		    cause);
+		text_free(&s->body.text);
 	}
+	s->body = (struct body){ 0 };
+}
+
+static int
+available_mails(const struct spool *s)
+{
+	return s->withheld ? 0 : MAILS_MAX - s->sent - s->reserved;
+}
+
+/* Returns the length of the next mail.  Unless ALL, it ends with a line. */
+static size_t
+compose_mail(struct spool *s, bool all)
+{
+	if (available_mails(s) == 1 || s->body.omitted > 0)
+		body_shorten(&s->body, BODY_MAX);
+	if (s->body.text.len > BODY_MAX)
+		return body_split(&s->body, BODY_MAX);
+	append_messages(s);
+	return all ? s->body.text.len : body_split(&s->body, SIZE_MAX);
 }
 
 static void
-send_mail(struct spool *s, size_t len)
+send_mail(struct spool *s, bool all)
 {
+	size_t len = compose_mail(s, all);
 	struct failure f;
 	struct mail m;
 	int result = mail_prepare(&m, s->source, &f);
 
-	if (s->omitted > 0)
-		text_format(&m.head,
-		    "netflock: the first %" PRIu64 " bytes are omitted\n",
-		    s->omitted);
-	s->omitted = 0;
 	if (result == 0)
 		result = sendmail_run(
-		    &m, (struct span){ s->body.data, len }, s->until, &f);
+		    &m, (struct span){ s->body.text.data, len }, s->until, &f);
 	mail_free(&m);
+	s->sent++;
 	if (result == 0)
-		consume(&s->body, len);
+		body_consume(&s->body, len);
 	else
-		abandon_mail(s, &f);
-}
-
-/* Of withheld output the end is kept, since it explains a failure. */
-static void
-make_room(struct spool *s)
-{
-	size_t half = s->body.len / 2;
-	const char *end =
-	    memrchr(s->body.data + half, '\n', s->body.len - half);
-
-	if (s->withheld) {
-		s->omitted += half;
-		consume(&s->body, half);
-	} else {
-		send_mail(s, end != NULL ? (size_t)(end + 1 - s->body.data)
-					 : s->body.len);
-	}
+		abandon_mail(s, f.text);
 }
 
 static void
@@ -135,22 +146,14 @@ add_to_log(struct spool *s, const char *data, size_t len)
 	log_lines(s, false);
 }
 
-/* make_room() can find that mail fails. */
+/* This can find that mail fails. */
 static void
-add_to_mail(struct spool *s, const char *data, size_t len)
+make_room(struct spool *s, size_t len)
 {
-	if (s->body.len + len > BODY_MAX)
-		make_room(s);
-	if (spool_route(s).mails)
-		text_add(&s->body, data, len);
-	if (s->body.failed && s->body.len > 0) {
-		s->body.failed = false;
-		make_room(s);
-		if (s->route.mails)
-			text_add(&s->body, data, len);
-	}
-	if (s->diverted)
-		add_to_log(s, data, len);
+	if (s->body.text.len + len > BODY_MAX && available_mails(s) > 0)
+		send_mail(s, false);
+	if (s->body.text.len + len > HELD_MAX)
+		body_shorten(&s->body, BODY_MAX);
 }
 
 void
@@ -158,22 +161,30 @@ spool_add(struct spool *s, const char *data, size_t len)
 {
 	if (spool_route(s).logs)
 		add_to_log(s, data, len);
-	add_to_mail(s, data, len);
+	make_room(s, len);
+	if (s->route.mails)
+		body_add(&s->body, data, len);
+	if (s->diverted)
+		add_to_log(s, data, len);
 }
 
 /* In a loop, the front has logged the message itself. */
 void
 spool_add_message(struct spool *s, const char *line)
 {
-	const struct text *before = spool_route(s).mails ? &s->body : &s->log;
-	void (*add)(struct spool *, const char *, size_t) =
-	    s->source->call->loop ? add_to_mail : spool_add;
-
 	s->withheld = false;
-	if (before->len > 0 && before->data[before->len - 1] != '\n')
-		add(s, "\n", 1);
-	add(s, line, strlen(line));
-	add(s, "\n", 1);
+	if (spool_route(s).mails) {
+		text_format(&s->messages, "%s\n", line);
+		/* Before the first mail, no gap can swallow it. */
+		if (s->sent == 0 || s->messages.len > MESSAGES_MAX) {
+			append_messages(s);
+			make_room(s, 0);
+		}
+	} else if (s->diverted || (s->route.logs && !s->source->call->loop)) {
+		text_format(&s->log, "%s%s\n",
+		    ends_within_line(&s->log) ? "\n" : "", line);
+	}
+	log_lines(s, false);
 }
 
 void
@@ -183,13 +194,33 @@ spool_flush_log(struct spool *s)
 	text_free(&s->log);
 }
 
+bool
+spool_has_mail(const struct spool *s)
+{
+	return s->body.text.len + s->messages.len > 0;
+}
+
 void
 spool_flush_mail(struct spool *s)
 {
-	if (s->body.len == 0 || s->withheld)
+	if (!spool_has_mail(s) || available_mails(s) <= 0)
 		return;
-	send_mail(s, s->body.len);
-	text_free(&s->body);
+	while (spool_has_mail(s))
+		send_mail(s, true);
+	text_free(&s->body.text);
 	if (s->diverted)
 		spool_flush_log(s);
+}
+
+void
+spool_finish(struct spool *s)
+{
+	int reserved = s->reserved;
+
+	if (spool_has_mail(s) && s->sent == MAILS_MAX)
+		abandon_mail(s, "this run has sent its three mails");
+	spool_flush_log(s);
+	s->reserved = 0;
+	spool_flush_mail(s);
+	s->reserved = reserved;
 }

@@ -4,25 +4,31 @@
  * is kept in bounded memory and in no file, which a container may not allow.
  * Once a mail has failed, it and all later output go to the log, but not twice.
  *
- * Steps of use: fill the first three members of a zeroed struct; then call the
+ * There are at most three mails.  While all that are left are reserved, output
+ * is held, and only its beginning and its end if it is too much.
+ *
+ * Steps of use: fill the first four members of a zeroed struct; then call the
  * functions in any order.  Adding and flushing can block.
  */
 #ifndef CRONTAB_SPOOL_H
 #define CRONTAB_SPOOL_H
 
+#include "crontab/mail/body.h"
 #include "crontab/mail/mail.h"
 
 struct spool {
 	const struct mail_source *source;
 	const _Atomic int64_t *until; /* as for sendmail_run() */
 	bool withheld;		      /* -n, and nothing has failed so far */
+	int reserved;		      /* mails that must be left for later */
 	bool to_syslog;		      /* netflock's log is closed */
 	bool routed;
 	struct route route;
-	bool diverted;	  /* the log stands in for a mail that has failed */
-	struct text body; /* of the next mail */
-	struct text log;  /* a line that waits for its newline */
-	uint64_t omitted; /* bytes that did not fit while it was withheld */
+	bool diverted; /* the log stands in for a mail that has failed */
+	int sent;      /* mails */
+	struct body body;
+	struct text messages; /* kept out of the body, and so out of its gap */
+	struct text log;      /* a line that waits for its newline */
 };
 
 struct route spool_route(struct spool *s);
@@ -32,7 +38,12 @@ void spool_add(struct spool *s, const char *data, size_t len);
 void spool_add_message(struct spool *s, const char *line);
 /* Log a last line that has no newline. */
 void spool_flush_log(struct spool *s);
-/* Send the mail, unless it is withheld. */
+/* Whether anything waits to be mailed. */
+bool spool_has_mail(const struct spool *s);
+/* Mail all that waits, unless it is withheld or only reserved mails are left.
+ */
 void spool_flush_mail(struct spool *s);
+/* The same when this process may end: use the reserve, and else the log. */
+void spool_finish(struct spool *s);
 
 #endif

@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=crontab sanitized limit=60 */
+/* The gap in the body of a mail. */
+#include "crontab/mail/body.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#define LIMIT 400
+
+static void
+check_excerpt(const struct text *kept, const struct text *all, size_t width)
+{
+	const char *gap = strstr(kept->data, "netflock: "), *tail;
+	size_t head;
+
+	assert_true(kept->len <= LIMIT);
+	assert_int_equal(gap != NULL, all->len > LIMIT);
+	if (gap == NULL)
+		return;
+	head = (size_t)(gap - kept->data) - (width > LIMIT);
+	tail = strchr(gap, '\n') + 1;
+	assert_true(head > 0 && gap[-1] == '\n' && strlen(tail) > LIMIT / 4);
+	assert_true(strncmp(kept->data, all->data, head) == 0);
+	head += strtoul(strchr(gap, ' '), NULL, 10);
+	assert_string_equal(tail, all->data + head);
+	assert_true(width > LIMIT || head % width == 0);
+}
+
+static void
+beginning_gap_and_end_add_up_to_the_output(void **state)
+{
+	static const size_t widths[] = { 1, 7, 20, 100000 };
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(widths) / sizeof(*widths); i++) {
+		struct body b = { 0 };
+		struct text all = { 0 };
+
+		for (size_t n = 1; n < 3000; n++) {
+			const char *byte =
+			    n % widths[i] == 0 ? "\n" : &"abcdefghijk"[n % 11];
+
+			text_add(&all, byte, 1);
+			body_add(&b, byte, 1);
+			body_shorten(&b, LIMIT);
+			check_excerpt(&b.text, &all, widths[i]);
+		}
+		text_free(&all);
+		text_free(&b.text);
+	}
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(beginning_gap_and_end_add_up_to_the_output),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -27,7 +27,12 @@ enum roster_action {
 	 */
 	ROSTER_EXPORT,
 	ROSTER_EXPORT_SHARED, /* for a counterpart whose runs may overlap */
-	ROSTER_IMPORT, /* continue from "carried"; OPEN: the pass is outdated */
+	/*
+	 * Continue from "carried", which then has two times or zeros: the end
+	 * of the inherited pause, and the inherited claim.  OPEN: the pass is
+	 * outdated.
+	 */
+	ROSTER_IMPORT,
 	ROSTER_DESCRIBE, /* put its schedule, if any, into "carried" */
 	ROSTER_IN_USE,	 /* OPEN: it may run or wait on some host */
 	ROSTER_RUNNING	 /* OPEN: it runs on this host */

@@ -26,6 +26,12 @@ def appends_results(request, old, new):
                                shows_fewer_hosts(request, old, new._replace(reply=known)))
 
 
+def describes_import(request, old, new):
+    """The reply to an import also has the pause and the claim that the job inherits."""
+    operation, _, words = request
+    return operation == 'enlist' and words[0] == 'import' and new._replace(reply=new.reply[:1]) == old
+
+
 # Each entry is a function (request, old, new) that returns whether its change explains all differences between two
 # outcomes (comparison.Outcome). A request is (operation, keys, words).
-CORRECTIONS = [shows_fewer_hosts, appends_results]
+CORRECTIONS = [shows_fewer_hosts, appends_results, describes_import]

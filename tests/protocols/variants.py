@@ -64,7 +64,7 @@ VARIANTS = [
      'job.last, job.before = old.last, old.last', 'schedules.begin_if_needed(job, 0)',
      'a counterpart does not repeat'),
     ('an edit: the import loses the pause',
-     'pauses.write(job.key, pauses.decode(state.pause))', '',
+     'pauses.write(job.key, list)\n  return describe', 'return describe',
      'the counterpart of a paused job'),
     ("an edit: a slow pass's export lowers the revision of a block",
      'math.max(revision, blocks.revision(job) or 0)', 'revision',

@@ -95,18 +95,20 @@ client_enable_heartbeat(struct client *client, bool enabled)
 	client->heartbeat_at = deadline_after_ms(HEARTBEAT_MS);
 }
 
-/*
- * It has its own connection and reply.  The client may be in the midst of its
- * batches, and an edit must keep the revision that it has read.
- */
-static bool
-send_heartbeat(const struct client *client)
+struct client
+client_clone(const struct client *client)
 {
-	struct client own = { .call = client->call,
+	return (struct client){ .call = client->call,
 		.interrupt_fd = client->interrupt_fd,
 		.self = client->self,
 		.minute = client->minute,
 		.roster.name = client->roster.name };
+}
+
+static bool
+send_heartbeat(const struct client *client)
+{
+	struct client own = client_clone(client);
 	bool answered = client_notify(
 	    &own, (struct roster_request){ .operation = ROSTER_PROGRESS });
 

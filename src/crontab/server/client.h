@@ -37,6 +37,12 @@ bool client_enlist(
     struct client *client, struct roster_job *jobs, size_t count);
 /* As client_ask(), but it gives up soon, and that is no failure of the pass. */
 bool client_notify(struct client *client, struct roster_request q);
+/*
+ * A client with its own connection and reply, which the caller frees.  CLIENT
+ * may be in the midst of its batches, and an edit must keep the revision that
+ * it has read.
+ */
+struct client client_clone(const struct client *client);
 /* During its pass, the active host shows the standbys that it makes progress.
  */
 void client_enable_heartbeat(struct client *client, bool enabled);

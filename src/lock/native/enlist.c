@@ -107,8 +107,10 @@ take_state(struct roster_job *job, struct reply *reply)
 	for (int state = ROSTER_UNCLAIMED; state < ROSTER_STATES; state++)
 		if (strcmp(reply_word(reply), words[state]) == 0)
 			job->state = (enum roster_state)state;
-	if (job->state == ROSTER_DONE && reply_count(reply) > 1)
+	if (job->state == ROSTER_DONE && reply_count(reply) > 1) {
+		text_empty(&job->carried);
 		text_put(&job->carried, reply_text(reply_at(reply, 1)));
+	}
 	if (job->state == ROSTER_UNCLAIMED)
 		job->piled_up = reply_integer(reply_at(reply, 1), 0);
 	reply_free(reply);

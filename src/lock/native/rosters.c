@@ -100,6 +100,7 @@ add_request(
 		[ROSTER_REPORT] = "report",
 		[ROSTER_HAND_OVER] = "hand_over",
 		[ROSTER_FINDINGS] = "findings",
+		[ROSTER_GUESSES] = "guesses",
 		[ROSTER_LEAVE] = "leave" };
 
 	add_word(words, operations[q->operation]);

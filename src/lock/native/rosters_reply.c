@@ -204,6 +204,8 @@ parse_results(struct roster *r, enum roster_operation operation,
 	if (operation == ROSTER_READ_NAMES || operation == ROSTER_PAUSE)
 		return split(&r->names, record_at(reply, NAMES)) &&
 		       split(&r->draining, record_at(reply, DRAINING));
+	if (operation == ROSTER_GUESSES)
+		return split(&r->names, record_at(reply, RESULTS));
 	if (operation != ROSTER_LIST)
 		return true;
 	return copy(&r->catalog, record_at(reply, CATALOG)) &&

@@ -183,3 +183,10 @@ def _(w):
     equal(state(w, due, 2), 'done')
     equal(w.dump(), before)
     equal(state(w, due, 3), 'failed-here')
+
+
+@test('roster: a guess about a counterpart is new only once, for all hosts and versions')
+def _(w):
+    visit(w, 'a.0', 'web1')
+    equal(roster(w, 'guesses', 'web1', 'a.0', 'a1 b2 ')['catalog'], 'new\nnew\n')
+    equal(roster(w, 'guesses', 'web2', 'b.0', 'c3 a1 ')['catalog'], 'new\nknown\n')

@@ -110,8 +110,9 @@ end
 actions.export_shared = actions.export
 
 function actions.import(job)
-  if not job or text == '' then return 'done' end
-  if require('crontab/transfers').import(job, text, revision) then return 'done' end
+  if not job or text == '' then return 'done', '' end
+  local inherited = require('crontab/transfers').import(job, text, revision)
+  if inherited then return 'done', inherited end
   return 'open'
 end
 

@@ -160,6 +160,10 @@ function operations.findings(hash)
   fields.set('findings:' .. version, (hash .. ' ' .. known):sub(1, FINDINGS_BYTES))
 end
 
+function operations.guesses(hashes)
+  return {require('crontab/guesses')(hashes)}
+end
+
 function operations.leave()
   hosts.change(host, {presence = 'left'}, state)
   if state.host == host then set_active('', '') end

@@ -98,7 +98,12 @@ local function is_as_recent(own, claim)
   return tonumber(own.fence) >= tonumber(claim.fence)
 end
 
--- Let JOB continue from the state TEXT.  Returns false if a later pass has moved JOB itself.
+-- The end of the current PAUSE and the due time of CLAIM.  Each is 0 if there is none.
+local function describe(pause, claim)
+  return string.format('%.0f %.0f', pause and pause.till or 0, claim.count > 0 and claim.due or 0)
+end
+
+-- Let JOB continue from the state TEXT, and describe that.  Returns false if a later pass has moved JOB itself.
 function transfers.import(job, text, revision)
   if not transfers.unblock(job, revision) then return false end
   local state, pauses = decode(text, job.key), require('pauses')
@@ -114,8 +119,9 @@ function transfers.import(job, text, revision)
   if old.definition.rule ~= '' then job.definition = old.definition end
   schedules.write(job)
   if state.summary_life == retention.SCHEDULED then require('lifecycle').listed(job.key) end
-  pauses.write(job.key, pauses.decode(state.pause))
-  return true
+  local list = pauses.decode(state.pause)
+  pauses.write(job.key, list)
+  return describe(pauses.current(list), old.last)
 end
 
 return transfers

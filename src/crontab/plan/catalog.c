@@ -230,6 +230,7 @@ catalog_postpone(struct catalog_job *job)
 {
 	job->duty = DUE_NONE;
 	job->inherits = false;
+	job->postponed = true;
 }
 
 bool

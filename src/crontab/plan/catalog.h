@@ -31,7 +31,8 @@ struct catalog_job {
 	struct catalog_entry own; /* its name is NULL if it is never due */
 	const struct catalog_entry *entry; /* the reverse of entry->job */
 	enum due_duty duty;
-	bool inherits; /* it must first get the state of that entry */
+	bool inherits;	/* it must first get the state of that entry */
+	bool postponed; /* it cannot get that state yet */
 };
 
 struct catalog_facts {

@@ -7,6 +7,7 @@
 #include "base/seen.h"
 #include "crontab/plan/catalog.h"
 #include "crontab/plan/host.h"
+#include "crontab/server/guesses.h"
 #include "crontab/server/upgrade.h"
 
 struct edit {
@@ -176,9 +177,15 @@ edit_apply(struct client *client, struct planner *p)
 	if (result == EDIT_DONE) {
 		transfer(&e, ROSTER_EXPORT);
 		transfer(&e, ROSTER_IMPORT);
+		result = store(&e);
+		/* After a failure, only the reply may have been lost. */
+		if (result != EDIT_CONFLICT)
+			guesses_report(&(struct guesses){ .client = client,
+			    .catalog = &e.catalog,
+			    .jobs = e.jobs,
+			    .imports = e.requests });
 		for (size_t i = 0; i < e.file->count; i++)
 			text_free(&e.requests[i].carried);
-		result = store(&e);
 	}
 	if (result == EDIT_DONE) {
 		drop(&e);

@@ -52,6 +52,21 @@ assert_no_alarm() {
 	[[ $output == *' failure 2 '* && $output != *alarm* ]] || fail "$output"
 }
 
+@test "a tolerated status is still shown after a deployment, and without a history" {
+	local option release
+	for option in -s -x --keep-history=0; do
+		$R FLUSHALL
+		for release in 1 2 3; do
+			crontab "RELEASE=$release" "$NIGHTLY exit 2"
+			quiet_pass --as-cron $option
+			netflock status shop | grep "^$(names) .* exit 2 "
+		done
+		assert_no_alarm
+		netflock status --max-age 1h shop
+		netflock status --prometheus shop | grep '^netflock_last_status.* 0$'
+	done
+}
+
 @test "only a terminal shows a plain job as running, and only without a real sharer" {
 	crontab "$LONG_LINE"
 	start_run 1

@@ -64,7 +64,7 @@ add_run(struct snapshot_summary *s, const struct record *r, int64_t now_ms)
 	if (last == NULL || r->ends > last->at ||
 	    (e == last && r->ends == e->at))
 		s->host = r->owner.host;
-	/* The stored summary lacks a tolerated status. */
+	/* The stored summary may lack a tolerated status. */
 	if (status == 0 && r->ends == e->at)
 		e->status = r->tolerated_status;
 	/* A failed start leaves the record of an earlier run in place. */

@@ -22,6 +22,7 @@
 --   requested_ttl  the client's ttl, if the stored one is longer
 --   reset_by       who has reset the lock, and why
 --   status         the exit status, with the ms that the run `ran` and `waited`; all are strings
+--   tolerated      the real exit status, if `status` is '0' in its place
 --   shut_down      the run has failed because a shutdown stopped it
 --   uncounted      the release could not write the summary
 --   skipped        why the client has given up without a run
@@ -40,8 +41,9 @@ local function decode_notes(tail, at)
       local ms = tonumber(value)
       tail.keep_summary = ms ~= nil and (ms < 10000000000000 and ms or 10000000000000)
     elseif letter == 'r' then
-      local shut_down
-      tail.status, tail.ran, tail.waited, shut_down = value:match('^(%d+) (%S+) ?(%S*) ?%d* ?(1?)')
+      local exit, shut_down
+      tail.status, tail.ran, tail.waited, exit, shut_down = value:match('^(%d+) (%S+) ?(%S*) ?(%d*) ?(1?)')
+      if tail.status == '0' and exit ~= '' and exit ~= '0' then tail.tolerated = exit end
       if shut_down == '1' then tail.shut_down = true end
     elseif letter == 'd' then tail.due = value
     elseif letter == 'v' then tail.advisory = tail.limit == 0

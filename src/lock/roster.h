@@ -125,8 +125,7 @@ enum roster_operation {
 	ROSTER_REPORT,
 	ROSTER_HAND_OVER, /* to the host with the id "text" */
 	ROSTER_FINDINGS,  /* store their hash "text"; stale: it is known */
-	/* Store the hashes in "text".  Sets names: "new" or "known" for each.
-	 */
+	/* Store the hashes in "text".  Sets names: each "new" or "known". */
 	ROSTER_GUESSES,
 	ROSTER_LEAVE
 };

@@ -65,7 +65,8 @@ refuse() {
 @test "an outage in the midst of an edit loses no due time" {
 	crontab '* * * * * ./note old'
 	quiet_pass
-	crontab '* * * * * ./note new'
+	cp note other
+	crontab '* * * * * ./other new'
 	clock 03:16
 	refuse enlist 1 22
 	assert_silent_end

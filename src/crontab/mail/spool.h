@@ -40,8 +40,7 @@ void spool_add_message(struct spool *s, const char *line);
 void spool_flush_log(struct spool *s);
 /* Whether anything waits to be mailed. */
 bool spool_has_mail(const struct spool *s);
-/* Mail all that waits, unless it is withheld or only reserved mails are left.
- */
+/* Mail all that waits, unless it is withheld or all mails are reserved. */
 void spool_flush_mail(struct spool *s);
 /* The same when this process may end: use the reserve, and else the log. */
 void spool_finish(struct spool *s);

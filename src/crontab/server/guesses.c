@@ -15,7 +15,7 @@ static const char *const consequences[] = {
 	[PAIRING_SKIPS] = "it skips the due time for which that job has run "
 			  "(--rerun starts it)",
 	[PAIRING_DELAYS] =
-	    "it does not start until that job is known to have ended",
+	    "it does not start until that job has ended",
 	[PAIRING_REPLACES] =
 	    "it does not start while another host has that job (to run both, "
 	    "name one in a '# netflock:' comment)",
@@ -37,6 +37,8 @@ effect_on(const struct guesses *g, size_t i)
 	/* A named job pairs up only with its own command. */
 	if (job->entry == NULL || job->entry->named || job->own.named)
 		return PAIRING_HARMLESS;
+	if (g->jobs[i].transfer_failed)
+		return PAIRING_HARMLESS; /* the pass retries, or reports that */
 	f.counterpart = job->entry->name;
 	if (job->postponed) {
 		f.transfer = PAIRING_POSTPONED;

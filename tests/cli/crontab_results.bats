@@ -127,6 +127,7 @@ check_overlapping_runs() {
 
 @test "a run has not vanished because the server lists only 500 others" {
 	plain "./note job; $BLOCK"
+	netflock "$lock" -- true # a run has ended since the others began, so they are no pile
 	start_on a --as-cron
 	$R EVAL "local id, ends = unpack(redis.call('ZRANGE', KEYS[1], 0, 0, 'WITHSCORES'))
 		for i = 1, 500 do

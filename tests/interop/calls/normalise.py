@@ -94,7 +94,8 @@ def split_notification(match):
     """A report has the results that came within a second. Only a slow pass shows progress before it has served."""
     head, operation, arguments = match.groups()
     if operation == "report":
-        return [f"{head} '{result}'" for result in re.split(r"(?<=\d)(?=[+-])", arguments.strip("'"))]
+        results = re.findall(r"[-+=]\d+(?: .*?\\n)?", arguments)
+        return [f"{head} '{result}'" for result in results]
     return [] if arguments.startswith("'0' ") else [match[0]]
 
 

@@ -11,7 +11,7 @@
 
 #define EMPTY	 { "", 0 }
 #define NO_OWNER { EMPTY, EMPTY, EMPTY, EMPTY, EMPTY }
-#define NO_EVENT { 0, -1, -1, -1 }
+#define NO_EVENT { 0, -1, -1, -1, false }
 
 const struct snapshot_holder snapshot_new_holder = { .token = EMPTY,
 	.id = EMPTY, .state = SNAPSHOT_HELD, .by = EMPTY, .why = EMPTY,

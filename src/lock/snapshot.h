@@ -123,6 +123,7 @@ struct snapshot_event {
 	/* Of the last one: */
 	int64_t at; /* its end, in ms since 1970 by the server's clock */
 	int64_t ran_ms, status; /* a success can have a tolerated status */
+	bool has_record;	/* without that, a tolerated status reads as 0 */
 };
 
 /* How an attempt of a scheduled job has ended. */
@@ -146,6 +147,7 @@ struct snapshot_claim {
 	int64_t due;
 	int64_t count;	/* of attempts; 0: DUE is that of the job's first call */
 	int64_t status; /* -1: it has reported none */
+	int64_t tolerated_status; /* if positive: "status" is 0 in its place */
 	int64_t fence;
 };
 

@@ -72,12 +72,24 @@ result_word(const struct view *v)
 	return v->last_run == &s->success ? "success" : "failure";
 }
 
+/* The exit status of the last run, which must exist; -1 if it has vanished. */
+static int64_t
+real_status(const struct view *v)
+{
+	const struct snapshot_schedule *s = &v->lock->schedule;
+	const struct snapshot_claim *ended =
+	    s->last.status >= 0 ? &s->last : &s->before;
+	const struct snapshot_event *run = v->last_run;
+
+	if (run->status == 0 && !run->has_record && ended->tolerated_status > 0)
+		return ended->tolerated_status;
+	return run->status;
+}
+
 bool
 status_job_is_tolerated(const struct view *v)
 {
-	const struct snapshot_event *success = &v->lock->summary.success;
-
-	return v->last_run == success && success->status > 0;
+	return v->last_run == &v->lock->summary.success && real_status(v) > 0;
 }
 
 static const char *
@@ -92,15 +104,13 @@ result_colour(const struct view *v)
 static void
 put_result(struct text *out, const struct view *v)
 {
-	const struct snapshot_event *run = v->last_run;
+	int64_t status = v->last_run != NULL ? real_status(v) : 0;
 	const char *word = status_job_is_tolerated(v) ? "exit" : result_word(v);
 
 	text_put(out, word != NULL ? word : "-");
-	if (run == NULL || run->status == 0)
-		return;
-	if (run->status > 0)
-		text_format(out, " %" PRId64, run->status);
-	else
+	if (status > 0)
+		text_format(out, " %" PRId64, status);
+	else if (status < 0)
 		text_put(out, ", vanished");
 }
 

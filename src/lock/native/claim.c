@@ -228,12 +228,18 @@ claim_compare(const struct lock_request *want, const struct reply *r,
 static bool
 take_claim(struct snapshot_claim *c, struct snapshot_text *left)
 {
+	struct snapshot_text id;
+
 	c->due = record_number(left);
 	c->count = record_number(left);
 	c->status = record_number(left);
 	c->fence = record_number(left);
-	return c->due >= 0 && c->count >= 0 && c->fence >= 0 &&
-	       record_until(left, ' ').len > 0;
+	id = record_until(left, ' ');
+	if (c->due < 0 || c->count < 0 || c->fence < 0 || id.len == 0)
+		return false;
+	(void)record_until(&id, '/');
+	c->tolerated_status = record_number(&id);
+	return true;
 }
 
 bool

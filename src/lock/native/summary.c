@@ -64,15 +64,18 @@ add_run(struct snapshot_summary *s, const struct record *r, int64_t now_ms)
 	if (last == NULL || r->ends > last->at ||
 	    (e == last && r->ends == e->at))
 		s->host = r->owner.host;
-	/* The stored summary may lack a tolerated status. */
-	if (status == 0 && r->ends == e->at)
+	/* The stored summary lacks a tolerated status. */
+	if (status == 0 && r->ends == e->at) {
 		e->status = r->tolerated_status;
+		e->has_record = true;
+	}
 	/* A failed start leaves the record of an earlier run in place. */
 	if (r->ends <= e->at)
 		return status != 0 || last != e;
 	*e = (struct snapshot_event){ .count = e->count > 0 ? e->count : 1,
 		.at = r->ends,
 		.ran_ms = r->ran_ms,
+		.has_record = true,
 		.status = status != 0 ? status : r->tolerated_status };
 	s->known = true;
 	return status != 0;

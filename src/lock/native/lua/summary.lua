@@ -36,13 +36,9 @@ local function decode(text)
   return {success = success, failure = failure, skip = skip, host = text:sub(host_at)}
 end
 
-local function encode(summary)
-  return summary.success.text .. ' ' .. summary.failure.text .. ' ' .. summary.skip.text .. ' ' .. summary.host
-end
-
 -- Store SUMMARY in KEY with LIFE, or without an expiry.  Returns whether it is written.
 local function write(key, summary, life)
-  local text = encode(summary)
+  local text = summary.success.text .. ' ' .. summary.failure.text .. ' ' .. summary.skip.text .. ' ' .. summary.host
   local reply = life and redis.pcall('SET', key, text, 'PX', life) or redis.pcall('SET', key, text)
   if reply.err and life then return require('expiring').try_set(key, text, life) end
   return not reply.err
@@ -90,10 +86,8 @@ end
 
 -- Count the run with TAIL, which ended at TIME with STATUS, if that is known.  See add() for the rest.
 local function count_run(key, tail, time, status, counted_after)
-  -- rules.md: a tolerated status
-  local detail = status == '0' and tail.keep_history == 0 and tail.tolerated or status
   return add(key, tail, {kind = status == '0' and 'success' or 'failure', time = time,
-    outcome = status and tail.ran:sub(1, 13) .. ' ' .. detail or '- -', counted_after = counted_after})
+    outcome = status and tail.ran:sub(1, 13) .. ' ' .. status or '- -', counted_after = counted_after})
 end
 
 -- The client with TAIL gives up without a run, for REASON.
@@ -107,5 +101,4 @@ local function last_end(key)
   return math.max(summary.success.time, summary.failure.time)
 end
 
-return {decode = decode, encode = encode, set_entry = set_entry, count_run = count_run, count_skip = count_skip,
-  last_end = last_end}
+return {count_run = count_run, count_skip = count_skip, last_end = last_end}

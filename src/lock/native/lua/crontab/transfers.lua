@@ -66,22 +66,6 @@ local function repeat_previous_result(job)
   job.last = {due = last.due, count = last.count, status = status, fence = last.fence, id = last.id}
 end
 
--- The summary of the job KEY.  Its records stay behind, so it gets their detail (rules.md: a tolerated status).
-local function export_summary(key)
-  local summaries, text = require('summary'), parts.text(key, jobs.SUMMARY)
-  if text == '' then return text end
-  local summary = summaries.decode(text)
-  local success, archived = summary.success, redis.pcall('LRANGE', key .. ':history', '0', '0')
-  for _, stored in ipairs({parts.text(key, ''), archived[1]}) do
-    local run = require('record').decode(stored, key)
-    if run and run.ends == success.time and run.tail.tolerated then
-      summaries.set_entry(success, success.count, success.time, success.outcome:match('^%S+ ') .. run.tail.tolerated)
-      return summaries.encode(summary)
-    end
-  end
-  return text
-end
-
 -- The state of JOB, or nil while it is in use.  COUNTERPART has its latest `due` time, and whether it `overlaps`.
 function transfers.export(job, counterpart, minute, revision)
   revision = math.max(revision, blocks.revision(job) or 0)
@@ -96,7 +80,7 @@ function transfers.export(job, counterpart, minute, revision)
   local schedule, pause = jobs.schedule(job.key).text, parts.text(job.key, jobs.PAUSE)
   local keep_summary = (require('settings').read(job.key) or {}).keep_summary
   return string.format('%d %d %.0f ', #schedule, #pause, keep_summary or retention.SCHEDULED)
-    .. schedule .. pause .. export_summary(job.key)
+    .. schedule .. pause .. parts.text(job.key, jobs.SUMMARY)
 end
 
 local function decode(text, key)

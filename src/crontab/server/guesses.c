@@ -14,8 +14,7 @@ static const char *const consequences[] = {
 	    "it has inherited that job's pause (--resume ends it)",
 	[PAIRING_SKIPS] = "it skips the due time for which that job has run "
 			  "(--rerun starts it)",
-	[PAIRING_DELAYS] =
-	    "it does not start until that job has ended",
+	[PAIRING_DELAYS] = "it does not start until that job has ended",
 	[PAIRING_REPLACES] =
 	    "it does not start while another host has that job (to run both, "
 	    "name one in a '# netflock:' comment)",

@@ -47,19 +47,25 @@ struct pursuit {
 	const char *skip;  /* why it gives up, for the summary; or NULL */
 };
 
-/* Until when all this may take. */
 static int64_t
-limit(const struct pursuit *p)
+usual_limit(const struct pursuit *p)
 {
 	int64_t first = p->begin + p->patience->connect_ns;
 
-	if (first < p->patience->retry_until)
-		first = p->patience->retry_until;
 	if ((p->patience->nonblock && !p->patience->persistent) ||
 	    (p->patience->full_attempt && !p->queued))
 		return first;
 	return p->answered || p->patience->persistent ? p->patience->wait_until
 			   : deadline_min(first, p->patience->wait_until);
+}
+
+/* Until when all this may take.  "retry_until" prolongs no wait for a holder. */
+static int64_t
+limit(const struct pursuit *p)
+{
+	int64_t usual = usual_limit(p), retry = p->patience->retry_until;
+
+	return !p->queued && retry > usual ? retry : usual;
 }
 
 /* The deadline of one request: connecting is part of it. */

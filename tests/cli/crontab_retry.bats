@@ -62,6 +62,19 @@ refuse() {
 }
 
 # bats test_tags=long
+@test "a short -w limits the wait for a holder, but not that for the server" {
+	crontab "$(entry job '* * * * *' '-w 200ms')"
+	refuse acquire 1 6
+	assert_silent_end
+	clock 03:16
+	hold shop/job
+	pass
+	assert_stderr_matches '.*gave up after 200ms.*'
+	release_holder
+	assert_noted 'job 02 03:15'
+}
+
+# bats test_tags=long
 @test "an outage in the midst of an edit loses no due time" {
 	crontab '* * * * * ./note old'
 	quiet_pass

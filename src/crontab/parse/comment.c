@@ -4,7 +4,6 @@
 #include <ctype.h>
 #include <stdio.h>
 #include <string.h>
-#include <strings.h>
 
 #include "base/duration.h"
 #include "base/schedule.h"
@@ -14,6 +13,7 @@
 #define KEYWORD "netflock"
 /* This bounds the search in a very long remark. */
 #define LABEL_MAX 256
+#define LABEL_SEPARATORS LINE_BLANKS "#:,-![]()0123456789"
 
 bool
 comment_is_directive(struct span line, struct span *options)
@@ -71,41 +71,31 @@ comment_mentions_job(struct span remark)
 	return remark.len > 0;
 }
 
-/* As before the times in "was: 0 3 * * * dump", which is about the next job. */
+/*
+ * Whether TEXT, which precedes a job in a remark, switches that job off.  In
+ * doubt it is prose, as "was:" is.  A comment that reaches the wrong job gets a
+ * note, or makes it fail, but a job that loses its comment fails silently.
+ */
 static bool
-begins_prose(struct span text)
+is_label(struct span text)
 {
-	struct span words = span_of(
-	    "at be e.g example formerly from is previously runs schedule was");
-	struct span last;
+	static const char *const labels[] = { "broken", "deprecated", "fixme",
+		"inactive", "obsolete", "off", "paused", "removed", "skip",
+		"stopped", "suspended", "temporarily", "unused" };
+	struct span rest, first = span_until(skip(text, LABEL_SEPARATORS),
+			      LABEL_SEPARATORS, &rest);
+	bool in_capitals = true;
 
-	text = span_trim(text, "#:." LINE_BLANKS);
-	(void)span_before_last(text, ' ', &last);
-	while (words.len > 0) {
-		struct span word = span_take_word(&words);
-
-		if (word.len == last.len &&
-		    strncasecmp(word.at, last.at, last.len) == 0)
+	for (size_t i = 0; i < sizeof(labels) / sizeof(*labels); i++)
+		if (span_is_like(first, labels[i]))
 			return true;
+	for (rest = text; rest.len > 0; rest = span_from(rest, 1)) {
+		if (span_strip_prefix(&rest, "disable") ||
+		    span_strip_prefix(&rest, "deactivate"))
+			return true;
+		in_capitals &= !islower((unsigned char)rest.at[0]);
 	}
-	return false;
-}
-
-/* As after the times in "@daily at night" or "0 3 * * * (UTC)". */
-static bool
-continues_prose(struct span text)
-{
-	static const char words[] =
-	    "UTC after and are as at because before but by every "
-	    "from in instead is like means now on only or rather since so "
-	    "to was when which with would";
-	struct span rest, word = span_until(text, LINE_BLANKS ",", &rest);
-
-	/* These can also begin a shell script. */
-	if (text.at[0] == '(' || span_is_listed("for if until while", word))
-		return span_until(text, "/;&|>", &rest).len == text.len;
-	return line_is_field(word) || span_trim(word, "-=>#").len == 0 ||
-	       span_is_listed(words, word);
+	return in_capitals && !span_is_listed("A NOTE", first);
 }
 
 /* Remove valid times from the beginning of TEXT.  False if there are none. */
@@ -121,9 +111,6 @@ take_times(struct span *text)
 		(void)line_take_word(text);
 	times.len -= text->len;
 	times = span_trim_end(times, LINE_BLANKS);
-	/* Five plain numbers are more often a list. */
-	if (times.at[0] != '@' && !span_has(times, '*'))
-		return false;
 	return span_is_like(times, "@reboot") ||
 	       schedule_parse(&s, times, NULL) == 0;
 }
@@ -135,8 +122,8 @@ comment_is_labelled_job(struct span remark)
 	for (size_t at = 0; at < remark.len && at < LABEL_MAX; at++) {
 		struct span rest = span_from(remark, at);
 
-		if (take_times(&rest) && rest.len > 0 && !continues_prose(rest))
-			return !begins_prose((struct span){ remark.at, at });
+		if (take_times(&rest) && rest.len > 0)
+			return is_label((struct span){ remark.at, at });
 	}
 	return false;
 }

@@ -30,6 +30,7 @@ from tools.topology import Servers, url
 
 BUILD = pathlib.Path(ROOT, "build")
 NETFLOCK = os.path.abspath(os.environ.get("NETFLOCK") or BUILD / "netflock")
+RELEASES = {"1.3.0": f"{BUILD}/released/714850b5/build/netflock", "1.4.0": f"{BUILD}/released/2378856f/build/netflock"}
 PATIENCE_SECONDS = 60  # for the jobs of one minute
 NAMESPACES = ["unshare", "--mount", "--uts", "--pid", "--kill-child", "--mount-proc"]
 # libfaketime keeps files in /dev/shm.
@@ -113,33 +114,76 @@ def assignments(settings):
     return [f"{name}={value}" for name, value in settings.items()]
 
 
-class Machine:
-    """The files, clock and processes of HOST.  A subclass has boot(), resume() and next_reading() for process 1."""
+class System:
+    """The files and processes of HOST.  A subclass has a clock."""
 
-    def __init__(self, host, simulation):
-        self.host, self.root, self.end = host, simulation.directory / host.name, simulation.end
-        self.clock = max(simulation.begin, host.boots)  # the reading at which it runs next
-        self.faketime = faketime_settings(self.root / "clock")
-        self.settings = {**self.faketime, **simulation.settings}  # for netflock
-        self.settings["LD_PRELOAD"] = f"{BUILD}/tools/sleepshim.so:{self.faketime['LD_PRELOAD']}"
+    def __init__(self, host, directory, zone):
+        self.host, self.root = host, directory / host.name
+        self.settings = {}  # for netflock
         self.process, self.seen = None, 0
-        self.in_pass = False  # it sleeps in the middle of a pass
-        self.resumed = None  # the reading at which process 1 last woke up
         for path in ("etc/pam.d", "etc/cron.d", "run", "usr/sbin", "var/spool/cron/crontabs"):
             (self.root / path).mkdir(parents=True)
         for path, text in FILES.items():
             self.write(path, text)
+        (self.root / "etc/localtime").symlink_to(f"/usr/share/zoneinfo/{zone}")
+
+    def write(self, path, text, mode=0o644):
+        (self.root / path).write_bytes(text.encode())
+        (self.root / path).chmod(mode)  # cron ignores a crontab that others may write
+
+    def install_calls(self, calls):
+        """Each of CALLS has a schedule, a name for its events, and the words of a command."""
+        lines = [f'{schedule} root {{ {shlex.join(words)}; echo "exit {name} $?"; }} >>/run/events 2>&1'
+                 for schedule, name, words in calls]
+        self.write("etc/crontab", "\n".join([*assignments(self.settings), *lines, ""]))
+
+    def spawn(self, settings, command, **streams):
+        self.process = subprocess.Popen(
+            [*DIE_WITH_PARENT, *NAMESPACES, "sh", "-ec", BOOT, self.host.name, *assignments(settings), *command],
+            cwd=self.root, bufsize=0, **streams)
+
+    def spawn_loop(self):
+        with open(self.root / "run/events", "ab") as log:
+            self.spawn({**CRON_VARIABLES, **self.settings}, self.host.call("--loop"),
+                       stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+
+    def new_events(self):
+        lines = (self.root / "run/events").read_text().split("\n")[self.seen:-1]
+        self.seen += len(lines)
+        return [self.event(line) for line in lines if not LOOP_LOG.fullmatch(line)]
+
+    def event(self, line):
+        if not line.startswith(("start ", "exit ", "mail ")):
+            return Event("output", "", line, self.host.name, self.clock)
+        kind, job, value = line.split()
+        return Event(kind, job, int(value), self.host.name, self.clock)
+
+    def kill(self):
+        """The kernel kills all processes of the host with its process 1."""
+        if self.process:
+            self.process.kill()
+            self.process.communicate()
+        self.process = None
+
+
+class Machine(System):
+    """A host in simulated time.  A subclass has boot(), resume() and next_reading() for process 1."""
+
+    def __init__(self, host, simulation):
+        super().__init__(host, simulation.directory, simulation.zone)
+        self.end = simulation.end
+        self.clock = max(simulation.begin, host.boots)  # the reading at which it runs next
+        self.faketime = faketime_settings(self.root / "clock")
+        self.settings = {**self.faketime, **simulation.settings}
+        self.settings["LD_PRELOAD"] = f"{BUILD}/tools/sleepshim.so:{self.faketime['LD_PRELOAD']}"
+        self.in_pass = False  # it sleeps in the middle of a pass
+        self.resumed = None  # the reading at which process 1 last woke up
         self.write("etc/netflock.conf", f"connect-timeout = {simulation.connect_seconds}s\n")
-        (self.root / "etc/localtime").symlink_to(f"/usr/share/zoneinfo/{simulation.zone}")
         self.sleeps, self.wakeups = (simulation.enter_context(self.fifo(path)) for path in ("run/asleep", "run/wake"))
 
     def fifo(self, path):
         os.mkfifo(self.root / path)
         return open(self.root / path, "r+b", buffering=0)
-
-    def write(self, path, text, mode=0o644):
-        (self.root / path).write_bytes(text.encode())
-        (self.root / path).chmod(mode)  # cron ignores a crontab that others may write
 
     @property
     def wakes(self):
@@ -158,11 +202,6 @@ class Machine:
         else:
             self.boot()
 
-    def spawn(self, settings, command, **streams):
-        self.process = subprocess.Popen(
-            [*DIE_WITH_PARENT, *NAMESPACES, "sh", "-ec", BOOT, self.host.name, *assignments(settings), *command],
-            cwd=self.root, bufsize=0, **streams)
-
     def await_sleep(self, *streams):
         """Return the one of STREAMS that reports a sleep, and the seconds."""
         ready = select.select(streams, [], [], PATIENCE_SECONDS * factor())[0]
@@ -179,33 +218,13 @@ class Machine:
             self.clock = self.host.frozen[1]
         return events
 
-    def new_events(self):
-        lines = (self.root / "run/events").read_text().split("\n")[self.seen:-1]
-        self.seen += len(lines)
-        return [self.event(line) for line in lines if not LOOP_LOG.fullmatch(line)]
-
-    def event(self, line):
-        if not line.startswith(("start ", "exit ", "mail ")):
-            return Event("output", "", line, self.host.name, self.clock)
-        kind, job, value = line.split()
-        return Event(kind, job, int(value), self.host.name, self.clock)
-
     def kill(self):
-        """The kernel kills all processes of the host with its process 1."""
-        if self.process:
-            self.process.kill()
-            self.process.communicate()
-        self.process, self.clock, self.in_pass = None, math.inf, False
+        super().kill()
+        self.clock, self.in_pass = math.inf, False
 
 
 class Cron(Machine):
     """Process 1 is Debian's cron."""
-
-    def install_calls(self, calls):
-        """Each of CALLS has a schedule, a name for its events, and the words of a command."""
-        lines = [f'{schedule} root {{ {shlex.join(words)}; echo "exit {name} $?"; }} >>/run/events 2>&1'
-                 for schedule, name, words in calls]
-        self.write("etc/crontab", "\n".join([*assignments(self.settings), *lines, ""]))
 
     def boot(self):
         settings = dict(self.faketime, LD_PRELOAD=f"{BUILD}/tools/cronshim.so:{self.faketime['LD_PRELOAD']}")
@@ -248,9 +267,7 @@ class Loop(Machine):
         return minute * MINUTE + 1 + minute % 3
 
     def boot(self):
-        with open(self.root / "run/events", "ab") as log:
-            self.spawn({**CRON_VARIABLES, **self.settings}, self.host.call("--loop"),
-                       stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        self.spawn_loop()
 
     def resume(self):
         self.wakeups.write(b"\n")

@@ -178,7 +178,7 @@ class Machine(System):
         self.settings["LD_PRELOAD"] = f"{BUILD}/tools/sleepshim.so:{self.faketime['LD_PRELOAD']}"
         self.in_pass = False  # it sleeps in the middle of a pass
         self.resumed = None  # the reading at which process 1 last woke up
-        self.write("etc/netflock.conf", f"connect-timeout = {simulation.connect_seconds}s\n")
+        self.write("etc/netflock.conf", simulation.configuration())
         self.sleeps, self.wakeups = (simulation.enter_context(self.fifo(path)) for path in ("run/asleep", "run/wake"))
 
     def fifo(self, path):
@@ -315,6 +315,9 @@ class Simulation(contextlib.ExitStack):
         self.servers.advance(begin - HOUR)  # a fast host begins early
         self.settings, self.connect_seconds = {}, PATIENCE_SECONDS // 2
         self.machines, self.events = [], []
+
+    def configuration(self):
+        return f"connect-timeout = {self.connect_seconds}s\n"
 
     def start_server(self):
         server = self.servers.start()

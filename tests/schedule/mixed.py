@@ -5,8 +5,8 @@
 
 usage: mixed.py [--long] [--verbose] [FLEET]... [SEED]...     (as root, or through tests/run)
 
-FLEET is a key of FLEETS, and the default is all of them.  The oracle does not learn of versions, so they excuse
-nothing.  Without --long, which no tier uses, each fleet has only one or two days.
+FLEET is a key of FLEETS, and the default is all of them.  Older releases need not outlast a short outage or hand over,
+but they excuse nothing else.  Without --long, which no tier uses, each fleet has only one or two days.
 """
 
 import dataclasses
@@ -18,14 +18,13 @@ import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-from hosts import BUILD, CRONTAB, NETFLOCK  # noqa: E402
+from hosts import CRONTAB, NETFLOCK, RELEASES  # noqa: E402
 from model import DAY, MINUTE  # noqa: E402
-from month import DEFAULT_SEED, JOBS, Month, crontab, spans  # noqa: E402
+from month import DEFAULT_SEED, JOBS, Month, spans  # noqa: E402
 from runner.tap import Tap  # noqa: E402
 
 CURRENT, PREVIOUS, LEGACY = "this build", "1.4.0", "1.3.0"
-PROGRAMS = {CURRENT: NETFLOCK, PREVIOUS: f"{BUILD}/released/2378856f/build/netflock",
-            LEGACY: f"{BUILD}/released/714850b5/build/netflock"}
+PROGRAMS = {CURRENT: NETFLOCK, **RELEASES}
 # For successive windows, whether some hosts change to LEGACY.  Otherwise those that have it are upgraded.
 LEGACY_CYCLE = (True, True, False, False)
 
@@ -63,12 +62,16 @@ class MixedMonth(Month):
         self.running = {}  # the version of each host, which follows the installed one between two passes
         self.legacy_cycle, self.has_legacy = itertools.cycle(LEGACY_CYCLE), False
         self.starters = set()
+        if fleet.versions != (CURRENT,):
+            self.hang_chance = 0  # a change of version kills the host's runs
+            self.oracle.outages = self.outages
+            self.oracle.expects_hand_over = False
 
     def operator_program(self):
         return PROGRAMS[self.rng.choice(self.modern)]
 
     def install(self, host, release):
-        self.hosts[host].write(CRONTAB, f"NODE={host}\n" * self.fleet.own_variable + crontab(release))
+        self.hosts[host].write(CRONTAB, f"NODE={host}\n" * self.fleet.own_variable + self.crontab(release))
 
     def install_version(self, host, version):
         self.incidents["change of version"] += version != self.installed[host]
@@ -124,7 +127,7 @@ def main(words):
         began, fleet = time.monotonic(), FLEETS[name]
         with MixedMonth(fleet, (zone, begin, end if long else begin + fleet.days * DAY), f"{seed} {name}") as month:
             faults = month.play()
-        tap.check(not faults, f"{name}, seed {seed}: each due time has one start or an alarm with a cause", faults)
+        tap.check(not faults, f"{name}, seed {seed}: the work is done once, or somebody is told", faults)
         tap.note(f"{month.oracle.summary()}; {dict(month.incidents)}; starts on {' '.join(sorted(month.starters))}; "
                  f"{time.monotonic() - began:.1f} s")
     return tap.finish()

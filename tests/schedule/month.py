@@ -1,19 +1,22 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=crontab early limit=600 plain-only namespaces long='--long $SEED'
+# suite: tier=full area=crontab early limit=1200 plain-only namespaces long='--long $SEED'
 """Three hosts run one crontab through a seeded month of incidents, and oracle.py judges the result.  Prints TAP.
 
 usage: month.py [--long] [--verbose] [SEED]...     (as root, or through tests/run)
 
-Deployments rewrite all lines, and some are rolled back.  There are pauses, deaths, outages, failing jobs and 30 s of
-skew.  Hosts switch to and from --as-cron.  They make passes only in the windows around due times.
+Deployments rewrite all lines, and some are rolled back.  There are pauses, deaths, long and short outages, failing
+and hanging jobs, and 30 s of skew.  Hosts switch to and from --as-cron.  They make passes only around due times.
 Without --long, only the days of two clock changes are simulated.  --verbose prints what happens to standard error.
 """
 
 import collections
+import contextlib
 import dataclasses
+import fcntl
 import itertools
 import json
+import math
 import os
 import random
 import re
@@ -24,40 +27,52 @@ import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-from hosts import CRON_VARIABLES, CRONTAB, FILES, NETFLOCK, Cron, Host, Loop, Simulation  # noqa: E402
+from hosts import CRON_VARIABLES, CRONTAB, FILES, NETFLOCK, Cron, Host, Loop, Simulation, wait_for  # noqa: E402
 from model import DAY, HOUR, MINUTE, Entry, clock_changes, due_times, main_loop, utc  # noqa: E402
 from oracle import GRACE, SKEW, Check, Oracle, Start, overlaps  # noqa: E402
 from runner.tap import Tap  # noqa: E402
 
 JOBS = {"poll": "0-8/2 12,18 * * *", "import": "1 12,18 * * *", "report": "3,7 12,18 * * *",
-        "invoice": "5 12,18 * * *", "remind": "5 12,18 * * *", "sweep": "*/30 2 * * *", "backup": "30 2 * * *"}
-NAMED = ("report",)
+        "invoice": "5 12,18 * * *", "remind": "5 12,18 * * *", "sweep": "*/30 2 * * *", "backup": "30 2 * * *",
+        "tick": "0-8 12,18 * * *", "orders": "0-8 12,18 * * *"}
+NAMED = ("report", "orders")
+FAIL, HANG = "exit 3\n", 'echo >>"$SLEEPSHIM_HANGING"; exec flock -s /run/gate true\n'  # how a job may end
 CRONTAB_NAMES = ("shop", "shop/*")
-DEFAULT_SEED = "3"  # even its short run has each kind of incident
+DEFAULT_SEED = "6"  # even its short run has each kind of incident
 SKEWS = ((0, 0, 0), (0, 1, 3), (0, 0, SKEW), (-SKEW, 0, 0), (-SKEW // 2, 0, SKEW // 2))
 # The server's clock runs on during a step, so checks and pauses keep away from each other and from the minute's end.
 CHECK_SECOND, PAUSE_SECOND = 35, 10
+LAST_ATTEMPT_SECOND = 53
 OUTAGE_MESSAGE = re.compile("cannot connect|connection|no reply|answers again|exit pass .*: 69$")
 END_MESSAGE = re.compile("ended after .* with status 3")
 FAILURE_MESSAGE = re.compile("with status 3|exit pass .*: 1$")
+OVERRUN_MESSAGE = re.compile("skipped the run of .* still running")
+PILE_MESSAGE = re.compile("piled up.*-T")
+LOSS_MESSAGE = re.compile("not checked or started|failed with status|skipped the run of")
 
 
 class Passes(Cron):
     """Process 1 is a shell that starts each pass.  cron itself would make up for some of the skipped minutes."""
+
+    detached = 0  # the passes that only wait for hanging jobs
 
     def next_pass(self):
         return (self.clock // MINUTE + 1) * MINUTE + 2
 
     def boot(self):
         call = shlex.join(["env", *(f"{name}={value}" for name, value in self.settings.items()), *self.host.call()])
-        script = f'while {{ {call}; echo "exit pass $?"; }} >>/run/events 2>&1; echo 60; read -r _; do :; done'
+        script = f'while {{ {{ {call}; echo "exit pass $?"; }} >>/run/events 2>&1; echo 60; }} & read -r _; do :; done'
         self.spawn(CRON_VARIABLES, ["sh", "-c", script], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
 
+    def await_sleep(self, *streams):
+        stream, seconds = super().await_sleep(*streams)
+        self.detached += seconds < 0
+        return (self.process.stdout, MINUTE) if seconds < 0 else (stream, seconds)
 
-def crontab(release):
-    return f"SECRET=secret{release}\n" + "".join(
-        f"# netflock: {job}\n" * (job in NAMED) + f"{times} sh /etc/{job} /releases/{release}\n"
-        for job, times in JOBS.items())
+    def await_detached(self):
+        for _ in range(self.detached):
+            self.await_sleep(self.process.stdout)
+        self.detached = 0
 
 
 def job_of(name):
@@ -79,42 +94,76 @@ class Month(Simulation):
     """Each plan_*() puts the actions of one incident on the agenda of a window."""
 
     names = "abc"  # of the hosts
+    jobs, skews, program = JOBS, SKEWS, NETFLOCK
+    hang_chance = 0.15  # for each window
 
     def __init__(self, zone, begin, end, seed, switches=False):
         super().__init__(zone, begin, end)
         looks = list(main_loop(zone, begin, end))
-        self.oracle = Oracle({job: due_times(Entry(times), looks) for job, times in JOBS.items()}, self.names)
+        self.oracle = Oracle({job: due_times(Entry(times), looks) for job, times in self.jobs.items()}, self.names)
         self.rng, self.now, self.agenda = random.Random(seed), begin, []
         self.release, self.releases = 0, itertools.count(1)
+        self.last_starter = self.names[0]
         self.switches = switches  # each restart adds or removes --as-cron
-        self.failing = {}  # the jobs for each host
+        self.endings = {}  # for each host, FAIL or HANG for some jobs
+        self.outages = []  # the short ones too
+        self.gates = self.enter_context(contextlib.ExitStack())  # the locked files for which hanging runs wait
         self.incidents, self.unexplained = collections.Counter(), []
-        self.server, self.connect_seconds = self.start_server(), 15
-        self.settings["SLEEPSHIM_RETRIES"] = "1"
+        self.server = self.start_server()
+        self.settings.update(SLEEPSHIM_RETRIES="1", SLEEPSHIM_HANGING="1")
         kinds = [Passes, Loop, *(self.rng.choice((Passes, Loop)) for _ in self.names[2:])]
-        self.hosts = {name: self.add(kind, Host(name)) for name, kind in zip(self.names, kinds)}
+        self.hosts = {name: self.add(kind, Host(name, program=self.program)) for name, kind in zip(self.names, kinds)}
         for host in self.names:
             self.install(host, self.release)
-            self.set_failing(host, ())
+            self.set_endings(host, {})
+
+    def configuration(self):
+        """A hanging run renews its lease in real time."""
+        return "ttl = 6h\n"
+
+    def crontab(self, release):
+        return f"SECRET=secret{release}\n" + "".join(
+            f"# netflock: {job}\n" * (job in NAMED) + f"{times} sh /etc/{job} /releases/{release}\n"
+            for job, times in self.jobs.items())
 
     def log(self, *words):
         if "--verbose" in sys.argv:
             print(utc(self.now), *words, file=sys.stderr)
 
     def operator_program(self):
-        return NETFLOCK
+        return self.program
 
-    def netflock(self, *words):
-        return subprocess.run([self.operator_program(), *words], env={**self.settings, "NETFLOCK_CONFIG": os.devnull},
-                              text=True, capture_output=True)
+    def netflock(self, *words, program=None):
+        return subprocess.run([program or self.operator_program(), *words], text=True, capture_output=True,
+                              env={**self.settings, "NETFLOCK_CONFIG": os.devnull})
 
     def install(self, host, release):
-        self.hosts[host].write(CRONTAB, crontab(release))
+        self.hosts[host].write(CRONTAB, self.crontab(release))
 
-    def set_failing(self, host, jobs):
-        self.failing[host] = jobs
-        for job in JOBS:
-            self.hosts[host].write(f"etc/{job}", FILES["etc/start"].replace("$1", job) + "exit 3\n" * (job in jobs))
+    def set_endings(self, host, endings):
+        self.endings[host] = endings
+        for job in self.jobs:
+            self.hosts[host].write(f"etc/{job}", FILES["etc/start"].replace("$1", job) + endings.get(job, ""))
+
+    def begin_hanging(self, job):
+        for host, machine in self.hosts.items():
+            fcntl.flock(self.gates.enter_context(open(machine.root / "run/gate", "wb")), fcntl.LOCK_EX)
+            self.set_endings(host, {job: HANG})
+
+    def end_hanging(self, job):
+        self.gates.close()
+        for host, machine in self.hosts.items():
+            self.set_endings(host, {})
+            for path in machine.root.glob("run/hanging.*"):
+                path.unlink()
+            if isinstance(machine, Passes):
+                machine.await_detached()
+        wait_for(lambda: not any(lock.get("holders") for lock in self.locks()), "the hanging runs have ended")
+        for start in self.oracle.jobs[job].starts:
+            start.end = min(start.end, self.now)
+
+    def locks(self):
+        return json.loads(self.netflock("status", "--all", "--json").stdout)
 
     def kill(self, host):
         machine = self.hosts[host]
@@ -133,14 +182,14 @@ class Month(Simulation):
     def operate(self, target, *options):
         """TARGET is the crontab, or one of JOBS, whose current name an operator looks up."""
         if target in JOBS:
-            listed = json.loads(self.netflock("status", "--all", "--json").stdout)
-            target = next(job["name"] for job in listed if job.get("schedule") and job_of(job["name"]) == target)
+            watched = (lock["name"] for lock in self.locks() if lock.get("schedule"))
+            target = next(name for name in watched if job_of(name) == target)
         result = self.netflock(*options, target)
         if result.returncode != 0:
             self.unexplained.append(f"failed command: {result} at {utc(self.now)}")
 
     def check(self):
-        if overlaps(self.oracle.outages, self.now, self.now):
+        if overlaps(self.outages, self.now, self.now):
             return
         result = self.netflock("status", "--check", "--json", self.rng.choice(CRONTAB_NAMES))
         unhealthy = {job["name"]: job["health"] for job in json.loads(result.stdout)
@@ -180,26 +229,53 @@ class Month(Simulation):
             self.plan(period.start, self.kill, host)
             self.plan(period.stop, self.revive, host)
 
-    def plan_outage(self, window):
-        period = self.draw_period(window)
-        self.oracle.outages.append(period)
+    def add_outage(self, period):
+        self.outages.append(period)
         self.plan(period.start, self.stop_server)
         self.plan(period.stop, self.server.start)
 
-    def plan_failure(self, window):
-        """One host fails all jobs, or all hosts fail one."""
-        period = self.draw_period(window)
-        hosts, jobs = self.rng.choice(((self.rng.choice(self.names), list(JOBS)),
-                                       (self.names, [self.rng.choice(list(JOBS))])))
+    def add_failure(self, period, hosts, jobs):
         for host in hosts:
-            self.plan(period.start, self.set_failing, host, jobs)
-            self.plan(period.stop, self.set_failing, host, ())
+            self.oracle.defects[host].append(period)
+            self.plan(period.start, self.set_endings, host, dict.fromkeys(jobs, FAIL))
+            self.plan(period.stop, self.set_endings, host, {})
+
+    def add_hang(self, period, job):
+        if not all(self.is_plain(job, host) for host in self.names):
+            self.oracle.jobs[job].blocks.append(period)
+        self.plan(period.start, self.begin_hanging, job)
+        self.plan(period.stop, self.end_hanging, job)
+
+    def plan_outage(self, window):
+        period = self.draw_period(window)
+        self.oracle.outages.append(period)
+        self.add_outage(period)
+
+    def plan_short_outages(self, window):
+        """The oracle does not learn of them, so they excuse nothing."""
+        for minute in window[self.rng.choice((2, 3)) * MINUTE:-GRACE:2 * MINUTE]:
+            seconds = self.rng.randint(14, 45)
+            begin = minute + self.rng.choice((self.rng.randint(0, 5), -self.rng.randrange(seconds)))
+            self.add_outage(range(begin, begin + seconds))
+
+    def plan_failure(self, window):
+        """All hosts fail one job."""
+        self.add_failure(self.draw_period(window), self.names, [self.rng.choice(list(JOBS))])
+
+    def plan_broken_host(self, window):
+        """The host of the latest start fails all jobs, or one."""
+        jobs = self.rng.choice((JOBS, ["orders"], [self.rng.choice(list(JOBS))]))
+        self.add_failure(self.draw_period(window), self.last_starter, jobs)
+
+    def plan_hang(self, window):
+        jobs = [name for name, job in self.oracle.jobs.items() for due in job.dues if due in window]
+        self.add_hang(self.draw_period(window), self.rng.choice(jobs))
 
     def plan_pause(self, window):
         period = self.draw_period(window)
         begin, end = (when - when % MINUTE + PAUSE_SECOND for when in (period.start, period.stop))
         target = self.draw_pause_target()
-        if any(overlaps(self.oracle.outages, when, when) for when in (begin, end)):
+        if any(overlaps(self.outages, when, when) for when in (begin, end)):
             self.incidents["pause"] -= 1
             return
         for job in [target] if target in JOBS else JOBS:
@@ -210,41 +286,81 @@ class Month(Simulation):
             self.plan(begin, self.operate, target, "--pause", "2d")
             self.plan(end, self.operate, target, "--resume")
 
+    def draw_troubles(self):
+        """A hanging run would outlive its host as a lease, and notice an outage in real time.  So it comes alone."""
+        if self.rng.random() < self.hang_chance:
+            return [self.plan_hang]
+        chances = {self.plan_death: 0.5, self.rng.choice((self.plan_outage, self.plan_short_outages)): 0.6,
+                   self.rng.choice((self.plan_failure, self.plan_broken_host)): 0.4}
+        return [plan for plan, chance in chances.items() if self.rng.random() < chance]
+
     def plan_incidents(self, window):
-        chances = {self.plan_death: 0.5, self.plan_outage: 0.25, self.plan_failure: 0.25, self.plan_pause: 0.35}
-        for plan in (*self.draw_edits(), *(plan for plan, chance in chances.items() if self.rng.random() < chance)):
+        for plan in (*self.draw_edits(), *self.draw_troubles(), *[self.plan_pause] * (self.rng.random() < 0.35)):
             self.incidents[plan.__name__.removeprefix("plan_")] += 1
             plan(window)
 
-    def alarming(self, host):
-        """Return the jobs whose exit status on HOST counts as a failure."""
-        return [job for job in self.failing[host] if job in NAMED or not self.hosts[host].host.as_cron]
+    def is_plain(self, job, host):
+        return job not in NAMED and self.hosts[host].host.as_cron
+
+    def must_outlast_outage(self, host, clock):
+        """rules.md: a short outage.  CLOCK is a reading of HOST within the minute of a pass."""
+        minute = clock - clock % MINUTE
+        last_attempt = minute + LAST_ATTEMPT_SECOND - self.hosts[host].host.skew
+        is_urgent = any(minute in job.dues and minute + MINUTE in job.dues for job in self.oracle.jobs.values())
+        return is_urgent and not overlaps(self.outages, last_attempt, last_attempt)
 
     def is_explained(self, complaint):
-        if OUTAGE_MESSAGE.search(str(complaint)):
-            return overlaps(self.oracle.outages, self.now - 2 * MINUTE, self.now)
-        if END_MESSAGE.search(str(complaint)):
-            return self.failing[complaint.host]
-        return FAILURE_MESSAGE.search(str(complaint)) and self.alarming(complaint.host)
+        text = str(complaint)
+        failing = [job for job, ending in self.endings[complaint.host].items() if ending == FAIL]
+        if OUTAGE_MESSAGE.search(text):
+            outlasts = self.must_outlast_outage(complaint.host, complaint.clock - MINUTE * ("answers again" in text))
+            return overlaps(self.oracle.outages if outlasts else self.outages, self.now - 2 * MINUTE, self.now)
+        if OVERRUN_MESSAGE.search(text):
+            return overlaps(self.oracle.jobs[job_of(text)].blocks, self.now, self.now)
+        if END_MESSAGE.search(text):
+            return failing
+        return FAILURE_MESSAGE.search(text) and not all(self.is_plain(job, complaint.host) for job in failing)
+
+    def record_start(self, event):
+        machine, ending = self.hosts[event.host], self.endings[event.host].get(event.job)
+        start = Start(self.now, event.value, event.host, status=3 if ending == FAIL else 0,
+                      plain=self.is_plain(event.job, event.host), end=math.inf if ending == HANG else self.now,
+                      quiet=isinstance(machine, Passes) and not machine.host.as_cron)
+        if start.status and start.plain:
+            table = self.netflock("status", "shop", program=self.program).stdout
+            start.shown = bool(re.search(rf"^shop/\S*{event.job}.* exit 3 +{event.host} ", table, re.MULTILINE))
+        self.oracle.jobs[event.job].starts.append(start)
+        self.incidents["start with --as-cron"] += machine.host.as_cron
+        self.last_starter = event.host
+
+    def record_complaint(self, event):
+        text = str(event)
+        if PILE_MESSAGE.search(text):
+            self.oracle.jobs[job_of(text)].pile_warnings.append(self.now)
+        elif not self.is_explained(event):
+            self.unexplained.append(f"false complaint: {event}")
+        if LOSS_MESSAGE.search(text):
+            for job in self.jobs if re.search(r"and \d+ more$", text) else [job_of(text)]:
+                self.oracle.jobs[job].reports.append(event.clock)
 
     def step(self, now):
         self.now, self.events = now, []
+        minutes = {machine: machine.clock // MINUTE * MINUTE for machine in self.machines if machine.wakes == now}
         super().step(now)
+        self.oracle.passes.update(minute for machine, minute in minutes.items() if not machine.in_pass)
         for event in self.events:
             self.log(event)
             if event.kind == "start":
-                failed = event.job in self.alarming(event.host)
-                self.incidents["start with --as-cron"] += self.hosts[event.host].host.as_cron
-                self.oracle.jobs[event.job].starts.append(Start(now, event.value, failed))
-            elif event.is_complaint() and not self.is_explained(event):
-                self.unexplained.append(f"false complaint: {event}")
+                self.record_start(event)
+            elif event.is_complaint():
+                self.record_complaint(event)
 
     def skip_to(self, when):
         """The clocks have drifted meanwhile."""
         while any(machine.in_pass for machine in self.machines):
             self.step(min(machine.wakes for machine in self.machines))
         self.now = when
-        skews = list(itertools.islice(itertools.cycle(self.rng.choice(SKEWS)), len(self.names)))
+        skews = list(itertools.islice(itertools.cycle(self.rng.choice(self.skews)), len(self.names)))
         for machine, skew in zip(self.machines, self.rng.sample(skews, len(self.names))):
             machine.host = dataclasses.replace(machine.host, skew=skew)
             self.revive(machine.host.name)
@@ -272,16 +388,19 @@ class Month(Simulation):
 class Control(Month):
     """Things happen that the oracle does not learn of, so it must find each kind of fault."""
 
-    KINDS = {"repeated start", "missing start", "unwanted start", "missing alarm", "false alarm"}
+    KINDS = {"repeated start", "missing start", "unwanted start", "missing alarm", "false alarm", "silent loss",
+             "silent failure", "false warning"}
 
     def plan_incidents(self, window):
         self.kill("a")
         self.hosts["a"].settings["NETFLOCK_URL"] += "/1"
         self.revive("a")
         self.oracle.jobs["poll"].pauses.append(window)
+        self.oracle.jobs["tick"].pile_warnings.append(window.start)
         for host, machine in self.hosts.items():
             machine.write("etc/import", "exit 3\n")
-            self.failing[host] = ["invoice"]
+            self.endings[host] = {"invoice": FAIL}
+            machine.write("etc/remind", "")
 
 
 def spans(long):
@@ -300,7 +419,7 @@ def main(words):
         # That day has the short run's failures, for which --as-cron would raise no alarm.
         with Month(zone, begin, end, f"{seed} {begin}", switches="spring" not in name) as month:
             faults = month.play()
-        tap.check(not faults, f"{name}, seed {seed}: each due time has one start or an alarm with a cause", faults)
+        tap.check(not faults, f"{name}, seed {seed}: the work is done once, or somebody is told", faults)
         tap.note(f"{month.oracle.summary()}; {dict(month.incidents)}; {time.monotonic() - began:.1f} s")
     noon = end - end % DAY + 12 * HOUR
     with Control("UTC", noon - HOUR, noon + HOUR, seed=0) as control:

@@ -1,5 +1,12 @@
 # SPDX-License-Identifier: MIT
-"""Judge the starts and alarms of a crontab by what happened to its hosts.
+"""Judge a crontab by what its jobs did, and by what happened to its hosts.
+
+Each due time did its work once, or was paused, or a message or the check reported it, or the table showed its
+tolerated status.  It must start if a host could start it, and nothing alarms without a cause.
+
+netflock does not report two kinds of loss if a later due time starts within the grace.  The summary counts them:
+  - "without a host": no host completed a pass while the due time could start.
+  - "quiet overrun": the previous run still held the lock, under a pass from cron without --as-cron.
 
 The oracle knows nothing of rosters, active hosts or versions of the file: a deployment excuses nothing.
 Times are true seconds since 1970, and a period is a range of them.
@@ -7,14 +14,16 @@ Times are true seconds since 1970, and a period is a range of them.
 
 import collections
 import dataclasses
+import math
 
 from model import MINUTE, utc
 
 GRACE = 5 * MINUTE
 SKEW = 30  # the most by which two clocks differ
 PASS_SECONDS = MINUTE  # the longest wait of a standby
+PILE_MAX = 60  # runs that may hang without an alarm
+FAILURES_MAX = 3  # of one job in a row, after which its host hands over
 
-Start = collections.namedtuple("Start", "time due failed")
 Check = collections.namedtuple("Check", "time status alarms")  # ALARMS: the sorted names of the unhealthy jobs
 
 
@@ -23,10 +32,38 @@ def overlaps(periods, begin, end):
 
 
 @dataclasses.dataclass
+class Start:
+    time: int
+    due: int
+    host: str = ""
+    status: int = 0
+    plain: bool = False  # its status is tolerated
+    quiet: bool = False  # its host does not report an overrun
+    end: float = 0  # math.inf while it hangs
+    shown: bool = False  # the table had its tolerated status
+
+    @property
+    def failed(self):
+        return self.status != 0 and not self.plain
+
+
+@dataclasses.dataclass
 class JobRecord:
     dues: list
     starts: list = dataclasses.field(default_factory=list)
     pauses: list = dataclasses.field(default_factory=list)
+    blocks: list = dataclasses.field(default_factory=list)  # the periods in which a hanging run excludes the next
+    reports: list = dataclasses.field(default_factory=list)  # when messages said that it had failed or not started
+    pile_warnings: list = dataclasses.field(default_factory=list)  # their times
+
+    def period_of(self, due):
+        """When DUE may start: within the grace, and before the next due time."""
+        return range(due, min([due + GRACE, *(later for later in self.dues if later > due)]))
+
+    def is_piled_up(self, now):
+        """rules.md: a pile of runs"""
+        last_end = max((start.end for start in self.starts if start.end < now), default=0)
+        return sum(last_end < start.time < now for start in self.starts) > PILE_MAX
 
     def is_excused(self, due):
         """rules.md: a pause"""
@@ -36,8 +73,9 @@ class JobRecord:
     def needs_alarm(self, now):
         if overlaps(self.pauses, now, now):
             return False
-        last = max((start for start in self.starts if start.time < now), default=Start(0, 0, False))
-        return last.failed or any(last.due < due < now - GRACE and not self.is_excused(due) for due in self.dues)
+        last = next((start for start in reversed(self.starts) if start.time < now), Start(0, 0))
+        overdue = any(last.due < due < now - GRACE and not self.is_excused(due) for due in self.dues)
+        return last.failed or overdue or self.is_piled_up(now)
 
 
 class Oracle:
@@ -46,15 +84,18 @@ class Oracle:
     def __init__(self, dues, hosts):
         self.jobs = {name: JobRecord(times) for name, times in dues.items()}
         self.downtimes = {host: [] for host in hosts}
-        self.outages, self.checks = [], []
+        self.defects = {host: [] for host in hosts}  # the periods in which a job fails there
+        self.outages = []  # only those that may cost a due time
+        self.passes = set()  # the minutes for which some host has completed one
+        self.checks = []
+        self.expects_hand_over = True
 
     def could_start(self, job, due):
-        """Whether some host had an undisturbed pass within the grace, and before the next due time."""
-        limit = min([due + GRACE, *(later for later in job.dues if later > due)])
-        for minute in range(due, limit, MINUTE):
+        """Whether some host had an undisturbed pass in time."""
+        for minute in job.period_of(due)[::MINUTE]:
             begin, end = minute - SKEW, minute + SKEW + PASS_SECONDS
             has_host = not all(overlaps(periods, begin, end) for periods in self.downtimes.values())
-            if has_host and not overlaps(self.outages + job.pauses, begin, end):
+            if has_host and not overlaps(self.outages + job.pauses + job.blocks, begin, end):
                 return not job.is_excused(due)
         return False
 
@@ -71,6 +112,60 @@ class Oracle:
             if start.due not in job.dues or not timely or paused:
                 yield f"unwanted start: {name} for {utc(start.due)} at {utc(start.time)}"
 
+    def outcome(self, name, due):
+        job = self.jobs[name]
+        period = job.period_of(due)
+        start = next((start for start in job.starts if start.due == due), None)
+        if start and start.status == 0 and start.end < math.inf:
+            return "done"
+        if start and start.shown:
+            return "shown"
+        if not start and overlaps(job.pauses, due, period[-1]):
+            return "paused"
+        if any(when in period for when in job.reports):
+            return "reported"
+        resumed = min((later.time for later in job.starts if later.due > due), default=math.inf)
+        if any(name in check.alarms and due < check.time <= resumed for check in self.checks):
+            return "alarmed"
+        return "silent failure" if start else self.kind_of_loss(job, period)
+
+    def kind_of_loss(self, job, period):
+        if self.passes.isdisjoint(period[::MINUTE]):
+            return "without a host"
+        last_pass = period.stop - MINUTE - SKEW
+        if any(start.quiet and start.due < period.start and max(start.time, last_pass) < start.end
+               for start in job.starts):
+            return "quiet overrun"
+        return "silent loss"
+
+    def work_faults(self, name, job):
+        for due in job.dues:
+            if (outcome := self.outcome(name, due)).startswith("silent"):
+                yield f"{outcome}: {name} for {utc(due)}"
+
+    def pile_faults(self, name, job):
+        """The pass that starts one run too many warns, or the next one."""
+        warnings = list(job.pile_warnings)
+        for start in job.starts:
+            if job.is_piled_up(start.time + 1) and not job.is_piled_up(start.time):
+                if timely := [when for when in warnings if 0 <= when - start.time < MINUTE + PASS_SECONDS]:
+                    warnings.remove(timely[0])
+                else:
+                    yield f"missing warning: {name} has piled up at {utc(start.time)}"
+        yield from (f"false warning: {name} at {utc(when)}" for when in warnings)
+
+    def has_sound_host(self, begin, end):
+        return any(not overlaps(self.outages + self.downtimes[host] + self.defects[host], begin, end)
+                   for host in self.downtimes)
+
+    def host_faults(self, name, job):
+        """rules.md: a failing host hands over"""
+        for index, last in enumerate(job.starts[FAILURES_MAX:]):
+            series = job.starts[index:index + FAILURES_MAX + 1]
+            stuck = all(start.failed and start.host == last.host for start in series)
+            if stuck and self.expects_hand_over and self.has_sound_host(series[0].time, last.time):
+                yield f"missing hand-over: {name} fails again on {last.host} at {utc(last.time)}"
+
     def alarm_faults(self):
         """Of a series of checks with the same fault, only the first is reported."""
         previous = set()
@@ -86,11 +181,13 @@ class Oracle:
 
     def faults(self):
         """Each begins with its kind and a colon."""
-        return [*(fault for name, job in self.jobs.items() for fault in self.start_faults(name, job)),
+        judges = (self.start_faults, self.work_faults, self.pile_faults, self.host_faults)
+        return [*(fault for judge in judges for name, job in self.jobs.items() for fault in judge(name, job)),
                 *self.alarm_faults()]
 
     def summary(self):
         starts = [start for job in self.jobs.values() for start in job.starts]
-        return (f"{sum(len(job.dues) for job in self.jobs.values())} due times, {len(starts)} starts, "
+        outcomes = collections.Counter(self.outcome(name, due) for name, job in self.jobs.items() for due in job.dues)
+        return (f"{outcomes.total()} due times {dict(outcomes)}, {len(starts)} starts, "
                 f"{sum(start.failed for start in starts)} failed; {len(self.checks)} checks, "
                 f"{sum(bool(check.alarms) for check in self.checks)} with an alarm")

@@ -5,6 +5,10 @@
  * tests/schedule/hosts.py.  It writes the seconds to the FIFO /run/asleep, and
  * continues when a byte arrives on /run/wake.  If $SLEEPSHIM_RETRIES is set,
  * that includes the pauses between attempts to connect.
+ *
+ * If $SLEEPSHIM_HANGING is set, the jobs find a path in it.  A job that hangs
+ * appends a byte there, and its processes then do not count as children.  A
+ * pass with only such jobs left writes -1, and goes on in real time.
  */
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -16,23 +20,33 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
-#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
 #define SECOND INT64_C(1000000000)
+#define RECOUNT_MS 5 /* no event announces that a job hangs */
 
 static pid_t simulated; /* its children keep the real time */
-static bool simulates_retries;
+static bool simulates_retries, detached;
+static char hanging_path[40];
+static int children_per_job = 1;
 static int64_t offset_ns; /* of CLOCK_BOOTTIME */
 
 __attribute__((constructor)) static void
 select_process(int argc, char **argv)
 {
-	for (int i = 1; i < argc; i++)
+	for (int i = 1; i < argc; i++) {
 		if (strcmp(argv[i], "--crontab") == 0)
 			simulated = getpid();
+		if (strcmp(argv[i], "--as-cron") == 0)
+			children_per_job = 2; /* with its collector */
+	}
 	simulates_retries = getenv("SLEEPSHIM_RETRIES") != NULL;
+	if (simulated == 0 || getenv("SLEEPSHIM_HANGING") == NULL)
+		return;
+	snprintf(
+	    hanging_path, sizeof(hanging_path), "/run/hanging.%d", simulated);
+	setenv("SLEEPSHIM_HANGING", hanging_path, 1);
 }
 
 static int64_t
@@ -59,15 +73,29 @@ clock_gettime(clockid_t clock_id, struct timespec *tp)
 	return 0;
 }
 
+static bool
+has_busy_children(void)
+{
+	FILE *list = fopen("/proc/thread-self/children", "re");
+	struct stat hanging = { 0 };
+	int children = 0, c;
+
+	if (list == NULL)
+		abort();
+	while ((c = getc(list)) != EOF)
+		children += c == ' ';
+	fclose(list);
+	(void)stat(hanging_path, &hanging);
+	return children > hanging.st_size * children_per_job;
+}
+
 /* children_wait() polls a pipe first, and a request polls a socket. */
 static bool
 is_sleep(const struct pollfd *fds, nfds_t count)
 {
 	struct stat first = { 0 };
-	siginfo_t child;
 
-	if (getpid() != simulated || count == 0 ||
-	    waitid(P_ALL, 0, &child, WEXITED | WNOHANG | WNOWAIT) == 0)
+	if (getpid() != simulated || detached || count == 0)
 		return false;
 	if (count == 1 || fstat(fds[0].fd, &first) == -1)
 		return simulates_retries;
@@ -75,17 +103,25 @@ is_sleep(const struct pollfd *fds, nfds_t count)
 }
 
 static void
+announce_sleep(int seconds)
+{
+	int asleep = open("/run/asleep", O_WRONLY | O_CLOEXEC);
+
+	if (asleep == -1 || dprintf(asleep, "%d\n", seconds) < 0)
+		abort();
+	close(asleep);
+}
+
+static void
 simulate_sleep(int seconds)
 {
 	int64_t end = real_ns() + offset_ns + seconds * SECOND;
-	int asleep = open("/run/asleep", O_WRONLY | O_CLOEXEC);
 	int wake = open("/run/wake", O_RDONLY | O_CLOEXEC);
 	char byte;
 
-	if (asleep == -1 || wake == -1 ||
-	    dprintf(asleep, "%d\n", seconds) < 0 || read(wake, &byte, 1) != 1)
+	announce_sleep(seconds);
+	if (wake == -1 || read(wake, &byte, 1) != 1)
 		abort();
-	close(asleep);
 	close(wake);
 	offset_ns = end - real_ns();
 }
@@ -101,12 +137,24 @@ real_poll(struct pollfd *fds, nfds_t count, int ms)
 int
 poll(struct pollfd *fds, nfds_t nfds, int timeout)
 {
+	int64_t end = real_ns() + timeout * (SECOND / 1000);
 	int ready = real_poll(fds, nfds, 0);
 
 	if (ready != 0 || timeout == 0)
 		return ready;
-	if (timeout < 0 || !is_sleep(fds, nfds))
+	if (!is_sleep(fds, nfds))
 		return real_poll(fds, nfds, timeout);
-	simulate_sleep((timeout - 1) / 1000 + 1);
-	return real_poll(fds, nfds, 0);
+	while (has_busy_children()) {
+		ready = real_poll(fds, nfds, RECOUNT_MS);
+		if (ready != 0 || (timeout > 0 && real_ns() >= end))
+			return ready;
+	}
+	if (timeout > 0) {
+		simulate_sleep((timeout - 1) / 1000 + 1);
+		return real_poll(fds, nfds, 0);
+	}
+	detached = access(hanging_path, F_OK) == 0;
+	if (detached)
+		announce_sleep(-1);
+	return real_poll(fds, nfds, timeout);
 }

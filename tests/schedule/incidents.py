@@ -1,0 +1,97 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+# suite: tier=full area=crontab,releases early limit=600 plain-only namespaces
+"""Single incidents of month.py, in which this build satisfies oracle.py and 1.4.0 does not.  Prints TAP.
+
+usage: incidents.py [--verbose] [PART OF A NAME]     (as root, or through tests/run)
+"""
+
+import dataclasses
+import os
+import sys
+
+sys.dont_write_bytecode = True
+sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+from cron import Day  # noqa: E402
+from hosts import NETFLOCK, RELEASES  # noqa: E402
+from model import MINUTE  # noqa: E402
+from month import Month  # noqa: E402
+from oracle import PILE_MAX  # noqa: E402
+from runner.tap import Tap  # noqa: E402
+
+FORMS = {"a": "cron", "b": "--loop"}
+at = Day("2025-01-15")
+
+
+class Incident(Month):
+    """The host ACTIVE begins with the crontab.  A subclass has a title, and the kinds of fault that 1.4.0 shows."""
+
+    jobs = {"tick": "0-8 12 * * *", "orders": "0-8 12 * * *"}
+    skews, as_cron = ((0, 0, 0),), True
+
+    def __init__(self, program, active):
+        self.program, self.active = program, active
+        super().__init__("UTC", at("11:00"), at("15:00"), seed=0)
+        for name, machine in self.hosts.items():
+            machine.host = dataclasses.replace(machine.host, as_cron=self.as_cron)
+            if name != active:
+                machine.kill()  # until the window begins
+
+
+class ShortOutages(Incident):
+    title, old_faults = "outages of 14 to 45 s lose nothing", {"missing start", "false complaint"}
+
+    def plan_incidents(self, window):
+        for begin, seconds in (("12:00", 14), ("12:02", 45), ("12:03:01", 45), ("12:04:45", 45), ("12:06:02", 30)):
+            self.add_outage(range(at(begin), at(begin) + seconds))
+
+
+class ToleratedStatus(Incident):
+    title, old_faults = "the table shows a tolerated status", {"silent failure"}
+
+    def plan_incidents(self, window):
+        self.add_failure(window, self.names, ["tick"])
+
+
+class BrokenHost(Incident):
+    title, old_faults = "a host that fails all jobs hands over", {"missing hand-over", "silent failure"}
+
+    def plan_incidents(self, window):
+        self.add_failure(window, self.active, self.jobs)
+
+
+class BrokenJob(Incident):
+    title, old_faults = "a host that fails one job hands over", {"missing hand-over"}
+    as_cron = False
+
+    def plan_incidents(self, window):
+        self.add_failure(window, self.active, ["tick"])
+
+
+class PileUp(Incident):
+    title, old_faults = "only more than 60 hanging runs raise an alarm", {"missing alarm", "missing warning"}
+    jobs = {"tick": "* 12,13 * * *"}
+
+    def plan_incidents(self, window):
+        self.add_hang(range(at("12:02"), at("12:02") + (PILE_MAX + 5) * MINUTE), "tick")
+
+
+def play(kind, program, active):
+    with kind(program, active) as incident:
+        return incident.play()
+
+
+def main(words):
+    tap, part = Tap(timed=True, limit=20), " ".join(word for word in words if word != "--verbose")
+    for kind in (kind for kind in Incident.__subclasses__() if part in kind.title):
+        for active, form in FORMS.items():
+            faults = play(kind, NETFLOCK, active)
+            tap.check(not faults, f"{kind.title}, with {form} on the active host", faults)
+        faults = play(kind, RELEASES["1.4.0"], "a")
+        tap.check({fault.split(":")[0] for fault in faults} == kind.old_faults,
+                  f"the control: 1.4.0 fails that with {' and '.join(sorted(kind.old_faults))}", faults)
+    return tap.finish()
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

@@ -84,7 +84,7 @@ is_label(struct span text)
 		"stopped", "suspended", "temporarily", "unused" };
 	struct span rest, first = span_until(skip(text, LABEL_SEPARATORS),
 			      LABEL_SEPARATORS, &rest);
-	bool in_capitals = true;
+	bool in_capitals = skip(text, "#" LINE_BLANKS).len > 0;
 
 	for (size_t i = 0; i < sizeof(labels) / sizeof(*labels); i++)
 		if (span_is_like(first, labels[i]))

@@ -39,7 +39,8 @@ local function find(key, starting)
   local ended, size, oldest = last_end(job, runs), starting, math.huge
   for _, run in ipairs(runs) do
     -- A fence is the time of its grant, in microseconds.
-    if run.fence / 1000 > ended then size, oldest = size + 1, math.min(oldest, run.fence + 0) end
+    local counts = run.fence / 1000 > ended and run.state ~= record.RESET
+    if counts then size, oldest = size + 1, math.min(oldest, run.fence + 0) end
   end
   if size > MAX_RUNS then return size, oldest end
 end

@@ -67,6 +67,11 @@ static const struct standby_case {
 	    .ahead_ms = 30000,
 	    .waited_ms = 36000,
 	    .role = ROLE_WAIT },
+	{ .failures = 3,
+	    .ahead_ms = 30000,
+	    .claimed = true,
+	    .waited_ms = 37000,
+	    .role = ROLE_WAIT },
 };
 
 static void
@@ -97,8 +102,10 @@ a_standby_waits_for_the_head_start_if_something_is_due(void **state)
 			.due = !row->idle,
 			.after_outage = row->after_outage,
 			.waited_ms = row->waited_ms };
+		struct role role = role_decide(&facts);
 
-		assert_int_equal(role_decide(&facts).kind, row->role);
+		assert_int_equal(role.kind, row->role);
+		assert_true(row->waited_ms + role.wait_ms < MINUTE);
 	}
 }
 

@@ -109,6 +109,7 @@ role_decide(const struct role_facts *f)
 		return (struct role){ .kind = ROLE_STANDBY };
 	if (left <= 0)
 		return (struct role){ .kind = ROLE_TAKE_OVER };
+	left = deadline_min(left, WAIT_MAX_MS - f->waited_ms);
 	return (struct role){ ROLE_WAIT, deadline_min(poll, left) };
 }
 

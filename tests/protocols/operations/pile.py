@@ -84,9 +84,9 @@ def _(w):
     equal([size(w), warning(w)], [0, 0])
 
 
-@test('pile: a retired job has none, and its warning is forgotten')
+@test('pile: it outlasts the schedule while its runs go on, but retiring forgets the warning')
 def _(w):
     start(w, 61)
     equal([size(w), warning(w)], [61, 62])
     w.party('operator').call('reset', '', '', '', 0, '', '', 1)
-    equal([size(w), w.do('EXISTS', key_of('a') + ':freed:#pile')], [0, 0])
+    equal([size(w), w.do('EXISTS', key_of('a') + ':freed:#pile')], [61, 0])

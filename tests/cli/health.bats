@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=operator sanitized
+# suite: tier=full area=operator
 # The summary of a job, status --all and status --max-age.  The tests move the server's clock instead of waiting.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086
 load common

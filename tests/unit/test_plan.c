@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=supervisor sanitized limit=60 */
+/* suite: tier=quick area=supervisor limit=60 */
 /*
  * The supervisor's plan in simulated time, for every kind of job.  In plan/:
  *

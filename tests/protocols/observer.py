@@ -152,8 +152,10 @@ class Observer:
             # It came late, and the server cannot know.
             self.over.pop(id, None)
         if op == 'release':
-            if len(words) > 5 and word == 'ok' and not reply[1] \
-                    and id not in self.over:
+            # After a loss, the server takes a late copy for the first release.
+            is_new = id not in self.over or any(
+                t >= self.over[id] for t in self.losses[c.names[0]])
+            if len(words) > 5 and word == 'ok' and not reply[1] and is_new:
                 self.successes[c.names[0]].append(
                     (self.sim.now - words[6], self.sim.now))
             self.over[id] = self.sim.now

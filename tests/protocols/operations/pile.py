@@ -84,6 +84,15 @@ def _(w):
     equal([size(w), warning(w)], [0, 0])
 
 
+@test('pile: a run that a reset is stopping does not count')
+def _(w):
+    runs = start(w, 62)
+    w.reset(runs[0].id)
+    equal(size(w), 61)
+    w.reset(runs[1].id)
+    equal(size(w), 0)
+
+
 @test('pile: it outlasts the schedule while its runs go on, but retiring forgets the warning')
 def _(w):
     start(w, 61)

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "crontab/handover.h"
 
-#include <stdlib.h>
-
 #include "base/message.h"
 #include "crontab/plan/role.h"
 
@@ -13,22 +11,15 @@ static bool
 runs_nothing(struct client *client)
 {
 	struct lines *names = &client->roster.names;
-	struct roster_job *jobs;
+	struct text running = { 0 };
 	bool idle;
 
 	if (!client_notify(client,
 		(struct roster_request){ .operation = ROSTER_READ_NAMES }))
 		return false;
-	jobs = calloc(names->count + 1, sizeof(*jobs));
-	if (jobs == NULL)
-		return false;
-	for (size_t i = 0; i < names->count; i++)
-		jobs[i] = (struct roster_job){ .name = names->all[i],
-			.action = ROSTER_RUNNING };
-	idle = client_enlist(client, jobs, names->count);
-	for (size_t i = 0; i < names->count; i++)
-		idle &= jobs[i].state == ROSTER_DONE;
-	free(jobs);
+	idle = client_select(client, ROSTER_RUNNING, names, &running) &&
+	       running.len == 0;
+	text_free(&running);
 	lines_free(names);
 	return idle;
 }

@@ -122,7 +122,7 @@ MUTANTS = [
     ("crontab: a labelled job passes its comment on", "crontab/parse/crontab.c", "read_comment",
      "comment_is_labelled_job(line)", "false", ["unit/test_crontab"]),
     ("crontab: a host hands over while its job runs", "crontab/handover.c", "runs_nothing",
-     "== ROSTER_DONE", "!= ROSTER_UNKNOWN", ["cli/crontab_hosts: while one of its jobs runs"]),
+     "running.len == 0", "true", ["cli/crontab_hosts: while one of its jobs runs"]),
     ("crontab: an edit transfers no state", "crontab/server/edit.c", "edit_apply",
      "transfer(&e, ROSTER_IMPORT);", "", ["cli/crontab_hosts: edits and rollbacks"]),
     ("crontab: an edit does not wait for a running counterpart", "crontab/server/edit.c", "transfer",

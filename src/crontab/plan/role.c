@@ -5,7 +5,7 @@
 
 #include "base/deadline.h"
 
-#define FAILURES_MAX 3
+#define FAILURES_MAX 3 /* as LIMIT in streaks.lua */
 #define FIRST_POLL_MS 250
 #define DEFERENCE_MS 2000 /* of a failing host to the other standbys */
 #define SKEW_MAX_MS 40000 /* that a failing host waits for */

@@ -2,6 +2,7 @@
 #include "crontab/server/client.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "crontab/plan/host.h"
 #include "redis/session/session.h"
@@ -180,6 +181,26 @@ client_enlist(struct client *client, struct roster_job *jobs, size_t count)
 	return open_server(client) && may_answer(client) &&
 	       record(
 		   client, operator_enlist(&client->server, &requests, &f), &f);
+}
+
+bool
+client_select(struct client *client, enum roster_action action,
+    const struct lines *names, struct text *out)
+{
+	struct roster_job *jobs = calloc(names->count + 1, sizeof(*jobs));
+	bool answered;
+
+	if (jobs == NULL)
+		return client_lacks_memory(client);
+	for (size_t i = 0; i < names->count; i++)
+		jobs[i] = (struct roster_job){ .name = names->all[i],
+			.action = action };
+	answered = client_enlist(client, jobs, names->count);
+	for (size_t i = 0; i < names->count; i++)
+		if (jobs[i].state != ROSTER_DONE)
+			text_format(out, "%s\n", jobs[i].name);
+	free(jobs);
+	return out->failed ? client_lacks_memory(client) : answered;
 }
 
 void

@@ -4,6 +4,7 @@
 
 local fields = require('crontab/fields')
 
+-- LIMIT is FAILURES_MAX of crontab/plan/role.c, since a hand-over marks its host as failing with that count.
 local streaks = {LIMIT = 3}
 local TRIED_MAX, MARK_BYTES = 8, 9
 

@@ -90,7 +90,7 @@ refuse() {
 @test "a job that needs no server is neither delayed nor repeated" {
 	each_minute "$(entry anyway '* * * * *' '--if-unreachable run')"
 	offline
-	wait_for_line "$STARTS" anyway
+	PATIENCE=30 wait_for_line "$STARTS" anyway # the pass and the run each take the connect timeout
 	connect
 	finish
 	assert_status 0

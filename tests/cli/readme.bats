@@ -70,6 +70,19 @@ install_with() { env -u MAKEFLAGS -u VARIANT make -s -C "$HERE" -o build/netfloc
 	assert_notes 'rsync -a /srv backup:'
 }
 
+@test "cron-line: the first host runs the whole job under the lock, and the next one skips it" {
+	local text
+	stub backup 'netflock status -q nightly'
+	# Once a year, so that the two calls do not straddle a due time.
+	text=$(here "$(readme_example cron-line)" | sed 's/15 3 \* \* \*/15 3 1 1 */g')
+	for _ in first second; do
+		as_cron "$text"
+		assert_status 0
+		assert_silent
+	done
+	assert_notes 'backup --full'
+}
+
 @test "crontab: it runs a job of the file, which then passes the check" {
 	stub sync-orders
 	echo '* * * * * sync-orders' >"$STUBS/shop.cron"

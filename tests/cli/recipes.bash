@@ -33,7 +33,7 @@ unnamed_commands() {
 # The command of a block that also shows its output.
 prompted() { sed -n 's/^\$ //p' <<<"$1"; }
 # Of a table of "status --all": the heading, and each job's name, state, last result, health and schedule.
-job_table() { sed -E '1 { s/ +/ /g; b }; s/^([^ ]+) +([a-z]+) +([^ ]+) .* (ok|failed|overdue) .*  ([^(]+) \(.*/\1 \2 \3 \4 \5/'; }
+job_table() { sed -E '1 { s/ +/ /g; b }; s/^([^ ]+) +([a-z]+) +([^ ]+( [0-9]+)?) .* (ok|failed|overdue) .*  ([^(]+) \(.*/\1 \2 \3 \5 \6/'; }
 at() { step $((((($1 * 24 + $2) * 60 + $3) * 60 + ${4:-0} - (EPOCHSECONDS - BEGAN)) * 1000)); }
 use_calendar() {
 	needs_glibc

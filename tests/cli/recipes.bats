@@ -510,14 +510,13 @@ pass_at() { at "$@" && as_cron "$(here "$(readme_example crontab)")"; }
 	assert_equal "$(netflock history -q --output shop/backup)" dumped
 }
 
-@test "crontab: the README's table of job health has the columns and the words that status prints" {
-	local text name
+@test "crontab: the README's file gives its table of job health" {
+	local text
 	text=$(readme_example health)
-	use_shop "$(sed -E '1,2d; s|^shop/([a-z]+) .*  ([^ ]+( [^ ]+){4}) \(.*|# netflock: \1\n\2 \1|' <<<"$text")"
-	for name in backup orders report; do stub "$name"; done
+	use_shop "$(readme_example crontab-file | sed "s|/srv/shared|$STUBS|")"
+	stub reindex 'exit 1'
 	pass_at 1 3 15
-	pass_at 1 6 0
-	stub backup 'exit 3'
+	stub dump 'exit 3'
 	pass_at 2 3 15
 	pass_at 2 6 30
 	at 2 6 32

@@ -11,6 +11,7 @@
 #include "cmd/output.h"
 #include "cmd/print.h"
 #include "cmd/query.h"
+#include "cmd/suggest.h"
 #include "cmd/target.h"
 #include "lock/operator.h"
 #include "options/options.h"
@@ -46,6 +47,7 @@ struct list {
 	int64_t cut;	/* up to when runs that would pass are missing; or -1 */
 	size_t older;	/* failures that only --failed shows */
 	bool no_memory;
+	bool has_runs; /* the NAME has some, whatever the filter */
 };
 
 /* ------------------------------------------------------------------ */
@@ -124,6 +126,7 @@ add_runs(void *arg, const char *name, struct snapshot_runs *runs)
 		snapshot_runs_free(runs);
 		return !l->no_memory;
 	}
+	l->has_runs |= runs->count > 0 || runs->cut >= 0;
 	memcpy(s->name, name, len + 1);
 	s->runs = *runs;
 	s->used = 1; /* by this loop, so that prune() does not free it */
@@ -363,6 +366,7 @@ gather(struct list *l, struct operator *server)
 		    target_is_crontab_instead(server, l->name, &f)
 		    ? gather_crontab(l, server) : cmd_fail(l->name, &f);
 	if (runs.bad_key.len > 0 || l->output) {
+		l->has_runs = runs.count > 0;
 		status = runs.bad_key.len == 0
 			     ? output_print(l->name, l->filter.failed, &runs)
 			     : cmd_refuse_key(l->name, runs.bad_key,
@@ -371,10 +375,8 @@ gather(struct list *l, struct operator *server)
 		return status;
 	}
 	if (runs.count > 0 || !cmd_is_glob(l->name)) {
-		bool has_run = runs.count > 0 || runs.cut >= 0;
-
 		add_runs(l, l->name, &runs);
-		return has_run ? STATUS_OK : gather_crontab(l, server);
+		return l->has_runs ? STATUS_OK : gather_crontab(l, server);
 	}
 	/* Only if no lock is called "a*" this is a pattern. */
 	snapshot_runs_free(&runs);
@@ -392,6 +394,7 @@ cmd_history(const struct options *o)
 			.since_ms = options_number(o, OPTION_SINCE) },
 		.output = options_flag(o, OPTION_OUTPUT),
 		.name = query.name_count > 0 ? query.names[0] : NULL };
+	struct suggest unknown = { .wants_runs = true };
 	struct operator server;
 	int status;
 
@@ -402,6 +405,10 @@ cmd_history(const struct options *o)
 		status = (l.name != NULL ? gather : gather_all)(&l, &server);
 	if (status == STATUS_OK && !l.output)
 		status = show(&l);
+	if (status == STATUS_OK && query.name_count > 0 && !l.has_runs &&
+	    l.crontab_glob.len == 0)
+		suggest_note(&unknown, query.names[0]);
+	suggest_finish(&unknown, &server, &query);
 	operator_close(&server);
 	text_free(&l.crontab_glob);
 	while (l.count > 0)

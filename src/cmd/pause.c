@@ -11,6 +11,7 @@
 #include "cmd/selection.h"
 #include "cmd/status/health.h"
 #include "cmd/status/view.h"
+#include "cmd/suggest.h"
 #include "cmd/target.h"
 #include "lock/roster.h"
 #include "options/options.h"
@@ -20,6 +21,7 @@ struct pausing {
 	size_t selected; /* the jobs after these come from rosters */
 	struct operator_pause request;
 	struct text out;
+	struct suggest unknown;
 	int status;	  /* the worst so far */
 	bool server_lost; /* further requests would only wait in vain */
 };
@@ -130,6 +132,7 @@ pause_name(struct pausing *p, size_t index)
 		return cmd_fail(name, &f);
 	message_error(name, "no scheduled job matches (netflock status "
 			    "--all lists the jobs)");
+	suggest_note(&p->unknown, name);
 	return CMD_NO;
 }
 
@@ -184,6 +187,7 @@ cmd_pause(const struct options *o)
 		status = selection_find(&p.jobs, &query);
 	if (status == STATUS_OK)
 		status = pause_all(&p, query.quiet);
+	suggest_finish(&p.unknown, &server, &query);
 	selection_free(&p.jobs);
 	operator_close(&server);
 	return status;

@@ -9,6 +9,7 @@
 #include "cmd/revoke.h"
 #include "cmd/selection.h"
 #include "cmd/status/view.h"
+#include "cmd/suggest.h"
 #include "options/options.h"
 
 static bool
@@ -24,6 +25,7 @@ struct reset {
 	bool retire;
 	const char *const *names; /* the operands, or the matching jobs */
 	size_t name_count;
+	struct suggest unknown;
 };
 
 /* Returns the exit status for this name; F has it, too, if the server failed. */
@@ -53,6 +55,8 @@ reset_name(struct reset *reset, const char *name, struct failure *f)
 		    ": reset together with another lock of its holder\n");
 	} else if (r->taken == 0 && r->sent_home == 0 && !reset->retire) {
 		status = CMD_NO;
+		if (snapshot_state(&lock) == SNAPSHOT_FREE && r->gone == 0)
+			suggest_note(&reset->unknown, name);
 		if (r->query->token != NULL && snapshot_has_anonymous(&lock))
 			status = cmd_refuse_untold(name);
 		else if (r->gone == 0 && r->query->token != NULL)
@@ -84,6 +88,7 @@ retire_name(struct reset *reset, const char *name, struct failure *f)
 		return f->status;
 	if (removal.count == 0) {
 		message_error(name, "no such job is known");
+		suggest_note(&reset->unknown, name);
 		return CMD_NO;
 	}
 	PRINT(&r->out, AS_TEXT(name), ": retired\n");
@@ -151,6 +156,7 @@ cmd_reset(const struct options *o)
 	/* After the wait, since the stopped run would be recorded again. */
 	if (status == STATUS_OK && reset.retire)
 		status = each_name(&reset, retire_name, &f);
+	suggest_finish(&reset.unknown, &r->server, &query);
 	selection_free(&jobs);
 	revoke_end(r);
 	return status;

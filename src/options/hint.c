@@ -6,12 +6,20 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <unistd.h>
 
 #include "base/search.h"
 #include "base/span.h"
 #include "options/inner.h"
 
 #define NEAR_LONGEST 32
+#define NAME_SHORTEST 4 /* shorter names are one slip away from too many */
+
+bool
+options_hint_on_terminal(void)
+{
+	return isatty(STDOUT_FILENO) && isatty(STDERR_FILENO);
+}
 
 static int
 least(int a, int b, int c)
@@ -55,6 +63,21 @@ slips(const char *a, size_t a_len, const char *b, size_t b_len)
 		}
 	}
 	return d[a_len][b_len];
+}
+
+bool
+options_hint_is_mistyped(const char *typed, const char *name)
+{
+	size_t same = 0, len = strlen(name);
+
+	while (typed[same] != '\0' && is_same(typed[same], name[same]))
+		same++;
+	/* "db1" and "db2" are two locks. */
+	if (len < NAME_SHORTEST || isdigit((unsigned char)typed[same]) ||
+	    isdigit((unsigned char)name[same]))
+		return false;
+	return slips(typed + same, strlen(typed + same), name + same,
+		   len - same) <= 1;
 }
 
 /* Whether the comma-separated LIST has WORD, in any letter case. */

@@ -13,6 +13,14 @@
 struct options;
 struct options_form;
 
+/*
+ * Whether a person reads both stdout and stderr.  Scripts and cron may depend on
+ * the output and the status, so they do not get the hints that ask for this.
+ */
+bool options_hint_on_terminal(void);
+/* Whether TYPED may be a typing error for the lock NAME. */
+bool options_hint_is_mistyped(const char *typed, const char *name);
+
 /* How a run was written. */
 struct options_typed {
 	const char *name;

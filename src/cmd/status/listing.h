@@ -21,6 +21,7 @@ struct listing_format;
 struct query;
 struct scope;
 struct status_mode;
+struct suggest;
 struct view;
 
 struct listing {
@@ -30,6 +31,7 @@ struct listing {
 	size_t width; /* of a line */
 	/* Unless 0, print nothing, and leave this many rows in "out". */
 	size_t rows_max;
+	struct suggest *unknown; /* gets the names without a lock; or NULL */
 
 	/* The result. */
 	struct text out;

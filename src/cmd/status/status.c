@@ -7,6 +7,7 @@
 #include "cmd/query.h"
 #include "cmd/status/listing.h"
 #include "cmd/status/scope.h"
+#include "cmd/suggest.h"
 #include "lock/operator.h"
 #include "options/options.h"
 
@@ -33,7 +34,9 @@ list_once(struct operator *server, const struct query *q,
     const struct status_mode *mode)
 {
 	struct failure f = { .status = STATUS_INTERNAL };
+	struct suggest unknown = { 0 };
 	struct listing l = { .query = q, .mode = mode,
+		.unknown = mode->names_only || mode->prometheus ? NULL : &unknown,
 		.width = print_width(q->caller) };
 	size_t skipped[OPERATOR_SKIPS] = { 0 };
 
@@ -41,6 +44,7 @@ list_once(struct operator *server, const struct query *q,
 		l.status = cmd_fail(NULL, &f);
 	else
 		cmd_warn_skipped(skipped);
+	suggest_finish(&unknown, server, q);
 	text_free(&l.out);
 	if (l.status > STATUS_OK)
 		return l.status;

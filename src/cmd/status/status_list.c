@@ -14,6 +14,7 @@
 #include "cmd/status/listing.h"
 #include "cmd/status/scope.h"
 #include "cmd/status/view.h"
+#include "cmd/suggest.h"
 #include "cmd/target.h"
 #include "lock/backend.h"
 #include "lock/operator.h"
@@ -264,6 +265,8 @@ list_literal(struct status_list *l, const struct view *v, struct failure *f)
 		result = l->of_jobs ? list_crontab_jobs(l, &roster, f)
 				    : show_crontab(l, v, &roster, f);
 	} else if (result != RESULT_INTERRUPTED) {
+		if (view_is_unknown(v))
+			suggest_note(l->out->unknown, v->lock->name);
 		add_named(l, v);
 		result = RESULT_OK;
 	}
@@ -344,10 +347,12 @@ list_names(struct status_list *l, struct failure *f)
 	for (size_t i = 0; i < l->glob_count && result == RESULT_OK; i++) {
 		const struct status_glob *glob = &l->globs[i];
 
-		if (!glob->matched && cmd_is_surely_glob(glob->text))
+		if (!glob->matched && cmd_is_surely_glob(glob->text)) {
 			listing_no_match(l->out, glob->text);
-		else if (!glob->matched)
+			suggest_note(l->out->unknown, glob->text);
+		} else if (!glob->matched) {
 			result = list_name(l, glob->text, false, f);
+		}
 	}
 	return result;
 }
@@ -377,6 +382,8 @@ status_list_print(struct operator* server, struct listing *out,
 	if (result == RESULT_OK && scope_is_check(scope) && l.matched == 0 &&
 	    (q->match != NULL || q->name_count == 0))
 		listing_no_match(out, q->match);
+	if (result == RESULT_OK && q->match != NULL && l.matched == 0)
+		suggest_note(out->unknown, q->match);
 	if (result == RESULT_OK && q->name_count == 0 && q->match == NULL)
 		point_to_idle_jobs(&l);
 	listing_end(out, result == RESULT_OK);

@@ -1,0 +1,215 @@
+/* SPDX-License-Identifier: MIT */
+#include "cmd/suggest.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/message.h"
+#include "base/span.h"
+#include "cmd/candidates.h"
+#include "cmd/lookup.h"
+#include "cmd/query.h"
+#include "cmd/status/crontabs.h"
+#include "cmd/status/view.h"
+#include "cmd/target.h"
+#include "lock/backend.h"
+#include "lock/operator.h"
+#include "options/hint.h"
+
+#define MATCH_MAX 64 /* bytes of a name that narrow a walk */
+
+struct search {
+	const struct lookup *lookup;
+	struct candidates candidates;
+	bool is_job; /* the typed name itself */
+};
+
+void
+suggest_note(struct suggest *s, const char *name)
+{
+	if (s != NULL)
+		text_add(&s->names, name, strlen(name) + 1);
+}
+
+/* The name that a descriptor of PATH has.  The file may be on another host. */
+static const char *
+resolve(const char *path, char dst[static PATH_MAX])
+{
+	char directory[LIMIT_NAME + 1];
+	struct span file;
+	struct span parent = span_before_last(span_of(path), '/', &file);
+	size_t len;
+
+	if (realpath(path, dst) != NULL)
+		return dst;
+	snprintf(directory, sizeof(directory), "%.*s", SPAN_ARGS(parent));
+	if (realpath(directory, dst) == NULL)
+		return NULL;
+	len = strlen(dst);
+	snprintf(dst + len, PATH_MAX - len, "/%.*s", SPAN_ARGS(file));
+	return dst;
+}
+
+static bool
+is_lock(const struct view *v)
+{
+	const struct snapshot *lock = v->lock;
+	bool holds_data = lock->holder_count > 0 && lock->holders[0].data;
+
+	return !view_is_unknown(v) && !lock->foreign && !holds_data &&
+	       lock->bad_key.len == 0;
+}
+
+static void
+add_candidate(void *search, const struct view *v)
+{
+	struct search *s = search;
+
+	if (is_lock(v))
+		candidates_add(&s->candidates, v->lock->name,
+		    snapshot_state(v->lock) != SNAPSHOT_FREE);
+}
+
+static void
+learn_typed(void *search, const struct view *v)
+{
+	struct search *s = search;
+
+	s->candidates.is_known = is_lock(v);
+	s->is_job = v->is_job;
+}
+
+static void
+inspect(struct search *s, const char *name,
+    void (*take)(void *search, const struct view *v))
+{
+	struct operator* server = s->lookup->server;
+	const struct lock_backend *backend = server->backend;
+	struct failure ignored;
+	struct snapshot lock;
+	struct view v;
+
+	if (strlen(name) > LIMIT_NAME ||
+	    (backend->unfit != NULL && backend->unfit(name) != NULL) ||
+	    operator_inspect(server, name, 0, &lock, &ignored) != RESULT_OK)
+		return;
+	v = view_of(&lock);
+	take(s, &v);
+	snapshot_free(&lock);
+}
+
+static void
+search_crontab(struct search *s)
+{
+	const struct crontabs_visitor visitor = {
+		.job = add_candidate, .draining = add_candidate, .arg = s
+	};
+	struct operator* server = s->lookup->server;
+	struct roster roster = { .name = s->candidates.typed };
+	struct failure ignored;
+
+	if (strlen(roster.name) < LIMIT_NAME &&
+	    crontabs_read(server, ROSTER_READ_NAMES, &roster, &ignored) ==
+		RESULT_OK)
+		(void)crontabs_each_job(server, &roster, &visitor, &ignored);
+	roster_free(&roster);
+}
+
+static bool
+found(void *search, const struct snapshot *lock)
+{
+	struct search *s = search;
+	struct view v = view_of(lock);
+	char crontab[LIMIT_NAME + 1];
+
+	if (target_may_be_roster(lock) && !is_lock(&v)) {
+		snprintf(crontab, sizeof(crontab), "%.*s",
+		    (int)lock->name_len - 1, lock->name);
+		candidates_add(&s->candidates, crontab, false);
+	} else {
+		add_candidate(s, &v);
+	}
+	return lookup_has_time(s->lookup);
+}
+
+/* Where any key may be a lock, only those with the last part are read. */
+static void
+search_all(struct search *s)
+{
+	char match[MATCH_MAX + sizeof("**")];
+	struct operator_walk walk = {
+		.exact = true, .match = match, .found = found, .arg = s
+	};
+	struct failure ignored;
+	struct span last;
+
+	span_before_last(
+	    span_trim_end(span_of(s->candidates.typed), "/"), '/', &last);
+	snprintf(match, sizeof(match), "*%.*s*",
+	    last.len < MATCH_MAX ? (int)last.len : MATCH_MAX, last.at);
+	(void)operator_list(s->lookup->server, &walk, &ignored);
+}
+
+/* The walk comes last: it needs permission to SCAN, and can take long. */
+static void
+gather(struct search *s)
+{
+	const struct candidates *c = &s->candidates;
+
+	inspect(s, c->typed, learn_typed);
+	if (c->resolved != NULL)
+		inspect(s, c->resolved, add_candidate);
+	if (c->count == 0)
+		search_crontab(s);
+	if (c->count == 0)
+		search_all(s);
+}
+
+/* The server may have forgotten a descriptor's lock, but its name is a path. */
+static bool
+records_no_runs(const struct search *s)
+{
+	return !s->is_job &&
+	       (s->candidates.is_known || s->candidates.typed[0] == '/');
+}
+
+static void
+answer(const struct suggest *request, const struct lookup *lookup,
+    const char *name)
+{
+	char path[PATH_MAX];
+	struct search s = { .lookup = lookup,
+		.candidates = {
+		    .typed = name, .resolved = resolve(name, path) } };
+	struct text meant = { 0 };
+
+	gather(&s);
+	candidates_describe(&s.candidates, &meant);
+	if (meant.len > 0 && !meant.failed)
+		message_say(
+		    MESSAGE_WARNING, name, "did you mean %s?", meant.data);
+	if (request->wants_runs && records_no_runs(&s))
+		message_say(MESSAGE_WARNING, name,
+		    "a lock of a descriptor, of flock or of acquire has no "
+		    "runs; only 'netflock NAME COMMAND' records them");
+	text_free(&meant);
+}
+
+void
+suggest_finish(
+    struct suggest *s, struct operator* server, const struct query *q)
+{
+	const struct text *names = &s->names;
+	struct lookup lookup;
+
+	if (names->len > 0 && !names->failed && !q->json && message_plain() &&
+	    options_hint_on_terminal() && lookup_begin(&lookup, server)) {
+		for (size_t at = 0; at < names->len && lookup_has_time(&lookup);
+		     at += strlen(names->data + at) + 1)
+			answer(s, &lookup, names->data + at);
+		lookup_end(&lookup);
+	}
+	text_free(&s->names);
+}

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cmd/guess.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "base/failure.h"
@@ -27,27 +28,58 @@ is_other_lock(const struct job *job, const char *name)
 	       (backend->unfit == NULL || backend->unfit(name) == NULL);
 }
 
+/* A scheduled call, or one that a job makes, was not typed just now. */
+static bool
+is_typed_by_hand(const struct job_spec *spec)
+{
+	return spec->lock.schedule == NULL && spec->caller.chain[0] == '\0' &&
+	       options_hint_on_terminal();
+}
+
+/* The lock that shows a run to be a guess, as in "the lock 'x' is held". */
+struct evidence {
+	char name[LIMIT_NAME + 1];
+	const char *before, *after;
+};
+
+static bool
+find_evidence(struct job *job, const char *command, struct evidence *e)
+{
+	enum result result = probe_lock(job, command);
+
+	if (result == RESULT_BUSY) {
+		*e = (struct evidence){ .before = "the lock ",
+			.after = "is held" };
+		snprintf(e->name, sizeof(e->name), "%s", command);
+		return true;
+	}
+	*e = (struct evidence){ .before = "", .after = "is scheduled" };
+	return result == RESULT_OK && is_typed_by_hand(job->spec) &&
+	       probe_find_scheduled(job->spec, command, e->name);
+}
+
 bool
 guess_refuses(
     struct job *job, const struct options_typed *typed, struct failure *f)
 {
 	const char *meant = options_hint_guess(typed);
 	const struct options_form *form;
-	const char *name = typed->argv[0];
 	struct message_facts facts = job_facts(job, STATUS_USAGE);
+	struct evidence e;
 	bool takes_name;
 
-	if (meant == NULL || !is_other_lock(job, name) ||
-	    probe_lock(job, name) != RESULT_BUSY)
+	if (meant == NULL || !is_other_lock(job, typed->argv[0]) ||
+	    !find_evidence(job, typed->argv[0], &e))
 		return false;
 	form = options_form_of_word(typed->forms, meant);
 	takes_name =
 	    form != NULL ? form->most > 0 : strcmp(meant, "--version") != 0;
 	failure_set(f, STATUS_USAGE,
-	    "not a subcommand, and the lock '%.200s' is held (did you mean "
+	    "not a subcommand, and %s'%.200s' %s (did you mean "
 	    "'netflock %s%s%.200s'?); to run it under this name, put -- before "
 	    "it",
-	    name, meant, takes_name ? " " : "", takes_name ? name : "");
+	    e.before, e.name, e.after, meant, takes_name ? " " : "",
+	    takes_name ? e.name : "");
 	/* Like other usage errors, this is printed even with -q. */
 	message_tell(MESSAGE_ALWAYS, typed->name, &facts, "%s", f->text);
 	return true;

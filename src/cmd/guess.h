@@ -2,7 +2,8 @@
 /*
  * "netflock stop backup" is valid: it runs "backup" under the lock "stop".  If
  * the lock "backup" is held, the user almost certainly guessed a subcommand,
- * and the run would start a second copy of the job.
+ * and the run would start a second copy of the job.  On a terminal, the same is
+ * assumed if "backup" is a scheduled job or a crontab.
  */
 #ifndef GUESS_H
 #define GUESS_H

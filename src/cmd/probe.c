@@ -2,10 +2,12 @@
 #include "cmd/probe.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "base/deadline.h"
 #include "base/failure.h"
 #include "base/token.h"
+#include "cmd/lookup.h"
 #include "lock/backend.h"
 #include "lock/operator.h"
 #include "lock/roster.h"
@@ -109,14 +111,15 @@ probe_lock(struct job *job, const char *name)
 	return RESULT_FAILED;
 }
 
-/* Open SERVER, and look for the job's schedule.  Close it in any case. */
+/* Open SERVER, and look for the schedule of NAME.  Close it in any case. */
 static enum presence
-find_schedule(const struct job_spec *spec, struct operator* server)
+find_schedule(
+    const struct job_spec *spec, const char *name, struct operator* server)
 {
 	const struct job_budget budget = { .wait_ms = spec->waiting.wait_ms,
 		.connect_ms = spec->server.connect_ms };
 	const struct probe p = { .spec = spec,
-		.name = spec->lock.name,
+		.name = name,
 		.limit_ms = job_contact_ms(&budget) / SHARE,
 		.interrupt_fd = -1,
 		.summary = true };
@@ -147,7 +150,7 @@ bool
 probe_is_unscheduled(const struct job_spec *spec, struct roster *roster)
 {
 	struct operator server;
-	enum presence schedule = find_schedule(spec, &server);
+	enum presence schedule = find_schedule(spec, spec->lock.name, &server);
 
 	if (schedule == PRESENT)
 		(void)find_roster(&server, roster);
@@ -161,7 +164,7 @@ probe_is_job_of(const struct job_spec *spec, const char *crontab)
 	struct roster parent = { .name = crontab };
 	struct roster own = { .name = spec->lock.name };
 	struct operator server;
-	bool is_job = find_schedule(spec, &server) == PRESENT &&
+	bool is_job = find_schedule(spec, spec->lock.name, &server) == PRESENT &&
 		      find_roster(&server, &parent) == PRESENT &&
 		      find_roster(&server, &own) == ABSENT;
 
@@ -169,4 +172,58 @@ probe_is_job_of(const struct job_spec *spec, const char *crontab)
 	roster_free(&own);
 	roster_free(&parent);
 	return is_job;
+}
+
+/* The search for CRONTAB/JOB, of which only JOB is known. */
+struct job_search {
+	const char *job;
+	char full_name[LIMIT_NAME + 1]; /* the first in alphabetical order */
+};
+
+static bool
+match_job(void *search, const struct snapshot *lock)
+{
+	struct job_search *s = search;
+	const char *slash = strrchr(lock->name, '/');
+
+	if (lock->schedule.known && slash != NULL &&
+	    strcmp(slash + 1, s->job) == 0 &&
+	    (s->full_name[0] == '\0' || strcmp(lock->name, s->full_name) < 0))
+		snprintf(s->full_name, sizeof(s->full_name), "%s", lock->name);
+	return true;
+}
+
+static void
+search_job(struct operator* server, struct job_search *s)
+{
+	struct operator_walk walk = { .found = match_job, .arg = s };
+	struct failure ignored;
+	struct lookup lookup;
+
+	if (!lookup_begin(&lookup, server))
+		return;
+	(void)operator_list(server, &walk, &ignored);
+	lookup_end(&lookup);
+}
+
+bool
+probe_find_scheduled(const struct job_spec *spec, const char *name,
+    char found[static LIMIT_NAME + 1])
+{
+	struct job_search search = { .job = name };
+	struct roster roster = { .name = name };
+	struct operator server;
+	bool is_exact;
+
+	if ((spec->server.backend->can & LOCK_HAS_MEMORY) == 0)
+		return false;
+	is_exact = find_schedule(spec, name, &server) == PRESENT ||
+		   (server.answered && find_roster(&server, &roster) == PRESENT);
+	if (!is_exact && server.answered)
+		search_job(&server, &search);
+	snprintf(
+	    found, LIMIT_NAME + 1, "%s", is_exact ? name : search.full_name);
+	operator_close(&server);
+	roster_free(&roster);
+	return found[0] != '\0';
 }

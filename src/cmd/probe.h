@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 
+#include "base/limits.h"
 #include "base/result.h"
 
 struct job;
@@ -27,5 +28,11 @@ bool probe_is_unscheduled(const struct job_spec *spec, struct roster *roster);
  * CRONTAB exists, and that the name is no crontab itself.
  */
 bool probe_is_job_of(const struct job_spec *spec, const char *crontab);
+/*
+ * Whether NAME is a scheduled job, a crontab, or a crontab's job without the
+ * name of the crontab.  FOUND gets its full name.
+ */
+bool probe_find_scheduled(const struct job_spec *spec, const char *name,
+    char found[static LIMIT_NAME + 1]);
 
 #endif

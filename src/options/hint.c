@@ -163,6 +163,9 @@ options_hint_option(const char *word, const enum options_id *among,
 /* Of a subcommand's word: less may be the start of anything. */
 #define LEAST_LETTERS 3
 
+/* Scripts may use these as names of locks, whichever lock is held. */
+#define TERMINAL_GUESSES "rerun,retire"
+
 /* What other programs call a subcommand. */
 static const struct {
 	const char *meant, *words;
@@ -178,6 +181,8 @@ static const struct {
 	{ "renew", "extend,refresh" },
 	{ "run", "start,restart,exec" },
 	{ "--version", "version" },
+	{ "--rerun", "rerun" },
+	{ "reset --retire", "retire" },
 };
 
 const char *
@@ -185,6 +190,8 @@ options_hint_command(const struct options_form *forms, const char *word)
 {
 	size_t len = strlen(word);
 
+	if (is_listed(TERMINAL_GUESSES, word) && !options_hint_on_terminal())
+		return NULL;
 	for (const struct options_form *c = forms; c != NULL;
 	     c = options_form_next(c)) {
 		if (strcmp(word, c->name) == 0)

@@ -9,6 +9,7 @@
 #include "cmd/print.h"
 #include "cmd/query.h"
 #include "cmd/status/fleet.h"
+#include "cmd/status/overview.h"
 #include "cmd/status/scope.h"
 #include "cmd/status/status.h"
 #include "cmd/status/view.h"
@@ -331,19 +332,25 @@ listing_no_match(struct listing *l, const char *pattern)
 }
 
 bool
-listing_is_idle(const struct listing *l)
+listing_wants_overview(const struct listing *l)
 {
-	bool is_empty = l->shown == 0 && l->table.used == 0;
+	bool lists_all = l->query->name_count == 0 && l->query->match == NULL;
+	bool watches = l->rows_max > 0;
 
-	return is_empty && l->format == &as_text && !l->scope->of_jobs &&
-	       isatty(STDOUT_FILENO);
+	return lists_all && !watches && l->format == &as_text &&
+	       !l->scope->of_jobs && isatty(STDOUT_FILENO);
 }
 
 void
-listing_point_to_jobs(struct listing *l)
+listing_add_overview(struct listing *l, const struct overview *overview)
 {
-	text_put(next_item(l),
-	    "no locks in use; 'netflock status --all' lists the idle jobs\n");
+	struct text lines = { 0 };
+
+	listing_write_rows(l);
+	overview_describe(overview, l->shown == 0, &lines);
+	if (lines.len > 0)
+		text_put(next_item(l), lines.data);
+	text_free(&lines);
 }
 
 void

@@ -18,6 +18,7 @@
 #include "cmd/status/metrics.h"
 
 struct listing_format;
+struct overview;
 struct query;
 struct scope;
 struct status_mode;
@@ -72,9 +73,9 @@ void listing_open_crontab(
 void listing_add_crontab_job(void *listing, const struct view *job);
 void listing_close_crontab(struct listing *l);
 
-/* Whether it would only tell a terminal that there are no locks. */
-bool listing_is_idle(const struct listing *l);
-void listing_point_to_jobs(struct listing *l);
+/* Whether it is plain "status" on a terminal.  The overview ends that. */
+bool listing_wants_overview(const struct listing *l);
+void listing_add_overview(struct listing *l, const struct overview *overview);
 /* Write the rows so far, so that later items follow them. */
 void listing_write_rows(struct listing *l);
 /* PATTERN, or the whole server if it is NULL, has nothing to show. */

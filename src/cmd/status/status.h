@@ -6,6 +6,7 @@
  *     status_watch.c  --watch: again and again, on one screen
  *     status_list.c   asks the server for the names and patterns
  *     crontabs.c      asks it for a crontab and its jobs
+ *     overview.c      asks it how many jobs have failed
  *     listing.c       writes what it finds, as text, names, JSON or metrics
  *     scope.c         which locks or jobs are listed, and which fail a check
  *     metrics.c       all of them, for Prometheus

@@ -12,11 +12,11 @@
 #include "cmd/status/crontabs.h"
 #include "cmd/status/fleet.h"
 #include "cmd/status/listing.h"
+#include "cmd/status/overview.h"
 #include "cmd/status/scope.h"
 #include "cmd/status/view.h"
 #include "cmd/suggest.h"
 #include "cmd/target.h"
-#include "lock/backend.h"
 #include "lock/operator.h"
 
 #define WAITERS_MAX 500 /* the script tells of no more */
@@ -150,32 +150,6 @@ list_matches(struct status_list *l, const char *match, struct failure *f)
 	l->server->summaries = l->of_jobs;
 	result = operator_list(l->server, &walk, f);
 	return result == RESULT_OK ? monitor_noted_crontabs(l, f) : result;
-}
-
-static bool
-stop_at_job(void *arg, const struct snapshot *lock)
-{
-	bool *has_jobs = arg;
-
-	*has_jobs |= view_of(lock).is_job;
-	return !*has_jobs;
-}
-
-/* This is only a hint, so a failure is ignored, and --watch does without. */
-static void
-point_to_idle_jobs(struct status_list *l)
-{
-	bool has_jobs = false;
-	struct operator_walk walk = { .found = stop_at_job, .arg = &has_jobs };
-	struct failure ignored = { 0 };
-
-	if (!listing_is_idle(l->out) || l->out->rows_max > 0 ||
-	    (l->server->backend->can & LOCK_HAS_MEMORY) == 0)
-		return;
-	l->server->summaries = true;
-	(void)operator_list(l->server, &walk, &ignored);
-	if (has_jobs)
-		listing_point_to_jobs(l->out);
 }
 
 /* A job can be named both by itself and through its crontab. */
@@ -384,8 +358,11 @@ status_list_print(struct operator* server, struct listing *out,
 		listing_no_match(out, q->match);
 	if (result == RESULT_OK && q->match != NULL && l.matched == 0)
 		suggest_note(out->unknown, q->match);
-	if (result == RESULT_OK && q->name_count == 0 && q->match == NULL)
-		point_to_idle_jobs(&l);
+	if (result == RESULT_OK && listing_wants_overview(out)) {
+		struct overview overview = overview_gather(server);
+
+		listing_add_overview(out, &overview);
+	}
 	listing_end(out, result == RESULT_OK);
 	text_free(&l.crontabs);
 	seen_free(l.named);

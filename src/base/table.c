@@ -8,6 +8,8 @@
 #include "base/text.h"
 #include "base/utf8.h"
 
+#define ESSENTIAL_FROM 80
+
 /* How wide each column is to be; 0: left out. */
 struct layout {
 	size_t widths[TABLE_COLUMNS];
@@ -102,6 +104,21 @@ first_turn(const struct table_column *c)
 	return c->trims > c->yields ? c->trims : c->yields;
 }
 
+/* A column that exceeds its cap drops its first optional part, and is cut. */
+static void
+apply_cap(struct table *t, struct layout *l, size_t column)
+{
+	size_t cap = t->columns[column].cap;
+
+	if (cap == 0 || l->widths[column] <= cap || total(t, l) <= t->width)
+		return;
+	for (size_t row = 0; row < t->used; row++)
+		drop_part(&t->rows[row][column], 0);
+	measure(t, l, column);
+	if (l->widths[column] > cap)
+		l->widths[column] = cap;
+}
+
 /* Those whose TURN it is drop optional parts until the line fits. */
 static void
 trim(struct table *t, struct layout *l, int turn)
@@ -114,6 +131,8 @@ trim(struct table *t, struct layout *l, int turn)
 			for (size_t row = 0; row < t->used; row++)
 				drop_part(&t->rows[row][i], part);
 			measure(t, l, i);
+			if (t->on_terminal)
+				apply_cap(t, l, i);
 		}
 	}
 }
@@ -141,6 +160,14 @@ shrink(const struct table *t, struct layout *l, int turn)
 	}
 }
 
+static bool
+stays(const struct table *t, const struct table_column *c)
+{
+	if (t->on_terminal && c->essential && t->width >= ESSENTIAL_FROM)
+		return true;
+	return c->stays || (c->stays_from > 0 && t->width >= c->stays_from);
+}
+
 /* ... and if that does not do, they are left out. */
 static void
 leave_out(const struct table *t, struct layout *l, int turn)
@@ -148,8 +175,7 @@ leave_out(const struct table *t, struct layout *l, int turn)
 	for (size_t i = t->count; i-- > 0 && total(t, l) > t->width;) {
 		const struct table_column *c = &t->columns[i];
 
-		if (c->yields == turn && !c->stays &&
-		    (c->stays_from == 0 || t->width < c->stays_from))
+		if (c->yields == turn && !stays(t, c))
 			l->widths[i] = 0;
 	}
 }
@@ -186,6 +212,8 @@ lay_out(struct table *t, struct layout *l)
 	}
 	if (total(t, l) > t->width)
 		l->gap = 1;
+	for (size_t i = 0; i < t->count && t->on_terminal; i++)
+		apply_cap(t, l, i);
 	for (int turn = turns; turn > 0 && total(t, l) > t->width; turn--) {
 		trim(t, l, turn);
 		shrink(t, l, turn);

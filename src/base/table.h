@@ -26,6 +26,10 @@ struct table_column {
 	size_t stays_from; /* the same in lines of that width; 0: in none */
 	bool sparse;  /* it is left out if all its cells are empty or "-" */
 	int trims;    /* its turn to drop optional parts, if before "yields" */
+
+	/* These two count only on a terminal. */
+	size_t cap; /* it is cut to this before others make room; 0: it is not */
+	bool essential; /* it is not left out of lines of 80 columns or more */
 };
 
 #define TABLE_COLUMNS 12
@@ -50,6 +54,7 @@ struct table {
 	size_t width; /* columns that a line may take; SIZE_MAX: any */
 	bool colour;
 	bool header;
+	bool on_terminal;
 
 	struct table_cell (*rows)[TABLE_COLUMNS];
 	size_t used, size;

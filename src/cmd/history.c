@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/failure.h"
 #include "base/limits.h"
@@ -162,7 +163,8 @@ static const struct table_column columns[] = {
 	    .middle = true,
 	    .trims = 5,
 	    .yields = 3,
-	    .stays = true },
+	    .stays = true,
+	    .cap = PRINT_WHO_CAP },
 	{ .title = "WAITED", .right = true, .yields = 8 },
 	{ .title = "RAN", .right = true, .yields = 4, .stays_from = 80 },
 	{ .title = "STATUS" },
@@ -237,7 +239,8 @@ show_table(const struct list *l, struct text *out)
 		.count = sizeof(columns) / sizeof(*columns) - !named,
 		.width = print_width(l->query->caller),
 		.colour = print_colour(l->query->caller),
-		.header = true };
+		.header = true,
+		.on_terminal = isatty(STDOUT_FILENO) };
 
 	for (size_t i = 0; i < l->count && !out->failed; i++) {
 		struct table_cell *row = table_row(&t);

@@ -274,6 +274,7 @@ new_table(const struct listing *l, const struct table *empty)
 	table.width = l->width;
 	table.colour = print_colour(l->query->caller);
 	table.header = true;
+	table.on_terminal = isatty(STDOUT_FILENO);
 	return table;
 }
 

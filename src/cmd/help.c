@@ -43,11 +43,16 @@ static const struct {
 	{ STATUS_NOTFOUND, OPTION_MAX_RUNTIME, "COMMAND was not found" },
 };
 
+static const char duration[] =
+    "DUR is a duration: 500ms, 30s, 5m, 1h30m, 2d, 1w, or a number of "
+    "seconds.\n";
 static const char connection[] =
-    "\nDUR is a duration: 500ms, 30s, 5m, 1h30m, 2d, 1w, or a number of "
-    "seconds.\n"
     "The server is the first of: --url, $NETFLOCK_URL, $REDIS_URL, url in\n"
     "netflock.conf, redis://127.0.0.1:6379.\n";
+static const char cron[] =
+    "CRON is the five time fields of a crontab, or a word such as @daily.  "
+    "Call\nnetflock at those times on each host: only one of the calls runs "
+    "COMMAND.\n";
 
 /* Each line of TEXT: the first one behind LEAD, the others behind NEXT. */
 static void
@@ -120,7 +125,11 @@ static int
 refuse(const struct options_form *forms, const char *word)
 {
 	const char *near = options_hint_command(forms, word);
+	char option[32] = "--";
 
+	if (near == NULL && options_hint_on_terminal() &&
+	    options_hint_any_option(word, option + 2, sizeof(option) - 2))
+		near = option;
 	if (near != NULL)
 		message_always(NULL,
 		    "unknown subcommand '%s' (did you mean '%s'?)", word,
@@ -130,17 +139,51 @@ refuse(const struct options_form *forms, const char *word)
 	return STATUS_USAGE;
 }
 
-static int
-print_help(const struct options_form *forms, const char *word)
+static void
+print_example(const struct options_form *c)
+{
+	puts("\nExample:");
+	print_lines(c->help.example, "  ", "  ");
+}
+
+/* "netflock help ttl".  C is the first form that takes the option. */
+static void
+print_option(const struct options_form *forms, const struct options_form *c,
+    enum options_id id)
+{
+	const struct options_row *row = &options_table[id];
+
+	options_show_meanings(forms, id);
+	if (row->value != NULL && strcmp(row->value, "DUR") == 0)
+		printf("\n%s", duration);
+	else if (id == OPTION_SCHEDULE)
+		printf("\n%s", cron);
+	else if (id == OPTION_URL)
+		printf("\n%s", connection);
+	if (strstr(c->help.example, options_table_name(id)) != NULL)
+		print_example(c);
+	printf("\nThe manual: man %s\n",
+	    row->group == OPTIONS_CONNECTION ? "netflock.conf" : c->help.manual);
+}
+
+/* The option that WORD asks about on a terminal, or OPTIONS_ROWS. */
+static enum options_id
+find_option(const struct options_form *forms, const char *word)
+{
+	if (word == NULL || strcmp(word, OPTIONS_HELP_ALL) == 0 ||
+	    options_form_of_word(forms, word) != NULL ||
+	    !options_hint_on_terminal())
+		return OPTIONS_ROWS;
+	return options_table_spelled(word);
+}
+
+static void
+print_form(const struct options_form *forms, const struct options_form *c,
+    const char *word)
 {
 	bool all = word != NULL && strcmp(word, OPTIONS_HELP_ALL) == 0;
-	const struct options_form *c =
-	    word == NULL || all ? forms : options_form_of_topic(forms, word);
-	bool is_subcommand;
+	bool is_subcommand = c->chosen_by == OPTIONS_BY_WORD;
 
-	if (c == NULL)
-		return refuse(forms, word);
-	is_subcommand = c->chosen_by == OPTIONS_BY_WORD;
 	print_lines(c->help.synopsis, "Usage: netflock ", "   or: netflock ");
 	printf("\n%s\n", c->help.brief);
 	if (c->help.more != NULL)
@@ -154,11 +197,29 @@ print_help(const struct options_form *forms, const char *word)
 	else
 		print_main_options(c, forms);
 	if (options_table_has(c->options, OPTION_URL))
-		fputs(connection, stdout);
+		printf("\n%s%s", duration, connection);
 	print_statuses(c, is_subcommand ? c->options : c->help.main_options);
-	puts("\nExample:");
-	print_lines(c->help.example, "  ", "  ");
+	print_example(c);
 	printf("\nThe manual: man %s\n", c->help.manual);
+}
+
+static int
+print_help(const struct options_form *forms, const char *word)
+{
+	enum options_id id = find_option(forms, word);
+	const struct options_form *c = forms;
+
+	if (id != OPTIONS_ROWS)
+		c = options_form_of_option(forms, id);
+	else if (word != NULL && strcmp(word, OPTIONS_HELP_ALL) != 0)
+		c = options_form_of_topic(forms, word);
+	if (c == NULL)
+		return refuse(forms, word);
+	/* --crontab and --pause have a page of their own. */
+	if (id != OPTIONS_ROWS && c->chosen_by == OPTIONS_BY_WORD)
+		print_option(forms, c, id);
+	else
+		print_form(forms, c, word);
 	return STATUS_OK;
 }
 
@@ -180,5 +241,8 @@ cmd_help(const struct options *o)
 		status = print_help(forms,
 		    operands->name_count > 0 ? operands->names[0] : NULL);
 	(void)print_out(&printed, &status);
+	if (options_hint_names_host(o) && options_hint_on_terminal())
+		message_say(MESSAGE_WARNING, NULL, "-h prints this help; to name "
+		    "a server, use --url redis://HOST:PORT");
 	return status;
 }

@@ -41,6 +41,14 @@ options_form_of_topic(const struct options_form *forms, const char *word)
 
 	if (form != NULL || id == OPTIONS_ROWS)
 		return form;
+	return options_form_of_option(forms, id);
+}
+
+const struct options_form *
+options_form_of_option(const struct options_form *forms, enum options_id id)
+{
+	const struct options_form *form;
+
 	for (form = forms; form->name != NULL; form++)
 		if (form->chosen_by == OPTIONS_BY_OPTION &&
 		    options_table_has(form->selectors, id))

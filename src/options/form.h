@@ -82,6 +82,9 @@ const struct options_form *options_form_of_word(
  */
 const struct options_form *options_form_of_topic(
     const struct options_form *forms, const char *word);
+/* The form that option ID selects, or else the first that takes it; or NULL. */
+const struct options_form *options_form_of_option(
+    const struct options_form *forms, enum options_id id);
 /* The subcommand after FORM, or NULL. */
 const struct options_form *options_form_next(const struct options_form *form);
 

@@ -99,6 +99,26 @@ static const char *const synonyms[OPTIONS_ROWS] = {
 	[OPTION_RESUME] = "unpause,un-pause,no-pause",
 };
 
+/* What redis-cli and the Python libraries call it; for a terminal only. */
+static const char *const foreign_names[OPTIONS_ROWS] = {
+	[OPTION_URL] = "host,hostname,port,p,db,socket",
+	[OPTION_TTL] = "expire,expires,expiry",
+	[OPTION_WAIT] = "blocking-timeout,blocking_timeout",
+};
+
+enum options_id
+options_hint_foreign(const char *word, const enum options_id *among)
+{
+	enum options_id id = 0;
+
+	while (id < OPTIONS_ROWS && !is_listed(foreign_names[id], word))
+		id++;
+	if (id == OPTIONS_ROWS || !options_table_has(among, id) ||
+	    !options_hint_on_terminal())
+		return OPTIONS_ROWS;
+	return id;
+}
+
 /* Whether NEGATED is PLAIN after a negating prefix, as in "unpause". */
 static bool
 negates(struct span negated, struct span plain)
@@ -129,7 +149,12 @@ options_hint_option(const char *word, const enum options_id *among,
 	const char *w, *begins = NULL;
 	size_t len = strlen(word), n, begins_len = 0, begin_count = 0;
 	int distance, best = len < 5 ? 2 : 3;
+	enum options_id foreign = options_hint_foreign(word, among);
 
+	if (foreign != OPTIONS_ROWS) {
+		snprintf(dst, size, "%s", options_table_name(foreign) + 2);
+		return dst;
+	}
 	dst[0] = '\0';
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
 		if (options_table[id].help == NULL ||
@@ -158,6 +183,38 @@ options_hint_option(const char *word, const enum options_id *among,
 	if (dst[0] == '\0' && begin_count == 1)
 		snprintf(dst, size, "%.*s", (int)begins_len, begins);
 	return dst[0] != '\0' ? dst : NULL;
+}
+
+const char *
+options_hint_any_option(const char *word, char *dst, size_t size)
+{
+	return options_hint_option(word, NULL, true, dst, size);
+}
+
+bool
+options_hint_explains_options(const struct options *o)
+{
+	return o->form == options_form_of_word(o->call.forms, "help") &&
+	       options_hint_on_terminal();
+}
+
+static bool
+is_topic(const struct options_form *forms, const char *word)
+{
+	return strcmp(word, OPTIONS_HELP_ALL) == 0 ||
+	       options_form_of_topic(forms, word) != NULL;
+}
+
+bool
+options_hint_names_host(const struct options *o)
+{
+	char **argv = o->call.argv;
+
+	for (int i = 1; i < o->at && i + 1 < o->call.argc; i++)
+		if (strcmp(argv[i], "-h") == 0 && argv[i + 1][0] != '-' &&
+		    !is_topic(o->call.forms, argv[i + 1]))
+			return true;
+	return false;
 }
 
 /* Of a subcommand's word: less may be the start of anything. */

@@ -14,8 +14,8 @@ struct options;
 struct options_form;
 
 /*
- * Whether a person reads both stdout and stderr.  Scripts and cron may depend on
- * the output and the status, so they do not get the hints that ask for this.
+ * Whether stdout and stderr are both terminals.  Some hints are only for that
+ * case, because scripts and cron may depend on the output and the status.
  */
 bool options_hint_on_terminal(void);
 /* Whether TYPED may be a typing error for the lock NAME. */
@@ -51,6 +51,10 @@ const char *options_hint_command(
  * command is one word, and it has no "run", "--" or -c.  Else NULL.
  */
 const char *options_hint_guess(const struct options_typed *run);
+/* The long name, in DST, of the option that WORD may stand for; or NULL. */
+const char *options_hint_any_option(const char *word, char *dst, size_t size);
+/* Whether "-h" is followed by what redis-cli would take for a host. */
+bool options_hint_names_host(const struct options *o);
 /* Whether the NAME of RUN may be the first word of its command. */
 bool options_hint_lacks_name(const struct options_typed *run);
 

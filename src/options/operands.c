@@ -69,6 +69,13 @@ check_names(struct options *o)
 			: form->name);
 	if (operands->name_count > form->most && form->no_command != NULL)
 		return options_usage_command(o);
+	if (operands->name_count > 0 && form->most == 0 &&
+	    options_table_has(form->options, OPTION_MATCH))
+		return options_refuse(o,
+		    "'%s' takes a pattern only with --match: netflock %s "
+		    "--match '%.60s%s'; for one lock: netflock reset NAME",
+		    form->name, form->name, operands->names[0],
+		    strpbrk(operands->names[0], "*?[") != NULL ? "" : "*");
 	if (operands->name_count > form->most)
 		return options_refuse(o,
 		    "'%s' does not take '%.60s'; to run a command under the "

@@ -76,6 +76,41 @@ options_show_help(const struct options_form *form)
 	}
 }
 
+/* The first subcommand in which option ID means what it does in FORM. */
+static const struct options_form *
+first_alike(const struct options_form *forms, const struct options_form *form,
+    enum options_id id)
+{
+	const struct options_form *c = forms;
+	char own[80], other[80];
+
+	options_table_help(id, form->name, own, sizeof(own));
+	while (!options_table_has(c->options, id) || strcmp(own,
+	    options_table_help(id, c->name, other, sizeof(other))) != 0)
+		c = options_form_next(c);
+	return c;
+}
+
+void
+options_show_meanings(const struct options_form *forms, enum options_id id)
+{
+	for (const struct options_form *first = forms; first != NULL;
+	     first = options_form_next(first)) {
+		int count = 0;
+
+		for (const struct options_form *c = first; c != NULL;
+		     c = options_form_next(c))
+			if (options_table_has(c->options, id) &&
+			    first_alike(forms, c, id) == first)
+				printf("%s%s", count++ > 0 ? "|" : "netflock ",
+				    c->name);
+		if (count == 0)
+			continue;
+		puts(":");
+		show_line(id, first->name);
+	}
+}
+
 /* What the option is in the subcommand WORD. */
 static void
 show_option(enum options_id id, const char *word)

@@ -19,6 +19,9 @@ void options_show_beyond(
 /* Without titles: the options IDS, as the subcommand FORM describes them. */
 void options_show_list(
     const enum options_id *ids, const struct options_form *form);
+/* Each meaning of option ID, under the subcommands in which it has that one. */
+void options_show_meanings(
+    const struct options_form *forms, enum options_id id);
 /*
  * All there is, for programs: completions and tests.  A line for each option
  * in each subcommand that takes it, and one for each subcommand; the fields

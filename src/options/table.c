@@ -463,6 +463,28 @@ options_table_word(const char *word, size_t len)
 	return find_word(word, len, true);
 }
 
+static enum options_id
+find_letter(char letter)
+{
+	enum options_id id = 0;
+
+	while (id < OPTIONS_ROWS && (options_table[id].letters == NULL ||
+	    strchr(options_table[id].letters, letter) == NULL))
+		id++;
+	return id;
+}
+
+enum options_id
+options_table_spelled(const char *text)
+{
+	const char *word = strncmp(text, "--", 2) == 0 ? text + 2 : text;
+	enum options_id id = text[0] == '-' && strlen(text) == 2
+	    ? find_letter(text[1]) : options_table_word(word, strlen(word));
+
+	return id < OPTIONS_ROWS && options_table[id].help != NULL
+	    ? id : OPTIONS_ROWS;
+}
+
 bool
 options_table_abbreviates(const char *word)
 {

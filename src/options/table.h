@@ -269,6 +269,8 @@ const char *options_table_choice(enum options_id id, size_t n);
 const char *options_table_words(enum options_id id);
 /* The option with this long name; OPTIONS_ROWS if there is none. */
 enum options_id options_table_word(const char *word, size_t len);
+/* The option "ttl", "--ttl" or "-t"; OPTIONS_ROWS unless the help has it. */
+enum options_id options_table_spelled(const char *text);
 /* Whether WORD, up to a "=", is no long name, but the beginning of one. */
 bool options_table_abbreviates(const char *word);
 /*

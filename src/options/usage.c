@@ -17,7 +17,9 @@ spell(const struct options *o, enum options_id id, char letter[static 3])
 int
 options_usage_unknown(struct options *o, const char *option, int len)
 {
-	const enum options_id *among = o->word ? o->form->options : NULL;
+	/* "netflock help --expire" asks about any option. */
+	bool is_any = o->word == NULL || options_hint_explains_options(o);
+	const enum options_id *among = is_any ? NULL : o->form->options;
 	char name[WORD_SIZE], near[WORD_SIZE];
 	bool is_long = option[1] == '-';
 
@@ -29,7 +31,8 @@ options_usage_unknown(struct options *o, const char *option, int len)
 		    "unknown option '--%s' (did you mean 'netflock %s'?)", name,
 		    name);
 	/* A letter before a subcommand could be anything. */
-	if ((is_long || o->word != NULL) &&
+	if ((is_long || o->word != NULL ||
+		options_hint_foreign(name, among) != OPTIONS_ROWS) &&
 	    options_hint_option(name, among, true, near, sizeof(near)))
 		return options_refuse(o,
 		    "unknown option '%.*s' (did you mean '--%s'?)", len, option,

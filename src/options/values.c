@@ -298,6 +298,10 @@ options_value_read(enum options_id id, const char *name, const char *text,
 		*number = n;
 		return 0;
 	}
+	if (kinds[row->kind].read == read_text)
+		return failure_set(f, STATUS_USAGE,
+		    "%s: the %s is too long: %lld bytes, at most %lld", name,
+		    kinds[row->kind].noun, (long long)n, (long long)row->most);
 	return failure_set(f, STATUS_USAGE, "%s: %s %s '%.*s%s' (%s)", name,
 	    right ? "out-of-range" : "invalid", kinds[row->kind].noun, shown,
 	    text, text[shown] != '\0' ? "..." : "",

@@ -31,6 +31,23 @@ refine_default(struct options *o)
 	return form != NULL ? form : o->form;
 }
 
+/* In "help --ttl", the option is an operand.  --help and --version act. */
+static void
+take_option_as_topic(struct options *o)
+{
+	const char *word = o->call.argv[o->at];
+	enum options_id id;
+
+	if (o->at != o->call.argc - 1 || word[0] != '-' ||
+	    !options_hint_explains_options(o))
+		return;
+	id = options_table_spelled(word);
+	if (id == OPTIONS_ROWS || id == OPTION_HELP || id == OPTION_VERSION)
+		return;
+	o->operands.names[o->operands.name_count++] = word;
+	o->at++;
+}
+
 /* Options, then perhaps a subcommand, then its options. */
 static int
 choose_form(struct options *o)
@@ -43,6 +60,7 @@ choose_form(struct options *o)
 	if (subcommand != NULL) {
 		o->form = subcommand;
 		o->word = o->call.argv[o->at++];
+		take_option_as_topic(o);
 		if (options_arguments_read(o) == -1)
 			return -1;
 	}

@@ -156,7 +156,7 @@ all_jobs() { netflock status --all --names "$@" | sort | paste -sd ' '; }
 		step $HOUR
 		assert_job 'failure null 0 1 0'
 		exits 1 status --max-age 1d "$lock"
-		assert_lines "$lock: no success is known; failure, vanished on $host AGE ago"
+		assert_lines "$lock: no success is known; last run AGE ago on $host vanished"
 		netflock -n $options "$lock" true
 		assert_job 'success 0 1 1 0'
 	done
@@ -387,7 +387,7 @@ three_jobs() {
 	hold "$lock"
 	exits 0 -n -E 0 "$lock" true
 	exits 1 status --max-age 26h "$lock"
-	assert_lines "$lock: last success AGE ago; failure 9 on $host AGE ago; skipped AGE ago (busy); now held"
+	assert_lines "$lock: last success AGE ago; last run AGE ago on $host failed with status 9; skipped AGE ago (busy); now held"
 	assert_output_matches ': last success 1d0?3h'
 	assert_stderr ""
 	release_holder
@@ -400,7 +400,7 @@ three_jobs() {
 	exits 0 status --max-age 1h prod/good '*/g*'
 	assert_silent
 	exits 1 status --max-age 1h 'prod/*'
-	assert_lines "prod/bad: no success is known; failure 2 on $host AGE ago"
+	assert_lines "prod/bad: no success is known; last run AGE ago on $host failed with status 2"
 	exits 1 status --max-age 1h --match 'test/*'
 	assert_lines "test/paused: no success is known; skipped AGE ago (busy); now held"
 	exits 1 status --max-age 1h --names

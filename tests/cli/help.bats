@@ -5,6 +5,7 @@
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2086
 load common
 load examples
+load by_hand
 
 setup() { common_setup && examples_setup && $R FLUSHALL; }
 
@@ -43,7 +44,63 @@ example_of() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')";
 	assert_output_matches 'next: .*: paused '
 }
 
-@test "help with the name of an option shows a subcommand that takes it" {
+@test "on a terminal, help explains just the option that it is given, however that is written" {
+	local expected word
+	by_hand help ttl
+	assert_status 0
+	assert_equal "$(options_shown <<<"$output" | xargs)" '-t -t -t'
+	assert_output_matches '^netflock run\|doctor:.*renewed automatically.*netflock acquire:.*how long it is held.*DUR is a duration'
+	expected=$output
+	for word in --ttl -t; do
+		by_hand help $word
+		assert_equal "$status $output" "0 $expected"
+	done
+	by_hand help --schedule
+	assert_equal "$status $(options_shown <<<"$output")" '0 --schedule'
+	assert_output_matches 'CRON is .*Example:'
+}
+
+@test "on a terminal, subcommands, 'all', a crontab and --version keep their help" {
+	local pair
+	for pair in all:all status:status --crontab:crontab --version:--version; do
+		by_hand help "${pair%:*}"
+		assert_output "$(netflock help "${pair#*:}")"
+	done
+}
+
+# bats test_tags=long
+@test "the help of each option fits into 80 columns, and names the page that describes the option" {
+	local option
+	for option in $(netflock --dump-options | awk -F '\t' '$1 == "option" { sub(/.*,/, "", $2); print $2 }' | sort -u); do
+		case $option in --help | --version | --crontab) continue ;; esac
+		by_hand help "$option"
+		assert_equal "$status $(awk 'length > 80' <<<"$output")" "0 " "status and long lines of help $option"
+		assert_output_matches " ${option}[ =,]"
+		grep -qE -- "^\.It (.* )?Fl ${option#-}( |$)" "$HERE/man/${output##*The manual: man }".[15] || fail "$output"
+	done
+}
+
+@test "on a terminal, the options of redis-cli and of the Python libraries lead to ours" {
+	local pair
+	for pair in -p:--url --host:--url --expire:--ttl; do
+		by_hand "${pair%:*}" 1 "$lock" true
+		assert_status 64
+		assert_said_only foreign-option option="${pair%:*}" ours="${pair#*:}"
+		try "${pair%:*}" 1 "$lock" true
+		assert_stderr "netflock: unknown option '${pair%:*}'"
+	done
+	by_hand status --expire 1
+	assert_output "netflock: unknown option '--expire'"
+	by_hand status -h db1
+	assert_status 0
+	assert_said h-is-help
+	by_hand -h status
+	refute_said h-is-help
+	try status -h db1
+	assert_equal "$status:$output:$stderr" "0:$(netflock help status):"
+}
+
+@test "without a terminal, help with the name of an option shows a subcommand that takes it" {
 	assert_equal "$(netflock help schedule)" "$(netflock help run)"
 	assert_equal "$(netflock help retire)" "$(netflock help reset)"
 	try help no-such-topic

@@ -242,5 +242,8 @@ prompt_until() { # FILE
 @test "a NAME is refused, with a hint" {
 	try reset-all "$lock"
 	assert_status 64
-	assert_said_only too-many-words command=reset-all word="$lock"
+	assert_said_only pattern-operand pattern="$lock*"
+	try reset-all 'prod/?' other
+	assert_status 64
+	assert_said_only pattern-operand pattern='prod/?'
 }

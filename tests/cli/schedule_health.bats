@@ -96,7 +96,7 @@ assert_health() {
 	assert_health failed
 	assert_equal "$(metric failed)" 1
 	try status --check
-	assert_output_matches "^$lock: failed with status 3; "
+	assert_lines "$lock: failed with status 3; last success AGE ago; last run AGE ago on $(uname -n); skipped AGE ago (claimed)"
 	hold "$lock" --schedule "$NIGHTLY" --attempts 2
 	assert_health failed
 	release_holder "$HOLDER" 4

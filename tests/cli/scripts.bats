@@ -1025,6 +1025,8 @@ is_not_held() { ! is_held; }
 		assert_said_only "${MESSAGE[@]}"
 	}
 	wrong no-name command=acquire -- acquire
+	wrong value-too-long option=--reason kind=text length=201 limit=200 -- acquire --reason "$(printf %0201d 0)" x
+	wrong value-too-long option=--with kind="name of a lock" length=513 limit=512 -- acquire --with "$(printf %0513d 0)" x
 	wrong too-many-words command=acquire word=backup -- acquire x backup
 	wrong unknown-option option=--full command=acquire -- acquire x backup --full
 	wrong no-token command=release -- release file

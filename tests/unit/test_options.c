@@ -820,7 +820,7 @@ with_takes_names_of_512_bytes_and_99_of_them(void **state)
 	assert_int_equal(PARSE("--with", name, "n", "c"), 0);
 	memset(name, 'n', 513);
 	assert_int_equal(PARSE("--with", name, "n", "c"), 64);
-	assert_non_null(strstr(printed(), "(at most 512 bytes)"));
+	assert_non_null(strstr(printed(), "too long: 513 bytes, at most 512"));
 	for (n = 0; n <= WITH_MAX; n++) {
 		snprintf(numbers[n], sizeof(numbers[n]), "--with=%d", n);
 		argv[n] = numbers[n];

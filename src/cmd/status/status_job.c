@@ -201,9 +201,28 @@ status_job_row(struct table *t, const struct view *v)
 	return 0;
 }
 
+/* The last run, which has failed.  HAS_STATUS: the line has said how. */
+static void
+put_failed_run(struct text *out, const struct view *v, bool has_status)
+{
+	const struct snapshot_summary *s = &v->lock->summary;
+
+	PRINT(out, "; last run ", AS_DURATION(age_ms(v->lock, &s->failure)),
+	    " ago on ", s->host);
+	if (has_status)
+		return;
+	if (s->failure.status < 0)
+		text_put(out, " vanished");
+	else if (s->failure.status > 0)
+		text_format(
+		    out, " failed with status %" PRId64, s->failure.status);
+	else
+		text_put(out, " failed");
+}
+
 /* What the summary adds to the line of a check. */
 static void
-put_summary(struct text *out, const struct view *v)
+put_summary(struct text *out, const struct view *v, bool has_status)
 {
 	const struct snapshot *lock = v->lock;
 	const struct snapshot_summary *s = &lock->summary;
@@ -215,12 +234,8 @@ put_summary(struct text *out, const struct view *v)
 	else
 		text_put(
 		    out, v->is_job ? "no success is known" : "unknown job");
-	if (v->last_run == &s->failure) {
-		text_put(out, "; ");
-		put_result(out, v);
-		PRINT(out, " on ", s->host, " ",
-		    AS_DURATION(age_ms(lock, &s->failure)), " ago");
-	}
+	if (v->last_run == &s->failure)
+		put_failed_run(out, v, has_status);
 	if (s->skip.at > s->success.at)
 		PRINT(out, "; skipped ", AS_DURATION(age_ms(lock, &s->skip)),
 		    " ago (", s->reason, ")");
@@ -234,6 +249,9 @@ put_summary(struct text *out, const struct view *v)
 void
 status_job_unhealthy(struct text *out, const struct view *v)
 {
+	bool has_status = v->health == VIEW_FAILED && v->lock->piled_up == 0 &&
+			  v->status == view_last_failure(v);
+
 	PRINT(out, AS_NAME(v->lock), ": ");
 	if (v->health != VIEW_UNSCHEDULED)
 		health_explain(out, v, false);
@@ -242,7 +260,7 @@ status_job_unhealthy(struct text *out, const struct view *v)
 	/* Nothing else is read of a damaged lock. */
 	if (v->defect != VIEW_LOCK_DAMAGED) {
 		text_put(out, v->is_job ? "; " : "");
-		put_summary(out, v);
+		put_summary(out, v, has_status);
 	}
 	/* A mistyped line leaves a job that has only failed to start. */
 	if (v->overdue && v->failed && v->lock->schedule.last.count == 0)
@@ -258,7 +276,7 @@ status_job_stale(struct text *out, const struct view *v)
 		return;
 	}
 	PRINT(out, AS_NAME(v->lock), ": ");
-	put_summary(out, v);
+	put_summary(out, v, false);
 	text_put(out, "\n");
 }
 

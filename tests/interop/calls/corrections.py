@@ -5,6 +5,13 @@ import re
 
 ADDED_WORD = re.compile(r"(#roster' 'visit' .*) '\d+'$|(#roster' 'synced' .*) ''$")
 NAMED_RESULT = re.compile(r"(#roster' 'report' .* '[-+=]\d+) .*'$")
+# The released wording and the new one.
+REWORDINGS = [
+    (r"out-of-range (?:text|name of a lock) '.*' \(at most \d+ bytes\)",
+     r"the (?:text|name of a lock) is too long: \d+ bytes, at most \d+"),
+    (r"'reset-all' does not take (?s:.*) reset-all COMMAND", r"'reset-all' takes a pattern only (?s:.*) reset NAME"),
+    (r"; failure(?: \d+|, vanished) on \S+ \S+ ago", r"; last run \S+ ago on [^;\n]+"),
+]
 
 
 def as_released(request):
@@ -24,6 +31,22 @@ def extends_crontab(case, old, new):
             old == dict(new, requests=old["requests"], commands=commands))
 
 
+def without_wording(result, side):
+    """RESULT with a number in place of each reworded text. SIDE is 0 for the release, and 1 for this version."""
+    def replace(line):
+        for number, wordings in enumerate(REWORDINGS):
+            line = re.sub(wordings[side], f"<rewording {number}>", line)
+        return line
+
+    return dict(result, **{aspect: list(map(replace, result[aspect])) for aspect in ("stdout", "stderr", "syslog")})
+
+
+def rewords_messages(case, old, new):
+    """Three messages have a new wording. One of them can come from the comment of a crontab's job."""
+    old, new = without_wording(old, 0), without_wording(new, 1)
+    return old == new or extends_crontab(case, old, new)
+
+
 # Each entry is a function (case, old, new) that returns whether its change explains all differences between two
 # results. A result maps each aspect, such as "stderr", to its lines.
-CORRECTIONS = [extends_crontab]
+CORRECTIONS = [extends_crontab, rewords_messages]

@@ -37,17 +37,19 @@ found(void *overview, const struct snapshot *lock)
 	return true;
 }
 
-struct overview
-overview_gather(struct operator* server)
+struct overview overview_gather(struct operator* server)
 {
 	struct overview o = { 0 };
-	struct operator_walk walk = { .found = found, .arg = &o };
+	struct operator_walk walk = {
+		.exact = true, .found = found, .arg = &o
+	};
 	struct failure ignored;
 	struct lookup lookup;
 
 	if ((server->backend->can & LOCK_HAS_MEMORY) == 0 ||
 	    !lookup_begin(&lookup, server))
 		return o;
+	server->no_runs = false; /* the health can depend on them */
 	o.timed_out = operator_list(server, &walk, &ignored) != RESULT_OK &&
 		      !lookup_has_time(&lookup);
 	lookup_end(&lookup);

@@ -1,0 +1,73 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=ci area=operator
+# What status and history show only on a terminal: the number of failed jobs, and the columns that a narrow one keeps.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2086,SC2119
+load common
+load crontab
+load by_hand
+
+# The long timeout keeps the lookup from giving up on a slow machine.
+plain_status() { by_hand status --io-timeout 1m "$@"; }
+heading() { head -n 1 <<<"$output" | tr -s ' '; }
+assert_fits() { assert_between "$(wc -L <<<"$output")" 1 80 columns; }
+
+@test "plain status counts the jobs that have failed or are overdue, but not the paused ones" {
+	local name
+	for name in failed paused; do run -3 netflock --schedule @yearly $name -c 'exit 3'; done
+	netflock --pause 1w paused
+	plain_status
+	assert_status 0
+	assert_lines 'no locks in use' "1 job has failed; see 'netflock status --all'"
+	run -1 netflock unscheduled false
+	netflock --schedule "$NIGHTLY" late true
+	clock 03 04:00
+	hold "$lock"
+	plain_status
+	assert_output_matches $'^NAME [^\n]*\n[^\n]* held [^\n]*\n\n'"2 jobs have failed, and 1 job is overdue; see 'netflock status --all'$"
+	release_holder
+}
+
+@test "a script, JSON and a pattern get no count, and neither does a terminal after a success" {
+	run -1 netflock "$lock" false
+	try status
+	assert_silent
+	plain_status --json
+	assert_output '[]'
+	plain_status 'other*'
+	assert_output 'other*: no lock in use matches'
+	netflock "$lock" true
+	hold other
+	plain_status
+	assert_line_count "$output" 2 stdout
+	release_holder
+}
+
+@test "at 80 columns, status --all keeps the host and the next due time, but only on a terminal" {
+	"$WITH_HOSTNAME" web1.eu-central-1.example.com "$NETFLOCK" --schedule "$NIGHTLY" shop/nightly-backup true
+	"$WITH_HOSTNAME" billing-worker-7d9f8c6b5-x2x9z "$NETFLOCK" --schedule "$NIGHTLY" shop/invoices true
+	by_hand status --all
+	assert_fits
+	assert_output_line 'shop/nightly-backup .* web1 .* in (23h59m|1d)'
+	assert_output_line 'shop/invoices .* bill.*x2x9z .* in (23h59m|1d)'
+	COLUMNS=80 try status --all
+	assert_equal "$(heading)" 'NAME STATE LAST RESULT LAST SUCCESS HEALTH NEXT DUE SCHEDULE'
+}
+
+@test "a long host name leaves room for the command, and is whole where there is room" {
+	local host command
+	for host in db3.eu-central-1.compute.internal.example.com billing-worker-7d9f8c6b5-x2x9z-in-some-cluster; do
+		"$WITH_HOSTNAME" $host "$NETFLOCK" "${host:0:3}" sh -c ': backup'
+		background "$WITH_HOSTNAME" $host "$NETFLOCK" nightly sh -c ": backup; $BLOCK"
+		wait_until netflock status -q nightly
+		for command in status "history ${host:0:3}"; do
+			by_hand $command
+			assert_fits
+			assert_output_line ".*[^ ]*:[0-9]+ .* sh -c : backup.*"
+		done
+		WIDTH=200 by_hand status
+		assert_output_matches "@$host:"
+		open_gate
+		finish
+	done
+}

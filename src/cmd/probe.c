@@ -164,9 +164,10 @@ probe_is_job_of(const struct job_spec *spec, const char *crontab)
 	struct roster parent = { .name = crontab };
 	struct roster own = { .name = spec->lock.name };
 	struct operator server;
-	bool is_job = find_schedule(spec, spec->lock.name, &server) == PRESENT &&
-		      find_roster(&server, &parent) == PRESENT &&
-		      find_roster(&server, &own) == ABSENT;
+	bool is_job =
+	    find_schedule(spec, spec->lock.name, &server) == PRESENT &&
+	    find_roster(&server, &parent) == PRESENT &&
+	    find_roster(&server, &own) == ABSENT;
 
 	operator_close(&server);
 	roster_free(&own);
@@ -217,8 +218,9 @@ probe_find_scheduled(const struct job_spec *spec, const char *name,
 
 	if ((spec->server.backend->can & LOCK_HAS_MEMORY) == 0)
 		return false;
-	is_exact = find_schedule(spec, name, &server) == PRESENT ||
-		   (server.answered && find_roster(&server, &roster) == PRESENT);
+	is_exact =
+	    find_schedule(spec, name, &server) == PRESENT ||
+	    (server.answered && find_roster(&server, &roster) == PRESENT);
 	if (!is_exact && server.answered)
 		search_job(&server, &search);
 	snprintf(

@@ -192,8 +192,8 @@ answer(const struct suggest *request, const struct lookup *lookup,
 		    MESSAGE_WARNING, name, "did you mean %s?", meant.data);
 	if (request->wants_runs && records_no_runs(&s))
 		message_say(MESSAGE_WARNING, name,
-		    "a lock of a descriptor, of flock or of acquire has no "
-		    "runs; only 'netflock NAME COMMAND' records them");
+		    "the lock of a descriptor or of acquire leaves no runs, "
+		    "because netflock starts no command for it");
 	text_free(&meant);
 }
 

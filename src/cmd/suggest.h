@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * The answer to a name that leads to no lock: what was probably meant.  Only a
- * terminal gets it.  It changes neither a lock nor the exit status, and a lookup
- * that is denied or takes too long is not reported.
+ * terminal gets it.  It changes neither a lock nor the exit status, and a
+ * lookup that is denied or takes too long is not reported.
  *
  * Steps of use: suggest_note() on a zeroed struct for each such name; when all
  * else is done and printed, suggest_finish().

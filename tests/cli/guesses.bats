@@ -4,6 +4,7 @@
 # Guessed subcommands, and patterns where a name is literal.  contract/guesses.bats has what holds for every backend.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2086
 load common
+load by_hand
 
 # The program $lock prints "ran".  The long timeout keeps the check from giving up on a slow machine.
 setup() {
@@ -27,6 +28,55 @@ assert_ran() { assert_equal "$status $output" "0 ran" "$stderr"; }
 	rm "$BATS_TEST_TMPDIR/$lock"
 	try $PATIENT stop "$lock"
 	assert_status 64
+	release_holder
+}
+
+@test "on a terminal, a guess is refused for a scheduled job that is idle, and a script's call runs" {
+	local pair
+	netflock --schedule @yearly "$lock" true
+	for pair in 'pause:--pause DUR' stop:reset rerun:--rerun 'retire:reset --retire'; do
+		by_hand $PATIENT "${pair%:*}" "$lock"
+		assert_status 64
+		assert_said_only guessed-for-job lock="${pair%:*}" job="$lock" hint="netflock ${pair#*:} $lock"
+		try $PATIENT "${pair%:*}" "$lock"
+		assert_ran
+	done
+}
+
+@test "on a terminal, a guess is refused for a crontab, and for its job without the crontab's name" {
+	printf '# netflock: %s\n0 0 29 2 * true\n' "$lock" >"$BATS_TEST_TMPDIR/crontab"
+	netflock --crontab "$BATS_TEST_TMPDIR/crontab" shop
+	by_hand $PATIENT pause shop
+	assert_said_only guessed-for-job lock=pause job=shop hint='netflock --pause DUR shop'
+	by_hand $PATIENT pause "$lock"
+	assert_status 64
+	assert_said_only guessed-for-job lock=pause job="shop/$lock" hint="netflock --pause DUR shop/$lock"
+	$R ACL SETUSER no-scan on '>pw' '~*' '&*' +@all -scan
+	NETFLOCK_URL=unix://no-scan:pw@$SERVER_DIR/s by_hand $PATIENT pause "$lock"
+	assert_ran
+}
+
+@test "on a terminal, the command runs for an unscheduled job, after --, with --schedule, and within a job" {
+	local words
+	netflock "$lock" true
+	by_hand $PATIENT pause "$lock"
+	assert_ran
+	netflock --schedule @yearly "$lock" true
+	for words in "pause -- $lock" "--schedule @yearly check $lock" "outer -- $NETFLOCK $PATIENT log $lock"; do
+		by_hand $PATIENT $words
+		assert_ran
+	done
+}
+
+@test "rerun and retire are guesses only on a terminal, even while the job's lock is held" {
+	local word
+	hold "$lock"
+	for word in rerun retire; do
+		by_hand $PATIENT $word "$lock"
+		assert_said_only guessed-verb lock=$word job="$lock"
+		try $PATIENT $word "$lock"
+		assert_ran
+	done
 	release_holder
 }
 

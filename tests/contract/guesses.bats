@@ -3,6 +3,7 @@
 # "netflock stop JOB" must not start a second copy of JOB, and nobody sees the passwords of a command.
 # shellcheck disable=SC2154,SC2086,SC2016  # the helpers set variables; $AS is a list of words
 load contract
+load ../cli/by_hand
 
 # The program $lock, which prints "ran".  The long timeout keeps the check from giving up on a slow machine.
 make_job() {
@@ -37,4 +38,13 @@ make_job() {
 	[[ $output == *'env PGPASSWORD=*** '* ]] || fail "command: $output"
 	[[ $output == *'load postgres://app:***@db'* ]] || fail "reason: $output"
 	[[ $output != *hunter2* ]] || fail "the password is shown: $output"
+}
+
+@test "on a terminal, a name that leads to no lock gets a suggestion, and nothing is reset for it" {
+	hold "shop/$lock" $AS
+	by_hand reset $AS --io-timeout 1m "$lock"
+	assert_status 1
+	assert_said did-you-mean names="'shop/$lock' (in use)"
+	release_holder
+	assert_status 0
 }

@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=operator sanitized limit=60 */
+#include "cmd/candidates.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+
+#include <cmocka.h>
+
+#include "base/text.h"
+
+#define LOCKS_MAX 6
+
+static const struct {
+	const char *typed, *resolved;
+	bool is_known;
+	const char *idle[LOCKS_MAX], *in_use[LOCKS_MAX];
+	const char *meant;
+} cases[] = {
+	{ .typed = "backup",
+	    .idle = { "shop/backup", "blog/backup", "shop/db-backup" },
+	    .meant = "'blog/backup' or 'shop/backup'" },
+	{ .typed = "shop/backup", .idle = { "backup" }, .meant = "'backup'" },
+	{ .typed = "shop",
+	    .idle = { "shop/d", "shop/c", "shop/a", "shop/b", "shopping/a" },
+	    .in_use = { "shop/z" },
+	    .meant = "'shop/z' (in use), 'shop/a', 'shop/b' or 2 more" },
+	{ .typed = "shop/", .idle = { "shop/a" }, .meant = "'shop/a'" },
+	{ .typed = "/var/lock/sync",
+	    .resolved = "/run/lock/sync",
+	    .idle = { "/tmp/sync", "/run/lock/sync", "sync" },
+	    .meant = "'/run/lock/sync'" },
+	{ .typed = "/current/job",
+	    .resolved = "/releases/42/job",
+	    .in_use = { "/releases/41/job" },
+	    .meant = "'/releases/41/job' (in use)" },
+	{ .typed = "/var/lock/*",
+	    .resolved = "/run/lock/*",
+	    .idle = { "/run/lock/a", "/run/b" },
+	    .meant = "'/run/lock/a'" },
+	{ .typed = "back*",
+	    .idle = { "shop/backup", "backlog" },
+	    .meant = "'shop/backup'" },
+	{ .typed = "nighlty", .idle = { "nightly" }, .meant = "'nightly'" },
+	{ .typed = "Nightly", .idle = { "nightly" }, .meant = "'nightly'" },
+	/* A lock of the typed name exists. */
+	{ .typed = "backup",
+	    .is_known = true,
+	    .idle = { "blog/backup" },
+	    .in_use = { "shop/backup" },
+	    .meant = "'shop/backup' (in use)" },
+	{ .typed = "backup",
+	    .is_known = true,
+	    .in_use = { "backups" },
+	    .meant = "" },
+	/* These are other locks. */
+	{ .typed = "staging/db", .in_use = { "prod/db" }, .meant = "" },
+	{ .typed = "shard1", .in_use = { "shard2", "shard12" }, .meant = "" },
+	{ .typed = "dev", .in_use = { "dex" }, .meant = "" },
+	{ .typed = "/", .in_use = { "/run/lock/a" }, .meant = "" },
+	{ .typed = "shop/backup", .in_use = { "*" }, .meant = "" },
+	{ .typed = "shop/*", .idle = { "shop/backup" }, .meant = "" },
+};
+
+static void
+only_the_closest_locks_are_suggested(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		struct candidates c = { .typed = cases[i].typed,
+			.resolved = cases[i].resolved,
+			.is_known = cases[i].is_known };
+		struct text meant = { 0 };
+
+		for (size_t n = 0; cases[i].idle[n] != NULL; n++)
+			candidates_add(&c, cases[i].idle[n], false);
+		for (size_t n = 0; cases[i].in_use[n] != NULL; n++)
+			candidates_add(&c, cases[i].in_use[n], true);
+		candidates_describe(&c, &meant);
+		assert_string_equal(text_string(&meant), cases[i].meant);
+		text_free(&meant);
+	}
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(only_the_closest_locks_are_suggested),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -102,7 +102,7 @@ options_show_meanings(const struct options_form *forms, enum options_id id)
 		     c = options_form_next(c))
 			if (options_table_has(c->options, id) &&
 			    first_alike(forms, c, id) == first)
-				printf("%s%s", count++ > 0 ? "|" : "netflock ",
+				printf("%s%s", count++ > 0 ? "|" : "In ",
 				    c->name);
 		if (count == 0)
 			continue;

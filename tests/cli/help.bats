@@ -49,7 +49,7 @@ example_of() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')";
 	by_hand help ttl
 	assert_status 0
 	assert_equal "$(options_shown <<<"$output" | xargs)" '-t -t -t'
-	assert_output_matches '^netflock run\|doctor:.*renewed automatically.*netflock acquire:.*how long it is held.*DUR is a duration'
+	assert_output_matches '^In run\|doctor:.*renewed automatically.*In acquire:.*how long it is held.*DUR is a duration'
 	expected=$output
 	for word in --ttl -t; do
 		by_hand help $word

@@ -5,6 +5,7 @@ import re
 
 ADDED_WORD = re.compile(r"(#roster' 'visit' .*) '\d+'$|(#roster' 'synced' .*) ''$")
 NAMED_RESULT = re.compile(r"(#roster' 'report' .* '[-+=]\d+) .*'$")
+COUNTERPART_WARNING = re.compile(r"shop/\S+ is taken for shop/\S+, which has the same times")
 # The released wording and the new one.
 REWORDINGS = [
     (r"out-of-range (?:text|name of a lock) '.*' \(at most \d+ bytes\)",
@@ -41,12 +42,23 @@ def without_wording(result, side):
     return dict(result, **{aspect: list(map(replace, result[aspect])) for aspect in ("stdout", "stderr", "syslog")})
 
 
-def rewords_messages(case, old, new):
-    """Three messages have a new wording. One of them can come from the comment of a crontab's job."""
-    old, new = without_wording(old, 0), without_wording(new, 1)
+def without_counterpart_warnings(result):
+    """RESULT without those warnings, and without the connection on which the roster records them."""
+    requests = [line for connection in connections(result["requests"]) if "#roster' 'guesses' " not in connection
+                for line in connection.splitlines()]
+    if len(requests) == len(result["requests"]):
+        return result
+    messages = {aspect: [line for line in result[aspect] if not COUNTERPART_WARNING.search(line)]
+                for aspect in ("stderr", "syslog")}
+    return dict(result, requests=requests, **messages)
+
+
+def changes_messages(case, old, new):
+    """A pass warns of a counterpart, and three messages have a new wording. A job's comment can cause one of them."""
+    old, new = without_wording(old, 0), without_wording(without_counterpart_warnings(new), 1)
     return old == new or extends_crontab(case, old, new)
 
 
 # Each entry is a function (case, old, new) that returns whether its change explains all differences between two
 # results. A result maps each aspect, such as "stderr", to its lines.
-CORRECTIONS = [extends_crontab, rewords_messages]
+CORRECTIONS = [extends_crontab, changes_messages]

@@ -7,6 +7,7 @@
 #include "base/span.h"
 #include "base/text.h"
 #include "cmd/cmd.h"
+#include "crontab/parse/name.h"
 #include "options/hint.h"
 
 static bool
@@ -25,6 +26,18 @@ ends_with(const char *name, const char *end)
 		if (stands_for(end, slash + 1))
 			return true;
 	return false;
+}
+
+/* Whether TYPED is the generated NAME of a job, or its end, without the hash.
+ */
+static bool
+lacks_hash(const char *typed, const char *name)
+{
+	char stem[LIMIT_NAME + 1];
+
+	snprintf(
+	    stem, sizeof(stem), "%.*s", SPAN_ARGS(name_without_hash(name)));
+	return stands_for(typed, stem) || ends_with(stem, typed);
 }
 
 static bool
@@ -51,7 +64,7 @@ rank_of(const struct candidates *c, const char *name)
 		return CANDIDATES_RESOLVED;
 	if (is_below(name, c->typed))
 		return CANDIDATES_BELOW;
-	if (ends_with(name, c->typed) ||
+	if (ends_with(name, c->typed) || lacks_hash(c->typed, name) ||
 	    (!cmd_is_glob(name) && ends_with(c->typed, name)))
 		return CANDIDATES_SAME_END;
 	if (is_same_file(name, c->typed))

@@ -8,6 +8,7 @@
 #include "base/failure.h"
 #include "base/token.h"
 #include "cmd/lookup.h"
+#include "crontab/parse/name.h"
 #include "lock/backend.h"
 #include "lock/operator.h"
 #include "lock/roster.h"
@@ -186,9 +187,11 @@ match_job(void *search, const struct snapshot *lock)
 {
 	struct job_search *s = search;
 	const char *slash = strrchr(lock->name, '/');
+	bool matches =
+	    slash != NULL && (strcmp(slash + 1, s->job) == 0 ||
+				 span_is(name_without_hash(slash + 1), s->job));
 
-	if (lock->schedule.known && slash != NULL &&
-	    strcmp(slash + 1, s->job) == 0 &&
+	if (lock->schedule.known && matches &&
 	    (s->full_name[0] == '\0' || strcmp(lock->name, s->full_name) < 0))
 		snprintf(s->full_name, sizeof(s->full_name), "%s", lock->name);
 	return true;

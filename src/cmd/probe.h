@@ -30,7 +30,7 @@ bool probe_is_unscheduled(const struct job_spec *spec, struct roster *roster);
 bool probe_is_job_of(const struct job_spec *spec, const char *crontab);
 /*
  * Whether NAME is a scheduled job, a crontab, or a crontab's job without the
- * name of the crontab.  FOUND gets its full name.
+ * name of the crontab, and perhaps without its hash.  FOUND gets its full name.
  */
 bool probe_find_scheduled(const struct job_spec *spec, const char *name,
     char found[static LIMIT_NAME + 1]);

@@ -56,6 +56,16 @@ assert_ran() { assert_equal "$status $output" "0 ran" "$stderr"; }
 	assert_ran
 }
 
+@test "on a terminal, a guess is refused for the program of an unnamed job" {
+	local job
+	echo "0 0 29 2 * $lock --full" >"$BATS_TEST_TMPDIR/crontab"
+	netflock --crontab "$BATS_TEST_TMPDIR/crontab" blog
+	job=$(netflock status --all --names 'blog/*')
+	by_hand $PATIENT pause "$lock"
+	assert_status 64
+	assert_said_only guessed-for-job lock=pause job="$job" hint="netflock --pause DUR $job"
+}
+
 @test "on a terminal, the command runs for an unscheduled job, after --, with --schedule, and within a job" {
 	local words
 	netflock "$lock" true

@@ -15,6 +15,7 @@
 #define PUNCTUATION "._-" /* that needs no quotes in a shell or a pattern */
 /* Two of 10,000 jobs with one program collide in one file of 20,000. */
 #define HASH_BITS 40
+#define HASH_DIGITS (HASH_BITS / 4)
 
 /* The finalizer of SplitMix64: FNV leaves the last byte out of most bits. */
 static uint64_t
@@ -106,6 +107,16 @@ name_make(char dst[static NAME_SIZE], const char *command, uint64_t identity)
 	if (program.len > PROGRAM_MAX)
 		program.len = PROGRAM_MAX;
 	snprintf(dst, NAME_SIZE, "%.*s-%0*" PRIx64, SPAN_ARGS(program),
-	    HASH_BITS / 4, identity >> (64 - HASH_BITS));
+	    HASH_DIGITS, identity >> (64 - HASH_BITS));
 	return dst;
+}
+
+struct span
+name_without_hash(const char *name)
+{
+	struct span hash, rest = span_before_last(span_of(name), '-', &hash);
+	bool has_hash = rest.len > 0 && hash.len == HASH_DIGITS &&
+			strspn(hash.at, "0123456789abcdef") == HASH_DIGITS;
+
+	return has_hash ? rest : span_of(name);
 }

@@ -9,6 +9,8 @@
 
 #include <stdint.h>
 
+#include "base/span.h"
+
 #define NAME_SIZE 48
 
 /* The hashes of a set of texts add up to the same in any order. */
@@ -18,5 +20,7 @@ uint64_t name_hash_command(const char *command, const char *input);
 /* "pg_dump-1f3a9c07b2".  Returns DST. */
 char *name_make(
     char dst[static NAME_SIZE], const char *command, uint64_t identity);
+/* NAME without the hash that name_make() appends; all of it if it has none. */
+struct span name_without_hash(const char *name);
 
 #endif

@@ -1,24 +1,17 @@
 /* SPDX-License-Identifier: MIT */
 #include "crontab/plan/pairing.h"
 
-#include "base/span.h"
+#include "crontab/parse/name.h"
 
 /* One --pause reaches the roster and its jobs at slightly different times. */
 #define PAUSE_SKEW_MS 60000
 
-/* The catalog has no commands, but a generated name begins with a program. */
-static struct span
-program_of(const char *name)
-{
-	struct span hash;
-
-	return span_before_last(span_of(name), '-', &hash);
-}
-
 enum pairing_effect
 pairing_judge(const struct pairing_facts *f)
 {
-	if (span_equal(program_of(f->name), program_of(f->counterpart)))
+	/* The catalog has no commands, but these names have the programs. */
+	if (span_equal(
+		name_without_hash(f->name), name_without_hash(f->counterpart)))
 		return PAIRING_HARMLESS;
 	if (f->paused_until > f->crontab_paused_until + PAUSE_SKEW_MS)
 		return PAIRING_PAUSES;

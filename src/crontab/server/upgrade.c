@@ -2,20 +2,15 @@
 #include "crontab/server/upgrade.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/message.h"
+#include "crontab/parse/name.h"
 #include "crontab/plan/catalog.h"
-
-#define HASH_DIGITS 10 /* name.c */
 
 static bool
 is_generated(const char *name)
 {
-	const char *dash = strrchr(name, '-');
-
-	return dash != NULL && strlen(dash + 1) == HASH_DIGITS &&
-	       strspn(dash + 1, "0123456789abcdef") == HASH_DIGITS;
+	return !span_is(name_without_hash(name), name);
 }
 
 bool

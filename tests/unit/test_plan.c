@@ -169,6 +169,50 @@ so_is_a_job_that_may_outlive_a_loss(void **state)
 	    .warn_only = true, .max_runtime = BEYOND_LEASE });
 }
 
+/* A keeper can die after it has published a loss, and before it acts on it. */
+static void
+a_replacement_repeats_the_reaction_to_a_loss(void **state)
+{
+	static const struct {
+		enum plan_stage stage;
+		enum plan_lock lock;
+		unsigned signal;
+		enum plan_request request;
+	} rows[] = {
+		{ PLAN_OFFERED, PLAN_RESET_PENDING, .request = PLAN_SETTLE },
+		{ PLAN_OFFERED, PLAN_LOST, .request = PLAN_SETTLE },
+		{ PLAN_RUNNING, PLAN_RESET_PENDING, .signal = PLAN_TERMINATE },
+		{ PLAN_RUNNING, PLAN_LOST, .signal = PLAN_TERMINATE },
+	};
+	const enum plan_event_kind kinds[] = { PLAN_ON_LOSS, PLAN_ON_STARTED };
+	struct plan_policy policy = {
+		.stop_timeout = WORLD_SECOND, .locked = true, .losable = true
+	};
+	struct plan_event event = { .lease = { .renew_at = WORLD_SECOND,
+					.term_at = 2 * WORLD_SECOND,
+					.kill_at = 3 * WORLD_SECOND,
+					.end = 4 * WORLD_SECOND } };
+
+	(void)state;
+	deadline_terms(&policy.terms, TTL_MS, -1, -1);
+	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		struct plan plan = plan_new(&policy, false);
+
+		plan.stage = rows[i].stage;
+		event.lock = rows[i].lock;
+		for (size_t j = 0; j < sizeof(kinds) / sizeof(kinds[0]); j++) {
+			struct plan_actions actions;
+
+			event.kind = kinds[j];
+			actions = plan_step(&plan, &event, SHORT_TIME);
+			assert_true(actions.todo & PLAN_MARK_LOST);
+			assert_int_equal(
+			    actions.todo & PLAN_TERMINATE, rows[i].signal);
+			assert_int_equal(actions.request, rows[i].request);
+		}
+	}
+}
+
 static void
 those_tests_have_fed_every_kind_of_event(void **state)
 {
@@ -191,6 +235,7 @@ main(void)
 		cmocka_unit_test(so_is_one_whose_call_is_process_1),
 		cmocka_unit_test(so_is_a_script),
 		cmocka_unit_test(so_is_a_job_that_may_outlive_a_loss),
+		cmocka_unit_test(a_replacement_repeats_the_reaction_to_a_loss),
 		cmocka_unit_test(those_tests_have_fed_every_kind_of_event),
 	};
 

@@ -11,6 +11,8 @@
 
 #include <cmocka.h>
 
+#include "redis/session/session.h"
+
 static struct doctor_facts k;
 static struct doctor_finding f;
 
@@ -321,6 +323,42 @@ nothing_is_tried_that_could_change_anything(void **state)
 	assert_true(n > 20 && keys > 15);
 }
 
+static void
+denied_keys_or_channels_are_a_problem_for_run_only(void **state)
+{
+	enum { RUN, STATUS, RESET };
+	static const struct {
+		size_t command;
+		bool keys_denied, channels_denied;
+		enum doctor_level level;
+		const char *text;
+	} rows[] = {
+		{ RUN, .keys_denied = true, .level = DOCTOR_PROBLEM,
+		    .text = "user 'ops' lacks ~jobs:{x}*" },
+		{ RUN, .channels_denied = true, .level = DOCTOR_PROBLEM,
+		    .text = "user 'ops' lacks &jobs:{x}*" },
+		{ STATUS, .keys_denied = true, .level = DOCTOR_WARNING,
+		    .text = "user 'ops' lacks ~jobs:{x}*" },
+		{ STATUS, .channels_denied = true, .level = DOCTOR_OK,
+		    .text = "user 'ops' has all permissions that it needs" },
+		{ RESET, .channels_denied = true, .level = DOCTOR_WARNING,
+		    .text = "user 'ops' lacks &jobs:{x}*, which is optional" },
+	};
+	const struct session_settings lock = { .prefix = "jobs", .name = "x" };
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+		const struct doctor_rights rights = { .keys_tried = true,
+			.channels_tried = true,
+			.keys_denied = rows[i].keys_denied,
+			.channels_denied = rows[i].channels_denied };
+
+		doctor_rights_judge(&rights, rows[i].command, "ops", &lock, &f);
+		assert_string_equal(f.text, rows[i].text);
+		assert_int_equal(f.level, rows[i].level);
+	}
+}
+
 #define TEST(name) cmocka_unit_test_setup(name, set_up)
 
 int
@@ -341,6 +379,7 @@ main(void)
 		TEST(loopback_addresses_are_of_this_machine),
 		TEST(fields_of_info_are_found_at_the_start_of_a_line_only),
 		TEST(nothing_is_tried_that_could_change_anything),
+		TEST(denied_keys_or_channels_are_a_problem_for_run_only),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

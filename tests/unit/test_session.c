@@ -1274,6 +1274,41 @@ an_old_address_is_better_than_none(void **state)
 	stop_process(pid);
 }
 
+/* The old address still accepts connections, so only the loss is a hint. */
+static void
+a_name_is_resolved_again_after_a_timeout_or_a_hang_up(void **state)
+{
+	static const char *const old_rules[] = { "who => reply +old",
+		"silent => lose", "hangup => close" };
+	static const char *const new_rules[] = { "who => reply +new" };
+	char old_endpoint[101], new_endpoint[101], text[120];
+	pid_t old_server = start_fake(
+	    "127.0.0.1:0", old_rules, COUNT(old_rules), old_endpoint);
+	pid_t new_server = start_fake(
+	    "127.0.0.1:0", new_rules, COUNT(new_rules), new_endpoint);
+	const char *new_port = strchr(new_endpoint, ':') + 1;
+
+	(void)state;
+	snprintf(text, sizeof(text), "redis://two:%s", new_port);
+	for (int hangs_up = 0; hangs_up <= 1; hangs_up++) {
+		struct session *s = session_to(text);
+		struct reply *none;
+
+		other_port = atoi(strchr(old_endpoint, ':') + 1);
+		assert_string_equal(answer(s, WORDS("who")), "old");
+		other_port = atoi(new_port);
+		if (hangs_up)
+			ends(s, "hangup", RESULT_BROKEN, "");
+		else
+			assert_int_equal(
+			    ask(s, 20, WORDS("silent"), &none), RESULT_TIMEOUT);
+		assert_string_equal(answer(s, WORDS("who")), "new");
+		session_free(s);
+	}
+	stop_process(old_server);
+	stop_process(new_server);
+}
+
 static void
 names_without_addresses_are_said_so(void **state)
 {
@@ -1489,6 +1524,8 @@ main(void)
 		cmocka_unit_test(who_is_sent_elsewhere_takes_the_other_along),
 		cmocka_unit_test(every_address_of_a_name_is_tried),
 		cmocka_unit_test(an_old_address_is_better_than_none),
+		cmocka_unit_test(
+		    a_name_is_resolved_again_after_a_timeout_or_a_hang_up),
 		cmocka_unit_test(names_without_addresses_are_said_so),
 		cmocka_unit_test(connecting_has_a_budget_of_its_own),
 		cmocka_unit_test(ipv6_works_where_it_exists),

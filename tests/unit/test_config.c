@@ -156,6 +156,9 @@ lines_are_read_as_people_type_them(void **state)
 		{ "cacert = \"/a b\\c\" ; d", OPTION_CACERT, "/a b\\c" },
 		{ "url = \"redis://h\"", OPTION_URL, "redis://h" },
 		{ "url = redis://h\t; ask ops@h", OPTION_URL, "redis://h" },
+		{ "url = redis://h #ops", OPTION_URL, "redis://h" },
+		{ "url = redis://me@h #ops@h", OPTION_URL, "redis://me@h" },
+		{ "url = redis://me@h ; ops@h", OPTION_URL, "redis://me@h" },
 		{ "url = redis://h" NBSP "# a", OPTION_URL, "redis://h" },
 		{ "url = /a /b /c #/d", OPTION_URL, "/a /b /c" },
 	};

@@ -139,6 +139,18 @@ beta held ops@db3:4711 DUR DUR 0 FENCE pg_dump"
 	assert_output_line "waiting +waiting +1"
 }
 
+@test "the table counts the waiters of an exclusive, a shared and a forgotten lock" {
+	local name
+	put_holder exclusive e1
+	put_holder shared s1 limit 0
+	put_holder shared s2 limit 0
+	for name in exclusive shared forgotten; do $R ZADD "netflock:{$name}:queue" 1 a 2 b 3 c >/dev/null; done
+	try status
+	assert_output_line "exclusive +held .* 3 +[0-9]+ +pg_dump"
+	assert_output_line "shared +shared 2 .* 3 +[0-9]+ +pg_dump"
+	assert_output_line "forgotten +waiting +3"
+}
+
 @test "a lock that is free is not in the table, though the server remembers it" {
 	try run "$lock" true
 	assert_equal "$($R EXISTS "netflock:{$lock}")" 1

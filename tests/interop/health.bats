@@ -284,6 +284,17 @@ assert_same_health() { # COMMIT
 	assert_same_health 2378856f
 }
 
+@test "a failed job stays failed in every view, however many readers of 1.0.0 have succeeded since" {
+	local view
+	use_release 02ab648
+	try --schedule '0 0 29 2 *' "$lock" false
+	for _ in 1 2 3; do old netflock -s "$lock" true; done
+	netflock acquire "$lock" >/dev/null # the table lists only locks that are in use
+	for view in '' "$lock" --all "--all $lock"; do
+		assert_equal "$(netflock status --json $view | jq -r '.[].health')" failed "health in 'status $view'"
+	done
+}
+
 # bats test_tags=long
 @test "the history shows that an old client's reader, or its failed start after a success, decides nothing" {
 	local release token rare=(--schedule '0 0 29 2 *')

@@ -315,6 +315,7 @@ has_token() { [ "$(token "$1")" = "$2" ]; }
 }
 
 @test "servers that were started a moment ago may have forgotten somebody: most others are needed, or a lease's time" {
+	local n
 	nodes_restart 1 2
 	try -n "$lock" -- true
 	assert_status 0
@@ -322,6 +323,13 @@ has_token() { [ "$(token "$1")" = "$2" ]; }
 	try -n "$lock" -- true
 	assert_status 69
 	assert_said_only servers-young count=3 all=5
+	# A rival's keys are not the reason while the other servers are a majority, even a bare one.
+	for n in 4 5; do
+		on $n SET "$lock.contended" rival
+		try -n "$lock.contended" -- true
+		assert_status 69
+		assert_said_only servers-young lock="$lock.contended" count=3 all=5
+	done
 	age 40000 3
 	try -n "$lock" -- true
 	assert_status 0

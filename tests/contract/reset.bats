@@ -38,6 +38,20 @@ assert_was_reset() {
 	assert_available
 }
 
+# bats test_tags=shared
+@test "reset --token leaves the other holders of a shared lock alone" {
+	local other
+	hold "$lock" $AS --shared --token web1
+	other=$HOLDER
+	hold "$lock" $AS --shared --token web2
+	try reset $AS --token web2 "$lock"
+	assert_status 0
+	assert_was_reset "$HOLDER"
+	assert_busy
+	release_holder "$other"
+	assert_status 0
+}
+
 @test "reset-all stops the holders of the locks that match, and none with --dry-run" {
 	local other
 	terms 1500

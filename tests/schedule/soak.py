@@ -37,7 +37,9 @@ JOBS = {"tick": "* * * * *", "queue": "* * * * *", "orders": "* * * * *", "limit
         "even": "*/2 * * * *", "odd": "1-59/2 * * * *", "report": "*/5 * * * *"}
 OPTIONS = {"orders": "", "limited": "-T 30s", "odd": ""}
 SHORTEST, LONGEST = 14, 45  # seconds of an outage
-RECOVERY_SECONDS = 10  # at least, between two outages
+# At least, between two outages, so that no pass meets both.  A standby needs 2 s to reconnect and waits 5 s for the
+# active host.  If another standby then takes over first, its next request comes 5 s later.
+RECOVERY_SECONDS = 13
 PASS_SCRIPTS, PASS_SECONDS = 20, 3  # an outage within a pass begins by either limit
 CLONE_NEWNET = 0x40000000
 # An outage that begins during a run keeps it from storing its result.

@@ -21,7 +21,7 @@ mapfile -t options < <(grep -oE -- ' -W[a-z][^ ]*' "$build/flags" | grep -v -- -
 options+=(-O0 -std=c11 -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 '-DNETFLOCK_VERSION="test"' '-DNETFLOCK_TLS="3"' -Isrc -isystem tests/tools -isystem "$tmp/include")
 
 # These need the libraries.
-with_library() { case ${1#test_} in argtable | crontab_name | crontab_settings | doctor | forms | kept_failure | options | overrun | release | reply | request | session) ;; *) false ;; esac; }
+with_library() { case ${1#test_} in argtable | candidates | crontab_name | crontab_settings | doctor | forms | kept_failure | options | overrun | release | reply | request | session) ;; *) false ;; esac; }
 
 # compile SOURCE COMMAND...: only the simulation of the plan runs long enough to repay optimisation.
 compile() {

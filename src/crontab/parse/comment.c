@@ -71,6 +71,19 @@ comment_mentions_job(struct span remark)
 	return remark.len > 0;
 }
 
+static bool
+switches_off(struct span word)
+{
+	static const char *const labels[] = { "broken", "deprecated", "fixme",
+		"hold", "inactive", "obsolete", "off", "paused", "removed",
+		"skipped", "stopped", "suspended", "temporarily", "unused" };
+
+	for (size_t i = 0; i < sizeof(labels) / sizeof(*labels); i++)
+		if (span_is_like(word, labels[i]))
+			return true;
+	return false;
+}
+
 /*
  * Whether TEXT, which precedes a job in a remark, switches that job off.  In
  * doubt it is prose, as "was:" is.  A comment that reaches the wrong job gets a
@@ -79,16 +92,16 @@ comment_mentions_job(struct span remark)
 static bool
 is_label(struct span text)
 {
-	static const char *const labels[] = { "broken", "deprecated", "fixme",
-		"inactive", "obsolete", "off", "paused", "removed", "skip",
-		"stopped", "suspended", "temporarily", "unused" };
-	struct span rest, first = span_until(skip(text, LABEL_SEPARATORS),
-			      LABEL_SEPARATORS, &rest);
+	struct span rest, last;
+	struct span words =
+	    span_trim_end(skip(text, LABEL_SEPARATORS), LABEL_SEPARATORS);
+	struct span first = span_until(words, LABEL_SEPARATORS, &rest);
 	bool in_capitals = skip(text, "#" LINE_BLANKS).len > 0;
 
-	for (size_t i = 0; i < sizeof(labels) / sizeof(*labels); i++)
-		if (span_is_like(first, labels[i]))
-			return true;
+	(void)span_before_last(words, ' ', &last);
+	if (switches_off(first) || switches_off(last) ||
+	    span_is_like(last, "skip"))
+		return true;
 	for (rest = text; rest.len > 0; rest = span_from(rest, 1)) {
 		if (span_strip_prefix(&rest, "disable") ||
 		    span_strip_prefix(&rest, "deactivate"))
@@ -96,6 +109,15 @@ is_label(struct span text)
 		in_capitals &= !islower((unsigned char)rest.at[0]);
 	}
 	return in_capitals && !span_is_listed("A NOTE", first);
+}
+
+/* Whether TEXT, which follows times, continues a sentence about them. */
+static bool
+continues_sentence(struct span text)
+{
+	return span_is_listed(
+	    "and before but in instead is means or was will would",
+	    line_take_word(&text));
 }
 
 /* Remove valid times from the beginning of TEXT.  False if there are none. */
@@ -123,7 +145,8 @@ comment_is_labelled_job(struct span remark)
 		struct span rest = span_from(remark, at);
 
 		if (take_times(&rest) && rest.len > 0)
-			return is_label((struct span){ remark.at, at });
+			return is_label((struct span){ remark.at, at }) &&
+			       !continues_sentence(rest);
 	}
 	return false;
 }

@@ -8,6 +8,7 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "base/duration.h"
 #include "base/search.h"
 #include "base/span.h"
 #include "options/inner.h"
@@ -277,10 +278,22 @@ options_typed(const struct options *o)
 		.search = o->caller.search };
 }
 
+/* A pause needs a duration, so people also type "netflock pause backup 2h". */
+static bool
+is_pause_with_duration(const struct options_typed *run)
+{
+	int64_t ms;
+
+	return strcmp(run->name, "pause") == 0 && run->argv[2] == NULL &&
+	       duration_parse(run->argv[1], &ms) == DURATION_OK &&
+	       options_hint_on_terminal();
+}
+
 const char *
 options_hint_guess(const struct options_typed *run)
 {
-	if (run->marked || run->separated || run->argv[1] != NULL)
+	if (run->marked || run->separated ||
+	    (run->argv[1] != NULL && !is_pause_with_duration(run)))
 		return NULL;
 	return options_hint_command(run->forms, run->name);
 }

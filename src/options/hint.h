@@ -48,7 +48,8 @@ const char *options_hint_command(
     const struct options_form *forms, const char *word);
 /*
  * The same for the NAME of RUN, if that may be "netflock SUBCOMMAND NAME": its
- * command is one word, and it has no "run", "--" or -c.  Else NULL.
+ * command is one word, and it has no "run", "--" or -c.  Else NULL.  On a
+ * terminal, a duration may follow the command of "pause".
  */
 const char *options_hint_guess(const struct options_typed *run);
 /* The long name, in DST, of the option that WORD may stand for; or NULL. */

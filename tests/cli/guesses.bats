@@ -56,6 +56,19 @@ assert_ran() { assert_equal "$status $output" "0 ran" "$stderr"; }
 	assert_ran
 }
 
+@test "on a terminal, a pause is refused with a duration too, but other arguments make it a command" {
+	netflock --schedule @yearly "$lock" true
+	by_hand $PATIENT pause "$lock" 2h
+	assert_status 64
+	assert_said_only guessed-for-job lock=pause job="$lock" hint="netflock --pause DUR $lock"
+	by_hand $PATIENT pause "$lock" --full
+	assert_ran
+	hold "$lock"
+	try $PATIENT pause "$lock" 2h
+	assert_ran
+	release_holder
+}
+
 @test "on a terminal, a guess is refused for the program of an unnamed job" {
 	local job
 	echo "0 0 29 2 * $lock --full" >"$BATS_TEST_TMPDIR/crontab"

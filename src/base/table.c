@@ -99,9 +99,16 @@ drop_part(struct table_cell *c, size_t part)
 }
 
 static int
-first_turn(const struct table_column *c)
+yield_turn(const struct table *t, const struct table_column *c)
 {
-	return c->trims > c->yields ? c->trims : c->yields;
+	return t->on_terminal && c->terminal_yields > 0 ? c->terminal_yields
+							: c->yields;
+}
+
+static int
+first_turn(const struct table *t, const struct table_column *c)
+{
+	return c->trims > yield_turn(t, c) ? c->trims : yield_turn(t, c);
 }
 
 /* A column that exceeds its cap drops its first optional part, and is cut. */
@@ -126,7 +133,7 @@ trim(struct table *t, struct layout *l, int turn)
 	for (size_t part = 0; part < TABLE_PARTS; part++) {
 		for (size_t i = 0; i < t->count && total(t, l) > t->width;
 		     i++) {
-			if (first_turn(&t->columns[i]) != turn)
+			if (first_turn(t, &t->columns[i]) != turn)
 				continue;
 			for (size_t row = 0; row < t->used; row++)
 				drop_part(&t->rows[row][i], part);
@@ -148,7 +155,7 @@ shrink(const struct table *t, struct layout *l, int turn)
 		widest = t->count;
 		for (size_t i = 0; i < t->count; i++) {
 			c = &t->columns[i];
-			if (c->yields == turn && c->least > 0 &&
+			if (yield_turn(t, c) == turn && c->least > 0 &&
 			    l->widths[i] > c->least &&
 			    (widest == t->count ||
 				l->widths[i] > l->widths[widest]))
@@ -175,7 +182,7 @@ leave_out(const struct table *t, struct layout *l, int turn)
 	for (size_t i = t->count; i-- > 0 && total(t, l) > t->width;) {
 		const struct table_column *c = &t->columns[i];
 
-		if (c->yields == turn && !stays(t, c))
+		if (yield_turn(t, c) == turn && !stays(t, c))
 			l->widths[i] = 0;
 	}
 }
@@ -207,8 +214,8 @@ lay_out(struct table *t, struct layout *l)
 
 	for (size_t i = 0; i < t->count; i++) {
 		measure(t, l, i);
-		if (first_turn(&t->columns[i]) > turns)
-			turns = first_turn(&t->columns[i]);
+		if (first_turn(t, &t->columns[i]) > turns)
+			turns = first_turn(t, &t->columns[i]);
 	}
 	if (total(t, l) > t->width)
 		l->gap = 1;

@@ -27,9 +27,10 @@ struct table_column {
 	bool sparse;  /* it is left out if all its cells are empty or "-" */
 	int trims;    /* its turn to drop optional parts, if before "yields" */
 
-	/* These two count only on a terminal. */
+	/* These count only on a terminal. */
 	size_t cap; /* it is cut to this before others make room; 0: it is not */
 	bool essential; /* it is not left out of lines of 80 columns or more */
+	int terminal_yields; /* in place of "yields", unless it is 0 */
 };
 
 #define TABLE_COLUMNS 12

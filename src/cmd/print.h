@@ -63,7 +63,7 @@ void print_reset_by(struct text *out, const struct snapshot_holder *h);
 void print_host_cell(struct table_cell *cell, struct snapshot_text host);
 /* "ops@db3:4711".  A narrow table drops the domain, then the pid. */
 void print_who_cell(struct table_cell *cell, const struct snapshot_owner *who);
-#define PRINT_WHO_CAP 20 /* of a column of such cells */
+#define PRINT_WHO_CAP 16 /* of a column of such cells */
 /*
  * The names that are not LOCK's, if there are any: LEAD, and "b, c and 2 more",
  * escaped.  Returns whether there are.

@@ -54,6 +54,31 @@ assert_fits() { assert_between "$(wc -L <<<"$output")" 1 80 columns; }
 	assert_equal "$(heading)" 'NAME STATE LAST RESULT LAST SUCCESS HEALTH NEXT DUE SCHEDULE'
 }
 
+@test "at 80 columns, the last success makes room for a generated name and its state" {
+	local job
+	ln -s /bin/sh send-reminders
+	crontab "* * * * * ./send-reminders -c 'echo up >started; $BLOCK'"
+	background "$WITH_HOSTNAME" web1 "$NETFLOCK" --crontab "$FILE" --as-cron shop
+	wait_for_line started up
+	job=$(netflock status --names 'shop/*')
+	by_hand status --all
+	assert_fits
+	assert_equal "$(heading)" 'NAME STATE RUNNING LAST RESULT HOST HEALTH NEXT DUE'
+	assert_output_line "$job running .*"
+	open_gate
+	finish
+}
+
+@test "a long host name does not cost a lock with a long name its command" {
+	background "$WITH_HOSTNAME" shop-worker-6d4cf56db6-x7k2p "$NETFLOCK" /run/lock/sync-orders.lock sh -c "$BLOCK"
+	wait_until netflock status -q /run/lock/sync-orders.lock
+	by_hand status
+	assert_fits
+	assert_output_line '/run/lock/sync-orders.lock .* sh -c .*'
+	open_gate
+	finish
+}
+
 @test "a long host name leaves room for the command, and is whole where there is room" {
 	local host command
 	for host in db3.eu-central-1.compute.internal.example.com billing-worker-7d9f8c6b5-x2x9z-in-some-cluster; do

@@ -329,6 +329,7 @@ add_times(struct parser *p, struct crontab_job *job, char *times)
 		p->c->incomplete |= !job->named;
 		return -1;
 	}
+	times[s.text.len] = '\0'; /* the parser has ignored a carriage return */
 	/* People switch a line off with "0 0 31 2 *", and cron accepts that. */
 	if (!schedule_has_days(&s)) {
 		notes_add(p->host, p->line, "this line is never due");

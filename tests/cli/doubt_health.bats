@@ -81,7 +81,7 @@ assert_no_failure() {
 	old assert_job 'failure 76 0 1 0'
 	assert_job 'failure 76 0 1 0'
 	try status --check "$lock"
-	assert_output_matches 'failed with status 76'
+	assert_output_matches "^$lock: failed with status 76"
 }
 
 # outlive_timeout ARG...: run netflock, whose job is "sh timed STATUS", and let the step outlive its timeout.

@@ -155,7 +155,7 @@ missing() { try --schedule "$@" "$lock" -- "$BATS_TEST_TMPDIR/missing"; }
 		assert_health ok "$options"
 		release_holder "$first" 4
 		assert_verdict failed
-		assert_output_matches 'failed with status 4'
+		assert_output_matches ': failed with status 4'
 		fire '* * * * *' --grace 2d $options
 		assert_health failed "after a change of the grace, with $options"
 	done

@@ -331,6 +331,9 @@ def main():
         return 0
     named = [m for m in MUTANTS if not options.words or any(word in m[0] for word in options.words)]
     chosen = of_areas(named, options.area) if options.area else named
+    for number in (signal.SIGHUP, signal.SIGINT, signal.SIGQUIT):  # the tests send these, and nohup or "&" ignores them
+        if signal.getsignal(number) == signal.SIG_IGN:
+            signal.signal(number, lambda *_: None)  # unlike SIG_IGN, a handler ends at exec
     ctypes.CDLL(None).prctl(36, 1, 0, 0, 0)  # a subreaper: orphans are killed by their mark and must not hang about
     threading.Thread(target=reap_orphans, daemon=True).start()
     began = time.monotonic()

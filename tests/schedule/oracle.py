@@ -70,12 +70,17 @@ class JobRecord:
         return any(due in pause or due < pause.start <= due + GRACE and any(later in pause for later in self.dues)
                    for pause in self.pauses)
 
+    def has_failed(self, now):
+        """A success ends the alarm, and a run that has only started does not."""
+        ended = [start for start in self.starts if start.time < now and start.end <= now]
+        return bool(ended) and ended[-1].failed
+
     def needs_alarm(self, now):
         if overlaps(self.pauses, now, now):
             return False
         last = next((start for start in reversed(self.starts) if start.time < now), Start(0, 0))
         overdue = any(last.due < due < now - GRACE and not self.is_excused(due) for due in self.dues)
-        return last.failed or overdue or self.is_piled_up(now)
+        return self.has_failed(now) or overdue or self.is_piled_up(now)
 
 
 class Oracle:

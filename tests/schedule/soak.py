@@ -42,8 +42,8 @@ SHORTEST, LONGEST = 14, 45  # seconds of an outage
 RECOVERY_SECONDS = 13
 PASS_SCRIPTS, PASS_SECONDS = 20, 3  # an outage within a pass begins by either limit
 CLONE_NEWNET = 0x40000000
-# An outage that begins during a run keeps it from storing its result.
-RELEASE_MESSAGE = re.compile(r"netflock: shop/\S+: .*cannot release")
+# An outage that begins during a run keeps it from renewing its lock and from storing its result.
+HOLDER_MESSAGE = re.compile(r"netflock: shop/\S+: .*cannot (renew|release) the lock")
 
 
 def sleep_until(when):
@@ -155,7 +155,7 @@ class Soak(contextlib.ExitStack):
         for event in (event for host in self.hosts for event in host.new_events()):
             if event.kind == "start":
                 self.starts.append(event)
-            elif outage.scripts and RELEASE_MESSAGE.match(str(event.value)):
+            elif outage.scripts and HOLDER_MESSAGE.match(str(event.value)):
                 self.notes.append(event)
             elif event.is_complaint() and not LOOP_NOTE.match(str(event.value)):
                 self.complaints.append(event)
@@ -165,12 +165,13 @@ class Soak(contextlib.ExitStack):
             self.await_scripts(outage.scripts, minute)
         else:
             sleep_until(minute - outage.lead)
-        began = time.time()
+        asked = time.time()
         with outage.kind(self.server):
-            sleep_until(began + outage.seconds)
+            began = time.time()
+            sleep_until(asked + outage.seconds)
         self.notes.append(f"{utc(minute)}: {outage.kind.__name__} from second {began - minute:.3f} "
                           f"to {time.time() - minute:.1f}" + f", after script {outage.scripts}" * bool(outage.scripts))
-        sleep_until(began + outage.seconds + RECOVERY_SECONDS)
+        sleep_until(asked + outage.seconds + RECOVERY_SECONDS)
         self.collect_events(outage)
 
     def play(self, outages):

@@ -297,6 +297,27 @@ is_piped(pid_t writer, pid_t reader)
 	return pipe != 0 && pipe == proc_pipe(reader, STDIN_FILENO);
 }
 
+/* A compiler may add a suffix, as in "do_wait.isra.0". */
+static bool
+is_symbol(const char *wchan, const char *name)
+{
+	size_t len = strlen(name);
+
+	wchan += *wchan == '.'; /* on big-endian ppc64 */
+	return strncmp(wchan, name, len) == 0 &&
+	       (wchan[len] == '\0' || wchan[len] == '.');
+}
+
+enum proc_sleep
+proc_sleep_in(const char *wchan)
+{
+	/* A thread that waits for a futex may be in futex_do_wait. */
+	if (is_symbol(wchan, "do_wait") || strstr(wchan, "sigsuspend") != NULL)
+		return PROC_AWAITS_CHILD;
+	return strstr(wchan, "pipe_read") != NULL ? PROC_AWAITS_PIPE
+						  : PROC_AWAITS_OTHER;
+}
+
 enum proc_sleep
 proc_sleep_of(pid_t pid)
 {
@@ -304,11 +325,7 @@ proc_sleep_of(pid_t pid)
 
 	if (proc_read(PROC_PATH("%d/wchan", pid), text, sizeof(text)) <= 1)
 		return PROC_AWAITS_UNKNOWN;
-	if (strstr(text, "do_wait") != NULL ||
-	    strstr(text, "sigsuspend") != NULL)
-		return PROC_AWAITS_CHILD;
-	return strstr(text, "pipe_read") != NULL ? PROC_AWAITS_PIPE
-						 : PROC_AWAITS_OTHER;
+	return proc_sleep_in(text);
 }
 
 bool

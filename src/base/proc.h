@@ -108,6 +108,8 @@ enum proc_sleep {
 	PROC_AWAITS_PIPE, /* to read from it */
 	PROC_AWAITS_CHILD /* in wait(2), or for shells in sigsuspend(2) */
 };
+/* What a thread sleeps for in the kernel function WCHAN. */
+enum proc_sleep proc_sleep_in(const char *wchan);
 /* What the main thread of PID sleeps for. */
 enum proc_sleep proc_sleep_of(pid_t pid);
 /* Whether the kernel has CONFIG_PROC_CHILDREN. */

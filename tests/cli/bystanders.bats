@@ -21,6 +21,26 @@ load bystanders
 	done
 }
 
+@test "a daemon lives if its launcher has waited for a thread before it exited" {
+	check_only_safety_without wchan
+	cat >launcher.py <<-'EOF'
+		import subprocess, threading
+		null = subprocess.DEVNULL
+		subprocess.Popen(["idle", "daemon"], start_new_session=True, stdin=null, stdout=null, stderr=null)
+		thread = threading.Thread(target=lambda: open("go").read())
+		thread.start()
+		thread.join()
+	EOF
+	start dash 'python3 launcher.py; idle step'
+	started daemon
+	wait_for_survey
+	wait_for_survey
+	echo >go
+	started step
+	interrupt KILL
+	assert_survivors daemon
+}
+
 @test "a nohup service that handles SIGHUP lives if bash has started it" {
 	check_only_safety_without wchan
 	start bash 'nohup ./server service >log 2>&1 & server worker >log 2>&1 & idle step'
@@ -64,6 +84,7 @@ load bystanders
 		bash nohup idle a >log 2>&1 & server b & wait
 		dash idle b & p=$!; nohup idle a >log 2>&1 & wait $p
 		dash idle b & python3 -c 'import subprocess as s; s.run(["server", "a"], start_new_session=True, stdin=s.DEVNULL, stdout=s.DEVNULL, timeout=600)'
+		dash idle b & python3 -c 'import subprocess as s, threading as t; t.Thread(target=s.Popen(["server", "a"], start_new_session=True, stdin=s.DEVNULL, stdout=s.DEVNULL).wait).start()'
 		dash idle b & playbook 'idle a'
 	EOF
 }

@@ -579,6 +579,8 @@ MUTANTS = [
      ["unit/test_verdict"]),
     ("verdict: the facts of an exiting process are trusted", "run/verdict/proctab.c", "proctab_find", "s->processes[i].traits.exiting", "false",
      ["unit/test_verdict"]),
+    ("verdict: a futex counts as a wait for a child", "base/proc.c", "proc_sleep_in", 'is_symbol(wchan, "do_wait")',
+     'is_symbol(wchan, "do_wait") || is_symbol(wchan, "futex_do_wait")', ["unit/test_proc"]),
     ("verdict: an unread orphan is a daemon", "run/verdict/triage.c", "triage_tie", "!p->seen", "false",
      ["unit/test_verdict"]),
     ("verdict: a job that cannot be read is undisturbed", "run/verdict/triage.c", "triage_tie", "job->unknown", "false",

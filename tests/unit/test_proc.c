@@ -92,6 +92,32 @@ a_listing_can_begin_at_the_low_pids_of_a_container(void **state)
 	assert_listed_from(getpid());
 }
 
+static void
+only_a_wait_for_a_child_counts_as_one(void **state)
+{
+	static const struct {
+		const char *wchan;
+		enum proc_sleep sleep;
+	} cases[] = {
+		{ "do_wait", PROC_AWAITS_CHILD },
+		{ "do_wait.isra.0", PROC_AWAITS_CHILD },
+		{ ".do_wait", PROC_AWAITS_CHILD },
+		{ "sigsuspend.isra.0", PROC_AWAITS_CHILD },
+		{ "__x64_sys_rt_sigsuspend", PROC_AWAITS_CHILD },
+		{ "pipe_read", PROC_AWAITS_PIPE },
+		{ "anon_pipe_read", PROC_AWAITS_PIPE },
+		{ "futex_do_wait", PROC_AWAITS_OTHER },
+		{ "futex_wait_queue", PROC_AWAITS_OTHER },
+		{ "do_wait_intr_irq", PROC_AWAITS_OTHER },
+		{ "do_epoll_wait", PROC_AWAITS_OTHER },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
+		if (proc_sleep_in(cases[i].wchan) != cases[i].sleep)
+			fail_msg("%s", cases[i].wchan);
+}
+
 int
 main(void)
 {
@@ -103,6 +129,7 @@ main(void)
 		cmocka_unit_test(a_missing_file_leaves_an_empty_string),
 		cmocka_unit_test(
 		    a_listing_can_begin_at_the_low_pids_of_a_container),
+		cmocka_unit_test(only_a_wait_for_a_child_counts_as_one),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

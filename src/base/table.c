@@ -117,7 +117,8 @@ apply_cap(struct table *t, struct layout *l, size_t column)
 {
 	size_t cap = t->columns[column].cap;
 
-	if (cap == 0 || l->widths[column] <= cap || total(t, l) <= t->width)
+	if (!t->on_terminal || cap == 0 || l->widths[column] <= cap ||
+	    total(t, l) <= t->width)
 		return;
 	for (size_t row = 0; row < t->used; row++)
 		drop_part(&t->rows[row][column], 0);
@@ -138,8 +139,7 @@ trim(struct table *t, struct layout *l, int turn)
 			for (size_t row = 0; row < t->used; row++)
 				drop_part(&t->rows[row][i], part);
 			measure(t, l, i);
-			if (t->on_terminal)
-				apply_cap(t, l, i);
+			apply_cap(t, l, i);
 		}
 	}
 }
@@ -219,7 +219,7 @@ lay_out(struct table *t, struct layout *l)
 	}
 	if (total(t, l) > t->width)
 		l->gap = 1;
-	for (size_t i = 0; i < t->count && t->on_terminal; i++)
+	for (size_t i = 0; i < t->count; i++)
 		apply_cap(t, l, i);
 	for (int turn = turns; turn > 0 && total(t, l) > t->width; turn--) {
 		trim(t, l, turn);

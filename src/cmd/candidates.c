@@ -28,8 +28,7 @@ ends_with(const char *name, const char *end)
 	return false;
 }
 
-/* Whether TYPED is the generated NAME of a job, or its end, without the hash.
- */
+/* Whether TYPED is a generated NAME, or its end, without the hash. */
 static bool
 lacks_hash(const char *typed, const char *name)
 {

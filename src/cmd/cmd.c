@@ -8,9 +8,11 @@
 
 #include "base/caller.h"
 #include "base/failure.h"
+#include "base/limits.h"
 #include "base/message.h"
 #include "base/owner.h"
 #include "base/span.h"
+#include "lock/backend.h"
 #include "lock/operator.h"
 
 void
@@ -31,6 +33,13 @@ bool
 cmd_equal(struct snapshot_text text, const char *string)
 {
 	return span_is((struct span){ text.data, text.len }, string);
+}
+
+bool
+cmd_name_fits(const struct lock_backend *backend, const char *name)
+{
+	return strlen(name) <= LIMIT_NAME &&
+	       (backend->unfit == NULL || backend->unfit(name) == NULL);
 }
 
 bool

@@ -20,6 +20,7 @@ struct crontab_call;
 struct start;
 struct failure;
 struct job_spec;
+struct lock_backend;
 struct options;
 struct options_typed;
 struct report;
@@ -84,6 +85,8 @@ int cmd_refuse_untold(const char *name);
 void cmd_warn_skipped(const size_t counts[static OPERATOR_SKIPS]);
 /* Whether TEXT, which a server sent, is STRING. */
 bool cmd_equal(struct snapshot_text text, const char *string);
+/* Whether NAME is short enough for a lock, and BACKEND accepts it. */
+bool cmd_name_fits(const struct lock_backend *backend, const char *name);
 /* Whether NAME, if no lock is called so, stands for those that match. */
 bool cmd_is_glob(const char *name);
 /* The same, but not for what may be a subscript, as in "cache[eu]". */

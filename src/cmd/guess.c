@@ -7,8 +7,8 @@
 #include "base/failure.h"
 #include "base/limits.h"
 #include "base/message.h"
+#include "cmd/cmd.h"
 #include "cmd/probe.h"
-#include "lock/backend.h"
 #include "options/form.h"
 #include "options/hint.h"
 #include "run/job.h"
@@ -18,14 +18,12 @@ static bool
 is_other_lock(const struct job *job, const char *name)
 {
 	const struct lock_request *want = &job->spec->lock;
-	const struct lock_backend *backend = job->server->backend;
 
 	for (size_t i = 0; i < want->with_count; i++)
 		if (strcmp(name, want->with[i]) == 0)
 			return false;
 	return strcmp(name, want->name) != 0 && name[0] != '\0' &&
-	       strlen(name) <= LIMIT_NAME &&
-	       (backend->unfit == NULL || backend->unfit(name) == NULL);
+	       cmd_name_fits(job->server->backend, name);
 }
 
 /* A scheduled call, or one that a job makes, was not typed just now. */

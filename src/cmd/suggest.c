@@ -9,12 +9,12 @@
 #include "base/message.h"
 #include "base/span.h"
 #include "cmd/candidates.h"
+#include "cmd/cmd.h"
 #include "cmd/lookup.h"
 #include "cmd/query.h"
 #include "cmd/status/crontabs.h"
 #include "cmd/status/view.h"
 #include "cmd/target.h"
-#include "lock/backend.h"
 #include "lock/operator.h"
 #include "options/hint.h"
 
@@ -86,13 +86,11 @@ inspect(struct search *s, const char *name,
     void (*take)(void *search, const struct view *v))
 {
 	struct operator* server = s->lookup->server;
-	const struct lock_backend *backend = server->backend;
 	struct failure ignored;
 	struct snapshot lock;
 	struct view v;
 
-	if (strlen(name) > LIMIT_NAME ||
-	    (backend->unfit != NULL && backend->unfit(name) != NULL) ||
+	if (!cmd_name_fits(server->backend, name) ||
 	    operator_inspect(server, name, 0, &lock, &ignored) != RESULT_OK)
 		return;
 	v = view_of(&lock);

@@ -12,6 +12,7 @@
 #include <strings.h>
 
 #include "base/utf8.h"
+#include "options/hint.h"
 #include "options/inner.h"
 #include "redis/url/url.h"
 
@@ -234,8 +235,7 @@ refuse_unknown(const char *key, const char *value, struct failure *f)
 		return failure_set(f, STATUS_CONFIG,
 		    "unknown key (not shown: it may be a password)");
 	if (!is_key(word))
-		word =
-		    options_hint_option(word, NULL, true, near, sizeof(near));
+		word = options_hint_any_option(word, near, sizeof(near));
 	if (word == NULL || !is_key(word))
 		return failure_set(f, STATUS_CONFIG, "unknown key '%s'", key);
 	return failure_set(f, STATUS_CONFIG,

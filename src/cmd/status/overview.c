@@ -16,8 +16,8 @@ has_failed(const struct view *v)
 	return view_last_failure(v) != 0 && !v->lock->schedule.dropped;
 }
 
-void
-overview_count(struct overview *o, const struct view *v)
+static void
+count_job(struct overview *o, const struct view *v)
 {
 	if (!v->is_job)
 		return;
@@ -33,7 +33,7 @@ found(void *overview, const struct snapshot *lock)
 {
 	struct view v = view_of(lock);
 
-	overview_count(overview, &v);
+	count_job(overview, &v);
 	return true;
 }
 

@@ -11,7 +11,6 @@
 
 struct operator;
 struct text;
-struct view;
 
 struct overview {
 	size_t jobs, failed, overdue;
@@ -20,7 +19,6 @@ struct overview {
 
 /* Any failure leaves the counts as they are by then (cmd/lookup.h). */
 struct overview overview_gather(struct operator* server);
-void overview_count(struct overview *o, const struct view *v);
 /* Append whole lines, or nothing.  IS_IDLE: no lock is in use. */
 void overview_describe(
     const struct overview *o, bool is_idle, struct text *out);

@@ -95,6 +95,39 @@ assert_name() {
 	close_shell
 }
 
+@test "another mode converts the lock, but other further names are refused" {
+	local mode fence
+	lock_shell --with "$lock.a" -s
+	for mode in '' '--slots 2' -s; do
+		fence=$(lock_fence)
+		in_shell "netflock -n --with $lock.a $mode 9"
+		assert_status 0
+		[ "$(lock_fence)" -gt "$fence" ] || fail "'$mode' did not acquire the lock anew"
+	done
+	for mode in '' "--with $lock.b"; do
+		in_shell "netflock -n -s $mode 9"
+		assert_status 64
+	done
+	netflock status -q "$lock.a"
+	close_shell
+}
+
+@test "-n converts an exclusive lock to a shared one although a reader of this host is waiting" {
+	local first
+	lock_shell
+	first=$SH
+	open_shell
+	send 'flock -s 9'
+	wait_until waits_for_file
+	SH=$first in_shell 'netflock -n -s 9'
+	assert_status 0
+	receive
+	assert_status 0
+	netflock status -q "$lock"
+	close_shell
+	SH=$first close_shell
+}
+
 @test "a repeated call succeeds after a rename, and restores a local lock that flock(1) has removed" {
 	lock_shell
 	in_shell 'mv "$FILE" "$FILE.1" && netflock -n 9'

@@ -869,9 +869,11 @@ is_not_held() { ! is_held; }
 	assert_between "$(left)" 3590000 3600100 "ms left"
 	try renew --ttl 2s "$lock" "$TOKEN"
 	assert_status 0
+	assert_silent
 	assert_between "$(left)" 3590000 3600100 "ms left"
 	try renew "$lock" "$TOKEN" --add 30m
 	assert_status 0
+	assert_silent
 	assert_between "$(left)" 5390000 5400200 "ms left"
 	netflock release "$lock" "$TOKEN"
 	TOKEN=$(netflock acquire -t 20s "$lock")
@@ -1000,6 +1002,8 @@ is_not_held() { ! is_held; }
 	TOKEN=$(netflock acquire "$lock")
 	NETFLOCK_CHAIN=$TOKEN try "$lock" -- true
 	assert_status 64
+	NETFLOCK_CHAIN=$TOKEN try held "$lock" another
+	assert_status 1
 	try -n "$lock" -- true
 	assert_status 75
 	netflock release "$lock" "$TOKEN"

@@ -9,6 +9,8 @@
 
 #include <cmocka.h>
 
+#include "run/verdict/traits.h"
+
 #define EXITED(status) ((status) << 8)
 #define UNKNOWN (-1)
 #define TERM SIGNAL_BIT(SIGTERM)
@@ -119,6 +121,51 @@ an_advisory_lease_leaves_all_unless_the_user_says_otherwise(void **state)
 	assert_decides(STOP_ALL, .advisory = true, .kill_all = true);
 }
 
+static void
+an_inference_keeps_the_lock_but_stops_nothing(void **state)
+{
+	(void)state;
+	assert_decides(WAIT_WORK, .wstatus = UNKNOWN, .inferred = true);
+	assert_decides(WAIT_WORK, .wstatus = EXITED(129), .unwatched = true);
+	assert_decides(LEAVE, .wstatus = EXITED(128), .unwatched = true);
+}
+
+static void
+a_status_above_128_can_report_a_forwarded_signal(void **state)
+{
+	(void)state;
+	assert_decides(STOP_WORK, .wstatus = EXITED(128 + 64),
+	    .forwarded = SIGNAL_BIT(64));
+	assert_decides(LEAVE, .wstatus = EXITED(128), .forwarded = UINT64_MAX);
+	assert_decides(
+	    LEAVE, .wstatus = EXITED(128 + 65), .forwarded = UINT64_MAX);
+}
+
+static void
+a_wait_status_becomes_that_of_a_shell(void **state)
+{
+	(void)state;
+	assert_int_equal(interrupt_status(UNKNOWN), -1);
+	assert_int_equal(interrupt_status(EXITED(3)), 3);
+	assert_int_equal(interrupt_status(SIGTERM), 143);
+}
+
+#define TRAPS(...) interrupt_traps(&(struct traits){ __VA_ARGS__ })
+
+static void
+the_int_handler_of_a_shell_is_no_trap(void **state)
+{
+	const uint64_t shell = SIGNAL_BIT(SIGCHLD), key = SIGNAL_BIT(SIGINT);
+
+	(void)state;
+	assert_int_equal(TRAPS(.caught = shell | key), 0);
+	assert_int_equal(TRAPS(.caught = shell | key | TERM), key | TERM);
+	assert_int_equal(TRAPS(.caught = key), key);
+	assert_int_equal(TRAPS(.caught = HUP | USR1), HUP);
+	assert_int_equal(
+	    TRAPS(.opaque = true), TERM | HUP | key | SIGNAL_BIT(SIGQUIT));
+}
+
 int
 main(void)
 {
@@ -135,6 +182,11 @@ main(void)
 		cmocka_unit_test(a_timeout_matters_only_after_a_normal_end),
 		cmocka_unit_test(
 		    an_advisory_lease_leaves_all_unless_the_user_says_otherwise),
+		cmocka_unit_test(an_inference_keeps_the_lock_but_stops_nothing),
+		cmocka_unit_test(
+		    a_status_above_128_can_report_a_forwarded_signal),
+		cmocka_unit_test(a_wait_status_becomes_that_of_a_shell),
+		cmocka_unit_test(the_int_handler_of_a_shell_is_no_trap),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

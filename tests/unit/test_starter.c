@@ -21,6 +21,13 @@
 #define PLAIN .traits.pid = 7
 #define NOHUP PLAIN, AMPERSAND, .nohup = true, .redirected = true
 #define SETSID PLAIN, .traits.session = 7
+#define IN_DASH .sleep = PROC_AWAITS_CHILD, .parent = { SHELL }
+#define AT_PROMPT                   \
+	.sleep = PROC_AWAITS_CHILD, \
+	.parent.traits = { .foreground = 8, .ignored = SIGNAL_BIT(SIGTSTP) }
+#define BASH .bash_or_zsh = true, .traits.ignored = SIGNAL_BIT(SIGQUIT)
+#define DISOWNED SETSID, .closed_lock = true
+#define FORK .traits.forked = true, .traits.asleep = true
 
 static const struct {
 	const char *job;
@@ -104,6 +111,158 @@ static const struct {
 		.sibling = { PLAIN, .traits.forked = true } } },
 	{ "nohup CHILD & a busy loop", STARTER_UNKNOWN,
 	    { .parent = { SHELL }, .child = { NOHUP } } },
+	{ "setsid CHILD & b, at a prompt", STARTER_WENT_ON,
+	    { AT_PROMPT, .child = { SETSID },
+		.sibling.traits = { .pid = 8, .group = 8 } } },
+	{ "setsid CHILD & b & wait, at a prompt", STARTER_MAY_WAIT,
+	    { AT_PROMPT, .child = { SETSID }, .sibling.traits.pid = 8 } },
+	{ "nohup CHILD & (b) & wait", STARTER_MAY_WAIT,
+	    { IN_WAIT, .child = { NOHUP },
+		.sibling = { PLAIN, .input = TRAITS_NULL_READ } } },
+	{ "nohup CHILD & b, which handles INT", STARTER_WENT_ON,
+	    { IN_WAIT, .child = { NOHUP },
+		.sibling = { PLAIN, .traits.caught = SIGNAL_BIT(SIGINT) } } },
+	{ "nohup CHILD & b, which has handlers, in dash", STARTER_WENT_ON,
+	    { IN_DASH, .child = { NOHUP },
+		.sibling = { PLAIN, .traits.caught = KEYBOARD } } },
+	{ "the same with another input", STARTER_MAY_WAIT,
+	    { IN_DASH, .child = { NOHUP },
+		.sibling = { PLAIN, .traits.caught = KEYBOARD,
+		    .input = TRAITS_OTHER } } },
+	{ "nohup CHILD & bash script", STARTER_WENT_ON,
+	    { IN_WAIT, .child = { NOHUP }, .sibling = { PLAIN, BASH } } },
+	{ "nohup CHILD & (b)", STARTER_MAY_WAIT,
+	    { IN_WAIT, .child = { NOHUP }, .sibling = { PLAIN, BASH, FORK } } },
+	{ "nohup CHILD & bash script & wait", STARTER_MAY_WAIT,
+	    { IN_WAIT, .child = { NOHUP },
+		.sibling = { PLAIN, .bash_or_zsh = true,
+		    .traits.ignored = KEYBOARD } } },
+	{ "a & CHILD & wait, where CHILD handles INT", STARTER_WAITS_FOR_SOME,
+	    { IN_WAIT,
+		.child = { PLAIN, .traits.ignored = SIGNAL_BIT(SIGQUIT) },
+		.youngest = true, .sibling = { NOHUP } } },
+	{ "a & CHILD, which has handlers", STARTER_WAITS,
+	    { IN_WAIT, .child = { PLAIN, .traits.caught = KEYBOARD },
+		.youngest = true, .sibling = { NOHUP } } },
+	{ "a & CHILD, in a shell that ignores INT", STARTER_WAITS,
+	    { .sleep = PROC_AWAITS_CHILD,
+		.parent = { .traits.ignored = KEYBOARD, .bash_or_zsh = true },
+		.child = { PLAIN, .traits.ignored = KEYBOARD },
+		.youngest = true,
+		.sibling = { NOHUP } } },
+	{ "CHILD & b, where CHILD has handlers", STARTER_WENT_ON,
+	    { IN_WAIT, .child = { SETSID, .traits.caught = KEYBOARD },
+		.sibling = { PLAIN } } },
+	{ "the same in a pipeline", STARTER_MAY_WAIT,
+	    { IN_WAIT,
+		.child = { SETSID, .traits.caught = KEYBOARD, .piped = true },
+		.sibling = { PLAIN } } },
+	{ "the same with hidden streams", STARTER_MAY_WAIT,
+	    { IN_WAIT,
+		.child = { SETSID, .traits.caught = KEYBOARD, .hidden = true },
+		.sibling = { PLAIN } } },
+	{ "the same in dash", STARTER_MAY_WAIT,
+	    { IN_DASH, .child = { SETSID, .input = TRAITS_NULL_READ },
+		.sibling = { PLAIN } } },
+	{ "setsid CHILD, with a younger sibling", STARTER_MAY_WAIT,
+	    { IN_WAIT, .child = { SETSID }, .sibling = { PLAIN } } },
+	{ "setsid CHILD 9>&- & b", STARTER_WENT_ON,
+	    { IN_WAIT, .child = { DISOWNED }, .sibling = { PLAIN } } },
+	{ "setsid CHILD 9>&- | b", STARTER_MAY_WAIT,
+	    { IN_WAIT, .child = { DISOWNED, .piped = true },
+		.sibling = { PLAIN } } },
+	{ "ssh CHILD, which closes the lock itself", STARTER_MAY_WAIT,
+	    { IN_WAIT, .child = { DISOWNED, .traits.name = "ssh" },
+		.sibling = { PLAIN } } },
+	{ "nohup CHILD & a builtin that computes", STARTER_UNKNOWN,
+	    { .parent.traits.caught = SIGNAL_BIT(SIGCHLD),
+		.child = { NOHUP } } },
+	{ "sudo CHILD 9>&- & b", STARTER_MAY_WAIT,
+	    { IN_WAIT, .child = { DISOWNED, .hidden = true },
+		.sibling = { PLAIN } } },
+	{ "setsid CHILD 9>&- & timeout 9 tail -f log", STARTER_DISOWNS,
+	    { IN_WAIT, .child = { DISOWNED },
+		.sibling = { PLAIN, .traits.caught = KEYBOARD },
+		.program.name = "tail" } },
+	{ "the same without 9>&-", STARTER_MAY_WAIT,
+	    { IN_WAIT, .child = { SETSID },
+		.sibling = { PLAIN, .traits.caught = KEYBOARD },
+		.program.name = "tail" } },
+	{ "setsid CHILD 9>&- & timeout 9 b", STARTER_MAY_WAIT,
+	    { IN_WAIT, .child = { DISOWNED },
+		.sibling = { PLAIN, .traits.caught = KEYBOARD } } },
+	{ "setsid CHILD 9>&- & tail -f log & wait", STARTER_MAY_WAIT,
+	    { IN_WAIT, .child = { DISOWNED }, .sibling = { PLAIN, AMPERSAND },
+		.program.name = "tail" } },
+	{ "nohup CHILD 9>&- & exec tail -f log", STARTER_DISOWNS,
+	    { .parent.traits.name = "tail",
+		.child = { NOHUP, .closed_lock = true } } },
+	{ "setsid CHILD & exec sleep 9, where CHILD has handlers",
+	    STARTER_PAUSES,
+	    { .parent.traits.name = "sleep", .child = { SETSID } } },
+	{ "a program whose child ignores only INT", STARTER_UNKNOWN,
+	    { .child = { SETSID, .traits.ignored = SIGNAL_BIT(SIGINT) } } },
+	{ "a program whose child ignores only QUIT", STARTER_UNKNOWN,
+	    { .child = { SETSID, .traits.ignored = SIGNAL_BIT(SIGQUIT) } } },
+	{ "a program that passes on what it ignores", STARTER_UNKNOWN,
+	    { .parent.traits.ignored = KEYBOARD, .child = { NOHUP } } },
+	{ "nohup CHILD & exec a program that waits unseen", STARTER_WENT_ON,
+	    { IN_WAITPID(-1), .child = { NOHUP }, .sibling = { PLAIN } } },
+	{ "a program that waits unseen beside a child", STARTER_UNKNOWN,
+	    { IN_WAITPID(-1),
+		.child = { SETSID, .traits.caught = KEYBOARD,
+		    .input = TRAITS_NULL_READ },
+		.sibling = { PLAIN } } },
+	{ "waitpid for a later step, if both have an input", STARTER_MAY_WAIT,
+	    { IN_WAITPID(8), .child = { SETSID }, .sibling.traits.pid = 8 } },
+	{ "waitpid for a later step, if neither has", STARTER_MAY_WAIT,
+	    { IN_WAITPID(8), .child = { SETSID, .input = TRAITS_NULL },
+		.sibling = { .traits.pid = 8, .input = TRAITS_NULL } } },
+	{ "nohup CHILD & b >log & wait", STARTER_MAY_WAIT,
+	    { IN_WAIT, .child = { NOHUP },
+		.sibling = { PLAIN, AMPERSAND, .redirected = true } } },
+	{ "setsid CHILD >log & setsid b & wait", STARTER_MAY_WAIT,
+	    { IN_WAIT, .child = { SETSID, AMPERSAND, .redirected = true },
+		.sibling = { SETSID, AMPERSAND } } },
+	{ "nohup CHILD & setsid b, before its exec", STARTER_UNKNOWN,
+	    { IN_WAIT, .child = { NOHUP },
+		.sibling = { PLAIN, .traits.name = "setsid" } } },
+	{ "nohup CHILD & nohup b, before its exec", STARTER_UNKNOWN,
+	    { IN_WAIT, .child = { NOHUP },
+		.sibling = { PLAIN, .traits.name = "nohup" } } },
+	{ "CHILD before its exec, without a list of children", STARTER_UNKNOWN,
+	    { IN_WAIT, .child = { PLAIN, .traits.forked = true },
+		.unlisted = true } },
+	{ "nohup CHILD & read, on a terminal", STARTER_PAUSES,
+	    { IN_READ, .child = { NOHUP, .traits.foreground = 6 },
+		.youngest = true } },
+	{ "nohup CHILD & b & read", STARTER_PAUSES,
+	    { IN_READ, .child = { NOHUP }, .sibling = { PLAIN, AMPERSAND } } },
+	{ "x=$(a &); nohup CHILD & read", STARTER_PAUSES,
+	    { IN_READ, .child = { NOHUP }, .youngest = true,
+		.sibling = { PLAIN, .captured = true } } },
+	{ "a shell that reads beside a child without &", STARTER_UNKNOWN,
+	    { IN_READ, .child = { SETSID }, .youngest = true } },
+	{ "an event loop that handles CHLD", STARTER_UNKNOWN,
+	    { .sleep = PROC_AWAITS_OTHER,
+		.parent.traits = { .caught = SIGNAL_BIT(SIGCHLD),
+		    .asleep = true,
+		    .threaded = true },
+		.child = { NOHUP } } },
+	{ "a shell whose sleep is hidden", STARTER_UNKNOWN,
+	    { .sleep = PROC_AWAITS_UNKNOWN,
+		.parent = { SHELL },
+		.child = { NOHUP } } },
+	{ "a fork that may still become a daemon", STARTER_UNKNOWN,
+	    { .child = { SETSID, .traits.forked = true } } },
+	{ "a fork with a log", STARTER_UNKNOWN,
+	    { .child = { SETSID, FORK, .redirected = true } } },
+	{ "a fork without an input", STARTER_UNKNOWN,
+	    { .child = { SETSID, FORK, .input = TRAITS_NULL } } },
+	{ "a subshell", STARTER_UNKNOWN,
+	    { IN_READ, .child = { SETSID, FORK } } },
+	{ "a program beside another that sleeps", STARTER_UNKNOWN,
+	    { .child = { SETSID, .traits.asleep = true } } },
 	{ "a program that polls its fork", STARTER_UNKNOWN,
 	    { IN_READ,
 		.child = { SETSID, AMPERSAND, .traits.forked = true } } },
@@ -167,6 +326,115 @@ only_a_sole_or_foreground_child_blocks_its_parent(void **state)
 	assert_false(BLOCKED(IN_WAIT, .child = { NOHUP }, .youngest = true,
 	    .sibling = { NOHUP }));
 	assert_false(BLOCKED(IN_READ, .child = { PLAIN }, .youngest = true));
+	assert_false(BLOCKED(IN_WAIT, .child = { PLAIN }));
+	assert_false(BLOCKED(IN_WAITPID(0), .child = { PLAIN },
+	    .youngest = true, .sibling = { NOHUP }));
+}
+
+static void
+where_waits_are_hidden_an_attached_youngest_child_blocks(void **state)
+{
+	const struct traits asleep = { .opaque = true, .asleep = true };
+
+	(void)state;
+	assert_true(BLOCKED(.parent.traits = asleep, .child = { PLAIN },
+	    .youngest = true));
+	assert_false(BLOCKED(.parent.traits = asleep, .child = { PLAIN }));
+	assert_false(BLOCKED(.parent.traits = asleep, .child = { SETSID },
+	    .youngest = true));
+	assert_false(BLOCKED(.parent.traits.opaque = true, .child = { PLAIN },
+	    .youngest = true));
+}
+
+#define FACTS(...) (&(struct starter_facts){ __VA_ARGS__ })
+
+static void
+a_parent_may_be_blocked_while_it_waits_for_its_youngest(void **state)
+{
+	(void)state;
+	assert_true(starter_may_be_blocked(FACTS(IN_WAIT, .youngest = true)));
+	assert_false(starter_may_be_blocked(FACTS(IN_WAIT)));
+	assert_true(starter_may_be_blocked(FACTS(.sleep = PROC_AWAITS_PIPE,
+	    .youngest = true, .child.hidden = true)));
+	assert_false(starter_may_be_blocked(
+	    FACTS(.sleep = PROC_AWAITS_PIPE, .youngest = true)));
+	assert_false(starter_may_be_blocked(
+	    FACTS(IN_READ, .youngest = true, .child.hidden = true)));
+}
+
+static void
+a_launcher_need_not_read_its_daemon_to_the_end(void **state)
+{
+	(void)state;
+	assert_true(starter_reads_to_end(
+	    FACTS(IN_READ, .child = { SETSID, .captured = true })));
+	assert_true(
+	    starter_reads_to_end(FACTS(.child = { PLAIN, .captured = true })));
+	assert_false(
+	    starter_reads_to_end(FACTS(.child = { SETSID, .captured = true })));
+	assert_false(starter_reads_to_end(FACTS(IN_READ, .child = { PLAIN })));
+}
+
+static void
+each_hidden_fact_can_hide_a_wait(void **state)
+{
+	(void)state;
+	assert_true(starter_is_visible(FACTS(IN_WAIT)));
+	assert_true(starter_is_visible(FACTS(.sleep = PROC_AWAITS_UNKNOWN)));
+	assert_true(starter_is_visible(
+	    FACTS(IN_WAIT, .youngest = true, .sibling.input = TRAITS_UNKNOWN)));
+	assert_false(starter_is_visible(
+	    FACTS(IN_WAIT, .sibling.input = TRAITS_UNKNOWN)));
+	assert_false(starter_is_visible(
+	    FACTS(.sleep = PROC_AWAITS_UNKNOWN, .parent = { SHELL })));
+	assert_false(starter_is_visible(FACTS(IN_WAIT, .unlisted = true)));
+	assert_false(starter_is_visible(FACTS(IN_WAIT, .child.hidden = true)));
+	assert_false(starter_is_visible(FACTS(IN_WAITPID(-1))));
+}
+
+static void
+programs_that_watch_are_no_other_work(void **state)
+{
+	static const struct starter_program watchers[] = { { .name = "less" },
+		{ .name = "watch" }, { .name = "journalctl" },
+		{ .name = "inotifywait" }, { .name = "pidwait" },
+		{ .name = "pwait" }, { .name = "waitpid" } };
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(watchers) / sizeof(*watchers); i++) {
+		struct starter_facts f = { IN_WAIT, .child = { NOHUP },
+			.sibling = { PLAIN }, .program = watchers[i] };
+		struct starter_notes notes = { 0 };
+
+		assert_int_equal(starter_decide(&f, &notes), STARTER_POLLS);
+	}
+}
+
+static bool
+is_noted_as_disowned(const struct starter_facts *f)
+{
+	struct starter_notes notes = { 0 };
+
+	starter_decide(f, &notes);
+	return notes.disowned;
+}
+
+#define NOTED(...) is_noted_as_disowned(FACTS(IN_WAIT, __VA_ARGS__))
+
+static void
+a_closed_lock_is_noted_unless_the_shell_may_wait(void **state)
+{
+	(void)state;
+	assert_true(NOTED(.child = { DISOWNED }, .sibling = { PLAIN }));
+	assert_true(NOTED(.child = { DISOWNED },
+	    .sibling = { PLAIN, .traits.caught = KEYBOARD }));
+	assert_false(NOTED(.child = { DISOWNED },
+	    .sibling = {
+		PLAIN, .traits.caught = KEYBOARD, .input = TRAITS_UNKNOWN }));
+	assert_false(NOTED(.child = { DISOWNED },
+	    .sibling = { PLAIN, .traits.ignored = KEYBOARD }));
+	assert_false(NOTED(.child = { DISOWNED }, .youngest = true));
+	assert_false(NOTED(.child = { NOHUP }, .sibling = { PLAIN }));
 }
 
 int
@@ -178,6 +446,16 @@ main(void)
 		    a_second_sleep_is_a_poll_until_other_work_has_lasted),
 		cmocka_unit_test(
 		    only_a_sole_or_foreground_child_blocks_its_parent),
+		cmocka_unit_test(
+		    where_waits_are_hidden_an_attached_youngest_child_blocks),
+		cmocka_unit_test(
+		    a_parent_may_be_blocked_while_it_waits_for_its_youngest),
+		cmocka_unit_test(
+		    a_launcher_need_not_read_its_daemon_to_the_end),
+		cmocka_unit_test(each_hidden_fact_can_hide_a_wait),
+		cmocka_unit_test(programs_that_watch_are_no_other_work),
+		cmocka_unit_test(
+		    a_closed_lock_is_noted_unless_the_shell_may_wait),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

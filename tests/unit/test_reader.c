@@ -1,0 +1,303 @@
+/* SPDX-License-Identifier: MIT */
+/* suite: tier=ci area=supervisor limit=60 */
+/* What /proc shows about real processes, their streams and their children. */
+#include "run/verdict/reader.h"
+
+#include <fcntl.h>
+#include <pthread.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <sys/prctl.h>
+
+#include <cmocka.h>
+
+#include "base/signal_names.h"
+#include "run/verdict/family.h"
+#include "subject.h"
+
+#define BIT(name) SIGNAL_BIT(SIG##name)
+
+static const struct reader plain = { .input = { .fd = -1,
+					 .stream.kind = PROCTAB_FILE } };
+static int ends[2]; /* of a pipe */
+
+static void
+handle(int number)
+{
+	(void)number;
+}
+
+static void
+detach(void)
+{
+	sigset_t blocked;
+
+	setsid();
+	prctl(PR_SET_NAME, "a) b");
+	(void)signal(SIGHUP, SIG_IGN);
+	(void)signal(SIGUSR1, handle);
+	sigemptyset(&blocked);
+	sigaddset(&blocked, SIGUSR2);
+	pthread_sigmask(SIG_SETMASK, &blocked, NULL);
+}
+
+static void
+the_traits_of_a_process_are_read_until_it_is_a_zombie(void **state)
+{
+	const uint64_t three = BIT(HUP) | BIT(USR1) | BIT(USR2);
+	pid_t pid = subject_start(detach);
+	struct traits t, own;
+
+	(void)state;
+	assert_true(traits_read(pid, &t) && traits_read(getpid(), &own));
+	assert_true(t.pid == pid && t.group == pid && t.session == pid);
+	assert_int_equal(t.foreground, -1);
+	assert_string_equal(t.name, "a) b");
+	assert_int_equal(t.ignored & three, BIT(HUP));
+	assert_int_equal(t.caught & three, BIT(USR1));
+	assert_int_equal(t.blocked & three, BIT(USR2));
+	assert_true(
+	    t.asleep && t.forked && t.stack == own.stack && t.stack != 0);
+	assert_false(
+	    t.threaded || t.exiting || t.opaque || own.asleep || own.forked);
+	assert_true(own.group == getpgrp() && own.session == getsid(0));
+	assert_false(traits_is_exiting(pid));
+	subject_kill(pid);
+	assert_false(traits_read(pid, &t));
+	assert_true(traits_is_exiting(pid));
+	subject_end(pid);
+}
+
+static void
+redirect(void)
+{
+	dup2(open("/dev/null", O_RDONLY), STDIN_FILENO);
+	dup2(ends[1], STDOUT_FILENO);
+	close(STDERR_FILENO);
+}
+
+static void
+each_kind_of_stream_is_recognized(void **state)
+{
+	const struct proctab *s = reader_begin();
+	int file = open("/dev/zero", O_RDONLY);
+	struct proctab_stream ours;
+	pid_t pid;
+
+	(void)state;
+	assert_int_equal(pipe(ends), 0);
+	pid = subject_start(redirect);
+	reader_add(pid);
+	reader_add(pid);
+	assert_int_equal(s->count, 1);
+	assert_int_equal(s->processes->in.kind, PROCTAB_NULL);
+	assert_int_equal(s->processes->err.kind, PROCTAB_CLOSED);
+	assert_false(s->processes->examined || s->processes->traits.exiting);
+	assert_true(streams_read(getpid(), ends[0], &ours));
+	assert_true(proctab_is_piped(s->processes->out, ours));
+	assert_true(streams_read(getpid(), file, &ours));
+	assert_int_equal(ours.kind, PROCTAB_FILE);
+	assert_int_not_equal(ours.id, s->processes->out.id);
+	subject_end(pid);
+	reader_begin();
+	reader_add(pid);
+	assert_int_equal(s->count, 0);
+}
+
+static int child_input; /* -1: none */
+
+static void
+replace_input(void)
+{
+	close(STDIN_FILENO);
+	dup2(child_input, STDIN_FILENO);
+}
+
+/* The input of a child that gets FD, compared with the job's input INPUT. */
+static enum traits_input
+compare(int fd, int input)
+{
+	struct reader r = { .input = streams_of_job(input) };
+	const struct proctab *s = reader_begin();
+	pid_t pid;
+
+	child_input = fd;
+	pid = subject_start(replace_input);
+	reader_examine(&r, pid);
+	subject_end(pid);
+	assert_true(s->count == 1 && s->processes->examined);
+	return s->processes->job_input;
+}
+
+static void
+two_openings_of_dev_null_are_told_apart(void **state)
+{
+	int zero = open("/dev/zero", O_RDONLY), input;
+
+	(void)state;
+	dup2(zero, STDIN_FILENO);
+	assert_int_equal(streams_keep_input(), -1);
+	dup2(open("/dev/null", O_RDONLY), STDIN_FILENO);
+	input = streams_keep_input();
+	assert_true(input > STDERR_FILENO);
+	assert_int_equal(fcntl(input, F_GETFD), FD_CLOEXEC);
+	assert_int_equal(compare(input, input), TRAITS_INHERITED);
+	assert_int_equal(
+	    compare(open("/dev/null", O_RDONLY), input), TRAITS_NULL_READ);
+	assert_int_equal(
+	    compare(open("/dev/null", O_RDWR), input), TRAITS_NULL);
+	assert_int_equal(compare(input, -1), TRAITS_NULL_READ);
+	assert_int_equal(compare(zero, input), TRAITS_OTHER);
+	assert_int_equal(compare(-1, input), TRAITS_OTHER);
+}
+
+static void
+a_hidden_input_is_unknown_and_a_closed_one_is_another(void **state)
+{
+	struct proctab_process p = { .in = { PROCTAB_PIPE, 5 } };
+	struct streams_reference other = { .stream = p.in };
+
+	(void)state;
+	assert_int_equal(streams_compare(&p, other), TRAITS_INHERITED);
+	other.stream = (struct proctab_stream){ .kind = PROCTAB_HIDDEN };
+	assert_int_equal(streams_compare(&p, other), TRAITS_UNKNOWN);
+	other.stream.kind = PROCTAB_CLOSED;
+	p.in = (struct proctab_stream){ .kind = PROCTAB_NULL };
+	assert_int_equal(streams_compare(&p, other), TRAITS_OTHER);
+	p.in.kind = PROCTAB_HIDDEN;
+	assert_int_equal(streams_compare(&p, other), TRAITS_UNKNOWN);
+}
+
+static void
+redirect_errors(void)
+{
+	dup2(ends[1], STDERR_FILENO);
+}
+
+static bool
+is_captured(pid_t child)
+{
+	const struct proctab *s = reader_begin();
+
+	reader_add_family(&plain, getpid(), child);
+	assert_true(proctab_find(s, child)->compared);
+	assert_false(proctab_find(s, child)->filter);
+	return proctab_find(s, child)->captured;
+}
+
+static void
+a_child_is_captured_while_its_parent_has_the_reading_end(void **state)
+{
+	void (*const bodies[])(void) = { redirect, redirect_errors };
+
+	(void)state;
+	for (size_t i = 0; i < 2; i++) {
+		pid_t pid;
+
+		assert_int_equal(pipe(ends), 0);
+		pid = subject_start(bodies[i]);
+		assert_true(is_captured(pid));
+		close(ends[0]);
+		assert_false(is_captured(pid));
+		subject_end(pid);
+	}
+}
+
+static bool
+has_nohup(const char *variable)
+{
+	const struct proctab *s = reader_begin();
+	pid_t pid = fork();
+
+	if (pid == 0) {
+		(void)signal(SIGHUP, SIG_DFL);
+		execle("/bin/sh", "sh", "-c", "kill -STOP $$", NULL,
+		    (const char *[]){ "A=/nohup", variable, NULL });
+		_exit(1);
+	}
+	waitpid(pid, NULL, WUNTRACED);
+	reader_add(pid);
+	subject_end(pid);
+	assert_int_equal(s->count, 1);
+	return s->processes->nohup;
+}
+
+static void
+nohup_shows_in_the_variable_that_a_shell_leaves(void **state)
+{
+	(void)state;
+	assert_true(has_nohup("_=/usr/bin/nohup"));
+	assert_false(has_nohup("_=/usr/bin/nohup2"));
+	assert_false(has_nohup("_=/nohup/env"));
+	assert_false(has_nohup("B=1"));
+}
+
+static void
+await_the_older_of_two(void)
+{
+	pid_t older;
+
+	close(STDIN_FILENO); /* an inherited pipe could look like a pipeline */
+	older = subject_fork(detach);
+	subject_fork(NULL);
+	waitpid(older, NULL, 0);
+}
+
+static bool
+is_parent(void *parent, pid_t pid)
+{
+	return pid == *(pid_t *)parent;
+}
+
+static void
+a_parent_shows_its_children_and_which_of_them_it_awaits(void **state)
+{
+	pid_t parent = subject_start(await_the_older_of_two), children[2];
+	const struct reader r = {
+		.input = plain.input, .is_holder = is_parent, .arg = &parent
+	};
+	const struct proctab *s = reader_begin();
+	const struct proctab_process *p, *older, *younger;
+
+	(void)state;
+	assert_int_equal(proc_children(parent, children, 2), 2);
+	subject_settle(children[0]);
+	reader_add_family(&r, parent, subject_settle(children[1]));
+	p = proctab_find(s, parent);
+	younger = proctab_find(s, children[0]);
+	older = proctab_find(s, children[1]);
+	assert_true(p->listed && p->holder && !p->changed && !p->bash_or_zsh);
+	assert_int_equal(p->sleep, PROC_AWAITS_CHILD);
+	assert_int_equal(p->child_count, 2);
+	/* Only a process that may trace the parent sees its system call. */
+	assert_int_equal(p->awaited,
+	    proc_read(PROC_PATH("%d/syscall", parent), (char[8]){ 0 }, 8) > 0
+		? children[1]
+		: -1);
+	assert_true(older->compared && older->nohup && older->closed_lock);
+	assert_true(younger->compared && younger->listed); /* like a subshell */
+	assert_int_equal(younger->closed_lock, younger->nohup);
+	subject_end(parent);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(
+		    the_traits_of_a_process_are_read_until_it_is_a_zombie),
+		cmocka_unit_test(each_kind_of_stream_is_recognized),
+		cmocka_unit_test(two_openings_of_dev_null_are_told_apart),
+		cmocka_unit_test(
+		    a_hidden_input_is_unknown_and_a_closed_one_is_another),
+		cmocka_unit_test(
+		    a_child_is_captured_while_its_parent_has_the_reading_end),
+		cmocka_unit_test(
+		    nohup_shows_in_the_variable_that_a_shell_leaves),
+		cmocka_unit_test(
+		    a_parent_shows_its_children_and_which_of_them_it_awaits),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

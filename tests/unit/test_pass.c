@@ -1,0 +1,1168 @@
+/* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=crontab sanitized limit=60 */
+/* The requests, starts and messages of a pass, on a simulated server. */
+#include "crontab/pass.h"
+
+#include "base/task.h"
+#include "crontab/dispatch.h"
+#include "crontab/handover.h"
+#include "crontab/jobs/start.h"
+#include "crontab/plan/catalog.h"
+#include "crontab/reload.h"
+
+#include "crontab/server.h"
+#include "crontab/shop.h"
+
+#define DAILY(comment) "# netflock: " comment "\n0 0 * * * work\n"
+#define OLD "* * * * * old\n"
+#define NEW "* * * * * new\n"
+#define IMPATIENT "--connect-timeout=1s"
+#define DISPATCHED .claimed = MINUTE, .progress.dispatched = true
+#define HEAD_START "read@250 read@500 read@1000 read@2000 read@4000 read@5000"
+#define ACTIVE_NOW "note: shop: this host is active now\n"
+#define STILL_TRYING "note: shop: down; still trying\n"
+#define NOT_STARTED "failed: shop: down; not checked or started: shop/a\n"
+#define SHUTTING_DOWN "shutdown: shop: shutting down on SIGTERM\n"
+#define TAKEN_FOR                                                            \
+	"warning: shop: shop/new is taken for shop/old, which has the same " \
+	"times, so "
+
+enum behaviour { SUCCEEDS, FAILS, IS_SKIPPED, NEVER_CLAIMS, KEEPS_RUNNING };
+
+struct scenario {
+	const char *title, *options;
+	const char *file;     /* by default, the job "a" */
+	const char *previous; /* the file of the catalog */
+	struct server server;
+	int64_t wall_ms;
+	enum behaviour run;
+	bool on_terminal, outage, has_no_catalog;
+	bool reports; /* it goes on until its results are reported */
+	/* What is expected.  The names lack their hashes. */
+	const char *requests, *starts, *messages;
+	int status;
+	bool isolated, ends_in_outage;
+};
+
+static struct passes all;
+static enum behaviour behaviour;
+static pid_t parent;
+static int gate[2]; /* a run that hangs ends when this pipe is closed */
+static struct text catalog, unlisted;
+static char (*runs)[4][64]; /* shared; for each job and its copies */
+
+static int
+run_job(const struct start *s)
+{
+	char *own = (*runs)[s->job->index + s->copies.is_copy], byte;
+	int64_t delay_ms = s->delay_ms > 0 ? s->delay_ms : 0;
+	size_t len = strlen(own);
+
+	snprintf(own + len, sizeof(**runs) - len, "%.30s%s%s%s%s%.0d%s;",
+	    s->name, s->awaited ? "" : " unawaited",
+	    s->last_chance ? " last" : "", s->repeated ? " repeated" : "",
+	    delay_ms > 0 ? " after " : "", (int)delay_ms,
+	    s->due_ms == MINUTE ? "" : " late");
+	if (behaviour != IS_SKIPPED && behaviour != NEVER_CLAIMS) {
+		copies_release(&s->copies);
+		s->started(s->arg);
+	}
+	close(gate[1]);
+	if (behaviour >= NEVER_CLAIMS)
+		(void)!read(gate[0], &byte, 1);
+	return behaviour == FAILS ? CHILDREN_JOB_FAILED : STATUS_OK;
+}
+
+static bool
+expects_child(int timeout_ms)
+{
+	(void)timeout_ms;
+	if (getpid() != parent || behaviour == NEVER_CLAIMS)
+		return false;
+	return behaviour == KEEPS_RUNNING ? all.children.tally.pending > 0
+					  : children_are_busy(&all.children);
+}
+
+static const char *
+without_hashes(struct text *t)
+{
+	for (size_t i = 0; i < t->len; i++)
+		if (t->data[i] == '-' &&
+		    strspn(t->data + i + 1, "0123456789abcdef") == 10)
+			text_remove(t, i, 11);
+	return text_string(t);
+}
+
+/* The server has the unnamed jobs of TEXT, which no host lists any more. */
+static void
+remember(const char *text, bool has_no_catalog)
+{
+	const struct catalog_facts facts = {
+		.file = &file, .stored = "", .active = true
+	};
+	struct catalog c;
+
+	read_shop(text);
+	assert_int_equal(catalog_compare(&c, &facts), 0);
+	(void)catalog_format(&c, &catalog);
+	catalog_free(&c);
+	for (size_t i = 0; i < file.count; i++)
+		if (!file.jobs[i]->named)
+			text_format(&unlisted, "%s\n", file.jobs[i]->name);
+	server.edited = true;
+	server.catalog = has_no_catalog ? NULL : catalog.data;
+	if (server.unlisted == NULL)
+		server.unlisted = unlisted.data;
+	if (has_no_catalog)
+		server.names = unlisted.data;
+}
+
+static void
+begin(const struct scenario *s)
+{
+	parent = getpid();
+	behaviour = s->run;
+	server = s->server;
+	simulation = (struct simulation){ .wall_ms = s->wall_ms,
+		.on_terminal = s->on_terminal,
+		.expects_event = expects_child };
+	memset(runs, 0, sizeof(*runs));
+	text_free(&requests);
+	text_free(&catalog);
+	text_free(&unlisted);
+	open_shop(s->options);
+	if (s->previous != NULL)
+		remember(s->previous, s->has_no_catalog);
+	read_shop(s->file != NULL ? s->file : JOB("a"));
+	call.as_cron = false; /* there are no collectors */
+	call.defaults.server.backend = &server_backend;
+	all = (struct passes){ .client.call = &call,
+		.children.run = run_job,
+		.outage = s->outage };
+	assert_int_equal(pipe(gate), 0);
+	assert_int_equal(children_open(&all.children, &call), 0);
+	all.client.interrupt_fd = all.children.stops.fd;
+}
+
+static void
+make_pass(void)
+{
+	pass_make(&all, &file, due_clock(MINUTE + simulation.wall_ms, 0));
+}
+
+/* Check what has happened since the last check. */
+static void
+expect(const char *title, const char *asked, const char *said)
+{
+	assert_text(title, without_hashes(&requests), asked);
+	assert_text(title, without_hashes(&messages), said);
+	text_empty(&requests);
+	text_empty(&messages);
+}
+
+static void
+end(const char *title, const char *starts)
+{
+	struct text found = { 0 };
+
+	close(gate[0]);
+	close(gate[1]);
+	close_children(&all.children);
+	client_free(&all.client);
+	close_shop();
+	for (size_t i = 0; i < COUNT(*runs); i++)
+		text_put(&found, (*runs)[i]);
+	assert_text(title, without_hashes(&found), starts);
+	text_free(&found);
+	text_free(&last_text);
+}
+
+static void
+play(const struct scenario *list, size_t count)
+{
+	for (const struct scenario *s = list; s < list + count; s++) {
+		begin(s);
+		make_pass();
+		if (s->reports) {
+			reap(&all.children);
+			handover_consider(&all);
+			while (all.children.results.len > 0)
+				handover_wait(&all, DEADLINE_NEVER);
+		}
+		expect(s->title, s->requests, s->messages);
+		end(s->title, s->starts);
+		if (all.children.status != s->status ||
+		    all.has_roster == s->isolated ||
+		    all.outage != s->ends_in_outage ||
+		    all.client.heartbeat_ms != 0)
+			fail_msg("%s: status %d, roster %d, outage %d",
+			    s->title, all.children.status, all.has_roster,
+			    all.outage);
+	}
+}
+
+static const struct scenario active_passes[] = {
+	{ .title = "a due job",
+	    .file = DAILY("early") JOB("a") DAILY("late"),
+	    .requests = "connect visit [replace a] connect progress",
+	    .starts = "shop/a last;" },
+	{ .title = "nothing is due",
+	    .file = DAILY("a"),
+	    .requests = "connect visit progress" },
+	{ .title = "the visit has published that",
+	    .file = DAILY("a"),
+	    .server.progress.dispatched = true,
+	    .requests = "connect visit" },
+	{ .title = "a claimed job",
+	    .server.states[ROSTER_REPLACE] = ROSTER_DONE,
+	    .requests = "connect visit [replace a] progress" },
+	{ .title = "a job within its grace",
+	    .file = "# netflock: a\n13 3 * * * work\n",
+	    .requests = "connect visit [replace a] connect progress",
+	    .starts = "shop/a repeated late;" },
+	{ .title = "a run that is skipped",
+	    .run = IS_SKIPPED,
+	    .requests = "connect visit [replace a] connect progress+unstarted",
+	    .starts = "shop/a last;" },
+	{ .title = "a run that waits for its lock",
+	    .run = NEVER_CLAIMS,
+	    .server.progress.dispatched = true,
+	    .requests = "connect visit [replace a] connect "
+			"progress+leftovers+unstarted@2000",
+	    .starts = "shop/a last;" },
+	{ .title = "a retry",
+	    .file = JOB("--attempts 2 a"),
+	    .server = { .progress.dispatched = true,
+		.states[ROSTER_REPLACE] = ROSTER_FAILED },
+	    .requests = "connect visit [replace a] connect progress+retries",
+	    .starts = "shop/a unawaited;" },
+	{ .title = "a retry after a failure on this host",
+	    .file = JOB("--attempts 2 a"),
+	    .server.states[ROSTER_REPLACE] = ROSTER_FAILED_HERE,
+	    .requests = "connect visit [replace a] connect progress+retries",
+	    .starts = "shop/a unawaited after 5000;" },
+	{ .title = "a repeated line",
+	    .options = "--as-cron",
+	    .file = NEW NEW "0 0 * * * new\n",
+	    .requests = "connect visit [replace new] connect progress",
+	    .starts = "shop/new last;shop/new unawaited;" },
+	{ .title = "the retry of a repeated line",
+	    .options = "--as-cron --attempts=2",
+	    .file = NEW NEW,
+	    .server.states[ROSTER_REPLACE] = ROSTER_FAILED,
+	    .requests = "connect visit [replace new] connect progress+retries",
+	    .starts = "shop/new unawaited;" },
+	{ .title = "runs that have piled up",
+	    .server.piled_up = 61,
+	    .requests = "connect visit [replace a] connect progress",
+	    .starts = "shop/a last;",
+	    .messages = "warning: shop/a: 61 runs have piled up, and none has "
+			"ended since the oldest began (-T limits how long a "
+			"run may take)\n" },
+	{ .title = "a host in another zone",
+	    .file = JOB("a") JOB("b"),
+	    .server.other_zone = true,
+	    .requests = "connect visit [replace a, replace b] connect progress",
+	    .starts = "shop/a last;shop/b last;",
+	    .messages = "hazard: shop: host other is not in the time zone "
+			"UTC0, so a takeover can repeat or skip a run; give "
+			"all hosts one TZ, or set CRON_TZ in the file\n" },
+	{ .title = "another zone while nothing is due",
+	    .file = DAILY("a"),
+	    .server.other_zone = true,
+	    .requests = "connect visit progress" },
+	{ .title = "a slow batch",
+	    .server = { .events[1] = SLOW, .slow_ms = 1000 },
+	    .requests = "connect visit [replace a] connect heartbeat@1000 "
+			"connect progress",
+	    .starts = "shop/a last;" },
+	{ .title = "a shutdown before the starts",
+	    .server.events[1] = TERM,
+	    .requests = "connect visit [replace a]",
+	    .messages = SHUTTING_DOWN },
+};
+
+static void
+the_active_host_starts_what_is_due_and_publishes_its_progress(void **state)
+{
+	(void)state;
+	play(active_passes, COUNT(active_passes));
+}
+
+static const struct scenario standby_passes[] = {
+	{ .title = "the jobs have started",
+	    .server = { .active = OTHER, DISPATCHED },
+	    .requests = "connect visit" },
+	{ .title = "nothing is due",
+	    .file = DAILY("a"),
+	    .server.active = OTHER,
+	    .requests = "connect visit" },
+	{ .title = "the active host comes late",
+	    .server = { .active = OTHER, .events[2] = DISPATCH },
+	    .requests = "connect visit read@250 read@500" },
+	{ .title = "it does not come",
+	    .server.active = OTHER,
+	    .requests = "connect visit " HEAD_START
+			" take [replace a] connect progress",
+	    .starts = "shop/a last;",
+	    .messages = ACTIVE_NOW },
+	{ .title = "it has stalled",
+	    .wall_ms = 30000,
+	    .server = { .active = OTHER, .claimed = MINUTE, .updated = MINUTE },
+	    .requests = "connect visit take [replace a] connect progress",
+	    .starts = "shop/a last;",
+	    .messages = ACTIVE_NOW },
+	{ .title = "it could show no progress during an outage",
+	    .wall_ms = 30000,
+	    .server = { .active = OTHER,
+		.claimed = MINUTE,
+		.updated = MINUTE,
+		.events = { DOWN, ANSWER, DISPATCH } },
+	    .requests = "connect visit connect visit@500 read@750",
+	    .messages = STILL_TRYING },
+	{ .title = "the server loses its data during the wait",
+	    .server = { .active = OTHER,
+		.events = { [4] = FORGET, [6] = DISPATCH } },
+	    .requests = "connect visit read@250 read@500 read@1000 read@2000 "
+			"visit read@4000" },
+	{ .title = "another standby takes over first",
+	    .server = { .active = NOBODY, .events[1] = STALE | DISPATCH },
+	    .requests = "connect visit take" },
+	{ .title = "a shutdown during the wait",
+	    .server = { .active = OTHER, .events = { TERM } },
+	    .requests = "connect visit",
+	    .messages = SHUTTING_DOWN },
+	{ .title = "the same with an edited file",
+	    .server = { .active = OTHER, .edited = true, .events = { TERM } },
+	    .requests = "connect visit",
+	    .messages = SHUTTING_DOWN },
+	{ .title = "a leftover, about which it sends no heartbeat",
+	    .server = { .active = OTHER,
+		DISPATCHED,
+		.progress.leftovers = true,
+		.events[1] = SLOW,
+		.slow_ms = 1000 },
+	    .requests = "connect visit [ask a]",
+	    .starts = "shop/a;" },
+	{ .title = "a failed attempt",
+	    .file = JOB("--attempts 2 a"),
+	    .server = { .active = OTHER,
+		DISPATCHED,
+		.progress.retries = true,
+		.states[ROSTER_ASK] = ROSTER_FAILED },
+	    .requests = "connect visit [ask a]",
+	    .starts = "shop/a unawaited;" },
+	{ .title = "an attempt that has failed during its wait",
+	    .file = JOB("--attempts 2 a"),
+	    .server = { .active = OTHER,
+		.progress.retries = true,
+		.events[1] = DISPATCH },
+	    .requests = "connect visit read@250" },
+};
+
+static void
+a_standby_waits_for_the_active_host_and_then_takes_over(void **state)
+{
+	(void)state;
+	play(standby_passes, COUNT(standby_passes));
+}
+
+#define OUTAGE .isolated = true, .ends_in_outage = true
+#define LOSS OUTAGE, .status = STATUS_UNAVAILABLE
+
+static const struct scenario troubled_passes[] = {
+	{ .title = "a minute that the roster refuses",
+	    .server.events = { STALE },
+	    .requests = "connect visit [keep a]",
+	    .starts = "shop/a last;",
+	    .isolated = true },
+	{ .title = "a roster that the user may not read",
+	    .server.events = { DENY },
+	    .requests = "connect visit [keep a]",
+	    .starts = "shop/a last;",
+	    .messages = "error: shop: denied\n",
+	    .status = STATUS_REFUSED,
+	    OUTAGE },
+	{ .title = "a refused login is not retried",
+	    .file = JOB("a") JOB("b"),
+	    .server.later = DENY,
+	    .requests = "connect visit [keep a, keep b]",
+	    .messages = "failed: shop: denied; not checked or started: shop/a "
+			"and 1 more\n",
+	    .status = STATUS_REFUSED,
+	    OUTAGE },
+	{ .title = "an outage while nothing is due",
+	    .file = DAILY("a"),
+	    .server.later = DOWN,
+	    .requests = "connect visit",
+	    .messages = "note: shop: down\n",
+	    OUTAGE },
+	{ .title = "the same in a loop",
+	    .options = "--loop",
+	    .file = DAILY("a"),
+	    .server.later = DOWN,
+	    .requests = "connect visit",
+	    .messages = "outage: shop: down; still trying\n",
+	    OUTAGE },
+	{ .title = "its next pass",
+	    .options = "--loop",
+	    .file = DAILY("a"),
+	    .outage = true,
+	    .server.later = DOWN,
+	    .requests = "connect visit",
+	    OUTAGE },
+	{ .title = "the end of the outage",
+	    .file = DAILY("a"),
+	    .outage = true,
+	    .requests = "connect visit progress",
+	    .messages = "recovered: shop: the server answers again\n" },
+	{ .title = "an outage during the wait of a standby",
+	    .options = IMPATIENT,
+	    .server = { .active = OTHER, .events[1] = DOWN },
+	    .requests = "connect visit read@250",
+	    .messages = NOT_STARTED,
+	    LOSS },
+	{ .title = "a short outage",
+	    .server.events = { DOWN },
+	    .requests =
+		"connect visit connect visit@500 [replace a] connect progress",
+	    .starts = "shop/a last;",
+	    .messages = STILL_TRYING },
+	{ .title = "a job without a server starts in one attempt only",
+	    .file = JOB("a") JOB("--if-unreachable run b"),
+	    .server.events = { DOWN },
+	    .requests = "connect visit connect visit@500 [replace a, replace "
+			"b] connect progress",
+	    .run = KEEPS_RUNNING,
+	    .starts = "shop/a last;shop/b unawaited last;",
+	    .messages = STILL_TRYING },
+	{ .title = "an outage until the end of the minute",
+	    .wall_ms = 53000,
+	    .server.later = DOWN,
+	    .requests = "connect visit connect visit@500 connect visit@1000",
+	    .messages = STILL_TRYING STILL_TRYING NOT_STARTED,
+	    LOSS },
+	{ .title = "the clock steps forward",
+	    .server = { .events = { DOWN | STEP }, .slow_ms = 54000 },
+	    .requests = "connect visit",
+	    .messages = NOT_STARTED,
+	    LOSS },
+	{ .title = "the clock steps back",
+	    .wall_ms = 53500,
+	    .server = { .later = DOWN | STEP, .slow_ms = -10000 },
+	    .requests = "connect visit connect visit@500",
+	    .messages = STILL_TRYING NOT_STARTED,
+	    LOSS },
+	{ .title = "the next pass can make up for it",
+	    .file = "# netflock: a\n15 3 * * * work\n",
+	    .server.later = DOWN,
+	    .requests = "connect visit",
+	    .messages = NOT_STARTED,
+	    LOSS },
+	{ .title = "it can do so for only one of the jobs",
+	    .wall_ms = 53500,
+	    .file = JOB("a") "# netflock: b\n15 3 * * * work\n",
+	    .server.later = DOWN,
+	    .requests = "connect visit connect visit@500",
+	    .messages = STILL_TRYING
+	    "failed: shop: down; not checked or started: shop/a and 1 more\n",
+	    LOSS },
+	{ .title = "a terminal",
+	    .on_terminal = true,
+	    .server.later = DOWN,
+	    .requests = "connect visit",
+	    .messages = NOT_STARTED,
+	    LOSS },
+	{ .title = "a loop on a terminal",
+	    .options = "--loop",
+	    .wall_ms = 53500,
+	    .on_terminal = true,
+	    .server.later = DOWN,
+	    .requests = "connect visit connect visit@500",
+	    .messages = STILL_TRYING NOT_STARTED,
+	    LOSS },
+	{ .title = "a shutdown during a further attempt",
+	    .server = { .events = { DOWN }, .later = INTERRUPT },
+	    .requests = "connect visit connect visit@500 [keep a]",
+	    .messages = STILL_TRYING SHUTTING_DOWN NOT_STARTED,
+	    LOSS },
+	{ .title = "a progress that cannot be published",
+	    .server.events[2] = DOWN,
+	    .requests = "connect visit [replace a] connect progress",
+	    .starts = "shop/a last;" },
+};
+
+static void
+without_an_answer_a_pass_retries_and_reports_what_it_has_not_started(
+    void **state)
+{
+	(void)state;
+	play(troubled_passes, COUNT(troubled_passes));
+}
+
+static const struct scenario edits[] = {
+	{ .title = "the first pass defines all jobs",
+	    .file = DAILY("a") "# netflock: never\n0 0 31 2 * work\n",
+	    .server.edited = true,
+	    .requests = "connect visit list(a) names store [replace a] "
+			"synced() progress" },
+	{ .title = "an unchanged catalog",
+	    .previous = DAILY("a"),
+	    .file = DAILY("a"),
+	    .requests = "connect visit list(a) [replace a] synced() progress" },
+	{ .title = "removed jobs, some of which still run",
+	    .previous = DAILY("b") DAILY("busy"),
+	    .file = "",
+	    .server = { .unlisted = "b\nbusy\nc\n", .draining = "d\nbusy2\n" },
+	    .requests = "connect visit list() store [drop b, drop busy, drop "
+			"c] [in-use d, in-use busy2] [in-use b, in-use busy, "
+			"in-use c] synced(busy2,busy) progress" },
+	{ .title = "no answer about the draining jobs",
+	    .previous = DAILY("a"),
+	    .file = DAILY("a"),
+	    .server = { .draining = "d\n", .events[3] = DENY },
+	    .requests = "connect visit list(a) [replace a] [in-use d] progress",
+	    .messages = "error: shop: denied\n",
+	    .status = STATUS_REFUSED,
+	    .ends_in_outage = true },
+	{ .title = "no answer about the removed jobs",
+	    .previous = DAILY("a"),
+	    .file = "",
+	    .server = { .unlisted = "a\n", .events[4] = DOWN },
+	    .requests =
+		"connect visit list() store [drop a] [in-use a] progress",
+	    .messages = "note: shop: down\n",
+	    .ends_in_outage = true },
+	{ .title = "a job that could not be defined",
+	    .previous = DAILY("a"),
+	    .file = DAILY("a"),
+	    .server.events[2] = DOWN,
+	    .requests = "connect visit list(a) [replace a] progress",
+	    .messages = "note: shop: down\n",
+	    .ends_in_outage = true },
+	{ .title = "the jobs of standbys",
+	    .previous = DAILY("b"),
+	    .file = DAILY("a") "# netflock: never\n0 0 31 2 * work\n",
+	    .server.of_standbys = "a\nb\nc\nnever\n",
+	    .requests = "connect visit list(a) store+extras [block c] [replace "
+			"a] synced() progress" },
+	{ .title = "a standby defines only its extra job, and drops nothing",
+	    .previous = DAILY("a") DAILY("c"),
+	    .file = DAILY("a") DAILY("b"),
+	    .server = { .active = OTHER,
+		.unlisted = "c\n",
+		.of_standbys = "d\n" },
+	    .requests = "connect visit list(a,b) store+extras [replace b]" },
+	{ .title = "a refused list",
+	    .previous = DAILY("a"),
+	    .file = DAILY("a"),
+	    .server.events[1] = STALE,
+	    .requests = "connect visit list(a) visit list(a) [replace a] "
+			"synced() progress" },
+	{ .title = "another revision",
+	    .previous = JOB("a"),
+	    .server.events[1] = REVISE | DISPATCH,
+	    .requests = "connect visit list(a) visit list(a)" },
+	{ .title = "a refused catalog",
+	    .previous = DAILY("b"),
+	    .file = "",
+	    .server = { .unlisted = "b\n", .events[2] = STALE | DISPATCH },
+	    .requests = "connect visit list() store visit list()" },
+	{ .title = "conflicts without an end",
+	    .previous = JOB("a"),
+	    .server.refuses_lists = true,
+	    .requests = "connect visit list(a) visit list(a) visit list(a) "
+			"visit list(a) visit list(a) visit list(a) visit "
+			"list(a) visit list(a) visit list(a)" },
+	{ .title = "without its list, a host still starts its jobs",
+	    .server = { .edited = true, .events[1] = DENY },
+	    .requests = "connect visit list(a) [keep a]",
+	    .starts = "shop/a last;",
+	    .messages = "error: shop: denied\n",
+	    .status = STATUS_REFUSED,
+	    OUTAGE },
+	{ .title = "without the names of 1.3.0, nothing is stored",
+	    .file = "",
+	    .server = { .edited = true, .events[2] = DOWN },
+	    .requests = "connect visit list() names",
+	    .messages = "note: shop: down\n",
+	    OUTAGE },
+	{ .title = "without a stored catalog, nothing is dropped",
+	    .previous = DAILY("b"),
+	    .file = "",
+	    .server = { .unlisted = "b\n", .events[2] = DENY },
+	    .requests = "connect visit list() store",
+	    .messages = "error: shop: denied\n",
+	    .status = STATUS_REFUSED,
+	    OUTAGE },
+	{ .title = "a slow edit",
+	    .previous = JOB("a"),
+	    .server = { .events[1] = SLOW,
+		.slow_ms = 120000,
+		.states[ROSTER_REPLACE] = ROSTER_DONE },
+	    .requests = "connect visit list(a) connect heartbeat@120000 "
+			"[replace a] synced() progress",
+	    .messages =
+		"warning: shop: applying the edit took more than a minute, so "
+		"runs that were due meanwhile are late or lost\n" },
+};
+
+static void
+an_edit_is_stored_before_jobs_are_dropped_and_defined(void **state)
+{
+	(void)state;
+	play(edits, COUNT(edits));
+}
+
+#define REPLACED .previous = OLD, .file = NEW
+#define CLAIMED .states[ROSTER_REPLACE] = ROSTER_DONE
+#define MOVE "connect visit list(new) [export old] [import new] store "
+#define FINISH "[drop old] [replace new] [in-use old] synced() progress"
+#define PAUSE "1772500000000"
+
+static const struct scenario counterparts[] = {
+	{ .title = "a transfer",
+	    REPLACED,
+	    .server = { CLAIMED },
+	    .requests = MOVE FINISH },
+	{ .title = "of the second job, whose runs may overlap",
+	    .previous = DAILY("a") OLD,
+	    .file = DAILY("a") "# netflock: -s\n" NEW,
+	    .server = { CLAIMED, .unlisted = "" },
+	    .requests =
+		"connect visit list(a,new) [export-shared old] [import new] "
+		"store [drop old] [replace a, replace new] synced() progress" },
+	{ .title = "an inherited claim",
+	    REPLACED,
+	    .server = { CLAIMED, .inherited = "0 1772421300000",
+		.guesses = "new\n" },
+	    .requests = MOVE "connect guesses " FINISH,
+	    .messages = TAKEN_FOR "it skips the due time for which that job "
+				  "has run (--rerun starts it)\n" },
+	{ .title = "one that has been reported",
+	    REPLACED,
+	    .server = { CLAIMED, .inherited = "0 1772421300000",
+		.guesses = "known\n" },
+	    .requests = MOVE "connect guesses " FINISH },
+	{ .title = "an inherited pause is always reported",
+	    REPLACED,
+	    .server = { CLAIMED, .inherited = PAUSE " 0",
+		.guesses = "known\n" },
+	    .requests = MOVE "connect guesses " FINISH,
+	    .messages = TAKEN_FOR
+	    "it has inherited that job's pause (--resume ends it)\n" },
+	{ .title = "the pause of the crontab",
+	    REPLACED,
+	    .server = { CLAIMED, .inherited = PAUSE " 0",
+		.paused_until = 1772500000000 },
+	    .requests = MOVE FINISH },
+	{ .title = "a job that gets a name",
+	    .previous = OLD,
+	    .file = "# netflock: new\n" OLD,
+	    .server = { CLAIMED, .inherited = PAUSE " 0" },
+	    .requests = MOVE FINISH },
+	{ .title = "a job that loses its name",
+	    .previous = "# netflock: old\n" NEW,
+	    .file = NEW,
+	    .server = { CLAIMED, .inherited = PAUSE " 0", .unlisted = "old\n" },
+	    .requests = MOVE FINISH },
+	{ .title = "a counterpart that runs for this due time",
+	    REPLACED,
+	    .options = "--loop",
+	    .server = { .states[ROSTER_EXPORT] = ROSTER_OPEN,
+		.guesses = "known\n" },
+	    .requests = "connect visit list(new) [export old] connect guesses "
+			"progress+unstarted" },
+	{ .title = "one that runs for an earlier one",
+	    REPLACED,
+	    .options = "--loop",
+	    .server = { .states[ROSTER_EXPORT] = ROSTER_UNCLAIMED,
+		.events[3] = DOWN },
+	    .requests = "connect visit list(new) [export old] connect guesses "
+			"progress+unstarted",
+	    .messages =
+		TAKEN_FOR "it does not start until that job has ended\n"
+			  "warning: shop/new: skipped the run of 2026-03-02 "
+			  "03:15 UTC, because the previous one is still "
+			  "running (in the job's '# netflock:' comment, -s "
+			  "lets runs overlap, and -n skips them silently)\n" },
+	{ .title = "an import by an outdated pass",
+	    REPLACED,
+	    .server = { .states[ROSTER_IMPORT] = ROSTER_OPEN,
+		.guesses = "known\n" },
+	    .requests = "connect visit list(new) [export old] [import new] "
+			"connect guesses progress+unstarted" },
+	{ .title = "an export without an answer",
+	    REPLACED,
+	    .options = IMPATIENT,
+	    .server.events[2] = DOWN,
+	    .requests =
+		"connect visit list(new) [export old] progress+unstarted",
+	    .messages =
+		"failed: shop: down; not checked or started: shop/new\n",
+	    .status = STATUS_UNAVAILABLE,
+	    .ends_in_outage = true },
+	{ .title = "a conflict leaves the warning to the next attempt",
+	    REPLACED,
+	    .server = { .inherited = PAUSE " 0",
+		.events = { [4] = STALE, [5] = STALE },
+		.states[ROSTER_ASK] = ROSTER_DONE },
+	    .requests = MOVE "visit [ask new]",
+	    .isolated = true },
+	{ .title = "a standby with two counterparts",
+	    .previous = "* * * * * first\n" OLD,
+	    .file = "* * * * * second\n" NEW,
+	    .server = { .active = OTHER,
+		DISPATCHED,
+		.unlisted = "",
+		.guesses = "known\nnew\n" },
+	    .requests = "connect visit list(second,new) connect guesses",
+	    .messages = TAKEN_FOR
+	    "it does not start while another host has that job (to run both, "
+	    "name one in a '# netflock:' comment)\n" },
+};
+
+static void
+a_job_continues_its_counterpart_or_waits_for_it(void **state)
+{
+	(void)state;
+	play(counterparts, COUNT(counterparts));
+}
+
+#define DISTANT "# netflock: a\n\n@daily work\n"
+#define OLD_NAME "work-7ebfec6a91"
+
+static const struct scenario upgrades[] = {
+	{ .title = "an edit along with the upgrade",
+	    REPLACED,
+	    .has_no_catalog = true,
+	    .server = { CLAIMED },
+	    .requests = "connect visit list(new) names [describe old] [export "
+			"old] [import new] store " FINISH },
+	{ .title = "only missing jobs with generated names are described",
+	    .file = "@daily work\n",
+	    .server = { .edited = true,
+		.names = "a\n" OLD_NAME "\nidle-0123456789\n" },
+	    .requests = "connect visit list(work) names [describe idle] store "
+			"[replace work] synced() progress" },
+	{ .title = "a host with 1.3.0 has generated the name",
+	    .file = DISTANT,
+	    .server = { .edited = true,
+		.other_is_legacy = true,
+		.names = "b\n" OLD_NAME "\n" },
+	    .requests = "connect names visit list(work) names store [replace "
+			"work] synced() progress",
+	    .messages = "note: shop: host other made its last pass with "
+			"netflock 1.3.0, so a '# netflock:' counts only "
+			"directly before its job\n" },
+	{ .title = "it has only names that both readings have",
+	    .file = DISTANT DAILY("b"),
+	    .server = { .edited = true,
+		.other_is_legacy = true,
+		.names = "a\nb\nc\n" },
+	    .requests = "connect names visit list(a,b) names store [replace a, "
+			"replace b] synced() progress" },
+	{ .title = "the last such host is gone",
+	    .file = DISTANT,
+	    .server = { .edited = true, .names = OLD_NAME "\n" },
+	    .requests = "connect names visit list(a) names [describe work] "
+			"store+extras [replace a] synced() progress" },
+	{ .title = "the names cannot be read",
+	    .file = DISTANT,
+	    .server = { .other_is_legacy = true, .events = { DOWN } },
+	    .requests = "connect names connect visit progress" },
+};
+
+static void
+a_pass_adapts_to_what_release_1_3_has_stored(void **state)
+{
+	(void)state;
+	play(upgrades, COUNT(upgrades));
+}
+
+#define FAILED_RUN \
+	.reports = true, .run = FAILS, .status = 1, .starts = "shop/a last;"
+#define REPORT "connect visit [replace a] connect progress report(-0 a)"
+
+static const struct scenario handovers[] = {
+	{ .title = "a success",
+	    .reports = true,
+	    .file = DAILY("b") JOB("a"),
+	    .requests =
+		"connect visit [replace a] connect progress report(+1 a)",
+	    .starts = "shop/a last;" },
+	{ .title = "the second failure",
+	    FAILED_RUN,
+	    .server.failures = 2,
+	    .requests = REPORT },
+	{ .title = "the third failure",
+	    FAILED_RUN,
+	    .server = { .failures = 3, .names = "a\nb\n" },
+	    .requests =
+		REPORT " names [running a, running b] hand-over(0 other)",
+	    .messages = "note: shop: the last runs on this host have failed, "
+			"so host other is active now\n" },
+	{ .title = "a run of an earlier pass goes on",
+	    FAILED_RUN,
+	    .server = { .failures = 3, .names = "a\nbusy\n" },
+	    .requests = REPORT " names [running a, running busy]" },
+	{ .title = "the report fails",
+	    FAILED_RUN,
+	    .server = { .failures = 3, .events[3] = DOWN },
+	    .requests = REPORT },
+	{ .title = "the names are unknown",
+	    FAILED_RUN,
+	    .server = { .failures = 3, .events[4] = DOWN },
+	    .requests = REPORT " names" },
+	{ .title = "the runs are unknown",
+	    FAILED_RUN,
+	    .server = { .failures = 3, .names = "a\n", .events[5] = DOWN },
+	    .requests = REPORT " names [running a]" },
+	{ .title = "the hand-over is refused",
+	    FAILED_RUN,
+	    .server = { .failures = 3, .events[5] = STALE },
+	    .requests = REPORT " names hand-over(0 other)" },
+	{ .title = "the hand-over fails",
+	    FAILED_RUN,
+	    .server = { .failures = 3, .events[5] = DOWN },
+	    .requests = REPORT " names hand-over(0 other)" },
+	{ .title = "a pass without the roster",
+	    FAILED_RUN,
+	    .server.events = { STALE },
+	    .requests = "connect visit [keep a]",
+	    .isolated = true },
+	{ .title = "a pass that has failed",
+	    .reports = true,
+	    .server = { .failures = 3, .events[1] = DENY },
+	    .requests =
+		"connect visit [replace a] progress+leftovers+unstarted",
+	    .messages =
+		"failed: shop: denied; not checked or started: shop/a\n",
+	    .status = STATUS_REFUSED,
+	    .ends_in_outage = true },
+};
+
+static void
+a_failing_host_hands_over_once_it_runs_nothing(void **state)
+{
+	(void)state;
+	play(handovers, COUNT(handovers));
+}
+
+static void
+results_wait_a_second_for_those_of_other_runs(void **state)
+{
+	(void)state;
+	begin(&(struct scenario){ .run = KEEPS_RUNNING, .server.failures = 3 });
+	make_pass();
+	handover_consider(&all);
+	expect("the pass", "connect visit [replace a] connect progress", NULL);
+	handover_wait(&all, deadline_after_ms(3000));
+	assert_int_equal(simulation.elapsed_ms, 3000);
+	for (int round = 0; round < 2; round++) {
+		text_put(&all.children.results, "-1 b\n");
+		handover_wait(&all, deadline_after_ms(400));
+		assert_int_equal(simulation.elapsed_ms, 3400 + round * 1000);
+		while (all.children.results.len > 0)
+			handover_wait(&all, DEADLINE_NEVER);
+	}
+	expect("the reports", "report(-1 b)@4000 report(-1 b)@5000", NULL);
+	all.children.ended_by = SIGTERM;
+	text_put(&all.children.results, "-1 b\n");
+	while (all.children.results.len > 0)
+		handover_wait(&all, DEADLINE_NEVER);
+	handover_leave(&all);
+	expect("a shutdown", "leave@6000", NULL);
+	end("the runs", "shop/a last;");
+}
+
+static void
+heartbeats_are_repeated_once_and_back_off(void **state)
+{
+	static const struct {
+		int64_t at_ms;
+		enum event event;
+		const char *requests;
+	} rows[] = {
+		{ .at_ms = 999 },
+		{ .at_ms = 1000, .requests = "connect heartbeat@1000" },
+		{ .at_ms = 1999 },
+		{ .at_ms = 2000,
+		    .event = DOWN,
+		    .requests = "connect heartbeat@2000 connect heartbeat" },
+		{ .at_ms = 5999 },
+		{ .at_ms = 6000,
+		    .event = DOWN,
+		    .requests = "connect heartbeat@6000" },
+		{ .at_ms = 21999 },
+		{ .at_ms = 22000, .requests = "connect heartbeat@22000" },
+		{ .at_ms = 23000, .requests = "connect heartbeat@23000" },
+	};
+
+	(void)state;
+	begin(&(struct scenario){ 0 });
+	client_begin(&all.client, &file, MINUTE);
+	client_enable_heartbeat(&all.client, true);
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		simulation.elapsed_ms = rows[i].at_ms;
+		server.later = rows[i].event;
+		client_heartbeat(&all.client);
+		expect("a heartbeat", rows[i].requests, NULL);
+	}
+	assert_false(all.client.failed);
+	assert_int_equal(all.client.roster.host_count, 0);
+	end("the runs", NULL);
+}
+
+static int64_t patience_ms;
+
+static enum result
+note_patience(struct operator* a, const struct roster_request *q,
+    struct roster *r, struct failure *f)
+{
+	patience_ms = a->connect_ns / DEADLINE_MS;
+	assert_int_equal(a->interrupt_fd, all.children.stops.fd);
+	return answer_roster(a, q, r, f);
+}
+
+static void
+a_notification_gives_up_sooner_than_a_request(void **state)
+{
+	const struct lock_operator operations = { .roster = note_patience };
+	const struct lock_backend backend = { .operator= & operations };
+	const struct roster_request q = { .operation = ROSTER_READ };
+	struct client clone;
+
+	(void)state;
+	begin(&(struct scenario){
+	    .options = "--connect-timeout=7s", .server.events[3] = INTERRUPT });
+	call.defaults.server.backend = &backend;
+	client_begin(&all.client, &file, MINUTE);
+	assert_true(client_notify(&all.client, q));
+	assert_int_equal(patience_ms, 2000);
+	assert_true(client_ask(&all.client, q));
+	assert_int_equal(patience_ms, 7000);
+	clone = client_clone(&all.client);
+	assert_string_equal(clone.self.id, all.client.self.id);
+	assert_true(client_notify(&clone, q));
+	client_free(&clone);
+	assert_false(client_ask(&all.client, q));
+	assert_true(all.client.failed);
+	assert_int_equal(all.client.failure.status, STATUS_OK);
+	assert_false(children_sleep(&all.children, 1));
+	client_begin(&all.client, &file, MINUTE);
+	assert_int_equal(all.client.roster.host_count, 0);
+	assert_false(all.client.failed || client_lacks_memory(&all.client));
+	assert_true(all.client.failed);
+	assert_int_equal(all.client.failure.status, STATUS_OS);
+	end("the runs", NULL);
+}
+
+static void
+a_delay_counts_from_the_beginning_of_the_pass(void **state)
+{
+	struct planner_job j = {
+		.due = { .time = MINUTE, .phase = DUE_FIRST, .delay_ms = 700 }
+	};
+	struct dispatch d;
+
+	(void)state;
+	begin(&(struct scenario){ .wall_ms = 3000 });
+	j.job = file.jobs[0];
+	all.children.tally.failed = 1;
+	d = dispatch_begin(
+	    &all.client, &all.children, due_clock(MINUTE + 3000, 0));
+	assert_int_equal(all.children.tally.failed, 0);
+	assert_int_equal(d.room_until, deadline_after_ms(37000));
+	assert_int_equal(d.retry_until, deadline_after_ms(51000));
+	simulation.elapsed_ms = 200;
+	dispatch_step(
+	    &d, &j, (struct planner_step){ .action = PLANNER_NOTHING });
+	dispatch_step(&d, &j, (struct planner_step){ .action = PLANNER_START });
+	dispatch_step(
+	    &d, &j, (struct planner_step){ .action = PLANNER_UNANSWERED });
+	assert_int_equal(d.unanswered.count, 0);
+	dispatch_end(&d, false);
+	end("the runs", "shop/a unawaited after 500;");
+}
+
+static void
+findings_are_printed_unless_the_server_knows_them(void **state)
+{
+	static const struct {
+		enum event event;
+		const char *messages;
+	} rows[] = {
+		{ .event = ANSWER,
+		    .messages = "warning: shop.cron:7: local\n" },
+		{ .event = STALE },
+		{ .event = DOWN, .messages = "warning: shop.cron:7: local\n" },
+	};
+	struct findings findings = { 0 };
+
+	(void)state;
+	begin(&(struct scenario){ .file = "" });
+	findings_add(&findings, CRONTAB_LOCAL, 7, "local");
+	findings_print_once(&findings, &all.client);
+	make_pass();
+	findings_print_once(&(struct findings){ 0 }, &all.client);
+	expect("the pass", "connect visit progress", NULL);
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		server.later = rows[i].event;
+		findings_print_once(&findings, &all.client);
+		expect("findings", "findings", rows[i].messages);
+		assert_int_equal(
+		    strtoull(text_string(&last_text), NULL, 16), findings.hash);
+	}
+	findings_free(&findings);
+	end("the runs", NULL);
+}
+
+static void
+errors_wait_for_the_server_only_in_a_pass_from_cron(void **state)
+{
+	static const struct {
+		const char *options;
+		bool on_terminal, by_hand, deferred;
+	} rows[] = {
+		{ .options = "--as-cron", .deferred = true },
+		{ .options = "--as-cron", .on_terminal = true },
+		{ .options = "--as-cron", .by_hand = true },
+		{ .options = "--as-cron --loop" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		struct load load = { .call = &call };
+
+		simulation.on_terminal = rows[i].on_terminal;
+		open_shop(rows[i].options);
+		call.makes_passes = !rows[i].by_hand;
+		message_level(MESSAGE_NORMAL);
+		write_file(call.path, "bad");
+		assert_int_equal(load_crontab(&load, &file), 0);
+		assert_int_equal(messages.len == 0, rows[i].deferred);
+		assert_int_equal(
+		    load.findings.errors.len > 0, rows[i].deferred);
+		findings_free(&load.findings);
+		close_shop();
+	}
+}
+
+#define BAD(line)                 \
+	"always: shop.cron:" line \
+	": expected five time fields and a command, or NAME=VALUE\n"
+
+static void
+a_loop_repeats_its_errors_only_when_they_change(void **state)
+{
+	static const struct {
+		const char *file, *messages; /* no file: it is missing */
+	} rows[] = {
+		{ .file = "bad", .messages = BAD("1") },
+		{ .file = "bad\n# edited" },
+		{ .file = "\nbad", .messages = BAD("2") },
+		{ .file = "" },
+		{ .messages = "always: shop.cron: cannot open it: No such file "
+			      "or directory\n" },
+		{ .file = NULL },
+		{ .file = "\nbad", .messages = BAD("2") },
+	};
+	struct load load = { .call = &call };
+
+	(void)state;
+	open_shop("--loop");
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		unlink(call.path);
+		if (rows[i].file != NULL)
+			write_file(call.path, rows[i].file);
+		assert_int_equal(load_crontab(&load, &file),
+		    rows[i].file != NULL ? STATUS_OK : STATUS_CONFIG);
+		assert_text("a pass", text_string(&messages), rows[i].messages);
+		text_empty(&messages);
+		crontab_free(&file);
+	}
+	close_shop();
+}
+
+static void
+reload(struct reload *r, const char *asked, const char *said)
+{
+	call.defaults.server.backend = options_server(call.options)->backend;
+	reload_settings(r, &all);
+	call.defaults.server.backend = &server_backend;
+	expect("a reload", asked, said);
+}
+
+static void
+a_loop_leaves_its_server_and_keeps_its_runs_exclusive(void **state)
+{
+	struct reload r = { .call = &call };
+	struct text moved = { 0 };
+
+	(void)state;
+	begin(&(struct scenario){ .options = "--loop", .run = KEEPS_RUNNING });
+	make_pass();
+	expect("the pass", "connect visit [replace a] connect progress", NULL);
+	reload(&r, NULL, NULL);
+	configure("one", "grace = 9m\n");
+	reload(&r, NULL, "note: shop: reloaded the configuration\n");
+	assert_int_equal(call.defaults.lock.grace_ms, 9 * DUE_MINUTE);
+	assert_true(all.has_roster && all.former_minute == 0);
+	assert_true(client_ask(&all.client, (struct roster_request){ 0 }));
+	expect("the next request", "connect read", NULL);
+	all.outage = all.client.failed = true;
+	r.answered -= DUE_MINUTE;
+	configure("two", "");
+	text_format(&moved,
+	    "warning: shop: the configuration has changed: new runs use "
+	    "'%s/two' (database 0, prefix netflock)\n",
+	    scratch);
+	reload(&r, "leave", without_hashes(&moved));
+	assert_false(all.has_roster || all.outage);
+	assert_int_equal(all.former_minute, MINUTE - DUE_MINUTE);
+	read_shop(JOB("--with shop/a b"));
+	make_pass();
+	expect("the new server", "connect visit [replace b] progress",
+	    "warning: shop: b is not started while a run of shop/a still uses "
+	    "the previous server\n");
+	end("the runs", "shop/a last;");
+	reload_free(&r);
+	text_free(&moved);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(
+		    the_active_host_starts_what_is_due_and_publishes_its_progress),
+		cmocka_unit_test(
+		    a_standby_waits_for_the_active_host_and_then_takes_over),
+		cmocka_unit_test(
+		    without_an_answer_a_pass_retries_and_reports_what_it_has_not_started),
+		cmocka_unit_test(
+		    an_edit_is_stored_before_jobs_are_dropped_and_defined),
+		cmocka_unit_test(
+		    a_job_continues_its_counterpart_or_waits_for_it),
+		cmocka_unit_test(a_pass_adapts_to_what_release_1_3_has_stored),
+		cmocka_unit_test(
+		    a_failing_host_hands_over_once_it_runs_nothing),
+		cmocka_unit_test(results_wait_a_second_for_those_of_other_runs),
+		cmocka_unit_test(heartbeats_are_repeated_once_and_back_off),
+		cmocka_unit_test(a_notification_gives_up_sooner_than_a_request),
+		cmocka_unit_test(a_delay_counts_from_the_beginning_of_the_pass),
+		cmocka_unit_test(
+		    findings_are_printed_unless_the_server_knows_them),
+		cmocka_unit_test(
+		    a_loop_leaves_its_server_and_keeps_its_runs_exclusive),
+		cmocka_unit_test(
+		    errors_wait_for_the_server_only_in_a_pass_from_cron),
+		cmocka_unit_test(
+		    a_loop_repeats_its_errors_only_when_they_change),
+	};
+
+	runs = task_share(sizeof(*runs));
+	signal(SIGTERM, SIG_DFL);
+	return cmocka_run_group_tests(tests, enter_scratch, leave_scratch);
+}

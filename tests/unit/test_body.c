@@ -57,11 +57,61 @@ beginning_gap_and_end_add_up_to_the_output(void **state)
 	}
 }
 
+static void
+a_body_is_split_after_a_line_unless_that_halves_it(void **state)
+{
+	static const struct {
+		const char *text;
+		size_t limit, split;
+	} rows[] = {
+		{ .text = "", .limit = 8, .split = 0 },
+		{ .text = "abcd\nf\nh\n", .limit = 8, .split = 7 },
+		{ .text = "abcd\nfghi", .limit = 8, .split = 5 },
+		{ .text = "abc\nefghi", .limit = 8, .split = 8 },
+		{ .text = "abcd\nfg\ni", .limit = 8, .split = 8 },
+		{ .text = "ab\nd", .limit = 8, .split = 3 },
+		{ .text = "abcd", .limit = 8, .split = 4 },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+		struct body b = { 0 };
+
+		text_put(&b.text, rows[i].text);
+		assert_int_equal(body_split(&b, rows[i].limit), rows[i].split);
+		text_free(&b.text);
+	}
+}
+
+static void
+an_eighth_is_kept_of_the_beginning_and_each_mail_has_its_own_gap(void **state)
+{
+	struct body b = { 0 };
+
+	(void)state;
+	for (int mail = 0; mail < 2; mail++) {
+		text_pad(&b.text, 1000);
+		body_shorten(&b, 64); /* which leaves no room for the gap */
+		assert_int_equal(b.text.len, 1000);
+		body_shorten(&b, LIMIT);
+		assert_int_equal(strspn(b.text.data, " "), LIMIT / 8);
+		assert_int_equal(
+		    b.omitted + LIMIT / 8 + b.text.len - b.gap_end, 1000);
+		body_consume(&b, b.text.len);
+		assert_int_equal(b.text.len + b.omitted, 0);
+	}
+	text_free(&b.text);
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(beginning_gap_and_end_add_up_to_the_output),
+		cmocka_unit_test(
+		    a_body_is_split_after_a_line_unless_that_halves_it),
+		cmocka_unit_test(
+		    an_eighth_is_kept_of_the_beginning_and_each_mail_has_its_own_gap),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,341 @@
+/* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=crontab sanitized limit=60 */
+/* The addresses and headers of a mail, and its way to sendmail. */
+#include "crontab/mail/mail.h"
+
+#include <signal.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+
+#include "base/deadline.h"
+#include "base/failure.h"
+#include "base/status.h"
+#include "crontab/mail/sendmail.h"
+#include "crontab/parse/call.h"
+#include "crontab/parse/variables.h"
+
+#include "crontab/scratch.h"
+#include "crontab/simulation.h"
+
+static struct crontab_call call;
+static struct variables variables;
+static struct failure failure;
+static struct mail mail;
+static struct text found;
+
+static int
+set_up(void **state)
+{
+	(void)state;
+	clearenv();
+	setenv("MAILTO_OTHER", "nobody", 1);
+	simulation = (struct simulation){ 0 };
+	call.defaults.caller.search = scratch;
+	write_file("sendmail", "#!/bin/sh\n");
+	return 0;
+}
+
+static int
+tear_down(void **state)
+{
+	(void)state;
+	mail_free(&mail);
+	mail = (struct mail){ 0 };
+	variables_free(&variables);
+	text_free(&found);
+	return 0;
+}
+
+/* The file sets a variable. */
+static void
+set(const char *name, const char *value)
+{
+	assert_int_equal(
+	    variables_set(&variables, span_of(name), span_of(value)), 0);
+}
+
+static int
+prepare(const char *command)
+{
+	const struct mail_source source = { .call = &call,
+		.name = "shop/a",
+		.command = command,
+		.variables = variables.last };
+
+	mail_free(&mail);
+	return mail_prepare(&mail, &source, &failure);
+}
+
+static const char *
+join(const char *const *words)
+{
+	text_empty(&found);
+	for (; *words != NULL; words++)
+		text_format(&found, "[%s]", *words);
+	return text_string(&found);
+}
+
+static void
+assert_header(const char *line)
+{
+	text_empty(&found);
+	text_format(&found, "\n%s", mail.head.data);
+	if (strstr(found.data, line) == NULL)
+		fail_msg("no '%s' in '%s'", line, found.data);
+}
+
+static void
+commas_and_blanks_separate_recipients(void **state)
+{
+	static const struct {
+		const char *to, *arguments;
+	} rows[] = {
+		{ .to = "a,b c\td", .arguments = "[a][b][c][d]" },
+		{ .to = " ,a,, ", .arguments = "[a]" },
+		{ .to = "a-b|c/d:e", .arguments = "[a-b|c/d:e]" },
+		{ .to = "Ann Lee <a@x>, \tb",
+		    .arguments = "[Ann Lee <a@x>][b]" },
+		{ .to = "a@x (Ann Lee)", .arguments = "[a@x (Ann Lee)]" },
+		{ .to = "jörg", .arguments = "[jörg]" },
+	};
+	static const char *const refused[] = { "-t", "|prog", "/file",
+		":include:list", "\"-t\"", "\\/file", "<|prog>", "< -t>",
+		"a\x7f", "a\x1f" };
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		set("MAILTO", rows[i].to);
+		assert_int_equal(prepare("work"), 0);
+		assert_string_equal(join(mail.argv + 5), rows[i].arguments);
+	}
+	for (size_t i = 0; i < COUNT(refused); i++) {
+		set("MAILTO", refused[i]);
+		assert_int_equal(prepare("work"), -1);
+		text_empty(&found);
+		text_format(
+		    &found, "'%s' in MAILTO is not an address", refused[i]);
+		assert_string_equal(failure.text, found.data);
+	}
+}
+
+static void
+only_a_bare_address_becomes_the_envelope_sender(void **state)
+{
+	static const struct {
+		const char *from, *header, *arguments;
+	} rows[] = {
+		{ .from = "c@x",
+		    .header = "\nFrom: c@x\n",
+		    .arguments = "[-f][c@x][ops]" },
+		{ .from = "Cron <c@x>",
+		    .header = "\nFrom: Cron <c@x>\n",
+		    .arguments = "[ops]" },
+		{ .from = "-oQ",
+		    .header = "\nFrom: root (Cron Daemon)\n",
+		    .arguments = "[ops]" },
+		{ .from = "",
+		    .header = "\nFrom: root (Cron Daemon)\n",
+		    .arguments = "[ops]" },
+	};
+
+	(void)state;
+	setenv("MAILTO", "ops", 1);
+	setenv("MAILFROM", "caller", 1);
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		set("MAILFROM", rows[i].from);
+		assert_int_equal(prepare("work"), 0);
+		assert_header(rows[i].header);
+		assert_string_equal(join(mail.argv + 5), rows[i].arguments);
+	}
+}
+
+static void
+variables_choose_the_type_and_are_listed_if_they_fit(void **state)
+{
+	char value[962] = "";
+
+	(void)state;
+	set("MAILTO", "ops");
+	set("CONTENT_TYPE", "");
+	set("CONTENT_TRANSFER_ENCODING", "base64");
+	set("HOME", "/a\tb\x7f");
+	set("USER", "\x80");
+	set("PATH", memset(value, 'x', 960));
+	set("SHELL", memset(value, 'x', 961));
+	assert_int_equal(prepare("work"), 0);
+	assert_header("\nContent-Type: text/plain; "
+		      "charset=UTF-8\nContent-Transfer-Encoding: base64\n");
+	assert_header("\nX-Cron-Env: <MAILTO=ops>\nX-Cron-Env: <HOME=/a b "
+		      ">\nX-Cron-Env: <PATH=xx");
+	assert_header("xx>\nX-Cron-Env: <LOGNAME=");
+}
+
+#define X10 "xxxxxxxxxx"
+#define X44 X10 X10 X10 X10 "xxxx"
+
+static void
+a_subject_is_encoded_only_where_it_must_be(void **state)
+{
+	static const struct {
+		const char *command, *subject;
+	} rows[] = {
+		{ .command = "a\tb_c? d", .subject = "> shop/a - a b_c? d\n" },
+		{ .command = "a =?b_",
+		    .subject = " - =?UTF-8?Q?a_=3D=3Fb=5F?=\n" },
+		{ .command = "ä\t€",
+		    .subject = " - =?UTF-8?Q?=C3=A4_=E2=82=AC?=\n" },
+		{ .command = "a\xff!", .subject = " - =?UTF-8?Q?a_!?=\n" },
+		{ .command = "ä" X44 "😀y",
+		    .subject = " - =?UTF-8?Q?=C3=A4" X44
+			       "=F0=9F=98=80?=\n =?UTF-8?Q?y?=\n" },
+		{ .command = "ä" X44 "x😀",
+		    .subject = " - =?UTF-8?Q?=C3=A4" X44
+			       "x?=\n =?UTF-8?Q?=F0=9F=98=80?=\n" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		assert_int_equal(prepare(rows[i].command), 0);
+		assert_header(rows[i].subject);
+	}
+}
+
+static void
+sendmail_gets_the_environment_of_the_job_without_the_password(void **state)
+{
+	(void)state;
+	setenv("A", "caller", 1);
+	setenv("REDISCLI_AUTH", "secret", 1);
+	assert_int_equal(prepare("work"), 0);
+	assert_string_equal(join(mail.envp), "[MAILTO_OTHER=nobody][A=caller]");
+	assert_null(strstr(mail.head.data, "MAILTO"));
+	set("A", "old");
+	set("A", "job");
+	assert_int_equal(prepare("work"), 0);
+	assert_string_equal(join(mail.envp), "[A=job][MAILTO_OTHER=nobody]");
+}
+
+static void
+the_path_of_the_caller_comes_before_that_of_the_job(void **state)
+{
+	(void)state;
+	assert_int_equal(mkdir("bin", 0700), 0);
+	write_file("bin/sendmail", "#!/bin/sh\n");
+	set("PATH", "bin");
+	assert_int_equal(prepare("work"), 0);
+	assert_memory_equal(mail.program, scratch, strlen(scratch));
+	call.defaults.caller.search = "missing";
+	assert_int_equal(prepare("work"), 0);
+	assert_string_equal(mail.program, "bin/sendmail");
+}
+
+static bool
+takes_no_time(int timeout_ms)
+{
+	(void)timeout_ms;
+	return true;
+}
+
+/* Hand SIZE bytes to a sendmail that runs SCRIPT. */
+static int
+send_to(const char *script, size_t size, int64_t until)
+{
+	const _Atomic int64_t limit = until;
+
+	text_empty(&found);
+	text_format(&found, "#!/bin/sh\n%s\n", script);
+	write_file("sendmail", found.data);
+	set("PATH", "/usr/bin:/bin");
+	assert_int_equal(prepare("work"), 0);
+	text_empty(&found);
+	text_pad(&found, size);
+	failure.text[0] = '\0';
+	return sendmail_run(
+	    &mail, (struct span){ found.data, size }, &limit, &failure);
+}
+
+static void
+a_mail_is_sent_only_if_sendmail_reads_it_and_succeeds(void **state)
+{
+	static const struct {
+		const char *script, *failure;
+		size_t size;
+	} rows[] = {
+		{ .script = "exec cat", .size = 300000 },
+		{ .script = "exit 0",
+		    .size = 1,
+		    .failure = "sendmail did not read all of it" },
+		{ .script = "exit 0",
+		    .size = 300000,
+		    .failure = "sendmail did not read all of it" },
+		{ .script = "exit 1",
+		    .size = 1,
+		    .failure = "sendmail failed with status 1" },
+		{ .script = "printf o; echo ne >&2; echo two; exit 75",
+		    .size = 1,
+		    .failure = "sendmail failed with status 75: one" },
+		{ .script = "kill $$",
+		    .size = 1,
+		    .failure = "sendmail failed with status 143" },
+	};
+	sigset_t term;
+
+	(void)state;
+	sigemptyset(&term);
+	sigaddset(&term, SIGTERM);
+	signal(SIGTERM, SIG_DFL);
+	sigprocmask(SIG_BLOCK, &term, NULL);
+	simulation.expects_event = takes_no_time;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		int result =
+		    send_to(rows[i].script, rows[i].size, DEADLINE_NEVER);
+
+		assert_text(rows[i].script, failure.text, rows[i].failure);
+		assert_int_equal(result, rows[i].failure != NULL ? -1 : 0);
+	}
+	sigprocmask(SIG_UNBLOCK, &term, NULL);
+}
+
+static void
+a_sendmail_that_hangs_is_killed(void **state)
+{
+	static const struct {
+		int64_t until_ms, killed_ms;
+	} rows[] = { { .until_ms = -1, .killed_ms = 30000 },
+		{ .until_ms = 5000, .killed_ms = 5000 } };
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		int wstatus = 0;
+
+		simulation.elapsed_ms = 0;
+		assert_int_equal(send_to("exec sleep 600", 1,
+				     deadline_after_ms(rows[i].until_ms)),
+		    -1);
+		assert_string_equal(
+		    failure.text, "sendmail did not finish in time");
+		assert_in_range(simulation.elapsed_ms, rows[i].killed_ms,
+		    rows[i].killed_ms + 100);
+		assert_true(wait(&wstatus) > 0 && WTERMSIG(wstatus) == SIGKILL);
+	}
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(commas_and_blanks_separate_recipients),
+		TEST(only_a_bare_address_becomes_the_envelope_sender),
+		TEST(variables_choose_the_type_and_are_listed_if_they_fit),
+		TEST(a_subject_is_encoded_only_where_it_must_be),
+		TEST(
+		    sendmail_gets_the_environment_of_the_job_without_the_password),
+		TEST(the_path_of_the_caller_comes_before_that_of_the_job),
+		TEST(a_mail_is_sent_only_if_sendmail_reads_it_and_succeeds),
+		TEST(a_sendmail_that_hangs_is_killed),
+	};
+
+	return cmocka_run_group_tests(tests, enter_scratch, leave_scratch);
+}

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include <cmocka.h>
 
@@ -18,6 +19,7 @@
 #include "crontab/parse/name.h"
 #include "crontab/plan/catalog.h"
 #include "crontab/plan/host.h"
+#include "crontab/plan/rerun.h"
 
 #define COUNT(array) (sizeof(array) / sizeof(*(array)))
 #define BOM "\xef\xbb\xbf"
@@ -773,6 +775,242 @@ lines_names_and_schedules_have_limits(void **state)
 	assert_begins(text_string(&errors), "4: the name of the job is too");
 }
 
+#define NEAR_MISS                                                          \
+	": this is only a remark: a job's name and options need one line " \
+	"that begins exactly with '# netflock:'\n"
+#define DISTANT                                                                \
+	": this '# netflock:' applies to the next job, and only to that: put " \
+	"it directly before its job\n"
+#define OFF \
+	": this '# netflock:' is ignored, because its job is commented out\n"
+#define TRAILING                                                             \
+	": a comment after the command has no effect: put '# netflock:' on " \
+	"its own line before the job\n"
+#define NO_MAIL " has no effect here: netflock sends mail only with --as-cron\n"
+#define REPEATED                                                              \
+	": an earlier line has this command at the same time, and it starts " \
+	"only once, unlike under cron: use --as-cron"
+#define TEST_FAILS                                                           \
+	": a test or grep can end this command with status 1, which counts " \
+	"as a failure, unlike under cron: use --as-cron\n"
+#define SCHEDULER                                                             \
+	": this scheduler can lose tasks after a slow one, because its runs " \
+	"do not overlap as under cron: use --as-cron\n"
+
+static const struct note_case {
+	const char *text, *notes;
+	bool also_as_cron;
+} note_cases[] = {
+	{ .text = "MAILTO=a\nMAILFROM=b\nMAIL=c",
+	    .notes = "1: MAILTO" NO_MAIL "2: MAILFROM" NO_MAIL },
+	{ .text = "HOME=/",
+	    .notes = "1: jobs run in netflock's directory, but cron would run "
+		     "them in HOME: use --as-cron\n" },
+	{ .text = "TZ=a\nLOGNAME=b",
+	    .also_as_cron = true,
+	    .notes =
+		"1: TZ applies only to the commands: CRON_TZ sets the zone of "
+		"the schedules\n2: LOGNAME is ignored, as it is by cron\n" },
+	{ .text = "@daily -n a", .notes = "1: -n" NO_MAIL },
+	{ .text = "@daily a%",
+	    .also_as_cron = true,
+	    .notes = "1: an unescaped % ends the command, and the rest is its "
+		     "input: write \\% for a percent sign\n" },
+	{ .text = "#\n# netflok: x\n\n@daily a\n@daily b",
+	    .also_as_cron = true,
+	    .notes = "2" NEAR_MISS },
+	{ .text = "# netflok: -z\n@daily a" },
+	{ .text = "# netflok: x\n#@daily a\n@daily b" },
+	{ .text = "# netflock: x\nA=1\n#\n@daily a",
+	    .also_as_cron = true,
+	    .notes = "1" DISTANT },
+	{ .text = "A=1\n# was: @daily a\n# netflock: x\n@daily a" },
+	{ .text = "#\n# netflock: x\n#@daily a",
+	    .also_as_cron = true,
+	    .notes = "2" OFF },
+	{ .text = "# netflock: shop/x\n\n@daily a",
+	    .also_as_cron = true,
+	    .notes = "1: this names the job 'shop/x': leave out the crontab's "
+		     "name, which netflock adds\n" },
+	{ .text = "@daily a # one # netflock: x",
+	    .also_as_cron = true,
+	    .notes = "1" TRAILING },
+	{ .text = "@daily netflock x # -z" },
+	{ .text = "@daily a\n@yearly a\n1 * * * * a",
+	    .notes = "2" REPEATED "\n" },
+	{ .text = "# netflock: x\n@daily a\n# netflock: x\n@daily a",
+	    .notes = "4" REPEATED ", and remove the job's comment\n" },
+	{ .text = "0 0 13 * * a\n0 0 * * 5 a", .notes = "2" REPEATED "\n" },
+	{ .text = "@daily [[ a ]]\n@daily egrep a\n@daily fgrep a\n@daily "
+		  "pgrep a",
+	    .notes =
+		"1" TEST_FAILS "2" TEST_FAILS "3" TEST_FAILS "4" TEST_FAILS },
+	{ .text = "@daily a || test b\n@daily a & test b\n@daily test \"a;b\" "
+		  "`c;d`\n@daily test a &>log",
+	    .notes =
+		"1" TEST_FAILS "2" TEST_FAILS "3" TEST_FAILS "4" TEST_FAILS },
+	{ .text = "@daily test a && b && c\n@daily test '\"' && b\n@daily test "
+		  "$(a; (b); c)",
+	    .notes = "1" TEST_FAILS "2" TEST_FAILS "3" TEST_FAILS },
+	{ .text = "@daily test a & b\n@daily test a && b || c\n@daily test "
+		  "'a'; b\n@daily test $(a); b\n@daily tests a" },
+	{ .text = "@daily yii schedule/run\n@daily magento cron:run\n@daily "
+		  "artisan schedule:run\n@daily schedule",
+	    .notes = "1" SCHEDULER "2" SCHEDULER "3" SCHEDULER },
+};
+
+static void
+each_note_has_its_line_and_its_text(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < COUNT(note_cases); i++) {
+		const struct note_case *row = &note_cases[i];
+		const char *expected = row->notes != NULL ? row->notes : "";
+
+		host.wants_notes = true;
+		host.as_cron = false;
+		parse(row->text);
+		assert_string_equal(text_string(&notes), expected);
+		host.as_cron = true;
+		parse(row->text);
+		assert_string_equal(
+		    text_string(&notes), row->also_as_cron ? expected : "");
+		host.wants_notes = host.as_cron = false;
+		parse(row->text);
+		assert_int_equal(notes.len + errors.len, 0);
+	}
+}
+
+#define NEEDS(name) ": this job needs " name ", whose assignment is invalid\n"
+#define EXPORTED ": expected NAME=VALUE, without 'export'\n"
+
+static const struct error_case {
+	const char *text, *errors;
+	size_t count, jobs;
+	unsigned bad_job_line;
+	bool complete, has_bad_line; /* the latter of the first job */
+} error_cases[] = {
+	{ .text = "export A=1\n@daily a $B",
+	    .errors = "1" EXPORTED,
+	    .count = 1,
+	    .jobs = 1 },
+	{ .text = "export A=1\n@daily a $B $A\n@daily b ${A}",
+	    .errors = "1" EXPORTED "2" NEEDS("A") "3" NEEDS("A"),
+	    .count = 3,
+	    .bad_job_line = 2 },
+	{ .text = "export SHELL=zsh\n@daily a",
+	    .errors = "1" EXPORTED "2" NEEDS("SHELL"),
+	    .count = 2,
+	    .bad_job_line = 2 },
+	{ .text = "export CRON_TZ=EST5\n@daily a",
+	    .errors = "1" EXPORTED "2" NEEDS("CRON_TZ"),
+	    .count = 2,
+	    .bad_job_line = 2 },
+	{ .text = "\nCRON_TZ=Mars\n@daily a",
+	    .errors = "2: unknown zone\n",
+	    .count = 1,
+	    .bad_job_line = 2 },
+	{ .text = "# netflock: x\n# netflock: y\n@daily a",
+	    .errors = "1: this '# netflock:' is ignored, because a second one "
+		      "follows\n",
+	    .count = 1,
+	    .jobs = 1 },
+	{ .text = "# netflock: x\n# netflock: -s\n@daily a",
+	    .errors = "1: a second '# netflock:' follows, so the job does not "
+		      "run (join them, or remove one)\n",
+	    .count = 1,
+	    .bad_job_line = 1 },
+	{ .text = "@daily a\n# netflock: x\n\n",
+	    .errors =
+		"2: this '# netflock:' is ignored, because no job follows\n",
+	    .count = 1,
+	    .jobs = 1 },
+	{ .text = "# netflock: x\n@daily a\n# netflock: x\n@daily a%b",
+	    .errors = "4: the name 'x' is taken by line 2, which has another "
+		      "command or other variables\n",
+	    .count = 1,
+	    .jobs = 1,
+	    .bad_job_line = 4,
+	    .has_bad_line = true },
+	{ .text = "# netflock: -a2\n@daily a\n# netflock: -s\n@daily a",
+	    .errors = "4: this is the job of line 2 with other options (give "
+		      "them once, or give each line its own name)\n",
+	    .count = 1,
+	    .jobs = 1,
+	    .bad_job_line = 4,
+	    .has_bad_line = true },
+	{ .text =
+		"# netflock: -a2  -s\n@daily a\n# netflock: -a2 -s\n@hourly a",
+	    .errors = "",
+	    .jobs = 1,
+	    .complete = true },
+	{ .text = "# netflock: x\n@daily a\n# netflock: -s x\n@hourly a",
+	    .errors = "",
+	    .jobs = 1,
+	    .complete = true },
+	{ .text = "@Reboot a",
+	    .errors = "1: @reboot has no due time that hosts could share (keep "
+		      "this line in each host's own crontab)\n",
+	    .count = 1,
+	    .jobs = 1,
+	    .complete = true,
+	    .has_bad_line = true },
+};
+
+static void
+an_error_says_whether_a_job_may_be_missing(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < COUNT(error_cases); i++) {
+		const struct error_case *row = &error_cases[i];
+
+		parse(row->text);
+		assert_string_equal(text_string(&errors), row->errors);
+		if (c.errors != row->count || c.count != row->jobs ||
+		    c.bad_job_line != row->bad_job_line ||
+		    c.incomplete == row->complete ||
+		    (c.count > 0 &&
+			c.jobs[0]->has_bad_line != row->has_bad_line))
+			fail_msg("%s", row->text);
+	}
+	parse("# netflock: x\n61 * * * * a");
+	assert_int_equal(c.bad_job_line, 2);
+}
+
+static void
+an_unreadable_line_takes_its_comment_with_it(void **state)
+{
+	static const char nul[] = "# netflock: x\n@daily a\0\n@daily b";
+
+	(void)state;
+	assert_int_equal(parse_bytes(nul, sizeof(nul) - 1), 0);
+	assert_true(c.incomplete && c.bad_job_line == 2 && !c.jobs[0]->named);
+	text_put(&file, "# netflock: x\n@daily a");
+	text_pad(&file, CRONTAB_LINE_MAX);
+	text_put(&file, "\n@daily b");
+	parse(file.data);
+	assert_true(c.incomplete && c.bad_job_line == 2 && !c.jobs[0]->named);
+}
+
+static void
+release_1_3_ignores_a_comment_that_is_not_directly_before_its_job(void **state)
+{
+	static const char distant[] =
+	    "# netflock: -a3 x\n\n@daily a\n# netflock: y\n@daily b";
+
+	(void)state;
+	parse("# netflock: x\n@daily a\n# netflock: -a3\n\n@daily b");
+	assert_false(c.has_distant_name);
+	parse(distant);
+	assert_true(c.has_distant_name);
+	host.legacy = host.as_cron = true;
+	parse(distant);
+	assert_false(c.jobs[0]->named || c.jobs[0]->plain);
+	assert_int_equal(c.jobs[0]->settings->terms.attempts, 1);
+	assert_string_equal(c.jobs[0]->options, "");
+	assert_string_equal(c.jobs[1]->name, "y");
+}
+
 /* ------------------------------------------------------------------ */
 /* What is due. */
 
@@ -1040,6 +1278,251 @@ a_due_time_is_unsettled_while_a_retry_may_follow(void **state)
 	assert_false(is_unsettled(&d, ROSTER_PAUSED));
 }
 
+static void
+a_due_time_keeps_the_progress_back_until_it_is_settled(void **state)
+{
+	/* One letter for each phase: it needs a Start, or is also a Leftover.
+	 */
+	static const struct {
+		const char *marks;
+		enum roster_state state;
+		bool retries;
+	} rows[] = {
+		{ .state = ROSTER_UNKNOWN, .marks = "SLL-" },
+		{ .state = ROSTER_UNCLAIMED, .marks = "SSS-" },
+		{ .state = ROSTER_PAUSED, .marks = "S---" },
+		{ .state = ROSTER_FAILED, .marks = "S---", .retries = true },
+		{ .state = ROSTER_FAILED_HERE,
+		    .marks = "S---",
+		    .retries = true },
+		{ .state = ROSTER_DONE, .marks = "S---" },
+	};
+	struct due d = { .terms = &defaults.terms, .time = MIDNIGHT };
+	struct roster_progress p;
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		for (d.phase = DUE_EARLY; d.phase <= DUE_LATE; d.phase++) {
+			char mark = rows[i].marks[d.phase];
+
+			p = (struct roster_progress){ .start_from =
+							  MIDNIGHT + 1 };
+			due_limit_progress(&d, rows[i].state, &p);
+			assert_int_equal(
+			    p.start_from, MIDNIGHT + (mark == '-'));
+			assert_int_equal(p.leftovers, mark == 'L');
+			assert_int_equal(p.retries, rows[i].retries);
+		}
+	}
+	defaults.terms.attempts = 2;
+	p = (struct roster_progress){ .retries = true,
+		.leftovers = true,
+		.start_from = 1,
+		.retry_from = 1 };
+	d.phase = DUE_FIRST;
+	due_limit_progress(&d, ROSTER_UNCLAIMED, &p);
+	d.time = -1;
+	due_limit_progress(&d, ROSTER_UNCLAIMED, &p);
+	assert_true(
+	    p.retries && p.leftovers && p.start_from == 1 && p.retry_from == 1);
+}
+
+static void
+a_standby_cares_only_for_due_times_that_are_still_open(void **state)
+{
+	/* One digit for each phase. */
+	static const struct {
+		int64_t jitter_ms, start_from;
+		const char *waits, *asks;
+		bool in_sync, leftovers;
+	} rows[] = {
+		{ .start_from = MIDNIGHT,
+		    .in_sync = true,
+		    .waits = "0110",
+		    .asks = "0000" },
+		{ .start_from = MIDNIGHT + 1, .waits = "0100", .asks = "0000" },
+		{ .leftovers = true, .waits = "0110", .asks = "0000" },
+		{ .jitter_ms = 1,
+		    .start_from = MIDNIGHT,
+		    .waits = "0110",
+		    .asks = "0110" },
+		{ .jitter_ms = 1,
+		    .start_from = MIDNIGHT + 1,
+		    .in_sync = true,
+		    .waits = "0000",
+		    .asks = "0000" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		const struct roster r = { .in_sync = rows[i].in_sync,
+			.progress = { .start_from = rows[i].start_from,
+			    .leftovers = rows[i].leftovers } };
+		const struct due_fleet fleet = { .progress = r.progress };
+		struct due d = { .terms = &defaults.terms, .time = MIDNIGHT };
+
+		defaults.terms.jitter_ms = rows[i].jitter_ms;
+		for (d.phase = DUE_EARLY; d.phase <= DUE_LATE; d.phase++) {
+			assert_int_equal(due_needs_active_host(&d, &r),
+			    rows[i].waits[d.phase] == '1');
+			assert_int_equal(
+			    due_needs_answer(&d, DUE_BACKUP, &fleet),
+			    rows[i].asks[d.phase] == '1');
+		}
+	}
+}
+
+static void
+only_the_owner_starts_a_job_that_is_paused_or_needs_no_server(void **state)
+{
+	const struct due d = {
+		.terms = &defaults.terms, .time = MIDNIGHT, .phase = DUE_FIRST
+	};
+	const struct due_fleet fleet = { .progress = { .dispatched = true,
+					     .leftovers = true } };
+
+	(void)state;
+	defaults.terms.outage = DUE_WAITS;
+	assert_int_equal(
+	    due_decide(&d, DUE_BACKUP, &fleet, ROSTER_UNKNOWN), DUE_UNASKED);
+	assert_int_equal(
+	    due_decide(&d, DUE_BACKUP, &fleet, ROSTER_PAUSED), DUE_NOTHING);
+	assert_int_equal(
+	    due_decide(&d, DUE_OWN, &fleet, ROSTER_FAILED), DUE_NOTHING);
+	assert_int_equal(
+	    due_decide(&d, DUE_OWN, &fleet, ROSTER_FAILED_HERE), DUE_NOTHING);
+}
+
+static void
+what_is_left_of_the_jitter_differs_between_due_times(void **state)
+{
+	int64_t delay_ms;
+
+	(void)state;
+	defaults.terms.jitter_ms = 50000;
+	delay_ms = hourly_at(MIDNIGHT, 1).delay_ms;
+	assert_int_equal(hourly_at(MIDNIGHT + delay_ms - 1, 1).delay_ms, 1);
+	assert_int_equal(hourly_at(MIDNIGHT + delay_ms + 1, 1).delay_ms, 0);
+	assert_int_not_equal(hourly_at(MIDNIGHT + HOUR, 1).delay_ms, delay_ms);
+}
+
+#define NAMED(name, times) "# netflock: " name "\n" times " " name "\n"
+
+/* The programs of the catalog in "file", with a '+' for each extra job. */
+static const char *
+catalog_listing(void)
+{
+	struct lines lines = { 0 };
+
+	assert_int_equal(lines_split(&lines, span_of(text_string(&file))), 0);
+	text_empty(&result);
+	for (size_t i = 0; i < lines.count; i++)
+		text_format(&result, "%s%.*s;",
+		    lines.all[i][0] == '1' ? "+" : "",
+		    SPAN_ARGS(
+			name_without_hash(strrchr(lines.all[i], ' ') + 1)));
+	lines_free(&lines);
+	return text_string(&result);
+}
+
+/* Each row goes on from the one before, unless it begins anew. */
+static const struct {
+	const char *text, *duties, *listing;
+	bool active, anew;
+} catalog_steps[] = {
+	{ .active = true,
+	    .text = NAMED("a", "@daily") NAMED("b", "@daily"),
+	    .duties = "OO",
+	    .listing = "a;b;" },
+	{ .text = NAMED("c", "@daily") NAMED("b", "@daily"),
+	    .duties = "OB",
+	    .listing = "a;b;+c;" },
+	{ .text = NAMED("c", "@hourly"), .duties = "O", .listing = "a;b;+c;" },
+	{ .text = "CRON_TZ=EST5\n" NAMED("a", "@daily"),
+	    .duties = "-",
+	    .listing = "a;b;+c;" },
+	{ .active = true,
+	    .text = NAMED("c", "@daily") NAMED("a", "@daily"),
+	    .duties = "OO",
+	    .listing = "c;a;+b;" },
+	{ .active = true,
+	    .text = NAMED("a", "@reboot"),
+	    .duties = "-",
+	    .listing = "+c;+a;+b;" },
+	{ .anew = true, .text = "@daily a", .duties = "O", .listing = "+a;" },
+	{ .text = "@daily b", .duties = "-", .listing = "+a;" },
+	{ .active = true, .text = "@daily b", .duties = "0", .listing = "b;" },
+	{ .active = true,
+	    .text = "@daily b\n@daily c",
+	    .duties = "OO",
+	    .listing = "b;c;" },
+	{ .active = true,
+	    .text = "@daily d\n# netflock: x\n@daily b",
+	    .duties = "10",
+	    .listing = "d;x;" },
+	{ .active = true,
+	    .text = "@daily e\n@daily f",
+	    .duties = "0O",
+	    .listing = "e;f;+x;" },
+	{ .active = true,
+	    .text = "@daily b\n@daily e\n@daily f",
+	    .duties = "2OO",
+	    .listing = "b;e;f;" },
+	{ .anew = true,
+	    .active = true,
+	    .text = "@daily a v=1\n@daily a\tv=2\tx\n@daily a w=9",
+	    .duties = "OOO",
+	    .listing = "a;a;a;" },
+	{ .active = true,
+	    .text = "@daily a w=0\n@daily a\tv=3\tx\n@daily a v=4",
+	    .duties = "210",
+	    .listing = "a;a;a;" },
+};
+
+static void
+the_catalog_follows_the_files_of_both_roles(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < COUNT(catalog_steps); i++) {
+		if (catalog_steps[i].anew)
+			text_empty(&file);
+		assert_string_equal(compare_with_catalog(catalog_steps[i].text,
+					catalog_steps[i].active),
+		    catalog_steps[i].duties);
+		assert_string_equal(
+		    catalog_listing(), catalog_steps[i].listing);
+	}
+}
+
+static void
+a_standby_replaces_an_extra_job_that_no_host_lists(void **state)
+{
+	struct catalog_facts facts = { .file = &c };
+	struct catalog catalog;
+
+	(void)state;
+	text_put(&file, "0 0\n0 0 0 0 0 0 \n"); /* these are no entries */
+	catalog_add(&file, "old", "0 0 * * *");
+	facts.stored = file.data;
+	assert_int_equal(lines_split(&facts.unlisted, span_of("old")), 0);
+	parse("@daily new");
+	assert_int_equal(catalog_compare(&catalog, &facts), 0);
+	assert_int_equal(catalog.entry_count, 1);
+	assert_true(
+	    catalog.jobs[0].inherits && catalog.jobs[0].duty == DUE_OWN);
+	text_empty(&file);
+	assert_true(catalog_format(&catalog, &file));
+	assert_string_equal(catalog_listing(), "+new;");
+	catalog_postpone(&catalog.jobs[0]);
+	assert_true(
+	    catalog.jobs[0].postponed && catalog.jobs[0].duty == DUE_NONE);
+	text_empty(&file);
+	assert_true(catalog_format(&catalog, &file));
+	assert_string_equal(catalog_listing(), "+old;");
+	catalog_free(&catalog);
+	lines_free(&facts.unlisted);
+}
+
 /* ------------------------------------------------------------------ */
 /* The listing. */
 
@@ -1120,6 +1603,130 @@ the_shortest_grace_limits_the_life_of_a_listing(void **state)
 	}
 }
 
+static struct roster_host
+describe(const char *text, const char *path)
+{
+	const struct crontab_call call = {
+		.path = path, .zone = &local, .defaults.caller.login = "a b\tc"
+	};
+
+	parse(text);
+	return host_describe(&c, &call);
+}
+
+#define X "# netflock: x\n"
+
+static void
+hosts_agree_if_their_commands_and_times_do(void **state)
+{
+	static const struct {
+		const char *one, *other;
+		bool same_content, same_variables;
+	} rows[] = {
+		{ .one = "@daily a\n@hourly b",
+		    .other = "0 * * * * b\n@daily  a",
+		    .same_content = true,
+		    .same_variables = true },
+		{ .one = "@daily a",
+		    .other = "@daily a\nA=1\n@reboot b",
+		    .same_content = true,
+		    .same_variables = true },
+		{ .one = "@daily a",
+		    .other = X "@daily a",
+		    .same_content = true,
+		    .same_variables = true },
+		{ .one = "A=1\n@daily a\nA=3\n@daily b",
+		    .other = "A=2\n@daily a\nA=3\n@daily b",
+		    .same_content = true },
+		{ .one = X "@daily mysql -pa",
+		    .other = X "@daily mysql -pb%c",
+		    .same_content = true,
+		    .same_variables = true },
+		{ .one = "@daily mysql -pa",
+		    .other = "@daily mysql -pb",
+		    .same_variables = true },
+		{ .one = "@daily a",
+		    .other = "@daily a%b",
+		    .same_variables = true },
+		{ .one = X "@daily a\n@daily c",
+		    .other = X "@daily b\n@daily c",
+		    .same_variables = true },
+		{ .one = "@daily a",
+		    .other = "@hourly a",
+		    .same_variables = true },
+		{ .one = "@daily a", .other = "CRON_TZ=UTC0\n@daily a" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		const struct roster_host one = describe(rows[i].one, "file");
+		const struct roster_host other =
+		    describe(rows[i].other, "file");
+
+		assert_in_range(one.variables, 1, 255);
+		if ((one.content == other.content) != rows[i].same_content ||
+		    (one.variables == other.variables) !=
+			rows[i].same_variables)
+			fail_msg("%s", rows[i].other);
+	}
+}
+
+static void
+a_host_is_known_by_its_name_and_the_path_of_its_file(void **state)
+{
+	const struct roster_host one = describe("@daily a\n\nbad", "one");
+	const struct roster_host other = describe("@daily a", "other");
+	char name[128] = "";
+
+	(void)state;
+	assert_int_equal(gethostname(name, sizeof(name) - 1), 0);
+	assert_string_equal(one.id + strlen("01234567 "), name);
+	assert_string_not_equal(one.id, other.id);
+	assert_int_equal(one.bad_line, 3);
+	assert_int_equal(one.uid, getuid());
+	assert_string_equal(one.user, getuid() == 0 ? "root" : "a_b_c");
+	assert_string_equal(one.zone, local.name);
+	assert_false(roster_have_same_jobs(&one, &other));
+	assert_int_equal(zone_find(&local, "JST-9", NULL), 0);
+	assert_int_equal(describe("@daily a", "other").content, other.content);
+}
+
+static void
+another_zone_matters_only_on_a_live_host_with_the_same_jobs(void **state)
+{
+	struct roster_host hosts[] = { { .version = "a.2" },
+		{ .version = "b.2", .up = true },
+		{ .version = "a.1", .up = true },
+		{ .version = "a.2", .up = true } };
+	struct roster r = { .hosts = hosts, .host_count = 3 };
+
+	(void)state;
+	assert_null(host_find_other_zone(&r, &hosts[2]));
+	r.host_count = 4;
+	assert_ptr_equal(host_find_other_zone(&r, &hosts[2]), &hosts[3]);
+	assert_ptr_equal(
+	    host_find_other_zone(
+		&(struct roster){ .hosts = &hosts[3], .host_count = 1 },
+		&hosts[2]),
+	    &hosts[3]);
+}
+
+static void
+a_rerun_means_the_job_with_the_longest_name(void **state)
+{
+	char name[LIMIT_NAME + 1];
+
+	(void)state;
+	parse("# netflock: db/dump\n@daily a\n# netflock: dump\n@daily b");
+	assert_ptr_equal(rerun_find(&c, "eu/shop/db/dump", name), c.jobs[0]);
+	assert_string_equal(name, "eu/shop");
+	assert_ptr_equal(rerun_find(&c, "s/dump", name), c.jobs[1]);
+	assert_string_equal(name, "s");
+	assert_null(rerun_find(&c, "dump", name));
+	assert_null(rerun_find(&c, "/dump", name));
+	assert_null(rerun_find(&c, "shop/db", name));
+}
+
 #define TEST(name) cmocka_unit_test_setup(name, set_up)
 
 int
@@ -1163,6 +1770,23 @@ main(void)
 		TEST(the_zone_of_the_host_changes_only_the_end_of_the_version),
 		TEST(a_broken_job_is_listed_and_one_that_is_never_due_is_not),
 		TEST(the_shortest_grace_limits_the_life_of_a_listing),
+		TEST(each_note_has_its_line_and_its_text),
+		TEST(an_error_says_whether_a_job_may_be_missing),
+		TEST(an_unreadable_line_takes_its_comment_with_it),
+		TEST(
+		    release_1_3_ignores_a_comment_that_is_not_directly_before_its_job),
+		TEST(a_due_time_keeps_the_progress_back_until_it_is_settled),
+		TEST(a_standby_cares_only_for_due_times_that_are_still_open),
+		TEST(
+		    only_the_owner_starts_a_job_that_is_paused_or_needs_no_server),
+		TEST(what_is_left_of_the_jitter_differs_between_due_times),
+		TEST(the_catalog_follows_the_files_of_both_roles),
+		TEST(a_standby_replaces_an_extra_job_that_no_host_lists),
+		TEST(hosts_agree_if_their_commands_and_times_do),
+		TEST(a_host_is_known_by_its_name_and_the_path_of_its_file),
+		TEST(
+		    another_zone_matters_only_on_a_live_host_with_the_same_jobs),
+		TEST(a_rerun_means_the_job_with_the_longest_name),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, tear_down);

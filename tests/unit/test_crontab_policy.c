@@ -71,7 +71,8 @@ as_cron_overrides_the_configuration_but_not_the_command_line(void **state)
 static void
 a_run_does_not_repeat_what_its_pass_has_done(void **state)
 {
-	const struct job_spec given = { .waiting.jitter_ms = 1000,
+	const struct job_spec given = { .waiting = { .jitter_ms = 1000,
+					    .skip_status = 75 },
 		.caller.closed_fds = 07 };
 	struct job_spec spec = policy_apply(given, (struct policy_facts){ 0 });
 
@@ -79,6 +80,8 @@ a_run_does_not_repeat_what_its_pass_has_done(void **state)
 	assert_int_equal(spec.waiting.jitter_ms, 0);
 	assert_int_equal(spec.caller.closed_fds, 06);
 	assert_true(spec.lock.keeps_definition);
+	assert_true(spec.policy.foreground && spec.program.retries_fork);
+	assert_int_equal(spec.waiting.skip_status, 0);
 }
 
 int

@@ -7,6 +7,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include <cmocka.h>
@@ -34,6 +35,7 @@ set_up(void **state)
 	(void)state;
 	setenv("NETFLOCK_CONFIG", "/dev/null", 1);
 	setenv("TZ", "UTC0", 1);
+	setenv("NETFLOCK_URL", "unix:///none/a", 1);
 	if (options_parse(&all, &call) == STATUS_OK)
 		pool = settings_open(all, &arena, &failure);
 	return pool != NULL ? 0 : -1;
@@ -96,6 +98,12 @@ a_job_does_not_ask_twice_for_its_own_lock(void **state)
 	assert_int_equal(b->spec.lock.with_count, 2);
 	assert_string_equal(b->spec.lock.with[0], "shop/a");
 	assert_int_equal(job("a --with SHOP/a")->spec.lock.with_count, 1);
+	assert_int_equal(job("a --with shop-a")->spec.lock.with_count, 1);
+	assert_int_equal(job("a --with shop/ab")->spec.lock.with_count, 1);
+	a = job("a --with x --with shop/a --with y");
+	assert_int_equal(a->spec.lock.with_count, 2);
+	assert_string_equal(a->spec.lock.with[0], "x");
+	assert_string_equal(a->spec.lock.with[1], "y");
 }
 
 static void
@@ -120,6 +128,74 @@ a_bad_comment_fails_each_time(void **state)
 	}
 }
 
+static void
+the_pass_gets_the_terms_of_each_job(void **state)
+{
+	const struct settings *s = job("--grace 2m --jitter 3s --attempts 4");
+
+	(void)state;
+	assert_int_equal(s->terms.grace_ms, 120000);
+	assert_int_equal(job("--jitter 3s")->terms.grace_ms, 303000);
+	assert_int_equal(s->terms.jitter_ms, 3000);
+	assert_int_equal(s->terms.attempts, 4);
+	assert_int_equal(s->terms.outage, DUE_FAILS);
+	assert_int_equal(job("--if-unreachable wait")->terms.outage, DUE_WAITS);
+	assert_int_equal(
+	    job("--if-unreachable run")->terms.outage, DUE_RUNS_UNCLAIMED);
+	assert_true(job("--slots 2")->overlaps);
+}
+
+static const struct line_case {
+	const char *option;
+	int limit;
+	bool advisory, unclaimed;
+} line_cases[] = {
+	{ .option = "-x", .limit = 1 },
+	{ .option = "--slots=3", .limit = 3 },
+	{ .option = "--replace", .limit = 1 },
+	{ .option = "--min-hold=1m", .limit = 1 },
+	{ .option = "--with=shop/b", .limit = 1 },
+	{ .option = "--with=shop/a", .advisory = true },
+	{ .option = "--on-lost=warn" },
+	{ .option = "--fallback=unix:///none/b",
+	    .advisory = true,
+	    .unclaimed = true },
+};
+
+static void
+the_command_line_limits_the_overlap_of_a_plain_job(void **state)
+{
+	static char words[][32] = { "netflock", "--crontab=FILE", "", "shop" };
+	static char *argv[] = { words[0], words[1], words[2], words[3], NULL };
+	const struct options_call call = {
+		.forms = forms, .form = forms, .argc = 4, .argv = argv
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(line_cases) / sizeof(*line_cases); i++) {
+		const struct line_case *row = &line_cases[i];
+		const struct settings *s;
+		struct settings_pool *own;
+		struct options *o;
+
+		snprintf(words[2], sizeof(words[2]), "%s", row->option);
+		assert_int_equal(options_parse(&o, &call), STATUS_OK);
+		own = settings_open(o, &arena, &failure);
+		s = settings_of_job(own, settings_default(own), "a", true);
+		if (s->spec.lock.limit != row->limit ||
+		    s->spec.lock.advisory != row->advisory ||
+		    (s->terms.outage == DUE_RUNS_UNCLAIMED) != row->unclaimed ||
+		    s->text != NULL)
+			fail_msg("%s", row->option);
+		if (!row->advisory) {
+			assert_int_equal(s->overlaps, row->limit != 1);
+			assert_int_equal(s->starts_copies, row->limit == 0);
+		}
+		settings_close(own);
+		options_free(o);
+	}
+}
+
 int
 main(void)
 {
@@ -130,6 +206,9 @@ main(void)
 		cmocka_unit_test(a_job_does_not_ask_twice_for_its_own_lock),
 		cmocka_unit_test(settings_have_their_own_strings),
 		cmocka_unit_test(a_bad_comment_fails_each_time),
+		cmocka_unit_test(the_pass_gets_the_terms_of_each_job),
+		cmocka_unit_test(
+		    the_command_line_limits_the_overlap_of_a_plain_job),
 	};
 
 	return cmocka_run_group_tests(tests, set_up, tear_down);

@@ -10,6 +10,8 @@
 
 #include <cmocka.h>
 
+#include "crontab/parse/settings.h"
+
 #define COUNT(array) (sizeof(array) / sizeof(*(array)))
 #define NOW (1000 * DUE_MINUTE)
 
@@ -233,6 +235,14 @@ static const struct step_case {
 	    PLANNER_NOTHING, 0 },
 	{ { .state = ROSTER_PAUSED, .rival = true }, PLANNER_START, ZONES },
 	{ { .state = ROSTER_OPEN, .rival = true }, PLANNER_NOTHING, 0 },
+	{ { .state = ROSTER_UNCLAIMED, .moved = true }, PLANNER_START, ALL },
+	{ { .state = ROSTER_FAILED,
+	      .retries = true,
+	      .in_grace = true,
+	      .moved = true },
+	    PLANNER_START, ZONES },
+	{ { .no_duty = true, .blocked = true, .late = true }, PLANNER_BLOCKED,
+	    0 },
 };
 
 static void
@@ -277,6 +287,10 @@ static const struct progress_case {
 	{ .facts = { .state = ROSTER_DONE, .retries = true } },
 	{ .facts = { .state = ROSTER_DONE, .no_duty = true },
 	    .needs_start = true },
+	{ .facts = { .state = ROSTER_UNCLAIMED,
+	      .in_grace = true,
+	      .moved = true } },
+	{ .facts = { .state = ROSTER_UNCLAIMED, .rival = true } },
 	{ .facts.state = ROSTER_UNKNOWN,
 	    .needs_start = true,
 	    .leftovers = true },
@@ -322,6 +336,131 @@ an_unattended_pass_retries_until_shortly_before_the_next(void **state)
 		    retry_window_ms(&rows[i].facts), rows[i].window_ms);
 }
 
+static void
+a_request_has_the_terms_of_its_job(void **state)
+{
+	const struct planner p =
+	    arrange(&(struct facts){ .retries = true, .defines = true });
+	struct roster_job q;
+
+	(void)state;
+	planned.due.time = NOW - DUE_MINUTE;
+	q = planner_request(&p, &planned);
+	assert_string_equal(q.name, "job");
+	assert_string_equal(q.schedule, "* * * * *");
+	assert_ptr_equal(q.zone, &zone);
+	assert_int_equal(q.due_ms, NOW - DUE_MINUTE);
+	assert_int_equal(q.grace_ms, 5 * DUE_MINUTE);
+	assert_int_equal(q.attempts, 2);
+	planned.due =
+	    (struct due){ .terms = &terms, .time = -1, .phase = DUE_LATE };
+	assert_int_equal(planner_request(&p, &planned).state, ROSTER_DONE);
+}
+
+static void
+only_progress_in_this_minute_counts_as_dispatched(void **state)
+{
+	struct planner p = arrange(&(struct facts){ 0 });
+	struct roster r = { .minute = NOW,
+		.pause.current = true,
+		.progress = { .dispatched = true, .retry_from = 7 } };
+
+	(void)state;
+	planner_set_role(&p, ROLE_STANDBY, &r);
+	assert_true(
+	    p.role == ROLE_STANDBY && p.paused && p.fleet.progress.dispatched);
+	assert_int_equal(p.fleet.progress.retry_from, 7);
+	r.minute -= DUE_MINUTE;
+	planner_set_role(&p, ROLE_ISOLATED, &r);
+	assert_false(p.fleet.progress.dispatched);
+	assert_int_equal(p.fleet.progress.retry_from, INT64_MAX);
+}
+
+/* NOW is 16:40. */
+static const struct visit_case {
+	const char *times[3]; /* the first two jobs have several attempts */
+	int due_ago, retryable_ago; /* in minutes; -1: none */
+} visit_cases[] = {
+	{ .times = { "", "", "" }, .due_ago = -1, .retryable_ago = -1 },
+	{ .times = { "", "", "38 * * * *" },
+	    .due_ago = 2,
+	    .retryable_ago = -1 },
+	{ .times = { "30 * * * *", "20 * * * *", "34 * * * *" },
+	    .due_ago = -1,
+	    .retryable_ago = 10 },
+	{ .times = { "39 * * * *", "36 * * * *", "" },
+	    .due_ago = 1,
+	    .retryable_ago = 1 },
+	{ .times = { "20 * * * *", "36 * * * *", "* * * * *" },
+	    .due_ago = 0,
+	    .retryable_ago = 4 },
+};
+
+static void
+a_visit_has_the_latest_due_times_of_all_jobs(void **state)
+{
+	static struct settings settings[3];
+	static struct crontab_job jobs[3];
+	struct crontab_job *list[] = { &jobs[0], &jobs[1], &jobs[2] };
+	const struct crontab three = { .jobs = list, .count = 3 };
+	struct planner_job plans[3];
+	struct planner p = { .file = &three, .jobs = plans, .minute = NOW };
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(visit_cases); i++) {
+		const struct visit_case *row = &visit_cases[i];
+		struct roster_request q;
+
+		for (size_t n = 0; n < 3; n++) {
+			settings[n].terms =
+			    (struct due_terms){ .grace_ms = 5 * DUE_MINUTE,
+				    .attempts = n < 2 ? 2 : 1 };
+			text_free(&jobs[n].schedule);
+			jobs[n] = (struct crontab_job){ .name = "job",
+				.zone = &zone,
+				.settings = &settings[n] };
+			text_put(&jobs[n].schedule, row->times[n]);
+		}
+		planner_find_due_times(&p, due_clock(NOW, 0), "host");
+		q = planner_visit(&p);
+		assert_int_equal(q.ms, 210000);
+		assert_int_equal(q.latest_due,
+		    row->due_ago == -1 ? -1 : NOW - row->due_ago * DUE_MINUTE);
+		assert_int_equal(q.latest_retryable,
+		    row->retryable_ago == -1
+			? -1
+			: NOW - row->retryable_ago * DUE_MINUTE);
+		assert_int_equal(
+		    planner_needs_active_host(&p, &(struct roster){ 0 }),
+		    row->due_ago != -1);
+	}
+}
+
+static int64_t
+delay_of(const char *host, const char *name)
+{
+	static const struct settings settings = { .terms.jitter_ms = 50000 };
+	struct planner p = arrange(&(struct facts){ 0 });
+	static struct crontab_job *list[] = { &job };
+
+	file.jobs = list;
+	job.name = name;
+	job.settings = &settings;
+	planner_find_due_times(&p, due_clock(NOW, 0), host);
+	return planned.due.delay_ms;
+}
+
+static void
+the_jitter_depends_on_the_host_and_the_job(void **state)
+{
+	int64_t delay_ms = delay_of("one", "a");
+
+	(void)state;
+	assert_int_equal(delay_of("one", "a"), delay_ms);
+	assert_int_not_equal(delay_of("two", "a"), delay_ms);
+	assert_int_not_equal(delay_of("one", "b"), delay_ms);
+}
+
 int
 main(void)
 {
@@ -335,6 +474,11 @@ main(void)
 		    an_edit_is_late_only_if_it_outlasts_a_minute_with_work),
 		cmocka_unit_test(each_answer_becomes_a_step),
 		cmocka_unit_test(the_standbys_learn_what_is_left),
+		cmocka_unit_test(a_request_has_the_terms_of_its_job),
+		cmocka_unit_test(
+		    only_progress_in_this_minute_counts_as_dispatched),
+		cmocka_unit_test(a_visit_has_the_latest_due_times_of_all_jobs),
+		cmocka_unit_test(the_jitter_depends_on_the_host_and_the_job),
 	};
 
 	if (zone_find(&zone, "UTC", NULL) == -1)

@@ -144,6 +144,186 @@ a_failing_host_hands_over_to_one_that_may_do_better(void **state)
 	}
 }
 
+static void
+a_later_minute_counts_only_while_its_progress_is_recent(void **state)
+{
+	static const struct {
+		int64_t minute, age_ms;
+		bool claimed;
+	} rows[] = {
+		{ .minute = NOW, .age_ms = 9 * MINUTE, .claimed = true },
+		{ .minute = NOW - MINUTE },
+		{ .minute = NOW + MINUTE, .claimed = true },
+		{ .minute = NOW + MINUTE, .age_ms = 64999, .claimed = true },
+		{ .minute = NOW + MINUTE, .age_ms = 65000 },
+		{ .minute = NOW + MINUTE, .age_ms = -1 },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		const struct roster r = { .now = NOW,
+			.minute = rows[i].minute,
+			.updated = NOW - rows[i].age_ms };
+
+		assert_int_equal(role_is_claimed(&r, NOW), rows[i].claimed);
+	}
+}
+
+static void
+the_active_host_must_claim_its_own_minute(void **state)
+{
+	struct roster r = { .active = "a" };
+	const struct role_facts facts = {
+		.roster = &r, .self = "a", .minute = NOW
+	};
+
+	(void)state;
+	for (int i = -1; i <= 1; i++) {
+		r.minute = NOW + i * MINUTE;
+		assert_int_equal(role_decide(&facts).kind,
+		    i == 0 ? ROLE_ACTIVE : ROLE_TAKE_OVER);
+	}
+}
+
+#define SOUND .up = true
+#define BEHIND(ms) .up = true, .seen = NOW, .clock = NOW - (ms)
+
+static const struct wait_case {
+	struct roster_host others[2], self;
+	int64_t waited_ms, wait_ms; /* 0: it takes over */
+} wait_cases[] = {
+	{ .wait_ms = 250 },
+	{ .waited_ms = 300, .wait_ms = 300 },
+	{ .waited_ms = 4900, .wait_ms = 100 },
+	{ .others = { { SOUND } }, .self.failures = 2, .waited_ms = 5000 },
+	{ .others = { { SOUND } },
+	    .self.failures = 3,
+	    .waited_ms = 5000,
+	    .wait_ms = 2000 },
+	{ .others = { { .up = false }, { SOUND, .legacy = true } },
+	    .self.failures = 3,
+	    .waited_ms = 5000 },
+	{ .others = { { SOUND, .failures = 3 } },
+	    .self.failures = 3,
+	    .waited_ms = 5000 },
+	{ .others = { { BEHIND(-900) } },
+	    .self.failures = 3,
+	    .waited_ms = 5000,
+	    .wait_ms = 2000 },
+	{ .others = { { BEHIND(900) }, { BEHIND(1) } },
+	    .self = { BEHIND(200), .failures = 3 },
+	    .waited_ms = 5000,
+	    .wait_ms = 2700 },
+	{ .others = { { BEHIND(1) }, { BEHIND(MINUTE) } },
+	    .self.failures = 3,
+	    .waited_ms = 46000,
+	    .wait_ms = 1000 },
+};
+
+static void
+a_failing_standby_lets_the_sound_ones_go_first(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < COUNT(wait_cases); i++) {
+		const struct wait_case *row = &wait_cases[i];
+		struct roster_host hosts[] = { row->others[0], row->others[1],
+			row->self };
+		const struct roster r = { .now = NOW,
+			.hosts = hosts,
+			.host_count = 3,
+			.active = "a" };
+		const struct role_facts facts = { .roster = &r,
+			.self = "b",
+			.minute = NOW,
+			.due = true,
+			.waited_ms = row->waited_ms };
+		struct role role;
+
+		hosts[2].id[0] = 'b';
+		role = role_decide(&facts);
+		if (role.kind !=
+			(row->wait_ms > 0 ? ROLE_WAIT : ROLE_TAKE_OVER) ||
+		    role.wait_ms != row->wait_ms)
+			fail_msg("row %zu", i);
+	}
+}
+
+static void
+a_standby_stops_waiting_before_its_next_pass(void **state)
+{
+	struct roster r = {
+		.now = NOW, .updated = NOW, .minute = NOW, .active = "a"
+	};
+	struct role_facts facts = { .roster = &r,
+		.self = "b",
+		.minute = NOW,
+		.due = true,
+		.waited_ms = 49999 };
+
+	(void)state;
+	assert_int_equal(role_decide(&facts).wait_ms, 1);
+	facts.waited_ms++;
+	assert_int_equal(role_decide(&facts).kind, ROLE_STANDBY);
+	r.updated++; /* the server's clock has stepped back */
+	facts.waited_ms = 4000;
+	assert_int_equal(role_decide(&facts).wait_ms, 1000);
+}
+
+static void
+an_idle_standby_replaces_a_host_that_has_missed_an_earlier_minute(void **state)
+{
+	static const struct {
+		int64_t missed, silent_ms;
+		bool due;
+		enum role_kind role;
+	} rows[] = {
+		{ .missed = NOW - MINUTE,
+		    .silent_ms = 5000,
+		    .role = ROLE_TAKE_OVER },
+		{ .missed = NOW - MINUTE,
+		    .silent_ms = 4999,
+		    .role = ROLE_STANDBY },
+		{ .missed = NOW - MINUTE,
+		    .silent_ms = 5000,
+		    .due = true,
+		    .role = ROLE_WAIT },
+		{ .missed = 0, .silent_ms = 5000, .role = ROLE_STANDBY },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		const struct roster r = { .now = NOW,
+			.active = "a",
+			.missed = rows[i].missed,
+			.updated = NOW - rows[i].silent_ms };
+		const struct role_facts facts = { .roster = &r,
+			.self = "b",
+			.minute = NOW,
+			.due = rows[i].due };
+
+		assert_int_equal(role_decide(&facts).kind, rows[i].role);
+	}
+}
+
+static void
+the_successor_is_the_first_host_with_the_fewest_failures(void **state)
+{
+	struct roster_host hosts[] = {
+		{ .id = "a", .up = true, .failures = 3, .excused = true },
+		{ .up = true, .failures = 2 }, { .up = true, .failures = 1 },
+		{ .up = true, .failures = 1 }, { .up = true, .failures = 2 }
+	};
+	struct roster r = { .hosts = hosts, .host_count = COUNT(hosts) };
+
+	(void)state;
+	assert_null(role_successor(&r, "a"));
+	hosts[0].active = true;
+	assert_ptr_equal(role_successor(&r, "a"), &hosts[2]);
+	assert_null(role_successor(&r, "unknown"));
+	r.host_count = 1;
+	assert_null(role_successor(&r, "a"));
+}
+
 int
 main(void)
 {
@@ -152,6 +332,16 @@ main(void)
 		    a_standby_waits_for_the_head_start_if_something_is_due),
 		cmocka_unit_test(
 		    a_failing_host_hands_over_to_one_that_may_do_better),
+		cmocka_unit_test(
+		    a_later_minute_counts_only_while_its_progress_is_recent),
+		cmocka_unit_test(the_active_host_must_claim_its_own_minute),
+		cmocka_unit_test(
+		    a_failing_standby_lets_the_sound_ones_go_first),
+		cmocka_unit_test(a_standby_stops_waiting_before_its_next_pass),
+		cmocka_unit_test(
+		    an_idle_standby_replaces_a_host_that_has_missed_an_earlier_minute),
+		cmocka_unit_test(
+		    the_successor_is_the_first_host_with_the_fewest_failures),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -111,3 +111,32 @@ two_jobs() { crontab "$(entry first '15 3 * * *' '' "${1:-}")" "$(entry second '
 	pass --dry-run
 	assert_equal "$status ${#stderr_lines[@]}" '78 500'
 }
+
+@test "errors and local lines are counted apart, and -q hides only the local ones" {
+	{ seq -f 'bad %g' 21 && seq -f '@reboot true %g' 22; } >"$FILE"
+	pass --as-cron
+	assert_equal "$status ${#stderr_lines[@]}" '78 42'
+	assert_said more-errors count=1 errors=error
+	assert_said more-errors count=2 'errors=such lines'
+	echo '# edited' >>"$FILE"
+	pass --as-cron -q
+	assert_equal "$status ${#stderr_lines[@]}" '78 21'
+}
+
+@test "the name of a job may have 512 bytes with that of its crontab" {
+	local name
+	printf -v name 'n%0506d' 0
+	crontab "# netflock: $name" '@daily ./note job' "# netflock: ${name}x" '@daily true'
+	pass --dry-run
+	assert_equal "$status:$stderr" '78:netflock: shop.cron:4: the name of the job is too long'
+	try --crontab "$FILE" --rerun "shop/$name"
+	assert_status 0
+	assert_noted 'job 02 00:00'
+}
+
+@test "a pass reads its file from a pipe, but a loop refuses one without waiting for a writer" {
+	FILE=<(entry job '* * * * *') quiet_pass
+	assert_noted 'job 02 03:15'
+	FILE=gate pass --loop
+	assert_equal "$status:$stderr" '78:netflock: gate: not a regular file'
+}

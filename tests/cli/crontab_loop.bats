@@ -164,3 +164,10 @@ stop() {
 		wait_until lock_is_free "shop/job$signal"
 	done
 }
+
+@test "a pass from cron may come two seconds before its minute" {
+	crontab "$(entry job '15 3 * * *')"
+	host_at '2026-03-02 03:14:58'
+	quiet_pass
+	assert_noted 'job 02 03:15'
+}

@@ -124,3 +124,44 @@ shop/many  @daily (starts once)
 	assert_notes '1 2'
 	assert_notes '1 2' --as-cron
 }
+
+@test "--dry-run shows all times of a job, its zone, and that it is never due" {
+	local words
+	words=$(printf './wd %.0s' {1..13})
+	crontab '# netflock: a' $'0 4 * * * ./tab\tbell\a ' '# netflock: a' $'@hourly ./tab\tbell\a ' \
+		'# netflock: off' "0 0 31 2 * ${words}ab ${words}abc" CRON_TZ=Asia/Tokyo '# netflock: b' '@daily -n work'
+	pass --dry-run
+	assert_output "shop/a  0 4 * * *; @hourly
+    command: ./tab bell\\x07
+    next:    2026-03-02 04:00 UTC
+shop/off  -
+    command: ${words}ab
+             ${words% }
+             abc
+    next:    never
+shop/b  @daily (Asia/Tokyo)
+    command: work
+    next:    2026-03-02 15:00 UTC
+
+Note on line 4: an earlier line has this command at the same time, and it starts
+    only once, unlike under cron: use --as-cron, and remove the job's comment.
+Note on line 6: this line is never due.
+Note on line 9: -n has no effect here: netflock sends mail only with --as-cron."
+}
+
+@test "--dry-run says if there are no jobs or unnamed ones, and fails if it cannot list them" {
+	local advice="Note: editing the command or the variables of an unnamed job changes its name.
+To name a job, put '# netflock: NAME' on the line before it."
+	pass --dry-run
+	assert_equal "$status:$output" 78:
+	crontab '@reboot work'
+	pass --dry-run
+	assert_equal "$status:$output" '78:shop.cron has no jobs'
+	crontab '@daily work' '# netflock: named' '@daily work'
+	pass --dry-run
+	assert_equal "${output#*$'\n\n'}" "$advice"
+	pass --dry-run --as-cron
+	assert_equal "${output#*$'\n\n'}" "$advice"$'\nIts runs then no longer overlap, and its failures raise an alarm.'
+	run ! sh -c '"$@" >/dev/full' - "$NETFLOCK" --crontab "$FILE" --dry-run shop
+	assert_output_matches 'No space left'
+}

@@ -3,6 +3,9 @@
 /* The processes of a crontab's jobs: their start, their locks and their end. */
 #include "crontab/jobs/children.h"
 
+#include <pthread.h>
+#include <sys/resource.h>
+
 #include "base/status.h"
 #include "base/task.h"
 #include "crontab/jobs/former.h"
@@ -206,6 +209,47 @@ a_run_begins_after_its_delay_in_a_session_of_its_own(void **state)
 	assert_int_equal(children.tally.pending + children.tally.skipped, 0);
 	assert_true(children_sleep(&children, 700));
 	assert_int_equal(simulation.elapsed_ms, 700);
+	end();
+}
+
+static rlim_t limit_in_fork;
+
+static void
+note_limit(void)
+{
+	struct rlimit limit;
+
+	getrlimit(RLIMIT_NPROC, &limit);
+	limit_in_fork = limit.rlim_cur;
+}
+
+static void
+room_is_kept_for_a_run_until_half_a_second_after_its_start(void **state)
+{
+	static const struct {
+		int64_t at_ms;
+		rlim_t reserve;
+	} rows[] = { { .at_ms = 0, .reserve = 4 },
+		{ .at_ms = 499, .reserve = 20 },
+		{ .at_ms = 500, .reserve = 20 },
+		{ .at_ms = 1000, .reserve = 10 } };
+	struct rlimit limit;
+
+	(void)state;
+	getrlimit(RLIMIT_NPROC, &limit);
+	if (limit.rlim_cur == RLIM_INFINITY)
+		limit.rlim_cur = 1000000;
+	assert_int_equal(setrlimit(RLIMIT_NPROC, &limit), 0);
+	assert_int_equal(pthread_atfork(note_limit, NULL, NULL), 0);
+	begin(NULL, JOB("a"));
+	conduct = (struct conduct){ .starts = true, .hangs = true };
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		simulation.elapsed_ms = rows[i].at_ms;
+		start_job(0);
+		await_starts();
+		assert_int_equal(
+		    limit.rlim_cur - limit_in_fork, rows[i].reserve);
+	}
 	end();
 }
 
@@ -498,6 +542,8 @@ main(void)
 		cmocka_unit_test(a_job_becomes_a_scheduled_run),
 		cmocka_unit_test(
 		    only_a_due_time_that_is_lost_to_the_previous_run_is_reported),
+		cmocka_unit_test(
+		    room_is_kept_for_a_run_until_half_a_second_after_its_start),
 	};
 	sigset_t none;
 

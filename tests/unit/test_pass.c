@@ -203,6 +203,7 @@ play(const struct scenario *list, size_t count)
 
 static const struct scenario active_passes[] = {
 	{ .title = "a due job",
+	    .options = "--with=db",
 	    .file = DAILY("early") JOB("a") DAILY("late"),
 	    .requests = "connect visit [replace a] connect progress",
 	    .starts = "shop/a last;" },
@@ -686,6 +687,28 @@ static const struct scenario counterparts[] = {
 			  "03:15 UTC, because the previous one is still "
 			  "running (in the job's '# netflock:' comment, -s "
 			  "lets runs overlap, and -n skips them silently)\n" },
+	{ .title = "one that delays a start within its grace",
+	    .previous = "13 3 * * * old",
+	    .file = "13 3 * * * new",
+	    .server = { .late_ms = 120000,
+		.states[ROSTER_EXPORT] = ROSTER_UNCLAIMED },
+	    .requests = "connect visit list(new) [export old] connect guesses "
+			"progress+unstarted",
+	    .messages =
+		TAKEN_FOR "it does not start until that job has ended\n" },
+	{ .title = "one that has claimed that due time",
+	    .previous = "13 3 * * * old",
+	    .file = "13 3 * * * new",
+	    .server = { .late_ms = 120000,
+		.states[ROSTER_EXPORT] = ROSTER_OPEN },
+	    .requests =
+		"connect visit list(new) [export old] progress+unstarted" },
+	{ .title = "one that runs after the grace",
+	    .previous = "5 3 * * * old",
+	    .file = "5 3 * * * new",
+	    .server = { .late_ms = 600000,
+		.states[ROSTER_EXPORT] = ROSTER_UNCLAIMED },
+	    .requests = "connect visit list(new) [export old] progress" },
 	{ .title = "an import by an outdated pass",
 	    REPLACED,
 	    .server = { .states[ROSTER_IMPORT] = ROSTER_OPEN,
@@ -986,6 +1009,40 @@ a_delay_counts_from_the_beginning_of_the_pass(void **state)
 	end("the runs", "shop/a unawaited after 500;");
 }
 
+/* One of two runs makes its claim after 1.5 seconds. */
+static bool
+claims_late(int timeout_ms)
+{
+	(void)timeout_ms;
+	if (all.children.tally.pending < 2)
+		return false;
+	all.children.tally.pending--;
+	simulation.elapsed_ms = 1500;
+	return true;
+}
+
+static void
+each_claim_extends_the_wait_for_the_others(void **state)
+{
+	const struct dispatch d = { .client = &all.client,
+		.children = &all.children };
+
+	(void)state;
+	begin(&(struct scenario){ 0 });
+	client_begin(&all.client, &file, MINUTE);
+	client_enable_heartbeat(&all.client, true);
+	all.children.tally.pending = 2;
+	simulation.expects_event = claims_late;
+	dispatch_await_claims(&d);
+	assert_int_equal(simulation.elapsed_ms, 3500);
+	receive_signal(SIGTERM);
+	client_enable_heartbeat(&all.client, false);
+	dispatch_await_claims(&d);
+	assert_int_equal(simulation.elapsed_ms, 3500);
+	expect("the wait", "connect heartbeat@1500", SHUTTING_DOWN);
+	end("the runs", NULL);
+}
+
 static void
 findings_are_printed_unless_the_server_knows_them(void **state)
 {
@@ -1160,6 +1217,7 @@ main(void)
 		    errors_wait_for_the_server_only_in_a_pass_from_cron),
 		cmocka_unit_test(
 		    a_loop_repeats_its_errors_only_when_they_change),
+		cmocka_unit_test(each_claim_extends_the_wait_for_the_others),
 	};
 
 	runs = task_share(sizeof(*runs));

@@ -40,6 +40,7 @@ static struct server {
 	bool edited, other_zone, other_is_legacy, refuses_lists;
 	int64_t failures, piled_up, slow_ms, paused_until;
 	int64_t claimed, updated;
+	int64_t late_ms; /* how long ago an exported job was due */
 	struct roster_progress progress;
 	const char *names, *catalog, *unlisted, *of_standbys, *draining;
 	const char *guesses;   /* the answers, a line for each */
@@ -67,6 +68,8 @@ open_connection(struct operator* a, const struct session_settings *settings)
 	(void)a;
 	assert_string_equal(settings->name, "shop/*");
 	assert_true(settings->globs);
+	assert_ptr_equal(settings->with, call.defaults.lock.with);
+	assert_int_equal(settings->with_count, call.defaults.lock.with_count);
 	log_request("connect");
 	return 0;
 }
@@ -250,7 +253,7 @@ answer_job(struct roster_job *job)
 		text_put(&job->carried, "* * * * *");
 	if (job->action == ROSTER_EXPORT ||
 	    job->action == ROSTER_EXPORT_SHARED) {
-		assert_int_equal(job->due_ms, MINUTE);
+		assert_int_equal(job->due_ms, MINUTE - server.late_ms);
 		text_put(&job->carried, "exported");
 	}
 	if (job->action == ROSTER_IMPORT) {

@@ -13,6 +13,8 @@
 #include "options/hint.h"
 #include "run/job.h"
 
+#define ADVICE_SIZE 256
+
 /* Whether NAME can be a lock, and is not one that the run itself acquires. */
 static bool
 is_other_lock(const struct job *job, const char *name)
@@ -38,12 +40,14 @@ is_typed_by_hand(const struct job_spec *spec)
 struct evidence {
 	char name[LIMIT_NAME + 1];
 	const char *before, *after;
+	bool is_crontab;
 };
 
 static bool
 find_evidence(struct job *job, const char *command, struct evidence *e)
 {
 	enum result result = probe_lock(job, command);
+	enum probe_scheduled found;
 
 	if (result == RESULT_BUSY) {
 		*e = (struct evidence){ .before = "the lock ",
@@ -52,8 +56,32 @@ find_evidence(struct job *job, const char *command, struct evidence *e)
 		return true;
 	}
 	*e = (struct evidence){ .before = "", .after = "is scheduled" };
-	return result == RESULT_OK && is_typed_by_hand(job->spec) &&
-	       probe_find_scheduled(job->spec, command, e->name);
+	if (result != RESULT_OK || !is_typed_by_hand(job->spec))
+		return false;
+	found = probe_find_scheduled(job->spec, command, e->name);
+	e->is_crontab = found == PROBE_CRONTAB;
+	return found != PROBE_NOTHING;
+}
+
+/* What follows "netflock" in the call that does MEANT for the name in E. */
+static void
+format_advice(char dst[static ADVICE_SIZE], const struct options_form *forms,
+    const char *meant, const struct evidence *e)
+{
+	const struct options_form *form = options_form_of_word(forms, meant);
+	bool takes_name =
+	    form != NULL ? form->most > 0 : strcmp(meant, "--version") != 0;
+
+	/* These two take jobs, and no crontab. */
+	if (e->is_crontab && strcmp(meant, "--rerun") == 0)
+		snprintf(dst, ADVICE_SIZE, "--crontab FILE %s %.200s/JOB",
+		    meant, e->name);
+	else if (e->is_crontab && strcmp(meant, "reset --retire") == 0)
+		snprintf(dst, ADVICE_SIZE, "%s \"%.200s/*\"", meant, e->name);
+	else if (takes_name)
+		snprintf(dst, ADVICE_SIZE, "%s %.200s", meant, e->name);
+	else
+		snprintf(dst, ADVICE_SIZE, "%s", meant);
 }
 
 bool
@@ -61,23 +89,18 @@ guess_refuses(
     struct job *job, const struct options_typed *typed, struct failure *f)
 {
 	const char *meant = options_hint_guess(typed);
-	const struct options_form *form;
 	struct message_facts facts = job_facts(job, STATUS_USAGE);
+	char advice[ADVICE_SIZE];
 	struct evidence e;
-	bool takes_name;
 
 	if (meant == NULL || !is_other_lock(job, typed->argv[0]) ||
 	    !find_evidence(job, typed->argv[0], &e))
 		return false;
-	form = options_form_of_word(typed->forms, meant);
-	takes_name =
-	    form != NULL ? form->most > 0 : strcmp(meant, "--version") != 0;
+	format_advice(advice, typed->forms, meant, &e);
 	failure_set(f, STATUS_USAGE,
 	    "not a subcommand, and %s'%.200s' %s (did you mean "
-	    "'netflock %s%s%.200s'?); to run it under this name, put -- before "
-	    "it",
-	    e.before, e.name, e.after, meant, takes_name ? " " : "",
-	    takes_name ? e.name : "");
+	    "'netflock %s'?); to run it under this name, put -- before it",
+	    e.before, e.name, e.after, advice);
 	/* Like other usage errors, this is printed even with -q. */
 	message_tell(MESSAGE_ALWAYS, typed->name, &facts, "%s", f->text);
 	return true;

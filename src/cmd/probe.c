@@ -210,25 +210,26 @@ search_job(struct operator* server, struct job_search *s)
 	lookup_end(&lookup);
 }
 
-bool
+enum probe_scheduled
 probe_find_scheduled(const struct job_spec *spec, const char *name,
     char found[static LIMIT_NAME + 1])
 {
 	struct job_search search = { .job = name };
 	struct roster roster = { .name = name };
+	enum probe_scheduled exact = PROBE_NOTHING;
 	struct operator server;
-	bool is_exact;
 
 	if ((spec->server.backend->can & LOCK_HAS_MEMORY) == 0)
-		return false;
-	is_exact =
-	    find_schedule(spec, name, &server) == PRESENT ||
-	    (server.answered && find_roster(&server, &roster) == PRESENT);
-	if (!is_exact && server.answered)
+		return PROBE_NOTHING;
+	if (find_schedule(spec, name, &server) == PRESENT)
+		exact = PROBE_JOB;
+	else if (server.answered && find_roster(&server, &roster) == PRESENT)
+		exact = PROBE_CRONTAB;
+	else if (server.answered)
 		search_job(&server, &search);
-	snprintf(
-	    found, LIMIT_NAME + 1, "%s", is_exact ? name : search.full_name);
+	snprintf(found, LIMIT_NAME + 1, "%s",
+	    exact != PROBE_NOTHING ? name : search.full_name);
 	operator_close(&server);
 	roster_free(&roster);
-	return found[0] != '\0';
+	return search.full_name[0] != '\0' ? PROBE_JOB : exact;
 }

@@ -28,11 +28,13 @@ bool probe_is_unscheduled(const struct job_spec *spec, struct roster *roster);
  * CRONTAB exists, and that the name is no crontab itself.
  */
 bool probe_is_job_of(const struct job_spec *spec, const char *crontab);
+
+enum probe_scheduled { PROBE_NOTHING, PROBE_JOB, PROBE_CRONTAB };
 /*
  * Whether NAME is a scheduled job, a crontab, or a crontab's job without the
  * name of the crontab, and perhaps without its hash.  FOUND gets its full name.
  */
-bool probe_find_scheduled(const struct job_spec *spec, const char *name,
-    char found[static LIMIT_NAME + 1]);
+enum probe_scheduled probe_find_scheduled(const struct job_spec *spec,
+    const char *name, char found[static LIMIT_NAME + 1]);
 
 #endif

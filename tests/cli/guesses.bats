@@ -56,6 +56,20 @@ assert_ran() { assert_equal "$status $output" "0 ran" "$stderr"; }
 	assert_ran
 }
 
+@test "on a terminal, rerun and retire of a crontab suggest calls that take its jobs" {
+	printf '# netflock: %s\n0 0 29 2 * true\n' backup orders >"$BATS_TEST_TMPDIR/crontab"
+	netflock --crontab "$BATS_TEST_TMPDIR/crontab" "$lock"
+	by_hand $PATIENT rerun "$lock"
+	assert_status 64
+	assert_said_only guessed-for-job lock=rerun job="$lock" hint="netflock --crontab FILE --rerun $lock/JOB"
+	netflock --crontab "$BATS_TEST_TMPDIR/crontab" --rerun "$lock/backup"
+	by_hand $PATIENT retire "$lock"
+	assert_status 64
+	assert_said_only guessed-for-job lock=retire job="$lock" hint="netflock reset --retire \"$lock/*\""
+	try reset --retire "$lock/*"
+	assert_equal "$status $output" "0 $lock/backup: retired"$'\n'"$lock/orders: retired"
+}
+
 @test "on a terminal, a pause is refused with a duration too, but other arguments make it a command" {
 	netflock --schedule @yearly "$lock" true
 	by_hand $PATIENT pause "$lock" 2h

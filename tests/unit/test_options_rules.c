@@ -1,0 +1,924 @@
+/* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=options sanitized limit=60 */
+/* What each form accepts and refuses, and what it says then. */
+#include "options/call.h"
+
+#include "base/deadline.h"
+#include "base/zone.h"
+#include "options/job.h"
+
+#define EXCLUDE " exclude each other"
+#define WITH " is not possible with "
+#define AS_LOCK(word)                                                      \
+	"; to run a command under the lock '" word "': netflock run " word \
+	" COMMAND"
+#define UNKEPT " needs --pid: without it a lost lock is not detected"
+#define UNSCHEDULED                                                          \
+	" needs --schedule (to run a scheduled job now, add --rerun to its " \
+	"unchanged line)"
+#define ATTEMPTS                                                             \
+	"--attempts and --replace exclude each other: the hosts would stop " \
+	"each other's attempts"
+#define SHORT " is too short: a lease must be longer than 1s"
+#define NO_COMMAND                                                          \
+	"expected one NAME and no command: a crontab's commands come from " \
+	"its lines"
+#define ZONE " (use a name such as Europe/Berlin, and install tzdata)"
+#define NEVER_DUE                                                         \
+	" is never due: none of its months has that day, or this host's " \
+	"clock is not set"
+#define UNFIT                                                              \
+	"'a b' cannot be a lock of --protocol portalocker: names must be " \
+	"ASCII, without spaces"
+#define FLOCK_U                                                       \
+	"option '-u' takes a URL, such as redis://HOST; to unlock a " \
+	"descriptor: netflock --unlock FD"
+#define RELATIVE                                                             \
+	": this NAME is a relative path, and another spelling of that path " \
+	"is another lock: use the absolute path"
+#define BAD_CHAIN                                                              \
+	"$NETFLOCK_CHAIN: invalid list of tokens 'a;b' (netflock sets it for " \
+	"its command)"
+#define QUORUM "'NETFLOCK_URL=/a /b /c'"
+#define SEVERAL "given several times"
+
+static const struct call contradictions[] = {
+	{ .line = "renew -t1m --add=1m a t",
+	    .status = 64,
+	    .said = "--ttl and --add" EXCLUDE },
+	{ .line = "history --json --output a",
+	    .status = 64,
+	    .said = "--json and --output" EXCLUDE },
+	{ .line = "history --since=1h --output a",
+	    .status = 64,
+	    .said = "--since and --output" EXCLUDE },
+	{ .line = "history --json --since=1h --failed" },
+	{ .line = "history --output --failed a" },
+	{ .line = "status --prometheus --json",
+	    .status = 64,
+	    .said = "--prometheus and --json" EXCLUDE },
+	{ .line = "status --prometheus --names",
+	    .status = 64,
+	    .said = "--prometheus and --names" EXCLUDE },
+	{ .line = "status --prometheus --watch",
+	    .status = 64,
+	    .said = "--prometheus and --watch" EXCLUDE },
+	{ .line = "status --prometheus --max-age=1h",
+	    .status = 64,
+	    .said = "--prometheus and --max-age" EXCLUDE },
+	{ .line = "status --max-age=1h --watch",
+	    .status = 64,
+	    .said = "--max-age and --watch" EXCLUDE },
+	{ .line = "status --check --prometheus",
+	    .status = 64,
+	    .said = "--check and --prometheus" EXCLUDE },
+	{ .line = "status --check --max-age=1h",
+	    .status = 64,
+	    .said = "--check and --max-age" EXCLUDE },
+	{ .line = "status --check --watch",
+	    .status = 64,
+	    .said = "--check and --watch" EXCLUDE },
+	{ .line = "status --check --json --all" },
+	{ .line = "--schedule=@daily --once-per=1h a c",
+	    .status = 64,
+	    .said = "--schedule and --once-per" EXCLUDE },
+	{ .line = "--pause=1h --resume a",
+	    .status = 64,
+	    .said = "--pause and --resume" EXCLUDE },
+	{ .line = "--crontab=f --schedule=@daily a",
+	    .status = 64,
+	    .said = "--crontab and --schedule" EXCLUDE },
+	{ .line = "--crontab=f --once-per=1h a",
+	    .status = 64,
+	    .said = "--crontab and --once-per" EXCLUDE },
+	{ .line = "--crontab=f --ready a",
+	    .status = 64,
+	    .said = "--crontab and --ready" EXCLUDE },
+	{ .line = "--crontab=f --rerun --loop a/b",
+	    .status = 64,
+	    .said = "--rerun and --loop" EXCLUDE },
+	{ .line = "--crontab=f --rerun --dry-run a/b",
+	    .status = 64,
+	    .said = "--rerun and --dry-run" EXCLUDE },
+	{ .line = "reset --retire --token=t a",
+	    .status = 64,
+	    .said = "--retire and --token" EXCLUDE },
+	{ .line = "reset --retire --now a",
+	    .status = 64,
+	    .said = "--retire and --now" EXCLUDE },
+	{ .config = "ready = yes\nonce-per = 1h", .line = "--crontab=f a" },
+	{ .config = "wait-all = yes\nkill-all = yes",
+	    .line = "a c",
+	    .status = 78,
+	    .said = "conf:1: --wait-all and --kill-all" EXCLUDE NOT_RUN },
+	{ .line = "-n -w1ms a c",
+	    .status = 64,
+	    .said = "--nonblock and --wait 1ms" EXCLUDE },
+	{ .line = "-n --replace a c",
+	    .status = 64,
+	    .said = "--nonblock and --replace" EXCLUDE
+		    ": the holder needs time to stop" },
+	{ .line = "-w0 --replace a c",
+	    .status = 64,
+	    .said = "--wait 0 and --replace" EXCLUDE
+		    ": the holder needs time to stop" },
+	{ .line = "-w1ms --replace --if-unreachable=wait a c" },
+	{ .line = "-n --if-unreachable=run a c" },
+	{ .config = "wait = 0\nif-unreachable = wait",
+	    .line = "a c",
+	    .status = 78,
+	    .said =
+		"conf:1: --wait 0 and --if-unreachable wait" EXCLUDE NOT_RUN },
+	{ .line = "--fallback=/b --if-unreachable=wait a c",
+	    .status = 64,
+	    .said = "--fallback and --if-unreachable wait" EXCLUDE },
+	{ .line = "acquire -s --slots=2 a",
+	    .status = 64,
+	    .said = "--slots 2 and --shared" EXCLUDE },
+	{ .config = "slots = 2\nexclusive = yes",
+	    .line = "doctor",
+	    .status = 78,
+	    .said = "conf:1: --slots 2 and --exclusive" EXCLUDE },
+	{ .line = "--crontab=f -x --slots=2 a",
+	    .status = 64,
+	    .said = "--slots 2 and --exclusive" EXCLUDE },
+	{ .line = "-s --slots=2 0",
+	    .status = 64,
+	    .said = "--slots 2 and --shared" EXCLUDE },
+};
+
+static void
+options_that_contradict_each_other_are_refused(void **state)
+{
+	(void)state;
+	CHECK_CALLS(contradictions, NULL);
+}
+
+static const struct call abilities[] = {
+	{ .line = "--protocol=redis-py --if-waiting=skip a c",
+	    .status = 64,
+	    .said = "--if-waiting" WITH "--protocol redis-py" },
+	{ .line = "--protocol=redis-py --replace a c",
+	    .status = 64,
+	    .said = "--replace" WITH "--protocol redis-py" },
+	{ .line = "--protocol=redis-py --reason=x a c",
+	    .status = 64,
+	    .said = "--reason" WITH "--protocol redis-py" },
+	{ .line = "--protocol=redis-py -s a c",
+	    .status = 64,
+	    .said = "--shared" WITH "--protocol redis-py" },
+	{ .line = "--protocol=portalocker -s --replace --reason=x "
+		  "--poll=1 a c" },
+	{ .line = "--protocol=portalocker --slots=2 a c",
+	    .status = 64,
+	    .said = "--slots" WITH "--protocol portalocker" },
+	{ .line = "--protocol=portalocker --with=b a c",
+	    .status = 64,
+	    .said = "--with" WITH "--protocol portalocker" },
+	{ .line = "--protocol=portalocker --wait-replicas=1 a c",
+	    .status = 64,
+	    .said = "--wait-replicas" WITH "--protocol portalocker" },
+	{ .line = "--protocol=redilock --min-hold=1 a c",
+	    .status = 64,
+	    .said = "--min-hold" WITH "--protocol redilock" },
+	{ .line = "--protocol=redilock --schedule=@daily a c",
+	    .status = 64,
+	    .said = "--schedule" WITH "--protocol redilock" },
+	{ .line = "--protocol=redilock --rerun a c",
+	    .status = 64,
+	    .said = "--rerun" WITH "--protocol redilock" },
+	{ .line = "--protocol=redilock --once-per=1h a c",
+	    .status = 64,
+	    .said = "--once-per" WITH "--protocol redilock" },
+	{ .line = "--protocol=redilock --keep-summary=1d a c",
+	    .status = 64,
+	    .said = "--keep-summary" WITH "--protocol redilock" },
+	{ .line = "--protocol=redilock --keep-output=1k a c",
+	    .status = 64,
+	    .said = "--keep-output" WITH "--protocol redilock" },
+	{ .line = "--protocol=redilock --crontab=f a",
+	    .status = 64,
+	    .said = "--crontab" WITH "--protocol redilock" },
+	{ .line = "--protocol=redilock --pause=1h a",
+	    .status = 64,
+	    .said = "--pause" WITH "--protocol redilock" },
+	{ .line = "--protocol=redilock --resume a",
+	    .status = 64,
+	    .said = "--resume" WITH "--protocol redilock" },
+	{ .line = "--protocol=redilock -t none a c",
+	    .status = 64,
+	    .said = "--ttl none" WITH "--protocol redilock" },
+	{ .line = "acquire --protocol=redilock --fence a",
+	    .status = 64,
+	    .said = "--fence" WITH "--protocol redilock" },
+	{ .line = "status --protocol=redilock --all",
+	    .status = 64,
+	    .said = "--all" WITH "--protocol redilock" },
+	{ .line = "status --protocol=redilock --check",
+	    .status = 64,
+	    .said = "--check" WITH "--protocol redilock" },
+	{ .line = "status --protocol=redilock --max-age=1",
+	    .status = 64,
+	    .said = "--max-age" WITH "--protocol redilock" },
+	{ .line = "status --protocol=redilock --prometheus",
+	    .status = 64,
+	    .said = "--prometheus" WITH "--protocol redilock" },
+	{ .line = "reset --protocol=redilock --waiters a",
+	    .status = 64,
+	    .said = "--waiters" WITH "--protocol redilock" },
+	{ .line = "reset --protocol=redilock --retire a",
+	    .status = 64,
+	    .said = "--retire" WITH "--protocol redilock" },
+	{ .line = "history --protocol=redilock",
+	    .status = 64,
+	    .said = "'history'" WITH "--protocol redilock" },
+	{ .line = "--poll=1 a c",
+	    .status = 64,
+	    .said = "--poll" WITH "--protocol netflock" },
+	{ .line = "--signal-expire=1 a c",
+	    .status = 64,
+	    .said = "--signal-expire" WITH "--protocol netflock" },
+	{ .line = "--protocol=python-redis-lock --signal-expire=1 -t "
+		  "none a c" },
+	{ .config = "protocol = redilock",
+	    .line = "-s a c",
+	    .status = 64,
+	    .said = "conf:1: --shared" WITH "--protocol redilock" },
+	{ .config = "protocol = redilock",
+	    .line = "--prefix=p a c",
+	    .status = 64,
+	    .said = "conf:1: --prefix" WITH "--protocol redilock" },
+	{ .config = "protocol = redilock\nprefix = p", .line = "a c" },
+};
+
+static void
+a_kind_of_lock_refuses_what_it_cannot_do(void **state)
+{
+	(void)state;
+	CHECK_CALLS(abilities, NULL);
+}
+
+static void
+a_directory_and_a_quorum_have_their_own_kind_of_lock(void **state)
+{
+	static const struct call calls[] = {
+		{ .line = "-u file:/d -s a c" },
+		{ .line = "-u file:/d --prefix=p a c",
+		    .status = 64,
+		    .said = "--prefix" WITH "--url file:" },
+		{ .line = "-u file:/d --protocol=netflock a c",
+		    .status = 64,
+		    .said = "--protocol" WITH "--url file:" },
+		{ .line = "-u file:/d --slots=2 a c",
+		    .status = 64,
+		    .said = "--slots" WITH "--url file:" },
+		{ .line = "-u file:/d -t none a c",
+		    .status = 64,
+		    .said = "--ttl none" WITH "--url file:" },
+		{ .line = "-u file:/d 0",
+		    .status = 64,
+		    .said = "'netflock FD'" WITH "--url file:" },
+		{ .line = "acquire -u file:/d a",
+		    .status = 64,
+		    .said = "'acquire'" WITH "--url file:" },
+		{ .config = "protocol = redis-py\nslots = 2",
+		    .line = "-u file:/d a c" },
+		{ .config = "url = file:/d\nprotocol = redis-py",
+		    .line = "a c",
+		    .status = 78,
+		    .said = "conf:2: --protocol" WITH "--url file:" NOT_RUN },
+		{ .config = "url = file:/d\nslots = 2",
+		    .line = "a c",
+		    .status = 78,
+		    .said = "conf:2: --slots" WITH "--url file:" NOT_RUN },
+		{ .line = QUORUM " --prefix=p a c",
+		    .status = 64,
+		    .said = "--prefix" WITH "--url " SEVERAL },
+		{ .line = QUORUM " --protocol=redis-py a c",
+		    .status = 64,
+		    .said = "--protocol" WITH "--url " SEVERAL },
+		{ .line = QUORUM " acquire --pid=2 a",
+		    .status = 64,
+		    .said = "--pid" WITH "--url " SEVERAL },
+		{ .config = "prefix = p\nprotocol = redilock",
+		    .line = QUORUM " a c" },
+		{ .config = "url = /a /b /c\nprefix = p",
+		    .line = "a c",
+		    .status = 78,
+		    .said = "conf:2: --prefix" WITH "--url " SEVERAL NOT_RUN },
+	};
+
+	(void)state;
+	CHECK_CALLS(calls, NULL);
+}
+
+static void
+a_fallback_must_offer_all_that_the_run_needs_except_its_records(void **state)
+{
+	static const struct call calls[] = {
+		{ .line = "--fallback=file:/d --keep-history=1 "
+			  "--keep-summary=1d --keep-output=1k a c" },
+		{ .line = "--fallback=file:/d --once-per=1h a c",
+		    .status = 64,
+		    .said = "--once-per" WITH "--fallback file:" },
+		{ .line = "--fallback=file:/d --crontab=f a",
+		    .status = 64,
+		    .said = "--crontab" WITH "--fallback file:" },
+		{ .line = "--fallback=/b --once-per=1h a c" },
+		{ .config = "fallback = file:/d", .line = "--once-per=1h a c" },
+	};
+
+	(void)state;
+	CHECK_CALLS(calls, NULL);
+}
+
+static void
+the_lease_must_leave_time_for_replicas_and_requests(void **state)
+{
+	static const struct call calls[] = {
+		{ .line = "--wait-replicas=1:1s a c" },
+		{ .line = "--wait-replicas=1:1001ms a c",
+		    .status = 64,
+		    .said = "--wait-replicas 1:1001ms is too long: one request "
+			    "may take 2s in total (--io-timeout), and replicas "
+			    "get half of that" },
+		{ .line = "--wait-replicas=1:2s --io-timeout=4s a c" },
+		{ .config = "io-timeout = 1s\nwait-replicas = 1:1s",
+		    .line = "a c",
+		    .status = 78,
+		    .said = "conf:2: --wait-replicas 1:1s is too long: one "
+			    "request may take 1s in total (--io-timeout), and "
+			    "replicas get half of that" NOT_RUN },
+		{ .line = "acquire -t1s a",
+		    .status = 64,
+		    .said = "--ttl 1s" SHORT },
+		{ .line = "renew -t1s a t",
+		    .status = 64,
+		    .said = "--ttl 1s" SHORT },
+		{ .line = "renew -t0 a t",
+		    .status = 64,
+		    .said = "--ttl 0" SHORT },
+		{ .line = "renew -t1001ms a t" },
+		{ .line = "doctor -t1s",
+		    .status = 64,
+		    .said = "--ttl 1s" SHORT },
+		{ .line = "--crontab=f -t1s a",
+		    .status = 64,
+		    .said = "--ttl 1s" SHORT },
+		/* The renewal after 3 s, the request, and margins of 3 % and 2
+		   ms. */
+		{ .line = "-k0 -t10s --io-timeout=9s a c",
+		    .status = 64,
+		    .said = "too little time in --ttl 10s for --kill-after 0 "
+			    "--io-timeout 9s: the smallest --ttl that works is "
+			    "12374ms" },
+		{ .line = "-k0 -t1999ms --io-timeout=1211ms a c",
+		    .status = 64,
+		    .said = "too little time in --ttl 1999ms for --kill-after "
+			    "0 --io-timeout 1211ms: the smallest --ttl that "
+			    "works is 2s" },
+	};
+
+	(void)state;
+	CHECK_CALLS(calls, NULL);
+}
+
+static void
+a_script_is_refused_what_would_leave_it_unprotected(void **state)
+{
+	static const struct call calls[] = {
+		{ .line = "acquire -k1 a",
+		    .status = 64,
+		    .said = "--kill-after" UNKEPT },
+		{ .line = "acquire --stop-timeout=1 a",
+		    .status = 64,
+		    .said = "--stop-timeout" UNKEPT },
+		{ .line = "acquire --signal=INT a",
+		    .status = 64,
+		    .said = "--signal" UNKEPT },
+		{ .line = "acquire --on-lost=warn a",
+		    .status = 64,
+		    .said = "--on-lost" UNKEPT },
+		{ .config = "signal = INT\nconflict-exit-code = 0",
+		    .line = "acquire a" },
+		{ .line = "acquire -E0 a",
+		    .status = 64,
+		    .said = "--conflict-exit-code 0 would tell the script that "
+			    "it has the lock when it has not" },
+		{ .line = "acquire -E1 a" },
+		{ .line = "acquire --protocol=portalocker a",
+		    .status = 64,
+		    .said = "acquire needs --pid with --protocol portalocker: "
+			    "such a lock lasts only while a process holds it" },
+		{ .line = "acquire --protocol=portalocker --pid=2147483647 -k1 "
+			  "a" },
+		{ .line = "acquire --protocol=redis-py a" },
+		{ .line = "acquire --pid=1 a",
+		    .status = 64,
+		    .said =
+			"--pid 1 cannot be stopped when the lock is lost: add "
+			"--on-lost warn, or start the container with --init" },
+	};
+
+	(void)state;
+	CHECK_CALLS(calls, NULL);
+}
+
+static void
+netflock_cannot_be_the_script_that_it_watches(void **state)
+{
+	char line[60], said[100];
+	const struct call calls[] = {
+		{ .line = line, .status = 64, .said = said }
+	};
+
+	(void)state;
+	snprintf(line, sizeof(line), "acquire --pid=%d a", (int)getpid());
+	snprintf(said, sizeof(said),
+	    "--pid %d is netflock itself: give the script's process ID",
+	    (int)getpid());
+	CHECK_CALLS(calls, NULL);
+}
+
+static void
+status_history_and_reset_refuse_what_has_no_meaning(void **state)
+{
+	static const struct call calls[] = {
+		{ .line = "status -q a" },
+		{ .line = "status -q --check" },
+		{ .line = "status -q --max-age=1h --match=a*" },
+		{ .config = "quiet = yes", .line = "status --watch" },
+		{ .line = "status -q --match=a* a",
+		    .status = 64,
+		    .said = "--quiet needs exact names, and cannot be used "
+			    "with --match" },
+		{ .line = "status -q --match=a*",
+		    .status = 64,
+		    .said = "--quiet reports by its exit status whether locks "
+			    "are held: it needs a NAME" },
+		{ .line = "status -q --watch a",
+		    .status = 64,
+		    .said = "--quiet and --watch" EXCLUDE },
+		{ .line = "status -q --all a",
+		    .status = 64,
+		    .said = "--quiet and --all" EXCLUDE },
+		{ .line = "status -q --prometheus a",
+		    .status = 64,
+		    .said = "--quiet and --prometheus" EXCLUDE },
+		{ .line = "status --interval=2",
+		    .status = 64,
+		    .said = "--interval 2 needs --watch" },
+		{ .line = "status --interval=2 --watch" },
+		{ .line = "status --max-age=1h a --max-age=2h b",
+		    .said = "the last --max-age, 2h, applies to all names: use "
+			    "one call for each age" },
+		{ .line = "status --max-age=1h --max-age=2h --max-age=2h",
+		    .said = "the last --max-age, 2h, applies to all names: use "
+			    "one call for each age" },
+		{ .line = "status --max-age=1h a --max-age=60m b" },
+		{ .line = "history --output",
+		    .status = 64,
+		    .said = "--output needs a NAME" },
+		{ .line = "reset --now -w1ms a",
+		    .status = 64,
+		    .said = "--now and --wait 1ms" EXCLUDE
+			    ": --now frees the lock without waiting" },
+		{ .line = "reset-all --now -w0" },
+		{ .config = "wait = 1m", .line = "reset --now a" },
+		{ .config = "wait = 1m", .line = "reset-all --now" },
+		{ .line = "reset --protocol=redis-py -w1 a",
+		    .status = 64,
+		    .said = "--wait 1" WITH
+			    "--protocol redis-py: a reset frees such a lock at "
+			    "once, while its holder may still be running" },
+		{ .line = QUORUM " reset-all -w1",
+		    .status = 64,
+		    .said = "--wait 1" WITH "--url " SEVERAL
+			    ": a reset frees such a lock at once, while its "
+			    "holder may still be running" },
+		{ .line = "reset --protocol=redis-py -w0 a" },
+		{ .line = "reset --protocol=portalocker -w1 a" },
+	};
+
+	(void)state;
+	CHECK_CALLS(calls, NULL);
+}
+
+static const struct call schedule_rules[] = {
+	{ .line = "--loop a c",
+	    .status = 64,
+	    .said = "--loop needs --crontab FILE" },
+	{ .line = "--dry-run a c",
+	    .status = 64,
+	    .said = "--dry-run needs --crontab FILE" },
+	{ .line = "--as-cron a c",
+	    .status = 64,
+	    .said = "--as-cron needs --crontab FILE" },
+	{ .line = "--rerun a c", .status = 64, .said = "--rerun" UNSCHEDULED },
+	{ .line = "--rerun a", .status = 64, .said = "--rerun" UNSCHEDULED },
+	{ .line = "--rerun a/b c",
+	    .status = 64,
+	    .said = "--rerun" UNSCHEDULED },
+	{ .line = "--attempts=2 a/b",
+	    .status = 64,
+	    .said = "--attempts" UNSCHEDULED },
+	{ .line = "--grace=1m a c",
+	    .status = 64,
+	    .said = "--grace" UNSCHEDULED },
+	{ .line = "--rerun a/b",
+	    .status = 64,
+	    .said = "--rerun needs the options of the crontab's pass, as "
+		    "in: netflock --crontab FILE --as-cron --rerun a/b" },
+	{ .config = "attempts = 2\ngrace = 1m", .line = "--replace a c" },
+	{ .line = "--schedule=@daily --replace --attempts=1 a c" },
+	{ .line = "--schedule=@daily --replace --attempts=2 a c",
+	    .status = 64,
+	    .said = ATTEMPTS },
+	{ .config = "attempts = 2",
+	    .line = "--crontab=f --replace a",
+	    .status = 64,
+	    .said = "conf:1: " ATTEMPTS },
+	{ .line = "--crontab=f --crontab=g a",
+	    .status = 64,
+	    .said = "--crontab takes one FILE: use one call for each" },
+	{ .line = "--crontab=f --report=r a",
+	    .status = 64,
+	    .said = "--report describes one run: give it in the "
+		    "comment '# netflock:' of a job" },
+	{ .line = "--crontab=f --report=r --rerun a/b" },
+	{ .line = "-q --schedule=@daily --schedule=@hourly a c",
+	    .said = "only the last --schedule, '@hourly', is used: for "
+		    "several, write --schedule 'FIRST; SECOND'" },
+	{ .line = "--schedule '0 0 30 2 *' a c",
+	    .status = 64,
+	    .said = "--schedule: '0 0 30 2 *'" NEVER_DUE },
+	{ .line = "--schedule '@daily;0 0 30 2 *' a c",
+	    .status = 64,
+	    .said = "--schedule: a part of '@daily;0 0 30 2 *'" NEVER_DUE },
+};
+
+static void
+the_options_of_a_schedule_or_a_crontab_need_one(void **state)
+{
+	(void)state;
+	CHECK_CALLS(schedule_rules, NULL);
+}
+
+static void
+describe_zone(struct text *out)
+{
+	text_put(out, options_zone(parsed)->name);
+}
+
+static void
+the_time_zone_is_the_first_word_of_the_schedule_or_else_tz(void **state)
+{
+	static const struct call calls[] = {
+		{ .line = "TZ=AAA3 --schedule=@daily a c", .result = "AAA3" },
+		{ .line = "TZ= --schedule=@daily a c", .result = "UTC" },
+		{ .line = "TZ=AAA3 --schedule 'CRON_TZ=BBB4 @daily' a c",
+		    .result = "BBB4" },
+		{ .line = "TZ=No/Such --schedule 'TZ=BBB4 @daily' a c",
+		    .result = "BBB4" },
+		{ .line = "TZ=AAA3 --crontab=f a", .result = "AAA3" },
+		{ .line = "TZ=No/Such a c" },
+		{ .line = "TZ=No/Such --schedule=@daily a c",
+		    .status = 64,
+		    .said =
+			"--schedule: unknown time zone 'No/Such' in $TZ" ZONE },
+		{ .line = "TZ=No/Such --crontab=f a",
+		    .status = 64,
+		    .said = "unknown time zone 'No/Such' in $TZ" ZONE },
+		{ .line = "--schedule 'TZ=No/Such @daily' a c",
+		    .status = 64,
+		    .said = "--schedule: unknown time zone 'No/Such'" ZONE },
+		{ .line = "TZDIR=~ --schedule 'TZ=Mine @daily' a c",
+		    .result = "Mine" },
+		{ .line = "--schedule 'CRON_TZ= @daily' a c",
+		    .status = 64,
+		    .said = "--schedule: the time zone is empty" },
+		{ .line = "--schedule '@daily; TZ=BBB4 @hourly' a c",
+		    .status = 64,
+		    .said = "--schedule: give the time zone once, as the first "
+			    "word: it applies to all schedules of the job" },
+	};
+
+	(void)state;
+	write_file("Mine", "TZif\nUTC0\n");
+	CHECK_CALLS(calls, describe_zone);
+}
+
+static void
+a_call_is_for_the_latest_due_time_with_two_seconds_of_tolerance(void **state)
+{
+	const int64_t minute = 60000;
+	int64_t before = deadline_wall_us() / 1000 + 2000, after;
+
+	(void)state;
+	PARSE(.line = "--schedule '* * * * *' a c");
+	after = deadline_wall_us() / 1000 + 2000;
+	assert_in_range(options_job_of_command(parsed).lock.due_ms,
+	    before - before % minute, after - after % minute);
+}
+
+static void
+describe_operands(struct text *out)
+{
+	const struct options_operands *operands = options_operands(parsed);
+
+	if (operands->name != NULL)
+		ADD_WORD(out, "name=%s", operands->name);
+	for (size_t i = 0; i < operands->name_count; i++)
+		ADD_WORD(out, "[%s]", operands->names[i]);
+	if (operands->token != NULL)
+		ADD_WORD(out, "token=%s", operands->token);
+	for (char **word = operands->argv; word != NULL && *word != NULL;
+	     word++)
+		ADD_WORD(out, "<%s>", *word);
+	if (operands->separated)
+		ADD_WORD(out, "separated");
+}
+
+static void
+each_form_takes_its_own_operands(void **state)
+{
+	static const struct call calls[] = {
+		{ .line = "--token=t a - x",
+		    .result = "name=a token=t <-> <x>" },
+		{ .line = "a -- c", .result = "name=a <c> separated" },
+		{ .line = "SHELL=/bin/zsh a -c x",
+		    .result = "name=a </bin/sh> <-c> <x> separated" },
+		{ .line = "2147483648",
+		    .status = 64,
+		    .said = "no COMMAND to run under the lock '2147483648': "
+			    "netflock NAME COMMAND" },
+		{ .line = "status a - b", .result = "[a] [-] [b]" },
+		{ .line = "status -- a -q", .result = "[a] [-q]" },
+		{ .line = "status a --", .result = "[a]" },
+		{ .line = "--resume a b -q c", .result = "[a] [b] [c]" },
+		{ .line = "reset a b --token=t", .result = "[a] [b] token=t" },
+		{ .line = "history a", .result = "[a]" },
+		{ .line = "doctor a", .result = "[a]" },
+		{ .line = "acquire a -n", .result = "name=a [a]" },
+		{ .line = "--crontab=f a --loop", .result = "name=a [a]" },
+		{ .line = "held a t", .result = "name=a [a] token=t" },
+		{ .line = "release -- -a -t",
+		    .result = "name=-a [-a] token=-t" },
+		{ .line = "release --protocol=redis-py a 't u'",
+		    .result = "name=a [a] token=t u" },
+		{ .line = "--protocol=redis-py --token 't u' a c",
+		    .result = "name=a token=t u <c>" },
+		{ .line = "-V all", .result = "[all]" },
+		{ .line = "run -h all", .result = "[run]" },
+		{ .line = "status -h all", .result = "[status]" },
+	};
+
+	(void)state;
+	CHECK_CALLS(calls, describe_operands);
+}
+
+static const struct call operand_errors[] = {
+	{ .line = "reset", .status = 64, .said = "'reset' needs a NAME" },
+	{ .line = "acquire", .status = 64, .said = "'acquire' needs a NAME" },
+	{ .line = "--pause=1h",
+	    .status = 64,
+	    .said = "'--pause' needs a NAME" },
+	{ .line = "--resume", .status = 64, .said = "'--resume' needs a NAME" },
+	{ .line = "--crontab=f",
+	    .status = 64,
+	    .said = "'--crontab' needs a NAME" },
+	{ .line = "--crontab=f a b", .status = 64, .said = NO_COMMAND },
+	{ .line = "--crontab=f a -- b", .status = 64, .said = NO_COMMAND },
+	{ .line = "--crontab=f a -c b", .status = 64, .said = NO_COMMAND },
+	{ .line = "--resume a -- b",
+	    .status = 64,
+	    .said = "--resume takes names of jobs, and no command" },
+	{ .line = "acquire a b c",
+	    .status = 64,
+	    .said = "'acquire' does not take 'b'" AS_LOCK("acquire") },
+	{ .line = "history a b",
+	    .status = 64,
+	    .said = "'history' does not take 'b'" AS_LOCK("history") },
+	{ .line = "doctor a b",
+	    .status = 64,
+	    .said = "'doctor' does not take 'b'" AS_LOCK("doctor") },
+	{ .line = "reset-all a",
+	    .status = 64,
+	    .said = "'reset-all' takes a pattern only with --match: "
+		    "netflock reset-all --match 'a*'; for one lock: "
+		    "netflock reset NAME" },
+	{ .line = "reset-all a? b",
+	    .status = 64,
+	    .said = "'reset-all' takes a pattern only with --match: "
+		    "netflock reset-all --match 'a?'; for one lock: "
+		    "netflock reset NAME" },
+	{ .line = "held",
+	    .status = 64,
+	    .said = "'held' needs a NAME and a TOKEN, which acquire "
+		    "prints" },
+	{ .line = "renew a",
+	    .status = 64,
+	    .said = "'renew' needs a NAME and a TOKEN, which acquire "
+		    "prints" },
+	{ .line = "release -- a",
+	    .status = 64,
+	    .said = "'release' runs no command; to run one under the "
+		    "lock 'release': netflock run release -- COMMAND" },
+	{ .line = "release a ''",
+	    .status = 64,
+	    .said = "the TOKEN is empty: 'acquire' did not get the lock" },
+	{ .line = "release a ./t",
+	    .status = 64,
+	    .said = "'release' takes a NAME and a TOKEN, not './t'" AS_LOCK(
+		"release") },
+	{ .line = "held a t u",
+	    .status = 64,
+	    .said =
+		"'held' takes a NAME and a TOKEN, not 'u'" AS_LOCK("held") },
+	{ .line = "held '' t",
+	    .status = 64,
+	    .said = "the NAME of the lock is empty: there is no default" },
+	{ .line = "reset a ''",
+	    .status = 64,
+	    .said = "the NAME of the lock is empty: there is no default" },
+	{ .line = "--protocol=portalocker 'a b' c",
+	    .status = 64,
+	    .said = UNFIT },
+	{ .line = "status --protocol=portalocker a 'a b'",
+	    .status = 64,
+	    .said = UNFIT },
+	{ .line = "acquire --with=a a",
+	    .status = 64,
+	    .said = "--with a: this lock is named twice" },
+	{ .line = "--with=b --with=b a c",
+	    .status = 64,
+	    .said = "--with b: this lock is named twice" },
+};
+
+static void
+too_few_or_too_many_operands_are_refused(void **state)
+{
+	(void)state;
+	CHECK_CALLS(operand_errors, NULL);
+}
+
+static void
+an_option_of_another_form_is_refused(void **state)
+{
+	static const struct call calls[] = {
+		{ .line = "-T1 0",
+		    .status = 64,
+		    .said = "option '-T' is not possible with a descriptor" },
+		{ .line = "--fallback=/b 0",
+		    .status = 64,
+		    .said = "option '--fallback' is not possible with a "
+			    "descriptor" },
+		{ .line = "--resume -n a",
+		    .status = 64,
+		    .said = "option '-n' is not possible with --resume" },
+		{ .line = "--crontab=f --token=t a",
+		    .status = 64,
+		    .said = "option '--token' is not possible with --crontab" },
+		{ .line = "--resume a --frob",
+		    .status = 64,
+		    .said = "unknown option '--frob'" },
+		{ .line = "reset -n a",
+		    .status = 64,
+		    .said = "'reset' takes no option '-n', see netflock help "
+			    "reset" },
+		{ .line = "reset --wait-all a",
+		    .status = 64,
+		    .said = "'reset' takes no option '--wait-all', see "
+			    "netflock help reset" },
+		{ .line = "reset --watch a",
+		    .status = 64,
+		    .said = "'reset' takes no option '--watch', see netflock "
+			    "help reset" },
+		{ .line = "reset --noww a",
+		    .status = 64,
+		    .said = "unknown option '--noww' (did you mean '--now'?)" },
+		{ .line = "status --match=a --reason=x",
+		    .status = 64,
+		    .said = "'status' takes no option '--reason', see netflock "
+			    "help status" },
+		{ .line = "status --history",
+		    .status = 64,
+		    .said = "unknown option '--history'" },
+		{ .line = "--history",
+		    .status = 64,
+		    .said = "unknown option '--history' (did you mean "
+			    "'netflock history'?)" },
+		{ .line = "-u 9 status", .status = 64, .said = FLOCK_U },
+		{ .line = "doctor -u db1", .status = 64, .said = FLOCK_U },
+	};
+
+	(void)state;
+	CHECK_CALLS(calls, NULL);
+}
+
+static void
+a_token_may_be_as_long_as_its_kind_of_lock_allows(void **state)
+{
+	static const struct {
+		const char *protocol;
+		int most;
+		const char *unit;
+	} rows[] = {
+		{ .protocol = "netflock",
+		    .most = 128,
+		    .unit = "of A-Z a-z 0-9 . _ : -" },
+		{ .protocol = "redis-py", .most = 575, .unit = "bytes" },
+	};
+	char line[700], said[200];
+	const struct call calls[] = {
+		{ .line = line, .status = 64, .said = said }
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		snprintf(line, sizeof(line), "--protocol=%s --token=%0*d a c",
+		    rows[i].protocol, rows[i].most, 0);
+		PARSE(.line = line);
+		snprintf(line, sizeof(line), "--protocol=%s --token=%0*d a c",
+		    rows[i].protocol, rows[i].most + 1, 0);
+		snprintf(said, sizeof(said),
+		    "--token: invalid token '%060d' (use 1 to %d %s)", 0,
+		    rows[i].most, rows[i].unit);
+		CHECK_CALLS(calls, NULL);
+	}
+}
+
+static void
+only_a_relative_path_of_an_existing_file_is_warned_of(void **state)
+{
+	static const struct call calls[] = {
+		{ .line = "./file c", .said = "./file" RELATIVE },
+		{ .line = "acquire ./file", .said = "./file" RELATIVE },
+		{ .line = "-q ./file c" },
+		{ .line = "file c" },
+		{ .line = "~/file c" },
+		{ .line = "./missing c" },
+		{ .line = "status ./file" },
+	};
+
+	(void)state;
+	write_file("file", "");
+	CHECK_CALLS(calls, NULL);
+}
+
+static void
+a_damaged_chain_is_refused_even_in_a_dry_run(void **state)
+{
+	static const struct call calls[] = {
+		{ .line = "NETFLOCK_CHAIN=a;b status",
+		    .status = 64,
+		    .said = BAD_CHAIN },
+		{ .line = "NETFLOCK_CHAIN=a;b doctor",
+		    .status = 64,
+		    .said = BAD_CHAIN },
+		{ .line = "NETFLOCK_CHAIN=a;b --crontab=f --dry-run a",
+		    .status = 64,
+		    .said = BAD_CHAIN },
+		{ .line = "NETFLOCK_URL=nonsense --crontab=f --dry-run a" },
+	};
+
+	(void)state;
+	CHECK_CALLS(calls, NULL);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(
+		    options_that_contradict_each_other_are_refused),
+		cmocka_unit_test(a_kind_of_lock_refuses_what_it_cannot_do),
+		cmocka_unit_test(
+		    a_directory_and_a_quorum_have_their_own_kind_of_lock),
+		cmocka_unit_test(
+		    a_fallback_must_offer_all_that_the_run_needs_except_its_records),
+		cmocka_unit_test(
+		    the_lease_must_leave_time_for_replicas_and_requests),
+		cmocka_unit_test(
+		    a_script_is_refused_what_would_leave_it_unprotected),
+		cmocka_unit_test(netflock_cannot_be_the_script_that_it_watches),
+		cmocka_unit_test(
+		    status_history_and_reset_refuse_what_has_no_meaning),
+		cmocka_unit_test(
+		    the_options_of_a_schedule_or_a_crontab_need_one),
+		cmocka_unit_test(
+		    the_time_zone_is_the_first_word_of_the_schedule_or_else_tz),
+		cmocka_unit_test(
+		    a_call_is_for_the_latest_due_time_with_two_seconds_of_tolerance),
+		cmocka_unit_test(each_form_takes_its_own_operands),
+		cmocka_unit_test(too_few_or_too_many_operands_are_refused),
+		cmocka_unit_test(an_option_of_another_form_is_refused),
+		cmocka_unit_test(
+		    a_token_may_be_as_long_as_its_kind_of_lock_allows),
+		cmocka_unit_test(
+		    only_a_relative_path_of_an_existing_file_is_warned_of),
+		cmocka_unit_test(a_damaged_chain_is_refused_even_in_a_dry_run),
+	};
+
+	return cmocka_run_group_tests(tests, calls_set_up, calls_tear_down);
+}

@@ -123,6 +123,14 @@ a_value_keeps_the_signs_that_its_kind_allows(void **state)
 		KEEPS("prefix", PREFIX, "a" NBSP "#b"),
 		KEEPS("url", URL, "redis://:a;'b\"" NBSP ";C@db1"),
 		KEEPS("url", URL, "/run/a#b;c"),
+		KEEPS("user", USER, "\"a\"#b"),
+		KEEPS("user", USER, "'a"),
+		KEEPS("reason", REASON, "\"a\";b"),
+		KEEPS("reason", REASON, "\"a\" #b"),
+		KEEPS("flock-paths", FLOCK_PATHS, "/a#b /c;d"),
+		/* The neighbours of the typographic quotes. */
+		KEEPS("prefix", PREFIX, "\xe2\x80\x97p\xe2\x80\x97"),
+		KEEPS("prefix", PREFIX, "\xe2\x80\xa0p\xe2\x80\xa0"),
 	};
 
 	(void)state;
@@ -161,6 +169,19 @@ lines_are_read_as_people_type_them(void **state)
 		{ "url = redis://me@h ; ops@h", OPTION_URL, "redis://me@h" },
 		{ "url = redis://h" NBSP "# a", OPTION_URL, "redis://h" },
 		{ "url = /a /b /c #/d", OPTION_URL, "/a /b /c" },
+		{ "url = 'redis://:1 ;2@h'", OPTION_URL, "redis://:1 ;2@h" },
+		{ "flock-paths = /a /b ;c", OPTION_FLOCK_PATHS, "/a /b" },
+		{ "prefix = a" NBSP " #b", OPTION_PREFIX, "a" },
+		{ "prefix = a\t#b", OPTION_PREFIX, "a" },
+		{ "user = \"a\" #1", OPTION_USER, "a" },
+		{ "reason = \"a\" #", OPTION_REASON, "a" },
+		{ "cacert = \"/a\"#b", OPTION_CACERT, "/a" },
+		{ "ttl = \xc2\xab" "1m\xc2\xbb", OPTION_TTL, "1m" },
+		{ "ttl = \xe2\x80\x98" "1m\xe2\x80\x9f", OPTION_TTL, "1m" },
+		{ "log = JSON", OPTION_LOG, "json" },
+		{ "protocol = NetFlock", OPTION_PROTOCOL, "netflock" },
+		{ "sni = Db1", OPTION_SNI, "Db1" },
+		{ "timeout = 1m", OPTION_WAIT, "1m" },
 	};
 
 	(void)state;
@@ -220,6 +241,17 @@ what_is_ambiguous_is_refused(void **state)
 	REFUSES("[netflock] ttl = 1m", "FILE:1: unknown section [..." SECTION);
 	REFUSES("[redis://:secret@h]", "FILE:1: unknown section [..." SECTION);
 	REFUSES("ttl = 1m\nTTL = 2m", "FILE:2: TTL is already set in line 1");
+	REFUSES("ttl = \"1m\" s", "FILE:1: ttl" QUOTES);
+	REFUSES("ttl = " LEFT "1m\"", "FILE:1: ttl" QUOTES);
+	REFUSES("cacert = '/a", "FILE:1: cacert" QUOTES);
+	REFUSES("user = " LEFT "me" RIGHT,
+	    "FILE:1: user: typographic quotes would be part of the name: use "
+	    "straight quotes");
+	REFUSES("[netflock", "FILE:1: unknown section [..." SECTION);
+	REFUSES("[]", "FILE:1: unknown section [..." SECTION);
+	REFUSES("[net_flock-2];", "FILE:1: unknown section [net_flock-2" SECTION);
+	REFUSES("quiet = no\nquiet = no", "FILE:2: quiet is already set in line 1");
+	REFUSES("fallback = /a /b /c", "FILE:1: fallback: more than 1 server");
 	REFUSES("ttl = # none", "FILE:1: ttl has no value");
 	REFUSES("reason = \"\"", "FILE:1: reason has no value");
 }
@@ -352,6 +384,12 @@ what_may_be_a_password_is_not_shown(void **state)
 	    "= x", "FILE:1: unknown key (not shown: it may be a password)");
 	REFUSES("c2VjcmV0cw==",
 	    "FILE:1: unknown key (not shown: it may be a password)");
+#define SIXTY "k23456789012345678901234567890123456789012345678901234567890"
+	REFUSES(SIXTY " = x", "FILE:1: unknown key '" SIXTY "'");
+	REFUSES(SIXTY "1 = x",
+	    "FILE:1: unknown key (not shown: it may be a password)");
+	REFUSES("c2VjcmV0cw=",
+	    "FILE:1: unknown key (not shown: it may be a password)");
 	REFUSES("password-file = secret",
 	    "FILE:1: password-file: the value is not an absolute path");
 	REFUSES("log = redis://:secret@db1",
@@ -431,6 +469,9 @@ a_password_makes_the_file_a_secret(void **state)
 	assert_null(strstr(why.text, "word@"));
 	assert_int_equal(why.status, STATUS_CONFIG);
 	assert_int_equal(read_text(secret, 0604), -1);
+	assert_int_equal(read_text("fallback = redis://:word@db1", 0600), 0);
+	assert_int_equal(read_text("\n\nfallback = redis://:word@db1", 0644), -1);
+	assert_non_null(strstr(why.text, ":3: this line contains a password"));
 	assert_int_equal(read_text(open, 0644), 0);
 	assert_int_equal(read_text("# redis://u:word@db1\n", 0644), 0);
 }
@@ -458,12 +499,29 @@ a_long_file_is_refused(void **state)
 }
 
 static void
+a_file_that_cannot_be_opened_is_no_missing_one(void **state)
+{
+	char loop[sizeof(path) + 8];
+	int result;
+
+	(void)state;
+	snprintf(loop, sizeof(loop), "%s.loop", path);
+	assert_int_equal(symlink(loop, loop), 0);
+	result = options_file_read(&config, loop, false, &why);
+	unlink(loop);
+	assert_int_equal(result, -1);
+	assert_int_equal(why.status, STATUS_CONFIG);
+}
+
+static void
 a_missing_file_is_empty_if_it_need_not_be_there(void **state)
 {
 	(void)state;
 	config = (struct options_file){ 0 };
 	assert_int_equal(
 	    options_file_read(&config, "/nowhere/x", false, &why), 0);
+	assert_int_equal(
+	    options_file_read(&config, "/dev/null/x", false, &why), 0);
 	assert_null(config.path);
 	assert_int_equal(
 	    options_file_read(&config, "/nowhere/x", true, &why), -1);
@@ -505,6 +563,7 @@ main(void)
 		cmocka_unit_test(a_password_makes_the_file_a_secret),
 		cmocka_unit_test(a_file_that_others_write_is_refused),
 		cmocka_unit_test(a_long_file_is_refused),
+		cmocka_unit_test(a_file_that_cannot_be_opened_is_no_missing_one),
 	};
 	int failed = cmocka_run_group_tests(parsing, NULL, NULL);
 

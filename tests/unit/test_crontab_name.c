@@ -7,8 +7,10 @@
 
 #include <cmocka.h>
 
+#include "base/text.h"
 #include "cmd/target.h"
 #include "crontab/plan/rerun.h"
+#include "lock/snapshot.h"
 
 static void
 a_pattern_covers_a_crontab_if_it_matches_every_possible_job(void **state)
@@ -25,6 +27,29 @@ a_pattern_covers_a_crontab_if_it_matches_every_possible_job(void **state)
 	for (size_t i = 0; i < sizeof(partial) / sizeof(*partial); i++)
 		assert_false(target_covers(partial[i], "shop/"));
 	assert_false(target_covers("*", "shop"));
+}
+
+static void
+a_name_and_a_slash_may_be_the_roster_of_that_crontab(void **state)
+{
+	struct snapshot lock;
+	struct text names = { 0 };
+
+	(void)state;
+	snapshot_begin(&lock, "/");
+	assert_false(target_may_be_roster(&lock));
+	snapshot_begin(&lock, "a/b");
+	assert_false(target_may_be_roster(&lock));
+	snapshot_foreign(&lock, "a/", 2);
+	assert_false(target_may_be_roster(&lock));
+	snapshot_begin(&lock, "a/");
+	assert_true(target_may_be_roster(&lock));
+	target_add_crontab(&names, &lock);
+	snapshot_begin(&lock, "b/c/");
+	target_add_crontab(&names, &lock);
+	assert_int_equal(names.len, 6);
+	assert_memory_equal(names.data, "a\0b/c", 6);
+	text_free(&names);
 }
 
 static void
@@ -64,6 +89,8 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(
 		    a_pattern_covers_a_crontab_if_it_matches_every_possible_job),
+		cmocka_unit_test(
+		    a_name_and_a_slash_may_be_the_roster_of_that_crontab),
 		cmocka_unit_test(a_user_is_the_same_by_id_or_by_name),
 	};
 

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=options sanitized limit=60 */
-/* The table of forms, and the job that each form makes of its values. */
+/* The table of forms, the job that each makes, and what they share (cmd.h). */
 #include "cmd/forms.h"
 
 #include <setjmp.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -13,6 +14,11 @@
 
 #include <cmocka.h>
 
+#include "base/failure.h"
+#include "base/message.h"
+#include "base/owner.h"
+#include "cmd/cmd.h"
+#include "lock/backend.h"
 #include "options/job.h"
 #include "options/options.h"
 
@@ -196,6 +202,142 @@ a_comment_changes_its_own_job_and_no_other(void **state)
 	options_free(commented);
 }
 
+static void
+a_name_is_surely_a_pattern_unless_it_looks_like_a_subscript(void **state)
+{
+	static const char *const sure[] = { "*", "a?b", "[ab]c", "a/[bc]",
+		"a:[bc]", "a.[bc]", "a_[bc]", "a-[bc]d", "a[1-3]b" };
+	static const char *const doubtful[] = { "cache[eu]", "a[", "[a",
+		"a[1-23]" };
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(sure) / sizeof(*sure); i++)
+		assert_true(
+		    cmd_is_glob(sure[i]) && cmd_is_surely_glob(sure[i]));
+	for (size_t i = 0; i < sizeof(doubtful) / sizeof(*doubtful); i++) {
+		assert_true(cmd_is_glob(doubtful[i]));
+		assert_false(cmd_is_surely_glob(doubtful[i]));
+	}
+	assert_false(cmd_is_glob("a]{b}\\"));
+}
+
+static void
+names_and_tokens_are_compared_as_a_whole(void **state)
+{
+	const struct snapshot_text token = { .data = "abc", .len = 2 };
+
+	(void)state;
+	assert_true(cmd_matches(NULL, "a\0b", 3));
+	assert_true(cmd_matches("*b", ".a/b", 4));
+	assert_false(cmd_matches("a", "a\0b", 3));
+	assert_false(cmd_matches("a", "A", 1));
+	assert_false(cmd_matches("a", "a/b", 3));
+	assert_true(cmd_equal(token, "ab"));
+	assert_false(cmd_equal(token, "abc"));
+	assert_false(cmd_equal(token, "a"));
+}
+
+static void
+a_name_fits_if_it_is_short_enough_and_its_protocol_takes_it(void **state)
+{
+	char name[514] = "";
+
+	(void)state;
+	memset(name, 'x', sizeof(name) - 1);
+	assert_false(cmd_name_fits(&lock_netflock, name));
+	assert_true(cmd_name_fits(&lock_netflock, name + 1));
+	parse("netflock status --protocol=portalocker");
+	assert_true(cmd_name_fits(options_server(o)->backend, "a"));
+	assert_false(cmd_name_fits(options_server(o)->backend, "a b"));
+}
+
+static char said[MESSAGE_LINE];
+static enum message_event said_as;
+
+static bool
+take_message(void *arg, enum message_event event, const char *line)
+{
+	(void)arg;
+	said_as = event;
+	snprintf(said, sizeof(said), "%s", line);
+	return true;
+}
+
+static void
+assert_said(enum message_event event, const char *line)
+{
+	assert_string_equal(said, line);
+	assert_int_equal(said_as, event);
+}
+
+static void
+a_refusal_names_its_lock_and_has_its_own_status(void **state)
+{
+	const struct snapshot_text key = { .data = "keys", .len = 3 };
+	const struct snapshot_text type = { .data = "lists", .len = 4 };
+	const struct failure f = { .status = 77, .text = "100%s" };
+
+	(void)state;
+	message_divert(take_message, NULL);
+	assert_int_equal(cmd_fail("a", &f), 77);
+	assert_said(MESSAGE_ERROR, "netflock: a: 100%s");
+	assert_int_equal(cmd_refuse_key("a", key, type, "lock"), 78);
+	assert_said(MESSAGE_ERROR, "netflock: a: key 'key' is a list, not a "
+				   "lock of this version of netflock");
+	assert_int_equal(cmd_refuse_untold("a"), 69);
+	assert_said(MESSAGE_ERROR,
+	    "netflock: a: held by a netflock whose token is not known: it "
+	    "could not set the file's extended attribute");
+}
+
+static void
+skipped_keys_are_counted_by_reason(void **state)
+{
+	size_t counts[OPERATOR_SKIPS] = { 0 };
+
+	(void)state;
+	message_divert(take_message, NULL);
+	said[0] = '\0';
+	cmd_warn_skipped(counts);
+	assert_string_equal(said, "");
+	counts[OPERATOR_SKIP_DATA] = 1;
+	cmd_warn_skipped(counts);
+	assert_said(
+	    MESSAGE_WARNING, "netflock: skipped 1 matching key: 1 with data");
+	counts[OPERATOR_SKIP_TOKEN] = 1;
+	counts[OPERATOR_SKIP_DATA] = 2;
+	counts[OPERATOR_SKIP_NAME] = 4;
+	cmd_warn_skipped(counts);
+	assert_said(MESSAGE_WARNING,
+	    "netflock: skipped 7 matching keys: 1 with a chosen token or data "
+	    "(use the exact name for such a lock), 2 with data, 4 with a name "
+	    "that no lock can have");
+}
+
+static void
+an_operator_signs_with_login_and_host(void **state)
+{
+	const struct caller caller = { .login = "ann" };
+	char by[400], expected[400];
+	struct owner me;
+
+	(void)state;
+	owner_self(&me, "ann", NULL, NULL);
+	snprintf(expected, sizeof(expected), "%s@%s", me.user, me.host);
+	assert_string_equal(cmd_by(by, sizeof(by), &caller), expected);
+}
+
+static void
+a_failed_write_does_not_kill_a_subcommand(void **state)
+{
+	(void)state;
+	signal(SIGPIPE, SIG_DFL);
+	signal(SIGXFSZ, SIG_DFL);
+	cmd_ignore_write_signals();
+	assert_true(signal(SIGPIPE, SIG_DFL) == SIG_IGN);
+	assert_true(signal(SIGXFSZ, SIG_DFL) == SIG_IGN);
+}
+
 int
 main(void)
 {
@@ -206,6 +348,16 @@ main(void)
 		cmocka_unit_test(
 		    only_a_script_without_a_pid_has_a_lease_that_nobody_renews),
 		cmocka_unit_test(a_comment_changes_its_own_job_and_no_other),
+		cmocka_unit_test(
+		    a_name_is_surely_a_pattern_unless_it_looks_like_a_subscript),
+		cmocka_unit_test(names_and_tokens_are_compared_as_a_whole),
+		cmocka_unit_test(
+		    a_name_fits_if_it_is_short_enough_and_its_protocol_takes_it),
+		cmocka_unit_test(
+		    a_refusal_names_its_lock_and_has_its_own_status),
+		cmocka_unit_test(skipped_keys_are_counted_by_reason),
+		cmocka_unit_test(an_operator_signs_with_login_and_host),
+		cmocka_unit_test(a_failed_write_does_not_kill_a_subcommand),
 	};
 
 	return cmocka_run_group_tests(tests, set_up, tear_down);

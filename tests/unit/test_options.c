@@ -689,6 +689,9 @@ static const struct refused_line {
 	{ { "--no-fork", "n", "c" },
 	    "option '--no-fork' is not possible: netflock must keep running to "
 	    "renew the lock" },
+	{ { "-udb1", "n", "c" },
+	    "option '-u' takes a URL, such as redis://HOST; to unlock a "
+	    "descriptor: netflock --unlock FD" },
 	{ { "-u", "9" },
 	    "option '-u' takes a URL, such as redis://HOST; to unlock a "
 	    "descriptor: netflock --unlock FD" },
@@ -963,6 +966,12 @@ a_bad_url_is_a_matter_of_configuration(void **state)
 	assert_null(strstr(printed(), "sesame"));
 	/* Not looked at when it is not needed. */
 	assert_int_equal(PARSE("-u", "redis://h", "n", "c"), 0);
+	/* These are meant as servers, and not as the -u of flock(1). */
+	assert_int_equal(PARSE("-u", "localhost", "n", "c"), 78);
+	assert_int_equal(PARSE("-u", "db1.example", "n", "c"), 78);
+	assert_int_equal(PARSE("-u", "db1:6379", "n", "c"), 78);
+	assert_int_equal(PARSE("-u", "/1", "-u", "http://x", "-u", "/3", "n", "c"), 78);
+	assert_null(strstr(printed(), "more than"));
 }
 
 static void
@@ -1233,6 +1242,252 @@ each_way_to_write_an_option_is_taken(void **state)
 				    PARSE(sub, with, glued, value, "n", "c"),
 				    0);
 		}
+	}
+}
+
+#define DAY INT64_C(86400000)
+
+static void
+a_value_is_taken_up_to_its_limits_and_no_further(void **state)
+{
+	static const struct {
+		enum options_id id;
+		const char *unit; /* NULL: ms */
+		int64_t least, most;
+	} rows[] = {
+		{ .id = OPTION_CONFLICT, .unit = "", .most = 255 },
+		{ .id = OPTION_SLOTS, .unit = "", .least = 1, .most = 10000 },
+		{ .id = OPTION_WAIT_REPLICAS, .unit = ":1ms", .most = 100 },
+		{ .id = OPTION_ATTEMPTS, .unit = "", .least = 1, .most = 1000000 },
+		{ .id = OPTION_KEEP_HISTORY, .unit = "", .most = 1000 },
+		{ .id = OPTION_KEEP_OUTPUT, .unit = "", .most = 65536 },
+		{ .id = OPTION_PID, .unit = "", .least = 1, .most = INT32_MAX },
+		{ .id = OPTION_MIN_HOLD, .most = 365 * DAY },
+		{ .id = OPTION_TTL, .most = 365 * DAY },
+		{ .id = OPTION_GRACE, .most = 365 * DAY },
+		{ .id = OPTION_KILL_AFTER, .most = 365 * DAY },
+		{ .id = OPTION_STOP_TIMEOUT, .most = 365 * DAY },
+		{ .id = OPTION_KEEP_SUMMARY, .most = 3650 * DAY },
+		{ .id = OPTION_POLL, .least = 1, .most = 365 * DAY },
+		{ .id = OPTION_SIGNAL_EXPIRE, .least = 1, .most = 365 * DAY },
+		{ .id = OPTION_ONCE_PER, .least = 1, .most = 365 * DAY },
+		{ .id = OPTION_PAUSE, .least = 1, .most = 365 * DAY },
+		{ .id = OPTION_ADD, .least = 1, .most = 365 * DAY },
+		{ .id = OPTION_INTERVAL, .least = 1, .most = 365 * DAY },
+		{ .id = OPTION_CONNECT_TIMEOUT, .least = 1, .most = 365 * DAY },
+		{ .id = OPTION_IO_TIMEOUT, .least = 1, .most = 365 * DAY },
+		{ .id = OPTION_MAX_AGE, .least = 1, .most = 9000000000000 },
+		{ .id = OPTION_SINCE, .least = 1, .most = 9000000000000 },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+		const int64_t tried[] = { rows[i].least - 1, rows[i].least,
+			rows[i].most, rows[i].most + 1 };
+
+		for (int n = 0; n < 4; n++) {
+			bool valid = n == 1 || n == 2;
+			int64_t number = -7;
+			char text[40];
+
+			snprintf(text, sizeof(text), "%lld%s", (long long)tried[n],
+			    rows[i].unit != NULL ? rows[i].unit : "ms");
+			assert_int_equal(options_value_read(rows[i].id, "", text,
+			    &number, NULL), valid ? 0 : -1);
+			assert_int_equal(number, valid ? tried[n] : -7);
+		}
+	}
+}
+
+static void
+a_text_is_taken_up_to_its_length_and_no_further(void **state)
+{
+	static const struct {
+		enum options_id id;
+		size_t most;
+	} rows[] = {
+		{ .id = OPTION_REASON, .most = 200 },
+		{ .id = OPTION_NAME, .most = 512 },
+		{ .id = OPTION_SCHEDULE, .most = 1000 },
+		{ .id = OPTION_PREFIX, .most = 64 },
+		{ .id = OPTION_USER, .most = 255 },
+		{ .id = OPTION_SNI, .most = 253 },
+	};
+	char text[1002] = "";
+	const char *end = text + sizeof(text) - 1;
+	struct failure f;
+	int64_t number;
+
+	(void)state;
+	memset(text, 'x', sizeof(text) - 1);
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+		assert_int_equal(options_value_read(rows[i].id, "",
+		    end - rows[i].most, &number, NULL), 0);
+		assert_int_equal(number, rows[i].most);
+		assert_int_equal(options_value_read(rows[i].id, "",
+		    end - rows[i].most - 1, &number, NULL), -1);
+	}
+	options_value_read(OPTION_REASON, "reason", end - 201, &number, &f);
+	assert_string_equal(
+	    f.text, "reason: the text is too long: 201 bytes, at most 200");
+	/* A message repeats 60 bytes of a wrong value. */
+	options_value_read(OPTION_LOG, "log", end - 60, &number, &f);
+	assert_string_equal(
+	    f.text + strlen("log: invalid form '") + 60, "' (use text or json)");
+	options_value_read(OPTION_LOG, "log", end - 61, &number, &f);
+	assert_string_equal(f.text + strlen("log: invalid form '") + 60,
+	    "...' (use text or json)");
+}
+
+static void
+each_kind_of_value_has_its_spellings(void **state)
+{
+	static const struct {
+		enum options_id id;
+		const char *texts[12];
+		int64_t number; /* 0: they are refused */
+	} rows[] = {
+		{ .id = OPTION_KEEP_OUTPUT, .number = 4096, .texts = { "4096",
+		    "4096b", "4096 B", "4k", "4K", "4kB", "4 k", "4 KiB", "4kib" } },
+		{ .id = OPTION_KEEP_OUTPUT, .texts = { "", "k", "4 ", "4  k", "4m",
+		    "4ki", "4kk", "4kibb", "4bb", "65k", "99999999999" } },
+		{ .id = OPTION_WAIT_REPLICAS, .number = 2,
+		    .texts = { "2", "2:1", "2:1ms" } },
+		{ .id = OPTION_WAIT_REPLICAS, .texts = { "", ":1", "2:", "2:0",
+		    "2:x", "2x1", "99999999999", "2:999999999999" } },
+		{ .id = OPTION_TTL, .number = -1, .texts = { "none", "NONE" } },
+		{ .id = OPTION_WAIT, .texts = { "none" } },
+		{ .id = OPTION_SIGNAL, .number = 1, .texts = { "1", "HUP" } },
+		{ .id = OPTION_IF_UNREACHABLE, .number = 2, .texts = { "run" } },
+		{ .id = OPTION_IF_UNREACHABLE, .texts = { "ru", "runs", "RUN" } },
+		{ .id = OPTION_PREFIX, .number = 1, .texts = { ":", "\xff" } },
+		{ .id = OPTION_PREFIX, .texts = { "", "a b", "a{", "a}", "a*", "a?",
+		    "a[", "a]", "a\\", "\ta", "a\x7f" } },
+		{ .id = OPTION_USER, .number = 3, .texts = { "a b", "{*}" } },
+		{ .id = OPTION_SNI, .number = 3,
+		    .texts = { "a.b", "1-1", "1_1", "1.Z" } },
+		{ .id = OPTION_SNI, .texts = { "", "1.0", "a b", "a/b" } },
+		{ .id = OPTION_REPORT, .number = 2, .texts = { "--", "-x" } },
+		{ .id = OPTION_FLOCK_PATHS, .number = 4, .texts = { "/a *" } },
+		{ .id = OPTION_FLOCK_PATHS, .texts = { "a", "/a b" } },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+		for (const char *const *text = rows[i].texts; *text; text++) {
+			int64_t number = 0;
+			int result = options_value_read(
+			    rows[i].id, "", *text, &number, NULL);
+
+			if (number != rows[i].number ||
+			    result != (number != 0 ? 0 : -1))
+				fail_msg("%s '%s'", options_table_name(rows[i].id),
+				    *text);
+		}
+	}
+}
+
+static void
+a_wrong_value_is_told_what_is_right(void **state)
+{
+	static const struct {
+		enum options_id id;
+		const char *text, *message;
+	} rows[] = {
+		{ .id = OPTION_IF_UNREACHABLE, .text = "x",
+		    .message = "o: invalid action 'x' (use fail, wait or run)" },
+		{ .id = OPTION_KEEP_OUTPUT, .text = "65k", .message =
+		    "o: out-of-range size '65k' (at most 65536 bytes)" },
+		{ .id = OPTION_KEEP_OUTPUT, .text = "1m", .message =
+		    "o: invalid size '1m' (use a number of bytes, or 1k to 64k)" },
+		{ .id = OPTION_WAIT_REPLICAS, .text = "101", .message =
+		    "o: out-of-range number of replicas '101' (at most 100)" },
+		{ .id = OPTION_WAIT_REPLICAS, .text = "1:0",
+		    .message = "o: invalid number of replicas '1:0' (use a "
+			       "number, or with a time: 1:500ms)" },
+		{ .id = OPTION_PID, .text = "0",
+		    .message = "o: out-of-range process '0' (above 0)" },
+		{ .id = OPTION_PID, .text = "me", .message =
+		    "o: invalid process 'me' (use a process ID, e.g. $$ in a shell)" },
+		{ .id = OPTION_LOG, .text = "redis://",
+		    .message = "o: invalid form 'redis://' (use text or json)" },
+	};
+	struct failure f;
+	int64_t number;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+		assert_int_equal(options_value_read(rows[i].id, "o", rows[i].text,
+		    &number, &f), -1);
+		assert_string_equal(f.text, rows[i].message);
+		assert_int_equal(f.status, STATUS_USAGE);
+	}
+}
+
+static void
+an_option_is_found_by_each_spelling_that_the_help_shows(void **state)
+{
+	static const char *const unknown[] = { "t", "-ttl", "--t", "-z", "-",
+		"--", "", "tt", "ttls", "-F", "no-fork", "--dump-options" };
+
+	(void)state;
+	assert_int_equal(options_table_spelled("ttl"), OPTION_TTL);
+	assert_int_equal(options_table_spelled("--timeout"), OPTION_WAIT);
+	assert_int_equal(options_table_spelled("-n"), OPTION_NONBLOCK);
+	assert_int_equal(options_table_spelled("-e"), OPTION_EXCLUSIVE);
+	assert_int_equal(options_table_spelled("-V"), OPTION_VERSION);
+	for (size_t i = 0; i < sizeof(unknown) / sizeof(*unknown); i++)
+		assert_int_equal(options_table_spelled(unknown[i]), OPTIONS_ROWS);
+	assert_true(options_table_abbreviates("tt=5"));
+	assert_false(options_table_abbreviates("wait=5"));
+	assert_false(options_table_abbreviates("ttls"));
+	assert_int_equal(PARSE("-t5", "--ttl=5", "--wait=1", "-w1", "n", "c"), 0);
+	assert_int_equal(options_letter(o, OPTION_TTL), 0);
+	assert_int_equal(options_letter(o, OPTION_WAIT), 'w');
+}
+
+static void
+only_the_passwords_of_a_list_of_urls_are_masked(void **state)
+{
+	static const struct {
+		const char *list;
+		const char *masked; /* NULL: it has no password */
+		const char *lone;   /* with lone users; NULL: the same */
+	} rows[] = {
+		{ .list = "redis://h:1/2?db=3" },
+		{ .list = "/run/a//u:x@h?password=x" },
+		{ .list = "redis://h/u:x@h" },
+		{ .list = "redis://h?client_name=u:x@h" },
+		{ .list = "redis://h?password=&password&db=1&passwords=x" },
+		{ .list = "redis://u@h", .lone = "redis://***@h" },
+		{ .list = "redis://u:x@h", .masked = "redis://u:***@h" },
+		{ .list = "redis://u:a:b@c#d@h/0", .masked = "redis://u:***@h/0" },
+		{ .list = " unix://:a b@/s\t", .masked = "unix://:***@/s" },
+		{ .list = "redis://h?password=a;b=c&db=1",
+		    .masked = "redis://h?password=***&db=1" },
+		{ .list = "redis://h?db=1;password=x",
+		    .masked = "redis://h?db=1;password=***" },
+		{ .list = "redis://h?db=1?sentinel_password=x",
+		    .masked = "redis://h?db=1?sentinel_password=***" },
+		{ .list = "redis://a?password=x /b\tredis://:y@c",
+		    .masked = "redis://a?password=*** /b\tredis://:***@c" },
+		{ .list = "redis://a?password=x file:b",
+		    .masked = "redis://a?password=*** file:b" },
+		{ .list = "redis://a?password=x y:z y/z",
+		    .masked = "redis://a?password=***" },
+	};
+	char text[100];
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+		const char *list = rows[i].list, *masked = rows[i].masked;
+
+		assert_int_equal(options_urls_have_password(list), masked != NULL);
+		masked = masked != NULL ? masked : list;
+		assert_string_equal(
+		    options_urls_mask(text, sizeof(text), list, false), masked);
+		assert_string_equal(options_urls_mask(text, sizeof(text), list, true),
+		    rows[i].lone != NULL ? rows[i].lone : masked);
 	}
 }
 
@@ -1705,6 +1960,12 @@ main(void)
 		options_test(a_chain_is_a_list_of_tokens),
 		options_test(the_login_is_logname_or_user),
 		options_test(each_way_to_write_an_option_is_taken),
+		options_test(a_value_is_taken_up_to_its_limits_and_no_further),
+		options_test(a_text_is_taken_up_to_its_length_and_no_further),
+		options_test(each_kind_of_value_has_its_spellings),
+		options_test(a_wrong_value_is_told_what_is_right),
+		options_test(an_option_is_found_by_each_spelling_that_the_help_shows),
+		options_test(only_the_passwords_of_a_list_of_urls_are_masked),
 		options_test(tls_goes_with_the_url),
 		options_test(no_option_is_written_like_another),
 		file_test(a_file_says_what_the_command_line_does_not),

@@ -54,6 +54,9 @@ refused() {
 	export XDG_CONFIG_HOME=relative
 	lease
 	assert_lease 22000
+	cd "$BATS_TEST_TMPDIR"
+	HOME=home lease
+	assert_lease 30000
 	unset HOME XDG_CONFIG_HOME
 	lease
 	assert_lease 30000

@@ -70,6 +70,30 @@ refused() {
 		ASAN_OPTIONS+=:verify_asan_link_order=0 shows password "*** $pw"
 }
 
+# in_two_files USER SYSTEM COMMAND...: run COMMAND with these lines in the user's file, $user, and in the system's.
+in_two_files() {
+	user=$BATS_TEST_TMPDIR/netflock.conf
+	printf '%b\n' "$1" >"$user"
+	printf '%b\n' "$2" >"$conf"
+	NETFLOCK_URL='' NETFLOCK_CONFIG='' XDG_CONFIG_HOME=$BATS_TEST_TMPDIR LD_PRELOAD=$TOOLS/etcshim.so ETCSHIM=$conf \
+		ASAN_OPTIONS+=:verify_asan_link_order=0 "${@:3}"
+}
+
+@test "the user's file goes before the system's, with its URL's parameters and with a 'no'" {
+	needs_glibc
+	local user=$BATS_TEST_TMPDIR/netflock.conf system=/etc/netflock.conf slow='url = redis://a?socket_timeout=3'
+	in_two_files "$slow" 'io-timeout = 1s' shows io-timeout "3s $user:1"
+	in_two_files 'io-timeout = 1s' "$slow" shows io-timeout "1s $user:1"
+	in_two_files '' "$slow" shows io-timeout "3s $system:1"
+	in_two_files '' "$slow\nio-timeout = 1s" shows io-timeout "1s $system:2"
+	in_two_files 'kill-all = no' 'kill-all = yes' shows kill-all "no $user:1"
+	in_two_files 'insecure = no' 'url = rediss://a\ninsecure = yes' shows insecure "no $user:1" --url rediss://a
+	in_two_files 'url = /a\nuser = me' 'url = /b\nuser = all' shows user "none default ($user:2 is ignored with the url of that file)" --url /c
+	in_two_files 'frob = 1' '' try doctor --show-config
+	assert_status 78
+	assert_stderr "netflock: $user:1: unknown key 'frob'"
+}
+
 @test "the spelling of the url does not matter" {
 	keeps redis://a redis://A:6379/0 valkey://a/ redis://app@a 'redis://a?socket_timeout=1'
 	keeps /nowhere unix:///nowhere

@@ -1,0 +1,938 @@
+/* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=protocol,schedule sanitized limit=60 */
+/* What a holder or a waiter sends, and what it makes of each answer. */
+#include "native/sessions.h"
+
+#include "lock/native/migrate.h"
+#include "lock/native/netflock.h"
+
+#define SHARED (-1) /* as a limit, since 0 leaves it exclusive here */
+#define LEASE (29698 * MS)
+#define ACQUIRE(words) "acquire(p:{a}) TAIL" words " +lasting +acquires"
+#define RENEW(words) "renew(p:{a}) TAIL " words " +lasting"
+#define RELEASE(words) "release(p:{a}) TAIL " words
+#define LEAVE RELEASE("0 n '' 0")
+#define SUBSCRIBE "1 subscribe: p:{a}:ID p:{a}"
+#define HELD "[held '7000' 2]"
+#define QUEUED(position, again) \
+	"[queued '9' " #position " " #again " K 1 '' 0 5]"
+#define WITH_B .with = (const char *const[]){ "b" }, .with_count = 1
+#define SCHEDULED \
+	.schedule = &daily, .due_ms = 60000, .grace_ms = 5, .attempts = 2
+#define CLAIM "60000 2 5 UTC0 UTC @daily\nweb1\njob\t"
+#define RUN(...)                                                   \
+	.operation = LOCK_RELEASE, .run = &(const struct lock_run) \
+	{                                                          \
+		__VA_ARGS__                                        \
+	}
+
+static const struct schedule daily = { { "@daily", 6 },
+	{ .name = "UTC", .rule = "UTC0" } };
+
+static struct netflock *n;
+static struct lock_outcome out;
+
+static int
+close_lock(void **state)
+{
+	(void)state;
+	lock_free(n != NULL ? &n->lock : NULL);
+	n = NULL;
+	return server.sessions != 0 || server.sent != server.count;
+}
+
+/* The lock "a", with defaults for what CHANGES, which may be NULL, leaves out.
+ */
+static void
+open_lock(const struct lock_request *changes)
+{
+	static const struct owner ann = { "ann", "web1", "7", "job", "why" };
+	static char program[] = "job", *const argv[] = { program, NULL };
+	struct lock_request want = { .limit = 0 };
+
+	assert_all_sent();
+	assert_int_equal(close_lock(NULL), 0);
+	if (changes != NULL)
+		want = *changes;
+	want.backend = &lock_netflock;
+	want.name = want.name != NULL ? want.name : "a";
+	want.chain = want.chain != NULL ? want.chain : "";
+	want.limit = want.limit == 0 ? 1 : want.limit > 0 ? want.limit : 0;
+	want.prefix = "p";
+	want.owner = &ann;
+	want.argv = argv;
+	deadline_terms(&want.terms, 30000, -1, -1);
+	server_reset();
+	n = (struct netflock *)lock_new(&want, NULL, NULL);
+	assert_non_null(n);
+}
+
+/* Step until the operation ends, or waits for the server. */
+static enum result
+proceed(void)
+{
+	enum result result = RESULT_PENDING;
+
+	for (int i = 0; i < 20 && result == RESULT_PENDING; i++)
+		result = lock_netflock.step(&n->lock, &out);
+	assert_all_sent();
+	return result;
+}
+
+static HELPER enum result
+make_call(struct lock_call call)
+{
+	call.deadline = server.now + 3000 * MS;
+	out = (struct lock_outcome){ .server_left_ms = -1 };
+	lock_netflock.begin(&n->lock, &call);
+	return proceed();
+}
+
+static HELPER void
+expect(enum lock_operation operation, enum result result)
+{
+	assert_string_equal(
+	    results[make_call((struct lock_call){ .operation = operation })],
+	    results[result]);
+}
+
+/* The OPERATION sends REQUEST last, gets ANSWER, and ends with RESULT. */
+static HELPER void
+ask(enum lock_operation operation, const char *request, const char *answer,
+    enum result result)
+{
+	exchange(request, answer);
+	expect(operation, result);
+}
+
+static HELPER void
+hold(const struct lock_request *want)
+{
+	open_lock(want);
+	ask(LOCK_TRY, NULL, HELD, RESULT_OK);
+}
+
+static HELPER void
+wait_in_queue(const struct lock_request *want, const char *answer)
+{
+	open_lock(want);
+	exchange(SUBSCRIBE, "OK");
+	ask(LOCK_QUEUE, NULL, answer, RESULT_WAITING);
+}
+
+/* The sessions that are polled, and in how many ms the next step is due. */
+static void
+assert_watches(const char *expected)
+{
+	struct pollfd fds[LOCK_WATCH_MAX] = { { .fd = -1 }, { .fd = -1 } };
+	int64_t wake_at;
+	int count = lock_watch(&n->lock, fds, &wake_at);
+
+	for (int i = 0; i < count; i++)
+		print("%d ", fds[i].fd);
+	print("in " NUMBER,
+	    wake_at == DEADLINE_NEVER ? -1 : (wake_at - server.now) / MS);
+	assert_printed(expected, "what is watched");
+}
+
+static void
+print_outcome(enum result result)
+{
+	print("%s", results[result]);
+	print_flag(out.loss == LOCK_LOSS_RESET, "reset");
+	print_flag(out.loss == LOCK_LOSS_RELEASED, "released");
+	print_flag(out.nested, "nested");
+	if (out.failure.status != 0)
+		print(" %d: %s", out.failure.status, out.failure.text);
+	if (out.disagreement != NULL)
+		print("; %s", out.disagreement);
+}
+
+/* ------------------------------------------------------------------ */
+/* Requests */
+
+#define CLIENT "|ann|web1|7|job|why|"
+
+static const struct {
+	struct lock_request want;
+	const char *tail; /* after the id */
+} tails[] = {
+	{ { .renewed = true, .keep_history = 20, .summary_ms = 8 },
+	    "30000 1 0 20 5000 1 |c" CLIENT "k8|" },
+	{ { WITH_B, .token = "t", .limit = 3, .min_hold_ms = 4,
+	      .summary_ms = -1 },
+	    "30000 3 4 0 0 2 p:{a}|p:{b}|t|c" CLIENT "k-|" },
+	{ { .handback = true, .renewed = true, .replace_at = 1 },
+	    "30000 1 0 - 5000 1 |s" CLIENT "x|" },
+	{ { .handback = true }, "30000 1 0 - 0 1 |l" CLIENT },
+	{ { .sets_history = true, .keep_history = 5, .summary_ms = 8 },
+	    "30000 1 0 5 0 1 |c" CLIENT "j5 |k8|" },
+	{ { .sets_summary = true, .due_ms = 1 },
+	    "30000 1 0 0 0 1 |c" CLIENT "j 0|d1|k0|" },
+	{ { .schedule = &daily,
+	      .sets_history = true,
+	      .sets_summary = true,
+	      .summary_ms = 8,
+	      .replace_at = 1,
+	      .limit = SHARED,
+	      .advisory = true },
+	    "30000 0 0 0 0 1 |c" CLIENT "j0 8|x|v|d0|k8|" },
+};
+
+static void
+the_tail_describes_the_request_and_its_client(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < COUNT(tails); i++) {
+		open_lock(&tails[i].want);
+		assert_string_equal(lock_netflock.mark(&n->lock), n->id);
+		assert_memory_equal(n->tail.data, n->id, TOKEN_SIZE - 1);
+		print_bytes(
+		    n->tail.data + TOKEN_SIZE, n->tail.len - TOKEN_SIZE);
+		assert_printed(tails[i].tail, "a tail");
+	}
+	hold(NULL);
+	lock_name_survivors(&n->lock, "8 (sleep)");
+	n->lock.failed_run = (struct lock_failed_run){ 1, 40 };
+	ask(LOCK_RENEW, RENEW("7000 -"), "[ok 1 0]", RESULT_OK);
+	assert_string_equal(server.tail + TOKEN_SIZE,
+	    "30000 1 0 0 0 1 |c" CLIENT "w8 (sleep)|f1 40|k0|");
+}
+
+/* The lock was wanted 40 ms ago, and has the fence 7 and the slot 2. */
+static const struct {
+	struct lock_request want;
+	struct lock_call call;
+	const char *request;
+} requests[] = {
+	{ .call = { .operation = LOCK_TRY }, .request = ACQUIRE("") },
+	{ { .chain = "x,y" }, { .operation = LOCK_TRY }, ACQUIRE(" '' K x,y") },
+	{ { .once_ms = 1 }, { .operation = LOCK_TRY },
+	    ACQUIRE(" '' K '' 1 40") },
+	{ .call = { LOCK_TRY, .skip = "busy" },
+	    .request = ACQUIRE(" '' K '' '' '' busy") },
+	{ .call = { LOCK_QUEUE, .skip = "busy" },
+	    .request = ACQUIRE(" 0 K ''") },
+	{ { WITH_B, SCHEDULED }, { .operation = LOCK_TRY },
+	    "acquire(p:{a} p:{b}) TAIL '' '' '' '' '' '' '' " CLAIM
+	    " +lasting +acquires" },
+	{ .call = { .operation = LOCK_RENEW }, .request = RENEW("7 -") },
+	{ { .limit = SHARED }, { LOCK_RENEW, .stopping = true },
+	    RENEW("7 - 1") },
+	{ { .limit = 2, SCHEDULED }, { .operation = LOCK_RENEW },
+	    RENEW("7 2 '' '' '' " CLAIM) },
+	{ { SCHEDULED, .rerun = true }, { .operation = LOCK_RENEW },
+	    RENEW("7 - '' '' '' 60000 0 5 UTC0 UTC @daily\nweb1\n") },
+	{ { SCHEDULED, .keeps_definition = true }, { .operation = LOCK_RENEW },
+	    RENEW("7 - '' '' '' 60000 2 \nweb1\n") },
+	{ .call = { LOCK_LEAVE, .skip = "timeout" },
+	    .request = RELEASE("0 n stimeout| 0") },
+	{ { SCHEDULED }, { .operation = LOCK_LEAVE }, LEAVE " '' '' " CLAIM },
+	{ { SCHEDULED }, { .operation = LOCK_RELEASE },
+	    RELEASE("7 n '' 0 '' '' " CLAIM) },
+	{ .call = { RUN(.waited_ms = 4) },
+	    .request = RELEASE("7 e r0 0 4| 1") },
+	{ .call = { RUN(.status = 126) },
+	    .request = RELEASE("7 e r126 0 0| 0") },
+	{ .call = { RUN(.status = 127) },
+	    .request = RELEASE("7 e r127 0 0| 0") },
+	{ .call = { RUN(.ran_ms = 3, .waited_ms = 4, .tolerated_status = 1) },
+	    .request = RELEASE("7 e r0 3 4 1 0| 1") },
+	{ .call = { RUN(.status = 143, .shut_down = true) },
+	    .request = RELEASE("7 e r143 0 0 0 1| 1") },
+	{ .call = { RUN(.output = "a\0b", .output_len = 3) },
+	    .request = RELEASE("7 e r0 0 0| 1 '' '' '' a|b") },
+	{ { .once_ms = 9 }, { RUN(.ran_ms = 3) },
+	    RELEASE("7 e r0 3 0| 1 9 40 +lasting") },
+	{ { .once_ms = 9 }, { RUN(.status = 1) }, RELEASE("7 e r1 0 0| 1") },
+	{ { .once_ms = 9 }, { RUN(.lost = true) }, RELEASE("7 e r0 0 0| 0") },
+	{ { SCHEDULED }, { RUN(.status = 0) },
+	    RELEASE("7 e r0 0 0| 1 '' '' " CLAIM " +lasting") },
+	{ { SCHEDULED }, { RUN(.status = 1, .ran_ms = -1, .waited_ms = 4) },
+	    RELEASE("7 n r1 - 4| 0 '' '' " CLAIM) },
+	{ { SCHEDULED }, { RUN(.status = -1, .shut_down = true, .output = "") },
+	    RELEASE("7 n '' 1") },
+};
+
+static void
+each_request_has_the_documented_arguments(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < COUNT(requests); i++) {
+		open_lock(&requests[i].want);
+		n->lock.fence = 7;
+		n->lock.slot = 2;
+		n->knew[0] = 'K';
+		n->requests->open = n->messages->open = true;
+		server.now += 40 * MS;
+		exchange(requests[i].request, "FAILED");
+		assert_int_equal(make_call(requests[i].call), RESULT_FAILED);
+		assert_int_equal(n->requests->deadline, server.now + 3000 * MS);
+	}
+}
+
+/* ------------------------------------------------------------------ */
+/* Replies */
+
+#define OWN(state, fence, notes) \
+	" '2 " #state " " #fence " 9 0 - me 9 1 0 0 0 1 |c" CLIENT notes "' "
+#define LOST(record, freed) "[lost 1 " record " " #freed "]"
+#define BUSY(record, others) "[busy 0 K 1 " record " " #others " 5000]"
+#define GONE "LOST 76: the server no longer has it (deleted or expired)"
+#define UNEXPECTED(word) \
+	"FAILED 69: unexpected reply from the server: '" #word "'"
+#define DUE "the due time 1970-01-01 00:01 UTC is "
+#define NESTED                                                                \
+	"held by ann@web1 pid 7, which runs this command: it would wait for " \
+	"itself"
+#define SCRIPT .handback = true
+#define VERSION                                                              \
+	"FAILED 78: 'k' is a lock of another version of netflock, or not a " \
+	"lock: use the same version everywhere, or another name or --prefix"
+#define DISAGREES(old)                                                   \
+	"; the schedule is now '@daily' (UTC), but host h has used " old \
+	"; while hosts disagree, the job runs at the times of both"
+#define TRY .call = { .operation = LOCK_TRY }
+#define QUEUE .call = { .operation = LOCK_QUEUE }
+#define RENEWAL .call = { .operation = LOCK_RENEW }
+
+/* The id of the attempt is "me", and its fence 7000. */
+static const struct {
+	struct lock_request want;
+	struct lock_call call;
+	const char *reply, *expected;
+} replies[] = {
+	{ TRY, .reply = "[held '0' 0]", "OK" },
+	{ TRY, .reply = "[held x 0]", UNEXPECTED(held) },
+	{ TRY, .reply = "[more]", "PENDING" },
+	{ QUEUE, .reply = "[more]", UNEXPECTED(more) },
+	{ QUEUE, .reply = "[busy 0]", UNEXPECTED(busy) },
+	{ TRY, .reply = QUEUED(1, 5), UNEXPECTED(queued) },
+	{ TRY, .reply = "[done '' 5]", UNEXPECTED(done) },
+	{ TRY, .reply = "[claimed '60000' 1 '0']", UNEXPECTED(claimed) },
+	{ QUEUE, .reply = "[home 1 'eve\nwhy']",
+	    "SENT_HOME 75: cancelled by eve (why)" },
+	{ { WITH_B }, TRY, .reply = "[nested 2" QUOTED(h, 1, 9, 1, "") "]",
+	    "FAILED nested 64: 'b' is " NESTED },
+	{ { .chain = "x,id1" }, TRY,
+	    .reply = BUSY(QUOTED(h, 1, 6000, 1, ""), 0),
+	    "FAILED nested 64: " NESTED },
+	{ { .chain = "id1" }, TRY, .reply = BUSY(QUOTED(h, 1, 6000, 0, ""), 1),
+	    "BUSY" },
+	{ { .chain = "id1" }, TRY, .reply = BUSY(QUOTED(e, 1, 6000, 1, ""), 0),
+	    "BUSY" },
+	{ { .chain = "id2" }, TRY, .reply = BUSY(QUOTED(h, 1, 6000, 1, ""), 0),
+	    "BUSY" },
+	{ TRY, .reply = "[foreign p:{a} set]",
+	    "FAILED 78: key 'p:{a}' is a set, not a lock of netflock (choose "
+	    "another name or --prefix)" },
+	{ RENEWAL, .reply = "[foreign k string]", VERSION },
+	{ RENEWAL, .reply = "[foreign k]", VERSION },
+	{ TRY, .reply = "[foreign a}:freed:#schedule set]",
+	    "FAILED 78: the stored schedule 'a}:freed:#schedule' cannot be "
+	    "read "
+	    "(netflock reset --retire removes it)" },
+
+	{ { SCHEDULED }, TRY, .reply = "[ahead -600000]",
+	    "FAILED 64: " DUE "11m ahead of the server's clock: correct the "
+	    "clock of this host or of the server" },
+	{ { SCHEDULED }, TRY, .reply = "[paused 120000 e '' '']",
+	    "NEEDLESS 75: the job is paused until 1970-01-01 00:02 UTC by e" },
+	{ { SCHEDULED }, TRY, .reply = "[paused 120000 '' '' '']",
+	    "NEEDLESS 75: the job was paused at its due time 1970-01-01 00:01 "
+	    "UTC" },
+	{ { SCHEDULED, .rerun = true }, TRY,
+	    .reply = "[claimed '120000' 1 '-' '' '']",
+	    "NEEDLESS 75: an attempt for the due time 1970-01-01 00:02 UTC is "
+	    "running" },
+	{ { SCHEDULED }, TRY, .reply = "[claimed '120000' 1 '0' '' '']",
+	    "NEEDLESS 75: it was due at 1970-01-01 00:01 UTC, but the later "
+	    "due "
+	    "time 1970-01-01 00:02 UTC is claimed" },
+	{ { SCHEDULED }, TRY, .reply = "[claimed '60000' 1 '0' 'job\t' '']",
+	    "NEEDLESS 75: " DUE "claimed by a run that has succeeded" },
+	{ { SCHEDULED }, TRY, .reply = "[claimed '60000' 1 '-' 'job\tx\t' '']",
+	    "NEEDLESS 75: " DUE
+	    "claimed by a run that has reported no result" },
+	{ { SCHEDULED }, TRY, .reply = "[claimed '60000' 3 '143' '' '']",
+	    "NEEDLESS 75: " DUE
+	    "claimed: its attempt 3 of 2 failed with status "
+	    "143" },
+	{ { SCHEDULED }, TRY, .reply = "[held '1' 0 'x\t' '']",
+	    "OK; this host has claimed the due time for 'x', not for 'job'; to "
+	    "run both in turn, give one of them another NAME and --with 'a', "
+	    "and "
+	    "give both -w 1h" },
+	{ { SCHEDULED }, TRY,
+	    .reply = "[held '1' 0 '' '9 UTC0 GMT 0 0 * * *\nh']", "OK" },
+	{ { SCHEDULED }, TRY, .reply = "[held '1' 0 '' '5 UTC0 UTC @never\nh']",
+	    "OK" },
+	{ { SCHEDULED }, TRY,
+	    .reply = "[held '1' 0 '' '5 CET-1 CET @daily\nh']",
+	    "OK" DISAGREES("'@daily' (CET)") },
+	{ { SCHEDULED }, TRY,
+	    .reply = "[more '' '5 UTC0 UTC @hourly\nh since 1/1']",
+	    "PENDING" DISAGREES("'@hourly' (UTC)") },
+
+	{ RENEWAL, .reply = "[held]", UNEXPECTED(held) },
+	{ RENEWAL, .reply = LOST("''", 1), GONE },
+	{ RENEWAL, .reply = LOST(OWN(e, 7000, ""), 0), GONE },
+	{ RENEWAL, .reply = LOST(QUOTED(r, 7, 9, 1, "be|"), 0), GONE },
+	{ RENEWAL, .reply = LOST("'2 r 1 9 0 - m 9 1 0 0 0 1 '", 0), GONE },
+	{ RENEWAL, .reply = LOST("'2 r 1 9 0 - ma 9 1 0 0 0 1 '", 0), GONE },
+	{ RENEWAL, .reply = LOST(OWN(r, 7000, "beve\nwhy|"), 0),
+	    "LOST reset 76: it was reset by eve (why)" },
+	{ RENEWAL, .reply = LOST(OWN(r, 7000, "beve|"), 0),
+	    "LOST reset 76: it was reset by eve" },
+	{ RENEWAL, .reply = LOST(OWN(p, 7001, ""), 0),
+	    "LOST 76: the server reverted to older data and granted it again" },
+	{ RENEWAL, .reply = LOST(QUOTED(e, 8, 9, 1, ""), 0),
+	    "LOST 76: it was granted to another client" },
+	{ { WITH_B }, RENEWAL, .reply = "[lost 2" QUOTED(h, 8, 9, 1, "") "0]",
+	    "LOST 76: 'b': it was granted to another client, now held by "
+	    "ann@web8 pid 7" },
+	{ { WITH_B }, RENEWAL, .reply = "[lost 3 '' 0]", GONE },
+	{ { SCRIPT }, RENEWAL, .reply = LOST("''", 1),
+	    "LOST released 76: it was released" },
+	{ { SCRIPT }, RENEWAL, .reply = LOST(OWN(n, 7000, ""), 0),
+	    "LOST released 76: it was released" },
+	{ { SCRIPT }, RENEWAL, .reply = LOST(QUOTED(n, 7, 9, 1, ""), 0), GONE },
+	{ { SCRIPT }, RENEWAL, .reply = LOST(OWN(r, 7000, "b|"), 0),
+	    "LOST reset 76: it was reset" },
+
+	{ { SCRIPT }, .call = { RUN(0) }, .reply = LOST("''", 1), GONE },
+	{ .call = { RUN(0) }, .reply = "[held]", UNEXPECTED(held) },
+	{ .call = { RUN(0) }, .reply = "[ok 0 0]", "OK" },
+	{ .call = { RUN(0) }, .reply = "[ok 0 1]", "PENDING" },
+	{ .call = { RUN(0) },
+	    .reply = "[ok 1 1]",
+	    "LOST reset 76: it was reset" },
+	{ .call = { RUN(.status = -1) }, .reply = "[ok 1 0]", "OK" },
+	{ .call = { RUN(.ran_ms = -1) }, .reply = "[ok 1 0]", "OK" },
+	{ .call = { RUN(.lost = true) }, .reply = "[ok 1 0]", "OK" },
+	{ .call = { .operation = LOCK_RELEASE }, .reply = "[ok 1 0]", "OK" },
+	{ .call = { .operation = LOCK_LEAVE }, .reply = "[ok 1 0]", "OK" },
+	{ .call = { .operation = LOCK_LEAVE }, .reply = "[ok 0 1]", "PENDING" },
+	{ .call = { .operation = LOCK_LEAVE }, .reply = "[lost 1 1]", "OK" },
+};
+
+static enum result
+answer(struct lock_call call, const char *notation)
+{
+	struct reply *reply = reply_of(notation);
+	enum result result;
+
+	n->call = call;
+	out = (struct lock_outcome){ .server_left_ms = -1 };
+	result = netflock_answer(n, reply, &out);
+	reply_free(reply);
+	return result;
+}
+
+static void
+each_reply_has_its_result_and_its_explanation(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < COUNT(replies); i++) {
+		open_lock(&replies[i].want);
+		snprintf(n->id, sizeof(n->id), "me");
+		n->lock.fence = 7000;
+		print_outcome(answer(replies[i].call, replies[i].reply));
+		assert_printed(replies[i].expected, replies[i].reply);
+	}
+}
+
+static void
+print_holder(const struct lock_holder *h)
+{
+	static const char *const states[] = { [SNAPSHOT_FREE] = "free",
+		[SNAPSHOT_FORGOTTEN] = "forgotten",
+		[SNAPSHOT_HELD] = "held",
+		[SNAPSHOT_COOLING] = "cooling" };
+	const struct owner *o = &h->owner;
+
+	print(" %s %s " NUMBER "+" NUMBER " ahead=" NUMBER " also=" NUMBER,
+	    h->name, states[h->state], h->since_ms, h->ends_ms, h->ahead,
+	    h->also);
+	if (h->known)
+		print(" %s %s,%s,%s,%s,%s,%s", h->token, o->user, o->host,
+		    o->pid, o->command, o->reason, h->survivors);
+	print_flag(h->scheduled, "scheduled");
+	assert_int_equal(h->learned, server.now);
+}
+
+static void
+a_refusal_describes_the_holder(void **state)
+{
+	static const struct {
+		const char *reply, *expected;
+	} rows[] = {
+		{ "[busy 3 K 2 '2 h 1000999 6000 0 - i 9 0 0 0 0 1 t|c|u|h|"
+		  "1234567890123456|c|r|w8|d0|' 4 5000]",
+		    "BUSY b held 4000+1000 ahead=3 also=4 t "
+		    "u,h,123456789012345,c,r,8 scheduled" },
+		{ BUSY("'2 e 5001000 9 7000 - i 9 1 0 0 0 1 '", 0),
+		    "BUSY a cooling 0+2000 ahead=0 also=0 i ,,,,," },
+		{ BUSY(QUOTED(b, 1, 5300, 1, ""), 0),
+		    "BUSY a forgotten 0+300 ahead=0 also=0" },
+		{ BUSY("''", 0), "BUSY a free 0+-1 ahead=0 also=0" },
+		{ "[done '4999.0 2 e 1 9 0 - i 9 1 0 0 0 1 ' 5000]",
+		    "NEEDLESS a cooling 1+0 ahead=0 also=0 i ,,,,," },
+		{ "[done '5001 x' 5000]",
+		    "NEEDLESS a free 0+2 ahead=0 also=0" },
+		{ "[done '0 x' 9]", "NEEDLESS a free 9+-8 ahead=0 also=0" },
+		{ "[done x 9]", "NEEDLESS a free 0+-9 ahead=0 also=0" },
+	};
+
+	(void)state;
+	open_lock(&(struct lock_request){ WITH_B, .once_ms = 1 });
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		print_outcome(answer((struct lock_call){ 0 }, rows[i].reply));
+		print_holder(&out.holder);
+		assert_printed(rows[i].expected, rows[i].reply);
+	}
+}
+
+static void
+a_lease_counts_from_before_its_request(void **state)
+{
+	int64_t sent = server.now;
+
+	(void)state;
+	open_lock(NULL);
+	ask(LOCK_TRY, ACQUIRE(""), "PENDING", RESULT_PENDING);
+	assert_watches("0 in 3000");
+	server.now += 100 * MS;
+	n->requests->answer = HELD;
+	assert_int_equal(proceed(), RESULT_OK);
+	assert_int_equal(n->lock.lease_end, sent + LEASE);
+	assert_int_equal(n->lock.slot, 2);
+	assert_true(out.connected && out.reached && !out.subscribed);
+
+	ask(LOCK_RENEW, RENEW("7000 -"), "PENDING", RESULT_PENDING);
+	server.now += 100 * MS;
+	n->requests->answer = "[ok 50 0]";
+	assert_int_equal(proceed(), RESULT_OK);
+	assert_int_equal(n->lock.lease_end, sent + 100 * MS + LEASE);
+	assert_true(out.server_left_ms == 50 && !out.restored);
+
+	ask(LOCK_RENEW, NULL, "[lost 1 '' 0]", RESULT_LOST);
+	ask(LOCK_RENEW, NULL, "TIMEOUT", RESULT_TIMEOUT);
+	assert_int_equal(n->lock.lease_end, sent + 100 * MS + LEASE);
+	assert_false(out.connected);
+	ask(LOCK_RENEW, NULL, "[ok -1 1]", RESULT_OK);
+	assert_true(out.server_left_ms == -1 && out.restored);
+}
+
+/* ------------------------------------------------------------------ */
+/* Waiting, and messages */
+
+static void
+a_waiter_asks_again_when_the_server_or_a_message_says(void **state)
+{
+	static const struct {
+		const char *reply, *messages;
+		int ms;
+		bool rerun, is_first;
+	} rows[] = {
+		{ QUEUED(1, 60000), "", .ms = 60001 },
+		{ QUEUED(1, 60001), "", .ms = 30001 },
+		{ QUEUED(1, -1), "", .ms = 30001 },
+		{ QUEUED(1, 0), "", .ms = 11 },
+		{ QUEUED(1, 11), "", .ms = 12 },
+		{ QUEUED(1, 9000), "head 5000;", 5001, .is_first = true },
+		{ QUEUED(1, 9000), "head 9001;", 9001, .is_first = true },
+		{ QUEUED(1, 60000), "head 50000;", 30001, .is_first = true },
+		{ QUEUED(1, 9000), "head 5000;", 1001, true, true },
+		{ QUEUED(2, 9000), "head 5000;", 1001, .is_first = true },
+		{ QUEUED(2, 9000), "head 0;", 1, .is_first = true },
+		{ QUEUED(2, 9000), "head 9;head 5000;", 5001,
+		    .is_first = true },
+		{ QUEUED(3, 9000), "free;", .ms = 60 },
+		{ QUEUED(3, 50), "free now;", .ms = 51 },
+		{ QUEUED(1, 9000), "freed;head;head x;head-5;granted;revoked;",
+		    .ms = 9001 },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		wait_in_queue(&(struct lock_request){ .rerun = rows[i].rerun },
+		    rows[i].reply);
+		n->messages->messages = rows[i].messages;
+		expect(LOCK_HEAR, RESULT_WAITING);
+		assert_int_equal(out.ask_again, server.now + rows[i].ms * MS);
+		assert_int_equal(out.first_in_queue, rows[i].is_first);
+	}
+}
+
+static void
+a_grant_is_confirmed_by_asking_with_the_same_number(void **state)
+{
+	(void)state;
+	open_lock(&(struct lock_request){ WITH_B });
+	assert_ptr_equal(n->requests->sharer, n->messages);
+	assert_ptr_equal(n->lock.session, n->requests);
+	assert_string_equal(n->messages->route, "p:{a}");
+	ask(LOCK_QUEUE, SUBSCRIBE " p:{b}", "PENDING", RESULT_PENDING);
+	assert_watches("1 in 3000");
+
+	wait_in_queue(NULL, QUEUED(3, 9000));
+	assert_true(out.holder.ahead == 2 && out.subscribed);
+	assert_watches("1 0 in -1");
+	ask(LOCK_QUEUE, ACQUIRE(" 9 K ''"), QUEUED(1, 9000), RESULT_WAITING);
+	n->requests->hung_up = true;
+	exchange(SUBSCRIBE, "OK");
+	ask(LOCK_QUEUE, ACQUIRE(" 9 K ''"), "PENDING", RESULT_PENDING);
+	n->messages->messages = "granted 66;free;";
+	n->requests->open = false;
+	expect(LOCK_HEAR, RESULT_GRANTED);
+	assert_int_equal(n->lock.fence, 66);
+	ask(LOCK_RENEW, ACQUIRE(" 9 K ''"), QUEUED(1, 9000), RESULT_LOST);
+	ask(LOCK_RENEW, ACQUIRE(" 9 K ''"), HELD, RESULT_OK);
+	ask(LOCK_RENEW, RENEW("7000 -"), "[ok 1 0]", RESULT_OK);
+}
+
+static void
+a_waiter_without_a_subscription_still_queues_or_asks_at_once(void **state)
+{
+	(void)state;
+	open_lock(NULL);
+	exchange(SUBSCRIBE, "PENDING");
+	expect(LOCK_QUEUE, RESULT_PENDING);
+	n->messages->answer = "RETRY OOM";
+	exchange(ACQUIRE(" 0 '' ''"), "PENDING");
+	assert_int_equal(proceed(), RESULT_PENDING);
+	n->messages->open = false;
+	n->requests->answer = QUEUED(1, 9000);
+	assert_int_equal(proceed(), RESULT_WAITING);
+	assert_int_equal(out.ask_again, server.now + 9001 * MS);
+	assert_watches("0 in -1");
+	expect(LOCK_HEAR, RESULT_WAITING);
+	ask(LOCK_TRY, NULL, HELD, RESULT_OK);
+	assert_watches("1 0 in -1");
+	ask(LOCK_LISTEN, SUBSCRIBE, "RETRY OOM", RESULT_RETRY);
+
+	open_lock(NULL);
+	ask(LOCK_QUEUE, SUBSCRIBE, "REFUSED", RESULT_REFUSED);
+	n->messages->open = false;
+	ask(LOCK_QUEUE, SUBSCRIBE, "TIMEOUT", RESULT_TIMEOUT);
+	exchange(SUBSCRIBE, "OK");
+	ask(LOCK_QUEUE, ACQUIRE(" 0 '' ''"), "PENDING", RESULT_PENDING);
+	n->messages->open = false;
+	n->requests->answer = QUEUED(1, 9000);
+	assert_int_equal(proceed(), RESULT_WAITING);
+	assert_int_equal(out.ask_again, server.now);
+}
+
+static void
+a_holder_stops_at_the_first_message_about_a_loss(void **state)
+{
+	static const struct {
+		const char *messages, *expected;
+		bool is_script;
+	} rows[] = {
+		{ "free;released;revokedx;granted 1;", .expected = "OK" },
+		{ "free;", "OK", .is_script = true },
+		{ "revoked;free;", .expected = "LOST reset 76: it was reset" },
+		{ "free;revoked eve\nwhy;",
+		    .expected = "LOST reset 76: it was reset by eve (why)" },
+		{ "displaced;",
+		    .expected = "LOST 76: the server lost it, and restored it "
+				"for a later holder" },
+		{ "released;", "LOST released 76: it was released",
+		    .is_script = true },
+	};
+	const struct lock_call listen = { .operation = LOCK_LISTEN };
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		hold(&(struct lock_request){ .handback = rows[i].is_script });
+		ask(LOCK_LISTEN, SUBSCRIBE, "OK", RESULT_OK);
+		n->messages->messages = rows[i].messages;
+		n->requests->open = rows[i].expected[0] == 'O';
+		print_outcome(make_call(listen));
+		assert_printed(rows[i].expected, rows[i].messages);
+	}
+	for (int i = 0; i < 2; i++) {
+		hold(NULL);
+		ask(LOCK_LISTEN, SUBSCRIBE, "OK", RESULT_OK);
+		(i == 0 ? n->requests : n->messages)->open = false;
+		print_outcome(make_call(listen));
+		assert_printed(
+		    "BROKEN 69: the server closed the connection", "a hangup");
+	}
+	ask(LOCK_LISTEN, SUBSCRIBE, "OK", RESULT_OK);
+	n->parts->open = true;
+	lock_netflock.abandon(&n->lock);
+	assert_false(n->requests->open || n->messages->open || n->parts->open);
+	ask(LOCK_LISTEN, SUBSCRIBE, "OK", RESULT_OK);
+}
+
+/* ------------------------------------------------------------------ */
+/* Failures */
+
+static void
+an_unanswered_attempt_is_withdrawn_and_named_by_the_next(void **state)
+{
+	char first[TOKEN_SIZE];
+
+	(void)state;
+	wait_in_queue(&(struct lock_request){ .token = "t" }, QUEUED(1, 5));
+	memcpy(first, n->id, sizeof(first));
+	ask(LOCK_QUEUE, NULL, "TIMEOUT", RESULT_TIMEOUT);
+	ask(LOCK_QUEUE, "goodbye: " LEAVE, "PENDING", RESULT_PENDING);
+	assert_watches("0 in 30");
+	n->requests->answer = "OK";
+	exchange(SUBSCRIBE, "OK");
+	exchange(ACQUIRE(" 9 K '' '' '' '' ID,"), "TIMEOUT");
+	assert_int_equal(proceed(), RESULT_TIMEOUT);
+	assert_int_equal(n->requests->deadline, server.now + 3000 * MS);
+	assert_string_not_equal(n->id, first);
+	assert_memory_equal(n->abandoned, first, TOKEN_SIZE - 1);
+	exchange("goodbye: " LEAVE, "OK");
+	ask(LOCK_TRY, ACQUIRE(" '' '' '' '' '' '' ID,ID,"), "[busy 0]",
+	    RESULT_BUSY);
+	ask(LOCK_TRY, ACQUIRE(""), "BROKEN", RESULT_BROKEN);
+	ask(LOCK_TRY, ACQUIRE(""), HELD, RESULT_OK);
+	/* The list stops growing when it is full. */
+	for (int i = 0; i < 40; i++)
+		assert_int_equal(lock_start_over(&n->lock, NULL), 0);
+	assert_int_equal(strlen(n->abandoned), 31 * TOKEN_SIZE);
+	assert_true(netflock_confirms(n));
+}
+
+static void
+leaving_connects_only_if_the_server_may_have_something(void **state)
+{
+	static const struct {
+		const char *answer, *request;
+		bool hangs_up;
+	} rows[] = {
+		{ "[busy 0]", .request = LEAVE },
+		{ "[busy 0]", "goodbye: " LEAVE, .hangs_up = true },
+		{ HELD, LEAVE, .hangs_up = true },
+		{ "BROKEN", .request = LEAVE },
+		{ "TIMEOUT", .request = "goodbye: " LEAVE },
+		{ "PENDING", .request = "goodbye: " LEAVE },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		open_lock(NULL);
+		exchange(NULL, rows[i].answer);
+		(void)make_call((struct lock_call){ .operation = LOCK_TRY });
+		n->requests->open &= !rows[i].hangs_up;
+		ask(LOCK_LEAVE, rows[i].request, "OK", RESULT_OK);
+	}
+	wait_in_queue(NULL, QUEUED(1, 5));
+	n->requests->open = false;
+	ask(LOCK_LEAVE, LEAVE, "[ok 0 0]", RESULT_OK);
+	ask(LOCK_QUEUE, NULL, "TIMEOUT", RESULT_TIMEOUT);
+	ask(LOCK_LEAVE, "goodbye: " LEAVE, "OK", RESULT_OK);
+	hold(NULL);
+	ask(LOCK_RENEW, NULL, "TIMEOUT", RESULT_TIMEOUT);
+	ask(LOCK_LEAVE, LEAVE, "[ok 0 0]", RESULT_OK);
+}
+
+static void
+unfinished_work_on_the_server_is_continued(void **state)
+{
+	(void)state;
+	open_lock(NULL);
+	exchange(ACQUIRE(""), "[more]");
+	ask(LOCK_TRY, ACQUIRE(""), HELD, RESULT_OK);
+	exchange(RELEASE("7000 n '' 0"), "[ok 0 1]");
+	exchange(LEAVE, "[ok 0 1]");
+	exchange(LEAVE, "[ok 0 0]");
+	assert_int_equal(make_call((struct lock_call){
+			     .operation = LOCK_RELEASE, .skip = "busy" }),
+	    RESULT_OK);
+}
+
+static void
+a_grant_to_a_refused_login_is_undone_but_never_a_held_lock(void **state)
+{
+	(void)state;
+	open_lock(NULL);
+	exchange(ACQUIRE(""), "REFUSED login" HELD);
+	ask(LOCK_TRY, "undo: " LEAVE, "BROKEN later", RESULT_REFUSED);
+	assert_string_equal(out.failure.text, "login");
+	exchange(ACQUIRE(""), "REFUSED login" HELD);
+	ask(LOCK_TRY, "undo: " LEAVE, "PENDING", RESULT_PENDING);
+	ask(LOCK_LEAVE, "goodbye: " LEAVE, "REFUSED [ok]", RESULT_REFUSED);
+
+	hold(NULL);
+	ask(LOCK_RENEW, NULL, "REFUSED [ok 1 0]", RESULT_REFUSED);
+	assert_false(out.unreplicated);
+	ask(LOCK_RENEW, NULL, "RETRY [ok 1 0]", RESULT_RETRY);
+	assert_true(out.unreplicated);
+	ask(LOCK_RENEW, NULL, "RETRY [lost]", RESULT_RETRY);
+	assert_false(out.unreplicated);
+}
+
+static void
+an_error_of_a_cluster_says_what_to_do(void **state)
+{
+	static const struct {
+		const char *name, *answer, *expected;
+	} rows[] = {
+		{ "a", "FAILED CROSSSLOT",
+		    "FAILED 78: CROSSSLOT (on a cluster the names of --with "
+		    "must begin with a common {tag}: '{app}a' and '{app}b')" },
+		{ "}a", "RETRY non local key",
+		    "FAILED 78: non local key (on a cluster the NAME cannot "
+		    "begin with '}')" },
+		{ "a}", "RETRY non local key",
+		    "RETRY 69: non local key (the lock is being moved to that "
+		    "node)" },
+		{ "}a", "RETRY LOADING", "RETRY 69: LOADING" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		open_lock(&(struct lock_request){ .name = rows[i].name });
+		exchange(NULL, rows[i].answer);
+		print_outcome(make_call((struct lock_call){ 0 }));
+		assert_printed(rows[i].expected, rows[i].answer);
+	}
+}
+
+static void
+only_a_hash_in_the_main_key_is_migrated(void **state)
+{
+	static const char *const others[] = { "[foreign p:{a}:queue hash]",
+		"[foreign p hash]", "[foreign p:{a} set]", "[odd p:{a} hash]",
+		"[migrated]" };
+
+	(void)state;
+	open_lock(NULL);
+	for (size_t i = 0; i < COUNT(others); i++)
+		ask(LOCK_TRY, ACQUIRE(""), others[i], RESULT_FAILED);
+	exchange(ACQUIRE(""), "[foreign p:{a} hash]");
+	exchange(
+	    "migrate(p:{a}) TAIL acquire +lasting +acquires", "[migrated]");
+	ask(LOCK_TRY, ACQUIRE(""), HELD, RESULT_OK);
+	exchange(RENEW("7000 -"), "[foreign p:{a} hash]");
+	ask(LOCK_RENEW, "migrate(p:{a}) TAIL 7000 - renew +lasting",
+	    "[foreign p:{a} hash]", RESULT_FAILED);
+}
+
+#define MOVING "RETRY TRYAGAIN later"
+#define PART(key, words) "2 renew(p:" key ") TAIL 7000 " words " 1 +lasting"
+
+static void
+a_lease_in_a_moving_slot_is_renewed_key_by_key(void **state)
+{
+	(void)state;
+	hold(&(struct lock_request){ WITH_B, .limit = 3, SCHEDULED });
+	exchange(NULL, MOVING);
+	exchange(PART("{a}", "2 '' ''"), "[ok 9 0]");
+	exchange(PART("{a}:holders", "2 '' ''"), "[ok 9 0]");
+	exchange(PART("{a}:leases", "2 '' ''"), "[ok 9 0]");
+	exchange(PART("{b}", "2 '' ''"), "[ok 9 0]");
+	exchange(PART("{b}:holders", "2 '' ''"), "[ok 9 0]");
+	ask(LOCK_RENEW, PART("{b}:leases", "2 '' ''"), "[ok 8 0]", RESULT_OK);
+	assert_true(out.server_left_ms == 8 && !n->parts->open);
+	assert_int_equal(server.stops, 6);
+
+	hold(&(struct lock_request){ WITH_B });
+	exchange(NULL, MOVING);
+	exchange(PART("{a}", "- 1 ''"), "[ok 9 0]");
+	exchange(PART("{b}", "- 1 ''"), "[ok 9 0]");
+	assert_int_equal(
+	    make_call((struct lock_call){ LOCK_RENEW, .stopping = true }),
+	    RESULT_OK);
+	exchange(NULL, MOVING);
+	ask(LOCK_RENEW, PART("{a}", "- '' ''"), "[lost 1 '' 0]", RESULT_LOST);
+	exchange(NULL, MOVING);
+	ask(LOCK_RENEW, PART("{a}", "- '' ''"), "RETRY [ok 9 0]", RESULT_RETRY);
+	exchange(NULL, MOVING);
+	ask(LOCK_RENEW, PART("{a}", "- '' ''"), "PENDING", RESULT_PENDING);
+	assert_watches("2 in 3000");
+	ask(LOCK_RENEW, NULL, "RETRY LOADING", RESULT_RETRY);
+	assert_false(n->parts->open);
+	ask(LOCK_RENEW, NULL, "FAILED TRYAGAIN later", RESULT_FAILED);
+	ask(LOCK_RELEASE, NULL, MOVING, RESULT_RETRY);
+}
+
+/* A try has had no reply for two thirds of its time, and the probe has ANSWER.
+ */
+static enum result
+probe_after_silence(const struct lock_request *want, const char *answer)
+{
+	open_lock(want);
+	ask(LOCK_TRY, NULL, "PENDING", RESULT_PENDING);
+	n->requests->open = false;
+	assert_watches("0 in 3000");
+	n->requests->open = true;
+	server.now += 1999 * MS;
+	assert_int_equal(proceed(), RESULT_PENDING);
+	assert_watches("0 in 1");
+	server.now += MS;
+	exchange("2 TIME", answer);
+	return proceed();
+}
+
+static void
+a_silent_claim_is_given_up_if_a_new_connection_answers(void **state)
+{
+	const struct lock_request scheduled = { SCHEDULED };
+	const struct lock_request cooling = { .min_hold_ms = 1 };
+
+	(void)state;
+	assert_int_equal(
+	    probe_after_silence(&scheduled, "[1 0]"), RESULT_TIMEOUT);
+	assert_false(n->parts->open);
+	assert_int_equal(
+	    probe_after_silence(&cooling, "BROKEN"), RESULT_PENDING);
+	assert_watches("0 in 1000");
+	for (int ends = 0; ends < 2; ends++) {
+		assert_int_equal(
+		    probe_after_silence(&cooling, "PENDING"), RESULT_PENDING);
+		assert_watches("0 2 in 1000");
+		assert_int_equal(n->parts->deadline, n->requests->deadline);
+		n->requests->answer = HELD;
+		if (ends)
+			assert_int_equal(proceed(), RESULT_OK);
+		else
+			ask(LOCK_LEAVE, NULL, "PENDING", RESULT_PENDING);
+		assert_false(n->parts->open);
+	}
+	ask(LOCK_RENEW, NULL, "PENDING", RESULT_PENDING);
+	assert_watches("0 in 3000");
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(the_tail_describes_the_request_and_its_client),
+		cmocka_unit_test(each_request_has_the_documented_arguments),
+		cmocka_unit_test(each_reply_has_its_result_and_its_explanation),
+		cmocka_unit_test(a_refusal_describes_the_holder),
+		cmocka_unit_test(a_lease_counts_from_before_its_request),
+		cmocka_unit_test(
+		    a_waiter_asks_again_when_the_server_or_a_message_says),
+		cmocka_unit_test(
+		    a_grant_is_confirmed_by_asking_with_the_same_number),
+		cmocka_unit_test(
+		    a_waiter_without_a_subscription_still_queues_or_asks_at_once),
+		cmocka_unit_test(
+		    a_holder_stops_at_the_first_message_about_a_loss),
+		cmocka_unit_test(
+		    an_unanswered_attempt_is_withdrawn_and_named_by_the_next),
+		cmocka_unit_test(
+		    leaving_connects_only_if_the_server_may_have_something),
+		cmocka_unit_test(unfinished_work_on_the_server_is_continued),
+		cmocka_unit_test(
+		    a_grant_to_a_refused_login_is_undone_but_never_a_held_lock),
+		cmocka_unit_test(an_error_of_a_cluster_says_what_to_do),
+		cmocka_unit_test(only_a_hash_in_the_main_key_is_migrated),
+		cmocka_unit_test(
+		    a_lease_in_a_moving_slot_is_renewed_key_by_key),
+		cmocka_unit_test(
+		    a_silent_claim_is_given_up_if_a_new_connection_answers),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, close_lock);
+}

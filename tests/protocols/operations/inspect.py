@@ -48,3 +48,50 @@ def _(w):
         equal(found(w, 'token%d' % i, format1=True), ['id%d' % i])
         equal(found(w, 'id%d' % i, format1=True), ['id%d' % i])
     equal(found(w, 'other', format1=True), [])
+
+
+def inspect(w, *words):
+    return w.party('status').call('inspect', *words)
+
+
+@test('inspect lists as many waiters and runs as it is asked for, and says who is subscribed')
+def _(w):
+    key, now = key_of('a'), w.server.now_ms()
+    equal(inspect(w, 9, 9), ['lock', now, '', [], 0, [], 0, [], 0, '', '', [], ''])
+    sharers = [w.party('s1', limit=0).held().listen(), w.party('s2', 'b', 'a', limit=0).held()]
+    waiters = [w.party('w1', 'b', 'a').listen(), w.party('w2'), w.party('w3')]
+    for waiter in waiters:
+        waiter.queue()
+    listed = [[t.id, w.do('HGET', key + ':waiters', t.id), int(t is waiters[0]), str(t.place)] for t in waiters]
+    equal(inspect(w, 0, 0)[3:7], [[[t.id, w.do('HGET', key + ':holders', t.id), int(t is sharers[0]), str(now + 30000)]
+                                   for t in sharers], 2, [], 3])
+    equal([inspect(w, count, 0)[5] for count in (1, 2)], [listed[:1], listed[:2]])
+    w.do('HSET', key + ':holders', 's1', 'damaged')
+    equal(inspect(w, 0, 0)[3][0], ['s1', 'damaged', 0, str(now + 30000)])
+    w.do('FLUSHALL')
+    w.party('holder').held().listen()
+    job = key + ':freed:#'
+    w.do('RPUSH', key + ':history', *range(1001))
+    w.do('RPUSH', job + 'failures', 'f1', 'f2', 'f3')
+    w.do('MSET', job + 'summary', 'S', job + 'pause', 'P', job + 'output', 'O', job + 'failure-output', 'E')
+    equal(inspect(w, 0, 2, '', '', 1)[7:], [['0', '1'], 1, 'S', '', ['f1', 'f2', 'E', 'O'], ''])
+    w.do('SET', job + 'schedule', 'C')
+    equal([inspect(w, 0, runs)[7:] for runs in (0, -1)], [[[], 1, '', '', [], ''], [[], 1, 'S', 'C', [], 'P']])
+    reply = inspect(w, 0, 1)
+    equal([len(reply[7]), reply[11]], [1000, ['f1']])
+
+
+@test('inspect names a key of the wrong type, and a damaged list or summary hides nothing else')
+def _(w):
+    key = key_of('a')
+    for suffix in ('', ':leases', ':holders', ':queue', ':waiters', ':history', ':freed:#failures', ':freed:#summary'):
+        w.do('FLUSHALL')
+        w.do('SADD', key + suffix, 'x')
+        reply = inspect(w, 0, 1)
+        if 'summary' in suffix:
+            equal(reply[9:], ['?', '', [], ''])
+        else:
+            equal(reply[13] if suffix in (':history', ':freed:#failures') else reply, ['foreign', key + suffix, 'set'])
+    for text in ('3 other', '2 h 1 2 3 - damaged tail'):
+        w.do('SET', key, text)
+        equal(inspect(w, 0, 0), ['foreign', key, 'string'])

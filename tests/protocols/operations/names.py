@@ -156,6 +156,8 @@ def _(w):
     equal(t1.renew(), ('ok', {'left': -1, 'restored': 1}))
     equal(w.holders('b'), [('t1', 'held')])
     equal(t1.renew()[1]['restored'], 0)
+    w.do('DEL', 'netflock:{a}')
+    equal(t1.renew(), ('ok', {'left': -1, 'restored': 1}))
 
 
 @test('a record that names keys that are no locks of ours is not followed')

@@ -152,6 +152,7 @@ def _(w):
     register(w, 'a.0', 'job\n')
     equal(main_list(w), MAIN)
     roster(w, 'store', LAST, f'{LAST}.0', revision, 1, f'1 0 a b c d job-{LAST}\n')
+    equal([w.do('HEXISTS', KEY, f'parked:{LAST}.0'), f'job-{LAST}\n' in w.do('HGET', KEY, 'watched')], [0, True])
     equal(roster(w, 'list', 'web2', 'web2.0', '')['unlisted'], '')
     visit(w, 'web9', 'web9.0')
     equal(main_list(w), MAIN + ['web9', LAST])
@@ -159,6 +160,7 @@ def _(w):
     visit(w, LAST, 'edited.0')
     equal(roster(w, 'list', LAST, 'edited.0', '')['unlisted'], f'job-{LAST}\n')
     equal((main_list(w), 'job-web10\n' in w.do('HGET', KEY, 'watched')), (HOSTS, True))
+    equal(w.do('HGET', KEY, 'parked'), '')
 
 
 @test('overflow: the findings of a parked version stay while any host has it')
@@ -186,3 +188,73 @@ def _(w):
     for host in MAIN:
         reply = roster(w, 'report', host, 'a.0', '-0-0-0')
     equal([line.split()[4] for line in reply['members'].splitlines()], 8 * ['0'] + ['-'])
+
+
+def in_buckets(w):
+    flat = w.do('HGETALL', KEY)
+    return names_in(''.join(text for field, text in zip(flat[::2], flat[1::2]) if field.startswith('overflow:')))
+
+
+@test('overflow: only a host that is up, in the same zone and as good a successor represents another')
+def _(w):
+    visit_all(w)
+    saved = w.server.save()
+    for own, other, stays in (('up c0 2 5 9', 'up c0 2 5 9', True), ('up c0 2 5 9', 'up c0 3 5 9', False),
+                              ('up c0 2 5 9', 'up c0 2 6 9', False), ('up c0 2 5 9', 'up c0 2 5 8', False),
+                              ('up c0 0 - 9', 'up c0 0 - 8', True), ('up c0 0 - 9', 'left c0 0 - 9', False)):
+        w.server.go_back(saved)
+        for field in w.do('HKEYS', KEY):
+            w.do('HSET', KEY, field,
+                 w.do('HGET', KEY, field).replace('up c0 0 - 0', other if field == 'members' else own))
+        visit(w, LAST)
+        equal((own, other, LAST in main_list(w), LAST in in_buckets(w)), (own, other, not stays, stays))
+    for old, new in ((' a.0 ', ' a.1 '), ('0 web', '0 old')):
+        w.server.go_back(saved)
+        w.do('HSET', KEY, 'hosts', w.do('HGET', KEY, 'hosts').replace(old, new), 'parked:a.0', '')
+        visit(w, LAST)
+        equal(LAST in w.do('HGET', KEY, 'members'), True)
+    w.server.go_back(saved)
+    roster(w, 'leave', 'web9', 'a.0')
+    roster(w, 'report', LAST, 'a.0', '-0')
+    equal([main_list(w), in_buckets(w)], [MAIN + [LAST], HOSTS[8:-1]])
+
+
+@test('overflow: a host that has expired is shown until the next visit, and is forgotten by the next listing')
+def _(w):
+    visit_all(w, HOSTS[:9])
+    for passed, shown in ((LIFE, 9), (1, 8)):
+        w.pass_ms(passed - 1)
+        visit_all(w, MAIN)
+        w.pass_ms(1)
+        visit(w, 'web1')
+        w.pass_ms(1)
+        equal(names_in(all_entries(w)), HOSTS[:shown])
+    register(w, 'a.0', '')
+    equal(in_buckets(w), [])
+    for bucket, host in (('00', 'web10'), ('ff', 'web11')):
+        w.do('HSET', KEY, 'overflow:' + bucket, f'a.0 {w.server.now_ms()} up c0 0 - 0 1 0 0 0 root UTC 0 {host}\n')
+    equal(names_in(all_entries(w)), MAIN + ['web10', 'web11'])
+
+
+@test('overflow: a host returns when the only one that represents it has expired')
+def _(w):
+    visit_all(w, MAIN)
+    visit(w, 'web2', content='c1')
+    w.pass_ms(LIFE)
+    visit(w, 'web1')
+    visit(w, LAST, content='c1')
+    equal(main_list(w), MAIN)
+    w.pass_ms(1)
+    visit(w, 'web1')
+    equal(main_list(w), ['web1', LAST])
+
+
+@test('overflow: a host that has gone back to an older release counts only in the main list')
+def _(w):
+    visit_all(w, HOSTS[:9])
+    saved = w.server.save()
+    for field, line in (('hosts', 'a.0'), ('members', 'up c0 0 - 0 1 0 0 0 root UTC')):
+        w.server.go_back(saved)
+        w.do('HSET', KEY, field, w.do('HGET', KEY, field) + f'{w.server.now_ms()} {line} 0 web9\n')
+        for reply in (roster(w, 'watched', 'web9', 'a.0')['members'], all_entries(w)):
+            equal(names_in(reply), MAIN + ['web9'] * (field == 'members'))

@@ -411,6 +411,10 @@ def _(w):
     for r in readers:
         equal(r.renew()[0], 'ok')
     equal(len(w.holders()), 3)
+    # What the lost lock has left of its sharers does not count for a new one.
+    w.do('DEL', key_of('a'), key_of('a') + ':queue')
+    w.party('new', limit=0).held()
+    equal(w.holders(), [('new', 'held')])
 
 
 # Hold back

@@ -168,6 +168,12 @@ def _(w):
     equal(t1.renew()[0], 'lost')
     w.reset('t1', 'b', now=1)
     equal((w.holders('a'), w.holders('b')), ([], []))
+    # Not where the server has lost the lease, or has another grant.
+    t2 = w.party('t2', 'a', 'b', 'c').held()
+    w.do('DEL', key_of('a'))
+    w.do('SET', key_of('b'), w.do('GET', key_of('b')).replace(str(t2.fence), str(t2.fence + 1)))
+    w.reset('t2', 'c')
+    equal([w.holders(name) for name in 'abc'], [[], [('t2', 'held')], [('t2', 'revoked')]])
 
 
 @test('who took a lock away is told also after its holder has renewed it')

@@ -55,6 +55,11 @@ def minute(w):
     return w.server.now_ms() // 60000 * 60000
 
 
+def begin_minute(w):
+    w.server.set_us((minute(w) + 60000) * 1000)
+    return minute(w)
+
+
 @test('roster: a job is dropped when its last host has expired, and nothing of that version stays')
 def _(w):
     register(w, 'a.0', 'kept\nold\n')

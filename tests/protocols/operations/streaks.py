@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: MIT
 """The failures of single jobs of a crontab (rules.md: a failing job hands over)."""
 
+import hashlib
+
 from harness import equal, test
 from operations.roster import KEY, register, roster, visit
 
@@ -87,3 +89,18 @@ def _(w):
     visit(w, 'b.0', 'web2')
     equal(report(w, 'web1', '='), [])
     equal(w.do('HGET', KEY, 'streaks'), '')
+
+
+@test('streaks: the field has a hash of each host that had its turn, up to eight, and only own failures count')
+def _(w):
+    own = hashlib.sha1(b' web1').hexdigest()[:8] + ','
+    begin(w, 'web2')
+    for host, others, stored, untried in ((own, 6, 1, ['web2']), (own, 7, 1, []), (own, 8, 0, []),
+                                          ('00000000,', 0, 0, [])):
+        tried = ''.join(f'{number:08},' for number in range(others))
+        w.do('HSET', KEY, 'streaks', f'3 {host} {tried} {JOBS[0]}\n')
+        equal(report(w, 'web1', '-' if host == own else '='), untried)
+        equal(w.do('HGET', KEY, 'streaks'), f'{3 + (host == own)} {host} {tried}{own * stored} {JOBS[0]}\n')
+    roster(w, 'report', 'web1', 'a.0', 3 * f'-0 {JOBS[0]}\n')
+    hand_over(w, 'web1', 'web2')
+    equal(w.do('HGET', KEY, 'members').splitlines()[1].split()[3:5], ['3', '0'])

@@ -189,3 +189,31 @@ def _(w):
     equal(w.do('PTTL', key_of('a')), TTL + 40 * DAY)
     t1.release(status=0)
     equal(w.do('PTTL', key_of('a')), WEEK)
+
+
+@test('each kind of skip has its reason in the summary')
+def _(w):
+    def reason():
+        return stored(w).split(' ')[11]
+
+    w.party('t1', once=DAY, minhold=TTL).held().release(status=0)
+    equal([try_once(w.party('t2'), 'busy'), reason()], ['busy', 'min-hold'])
+    equal([w.party('t3', once=DAY).acquire()[0], reason()], ['done', 'once-per'])
+    waiter = w.party('t4')
+    waiter.waits()
+    w.reset(waiters=1)
+    equal([waiter.queue()[0], reason()], ['home', 'cancelled'])
+    w.party('t5', 'b', minhold=TTL).held().release()
+    equal([try_once(w.party('t6', 'c', 'b'), 'busy'), w.do('GET', key_of('c') + ':freed:#summary').split()[11]],
+          ['busy', 'min-hold'])
+
+
+@test('a run that is counted late does not hide a later one')
+def _(w):
+    w.party('dies', limit=0).held()
+    w.pass_ms(TTL - 1)
+    later = w.party('later', limit=0).held()
+    w.pass_ms(5)
+    later.release(status=3, ran=5)
+    w.party('next').held()
+    equal(stored(w), '0 0 - - 2 %d 5 3 0 0 - - h-later' % w.server.now_ms())

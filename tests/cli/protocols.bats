@@ -196,3 +196,79 @@ is_tracked() { $R INFO clients | grep -q '^tracking_clients:1'; }
 	assert_status 0
 	fake_ends
 }
+
+# -------------------------------------------------------------------------------------------------------- the scripts
+
+# lua SCRIPT COUNT KEY... ARG...: the elements of its reply on one line.
+lua() {
+	local words
+	mapfile -t words < <($R EVAL "$(<"$HERE/build/lua/$1.lua")" "${@:2}")
+	echo "${words[*]}"
+}
+server_info() { $R INFO server | sed -nE "s/^$1:([0-9a-f]+).*/\\1/p"; }
+assert_expiry() { assert_between "$($R PTTL "${3:-$lock}")" "$1" "$2" "ms left"; }
+SHA1_OF_A=86f7e437faa5a7fce15d1ddcb9eaeaea377667b8
+
+@test "a key is acquired only if it is free, or has a token that nobody else can have" {
+	assert_equal "$(lua key_acquire 1 "$lock" a 0 1 '')" 'ok -1 '
+	assert_equal "$(lua key_acquire 1 "$lock" a 0 1 '')" 'ok -1 '
+	assert_equal "$(lua key_acquire 1 "$lock" a 600000 '' '')" "busy -1 a $SHA1_OF_A"
+	assert_equal "$(lua key_acquire 1 "$lock" b 600000 1 '')" "busy -1 a $SHA1_OF_A"
+	assert_equal "$(lua key_acquire 1 "$lock" a 600000 1 '')" 'ok -1 '
+	assert_expiry 300000 600000
+	$R SET "$lock" "$(printf %0700d 0)"
+	assert_matches "$(lua key_inspect 1 "$lock" '' 0 '' '')" '^busy -1 0{601} [0-9a-f]{40}$'
+	$R RPUSH "$lock.list" a
+	assert_equal "$(lua key_acquire 1 "$lock.list" list 600000 1 '')" 'wrongtype -1 list'
+	assert_equal "$(lua key_release 1 "$lock.list" list 1000 '' '')" lost
+}
+
+@test "a server votes only with enough uptime, and tells its run id" {
+	local id uptime word ms rest
+	id=$(server_info run_id) uptime=$(server_info uptime_in_seconds)
+	read -r word ms rest < <(lua key_acquire 1 "$lock" a 600000 1 $((uptime + 1000)))
+	assert_equal "$word $rest" "young $id"
+	assert_between "$ms" 700000 1000000 "ms until it votes"
+	assert_equal "$(lua key_inspect 1 "$lock" '' 0 '' 0)" gone
+	assert_equal "$(lua key_acquire 1 "$lock" a 0 1 "$uptime")" "ok -1  $id"
+	assert_equal "$(lua key_acquire 1 "$lock" b 0 1 $((uptime + 1000)))" "busy -1 a $SHA1_OF_A"
+}
+
+@test "a renewal reports the lease that was left, never shortens it, and creates no key" {
+	assert_equal "$(lua key_renew 1 "$lock" a 600000 '' '')" gone
+	$R SET "$lock" a
+	assert_equal "$(lua key_renew 1 "$lock" b 600000 '' '')" lost
+	assert_equal "$(lua key_renew 1 "$lock" a 600000 1 '')" endless
+	assert_equal "$(lua key_renew 1 "$lock" a 0 '' '')" 'ok -1'
+	assert_equal "$(lua key_renew 1 "$lock" a 600000 '' '')" 'ok -1'
+	assert_matches "$(lua key_renew 1 "$lock" a 200000 1 '')" '^ok [3-6][0-9]{5}$'
+	assert_expiry 300000 600000
+}
+
+@test "a release needs the token or its digest, leaves one signal, and notifies a keeper only if it is asked to" {
+	local signal=$lock.signal
+	$R CONFIG RESETSTAT
+	$R MSET "$lock" '' "$signal" other
+	assert_equal "$(lua key_release 2 "$lock" "$signal" '' 600000 returned '')" lost
+	assert_equal "$($R GET "$signal")" other
+	$R SET "$lock" a
+	assert_equal "$(lua key_release 2 "$lock" "$signal" '' 600000 '' $SHA1_OF_A)" ok
+	assert_expiry 300000 600000 "$signal"
+	assert_equal "$(lua key_release 2 "$lock" "$signal" a 2000000 returned '')" gone
+	assert_expiry 1700000 2000000 "$signal"
+	assert_equal "$($R LRANGE "$signal" 0 -1)" 1
+	assert_equal "$(lua portalocker_look 1 "$lock" '') $($R EXISTS "$lock")" '0 0'
+	[[ $($R INFO commandstats) != *cmdstat_publish* ]] || fail "something was published"
+}
+
+@test "a replica does not say that a lock is free, lost or without subscribers" {
+	local replies=() reply
+	server_tcp
+	$R SET "$lock" a
+	$R REPLICAOF 127.0.0.1 "$SERVER_PORT"
+	replies+=("$(lua key_renew 1 "$lock" b 1000 '' '')" "$(lua key_renew 1 "$lock.free" b 1000 '' '')")
+	replies+=("$(lua key_release 1 "$lock" b 1000 '' '')" "$(lua key_acquire 1 "$lock.free" b 1000 1 1000000)")
+	replies+=("$(lua portalocker_look 1 "$lock.free" '')")
+	$R REPLICAOF NO ONE
+	for reply in "${replies[@]}"; do assert_matches "$reply" READONLY; done
+}

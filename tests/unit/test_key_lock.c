@@ -1,0 +1,1057 @@
+/* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=backends limit=60 */
+/* Key locks on one simulated server: what they send, and what a reply means. */
+#include "lock/key/key_wait.h"
+
+#include "lock/fixture.h"
+
+#define HEX "0123456789abcdef0123456789abcdef"
+#define INVALIDATIONS "__redis__:invalidate"
+#define TRACKS "CLIENT SUBSCRIBE CLIENT"
+#define UNKNOWN_ID "-ERR The client ID you want redirect to does not exist"
+
+extern const struct lock_backend lock_python_redis_lock, lock_redilock;
+
+/* In the order in which a lock makes them. */
+enum { REQUESTS, NOTIFICATIONS, RELEASES };
+
+static void
+set_up(const struct lock_backend *backend)
+{
+	fresh(backend, 1);
+	ON("key_", .reply = "[ok|:29999]");
+}
+
+static void
+hold(void)
+{
+	open_lock();
+	assert_run(LOCK_TRY, RESULT_OK);
+	(void)fake_sent();
+}
+
+/* A lock that has found another holder with this REPLY. */
+static void
+find_busy(const struct lock_backend *backend, const char *reply)
+{
+	set_up(backend);
+	ON("key_acquire", .reply = reply);
+	open_lock();
+	assert_run(LOCK_TRY, RESULT_BUSY);
+	(void)fake_sent();
+}
+
+/* ------------------------------------------------------------------ */
+/* Tokens and data */
+
+static bool
+is_data(const struct key_kind *kind, const char *value)
+{
+	return key_kind_is_data(
+	    kind, "job", &(struct snapshot_text){ value, strlen(value) });
+}
+
+static void
+numbers_and_json_are_data_and_other_texts_are_tokens(void **state)
+{
+	static const char *const data[] = { "", "0", "-1.5e+3", "1E9", " 12 ",
+		"{}", " {\"a\": 1} ", "[1]", "\"a\"", "true", "false", "null" };
+	static const char *const tokens[] = { "web1", "a b", "\xc3\xa9", "~",
+		" ", "0x1f", "inf", "nan", "1.2.3", "1 2", "e", "-",
+		"{app}web1", "web1}", "[a", "a]", "{]", "[}", "\"a", "a\"",
+		"true1", "nul" };
+	static const char *const binary[] = { "a\x1f", "a\x7f", "\xff", "a\xc3",
+		"\xc3\xa9\x01" };
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(data); i++) {
+		assert_true(is_data(&key_kind_redis_py, data[i]));
+		assert_true(is_data(&key_kind_python_redis_lock, data[i]));
+	}
+	for (size_t i = 0; i < COUNT(tokens); i++) {
+		assert_false(is_data(&key_kind_redis_py, tokens[i]));
+		assert_true(is_data(&key_kind_redilock, tokens[i]));
+	}
+	for (size_t i = 0; i < COUNT(binary); i++) {
+		assert_true(is_data(&key_kind_redis_py, binary[i]));
+		assert_false(is_data(&key_kind_python_redis_lock, binary[i]));
+	}
+}
+
+static void
+a_value_is_data_once_it_is_longer_than_any_token(void **state)
+{
+	char value[TOKEN_ROOM + 1] = "";
+
+	(void)state;
+	memset(value, 'x', TOKEN_ROOM);
+	assert_true(is_data(&key_kind_redis_py, value));
+	assert_false(is_data(&key_kind_redis_py, value + 1));
+}
+
+static void
+only_what_a_library_generates_is_its_token(void **state)
+{
+	static const struct {
+		const char *value;
+		bool redis_py, redilock;
+	} rows[] = {
+		{ .value = HEX, .redis_py = true },
+		{ .value = HEX "0" },
+		{ .value = HEX "g" },
+		{ .value = "0123456789abcdef0123456789abcde" },
+		{ .value = "0123456789abcdef0123456789abcdeF" },
+		{ .value = "_LOCK:job:" HEX, .redilock = true },
+		{ .value = "_LOCK:job:" HEX "0" },
+		{ .value = "_LOCK:job:0123456789abcdef0123456789abcde" },
+		{ .value = "_LOCK:jog:" HEX },
+		{ .value = "_LOCK:job-" HEX },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		const struct snapshot_text value = { rows[i].value,
+			strlen(rows[i].value) };
+
+		assert_int_equal(key_kind_redis_py.is_token("job", &value),
+		    rows[i].redis_py);
+		assert_int_equal(key_kind_redilock.is_token("job", &value),
+		    rows[i].redilock);
+	}
+	assert_false(
+	    is_data(&key_kind_redis_py, "01234567890123456789012345678901"));
+}
+
+/* ------------------------------------------------------------------ */
+/* Acquiring, renewing and releasing */
+
+static void
+each_dialect_sends_its_keys_and_its_token(void **state)
+{
+	static const struct {
+		const struct lock_backend *backend;
+		const char *token, *sent;
+		bool endless;
+	} rows[] = {
+		{ .backend = &lock_redis_py,
+		    .sent = "key_acquire(job) #1 30000 1 ''; "
+			    "key_renew(job) #1 30000 '' ''; "
+			    "key_release(job) #1 1000 '' ''" },
+		{ .backend = &lock_redilock,
+		    .sent = "key_acquire(job) _LOCK:job:#1 30000 1 ''; "
+			    "key_renew(job) _LOCK:job:#1 30000 '' ''; "
+			    "key_release(job) _LOCK:job:#1 1000 '' ''" },
+		{ .backend = &lock_redilock,
+		    .token = "web1",
+		    .sent = "key_acquire(job) web1 30000 '' ''; "
+			    "key_renew(job) web1 30000 '' ''; "
+			    "key_release(job) web1 1000 '' ''" },
+		{ .backend = &lock_python_redis_lock,
+		    .endless = true,
+		    .sent = "key_acquire(lock:job lock-signal:job) #1 0 1 ''; "
+			    "key_renew(lock:job) #1 0 '' ''; key_release("
+			    "lock:job lock-signal:job) #1 1000 '' ''" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		bool endless = rows[i].endless;
+
+		set_up(rows[i].backend);
+		ON("key_renew", .reply = "[ok|:0]", .delay_ms = 7);
+		want.token = rows[i].token;
+		want.endless = endless;
+		open_lock();
+		assert_run(LOCK_TRY, RESULT_OK);
+		assert_true(out.reached && out.connected && !out.subscribed);
+		advance_to(100);
+		assert_run(LOCK_RENEW, RESULT_OK);
+		assert_false(out.uncertain);
+		assert_int_equal(out.server_left_ms, endless ? -1 : 0);
+		assert_int_equal(lock->lease_end,
+		    endless ? DEADLINE_NEVER : AT(100 + LEASE_MS));
+		assert_run(LOCK_RELEASE, RESULT_OK);
+		assert_sent(rows[i].sent);
+	}
+}
+
+static void
+replicas_are_asked_for_a_lease_and_only_an_acquisition_yields(void **state)
+{
+	const struct session_request *q;
+
+	(void)state;
+	set_up(&lock_python_redis_lock);
+	hold();
+	assert_int_equal(lock->fence, -1);
+	assert_ptr_equal(lock->session, &fake.sessions[REQUESTS]);
+	assert_string_equal(fake.sessions[NOTIFICATIONS].route, "lock:job");
+	assert_run(LOCK_RENEW, RESULT_OK);
+	assert_run(LOCK_RELEASE, RESULT_OK);
+	q = &fake_last("key_acquire")->request;
+	assert_true(q->lasting && q->acquires && q->deadline == AT(IO_MS));
+	q = &fake_last("key_renew")->request;
+	assert_true(q->lasting && !q->acquires);
+	q = &fake_last("key_release")->request;
+	assert_true(!q->lasting && !q->acquires);
+}
+
+static void
+a_reply_that_is_no_success_is_explained(void **state)
+{
+	static const char taken[] = "76: another client holds it now";
+	static const char gone[] =
+	    "76: the server no longer has it (deleted or expired)";
+	static const char invalid[] = "69: 's1' sent an invalid reply";
+	static const struct {
+		enum lock_operation call;
+		const char *reply, *failure;
+	} rows[] = {
+		{ .call = LOCK_RENEW, .reply = "[lost]", .failure = taken },
+		{ .call = LOCK_RENEW, .reply = "[gone]", .failure = gone },
+		{ .call = LOCK_RENEW, .reply = "[busy]", .failure = invalid },
+		{ .call = LOCK_RELEASE, .reply = "[lost]", .failure = taken },
+		{ .call = LOCK_RELEASE, .reply = "[gone]", .failure = gone },
+		{ .call = LOCK_RELEASE, .reply = "OK", .failure = invalid },
+		{ .call = LOCK_TRY, .reply = "[gone]", .failure = invalid },
+		{ .call = LOCK_TRY, .reply = "[young]", .failure = invalid },
+		{ .call = LOCK_TRY, .reply = "[cluster]", .failure = invalid },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		bool lost = rows[i].failure != invalid;
+
+		set_up(&lock_redis_py);
+		hold();
+		advance_to(100);
+		ON("key_", .reply = rows[i].reply);
+		assert_run(rows[i].call, lost ? RESULT_LOST : RESULT_RETRY);
+		assert_failure(&out.failure, rows[i].failure);
+		assert_true(
+		    out.uncertain != lost && out.loss == LOCK_LOSS_GONE);
+		assert_int_equal(lock->lease_end, AT(LEASE_MS));
+	}
+	ON("key_", .reply = "[wrongtype|:-1|list]");
+	assert_run(LOCK_TRY, RESULT_FAILED);
+	assert_failure(&out.failure, "78: key 'job' is a list, not a lock of "
+				     "this protocol (choose another name)");
+}
+
+static void
+a_busy_lock_names_its_holder_unless_that_is_data(void **state)
+{
+	char reply[800] = "[busy|:5|";
+
+	(void)state;
+	find_busy(&lock_redis_py, "[busy|:500|web1]");
+	assert_string_equal(out.holder.name, "job");
+	assert_string_equal(out.holder.token, "web1");
+	assert_true(out.holder.ends_ms == 500 && out.holder.learned == AT(0));
+	assert_true(out.holder.state == SNAPSHOT_HELD && !out.holder.data);
+	find_busy(&lock_redis_py, "[busy|:0|42]");
+	assert_true(out.holder.ends_ms == 0 && !out.holder.data);
+	find_busy(&lock_redis_py, "[busy|:-2|42]");
+	assert_true(out.holder.ends_ms == -1 && out.holder.data);
+	assert_string_equal(out.holder.token, "");
+	memset(reply + strlen(reply), 'x', 700);
+	reply[strlen(reply)] = ']';
+	find_busy(&lock_redis_py, reply);
+	assert_int_equal(strlen(out.holder.token), TOKEN_MAX);
+
+	lock->want.chain = "a,,b";
+	ON("key_acquire", .reply = "[busy|:5|]");
+	assert_run(LOCK_TRY, RESULT_BUSY);
+	ON("key_acquire", .reply = "[busy|:5|b]");
+	assert_run(LOCK_TRY, RESULT_FAILED);
+	assert_true(out.nested);
+}
+
+static void
+a_key_that_was_set_in_spite_of_a_failure_is_deleted_if_it_is_ours(void **state)
+{
+	static const struct {
+		const char *token, *reply;
+		int64_t delay_ms;
+		bool undone;
+	} rows[] = {
+		{ .reply = "[ok]", .undone = true },
+		{ .reply = "[ok]", .delay_ms = LEASE_MS, .undone = true },
+		{ .reply = "[busy|:5|x]" },
+		{ .token = "a", .reply = "[ok]", .delay_ms = LEASE_MS },
+		{ .token = "a",
+		    .reply = "[ok]",
+		    .delay_ms = LEASE_MS - 1,
+		    .undone = true },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		set_up(&lock_redis_py);
+		ON("key_acquire", .reply = rows[i].reply, .why = "denied",
+		    .result = RESULT_REFUSED, .status = STATUS_REFUSED,
+		    .delay_ms = rows[i].delay_ms);
+		ON("key_release", .result = RESULT_BROKEN, .delay_ms = 1);
+		want.token = rows[i].token;
+		want.terms.io = 60000 * DEADLINE_MS;
+		open_lock();
+		assert_run(LOCK_TRY, RESULT_FAILED);
+		assert_failure(&out.failure, "77: denied");
+		assert_int_equal(
+		    elapsed_ms(), rows[i].delay_ms + rows[i].undone);
+		assert_int_equal(
+		    strstr(fake_sent(), "; undo key_release") != NULL,
+		    rows[i].undone);
+	}
+	ON("key_renew", .reply = "[ok]", .result = RESULT_RETRY);
+	assert_run(LOCK_RENEW, RESULT_RETRY);
+	assert_commands("key_renew");
+	ON("key_acquire", .reply = "[ok]");
+	assert_run(LOCK_TRY, RESULT_OK);
+}
+
+static void
+keys_in_different_slots_get_the_advice_of_a_tag(void **state)
+{
+	static const struct {
+		const char *name, *why, *failure;
+		int status;
+	} rows[] = {
+		{ .name = "a}b",
+		    .why = "CROSSSLOT",
+		    .status = STATUS_CONFIG,
+		    .failure = "78: CROSSSLOT (on a cluster its name must have "
+			       "a tag: '{a}')" },
+		{ .name = HEX HEX,
+		    .why = "CROSSSLOT",
+		    .status = STATUS_CONFIG,
+		    .failure =
+			"78: CROSSSLOT (on a cluster its name must have "
+			"a tag: '{" HEX "0123456789abcdef0123456789ab}')" },
+		{ .name = "a", .why = "CROSSSLOT", .failure = "69: CROSSSLOT" },
+		{ .name = "a",
+		    .why = "other",
+		    .status = STATUS_CONFIG,
+		    .failure = "78: other" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		fresh(&lock_python_redis_lock, 1);
+		ON("key_", .result = RESULT_FAILED, .why = rows[i].why,
+		    .status = rows[i].status);
+		want.name = rows[i].name;
+		open_lock();
+		assert_run(LOCK_TRY, RESULT_FAILED);
+		assert_failure(&out.failure, rows[i].failure);
+	}
+}
+
+static void
+an_importing_node_without_the_key_is_no_proof_of_a_loss(void **state)
+{
+	(void)state;
+	set_up(&lock_redis_py);
+	fake.asking = true;
+	hold();
+	assert_false(fake.asking);
+	fake.asking = true;
+	assert_run(LOCK_RENEW, RESULT_OK);
+	assert_true(fake.asking);
+	ON("key_renew", .reply = "[gone]", .times = 1);
+	assert_run(LOCK_RENEW, RESULT_OK);
+	assert_commands("key_renew key_renew key_renew");
+	assert_int_equal(out.failure.status, 0);
+	fake.asking = true;
+	ON("key_renew", .reply = "[gone]");
+	assert_run(LOCK_RENEW, RESULT_LOST);
+	assert_commands("key_renew key_renew");
+}
+
+static void
+a_client_that_gives_up_deletes_only_a_key_that_may_be_its_own(void **state)
+{
+	static const struct {
+		const char *token, *reply, *sent;
+		int64_t at_ms;
+		bool interrupted;
+	} rows[] = {
+		{ .reply = "[busy|:5|x]", .sent = "" },
+		{ .reply = "[ok]", .at_ms = 60000, .sent = "key_release" },
+		{ .at_ms = IO_MS, .sent = "goodbye" },
+		{ .interrupted = true, .at_ms = 5, .sent = "goodbye" },
+		{ .token = "a", .at_ms = IO_MS, .sent = "" },
+		{ .token = "a",
+		    .reply = "[ok]",
+		    .at_ms = LEASE_MS,
+		    .sent = "" },
+		{ .token = "a",
+		    .reply = "[ok]",
+		    .at_ms = LEASE_MS - 1,
+		    .sent = "key_release" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		set_up(&lock_redis_py);
+		ON("key_acquire", .reply = rows[i].reply,
+		    .delay_ms = rows[i].reply != NULL ? 0 : HANGS);
+		ON("key_release", .reply = "[gone]");
+		want.token = rows[i].token;
+		open_lock();
+		lock->interrupt_fd = rows[i].interrupted ? INTERRUPT_FD : -1;
+		fake.interrupt_at = AT(5);
+		(void)run(LOCK_TRY);
+		assert_commands("key_acquire");
+		advance_to(rows[i].at_ms);
+		assert_run(LOCK_LEAVE, RESULT_OK);
+		assert_commands(rows[i].sent);
+	}
+}
+
+static void
+a_chosen_token_releases_only_a_lock_that_is_certainly_held(void **state)
+{
+	(void)state;
+	set_up(&lock_redis_py);
+	want.token = "web1";
+	hold();
+	advance_to(LEASE_MS - 1);
+	assert_true(key_client_may_release(lock, true));
+	advance_to(LEASE_MS);
+	assert_run(LOCK_RELEASE, RESULT_LOST);
+	assert_commands("");
+
+	assert_run(LOCK_TRY, RESULT_OK);
+	ON("key_renew", .reply = "[gone]");
+	assert_run(LOCK_RENEW, RESULT_LOST);
+	assert_run(LOCK_RELEASE, RESULT_LOST);
+	assert_commands("key_acquire key_renew");
+
+	assert_run(LOCK_TRY, RESULT_OK);
+	assert_int_equal(lock_start_over(lock, NULL), 0);
+	assert_run(LOCK_LEAVE, RESULT_OK);
+	assert_run(LOCK_RELEASE, RESULT_LOST);
+	assert_commands("key_acquire");
+
+	assert_run(LOCK_TRY, RESULT_OK);
+	ON("key_release", .result = RESULT_BROKEN);
+	assert_run(LOCK_RELEASE, RESULT_RETRY);
+	assert_run(LOCK_LEAVE, RESULT_OK);
+	assert_commands("key_acquire key_release");
+}
+
+/* ------------------------------------------------------------------ */
+/* Waiting */
+
+static void
+a_waiter_asks_just_after_the_lease_of_the_holder(void **state)
+{
+	(void)state;
+	assert_int_equal(key_wait_delay(100, -1), 100);
+	assert_int_equal(key_wait_delay(100, 0), 1);
+	assert_int_equal(key_wait_delay(100, 98), 99);
+	assert_int_equal(key_wait_delay(100, 100), 100);
+}
+
+static void
+a_notified_waiter_yields_to_pollers_only_early_in_its_wait(void **state)
+{
+	static const struct {
+		const char *token; /* the sum of its bytes decides */
+		int64_t at_ms, until_ms, ask_again;
+	} rows[] = {
+		{ .token = "ac", .until_ms = 200, .ask_again = AT(100) },
+		{ .token = "ac", .until_ms = 199 },
+		{ .token = "ac",
+		    .at_ms = 200,
+		    .until_ms = 900,
+		    .ask_again = AT(250) },
+		{ .token = "ac", .at_ms = 201, .until_ms = 900 },
+		{ .token = "ad", .until_ms = 900 },
+		{ .token = "bd", .until_ms = 900 },
+		{ .token = "cd", .until_ms = 900 },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		struct key_reply holder = { .len = 2 };
+		struct key_wait w = { .poll_ms = 100,
+			.until = AT(rows[i].until_ms),
+			.ask_again = AT(250) };
+
+		set_up(&lock_redis_py);
+		open_lock();
+		memcpy(holder.value, rows[i].token, holder.len);
+		(void)key_wait_blocked(&w, lock, LOCK_TRY, &holder, &out);
+		advance_to(rows[i].at_ms);
+		(void)key_wait_blocked(&w, lock, LOCK_QUEUE, &holder, &out);
+		key_wait_notified(&w);
+		assert_int_equal(w.ask_again, rows[i].ask_again);
+	}
+}
+
+static void
+a_waiter_has_the_key_tracked_and_asks_when_it_changes(void **state)
+{
+	(void)state;
+	find_busy(&lock_redilock, "[busy|:60000|d]");
+	ON("CLIENT ID", .reply = ":7", .delay_ms = 1);
+	ON("CLIENT TRACKING", .reply = "OK", .delay_ms = 2);
+	assert_run(LOCK_QUEUE, RESULT_WAITING);
+	assert_sent("CLIENT ID; SUBSCRIBE " INVALIDATIONS "; CLIENT TRACKING "
+		    "ON REDIRECT 7 NOLOOP; key_acquire(job) _LOCK:job:#1 30000 "
+		    "1 ''");
+	assert_ptr_equal(
+	    fake_last("CLIENT ID")->session, &fake.sessions[NOTIFICATIONS]);
+	assert_ptr_equal(fake_last("CLIENT TRACKING")->session, lock->session);
+	assert_true(out.subscribed && out.ask_again == AT(10003));
+	assert_run(LOCK_HEAR, RESULT_WAITING);
+	assert_int_equal(out.ask_again, AT(10003));
+
+	/* With this holder it first yields for the library's interval. */
+	fake_publish(INVALIDATIONS, "job", 7);
+	assert_int_equal(next_event(9000), 10);
+	assert_run(LOCK_HEAR, RESULT_WAITING);
+	assert_int_equal(out.ask_again, AT(260));
+	ON("key_acquire", .reply = "[busy|:500|a]");
+	assert_run(LOCK_QUEUE, RESULT_WAITING);
+	assert_commands("key_acquire");
+	assert_int_equal(out.ask_again, AT(511));
+	fake_publish(INVALIDATIONS, "job", 0);
+	assert_run(LOCK_HEAR, RESULT_WAITING);
+	assert_int_equal(out.ask_again, 0);
+}
+
+static void
+a_waiter_notices_the_end_of_either_connection(void **state)
+{
+	(void)state;
+	for (int i = REQUESTS; i <= NOTIFICATIONS; i++) {
+		find_busy(&lock_redis_py, "[busy|:-1|a]");
+		assert_run(LOCK_QUEUE, RESULT_WAITING);
+		fake.sessions[i].ends_at = AT(3000);
+		assert_int_equal(next_event(9000), 3000);
+		assert_run(LOCK_HEAR, RESULT_RETRY);
+		assert_failure(
+		    &out.failure, "69: the server closed the connection");
+		assert_false(out.subscribed);
+		assert_int_equal(out.connected, i != REQUESTS);
+		assert_run(LOCK_QUEUE, RESULT_WAITING);
+		assert_commands(TRACKS " key_acquire " TRACKS " key_acquire");
+		fake.sessions[REQUESTS].ends_at = fake.now;
+		assert_run(LOCK_QUEUE, RESULT_WAITING);
+		assert_commands(TRACKS " key_acquire");
+	}
+}
+
+/* How many of five requests in the queue try to get notifications. */
+static int
+count_attempts_to_track(void)
+{
+	int count = 0;
+
+	for (int i = 0; i < 5; i++) {
+		assert_run(LOCK_QUEUE, RESULT_WAITING);
+		assert_in_range(out.ask_again - fake.now, 75 * DEADLINE_MS,
+		    125 * DEADLINE_MS);
+		assert_false(fake.sessions[NOTIFICATIONS].open);
+		count += strstr(fake_sent(), "CLIENT ID") != NULL;
+	}
+	assert_int_equal(out.subscribed, count < 5);
+	return count;
+}
+
+static void
+a_waiter_without_notifications_polls_and_accepts_a_refusal(void **state)
+{
+	static const struct {
+		struct fake_rule rule;
+		int attempts;
+	} rows[] = {
+		{ .rule = { .request = "CLIENT ID", .reply = "-NOPERM" },
+		    .attempts = 1 },
+		{ .rule = { .request = "CLIENT ID", .result = RESULT_FAILED },
+		    .attempts = 1 },
+		{ .rule = { .request = "CLIENT ID", .result = RESULT_BROKEN },
+		    .attempts = 5 },
+		{ .rule = { .request = "CLIENT ID", .delay_ms = HANGS },
+		    .attempts = 5 },
+		{ .rule = { .request = "SUBSCRIBE", .result = RESULT_REFUSED },
+		    .attempts = 1 },
+		{ .rule = { .request = "CLIENT TRACKING", .reply = "-ERR" },
+		    .attempts = 1 },
+		{ .rule = { .request = "CLIENT TRACKING", .reply = UNKNOWN_ID },
+		    .attempts = 3 },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		find_busy(&lock_redis_py, "[busy|:-1|a]");
+		fake_on(&rows[i].rule);
+		assert_int_equal(count_attempts_to_track(), rows[i].attempts);
+	}
+	ON("key_acquire", .reply = "[busy|:20|a]");
+	assert_run(LOCK_QUEUE, RESULT_WAITING);
+	assert_int_equal(out.ask_again, AT(21));
+
+	/* Only consecutive errors count. */
+	find_busy(&lock_redis_py, "[busy|:-1|a]");
+	ON("CLIENT TRACKING", .reply = UNKNOWN_ID, .times = 2);
+	for (int i = 0; i < 3; i++)
+		assert_run(LOCK_QUEUE, RESULT_WAITING);
+	(void)fake_sent();
+	session_close(&fake.sessions[NOTIFICATIONS]);
+	ON("CLIENT TRACKING", .reply = UNKNOWN_ID);
+	assert_int_equal(count_attempts_to_track(), 3);
+}
+
+static void
+a_waiter_of_python_redis_lock_blocks_on_the_signal(void **state)
+{
+	(void)state;
+	find_busy(&lock_python_redis_lock, "[busy|:999|d]");
+	assert_run(LOCK_QUEUE, RESULT_WAITING);
+	assert_commands("CLIENT key_acquire BLPOP");
+	assert_string_equal(
+	    fake_last("BLPOP")->text, "BLPOP lock-signal:job 1");
+	assert_int_equal(fake_last("BLPOP")->request.deadline, AT(3000));
+	assert_run(LOCK_HEAR, RESULT_WAITING);
+	assert_int_equal(out.ask_again, AT(1000));
+
+	ON("key_acquire", .reply = "[busy|:1000|d]");
+	ON("BLPOP", .reply = "[list|1]", .delay_ms = 40, .times = 1);
+	assert_run(LOCK_QUEUE, RESULT_WAITING);
+	assert_commands("CLIENT key_acquire BLPOP");
+	assert_string_equal(fake_last("CLIENT")->text, "CLIENT UNBLOCK 7");
+	assert_ptr_equal(fake_last("CLIENT")->session, lock->session);
+	assert_int_equal(fake_last("CLIENT")->request.deadline, AT(IO_MS));
+	assert_string_equal(
+	    fake_last("BLPOP")->text, "BLPOP lock-signal:job 2");
+	assert_int_equal(next_event(9000), 40);
+	assert_run(LOCK_HEAR, RESULT_WAITING);
+	assert_int_equal(out.ask_again, 0);
+	assert_run(LOCK_QUEUE, RESULT_WAITING);
+	assert_commands("key_acquire BLPOP");
+
+	/* It may have taken a signal, and passes one on. */
+	assert_run(LOCK_LEAVE, RESULT_OK);
+	assert_sent("CLIENT UNBLOCK 7; key_release(lock:job lock-signal:job) "
+		    "'' 1000 '' ''");
+	for (int i = 0; i < 2; i++) {
+		session_close(&fake.sessions[NOTIFICATIONS]);
+		assert_run(LOCK_QUEUE, RESULT_WAITING);
+		assert_string_equal(fake_last("CLIENT")->text, "CLIENT ID");
+		assert_commands("CLIENT key_acquire BLPOP");
+	}
+}
+
+static void
+a_forbidden_blpop_is_replaced_by_polling_and_a_broken_one_is_repeated(
+    void **state)
+{
+	static const enum result results[] = { RESULT_REFUSED, RESULT_FAILED,
+		RESULT_BROKEN };
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(results); i++) {
+		bool denied = results[i] != RESULT_BROKEN;
+
+		find_busy(&lock_python_redis_lock, "[busy|:-1|a]");
+		ON("BLPOP", .result = results[i]);
+		assert_run(LOCK_QUEUE, RESULT_WAITING);
+		assert_commands("CLIENT key_acquire BLPOP");
+		assert_run(LOCK_HEAR, denied ? RESULT_WAITING : RESULT_RETRY);
+		assert_int_equal(out.ask_again, denied ? 0 : AT(10000));
+		assert_false(fake.sessions[NOTIFICATIONS].open);
+		assert_run(LOCK_QUEUE, RESULT_WAITING);
+		assert_commands(
+		    denied ? "key_acquire" : "CLIENT key_acquire BLPOP");
+		if (denied)
+			assert_in_range(out.ask_again, AT(75), AT(125));
+	}
+}
+
+/* ------------------------------------------------------------------ */
+/* Holding */
+
+static void
+a_holder_checks_a_key_that_was_touched_and_writes_nothing(void **state)
+{
+	(void)state;
+	set_up(&lock_python_redis_lock);
+	hold();
+	assert_run(LOCK_LISTEN, RESULT_OK);
+	assert_run(LOCK_LISTEN, RESULT_OK);
+	assert_commands(TRACKS);
+	advance_to(698);
+	ON("key_renew", .reply = "[ok|:29000]", .times = 1);
+	ON("key_renew", .reply = "[ok|:28999]", .times = 1);
+	fake_publish(INVALIDATIONS, "lock:job", 0);
+	assert_run(LOCK_LISTEN, RESULT_OK);
+	assert_sent("key_renew(lock:job) #1 0 '' ''");
+	assert_int_equal(lock->lease_end, AT(LEASE_MS));
+	fake_publish(INVALIDATIONS, "lock:job", 0);
+	assert_run(LOCK_LISTEN, RESULT_RETRY);
+	assert_failure(&out.failure, "69: its lease was shortened");
+}
+
+static void
+a_holder_reports_a_lost_connection_before_it_makes_another(void **state)
+{
+	(void)state;
+	for (int i = REQUESTS; i <= RELEASES; i++) {
+		set_up(&lock_redis_py);
+		want.handback = true;
+		hold();
+		assert_run(LOCK_LISTEN, RESULT_OK);
+		assert_commands(TRACKS);
+		fake.sessions[i].ends_at = AT(50);
+		assert_int_equal(next_event(9000), 50);
+		assert_run(LOCK_LISTEN, RESULT_RETRY);
+		assert_commands("");
+		assert_run(LOCK_LISTEN, RESULT_OK);
+		assert_true(out.subscribed && fake.sessions[RELEASES].open);
+	}
+	lock_abandon(lock);
+	for (int i = REQUESTS; i <= RELEASES; i++)
+		assert_false(fake.sessions[i].open);
+	assert_run(LOCK_LISTEN, RESULT_OK);
+
+	set_up(&lock_redis_py);
+	hold();
+	ON("CLIENT ID", .result = RESULT_BROKEN, .times = 1);
+	ON("CLIENT ID", .reply = "-NOPERM");
+	assert_run(LOCK_LISTEN, RESULT_RETRY);
+	assert_run(LOCK_LISTEN, RESULT_OK);
+}
+
+static void
+a_keeper_tells_the_release_by_its_script_from_a_loss(void **state)
+{
+	static const struct {
+		const char *message;
+		enum lock_operation call;
+		bool asks, released;
+	} rows[] = {
+		{ .message = "returned 3",
+		    .call = LOCK_LISTEN,
+		    .released = true },
+		{ .message = "returned 3",
+		    .call = LOCK_RENEW,
+		    .released = true },
+		{ .message = "returned 3",
+		    .call = LOCK_RELEASE,
+		    .released = true },
+		{ .message = "returned",
+		    .call = LOCK_LISTEN,
+		    .asks = true,
+		    .released = true },
+		{ .message = "returned 0", .call = LOCK_LISTEN, .asks = true },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		char channel[sizeof("lock:job:") + TOKEN_ROOM];
+
+		set_up(&lock_python_redis_lock);
+		fake.urls[0].db = 3;
+		want.handback = true;
+		hold();
+		assert_run(LOCK_LISTEN, RESULT_OK);
+		assert_commands(TRACKS);
+		snprintf(channel, sizeof(channel), "lock:job:%s", lock->token);
+		fake_publish(channel, "something else", 0);
+		assert_int_equal(fake_publish(channel, rows[i].message, 0), 1);
+		fake_publish(channel, "something else", 0);
+		ON("key_", .reply = "[gone]");
+		assert_run(rows[i].call, RESULT_LOST);
+		assert_commands(rows[i].asks ? "key_renew" : "");
+		assert_int_equal(out.loss,
+		    rows[i].released ? LOCK_LOSS_RELEASED : LOCK_LOSS_GONE);
+		if (rows[i].released)
+			assert_failure(&out.failure, "76: it was released");
+	}
+}
+
+static void
+a_keeper_with_a_chosen_token_confirms_its_lock_on_a_new_subscription(
+    void **state)
+{
+	(void)state;
+	set_up(&lock_redis_py);
+	want.handback = true;
+	want.token = "web1";
+	open_lock();
+	ON("SUBSCRIBE", .result = RESULT_REFUSED, .times = 1);
+	ON("SUBSCRIBE", .delay_ms = 1);
+	assert_run(LOCK_TRY, RESULT_FAILED);
+	assert_sent("SUBSCRIBE job:web1");
+	assert_run(LOCK_TRY, RESULT_GRANTED);
+	assert_commands("SUBSCRIBE key_acquire");
+	assert_run(LOCK_TRY, RESULT_GRANTED);
+	assert_commands("SUBSCRIBE");
+	advance_to(1 + LEASE_MS);
+	assert_run(LOCK_TRY, RESULT_GRANTED);
+	assert_commands("key_acquire");
+
+	/* The confirmation ends with the lease. */
+	advance_to(LEASE_MS + LEASE_MS);
+	assert_run(LOCK_RENEW, RESULT_LOST);
+	assert_run(LOCK_LEAVE, RESULT_OK);
+	assert_commands("SUBSCRIBE key_renew");
+
+	/* A release before it holds the lock is that of an earlier holder. */
+	assert_run(LOCK_TRY, RESULT_GRANTED);
+	assert_run(LOCK_TRY, RESULT_GRANTED);
+	assert_int_equal(fake_publish("job:web1", "returned 0", 0), 1);
+	assert_run(LOCK_RENEW, RESULT_OK);
+	assert_run(LOCK_RENEW, RESULT_OK);
+	assert_int_equal(lock_start_over(lock, NULL), 0);
+	assert_int_equal(fake_subscribers("job:web1"), 0);
+
+	set_up(&lock_redis_py);
+	want.handback = true;
+	want.renewed = false;
+	open_lock();
+	assert_run(LOCK_TRY, RESULT_OK);
+	assert_commands("key_acquire");
+}
+
+static void
+a_new_attempt_forgets_the_release_of_the_last_one(void **state)
+{
+	(void)state;
+	set_up(&lock_redis_py);
+	want.handback = true;
+	hold();
+	fake_publish(fake.sessions[RELEASES].channel, "returned 0", 0);
+	assert_run(LOCK_RENEW, RESULT_LOST);
+	assert_int_equal(lock_start_over(lock, NULL), 0);
+	assert_run(LOCK_TRY, RESULT_OK);
+	assert_run(LOCK_RENEW, RESULT_OK);
+}
+
+static void
+a_lock_that_may_stay_behind_has_a_warning(void **state)
+{
+	struct lock l = { .backend = &lock_redilock, .want.name = "ab" };
+
+	(void)state;
+	assert_null(l.backend->warning(&l));
+	l.want.name = "a:b";
+	assert_string_equal(l.backend->warning(&l),
+	    "python-redilock cannot unlock a name with a colon: Python "
+	    "programs keep this lock until its lease ends");
+	l.backend = &lock_redis_py;
+	assert_null(l.backend->warning(&l));
+	l.want.endless = true;
+	assert_string_equal(l.backend->warning(&l),
+	    "with --ttl none this lock stays if its host dies, until 'netflock "
+	    "reset'");
+}
+
+/* ------------------------------------------------------------------ */
+/* Operators */
+
+static void
+status_shows_a_token_and_data_only_to_whoever_names_it(void **state)
+{
+	static const struct {
+		const char *reply, *token, *text;
+	} rows[] = {
+		{ .reply = "[gone]", .text = "free" },
+		{ .reply = "[wrongtype|:-1|set]", .text = "job is a set" },
+		{ .reply = "[busy|:0|" HEX "|i]",
+		    .text =
+			"holder token=" HEX " id=i lease=0 limit=1 program" },
+		{ .reply = "[busy|:-1|web1]",
+		    .text = "holder token=web1 limit=1 program endless note" },
+		{ .reply = "[busy|:-1|42]",
+		    .text = "holder limit=1 program endless data" },
+		{ .reply = "[busy|:-1|42]",
+		    .token = "43",
+		    .text = "holder limit=1 program endless data" },
+		{ .reply = "[busy|:-1|42]",
+		    .token = "421",
+		    .text = "holder limit=1 program endless data" },
+		{ .reply = "[busy|:-1|42]",
+		    .token = "42",
+		    .text = "holder token=42 limit=1 program endless data" },
+		{ .reply = "[ok]", .text = "69: 's1' sent an invalid reply" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		fresh(&lock_redis_py, 1);
+		ON("key_inspect", .reply = rows[i].reply, .delay_ms = 1);
+		open_operator();
+		admin.token = rows[i].token;
+		assert_string_equal(inspect(), rows[i].text);
+		assert_sent("key_inspect(job) '' 0 '' ''");
+		assert_int_equal(admin.session->open, why.status == 0);
+	}
+	fresh(&lock_python_redis_lock, 1);
+	open_operator();
+	ON("key_inspect", .reply = "[wrongtype|:-1|set]", .times = 1);
+	ON("key_inspect", .reply = "[busy|:5|a]", .times = 1);
+	ON("key_inspect", .delay_ms = HANGS);
+	assert_string_equal(inspect(), "lock:job is a set");
+	assert_string_equal(
+	    inspect(), "holder token=a lease=5 limit=1 program");
+	fake.interrupt_at = AT(5);
+	assert_string_equal(inspect(), "interrupted");
+}
+
+static void
+a_reset_names_the_holder_by_its_id_and_a_release_notifies_its_keeper(
+    void **state)
+{
+	struct operator_removal r = { .name = "job", .token = "a", .id = "i" };
+
+	(void)state;
+	set_up(&lock_redis_py);
+	open_operator();
+	assert_int_equal(key_operator.reset(&admin, &r, &why), RESULT_OK);
+	assert_sent("key_release(job) '' 700 '' i");
+	assert_true(r.now && r.count == 1);
+	r.release = true;
+	ON("key_release", .reply = "[lost]");
+	assert_int_equal(key_operator.reset(&admin, &r, &why), RESULT_OK);
+	assert_sent("key_release(job) a 700 returned 0 i");
+	assert_int_equal(r.count, 0);
+	ON("key_release", .result = RESULT_REFUSED);
+	assert_int_equal(key_operator.reset(&admin, &r, &why), RESULT_REFUSED);
+}
+
+static void
+an_extension_asks_for_at_least_a_millisecond(void **state)
+{
+	struct operator_extension e = {
+		.name = "job", .token = "a", .lease_ms = 5000
+	};
+
+	(void)state;
+	set_up(&lock_redis_py);
+	open_operator();
+	assert_int_equal(key_operator.extend(&admin, &e, &why), RESULT_OK);
+	assert_true(e.ours);
+	e.lease_ms = 0;
+	ON("key_renew", .reply = "[gone]");
+	assert_int_equal(key_operator.extend(&admin, &e, &why), RESULT_OK);
+	assert_false(e.ours);
+	assert_sent("key_renew(job) a 5000 1 ''; key_renew(job) a 1 1 ''");
+	ON("key_renew", .reply = "[endless]");
+	assert_int_equal(key_operator.extend(&admin, &e, &why), RESULT_FAILED);
+	assert_failure(
+	    &why, "64: this lock has no expiry to extend (--ttl none)");
+	ON("key_renew", .result = RESULT_BROKEN);
+	assert_int_equal(key_operator.extend(&admin, &e, &why), RESULT_BROKEN);
+}
+
+static void
+a_search_reports_each_key_once_as_a_lock_or_with_a_reason(void **state)
+{
+	char page[1200];
+
+	(void)state;
+	fresh(&lock_redis_py, 1);
+	open_operator();
+	ON("key_inspect", .reply = "[busy|:5|" HEX "]", .delay_ms = 1500);
+	ON("key_inspect(gone", .reply = "[gone]");
+	ON("key_inspect(set", .reply = "[wrongtype|:-1|set]");
+	ON("key_inspect(count", .reply = "[busy|:-1|42]");
+	ON("key_inspect(own", .reply = "[busy|:5|web1]");
+	ON("SCAN 0", .reply = "[9|[a|gone|set|count|own|x~y]]");
+	snprintf(page, sizeof(page), "[0|[a|own|x~y|%0*d|%0*d|b]]", LIMIT_NAME,
+	    0, LIMIT_NAME + 1, 0);
+	ON("SCAN 9", .reply = page);
+	assert_int_equal(list("*"), RESULT_OK);
+	assert_string_equal(text_string(&visited),
+	    "a data(set,3) data(count,5) token(own,3) name(x,3) 00000000 "
+	    "name(00000000,513) b ");
+
+	ON("SCAN 0", .reply = "[9|[stop|a]]");
+	assert_int_equal(list("*"), RESULT_OK);
+	assert_string_equal(text_string(&visited), "stop ");
+	ON("key_inspect(stop", .result = RESULT_REFUSED);
+	assert_int_equal(list("*"), RESULT_FAILED);
+	assert_string_equal(text_string(&visited), "");
+	assert_int_equal(list(NULL), RESULT_FAILED);
+	assert_failure(&why, "64: with --protocol redis-py any key may be a "
+			     "lock: give names or --match");
+}
+
+static void
+a_search_leaves_brackets_and_backslashes_to_the_caller(void **state)
+{
+	static const struct {
+		const char *match, *scan;
+	} rows[] = {
+		{ .match = NULL, .scan = "SCAN 0 MATCH lock:* COUNT 1000" },
+		{ .match = "a?b", .scan = "SCAN 0 MATCH lock:a?b COUNT 1000" },
+		{ .match = "a[!b]c",
+		    .scan = "SCAN 0 MATCH lock:a* COUNT 1000" },
+		{ .match = "a\\bc", .scan = "SCAN 0 MATCH lock:a* COUNT 1000" },
+	};
+
+	(void)state;
+	fresh(&lock_python_redis_lock, 1);
+	open_operator();
+	ON("SCAN", .reply = "[0|[lock-other|lock:a]]");
+	ON("key_inspect", .reply = "[busy|:5|web1]");
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		assert_int_equal(list(rows[i].match), RESULT_OK);
+		assert_string_equal(fake_last("SCAN")->text, rows[i].scan);
+		assert_string_equal(text_string(&visited), "a ");
+	}
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(numbers_and_json_are_data_and_other_texts_are_tokens),
+		TEST(a_value_is_data_once_it_is_longer_than_any_token),
+		TEST(only_what_a_library_generates_is_its_token),
+		TEST(each_dialect_sends_its_keys_and_its_token),
+		TEST(
+		    replicas_are_asked_for_a_lease_and_only_an_acquisition_yields),
+		TEST(a_reply_that_is_no_success_is_explained),
+		TEST(a_busy_lock_names_its_holder_unless_that_is_data),
+		TEST(
+		    a_key_that_was_set_in_spite_of_a_failure_is_deleted_if_it_is_ours),
+		TEST(keys_in_different_slots_get_the_advice_of_a_tag),
+		TEST(an_importing_node_without_the_key_is_no_proof_of_a_loss),
+		TEST(
+		    a_client_that_gives_up_deletes_only_a_key_that_may_be_its_own),
+		TEST(
+		    a_chosen_token_releases_only_a_lock_that_is_certainly_held),
+		TEST(a_waiter_asks_just_after_the_lease_of_the_holder),
+		TEST(
+		    a_notified_waiter_yields_to_pollers_only_early_in_its_wait),
+		TEST(a_waiter_has_the_key_tracked_and_asks_when_it_changes),
+		TEST(a_waiter_notices_the_end_of_either_connection),
+		TEST(
+		    a_waiter_without_notifications_polls_and_accepts_a_refusal),
+		TEST(a_waiter_of_python_redis_lock_blocks_on_the_signal),
+		TEST(
+		    a_forbidden_blpop_is_replaced_by_polling_and_a_broken_one_is_repeated),
+		TEST(a_holder_checks_a_key_that_was_touched_and_writes_nothing),
+		TEST(
+		    a_holder_reports_a_lost_connection_before_it_makes_another),
+		TEST(a_keeper_tells_the_release_by_its_script_from_a_loss),
+		TEST(
+		    a_keeper_with_a_chosen_token_confirms_its_lock_on_a_new_subscription),
+		TEST(a_new_attempt_forgets_the_release_of_the_last_one),
+		TEST(a_lock_that_may_stay_behind_has_a_warning),
+		TEST(status_shows_a_token_and_data_only_to_whoever_names_it),
+		TEST(
+		    a_reset_names_the_holder_by_its_id_and_a_release_notifies_its_keeper),
+		TEST(an_extension_asks_for_at_least_a_millisecond),
+		TEST(a_search_reports_each_key_once_as_a_lock_or_with_a_reason),
+		TEST(a_search_leaves_brackets_and_backslashes_to_the_caller),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -96,6 +96,76 @@ answers_say_who_it_is_and_what_he_has(void **state)
 }
 
 static void
+a_ping_has_only_the_members_that_are_set(void **state)
+{
+	struct portalocker_ping ping = { .message = "ping", .number = 1 };
+	struct text text = { 0 };
+
+	(void)state;
+	assert_int_equal(portalocker_name_answers(&ping, "ch"), 0);
+	assert_memory_equal(ping.response, "ch-", 3);
+	assert_int_equal(strlen(ping.response), 3 + 32);
+	ping.response[3] = '\0';
+	text_put(&text, "the previous one");
+	portalocker_put_ping(&text, &ping);
+	assert_string_equal(text_string(&text),
+	    "{\"message\":\"ping\",\"response_channel\":\"ch-\",\"number\":1}");
+	text_free(&text);
+	assert_false(portalocker_read_ping(
+	    "{\"response_channel\": \"cx-1\"}", "ch", &ping));
+}
+
+static void
+our_own_answers_come_back_as_they_were(void **state)
+{
+	static const struct portalocker_answer rows[] = {
+		{ .mode = PORTALOCKER_PENDING, .elected = true, .replace_ms = 0 },
+		{ .mode = PORTALOCKER_EXCLUSIVE, .claims = true, .replace_ms = 4 },
+		{ .mode = PORTALOCKER_SHARED, .revoked = true, .replace_ms = -1 },
+		{ .mode = PORTALOCKER_SHARED, .script = true, .replace_ms = -1 },
+	};
+	const struct owner ann = { .user = "ann", .host = "web1", .pid = "42",
+		.command = "backup", .reason = "nightly" };
+	struct text text = { 0 };
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+		struct portalocker_answer a = rows[i], b;
+
+		snprintf(a.id, sizeof(a.id), "m");
+		a.owner = ann;
+		a.held_ms = 1, a.lease_ms = 2, a.ttl_ms = 3;
+		portalocker_put_answer(&text, &a);
+		b = answer(text_string(&text));
+		assert_true(b.known && !b.legacy && !b.guard && b.mode == a.mode);
+		assert_true(b.elected == a.elected && b.claims == a.claims);
+		assert_true(b.revoked == a.revoked && b.script == a.script);
+		assert_true(b.held_ms == 1 && b.lease_ms == 2 && b.ttl_ms == 3);
+		assert_int_equal(b.replace_ms, a.replace_ms);
+		assert_int_equal(strstr(text_string(&text), "replace") != NULL,
+		    a.replace_ms >= 0);
+		assert_string_equal(b.owner.user, "ann");
+		assert_string_equal(b.owner.host, "web1");
+		assert_string_equal(b.owner.pid, "42");
+		assert_string_equal(b.owner.command, "backup");
+		assert_string_equal(b.owner.reason, "nightly");
+	}
+	text_free(&text);
+}
+
+static void
+an_answer_that_is_not_understood_yields_nothing(void **state)
+{
+	struct portalocker_answer a = answer("{\"holder_id\": \"1\", "
+	    "\"elected\": true, \"claims\": true, \"user\": \"ann\"}");
+
+	(void)state;
+	assert_false(a.elected || a.claims || a.known);
+	assert_true(answer("{\"holder_id\": \"1\", \"mode\": \"shared\", "
+	    "\"protocol\": 1} x").legacy);
+}
+
+static void
 escapes_in_an_answer_are_decoded(void **state)
 {
 	struct portalocker_answer a = answer("{\"command\": "
@@ -216,6 +286,39 @@ of_two_with_the_same_token_one_goes_first(void **state)
 }
 
 static void
+the_pid_decides_between_two_with_one_token_on_one_host(void **state)
+{
+	const struct owner us = { .host = "web1", .pid = "5" };
+	const struct portalocker_stand in = { .id = "m", .owner = &us,
+		.inside = true };
+	struct portalocker_answer a = { .id = "m", .mode = PORTALOCKER_PENDING,
+		.elected = true, .owner = { .host = "web1", .pid = "4" } };
+	struct portalocker_round round = { .others = 3 };
+
+	(void)state;
+	for (; a.owner.pid[0] <= '6'; a.owner.pid[0]++) {
+		portalocker_count(&round, &in, &a);
+		assert_int_equal(round.ahead, 1);
+	}
+}
+
+static void
+the_first_holder_that_says_who_it_is_is_named(void **state)
+{
+	const struct owner us = { .host = "" };
+	const struct portalocker_stand out = { .id = "b", .owner = &us };
+	const struct portalocker_answer answers[] = { { .id = "a" },
+		{ .id = "b", .known = true }, { .id = "c", .known = true } };
+	struct portalocker_round round = { .others = 3 };
+
+	(void)state;
+	for (size_t i = 0; i < 3; i++)
+		portalocker_count(&round, &out, &answers[i]);
+	assert_string_equal(round.holder.id, "b");
+	assert_true(round.answers == 3 && round.readers == 3);
+}
+
+static void
 who_wants_it_with_others(void **state)
 {
 	const struct portalocker_stand out = { .id = "5", .shared = true },
@@ -257,11 +360,17 @@ main(void)
 		cmocka_unit_test(our_own_pings_come_back_as_they_were),
 		cmocka_unit_test(what_is_no_ping_is_not_answered),
 		cmocka_unit_test(answers_say_who_it_is_and_what_he_has),
+		cmocka_unit_test(a_ping_has_only_the_members_that_are_set),
+		cmocka_unit_test(our_own_answers_come_back_as_they_were),
+		cmocka_unit_test(an_answer_that_is_not_understood_yields_nothing),
 		cmocka_unit_test(escapes_in_an_answer_are_decoded),
 		cmocka_unit_test(what_is_not_understood_counts_as_somebody_who_has_it),
 		cmocka_unit_test(who_wants_it_alone),
 		cmocka_unit_test(of_those_who_want_it_the_lowest_goes_first),
 		cmocka_unit_test(of_two_with_the_same_token_one_goes_first),
+		cmocka_unit_test(
+		    the_pid_decides_between_two_with_one_token_on_one_host),
+		cmocka_unit_test(the_first_holder_that_says_who_it_is_is_named),
 		cmocka_unit_test(who_wants_it_with_others),
 		cmocka_unit_test(a_holder_does_not_conflict_with_itself),
 	};

@@ -1,0 +1,974 @@
+/* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=backends limit=60 */
+/* portalocker's kind of lock, beside other subscribers of a simulated server.
+ */
+#include "lock/portalocker/portalocker.h"
+
+#include "lock/fixture.h"
+
+#define HEX "0123456789abcdef0123456789abcdef"
+#define LOOK "portalocker_look"
+#define ENTERS "SUBSCRIBE SUBSCRIBE " LOOK
+#define SETTLE_MS 20 /* from the subscription to the look that confirms it */
+
+/* What other subscribers answer.  Our own token is "m". */
+#define SAYS(id, mode, rest)                                                  \
+	"{\"holder_id\":\"" id "\",\"mode\":\"" mode "\",\"protocol\":1" rest \
+	"}"
+#define BOB ",\"user\":\"bob\",\"held\":7,\"lease\":8,\"ttl\":9"
+#define HOLDER SAYS("z", "exclusive", BOB)
+#define READER SAYS("z", "shared", "")
+#define PENDING SAYS("z", "pending", "")
+#define CLAIMS(id) SAYS(id, "exclusive", ",\"elected\":true,\"claims\":true")
+#define MUTE ""
+
+#define PING(channel, rest)                                                   \
+	"{\"message\":\"ping\",\"response_channel\":\"job-" channel "\"" rest \
+	"}"
+#define ORDER(message, id)                                              \
+	"{\"message\":\"" message "\",\"response_channel\":\"job-op\"," \
+	"\"number\":1,\"holder_id\":\"" id "\",\"by\":\" by bob\"}"
+
+extern const struct lock_backend lock_portalocker;
+
+/* In the order in which a lock makes them. */
+enum { REQUESTS, ANSWERS, FIRST_SEAT, SECOND_SEAT = 4 };
+
+static struct {
+	const char *answers[3];
+	int64_t from_ms;  /* before that they are not subscribed */
+	int64_t delay_ms; /* of their answers */
+	bool drops_pings; /* ours do not reach our own subscriptions */
+} peers;
+
+static void
+serve(const struct session_request *q, struct fake_rule *rule)
+{
+	static char count[16];
+	struct portalocker_ping ping;
+	int n = 0;
+
+	if (q->script != &script_portalocker_look || rule->result != RESULT_OK)
+		return;
+	for (; fake.now >= AT(peers.from_ms) && peers.answers[n] != NULL; n++)
+		if (portalocker_read_ping(q->argv[1], q->argv[0], &ping) &&
+		    peers.answers[n][0] != '\0')
+			fake_publish(
+			    ping.response, peers.answers[n], peers.delay_ms);
+	if (q->argv[1][0] != '\0' && !peers.drops_pings)
+		fake_publish(q->argv[0], q->argv[1], 0);
+	snprintf(count, sizeof(count), ":%d", n + fake_subscribers(q->argv[0]));
+	rule->reply = count;
+}
+
+static void
+set_up(const char *peer)
+{
+	fresh(&lock_portalocker, 1);
+	memset(&peers, 0, sizeof(peers));
+	peers.answers[0] = peer;
+	fake.serve = serve;
+	want.token = "m";
+}
+
+static void
+hold(void)
+{
+	open_lock();
+	assert_run(LOCK_TRY, RESULT_OK);
+	(void)fake_commands();
+}
+
+/* ------------------------------------------------------------------ */
+/* Acquiring */
+
+static void
+a_name_is_printable_ascii_without_spaces(void **state)
+{
+	static const char *const unfit[] = { "a b", "a\n", "a\x7f",
+		"\xc3\xa9" };
+
+	(void)state;
+	assert_null(lock_portalocker.unfit("!a/b~"));
+	for (size_t i = 0; i < COUNT(unfit); i++)
+		assert_string_equal(lock_portalocker.unfit(unfit[i]),
+		    "names must be ASCII, without spaces");
+}
+
+static void
+a_free_lock_is_taken_by_subscribing_and_looking_again(void **state)
+{
+	const struct session *seat = &fake.sessions[SECOND_SEAT];
+
+	(void)state;
+	set_up(NULL);
+	ON(LOOK, .delay_ms = 1);
+	open_lock();
+	assert_run(LOCK_TRY, RESULT_OK);
+	assert_sent(LOOK "(job) ''; SUBSCRIBE job; SUBSCRIBE job; " LOOK
+			 "(job) {\"message\":\"ping\",\"response_channel\":"
+			 "\"job-#1\",\"number\":2}");
+	assert_int_equal(lock->lease_end, AT(1 + SETTLE_MS + LEASE_MS));
+	assert_true(out.connected && out.reached && out.subscribed);
+	assert_true(lock->fence == -1 && lock->session == fake.sessions);
+	assert_string_equal(seat->client_name, "netflock/m/job");
+	assert_true(seat->kept && seat->cap == PORTALOCKER_LONGEST);
+	assert_ptr_equal(seat->root, lock->session);
+	assert_ptr_equal(fake.sessions[ANSWERS].root, lock->session);
+	assert_int_equal(lock->want.terms.renew, want.terms.renew);
+	assert_int_equal(next_event(9000), 9000);
+
+	assert_int_equal(lock_start_over(lock, NULL), 0);
+	assert_int_equal(fake_subscribers("job"), 0);
+	assert_run(LOCK_TRY, RESULT_OK);
+	assert_commands(LOOK " " ENTERS);
+
+	set_up(NULL);
+	want.limit = 0;
+	fake.sentinels = true;
+	hold();
+	assert_int_equal(fake_subscribers("job"), 1);
+	assert_int_equal(lock->want.terms.renew, 1000 * DEADLINE_MS);
+}
+
+/* A peer that is "late" subscribes just after we have. */
+static const struct contest {
+	const char *peer;
+	bool late, shared, queues;
+	int64_t timeout_ms, ms;
+	enum result result;
+	int seats; /* that we have in the end */
+} contests[] = {
+	{ .peer = HOLDER, .result = RESULT_BUSY },
+	{ .peer = HOLDER, .queues = true, .result = RESULT_WAITING },
+	{ .peer = HOLDER, .late = true, .ms = 20, .result = RESULT_BUSY },
+	{ .peer = READER, .result = RESULT_BUSY },
+	{ .peer = READER, .shared = true, .ms = 20, .seats = 1 },
+	{ .peer = READER,
+	    .queues = true,
+	    .ms = 20,
+	    .seats = 2,
+	    .result = RESULT_WAITING },
+	{ .peer = READER,
+	    .late = true,
+	    .queues = true,
+	    .ms = 20,
+	    .seats = 2,
+	    .result = RESULT_WAITING },
+	{ .peer = MUTE, .ms = 1060, .result = RESULT_BUSY },
+	{ .peer = MUTE, .timeout_ms = 560, .ms = 460, .result = RESULT_BUSY },
+	{ .peer = MUTE, .timeout_ms = 561, .ms = 580, .result = RESULT_BUSY },
+	{ .peer = MUTE, .queues = true, .ms = 100, .result = RESULT_WAITING },
+	{ .peer = MUTE,
+	    .late = true,
+	    .queues = true,
+	    .ms = 5040,
+	    .result = RESULT_WAITING },
+	{ .peer = PENDING, .ms = 2000, .seats = 2 },
+	{ .peer = PENDING, .shared = true, .result = RESULT_BUSY },
+	{ .peer = CLAIMS("z"), .result = RESULT_BUSY },
+	{ .peer = CLAIMS("a"), .late = true, .ms = 20, .result = RESULT_BUSY },
+	{ .peer = CLAIMS("z"),
+	    .late = true,
+	    .ms = 5000,
+	    .result = RESULT_BUSY },
+};
+
+static void
+another_subscriber_keeps_us_out_until_it_is_known_to_yield(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < COUNT(contests); i++) {
+		const struct contest *c = &contests[i];
+		enum result result;
+
+		set_up(c->peer);
+		peers.from_ms = c->late;
+		want.limit = !c->shared;
+		want.terms.io =
+		    (c->timeout_ms > 0 ? c->timeout_ms : 9000) * DEADLINE_MS;
+		open_lock();
+		result = run(c->queues ? LOCK_QUEUE : LOCK_TRY);
+		if (result != c->result || elapsed_ms() != c->ms ||
+		    fake_subscribers("job") != c->seats ||
+		    out.subscribed != (c->seats > 0) ||
+		    (result == RESULT_OK && fake.sessions[ANSWERS].open))
+			fail_msg("row %zu: result %d after %d ms, %d seats\n",
+			    i, result, (int)elapsed_ms(),
+			    fake_subscribers("job"));
+	}
+}
+
+static void
+answers_get_longer_on_a_slow_network_and_late_ones_do_not_count(void **state)
+{
+	(void)state;
+	set_up(MUTE);
+	ON(LOOK, .delay_ms = 10);
+	open_lock();
+	assert_run(LOCK_QUEUE, RESULT_WAITING);
+	assert_int_equal(elapsed_ms(), 20 + 100 + 2 * 10);
+
+	/* A late answer to one ping must not stand in for one to the next. */
+	set_up(READER);
+	peers.from_ms = 1;
+	peers.delay_ms = 130;
+	want.limit = 0;
+	open_lock();
+	assert_run(LOCK_TRY, RESULT_BUSY);
+
+	/* Nor must one that was sent before we subscribed. */
+	set_up(READER);
+	want.limit = 0;
+	open_lock();
+	assert_run(LOCK_TRY, RESULT_OK);
+	assert_commands(
+	    LOOK " SUBSCRIBE " LOOK " SUBSCRIBE " LOOK " SUBSCRIBE " LOOK);
+
+	set_up(NULL);
+	peers.drops_pings = true;
+	open_lock();
+	assert_run(LOCK_TRY, RESULT_RETRY);
+	assert_int_equal(elapsed_ms(), IO_MS);
+	assert_failure(&out.failure,
+	    "69: the subscription did not receive its test message");
+}
+
+static void
+a_waiter_learns_of_the_holder_and_is_told_when_the_lock_is_free(void **state)
+{
+	(void)state;
+	set_up(HOLDER);
+	open_lock();
+	advance_to(1000);
+	assert_run(LOCK_QUEUE, RESULT_WAITING);
+	assert_commands(LOOK " SUBSCRIBE " LOOK);
+	assert_true(out.holder.known && out.holder.state == SNAPSHOT_HELD);
+	assert_true(out.holder.since_ms == 7 && out.holder.ends_ms == -1);
+	assert_int_equal(out.holder.learned, AT(1000));
+	assert_string_equal(out.holder.name, "job");
+	assert_string_equal(out.holder.owner.user, "bob");
+	assert_run(LOCK_HEAR, RESULT_WAITING);
+	assert_in_range(out.ask_again, AT(1075), AT(1125));
+
+	fake_publish(fake.sessions[ANSWERS].channel, "free", 5);
+	assert_int_equal(next_event(9000), 1005);
+	assert_run(LOCK_HEAR, RESULT_WAITING);
+	assert_int_equal(out.ask_again, 0);
+	assert_run(LOCK_QUEUE, RESULT_WAITING);
+	assert_commands(LOOK);
+	assert_in_range(out.ask_again, AT(1080), AT(1130));
+	peers.answers[1] = "free";
+	assert_run(LOCK_QUEUE, RESULT_WAITING);
+	assert_int_equal(out.ask_again, fake.now);
+
+	lock->want.chain = "z";
+	assert_run(LOCK_QUEUE, RESULT_FAILED);
+	assert_true(out.nested && out.holder.known);
+	peers.answers[0] = SAYS("z", "exclusive", "");
+	assert_run(LOCK_QUEUE, RESULT_WAITING);
+}
+
+/* ------------------------------------------------------------------ */
+/* Answering */
+
+/* The answer of our last subscription to a ping. */
+static struct portalocker_answer
+our_answer(enum lock_operation operation)
+{
+	struct portalocker_answer a;
+
+	fake_publish("job", PING("x", ""), 0);
+	(void)run(operation);
+	portalocker_read_answer(
+	    fake_last("PUBLISH job-x ")->text + strlen("PUBLISH job-x "), &a);
+	return a;
+}
+
+static void
+a_holder_answers_a_ping_on_each_subscription(void **state)
+{
+	struct portalocker_answer a;
+
+	(void)state;
+	set_up(NULL);
+	want.replace_at = AT(-5);
+	hold();
+	fake_publish("job", "no ping", 80);
+	assert_int_equal(next_event(9000), 100);
+	ON("PUBLISH", .result = RESULT_BROKEN, .times = 1);
+	a = our_answer(LOCK_LISTEN);
+	assert_commands("PUBLISH PUBLISH");
+	assert_ptr_equal(fake_last("PUBLISH")->session, lock->session);
+	assert_int_equal(out.failure.status, 0);
+	assert_string_equal(a.id, "m");
+	assert_string_equal(a.owner.user, "ann");
+	assert_true(a.guard && a.mode == PORTALOCKER_EXCLUSIVE);
+	assert_false(a.elected || a.claims || a.revoked || a.script);
+	assert_true(a.held_ms == 80 && a.lease_ms == LEASE_MS - 80);
+	assert_true(a.ttl_ms == 30000 && a.replace_ms == 105);
+
+	set_up(NULL);
+	want.limit = 0;
+	want.handback = true;
+	hold();
+	a = our_answer(LOCK_RENEW);
+	assert_true(!a.guard && a.mode == PORTALOCKER_SHARED);
+	assert_true(a.script && a.replace_ms == -1);
+}
+
+static void
+a_writer_waits_as_pending_and_claims_the_lock_before_it_takes_it(void **state)
+{
+	struct portalocker_answer a;
+
+	(void)state;
+	set_up(READER);
+	open_lock();
+	assert_run(LOCK_QUEUE, RESULT_WAITING);
+	assert_run(LOCK_QUEUE, RESULT_WAITING);
+	fake_publish("job", ORDER("reset", "m"), 0);
+	a = our_answer(LOCK_HEAR);
+	assert_true(a.mode == PORTALOCKER_PENDING && a.elected && !a.claims);
+	assert_true(a.held_ms == SETTLE_MS && a.lease_ms == -1 && !a.revoked);
+	(void)fake_commands();
+	peers.answers[0] = NULL;
+	assert_run(LOCK_QUEUE, RESULT_OK);
+	assert_commands(LOOK " " LOOK);
+
+	/* It claims nothing beside a reader, whoever else is silent. */
+	set_up(READER);
+	open_lock();
+	assert_run(LOCK_QUEUE, RESULT_WAITING);
+	peers.answers[1] = MUTE;
+	fake_publish("job", PING("x", ""), 500);
+	assert_run(LOCK_QUEUE, RESULT_WAITING);
+	assert_non_null(strstr(fake_last("PUBLISH")->text, "\"pending\""));
+
+	/* Another pending writer hears of the claim for two seconds. */
+	set_up(READER);
+	want.terms.io = 9000 * DEADLINE_MS;
+	open_lock();
+	assert_run(LOCK_QUEUE, RESULT_WAITING);
+	advance_to(3000);
+	peers.answers[0] = PENDING;
+	assert_run(LOCK_QUEUE, RESULT_OK);
+	assert_int_equal(elapsed_ms(), 5000);
+}
+
+static void
+a_contender_claims_only_an_exclusive_lock(void **state)
+{
+	const struct lock_call call = { .operation = LOCK_TRY,
+		.deadline = AT(IO_MS) };
+
+	(void)state;
+	for (int limit = 0; limit <= 1; limit++) {
+		struct portalocker_answer a;
+
+		set_up(NULL);
+		want.limit = limit;
+		open_lock();
+		lock->interrupt_fd = INTERRUPT_FD;
+		fake.interrupt_at = AT(5);
+		assert_int_equal(
+		    lock_do(lock, &call, &out), RESULT_INTERRUPTED);
+		lock->interrupt_fd = -1;
+		a = our_answer(LOCK_HEAR);
+		assert_true(a.elected == limit && a.claims == limit);
+		assert_int_equal(a.held_ms, 5);
+		fake.sessions[FIRST_SEAT].ends_at = fake.now;
+		assert_run(LOCK_HEAR, RESULT_RETRY);
+		assert_true(fake_subscribers("job") == 0 && !out.subscribed);
+	}
+}
+
+/* ------------------------------------------------------------------ */
+/* Holding and releasing */
+
+static void
+a_renewal_needs_its_ping_back_and_comes_before_answers(void **state)
+{
+	(void)state;
+	set_up(NULL);
+	hold();
+	advance_to(100);
+	ON(LOOK, .delay_ms = 10);
+	assert_run(LOCK_RENEW, RESULT_OK);
+	assert_int_equal(lock->lease_end, AT(100 + LEASE_MS));
+
+	peers.drops_pings = true;
+	fake_publish("job", PING("x", ""), IO_MS / 2);
+	fake_publish("job", PING("y", ""), IO_MS / 2 + 1);
+	assert_run(LOCK_RENEW, RESULT_RETRY);
+	assert_commands(LOOK " " LOOK " PUBLISH PUBLISH");
+	assert_int_equal(elapsed_ms(), 110 + IO_MS);
+	assert_failure(&out.failure,
+	    "69: the subscription did not receive its test message");
+	assert_int_equal(lock->lease_end, AT(100 + LEASE_MS));
+
+	ON(LOOK, .result = RESULT_BROKEN);
+	assert_run(LOCK_RENEW, RESULT_RETRY);
+	assert_true(!out.connected && out.subscribed);
+	assert_failure(&out.failure, "69: s1 is down");
+	fake.sessions[SECOND_SEAT].ends_at = AT(5000);
+	assert_int_equal(next_event(9000), 5000);
+	for (int i = 0; i < 2; i++) {
+		assert_run(LOCK_RENEW, RESULT_LOST);
+		assert_failure(
+		    &out.failure, "76: the server ended the subscription");
+		assert_true(
+		    out.loss == LOCK_LOSS_GONE && fake_subscribers("job") == 0);
+	}
+}
+
+static void
+a_holder_obeys_orders_that_name_its_token(void **state)
+{
+	static const struct {
+		const char *order, *failure;
+		bool script;
+		enum lock_loss loss;
+	} rows[] = {
+		{ .order = ORDER("reset", "n") },
+		{ .order = ORDER("ping", "m") },
+		{ .order = ORDER("reset", "m"),
+		    .script = true,
+		    .loss = LOCK_LOSS_RESET,
+		    .failure = "76: it was reset by bob" },
+		{ .order = ORDER("release", "m"),
+		    .loss = LOCK_LOSS_RESET,
+		    .failure = "76: it was reset by bob" },
+		{ .order = ORDER("release", "m"),
+		    .script = true,
+		    .loss = LOCK_LOSS_RELEASED,
+		    .failure = "76: it was released" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		bool released = rows[i].loss == LOCK_LOSS_RELEASED;
+
+		set_up(NULL);
+		want.handback = rows[i].script;
+		hold();
+		(void)our_answer(LOCK_LISTEN);
+		fake_publish("job", rows[i].order, 0);
+		assert_run(LOCK_LISTEN,
+		    rows[i].failure != NULL ? RESULT_LOST : RESULT_OK);
+		if (rows[i].failure == NULL)
+			continue;
+		assert_failure(&out.failure, rows[i].failure);
+		assert_int_equal(out.loss, rows[i].loss);
+		assert_int_equal(fake_subscribers("job"), released ? 0 : 2);
+		assert_non_null(strstr(fake_last("PUBLISH")->text,
+		    released ? "job-op free" : "\"revoked\":true"));
+		assert_int_equal(lock_renew(lock, AT(900), true, &out),
+		    released ? RESULT_LOST : RESULT_OK);
+		fake.sessions[FIRST_SEAT].ends_at = fake.now;
+		assert_run(LOCK_RELEASE, RESULT_LOST);
+		assert_int_equal(out.loss, rows[i].loss);
+	}
+}
+
+static void
+a_release_notifies_the_longest_waiter_unless_one_must_poll(void **state)
+{
+	(void)state;
+	for (int python = 0; python < 2; python++) {
+		set_up(NULL);
+		hold();
+		fake_publish("job", PING("a", ",\"number\":2"), 0);
+		fake_publish("job", PING("b", ",\"number\":3"), 0);
+		if (python)
+			fake_publish("job", PING("p", ""), 0);
+		fake_publish("job", PING("c", ",\"number\":3"), 0);
+		fake.hang_up_ms = 30;
+		assert_run(LOCK_RELEASE, RESULT_OK);
+		assert_commands(python ? LOOK : LOOK " PUBLISH");
+		assert_int_equal(elapsed_ms(), SETTLE_MS + 30);
+		assert_true(fake.sessions[FIRST_SEAT].hung_up &&
+			    fake.sessions[SECOND_SEAT].hung_up);
+		if (!python)
+			assert_string_equal(
+			    fake_last("PUBLISH")->text, "PUBLISH job-b free");
+	}
+	set_up(NULL);
+	hold();
+	fake.hang_up_ms = HANGS;
+	fake_publish("job", PING("x", ""), 0);
+	assert_run(LOCK_LEAVE, RESULT_OK);
+	assert_commands("");
+	assert_int_equal(elapsed_ms(), SETTLE_MS + IO_MS);
+	assert_int_equal(fake_subscribers("job"), 0);
+	assert_run(LOCK_RENEW, RESULT_LOST);
+}
+
+static void
+a_process_that_left_the_lock_to_another_keeps_its_subscriptions(void **state)
+{
+	(void)state;
+	set_up(NULL);
+	hold();
+	lock_abandon(lock);
+	assert_true(!lock->session->open && fake_subscribers("job") == 2);
+	(void)our_answer(LOCK_LISTEN);
+	(void)fake_commands();
+	assert_run(LOCK_RELEASE, RESULT_OK);
+	assert_commands("");
+
+	/* With TLS it cannot read them, and sees only their end. */
+	set_up(NULL);
+	fake.urls[0].tls = true;
+	hold();
+	(void)our_answer(LOCK_LISTEN);
+	(void)fake_commands();
+	lock_abandon(lock);
+	fake_publish("job", PING("x", ""), 0);
+	assert_run(LOCK_RENEW, RESULT_OK);
+	assert_commands(LOOK);
+	snprintf(fake.sessions[SECOND_SEAT].channel, 8, "other");
+	assert_run(LOCK_RENEW, RESULT_RETRY);
+	fake.sessions[FIRST_SEAT].ends_at = AT(5000);
+	assert_int_equal(next_event(9000), 5000);
+	assert_run(LOCK_LISTEN, RESULT_LOST);
+}
+
+/* ------------------------------------------------------------------ */
+/* Failovers */
+
+/* The subscriptions stay behind, on the channel "old". */
+static void
+fail_over(int64_t promoted_at)
+{
+	for (int i = 0; i < fake.session_count; i++)
+		if (strcmp(fake.sessions[i].channel, "job") == 0)
+			snprintf(fake.sessions[i].channel, 8, "old");
+	fake.server_id++;
+	fake.promoted_at = promoted_at;
+}
+
+static void
+a_holder_follows_a_new_master_if_it_is_in_time_and_alone(void **state)
+{
+	static const char late[] = "76: the master changed, and the "
+				   "subscription could not follow in time";
+	static const char taken[] = "76: another client holds it now";
+	static const struct {
+		int64_t promoted_at, at_ms, takes_ms;
+		const char *peer, *failure;
+		bool shared;
+	} rows[] = {
+		{ .promoted_at = AT(100), .at_ms = 2099 },
+		{ .promoted_at = AT(100), .at_ms = 2100, .failure = late },
+		{ .promoted_at = AT(4000), .at_ms = SETTLE_MS + 4999 },
+		{ .promoted_at = AT(4000),
+		    .at_ms = SETTLE_MS + 5000,
+		    .failure = late },
+		{ .promoted_at = 0, .at_ms = 100, .failure = late },
+		{ .promoted_at = AT(0),
+		    .at_ms = 100,
+		    .peer = HOLDER,
+		    .failure = taken },
+		{ .promoted_at = AT(0),
+		    .at_ms = 100,
+		    .peer = READER,
+		    .failure = taken },
+		{ .promoted_at = AT(0),
+		    .at_ms = 100,
+		    .peer = READER,
+		    .shared = true },
+		{ .promoted_at = AT(0), .at_ms = 100, .peer = PENDING },
+		{ .promoted_at = AT(0),
+		    .at_ms = 1900,
+		    .peer = MUTE,
+		    .takes_ms = 500 },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		const char *failure = rows[i].failure;
+		int seats = failure != NULL ? 0 : rows[i].shared ? 1 : 2;
+
+		set_up(NULL);
+		want.limit = !rows[i].shared;
+		hold();
+		fail_over(rows[i].promoted_at);
+		peers.answers[0] = rows[i].peer;
+		advance_to(rows[i].at_ms);
+		assert_run(
+		    LOCK_RENEW, failure != NULL ? RESULT_LOST : RESULT_OK);
+		assert_failure(&out.failure, failure != NULL ? failure : "0: ");
+		assert_int_equal(
+		    elapsed_ms(), rows[i].at_ms + rows[i].takes_ms);
+		assert_int_equal(fake_subscribers("job"), seats);
+		assert_int_equal(fake_subscribers("old"), seats);
+		assert_int_equal(fake.sessions[FIRST_SEAT].hung_up, seats == 0);
+		(void)fake_commands();
+		assert_run(LOCK_RELEASE, seats > 0 ? RESULT_OK : RESULT_LOST);
+		assert_commands(seats > 0 ? LOOK : "");
+		assert_int_equal(fake_subscribers("old"), 0);
+	}
+}
+
+static void
+a_holder_follows_one_failover_after_another(void **state)
+{
+	(void)state;
+	set_up(NULL);
+	hold();
+	/* New subscriptions are this process's own, so it can read them. */
+	fake.urls[0].tls = true;
+	lock_abandon(lock);
+	for (int ms = 4000; ms <= 8000; ms += 4000) {
+		advance_to(ms);
+		fail_over(fake.now);
+		peers.answers[0] =
+		    SAYS("m", "exclusive", ",\"host\":\"web1\",\"pid\":42");
+		assert_run(LOCK_RENEW, RESULT_OK);
+		assert_false(fake.sessions[ANSWERS].open);
+		assert_int_equal(fake_subscribers("old"), 2);
+		(void)fake_commands();
+		assert_run(LOCK_RENEW, RESULT_OK);
+		assert_commands(LOOK);
+	}
+	assert_true(our_answer(LOCK_LISTEN).guard);
+	assert_true(fake.sessions[FIRST_SEAT].hung_up);
+	fake.sessions[FIRST_SEAT].ends_at = fake.now;
+	assert_run(LOCK_LISTEN, RESULT_LOST);
+	assert_int_equal(fake_subscribers("old"), 0);
+}
+
+static void
+nobody_takes_a_lock_on_a_new_master_before_its_holder_could_follow(void **state)
+{
+	(void)state;
+	set_up(NULL);
+	fail_over(AT(0));
+	want.terms.io = 2599 * DEADLINE_MS;
+	open_lock();
+	assert_run(LOCK_QUEUE, RESULT_WAITING);
+	assert_run(LOCK_TRY, RESULT_RETRY);
+	assert_failure(&out.failure, "69: the master has just changed, and a "
+				     "holder may still follow");
+	want.terms.io += DEADLINE_MS;
+	assert_run(LOCK_TRY, RESULT_OK);
+	assert_int_equal(elapsed_ms(), 2500 + SETTLE_MS);
+
+	/* The time to find out who holds it begins afterwards. */
+	set_up(MUTE);
+	fail_over(AT(0));
+	peers.from_ms = 1;
+	want.terms.io = 9000 * DEADLINE_MS;
+	open_lock();
+	assert_run(LOCK_TRY, RESULT_BUSY);
+	assert_int_equal(elapsed_ms(), 2500 + 1060);
+
+	/* A pending writer subscribes again. */
+	set_up(READER);
+	open_lock();
+	assert_run(LOCK_QUEUE, RESULT_WAITING);
+	fail_over(fake.now);
+	assert_run(LOCK_QUEUE, RESULT_WAITING);
+	assert_true(
+	    fake_subscribers("job") == 2 && fake_subscribers("old") == 0);
+	peers.answers[0] = NULL;
+	assert_run(LOCK_QUEUE, RESULT_WAITING);
+	assert_int_equal(fake_subscribers("job"), 0);
+}
+
+/* ------------------------------------------------------------------ */
+/* Operators */
+
+#define BOB_SHOWN "user=bob held=7 lease=8 ttl=9 limit=1"
+
+static void
+status_shows_what_each_subscriber_answers(void **state)
+{
+	static const struct {
+		const char *peer, *second, *text;
+		int64_t ms;
+	} rows[] = {
+		{ .text = "free" },
+		{ .peer = HOLDER,
+		    .second = SAYS("z/guard", "exclusive", BOB),
+		    .text = "holder token=z id=netflock/z " BOB_SHOWN " live" },
+		{ .peer = SAYS("z", "exclusive", BOB ",\"claims\":true"),
+		    .text = "holder token=z id=netflock/z " BOB_SHOWN
+			    " granted live" },
+		{ .peer = SAYS("z", "exclusive",
+		      BOB ",\"revoked\":true,\"kind\":\"script\""),
+		    .text = "holder token=z id=netflock/z " BOB_SHOWN
+			    " revoked script live" },
+		{ .peer = READER,
+		    .second = SAYS("w", "pending", BOB),
+		    .text =
+			"holder token=z id=lock-z limit=0 program live "
+			"endless; waiter token=w user=bob waiting=7 limit=1" },
+		{ .peer = "17.5",
+		    .text = "holder token=unknown id=lock command=portalocker "
+			    "before 4.0 limit=1 program live endless" },
+		{ .peer = PENDING,
+		    .second = MUTE,
+		    .ms = 1200, /* three tries */
+		    .text = "holder token=unknown id=mute command=1 without an "
+			    "answer limit=1 program live endless; waiter "
+			    "token=z limit=1; incomplete" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		set_up(rows[i].peer);
+		peers.answers[1] = rows[i].second;
+		open_operator();
+		assert_string_equal(inspect(), rows[i].text);
+		assert_int_equal(elapsed_ms(), rows[i].ms);
+	}
+	assert_string_equal(fake_number_tokens(fake_last(LOOK)->text),
+	    LOOK "(job) " PING("#1", ",\"number\":1"));
+}
+
+static void
+status_reports_a_failure_as_such(void **state)
+{
+	(void)state;
+	set_up(MUTE);
+	open_operator();
+	admin.token = "z";
+	assert_string_equal(inspect(), "incomplete");
+	admin.deadline = deadline_after_ms(IO_MS);
+	ON(LOOK, .delay_ms = HANGS, .times = 1);
+	assert_string_equal(inspect(), "69: s1 is slow");
+	admin.deadline = deadline_after_ms(IO_MS);
+	ON("SUBSCRIBE", .result = RESULT_REFUSED, .times = 1);
+	assert_string_equal(inspect(), "69: s1 is down");
+	fake.interrupt_at = deadline_after_ms(5);
+	assert_string_equal(inspect(), "interrupted");
+	ON("SUBSCRIBE", .delay_ms = HANGS);
+	assert_string_equal(inspect(), "interrupted");
+}
+
+static void
+the_age_of_a_replace_becomes_an_instant_of_our_clock(void **state)
+{
+	static const struct {
+		const char *peer;
+		int64_t replace_at;
+	} rows[] = {
+		{ .peer = HOLDER, .replace_at = 0 },
+		{ .peer = SAYS("z", "shared", ",\"replace\":0"),
+		    .replace_at = AT(0) },
+		{ .peer = SAYS("z", "shared", ",\"replace\":30"),
+		    .replace_at = AT(-30) },
+		{ .peer = SAYS("z", "shared", ",\"replace\":1000000"),
+		    .replace_at = 1 },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		struct snapshot in;
+
+		set_up(rows[i].peer);
+		open_operator();
+		assert_int_equal(
+		    operator_inspect(&admin, "job", 0, &in, &why), RESULT_OK);
+		assert_int_equal(in.holders[0].replace_at, rows[i].replace_at);
+		snapshot_free(&in);
+	}
+}
+
+static const char clients[] = "id=1 addr=a\n"
+			      "id=2 name=netflock/z/job db=0\n"
+			      "id=13 name=job-lock\n"
+			      "id=4 name=job-lock-" HEX " db=0\n"
+			      "id=5 name=netflock/z/a/b db=0\n"
+			      "id=6 name=c-lock-d-lock db=0\n"
+			      "id=7 name= db=0\n"
+			      "id=8 name=netflock/z db=0\n"
+			      "id=9 name=e-locks db=0\n"
+			      "id=10 name=f-lock-" HEX "0 db=0\n"
+			      "id=11 name=g-lock-" HEX "g db=0\n"
+			      "id=12 name=h-lock-abc db=0\n"
+			      "id=14 name=i-lock." HEX " db=0\n"
+			      "id=15 name=-lock db=0\n"
+			      "id=16 name=netflock/z/job";
+
+static void
+a_search_finds_locks_by_the_names_of_their_connections(void **state)
+{
+	static const char *const present[] = { HOLDER, PENDING };
+
+	(void)state;
+	for (size_t i = 0; i <= COUNT(present); i++) {
+		set_up(i < COUNT(present) ? present[i] : NULL);
+		peers.delay_ms = 300;
+		ON(LOOK, .delay_ms = 1500);
+		ON("CLIENT LIST", .reply = clients);
+		open_operator();
+		assert_int_equal(list(NULL), RESULT_OK);
+		assert_string_equal(text_string(&visited),
+		    i < COUNT(present) ? "job a/b c-lock-d " : "");
+		assert_int_equal(fake_last(LOOK)->request.deadline,
+		    fake_last(LOOK)->at + IO_MS * DEADLINE_MS);
+	}
+	peers.answers[0] = HOLDER;
+	ON("CLIENT LIST",
+	    .reply = "id=1 name=stop-lock\nid=2 name=a-lock\nid=3");
+	assert_int_equal(list(NULL), RESULT_OK);
+	assert_string_equal(text_string(&visited), "stop ");
+	ON(LOOK "(stop", .result = RESULT_REFUSED);
+	assert_int_equal(list(NULL), RESULT_FAILED);
+	assert_string_equal(text_string(&visited), "");
+}
+
+static void
+the_longest_name_and_token_fit_into_the_name_of_a_connection(void **state)
+{
+	static char name[LIMIT_NAME + 1], token[TOKEN_MAX + 1];
+	char line[1100], id[200];
+	struct operator_removal r = { .name = name, .id = id, .now = true };
+
+	(void)state;
+	set_up(NULL);
+	want.name = memset(name, 'n', LIMIT_NAME);
+	want.token = memset(token, 't', TOKEN_MAX);
+	open_lock();
+	assert_run(LOCK_TRY, RESULT_OK);
+	snprintf(id, sizeof(id), "netflock/%s", token);
+	snprintf(line, sizeof(line), "id=1 name=%s",
+	    fake.sessions[FIRST_SEAT].client_name);
+	ON("CLIENT LIST", .reply = line);
+	ON("CLIENT KILL", .reply = ":1");
+	open_operator();
+	assert_int_equal(operator_reset(&admin, &r, &why), RESULT_OK);
+}
+
+#define KILL(id) "; CLIENT KILL ID " #id
+
+static void
+a_reset_ends_only_the_connections_of_its_holder(void **state)
+{
+	static const struct {
+		const char *id, *sent;
+		bool now;
+		int count;
+	} rows[] = {
+		{ .id = "netflock/z",
+		    .now = true,
+		    .count = 2,
+		    .sent = "CLIENT LIST" KILL(2) KILL(16) },
+		{ .id = "lock", .count = 1, .sent = "CLIENT LIST" KILL(13) },
+		{ .id = "lock-" HEX,
+		    .count = 1,
+		    .sent = "CLIENT LIST" KILL(4) },
+		{ .id = "mute",
+		    .count = 2,
+		    .sent = "CLIENT LIST" KILL(13) KILL(4) },
+		{ .id = "mute",
+		    .now = true,
+		    .count = 4,
+		    .sent = "CLIENT LIST" KILL(2) KILL(13) KILL(4) KILL(16) },
+		{ .id = "lock-other", .sent = "CLIENT LIST" },
+	};
+	struct operator_removal r;
+
+	(void)state;
+	set_up(NULL);
+	ON("CLIENT LIST", .reply = clients);
+	ON("CLIENT KILL", .reply = ":1");
+	open_operator();
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		r = (struct operator_removal){
+			.name = "job", .id = rows[i].id, .now = rows[i].now
+		};
+		assert_int_equal(operator_reset(&admin, &r, &why),
+		    rows[i].count > 0 ? RESULT_OK : RESULT_BUSY);
+		assert_sent(rows[i].sent);
+		assert_true(r.now && r.count == rows[i].count);
+	}
+	assert_failure(&why,
+	    "75: no connection has the name of this lock's holder: end its "
+	    "program (redis-py 6 and later connects again without a name)");
+	r.id = "mute";
+	ON("CLIENT KILL", .result = RESULT_REFUSED, .times = 1);
+	assert_int_equal(operator_reset(&admin, &r, &why), RESULT_FAILED);
+}
+
+static void
+a_netflock_is_told_of_a_reset_and_its_release_is_awaited(void **state)
+{
+	static const struct {
+		const char *peer, *by, *why, *ping;
+		bool release;
+		int64_t ms;
+	} rows[] = {
+		{ .ping = "\"number\":1,\"holder_id\":\"z\"}" },
+		{ .peer = HOLDER, .by = "bob", .ping = "\"by\":\" by bob\"}" },
+		{ .peer = HOLDER,
+		    .by = "bob",
+		    .why = "stuck",
+		    .ping = "\"by\":\" by bob (stuck)\"}" },
+		{ .release = true, .ping = "\"number\":2147483647," },
+		{ .peer = "free", .release = true, .ms = 30, .ping = "" },
+		{ .peer = HOLDER, .release = true, .ms = 400, .ping = "" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		struct operator_removal r = { .name = "job",
+			.id = "netflock/z",
+			.release = rows[i].release,
+			.by = rows[i].by,
+			.why = rows[i].why };
+
+		set_up(rows[i].peer);
+		peers.delay_ms = 30;
+		open_operator();
+		assert_int_equal(operator_reset(&admin, &r, &why), RESULT_OK);
+		assert_commands("SUBSCRIBE " LOOK);
+		assert_non_null(strstr(fake_last(LOOK)->text, rows[i].ping));
+		assert_non_null(strstr(fake_last(LOOK)->text,
+		    r.release ? "\"release\"" : "\"reset\""));
+		assert_true(!r.now && r.count == (rows[i].peer != NULL));
+		assert_int_equal(elapsed_ms(), rows[i].ms);
+	}
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(a_name_is_printable_ascii_without_spaces),
+		TEST(a_free_lock_is_taken_by_subscribing_and_looking_again),
+		TEST(
+		    another_subscriber_keeps_us_out_until_it_is_known_to_yield),
+		TEST(
+		    answers_get_longer_on_a_slow_network_and_late_ones_do_not_count),
+		TEST(
+		    a_waiter_learns_of_the_holder_and_is_told_when_the_lock_is_free),
+		TEST(a_holder_answers_a_ping_on_each_subscription),
+		TEST(
+		    a_writer_waits_as_pending_and_claims_the_lock_before_it_takes_it),
+		TEST(a_contender_claims_only_an_exclusive_lock),
+		TEST(a_renewal_needs_its_ping_back_and_comes_before_answers),
+		TEST(a_holder_obeys_orders_that_name_its_token),
+		TEST(
+		    a_release_notifies_the_longest_waiter_unless_one_must_poll),
+		TEST(
+		    a_process_that_left_the_lock_to_another_keeps_its_subscriptions),
+		TEST(a_holder_follows_a_new_master_if_it_is_in_time_and_alone),
+		TEST(a_holder_follows_one_failover_after_another),
+		TEST(
+		    nobody_takes_a_lock_on_a_new_master_before_its_holder_could_follow),
+		TEST(status_shows_what_each_subscriber_answers),
+		TEST(status_reports_a_failure_as_such),
+		TEST(the_age_of_a_replace_becomes_an_instant_of_our_clock),
+		TEST(a_search_finds_locks_by_the_names_of_their_connections),
+		TEST(
+		    the_longest_name_and_token_fit_into_the_name_of_a_connection),
+		TEST(a_reset_ends_only_the_connections_of_its_holder),
+		TEST(a_netflock_is_told_of_a_reset_and_its_release_is_awaited),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

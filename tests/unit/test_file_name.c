@@ -10,6 +10,8 @@
 
 #include <cmocka.h>
 
+#include "base/limits.h"
+
 /* NAME has that FILE, which is of no other lock. */
 static void
 both_ways(const char *name, const char *file)
@@ -76,8 +78,23 @@ an_encoded_name_has_its_literal_file_too_if_there_can_be_one(void **state)
 	last_file_is(".app.lock", 2, "/d/.app.lock");
 	last_file_is("50%", 2, "/d/50%");
 	last_file_is("...", 2, "/d/...");
+	last_file_is(".", 1, "/d/%2E");
 	last_file_is("..", 1, "/d/%2E.");
 	last_file_is(".a/b", 1, "/d/%2Ea%2Fb");
+}
+
+static void
+the_longest_names_are_not_cut(void **state)
+{
+	char name[LIMIT_NAME + 1] = "", file[NAME_MAX + 1] = "";
+	struct file_names names;
+
+	(void)state;
+	memset(file, 'x', NAME_MAX);
+	both_ways(file, file);
+	memset(name, '/', LIMIT_NAME);
+	file_name_all(&names, "/d", name);
+	assert_int_equal(strlen(names.paths[0]), 3 + 3 * LIMIT_NAME);
 }
 
 int
@@ -89,6 +106,7 @@ main(void)
 		cmocka_unit_test(other_files_stand_for_their_own_name),
 		cmocka_unit_test(
 		    an_encoded_name_has_its_literal_file_too_if_there_can_be_one),
+		cmocka_unit_test(the_longest_names_are_not_cut),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -121,6 +121,50 @@ assert_lock() {
 	assert_output "wrapper"$'\n'"$(realpath "$THEIRS/flock")"
 }
 
+# other_flock FILE SCRIPT
+other_flock() {
+	printf '%s\n' '#!/bin/sh' "$2" >"$1"
+	chmod +x "$1"
+}
+
+@test "the other flock is the first in PATH that is not netflock's, also under the name that dpkg-divert gives it" {
+	mkdir empty wrapper a b
+	install /dev/null empty/flock
+	other_flock wrapper/flock 'echo "$NETFLOCK_URL"'
+	other_flock a/flock.distrib 'echo "a, diverted"'
+	other_flock b/flock 'echo "b $NETFLOCK_WRAPPED $FIRST $LAST"; [ -e /proc/$$/fd/0 ] || echo closed'
+	other_flock b/flock.distrib 'echo "b, diverted"'
+	assert_equal "$(env PATH="$PWD/empty:$PWD/wrapper:$PWD/a:$PWD/b" "$OURS/flock" f true)" 'a, diverted'
+	assert_equal "$(env -i FIRST=1 PATH="$PWD/b" NETFLOCK_CONFIG=conf NETFLOCK_URL="$NETFLOCK_URL" LAST=2 "$OURS/flock" f true <&-)" \
+		$'b 1 1 2\nclosed'
+	assert_equal "$(env -u PATH "$OURS/flock" f /bin/sh -c '/bin/readlink /proc/$PPID/exe')" "$(realpath "$THEIRS/flock")"
+	looping_script "$PWD/a/flock"
+	run --separate-stderr env PATH="$PWD/a" "$OURS/flock" g /bin/echo ran
+	assert_equal "$status $output" "69 "
+	BEGINS='flock: ' assert_said_only flock-no-exec command="$PWD/a/flock" why~'.*ymbolic link.*'
+	[ ! -e g ]
+}
+
+@test "the link answers --help and --version itself, and fails if it cannot print them" {
+	local line
+	try_flock --version
+	assert_equal "$status $output" "0 flock from $(netflock --version)"
+	try_flock --help
+	assert_status 0
+	assert_stderr ''
+	for line in 'Usage: flock .* FILE.DIRECTORY COMMAND' "   or: flock .* -c 'SHELL COMMAND'" '   or: flock .*\.\.\. FD' \
+		'   or: flock .* --fd FD COMMAND' 'Lock a file on this host' 'Redis or Valkey server' 'Paths outside flock-paths' \
+		'  -s, --shared ' '  -x, -e, --exclusive .*\(the default\)' '  -u, --unlock ' '  -n, --nb, --nonblock ' \
+		'  -w, --wait, --timeout SECS ' '  -E, --conflict-exit-code N .*\(default: 1\)' '  -o, --close ' '  -F, --no-fork ' \
+		'  -c, --command STRING ' '      --verbose ' '  -h, --help ' '  -V, --version ' \
+		'The server is the first of: .NETFLOCK_URL, .REDIS_URL, url in netflock.conf,' 'redis://127.0.0.1:6379'; do
+		assert_output_line "$line.*"
+	done
+	run sh -c '"$0" --help >/dev/full' "$OURS/flock"
+	assert_status "$(netflock --help 2>/dev/null >/dev/full; echo $?)"
+	[ "$status" != 0 ]
+}
+
 @test "without another flock, the link locks a local path itself" {
 	needs_namespaces
 	cp "$(realpath "$THEIRS/flock")" real
@@ -137,6 +181,8 @@ assert_lock() {
 		flock --fcntl f true; echo "--fcntl: $?"' 3>&- 4>&-
 	assert_equal "$(xargs <<<"$output")" "command: 1 shared: 0 status: 7 descriptor: 1 -n: 3 -w: 1 unlocked: 0 no file: 66 --fcntl: 64"
 	assert_stderr_lines 2
+	BEGINS='flock: ' assert_said flock-no-open file=missing/f 'why=No such file or directory'
+	BEGINS='flock: ' assert_said flock-needs-other option=--fcntl
 }
 
 @test "a pattern that can match no absolute path is an error of the file, and the setting is no option" {

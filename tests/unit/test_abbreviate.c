@@ -6,6 +6,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <string.h>
 
 #include <cmocka.h>
@@ -84,6 +85,92 @@ names_with_several_differences_fit_and_differ(void **state)
 	}
 }
 
+static void
+check_end(const char *whole, size_t width, const char *want)
+{
+	struct text text = { 0 };
+
+	text_put(&text, whole);
+	abbreviate_end(&text, width);
+	assert_string_equal(text_string(&text), want);
+	text_free(&text);
+}
+
+static void
+the_end_is_cut_only_if_the_text_is_too_wide(void **state)
+{
+	(void)state;
+	check_end("abcdef", 6, "abcdef");
+	check_end("abcdef", 5, "abcd" ELLIPSIS);
+	check_end("abcdef", 1, ELLIPSIS);
+	check_end("", 1, "");
+	check_end(SUN ROOT, 4, SUN ROOT);
+	check_end(SUN ROOT SUN, 5, SUN ROOT ELLIPSIS);
+	check_end(SUN ROOT SUN, 4, SUN ELLIPSIS);
+}
+
+static void
+check_twins(const char *whole, size_t width, const char *want)
+{
+	char both[64];
+
+	snprintf(both, sizeof(both), "%s %s", want, want);
+	check_pair(whole, whole, width, both);
+}
+
+static void
+head_and_tail_share_the_width(void **state)
+{
+	(void)state;
+	check_twins("stuvwxyz", 8, "stuvwxyz");
+	check_twins("stuvwxyz", 7, "stu" ELLIPSIS "xyz");
+	check_twins("stuvwxyz", 6, "st" ELLIPSIS "xyz");
+	check_twins("stuvwxyz", 2, ELLIPSIS "z");
+	check_twins("stuvwxyz", 1, ELLIPSIS);
+	check_twins(SUN ROOT SUN ROOT, 6, SUN ELLIPSIS ROOT);
+	check_twins(SUN ROOT SUN ROOT, 7, SUN ELLIPSIS SUN ROOT);
+}
+
+static void
+a_difference_needs_four_columns(void **state)
+{
+	(void)state;
+	check_pair("zzzXzzz", "zzzYzzz", 3, "z" ELLIPSIS "z z" ELLIPSIS "z");
+	check_pair("zzzXzzz", "zzzYzzz", 4,
+	    ELLIPSIS "X" ELLIPSIS "z " ELLIPSIS "Y" ELLIPSIS "z");
+}
+
+static void
+a_difference_inside_a_character_keeps_all_of_it(void **state)
+{
+	(void)state;
+	check_pair("zzzzzz" SUN "zzzzzz", "zzzzzz" ROOT "zzzzzz", 6,
+	    "z" ELLIPSIS SUN ELLIPSIS "z z" ELLIPSIS ROOT ELLIPSIS "z");
+}
+
+static void
+six_distant_differences_are_kept(void **state)
+{
+	struct text names[64] = { 0 };
+	struct text *texts[64];
+
+	(void)state;
+	for (int i = 0; i < 64; i++) {
+		texts[i] = &names[i];
+		for (int place = 0; place < 6; place++)
+			text_format(texts[i], "%40d", i >> place & 1);
+		text_pad(texts[i], 40);
+	}
+	assert_int_equal(abbreviate_middles(texts, 64, 19), 0);
+	for (int i = 0; i < 64; i++) {
+		assert_true(utf8_columns(names[i].data, names[i].len) <= 19);
+		for (int j = 0; j < i; j++)
+			assert_string_not_equal(names[i].data, names[j].data);
+	}
+	for (int i = 0; i < 64; i++)
+		text_free(&names[i]);
+}
+
 int
 main(void)
 {
@@ -91,6 +178,12 @@ main(void)
 		cmocka_unit_test(the_middle_is_cut_if_the_ends_differ),
 		cmocka_unit_test(a_difference_in_the_middle_is_kept),
 		cmocka_unit_test(names_with_several_differences_fit_and_differ),
+		cmocka_unit_test(the_end_is_cut_only_if_the_text_is_too_wide),
+		cmocka_unit_test(head_and_tail_share_the_width),
+		cmocka_unit_test(a_difference_needs_four_columns),
+		cmocka_unit_test(
+		    a_difference_inside_a_character_keeps_all_of_it),
+		cmocka_unit_test(six_distant_differences_are_kept),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

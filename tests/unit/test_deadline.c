@@ -2,12 +2,18 @@
 /* suite: tier=quick area=supervisor,protocol sanitized limit=60 */
 #include "base/deadline.h"
 
+#include <poll.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdlib.h>
+#include <sys/timerfd.h>
+#include <time.h>
+#include <unistd.h>
 
 #include <cmocka.h>
+
+#include "base/backoff.h"
 
 #define MS DEADLINE_MS
 
@@ -297,6 +303,287 @@ for_random_terms_the_order_of_instants_holds(void **state)
 	}
 }
 
+static void
+short_and_long_leases_have_their_own_defaults(void **state)
+{
+	struct deadline_terms t = terms_of(3000);
+
+	(void)state;
+	assert_int_equal(t.ttl, 3000 * MS);
+	assert_int_equal(t.kill_after, 500 * MS);
+	assert_int_equal(t.io, 300 * MS);
+	assert_int_equal(t.slack, 50 * MS);
+	assert_int_equal(t.drift, 32 * MS);
+	assert_int_equal(terms_of(12000).renew, 3000 * MS);
+	t = terms_of(600000);
+	assert_int_equal(t.kill_after, 5000 * MS);
+	assert_int_equal(t.io, 2000 * MS);
+	assert_int_equal(t.slack, 6000 * MS);
+}
+
+static bool
+fits(int64_t ttl_ms, int64_t kill_after_ms, int64_t io_ms)
+{
+	struct deadline_terms t;
+
+	deadline_terms(&t, ttl_ms, kill_after_ms, io_ms);
+	return deadline_terms_fit(&t);
+}
+
+static void
+given_times_are_kept_and_must_fit_the_lease(void **state)
+{
+	/* The lease without drift, renewal and twice the slack. */
+	const int64_t room = 30000 - 302 - 3000 - 2 * 300;
+	struct deadline_terms t;
+
+	(void)state;
+	deadline_terms(&t, 30000, 0, 7);
+	assert_int_equal(t.kill_after, 0);
+	assert_int_equal(t.io, 7 * MS);
+	assert_true(fits(30000, room - 2001, 2000));
+	assert_false(fits(30000, room - 2000, 2000));
+	assert_true(fits(30000, 0, room - 1));
+	assert_false(fits(30000, 0, room));
+	assert_true(fits(30000, 0, 1));
+	assert_false(fits(30000, 0, 0));
+}
+
+static void
+a_lease_grows_only_if_the_outage_is_longer_than_it_survives(void **state)
+{
+	struct deadline_terms t = terms_of(30000);
+
+	(void)state;
+	assert_false(deadline_terms_cover(&t, 21398));
+	assert_true(deadline_terms_cover(&t, 21399));
+	assert_int_equal(t.ttl, 31000 * MS);
+	assert_int_equal(t.slack, 310 * MS);
+	t = terms_of(300000);
+	assert_false(deadline_terms_cover(&t, 400000));
+}
+
+static void
+a_renewal_is_due_one_interval_after_the_request_was_sent(void **state)
+{
+	struct deadline_terms t = terms_of(30000);
+	struct deadline_cell c;
+
+	(void)state;
+	deadline_cell_init(&c, &t, deadline_lease(&t, 500 * MS));
+	assert_int_equal(deadline_cell_renew_at(&c), 3500 * MS);
+}
+
+static void
+only_renewals_that_move_the_deadline_are_counted(void **state)
+{
+	struct deadline_terms t = terms_of(30000);
+	struct deadline_cell c = { .advisory = true, .extended = 9 };
+
+	(void)state;
+	deadline_cell_init(&c, &t, 30000 * MS);
+	assert_false(c.advisory);
+	assert_true(deadline_cell_extend(&c, 30000 * MS, 0));
+	assert_int_equal(c.extended, 0);
+	assert_true(deadline_cell_extend(&c, 30000 * MS + 1, 0));
+	assert_int_equal(c.extended, 1);
+	deadline_cell_move(&c, 50000 * MS);
+	deadline_cell_move(&c, 40000 * MS);
+	assert_int_equal(deadline_cell_end(&c), 50000 * MS);
+}
+
+static void
+an_advisory_lease_ends_but_its_command_is_not_stopped(void **state)
+{
+	const int64_t century = INT64_C(36500) * 24 * 3600 * 1000 * MS;
+	struct deadline_terms t = terms_of(30000);
+	struct deadline_cell c;
+
+	(void)state;
+	deadline_cell_init(&c, &t, 30000 * MS);
+	assert_int_equal(deadline_cell_dead_at(&c), 30000 * MS);
+	c.advisory = true;
+	assert_int_equal(deadline_cell_end(&c), 30000 * MS);
+	assert_true(deadline_cell_dead_at(&c) > century);
+	assert_true(deadline_cell_term_at(&c) > century);
+	assert_true(deadline_cell_kill_at(&c) > century);
+}
+
+static void
+the_median_of_three_rehearsals_decides_when_to_stop(void **state)
+{
+	static const struct {
+		int64_t ms, median_ms;
+	} steps[] = {
+		{ .ms = 10, .median_ms = 0 },
+		{ .ms = 30, .median_ms = 10 },
+		{ .ms = 20, .median_ms = 20 },
+		{ .ms = 5, .median_ms = 20 },
+		{ .ms = 1, .median_ms = 5 },
+		{ .ms = 40, .median_ms = 5 },
+	};
+	struct deadline_terms t = terms_of(30000);
+	struct deadline_cell late, slow;
+
+	(void)state;
+	rehearsed(&late, &t, 0, 0);
+	rehearsed(&slow, &t, 0, 0);
+	for (size_t i = 0; i < sizeof(steps) / sizeof(*steps); i++) {
+		const struct deadline_cost none = { 0 };
+		const struct deadline_cost walk = { .elapsed =
+							steps[i].ms * MS };
+
+		deadline_cell_rehearsed(&late, steps[i].ms * MS, none);
+		deadline_cell_rehearsed(&slow, 0, walk);
+		assert_int_equal(deadline_cell_kill_at(&late),
+		    (99700 - 4 * steps[i].median_ms) * MS);
+		assert_int_equal(deadline_cell_kill_at(&slow),
+		    (99700 - 16 * steps[i].median_ms) * MS);
+	}
+}
+
+/* What a lease of 30 s has left for stopping after a renewal has failed. */
+#define SPARE_MS 24098
+
+static void
+the_latest_of_three_wake_ups_is_reserved_for_the_renewal(void **state)
+{
+	const struct deadline_cost huge = { .elapsed = 10000 * MS };
+	struct deadline_terms t = terms_of(30000);
+	struct deadline_cell c;
+
+	(void)state;
+	rehearsed(&c, &t, 0, huge.elapsed);
+	for (int i = 0; i < 4; i++) {
+		int64_t reserved_ms = i < 3 ? 4 * 100 : 0;
+
+		deadline_cell_rehearsed(&c, i == 0 ? 100 * MS : 0, huge);
+		assert_int_equal(deadline_cell_term_at(&c),
+		    (99700 - SPARE_MS + reserved_ms) * MS);
+	}
+}
+
+static void
+a_longer_ttl_is_named_as_soon_as_stopping_does_not_fit(void **state)
+{
+	struct deadline_terms t = terms_of(30000);
+	struct deadline_cell c;
+
+	(void)state;
+	rehearsed(&c, &t, 0, SPARE_MS * MS / 16);
+	assert_int_equal(deadline_cell_needs_ttl_ms(&c), 0);
+	rehearsed(&c, &t, 0, SPARE_MS * MS / 16 + 1);
+	assert_int_equal(deadline_cell_needs_ttl_ms(&c),
+	    deadline_smallest_ttl_ms(SPARE_MS + 1, -1));
+	deadline_terms(&t, 30000, -1, 9000);
+	rehearsed(&c, &t, 10 * MS, 2000 * MS);
+	assert_int_equal(deadline_cell_needs_ttl_ms(&c),
+	    deadline_smallest_ttl_ms(16 * 2000 + 8 * 10 + 1, 9000));
+}
+
+static int64_t
+clock_ns(clockid_t clock)
+{
+	struct timespec now;
+
+	assert_int_equal(clock_gettime(clock, &now), 0);
+	return (int64_t)now.tv_sec * 1000 * MS + now.tv_nsec;
+}
+
+static void
+instants_are_nanoseconds_since_the_boot(void **state)
+{
+	int64_t before = clock_ns(CLOCK_BOOTTIME), now = deadline_now();
+	int64_t at_once = deadline_after_ms(0),
+		later = deadline_after_ms(60000);
+	int64_t after = clock_ns(CLOCK_BOOTTIME);
+
+	(void)state;
+	assert_true(before <= now && now <= at_once && at_once <= after);
+	assert_true(
+	    before <= later - 60000 * MS && later - 60000 * MS <= after);
+	assert_int_equal(deadline_poll_ms(1, 0), 1);
+	assert_int_equal(deadline_poll_ms(0, 5 * MS), 0);
+	assert_int_equal(deadline_poll_ms(9 * MS, 2 * MS), 7);
+}
+
+static void
+the_wall_clock_is_in_microseconds(void **state)
+{
+	bool is_between = false;
+
+	(void)state;
+	/* The clock may be set during an attempt. */
+	for (int attempt = 0; attempt < 3 && !is_between; attempt++) {
+		int64_t before = clock_ns(CLOCK_REALTIME) / 1000;
+		int64_t now = deadline_wall_us();
+
+		is_between =
+		    before <= now && now <= clock_ns(CLOCK_REALTIME) / 1000;
+	}
+	assert_true(is_between);
+}
+
+static void
+an_interrupt_comes_before_a_descriptor_that_is_ready(void **state)
+{
+	int idle[2], ready[2];
+	struct pollfd fds[2];
+	int64_t until = deadline_after_ms(5);
+
+	(void)state;
+	assert_int_equal(pipe(idle), 0);
+	assert_int_equal(pipe(ready), 0);
+	assert_int_equal(write(ready[1], "x", 1), 1);
+	fds[0] = (struct pollfd){ .fd = idle[0], .events = POLLIN };
+	assert_int_equal(deadline_poll(fds, 1, idle[0], until), 0);
+	assert_true(deadline_now() >= until - MS);
+	assert_int_equal(deadline_poll(fds, 1, ready[0], 0), -1);
+	fds[0].fd = ready[0];
+	assert_int_equal(deadline_poll(fds, 1, idle[0], 0), 1);
+	assert_int_equal(deadline_poll(fds, 1, -1, DEADLINE_NEVER), 1);
+	assert_int_equal(deadline_poll(fds, 1, ready[0], 0), -1);
+	for (int i = 0; i < 2; i++) {
+		close(idle[i]);
+		close(ready[i]);
+	}
+}
+
+static void
+a_timer_fires_at_its_instant_at_once_or_never(void **state)
+{
+	struct pollfd timer = { .fd = timerfd_create(CLOCK_BOOTTIME, 0),
+		.events = POLLIN };
+	const int64_t instants[] = { deadline_after_ms(20), 0, -1 };
+	struct itimerspec left;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(instants) / sizeof(*instants); i++) {
+		deadline_arm(timer.fd, instants[i]);
+		assert_int_equal(poll(&timer, 1, 30000), 1);
+		assert_true(deadline_now() >= instants[i]);
+		deadline_arm(timer.fd, DEADLINE_NEVER);
+		assert_int_equal(poll(&timer, 1, 0), 0);
+	}
+	assert_int_equal(timerfd_gettime(timer.fd, &left), 0);
+	assert_int_equal(left.it_value.tv_sec, 0);
+	close(timer.fd);
+}
+
+static void
+retries_double_their_delay_up_to_a_limit_until_a_success(void **state)
+{
+	static const int64_t delays[] = { 3, 6, 12, 20, 20 };
+	struct backoff backoff = backoff_start(3, 20);
+
+	(void)state;
+	for (int round = 0; round < 2; round++) {
+		for (size_t i = 0; i < sizeof(delays) / sizeof(*delays); i++)
+			assert_int_equal(backoff_next(&backoff), delays[i]);
+		backoff_reset(&backoff);
+	}
+}
+
 int
 main(void)
 {
@@ -325,6 +612,29 @@ main(void)
 		cmocka_unit_test(
 		    poll_never_wakes_before_the_instant_nor_overflows),
 		cmocka_unit_test(for_random_terms_the_order_of_instants_holds),
+		cmocka_unit_test(short_and_long_leases_have_their_own_defaults),
+		cmocka_unit_test(given_times_are_kept_and_must_fit_the_lease),
+		cmocka_unit_test(
+		    a_lease_grows_only_if_the_outage_is_longer_than_it_survives),
+		cmocka_unit_test(
+		    a_renewal_is_due_one_interval_after_the_request_was_sent),
+		cmocka_unit_test(
+		    only_renewals_that_move_the_deadline_are_counted),
+		cmocka_unit_test(
+		    an_advisory_lease_ends_but_its_command_is_not_stopped),
+		cmocka_unit_test(
+		    the_median_of_three_rehearsals_decides_when_to_stop),
+		cmocka_unit_test(
+		    the_latest_of_three_wake_ups_is_reserved_for_the_renewal),
+		cmocka_unit_test(
+		    a_longer_ttl_is_named_as_soon_as_stopping_does_not_fit),
+		cmocka_unit_test(instants_are_nanoseconds_since_the_boot),
+		cmocka_unit_test(the_wall_clock_is_in_microseconds),
+		cmocka_unit_test(
+		    an_interrupt_comes_before_a_descriptor_that_is_ready),
+		cmocka_unit_test(a_timer_fires_at_its_instant_at_once_or_never),
+		cmocka_unit_test(
+		    retries_double_their_delay_up_to_a_limit_until_a_success),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -2,6 +2,7 @@
 /* suite: tier=quick area=connection sanitized limit=60 */
 #include "doctor/inner.h"
 
+#include <ctype.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -11,6 +12,8 @@
 
 #include <cmocka.h>
 
+#include "base/span.h"
+#include "redis/session/reply.h"
 #include "redis/session/session.h"
 
 static struct doctor_facts k;
@@ -359,6 +362,586 @@ denied_keys_or_channels_are_a_problem_for_run_only(void **state)
 	}
 }
 
+#define PERMANENT ", then CONFIG REWRITE (if flags configure it, change those)"
+#define IN_SETTINGS " in the settings of the server or its provider"
+#define IF_A_CACHE                                                             \
+	"; a full server then refuses writes, so if this one is a cache, use " \
+	"another for locks instead"
+#define HIDDEN(commands) "user 'default' may not query this (" commands ")"
+
+static void
+levels_have_the_words_of_the_manual(void **state)
+{
+	(void)state;
+	assert_string_equal(doctor_level_word(DOCTOR_OK), "ok");
+	assert_string_equal(doctor_level_word(DOCTOR_UNKNOWN), "unknown");
+	assert_string_equal(doctor_level_word(DOCTOR_WARNING), "warning");
+	assert_string_equal(doctor_level_word(DOCTOR_PROBLEM), "problem");
+}
+
+static void
+an_address_of_this_host_is_a_warning(void **state)
+{
+	(void)state;
+	k.local = true;
+	SET(peer, "db1:6379");
+	doctor_judge_reach(&k, &f);
+	is(DOCTOR_WARNING, "reach", "'db1:6379' is reachable",
+	    "other hosts do not share this address: use one that leads all "
+	    "hosts to the same server");
+	doctor_judge_login(&k, &f);
+	is(DOCTOR_OK, "login", "user 'default', without a password", "");
+	k.local = false;
+	k.password = true;
+	doctor_judge_login(&k, &f);
+	is(DOCTOR_OK, "login", "user 'default', with a password", "");
+	assert_true(doctor_is_loopback("0.0.0.0"));
+	assert_true(doctor_is_loopback("::"));
+	assert_false(doctor_is_loopback("1270::1"));
+	assert_false(doctor_is_loopback("::ffff:1270"));
+}
+
+static void
+tls_that_is_unknown_unverified_or_expired_is_not_ok(void **state)
+{
+	(void)state;
+	k.encrypted = k.local = true;
+	doctor_judge_tls(&k, &f);
+	is(DOCTOR_UNKNOWN, "tls", "encrypted, with an unknown protocol version",
+	    "");
+	k.tls = true;
+	k.security.version = "TLSv1.3";
+	k.security.cipher = "C";
+	doctor_judge_tls(&k, &f);
+	is(DOCTOR_WARNING, "tls",
+	    "TLSv1.3 with C; the server's certificate is not verified",
+	    "give --cacert instead of --insecure, ssl_cert_reqs=none or "
+	    "ssl_check_hostname=false");
+	k.verified = true;
+	k.security.expires = 86400;
+	k.now_s = 4 * INT64_C(86400);
+	doctor_judge_tls(&k, &f);
+	is(DOCTOR_WARNING, "tls",
+	    "TLSv1.3 with C; the server's certificate ends on 1970-01-02 (ago: "
+	    "3 days)",
+	    "renew it: no lock can be acquired without a valid one");
+}
+
+static void
+check_server(const char *kind, const char *version, enum doctor_level level,
+    const char *advice)
+{
+	char text[128];
+
+	SET(kind, kind);
+	SET(version, version);
+	snprintf(text, sizeof(text), "%s %s, %s", kind, version, k.mode);
+	doctor_judge_server(&k, &f);
+	is(level, "server", text, advice);
+}
+
+#define TOO_OLD "netflock needs Redis 6.0 or later, or Valkey"
+#define UNTESTED "netflock is tested with Redis, Valkey and Redict only"
+
+static void
+only_tested_servers_from_version_6_on_are_ok(void **state)
+{
+	static const char *const tested[] = { "redis", "valkey", "redict" };
+	static const char *const others[] = { "kvrocks", "dragonfly", "keydb",
+		"fancy" };
+
+	(void)state;
+	doctor_judge_server(&k, &f);
+	is(DOCTOR_UNKNOWN, "server", "the server does not report its version",
+	    "netflock is tested with Redis 6.0 or later and with Valkey");
+	SET(mode, "standalone");
+	for (size_t i = 0; i < sizeof(tested) / sizeof(*tested); i++) {
+		check_server(tested[i], "6.0.0", DOCTOR_OK, "");
+		check_server(tested[i], "5.9.9", DOCTOR_PROBLEM, TOO_OLD);
+	}
+	for (size_t i = 0; i < sizeof(others) / sizeof(*others); i++)
+		check_server(others[i], "v1", DOCTOR_WARNING, UNTESTED);
+	SET(mode, "sentinel");
+	check_server("redis", "7", DOCTOR_PROBLEM,
+	    "a Sentinel stores no keys: name the server that it monitors");
+}
+
+static void
+one_named_node_of_a_larger_cluster_is_a_warning(void **state)
+{
+	(void)state;
+	SET(mode, "cluster");
+	check_server("redis", "7", DOCTOR_OK, "");
+	k.nodes = 1;
+	check_server("redis", "7", DOCTOR_OK, "");
+	k.nodes = 2;
+	check_server("redis", "7", DOCTOR_WARNING,
+	    "the URL names one node, and without it the others are not found: "
+	    "name several, HOST,HOST");
+	k.several = true;
+	check_server("redis", "7", DOCTOR_OK, "");
+	k.several = false;
+	SET(mode, "standalone");
+	check_server("redis", "7", DOCTOR_OK, "");
+}
+
+static void
+valkey_is_known_by_its_own_version_in_info(void **state)
+{
+	(void)state;
+	SET(kind, "redis");
+	SET(version, "7.2.4");
+	doctor_identify(&k, "redis_version:1\r\n");
+	assert_string_equal(k.kind, "redis");
+	assert_string_equal(k.version, "7.2.4");
+	doctor_identify(&k, "redis_version:1\r\nvalkey_version:8.1.0\r\n");
+	assert_string_equal(k.kind, "valkey");
+	assert_string_equal(k.version, "8.1.0");
+}
+
+static void
+a_replica_is_a_problem_outside_a_cluster(void **state)
+{
+	(void)state;
+	doctor_judge_role(&k, &f);
+	is(DOCTOR_UNKNOWN, "role", "not reported", "");
+	SET(role, "replica");
+	doctor_judge_role(&k, &f);
+	is(DOCTOR_PROBLEM, "role", "replica: it cannot grant locks",
+	    "name the master");
+	SET(master, "'db2:1'");
+	doctor_judge_role(&k, &f);
+	is(DOCTOR_PROBLEM, "role", "replica of 'db2:1': it cannot grant locks",
+	    "name the master");
+	SET(mode, "cluster");
+	doctor_judge_role(&k, &f);
+	is(DOCTOR_OK, "role",
+	    "replica in a cluster, which redirects to its masters", "");
+	SET(role, "master");
+	doctor_judge_role(&k, &f);
+	is(DOCTOR_OK, "role", "master", "");
+	SET(role, "active-replica");
+	doctor_judge_role(&k, &f);
+	assert_int_equal(f.level, DOCTOR_WARNING);
+}
+
+static enum doctor_level
+latency_level(int64_t median_us, int64_t most_us)
+{
+	k.median_us = median_us;
+	k.most_us = most_us;
+	doctor_judge_latency(&k, &f);
+	assert_int_equal(f.advice[0] == '\0', f.level == DOCTOR_OK);
+	return f.level;
+}
+
+static void
+a_tenth_of_the_timeout_is_slow_and_all_of_it_is_a_problem(void **state)
+{
+	(void)state;
+	assert_int_equal(latency_level(200000, 1000000), DOCTOR_OK);
+	assert_string_equal(
+	    f.text, "200.000ms, the median of 0 requests, 1s at most");
+	assert_int_equal(latency_level(200001, 200001), DOCTOR_WARNING);
+	assert_int_equal(latency_level(2000000, 2000500), DOCTOR_WARNING);
+	assert_string_equal(
+	    f.text, "2s, the median of 0 requests, 2.001s at most");
+	assert_int_equal(latency_level(2000001, 2000001), DOCTOR_PROBLEM);
+}
+
+static void
+clocks_need_ntp_if_they_differ_by_more_than_a_minute(void **state)
+{
+	(void)state;
+	k.clock = true;
+	for (int64_t sign = -1; sign <= 1; sign += 2) {
+		k.ahead_us = sign * 60000000;
+		doctor_judge_clock(&k, &f);
+		assert_string_equal(f.advice, "");
+		k.ahead_us += sign;
+		doctor_judge_clock(&k, &f);
+		assert_non_null(strstr(f.advice, "NTP"));
+	}
+}
+
+static void
+memory_is_unknown_unlimited_nearly_full_or_full(void **state)
+{
+	const char *advice = "raise maxmemory, or delete what is not needed";
+
+	(void)state;
+	doctor_judge_memory(&k, &f);
+	is(DOCTOR_UNKNOWN, "memory", HIDDEN("CONFIG GET, INFO"), "");
+	k.memory_limit = 999999;
+	doctor_judge_memory(&k, &f);
+	is(DOCTOR_UNKNOWN, "memory", HIDDEN("CONFIG GET, INFO"), "");
+	k.memory_used = 0;
+	doctor_judge_memory(&k, &f);
+	is(DOCTOR_OK, "memory", "0% of maxmemory is used", "");
+	k.memory_used = 899999;
+	doctor_judge_memory(&k, &f);
+	is(DOCTOR_OK, "memory", "89% of maxmemory is used", "");
+	k.memory_used++;
+	doctor_judge_memory(&k, &f);
+	is(DOCTOR_WARNING, "memory", "90% of maxmemory is used", advice);
+	k.memory_limit = 0;
+	doctor_judge_memory(&k, &f);
+	is(DOCTOR_OK, "memory", "the server sets no limit", "");
+	k.full = true;
+	doctor_judge_memory(&k, &f);
+	is(DOCTOR_PROBLEM, "memory",
+	    "full: the server refuses to store more, so no lock can be "
+	    "acquired",
+	    advice);
+}
+
+static void
+connections_are_judged_only_if_both_numbers_are_known(void **state)
+{
+	(void)state;
+	k.clients_limit = 10;
+	doctor_judge_clients(&k, &f);
+	is(DOCTOR_UNKNOWN, "clients", HIDDEN("CONFIG GET, INFO"), "");
+	k.clients = 0;
+	doctor_judge_clients(&k, &f);
+	is(DOCTOR_OK, "clients", "0 of 10 connections are used", "");
+	k.clients_limit = 0;
+	doctor_judge_clients(&k, &f);
+	is(DOCTOR_UNKNOWN, "clients", HIDDEN("CONFIG GET, INFO"), "");
+}
+
+static void
+eviction_is_a_problem_unless_memory_is_known_to_be_unlimited(void **state)
+{
+	(void)state;
+	doctor_judge_eviction(&k, &f);
+	is(DOCTOR_UNKNOWN, "eviction", HIDDEN("CONFIG GET, INFO"),
+	    "maxmemory-policy must be noeviction" IF_A_CACHE);
+	SET(policy, "volatile-ttl");
+	doctor_judge_eviction(&k, &f);
+	is(DOCTOR_PROBLEM, "eviction",
+	    "volatile-ttl: the server may forget who holds a lock",
+	    "set maxmemory-policy to noeviction" IN_SETTINGS IF_A_CACHE);
+	k.memory_limit = 0;
+	k.configurable = true;
+	doctor_judge_eviction(&k, &f);
+	is(DOCTOR_WARNING, "eviction",
+	    "volatile-ttl, but no memory limit is set yet",
+	    "CONFIG SET maxmemory-policy noeviction" PERMANENT IF_A_CACHE);
+	SET(policy, "noeviction");
+	doctor_judge_eviction(&k, &f);
+	is(DOCTOR_OK, "eviction", "noeviction", "");
+}
+
+static void
+a_server_that_keeps_its_data_on_disk_needs_no_settings(void **state)
+{
+	(void)state;
+	SET(kind, "kvrocks");
+	doctor_judge_memory(&k, &f);
+	is(DOCTOR_OK, "memory", "the server sets no limit", "");
+	doctor_judge_eviction(&k, &f);
+	is(DOCTOR_OK, "eviction", "none: the data is on disk", "");
+	doctor_judge_persistence(&k, &f);
+	is(DOCTOR_OK, "persistence", "the data is on disk", "");
+	doctor_judge_snapshots(&k, &f);
+	is(DOCTOR_OK, "snapshots", "none are scheduled", "");
+}
+
+#define LOGS_LATE(setting)                                                    \
+	"every change is logged, but with " setting                           \
+	" a power failure can forget the latest locks, and two commands may " \
+	"overlap"
+#define WAITS "; every write then waits for the disk"
+
+static void
+a_log_is_durable_only_if_every_write_waits_for_the_disk(void **state)
+{
+	(void)state;
+	SET(fsync, "always");
+	assert_false(doctor_is_durable(&k));
+	SET(append_only, "yes");
+	SET(fsync_pauses, "yes");
+	doctor_judge_persistence(&k, &f);
+	is(DOCTOR_WARNING, "persistence",
+	    LOGS_LATE("no-appendfsync-on-rewrite"),
+	    "set no-appendfsync-on-rewrite no" IN_SETTINGS WAITS);
+	SET(fsync_pauses, "no");
+	SET(fsync, "everysec");
+	k.configurable = true;
+	doctor_judge_persistence(&k, &f);
+	is(DOCTOR_WARNING, "persistence", LOGS_LATE("appendfsync everysec"),
+	    "CONFIG SET appendfsync always" PERMANENT WAITS);
+}
+
+static void
+without_a_log_commands_overlap_until_the_next_renewal_has_stopped_one(
+    void **state)
+{
+	const char *advice =
+	    "two commands may then overlap for 10s; read docs/operations.md, "
+	    "then enable appendonly" IN_SETTINGS;
+
+	(void)state;
+	k.save_known = true;
+	doctor_judge_persistence(&k, &f);
+	assert_int_equal(f.level, DOCTOR_UNKNOWN);
+	SET(append_only, "no");
+	doctor_judge_persistence(&k, &f);
+	is(DOCTOR_WARNING, "persistence",
+	    "none: a restart forgets all locks and queues", advice);
+	SET(save, "3600 1");
+	doctor_judge_persistence(&k, &f);
+	is(DOCTOR_WARNING, "persistence",
+	    "snapshots only: a restart forgets the latest locks", advice);
+}
+
+static void
+snapshots_are_a_warning_if_their_failure_stops_writes(void **state)
+{
+	(void)state;
+	doctor_judge_snapshots(&k, &f);
+	is(DOCTOR_UNKNOWN, "snapshots", HIDDEN("CONFIG GET"),
+	    "unless stop-writes-on-bgsave-error is no, one that fails stops "
+	    "all running jobs");
+	k.save_known = true;
+	SET(stops_writes, "yes");
+	doctor_judge_snapshots(&k, &f);
+	is(DOCTOR_OK, "snapshots", "none are scheduled", "");
+	SET(save, "3600 1");
+	doctor_judge_snapshots(&k, &f);
+	is(DOCTOR_WARNING, "snapshots",
+	    "with stop-writes-on-bgsave-error, one that fails, as on a full "
+	    "disk, stops all running jobs",
+	    "set stop-writes-on-bgsave-error no" IN_SETTINGS
+	    "; monitor rdb_last_bgsave_status instead");
+	SET(stops_writes, "no");
+	doctor_judge_snapshots(&k, &f);
+	is(DOCTOR_OK, "snapshots", "one that fails does not stop writes", "");
+}
+
+static void
+a_voter_of_unknown_age_is_a_warning(void **state)
+{
+	(void)state;
+	SET(user, "jobs");
+	doctor_judge_age(&k, &f);
+	is(DOCTOR_WARNING, "run",
+	    "user 'jobs' lacks +info: if this server restarts without its "
+	    "data, two jobs can hold one lock",
+	    "redis-cli ACL SETUSER jobs +info && redis-cli ACL SAVE");
+}
+
+/* ------------------------------------------------------------------ */
+/* Rights. */
+
+#define NO_COMMAND(name) \
+	"-NOPERM no permissions to run the '" name "' command\r\n"
+#define NO_KEY "-NOPERM no permissions to access a key\r\n"
+#define NO_CHANNEL "-NOPERM no permissions to access a channel\r\n"
+#define CLOSES ""
+#define GRANT(rules) "redis-cli ACL SETUSER ops " rules " && redis-cli ACL SAVE"
+
+static struct doctor_rights rights;
+
+/* "GET", "CLUSTER|SLOTS", or "LPUSH" for the script that tries it. */
+static void
+name_probe(char dst[static 32], const struct doctor_probe *p)
+{
+	bool has_subcommand =
+	    span_is_listed("CLUSTER CLIENT PUBSUB", span_of(p->words[0]));
+
+	if (p->words[1] != NULL && strstr(p->words[1], "LPUSH") != NULL)
+		snprintf(dst, 32, "LPUSH");
+	else
+		snprintf(dst, 32, "%s%s%s", p->words[0],
+		    has_subcommand ? "|" : "",
+		    has_subcommand ? p->words[1] : "");
+}
+
+/* The probes of COMMANDS (NULL: all) get the reply RESP, and the others 1. */
+static void
+answer(const char *commands, const char *resp)
+{
+	struct redisReader *reader = NULL;
+	struct doctor_probe p;
+
+	rights = (struct doctor_rights){ 0 };
+	for (size_t n = 0; doctor_rights_probe(&p, n, "jobs", NULL, "R"); n++) {
+		const char *text = ":1\r\n";
+		struct reply *reply = NULL;
+		char name[32];
+
+		name_probe(name, &p);
+		assert_int_equal(p.for_cluster,
+		    span_is_listed("ASKING CLUSTER", span_of(p.words[0])));
+		if (commands == NULL || span_is_listed(commands, span_of(name)))
+			text = resp;
+		if (*text != '\0')
+			reply = reply_parse(&reader, text, strlen(text));
+		doctor_rights_note(&rights, n, reply);
+		reply_free(reply);
+	}
+	reply_forget(&reader);
+}
+
+static void
+judge_rights(size_t subcommand)
+{
+	const struct session_settings any_lock = { .prefix = "jobs" };
+
+	doctor_rights_judge(&rights, subcommand, "ops", &any_lock, &f);
+}
+
+static void
+run_is(enum doctor_level level, const char *text, const char *advice)
+{
+	judge_rights(0);
+	is(level, "run", text, advice);
+}
+
+/*
+ * USE has a letter for each of run, status, reset, reset-all and history: the
+ * right is Needed, optional, or unused (-).  See docs/security.md.
+ */
+static void
+check_right(const char *command, const char *use)
+{
+	static const char *const checks[] = { "run", "status", "reset",
+		"reset-all", "history" };
+	char rule[32] = "+", want[100];
+
+	for (size_t i = 0; i < strlen(command); i++)
+		rule[i + 1] = (char)tolower(command[i]);
+	answer(command, NO_COMMAND("it"));
+	for (size_t n = 0; n < DOCTOR_COMMANDS; n++) {
+		judge_rights(n);
+		if (use[n] == '-') {
+			is(DOCTOR_OK, checks[n],
+			    "user 'ops' has all permissions that it needs", "");
+			continue;
+		}
+		snprintf(want, sizeof(want), "user 'ops' lacks %s%s", rule,
+		    use[n] == 'o' ? ", which is optional" : "");
+		is(n == 0 && use[n] == 'N' ? DOCTOR_PROBLEM : DOCTOR_WARNING,
+		    checks[n], want, f.advice);
+		assert_non_null(strstr(f.advice, rule));
+	}
+}
+
+static void
+each_missing_right_is_named_for_the_subcommands_that_use_it(void **state)
+{
+	static const struct {
+		const char *use, *commands;
+	} rows[] = {
+		{ .use = "NNNNN",
+		    .commands =
+			"EVAL EVALSHA TIME TYPE GET HGET ZCARD ZRANGE" },
+		{ .use = "N-NN-",
+		    .commands = "SET DEL PEXPIRE HSET HDEL ZADD ZREM" },
+		{ .use = "N----", .commands = "ZRANK ZSCORE SUBSCRIBE" },
+		{ .use = "N-oo-", .commands = "LPUSH LTRIM" },
+		{ .use = "o-oo-", .commands = "PUBLISH" },
+		{ .use = "-N-NN", .commands = "SCAN CLUSTER|SLOTS" },
+		{ .use = "-o-oo", .commands = "CLUSTER|NODES" },
+		{ .use = "-N--N", .commands = "LRANGE" },
+		{ .use = "oooo-", .commands = "PUBSUB|NUMSUB" },
+		{ .use = "ooooo", .commands = "CLIENT|SETNAME ASKING" },
+	};
+	char commands[64], *rest, *command;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+		rest = commands;
+		snprintf(commands, sizeof(commands), "%s", rows[i].commands);
+		while ((command = strsep(&rest, " ")) != NULL)
+			check_right(command, rows[i].use);
+	}
+}
+
+#define HAS_ALL "user 'ops' has all permissions that it needs"
+#define UNTRIED "not all permissions of user 'ops' could be tested"
+
+static void
+an_error_about_the_arguments_shows_that_the_right_is_there(void **state)
+{
+	(void)state;
+	answer("SET", "-ERR value is not an integer\r\n");
+	run_is(DOCTOR_OK, HAS_ALL, "");
+	assert_false(rights.full || rights.database_denied);
+	answer("SET", "-OOM command not allowed\r\n");
+	assert_true(rights.full);
+	answer("SET", "-NOPERM No permissions to access database\r\n");
+	assert_true(rights.database_denied);
+	answer("SET", "-NOPERM in new words\r\n");
+	run_is(DOCTOR_PROBLEM, "user 'ops' lacks +set", GRANT("+set"));
+	answer("GET", ":0\r\n");
+	run_is(DOCTOR_OK, HAS_ALL, "");
+}
+
+static void
+a_command_that_the_server_lacks_cannot_be_granted(void **state)
+{
+	const char *advice = "renamed or disabled in its configuration";
+
+	(void)state;
+	answer("GET PUBLISH", "-ERR unknown command 'it'\r\n");
+	run_is(DOCTOR_PROBLEM, "the server has no get publish", advice);
+	answer("CLIENT|SETNAME", CLOSES);
+	run_is(DOCTOR_WARNING, "the server has no client|setname", advice);
+	answer("TIME", CLOSES);
+	run_is(DOCTOR_OK, HAS_ALL, "");
+	doctor_rights_lack_time(&rights);
+	run_is(DOCTOR_PROBLEM, "the server has no time", advice);
+}
+
+static void
+a_right_that_could_not_be_tried_is_only_in_the_advice(void **state)
+{
+	(void)state;
+	answer("LPUSH", CLOSES);
+	run_is(DOCTOR_UNKNOWN, UNTRIED, "");
+	answer("LPUSH", ":0\r\n");
+	run_is(DOCTOR_UNKNOWN, UNTRIED, "");
+	answer("LPUSH", "-ERR another reason\r\n");
+	run_is(DOCTOR_UNKNOWN, UNTRIED, "");
+	answer("EVAL LPUSH", NO_COMMAND("eval"));
+	run_is(DOCTOR_PROBLEM, "user 'ops' lacks +eval", GRANT("+eval +lpush"));
+	answer("LPUSH PUBLISH", NO_COMMAND("eval"));
+	run_is(DOCTOR_WARNING, "user 'ops' lacks +publish, which is optional",
+	    GRANT("+lpush +publish"));
+	answer("PUBLISH SUBSCRIBE", NO_COMMAND("it"));
+	run_is(DOCTOR_PROBLEM, "user 'ops' lacks +publish +subscribe",
+	    GRANT("'&jobs:*' +publish +subscribe"));
+	judge_rights(2);
+	is(DOCTOR_WARNING, "reset",
+	    "user 'ops' lacks +publish, which is optional",
+	    GRANT("'&jobs:*' +publish"));
+	answer(NULL, NO_COMMAND("it"));
+	judge_rights(1);
+	assert_non_null(strstr(f.advice, " ops '~jobs:*' +eval "));
+	assert_null(strstr(f.text, "~jobs"));
+}
+
+static void
+denied_keys_suggest_naming_a_lock(void **state)
+{
+	(void)state;
+	answer("GET", NO_KEY);
+	run_is(DOCTOR_PROBLEM,
+	    "user 'ops' lacks ~jobs:* (if it is for some locks only, name one: "
+	    "netflock doctor NAME)",
+	    GRANT("'~jobs:*'"));
+	rights.channels_denied = true;
+	doctor_rights_judge(&rights, 2, "ops",
+	    &(struct session_settings){ .prefix = "jobs", .name = "x" }, &f);
+	is(DOCTOR_WARNING, "reset", "user 'ops' lacks ~jobs:{x}* &jobs:{x}*",
+	    GRANT("'~jobs:{x}*' '&jobs:{x}*'"));
+	answer("SUBSCRIBE", NO_CHANNEL);
+	run_is(DOCTOR_PROBLEM, "user 'ops' lacks &jobs:*", GRANT("'&jobs:*'"));
+}
+
 #define TEST(name) cmocka_unit_test_setup(name, set_up)
 
 int
@@ -380,6 +963,32 @@ main(void)
 		TEST(fields_of_info_are_found_at_the_start_of_a_line_only),
 		TEST(nothing_is_tried_that_could_change_anything),
 		TEST(denied_keys_or_channels_are_a_problem_for_run_only),
+		TEST(levels_have_the_words_of_the_manual),
+		TEST(an_address_of_this_host_is_a_warning),
+		TEST(tls_that_is_unknown_unverified_or_expired_is_not_ok),
+		TEST(only_tested_servers_from_version_6_on_are_ok),
+		TEST(one_named_node_of_a_larger_cluster_is_a_warning),
+		TEST(valkey_is_known_by_its_own_version_in_info),
+		TEST(a_replica_is_a_problem_outside_a_cluster),
+		TEST(a_tenth_of_the_timeout_is_slow_and_all_of_it_is_a_problem),
+		TEST(clocks_need_ntp_if_they_differ_by_more_than_a_minute),
+		TEST(memory_is_unknown_unlimited_nearly_full_or_full),
+		TEST(connections_are_judged_only_if_both_numbers_are_known),
+		TEST(
+		    eviction_is_a_problem_unless_memory_is_known_to_be_unlimited),
+		TEST(a_server_that_keeps_its_data_on_disk_needs_no_settings),
+		TEST(a_log_is_durable_only_if_every_write_waits_for_the_disk),
+		TEST(
+		    without_a_log_commands_overlap_until_the_next_renewal_has_stopped_one),
+		TEST(snapshots_are_a_warning_if_their_failure_stops_writes),
+		TEST(a_voter_of_unknown_age_is_a_warning),
+		TEST(
+		    each_missing_right_is_named_for_the_subcommands_that_use_it),
+		TEST(
+		    an_error_about_the_arguments_shows_that_the_right_is_there),
+		TEST(a_command_that_the_server_lacks_cannot_be_granted),
+		TEST(a_right_that_could_not_be_tried_is_only_in_the_advice),
+		TEST(denied_keys_suggest_naming_a_lock),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

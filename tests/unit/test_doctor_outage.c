@@ -4,6 +4,7 @@
 
 #include <setjmp.h>
 #include <stdarg.h>
+#include <string.h>
 
 #include <cmocka.h>
 
@@ -69,11 +70,107 @@ a_failover_that_endangers_jobs_is_a_warning(void **state)
 		check_row(&rows[i]);
 }
 
+static struct doctor_finding
+outage_finding(struct doctor_facts facts, int64_t ttl_ms, int64_t kill_after_ms,
+    int64_t failover_ms)
+{
+	struct doctor_finding finding;
+
+	facts.failover = (struct failover){
+		.outage_ms = failover_ms, .setting = "timeout", .setting_ms = 9
+	};
+	deadline_terms(&facts.terms, ttl_ms, kill_after_ms, -1);
+	doctor_judge_outage(&facts, &finding);
+	assert_string_equal(finding.check, "outage");
+	return finding;
+}
+
+static void
+the_default_lease_grows_to_cover_a_failover(void **state)
+{
+	const struct doctor_facts facts = { .default_ttl = true };
+	struct doctor_finding f = outage_finding(facts, 30000, -1, 35000);
+
+	(void)state;
+	assert_string_equal(f.text,
+	    "a job survives an outage of 35s (lease 44s)" TAKES
+	    "35s (timeout 9)");
+	assert_int_equal(f.level, DOCTOR_OK);
+}
+
+static void
+the_advised_ttl_is_the_shortest_that_survives_the_failover(void **state)
+{
+	const struct doctor_facts facts = { 0 };
+	struct doctor_finding f = outage_finding(facts, 30000, -1, 21398);
+
+	(void)state;
+	assert_int_equal(f.level, DOCTOR_OK);
+	f = outage_finding(facts, 30000, -1, 21399);
+	assert_non_null(strstr(f.advice, " --ttl 31s,"));
+	f = outage_finding(facts, 20000, -1, 21398);
+	assert_non_null(strstr(f.advice, " --ttl 30s,"));
+	/* 35 s less 0.702 s of drift and slack, 3.5 s and 10 s is too little.
+	 */
+	f = outage_finding(facts, 30000, 10000, 21000);
+	assert_non_null(strstr(f.advice, " --ttl 36s,"));
+}
+
+static void
+an_outage_below_two_seconds_keeps_its_fraction(void **state)
+{
+	const struct doctor_facts facts = { 0 };
+	struct doctor_finding f = outage_finding(facts, 3000, -1, 0);
+
+	(void)state;
+	assert_string_equal(
+	    f.text, "a job survives an outage of 1.418s (lease 3s)");
+	f = outage_finding(facts, 6000, -1, 0);
+	assert_string_equal(
+	    f.text, "a job survives an outage of 2s (lease 6s)");
+}
+
+static void
+check_replicas(int64_t connected, enum doctor_level level, const char *text)
+{
+	const struct doctor_facts facts = { .wait_replicas = 1,
+		.replicas = connected };
+	struct doctor_finding f;
+
+	doctor_judge_replicas(&facts, &f);
+	assert_string_equal(f.check, "replicas");
+	assert_int_equal(f.level, level);
+	assert_string_equal(f.text, text);
+	assert_non_null(
+	    strstr(f.advice, level == DOCTOR_OK ? "can still promote"
+						: "running jobs are stopped"));
+}
+
+#define REQUIRES "--wait-replicas requires 1; "
+
+static void
+one_replica_more_than_is_required_must_be_connected(void **state)
+{
+	(void)state;
+	check_replicas(2, DOCTOR_OK, REQUIRES "2 connected");
+	check_replicas(1, DOCTOR_WARNING, REQUIRES "1 connected");
+	check_replicas(0, DOCTOR_WARNING, REQUIRES "0 connected");
+	check_replicas(-1, DOCTOR_WARNING,
+	    REQUIRES "the number of replicas is unknown (INFO)");
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_failover_that_endangers_jobs_is_a_warning),
+		cmocka_unit_test(the_default_lease_grows_to_cover_a_failover),
+		cmocka_unit_test(
+		    the_advised_ttl_is_the_shortest_that_survives_the_failover),
+		cmocka_unit_test(
+		    an_outage_below_two_seconds_keeps_its_fraction),
+		cmocka_unit_test(
+		    one_replica_more_than_is_required_must_be_connected),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

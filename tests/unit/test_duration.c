@@ -211,6 +211,58 @@ a_small_buffer_is_never_overrun(void **state)
 	}
 }
 
+static void
+check_read(const char *text, int64_t want)
+{
+	int64_t ms = -1;
+
+	assert_int_equal(duration_parse(text, &ms), DURATION_OK);
+	assert_int_equal(ms, want);
+}
+
+static void
+every_unit_has_its_short_and_its_long_spelling(void **state)
+{
+	(void)state;
+	check_read("1wk 1day 1hr 1min 1sec 1msec", 694861001);
+	check_read("2 wks, 2 days, and 2 msecs", 1382400002);
+	check_read("1 week AND 1 millisecond", 604800001);
+	check_read("1H 1Min", 3660000);
+}
+
+static void
+fractions_and_sums_are_exact_up_to_the_limit(void **state)
+{
+	int64_t ms;
+
+	(void)state;
+	check_read("1.000000009w", 604800005);
+	check_read("0.0009", 1);
+	check_read("104166d16h", DURATION_MAX_MS);
+	assert_int_equal(duration_parse("104166d16h1ms", &ms), DURATION_RANGE);
+	assert_int_equal(duration_parse("104167d1ms", &ms), DURATION_RANGE);
+}
+
+static void
+only_seconds_below_ten_are_written_with_a_fraction(void **state)
+{
+	static const struct row rows[] = {
+		{ .ms = 1050, .text = "1.05s" },
+		{ .ms = 1250, .text = "1.25s" },
+		{ .ms = 10001, .text = "10s" },
+		{ .ms = 61000, .text = "1m1s" },
+		{ .ms = 86399999, .text = "23h59m" },
+		{ .ms = 86400000, .text = "1d" },
+	};
+	char text[24];
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
+		assert_string_equal(
+		    duration_format(text, sizeof(text), rows[i].ms),
+		    rows[i].text);
+}
+
 int
 main(void)
 {
@@ -223,6 +275,11 @@ main(void)
 		cmocka_unit_test(durations_are_written_with_two_units_at_most),
 		cmocka_unit_test(what_is_written_can_be_read_again),
 		cmocka_unit_test(a_small_buffer_is_never_overrun),
+		cmocka_unit_test(
+		    every_unit_has_its_short_and_its_long_spelling),
+		cmocka_unit_test(fractions_and_sums_are_exact_up_to_the_limit),
+		cmocka_unit_test(
+		    only_seconds_below_ten_are_written_with_a_fraction),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

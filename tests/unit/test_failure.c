@@ -11,6 +11,8 @@
 
 #include <cmocka.h>
 
+#include "base/status.h"
+
 static void
 a_failure_keeps_status_and_text(void **state)
 {
@@ -54,6 +56,18 @@ a_long_text_is_cut(void **state)
 	assert_int_equal(strlen(f.text), sizeof(f.text) - 1);
 }
 
+static void
+a_failure_never_has_the_status_of_a_conflict(void **state)
+{
+	(void)state;
+	assert_int_equal(
+	    status_unlike(STATUS_UNAVAILABLE, 1), STATUS_UNAVAILABLE);
+	assert_int_equal(status_unlike(STATUS_INTERNAL, 1), STATUS_INTERNAL);
+	assert_int_equal(
+	    status_unlike(STATUS_UNAVAILABLE, 69), STATUS_INTERNAL);
+	assert_int_equal(status_unlike(STATUS_INTERNAL, 70), STATUS_OS);
+}
+
 int
 main(void)
 {
@@ -62,6 +76,7 @@ main(void)
 		cmocka_unit_test(nobody_needs_to_want_the_reason),
 		cmocka_unit_test(a_text_may_be_made_of_the_one_before),
 		cmocka_unit_test(a_long_text_is_cut),
+		cmocka_unit_test(a_failure_never_has_the_status_of_a_conflict),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

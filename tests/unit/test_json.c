@@ -92,6 +92,133 @@ times_are_rfc_3339_in_utc(void **state)
 	json_time_text(text, sizeof(text), (INT64_C(1) << 53) - 1);
 }
 
+static void
+zero_and_false_are_values_and_what_is_missing_is_null(void **state)
+{
+	struct text out = { 0 };
+	struct json j = { .out = &out };
+
+	(void)state;
+	json_number(&j, NULL, 0);
+	json_bool(&j, NULL, false);
+	json_text(&j, NULL, "x", 0);
+	json_string(&j, NULL, "");
+	json_string(&j, NULL, NULL);
+	json_string(&j, NULL, "x");
+	json_time(&j, "t", 1999);
+	json_time(&j, "u", -1);
+	json_hex(&j, "h", "\x01\x80", 2);
+	assert_string_equal(
+	    text_string(&out), "0,false,\"\",null,null,\"x\",\"t\":\"1970-01-"
+			       "01T00:00:01.999Z\",\"u\":null,\"h\":\"0180\"");
+	text_free(&out);
+	check_text("\xf0\x9f\x94\x92", 4, "\"\xf0\x9f\x94\x92\"");
+	check_text("\xef\xbb\xbf", 3, "\"\\ufeff\"");
+}
+
+/* WANT is "BARE|STRING|PROSE", or NULL if TEXT is refused. */
+static void
+check_object(const char *text, const char *want)
+{
+	char bare[6] = "old", string[8] = "old", prose[6] = "old", all[32];
+	const struct json_member members[] = {
+		{ .key = "n",
+		    .value = bare,
+		    .size = sizeof(bare),
+		    .type = JSON_BARE },
+		{ .key = "s",
+		    .value = string,
+		    .size = sizeof(string),
+		    .type = JSON_STRING },
+		{ .key = "p",
+		    .value = prose,
+		    .size = sizeof(prose),
+		    .type = JSON_PROSE },
+		{ .key = NULL },
+	};
+
+	if (json_read_object(text, members) != (want != NULL))
+		fail_msg("%s\n", text);
+	snprintf(all, sizeof(all), "%s|%s|%s", bare, string, prose);
+	if (want != NULL)
+		assert_string_equal(all, want);
+}
+
+static void
+members_are_read_by_their_key_and_their_type(void **state)
+{
+	(void)state;
+	check_object("{\"p\":\"c\",\"n\":1,\"s\":\"b\"}", "1|b|c");
+	check_object(" \t{\r\n\"n\" : true , \"s\" : \"\" }\n", "true||");
+	check_object("{\"nn\":1,\"\":2,\"S\":\"x\"}", "||");
+	check_object("{\"n\":\"1\",\"s\":2,\"p\":null}", "||");
+	check_object("{\"n\":-1E+9}", "-1E+9||");
+	check_object("{\"n\":0.5e3}", "0.5e3||");
+}
+
+static void
+a_long_value_is_dropped_and_only_prose_is_truncated(void **state)
+{
+	static char text[5000];
+
+	(void)state;
+	check_object("{\"n\":12345,\"s\":\"1234567\",\"p\":\"12345\"}",
+	    "12345|1234567|12345");
+	check_object(
+	    "{\"n\":123456,\"s\":\"12345678\",\"p\":\"123456\"}", "||12345");
+	snprintf(text, sizeof(text), "{\"p\":\"%04095d\"}", 0);
+	check_object(text, "||00000");
+	snprintf(text, sizeof(text), "{\"s\":\"%04096d\",\"n\":1}", 0);
+	check_object(text, "1||");
+	snprintf(text, sizeof(text), "{\"n%031d\":2,\"s\":\"b\"}", 0);
+	check_object(text, "|b|");
+}
+
+static void
+check_string(const char *escaped, const char *want)
+{
+	char text[64], all[32];
+
+	snprintf(text, sizeof(text), "{\"s\":\"%s\"}", escaped);
+	snprintf(all, sizeof(all), "|%s|", want);
+	check_object(text, all);
+}
+
+#define REPLACEMENT "\xef\xbf\xbd"
+
+static void
+escapes_are_decoded_and_lone_surrogates_are_replaced(void **state)
+{
+	(void)state;
+	check_string("\\b\\f\\n\\r\\t", "\b\f\n\r\t");
+	check_string("\\\"\\\\\\/", "\"\\/");
+	check_string("\\u00411", "A1");
+	check_string("\\u00fc\\u20AC", "\xc3\xbc\xe2\x82\xac");
+	check_string("\\ud83d\\udd12x", "\xf0\x9f\x94\x92x");
+	check_string("\\udbff\\udfff", "\xf4\x8f\xbf\xbf");
+	check_string("\\ud800\\udc00", "\xf0\x90\x80\x80");
+	check_string("\\ud83d\\u0041", REPLACEMENT "A");
+	check_string("\\udc00\\udc00", REPLACEMENT REPLACEMENT);
+	check_string("\\ud7ff\\ue000", "\xed\x9f\xbf\xee\x80\x80");
+	check_string("x\\u0000y", "x" REPLACEMENT "y");
+	check_string("\\u004x", "u004x");
+	check_string("\\n0041", "\n0041");
+}
+
+static void
+what_is_not_one_flat_object_is_refused(void **state)
+{
+	static const char *const texts[] = { "", "{}", "[\"n\":1}", "{n:1}",
+		"{\"n\"=1}", "{\"n\":}", "{\"n\":1", "{\"n\":1]", "{\"n\":1,}",
+		"{\"n\":1 \"s\":\"\"}", "{\"n\":1}x", "{\"n\":[1]}",
+		"{\"n\":{\"n\":1}}", "{\"s\":\"a}", "{\"s\":\"a\\", "{\"s",
+		"{n\":1}" };
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(texts) / sizeof(*texts); i++)
+		check_object(texts[i], NULL);
+}
+
 int
 main(void)
 {
@@ -101,6 +228,14 @@ main(void)
 		cmocka_unit_test(text_from_outside_becomes_valid_and_harmless),
 		cmocka_unit_test(what_is_no_utf8_is_there_in_hex),
 		cmocka_unit_test(times_are_rfc_3339_in_utc),
+		cmocka_unit_test(
+		    zero_and_false_are_values_and_what_is_missing_is_null),
+		cmocka_unit_test(members_are_read_by_their_key_and_their_type),
+		cmocka_unit_test(
+		    a_long_value_is_dropped_and_only_prose_is_truncated),
+		cmocka_unit_test(
+		    escapes_are_decoded_and_lone_surrogates_are_replaced),
+		cmocka_unit_test(what_is_not_one_flat_object_is_refused),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -6,10 +6,13 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include <cmocka.h>
+
+#include "base/span.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -171,6 +174,161 @@ any_text_gives_a_string_that_fits(void **state)
 	}
 }
 
+/* check() for BEFORE, a word and AFTER, with each of WORDS. */
+static void
+check_each(const char *before, const char *words, const char *after)
+{
+	struct span list = span_of(words), word;
+	char line[200];
+
+	while ((word = span_take_word(&list)).len > 0) {
+		snprintf(line, sizeof(line), "%s%.*s%s", before,
+		    SPAN_ARGS(word), after);
+		check(line);
+	}
+}
+
+static void
+every_known_program_has_its_password_option_masked(void **state)
+{
+	(void)state;
+	check_each("", "mysql mysqladmin mariadb-dump xtrabackup 7z 7za",
+	    "~-p<pw>~-p~db");
+	check_each("", "redis-cli valkey-cli redis-benchmark", "~-a~<pw>~-p~1");
+	check_each("",
+	    "mongo mongosh mongodump mongorestore mongoexport mongoimport "
+	    "cqlsh",
+	    "~-p~<pw>~db");
+	check_each("", "sqlcmd bcp ipmitool zip unzip", "~-P~<pw>~-p~1");
+	check_each("", "ldapsearch ldapadd ldapmodify ldapdelete", "~-w~<pw>");
+	check_each(
+	    "sshpass~-p~<pw>~", "ssh scp sftp rsync ssh-copy-id", "~-p~22");
+	check_each("curl~", "-u -U --user --proxy-user -sU", "~app:<pw>");
+	check_each("smbclient~", "-U --user", "~app%<pw>");
+	check("lftp~-u~app,<pw>~host");
+	check_each("", "mysq 7zip zipper xmongo", "~-pa~-Pb");
+	check_each("find~mysql~", "-print -print0 -prune -path -perm", "~x");
+}
+
+static void
+an_option_counts_only_as_its_program_reads_it(void **state)
+{
+	(void)state;
+	check("redis-cli~-na~x~-a<pw>");
+	check("curl~--menu~a:b~-sv~a:b~-sr~a:b~--username~a:b");
+	check("sh~-c~curl -u app http://h:80");
+	check("sh~-c~mysql | cp -pr; mysql && cp -pr; mysql\ncp -pr");
+	check("sh~-c~mysql 2&1 -e 'a; b' -p<pw>");
+	check("mysql~zip~-p<a>~-P~<b>");
+}
+
+static void
+every_secret_name_is_masked_unless_a_part_makes_it_harmless(void **state)
+{
+	(void)state;
+	check_each("x~--",
+	    "passphrase credentials bearer authorization cookie apikey "
+	    "access-key account-key private-key encryption-key license-key "
+	    "master-key signing-key pwd auth passin passout dbpass pgpass "
+	    "sshpass storepass keypass requirepass masterauth accesskey "
+	    "adminpass sig signature",
+	    "=<pw>");
+	check_each("x~--", "no ask skip without", "-password=a");
+	check_each("x~--token-",
+	    "file path dir stdin fd env command cmd prompt name type url ttl "
+	    "length limit",
+	    "=a");
+	check_each("x~--",
+	    "cookie-jar pass-through auth-method tls-sig signature-version",
+	    "=a");
+	check_each("x~", "A_KEY dbPass DBPassword pass2 db.no.token file_token",
+	    "=<pw>");
+	check_each("x~", "_KEY a_key MONKEY A_KEYS", "=a");
+}
+
+static void
+only_the_end_of_a_very_long_name_is_examined(void **state)
+{
+	char line[200];
+
+	(void)state;
+	snprintf(line, sizeof(line), "x~%0100dtoken=<pw>", 0);
+	check(line);
+	snprintf(line, sizeof(line), "x~token%059d=<pw>", 0);
+	check(line);
+	snprintf(line, sizeof(line), "x~token%060d=a", 0);
+	check(line);
+}
+
+static void
+a_port_or_a_short_user_is_not_taken_for_a_password(void **state)
+{
+	(void)state;
+	check_each("x~http://h:", "80/ 65535/ 80? 80, 80' 80\"", "a@b");
+	check("x~http://h:80 a@b");
+	check_each("x~http://u:<", "8/ 123456/ 80x/", "a>@b");
+	check("x~https://<0123456789abcdefghij>@h");
+	check("x~https://0123456789abcdefghi@h");
+	check("x~ssh://0123456789abcdefghij@h");
+	check("x~rediss://<pw>@h~redis://h/a@b~redis://h?a@b");
+	check("x~redis://<a@b>@h");
+	check("x~db://u:<a?b=c>@h");
+	check("x~db://u:<a?b@c=d>@h");
+	check("sh~-c~x db://h:port a@b 'db://h:port a@b'");
+}
+
+static void
+each_form_of_a_value_ends_at_its_own_delimiter(void **state)
+{
+	(void)state;
+	check("x~token=<a&b,c;d>");
+	check("x~a b {'token': <1>, 'n': 2}");
+	check("x~a token= b");
+	check("x~token: <a b>~x-api-key:<k>~Token:<t>~token:a");
+	check("sh~-c~x 'a=1;pwd=<b c>;d=2' e");
+	check("sh~-c~a=1;token=<b> c");
+	check("sh~-c~(x --token <a>); y --token\t<b>\nz");
+	check("sh~-c~token=<`a b`> x");
+	check("x~token~a~--token:a~--token");
+	check("x~--token~<-ab>~--token~-a~--token~<->");
+}
+
+static void
+only_the_operand_of_a_short_option_c_is_a_shell_command(void **state)
+{
+	(void)state;
+	check("x~-xc~token=<a> b");
+	check("x~--exec~token=<a b>");
+	check("x~-cx~token=<a b>");
+	check("x~abc~token=<a b>");
+	check("x~-c~token=<a;b>");
+	check("x~-c~a b~token=<a b>");
+	check("x~'a~token=<b'c>");
+}
+
+static void
+a_script_is_masked_with_the_tables_that_are_given(void **state)
+{
+	static const struct mask_program program = { .names = "job",
+		.options = "-k" };
+	static const struct mask_tables tables = { .secret_parts = "pin-",
+		.harmless_parts = "",
+		.headers = "",
+		.password_schemes = "",
+		.token_schemes = "",
+		.programs = &program,
+		.program_count = 1,
+		.harmless_options = "" };
+	const char *script = "pin=1 token=2 job -k 3; ls -k 4";
+	char got[64];
+
+	(void)state;
+	assert_string_equal(mask_script(got, sizeof(got), script),
+	    "pin=1 token=*** job -k 3; ls -k 4");
+	assert_string_equal(mask_script_with(&tables, got, sizeof(got), script),
+	    "pin=*** token=2 job -k ***; ls -k 4");
+}
+
 int
 main(void)
 {
@@ -182,6 +340,20 @@ main(void)
 		cmocka_unit_test(password_options_of_known_programs_are_masked),
 		cmocka_unit_test(other_arguments_are_left_alone),
 		cmocka_unit_test(any_text_gives_a_string_that_fits),
+		cmocka_unit_test(
+		    every_known_program_has_its_password_option_masked),
+		cmocka_unit_test(an_option_counts_only_as_its_program_reads_it),
+		cmocka_unit_test(
+		    every_secret_name_is_masked_unless_a_part_makes_it_harmless),
+		cmocka_unit_test(only_the_end_of_a_very_long_name_is_examined),
+		cmocka_unit_test(
+		    a_port_or_a_short_user_is_not_taken_for_a_password),
+		cmocka_unit_test(
+		    each_form_of_a_value_ends_at_its_own_delimiter),
+		cmocka_unit_test(
+		    only_the_operand_of_a_short_option_c_is_a_shell_command),
+		cmocka_unit_test(
+		    a_script_is_masked_with_the_tables_that_are_given),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

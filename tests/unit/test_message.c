@@ -14,16 +14,21 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 #include <sys/wait.h>
+#include <termios.h>
 #include <time.h>
 #include <unistd.h>
 
 #include <cmocka.h>
 
+#include "base/json.h"
 #include "base/owner.h"
 #include "base/syslog.h"
+#include "base/utf8.h"
 
 /* ------------------------------------------------------------------ */
 /* Lines on stderr, which is a pipe meanwhile. */
@@ -406,6 +411,8 @@ a_logger_that_takes_nothing_costs_a_second_once(void **state)
 		assert_false(syslog_send(path, 4, "it"));
 	clock_gettime(CLOCK_MONOTONIC, &end);
 	is_between(end.tv_sec - begin.tv_sec, 0, 9);
+	assert_true((end.tv_sec - begin.tv_sec) * 1000 +
+		(end.tv_nsec - begin.tv_nsec) / 1000000 >= 900);
 	/* Read again: taken again. */
 	while (recv(fd, path, 1, 0) > 0)
 		;
@@ -413,6 +420,412 @@ a_logger_that_takes_nothing_costs_a_second_once(void **state)
 	assert_true(syslog_send(path, 4, "it"));
 	close(fd);
 	unlink(path);
+}
+
+/* ------------------------------------------------------------------ */
+/* Events. */
+
+#define ROW(name, in_json, level, least, problem)                             \
+	{                                                                     \
+		.event = MESSAGE_##name, .word = (in_json), .grade = (level), \
+		.from = MESSAGE_##least, .is_problem = (problem)              \
+	}
+
+static const struct event_row {
+	enum message_event event;
+	const char *word, *grade;
+	enum message_level from;
+	bool is_problem;
+} event_rows[] = {
+	ROW(WARNING, "other", "warning", NORMAL, true),
+	ROW(HAZARD, "other", "warning", QUIET, true),
+	ROW(NOTE, "other", "info", VERBOSE, false),
+	ROW(ERROR, "other", "error", NORMAL, true),
+	ROW(ALWAYS, "other", "error", QUIET, true),
+	ROW(SHUTDOWN, "other", "notice", SERVICE, false),
+	ROW(WAITING, "waiting", "notice", NORMAL, false),
+	ROW(OUTAGE, "outage", "warning", NORMAL, false),
+	ROW(RECOVERED, "recovered", "notice", NORMAL, false),
+	ROW(BUSY, "busy", "notice", NORMAL, false),
+	ROW(SKIPPED, "skipped", "notice", NORMAL, false),
+	ROW(FAILED, "failed", "error", NORMAL, true),
+	ROW(FALLBACK, "fallback", "warning", QUIET, true),
+	ROW(UNLOCKED, "unlocked", "warning", QUIET, true),
+	ROW(ACQUIRED, "acquired", "info", VERBOSE, false),
+	ROW(STARTED, "started", "info", SERVICE, false),
+	ROW(RESTORED, "restored", "warning", NORMAL, false),
+	ROW(LOST, "lost", "error", NORMAL, true),
+	ROW(RESET, "reset", "error", NORMAL, true),
+	ROW(TIMED_OUT, "timed_out", "warning", NORMAL, true),
+	ROW(OUTPUT, "output", "info", QUIET, false),
+	ROW(ENDED, "ended", "info", SERVICE, false),
+};
+
+static void
+check_event(const struct event_row *row, enum message_level level)
+{
+	char want[100];
+
+	snprintf(want, sizeof(want), "\"level\":\"%s\",\"event\":\"%s\"",
+	    row->grade, row->word);
+	message_say(row->event, "x", "it");
+	if ((strstr(printed(), want) != NULL) != (level >= row->from) ||
+	    message_is_shown(row->event) != (level >= row->from) ||
+	    message_is_problem(row->event) != row->is_problem)
+		fail_msg("event %d at level %d", row->event, level);
+}
+
+static void
+each_event_has_its_word_its_grade_and_its_verbosity(void **state)
+{
+	(void)state;
+	assert_false(message_is_json());
+	message_form(true, false);
+	assert_true(message_is_json());
+	assert_false(message_plain());
+	for (enum message_level level = MESSAGE_QUIET; level <= MESSAGE_VERBOSE;
+	     level++) {
+		message_level(level);
+		for (size_t i = 0; i < sizeof(event_rows) / sizeof(*event_rows);
+		     i++)
+			check_event(&event_rows[i], level);
+		assert_int_equal(message_verbose(), level == MESSAGE_VERBOSE);
+		assert_true(message_is_shown(MESSAGE_STOPPED));
+		assert_true(message_is_shown(MESSAGE_LEFT_OVER));
+		assert_false(message_is_problem(MESSAGE_STOPPED));
+		assert_int_equal(message_is_problem(MESSAGE_LEFT_OVER),
+		    level == MESSAGE_NORMAL || level == MESSAGE_SERVICE);
+	}
+	message_form(false, false);
+}
+
+static void
+each_fact_is_in_its_own_field(void **state)
+{
+	const struct message_facts facts = {
+		.waited_ms = 1, .held_ms = 2, .fence = 3, .status = 4
+	};
+	char want[200];
+
+	(void)state;
+	message_form(true, false);
+	message_tell(MESSAGE_ENDED, "x", &facts, "not shown");
+	message_tell(MESSAGE_BUSY, "x", &facts, "it");
+	message_form(false, false);
+	snprintf(want, sizeof(want),
+	    "\"pid\":%d,\"name\":\"x\",\"message\":\"it\",\"holder\":null,"
+	    "\"waited_ms\":1,\"held_ms\":2,\"status\":4,\"fence\":3,\"text\":"
+	    "\"it\"}\n",
+	    (int)getpid());
+	assert_string_equal(strstr(printed(), "\"pid\""), want);
+}
+
+static void
+a_line_has_the_name_of_the_program_and_the_error_of_the_caller(void **state)
+{
+	char name[514] = "";
+
+	(void)state;
+	message_program("flock");
+	errno = ENOENT;
+	message_error("x", "%m");
+	message_program("netflock");
+	assert_string_equal(printed(), "flock: x: No such file or directory\n");
+	memset(name, 'n', 513);
+	message_error(name, "it");
+	assert_string_equal(printed() + strlen("netflock: ") + 511, "n: it\n");
+}
+
+static bool
+take_errors(void *arg, enum message_event event, const char *line)
+{
+	snprintf(arg, 64, "%s", line);
+	errno = EIO;
+	return event == MESSAGE_ERROR;
+}
+
+static void
+a_diverted_message_is_text_and_does_not_reach_stderr(void **state)
+{
+	char offered[64] = "";
+
+	(void)state;
+	message_divert(take_errors, offered);
+	message_form(true, false);
+	errno = ENOTTY;
+	message_error("x", "a\nb");
+	assert_int_equal(errno, ENOTTY);
+	message_form(false, false);
+	message_note("x", "not shown");
+	assert_string_equal(offered, "netflock: x: a\\x0ab");
+	assert_string_equal(printed(), "");
+	message_always("x", "declined");
+	message_divert(NULL, NULL);
+	message_error("x", "later");
+	assert_string_equal(offered, "netflock: x: declined");
+	assert_string_equal(
+	    printed(), "netflock: x: declined\nnetflock: x: later\n");
+}
+
+/* How many of the LEN bytes of DATA fit into a line of the job "job". */
+static size_t
+fitting(char line[static MESSAGE_LINE], const char *data, size_t len)
+{
+	size_t used = message_format_output(line, "job", data, &len);
+
+	assert_int_equal(used, strlen(line));
+	assert_true(used < MESSAGE_LINE);
+	return len;
+}
+
+static void
+output_follows_the_name_of_its_job_as_far_as_it_fits(void **state)
+{
+	const size_t room = MESSAGE_LINE - sizeof("job: ");
+	char line[MESSAGE_LINE], data[2 * MESSAGE_LINE];
+	size_t len = 2;
+
+	(void)state;
+	assert_int_equal(
+	    message_format_output(line, "a\n", "\x1b\\x", &len), 9);
+	assert_string_equal(line, "a\\x0a: \x1b\\");
+	memset(data, 'x', sizeof(data));
+	assert_int_equal(fitting(line, data, room), room);
+	assert_int_equal(fitting(line, data, room + 1), room);
+	for (size_t before = 1; before <= 4; before++) {
+		memset(data, 'x', sizeof(data));
+		utf8_encode(data + room - before, 0x1f512);
+		assert_int_equal(fitting(line, data, sizeof(data)),
+		    before < 4 ? room - before : room);
+	}
+	memset(data, 0x80, sizeof(data));
+	assert_int_equal(fitting(line, data, sizeof(data)), room);
+}
+
+static void
+output_as_json_reports_the_part_that_its_event_has(void **state)
+{
+	char line[MESSAGE_LINE], data[3 * 1001], text[sizeof(data)], event[16];
+	const struct json_member members[] = {
+		{ .key = "message",
+		    .value = text,
+		    .size = sizeof(text),
+		    .type = JSON_STRING },
+		{ .key = "event",
+		    .value = event,
+		    .size = sizeof(event),
+		    .type = JSON_STRING },
+		{ .key = NULL },
+	};
+	size_t len;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(data); i += 3)
+		memcpy(data + i, "\xe2\x82\xac", 3);
+	message_form(true, false);
+	assert_int_equal(fitting(line, data, 30), 30);
+	len = fitting(line, data, sizeof(data));
+	message_form(false, false);
+	assert_true(json_read_object(line, members));
+	assert_string_equal(event, "output");
+	is_between((long long)len, 900, 2000);
+	assert_int_equal(strlen(text), len);
+	assert_memory_equal(text, data, len);
+}
+
+/* ------------------------------------------------------------------ */
+/* A stderr that is full. */
+
+static void
+many_lines_that_nobody_takes_cost_one_second_together(void **state)
+{
+	char junk[4096] = { 0 };
+	struct timespec begin, end;
+
+	(void)state;
+	assert_false(message_blocked());
+	assert_int_equal(fcntl(STDERR_FILENO, F_SETFL, O_NONBLOCK), 0);
+	while (write(STDERR_FILENO, junk, sizeof(junk)) > 0)
+		;
+	assert_true(message_blocked());
+	message_form(false, true);
+	assert_false(message_blocked());
+	message_form(false, false);
+	clock_gettime(CLOCK_MONOTONIC, &begin);
+	for (int i = 0; i < 40; i++)
+		message_error("x", "nobody reads this");
+	clock_gettime(CLOCK_MONOTONIC, &end);
+	is_between(end.tv_sec - begin.tv_sec, 0, 30);
+	while (read(pipe_fd[0], junk, sizeof(junk)) > 0)
+		;
+	message_error("x", "but this");
+	assert_string_equal(printed(), "netflock: x: but this\n");
+}
+
+static void
+assert_succeeds(pid_t child)
+{
+	int wstatus = -1;
+
+	assert_int_equal(waitpid(child, &wstatus, 0), child);
+	assert_int_equal(wstatus, 0);
+}
+
+static void
+a_file_at_its_size_limit_raises_no_signal_and_blocks_none(void **state)
+{
+	FILE *file = tmpfile();
+	pid_t child = fork();
+
+	(void)state;
+	if (child == 0) {
+		sigset_t mask;
+
+		sigemptyset(&mask);
+		sigprocmask(SIG_SETMASK, &mask, NULL);
+		signal(SIGXFSZ, SIG_DFL);
+		setrlimit(RLIMIT_FSIZE, &(struct rlimit){ 0, 0 });
+		dup2(fileno(file), STDERR_FILENO);
+		message_always("x", "no room");
+		sigprocmask(SIG_SETMASK, NULL, &mask);
+		_exit(sigismember(&mask, SIGXFSZ));
+	}
+	fclose(file);
+	assert_succeeds(child);
+}
+
+static void
+the_journal_is_known_by_its_device_and_its_inode(void **state)
+{
+	struct stat st;
+	char stream[64];
+
+	(void)state;
+	assert_int_equal(fstat(STDERR_FILENO, &st), 0);
+	snprintf(stream, sizeof(stream), "%ju:%ju", (uintmax_t)st.st_dev,
+	    (uintmax_t)st.st_ino);
+	assert_true(syslog_is_journal(STDERR_FILENO, stream));
+	assert_false(syslog_is_journal(saved_stderr, stream));
+	assert_false(syslog_is_journal(-1, stream));
+	assert_false(syslog_is_journal(STDERR_FILENO, NULL));
+}
+
+/* ------------------------------------------------------------------ */
+/* The live line. */
+
+#define ERASE "\r\x1b[K"
+
+/* Make stderr a raw terminal.  Returns its other end. */
+static int
+take_terminal(unsigned short columns)
+{
+	int master = posix_openpt(O_RDWR | O_NOCTTY), fd;
+	struct termios mode;
+
+	assert_true(grantpt(master) == 0 && unlockpt(master) == 0);
+	fd = open(ptsname(master), O_RDWR | O_NOCTTY);
+	assert_int_equal(tcgetattr(fd, &mode), 0);
+	cfmakeraw(&mode);
+	mode.c_lflag |= TOSTOP;
+	assert_int_equal(tcsetattr(fd, TCSANOW, &mode), 0);
+	assert_int_equal(
+	    ioctl(fd, TIOCSWINSZ, &(struct winsize){ .ws_col = columns }), 0);
+	dup2(fd, STDERR_FILENO);
+	close(fd);
+	return master;
+}
+
+/* All that the terminal has received since the last call. */
+static const char *
+drawn(int master)
+{
+	static char text[256];
+	size_t len = 0;
+
+	assert_int_equal(write(STDERR_FILENO, "", 1), 1);
+	do
+		assert_true(
+		    len < sizeof(text) && read(master, text + len, 1) == 1);
+	while (text[len++] != '\0');
+	return text;
+}
+
+static void
+a_live_line_is_cut_before_the_last_column_and_erased_once(void **state)
+{
+	int master = take_terminal(20);
+
+	(void)state;
+	assert_true(message_live("\tabcdefghij"));
+	assert_string_equal(drawn(master), ERASE "netflock: \\x09abcde");
+	message_error(NULL, "one");
+	message_error(NULL, "two");
+	assert_string_equal(
+	    drawn(master), ERASE "netflock: one\nnetflock: two\n");
+	message_level(MESSAGE_QUIET);
+	assert_false(message_live("quiet"));
+	message_erase_live();
+	assert_string_equal(drawn(master), "");
+	close(master);
+}
+
+static void
+a_terminal_without_a_width_has_80_columns(void **state)
+{
+	char text[100] = "";
+
+	(void)state;
+	memset(text, 'x', sizeof(text) - 1);
+	for (unsigned short columns = 0; columns <= 2; columns++) {
+		int master = take_terminal(columns);
+
+		assert_true(message_live(text));
+		assert_int_equal(strlen(drawn(master)) - strlen(ERASE),
+		    columns < 2 ? 79 : 1);
+		message_erase_live();
+		assert_string_equal(drawn(master), ERASE);
+		close(master);
+	}
+}
+
+/* Draw a line, then go on in the background.  Returns an exit status. */
+static int
+draw_and_leave_the_foreground(void)
+{
+	int wstatus;
+	pid_t child;
+
+	if (setsid() == -1 || ioctl(STDERR_FILENO, TIOCSCTTY, 0) == -1 ||
+	    !message_in_foreground() || !message_live("front"))
+		return 1;
+	child = fork();
+	if (child == 0) {
+		bool returned;
+
+		setpgid(0, 0);
+		returned = message_live("back");
+		message_error(NULL, "it");
+		_exit(!returned || message_in_foreground());
+	}
+	waitpid(child, &wstatus, WUNTRACED);
+	if (WIFSTOPPED(wstatus))
+		kill(child, SIGKILL);
+	return wstatus != 0;
+}
+
+static void
+the_background_neither_draws_nor_erases_but_can_speak(void **state)
+{
+	int master = take_terminal(80);
+	pid_t child = fork();
+
+	(void)state;
+	if (child == 0)
+		_exit(draw_and_leave_the_foreground());
+	assert_succeeds(child);
+	assert_string_equal(
+	    drawn(master), ERASE "netflock: frontnetflock: it\n");
+	close(master);
 }
 
 #define with_stderr(test) \
@@ -441,6 +854,27 @@ main(void)
 		cmocka_unit_test(the_system_log_gets_priority_and_tag),
 		cmocka_unit_test(
 		    a_logger_that_takes_nothing_costs_a_second_once),
+		with_stderr(
+		    each_event_has_its_word_its_grade_and_its_verbosity),
+		with_stderr(each_fact_is_in_its_own_field),
+		with_stderr(
+		    a_line_has_the_name_of_the_program_and_the_error_of_the_caller),
+		with_stderr(
+		    a_diverted_message_is_text_and_does_not_reach_stderr),
+		cmocka_unit_test(
+		    output_follows_the_name_of_its_job_as_far_as_it_fits),
+		cmocka_unit_test(
+		    output_as_json_reports_the_part_that_its_event_has),
+		with_stderr(
+		    many_lines_that_nobody_takes_cost_one_second_together),
+		cmocka_unit_test(
+		    a_file_at_its_size_limit_raises_no_signal_and_blocks_none),
+		with_stderr(the_journal_is_known_by_its_device_and_its_inode),
+		with_stderr(
+		    a_live_line_is_cut_before_the_last_column_and_erased_once),
+		with_stderr(a_terminal_without_a_width_has_80_columns),
+		with_stderr(
+		    the_background_neither_draws_nor_erases_but_can_speak),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

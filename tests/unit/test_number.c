@@ -68,6 +68,18 @@ a_text_may_begin_with_a_number(void **state)
 	assert_int_equal(n, -1);
 }
 
+static void
+the_neighbours_of_the_digits_are_no_digits(void **state)
+{
+	int64_t n;
+
+	(void)state;
+	assert_int_equal(parse("1/", 999), -1);
+	assert_int_equal(parse("1:", 999), -1);
+	assert_string_equal(number_leading("9876543210:", INT64_MAX, &n), ":");
+	assert_int_equal(n, 9876543210);
+}
+
 int
 main(void)
 {
@@ -76,6 +88,7 @@ main(void)
 		cmocka_unit_test(
 		    the_limit_itself_is_a_number_and_one_more_is_none),
 		cmocka_unit_test(a_text_may_begin_with_a_number),
+		cmocka_unit_test(the_neighbours_of_the_digits_are_no_digits),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -9,9 +9,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <cmocka.h>
+
+#include "base/json.h"
+#include "base/text.h"
 
 static void
 command_of(struct owner *o, const char *a, const char *b)
@@ -155,6 +159,112 @@ an_owner_reads_user_at_host_pid(void **state)
 	assert_string_equal(owner_format(text, 8, &o), "ops@db3");
 }
 
+static void
+a_user_without_a_login_name_has_his_number(void **state)
+{
+	struct owner o;
+	char login[65] = "";
+
+	(void)state;
+	owner_user(&o, 0, "ops");
+	assert_string_equal(o.user, "root");
+	owner_user(&o, 1, "ops");
+	assert_string_equal(o.user, "ops");
+	owner_user(&o, 1000, "");
+	assert_string_equal(o.user, "uid1000");
+	owner_user(&o, 4000000000, NULL);
+	assert_string_equal(o.user, "uid4000000000");
+	memset(login, 'x', 64);
+	owner_user(&o, 1, login);
+	assert_string_equal(o.user + 59, "x...");
+}
+
+static void
+the_longest_password_is_masked_in_a_command_of_any_length(void **state)
+{
+	static char url[17000], rest[40000];
+	char name[] = "job", *argv[] = { url, rest, name, NULL };
+	struct owner o;
+
+	(void)state;
+	snprintf(url, sizeof(url), "db://u:%16384s@h", "");
+	memset(rest, 'x', sizeof(rest) - 1);
+	owner_self(&o, "ops", argv, NULL);
+	assert_memory_equal(o.command, "db://u:***@h xxx", 16);
+	assert_string_equal(o.command + 251, "x...");
+}
+
+/* A shell with these arguments after its script, until INPUT is closed. */
+static pid_t
+start_shell(const char *first, const char *second, int *input)
+{
+	int in[2], out[2];
+	char ready;
+	pid_t pid;
+
+	assert_int_equal(pipe(in), 0);
+	assert_int_equal(pipe(out), 0);
+	pid = fork();
+	if (pid == 0) {
+		dup2(in[0], STDIN_FILENO);
+		dup2(out[1], STDOUT_FILENO);
+		close(in[1]);
+		execl("/bin/sh", "sh", "-c", "echo; read x", first, second, "",
+		    NULL);
+		_exit(127);
+	}
+	close(in[0]);
+	close(out[1]);
+	assert_int_equal(read(out[0], &ready, 1), 1);
+	close(out[0]);
+	*input = in[1];
+	return pid;
+}
+
+static void
+a_script_is_named_by_its_pid_and_its_masked_command_line(void **state)
+{
+	struct owner o = { .user = "ops" };
+	char want[16];
+	int input;
+	pid_t pid = start_shell("--token", "secret", &input);
+
+	(void)state;
+	owner_process(&o, pid);
+	close(input);
+	assert_int_equal(waitpid(pid, NULL, 0), pid);
+	snprintf(want, sizeof(want), "%d", (int)pid);
+	assert_string_equal(o.pid, want);
+	assert_string_equal(o.user, "ops");
+	assert_string_equal(o.command, "sh -c echo; read x --token ***");
+	owner_process(&o, INT32_MAX);
+	assert_string_equal(o.pid, "2147483647");
+	assert_string_equal(o.command, "a script");
+}
+
+static void
+an_owner_is_an_object_whose_unknown_members_are_null(void **state)
+{
+	const struct owner known = { .user = "u",
+		.host = "h",
+		.pid = "47",
+		.command = "c",
+		.reason = "r" };
+	const struct owner unknown = { .pid = "4x" };
+	struct text out = { 0 };
+	struct json j = { .out = &out };
+
+	(void)state;
+	owner_json(&j, "a", &known);
+	owner_json(&j, "b", NULL);
+	owner_members(&j, &unknown);
+	assert_string_equal(text_string(&out),
+	    "\"a\":{\"user\":\"u\",\"host\":\"h\",\"pid\":47,\"command\":\"c\","
+	    "\"reason\":\"r\"},\"b\":null,\"user\":null,\"host\":null,\"pid\":"
+	    "null,\"command\":null,\"reason\":null");
+	text_free(&out);
+}
+
 int
 main(void)
 {
@@ -167,6 +277,13 @@ main(void)
 		cmocka_unit_test(bytes_that_are_no_text_are_kept_or_cut_safely),
 		cmocka_unit_test(the_reason_may_be_missing),
 		cmocka_unit_test(an_owner_reads_user_at_host_pid),
+		cmocka_unit_test(a_user_without_a_login_name_has_his_number),
+		cmocka_unit_test(
+		    the_longest_password_is_masked_in_a_command_of_any_length),
+		cmocka_unit_test(
+		    a_script_is_named_by_its_pid_and_its_masked_command_line),
+		cmocka_unit_test(
+		    an_owner_is_an_object_whose_unknown_members_are_null),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

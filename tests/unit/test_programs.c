@@ -91,6 +91,144 @@ another_path_to_a_program_is_the_same_program(void **state)
 			fail_msg("'%s', '%s'\n", rows[i][0], rows[i][1]);
 }
 
+static void
+check(const char *script, const char *want)
+{
+	assert_string_equal(of_script(script), want);
+}
+
+/* check() for BEFORE, a word and AFTER, with each of WORDS. */
+static void
+check_each(
+    const char *before, const char *words, const char *after, const char *want)
+{
+	struct span list = span_of(words), word;
+	char script[100];
+
+	while ((word = span_take_word(&list)).len > 0) {
+		snprintf(script, sizeof(script), "%s%.*s%s", before,
+		    SPAN_ARGS(word), after);
+		check(script, want);
+	}
+}
+
+static void
+every_wrapper_is_passed_over_with_its_options(void **state)
+{
+	(void)state;
+	check_each(
+	    "", "sh bash dash ash ksh zsh runuser", " -c 'a; b'", "a\tb\t");
+	check_each("", "chronic cronic exec command nohup setsid time ionice",
+	    " -x a b", "a\t");
+	check_each("flock -", "w E", " 5 file a", "a\t");
+	check_each("timeout -", "k s", " 9 1h a", "a\t");
+	check_each("ionice -", "c n", " 3 a", "a\t");
+	check_each("runuser -", "g s u", " x a", "a\t");
+	check_each("env -", "C g u", " x a", "a\t");
+	check_each("python3 -", "W X", " x a", "a\t");
+	check_each("php -", "c d", " x a", "a\t");
+	check_each("node -", "I r", " x a", "a\t");
+	check_each("java -", "D X p", " x a", "a\t");
+	check_each("ruby -", "e E", " code", "");
+	check("php -r code; sh - a", "");
+	check("python -m a x; php -f b x", "a\tb\t");
+}
+
+static void
+an_attached_value_does_not_take_the_next_word(void **state)
+{
+	(void)state;
+	check("nice -n5 a x", "a\t");
+	check("sudo --user=x a y", "a\t");
+	check("sudo -Eu x a y", "a\t");
+	check("sudo --login a y", "a\t");
+	check("python -mmodule x", "");
+	check("php --file=a x", "");
+}
+
+static void
+keywords_and_builtins_are_no_programs(void **state)
+{
+	(void)state;
+	check_each("", "if then elif else while until do ! {", " a b", "a\t");
+	check_each("",
+	    "cd . source export set unset umask ulimit trap test [ [[ echo "
+	    "printf read sleep wait true false : exit for case fi done esac }",
+	    " x; a", "a\t");
+	check("A=/x ./a=b c", "./a=b\t");
+	check("-x a", "");
+}
+
+static void
+a_script_is_split_as_the_shell_splits_it(void **state)
+{
+	(void)state;
+	check("a\nb&c|d;e", "a\tb\tc\td\te\t");
+	check("\ta\tx # b\nc", "a\tc\t");
+	check("<in a; 2>&1 b; >| out c; d>out", "a\tb\tc\td\t");
+	check("a 0<<END\nb", "a\t");
+	check("'a\\' x; \"b\\\"\" x; c\\", "a\\\tc\\\t");
+	check("a \"it's\"; b '('; c", "a\tb\tc\t");
+	check("a $(x; (y) ; z); b", "a\tb\t");
+	check("'a\tb'; 'c\nd'; nice 'e f'; 'g('", "");
+	check("sh -c 'sh -c a'", "a\t");
+	check("sh -c 'sh -c \"sh -c a\"'", "");
+}
+
+static void
+only_what_the_masked_command_shows_is_listed(void **state)
+{
+	char list[PROGRAMS_SIZE], echo[] = "echo", word[] = "word";
+	char *argv[] = { echo, word, NULL };
+	const struct programs_wrapper wrapper = { .names = "echo" };
+	const struct programs_tables tables = { .wrappers = &wrapper,
+		.wrapper_count = 1,
+		.keywords = "",
+		.builtins = "" };
+
+	(void)state;
+	assert_string_equal(programs_list(list, argv, "echo word"), "echo\t");
+	assert_string_equal(programs_list(list, argv, "*** word"), "");
+	assert_string_equal(
+	    programs_list_with(&tables, list, argv, "echo word"), "word\t");
+}
+
+static void
+the_list_is_filled_to_its_last_byte(void **state)
+{
+	char text[300];
+
+	(void)state;
+	snprintf(text, sizeof(text), "a; x%0251d", 0);
+	assert_int_equal(strlen(of_script(text)), PROGRAMS_SIZE - 1);
+	snprintf(text, sizeof(text), "a; x%0252d", 0);
+	check(text, "a\t");
+}
+
+static bool
+is_same(const char *a, const char *b)
+{
+	bool found = programs_missing(span_of(a), span_of(b)).len == 0;
+
+	assert_int_equal(
+	    programs_missing(span_of(b), span_of(a)).len == 0, found);
+	return found;
+}
+
+static void
+only_directories_with_several_digits_are_versions(void **state)
+{
+	(void)state;
+	assert_true(is_same("./job\t", "/srv/job\t"));
+	assert_true(is_same("/v0.9/job\t", "/v9.0/job\t"));
+	assert_false(is_same("/r41/job\t", "/current/job\t"));
+	assert_false(is_same("/a.1/job\t", "/b.2/job\t"));
+	assert_false(is_same("/a:1/job\t", "/b:2/job\t"));
+	assert_false(is_same("job41\t", "job42\t"));
+	assert_false(is_same("/a/r41/job\t", "/b/r42/job\t"));
+	assert_true(is_same("a\tb\tc\t", "c\tb\ta\t"));
+}
+
 int
 main(void)
 {
@@ -98,6 +236,14 @@ main(void)
 		cmocka_unit_test(programs_are_found_and_arguments_are_not),
 		cmocka_unit_test(a_program_that_does_not_fit_is_left_out),
 		cmocka_unit_test(another_path_to_a_program_is_the_same_program),
+		cmocka_unit_test(every_wrapper_is_passed_over_with_its_options),
+		cmocka_unit_test(an_attached_value_does_not_take_the_next_word),
+		cmocka_unit_test(keywords_and_builtins_are_no_programs),
+		cmocka_unit_test(a_script_is_split_as_the_shell_splits_it),
+		cmocka_unit_test(only_what_the_masked_command_shows_is_listed),
+		cmocka_unit_test(the_list_is_filled_to_its_last_byte),
+		cmocka_unit_test(
+		    only_directories_with_several_digits_are_versions),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -15,6 +15,7 @@
 #include <cmocka.h>
 
 #include "base/failure.h"
+#include "scratch_directory.h"
 
 #define COUNT(array) (sizeof(array) / sizeof(*(array)))
 #define BERLIN "CET-1CEST,M3.5.0,M10.5.0/3"
@@ -428,6 +429,233 @@ the_process_keeps_its_own_zone(void **state)
 	assert_string_equal(getenv("TZ"), "EST5");
 }
 
+static void
+check_same(const char *a, const char *b, bool same)
+{
+	struct schedule one = parse(a, "UTC0"), other = parse(b, "UTC0");
+
+	if (schedule_same_fields(&one, &other) != same ||
+	    (schedule_hash(one.text) == schedule_hash(other.text)) != same)
+		fail_msg("'%s', '%s'\n", a, b);
+}
+
+static void
+the_hash_depends_on_the_meaning_alone(void **state)
+{
+	(void)state;
+	check_same("@YEARLY", "0 0 1 1 *", true);
+	check_same("@daily; @hourly", "@hourly; @daily", true);
+	check_same("@daily; @hourly; 0 0 * * *", "@hourly; @daily", true);
+	check_same("0 0 * * 7/2", "0 0 * * 0", true);
+	check_same("0 0 * * 6/1", "0 0 * * 6", true);
+	check_same("0 0 * * 0-0", "0 0 * * 0", true);
+	check_same("0 0 * * 1-0", "0 0 * * 1-7", true);
+	check_same("58/1 22/1 30/1 11/1 *", "58,59 22,23 30,31 11,12 *", true);
+	check_same("0 0 * jan,feb,mar,apr,may,jun,jul,aug,sep,oct,nov,dec *",
+	    "@daily", true);
+	check_same("0 0 * * tue,wed,thu,sat", "0 0 * * 2-4,6", true);
+	check_same("1 2 3 4 5", "0 2 3 4 5", false);
+	check_same("1 2 3 4 5", "2 1 3 4 5", false);
+	check_same("1 2 3 4 5", "1 2 4 4 5", false);
+	check_same("1 2 3 4 5", "1 2 3 5 5", false);
+	check_same("1 2 3 4 5", "1 2 3 4 6", false);
+	check_same("0-59 0 * * *", "* 0 * * *", false);
+	check_same("0 0 1 * 0-6", "0 0 1 * *", false);
+	check_same("* 0 1 * 0-6", "0-59 0 1 * *", false);
+	check_same("@daily; @hourly", "@hourly", false);
+	check_same("@daily; @hourly", "@daily", false);
+}
+
+static bool
+has_days(const char *text)
+{
+	struct schedule s = parse(text, "UTC0");
+
+	return schedule_has_days(&s);
+}
+
+static void
+the_calendar_has_the_rarest_day_but_no_31_april(void **state)
+{
+	(void)state;
+	assert_true(has_days("* * * * *"));
+	assert_true(has_days("0 0 29 2 */7"));
+	assert_true(has_days("0 0 31 4 mon"));
+	assert_false(has_days("0 0 31 4 *"));
+	assert_false(has_days("0 0 30 2 *; @daily"));
+}
+
+static void
+check_refusal(const char *text, const char *want)
+{
+	struct failure f;
+	struct schedule s;
+
+	assert_int_equal(schedule_parse(&s, span_of(text), &f), -1);
+	assert_string_equal(f.text, want);
+}
+
+#define TEN "xxxxxxxxxx"
+#define FIFTY_NINE TEN TEN TEN TEN TEN "xxxxxxxxx"
+
+static void
+a_refusal_quotes_sixty_bytes_and_says_what_to_use(void **state)
+{
+	(void)state;
+	check_refusal("1" FIFTY_NINE "y * * * *",
+	    "invalid minute '1" FIFTY_NINE "' (use 0 to 59)");
+	check_refusal("@" FIFTY_NINE "y",
+	    "'@" FIFTY_NINE "' names no due time (use @hourly, @daily, "
+	    "@weekly, @monthly or @yearly)");
+	check_refusal("1" FIFTY_NINE "y",
+	    "'1" FIFTY_NINE "' has 1 field, not five (give minute, hour, day "
+	    "of month, month and day of week, in quotes)");
+	check_refusal("* * * * 3-2",
+	    "invalid day of week '3-2' (use 0 to 7 or three "
+	    "letters, and the lower end of a range first)");
+	check_refusal("1-0 * * * *", "invalid minute '1-0' (use 0 to 59, and "
+				     "the lower end of a range first)");
+	check_refusal(
+	    "* * 0-5 * *", "invalid day of month '0-5' (use 1 to 31)");
+	check_refusal(
+	    "* * * *\r*", "it has several lines (separate schedules with ';')");
+}
+
+static void
+a_schedule_keeps_its_text_without_the_blanks_around_it(void **state)
+{
+	(void)state;
+	assert_true(span_is(parse("\n @daily ; @hourly \r\n", "UTC0").text,
+	    "@daily ; @hourly"));
+}
+
+static void
+a_schedule_without_a_past_or_a_future_in_one_part_keeps_the_other(void **state)
+{
+	static const struct row rows[] = {
+		{ .text = "0 0 30 2 *; @daily",
+		    .now = "2025-01-15 12:00",
+		    .latest = "never",
+		    .next = "2025-01-16 00:00" },
+		{ .text = "@daily",
+		    .now = "1970-01-01 12:00",
+		    .latest = "1970-01-01 00:00",
+		    .next = "1970-01-02 00:00" },
+		{ .text = "0,59 0,23 15 * *",
+		    .now = "2025-01-14 12:00",
+		    .latest = "2024-12-15 23:59",
+		    .next = "2025-01-15 00:00" },
+		{ .text = "0,59 0,23 15 * *",
+		    .now = "2025-01-16 12:00",
+		    .latest = "2025-01-15 23:59",
+		    .next = "2025-02-15 00:00" },
+	};
+
+	(void)state;
+	check("UTC0", rows, COUNT(rows));
+}
+
+/* TZ is found in the working directory, under this NAME and RULE. */
+static void
+check_zone(const char *tz, const char *name, const char *rule)
+{
+	struct zone z;
+
+	assert_int_equal(zone_find(&z, tz, scratch_path), 0);
+	assert_string_equal(z.name, name);
+	assert_string_equal(z.rule, rule);
+}
+
+static void
+check_zone_file(const char *file, const char *name, const char *rule)
+{
+	char path[PATH_MAX + 64];
+
+	snprintf(path, sizeof(path), "%s/%s", scratch_path, file);
+	check_zone(path, name, rule);
+}
+
+static void
+a_zone_file_gives_its_name_and_the_rule_in_its_last_line(void **state)
+{
+	char text[300];
+
+	(void)state;
+	snprintf(text, sizeof(text), "TZif%200s\n" BERLIN "\n", "");
+	assert_int_equal(mkdir("zoneinfo", 0700), 0);
+	assert_int_equal(mkdir("zoneinfo/Far", 0700), 0);
+	scratch_write("zoneinfo/Far/Away", 0600, text);
+	scratch_write("Copy", 0600, "TZif\nEST5\n");
+	scratch_write("Old", 0600, "TZif\nEST5");
+	scratch_write("Empty", 0600, "TZif\n\n");
+	assert_int_equal(symlink("zoneinfo/Far/Away", "localtime"), 0);
+	check_zone("Copy", "Copy", "EST5");
+	check_zone(":Copy", "Copy", "EST5");
+	check_zone("Old", "Old", "-");
+	check_zone("Empty", "Empty", "-");
+	check_zone_file("zoneinfo/Far/Away", "Far/Away", BERLIN);
+	check_zone_file("localtime", "Far/Away", BERLIN);
+	check_zone_file("Copy", "EST5", "EST5");
+}
+
+static void
+only_a_zone_file_below_the_directory_is_a_zone(void **state)
+{
+	char setting[PATH_MAX + 16];
+	struct zone z;
+
+	(void)state;
+	assert_int_equal(mkdir("sub", 0700), 0);
+	scratch_write("Zone", 0600, "TZif\nEST5\n");
+	scratch_write("Text", 0600, "TZix\nEST5\n");
+	scratch_write("Two words", 0600, "TZif\nEST5\n");
+	assert_int_equal(zone_find(&z, "Text", scratch_path), -1);
+	assert_int_equal(zone_find(&z, "Two words", scratch_path), -1);
+	assert_int_equal(zone_find(&z, "sub/../Zone", scratch_path), -1);
+	assert_int_equal(zone_find(&z, "Zone", NULL), -1);
+	assert_int_equal(zone_find(&z, "Zone", scratch_path), 0);
+	snprintf(setting, sizeof(setting), "TZ=:%s/Zone", scratch_path);
+	assert_string_equal(z.setting, setting);
+}
+
+static void
+a_rule_is_its_own_name_and_an_empty_zone_is_utc(void **state)
+{
+	char rule[ZONE_TEXT + 1];
+	struct zone z;
+
+	(void)state;
+	check_zone("", "UTC", "UTC0");
+	check_zone(":", "UTC", "UTC0");
+	check_zone(LORD_HOWE, LORD_HOWE, LORD_HOWE);
+	check_zone("AAA+1:02:03BBB", "AAA+1:02:03BBB", "AAA+1:02:03BBB");
+	assert_int_equal(zone_find(&z, "AA1", NULL), -1);
+	snprintf(rule, sizeof(rule), "AAA%0*d", ZONE_TEXT - 4, 0);
+	check_zone(rule, rule, rule);
+	snprintf(rule, sizeof(rule), "AAA%0*d", ZONE_TEXT - 3, 0);
+	assert_int_equal(zone_find(&z, rule, NULL), -1);
+}
+
+static void
+the_rule_of_another_host_overrides_the_zone_file_of_this_one(void **state)
+{
+	struct zone z;
+	char **environment;
+
+	(void)state;
+	assert_int_equal(zone_find_remote(&z, "UTC", "EST5"), 0);
+	assert_string_equal(z.name, "UTC");
+	assert_string_equal(z.rule, "EST5");
+	environment = zone_enter(&z);
+	assert_int_equal(zone_offset(0), -5 * 3600);
+	zone_leave(environment);
+	assert_int_equal(zone_find_remote(&z, "two words", "EST5"), -1);
+	/* The same rule: the file also knows the past. */
+	assert_int_equal(zone_find_remote(&z, "UTC", "UTC0"), 0);
+	if (access("/usr/share/zoneinfo/UTC", R_OK) == 0)
+		assert_string_equal(z.setting, "TZ=:/usr/share/zoneinfo/UTC");
+}
+
 int
 main(void)
 {
@@ -454,6 +682,23 @@ main(void)
 		cmocka_unit_test(
 		    a_zone_that_only_another_host_knows_follows_its_rule),
 		cmocka_unit_test(the_process_keeps_its_own_zone),
+		cmocka_unit_test(the_hash_depends_on_the_meaning_alone),
+		cmocka_unit_test(
+		    the_calendar_has_the_rarest_day_but_no_31_april),
+		cmocka_unit_test(
+		    a_refusal_quotes_sixty_bytes_and_says_what_to_use),
+		cmocka_unit_test(
+		    a_schedule_keeps_its_text_without_the_blanks_around_it),
+		cmocka_unit_test(
+		    a_schedule_without_a_past_or_a_future_in_one_part_keeps_the_other),
+		in_scratch_directory(
+		    a_zone_file_gives_its_name_and_the_rule_in_its_last_line),
+		in_scratch_directory(
+		    only_a_zone_file_below_the_directory_is_a_zone),
+		in_scratch_directory(
+		    a_rule_is_its_own_name_and_an_empty_zone_is_utc),
+		cmocka_unit_test(
+		    the_rule_of_another_host_overrides_the_zone_file_of_this_one),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -62,6 +62,39 @@ no_digit_of_a_token_follows_from_another(void **state)
 			assert_true(differs[i][j]);
 }
 
+static void
+a_plain_token_has_letters_digits_and_four_signs(void **state)
+{
+	char longest[TOKEN_MAX + 1];
+
+	(void)state;
+	memset(longest, 'x', sizeof(longest));
+	assert_true(token_is_plain("aZ09._:-", 8));
+	assert_true(token_is_plain("a b", 1));
+	assert_true(token_is_plain(longest, TOKEN_MAX));
+	assert_false(token_is_plain(longest, TOKEN_MAX + 1));
+	assert_false(token_is_plain("", 0));
+	assert_false(token_is_plain("a\0b", 3));
+	for (const char *sign = " ,/*{\n\xfc"; *sign != '\0'; sign++)
+		assert_false(token_is_plain(sign, 1));
+}
+
+static void
+a_token_is_listed_only_as_a_whole_entry(void **state)
+{
+	(void)state;
+	assert_true(token_is_listed("ab", "ab"));
+	assert_true(token_is_listed("ab,cd,ef", "ab"));
+	assert_true(token_is_listed("ab,cd,ef", "cd"));
+	assert_true(token_is_listed("ab,,ef", "ef"));
+	assert_false(token_is_listed("ab,cd", "a"));
+	assert_false(token_is_listed("ab,cd", "d"));
+	assert_false(token_is_listed("ab,cd", "abc"));
+	assert_false(token_is_listed("ab,cd", "ac"));
+	assert_false(token_is_listed("ab,cd", "ab,cd"));
+	assert_false(token_is_listed("", ""));
+}
+
 int
 main(void)
 {
@@ -69,6 +102,9 @@ main(void)
 		cmocka_unit_test(a_token_is_32_hex_digits),
 		cmocka_unit_test(no_digit_of_a_token_is_constant),
 		cmocka_unit_test(no_digit_of_a_token_follows_from_another),
+		cmocka_unit_test(
+		    a_plain_token_has_letters_digits_and_four_signs),
+		cmocka_unit_test(a_token_is_listed_only_as_a_whole_entry),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

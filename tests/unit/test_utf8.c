@@ -227,6 +227,133 @@ no_bytes_at_all_get_a_control_character_through(void **state)
 	}
 }
 
+/* ------------------------------------------------------------------ */
+/* Classes of characters. */
+
+static void
+every_character_is_encoded_in_its_shortest_form(void **state)
+{
+	(void)state;
+	for (uint32_t c = 0; c <= 0x10ffff; c += c < 0x10100 ? 1 : 0xff) {
+		size_t want = 1U + (c >= 0x80) + (c >= 0x800) + (c >= 0x10000);
+		bool is_surrogate = c >= 0xd800 && c <= 0xdfff;
+		uint32_t decoded = c;
+		char bytes[4];
+
+		assert_int_equal(utf8_encode(bytes, c), want);
+		assert_int_equal(utf8_decode(bytes, want, &decoded),
+		    is_surrogate ? 0 : want);
+		assert_int_equal(decoded, c);
+		assert_int_equal(utf8_is_valid(bytes, want), !is_surrogate);
+		assert_int_equal(utf8_is_valid(bytes, want - 1), want == 1);
+	}
+	assert_false(utf8_is_valid("a\xc3\xbc\xff", 4));
+}
+
+/* Each pair in ENDS is the first and last character of a run with PROPERTY. */
+static void
+check_runs(bool (*property)(uint32_t), const uint32_t *ends, size_t count)
+{
+	for (size_t i = 0; i < count; i++) {
+		uint32_t outside = i % 2 == 0 ? ends[i] - 1 : ends[i] + 1;
+
+		if (!property(ends[i]) || property(outside))
+			fail_msg("U+%04X\n", (unsigned)ends[i]);
+	}
+}
+
+#define CHECK_RUNS(property, ends) \
+	check_runs(property, ends, sizeof(ends) / sizeof(*(ends)))
+
+static bool
+is_space(uint32_t c)
+{
+	char text[5] = "";
+	size_t len = utf8_encode(text, c);
+
+	return utf8_spaces(text) == len;
+}
+
+static size_t
+columns_of(uint32_t c)
+{
+	char bytes[4];
+
+	return utf8_columns(bytes, utf8_encode(bytes, c));
+}
+
+static bool
+combines(uint32_t c)
+{
+	return columns_of(c) == 0;
+}
+
+static bool
+is_wide(uint32_t c)
+{
+	return columns_of(c) == 2;
+}
+
+static void
+controls_and_invisible_formatting_are_hidden_but_not_their_neighbours(
+    void **state)
+{
+	static const uint32_t ends[] = { 0, 0x1f, 0x7f, 0x9f, 0x61c, 0x61c,
+		0x200e, 0x200f, 0x2028, 0x202e, 0x2066, 0x206f, 0xfeff, 0xfeff,
+		0xfff9, 0xfffb, 0xe0000, 0xe007f };
+
+	(void)state;
+	CHECK_RUNS(utf8_hidden, ends);
+}
+
+static void
+spaces_include_the_invisible_ones_but_no_line_ends(void **state)
+{
+	static const uint32_t ends[] = { '\t', '\t', '\v', '\f', ' ', ' ', 0xa0,
+		0xa0, 0x2000, 0x200b, 0x202f, 0x202f, 0x205f, 0x2060, 0x3000,
+		0x3000, 0xfeff, 0xfeff };
+
+	(void)state;
+	CHECK_RUNS(is_space, ends);
+	assert_int_equal(utf8_spaces(" \xc2\xa0\t" UTF8_BOM "x "), 7);
+	assert_int_equal(utf8_spaces(" \xe2\x80"), 1);
+	assert_int_equal(utf8_spaces(""), 0);
+}
+
+static void
+marks_take_no_column_and_east_asian_blocks_take_two(void **state)
+{
+	static const uint32_t marks[] = { 0x300, 0x36f, 0x483, 0x489, 0x591,
+		0x5bd, 0x64b, 0x65f, 0xe34, 0xe3a, 0x200b, 0x200d, 0x20d0,
+		0x20ff, 0x3099, 0x309a, 0xfe00, 0xfe0f, 0x1f3fb, 0x1f3ff,
+		0xe0100, 0xe01ef };
+	static const uint32_t wide[] = { 0x1100, 0x115f, 0x231a, 0x231b, 0x2e80,
+		0x303e, 0x3041, 0x4dbf, 0x4e00, 0xa4cf, 0xac00, 0xd7a3, 0xf900,
+		0xfaff, 0xff00, 0xff60, 0x1f300, 0x1f64f, 0x1f680, 0x1f6ff,
+		0x20000, 0x3fffd };
+
+	(void)state;
+	CHECK_RUNS(combines, marks);
+	CHECK_RUNS(is_wide, wide);
+}
+
+static void
+utf_16_is_known_by_its_mark_or_by_alternating_nul_bytes(void **state)
+{
+	(void)state;
+	assert_true(utf8_is_utf16("\xff\xfex\0", 4));
+	assert_true(utf8_is_utf16("\xfe\xff\0x", 4));
+	assert_true(utf8_is_utf16("x\0y\0", 4));
+	assert_true(utf8_is_utf16("\0x\0y", 4));
+	assert_false(utf8_is_utf16("x\0y", 3));
+	assert_false(utf8_is_utf16("\xff\xfexy", 4));
+	assert_false(utf8_is_utf16("\xff\xffx\0", 4));
+	assert_false(utf8_is_utf16("x\0yz", 4));
+	assert_false(utf8_is_utf16("x\0\0\0", 4));
+	assert_false(utf8_is_utf16("\0\0\0\0", 4));
+	assert_false(utf8_is_utf16("wxyz\0", 5));
+}
+
 int
 main(void)
 {
@@ -242,6 +369,16 @@ main(void)
 		cmocka_unit_test(nothing_is_cut_in_two_when_room_runs_out),
 		cmocka_unit_test(
 		    no_bytes_at_all_get_a_control_character_through),
+		cmocka_unit_test(
+		    every_character_is_encoded_in_its_shortest_form),
+		cmocka_unit_test(
+		    controls_and_invisible_formatting_are_hidden_but_not_their_neighbours),
+		cmocka_unit_test(
+		    spaces_include_the_invisible_ones_but_no_line_ends),
+		cmocka_unit_test(
+		    marks_take_no_column_and_east_asian_blocks_take_two),
+		cmocka_unit_test(
+		    utf_16_is_known_by_its_mark_or_by_alternating_nul_bytes),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -58,6 +58,54 @@ a_shell_command_is_continued_with_backslashes(void **state)
 	    "ok  (redis-cli \\\n    ACL SAVE)\n    and more\n");
 }
 
+static void
+a_line_breaks_as_soon_as_it_exceeds_the_width(void **state)
+{
+	(void)state;
+	check("ok  one two", 11, "ok  one two\n");
+	check("ok  one two", 10, "ok  one\n    two\n");
+	check("ok  one  two", 11, "ok  one\n    two\n");
+	check("ok  one \xc3\xbc\xc3\xbc", 10, "ok  one \xc3\xbc\xc3\xbc\n");
+	check("ok  \xc3\xbc\xc3\xbc two", 10, "ok  \xc3\xbc\xc3\xbc two\n");
+	check("okay something", 8, "okay something\n");
+	check("ready something", 8, "ready\n    something\n");
+	check("ok  one  ", 7, "ok  one  \n");
+	check("", 7, "\n");
+}
+
+static void
+only_a_closed_quote_keeps_words_together(void **state)
+{
+	(void)state;
+	check("ok  x ('a b') y", 8, "ok  x\n    ('a b')\n    y\n");
+	check("ok  'one two", 8, "ok  'one\n    two\n");
+}
+
+static void
+the_backslash_counts_and_ends_with_the_command(void **state)
+{
+	(void)state;
+	check("ok  redis-cli ACL SAVE", 19, "ok  redis-cli ACL \\\n    SAVE\n");
+	check("ok  redis-cli ACL SAVE", 18, "ok  redis-cli \\\n    ACL SAVE\n");
+	check(
+	    "ok  redis-cli SAVE; then", 19, "ok  redis-cli SAVE;\n    then\n");
+	check("ok  redis-client is", 16, "ok  redis-client\n    is\n");
+}
+
+static void
+a_line_that_was_not_complete_fails_the_output(void **state)
+{
+	struct text line = { .failed = true }, out = { 0 };
+
+	(void)state;
+	wrap_line(&out, &line, 80, 4);
+	assert_true(out.failed);
+	line.failed = false;
+	wrap_line(&out, &line, 80, 4);
+	assert_true(out.failed);
+	text_free(&out);
+}
+
 int
 main(void)
 {
@@ -67,6 +115,11 @@ main(void)
 		    lines_break_between_words_with_a_hanging_indent),
 		cmocka_unit_test(a_path_is_never_broken),
 		cmocka_unit_test(a_shell_command_is_continued_with_backslashes),
+		cmocka_unit_test(a_line_breaks_as_soon_as_it_exceeds_the_width),
+		cmocka_unit_test(only_a_closed_quote_keeps_words_together),
+		cmocka_unit_test(
+		    the_backslash_counts_and_ends_with_the_command),
+		cmocka_unit_test(a_line_that_was_not_complete_fails_the_output),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

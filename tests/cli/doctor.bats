@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=connection
+# suite: tier=ci area=connection
 # netflock doctor: each thing that can be wrong with a server, or with what we may do there, is found and told.
 # shellcheck disable=SC2154,SC2034,SC2314,SC2016,SC2030,SC2031,SC2086,SC2251
 load common
@@ -77,6 +77,7 @@ levels() { awk '{ print $1 }' <<<"$output" | sort | uniq -c | awk '{ print $2 $1
 	assert_finding reset-all ok has-all-rights user=default
 }
 
+# bats test_tags=long
 @test "an address that leads each host to itself is a warning, in any spelling; the status is 0" {
 	local host
 	$R CONFIG SET bind '127.0.0.1 127.0.1.1 ::1' >/dev/null
@@ -97,6 +98,7 @@ assert_run_and_doctor_agree() {
 	assert_output_matches "problem"
 }
 
+# bats test_tags=long
 @test "whatever a server answers to run that keeps it from a lock, doctor finds it, too" {
 	local answer answers=("LOADING Redis is loading the dataset in memory" "NOREPLICAS Not enough good replicas to write."
 		"MISCONF Errors writing to the AOF file: No space left on device" "READONLY You can't write against a read only replica."
@@ -116,6 +118,7 @@ assert_run_and_doctor_agree() {
 	assert_status 1
 }
 
+# bats test_tags=long
 @test "a server that wants more replicas than it has: a problem, as for run" {
 	local found
 	needs_min_replicas
@@ -158,6 +161,7 @@ assert_run_and_doctor_agree() {
 	assert_matches "$($R INFO commandstats | grep -c '^cmdstat_hset:')" 1 "a lock was taken"
 }
 
+# bats test_tags=long
 @test "a server that cannot be reached is a problem, and the address comes with where it was said" {
 	local port
 	port=$(free_port)
@@ -219,6 +223,7 @@ assert_run_and_doctor_agree() {
 	assert_finding server problem no-reply time=100ms
 }
 
+# bats test_tags=long
 @test "a server that is too old, another kind, a Sentinel, a cluster, one that says nothing" {
 	hello() { printf '*8\\r\\n$6\\r\\nserver\\r\\n$%d\\r\\n%s\\r\\n$7\\r\\nversion\\r\\n$%d\\r\\n%s\\r\\n$4\\r\\nmode\\r\\n$%d\\r\\n%s\\r\\n$4\\r\\nrole\\r\\n$6\\r\\nmaster' ${#1} "$1" ${#2} "$2" ${#3} "$3"; }
 	# says KIND VERSION MODE LEVEL [MESSAGE]: what HELLO says, what is said of it.
@@ -246,6 +251,7 @@ assert_run_and_doctor_agree() {
 	assert_status 0
 }
 
+# bats test_tags=long
 @test "a replica takes no locks" {
 	$R REPLICAOF 127.0.0.1 1 >/dev/null
 	doctor
@@ -266,6 +272,7 @@ assert_run_and_doctor_agree() {
 	assert_finding memory ok memory-used percent~'[0-9]+'
 }
 
+# bats test_tags=long
 @test "a server that is full" {
 	$R CONFIG SET maxmemory 1 >/dev/null
 	doctor
@@ -274,6 +281,7 @@ assert_run_and_doctor_agree() {
 	assert_finding run problem server-says text~'OOM.*'
 }
 
+# bats test_tags=long
 @test "what a restart forgets" {
 	$R CONFIG SET appendonly no >/dev/null
 	doctor
@@ -284,6 +292,7 @@ assert_run_and_doctor_agree() {
 	assert_finding persistence warning may-overlap finding=@saves-snapshots time=10s
 }
 
+# bats test_tags=long
 @test "a log that a power failure can cut is a warning" {
 	local when
 	for when in everysec no; do
@@ -321,6 +330,7 @@ assert_run_and_doctor_agree() {
 	assert_said_only lock-not-run trouble=@refuses why=@no-database-right db=2 user=default
 }
 
+# bats test_tags=long
 @test "the server's clock is ahead or behind: told, and no problem" {
 	echo 5000 >"$CLOCKSHIM"
 	doctor
@@ -332,6 +342,7 @@ assert_run_and_doctor_agree() {
 	assert_finding clock ok clock-far-off finding=@clock-differs time~'2h|1h59m|1h59m59s' where=behind
 }
 
+# bats test_tags=long
 @test "a single slow reply is reported as the slowest" {
 	local timeout_ms
 	timeout_ms=$(stretch 2000)
@@ -341,6 +352,7 @@ assert_run_and_doctor_agree() {
 	assert_finding latency warning slow finding=@latency most~'[1-9][.0-9]*s'
 }
 
+# bats test_tags=long
 @test "a slow server" {
 	fake 'time => delay 60; forward'
 	doctor -u "$FAKE"
@@ -349,6 +361,32 @@ assert_run_and_doctor_agree() {
 	doctor -u "$FAKE" --config "$BATS_TEST_TMPDIR/conf"
 	assert_status 0
 	assert_finding latency warning slow time=500ms finding=@latency median~'([6-9][0-9]|[0-9]{3}).*ms'
+}
+
+@test "the direction and the size of a clock's difference are reported" {
+	echo 5430000 >"$CLOCKSHIM"
+	doctor
+	assert_finding clock ok clock-far-off finding=@clock-differs time=1h30m where='ahead of'
+	echo -5430000 >"$CLOCKSHIM"
+	doctor
+	assert_finding clock ok clock-far-off finding=@clock-differs time=1h30m where=behind
+}
+
+# microseconds CHECK N: the Nth duration in that finding, which is below a minute.
+microseconds() {
+	finding "$1" | grep -oE '[0-9.]+m?s' | awk -v n="$2" 'NR == n { printf "%.0f\n", $0 * (/ms/ ? 1e3 : 1e6) }'
+}
+
+@test "latency is the median and the slowest request, and the fastest one reads the clock" {
+	local median
+	# Requests 4, 6 and 7 are fast.
+	fake 'time#1 => delay 90; forward' 'time#3 => forward' 'time#4+ => forward' 'time => delay 30; forward'
+	doctor -u "$FAKE"
+	median=$(microseconds latency 1)
+	assert_between "$median" 30000 60000000 median
+	assert_between "$(microseconds latency 2)" 90000 60000000 slowest
+	assert_finding clock ok clock-agrees
+	assert_between "$(microseconds clock 1)" 1 $((median / 2 + 1000)) "the error of the clock"
 }
 
 # ---------------------------------------------------------------------------------------------------------------- TLS
@@ -365,6 +403,8 @@ assert_run_and_doctor_agree() {
 	assert_finding tls warning renew-certificate finding=@certificate-ends "${cipher[@]}" date="$ENDING" days~'[89]'
 	doctor --insecure
 	assert_status 0
+	assert_finding tls warning not-verified "${cipher[@]}"
+	doctor --cacert "$CERTS/ca.pem" -u "$NETFLOCK_URL?ssl_check_hostname=false"
 	assert_finding tls warning not-verified "${cipher[@]}"
 }
 use_tls() { NETFLOCK_URL=rediss://127.0.0.1:$TLS_PORT; }
@@ -442,6 +482,7 @@ finding() { sed -nE "s/^([a-z]+) +$1: /\1 /p" <<<"$output"; }
 	assert_finding clock ok
 }
 
+# bats test_tags=long
 @test "rights: each one of the manual's lines that is missing is named, with the line that gives it" {
 	local word right words bad=0 told grant message lacks=$BATS_TEST_TMPDIR/lacks
 	for word in $(subcommands_with_rights); do
@@ -469,6 +510,7 @@ finding() { sed -nE "s/^([a-z]+) +$1: /\1 /p" <<<"$output"; }
 	assert_equal "$bad" 0 "rights that were not told"
 }
 
+# bats test_tags=long
 @test "a missing permission is one line, with the command that grants it" {
 	examples_setup
 	$R ACL SETUSER jobs on '>PASSWORD' resetkeys '~netflock:*' '&*' +@all -hset >/dev/null
@@ -490,6 +532,7 @@ finding() { sed -nE "s/^([a-z]+) +$1: /\1 /p" <<<"$output"; }
 	assert_finding status ok
 }
 
+# bats test_tags=long
 @test "rights: what is told to grant is enough, told at once, and a shell understands it" {
 	redis-cli() { command redis-cli -s "$SERVER_DIR/s" "$@"; }
 	local line words rules
@@ -512,6 +555,17 @@ finding() { sed -nE "s/^([a-z]+) +$1: /\1 /p" <<<"$output"; }
 	assert_output ran
 }
 
+@test "rights: a user with few rights is told each right of the manual's line" {
+	local word
+	$R ACL SETUSER jobs reset on '>PASSWORD' '~*' '&*' +eval +del >/dev/null
+	as jobs
+	for word in run status reset-all; do
+		assert_equal "$(finding $word | sed 's/;.*//' | grep -o '+[a-z|]*' | sort | xargs)" \
+			"$(rule nf-$word | grep '^+' | grep -vx -e +eval -e +del | sort | xargs)" "$word"
+	done
+	assert_equal "$($R DBSIZE)" 0 keys
+}
+
 @test "rights: with a NAME, those of one lock; and those of another prefix" {
 	$R ACL SETUSER jobs on '>PASSWORD' resetkeys '~netflock:{nightly}*' resetchannels '&netflock:{nightly}*' +@all >/dev/null
 	as jobs
@@ -530,6 +584,7 @@ finding() { sed -nE "s/^([a-z]+) +$1: /\1 /p" <<<"$output"; }
 		rules="'~netflock:{my?lock}*' '&netflock:{my?lock}*'"
 }
 
+# bats test_tags=long
 @test "a server that has not all commands" {
 	fake 'eval none|evalsha => reply -ERR unknown command '\''EVALSHA'\'', with args beginning with: '
 	doctor -u "$FAKE"
@@ -608,6 +663,7 @@ finding() { sed -nE "s/^([a-z]+) +$1: /\1 /p" <<<"$output"; }
 	release_holder
 }
 
+# bats test_tags=long
 @test "--show-config: every setting, its value and where it comes from; no server is asked, no secret shown" {
 	local file=$BATS_TEST_TMPDIR/netflock.conf none=$BATS_TEST_TMPDIR/none message
 	(umask 077 && printf '%s\n' '# ours' 'ttl = 1m' 'nonblock = no' 'url = redis://me:s3cret@db1:1/2' >"$file")

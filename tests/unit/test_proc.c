@@ -369,11 +369,12 @@ await_sleep(pid_t pid, enum proc_sleep sleep)
 static void
 check_shell(bool captured)
 {
-	pid_t pids[4], found[5], shell;
+	pid_t pids[4], found[5], shell, self = getpid();
 	int end;
 
 	shell = task_fork(SOCK_SEQPACKET, &end);
 	if (shell == 0) {
+		task_die_with(self);
 		run_shell(end, captured);
 		_exit(0);
 	}

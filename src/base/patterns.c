@@ -91,6 +91,7 @@ patterns_resolve(char dst[static PATH_MAX], const char *path)
 	snprintf(rest, sizeof(rest), "%s", path);
 	for (int i = 0; i < LINKS_MAX && realpath(rest, dst) == NULL; i++) {
 		ssize_t n;
+		bool slash;
 
 		resolve_missing(dst, rest);
 		/* open(2) creates the target of a dangling link. */
@@ -99,7 +100,9 @@ patterns_resolve(char dst[static PATH_MAX], const char *path)
 			return;
 		snprintf(rest, sizeof(rest), "%.*s",
 		    target[0] == '/' ? 0 : (int)(strrchr(dst, '/') - dst), dst);
-		append(rest, target, (size_t)n);
+		/* musl's realpath(3) would keep a leading "//". */
+		slash = target[0] == '/';
+		append(rest, target + slash, (size_t)n - slash);
 	}
 }
 

@@ -375,13 +375,12 @@ judge(struct quorum_lock *p, struct lock_outcome *out)
 	return blocked_by_outage(p, rival, out);
 }
 
-/* Whether the requests that follow an attempt are still worth waiting for. */
 static bool
-is_letting_go(struct quorum_lock *p)
+awaits_reply(struct quorum_lock *p)
 {
 	FOR_EACH_NODE (n, p)
 		if (n->client.busy && n->client.request.kind != SESSION_GOODBYE)
-			return deadline_now() < p->nodes.patience;
+			return true;
 	return false;
 }
 
@@ -396,7 +395,7 @@ not_taken(struct quorum_lock *p, struct lock_outcome *out)
 		p->resume = now + now % backoff_next(&p->backoff);
 	p->nodes.patience = now + 2 * (now - p->nodes.sent) + GRACE;
 	/* Nothing follows, and the releases may have to load their script. */
-	if (p->decided == RESULT_FAILED && is_letting_go(p))
+	if (p->decided == RESULT_FAILED && awaits_reply(p))
 		p->nodes.patience = p->call.deadline;
 	return RESULT_PENDING;
 }
@@ -476,6 +475,13 @@ take(struct quorum_lock *p, struct lock_outcome *out)
 	    !quorum_is_misconfigured(&p->nodes, NULL))
 		return taken(p);
 	return not_taken(p, out);
+}
+
+/* Whether the requests that follow an attempt are still worth waiting for. */
+static bool
+is_letting_go(struct quorum_lock *p)
+{
+	return awaits_reply(p) && deadline_now() < p->nodes.patience;
 }
 
 /* ------------------------------------------------------------------ */

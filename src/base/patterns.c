@@ -62,6 +62,17 @@ append(char dst[static PATH_MAX], const char *name, size_t len)
 	snprintf(dst + used, PATH_MAX - used, "/%.*s", (int)len, name);
 }
 
+/* musl's realpath(3) keeps a leading "//", which would name another lock. */
+static bool
+resolve_existing(char dst[static PATH_MAX], const char *path)
+{
+	if (realpath(path, dst) == NULL)
+		return false;
+	if (dst[1] == '/')
+		memmove(dst, dst + 1, strlen(dst));
+	return true;
+}
+
 /* PATH does not exist: resolve as much of it as does, and append the rest. */
 static void
 resolve_missing(char dst[static PATH_MAX], char *path)
@@ -72,7 +83,7 @@ resolve_missing(char dst[static PATH_MAX], char *path)
 		bool found;
 
 		*slash = '\0';
-		found = realpath(slash > path ? path : "/", dst) != NULL;
+		found = resolve_existing(dst, slash > path ? path : "/");
 		*slash = '/';
 		if (found)
 			break;
@@ -89,9 +100,8 @@ patterns_resolve(char dst[static PATH_MAX], const char *path)
 	char rest[PATH_MAX], target[PATH_MAX];
 
 	snprintf(rest, sizeof(rest), "%s", path);
-	for (int i = 0; i < LINKS_MAX && realpath(rest, dst) == NULL; i++) {
+	for (int i = 0; i < LINKS_MAX && !resolve_existing(dst, rest); i++) {
 		ssize_t n;
-		bool slash;
 
 		resolve_missing(dst, rest);
 		/* open(2) creates the target of a dangling link. */
@@ -100,9 +110,7 @@ patterns_resolve(char dst[static PATH_MAX], const char *path)
 			return;
 		snprintf(rest, sizeof(rest), "%.*s",
 		    target[0] == '/' ? 0 : (int)(strrchr(dst, '/') - dst), dst);
-		/* musl's realpath(3) would keep a leading "//". */
-		slash = target[0] == '/';
-		append(rest, target + slash, (size_t)n - slash);
+		append(rest, target, (size_t)n);
 	}
 }
 

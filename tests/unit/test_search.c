@@ -324,6 +324,9 @@ a_path_is_resolved_to_the_file_that_open_would_create(void **state)
 	check_resolved("none/new", HERE("none/new"));
 	check_resolved("./link/none/new", HERE("real/none/new"));
 	check_resolved("link/dangling", HERE("real/new"));
+	check_resolved("//dev/null", "/dev/null");
+	check_resolved("//dev/none/new", "/dev/none/new");
+	check_resolved("//", "/");
 	check_resolved("absolute", HERE("real/new"));
 	check_resolved("root/no-such-file", "/no-such-file");
 	check_resolved("/no-such/file", "/no-such/file");

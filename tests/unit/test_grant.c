@@ -99,6 +99,58 @@ what_has_no_room_is_left_out_as_a_whole(void **state)
 	assert_memory_equal(end - 17, " '+pubsub|numsub'", 17);
 }
 
+static void
+only_what_a_shell_would_change_is_quoted(void **state)
+{
+	(void)state;
+	assert_string_equal(command(NULL, "azAZ09+-_.:@/,%"),
+	    "redis-cli ACL SETUSER default azAZ09+-_.:@/,% && "
+	    "redis-cli ACL SAVE");
+	for (const char *c = " \"$&()*;<>?[\\`{|~"; *c != '\0'; c++) {
+		const char rule[] = { 'a', *c, '\0' };
+
+		assert_non_null(strchr(command("u", rule), '\''));
+	}
+}
+
+static void
+keys_without_a_prefix_are_granted_by_the_name_alone(void **state)
+{
+	char rule[GRANT_RULE], name[300];
+
+	(void)state;
+	assert_string_equal(grant_rule(rule, '~', "", "a"), "~*a*");
+	assert_string_equal(grant_rule(rule, '&', "", NULL), "&*");
+	/* The longest character still fits at the end. */
+	for (int len = 180; len < 200; len++) {
+		snprintf(name, sizeof(name), "%0*d\xf0\x9f\x94\x92yyyyyyyyyyyy",
+		    len, 0);
+		assert_in_range(strlen(grant_rule(rule, '~', "", name)),
+		    GRANT_RULE - 5, GRANT_RULE - 1);
+	}
+}
+
+static void
+a_rule_is_added_exactly_if_it_fits(void **state)
+{
+	static const char start[] = "redis-cli ACL SETUSER u";
+	static const char end[] = " && redis-cli ACL SAVE";
+	struct grant g;
+	char rule[sizeof(g.text)];
+	/* A space, two quotes and a '~'; one byte of the text is spare. */
+	int most = (int)(sizeof(g.text) - sizeof(start) - sizeof(end)) - 4;
+
+	(void)state;
+	for (int len = most - 1; len < most + 5; len++) {
+		snprintf(rule, sizeof(rule), "~%0*d", len, 0);
+		grant_begin(&g, "u");
+		grant_add(&g, rule);
+		assert_int_equal(g.len,
+		    strlen(start) + (len <= most ? (size_t)len + 4 : 0));
+		assert_string_equal(g.text + g.len, end);
+	}
+}
+
 int
 main(void)
 {
@@ -108,6 +160,10 @@ main(void)
 		cmocka_unit_test(what_somebody_would_change_is_any_character),
 		cmocka_unit_test(a_long_name_is_cut_but_not_forgotten),
 		cmocka_unit_test(what_has_no_room_is_left_out_as_a_whole),
+		cmocka_unit_test(only_what_a_shell_would_change_is_quoted),
+		cmocka_unit_test(
+		    keys_without_a_prefix_are_granted_by_the_name_alone),
+		cmocka_unit_test(a_rule_is_added_exactly_if_it_fits),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -41,7 +41,7 @@ put(const char *name, const char *contents)
 static void
 finds(const char *contents, const char *expected)
 {
-	struct resolve_list list = { 0 };
+	struct resolve_list list = { .count = *expected != '\0' };
 	struct text found = { 0 };
 	char host[64], port[8];
 
@@ -87,12 +87,17 @@ two_addresses_are_ordered_only_with_the_default_settings(void **state)
 	finds(BOTH, "");
 	put("host.conf", "multi off\n");
 	finds(BOTH, "");
+	put("host.conf", "reorder on\n#multi on\n");
+	finds(BOTH, "");
+	put("host.conf", "multi on\nreorder off\n");
+	finds(BOTH, "::1 127.0.0.1");
 	put("host.conf", "order hosts,bind\nmulti on\n");
 	finds(BOTH, "::1 127.0.0.1");
 	put("gai.conf", "\n#precedence ::ffff:0:0/96 100\n");
 	finds(BOTH, "::1 127.0.0.1");
 	put("gai.conf", "precedence ::ffff:0:0/96 100\n");
 	finds(BOTH, "");
+	finds("::1 localhost\n::1 localhost\n", "::1");
 }
 
 static int

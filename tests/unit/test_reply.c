@@ -2,6 +2,7 @@
 /* suite: tier=quick area=connection sanitized limit=60 */
 #include "redis/session/reply.h"
 
+#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -508,6 +509,165 @@ arrays_nest_seven_deep(void **state)
 	reply_forget(&reader);
 }
 
+static void
+a_reply_may_fill_the_cap_exactly(void **state)
+{
+	static const struct {
+		const char *text;
+		size_t cap;
+		enum reply_extent extent;
+	} cases[] = {
+		{ "$3\r\nabc\r\n", 9, REPLY_WHOLE },
+		{ "$3\r\nabc\r\n", 8, REPLY_TOO_LONG },
+		{ "*2\r\n+\r\n+\r\n", 10, REPLY_WHOLE },
+		{ "*2\r\n", 10, REPLY_PARTIAL },
+		{ "*2\r\n", 9, REPLY_TOO_LONG },
+		{ "$900\r\n", 1000, REPLY_PARTIAL },
+		{ "$000000000001\r\na\r\n", 99, REPLY_WHOLE },
+		{ "$0000000000001\r\na\r\n", 99, REPLY_GARBAGE },
+		{ "*0000000000000\r\n", 99, REPLY_GARBAGE },
+		{ ":1234567890123456\r\n", 99, REPLY_WHOLE },
+		{ "$-10\r\n", 99, REPLY_GARBAGE },
+		{ "$1\r\na\rx", 99, REPLY_GARBAGE },
+		{ "*1\r\n*1\r\n*1\r\n*1\r\n*1\r\n*1\r\n*1\r\n*0\r\n", 99,
+		    REPLY_WHOLE },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		struct reply_scan s = { 0 };
+
+		if (reply_scan(&s, cases[i].text, strlen(cases[i].text),
+			cases[i].cap) != cases[i].extent)
+			fail_msg("%s within %zu", cases[i].text, cases[i].cap);
+	}
+}
+
+static void
+each_reply_has_its_kind_and_its_number(void **state)
+{
+	static const struct {
+		const char *text;
+		enum reply_kind kind;
+		int64_t number;
+	} cases[] = {
+		{ "+OOM\r\n", REPLY_STATUS, -1 },
+		{ "-OOM x\r\n", REPLY_ERROR, -1 },
+		{ "$2\r\n12\r\n", REPLY_TEXT, 12 },
+		{ "$2\r\n1x\r\n", REPLY_TEXT, -1 },
+		{ ":-7\r\n", REPLY_INTEGER, -7 },
+		{ "*0\r\n", REPLY_ARRAY, -1 },
+		{ "$-1\r\n", REPLY_NIL, -1 },
+	};
+	struct redisReader *reader = NULL;
+
+	(void)state;
+	assert_null(reply_parse(&reader, ":x\r\n", 4));
+	assert_int_equal(errno, EPROTO);
+	assert_null(reply_parse(&reader, "*2\r\n:1\r\n", 8));
+	assert_null(reader);
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		struct reply *r = parsed(&reader, cases[i].text);
+
+		assert_int_equal(reply_kind(r), cases[i].kind);
+		assert_int_equal(reply_number(r), cases[i].number);
+		assert_int_equal(
+		    reply_is_error(r, "OOM"), cases[i].kind == REPLY_ERROR);
+		assert_false(reply_is_error(r, "OOX"));
+		reply_free(r);
+	}
+	reply_forget(&reader);
+}
+
+static void
+a_time_has_bounds_and_a_field_is_no_value(void **state)
+{
+	static const struct {
+		const char *reply;
+		int64_t us;
+	} times[] = {
+		{ "*2\r\n:0\r\n:1\r\n", -1 },
+		{ "*2\r\n:1\r\n:0\r\n", 1000000 },
+		{ "*2\r\n:1\r\n:-1\r\n", -1 },
+		{ "*2\r\n:1099511627776\r\n:0\r\n",
+		    INT64_C(1099511627776000000) },
+		{ "*2\r\n:1099511627777\r\n:0\r\n", -1 },
+	};
+	struct redisReader *reader = NULL;
+	struct reply *r = parsed(&reader, "*4\r\n+a\r\n+b\r\n+b\r\n+c\r\n");
+
+	(void)state;
+	assert_string_equal(reply_hello(r, "a"), "b");
+	assert_string_equal(reply_hello(r, "b"), "c");
+	assert_string_equal(reply_hello(r, "c"), "");
+	reply_free(r);
+	for (size_t i = 0; i < sizeof(times) / sizeof(*times); i++) {
+		r = parsed(&reader, times[i].reply);
+		assert_int_equal(reply_time_us(r), times[i].us);
+		reply_free(r);
+	}
+	reply_forget(&reader);
+}
+
+#define PASSWORD "the password: --password-file, REDISCLI_AUTH or the URL"
+#define DISK "free space on its disk, or see its log for another cause"
+
+static void
+each_error_has_its_own_advice(void **state)
+{
+	static const char *const cases[][2] = {
+		{ "LOADING x",
+		    "it has just started: wait until it has loaded its data" },
+		{ "BUSY x", "a Lua script blocks the server: SCRIPT KILL ends "
+			    "it; SHUTDOWN NOSAVE loses unsaved data" },
+		{ "CLUSTERDOWN x",
+		    "nodes of its cluster are missing: see CLUSTER INFO" },
+		{ "NOREPLICAS x", "it has fewer replicas than "
+				  "min-replicas-to-write requires" },
+		{ "MISCONF Errors writing to the AOF file", DISK },
+		{ "MISCONF Redis is configured to save RDB snapshots",
+		    DISK "; CONFIG SET stop-writes-on-bgsave-error no allows "
+			 "writes meanwhile" },
+		{ "OOM RDB snapshots",
+		    "raise maxmemory, or delete what is not needed" },
+		{ "MASTERDOWN x", "it is a replica: name its master" },
+		{ "NOAUTH x", PASSWORD },
+		{ "ERR Protocol error: unauthenticated bulk length", PASSWORD },
+		{ "TRYAGAIN x", "" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
+		assert_string_equal(reply_advice(cases[i][0]), cases[i][1]);
+	means("ERR Protocol error: unauthenticated bulk length", RESULT_REFUSED,
+	    STATUS_REFUSED, false);
+	/* Only ERR is searched for phrases and for wrapped codes. */
+	means("ERROR max number of clients", RESULT_FAILED, STATUS_UNAVAILABLE,
+	    false);
+	means("OTHER x: OOM y", RESULT_FAILED, STATUS_UNAVAILABLE, false);
+	means("ERR x: OOM y: NOAUTH z", RESULT_RETRY, STATUS_UNAVAILABLE, false);
+}
+
+static void
+a_denial_names_any_command_that_fits(void **state)
+{
+	(void)state;
+	denied("NOPERM x permissions to run the "
+	       "'A_b-cdefghijklmnopqrstuvwxyzabc'",
+	    REPLY_RIGHT_COMMAND, "a_b-cdefghijklmnopqrstuvwxyzabc", 0);
+	denied("NOPERM x permissions to run the 'get' command [SET]",
+	    REPLY_RIGHT_COMMAND, "get", 0);
+	denied("NOPERM No permissions to access database",
+	    REPLY_RIGHT_DATABASE, "", 0);
+	denied("NOPERM No permissions to access a key @user_script:x",
+	    REPLY_RIGHT_KEY, "", 0);
+	lacks("ERR unsupported command 'HELLO'", "hello", 0);
+	lacks("ERR Unknown Redis command called from script [a] [TIME]", "time",
+	    0);
+	core_is("ERR x script: on @user_script:1. @user_script:2: y", "ERR x");
+	core_is("  ", "");
+}
+
 int
 main(void)
 {
@@ -534,6 +694,11 @@ main(void)
 		cmocka_unit_test(accessors_give_nothing_for_what_is_not_there),
 		cmocka_unit_test(no_bytes_do_harm),
 		cmocka_unit_test(arrays_nest_seven_deep),
+		cmocka_unit_test(a_reply_may_fill_the_cap_exactly),
+		cmocka_unit_test(each_reply_has_its_kind_and_its_number),
+		cmocka_unit_test(a_time_has_bounds_and_a_field_is_no_value),
+		cmocka_unit_test(each_error_has_its_own_advice),
+		cmocka_unit_test(a_denial_names_any_command_that_fits),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -11,6 +11,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <netdb.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <pthread.h>
 #include <setjmp.h>
@@ -33,6 +34,8 @@
 #include "base/deadline.h"
 #include "base/failure.h"
 #include "base/status.h"
+#include "redis/session/session_inner.h"
+#include "redis/session/session_restart.h"
 #include "redis/url/url.h"
 
 #define COUNT(a) (sizeof(a) / sizeof(*(a)))
@@ -99,6 +102,20 @@ getaddrinfo(const char *restrict node, const char *restrict service,
 		pause();
 	if (strcmp(node, "busy") == 0)
 		return EAI_AGAIN;
+	if (strcmp(node, "crash") == 0)
+		_exit(1);
+	errno = EMFILE;
+	if (strcmp(node, "system") == 0)
+		return EAI_SYSTEM;
+	/* These are not found without a configured network. */
+	if (strncmp(node, "hidden-", 7) == 0 && hints->ai_flags & AI_ADDRCONFIG)
+		return strcmp(node, "hidden-name") == 0	  ? EAI_NONAME
+		       : strcmp(node, "hidden-data") == 0 ? EAI_NODATA
+							  : EAI_ADDRFAMILY;
+	if (strncmp(node, "hidden-", 7) == 0)
+		*res = address("127.0.0.1", port, NULL);
+	for (int i = 20; strcmp(node, "many") == 0 && i >= 0; i--)
+		*res = address("127.0.0.1", port + i, *res);
 	return *res == NULL ? EAI_NONAME : 0;
 }
 
@@ -1487,6 +1504,183 @@ tls_is_never_replaced_by_plain_text(void **state)
 	session_free(s);
 }
 
+/* Resolve the URL's host to the end. */
+static enum result
+resolved(const char *text, struct resolve_list *list, const char **reason)
+{
+	struct resolve_helper helper = { 0 };
+	enum result r;
+
+	session_free(session_to(text));
+	while ((r = resolve_url(&helper, &url, list, reason)) == RESULT_PENDING)
+		(void)poll(&(struct pollfd){ helper.fd, POLLIN, 0 }, 1, -1);
+	assert_int_equal(helper.owner, 0);
+	return r;
+}
+
+static void
+a_name_gives_its_first_sixteen_addresses_or_a_reason(void **state)
+{
+	static const char *const hidden[] = { "redis://hidden-name",
+		"redis://hidden-family", "redis://hidden-data" };
+	struct resolve_list list;
+	const char *reason;
+	int unused = dup(0);
+
+	(void)state;
+	(void)close(unused);
+	assert_int_equal(resolved("redis://many:100", &list, &reason), 0);
+	assert_int_equal(list.count, RESOLVE_MAX);
+	for (int i = 0; i < RESOLVE_MAX; i++) {
+		assert_int_equal(ntohs(list.at[i].u.in.sin_port), 100 + i);
+		assert_int_equal(list.at[i].len, sizeof(struct sockaddr_in));
+	}
+	for (size_t i = 0; i < COUNT(hidden); i++)
+		assert_int_equal(resolved(hidden[i], &list, &reason), RESULT_OK);
+	assert_int_equal(
+	    resolved("redis://system", &list, &reason), RESULT_BROKEN);
+	assert_string_equal(reason, strerror(EMFILE));
+	assert_int_equal(
+	    resolved("redis://crash", &list, &reason), RESULT_BROKEN);
+	assert_string_equal(reason, "the name could not be resolved");
+	assert_int_equal(fcntl(unused, F_GETFD), -1);
+}
+
+static void
+a_child_leaves_its_parents_resolver_alone(void **state)
+{
+	struct resolve_helper helper = { 0 };
+	struct resolve_list list;
+	const char *reason;
+	pid_t child;
+	int status;
+
+	(void)state;
+	session_free(session_to("redis://slow"));
+	assert_int_equal(
+	    resolve_url(&helper, &url, &list, &reason), RESULT_PENDING);
+	child = fork();
+	if (child == 0) {
+		bool own = resolve_url(&helper, &url, &list, &reason) ==
+			       RESULT_PENDING &&
+			   helper.owner == getpid();
+
+		resolve_stop(&helper);
+		_exit(own ? 0 : 1);
+	}
+	assert_int_equal(waitpid(child, &status, 0), child);
+	assert_int_equal(status, 0);
+	forget_children();
+	assert_int_equal(
+	    resolve_url(&helper, &url, &list, &reason), RESULT_PENDING);
+	resolve_stop(&helper);
+	assert_int_equal(fcntl(helper.fd, F_GETFD), -1);
+	no_helper_is_left();
+}
+
+static void
+half_of_the_time_stays_for_old_addresses(void **state)
+{
+	struct transport t = { .fd = -1 };
+	struct where where = { .url = &url, .server = &url, .doubtful = true };
+	int64_t deadline = deadline_after_ms(1000000), half;
+	struct pollfd fd;
+
+	(void)state;
+	session_free(session_to("redis://slow"));
+	forget_children();
+	assert_int_equal(
+	    transport_open(&t, &where, deadline, &why), RESULT_PENDING);
+	assert_true(transport_watch(&t, &fd) == deadline);
+	assert_int_equal(fd.fd, t.helper.fd);
+	assert_int_equal(fd.events, POLLIN);
+	transport_shut(&t);
+	where.addresses.count = 1;
+	assert_int_equal(
+	    transport_open(&t, &where, deadline, &why), RESULT_PENDING);
+	half = deadline - t.budget / 2;
+	assert_true(transport_watch(&t, &fd) == half);
+	transport_shut(&t);
+	no_helper_is_left();
+}
+
+static void
+a_tcp_connection_notices_a_dead_peer(void **state)
+{
+	static const struct {
+		int level, name, value;
+	} options[] = {
+		{ IPPROTO_TCP, TCP_NODELAY, 1 },
+		{ SOL_SOCKET, SO_KEEPALIVE, 1 },
+		{ IPPROTO_TCP, TCP_KEEPIDLE, 10 },
+		{ IPPROTO_TCP, TCP_KEEPINTVL, 5 },
+		{ IPPROTO_TCP, TCP_KEEPCNT, 3 },
+		{ IPPROTO_TCP, TCP_USER_TIMEOUT, 15000 },
+	};
+	int fd, port = dead_port(0, &fd);
+	struct session *s;
+	char text[40];
+	pid_t pid;
+
+	(void)state;
+	assert_int_equal(listen(fd, 1), 0);
+	pid = start_answering(fd, "+PONG\r\n", false);
+	other_port = port;
+	snprintf(text, sizeof(text), "redis://two:%d", port);
+	s = session_to(text);
+	s->where->doubtful = s->where->unresolved = true;
+	assert_string_equal(answer(s, WORDS("PING")), "PONG");
+	for (size_t i = 0; i < COUNT(options); i++) {
+		int value = 0;
+		socklen_t len = sizeof(value);
+
+		assert_int_equal(getsockopt(watched(s), options[i].level,
+				     options[i].name, &value, &len),
+		    0);
+		assert_int_equal(value, options[i].value);
+	}
+	/* The name is not resolved again before the next failure. */
+	assert_false(s->where->doubtful || s->where->unresolved);
+	session_free(s);
+	stop_process(pid);
+	(void)close(fd);
+}
+
+static int64_t
+probed(struct session *s)
+{
+	struct session_request q = session_restart_probe(s);
+	struct reply *r;
+	int64_t result;
+
+	assert_int_equal(call(s, SESSION_CALL,
+			     &(struct script){ .source = q.script->source,
+				 .sha1 = mark.sha1 },
+			     0, WORDS(""), &r),
+	    RESULT_OK);
+	result = reply_integer(r, -1);
+	reply_free(r);
+	return result;
+}
+
+static void
+the_probe_finds_a_server_empty_only_if_it_can_tell(void **state)
+{
+	struct session *s = session_to(real());
+
+	(void)state;
+	(void)answer(s, WORDS("FLUSHALL"));
+	assert_int_equal(probed(s), 0);
+	(void)answer(s, WORDS("SET", "k", "v"));
+	assert_int_equal(probed(s), 1);
+	(void)answer(s, WORDS("FLUSHALL"));
+	(void)answer(s, WORDS("ACL", "SETUSER", "blind", "on", ">pw", "+@all",
+			    "-info"));
+	(void)answer(s, WORDS("AUTH", "blind", "pw"));
+	assert_int_equal(probed(s), 1);
+	session_free(s);
+}
+
 int
 main(void)
 {
@@ -1533,6 +1727,13 @@ main(void)
 		cmocka_unit_test(subscriptions_may_fail),
 		cmocka_unit_test(another_process_can_take_over),
 		cmocka_unit_test(tls_is_never_replaced_by_plain_text),
+		cmocka_unit_test(
+		    a_name_gives_its_first_sixteen_addresses_or_a_reason),
+		cmocka_unit_test(a_child_leaves_its_parents_resolver_alone),
+		cmocka_unit_test(half_of_the_time_stays_for_old_addresses),
+		cmocka_unit_test(a_tcp_connection_notices_a_dead_peer),
+		cmocka_unit_test(
+		    the_probe_finds_a_server_empty_only_if_it_can_tell),
 	};
 
 	return cmocka_run_group_tests(tests, set_up, tear_down);

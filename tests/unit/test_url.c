@@ -7,12 +7,15 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include <cmocka.h>
 
 #include "base/failure.h"
+#include "base/password.h"
 #include "base/status.h"
+#include "redis/url/where.h"
 
 /* The result is valid for the next few calls. */
 static struct url
@@ -561,6 +564,442 @@ the_endpoint_has_no_secrets(void **state)
 	endpoint_is(URL_DEFAULT, "127.0.0.1:6379");
 }
 
+static void
+refused_as(const char *text, const char *why)
+{
+	struct failure f = { 0 };
+	struct url url;
+
+	assert_int_equal(url_parse(text, &url, &f), -1);
+	assert_int_equal(f.status, STATUS_CONFIG);
+	assert_memory_equal(f.text, "bad URL: ", 9);
+	assert_string_equal(f.text + 9, why);
+	assert_null(url.strings);
+}
+
+#define NEITHER "neither redis://, rediss://, unix:// nor file:"
+#define NO_URL                             \
+	NEITHER ", nor an absolute path (a " \
+		"server is written redis://HOST:PORT)"
+#define BLANK "it contains a space or a control character"
+#define UNENCODED                                                       \
+	"a '/', '?' or '#' before the '@' (in a user or password they " \
+	"are written %2F, %3F, %23)"
+#define ODD_PARAMETER "unknown parameter (a '&' in a value is written %26)"
+#define BAD_PORT "the port is not a number from 1 to 65535"
+#define RELATIVE "a socket's path must be absolute: unix:///run/redis.sock"
+
+static const char *const refusals[][2] = {
+	{ "", "it is empty" },
+	{ "file:/a b", BLANK },
+	{ "\x01redis://h", BLANK },
+	{ "redis://h#a@b", UNENCODED },
+	{ "unix:///s#a@b", UNENCODED },
+	{ "redis+sentinel://h/m@x", UNENCODED },
+	{ "redis://u@h:x", BAD_PORT },
+	{ "redis://?port=x&password=a@b", BAD_PORT },
+	{ "redis://a:x,b", BAD_PORT },
+	{ "redis://[::1]1", "no ':' before the port" },
+	{ "redis://[::1%00]", "control character in the host" },
+	{ "redis://h/%00", "control character in the database" },
+	{ "redis://h/x", "the database is not a number from 0 to 2147483647" },
+	{ "unix:///s?db=x",
+	    "the database is not a number from 0 to 2147483647" },
+	{ "redis+sentinel://h/%0a", "control character in the master's name" },
+	{ "redis://h?username=%0a", "control character in the username" },
+	{ "file:/%0a", "control character in the directory" },
+	{ "file:/a?", "a directory has no query and no fragment ('?' is %3F, "
+		      "'#' is %23)" },
+	{ "redis://a,b?host=c",
+	    "host and port cannot be parameters if there are several hosts" },
+	{ "unix://?path=s", RELATIVE },
+	{ "unix://h/s", RELATIVE },
+	{ "/", "the socket's path is empty" },
+	{ "unix:s", NO_URL },
+	{ "a_b://h", NEITHER },
+	{ "a+b.c-01234567890123://h",
+	    "scheme 'a+b.c-01234567890123' is " NEITHER },
+	{ "a+b.c-012345678901234://h", NEITHER },
+	{ "redis://h?tls=1",
+	    "unknown parameter 'tls' (TLS is written rediss://)" },
+	{ "redis://h?x", "unknown parameter 'x'" },
+	{ "redis://h?lib=1", "unknown parameter 'lib'" },
+	{ "redis://h?timeouts=1", "unknown parameter 'timeouts'" },
+	{ "redis://h?a_.-[]=1", "unknown parameter 'a_.-[]'" },
+	{ "redis://h?a!=1", ODD_PARAMETER },
+	{ "rediss://h?ssl_password=a&b", ODD_PARAMETER },
+	{ "redis://h?password=a&db=1&b", "unknown parameter 'b'" },
+	{ "redis://h?db=1&sentinel_tls=no",
+	    "sentinel_tls needs redis+sentinel://" },
+	{ "redis://h?socket_connect_timeout=1s",
+	    "socket_connect_timeout is not a number of seconds" },
+	{ "rediss://h?ssl_validate_ocsp=1",
+	    "ssl_validate_ocsp is not supported" },
+	{ "rediss://h?ssl_validate_ocsp_stapled=1",
+	    "ssl_validate_ocsp_stapled is not supported" },
+	{ "rediss://h?ssl_min_version=1.2",
+	    "ssl_min_version is not a number (771 is TLS 1.2, 772 is TLS 1.3)" },
+};
+
+static void
+each_refusal_has_its_own_message(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < sizeof(refusals) / sizeof(*refusals); i++)
+		refused_as(refusals[i][0], refusals[i][1]);
+}
+
+static void
+each_scheme_has_its_transport(void **state)
+{
+	static const struct {
+		const char *text;
+		bool tls, socket, sentinels;
+	} cases[] = {
+		{ .text = "redis+sentinel://h/m", .sentinels = true },
+		{ .text = "valkey+sentinel://h/m", .sentinels = true },
+		{ .text = "rediss+sentinel://h/m", .tls = true,
+		    .sentinels = true },
+		{ .text = "valkeys+sentinel://h/m", .tls = true,
+		    .sentinels = true },
+		{ .text = "redis+socket:///s", .socket = true },
+		{ .text = "redis+unix:///s", .socket = true },
+		{ .text = "valkey+socket:///s", .socket = true },
+		{ .text = "valkey+unix:///s", .socket = true },
+		{ .text = "unix:///s", .socket = true },
+		{ .text = "tcp://a.b-c_d" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		struct url one, u = good(cases[i].text);
+
+		assert_int_equal(u.tls, cases[i].tls);
+		assert_int_equal(u.several.tls, cases[i].tls);
+		assert_int_equal(u.unix_socket, cases[i].socket);
+		assert_true(url_nth(&u, 0, &one));
+		assert_int_equal(one.sentinel, cases[i].sentinels);
+		assert_int_equal(one.tls, cases[i].tls);
+		assert_false(url_nth(&u, 1, &one));
+	}
+}
+
+static void
+each_part_may_be_exactly_as_long_as_its_limit(void **state)
+{
+	static const struct {
+		const char *before, *after; /* the zeros ... */
+		int most;		    /* ... of which this many fit */
+		const char *why;
+	} cases[] = {
+		{ "redis://", "@h", 255, "the user is longer than 255 bytes" },
+		{ "redis://h?username=", "", 255,
+		    "the username is longer than 255 bytes" },
+		{ "redis+sentinel://h/m?sentinel_username=", "", 255,
+		    "the sentinel_username is longer than 255 bytes" },
+		{ "redis+sentinel://h/m?sentinel_password=", "", 16384,
+		    "the sentinel_password is longer than 16384 bytes" },
+		{ "redis+sentinel://h/", "", 127,
+		    "the master's name is longer than 127 bytes" },
+		{ "redis://a,b:", "1", 1018,
+		    "the host list is longer than 1023 bytes" },
+		{ "file:", "", 1023, "the directory is longer than 1023 bytes" },
+	};
+	static char text[17000];
+	char why[100];
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		snprintf(text, sizeof(text), "%s%0*d%s", cases[i].before,
+		    cases[i].most, 0, cases[i].after);
+		(void)good(text);
+		snprintf(text, sizeof(text), "%s%0*d%s", cases[i].before,
+		    cases[i].most + 1, 0, cases[i].after);
+		refused_as(text, cases[i].why);
+	}
+	(void)good("redis://a,a,a,a,a,a,a,a,a,a,a,a,a,a,a,a");
+	snprintf(text, sizeof(text), "redis://h?%040d", 0);
+	snprintf(why, sizeof(why), "unknown parameter '%040d'", 0);
+	refused_as(text, why);
+	snprintf(text, sizeof(text), "redis://h?%041d", 0);
+	refused_as(text, ODD_PARAMETER);
+}
+
+static void
+the_url_goes_before_its_query_except_for_the_database(void **state)
+{
+	struct url u = good("redis://a@h/1?username=b&virtual_host=2&db=+3+");
+
+	(void)state;
+	assert_string_equal(u.login.user, "a");
+	assert_int_equal(u.db, 3);
+	u = good("redis://h?username=&username=b&username=c&password=%0a%09");
+	assert_string_equal(u.login.user, "b");
+	assert_string_equal(u.login.password, "\n\t");
+	assert_string_equal(good("redis://:%0a@h").login.password, "\n");
+	assert_string_equal(good("redis://:p@h?password=q").login.password, "p");
+	assert_string_equal(good("redis://a+b:%4g%g4@h").login.user, "a+b");
+	assert_string_equal(good("redis://:%4g%g4@h").login.password, "%4g%g4");
+	endpoint_is("unix:///a?path=/b", "/a");
+	endpoint_is("redis://[::1]?port=7", "[::1]:7");
+}
+
+static void
+timeouts_are_rounded_up_and_limited_to_a_year(void **state)
+{
+	static const struct {
+		const char *text;
+		int64_t ms;
+	} cases[] = {
+		{ "redis://h?socket_timeout=0", 0 },
+		{ "redis://h?socket_timeout=0.00001", 1 },
+		{ "redis://h?socket_timeout=1.0011", 1002 },
+		{ "redis://h?socket_timeout=31535999", INT64_C(31535999000) },
+		{ "redis://h?socket_timeout=inf", INT64_C(31536000000) },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		assert_int_equal(good(cases[i].text).wishes.io_ms, cases[i].ms);
+		assert_int_equal(good(cases[i].text).wishes.connect_ms, 0);
+	}
+}
+
+static struct url
+with_query(const char *start, const char *rest)
+{
+	char text[200];
+
+	snprintf(text, sizeof(text), "%s%s", start, rest);
+	return good(text);
+}
+
+static void
+switches_are_spelled_as_in_redis_py(void **state)
+{
+	static const char *const no[] = { "0", "F", "false", "n", "No" };
+	static const char *const yes[] = { "1", "True", "yes" };
+	static const char sentinels[] = "redis+sentinel://h/m?sentinel_tls=";
+	static const char hostname[] = "rediss://h?ssl_check_hostname=";
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(no) / sizeof(*no); i++) {
+		assert_false(with_query(sentinels, no[i]).several.tls);
+		assert_true(with_query(hostname, no[i]).use.any_name);
+		(void)with_query("rediss://h?ssl_validate_ocsp=", no[i]);
+		(void)with_query("rediss://h?ssl_validate_ocsp_stapled=", no[i]);
+	}
+	for (size_t i = 0; i < sizeof(yes) / sizeof(*yes); i++) {
+		struct url one, u = with_query(sentinels, yes[i]);
+
+		assert_true(url_nth(&u, 0, &one));
+		assert_true(one.tls);
+		assert_false(u.tls);
+		assert_false(with_query(hostname, yes[i]).use.any_name);
+	}
+	assert_false(with_query(hostname, "fals").use.any_name);
+	(void)with_query(sentinels, "yes&ssl_ca_certs=/ca");
+}
+
+static void
+verification_is_relaxed_only_on_request(void **state)
+{
+	static const char reqs[] = "rediss://h?ssl_cert_reqs=";
+	static const char flags[] = "rediss://h?ssl_include_verify_flags=";
+	struct url u = good("rediss://h?ssl_ca_data=a&ssl_password=b"
+			    "&ssl_ciphers=c");
+
+	(void)state;
+	assert_string_equal(u.use.cadata, "a");
+	assert_string_equal(u.use.passphrase, "b");
+	assert_string_equal(u.use.ciphers, "c");
+	assert_false(u.use.insecure || u.use.any_name || u.wishes.verification);
+	assert_true(with_query(reqs, "ssl.CERT_NONE").use.insecure);
+	assert_false(with_query(reqs, "CERT_REQUIRED").use.insecure);
+	assert_true(with_query(reqs, "required").wishes.verification);
+	assert_int_equal(with_query(flags, "VERIFY_DEFAULT").use.verify_flags, 0);
+	u = with_query(flags, "[VERIFY_X509_STRICT,+VERIFY_X509_PARTIAL_CHAIN]");
+	assert_int_equal(u.use.verify_flags, 0x80020);
+	u = with_query(flags, "VERIFY_ALLOW_PROXY_CERTS");
+	assert_int_equal(u.use.verify_flags, 0x40);
+	u = with_query(flags, "VERIFY_X509_TRUSTED_FIRST");
+	assert_int_equal(u.use.verify_flags, 0x8000);
+}
+
+static void
+parameters_that_tune_other_clients_are_ignored(void **state)
+{
+	static const char *const names[] = { "client_name", "connectionName",
+		"decode_responses", "dial_timeout", "encoding",
+		"encoding_errors", "family", "health_check_interval", "lazy",
+		"legacy_responses", "lib_name", "lib_version",
+		"max_connections", "max_retries", "min_idle_conns",
+		"persistent", "pool_size", "pool_timeout", "protocol",
+		"read_timeout", "retry_interval", "retry_on_error",
+		"retry_on_timeout", "socket_keepalive",
+		"socket_keepalive_options", "socket_read_size", "socket_type",
+		"ssl_exclude_verify_flags", "tcp_keepalive", "timeout",
+		"write_timeout" };
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++) {
+		char query[64];
+
+		snprintf(query, sizeof(query), "%s=1&db=2", names[i]);
+		assert_int_equal(with_query("redis://h?", query).db, 2);
+	}
+}
+
+#define AZURE "this is an Azure or .NET connection string: write "
+#define SYMFONY "this is a Symfony connection string: write "
+
+static const char *const translations[][2] = {
+	{ "h,ssl=true,serviceName=m", AZURE "rediss+sentinel://h/m" },
+	{ "a,b,SSL = True", AZURE "rediss://a,b" },
+	{ "h:1,ssl=true", AZURE "rediss://h:1" },
+	{ "h,ssl=no", AZURE "redis://h" },
+	{ "[::1],[::2]:7,a.b-c_d,x=1", AZURE "redis://[::1],[::2]:7,a.b-c_d" },
+	{ "a,,b:0,c:65536,d:x,e!,f:65535,x=1,g", AZURE "redis://a,f:65535" },
+	{ "h,user=a.b-c_d,serviceName=e.f-g_h",
+	    AZURE "redis+sentinel://a.b-c_d@h/e.f-g_h" },
+	{ "valkey://h?cluster=1", SYMFONY "redis://h" },
+	{ "valkeys://h/?sentinel_master=m", SYMFONY "rediss+sentinel://h/m" },
+	{ "redis://h/0?auth=p", SYMFONY "redis://h/0" FILE_HINT },
+	{ "redis://7?dbindex=1&x=2", SYMFONY "redis://7/1" },
+	{ "redis://h?auth[user]=u", SYMFONY "redis://u@h" },
+	{ "redis://h?auth=p&auth[]=q", SYMFONY "redis://h" FILE_HINT },
+	{ "redis://h?auth[]=p&auth[pass]=q", SYMFONY "redis://h" FILE_HINT },
+	{ "redis://h?auth=p@q", SYMFONY "redis://h" FILE_HINT },
+	{ "redis://u:p@h:1?auth=p@q", SYMFONY "redis://u@h:1" FILE_HINT },
+	{ "redis:?host[/run/a-b_c.sock:]&redis_sentinel=m",
+	    SYMFONY "unix:///run/a-b_c.sock" },
+	{ "redis://u:p@/run/r.sock", SYMFONY "unix://u@/run/r.sock" FILE_HINT },
+	{ "redis:/r.sock", SYMFONY "unix:///r.sock" },
+	/* What may be a part of a password is not repeated. */
+	{ "a,b", NO_URL },
+	{ "password=p", NO_URL },
+	{ "h,user=a!", NO_URL },
+	{ "h,serviceName=a!", NO_URL },
+	{ "h,defaultDatabase=a-b", NO_URL },
+	{ "redis:/r!.sock", NO_URL },
+	{ "redis:/socket", NO_URL },
+	{ "redis://u:1?auth=p@h", UNENCODED },
+	{ "http://h,a,ssl=true", "scheme 'http' is " NEITHER },
+};
+
+static void
+a_translation_has_only_what_cannot_be_a_password(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < sizeof(translations) / sizeof(*translations);
+	     i++)
+		refused_as(translations[i][0], translations[i][1]);
+}
+
+static void
+secrets_go_only_to_servers_that_their_url_names(void **state)
+{
+	static const struct {
+		const char *known, *other;
+		bool covered, same;
+	} cases[] = {
+		{ "redis://a/1", "redis://A:6379/2", .covered = true },
+		{ "redis://a,b,c", "redis://c,a", .covered = true, .same = true },
+		{ "redis://a,b", "redis://a,c", .same = true },
+		{ "redis://a,b", "redis://c,a", .same = true },
+		{ "redis://a", "redis://a:1", .covered = false },
+		{ "rediss://a", "redis://a", .same = true },
+		{ "redis://localhost", "redis://[::1]", .same = true },
+		{ "redis://127.0.0.1", "redis://localhost", .same = true },
+		{ "redis://127.0.0.2", "redis://localhost", .covered = false },
+		{ "/s", "unix:///s", .covered = true, .same = true },
+		{ "/s", "/t", .covered = false },
+		{ "file:/a", "file:/a", .same = true },
+		{ "redis+sentinel://a,b/m", "redis+sentinel://b/m",
+		    .covered = true, .same = true },
+		{ "redis+sentinel://a/m", "redis+sentinel://a/n",
+		    .covered = false },
+		{ "rediss+sentinel://a/m",
+		    "rediss+sentinel://a/m?sentinel_tls=no", .same = true },
+		{ "rediss+sentinel://a/m",
+		    "redis+sentinel://a/m?sentinel_tls=yes", .same = true },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		struct url a = good(cases[i].known), b = good(cases[i].other);
+
+		if (url_covers(&a, &b) != cases[i].covered ||
+		    url_is_same(&a, &b) != cases[i].same)
+			fail_msg("%s and %s", cases[i].known, cases[i].other);
+	}
+}
+
+static void
+an_empty_password_is_no_secret_and_a_hint_is_optional(void **state)
+{
+	struct failure f = { .status = STATUS_REFUSED, .text = "refused" };
+	struct password file = { 0 };
+
+	(void)state;
+	assert_false(url_has_secret(&(struct url_login){ .user = "u" }));
+	assert_false(url_has_secret(&(struct url_login){ .password = "" }));
+	assert_true(url_has_secret(&(struct url_login){ .password = "p" }));
+	assert_true(url_has_secret(&(struct url_login){ .file = &file }));
+	url_add_hint(NULL, "hint");
+	url_add_hint(&f, NULL);
+	url_add_hint(&f, "hint");
+	assert_string_equal(f.text, "refused; hint");
+	assert_int_equal(f.status, STATUS_REFUSED);
+}
+
+static void
+an_announced_port_may_be_any_from_1_to_65535(void **state)
+{
+	struct url other, u = good("redis+sentinel://a,b/m");
+
+	(void)state;
+	assert_true(url_elsewhere(&u, "h", "1", &other));
+	assert_true(url_elsewhere(&u, "h", "65535", &other));
+	assert_string_equal(other.endpoint, "h:65535");
+	assert_string_equal(other.several.service, "");
+	assert_false(url_elsewhere(&u, "h", "65536", &other));
+}
+
+static void
+a_loss_counts_once_and_ends_a_redirect(void **state)
+{
+	struct url u = good("redis://a");
+	struct where w = { .url = &u, .server = &u, .doubtful = true };
+
+	(void)state;
+	w.addresses.count = 1;
+	assert_false(where_redirect(&w, "b", "0", true));
+	assert_int_equal(w.generation, 0);
+	assert_true(where_redirect(&w, "b", "7", true));
+	assert_string_equal(where_host(&w, ""), "b");
+	assert_int_equal(w.addresses.count, 0);
+	assert_false(where_is_sought(&w));
+	where_lost(&w, 0);
+	assert_false(w.lost);
+	assert_string_equal(w.server->endpoint, "b:7");
+	where_lost(&w, 1);
+	where_lost(&w, 1);
+	assert_int_equal(w.generation, 2);
+	assert_int_equal(w.changes, 1);
+	assert_false(where_is_sought(&w));
+	assert_ptr_equal(w.server, &u);
+	assert_true(w.lost);
+	assert_false(w.asking);
+	assert_true(where_redirect(&w, "b", "7", false));
+	assert_true(where_redirect(&w, "", "", false));
+	assert_ptr_equal(w.server, &u);
+	assert_int_equal(w.changes, 4);
+	where_elsewhere(&w, w.generation);
+	assert_true(w.doubtful && w.lost);
+	free(w.redirected);
+}
+
 int
 main(void)
 {
@@ -591,6 +1030,26 @@ main(void)
 		cmocka_unit_test(the_same_server_may_be_spelled_differently),
 		cmocka_unit_test(a_password_that_breaks_the_url_is_not_shown),
 		cmocka_unit_test(the_endpoint_has_no_secrets),
+		cmocka_unit_test(each_refusal_has_its_own_message),
+		cmocka_unit_test(each_scheme_has_its_transport),
+		cmocka_unit_test(
+		    each_part_may_be_exactly_as_long_as_its_limit),
+		cmocka_unit_test(
+		    the_url_goes_before_its_query_except_for_the_database),
+		cmocka_unit_test(
+		    timeouts_are_rounded_up_and_limited_to_a_year),
+		cmocka_unit_test(switches_are_spelled_as_in_redis_py),
+		cmocka_unit_test(verification_is_relaxed_only_on_request),
+		cmocka_unit_test(
+		    parameters_that_tune_other_clients_are_ignored),
+		cmocka_unit_test(
+		    a_translation_has_only_what_cannot_be_a_password),
+		cmocka_unit_test(
+		    secrets_go_only_to_servers_that_their_url_names),
+		cmocka_unit_test(
+		    an_empty_password_is_no_secret_and_a_hint_is_optional),
+		cmocka_unit_test(an_announced_port_may_be_any_from_1_to_65535),
+		cmocka_unit_test(a_loss_counts_once_and_ends_a_redirect),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

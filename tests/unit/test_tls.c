@@ -1,0 +1,1170 @@
+/* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=connection limit=60 */
+/*
+ * TLS against a server in this process.  Every host name leads to its unix
+ * socket, and all files are in a temporary working directory.
+ */
+#include "redis/unoptimised.h"
+
+#ifndef NETFLOCK_TLS
+#include <stdio.h>
+
+int
+main(void)
+{
+	return puts("1..1\nok 1 - this build has no TLS") == EOF;
+}
+#else
+#include <errno.h>
+#include <fcntl.h>
+#include <ftw.h>
+#include <netdb.h>
+#include <setjmp.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+
+#include "base/deadline.h"
+#include "base/failure.h"
+#include "redis/certificates.h"
+#include "redis/session/transport.h"
+#include "redis/tls/pem_cache.h"
+
+#define COUNT(array) (sizeof(array) / sizeof(*(array)))
+#define LIST(...) ((X509 *const[]){ __VA_ARGS__, NULL })
+
+static char directory[] = "/tmp/netflock-tls.XXXXXX";
+static const struct resolve_address address = { .len = sizeof(address.u.un),
+	.u.un = { .sun_family = AF_UNIX, .sun_path = "socket" } };
+static int listener;
+static X509 *ca, *intermediate, *stranger, *good;
+
+static SSL_CTX *server;
+static struct url url, announced;
+static struct where where;
+static struct failure why;
+
+struct link {
+	struct transport client;
+	SSL *server;
+	int fd; /* the server's */
+};
+#define LINK                              \
+	{                                 \
+		.client.fd = -1, .fd = -1 \
+	}
+
+/* ------------------------------------------------------------------ */
+/* Files */
+
+/* Each version has another length, so that its stamp is certain to differ. */
+static void
+write_text(const char *path, const char *text)
+{
+	static int version;
+	FILE *file = fopen(path, "w");
+
+	assert_non_null(file);
+	assert_true(fputs(text, file) >= 0);
+	version += *text != '\0';
+	for (long at = ftell(file); at > 0 && at < 4096 + version; at++)
+		(void)fputc('\n', file);
+	assert_int_equal(fclose(file), 0);
+}
+
+static void
+write_certificates(const char *path, X509 *const *list)
+{
+	struct text pem = { 0 };
+
+	for (; *list != NULL; list++)
+		certificate_put(&pem, *list);
+	write_text(path, text_string(&pem));
+	text_free(&pem);
+}
+
+static void
+write_key(const char *path, int key, const char *passphrase)
+{
+	FILE *file = fopen(path, "w");
+
+	assert_non_null(file);
+	assert_int_equal(
+	    openssl.PEM_write_PrivateKey(file, openssl.keys[key],
+		passphrase != NULL ? openssl.EVP_aes_128_cbc() : NULL,
+		(const unsigned char *)passphrase,
+		passphrase != NULL ? (int)strlen(passphrase) : 0, NULL, NULL),
+	    1);
+	assert_int_equal(fclose(file), 0);
+}
+
+/* ------------------------------------------------------------------ */
+/* Connections */
+
+/* Nothing is resolved, so no connection can lead to another server. */
+int
+getaddrinfo(const char *restrict host, const char *restrict port,
+    const struct addrinfo *restrict hints, struct addrinfo **restrict found)
+{
+	(void)host;
+	(void)port;
+	(void)hints;
+	(void)found;
+	return EAI_FAIL;
+}
+
+/* The server shows this CHAIN from now on. */
+static void
+serve(X509 *const *chain)
+{
+	tls_lib.SSL_CTX_free(server);
+	server = tls_lib.SSL_CTX_new(openssl.TLS_server_method());
+	assert_int_equal(tls_lib.SSL_CTX_use_certificate(server, *chain), 1);
+	assert_int_equal(
+	    tls_lib.SSL_CTX_use_PrivateKey(server, openssl.keys[0]), 1);
+	while (*++chain != NULL)
+		(void)tls_lib.SSL_CTX_ctrl(
+		    server, SSL_CTRL_CHAIN_CERT, 1, *chain);
+}
+
+/* Connect to the URL from now on, or to the HOST that its server announces. */
+static void
+go_to(const char *text, const char *host)
+{
+	url_free(&url);
+	assert_int_equal(url_parse(text, &url, NULL), 0);
+	url.use.cacert = "ca";
+	url.use.ca_hint = "CA hint";
+	url.use.name_hint = "name hint";
+	url.use.cert_hint = "certificate hint";
+	where = (struct where){ .url = &url,
+		.server = &url,
+		.addresses = { .count = 1, .at = { address } } };
+	if (host == NULL)
+		return;
+	assert_true(url_elsewhere(&url, host, "7000", &announced));
+	where.server = &announced;
+}
+
+/* Let the client go on, and accept its connection if it has made one. */
+static enum result
+step(struct link *link)
+{
+	enum result r = transport_open(
+	    &link->client, &where, deadline_after_ms(50000), &why);
+	int fd = accept4(listener, NULL, NULL, SOCK_NONBLOCK);
+
+	if (fd != -1) {
+		tls_lib.SSL_free(link->server);
+		(void)close(link->fd);
+		link->fd = fd;
+		link->server = tls_lib.SSL_new(server);
+		(void)openssl.SSL_set_fd(link->server, fd);
+	}
+	return r;
+}
+
+/* After a success, the client has read the server's session tickets. */
+static enum result
+shake_hands(struct link *link)
+{
+	enum result r = RESULT_PENDING;
+	size_t len;
+	char byte;
+
+	why = (struct failure){ 0 };
+	for (int i = 0; i < 10 && r == RESULT_PENDING; i++) {
+		r = step(link);
+		tls_lib.ERR_clear_error();
+		if (link->server != NULL)
+			(void)openssl.SSL_accept(link->server);
+	}
+	if (r == RESULT_OK)
+		r = transport_recv(&link->client, &byte, 1, &len, &why);
+	return r == RESULT_PENDING && link->client.stage == TRANSPORT_READY
+		   ? RESULT_OK
+		   : r;
+}
+
+static void
+disconnect(struct link *link)
+{
+	transport_shut(&link->client);
+	tls_lib.SSL_free(link->server);
+	(void)close(link->fd);
+	*link = (struct link)LINK;
+}
+
+/* FAILURE is "" if the server must be trusted.  SNI: NULL for any. */
+static void
+check(const char *failure, const char *sni)
+{
+	struct link link = LINK;
+	enum result r = shake_hands(&link);
+	const char *sent =
+	    openssl.SSL_get_servername(link.server, TLSEXT_NAMETYPE_host_name);
+
+	assert_string_equal(why.text, failure);
+	assert_int_equal(r, *failure == '\0' ? RESULT_OK : RESULT_REFUSED);
+	assert_int_equal(why.status, *failure == '\0' ? 0 : STATUS_REFUSED);
+	if (sni != NULL)
+		assert_string_equal(sent != NULL ? sent : "", sni);
+	disconnect(&link);
+}
+
+/* ------------------------------------------------------------------ */
+/* Names */
+
+#define IS_FOR(endpoint, names) \
+	"'" endpoint "' is not trusted: its certificate is for " names
+#define NAME_HINT "; name hint"
+#define SNI_HINT " (--sni sets the name to expect)" NAME_HINT
+#define NODE "192.0.2.9"
+
+static const struct {
+	const char *url, *announced, *option; /* --sni */
+	const char *subject, *names;	      /* of the certificate */
+	const char *failure, *sni;	      /* NULL: none */
+} names[] = {
+	{ .url = "rediss://db.", .names = "DNS:db", .sni = "db" },
+	{ .url = "rediss://a.", .names = "DNS:a", .sni = "a" },
+	{ .url = "rediss://db1.a.test",
+	    .names = "DNS:*.a.test",
+	    .sni = "db1.a.test" },
+	{ .url = "rediss://db1.a.test",
+	    .names = "DNS:db*.a.test",
+	    .failure = IS_FOR("db1.a.test:6379",
+		"'db*.a.test', not for 'db1.a.test'" NAME_HINT) },
+	{ .url = "rediss://[fe80::1%25eth0]", .names = "IP:fe80::1" },
+	{ .url = "rediss://" NODE, .names = "IP:" NODE },
+	{ .url = "rediss://db",
+	    .names = "email:a@b,IP:::1,DNS:a,IP:192.0.2.1,DNS:fifth",
+	    .failure = IS_FOR(
+		"db:6379", "'::1', 'a', '192.0.2.1', not for 'db'" NAME_HINT) },
+	{ .url = "rediss://db",
+	    .subject = "other",
+	    .failure = IS_FOR("db:6379", "'other', not for 'db'" NAME_HINT) },
+	{ .url = "rediss://db",
+	    .subject = "other",
+	    .names = "DNS:a",
+	    .failure = IS_FOR("db:6379", "'a', not for 'db'" NAME_HINT) },
+	{ .url = "rediss://db",
+	    .failure = IS_FOR("db:6379", "no host, not for 'db'" NAME_HINT) },
+	{ .url = "rediss://db?ssl_check_hostname=no",
+	    .names = "DNS:a",
+	    .sni = "db" },
+	/* The URL's names count for an announced address. */
+	{ .url = "rediss://db.",
+	    .announced = NODE,
+	    .names = "DNS:db",
+	    .sni = "db" },
+	{ .url = "rediss://db",
+	    .announced = NODE,
+	    .names = "IP:" NODE,
+	    .sni = "db" },
+	{ .url = "rediss://a,b,c", .announced = NODE, .names = "DNS:c" },
+	{ .url = "rediss+sentinel://a/m",
+	    .announced = "::1",
+	    .names = "DNS:a" },
+	{ .url = "rediss://a,a,a,a,a,a,a,a,a,a,a,a,a,a,a,last",
+	    .announced = NODE,
+	    .names = "DNS:last" },
+	{ .url = "rediss://" NODE ",a", .announced = NODE, .names = "DNS:a" },
+	{ .url = "rediss://a,192.0.2.1,b,a.,.test",
+	    .announced = NODE,
+	    .names = "DNS:x.test",
+	    .failure = IS_FOR(NODE ":7000",
+		"'x.test', not for '" NODE "' or 'a' or 'b'" SNI_HINT) },
+	{ .url = "rediss://db1.a.test",
+	    .announced = NODE,
+	    .names = "DNS:db*.a.test",
+	    .failure = IS_FOR(NODE ":7000",
+		"'db*.a.test', not for '" NODE "' or 'db1.a.test'" SNI_HINT) },
+	{ .url = "rediss://192.0.2.1", .announced = NODE, .names = "IP:" NODE },
+	{ .url = "/socket", .announced = NODE, .names = "IP:" NODE },
+	{ .url = "rediss://192.0.2.1:7000",
+	    .announced = NODE,
+	    .names = "IP:192.0.2.1",
+	    .failure = IS_FOR(
+		NODE ":7000", "'192.0.2.1', not for '" NODE "'" SNI_HINT) },
+	/* They do not for a name, for a listed address, or with --sni. */
+	{ .url = "rediss://db",
+	    .announced = "node",
+	    .names = "DNS:db",
+	    .failure = IS_FOR("node:7000", "'db', not for 'node'" SNI_HINT) },
+	{ .url = "rediss://a," NODE ":7000",
+	    .announced = NODE,
+	    .names = "DNS:a",
+	    .failure =
+		IS_FOR(NODE ":7000", "'a', not for '" NODE "'" NAME_HINT) },
+	{ .url = "rediss://db",
+	    .announced = NODE,
+	    .option = "x",
+	    .names = "DNS:x",
+	    .sni = "x" },
+	{ .url = "rediss://db",
+	    .announced = NODE,
+	    .option = "::1",
+	    .names = "DNS:db",
+	    .failure = IS_FOR(NODE ":7000", "'db', not for '::1'" NAME_HINT) },
+};
+
+static void
+a_certificate_must_be_for_the_server_or_for_a_name_in_the_url(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < COUNT(names); i++) {
+		serve(LIST(CERTIFICATE(.issuer = ca,
+		    .subject = names[i].subject, .names = names[i].names)));
+		go_to(names[i].url, names[i].announced);
+		url.use.sni = announced.use.sni = names[i].option;
+		announced.tls = true;
+		if (names[i].failure != NULL)
+			check(names[i].failure, NULL);
+		else
+			check("", names[i].sni != NULL ? names[i].sni : "");
+	}
+}
+
+/* ------------------------------------------------------------------ */
+/* Issuers */
+
+#define FOR_DB .subject = "db", .names = "DNS:db"
+#define LONG_AGO "19700102000000Z"
+#define DISTRUST(text) "'db:6379' is not trusted: " text "; CA hint"
+#define UNKNOWN_CA \
+	"certificate was issued by an unknown CA (--cacert names one)"
+#define EXPIRED "certificate has expired (or this host's clock is wrong)"
+
+static void
+each_fault_of_a_chain_has_its_message(void **state)
+{
+	X509 *expired = CERTIFICATE(.subject = "expired", .is_ca = true,
+	    .issuer = ca, .until = LONG_AGO);
+	X509 *foreign = CERTIFICATE(.subject = "foreign", .is_ca = true,
+	    .issuer = stranger);
+	const struct {
+		X509 *chain[3];
+		const char *failure;
+	} cases[] = {
+		{ .chain = { CERTIFICATE(FOR_DB, .issuer = intermediate),
+		      intermediate },
+		    .failure = "" },
+		{ .chain = { CERTIFICATE(FOR_DB, .issuer = stranger) },
+		    .failure = DISTRUST("its " UNKNOWN_CA) },
+		{ .chain = { CERTIFICATE(FOR_DB, .issuer = foreign), foreign },
+		    .failure = DISTRUST("an issuer's " UNKNOWN_CA) },
+		{ .chain = { CERTIFICATE(FOR_DB, .issuer = stranger),
+		      stranger },
+		    .failure = DISTRUST("an issuer's certificate belongs to an "
+					"unknown CA (--cacert names one)") },
+		{ .chain = { CERTIFICATE(FOR_DB) },
+		    .failure = DISTRUST("its certificate is self-signed "
+					"(--cacert can name it)") },
+		{ .chain = { CERTIFICATE(
+		      FOR_DB, .issuer = ca, .from = FAR_FUTURE) },
+		    .failure = DISTRUST("its certificate is not valid yet (or "
+					"this host's clock is wrong)") },
+		{ .chain = { CERTIFICATE(FOR_DB, .issuer = expired), expired },
+		    .failure = DISTRUST("an issuer's " EXPIRED) },
+		{ .chain = { CERTIFICATE(
+		      FOR_DB, .issuer = ca, .purpose = "clientAuth") },
+		    .failure = DISTRUST(
+			"its certificate is not a server certificate") },
+		{ .chain = { CERTIFICATE(
+		      FOR_DB, .issuer = ca, .issuers_key = 1) },
+		    .failure = DISTRUST("its certificate failed verification: "
+					"certificate signature failure") },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(cases); i++) {
+		serve(cases[i].chain);
+		go_to("rediss://db", NULL);
+		check(cases[i].failure, NULL);
+	}
+	/* Accepting any name excuses no other fault. */
+	serve(LIST(
+	    CERTIFICATE(.names = "DNS:a", .issuer = ca, .until = LONG_AGO)));
+	url.use.any_name = true;
+	check(DISTRUST("its " EXPIRED), NULL);
+	url.use.insecure = true;
+	check("", "db");
+}
+
+/* Have the system trust these, in a context that is not cached yet. */
+static void
+trust(X509 *const *bundle, X509 *hashed, X509 *const *in_its_file)
+{
+	static int count;
+	static char unique[32];
+	char path[64];
+
+	snprintf(unique, sizeof(unique), "hashed-%d", ++count);
+	assert_int_equal(mkdir(unique, 0700), 0);
+	snprintf(path, sizeof(path), "%s/%08lx.0", unique,
+	    openssl.X509_NAME_hash_ex(
+		tls_lib.X509_get_subject_name(hashed), NULL, NULL, NULL));
+	write_certificates(path, in_its_file);
+	write_certificates("bundle", bundle);
+	assert_int_equal(setenv("SSL_CERT_DIR", unique, 1), 0);
+	go_to("rediss://db", NULL);
+	url.use.cacert = NULL;
+	url.use.bundle = "bundle";
+	url.use.passphrase = unique;
+}
+
+static void
+the_systems_directory_counts_only_for_what_its_bundle_lacks(void **state)
+{
+	X509 *expired =
+	    CERTIFICATE(.subject = "ca", .is_ca = true, .until = LONG_AGO);
+	X509 *rekeyed = CERTIFICATE(.subject = "ca", .is_ca = true, .key = 1,
+	    .issuers_key = 1);
+
+	(void)state;
+	serve(LIST(good));
+	trust(LIST(stranger, ca), stranger, LIST(stranger));
+	check("", NULL);
+	trust(LIST(stranger), ca, LIST(ca));
+	check("", NULL);
+	trust(LIST(stranger), stranger, LIST(stranger));
+	check(DISTRUST("its " UNKNOWN_CA), NULL);
+	trust(LIST(expired), ca, LIST(ca));
+	check(DISTRUST("an issuer's " EXPIRED), NULL);
+	trust(LIST(expired, ca), stranger, LIST(stranger));
+	check("", NULL);
+	/* OpenSSL reads what is not a plain bundle. */
+	trust(LIST(stranger), ca, LIST(ca));
+	url.use.bundle = "missing";
+	check("", NULL);
+	serve(LIST(CERTIFICATE(FOR_DB, .issuer = intermediate)));
+	trust(LIST(intermediate), ca, LIST(ca));
+	check("", NULL);
+	trust(LIST(intermediate), stranger, LIST(stranger));
+	check(DISTRUST("an issuer's " UNKNOWN_CA), NULL);
+	trust(LIST(ca), intermediate, LIST(intermediate, expired));
+	check("", NULL);
+	trust(LIST(ca), intermediate, LIST(intermediate, rekeyed));
+	check("", NULL);
+}
+
+static void
+a_missing_file_of_the_host_is_sought_where_red_hat_has_it(void **state)
+{
+	static const char *const files[][2] = {
+		{ "/etc/ssl/openssl.cnf", "/etc/pki/tls/openssl.cnf" },
+		{ "/etc/ssl/cert.pem",
+		    "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem" },
+		{ "missing", "missing" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(files); i++)
+		assert_string_equal(tls_host_file(files[i][0]),
+		    files[i][access(files[i][0], F_OK) == -1]);
+}
+
+/* ------------------------------------------------------------------ */
+/* Bundles */
+
+/* How many certificates of a bundle with TEXT have the subject of X; or -1. */
+static int
+count_in_bundle(const char *text, const X509 *x)
+{
+	FILE *file = fopen("plain", "w");
+	struct tls_bundle *bundle;
+	OPENSSL_STACK *all;
+	X509_STORE *store;
+	int count;
+
+	assert_non_null(file);
+	assert_true(fputs(text, file) >= 0);
+	assert_int_equal(fclose(file), 0);
+	if ((bundle = tls_bundle_read("plain")) == NULL)
+		return -1;
+	store = tls_lib.X509_STORE_new();
+	tls_bundle_add(bundle, tls_lib.X509_get_subject_name(x), store);
+	all = (OPENSSL_STACK *)tls_lib.X509_STORE_get1_all_certs(store);
+	count = tls_lib.OPENSSL_sk_num(all);
+	for (int i = 0; i < count; i++)
+		tls_lib.X509_free(tls_lib.OPENSSL_sk_value(all, i));
+	tls_lib.OPENSSL_sk_free(all);
+	tls_lib.X509_STORE_free(store);
+	free(bundle);
+	return count;
+}
+
+static void
+a_subject_is_found_whatever_its_string_type_case_and_spaces(void **state)
+{
+	X509 *const equal[] = {
+		CERTIFICATE(.subject = "A b1"),
+		CERTIFICATE(.subject = " a  B1 ",
+		    .subject_type = V_ASN1_PRINTABLESTRING,
+		    .is_version_1 = true),
+		CERTIFICATE(.subject = "\0a\0 \0b\0001",
+		    .subject_type = V_ASN1_BMPSTRING, .subject_len = 8),
+	};
+	X509 *const wide[] = {
+		CERTIFICATE(.subject = "\xc5\x81"),
+		CERTIFICATE(.subject = "\x01\x41",
+		    .subject_type = V_ASN1_BMPSTRING),
+		CERTIFICATE(.subject = "\0\0\x01\x41",
+		    .subject_type = V_ASN1_UNIVERSALSTRING, .subject_len = 4),
+	};
+	X509 *with_unit = CERTIFICATE(.subject = "A b1", .unit = "x");
+	struct text pem = { 0 };
+
+	(void)state;
+	certificate_put(&pem, CERTIFICATE(.subject = "b a1"));
+	certificate_put(&pem, CERTIFICATE(.subject = "a b1   ", .unit = "X"));
+	for (size_t i = 0; i < COUNT(equal); i++) {
+		certificate_put(&pem, equal[i]);
+		certificate_put(&pem, wide[i]);
+	}
+	for (size_t i = 0; i < COUNT(equal); i++) {
+		assert_int_equal(count_in_bundle(pem.data, equal[i]), 3);
+		assert_int_equal(count_in_bundle(pem.data, wide[i]), 3);
+	}
+	assert_int_equal(count_in_bundle(pem.data, with_unit), 1);
+	assert_int_equal(count_in_bundle(pem.data, ca), 0);
+	text_free(&pem);
+}
+
+/* A bundle of the CA, in which the first OLD is NEW: count_in_bundle(). */
+static int
+count_after_edit(const char *old, const char *new)
+{
+	struct text pem = { 0 }, edited = { 0 };
+	const char *at;
+	int count;
+
+	certificate_put(&pem, ca);
+	at = strstr(pem.data, old);
+	assert_non_null(at);
+	text_format(&edited, "%.*s%s%s", (int)(at - pem.data), pem.data, new,
+	    at + strlen(old));
+	count = count_in_bundle(edited.data, ca);
+	text_free(&pem);
+	text_free(&edited);
+	return count;
+}
+
+static void
+a_bundle_with_anything_unusual_is_left_to_openssl(void **state)
+{
+	static const struct {
+		const char *old, *new;
+		int count;
+	} edits[] = {
+		{ .old = "", .new = "# a comment\n\n", .count = 1 },
+		{ .old = PEM_BEGIN, .new = PEM_BEGIN " \t\r", .count = 1 },
+		{ .old = PEM_END "\n", .new = PEM_END, .count = 1 },
+		{ .old = "", .new = " ", .count = -1 },
+		{ .old = "BEGIN ", .new = "BEGIN TRUSTED ", .count = -1 },
+		{ .old = "END CERTIFICATE",
+		    .new = "END X509 CRL",
+		    .count = -1 },
+		{ .old = PEM_END "\n", .new = "", .count = -1 },
+		{ .old = PEM_END,
+		    .new = PEM_END "\n" PEM_BEGIN "\n" PEM_END,
+		    .count = -1 },
+		{ .old = PEM_END, .new = "\n" PEM_END, .count = -1 },
+		{ .old = PEM_END, .new = "AAAA\n" PEM_END, .count = -1 },
+		{ .old = "\nMI", .new = "\n!I", .count = -1 },
+		{ .old = "\nMI", .new = "\n    MI", .count = -1 },
+	};
+	char comment[256];
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(edits); i++)
+		if (count_after_edit(edits[i].old, edits[i].new) !=
+		    edits[i].count)
+			fail_msg(
+			    "'%s' instead of '%s'", edits[i].new, edits[i].old);
+	snprintf(comment, sizeof(comment), "%0253d\n", 0);
+	assert_int_equal(count_after_edit("", comment), 1);
+	snprintf(comment, sizeof(comment), "%0254d\n", 0);
+	assert_int_equal(count_after_edit("", comment), -1);
+	assert_null(tls_bundle_read("missing"));
+	assert_null(tls_bundle_read("/dev/null"));
+}
+
+static int
+count_in_der(const unsigned char *der, int len, const X509 *x)
+{
+	struct text pem = { 0 };
+	int count;
+
+	certificate_put_der(&pem, der, len, "\r\n");
+	count = count_in_bundle(pem.data, x);
+	text_free(&pem);
+	return count;
+}
+
+/* The offset of the element after the one at AT, or with ENTER of its first. */
+static int
+next_element(const unsigned char *der, int at, bool enter)
+{
+	const unsigned char *contents = der + at;
+	int tag, class;
+	long len;
+
+	(void)tls_lib.ASN1_get_object(&contents, &len, &tag, &class, 2048 - at);
+	return (int)(contents - der + (enter ? 0 : len));
+}
+
+static void
+a_block_must_be_exactly_one_certificate(void **state)
+{
+	unsigned char der[2048] = { 0 };
+	X509 *x = CERTIFICATE(FOR_DB, .is_ca = true, .issuer = intermediate);
+	int len = certificate_der(x, der), tags[11] = { 0 };
+
+	(void)state;
+	assert_int_equal(count_in_der(der, len, x), 1);
+	for (int extra = 1; extra <= 3; extra++) {
+		assert_int_equal(count_in_der(der, len + extra, x), -1);
+		assert_int_equal(count_in_der(der, len - extra, x), -1);
+	}
+	/* The certificate, its three parts, and the fields of the first. */
+	tags[1] = next_element(der, 0, true);
+	tags[2] = next_element(der, tags[1], false);
+	tags[3] = next_element(der, tags[2], false);
+	tags[4] = next_element(der, tags[1], true);
+	for (size_t i = 5; i < COUNT(tags); i++)
+		tags[i] = next_element(der, tags[i - 1], false);
+	for (size_t i = 0; i < COUNT(tags); i++) {
+		der[tags[i]] ^= 4;
+		assert_int_equal(count_in_der(der, len, x), -1);
+		der[tags[i]] ^= 4;
+	}
+	/* Its length covers two more bytes after the signature. */
+	assert_int_equal(der[1], 0x82);
+	der[2] = (unsigned char)((len - 2) >> 8);
+	der[3] = (unsigned char)(len - 2);
+	assert_int_equal(count_in_der(der, len + 2, x), -1);
+}
+
+static void
+a_certificate_may_end_with_any_padding(void **state)
+{
+	unsigned char der[2048];
+	int seen = 0;
+
+	(void)state;
+	/* A signature has a random length. */
+	for (int i = 1; i < 60 && seen != 7; i++) {
+		X509 *x = CERTIFICATE(.subject = "xyz",
+		    .subject_len = 1 + i % 3, .issuer = ca);
+		int len = certificate_der(x, der);
+
+		assert_int_equal(count_in_der(der, len, x), 1);
+		seen |= 1 << (len % 3);
+	}
+	assert_int_equal(seen, 7);
+}
+
+/* ------------------------------------------------------------------ */
+/* Files and contexts */
+
+#define CANNOT_USE "cannot use the "
+
+static void
+a_file_or_parameter_that_cannot_be_used_is_named(void **state)
+{
+	static const struct {
+		struct url_tls use;
+		const char *failure; /* its beginning */
+	} cases[] = {
+		{ .use = { .cacert = "missing" },
+		    .failure =
+			"CA certificate 'missing': No such file or directory" },
+		{ .use = { .cacert = "." },
+		    .failure = "CA certificate '.': Is a directory" },
+		{ .use = { .cacert = "empty" },
+		    .failure = "CA certificate 'empty': it is empty" },
+		{ .use = { .cacert = "key" },
+		    .failure = "CA certificate 'key': it has no certificate in "
+			       "PEM format" },
+		{ .use = { .cacert = "damaged" },
+		    .failure = "CA certificate 'damaged': bad end line" },
+		{ .use = { .cadata = PEM_BEGIN "\nAAAA\n" PEM_END "\n" },
+		    .failure = "parameter 'ssl_ca_data': wrong tag" },
+		{ .use = { .capath = "missing" },
+		    .failure =
+			"CA directory 'missing': No such file or directory" },
+		{ .use = { .capath = "ca" },
+		    .failure = "CA directory 'ca': Not a directory" },
+		{ .use = { .cacert = "ca", .cert = "missing", .key = "key" },
+		    .failure =
+			"certificate 'missing': No such file or directory" },
+		{ .use = { .cacert = "ca", .cert = "other-key", .key = "key" },
+		    .failure = "certificate 'other-key': it has no certificate "
+			       "in PEM format" },
+		{ .use = { .cacert = "ca", .cert = "ca", .key = "other-key" },
+		    .failure = "key 'other-key': key values mismatch" },
+		{ .use = { .cacert = "ca", .key = "key" },
+		    .failure = "key 'key': no certificate assigned" },
+		{ .use = { .cacert = "ca", .cert = "ca", .key = "damaged" },
+		    .failure = "key 'damaged': " },
+		{ .use = { .cacert = "ca", .cert = "ca", .key = "locked" },
+		    .failure = "key 'locked': it has a passphrase (give it as "
+			       "ssl_password in the URL)" },
+		{ .use = { .cacert = "ca",
+		      .cert = "ca",
+		      .key = "locked",
+		      .passphrase = "wrong" },
+		    .failure = "key 'locked': the passphrase is wrong" },
+		{ .use = { .min_version = 773 },
+		    .failure = "parameter 'ssl_min_version': OpenSSL has no "
+			       "such version" },
+	};
+	struct text pem = { 0 };
+
+	(void)state;
+	certificate_put(&pem, ca);
+	text_put(&pem, PEM_BEGIN "\nAAAA\n-----END X-----\n");
+	write_text("damaged", pem.data);
+	write_text("empty", "");
+	write_key("other-key", 1, NULL);
+	write_key("locked", 0, "right");
+	for (size_t i = 0; i < COUNT(cases); i++) {
+		text_empty(&pem);
+		text_format(&pem, CANNOT_USE "%s", cases[i].failure);
+		assert_null(tls_context(&cases[i].use, &why));
+		assert_int_equal(why.status, STATUS_CONFIG);
+		if (strstr(why.text, "passphrase") != NULL)
+			assert_string_equal(why.text, pem.data);
+		why.text[pem.len] = '\0';
+		assert_string_equal(why.text, pem.data);
+	}
+	text_free(&pem);
+}
+
+static void
+each_distinct_setting_has_a_context_of_its_own(void **state)
+{
+	static const struct url_tls uses[] = {
+		{ .cacert = "ca" },
+		{ .cacert = "./ca" },
+		{ .cacert = "ca", .insecure = true },
+		{ .cacert = "ca", .min_version = 772 },
+		{ .cacert = "ca", .ciphers = "HIGH" },
+		{ .cacert = "ca", .passphrase = "HIGH" },
+		{ .cacert = "ca", .cert = "ca" },
+		{ .cacert = "ca", .cert = "ca", .key = "key" },
+	};
+	const SSL_CTX *contexts[COUNT(uses)];
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(uses); i++) {
+		assert_non_null(contexts[i] = tls_context(&uses[i], NULL));
+		for (size_t j = 0; j < i; j++)
+			assert_true(contexts[i] != contexts[j]);
+	}
+	for (size_t i = 0; i < COUNT(uses); i++)
+		assert_ptr_equal(tls_context(&uses[i], NULL), contexts[i]);
+	assert_null(tls_context(
+	    &(struct url_tls){ .cacert = "ca", .cadata = "x" }, NULL));
+	assert_null(tls_context(
+	    &(struct url_tls){ .cacert = "ca", .capath = "missing" }, NULL));
+	assert_int_equal(tls_lib.SSL_CTX_ctrl(tls_context(&uses[0], NULL),
+			     SSL_CTRL_GET_MIN_PROTO_VERSION, 0, NULL),
+	    TLS1_2_VERSION);
+	assert_true(
+	    tls_lib.SSL_CTX_set_options(tls_context(&uses[0], NULL), 0) &
+	    SSL_OP_NO_RENEGOTIATION);
+}
+
+static void
+a_changed_file_counts_at_once_unless_it_cannot_be_used(void **state)
+{
+	(void)state;
+	serve(LIST(good));
+	go_to("rediss://db", NULL);
+	url.use.cacert = "rotated";
+	url.use.cert = "ca";
+	url.use.key = "key";
+	write_certificates("rotated", LIST(stranger));
+	check(DISTRUST("its " UNKNOWN_CA), NULL);
+	write_certificates("rotated", LIST(stranger, ca));
+	check("", NULL);
+	write_text("rotated", "garbage");
+	check("", NULL);
+	write_text("rotated", "");
+	check("", NULL);
+	assert_int_equal(unlink("rotated"), 0);
+	check("", NULL);
+	write_certificates("rotated", LIST(stranger));
+	check(DISTRUST("its " UNKNOWN_CA), NULL);
+}
+
+static void
+a_pipe_is_read_once_and_a_secret_is_always_checked(void **state)
+{
+	const struct pem_cache_file *file;
+	unsigned serial;
+	char path[32];
+	int ends[2];
+
+	(void)state;
+	assert_int_equal(pipe(ends), 0);
+	assert_int_equal(write(ends[1], "a\nb", 3), 3);
+	(void)close(ends[1]);
+	snprintf(path, sizeof(path), "/dev/fd/%d", ends[0]);
+	assert_non_null(file = pem_cache_read("key", path, true, &why));
+	serial = file->serial;
+	assert_ptr_equal(
+	    pem_cache_read("certificate", path, false, &why), file);
+	assert_string_equal(file->text, "a\nb");
+	assert_int_equal(file->serial, serial);
+	(void)close(ends[0]);
+	write_text("public", "x");
+	assert_int_equal(chmod("public", 0644), 0);
+	assert_non_null(
+	    file = pem_cache_read("certificate", "public", false, &why));
+	assert_true(file->serial > serial);
+	serial = file->serial;
+	assert_null(pem_cache_read("key", "public", true, &why));
+	assert_null(pem_cache_read("key", "public", true, &why));
+	assert_int_equal(chmod("public", 0600), 0);
+	assert_non_null(file = pem_cache_read("key", "public", true, &why));
+	assert_int_equal(
+	    pem_cache_read("key", "public", true, &why)->serial, serial + 1);
+}
+
+/* Whether a server that trusts only the CA accepts the client's certificate. */
+static bool
+client_is_accepted(void)
+{
+	struct link link = LINK;
+	X509 *shown;
+	bool accepted;
+
+	serve(LIST(good));
+	(void)tls_lib.X509_STORE_add_cert(
+	    tls_lib.SSL_CTX_get_cert_store(server), ca);
+	assert_int_equal(step(&link), RESULT_PENDING);
+	tls_lib.SSL_set_verify(link.server, SSL_VERIFY_PEER, NULL);
+	accepted = shake_hands(&link) == RESULT_OK;
+	shown = tls_lib.SSL_get1_peer_certificate(link.server);
+	assert_int_equal(shown != NULL, accepted);
+	tls_lib.X509_free(shown);
+	disconnect(&link);
+	return accepted;
+}
+
+static void
+the_clients_chain_comes_from_its_file_or_from_the_system(void **state)
+{
+	X509 *client = CERTIFICATE(.subject = "client", .issuer = intermediate);
+
+	(void)state;
+	go_to("rediss://db", NULL);
+	url.use.cert = "client";
+	url.use.key = "key";
+	write_certificates("client", LIST(client, intermediate));
+	assert_true(client_is_accepted());
+	write_certificates("client", LIST(client));
+	assert_false(client_is_accepted());
+	assert_string_equal(
+	    why.text, "'db:6379' refused the client certificate: tlsv1 alert "
+		      "unknown ca; certificate hint");
+	trust(LIST(intermediate), stranger, LIST(stranger));
+	url.use.cert = "client";
+	url.use.key = "key";
+	url.use.insecure = true;
+	assert_true(client_is_accepted());
+}
+
+/* ------------------------------------------------------------------ */
+/* Handshakes that break */
+
+/* The server answers the client's greeting with LEN BYTES, and closes. */
+static enum result
+answer_with(const char *bytes, size_t len)
+{
+	struct link link = LINK;
+	char greeting[4096];
+	enum result r;
+
+	assert_int_equal(step(&link), RESULT_PENDING);
+	assert_true(read(link.fd, greeting, sizeof(greeting)) > 0);
+	assert_int_equal(write(link.fd, bytes, len), len);
+	assert_int_equal(shutdown(link.fd, SHUT_WR), 0);
+	r = step(&link);
+	assert_int_equal(link.client.stage, TRANSPORT_CONNECTED);
+	assert_int_equal(link.client.fd, -1);
+	disconnect(&link);
+	return r;
+}
+
+static void
+only_an_alert_about_the_client_is_a_refusal(void **state)
+{
+	static const struct {
+		char alert;
+		bool refusal;
+	} cases[] = {
+		{ .alert = SSL_AD_HANDSHAKE_FAILURE },
+		{ .alert = SSL_AD_NO_CERTIFICATE },
+		{ .alert = SSL_AD_BAD_CERTIFICATE, .refusal = true },
+		{ .alert = SSL_AD_CERTIFICATE_UNKNOWN, .refusal = true },
+		{ .alert = SSL_AD_ILLEGAL_PARAMETER },
+		{ .alert = SSL_AD_ACCESS_DENIED, .refusal = true },
+		{ .alert = SSL_AD_DECODE_ERROR },
+		{ .alert = SSL_AD_CERTIFICATE_REQUIRED, .refusal = true },
+	};
+
+	(void)state;
+	go_to("rediss://db", NULL);
+	for (size_t i = 0; i < COUNT(cases); i++) {
+		const char record[] = { 0x15, 3, 3, 0, 2, 2, cases[i].alert };
+		bool refusal = cases[i].refusal;
+		char expected[200];
+
+		snprintf(expected, sizeof(expected), "%s: %s%s",
+		    refusal ? "'db:6379' refused the connection without a "
+			      "client certificate (--cert, --key)"
+			    : "no TLS with 'db:6379'",
+		    tls_lib.ERR_reason_error_string(ERR_PACK(
+			ERR_LIB_SSL, 0, SSL_AD_REASON_OFFSET + cases[i].alert)),
+		    refusal || cases[i].alert == SSL_AD_HANDSHAKE_FAILURE
+			? "; certificate hint"
+			: "");
+		assert_int_equal(answer_with(record, sizeof(record)),
+		    refusal ? RESULT_REFUSED : RESULT_BROKEN);
+		assert_int_equal(
+		    why.status, refusal ? STATUS_REFUSED : STATUS_UNAVAILABLE);
+		assert_string_equal(why.text, expected);
+	}
+}
+
+#define NO_TLS "no TLS with 'db:6379': "
+#define PORT_HINT " (is it a TLS port?)"
+
+static void
+a_server_that_never_answered_may_not_speak_tls(void **state)
+{
+	struct link link = LINK;
+	struct pollfd fd;
+	short want;
+	int ends[2];
+
+	(void)state;
+	go_to("rediss://db", NULL);
+	assert_int_equal(answer_with("", 0), RESULT_BROKEN);
+	assert_string_equal(
+	    why.text, NO_TLS "it closed the connection" PORT_HINT);
+	assert_int_equal(answer_with("-ERR unknown\r\n", 14), RESULT_BROKEN);
+	assert_string_equal(why.text, NO_TLS "wrong version number" PORT_HINT);
+	/* This would raise SIGPIPE with write(2). */
+	assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, ends), 0);
+	(void)close(ends[1]);
+	link.client.tls = tls_new(&where, NULL);
+	(void)signal(SIGPIPE, SIG_DFL);
+	assert_int_equal(
+	    tls_shake_hands(link.client.tls, ends[0], &want, NULL, &why),
+	    RESULT_BROKEN);
+	(void)signal(SIGPIPE, SIG_IGN);
+	assert_string_equal(why.text, NO_TLS "Broken pipe" PORT_HINT);
+	(void)close(ends[0]);
+	assert_int_equal(step(&link), RESULT_PENDING);
+	assert_int_equal(
+	    transport_watch(&link.client, &fd), link.client.deadline);
+	assert_int_equal(fd.fd, link.client.fd);
+	assert_int_equal(fd.events, POLLIN);
+	disconnect(&link);
+	where.answered = true;
+	assert_int_equal(answer_with("", 0), RESULT_BROKEN);
+	assert_string_equal(why.text, NO_TLS "it closed the connection");
+}
+
+/* ------------------------------------------------------------------ */
+/* Open connections */
+
+static bool
+resumes(void)
+{
+	struct link link = LINK;
+	bool resumed;
+
+	assert_int_equal(shake_hands(&link), RESULT_OK);
+	resumed = openssl.SSL_session_reused(link.server);
+	disconnect(&link);
+	return resumed;
+}
+
+/* LINK has verified the server, and is the only connection. */
+static void
+reconnect(struct link *link)
+{
+	disconnect(link);
+	assert_int_equal(shake_hands(link), RESULT_OK);
+	assert_false(openssl.SSL_session_reused(link->server));
+}
+
+static void
+a_session_is_resumed_once_beside_the_connection_that_verified_it(void **state)
+{
+	struct link first = LINK, second = LINK;
+
+	(void)state;
+	serve(LIST(good));
+	go_to("rediss://db", NULL);
+	url.use.cacert = "resumed";
+	write_certificates("resumed", LIST(ca));
+	where.generation = 7;
+	reconnect(&first);
+	assert_int_equal(shake_hands(&second), RESULT_OK);
+	assert_true(openssl.SSL_session_reused(second.server));
+	assert_false(resumes());
+	reconnect(&first);
+	disconnect(&second);
+	assert_true(resumes());
+	reconnect(&first);
+	reconnect(&first);
+	where.generation++;
+	assert_false(resumes());
+	reconnect(&first);
+	write_certificates("resumed", LIST(ca));
+	assert_false(resumes());
+	/* A server that fails at the offer gets a full handshake at once. */
+	reconnect(&first);
+	assert_int_equal(step(&second), RESULT_PENDING);
+	assert_int_equal(shutdown(second.fd, SHUT_WR), 0);
+	assert_int_equal(step(&second), RESULT_PENDING);
+	assert_int_equal(
+	    transport_watch(&second.client, &(struct pollfd){ 0 }), 0);
+	assert_int_equal(shake_hands(&second), RESULT_OK);
+	assert_false(openssl.SSL_session_reused(second.server));
+	disconnect(&second);
+	disconnect(&first);
+}
+
+static void
+a_connection_tells_what_to_wait_for(void **state)
+{
+	static char bytes[1 << 22];
+	struct link link = LINK;
+	struct transport *t = &link.client;
+	struct pollfd fd;
+	size_t len;
+
+	(void)state;
+	serve(LIST(good));
+	go_to("rediss://db", NULL);
+	assert_int_equal(shake_hands(&link), RESULT_OK);
+	assert_string_equal(t->security.version, "TLSv1.3");
+	assert_string_equal(t->security.cipher,
+	    tls_lib.SSL_CIPHER_get_name(
+		tls_lib.SSL_get_current_cipher(link.server)));
+	assert_int_equal(t->security.expires, FAR_FUTURE_S);
+	assert_int_equal(tls_lib.SSL_write(link.server, "abc", 3), 3);
+	assert_int_equal(transport_recv(t, bytes, 2, &len, NULL), RESULT_OK);
+	assert_int_equal(len, 2);
+	assert_int_equal(transport_watch(t, &fd), 0);
+	assert_int_equal(
+	    transport_recv(t, bytes + 2, 9, &len, NULL), RESULT_OK);
+	assert_string_equal(bytes, "abc");
+	assert_int_equal(transport_watch(t, &fd), DEADLINE_NEVER);
+	assert_int_equal(fd.events, POLLIN);
+	assert_int_equal(
+	    transport_send(t, bytes, sizeof(bytes), &len), RESULT_PENDING);
+	assert_in_range(len, 1, sizeof(bytes) - 1);
+	assert_int_equal(transport_watch(t, &fd), DEADLINE_NEVER);
+	assert_int_equal(fd.events, POLLOUT);
+	/* The rest may come from another address. */
+	assert_int_equal(transport_send(t, bytes + 8, sizeof(bytes) - 8, &len),
+	    RESULT_PENDING);
+	assert_int_equal(shutdown(link.fd, SHUT_WR), 0);
+	assert_int_equal(
+	    transport_recv(t, bytes, 1, &len, NULL), RESULT_BROKEN);
+	disconnect(&link);
+}
+
+static int
+set_up(void **state)
+{
+	(void)state;
+	(void)umask(077);
+	(void)signal(SIGPIPE, SIG_IGN);
+	listener = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0);
+	if (mkdtemp(directory) == NULL || chdir(directory) == -1 ||
+	    bind(listener, &address.u.sa, address.len) == -1 ||
+	    listen(listener, 8) == -1 ||
+	    setenv("OPENSSL_CONF", "/dev/null", 1) == -1 ||
+	    setenv("SSL_CERT_FILE", "missing", 1) == -1 ||
+	    certificates_start() == -1)
+		return -1;
+	ca = CERTIFICATE(.subject = "ca", .is_ca = true);
+	stranger = CERTIFICATE(.subject = "stranger", .is_ca = true);
+	intermediate =
+	    CERTIFICATE(.subject = "intermediate", .is_ca = true, .issuer = ca);
+	good = CERTIFICATE(FOR_DB, .issuer = ca);
+	write_certificates("ca", LIST(ca));
+	write_key("key", 0, NULL);
+	return 0;
+}
+
+static int
+remove_entry(const char *path, const struct stat *st, int kind, struct FTW *at)
+{
+	(void)st;
+	(void)kind;
+	(void)at;
+	return remove(path);
+}
+
+static int
+tear_down(void **state)
+{
+	(void)state;
+	return nftw(directory, remove_entry, 4, FTW_DEPTH | FTW_PHYS);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(
+		    a_certificate_must_be_for_the_server_or_for_a_name_in_the_url),
+		cmocka_unit_test(each_fault_of_a_chain_has_its_message),
+		cmocka_unit_test(
+		    the_systems_directory_counts_only_for_what_its_bundle_lacks),
+		cmocka_unit_test(
+		    a_missing_file_of_the_host_is_sought_where_red_hat_has_it),
+		cmocka_unit_test(
+		    a_subject_is_found_whatever_its_string_type_case_and_spaces),
+		cmocka_unit_test(
+		    a_bundle_with_anything_unusual_is_left_to_openssl),
+		cmocka_unit_test(a_block_must_be_exactly_one_certificate),
+		cmocka_unit_test(a_certificate_may_end_with_any_padding),
+		cmocka_unit_test(
+		    a_file_or_parameter_that_cannot_be_used_is_named),
+		cmocka_unit_test(
+		    each_distinct_setting_has_a_context_of_its_own),
+		cmocka_unit_test(
+		    a_changed_file_counts_at_once_unless_it_cannot_be_used),
+		cmocka_unit_test(
+		    a_pipe_is_read_once_and_a_secret_is_always_checked),
+		cmocka_unit_test(
+		    the_clients_chain_comes_from_its_file_or_from_the_system),
+		cmocka_unit_test(only_an_alert_about_the_client_is_a_refusal),
+		cmocka_unit_test(
+		    a_server_that_never_answered_may_not_speak_tls),
+		cmocka_unit_test(
+		    a_session_is_resumed_once_beside_the_connection_that_verified_it),
+		cmocka_unit_test(a_connection_tells_what_to_wait_for),
+	};
+
+	return cmocka_run_group_tests(tests, set_up, tear_down);
+}
+#endif

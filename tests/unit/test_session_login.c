@@ -408,6 +408,22 @@ a_password_that_never_worked_or_cannot_change_is_refused_at_once(void **state)
 }
 
 static void
+an_inherited_login_counts_again_when_its_new_password_works(void **state)
+{
+	struct session *s = open_with_file("old");
+
+	(void)state;
+	client.url.login.optional = URL_OPTIONAL_ALL;
+	STEP(s, .rules = { WRONGPASS("AUTH old") }, .reply = "OK");
+	assert_null(session_effective_login(s).file);
+	write_password("newer");
+	STEP(s, .reply = "OK", .requests = "AUTH newer, PING");
+	assert_ptr_equal(session_effective_login(s).file, &file);
+	/* No copy of it stays in the buffer. */
+	assert_null(memmem(s->out.data, s->out.size, "newer", 5));
+}
+
+static void
 a_file_that_changes_during_the_login_is_tried_again(void **state)
 {
 	struct session *s = open_with_file("old");
@@ -512,21 +528,27 @@ a_missing_permission_comes_with_the_command_that_grants_it(void **state)
 static void
 too_many_locks_for_one_line_are_granted_together(void **state)
 {
-	static char name[138];
-	const char *const with[] = { name };
+	static char name[138], other[138];
+	const char *const with[] = { other };
 	const struct session_settings settings = {
 		.prefix = "p", .name = name, .with = with, .with_count = 1
 	};
 
 	(void)state;
-	/* The command then has 319 bytes, and 321 with one more in the name. */
+	/* The command then has 320 bytes, and 321 with one more in the name. */
 	memset(name, 'n', 136);
+	memset(other, 'n', 137);
 	(void)client_open(NULL, &settings);
 	assert_non_null(
 	    strstr(message(NO_KEY, TOPIC_REQUEST), "nnn}*' '~p:{nnn"));
 	name[136] = 'n';
 	assert_string_equal(message(NO_KEY, TOPIC_REQUEST),
 	    NO_PERMISSION "the keys of these locks" GRANT("'~p:*'"));
+	/* A single lock is always named. */
+	(void)client_open(NULL, &(struct session_settings){ .prefix = other,
+				    .name = "a-single-lock-with-a-long-name" });
+	client.url.login.user = name;
+	assert_non_null(strstr(message(NO_KEY, TOPIC_REQUEST), "long-name}*"));
 }
 
 #define IN_SCRIPT "ERR The user executing the script can't run this command"
@@ -760,6 +782,8 @@ main(void)
 		    a_password_that_worked_is_refused_for_good_after_five_seconds),
 		CLIENT_TEST(
 		    a_password_that_never_worked_or_cannot_change_is_refused_at_once),
+		CLIENT_TEST(
+		    an_inherited_login_counts_again_when_its_new_password_works),
 		CLIENT_TEST(
 		    a_file_that_changes_during_the_login_is_tried_again),
 		CLIENT_TEST(

@@ -4,6 +4,8 @@
  */
 #include "redis/client.h"
 
+#include <sys/resource.h>
+
 #include "redis/session/cluster.h"
 #include "redis/session/proxy.h"
 #include "redis/session/refusal.h"
@@ -206,6 +208,7 @@ static void
 a_long_request_is_sent_in_parts(void **state)
 {
 	static char word[1 << 20];
+	struct reply *reply;
 	struct session *s = client_open(NULL, NULL);
 
 	(void)state;
@@ -213,6 +216,19 @@ a_long_request_is_sent_in_parts(void **state)
 	STEP(s, .request = { WORDS("SET", word, "end") }, .reply = "OK",
 	    .requests = "<7001>, SET ... end");
 	STEP(s, .reply = "OK", .requests = "PING");
+	/* The rest of a request that is given up is never sent. */
+	session_begin(s, &(struct session_request){
+			     WORDS("SET", word), .deadline = DEADLINE_NEVER });
+	assert_int_equal(session_step(s, &reply, NULL), RESULT_PENDING);
+	STEP(s, .reply = "OK", .requests = "<7001>, PING");
+	session_begin(s, &(struct session_request){
+			     WORDS("SET", word), .deadline = network.now });
+	assert_int_equal(session_step(s, &reply, NULL), RESULT_TIMEOUT);
+	assert_int_equal(network_connections(7001), 0);
+	session_begin(s, &(struct session_request){ WORDS("PING") });
+	session_close(s);
+	assert_int_equal(
+	    session_watch(s, &(struct pollfd){ 0 }), DEADLINE_NEVER);
 }
 
 /* ------------------------------------------------------------------ */
@@ -290,6 +306,25 @@ a_lack_of_local_resources_is_not_an_outage(void **state)
 		assert_int_equal(session_call(s, &q, NULL, &f), RESULT_BROKEN);
 		assert_int_equal(f.status, STATUS_OS);
 	}
+}
+
+static void
+a_socket_that_cannot_be_made_is_a_local_failure(void **state)
+{
+	struct session *s = client_open(NULL, NULL);
+	struct session_request q = client_request(&(struct step){ 0 });
+	struct rlimit limit;
+	struct failure f;
+	enum result r;
+
+	(void)state;
+	assert_int_equal(getrlimit(RLIMIT_NOFILE, &limit), 0);
+	(void)setrlimit(
+	    RLIMIT_NOFILE, &(struct rlimit){ .rlim_max = limit.rlim_max });
+	r = session_call(s, &q, NULL, &f);
+	assert_int_equal(setrlimit(RLIMIT_NOFILE, &limit), 0);
+	assert_int_equal(r, RESULT_BROKEN);
+	assert_int_equal(f.status, STATUS_OS);
 }
 
 static void
@@ -381,6 +416,11 @@ static const struct step redirects[] = {
 	    .failure = SAYS "ASK 1 " FIRST DISAGREE,
 	    .requests = "<7001>, PING" ASKED_AGAIN ASKED_AGAIN ASKED_AGAIN
 		ASKED_AGAIN ASKED_AGAIN },
+	{ .settings = { .client_name = "n" },
+	    .rules = { IN_CIRCLES, { .to = "CLIENT", .reply = "-NOPERM no" } },
+	    .result = RESULT_RETRY,
+	    .closed = true,
+	    .failure = SAYS "ASK 1 " FIRST DISAGREE },
 	{ .rules = { IN_CIRCLES, { .to = "ASKING", .reply = "-NOPERM no" } },
 	    .result = RESULT_RETRY,
 	    .closed = true,
@@ -462,6 +502,28 @@ a_session_stays_where_it_was_sent_until_that_fails(void **state)
 	    .requests = "<7001>, PING");
 	session_follow_redirects(s, true);
 	STEP(s, .reply = "OK", .server = SECOND);
+}
+
+static void
+a_timeout_of_a_session_that_shares_ends_a_redirect(void **state)
+{
+	struct session *s = client_open(NULL, NULL),
+		       *other = session_another(s);
+
+	(void)state;
+	STEP(s,
+	    .rules = { { .to = "PING",
+			   .reply = "-ASK 1 " SECOND,
+			   .once = true },
+		{ .to = "ASKING", .reply = "-NOPERM no", .once = true } },
+	    .reply = "OK");
+	STEP(other, .rules = { { .to = "PING", .once = true } }, TIMES_OUT,
+	    .failure = "no reply from '" SECOND "' within 2s", .ms = 2000);
+	STEP(other, .reply = "OK", .server = FIRST);
+	/* The earlier refusal of ASKING does not explain this. */
+	STEP(s, .rules = { IN_CIRCLES }, .result = RESULT_RETRY, .closed = true,
+	    .failure = SAYS "ASK 1 " FIRST DISAGREE);
+	session_free(other);
 }
 
 static void
@@ -599,7 +661,7 @@ a_renewal_does_not_yield_but_starts_the_yield(void **state)
 	assert_true(session_is_unsettled(s));
 	STEP(s, .request = { SCRIPT }, .reply = "OK", .requests = BY_SHA);
 	network_pass(180);
-	q = client_request(&(struct step){ ACQUIRES });
+	q = client_request(&(struct step){ ACQUIRES, .timeout_ms = 120 });
 	session_begin(s, &q);
 	for (int ms = 50; ms > 0; ms -= 25) {
 		assert_int_equal(session_step(s, &reply, NULL), RESULT_PENDING);
@@ -884,6 +946,11 @@ messages_are_handled_a_hundred_at_a_time(void **state)
 	while (subscription_receive(s, collect_message, &all) == 0)
 		assert_int_equal(poll(&fd, 1, 0), 1);
 	assert_int_equal(all.len, 4095);
+	/* Half a message is waited for. */
+	publish("a", 1);
+	network_push((struct rule){ .reply = "!*3" });
+	assert_int_equal(subscription_receive(s, NULL, NULL), 1);
+	assert_int_equal(session_watch(s, &fd), DEADLINE_NEVER);
 	text_free(&all);
 }
 
@@ -1026,10 +1093,12 @@ main(void)
 		CLIENT_TEST(a_long_request_is_sent_in_parts),
 		CLIENT_TEST(a_failure_to_connect_names_its_cause),
 		CLIENT_TEST(a_lack_of_local_resources_is_not_an_outage),
+		CLIENT_TEST(a_socket_that_cannot_be_made_is_a_local_failure),
 		CLIENT_TEST(each_address_gets_its_share_of_the_time),
 		CLIENT_TEST(a_redirect_is_followed_five_times_at_most),
 		CLIENT_TEST(only_a_whole_redirect_is_parsed),
 		CLIENT_TEST(a_session_stays_where_it_was_sent_until_that_fails),
+		CLIENT_TEST(a_timeout_of_a_session_that_shares_ends_a_redirect),
 		CLIENT_TEST(a_route_is_checked_with_the_first_request),
 		CLIENT_TEST(
 		    a_server_with_keys_but_no_script_may_have_restarted),

@@ -676,56 +676,54 @@ a_certificate_may_end_with_any_padding(void **state)
 
 #define CANNOT_USE "cannot use the "
 
+static const struct {
+	struct url_tls use;
+	const char *failure; /* its beginning */
+} unusable[] = {
+	{ .use = { .cacert = "missing" },
+	    .failure = "CA certificate 'missing': No such file or directory" },
+	{ .use = { .cacert = "." },
+	    .failure = "CA certificate '.': Is a directory" },
+	{ .use = { .cacert = "empty" },
+	    .failure = "CA certificate 'empty': it is empty" },
+	{ .use = { .cacert = "key" },
+	    .failure = "CA certificate 'key': it has no certificate in "
+		       "PEM format" },
+	{ .use = { .cacert = "damaged" },
+	    .failure = "CA certificate 'damaged': bad end line" },
+	{ .use = { .cadata = PEM_BEGIN "\nAAAA\n" PEM_END "\n" },
+	    .failure = "parameter 'ssl_ca_data': wrong tag" },
+	{ .use = { .capath = "missing" },
+	    .failure = "CA directory 'missing': No such file or directory" },
+	{ .use = { .capath = "ca" },
+	    .failure = "CA directory 'ca': Not a directory" },
+	{ .use = { .cacert = "ca", .cert = "missing", .key = "key" },
+	    .failure = "certificate 'missing': No such file or directory" },
+	{ .use = { .cacert = "ca", .cert = "other-key", .key = "key" },
+	    .failure = "certificate 'other-key': it has no certificate "
+		       "in PEM format" },
+	{ .use = { .cacert = "ca", .cert = "ca", .key = "other-key" },
+	    .failure = "key 'other-key': key values mismatch" },
+	{ .use = { .cacert = "ca", .key = "key" },
+	    .failure = "key 'key': no certificate assigned" },
+	{ .use = { .cacert = "ca", .cert = "ca", .key = "damaged" },
+	    .failure = "key 'damaged': " },
+	{ .use = { .cacert = "ca", .cert = "ca", .key = "locked" },
+	    .failure = "key 'locked': it has a passphrase (give it as "
+		       "ssl_password in the URL)" },
+	{ .use = { .cacert = "ca",
+	      .cert = "ca",
+	      .key = "locked",
+	      .passphrase = "wrong" },
+	    .failure = "key 'locked': the passphrase is wrong" },
+	{ .use = { .min_version = 773 },
+	    .failure = "parameter 'ssl_min_version': OpenSSL has no "
+		       "such version" },
+};
+
 static void
 a_file_or_parameter_that_cannot_be_used_is_named(void **state)
 {
-	static const struct {
-		struct url_tls use;
-		const char *failure; /* its beginning */
-	} cases[] = {
-		{ .use = { .cacert = "missing" },
-		    .failure =
-			"CA certificate 'missing': No such file or directory" },
-		{ .use = { .cacert = "." },
-		    .failure = "CA certificate '.': Is a directory" },
-		{ .use = { .cacert = "empty" },
-		    .failure = "CA certificate 'empty': it is empty" },
-		{ .use = { .cacert = "key" },
-		    .failure = "CA certificate 'key': it has no certificate in "
-			       "PEM format" },
-		{ .use = { .cacert = "damaged" },
-		    .failure = "CA certificate 'damaged': bad end line" },
-		{ .use = { .cadata = PEM_BEGIN "\nAAAA\n" PEM_END "\n" },
-		    .failure = "parameter 'ssl_ca_data': wrong tag" },
-		{ .use = { .capath = "missing" },
-		    .failure =
-			"CA directory 'missing': No such file or directory" },
-		{ .use = { .capath = "ca" },
-		    .failure = "CA directory 'ca': Not a directory" },
-		{ .use = { .cacert = "ca", .cert = "missing", .key = "key" },
-		    .failure =
-			"certificate 'missing': No such file or directory" },
-		{ .use = { .cacert = "ca", .cert = "other-key", .key = "key" },
-		    .failure = "certificate 'other-key': it has no certificate "
-			       "in PEM format" },
-		{ .use = { .cacert = "ca", .cert = "ca", .key = "other-key" },
-		    .failure = "key 'other-key': key values mismatch" },
-		{ .use = { .cacert = "ca", .key = "key" },
-		    .failure = "key 'key': no certificate assigned" },
-		{ .use = { .cacert = "ca", .cert = "ca", .key = "damaged" },
-		    .failure = "key 'damaged': " },
-		{ .use = { .cacert = "ca", .cert = "ca", .key = "locked" },
-		    .failure = "key 'locked': it has a passphrase (give it as "
-			       "ssl_password in the URL)" },
-		{ .use = { .cacert = "ca",
-		      .cert = "ca",
-		      .key = "locked",
-		      .passphrase = "wrong" },
-		    .failure = "key 'locked': the passphrase is wrong" },
-		{ .use = { .min_version = 773 },
-		    .failure = "parameter 'ssl_min_version': OpenSSL has no "
-			       "such version" },
-	};
 	struct text pem = { 0 };
 
 	(void)state;
@@ -734,11 +732,11 @@ a_file_or_parameter_that_cannot_be_used_is_named(void **state)
 	write_text("damaged", pem.data);
 	write_text("empty", "");
 	write_key("other-key", 1, NULL);
-	write_key("locked", 0, "right");
-	for (size_t i = 0; i < COUNT(cases); i++) {
+
+	for (size_t i = 0; i < COUNT(unusable); i++) {
 		text_empty(&pem);
-		text_format(&pem, CANNOT_USE "%s", cases[i].failure);
-		assert_null(tls_context(&cases[i].use, &why));
+		text_format(&pem, CANNOT_USE "%s", unusable[i].failure);
+		assert_null(tls_context(&unusable[i].use, &why));
 		assert_int_equal(why.status, STATUS_CONFIG);
 		if (strstr(why.text, "passphrase") != NULL)
 			assert_string_equal(why.text, pem.data);
@@ -760,6 +758,10 @@ each_distinct_setting_has_a_context_of_its_own(void **state)
 		{ .cacert = "ca", .passphrase = "HIGH" },
 		{ .cacert = "ca", .cert = "ca" },
 		{ .cacert = "ca", .cert = "ca", .key = "key" },
+		{ .cacert = "ca",
+		    .cert = "ca",
+		    .key = "locked",
+		    .passphrase = "right" },
 	};
 	const SSL_CTX *contexts[COUNT(uses)];
 
@@ -874,9 +876,9 @@ the_clients_chain_comes_from_its_file_or_from_the_system(void **state)
 	assert_true(client_is_accepted());
 	write_certificates("client", LIST(client));
 	assert_false(client_is_accepted());
-	assert_string_equal(
-	    why.text, "'db:6379' refused the client certificate: tlsv1 alert "
-		      "unknown ca; certificate hint");
+	assert_string_equal(why.text,
+	    "'db:6379' refused the client certificate: tlsv1 alert "
+	    "unknown ca; certificate hint");
 	trust(LIST(intermediate), stranger, LIST(stranger));
 	url.use.cert = "client";
 	url.use.key = "key";
@@ -1056,7 +1058,8 @@ a_connection_tells_what_to_wait_for(void **state)
 	struct link link = LINK;
 	struct transport *t = &link.client;
 	struct pollfd fd;
-	size_t len;
+	size_t len, sent;
+	int n;
 
 	(void)state;
 	serve(LIST(good));
@@ -1079,11 +1082,15 @@ a_connection_tells_what_to_wait_for(void **state)
 	assert_int_equal(
 	    transport_send(t, bytes, sizeof(bytes), &len), RESULT_PENDING);
 	assert_in_range(len, 1, sizeof(bytes) - 1);
+	sent = len;
 	assert_int_equal(transport_watch(t, &fd), DEADLINE_NEVER);
 	assert_int_equal(fd.events, POLLOUT);
 	/* The rest may come from another address. */
 	assert_int_equal(transport_send(t, bytes + 8, sizeof(bytes) - 8, &len),
 	    RESULT_PENDING);
+	while ((n = tls_lib.SSL_read(link.server, bytes, 16384)) > 0)
+		sent -= (size_t)n;
+	assert_int_equal(sent, 0);
 	assert_int_equal(shutdown(link.fd, SHUT_WR), 0);
 	assert_int_equal(
 	    transport_recv(t, bytes, 1, &len, NULL), RESULT_BROKEN);
@@ -1111,6 +1118,7 @@ set_up(void **state)
 	good = CERTIFICATE(FOR_DB, .issuer = ca);
 	write_certificates("ca", LIST(ca));
 	write_key("key", 0, NULL);
+	write_key("locked", 0, "right");
 	return 0;
 }
 

@@ -154,7 +154,7 @@ static const struct step lists[] = {
 	    MISCONFIGURED,
 	    .failure = NO_MASTER(
 		TWO) "'" FIRST "' is a node of a cluster, whose nodes do not "
-			       "share such a lock: name one server" },
+		     "share such a lock: name one server" },
 	{ AMONG(TWO), .settings.no_cluster = true,
 	    .rules = { MASTER(7002), REPLICAS }, FINDS(SECOND) },
 	{ AMONG(FOUR "," FOUR "," FOUR "," THREE ",127.0.0.1:7016"),
@@ -215,6 +215,19 @@ servers_that_were_compared_are_asked_afresh_next_time(void **state)
 	    .requests = "<7002>, HELLO 2, <7002>, INFO replication",
 	    .failure = "two servers claim to be the master of '" TWO
 		       "': '" FIRST "' and '" SECOND "'");
+}
+
+static void
+a_master_that_was_demoted_is_not_tried_again(void **state)
+{
+	struct session *s = client_open("redis://" TWO, &finding);
+
+	(void)state;
+	STEP(s, .rules = { MASTER(7001), REPLICAS }, FINDS(FIRST));
+	session_close(s);
+	STEP(s, .rules = { MASTER(7002), REPLICAS }, RETRIES, .reply = "OK",
+	    .failure = "'" FIRST "' is not the master any more");
+	STEP(s, FINDS(SECOND));
 }
 
 static void
@@ -424,13 +437,21 @@ a_script_needs_a_recent_confirmation_and_a_later_one(void **state)
 	    FINDS(NEW), .at = 7101, .requests = "");
 	session_close(s);
 	assert_int_equal(network_connections(ANY_SERVER), 1);
+	STEP(s, FINDS(NEW));
 	session_abandon(s);
 	assert_int_equal(network_connections(ANY_SERVER), 0);
+	network_pass(101);
+	STEP(s, FINDS(NEW));
+	STEP(s, .request = { SCRIPT },
+	    .rules = { REPORTS(0, "[ip 127.0.0.2 port 7102 config-epoch 3]") },
+	    FINDS("127.0.0.2:7102"), .at = 7102,
+	    .requests = "<7102>, HELLO 2, " BY_SHA);
 }
 
 static void
 discard_reply(void *count, size_t i, struct reply *reply)
 {
+	assert_string_equal(reply_text(reply), "OK");
 	*(size_t *)count = i + 1;
 	reply_free(reply);
 }
@@ -468,9 +489,12 @@ the_master_stays_while_no_sentinel_answers(void **state)
 	    s, .request = { SCRIPT }, .timeout_ms = 600, FINDS(OLD), .ms = 300);
 	assert_int_equal(session_server_id(s), id);
 	/* Their questions stay open for 10 s. */
-	network_pass(7699);
-	STEP(s, .request = { SCRIPT }, .timeout_ms = 4000, FINDS(OLD),
-	    .ms = 1000, .at = 7001, .requests = "<7001>, " ASK_MASTER);
+	network_pass(7399);
+	STEP(s, .request = { SCRIPT }, .timeout_ms = 600, FINDS(OLD), .ms = 300,
+	    .requests = BY_SHA);
+	network_pass(1);
+	STEP(s, .request = { SCRIPT }, FINDS(OLD), .ms = ANY_TIME, .at = 7001,
+	    .requests = "<7001>, " ASK_MASTER);
 	s = open_through(SENTINELS(TWO));
 	network_pass(101);
 	STEP(s, .request = { SCRIPT },
@@ -583,6 +607,24 @@ an_earlier_epoch_counts_only_after_the_master_has_failed(void **state)
 	network_pass(101);
 	STEP(s, .request = { SCRIPT }, .rules = { NAMES(0, "7102", "0") },
 	    FINDS(NEW));
+}
+
+static void
+a_failover_is_polled_every_50_ms_but_a_new_request_asks_at_once(void **state)
+{
+	struct session *s = client_open(SENTINELS(FIRST), &finding);
+	struct session_request q = client_request(&(struct step){ 0 });
+	struct reply *reply;
+
+	(void)state;
+	RULES(REPORTS(0, PROMOTING));
+	session_begin(s, &q);
+	for (int i = 0; i < 5; i++) {
+		assert_int_equal(session_step(s, &reply, NULL), RESULT_PENDING);
+		network_pass(10);
+	}
+	assert_string_equal(network_requests(7001), "<7001>, " ASK_MASTER);
+	STEP(s, .rules = { ALL_NAME_OLD }, FINDS(OLD));
 }
 
 static void
@@ -1071,6 +1113,7 @@ main(void)
 		CLIENT_TEST(the_master_is_sought_again_only_after_a_failure),
 		CLIENT_TEST(
 		    servers_that_were_compared_are_asked_afresh_next_time),
+		CLIENT_TEST(a_master_that_was_demoted_is_not_tried_again),
 		CLIENT_TEST(
 		    a_node_that_led_nowhere_is_not_the_first_choice_again),
 		CLIENT_TEST(the_sentinels_of_the_latest_epoch_elect_the_master),
@@ -1086,6 +1129,8 @@ main(void)
 		    an_interrupt_during_a_confirmation_leaves_the_connection_open),
 		CLIENT_TEST(
 		    an_earlier_epoch_counts_only_after_the_master_has_failed),
+		CLIENT_TEST(
+		    a_failover_is_polled_every_50_ms_but_a_new_request_asks_at_once),
 		CLIENT_TEST(
 		    a_promotion_that_was_adopted_is_not_waited_for_again),
 		CLIENT_TEST(

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=connection limit=60 */
+/* suite: tier=quick area=connection sanitized limit=60 */
 /* How a session logs in, and how it words a server's refusals. */
 #include "redis/client.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=connection limit=60 */
+/* suite: tier=quick area=connection sanitized limit=60 */
 /*
  * TLS against a server in this process.  Every host name leads to its unix
  * socket, and all files are in a temporary working directory.

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=connection limit=60 */
+/* suite: tier=quick area=connection sanitized limit=60 */
 /* Finding the master among servers and through Sentinels; a cluster's nodes. */
 #include "redis/client.h"
 

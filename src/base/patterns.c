@@ -62,7 +62,7 @@ append(char dst[static PATH_MAX], const char *name, size_t len)
 	snprintf(dst + used, PATH_MAX - used, "/%.*s", (int)len, name);
 }
 
-/* musl's realpath(3) keeps a leading "//", which would name another lock. */
+/* musl's realpath(3) keeps a leading "//", which no pattern matches. */
 static bool
 resolve_existing(char dst[static PATH_MAX], const char *path)
 {

@@ -63,8 +63,10 @@ clang-tidy() {
 	command clang-tidy --quiet --header-filter='^$' "${checks[@]}" "$1" -- "${options[@]}"
 }
 compile() {
+	local level=()
+	[[ $1 != tests/unit/* ]] || level=(-Og) # as they are built
 	[[ $1 == *.c ]] || set -- -include "$1" -x c /dev/null
-	"${compiler[@]}" "${options[@]}" -Werror -c -o "$tmp/object.$BASHPID" "$@"
+	"${compiler[@]}" "${options[@]}" "${level[@]}" -Werror -c -o "$tmp/object.$BASHPID" "$@"
 }
 assembled() { sh src/assemble.sh "$1" | luacheck --no-color --filename "build/lua/$1.lua" -; }
 

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: MIT
 # How the suite, the fuzz targets and the benchmark are built and run; part of the Makefile.
-units := $(patsubst tests/unit/%.c,$B/unit/%,$(wildcard tests/unit/test_*.c))
+# $(call units_with,WORD): the unit tests whose header has that word.
+units_with = $(patsubst tests/unit/%.c,$B/unit/%,$(shell grep -ls '^/\* suite:.* $1' tests/unit/test_*.c))
+units := $(call units_with,tier=)
 # The same targets with libFuzzer, or with the corpus instead of a fuzzer.
 fuzzers := $(patsubst tests/fuzz/fuzz_%.c,$B/targets/%,$(wildcard tests/fuzz/fuzz_*.c))
 driver  := $(if $(filter fuzz,$(VARIANT)),-fsanitize=fuzzer,tests/fuzz/replay.c)
@@ -9,8 +11,9 @@ FUZZ_CC      ?= $(firstword $(shell command -v clang clang-19 clang-18 clang-17 
 # What ends in "shim" is preloaded into a server.
 tools := $(patsubst %shim,%shim.so,$(patsubst tests/tools/%.c,build/tools/%,$(wildcard tests/tools/*.c)))
 
+# Only the simulation of the plan runs long enough to repay optimisation.  Fortified functions need at least -Og.
 $B/unit/%: tests/unit/%.c $B/libnetflock.a | $B/unit
-	$(compile) -Isrc -o $@ $< -pie $B/libnetflock.a $(LDFLAGS) $(pkg_libs) -lcmocka
+	$(compile) $(if $(filter test_plan,$*),,-Og) -Isrc -o $@ $< -pie $B/libnetflock.a $(LDFLAGS) $(pkg_libs) -lcmocka
 $B/targets/%: tests/fuzz/fuzz_%.c tests/fuzz/fuzz.c tests/fuzz/fuzz.h tests/fuzz/replay.c $B/libnetflock.a | $B/targets
 	$(compile) -Isrc -MF $@.d -o $@ $< tests/fuzz/fuzz.c $(driver) -pie $B/libnetflock.a $(LDFLAGS) $(pkg_libs)
 $B/faulty-netflock: tests/sanitizers/fault.c $B/obj/main.o $B/libnetflock.a
@@ -53,8 +56,9 @@ build/lua build/tools $B/obj $B/unit $B/targets:
 # The largest release is built first, so that it is not alone at the end.
 release = $(patsubst %,build/released/%/build/netflock,$1)
 .PHONY: programs ci-programs test check-all check-gvisor check-sanitizers
-programs: $B/netflock $(units) $(if $(filter --sanitizers,$(T)),,$(fuzzers)) $(tools) $(if $(filter asan,$(VARIANT)),$B/faulty-netflock)
-ci-programs: $(call release,2378856f 02ab648 a1bdf3a) programs $B/due-times build/promtool build/cron
+programs: $B/netflock $(if $(filter --sanitizers,$(T)),$(call units_with,sanitized),$(call units_with,tier=quick) $(fuzzers)) $(tools) \
+	$(if $(filter asan,$(VARIANT)),$B/faulty-netflock)
+ci-programs: $(call release,2378856f 02ab648 a1bdf3a) programs $(units) $B/due-times build/promtool build/cron
 suite: ci-programs build/nginx build/node $(call release,714850b5 490fd1d a37e884)
 selection := $(or $(T),$(if $(VARIANT),,--quick))
 check: $(if $(filter --quick --sanitizers,$(selection)),programs,$(if $(filter --ci,$(selection)),ci-programs,suite))
@@ -76,7 +80,7 @@ check-servers: suite
 check-trixie:
 	@tests/releases.sh $(T)
 # For packagers.  test_session is left out: it uses the loopback interface and measures time.
-check-offline: $B/netflock $(filter-out %/test_session,$(units))
+check-offline: $B/netflock $(filter-out %/test_session,$(call units_with,tier=quick))
 	@for unit in $(filter $(units),$^); do $$unit >$$unit.log 2>&1 || { cat $$unit.log; exit 1; }; echo "ok - $$unit"; done
 	@sh tests/smoke.sh $B/netflock
 check-packages: dist

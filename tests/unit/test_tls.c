@@ -4,8 +4,6 @@
  * TLS against a server in this process.  Every host name leads to its unix
  * socket, and all files are in a temporary working directory.
  */
-#include "redis/unoptimised.h"
-
 #ifndef NETFLOCK_TLS
 #include <stdio.h>
 

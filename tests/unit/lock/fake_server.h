@@ -23,11 +23,6 @@
 #include "redis/session/session.h"
 #include "redis/url/url.h"
 
-/* These tests run for milliseconds, and optimisation would take seconds. */
-#ifndef __clang__
-#pragma GCC optimize("Og")
-#endif
-
 #define COUNT(array) (sizeof(array) / sizeof(*(array)))
 /* The instant MS after the beginning of a test. */
 #define AT(ms) ((1000000 + (int64_t)(ms)) * DEADLINE_MS)

@@ -16,8 +16,6 @@
 #ifndef NETWORK_H
 #define NETWORK_H
 
-#include "unoptimised.h"
-
 #include <arpa/inet.h>
 #include <errno.h>
 #include <netdb.h>

@@ -2,16 +2,21 @@
 /* suite: tier=quick area=supervisor sanitized limit=60 */
 #include "run/workload/observer.h"
 
-#include <setjmp.h>
-#include <signal.h>
-#include <stdarg.h>
-#include <sys/wait.h>
-#include <unistd.h>
-
-#include <cmocka.h>
+#include <stdio.h>
+#include <sys/utsname.h>
 
 #include "base/kernel.h"
+#include "run/child.h"
 #include "run/workload/descriptors.h"
+
+static const char *release = "6.15.0";
+
+int
+uname(struct utsname *system)
+{
+	snprintf(system->release, sizeof(system->release), "%s", release);
+	return 0;
+}
 
 static void
 a_zombies_status_stays_known_after_it_is_reaped(void **state)
@@ -38,12 +43,80 @@ a_zombies_status_stays_known_after_it_is_reaped(void **state)
 	assert_int_equal(observer_status(&o), expected);
 }
 
+static pid_t
+observe_child(struct observer *o)
+{
+	struct tree_process process;
+
+	assert_true(tree_identify(child_start(NULL), &process));
+	observer_begin(o, &process, -1);
+	return process.pid;
+}
+
+static void
+a_pidfd_is_trusted_from_linux_6_15_on(void **state)
+{
+	struct observer o;
+	pid_t pid = observe_child(&o);
+	bool has_status;
+
+	(void)state;
+	release = "6.9.0";
+	assert_false(observer_pidfd_has_status(&o));
+	release = "6.14.11";
+	assert_false(observer_pidfd_has_status(&o));
+	release = "10.0";
+	has_status = observer_pidfd_has_status(&o); /* if the kernel answers */
+	release = "6.15";
+	assert_int_equal(observer_pidfd_has_status(&o), has_status);
+	observer_subscribe(&o);
+	assert_int_equal(observer_may_miss_status(&o), !has_status);
+	observer_unsubscribe(&o);
+	assert_int_equal(observer_may_miss_status(&o), !has_status);
+	child_end(pid);
+	close(o.pidfd);
+}
+
+static void
+the_status_of_another_process_with_that_pid_does_not_count(void **state)
+{
+	struct observer o;
+	pid_t pid = observe_child(&o);
+
+	(void)state;
+	descriptors_close(&o.pidfd);
+	o.process.started += o.process.started != 0;
+	kill(pid, SIGKILL);
+	child_await(pid, WEXITED);
+	observer_subscribe(&o);
+	assert_int_equal(o.source, OBSERVER_UNSUBSCRIBED);
+	assert_int_equal(observer_status(&o), -1);
+	child_end(pid);
+}
+
+static void
+a_job_without_a_main_process_has_no_status_to_miss(void **state)
+{
+	struct observer o = { .pidfd = -1 };
+
+	(void)state;
+	observer_subscribe(&o);
+	assert_int_equal(o.source, OBSERVER_UNDECIDED);
+	assert_false(observer_may_miss_status(&o));
+	assert_int_equal(observer_status(&o), OBSERVER_RUNNING);
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(
 		    a_zombies_status_stays_known_after_it_is_reaped),
+		cmocka_unit_test(a_pidfd_is_trusted_from_linux_6_15_on),
+		cmocka_unit_test(
+		    the_status_of_another_process_with_that_pid_does_not_count),
+		cmocka_unit_test(
+		    a_job_without_a_main_process_has_no_status_to_miss),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

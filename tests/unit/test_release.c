@@ -1,15 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=supervisor sanitized limit=60 */
-/* Whether a release is retried, on a backend whose first attempt fails. */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
+/* When a release is retried, what it records, and what is said of a failure. */
+#include "run/supervise/release.h"
 
-#include <cmocka.h>
-
-#include "base/deadline.h"
 #include "lock/backend.h"
+#include "run/clock.h"
+#include "run/session.h"
+#include "run/transcript.h"
 
 #define TIME_LEFT (60000 * DEADLINE_MS)
 
@@ -66,12 +63,353 @@ an_unreplicated_release_is_retried_only_with_a_whole_timeout(void **state)
 	}
 }
 
+#define NOW MS(100000)
+#define RAN .ran = true, .started = NOW - MS(300), .ended = NOW - MS(50)
+#define DOWN                             \
+	{                                \
+		.result = RESULT_TIMEOUT \
+	}
+#define UNRELEASED "warning: cannot release the lock: why; it expires in "
+#define MAY_BE_LOST \
+	"it was gone at the second attempt, so it may have been lost"
+#define UNCOUNTED ", and this run does not count for --once-per"
+
+/* A job's release.  Its own deadline leaves time for one attempt. */
+struct ending {
+	const char *name;
+	struct plan_policy policy;
+	struct plan plan;
+	int64_t lease;			    /* what is left of it; 0: 12 s */
+	bool may_move, front_gone, forgets; /* the backend has no memory */
+	struct answer {
+		enum result result;
+		enum lock_loss loss;
+		bool unreplicated;
+	} answers[2];
+	int attempts;
+	enum plan_lock found;
+	const char *why, *said;
+	struct lock_run run;
+};
+
+static struct fixture {
+	const struct ending *ending;
+	struct loop loop;
+	struct page page;
+	struct lock lock;
+	struct lock_backend backend;
+	struct session session;
+	int attempts, interrupt_fd;
+	struct lock_call call;
+	struct lock_run run;
+} t;
+
+static void
+begin_ending(struct lock *lock, const struct lock_call *call)
+{
+	assert_true(t.attempts++ < 2);
+	t.interrupt_fd = lock->interrupt_fd;
+	t.call = *call;
+	if (call->run != NULL)
+		t.run = *call->run;
+}
+
+static enum result
+step_ending(struct lock *lock, struct lock_outcome *out)
+{
+	const struct answer *a = &t.ending->answers[t.attempts - 1];
+
+	(void)lock;
+	out->loss = a->loss;
+	out->unreplicated = a->unreplicated;
+	failure_set(&out->failure, STATUS_UNAVAILABLE, "%s",
+	    t.attempts == 1 ? "why" : "again");
+	return a->result;
+}
+
+static bool
+say(struct loop *l, enum message_event event, const char *text)
+{
+	(void)l;
+	transcript_add(event, text);
+	return true;
+}
+
+static enum plan_lock
+end(const struct ending *e)
+{
+	static const struct loop_role role = { .say = say };
+	const struct deadline_terms terms = { .io = MS(2000) };
+
+	clock_now = NOW;
+	t = (struct fixture){ .ending = e,
+		.session.may_move = e->may_move,
+		.backend = { .can = e->forgets ? 0 : LOCK_HAS_MEMORY,
+		    .begin = begin_ending,
+		    .step = step_ending },
+		.lock = { .backend = &t.backend,
+		    .session = &t.session,
+		    .want.terms = terms,
+		    .interrupt_fd = -1 },
+		.loop = { .role = &role,
+		    .job = { .page = &t.page,
+			.lock = &t.lock,
+			.waited_ms = 40,
+			.keep_output = 100 },
+		    .plan = e->plan,
+		    .failure = &t.page.failure,
+		    .channel = e->front_gone ? -1 : 7,
+		    .actions.until = NOW + 1,
+		    .output = "tail",
+		    .output_len = 4,
+		    .why.status = STATUS_LOST } };
+	t.loop.plan.policy = &e->policy;
+	failure_set(&t.page.failure, STATUS_OS, "cannot fork");
+	deadline_cell_init(&t.page.lease, &terms,
+	    NOW + (e->lease != 0 ? e->lease : MS(12000)));
+	return release_lock(&t.loop);
+}
+
+static const struct ending endings[] = {
+	{ .name = "a success", .plan = { RAN }, .attempts = 1 },
+	{ .name = "a loss",
+	    .plan = { RAN },
+	    .answers = { { .result = RESULT_LOST } },
+	    .attempts = 1,
+	    .found = PLAN_LOST,
+	    .why = "why" },
+	{ .name = "a reset",
+	    .plan = { RAN },
+	    .answers = { { .result = RESULT_LOST, .loss = LOCK_LOSS_RESET } },
+	    .attempts = 1,
+	    .found = PLAN_RESET,
+	    .why = "why" },
+	{ .name = "an outage",
+	    .plan = { RAN },
+	    .answers = { DOWN },
+	    .attempts = 1,
+	    .why = "why",
+	    .said = UNRELEASED "12s" },
+	{ .name = "an outage after a loss",
+	    .plan = { RAN, .lock = PLAN_LOST },
+	    .may_move = true,
+	    .answers = { DOWN },
+	    .attempts = 1,
+	    .why = "why" },
+	{ .name = "a failover",
+	    .plan = { RAN },
+	    .may_move = true,
+	    .answers = { DOWN },
+	    .attempts = 2 },
+	{ .name = "a success that must be recorded",
+	    .policy.once = true,
+	    .plan = { RAN },
+	    .lease = MS(2000),
+	    .answers = { DOWN },
+	    .attempts = 2 },
+	{ .name = "less than a timeout of the lease is left",
+	    .policy.once = true,
+	    .plan = { RAN },
+	    .lease = MS(1999),
+	    .answers = { DOWN },
+	    .attempts = 1,
+	    .why = "why",
+	    .said = UNRELEASED "1.999s" UNCOUNTED },
+	{ .name = "58 s after the end",
+	    .plan = { .ran = true, .ended = NOW - MS(58000) },
+	    .may_move = true,
+	    .answers = { DOWN },
+	    .attempts = 2 },
+	{ .name = "later than that",
+	    .plan = { .ran = true, .ended = NOW - MS(58001) },
+	    .may_move = true,
+	    .answers = { DOWN },
+	    .attempts = 1,
+	    .why = "why",
+	    .said = UNRELEASED "12s" },
+	{ .name = "a signal ends the retries",
+	    .policy.once = true,
+	    .plan = { RAN },
+	    .answers = { DOWN, { .result = RESULT_INTERRUPTED } },
+	    .attempts = 2,
+	    .why = "why",
+	    .said = UNRELEASED "12s" UNCOUNTED },
+	{ .name = "the front has died",
+	    .plan = { RAN },
+	    .may_move = true,
+	    .front_gone = true,
+	    .answers = { DOWN },
+	    .attempts = 1,
+	    .why = "why",
+	    .said = UNRELEASED "12s" },
+	{ .name = "the call has returned",
+	    .plan = { RAN, .detached = true },
+	    .may_move = true,
+	    .front_gone = true,
+	    .answers = { DOWN },
+	    .attempts = 2 },
+	{ .name = "too few replicas",
+	    .policy.once = true,
+	    .plan = { RAN },
+	    .answers = { { .result = RESULT_RETRY, .unreplicated = true } },
+	    .attempts = 1,
+	    .why = "why",
+	    .said = "warning: the lock is released, but why; after a failover "
+		    "this run may not count for --once-per" },
+	{ .name = "a key that is gone at the second attempt",
+	    .plan = { RAN },
+	    .may_move = true,
+	    .forgets = true,
+	    .answers = { DOWN, { .result = RESULT_LOST } },
+	    .attempts = 2,
+	    .why = MAY_BE_LOST,
+	    .said = "warning: cannot release the lock: " MAY_BE_LOST },
+	{ .name = "nothing has run",
+	    .answers = { DOWN },
+	    .attempts = 1,
+	    .why = "why",
+	    .said = UNRELEASED "12s" },
+	{ .name = "nothing has run, and the lease is over",
+	    .lease = -1,
+	    .answers = { DOWN },
+	    .attempts = 1,
+	    .why = "why" },
+	{ .name = "the lease is over after a run",
+	    .plan = { RAN },
+	    .lease = -1,
+	    .answers = { DOWN },
+	    .attempts = 1,
+	    .why = "why",
+	    .said = UNRELEASED "0s" },
+	{ .name = "the front does not persist",
+	    .plan = { RAN, .front = true },
+	    .may_move = true,
+	    .answers = { DOWN },
+	    .attempts = 1,
+	    .why = "why",
+	    .said = "error: cannot release the lock: why" },
+	{ .name = "the front, if nothing has run",
+	    .plan.front = true,
+	    .answers = { DOWN },
+	    .attempts = 1,
+	    .why = "why" },
+	{ .name = "the front, after the keeper's release",
+	    .plan = { RAN, .front = true },
+	    .forgets = true,
+	    .answers = { { .result = RESULT_LOST } },
+	    .attempts = 1,
+	    .why = MAY_BE_LOST,
+	    .said = "error: cannot release the lock: " MAY_BE_LOST },
+	{ .name = "a takeover",
+	    .plan = { RAN, .front = true, .cause = PLAN_KEEPER_DIED },
+	    .forgets = true,
+	    .answers = { { .result = RESULT_LOST } },
+	    .attempts = 1,
+	    .found = PLAN_LOST,
+	    .why = "why" },
+	{ .name = "a takeover after the lease",
+	    .plan = { RAN, .front = true, .cause = PLAN_KEEPER_DIED },
+	    .lease = -1,
+	    .why = "the lease has expired" },
+	{ .name = "the same after a loss",
+	    .plan = { RAN, .front = true, .cause = PLAN_KEEPER_DIED,
+		.lock = PLAN_LOST },
+	    .lease = -1,
+	    .attempts = 1 },
+};
+
+static void
+a_job_persists_in_its_release_only_where_that_matters(void **state)
+{
+	(void)state;
+	for (const struct ending *e = endings; e < endings + COUNT(endings);
+	     e++) {
+		CHECK(e->name, end(e), e->found);
+		CHECK(e->name, t.attempts, e->attempts);
+		check_text(e->name,
+		    t.loop.why.status != 0 ? t.loop.why.text : NULL, e->why);
+		check_transcript(e->name, e->said);
+		CHECK(e->name, t.lock.interrupt_fd, -1);
+		if (e->attempts == 1)
+			CHECK(e->name, t.call.deadline, t.loop.actions.until);
+		if (e->attempts == 2)
+			CHECK(e->name, t.interrupt_fd, t.loop.channel);
+	}
+}
+
+#define TAIL .ran_ms = 250, .output = "tail"
+
+static void
+the_release_records_how_the_run_has_ended(void **state)
+{
+	static const struct ending runs[] = {
+		{ .name = "a failure",
+		    .plan = { RAN, .wstatus = EXITED(3) },
+		    .run = { .status = 3, TAIL } },
+		{ .name = "a tolerated status",
+		    .policy.tolerant = true,
+		    .plan = { RAN, .wstatus = EXITED(3) },
+		    .run = { .tolerated_status = 3, TAIL } },
+		{ .name = "a shutdown",
+		    .plan = { RAN, .wstatus = EXITED(1), .shut_down = true },
+		    .run = { .status = 1, .shut_down = true, TAIL } },
+		{ .name = "a success in a shutdown",
+		    .plan = { RAN, .shut_down = true },
+		    .run = { TAIL } },
+		{ .name = "a loss in a shutdown",
+		    .plan = { RAN, .shut_down = true, .lock = PLAN_FILE_RESET },
+		    .run = { .status = 76, .lost = true, TAIL } },
+		{ .name = "an unknown start",
+		    .plan = { .ran = true, .wstatus = -1 },
+		    .run = { .status = -1, .output = "tail" } },
+		{ .name = "a failed start",
+		    .policy.foreground = true,
+		    .plan.wstatus = EXITED(126),
+		    .run = { .status = 126,
+			.ran_ms = -1,
+			.output = "netflock: cannot fork\n" } },
+	};
+
+	(void)state;
+	for (const struct ending *e = runs; e < runs + COUNT(runs); e++) {
+		end(e);
+		CHECK(e->name, t.run.status, e->run.status);
+		CHECK(e->name, t.run.tolerated_status, e->run.tolerated_status);
+		CHECK(e->name, t.run.shut_down, e->run.shut_down);
+		CHECK(e->name, t.run.lost, e->run.lost);
+		CHECK(e->name, t.run.ran_ms, e->run.ran_ms);
+		CHECK(e->name, t.run.waited_ms, 40);
+		CHECK(e->name, t.run.output_len, strlen(e->run.output));
+		check_text(e->name, t.run.output, e->run.output);
+	}
+	end(&(struct ending){ .name = "a script without its token" });
+	assert_null(t.call.run);
+}
+
+static void
+a_failed_start_keeps_the_end_of_its_message(void **state)
+{
+	const struct failure f = { .status = 127, .text = "not found" };
+	char line[RELEASE_LINE];
+	struct lock_run run = release_failed_start(&f, line, 6);
+
+	(void)state;
+	assert_int_equal(run.output_len, 6);
+	assert_string_equal(run.output, "found\n");
+	assert_string_equal(release_failed_start(&f, line, 1).output, "\n");
+	assert_null(release_failed_start(&f, line, 0).output);
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(
 		    an_unreplicated_release_is_retried_only_with_a_whole_timeout),
+		cmocka_unit_test(
+		    a_job_persists_in_its_release_only_where_that_matters),
+		cmocka_unit_test(the_release_records_how_the_run_has_ended),
+		cmocka_unit_test(a_failed_start_keeps_the_end_of_its_message),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

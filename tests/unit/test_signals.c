@@ -15,6 +15,8 @@
 
 #include <cmocka.h>
 
+#include "base/deadline.h"
+#include "base/signal_names.h"
 #include "run/workload/signals.h"
 
 /* What a child sees that has taken its signals: its wait status. */
@@ -26,6 +28,9 @@ in_child(void (*act)(struct signals *))
 	pid_t pid = fork();
 
 	if (pid == 0) {
+		/* Whatever the caller of the test ignores. */
+		for (int number = 1; number < NSIG; number++)
+			signal(number, SIG_DFL);
 		if (signals_take(&s) == -1)
 			_exit(99);
 		act(&s);
@@ -72,14 +77,14 @@ test_a_fault_of_ours_is_a_crash(void **state)
 
 /* As the kernel would: nobody sent it. */
 static void
-exceed_time(void)
+send_as_kernel(int number)
 {
 	siginfo_t info;
 
 	memset(&info, 0, sizeof(info));
-	info.si_signo = SIGXCPU;
+	info.si_signo = number;
 	info.si_code = SI_KERNEL;
-	if (syscall(SYS_rt_sigqueueinfo, getpid(), SIGXCPU, &info) == -1)
+	if (syscall(SYS_rt_sigqueueinfo, getpid(), number, &info) == -1)
 		_exit(98);
 }
 
@@ -97,7 +102,7 @@ raise_own(struct signals *s)
 	close(ends[0]);
 	if (write(ends[1], "x", 1) != -1)
 		_exit(96);
-	exceed_time();
+	send_as_kernel(SIGXCPU);
 	expect(s, 0);
 }
 
@@ -154,6 +159,246 @@ test_nobody_stops_whose_child_has_just_died(void **state)
 	assert_int_equal(in_child(stop_after_death), 0);
 }
 
+/* Unless it HOLDS, the child ends with the number of the line. */
+#define require(holds) ((holds) ? (void)0 : _exit(__LINE__ % 255 + 1))
+
+/* A child sends NUMBER, with VALUE unless that is 0.  Returns its pid. */
+static pid_t
+send_from_child(int number, int value)
+{
+	pid_t parent = getpid(), pid = fork();
+
+	if (pid == 0 && value != 0)
+		_exit(sigqueue(parent, number,
+		    (union sigval){ .sival_int = value }));
+	if (pid == 0)
+		_exit(kill(parent, number));
+	waitpid(pid, NULL, 0);
+	return pid;
+}
+
+static bool
+is_told_to_all(struct signals *s, int number)
+{
+	struct signals_event event;
+
+	send_as_kernel(number);
+	require(signals_next(s, &event));
+	require(event.number == number && event.sender == 0);
+	return event.told_to_all;
+}
+
+static void
+be_sent_by_terminal(struct signals *s)
+{
+	static const int to_group[] = { SIGINT, SIGQUIT, SIGTSTP, SIGTTIN,
+		SIGTTOU, SIGCONT, SIGWINCH, SIGCHLD, SIGHUP };
+	struct signals_event event;
+	pid_t sender = send_from_child(SIGINT, 0);
+
+	require(signals_next(s, &event) && event.number == SIGINT);
+	require(!event.told_to_all && event.sender == sender);
+	require(signals_watch_children(s) == 0 && signals_watch_stops(s) == 0);
+	expect(s, SIGCHLD);
+	for (size_t i = 0; i < sizeof(to_group) / sizeof(*to_group); i++)
+		require(is_told_to_all(s, to_group[i]));
+	require(!is_told_to_all(s, SIGALRM) && !is_told_to_all(s, SIGURG));
+	/* Only the leader of a session gets the hang-up. */
+	require(setsid() != -1 && !is_told_to_all(s, SIGHUP));
+}
+
+static void
+test_the_command_gets_the_signals_of_the_terminal_itself(void **state)
+{
+	(void)state;
+	assert_int_equal(in_child(be_sent_by_terminal), 0);
+}
+
+static void
+be_sent_values(struct signals *s)
+{
+	static const struct {
+		int number, value;
+		bool reset, shutdown;
+	} rows[] = {
+		{ .number = SIGTERM },
+		{ .number = SIGTERM, .value = 1 },
+		{ .number = SIGTERM, .value = SIGNAL_RESET_VALUE,
+		    .reset = true },
+		{ .number = SIGTERM, .value = SIGNAL_SHUTDOWN_VALUE,
+		    .shutdown = true },
+		{ .number = SIGHUP, .value = SIGNAL_RESET_VALUE },
+	};
+	struct signals_event event;
+
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
+		send_from_child(rows[i].number, rows[i].value);
+		require(signals_next(s, &event));
+		require(event.reset == rows[i].reset);
+		require(event.shutdown == rows[i].shutdown);
+	}
+}
+
+static void
+test_only_term_with_its_value_is_a_reset_or_a_shutdown(void **state)
+{
+	(void)state;
+	assert_int_equal(in_child(be_sent_values), 0);
+}
+
+static void
+ignore_some(struct signals *s)
+{
+	const int numbers[] = { SIGHUP, SIGSYS, SIGTERM, SIGTSTP, SIGWINCH,
+		SIGRTMIN, SIGRTMAX };
+
+	for (size_t i = 0; i < sizeof(numbers) / sizeof(*numbers); i++)
+		signal(numbers[i], SIG_IGN);
+	require(signals_take(s) == 0 && signals_watch_stops(s) == 0);
+	require(signals_watch_children(s) == 0);
+	require(signals_hide(s, SIGNAL_BIT(SIGCHLD)) == 0);
+	for (size_t i = 0; i < sizeof(numbers) / sizeof(*numbers); i++) {
+		send_from_child(numbers[i], 0);
+		expect(s, 0);
+	}
+	require(signals_early() == 0);
+	send_from_child(SIGTERM, SIGNAL_RESET_VALUE);
+	expect(s, SIGTERM);
+}
+
+static void
+test_of_what_the_caller_ignores_only_a_reset_is_shown(void **state)
+{
+	(void)state;
+	assert_int_equal(in_child(ignore_some), 0);
+}
+
+static void
+leave_pending(struct signals *s)
+{
+	const uint64_t by_terminal = SIGNAL_BIT(SIGHUP) | SIGNAL_BIT(SIGINT) |
+	    SIGNAL_BIT(SIGQUIT) | SIGNAL_BIT(SIGTSTP);
+
+	require(signals_watch_stops(s) == 0 && signals_early() == 0);
+	for (int number = 1; number <= SIGWINCH; number++)
+		if (number != SIGKILL && number != SIGSTOP)
+			kill(getpid(), number);
+	require(signals_early() == by_terminal);
+}
+
+static void
+test_pending_signals_of_the_terminal_are_known_early(void **state)
+{
+	(void)state;
+	assert_int_equal(in_child(leave_pending), 0);
+}
+
+static void
+sleep_through_signals(struct signals *s)
+{
+	int64_t until = deadline_after_ms(20);
+	int ends[2];
+
+	require(signals_watch_children(s) == 0 && signals_watch_stops(s) == 0);
+	send_from_child(SIGWINCH, 0);
+	send_from_child(SIGURG, 0);
+	send_from_child(SIGCONT, 0);
+	require(signals_sleep(s, -1, until) == 0 && deadline_now() >= until);
+	send_from_child(SIGPWR, 0);
+	require(signals_sleep(s, -1, DEADLINE_NEVER) == SIGPWR);
+	require(pipe(ends) == 0 && close(ends[1]) == 0);
+	require(signals_sleep(s, ends[0], DEADLINE_NEVER) == 0);
+}
+
+static void
+test_only_a_fatal_signal_ends_a_sleep(void **state)
+{
+	(void)state;
+	assert_int_equal(in_child(sleep_through_signals), 0);
+}
+
+static void
+stop_unless_continued(struct signals *s)
+{
+	require(setpgid(0, 0) == 0 && signals_watch_stops(s) == 0);
+	send_from_child(SIGCONT, 0);
+	signals_stop(SIGTSTP);
+	expect(s, SIGCONT);
+	signals_stop(SIGTTOU);
+}
+
+static void
+test_a_stop_is_carried_out_unless_cont_has_come(void **state)
+{
+	int wstatus = in_child(stop_unless_continued);
+
+	(void)state;
+	assert_true(WIFSTOPPED(wstatus));
+	assert_int_equal(WSTOPSIG(wstatus), SIGTTOU);
+}
+
+static void
+be_told_by_child(struct signals *s)
+{
+	pid_t parent = getpid(), pid;
+
+	require(signals_watch_stops(s) == 0);
+	pid = fork();
+	if (pid == 0) {
+		if (fork() == 0) { /* this is not its parent */
+			signals_tell_parent(parent, SIGKILL);
+			_exit(0);
+		}
+		wait(NULL);
+		signal(SIGCONT, SIG_IGN);
+		signals_tell_parent(parent, SIGCONT);
+		_exit(0);
+	}
+	waitpid(pid, NULL, 0);
+	expect(s, SIGCONT);
+}
+
+static void
+be_stopped_by_child(struct signals *s)
+{
+	pid_t parent = getpid(), pid;
+
+	(void)s;
+	signal(SIGTSTP, SIG_IGN);
+	pid = fork();
+	if (pid == 0) {
+		signals_tell_parent(parent, SIGTSTP);
+		_exit(0);
+	}
+	waitpid(pid, NULL, 0);
+}
+
+static void
+test_a_parent_that_ignores_tstp_is_stopped_all_the_same(void **state)
+{
+	int wstatus = in_child(be_stopped_by_child);
+
+	(void)state;
+	assert_true(WIFSTOPPED(wstatus));
+	assert_int_equal(WSTOPSIG(wstatus), SIGSTOP);
+	assert_int_equal(in_child(be_told_by_child), 0);
+}
+
+static void
+die_of_ignored(struct signals *s)
+{
+	(void)s;
+	signal(SIGHUP, SIG_IGN);
+	signals_die(SIGHUP);
+}
+
+static void
+test_a_signal_that_the_caller_ignores_can_be_died_of(void **state)
+{
+	(void)state;
+	assert_int_equal(in_child(die_of_ignored), SIGHUP);
+}
+
 int
 main(void)
 {
@@ -162,6 +407,22 @@ main(void)
 		cmocka_unit_test(test_what_we_raise_ourselves_is_nobodys),
 		cmocka_unit_test(test_what_a_process_sends_is_shown),
 		cmocka_unit_test(test_nobody_stops_whose_child_has_just_died),
+		cmocka_unit_test(
+		    test_the_command_gets_the_signals_of_the_terminal_itself),
+		cmocka_unit_test(
+		    test_only_term_with_its_value_is_a_reset_or_a_shutdown),
+		cmocka_unit_test(
+		    test_of_what_the_caller_ignores_only_a_reset_is_shown),
+		cmocka_unit_test(
+		    test_pending_signals_of_the_terminal_are_known_early),
+		cmocka_unit_test(
+		    test_only_a_fatal_signal_ends_a_sleep),
+		cmocka_unit_test(
+		    test_a_stop_is_carried_out_unless_cont_has_come),
+		cmocka_unit_test(
+		    test_a_parent_that_ignores_tstp_is_stopped_all_the_same),
+		cmocka_unit_test(
+		    test_a_signal_that_the_caller_ignores_can_be_died_of),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: MIT */
+/* What lock.c asks of a session, for a backend without a server. */
+#ifndef RUN_SESSION_H
+#define RUN_SESSION_H
+
+#include "redis/session/session.h"
+
+struct session {
+	bool unsettled, may_move;
+};
+
+void
+session_abandon(struct session *s)
+{
+	(void)s;
+}
+
+bool
+session_is_unsettled(const struct session *s)
+{
+	return s->unsettled;
+}
+
+bool
+session_may_move(const struct session *s)
+{
+	return s->may_move;
+}
+
+#endif

@@ -1,0 +1,488 @@
+/* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=supervisor limit=60 */
+/*
+ * How netflock's processes inform each other: the queue of signals to forward,
+ * the sentry that it consults, the shared page, and pings.
+ */
+#include "run/supervise/forward.h"
+
+#include <poll.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <sys/utsname.h>
+
+#include "base/kernel.h"
+#include "base/proc.h"
+#include "base/token.h"
+#include "run/child.h"
+#include "run/clock.h"
+#include "run/supervise/page.h"
+#include "run/supervise/ping.h"
+#include "run/workload/descriptors.h"
+#include "run/workload/observer.h"
+#include "run/workload/signals.h"
+
+/* All real processes have started after EARLY, and before LATE. */
+#define EARLY MS(1100)
+#define LATE (MS(1000) * 3600 * 24 * 365 * 20)
+
+static struct sentry sentry;
+static struct forward queue;
+
+static bool is_keeper;
+
+/* As the keeper, the test is its own front. */
+pid_t
+getppid(void)
+{
+	return is_keeper ? getpid() : (pid_t)syscall(SYS_getppid);
+}
+
+/* A script gets a sentry only before Linux 6.15. */
+int
+uname(struct utsname *system)
+{
+	*system = (struct utsname){ .release = "6.1.0" };
+	return 0;
+}
+
+static void
+begin(int64_t now)
+{
+	sentry = (struct sentry){ .pid = NOBODY };
+	queue = (struct forward){ .sentry = &sentry };
+	clock_now = now;
+}
+
+static int
+next(pid_t command)
+{
+	int number;
+
+	is_keeper = true;
+	number = forward_next(&queue, command);
+	is_keeper = false;
+	return number;
+}
+
+static void
+only_a_stop_signal_waits_for_the_sentry(void **state)
+{
+	static const struct {
+		const char *name;
+		int number, delay_ms;
+		bool ended;
+		pid_t sentry;
+	} rows[] = {
+		{ .name = "TERM",
+		    .number = SIGTERM,
+		    .sentry = 1,
+		    .delay_ms = 50 },
+		{ .name = "USR1", .number = SIGUSR1, .sentry = 1 },
+		{ .name = "after the end",
+		    .number = SIGTERM,
+		    .sentry = 1,
+		    .ended = true },
+		{ .name = "no sentry", .number = SIGTERM },
+		{ .name = "a dead sentry", .number = SIGTERM, .sentry = -1 },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		begin(LATE);
+		sentry.pid = rows[i].sentry;
+		forward_add(&queue, rows[i].number, !rows[i].ended);
+		clock_now += MS(rows[i].delay_ms) - 1;
+		CHECK(rows[i].name, next(getpid()), 0);
+		clock_now++;
+		CHECK(rows[i].name, forward_due(&queue), clock_now);
+		CHECK(rows[i].name, next(getpid()), rows[i].number);
+		CHECK(rows[i].name, forward_due(&queue), DEADLINE_NEVER);
+	}
+}
+
+static void
+signals_keep_their_order_and_the_queue_never_overflows(void **state)
+{
+	(void)state;
+	begin(LATE);
+	forward_add(&queue, SIGTERM, true);
+	forward_add(&queue, SIGHUP, true);
+	forward_add(&queue, SIGUSR1, true);
+	assert_int_equal(next(getpid()), SIGTERM);
+	assert_int_equal(next(getpid()), SIGHUP);
+	assert_int_equal(next(getpid()), SIGUSR1);
+	for (int i = 1; i < FORWARD_MAX; i++)
+		forward_add(&queue, SIGTERM, true);
+	assert_int_equal(next(getpid()), 0);
+	forward_add(&queue, SIGTERM, true);
+	for (int i = 0; i < FORWARD_MAX; i++)
+		assert_int_equal(next(getpid()), SIGTERM);
+}
+
+/* The group has got TERM so long AGO, and the front forwards one. */
+static int
+term_to_group(int64_t ago, pid_t command)
+{
+	sentry.received = SIGNAL_BIT(SIGTERM) | SIGNAL_BIT(SIGHUP);
+	sentry.received_at[SIGTERM] = clock_now - ago;
+	forward_add(&queue, SIGTERM, true);
+	clock_now += MS(50);
+	return next(command);
+}
+
+static void
+lead_group(void)
+{
+	setpgid(0, 0);
+}
+
+static void
+a_signal_that_the_group_has_got_is_dropped_once(void **state)
+{
+	pid_t outsider = child_start(lead_group);
+
+	(void)state;
+	begin(LATE);
+	assert_int_equal(term_to_group(MS(1000) - 1, getpid()), 0);
+	forward_add(&queue, SIGTERM, false);
+	assert_int_equal(next(getpid()), SIGTERM);
+	assert_int_equal(term_to_group(MS(1000), getpid()), SIGTERM);
+	assert_int_equal(sentry.received, SIGNAL_BIT(SIGTERM));
+	assert_int_equal(term_to_group(0, outsider), SIGTERM);
+	/* timeout(1) signals netflock, and then its group. */
+	forward_add(&queue, SIGTERM, true);
+	forward_add(&queue, SIGINT, true);
+	assert_int_equal(term_to_group(0, getpid()), SIGINT);
+	assert_int_equal(forward_due(&queue), DEADLINE_NEVER);
+	child_end(outsider);
+}
+
+static void
+be_systemd(void)
+{
+	prctl(PR_SET_NAME, "systemd");
+}
+
+static void
+target_keeper(int number, pid_t sender)
+{
+	forward_note_own(&queue,
+	    &(struct signals_event){ .number = number, .sender = sender });
+}
+
+static void
+a_signal_that_also_hit_the_keeper_is_forwarded(void **state)
+{
+	pid_t other = child_start(NULL), systemd = child_start(be_systemd);
+
+	(void)state;
+	begin(LATE);
+	target_keeper(SIGUSR1, other);
+	target_keeper(SIGTERM, systemd);
+	assert_int_equal(queue.targeted_at[SIGUSR1], 0);
+	assert_int_equal(term_to_group(0, other), 0);
+	for (int later = 0; later < 2; later++) {
+		target_keeper(SIGTERM, other);
+		clock_now += MS(1000) + later;
+		assert_int_equal(
+		    term_to_group(0, other), later == 1 ? 0 : SIGTERM);
+	}
+	child_end(other);
+	child_end(systemd);
+}
+
+static void
+ignore(int number)
+{
+	(void)number;
+}
+
+/* A command with a trap for TRAPPED, which waits for a child. */
+static pid_t
+start_waiting_command(int trapped)
+{
+	pid_t parent = getpid(), pid = fork(), step;
+
+	if (pid == 0) {
+		task_die_with(parent);
+		signal(trapped, ignore);
+		_exit(waitpid(child_start(NULL), NULL, 0) == -1);
+	}
+	assert_true(pid > 0);
+	while (proc_awaited_children(pid, &step, 1) <= 0)
+		poll(NULL, 0, 1);
+	return pid;
+}
+
+static int
+term_to_all(int64_t now, pid_t command)
+{
+	begin(now);
+	target_keeper(SIGTERM, command);
+	return term_to_group(0, command);
+}
+
+static void
+a_command_that_seems_to_run_its_trap_gets_the_signal_5_s_later(void **state)
+{
+	pid_t trapping, other;
+
+	(void)state;
+	if (!proc_exists("self/wchan") || !proc_lists_children())
+		return;
+	trapping = start_waiting_command(SIGTERM);
+	other = start_waiting_command(SIGHUP);
+	assert_int_equal(term_to_all(EARLY, other), SIGTERM);
+	assert_int_equal(term_to_all(LATE, trapping), SIGTERM);
+	assert_int_equal(term_to_all(EARLY, trapping), 0);
+	assert_int_equal(forward_due(&queue), EARLY + MS(5050));
+	clock_now = forward_due(&queue);
+	sentry.received_at[SIGTERM] = clock_now;
+	assert_int_equal(next(trapping), SIGTERM);
+	child_end(trapping);
+	child_end(other);
+}
+
+static void
+block_signals(int how)
+{
+	sigset_t all;
+
+	sigfillset(&all);
+	sigprocmask(how, &all, NULL);
+}
+
+static void
+the_sentry_records_the_stop_signals_of_kill(void **state)
+{
+	struct sentry *s = task_share(sizeof(*s));
+	pid_t pid;
+
+	(void)state;
+	clock_now = LATE;
+	sentry_start_if_wanted(s);
+	assert_int_equal(s->pid, 0);
+	s->wanted = true;
+	block_signals(SIG_BLOCK);
+	sentry_start_if_wanted(s);
+	block_signals(SIG_UNBLOCK);
+	pid = s->pid;
+	assert_true(pid > 0);
+	sentry_start_if_wanted(s);
+	sentry_reaped(s, NOBODY);
+	assert_int_equal(s->pid, pid);
+	/* It drops what comes before it is ready. */
+	while (s->received_at[SIGHUP] == 0 && kill(pid, SIGHUP) == 0)
+		poll(NULL, 0, 1);
+	sigqueue(pid, SIGINT, (union sigval){ 0 });
+	kill(pid, SIGUSR1);
+	kill(pid, SIGTERM);
+	while (s->received_at[SIGTERM] == 0)
+		poll(NULL, 0, 1);
+	assert_int_equal(s->received, SIGNAL_BIT(SIGHUP) | SIGNAL_BIT(SIGTERM));
+	assert_int_equal(s->received_at[SIGTERM], LATE);
+	sentry_stop(s);
+	assert_int_equal(waitpid(pid, NULL, WNOHANG), -1);
+	sentry_start_if_wanted(s);
+	assert_int_equal(s->pid, -1);
+}
+
+static void
+a_sentry_that_has_died_early_stands_for_kill(void **state)
+{
+	(void)state;
+	begin(LATE);
+	sentry.received = SIGNAL_BIT(SIGINT) | SIGNAL_BIT(SIGUSR1);
+	assert_int_equal(sentry_script_signals(&sentry), SIGNAL_BIT(SIGKILL));
+	sentry_reaped(&sentry, NOBODY);
+	assert_int_equal(sentry.pid, -1);
+	assert_int_equal(sentry_script_signals(&sentry), SIGNAL_BIT(SIGKILL));
+	sentry.complete = true;
+	assert_int_equal(sentry_script_signals(&sentry), SIGNAL_BIT(SIGINT));
+	sentry.pid = 0;
+	assert_int_equal(sentry_script_signals(&sentry), 0);
+}
+
+static void
+lead_session(void)
+{
+	setsid();
+}
+
+static pid_t
+start_script(struct sentry *s, void (*prepare)(void))
+{
+	struct tree_process script;
+
+	assert_true(tree_identify(child_start(prepare), &script));
+	block_signals(SIG_BLOCK);
+	sentry_start_for_script(s, &script);
+	block_signals(SIG_UNBLOCK);
+	return script.pid;
+}
+
+static void
+the_sentry_of_a_script_joins_its_group_and_ends_with_it(void **state)
+{
+	struct sentry *s = task_share(sizeof(*s));
+	pid_t script;
+
+	(void)state;
+	child_end(start_script(s, lead_session));
+	assert_int_equal(s->pid, 0);
+	if (!observer_has_pidfds() || kernel_is_gvisor())
+		return;
+	script = start_script(s, lead_group);
+	assert_true(s->pid > 0);
+	assert_int_equal(getpgid(s->pid), script);
+	kill(s->pid, SIGHUP);
+	assert_int_equal(sentry_script_signals(s), SIGNAL_BIT(SIGHUP));
+	kill(script, SIGKILL);
+	child_await(script, WEXITED);
+	kill(s->pid, SIGTERM);
+	child_end(script);
+	assert_int_equal(waitpid(s->pid, NULL, 0), s->pid);
+	assert_int_equal(
+	    sentry_script_signals(s), SIGNAL_BIT(SIGHUP) | SIGNAL_BIT(SIGTERM));
+}
+
+static void
+the_page_has_the_latest_plan_and_all_signals(void **state)
+{
+	static const struct plan_policy policy;
+	struct page *page = page_new(&policy, LATE);
+
+	(void)state;
+	assert_int_equal(page_plan(page).stage, PLAN_STARTING);
+	for (int i = 1; i <= 3; i++) {
+		page_publish(page, &(struct plan){ .count = i });
+		assert_int_equal(page_plan(page).count, i);
+		/* A reader may still be copying the one before. */
+		assert_int_equal(
+		    page->plans[0].count + page->plans[1].count, 2 * i - 1);
+	}
+	clock_now = EARLY;
+	page_note_signal(page, SIGHUP);
+	clock_now = LATE;
+	page_note_signal(page, SIGCHLD);
+	assert_int_equal(page->signalled, EARLY);
+	assert_int_equal(
+	    page->received, SIGNAL_BIT(SIGHUP) | SIGNAL_BIT(SIGCHLD));
+}
+
+#define KEEPERS 7
+
+/* Answer pings until none comes within TIMEOUT, and add who got one to SET. */
+static void
+answer(struct pollfd fds[static KEEPERS], int timeout, _Atomic unsigned *set)
+{
+	while (poll(fds, KEEPERS, timeout) > 0) {
+		for (int i = 0; i < KEEPERS; i++) {
+			if (fds[i].revents == 0)
+				continue;
+			*set |= 1U << i;
+			ping_answer(fds[i].fd);
+		}
+	}
+}
+
+static pid_t
+answer_in_child(struct pollfd fds[static KEEPERS], _Atomic unsigned *set)
+{
+	pid_t pid = fork();
+
+	if (pid == 0) {
+		prctl(PR_SET_PDEATHSIG, SIGKILL);
+		answer(fds, -1, set);
+		_exit(1);
+	}
+	assert_true(pid > 0);
+	return pid;
+}
+
+/* Keepers listen at the indexes in the set LIVE.  Returns who was pinged. */
+static unsigned
+pinged(unsigned live, struct ping ping, bool answered)
+{
+	_Atomic unsigned *set = task_share(sizeof(*set));
+	struct pollfd fds[KEEPERS];
+	char name[TOKEN_SIZE];
+	pid_t pid = 0;
+	int index;
+
+	assert_int_equal(token_random(name), 0);
+	ping.name = name;
+	for (int i = 0; i < KEEPERS; i++) {
+		fds[i] =
+		    (struct pollfd){ ping_listen(name, &index), POLLIN, 0 };
+		assert_int_equal(index, i);
+	}
+	for (int i = 0; i < KEEPERS; i++)
+		if ((live & (1U << i)) == 0)
+			descriptors_close(&fds[i].fd);
+	if (answered)
+		pid = answer_in_child(fds, set);
+	ping_keepers(&ping);
+	if (answered)
+		child_end(pid);
+	else
+		answer(fds, 0, set);
+	for (int i = 0; i < KEEPERS; i++)
+		descriptors_close(&fds[i].fd);
+	return *set;
+}
+
+static void
+keepers_are_pinged_in_turn_up_to_a_gap(void **state)
+{
+	struct ping ping = {
+		.gap = 2, .until = DEADLINE_NEVER, .interrupt_fd = -1
+	};
+	int ends[2], index;
+
+	(void)state;
+	assert_int_equal(pinged(0x55, ping, true), 0x55);
+	assert_int_equal(pinged(0x13, ping, true), 0x03);
+	assert_int_equal(pinged(0x08, ping, true), 0);
+	assert_int_equal(
+	    pinged(0x07,
+		(struct ping){
+		    .first = 1, .until = DEADLINE_NEVER, .interrupt_fd = -1 },
+		true),
+	    0x02);
+	/* The deadline, or a signal, ends all pings. */
+	assert_int_equal(
+	    pinged(0x03, (struct ping){ .gap = 2, .interrupt_fd = -1 }, false),
+	    0x01);
+	assert_int_equal(pipe(ends), 0);
+	close(ends[1]);
+	ping.interrupt_fd = ends[0];
+	assert_int_equal(pinged(0x03, ping, false), 0x01);
+	assert_false(ping_answer(ends[0]));
+	assert_true(ping_answer(ping_listen("a test without a ping", &index)));
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(only_a_stop_signal_waits_for_the_sentry),
+		cmocka_unit_test(
+		    signals_keep_their_order_and_the_queue_never_overflows),
+		cmocka_unit_test(
+		    a_signal_that_the_group_has_got_is_dropped_once),
+		cmocka_unit_test(
+		    a_signal_that_also_hit_the_keeper_is_forwarded),
+		cmocka_unit_test(
+		    a_command_that_seems_to_run_its_trap_gets_the_signal_5_s_later),
+		cmocka_unit_test(the_sentry_records_the_stop_signals_of_kill),
+		cmocka_unit_test(a_sentry_that_has_died_early_stands_for_kill),
+		cmocka_unit_test(
+		    the_sentry_of_a_script_joins_its_group_and_ends_with_it),
+		cmocka_unit_test(the_page_has_the_latest_plan_and_all_signals),
+		cmocka_unit_test(keepers_are_pinged_in_turn_up_to_a_gap),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

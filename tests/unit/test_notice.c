@@ -1,0 +1,987 @@
+/* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=supervisor limit=60 */
+/* The supervisor's messages (notice.h and survivors.h), in a loop without a
+ * job. */
+#include "run/supervise/notice.h"
+
+#include <sys/prctl.h>
+#include <unistd.h>
+
+#include "base/duration.h"
+#include "base/schedule.h"
+#include "base/syslog.h"
+#include "lock/backend.h"
+#include "run/child.h"
+#include "run/clock.h"
+#include "run/supervise/renewal.h"
+#include "run/supervise/survivors.h"
+#include "run/transcript.h"
+#include "run/workload/clients.h"
+#include "run/workload/workload.h"
+
+#define SCRIPT .locked = true, .losable = true
+#define COMMAND .foreground = true, SCRIPT
+#define ONE                                    \
+	{                                      \
+		.count = 1, .pids = { NOBODY } \
+	}
+#define TWO                                                \
+	{                                                  \
+		.count = 2, .pids = { NOBODY, NOBODY + 1 } \
+	}
+#define ONE_TEXT "5000001 ()"
+#define TWO_TEXT "5000001 (), 5000002 ()"
+#define OVERDUE "lock lost: it could not be renewed in time"
+
+static struct fixture {
+	struct loop loop;
+	struct plan_policy policy;
+	struct page page;
+	struct lock lock;
+	struct lock_backend backend;
+	struct workload work;
+	struct workload_stopped record;
+	struct failure failure;
+	bool front_gone;
+	/* What the renewal was given: */
+	char named[LIMIT_SURVIVORS];
+	bool prompt;
+	struct lock_failed_run failed;
+} t;
+
+bool
+syslog_send(const char *path, int severity, const char *text)
+{
+	(void)path;
+	(void)severity;
+	(void)text;
+	return true;
+}
+
+bool
+syslog_is_journal(int fd, const char *stream)
+{
+	(void)fd;
+	(void)stream;
+	return false;
+}
+
+void
+renewal_name_survivors(struct renewal *r, const char *text, bool prompt)
+{
+	(void)r;
+	snprintf(t.named, sizeof(t.named), "%s", text);
+	t.prompt = prompt;
+}
+
+void
+renewal_report_failure(struct renewal *r, struct lock_failed_run run)
+{
+	(void)r;
+	t.failed = run;
+}
+
+static bool
+say(struct loop *l, enum message_event event, const char *text)
+{
+	(void)l;
+	if (!t.front_gone)
+		transcript_add(event, text);
+	return !t.front_gone;
+}
+
+struct row {
+	const char *name;
+	struct plan_policy policy;
+	struct plan plan;
+	unsigned todo;
+	const char *why;     /* the last request has failed */
+	const char *failure; /* as recorded on the page */
+	bool said, verbose;
+	int status;
+	const char *expected;
+};
+
+/* The lease has 12 s left. */
+static struct loop *
+prepare(const struct row *row)
+{
+	static const struct loop_role role = { .say = say };
+	static const struct workload_kind command = { .noun = "command" },
+					  script = { .noun = "script" };
+
+	memset(&t, 0, sizeof(t));
+	clock_now = MS(100000);
+	t.policy = row->policy;
+	deadline_terms(&t.policy.terms, 30000, -1, -1);
+	deadline_cell_init(&t.page.lease, &t.policy.terms, MS(112000));
+	t.backend.can = LOCK_HAS_OWNERS | LOCK_HAS_SURVIVORS;
+	t.lock = (struct lock){ .backend = &t.backend, .want.name = "job" };
+	t.work.kind = t.policy.foreground ? &command : &script;
+	t.loop = (struct loop){ .role = &role,
+		.job = { .page = &t.page, .lock = &t.lock, .work = &t.work },
+		.plan = row->plan,
+		.failure = &t.page.failure,
+		.actions.todo = row->todo,
+		.renewal = (struct renewal *)&t };
+	t.loop.plan.policy = &t.policy;
+	if (row->plan.shutdown_at == 0)
+		t.loop.plan.shutdown_at = DEADLINE_NEVER;
+	if (row->why != NULL)
+		failure_set(&t.loop.why, STATUS_UNAVAILABLE, "%s", row->why);
+	if (row->failure != NULL)
+		failure_set(&t.page.failure, STATUS_LOST, "%s", row->failure);
+	t.page.said = row->said;
+	message_level(row->verbose ? MESSAGE_VERBOSE : MESSAGE_NORMAL);
+	message_divert(transcript_take, NULL);
+	return &t.loop;
+}
+
+static void
+check_rows(const struct row *rows, size_t count, void (*act)(struct loop *))
+{
+	for (const struct row *row = rows; row < rows + count; row++) {
+		act(prepare(row));
+		check_transcript(row->name, row->expected);
+	}
+}
+
+static const struct row command = { .policy = { COMMAND } };
+static const struct row advisory = { .policy = { COMMAND, .advisory = true },
+	.plan.stage = PLAN_RUNNING };
+
+static void
+each_action_has_its_message(void **state)
+{
+	static const struct row rows[] = {
+		{ .name = "nothing" },
+		{ .name = "a loss",
+		    .policy = { COMMAND },
+		    .plan.lock = PLAN_LOST,
+		    .todo = PLAN_SAY_LOST,
+		    .failure = "gone",
+		    .expected = "lost: gone; stopping the command" },
+		{ .name = "a reset",
+		    .plan.lock = PLAN_RESET,
+		    .todo = PLAN_SAY_LOST,
+		    .failure = "gone",
+		    .expected = "reset: gone; stopping the script" },
+		{ .name = "--on-lost warn",
+		    .policy.warn_only = true,
+		    .plan.lock = PLAN_RESET,
+		    .todo = PLAN_SAY_LOST,
+		    .failure = "gone",
+		    .expected =
+			"reset: gone; the script continues without it" },
+		{ .name = "a reset that stops the job in spite of that",
+		    .policy.warn_only = true,
+		    .plan.lock = PLAN_RESET_PENDING,
+		    .todo = PLAN_SAY_LOST,
+		    .failure = "gone",
+		    .expected = "reset: gone; stopping the script" },
+		{ .name = "a loss at the end",
+		    .plan.lock = PLAN_LOST,
+		    .todo = PLAN_SAY_LOST_AT_END,
+		    .failure = "gone",
+		    .expected = "lost: gone; the command has ended, but did "
+				"not hold it throughout" },
+		{ .name = "a timeout",
+		    .policy.max_runtime = MS(90000),
+		    .todo = PLAN_SAY_TIMEOUT,
+		    .expected = "timed out: the command ran longer than 1m30s; "
+				"stopping it" },
+		{ .name = "children",
+		    .todo = PLAN_SAY_LEFT_BEHIND,
+		    .expected = "note: the command ended and left processes "
+				"behind; they run without the lock" },
+		{ .name = "a renewal that hangs",
+		    .todo = PLAN_SAY_RENEWAL_HANGS,
+		    .expected = "warning: cannot release the lock: the renewal "
+				"hangs; it expires in 12s" },
+		{ .name = "a job that can be stopped in time",
+		    .todo = PLAN_SAY_SLOW },
+	};
+
+	(void)state;
+	check_rows(rows, COUNT(rows), notice_actions);
+}
+
+static void
+a_loss_is_recorded_with_its_reason(void **state)
+{
+	(void)state;
+	notice_record_loss(prepare(&command));
+	assert_int_equal(t.page.failure.status, STATUS_LOST);
+	assert_string_equal(t.page.failure.text, OVERDUE);
+	notice_record_loss(prepare(&(struct row){ .why = "it was reset" }));
+	assert_string_equal(t.page.failure.text, "lock lost: it was reset");
+}
+
+static void
+only_a_delivered_reason_for_a_stop_counts_as_said(void **state)
+{
+	(void)state;
+	for (enum message_event event = 0; event < MESSAGE_EVENTS; event++) {
+		bool is_reason =
+		    event == MESSAGE_LOST || event == MESSAGE_RESET ||
+		    event == MESSAGE_TIMED_OUT || event == MESSAGE_ERROR;
+
+		notice_say(prepare(&command), event, "text");
+		assert_int_equal(t.page.said, is_reason);
+	}
+	notice_say(
+	    prepare(&(struct row){ .said = true }), MESSAGE_NOTE, "text");
+	assert_true(t.page.said);
+	notice_say(prepare(&(struct row){ .plan.cause = PLAN_KEEPER_DIED }),
+	    MESSAGE_ERROR, "text");
+	assert_false(t.page.said);
+	prepare(&command);
+	t.front_gone = true;
+	notice_say(&t.loop, MESSAGE_LOST, "text");
+	assert_false(t.page.said);
+	transcript[0] = '\0';
+}
+
+static void
+trouble_with_an_advisory_lease_causes_no_mail(void **state)
+{
+	static const struct {
+		enum message_event event;
+		const char *normal, *service;
+	} rows[] = {
+		{ .event = MESSAGE_OUTAGE,
+		    .normal = "note: x",
+		    .service = "outage: x" },
+		{ .event = MESSAGE_RECOVERED,
+		    .normal = "note: x",
+		    .service = "recovered: x" },
+		{ .event = MESSAGE_RESTORED,
+		    .normal = "note: x",
+		    .service = "restored: x" },
+		{ .event = MESSAGE_WARNING,
+		    .normal = "note: x",
+		    .service = "note: x" },
+		{ .event = MESSAGE_RESET,
+		    .normal = "reset: x",
+		    .service = "reset: x" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		notice_say(prepare(&advisory), rows[i].event, "x");
+		check_transcript("from cron", rows[i].normal);
+		message_level(MESSAGE_SERVICE);
+		notice_say(&t.loop, rows[i].event, "x");
+		check_transcript("in a loop", rows[i].service);
+	}
+}
+
+static void
+an_outage_says_what_becomes_of_the_lock(void **state)
+{
+#define CANNOT_RENEW "cannot renew the lock: down; still trying, "
+	(void)state;
+	notice_renewal(prepare(&command), MESSAGE_OUTAGE, "down");
+	check_transcript(
+	    "a lease", "outage: " CANNOT_RENEW "it expires in 12s");
+	clock_now = MS(200000);
+	notice_renewal(&t.loop, MESSAGE_OUTAGE, "down");
+	check_transcript("expired", "outage: " CANNOT_RENEW "it expires in 0s");
+	t.lock.want.endless = true;
+	notice_renewal(&t.loop, MESSAGE_OUTAGE, "down");
+	check_transcript("endless",
+	    "outage: " CANNOT_RENEW "it stays until 'netflock reset'");
+	notice_renewal(prepare(&advisory), MESSAGE_OUTAGE, "down");
+	check_transcript(
+	    "advisory", "note: " CANNOT_RENEW "and the command continues");
+	t.loop.plan.stage = PLAN_STOPPING;
+	notice_renewal(&t.loop, MESSAGE_OUTAGE, "down");
+	check_transcript("stopping", "note: " CANNOT_RENEW "it expires in 12s");
+	notice_renewal(prepare(&command), MESSAGE_RECOVERED, "up");
+	notice_renewal(&t.loop, MESSAGE_WARNING, "");
+	check_transcript("other news", "recovered: up");
+}
+
+static void
+a_lease_that_is_too_short_for_the_job_is_reported_once(void **state)
+{
+	char expected[256];
+	int64_t ttl_ms;
+	char said[24];
+
+	(void)state;
+	prepare(&(struct row){ .policy = { COMMAND }, .todo = PLAN_SAY_SLOW });
+	t.page.lease.stopping = MS(600000);
+	ttl_ms = deadline_cell_needs_ttl_ms(&t.page.lease);
+	notice_actions(&t.loop);
+	notice_actions(&t.loop);
+	snprintf(expected, sizeof(expected),
+	    "warning: if the lock is lost, the command cannot be stopped in "
+	    "time: it has too many processes, or the host is too busy; --ttl "
+	    "%s would be enough",
+	    duration_format(said, sizeof(said), ttl_ms));
+	check_transcript("too short", expected);
+	t.page.lease.stopping = 0;
+	notice_actions(&t.loop);
+	t.page.lease.stopping = MS(600000);
+	notice_renewal(&t.loop, MESSAGE_OUTAGE, "down");
+	assert_non_null(strstr(transcript, expected));
+	transcript[0] = '\0';
+}
+
+static void
+a_failed_release_says_whether_the_run_counts(void **state)
+{
+#define CANNOT_RELEASE \
+	"warning: cannot release the lock: down; it expires in 12s"
+#define UNREPLICATED                                                          \
+	"warning: the lock is released, but down; after a failover this run " \
+	"may not count "
+	static const struct schedule schedule;
+
+	(void)state;
+	prepare(&(struct row){ .plan.ran = true, .why = "down" });
+	notice_unreleased(&t.loop, false);
+	check_transcript("a plain run", CANNOT_RELEASE);
+	t.policy.once = true;
+	notice_unreleased(&t.loop, false);
+	check_transcript("--once-per",
+	    CANNOT_RELEASE ", and this run does not count for --once-per");
+	notice_unreleased(&t.loop, true);
+	check_transcript("--once-per", UNREPLICATED "for --once-per");
+	t.lock.want.schedule = &schedule;
+	notice_unreleased(&t.loop, false);
+	check_transcript("--schedule",
+	    CANNOT_RELEASE ", and this run does not count as a success");
+	notice_unreleased(&t.loop, true);
+	check_transcript("--schedule", UNREPLICATED "as a success");
+}
+
+#define KEEPER "the lock's keeper process was "
+#define KILLED "; the command was killed"
+#define TAKEOVER(how) .ran = true, .cause = PLAN_KEEPER_##how
+
+static const struct row failures[] = {
+	{ .name = "a success", .plan.ran = true },
+	{ .name = "a loss",
+	    .plan = { .ran = true, .lock = PLAN_LOST, .cause = PLAN_LOCK_LOSS },
+	    .failure = "gone",
+	    .status = 76,
+	    .expected = "gone" },
+	{ .name = "a timeout",
+	    .policy.max_runtime = MS(1500),
+	    .plan = { .ran = true, .cause = PLAN_TIMEOUT },
+	    .status = 124,
+	    .expected = "the command ran longer than 1.5s" },
+	{ .name = "a dead keeper",
+	    .plan = { TAKEOVER(DIED) },
+	    .status = 70,
+	    .expected = KEEPER "killed" KILLED },
+	{ .name = "before the start",
+	    .plan.cause = PLAN_KEEPER_DIED,
+	    .status = 70,
+	    .expected = KEEPER "killed" },
+	{ .name = "a stopped keeper",
+	    .plan = { TAKEOVER(STOPPED) },
+	    .why = "down",
+	    .status = 76,
+	    .expected = KEEPER "stopped" KILLED },
+	{ .name = "a late keeper",
+	    .plan = { TAKEOVER(LATE) },
+	    .status = 76,
+	    .expected = OVERDUE KILLED },
+	{ .name = "late before the start",
+	    .plan.cause = PLAN_KEEPER_LATE,
+	    .status = 69,
+	    .expected = KEEPER "stopped" },
+	{ .name = "a loss that was not reported",
+	    .plan = { TAKEOVER(DIED), .lock = PLAN_LOST },
+	    .failure = "gone",
+	    .status = 76,
+	    .expected = "gone" KILLED },
+	{ .name = "a loss before the start",
+	    .plan = { .cause = PLAN_KEEPER_DIED, .lock = PLAN_LOST },
+	    .failure = "gone",
+	    .status = 69,
+	    .expected = KEEPER "killed" },
+	{ .name = "a loss that was reported",
+	    .plan = { TAKEOVER(LATE), .lock = PLAN_LOST },
+	    .failure = "gone",
+	    .said = true,
+	    .status = 76,
+	    .expected = KEEPER "stopped" KILLED },
+	{ .name = "a slow keeper",
+	    .plan = { TAKEOVER(SLOW) },
+	    .status = 76,
+	    .expected = OVERDUE },
+	{ .name = "slow after a loss",
+	    .plan = { TAKEOVER(SLOW), .lock = PLAN_LOST },
+	    .failure = "gone",
+	    .status = 76,
+	    .expected = "gone" },
+	{ .name = "a failed release",
+	    .plan = { TAKEOVER(DIED) },
+	    .why = "down",
+	    .status = 70,
+	    .expected =
+		KEEPER "killed" KILLED "; the lock was not released: down" },
+	{ .name = "survivors",
+	    .plan = { TAKEOVER(DIED), .keeping = PLAN_DROPPED },
+	    .why = "down",
+	    .status = 70,
+	    .expected =
+		KEEPER "killed" KILLED ", but some of its processes survived: "
+		       "the lock is left to expire" },
+};
+
+static void
+the_front_describes_what_went_wrong(void **state)
+{
+	struct failure f;
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(failures); i++) {
+		prepare(&failures[i])->failure = &t.failure;
+		notice_failure(&t.loop, &f);
+		CHECK(failures[i].name, f.status, failures[i].status);
+		check_text(failures[i].name, f.text, failures[i].expected);
+	}
+	prepare(&failures[1])->failure = &t.failure;
+	failure_set(&t.failure, STATUS_LOST, "seen by the front");
+	notice_failure(&t.loop, &f);
+	assert_string_equal(f.text, "seen by the front");
+}
+
+static void
+record(const char *name)
+{
+	struct workload_name *entry = &t.record.all[t.record.count++];
+
+	entry->pid = (pid_t)t.record.count;
+	snprintf(entry->name, sizeof(entry->name), "%s", name);
+	t.work.record = &t.record;
+}
+
+/* The second call must add nothing. */
+static void
+stop_two(struct loop *l)
+{
+	record("sh");
+	record("sleep");
+	survivors_say_stopped(l);
+	survivors_say_stopped(l);
+}
+
+#define STOPPED "; stopped 1 (sh), 2 (sleep)"
+#define INTERRUPTED .stage = PLAN_STOPPING, .cause = PLAN_INTERRUPTED
+
+static const struct row causes[] = {
+	{ .name = "a signal",
+	    .policy = { COMMAND },
+	    .plan = { INTERRUPTED },
+	    .expected = "warning: the command was interrupted" STOPPED },
+	{ .name = "a shutdown",
+	    .policy = { COMMAND },
+	    .plan = { INTERRUPTED, .shutdown_at = MS(100000) },
+	    .expected = "warning: the command did not end within "
+			"--stop-timeout" STOPPED },
+	{ .name = "a dead front",
+	    .policy = { COMMAND, .kill_all = true },
+	    .plan.cause = PLAN_FRONT_DIED,
+	    .expected = "warning: netflock was killed" STOPPED },
+	{ .name = "--kill-all after a failure",
+	    .policy = { COMMAND, .kill_all = true },
+	    .plan = { INTERRUPTED, .wstatus = EXITED(1) },
+	    .expected = "warning: the command has ended, and "
+			"--kill-all is set" STOPPED },
+	{ .name = "--kill-all after a success",
+	    .policy = { COMMAND, .kill_all = true },
+	    .plan = { INTERRUPTED },
+	    .expected = "syslog: the command has ended, and --kill-all "
+			"is set" STOPPED },
+	{ .name = "the same with -v",
+	    .policy = { COMMAND, .kill_all = true },
+	    .plan = { INTERRUPTED },
+	    .verbose = true,
+	    .expected = "warning: the command has ended, and "
+			"--kill-all is set" STOPPED },
+	{ .name = "a step after a success",
+	    .policy = { COMMAND },
+	    .plan = { INTERRUPTED, .ended_normally = true },
+	    .expected = "syslog: the command has ended before its "
+			"step" STOPPED },
+	{ .name = "a reset of a process in doubt",
+	    .policy = { COMMAND },
+	    .plan = { .cause = PLAN_LOCK_LOSS,
+		.lock = PLAN_RESET_PENDING,
+		.stops_doubtful = true },
+	    .failure = "reset",
+	    .expected = "warning: reset" STOPPED },
+	{ .name = "the same after a success",
+	    .policy = { COMMAND },
+	    .plan = { INTERRUPTED, .ended_normally = true,
+		.lock = PLAN_RESET_PENDING, .doubtful = true },
+	    .failure = "reset",
+	    .expected = "warning: reset" STOPPED },
+	{ .name = "a command's timeout has its own message",
+	    .policy = { COMMAND },
+	    .plan.cause = PLAN_TIMEOUT },
+	{ .name = "a script's timeout",
+	    .policy.max_runtime = MS(2000),
+	    .plan = { .cause = PLAN_TIMEOUT, .ran = true },
+	    .expected = "syslog: the command ran longer than 2s" STOPPED },
+	{ .name = "an interrupted script",
+	    .plan = { INTERRUPTED, .sparing = true },
+	    .expected = "left over: the script was interrupted" STOPPED },
+	{ .name = "a descriptor",
+	    .plan = { .stage = PLAN_RUNNING, .sparing = true },
+	    .expected = "left over: the script has ended, but its "
+			"descriptor is still open" STOPPED },
+	{ .name = "an inference",
+	    .plan = { .stage = PLAN_DRAINING, .sparing = true },
+	    .expected = "left over: the script seems to have been "
+			"interrupted" STOPPED },
+	{ .name = "--wait-all",
+	    .policy.wait_all = true,
+	    .plan = { .stage = PLAN_DRAINING, .sparing = true },
+	    .expected = "syslog: the script has ended, and --wait-all "
+			"is set" STOPPED },
+};
+
+static void
+stopped_processes_are_named_with_the_cause(void **state)
+{
+	(void)state;
+	check_rows(causes, COUNT(causes), stop_two);
+}
+
+static const struct row interrupted = { .policy = { COMMAND },
+	.plan = { INTERRUPTED, .wstatus = SIGTERM } };
+
+static void
+a_long_list_of_processes_takes_several_lines(void **state)
+{
+	const char *at = transcript;
+
+	(void)state;
+	prepare(&interrupted);
+	while (t.record.count < WORKLOAD_STOPPED_MAX)
+		record("fifteen-letters");
+	survivors_say_stopped(&t.loop);
+	for (int pid = 1; pid <= WORKLOAD_STOPPED_MAX; pid++) {
+		char entry[40];
+
+		snprintf(entry, sizeof(entry), " %d (fifteen-letters)", pid);
+		at = strstr(at, entry);
+		assert_non_null(at);
+	}
+	assert_string_equal(at, " 1024 (fifteen-letters), and any others");
+	assert_true(strstr(transcript, ", and any") > at);
+	assert_null(strstr(transcript, "stopped,"));
+	transcript[0] = '\0';
+}
+
+static void
+a_keeper_without_a_front_logs_only_after_the_work(void **state)
+{
+	(void)state;
+	for (int lingering = 0; lingering < 2; lingering++) {
+		prepare(&interrupted);
+		t.front_gone = true;
+		stop_two(&t.loop);
+		check_transcript("during the stop", NULL);
+		t.work.lingering = lingering == 1;
+		t.loop.plan.stage = lingering == 1 ? PLAN_STOPPING : PLAN_DONE;
+		survivors_say_stopped(&t.loop);
+		survivors_say_stopped(&t.loop);
+		check_transcript(
+		    "after it", "syslog: the command was interrupted" STOPPED);
+	}
+}
+
+static void
+spare_one(struct loop *l)
+{
+	t.work.stopping = true;
+	t.work.presumed = (struct workload_group)ONE;
+	survivors_say_stopped(l);
+	survivors_say_stopped(l);
+}
+
+#define PRESUMED                                                            \
+	"left running without the lock, since the command did not seem to " \
+	"wait for "
+
+static void
+a_presumed_daemon_is_named_once(void **state)
+{
+	static const struct row rows[] = {
+		{ .name = "a failure",
+		    .policy = { COMMAND },
+		    .plan = { .stage = PLAN_LINGERING, .wstatus = SIGTERM },
+		    .expected = "left over: " PRESUMED "it: " ONE_TEXT },
+		{ .name = "a success",
+		    .policy = { COMMAND },
+		    .plan = { .stage = PLAN_DRAINING, .acted = true },
+		    .expected = "syslog: " PRESUMED "it: " ONE_TEXT },
+		{ .name = "a success with -v",
+		    .policy = { COMMAND },
+		    .plan.stage = PLAN_STOPPING,
+		    .verbose = true,
+		    .expected = "left over: " PRESUMED "it: " ONE_TEXT },
+		{ .name = "while it may detach",
+		    .policy = { COMMAND },
+		    .plan.stage = PLAN_DRAINING },
+		{ .name = "without a lock",
+		    .policy.foreground = true,
+		    .plan.stage = PLAN_STOPPING },
+	};
+
+	(void)state;
+	check_rows(rows, COUNT(rows), spare_one);
+	prepare(&interrupted);
+	t.work.presumed = (struct workload_group)TWO;
+	survivors_say_stopped(&t.loop);
+	check_transcript("before the stop", NULL);
+	t.work.stopping = true;
+	survivors_say_stopped(&t.loop);
+	check_transcript("two", "left over: " PRESUMED "them: " TWO_TEXT);
+}
+
+static void
+end_after_survey_of_ssh(struct loop *l)
+{
+	t.page.clients = clients_named("ssh");
+	survivors_say_stopped(l);
+	survivors_say_stopped(l);
+}
+
+#define CLIENT(name, place)                                       \
+	"the job was stopped while running " name                 \
+	", whose work may go on without the lock: stop it " place \
+	", and next time run netflock there"
+#define SSH CLIENT("ssh", "on the other host")
+
+static void
+a_client_that_a_survey_saw_is_named_only_after_an_interruption(void **state)
+{
+	static const struct row rows[] = {
+		{ .name = "a signal",
+		    .policy = { COMMAND },
+		    .plan = { .stage = PLAN_RELEASING, .wstatus = SIGINT },
+		    .expected = "warning: " SSH },
+		{ .name = "a process in doubt",
+		    .plan = { .stage = PLAN_LINGERING, .sparing = true },
+		    .expected = "left over: " SSH },
+		{ .name = "a takeover",
+		    .plan = { .stage = PLAN_DONE, .cause = PLAN_KEEPER_DIED },
+		    .expected = "left over: " SSH },
+		{ .name = "during the stop",
+		    .policy = { COMMAND },
+		    .plan = { .stage = PLAN_STOPPING, .wstatus = SIGINT } },
+		{ .name = "a failure",
+		    .policy = { COMMAND },
+		    .plan = { .stage = PLAN_DONE, .wstatus = EXITED(1) } },
+		{ .name = "a timeout",
+		    .policy = { COMMAND },
+		    .plan = { .stage = PLAN_DONE,
+			.wstatus = SIGTERM,
+			.cause = PLAN_TIMEOUT } },
+		{ .name = "a loss",
+		    .policy = { COMMAND },
+		    .plan = { .stage = PLAN_DONE,
+			.wstatus = SIGTERM,
+			.cause = PLAN_LOCK_LOSS } },
+		{ .name = "an advisory lease",
+		    .policy = { COMMAND, .advisory = true },
+		    .plan = { .stage = PLAN_DONE, .wstatus = SIGTERM } },
+		{ .name = "an inner timeout",
+		    .plan = { .stage = PLAN_DONE,
+			.sparing = true,
+			.ended_normally = true } },
+		{ .name = "a script's unknown status",
+		    .plan = { .stage = PLAN_DONE, .wstatus = SIGTERM } },
+	};
+
+	(void)state;
+	check_rows(rows, COUNT(rows), end_after_survey_of_ssh);
+	prepare(&rows[4]);
+	t.page.received = SIGNAL_BIT(SIGINT);
+	end_after_survey_of_ssh(&t.loop);
+	check_transcript("a trap", "warning: " SSH);
+}
+
+static void
+each_stopped_client_is_named_with_its_place(void **state)
+{
+	static const struct row timeout = { .policy = { COMMAND },
+		.plan = { .stage = PLAN_DONE, .cause = PLAN_TIMEOUT } };
+	static const struct client clients[] = {
+		{ .name = "docker", .place = "in the container" },
+		{ .name = "docker-compose", .place = "in the container" },
+		{ .name = "podman", .place = "in the container" },
+		{ .name = "podman-compose", .place = "in the container" },
+		{ .name = "podman-remote", .place = "in the container" },
+		{ .name = "nerdctl", .place = "in the container" },
+		{ .name = "kubectl", .place = "in the pod" },
+		{ .name = "ssh", .place = "on the other host" },
+		{ .name = "systemctl", .place = "in the unit" },
+		{ .name = "systemd-run", .place = "in the unit" },
+	};
+	char expected[256];
+
+	(void)state;
+	prepare(&timeout);
+	for (size_t i = 0; i < COUNT(clients); i++) {
+		if (i % 2 == 0)
+			record(clients[i].name);
+		else
+			t.work.clients |= clients_named(clients[i].name);
+		record("sshd");
+		survivors_say_stopped(&t.loop);
+		snprintf(expected, sizeof(expected),
+		    "warning: " CLIENT("%s", "%s"), clients[i].name,
+		    clients[i].place);
+		check_transcript(clients[i].name, expected);
+	}
+}
+
+static void
+say_two(struct loop *l)
+{
+	t.work.doubtful = (struct workload_group)TWO;
+	survivors_say(l, &(struct plan_event){ .number = 2 });
+}
+
+#define KEEPING                                            \
+	" was interrupted; keeping the lock for " TWO_TEXT \
+	", which may still be at work; to free it, "
+#define END_THEM "end them, or 'netflock reset --now' leaves them running"
+#define STUCK (PLAN_SAY_SURVIVORS | PLAN_SAY_STUCK)
+#define IN_KERNEL                                                            \
+	"error: 2 processes of the script cannot be killed (blocked in the " \
+	"kernel: check for a failed disk or NFS mount)"
+
+static void
+processes_that_keep_the_lock_are_named_with_the_remedy(void **state)
+{
+	static const struct row rows[] = {
+		{ .name = "in doubt",
+		    .policy = { COMMAND },
+		    .plan = { INTERRUPTED },
+		    .todo = PLAN_SAY_DOUBTFUL,
+		    .expected =
+			"left over: the command" KEEPING MESSAGE_HOW_TO_FREE },
+		{ .name = "a file lock",
+		    .plan = { INTERRUPTED },
+		    .todo = PLAN_SAY_DOUBTFUL,
+		    .expected = "left over: the script" KEEPING
+				"'netflock reset' stops them" },
+		{ .name = "--on-lost warn",
+		    .policy = { SCRIPT, .warn_only = true },
+		    .plan = { INTERRUPTED },
+		    .todo = PLAN_SAY_DOUBTFUL,
+		    .expected = "left over: the script" KEEPING END_THEM },
+		{ .name = "abandoned",
+		    .plan = { .lock = PLAN_LOST, .doubtful = true },
+		    .failure = "gone",
+		    .todo = PLAN_SAY_ABANDONED,
+		    .expected = "left over: gone; left running without the "
+				"lock: " TWO_TEXT ", which may be a service" },
+		{ .name = "without a lock",
+		    .todo = STUCK,
+		    .expected = IN_KERNEL },
+		{ .name = "kept",
+		    .plan.keeping = PLAN_KEPT,
+		    .todo = STUCK,
+		    .expected =
+			IN_KERNEL "; the lock is kept until they have ended" },
+		{ .name = "dying",
+		    .plan.keeping = PLAN_DROPPED,
+		    .why = "down",
+		    .todo = PLAN_SAY_SURVIVORS,
+		    .expected =
+			"error: 2 processes of the script did not die in time; "
+			"the lock cannot be kept for them: down" },
+		{ .name = "nothing" },
+	};
+
+	(void)state;
+	check_rows(rows, COUNT(rows), say_two);
+	prepare(&rows[0]);
+	t.backend.can = LOCK_HAS_SURVIVORS;
+	t.loop.plan.doubtful = t.front_gone = true;
+	say_two(&t.loop);
+	check_transcript("a key", "syslog: the command" KEEPING END_THEM);
+	assert_string_equal(t.named, TWO_TEXT);
+	prepare(&rows[4]);
+	t.work.denied = 1;
+	survivors_say(&t.loop, &(struct plan_event){ .number = 1 });
+	check_transcript("sudo",
+	    "error: 1 process of the script cannot be killed (owned by "
+	    "another user: stop them as that user; next time, put sudo "
+	    "before netflock)");
+}
+
+#define HIDDEN(who)                                                            \
+	"left over: cannot stop " who                                          \
+	", which has the descriptor and keeps the lock: end it, or let other " \
+	"hosts in with 'netflock reset --now'"
+#define UNSEEN                                                                \
+	"error: cannot find all processes in /proc: processes of the script " \
+	"may survive"
+#define KEPT "; the lock is kept until they have ended"
+
+static void
+a_hidden_holder_of_a_descriptor_is_reported_as_such(void **state)
+{
+	(void)state;
+	prepare(&(struct row){
+	    .plan = { .stage = PLAN_OUTLASTING, .keeping = PLAN_KEPT },
+	    .todo = STUCK });
+	t.work.unseen = true;
+	say_two(&t.loop);
+	check_transcript("no descriptor", UNSEEN KEPT);
+	t.work.holders = (struct holders *)&t;
+	say_two(&t.loop);
+	check_transcript("no suspect", HIDDEN("a hidden process"));
+	t.work.suspects = (struct workload_group)TWO;
+	say_two(&t.loop);
+	check_transcript(
+	    "suspects", HIDDEN("a hidden process, perhaps " TWO_TEXT));
+	t.loop.plan.keeping = PLAN_UNNEEDED;
+	say_two(&t.loop);
+	check_transcript("no lock", UNSEEN);
+	t.loop.plan.keeping = PLAN_KEPT;
+	t.work.counted.count = 1;
+	say_two(&t.loop);
+	check_transcript("a visible survivor", UNSEEN KEPT);
+	t.work.counted.count = 0;
+	t.work.unseen = false;
+	say_two(&t.loop);
+	check_transcript("all are visible", IN_KERNEL KEPT);
+}
+
+static void
+the_server_learns_which_processes_keep_the_lock(void **state)
+{
+	static const struct {
+		struct row row;
+		bool outlived, prompt;
+	} rows[] = {
+		{ .row = { .name = "running", .plan.stage = PLAN_RUNNING } },
+		{ .row = { .name = "outlived",
+		      .plan.stage = PLAN_RUNNING,
+		      .expected = ONE_TEXT },
+		    .outlived = true,
+		    .prompt = true },
+		{ .row = { .name = "detaching", .plan.stage = PLAN_DRAINING },
+		    .outlived = true },
+		{ .row = { .name = "awaited",
+		      .plan = { .stage = PLAN_DRAINING, .acted = true },
+		      .expected = ONE_TEXT },
+		    .prompt = true },
+		{ .row = { .name = "in doubt",
+		      .plan = { .stage = PLAN_STOPPING, .doubtful = true },
+		      .expected = TWO_TEXT },
+		    .prompt = true },
+		{ .row = { .name = "reset",
+		      .plan = { .stage = PLAN_STOPPING,
+			  .doubtful = true,
+			  .lock = PLAN_RESET_PENDING },
+		      .expected = TWO_TEXT } },
+		{ .row = { .name = "killing",
+		      .plan = { .stage = PLAN_KILLING, .doubtful = true },
+		      .expected = TWO_TEXT } },
+		{ .row = { .name = "unkillable",
+		      .plan.stage = PLAN_OUTLASTING,
+		      .expected = ONE_TEXT } },
+		{ .row = { .name = "releasing",
+		      .plan = { .stage = PLAN_RELEASING, .doubtful = true } } },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		prepare(&rows[i].row)->outlived = rows[i].outlived;
+		t.work.counted = (struct workload_group)ONE;
+		t.work.doubtful = (struct workload_group)TWO;
+		survivors_publish(&t.loop);
+		check_text(rows[i].row.name, t.named, rows[i].row.expected);
+		CHECK(rows[i].row.name, t.prompt, rows[i].prompt);
+		CHECK(rows[i].row.name, t.failed.ran_ms, 0);
+	}
+}
+
+static void
+the_server_learns_of_a_failure_before_the_release(void **state)
+{
+	static const struct row failed = { .plan = { .stage = PLAN_LINGERING,
+					       .ran = true,
+					       .detached = true,
+					       .wstatus = EXITED(3),
+					       .started = MS(100),
+					       .ended = MS(350) } };
+
+	(void)state;
+	survivors_publish(prepare(&failed));
+	assert_int_equal(t.failed.status, 3);
+	assert_int_equal(t.failed.ran_ms, 250);
+	prepare(&failed);
+	t.backend.can = LOCK_HAS_OWNERS;
+	survivors_publish(&t.loop);
+	assert_int_equal(t.failed.status, 0);
+}
+
+static void
+a_list_for_the_server_is_cut_between_processes(void **state)
+{
+	char last[64];
+
+	(void)state;
+	prepare(&(struct row){ .plan.stage = PLAN_OUTLASTING });
+	prctl(PR_SET_NAME, "fifteen-letters");
+	while (t.work.counted.count < WORKLOAD_GROUP_MAX)
+		t.work.counted.pids[t.work.counted.count++] = getpid();
+	survivors_publish(&t.loop);
+	snprintf(last, sizeof(last), ", %d (fifteen-letters), and others",
+	    (int)getpid());
+	assert_true(strlen(t.named) > LIMIT_SURVIVORS * 3 / 4);
+	assert_string_equal(t.named + strlen(t.named) - strlen(last), last);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(each_action_has_its_message),
+		cmocka_unit_test(a_loss_is_recorded_with_its_reason),
+		cmocka_unit_test(
+		    only_a_delivered_reason_for_a_stop_counts_as_said),
+		cmocka_unit_test(trouble_with_an_advisory_lease_causes_no_mail),
+		cmocka_unit_test(an_outage_says_what_becomes_of_the_lock),
+		cmocka_unit_test(
+		    a_lease_that_is_too_short_for_the_job_is_reported_once),
+		cmocka_unit_test(a_failed_release_says_whether_the_run_counts),
+		cmocka_unit_test(the_front_describes_what_went_wrong),
+		cmocka_unit_test(stopped_processes_are_named_with_the_cause),
+		cmocka_unit_test(a_long_list_of_processes_takes_several_lines),
+		cmocka_unit_test(
+		    a_keeper_without_a_front_logs_only_after_the_work),
+		cmocka_unit_test(a_presumed_daemon_is_named_once),
+		cmocka_unit_test(
+		    a_client_that_a_survey_saw_is_named_only_after_an_interruption),
+		cmocka_unit_test(each_stopped_client_is_named_with_its_place),
+		cmocka_unit_test(
+		    processes_that_keep_the_lock_are_named_with_the_remedy),
+		cmocka_unit_test(
+		    a_hidden_holder_of_a_descriptor_is_reported_as_such),
+		cmocka_unit_test(
+		    the_server_learns_which_processes_keep_the_lock),
+		cmocka_unit_test(
+		    the_server_learns_of_a_failure_before_the_release),
+		cmocka_unit_test(
+		    a_list_for_the_server_is_cut_between_processes),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,1242 @@
+/* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=supervisor limit=60 */
+/*
+ * Single steps of the supervisor's plan, with their exact actions and times,
+ * and its verdicts.  test_plan.c has whole runs.
+ */
+#include "run/supervise/plan.h"
+
+#include <limits.h>
+
+#include "base/status.h"
+#include "run/testing.h"
+
+#define SCRIPT .locked = true, .losable = true
+#define COMMAND .foreground = true, SCRIPT
+#define NEVER DEADLINE_NEVER
+#define FIRST_LOSS (PLAN_RECORD_LOSS | PLAN_MARK_LOST)
+#define ENDED .kind = PLAN_ON_REAPED, .ended = true
+#define FRONT(name) .stage = PLAN_##name, .front = true
+
+/*
+ * Unless a row differs, it is 1 s after boot, and the job began at 100 ms.  In
+ * "before", a time of 0 is never.  In "after" and "actions", a time, a count, a
+ * wait status or a renewal of 0 is not compared.
+ */
+struct row {
+	const char *name;
+	struct plan_policy policy;
+	struct plan before;
+	struct plan_event event;
+	int64_t now;
+	struct plan after;
+	struct plan_actions actions;
+	bool stops_renewing;
+};
+
+static const struct plan_lease lease = { .renew_at = MS(3000),
+	.term_at = MS(20000),
+	.kill_at = MS(25000),
+	.end = MS(26000) };
+static const struct deadline_terms terms = { .ttl = MS(30000),
+	.slack = MS(400),
+	.kill_after = MS(5000),
+	.io = MS(2000) };
+#define STOP_TIMEOUT MS(7000)
+#define SHUTDOWN_GRACE MS(3000)
+
+static const struct row starts[] = {
+	{ .name = "a new command is not renewed during the warm-up",
+	    .policy = { COMMAND },
+	    .event = { .kind = PLAN_ON_STARTED, .began = MS(926) },
+	    .after = { .stage = PLAN_RUNNING,
+		.started = MS(926),
+		.due = NEVER },
+	    .actions = { .todo = PLAN_ANNOUNCE, .wake_at = MS(1001) },
+	    .stops_renewing = true },
+	{ .name = "after 75 ms it is",
+	    .policy = { COMMAND },
+	    .event = { .kind = PLAN_ON_STARTED, .began = MS(925) },
+	    .after.stage = PLAN_RUNNING,
+	    .actions = { .todo = PLAN_ANNOUNCE,
+		.renew = PLAN_RENEW_HOLD,
+		.wake_at = MS(20000) } },
+	{ .name = "a lock that cannot be lost is not renewed",
+	    .policy = { .foreground = true, .locked = true },
+	    .before.stage = PLAN_RUNNING,
+	    .after.stage = PLAN_RUNNING,
+	    .stops_renewing = true },
+	{ .name = "--max-runtime counts from the start",
+	    .policy = { COMMAND, .max_runtime = MS(5000) },
+	    .event = { .kind = PLAN_ON_STARTED, .began = MS(900) },
+	    .after.stage = PLAN_RUNNING,
+	    .actions = { .todo = PLAN_ANNOUNCE, .wake_at = MS(5900) } },
+	{ .name = "a script is offered the lock",
+	    .policy = { SCRIPT },
+	    .event = { .kind = PLAN_ON_STARTED, .began = MS(900) },
+	    .after.stage = PLAN_OFFERED,
+	    .actions = { .todo = PLAN_ANNOUNCE, .renew = PLAN_RENEW_HOLD } },
+	{ .name = "a replacement keeps the start of the job",
+	    .policy = { SCRIPT },
+	    .before.stage = PLAN_RUNNING,
+	    .event = { .kind = PLAN_ON_STARTED, .began = MS(900) },
+	    .after = { .stage = PLAN_RUNNING, .started = MS(100) },
+	    .actions.todo = PLAN_ANNOUNCE },
+	{ .name = "a replacement repeats TERM",
+	    .policy = { SCRIPT },
+	    .before = { .stage = PLAN_STOPPING,
+		.cause = PLAN_TIMEOUT,
+		.kill_at = MS(4000) },
+	    .event.kind = PLAN_ON_STARTED,
+	    .after = { .stage = PLAN_STOPPING, .cause = PLAN_TIMEOUT },
+	    .actions = { .todo = PLAN_ANNOUNCE | PLAN_TERMINATE,
+		.wake_at = MS(4000) } },
+	{ .name = "a replacement kills again before it keeps the lock",
+	    .policy = { SCRIPT },
+	    .before = { .stage = PLAN_OUTLASTING,
+		.cause = PLAN_TIMEOUT,
+		.keeping = PLAN_KEPT,
+		.kill_at = MS(1000) },
+	    .event.kind = PLAN_ON_STARTED,
+	    .after = { .stage = PLAN_KILLING, .cause = PLAN_TIMEOUT },
+	    .actions = { .todo = PLAN_ANNOUNCE, .request = PLAN_KILL } },
+	{ .name = "a failed start is released with its status",
+	    .policy = { COMMAND },
+	    .event = { .kind = PLAN_ON_NOT_STARTED, .number = 127 },
+	    .after = { .stage = PLAN_RELEASING,
+		.wstatus = EXITED(127),
+		.ended = MS(1000) },
+	    .actions.wake_at = MS(1000) },
+	{ .name = "a replacement that cannot start only exits",
+	    .policy = { SCRIPT },
+	    .before = { .stage = PLAN_RUNNING, .due = MS(500) },
+	    .event.kind = PLAN_ON_NOT_STARTED,
+	    .after.stage = PLAN_RUNNING,
+	    .actions.todo = PLAN_EXIT },
+	{ .name = "a script that confirms is looked at",
+	    .policy = { SCRIPT },
+	    .before.stage = PLAN_OFFERED,
+	    .event.kind = PLAN_ON_CONFIRMED,
+	    .after.stage = PLAN_RUNNING,
+	    .actions.request = PLAN_REAP },
+	{ .name = "a script that confirms after a loss is stopped",
+	    .policy = { SCRIPT },
+	    .before = { .stage = PLAN_OFFERED,
+		.lock = PLAN_LOST,
+		.kill_at = MS(6000) },
+	    .event.kind = PLAN_ON_CONFIRMED,
+	    .after = { .stage = PLAN_STOPPING,
+		.lock = PLAN_LOST,
+		.cause = PLAN_LOCK_LOSS,
+		.kill_at = MS(6000) },
+	    .actions = { .todo = PLAN_SAY_LOST | PLAN_TERMINATE,
+		.request = PLAN_REAP } },
+	{ .name = "a cancelled offer is released",
+	    .policy = { SCRIPT },
+	    .before.stage = PLAN_OFFERED,
+	    .event.kind = PLAN_ON_CANCELLED,
+	    .after.stage = PLAN_RELEASING },
+	{ .name = "a loss during a cancelled offer is reported",
+	    .policy = { SCRIPT },
+	    .before = { .stage = PLAN_OFFERED, .lock = PLAN_LOST },
+	    .event.kind = PLAN_ON_CANCELLED,
+	    .after = { .stage = PLAN_RELEASING, .lock = PLAN_LOST },
+	    .actions.todo = PLAN_SAY_LOST_AT_END },
+	{ .name = "a script that ends during the offer settles it",
+	    .policy = { SCRIPT },
+	    .before.stage = PLAN_OFFERED,
+	    .event = { ENDED, .empty = true },
+	    .after.stage = PLAN_OFFERED,
+	    .actions.request = PLAN_SETTLE },
+};
+
+static const struct row ends[] = {
+	{ .name = "a command without children is released at once",
+	    .policy = { COMMAND },
+	    .before.stage = PLAN_RUNNING,
+	    .event = { ENDED, .empty = true, .wstatus = EXITED(3) },
+	    .after = { .stage = PLAN_RELEASING,
+		.wstatus = EXITED(3),
+		.due = MS(5000) } },
+	{ .name = "a success that must be recorded has six timeouts",
+	    .policy = { COMMAND, .once = true },
+	    .before.stage = PLAN_RUNNING,
+	    .event = { ENDED, .empty = true },
+	    .after = { .stage = PLAN_RELEASING, .due = MS(13000) } },
+	{ .name = "no release outlasts the lease",
+	    .policy = { COMMAND, .once = true },
+	    .before.stage = PLAN_RUNNING,
+	    .now = MS(19000),
+	    .event = { ENDED, .empty = true },
+	    .after = { .stage = PLAN_RELEASING, .due = MS(26000) } },
+	{ .name = "the front reads its signals before children are left",
+	    .policy = { COMMAND },
+	    .before.stage = PLAN_RUNNING,
+	    .event = { ENDED },
+	    .after.stage = PLAN_SYNCING,
+	    .actions.todo = PLAN_SYNC },
+	{ .name = "the front is asked once",
+	    .policy = { COMMAND },
+	    .before.stage = PLAN_SYNCING,
+	    .event = { ENDED },
+	    .after.stage = PLAN_SYNCING },
+	{ .name = "children are left behind with a note",
+	    .policy = { COMMAND },
+	    .before.stage = PLAN_SYNCING,
+	    .event = { ENDED, .synced = true, .end.wstatus = EXITED(143) },
+	    .after.stage = PLAN_RELEASING,
+	    .actions.todo = PLAN_SAY_LEFT_BEHIND },
+	{ .name = "a script without children gets no note",
+	    .policy = { SCRIPT },
+	    .before.stage = PLAN_RUNNING,
+	    .event = { ENDED, .empty = true },
+	    .after.stage = PLAN_RELEASING },
+	{ .name = "the work of a killed command gets 200 ms",
+	    .policy = { COMMAND },
+	    .before.stage = PLAN_SYNCING,
+	    .event = { ENDED, .synced = true, .end.wstatus = SIGKILL },
+	    .after = { .stage = PLAN_DRAINING,
+		.cause = PLAN_INTERRUPTED,
+		.sparing = true,
+		.due = MS(1200),
+		.until = MS(1200) },
+	    .actions.request = PLAN_REAP },
+	{ .name = "with an advisory lease it is left behind",
+	    .policy = { COMMAND, .advisory = true },
+	    .before.stage = PLAN_SYNCING,
+	    .event = { ENDED, .synced = true, .end.wstatus = SIGKILL },
+	    .after.stage = PLAN_RELEASING,
+	    .actions.todo = PLAN_SAY_LEFT_BEHIND },
+	{ .name = "--kill-all stops the rest at once",
+	    .policy = { COMMAND, .kill_all = true },
+	    .before.stage = PLAN_RUNNING,
+	    .event = { ENDED },
+	    .after = { .stage = PLAN_STOPPING,
+		.cause = PLAN_INTERRUPTED,
+		.kill_at = MS(8000) },
+	    .actions = { .todo = PLAN_TERMINATE, .request = PLAN_REAP } },
+	{ .name = "--wait-all keeps the time limit",
+	    .policy = { COMMAND, .wait_all = true },
+	    .before = { .stage = PLAN_SYNCING, .due = MS(5000) },
+	    .event = { ENDED, .synced = true },
+	    .after = { .stage = PLAN_DRAINING, .due = MS(5000) },
+	    .actions = { .request = PLAN_REAP, .wake_at = MS(1200) } },
+	{ .name = "the work of a script that exits with 143 is awaited",
+	    .policy = { SCRIPT },
+	    .before.stage = PLAN_RUNNING,
+	    .event = { ENDED, .end.wstatus = EXITED(143) },
+	    .after = { .stage = PLAN_DRAINING, .sparing = true },
+	    .actions.request = PLAN_REAP },
+	{ .name = "a step that outlives its timeout has no time limit",
+	    .policy = { SCRIPT },
+	    .before = { .stage = PLAN_RUNNING, .due = MS(5000) },
+	    .event = { ENDED, .end.timed = true },
+	    .after = { .stage = PLAN_DRAINING,
+		.sparing = true,
+		.ended_normally = true,
+		.due = NEVER },
+	    .actions.request = PLAN_REAP },
+	{ .name = "a running trap gets --stop-timeout",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_DRAINING,
+		.cause = PLAN_INTERRUPTED,
+		.sparing = true,
+		.until = MS(1100),
+		.due = MS(1100) },
+	    .event = { ENDED, .cleaning = true },
+	    .after = { .stage = PLAN_DRAINING,
+		.cause = PLAN_INTERRUPTED,
+		.sparing = true,
+		.due = MS(8100) } },
+	{ .name = "after the trap, the rest gets 200 ms",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_DRAINING,
+		.cause = PLAN_INTERRUPTED,
+		.sparing = true,
+		.due = MS(8100) },
+	    .event = { ENDED },
+	    .after = { .stage = PLAN_DRAINING,
+		.cause = PLAN_INTERRUPTED,
+		.sparing = true,
+		.due = MS(1200) } },
+	{ .name = "a trap does not delay a stop of all processes",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_DRAINING,
+		.cause = PLAN_INTERRUPTED,
+		.until = MS(1100),
+		.due = MS(1100) },
+	    .event = { ENDED, .cleaning = true },
+	    .after = { .stage = PLAN_DRAINING,
+		.cause = PLAN_INTERRUPTED,
+		.due = MS(1100) } },
+	{ .name = "work that is only awaited is not stopped",
+	    .policy = { SCRIPT },
+	    .before = { .stage = PLAN_DRAINING, .sparing = true },
+	    .event = { ENDED },
+	    .after = { .stage = PLAN_DRAINING,
+		.sparing = true,
+		.due = NEVER } },
+	{ .name = "awaited processes are named",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_DRAINING, .until = MS(1000) },
+	    .after = { .stage = PLAN_DRAINING, .acted = true },
+	    .actions.todo = PLAN_SAY_WAITING },
+	{ .name = "they are named once",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_DRAINING,
+		.until = MS(1000),
+		.acted = true },
+	    .after = { .stage = PLAN_DRAINING, .acted = true } },
+	{ .name = "a script that has released the lock needs no release",
+	    .policy = { SCRIPT },
+	    .before.stage = PLAN_RUNNING,
+	    .event.kind = PLAN_ON_RETURNED,
+	    .after.stage = PLAN_DONE,
+	    .actions.todo = PLAN_EXIT },
+};
+
+static const struct row doubts[] = {
+	{ .name = "a process in doubt has time to become a daemon",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_DRAINING, .until = MS(1001) },
+	    .event = { ENDED, .empty = true, .doubtful = true },
+	    .after = { .stage = PLAN_DRAINING, .doubtful = true } },
+	{ .name = "then it is named, and the output is collected",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_DRAINING, .until = MS(1000) },
+	    .event = { ENDED, .empty = true, .doubtful = true },
+	    .after = { .stage = PLAN_LINGERING,
+		.doubtful = true,
+		.ended = MS(1000) },
+	    .actions = { .todo = PLAN_SAY_DOUBTFUL,
+		.request = PLAN_COLLECT,
+		.until = MS(2000) } },
+	{ .name = "without a lock it is not awaited",
+	    .policy.foreground = true,
+	    .before.stage = PLAN_DRAINING,
+	    .event = { ENDED, .empty = true, .doubtful = true },
+	    .after = { .stage = PLAN_RELEASING, .doubtful = true } },
+	{ .name = "after a loss it is abandoned at once",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_DRAINING, .lock = PLAN_LOST },
+	    .event = { ENDED, .empty = true, .doubtful = true },
+	    .after = { .stage = PLAN_RELEASING,
+		.lock = PLAN_LOST,
+		.doubtful = true,
+		.due = MS(3000) },
+	    .actions.todo = PLAN_SAY_ABANDONED },
+	{ .name = "the end of the work ends its stop",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_OUTLASTING,
+		.keeping = PLAN_KEPT,
+		.kill_at = MS(500) },
+	    .event = { .kind = PLAN_ON_KILLED, .doubtful = true },
+	    .after = { .stage = PLAN_LINGERING,
+		.doubtful = true,
+		.kill_at = NEVER },
+	    .actions = { .todo = PLAN_SAY_DOUBTFUL, .request = PLAN_COLLECT } },
+	{ .name = "the call returns when the output is collected",
+	    .policy = { COMMAND },
+	    .before.stage = PLAN_LINGERING,
+	    .event = { .kind = PLAN_ON_COLLECTED, .output_lost = true },
+	    .after = { .stage = PLAN_LINGERING,
+		.detached = true,
+		.wstatus = EXITED(STATUS_OS) },
+	    .actions.todo = PLAN_DETACH },
+	{ .name = "from then on its status and its end are settled",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_LINGERING,
+		.detached = true,
+		.wstatus = EXITED(STATUS_OS),
+		.ended = MS(500) },
+	    .event = { ENDED, .empty = true, .doubtful = true },
+	    .after = { .stage = PLAN_LINGERING,
+		.detached = true,
+		.doubtful = true,
+		.wstatus = EXITED(STATUS_OS),
+		.ended = MS(500) } },
+	{ .name = "a reset stops a process in doubt",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_LINGERING, .detached = true },
+	    .event = { .kind = PLAN_ON_LOSS, .lock = PLAN_RESET_PENDING },
+	    .after = { .stage = PLAN_STOPPING,
+		.detached = true,
+		.lock = PLAN_RESET_PENDING,
+		.cause = PLAN_INTERRUPTED,
+		.stops_doubtful = true,
+		.kill_at = MS(8000) },
+	    .actions.todo = FIRST_LOSS | PLAN_TERMINATE },
+	{ .name = "the death of the front does not",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_STOPPING,
+		.detached = true,
+		.kill_at = MS(8000) },
+	    .event.kind = PLAN_ON_FRONT_GONE,
+	    .after = { .stage = PLAN_STOPPING,
+		.detached = true,
+		.kill_at = MS(8000) } },
+};
+
+static const struct row stops[] = {
+	{ .name = "--max-runtime has not passed",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_RUNNING, .due = MS(1000) + 1 },
+	    .after.stage = PLAN_RUNNING,
+	    .actions.wake_at = MS(1000) + 1 },
+	{ .name = "--max-runtime has passed",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_RUNNING, .due = MS(1000) },
+	    .after = { .stage = PLAN_STOPPING,
+		.cause = PLAN_TIMEOUT,
+		.since = MS(1000) },
+	    .actions = { .todo = PLAN_SAY_TIMEOUT | PLAN_TERMINATE,
+		.wake_at = MS(8000) } },
+	{ .name = "the lease runs out",
+	    .policy = { COMMAND },
+	    .before.stage = PLAN_RUNNING,
+	    .now = MS(20000),
+	    .after = { .stage = PLAN_STOPPING,
+		.cause = PLAN_LOCK_LOSS,
+		.lock = PLAN_LOST,
+		.kill_at = MS(25000) },
+	    .actions.todo =
+		PLAN_SAY_SLOW | FIRST_LOSS | PLAN_SAY_LOST | PLAN_TERMINATE,
+	    .stops_renewing = true },
+	{ .name = "a pending reset that becomes a loss is reported once",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_STOPPING,
+		.cause = PLAN_LOCK_LOSS,
+		.lock = PLAN_RESET_PENDING,
+		.kill_at = MS(8000) },
+	    .event = { .kind = PLAN_ON_LOSS, .lock = PLAN_RESET },
+	    .after = { .stage = PLAN_STOPPING,
+		.cause = PLAN_LOCK_LOSS,
+		.lock = PLAN_RESET,
+		.kill_at = MS(6000) } },
+	{ .name = "a reset does not turn into a loss",
+	    .policy = { COMMAND, .warn_only = true },
+	    .before = { .stage = PLAN_RUNNING, .lock = PLAN_RESET },
+	    .event = { .kind = PLAN_ON_LOSS, .lock = PLAN_LOST },
+	    .after = { .stage = PLAN_RUNNING, .lock = PLAN_RESET } },
+	{ .name = "a loss during the offer is not reported yet",
+	    .policy = { SCRIPT },
+	    .before.stage = PLAN_OFFERED,
+	    .event = { .kind = PLAN_ON_LOSS, .lock = PLAN_LOST },
+	    .after = { .stage = PLAN_OFFERED, .lock = PLAN_LOST },
+	    .actions = { .todo = FIRST_LOSS, .request = PLAN_SETTLE } },
+	{ .name = "a loss during KILL is left to the release",
+	    .policy = { COMMAND },
+	    .before.stage = PLAN_KILLING,
+	    .event = { .kind = PLAN_ON_LOSS, .lock = PLAN_LOST },
+	    .after.stage = PLAN_KILLING },
+	{ .name = "unless a process in doubt delays that",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_OUTLASTING, .doubtful = true },
+	    .event = { .kind = PLAN_ON_LOSS, .lock = PLAN_LOST },
+	    .after = { .stage = PLAN_OUTLASTING,
+		.doubtful = true,
+		.lock = PLAN_LOST,
+		.cause = PLAN_LOCK_LOSS },
+	    .actions.todo = FIRST_LOSS | PLAN_SAY_LOST },
+	{ .name = "a shutdown waits for --stop-timeout",
+	    .policy = { COMMAND },
+	    .before.stage = PLAN_RUNNING,
+	    .event.kind = PLAN_ON_SHUTDOWN,
+	    .after.stage = PLAN_RUNNING,
+	    .actions.wake_at = MS(8000) },
+	{ .name = "a second shutdown does not extend that",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_RUNNING, .shutdown_at = MS(1000) },
+	    .event.kind = PLAN_ON_SHUTDOWN,
+	    .after = { .stage = PLAN_STOPPING,
+		.cause = PLAN_INTERRUPTED,
+		.sparing = true,
+		.shut_down = true,
+		.kill_at = MS(4000) },
+	    .actions.todo = PLAN_TERMINATE },
+	{ .name = "a command that has ended was not shut down",
+	    .policy = { COMMAND, .wait_all = true },
+	    .before = { .stage = PLAN_DRAINING, .shutdown_at = MS(1000) },
+	    .after = { .stage = PLAN_STOPPING, .cause = PLAN_INTERRUPTED },
+	    .actions.todo = PLAN_TERMINATE },
+	{ .name = "the death of the front kills the work",
+	    .policy = { COMMAND },
+	    .before.stage = PLAN_RUNNING,
+	    .event.kind = PLAN_ON_FRONT_GONE,
+	    .after = { .stage = PLAN_KILLING,
+		.cause = PLAN_FRONT_DIED,
+		.sparing = true },
+	    .actions = { .request = PLAN_KILL, .until = MS(3000) } },
+	{ .name = "KILL gets half of what is left of the lease",
+	    .policy = { COMMAND },
+	    .now = MS(24000),
+	    .before = { .stage = PLAN_STOPPING,
+		.lock = PLAN_LOST,
+		.kill_at = MS(24000) },
+	    .after = { .stage = PLAN_KILLING, .lock = PLAN_LOST },
+	    .actions = { .request = PLAN_KILL, .until = MS(25000) } },
+	{ .name = "KILL gets at least 20 ms",
+	    .policy = { COMMAND },
+	    .now = MS(25990),
+	    .before = { .stage = PLAN_STOPPING,
+		.lock = PLAN_LOST,
+		.kill_at = MS(24000) },
+	    .after = { .stage = PLAN_KILLING, .lock = PLAN_LOST },
+	    .actions = { .request = PLAN_KILL, .until = MS(26010) } },
+	{ .name = "the pause between KILLs grows",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_KILLING, .since = MS(998) },
+	    .event = { .kind = PLAN_ON_KILLED, .number = 1 },
+	    .after.stage = PLAN_KILLING,
+	    .actions.wake_at = MS(1002) + 1 },
+	{ .name = "that pause is at most 5 ms",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_KILLING,
+		.since = MS(900),
+		.until = MS(1000) + 1 },
+	    .event = { .kind = PLAN_ON_KILLED, .number = 1 },
+	    .after.stage = PLAN_KILLING,
+	    .actions.wake_at = MS(1005) },
+};
+
+#define OUTLASTING(how) .stage = PLAN_OUTLASTING, .keeping = PLAN_##how
+#define SURVIVORS(n) .kind = PLAN_ON_KILLED, .number = (n)
+
+static const struct row survivors[] = {
+	{ .name = "the lock is kept for what has not died in time",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_KILLING, .until = MS(1000) },
+	    .event = { SURVIVORS(1) },
+	    .after = { OUTLASTING(ASKING), .count = INT_MAX },
+	    .actions = { .request = PLAN_KILL,
+		.until = MS(1000),
+		.renew = PLAN_RENEW_OUTLAST } },
+	{ .name = "a process of another user is not awaited first",
+	    .policy = { COMMAND },
+	    .before.stage = PLAN_KILLING,
+	    .event = { SURVIVORS(1), .denied = true },
+	    .after = { OUTLASTING(ASKING) },
+	    .actions.request = PLAN_KILL },
+	{ .name = "without a lock nothing is renewed for survivors",
+	    .policy.foreground = true,
+	    .before.stage = PLAN_KILLING,
+	    .event = { SURVIVORS(1), .denied = true },
+	    .after = { OUTLASTING(UNNEEDED) },
+	    .actions.request = PLAN_KILL,
+	    .stops_renewing = true },
+	{ .name = "survivors that get fewer have another 2 s",
+	    .policy = { COMMAND },
+	    .before = { OUTLASTING(KEPT), .count = 3, .until = MS(500) },
+	    .event = { SURVIVORS(2) },
+	    .after = { OUTLASTING(KEPT), .count = 2, .until = MS(3000) },
+	    .actions.wake_at = MS(1050) },
+	{ .name = "otherwise they are reported as stuck",
+	    .policy = { COMMAND },
+	    .before = { OUTLASTING(KEPT), .count = 2, .until = MS(1000) },
+	    .event = { SURVIVORS(2) },
+	    .after = { OUTLASTING(KEPT), .acted = true },
+	    .actions = { .todo = PLAN_SAY_SURVIVORS | PLAN_SAY_STUCK,
+		.renew = PLAN_RENEW_OUTLAST } },
+	{ .name = "survivors are reported once",
+	    .policy = { COMMAND },
+	    .before = { OUTLASTING(KEPT), .acted = true },
+	    .event = { SURVIVORS(2), .denied = true },
+	    .after = { OUTLASTING(KEPT), .acted = true } },
+	{ .name = "the report waits for the server's answer",
+	    .policy = { COMMAND },
+	    .before = { OUTLASTING(ASKING) },
+	    .now = MS(30000) - 1,
+	    .event = { SURVIVORS(2), .denied = true },
+	    .after = { OUTLASTING(ASKING) } },
+	{ .name = "a renewal that hangs is given up after two timeouts",
+	    .policy = { COMMAND },
+	    .before = { OUTLASTING(ASKING) },
+	    .now = MS(30000),
+	    .event = { SURVIVORS(2) },
+	    .after = { OUTLASTING(DROPPED), .lock = PLAN_LOST, .acted = true },
+	    .actions.todo = PLAN_RECORD_LOSS | PLAN_SAY_SURVIVORS,
+	    .stops_renewing = true },
+	{ .name = "after the lease, those count from the first request",
+	    .policy = { COMMAND },
+	    .before = { OUTLASTING(KEPT), .since = MS(27000) },
+	    .now = MS(30000),
+	    .event = { SURVIVORS(2) },
+	    .after = { OUTLASTING(KEPT) } },
+	{ .name = "a lock that was kept and then hangs is reported again",
+	    .policy = { COMMAND },
+	    .before = { OUTLASTING(KEPT), .acted = true },
+	    .now = MS(30000),
+	    .event = { SURVIVORS(2), .denied = true },
+	    .after = { .stage = PLAN_DONE,
+		.keeping = PLAN_DROPPED,
+		.lock = PLAN_LOST },
+	    .actions.todo = PLAN_RECORD_LOSS | PLAN_SAY_SURVIVORS |
+			    PLAN_SAY_STUCK | PLAN_EXIT },
+	{ .name = "without a lock, stuck survivors end the run",
+	    .policy.foreground = true,
+	    .before = { OUTLASTING(UNNEEDED) },
+	    .event = { SURVIVORS(2), .denied = true },
+	    .after.stage = PLAN_RELEASING,
+	    .actions.todo = PLAN_SAY_SURVIVORS | PLAN_SAY_STUCK },
+	{ .name = "the server keeps the lock",
+	    .policy = { COMMAND },
+	    .before = { OUTLASTING(ASKING) },
+	    .event.kind = PLAN_ON_KEEPING,
+	    .after = { OUTLASTING(KEPT) },
+	    .actions.request = PLAN_KILL },
+	{ .name = "a refusal leaves the front's status alone",
+	    .policy = { COMMAND },
+	    .before = { OUTLASTING(ASKING), .front = true },
+	    .event = { .kind = PLAN_ON_KEEPING, .lock = PLAN_LOST },
+	    .after = { OUTLASTING(DROPPED) },
+	    .actions.request = PLAN_KILL },
+	{ .name = "a late answer does not bring the lock back",
+	    .policy = { COMMAND },
+	    .before = { OUTLASTING(DROPPED) },
+	    .event.kind = PLAN_ON_KEEPING,
+	    .after = { OUTLASTING(DROPPED) } },
+	{ .name = "a lock that was dropped is not released",
+	    .policy = { COMMAND },
+	    .before = { OUTLASTING(DROPPED) },
+	    .event = { SURVIVORS(0) },
+	    .after = { .stage = PLAN_DONE, .keeping = PLAN_DROPPED },
+	    .actions.todo = PLAN_EXIT },
+};
+
+static const struct row releases[] = {
+	{ .name = "the output gets half a timeout",
+	    .policy = { COMMAND },
+	    .before.stage = PLAN_RELEASING,
+	    .after = { .stage = PLAN_RELEASING, .until = MS(5000) },
+	    .actions = { .request = PLAN_COLLECT, .until = MS(2000) } },
+	{ .name = "an expired lock gets one timeout",
+	    .policy = { COMMAND },
+	    .before.stage = PLAN_RELEASING,
+	    .now = MS(26000),
+	    .after = { .stage = PLAN_RELEASING, .until = MS(28000) },
+	    .actions.request = PLAN_COLLECT },
+	{ .name = "lost output does not replace a failure",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_RELEASING,
+		.until = MS(4000),
+		.wstatus = EXITED(3) },
+	    .event = { .kind = PLAN_ON_COLLECTED, .output_lost = true },
+	    .after = { .stage = PLAN_RELEASING, .wstatus = EXITED(3) },
+	    .actions = { .request = PLAN_RELEASE, .until = MS(4000) } },
+	{ .name = "the release waits for the renewal thread",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_RELEASING, .due = MS(4000) },
+	    .event.renewing = true,
+	    .after.stage = PLAN_RELEASING,
+	    .actions.wake_at = MS(1050) },
+	{ .name = "a renewal that hangs is reported",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_RELEASING, .due = MS(1000) },
+	    .event.renewing = true,
+	    .after.stage = PLAN_DONE,
+	    .actions.todo = PLAN_SAY_RENEWAL_HANGS | PLAN_EXIT },
+	{ .name = "after a loss it is not",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_RELEASING,
+		.due = MS(1000),
+		.lock = PLAN_LOST },
+	    .event.renewing = true,
+	    .after = { .stage = PLAN_DONE, .lock = PLAN_LOST },
+	    .actions.todo = PLAN_EXIT },
+	{ .name = "the release finds a loss",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_RELEASING, .ran = true },
+	    .event = { .kind = PLAN_ON_RELEASED, .lock = PLAN_LOST },
+	    .after = { .stage = PLAN_DONE, .lock = PLAN_LOST },
+	    .actions.todo = FIRST_LOSS | PLAN_SAY_LOST_AT_END | PLAN_EXIT },
+	{ .name = "the front reports that loss later",
+	    .policy = { COMMAND },
+	    .before = { FRONT(RELEASING), .ran = true },
+	    .event = { .kind = PLAN_ON_RELEASED, .lock = PLAN_LOST },
+	    .after = { .stage = PLAN_DONE, .lock = PLAN_LOST },
+	    .actions.todo = FIRST_LOSS | PLAN_EXIT },
+	{ .name = "that loss does not matter if nothing ran",
+	    .policy = { COMMAND },
+	    .before.stage = PLAN_RELEASING,
+	    .event = { .kind = PLAN_ON_RELEASED, .lock = PLAN_LOST },
+	    .after.stage = PLAN_DONE,
+	    .actions.todo = PLAN_EXIT },
+	{ .name = "nor after a takeover",
+	    .policy = { COMMAND },
+	    .before = { FRONT(RELEASING), .ran = true,
+		.cause = PLAN_KEEPER_DIED },
+	    .event = { .kind = PLAN_ON_RELEASED, .lock = PLAN_LOST },
+	    .after = { .stage = PLAN_DONE, .cause = PLAN_KEEPER_DIED },
+	    .actions.todo = PLAN_EXIT },
+	{ .name = "a reset stays the reason",
+	    .policy = { COMMAND },
+	    .before = { .stage = PLAN_RELEASING,
+		.ran = true,
+		.lock = PLAN_FILE_RESET },
+	    .event = { .kind = PLAN_ON_RELEASED, .lock = PLAN_LOST },
+	    .after = { .stage = PLAN_DONE, .lock = PLAN_FILE_RESET },
+	    .actions.todo = PLAN_EXIT },
+};
+
+#define WATCHING .before = { FRONT(WATCHING) }
+#define GONE(name) .kind = PLAN_ON_KEEPER_GONE, .keeper.stage = PLAN_##name
+
+static const struct row watches[] = {
+	{ .name = "a keeper has half the slack to notice a loss",
+	    .policy = { COMMAND },
+	    WATCHING,
+	    .event.keeper.stage = PLAN_RUNNING,
+	    .after.stage = PLAN_WATCHING,
+	    .actions.wake_at = MS(20500),
+	    .stops_renewing = true },
+	{ .name = "then it is killed",
+	    .policy = { COMMAND },
+	    WATCHING,
+	    .event.keeper.stage = PLAN_RUNNING,
+	    .now = MS(20500),
+	    .after = { .stage = PLAN_REAPING, .cause = PLAN_KEEPER_LATE },
+	    .actions = { .todo = PLAN_KILL_KEEPER, .wake_at = MS(20600) } },
+	{ .name = "after a reset it has until halfway from KILL to D",
+	    .policy = { COMMAND },
+	    WATCHING,
+	    .event.keeper = { .stage = PLAN_STOPPING,
+		.lock = PLAN_RESET,
+		.kill_at = MS(6000) },
+	    .after.stage = PLAN_WATCHING,
+	    .actions.wake_at = MS(16000) },
+	{ .name = "its KILL for --max-runtime sets no deadline",
+	    .policy = { COMMAND },
+	    WATCHING,
+	    .event.keeper = { .stage = PLAN_STOPPING, .kill_at = MS(6000) },
+	    .after.stage = PLAN_WATCHING,
+	    .actions.wake_at = MS(20500) },
+	{ .name = "it has until shortly before D to renew for survivors",
+	    .policy = { COMMAND },
+	    WATCHING,
+	    .event.keeper.stage = PLAN_OUTLASTING,
+	    .after.stage = PLAN_WATCHING,
+	    .actions.wake_at = MS(25500) },
+	{ .name = "its release has no deadline",
+	    .policy = { COMMAND },
+	    WATCHING,
+	    .event.keeper.stage = PLAN_RELEASING,
+	    .after.stage = PLAN_WATCHING,
+	    .actions.wake_at = NEVER },
+	{ .name = "--on-lost warn sets none",
+	    .policy = { COMMAND, .warn_only = true },
+	    WATCHING,
+	    .event.keeper.stage = PLAN_RUNNING,
+	    .after.stage = PLAN_WATCHING,
+	    .actions.wake_at = NEVER },
+	{ .name = "a keeper that has started nothing has 1 s to say why",
+	    .policy = { COMMAND },
+	    .before = { FRONT(WATCHING), .since = MS(19500) + 1 },
+	    .now = MS(20500),
+	    .after.stage = PLAN_WATCHING,
+	    .actions.wake_at = MS(20500) + 1,
+	    .stops_renewing = true },
+	{ .name = "one that has reached exec has not",
+	    .policy = { COMMAND },
+	    .before = { FRONT(WATCHING), .since = MS(20000) },
+	    .now = MS(20500),
+	    .event.executing = true,
+	    .after = { .stage = PLAN_REAPING, .cause = PLAN_KEEPER_LATE },
+	    .actions.todo = PLAN_KILL_KEEPER },
+	{ .name = "exec may take until the first renewal",
+	    .policy = { COMMAND },
+	    WATCHING,
+	    .event.executing = true,
+	    .after.stage = PLAN_WATCHING,
+	    .actions.wake_at = MS(3000),
+	    .stops_renewing = true },
+	{ .name = "then a deputy renews",
+	    .policy = { COMMAND },
+	    WATCHING,
+	    .event.executing = true,
+	    .now = MS(3000),
+	    .after = { .stage = PLAN_WATCHING, .acted = true },
+	    .actions = { .renew = PLAN_RENEW_DEPUTY, .wake_at = MS(3050) } },
+	{ .name = "the deputy stays between renewals",
+	    .policy = { COMMAND },
+	    .before = { FRONT(WATCHING), .acted = true },
+	    .event.executing = true,
+	    .after = { .stage = PLAN_WATCHING, .acted = true },
+	    .actions.renew = PLAN_RENEW_DEPUTY },
+	{ .name = "a loss during exec kills the keeper",
+	    .policy = { COMMAND },
+	    WATCHING,
+	    .event = { .kind = PLAN_ON_LOSS, .lock = PLAN_LOST },
+	    .after = { .stage = PLAN_REAPING, .cause = PLAN_EXEC_HUNG },
+	    .actions.todo = PLAN_RECORD_LOSS | PLAN_KILL_KEEPER },
+	{ .name = "a later loss is left to the keeper",
+	    .policy = { COMMAND },
+	    WATCHING,
+	    .event = { .kind = PLAN_ON_LOSS,
+		.lock = PLAN_LOST,
+		.keeper.stage = PLAN_RUNNING },
+	    .after.stage = PLAN_WATCHING },
+	{ .name = "a stopped keeper is continued",
+	    .policy = { COMMAND },
+	    WATCHING,
+	    .event.kind = PLAN_ON_KEEPER_STOPPED,
+	    .after = { .stage = PLAN_WATCHING, .count = 1 },
+	    .actions.todo = PLAN_CONTINUE_KEEPER },
+	{ .name = "the second time it is killed",
+	    .policy = { COMMAND },
+	    .before = { FRONT(WATCHING), .count = 1 },
+	    .event.kind = PLAN_ON_KEEPER_STOPPED,
+	    .after = { .stage = PLAN_REAPING, .cause = PLAN_KEEPER_STOPPED },
+	    .actions.todo = PLAN_KILL_KEEPER },
+	{ .name = "a keeper that has released has 1 s to exit",
+	    .policy = { COMMAND },
+	    WATCHING,
+	    .event = { .kind = PLAN_ON_KEEPER_EXITING,
+		.keeper.stage = PLAN_RELEASING },
+	    .after.stage = PLAN_REAPING,
+	    .actions.wake_at = MS(2000) },
+	{ .name = "the front of a script stays with a lingering keeper",
+	    .policy = { SCRIPT },
+	    WATCHING,
+	    .event.keeper = { .stage = PLAN_LINGERING, .detached = true },
+	    .after.stage = PLAN_WATCHING },
+	{ .name = "the front of a command exits with its status",
+	    .policy = { COMMAND },
+	    WATCHING,
+	    .event.keeper = { .stage = PLAN_LINGERING,
+		.detached = true,
+		.wstatus = SIGTERM },
+	    .after = { .stage = PLAN_DONE,
+		.detached = true,
+		.wstatus = SIGTERM },
+	    .actions.todo = PLAN_EXIT },
+};
+
+static const struct row takeovers[] = {
+	{ .name = "the front spares nothing",
+	    .policy = { COMMAND },
+	    WATCHING,
+	    .event = { GONE(OUTLASTING), .keeper.sparing = true,
+		.keeper.doubtful = true, .keeper.keeping = PLAN_KEPT },
+	    .after = { .stage = PLAN_KILLING, .cause = PLAN_KEEPER_DIED },
+	    .actions.request = PLAN_KILL,
+	    .stops_renewing = true },
+	{ .name = "a keeper that was late before KILL",
+	    .policy = { COMMAND },
+	    .before = { FRONT(REAPING), .cause = PLAN_KEEPER_LATE },
+	    .event = { GONE(STOPPING) },
+	    .after = { .stage = PLAN_KILLING, .cause = PLAN_KEEPER_LATE },
+	    .actions.request = PLAN_KILL },
+	{ .name = "a keeper that was slow to kill",
+	    .policy = { COMMAND },
+	    .before = { FRONT(REAPING), .cause = PLAN_KEEPER_LATE },
+	    .event = { GONE(KILLING) },
+	    .after = { .stage = PLAN_KILLING, .cause = PLAN_KEEPER_SLOW },
+	    .actions.request = PLAN_KILL },
+	{ .name = "a hanging exec has lost the lock",
+	    .policy = { COMMAND },
+	    .before = { FRONT(REAPING), .cause = PLAN_EXEC_HUNG },
+	    .event = { GONE(STARTING) },
+	    .after = { .stage = PLAN_STARTING,
+		.cause = PLAN_EXEC_HUNG,
+		.lock = PLAN_LOST },
+	    .actions.request = PLAN_SETTLE },
+	{ .name = "a command that has reached exec is killed",
+	    .policy = { COMMAND },
+	    .before = { FRONT(STARTING) },
+	    .event.kind = PLAN_ON_CONFIRMED,
+	    .after = { .stage = PLAN_KILLING, .ran = true },
+	    .actions.request = PLAN_KILL },
+	{ .name = "the front finishes a release",
+	    .policy = { SCRIPT },
+	    WATCHING,
+	    .event = { GONE(RELEASING) },
+	    .after = { .stage = PLAN_RELEASING, .due = MS(5000) } },
+	{ .name = "a lingering keeper takes the lock with it",
+	    .policy = { COMMAND },
+	    WATCHING,
+	    .event = { GONE(LINGERING) },
+	    .after = { .stage = PLAN_DONE, .lock = PLAN_LOST },
+	    .actions.todo = PLAN_RECORD_LOSS | PLAN_EXIT },
+	{ .name = "a script gets 100 new keepers",
+	    .policy = { SCRIPT },
+	    .before = { FRONT(WATCHING), .replaced = 99 },
+	    .event = { GONE(RUNNING) },
+	    .after = { .stage = PLAN_REPLACING,
+		.due = MS(1020),
+		.replaced = 100 },
+	    .actions.request = PLAN_FORK },
+	{ .name = "it gets no more",
+	    .policy = { SCRIPT },
+	    .before = { FRONT(WATCHING), .replaced = 100 },
+	    .event = { GONE(OFFERED) },
+	    .after = { .stage = PLAN_OFFERED, .cause = PLAN_KEEPER_DIED },
+	    .actions.request = PLAN_SETTLE },
+	{ .name = "it gets none when KILL is due",
+	    .policy = { SCRIPT },
+	    WATCHING,
+	    .now = MS(25000),
+	    .event = { GONE(RUNNING) },
+	    .after = { .stage = PLAN_KILLING, .cause = PLAN_KEEPER_DIED },
+	    .actions.request = PLAN_KILL },
+	{ .name = "with --on-lost warn it is then left alone",
+	    .policy = { SCRIPT, .warn_only = true },
+	    WATCHING,
+	    .now = MS(25000),
+	    .event = { GONE(RUNNING) },
+	    .after = { .stage = PLAN_DONE,
+		.cause = PLAN_KEEPER_DIED,
+		.keeping = PLAN_DROPPED },
+	    .actions.todo = PLAN_EXIT },
+	{ .name = "a failed fork is repeated every 20 ms",
+	    .policy = { SCRIPT },
+	    .before = { FRONT(REPLACING), .due = MS(1000) },
+	    .after = { .stage = PLAN_REPLACING, .due = MS(1020) },
+	    .actions.request = PLAN_FORK },
+	{ .name = "it is not repeated earlier",
+	    .policy = { SCRIPT },
+	    .before = { FRONT(REPLACING), .due = MS(1001) },
+	    .after.stage = PLAN_REPLACING,
+	    .actions.wake_at = MS(1001) },
+	{ .name = "it is given up when TERM is due",
+	    .policy = { SCRIPT },
+	    .before = { FRONT(REPLACING) },
+	    .now = MS(20000),
+	    .event.keeper.stage = PLAN_RUNNING,
+	    .after = { .stage = PLAN_KILLING, .cause = PLAN_KEEPER_DIED },
+	    .actions.request = PLAN_KILL },
+	{ .name = "or when KILL is due after a reset",
+	    .policy = { SCRIPT },
+	    .before = { FRONT(REPLACING) },
+	    .event.keeper = { .stage = PLAN_STOPPING,
+		.lock = PLAN_RESET,
+		.kill_at = MS(1000) },
+	    .after = { .stage = PLAN_KILLING,
+		.cause = PLAN_KEEPER_DIED,
+		.lock = PLAN_RESET },
+	    .actions.request = PLAN_KILL },
+};
+
+static struct plan
+complete(struct plan p, const struct plan_policy *policy)
+{
+	int64_t *const times[] = { &p.kill_at, &p.shutdown_at, &p.due,
+		&p.until };
+
+	for (size_t i = 0; i < COUNT(times); i++)
+		if (*times[i] == 0)
+			*times[i] = NEVER;
+	p.policy = policy;
+	p.started = p.stage != PLAN_STARTING ? MS(100) : 0;
+	return p;
+}
+
+#define SAME(member) CHECK(row->name, got->member, want->member)
+#define SAME_IF_SET(member) \
+	CHECK(row->name, want->member != 0 ? got->member : 0, want->member)
+
+static void
+check_plan(const struct row *row, const struct plan *got)
+{
+	const struct plan *want = &row->after;
+
+	SAME(stage);
+	SAME(cause);
+	SAME(lock);
+	SAME(keeping);
+	SAME(sparing);
+	SAME(acted);
+	SAME(ended_normally);
+	SAME(doubtful);
+	SAME(stops_doubtful);
+	SAME(detached);
+	SAME(shut_down);
+	SAME_IF_SET(started);
+	SAME_IF_SET(ended);
+	SAME_IF_SET(kill_at);
+	SAME_IF_SET(since);
+	SAME_IF_SET(due);
+	SAME_IF_SET(until);
+	SAME_IF_SET(wstatus);
+	SAME_IF_SET(count);
+	SAME_IF_SET(replaced);
+	SAME_IF_SET(ran);
+	CHECK(row->name, got->front, row->before.front);
+}
+
+static void
+check_actions(const struct row *row, const struct plan_actions *got)
+{
+	const struct plan_actions *want = &row->actions;
+
+	SAME(todo);
+	SAME(request);
+	SAME_IF_SET(until);
+	SAME_IF_SET(renew);
+	SAME_IF_SET(wake_at);
+	if (row->stops_renewing)
+		SAME(renew);
+}
+
+static void
+play(const struct row *rows, size_t count)
+{
+	for (const struct row *row = rows; row < rows + count; row++) {
+		struct plan_policy policy = row->policy;
+		struct plan plan = complete(row->before, &policy);
+		struct plan_event event = row->event;
+		struct plan_actions actions;
+
+		policy.terms = terms;
+		policy.stop_timeout = STOP_TIMEOUT;
+		policy.shutdown_grace = SHUTDOWN_GRACE;
+		plan.ran |= plan.stage == PLAN_RUNNING;
+		event.lease = lease;
+		event.keeper = complete(event.keeper, &policy);
+		actions = plan_step(
+		    &plan, &event, row->now != 0 ? row->now : MS(1000));
+		check_plan(row, &plan);
+		check_actions(row, &actions);
+	}
+}
+
+static void
+the_keeper_takes_each_step_when_it_is_due(void **state)
+{
+	(void)state;
+	play(starts, COUNT(starts));
+	play(ends, COUNT(ends));
+	play(doubts, COUNT(doubts));
+	play(stops, COUNT(stops));
+	play(survivors, COUNT(survivors));
+	play(releases, COUNT(releases));
+}
+
+static void
+the_front_takes_over_when_that_is_due(void **state)
+{
+	(void)state;
+	play(watches, COUNT(watches));
+	play(takeovers, COUNT(takeovers));
+}
+
+static void
+a_new_keeper_is_not_blamed_for_its_predecessor(void **state)
+{
+	const struct plan_policy policy = { SCRIPT };
+	const struct plan_event forked = { .kind = PLAN_ON_KEEPER_FORKED,
+		.lease = lease };
+	struct plan plan = plan_new(&policy, true);
+
+	(void)state;
+	plan.stage = PLAN_REPLACING;
+	plan.cause = PLAN_KEEPER_STOPPED;
+	plan.count = 2;
+	plan_step(&plan, &forked, MS(1000));
+	assert_int_equal(plan.stage, PLAN_WATCHING);
+	assert_int_equal(plan.cause, PLAN_NO_CAUSE);
+	assert_int_equal(plan.count, 0);
+}
+
+static void
+a_script_that_never_got_its_token_has_not_run(void **state)
+{
+	const struct plan_policy policy = { SCRIPT };
+	const struct plan_event cancelled = { .kind = PLAN_ON_CANCELLED,
+		.lease = lease };
+	struct plan plan = { .policy = &policy,
+		FRONT(OFFERED),
+		.cause = PLAN_KEEPER_DIED,
+		.ran = true };
+
+	(void)state;
+	plan_step(&plan, &cancelled, MS(1000));
+	assert_int_equal(plan_verdict(&plan).outcome, PLAN_NOT_STARTED);
+}
+
+static void
+a_signal_goes_to_all_only_while_wait_all_waits(void **state)
+{
+	const struct plan_event signal = { .kind = PLAN_ON_SIGNAL,
+		.lease = lease };
+	const unsigned expected[][PLAN_KILLING + 1] = {
+		{ [PLAN_RUNNING] = PLAN_SIGNAL_MAIN,
+		    [PLAN_SYNCING] = PLAN_SIGNAL_MAIN,
+		    [PLAN_DRAINING] = PLAN_SIGNAL_MAIN,
+		    [PLAN_LINGERING] = PLAN_SIGNAL_MAIN,
+		    [PLAN_STOPPING] = PLAN_SIGNAL_MAIN },
+		{ [PLAN_RUNNING] = PLAN_SIGNAL_MAIN,
+		    [PLAN_SYNCING] = PLAN_SIGNAL_ALL,
+		    [PLAN_DRAINING] = PLAN_SIGNAL_ALL,
+		    [PLAN_LINGERING] = PLAN_SIGNAL_MAIN,
+		    [PLAN_STOPPING] = PLAN_SIGNAL_MAIN },
+	};
+
+	(void)state;
+	for (int all = 0; all < 2; all++) {
+		const struct plan_policy policy = { COMMAND,
+			.wait_all = all == 1 };
+
+		for (enum plan_stage at = 0; at <= PLAN_KILLING; at++) {
+			struct plan plan = complete(
+			    (struct plan){ .stage = at, .detached = true },
+			    &policy);
+
+			assert_int_equal(
+			    plan_step(&plan, &signal, MS(1000)).todo,
+			    expected[all][at]);
+		}
+	}
+}
+
+#define RAN(status) .ran = true, .started = MS(100), .wstatus = (status)
+#define STATUS(n) .status = (n), .run_status = (n)
+#define TOLERANT .policy = { COMMAND, .tolerant = true }
+
+static const struct {
+	const char *name;
+	struct plan_policy policy;
+	struct plan plan;
+	struct plan_verdict verdict; /* without its times */
+} verdicts[] = {
+	{ .name = "a success",
+	    .policy = { COMMAND, .once = true },
+	    .plan = { RAN(0), .detached = true },
+	    .verdict.once = true },
+	{ .name = "a failure",
+	    .policy = { COMMAND, .once = true },
+	    .plan = { RAN(EXITED(1)) },
+	    .verdict = { STATUS(1) } },
+	{ .name = "a signal",
+	    .plan = { RAN(SIGUSR1) },
+	    .verdict = { STATUS(128 + SIGUSR1), .signal = SIGUSR1 } },
+	{ .name = "a failed start",
+	    .plan.wstatus = EXITED(126),
+	    .verdict = { .outcome = PLAN_NOT_STARTED,
+		.status = 126,
+		.run_status = -1 } },
+	{ .name = "a timeout",
+	    TOLERANT,
+	    .plan = { RAN(SIGTERM), .cause = PLAN_TIMEOUT },
+	    .verdict = { .outcome = PLAN_TIMED_OUT, STATUS(124) } },
+	{ .name = "a loss after a timeout",
+	    .plan = { RAN(SIGTERM), .cause = PLAN_TIMEOUT, .lock = PLAN_LOST },
+	    .verdict = { .outcome = PLAN_LOST_LOCK, STATUS(76) } },
+	{ .name = "a success without the lock",
+	    .policy = { .once = true, .tolerant = true },
+	    .plan = { RAN(0), .lock = PLAN_RESET, .detached = true },
+	    .verdict = { .outcome = PLAN_LOST_LOCK, STATUS(76) } },
+	{ .name = "a loss of a script whose status is unknown",
+	    .plan = { RAN(-1), .lock = PLAN_LOST },
+	    .verdict = { .outcome = PLAN_LOST_LOCK,
+		.status = 76,
+		.run_status = -1 } },
+	{ .name = "TERM for the reset of a file lock",
+	    .plan = { RAN(SIGTERM), .lock = PLAN_FILE_RESET },
+	    .verdict = { .status = 143, .run_status = 76, .signal = SIGTERM } },
+	{ .name = "KILL for the reset of a file lock",
+	    .plan = { RAN(SIGKILL), .lock = PLAN_FILE_RESET },
+	    .verdict = { .outcome = PLAN_LOST_LOCK, STATUS(76) } },
+	{ .name = "a failure with a process in doubt",
+	    .plan = { RAN(EXITED(1)), .detached = true },
+	    .verdict = { STATUS(1), .failed_early = true } },
+	{ .name = "a tolerant success", TOLERANT, .plan = { RAN(0) } },
+	{ .name = "1 is tolerated",
+	    .policy = { .tolerant = true, .once = true },
+	    .plan = { RAN(EXITED(1)), .detached = true },
+	    .verdict = { .status = 1, .tolerated = true, .once = true } },
+	{ .name = "126 is not",
+	    TOLERANT,
+	    .plan = { RAN(EXITED(126)) },
+	    .verdict = { STATUS(126) } },
+	{ .name = "127 is not",
+	    TOLERANT,
+	    .plan = { RAN(EXITED(127)) },
+	    .verdict = { STATUS(127) } },
+	{ .name = "128 is tolerated",
+	    TOLERANT,
+	    .plan = { RAN(EXITED(128)) },
+	    .verdict = { .status = 128, .tolerated = true } },
+	{ .name = "129 is not",
+	    TOLERANT,
+	    .plan = { RAN(EXITED(129)) },
+	    .verdict = { STATUS(129) } },
+	{ .name = "the last signal is not",
+	    TOLERANT,
+	    .plan = { RAN(EXITED(127 + NSIG)) },
+	    .verdict = { STATUS(127 + NSIG) } },
+	{ .name = "a higher status is",
+	    TOLERANT,
+	    .plan = { RAN(EXITED(128 + NSIG)) },
+	    .verdict = { .status = 128 + NSIG, .tolerated = true } },
+	{ .name = "a shutdown is not",
+	    TOLERANT,
+	    .plan = { RAN(EXITED(1)), .shut_down = true },
+	    .verdict = { STATUS(1) } },
+	{ .name = "a dead keeper",
+	    .policy = { COMMAND },
+	    .plan = { RAN(SIGKILL), .cause = PLAN_KEEPER_DIED },
+	    .verdict = { .outcome = PLAN_FAILED, STATUS(70) } },
+	{ .name = "a dead keeper of a script",
+	    .policy = { SCRIPT },
+	    .plan = { RAN(-1), .cause = PLAN_KEEPER_DIED },
+	    .verdict = { .outcome = PLAN_FAILED,
+		.status = 70,
+		.run_status = -1 } },
+	{ .name = "a dead keeper after a loss",
+	    .policy = { COMMAND },
+	    .plan = { RAN(SIGKILL), .cause = PLAN_KEEPER_DIED,
+		.lock = PLAN_LOST },
+	    .verdict = { .outcome = PLAN_FAILED, STATUS(76) } },
+	{ .name = "a slow keeper",
+	    .policy = { COMMAND },
+	    .plan = { RAN(SIGKILL), .cause = PLAN_KEEPER_SLOW },
+	    .verdict = { .outcome = PLAN_LOST_LOCK, STATUS(76) } },
+	{ .name = "a late keeper before the start",
+	    .policy = { COMMAND },
+	    .plan = { .wstatus = -1, .cause = PLAN_KEEPER_LATE },
+	    .verdict = { .outcome = PLAN_NOT_STARTED,
+		.status = 69,
+		.run_status = -1 } },
+};
+
+static void
+the_verdict_tells_what_has_happened(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < COUNT(verdicts); i++) {
+		const char *name = verdicts[i].name;
+		const struct plan_verdict *want = &verdicts[i].verdict;
+		struct plan plan = verdicts[i].plan;
+		struct plan_verdict v;
+
+		plan.policy = &verdicts[i].policy;
+		plan.ended = MS(1334);
+		v = plan_verdict(&plan);
+		CHECK(name, v.outcome, want->outcome);
+		CHECK(name, v.status, want->status);
+		CHECK(name, v.signal, want->signal);
+		CHECK(name, v.run_status, want->run_status);
+		CHECK(name, v.once, want->once);
+		CHECK(name, v.tolerated, want->tolerated);
+		CHECK(name, v.failed_early, want->failed_early);
+		CHECK(name, v.started, plan.started);
+		CHECK(name, v.ran_ms, plan.ran ? 1234 : -1);
+	}
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(the_keeper_takes_each_step_when_it_is_due),
+		cmocka_unit_test(the_front_takes_over_when_that_is_due),
+		cmocka_unit_test(
+		    a_new_keeper_is_not_blamed_for_its_predecessor),
+		cmocka_unit_test(a_script_that_never_got_its_token_has_not_run),
+		cmocka_unit_test(
+		    a_signal_goes_to_all_only_while_wait_all_waits),
+		cmocka_unit_test(the_verdict_tells_what_has_happened),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

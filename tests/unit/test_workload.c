@@ -1,0 +1,702 @@
+/* SPDX-License-Identifier: MIT */
+/* suite: tier=quick area=supervisor limit=60 */
+/* Starting, surveying and stopping real children, and relaying their output. */
+#include "run/workload/workload.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <stdio.h>
+#include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+
+#include "lock/backend.h"
+#include "run/child.h"
+#include "run/clock.h"
+#include "run/transcript.h"
+#include "run/workload/clients.h"
+#include "run/workload/command.h"
+#include "run/workload/descriptors.h"
+#include "run/workload/launch.h"
+#include "run/workload/relay.h"
+#include "run/workload/scheduling.h"
+#include "run/workload/script.h"
+#include "run/workload/signals.h"
+#include "run/workload/survey.h"
+
+#define NOW MS(100000)
+
+static struct fixture {
+	struct workload work;
+	struct workload_stopped record;
+	struct command command;
+	struct command_state state;
+	struct deadline_cell lease;
+	struct signals signals;
+	struct scheduling scheduling;
+	struct failure failure;
+	char *argv[4];
+	pid_t spared;
+	enum triage_verdict verdict; /* on that process */
+	int64_t walk_takes, walk_uses;
+} t;
+
+/* With this lease, the renewal is due in 3 s, and TERM in 24398 ms. */
+static int
+set_up(void **state)
+{
+	static char shell[] = "/bin/sh", option[] = "-c", script[] = "exit 3";
+	struct deadline_terms terms;
+
+	(void)state;
+	t = (struct fixture){
+		.work = { .kind = &command_kind, .pidfd = -1, .wstatus = -1 },
+		.argv = { shell, option, script },
+		.command = { .argv = t.argv,
+		    .path = shell,
+		    .envp = environ,
+		    .streams = { -1, -1 },
+		    .signals = &t.signals,
+		    .scheduling = &t.scheduling }
+	};
+	clock_now = NOW;
+	deadline_terms(&terms, 30000, -1, -1);
+	deadline_cell_init(&t.lease, &terms, deadline_lease(&terms, NOW));
+	return 0;
+}
+
+static int
+start(void)
+{
+	return command_start(
+	    &t.work, &t.command, &t.state, &t.lease, &t.failure);
+}
+
+static void
+check_failure(int status, const char *what, int error)
+{
+	char expected[256];
+
+	snprintf(expected, sizeof(expected), "%s: %s", what, strerror(error));
+	assert_string_equal(t.failure.text, expected);
+	assert_int_equal(t.failure.status, status);
+}
+
+static void
+a_command_starts_only_before_term_is_due(void **state)
+{
+	(void)state;
+	clock_now = deadline_cell_term_at(&t.lease);
+	assert_int_equal(start(), -1);
+	assert_int_equal(t.failure.status, STATUS_UNAVAILABLE);
+	assert_false(t.state.executing);
+	assert_int_equal(waitpid(-1, NULL, WNOHANG), -1);
+	clock_now--;
+	for (int own = 0; own < 2; own++) {
+		t.command.own_session = own == 1;
+		assert_int_equal(start(), 0);
+		assert_true(t.state.executing && t.state.control == SIGCONT);
+		assert_int_equal(
+		    t.work.session, own == 1 ? t.work.pid : getsid(0));
+		child_await(t.work.pid, WEXITED);
+		assert_int_equal(getsid(t.work.pid), t.work.session);
+		child_end(t.work.pid);
+	}
+}
+
+static void
+a_lack_of_resources_is_not_blamed_on_the_command(void **state)
+{
+	struct rlimit files, none;
+	int result;
+
+	(void)state;
+	getrlimit(RLIMIT_NOFILE, &files);
+	none = (struct rlimit){ 0, files.rlim_max };
+	setrlimit(RLIMIT_NOFILE, &none);
+	result = start();
+	setrlimit(RLIMIT_NOFILE, &files);
+	assert_int_equal(result, -1);
+	check_failure(STATUS_OS, "cannot start '/bin/sh'", EMFILE);
+	t.command.envp = NULL;
+	assert_int_equal(start(), -1);
+	check_failure(STATUS_OS, "cannot start '/bin/sh'", ENOMEM);
+}
+
+static void
+a_command_does_not_start_in_the_wrong_directory(void **state)
+{
+	(void)state;
+	t.command.directory = "/bin/sh";
+	assert_int_equal(start(), -1);
+	t.command.path = NULL;
+	assert_int_equal(command_find(&t.command, &t.failure), -1);
+	check_failure(STATUS_NOEXEC, "cannot run in HOME '/bin/sh'", ENOTDIR);
+}
+
+static void
+a_fork_is_repeated_only_at_a_limit_and_before_the_renewal(void **state)
+{
+	(void)state;
+	assert_false(command_retries_fork(&t.command, &t.lease, EAGAIN));
+	t.command.retries_fork = true;
+	assert_false(command_retries_fork(&t.command, &t.lease, ENOMEM));
+	clock_now = NOW + MS(3000) - 1;
+	assert_true(command_retries_fork(&t.command, &t.lease, EAGAIN));
+	clock_now++;
+	assert_false(command_retries_fork(&t.command, &t.lease, EAGAIN));
+	t.lease.end = DEADLINE_NEVER;
+	assert_false(command_retries_fork(&t.command, &t.lease, EAGAIN));
+}
+
+static void
+signal_and_reap(int number, int event)
+{
+	assert_int_equal(workload_signal(&t.work, number), 0);
+	child_await(t.work.pid, event);
+	command_kind.reap(&t.work);
+}
+
+static void
+a_command_is_followed_through_its_stops_to_its_end(void **state)
+{
+	struct workload *w = &t.work;
+	pid_t other = child_start(NULL);
+	int wstatus;
+
+	(void)state;
+	w->pid = child_start(NULL);
+	w->record = &t.record;
+	signal_and_reap(SIGSTOP, WSTOPPED);
+	assert_true(w->stopped && !w->ended && w->change == SIGSTOP);
+	signal_and_reap(SIGCONT, WCONTINUED);
+	assert_true(!w->stopped && !w->ended && w->change == SIGCONT);
+	assert_int_equal(t.record.count, 0);
+	signal_and_reap(SIGKILL, WEXITED);
+	assert_true(w->ended && !w->empty && w->wstatus == SIGKILL);
+	assert_true(t.record.count == 1 && t.record.all[0].pid == w->pid);
+	/* Its pid now belongs to another process. */
+	w->pid = other;
+	w->doubtful.count = w->presumed.count = 1;
+	assert_int_equal(workload_signal(w, SIGKILL), 0);
+	kill(other, SIGUSR1);
+	assert_int_equal(waitpid(other, &wstatus, 0), other);
+	assert_int_equal(wstatus, SIGUSR1);
+	command_kind.reap(w);
+	assert_true(
+	    w->empty && w->doubtful.count == 0 && w->presumed.count == 0);
+}
+
+/* A workload_judge. */
+static size_t
+judge(void *arg, struct tree *tree, size_t first)
+{
+	(void)arg;
+	for (size_t i = first; i < tree->count; i++)
+		tree->known[i].notes.verdict =
+		    tree->known[i].pid == t.spared ? t.verdict : TRIAGE_WORK;
+	return tree->count;
+}
+
+static void
+a_stop_spares_what_the_judge_says(void **state)
+{
+	static const struct {
+		const char *name;
+		enum triage_verdict verdict;
+		bool all, stops_doubtful, stopped;
+	} rows[] = {
+		{ .name = "work", .verdict = TRIAGE_WORK, .stopped = true },
+		{ .name = "a daemon", .verdict = TRIAGE_DAEMON },
+		{ .name = "a presumed daemon",
+		    .verdict = TRIAGE_PRESUMED_DAEMON },
+		{ .name = "in doubt", .verdict = TRIAGE_DOUBTFUL },
+		{ .name = "in doubt after a reset",
+		    .verdict = TRIAGE_DOUBTFUL,
+		    .stops_doubtful = true,
+		    .stopped = true },
+		{ .name = "a daemon after a loss",
+		    .verdict = TRIAGE_DAEMON,
+		    .all = true,
+		    .stopped = true },
+	};
+	struct workload *w = &t.work;
+
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		const char *row = rows[i].name;
+		int wstatus;
+
+		set_up(state);
+		w->pid = child_start(NULL);
+		t.spared = child_start(NULL);
+		t.verdict = rows[i].verdict;
+		w->judge = judge;
+		w->record = &t.record;
+		w->stops_doubtful = rows[i].stops_doubtful;
+		workload_begin_stop(w, !rows[i].all);
+		CHECK(
+		    row, workload_signal_all(w, SIGUSR1), 1 + rows[i].stopped);
+		CHECK(row, w->counted.count, 1 + rows[i].stopped);
+		CHECK(row, t.record.count, 1 + rows[i].stopped);
+		CHECK(row, w->presumed.count,
+		    t.verdict == TRIAGE_PRESUMED_DAEMON);
+		CHECK(row, w->doubtful.count,
+		    t.verdict == TRIAGE_DOUBTFUL && !rows[i].stopped);
+		kill(t.spared, SIGUSR2);
+		waitpid(t.spared, &wstatus, 0);
+		CHECK(row, wstatus, rows[i].stopped ? SIGUSR1 : SIGUSR2);
+		child_end(w->pid);
+	}
+}
+
+static void
+be_ssh(void)
+{
+	prctl(PR_SET_NAME, "ssh");
+}
+
+static void
+a_list_names_processes_without_recording_them_as_stopped(void **state)
+{
+	static struct workload_stopped list = { .count = 5, .logged = 5 };
+	struct workload *w = &t.work;
+
+	(void)state;
+	w->pid = child_start(be_ssh);
+	w->record = &t.record;
+	workload_list(w, &list, NOW);
+	assert_true(list.count == 1 && list.logged == 0);
+	assert_string_equal(list.all[0].name, "ssh");
+	assert_int_equal(workload_signal_all(w, 0), 1);
+	assert_true(
+	    w->record == &t.record && t.record.count == 0 && w->clients == 0);
+	workload_terminate(w, SIGURG, NOW);
+	workload_terminate(w, SIGURG, NOW);
+	assert_int_equal(t.record.count, 1);
+	assert_int_equal(w->clients, clients_named("ssh"));
+	t.record.count = WORKLOAD_STOPPED_MAX;
+	t.record.all[0].pid = 0;
+	while (workload_kill(w, NOW) > 0)
+		poll(NULL, 0, 1);
+	assert_true(w->killing && w->ended);
+	assert_int_equal(t.record.count, WORKLOAD_STOPPED_MAX);
+}
+
+static void
+a_group_has_each_process_once_and_no_more_than_fit(void **state)
+{
+	struct workload_group g = { 0 };
+
+	(void)state;
+	for (pid_t pid = 1; pid <= WORKLOAD_GROUP_MAX + 1; pid++) {
+		workload_group_add(&g, pid);
+		workload_group_add(&g, 1);
+	}
+	assert_int_equal(g.count, WORKLOAD_GROUP_MAX);
+	assert_int_equal(g.pids[WORKLOAD_GROUP_MAX - 1], WORKLOAD_GROUP_MAX);
+}
+
+static struct tree *
+find_nothing(const struct workload *w)
+{
+	(void)w;
+	clock_now += t.walk_takes;
+	clock_used += t.walk_uses;
+	return NULL;
+}
+
+static const struct workload_kind without_proc = { .adopted = true,
+	.tree = find_nothing };
+
+static void
+without_proc_the_command_is_signalled_and_counts_until_it_is_reaped(
+    void **state)
+{
+	int wstatus;
+
+	(void)state;
+	t.work.kind = &without_proc;
+	t.work.pid = child_start(NULL);
+	assert_int_equal(workload_signal_all(&t.work, SIGUSR1), 1);
+	assert_true(t.work.unseen && t.work.incomplete);
+	kill(t.work.pid, SIGUSR2);
+	waitpid(t.work.pid, &wstatus, 0);
+	assert_int_equal(wstatus, SIGUSR1);
+	t.work.ended = t.work.empty = true;
+	assert_int_equal(workload_signal_all(&t.work, 0), 0);
+}
+
+static void
+surveys_get_rarer_with_age_and_cost_and_denser_before_term(void **state)
+{
+	static const struct {
+		const char *name;
+		int age, takes, uses, late, left, pause; /* left: until TERM */
+	} rows[] = {
+		{ .name = "new", .pause = 10 },
+		{ .name = "young", .age = 790, .takes = 10, .pause = 110 },
+		{ .name = "old", .age = 60000, .pause = 1000 },
+		{ .name = "costly", .uses = 30, .pause = 1500 },
+		{ .name = "a long lease",
+		    .age = 60000,
+		    .left = 20000,
+		    .pause = 1000 },
+		{ .name = "halfway to TERM",
+		    .age = 60000,
+		    .left = 400,
+		    .late = 89,
+		    .pause = 200 },
+		{ .name = "no time for another",
+		    .age = 60000,
+		    .left = 400,
+		    .late = 90,
+		    .pause = 400 },
+		{ .name = "at TERM", .age = 60000, .left = 4, .pause = 10 },
+	};
+
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		struct survey s = { .began = NOW - MS(rows[i].age),
+			.at = NOW - MS(rows[i].late) };
+
+		set_up(state);
+		t.work.kind = &without_proc;
+		t.walk_takes = MS(rows[i].takes);
+		t.walk_uses = MS(rows[i].uses);
+		t.lease.end +=
+		    NOW + MS(rows[i].left) - deadline_cell_term_at(&t.lease);
+		survey_run(&t.work, &s, rows[i].left != 0 ? &t.lease : NULL);
+		CHECK(rows[i].name, s.at - clock_now, MS(rows[i].pause));
+		CHECK(rows[i].name, t.lease.late, MS(rows[i].late));
+	}
+}
+
+static size_t
+judge_slowly(void *arg, struct tree *tree, size_t first)
+{
+	assert_ptr_equal(arg, &t);
+	clock_now += MS(700);
+	clock_used += MS(5);
+	return judge(arg, tree, first);
+}
+
+static struct tree *
+find_slowly(const struct workload *w)
+{
+	find_nothing(w);
+	return command_kind.tree(w);
+}
+
+static void
+the_measured_stop_time_leaves_out_the_judge(void **state)
+{
+	const struct workload_kind slow = { .adopted = true,
+		.tree = find_slowly };
+	struct deadline_cell expected = t.lease;
+	struct survey s = { .began = NOW, .at = NOW };
+
+	(void)state;
+	t.work = (struct workload){ .kind = &slow,
+		.pid = child_start(NULL),
+		.judge = judge_slowly,
+		.judge_arg = &t };
+	t.walk_takes = MS(20);
+	t.walk_uses = MS(2);
+	for (int i = 0; i < 2; i++) {
+		s.at = clock_now;
+		survey_run(&t.work, &s, &t.lease);
+		deadline_cell_rehearsed(&expected, 0,
+		    (struct deadline_cost){
+			.elapsed = t.walk_takes, .used = t.walk_uses });
+		assert_int_equal(t.lease.stopping, expected.stopping);
+	}
+	assert_int_equal(clock_now, NOW + 2 * MS(720));
+	assert_true(t.work.judge == judge_slowly && t.work.judge_arg == &t);
+	child_end(t.work.pid);
+}
+
+static void
+the_report_of_flock_is_pending_while_it_lives(void **state)
+{
+	struct workload *w = &t.work;
+
+	(void)state;
+	assert_int_equal(workload_report(w), WORKLOAD_REPORT_NOT_DUE);
+	assert_true(tree_identify(child_start(NULL), &w->waiter));
+	assert_int_equal(workload_report(w), WORKLOAD_REPORT_PENDING);
+	child_end(w->waiter.pid);
+	assert_int_equal(workload_report(w), WORKLOAD_REPORT_LOST);
+	w->wstatus = 0;
+	assert_int_equal(workload_report(w), WORKLOAD_REPORT_NOT_DUE);
+}
+
+static void
+a_reported_status_counts_only_for_the_main_process(void **state)
+{
+	static struct tree known = { .leader = NOBODY };
+
+	(void)state;
+	t.work = (struct workload){
+		.kind = &script_kind, .known = &known, .wstatus = EXITED(3)
+	};
+	assert_int_equal(workload_main_status(&t.work), OBSERVER_RUNNING);
+	t.work.observer.process.pid = NOBODY;
+	assert_int_equal(workload_main_status(&t.work), EXITED(3));
+}
+
+static void
+whether_a_script_has_its_token_can_be_asked_again(void **state)
+{
+	int ends[2];
+
+	(void)state;
+	for (int told = 0; told < 2; told++) {
+		assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, ends), 0);
+		assert_int_equal(script_told(ends[0]), -1);
+		/* Its other end dies without reading the offer. */
+		assert_int_equal(send(ends[told], "x", 1, 0), 1);
+		close(ends[1]);
+		assert_int_equal(script_told(ends[0]), told);
+		assert_int_equal(script_told(ends[0]), told);
+		close(ends[0]);
+	}
+}
+
+static int
+ready(void *error)
+{
+	return *(int *)error;
+}
+
+static void
+flock_starts_its_command_only_when_it_is_ready(void **state)
+{
+	int error = EPIPE;
+	struct launch l = { .command = &t.command,
+		.close_fd = -1,
+		.ready = ready,
+		.arg = &error };
+
+	(void)state;
+	assert_int_equal(launch_start(&l), EPIPE);
+	assert_int_equal(waitpid(-1, NULL, WNOHANG), -1);
+	error = 0;
+	assert_int_equal(launch_start(&l), 0);
+	assert_int_equal(launch_wait(&l), EXITED(3));
+	message_divert(transcript_take, NULL);
+	assert_int_equal(launch_wait(&l), EXITED(STATUS_OS));
+	assert_non_null(strstr(transcript, "cannot watch process"));
+}
+
+static void
+flock_without_a_fork_exits_if_exec_fails(void **state)
+{
+	static char missing[] = "/dev/null/missing";
+	int error = 0, wstatus;
+	struct launch l = { .command = &t.command,
+		.no_fork = true,
+		.close_fd = -1,
+		.ready = ready,
+		.arg = &error };
+	pid_t pid = fork();
+
+	(void)state;
+	if (pid == 0) {
+		message_divert(transcript_take, NULL);
+		t.command.path = missing;
+		_exit(launch_start(&l));
+	}
+	waitpid(pid, &wstatus, 0);
+	assert_int_equal(wstatus, EXITED(STATUS_UNAVAILABLE));
+}
+
+/* Returns the set of the descriptors in FDS that are open. */
+static int
+open_among(const int *fds, size_t count)
+{
+	int set = 0;
+
+	for (size_t i = 0; i < count; i++)
+		set |= (fcntl(fds[i], F_GETFD) != -1) << i;
+	return set;
+}
+
+static void
+descriptors_are_closed_by_their_owner(void **state)
+{
+	/* The second and third are netflock's; 400 follows a long gap. */
+	static const int fds[] = { 3, 60, 120, 121, 400, STDERR_FILENO };
+	static const int expected[] = { 0x26, 0x22 };
+
+	(void)state;
+	for (size_t own = 0; own < COUNT(expected); own++) {
+		pid_t pid = fork();
+		int wstatus;
+
+		if (pid == 0) {
+			for (size_t i = 0; i < COUNT(fds) - 1; i++)
+				dup3(STDERR_FILENO, fds[i],
+				    i == 1 || i == 2 ? O_CLOEXEC : 0);
+			descriptors_close_inherited();
+			if (own == 1)
+				descriptors_close_own(60);
+			_exit(open_among(fds, COUNT(fds)));
+		}
+		waitpid(pid, &wstatus, 0);
+		assert_int_equal(wstatus, EXITED(expected[own]));
+	}
+}
+
+#define LARGE 300000
+
+static const char *
+large_text(void)
+{
+	static char text[LARGE];
+
+	for (size_t i = 0; i < LARGE; i++)
+		text[i] = (char)(i % 251);
+	return text;
+}
+
+static void
+a_write_is_completed_on_a_descriptor_that_does_not_block(void **state)
+{
+	static char got[LARGE + 1];
+	const char *text = large_text();
+	size_t len = 0;
+	int ends[2];
+	ssize_t n;
+	pid_t pid;
+
+	(void)state;
+	assert_int_equal(pipe(ends), 0);
+	fcntl(ends[1], F_SETFL, O_NONBLOCK);
+	pid = fork();
+	if (pid == 0)
+		_exit(descriptors_write(ends[1], text, LARGE));
+	close(ends[1]);
+	while ((n = read(
+		    ends[0], got + len, len < 999 ? 1 : sizeof(got) - len)) > 0)
+		len += (size_t)n;
+	assert_int_equal(len, LARGE);
+	assert_memory_equal(got, text, LARGE);
+	assert_int_equal(descriptors_write(ends[0], text, 1), -1);
+	close(ends[0]);
+	child_end(pid);
+}
+
+static void
+check_tail(int relay, const char *expected)
+{
+	static char tail[LIMIT_OUTPUT];
+	struct lock_run run = { .output = NULL };
+
+	assert_false(relay_tail(relay, tail, &run, NOW + MS(50000)));
+	assert_int_equal(run.output_len, strlen(expected));
+	assert_memory_equal(run.output, expected, run.output_len);
+}
+
+static void
+the_relay_passes_everything_on_and_keeps_the_last_bytes(void **state)
+{
+	static const char text[] = "abcdefghijklmnopq";
+	static const size_t lengths[] = { 4, 5, 6, 10, 17 };
+	struct lock lock = { .backend = &lock_none };
+
+	(void)state;
+	prctl(PR_SET_CHILD_SUBREAPER, 1); /* to await its end */
+	t.signals.fd = -1;
+	for (size_t i = 0; i < COUNT(lengths); i++) {
+		char all[sizeof(text)] = "", got[sizeof(text)] = "";
+		int reader[2], streams[2], relay;
+
+		memcpy(all, text, lengths[i]);
+		assert_int_equal(pipe(reader), 0);
+		streams[0] = streams[1] = reader[1];
+		relay = relay_start(&lock, 5, streams);
+		assert_int_equal(
+		    descriptors_write(streams[1], all, lengths[i]), 0);
+		relay_close_streams(streams);
+		check_tail(relay, all + (lengths[i] > 5 ? lengths[i] - 5 : 0));
+		relay_finish(relay, &t.signals, DEADLINE_NEVER);
+		assert_true(wait(NULL) > 0);
+		assert_int_equal(read(reader[0], got, sizeof(got)), lengths[i]);
+		assert_string_equal(got, all);
+		assert_int_equal(read(reader[0], got, 1), 0);
+		close(reader[0]);
+		close(relay);
+	}
+}
+
+static void
+the_timer_slack_of_the_caller_is_only_the_commands(void **state)
+{
+	(void)state;
+	/* gVisor has none, and neither has a real-time process. */
+	if (prctl(PR_SET_TIMERSLACK, 50001) == -1 ||
+	    prctl(PR_GET_TIMERSLACK) != 50001)
+		return;
+	scheduling_take(&t.scheduling);
+	assert_int_equal(prctl(PR_GET_TIMERSLACK), 50000);
+	scheduling_give_back(&t.scheduling);
+	assert_int_equal(prctl(PR_GET_TIMERSLACK), 50001);
+	prctl(PR_SET_TIMERSLACK, 1000);
+	scheduling_take(&t.scheduling);
+	assert_int_equal(prctl(PR_GET_TIMERSLACK), 1000);
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup(
+		    a_command_starts_only_before_term_is_due, set_up),
+		cmocka_unit_test_setup(
+		    a_lack_of_resources_is_not_blamed_on_the_command, set_up),
+		cmocka_unit_test_setup(
+		    a_command_does_not_start_in_the_wrong_directory, set_up),
+		cmocka_unit_test_setup(
+		    a_fork_is_repeated_only_at_a_limit_and_before_the_renewal,
+		    set_up),
+		cmocka_unit_test_setup(
+		    a_command_is_followed_through_its_stops_to_its_end, set_up),
+		cmocka_unit_test_setup(
+		    a_stop_spares_what_the_judge_says, set_up),
+		cmocka_unit_test_setup(
+		    a_list_names_processes_without_recording_them_as_stopped,
+		    set_up),
+		cmocka_unit_test_setup(
+		    a_group_has_each_process_once_and_no_more_than_fit, set_up),
+		cmocka_unit_test_setup(
+		    without_proc_the_command_is_signalled_and_counts_until_it_is_reaped,
+		    set_up),
+		cmocka_unit_test_setup(
+		    surveys_get_rarer_with_age_and_cost_and_denser_before_term,
+		    set_up),
+		cmocka_unit_test_setup(
+		    the_measured_stop_time_leaves_out_the_judge, set_up),
+		cmocka_unit_test_setup(
+		    the_report_of_flock_is_pending_while_it_lives, set_up),
+		cmocka_unit_test_setup(
+		    a_reported_status_counts_only_for_the_main_process, set_up),
+		cmocka_unit_test_setup(
+		    whether_a_script_has_its_token_can_be_asked_again, set_up),
+		cmocka_unit_test_setup(
+		    flock_starts_its_command_only_when_it_is_ready, set_up),
+		cmocka_unit_test_setup(
+		    flock_without_a_fork_exits_if_exec_fails, set_up),
+		cmocka_unit_test_setup(
+		    descriptors_are_closed_by_their_owner, set_up),
+		cmocka_unit_test_setup(
+		    a_write_is_completed_on_a_descriptor_that_does_not_block,
+		    set_up),
+		cmocka_unit_test_setup(
+		    the_relay_passes_everything_on_and_keeps_the_last_bytes,
+		    set_up),
+		cmocka_unit_test_setup(
+		    the_timer_slack_of_the_caller_is_only_the_commands, set_up),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

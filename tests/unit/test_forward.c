@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=supervisor limit=60 */
+/* suite: tier=quick area=supervisor plain-only limit=60 */
 /*
  * How netflock's processes inform each other: the queue of signals to forward,
  * the sentry that it consults, the shared page, and pings.
@@ -42,8 +42,11 @@ getppid(void)
 int
 uname(struct utsname *system)
 {
-	*system = (struct utsname){ .release = "6.1.0" };
-	return 0;
+	int result = (int)syscall(SYS_uname, system);
+
+	if (strverscmp(system->release, "6.15") >= 0)
+		memcpy(system->release, "6.1", sizeof("6.1"));
+	return result;
 }
 
 static void

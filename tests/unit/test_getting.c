@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=supervisor,schedule limit=60 */
+/* suite: tier=quick area=supervisor,schedule plain-only limit=60 */
 /*
  * What a call asks for, says and returns while it acquires its lock.  The test
  * stands in for lock_acquire(), the messages, the terminal and other processes.

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=supervisor limit=60 */
+/* suite: tier=quick area=supervisor plain-only limit=60 */
 /*
  * A job from its spec to its report: what the lock, the supervisor, the command
  * and the service manager get.  The test stands in for the front and the relay.

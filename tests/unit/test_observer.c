@@ -3,19 +3,24 @@
 #include "run/workload/observer.h"
 
 #include <stdio.h>
+#include <sys/syscall.h>
 #include <sys/utsname.h>
 
 #include "base/kernel.h"
 #include "run/child.h"
 #include "run/workload/descriptors.h"
 
-static const char *release = "6.15.0";
+static const char *release; /* NULL: the real one */
 
 int
 uname(struct utsname *system)
 {
-	snprintf(system->release, sizeof(system->release), "%s", release);
-	return 0;
+	int result = (int)syscall(SYS_uname, system);
+
+	if (release != NULL)
+		snprintf(
+		    system->release, sizeof(system->release), "%s", release);
+	return result;
 }
 
 static void
@@ -73,6 +78,7 @@ a_pidfd_is_trusted_from_linux_6_15_on(void **state)
 	assert_int_equal(observer_may_miss_status(&o), !has_status);
 	observer_unsubscribe(&o);
 	assert_int_equal(observer_may_miss_status(&o), !has_status);
+	release = NULL;
 	child_end(pid);
 	close(o.pidfd);
 }

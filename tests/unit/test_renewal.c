@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=supervisor limit=60 */
+/* suite: tier=quick area=supervisor plain-only limit=60 */
 /*
  * When a lock is renewed, and what is reported of that.  The test calls the
  * thread's function itself, and the clock jumps to each timer that this sets.

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* suite: tier=quick area=supervisor limit=60 */
+/* suite: tier=quick area=supervisor plain-only limit=60 */
 /* Starting, surveying and stopping real children, and relaying their output. */
 #include "run/workload/workload.h"
 
@@ -14,6 +14,7 @@
 #include "lock/backend.h"
 #include "run/child.h"
 #include "run/clock.h"
+#include "run/session.h"
 #include "run/transcript.h"
 #include "run/workload/clients.h"
 #include "run/workload/command.h"

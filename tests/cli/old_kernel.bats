@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=supervisor
+# suite: tier=ci area=supervisor
 # Scripts whose pidfd has no exit status, as before Linux 6.15.  tests/guest has a real kernel of that age.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031  # the helpers set variables; inner shells expand their words
 load common
@@ -85,6 +85,7 @@ assert_lock_is() {
 	done
 }
 
+# bats test_tags=long
 @test "so does a step that has closed the descriptor" {
 	ACQUIRE='exec 9>file; "$NETFLOCK" --name "$lock" 9'
 	start_seen sh 'x=$(step)'
@@ -92,6 +93,7 @@ assert_lock_is() {
 	assert_lock_is kept
 }
 
+# bats test_tags=long
 @test "without an exit status, a script that ends by itself frees the lock, and its background process lives" {
 	for shell in sh bash; do
 		for text in 'step & pause' 'pause & p=$!; step & wait $p' 'pause & p=$!; (step; true) & wait $p'; do
@@ -102,6 +104,7 @@ assert_lock_is() {
 	done
 }
 
+# bats test_tags=long
 @test "so does one that starts it as its last act, also where kcmp is refused" {
 	for refused in pidfd_info kcmp; do
 		REFUSED+=("$refused")
@@ -113,6 +116,7 @@ assert_lock_is() {
 	done
 }
 
+# bats test_tags=long
 @test "both hold if the script was itself started in the background" {
 	SIGNALS=--ignore-signal=INT,QUIT
 	for shell in sh bash zsh; do
@@ -149,6 +153,7 @@ signal_group() {
 	EOF
 }
 
+# bats test_tags=long
 @test "so it does with a descriptor, with flock -F, and if netflock ran in another group" {
 	ln -s "$NETFLOCK" flock
 	for ACQUIRE in "timeout 600 $ACQUIRE" 'exec 9>file; "$NETFLOCK" --name "$lock" 9'; do
@@ -188,6 +193,7 @@ signal_script_then_group() {
 	signal_group CONT
 }
 
+# bats test_tags=long
 @test "so it does if the script dies before its group is signalled, as under timeout" {
 	echo "echo \$\$ >script; $ACQUIRE; pause & $STUBBORN & wait" >job
 	ACQUIRE=:
@@ -196,6 +202,7 @@ signal_script_then_group() {
 	assert_lock_is kept
 }
 
+# bats test_tags=long
 @test "a signal that the script ignores, or that stops no job, is no interruption" {
 	start_seen sh 'trap "" INT; trap : HUP USR1; (trap "" HUP USR1; exec step) & until read -r _ <&8; do :; done'
 	for signal in INT HUP USR1 WINCH TSTP CONT; do kill "-$signal" -- "-$PID"; done
@@ -209,12 +216,14 @@ exit_and_get_signal() {
 	kill -TERM -- "-$PID"
 }
 
+# bats test_tags=long
 @test "nor is a signal after the script's end" {
 	start_seen sh "$STUBBORN & pause"
 	unseen exit_and_get_signal
 	assert_lock_is free
 }
 
+# bats test_tags=long
 @test "the sentry ends with its lock, and another lock of the script does not wait for it" {
 	start_seen sh 'exec 9>file; "$NETFLOCK" 9; step & pause; exec 9>&-; wait'
 	assert_equal "$(the_sentry | wc -w)" 2 sentries

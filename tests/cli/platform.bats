@@ -80,6 +80,18 @@ assert_doctor_repeats_it() { assert_equal "$(findings | head -n 1)" "warning ${s
 	done
 }
 
+@test "without pidfds, all processes of a command are still stopped" {
+	for call in pidfd_open pidfd_send_signal; do
+		background "$TOOLS/refuse" EPERM $call -- "$NETFLOCK" --stop-timeout 1h "$lock" sh -c 'sh -c "echo up; exec sleep 600" & wait'
+		wait_for_line "$OUT" up
+		netflock reset -q "$lock"
+		wait_until process_gone "$PID"
+		finish
+		assert_status 76
+		assert_free
+	done
+}
+
 @test "without open file description locks, a descriptor is refused" {
 	refuse ENOSYS ofd_get ofd_set
 	assert_work_silently command script link
@@ -151,4 +163,31 @@ assert_doctor_repeats_it() { assert_equal "$(findings | head -n 1)" "warning ${s
 		kill "$PID"
 		finish
 	done
+}
+
+gaps() { "${HOST[@]}" "$NETFLOCK" doctor --json | jq -r '.[] | select(.check == "kernel") | "\(.finding); \(.advice)"'; }
+
+@test "doctor names the gaps in /proc that cause no warning, each with its advice" {
+	needs_namespaces
+	needs_preload # sanitizers need /proc
+	# As gVisor shows them: the environment is readable, and the terminal and its group are 0.
+	HOST=(unshare --mount sh -c 'awk "{ \$7 = \$8 = 0; print }" /proc/$$/stat >stat && : >environ &&
+		mount --bind stat /proc/$$/stat && mount --bind environ /proc/$$/environ && exec "$@"' -)
+	assert_equal "$(gaps)" "/proc does not show ignored signals: an interruption can stop a service that was started with nohup; start services with 'setsid -f'
+/proc/PID/environ is readable for all users: --scrub-env may not hide a password; keep it in a file"
+	HOST=()
+	hide /wchan
+	assert_matches "$(gaps | tail -n 1)" '^/proc does not show what a process waits for: .*; use --kill-all if the job starts no service$'
+}
+
+@test "if the mode of a pipe is fixed, the output takes a FIFO in /tmp if need be, or else root is warned" {
+	needs_namespaces
+	local read_only='for path in $0; do mount --rbind $path $path && mount -o remount,bind,ro $path || exit; done; exec "$@"'
+	for paths in /dev/shm '/dev/shm /tmp'; do
+		run --separate-stderr unshare --mount sh -c "$read_only" "$paths" "$TOOLS/refuse" EPERM fchmod -- \
+			"$NETFLOCK" --keep-output 1k "$lock" stat -Lc %a /dev/stdout 3>&- 4>&-
+		if [ "$paths" = /dev/shm ]; then assert_equal "$output:$stderr" 666:; fi
+	done
+	assert_output 600
+	assert_stderr_matches 'cannot set the mode of the output pipe: a command that changes its user cannot open /dev/stdout or /dev/stderr$'
 }

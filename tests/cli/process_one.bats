@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=supervisor
+# suite: tier=ci area=supervisor
 # An entrypoint script that locks a descriptor as process 1 of a PID namespace.  tests/guest does this under Docker.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086  # the helpers set variables; inner shells expand their words
 load common
@@ -75,6 +75,7 @@ assert_loss_is_logged() { grep -q "^netflock: $lock: lock lost: .*; stopping the
 	assert_loss_is_logged
 }
 
+# bats test_tags=long
 @test "process 1 lives if it has unlocked, or if only its subshell has the lock" {
 	needs_namespaces
 	run "${CONTAINER[@]}" sh -c "$ACQUIRE"'; "$NETFLOCK" --unlock 9; grep TracerPid /proc/1/status'

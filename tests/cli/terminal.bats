@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=supervisor
+# suite: tier=ci area=supervisor
 # shellcheck shell=bash disable=SC2016,SC2030,SC2031,SC2034,SC2086,SC2154  # quotes for inner shells
 load common
 load process
@@ -17,12 +17,14 @@ SHELLS=("bash --norc --noediting -i" "zsh -f +Z -o nopromptsp -i" "dash -i")
 PLAIN=(env "PS1=> " ENV= TERM=dumb)
 in_shell() { pty "${@:2}" -- "${PLAIN[@]}" $1; } # SHELL STEP...
 
+# bats test_tags=long
 @test "Ctrl-C ends the command, and netflock dies of it as well" {
 	pty expect:ready 'send:\x03' 'expect:status -2' -- python3 -c "$REPORT" "$NETFLOCK" "$lock" -- sh -c 'echo ready; exec sleep 600'
 	assert_status 0
 	assert_free
 }
 
+# bats test_tags=long
 @test "Ctrl-\\ ends the command, and netflock dies of it as well, without a core" {
 	pty expect:ready 'send:\x1c' 'expect:status -3' -- python3 -c "$REPORT" "$NETFLOCK" "$lock" -- sh -c 'ulimit -c 0; echo ready; exec sleep 600'
 	assert_status 0
@@ -55,6 +57,7 @@ in_shell() { pty "${@:2}" -- "${PLAIN[@]}" $1; } # SHELL STEP...
 	assert_free
 }
 
+# bats test_tags=long
 @test "an interactive command reads the terminal" {
 	pty 'expect:what\?' 'send:answer\n' 'expect:it was answer' -- "$NETFLOCK" "$lock" -- sh -c 'printf "what?"; read x; echo "it was $x"; exit 3'
 	assert_status 3
@@ -62,6 +65,7 @@ in_shell() { pty "${@:2}" -- "${PLAIN[@]}" $1; } # SHELL STEP...
 	assert_status 5
 }
 
+# bats test_tags=long
 @test "Ctrl-Z stops the job while the lock stays held and renewed, and fg goes on" {
 	terms 1200
 	# All in one line: what is typed right after "Stopped" may still be read by a command that is about to stop.
@@ -81,6 +85,7 @@ in_shell() { pty "${@:2}" -- "${PLAIN[@]}" $1; } # SHELL STEP...
 	assert_free
 }
 
+# bats test_tags=long
 @test "Ctrl-Z is ignored where nobody could continue the job, as without netflock" {
 	for prefix in "" "$NETFLOCK $lock"; do
 		# shellcheck disable=SC2086  # words
@@ -90,6 +95,7 @@ in_shell() { pty "${@:2}" -- "${PLAIN[@]}" $1; } # SHELL STEP...
 	assert_free
 }
 
+# bats test_tags=long
 @test "a job in the background that sets, writes or reads the terminal is stopped, and fg lets it: in bash, zsh, dash, as without netflock" {
 	local shell prefix said=$BATS_TEST_TMPDIR/said
 	# Only what "jobs" says: a shell may tell of it by itself, too, as soon as it knows.
@@ -150,6 +156,7 @@ in_shell() { pty "${@:2}" -- "${PLAIN[@]}" $1; } # SHELL STEP...
 	assert_free
 }
 
+# bats test_tags=long
 @test "a command that stops itself, or resets an ignored Ctrl-Z, stops the job" {
 	in_shell "${SHELLS[0]}" 'expect:^> ' "send:$NETFLOCK $lock sh -c 'kill -STOP \$\$; echo e\"\"nd'\n" 'expect:Stopped' 'expect:^> ' 'send:fg\n' 'expect:^end' \
 		'expect:^> ' "send:(trap '' TSTP; exec $NETFLOCK $lock env --default-signal=TSTP sh -c 'echo r\"\"eady; read x; echo got \$x')\n" 'expect:^ready' \
@@ -189,6 +196,7 @@ at_prompt() { [ "$(tail -n 1 "$OUT")" = "> " ]; }
 	done
 }
 
+# bats test_tags=long
 @test "a stopped job that loses its lock ends, and the shell is told" {
 	stopped_job Ctrl-Z 76
 	try reset "$lock"
@@ -199,6 +207,7 @@ at_prompt() { [ "$(tail -n 1 "$OUT")" = "> " ]; }
 	assert_free
 }
 
+# bats test_tags=long
 @test "warnings on a terminal with tostop, or stopped by Ctrl-S, do not cost the lock" {
 	# In the background of its shell, with tostop: a write would stop it.
 	terms 3000
@@ -217,6 +226,7 @@ at_prompt() { [ "$(tail -n 1 "$OUT")" = "> " ]; }
 	finish
 }
 
+# bats test_tags=long
 @test "Ctrl-S while it warns: the command is stopped in time, and the lock is kept if it may be" {
 	terms 3000 100 200
 	background_pty expect:ready 'send:\x13' "expect:renewed again" \
@@ -233,6 +243,7 @@ at_prompt() { [ "$(tail -n 1 "$OUT")" = "> " ]; }
 	finish
 }
 
+# bats test_tags=long
 @test "a new window size ends neither a wait nor a run, and reaches the command once" {
 	hold "$lock"
 	background_pty expect:waiting size:30x90 size:31x91 expect:ready size:32x92 expect:caught 'send:\x03' \
@@ -247,6 +258,7 @@ at_prompt() { [ "$(tail -n 1 "$OUT")" = "> " ]; }
 	assert_equal "$(grep -c caught "$OUT")" 1
 }
 
+# bats test_tags=long
 @test "a wait that is continued in the background writes over nobody's line, and draws its own after fg" {
 	hold "$lock"
 	TERM=xterm background_pty 'expect:[$#] ' "send:$NETFLOCK $lock sh -c ': >$BATS_TEST_TMPDIR/ran'\n" expect:waiting 'send:\x1a' expect:Stopped \
@@ -261,6 +273,7 @@ at_prompt() { [ "$(tail -n 1 "$OUT")" = "> " ]; }
 	run ! grep -q $'\e\\[K' <(sed '1,/# bg$/d' "$OUT")
 }
 
+# bats test_tags=long
 @test "Ctrl-C while it waits leaves the queue at once, and it dies of it" {
 	local begin interrupted played
 	hold "$lock"
@@ -290,6 +303,7 @@ at_prompt() { [ "$(tail -n 1 "$OUT")" = "> " ]; }
 	assert_free
 }
 
+# bats test_tags=long
 @test "in a new pid namespace the command still reads its terminal" {
 	needs_namespaces
 	pty 'expect:what\?' 'send:answer\n' 'expect:it was answer' -- unshare --pid --fork --mount-proc \
@@ -320,11 +334,13 @@ ends_by_ctrl_c() {
 	ends_by_ctrl_c expect:ready expect:ready
 }
 
+# bats test_tags=long
 @test "Ctrl-C between the grant and the command's start is not lost" {
 	slow_start
 	ends_by_ctrl_c expect:ready
 }
 
+# bats test_tags=long
 @test "Ctrl-C between the grant and the command's start is not lost when the front is slow to see it" {
 	slow_start
 	local front keeper
@@ -343,6 +359,7 @@ ends_by_ctrl_c() {
 	assert_free
 }
 
+# bats test_tags=long
 @test "a terminal that is closed between the grant and the command's start: the command does not run on without it" {
 	slow_start
 	background_pty expect:ready hangup -- sh -c '"$@"; :' sh "${SLOW[@]}" "$NETFLOCK" "$lock" -- sleep 600
@@ -352,6 +369,7 @@ ends_by_ctrl_c() {
 	wait_until assert_free 2>/dev/null
 }
 
+# bats test_tags=long
 @test "Ctrl-Z as soon as the command runs: the job stops only if that does" {
 	slow_start read
 	pty 'expect:[$#] ' "send:${SLOW[*]} $NETFLOCK $lock env -u LD_PRELOAD sh -c 'trap \"\" TSTP; echo u\"\"p; read x; : >\$SLOW_GO; echo got \$x'\n" \
@@ -412,6 +430,7 @@ sleeps() { grep -q '^State:.S' "/proc/$1/status" && grep -q '^ShdPnd:.0*$' "/pro
 	done
 }
 
+# bats test_tags=long
 @test "Ctrl-Z between the grant and the command's start, until the lease is over: fg does not start it" {
 	slow_start
 	terms 1200
@@ -427,6 +446,7 @@ sleeps() { grep -q '^State:.S' "/proc/$1/status" && grep -q '^ShdPnd:.0*$' "/pro
 	assert_free
 }
 
+# bats test_tags=long
 @test "Ctrl-Z between the grant and the command's start stops the job, and fg goes on" {
 	slow_start
 	background_pty 'expect:[$#] ' "send:${SLOW[*]} $NETFLOCK $lock sh -c 'echo it runs'\n" \

@@ -20,6 +20,7 @@ struct CMUnitTest {
 #define cmocka_unit_test(f) { #f, f, NULL, NULL }
 #define cmocka_unit_test_setup(f, s) { #f, f, s, NULL }
 #define cmocka_unit_test_setup_teardown(f, s, t) { #f, f, s, t }
+#define cmocka_set_message_output(format) ((void)0)
 #define cmocka_run_group_tests(tests, setup, teardown) \
 	cmocka_run(tests, sizeof(tests) / sizeof(*tests), setup, teardown)
 

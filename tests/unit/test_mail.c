@@ -15,6 +15,7 @@
 #include "crontab/parse/variables.h"
 
 #include "crontab/scratch.h"
+#include "empty_environment.h"
 #include "crontab/simulation.h"
 
 static struct crontab_call call;
@@ -27,7 +28,7 @@ static int
 set_up(void **state)
 {
 	(void)state;
-	clearenv();
+	empty_environment();
 	setenv("MAILTO_OTHER", "nobody", 1);
 	simulation = (struct simulation){ 0 };
 	call.defaults.caller.search = scratch;

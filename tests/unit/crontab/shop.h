@@ -15,6 +15,7 @@
 #include "options/job.h"
 #include "options/options.h"
 
+#include "../empty_environment.h"
 #include "scratch.h"
 
 /* The lines of a named job that is due each minute. */
@@ -45,7 +46,7 @@ open_shop(const char *extra)
 	};
 	char *rest = line;
 
-	clearenv();
+	empty_environment();
 	setenv("TZ", "UTC0", 1);
 	setenv("PATH", scratch, 1);
 	setenv("NETFLOCK_CONFIG", "conf", 1);

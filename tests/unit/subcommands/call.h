@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: MIT */
+/* A call of a subcommand: what the server has, and what the user gets. */
+#ifndef CALL_H
+#define CALL_H
+
+#include <signal.h>
+
+#include "lock/roster.h"
+#include "snapshots.h"
+
+/* In an expected text.  A backquote there stands for a double quote. */
+#define ANY "\001"   /* any bytes within a line */
+#define LINES "\002" /* any bytes */
+
+#define CALL_LOCKS 6
+
+/* The history of a lock. */
+struct call_history {
+	const char *name;
+	const struct snapshot_run *runs;
+	int copies;		   /* of the last run, each 1 ms older */
+	int64_t cut, failures_cut; /* 0: none */
+	bool damaged;
+};
+
+/* clang-format off */
+#define RUNS(...) .runs = (const struct snapshot_run[8]){ __VA_ARGS__ }
+/* clang-format on */
+
+/* What happens when a request arrives whose line in the log begins like ON. */
+struct call_event {
+	const char *on;
+	int nth;		     /* of those requests; 0: each */
+	const struct snapshot *lock; /* replaces the lock of its name */
+	const char *keys;	     /* are typed */
+	int signal;		     /* is sent to the subcommand */
+	bool hangs;		     /* until it is interrupted */
+	int fails; /* with this status and the text "no luck" */
+};
+
+enum call_output {
+	CALL_FILES,    /* stdout and stderr are two files */
+	CALL_TERMINAL, /* all three streams are a terminal; "out" has both */
+	CALL_COLOUR,   /* the same, with colours */
+	CALL_FULL,     /* stdout has no space */
+	CALL_NO_READER /* stdout is a pipe whose reader has gone */
+};
+
+struct call {
+	const char *name;
+	const char *words; /* the arguments, separated by blanks */
+	enum call_output to;
+	unsigned short rows, columns; /* of the terminal; default: 50 by 200 */
+	bool has_no_size;	      /* the terminal reports 0 by 0 */
+	const char *input;	      /* is typed ahead, without an echo */
+
+	const struct snapshot *locks[CALL_LOCKS];
+	int copies; /* a walk finds the first lock so often, numbered */
+	const struct roster *crontabs[2];
+	struct call_history histories[3];
+	const char *skipped[3]; /* keys with data that a walk finds */
+	struct call_event events[3];
+
+	int status;	      /* negative: the signal that ends it */
+	const char *out;      /* default: nothing */
+	const char *table;    /* as "out", but a blank matches several */
+	const char *err;      /* default: nothing */
+	const char *requests; /* the log of the server; default: any */
+};
+
+#endif

@@ -57,6 +57,12 @@ static const struct {
 	{ .name = "the unknown file of a legacy host",
 	    .hosts = { UP(.content = 1), UP(.legacy = true) },
 	    .differs_since = NOW - HOUR },
+	{ .name = "the same, with the legacy host first",
+	    .hosts = { UP(.legacy = true), UP(.content = 1) },
+	    .differs_since = NOW - HOUR },
+	{ .name = "one file, after two have differed",
+	    .hosts = { UP(.content = 1), UP(.content = 1) },
+	    .differs_since = NOW - HOUR },
 };
 
 static void
@@ -97,16 +103,20 @@ variables_are_compared_only_for_the_same_lines(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(pairs) / sizeof(*pairs); i++) {
-		struct roster_host hosts[] = {
-			UP(.version = "a.0", .variables = 1), pairs[i].other
-		};
-		const struct roster roster = { .hosts = hosts,
-			.host_count = 2 };
-		struct fleet fleet = fleet_of(&roster);
+		struct roster_host hosts[] = { pairs[i].other,
+			UP(.version = "a.0", .variables = 1), pairs[i].other };
 
-		if ((fleet.variables[0] != NULL) != pairs[i].variables ||
-		    (fleet.versions[0] != NULL) != pairs[i].versions)
-			fail_msg("pair %zu", i);
+		/* The order of the two hosts does not matter. */
+		for (size_t first = 0; first < 2; first++) {
+			const struct roster roster = { .hosts = hosts + first,
+				.host_count = 2 };
+			struct fleet fleet = fleet_of(&roster);
+
+			if ((fleet.variables[0] != NULL) !=
+				pairs[i].variables ||
+			    (fleet.versions[0] != NULL) != pairs[i].versions)
+				fail_msg("pair %zu", i);
+		}
 	}
 }
 
@@ -121,6 +131,8 @@ a_clock_is_off_from_90_seconds_on(void **state)
 		{ .host = UP(.seen = 89999) },
 		{ .host = UP(.clock = 90000), .minutes = 2 },
 		{ .host = UP(.seen = 90000), .minutes = -2 },
+		{ .host = UP(.clock = 149999), .minutes = 2 },
+		{ .host = UP(.clock = 150000), .minutes = 3 },
 		{ .host = { .clock = HOUR } },
 	};
 

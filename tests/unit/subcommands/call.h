@@ -34,8 +34,9 @@ struct call_event {
 	const struct snapshot *lock; /* replaces the lock of its name */
 	const char *keys;	     /* are typed */
 	int signal;		     /* is sent to the subcommand */
-	bool hangs;		     /* until it is interrupted */
-	int fails; /* with this status and the text "no luck" */
+	bool takes_a_second;
+	bool hangs; /* until it is interrupted */
+	int fails;  /* with this status and the text "no luck" */
 };
 
 enum call_output {

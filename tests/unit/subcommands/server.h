@@ -58,6 +58,8 @@ server_act(struct operator* a, const struct call_event *e, struct failure *f)
 		dprintf(server.keyboard, "%s", e->keys);
 	if (e->signal != 0)
 		server_signal(e->signal);
+	if (e->takes_a_second)
+		(void)operator_sleep(a, NULL, deadline_after_ms(SECOND + 1));
 	if (e->hangs && !operator_sleep(a, NULL, DEADLINE_NEVER))
 		return RESULT_INTERRUPTED;
 	return e->fails != 0 ? lock_fail(f, e->fails, "no luck") : RESULT_OK;

@@ -7,10 +7,11 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 options=("$@")
+BATCH=16 # files for one start of a linter
 read -ra compiler <<<"$COMPILE"
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
-touch "$tmp/"{failed,clang-format,flake8}
+touch "$tmp/failed"
 
 # A private index makes untracked files visible to rename detection.
 private_git() { GIT_INDEX_FILE=$tmp/index git -c core.quotePath=false "$@"; }
@@ -48,19 +49,19 @@ check() {
 	echo >>"$tmp/failed"
 }
 
-# check_listed LINTER [OPTION]...: start the linter once for the files in $tmp/LINTER, and for each of them only if that fails.
-check_listed() {
-	local listed file
-	mapfile -t listed <"$tmp/$1"
-	if [ ${#listed[@]} = 0 ] || "$@" "${listed[@]}" &>/dev/null; then return; fi
-	for file in "${listed[@]}"; do check "$file" "$@"; done
+# check_together ARRAY LINTER [OPTION]...: start the linter once for these files, and for each of them only if that fails.
+check_together() {
+	local -n listed=$1
+	local file
+	if [ ${#listed[@]} = 0 ] || "${@:2}" "${listed[@]}" &>/dev/null; then return; fi
+	for file in "${listed[@]}"; do check "$file" "${@:2}"; done
 }
 
 # Included headers may be exempt.  A new header is checked as a file of its own.
 clang-tidy() {
 	local checks=()
 	if [ "${ANALYZER:-}" = no ]; then checks=(--checks='-clang-analyzer-*'); fi
-	command clang-tidy --quiet --header-filter='^$' "${checks[@]}" "$1" -- "${options[@]}"
+	command clang-tidy --quiet --header-filter='^$' "${checks[@]}" "$@" -- "${options[@]}"
 }
 compile() {
 	local level=()
@@ -70,22 +71,29 @@ compile() {
 }
 assembled() { sh src/assemble.sh "$1" | luacheck --no-color --filename "build/lua/$1.lua" -; }
 
+# lint FILE...
 lint() {
-	case $(language "$1") in
-	c | h)
-		check "$1" compile
-		echo "$1" >>"$tmp/clang-format"
-		check "$1" clang-tidy
-		check "$1" cppcheck --quiet --language=c --std=c11 --enable=warning,portability,performance --inline-suppr \
-			--error-exitcode=1 --suppress=ctuuninitvar --suppress=ctunullpointer -Isrc
-		;;
-	sh) check "$1" shellcheck --external-sources ;;
-	lua) check "$1" luacheck --no-color ;;
-	py)
-		echo "$1" >>"$tmp/flake8"
-		[[ $1 == tests/* ]] || check "$1" mypy
-		;;
-	esac
+	local file c=() lua=() python=()
+	for file; do
+		case $(language "$file") in
+		c | h)
+			check "$file" compile
+			c+=("$file")
+			;;
+		sh) check "$file" shellcheck --external-sources ;;
+		lua) lua+=("$file") ;;
+		py)
+			python+=("$file")
+			[[ $file == tests/* ]] || check "$file" mypy
+			;;
+		esac
+	done
+	check_together c clang-format --dry-run --Werror
+	check_together c clang-tidy
+	check_together c cppcheck --quiet --language=c --std=c11 --enable=warning,portability,performance --inline-suppr \
+		--error-exitcode=1 --suppress=ctuuninitvar --suppress=ctunullpointer -Isrc
+	check_together lua luacheck --no-color
+	check_together python flake8
 }
 
 if [ ! -e .git ] || ! git merge-base --is-ancestor "$LINT_BASE" HEAD; then
@@ -94,11 +102,11 @@ if [ ! -e .git ] || ! git merge-base --is-ancestor "$LINT_BASE" HEAD; then
 fi
 new_files >"$tmp/files"
 mapfile -t files <"$tmp/files"
-# One worker for each processor claims file after file.  Each is waited for by its id, so that one that dies fails the run.
+# One worker for each processor claims batch after batch.  Each is waited for by its id, so that one that dies fails the run.
 workers=()
 for _ in $(seq "$(nproc)"); do
-	for i in "${!files[@]}"; do
-		if mkdir "$tmp/claimed.$i" 2>/dev/null; then lint "${files[i]}"; fi
+	for ((i = 0; i < ${#files[@]}; i += BATCH)); do
+		if mkdir "$tmp/claimed.$i" 2>/dev/null; then lint "${files[@]:i:BATCH}"; fi
 	done &
 	workers+=($!)
 done
@@ -106,8 +114,6 @@ done
 scripts=$(sh src/assemble.sh --list)
 for name in $scripts; do check "$name" assembled; done
 for worker in "${workers[@]}"; do wait "$worker"; done
-check_listed clang-format --dry-run --Werror
-check_listed flake8
 failures=$(wc -l <"$tmp/failed")
 echo "lint: ${#files[@]} new files, $failures failed checks"
 [ "$failures" = 0 ]

@@ -37,6 +37,10 @@ static const struct call histories[] = {
 		{ .name = "b", RUNS(RUN(3, .status = 5, .fence = 9), RUN(2, .status = 4, .fence = 0), RUN(2, .status = 2, .fence = 2), RUN(MINUTE, RUNNING)) } },
 	    .table = "NAME " RUN_HEADER "b " ENDED("running") "a " ENDED("running") "a " ENDED("1") "b " ENDED("2") "a " ENDED("3")
 		     "b " ENDED("4") "b " ENDED("5") },
+	{ .name = "the order in which running runs are found does not matter",
+	    .words = "history",
+	    .histories = { { .name = "a", RUNS(RUN(MINUTE, RUNNING)) }, { .name = "b", RUNS(RUN(HOUR, RUNNING)) } },
+	    .table = "NAME " RUN_HEADER "a " ENDED("running") "b " ENDED("running") },
 	{ .name = "failures and resets are red",
 	    .words = "history a", .to = CALL_COLOUR,
 	    .histories = { { .name = "a", RUNS(RUN(0, RUNNING, .reset = true), RUN(1), RUN(2, .status = 1), RUN(3, .status = 1, .tolerated = true)) } },
@@ -53,6 +57,8 @@ static const struct call histories[] = {
 	    .words = "history --since 1h a",
 	    .histories = { { .name = "a", RUNS(RUN(HOUR, .status = 1), RUN(HOUR + 1, .status = 2)), .cut = NOW - HOUR - 1 } },
 	    .table = RUN_HEADER ENDED("1") },
+	{ .name = "--since includes a run that goes on, however old",
+	    .words = "history --since 1m a", .histories = { { .name = "a", RUNS(RUN(HOUR, RUNNING)) } }, .table = RUN_HEADER ENDED("running") },
 	{ .name = "a cut within --since is reported",
 	    .words = "history --since 1h a", .histories = { { .name = "a", .cut = NOW - HOUR } },
 	    .out = "a: no run matches --since 1h\n", .err = "netflock: a: " IS_CUT("runs", "07:00:00") "\n", .requests = "history a\n" },
@@ -81,6 +87,11 @@ static const struct call histories[] = {
 	{ .name = "a crontab stands for the jobs below its name, taken literally",
 	    .words = "history a\\b", .crontabs = { CRONTAB("a\\b", ONE_HOST) },
 	    .histories = { { .name = "a\\b/x", RUNS(RUN(0, .status = 1)) }, { .name = "ab/x", RUNS(RUN(0)) } }, .table = "NAME " RUN_HEADER ENDED("1") },
+	{ .name = "an ACL need not cover the bare name of a crontab",
+	    .words = "history shop", .crontabs = { &shop }, .events = { { .on = "history shop", .fails = 77 } },
+	    .histories = { { .name = "shop/a", RUNS(RUN(0)) } }, .table = "NAME " RUN_HEADER "shop/a " ENDED("0") },
+	{ .name = "a refused name that is no crontab is an error",
+	    .words = "history a", .events = { { .on = "history", .fails = 77 } }, .status = 77, .err = "netflock: a: no luck\n" },
 	{ .name = "a job takes precedence over a crontab, whatever the filter",
 	    .words = "history --failed shop", .crontabs = { &shop },
 	    .histories = { { .name = "shop", RUNS(RUN(0)) } }, .out = "shop: no run matches --failed\n", .requests = "history shop\n" },
@@ -226,6 +237,16 @@ static const struct call resets[] = {
 	{ .name = "a lock that is not held gives 1, also before one that is",
 	    .words = "reset c a", .locks = { &held_a }, .status = 1, .out = TAKEN("a"),
 	    .err = "netflock: c: was not held\n" },
+	{ .name = "a pattern is referred to reset-all, and a forgotten holder is explained",
+	    .words = "reset a* b c", .locks = { LOCK("b", .hold_ms = 1), LOCK("c", .hold_ms = ZERO) }, .status = 1,
+	    .err = "netflock: a*: was not held; for a pattern, use netflock reset-all --match\n"
+		   "netflock: b: was not held: the server forgot the holder, and is waiting for it to renew\nnetflock: c: was not held\n" },
+	{ .name = "--waiters with an unknown token says that it did not wait either",
+	    .words = "reset --waiters --token t9 a", .locks = { &held_a }, .status = 1,
+	    .err = "netflock: a: was not held or waited for by token 't9'\n" },
+	{ .name = "a damaged lock is refused, even with a holder, and the next one is reset",
+	    .words = "reset a b", .locks = { LOCK("a", DAMAGED, HELD()), &held_b }, .status = 78, .out = TAKEN("b"),
+	    .err = "netflock: a: key 'k' is a hash, not a lock of this version of netflock\n", .requests = "inspect a\ninspect b\n" RESET("b", "1") },
 	{ .name = "and after one that is",
 	    .words = "reset a c", .locks = { &held_a }, .status = 1, .out = TAKEN("a"), .err = "netflock: c: was not held\n" },
 	{ .name = "a write error ends it",
@@ -283,6 +304,15 @@ static const struct call waits[] = {
 	{ .name = "a lock is not free while one of its holders is left",
 	    .words = "reset -w 1ms a", .locks = { &shared_a },
 	    .events = { { .on = "inspect a token", .lock = &held_a } }, .status = 75, .out = TAKEN("a") TAKEN("a"), .err = STILL_HELD("a") "s\n" },
+	{ .name = "with --token the lock is released, but need not be free",
+	    .words = "reset -w 1h --token t2 a", .locks = { &shared_a },
+	    .events = { { .on = "inspect", .nth = 2, .lock = &held_a } }, .out = TAKEN("a") "a: released after " ANY "\n" },
+	{ .name = "-q waits silently",
+	    .words = "reset -q -w 1h a", .locks = { &held_a }, .events = { { .on = "inspect a token", .lock = &free_a } },
+	    .requests = "inspect a\n" RESET("a", "1") "inspect a token=t1\n" },
+	{ .name = "a program that has not begun needs no end",
+	    .words = "reset -w 1h a", .locks = { LOCK("a", HELD(PROGRAM, .state = SNAPSHOT_GRANTED)) },
+	    .events = { { .on = "inspect a token", .lock = &free_a } }, .out = ANY "; free now\na: free after " ANY "\n" },
 	{ .name = "nor if a server did not answer",
 	    .words = "reset -w 1ms a", .locks = { &held_a },
 	    .events = { { .on = "inspect a token", .lock = LOCK("a", .incomplete = true) } }, .status = 75, .out = TAKEN("a"), .err = STILL_HELD("a") "\n" },
@@ -370,6 +400,9 @@ static const struct call sweeps[] = {
 	{ .name = "Y confirms, and the question warns of --now",
 	    .words = "reset-all --now", .to = CALL_TERMINAL, .input = "Y\n", .locks = { &held_a },
 	    .out = QUESTION("1 lock") " at once, while their holders may still be running? [y/N] " LINES "reset 1 of 1 lock\n" },
+	{ .name = "so does yes",
+	    .words = "reset-all", .to = CALL_TERMINAL, .input = "yes\n", .locks = { &held_a },
+	    .out = QUESTION("1 lock") "? [y/N] " LINES "reset 1 of 1 lock\n" },
 	{ .name = "another answer resets nothing",
 	    .words = "reset-all", .to = CALL_TERMINAL, .input = "ny\n", .locks = { &held_a, &held_b }, .status = 1,
 	    .out = QUESTION("2 locks") "? [y/N] netflock: nothing was reset\n", .requests = "list exact\n" },
@@ -429,6 +462,9 @@ static const struct call pauses[] = {
 	    .words = "--pause 1h paused *e* g* late",
 	    .locks = { &late_job, &plain_job, &failed_job, &paused_job, &good_job },
 	    .out = "paused: " ANY "\nfailed: paused\nlate: paused\ngood: paused\n" },
+	{ .name = "a job takes precedence over the pattern that is its name",
+	    .words = "--pause 1h g*", .locks = { &good_job, LOCK("g*", SCHEDULED(0)) },
+	    .out = "g*: paused\n", .requests = "inspect g* no-runs\n" PAUSE("g*") },
 	{ .name = "a pattern without a match stands for itself, also after one with a match",
 	    .words = "--pause 1h g* x*", .locks = { &good_job }, .status = 1,
 	    .out = "good: paused\n", .err = NO_JOB("x*") },
@@ -481,6 +517,34 @@ static const struct call pauses[] = {
 	    .words = "--pause 1h good", .to = CALL_FULL, .locks = { &good_job }, .status = 71, .err = "netflock: cannot write" ANY "\n" },
 	{ .name = NULL },
 };
+
+static const struct call wide_run = { .name = "the table of runs", .words = "history",
+	.histories = { { .name = LONG_NAME, RUNS(RUN(0, .due = NOW - HOUR, .by = TEXT("ann@web1"), .why = TEXT("it hangs"),
+	    .owner.user = TEXT("postgres"), .owner.host = TEXT("db3.example.org"), .owner.command = TEXT("pg_dump shop"))) } } };
+
+#define UP_TO_WHO "NAME BEGAN (UTC) DUE (UTC) WHO "
+#define BEGAN "\n" LONG_NAME " 2027-01-15 07:59:58 "
+
+/* The widths lie on either side of those at which one more thing has to go. */
+static const struct call_layout run_layouts[] = {
+	{ .columns = 147, .table = ANY BEGAN "2027-01-15 07:00:00 postgres@db3.example.org:4711 " ANY "\n" },
+	{ .columns = 146, .table = ANY BEGAN "2027-01-15 07:00:00 postgres@db3:4711 " ANY "\n" },
+	{ .columns = 134, .table = ANY BEGAN "2027-01-15 07:00:00 postgre…db3:4711 " ANY "\n" },
+	{ .columns = 133, .table = ANY BEGAN "2027-01-15 07:00 " ANY "\n" },
+	{ .columns = 130, .table = UP_TO_WHO "WAITED RAN STATUS COMMAND RESET BY" BEGAN "01-15 07:00 " ANY "\n" },
+	{ .columns = 125, .table = UP_TO_WHO "RAN STATUS COMMAND RESET BY" BEGAN ANY " pg_dump shop ann@web1: it hangs\n" },
+	{ .columns = 114, .table = UP_TO_WHO "RAN STATUS COMMAND RESET BY" BEGAN ANY " pg_dum… ann@web1: it hangs\n" },
+	{ .columns = 113, .table = UP_TO_WHO "RAN STATUS RESET BY" BEGAN ANY " ann@web1: it hangs\n" },
+	{ .columns = 96, .table = UP_TO_WHO "RAN STATUS RESET BY" BEGAN ANY "db3:4711 2s 0 ann@web…\n" },
+	{ .columns = 95, .table = UP_TO_WHO "RAN STATUS RESET BY" BEGAN ANY " postgres@db3 " ANY "\n" },
+	{ .columns = 91, .table = "NAME BEGAN (UTC) WHO RAN STATUS RESET BY" BEGAN ANY "\n" },
+	{ .columns = 80, .table = "NAME BEGAN (UTC) WHO RAN STATUS RESET BY" BEGAN ANY "\n" },
+	{ .columns = 79, .table = "NAME BEGAN (UTC) WHO STATUS RESET BY" BEGAN ANY "\n" },
+	{ .columns = 75, .table = ANY "\n" LONG_NAME " 2027-01-15 07:59 " ANY "\n" },
+	{ .columns = 72, .table = ANY "\n" LONG_NAME " 01-15 07:59 " ANY "\n" },
+	{ .columns = 20, .table = "NAME BEGAN (UTC) WHO STATUS RESET BY\npro…ices 01-15 07:59 postgres@db3 0 ann@web…\n" },
+	{ .columns = 0 },
+};
 /* clang-format on */
 
 static void
@@ -489,6 +553,7 @@ history_shows_runs_and_their_output(void **state)
 	(void)state;
 	check(histories);
 	check(outputs);
+	check_layouts(&wide_run, run_layouts);
 }
 
 static void
@@ -507,6 +572,26 @@ jobs_are_paused_and_resumed(void **state)
 	check(pauses);
 }
 
+static void
+a_crontab_has_no_job_whose_name_is_longer_than_512_bytes(void **state)
+{
+	char jobs[2][512], requests[600];
+	const struct roster roster = {
+		.name = "shop", ONE_HOST, .names = NAMES(2, jobs[0], jobs[1])
+	};
+	const struct call calls[2] = { { .name = "only one job is paused",
+	    .words = "--pause 1h shop",
+	    .crontabs = { &roster },
+	    .requests = requests } };
+
+	(void)state;
+	snprintf(jobs[0], sizeof(jobs[0]), "%0507d", 1);
+	snprintf(jobs[1], sizeof(jobs[1]), "%0508d", 2);
+	snprintf(requests, sizeof(requests),
+	    LINES "\n\npause shop/%0507d 3600000 signed\n", 1);
+	check(calls);
+}
+
 int
 main(void)
 {
@@ -514,6 +599,8 @@ main(void)
 		cmocka_unit_test(history_shows_runs_and_their_output),
 		cmocka_unit_test(resets_take_locks_away),
 		cmocka_unit_test(jobs_are_paused_and_resumed),
+		cmocka_unit_test(
+		    a_crontab_has_no_job_whose_name_is_longer_than_512_bytes),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

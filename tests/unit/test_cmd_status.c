@@ -630,6 +630,15 @@ static const struct call crontab_details[] = {
 		.pause = { .current = true, .until = NOW }, HOSTS(2, HOST("web1"), HOST("web2", .version = "a.2"))) },
 	    .out = "[\n {`name`:`shop`," ANY "`health`:`broken`," ANY "`zones_agree`:false,`files_agree`:true,`files_differ_since`:null,"
 		   "`pause`:{`by`:`ann@web1`,`reason`:`move`,`until`:`2027-01-15T08:00:00.000Z`}," ANY "`invalid_line`:null}]}}\n]\n" },
+	{ .name = "hosts may differ in a variable alone",
+	    .words = "status shop", .crontabs = { CRONTAB("shop", HOSTS(2, HOST("web1", .variables = 2), HOST("web2", .variables = 1))) },
+	    .out = ANY "\n  files    web1 and web2 differ in a variable\n\n" LINES },
+	{ .name = "a crontab whose hosts have all gone says so",
+	    .words = "status shop", .crontabs = { CRONTAB("shop", HOSTS(1, HOST("web1", .up = false))) },
+	    .out = "shop: crontab on 0 hosts\n  hosts    no host is left to start the jobs\n\nHOST" LINES },
+	{ .name = "a job is listed once, by its name and through its crontab",
+	    .words = "status --all --names shop/b shop shop/a", .crontabs = { &shop }, .locks = { &shop_a, &shop_b },
+	    .out = "shop/b\nshop/a\n" },
 	{ .name = "a job that cannot be read fails the call",
 	    .words = "status shop", .crontabs = { &shop },
 	    .events = { { .on = "inspect shop/b", .fails = 69 } }, .status = 69, .out = "shop: crontab" LINES, .err = "netflock: no luck\n",
@@ -669,6 +678,14 @@ static const struct call crontab_checks[] = {
 	{ .name = "a crontab is reported once, by name and by pattern",
 	    .words = "status --check shop shop/*", .crontabs = { &broken_shop },
 	    .locks = { &shop_roster, &shop_a }, .status = 1, .out = SHOP_IS_BROKEN },
+	{ .name = "crontabs with similar names are each reported, and --names has only their names",
+	    .words = "status --check --names shop shoe", .locks = { &shop_a, LOCK("shoe/a", SCHEDULED(0)) },
+	    .crontabs = { &broken_shop, CRONTAB("shoe", HOSTS(1, HOST("web1", .bad_line = 1)), .names = NAMES(1, "a")) },
+	    .status = 1, .out = "shoe\nshop\n" },
+	{ .name = "a damaged roster hides no other",
+	    .words = "status --check", .crontabs = { &broken_shop },
+	    .locks = { LOCK("wiki/", .exists = false), &shop_roster, &shop_a }, .events = { { .on = "roster wiki", .fails = 78 } },
+	    .status = 1, .out = SHOP_IS_BROKEN, .err = "netflock: wiki: no luck\n" },
 	{ .name = "a job of the same name does not hide a crontab",
 	    .words = "status --check shop shop/*", .crontabs = { &broken_shop },
 	    .locks = { &shop_roster, &shop_a, LOCK("shop", SCHEDULED(0)) }, .status = 1, .out = SHOP_IS_BROKEN },
@@ -732,6 +749,12 @@ static const struct call watches[] = {
 	{ .name = "SIGURG does not end it",
 	    .words = "status --watch --interval 1h", .to = CALL_TERMINAL,
 	    .events = { { .on = "list", .nth = 1, .signal = SIGURG }, { .on = "list", .nth = 2, .keys = "q" } }, .out = ENTER LINES LEAVE },
+	{ .name = "nor does SIGCHLD",
+	    .words = "status --watch --interval 1h", .to = CALL_TERMINAL,
+	    .events = { { .on = "list", .nth = 1, .signal = SIGCHLD }, QUIT(2) }, .out = ENTER LINES LEAVE },
+	{ .name = "a name is not called unknown if the search for its crontab was interrupted",
+	    .words = "status --watch --interval 1h shop",
+	    .events = { { .on = "roster", .signal = SIGTERM, .hangs = true } }, .status = -SIGTERM },
 	{ .name = "after a stop it takes the terminal again",
 	    .words = "status --watch --interval 1h", .to = CALL_TERMINAL,
 	    .events = { { .on = "list", .nth = 1, .signal = SIGCONT }, QUIT(2) }, .out = ENTER LINES LEAVE ENTER LINES LEAVE },
@@ -780,6 +803,92 @@ static const struct call watches[] = {
 	    .err = "netflock: cannot write" ANY "\n" },
 	{ .name = NULL },
 };
+
+static const struct call wide_lock = { .name = "the table of locks", .words = "status --match *",
+	.locks = { LOCK(LONG_NAME, .holder_total = 99,
+	    HELD(.limit = 1000, .owner.host = TEXT("db3.example.org"), .owner.command = TEXT("pg_dump shop"))) } };
+
+#define SLOTS "\n" LONG_NAME " slots 100/1000 "
+
+/* The widths lie on either side of those at which one more thing has to go. */
+static const struct call_layout lock_layouts[] = {
+	{ .columns = 113, .table = "NAME STATE HOLDER HELD FOR LEASE WAITERS FENCE COMMAND" SLOTS "ops@db3.example.org:4711 +99 5s 20s 0 7 pg_dump shop\n" },
+	{ .columns = 112, .table = "NAME STATE HOLDER HELD FOR LEASE WAITERS FENCE COMMAND" SLOTS "ops@db3:4711 +99 5s 20s 0 7 pg_dump shop\n" },
+	{ .columns = 100, .table = "NAME STATE HOLDER HELD FOR LEASE WAITERS COMMAND" SLOTS "ops@db3:4711 +99 5s 20s 0 pg_dump shop\n" },
+	{ .columns = 90, .table = "NAME STATE HOLDER HELD FOR LEASE WAITERS COMMAND" SLOTS "ops@db3:4711 +99 5s 20s 0 pg_dum…\n" },
+	{ .columns = 89, .table = "NAME STATE HOLDER HELD FOR LEASE WAITERS" SLOTS "ops@db3:4711 +99 5s 20s 0\n" },
+	{ .columns = 81, .table = "NAME STATE HOLDER HELD FOR WAITERS" SLOTS "ops@db3:4711 +99 5s 0\n" },
+	{ .columns = 75, .table = "NAME STATE HOLDER HELD FOR WAITERS" SLOTS "ops@db3 +99 5s 0\n" },
+	{ .columns = 70, .table = "NAME STATE HOLDER WAITERS" SLOTS "ops@db3 +99 0\n" },
+	{ .columns = 61, .table = "NAME STATE HOLDER" SLOTS "ops@db3 +99\n" },
+	{ .columns = 41, .table = "NAME STATE HOLDER\nproduc…nvoices slots 100/1000 ops@db3 +99\n" },
+	{ .columns = 20, .table = "NAME STATE HOLDER\npro…ices slots 100/1… ops@db3 +99\n" },
+	{ .columns = 0 },
+};
+
+static const struct call wide_job = { .name = "the table of jobs", .words = "status --all",
+	.locks = { LOCK(LONG_NAME, HELD(), SCHEDULED(0), PAUSED, SUCCEEDED(HOUR), SKIPPED(MINUTE), .summary.host = TEXT("db3.ex.org")) } };
+
+#define UP_TO_RESULT "NAME STATE RUNNING LAST RESULT "
+#define ANY_ROW "\n" LONG_NAME " " ANY "\n"
+
+/* The host, the next due time and the running time stay down to 80 columns. */
+static const struct call_layout job_layouts[] = {
+	{ .columns = 185, .table = ANY "\n" ANY " db3.ex.org " ANY " (CET) for 2h " ANNS_PAUSE "\n" },
+	{ .columns = 184, .table = ANY "\n" ANY " db3 " ANY " (CET) for 2h " ANNS_PAUSE "\n" },
+	{ .columns = 178, .table = ANY "\n" ANY " * for 2h " ANNS_PAUSE "\n" },
+	{ .columns = 172, .table = UP_TO_RESULT "HOST RAN LAST SUCCESS LAST SKIP HEALTH NEXT DUE SCHEDULE PAUSE\n" ANY " * for 2h by ann@web1 (move)\n" },
+	{ .columns = 142, .table = UP_TO_RESULT "HOST RAN LAST SUCCESS HEALTH NEXT DUE SCHEDULE PAUSE" ANY_ROW },
+	{ .columns = 128, .table = UP_TO_RESULT "HOST LAST SUCCESS HEALTH NEXT DUE SCHEDULE PAUSE" ANY_ROW },
+	{ .columns = 124, .table = UP_TO_RESULT "HOST LAST SUCCESS HEALTH NEXT DUE PAUSE\n" ANY " (move)\n" },
+	{ .columns = 98, .table = UP_TO_RESULT "HOST LAST SUCCESS HEALTH NEXT DUE PAUSE\n" ANY " for 2h by…\n" },
+	{ .columns = 97, .table = UP_TO_RESULT "HOST LAST SUCCESS HEALTH NEXT DUE" ANY_ROW },
+	{ .columns = 80, .table = UP_TO_RESULT "HOST HEALTH NEXT DUE" ANY_ROW },
+	{ .columns = 79, .table = UP_TO_RESULT "LAST SUCCESS HEALTH" ANY_ROW },
+	{ .columns = 72, .table = UP_TO_RESULT "HEALTH" ANY_ROW },
+	{ .columns = 59, .table = "NAME STATE LAST RESULT HEALTH" ANY_ROW },
+	{ .columns = 51, .table = "NAME LAST RESULT HEALTH" ANY_ROW },
+	{ .columns = 20, .table = "NAME LAST RESULT HEALTH\npro…ices success paused\n" },
+	{ .columns = 0 },
+};
+
+static const struct call long_job = { .name = "a job with long names", .words = "status --all",
+	.locks = { LOCK(LONG_NAME "/reminders/letters/quarterly", HELD(), SUCCEEDED(HOUR), .summary.host = TEXT("webserver-berlin")) } };
+
+static const struct call_layout long_job_layouts[] = {
+	{ .columns = 80, .table = "NAME RUNNING LAST RESULT HOST\n" ANY " 5s success webse…berlin\n" },
+	{ .columns = 79, .table = "NAME STATE LAST RESULT\n" ANY "\n" },
+	{ .columns = 0 },
+};
+
+static const struct call wide_host = { .name = "the table of hosts", .words = "status shop",
+	.crontabs = { CRONTAB("shop", HOSTS(1, HOST("webserver-berlin.example.org", .zone = "America/New_York", .bad_line = 4))) } };
+
+#define UP_TO_PASS LINES "\n\nHOST ROLE LAST PASS"
+#define BERLIN "\nwebserver-berlin standby 30s ago"
+
+static const struct call_layout host_layouts[] = {
+	{ .columns = 91, .table = UP_TO_PASS " USER ZONE FILE HASH INVALID LINE\nwebserver-berlin.example.org " ANY "\n" },
+	{ .columns = 90, .table = UP_TO_PASS " USER ZONE FILE HASH INVALID LINE" BERLIN " ops America/New_York 00000a01 4\n" },
+	{ .columns = 78, .table = UP_TO_PASS " USER ZONE FILE HASH" BERLIN " ops America/New_York 00000a01\n" },
+	{ .columns = 65, .table = UP_TO_PASS " ZONE FILE HASH" BERLIN " America/New_York 00000a01\n" },
+	{ .columns = 57, .table = UP_TO_PASS " ZONE FILE HASH" BERLIN " America/New… 00000a01\n" },
+	{ .columns = 56, .table = UP_TO_PASS " FILE HASH" BERLIN " 00000a01\n" },
+	{ .columns = 43, .table = UP_TO_PASS BERLIN "\n" },
+	{ .columns = 20, .table = UP_TO_PASS "\nwebserv… standby 30s ago\n" },
+	{ .columns = 0 },
+};
+
+static const struct call alignments[] = {
+	{ .name = "the durations of a job are aligned to the right",
+	    .words = "status --all", .locks = { LOCK("a", HELD(), SUCCEEDED(HOUR), SKIPPED(MINUTE), SCHEDULED(0)) },
+	    .out = "NAME  STATE  RUNNING  LAST RESULT  HOST  RAN  LAST SUCCESS  LAST SKIP      HEALTH  NEXT DUE  SCHEDULE\n"
+		   "a     held        5s  success      db3    2s        1h ago  1m ago (busy)  ok      in 1h     0 */2 * * * (CET)\n" },
+	{ .name = "so is the last pass of a host",
+	    .words = "status shop", .crontabs = { CRONTAB("shop", ONE_HOST) },
+	    .out = LINES "HOST  ROLE    LAST PASS  USER  ZONE  FILE HASH\nweb1  active    30s ago  ops   CET   00000a01\n" },
+	{ .name = NULL },
+};
 /* clang-format on */
 
 static void
@@ -811,6 +920,17 @@ status_shows_and_checks_crontabs(void **state)
 }
 
 static void
+a_narrow_table_drops_the_least_important_first(void **state)
+{
+	(void)state;
+	check(alignments);
+	check_layouts(&wide_lock, lock_layouts);
+	check_layouts(&wide_job, job_layouts);
+	check_layouts(&long_job, long_job_layouts);
+	check_layouts(&wide_host, host_layouts);
+}
+
+static void
 status_watches(void **state)
 {
 	(void)state;
@@ -824,6 +944,8 @@ main(void)
 		cmocka_unit_test(status_shows_locks),
 		cmocka_unit_test(status_shows_and_checks_jobs),
 		cmocka_unit_test(status_shows_and_checks_crontabs),
+		cmocka_unit_test(
+		    a_narrow_table_drops_the_least_important_first),
 		cmocka_unit_test(status_watches),
 	};
 

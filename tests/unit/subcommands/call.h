@@ -69,4 +69,10 @@ struct call {
 	const char *requests; /* the log of the server; default: any */
 };
 
+/* The table that a call prints on a terminal of that width. */
+struct call_layout {
+	unsigned short columns; /* 0 ends an array */
+	const char *table;
+};
+
 #endif

@@ -261,4 +261,20 @@ check(const struct call *calls)
 	assert_int_equal(failures, 0);
 }
 
+static inline void
+check_layouts(const struct call *c, const struct call_layout *layouts)
+{
+	for (const struct call_layout *l = layouts; l->columns > 0; l++) {
+		struct call calls[2] = { *c };
+		char name[100];
+
+		snprintf(name, sizeof(name), "%s at %d", c->name, l->columns);
+		calls[0].name = name;
+		calls[0].to = CALL_TERMINAL;
+		calls[0].columns = l->columns;
+		calls[0].table = l->table;
+		check(calls);
+	}
+}
+
 #endif

@@ -12,6 +12,7 @@
 #define PROGRAM .kind = SNAPSHOT_PROGRAM, .live = false, .held_ms = -1, .fence = -1, .owner.command = NO_TEXT
 #define OPS_JSON "`user`:`ops`,`host`:`db3`,`pid`:4711,`command`:`pg_dump`"
 #define ANNS_PAUSE "until 2027-01-15 10:00:00 UTC by ann@web1 (move)"
+#define LONG_NAME "production/billing/invoices"
 #define HOST(name, ...) { .id = "p1 " name, .version = "a.1", .up = true, .content = UINT64_C(0x100000a00), \
 	.user = "ops", .zone = "CET", .seen = NOW - 30500, .clock = NOW - 30500, __VA_ARGS__ }
 #define LEGACY .legacy = true, .user = "", .zone = ""

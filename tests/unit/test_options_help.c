@@ -432,6 +432,27 @@ static const struct {
 	{ .line = "help crontab",
 	    .text = "\n      --dry-run               check FILE and "
 		    "list its jobs, without a server\n" },
+	{ .line = "help",
+	    .text =
+		"\n   69  the server cannot be reached, or cannot be used now"
+		"\n   70  an internal error, or a process of netflock was "
+		"killed"
+		"\n   71  out of system resources (processes, memory, files)"
+		"\n   75  busy: the lock was not acquired (-E changes it; "
+		"flock has 1)"
+		"\n   76  the lock was lost, or may have been lost"
+		"\n   77  the password, a permission or a certificate was "
+		"refused"
+		"\n   78  the URL or a configuration file is wrong, or a key "
+		"is not a lock"
+		"\n  124  COMMAND was stopped by --max-runtime"
+		"\n  126  COMMAND cannot be executed"
+		"\n  127  COMMAND was not found\n" },
+	{ .line = "help",
+	    .text = "\nDUR is a duration: 500ms, 30s, 5m, 1h30m, 2d, 1w, or a "
+		    "number of seconds.\nThe server is the first of: --url, "
+		    "$NETFLOCK_URL, $REDIS_URL, url in\nnetflock.conf, "
+		    "redis://127.0.0.1:6379.\n" },
 	{ .line = "help held",
 	    .text = "Usage: netflock held [OPTION]... NAME TOKEN\n" },
 	{ .line = "help held",

@@ -111,6 +111,7 @@ static const struct call contradictions[] = {
 	    .line = "a c",
 	    .status = 78,
 	    .said = "conf:1: --wait-all and --kill-all" EXCLUDE NOT_RUN },
+	{ .line = "-n -w0 a c" },
 	{ .line = "-n -w1ms a c",
 	    .status = 64,
 	    .said = "--nonblock and --wait 1ms" EXCLUDE },

@@ -290,6 +290,25 @@ a_password_comes_from_the_url_or_a_file_or_the_environment(void **state)
 	CHECK_CALLS(calls, describe_access);
 }
 
+static void
+the_servers_of_a_quorum_share_a_password_that_a_pipe_gives_once(void **state)
+{
+	char line[100];
+	int ends[2];
+
+	(void)state;
+	assert_int_equal(pipe(ends), 0);
+	assert_int_equal(write(ends[1], "x\n", 2), 2);
+	close(ends[1]);
+	snprintf(line, sizeof(line),
+	    "-u /a -u /b -u /c --password-file=/proc/self/fd/%d status",
+	    ends[0]);
+	PARSE(.line = line);
+	assert_string_equal(
+	    options_server(parsed)->url->next->login.file->current, "x");
+	close(ends[0]);
+}
+
 #define PATHS "-u rediss://h?ssl_ca_path=d --cert=c --key=/k --password-file=pw"
 #define ANCHORED "[h:6379] file=~/pw:one capath=~/d cert=~/c key=/k"
 
@@ -343,6 +362,13 @@ the_tls_parameters_of_a_url_apply_unless_a_source_as_strong_has_the_option(
 		{ .line = "-u rediss://h?ssl_keyfile=k status",
 		    .status = 78,
 		    .said = "ssl_keyfile in the URL needs ssl_certfile" },
+		{ .line = "-u rediss://h --key=k status",
+		    .status = 64,
+		    .said = "--cert and --key need each other (it may be the "
+			    "same file)" },
+		{ .line = "-u redis+sentinel://h/m?sentinel_tls=yes --cacert=A "
+			  "status",
+		    .result = "[m] [sentinels] cacert=A" },
 		{ .line = "SSL_CERT_FILE= -u rediss://h status",
 		    .result = "[h:6379] bundle=" },
 		{ .line = "SSL_CERT_FILE=b -u rediss://h --sni=n status",
@@ -424,6 +450,12 @@ a_url_inherits_the_login_of_the_same_server(void **state)
 		{ .config = "url = unix://u:x@/a",
 		    .line = "NETFLOCK_URL=unix://:x@/a status",
 		    .result = "[/a] user=u password=x optional=user" },
+		{ .config = "url = unix://u:x@/a",
+		    .line = "-u unix://u@/a status",
+		    .result = "[/a] user=u password=x" },
+		{ .config = "url = unix://:x@/a\npassword-file = ~/empty",
+		    .line = "-u /a status",
+		    .result = "[/a] password=x optional=all" },
 		{ .config = "url = unix://:x@/a\nuser = app",
 		    .line = "-u /a status",
 		    .result = "[/a] user=app password=x optional=all" },
@@ -488,6 +520,12 @@ a_login_that_is_not_inherited_leaves_a_hint(void **state)
 		{ .config = "url = unix://u:x@/a",
 		    .line = "NETFLOCK_URL=unix://:y@/a status",
 		    .result = "[/a] password=y hint=the login" OVERRIDDEN },
+		{ .config = "url = /a\n" LOGIN,
+		    .line = "NETFLOCK_URL=unix://:y@/a status",
+		    .result = "[/a] password=y hint=the login" OVERRIDDEN },
+		{ .config = "url = /a\n" LOGIN,
+		    .line = "REDISCLI_AUTH=env -u /a status",
+		    .result = "[/a] password=env hint=the login" OVERRIDDEN },
 		{ .config = "url = /a\nuser = app",
 		    .line = "-u /a status",
 		    .result = "[/a] hint=the login" UNUSABLE },
@@ -504,7 +542,6 @@ a_login_that_is_not_inherited_leaves_a_hint(void **state)
 	};
 
 	(void)state;
-	write_file("empty", "");
 	CHECK_CALLS(calls, describe_access);
 }
 
@@ -552,6 +589,12 @@ a_url_inherits_the_tls_settings_of_the_same_server(void **state)
 		{ .config = "url = rediss://h\ninsecure = yes",
 		    .line = "-u rediss://h?ssl_ca_data=p status",
 		    .result = "[h:6379] cadata=p ca_hint=insecure" OVERRIDDEN },
+		{ .config = "url = rediss://h\ninsecure = yes",
+		    .line = "-u rediss://h --cacert=A status",
+		    .result = "[h:6379] cacert=A ca_hint=insecure" OVERRIDDEN },
+		{ .config = "url = rediss://:x@h?ssl_cert_reqs=none",
+		    .line = "-q -u rediss://h?ssl_cert_reqs=none status a",
+		    .result = "[h:6379] password=x optional=all insecure" },
 		{ .config = "url = rediss://h\nsni = n",
 		    .line = "-u rediss://h --sni=m status",
 		    .result = "[h:6379] sni=m name_hint=sni" OVERRIDDEN },
@@ -657,6 +700,13 @@ static const struct call settings[] = {
 		  "--fallback=rediss://x@b?ssl_ca_certs=a doctor",
 	    .result = "fallback=rediss://***@b?ssl_ca_certs=a" HERE
 		      "url=rediss://h" HERE },
+	{ .config = "url = rediss://h?ssl_ca_certs=a",
+	    .line = "-u rediss://h doctor",
+	    .result = "url=rediss://h" HERE "cacert=a <conf:1>\n" },
+	{ .line = "-u rediss://h?ssl_cert_reqs=none doctor",
+	    .result =
+		"url=rediss://h?ssl_cert_reqs=none" HERE "insecure=yes" HERE,
+	    .said = "ssl_cert_reqs=none" EXPOSED },
 	{ .line = "-u redis://x@h doctor", .result = "url=redis://***@h" HERE },
 	{ .line = "-u redis://u@h --password-file=pw doctor",
 	    .result = "url=redis://u@h" HERE "password-file=pw" HERE
@@ -879,6 +929,7 @@ set_up(void **state)
 		return -1;
 	write_file("pw", "one\n");
 	write_file("pw2", "two\n");
+	write_file("empty", "");
 	return 0;
 }
 
@@ -892,6 +943,8 @@ main(void)
 		    the_timeouts_of_a_url_apply_unless_a_source_as_strong_has_the_option),
 		cmocka_unit_test(
 		    a_password_comes_from_the_url_or_a_file_or_the_environment),
+		cmocka_unit_test(
+		    the_servers_of_a_quorum_share_a_password_that_a_pipe_gives_once),
 		cmocka_unit_test(
 		    paths_become_absolute_for_a_keeper_in_the_background),
 		cmocka_unit_test(

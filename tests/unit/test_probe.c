@@ -148,6 +148,8 @@ list(struct operator* a, struct operator_walk *walk, struct failure *f)
 	bool more = true;
 
 	(void)f;
+	/* A suggestion must not miss a lock, or count one twice. */
+	assert_true(walk->match == NULL || walk->exact);
 	ADD_WORD(&requests, "walk(%s)", walk->match != NULL ? walk->match : "");
 	for (size_t i = 0; more && i < COUNT(locks); i++) {
 		struct snapshot lock;
@@ -161,9 +163,30 @@ list(struct operator* a, struct operator_walk *walk, struct failure *f)
 	return RESULT_OK;
 }
 
-static const struct lock_operator operations = {
-	.inspect = inspect, .roster = read_roster, .list = list
-};
+static int connections; /* that are open */
+static const char *connected_for;
+static int last_interrupt_fd; /* when the last one was closed */
+
+static int
+open_connection(struct operator* a, const struct session_settings *settings)
+{
+	(void)a;
+	connections++;
+	connected_for = settings->name;
+	return 0;
+}
+
+static void close_connection(struct operator* a)
+{
+	connections--;
+	last_interrupt_fd = a->interrupt_fd;
+}
+
+static const struct lock_operator operations = { .open = open_connection,
+	.close = close_connection,
+	.inspect = inspect,
+	.roster = read_roster,
+	.list = list };
 static struct lock_backend backend;
 static struct job_spec spec;
 static struct job job;
@@ -182,6 +205,7 @@ open_job(void)
 		.budget = { .wait_ms = spec.waiting.wait_ms,
 		    .connect_ms = spec.server.connect_ms } };
 	text_empty(&requests);
+	connections = 0;
 }
 
 static void
@@ -195,6 +219,8 @@ describe_lock(struct text *out)
 		      : result == RESULT_OK ? "free"
 					    : "failed");
 	assert_false(asking.summaries);
+	assert_string_equal(connected_for, spec.lock.argv[0]);
+	assert_int_equal(connections, 0);
 }
 
 static void
@@ -294,6 +320,7 @@ describe_schedule(struct text *out)
 	describe_limits(out);
 	assert_true(asking.summaries && asking.no_runs);
 	assert_int_equal(asking.interrupt_fd, -1);
+	assert_int_equal(connections, 0);
 }
 
 #define QUARTER " connect=1250 io=1250"
@@ -323,6 +350,31 @@ a_name_is_unscheduled_or_a_job_only_if_the_server_says_so(void **state)
 
 	(void)state;
 	CHECK_CALLS(calls, describe_schedule);
+}
+
+static void
+describe_search(struct text *out)
+{
+	char found[LIMIT_NAME + 1];
+
+	open_job();
+	assert_int_equal(
+	    probe_find_scheduled(&spec, spec.lock.name, found), PROBE_NOTHING);
+	assert_int_equal(connections, 0);
+	assert_int_equal(last_interrupt_fd, -1);
+	text_put(out, text_string(&requests));
+}
+
+static void
+the_search_for_a_job_ends_if_the_server_does_not_answer(void **state)
+{
+	static const struct call calls[] = {
+		{ .line = "none c", .result = "get(none) roster(none) walk()" },
+		{ .line = "down c", .result = "get(down)" },
+	};
+
+	(void)state;
+	CHECK_CALLS(calls, describe_search);
 }
 
 /* The requests, and then the status if the run is refused. */
@@ -497,6 +549,7 @@ static const struct call suggestions[] = {
 	    .result = "get(no/such/nightly) jobs(no/such/nightly) "
 		      "walk(*nightly*)",
 	    .said = "no/such/nightly: did you mean 'nightly'?" },
+	{ .terminal = true, .line = "status ke", .result = SEARCH("ke") },
 	{ .terminal = true, .line = "status key", .result = SEARCH("key") },
 	{ .terminal = true,
 	    .line = "status denied",
@@ -669,6 +722,8 @@ main(void)
 		    a_quick_failure_costs_only_its_own_time_and_a_signal_can_end_a_probe),
 		cmocka_unit_test(
 		    a_name_is_unscheduled_or_a_job_only_if_the_server_says_so),
+		cmocka_unit_test(
+		    the_search_for_a_job_ends_if_the_server_does_not_answer),
 		cmocka_unit_test(
 		    a_guess_is_refused_only_on_evidence_from_the_server),
 		cmocka_unit_test(

@@ -261,6 +261,8 @@ no_retry_begins_that_would_come_too_late(void **state)
 	SCRIPT({ .result = RESULT_RETRY });
 	assert_int_equal(look(), RESULT_FAILED);
 	assert_int_equal(asked, 1);
+	SCRIPT({ .result = RESULT_INTERRUPTED });
+	assert_int_equal(look(), RESULT_INTERRUPTED);
 }
 
 static void
@@ -276,6 +278,8 @@ a_signal_ends_the_wait_for_a_retry(void **state)
 	SCRIPT({ .result = RESULT_RETRY });
 	assert_int_equal(look(), RESULT_INTERRUPTED);
 	assert_int_equal(asked, 1);
+	SCRIPT({ .result = RESULT_REFUSED });
+	assert_int_equal(look(), RESULT_FAILED);
 	close(ends[0]);
 }
 

@@ -21,6 +21,7 @@
 #include "run/report.h"
 #include "run/stand_in.h"
 #include "run/supervise/front.h"
+#include "run/supervise/ping.h"
 #include "run/testing.h"
 #include "run/workload/relay.h"
 
@@ -49,6 +50,7 @@ static struct fixture {
 	size_t kept;
 	int64_t output_until;
 	int stand_ins;
+	struct ping ping;
 } t;
 
 int
@@ -619,6 +621,13 @@ a_report_has_each_fact_under_its_key(void **state)
 	report_open(&r, &t.job, NULL);
 	report_refused(&r, &refusal);
 	assert_string_equal(written(&r), refused);
+	t.job.outcome.holder.known = false;
+	assert_non_null(strstr(written(&r), "'holder':null"));
+	t.job.acquired = NOW;
+	t.job.lock = &(struct lock){ .fence = 1 };
+	assert_non_null(strstr(written(&r), "'held_ms':null"));
+	t.job.acquired = 0;
+	t.job.lock = NULL;
 	/* A directory is in the way, and no temporary file is left. */
 	assert_int_equal(mkdir(path, 0700), 0);
 	assert_int_equal(report_write(&r, NULL), -1);
@@ -644,6 +653,8 @@ only_failures_that_nobody_has_reported_are_left_to_the_caller(void **state)
 
 		assert_int_equal(report_ended(&r, &result), reported[o]);
 		assert_int_equal(r.tolerated, o == PLAN_ENDED);
+		assert_ptr_equal(
+		    r.message, o == PLAN_ENDED ? NULL : result.failure.text);
 	}
 	report_given_up(&r, RESULT_CROWDED);
 	assert_string_equal(r.outcome, "skipped");
@@ -674,6 +685,117 @@ the_service_manager_can_have_the_longest_address(void **state)
 	assert_int_equal(notify_send(path, "READY=1"), ENAMETOOLONG);
 	assert_int_equal(notify_send("", "READY=1"), 0);
 	close(fd);
+}
+
+static void
+each_refusal_has_its_outcome(void **state)
+{
+	static const struct {
+		int status;
+		const char *outcome;
+	} rows[] = { { .status = STATUS_UNAVAILABLE, .outcome = "unreachable" },
+		{ .status = STATUS_NOEXEC, .outcome = "not_started" },
+		{ .status = STATUS_NOTFOUND, .outcome = "not_started" },
+		{ .status = STATUS_CONFIG, .outcome = "failed" } };
+	struct report r = { .job = &t.job };
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		static struct failure f;
+
+		f.status = rows[i].status;
+		report_refused(&r, &f);
+		assert_string_equal(r.outcome, rows[i].outcome);
+		assert_int_equal(report_exit(&r), rows[i].status);
+	}
+	report_given_up(&r, RESULT_BUSY);
+	assert_string_equal(r.outcome, "busy");
+	report_given_up(&r, RESULT_SENT_HOME);
+	assert_string_equal(r.outcome, "busy");
+	t.job.ended_by = SIGHUP;
+	report_given_up(&r, RESULT_BUSY);
+	assert_string_equal(r.outcome, "interrupted");
+	assert_int_equal(r.signal, SIGHUP);
+}
+
+static void
+a_request_names_the_ancestors_that_wait_and_its_owner(void **state)
+{
+	static char waiting[] = "inner";
+	struct job *job;
+
+	(void)state;
+	t.spec.caller.chain = "outer,inner";
+	t.spec.reason = "why";
+	t.spec.lock.keeps_definition = true;
+	job = hold();
+	assert_true(job->work.pidfd == -1 && job->work.event_fd == -1 &&
+		    job->work.wstatus == -1 && job->fdlock.marker.probe == -1);
+	assert_int_equal(job->work.reap_at, DEADLINE_NEVER);
+	assert_int_equal(job->policy.init, getpid() == 1);
+	assert_string_equal(job->lock->want.chain, "outer,inner");
+	assert_string_equal(job->lock->want.owner->command, "/bin/sh");
+	assert_string_equal(job->lock->want.owner->reason, "why");
+	assert_null(job_facts(job, 0).holder);
+	job->acquired = 0;
+	assert_null(job_facts(job, 0).holder);
+	job->waiting_chain = waiting;
+	job->keeps_definition = false;
+	assert_int_equal(job_make_lock(job, NULL), 0);
+	assert_string_equal(job->lock->want.chain, "inner");
+	assert_false(job->lock->want.keeps_definition);
+	assert_int_equal(job_find_script(job, NULL), 0);
+	assert_int_equal(strtol(job->owner.pid, NULL, 10),
+	    getppid() > 0 ? getppid() : getpid());
+}
+
+void
+ping_keepers(const struct ping *ping)
+{
+	t.ping = *ping;
+}
+
+static void
+a_ping_looks_further_for_a_lock_that_outlives_its_call(void **state)
+{
+	(void)state;
+	job_ping(hold());
+	assert_string_equal(t.ping.name, "job");
+	assert_true(t.ping.first == 0 && t.ping.gap == 8);
+	assert_int_equal(t.ping.until, NOW + MS(2000));
+	assert_int_equal(t.ping.interrupt_fd, t.job.signals.fd);
+	t.spec.outlives_call = true;
+	job_ping(&t.job);
+	assert_int_equal(t.ping.gap, 128);
+}
+
+static void
+count_start(void *count)
+{
+	++*(int *)count;
+}
+
+static void
+the_start_is_reported_to_a_callback_or_through_the_stand_in(void **state)
+{
+	const struct timespec no_wait = { 0, 0 };
+	sigset_t ready;
+	int count = 0;
+
+	(void)state;
+	sigemptyset(&ready);
+	sigaddset(&ready, STAND_IN_READY);
+	t.spec.program.started = count_start;
+	t.spec.program.arg = &count;
+	hold()->stand_in = getpid();
+	run();
+	assert_int_equal(t.supervised.relay, -1);
+	t.supervised.started(t.supervised.arg);
+	assert_int_equal(count, 1);
+	assert_int_equal(sigtimedwait(&ready, NULL, &no_wait), -1);
+	t.spec.program.started = NULL;
+	t.supervised.started(t.supervised.arg);
+	assert_int_equal(sigtimedwait(&ready, NULL, &no_wait), STAND_IN_READY);
 }
 
 int
@@ -710,6 +832,16 @@ main(void)
 		    set_up),
 		cmocka_unit_test_setup(
 		    the_service_manager_can_have_the_longest_address, set_up),
+		cmocka_unit_test_setup(each_refusal_has_its_outcome, set_up),
+		cmocka_unit_test_setup(
+		    a_request_names_the_ancestors_that_wait_and_its_owner,
+		    set_up),
+		cmocka_unit_test_setup(
+		    a_ping_looks_further_for_a_lock_that_outlives_its_call,
+		    set_up),
+		cmocka_unit_test_setup(
+		    the_start_is_reported_to_a_callback_or_through_the_stand_in,
+		    set_up),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -3,6 +3,7 @@
 #include "run/workload/observer.h"
 
 #include <stdio.h>
+#include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/utsname.h>
 
@@ -112,6 +113,45 @@ a_job_without_a_main_process_has_no_status_to_miss(void **state)
 	assert_int_equal(observer_status(&o), OBSERVER_RUNNING);
 }
 
+/* The words of the kernel's exit event; the status is the last that is read. */
+enum { WHAT = 9, PID = 13, STATUS = 15, EVENT_WORDS };
+
+static void
+the_status_of_a_reaped_process_comes_from_its_exit_event(void **state)
+{
+	static const uint32_t event[EVENT_WORDS] = {
+		[WHAT] = 0x80000000, [PID] = NOBODY, [STATUS] = EXITED(3)
+	};
+	static const size_t sizes[] = { sizeof(event), sizeof(event) - 1, 0 };
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(sizes); i++) {
+		struct observer o = { .process.pid = NOBODY,
+			.pidfd = -1,
+			.source = OBSERVER_SUBSCRIBED,
+			.wstatus = -1 };
+		uint32_t request[EVENT_WORDS];
+		int ends[2];
+
+		assert_int_equal(socketpair(AF_UNIX,
+				     SOCK_SEQPACKET | SOCK_NONBLOCK, 0, ends),
+		    0);
+		o.socket = ends[0];
+		if (sizes[i] > 0)
+			send(ends[1], event, sizes[i], 0);
+		for (int again = 0; again < 2; again++)
+			assert_int_equal(
+			    observer_status(&o), i == 0 ? EXITED(3) : -1);
+		/* One request to ignore further events, then the close. */
+		assert_int_equal(
+		    recv(ends[1], request, sizeof(request), 0), 40);
+		assert_true(request[0] == 40 && request[4] == 1 &&
+			    request[5] == 1 && request[WHAT] == 2);
+		assert_int_equal(recv(ends[1], request, sizeof(request), 0), 0);
+		close(ends[1]);
+	}
+}
+
 int
 main(void)
 {
@@ -123,6 +163,8 @@ main(void)
 		    the_status_of_another_process_with_that_pid_does_not_count),
 		cmocka_unit_test(
 		    a_job_without_a_main_process_has_no_status_to_miss),
+		cmocka_unit_test(
+		    the_status_of_a_reaped_process_comes_from_its_exit_event),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

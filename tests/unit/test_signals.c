@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=supervisor sanitized limit=60 */
+#include <fcntl.h>
+#include <sched.h>
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -8,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/mount.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -16,7 +19,10 @@
 #include <cmocka.h>
 
 #include "base/deadline.h"
+#include "base/kernel.h"
 #include "base/signal_names.h"
+#include "base/task.h"
+#include "run/workload/init.h"
 #include "run/workload/signals.h"
 
 /* What a child sees that has taken its signals: its wait status. */
@@ -399,6 +405,123 @@ test_a_signal_that_the_caller_ignores_can_be_died_of(void **state)
 	assert_int_equal(in_child(die_of_ignored), SIGHUP);
 }
 
+static void
+reopen_and_wake(struct signals *s)
+{
+	struct signals_event event;
+	sigset_t mask;
+	int low = s->fd, end, first;
+
+	s->fd = fcntl(low, F_DUPFD, 50);
+	close(low);
+	require(signals_hide(s, SIGNAL_BIT(SIGUSR1)) == 0);
+	send_from_child(SIGUSR1, 0);
+	expect(s, 0);
+	require(signals_reopen(s, SIGNAL_BIT(SIGUSR1)) == 0 && s->fd >= 50);
+	require(fcntl(s->fd, F_GETFD) == FD_CLOEXEC);
+	require(fcntl(low, F_GETFD) == -1);
+	expect(s, SIGUSR1);
+	send_from_child(SIGUSR2, 0);
+	require(signals_next(s, &event) && event.number == SIGUSR2);
+	/* The pipe for a second child replaces the first. */
+	require(signals_wake_by(&first) == 0 && signals_wake_by(&end) == 0);
+	require(fcntl(end, F_GETFD) == FD_CLOEXEC);
+	require(write(first, "x", 1) == -1);
+	signal(SIGPIPE, SIG_IGN); /* this discards the pending one */
+	signals_give_back(s);
+	require(sigprocmask(SIG_BLOCK, NULL, &mask) == 0);
+	require(sigismember(&mask, SIGUSR2) ==
+	    sigismember(&s->inherited, SIGUSR2));
+}
+
+static void
+reopen_without_descriptors(struct signals *s)
+{
+	require(setrlimit(RLIMIT_NOFILE, &(struct rlimit){ 0, 0 }) == 0);
+	require(signals_reopen(s, 0) == -1 && s->fd == -1);
+}
+
+static void
+test_a_reopened_descriptor_keeps_its_number_and_its_signals(void **state)
+{
+	(void)state;
+	assert_int_equal(in_child(reopen_and_wake), 0);
+	assert_int_equal(in_child(reopen_without_descriptors), 0);
+}
+
+/* In memory that the processes of a container share with the test. */
+static struct container {
+	int signal;
+	enum { UNTRACEABLE, RUNNING, SUSPENDED } init;
+} *container;
+
+static void
+handle(int number)
+{
+	(void)number;
+}
+
+/* Process 1 handles HUP, ignores INT and blocks QUIT.  Its child stops it. */
+static void
+be_process_one(void)
+{
+	sigset_t quit;
+
+	if (getpid() != 1 || mount("proc", "/proc", "proc", 0, NULL) == -1)
+		_exit(0);
+	signal(SIGHUP, handle);
+	signal(SIGINT, SIG_IGN);
+	sigemptyset(&quit);
+	sigaddset(&quit, SIGQUIT);
+	sigprocmask(SIG_SETMASK, &quit, NULL);
+	/* Unlike fork(3), this does not block signals for a moment. */
+	if (syscall(SYS_clone, SIGCHLD, 0, 0, 0, 0) == 0 && init_is_stoppable())
+		container->init =
+		    init_suspend(container->signal) ? SUSPENDED : RUNNING;
+	wait(NULL);
+	_exit(0);
+}
+
+/* Ends with the wait status of process 1, or with 0 without namespaces. */
+static void
+start_container(struct signals *s)
+{
+	int wstatus = 0;
+
+	(void)s;
+	if (unshare(CLONE_NEWUSER | CLONE_NEWPID | CLONE_NEWNS) == 0 &&
+	    fork() == 0)
+		be_process_one();
+	wait(&wstatus);
+	_exit(wstatus);
+}
+
+static void
+test_process_one_is_suspended_only_for_a_signal_that_ends_others(void **state)
+{
+	static const int fatal[] = { SIGTERM, SIGKILL, SIGUSR1 };
+	static const int other[] = { 0, SIGHUP, SIGINT, SIGQUIT, SIGCHLD,
+		SIGCONT, SIGSTOP, SIGURG, SIGWINCH };
+	const size_t count = sizeof(fatal) / sizeof(*fatal);
+
+	(void)state;
+	if (kernel_is_gvisor())
+		return;
+	container = task_share(sizeof(*container));
+	for (size_t i = 0; i < count + sizeof(other) / sizeof(*other); i++) {
+		int wstatus;
+
+		container->signal = i < count ? fatal[i] : other[i - count];
+		container->init = UNTRACEABLE;
+		wstatus = in_child(start_container);
+		if (container->init == UNTRACEABLE)
+			return;
+		assert_int_equal(
+		    container->init, i < count ? SUSPENDED : RUNNING);
+		assert_int_equal(WEXITSTATUS(wstatus), i < count ? SIGKILL : 0);
+	}
+}
+
 int
 main(void)
 {
@@ -423,6 +546,10 @@ main(void)
 		    test_a_parent_that_ignores_tstp_is_stopped_all_the_same),
 		cmocka_unit_test(
 		    test_a_signal_that_the_caller_ignores_can_be_died_of),
+		cmocka_unit_test(
+		    test_a_reopened_descriptor_keeps_its_number_and_its_signals),
+		cmocka_unit_test(
+		    test_process_one_is_suspended_only_for_a_signal_that_ends_others),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -41,6 +41,9 @@ static struct fixture {
 	pid_t spared;
 	enum triage_verdict verdict; /* on that process */
 	int64_t walk_takes, walk_uses;
+	int stops, rounds[8]; /* the signals that a kind has searched for */
+	size_t round_count;
+	int64_t search_until;
 } t;
 
 /* With this lease, the renewal is due in 3 s, and TERM in 24398 ms. */
@@ -647,6 +650,458 @@ the_timer_slack_of_the_caller_is_only_the_commands(void **state)
 	assert_int_equal(prctl(PR_GET_TIMERSLACK), 1000);
 }
 
+/* A relay, as the child of the test, and the readers of what it passes on. */
+struct relayed {
+	int relay, streams[2], readers[2];
+};
+
+static struct relayed
+relay_to_pipes(size_t size)
+{
+	struct lock lock = { .backend = &lock_none, .want.name = "job" };
+	struct relayed r = { .streams = { -1, -1 } };
+	int saved[2], ends[2];
+
+	prctl(PR_SET_CHILD_SUBREAPER, 1);
+	t.signals.fd = -1;
+	for (int i = 0; i < 2; i++) {
+		saved[i] = dup(i + 1);
+		assert_int_equal(pipe(ends), 0);
+		r.readers[i] = ends[0];
+		dup2(ends[1], i + 1);
+		close(ends[1]);
+	}
+	r.relay = relay_start(&lock, size, r.streams);
+	for (int i = 0; i < 2; i++) {
+		dup2(saved[i], i + 1);
+		close(saved[i]);
+	}
+	assert_true(r.relay != -1 && r.streams[0] != r.streams[1]);
+	return r;
+}
+
+static void
+check_read(int fd, const char *expected, size_t len)
+{
+	static char got[LARGE];
+	ssize_t n = 1;
+
+	for (size_t at = 0; at < len; at += (size_t)n) {
+		n = read(fd, got + at, len - at);
+		assert_true(n > 0);
+	}
+	assert_memory_equal(got, expected, len);
+}
+
+static void
+end_relay(struct relayed *r)
+{
+	int wstatus;
+	char byte;
+
+	relay_close_streams(r->streams);
+	close(r->relay);
+	assert_true(wait(&wstatus) > 0 && wstatus == 0);
+	for (int i = 0; i < 2; i++) {
+		assert_int_equal(read(r->readers[i], &byte, 1), 0);
+		close(r->readers[i]);
+	}
+}
+
+/* Ask for the tail as relay_tail() does, but without time for late writers. */
+static void
+check_tail_now(int relay, const char *expected)
+{
+	const int64_t request = NOW;
+	char reply[32] = "";
+
+	send(relay, &request, sizeof(request), 0);
+	assert_int_equal(
+	    recv(relay, reply, sizeof(reply) - 1, 0), 1 + strlen(expected));
+	assert_int_equal(reply[0], 0);
+	assert_string_equal(reply + 1, expected);
+}
+
+static void
+the_relay_keeps_the_streams_apart_and_outlives_netflock(void **state)
+{
+	struct relayed r = relay_to_pipes(8);
+	char byte;
+
+	(void)state;
+	check_tail_now(r.relay, "");
+	descriptors_write(r.streams[0], "out", 3);
+	check_read(r.readers[0], "out", 3);
+	descriptors_write(r.streams[1], "error", 5);
+	check_tail_now(r.relay, "outerror");
+	check_read(r.readers[1], "error", 5);
+	descriptors_write(r.streams[0], "1", 1);
+	check_tail_now(r.relay, "uterror1");
+	relay_finish(r.relay, &t.signals, DEADLINE_NEVER);
+	assert_int_equal(recv(r.relay, &byte, 1, MSG_DONTWAIT), 0);
+	descriptors_write(r.streams[0], "late", 4);
+	check_read(r.readers[0], "1late", 5);
+	end_relay(&r);
+}
+
+static void
+the_relay_finishes_only_when_a_slow_reader_has_everything(void **state)
+{
+	struct relayed r = relay_to_pipes(8);
+	const char *text = large_text();
+	size_t full = (size_t)fcntl(r.readers[0], F_GETPIPE_SZ);
+	struct pollfd done = { r.relay, POLLIN, 0 };
+
+	(void)state;
+	for (size_t at = 0; at < full; at += 4096)
+		descriptors_write(r.streams[0], text, 4096);
+	descriptors_write(r.streams[0], "blocked", 7);
+	descriptors_write(r.streams[0], "out", 3);
+	descriptors_write(r.streams[1], "err", 3);
+	check_read(r.readers[1], "err", 3);
+	relay_finish(r.relay, &t.signals, NOW);
+	assert_int_equal(poll(&done, 1, 10), 0);
+	for (size_t at = 0; at < full; at += 4096)
+		check_read(r.readers[0], text, 4096);
+	check_read(r.readers[0], "blockedout", 10);
+	assert_int_equal(poll(&done, 1, -1), 1);
+	end_relay(&r);
+}
+
+static void
+a_relay_that_does_not_answer_in_time_leaves_the_run_as_it_is(void **state)
+{
+	static char tail[LIMIT_OUTPUT];
+	struct lock_run run = { .output = "old", .output_len = 3 };
+	int64_t request;
+	int ends[2];
+
+	(void)state;
+	t.signals.fd = -1;
+	assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET, 0, ends), 0);
+	assert_false(relay_tail(-1, tail, &run, DEADLINE_NEVER));
+	assert_false(relay_tail(ends[0], tail, &run, NOW));
+	assert_true(run.output != tail && run.output_len == 3);
+	recv(ends[1], &request, sizeof(request), 0);
+	/* Of 450 ms, 50 are for the delivery, and 300 for late writers. */
+	send(ends[1], "\1x", 2, 0);
+	assert_true(relay_tail(ends[0], tail, &run, NOW + MS(450)));
+	assert_true(run.output == tail && run.output_len == 1 && *tail == 'x');
+	recv(ends[1], &request, sizeof(request), 0);
+	assert_int_equal(request, NOW + MS(300));
+	/* A late tail is not taken for the end of the output. */
+	send(ends[1], "\0y", 2, 0);
+	send(ends[1], "\0z", 2, 0);
+	shutdown(ends[1], SHUT_WR);
+	relay_finish(ends[0], &t.signals, DEADLINE_NEVER);
+	assert_int_equal(recv(ends[0], tail, 1, MSG_DONTWAIT), 0);
+	close(ends[1]);
+	assert_false(relay_tail(ends[0], tail, &run, DEADLINE_NEVER));
+	assert_int_equal(run.output_len, 1);
+	close(ends[0]);
+}
+
+static void
+a_command_gets_its_streams_and_its_own_pid(void **state)
+{
+	static char script[] = "echo $A $B $C; pwd >&2; true 3<&0 || exit 4";
+	char a[3 + COMMAND_PID_SIZE] = "A=9999999999", c[] = "C=7",
+		   b[3 + COMMAND_PID_SIZE] = "B=", expected[64];
+	char *envp[] = { a, b, c, NULL };
+	int out[2], err[2], wstatus;
+
+	(void)state;
+	assert_true(pipe(out) == 0 && pipe(err) == 0);
+	t.argv[2] = script;
+	t.command.envp = envp;
+	t.command.pid_count = 2;
+	t.command.directory = "/";
+	t.command.closed_fds = 1;
+	t.command.streams[0] = out[1];
+	t.command.streams[1] = err[1];
+	assert_int_equal(start(), 0);
+	relay_close_streams(t.command.streams);
+	waitpid(t.work.pid, &wstatus, 0);
+	assert_int_not_equal(wstatus, 0);
+	snprintf(expected, sizeof(expected), "%d %d 7\n", (int)t.work.pid,
+	    (int)t.work.pid);
+	check_read(out[0], expected, strlen(expected));
+	check_read(err[0], "/\n", 2);
+	close(out[0]);
+	close(err[0]);
+}
+
+static void
+a_signal_of_the_terminal_before_the_start_reaches_the_command(void **state)
+{
+	sigset_t set, mask;
+	void (*before)(int) = signal(SIGINT, SIG_DFL);
+	int wstatus, number;
+
+	(void)state;
+	sigemptyset(&set);
+	sigaddset(&set, SIGINT);
+	sigprocmask(SIG_BLOCK, &set, &mask);
+	raise(SIGINT);
+	assert_int_equal(start(), 0);
+	sigwait(&set, &number);
+	sigprocmask(SIG_SETMASK, &mask, NULL);
+	signal(SIGINT, before);
+	waitpid(t.work.pid, &wstatus, 0);
+	assert_int_equal(wstatus, SIGINT);
+	assert_false(t.state.executing);
+}
+
+static void
+a_stopped_process_is_continued_unless_kill_is_due(void **state)
+{
+	struct workload *w = &t.work;
+	siginfo_t info = { .si_pid = 0 };
+
+	(void)state;
+	w->pid = child_start(NULL);
+	signal_and_reap(SIGSTOP, WSTOPPED);
+	workload_terminate(w, SIGURG, NOW);
+	waitid(P_PID, (id_t)w->pid, &info, WCONTINUED | WNOHANG);
+	assert_int_equal(info.si_pid, 0);
+	workload_terminate(w, SIGUSR1, NOW + 1);
+	child_await(w->pid, WEXITED);
+	command_kind.reap(w);
+	assert_true(w->wstatus == SIGUSR1 && w->search_until == 0);
+}
+
+static void
+a_command_that_leaves_only_daemons_has_ended_for_a_judged_stop(void **state)
+{
+	struct workload *w = &t.work;
+
+	(void)state;
+	w->pid = child_start(NULL);
+	w->judge = judge;
+	t.spared = child_start(NULL);
+	t.verdict = TRIAGE_DAEMON;
+	signal_and_reap(SIGKILL, WEXITED);
+	assert_true(w->ended && !w->empty && workload_is_judged(w));
+	workload_begin_stop(w, true);
+	command_kind.reap(w);
+	assert_true(w->empty && workload_is_judged(w));
+	workload_begin_stop(w, false);
+	command_kind.reap(w);
+	assert_true(!w->empty && !workload_is_judged(w));
+	child_end(t.spared);
+}
+
+static void
+count_stop(struct workload *w)
+{
+	assert_false(w->stopping);
+	t.stops++;
+}
+
+static void
+a_stop_without_a_judge_is_prepared_once(void **state)
+{
+	const struct workload_kind kind = { .adopted = true,
+		.before_stop = count_stop };
+
+	(void)state;
+	for (int sparing = 0; sparing < 2; sparing++) {
+		t.work = (struct workload){ .kind = &kind };
+		workload_begin_stop(&t.work, sparing == 1);
+		workload_begin_stop(&t.work, false);
+		assert_int_equal(t.stops, 1);
+	}
+}
+
+/* A kind's search(), which is called once in each round of signals. */
+static void
+note_round(struct workload *w, int signal, tree_found *found, void *arg)
+{
+	(void)found;
+	(void)arg;
+	if (t.round_count < COUNT(t.rounds))
+		t.rounds[t.round_count++] = signal;
+	t.search_until = w->search_until;
+}
+
+static void
+reap_nothing(struct workload *w)
+{
+	(void)w;
+}
+
+/* Without pidfds there are no scripts. */
+static bool
+watch_script(void)
+{
+	static const struct workload_kind kind = { .search = note_round,
+		.reap = reap_nothing };
+
+	if (!observer_has_pidfds())
+		return false;
+	assert_int_equal(
+	    script_find(&t.work, child_start(NULL), true, &t.failure), 0);
+	t.work.kind = &kind;
+	return true;
+}
+
+static void
+a_script_is_frozen_before_it_is_killed(void **state)
+{
+	(void)state;
+	for (int late = 0; late < 2; late++) {
+		int wstatus;
+
+		set_up(state);
+		if (!watch_script())
+			return;
+		t.work.search_until = NOW;
+		workload_kill(&t.work, NOW + 1 - late);
+		assert_int_equal(t.rounds[0], SIGSTOP);
+		assert_int_equal(t.rounds[1], late == 1 ? SIGKILL : SIGSTOP);
+		assert_int_equal(t.rounds[2 - late], SIGKILL);
+		assert_int_equal(t.search_until, 0);
+		waitpid(t.work.pid, &wstatus, 0);
+		assert_int_equal(wstatus, SIGKILL);
+		/* Only the second empty walk shows that nothing is left. */
+		t.work.ended = true;
+		t.round_count = 0;
+		assert_int_equal(workload_kill(&t.work, NOW), 0);
+		assert_int_equal(t.round_count, 3);
+		close(t.work.pidfd);
+	}
+}
+
+static void
+a_stop_signal_limits_the_search_and_continues_flock(void **state)
+{
+	static struct workload_stopped list;
+	struct workload *w = &t.work;
+
+	(void)state;
+	if (!watch_script())
+		return;
+	workload_list(w, &list, NOW + 7);
+	assert_true(list.count == 1 && list.all[0].pid == w->pid);
+	assert_true(t.search_until == NOW + 7 && w->search_until == 0);
+	assert_true(tree_identify(child_start(NULL), &w->waiter));
+	kill(w->waiter.pid, SIGSTOP);
+	child_await(w->waiter.pid, WSTOPPED);
+	workload_terminate(w, SIGURG, NOW);
+	assert_int_equal(t.search_until, NOW);
+	child_await(w->waiter.pid, WCONTINUED);
+	child_end(w->waiter.pid);
+	child_end(w->pid);
+	assert_int_equal(workload_signal(w, SIGURG), ESRCH);
+	close(w->pidfd);
+}
+
+static void
+only_a_process_that_a_judged_stop_signals_is_marked(void **state)
+{
+	static const struct {
+		const char *name;
+		enum triage_verdict verdict;
+		int signal;
+		bool all, marked;
+	} rows[] = {
+		{ .name = "TERM",
+		    .verdict = TRIAGE_WORK,
+		    .signal = SIGTERM,
+		    .marked = true },
+		{ .name = "a count", .verdict = TRIAGE_WORK },
+		{ .name = "CONT", .verdict = TRIAGE_WORK, .signal = SIGCONT },
+		{ .name = "in doubt",
+		    .verdict = TRIAGE_DOUBTFUL,
+		    .signal = SIGTERM },
+		{ .name = "a loss",
+		    .verdict = TRIAGE_PRESUMED_DAEMON,
+		    .signal = SIGTERM,
+		    .all = true },
+	};
+	static struct tree tree = { .count = 2, .judged = 2 };
+	struct tree_process *p = &tree.known[1];
+	struct workload *w = &t.work;
+
+	(void)state;
+	w->judge = judge_slowly; /* it is not asked again */
+	w->stopping = true;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		const char *row = rows[i].name;
+
+		*p = (struct tree_process){ .pid = NOBODY,
+			.notes.verdict = rows[i].verdict };
+		w->sparing = !rows[i].all;
+		CHECK(
+		    row, workload_includes(w, &tree, p, rows[i].signal), true);
+		CHECK(row, p->signalled, rows[i].marked);
+		CHECK(row, w->presumed.count, 0);
+	}
+	p->signalled = true;
+	workload_includes(w, &tree, p, 0);
+	assert_true(p->signalled);
+}
+
+static void
+count_found(void *count, const struct tree_process *p)
+{
+	*(int *)count += p->pid == t.spared;
+}
+
+static void
+orphans_are_sought_in_a_stop_and_without_a_limit_for_kill(void **state)
+{
+	static const struct {
+		const char *name;
+		int signal;
+		bool running, lingering, doubtful, late, found;
+	} rows[] = {
+		{ .name = "before the stop", .running = true },
+		{ .name = "TERM", .signal = SIGTERM, .found = true },
+		{ .name = "a late TERM", .signal = SIGTERM, .late = true },
+		{ .name = "KILL",
+		    .signal = SIGKILL,
+		    .late = true,
+		    .found = true },
+		{ .name = "a count",
+		    .late = true,
+		    .doubtful = true,
+		    .found = true },
+		{ .name = "in doubt", .lingering = true, .doubtful = true },
+		{ .name = "after the doubt", .lingering = true, .found = true },
+		{ .name = "a reset in doubt",
+		    .signal = SIGTERM,
+		    .lingering = true,
+		    .doubtful = true,
+		    .found = true },
+	};
+	static struct tree known;
+	struct workload *w = &t.work;
+	pid_t root = child_start(NULL);
+
+	(void)state;
+	assert_true(tree_begin(&known, root));
+	setpgid(root, root);
+	w->lineage = (struct lineage){ .tag = 1, .root = known.known[0] };
+	w->lineage.root.parent = NOBODY;
+	t.spared = child_start(NULL);
+	setpgid(t.spared, root);
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		int found = 0;
+
+		tree_begin(&known, root);
+		w->stopping = !rows[i].running;
+		w->lingering = rows[i].lingering;
+		w->doubtful.count = rows[i].doubtful;
+		w->search_until = NOW + !rows[i].late;
+		workload_find_orphans(
+		    w, &known, rows[i].signal, count_found, &found);
+		CHECK(rows[i].name, found, rows[i].found);
+	}
+	child_end(t.spared);
+	child_end(root);
+}
+
 int
 main(void)
 {
@@ -697,6 +1152,38 @@ main(void)
 		    set_up),
 		cmocka_unit_test_setup(
 		    the_timer_slack_of_the_caller_is_only_the_commands, set_up),
+		cmocka_unit_test_setup(
+		    the_relay_keeps_the_streams_apart_and_outlives_netflock,
+		    set_up),
+		cmocka_unit_test_setup(
+		    the_relay_finishes_only_when_a_slow_reader_has_everything,
+		    set_up),
+		cmocka_unit_test_setup(
+		    a_relay_that_does_not_answer_in_time_leaves_the_run_as_it_is,
+		    set_up),
+		cmocka_unit_test_setup(
+		    a_command_gets_its_streams_and_its_own_pid, set_up),
+		cmocka_unit_test_setup(
+		    a_signal_of_the_terminal_before_the_start_reaches_the_command,
+		    set_up),
+		cmocka_unit_test_setup(
+		    a_stopped_process_is_continued_unless_kill_is_due, set_up),
+		cmocka_unit_test_setup(
+		    a_command_that_leaves_only_daemons_has_ended_for_a_judged_stop,
+		    set_up),
+		cmocka_unit_test_setup(
+		    a_stop_without_a_judge_is_prepared_once, set_up),
+		cmocka_unit_test_setup(
+		    a_script_is_frozen_before_it_is_killed, set_up),
+		cmocka_unit_test_setup(
+		    a_stop_signal_limits_the_search_and_continues_flock,
+		    set_up),
+		cmocka_unit_test_setup(
+		    only_a_process_that_a_judged_stop_signals_is_marked,
+		    set_up),
+		cmocka_unit_test_setup(
+		    orphans_are_sought_in_a_stop_and_without_a_limit_for_kill,
+		    set_up),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

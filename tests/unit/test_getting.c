@@ -931,6 +931,65 @@ one_call_for_a_due_time_outlasts_a_long_outage(void **state)
 	assert_string_equal(t.failure.text, "down");
 }
 
+static const char *
+warn(const struct lock *lock)
+{
+	return lock == t.job.lock ? "careful" : NULL;
+}
+
+static void
+a_warning_of_the_backend_precedes_the_wait(void **state)
+{
+	static struct lock_backend wary;
+
+	(void)state;
+	wary = backend;
+	wary.warning = warn;
+	t.spec.server.backend = &wary;
+	acquire();
+	check_transcript("a warning", "warning: careful\n" LOCKED);
+}
+
+static void
+only_a_failure_leads_to_the_fallback_and_only_if_there_is_one(void **state)
+{
+	(void)state;
+	fail_with((struct lock_outcome)UNREACHABLE);
+	t.results[0] = RESULT_BUSY;
+	assert_int_equal(acquire(), RESULT_BUSY);
+	assert_true(t.calls == 1 && !t.job.fallback);
+	transcript[0] = '\0';
+	t.results[0] = RESULT_FAILED;
+	t.spec.fallback.url = NULL;
+	assert_int_equal(acquire(), RESULT_FAILED);
+	assert_int_equal(t.calls, 1);
+	check_transcript("no fallback", NULL);
+	t.spec.waiting.if_unreachable = UNREACHABLE_RUN;
+	assert_int_equal(acquire(), RESULT_OK);
+	check_transcript("without a lock", UNLOCKED);
+}
+
+static void
+draw_later(const struct lock_patience *p)
+{
+	clock_now += MS(400);
+	p->waiting(p->waiting_arg, &ann);
+	assert_string_equal(t.drawn,
+	    "waiting, 2 ahead: held by " WHO " for 5s (dump); lock 'job'");
+	clock_now += MS(350);
+	p->waiting(p->waiting_arg, &ann);
+	assert_non_null(strstr(t.drawn, " for 6s ("));
+}
+
+static void
+the_live_line_counts_whole_seconds(void **state)
+{
+	(void)state;
+	t.terminal = true;
+	t.meanwhile = draw_later;
+	acquire();
+}
+
 int
 main(void)
 {
@@ -974,6 +1033,13 @@ main(void)
 		    set_up),
 		cmocka_unit_test_setup(
 		    one_call_for_a_due_time_outlasts_a_long_outage, set_up),
+		cmocka_unit_test_setup(
+		    a_warning_of_the_backend_precedes_the_wait, set_up),
+		cmocka_unit_test_setup(
+		    only_a_failure_leads_to_the_fallback_and_only_if_there_is_one,
+		    set_up),
+		cmocka_unit_test_setup(
+		    the_live_line_counts_whole_seconds, set_up),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -798,6 +798,19 @@ the_start_is_reported_to_a_callback_or_through_the_stand_in(void **state)
 	assert_int_equal(sigtimedwait(&ready, NULL, &no_wait), STAND_IN_READY);
 }
 
+static void
+secrets_and_the_variables_of_other_processes_stay_by_default(void **state)
+{
+	(void)state;
+	snprintf(hold()->owner.pid, sizeof(t.job.owner.pid), "12");
+	assert_string_equal(environment(WORDS("A=12", "NETFLOCK_URL=x",
+				"LISTEN_PID=1", "LISTEN_PIDFDID=5")),
+	    "A=12 NETFLOCK_URL=x LISTEN_PID=1 LISTEN_PIDFDID=5 " OURS);
+	assert_string_equal(
+	    environment(WORDS("SYSTEMD_EXEC_PID=12", "LISTEN_PID=12")),
+	    "SYSTEMD_EXEC_PID= LISTEN_PID= " OURS);
+}
+
 int
 main(void)
 {
@@ -841,6 +854,9 @@ main(void)
 		    set_up),
 		cmocka_unit_test_setup(
 		    the_start_is_reported_to_a_callback_or_through_the_stand_in,
+		    set_up),
+		cmocka_unit_test_setup(
+		    secrets_and_the_variables_of_other_processes_stay_by_default,
 		    set_up),
 	};
 

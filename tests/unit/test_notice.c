@@ -313,6 +313,10 @@ a_lease_that_is_too_short_for_the_job_is_reported_once(void **state)
 	prepare(&(struct row){ .policy = { COMMAND }, .todo = PLAN_SAY_SLOW });
 	t.page.lease.stopping = MS(600000);
 	ttl_ms = deadline_cell_needs_ttl_ms(&t.page.lease);
+	t.loop.actions.todo = 0;
+	notice_actions(&t.loop);
+	check_transcript("not asked", NULL);
+	t.loop.actions.todo = PLAN_SAY_SLOW;
 	notice_actions(&t.loop);
 	notice_actions(&t.loop);
 	snprintf(expected, sizeof(expected),

@@ -7,6 +7,7 @@
 #include "run/clock.h"
 #include "run/session.h"
 #include "run/transcript.h"
+#include "run/workload/relay.h"
 
 #define TIME_LEFT (60000 * DEADLINE_MS)
 
@@ -80,6 +81,7 @@ struct ending {
 	struct plan_policy policy;
 	struct plan plan;
 	int64_t lease;			    /* what is left of it; 0: 12 s */
+	bool lease_ends;		    /* nothing is left of it */
 	bool may_move, front_gone, forgets; /* the backend has no memory */
 	struct answer {
 		enum result result;
@@ -166,7 +168,7 @@ end(const struct ending *e)
 	t.loop.plan.policy = &e->policy;
 	failure_set(&t.page.failure, STATUS_OS, "cannot fork");
 	deadline_cell_init(&t.page.lease, &terms,
-	    NOW + (e->lease != 0 ? e->lease : MS(12000)));
+	    NOW + (e->lease != 0 || e->lease_ends ? e->lease : MS(12000)));
 	return release_lock(&t.loop);
 }
 
@@ -274,6 +276,18 @@ static const struct ending endings[] = {
 	    .answers = { DOWN },
 	    .attempts = 1,
 	    .why = "why" },
+	{ .name = "the same at the end of the lease",
+	    .lease_ends = true,
+	    .answers = { DOWN },
+	    .attempts = 1,
+	    .why = "why" },
+	{ .name = "a key that is gone at the first attempt",
+	    .plan = { RAN },
+	    .forgets = true,
+	    .answers = { { .result = RESULT_LOST } },
+	    .attempts = 1,
+	    .found = PLAN_LOST,
+	    .why = "why" },
 	{ .name = "the lease is over after a run",
 	    .plan = { RAN },
 	    .lease = -1,
@@ -310,6 +324,10 @@ static const struct ending endings[] = {
 	{ .name = "a takeover after the lease",
 	    .plan = { RAN, .front = true, .cause = PLAN_KEEPER_DIED },
 	    .lease = -1,
+	    .why = "the lease has expired" },
+	{ .name = "the same at its very end",
+	    .plan = { RAN, .front = true, .cause = PLAN_KEEPER_DIED },
+	    .lease_ends = true,
 	    .why = "the lease has expired" },
 	{ .name = "the same after a loss",
 	    .plan = { RAN, .front = true, .cause = PLAN_KEEPER_DIED,
@@ -400,6 +418,36 @@ a_failed_start_keeps_the_end_of_its_message(void **state)
 	assert_null(release_failed_start(&f, line, 0).output);
 }
 
+#define FULL_DISK 77 /* a relay that has lost output */
+
+bool
+relay_tail(int relay, char dst[static LIMIT_OUTPUT], struct lock_run *run,
+    int64_t until)
+{
+	assert_int_equal(until, NOW + 1);
+	dst[0] = 'x';
+	*run = (struct lock_run){ .output = dst, .output_len = 1 };
+	return relay == FULL_DISK;
+}
+
+static void
+the_output_is_collected_once_and_only_after_a_run(void **state)
+{
+	struct loop l = { .job.relay = FULL_DISK, .actions.until = NOW + 1 };
+
+	(void)state;
+	assert_false(release_collect(&l));
+	assert_null(l.output);
+	l.plan.ran = true;
+	assert_true(release_collect(&l));
+	l.job.relay++;
+	assert_false(release_collect(&l));
+	l.job.relay = FULL_DISK;
+	l.plan.detached = true;
+	assert_false(release_collect(&l));
+	assert_true(l.output_len == 1 && l.output[0] == 'x');
+}
+
 int
 main(void)
 {
@@ -410,6 +458,8 @@ main(void)
 		    a_job_persists_in_its_release_only_where_that_matters),
 		cmocka_unit_test(the_release_records_how_the_run_has_ended),
 		cmocka_unit_test(a_failed_start_keeps_the_end_of_its_message),
+		cmocka_unit_test(
+		    the_output_is_collected_once_and_only_after_a_run),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -356,11 +356,13 @@ be_told_by_child(struct signals *s)
 			_exit(0);
 		}
 		wait(NULL);
+		signals_tell_parent(parent, SIGUSR1);
 		signal(SIGCONT, SIG_IGN);
 		signals_tell_parent(parent, SIGCONT);
 		_exit(0);
 	}
 	waitpid(pid, NULL, 0);
+	expect(s, SIGUSR1);
 	expect(s, SIGCONT);
 }
 
@@ -452,6 +454,7 @@ test_a_reopened_descriptor_keeps_its_number_and_its_signals(void **state)
 /* In memory that the processes of a container share with the test. */
 static struct container {
 	int signal;
+	bool stops_itself;
 	enum { UNTRACEABLE, RUNNING, SUSPENDED } init;
 } *container;
 
@@ -469,6 +472,7 @@ be_process_one(void)
 
 	if (getpid() != 1 || mount("proc", "/proc", "proc", 0, NULL) == -1)
 		_exit(0);
+	container->stops_itself = init_is_stoppable();
 	signal(SIGHUP, handle);
 	signal(SIGINT, SIG_IGN);
 	sigemptyset(&quit);
@@ -514,6 +518,7 @@ test_process_one_is_suspended_only_for_a_signal_that_ends_others(void **state)
 		container->signal = i < count ? fatal[i] : other[i - count];
 		container->init = UNTRACEABLE;
 		wstatus = in_child(start_container);
+		assert_false(container->stops_itself);
 		if (container->init == UNTRACEABLE)
 			return;
 		assert_int_equal(

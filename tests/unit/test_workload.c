@@ -7,10 +7,14 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 
+#include "base/kernel.h"
 #include "lock/backend.h"
 #include "run/child.h"
 #include "run/clock.h"
@@ -20,6 +24,7 @@
 #include "run/workload/command.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/launch.h"
+#include "run/workload/outlet.h"
 #include "run/workload/relay.h"
 #include "run/workload/scheduling.h"
 #include "run/workload/script.h"
@@ -552,13 +557,14 @@ descriptors_are_closed_by_their_owner(void **state)
 }
 
 #define LARGE 300000
+#define PAGE 4096
 
 static const char *
 large_text(void)
 {
 	static char text[LARGE];
 
-	for (size_t i = 0; i < LARGE; i++)
+	for (size_t i = 0; i < LARGE && text[LARGE - 1] == 0; i++)
 		text[i] = (char)(i % 251);
 	return text;
 }
@@ -744,26 +750,58 @@ the_relay_keeps_the_streams_apart_and_outlives_netflock(void **state)
 	end_relay(&r);
 }
 
+/* Fill the reader's pipe, and have the relay block on "blocked". */
+static void
+block_stdout(const struct relayed *r)
+{
+	int unread = 1;
+
+	for (int at = fcntl(r->readers[0], F_GETPIPE_SZ); at > 0; at -= PAGE)
+		descriptors_write(r->streams[0], large_text(), PAGE);
+	descriptors_write(r->streams[0], "blocked", 7);
+	/* With larger pages it may block sooner, which is no fault. */
+	for (int i = 0; i < 1000 && unread > 0; i++)
+		if (ioctl(r->streams[0], FIONREAD, &unread) == 0 && unread > 0)
+			poll(NULL, 0, 1);
+}
+
+static void
+unblock_stdout(const struct relayed *r)
+{
+	for (int at = fcntl(r->readers[0], F_GETPIPE_SZ); at > 0; at -= PAGE)
+		check_read(r->readers[0], large_text(), PAGE);
+	check_read(r->readers[0], "blocked", 7);
+}
+
+static void
+output_behind_a_slow_reader_is_recorded_once_and_in_order(void **state)
+{
+	struct relayed r = relay_to_pipes(8);
+
+	(void)state;
+	block_stdout(&r);
+	for (int i = 0; i < 2; i++) {
+		descriptors_write(r.streams[0], i == 0 ? "12" : "34", 2);
+		descriptors_write(r.streams[1], "E", 1);
+		check_read(r.readers[1], "E", 1);
+	}
+	unblock_stdout(&r);
+	check_read(r.readers[0], "1234", 4);
+	check_tail_now(r.relay, "ed12E34E");
+	end_relay(&r);
+}
+
 static void
 the_relay_finishes_only_when_a_slow_reader_has_everything(void **state)
 {
 	struct relayed r = relay_to_pipes(8);
-	const char *text = large_text();
-	size_t full = (size_t)fcntl(r.readers[0], F_GETPIPE_SZ);
 	struct pollfd done = { r.relay, POLLIN, 0 };
 
 	(void)state;
-	for (size_t at = 0; at < full; at += 4096)
-		descriptors_write(r.streams[0], text, 4096);
-	descriptors_write(r.streams[0], "blocked", 7);
-	descriptors_write(r.streams[0], "out", 3);
-	descriptors_write(r.streams[1], "err", 3);
-	check_read(r.readers[1], "err", 3);
+	block_stdout(&r);
 	relay_finish(r.relay, &t.signals, NOW);
 	assert_int_equal(poll(&done, 1, 10), 0);
-	for (size_t at = 0; at < full; at += 4096)
-		check_read(r.readers[0], text, 4096);
-	check_read(r.readers[0], "blockedout", 10);
+	unblock_stdout(&r);
 	assert_int_equal(poll(&done, 1, -1), 1);
 	end_relay(&r);
 }
@@ -1102,6 +1140,82 @@ orphans_are_sought_in_a_stop_and_without_a_limit_for_kill(void **state)
 	child_end(root);
 }
 
+static void
+any_user_can_open_an_outlet_and_no_command_inherits_it(void **state)
+{
+	struct stat st;
+	int ends[2];
+
+	(void)state;
+	assert_int_equal(outlet_open(ends, "job"), 0);
+	assert_int_equal(fstat(ends[1], &st), 0);
+	assert_int_equal(st.st_mode & 0777, 0666);
+	for (int i = 0; i < 2; i++) {
+		assert_int_equal(fcntl(ends[i], F_GETFD), FD_CLOEXEC);
+		assert_int_equal(
+		    fcntl(ends[i], F_GETFL) & (O_ACCMODE | O_NONBLOCK),
+		    i == 0 ? O_RDONLY : O_WRONLY);
+	}
+	close(ends[0]);
+	close(ends[1]);
+}
+
+static int outlet_handle;
+
+static void
+reject_writers(void)
+{
+	descriptors_close_own(outlet_handle); /* the test goes on */
+	outlet_reject_writers(outlet_handle);
+}
+
+static void
+a_writer_does_not_wait_for_a_closed_outlet(void **state)
+{
+	char directory[] = "/tmp/netflock.XXXXXX", path[40];
+	int in, out;
+	pid_t pid;
+
+	(void)state;
+	if (kernel_is_gvisor()) /* its /tmp may be the host's */
+		return;
+	assert_non_null(mkdtemp(directory));
+	snprintf(path, sizeof(path), "%s/fifo", directory);
+	assert_int_equal(mkfifo(path, 0600), 0);
+	in = open(path, O_RDONLY | O_NONBLOCK);
+	unlink(path);
+	rmdir(directory);
+	outlet_handle = outlet_close(in);
+	assert_true(outlet_handle != -1 && fcntl(in, F_GETFD) == -1);
+	pid = child_start(reject_writers);
+	out = open(PROC_FD_PATH(outlet_handle), O_WRONLY);
+	assert_int_not_equal(out, -1);
+	child_end(pid);
+	close(out);
+	close(outlet_handle);
+}
+
+static void
+a_script_that_cannot_be_watched_is_a_usage_error(void **state)
+{
+	(void)state;
+	if (!observer_has_pidfds())
+		return;
+	assert_int_equal(script_find(&t.work, NOBODY, false, &t.failure), -1);
+	assert_int_equal(t.failure.status, STATUS_USAGE);
+	assert_string_equal(t.failure.text, "--pid 5000001: no such process");
+}
+
+static void
+a_command_reports_its_own_status(void **state)
+{
+	(void)state;
+	t.work.wstatus = EXITED(3);
+	assert_int_equal(workload_main_status(&t.work), EXITED(3));
+	t.work.wstatus = -1;
+	assert_int_equal(workload_main_status(&t.work), -1);
+}
+
 int
 main(void)
 {
@@ -1183,6 +1297,18 @@ main(void)
 		    set_up),
 		cmocka_unit_test_setup(
 		    orphans_are_sought_in_a_stop_and_without_a_limit_for_kill,
+		    set_up),
+		cmocka_unit_test_setup(
+		    any_user_can_open_an_outlet_and_no_command_inherits_it,
+		    set_up),
+		cmocka_unit_test_setup(
+		    a_writer_does_not_wait_for_a_closed_outlet, set_up),
+		cmocka_unit_test_setup(
+		    a_script_that_cannot_be_watched_is_a_usage_error, set_up),
+		cmocka_unit_test_setup(
+		    a_command_reports_its_own_status, set_up),
+		cmocka_unit_test_setup(
+		    output_behind_a_slow_reader_is_recorded_once_and_in_order,
 		    set_up),
 	};
 

@@ -300,7 +300,8 @@ each_step_sees_the_lease_and_only_the_keeper_publishes(void **state)
 	for (int front = 0; front < 2; front++) {
 		reset();
 		deadline_cell_init(&t.page.lease, &terms, NOW + MS(29000));
-		t.page.lease.advisory = t.page.command.executing = front == 1;
+		t.page.lease.advisory = front == 1;
+		t.page.command.executing = front == 1;
 		t.page.plans[0].count = 7;
 		t.loop.plan.front = front == 1;
 		t.loop.renewal = front == 1 ? NULL : (struct renewal *)&t;

@@ -8,9 +8,11 @@
 #include "run/supervise/renewal.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
+#include <sys/resource.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
 
@@ -54,7 +56,7 @@ static struct fixture {
 	int renewals, listens, socket;
 	char requests[1024];
 	void *(*thread)(void *);
-	int thread_error;
+	int thread_error, forks;
 } t;
 
 int
@@ -397,6 +399,11 @@ static const struct row losses[] = {
 	    .listens = { OK, RESET },
 	    .requests = FIRST ", renew! 75, listen! 1000, renew! 1000",
 	    .news = "note: loss pending (why)" },
+	{ .name = "only a reset needs a confirmation",
+	    .confirms = true,
+	    .renewals = { GONE },
+	    .requests = FIRST,
+	    .news = "note: loss lost (why)" },
 	{ .name = "a confirmed reset --now",
 	    .confirms = true,
 	    .renewals = { RESET, RESET },
@@ -611,6 +618,51 @@ without_a_thread_there_is_one_attempt_for_each_lease(void **state)
 	assert_true(renewal_is_running(t.renewal));
 }
 
+/* The test is always the parent. */
+pid_t
+fork(void)
+{
+	errno = t.thread_error;
+	t.forks++;
+	return t.thread_error == 0 ? 1000 : -1;
+}
+
+static void
+a_deputy_is_a_process_that_leaves_the_lock_to_the_front(void **state)
+{
+	(void)state;
+	prepare(&waiting);
+	t.thread_error = EAGAIN;
+	assert_int_equal(tend_at(75, PLAN_RENEW_DEPUTY), 825);
+	t.thread_error = 0;
+	tend_at(825, PLAN_RENEW_DEPUTY);
+	assert_int_equal(
+	    renewal_tend(t.renewal, PLAN_RENEW_DEPUTY), DEADLINE_NEVER);
+	assert_true(t.forks == 2 && t.thread == NULL);
+	assert_false(renewal_is_running(t.renewal));
+}
+
+static void
+a_renewal_without_descriptors_is_a_failure_of_the_system(void **state)
+{
+	struct failure f = { .status = 0 };
+	struct rlimit files, few;
+	int lowest = dup(STDERR_FILENO);
+
+	(void)state;
+	close(lowest);
+	getrlimit(RLIMIT_NOFILE, &files);
+	for (rlim_t spare = 0; spare < 2; spare++) {
+		few = (struct rlimit){ (rlim_t)lowest + spare, files.rlim_max };
+		setrlimit(RLIMIT_NOFILE, &few);
+		t.renewal = renewal_new(&t.lock, &t.lease, false, &f);
+		setrlimit(RLIMIT_NOFILE, &files);
+		assert_true(t.renewal == NULL && f.status == STATUS_OS);
+		assert_int_equal(fcntl(lowest, F_GETFD), -1);
+	}
+	assert_non_null(strstr(f.text, "cannot prepare the renewal: "));
+}
+
 int
 main(void)
 {
@@ -626,6 +678,10 @@ main(void)
 		cmocka_unit_test(news_for_the_server_cause_one_renewal_at_once),
 		cmocka_unit_test(
 		    without_a_thread_there_is_one_attempt_for_each_lease),
+		cmocka_unit_test(
+		    a_deputy_is_a_process_that_leaves_the_lock_to_the_front),
+		cmocka_unit_test(
+		    a_renewal_without_descriptors_is_a_failure_of_the_system),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

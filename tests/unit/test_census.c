@@ -421,6 +421,27 @@ only_a_timeout_or_a_failed_worker_can_cut_off_a_step(void **state)
 	assert_true(census_may_have_cut_off_step(&c, 0));
 }
 
+static void
+a_command_is_identified_once_and_only_while_it_runs(void **state)
+{
+	(void)state;
+	begin(&command);
+	t.work.ended = true; /* its pid may be another's */
+	assert_int_equal(sample()->main, 0);
+	t.work.ended = false;
+	assert_int_equal(sample()->main, getpid());
+	t.work.pid = NOBODY;
+	assert_int_equal(sample()->main, getpid());
+	/* Without a session from the start, that of /proc counts. */
+	t.work.session = -1;
+	t.census.main.session = 9;
+	assert_int_equal(sample()->session, 9);
+	t.census.main.session = 0;
+	assert_int_equal(sample()->session, -1);
+	t.census.notes.job.running = false;
+	assert_int_equal(sample()->state, TREE_GONE);
+}
+
 int
 main(void)
 {
@@ -438,6 +459,8 @@ main(void)
 		    the_tasks_of_workers_count_from_3_s_before_the_last_survey),
 		cmocka_unit_test(
 		    only_a_timeout_or_a_failed_worker_can_cut_off_a_step),
+		cmocka_unit_test(
+		    a_command_is_identified_once_and_only_while_it_runs),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

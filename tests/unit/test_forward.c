@@ -466,6 +466,39 @@ keepers_are_pinged_in_turn_up_to_a_gap(void **state)
 	assert_true(ping_answer(ping_listen("a test without a ping", &index)));
 }
 
+static void
+a_signal_is_not_postponed_behind_a_later_one(void **state)
+{
+	pid_t command;
+
+	(void)state;
+	if (!proc_exists("self/wchan") || !proc_lists_children())
+		return;
+	command = start_waiting_command(SIGTERM);
+	begin(EARLY);
+	target_keeper(SIGTERM, command);
+	sentry.received_at[SIGTERM] = clock_now;
+	forward_add(&queue, SIGTERM, true);
+	forward_add(&queue, SIGUSR1, true);
+	assert_int_equal(next(command), SIGTERM);
+	assert_int_equal(next(command), SIGUSR1);
+	child_end(command);
+}
+
+static void
+forwarding_does_not_count_as_a_signal_to_the_group(void **state)
+{
+	(void)state;
+	begin(LATE);
+	sentry.received = SIGNAL_BIT(SIGHUP);
+	forward_add(&queue, SIGUSR1, false);
+	assert_int_equal(next(getpid()), SIGUSR1);
+	assert_int_equal(sentry.received, SIGNAL_BIT(SIGHUP));
+	forward_add(&queue, SIGTERM, false);
+	assert_int_equal(next(getpid()), SIGTERM);
+	assert_int_equal(sentry.received, 0);
+}
+
 int
 main(void)
 {
@@ -485,6 +518,9 @@ main(void)
 		    the_sentry_of_a_script_joins_its_group_and_ends_with_it),
 		cmocka_unit_test(the_page_has_the_latest_plan_and_all_signals),
 		cmocka_unit_test(keepers_are_pinged_in_turn_up_to_a_gap),
+		cmocka_unit_test(a_signal_is_not_postponed_behind_a_later_one),
+		cmocka_unit_test(
+		    forwarding_does_not_count_as_a_signal_to_the_group),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

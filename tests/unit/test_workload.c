@@ -1115,9 +1115,12 @@ orphans_are_sought_in_a_stop_and_without_a_limit_for_kill(void **state)
 	};
 	static struct tree known;
 	struct workload *w = &t.work;
-	pid_t root = child_start(NULL);
+	pid_t root;
 
 	(void)state;
+	if (kernel_is_gvisor()) /* it does not show when a process started */
+		return;
+	root = child_start(NULL);
 	assert_true(tree_begin(&known, root));
 	setpgid(root, root);
 	w->lineage = (struct lineage){ .tag = 1, .root = known.known[0] };

@@ -321,7 +321,9 @@ a_large_job_takes_several_snapshots(void **state)
 	begin(&command);
 	t.need = VERDICT_FAMILY;
 	t.loop.plan.ended_normally = true;
+	clock_now--;
 	assert_int_equal(judge((struct tree_process){ 0 }, 5), 3);
+	assert_int_equal(snapshot.job.now, NOW - 1);
 	assert_true(snapshot.first == 1 && t.family == PARENT &&
 		    t.census.reader.finds_leaders);
 }
@@ -388,6 +390,10 @@ a_client_is_forgotten_only_by_an_undisturbed_survey(void **state)
 	t.census.notes.job.running = false;
 	judge((struct tree_process){ .notes.seen = true }, 1);
 	assert_int_equal(t.page.clients, ssh);
+	t.census.notes.job.running = true;
+	t.census.clients = 0;
+	judge((struct tree_process){ .notes.seen = true }, 1);
+	assert_int_equal(t.page.clients, both);
 }
 
 static void

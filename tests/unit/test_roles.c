@@ -699,6 +699,42 @@ the_front_reports_a_timeout_that_the_keeper_could_not(void **state)
 	}
 }
 
+static void
+a_process_of_another_user_is_reported_once_if_a_loss_would_stop_it(void **state)
+{
+	struct page_message m;
+
+	(void)state;
+	for (int i = 0; i < 4; i++) {
+		keeper_in(PLAN_RUNNING, command);
+		t.work.denied = i != 1;
+		t.policy.warn_only = i == 2;
+		t.policy.advisory = i == 3;
+		clock_now = WARM;
+		receive(LOOP_TIMER, POLLIN);
+		receive(LOOP_TIMER, POLLIN);
+		assert_int_equal(t.page.sent, i == 0);
+		if (i != 0)
+			continue;
+		assert_true(recv(t.channel[1], &m, sizeof(m), 0) > 0);
+		assert_int_equal(m.event, MESSAGE_WARNING);
+		assert_string_equal(m.text,
+		    "a process of the job belongs to another user and cannot "
+		    "be killed, so it would run on if the lease were lost; put "
+		    "sudo before netflock");
+	}
+}
+
+static void
+the_keeper_wakes_the_front_for_a_sync(void **state)
+{
+	(void)state;
+	keeper_in(PLAN_SYNCING, command);
+	act(PLAN_SYNC, PLAN_NO_REQUEST);
+	check_calls("a sync", "tell CHLD");
+	assert_int_equal(t.page.sync, PAGE_SYNC_REQUESTED);
+}
+
 int
 main(void)
 {
@@ -720,6 +756,9 @@ main(void)
 		cmocka_unit_test(the_front_prints_the_messages_of_the_keeper),
 		cmocka_unit_test(
 		    the_front_reports_a_timeout_that_the_keeper_could_not),
+		cmocka_unit_test(
+		    a_process_of_another_user_is_reported_once_if_a_loss_would_stop_it),
+		cmocka_unit_test(the_keeper_wakes_the_front_for_a_sync),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

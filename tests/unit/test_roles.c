@@ -735,6 +735,34 @@ the_keeper_wakes_the_front_for_a_sync(void **state)
 	assert_int_equal(t.page.sync, PAGE_SYNC_REQUESTED);
 }
 
+static void
+a_start_is_announced_only_to_a_caller_that_wants_it(void **state)
+{
+	struct page_message m;
+
+	(void)state;
+	keeper_in(PLAN_RUNNING, command);
+	act(PLAN_ANNOUNCE, PLAN_NO_REQUEST);
+	assert_int_equal(t.page.sent, 0);
+	t.loop->job.started = note_start;
+	t.work.pid = 12;
+	act(PLAN_ANNOUNCE, PLAN_NO_REQUEST);
+	assert_true(recv(t.channel[1], &m, sizeof(m), 0) > 0);
+	assert_int_equal(m.event, MESSAGE_STARTED);
+	assert_string_equal(m.text, "started as process 12");
+}
+
+static void
+the_keeper_reaps_after_each_wait_until_it_kills(void **state)
+{
+	(void)state;
+	for (int kills = 0; kills < 2; kills++) {
+		keeper_in(kills == 1 ? PLAN_KILLING : PLAN_STOPPING, command);
+		receive(LOOP_TIMER, 0);
+		assert_int_equal(t.event.kind == PLAN_ON_REAPED, !kills);
+	}
+}
+
 int
 main(void)
 {
@@ -759,6 +787,10 @@ main(void)
 		cmocka_unit_test(
 		    a_process_of_another_user_is_reported_once_if_a_loss_would_stop_it),
 		cmocka_unit_test(the_keeper_wakes_the_front_for_a_sync),
+		cmocka_unit_test(
+		    a_start_is_announced_only_to_a_caller_that_wants_it),
+		cmocka_unit_test(
+		    the_keeper_reaps_after_each_wait_until_it_kills),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,10 +1,11 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=backends
+# suite: tier=ci area=backends
 # The command line of util-linux's flock and of ours, compared on one host.  flock.bash explains the format.
 load ../cli/common
 load flock
 
+# bats test_tags=long
 @test "the command gets its arguments, input and outputs, and its status is flock's" {
 	compare <<-'EOF'
 		flock -x local-lock-file echo 'a b c'
@@ -31,6 +32,7 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
 @test "a missing file is created with the umask, and an existing one is left unchanged" {
 	compare <<-'EOF'
 		(umask 0; flock a true; umask 027; flock -s b true)
@@ -49,6 +51,7 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
 @test "-c and --command run \$SHELL, or /bin/sh without one" {
 	compare <<-'EOF'
 		flock f -c 'echo one; echo two | cat; exit 3'; echo $?
@@ -72,6 +75,7 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
 @test "the command inherits the environment, limits, directory and process group unchanged" {
 	compare <<-'EOF'
 		report='env | grep -v ^_= | sort; umask; pwd; nice; cat /proc/self/limits; cut -d" " -f5,6 /proc/self/stat'
@@ -86,6 +90,7 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
 @test "the command inherits the caller's descriptors and the lock's, and with -o only the caller's" {
 	compare <<-'EOF'
 		list='for n in $(seq 3 99); do [ ! -e /proc/$$/fd/$n ] || echo $n $(basename $(readlink /proc/$$/fd/$n)); done'
@@ -123,6 +128,7 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
 @test "every spelling of -n and -w gives up silently" {
 	compare <<-'EOF'
 		flock f stay holder & started
@@ -156,6 +162,7 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
 @test "-E sets the status of a conflict and of nothing else" {
 	compare <<-'EOF'
 		flock f stay holder & started
@@ -180,6 +187,7 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
 @test "options can be bundled and abbreviated, and the last of -s, -x, -e and -u counts" {
 	compare <<-'EOF'
 		flock --shared f stay holder & started
@@ -237,6 +245,7 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
 @test "a wrong command line gives 64 and a message, and creates no file" {
 	compare <<-'EOF'
 		refused
@@ -280,6 +289,7 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
 @test "a descriptor that is not open gives 65 and a message" {
 	compare <<-'EOF'
 		refused 9
@@ -325,6 +335,7 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
 @test "a file that cannot be opened gives 66, or 73 on a read-only or full file system" {
 	needs_namespaces
 	compare <<-'EOF'
@@ -357,6 +368,7 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
 @test "a file that the user may only read, or only write, can be locked" {
 	compare <<-'EOF'
 		: >readable; chmod 400 readable
@@ -371,6 +383,7 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
 @test "a file may be named like a subcommand of netflock, or like a descriptor" {
 	compare <<-'EOF'
 		for name in status run reset acquire help 9; do flock $name echo "ran under $name"; done
@@ -412,6 +425,7 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
 @test "a signal ends a flock that waits, and its command never runs" {
 	compare <<-'EOF'
 		exec 9>f
@@ -431,6 +445,7 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
 @test "a flock that waits ignores the signals that its caller ignores" {
 	compare <<-'EOF'
 		exec 9>f; flock 9
@@ -444,6 +459,7 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
 @test "the command inherits ignored and blocked signals, except an ignored SIGCHLD" {
 	compare <<-'EOF'
 		for option in -x -F; do
@@ -464,6 +480,7 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
 @test "flock works with closed standard descriptors" {
 	compare <<-'EOF'
 		flock f sh -c 'flock -n f true; echo "stdin closed: $?"' <&-
@@ -483,6 +500,7 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
 @test "the standard descriptors and those above 9 can be locked" {
 	compare <<-'EOF'
 		: >f
@@ -507,6 +525,7 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
 @test "locking leaves the position of the descriptor alone" {
 	compare <<-'EOF'
 		printf 'one\ntwo\n' >f
@@ -519,6 +538,7 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
 @test "\$(...) and pipelines finish while the lock is still held" {
 	compare <<-'EOF'
 		exec 9>f
@@ -546,6 +566,7 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
 @test "nested calls conflict on one file, unless both are shared" {
 	compare <<-'EOF'
 		try f flock -n f echo ran
@@ -566,6 +587,7 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
 @test "-n succeeds at once after a close, an exit or -u, in every round" {
 	compare <<-'EOF'
 		rounds=0
@@ -583,6 +605,7 @@ load flock
 	EOF
 }
 
+# bats test_tags=long
 @test "a waiter does not get in between when an exclusive lock becomes shared" {
 	compare <<-'EOF'
 		exec 9>f; flock 9

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=ci area=supervisor limit=60 */
-/* What /proc shows about real processes, their streams and their children. */
+/* What /proc shows about real processes, their streams and their steps. */
 #include "run/verdict/reader.h"
 
 #include <fcntl.h>
@@ -14,6 +14,7 @@
 
 #include "base/signal_names.h"
 #include "run/verdict/family.h"
+#include "run/verdict/sample.h"
 #include "subject.h"
 
 #define BIT(name) SIGNAL_BIT(SIG##name)
@@ -281,6 +282,164 @@ a_parent_shows_its_children_and_which_of_them_it_awaits(void **state)
 	subject_end(parent);
 }
 
+static void
+act_as_shell(void)
+{
+	(void)signal(SIGCHLD, handle);
+	(void)signal(SIGTERM, SIG_DFL);
+	dup2(open("/dev/zero", O_RDONLY), STDIN_FILENO);
+}
+
+static void
+run_step(void)
+{
+	act_as_shell();
+	waitpid(subject_fork(NULL), NULL, 0);
+}
+
+static void
+run_step_in_background(void)
+{
+	(void)signal(SIGINT, SIG_IGN);
+	run_step();
+}
+
+static void
+run_step_as_filter(void)
+{
+	dup2(ends[0], STDIN_FILENO);
+	waitpid(subject_fork(NULL), NULL, 0);
+}
+
+static void
+write_output(void)
+{
+	dup2(ends[1], STDOUT_FILENO);
+}
+
+static void
+write_errors(void)
+{
+	dup2(ends[1], STDERR_FILENO);
+}
+
+/* Start BODY, which waits for a child, and return when both sleep. */
+static pid_t
+start_waiter(void (*body)(void), pid_t *child)
+{
+	pid_t pid = subject_fork(body);
+
+	while (proc_sleep_of(pid) != PROC_AWAITS_CHILD)
+		poll(NULL, 0, 1);
+	assert_int_equal(proc_children(pid, child, 1), 1);
+	subject_settle(*child);
+	return pid;
+}
+
+static struct sample *
+begin_sample(pid_t pid)
+{
+	static struct tree_process script;
+	static struct lineage lineage;
+	static struct sample s;
+
+	assert_true(tree_identify(pid, &script));
+	lineage_begin(&lineage, &script);
+	s = (struct sample){
+		.script = &script, .lineage = &lineage, .reader = plain
+	};
+	return &s;
+}
+
+static void
+a_script_was_interrupted_if_its_last_step_outlives_it(void **state)
+{
+	pid_t step, script = start_waiter(run_step, &step);
+	struct sample *s = begin_sample(script);
+
+	(void)state;
+	sample_take(s);
+	assert_int_equal(s->last.count, 1);
+	assert_int_equal(s->last.processes[0].pid, step);
+	assert_int_equal(s->last.children[0].parent, script);
+	assert_true(sample_shows_interruption(s, 0));
+	kill(step, SIGKILL);
+	while (tree_lives(&s->last.processes[0]))
+		poll(NULL, 0, 1);
+	assert_false(sample_shows_interruption(s, 0));
+	assert_true(sample_shows_interruption(s, BIT(TERM)));
+	subject_end(script);
+	sample_take(s);
+	assert_int_equal(s->last.count, 1);
+}
+
+struct orphans {
+	void (*script)(void);
+	void (*waiter)(void); /* these two have the script's tag */
+	void (*other)(void);
+	bool are_sampled; /* they are older than the last sample */
+	bool interrupted;
+};
+
+static bool
+shows_interruption(const struct orphans *o)
+{
+	pid_t script = subject_start(o->script), waiter, other, step;
+	struct sample *s = begin_sample(script);
+	pid_t keeper;
+	int wstatus;
+
+	sample_take(s);
+	other = subject_start(o->other);
+	waiter = start_waiter(o->waiter, &step);
+	lineage_tag(s->lineage, other);
+	lineage_tag(s->lineage, waiter);
+	if (o->are_sampled)
+		sample_take(s);
+	/* The keeper's own children are no orphans. */
+	keeper = fork();
+	if (keeper == 0)
+		_exit(sample_shows_interruption(s, 0));
+	assert_int_equal(waitpid(keeper, &wstatus, 0), keeper);
+	assert_true(WIFEXITED(wstatus));
+	subject_end(waiter);
+	subject_end(other);
+	subject_end(script);
+	return WEXITSTATUS(wstatus) != 0;
+}
+
+static void
+a_new_orphan_in_the_foreground_of_a_shell_shows_an_interruption(void **state)
+{
+	static const struct orphans rows[] = {
+		{ .script = act_as_shell,
+		    .waiter = run_step,
+		    .interrupted = true },
+		{ .script = NULL, .waiter = run_step },
+		{ .script = act_as_shell,
+		    .waiter = run_step,
+		    .are_sampled = true },
+		{ .script = act_as_shell, .waiter = run_step_in_background },
+		{ .script = act_as_shell,
+		    .waiter = run_step_as_filter,
+		    .interrupted = true },
+		{ .script = act_as_shell,
+		    .waiter = run_step_as_filter,
+		    .other = write_output },
+		{ .script = act_as_shell,
+		    .waiter = run_step_as_filter,
+		    .other = write_errors },
+	};
+
+	(void)state;
+	(void)signal(SIGINT, SIG_DFL);
+	(void)signal(SIGCHLD, SIG_DFL);
+	assert_int_equal(pipe(ends), 0);
+	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
+		if (shows_interruption(&rows[i]) != rows[i].interrupted)
+			fail_msg("row %zu", i);
+}
+
 int
 main(void)
 {
@@ -297,6 +456,10 @@ main(void)
 		    nohup_shows_in_the_variable_that_a_shell_leaves),
 		cmocka_unit_test(
 		    a_parent_shows_its_children_and_which_of_them_it_awaits),
+		cmocka_unit_test(
+		    a_script_was_interrupted_if_its_last_step_outlives_it),
+		cmocka_unit_test(
+		    a_new_orphan_in_the_foreground_of_a_shell_shows_an_interruption),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

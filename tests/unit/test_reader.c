@@ -323,24 +323,29 @@ write_errors(void)
 	dup2(ends[1], STDERR_FILENO);
 }
 
-/* Start BODY, which waits for a child, and return when both sleep. */
 static pid_t
-start_waiter(void (*body)(void), pid_t *child)
+await_waiting(pid_t pid)
 {
-	pid_t pid = subject_fork(body);
-
 	while (proc_sleep_of(pid) != PROC_AWAITS_CHILD)
 		poll(NULL, 0, 1);
-	assert_int_equal(proc_children(pid, child, 1), 1);
-	subject_settle(*child);
 	return pid;
 }
+
+static pid_t
+only_child(pid_t parent)
+{
+	pid_t child = 0;
+
+	assert_int_equal(proc_children(parent, &child, 1), 1);
+	return subject_settle(child);
+}
+
+static struct lineage lineage;
 
 static struct sample *
 begin_sample(pid_t pid)
 {
 	static struct tree_process script;
-	static struct lineage lineage;
 	static struct sample s;
 
 	assert_true(tree_identify(pid, &script));
@@ -354,7 +359,8 @@ begin_sample(pid_t pid)
 static void
 a_script_was_interrupted_if_its_last_step_outlives_it(void **state)
 {
-	pid_t step, script = start_waiter(run_step, &step);
+	pid_t script = await_waiting(subject_fork(run_step));
+	pid_t step = only_child(script);
 	struct sample *s = begin_sample(script);
 
 	(void)state;
@@ -373,6 +379,82 @@ a_script_was_interrupted_if_its_last_step_outlives_it(void **state)
 	assert_int_equal(s->last.count, 1);
 }
 
+static void (*subshell)(void);
+
+static void
+run_service_and_subshell(void)
+{
+	act_as_shell();
+	subject_fork(NULL);
+	waitpid(subject_fork(subshell), NULL, 0);
+}
+
+static const struct inference_child *
+sampled(const struct sample *s, pid_t pid)
+{
+	size_t i = 0;
+
+	while (s->last.processes[i].pid != pid)
+		assert_true(++i < s->last.count);
+	return &s->last.children[i];
+}
+
+static void
+check_steps(void (*body)(void), bool background)
+{
+	pid_t script, children[2], step, waiter;
+	struct sample *s;
+
+	subshell = body;
+	script = await_waiting(subject_fork(run_service_and_subshell));
+	waiter = background ? script : 0;
+	assert_int_equal(proc_children(script, children, 2), 2);
+	subject_settle(children[1]);
+	step = only_child(await_waiting(children[0]));
+	s = begin_sample(script);
+	sample_take(s);
+	assert_int_equal(s->last.count, 3);
+	assert_false(sampled(s, children[1])->step);
+	assert_true(sampled(s, children[0])->step && sampled(s, step)->step);
+	assert_int_equal(sampled(s, children[0])->waiter, waiter);
+	assert_int_equal(sampled(s, step)->waiter, waiter);
+	assert_int_equal(sampled(s, step)->parent, children[0]);
+	subject_end(script);
+}
+
+static void
+the_steps_of_a_step_are_sampled_with_their_waiter(void **state)
+{
+	(void)state;
+	(void)signal(SIGINT, SIG_DFL);
+	check_steps(run_step, false);
+	check_steps(run_step_in_background, true);
+}
+
+static void
+capture_a_step(void)
+{
+	if (pipe(ends) == 0)
+		subject_fork(write_output);
+}
+
+static void
+a_captured_child_is_a_step_if_it_is_younger_than_the_lock(void **state)
+{
+	pid_t script = subject_start(capture_a_step);
+	pid_t child = only_child(script);
+	struct sample *s = begin_sample(script);
+
+	(void)state;
+	lineage.began = (struct moment){ 0 };
+	sample_take(s);
+	assert_true(sampled(s, child)->step);
+	lineage.began.ticks = UINT64_MAX;
+	sample_take(s);
+	assert_false(sampled(s, child)->step);
+	subject_end(script);
+}
+
 struct orphans {
 	void (*script)(void);
 	void (*waiter)(void); /* these two have the script's tag */
@@ -384,14 +466,15 @@ struct orphans {
 static bool
 shows_interruption(const struct orphans *o)
 {
-	pid_t script = subject_start(o->script), waiter, other, step;
+	pid_t script = subject_start(o->script), waiter, other;
 	struct sample *s = begin_sample(script);
 	pid_t keeper;
 	int wstatus;
 
 	sample_take(s);
+	waiter = await_waiting(subject_fork(o->waiter));
+	only_child(waiter);
 	other = subject_start(o->other);
-	waiter = start_waiter(o->waiter, &step);
 	lineage_tag(s->lineage, other);
 	lineage_tag(s->lineage, waiter);
 	if (o->are_sampled)
@@ -458,6 +541,10 @@ main(void)
 		    a_parent_shows_its_children_and_which_of_them_it_awaits),
 		cmocka_unit_test(
 		    a_script_was_interrupted_if_its_last_step_outlives_it),
+		cmocka_unit_test(
+		    the_steps_of_a_step_are_sampled_with_their_waiter),
+		cmocka_unit_test(
+		    a_captured_child_is_a_step_if_it_is_younger_than_the_lock),
 		cmocka_unit_test(
 		    a_new_orphan_in_the_foreground_of_a_shell_shows_an_interruption),
 	};

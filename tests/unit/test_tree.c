@@ -165,6 +165,37 @@ of_whom_nothing_can_be_seen_nothing_is_claimed(void **state)
 	assert_int_equal(judge(102), TREE_GONE);
 }
 
+static void
+processes_whose_pids_share_a_slot_are_all_found(void **state)
+{
+	const pid_t slots = sizeof(tree.slots) / sizeof(*tree.slots);
+
+	(void)state;
+	for (pid_t i = 1; i <= 3; i++)
+		know(i * slots - 1, 60);
+	for (pid_t i = 1; i <= 3; i++) {
+		struct tree_process p = { .pid = i * slots - 1, .started = 60 };
+
+		assert_ptr_equal(tree_find(&tree, &p), &tree.known[i]);
+		p.started++;
+		assert_null(tree_find(&tree, &p));
+	}
+}
+
+static void
+a_full_tree_takes_no_more(void **state)
+{
+	const struct tree_process last = { .pid = US + TREE_MAX - 1 };
+	const struct tree_process extra = { .pid = US + TREE_MAX };
+
+	(void)state;
+	for (pid_t pid = US + 1; pid <= extra.pid; pid++)
+		know(pid, 0);
+	assert_int_equal(tree.count, TREE_MAX);
+	assert_ptr_equal(tree_find(&tree, &last), &tree.known[TREE_MAX - 1]);
+	assert_null(tree_find(&tree, &extra));
+}
+
 int
 main(void)
 {
@@ -178,6 +209,8 @@ main(void)
 		TEST(an_orphan_that_we_know_stays_ours_and_so_do_its_children),
 		TEST(we_are_spared_though_we_fell_to_the_tree_and_so_are_our_children),
 		TEST(of_whom_nothing_can_be_seen_nothing_is_claimed),
+		TEST(processes_whose_pids_share_a_slot_are_all_found),
+		TEST(a_full_tree_takes_no_more),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -459,6 +459,56 @@ only_daemons_that_are_orphans_are_forgotten(void **state)
 	assert_ptr_equal(tree_find(&tree, &kept[1]), &tree.known[3]);
 }
 
+static void
+the_notes_have_the_signs_of_a_daemon(void **state)
+{
+	struct process plain = start_detached(NULL), member = start(NULL);
+	struct process server = start_detached(NULL);
+	struct process hidden = start_detached(NULL);
+
+	(void)state;
+	server.facts->traits.caught = SIGNAL_BIT(SIGHUP) | SIGNAL_BIT(SIGQUIT) |
+				      SIGNAL_BIT(SIGUSR1) | SIGNAL_BIT(SIGCHLD);
+	server.facts->traits.forked = true;
+	server.facts->job_input = TRAITS_NULL;
+	hidden.facts->traits.opaque = true;
+	member.facts->traits.ignored = SIGNAL_BIT(SIGQUIT);
+	survey();
+	assert_false(plain.notes->server || plain.notes->forked ||
+		     plain.notes->opaque || plain.notes->ignores_quit);
+	assert_true(server.notes->server && server.notes->forked);
+	assert_int_equal(server.notes->input, TRAITS_NULL);
+	assert_true(hidden.notes->opaque);
+	assert_true(member.notes->forked && member.notes->ignores_quit);
+	assert_true(shell.notes->essential);
+	assert_false(plain.notes->essential);
+}
+
+static void
+without_a_known_group_every_trap_counts(void **state)
+{
+	struct process step = start(&shell);
+
+	(void)state;
+	snapshot.job.group = 0;
+	step.facts->traits.caught = TERM;
+	survey();
+	assert_int_equal(step.notes->traps, TERM);
+}
+
+static void
+the_session_of_a_step_is_remembered_but_not_that_of_a_daemon(void **state)
+{
+	struct process daemon = start_detached(NULL);
+
+	(void)state;
+	survey();
+	assert_false(job_notes_ring_has(&job.sessions, daemon.node->pid));
+	tree.leader = start_detached(&shell).node->pid;
+	survey();
+	assert_true(job_notes_ring_has(&job.sessions, tree.leader));
+}
+
 int
 main(void)
 {
@@ -483,6 +533,10 @@ main(void)
 		TEST(a_child_shares_the_output_once_it_can_have_opened_a_log),
 		TEST(outside_is_a_spared_process_in_another_session),
 		TEST(only_daemons_that_are_orphans_are_forgotten),
+		TEST(the_notes_have_the_signs_of_a_daemon),
+		TEST(without_a_known_group_every_trap_counts),
+		TEST(
+		    the_session_of_a_step_is_remembered_but_not_that_of_a_daemon),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -234,6 +234,15 @@ nohup_shows_in_the_variable_that_a_shell_leaves(void **state)
 	assert_false(has_nohup("B=1"));
 }
 
+/* A process is in the state "S" a moment before /proc shows its wchan. */
+static pid_t
+await_waiting(pid_t pid)
+{
+	while (proc_sleep_of(pid) != PROC_AWAITS_CHILD)
+		poll(NULL, 0, 1);
+	return pid;
+}
+
 static void
 await_the_older_of_two(void)
 {
@@ -254,7 +263,8 @@ is_parent(void *parent, pid_t pid)
 static void
 a_parent_shows_its_children_and_which_of_them_it_awaits(void **state)
 {
-	pid_t parent = subject_start(await_the_older_of_two), children[2];
+	pid_t parent = await_waiting(subject_fork(await_the_older_of_two));
+	pid_t children[2];
 	const struct reader r = {
 		.input = plain.input, .is_holder = is_parent, .arg = &parent
 	};
@@ -321,14 +331,6 @@ static void
 write_errors(void)
 {
 	dup2(ends[1], STDERR_FILENO);
-}
-
-static pid_t
-await_waiting(pid_t pid)
-{
-	while (proc_sleep_of(pid) != PROC_AWAITS_CHILD)
-		poll(NULL, 0, 1);
-	return pid;
 }
 
 static pid_t

@@ -39,8 +39,9 @@
 
 #define COUNT(array) (sizeof(array) / sizeof(*(array)))
 #define ANY_SERVER (-1)
-#define CONNECT "<connect>" /* as the request of a rule */
-#define FOR_EVER 1000000000 /* as a delay */
+#define CONNECT "<connect>"	     /* as the request of a rule */
+#define FOR_EVER 1000000000	     /* as a delay */
+#define THREE_ADDRESSES "three.test" /* a host name */
 
 struct rule {
 	int port;	   /* 0: any server */
@@ -325,19 +326,30 @@ network_find_connecting(int fd)
 	return NULL;
 }
 
-/* Only IPv4 addresses in digits are resolved. */
+/* Only IPv4 addresses in digits are resolved, and THREE_ADDRESSES. */
 int
 getaddrinfo(const char *restrict host, const char *restrict port,
     const struct addrinfo *restrict hints, struct addrinfo **restrict found)
 {
-	static struct sockaddr_in in = { .sin_family = AF_INET };
-	static struct addrinfo only = { .ai_addr = (struct sockaddr *)&in,
-		.ai_addrlen = sizeof(in) };
+	static const char *const three[] = { "192.0.2.1", "192.0.2.2",
+		"192.0.2.3" };
+	static struct sockaddr_in in[COUNT(three)];
+	static struct addrinfo list[COUNT(three)];
+	size_t count = strcmp(host, THREE_ADDRESSES) == 0 ? COUNT(three) : 1;
 
 	(void)hints;
-	in.sin_port = htons((uint16_t)strtol(port, NULL, 10));
-	*found = &only;
-	return inet_pton(AF_INET, host, &in.sin_addr) == 1 ? 0 : EAI_FAIL;
+	*found = list;
+	for (size_t i = 0; i < count; i++) {
+		in[i] = (struct sockaddr_in){ .sin_family = AF_INET,
+			.sin_port = htons((uint16_t)strtol(port, NULL, 10)) };
+		list[i] = (struct addrinfo){ .ai_addrlen = sizeof(in[i]),
+			.ai_addr = (struct sockaddr *)&in[i],
+			.ai_next = i + 1 < count ? &list[i + 1] : NULL };
+		if (inet_pton(AF_INET, count > 1 ? three[i] : host,
+			&in[i].sin_addr) != 1)
+			return EAI_FAIL;
+	}
+	return 0;
 }
 
 void

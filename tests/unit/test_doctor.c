@@ -425,6 +425,9 @@ tls_that_is_unknown_unverified_or_expired_is_not_ok(void **state)
 	    "TLSv1.3 with C; the server's certificate ends on 1970-01-02 (ago: "
 	    "3 days)",
 	    "renew it: no lock can be acquired without a valid one");
+	k.now_s = k.security.expires;
+	doctor_judge_tls(&k, &f);
+	assert_non_null(strstr(f.text, "(in 0 days)"));
 }
 
 static void
@@ -874,6 +877,9 @@ an_error_about_the_arguments_shows_that_the_right_is_there(void **state)
 	assert_true(rights.full);
 	answer("SET", "-NOPERM No permissions to access database\r\n");
 	assert_true(rights.database_denied);
+	answer("SET", "-ERR The user executing the script can't run this "
+		      "command\r\n");
+	run_is(DOCTOR_PROBLEM, "user 'ops' lacks +set", GRANT("+set"));
 	answer("SET", "-NOPERM in new words\r\n");
 	run_is(DOCTOR_PROBLEM, "user 'ops' lacks +set", GRANT("+set"));
 	answer("GET", ":0\r\n");

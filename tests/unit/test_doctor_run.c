@@ -237,6 +237,11 @@ static const struct examination connections[] = {
 	    .finding = "problem: cannot connect to '" FIRST
 		       "': timed out after 700ms; " DOES_IT_RUN,
 	    .ms = CONNECT_MS },
+	{ .check = "login",
+	    .finding = "ok: user 'default', without a password" },
+	{ .url = "/no/socket",
+	    .check = "reach",
+	    .finding = "warning: '/no/socket' is reachable; other hosts ..." },
 	{ .url = "redis://:pw@" REMOTE,
 	    .check = "tls",
 	    .finding = "warning: none: the password is sent to 192.0.2.1 "
@@ -354,9 +359,9 @@ the_fastest_of_seven_replies_reads_the_clock(void **state)
 	doctor_run(&doctor);
 	assert_finding("latency",
 	    "ok: 4.000ms, the median of 7 requests, 9.000ms at most");
-	assert_finding(
-	    "clock", "ok: the server's clock is 100.000ms ahead of this host's "
-		     "(within 1.001ms), which does not affect leases");
+	assert_finding("clock",
+	    "ok: the server's clock is 100.000ms ahead of this host's "
+	    "(within 1.001ms), which does not affect leases");
 }
 
 #define NO_SUCH_SETTING "-ERR Unknown option or number of arguments"

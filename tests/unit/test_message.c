@@ -17,6 +17,7 @@
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/time.h>
 #include <sys/un.h>
 #include <sys/wait.h>
 #include <termios.h>
@@ -831,6 +832,38 @@ the_background_neither_draws_nor_erases_but_can_speak(void **state)
 #define with_stderr(test) \
 	cmocka_unit_test_setup_teardown(test, take_stderr, give_stderr_back)
 
+static void
+drain_stderr(int number)
+{
+	char junk[4096];
+	int saved = errno;
+
+	(void)number;
+	while (read(pipe_fd[0], junk, sizeof(junk)) > 0)
+		;
+	errno = saved;
+}
+
+static void
+a_signal_does_not_cost_the_line_that_waits_for_its_reader(void **state)
+{
+	const struct sigaction action = { .sa_handler = drain_stderr };
+	const struct itimerval soon = { .it_value.tv_usec = 20000 };
+	struct sigaction before;
+	char junk[4096] = { 0 };
+
+	(void)state;
+	message_error("x", "a line that is taken restores the patience");
+	assert_int_equal(fcntl(STDERR_FILENO, F_SETFL, O_NONBLOCK), 0);
+	while (write(STDERR_FILENO, junk, sizeof(junk)) > 0)
+		;
+	assert_int_equal(sigaction(SIGALRM, &action, &before), 0);
+	assert_int_equal(setitimer(ITIMER_REAL, &soon, NULL), 0);
+	message_error("x", "late");
+	assert_string_equal(printed(), "netflock: x: late\n");
+	assert_int_equal(sigaction(SIGALRM, &before, NULL), 0);
+}
+
 int
 main(void)
 {
@@ -875,6 +908,8 @@ main(void)
 		with_stderr(a_terminal_without_a_width_has_80_columns),
 		with_stderr(
 		    the_background_neither_draws_nor_erases_but_can_speak),
+		with_stderr(
+		    a_signal_does_not_cost_the_line_that_waits_for_its_reader),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <time.h>
 
 #include <cmocka.h>
@@ -656,6 +657,41 @@ the_rule_of_another_host_overrides_the_zone_file_of_this_one(void **state)
 		assert_string_equal(z.setting, "TZ=:/usr/share/zoneinfo/UTC");
 }
 
+static void
+utc_needs_no_zone_file_but_an_unreadable_system_zone_is_unknown(void **state)
+{
+	static const struct {
+		const char *tz;
+		int result;
+	} rows[] = {
+		{ .tz = "UTC" },
+		{ .tz = ":Etc/UTC" },
+		{ .tz = "Europe/Berlin", .result = -1 },
+		{ .tz = NULL, .result = -1 },
+	};
+	struct rlimit usual, none;
+
+	(void)state;
+	assert_int_equal(getrlimit(RLIMIT_NOFILE, &usual), 0);
+	none = (struct rlimit){ .rlim_max = usual.rlim_max };
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		struct zone z;
+		int result;
+
+		/* The error is EMFILE, unless the file is missing as well. */
+		if (rows[i].tz == NULL && access("/etc/localtime", F_OK) == -1)
+			continue;
+		assert_int_equal(setrlimit(RLIMIT_NOFILE, &none), 0);
+		result = zone_find(&z, rows[i].tz, NULL);
+		assert_int_equal(setrlimit(RLIMIT_NOFILE, &usual), 0);
+		assert_int_equal(result, rows[i].result);
+		if (result == 0) {
+			assert_string_equal(z.name, "UTC");
+			assert_string_equal(z.setting, "TZ=UTC0");
+		}
+	}
+}
+
 int
 main(void)
 {
@@ -699,6 +735,8 @@ main(void)
 		    a_rule_is_its_own_name_and_an_empty_zone_is_utc),
 		cmocka_unit_test(
 		    the_rule_of_another_host_overrides_the_zone_file_of_this_one),
+		cmocka_unit_test(
+		    utc_needs_no_zone_file_but_an_unreadable_system_zone_is_unknown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

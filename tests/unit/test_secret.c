@@ -3,11 +3,13 @@
 #include "base/secret.h"
 
 #include <setjmp.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/time.h>
 #include <sys/xattr.h>
 #include <unistd.h>
 
@@ -415,6 +417,34 @@ a_stamp_has_the_identity_the_size_and_the_time_of_the_last_change(void **state)
 	assert_true(stamp_refresh(&stamp, "f"));
 }
 
+static int slow_pipe[2];
+
+static void
+finish_writing(int number)
+{
+	(void)number;
+	(void)!write(slow_pipe[1], "rest", 4);
+	close(slow_pipe[1]);
+}
+
+static void
+a_pipe_is_read_to_its_end_in_spite_of_a_signal(void **state)
+{
+	const struct sigaction action = { .sa_handler = finish_writing };
+	const struct itimerval soon = { .it_value.tv_usec = 10000 };
+	char text[16];
+
+	(void)state;
+	assert_int_equal(pipe(slow_pipe), 0);
+	assert_int_equal(write(slow_pipe[1], "the ", 4), 4);
+	assert_int_equal(sigaction(SIGALRM, &action, NULL), 0);
+	assert_int_equal(setitimer(ITIMER_REAL, &soon, NULL), 0);
+	assert_int_equal(
+	    secret_read_config(slow_pipe[0], "f", text, sizeof(text), &why), 8);
+	assert_memory_equal(text, "the rest", 8);
+	close(slow_pipe[0]);
+}
+
 int
 main(void)
 {
@@ -440,6 +470,8 @@ main(void)
 		    pipes_and_descriptors_are_streams_and_have_no_stamp),
 		in_scratch_directory(
 		    a_stamp_has_the_identity_the_size_and_the_time_of_the_last_change),
+		cmocka_unit_test(
+		    a_pipe_is_read_to_its_end_in_spite_of_a_signal),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -16,9 +16,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -32,6 +34,19 @@
 #include "base/title.h"
 
 static char **own_argv;
+static bool poses_as_first; /* process of a PID namespace */
+
+pid_t
+getpid(void)
+{
+	return poses_as_first ? 1 : (pid_t)syscall(SYS_getpid);
+}
+
+pid_t
+getppid(void)
+{
+	return poses_as_first ? 0 : (pid_t)syscall(SYS_getppid);
+}
 
 /* What a child reports: assertions work only in the main process. */
 static struct report {
@@ -112,6 +127,13 @@ die_with(const void *parent)
 }
 
 static void
+die_with_outsider(const void *parent)
+{
+	poses_as_first = true;
+	die_with(parent);
+}
+
+static void
 a_child_dies_with_its_parent_even_if_that_has_died_already(void **state)
 {
 	pid_t parent = getpid(), gone = INT32_MAX;
@@ -120,6 +142,8 @@ a_child_dies_with_its_parent_even_if_that_has_died_already(void **state)
 	assert_int_equal(in_child(die_with, &parent), 0);
 	assert_int_equal(report->number, SIGKILL);
 	assert_int_equal(in_child(die_with, &gone), 128 + SIGKILL);
+	assert_int_equal(in_child(die_with_outsider, &parent), 0);
+	assert_int_equal(report->number, SIGKILL);
 }
 
 static void
@@ -227,6 +251,66 @@ a_process_other_than_the_first_is_undumpable_and_keeps_its_core_limit(
 		assert_int_equal(report->number, 0);
 #endif
 	}
+}
+
+/* Append "DUMPABLE:CORE_LIMIT " to the report. */
+static void
+report_privacy(void)
+{
+	size_t used = strlen(report->text);
+	struct rlimit limit;
+
+	getrlimit(RLIMIT_CORE, &limit);
+	snprintf(report->text + used, sizeof(report->text) - used, "%d:%d ",
+	    prctl(PR_GET_DUMPABLE), (int)limit.rlim_cur);
+}
+
+static void
+configure_first_process(const void *limit)
+{
+	pid_t child;
+
+	if (setrlimit(RLIMIT_CORE, limit) == -1)
+		_exit(1);
+	poses_as_first = true;
+	privacy_protect();
+	privacy_configure(false);
+	privacy_configure(false);
+	report_privacy();
+	child = fork();
+	if (child == 0) {
+		report_privacy();
+		_exit(0);
+	}
+	waitpid(child, NULL, 0);
+	privacy_configure(true);
+	report_privacy();
+	privacy_configure(false);
+	report_privacy();
+	privacy_restore_limit();
+	report_privacy();
+}
+
+#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+#define HIDDEN "0"
+#else
+#define HIDDEN "1"
+#endif
+
+static void
+the_first_process_is_dumpable_without_a_core_until_it_scrubs(void **state)
+{
+	const struct rlimit none = { 0 };
+	const struct rlimit some = { .rlim_cur = 7, .rlim_max = 9 };
+
+	(void)state;
+	assert_int_equal(in_child(configure_first_process, &none), 0);
+	assert_string_equal(
+	    report->text, "1:0 " HIDDEN ":0 " HIDDEN ":0 1:0 1:0 ");
+	/* The caller's hard limit may be 0. */
+	if (in_child(configure_first_process, &some) == 0)
+		assert_string_equal(
+		    report->text, "1:1 " HIDDEN ":7 " HIDDEN ":7 1:1 1:7 ");
 }
 
 /* ------------------------------------------------------------------ */
@@ -350,7 +434,15 @@ each_helper_is_known_by_its_title(void **state)
 
 /* How the next process is related to the job of a keeper. */
 struct job {
-	enum { NO_JOB, COMMAND, ORPHAN, LEFT_SESSION, AWAITED_SESSION } is;
+	enum {
+		NO_JOB,
+		COMMAND,
+		ORPHAN,
+		LEFT_SESSION,
+		AWAITED_SESSION,
+		ELDER_SESSION,	 /* its parent waits, but has a younger child */
+		TERMINAL_SESSION /* left, with a controlling terminal */
+	} is;
 	bool wait_all;
 	int piped;  /* its descriptor that is a pipe, or 0 */
 	int shared; /* the command's descriptor for the same pipe, or 0 */
@@ -360,26 +452,6 @@ struct descent {
 	struct job jobs[2]; /* "outer" and "inner" */
 	const char *waiting;
 };
-
-/* The parent waits until this child ends, in wait(2) or else in read(2). */
-static void
-fork_session(bool awaited)
-{
-	const struct timespec pause = { .tv_nsec = 1000000 };
-	pid_t parent = getpid();
-	int end;
-	char byte;
-
-	if (task_fork(SOCK_STREAM, &end) != 0) {
-		if (!awaited && read(end, &byte, 1) != 0)
-			_exit(1);
-		_exit(wait(NULL) == -1);
-	}
-	alarm(30);
-	setsid();
-	while (awaited && proc_sleep_of(parent) != PROC_AWAITS_CHILD)
-		nanosleep(&pause, NULL);
-}
 
 /* A command that only waits for its keeper's end. */
 static pid_t
@@ -397,6 +469,43 @@ fork_idle_command(int fd, int output)
 	}
 	dup2(saved, fd);
 	return command;
+}
+
+static void
+acquire_terminal(void)
+{
+	int master = posix_openpt(O_RDWR | O_NOCTTY);
+
+	if (master == -1 || unlockpt(master) == -1 ||
+	    ioctl(open(ptsname(master), O_RDWR), TIOCSCTTY, 0) == -1)
+		_exit(1);
+}
+
+/* The parent waits until this child ends, in wait(2) or else in read(2). */
+static void
+fork_session(const struct job *job)
+{
+	const struct timespec pause = { .tv_nsec = 1000000 };
+	bool awaited = job->is == AWAITED_SESSION || job->is == ELDER_SESSION;
+	pid_t parent = getpid(), younger = 0;
+	int end;
+	char byte;
+
+	if (task_fork(SOCK_STREAM, &end) != 0) {
+		if (job->is == ELDER_SESSION)
+			younger = fork_idle_command(STDIN_FILENO, STDIN_FILENO);
+		if ((!awaited && read(end, &byte, 1) != 0) || wait(NULL) == -1)
+			_exit(1);
+		if (younger > 0 && kill(younger, SIGKILL) == 0)
+			wait(NULL);
+		_exit(0);
+	}
+	alarm(30);
+	setsid();
+	if (job->is == TERMINAL_SESSION)
+		acquire_terminal();
+	while (awaited && proc_sleep_of(parent) != PROC_AWAITS_CHILD)
+		nanosleep(&pause, NULL);
 }
 
 /* Become the keeper of JOB.  Only the process that JOB describes returns. */
@@ -422,8 +531,8 @@ fork_job(const struct job *job)
 	}
 	if (read(end, &go, 1) != 0)
 		_exit(1);
-	if (job->is == LEFT_SESSION || job->is == AWAITED_SESSION)
-		fork_session(job->is == AWAITED_SESSION);
+	if (job->is >= LEFT_SESSION)
+		fork_session(job);
 	dup2(ends[1], job->piped);
 }
 
@@ -504,11 +613,26 @@ a_job_waits_for_a_session_whose_parent_waits_for_it(void **state)
 {
 	const struct descent awaited = { .jobs = { { .is = AWAITED_SESSION } },
 		.waiting = "outer" };
+	const struct descent elder = { .jobs = { { .is = ELDER_SESSION } },
+		.waiting = "" };
 
 	(void)state;
 	if (!kernel_is_gvisor() && proc_lists_children() &&
-	    proc_exists("self/wchan"))
+	    proc_exists("self/wchan")) {
 		check_descent(&awaited);
+		check_descent(&elder);
+	}
+}
+
+static void
+a_job_waits_for_a_session_with_a_terminal(void **state)
+{
+	const struct descent relayed = { .jobs = { { .is = TERMINAL_SESSION } },
+		.waiting = "outer" };
+
+	(void)state;
+	if (!kernel_is_gvisor())
+		check_descent(&relayed);
 }
 
 int
@@ -527,6 +651,8 @@ main(int argc, char **argv)
 		cmocka_unit_test(
 		    a_process_other_than_the_first_is_undumpable_and_keeps_its_core_limit),
 		cmocka_unit_test(
+		    the_first_process_is_dumpable_without_a_core_until_it_scrubs),
+		cmocka_unit_test(
 		    a_changed_argument_is_shown_once_it_is_published),
 		cmocka_unit_test(
 		    a_keeper_hides_the_job_and_never_cuts_the_pid_of_its_command),
@@ -535,6 +661,7 @@ main(int argc, char **argv)
 		    a_job_does_not_wait_for_an_orphan_or_a_session_unless_it_captures_it),
 		cmocka_unit_test(
 		    a_job_waits_for_a_session_whose_parent_waits_for_it),
+		cmocka_unit_test(a_job_waits_for_a_session_with_a_terminal),
 	};
 
 	(void)argc;

@@ -2,14 +2,30 @@
 /* suite: tier=quick area=protocol sanitized limit=60 */
 #include "base/token.h"
 
+#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/random.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
 #include <cmocka.h>
+
+static int next_error; /* of getrandom(), or 0 */
+
+ssize_t
+getrandom(void *buffer, size_t size, unsigned flags)
+{
+	if (next_error == 0)
+		return syscall(SYS_getrandom, buffer, size, flags);
+	errno = next_error;
+	next_error = 0;
+	return -1;
+}
 
 static void
 a_token_is_32_hex_digits(void **state)
@@ -95,6 +111,19 @@ a_token_is_listed_only_as_a_whole_entry(void **state)
 	assert_false(token_is_listed("", ""));
 }
 
+static void
+a_token_is_random_after_a_signal_and_refused_without_randomness(void **state)
+{
+	char token[TOKEN_SIZE];
+
+	(void)state;
+	next_error = EINTR;
+	assert_int_equal(token_random(token), 0);
+	next_error = ENOSYS;
+	assert_int_equal(token_random(token), -1);
+	assert_int_equal(errno, ENOSYS);
+}
+
 int
 main(void)
 {
@@ -105,6 +134,8 @@ main(void)
 		cmocka_unit_test(
 		    a_plain_token_has_letters_digits_and_four_signs),
 		cmocka_unit_test(a_token_is_listed_only_as_a_whole_entry),
+		cmocka_unit_test(
+		    a_token_is_random_after_a_signal_and_refused_without_randomness),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -290,6 +290,7 @@ fields_of_info_are_found_at_the_start_of_a_line_only(void **state)
 	assert_true(doctor_info(info, "b", value, sizeof(value)));
 	assert_string_equal(value, "");
 	assert_false(doctor_info(info, "c", value, sizeof(value)));
+	assert_false(doctor_info("ab:3", "a", value, sizeof(value)));
 	assert_false(doctor_info("", "a", value, sizeof(value)));
 	assert_true(doctor_info("a:0123456789", "a", value, sizeof(value)));
 	assert_string_equal(value, "0123456");
@@ -500,6 +501,9 @@ valkey_is_known_by_its_own_version_in_info(void **state)
 	doctor_identify(&k, "redis_version:1\r\nvalkey_version:8.1.0\r\n");
 	assert_string_equal(k.kind, "valkey");
 	assert_string_equal(k.version, "8.1.0");
+	doctor_identify(&k, "redis_version:6.3.4\r\nmvcc_depth:0\r\n");
+	assert_string_equal(k.kind, "keydb");
+	assert_string_equal(k.version, "6.3.4");
 }
 
 static void

@@ -9,6 +9,7 @@
 #include "base/failure.h"
 #include "doctor/doctor.h"
 #include "lock/backend.h"
+#include "redis/topology/discovery.h"
 #include "scratch_directory.h"
 
 #define CONNECT_MS 700
@@ -266,6 +267,26 @@ static const struct examination connections[] = {
 };
 EXAMINATION_TEST(the_findings_say_how_far_the_connection_came, connections)
 
+static void
+without_a_master_the_sentinels_or_their_password_are_blamed(void **state)
+{
+	static const struct rule answers[] = { { .to = CONNECT,
+						   .error = ECONNREFUSED },
+		REPLY("SENTINEL", "-NOAUTH x") };
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(answers); i++) {
+		prepare("redis+sentinel://" FIRST "," SECOND "/main");
+		settings.finder = &discovery;
+		RULES(answers[i]);
+		doctor_run(&doctor);
+		assert_string_equal(checks(), i == 0 ? "reach" : "login");
+		assert_int_equal(findings[0].level, DOCTOR_PROBLEM);
+		assert_string_equal(
+		    findings[0].advice, i == 0 ? "the URL is from: here" : "");
+	}
+}
+
 #define STOPPED .check = "server", .checks = "reach tls login server"
 #define CLOSED "problem: " SERVER "closed the connection; it stopped responding"
 
@@ -301,6 +322,19 @@ EXAMINATION_TEST(
 	    "[server redis version 7.0.0 mode standalone role master]")
 
 static const struct examination sources[] = {
+	{ .rules = { INFO("role:master") },
+	    .check = "server",
+	    .finding = "unknown: ..." },
+	{ .rules = { SETTING("maxmemory", "999"), INFO("used_memory:500") },
+	    .check = "memory",
+	    .finding = "ok: 50% of maxmemory is used" },
+	{ .rules = { SETTING("maxclients", "60"), INFO("connected_clients:7") },
+	    .check = "clients",
+	    .finding = "ok: 7 of 60 connections are used" },
+	{ .rules = { REPLY(
+	      "CONFIG GET maxmemory-policy", "[a noeviction c d]") },
+	    .check = "eviction",
+	    .finding = "unknown: ..." },
 	{ .rules = { MASTER, SETTING("active-replica", "yes"),
 	      INFO("role:master") },
 	    .check = "role",
@@ -376,6 +410,10 @@ config_set_is_tried_only_if_a_setting_should_change(void **state)
 	} rows[] = {
 		{ .change = SETTING("save", "''") },
 		{ .change = REPLY("CONFIG GET", "-NOPERM no") },
+		{ .change = SETTING("no-appendfsync-on-rewrite", "yes"),
+		    .answer = NO_SUCH_SETTING,
+		    .asked = true,
+		    .advised = true },
 		{ .change = SETTING("save", "60"),
 		    .answer = NO_SUCH_SETTING,
 		    .asked = true,
@@ -405,7 +443,7 @@ config_set_is_tried_only_if_a_setting_should_change(void **state)
 			    strstr(findings[n].advice, "CONFIG SET") != NULL;
 		assert_int_equal(advised, rows[i].advised);
 		assert_int_equal(strstr(network_requests(7001),
-				     "CONFIG SET netflock-doctor , ") != NULL,
+				     "CONFIG SET netflock-doctor") != NULL,
 		    rows[i].asked);
 	}
 }
@@ -523,6 +561,10 @@ a_refusal_after_a_dropped_login_is_blamed_on_the_password(void **state)
 		    .error = NO_KEY,
 		    .auth = "AUTH",
 		    .blamed = true },
+		{ .url = "redis://me:pw@" FIRST,
+		    .error = NO_KEY,
+		    .auth = "AUTH me",
+		    .blamed = true },
 		{ .url = "redis://:pw@" FIRST,
 		    .error = NO_KEY,
 		    .auth = "AUTH",
@@ -538,7 +580,9 @@ a_refusal_after_a_dropped_login_is_blamed_on_the_password(void **state)
 	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		prepare_refusal(rows[i].url, rows[i].error);
-		client.url.login.optional = URL_OPTIONAL_ALL;
+		client.url.login.optional = strcmp(rows[i].auth, "AUTH me") == 0
+						? URL_OPTIONAL_USER
+						: URL_OPTIONAL_ALL;
 		RULES(REPLY(rows[i].auth, "-WRONGPASS x"));
 		doctor_run(&doctor);
 		assert_finding("run", "problem: ...");
@@ -586,6 +630,8 @@ main(void)
 		CLIENT_TEST(the_findings_say_how_far_the_connection_came),
 		CLIENT_TEST(
 		    a_lost_server_ends_the_examination_but_a_proxy_does_not),
+		CLIENT_TEST(
+		    without_a_master_the_sentinels_or_their_password_are_blamed),
 		CLIENT_TEST(facts_come_from_hello_config_and_info),
 		CLIENT_TEST(the_fastest_of_seven_replies_reads_the_clock),
 		CLIENT_TEST(

@@ -9,6 +9,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/statvfs.h>
 #include <sys/time.h>
 #include <sys/xattr.h>
 #include <unistd.h>
@@ -428,7 +429,7 @@ finish_writing(int number)
 }
 
 static void
-a_pipe_is_read_to_its_end_in_spite_of_a_signal(void **state)
+a_pipe_fills_the_buffer_in_spite_of_a_signal(void **state)
 {
 	const struct sigaction action = { .sa_handler = finish_writing };
 	const struct itimerval soon = { .it_value.tv_usec = 10000 };
@@ -440,9 +441,54 @@ a_pipe_is_read_to_its_end_in_spite_of_a_signal(void **state)
 	assert_int_equal(sigaction(SIGALRM, &action, NULL), 0);
 	assert_int_equal(setitimer(ITIMER_REAL, &soon, NULL), 0);
 	assert_int_equal(
-	    secret_read_config(slow_pipe[0], "f", text, sizeof(text), &why), 8);
-	assert_memory_equal(text, "the rest", 8);
+	    secret_read_config(slow_pipe[0], "f", text, 7, &why), 7);
+	assert_memory_equal(text, "the res", 7);
 	close(slow_pipe[0]);
+}
+
+static unsigned long mount_flags, root_flags;
+
+int
+fstatvfs(int fd, struct statvfs *mount)
+{
+	(void)fd;
+	*mount = (struct statvfs){ .f_flag = mount_flags };
+	return 0;
+}
+
+int
+statvfs(const char *restrict path, struct statvfs *restrict mount)
+{
+	(void)path;
+	*mount = (struct statvfs){ .f_flag = root_flags };
+	return 0;
+}
+
+#define AT_SOURCE ": it is read-only here, so change the mode at its source"
+
+static void
+a_read_only_mount_other_than_the_root_excuses_a_mode(void **state)
+{
+	struct stat root, here;
+
+	(void)state;
+	assert_int_equal(stat("/", &root), 0);
+	mount_flags = ST_RDONLY;
+	scratch_write("f", 0666, "pw");
+	assert_string_equal(refusal_of("f", true), "");
+	assert_string_equal(
+	    refusal_of("f", false), "key 'f' " TO_OTHERS AT_SOURCE);
+	scratch_write("f", 0664, "pw");
+	assert_string_equal(refusal_of("f", false), "");
+	scratch_write("f", 0600, "pw");
+	if (geteuid() == 0 && chown("f", OTHER, OTHER) == 0)
+		assert_string_equal(refusal_of("f", false), "");
+	scratch_write("f", 0644, "pw");
+	assert_int_equal(stat("f", &here), 0);
+	root_flags = ST_RDONLY;
+	assert_string_equal(refusal_of("f", false),
+	    here.st_dev == root.st_dev ? "key 'f' " TO_OTHERS AT_SOURCE : "");
+	mount_flags = root_flags = 0;
 }
 
 int
@@ -470,8 +516,9 @@ main(void)
 		    pipes_and_descriptors_are_streams_and_have_no_stamp),
 		in_scratch_directory(
 		    a_stamp_has_the_identity_the_size_and_the_time_of_the_last_change),
-		cmocka_unit_test(
-		    a_pipe_is_read_to_its_end_in_spite_of_a_signal),
+		cmocka_unit_test(a_pipe_fills_the_buffer_in_spite_of_a_signal),
+		in_scratch_directory(
+		    a_read_only_mount_other_than_the_root_excuses_a_mode),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -231,6 +231,64 @@ a_long_request_is_sent_in_parts(void **state)
 	    session_watch(s, &(struct pollfd){ 0 }), DEADLINE_NEVER);
 }
 
+static void
+a_long_reply_may_begin_in_the_same_read_as_another(void **state)
+{
+	static char line[10000] = "+";
+
+	(void)state;
+	for (size_t i = 1; i < sizeof(line) - 1; i++)
+		line[i] = (char)('a' + i % 23);
+	STEP(client_open("redis://" FIRST "/1", NULL),
+	    .rules = { { .to = "PING", .reply = line } }, .reply = line + 1);
+}
+
+/* On the first connection, every other call fails with EINTR ... */
+static bool stutters;
+
+static bool
+is_stuttering(int fd)
+{
+	return stutters && fd == network.links[0].client_fd;
+}
+
+/* ... and the others send three bytes at most. */
+ssize_t
+send(int fd, const void *bytes, size_t len, int flags)
+{
+	static unsigned calls;
+
+	errno = EINTR;
+	if (is_stuttering(fd) && calls++ % 2 == 0)
+		return -1;
+	return sendto(
+	    fd, bytes, is_stuttering(fd) && len > 3 ? 3 : len, flags, NULL, 0);
+}
+
+ssize_t
+recv(int fd, void *bytes, size_t size, int flags)
+{
+	static unsigned calls;
+
+	errno = EINTR;
+	if (is_stuttering(fd) && calls++ % 2 == 0)
+		return -1;
+	return recvfrom(fd, bytes, size, flags, NULL, NULL);
+}
+
+static void
+short_and_interrupted_calls_lose_no_byte(void **state)
+{
+	struct session *s = client_open(NULL, NULL);
+
+	(void)state;
+	stutters = true;
+	STEP(s, .request = { WORDS("SET", "key", "value") }, .reply = "OK",
+	    .requests = "<7001>, SET key value");
+	STEP(s, .reply = "OK", .requests = "PING");
+	stutters = false;
+}
+
 /* ------------------------------------------------------------------ */
 /* Connecting */
 
@@ -1091,6 +1149,8 @@ main(void)
 		CLIENT_TEST(replicas_must_confirm_what_a_lasting_request_got),
 		CLIENT_TEST(a_reply_may_be_as_long_as_the_cap),
 		CLIENT_TEST(a_long_request_is_sent_in_parts),
+		CLIENT_TEST(a_long_reply_may_begin_in_the_same_read_as_another),
+		CLIENT_TEST(short_and_interrupted_calls_lose_no_byte),
 		CLIENT_TEST(a_failure_to_connect_names_its_cause),
 		CLIENT_TEST(a_lack_of_local_resources_is_not_an_outage),
 		CLIENT_TEST(a_socket_that_cannot_be_made_is_a_local_failure),

@@ -358,6 +358,21 @@ the_widest_column_shrinks_first_and_its_title_with_it(void **state)
 	check(t, 12, false, "A     LONGT" ELLIPSIS "\n12345 x\n");
 }
 
+static void
+optional_parts_may_be_in_any_order_but_not_beyond_the_text(void **state)
+{
+	static const struct table_column trimmed[] = { { .title = "" },
+		{ .title = "", .trims = 1 }, { .title = "" } };
+	struct table t = tens(trimmed, false);
+
+	(void)state;
+	t.rows[0][1].optional[1] = (struct table_part){ .at = 4, .len = 2 };
+	check(t, 27, false, "0123456789 klmnq KLMNOPQRST\n");
+	t = tens(trimmed, false);
+	t.rows[0][1].optional[0].len = 4;
+	check(t, 27, false, "0123456789 klmnopqrst KLMNOPQRST\n");
+}
+
 int
 main(void)
 {
@@ -383,6 +398,8 @@ main(void)
 		cmocka_unit_test(some_columns_stay_from_a_certain_width_on),
 		cmocka_unit_test(
 		    the_widest_column_shrinks_first_and_its_title_with_it),
+		cmocka_unit_test(
+		    optional_parts_may_be_in_any_order_but_not_beyond_the_text),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -168,6 +168,8 @@ a_long_value_is_dropped_and_only_prose_is_truncated(void **state)
 	    "{\"n\":123456,\"s\":\"12345678\",\"p\":\"123456\"}", "||12345");
 	snprintf(text, sizeof(text), "{\"p\":\"%04095d\"}", 0);
 	check_object(text, "||00000");
+	snprintf(text, sizeof(text), "{\"p\":\"%04096d\"}", 0);
+	check_object(text, "||");
 	snprintf(text, sizeof(text), "{\"s\":\"%04096d\",\"n\":1}", 0);
 	check_object(text, "1||");
 	snprintf(text, sizeof(text), "{\"n%031d\":2,\"s\":\"b\"}", 0);

@@ -329,6 +329,14 @@ a_script_is_masked_with_the_tables_that_are_given(void **state)
 	    "pin=*** token=2 job -k ***; ls -k 4");
 }
 
+static void
+only_a_capital_after_a_small_letter_begins_a_word(void **state)
+{
+	(void)state;
+	check("x~--privateKEY=<pw>");
+	check("x~--PASSWord=<pw>");
+}
+
 int
 main(void)
 {
@@ -354,6 +362,8 @@ main(void)
 		    only_the_operand_of_a_short_option_c_is_a_shell_command),
 		cmocka_unit_test(
 		    a_script_is_masked_with_the_tables_that_are_given),
+		cmocka_unit_test(
+		    only_a_capital_after_a_small_letter_begins_a_word),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -265,6 +265,23 @@ an_owner_is_an_object_whose_unknown_members_are_null(void **state)
 	text_free(&out);
 }
 
+static void
+a_process_without_a_command_line_is_a_script(void **state)
+{
+	pid_t zombie = fork();
+	siginfo_t info;
+	struct owner o;
+
+	(void)state;
+	if (zombie == 0)
+		_exit(0);
+	assert_int_equal(
+	    waitid(P_PID, (id_t)zombie, &info, WEXITED | WNOWAIT), 0);
+	owner_process(&o, zombie);
+	assert_int_equal(waitpid(zombie, NULL, 0), zombie);
+	assert_string_equal(o.command, "a script");
+}
+
 int
 main(void)
 {
@@ -284,6 +301,7 @@ main(void)
 		    a_script_is_named_by_its_pid_and_its_masked_command_line),
 		cmocka_unit_test(
 		    an_owner_is_an_object_whose_unknown_members_are_null),
+		cmocka_unit_test(a_process_without_a_command_line_is_a_script),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -9,6 +9,7 @@
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
@@ -118,6 +119,7 @@ only_a_wait_for_a_child_counts_as_one(void **state)
 		{ "futex_do_wait", PROC_AWAITS_OTHER },
 		{ "futex_wait_queue", PROC_AWAITS_OTHER },
 		{ "do_wait_intr_irq", PROC_AWAITS_OTHER },
+		{ "do_poll.constprop.0", PROC_AWAITS_OTHER },
 		{ "do_epoll_wait", PROC_AWAITS_OTHER },
 	};
 
@@ -442,6 +444,27 @@ gvisor_is_known_by_its_build_date_or_its_release(void **state)
 	    is_gvisor((struct utsname){ .release = "6.1-gvisor-host" }));
 }
 
+static long
+last_number_of_loadavg(void)
+{
+	char text[128];
+
+	assert_true(proc_read("loadavg", text, sizeof(text)) > 0);
+	return strtol(strrchr(text, ' '), NULL, 10);
+}
+
+static void
+the_newest_pid_is_the_last_number_of_the_load_average(void **state)
+{
+	long before = last_number_of_loadavg(), newest = proc_newest();
+	long after = last_number_of_loadavg();
+
+	(void)state;
+	/* Unless the pids have wrapped around. */
+	if (before <= after)
+		assert_true(before <= newest && newest <= after);
+}
+
 int
 main(void)
 {
@@ -474,6 +497,8 @@ main(void)
 		    a_shell_awaits_the_stages_of_its_latest_pipeline),
 		cmocka_unit_test(
 		    gvisor_is_known_by_its_build_date_or_its_release),
+		cmocka_unit_test(
+		    the_newest_pid_is_the_last_number_of_the_load_average),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

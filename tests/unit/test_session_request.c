@@ -292,6 +292,19 @@ short_and_interrupted_calls_lose_no_byte(void **state)
 /* ------------------------------------------------------------------ */
 /* Connecting */
 
+static void
+a_handshake_has_the_time_that_connecting_has_left(void **state)
+{
+	(void)state;
+#ifdef NETFLOCK_TLS
+	STEP(client_open("rediss://" FIRST "?ssl_cert_reqs=none", NULL),
+	    .rules = { { .to = CONNECT, .delay_ms = 300 } }, BREAKS, .ms = 2000,
+	    .failure =
+		"no TLS with '" FIRST
+		"': the handshake timed out after 1.7s (is it a TLS port?)");
+#endif
+}
+
 #define FAILS_WITH(number) .rules = { { .to = CONNECT, .error = (number) } }
 #define HANGS .rules = { { .to = CONNECT, .delay_ms = FOR_EVER } }
 
@@ -1151,6 +1164,7 @@ main(void)
 		CLIENT_TEST(a_long_request_is_sent_in_parts),
 		CLIENT_TEST(a_long_reply_may_begin_in_the_same_read_as_another),
 		CLIENT_TEST(short_and_interrupted_calls_lose_no_byte),
+		CLIENT_TEST(a_handshake_has_the_time_that_connecting_has_left),
 		CLIENT_TEST(a_failure_to_connect_names_its_cause),
 		CLIENT_TEST(a_lack_of_local_resources_is_not_an_outage),
 		CLIENT_TEST(a_socket_that_cannot_be_made_is_a_local_failure),

@@ -337,6 +337,20 @@ only_a_capital_after_a_small_letter_begins_a_word(void **state)
 	check("x~--PASSWord=<pw>");
 }
 
+static void
+what_precedes_a_secret_does_not_change_its_extent(void **state)
+{
+	(void)state;
+	check("sh~-c~x password =  <pw> y");
+	check("x~PASSWORD is no header");
+	check("curl~-u~me~--password=<pw>");
+	check("sshpass~-P~prompt~-p~<pw>");
+	check("x~--password=<pw\\>~next");
+	check("sh~-c~x \"password=<\"$PW\">\" y");
+	check("sh~-c~x 'a' --password=<pw>;y");
+	check("sh~-c~x \"it's\" --password=<pw>;y");
+}
+
 int
 main(void)
 {
@@ -364,6 +378,8 @@ main(void)
 		    a_script_is_masked_with_the_tables_that_are_given),
 		cmocka_unit_test(
 		    only_a_capital_after_a_small_letter_begins_a_word),
+		cmocka_unit_test(
+		    what_precedes_a_secret_does_not_change_its_extent),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

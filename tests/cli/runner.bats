@@ -87,6 +87,14 @@ assert_runs() { # OPTION TEST...
 	done
 }
 
+@test "a skip on the line before a result counts for that result alone" {
+	program a 'tier=quick area=base' 'echo ok 1'
+	program b 'tier=quick area=base' 'echo "# skip missing in this kernel: pidfd"; echo ok 1'
+	runner --quick
+	assert_equal "$status ${lines[-1]}" '0 1 passed, 0 failed, 1 skipped'
+	assert_output_line 'skipped: 1: missing in this kernel: pidfd'
+}
+
 @test "skips for a missing privilege are counted by reason, and any other skip fails" {
 	program a 'tier=quick area=base' 'echo ok 1'
 	program b 'tier=quick area=base' '# for each WORD: x y' 'echo "ok 1 # skip missing privilege: mounts"'

@@ -14,6 +14,7 @@
 #include "base/kernel.h"
 #include "base/proc.h"
 #include "base/token.h"
+#include "needs.h"
 #include "run/child.h"
 #include "run/clock.h"
 #include "run/supervise/page.h"
@@ -232,8 +233,8 @@ a_command_that_seems_to_run_its_trap_gets_the_signal_5_s_later(void **state)
 	pid_t trapping, other;
 
 	(void)state;
-	if (!proc_exists("self/wchan") || !proc_lists_children())
-		return;
+	NEEDS_KERNEL(
+	    proc_exists("self/wchan") && proc_lists_children(), "wchan");
 	trapping = start_waiting_command(SIGTERM);
 	other = start_waiting_command(SIGHUP);
 	assert_int_equal(term_to_all(EARLY, other), SIGTERM);
@@ -334,8 +335,7 @@ the_sentry_of_a_script_joins_its_group_and_ends_with_it(void **state)
 	(void)state;
 	child_end(start_script(s, lead_session));
 	assert_int_equal(s->pid, 0);
-	if (!observer_has_pidfds() || kernel_is_gvisor())
-		return;
+	NEEDS_KERNEL(observer_has_pidfds(), "pidfd");
 	script = start_script(s, lead_group);
 	assert_true(s->pid > 0);
 	assert_int_equal(getpgid(s->pid), script);
@@ -472,8 +472,8 @@ a_signal_is_not_postponed_behind_a_later_one(void **state)
 	pid_t command;
 
 	(void)state;
-	if (!proc_exists("self/wchan") || !proc_lists_children())
-		return;
+	NEEDS_KERNEL(
+	    proc_exists("self/wchan") && proc_lists_children(), "wchan");
 	command = start_waiting_command(SIGTERM);
 	begin(EARLY);
 	target_keeper(SIGTERM, command);

@@ -24,6 +24,7 @@
 
 #include "base/kernel.h"
 #include "base/task.h"
+#include "needs.h"
 
 static void
 a_name_that_looks_like_fields_is_skipped(void **state)
@@ -401,9 +402,8 @@ static void
 a_shell_awaits_the_stages_of_its_latest_pipeline(void **state)
 {
 	(void)state;
-	if (kernel_is_gvisor() || !proc_lists_children() ||
-	    access("/proc/self/wchan", F_OK) == -1)
-		return;
+	NEEDS_KERNEL(
+	    proc_exists("self/wchan") && proc_lists_children(), "wchan");
 	check_shell(false);
 	check_shell(true);
 }

@@ -14,6 +14,7 @@
 
 #include "base/interpreter.h"
 #include "base/patterns.h"
+#include "needs.h"
 #include "scratch_directory.h"
 
 /* A script that begins with LINE needs PATH (NULL: none), then PROGRAM. */
@@ -241,8 +242,7 @@ static void
 the_program_of_env_is_searched_in_the_same_path(void **state)
 {
 	(void)state;
-	if (access("/usr/bin/env", X_OK) == -1) /* as in Nix's sandbox */
-		return;
+	NEEDS(access("/usr/bin/env", X_OK) == 0, "no /usr/bin/env");
 	write_jobs();
 	scratch_write("script", 0700, "#!/usr/bin/env job");
 	scratch_write("loop", 0700, "#!/usr/bin/env ./loop");
@@ -340,8 +340,8 @@ links_that_a_pattern_names_are_resolved(void **state)
 	write_links();
 	assert_true(patterns_match("/no /no/* */real/a", HERE("real/a")));
 	/* The name of the directory must be usable as a pattern. */
-	if (strpbrk(scratch_path, " \t*?[\\,:") != NULL)
-		return;
+	NEEDS(strpbrk(scratch_path, " \t*?[\\,:") == NULL,
+	    "TMPDIR is no literal pattern");
 	assert_true(patterns_match(HERE("link/"), HERE("real/a/b")));
 	assert_true(patterns_match(HERE("l*/a"), HERE("real/a")));
 	assert_true(patterns_match(HERE("absolute"), HERE("real/new")));

@@ -21,6 +21,7 @@
 #include "base/limits.h"
 #include "base/password.h"
 #include "base/status.h"
+#include "needs.h"
 #include "scratch_directory.h"
 
 #define BOM "\xef\xbb\xbf"
@@ -253,9 +254,9 @@ a_private_group_may_use_a_configuration_but_no_secret(void **state)
 
 	(void)state;
 	scratch_write("f", 0660, "pw");
-	if (chown("f", geteuid(), getegid()) == -1 ||
-	    !group_is_private(getegid()))
-		return;
+	NEEDS_PRIVILEGE(chown("f", geteuid(), getegid()) == 0 &&
+			    group_is_private(getegid()),
+	    "a private group");
 	assert_string_equal(refusal_of("f", true), "");
 	assert_string_equal(exposure(&can_chmod), "");
 	assert_string_equal(

@@ -24,6 +24,7 @@
 #include "base/task.h"
 #include "run/workload/init.h"
 #include "run/workload/signals.h"
+#include "needs.h"
 
 /* What a child sees that has taken its signals: its wait status. */
 static int
@@ -509,8 +510,7 @@ test_process_one_is_suspended_only_for_a_signal_that_ends_others(void **state)
 	const size_t count = sizeof(fatal) / sizeof(*fatal);
 
 	(void)state;
-	if (kernel_is_gvisor())
-		return;
+	NEEDS_KERNEL(!kernel_is_gvisor(), "suspending process 1");
 	container = task_share(sizeof(*container));
 	for (size_t i = 0; i < count + sizeof(other) / sizeof(*other); i++) {
 		int wstatus;
@@ -519,8 +519,8 @@ test_process_one_is_suspended_only_for_a_signal_that_ends_others(void **state)
 		container->init = UNTRACEABLE;
 		wstatus = in_child(start_container);
 		assert_false(container->stops_itself);
-		if (container->init == UNTRACEABLE)
-			return;
+		NEEDS_PRIVILEGE(
+		    container->init != UNTRACEABLE, "namespaces and ptrace");
 		assert_int_equal(
 		    container->init, i < count ? SUSPENDED : RUNNING);
 		assert_int_equal(WEXITSTATUS(wstatus), i < count ? SIGKILL : 0);

@@ -32,6 +32,7 @@
 #include "base/privacy.h"
 #include "base/proc.h"
 #include "base/title.h"
+#include "needs.h"
 
 static char **own_argv;
 static bool poses_as_first; /* process of a PID namespace */
@@ -617,11 +618,10 @@ a_job_waits_for_a_session_whose_parent_waits_for_it(void **state)
 		.waiting = "" };
 
 	(void)state;
-	if (!kernel_is_gvisor() && proc_lists_children() &&
-	    proc_exists("self/wchan")) {
-		check_descent(&awaited);
-		check_descent(&elder);
-	}
+	NEEDS_KERNEL(
+	    proc_exists("self/wchan") && proc_lists_children(), "wchan");
+	check_descent(&awaited);
+	check_descent(&elder);
 }
 
 static void
@@ -631,8 +631,8 @@ a_job_waits_for_a_session_with_a_terminal(void **state)
 		.waiting = "outer" };
 
 	(void)state;
-	if (!kernel_is_gvisor())
-		check_descent(&relayed);
+	NEEDS_KERNEL(!kernel_is_gvisor(), "the terminal of a process");
+	check_descent(&relayed);
 }
 
 int

@@ -16,6 +16,7 @@
 
 #include "base/kernel.h"
 #include "lock/backend.h"
+#include "needs.h"
 #include "run/child.h"
 #include "run/clock.h"
 #include "run/session.h"
@@ -644,9 +645,9 @@ the_timer_slack_of_the_caller_is_only_the_commands(void **state)
 {
 	(void)state;
 	/* gVisor has none, and neither has a real-time process. */
-	if (prctl(PR_SET_TIMERSLACK, 50001) == -1 ||
-	    prctl(PR_GET_TIMERSLACK) != 50001)
-		return;
+	NEEDS_KERNEL(prctl(PR_SET_TIMERSLACK, 50001) == 0 &&
+			 prctl(PR_GET_TIMERSLACK) == 50001,
+	    "timer slack");
 	scheduling_take(&t.scheduling);
 	assert_int_equal(prctl(PR_GET_TIMERSLACK), 50000);
 	scheduling_give_back(&t.scheduling);
@@ -991,8 +992,7 @@ a_script_is_frozen_before_it_is_killed(void **state)
 		int wstatus;
 
 		set_up(state);
-		if (!watch_script())
-			return;
+		NEEDS_KERNEL(watch_script(), "pidfd");
 		t.work.search_until = NOW;
 		workload_kill(&t.work, NOW + 1 - late);
 		assert_int_equal(t.rounds[0], SIGSTOP);
@@ -1017,8 +1017,7 @@ a_stop_signal_limits_the_search_and_continues_flock(void **state)
 	struct workload *w = &t.work;
 
 	(void)state;
-	if (!watch_script())
-		return;
+	NEEDS_KERNEL(watch_script(), "pidfd");
 	workload_list(w, &list, NOW + 7);
 	assert_true(list.count == 1 && list.all[0].pid == w->pid);
 	assert_true(t.search_until == NOW + 7 && w->search_until == 0);
@@ -1118,8 +1117,7 @@ orphans_are_sought_in_a_stop_and_without_a_limit_for_kill(void **state)
 	pid_t root;
 
 	(void)state;
-	if (kernel_is_gvisor()) /* it does not show when a process started */
-		return;
+	NEEDS_KERNEL(!kernel_is_gvisor(), "the start of a process");
 	root = child_start(NULL);
 	assert_true(tree_begin(&known, root));
 	setpgid(root, root);
@@ -1180,8 +1178,7 @@ a_writer_does_not_wait_for_a_closed_outlet(void **state)
 	pid_t pid;
 
 	(void)state;
-	if (kernel_is_gvisor()) /* its /tmp may be the host's */
-		return;
+	NEEDS_KERNEL(!kernel_is_gvisor(), "FIFOs in a shared /tmp");
 	assert_non_null(mkdtemp(directory));
 	snprintf(path, sizeof(path), "%s/fifo", directory);
 	assert_int_equal(mkfifo(path, 0600), 0);
@@ -1202,8 +1199,7 @@ static void
 a_script_that_cannot_be_watched_is_a_usage_error(void **state)
 {
 	(void)state;
-	if (!observer_has_pidfds())
-		return;
+	NEEDS_KERNEL(observer_has_pidfds(), "pidfd");
 	assert_int_equal(script_find(&t.work, NOBODY, false, &t.failure), -1);
 	assert_int_equal(t.failure.status, STATUS_USAGE);
 	assert_string_equal(t.failure.text, "--pid 5000001: no such process");

@@ -38,7 +38,7 @@ configure(const char *name, const char *more)
 
 /* EXTRA has further options, or is NULL. */
 static inline void
-open_shop(const char *extra)
+open_with_operand(const char *extra, const char *operand)
 {
 	static char line[256], *argv[16];
 	struct options_call words = {
@@ -51,13 +51,13 @@ open_shop(const char *extra)
 	setenv("PATH", scratch, 1);
 	setenv("NETFLOCK_CONFIG", "conf", 1);
 	configure("one", "");
-	snprintf(line, sizeof(line), "netflock -v --crontab shop.cron %s%sshop",
-	    extra != NULL ? extra : "", extra != NULL ? " " : "");
+	snprintf(line, sizeof(line), "netflock -v --crontab shop.cron %s%s%s",
+	    extra != NULL ? extra : "", extra != NULL ? " " : "", operand);
 	while ((argv[words.argc] = strsep(&rest, " ")) != NULL)
 		words.argc++;
 	assert_int_equal(options_parse(&options, &words), 0);
 	call = (struct crontab_call){ .path = "shop.cron",
-		.name = "shop",
+		.name = operand,
 		.loop = options_flag(options, OPTION_LOOP),
 		.as_cron = options_flag(options, OPTION_AS_CRON),
 		.makes_passes = true,
@@ -65,6 +65,12 @@ open_shop(const char *extra)
 		.defaults = options_job_of_crontab(options),
 		.options = options };
 	keep_messages();
+}
+
+static inline void
+open_shop(const char *extra)
+{
+	open_with_operand(extra, "shop");
 }
 
 /* TEXT must have no errors.  Its notes are dropped. */

@@ -3,7 +3,9 @@
 /* The processes of a crontab's jobs: their start, their locks and their end. */
 #include "crontab/jobs/children.h"
 
+#include <errno.h>
 #include <pthread.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 
 #include "base/status.h"
@@ -30,7 +32,9 @@ static struct conduct {
 static struct observation {
 	int runs;
 	int64_t elapsed_ms;
-	bool leads_session, blocks_term, has_output;
+	bool leads_session, blocks_term, ignores_term, has_output;
+	int death_signal;
+	char title[16];
 } * observed;
 
 static int
@@ -44,7 +48,10 @@ run_job(const struct start *s)
 		.elapsed_ms = simulation.elapsed_ms,
 		.leads_session = getsid(0) == getpid(),
 		.blocks_term = sigismember(&mask, SIGTERM) == 1,
+		.ignores_term = signal(SIGTERM, SIG_DFL) == SIG_IGN,
 		.has_output = s->output != NULL };
+	prctl(PR_GET_PDEATHSIG, &observed->death_signal);
+	prctl(PR_GET_NAME, observed->title);
 	if (conduct.starts)
 		s->started(s->arg);
 	close(gate[1]);
@@ -206,13 +213,15 @@ a_run_begins_after_its_delay_in_a_session_of_its_own(void **state)
 	assert_int_equal(observed->elapsed_ms, 1234);
 	assert_true(observed->leads_session && observed->has_output);
 	assert_false(observed->blocks_term);
+	assert_int_equal(observed->death_signal, SIGKILL);
+	assert_string_equal(observed->title, "crontab-job");
 	assert_int_equal(children.tally.pending + children.tally.skipped, 0);
 	assert_true(children_sleep(&children, 700));
 	assert_int_equal(simulation.elapsed_ms, 700);
 	end();
 }
 
-static rlim_t limit_in_fork;
+static rlim_t limit_in_fork, limit_in_previous_fork;
 
 static void
 note_limit(void)
@@ -220,6 +229,7 @@ note_limit(void)
 	struct rlimit limit;
 
 	getrlimit(RLIMIT_NPROC, &limit);
+	limit_in_previous_fork = limit_in_fork;
 	limit_in_fork = limit.rlim_cur;
 }
 
@@ -250,6 +260,14 @@ room_is_kept_for_a_run_until_half_a_second_after_its_start(void **state)
 		assert_int_equal(
 		    limit.rlim_cur - limit_in_fork, rows[i].reserve);
 	}
+	end();
+	/* The fork of a collector keeps room for its front too. */
+	begin("--as-cron --loop", JOB("a"));
+	start_job(0);
+	assert_int_equal(limit.rlim_cur - limit_in_previous_fork, 5);
+	assert_int_equal(limit.rlim_cur, limit_in_fork);
+	reap(&children);
+	children_finish(&children);
 	end();
 }
 
@@ -522,6 +540,94 @@ only_a_due_time_that_is_lost_to_the_previous_run_is_reported(void **state)
 	}
 }
 
+static void
+a_run_can_be_shut_down_although_the_caller_ignores_term(void **state)
+{
+	(void)state;
+	signal(SIGTERM, SIG_IGN);
+	begin(NULL, JOB("a"));
+	start_job(0);
+	end();
+	signal(SIGTERM, SIG_DFL);
+	assert_int_equal(observed->runs, 1);
+	assert_false(observed->ignores_term);
+}
+
+static void
+a_copy_runs_only_if_the_first_run_has_started(void **state)
+{
+	(void)state;
+	for (int started = 0; started < 2; started++) {
+		struct start s;
+
+		begin(NULL, "* * * * * a\n* * * * * a\n");
+		s = start_of(0);
+		assert_int_equal(copies_open(&s.copies, s.job, MINUTE), 0);
+		if (started)
+			copies_release(&s.copies);
+		copies_follow(&s.copies);
+		assert_true(children_start(&children, &s));
+		copies_close(&s.copies);
+		end();
+		assert_int_equal(observed->runs, started);
+		assert_int_equal(children.status, STATUS_OK);
+	}
+}
+
+static void
+a_job_is_given_up_at_once_if_descriptors_run_out(void **state)
+{
+	struct rlimit usual, low;
+	struct text expected = { 0 };
+	struct start s;
+	bool handled;
+
+	(void)state;
+	begin("--as-cron --loop", JOB("a"));
+	s = start_of(0);
+	getrlimit(RLIMIT_NOFILE, &usual);
+	low = (struct rlimit){ .rlim_cur = 3, .rlim_max = usual.rlim_max };
+	assert_int_equal(setrlimit(RLIMIT_NOFILE, &low), 0);
+	handled = children_start(&children, &s);
+	setrlimit(RLIMIT_NOFILE, &usual);
+	assert_true(handled && !children_are_busy(&children));
+	assert_int_equal(children.status, STATUS_OS);
+	assert_string_equal(text_string(&children.results), "-0 a\n");
+	text_format(&expected,
+	    "error: shop/a: cannot fork: %s" MESSAGE_NOT_RUN "\n",
+	    strerror(EMFILE));
+	assert_text("the message", text_string(&messages), expected.data);
+	text_free(&expected);
+	end();
+}
+
+static void
+the_tally_counts_each_run_of_a_pass(void **state)
+{
+	(void)state;
+	begin(NULL, JOB("a"));
+	for (int i = 0; i < 5; i++) {
+		conduct.status = i % 2;
+		start_job(0);
+	}
+	reap(&children);
+	assert_int_equal(children.tally.skipped, 3);
+	assert_int_equal(children.tally.failed, 2);
+	end();
+}
+
+static void
+a_shutdown_ends_a_sleep_and_reaches_the_collectors(void **state)
+{
+	(void)state;
+	begin("--as-cron --loop", "");
+	receive_signal(SIGTERM);
+	assert_false(children_sleep(&children, 700));
+	assert_int_equal(simulation.elapsed_ms, 0);
+	assert_int_equal(children.outputs.shared->stopped_at, deadline_now());
+	end();
+}
+
 int
 main(void)
 {
@@ -544,6 +650,14 @@ main(void)
 		    only_a_due_time_that_is_lost_to_the_previous_run_is_reported),
 		cmocka_unit_test(
 		    room_is_kept_for_a_run_until_half_a_second_after_its_start),
+		cmocka_unit_test(
+		    a_run_can_be_shut_down_although_the_caller_ignores_term),
+		cmocka_unit_test(a_copy_runs_only_if_the_first_run_has_started),
+		cmocka_unit_test(
+		    a_job_is_given_up_at_once_if_descriptors_run_out),
+		cmocka_unit_test(the_tally_counts_each_run_of_a_pass),
+		cmocka_unit_test(
+		    a_shutdown_ends_a_sleep_and_reaches_the_collectors),
 	};
 	sigset_t none;
 

@@ -173,6 +173,9 @@ static const struct run {
 	    .steps = { PRINT(0, "a\n"), STEP(CLOSE, 100), SAY(9000, "failed"),
 		STEP(END, 9001) },
 	    .trace = "mail@3100(a|) mail@9001(failed|) exit@9001()" },
+	{ .title = "a job without output has no mail to hurry",
+	    .steps = { STEP(CLOSE, 1), SAY(100, "late"), STEP(END, 9000) },
+	    .trace = "mail@9000(late|) exit@9000()" },
 	{ .title = "a background process after a success",
 	    .steps = { PRINT(0, "a\n"), STEP(END, 100), PRINT(70000, "b"),
 		STEP(CLOSE, 200000) },
@@ -282,6 +285,14 @@ static const struct run {
 	    .trace = "log@60000(" CANNOT_MAIL
 		     "follows here: no queue|shop/a: one|) detach@70250() "
 		     "log@80000(shop/a: a|) exit@80000()" },
+	{ .title = "output that is logged anyway stays out of the system log",
+	    .options = "--loop",
+	    .mailto = "",
+	    .logs_to_cron = true,
+	    .steps = { STEP(END, 0), PRINT(500, "a"), STEP(FINISH, 900),
+		PRINT(950, "b\n"), STEP(CLOSE, 1000) },
+	    .trace = "log@900(shop/a: a|) detach@900() log@950(shop/a: b|) "
+		     "exit@1000()" },
 	{ .title = "another log stays open",
 	    .mail_fails = true,
 	    .steps = { PRINT(0, "a\n"), STEP(END, 0), STEP(FINISH, 0),
@@ -683,6 +694,144 @@ a_shutdown_waits_for_mails_within_the_limit_of_docker(void **state)
 	}
 }
 
+static void
+many_messages_do_not_wait_for_the_end_of_the_output(void **state)
+{
+	struct spool s = new_spool();
+	size_t waiting[2];
+
+	(void)state;
+	begin(NULL, NULL);
+	s.sent = 1;
+	for (int i = 0; i < 65536 / 8; i++)
+		spool_add_message(&s, "message");
+	waiting[0] = s.messages.len;
+	spool_add_message(&s, "");
+	waiting[1] = s.messages.len;
+	spool_finish(&s);
+	end("the messages", "mail(65537 bytes)");
+	assert_true(waiting[0] == 65536 && waiting[1] == 0);
+}
+
+/* Log TEXT, and note the size of each write to stdout. */
+static void
+note_writes(struct spool *s, const struct text *text)
+{
+	char packet[2 * PIPE_BUF];
+	int ends[2];
+	ssize_t n;
+
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET, 0, ends) == -1)
+		abort();
+	dup2(ends[1], STDOUT_FILENO);
+	close(ends[1]);
+	spool_add(s, text->data, text->len);
+	dup2(log_pipe[1], STDOUT_FILENO);
+	while ((n = recv(ends[0], packet, sizeof(packet), 0)) > 0)
+		note("write", (struct span){ packet, (size_t)n });
+	close(ends[0]);
+}
+
+static void
+a_write_to_the_log_has_whole_lines_and_is_atomic(void **state)
+{
+	struct spool s = new_spool();
+	struct text lines = { 0 };
+
+	(void)state;
+	begin("--loop", "");
+	/* With "shop/a: ", a line has 64 bytes. */
+	for (int i = 0; i < 2 * PIPE_BUF / 64 + 4; i++)
+		text_format(&lines, "%55d\n", i);
+	note_writes(&s, &lines);
+	spool_finish(&s);
+	text_free(&lines);
+	end("the log", "write(4096 bytes) write(4096 bytes) write(256 bytes)");
+}
+
+static void
+a_line_that_fills_its_buffer_does_not_wait_for_its_end(void **state)
+{
+	struct spool s = new_spool();
+	struct text line = { 0 };
+	size_t waiting[2];
+
+	(void)state;
+	begin("--loop", "");
+	text_pad(&line, MESSAGE_LINE - 1);
+	spool_add(&s, line.data, line.len);
+	waiting[0] = s.log.len;
+	spool_add(&s, "x", 1);
+	waiting[1] = s.log.len;
+	spool_finish(&s);
+	(void)read_available(log_pipe[0]);
+	text_free(&line);
+	end("the log", NULL);
+	assert_int_equal(waiting[0], MESSAGE_LINE - 1);
+	assert_in_range(waiting[1], 0, MESSAGE_LINE / 2);
+}
+
+static void
+held_output_loses_its_middle_only_if_the_mails_cannot_carry_it(void **state)
+{
+	/* With a gap, 1,000 and 6,999 lines stand around the line about it. */
+	static const struct {
+		int mails_left;
+		size_t lines;
+		const char *trace;
+	} rows[] = {
+		{ .mails_left = 2,
+		    .lines = 16000,
+		    .trace = "mail(8000000 bytes) mail(8000000 bytes)" },
+		{ .mails_left = 2,
+		    .lines = 16001,
+		    .trace = "mail(7999036 bytes)" },
+		{ .mails_left = 1,
+		    .lines = 8001,
+		    .trace = "mail(7999033 bytes)" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		struct spool s = new_spool();
+
+		begin(NULL, NULL);
+		s.reserved = rows[i].mails_left;
+		s.sent = 3 - s.reserved;
+		flood(&s, rows[i].lines);
+		spool_finish(&s);
+		end("a flood", rows[i].trace);
+	}
+}
+
+static void
+a_message_after_the_last_mail_is_logged(void **state)
+{
+	struct spool s = new_spool();
+
+	(void)state;
+	begin(NULL, NULL);
+	s.sent = 3;
+	spool_add_message(&s, "failed");
+	spool_finish(&s);
+	end("a message",
+	    "log(" CANNOT_MAIL "follows here: this run has sent its "
+	    "three mails|shop/a: failed|)");
+}
+
+static void
+output_that_has_a_bad_recipient_is_logged(void **state)
+{
+	struct spool s = new_spool();
+
+	(void)state;
+	begin(NULL, "|prog");
+	spool_add(&s, "a", 1);
+	spool_finish(&s);
+	end("the log", "log(" CANNOT_MAIL "follows here: '|prog' in MAILTO is "
+		       "not an address|shop/a: a|)");
+}
+
 int
 main(void)
 {
@@ -704,6 +853,16 @@ main(void)
 		    held_messages_are_mailed_five_seconds_after_the_first),
 		cmocka_unit_test(
 		    a_shutdown_waits_for_mails_within_the_limit_of_docker),
+		cmocka_unit_test(
+		    many_messages_do_not_wait_for_the_end_of_the_output),
+		cmocka_unit_test(
+		    a_write_to_the_log_has_whole_lines_and_is_atomic),
+		cmocka_unit_test(
+		    a_line_that_fills_its_buffer_does_not_wait_for_its_end),
+		cmocka_unit_test(
+		    held_output_loses_its_middle_only_if_the_mails_cannot_carry_it),
+		cmocka_unit_test(a_message_after_the_last_mail_is_logged),
+		cmocka_unit_test(output_that_has_a_bad_recipient_is_logged),
 	};
 
 	trace = task_share(sizeof(*trace));

@@ -37,6 +37,13 @@ static struct text file, errors, notes, result;
 /* ------------------------------------------------------------------ */
 /* The host. */
 
+/* Root would have its name whatever its login. */
+uid_t
+getuid(void)
+{
+	return 4711;
+}
+
 static int
 find_zone(void *arg, const char *name, struct zone *z, struct failure *f)
 {
@@ -723,6 +730,8 @@ a_surprise_gets_a_note_and_is_no_error(void **state)
 	}
 	parse("A=1\n@daily date +\\%F");
 	assert_string_equal(text_string(&notes), "");
+	parse("# netflock: x\nA=1\n# netflock: y\n@daily a");
+	assert_string_equal(text_string(&notes), "");
 }
 
 static void
@@ -821,6 +830,9 @@ static const struct note_case {
 	    .notes = "2" NEAR_MISS },
 	{ .text = "# netflok: -z\n@daily a" },
 	{ .text = "# netflok: x\n#@daily a\n@daily b" },
+	{ .text = "# netflok: x\n# OFF @daily a\n@daily b",
+	    .also_as_cron = true,
+	    .notes = "1" NEAR_MISS },
 	{ .text = "# netflock: x\nA=1\n#\n@daily a",
 	    .also_as_cron = true,
 	    .notes = "1" DISTANT },
@@ -948,6 +960,14 @@ static const struct error_case {
 	    .errors = "",
 	    .jobs = 1,
 	    .complete = true },
+	{ .text =
+		"@daily a\n# netflock: -a2\n@daily a\n# netflock: -s\n@daily a",
+	    .errors = "5: this is the job of line 1 with other options (give "
+		      "them once, or give each line its own name)\n",
+	    .count = 1,
+	    .jobs = 1,
+	    .bad_job_line = 5,
+	    .has_bad_line = true },
 	{ .text = "@Reboot a",
 	    .errors = "1: @reboot has no due time that hosts could share (keep "
 		      "this line in each host's own crontab)\n",
@@ -975,6 +995,8 @@ an_error_says_whether_a_job_may_be_missing(void **state)
 	}
 	parse("# netflock: x\n61 * * * * a");
 	assert_int_equal(c.bad_job_line, 2);
+	parse("bad\n# netflock: x\n61 * * * * a");
+	assert_true(c.incomplete);
 }
 
 static void
@@ -1683,8 +1705,8 @@ a_host_is_known_by_its_name_and_the_path_of_its_file(void **state)
 	assert_string_equal(one.id + strlen("01234567 "), name);
 	assert_string_not_equal(one.id, other.id);
 	assert_int_equal(one.bad_line, 3);
-	assert_int_equal(one.uid, getuid());
-	assert_string_equal(one.user, getuid() == 0 ? "root" : "a_b_c");
+	assert_int_equal(one.uid, 4711);
+	assert_string_equal(one.user, "a_b_c");
 	assert_string_equal(one.zone, local.name);
 	assert_false(roster_have_same_jobs(&one, &other));
 	assert_int_equal(zone_find(&local, "JST-9", NULL), 0);
@@ -1725,6 +1747,57 @@ a_rerun_means_the_job_with_the_longest_name(void **state)
 	assert_null(rerun_find(&c, "dump", name));
 	assert_null(rerun_find(&c, "/dump", name));
 	assert_null(rerun_find(&c, "shop/db", name));
+}
+
+static void
+mail_variables_count_for_a_name_only_if_it_is_taken(void **state)
+{
+	char plain[NAME_SIZE];
+
+	(void)state;
+	snprintf(plain, sizeof(plain), "%s", name_of("job"));
+	last_job("MAILTO=a\nMAILFROM=b\n@daily job\nMAILFROM=c\n@daily job\n"
+		 "@hourly job\nMAILTO=d\n@daily job");
+	assert_int_equal(c.count, 3);
+	assert_string_equal(c.jobs[0]->name, plain);
+	assert_string_equal(c.jobs[1]->schedule.data, "@daily; @hourly");
+}
+
+static void
+the_schedules_of_a_job_may_have_exactly_1000_bytes(void **state)
+{
+	(void)state;
+	host.wants_notes = false;
+	for (int i = 0; i < 76; i++)
+		text_format(&file, "%02d %02d * * * job\n", i % 60, i / 60);
+	text_put(&file, "0,10 23 * * * job\n0,1 23 * * * job\n");
+	parse(file.data);
+	assert_string_equal(text_string(&errors),
+	    "77: the schedules of this job have more than 1000 bytes (give "
+	    "this line its own name)\n");
+	assert_int_equal(c.jobs[0]->schedule.len, 1000);
+}
+
+static void
+a_carriage_return_after_the_times_is_not_stored(void **state)
+{
+	(void)state;
+	assert_string_equal(
+	    last_job("@daily\r job\n")->schedule.data, "@daily");
+}
+
+static void
+the_user_of_the_passes_is_that_of_the_active_host_or_the_first(void **state)
+{
+	struct roster_host hosts[] = { { .user = "ann" }, { .user = "bob" },
+		{ .user = "eve" } };
+	const struct roster r = { .hosts = hosts, .host_count = COUNT(hosts) };
+	const struct roster_host self = { .user = "me", .uid = 7 };
+
+	(void)state;
+	assert_string_equal(rerun_other_user(&r, &self), "ann");
+	hosts[1].active = true;
+	assert_string_equal(rerun_other_user(&r, &self), "bob");
 }
 
 #define TEST(name) cmocka_unit_test_setup(name, set_up)
@@ -1787,6 +1860,11 @@ main(void)
 		TEST(
 		    another_zone_matters_only_on_a_live_host_with_the_same_jobs),
 		TEST(a_rerun_means_the_job_with_the_longest_name),
+		TEST(mail_variables_count_for_a_name_only_if_it_is_taken),
+		TEST(the_schedules_of_a_job_may_have_exactly_1000_bytes),
+		TEST(a_carriage_return_after_the_times_is_not_stored),
+		TEST(
+		    the_user_of_the_passes_is_that_of_the_active_host_or_the_first),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, tear_down);

@@ -3,6 +3,8 @@
 /* The words of a crontab's line: comments, times, variables and users. */
 #include "crontab/parse/comment.h"
 
+#include <pwd.h>
+
 #include "base/failure.h"
 #include "base/status.h"
 #include "crontab/parse/line.h"
@@ -498,28 +500,69 @@ the_first_two_words_decide_whether_a_line_has_a_user(void **state)
 	}
 }
 
+/* These two take the place of the system's accounts, which lack root. */
+static uid_t caller;
+
+uid_t
+geteuid(void)
+{
+	return caller;
+}
+
+struct passwd *
+fgetpwent(FILE *stream)
+{
+	static char ann[] = "ann", alias[] = "alias", bob[] = "bob";
+	static struct passwd accounts[] = { { .pw_name = ann, .pw_uid = 7 },
+		{ .pw_name = bob, .pw_uid = 8 },
+		{ .pw_name = alias, .pw_uid = 7 } };
+	static size_t next;
+
+	(void)stream;
+	if (next < COUNT(accounts))
+		return &accounts[next++];
+	next = 0;
+	return NULL;
+}
+
 static void
 the_login_is_the_caller_only_if_the_system_has_no_name_for_it(void **state)
 {
-	static const char *const logins[] = { "no-such-user", "root" };
-	char name[64] = "";
+	static const struct {
+		uid_t uid;
+		const char *login, *name, *own;
+	} rows[] = {
+		{ .uid = 0, .login = "root", .name = "root", .own = "root" },
+		{ .uid = 0, .login = "new", .name = "root", .own = "root" },
+		{ .uid = 7, .login = "new", .name = "ann", .own = "ann alias" },
+		{ .uid = 9, .login = "new", .name = "unset", .own = "new" },
+		{ .uid = 9, .login = "bob", .name = "unset", .own = "" },
+		{ .uid = 9, .login = "root", .name = "unset", .own = "" },
+		{ .uid = 9, .name = "unset", .own = "" },
+	};
 
 	(void)state;
-	user_find_name(name, sizeof(name));
-	if (geteuid() == 0)
-		assert_string_equal(name, "root");
-	for (size_t i = 0; i < COUNT(logins); i++) {
-		struct users u = { .login = logins[i] };
-		bool is_caller = i == 0 ? name[0] == '\0' : geteuid() == 0;
-		char line[32];
-		struct span command;
-		struct failure f;
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		struct users u = { .login = rows[i].login };
+		char name[64] = "unset";
 
-		snprintf(line, sizeof(line), "%s cd /", logins[i]);
-		command = span_of(line);
-		assert_int_equal(user_take_field(&u, &command, ".", &f),
-		    is_caller ? USER_CALLER : USER_OTHER);
-		assert_span(line, command, "cd /");
+		caller = rows[i].uid;
+		user_find_name(name, sizeof(name));
+		assert_string_equal(name, rows[i].name);
+		for (const char *const *user =
+			 LIST("root", "ann", "alias", "bob", "new");
+		     *user != NULL; user++) {
+			char line[32];
+			struct span command;
+			struct failure f;
+
+			snprintf(line, sizeof(line), "%s cd /", *user);
+			command = span_of(line);
+			assert_int_equal(user_take_field(&u, &command, ".", &f),
+			    strstr(rows[i].own, *user) != NULL ? USER_CALLER
+							       : USER_OTHER);
+			assert_span(line, command, "cd /");
+		}
 		user_free(&u);
 	}
 }

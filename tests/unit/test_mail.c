@@ -15,8 +15,8 @@
 #include "crontab/parse/variables.h"
 
 #include "crontab/scratch.h"
-#include "empty_environment.h"
 #include "crontab/simulation.h"
+#include "empty_environment.h"
 
 static struct crontab_call call;
 static struct variables variables;
@@ -140,6 +140,7 @@ only_a_bare_address_becomes_the_envelope_sender(void **state)
 	};
 
 	(void)state;
+	setenv("MAILER", "other", 1);
 	setenv("MAILTO", "ops", 1);
 	setenv("MAILFROM", "caller", 1);
 	for (size_t i = 0; i < COUNT(rows); i++) {
@@ -321,6 +322,72 @@ a_sendmail_that_hangs_is_killed(void **state)
 	}
 }
 
+/* BusyBox is in the working directory, if anywhere. */
+int
+stat(const char *restrict path, struct stat *restrict st)
+{
+	return fstatat(AT_FDCWD,
+	    strcmp(path, "/bin/busybox") == 0 ? "busybox" : path, st, 0);
+}
+
+static void
+the_sendmail_of_busybox_is_passed_over(void **state)
+{
+	(void)state;
+	assert_int_equal(mkdir("alpine", 0700), 0);
+	write_file("busybox", "#!/bin/sh\n");
+	assert_int_equal(symlink("../busybox", "alpine/sendmail"), 0);
+	call.defaults.caller.search = "alpine";
+	set("PATH", ".");
+	assert_int_equal(prepare("work"), 0);
+	assert_string_equal(mail.program, "./sendmail");
+}
+
+static void
+a_sendmail_that_cannot_be_run_is_named(void **state)
+{
+	const _Atomic int64_t never = DEADLINE_NEVER;
+
+	(void)state;
+	call.defaults.caller.search = ".";
+	assert_int_equal(prepare("work"), 0);
+	unlink("sendmail");
+	assert_int_equal(
+	    sendmail_run(&mail, span_of("text"), &never, &failure), -1);
+	assert_string_equal(
+	    failure.text, "cannot run './sendmail': No such file or directory");
+}
+
+static int gate;
+
+/* Sendmail begins to read after 20 seconds, and that takes no time. */
+static bool
+reads_late(int timeout_ms)
+{
+	(void)timeout_ms;
+	if (simulation.elapsed_ms == 0) {
+		simulation.elapsed_ms = 20000;
+		assert_int_equal(write(gate, "\n", 1), 1);
+	}
+	return access("has-read", F_OK) == -1;
+}
+
+static void
+a_sendmail_has_its_time_anew_whenever_it_reads(void **state)
+{
+	(void)state;
+	assert_int_equal(mkfifo("gate", 0600), 0);
+	gate = open("gate", O_RDWR | O_CLOEXEC);
+	simulation.expects_event = reads_late;
+	assert_int_equal(send_to("read x <gate; head -c 1200000 >/dev/null; "
+				 ": >has-read; exec sleep 600",
+			     2400000, DEADLINE_NEVER),
+	    -1);
+	assert_in_range(simulation.elapsed_ms, 50000, 50100);
+	assert_true(wait(NULL) > 0);
+	close(gate);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int
@@ -336,6 +403,9 @@ main(void)
 		TEST(the_path_of_the_caller_comes_before_that_of_the_job),
 		TEST(a_mail_is_sent_only_if_sendmail_reads_it_and_succeeds),
 		TEST(a_sendmail_that_hangs_is_killed),
+		TEST(the_sendmail_of_busybox_is_passed_over),
+		TEST(a_sendmail_that_cannot_be_run_is_named),
+		TEST(a_sendmail_has_its_time_anew_whenever_it_reads),
 	};
 
 	return cmocka_run_group_tests(tests, enter_scratch, leave_scratch);

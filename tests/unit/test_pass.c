@@ -51,6 +51,14 @@ static int gate[2]; /* a run that hangs ends when this pipe is closed */
 static struct text catalog, unlisted;
 static char (*runs)[4][64]; /* shared; for each job and its copies */
 
+/* The jitter depends on this name. */
+int
+gethostname(char *name, size_t size)
+{
+	snprintf(name, size, "self");
+	return 0;
+}
+
 static int
 run_job(const struct start *s)
 {
@@ -58,11 +66,12 @@ run_job(const struct start *s)
 	int64_t delay_ms = s->delay_ms > 0 ? s->delay_ms : 0;
 	size_t len = strlen(own);
 
-	snprintf(own + len, sizeof(**runs) - len, "%.30s%s%s%s%s%.0d%s;",
+	snprintf(own + len, sizeof(**runs) - len, "%.30s%s%s%s%s%.0d%s%s;",
 	    s->name, s->awaited ? "" : " unawaited",
 	    s->last_chance ? " last" : "", s->repeated ? " repeated" : "",
 	    delay_ms > 0 ? " after " : "", (int)delay_ms,
-	    s->due_ms == MINUTE ? "" : " late");
+	    s->due_ms == MINUTE ? "" : " late",
+	    s->retry_until > deadline_now() ? "" : " impatient");
 	if (behaviour != IS_SKIPPED && behaviour != NEVER_CLAIMS) {
 		copies_release(&s->copies);
 		s->started(s->arg);
@@ -260,6 +269,10 @@ static const struct scenario active_passes[] = {
 	    .messages = "warning: shop/a: 61 runs have piled up, and none has "
 			"ended since the oldest began (-T limits how long a "
 			"run may take)\n" },
+	{ .title = "a run that is not to outlast an outage",
+	    .options = IMPATIENT,
+	    .requests = "connect visit [replace a] connect progress",
+	    .starts = "shop/a last impatient;" },
 	{ .title = "a host in another zone",
 	    .file = JOB("a") JOB("b"),
 	    .server.other_zone = true,
@@ -640,7 +653,20 @@ static const struct scenario counterparts[] = {
 	    .requests = MOVE "connect guesses " FINISH,
 	    .messages = TAKEN_FOR "it skips the due time for which that job "
 				  "has run (--rerun starts it)\n" },
-	{ .title = "one that has been reported",
+	{ .title = "a claim of a due time that has passed",
+	    .previous = "13 3 * * * old",
+	    .file = "13 3 * * * new",
+	    .server = { CLAIMED, .late_ms = 120000,
+		.inherited = "0 1772421180000" },
+	    .requests = MOVE FINISH },
+	{ .title = "a claim of one whose jitter has not passed",
+	    .previous = "15 3 * * * old",
+	    .file = "# netflock: --jitter 23h\n15 3 * * * new",
+	    .server = { CLAIMED, .inherited = "0 1772421300000" },
+	    .requests = MOVE "connect guesses " FINISH "+unstarted",
+	    .messages = TAKEN_FOR "it skips the due time for which that job "
+				  "has run (--rerun starts it)\n" },
+	{ .title = "a claim that has been reported",
 	    REPLACED,
 	    .server = { CLAIMED, .inherited = "0 1772421300000",
 		.guesses = "known\n" },
@@ -1188,6 +1214,60 @@ a_loop_leaves_its_server_and_keeps_its_runs_exclusive(void **state)
 	text_free(&moved);
 }
 
+static uint64_t
+hash_of_pair(const char *previous, const char *edited)
+{
+	uint64_t hash;
+	char *rest;
+
+	begin(&(struct scenario){ .previous = previous,
+	    .file = edited,
+	    .server = { .active = OTHER, DISPATCHED, .unlisted = "" } });
+	make_pass();
+	hash = strtoull(text_string(&last_text), &rest, 16);
+	assert_int_equal(rest - last_text.data, 16);
+	assert_string_equal(rest, " ");
+	end("the runs", NULL);
+	return hash;
+}
+
+static void
+the_server_knows_a_guess_by_both_of_its_jobs(void **state)
+{
+	uint64_t hash = hash_of_pair(OLD, NEW);
+
+	(void)state;
+	assert_int_not_equal(hash_of_pair("* * * * * other", NEW), hash);
+	assert_int_not_equal(hash_of_pair(OLD, "* * * * * other"), hash);
+	assert_int_not_equal(hash_of_pair(NEW, OLD), hash);
+}
+
+static void
+as_cron_reports_an_error_again_for_each_version_of_the_file(void **state)
+{
+	static const struct {
+		const char *file, *messages;
+	} rows[] = {
+		{ .file = "bad\n#a", .messages = BAD("1") },
+		{ .file = "bad\n#a" },
+		{ .file = "bad\n#b", .messages = BAD("1") },
+		{ .file = "bad\n#b\n", .messages = BAD("1") },
+	};
+	struct load load = { .call = &call };
+
+	(void)state;
+	open_shop("--as-cron --loop");
+	for (size_t i = 0; i < COUNT(rows); i++) {
+		write_file(call.path, rows[i].file);
+		assert_int_equal(load_crontab(&load, &file), STATUS_OK);
+		assert_text(
+		    rows[i].file, text_string(&messages), rows[i].messages);
+		text_empty(&messages);
+		crontab_free(&file);
+	}
+	close_shop();
+}
+
 int
 main(void)
 {
@@ -1218,6 +1298,9 @@ main(void)
 		cmocka_unit_test(
 		    a_loop_repeats_its_errors_only_when_they_change),
 		cmocka_unit_test(each_claim_extends_the_wait_for_the_others),
+		cmocka_unit_test(the_server_knows_a_guess_by_both_of_its_jobs),
+		cmocka_unit_test(
+		    as_cron_reports_an_error_again_for_each_version_of_the_file),
 	};
 
 	runs = task_share(sizeof(*runs));

@@ -370,6 +370,10 @@ only_progress_in_this_minute_counts_as_dispatched(void **state)
 	assert_true(
 	    p.role == ROLE_STANDBY && p.paused && p.fleet.progress.dispatched);
 	assert_int_equal(p.fleet.progress.retry_from, 7);
+	r.progress.dispatched = false;
+	planner_set_role(&p, ROLE_STANDBY, &r);
+	assert_false(p.fleet.progress.dispatched);
+	r.progress.dispatched = true;
 	r.minute -= DUE_MINUTE;
 	planner_set_role(&p, ROLE_ISOLATED, &r);
 	assert_false(p.fleet.progress.dispatched);

@@ -215,7 +215,8 @@ a_run_begins_after_its_delay_in_a_session_of_its_own(void **state)
 	assert_false(observed->blocks_term);
 	assert_int_equal(observed->death_signal, SIGKILL);
 	assert_string_equal(observed->title, "crontab-job");
-	assert_int_equal(children.tally.pending + children.tally.skipped, 0);
+	assert_int_equal(children.tally.pending, 0);
+	assert_int_equal(children.tally.skipped, 0);
 	assert_true(children_sleep(&children, 700));
 	assert_int_equal(simulation.elapsed_ms, 700);
 	end();

@@ -7,6 +7,7 @@
 #include "crontab/mail/collector.h"
 
 #include <sys/socket.h>
+#include <sys/stat.h>
 
 #include "base/failure.h"
 #include "base/status.h"
@@ -25,6 +26,7 @@
 static struct trace {
 	char text[2048];
 	int64_t now_ms;
+	bool sender_leads_session;
 } * trace;
 
 static struct mail_source source = {
@@ -71,6 +73,7 @@ sendmail_run(const struct mail *m, struct span body,
     const _Atomic int64_t *until, struct failure *f)
 {
 	(void)m;
+	trace->sender_leads_session = getsid(0) == getpid();
 	if (mail_fails)
 		return failure_set(f, STATUS_OS, "no queue");
 	note(*until == DEADLINE_NEVER ? "mail" : "hurried-mail", body);
@@ -256,6 +259,12 @@ static const struct run {
 	    .options = "--loop",
 	    .steps = { PRINT(0, "a"), STEP(END, 100), STEP(CLOSE, 1000) },
 	    .trace = "log@350(shop/a: a|) mail@1000(a) exit@1000()" },
+	{ .title = "a mail does not break a line of the log",
+	    .options = "--loop",
+	    .steps = { SAY(0, "one"), PRINT(1, "a"), PRINT(70000, "b\n"),
+		STEP(CLOSE, 70001), STEP(END, 70001) },
+	    .trace = "mail@60000(one|a) log@70000(shop/a: ab|) mail@70001(b|) "
+		     "exit@70001()" },
 	{ .title = "after a failed mail, all goes to the log",
 	    .mail_fails = true,
 	    .steps = { SAY(0, "one"), PRINT(70000, "a"), SAY(70001, "two"),
@@ -603,7 +612,7 @@ a_pass_holds_its_problems_only_if_cron_would_mail_them(void **state)
 	for (size_t i = 0; i < COUNT(holdings); i++) {
 		const struct holding *row = &holdings[i];
 		int fd = open("log", O_WRONLY | O_CREAT, 0600);
-		bool held;
+		bool held, printed;
 
 		begin(row->options, row->mailto);
 		if (row->stream != PIPE)
@@ -615,21 +624,34 @@ a_pass_holds_its_problems_only_if_cron_would_mail_them(void **state)
 		message_say(row->is_note ? MESSAGE_NOTE : MESSAGE_WARNING, NULL,
 		    "text");
 		held = outputs.held.len > 0;
-		(void)read_available(log_pipe[0]);
+		printed = *read_available(log_pipe[0]) != '\0';
 		trace->text[0] = '\0';
 		(void)output_finish(&outputs);
 		close_outputs();
 		end("the end of the pass",
 		    row->held && row->stream == PIPE ? PRINTED : "");
-		if (held != row->held)
+		if (held != row->held || (row->is_note && !printed))
 			fail_msg("row %zu", i);
 	}
+}
+
+static int
+count_channels(void)
+{
+	struct stat st;
+	int count = 0;
+
+	for (int fd = 0; fd < 256; fd++)
+		count += fstat(fd, &st) == 0 &&
+			 (S_ISFIFO(st.st_mode) || S_ISSOCK(st.st_mode));
+	return count;
 }
 
 static void
 held_messages_are_mailed_five_seconds_after_the_first(void **state)
 {
 	int64_t mail_at, found[4];
+	int leaked;
 
 	(void)state;
 	begin("--as-cron", NULL);
@@ -641,13 +663,17 @@ held_messages_are_mailed_five_seconds_after_the_first(void **state)
 	message_error(NULL, "two");
 	found[1] = output_mail_held(&outputs);
 	simulation.elapsed_ms = 5000;
+	leaked = -count_channels();
 	found[2] = output_mail_held(&outputs);
+	leaked += count_channels();
 	found[3] = output_finish(&outputs);
 	wait(NULL);
 	close_outputs();
 	end("the mail", "mail(netflock: one|netflock: two|)");
 	assert_true(found[0] == DEADLINE_NEVER && found[2] == DEADLINE_NEVER);
 	assert_true(found[1] == mail_at && found[3] == 0);
+	assert_true(trace->sender_leads_session);
+	assert_int_equal(leaked, 0);
 }
 
 static void
@@ -812,6 +838,7 @@ a_message_after_the_last_mail_is_logged(void **state)
 	(void)state;
 	begin(NULL, NULL);
 	s.sent = 3;
+	spool_finish(&s);
 	spool_add_message(&s, "failed");
 	spool_finish(&s);
 	end("a message",

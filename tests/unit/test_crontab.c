@@ -1249,6 +1249,7 @@ the_catalog_decides_who_starts_a_job_and_what_it_continues(void **state)
 		const char *old, *edited, *standby, *active;
 	} rows[] = {
 		{ "@daily a", "@daily a\n@daily b", "BO", "OO" },
+		{ "@daily a\n@daily b", "@daily a", "B", "O" },
 		{ "@daily a", "@hourly a", "-", "O" },
 		{ "@daily a", "@hourly b", "O", "O" },
 		{ "@daily a", "0 0 * * * b", "-", "0" },
@@ -1471,6 +1472,7 @@ static const struct {
 	    .text = NAMED("a", "@reboot"),
 	    .duties = "-",
 	    .listing = "+c;+a;+b;" },
+	{ .text = "@reboot z", .duties = "-", .listing = "+c;+a;+b;" },
 	{ .anew = true, .text = "@daily a", .duties = "O", .listing = "+a;" },
 	{ .text = "@daily b", .duties = "-", .listing = "+a;" },
 	{ .active = true, .text = "@daily b", .duties = "0", .listing = "b;" },
@@ -1800,6 +1802,24 @@ the_user_of_the_passes_is_that_of_the_active_host_or_the_first(void **state)
 	assert_string_equal(rerun_other_user(&r, &self), "bob");
 }
 
+static void
+the_counterpart_of_a_postponed_job_stays_with_the_active_host(void **state)
+{
+	struct catalog_facts facts = { .file = &c, .active = true };
+	struct catalog catalog;
+
+	(void)state;
+	catalog_add(&file, "old", "0 0 * * *");
+	facts.stored = file.data;
+	parse("@daily new\n@hourly other");
+	assert_int_equal(catalog_compare(&catalog, &facts), 0);
+	catalog_postpone(&catalog.jobs[0]);
+	text_empty(&file);
+	assert_false(catalog_format(&catalog, &file));
+	assert_string_equal(catalog_listing(), "old;other;");
+	catalog_free(&catalog);
+}
+
 #define TEST(name) cmocka_unit_test_setup(name, set_up)
 
 int
@@ -1865,6 +1885,8 @@ main(void)
 		TEST(a_carriage_return_after_the_times_is_not_stored),
 		TEST(
 		    the_user_of_the_passes_is_that_of_the_active_host_or_the_first),
+		TEST(
+		    the_counterpart_of_a_postponed_job_stays_with_the_active_host),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, tear_down);

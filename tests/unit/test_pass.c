@@ -3,6 +3,9 @@
 /* The requests, starts and messages of a pass, on a simulated server. */
 #include "crontab/pass.h"
 
+#include <dlfcn.h>
+#include <errno.h>
+
 #include "base/task.h"
 #include "crontab/dispatch.h"
 #include "crontab/handover.h"
@@ -22,6 +25,9 @@
 #define ACTIVE_NOW "note: shop: this host is active now\n"
 #define STILL_TRYING "note: shop: down; still trying\n"
 #define NOT_STARTED "failed: shop: down; not checked or started: shop/a\n"
+#define NO_ROOM                                                              \
+	"failed: shop: no room under the process limit (raise ulimit -u or " \
+	"pids.max); not started by this pass: "
 #define SHUTTING_DOWN "shutdown: shop: shutting down on SIGTERM\n"
 #define TAKEN_FOR                                                            \
 	"warning: shop: shop/new is taken for shop/old, which has the same " \
@@ -35,6 +41,7 @@ struct scenario {
 	const char *previous; /* the file of the catalog */
 	struct server server;
 	int64_t wall_ms;
+	int64_t room_at_ms; /* no fork succeeds before */
 	enum behaviour run;
 	bool on_terminal, outage, has_no_catalog;
 	bool reports; /* it goes on until its results are reported */
@@ -51,6 +58,22 @@ static int gate[2]; /* a run that hangs ends when this pipe is closed */
 static struct text catalog, unlisted;
 static char (*runs)[4][64]; /* shared; for each job and its copies */
 
+static int64_t room_at_ms;
+
+pid_t
+fork(void)
+{
+	union {
+		void *address;
+		pid_t (*call)(void);
+	} real = { .address = dlsym(RTLD_NEXT, "fork") };
+
+	if (simulation.elapsed_ms >= room_at_ms)
+		return real.call();
+	errno = EAGAIN;
+	return -1;
+}
+
 /* The jitter depends on this name. */
 int
 gethostname(char *name, size_t size)
@@ -66,11 +89,11 @@ run_job(const struct start *s)
 	int64_t delay_ms = s->delay_ms > 0 ? s->delay_ms : 0;
 	size_t len = strlen(own);
 
-	snprintf(own + len, sizeof(**runs) - len, "%.30s%s%s%s%s%.0d%s%s;",
-	    s->name, s->awaited ? "" : " unawaited",
-	    s->last_chance ? " last" : "", s->repeated ? " repeated" : "",
-	    delay_ms > 0 ? " after " : "", (int)delay_ms,
-	    s->due_ms == MINUTE ? "" : " late",
+	snprintf(own + len, sizeof(**runs) - len, "%.30s%s%s%s%s%s%.0d%s%s;",
+	    s->name, s->copies.is_copy ? " copy" : "",
+	    s->awaited ? "" : " unawaited", s->last_chance ? " last" : "",
+	    s->repeated ? " repeated" : "", delay_ms > 0 ? " after " : "",
+	    (int)delay_ms, s->due_ms == MINUTE ? "" : " late",
 	    s->retry_until > deadline_now() ? "" : " impatient");
 	if (behaviour != IS_SKIPPED && behaviour != NEVER_CLAIMS) {
 		copies_release(&s->copies);
@@ -131,6 +154,7 @@ begin(const struct scenario *s)
 {
 	parent = getpid();
 	behaviour = s->run;
+	room_at_ms = s->room_at_ms;
 	server = s->server;
 	simulation = (struct simulation){ .wall_ms = s->wall_ms,
 		.on_terminal = s->on_terminal,
@@ -255,7 +279,20 @@ static const struct scenario active_passes[] = {
 	    .options = "--as-cron",
 	    .file = NEW NEW "0 0 * * * new\n",
 	    .requests = "connect visit [replace new] connect progress",
-	    .starts = "shop/new last;shop/new unawaited;" },
+	    .starts = "shop/new last;shop/new copy unawaited;" },
+	{ .title = "the same without --as-cron",
+	    .file = NEW NEW,
+	    .requests = "connect visit [replace new] connect progress",
+	    .starts = "shop/new last;" },
+	{ .title = "a repeated line without room for its first run",
+	    .options = "--as-cron",
+	    .file = NEW NEW,
+	    .wall_ms = 39000,
+	    .room_at_ms = 1001,
+	    .requests = "connect visit [replace new] connect heartbeat@1000 "
+			"connect progress+leftovers+unstarted",
+	    .messages = NO_ROOM "shop/new\n",
+	    .status = STATUS_OS },
 	{ .title = "the retry of a repeated line",
 	    .options = "--as-cron --attempts=2",
 	    .file = NEW NEW,
@@ -290,6 +327,19 @@ static const struct scenario active_passes[] = {
 	    .requests = "connect visit [replace a] connect heartbeat@1000 "
 			"connect progress",
 	    .starts = "shop/a last;" },
+	{ .title = "a process limit that soon leaves room",
+	    .room_at_ms = 250,
+	    .requests = "connect visit [replace a] connect progress@300",
+	    .starts = "shop/a last;" },
+	{ .title = "a process limit that leaves none",
+	    .file = JOB("a") JOB("b"),
+	    .wall_ms = 38500,
+	    .room_at_ms = 1501,
+	    .requests =
+		"connect visit [replace a, replace b] connect "
+		"heartbeat@1000 connect progress+leftovers+unstarted@1500",
+	    .messages = NO_ROOM "shop/a and 1 more\n",
+	    .status = STATUS_OS },
 	{ .title = "a shutdown before the starts",
 	    .server.events[1] = TERM,
 	    .requests = "connect visit [replace a]",
@@ -442,6 +492,14 @@ static const struct scenario troubled_passes[] = {
 		"connect visit connect visit@500 [replace a] connect progress",
 	    .starts = "shop/a last;",
 	    .messages = STILL_TRYING },
+	{ .title = "a second outage that costs no due time",
+	    .previous = JOB("a"),
+	    .server = { .draining = "d\n", .events = { DOWN, [4] = DOWN } },
+	    .requests = "connect visit connect visit@500 list(a) [replace a] "
+			"[in-use d] connect progress",
+	    .starts = "shop/a last;",
+	    .messages = STILL_TRYING "note: shop: down\n",
+	    .ends_in_outage = true },
 	{ .title = "a job without a server starts in one attempt only",
 	    .file = JOB("a") JOB("--if-unreachable run b"),
 	    .server.events = { DOWN },

@@ -741,6 +741,13 @@ static const struct scenario counterparts[] = {
 	    .server = { CLAIMED, .inherited = PAUSE " 0",
 		.paused_until = 1772500000000 },
 	    .requests = MOVE FINISH },
+	{ .title = "one that has ended hides nothing",
+	    REPLACED,
+	    .server = { CLAIMED, .inherited = "0 1772421300000",
+		.paused_until = MINUTE },
+	    .requests = MOVE "connect guesses " FINISH,
+	    .messages = TAKEN_FOR "it skips the due time for which that job "
+				  "has run (--rerun starts it)\n" },
 	{ .title = "a job that gets a name",
 	    .previous = OLD,
 	    .file = "# netflock: new\n" OLD,
@@ -799,6 +806,18 @@ static const struct scenario counterparts[] = {
 		.guesses = "known\n" },
 	    .requests = "connect visit list(new) [export old] [import new] "
 			"connect guesses progress+unstarted" },
+	{ .title = "a postponed job does not hide a refused catalog",
+	    .previous = OLD,
+	    .file = NEW DAILY("a"),
+	    .server = { .states = { [ROSTER_EXPORT] = ROSTER_OPEN,
+			    [ROSTER_ASK] = ROSTER_DONE },
+		.events[3] = DENY,
+		.guesses = "known\n" },
+	    .requests = "connect visit list(new,a) [export old] store connect "
+			"guesses [ask new]",
+	    .messages = "error: shop: denied\n",
+	    .status = STATUS_REFUSED,
+	    OUTAGE },
 	{ .title = "an export without an answer",
 	    REPLACED,
 	    .options = IMPATIENT,
@@ -1249,6 +1268,7 @@ a_loop_leaves_its_server_and_keeps_its_runs_exclusive(void **state)
 	configure("one", "grace = 9m\n");
 	reload(&r, NULL, "note: shop: reloaded the configuration\n");
 	assert_int_equal(call.defaults.lock.grace_ms, 9 * DUE_MINUTE);
+	assert_true(call.options == r.options && r.options != options);
 	assert_true(all.has_roster && all.former_minute == 0);
 	assert_true(client_ask(&all.client, (struct roster_request){ 0 }));
 	expect("the next request", "connect read", NULL);

@@ -855,8 +855,10 @@ a_signal_does_not_cost_the_line_that_waits_for_its_reader(void **state)
 	(void)state;
 	message_error("x", "a line that is taken restores the patience");
 	assert_int_equal(fcntl(STDERR_FILENO, F_SETFL, O_NONBLOCK), 0);
-	while (write(STDERR_FILENO, junk, sizeof(junk)) > 0)
-		;
+	/* gVisor takes a short write where a long one does not fit. */
+	for (size_t size = sizeof(junk); size > 0; size /= 2)
+		while (write(STDERR_FILENO, junk, size) > 0)
+			;
 	assert_int_equal(sigaction(SIGALRM, &action, &before), 0);
 	assert_int_equal(setitimer(ITIMER_REAL, &soon, NULL), 0);
 	message_error("x", "late");

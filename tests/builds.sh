@@ -20,11 +20,8 @@ ln -s /usr/include/openssl/*.h "/usr/include/$(cc -print-multiarch)"/openssl/*.h
 mapfile -t options < <(grep -oE -- ' -W[a-z][^ ]*' "$build/flags" | grep -v -- -Wl, | tr -d ' ' | sort -u)
 options+=(-O0 -std=c11 -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 '-DNETFLOCK_VERSION="test"' '-DNETFLOCK_TLS="3"' -Isrc -isystem tests/tools -isystem "$tmp/include")
 
-# needs_library LOG: the link has failed, and only for lack of hiredis or argtable2.
-needs_library() {
-	local missing
-	missing=$(grep -o 'undefined reference to .*' "$1") && ! grep -qvE ' .(redis[A-Z]|freeReplyObject|sds|arg_)' <<<"$missing"
-}
+# with_library NAME: that unit test, as this machine has built it, calls hiredis or argtable2, or loads OpenSSL.
+with_library() { [ "$1" = test_tls ] || nm -Du "$build/unit/$1" | grep -qE ' (redis[A-Z]|freeReplyObject|sds|arg_)'; }
 
 # compile SOURCE COMMAND...: only the simulation of the plan runs long enough to repay optimisation.
 compile() {
@@ -47,9 +44,9 @@ build() {
 	ar rcs "$dir/all.a" "$dir"/*.o
 	for source in tests/unit/test_*.c; do
 		name=$(basename "$source" .c)
+		with_library "$name" && continue
 		compile "$source" "$@" -o "$dir/$name" "$source" "$dir/all.a" -pthread >"$dir/$name.said" 2>&1 &&
 			"$dir/$name" >>"$dir/$name.said" 2>&1 && continue
-		needs_library "$dir/$name.said" && continue
 		echo "$name:"
 		tail -n 5 "$dir/$name.said"
 	done >"$dir/failed"

@@ -383,7 +383,10 @@ has_ended() {
 	local keeper
 	keeper=$(pgrep -P "$1") && ! pgrep -P "$keeper" -x sh >/dev/null && sleeps "$keeper" && sleeps "$1"
 }
-sleeps() { grep -q '^State:.S' "/proc/$1/status" && grep -q '^ShdPnd:.0*$' "/proc/$1/status"; }
+# sleeps PID [MASK]: no signal is pending either, or only the one with that hexadecimal MASK.
+sleeps() { grep -q '^State:.S' "/proc/$1/status" && grep -qE "^ShdPnd:.0*(${2:-0})?\$" "/proc/$1/status"; }
+# A Ctrl-Z from before the keeper had its own session stays pending there, since the keeper only blocks it.
+keeper_sleeps() { sleeps "$(the_keeper)" 80000; }
 
 @test "Ctrl-Z that the command ignored does not stop the job after its end, while the lock is given back or something is left" {
 	local left go=$BATS_TEST_TMPDIR/left
@@ -395,7 +398,7 @@ sleeps() { grep -q '^State:.S' "/proc/$1/status" && grep -q '^ShdPnd:.0*$' "/pro
 			"send:${SLOW[*]} $NETFLOCK --wait-all $lock env -u LD_PRELOAD sh -c 'trap \"\" TSTP; echo u\"\"p; read x; ${left}kill -STOP $(server_pid)'; echo status=\$?\n" \
 			'expect:^up' 'send:\x1a' 'expect:ready' 'send:text\n' 'expect:^status=0' 'send:exit 0\n' -- bash --norc --noediting -i
 		wait_until is_stopped "$(server_pid)"
-		wait_until eval 'sleeps "$(the_keeper)"' # the front hears of Ctrl-Z only now
+		wait_until keeper_sleeps # the front hears of Ctrl-Z only now
 		: >"$SLOW_GO"
 		pause 300
 		: >"$go"

@@ -511,7 +511,7 @@ help_all_adds_for_each_subcommand_the_groups_that_run_lacks(void **state)
 
 	(void)state;
 	add_outline(&outline, page_of("help all"));
-	assert_has(outline.data, SHOWN_MESSAGES
+	assert_has(text_string(&outline), SHOWN_MESSAGES
 	    " | The | netflock Show --json --watch --interval --names --all "
 	    "--check --max-age --prometheus --match | netflock Take --now "
 	    "--waiters --retire | netflock Take --now --waiters --match "

@@ -765,11 +765,11 @@ a_default_is_not_shown_as_in_effect_beside_an_option_that_displaces_it(
 	PARSE(.config = "shared = yes\nnonblock = yes", .line = "doctor");
 	for (size_t i = 0; options_setting(parsed, i, &s); i++)
 		ADD_WORD(&shown, "%s=%s", s.key, s.value);
-	assert_non_null(strstr(shown.data, "nonblock=yes "));
-	assert_non_null(
-	    strstr(shown.data, " exclusive=no shared=yes slots=none "));
-	assert_non_null(strstr(shown.data, " wait=none "));
-	assert_non_null(strstr(shown.data,
+	assert_non_null(strstr(text_string(&shown), "nonblock=yes "));
+	assert_non_null(strstr(
+	    text_string(&shown), " exclusive=no shared=yes slots=none "));
+	assert_non_null(strstr(text_string(&shown), " wait=none "));
+	assert_non_null(strstr(text_string(&shown),
 	    " password-file=none password=none sentinel-password-file=none "));
 	text_free(&shown);
 }

@@ -51,7 +51,8 @@ the_traits_of_a_process_are_read_until_it_is_a_zombie(void **state)
 	struct traits t, own;
 
 	(void)state;
-	assert_true(traits_read(pid, &t) && traits_read(getpid(), &own));
+	assert_true(traits_read(pid, &t));
+	assert_true(traits_read(getpid(), &own));
 	assert_true(t.pid == pid && t.group == pid && t.session == pid);
 	assert_int_equal(t.foreground, -1);
 	assert_string_equal(t.name, "a) b");

@@ -850,7 +850,8 @@ a_command_gets_its_streams_and_its_own_pid(void **state)
 	int out[2], err[2], wstatus;
 
 	(void)state;
-	assert_true(pipe(out) == 0 && pipe(err) == 0);
+	assert_int_equal(pipe(out), 0);
+	assert_int_equal(pipe(err), 0);
 	t.argv[2] = script;
 	t.command.envp = envp;
 	t.command.pid_count = 2;

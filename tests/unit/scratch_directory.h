@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * An empty working directory for a test that needs files.  List the test with
- * in_scratch_directory().
+ * in_scratch_directory(), or give its group scratch_enter and scratch_leave.
  */
 #ifndef SCRATCH_DIRECTORY_H
 #define SCRATCH_DIRECTORY_H

@@ -59,7 +59,7 @@ pass_make(struct passes *all, const struct crontab *c, struct due_clock clock)
 	children_fail(&all->children, current->run_status);
 	busy_waits = current->busy_waits;
 	if (current->edited != NULL)
-		write_file("shop.cron", current->edited);
+		scratch_write("shop.cron", 0700, current->edited);
 	if (current->removes_file)
 		unlink("shop.cron");
 }
@@ -369,7 +369,8 @@ a_call_makes_a_pass_a_loop_or_a_rerun(void **state)
 		report = (struct report){ .status = row->run_status };
 		open_with_operand(
 		    row->options, row->operand != NULL ? row->operand : "shop");
-		write_file(call.path, row->file != NULL ? row->file : JOB("a"));
+		scratch_write(
+		    call.path, 0700, row->file != NULL ? row->file : JOB("a"));
 		status = cmd_crontab(options);
 		check(row->title, row->events, row->messages);
 		assert_int_equal(status, row->status);
@@ -475,7 +476,7 @@ a_dry_run_folds_its_lines_at_80_columns(void **state)
 		int real_stdout = dup(STDOUT_FILENO), status;
 
 		open_shop(listings[i].options);
-		write_file(call.path, listings[i].file);
+		scratch_write(call.path, 0700, listings[i].file);
 		fflush(stdout);
 		dup2(list, STDOUT_FILENO);
 		status = cmd_crontab(options);
@@ -499,5 +500,5 @@ main(void)
 		cmocka_unit_test(a_dry_run_folds_its_lines_at_80_columns),
 	};
 
-	return cmocka_run_group_tests(tests, enter_scratch, leave_scratch);
+	return cmocka_run_group_tests(tests, scratch_enter, scratch_leave);
 }

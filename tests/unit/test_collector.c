@@ -103,7 +103,7 @@ begin(const char *extra, const char *mailto)
 	*trace = (struct trace){ 0 };
 	simulation = (struct simulation){ 0 };
 	mail_fails = source.only_failure = false;
-	write_file("sendmail", "#!/bin/sh\n");
+	scratch_write("sendmail", 0700, "#!/bin/sh\n");
 	open_shop(extra);
 	message_divert(NULL, NULL);
 	if (mailto != NULL)
@@ -896,5 +896,5 @@ main(void)
 	real_stdout = fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 3);
 	real_stderr = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 3);
 	signal(SIGTERM, SIG_DFL);
-	return cmocka_run_group_tests(tests, enter_scratch, leave_scratch);
+	return cmocka_run_group_tests(tests, scratch_enter, scratch_leave);
 }

@@ -12,7 +12,8 @@
 #include "crontab/parse/times.h"
 #include "crontab/parse/user.h"
 
-#include "crontab/scratch.h"
+#include "crontab/output.h"
+#include "scratch_directory.h"
 
 #define COUNT(array) (sizeof(array) / sizeof(*(array)))
 #define LIST(...) ((const char *const[]){ __VA_ARGS__, NULL })
@@ -482,8 +483,8 @@ the_first_two_words_decide_whether_a_line_has_a_user(void **state)
 	    word;
 
 	(void)state;
-	write_file("git", "#!/bin/sh\n");
-	write_file("tool", "#!/bin/sh\n");
+	scratch_write("git", 0700, "#!/bin/sh\n");
+	scratch_write("tool", 0700, "#!/bin/sh\n");
 	for (size_t i = 0; i < COUNT(field_cases); i++) {
 		check_field(&field_cases[i], true);
 		check_field(&field_cases[i], false);
@@ -595,5 +596,5 @@ main(void)
 		    the_login_is_the_caller_only_if_the_system_has_no_name_for_it),
 	};
 
-	return cmocka_run_group_tests(tests, enter_scratch, leave_scratch);
+	return cmocka_run_group_tests(tests, scratch_enter, scratch_leave);
 }

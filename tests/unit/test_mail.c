@@ -14,9 +14,10 @@
 #include "crontab/parse/call.h"
 #include "crontab/parse/variables.h"
 
-#include "crontab/scratch.h"
+#include "crontab/output.h"
 #include "crontab/simulation.h"
 #include "empty_environment.h"
+#include "scratch_directory.h"
 
 static struct crontab_call call;
 static struct variables variables;
@@ -31,8 +32,8 @@ set_up(void **state)
 	empty_environment();
 	setenv("MAILTO_OTHER", "nobody", 1);
 	simulation = (struct simulation){ 0 };
-	call.defaults.caller.search = scratch;
-	write_file("sendmail", "#!/bin/sh\n");
+	call.defaults.caller.search = scratch_path;
+	scratch_write("sendmail", 0700, "#!/bin/sh\n");
 	return 0;
 }
 
@@ -222,10 +223,10 @@ the_path_of_the_caller_comes_before_that_of_the_job(void **state)
 {
 	(void)state;
 	assert_int_equal(mkdir("bin", 0700), 0);
-	write_file("bin/sendmail", "#!/bin/sh\n");
+	scratch_write("bin/sendmail", 0700, "#!/bin/sh\n");
 	set("PATH", "bin");
 	assert_int_equal(prepare("work"), 0);
-	assert_memory_equal(mail.program, scratch, strlen(scratch));
+	assert_memory_equal(mail.program, scratch_path, strlen(scratch_path));
 	call.defaults.caller.search = "missing";
 	assert_int_equal(prepare("work"), 0);
 	assert_string_equal(mail.program, "bin/sendmail");
@@ -246,7 +247,7 @@ send_to(const char *script, size_t size, int64_t until)
 
 	text_empty(&found);
 	text_format(&found, "#!/bin/sh\n%s\n", script);
-	write_file("sendmail", found.data);
+	scratch_write("sendmail", 0700, found.data);
 	set("PATH", "/usr/bin:/bin");
 	assert_int_equal(prepare("work"), 0);
 	text_empty(&found);
@@ -335,7 +336,7 @@ the_sendmail_of_busybox_is_passed_over(void **state)
 {
 	(void)state;
 	assert_int_equal(mkdir("alpine", 0700), 0);
-	write_file("busybox", "#!/bin/sh\n");
+	scratch_write("busybox", 0700, "#!/bin/sh\n");
 	assert_int_equal(symlink("../busybox", "alpine/sendmail"), 0);
 	call.defaults.caller.search = "alpine";
 	set("PATH", ".");
@@ -408,5 +409,5 @@ main(void)
 		TEST(a_sendmail_has_its_time_anew_whenever_it_reads),
 	};
 
-	return cmocka_run_group_tests(tests, enter_scratch, leave_scratch);
+	return cmocka_run_group_tests(tests, scratch_enter, scratch_leave);
 }

@@ -1199,7 +1199,7 @@ errors_wait_for_the_server_only_in_a_pass_from_cron(void **state)
 		open_shop(rows[i].options);
 		call.makes_passes = !rows[i].by_hand;
 		message_level(MESSAGE_NORMAL);
-		write_file(call.path, "bad");
+		scratch_write(call.path, 0700, "bad");
 		assert_int_equal(load_crontab(&load, &file), 0);
 		assert_int_equal(messages.len == 0, rows[i].deferred);
 		assert_int_equal(
@@ -1235,7 +1235,7 @@ a_loop_repeats_its_errors_only_when_they_change(void **state)
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		unlink(call.path);
 		if (rows[i].file != NULL)
-			write_file(call.path, rows[i].file);
+			scratch_write(call.path, 0700, rows[i].file);
 		assert_int_equal(load_crontab(&load, &file),
 		    rows[i].file != NULL ? STATUS_OK : STATUS_CONFIG);
 		assert_text("a pass", text_string(&messages), rows[i].messages);
@@ -1278,7 +1278,7 @@ a_loop_leaves_its_server_and_keeps_its_runs_exclusive(void **state)
 	text_format(&moved,
 	    "warning: shop: the configuration has changed: new runs use "
 	    "'%s/two' (database 0, prefix netflock)\n",
-	    scratch);
+	    scratch_path);
 	reload(&r, "leave", without_hashes(&moved));
 	assert_false(all.has_roster || all.outage);
 	assert_int_equal(all.former_minute, MINUTE - DUE_MINUTE);
@@ -1336,7 +1336,7 @@ as_cron_reports_an_error_again_for_each_version_of_the_file(void **state)
 	(void)state;
 	open_shop("--as-cron --loop");
 	for (size_t i = 0; i < COUNT(rows); i++) {
-		write_file(call.path, rows[i].file);
+		scratch_write(call.path, 0700, rows[i].file);
 		assert_int_equal(load_crontab(&load, &file), STATUS_OK);
 		assert_text(
 		    rows[i].file, text_string(&messages), rows[i].messages);
@@ -1383,5 +1383,5 @@ main(void)
 
 	runs = task_share(sizeof(*runs));
 	signal(SIGTERM, SIG_DFL);
-	return cmocka_run_group_tests(tests, enter_scratch, leave_scratch);
+	return cmocka_run_group_tests(tests, scratch_enter, scratch_leave);
 }

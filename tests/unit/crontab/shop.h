@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * The crontab "shop" as netflock loads it, in the directory of scratch.h.
+ * The crontab "shop" as netflock loads it, in a scratch directory.
  * Steps of use: open_shop(); read_shop() any number of times; close_shop().
  */
 #ifndef TEST_SHOP_H
@@ -16,7 +16,8 @@
 #include "options/options.h"
 
 #include "../empty_environment.h"
-#include "scratch.h"
+#include "../scratch_directory.h"
+#include "output.h"
 
 /* The lines of a named job that is due each minute. */
 #define JOB(comment) "# netflock: " comment "\n* * * * * work\n"
@@ -31,9 +32,9 @@ configure(const char *name, const char *more)
 {
 	char text[PATH_MAX + 256];
 
-	snprintf(
-	    text, sizeof(text), "url = unix://%s/%s\n%s", scratch, name, more);
-	write_file("conf", text);
+	snprintf(text, sizeof(text), "url = unix://%s/%s\n%s", scratch_path,
+	    name, more);
+	scratch_write("conf", 0700, text);
 }
 
 /* EXTRA has further options, or is NULL. */
@@ -48,7 +49,7 @@ open_with_operand(const char *extra, const char *operand)
 
 	empty_environment();
 	setenv("TZ", "UTC0", 1);
-	setenv("PATH", scratch, 1);
+	setenv("PATH", scratch_path, 1);
 	setenv("NETFLOCK_CONFIG", "conf", 1);
 	configure("one", "");
 	snprintf(line, sizeof(line), "netflock -v --crontab shop.cron %s%s%s",
@@ -80,7 +81,7 @@ read_shop(const char *text)
 	struct load load = { .call = &call, .noted = true };
 
 	crontab_free(&file);
-	write_file(call.path, text);
+	scratch_write(call.path, 0700, text);
 	assert_int_equal(load_crontab(&load, &file), 0);
 	assert_int_equal(file.errors, 0);
 	findings_free(&load.findings);

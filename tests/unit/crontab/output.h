@@ -1,17 +1,12 @@
 /* SPDX-License-Identifier: MIT */
-/* A private working directory, and the messages that the program prints. */
-#ifndef TEST_SCRATCH_H
-#define TEST_SCRATCH_H
+/* What the program prints or writes to a descriptor. */
+#ifndef TEST_OUTPUT_H
+#define TEST_OUTPUT_H
 
-#include <fcntl.h>
-#include <ftw.h>
-#include <limits.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -20,46 +15,7 @@
 #include "base/message.h"
 #include "base/text.h"
 
-static char scratch[PATH_MAX];
 static struct text messages; /* a line for each, such as "note: shop: text" */
-
-static inline int
-enter_scratch(void **state)
-{
-	const char *parent = getenv("TMPDIR");
-
-	(void)state;
-	snprintf(scratch, sizeof(scratch), "%s/u.XXXXXX",
-	    parent != NULL ? parent : "/tmp");
-	return mkdtemp(scratch) != NULL ? chdir(scratch) : -1;
-}
-
-static inline int
-remove_entry(const char *path, const struct stat *st, int type, struct FTW *at)
-{
-	(void)st;
-	(void)type;
-	(void)at;
-	return remove(path);
-}
-
-static inline int
-leave_scratch(void **state)
-{
-	(void)state;
-	text_free(&messages);
-	return nftw(scratch, remove_entry, 4, FTW_DEPTH | FTW_PHYS);
-}
-
-/* Only its owner may read, write and run the file. */
-static inline void
-write_file(const char *path, const char *text)
-{
-	int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC, 0700);
-
-	assert_int_equal(write(fd, text, strlen(text)), strlen(text));
-	close(fd);
-}
 
 /* What FD has now.  It lasts until the next call. */
 static inline const char *

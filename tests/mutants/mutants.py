@@ -117,9 +117,10 @@ class Program:
         command([*shlex.split(os.environ["LINK"]), "-o", self.netflock, *self.objects.values(), *shlex.split(os.environ["LIBS"])])
 
     def unit(self, name):
+        """Linked with an archive, as in the Makefile, so that the test's stand-ins replace whole modules."""
         out = os.path.join(self.directory, name)
-        objects = [path for entry, path in self.objects.items() if entry != "main.o"]
-        command([*shlex.split(os.environ["COMPILE"]), "-w", "-Isrc", "-o", out, f"tests/unit/{name}.c", "-pie", *objects,
+        command(["ar", "qcs", f"{out}.a", *(path for entry, path in self.objects.items() if entry != "main.o")])
+        command([*shlex.split(os.environ["COMPILE"]), "-w", "-Isrc", "-o", out, f"tests/unit/{name}.c", "-pie", f"{out}.a",
                  *shlex.split(os.environ["LIBS"]), "-lcmocka"])
         return out
 

@@ -173,16 +173,18 @@ has_child() { pgrep -P "$PID"; }
 }
 
 @test "an idle pass makes one request, and a claimed job adds one; neither forks" {
+	# The first pass defines the jobs in batches.  If one timed out, a later pass would have to repeat that work.
+	local options=(--attempts 3 --ttl 10m --io-timeout "$(stretch 2000)ms")
 	traced_pass() {
 		$R CONFIG RESETSTAT
 		ASAN_OPTIONS=$ASAN_OPTIONS:detect_leaks=0 strace -fqq -o trace -e trace=connect,clone,clone3,fork,vfork \
-			"$NETFLOCK" --crontab "$FILE" --attempts 3 shop
+			"$NETFLOCK" --crontab "$FILE" "${options[@]}" shop
 		assert_equal "$(grep -oE '[a-z0-9]+\(' trace) $(scripts_run)" "connect( $1"
 	}
 	{ seq -f '@yearly true %g' 300 && seq -f '15 3 * * * true %g' 5; } >"$FILE"
-	quiet_pass --attempts 3
+	quiet_pass "${options[@]}"
 	clock 03:15:10
-	quiet_pass --attempts 3
+	quiet_pass "${options[@]}"
 	traced_pass 6
 	clock 09:00
 	traced_pass 1

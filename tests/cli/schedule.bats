@@ -307,8 +307,11 @@ teardown() {
 }
 
 @test "a server that is slow on every connection gets the whole connect timeout" {
-	proxy "acquire:1+:delay=$(stretch 1600)" "time:1+:delay=$(stretch 1600)"
-	fire "$NIGHTLY" -u "$PROXY" --connect-timeout "$(stretch 2000)ms" --ttl 5m
+	local timeout delay
+	timeout=$(stretch 2000)
+	delay=$((timeout * 4 / 5)) # the second connection opens at two thirds
+	proxy "acquire:1+:delay=$delay" "time:1+:delay=$delay"
+	fire "$NIGHTLY" -u "$PROXY" --connect-timeout "${timeout}ms" --ttl 5m
 	assert_equal "$status $(asked acquire) $(asked time)" '0 1 1'
 }
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=connection
+# suite: tier=full area=connection
 # Managed services, proxies and servers that imitate Redis (docs/guarantees.md), emulated in front of a real server.
 # shellcheck disable=SC2154,SC2016
 load common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=connection
+# suite: tier=full area=connection
 # netflock doctor: each thing that can be wrong with a server, or with what we may do there, is found and told.
 # shellcheck disable=SC2154,SC2034,SC2314,SC2016,SC2030,SC2031,SC2086,SC2251
 load common

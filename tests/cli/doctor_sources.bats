@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=connection
+# suite: tier=full area=connection
 # Where doctor's findings come from: the connection, CONFIG or INFO, the options, several servers, a directory and PATH.
 # shellcheck disable=SC2154,SC2030,SC2031
 load common

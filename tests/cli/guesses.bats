@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=operator,options
+# suite: tier=full area=operator,options
 # Guessed subcommands, and patterns where a name is literal.  contract/guesses.bats has what holds for every backend.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2086
 load common

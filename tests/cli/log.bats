@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=base
+# suite: tier=full area=base
 # --log json and --syslog: where messages go, and in which form.
 # shellcheck disable=SC2086,SC2154,SC2030,SC2031,SC2016,SC2034
 load common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=docs
+# suite: tier=full area=docs
 # The commands of "Moving to netflock" in docs/recipes.md do what the page says.
 # For flock, the old command passes the same test.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=connection
+# suite: tier=full area=connection
 # A password is rotated while netflock holds a lock or waits for one.
 # shellcheck disable=SC2154,SC2086,SC2016,SC2030,SC2031,SC2034
 load common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=operator
+# suite: tier=full area=operator
 # What a terminal is told about a name that leads to no lock.  unit/test_candidates.c has which names are related.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2086
 load common

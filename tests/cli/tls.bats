@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=connection
+# suite: tier=full area=connection
 # rediss://: a real server with real certificates, good ones and bad ones.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2046,SC2314,SC2251,SC2034,SC2086
 load common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=connection
+# suite: tier=full area=connection
 # The ssl_* parameters of redis-py's URLs that have no option, against a real server.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2086
 load common

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=docs
+# suite: tier=full area=docs
 # The commands of docs/operations.md are run, and its errors are provoked and cured as it says.
 # shellcheck disable=SC2154,SC2034,SC2016,SC2030,SC2031
 load common

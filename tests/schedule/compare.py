@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=schedule short='1 $SEED' long='20 $SEED'
+# suite: tier=full area=schedule short='1 $SEED' long='20 $SEED'
 """Compare netflock's due times for random schedules with those of croniter and of model.py.  Prints TAP.
 
 usage: compare.py [SCALE [SEED]]     (default: 1 and 1)

@@ -144,6 +144,7 @@ settled_after_restart() { lock_is_held && [ "$($R INFO commandstats | grep -c ev
 	wait_until lock_is_held
 	try -n "$lock" -- true
 	assert_status 75
+	wait_until holder_said restored
 	release_holder "$HOLDER" 4
 	assert_status 4
 	assert_equal "$(times_said "${HOLD_FILES[$HOLDER]}.err" restored)" 1 "times said: $(holder_stderr)"
@@ -156,6 +157,8 @@ settled_after_restart() { lock_is_held && [ "$($R INFO commandstats | grep -c ev
 	wait_until renewing
 	$R FLUSHALL >/dev/null
 	wait_until lock_is_held
+	# The end of the command cancels a renewal whose reply is still unread.
+	wait_until holder_said restored
 	release_holder
 	assert_status 0
 	assert_equal "$(times_said "${HOLD_FILES[$HOLDER]}.err" restored)" 1 "times said"

@@ -12,6 +12,7 @@ it has in Redis' own Lua 5.1. tools/lua54.py says what is emulated.
 Each command of a script takes a round trip here, so --no-crowds leaves out the tests that name a number of 100 or more.
 """
 
+import json
 import os
 import re
 import sys
@@ -61,7 +62,19 @@ class EmulatedServer(Server):
         return EmulatedConnection(self.address, PATIENCE * pace.factor())
 
 
+def unordered(field, text):
+    """A holder of format 1 is a JSON object, whose members cjson writes in the order of next()."""
+    return json.dumps(json.loads(text), sort_keys=True) if field.startswith('h:') and text.startswith('{') else text
+
+
 class LuaComparison(Comparison):
+    def data(self):
+        data = super().data()
+        for key in data.values():
+            if isinstance(key.value, dict):
+                key.value.update({field: unordered(field, text) for field, text in key.value.items()})
+        return data
+
     def outcome(self, connection, request, full):
         outcome = super().outcome(connection, request, full)
         # Each server words its errors differently.

@@ -183,22 +183,23 @@ beta held ops@db3:4711 DUR DUR 0 FENCE pg_dump"
 }
 
 @test "a server that forgot who shared a lock gives it to nobody for a while: that is said, and no state is free" {
+	local seconds='[0-9]+([.][0-9]+)?s'
 	hold "$lock" --shared -t 10m
 	$R FLUSHALL >/dev/null
 	release_holder
 	assert_status 0
 	try -n "$lock" -- true
 	assert_status 75
-	assert_said_only busy-with rival=@holder-forgotten time~'[0-9.]+s'
+	assert_said_only busy-with rival=@holder-forgotten time~"$seconds"
 	try -n --with "$lock" "$lock.a" -- true
 	assert_status 75
-	assert_said_only busy-with lock="$lock.a" rival=@holder-forgotten-other other="$lock" time~'[0-9.]+s'
+	assert_said_only busy-with lock="$lock.a" rival=@holder-forgotten-other other="$lock" time~"$seconds"
 	try status -q "$lock"
 	assert_status 0
 	try status
-	assert_output_line "$lock +forgotten +[0-9.]+s +0"
+	assert_output_line "$lock +forgotten +$seconds +0"
 	try status "$lock"
-	assert_output_line " *the server forgot who held it: free in [0-9.]+s"
+	assert_output_line " *the server forgot who held it: free in $seconds"
 	try reset "$lock"
 	assert_status 1
 	assert_said_only not-held-forgotten

@@ -359,11 +359,11 @@ the_page_has_the_latest_plan_and_all_signals(void **state)
 	(void)state;
 	assert_int_equal(page_plan(page).stage, PLAN_STARTING);
 	for (int i = 1; i <= 3; i++) {
-		page_publish(page, &(struct plan){ .count = i });
-		assert_int_equal(page_plan(page).count, i);
+		page_publish(page, &(struct plan){ .survivors = i });
+		assert_int_equal(page_plan(page).survivors, i);
 		/* A reader may still be copying the one before. */
 		assert_int_equal(
-		    page->plans[0].count + page->plans[1].count, 2 * i - 1);
+		    page->plans[0].survivors + page->plans[1].survivors, 2 * i - 1);
 	}
 	clock_now = EARLY;
 	page_note_signal(page, SIGHUP);

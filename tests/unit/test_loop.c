@@ -69,7 +69,7 @@ plan_step(struct plan *p, const struct plan_event *event, int64_t now)
 {
 	assert_true(t.steps < STEPS && now == NOW);
 	t.events[t.steps] = *event;
-	p->count++;
+	p->survivors++;
 	return t.actions[t.steps++];
 }
 
@@ -302,7 +302,7 @@ each_step_sees_the_lease_and_only_the_keeper_publishes(void **state)
 		deadline_cell_init(&t.page.lease, &terms, NOW + MS(29000));
 		t.page.lease.advisory = front == 1;
 		t.page.command.executing = front == 1;
-		t.page.plans[0].count = 7;
+		t.page.plans[0].survivors = 7;
 		t.loop.plan.front = front == 1;
 		t.loop.renewal = front == 1 ? NULL : (struct renewal *)&t;
 		feed();
@@ -314,8 +314,9 @@ each_step_sees_the_lease_and_only_the_keeper_publishes(void **state)
 		    e->lease.end == deadline_cell_dead_at(lease));
 		assert_int_equal(e->executing, front);
 		assert_int_equal(e->renewing, !front);
-		assert_int_equal(e->keeper.count, front == 1 ? 7 : 0);
-		assert_int_equal(page_plan(&t.page).count, front == 1 ? 7 : 1);
+		assert_int_equal(e->keeper.survivors, front == 1 ? 7 : 0);
+		assert_int_equal(
+		    page_plan(&t.page).survivors, front == 1 ? 7 : 1);
 	}
 }
 

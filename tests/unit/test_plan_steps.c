@@ -117,7 +117,7 @@ static const struct row starts[] = {
 	    .after.stage = PLAN_RUNNING },
 	{ .name = "a stopped keeper of an advisory lease is always continued",
 	    .policy = { COMMAND, .advisory = true },
-	    .before = { FRONT(WATCHING), .count = 1 },
+	    .before = { FRONT(WATCHING), .keeper_stops = 1 },
 	    .event.kind = PLAN_ON_KEEPER_STOPPED,
 	    .after.stage = PLAN_WATCHING,
 	    .actions.todo = PLAN_CONTINUE_KEEPER },
@@ -300,14 +300,14 @@ static const struct row ends[] = {
 	{ .name = "awaited processes are named",
 	    .policy = { COMMAND },
 	    .before = { .stage = PLAN_DRAINING, .until = MS(1000) },
-	    .after = { .stage = PLAN_DRAINING, .acted = true },
+	    .after = { .stage = PLAN_DRAINING, .named_awaited = true },
 	    .actions.todo = PLAN_SAY_WAITING },
 	{ .name = "they are named once",
 	    .policy = { COMMAND },
 	    .before = { .stage = PLAN_DRAINING,
 		.until = MS(1000),
-		.acted = true },
-	    .after = { .stage = PLAN_DRAINING, .acted = true } },
+		.named_awaited = true },
+	    .after = { .stage = PLAN_DRAINING, .named_awaited = true } },
 	{ .name = "a script that has released the lock needs no release",
 	    .policy = { SCRIPT },
 	    .before.stage = PLAN_RUNNING,
@@ -528,7 +528,7 @@ static const struct row survivors[] = {
 	    .policy = { COMMAND },
 	    .before = { .stage = PLAN_KILLING, .until = MS(1000) },
 	    .event = { SURVIVORS(1) },
-	    .after = { OUTLASTING(ASKING), .count = INT_MAX },
+	    .after = { OUTLASTING(ASKING), .survivors = INT_MAX },
 	    .actions = { .request = PLAN_KILL,
 		.until = MS(1000),
 		.renew = PLAN_RENEW_OUTLAST } },
@@ -547,22 +547,22 @@ static const struct row survivors[] = {
 	    .stops_renewing = true },
 	{ .name = "survivors that get fewer have another 2 s",
 	    .policy = { COMMAND },
-	    .before = { OUTLASTING(KEPT), .count = 3, .until = MS(500) },
+	    .before = { OUTLASTING(KEPT), .survivors = 3, .until = MS(500) },
 	    .event = { SURVIVORS(2) },
-	    .after = { OUTLASTING(KEPT), .count = 2, .until = MS(3000) },
+	    .after = { OUTLASTING(KEPT), .survivors = 2, .until = MS(3000) },
 	    .actions.wake_at = MS(1050) },
 	{ .name = "otherwise they are reported as stuck",
 	    .policy = { COMMAND },
-	    .before = { OUTLASTING(KEPT), .count = 2, .until = MS(1000) },
+	    .before = { OUTLASTING(KEPT), .survivors = 2, .until = MS(1000) },
 	    .event = { SURVIVORS(2) },
-	    .after = { OUTLASTING(KEPT), .acted = true },
+	    .after = { OUTLASTING(KEPT), .named_survivors = true },
 	    .actions = { .todo = PLAN_SAY_SURVIVORS | PLAN_SAY_STUCK,
 		.renew = PLAN_RENEW_OUTLAST } },
 	{ .name = "survivors are reported once",
 	    .policy = { COMMAND },
-	    .before = { OUTLASTING(KEPT), .acted = true },
+	    .before = { OUTLASTING(KEPT), .named_survivors = true },
 	    .event = { SURVIVORS(2), .denied = true },
-	    .after = { OUTLASTING(KEPT), .acted = true } },
+	    .after = { OUTLASTING(KEPT), .named_survivors = true } },
 	{ .name = "the report waits for the server's answer",
 	    .policy = { COMMAND },
 	    .before = { OUTLASTING(ASKING) },
@@ -574,7 +574,8 @@ static const struct row survivors[] = {
 	    .before = { OUTLASTING(ASKING) },
 	    .now = MS(30000),
 	    .event = { SURVIVORS(2) },
-	    .after = { OUTLASTING(DROPPED), .lock = PLAN_LOST, .acted = true },
+	    .after = { OUTLASTING(DROPPED), .lock = PLAN_LOST,
+		.named_survivors = true },
 	    .actions.todo = PLAN_RECORD_LOSS | PLAN_SAY_SURVIVORS,
 	    .stops_renewing = true },
 	{ .name = "after the lease, those count from the first request",
@@ -585,19 +586,20 @@ static const struct row survivors[] = {
 	    .after = { OUTLASTING(KEPT) } },
 	{ .name = "a lock that was kept and then hangs is reported again",
 	    .policy = { COMMAND },
-	    .before = { OUTLASTING(KEPT), .acted = true },
+	    .before = { OUTLASTING(KEPT), .named_survivors = true },
 	    .now = MS(30000),
 	    .event = { SURVIVORS(2), .denied = true },
 	    .after = { .stage = PLAN_DONE,
 		.keeping = PLAN_DROPPED,
-		.lock = PLAN_LOST },
+		.lock = PLAN_LOST,
+		.named_survivors = true },
 	    .actions.todo = PLAN_RECORD_LOSS | PLAN_SAY_SURVIVORS |
 			    PLAN_SAY_STUCK | PLAN_EXIT },
 	{ .name = "without a lock, stuck survivors end the run",
 	    .policy.foreground = true,
 	    .before = { OUTLASTING(UNNEEDED) },
 	    .event = { SURVIVORS(2), .denied = true },
-	    .after.stage = PLAN_RELEASING,
+	    .after = { .stage = PLAN_RELEASING, .named_survivors = true },
 	    .actions.todo = PLAN_SAY_SURVIVORS | PLAN_SAY_STUCK },
 	{ .name = "the server keeps the lock",
 	    .policy = { COMMAND },
@@ -775,13 +777,13 @@ static const struct row watches[] = {
 	    WATCHING,
 	    .event.executing = true,
 	    .now = MS(3000),
-	    .after = { .stage = PLAN_WATCHING, .acted = true },
+	    .after = { .stage = PLAN_WATCHING, .has_deputy = true },
 	    .actions = { .renew = PLAN_RENEW_DEPUTY, .wake_at = MS(3050) } },
 	{ .name = "the deputy stays between renewals",
 	    .policy = { COMMAND },
-	    .before = { FRONT(WATCHING), .acted = true },
+	    .before = { FRONT(WATCHING), .has_deputy = true },
 	    .event.executing = true,
-	    .after = { .stage = PLAN_WATCHING, .acted = true },
+	    .after = { .stage = PLAN_WATCHING, .has_deputy = true },
 	    .actions.renew = PLAN_RENEW_DEPUTY },
 	{ .name = "a loss during exec kills the keeper",
 	    .policy = { COMMAND },
@@ -800,11 +802,11 @@ static const struct row watches[] = {
 	    .policy = { COMMAND },
 	    WATCHING,
 	    .event.kind = PLAN_ON_KEEPER_STOPPED,
-	    .after = { .stage = PLAN_WATCHING, .count = 1 },
+	    .after = { .stage = PLAN_WATCHING, .keeper_stops = 1 },
 	    .actions.todo = PLAN_CONTINUE_KEEPER },
 	{ .name = "the second time it is killed",
 	    .policy = { COMMAND },
-	    .before = { FRONT(WATCHING), .count = 1 },
+	    .before = { FRONT(WATCHING), .keeper_stops = 1 },
 	    .event.kind = PLAN_ON_KEEPER_STOPPED,
 	    .after = { .stage = PLAN_REAPING, .cause = PLAN_KEEPER_STOPPED },
 	    .actions.todo = PLAN_KILL_KEEPER },
@@ -965,7 +967,9 @@ check_plan(const struct row *row, const struct plan *got)
 	SAME(lock);
 	SAME(keeping);
 	SAME(sparing);
-	SAME(acted);
+	SAME(has_deputy);
+	SAME(named_awaited);
+	SAME(named_survivors);
 	SAME(ended_normally);
 	SAME(doubtful);
 	SAME(stops_doubtful);
@@ -978,7 +982,8 @@ check_plan(const struct row *row, const struct plan *got)
 	SAME_IF_SET(due);
 	SAME_IF_SET(until);
 	SAME_IF_SET(wstatus);
-	SAME_IF_SET(count);
+	SAME_IF_SET(survivors);
+	SAME_IF_SET(keeper_stops);
 	SAME_IF_SET(replaced);
 	SAME_IF_SET(ran);
 	CHECK(row->name, got->front, row->before.front);
@@ -1051,11 +1056,11 @@ a_new_keeper_is_not_blamed_for_its_predecessor(void **state)
 	(void)state;
 	plan.stage = PLAN_REPLACING;
 	plan.cause = PLAN_KEEPER_STOPPED;
-	plan.count = 2;
+	plan.keeper_stops = 2;
 	plan_step(&plan, &forked, MS(1000));
 	assert_int_equal(plan.stage, PLAN_WATCHING);
 	assert_int_equal(plan.cause, PLAN_NO_CAUSE);
-	assert_int_equal(plan.count, 0);
+	assert_int_equal(plan.keeper_stops, 0);
 }
 
 static void

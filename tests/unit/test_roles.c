@@ -413,7 +413,7 @@ static const struct {
 	    .ended = true,
 	    .until = WARM },
 	{ .name = "after that",
-	    .plan = { .stage = PLAN_DRAINING, .acted = true },
+	    .plan = { .stage = PLAN_DRAINING, .named_awaited = true },
 	    .pinged = true,
 	    .until = WARM },
 	{ .name = "in doubt",

@@ -235,7 +235,8 @@ receive_link(struct loop *l)
 static bool
 has_lease(const struct plan *p)
 {
-	return p->policy->losable && !p->policy->advisory && p->lock < PLAN_RESET;
+	return p->policy->losable && !p->policy->advisory && 
+	       !plan_is_gone(p->lock);
 }
 
 static int64_t
@@ -306,7 +307,7 @@ static bool
 answers_pings(const struct plan *p)
 {
 	return p->stage < PLAN_KILLING &&
-	       (p->stage != PLAN_DRAINING || p->acted) &&
+	       (p->stage != PLAN_DRAINING || p->named_awaited) &&
 	       (!p->doubtful || p->detached);
 }
 

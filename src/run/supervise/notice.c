@@ -36,7 +36,7 @@ notice_say(struct loop *l, enum message_event event, const char *format, ...)
 	va_start(args, format);
 	vsnprintf(text, sizeof(text), format, args);
 	va_end(args);
-	if (l->role->say(l, event, text) && l->plan.cause < PLAN_KEEPER_DIED)
+	if (l->role->say(l, event, text) && !plan_keeper_failed(&l->plan))
 		l->job.page->said |=
 		    event == MESSAGE_LOST || event == MESSAGE_RESET ||
 		    event == MESSAGE_TIMED_OUT || event == MESSAGE_ERROR;
@@ -107,7 +107,7 @@ say_lost(struct loop *l)
 		    l->failure->text);
 	else
 		notice_say(l, event,
-		    p->policy->warn_only && p->lock >= PLAN_RESET
+		    p->policy->warn_only && plan_is_gone(p->lock)
 			? "%s; the %s continues without it"
 			: "%s; stopping the %s",
 		    l->failure->text, l->job.work->kind->noun);
@@ -205,7 +205,7 @@ notice_failure(const struct loop *l, struct failure *f)
 	*f = l->failure->status != 0 ? *l->failure : l->job.page->failure;
 	if (p->cause == PLAN_KEEPER_SLOW && p->lock == PLAN_HELD)
 		failure_set(f, STATUS_LOST, "lock lost: " OVERDUE);
-	else if (p->cause >= PLAN_KEEPER_DIED && p->cause != PLAN_KEEPER_SLOW)
+	else if (plan_keeper_failed(p) && p->cause != PLAN_KEEPER_SLOW)
 		describe_takeover(l, f);
 	else if (plan_verdict(p).outcome == PLAN_TIMED_OUT)
 		failure_set(f, STATUS_TIMEOUT, RAN_LONGER,

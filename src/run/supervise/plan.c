@@ -3,7 +3,6 @@
 
 #include <limits.h>
 #include <signal.h>
-#include <sys/wait.h>
 
 #include "base/status.h"
 
@@ -30,7 +29,7 @@ struct step {
 static bool
 is_gone(const struct plan *p)
 {
-	return p->lock >= PLAN_RESET;
+	return plan_is_gone(p->lock);
 }
 
 static bool
@@ -45,7 +44,12 @@ enter(struct step *s, enum plan_stage stage, int64_t due)
 	s->plan->stage = stage;
 	s->plan->since = s->now;
 	s->plan->due = due;
-	s->plan->acted = false;
+}
+
+static void
+wake_by(struct step *s, int64_t at)
+{
+	s->actions.wake_at = deadline_min(s->actions.wake_at, at);
 }
 
 /* Returns whether AT has come.  Otherwise the loop wakes up then. */
@@ -53,7 +57,7 @@ static bool
 is_due(struct step *s, int64_t at)
 {
 	if (s->now < at)
-		s->actions.wake_at = deadline_min(s->actions.wake_at, at);
+		wake_by(s, at);
 	return s->now >= at;
 }
 
@@ -161,8 +165,9 @@ lose(struct step *s, enum plan_lock lock)
 {
 	struct plan *p = s->plan;
 	bool first = p->lock == PLAN_HELD;
+	bool worse = first ? lock != PLAN_HELD : plan_is_gone(lock);
 
-	if (lock <= p->lock || is_gone(p))
+	if (is_gone(p) || !worse)
 		return;
 	p->lock = lock;
 	if (first)
@@ -242,12 +247,12 @@ watch(struct step *s)
 	} else if (is_due(s, keeper_overdue_at(s))) {
 		kill_keeper(s, PLAN_KEEPER_LATE);
 	} else if (s->event->keeper.stage == PLAN_STARTING &&
-		   (s->plan->acted || is_due(s, s->lease->renew_at))) {
+		   (s->plan->has_deputy || is_due(s, s->lease->renew_at))) {
 		/* design.md: exec may hang */
-		s->plan->acted = s->event->executing;
+		s->plan->has_deputy = s->event->executing;
 		if (s->event->executing)
 			s->actions.renew = PLAN_RENEW_DEPUTY;
-		is_due(s, s->now + POLL_TIME);
+		wake_by(s, s->now + POLL_TIME);
 	}
 }
 
@@ -338,7 +343,8 @@ static void
 on_keeper_forked(struct step *s)
 {
 	s->plan->cause = PLAN_NO_CAUSE;
-	s->plan->count = 0;
+	s->plan->keeper_stops = 0;
+	s->plan->has_deputy = false;
 	enter(s, PLAN_WATCHING, DEADLINE_NEVER);
 }
 
@@ -346,7 +352,7 @@ on_keeper_forked(struct step *s)
 static void
 on_keeper_stopped(struct step *s)
 {
-	if (s->policy->advisory || ++s->plan->count == 1)
+	if (s->policy->advisory || ++s->plan->keeper_stops == 1)
 		s->actions.todo |= PLAN_CONTINUE_KEEPER;
 	else
 		kill_keeper(s, PLAN_KEEPER_STOPPED);
@@ -462,7 +468,8 @@ decide_on_rest(struct step *s)
 		p->ended_normally = action == INTERRUPT_WAIT_TIMED;
 		if (p->ended_normally)
 			p->due = DEADLINE_NEVER;
-		if (action >= INTERRUPT_STOP_WORK) {
+		if (action == INTERRUPT_STOP_WORK ||
+		    action == INTERRUPT_STOP_ALL) {
 			p->cause = PLAN_INTERRUPTED;
 			/* The status is settled: --max-runtime is over. */
 			p->due = p->sparing ? p->until : s->now;
@@ -523,7 +530,7 @@ drop(struct step *s)
 	struct plan *p = s->plan;
 
 	p->keeping = PLAN_DROPPED;
-	p->acted = false;
+	p->named_survivors = false;
 	if (!p->front) {
 		p->lock = PLAN_LOST;
 		s->actions.todo |= PLAN_RECORD_LOSS;
@@ -538,8 +545,8 @@ outlast(struct step *s)
 	int64_t end = s->lease->end > p->since ? s->lease->end : p->since;
 	bool stuck;
 
-	if (s->event->number < p->count) {
-		p->count = s->event->number;
+	if (s->event->number < p->survivors) {
+		p->survivors = s->event->number;
 		p->until = s->now + DYING_TIME;
 	}
 	stuck = s->event->denied || s->now >= p->until;
@@ -549,8 +556,8 @@ outlast(struct step *s)
 		drop(s);
 	if (p->keeping == PLAN_ASKING)
 		return;
-	if (!p->acted && (stuck || p->keeping == PLAN_DROPPED)) {
-		p->acted = true;
+	if (!p->named_survivors && (stuck || p->keeping == PLAN_DROPPED)) {
+		p->named_survivors = true;
 		s->actions.todo |=
 		    PLAN_SAY_SURVIVORS | (stuck ? PLAN_SAY_STUCK : 0);
 	}
@@ -571,7 +578,8 @@ on_killed(struct step *s)
 		outlast(s);
 	} else if (s->event->denied || s->now >= p->until) {
 		enter(s, PLAN_OUTLASTING, s->now);
-		p->count = INT_MAX;
+		p->survivors = INT_MAX;
+		p->named_survivors = false;
 		p->keeping = s->policy->locked ? PLAN_ASKING : PLAN_UNNEEDED;
 	} else {
 		p->due = s->now +
@@ -631,7 +639,7 @@ static void
 on_released(struct step *s)
 {
 	struct plan *p = s->plan;
-	bool judged = p->lock != PLAN_HELD || p->cause >= PLAN_KEEPER_DIED;
+	bool judged = p->lock != PLAN_HELD || plan_keeper_failed(p);
 
 	if (s->plan->ran && !judged)
 		lose(s, s->event->lock);
@@ -732,13 +740,13 @@ release_if_idle(struct step *s)
 		s->actions.request = PLAN_RELEASE;
 		s->actions.until = s->plan->until;
 	} else if (s->event->kind != PLAN_ON_TIME) {
-		s->actions.wake_at = s->now;
+		wake_by(s, s->now);
 	} else if (!s->event->renewing) {
 		s->plan->until = release_deadline(s);
 		s->actions.request = PLAN_COLLECT;
 		s->actions.until = s->now + s->policy->terms.io / 2;
 	} else if (!is_due(s, s->plan->due)) {
-		is_due(s, s->now + POLL_TIME); /* its wake-up may fail */
+		wake_by(s, s->now + POLL_TIME); /* its wake-up may fail */
 	} else {
 		if (s->plan->lock == PLAN_HELD)
 			s->actions.todo |= PLAN_SAY_RENEWAL_HANGS;
@@ -770,8 +778,9 @@ advance(struct step *s)
 	    is_due(s, p->shutdown_at))
 		stop_work(
 		    s, PLAN_INTERRUPTED, s->now + s->policy->shutdown_grace);
-	if (p->stage == PLAN_DRAINING && !p->acted && is_due(s, p->until)) {
-		p->acted = true;
+	if (p->stage == PLAN_DRAINING && !p->named_awaited &&
+	    is_due(s, p->until)) {
+		p->named_awaited = true;
 		s->actions.todo |= PLAN_SAY_WAITING;
 	}
 	if (p->stage == PLAN_LINGERING)
@@ -815,75 +824,4 @@ plan_step(struct plan *p, const struct plan_event *event, int64_t now)
 	if ((s.actions.todo & PLAN_EXIT) == 0)
 		advance(&s);
 	return s.actions;
-}
-
-static void
-judge_takeover(const struct plan *p, struct plan_verdict *v)
-{
-	v->status = p->lock == PLAN_HELD && p->cause == PLAN_KEEPER_DIED
-			? STATUS_INTERNAL
-		    : p->ran ? STATUS_LOST
-			     : STATUS_UNAVAILABLE;
-	if (p->started != 0 && p->policy->foreground)
-		v->run_status = v->status;
-	if (p->ran)
-		v->outcome =
-		    p->cause == PLAN_KEEPER_SLOW ? PLAN_LOST_LOCK : PLAN_FAILED;
-}
-
-/* rules.md: a tolerated status */
-static bool
-is_tolerated(const struct plan *p, const struct plan_verdict *v)
-{
-	bool ended_by_itself = v->outcome == PLAN_ENDED && !p->shut_down;
-	bool not_run =
-	    v->status == STATUS_NOEXEC || v->status == STATUS_NOTFOUND;
-	bool killed = v->status > 128 && v->status < 128 + NSIG;
-
-	return p->policy->tolerant && v->status > 0 && ended_by_itself &&
-	       !not_run && !killed;
-}
-
-static void
-judge_run(const struct plan *p, struct plan_verdict *v)
-{
-	/* Release 1.0.0 documents this status for the reset of a file lock. */
-	bool terminated =
-	    p->lock == PLAN_FILE_RESET && v->status == 128 + SIGTERM;
-
-	v->outcome = p->cause == PLAN_TIMEOUT ? PLAN_TIMED_OUT : PLAN_ENDED;
-	if (p->cause == PLAN_TIMEOUT)
-		v->status = STATUS_TIMEOUT;
-	v->run_status =
-	    p->lock != PLAN_HELD && v->status >= 0 ? STATUS_LOST : v->status;
-	if (p->lock != PLAN_HELD && !terminated) {
-		v->outcome = PLAN_LOST_LOCK;
-		v->status = STATUS_LOST;
-	}
-	v->tolerated = is_tolerated(p, v);
-	if (v->tolerated)
-		v->run_status = STATUS_OK;
-	v->once = p->policy->once && v->run_status == STATUS_OK;
-	v->failed_early =
-	    p->detached && p->lock == PLAN_HELD && v->run_status > 0;
-}
-
-struct plan_verdict
-plan_verdict(const struct plan *p)
-{
-	struct plan_verdict v = { .outcome = PLAN_NOT_STARTED,
-		.status = interrupt_status(p->wstatus),
-		.run_status = -1,
-		.started = p->started,
-		.ran_ms = p->started != 0
-			      ? (p->ended - p->started) / DEADLINE_MS
-			      : -1 };
-
-	if (p->cause >= PLAN_KEEPER_DIED)
-		judge_takeover(p, &v);
-	else if (p->ran)
-		judge_run(p, &v);
-	if (v.outcome == PLAN_ENDED && WIFSIGNALED(p->wstatus))
-		v.signal = WTERMSIG(p->wstatus);
-	return v;
 }

@@ -75,7 +75,7 @@ enum plan_cause {
 	PLAN_EXEC_HUNG	     /* and the lock was lost meanwhile */
 };
 
-/* What is known about the lock.  It only gets worse. */
+/* What is known about the lock.  It is never held again once it was not. */
 enum plan_lock {
 	PLAN_HELD,
 	PLAN_FILE_RESET, /* reset, but others are excluded until the release */
@@ -98,17 +98,20 @@ struct plan {
 	int64_t shutdown_at;	   /* when a shutdown stops the job */
 	int64_t since, due, until; /* the stage's start, next step and limit */
 	int wstatus;		   /* of the main process; -1: not known */
-	int count;    /* the fewest survivors, or a keeper's stops */
-	int replaced; /* keepers */
-	bool front;   /* it is the front that follows this plan */
-	bool ran;     /* something has relied on the lock */
-	bool sparing; /* only the work is stopped or awaited (interrupt.h) */
-	bool acted;   /* the stage has done what it does only once */
-	bool ended_normally; /* see INTERRUPT_WAIT_TIMED */
-	bool doubtful;	     /* processes in doubt run besides the work ... */
-	bool stops_doubtful; /* ... or are being stopped after all */
-	bool detached;	     /* the call may return before the release */
-	bool shut_down;	     /* a shutdown has stopped the main process */
+	int survivors;		   /* of KILL: the fewest so far */
+	int keeper_stops;	   /* by a signal */
+	int replaced;		   /* keepers */
+	bool front;		   /* it is the front that follows this plan */
+	bool ran;		   /* something has relied on the lock */
+	bool sparing;	 /* only the work is stopped or awaited (interrupt.h) */
+	bool has_deputy; /* it renews in place of the keeper */
+	bool named_awaited;   /* the user knows for what DRAINING waits */
+	bool named_survivors; /* ... and what has become of those of KILL */
+	bool ended_normally;  /* see INTERRUPT_WAIT_TIMED */
+	bool doubtful;	      /* processes in doubt run besides the work ... */
+	bool stops_doubtful;  /* ... or are being stopped after all */
+	bool detached;	      /* the call may return before the release */
+	bool shut_down;	      /* a shutdown has stopped the main process */
 };
 
 enum plan_event_kind {
@@ -231,5 +234,9 @@ struct plan plan_new(const struct plan_policy *policy, bool front);
 struct plan_actions plan_step(
     struct plan *p, const struct plan_event *event, int64_t now);
 struct plan_verdict plan_verdict(const struct plan *p);
+/* Whether others may have the LOCK. */
+bool plan_is_gone(enum plan_lock lock);
+/* Whether the job is killed because of its keeper. */
+bool plan_keeper_failed(const struct plan *p);
 
 #endif

@@ -120,7 +120,7 @@ release_lock(struct loop *l)
 	struct lock_run run;
 	const struct lock_run *told = describe_run(l, &run);
 	/* The keeper may have released it just before it died. */
-	bool again = p->front && p->cause < PLAN_KEEPER_DIED;
+	bool again = p->front && !plan_keeper_failed(p);
 	struct lock_outcome out = { .warning = NULL };
 	enum result result = RESULT_FAILED;
 
@@ -139,7 +139,7 @@ release_lock(struct loop *l)
 		failure_set(&l->why, STATUS_UNAVAILABLE, "%s",
 		    result == RESULT_OK ? out.warning : out.failure.text);
 	/* After a takeover of the job, notice_failure() includes it. */
-	if (l->why.status != 0 && p->cause < PLAN_KEEPER_DIED)
+	if (l->why.status != 0 && !plan_keeper_failed(p))
 		report(l, result, out.unreplicated);
 	if (result != RESULT_LOST)
 		return PLAN_HELD;

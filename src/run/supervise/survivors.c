@@ -94,7 +94,7 @@ survivors_publish(struct loop *l)
 {
 	const struct plan *p = &l->plan;
 	bool awaited = (p->stage == PLAN_RUNNING && l->outlived) ||
-		       (p->stage == PLAN_DRAINING && p->acted);
+		       (p->stage == PLAN_DRAINING && p->named_awaited);
 	struct plan_verdict verdict = plan_verdict(p);
 	char text[LIMIT_SURVIVORS];
 
@@ -189,7 +189,7 @@ was_interrupted(const struct loop *l)
 
 	if (p->cause == PLAN_TIMEOUT || p->cause == PLAN_LOCK_LOSS)
 		return false;
-	if (p->cause >= PLAN_KEEPER_DIED || (p->sparing && !p->ended_normally))
+	if (plan_keeper_failed(p) || (p->sparing && !p->ended_normally))
 		return true;
 	return p->policy->foreground &&
 	       interrupt_decide(&facts) != INTERRUPT_LEAVE;
@@ -257,7 +257,7 @@ survivors_say_stopped(struct loop *l)
 	    l->plan.cause == PLAN_FRONT_DIED || l->plan.stops_doubtful)
 		name_processes(l, l->job.work->record, "stopped");
 	if (l->job.work->stopping && !l->named_spared &&
-	    (l->plan.stage > PLAN_DRAINING || l->plan.acted))
+	    (l->plan.stage > PLAN_DRAINING || l->plan.named_awaited))
 		l->named_spared = say_presumed(l);
 	if (l->plan.stage == PLAN_LINGERING ||
 	    l->plan.stage == PLAN_RELEASING || l->plan.stage == PLAN_DONE)

@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: MIT */
+/* What can be read off a plan: the state of its lock, and its verdict. */
+#include "run/supervise/plan.h"
+
+#include <signal.h>
+#include <sys/wait.h>
+
+#include "base/status.h"
+
+bool
+plan_is_gone(enum plan_lock lock)
+{
+	return lock == PLAN_RESET || lock == PLAN_LOST;
+}
+
+bool
+plan_keeper_failed(const struct plan *p)
+{
+	return p->cause == PLAN_KEEPER_DIED ||
+	       p->cause == PLAN_KEEPER_STOPPED ||
+	       p->cause == PLAN_KEEPER_LATE || p->cause == PLAN_KEEPER_SLOW ||
+	       p->cause == PLAN_EXEC_HUNG;
+}
+
+static void
+judge_takeover(const struct plan *p, struct plan_verdict *v)
+{
+	v->status = p->lock == PLAN_HELD && p->cause == PLAN_KEEPER_DIED
+			? STATUS_INTERNAL
+		    : p->ran ? STATUS_LOST
+			     : STATUS_UNAVAILABLE;
+	if (p->started != 0 && p->policy->foreground)
+		v->run_status = v->status;
+	if (p->ran)
+		v->outcome =
+		    p->cause == PLAN_KEEPER_SLOW ? PLAN_LOST_LOCK : PLAN_FAILED;
+}
+
+/* rules.md: a tolerated status */
+static bool
+is_tolerated(const struct plan *p, const struct plan_verdict *v)
+{
+	bool ended_by_itself = v->outcome == PLAN_ENDED && !p->shut_down;
+	bool not_run =
+	    v->status == STATUS_NOEXEC || v->status == STATUS_NOTFOUND;
+	bool killed = v->status > 128 && v->status < 128 + NSIG;
+
+	return p->policy->tolerant && v->status > 0 && ended_by_itself &&
+	       !not_run && !killed;
+}
+
+static void
+judge_run(const struct plan *p, struct plan_verdict *v)
+{
+	/* Release 1.0.0 documents this status for the reset of a file lock. */
+	bool terminated =
+	    p->lock == PLAN_FILE_RESET && v->status == 128 + SIGTERM;
+
+	v->outcome = p->cause == PLAN_TIMEOUT ? PLAN_TIMED_OUT : PLAN_ENDED;
+	if (p->cause == PLAN_TIMEOUT)
+		v->status = STATUS_TIMEOUT;
+	v->run_status =
+	    p->lock != PLAN_HELD && v->status >= 0 ? STATUS_LOST : v->status;
+	if (p->lock != PLAN_HELD && !terminated) {
+		v->outcome = PLAN_LOST_LOCK;
+		v->status = STATUS_LOST;
+	}
+	v->tolerated = is_tolerated(p, v);
+	if (v->tolerated)
+		v->run_status = STATUS_OK;
+	v->once = p->policy->once && v->run_status == STATUS_OK;
+	v->failed_early =
+	    p->detached && p->lock == PLAN_HELD && v->run_status > 0;
+}
+
+struct plan_verdict
+plan_verdict(const struct plan *p)
+{
+	struct plan_verdict v = { .outcome = PLAN_NOT_STARTED,
+		.status = interrupt_status(p->wstatus),
+		.run_status = -1,
+		.started = p->started,
+		.ran_ms = p->started != 0
+			      ? (p->ended - p->started) / DEADLINE_MS
+			      : -1 };
+
+	if (plan_keeper_failed(p))
+		judge_takeover(p, &v);
+	else if (p->ran)
+		judge_run(p, &v);
+	if (v.outcome == PLAN_ENDED && WIFSIGNALED(p->wstatus))
+		v.signal = WTERMSIG(p->wstatus);
+	return v;
+}

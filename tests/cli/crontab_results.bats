@@ -8,7 +8,7 @@ load crontab
 load process
 
 RELEASED=$BATS_TEST_DIRNAME/../../build/released
-CHECKING_RELEASE=2378856f
+CHECKING_RELEASE=0f13ed68
 
 # plain COMMAND: the only job, whose name is $lock.
 plain() {
@@ -57,6 +57,8 @@ check_plain_status() {
 @test "the status of a plain line is shown, but is no failure and is not retried" { check_plain_status; }
 # bats test_tags=long
 @test "1.3.0 raises no alarm for the status of a plain line" { CHECKING_RELEASE=714850b5 check_plain_status; }
+# bats test_tags=long
+@test "1.4.0 raises no alarm for the status of a plain line" { CHECKING_RELEASE=2378856f check_plain_status; }
 
 @test "a plain line fails only if it could not be run or was killed, and any other line as before" {
 	crontab 'MAILTO=""' '* * * * * exit '{1,75,76,124,125,126,127,128,129,192,255} '* * * * * kill -9 $$' \
@@ -95,9 +97,11 @@ check_tolerated_status() { # STATUSES COMMIT...
 		assert_job 'success 0 3 0 0'
 	done
 }
+@test "1.5.0 counts a tolerated status as one success" { check_tolerated_status '0 0 3' 0f13ed68; }
+# bats test_tags=long
 @test "1.4.0 counts a tolerated status as one success" { check_tolerated_status '0 0 3' 2378856f; }
 # bats test_tags=long
-@test "every earlier release reads a tolerated status as one success" {
+@test "every release before 1.4.0 reads a tolerated status as one success" {
 	check_tolerated_status '0 0 0' 02ab648 a37e884 490fd1d 714850b5
 }
 
@@ -124,6 +128,8 @@ check_overlapping_runs() {
 @test "overlapping runs raise an alarm only when one is killed" { check_overlapping_runs; }
 # bats test_tags=long
 @test "1.3.0 raises the same alarms for overlapping runs" { CHECKING_RELEASE=714850b5 check_overlapping_runs; }
+# bats test_tags=long
+@test "1.4.0 raises the same alarms for overlapping runs" { CHECKING_RELEASE=2378856f check_overlapping_runs; }
 
 @test "a run has not vanished because the server lists only 500 others" {
 	plain "./note job; $BLOCK"
@@ -154,6 +160,8 @@ check_killed_copy() {
 @test "the death of a repeated line's copy is a failure of the job" { check_killed_copy; }
 # bats test_tags=long
 @test "1.3.0 raises an alarm for a killed copy of a repeated line" { CHECKING_RELEASE=714850b5 check_killed_copy; }
+# bats test_tags=long
+@test "1.4.0 raises an alarm for a killed copy of a repeated line" { CHECKING_RELEASE=2378856f check_killed_copy; }
 
 check_shutdowns() {
 	crontab "$(entry job '15 3 * * *' '--attempts 2 --stop-timeout 100ms' "test -e broken || $BLOCK; false")"
@@ -176,6 +184,8 @@ check_shutdowns() {
 @test "shutdowns use up no attempt, but failures do" { check_shutdowns; }
 # bats test_tags=long
 @test "1.3.0 raises an alarm for an attempt that a shutdown has stopped" { CHECKING_RELEASE=714850b5 check_shutdowns; }
+# bats test_tags=long
+@test "1.4.0 raises an alarm for an attempt that a shutdown has stopped" { CHECKING_RELEASE=2378856f check_shutdowns; }
 
 @test "a standby repeats a last attempt that is stopped long after the grace" {
 	crontab "$(entry job '15 3 * * *' '--attempts 2 --stop-timeout 100ms' \

@@ -71,8 +71,8 @@ assert_no_failure() {
 	end_survivor
 }
 
-@test "1.4.0 reads and resets a lock that is kept after a failure" {
-	use_release 2378856f
+check_reset_by_release() { # COMMIT
+	use_release "$1"
 	leave_in_doubt "$NETFLOCK" --schedule @yearly "$lock"
 	wait_until has_failed
 	old is_named
@@ -83,6 +83,9 @@ assert_no_failure() {
 	try status --check "$lock"
 	assert_output_matches "^$lock: failed with status 76"
 }
+@test "1.5.0 reads and resets a lock that is kept after a failure" { check_reset_by_release 0f13ed68; }
+# bats test_tags=long
+@test "1.4.0 reads and resets a lock that is kept after a failure" { check_reset_by_release 2378856f; }
 
 # outlive_timeout ARG...: run netflock, whose job is "sh timed STATUS", and let the step outlive its timeout.
 outlive_timeout() {

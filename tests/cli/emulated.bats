@@ -120,6 +120,7 @@ stuck() {
 	done
 }
 
+# bats test_tags=long
 @test "a lock that 1.4.0 could not release is held until a reset" {
 	local reset
 	for reset in "reset --now $lock" 'reset-all --now --force'; do
@@ -133,6 +134,7 @@ stuck() {
 	done
 }
 
+# bats test_tags=long
 @test "a lock that 1.4.0 could not release is free after its lease" {
 	terms 1200
 	# shellcheck disable=SC2086  # a list of words
@@ -142,6 +144,7 @@ stuck() {
 	assert_equal "$(netflock history --json "$lock" | jq length)" 2
 }
 
+# bats test_tags=long
 @test "a shared lock that 1.4.0 has released keeps its summary" {
 	stop_emulator
 	emulate dragonfly # on Garnet, 1.4.0 stores no summary
@@ -151,6 +154,7 @@ stuck() {
 	quietly status --max-age 1h "$lock"
 }
 
+# bats test_tags=long
 @test "a job that runs under 1.4.0 keeps its lock" {
 	local mode
 	for mode in -x -s; do
@@ -161,6 +165,7 @@ stuck() {
 	done
 }
 
+# bats test_tags=long
 @test "a crontab that 1.4.0 has run is usable" {
 	local file=$BATS_TEST_TMPDIR/crontab
 	echo '0 0 29 2 * true' >"$file"

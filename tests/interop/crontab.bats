@@ -1,14 +1,14 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=crontab,releases others=full
-# for each RELEASE: 714850b5 2378856f
+# for each RELEASE: 714850b5 2378856f 0f13ed68
 # Hosts with a released program and with this one share a crontab: its job names, its roster and its pauses.
 # shellcheck disable=SC2153,SC2154,SC2030,SC2031
 load ../cli/common
 load ../cli/crontab
 load released
 
-: "${RELEASE:=2378856f}"
+: "${RELEASE:=0f13ed68}"
 
 assert_same_jobs() {
 	assert_json_kept "$(old netflock status --all --json)" "$(netflock status --all --json)" ago_ms age_ms

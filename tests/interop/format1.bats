@@ -53,8 +53,13 @@ assert_uses_migrated_lock() { # COMMIT
 	assert_uses_migrated_lock 02ab648
 }
 
+# bats test_tags=long
 @test "1.4.0 uses a migrated lock, and its --once-per success survives a later failure" {
 	assert_uses_migrated_lock 2378856f
+}
+
+@test "1.5.0 uses a migrated lock, and its --once-per success survives a later failure" {
+	assert_uses_migrated_lock 0f13ed68
 }
 
 @test "--min-hold is kept, and reset ends it before or after the migration" {

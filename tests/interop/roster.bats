@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
-# suite: tier=ci area=crontab,releases
-# for each RELEASE: 2378856f
+# suite: tier=ci area=crontab,releases others=full
+# for each RELEASE: 2378856f 0f13ed68
 # A release with standbys and this version read each other's rosters, and their hosts share a crontab.
 # The tests use only what the programs do and print, so they do not depend on how a roster is stored.
 # Each check_* function gets "old" and "new" in either order: the first writes the roster, and is active on host a.
@@ -10,7 +10,7 @@ load ../cli/common
 load ../cli/crontab
 load released
 
-: "${RELEASE:=2378856f}"
+: "${RELEASE:=0f13ed68}"
 
 # edition NUMBER: a file whose unnamed job has another name in each edition.
 edition() { crontab "EDITION=$1" '* * * * * ./note $EDITION'; }
@@ -186,7 +186,7 @@ check_extra_job() {
 @test "a job that reaches a standby of this version first starts once" { check_extra_job old new; }
 @test "a job that reaches a standby of the release first starts once" { check_extra_job new old; }
 
-# From the ninth host on, this version stores standbys where the release does not look.
+# From the ninth host on, this version stores standbys where 1.4.0 does not look.
 # bats test_tags=long
 @test "a large fleet stays whole through an upgrade and a downgrade, and both programs see a host that differs" {
 	local minute=15 program host

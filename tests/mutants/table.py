@@ -8,7 +8,7 @@ MUTANTS = [
     ("emulated: status takes Dragonfly's time for 0", "redis/session/reply.c", "reply_time_us",
      "reply_count(r) != 2", "reply_kind(reply_at(r, 0)) != REPLY_TEXT", ["cli/emulated: status and doctor know the server's time"]),
     ("emulated: a holder whose time ends in .0 is not shown", "lock/native/record.c", "record_time",
-     '".0"', '".1"', ["cli/emulated: a job that runs under 1.4.0 keeps its lock"]),
+     '".0"', '".1"', ["unit/test_native_snapshot"]),
     # The plan, in simulated time.  The first is the fault of 1.1.0.
     ("plan: a command that exits after Ctrl-C or timeout frees the lock under its workers", "run/verdict/interrupt.c", "decide",
      "has_stop_request(received, facts->wstatus)", "false", ["unit/test_plan"]),
@@ -69,7 +69,7 @@ MUTANTS = [
     ("kept: a failure waits for the next regular renewal", "run/supervise/renewal.c", "renewal_report_failure", "r->hurried = true;", "",
      ["cli/doubt_health: fails the check"]),
     ("kept: a reported failure hides the final result", "lock/native/record.c", "record_is_kept_after_failure",
-     "!record_is_released(r) && r->ends > now_ms", "now_ms > 0", ["cli/doubt_health: 1.4.0 reads and resets"]),
+     "!record_is_released(r) && r->ends > now_ms", "now_ms > 0", ["cli/doubt_health: 1.5.0 reads and resets"]),
     ("kept: a failed job passes the check", "lock/native/summary.c", "add_kept_failure", "add_attempt(s, &r, now_ms);", "",
      ["cli/doubt_health: fails the check"]),
     ("kept: a failure hides later successes", "lock/native/summary.c", "add_kept_failure", "failed_at < now_ms", "false",

@@ -10,12 +10,15 @@ Each request of a random history goes to two rosters: one with the released scri
 
 import random
 import sys
+from pathlib import Path
 
 sys.dont_write_bytecode = True
-from harness import Server, Tap  # noqa: E402
-from released import RELEASED, SEED  # noqa: E402
+from harness import HERE, Server, Tap  # noqa: E402
+from released import SEED  # noqa: E402
 from roster_requests import LIFE_MS, MINUTE, NAMES  # noqa: E402
 
+# The last release without an overflow.
+RELEASED = Path(HERE, '../../build/released/2378856f/build/lua')
 HOSTS = [f'0 web{number}' for number in range(24)]
 STEPS = 400
 

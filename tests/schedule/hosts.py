@@ -30,7 +30,8 @@ from tools.topology import Servers, url
 
 BUILD = pathlib.Path(ROOT, "build")
 NETFLOCK = os.path.abspath(os.environ.get("NETFLOCK") or BUILD / "netflock")
-RELEASES = {"1.3.0": f"{BUILD}/released/714850b5/build/netflock", "1.4.0": f"{BUILD}/released/2378856f/build/netflock"}
+RELEASES = {version: f"{BUILD}/released/{commit}/build/netflock"
+            for version, commit in (("1.3.0", "714850b5"), ("1.4.0", "2378856f"), ("1.5.0", "0f13ed68"))}
 PATIENCE_SECONDS = 60  # for the jobs of one minute
 NAMESPACES = ["unshare", "--mount", "--uts", "--pid", "--kill-child", "--mount-proc"]
 # libfaketime keeps files in /dev/shm.

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-# suite: tier=full area=crontab,releases early limit=900 plain-only namespaces long=$SEED
+# suite: tier=full area=crontab,releases early limit=1200 plain-only namespaces long=$SEED
 """The incidents of month.py in fleets that are large, or whose hosts are upgraded and downgraded.  Prints TAP.
 
 usage: mixed.py [--long] [--verbose] [FLEET]... [SEED]...     (as root, or through tests/run)
@@ -23,7 +23,7 @@ from model import DAY, MINUTE  # noqa: E402
 from month import DEFAULT_SEED, JOBS, Month, spans  # noqa: E402
 from runner.tap import Tap  # noqa: E402
 
-CURRENT, PREVIOUS, LEGACY = "this build", "1.4.0", "1.3.0"
+CURRENT, LEGACY = "this build", "1.3.0"
 PROGRAMS = {CURRENT: NETFLOCK, **RELEASES}
 # For successive windows, whether some hosts change to LEGACY.  Otherwise those that have it are upgraded.
 LEGACY_CYCLE = (True, True, False, False)
@@ -38,13 +38,15 @@ class Fleet:
 
 
 FLEETS = {
-    "small-1.4": Fleet(3, (CURRENT, PREVIOUS)),
-    "small-1.3": Fleet(3, (CURRENT, PREVIOUS, LEGACY), days=2),
+    "small-1.5": Fleet(3, (CURRENT, "1.5.0")),
+    "small-1.4": Fleet(3, (CURRENT, "1.4.0")),
+    "small-1.3": Fleet(3, (CURRENT, "1.4.0", LEGACY), days=2),
     "large": Fleet(14, (CURRENT,)),
     "large-variable": Fleet(14, (CURRENT,), own_variable=True),
-    "large-1.4": Fleet(14, (CURRENT, PREVIOUS)),
-    "large-1.4-variable": Fleet(14, (CURRENT, PREVIOUS), own_variable=True),
-    "large-1.3": Fleet(14, (CURRENT, PREVIOUS, LEGACY), days=2),
+    "large-1.5": Fleet(14, (CURRENT, "1.5.0")),
+    "large-1.4": Fleet(14, (CURRENT, "1.4.0")),
+    "large-1.4-variable": Fleet(14, (CURRENT, "1.4.0"), own_variable=True),
+    "large-1.3": Fleet(14, (CURRENT, "1.4.0", LEGACY), days=2),
 }
 
 

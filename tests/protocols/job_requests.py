@@ -133,7 +133,8 @@ class JobRequests:
         return self.send('enlist', [self.key()], words)
 
     def enlist(self):
-        action = self.pick('replace', 'replace', 'amend', 'keep', 'ask', 'drop', 'shelve', 'describe', 'running')
+        action = self.pick('replace', 'replace', 'amend', 'keep', 'ask', 'drop', 'shelve', 'describe', 'running',
+                           'in_use')
         paused_at = self.due()
         self.send_enlist(action, self.pick('', '', f'{paused_at} {paused_at + self.pick(0, HOUR)}\nroot@adm\n'))
 

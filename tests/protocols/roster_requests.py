@@ -9,7 +9,10 @@ LIFE_MS = 210000
 HOSTS = ('0 web1', '1 web1', '0 web2', '0 web3')
 # The jobs that each version of the file lists.
 NAMES = {'a.0': 'kept\nold\n', 'a.1': 'kept\nold\n', 'b.0': 'kept\nnew\n', 'c.0?': 'kept\n', 'd.0': ''}
-FIELDS = ('state', 'hosts', 'members', 'watched', 'catalog', 'pause', 'names:a.0', 'settled:a.0')
+# Three failures in a row call for a hand-over.
+RESULTS = ('+0 kept\n', '-0 kept\n', '=0 kept\n', '+0 kept\n-1 old\n', '-0 kept\n-1 new\n', 3 * '-0 kept\n')
+FIELDS = ('state', 'hosts', 'members', 'watched', 'catalog', 'pause', 'names:a.0', 'settled:a.0', 'variables',
+          'draining', 'streaks', 'guesses')
 
 
 class RosterRequests:
@@ -44,7 +47,8 @@ class RosterRequests:
         self.host = self.pick(*HOSTS)
         content = self.versions[self.host][0]
         about = f'{self.minute()} {self.pick(0, 0, 3)} 0 root UTC'
-        self.call('visit', LIFE_MS, content, about, self.pick(-1, self.minute()), self.pick(-1, self.minute()))
+        self.call('visit', LIFE_MS, content, about, self.pick(-1, self.minute()), self.pick(-1, self.minute()),
+                  self.pick(7, 7, 8))
 
     def synchronize(self):
         names = NAMES[self.versions[self.host]]
@@ -53,14 +57,15 @@ class RosterRequests:
         self.call('store', self.revision, extra, ''.join(f'{extra} 1 a b c d {name}\n' for name in names.split()))
         if len(results) > 1:
             _, unlisted, _, stamp = results[:4]
-            self.call('synced', self.pick(stamp, stamp, '-'), unlisted)
+            self.call('synced', self.pick(stamp, stamp, '-'), unlisted, self.pick('', '', unlisted))
 
     def operate(self):
         take = 'take', self.revision, self.updated
         progress = 'progress', self.pick(0, 1, 1), self.pick(0, 1), self.pick(0, 1), self.minute(), self.minute()
         self.call(*self.pick(
             take, take, progress, progress, ('read',), ('watched',), ('leave',), ('hand_over', self.pick(*HOSTS)),
-            ('report', self.pick('+0', '-0', '+0-1', '-0-1')), ('findings', 16 * self.pick('a', 'b')),
+            ('report', self.pick(*RESULTS)), ('findings', 16 * self.pick('a', 'b')),
+            ('guesses', self.pick(1, 2) * (16 * self.pick('a', 'b') + ' ')),
             ('pause', self.pick(0, 2 * MINUTE), 'root@adm\nwhy')))
 
     def inspect(self):

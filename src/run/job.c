@@ -190,15 +190,16 @@ job_ping(const struct job *job)
 	    .interrupt_fd = job->signals.fd });
 }
 
-void
-job_ready(const struct job *job)
+int
+job_ready(const struct job *job, struct failure *f)
 {
 	int error = notify_send(job->notify, "READY=1");
 
-	if (error != 0)
-		message_say(MESSAGE_WARNING, job->lock->want.name,
-		    "cannot notify NOTIFY_SOCKET '%s' that the command has "
-		    "started: %s", job->notify, strerror(error));
+	if (error == 0)
+		return 0;
+	return failure_set(f, STATUS_OS,
+	    "cannot notify NOTIFY_SOCKET '%s' that the command has started: %s",
+	    job->notify, strerror(error));
 }
 
 struct message_facts

@@ -111,8 +111,8 @@ void job_run(struct job *job, struct front_result *result);
 int64_t job_once_window(int64_t period_ms);
 /* Have this host's keepers of JOB's lock release it if their job has ended. */
 void job_ping(const struct job *job);
-/* Tell JOB->notify that the command runs, or the user why that cannot be. */
-void job_ready(const struct job *job);
+/* Tell JOB->notify that the command runs.  Returns 0, or -1 with F set. */
+int job_ready(const struct job *job, struct failure *f);
 /* What messages tell of JOB now; it ends with STATUS, or -1: not known yet. */
 struct message_facts job_facts(const struct job *job, int status);
 

@@ -43,8 +43,8 @@ log_event(void *arg, enum message_event event, const char *text)
 	message_tell(event, job->lock->want.name, &facts, "%s", text);
 }
 
-static void
-notify_started(void *arg)
+static int
+notify_started(void *arg, struct failure *warning)
 {
 	const struct job *job = arg;
 
@@ -53,7 +53,8 @@ notify_started(void *arg)
 	else if (job->stand_in != 0)
 		kill(job->stand_in, STAND_IN_READY);
 	else
-		job_ready(job);
+		return job_ready(job, warning);
+	return 0;
 }
 
 /* Without a history to store it in, the output is left alone. */
@@ -128,6 +129,7 @@ supervise(struct job *job, struct front_result *result)
 		    "cannot prepare to fork: %s", strerror(errno));
 	supervised.page = job->page;
 	if (job->policy.foreground) {
+		job->work.known = &job->page->tree;
 		job->command.envp =
 		    environment_make(job, &job->command.pid_count);
 		if (job->notify != NULL || job->spec->program.started != NULL)

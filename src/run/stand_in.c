@@ -54,6 +54,8 @@ follow(pid_t front)
 static void
 pass_on(const struct job *job, pid_t front, const struct signals_event *event)
 {
+	struct failure f;
+
 	if (event->number == SIGCHLD || event->told_to_all ||
 	    (event->number == SIGCONT && !follow(front)))
 		return;
@@ -63,8 +65,8 @@ pass_on(const struct job *job, pid_t front, const struct signals_event *event)
 		sigqueue(front, SIGTERM, SIGNAL_SHUTDOWN);
 	else if (event->sender != front)
 		kill(front, event->number);
-	else if (event->number == STAND_IN_READY)
-		job_ready(job);
+	else if (event->number == STAND_IN_READY && job_ready(job, &f) == -1)
+		message_say(MESSAGE_WARNING, job->lock->want.name, "%s", f.text);
 }
 
 static _Noreturn void

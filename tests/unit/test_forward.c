@@ -29,15 +29,7 @@
 
 static struct sentry sentry;
 static struct forward queue;
-
-static bool is_keeper;
-
-/* As the keeper, the test is its own front. */
-pid_t
-getppid(void)
-{
-	return is_keeper ? getpid() : (pid_t)syscall(SYS_getppid);
-}
+static _Atomic int unclaimed[NSIG];
 
 /* A script gets a sentry only before Linux 6.15. */
 int
@@ -54,18 +46,19 @@ static void
 begin(int64_t now)
 {
 	sentry = (struct sentry){ .pid = NOBODY };
-	queue = (struct forward){ .sentry = &sentry };
+	queue = (struct forward){ .sentry = &sentry, .unclaimed = unclaimed };
+	for (int number = 0; number < NSIG; number++)
+		unclaimed[number] = 100;
 	clock_now = now;
 }
 
 static int
 next(pid_t command)
 {
-	int number;
+	int number = 0;
 
-	is_keeper = true;
-	number = forward_next(&queue, command);
-	is_keeper = false;
+	while (number == 0 && clock_now >= forward_due(&queue))
+		number = forward_next(&queue, command);
 	return number;
 }
 
@@ -122,6 +115,28 @@ signals_keep_their_order_and_the_queue_never_overflows(void **state)
 	forward_add(&queue, SIGTERM, true);
 	for (int i = 0; i < FORWARD_MAX; i++)
 		assert_int_equal(next(getpid()), SIGTERM);
+}
+
+static void
+of_the_front_and_the_keeper_only_one_forwards_each_signal(void **state)
+{
+	struct forward front = {
+		.sentry = &sentry, .unclaimed = unclaimed, .delay = MS(150)
+	};
+
+	(void)state;
+	begin(LATE);
+	unclaimed[SIGUSR1] = 3;
+	for (int i = 0; i < 3; i++) {
+		forward_add(&front, SIGUSR1, false);
+		forward_add(&queue, SIGUSR1, true);
+	}
+	assert_int_equal(forward_due(&front), LATE + MS(150));
+	assert_int_equal(next(getpid()), SIGUSR1);
+	assert_int_equal(forward_next(&front, getpid()), SIGUSR1);
+	assert_int_equal(forward_next(&front, getpid()), SIGUSR1);
+	assert_int_equal(forward_next(&front, getpid()), 0);
+	assert_int_equal(next(getpid()), 0);
 }
 
 /* The group has got TERM so long AGO, and the front forwards one. */
@@ -363,7 +378,8 @@ the_page_has_the_latest_plan_and_all_signals(void **state)
 		assert_int_equal(page_plan(page).survivors, i);
 		/* A reader may still be copying the one before. */
 		assert_int_equal(
-		    page->plans[0].survivors + page->plans[1].survivors, 2 * i - 1);
+		    page->plans[0].survivors + page->plans[1].survivors,
+		    2 * i - 1);
 	}
 	clock_now = EARLY;
 	page_note_signal(page, SIGHUP);
@@ -504,6 +520,8 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(only_a_stop_signal_waits_for_the_sentry),
+		cmocka_unit_test(
+		    of_the_front_and_the_keeper_only_one_forwards_each_signal),
 		cmocka_unit_test(
 		    signals_keep_their_order_and_the_queue_never_overflows),
 		cmocka_unit_test(

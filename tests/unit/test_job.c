@@ -678,7 +678,7 @@ the_service_manager_can_have_the_longest_address(void **state)
 	t.spec.caller.notify = path;
 	hold();
 	run();
-	t.supervised.started(t.supervised.arg);
+	t.supervised.started(t.supervised.arg, NULL);
 	assert_int_equal(recv(fd, got, sizeof(got) - 1, MSG_DONTWAIT), 7);
 	assert_string_equal(got, "READY=1");
 	path[strlen(path)] = 'x';
@@ -790,11 +790,11 @@ the_start_is_reported_to_a_callback_or_through_the_stand_in(void **state)
 	hold()->stand_in = getpid();
 	run();
 	assert_int_equal(t.supervised.relay, -1);
-	t.supervised.started(t.supervised.arg);
+	t.supervised.started(t.supervised.arg, NULL);
 	assert_int_equal(count, 1);
 	assert_int_equal(sigtimedwait(&ready, NULL, &no_wait), -1);
 	t.spec.program.started = NULL;
-	t.supervised.started(t.supervised.arg);
+	t.supervised.started(t.supervised.arg, NULL);
 	assert_int_equal(sigtimedwait(&ready, NULL, &no_wait), STAND_IN_READY);
 }
 

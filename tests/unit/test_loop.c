@@ -87,8 +87,9 @@ int
 timerfd_settime(
     int fd, int flags, const struct itimerspec *spec, struct itimerspec *old)
 {
-	assert_int_equal(fd, TIMER);
-	t.armed = MS(1000) * spec->it_value.tv_sec + spec->it_value.tv_nsec;
+	if (fd == TIMER)
+		t.armed =
+		    MS(1000) * spec->it_value.tv_sec + spec->it_value.tv_nsec;
 	return 0;
 }
 
@@ -146,10 +147,11 @@ release_lock(struct loop *l)
 }
 
 struct renewal *
-renewal_new(struct lock *lock, struct deadline_cell *lease, bool patient,
+renewal_new(struct lock *lock, struct deadline_cell *lease,
+    const struct plan_policy *policy, struct renewal_report *report,
     struct failure *f)
 {
-	assert_true(lease == &t.page.lease && !patient);
+	assert_true(lease == &t.page.lease && report == NULL);
 	called("new", 0);
 	return (struct renewal *)&t;
 }
@@ -333,7 +335,7 @@ each_action_is_carried_out_and_messages_precede_signals(void **state)
 		{ .todo = PLAN_SIGNAL_ALL, .calls = "all 1" },
 		{ .todo = PLAN_SAY_SURVIVORS, .calls = "survivors 1" },
 		{ .todo = PLAN_MARK_LOST | PLAN_SAY_LOST | PLAN_TERMINATE,
-		    .calls = "lost, say, terminate 2" },
+		    .calls = "say, lost, terminate 2" },
 	};
 
 	(void)state;
@@ -480,7 +482,7 @@ the_loop_waits_for_the_earliest_deadline(void **state)
 		    t.fds[LOOP_FDS].fd == SIGNALS);
 	assert_true(t.fds[LOOP_CHANNEL].fd == -1 &&
 		    t.fds[LOOP_RENEWAL].fd == -1 &&
-		    t.fds[LOOP_STDERR].fd == -1);
+		    t.fds[LOOP_WATCHDOG].fd == -1);
 	reset();
 	t.role_at = NOW + MS(20);
 	t.signalled = t.loop.plan.doubtful = t.policy.warn_only = true;

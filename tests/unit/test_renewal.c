@@ -178,7 +178,8 @@ prepare(const struct row *row)
 	deadline_terms(&t.lock.want.terms, 30000, -1, -1);
 	deadline_cell_init(&t.lease, &t.lock.want.terms, AT(END_MS));
 	t.lease.advisory = row->advisory;
-	t.renewal = renewal_new(&t.lock, &t.lease, row->patient, NULL);
+	t.renewal = renewal_new(&t.lock, &t.lease,
+	    &(struct plan_policy){ .stop_timeout = row->patient }, NULL, NULL);
 	assert_non_null(t.renewal);
 	if (row->confirms)
 		renewal_confirm_resets(t.renewal);
@@ -655,7 +656,7 @@ a_renewal_without_descriptors_is_a_failure_of_the_system(void **state)
 	for (rlim_t spare = 0; spare < 2; spare++) {
 		few = (struct rlimit){ (rlim_t)lowest + spare, files.rlim_max };
 		setrlimit(RLIMIT_NOFILE, &few);
-		t.renewal = renewal_new(&t.lock, &t.lease, false, &f);
+		t.renewal = renewal_new(&t.lock, &t.lease, NULL, NULL, &f);
 		setrlimit(RLIMIT_NOFILE, &files);
 		assert_true(t.renewal == NULL && f.status == STATUS_OS);
 		assert_int_equal(fcntl(lowest, F_GETFD), -1);

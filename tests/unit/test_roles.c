@@ -14,6 +14,7 @@
 #include "run/session.h"
 #include "run/supervise/front.h"
 #include "run/supervise/keeper.h"
+#include "run/supervise/printer.h"
 #include "run/transcript.h"
 
 #define NOW MS(100000)
@@ -185,14 +186,6 @@ a_keeper_adopts_a_script_only_in_time_unless_it_is_a_replacement(void **state)
 		assert_int_equal(t.known.spared[1], getpid());
 	}
 	assert_int_equal(t.event.began, NOW);
-	for (int warns = 0; warns < 2; warns++) {
-		prepare((struct plan_policy){
-		    COMMAND, .stop_timeout = 1, .warn_only = warns == 1 });
-		start_keeper();
-		check_calls("--stop-timeout", warns == 1
-						  ? "renewal, streams"
-						  : "patient renewal, streams");
-	}
 }
 
 static bool
@@ -350,6 +343,8 @@ each_packet_of_the_front_becomes_its_event(void **state)
 	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		keeper_in(rows[i].stage, command);
+		for (int number = 0; number < NSIG; number++)
+			t.page.unclaimed[number] = 1;
 		send(t.channel[1], &rows[i].packet, sizeof(int), 0);
 		receive(LOOP_CHANNEL, POLLIN);
 		check_calls(rows[i].name, rows[i].calls);
@@ -582,9 +577,9 @@ receive_signals(void)
 		{ .signal = { .number = SIGTERM,
 		      .reset = true,
 		      .sender = NOBODY },
-		    .calls = "sent reset" },
+		    .calls = "LOSS, sent reset" },
 		{ .signal = { .number = SIGHUP, .shutdown = true },
-		    .calls = "sent shutdown" },
+		    .calls = "SHUTDOWN, sent shutdown" },
 	};
 
 	check_calls("the start", "wake, streams");
@@ -621,11 +616,13 @@ the_front_forwards_what_the_command_has_not_got(void **state)
 	run_front(receive_signals);
 }
 
-static void
-note_start(void *arg)
+static int
+note_start(void *arg, struct failure *warning)
 {
 	(void)arg;
+	(void)warning;
 	called("started");
+	return 0;
 }
 
 static void
@@ -649,6 +646,7 @@ attend_flock(void)
 	receive(LOOP_CHANNEL, POLLIN);
 	note_packets();
 	check_calls("nothing has run", NULL);
+	printer_finish();
 	check_transcript("messages", "warning: first\nwarning: 2nd");
 	assert_int_equal(t.page.printed, 2);
 	t.page.plans[0].ran = true;
@@ -656,8 +654,9 @@ attend_flock(void)
 	receive(LOOP_CHANNEL, POLLIN | POLLHUP);
 	check_calls("it runs", "started, KEEPER_EXITING");
 	t.loop->role->prepare(t.loop);
-	assert_true(fds[LOOP_LINK].fd == EVENTS && fds[LOOP_STDERR].fd == -1);
+	assert_true(fds[LOOP_LINK].fd == EVENTS);
 	receive(LOOP_LINK, POLLHUP);
+	printer_finish();
 	check_calls("flock has ended", "null 3");
 	t.loop->plan.stage = PLAN_REAPING;
 	t.loop->role->prepare(t.loop);

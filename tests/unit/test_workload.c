@@ -57,19 +57,23 @@ static int
 set_up(void **state)
 {
 	static char shell[] = "/bin/sh", option[] = "-c", script[] = "exit 3";
+	static struct tree tree;
 	struct deadline_terms terms;
 
 	(void)state;
-	t = (struct fixture){
-		.work = { .kind = &command_kind, .pidfd = -1, .wstatus = -1 },
+	memset(&tree, 0, sizeof(tree));
+	t = (struct fixture){ .work = { .kind = &command_kind,
+				  .known = &tree,
+				  .command = &t.state,
+				  .pidfd = -1,
+				  .wstatus = -1 },
 		.argv = { shell, option, script },
 		.command = { .argv = t.argv,
 		    .path = shell,
 		    .envp = environ,
 		    .streams = { -1, -1 },
 		    .signals = &t.signals,
-		    .scheduling = &t.scheduling }
-	};
+		    .scheduling = &t.scheduling } };
 	clock_now = NOW;
 	deadline_terms(&terms, 30000, -1, -1);
 	deadline_cell_init(&t.lease, &terms, deadline_lease(&terms, NOW));
@@ -407,6 +411,7 @@ the_measured_stop_time_leaves_out_the_judge(void **state)
 
 	(void)state;
 	t.work = (struct workload){ .kind = &slow,
+		.known = t.work.known,
 		.pid = child_start(NULL),
 		.judge = judge_slowly,
 		.judge_arg = &t };

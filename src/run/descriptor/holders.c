@@ -15,7 +15,6 @@
 #include "base/message.h"
 #include "base/proc.h"
 #include "base/task.h"
-#include "lock/file/file_wait.h"
 #include "run/descriptor/marker.h"
 #include "run/descriptor/suspects.h"
 #include "run/descriptor/witness.h"
@@ -58,13 +57,30 @@ struct holders {
 	char path[PATH_MAX]; /* of the file; "": it does not name the lock */
 	/* The main process has left the job; its orphans are not in it. */
 	bool main_left;
-	bool remote;		      /* a test of the marker can hang */
 	struct tree_process launched; /* the command, once it is ... */
 	_Atomic bool announced;
 	_Atomic int wstatus;
 	int64_t watch_at; /* when to turn to inotify; 0: not begun */
 	struct backoff recheck;
 };
+
+/*
+ * The file may be on a dead mount.  So the front uses it only when no process
+ * is left that it could stop (design.md: a hung keeper).
+ */
+static bool
+is_front(const struct workload *w)
+{
+	return w->judge == NULL;
+}
+
+static bool
+load_witness(const struct workload *w)
+{
+	if (is_front(w))
+		witness_keep(w->holders->witness);
+	return witness_load(w->holders->witness);
+}
 
 /* Whether P is neither flock nor a process of its command. */
 static bool
@@ -187,15 +203,6 @@ discover(struct holders *h, pid_t pid, struct tree_process *p)
 	       tree_find(&h->likely, p) == NULL;
 }
 
-static bool
-may_search(const struct workload *w, int signal)
-{
-	if (signal != SIGKILL && deadline_now() >= w->search_until)
-		return false;
-	/* KILL must not wait for a file server. */
-	return (signal == SIGKILL && w->holders->remote) || is_open(w->holders);
-}
-
 struct search {
 	struct workload *work;
 	int signal;
@@ -205,6 +212,24 @@ struct search {
 	size_t next; /* the first place in "likely" that was not reported */
 	const char *path; /* of the file, in the quick pass; or NULL */
 };
+
+static bool
+has_found_nothing(const struct search *s)
+{
+	return s->count == 0 && s->work->known->count == 1;
+}
+
+static bool
+may_search(const struct search *s)
+{
+	const struct workload *w = s->work;
+	bool has_time =
+	    s->signal == SIGKILL || deadline_now() < w->search_until;
+
+	if (is_front(w))
+		return has_time || has_found_nothing(s);
+	return has_time && is_open(w->holders);
+}
 
 static void
 report(struct search *s)
@@ -249,12 +274,12 @@ search_pids(struct search *s, pid_t first, pid_t last)
 	struct tree_process p;
 	pid_t pid;
 
-	if (!may_search(s->work, s->signal) || !proc_list(&all, "."))
+	if (!may_search(s) || !proc_list(&all, "."))
 		return false;
 	while ((pid = proc_next(&all)) != -1) {
 		if (pid < first || pid > last)
 			continue;
-		if (!may_search(s->work, s->signal)) {
+		if (!may_search(s)) {
 			h->search_from = pid;
 			break;
 		}
@@ -284,7 +309,7 @@ search_host(struct search *s)
 {
 	char path[PATH_MAX];
 
-	if (!may_search(s->work, s->signal))
+	if (!may_search(s))
 		return;
 	read_path(s->work->holders, path);
 	search_round(s, path);
@@ -301,7 +326,7 @@ search(struct workload *w, int signal, tree_found *found, void *arg)
 	/* No freeze is needed: a new child has the marker or the tag. */
 	if (signal == SIGSTOP)
 		return;
-	witness_load(w->holders->witness);
+	load_witness(w);
 	/* A holder that is process 1 has adopted our own processes. */
 	memcpy(likely->spared, w->known->spared, sizeof(likely->spared));
 	if (likely->count > 1) {
@@ -313,10 +338,10 @@ search(struct workload *w, int signal, tree_found *found, void *arg)
 	    (signal != 0 || s.count == 0 || w->listing))
 		workload_find_orphans(w, likely, signal, NULL, NULL);
 	report(&s);
-	if (w->ended)
+	if (w->ended || w->holders->closed)
 		return;
 	search_host(&s);
-	if (s.count > 0 || w->known->count > 1 || !is_open(w->holders))
+	if (!has_found_nothing(&s) || !is_open(w->holders))
 		return;
 	w->unseen = true;
 	if (signal == SIGKILL && !w->suspected)
@@ -422,6 +447,14 @@ update(struct workload *w)
 	return open;
 }
 
+static bool
+has_visible_process(struct workload *w)
+{
+	int count = workload_signal_all(w, 0);
+
+	return count > (w->unseen ? 1 : 0);
+}
+
 static void
 reap(struct workload *w)
 {
@@ -430,6 +463,8 @@ reap(struct workload *w)
 
 	adopt_command(w);
 	w->wstatus = atomic_load(&h->wstatus);
+	if (is_front(w) && !h->closed && has_visible_process(w))
+		return;
 	h->closed = h->closed || !update(w);
 	/* flock reports before it closes, but may have done both just now. */
 	w->wstatus = atomic_load(&h->wstatus);
@@ -442,14 +477,25 @@ reap(struct workload *w)
 		w->empty = workload_signal_all(w, 0) == 0;
 }
 
+static void *
+mark_lost(void *holders)
+{
+	marker_advance(((const struct holders *)holders)->marker, MARKER_LOST);
+	return NULL;
+}
+
 /* A repeated call must not report success any more. */
 static void
 lost(struct workload *w)
 {
 	adopt_command(w);
 	w->holders->state = MARKER_LOST;
-	if (!witness_load(w->holders->witness))
-		marker_advance(w->holders->marker, MARKER_LOST);
+	if (load_witness(w))
+		return;
+	if (is_front(w))
+		task_thread(mark_lost, w->holders);
+	else
+		mark_lost(w->holders);
 }
 
 /* Once its parent has been signalled, a new step looks like a daemon. */
@@ -534,8 +580,6 @@ holders_begin(struct workload *w, bool by_path)
 {
 	struct holders *h = w->holders;
 
-	h->remote = !h->witness->deferred &&
-		    file_wait_is_emulated(PROC_FD_PATH(h->marker->fd));
 	h->search_from = getpid();
 	if (by_path)
 		read_path(h, h->path);

@@ -93,6 +93,13 @@ borrow(struct witness *w)
 	return fd;
 }
 
+void
+witness_keep(struct witness *w)
+{
+	if (w->kept <= 0)
+		w->kept = borrow(w);
+}
+
 /*
  * The line names the file, and the process that took the lock.  In a container
  * that is 0 once it has ended, and then other readers can have the same line.
@@ -103,12 +110,13 @@ witness_load(struct witness *w)
 {
 	char text[4096];
 	const char *line;
-	int fd = borrow(w);
+	int fd = w->kept > 0 ? w->kept : borrow(w);
 
 	if (!w->deferred)
 		return false;
 	proc_read(PROC_PATH("self/fdinfo/%d", fd), text, sizeof(text));
-	descriptors_close(&fd);
+	if (fd != w->kept)
+		descriptors_close(&fd);
 	line = strstr(text, " FLOCK ");
 	if (line == NULL || strstr(line, " READ 0 ") != NULL)
 		line = "";
@@ -275,6 +283,8 @@ witness_update(struct witness *w, const struct witness_facts *facts)
 	const struct marker *marker = facts->marker;
 	bool requested;
 
+	if (w->kept > 0)
+		descriptors_close(&w->kept);
 	if (w->sole)
 		return update_sole(w, facts);
 	requested = w->deferred && is_requested(w);

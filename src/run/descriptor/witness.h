@@ -26,6 +26,7 @@ struct witness {
 	bool deferred;
 	bool sole; /* only flock has the description; it is not retained */
 	int socket;
+	int kept;      /* a copy from witness_keep(), if it is positive */
 	char lock[96]; /* its lock in fdinfo; "" if that does not identify it */
 	struct observer process; /* its pidfd tells when to update */
 };
@@ -46,6 +47,8 @@ int witness_begin(struct witness *w, int fd);
  * the only witness, and no marker is needed.  Returns 0, or -1.
  */
 int witness_begin_sole(struct witness *w);
+/* Until witness_update(), close no copy of the description: that can hang. */
+void witness_keep(struct witness *w);
 /* Read W's own view of the description.  Returns "deferred". */
 bool witness_load(struct witness *w);
 /* After that: whether PID, which is not the calling process, has it. */

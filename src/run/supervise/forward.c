@@ -44,11 +44,24 @@ forward_note_own(struct forward *f, const struct signals_event *event)
 		f->targeted_at[event->number] = deadline_now();
 }
 
+bool
+forward_claim(struct forward *f, int number)
+{
+	int count = atomic_load(&f->unclaimed[number]);
+
+	while (count > 0 && !atomic_compare_exchange_weak(
+				&f->unclaimed[number], &count, count - 1))
+		;
+	return count > 0;
+}
+
 void
 forward_add(struct forward *f, int number, bool running)
 {
-	int64_t now = deadline_now(), due = now;
+	int64_t now = deadline_now(), due = now + f->delay;
 
+	if (f->count == FORWARD_MAX) /* the front's, while no command runs */
+		return;
 	if (running && interrupt_is_stop_signal(number) &&
 	    atomic_load(&f->sentry->pid) > 0 && f->count < FORWARD_MAX - 1)
 		due += DELAY;
@@ -80,7 +93,7 @@ reach_of(struct forward *f, struct forward_entry entry, pid_t command)
 		s->received &= SIGNAL_BIT(entry.number);
 		return MISSED;
 	}
-	if (getpgid(command) != getpgid(getppid()))
+	if (getpgid(command) != getpgid(f->front))
 		return MISSED;
 	return at > f->targeted_at[entry.number] + SKEW ? REACHED : UNSURE;
 }
@@ -100,27 +113,38 @@ seems_to_run_trap(pid_t command, struct forward_entry entry)
 	       moment_precedes(moment_at(entry.added - DELAY, 0), &child);
 }
 
+/* The command has got that signal, and a sender often repeats it. */
+static void
+drop_repeats(struct forward *f, int number)
+{
+	size_t kept = 0;
+
+	for (size_t i = 0; i < f->count; i++)
+		if (f->queue[i].number != number)
+			f->queue[kept++] = f->queue[i];
+		else
+			forward_claim(f, number);
+	f->count = kept;
+}
+
 int
 forward_next(struct forward *f, pid_t command)
 {
-	while (f->count > 0 && deadline_now() >= forward_due(f)) {
-		struct forward_entry entry = f->queue[0];
-		enum reach reach = reach_of(f, entry, command);
-		size_t kept = 0;
+	struct forward_entry entry = f->queue[0];
+	enum reach reach;
 
-		for (size_t i = 1; i < f->count; i++)
-			if (reach == MISSED ||
-			    f->queue[i].number != entry.number)
-				f->queue[kept++] = f->queue[i];
-		f->count = kept;
-		if (reach == UNSURE && kept == 0 &&
-		    seems_to_run_trap(command, entry)) {
-			entry.due += TRAP_TIME;
-			entry.postponed = true;
-			f->queue[f->count++] = entry;
-		} else if (reach != REACHED) {
-			return entry.number;
-		}
+	memmove(f->queue, f->queue + 1, --f->count * sizeof(*f->queue));
+	if (!entry.postponed && !forward_claim(f, entry.number))
+		return 0;
+	reach = reach_of(f, entry, command);
+	if (reach != MISSED)
+		drop_repeats(f, entry.number);
+	if (reach == UNSURE && f->count == 0 &&
+	    seems_to_run_trap(command, entry)) {
+		entry.due += TRAP_TIME;
+		entry.postponed = true;
+		f->queue[f->count++] = entry;
+		return 0;
 	}
-	return 0;
+	return reach != REACHED ? entry.number : 0;
 }

@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * The keeper's queue of signals to forward.  It drops a stop signal that the
- * command has received as a member of the process group, because a second one
- * ends bash within its EXIT trap (design.md: each signal once).
+ * A queue of signals to forward.  It drops a stop signal that the command has
+ * received as a member of the process group, because a second one ends bash
+ * within its EXIT trap (design.md: each signal once).
  *
- * Steps of use: set "sentry"; forward_note_own() for each signal that the
- * keeper receives; forward_add() for each one from the front.  After these, and
- * at forward_due(), call forward_next() until it returns 0.
+ * The keeper has one, and the front has the same signals in another, with a
+ * delay.  Whichever of them claims a signal first handles it.
+ *
+ * Steps of use: set the first members; count a signal in "unclaimed", and add
+ * it to both queues; forward_note_own() for each signal that the keeper itself
+ * receives.  At forward_due(), call forward_next().
  */
 #ifndef FORWARD_H
 #define FORWARD_H
@@ -21,6 +24,9 @@ struct signals_event;
 
 struct forward {
 	struct sentry *sentry;
+	_Atomic int *unclaimed; /* shared: a count for each signal */
+	pid_t front;
+	int64_t delay;
 	/* When each signal last came in a way that may have missed the job. */
 	int64_t targeted_at[SIGTERM + 1];
 	size_t count;
@@ -31,12 +37,15 @@ struct forward {
 	} queue[FORWARD_MAX];
 };
 
+/* Take a signal that is in no queue.  Returns false if the other one has. */
+bool forward_claim(struct forward *f, int number);
 void forward_note_own(struct forward *f, const struct signals_event *event);
 /* Only while the command is RUNNING can the signal NUMBER be delayed. */
 void forward_add(struct forward *f, int number, bool running);
 /* DEADLINE_NEVER if the queue is empty. */
 int64_t forward_due(const struct forward *f);
-/* The next signal that is to be sent to COMMAND now; 0: there is none. */
+/* Remove the first signal.  Returns it if COMMAND is to get it now, or else 0.
+ */
 int forward_next(struct forward *f, pid_t command);
 
 #endif

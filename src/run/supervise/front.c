@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <stddef.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
@@ -11,18 +12,25 @@
 
 #include "base/task.h"
 #include "lock/lock.h"
+#include "run/supervise/events.h"
+#include "run/supervise/forward.h"
 #include "run/supervise/keeper.h"
 #include "run/supervise/notice.h"
+#include "run/supervise/printer.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/relay.h"
 #include "run/workload/signals.h"
 #include "run/verdict/tree.h"
 
+/* How often the front looks at a job whose plan it has inherited. */
+#define REAP_INTERVAL (50 * DEADLINE_MS)
+
 struct front {
 	struct loop loop;
 	pid_t keeper;
 	uint64_t early; /* what the terminal sent before there was a keeper */
-	bool blocked;	/* stderr takes nothing, and the keeper has a message */
+	struct forward forward;
+	unsigned losses; /* as in the keeper's renewal_report */
 	struct failure failure;
 };
 
@@ -51,6 +59,7 @@ fork_keeper(struct front *front)
 	if (l->plan.policy->foreground && signals_wake_by(&life) == -1)
 		return -1;
 	descriptors_close(&l->channel);
+	watchdog_expect(&l->job.page->watchdog, deadline_now());
 	do
 		pid = task_fork(
 		    SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, &l->channel);
@@ -68,37 +77,56 @@ fork_keeper(struct front *front)
 	return 0;
 }
 
+/* A printer_task, as are the next two. */
+static void
+print(void *arg, const struct page_message *m)
+{
+	const struct loop_job *job = arg;
+
+	job->log(job->arg, (enum message_event)m->event, m->text);
+}
+
+static void
+print_for_keeper(void *arg, const struct page_message *m)
+{
+	print(arg, m);
+	((const struct loop_job *)arg)->page->printed++;
+}
+
+static void
+close_streams(void *arg, const struct page_message *m)
+{
+	(void)arg;
+	(void)m;
+	descriptors_null(3);
+}
+
 static bool
 say(struct loop *l, enum message_event event, const char *text)
 {
-	l->job.log(l->job.arg, event, text);
-	return true;
+	struct page_message m = { .event = (char)event };
+
+	snprintf(m.text, sizeof(m.text), "%s", text);
+	return printer_post(print, &l->job, &m);
 }
 
-/* Until the plan is done, what stderr does not take stays in the channel. */
 static void
-print_messages(struct front *front)
+receive_messages(struct loop *l)
 {
-	struct loop *l = &front->loop;
 	struct page_message m;
+	struct failure warning;
 	ssize_t n;
 
 	/* This comes first, because systemd waits for it. */
 	if (l->job.started != NULL && page_plan(l->job.page).ran) {
-		l->job.started(l->job.arg);
+		if (l->job.started(l->job.arg, &warning) == -1)
+			say(l, MESSAGE_WARNING, warning.text);
 		l->job.started = NULL;
 	}
-	for (;;) {
-		front->blocked =
-		    l->plan.stage != PLAN_DONE && message_blocked();
-		if (front->blocked)
-			return;
-		n = task_receive(l->channel, &m, sizeof(m) - 1);
-		if (n <= (ssize_t)offsetof(struct page_message, text))
-			return;
+	while ((n = task_receive(l->channel, &m, sizeof(m) - 1)) >
+	       (ssize_t)offsetof(struct page_message, text)) {
 		((char *)&m)[n] = '\0';
-		say(l, (enum message_event)m.event, m.text);
-		l->job.page->printed++;
+		printer_post(print_for_keeper, &l->job, &m);
 	}
 }
 
@@ -150,13 +178,20 @@ forward(struct front *front, const struct signals_event *event)
 	int number = event->reset ? PAGE_RESET : event->number;
 	uint64_t bit = SIGNAL_BIT(event->number);
 
-	if (event->reset || (front->early & bit) != 0 ||
+	if (event->reset) {
+		page->forwarded |= bit;
+		send_to_keeper(front, number);
+		loop_feed(&front->loop, events_reset(&front->loop));
+	} else if ((front->early & bit) != 0 ||
 	    (!event->told_to_all && event->sender != front->keeper)) {
 		page->forwarded |= bit;
+		page->unclaimed[number]++;
+		forward_add(&front->forward, number, false);
 		send_to_keeper(front, number);
 	}
 	front->early &= ~bit;
-	if (number == SIGTSTP || number == SIGTTIN || number == SIGTTOU)
+	if (has_keeper(front) &&
+	    (number == SIGTSTP || number == SIGTTIN || number == SIGTTOU))
 		stop(page, number);
 }
 
@@ -170,14 +205,89 @@ receive_signals(struct front *front)
 		/* This does not interrupt a job that ends in time. */
 		if (event.shutdown) {
 			send_to_keeper(front, PAGE_SHUTDOWN);
+			feed(front, PLAN_ON_SHUTDOWN);
 			continue;
 		}
 		page_note_signal(l->job.page, event.number);
 		if (event.number == SIGCHLD)
 			reap_keeper(front);
-		if (l->plan.policy->foreground && has_keeper(front))
+		if (l->plan.policy->foreground)
 			forward(front, &event);
 	}
+}
+
+/* Before the command's start and after its end, the plan must decide. */
+static int64_t
+forward_at(const struct front *front)
+{
+	const struct loop *l = &front->loop;
+
+	return l->plan.inherited || atomic_load(&l->job.page->command.pid) != 0
+		   ? forward_due(&front->forward)
+		   : DEADLINE_NEVER;
+}
+
+/* Send the signals that the keeper has not claimed in time. */
+static void
+forward_overdue(struct front *front)
+{
+	struct loop *l = &front->loop;
+	struct plan_event e = { .kind = PLAN_ON_SIGNAL };
+
+	while (deadline_now() >= forward_at(front)) {
+		command_follow(l->job.work, &l->job.page->command);
+		e.number = forward_next(&front->forward, l->job.work->pid);
+		if (e.number != 0)
+			loop_feed(l, e);
+	}
+}
+
+static void
+examine_job(struct loop *l)
+{
+	if (l->plan.policy->foreground)
+		command_follow(l->job.work, &l->job.page->command);
+	l->main_exited = workload_has_exited(l->job.work);
+}
+
+/* The keeper's main thread may never read what its renewal has found. */
+static void
+receive_loss(struct front *front)
+{
+	struct loop *l = &front->loop;
+	struct page *page = l->job.page;
+	unsigned losses = atomic_load(&page->renewal.losses);
+	const struct renewal_news *news = &page->renewal.loss[losses % 2];
+
+	if (losses == front->losses)
+		return;
+	front->losses = losses;
+	l->why = news->failure;
+	loop_feed(l, (struct plan_event){ .kind = news->kind, .lock = news->lock });
+}
+
+/* Without a survey, the unknown end of a script counts as an interruption. */
+static struct plan_event
+reap(struct loop *l)
+{
+	struct plan_event e;
+
+	l->job.work->kind->reap(l->job.work);
+	e = events_reaped(l);
+	if (!e.ended || l->plan.stage >= PLAN_DRAINING)
+		return e;
+	/* Either shows that the signals were read after the end. */
+	e.synced = l->plan.stage == PLAN_SYNCING || l->main_exited;
+	e.end = events_end(l);
+	e.end.inferred = e.end.wstatus == -1;
+	e.end.timed = l->job.page->has_timeout;
+	return e;
+}
+
+static bool
+must_reap(const struct plan *p)
+{
+	return p->inherited && p->stage < PLAN_KILLING;
 }
 
 static void
@@ -187,13 +297,17 @@ receive(struct loop *l)
 	struct page *page = l->job.page;
 	const struct pollfd *fds = l->fds;
 
-	if ((fds[LOOP_CHANNEL].revents & POLLIN) ||
-	    fds[LOOP_STDERR].revents != 0)
-		print_messages(front);
+	if (fds[LOOP_CHANNEL].revents & POLLIN)
+		receive_messages(l);
 	if (fds[LOOP_CHANNEL].revents & (POLLHUP | POLLERR))
 		feed(front, PLAN_ON_KEEPER_EXITING);
 	if (l->signalled)
 		receive_signals(front);
+	if (fds[LOOP_WATCHDOG].revents != 0) {
+		watchdog_acknowledge(&page->watchdog);
+		examine_job(l);
+	}
+	receive_loss(front);
 	if (l->plan.stage == PLAN_WATCHING)
 		sentry_start_if_wanted(&page->sentry);
 	/* Only a read after the request sees all earlier signals. */
@@ -202,9 +316,12 @@ receive(struct loop *l)
 		atomic_store(&page->sync, PAGE_SYNC_DONE);
 		send_to_keeper(front, PAGE_WAKE);
 	}
+	if (must_reap(&l->plan))
+		loop_feed(l, reap(l));
+	forward_overdue(front);
 	if (fds[LOOP_LINK].revents != 0) { /* flock has ended */
 		l->job.attended = false;
-		descriptors_null(3);
+		printer_post(close_streams, NULL, &(struct page_message){ 0 });
 	}
 }
 
@@ -214,14 +331,32 @@ prepare(struct loop *l)
 	const struct front *front = (struct front *)l;
 	bool watching = l->plan.stage == PLAN_WATCHING;
 
-	l->fds[LOOP_CHANNEL] = (struct pollfd){ watching ? l->channel : -1,
-		front->blocked ? 0 : POLLIN, 0 };
-	l->fds[LOOP_STDERR] =
-	    (struct pollfd){ watching && front->blocked ? STDERR_FILENO : -1,
-		    POLLOUT, 0 };
+	l->fds[LOOP_CHANNEL].fd = watching ? l->channel : -1;
+	l->fds[LOOP_WATCHDOG].fd = watching ? l->job.page->watchdog.fd : -1;
 	l->fds[LOOP_LINK] =
 	    (struct pollfd){ l->job.attended ? l->job.link : -1, 0, 0 };
-	return DEADLINE_NEVER;
+	return deadline_min(forward_at(front),
+	    must_reap(&l->plan) ? deadline_now() + REAP_INTERVAL
+				: DEADLINE_NEVER);
+}
+
+/*
+ * Either signal keeps the keeper from running any more of its code, wherever it
+ * hangs.  Its death would kill a command at once, without time to clean up.
+ */
+static void
+preempt(struct front *front)
+{
+	struct loop *l = &front->loop;
+	struct page *page = l->job.page;
+	bool foreground = l->plan.policy->foreground;
+
+	kill(front->keeper, foreground ? SIGSTOP : SIGKILL);
+	atomic_store(&page->renewal.preempted, true);
+	l->failure = &page->failure;
+	examine_job(l);
+	if (foreground)
+	command_inherit(l->job.work, front->keeper, page->sentry.pid);
 }
 
 static void
@@ -233,8 +368,12 @@ act(struct loop *l, struct plan_event *reply)
 		kill(front->keeper, SIGCONT);
 	if (l->actions.todo & PLAN_KILL_KEEPER)
 		kill(front->keeper, SIGKILL);
+	if (l->actions.todo & PLAN_PREEMPT_KEEPER)
+		preempt(front);
 	if (l->actions.request == PLAN_FORK && fork_keeper(front) == 0)
 		reply->kind = PLAN_ON_KEEPER_FORKED;
+	if (l->actions.request == PLAN_REAP)
+		*reply = reap(l);
 }
 
 static void
@@ -247,10 +386,11 @@ conclude(struct front *front, struct front_result *result)
 	result->verdict = verdict;
 	result->renewals = atomic_load(&l->job.page->lease.extended);
 	notice_failure(l, &result->failure);
-	print_messages(front);
+	receive_messages(l);
+	printer_finish();
 	if (!l->job.page->said && (verdict.outcome == PLAN_TIMED_OUT ||
 				      verdict.outcome == PLAN_LOST_LOCK))
-		say(l, MESSAGE_ERROR, result->failure.text);
+		l->job.log(l->job.arg, MESSAGE_ERROR, result->failure.text);
 	close(l->channel);
 }
 
@@ -265,7 +405,10 @@ front_run(const struct loop_job *job, struct front_result *result)
 				       page_plan(job->page).policy, true),
 				   .failure = &front.failure,
 				   .channel = -1,
-				   .timer = -1 } };
+				   .timer = -1 },
+		.forward = { .sentry = &job->page->sentry,
+		    .unclaimed = job->page->unclaimed,
+		    .delay = PLAN_PATIENCE } };
 	struct failure *f = &result->failure;
 
 	job->page->front = getpid();
@@ -276,7 +419,8 @@ front_run(const struct loop_job *job, struct front_result *result)
 		    strerror(errno));
 	/* If the keeper dies, what the command leaves becomes our child. */
 	if (signals_watch_children(job->signals) == -1 ||
-	    prctl(PR_SET_CHILD_SUBREAPER, 1) == -1)
+	    prctl(PR_SET_CHILD_SUBREAPER, 1) == -1 ||
+	    watchdog_open(&job->page->watchdog) == -1)
 		return failure_set(f, STATUS_OS, "cannot prepare to fork: %s",
 		    strerror(errno));
 	if (fork_keeper(&front) == -1)

@@ -2,7 +2,8 @@
 /*
  * The front: the process that cron knows, or its child (run/stand_in.h).  Once
  * the lock is held it forks the keeper.  Then it forwards signals, prints what
- * the keeper says, and continues the keeper's plan if that dies or stalls.
+ * the keeper says, and continues the keeper's plan if that dies or hangs.  It
+ * touches no mount while the job runs (design.md: a hung keeper).
  *
  * For a script or a descriptor it does so in the background
  * (run/background.h).  Then it forwards no signals, and replaces a dead keeper.

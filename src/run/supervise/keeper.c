@@ -15,6 +15,7 @@
 #include "base/title.h"
 #include "lock/lock.h"
 #include "run/supervise/census.h"
+#include "run/supervise/events.h"
 #include "run/supervise/forward.h"
 #include "run/supervise/notice.h"
 #include "run/supervise/ping.h"
@@ -120,16 +121,13 @@ reap(struct loop *l)
 	bool had_ended = w->ended, was_stopped = w->stopped;
 	struct keeper *k = (struct keeper *)l;
 	struct census *census = &k->census;
-	struct plan_event e = { .kind = PLAN_ON_REAPED };
+	struct plan_event e;
 
 	census->notes.cleaning = false;
 	w->kind->reap(w);
-	e.cleaning = census->notes.cleaning;
 	mirror(l, had_ended, was_stopped);
-	e.wstatus = w->wstatus;
-	e.ended = w->ended;
-	e.empty = w->empty;
-	e.doubtful = w->doubtful.count > 0;
+	e = events_reaped(l);
+	e.cleaning = census->notes.cleaning;
 	if (!w->ended || l->plan.stage >= PLAN_DRAINING)
 		return e;
 	if (!w->kind->adopted) /* only a survey notices the end of the rest */
@@ -137,20 +135,16 @@ reap(struct loop *l)
 			deadline_now() + ORPHANS_LOOK };
 	if (!w->empty || !w->kind->adopted)
 		census_sample(census);
-	e.end.wstatus = workload_main_status(w);
-	e.end.running = e.end.wstatus == OBSERVER_RUNNING;
-	e.end.abandoned = w->abandoned;
+	e.synced = atomic_load(&page->sync) == PAGE_SYNC_DONE;
+	e.end = events_end(l);
 	e.end.timed = census_may_have_cut_off_step(census, e.end.wstatus);
-	e.end.waiter_died = workload_report(w) == WORKLOAD_REPORT_LOST;
 	if (e.end.wstatus == -1) {
 		e.end.inferred = sample_shows_interruption(
 		    &k->sample, sentry_script_signals(&page->sentry));
 		/* A signal to all may have ended the step in the meantime. */
 		receive_own_signals(k);
+		e.end.received = atomic_load(&page->received);
 	}
-	e.synced = atomic_load(&page->sync) == PAGE_SYNC_DONE;
-	e.end.received = atomic_load(&page->received);
-	e.end.forwarded = atomic_load(&page->forwarded);
 	return e;
 }
 
@@ -165,15 +159,18 @@ survey_before(struct loop *l, int number)
 	workload_signal_all(l->job.work, 0);
 }
 
+/* The survey comes before the claim, because it may hang. */
 static void
 forward_signals(struct keeper *k)
 {
 	struct loop *l = &k->loop;
 	struct plan_event e = { .kind = PLAN_ON_SIGNAL };
 
-	while ((e.number = forward_next(&k->forward, l->job.work->pid)) != 0) {
-		survey_before(l, e.number);
-		loop_feed(l, e);
+	while (deadline_now() >= forward_due(&k->forward)) {
+		survey_before(l, k->forward.queue[0].number);
+		e.number = forward_next(&k->forward, l->job.work->pid);
+		if (e.number != 0)
+			loop_feed(l, e);
 	}
 }
 
@@ -183,11 +180,8 @@ feed_reset(struct keeper *k)
 	struct loop *l = &k->loop;
 
 	k->reset = false;
-	if (l->plan.stage >= PLAN_KILLING)
-		return;
-	failure_set(&l->why, STATUS_LOST, "it was reset");
-	loop_feed(l, (struct plan_event){ .kind = PLAN_ON_LOSS,
-			 .lock = PLAN_FILE_RESET });
+	if (l->plan.stage < PLAN_KILLING)
+		loop_feed(l, events_reset(l));
 }
 
 static void
@@ -208,7 +202,9 @@ receive_signals(struct keeper *k)
 		} else if (number == PAGE_SHUTDOWN) {
 			loop_feed(
 			    l, (struct plan_event){ .kind = PLAN_ON_SHUTDOWN });
-		} else if (number > PAGE_WAKE && !redundant) {
+		} else if (redundant) {
+			forward_claim(&k->forward, number);
+		} else if (number != PAGE_WAKE) {
 			forward_add(&k->forward, number, !l->job.work->ended);
 			forward_signals(k);
 		}
@@ -282,6 +278,7 @@ survey(struct keeper *k)
 	survey_run(l->job.work, &k->survey,
 	    has_lease(&l->plan) ? &l->job.page->lease : NULL);
 	census_confirm(&k->census);
+	l->job.page->has_timeout = k->census.notes.has_timeout;
 	observe_main(k);
 	request_sentry(k);
 	if (had_ended && l->job.work->holders != NULL &&
@@ -408,6 +405,8 @@ start_command(struct loop *l)
 
 	if (warning != NULL)
 		notice_say(l, MESSAGE_HAZARD, "%s", warning);
+	/* A front that has preempted us may die before it has killed us. */
+	prctl(PR_SET_PDEATHSIG, SIGCONT);
 	if (command_start(w, l->job.command, &l->job.page->command,
 		&l->job.page->lease, l->failure) == -1)
 		return -1;
@@ -454,10 +453,7 @@ start(struct keeper *k, int64_t *began)
 	if (l->timer == -1 || prctl(PR_SET_CHILD_SUBREAPER, 1) == -1)
 		return failure_set(l->failure, STATUS_OS,
 		    "cannot keep the lock: %s", strerror(errno));
-	l->renewal = renewal_new(l->job.lock, &l->job.page->lease,
-	    !policy->warn_only &&
-		policy->stop_timeout != policy->terms.kill_after,
-	    l->failure);
+	l->renewal = renewal_new(l->job.lock, &l->job.page->lease, policy, &l->job.page->renewal, l->failure);
 	if (l->renewal == NULL)
 		return -1;
 	*began = deadline_now();
@@ -467,7 +463,7 @@ start(struct keeper *k, int64_t *began)
 _Noreturn void
 keeper_main(const struct loop_job *job, int channel)
 {
-	static const struct loop_role role = { LOOP_STDERR, prepare, receive,
+	static const struct loop_role role = { LOOP_WATCHDOG, prepare, receive,
 		act, say };
 	static struct keeper k; /* more than some stacks have */
 	struct plan_event event = { .kind = PLAN_ON_STARTED };
@@ -480,6 +476,8 @@ keeper_main(const struct loop_job *job, int channel)
 		.channel = channel,
 		.timer = -1 };
 	k.forward.sentry = &job->page->sentry;
+	k.forward.unclaimed = job->page->unclaimed;
+	k.forward.front = job->page->front;
 	k.pings = -1;
 	sigfillset(&all);
 	sigprocmask(SIG_BLOCK, &all, NULL);

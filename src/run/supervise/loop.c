@@ -18,8 +18,12 @@ decide(struct loop *l, struct plan_event *event)
 	const struct deadline_cell *lease = &page->lease;
 	int64_t now = deadline_now(); /* first, or a stall could fake a loss */
 
-	if (l->plan.front)
+	if (l->plan.front) {
 		event->keeper = page_plan(page);
+		event->keeper_due = atomic_load(&page->watchdog.due);
+		event->keeper_renews = atomic_load(&page->renewal.running);
+		event->main_exited = l->main_exited;
+	}
 	event->lease = (struct plan_lease){ deadline_cell_renew_at(lease),
 		deadline_cell_term_at(lease), deadline_cell_kill_at(lease),
 		deadline_cell_dead_at(lease) };
@@ -35,12 +39,11 @@ decide(struct loop *l, struct plan_event *event)
 static void
 signal_job(struct loop *l, int forwarded)
 {
-	static struct workload_stopped record;
 	struct workload *w = l->job.work;
 	unsigned todo = l->actions.todo;
 
 	if (l->plan.cause != PLAN_NO_CAUSE)
-		w->record = &record;
+		w->record = &l->job.page->stopped;
 	if (l->plan.stage >= PLAN_DRAINING && l->plan.stage <= PLAN_OUTLASTING)
 		workload_begin_stop(w, l->plan.sparing);
 	w->stops_doubtful = l->plan.stops_doubtful;
@@ -70,9 +73,9 @@ act(struct loop *l, struct plan_event *event)
 {
 	struct workload *w = l->job.work;
 
+	notice_actions(l);
 	if ((l->actions.todo & PLAN_MARK_LOST) && w->kind->lost != NULL)
 		w->kind->lost(w);
-	notice_actions(l);
 	survivors_say(l, event);
 	signal_job(l, event->number);
 	*event = (struct plan_event){ .kind = PLAN_ON_TIME };
@@ -87,9 +90,11 @@ act(struct loop *l, struct plan_event *event)
 		event->wstatus = w->wstatus;
 	} else if (l->actions.request == PLAN_COLLECT) {
 		event->kind = PLAN_ON_COLLECTED;
+		watchdog_expect(&l->job.page->watchdog, l->actions.until);
 		event->output_lost = release_collect(l);
 	} else if (l->actions.request == PLAN_RELEASE) {
 		event->kind = PLAN_ON_RELEASED;
+		watchdog_expect(&l->job.page->watchdog, l->actions.until);
 		event->lock = release_lock(l);
 	}
 	survivors_say_stopped(l);
@@ -127,8 +132,8 @@ static int64_t
 tend_renewal(struct loop *l)
 {
 	if (l->renewal == NULL && l->actions.renew != PLAN_RENEW_OFF)
-		l->renewal =
-		    renewal_new(l->job.lock, &l->job.page->lease, false, NULL);
+		l->renewal = renewal_new(l->job.lock, &l->job.page->lease,
+		    l->plan.policy, NULL, NULL);
 	if (l->renewal == NULL)
 		return DEADLINE_NEVER;
 	l->fds[LOOP_RENEWAL].fd = renewal_fd(l->renewal);
@@ -141,6 +146,8 @@ tend_renewal(struct loop *l)
 static void
 await_events(struct loop *l)
 {
+	struct watchdog *watchdog = &l->job.page->watchdog;
+	bool is_keeper = l->timer != -1;
 	int64_t at;
 
 	for (int i = 0; i < LOOP_FDS; i++)
@@ -149,10 +156,14 @@ await_events(struct loop *l)
 	at = deadline_min(at, l->role->prepare(l));
 	/* poll(2) does not count suspend, but the timer can fail. */
 	l->fds[LOOP_TIMER].fd = l->timer;
-	if (l->timer != -1)
+	if (is_keeper) {
 		deadline_arm(l->timer, at);
+		watchdog_expect(watchdog, at);
+	}
 	l->signalled =
 	    deadline_poll(l->fds, l->role->fds, l->job.signals->fd, at) == -1;
+	if (is_keeper && l->fds[LOOP_TIMER].revents == 0)
+		watchdog_expect(watchdog, deadline_now());
 }
 
 void

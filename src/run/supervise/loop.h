@@ -3,10 +3,8 @@
  * The event loop of the front and of the keeper.  It turns descriptors and
  * timers into events for plan_step(), and carries out the actions.
  *
- * Only its poll(2) waits, with four exceptions: the keeper waits for exec
- * (design.md: exec may hang), and up to 20 ms for a script's status (exits.h);
- * a renewal without a thread waits for its reply; and so does the release, when
- * nothing is left to supervise.
+ * The keeper may block anywhere (design.md: a hung keeper).  In the front, only
+ * poll(2) waits while the job runs, and a renewal that can have no thread.
  */
 #ifndef LOOP_H
 #define LOOP_H
@@ -35,11 +33,11 @@ struct loop_job {
 	bool attended; /* stderr is the caller's until the link closes */
 	/* Called in the front.  "started" may be NULL. */
 	void (*log)(void *arg, enum message_event event, const char *text);
-	void (*started)(void *arg);
+	int (*started)(void *arg, struct failure *warning); /* -1: it is set */
 	void *arg;
 };
 
-/* The places in loop.fds.  The keeper has none for stderr. */
+/* The places in loop.fds.  The keeper has none for the watchdog. */
 enum loop_fd {
 	LOOP_CHANNEL,
 	LOOP_LINK,
@@ -47,7 +45,7 @@ enum loop_fd {
 	LOOP_RENEWAL,
 	LOOP_WORKLOAD,
 	LOOP_PINGS,
-	LOOP_STDERR,
+	LOOP_WATCHDOG,
 	LOOP_FDS
 };
 
@@ -73,10 +71,11 @@ struct loop {
 	struct plan plan;	 /* only plan_step() changes it */
 	struct failure *failure; /* where a loss is recorded */
 	int channel;		 /* -1: the other process is gone */
-	int timer; /* CLOCK_BOOTTIME, which counts suspend; or -1 */
+	int timer; /* CLOCK_BOOTTIME, which counts suspend; -1 in the front */
 	struct plan_actions actions; /* of the last step */
 	struct pollfd fds[LOOP_FDS + 1];
-	bool signalled; /* signals_next() has something */
+	bool signalled;	  /* signals_next() has something */
+	bool main_exited; /* see struct plan_event */
 	struct renewal *renewal;
 	const char *output; /* from PLAN_COLLECT; or NULL */
 	size_t output_len;

@@ -119,6 +119,10 @@ notice_actions(struct loop *l)
 	unsigned todo = l->actions.todo;
 	char text[END_SIZE];
 
+	if (todo & PLAN_PREEMPT_KEEPER)
+		notice_say(l, MESSAGE_NOTE,
+		    "the lock's keeper process hangs, perhaps on a dead mount; "
+		    "going on without it");
 	if (todo & PLAN_SAY_SLOW)
 		warn_if_slow(l);
 	if (todo & (PLAN_SAY_LOST | PLAN_SAY_LOST_AT_END))
@@ -184,8 +188,6 @@ describe_takeover(const struct loop *l, struct failure *f)
 
 	if (p->ran && p->lock != PLAN_HELD && !l->job.page->said)
 		cause = f->text;
-	else if (p->ran && p->lock == PLAN_HELD && p->cause == PLAN_KEEPER_LATE)
-		cause = "lock lost: " OVERDUE;
 	failure_set(f, status, "%s%s%s", cause,
 	    p->ran ? "; the command was killed" : "",
 	    dropped ? ", but some of its processes survived: the lock is left "
@@ -203,9 +205,7 @@ notice_failure(const struct loop *l, struct failure *f)
 	char limit[TIME_SIZE];
 
 	*f = l->failure->status != 0 ? *l->failure : l->job.page->failure;
-	if (p->cause == PLAN_KEEPER_SLOW && p->lock == PLAN_HELD)
-		failure_set(f, STATUS_LOST, "lock lost: " OVERDUE);
-	else if (plan_keeper_failed(p) && p->cause != PLAN_KEEPER_SLOW)
+	if (plan_keeper_failed(p))
 		describe_takeover(l, f);
 	else if (plan_verdict(p).outcome == PLAN_TIMED_OUT)
 		failure_set(f, STATUS_TIMEOUT, RAN_LONGER,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * What the front and the keeper share: a page of memory, which outlives both,
+ * What the front and the keeper share: some memory, which outlives both,
  * and the format of their channel.  The channel is a socket pair of packets; it
  * closes when either process dies.
  */
@@ -12,8 +12,11 @@
 
 #include "base/failure.h"
 #include "run/supervise/plan.h"
+#include "run/supervise/renewal.h"
 #include "run/supervise/sentry.h"
+#include "run/supervise/watchdog.h"
 #include "run/workload/command.h"
+#include "run/workload/workload.h"
 
 enum page_sync { PAGE_SYNC_NONE, PAGE_SYNC_REQUESTED, PAGE_SYNC_DONE };
 
@@ -23,9 +26,11 @@ struct page {
 	struct plan plans[2]; /* see page_publish() */
 	_Atomic unsigned version;
 	_Atomic uint64_t received, forwarded; /* see struct interrupt_facts */
-	_Atomic int64_t signalled; /* when the last stop signal came; or 0 */
-	_Atomic int sync;	   /* enum page_sync */
+	_Atomic int64_t signalled;   /* when the last stop signal came; or 0 */
+	_Atomic int sync;	     /* enum page_sync */
+	_Atomic int unclaimed[NSIG]; /* see forward.h */
 	pid_t front;
+	struct watchdog watchdog;
 	struct sentry sentry;
 	/* Sets (clients.h): seen in or since the last undisturbed survey ... */
 	_Atomic unsigned clients;
@@ -33,7 +38,12 @@ struct page {
 	int ping_index;			 /* of a background keeper (ping.h) */
 	struct failure failure; /* why the lock is lost, or nothing started */
 	_Atomic unsigned sent, printed; /* the keeper's messages */
-	bool said; /* the user knows why the job was stopped */
+	bool said;	  /* the user knows why the job was stopped */
+	bool has_timeout; /* a survey has seen timeout(1) in the job */
+	struct renewal_report renewal; /* of the keeper */
+	/* These are large, and most runs do not touch them: */
+	struct workload_stopped stopped;
+	struct tree tree; /* of a command */
 };
 
 /* A packet to the front.  One to the keeper is an int: a signal, or PAGE_*. */

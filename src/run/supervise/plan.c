@@ -12,8 +12,8 @@
 #define DYING_LEAST (20 * DEADLINE_MS)
 #define KILL_PAUSE_MOST (5 * DEADLINE_MS)
 #define POLL_TIME (50 * DEADLINE_MS)
-/* How long a keeper may take to find that it is too late, or to exit. */
-#define KEEPER_TIME (1000 * DEADLINE_MS)
+/* A process that runs on another processor gets its signal by then. */
+#define PREEMPT_TIME (5 * DEADLINE_MS)
 #define FORK_PAUSE (20 * DEADLINE_MS)
 #define REPLACEMENTS_MAX 100
 
@@ -113,6 +113,7 @@ end_work(struct step *s)
 		p->ended = s->now;
 		p->kill_at = DEADLINE_NEVER;
 		p->keeping = PLAN_UNNEEDED;
+		p->named_survivors = false;
 	}
 }
 
@@ -121,10 +122,13 @@ static void
 linger(struct step *s)
 {
 	struct plan *p = s->plan;
+	/* Without a keeper, a call cannot return and keep the lock. */
+	bool must_return =
+	    p->inherited && s->policy->foreground && !p->ended_normally;
 
 	if (is_gone(p)) {
 		finish(s, PLAN_RELEASING);
-	} else if (p->lock != PLAN_HELD || s->policy->init) {
+	} else if (p->lock != PLAN_HELD || s->policy->init || must_return) {
 		p->stops_doubtful = true;
 		stop(s, PLAN_INTERRUPTED, s->now + s->policy->stop_timeout);
 	} else if (!p->detached) {
@@ -165,9 +169,8 @@ lose(struct step *s, enum plan_lock lock)
 {
 	struct plan *p = s->plan;
 	bool first = p->lock == PLAN_HELD;
-	bool worse = first ? lock != PLAN_HELD : plan_is_gone(lock);
 
-	if (is_gone(p) || !worse)
+	if (!plan_is_worse(p, lock))
 		return;
 	p->lock = lock;
 	if (first)
@@ -186,13 +189,37 @@ lose(struct step *s, enum plan_lock lock)
 	act_on_loss(s);
 }
 
+/* A successor repeats what a keeper may have decided, but not carried out. */
+static void
+supervise(struct step *s, int64_t began)
+{
+	struct plan *p = s->plan;
+	int64_t most = s->policy->max_runtime;
+
+	if (p->stage == PLAN_STARTING) {
+		p->started = began;
+		p->ran = true;
+		enter(s, s->policy->foreground ? PLAN_RUNNING : PLAN_OFFERED,
+		    most > 0 ? p->started + most : DEADLINE_NEVER);
+	}
+	if (p->stage >= PLAN_STOPPING) {
+		p->stage = PLAN_DRAINING;
+		p->keeping = PLAN_UNNEEDED;
+		stop(s, p->cause, p->kill_at);
+	}
+	if (p->lock != PLAN_HELD) {
+		s->actions.todo |= PLAN_MARK_LOST;
+		act_on_loss(s);
+	}
+}
+
 /* ------------------------------------------------------------------ */
 /* The front, until it takes over. */
 
 static void
-kill_keeper(struct step *s, enum plan_cause cause)
+kill_keeper(struct step *s)
 {
-	s->plan->cause = cause;
+	s->plan->cause = PLAN_KEEPER_STOPPED;
 	s->actions.todo |= PLAN_KILL_KEEPER;
 	enter(s, PLAN_REAPING, DEADLINE_NEVER);
 }
@@ -207,28 +234,6 @@ keeper_kill_at(const struct step *s)
 	    s->lease->kill_at, is_gone(k) ? k->kill_at : DEADLINE_NEVER);
 }
 
-/*
- * By then a keeper has seen that the lease is lost, or has finished killing, or
- * has renewed the lease for the survivors.  One that has started nothing by
- * then never will, so it has time to report why.
- */
-static int64_t
-keeper_overdue_at(const struct step *s)
-{
-	const struct plan *k = &s->event->keeper;
-	int64_t kill_at = keeper_kill_at(s), end = s->lease->end;
-	int64_t due =
-	    (is_gone(k) ? kill_at : s->lease->term_at) + (end - kill_at) / 2;
-
-	if (s->policy->warn_only || k->stage >= PLAN_RELEASING)
-		return DEADLINE_NEVER;
-	if (k->stage == PLAN_OUTLASTING)
-		return end - (end - s->lease->kill_at) / 2;
-	if (k->stage == PLAN_STARTING && !s->event->executing && s->now >= due)
-		return s->plan->since + KEEPER_TIME;
-	return due;
-}
-
 /* The front exits with the keeper's result, and does not release the lock. */
 static void
 leave_keeper(struct step *s)
@@ -238,25 +243,48 @@ leave_keeper(struct step *s)
 	s->plan->stage = PLAN_DONE;
 }
 
+/* design.md: a deputy */
 static void
-watch(struct step *s)
+renew_for_keeper(struct step *s)
 {
-	if (s->policy->foreground && s->event->keeper.detached &&
-	    s->event->keeper.stage == PLAN_LINGERING) {
-		leave_keeper(s);
-	} else if (is_due(s, keeper_overdue_at(s))) {
-		kill_keeper(s, PLAN_KEEPER_LATE);
-	} else if (s->event->keeper.stage == PLAN_STARTING &&
-		   (s->plan->has_deputy || is_due(s, s->lease->renew_at))) {
-		/* design.md: exec may hang */
-		s->plan->has_deputy = s->event->executing;
-		if (s->event->executing)
-			s->actions.renew = PLAN_RENEW_DEPUTY;
-		wake_by(s, s->now + POLL_TIME);
+	const struct plan_event *e = s->event;
+	bool started = e->executing || e->keeper.stage != PLAN_STARTING;
+	bool needs_lease = s->policy->losable && started &&
+			   e->keeper.stage < PLAN_RELEASING &&
+			   !is_gone(&e->keeper) && !is_gone(s->plan);
+	bool hangs = s->now >= e->keeper_due + PLAN_PATIENCE;
+
+	s->plan->has_deputy =
+	    needs_lease && hangs && !e->keeper_renews &&
+	    (s->plan->has_deputy || is_due(s, s->lease->renew_at));
+	if (s->plan->has_deputy) {
+		s->actions.renew = PLAN_RENEW_DEPUTY;
+		wake_by(s, s->now + POLL_TIME); /* its recovery is no event */
 	}
 }
 
-/* The front has taken over a job that relies on the lock. */
+static void
+watch(struct step *s)
+{
+	const struct plan *k = &s->event->keeper;
+	bool has_job = k->stage == PLAN_STARTING ? s->event->executing
+						 : k->stage < PLAN_RELEASING;
+
+	if (s->policy->foreground && k->detached &&
+	    k->stage == PLAN_LINGERING) {
+		leave_keeper(s);
+	} else if (!is_due(s, plan_overdue_at(s->plan, s->event))) {
+		renew_for_keeper(s);
+	} else if (has_job) {
+		s->actions.todo |= PLAN_PREEMPT_KEEPER;
+		s->plan->stage = PLAN_PREEMPTING;
+		s->plan->due = s->now + PREEMPT_TIME;
+	} else {
+		kill_keeper(s);
+	}
+}
+
+/* The keeper has failed, and the job relies on the lock. */
 static void
 seize(struct step *s)
 {
@@ -290,15 +318,44 @@ take_over(struct step *s)
 		p->due = release_deadline(s);
 		return;
 	}
-	if (cause == PLAN_KEEPER_LATE && p->stage >= PLAN_KILLING)
-		cause = PLAN_KEEPER_SLOW;
 	p->cause = cause != PLAN_NO_CAUSE ? cause : PLAN_KEEPER_DIED;
-	if (cause == PLAN_EXEC_HUNG)
-		p->lock = PLAN_LOST;
 	if (p->stage <= PLAN_OFFERED)
 		s->actions.request = PLAN_SETTLE;
 	else
 		seize(s);
+}
+
+/* design.md: a hung keeper */
+static void
+inherit(struct step *s)
+{
+	struct plan *p = s->plan;
+	const struct plan front = *p;
+
+	/* The keeper got that far while it was being preempted. */
+	if (s->event->keeper.stage >= PLAN_RELEASING) {
+		s->actions.todo |= PLAN_KILL_KEEPER;
+		take_over(s);
+		return;
+	}
+	*p = s->event->keeper;
+	p->inherited = true;
+	p->shutdown_at = deadline_min(p->shutdown_at, front.shutdown_at);
+	if (front.returned && p->stage < PLAN_KILLING) {
+		finish(s, PLAN_DONE);
+		return;
+	}
+	/* The signal may not have been sent, so its grace begins anew. */
+	if (p->terminating)
+		p->kill_at =
+		    deadline_min(p->kill_at + PLAN_PATIENCE + PREEMPT_TIME,
+			is_gone(p) && !s->policy->warn_only ? s->lease->kill_at
+							    : DEADLINE_NEVER);
+	supervise(s, front.since);
+	lose(s, front.lock);
+	if (p->stage <= PLAN_STOPPING)
+		s->actions.request =
+		    p->stage == PLAN_OFFERED ? PLAN_SETTLE : PLAN_REAP;
 }
 
 /* design.md: script supervision */
@@ -321,8 +378,8 @@ await_keeper(struct step *s)
 {
 	bool over = s->event->keeper.stage >= PLAN_RELEASING;
 
-	if (is_due(s, s->plan->since +
-			  (over ? KEEPER_TIME : s->policy->terms.slack / 4)))
+	if (is_due(s, s->plan->since + (over ? PLAN_KEEPER_TIME
+					     : s->policy->terms.slack / 4)))
 		on_keeper_gone(s);
 }
 
@@ -355,7 +412,7 @@ on_keeper_stopped(struct step *s)
 	if (s->policy->advisory || ++s->plan->keeper_stops == 1)
 		s->actions.todo |= PLAN_CONTINUE_KEEPER;
 	else
-		kill_keeper(s, PLAN_KEEPER_STOPPED);
+		kill_keeper(s);
 }
 
 static void
@@ -367,29 +424,11 @@ on_keeper_exiting(struct step *s)
 /* ------------------------------------------------------------------ */
 /* The job. */
 
-/* A replacement repeats what its predecessor may not have carried out. */
 static void
 on_started(struct step *s)
 {
-	struct plan *p = s->plan;
-	int64_t most = s->policy->max_runtime;
-
 	s->actions.todo |= PLAN_ANNOUNCE;
-	if (p->stage == PLAN_STARTING) {
-		p->started = s->event->began;
-		p->ran = true;
-		enter(s, s->policy->foreground ? PLAN_RUNNING : PLAN_OFFERED,
-		    most > 0 ? p->started + most : DEADLINE_NEVER);
-	}
-	if (p->stage >= PLAN_STOPPING) {
-		p->stage = PLAN_DRAINING;
-		p->keeping = PLAN_UNNEEDED;
-		stop(s, p->cause, p->kill_at);
-	}
-	if (p->lock != PLAN_HELD) {
-		s->actions.todo |= PLAN_MARK_LOST;
-		act_on_loss(s);
-	}
+	supervise(s, s->event->began);
 }
 
 /* A replacement that cannot start leaves the job to the next one. */
@@ -579,7 +618,6 @@ on_killed(struct step *s)
 	} else if (s->event->denied || s->now >= p->until) {
 		enter(s, PLAN_OUTLASTING, s->now);
 		p->survivors = INT_MAX;
-		p->named_survivors = false;
 		p->keeping = s->policy->locked ? PLAN_ASKING : PLAN_UNNEEDED;
 	} else {
 		p->due = s->now +
@@ -599,27 +637,28 @@ on_keeping(struct step *s)
 	s->plan->due = s->now;
 }
 
+/* A front that is watching only takes note, in case the keeper hangs. */
 static void
 on_loss(struct step *s)
 {
+	struct plan *p = s->plan;
+
 	/* The release will find it, unless a process in doubt delays that. */
-	if (is_between(s->plan, PLAN_KILLING, PLAN_OUTLASTING) &&
-	    !s->plan->doubtful)
+	if (is_between(p, PLAN_KILLING, PLAN_OUTLASTING) && !p->doubtful)
 		return;
-	if (s->plan->stage == PLAN_WATCHING) {
-		if (s->event->keeper.stage != PLAN_STARTING)
-			return; /* the keeper will find out */
-		s->actions.todo |= PLAN_RECORD_LOSS;
-		kill_keeper(s, PLAN_EXEC_HUNG);
-	} else if (!s->plan->front) {
+	if (!p->front)
 		lose(s, s->event->lock);
-	}
+	else if (p->stage >= PLAN_WATCHING && plan_is_worse(p, s->event->lock))
+		p->lock = s->event->lock;
 }
 
 static void
 on_returned(struct step *s)
 {
-	finish(s, PLAN_DONE);
+	if (s->plan->stage >= PLAN_WATCHING)
+		s->plan->returned = true;
+	else
+		finish(s, PLAN_DONE);
 }
 
 /* The command could not see that its writes failed. */
@@ -683,6 +722,7 @@ on_shutdown(struct step *s)
 /* ------------------------------------------------------------------ */
 
 #define STAGES(first, last) ((2U << PLAN_##last) - (1U << PLAN_##first))
+#define WATCHING STAGES(WATCHING, PREEMPTING)
 
 /* An event is ignored in all other stages. */
 static const struct {
@@ -694,21 +734,20 @@ static const struct {
 	    on_not_started },
 	[PLAN_ON_CONFIRMED] = { STAGES(STARTING, OFFERED), on_confirmed },
 	[PLAN_ON_CANCELLED] = { STAGES(STARTING, OFFERED), on_cancelled },
-	[PLAN_ON_SIGNAL] = { STAGES(RUNNING, STOPPING), on_signal },
+	[PLAN_ON_SIGNAL] = { STAGES(RUNNING, STOPPING) | WATCHING, on_signal },
 	[PLAN_ON_REAPED] = { STAGES(OFFERED, STOPPING), on_reaped },
 	[PLAN_ON_KILLED] = { STAGES(KILLING, OUTLASTING), on_killed },
-	[PLAN_ON_LOSS] = { STAGES(OFFERED, RELEASING) |
-			       STAGES(WATCHING, WATCHING),
-	    on_loss },
+	[PLAN_ON_LOSS] = { STAGES(OFFERED, RELEASING) | WATCHING, on_loss },
 	[PLAN_ON_RETURNED] = { STAGES(OFFERED, STOPPING) |
-				   STAGES(RELEASING, RELEASING),
+				   STAGES(RELEASING, RELEASING) | WATCHING,
 	    on_returned },
 	[PLAN_ON_KEEPING] = { STAGES(OUTLASTING, OUTLASTING), on_keeping },
 	[PLAN_ON_COLLECTED] = { STAGES(LINGERING, LINGERING) |
 				    STAGES(RELEASING, RELEASING),
 	    on_collected },
 	[PLAN_ON_RELEASED] = { STAGES(RELEASING, RELEASING), on_released },
-	[PLAN_ON_SHUTDOWN] = { STAGES(STARTING, STOPPING), on_shutdown },
+	[PLAN_ON_SHUTDOWN] = { STAGES(STARTING, STOPPING) | WATCHING,
+	    on_shutdown },
 	[PLAN_ON_FRONT_GONE] = { STAGES(RUNNING, STOPPING), on_front_gone },
 	[PLAN_ON_KEEPER_FORKED] = { STAGES(WATCHING, REPLACING),
 	    on_keeper_forked },
@@ -716,7 +755,9 @@ static const struct {
 	    on_keeper_stopped },
 	[PLAN_ON_KEEPER_EXITING] = { STAGES(WATCHING, WATCHING),
 	    on_keeper_exiting },
-	[PLAN_ON_KEEPER_GONE] = { STAGES(WATCHING, REAPING), on_keeper_gone },
+	[PLAN_ON_KEEPER_GONE] = { STAGES(WATCHING, WATCHING) |
+				      STAGES(REAPING, REAPING),
+	    on_keeper_gone },
 };
 
 /* rules.md: dead before the end */
@@ -730,6 +771,21 @@ guard_lease(struct step *s)
 		   is_due(s, s->plan->started + PLAN_WARM_UP)) {
 		s->actions.renew = PLAN_RENEW_HOLD;
 	}
+}
+
+/* The time limit has passed, or the rest of an interrupted job has had its
+ * time. */
+static void
+stop_if_due(struct step *s)
+{
+	/* The job may have ended in time while the keeper was hanging. */
+	bool unknown = s->plan->inherited && s->actions.request == PLAN_REAP;
+
+	if (unknown || !is_due(s, s->plan->due))
+		return;
+	if (s->plan->cause == PLAN_NO_CAUSE)
+		s->actions.todo |= PLAN_SAY_TIMEOUT;
+	stop(s, PLAN_TIMEOUT, s->now + s->policy->stop_timeout);
 }
 
 /* Waiting for PLAN_ON_TIME lets the loop deliver what it has pending. */
@@ -754,26 +810,33 @@ release_if_idle(struct step *s)
 	}
 }
 
+static void
+advance_front(struct step *s)
+{
+	const struct plan *p = s->plan;
+
+	if (p->stage == PLAN_WATCHING)
+		watch(s);
+	if (p->stage == PLAN_PREEMPTING && is_due(s, p->due))
+		inherit(s);
+	if (p->stage == PLAN_REAPING)
+		await_keeper(s);
+	if (p->stage == PLAN_REPLACING)
+		fork_again(s);
+}
+
 /* Do what is due.  One step can pass through several stages. */
 static void
 advance(struct step *s)
 {
 	struct plan *p = s->plan;
 
-	if (p->stage == PLAN_WATCHING)
-		watch(s);
-	if (p->stage == PLAN_REAPING)
-		await_keeper(s);
-	if (p->stage == PLAN_REPLACING)
-		fork_again(s);
+	advance_front(s);
 	if (is_between(p, PLAN_OFFERED, PLAN_KILLING) && !p->front &&
 	    !is_gone(p))
 		guard_lease(s);
-	if (is_between(p, PLAN_RUNNING, PLAN_DRAINING) && is_due(s, p->due)) {
-		if (p->cause == PLAN_NO_CAUSE)
-			s->actions.todo |= PLAN_SAY_TIMEOUT;
-		stop(s, PLAN_TIMEOUT, s->now + s->policy->stop_timeout);
-	}
+	if (is_between(p, PLAN_RUNNING, PLAN_DRAINING))
+		stop_if_due(s);
 	if (is_between(p, PLAN_RUNNING, PLAN_STOPPING) &&
 	    is_due(s, p->shutdown_at))
 		stop_work(
@@ -823,5 +886,6 @@ plan_step(struct plan *p, const struct plan_event *event, int64_t now)
 		rules[event->kind].handle(&s);
 	if ((s.actions.todo & PLAN_EXIT) == 0)
 		advance(&s);
+	p->terminating = (s.actions.todo & PLAN_TERMINATE) != 0;
 	return s.actions;
 }

@@ -24,6 +24,12 @@
  * and a reset is still seen within 100 ms.
  */
 #define PLAN_WARM_UP (75 * DEADLINE_MS)
+/* A keeper that hangs delays a signal by this much (design.md: a hung keeper).
+ */
+#define PLAN_PATIENCE (150 * DEADLINE_MS)
+/* How long a keeper may take to judge the job, to report a failure or to exit.
+ */
+#define PLAN_KEEPER_TIME (1000 * DEADLINE_MS)
 
 struct plan_policy {
 	struct deadline_terms terms;
@@ -56,23 +62,20 @@ enum plan_stage {
 	PLAN_DONE,
 	/* The front, until it takes over: */
 	PLAN_WATCHING,
-	PLAN_REAPING,  /* the keeper is exiting, or was killed */
-	PLAN_REPLACING /* a background job needs another keeper */
+	PLAN_PREEMPTING, /* the keeper is overdue, and must not run again */
+	PLAN_REAPING,	 /* the keeper is exiting, or was killed */
+	PLAN_REPLACING	 /* a background job needs another keeper */
 };
 
-/* Why the job is stopped.  The first cause stays, except in a takeover. */
+/* Why the job is stopped.  The first cause stays, unless the keeper fails. */
 enum plan_cause {
 	PLAN_NO_CAUSE,
 	PLAN_INTERRUPTED, /* see interrupt.h */
 	PLAN_TIMEOUT,
 	PLAN_LOCK_LOSS,
 	PLAN_FRONT_DIED,
-	/* Takeovers: */
 	PLAN_KEEPER_DIED,
-	PLAN_KEEPER_STOPPED, /* for the second time */
-	PLAN_KEEPER_LATE,    /* it missed its deadline ... */
-	PLAN_KEEPER_SLOW,    /* ... while it was killing */
-	PLAN_EXEC_HUNG	     /* and the lock was lost meanwhile */
+	PLAN_KEEPER_STOPPED /* twice, or it hung before it started anything */
 };
 
 /* What is known about the lock.  It is never held again once it was not. */
@@ -101,10 +104,15 @@ struct plan {
 	int survivors;		   /* of KILL: the fewest so far */
 	int keeper_stops;	   /* by a signal */
 	int replaced;		   /* keepers */
-	bool front;		   /* it is the front that follows this plan */
-	bool ran;		   /* something has relied on the lock */
-	bool sparing;	 /* only the work is stopped or awaited (interrupt.h) */
-	bool has_deputy; /* it renews in place of the keeper */
+	bool
+	    front; /* the front's own plan, or what it does for a dead keeper */
+	bool inherited; /* the front runs a preempted keeper's plan, as a keeper
+			 */
+	bool returned;	/* the front knows of PLAN_ON_RETURNED */
+	bool ran;	/* something has relied on the lock */
+	bool sparing;	/* only the work is stopped or awaited (interrupt.h) */
+	bool terminating;     /* the last step has decided on PLAN_TERMINATE */
+	bool has_deputy;      /* it renews in place of the keeper */
 	bool named_awaited;   /* the user knows for what DRAINING waits */
 	bool named_survivors; /* ... and what has become of those of KILL */
 	bool ended_normally;  /* see INTERRUPT_WAIT_TIMED */
@@ -153,9 +161,13 @@ struct plan_event {
 	struct plan_lease {
 		int64_t renew_at, term_at, kill_at, end;
 	} lease;
-	struct plan keeper; /* for the front: its last published plan */
-	bool executing;	    /* the command has reached exec */
-	bool renewing;	    /* the renewal thread is using the lock */
+	bool executing; /* the command has reached exec */
+	bool renewing;	/* the renewal thread is using the lock */
+	/* The same, but only for the front: */
+	struct plan keeper; /* its last published plan */
+	int64_t keeper_due; /* it hangs from then on (watchdog.h) */
+	bool keeper_renews; /* its renewal thread runs */
+	bool main_exited;   /* known only while the keeper hangs */
 };
 
 enum plan_action {
@@ -180,7 +192,8 @@ enum plan_action {
 	PLAN_EXIT = 1 << 18,
 	PLAN_SAY_DOUBTFUL = 1 << 19,
 	PLAN_SAY_ABANDONED = 1 << 20, /* they run on without the lock */
-	PLAN_DETACH = 1 << 21	      /* from the caller */
+	PLAN_DETACH = 1 << 21,	      /* from the caller */
+	PLAN_PREEMPT_KEEPER = 1 << 22
 };
 
 /* The last action of a step.  Its result must be the next event. */
@@ -236,7 +249,12 @@ struct plan_actions plan_step(
 struct plan_verdict plan_verdict(const struct plan *p);
 /* Whether others may have the LOCK. */
 bool plan_is_gone(enum plan_lock lock);
+/* Whether LOCK is bad news for P. */
+bool plan_is_worse(const struct plan *p, enum plan_lock lock);
 /* Whether the job is killed because of its keeper. */
 bool plan_keeper_failed(const struct plan *p);
+/* When a FRONT that is watching must take over, by the facts in EVENT. */
+int64_t plan_overdue_at(
+    const struct plan *front, const struct plan_event *event);
 
 #endif

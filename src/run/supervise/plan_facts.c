@@ -14,16 +14,21 @@ plan_is_gone(enum plan_lock lock)
 }
 
 bool
+plan_is_worse(const struct plan *p, enum plan_lock lock)
+{
+	if (p->lock == PLAN_HELD)
+		return lock != PLAN_HELD;
+	return !plan_is_gone(p->lock) && plan_is_gone(lock);
+}
+
+bool
 plan_keeper_failed(const struct plan *p)
 {
-	return p->cause == PLAN_KEEPER_DIED ||
-	       p->cause == PLAN_KEEPER_STOPPED ||
-	       p->cause == PLAN_KEEPER_LATE || p->cause == PLAN_KEEPER_SLOW ||
-	       p->cause == PLAN_EXEC_HUNG;
+	return p->cause == PLAN_KEEPER_DIED || p->cause == PLAN_KEEPER_STOPPED;
 }
 
 static void
-judge_takeover(const struct plan *p, struct plan_verdict *v)
+judge_keeper_failure(const struct plan *p, struct plan_verdict *v)
 {
 	v->status = p->lock == PLAN_HELD && p->cause == PLAN_KEEPER_DIED
 			? STATUS_INTERNAL
@@ -32,8 +37,7 @@ judge_takeover(const struct plan *p, struct plan_verdict *v)
 	if (p->started != 0 && p->policy->foreground)
 		v->run_status = v->status;
 	if (p->ran)
-		v->outcome =
-		    p->cause == PLAN_KEEPER_SLOW ? PLAN_LOST_LOCK : PLAN_FAILED;
+		v->outcome = PLAN_FAILED;
 }
 
 /* rules.md: a tolerated status */
@@ -85,7 +89,7 @@ plan_verdict(const struct plan *p)
 			      : -1 };
 
 	if (plan_keeper_failed(p))
-		judge_takeover(p, &v);
+		judge_keeper_failure(p, &v);
 	else if (p->ran)
 		judge_run(p, &v);
 	if (v.outcome == PLAN_ENDED && WIFSIGNALED(p->wstatus))

@@ -27,14 +27,18 @@
 struct renewal {
 	struct lock *lock;
 	struct deadline_cell *lease;
+	/*
+	 * Go on after a reset, as long as the server keeps others out, for a
+	 * command that has a time of its own to end.
+	 */
 	bool patient;
+	struct renewal_report *report, own_report;
 	_Atomic bool confirms; /* see renewal_confirm_resets() */
 	char survivors[LIMIT_SURVIVORS]; /* guarded by task_lock() */
 	struct lock_failed_run failed_run; /* ditto */
 	bool hurried;	  /* restart the thread, so that it renews at once */
 	int stop;	  /* eventfd: the thread is cancelled */
 	int news[2];	  /* pipe: struct renewal_news */
-	_Atomic bool running;
 	bool cancelled;
 	int64_t start_at; /* of the thread; DEADLINE_NEVER: it was started */
 	bool threadless;  /* it could not be made, and the user knows */
@@ -57,6 +61,10 @@ struct renewal {
 static void
 post(struct renewal *r, const struct renewal_news *news)
 {
+	if (news->kind == PLAN_ON_LOSS || news->kind == PLAN_ON_RETURNED) {
+		r->report->loss[(r->report->losses + 1) % 2] = *news;
+		r->report->losses++;
+	}
 	while (write(r->news[1], news, sizeof(*news)) == -1 && errno == EINTR)
 		;
 }
@@ -293,7 +301,8 @@ rest(struct renewal *r)
 	if (r->timer != -1)
 		deadline_arm(r->timer, until);
 	poll(fds, (nfds_t)count + 2, deadline_poll_ms(until, deadline_now()));
-	if (fds[count].revents != 0)
+	if (fds[count].revents != 0 ||
+	    (r->report->preempted && r->mode == PLAN_RENEW_HOLD))
 		return false;
 	for (int i = 0; i < count; i++)
 		readable |= fds[i].revents != 0;
@@ -339,13 +348,14 @@ renewal_thread(void *arg)
 	if (r->timer != -1)
 		close(r->timer);
 	r->lock->interrupt_fd = -1;
-	atomic_store(&r->running, false);
+	atomic_store(&r->report->running, false);
 	post(r, &(struct renewal_news){ .kind = PLAN_ON_TIME });
 	return NULL;
 }
 
 struct renewal *
-renewal_new(struct lock *lock, struct deadline_cell *lease, bool patient,
+renewal_new(struct lock *lock, struct deadline_cell *lease,
+    const struct plan_policy *policy, struct renewal_report *report,
     struct failure *f)
 {
 	struct renewal *r = calloc(1, sizeof(*r));
@@ -361,7 +371,10 @@ renewal_new(struct lock *lock, struct deadline_cell *lease, bool patient,
 	}
 	r->lock = lock;
 	r->lease = lease;
-	r->patient = patient;
+	r->patient = !policy->warn_only &&
+	    policy->stop_timeout != policy->terms.kill_after;
+	r->report = report != NULL ? report : &r->own_report;
+	atomic_store(&r->report->running, false); /* that of a dead keeper */
 	r->stop = stop;
 	return r;
 }
@@ -404,12 +417,12 @@ start(struct renewal *r)
 	bool deputy = r->mode == PLAN_RENEW_DEPUTY;
 	int error;
 
-	atomic_store(&r->running, !deputy);
+	atomic_store(&r->report->running, !deputy);
 	error = deputy ? fork_deputy(r) : task_thread(renewal_thread, r);
 	r->start_at = error == 0 ? DEADLINE_NEVER : deadline_now() + START_AGAIN;
 	if (error == 0)
 		return;
-	atomic_store(&r->running, false);
+	atomic_store(&r->report->running, false);
 	if (!r->threadless)
 		say(r, MESSAGE_WARNING,
 		    "cannot start the renewal: %s; still trying",
@@ -491,7 +504,7 @@ renewal_report_failure(struct renewal *r, struct lock_failed_run run)
 bool
 renewal_is_running(const struct renewal *r)
 {
-	return r != NULL && atomic_load(&r->running);
+	return r != NULL && atomic_load(&r->report->running);
 }
 
 int

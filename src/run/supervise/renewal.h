@@ -11,6 +11,8 @@
 #ifndef RENEWAL_H
 #define RENEWAL_H
 
+#include <stdatomic.h>
+
 #include "base/failure.h"
 #include "base/message.h"
 #include "run/supervise/plan.h"
@@ -26,13 +28,19 @@ struct renewal_news {
 	struct failure failure;	    /* the text, if there is one */
 };
 
-/*
- * NULL with F set: no descriptor, no memory.  PATIENT: go on after a reset, as
- * long as the server keeps others out, for a command that has a time of its own
- * to end, perhaps longer than the lease.
- */
+/* What the keeper's thread tells the front directly, in shared memory. */
+struct renewal_report {
+	_Atomic bool running;
+	_Atomic bool
+	    preempted; /* set by the front, which renews from then on */
+	_Atomic unsigned losses; /* the last one is at "losses % 2" */
+	struct renewal_news loss[2];
+};
+
+/* NULL with F set: no descriptor, no memory.  REPORT may be NULL. */
 struct renewal *renewal_new(struct lock *lock, struct deadline_cell *lease,
-    bool patient, struct failure *f);
+    const struct plan_policy *policy, struct renewal_report *report,
+    struct failure *f);
 /*
  * Start or cancel the thread, as MODE requires.  While there can be none, renew
  * here, for one I/O timeout at most.  Returns when to call it again.

@@ -151,6 +151,7 @@ become(const struct start *s, pid_t parent, int report)
 	/* Last of all: Ctrl-Z may have stopped us, and with us our parent. */
 	error = ETIME;
 	if (deadline_now() < deadline_cell_term_at(s->lease)) {
+		atomic_store(&s->state->pid, getpid());
 		atomic_store(&s->state->executing, true);
 		/* From here on the front stops when the command does. */
 		atomic_store(&s->state->control, SIGCONT);
@@ -242,15 +243,19 @@ command_start(struct workload *w, const struct command *c,
 	int error = ENOMEM;
 	pid_t pid = -1;
 
+	/* This stays if the keeper is preempted just after waitpid(2). */
+	atomic_store(&state->wstatus, STATUS_INTERNAL << 8);
 	if (c->envp != NULL)
 		pid = spawn(&s, &error);
 	while (pid == -1 && command_retries_fork(c, lease, error))
 		pid = spawn(&s, &error);
 	if (pid == -1 && error == ENOEXEC)
 		pid = spawn_shell(s, &error);
+	atomic_store(&state->pid, pid != -1 ? pid : 0);
 	if (pid == -1)
 		return not_started(f, c->argv[0], error);
 	w->pid = pid;
+	w->command = state;
 	w->session = c->own_session ? pid : getsid(0);
 	/*
 	 * What the terminal sent between our last look and the vfork reached us
@@ -260,19 +265,46 @@ command_start(struct workload *w, const struct command *c,
 	return 0;
 }
 
+void
+command_follow(struct workload *w, struct command_state *state)
+{
+	struct tree_process p = { .pid = atomic_load(&state->pid) };
+	struct observer o;
+
+	w->command = state;
+	if (p.pid == 0 || p.pid == w->pid)
+		return;
+	observer_begin(&o, &p, -1);
+	w->pid = p.pid;
+	w->pidfd = o.pidfd;
+}
+
+/* The keeper, which was the root, is found as our child. */
+void
+command_inherit(struct workload *w, pid_t keeper, pid_t sentry)
+{
+	struct tree *t = w->known;
+
+	w->keeper = keeper;
+	w->inherited = true;
+	tree_identify(getpid(), &t->known[0]);
+	t->count += t->count == 0;
+	t->spared[0] = sentry;
+}
+
 /* All that descend from us. */
 static struct tree *
 descendants(const struct workload *w)
 {
-	static struct tree ours;	/* too large for a stack */
+	struct tree *ours = w->known;
 
 	/* The judge needs its notes.  Without them the first signal is faster. */
-	if (ours.leader == w->pid && workload_is_judged(w))
-		return &ours;
-	if (!tree_begin(&ours, getpid()))
+	if (w->inherited || (ours->leader == w->pid && workload_is_judged(w)))
+		return ours;
+	if (!tree_begin(ours, getpid()))
 		return NULL;
-	ours.leader = w->pid;
-	return &ours;
+	ours->leader = w->pid;
+	return ours;
 }
 
 /* A child that died during the walk may have left one that the walk missed. */
@@ -286,6 +318,19 @@ only_daemons_left(struct workload *w)
 	    dead.si_pid == 0;
 }
 
+/* Only the keeper's death makes the command our child, with its status. */
+static void
+reap_for_keeper(struct workload *w)
+{
+	if (!w->ended && (atomic_load(&w->command->pid) == 0 ||
+	    (kill(w->pid, 0) == -1 && errno == ESRCH))) {
+		w->wstatus = atomic_load(&w->command->wstatus);
+		w->ended = true;
+	}
+	if (w->keeper != 0 && workload_has_exited(w))
+		kill(w->keeper, SIGKILL);
+}
+
 static void
 reap(struct workload *w)
 {
@@ -296,22 +341,31 @@ reap(struct workload *w)
 	while ((pid = waitpid(-1, &wstatus,
 	    WNOHANG | WUNTRACED | WCONTINUED)) > 0 ||
 	    (pid == -1 && errno != ECHILD && ++failures < 3)) {
+		if (pid == w->keeper &&
+		    (WIFEXITED(wstatus) || WIFSIGNALED(wstatus)))
+			w->keeper = 0;
 		/* After its end another process may get its number. */
 		if (pid != w->pid || w->ended)
 			continue;
 		w->stopped = WIFSTOPPED(wstatus);
 		w->ended = !w->stopped && !WIFCONTINUED(wstatus);
-		if (w->ended)
+		if (w->ended) {
 			w->wstatus = wstatus;
-		else
+			atomic_store(&w->command->wstatus, wstatus);
+			atomic_store(&w->command->pid, 0);
+		} else {
 			w->change = w->stopped ? WSTOPSIG(wstatus) : SIGCONT;
+		}
 	}
 	/* We are a subreaper: without children we have no descendants. */
 	w->empty = pid == -1 && errno == ECHILD;
+	if (w->inherited)
+		reap_for_keeper(w);
 	if (w->empty)
 		w->doubtful.count = w->presumed.count = 0;
 	else
-		w->empty = w->sparing && w->ended && only_daemons_left(w);
+		w->empty = (w->sparing || w->inherited) && w->ended &&
+		    only_daemons_left(w);
 }
 
 const struct workload_kind command_kind = {

@@ -9,6 +9,7 @@
 
 #include <stdatomic.h>
 #include <stdbool.h>
+#include <sys/types.h>
 
 struct deadline_cell;
 struct failure;
@@ -45,6 +46,8 @@ struct command_state {
 	 * front knows that it does not; else the signal that has stopped it.
 	 */
 	_Atomic int control;
+	_Atomic pid_t pid; /* from just before exec until it is reaped; else 0 */
+	_Atomic int wstatus; /* once it is reaped */
 };
 
 extern const struct workload_kind command_kind;
@@ -68,5 +71,14 @@ bool command_retries_fork(const struct command *c,
 int command_start(struct workload *w, const struct command *c,
     struct command_state *state, const struct deadline_cell *lease,
     struct failure *f);
+
+/* In the front: make W stand for the command that the keeper has started. */
+void command_follow(struct workload *w, struct command_state *state);
+/*
+ * After that: the KEEPER is suspended, so W is ours, with what the surveys have
+ * noted.  W kills the keeper together with the command, or when that has ended.
+ * The SENTRY is no part of the job.
+ */
+void command_inherit(struct workload *w, pid_t keeper, pid_t sentry);
 
 #endif

@@ -2,6 +2,7 @@
 #include "run/workload/workload.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <signal.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -10,10 +11,24 @@
 #include "base/kernel.h"
 #include "base/proc.h"
 #include "run/workload/clients.h"
+#include "run/workload/command.h"
 #include "run/workload/init.h"
 
 /* How often we walk, at most, until all can be seen. */
 #define WALKS 5
+
+bool
+workload_has_exited(const struct workload *w)
+{
+	struct pollfd end = { w->pidfd, POLLIN, 0 };
+	struct tree_process p;
+
+	if (w->command != NULL && atomic_load(&w->command->pid) == 0)
+		return atomic_load(&w->command->executing);
+	if (w->pidfd != -1)
+		return poll(&end, 1, 0) == 1;
+	return w->pid != 0 && tree_identify(w->pid, &p) && !tree_lives(&p);
+}
 
 int
 workload_main_status(struct workload *w)
@@ -33,6 +48,15 @@ workload_report(const struct workload *w)
 				     : WORKLOAD_REPORT_LOST;
 }
 
+static bool
+is_recorded(const struct workload_stopped *r, pid_t pid)
+{
+	for (size_t i = 0; r != NULL && i < r->count; i++)
+		if (r->all[i].pid == pid)
+			return true;
+	return false;
+}
+
 /*
  * Before SIGNAL is sent, since the name ends with the process.  Returns whether
  * PID is new in the record; it stays there only if the caller counts it.
@@ -41,17 +65,13 @@ static bool
 prepare_record(const struct workload *w, pid_t pid, int signal)
 {
 	struct workload_stopped *r = w->record;
-	struct workload_name *entry;
 
 	if (r == NULL || r->count == WORKLOAD_STOPPED_MAX ||
 	    (signal == 0 && !w->listing) || signal == SIGSTOP ||
-	    signal == SIGCONT)
+	    signal == SIGCONT || is_recorded(r, pid))
 		return false;
-	for (entry = r->all; entry < r->all + r->count; entry++)
-		if (entry->pid == pid)
-			return false;
-	entry->pid = pid;
-	proc_name(pid, entry->name);
+	r->all[r->count].pid = pid;
+	proc_name(pid, r->all[r->count].name);
 	return true;
 }
 
@@ -61,6 +81,8 @@ workload_signal(const struct workload *w, int signal)
 	bool new = w->pid > 0 && !w->ended && prepare_record(w, w->pid, signal);
 	int result = 0;
 
+	if (w->terminating && is_recorded(w->record, w->pid))
+		return 0;
 	if (w->pidfd != -1)
 		result = (int)syscall(SYS_pidfd_send_signal, w->pidfd, signal,
 		    NULL, 0);
@@ -133,6 +155,8 @@ workload_includes(struct workload *w, struct tree *t, struct tree_process *p,
 
 	if (workload_is_judged(w) && place >= t->judged)
 		t->judged = w->judge(w->judge_arg, t, place);
+	if (w->judge == NULL && !p->judged && tree_parent(t, p) != NULL)
+		p->notes.verdict = tree_parent(t, p)->notes.verdict;
 	if (w->sparing && p->notes.verdict == TRIAGE_PRESUMED_DAEMON)
 		workload_group_add(&w->presumed, p->pid);
 	if (w->sparing && tree_is_spared(p))
@@ -161,6 +185,10 @@ deliver(void *arg, const struct tree_process *p)
 	bool new;
 	int error;
 
+	if (p->pid == r->work->keeper) {
+		r->count += r->signal == SIGKILL && kill(p->pid, SIGKILL) == 0;
+		return;
+	}
 	if (own != NULL && !workload_includes(r->work, r->tree, own, r->signal))
 		return;
 	if (is_left_in_doubt(r->work, p)) {
@@ -172,6 +200,8 @@ deliver(void *arg, const struct tree_process *p)
 	workload_group_add(&r->work->counted, p->pid);
 	r->count++;
 	r->reached |= p->pid == r->work->pid;
+	if (r->work->terminating && is_recorded(r->work->record, p->pid))
+		return;
 	new = prepare_record(r->work, p->pid, r->signal);
 	if (r->signal == 0)
 		error = kill(p->pid, 0) == -1 ? errno : 0;
@@ -304,7 +334,9 @@ void
 workload_terminate(struct workload *w, int signal, int64_t kill_at)
 {
 	w->search_until = kill_at;
+	w->terminating = true;
 	workload_signal_all(w, signal);
+	w->terminating = false;
 	w->search_until = 0;
 	/* A process that is stopped does nothing before this, or KILL. */
 	if (deadline_now() < kill_at)

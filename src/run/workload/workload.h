@@ -21,6 +21,7 @@
 #include "run/workload/observer.h"
 #include "run/verdict/tree.h"
 
+struct command_state;
 struct holders;
 struct workload;
 
@@ -73,10 +74,13 @@ struct workload_group {
 struct workload {
 	const struct workload_kind *kind;
 	pid_t pid;	/* the command, or the script; 0: there is none yet */
-	int pidfd;	/* of a script; else -1 */
+	int pidfd;	/* of a script, or in the front of a command; else -1 */
+	struct command_state *command; /* shared, if it is one */
+	bool inherited;	/* see command_inherit() ... */
+	pid_t keeper;	/* ... until that is reaped; else 0 */
 	int event_fd;	/* readable when reap() is due; or -1 */
 	int64_t reap_at; /* when it is due at the latest */
-	struct tree *known; /* if not adopted: shared by all our processes */
+	struct tree *known; /* shared by all our processes */
 	int64_t search_until; /* limits search(), except for KILL */
 	struct observer observer; /* if not adopted: of its main process */
 	struct lineage lineage;	  /* ditto: finds its orphans */
@@ -85,8 +89,9 @@ struct workload {
 	bool sparing;	/* ... except what the judge spares */
 	bool lingering;	/* only processes in doubt are left */
 	bool stops_doubtful; /* else processes in doubt are only listed */
+	bool terminating; /* no process in the record is signalled again */
 	bool killing;	/* KILL has been sent */
-	workload_judge *judge; /* NULL in the front, which spares nothing */
+	workload_judge *judge; /* NULL in the front, which uses the last notes */
 	void *judge_arg;
 	int input;	/* from streams_keep_input() */
 	struct holders *holders; /* of a descriptor; else NULL */
@@ -111,6 +116,8 @@ struct workload {
 	unsigned clients; /* found before the stop signal; see clients.h */
 };
 
+/* Whether a command or a script has ended, even if reap() has not seen that. */
+bool workload_has_exited(const struct workload *w);
 /* When it has ended: its main process's status, as from observer_status(). */
 int workload_main_status(struct workload *w);
 
@@ -133,7 +140,10 @@ int workload_signal_all(struct workload *w, int signal);
 
 /* Set "stopping" and "sparing"; call this before the first signal. */
 void workload_begin_stop(struct workload *w, bool sparing);
-/* Send SIGNAL to all, and continue them.  A search ends at KILL_AT. */
+/*
+ * Send SIGNAL to all that no keeper has sent it to yet, and continue them.  A
+ * search ends at KILL_AT.
+ */
 void workload_terminate(struct workload *w, int signal, int64_t kill_at);
 /*
  * Walk T, one of its trees.  If a SIGNAL is to follow, tag each process of the

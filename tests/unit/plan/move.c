@@ -24,6 +24,8 @@ move_name(enum move move)
 		[MOVE_OFFER_IS_DROPPED] = "offer is dropped",
 		[MOVE_KEEPER_DIES] = "keeper dies",
 		[MOVE_KEEPER_FREEZES] = "keeper freezes",
+		[MOVE_KEEPER_HANGS] = "keeper hangs",
+		[MOVE_HANG_IN_ACTION] = "hang in action",
 		[MOVE_FRONT_DIES] = "front dies",
 		[MOVE_SECOND_PASSES] = "second passes",
 		[MOVE_SERVER_RECOVERS] = "server recovers",
@@ -52,12 +54,18 @@ can_fail(const struct simulation *s, enum move move)
 {
 	const struct world *w = &s->world;
 	bool command = w->policy->foreground;
-	bool both_run =
+	bool may_hang =
 	    w->front_alive && !w->detached && w->keeper == WORLD_KEEPER_RUNS;
+	bool both_run = may_hang && s->actions_left == 0;
 
 	switch (move) {
 	case MOVE_KEEPER_DIES:
-		return w->front_alive && w->keeper != WORLD_KEEPER_GONE;
+		return w->front_alive && w->keeper < WORLD_KEEPER_HANGS &&
+		       s->actions_left == 0;
+	case MOVE_KEEPER_HANGS:
+		return both_run && s->keeper.plan.stage != PLAN_STARTING;
+	case MOVE_HANG_IN_ACTION:
+		return may_hang;
 	case MOVE_KEEPER_FREEZES: /* with warn_only, the front sets no deadline
 				   */
 		return both_run && !w->policy->warn_only && w->policy->losable;
@@ -230,10 +238,27 @@ play_netflock(struct simulation *s, enum move move)
 		simulation_post(s, PLAN_ON_SIGNAL);
 		break;
 	case MOVE_SHUTDOWN:
-		simulation_post(s, PLAN_ON_SHUTDOWN);
+		simulation_request(s, PLAN_ON_SHUTDOWN);
 		break;
 	case MOVE_FILE_RESET:
-		simulation_post(s, PLAN_ON_LOSS);
+		simulation_request(s, PLAN_ON_LOSS);
+		break;
+	default:
+		break;
+	}
+}
+
+static void
+play_failure(struct simulation *s, enum move move)
+{
+	struct world *w = &s->world;
+
+	switch (move) {
+	case MOVE_KEEPER_HANGS:
+		simulation_hang_keeper(s);
+		break;
+	case MOVE_HANG_IN_ACTION:
+		s->actions_left++;
 		break;
 	case MOVE_KEEPER_DIES:
 		simulation_kill_keeper(s, STATUS_INTERNAL);
@@ -263,4 +288,5 @@ move_play(struct simulation *s, enum move move)
 	play_server(&s->world.server, move);
 	play_host(&s->world, move);
 	play_netflock(s, move);
+	play_failure(s, move);
 }

@@ -9,6 +9,11 @@
 
 /* How long netflock may take to notice a reset, or the end of a survivor. */
 #define REACTION_TIME (100 * DEADLINE_MS)
+/* A keeper that hangs may delay a stop by this much ... */
+#define HANG_DELAY (200 * DEADLINE_MS)
+/* ... and by this much what follows the end of the main process, or a shutdown.
+ */
+#define HANG_DELAY_AT_END (1200 * DEADLINE_MS)
 #define LOSS_MESSAGES (PLAN_SAY_LOST | PLAN_SAY_LOST_AT_END)
 #define DOUBT_MESSAGES (PLAN_SAY_DOUBTFUL | PLAN_SAY_ABANDONED)
 /* These reasons do not concern a daemon. */
@@ -23,7 +28,8 @@ oracle_new(void)
 		.interrupted_at = DEADLINE_NEVER,
 		.shutdown_at = DEADLINE_NEVER,
 		.return_at = DEADLINE_NEVER,
-		.idle_since = DEADLINE_NEVER };
+		.idle_since = DEADLINE_NEVER,
+		.hang_idle_since = DEADLINE_NEVER };
 }
 
 void
@@ -90,7 +96,12 @@ needs_lock(const struct oracle *o, const struct world *w)
 static int64_t
 doubt_ends_at(const struct oracle *o, const struct world *w)
 {
-	return o->reset || w->policy->init ? w->now : DEADLINE_NEVER;
+	bool ends_with_call =
+	    w->policy->init ||
+	    (w->policy->foreground && w->keeper == WORLD_KEEPER_PREEMPTED &&
+		o->reasons != 0);
+
+	return o->reset || ends_with_call ? w->now : DEADLINE_NEVER;
 }
 
 static void
@@ -143,9 +154,8 @@ oracle_note_time(struct oracle *o, const struct world *w)
 		return;
 	if (w->now >= w->lease.term_at)
 		expect_loss(o, w, true);
-	if (limit > 0 && w->relies && !w->in_exec &&
-	    w->now >= w->began + limit && !was_signalled(w) &&
-	    o->doubt == ORACLE_UNDECIDED &&
+	if (limit > 0 && w->relies && w->now >= w->began + limit &&
+	    !was_signalled(w) && o->doubt == ORACLE_UNDECIDED &&
 	    (o->interrupted_at >= w->now || o->delayed))
 		expect_stop(o, ORACLE_TIMEOUT, w->now,
 		    w->now + w->policy->stop_timeout);
@@ -239,7 +249,8 @@ oracle_check_actions(struct oracle *o, const struct world *w,
 static void
 check_end_of_doubt(struct oracle *o, const struct world *w, int number)
 {
-	oracle_require(o, !o->gone, "a loss leaves a process in doubt running");
+	oracle_require(o, !o->gone || (o->keeper_hangs && o->reset),
+	    "a loss leaves a process in doubt running");
 	oracle_require(o, w->now >= doubt_ends_at(o, w),
 	    "a process in doubt gets no signal");
 	oracle_require(o, number == SIGTERM && guarded(o, w) == 0,
@@ -259,11 +270,15 @@ oracle_check_signal(
 			!w->policy->warn_only;
 	bool reaches_nobody =
 	    o->doubt == ORACLE_SPARED && (set & w->job.alive) == 0;
-	bool ends_doubt = o->doubt == ORACLE_SPARED &&
-			  (set & PROCESSES_DOUBTFUL) != 0 &&
+	bool is_spared =
+	    o->doubt == ORACLE_SPARED ||
+	    (w->keeper == WORLD_KEEPER_PREEMPTED && is_in_doubt(o, w) &&
+		guarded(o, w) == 0 && !o->gone);
+	bool ends_doubt = is_spared && (set & PROCESSES_DOUBTFUL) != 0 &&
 			  w->keeper != WORLD_KEEPER_GONE;
 
 	oracle_require(o, w->relies, "only a job that has the lock is stopped");
+	o->lost |= o->keeper_hangs && o->reasons == ORACLE_LOSS;
 	if (ends_doubt)
 		check_end_of_doubt(o, w, number);
 	else if ((w->job.alive & ~set & PROCESSES_DOUBTFUL) != 0)
@@ -273,7 +288,8 @@ oracle_check_signal(
 		    "no TERM before it is due");
 		oracle_require(o,
 		    w->job.got_term == 0 || ends_doubt ||
-			o->takeover_status != 0,
+			o->takeover_status != 0 ||
+			w->keeper == WORLD_KEEPER_PREEMPTED,
 		    "a keeper sends TERM once");
 	} else {
 		oracle_require(o, w->now >= o->kill_at || takeover,
@@ -306,8 +322,25 @@ oracle_check_keeper_kill(struct oracle *o, const struct world *w)
 	bool late = is_at_risk(o, w) && (o->delayed || !world_keeper_works(w) ||
 					    w->job.got_kill != 0);
 
-	oracle_require(o, late || w->keeper_stops > 1,
-	    "a keeper is killed only if it is late, or stops twice");
+	oracle_require(o,
+	    w->keeper_stops > 1 || (late && !w->relies) ||
+		(o->delayed && (!needs_lock(o, w) || o->gone)),
+	    "a keeper is killed under a job only if it stops twice");
+}
+
+/* design.md: a hung keeper */
+void
+oracle_check_preemption(struct oracle *o, const struct world *w)
+{
+	oracle_require(o, o->delayed || w->in_exec || is_at_risk(o, w),
+	    "a keeper that works is not preempted");
+	o->delayed = true;
+	if (w->keeper != WORLD_KEEPER_GONE || !w->policy->foreground)
+		return;
+	/* The keeper has just died, and the command with it. */
+	oracle_note_main_end(o, w);
+	o->reasons &= ~(unsigned)ORACLE_KEEPER;
+	o->takeover_certain = false;
 }
 
 static int
@@ -342,8 +375,8 @@ is_right_status(const struct oracle *o, const struct world *w, int status)
 		return o->maybe_lost;
 	if (o->lost || o->takeover_certain)
 		return false;
-	/* A late keeper may notice the interruption before the time limit. */
-	if (o->delayed && (o->reasons & ORACLE_INTERRUPT) &&
+	/* A late keeper may notice these before the time limit. */
+	if (o->delayed && (o->reasons & (ORACLE_INTERRUPT | ORACLE_SHUTDOWN)) &&
 	    status == own_status(o, w))
 		return true;
 	return status == job_status(o, w);
@@ -387,10 +420,12 @@ oracle_check_exit(
 		right = status == (o->takeover_status == STATUS_LOST
 					  ? STATUS_UNAVAILABLE
 					  : STATUS_INTERNAL);
-	else if (!w->policy->losable && o->lost && !o->takeover_certain &&
-		 w->job.wstatus == SIGTERM)
+	else if (!w->policy->losable &&
+		 (o->lost || (o->keeper_hangs && o->reset)) &&
+		 !o->takeover_certain && w->job.wstatus == SIGTERM)
 		/* A file lock was reset. */
 		right = status == job_status(o, w) ||
+			(o->keeper_hangs && status == own_status(o, w)) ||
 			(right && o->takeover_status != 0);
 	oracle_require(o, right, "the exit status tells what has happened");
 	oracle_require(o,
@@ -469,6 +504,56 @@ check_holding(struct oracle *o, const struct world *w, int64_t until)
 		    "a reset or a loss is noticed");
 }
 
+/* Whether the job has ended, and netflock can know that. */
+static bool
+is_over(const struct oracle *o, const struct world *w)
+{
+	unsigned signalled = w->job.got_term | w->job.got_kill;
+
+	return w->job.wstatus != -1 && !needs_lock(o, w) &&
+	       (w->job.alive & signalled) == 0 && !w->renewal_hangs &&
+	       !w->returned;
+}
+
+/* design.md: a hung keeper */
+static void
+check_deadlines_of_hang(struct oracle *o, const struct world *w, int64_t until)
+{
+	unsigned running =
+	    w->in_exec ? PROCESSES_MAIN : guarded(o, w) & ~w->job.got_kill;
+	bool urgent = (o->reasons & SPARING_REASONS) == 0 &&
+		      o->doubt != ORACLE_STOPPED &&
+		      o->shutdown_at == DEADLINE_NEVER;
+	int64_t late = until - (urgent ? HANG_DELAY : HANG_DELAY_AT_END);
+	const struct deadline_terms *t = &w->policy->terms;
+	int64_t renewed_by = w->server.expires - t->ttl + t->renew + HANG_DELAY;
+
+	/* Netflock may have seen the interruption first, and wait for a trap.
+	 */
+	if ((o->reasons & ORACLE_INTERRUPT) && (o->reasons & ORACLE_TIMEOUT))
+		late -= w->policy->stop_timeout;
+	/* It may have seen the loss first, whose grace can be the longer one.
+	 */
+	if (o->gone && t->kill_after > w->policy->stop_timeout)
+		late -= t->kill_after - w->policy->stop_timeout;
+	o->hang_idle_since = is_over(o, w)
+				 ? deadline_min(o->hang_idle_since, w->now)
+				 : DEADLINE_NEVER;
+	oracle_require(o, until - HANG_DELAY_AT_END <= o->hang_idle_since,
+	    "netflock ends although its keeper hangs");
+	if (running == 0 || is_abandoned(o, w))
+		return;
+	oracle_require(
+	    o, late <= o->kill_at, "KILL is sent although the keeper hangs");
+	oracle_require(o,
+	    late <= o->term_at || (running & ~w->job.got_term) == 0,
+	    "TERM is sent although the keeper hangs");
+	if (!w->server.down && !w->renewal_hangs && !o->gone &&
+	    o->reasons == 0 && w->now <= renewed_by)
+		oracle_require(o, until <= renewed_by,
+		    "the lease is renewed although the keeper hangs");
+}
+
 /* Whether netflock has nothing left to wait for, except a process in doubt. */
 static bool
 is_idle(const struct oracle *o, const struct world *w)
@@ -509,7 +594,15 @@ oracle_check_sleep(struct oracle *o, const struct world *w, int64_t until)
 		oracle_require(o, w->keeper != WORLD_KEEPER_GONE,
 		    "a job that runs on gets a new keeper");
 	o->delayed |= w->keeper != WORLD_KEEPER_RUNS;
-	o->hung = w->renewal_hangs || w->keeper == WORLD_KEEPER_FROZEN;
+	if (w->keeper == WORLD_KEEPER_HANGS || w->in_exec)
+		o->keeper_hangs = o->delayed = true;
+	if (o->keeper_hangs && !w->returned) /* the lease still counts */
+		o->idle_since = DEADLINE_NEVER;
+	o->frozen |= w->keeper == WORLD_KEEPER_FROZEN;
+	if (o->keeper_hangs && o->takeover_status == 0 && !o->frozen)
+		check_deadlines_of_hang(o, w, until);
+	o->hung = w->renewal_hangs || (o->hung && o->keeper_hangs) ||
+		  w->keeper == WORLD_KEEPER_FROZEN;
 	o->outage |= !reachable && until >= w->lease.end;
 	oracle_require(o, w->keeper != WORLD_KEEPER_STOPPED,
 	    "a stopped keeper is continued or killed");

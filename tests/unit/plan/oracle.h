@@ -34,8 +34,9 @@ struct oracle {
 	const char *broken;	  /* the first rule that was broken; or NULL */
 	int64_t term_at, kill_at; /* when these signals are due */
 	int64_t interrupted_at;
-	int64_t shutdown_at; /* the job may run until then */
-	int64_t idle_since;  /* nothing needs the lock any more */
+	int64_t shutdown_at;	 /* the job may run until then */
+	int64_t idle_since;	 /* nothing needs the lock any more */
+	int64_t hang_idle_since; /* the same, while the keeper hangs */
 	int64_t return_at; /* the call waits no longer for a process in doubt */
 	enum oracle_doubt doubt;
 	unsigned reasons;
@@ -47,6 +48,9 @@ struct oracle {
 	bool maybe_lost;       /* ... or may do so */
 	bool gone;	       /* it knows that others may have the lock */
 	bool delayed;	       /* time has passed without a working keeper */
+	bool keeper_hangs;     /* ... which excuses only a short delay */
+	bool frozen; /* it was, in its sleep, so only the lease sets a deadline
+		      */
 	bool outage; /* time has passed while no renewal could succeed */
 	bool hung;   /* the renewal, throughout the last sleep */
 	bool reset;  /* netflock knows of one that excludes others */
@@ -80,6 +84,7 @@ void oracle_check_signal(
 void oracle_check_forwarding(
     struct oracle *o, const struct world *w, unsigned set);
 void oracle_check_keeper_kill(struct oracle *o, const struct world *w);
+void oracle_check_preemption(struct oracle *o, const struct world *w);
 /* The release has the server record V. */
 void oracle_check_release(
     struct oracle *o, const struct world *w, struct plan_verdict v);

@@ -23,6 +23,15 @@ simulation_post(struct simulation *s, enum plan_event_kind kind)
 	s->busy = true;
 }
 
+void
+simulation_hang_keeper(struct simulation *s)
+{
+	s->world.keeper = WORLD_KEEPER_HANGS;
+	s->keeper_due = s->world.now;
+
+	s->busy = true;
+}
+
 static bool
 take_pending(struct simulation *s, enum plan_event_kind kind)
 {
@@ -35,8 +44,10 @@ take_pending(struct simulation *s, enum plan_event_kind kind)
 static bool
 can_act(const struct simulation *s, const struct simulation_loop *l)
 {
-	return l == &s->front ? s->world.front_alive
-			      : world_keeper_works(&s->world);
+	const struct world *w = &s->world;
+
+	return l == &s->front ? w->front_alive
+			      : w->keeper == WORLD_KEEPER_RUNS && !w->in_exec;
 }
 
 static void
@@ -64,6 +75,21 @@ simulation_kill_keeper(struct simulation *s, int status)
 		    SIGKILL);
 }
 
+static void
+preempt_keeper(struct simulation *s)
+{
+	struct world *w = &s->world;
+
+	oracle_check_preemption(&s->oracle, w);
+	if (w->in_exec)
+		processes_start(&w->job, w->traits);
+	w->keeper = WORLD_KEEPER_HANGS;
+	s->keeper.renewer.running = false;
+	w->in_exec = false;
+	s->actions_left = 0;
+	s->main_exited = w->job.wstatus != -1;
+}
+
 static unsigned
 targets(const struct simulation_loop *l)
 {
@@ -82,21 +108,23 @@ is_left_in_doubt(const struct processes *job, unsigned set)
 }
 
 static struct plan_event
-reap_job(const struct simulation *s)
+reap_job(const struct simulation *s, const struct simulation_loop *l)
 {
 	const struct processes *job = &s->world.job;
 	/* A script's orphans are only found once it is being stopped. */
-	bool visible = s->world.policy->foreground ||
-		       s->keeper.plan.stage >= PLAN_DRAINING;
-	unsigned rest = visible ? job->alive & targets(&s->keeper) : 0;
+	bool visible =
+	    s->world.policy->foreground || l->plan.stage >= PLAN_DRAINING;
+	unsigned rest = visible ? job->alive & targets(l) : 0;
 
 	return (struct plan_event){ .kind = PLAN_ON_REAPED,
 		.wstatus = job->wstatus,
 		.ended = job->wstatus != -1,
 		.empty = job->wstatus != -1 && rest == 0,
-		.doubtful = is_left_in_doubt(job, targets(&s->keeper)),
+		.doubtful = is_left_in_doubt(job, targets(l)),
 		.cleaning = (job->alive & PROCESSES_WORKER) && s->received,
-		.synced = s->synced,
+		.synced = l == &s->front
+			      ? l->plan.stage == PLAN_SYNCING || s->main_exited
+			      : s->synced,
 		.end = { .wstatus = job->wstatus,
 		    .timed = s->world.traits->timed,
 		    .received = s->received ? SIGNAL_BIT(SIGTERM) : 0 } };
@@ -139,6 +167,7 @@ fork_keeper(struct simulation *s)
 		return (struct plan_event){ .kind = PLAN_ON_TIME };
 	s->world.keeper = WORLD_KEEPER_RUNS;
 	s->world.keeper_stops = 0;
+	s->keeper_due = s->world.now;
 	s->keeper = (struct simulation_loop){ .plan = s->keeper.plan };
 	simulation_post(s, PLAN_ON_STARTED);
 	return (struct plan_event){ .kind = PLAN_ON_KEEPER_FORKED };
@@ -157,7 +186,7 @@ answer(struct simulation *s, const struct simulation_loop *l,
 							? PLAN_ON_CONFIRMED
 							: PLAN_ON_CANCELLED };
 	case PLAN_REAP:
-		return reap_job(s);
+		return reap_job(s, l);
 	case PLAN_KILL:
 		return kill_job(s, targets(l));
 	case PLAN_COLLECT:
@@ -182,6 +211,8 @@ carry_out(struct simulation *s, const struct simulation_loop *l, unsigned todo)
 		oracle_check_signal(&s->oracle, w, SIGTERM, targets(l));
 		processes_terminate(&w->job, w->traits, targets(l));
 	}
+	if (todo & PLAN_PREEMPT_KEEPER)
+		preempt_keeper(s);
 	if ((todo & PLAN_CONTINUE_KEEPER) && w->keeper == WORLD_KEEPER_STOPPED)
 		w->keeper = WORLD_KEEPER_RUNS;
 	if (todo & PLAN_KILL_KEEPER) {
@@ -206,6 +237,39 @@ forwarded_to(unsigned todo)
 	return (todo & PLAN_SIGNAL_MAIN) ? PROCESSES_MAIN : 0;
 }
 
+/* Whether the keeper hangs after it has published the plan with actions A. */
+static bool
+hangs_in(struct simulation *s, const struct plan_actions *a)
+{
+	bool leaves_front =
+	    s->keeper.plan.detached && s->world.policy->foreground;
+	bool acts = a->todo != 0 || a->request != PLAN_NO_REQUEST;
+
+	if (!acts || leaves_front || s->actions_left == 0 ||
+	    --s->actions_left > 0)
+		return false;
+	simulation_hang_keeper(s);
+	return true;
+}
+
+static void
+add_facts(const struct simulation *s, const struct simulation_loop *l,
+    struct plan_event *e)
+{
+	const struct world *w = &s->world;
+
+	e->lease = w->lease;
+	e->executing = w->relies && w->policy->foreground;
+	e->renewing =
+	    l->renewer.running && l->renewer.mode != PLAN_RENEW_DEPUTY;
+	if (l != &s->front)
+		return;
+	e->keeper = s->keeper.plan;
+	e->keeper_due = s->keeper_due;
+	e->keeper_renews = s->keeper.renewer.running;
+	e->main_exited = s->main_exited;
+}
+
 static void
 feed(struct simulation *s, struct simulation_loop *l, struct plan_event e)
 {
@@ -216,14 +280,11 @@ feed(struct simulation *s, struct simulation_loop *l, struct plan_event e)
 
 		if (!can_act(s, l))
 			return;
-		e.lease = w->lease;
-		if (l == &s->front)
-			e.keeper = s->keeper.plan;
-		e.executing = w->relies && w->policy->foreground;
-		e.renewing =
-		    l->renewer.running && l->renewer.mode != PLAN_RENEW_DEPUTY;
+		add_facts(s, l, &e);
 		fed[e.kind] = true;
 		a = plan_step(&l->plan, &e, w->now);
+		if (l->plan.inherited)
+			s->world.keeper = WORLD_KEEPER_PREEMPTED;
 		oracle_check_actions(&s->oracle, w, &a, l->renew);
 		s->busy |= a.renew != l->renew;
 		l->wake_at = a.wake_at;
@@ -234,6 +295,8 @@ feed(struct simulation *s, struct simulation_loop *l, struct plan_event e)
 		else
 			oracle_require(&s->oracle, forwarded_to(a.todo) == 0,
 			    "only a signal is forwarded");
+		if (l == &s->keeper && hangs_in(s, &a))
+			return;
 		if (a.todo != 0)
 			carry_out(s, l, a.todo);
 		if (a.request == PLAN_NO_REQUEST)
@@ -254,7 +317,7 @@ static void
 feed_pending(
     struct simulation *s, struct simulation_loop *l, enum plan_event_kind kind)
 {
-	if (take_pending(s, kind))
+	if (can_act(s, l) && take_pending(s, kind))
 		feed_kind(s, l, kind);
 }
 
@@ -265,9 +328,9 @@ feed_news(
 	if (news.kind == PLAN_ON_TIME || !can_act(s, l))
 		return;
 	s->busy = true;
-	/* After exec, it is for the keeper to find what the deputy has found.
+	/* A keeper that works must find for itself what the deputy has found.
 	 */
-	if (l->renewer.mode != PLAN_RENEW_DEPUTY || s->world.in_exec)
+	if (l->renewer.mode != PLAN_RENEW_DEPUTY || !can_act(s, &s->keeper))
 		oracle_note_news(&s->oracle, &s->world, news.kind, news.lock);
 	feed(s, l, (struct plan_event){ .kind = news.kind, .lock = news.lock });
 }
@@ -326,6 +389,20 @@ start_keeper(struct simulation *s)
 		.began = w->policy->foreground ? w->began : w->now });
 }
 
+/* Only a thread that was started before the hang can run. */
+static void
+hung_turn(struct simulation *s)
+{
+	struct renewer *r = &s->keeper.renewer;
+	struct renewer_news news = renewer_run(r, &s->world, r->mode);
+
+	if (news.kind != PLAN_ON_LOSS && news.kind != PLAN_ON_RETURNED)
+		return;
+	oracle_note_news(&s->oracle, &s->world, news.kind, news.lock);
+	s->loss = news;
+	s->busy = true;
+}
+
 void
 simulation_keeper_turn(struct simulation *s)
 {
@@ -335,19 +412,21 @@ simulation_keeper_turn(struct simulation *s)
 
 	if (w->keeper == WORLD_KEEPER_RUNS && take_pending(s, PLAN_ON_STARTED))
 		start_keeper(s);
+	if (w->keeper == WORLD_KEEPER_HANGS)
+		hung_turn(s);
 	if (!can_act(s, l))
 		return;
 	feed_kind(s, l, PLAN_ON_TIME);
 	feed_pending(s, l, PLAN_ON_CONFIRMED);
 	feed_pending(s, l, PLAN_ON_CANCELLED);
 	if (l->plan.stage < PLAN_KILLING) {
-		feed(s, l, reap_job(s));
+		feed(s, l, reap_job(s, l));
 		feed_pending(s, l, PLAN_ON_SIGNAL);
-		if (take_pending(s, PLAN_ON_SHUTDOWN)) {
+		if (can_act(s, l) && take_pending(s, PLAN_ON_SHUTDOWN)) {
 			oracle_note_shutdown(&s->oracle, w);
 			feed_kind(s, l, PLAN_ON_SHUTDOWN);
 		}
-		if (take_pending(s, PLAN_ON_LOSS) &&
+		if (can_act(s, l) && take_pending(s, PLAN_ON_LOSS) &&
 		    l->plan.stage < PLAN_KILLING)
 			feed_news(s, l,
 			    (struct renewer_news){
@@ -360,6 +439,53 @@ simulation_keeper_turn(struct simulation *s)
 		}
 	}
 	end_turn(s, l, mode);
+	if (can_act(s, l))
+		s->keeper_due = deadline_min(l->wake_at, DEADLINE_NEVER / 2);
+}
+
+/* These count even if the keeper cannot read them. */
+static void
+note_requests(struct simulation *s)
+{
+	if (can_act(s, &s->keeper) || s->world.keeper == WORLD_KEEPER_GONE)
+		return;
+	if (s->pending & 1U << PLAN_ON_SHUTDOWN)
+		oracle_note_shutdown(&s->oracle, &s->world);
+	if (s->pending & 1U << PLAN_ON_LOSS)
+		oracle_note_news(
+		    &s->oracle, &s->world, PLAN_ON_LOSS, PLAN_FILE_RESET);
+}
+
+void
+simulation_request(struct simulation *s, enum plan_event_kind kind)
+{
+	simulation_post(s, kind);
+	note_requests(s);
+	feed(s, &s->front,
+	    (struct plan_event){ .kind = kind, .lock = PLAN_FILE_RESET });
+}
+
+static bool
+is_watching(const struct simulation *s)
+{
+	return s->world.front_alive && s->front.plan.stage == PLAN_WATCHING;
+}
+
+static void
+examine_keeper(struct simulation *s)
+{
+	struct renewer_news loss = s->loss;
+
+	s->loss.kind = PLAN_ON_TIME;
+	if (loss.kind != PLAN_ON_TIME)
+		feed(s, &s->front,
+		    (struct plan_event){
+			.kind = loss.kind, .lock = loss.lock });
+	if (!is_watching(s) || s->world.now < s->keeper_due + PLAN_PATIENCE)
+		return;
+	s->main_exited = s->world.job.wstatus != -1;
+	if (s->world.job.alive & PROCESSES_MAIN)
+		feed_pending(s, &s->front, PLAN_ON_SIGNAL);
 }
 
 void
@@ -370,19 +496,36 @@ simulation_front_turn(struct simulation *s)
 
 	if (!can_act(s, l))
 		return;
+	note_requests(s);
 	feed_kind(s, l, PLAN_ON_TIME);
 	feed_pending(s, l, PLAN_ON_KEEPER_STOPPED);
 	feed_pending(s, l, PLAN_ON_KEEPER_EXITING);
 	feed_pending(s, l, PLAN_ON_KEEPER_GONE);
+	examine_keeper(s);
 	s->received = s->world.group_term;
 	s->busy |= s->synced != s->sync_wanted;
 	s->synced = s->sync_wanted;
+	if (l->plan.inherited && l->plan.stage < PLAN_KILLING) {
+		feed(s, l, reap_job(s, l));
+		feed_pending(s, l, PLAN_ON_SIGNAL);
+	}
 	end_turn(s, l, mode);
+}
+
+/* It need not repeat, because the front has a turn after each move. */
+static int64_t
+watchdog_at(const struct simulation *s)
+{
+	int64_t first = s->keeper_due + PLAN_PATIENCE;
+
+	return is_watching(s) && s->world.now < first ? first : DEADLINE_NEVER;
 }
 
 static int64_t
 wake_at(const struct simulation *s, const struct simulation_loop *l)
 {
+	if (l == &s->keeper && s->world.keeper == WORLD_KEEPER_HANGS)
+		return renewer_wake_at(&l->renewer, &s->world);
 	if (!can_act(s, l))
 		return DEADLINE_NEVER;
 	return deadline_min(
@@ -406,7 +549,7 @@ simulation_sleep(struct simulation *s, int64_t limit)
 	oracle_require(&s->oracle, turns < STEPS_MAX, "netflock sleeps");
 	if (simulation_is_over(s))
 		return;
-	next = deadline_min(next, limit);
+	next = deadline_min(deadline_min(next, watchdog_at(s)), limit);
 	oracle_check_sleep(&s->oracle, w, next);
 	w->now = next;
 	server_advance(&w->server, next);
@@ -416,7 +559,8 @@ simulation_sleep(struct simulation *s, int64_t limit)
 bool
 simulation_is_over(const struct simulation *s)
 {
-	return s->world.keeper == WORLD_KEEPER_GONE && !s->world.front_alive;
+	return s->world.keeper >= WORLD_KEEPER_PREEMPTED &&
+	       !s->world.front_alive;
 }
 
 struct simulation

@@ -25,6 +25,10 @@ struct simulation {
 	struct simulation_loop keeper, front;
 	unsigned
 	    pending; /* a bit for each kind of event that is yet to be fed */
+	int actions_left;   /* the keeper hangs in the last of them; or 0 */
+	int64_t keeper_due; /* the watchdog */
+	struct renewer_news loss; /* of the keeper's thread, for the front */
+	bool main_exited;	  /* as the front has seen it */
 	bool sync_wanted, synced;
 	bool received; /* the front has read the process group's TERM */
 	bool busy; /* a turn has done something that may need another turn */
@@ -34,6 +38,9 @@ struct simulation simulation_new(
     const struct plan_policy *policy, const struct processes_traits *traits);
 /* Have an event of KIND fed once, in the next turn of the process it is for. */
 void simulation_post(struct simulation *s, enum plan_event_kind kind);
+/* The front passes on a shutdown or the reset of a file lock. */
+void simulation_request(struct simulation *s, enum plan_event_kind kind);
+void simulation_hang_keeper(struct simulation *s);
 /* STATUS: see oracle_note_keeper_death(). */
 void simulation_kill_keeper(struct simulation *s, int status);
 /* One iteration of that process's loop. */

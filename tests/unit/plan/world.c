@@ -33,5 +33,6 @@ world_renew(struct world *w, bool stopping)
 bool
 world_keeper_works(const struct world *w)
 {
-	return w->keeper == WORLD_KEEPER_RUNS && !w->in_exec;
+	return (w->keeper == WORLD_KEEPER_RUNS && !w->in_exec) ||
+	       w->keeper == WORLD_KEEPER_PREEMPTED;
 }

@@ -17,6 +17,8 @@ enum world_keeper {
 	WORLD_KEEPER_RUNS,
 	WORLD_KEEPER_STOPPED, /* by a signal, which the front can see */
 	WORLD_KEEPER_FROZEN,
+	WORLD_KEEPER_HANGS,	/* for good, while its renewal thread goes on */
+	WORLD_KEEPER_PREEMPTED, /* the front does its work */
 	WORLD_KEEPER_GONE
 };
 
@@ -49,7 +51,7 @@ struct world world_new(
     const struct plan_policy *policy, const struct processes_traits *traits);
 /* Send one renewal: see server_renew(). */
 enum server_lock world_renew(struct world *w, bool stopping);
-/* Whether the keeper can react to events. */
+/* Whether the keeper, or the front in its place, can react to events. */
 bool world_keeper_works(const struct world *w);
 
 #endif

@@ -95,6 +95,19 @@ command_start(struct workload *w, const struct command *c,
 {
 	return 0;
 }
+void
+command_follow(struct workload *w, struct command_state *state)
+{
+}
+void
+command_inherit(struct workload *w, pid_t keeper, pid_t sentry)
+{
+}
+bool
+workload_has_exited(const struct workload *w)
+{
+	return false;
+}
 bool
 command_retries_fork(
     const struct command *c, const struct deadline_cell *lease, int error)
@@ -147,10 +160,11 @@ relay_close_streams(const int streams[static 2])
 	called("streams");
 }
 struct renewal *
-renewal_new(struct lock *lock, struct deadline_cell *lease, bool patient,
+renewal_new(struct lock *lock, struct deadline_cell *lease,
+    const struct plan_policy *policy, struct renewal_report *report,
     struct failure *f)
 {
-	called(patient ? "patient renewal" : "renewal");
+	called("renewal");
 	return (struct renewal *)&given;
 }
 void

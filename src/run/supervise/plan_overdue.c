@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * When the front stops waiting for the keeper (design.md: a hung keeper).  A
+ * keeper may hang for as long as it has nothing to do.
+ */
+#include "run/supervise/plan.h"
+
+static int64_t
+later(int64_t a, int64_t b)
+{
+	return a > b ? a : b;
+}
+
+/*
+ * The slack can be shorter than PLAN_PATIENCE.  Half of it after TERM is due, a
+ * keeper has seen the loss.  Half of it after KILL is due, it has finished
+ * killing, or has renewed the lease for the survivors.
+ */
+static int64_t
+lease_deadline(const struct plan_event *e)
+{
+	const struct plan *k = &e->keeper;
+	bool term_is_past =
+	    plan_is_gone(k->lock) || k->stage == PLAN_OUTLASTING;
+
+	if (k->policy->warn_only)
+		return DEADLINE_NEVER;
+	return (term_is_past ? e->lease.kill_at : e->lease.term_at) +
+	       (e->lease.end - e->lease.kill_at) / 2;
+}
+
+/* Whether the keeper has yet to act on a loss or a reset that stops the job. */
+static bool
+has_missed_loss(const struct plan *front, const struct plan *k)
+{
+	bool goes_on = k->policy->warn_only && plan_is_gone(front->lock);
+
+	if (k->stage == PLAN_OFFERED && k->lock != PLAN_HELD)
+		return true;
+	return plan_is_worse(k, front->lock) && !goes_on;
+}
+
+/* When the keeper has to send the next signal of a stop. */
+static int64_t
+stop_due_at(const struct plan *front, const struct plan *k)
+{
+	int64_t limit = k->policy->max_runtime;
+
+	if (has_missed_loss(front, k) || k->terminating ||
+	    k->stage == PLAN_KILLING)
+		return 0;
+	if (k->stage == PLAN_STARTING)
+		return limit > 0 ? front->since + limit : DEADLINE_NEVER;
+	if (k->stage == PLAN_STOPPING)
+		return k->kill_at;
+	return k->cause == PLAN_NO_CAUSE ? k->due : DEADLINE_NEVER;
+}
+
+/*
+ * From when on the end of the job, or a shutdown, needs the keeper.  The lock
+ * is safe then, and only the keeper can tell new daemons from steps, so it gets
+ * more time.
+ */
+static int64_t
+verdict_due_at(const struct plan *front, const struct plan_event *e)
+{
+	if (e->keeper.stage > PLAN_RUNNING || e->main_exited || front->returned)
+		return 0;
+	return front->shutdown_at;
+}
+
+int64_t
+plan_overdue_at(const struct plan *front, const struct plan_event *event)
+{
+	const struct plan *k = &event->keeper;
+	int64_t stop, verdict;
+
+	if (k->stage >= PLAN_RELEASING)
+		return event->keeper_due + PLAN_KEEPER_TIME;
+	/* It will start nothing any more, but has time to report why. */
+	if (k->stage == PLAN_STARTING && !event->executing)
+		return later(
+		    lease_deadline(event), front->since + PLAN_KEEPER_TIME);
+	stop = later(stop_due_at(front, k), event->keeper_due + PLAN_PATIENCE);
+	verdict = later(
+	    verdict_due_at(front, event), event->keeper_due + PLAN_KEEPER_TIME);
+	return deadline_min(lease_deadline(event), deadline_min(stop, verdict));
+}

@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: MIT */
+#include "run/supervise/watchdog.h"
+
+#include <sys/timerfd.h>
+#include <unistd.h>
+
+#include "run/supervise/plan.h"
+
+#define INTERVAL (50 * DEADLINE_MS)
+/* This stands for never, and still fits into a time_t of 32 bits. */
+#define FAR (INT32_MAX / 2 * (1000 * DEADLINE_MS))
+
+int
+watchdog_open(struct watchdog *w)
+{
+	w->fd = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
+	return w->fd != -1 ? 0 : -1;
+}
+
+void
+watchdog_expect(struct watchdog *w, int64_t at)
+{
+	at = deadline_min(at, FAR);
+	atomic_store(&w->due, at);
+	deadline_repeat(w->fd, at + PLAN_PATIENCE, INTERVAL);
+}
+
+void
+watchdog_acknowledge(const struct watchdog *w)
+{
+	uint64_t expirations;
+
+	(void)!read(w->fd, &expirations, sizeof(expirations));
+}

@@ -72,7 +72,8 @@ keep_and_hand_over(struct job *job, bool with_fence)
 	int status;
 
 	if (warning != NULL && !job->policy.warn_only)
-		message_say(MESSAGE_HAZARD, job->spec->lock.name, "%s", warning);
+		message_say(
+		    MESSAGE_WARNING, job->spec->lock.name, "%s", warning);
 	script_tag(&job->work);
 	if (background_start(job, &f) == -1)
 		return job->ended_by != 0 ? 128 + job->ended_by

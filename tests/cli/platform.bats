@@ -1,7 +1,8 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=supervisor,connection
-# Without a feature of the kernel, netflock works, or says so before the job starts.  doctor names the same gap.
+# Without a feature of the kernel, netflock works, or says so before the job starts, unless it has -q.
+# doctor names the same gap.
 # shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086  # the helpers set variables; inner shells expand their words
 load common
 load process
@@ -101,21 +102,22 @@ assert_doctor_repeats_it() { assert_equal "$(findings | head -n 1)" "warning ${s
 
 @test "without the death signal, a command is warned" {
 	refuse EPERM death_signal
-	assert_warns 'command -q' 'the command runs on$'
+	assert_work_silently 'command -q'
+	assert_warns command 'the command runs on$'
 	assert_doctor_repeats_it
 }
 
 @test "without fdinfo, a descriptor and the link are warned" {
 	hide /fdinfo/
-	assert_work_silently command script 'descriptor --on-lost warn'
+	assert_work_silently command script 'descriptor --on-lost warn' 'descriptor -q'
 	assert_warns link "the command's orphans may survive$"
-	assert_warns 'descriptor -q' 'the script cannot be stopped$'
+	assert_warns descriptor 'the script cannot be stopped$'
 	assert_doctor_repeats_it
 }
 
 @test "without room for a tag, a script is warned" {
 	HOST=(prlimit --locks=100)
-	assert_work_silently command link 'script --on-lost warn'
+	assert_work_silently command link 'script --on-lost warn' 'script -q' 'descriptor -q'
 	for form in script descriptor; do assert_warns $form 'its orphans may survive$'; done
 	assert_doctor_repeats_it
 }
@@ -126,8 +128,8 @@ assert_doctor_repeats_it() { assert_equal "$(findings | head -n 1)" "warning ${s
 		HOST=(unshare --pid --fork --mount-proc sh -c '"$@" && "$NETFLOCK" "$lock" true' -)
 		refuse ENOSYS pidfd_info
 		hide $file
-		assert_work_silently command
-		assert_warns 'script -q' 'may outlive the lock$'
+		assert_work_silently command 'script -q'
+		assert_warns script 'may outlive the lock$'
 		assert_doctor_repeats_it
 	done
 }
@@ -136,6 +138,7 @@ assert_doctor_repeats_it() { assert_equal "$(findings | head -n 1)" "warning ${s
 	needs_namespaces
 	needs_preload # sanitizers need /proc
 	HOST=(unshare --mount sh -c 'mount -t tmpfs none /proc && exec "$@"' -)
+	assert_work_silently 'command -q' 'script -q'
 	for form in command script; do assert_warns $form '/proc is not mounted'; done
 	assert_doctor_repeats_it
 }

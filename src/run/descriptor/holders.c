@@ -605,7 +605,7 @@ holders_warn_if_unstoppable(const struct workload *w, const char *name)
 	    h->marker->fd);
 
 	if (warning != NULL)
-		message_say(MESSAGE_HAZARD, name, "%s", warning);
+		message_say(MESSAGE_WARNING, name, "%s", warning);
 	else if (is_init(w) && !init_is_stoppable())
 		message_say(MESSAGE_WARNING, name,
 		    "the job is process 1, and may run on if the lock is lost; "

@@ -404,7 +404,7 @@ start_command(struct loop *l)
 	const char *warning = platform_warning(PLATFORM_COMMAND, -1);
 
 	if (warning != NULL)
-		notice_say(l, MESSAGE_HAZARD, "%s", warning);
+		notice_say(l, MESSAGE_WARNING, "%s", warning);
 	/* A front that has preempted us may die before it has killed us. */
 	prctl(PR_SET_PDEATHSIG, SIGCONT);
 	if (command_start(w, l->job.command, &l->job.page->command,

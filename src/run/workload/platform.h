@@ -2,7 +2,8 @@
 /*
  * What netflock needs from the kernel and from /proc, where a sandbox or a
  * seccomp filter can take it away and that costs a guarantee.  A job is warned
- * of a gap that can let its work overlap.  doctor names all gaps.
+ * of a gap that can let its work overlap, unless it has -q: the warning recurs
+ * in each run.  doctor names all gaps.
  *
  * design.md (The platform) also lists what netflock works without.
  */

@@ -31,6 +31,7 @@ setup() {
 }
 
 # start SHELL JOB: the script's parent does not reap it, so that every kernel shows its status.
+# No process of JOB inherits descriptor 9, unless CLOSE is empty.
 start() {
 	local words=("$1" job) take=''
 	case ${FORM:=command} in
@@ -43,7 +44,7 @@ start() {
 	esac
 	CASE="$1: $2"
 	rm -f ./*.pid shell
-	printf '%s\n' "$take" 'echo $$ >shell' "{ $2" '} 9>&-' >job
+	printf '%s\n' "$take" 'echo $$ >shell' "{ $2" "} ${CLOSE-9>&-}" >job
 	background sh -c 'env --default-signal "$@" & exec sleep 600' sh ${IGNORED:+"--ignore-signal=$IGNORED"} \
 		${REFUSED:+"$TOOLS/refuse" EPERM "$REFUSED" --} "${words[@]}"
 }

@@ -21,6 +21,49 @@ load syslog
 	done
 }
 
+@test "a reset spares a service without the descriptor, whatever step follows it" {
+	local shell step
+	while read -r shell step; do
+		FORM=descriptor CLOSE='' start "$shell" "setsid idle a & setsid server b >log 2>&1 9>&- & $step"
+		started a b step
+		netflock reset -q "$lock"
+		assert_survivors a b
+	done <<-'EOF'
+		bash server step </dev/null
+		dash server step & wait $!
+		zsh timeout 600 server step </dev/null | cat
+		dash x=$(server step)
+	EOF
+}
+
+@test "nor does it keep the lock after an interruption" {
+	for FORM in descriptor inheriting-link; do
+		for step in 'server step </dev/null' 'server step & wait $!'; do
+			CLOSE='' start bash "setsid idle a & $step"
+			started a step
+			interrupt TERM
+			wait_until process_gone "$(<shell)"
+			kill "$(<step.pid)" || : # it has the descriptor
+			assert_survivors a
+		done
+	done
+}
+
+@test "a reset stops a step without the descriptor that its shell waits for" {
+	local shell job
+	while read -r shell job; do
+		FORM=descriptor CLOSE='' start "$shell" "$job"
+		started a b
+		netflock reset -q "$lock"
+		assert_survivors
+	done <<-'EOF'
+		dash setsid idle a & setsid idle b & wait
+		dash server a & setsid idle b
+		bash exec > >(server a); setsid idle b & wait
+		dash setsid server a </dev/null 9>&- | { server b </dev/null; true; }
+	EOF
+}
+
 # start_holder COMMAND [PYTHON]: COMMAND runs with the descriptor.  "poll" runs that Python, and then polls for a step.
 start_holder() {
 	printf '#!/usr/bin/env python3\nimport signal, subprocess\n%s\n%s\n' "${2:-}" \

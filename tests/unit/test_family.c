@@ -130,7 +130,9 @@ the_output_of_a_child_is_compared_with_that_of_its_parent(void **state)
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
 		child->out = rows[i].own;
 		shell->out = rows[i].parent;
+		child->closed_lock = true;
 		assert_true(gather(child));
+		assert_int_equal(facts.child.closed_lock, !rows[i].hidden);
 		if (facts.child.redirected != rows[i].redirected ||
 		    facts.child.piped != rows[i].piped ||
 		    facts.child.hidden != rows[i].hidden)

@@ -289,7 +289,7 @@ a_parent_shows_its_children_and_which_of_them_it_awaits(void **state)
 		: -1);
 	assert_true(older->compared && older->nohup && older->closed_lock);
 	assert_true(younger->compared && younger->listed); /* like a subshell */
-	assert_int_equal(younger->closed_lock, younger->nohup);
+	assert_true(younger->closed_lock);
 	subject_end(parent);
 }
 

@@ -166,34 +166,80 @@ static const struct {
 		.sibling = { PLAIN } } },
 	{ "setsid CHILD, with a younger sibling", STARTER_MAY_WAIT,
 	    { IN_WAIT, .child = { SETSID }, .sibling = { PLAIN } } },
-	{ "setsid CHILD 9>&- & b", STARTER_WENT_ON,
-	    { IN_WAIT, .child = { DISOWNED }, .sibling = { PLAIN } } },
-	{ "setsid CHILD 9>&- | b", STARTER_MAY_WAIT,
-	    { IN_WAIT, .child = { DISOWNED, .piped = true },
-		.sibling = { PLAIN } } },
-	{ "ssh CHILD, which closes the lock itself", STARTER_MAY_WAIT,
-	    { IN_WAIT, .child = { DISOWNED, .traits.name = "ssh" },
-		.sibling = { PLAIN } } },
 	{ "nohup CHILD & a builtin that computes", STARTER_UNKNOWN,
 	    { .parent.traits.caught = SIGNAL_BIT(SIGCHLD),
 		.child = { NOHUP } } },
-	{ "sudo CHILD 9>&- & b", STARTER_MAY_WAIT,
-	    { IN_WAIT, .child = { DISOWNED, .hidden = true },
-		.sibling = { PLAIN } } },
-	{ "setsid CHILD 9>&- & timeout 9 tail -f log", STARTER_DISOWNS,
-	    { IN_WAIT, .child = { DISOWNED },
-		.sibling = { PLAIN, .traits.caught = KEYBOARD },
-		.program.name = "tail" } },
-	{ "the same without 9>&-", STARTER_MAY_WAIT,
+	{ "setsid CHILD & timeout 9 tail -f log", STARTER_MAY_WAIT,
 	    { IN_WAIT, .child = { SETSID },
 		.sibling = { PLAIN, .traits.caught = KEYBOARD },
 		.program.name = "tail" } },
-	{ "setsid CHILD 9>&- & timeout 9 b", STARTER_MAY_WAIT,
+	{ "setsid CHILD 9>&- & b", STARTER_WENT_ON,
+	    { IN_WAIT, .child = { DISOWNED }, .sibling = { PLAIN } } },
+	{ "setsid CHILD 9>&- & timeout 9 b </dev/null", STARTER_WENT_ON,
 	    { IN_WAIT, .child = { DISOWNED },
-		.sibling = { PLAIN, .traits.caught = KEYBOARD } } },
-	{ "setsid CHILD 9>&- & tail -f log & wait", STARTER_MAY_WAIT,
+		.sibling = { PLAIN, .traits.caught = KEYBOARD,
+		    .input = TRAITS_NULL_READ } } },
+	{ "setsid CHILD 9>&- & tail -f log & wait", STARTER_WENT_ON,
 	    { IN_WAIT, .child = { DISOWNED }, .sibling = { PLAIN, AMPERSAND },
 		.program.name = "tail" } },
+	{ "setsid CHILD 9>&- & sudo b", STARTER_WENT_ON,
+	    { IN_WAIT, .child = { DISOWNED },
+		.sibling = { PLAIN, .hidden = true,
+		    .input = TRAITS_UNKNOWN } } },
+	{ "setsid CHILD 9>&- & x=$(b)", STARTER_WENT_ON,
+	    { .sleep = PROC_AWAITS_PIPE,
+		.parent = { SHELL },
+		.child = { DISOWNED },
+		.sibling = { PLAIN, .captured = true } } },
+	{ "nohup CHILD 9>&- & nohup b & wait", STARTER_WENT_ON,
+	    { IN_WAIT, .child = { NOHUP, .closed_lock = true },
+		.sibling = { NOHUP } } },
+	{ "setsid CHILD 9>&- | logger & b & wait", STARTER_WENT_ON,
+	    { IN_WAIT, .child = { DISOWNED, AMPERSAND, .piped = true },
+		.sibling = { PLAIN, AMPERSAND } } },
+	{ "setsid CHILD 9>&- | b", STARTER_MAY_WAIT,
+	    { IN_WAIT, .child = { DISOWNED, .piped = true },
+		.sibling = { PLAIN } } },
+	{ "the same in a shell that ignores INT", STARTER_MAY_WAIT,
+	    { .sleep = PROC_AWAITS_CHILD,
+		.parent.traits = { .caught = SIGNAL_BIT(SIGCHLD),
+		    .ignored = KEYBOARD },
+		.child = { DISOWNED, .traits.ignored = KEYBOARD,
+		    .piped = true },
+		.sibling = { PLAIN } } },
+	{ "zsh runs b </dev/null in a loop over <(setsid CHILD 9>&-)",
+	    STARTER_MAY_WAIT,
+	    { IN_WAIT,
+		.child = { DISOWNED, AMPERSAND, .piped = true,
+		    .captured = true },
+		.sibling = { PLAIN, .input = TRAITS_NULL_READ } } },
+	{ "a & setsid CHILD 9>&-", STARTER_WAITS,
+	    { IN_WAIT, .child = { DISOWNED }, .youngest = true,
+		.sibling = { PLAIN, AMPERSAND } } },
+	{ "CHILD 9>&- & b & wait", STARTER_WAITS_FOR_SOME,
+	    { IN_WAIT, .child = { PLAIN, AMPERSAND, .closed_lock = true },
+		.sibling = { PLAIN, AMPERSAND } } },
+	{ "setsid CHILD 9>&- & setsid b & wait", STARTER_WAITS,
+	    { IN_WAIT, .child = { DISOWNED, AMPERSAND },
+		.sibling = { SETSID, AMPERSAND } } },
+	{ "the same before b has detached", STARTER_UNKNOWN,
+	    { IN_WAIT, .child = { DISOWNED, AMPERSAND },
+		.sibling = { PLAIN, .traits.forked = true } } },
+	{ "setsid CHILD 9>&- & b 9>&-", STARTER_WENT_ON,
+	    { IN_WAIT, .child = { DISOWNED },
+		.sibling = { PLAIN, .closed_lock = true } } },
+	{ "setsid CHILD 9>&- & b 9>&- & wait", STARTER_MAY_WAIT,
+	    { IN_WAIT, .child = { DISOWNED },
+		.sibling = { PLAIN, AMPERSAND, .closed_lock = true } } },
+	{ "setsid CHILD 9>&- & tail -f log 9>&-", STARTER_DISOWNS,
+	    { IN_WAIT, .child = { DISOWNED },
+		.sibling = { PLAIN, .closed_lock = true },
+		.program.name = "tail" } },
+	{ "node runs CHILD and ssh", STARTER_UNKNOWN,
+	    { IN_READ, .child = { DISOWNED }, .sibling = { PLAIN } } },
+	{ "a program that is no shell awaits CHILD beside b", STARTER_WAITS,
+	    { IN_WAITPID(7), .child = { DISOWNED, AMPERSAND },
+		.sibling.traits.pid = 8 } },
 	{ "nohup CHILD 9>&- & exec tail -f log", STARTER_DISOWNS,
 	    { .parent.traits.name = "tail",
 		.child = { NOHUP, .closed_lock = true } } },
@@ -313,6 +359,22 @@ a_second_sleep_is_a_poll_until_other_work_has_lasted(void **state)
 	}
 }
 
+/* The step may belong to a trap, so triage.h must not forget that wait. */
+static void
+a_later_step_does_not_undo_a_wait_at_once(void **state)
+{
+	struct starter_facts f = { IN_WAIT,
+		.child = { DISOWNED, .redirected = true },
+		.sibling = { DISOWNED, AMPERSAND, .redirected = true,
+		    .traits.name = "b" } };
+	struct starter_notes notes = { 0 };
+
+	(void)state;
+	assert_int_equal(starter_decide(&f, &notes), STARTER_WAITS_FOR_SOME);
+	f.sibling = (struct starter_process){ PLAIN };
+	assert_int_equal(starter_decide(&f, &notes), STARTER_DISOWNS);
+}
+
 #define BLOCKED(...) starter_is_blocked(&(struct starter_facts){ __VA_ARGS__ })
 
 static void
@@ -410,33 +472,6 @@ programs_that_watch_are_no_other_work(void **state)
 	}
 }
 
-static bool
-is_noted_as_disowned(const struct starter_facts *f)
-{
-	struct starter_notes notes = { 0 };
-
-	starter_decide(f, &notes);
-	return notes.disowned;
-}
-
-#define NOTED(...) is_noted_as_disowned(FACTS(IN_WAIT, __VA_ARGS__))
-
-static void
-a_closed_lock_is_noted_unless_the_shell_may_wait(void **state)
-{
-	(void)state;
-	assert_true(NOTED(.child = { DISOWNED }, .sibling = { PLAIN }));
-	assert_true(NOTED(.child = { DISOWNED },
-	    .sibling = { PLAIN, .traits.caught = KEYBOARD }));
-	assert_false(NOTED(.child = { DISOWNED },
-	    .sibling = {
-		PLAIN, .traits.caught = KEYBOARD, .input = TRAITS_UNKNOWN }));
-	assert_false(NOTED(.child = { DISOWNED },
-	    .sibling = { PLAIN, .traits.ignored = KEYBOARD }));
-	assert_false(NOTED(.child = { DISOWNED }, .youngest = true));
-	assert_false(NOTED(.child = { NOHUP }, .sibling = { PLAIN }));
-}
-
 int
 main(void)
 {
@@ -444,6 +479,7 @@ main(void)
 		cmocka_unit_test(one_observation_shows_what_the_parent_does),
 		cmocka_unit_test(
 		    a_second_sleep_is_a_poll_until_other_work_has_lasted),
+		cmocka_unit_test(a_later_step_does_not_undo_a_wait_at_once),
 		cmocka_unit_test(
 		    only_a_sole_or_foreground_child_blocks_its_parent),
 		cmocka_unit_test(
@@ -454,8 +490,6 @@ main(void)
 		    a_launcher_need_not_read_its_daemon_to_the_end),
 		cmocka_unit_test(each_hidden_fact_can_hide_a_wait),
 		cmocka_unit_test(programs_that_watch_are_no_other_work),
-		cmocka_unit_test(
-		    a_closed_lock_is_noted_unless_the_shell_may_wait),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -87,9 +87,11 @@ gather_child(const struct proctab *s, const struct proctab_process *parent,
 		.hidden = p->out.kind == PROCTAB_HIDDEN ||
 			  parent->out.kind == PROCTAB_HIDDEN,
 		.redirected = is_redirected(p->out, parent->out),
-		.captured = p->captured,
-		.closed_lock = p->closed_lock };
+		.captured = p->captured };
 	child->piped = child->redirected && p->out.kind == PROCTAB_PIPE;
+	/* ssh(1) closes its descriptors by itself. */
+	child->closed_lock = p->closed_lock && !child->hidden &&
+			     strcmp(p->traits.name, "ssh") != 0;
 	return true;
 }
 

@@ -140,9 +140,7 @@ read_child(
 		return;
 	p->bash_or_zsh = reader_is_bash_or_zsh(pid);
 	p->input = streams_compare(p, input);
-	p->closed_lock = parent->holder &&
-			 (p->nohup || p->traits.session == pid) &&
-			 !is_holder(r, pid);
+	p->closed_lock = parent->holder && !is_holder(r, pid);
 	p->compared = streams_read_capture(p, parent, &p->captured) &&
 		      streams_read_capture(parent, p, &p->filter);
 }

@@ -71,22 +71,19 @@ has_replaced_shell(const struct starter_facts *f)
 		   !ignores(&f->parent, SIGQUIT));
 }
 
-/*
- * As in "child 9>&- &".  Python closes the descriptors of its children unasked,
- * and ssh(1) closes its own, but a shell must be told to.
- */
-static bool
-has_closed_lock_on_purpose(const struct starter_facts *f)
-{
-	return f->child.closed_lock && !f->child.hidden &&
-	       strcmp(f->child.traits.name, "ssh") != 0 &&
-	       (traits_is_shell(&f->parent.traits) || has_replaced_shell(f));
-}
-
 static bool
 leads_session(const struct starter_process *p)
 {
 	return p->traits.session == p->traits.pid;
+}
+
+/* As in "child 9>&- &".  Python closes descriptors unasked, unlike a shell. */
+static bool
+has_closed_lock_on_purpose(const struct starter_facts *f)
+{
+	return f->child.closed_lock &&
+	       (leads_session(&f->child) || f->child.nohup) &&
+	       (traits_is_shell(&f->parent.traits) || has_replaced_shell(f));
 }
 
 static bool
@@ -104,6 +101,21 @@ is_starting(const struct starter_process *p)
 	return !p->traits.asleep &&
 	       (p->traits.forked || strcmp(p->traits.name, "setsid") == 0 ||
 		   strcmp(p->traits.name, "nohup") == 0);
+}
+
+/* As in "setsid child 9>&- & step", whatever the step is, even with an "&". */
+static bool
+runs_later_step_with_lock(const struct starter_facts *f)
+{
+	const struct starter_process *child = &f->child, *step = &f->sibling;
+	bool had_ampersand =
+	    ignores(child, SIGINT) && !ignores(&f->parent, SIGINT);
+
+	/* In "child | step", the step may hide or redirect its input. */
+	if (f->youngest || child->captured || (child->piped && !had_ampersand))
+		return false;
+	return has_closed_lock_on_purpose(f) && !step->closed_lock &&
+	       !leads_session(step) && !is_starting(step);
 }
 
 /*
@@ -141,20 +153,15 @@ static enum starter_state
 decide_for_older(const struct starter_facts *f)
 {
 	const struct starter_process *sibling = &f->sibling;
-	enum placement placement = placement_of(&f->parent, sibling);
-	enum starter_state doing = decide_by_program(f->program.name);
 	/* A program that is no shell starts a service without an input. */
 	bool awaits_step = f->awaited == sibling->traits.pid &&
 			   f->child.input >= TRAITS_NULL &&
 			   sibling->input < TRAITS_NULL;
 	bool disowned = has_closed_lock_on_purpose(f) && !f->child.piped;
-	bool went_on = placement == FOREGROUND &&
+	bool went_on = placement_of(&f->parent, sibling) == FOREGROUND &&
 		       (is_background(f) || awaits_step || disowned);
-	/* timeout(1) handles the signals that would show an "&". */
-	bool follows_log =
-	    disowned && placement == UNSURE && doing == STARTER_POLLS;
 
-	if (!went_on && !follows_log)
+	if (!went_on)
 		return are_started_alike(&f->child, sibling)
 			   ? decide_among_siblings(f)
 			   : STARTER_MAY_WAIT;
@@ -162,7 +169,7 @@ decide_for_older(const struct starter_facts *f)
 	if (sibling->input == TRAITS_UNKNOWN ||
 	    (f->awaited == -1 && !has_replaced_shell(f)))
 		return STARTER_UNKNOWN;
-	return doing;
+	return decide_by_program(f->program.name);
 }
 
 static enum starter_state
@@ -207,7 +214,12 @@ decide_now(const struct starter_facts *f)
 	bool helper = f->child.traits.forked && f->child.traits.asleep &&
 		      !f->child.redirected && f->child.input < TRAITS_NULL &&
 		      !traits_is_shell(&f->parent.traits);
+	bool blocked =
+	    f->sleep == PROC_AWAITS_CHILD || f->sleep == PROC_AWAITS_PIPE;
 
+	if (blocked && traits_is_shell(&f->parent.traits) &&
+	    runs_later_step_with_lock(f))
+		return STARTER_WENT_ON;
 	if (f->sleep == PROC_AWAITS_CHILD)
 		return decide_in_wait(f);
 	if (f->child.captured || relayed || helper)
@@ -226,16 +238,6 @@ decide_now(const struct starter_facts *f)
 	return !f->youngest && f->sibling.captured
 		   ? decide_by_program(f->program.name)
 		   : STARTER_PAUSES;
-}
-
-/* Whether nothing in F, which has given STATE, suggests "child & wait". */
-static bool
-lacks_sign_of_wait(const struct starter_facts *f, enum starter_state state)
-{
-	if (state != STARTER_MAY_WAIT)
-		return state > STARTER_MAY_WAIT;
-	return f->sibling.input < TRAITS_UNKNOWN &&
-	       placement_of(&f->parent, &f->sibling) == UNSURE;
 }
 
 enum starter_state
@@ -258,8 +260,6 @@ starter_decide(const struct starter_facts *f, struct starter_notes *notes)
 		notes->may_wait = true;
 	else if (notes->may_wait)
 		state = STARTER_POLLS;
-	notes->disowned |=
-	    has_closed_lock_on_purpose(f) && lacks_sign_of_wait(f, state);
 	return state == STARTER_POLLS && has_closed_lock_on_purpose(f)
 		   ? STARTER_DISOWNS
 		   : state;

@@ -33,7 +33,7 @@ struct starter_process {
 	/* For a child, compared with its parent: */
 	enum traits_input input;
 	bool nohup;
-	bool closed_lock; /* only the parent has the lock's descriptor */
+	bool closed_lock; /* it was started with 9>&-, or seems so */
 	bool hidden;	  /* the streams of either are: the rest is unknown */
 	bool redirected;  /* its output */
 	bool piped;	  /* ... into a pipe of its own */
@@ -63,7 +63,6 @@ struct starter_notes {
 	pid_t sleep;	    /* the parent's last sleep(1) */
 	unsigned char busy; /* the observations of other work since then */
 	bool may_wait;
-	bool disowned; /* "child 9>&- &" was seen without a sign of "wait" */
 };
 
 /* What the parent does about the child.  This updates NOTES. */

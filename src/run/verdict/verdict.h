@@ -9,15 +9,16 @@
  *             interruption stops it before the release.
  *   daemon    It has detached, and its starter has exited undisturbed, was
  *             running a trap, or has gone on.  A shell that has closed the
- *             lock's descriptor for it has gone on even while it polls.  A
- *             process that is older than the lock is a daemon too, unless it
- *             has that descriptor.  A daemon runs on without the lock.
+ *             lock's descriptor for it has gone on if it polls, or if a later
+ *             step in its session has inherited the descriptor.  A process
+ *             that is older than the lock is a daemon too, unless it has that
+ *             descriptor.  A daemon runs on without the lock.
  *   in doubt  Any other process.  It runs on, and keeps the lock.
  *
- * Descendants inherit the last two.  An unknown fact never makes a daemon.  If
- * a script or a descriptor loses its lock, only a daemon that has left the
- * session can survive: it is outside the job.  There, 9>&- outweighs a doubt,
- * unless the shell has only been seen waiting.
+ * Descendants inherit the last two.  An unknown fact never makes a daemon, but
+ * a step that hides its descriptors is taken to have inherited them.  If a
+ * script or a descriptor loses its lock, only a daemon that has left the
+ * session can survive: it is outside the job.
  *
  * A dead starter shows nothing, so surveys take notes in advance:
  *

@@ -185,11 +185,11 @@ static const struct {
 	"  step       setsid >log 9>&- &                        WORK INSIDE",
 	"-- killed",
 	"step                                                   WORK" } },
-{ "step 9>&- & other & wait: that keeps the lock", {
+{ "step 9>&- & setsid other & wait: that keeps the lock", {
 	"-- descriptor",
 	"sh           bash waits",
 	"  step       setsid >log 9>&- &                        DOUBT INSIDE",
-	"  other      &",
+	"  other      setsid &",
 	"-- killed",
 	"step                                                   DOUBT" } },
 { "a shell without the descriptor has not closed it for its child", {
@@ -216,24 +216,25 @@ static const struct {
 	"    tail",
 	"-- killed",
 	"node                                                   PRESUMED" } },
-{ "a loss spares it beside a step that may be in the background", {
+{ "any later step with the descriptor shows that the shell has gone on", {
 	"-- descriptor",
 	"sh           bash waits",
 	"  service    setsid 9>&- &                             OUTSIDE",
 	"    child                                              OUTSIDE",
-	"  docker     server",
+	"  docker     server </dev/null",
 	"-- killed",
-	"service                                                DOUBT",
-	"  child                                                DOUBT" } },
-{ "and beside a background step, if the shell had gone on before", {
+	"service                                                PRESUMED",
+	"  child                                                DAEMON" } },
+{ "even a step in the background, until the shell waits without it", {
 	"-- descriptor",
-	"sh           bash waits",
-	"  service    setsid 9>&- &",
-	"  curl",
+	"sh           dash waits",
+	"  first      setsid 9>&- &                             PRESUMED OUTSIDE",
+	"  second     setsid 9>&- &                             PRESUMED OUTSIDE",
+	"  step       &                                         WORK INSIDE",
 	"--",
 	"sh           waits",
-	"  service                                              OUTSIDE",
-	"  step       &" } },
+	"  first                                                WORK INSIDE",
+	"  second                                               WORK INSIDE" } },
 { "a loss stops the step that Python polls for", {
 	"-- descriptor",
 	"sh           bash waits",

@@ -60,6 +60,7 @@ load syslog
 		dash setsid idle a & setsid idle b & wait
 		dash server a & setsid idle b
 		bash exec > >(server a); setsid idle b & wait
+		bash setsid idle a 2>&1 >log | server b
 		dash setsid server a </dev/null 9>&- | { server b </dev/null; true; }
 	EOF
 }

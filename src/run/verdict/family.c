@@ -13,7 +13,8 @@ family_stages(const struct proctab *s, const struct proctab_process *parent)
 		    proctab_find(s, parent->children[i]);
 
 		if (reader == NULL || writer == NULL ||
-		    !proctab_is_piped(writer->out, reader->in))
+		    (!proctab_is_piped(writer->out, reader->in) &&
+			!proctab_is_piped(writer->err, reader->in)))
 			return i;
 	}
 	return parent->child_count;

@@ -33,6 +33,7 @@ load syslog
 		dash server step & wait $!
 		zsh timeout 600 server step </dev/null | cat
 		dash x=$(server step)
+		bash timeout 600 server step 9>&-
 	EOF
 }
 

@@ -609,6 +609,8 @@ MUTANTS = [
      ["unit/test_verdict", "cli/closed_descriptor: whatever step follows"]),
     ("verdict: a loss spares a step with 9>&- that the shell waits for", "run/verdict/starter.c", "runs_later_step_with_lock", "!leads_session(step)", "true",
      ["unit/test_verdict"]),
+    ("verdict: a loss stops a service if the later step has 9>&- too", "run/verdict/triage.c", "is_exempt_from_loss", "p->history.disowned", "false",
+     ["unit/test_verdict"]),
     ("verdict: a later step without the descriptor shows a service", "run/verdict/starter.c", "runs_later_step_with_lock", "!step->closed_lock", "true",
      ["unit/test_starter"]),
     ("verdict: a service with 9>&- keeps the lock", "run/verdict/starter.c", "has_closed_lock_on_purpose", "f->child.closed_lock", "false",

@@ -472,6 +472,37 @@ programs_that_watch_are_no_other_work(void **state)
 	}
 }
 
+static bool
+is_noted_as_disowned(const struct starter_facts *f)
+{
+	struct starter_notes notes = { 0 };
+
+	starter_decide(f, &notes);
+	return notes.disowned;
+}
+
+#define NOTED(...) is_noted_as_disowned(FACTS(IN_WAIT, __VA_ARGS__))
+
+static void
+a_closed_lock_is_noted_unless_the_shell_may_wait(void **state)
+{
+	(void)state;
+	assert_true(NOTED(.child = { DISOWNED },
+	    .sibling = { PLAIN, .closed_lock = true }));
+	assert_true(NOTED(.child = { DISOWNED },
+	    .sibling = {
+		PLAIN, .closed_lock = true, .traits.caught = KEYBOARD }));
+	assert_false(NOTED(.child = { DISOWNED },
+	    .sibling = { PLAIN, .closed_lock = true, .traits.caught = KEYBOARD,
+		.input = TRAITS_UNKNOWN }));
+	assert_false(NOTED(.child = { DISOWNED },
+	    .sibling = {
+		PLAIN, .closed_lock = true, .traits.ignored = KEYBOARD }));
+	assert_false(NOTED(.child = { DISOWNED }, .youngest = true));
+	assert_false(NOTED(.child = { NOHUP },
+	    .sibling = { PLAIN, .closed_lock = true }));
+}
+
 int
 main(void)
 {
@@ -490,6 +521,8 @@ main(void)
 		    a_launcher_need_not_read_its_daemon_to_the_end),
 		cmocka_unit_test(each_hidden_fact_can_hide_a_wait),
 		cmocka_unit_test(programs_that_watch_are_no_other_work),
+		cmocka_unit_test(
+		    a_closed_lock_is_noted_unless_the_shell_may_wait),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

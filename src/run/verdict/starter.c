@@ -240,6 +240,16 @@ decide_now(const struct starter_facts *f)
 		   : STARTER_PAUSES;
 }
 
+/* Whether nothing in F, which has given STATE, suggests "child & wait". */
+static bool
+lacks_sign_of_wait(const struct starter_facts *f, enum starter_state state)
+{
+	if (state != STARTER_MAY_WAIT)
+		return state > STARTER_MAY_WAIT;
+	return f->sibling.input < TRAITS_UNKNOWN &&
+	       placement_of(&f->parent, &f->sibling) == UNSURE;
+}
+
 enum starter_state
 starter_decide(const struct starter_facts *f, struct starter_notes *notes)
 {
@@ -260,6 +270,8 @@ starter_decide(const struct starter_facts *f, struct starter_notes *notes)
 		notes->may_wait = true;
 	else if (notes->may_wait)
 		state = STARTER_POLLS;
+	notes->disowned |=
+	    has_closed_lock_on_purpose(f) && lacks_sign_of_wait(f, state);
 	return state == STARTER_POLLS && has_closed_lock_on_purpose(f)
 		   ? STARTER_DISOWNS
 		   : state;

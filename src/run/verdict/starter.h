@@ -63,6 +63,7 @@ struct starter_notes {
 	pid_t sleep;	    /* the parent's last sleep(1) */
 	unsigned char busy; /* the observations of other work since then */
 	bool may_wait;
+	bool disowned; /* "child 9>&- &" was seen without a sign of "wait" */
 };
 
 /* What the parent does about the child.  This updates NOTES. */

@@ -154,6 +154,18 @@ has_declined_lock(const struct triage_job *job, const struct triage_process *p)
 	       (p->input == TRAITS_NULL_READ || (p->nohup && p->ignores_quit));
 }
 
+/*
+ * In doubt, an interruption only keeps the lock, but a loss kills.  A service
+ * with 9>&- survives that even if the later steps have 9>&- too.
+ */
+static bool
+is_exempt_from_loss(
+    const struct triage_job *job, const struct triage_process *p)
+{
+	return !job->phase.sparing && p->tie == TRIAGE_UNCLEAR &&
+	       p->history.disowned && p->left_session && !p->orphan;
+}
+
 static bool
 has_detached(const struct triage_job *job, const struct triage_process *p)
 {
@@ -178,7 +190,7 @@ verdict_after_interruption(
 	if (p->tie == TRIAGE_AWAITED || p->tie == TRIAGE_ATTACHED ||
 	    !has_detached(job, p))
 		return TRIAGE_WORK;
-	if (p->tie == TRIAGE_WENT_ON)
+	if (p->tie == TRIAGE_WENT_ON || is_exempt_from_loss(job, p))
 		return TRIAGE_PRESUMED_DAEMON;
 	return p->tie == TRIAGE_LEFT ? TRIAGE_DAEMON : TRIAGE_DOUBTFUL;
 }

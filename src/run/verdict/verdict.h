@@ -18,7 +18,8 @@
  * Descendants inherit the last two.  An unknown fact never makes a daemon, but
  * a step that hides its descriptors is taken to have inherited them.  If a
  * script or a descriptor loses its lock, only a daemon that has left the
- * session can survive: it is outside the job.
+ * session can survive: it is outside the job.  There, 9>&- outweighs a doubt,
+ * unless the shell has only been seen waiting.
  *
  * A dead starter shows nothing, so surveys take notes in advance:
  *

@@ -190,7 +190,10 @@ decide_in_wait(const struct starter_facts *f)
 			       placement_of(&f->parent, &f->child) == BACKGROUND
 			   ? decide_among_siblings(f)
 			   : STARTER_WAITS;
-	return is_starting(&f->sibling) ? STARTER_UNKNOWN : decide_for_older(f);
+	if (is_starting(&f->sibling) ||
+	    (is_starting(&f->child) && !leads_session(&f->child)))
+		return STARTER_UNKNOWN;
+	return decide_for_older(f);
 }
 
 bool

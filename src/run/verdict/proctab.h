@@ -31,6 +31,10 @@ struct proctab_process {
 	struct traits traits;
 	struct proctab_stream in, out, err;
 	bool nohup; /* it was started by nohup(1), or has inherited that */
+	struct proctab_pipes { /* for streams_read_capture() */
+		bool listed, complete;
+		size_t first, end;
+	} pipes;
 
 	/* For its own verdict: */
 	bool examined;

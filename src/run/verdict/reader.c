@@ -14,12 +14,14 @@
 /* A process, its parent, and the children of that and of its wrappers. */
 #define FAMILY_MAX (2 + (1 + FAMILY_WRAPPERS_MAX) * PROCTAB_YOUNGEST)
 
-static struct proctab snapshot; /* more than some stacks have */
+/* These are more than some stacks have. */
+static struct proctab snapshot;
+static struct streams_pipes pipes;
 
 struct proctab *
 reader_begin(void)
 {
-	snapshot.count = snapshot.first = snapshot.end = 0;
+	snapshot.count = snapshot.first = snapshot.end = pipes.count = 0;
 	return &snapshot;
 }
 
@@ -129,8 +131,7 @@ is_holder(const struct reader *r, pid_t pid)
 }
 
 static void
-read_child(
-    const struct reader *r, const struct proctab_process *parent, pid_t pid)
+read_child(const struct reader *r, struct proctab_process *parent, pid_t pid)
 {
 	const struct streams_reference input = { parent->traits.pid,
 		STDIN_FILENO, parent->in };
@@ -141,8 +142,8 @@ read_child(
 	p->bash_or_zsh = reader_is_bash_or_zsh(pid);
 	p->input = streams_compare(p, input);
 	p->closed_lock = parent->holder && !is_holder(r, pid);
-	p->compared = streams_read_capture(p, parent, &p->captured) &&
-		      streams_read_capture(parent, p, &p->filter);
+	p->compared = streams_read_capture(&pipes, p, parent, &p->captured) &&
+		      streams_read_capture(&pipes, parent, p, &p->filter);
 }
 
 /* This file needs the right to trace PID, so it is often hidden. */
@@ -192,6 +193,7 @@ read_parent(const struct reader *r, struct proctab_process *p, int depth)
 	p->bash_or_zsh = reader_is_bash_or_zsh(pid);
 	p->sleep = proc_sleep_of(pid);
 	p->child_count = proc_children(pid, p->children, PROCTAB_YOUNGEST);
+	p->pipes.listed = false; /* those children may be newer */
 	/* dash redirects its own streams for each step. */
 	p->changed = !read_process(pid, p);
 	/* A shell always waits for any child. */

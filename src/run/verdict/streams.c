@@ -138,33 +138,57 @@ may_be_read_by(
 	       stream.id != reader->err.id;
 }
 
-bool
-streams_read_capture(const struct proctab_process *writer,
-    const struct proctab_process *reader, bool *captured)
+/* Add the pipes of PID to ALL.  Returns whether that is all of them. */
+static bool
+list_pipes(struct streams_pipes *all, pid_t pid)
 {
-	pid_t pid = reader->traits.pid;
 	struct proc_listing fds;
 	struct proctab_stream stream;
 	bool complete = true;
 	int fd;
+
+	if (!proc_list(&fds, PROC_PATH("%d/fd", pid)))
+		return false;
+	while ((fd = proc_next(&fds)) != -1 && all->count < STREAMS_PIPES_MAX) {
+		complete &= streams_read(pid, fd, &stream);
+		if (stream.kind == PROCTAB_PIPE)
+			all->pipes[all->count++] =
+			    (struct streams_pipe){ .id = stream.id, .fd = fd };
+	}
+
+	return proc_end(&fds) && complete && fd == -1 &&
+	       !traits_is_exiting(pid);
+}
+
+bool
+streams_read_capture(struct streams_pipes *all,
+    const struct proctab_process *writer, struct proctab_process *reader,
+    bool *captured)
+{
+	struct proctab_pipes *own = &reader->pipes;
+	bool complete;
 
 	*captured = false;
 	if (reader->out.kind == PROCTAB_HIDDEN ||
 	    (!may_be_read_by(writer->out, reader) &&
 		!may_be_read_by(writer->err, reader)))
 		return true;
-	if (!proc_list(&fds, PROC_PATH("%d/fd", pid)))
-		return false;
-	while (!*captured && (fd = proc_next(&fds)) != -1) {
-		complete &= streams_read(pid, fd, &stream);
-		if (proctab_is_piped(stream, writer->out) ||
-		    proctab_is_piped(stream, writer->err)) {
-			long flags = read_flags(pid, fd);
-
-			complete &= flags != -1;
-			*captured = (flags & O_ACCMODE) == O_RDONLY;
-		}
+	if (!own->listed) {
+		own->listed = true;
+		own->first = all->count;
+		own->complete = list_pipes(all, reader->traits.pid);
+		own->end = all->count;
 	}
-	complete &= proc_end(&fds);
-	return *captured || (complete && !traits_is_exiting(pid));
+	complete = own->complete;
+	for (size_t i = own->first; i < own->end && !*captured; i++) {
+		const struct streams_pipe *p = &all->pipes[i];
+		long flags;
+
+		if (p->id != writer->out.id && p->id != writer->err.id)
+			continue;
+		flags = read_flags(reader->traits.pid, p->fd);
+		complete &= flags != -1;
+		*captured = (flags & O_ACCMODE) == O_RDONLY;
+	}
+	return *captured || complete;
 }

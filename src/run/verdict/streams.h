@@ -12,6 +12,16 @@ struct streams_reference {
 	struct proctab_stream stream;
 };
 
+/* The pipes that the processes of a snapshot have open.  More stay unknown. */
+#define STREAMS_PIPES_MAX 16384
+struct streams_pipes {
+	size_t count;
+	struct streams_pipe {
+		uint64_t id;
+		int fd;
+	} pipes[STREAMS_PIPES_MAX];
+};
+
 /*
  * A copy of our standard input to compare orphans with, if that is /dev/null.
  * Otherwise -1: none is needed, and a copy would keep a pipe open.
@@ -27,9 +37,11 @@ enum traits_input streams_compare(
     const struct proctab_process *p, struct streams_reference other);
 /*
  * Find out whether READER reads the output or the errors of WRITER.  Returns
- * false after an error.
+ * false after an error.  READER's descriptors are listed once, into ALL, so
+ * that each further writer costs no more than its own pipes.
  */
-bool streams_read_capture(const struct proctab_process *writer,
-    const struct proctab_process *reader, bool *captured);
+bool streams_read_capture(struct streams_pipes *all,
+    const struct proctab_process *writer, struct proctab_process *reader,
+    bool *captured);
 
 #endif

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/number.h"
+#include "base/timed_read.h"
 
 /* The kernel fills a page per read, so a shorter one has reached the end. */
 #define HALF_PAGE 2048
@@ -28,6 +29,8 @@ struct entry {
 	unsigned char type;
 	char name[];
 };
+
+static bool limited; /* see proc_limit_waits() */
 
 static int
 root(void)
@@ -58,8 +61,8 @@ proc_open(const char *path)
 	return dir == -1 ? -1 : openat(dir, path, O_RDONLY | O_CLOEXEC);
 }
 
-ssize_t
-proc_read(const char *path, char *dst, size_t size)
+static ssize_t
+read_file(const char *path, char *dst, size_t size)
 {
 	size_t used = 0;
 	ssize_t n;
@@ -79,13 +82,33 @@ proc_read(const char *path, char *dst, size_t size)
 	return n == -1 ? -1 : (ssize_t)used;
 }
 
-ssize_t
-proc_link(const char *path, char *dst, size_t size)
+static ssize_t
+read_link(const char *path, char *dst, size_t size)
 {
 	ssize_t n = readlinkat(root(), path, dst, size - 1);
 
 	dst[n > 0 ? n : 0] = '\0';
 	return n;
+}
+
+void
+proc_limit_waits(void)
+{
+	limited = root() != -1;
+}
+
+ssize_t
+proc_read(const char *path, char *dst, size_t size)
+{
+	return limited ? timed_read(read_file, path, dst, size)
+		       : read_file(path, dst, size);
+}
+
+ssize_t
+proc_link(const char *path, char *dst, size_t size)
+{
+	return limited ? timed_read(read_link, path, dst, size)
+		       : read_link(path, dst, size);
 }
 
 bool

@@ -30,6 +30,8 @@ int proc_open(const char *path);
  */
 ssize_t proc_read(const char *path, char *dst, size_t size);
 ssize_t proc_link(const char *path, char *dst, size_t size);
+/* From now on these fail with ETIMEDOUT where they would hang on a process. */
+void proc_limit_waits(void);
 bool proc_exists(const char *path);
 
 struct proc_listing {

@@ -353,6 +353,7 @@ preempt(struct front *front)
 
 	kill(front->keeper, foreground ? SIGSTOP : SIGKILL);
 	atomic_store(&page->renewal.preempted, true);
+	proc_limit_waits();
 	l->failure = &page->failure;
 	examine_job(l);
 	if (foreground)

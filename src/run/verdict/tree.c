@@ -65,12 +65,14 @@ look(pid_t pid)
 	bool zombie;
 
 	if (proc_stat_all(pid, stat) == -1) {
-		if (unclear(errno))
+		bool blocked = errno == ETIMEDOUT;
+
+		if (unclear(errno) && !blocked)
 			return (struct tree_sight){ .state = TREE_UNSURE };
 		if (kill(pid, 0) == -1 && errno == ESRCH)
 			return (struct tree_sight){ .state = TREE_GONE };
 		return (struct tree_sight){ .state = TREE_HIDDEN,
-			.session = getsid(pid) };
+			.session = getsid(pid), .blocked = blocked };
 	}
 	zombie = stat[PROC_STATE] == 'Z';
 	if ((zombie || stat[PROC_STATE] == 'X') && stat[PROC_THREADS] <= 1)
@@ -377,7 +379,7 @@ tree_begin(struct tree *t, pid_t root)
 static bool
 is(const struct tree_process *p, struct tree_sight sight)
 {
-	return sight.state == TREE_UNSURE ||
+	return sight.state == TREE_UNSURE || sight.blocked ||
 	    (sight.state != TREE_GONE && sight.started == p->started);
 }
 

@@ -64,6 +64,7 @@ struct tree_sight {
 	bool terminal;	     /* it has a controlling one */
 	bool dying;	     /* it is exiting, or has a fatal signal */
 	bool alone;	     /* it has one thread */
+	bool blocked;	     /* it is hidden because reading it hangs */
 };
 typedef struct tree_sight tree_look(pid_t pid);
 

@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: MIT */
+#include "base/timed_read.h"
+
+#include <errno.h>
+#include <semaphore.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/deadline.h"
+#include "base/proc.h"
+#include "base/task.h"
+
+#define PATIENCE_US 20000
+
+/* While it is busy, all but "next" and "pid" belong to its thread. */
+struct worker {
+	struct worker *next;
+	long pid;
+	_Atomic bool busy;
+	sem_t start, done;
+	timed_read_function *read;
+	char path[PROC_PATH_SIZE];
+	size_t size;
+	ssize_t result;
+	int error;
+	char data[65536];
+};
+
+static struct worker *workers;
+
+static void *
+work(void *arg)
+{
+	struct worker *w = arg;
+
+	for (;;) {
+		if (sem_wait(&w->start) == -1)
+			continue;
+		w->result = w->read(w->path, w->data, w->size);
+		w->error = errno;
+		w->busy = false;
+		sem_post(&w->done);
+	}
+	return NULL;
+}
+
+/* The worker that hangs on PID, or else an idle one, or NULL. */
+static struct worker *
+worker_for(long pid)
+{
+	struct worker *w, *idle = NULL;
+
+	for (w = workers; w != NULL; w = w->next)
+		if (!w->busy)
+			idle = w;
+		else if (w->pid == pid)
+			return w;
+	if (idle != NULL || (w = calloc(1, sizeof(*w))) == NULL)
+		return idle;
+	if (sem_init(&w->start, 0, 0) == -1 || sem_init(&w->done, 0, 0) == -1 ||
+	    task_thread(work, w) != 0) {
+		free(w);
+		return NULL;
+	}
+	w->next = workers;
+	return workers = w;
+}
+
+/* Returns whether the idle worker W has the result in time. */
+static bool
+call(struct worker *w, timed_read_function *read, const char *path, size_t size)
+{
+	int64_t us = deadline_wall_us() + PATIENCE_US;
+	struct timespec until = { .tv_sec = (time_t)(us / 1000000),
+		.tv_nsec = (long)(us % 1000000) * 1000 };
+
+	w->pid = strtol(path, NULL, 10);
+	w->read = read;
+	w->size = size < sizeof(w->data) ? size : sizeof(w->data);
+	snprintf(w->path, sizeof(w->path), "%s", path);
+	w->busy = true;
+	sem_post(&w->start);
+	while (w->busy && sem_timedwait(&w->done, &until) == 0)
+		;
+	return !w->busy;
+}
+
+ssize_t
+timed_read(timed_read_function *read, const char *path, char *dst, size_t size)
+{
+	long pid = strtol(path, NULL, 10);
+	struct worker *w = pid > 0 ? worker_for(pid) : NULL;
+
+	if (w == NULL)
+		return read(path, dst, size);
+	*dst = '\0';
+	if (w->busy || !call(w, read, path, size)) {
+		errno = ETIMEDOUT;
+		return -1;
+	}
+	memcpy(dst, w->data, w->result > 0 ? (size_t)w->result + 1 : 0);
+	errno = w->error;
+	return w->result;
+}

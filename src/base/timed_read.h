@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: MIT */
+/*
+ * Reading a file of /proc with a time limit, for proc.c.  Such a read can wait
+ * for a lock that the process holds while it hangs on a dead mount, and only
+ * SIGKILL ends that wait.  So a thread reads, and is left behind if it does not
+ * return.
+ */
+#ifndef TIMED_READ_H
+#define TIMED_READ_H
+
+#include <sys/types.h>
+
+typedef ssize_t timed_read_function(const char *path, char *dst, size_t size);
+
+/*
+ * Returns what READ does for PATH, which begins with a pid.  The error is
+ * ETIMEDOUT if that takes too long, or an earlier read of that process still
+ * hangs.  Without a thread, READ is called directly.
+ */
+ssize_t timed_read(
+    timed_read_function *read, const char *path, char *dst, size_t size);
+
+#endif

@@ -15,10 +15,9 @@
 
 #define PATIENCE_US 20000
 
-/* While it is busy, all but "next" and "pid" belong to its thread. */
+/* While it is busy, its thread writes the last three members. */
 struct worker {
 	struct worker *next;
-	long pid;
 	_Atomic bool busy;
 	sem_t start, done;
 	timed_read_function *read;
@@ -47,16 +46,16 @@ work(void *arg)
 	return NULL;
 }
 
-/* The worker that hangs on PID, or else an idle one, or NULL. */
+/* The worker that hangs on PATH, or else an idle one, or NULL. */
 static struct worker *
-worker_for(long pid)
+worker_for(const char *path)
 {
 	struct worker *w, *idle = NULL;
 
 	for (w = workers; w != NULL; w = w->next)
 		if (!w->busy)
 			idle = w;
-		else if (w->pid == pid)
+		else if (strcmp(w->path, path) == 0)
 			return w;
 	if (idle != NULL || (w = calloc(1, sizeof(*w))) == NULL)
 		return idle;
@@ -77,7 +76,6 @@ call(struct worker *w, timed_read_function *read, const char *path, size_t size)
 	struct timespec until = { .tv_sec = (time_t)(us / 1000000),
 		.tv_nsec = (long)(us % 1000000) * 1000 };
 
-	w->pid = strtol(path, NULL, 10);
 	w->read = read;
 	w->size = size < sizeof(w->data) ? size : sizeof(w->data);
 	snprintf(w->path, sizeof(w->path), "%s", path);
@@ -91,8 +89,7 @@ call(struct worker *w, timed_read_function *read, const char *path, size_t size)
 ssize_t
 timed_read(timed_read_function *read, const char *path, char *dst, size_t size)
 {
-	long pid = strtol(path, NULL, 10);
-	struct worker *w = pid > 0 ? worker_for(pid) : NULL;
+	struct worker *w = worker_for(path);
 
 	if (w == NULL)
 		return read(path, dst, size);

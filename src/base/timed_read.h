@@ -13,9 +13,8 @@
 typedef ssize_t timed_read_function(const char *path, char *dst, size_t size);
 
 /*
- * Returns what READ does for PATH, which begins with a pid.  The error is
- * ETIMEDOUT if that takes too long, or an earlier read of that process still
- * hangs.  Without a thread, READ is called directly.
+ * Returns what READ does.  The error is ETIMEDOUT if that takes too long, or an
+ * earlier read of PATH still hangs.  Without a thread, READ is called directly.
  */
 ssize_t timed_read(
     timed_read_function *read, const char *path, char *dst, size_t size);

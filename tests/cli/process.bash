@@ -89,6 +89,7 @@ slow_start() {
 		#include <signal.h>
 		#include <stdlib.h>
 		#include <string.h>
+		#include <sys/prctl.h>
 		#include <sys/signalfd.h>
 		#include <sys/syscall.h>
 		#include <sys/timerfd.h>
@@ -105,7 +106,10 @@ slow_start() {
 		}
 		int timerfd_create(int clock, int flags)
 		{
-			reach("timerfd_create");
+			char name[16] = "";
+			prctl(PR_GET_NAME, name);
+			if (strcmp(name, "lock-keeper") == 0)
+				reach("timerfd_create");
 			return (int)syscall(SYS_timerfd_create, clock, flags);
 		}
 		pid_t fork(void)

@@ -318,17 +318,28 @@ only_daemons_left(struct workload *w)
 	    dead.si_pid == 0;
 }
 
-/* Only the keeper's death makes the command our child, with its status. */
+/*
+ * The keeper's death makes the command our child, but can hang too.  Until then
+ * /proc shows the status, or 0 if it hides that.
+ */
 static void
 reap_for_keeper(struct workload *w)
 {
-	if (!w->ended && (atomic_load(&w->command->pid) == 0 ||
-	    (kill(w->pid, 0) == -1 && errno == ESRCH))) {
-		w->wstatus = atomic_load(&w->command->wstatus);
-		w->ended = true;
-	}
-	if (w->keeper != 0 && workload_has_exited(w))
+	int wstatus;
+
+	if (!workload_has_exited(w))
+		return;
+	if (w->keeper != 0)
 		kill(w->keeper, SIGKILL);
+	if (w->ended)
+		return;
+	if (atomic_load(&w->command->pid) == 0 ||
+	    (kill(w->pid, 0) == -1 && errno == ESRCH))
+		wstatus = atomic_load(&w->command->wstatus);
+	else if ((wstatus = (int)proc_stat(w->pid, PROC_EXIT_CODE)) <= 0)
+		return;
+	w->wstatus = wstatus;
+	w->ended = true;
 }
 
 static void

@@ -185,8 +185,10 @@ deliver(void *arg, const struct tree_process *p)
 	bool new;
 	int error;
 
+	/* A preempted keeper counts only while it has the command's status. */
 	if (p->pid == r->work->keeper) {
-		r->count += r->signal == SIGKILL && kill(p->pid, SIGKILL) == 0;
+		r->count += r->signal == SIGKILL &&
+		    kill(p->pid, SIGKILL) == 0 && !r->work->ended;
 		return;
 	}
 	if (own != NULL && !workload_includes(r->work, r->tree, own, r->signal))

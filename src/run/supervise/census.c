@@ -61,7 +61,9 @@ read_job(struct census *c)
 	job.received = atomic_load(&page->received);
 	job.to_group = (job.received & ~atomic_load(&page->forwarded)) |
 		       atomic_load(&page->sentry.received);
-	job.group = w->kind->adopted ? getpgid(page->front) : 0;
+	job.group = atomic_load(&page->signalled_group);
+	if (job.group == 0 && w->kind->adopted)
+		job.group = getpgid(page->front);
 	job.signalled = atomic_load(&page->signalled);
 	job.stopped =
 	    plan->stage == PLAN_STOPPING && w->stopping ? plan->since : 0;

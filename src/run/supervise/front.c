@@ -20,6 +20,7 @@
 #include "run/workload/descriptors.h"
 #include "run/workload/relay.h"
 #include "run/workload/signals.h"
+#include "run/workload/terminal.h"
 #include "run/verdict/tree.h"
 
 /* How often the front looks at a job whose plan it has inherited. */
@@ -170,26 +171,48 @@ send_to_keeper(const struct front *front, int number)
 	    MSG_NOSIGNAL | MSG_DONTWAIT);
 }
 
+static void
+queue_signal(struct front *front, int number)
+{
+	struct page *page = front->loop.job.page;
+
+	page->forwarded |= SIGNAL_BIT(number);
+	page->unclaimed[number]++;
+	forward_add(&front->forward, number, false);
+	send_to_keeper(front, number);
+}
+
+static void
+signal_group(const struct front *front, pid_t command, int number)
+{
+	if (interrupt_is_stop_signal(number))
+		atomic_store(&front->loop.job.page->signalled_group, command);
+	if (number == SIGTSTP)
+		send_to_keeper(front, PAGE_SUSPEND);
+	else
+		terminal_send(command, number);
+}
+
 /* design.md: each signal once */
 static void
 forward(struct front *front, const struct signals_event *event)
 {
 	struct page *page = front->loop.job.page;
-	int number = event->reset ? PAGE_RESET : event->number;
-	uint64_t bit = SIGNAL_BIT(event->number);
+	pid_t command = atomic_load(&page->command.pid);
+	int number = event->number;
+	bool early = (front->early & SIGNAL_BIT(number)) != 0;
+	bool own = event->sender == front->keeper;
 
+	front->early &= ~SIGNAL_BIT(number);
 	if (event->reset) {
-		page->forwarded |= bit;
-		send_to_keeper(front, number);
+		page->forwarded |= SIGNAL_BIT(number);
+		send_to_keeper(front, PAGE_RESET);
 		loop_feed(&front->loop, events_reset(&front->loop));
-	} else if ((front->early & bit) != 0 ||
-	    (!event->told_to_all && event->sender != front->keeper)) {
-		page->forwarded |= bit;
-		page->unclaimed[number]++;
-		forward_add(&front->forward, number, false);
-		send_to_keeper(front, number);
+	} else if (!own && terminal_has_missed(command, event)) {
+		signal_group(front, command, number);
+	} else if (early || (!own && !event->told_to_all)) {
+		queue_signal(front, number);
 	}
-	front->early &= ~bit;
 	if (has_keeper(front) &&
 	    (number == SIGTSTP || number == SIGTTIN || number == SIGTTOU))
 		stop(page, number);

@@ -30,6 +30,7 @@
 #include "run/workload/script.h"
 #include "run/workload/signals.h"
 #include "run/workload/survey.h"
+#include "run/workload/terminal.h"
 #include "run/workload/workload.h"
 
 /* How often we look for processes whose end causes no event. */
@@ -202,6 +203,8 @@ receive_signals(struct keeper *k)
 		} else if (number == PAGE_SHUTDOWN) {
 			loop_feed(
 			    l, (struct plan_event){ .kind = PLAN_ON_SHUTDOWN });
+		} else if (number == PAGE_SUSPEND) {
+			terminal_suspend(l->job.work, l->job.page->front);
 		} else if (redundant) {
 			forward_claim(&k->forward, number);
 		} else if (number != PAGE_WAKE) {

@@ -29,6 +29,7 @@ struct page {
 	_Atomic int64_t signalled;   /* when the last stop signal came; or 0 */
 	_Atomic int sync;	     /* enum page_sync */
 	_Atomic int unclaimed[NSIG]; /* see forward.h */
+	_Atomic pid_t signalled_group; /* by terminal_send(); or 0 */
 	pid_t front;
 	struct watchdog watchdog;
 	struct sentry sentry;
@@ -51,6 +52,7 @@ struct page_message {
 	char event; /* enum message_event */
 	char text[700];
 };
+#define PAGE_SUSPEND (-3) /* see terminal_suspend() */
 #define PAGE_SHUTDOWN (-2)
 #define PAGE_RESET (-1) /* the lock of a file was reset */
 #define PAGE_WAKE 0

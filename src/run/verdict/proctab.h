@@ -76,7 +76,7 @@ struct proctab_job {
 	/* Signals: */
 	uint64_t received; /* by netflock */
 	uint64_t to_group; /* known to have gone to the process group ... */
-	pid_t group;	   /* ... of the front */
+	pid_t group;	   /* ... of the front, or the command's own */
 	int64_t signalled; /* when the last stop signal came; or 0 */
 	int64_t stopped;   /* when netflock has sent one; or 0 */
 	struct triage_phase phase;

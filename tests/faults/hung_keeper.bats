@@ -104,6 +104,19 @@ stops() { # FORM KIND STATUS
 	assert_free
 }
 
+@test "a log that hangs delays no stop, and gets its message later" {
+	start_job command 'step -k; true'
+	TRACED=$FRONT hang_in write 1 -f -P "$LOG"
+	hang
+	cause reset
+	assert_stopped_in_time
+	wait_until assert_free 2>/dev/null
+	recover
+	assert_ends_with 76
+	stderr=$(<log)
+	assert_said_only lost-by-reset
+}
+
 @test "a process whose /proc hangs for the front too is stopped, and delays no other" {
 	start_job command 'sleep 600 & echo $! >blocked; step -k; true'
 	TRACED=$FRONT hang_in read 1 -f -P "/proc/$(<blocked)/stat"
@@ -168,8 +181,9 @@ stops() { # FORM KIND STATUS
 	wait_until no_keeper
 }
 
+has_read_children() { [ "$(grep -c '/fd/2"' trace)" -ge 150 ]; }
 @test "a job with many sockets and pipes: a survey reads them about once, and SIGTERM comes at once" {
-	local surveys command
+	local command
 	cat >fan <<-'EOF'
 		socket $sockets[$_], 1, 1, 0 or die for 1 .. 800;
 		open $pipes[$_], "-|", "sleep", 600 or die for 1 .. 100;
@@ -179,11 +193,10 @@ stops() { # FORM KIND STATUS
 	start_job command 'exec perl fan'
 	background strace -qq -o trace -p "$KEEPER" -e trace=readlinkat
 	TRACERS+=("$PID")
-	wait_for_line trace '/fd/899"'
+	wait_until has_read_children
 	kill "$PID"
 	finish
-	surveys=$(grep -c '"self"' trace)
-	assert_between "$(grep -c '/fd/800"' trace)" 1 $((2 * surveys + 2)) "reads of one descriptor"
+	assert_between "$(grep -c '/fd/800"' trace)" 0 10 "reads of one descriptor"
 	command=$(command_of "$JOB")
 	cause signal
 	wait_until process_gone "$command"

@@ -95,9 +95,8 @@ JOB="sh -c 'echo ready; exec sleep 600'"
 }
 
 # bats test_tags=long
-@test "a step's trap for Ctrl-C finishes before the release" {
-	printf '%s\n' 'trap "sleep 0.6; : >finished; exit" INT' 'echo ready' 'sleep 600' >inner
-	printf '%s\n' 'bash inner' true >outer
-	typed "$NETFLOCK $lock setsid -w dash outer" 'send:\x03'
+@test "after Ctrl-C, a step's trap finishes before the release" {
+	printf '%s\n' 'trap "sleep 0.6; : >finished" EXIT' "$JOB" >inner
+	typed "$NETFLOCK $lock setsid -w perl -e 'exec qw(bash inner) unless fork; wait'" 'send:\x03'
 	[ -e finished ] || fail "the trap was cut short"
 }

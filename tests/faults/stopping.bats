@@ -194,7 +194,7 @@ time.sleep(100)' "$1"
 @test "a debugger that holds the keeper: all that was started is dead before the lease ends, and netflock ends with the debugger, 76" {
 	local front tree end
 	terms 3000 1000
-	background "$NETFLOCK" $TERMS "$lock" -- sh -c 'setsid "$TOOLS/beat" -t "$0" & wait' "$BEATS"
+	background "$NETFLOCK" $TERMS "$lock" -- sh -c 'trap ": >$1" TERM; setsid "$TOOLS/beat" -t "$0" & wait' "$BEATS" "$UP"
 	front=$PID
 	wait_until beats "$BEATS"
 	wait_for_renewal
@@ -205,8 +205,8 @@ time.sleep(100)' "$1"
 	kill "$DEBUGGER"
 	finish "$front"
 	assert_status 76
-	# Nobody is there to send TERM when it is due: then there is no grace.
-	assert_between $((end - $(last_beat "$BEATS"))) $((KILL_AFTER / 2 - $(lag))) "$TTL" "ms from the last beat to the lease's end"
+	[ -e "$UP" ] || fail "there was no TERM"
+	assert_between $((end - $(last_beat "$BEATS"))) $((0 - $(stall_ms))) "$TTL" "ms from the last beat to the lease's end"
 	wait_until assert_free 2>/dev/null
 }
 

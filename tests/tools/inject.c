@@ -217,9 +217,10 @@ static void
 begin_call(struct task *t, long number)
 {
 	t->calls++;
-	if (fault.role[0] == '\0' && t->calls > 0)
+	/* A task has no role yet if another has ended while it was created. */
+	if (fault.role[0] == '\0' && t->calls > 0 && t->role[0] != '\0')
 		dprintf(events, "call %s %ld %ld\n", t->role, t->calls, number);
-	if (fault.over || t->calls < fault.call ||
+	if (fault.over || t->calls < fault.call || t->role[0] == '\0' ||
 	    strcmp(t->role, fault.role) != 0 ||
 	    (action_is("fail") && !can_fail(number))) {
 		resume(t, 0);

@@ -2,8 +2,6 @@
 #include "run/supervise/front.h"
 
 #include <errno.h>
-#include <stddef.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
@@ -13,14 +11,13 @@
 #include "base/task.h"
 #include "lock/lock.h"
 #include "run/supervise/events.h"
-#include "run/supervise/forward.h"
 #include "run/supervise/keeper.h"
 #include "run/supervise/notice.h"
 #include "run/supervise/printer.h"
+#include "run/supervise/routing.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/relay.h"
 #include "run/workload/signals.h"
-#include "run/workload/terminal.h"
 #include "run/verdict/tree.h"
 
 /* How often the front looks at a job whose plan it has inherited. */
@@ -29,8 +26,7 @@
 struct front {
 	struct loop loop;
 	pid_t keeper;
-	uint64_t early; /* what the terminal sent before there was a keeper */
-	struct forward forward;
+	struct routing routing;
 	unsigned losses; /* as in the keeper's renewal_report */
 	struct failure failure;
 };
@@ -60,7 +56,7 @@ fork_keeper(struct front *front)
 	if (l->plan.policy->foreground && signals_wake_by(&life) == -1)
 		return -1;
 	descriptors_close(&l->channel);
-	watchdog_expect(&l->job.page->watchdog, deadline_now());
+	watchdog_expect(&l->job.page->watchdog, 0);
 	do
 		pid = task_fork(
 		    SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, &l->channel);
@@ -72,63 +68,23 @@ fork_keeper(struct front *front)
 	if (pid == -1)
 		return -1;
 	front->keeper = pid;
-	/* These may have come before the keeper was there to get them, too. */
-	front->early = signals_early();
+	routing_begin(&front->routing, l, pid);
 	signals_watch_stops(l->job.signals);
 	return 0;
-}
-
-/* A printer_task, as are the next two. */
-static void
-print(void *arg, const struct page_message *m)
-{
-	const struct loop_job *job = arg;
-
-	job->log(job->arg, (enum message_event)m->event, m->text);
-}
-
-static void
-print_for_keeper(void *arg, const struct page_message *m)
-{
-	print(arg, m);
-	((const struct loop_job *)arg)->page->printed++;
-}
-
-static void
-close_streams(void *arg, const struct page_message *m)
-{
-	(void)arg;
-	(void)m;
-	descriptors_null(3);
-}
-
-static bool
-say(struct loop *l, enum message_event event, const char *text)
-{
-	struct page_message m = { .event = (char)event };
-
-	snprintf(m.text, sizeof(m.text), "%s", text);
-	return printer_post(print, &l->job, &m);
 }
 
 static void
 receive_messages(struct loop *l)
 {
-	struct page_message m;
 	struct failure warning;
-	ssize_t n;
 
 	/* This comes first, because systemd waits for it. */
 	if (l->job.started != NULL && page_plan(l->job.page).ran) {
 		if (l->job.started(l->job.arg, &warning) == -1)
-			say(l, MESSAGE_WARNING, warning.text);
+			printer_say(l, MESSAGE_WARNING, warning.text);
 		l->job.started = NULL;
 	}
-	while ((n = task_receive(l->channel, &m, sizeof(m) - 1)) >
-	       (ssize_t)offsetof(struct page_message, text)) {
-		((char *)&m)[n] = '\0';
-		printer_post(print_for_keeper, &l->job, &m);
-	}
+	printer_receive(l);
 }
 
 /* There may be other children, which nobody else reaps. */
@@ -147,77 +103,6 @@ reap_keeper(struct front *front)
 			sentry_reaped(&front->loop.job.page->sentry, pid);
 }
 
-/*
- * The front stops when the command has stopped, which the keeper reports with
- * the same signal (design.md: job control).  Without a command, NUMBER counts.
- */
-static void
-stop(struct page *page, int number)
-{
-	int control = atomic_load(&page->command.control);
-
-	if (control == 0)
-		signals_stop(number);
-	else if (control != SIGCONT &&
-		 atomic_compare_exchange_strong(
-		     &page->command.control, &control, SIGCONT)) /* once */
-		signals_stop(control);
-}
-
-static void
-send_to_keeper(const struct front *front, int number)
-{
-	send(front->loop.channel, &number, sizeof(number),
-	    MSG_NOSIGNAL | MSG_DONTWAIT);
-}
-
-static void
-queue_signal(struct front *front, int number)
-{
-	struct page *page = front->loop.job.page;
-
-	page->forwarded |= SIGNAL_BIT(number);
-	page->unclaimed[number]++;
-	forward_add(&front->forward, number, false);
-	send_to_keeper(front, number);
-}
-
-static void
-signal_group(const struct front *front, pid_t command, int number)
-{
-	if (interrupt_is_stop_signal(number))
-		atomic_store(&front->loop.job.page->signalled_group, command);
-	if (number == SIGTSTP)
-		send_to_keeper(front, PAGE_SUSPEND);
-	else
-		terminal_send(command, number);
-}
-
-/* design.md: each signal once */
-static void
-forward(struct front *front, const struct signals_event *event)
-{
-	struct page *page = front->loop.job.page;
-	pid_t command = atomic_load(&page->command.pid);
-	int number = event->number;
-	bool early = (front->early & SIGNAL_BIT(number)) != 0;
-	bool own = event->sender == front->keeper;
-
-	front->early &= ~SIGNAL_BIT(number);
-	if (event->reset) {
-		page->forwarded |= SIGNAL_BIT(number);
-		send_to_keeper(front, PAGE_RESET);
-		loop_feed(&front->loop, events_reset(&front->loop));
-	} else if (!own && terminal_has_missed(command, event)) {
-		signal_group(front, command, number);
-	} else if (early || (!own && !event->told_to_all)) {
-		queue_signal(front, number);
-	}
-	if (has_keeper(front) &&
-	    (number == SIGTSTP || number == SIGTTIN || number == SIGTTOU))
-		stop(page, number);
-}
-
 static void
 receive_signals(struct front *front)
 {
@@ -227,7 +112,7 @@ receive_signals(struct front *front)
 	while (signals_next(l->job.signals, &event)) {
 		/* This does not interrupt a job that ends in time. */
 		if (event.shutdown) {
-			send_to_keeper(front, PAGE_SHUTDOWN);
+			routing_tell_keeper(&front->routing, PAGE_SHUTDOWN);
 			feed(front, PLAN_ON_SHUTDOWN);
 			continue;
 		}
@@ -235,33 +120,7 @@ receive_signals(struct front *front)
 		if (event.number == SIGCHLD)
 			reap_keeper(front);
 		if (l->plan.policy->foreground)
-			forward(front, &event);
-	}
-}
-
-/* Before the command's start and after its end, the plan must decide. */
-static int64_t
-forward_at(const struct front *front)
-{
-	const struct loop *l = &front->loop;
-
-	return l->plan.inherited || atomic_load(&l->job.page->command.pid) != 0
-		   ? forward_due(&front->forward)
-		   : DEADLINE_NEVER;
-}
-
-/* Send the signals that the keeper has not claimed in time. */
-static void
-forward_overdue(struct front *front)
-{
-	struct loop *l = &front->loop;
-	struct plan_event e = { .kind = PLAN_ON_SIGNAL };
-
-	while (deadline_now() >= forward_at(front)) {
-		command_follow(l->job.work, &l->job.page->command);
-		e.number = forward_next(&front->forward, l->job.work->pid);
-		if (e.number != 0)
-			loop_feed(l, e);
+			routing_route(&front->routing, &event, has_keeper(front));
 	}
 }
 
@@ -337,14 +196,14 @@ receive(struct loop *l)
 	if (atomic_load(&page->sync) == PAGE_SYNC_REQUESTED) {
 		receive_signals(front);
 		atomic_store(&page->sync, PAGE_SYNC_DONE);
-		send_to_keeper(front, PAGE_WAKE);
+		routing_tell_keeper(&front->routing, PAGE_WAKE);
 	}
 	if (must_reap(&l->plan))
 		loop_feed(l, reap(l));
-	forward_overdue(front);
+	routing_catch_up(&front->routing);
 	if (fds[LOOP_LINK].revents != 0) { /* flock has ended */
 		l->job.attended = false;
-		printer_post(close_streams, NULL, &(struct page_message){ 0 });
+		printer_close_streams(l);
 	}
 }
 
@@ -358,7 +217,7 @@ prepare(struct loop *l)
 	l->fds[LOOP_WATCHDOG].fd = watching ? l->job.page->watchdog.fd : -1;
 	l->fds[LOOP_LINK] =
 	    (struct pollfd){ l->job.attended ? l->job.link : -1, 0, 0 };
-	return deadline_min(forward_at(front),
+	return deadline_min(routing_due(&front->routing),
 	    must_reap(&l->plan) ? deadline_now() + REAP_INTERVAL
 				: DEADLINE_NEVER);
 }
@@ -421,18 +280,14 @@ conclude(struct front *front, struct front_result *result)
 int
 front_run(const struct loop_job *job, struct front_result *result)
 {
-	static const struct loop_role role = { LOOP_FDS, prepare, receive, act,
-		say };
+	static const struct loop_role role = { LOOP_FDS, prepare, receive, act, printer_say };
 	struct front front = { .loop = { .role = &role,
 				   .job = *job,
 				   .plan = plan_new(
 				       page_plan(job->page).policy, true),
 				   .failure = &front.failure,
 				   .channel = -1,
-				   .timer = -1 },
-		.forward = { .sentry = &job->page->sentry,
-		    .unclaimed = job->page->unclaimed,
-		    .delay = PLAN_PATIENCE } };
+				   .timer = -1 } };
 	struct failure *f = &result->failure;
 
 	job->page->front = getpid();

@@ -162,8 +162,8 @@ await_events(struct loop *l)
 	}
 	l->signalled =
 	    deadline_poll(l->fds, l->role->fds, l->job.signals->fd, at) == -1;
-	if (is_keeper && l->fds[LOOP_TIMER].revents == 0)
-		watchdog_expect(watchdog, deadline_now());
+	if (is_keeper)
+		watchdog_expect(watchdog, 0);
 }
 
 void

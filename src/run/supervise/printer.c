@@ -2,24 +2,30 @@
 #include "run/supervise/printer.h"
 
 #include <poll.h>
+#include <stddef.h>
+#include <stdio.h>
 
 #include "base/message.h"
 #include "base/task.h"
+#include "run/workload/descriptors.h"
 
 #define QUEUE_SIZE 1024
 #define BLOCKED_PAUSE_MS 20
+
+struct entry {
+	enum { OWN_MESSAGE, KEEPER_MESSAGE, CLOSE_STREAMS } kind;
+	const struct loop_job *job;
+	struct page_message message;
+};
 
 /* There is no mutex, because the front may fork a keeper at any time. */
 static struct {
 	unsigned posted, done;
 	_Atomic unsigned pending;
 	_Atomic bool finishing;
-	bool threadless; /* tasks are pending, but no thread could be started */
-	struct entry {
-		printer_task *task;
-		void *arg;
-		struct page_message message;
-	} entries[QUEUE_SIZE];
+	bool threadless; /* entries are pending, but no thread could be started
+			  */
+	struct entry entries[QUEUE_SIZE];
 } queue;
 
 static bool
@@ -28,13 +34,18 @@ must_wait(void)
 	return !queue.finishing && message_blocked();
 }
 
-/* Returns whether more tasks are pending. */
+/* Returns whether more entries are pending. */
 static bool
 run_next(void)
 {
 	const struct entry *e = &queue.entries[queue.done++ % QUEUE_SIZE];
 
-	e->task(e->arg, &e->message);
+	if (e->kind == CLOSE_STREAMS)
+		descriptors_null(3);
+	else
+		e->job->log(e->job->arg, (enum message_event)e->message.event,
+		    e->message.text);
+	e->job->page->printed += e->kind == KEEPER_MESSAGE;
 	return --queue.pending > 0;
 }
 
@@ -56,17 +67,47 @@ run_without_thread(void)
 		queue.threadless = run_next();
 }
 
-bool
-printer_post(printer_task *task, void *arg, const struct page_message *m)
+static bool
+post(const struct entry *e)
 {
 	if (queue.pending == QUEUE_SIZE)
 		return false;
-	queue.entries[queue.posted++ % QUEUE_SIZE] =
-	    (struct entry){ .task = task, .arg = arg, .message = *m };
+	queue.entries[queue.posted++ % QUEUE_SIZE] = *e;
 	if (queue.pending++ == 0 || queue.threadless)
 		queue.threadless = task_thread(run_all, NULL) != 0;
 	run_without_thread();
 	return true;
+}
+
+bool
+printer_say(struct loop *l, enum message_event event, const char *text)
+{
+	struct entry e = { .kind = OWN_MESSAGE,
+		.job = &l->job,
+		.message.event = (char)event };
+
+	snprintf(e.message.text, sizeof(e.message.text), "%s", text);
+	return post(&e);
+}
+
+void
+printer_receive(struct loop *l)
+{
+	struct entry e = { .kind = KEEPER_MESSAGE, .job = &l->job };
+	ssize_t n;
+
+	while (
+	    (n = task_receive(l->channel, &e.message, sizeof(e.message) - 1)) >
+	    (ssize_t)offsetof(struct page_message, text)) {
+		((char *)&e.message)[n] = '\0';
+		post(&e);
+	}
+}
+
+void
+printer_close_streams(struct loop *l)
+{
+	post(&(struct entry){ .kind = CLOSE_STREAMS, .job = &l->job });
 }
 
 void

@@ -4,23 +4,20 @@
  * and close(2), so a thread does all of it, in order.  That thread exists only
  * while it has work.
  *
- * Steps of use: printer_post(), from one thread; printer_finish().
+ * Steps of use: the first three functions, from one thread; printer_finish().
  */
 #ifndef PRINTER_H
 #define PRINTER_H
 
-#include <stdbool.h>
+#include "run/supervise/loop.h"
 
-#include "run/supervise/page.h"
-
-typedef void printer_task(void *arg, const struct page_message *m);
-
-/*
- * Have TASK called with a copy of M, once stderr takes output.  Returns false
- * if a thousand tasks are waiting already.
- */
-bool printer_post(printer_task *task, void *arg, const struct page_message *m);
-/* Wait until all tasks are done.  They no longer wait for a slow reader. */
+/* Log TEXT once stderr takes it.  False: a thousand messages are waiting. */
+bool printer_say(struct loop *l, enum message_event event, const char *text);
+/* The same for the keeper's messages that are in the channel. */
+void printer_receive(struct loop *l);
+/* After those, put the standard streams on /dev/null. */
+void printer_close_streams(struct loop *l);
+/* Wait until all that is done.  It no longer waits for a slow reader. */
 void printer_finish(void);
 
 #endif

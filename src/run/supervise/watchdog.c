@@ -20,7 +20,9 @@ watchdog_open(struct watchdog *w)
 void
 watchdog_expect(struct watchdog *w, int64_t at)
 {
-	at = deadline_min(at, FAR);
+	int64_t now = deadline_now();
+
+	at = at > now ? deadline_min(at, FAR) : now;
 	atomic_store(&w->due, at);
 	deadline_repeat(w->fd, at + PLAN_PATIENCE, INTERVAL);
 }

@@ -21,7 +21,7 @@ struct watchdog {
 
 /* Returns 0, or -1 (errno). */
 int watchdog_open(struct watchdog *w);
-/* The keeper will be back at the instant AT, or PLAN_PATIENCE later. */
+/* The keeper is due back at the instant AT, or now if that is past. */
 void watchdog_expect(struct watchdog *w, int64_t at);
 void watchdog_acknowledge(const struct watchdog *w);
 

@@ -11,6 +11,7 @@
 
 #include "base/deadline.h"
 #include "base/signal_names.h"
+#include "run/workload/descriptors.h"
 
 #define BIT(name) SIGNAL_BIT(SIG##name)
 /* For the kernel.  SIGRTMIN is higher: libc keeps some for itself. */
@@ -97,6 +98,7 @@ signals_reopen(struct signals *s, uint64_t bits)
 {
 	struct signals own = { .fd = -1, .watched = s->watched };
 
+	descriptors_close(&child_end); /* that of our parent */
 	close(s->fd);
 	if (show(&own, bits) == -1) {
 		s->fd = -1;
@@ -230,8 +232,7 @@ signals_wake_by(int *end)
 	*end = -1;
 	if (pipe2(ends, O_CLOEXEC) == -1)
 		return -1;
-	if (child_end != -1)
-		close(child_end);
+	descriptors_close(&child_end);
 	child_end = ends[0];
 	*end = ends[1];
 	return fcntl(child_end, F_SETOWN, getpid()) == -1 ||

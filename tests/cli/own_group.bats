@@ -96,7 +96,8 @@ JOB="sh -c 'echo ready; exec sleep 600'"
 
 # bats test_tags=long
 @test "after Ctrl-C, a step's trap finishes before the release" {
-	printf '%s\n' 'trap "sleep 0.6; : >finished" EXIT' "$JOB" >inner
+	printf '%s\n' 'trap "sleep 0.6; : >finished" EXIT' 'sleep 0.2' "$JOB" >inner # a survey sees the job first
 	typed "$NETFLOCK $lock setsid -w perl -e 'exec qw(bash inner) unless fork; wait'" 'send:\x03'
+	wait_until no_keeper
 	[ -e finished ] || fail "the trap was cut short"
 }

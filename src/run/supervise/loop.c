@@ -90,11 +90,11 @@ act(struct loop *l, struct plan_event *event)
 		event->wstatus = w->wstatus;
 	} else if (l->actions.request == PLAN_COLLECT) {
 		event->kind = PLAN_ON_COLLECTED;
-		watchdog_expect(&l->job.page->watchdog, l->actions.until);
+		watchdog_extend(&l->job.page->watchdog, l->actions.until);
 		event->output_lost = release_collect(l);
 	} else if (l->actions.request == PLAN_RELEASE) {
 		event->kind = PLAN_ON_RELEASED;
-		watchdog_expect(&l->job.page->watchdog, l->actions.until);
+		watchdog_extend(&l->job.page->watchdog, l->actions.until);
 		event->lock = release_lock(l);
 	}
 	survivors_say_stopped(l);

@@ -28,7 +28,7 @@ persist(struct loop *l, const struct lock_run *run, struct lock_outcome *out)
 	    (l->channel == -1 && !l->plan.detached) ||
 	    until - deadline_now() < lock->want.terms.io)
 		return RESULT_RETRY;
-	watchdog_expect(&l->job.page->watchdog, until);
+	watchdog_extend(&l->job.page->watchdog, until);
 	lock->interrupt_fd = l->channel;
 	result = lock_release_again(lock, run, until, out);
 	lock->interrupt_fd = -1;

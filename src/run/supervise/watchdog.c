@@ -24,7 +24,17 @@ watchdog_expect(struct watchdog *w, int64_t at)
 
 	at = at > now ? deadline_min(at, FAR) : now;
 	atomic_store(&w->due, at);
-	deadline_repeat(w->fd, at + PLAN_PATIENCE, INTERVAL);
+	/* A short run sets it only once. */
+	if (w->fires_at > at && w->fires_at <= at + PLAN_PATIENCE)
+		return;
+	w->fires_at = at + PLAN_PATIENCE;
+	deadline_repeat(w->fd, w->fires_at, INTERVAL);
+}
+
+void
+watchdog_extend(struct watchdog *w, int64_t until)
+{
+	atomic_store(&w->due, until);
 }
 
 void

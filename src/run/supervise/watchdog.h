@@ -16,6 +16,7 @@
 /* In shared memory. */
 struct watchdog {
 	int fd;
+	int64_t fires_at;
 	_Atomic int64_t due; /* the keeper hangs from then on */
 };
 
@@ -23,6 +24,8 @@ struct watchdog {
 int watchdog_open(struct watchdog *w);
 /* The keeper is due back at the instant AT, or now if that is past. */
 void watchdog_expect(struct watchdog *w, int64_t at);
+/* The same for a request, which is rarely slow enough to wake the front. */
+void watchdog_extend(struct watchdog *w, int64_t until);
 void watchdog_acknowledge(const struct watchdog *w);
 
 #endif

@@ -8,12 +8,15 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "base/deadline.h"
 #include "base/proc.h"
 #include "base/task.h"
 
 #define PATIENCE_US 20000
+/* Until then a read may only be slow, so a second one waits for it too. */
+#define SLOW_US 100000
 
 /* While it is busy, its thread writes the last three members. */
 struct worker {
@@ -22,6 +25,7 @@ struct worker {
 	sem_t start, done;
 	timed_read_function *read;
 	char path[PROC_PATH_SIZE];
+	int64_t began_us;
 	size_t size;
 	ssize_t result;
 	int error;
@@ -68,33 +72,42 @@ worker_for(const char *path)
 	return workers = w;
 }
 
-/* Returns whether the idle worker W has the result in time. */
+/* Returns whether W is idle now. */
 static bool
-call(struct worker *w, timed_read_function *read, const char *path, size_t size)
+await_result(struct worker *w)
 {
 	int64_t us = deadline_wall_us() + PATIENCE_US;
 	struct timespec until = { .tv_sec = (time_t)(us / 1000000),
 		.tv_nsec = (long)(us % 1000000) * 1000 };
 
+	while (w->busy && us < w->began_us + SLOW_US &&
+	       sem_timedwait(&w->done, &until) == 0)
+		;
+	return !w->busy;
+}
+
+static bool
+call(struct worker *w, timed_read_function *read, const char *path, size_t size)
+{
 	w->read = read;
 	w->size = size < sizeof(w->data) ? size : sizeof(w->data);
 	snprintf(w->path, sizeof(w->path), "%s", path);
+	w->began_us = deadline_wall_us();
 	w->busy = true;
 	sem_post(&w->start);
-	while (w->busy && sem_timedwait(&w->done, &until) == 0)
-		;
-	return !w->busy;
+	return await_result(w);
 }
 
 ssize_t
 timed_read(timed_read_function *read, const char *path, char *dst, size_t size)
 {
-	struct worker *w = worker_for(path);
+	long pid = strtol(path, NULL, 10);
+	struct worker *w = pid > 0 && pid != getpid() ? worker_for(path) : NULL;
 
 	if (w == NULL)
 		return read(path, dst, size);
 	*dst = '\0';
-	if (w->busy || !call(w, read, path, size)) {
+	if (!await_result(w) || !call(w, read, path, size)) {
 		errno = ETIMEDOUT;
 		return -1;
 	}

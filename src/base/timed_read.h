@@ -14,7 +14,8 @@ typedef ssize_t timed_read_function(const char *path, char *dst, size_t size);
 
 /*
  * Returns what READ does.  The error is ETIMEDOUT if that takes too long, or an
- * earlier read of PATH still hangs.  Without a thread, READ is called directly.
+ * earlier read of PATH still hangs.  READ is called directly unless PATH is
+ * another process's, and without a thread.
  */
 ssize_t timed_read(
     timed_read_function *read, const char *path, char *dst, size_t size);

@@ -355,7 +355,7 @@ start_steps_and_die() {
 	NETFLOCK_CONFIG=$PWD/conf start ./flock -o file sh -c "${BODY/sleep 600/(trap \"\" TERM; exec sleep 600)}"
 	# The front prints the messages, and is slow to do so.
 	front=$(ps -o ppid= -p "$(the_keeper)")
-	strace -qq -o /dev/null -p $front -e trace=write -e inject=write:delay_enter=200000 3>&- 4>&- &
+	strace -f -qq -o /dev/null -p $front -e trace=write -e inject=write:delay_enter=200000 3>&- 4>&- &
 	tracer=$!
 	wait_until is_traced $front
 	kill -KILL "$(<shell)"

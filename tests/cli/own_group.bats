@@ -37,7 +37,7 @@ setup() {
 # typed LINE STEP...: in an interactive bash.  Sets $seen to what the job has printed, and the last status.
 typed() {
 	rm -f end leader.pid
-	pty 'expect:^> ' "send:ulimit -c 0; $1\n" 'expect:^ready' "${@:2}" 'expect:^> ' 'send:echo "seen status" $?; exit 0\n' \
+	pty 'expect:^> ' "send:ulimit -c 0; $1\n" 'expect:^ready' "${@:2}" 'expect:> $' 'send:echo "seen status" $?; exit 0\n' \
 		-- env --default-signal 'PS1=> ' TERM=dumb bash --norc --noediting -i
 	assert_status 0
 	seen=$(tr -d '\r' <<<"$output" | grep -oE 'seen (status [0-9]+|[A-Z]+)|Stopped' | paste -sd ,)

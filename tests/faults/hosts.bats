@@ -47,6 +47,7 @@ alive() {
 }
 alive_are() { [ "$(alive '^sleep' | wc -l)" = "$1" ]; }
 is_alive() { [ -n "$(alive "$1")" ]; }
+is_gone() { ! is_alive "$1"; }
 
 # start HOST ARG...: netflock there, with the tree, when all of that runs.
 start() {
@@ -122,13 +123,15 @@ survives() {
 # A reset while the keeper is held up at CALL (of the file PATH below /proc, if there is one).  It has found the command's child then,
 # which dies, and whose number goes to a stranger with a child: neither may be hit.
 number_changes_hands() {
-	local call=$1 path=$2 child trace=$BATS_TEST_TMPDIR/trace tracer strangers
+	local call=$1 path=$2 child trace=$BATS_TEST_TMPDIR/trace tracer strangers front
 	background among_strangers "$NETFLOCK" -k 300ms "$lock" -- sh -c 'sleep 81 & echo $!; wait; exec sleep 82'
 	wait_for_line "$OUT" '[0-9]'
 	child=$(cat "$OUT")
 	strace -o "$trace" -p "$(the_keeper)" ${path:+-P "${path//PID/$child}"} -e "trace=$call" -e "inject=$call:delay_enter=600000000:when=1" 3>&- 4>&- &
 	tracer=$!
 	wait_until is_traced "$(the_keeper)"
+	front=$(the_front)
+	stop_process "$front" # it would preempt the keeper
 	netflock reset -q "$lock"
 	wait_for_line "$trace" "$call"
 	kill -KILL "$(alive '^sleep 81')"
@@ -138,6 +141,8 @@ number_changes_hands() {
 	strangers=$(alive 'sleep 83')
 	kill "$tracer"
 	wait "$tracer" || :
+	wait_until is_gone '^sleep 82'
+	kill -CONT "$front" "$(($(ps -o ppid= -p "$front")))" # nsenter suspends itself with its child
 	finish
 	assert_status 76
 	assert_equal "$(alive 'sleep 83')" "$strangers" "the stranger and his child: who lives"

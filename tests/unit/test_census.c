@@ -412,22 +412,6 @@ the_tasks_of_workers_count_from_3_s_before_the_last_survey(void **state)
 }
 
 static void
-only_a_timeout_or_a_failed_worker_can_cut_off_a_step(void **state)
-{
-	struct census c = { 0 };
-
-	(void)state;
-	assert_true(census_may_have_cut_off_step(&c, EXITED(124)));
-	assert_false(census_may_have_cut_off_step(&c, EXITED(1)));
-	c.notes.has_workers = true;
-	assert_true(census_may_have_cut_off_step(&c, SIGHUP));
-	assert_false(census_may_have_cut_off_step(&c, 0));
-	assert_false(census_may_have_cut_off_step(&c, -1));
-	c.notes.has_timeout = true;
-	assert_true(census_may_have_cut_off_step(&c, 0));
-}
-
-static void
 a_command_is_identified_once_and_only_while_it_runs(void **state)
 {
 	(void)state;
@@ -463,8 +447,6 @@ main(void)
 		    a_client_is_forgotten_only_by_an_undisturbed_survey),
 		cmocka_unit_test(
 		    the_tasks_of_workers_count_from_3_s_before_the_last_survey),
-		cmocka_unit_test(
-		    only_a_timeout_or_a_failed_worker_can_cut_off_a_step),
 		cmocka_unit_test(
 		    a_command_is_identified_once_and_only_while_it_runs),
 	};

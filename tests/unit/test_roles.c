@@ -299,6 +299,11 @@ the_end_of_the_main_process_comes_with_all_its_facts(void **state)
 	check_calls("a command", "sample");
 	assert_true(e.synced && e.end.timed && !e.doubtful && !e.empty);
 	assert_int_equal(t.loop->role->prepare(t.loop), WARM);
+	t.page.has_workers = true;
+	for (int status = 0; status < 2; status++) {
+		given.main_status = EXITED(status);
+		assert_int_equal(act(0, PLAN_REAP).end.timed, status);
+	}
 }
 
 static void

@@ -4,7 +4,6 @@
 #include <signal.h>
 #include <unistd.h>
 
-#include "base/status.h"
 #include "run/supervise/loop.h"
 #include "run/workload/clients.h"
 #include "run/workload/workload.h"
@@ -113,14 +112,6 @@ census_confirm(struct census *c)
 		atomic_store(&c->loop->job.page->clients, c->clients);
 }
 
-bool
-census_may_have_cut_off_step(const struct census *c, int wstatus)
-{
-	return c->notes.has_timeout ||
-	       interrupt_status(wstatus) == STATUS_TIMEOUT ||
-	       (c->notes.has_workers && wstatus > 0);
-}
-
 /*
  * Reading a large tree takes long, and must not delay a stop.  The survey just
  * before one reads only what could be spared, and only until KILL is due.  At
@@ -193,6 +184,8 @@ judge(void *arg, struct tree *t, size_t first)
 	const struct proctab *s = take_snapshot(c, t, first);
 
 	verdict_judge(&c->notes, t, s);
+	c->loop->job.page->has_timeout = c->notes.has_timeout;
+	c->loop->job.page->has_workers = c->notes.has_workers;
 	for (size_t i = first; i < s->end; i++)
 		act_on_verdict(c, s, &t->known[i]);
 	return s->end;

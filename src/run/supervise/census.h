@@ -27,10 +27,5 @@ struct census {
 void census_begin(struct census *c, const struct loop *l);
 void census_sample(struct census *c);
 void census_confirm(struct census *c);
-/*
- * Whether a step can have outlived the timeout(1) or the worker that ran it, in
- * a job that has ended with WSTATUS (design.md: an inner timeout).
- */
-bool census_may_have_cut_off_step(const struct census *c, int wstatus);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "run/supervise/events.h"
 
+#include "base/status.h"
 #include "run/workload/workload.h"
 
 struct plan_event
@@ -23,6 +24,15 @@ events_reaped(const struct loop *l)
 		.doubtful = w->doubtful.count > 0 };
 }
 
+/* design.md: an inner timeout */
+static bool
+may_have_cut_off_step(const struct page *page, int wstatus)
+{
+	return page->has_timeout ||
+	       interrupt_status(wstatus) == STATUS_TIMEOUT ||
+	       (page->has_workers && wstatus > 0);
+}
+
 struct interrupt_facts
 events_end(const struct loop *l)
 {
@@ -32,6 +42,7 @@ events_end(const struct loop *l)
 	return (struct interrupt_facts){ .wstatus = wstatus,
 		.running = wstatus == OBSERVER_RUNNING,
 		.abandoned = w->abandoned,
+		.timed = may_have_cut_off_step(l->job.page, wstatus),
 		.waiter_died = workload_report(w) == WORKLOAD_REPORT_LOST,
 		.received = atomic_load(&l->job.page->received),
 		.forwarded = atomic_load(&l->job.page->forwarded) };

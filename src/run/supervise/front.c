@@ -162,7 +162,6 @@ reap(struct loop *l)
 	e.synced = l->plan.stage == PLAN_SYNCING || l->main_exited;
 	e.end = events_end(l);
 	e.end.inferred = e.end.wstatus == -1;
-	e.end.timed = l->job.page->has_timeout;
 	return e;
 }
 
@@ -235,7 +234,6 @@ preempt(struct front *front)
 
 	kill(front->keeper, foreground ? SIGSTOP : SIGKILL);
 	atomic_store(&page->renewal.preempted, true);
-	proc_limit_waits();
 	l->failure = &page->failure;
 	examine_job(l);
 	if (foreground)
@@ -251,6 +249,8 @@ act(struct loop *l, struct plan_event *reply)
 		kill(front->keeper, SIGCONT);
 	if (l->actions.todo & PLAN_KILL_KEEPER)
 		kill(front->keeper, SIGKILL);
+	if ((l->actions.todo & PLAN_PREEMPT_KEEPER) || l->actions.request == PLAN_KILL)
+		proc_limit_waits();
 	if (l->actions.todo & PLAN_PREEMPT_KEEPER)
 		preempt(front);
 	if (l->actions.request == PLAN_FORK && fork_keeper(front) == 0)

@@ -138,7 +138,6 @@ reap(struct loop *l)
 		census_sample(census);
 	e.synced = atomic_load(&page->sync) == PAGE_SYNC_DONE;
 	e.end = events_end(l);
-	e.end.timed = census_may_have_cut_off_step(census, e.end.wstatus);
 	if (e.end.wstatus == -1) {
 		e.end.inferred = sample_shows_interruption(
 		    &k->sample, sentry_script_signals(&page->sentry));
@@ -281,7 +280,6 @@ survey(struct keeper *k)
 	survey_run(l->job.work, &k->survey,
 	    has_lease(&l->plan) ? &l->job.page->lease : NULL);
 	census_confirm(&k->census);
-	l->job.page->has_timeout = k->census.notes.has_timeout;
 	observe_main(k);
 	request_sentry(k);
 	if (had_ended && l->job.work->holders != NULL &&

@@ -39,8 +39,8 @@ struct page {
 	int ping_index;			 /* of a background keeper (ping.h) */
 	struct failure failure; /* why the lock is lost, or nothing started */
 	_Atomic unsigned sent, printed; /* the keeper's messages */
-	bool said;	  /* the user knows why the job was stopped */
-	bool has_timeout; /* a survey has seen timeout(1) in the job */
+	bool said; /* the user knows why the job was stopped */
+	bool has_timeout, has_workers; /* as in the keeper's job_notes */
 	struct renewal_report renewal; /* of the keeper */
 	/* These are large, and most runs do not touch them: */
 	struct workload_stopped stopped;

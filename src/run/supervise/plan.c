@@ -352,6 +352,9 @@ inherit(struct step *s)
 			is_gone(p) && !s->policy->warn_only ? s->lease->kill_at
 							    : DEADLINE_NEVER);
 	supervise(s, front.since);
+	/* A later signal would hit the steps with which the job cleans up. */
+	if (!p->terminating)
+		s->actions.todo &= ~(unsigned)PLAN_TERMINATE;
 	lose(s, front.lock);
 	if (p->stage <= PLAN_STOPPING)
 		s->actions.request =
@@ -475,6 +478,13 @@ on_signal(struct step *s)
 		   is_between(s->plan, PLAN_SYNCING, PLAN_DRAINING);
 
 	s->actions.todo |= all ? PLAN_SIGNAL_ALL : PLAN_SIGNAL_MAIN;
+	/* A keeper would have let this call return, so it must be
+	 * interruptible. */
+	if (s->plan->inherited && s->plan->ended_normally &&
+	    interrupt_is_stop_signal(s->event->number)) {
+		s->plan->ended_normally = false;
+		stop(s, PLAN_INTERRUPTED, s->now + s->policy->stop_timeout);
+	}
 }
 
 /* The main process has ended (design.md: interrupted jobs). */

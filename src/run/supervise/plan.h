@@ -24,11 +24,9 @@
  * and a reset is still seen within 100 ms.
  */
 #define PLAN_WARM_UP (75 * DEADLINE_MS)
-/* A keeper that hangs delays a signal by this much (design.md: a hung keeper).
- */
+/* How long a keeper may delay a signal (design.md: a hung keeper). */
 #define PLAN_PATIENCE (150 * DEADLINE_MS)
-/* How long a keeper may take to judge the job, to report a failure or to exit.
- */
+/* How long it may take to judge the job, to report a failure, or to exit. */
 #define PLAN_KEEPER_TIME (1000 * DEADLINE_MS)
 
 struct plan_policy {
@@ -104,13 +102,11 @@ struct plan {
 	int survivors;		   /* of KILL: the fewest so far */
 	int keeper_stops;	   /* by a signal */
 	int replaced;		   /* keepers */
-	bool
-	    front; /* the front's own plan, or what it does for a dead keeper */
-	bool inherited; /* the front runs a preempted keeper's plan, as a keeper
-			 */
-	bool returned;	/* the front knows of PLAN_ON_RETURNED */
-	bool ran;	/* something has relied on the lock */
-	bool sparing;	/* only the work is stopped or awaited (interrupt.h) */
+	bool front;		   /* it watches, or acts for a dead keeper */
+	bool inherited;		   /* the front acts as the preempted keeper */
+	bool returned;		   /* the front knows of PLAN_ON_RETURNED */
+	bool ran;		   /* something has relied on the lock */
+	bool sparing; /* only the work is stopped or awaited (interrupt.h) */
 	bool terminating;     /* the last step has decided on PLAN_TERMINATE */
 	bool has_deputy;      /* it renews in place of the keeper */
 	bool named_awaited;   /* the user knows for what DRAINING waits */

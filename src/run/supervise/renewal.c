@@ -4,12 +4,14 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
 #include <sys/timerfd.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/backoff.h"
@@ -40,6 +42,7 @@ struct renewal {
 	int stop;	  /* eventfd: the thread is cancelled */
 	int news[2];	  /* pipe: struct renewal_news */
 	bool cancelled;
+	pid_t deputy;	  /* or 0 */
 	int64_t start_at; /* of the thread; DEADLINE_NEVER: it was started */
 	bool threadless;  /* it could not be made, and the user knows */
 	int64_t tried;	  /* then: the end of the last lease that we tried */
@@ -404,6 +407,7 @@ fork_deputy(struct renewal *r)
 {
 	pid_t parent = getpid(), pid = fork();
 
+	r->deputy = pid > 0 ? pid : 0;
 	if (pid != 0)
 		return pid == -1 ? errno : 0;
 	task_die_with(parent);
@@ -454,6 +458,10 @@ renewal_tend(struct renewal *r, enum plan_renewal mode)
 		if (write(r->stop, &count, sizeof(count)) == -1)
 			return retry_at;
 		r->cancelled = true;
+		/* It could miss that, since nothing waits for its end. */
+		if (r->deputy != 0 && waitpid(r->deputy, NULL, WNOHANG) == 0)
+			kill(r->deputy, SIGKILL);
+		r->deputy = 0;
 	}
 	if (mode == PLAN_RENEW_OFF || renewal_is_running(r))
 		return DEADLINE_NEVER;

@@ -31,8 +31,7 @@ struct renewal_news {
 /* What the keeper's thread tells the front directly, in shared memory. */
 struct renewal_report {
 	_Atomic bool running;
-	_Atomic bool
-	    preempted; /* set by the front, which renews from then on */
+	_Atomic bool preempted;	 /* the front renews from now on */
 	_Atomic unsigned losses; /* the last one is at "losses % 2" */
 	struct renewal_news loss[2];
 };

@@ -59,6 +59,9 @@ signal_group(const struct routing *r, pid_t command, int number)
 {
 	if (interrupt_is_stop_signal(number))
 		atomic_store(&r->loop->job.page->signalled_group, command);
+	if (number == SIGTSTP || number == SIGCONT)
+		atomic_store(
+		    &r->loop->job.page->command.suspended, number == SIGTSTP);
 	if (number == SIGTSTP)
 		routing_tell_keeper(r, PAGE_SUSPEND);
 	else
@@ -74,6 +77,9 @@ routing_route(
 	int number = event->number;
 	bool early = (r->early & SIGNAL_BIT(number)) != 0;
 	bool own = event->sender == r->keeper;
+	/* Only the front's plan can act on this one (plan.c, on_signal). */
+	bool ends_wait =
+	    r->loop->plan.ended_normally && interrupt_is_stop_signal(number);
 
 	r->early &= ~SIGNAL_BIT(number);
 	if (event->reset) {
@@ -82,7 +88,7 @@ routing_route(
 		loop_feed(r->loop, events_reset(r->loop));
 	} else if (!own && terminal_has_missed(command, event)) {
 		signal_group(r, command, number);
-	} else if (early || (!own && !event->told_to_all)) {
+	} else if (early || ends_wait || (!own && !event->told_to_all)) {
 		queue_signal(r, number);
 	}
 	if (watching &&

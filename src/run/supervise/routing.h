@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * Where the front of a command sends each signal that it receives (design.md:
- * each signal once).
+ * Where the front of a command sends each signal that it receives
+ * (design.md: each signal once).
  *
  * Steps of use: routing_begin() after the fork of the keeper; routing_route()
  * for each signal; routing_catch_up() at routing_due().

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "base/signal_names.h"
+#include "run/workload/command.h"
 #include "run/workload/signals.h"
 #include "run/workload/workload.h"
 
@@ -66,11 +67,13 @@ stop_members(struct workload *w)
 void
 terminal_suspend(struct workload *w, pid_t front)
 {
-	if (w->ended)
+	if (w->ended || !atomic_load(&w->command->suspended))
 		return;
 	terminal_send(w->pid, SIGTSTP);
 	if (!has_job_control(front))
 		return;
 	stop_members(w);
 	stop_members(w); /* those that were forked meanwhile */
+	if (!atomic_load(&w->command->suspended)) /* CONT has overtaken us */
+		terminal_send(w->pid, SIGCONT);
 }

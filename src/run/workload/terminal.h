@@ -2,8 +2,8 @@
 /*
  * The terminal's keys, for a command that has left the caller's process group,
  * as timeout(1) and setsid(1) do.  Typed alone, it would lead the group that
- * the terminal signals, so its whole group gets them (design.md: a command's
- * own group).
+ * the terminal signals, so its whole group gets them
+ * (design.md: a command's own group).
  */
 #ifndef TERMINAL_H
 #define TERMINAL_H

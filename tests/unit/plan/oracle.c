@@ -288,8 +288,7 @@ oracle_check_signal(
 		    "no TERM before it is due");
 		oracle_require(o,
 		    w->job.got_term == 0 || ends_doubt ||
-			o->takeover_status != 0 ||
-			w->keeper == WORLD_KEEPER_PREEMPTED,
+			o->takeover_status != 0,
 		    "a keeper sends TERM once");
 	} else {
 		oracle_require(o, w->now >= o->kill_at || takeover,

@@ -259,6 +259,8 @@ add_facts(const struct simulation *s, const struct simulation_loop *l,
 	const struct world *w = &s->world;
 
 	e->lease = w->lease;
+	if (e->kind == PLAN_ON_SIGNAL)
+		e->number = SIGUSR1;
 	e->executing = w->relies && w->policy->foreground;
 	e->renewing =
 	    l->renewer.running && l->renewer.mode != PLAN_RENEW_DEPUTY;

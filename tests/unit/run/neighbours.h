@@ -83,11 +83,6 @@ census_confirm(struct census *c)
 {
 	called("confirm");
 }
-bool
-census_may_have_cut_off_step(const struct census *c, int wstatus)
-{
-	return wstatus == EXITED(124);
-}
 int
 command_start(struct workload *w, const struct command *c,
     struct command_state *state, const struct deadline_cell *lease,

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-# shellcheck shell=bash disable=SC2154,SC2016,SC2034,SC2086  # the helpers set variables; inner shells expand; lists of options
+# shellcheck shell=bash disable=SC2154,SC2016,SC2034,SC2086,SC2206  # the helpers set variables; inner shells expand; lists of options
 # A job in any form whose keeper is to hang, and what its user must see of a stop all the same.
 
 setup_job() {

@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: MIT
 """A FUSE file system that hangs while this process is stopped, as a network mount does without its server.
 
-usage: hanging_mount.py DIRECTORY     prints "mounted"; every name in DIRECTORY is then a file, which discards what is written
+usage: hanging_mount.py DIRECTORY
 
+It prints "mounted".  Every name in DIRECTORY is then a file, which discards what is written.
 The layouts are those of <linux/fuse.h>, version 7.31.
 """
 
@@ -57,7 +58,7 @@ def serve(device):
 
 if __name__ == "__main__":
     fuse = os.open("/dev/fuse", os.O_RDWR)
-    subprocess.run(["mount", "-i", "-t", "fuse", "-o", f"fd={fuse},rootmode=40000,user_id=0,group_id=0", "hanging", sys.argv[1]],
-                   pass_fds=[fuse], check=True)
+    options = f"fd={fuse},rootmode=40000,user_id=0,group_id=0"
+    subprocess.run(["mount", "-i", "-t", "fuse", "-o", options, "hanging", sys.argv[1]], pass_fds=[fuse], check=True)
     print("mounted", flush=True)
     serve(fuse)

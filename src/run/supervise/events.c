@@ -7,9 +7,10 @@
 struct plan_event
 events_reset(struct loop *l)
 {
+	struct plan_event e = { .kind = PLAN_ON_LOSS, .lock = PLAN_FILE_RESET };
+
 	failure_set(&l->why, STATUS_LOST, "it was reset");
-	return (
-	    struct plan_event){ .kind = PLAN_ON_LOSS, .lock = PLAN_FILE_RESET };
+	return e;
 }
 
 struct plan_event

@@ -44,8 +44,7 @@ void forward_note_own(struct forward *f, const struct signals_event *event);
 void forward_add(struct forward *f, int number, bool running);
 /* DEADLINE_NEVER if the queue is empty. */
 int64_t forward_due(const struct forward *f);
-/* Remove the first signal.  Returns it if COMMAND is to get it now, or else 0.
- */
+/* Remove the first signal.  Returns it if COMMAND is to get it now, or 0. */
 int forward_next(struct forward *f, pid_t command);
 
 #endif

@@ -120,7 +120,8 @@ receive_signals(struct front *front)
 		if (event.number == SIGCHLD)
 			reap_keeper(front);
 		if (l->plan.policy->foreground)
-			routing_route(&front->routing, &event, has_keeper(front));
+			routing_route(
+			    &front->routing, &event, has_keeper(front));
 	}
 }
 
@@ -145,7 +146,8 @@ receive_loss(struct front *front)
 		return;
 	front->losses = losses;
 	l->why = news->failure;
-	loop_feed(l, (struct plan_event){ .kind = news->kind, .lock = news->lock });
+	loop_feed(
+	    l, (struct plan_event){ .kind = news->kind, .lock = news->lock });
 }
 
 /* Without a survey, the unknown end of a script counts as an interruption. */
@@ -249,7 +251,8 @@ act(struct loop *l, struct plan_event *reply)
 		kill(front->keeper, SIGCONT);
 	if (l->actions.todo & PLAN_KILL_KEEPER)
 		kill(front->keeper, SIGKILL);
-	if ((l->actions.todo & PLAN_PREEMPT_KEEPER) || l->actions.request == PLAN_KILL)
+	if ((l->actions.todo & PLAN_PREEMPT_KEEPER) ||
+	    l->actions.request == PLAN_KILL)
 		proc_limit_waits();
 	if (l->actions.todo & PLAN_PREEMPT_KEEPER)
 		preempt(front);
@@ -280,7 +283,8 @@ conclude(struct front *front, struct front_result *result)
 int
 front_run(const struct loop_job *job, struct front_result *result)
 {
-	static const struct loop_role role = { LOOP_FDS, prepare, receive, act, printer_say };
+	static const struct loop_role role = { LOOP_FDS, prepare, receive, act,
+		printer_say };
 	struct front front = { .loop = { .role = &role,
 				   .job = *job,
 				   .plan = plan_new(

@@ -454,7 +454,8 @@ start(struct keeper *k, int64_t *began)
 	if (l->timer == -1 || prctl(PR_SET_CHILD_SUBREAPER, 1) == -1)
 		return failure_set(l->failure, STATUS_OS,
 		    "cannot keep the lock: %s", strerror(errno));
-	l->renewal = renewal_new(l->job.lock, &l->job.page->lease, policy, &l->job.page->renewal, l->failure);
+	l->renewal = renewal_new(l->job.lock, &l->job.page->lease, policy,
+	    &l->job.page->renewal, l->failure);
 	if (l->renewal == NULL)
 		return -1;
 	*began = deadline_now();

@@ -23,8 +23,7 @@ static struct {
 	unsigned posted, done;
 	_Atomic unsigned pending;
 	_Atomic bool finishing;
-	bool threadless; /* entries are pending, but no thread could be started
-			  */
+	bool threadless; /* no thread could be started for the entries */
 	struct entry entries[QUEUE_SIZE];
 } queue;
 

@@ -96,8 +96,7 @@ routing_route(
 		stop(page, number);
 }
 
-/* Before the command's start and after its end, only a keeper's plan can
- * decide. */
+/* Before the command starts and after it ends, only a plan can decide. */
 int64_t
 routing_due(const struct routing *r)
 {

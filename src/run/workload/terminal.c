@@ -33,8 +33,7 @@ terminal_send(pid_t command, int number)
 	kill(getpgid(command) == command ? -command : command, number);
 }
 
-/* Whether a shell could continue the group of PID, which is then not orphaned.
- */
+/* Whether a shell could continue the group of PID: it is not orphaned. */
 static bool
 has_job_control(pid_t pid)
 {

@@ -567,7 +567,7 @@ MUTANTS = [
      ["faults/stopping: lost at the moment when the command ends"]),
     ("a keeper that does not send TERM is waited for until KILL is due", "run/supervise/plan_overdue.c", "lease_deadline", "plan_is_gone(k->lock)", "true",
      ["faults/stopping: a debugger that holds the keeper"]),
-    ("a keeper that stalls after a reset is waited for until KILL is due", "run/supervise/plan_overdue.c", "stop_due_at", "|| k->terminating", "",
+    ("a keeper that stalls after a reset is waited for until KILL is due", "run/supervise/plan_overdue.c", "stop_due_at", "if (k->terminating)", "if (false)",
      ["unit/test_plan"]),
     ("ours are no more urgent than a real-time command", "run/workload/scheduling.c", "scheduling_rise", "param.sched_priority++", "param.sched_priority",
      ["cli/scarce: ours are one step above the command", "cli/scarce: a real-time command that never sleeps"]),

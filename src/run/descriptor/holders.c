@@ -514,6 +514,9 @@ is_holder_now(void *arg, pid_t pid)
 {
 	const struct holders *h = ((const struct workload *)arg)->holders;
 
+	/* The first survey judges the command's tree before any search. */
+	if (h->witness->lock[0] == '\0')
+		witness_load(h->witness);
 	return !h->closed && has_descriptor(h, pid);
 }
 

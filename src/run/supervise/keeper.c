@@ -233,7 +233,7 @@ receive_link(struct loop *l)
 static bool
 has_lease(const struct plan *p)
 {
-	return p->policy->losable && !p->policy->advisory && 
+	return p->policy->losable && !p->policy->advisory &&
 	       !plan_is_gone(p->lock);
 }
 

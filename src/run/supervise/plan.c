@@ -347,10 +347,10 @@ inherit(struct step *s)
 	}
 	/* The signal may not have been sent, so its grace begins anew. */
 	if (p->terminating)
-		p->kill_at =
-		    deadline_min(p->kill_at + PLAN_PATIENCE + PREEMPT_TIME,
-			is_gone(p) && !s->policy->warn_only ? s->lease->kill_at
-							    : DEADLINE_NEVER);
+		p->kill_at = deadline_min(
+		    p->kill_at + plan_time_to_terminate(p) + PREEMPT_TIME,
+		    is_gone(p) && !s->policy->warn_only ? s->lease->kill_at
+							: DEADLINE_NEVER);
 	supervise(s, front.since);
 	/* A later signal would hit the steps with which the job cleans up. */
 	if (!p->terminating)

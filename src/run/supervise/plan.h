@@ -252,5 +252,10 @@ bool plan_keeper_failed(const struct plan *p);
 /* When a FRONT that is watching must take over, by the facts in EVENT. */
 int64_t plan_overdue_at(
     const struct plan *front, const struct plan_event *event);
+/*
+ * How long KEEPER may take to send the stop signal.  The trap of an interrupted
+ * job may just have started a daemon, which only its survey can spare.
+ */
+int64_t plan_time_to_terminate(const struct plan *keeper);
 
 #endif

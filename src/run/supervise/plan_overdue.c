@@ -40,15 +40,25 @@ has_missed_loss(const struct plan *front, const struct plan *k)
 	return plan_is_worse(k, front->lock) && !goes_on;
 }
 
+int64_t
+plan_time_to_terminate(const struct plan *k)
+{
+	bool is_urgent = k->cause != PLAN_INTERRUPTED || k->lock != PLAN_HELD;
+
+	return is_urgent ? PLAN_PATIENCE : PLAN_KEEPER_TIME;
+}
+
 /* When the keeper has to send the next signal of a stop. */
 static int64_t
-stop_due_at(const struct plan *front, const struct plan *k)
+stop_due_at(const struct plan *front, const struct plan_event *e)
 {
+	const struct plan *k = &e->keeper;
 	int64_t limit = k->policy->max_runtime;
 
-	if (has_missed_loss(front, k) || k->terminating ||
-	    k->stage == PLAN_KILLING)
+	if (has_missed_loss(front, k) || k->stage == PLAN_KILLING)
 		return 0;
+	if (k->terminating)
+		return e->keeper_due + plan_time_to_terminate(k);
 	if (k->stage == PLAN_STARTING)
 		return limit > 0 ? front->since + limit : DEADLINE_NEVER;
 	if (k->stage == PLAN_STOPPING)
@@ -81,7 +91,8 @@ plan_overdue_at(const struct plan *front, const struct plan_event *event)
 	if (k->stage == PLAN_STARTING && !event->executing)
 		return later(
 		    lease_deadline(event), front->since + PLAN_KEEPER_TIME);
-	stop = later(stop_due_at(front, k), event->keeper_due + PLAN_PATIENCE);
+	stop = later(
+	    stop_due_at(front, event), event->keeper_due + PLAN_PATIENCE);
 	verdict = later(
 	    verdict_due_at(front, event), event->keeper_due + PLAN_KEEPER_TIME);
 	return deadline_min(lease_deadline(event), deadline_min(stop, verdict));

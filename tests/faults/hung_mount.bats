@@ -32,8 +32,15 @@ keeper_hangs() { process_is_in_state "$KEEPER" D || is_waiting_in "$KEEPER" 'req
 # hang FORM: the keeper gets stuck in the lock file, or else in a step.
 hang() {
 	case $1 in
-	descriptor | link) FILE=$PWD/share/lock && start_job "$1" 'step -k; true' ;;
-	*) rm -f stuck.pid && start_job "$1" "$STUCK ${2:-step -k; true}" && wait_until beats stuck.pid ;;
+	descriptor | link)
+		FILE=$PWD/share/lock
+		start_job "$1" 'step -k; true'
+		;;
+	*)
+		rm -f stuck.pid
+		start_job "$1" "$STUCK ${2:-step -k; true}"
+		wait_until beats stuck.pid
+		;;
 	esac
 	wait_for_renewal
 	stop_process "$SHARE"

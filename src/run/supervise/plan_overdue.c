@@ -91,8 +91,8 @@ plan_overdue_at(const struct plan *front, const struct plan_event *event)
 	if (k->stage == PLAN_STARTING && !event->executing)
 		return later(
 		    lease_deadline(event), front->since + PLAN_KEEPER_TIME);
-	stop = later(
-	    stop_due_at(front, event), event->keeper_due + PLAN_PATIENCE);
+	stop =
+	    later(stop_due_at(front, event), event->keeper_due + PLAN_PATIENCE);
 	verdict = later(
 	    verdict_due_at(front, event), event->keeper_due + PLAN_KEEPER_TIME);
 	return deadline_min(lease_deadline(event), deadline_min(stop, verdict));

@@ -153,6 +153,26 @@ check_hand_over() {
 @test "a failing host of the release hands over to this version" { check_hand_over old new; }
 @test "a failing host of this version hands over to the release" { check_hand_over new old; }
 
+# 1.5.0 also counts the failures of each job, and so hands over among successes.
+@test "a crontab stays with this version although one job keeps failing, and the release can go on with its roster" {
+	local minute program
+	use_release_with_clock "$RELEASE"
+	crontab '* * * * * true' "$(entry job '* * * * *' '' 'test -e mended')"
+	for minute in {15..20}; do
+		program=$( ((minute < 17)) && echo old || echo new)
+		clock "03:$minute"
+		run -1 "$program" on_host a
+		old on_host b
+	done
+	assert_roles a active b standby
+	assert_fleet '.jobs[] | select(.name == "shop/job") | .health, .failures' 'failed 6'
+	touch mended
+	clock 03:21
+	old on_host a
+	assert_roles a active b standby
+	assert_alarms
+}
+
 check_rolling_edit() {
 	local minute step
 	local -A program=([a]=$1 [b]=$2)

@@ -10,9 +10,9 @@ HOSTS = ('0 web1', '1 web1', '0 web2', '0 web3')
 # The jobs that each version of the file lists.
 NAMES = {'a.0': 'kept\nold\n', 'a.1': 'kept\nold\n', 'b.0': 'kept\nnew\n', 'c.0?': 'kept\n', 'd.0': ''}
 # Three failures in a row call for a hand-over.
-RESULTS = ('+0 kept\n', '-0 kept\n', '=0 kept\n', '+0 kept\n-1 old\n', '-0 kept\n-1 new\n', 3 * '-0 kept\n')
+RESULTS = ('+0', '-0', '=0', '+0-1', '-0-1', '-0-0-0')
 FIELDS = ('state', 'hosts', 'members', 'watched', 'catalog', 'pause', 'names:a.0', 'settled:a.0', 'variables',
-          'draining', 'streaks', 'guesses')
+          'draining', 'guesses')
 
 
 class RosterRequests:

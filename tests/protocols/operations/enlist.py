@@ -131,15 +131,15 @@ def _(w):
         equal((is_new, own, w.do('GET', PAUSE)), (is_new, own, expected or own))
 
 
-@test('enlist: a job is in use while it is held, shared, kept or waited for, and runs only where it was claimed')
+@test('enlist: a job is in use while it is held, shared, kept or waited for, and runs only where it has a lease')
 def _(w):
     def states(host='web1'):
         return ' '.join(enlist(w, action, call(7, host=host))[0] for action in ('in_use', 'running'))
 
     equal(states(), 'done done')
-    for limit, minhold, after_release in ((1, 0, 'done done'), (1, TTL, 'open done'), (0, TTL, 'open open')):
+    for limit, minhold, after_release in ((1, 0, 'done done'), (1, TTL, 'open done'), (0, TTL, 'open done')):
         w.do('FLUSHALL')
-        run = w.party('run', limit=limit, minhold=minhold)
+        run = w.party('run', limit=limit, minhold=minhold, host='web1', notes='d7\0')
         acquire(run, call(7))
         equal([states(), states('web2')], ['open open', 'open done'])
         run.call('release', run.tail(), run.fence, 'e', 'r0 0 0\0', 1, '', '', call(7))
@@ -155,7 +155,21 @@ def _(w):
         w.do('HSET', key_of('a') + ':waiters', f'w{position}', f'{due} 0: {run.tail()}')
         equal(enlist(w, 'in_use'), [state])
     w.do('SET', key_of('a'), 'foreign')
-    equal(enlist(w, 'in_use'), ['done'])
+    equal(states(), 'done done')
+
+
+@test('enlist: a job runs on a host until its lease ends, even if it is dropped or another host has the last claim')
+def _(w):
+    def running():
+        return [host for host in ('web1', 'web2') if enlist(w, 'running', call(7, host=host)) == ['open']]
+
+    for due, host in ((7, 'web1'), (8, 'web2')):
+        acquire(w.party(host, limit=0, host=host, notes=f'd{due}\0'), call(due, host=host))
+        w.pass_ms(TTL // 3)
+    enlist(w, 'drop')
+    for hosts in (['web1', 'web2'], ['web2'], []):
+        equal(running(), hosts)
+        w.pass_ms(TTL // 3)
 
 
 @test('enlist: a block lies two minutes ahead, and is lifted by a later revision or when that time has passed')

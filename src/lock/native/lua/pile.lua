@@ -58,4 +58,4 @@ local function claim_warning(job, pass)
   return stored and size or nil
 end
 
-return {find = find, claim_warning = claim_warning}
+return {runs_of = runs_of, find = find, claim_warning = claim_warning}

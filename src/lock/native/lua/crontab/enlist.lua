@@ -121,10 +121,13 @@ function actions.describe(job)
   return 'done', require('rules').decode(job.definition.rule).schedule
 end
 
-function actions.running(job)
-  local claimed_here = job and job.caller and job.caller.host == calls.decode(ARGV[2]).host
-  local may_run = claimed_here and (job.last.status == '-' or job.limit ~= 1)
-  if may_run and require('crontab/transfers').is_in_use(KEYS[1]) then return 'open' end
+-- Only the leases can tell: a dropped job has no caller, and another host may have made the last claim.
+function actions.running()
+  local host, lock = calls.decode(ARGV[2]).host, require('store').read(KEYS[1], true)
+  if not lock then return 'done' end
+  for _, run in ipairs(lock.sharing and require('pile').runs_of(KEYS[1]) or {lock}) do
+    if require('holders').may_run(run) and run.ends > now and run.tail.host == host then return 'open' end
+  end
   return 'done'
 end
 

@@ -60,6 +60,13 @@ function entries.seen(entry)
   return tonumber(entry.about:match('^%d+'))
 end
 
+-- A host's minutes follow its own clock, and each lasts until the pass for the next one.
+function entries.has_succeeded_this_minute(entry)
+  local seen, clock = entry.about:match('^(%d+) (%d+)')
+  local succeeded = tonumber(entry.succeeded)
+  return succeeded >= seen - clock % 60000 and succeeded <= now
+end
+
 function entries.has_bad_line(entry)
   return not entry.about:find('^%d+ %d+ 0 ')
 end

@@ -39,6 +39,7 @@ static const struct {
 } events[MESSAGE_EVENTS] = {
 	[MESSAGE_WARNING] = { "other", &warning, MESSAGE_NORMAL },
 	[MESSAGE_HAZARD] = { "other", &warning, MESSAGE_QUIET },
+	[MESSAGE_CHOICE] = { "other", &warning, MESSAGE_NORMAL },
 	[MESSAGE_NOTE] = { "other", &info, MESSAGE_VERBOSE },
 	[MESSAGE_ERROR] = { "other", &error, MESSAGE_NORMAL },
 	[MESSAGE_ALWAYS] = { "other", &error, MESSAGE_QUIET },
@@ -65,7 +66,7 @@ static const struct {
 
 static const char *program = "netflock";
 static enum message_level level = MESSAGE_NORMAL;
-static bool json, to_syslog;
+static bool json, to_syslog, shows_choices;
 static bool with_priority; /* lines on stderr begin with <SEVERITY> */
 static bool live; /* the cursor stands behind the line of message_live() */
 /* How long we still wait for who reads stderr; all of it once he has read. */
@@ -101,6 +102,12 @@ message_prefer_journal(const char *stream)
 	}
 }
 
+void
+message_show_choices(void)
+{
+	shows_choices = true;
+}
+
 bool
 message_verbose(void)
 {
@@ -110,6 +117,9 @@ message_verbose(void)
 bool
 message_is_shown(enum message_event event)
 {
+	if (event == MESSAGE_CHOICE && !shows_choices &&
+	    level < MESSAGE_SERVICE && !isatty(STDERR_FILENO))
+		return false;
 	return level >= events[event].from;
 }
 
@@ -117,6 +127,13 @@ bool
 message_is_json(void)
 {
 	return json;
+}
+
+bool
+message_is_mailed(void)
+{
+	return level < MESSAGE_SERVICE && !json && !to_syslog &&
+	    !isatty(STDERR_FILENO);
 }
 
 /* With -v, even a successful run reports what it leaves over. */

@@ -39,6 +39,7 @@ enum message_event {
 	/* what has no word of its own: */
 	MESSAGE_WARNING,   /* it goes on */
 	MESSAGE_HAZARD,	   /* the same, even with -q: a job may run twice */
+	MESSAGE_CHOICE,	   /* a warning about a standing choice of the user */
 	MESSAGE_NOTE,	   /* said with -v only */
 	MESSAGE_ERROR,	   /* it went wrong */
 	MESSAGE_ALWAYS,	   /* the same, even with -q: usage, and the like */
@@ -90,9 +91,16 @@ void message_form(bool json, bool to_syslog);
  * as for syslog_is_journal().  Call this after message_form().
  */
 void message_prefer_journal(const char *stream);
+/*
+ * cron would mail MESSAGE_CHOICE after every run, so it needs a terminal, -v,
+ * the log of --loop, or this call.
+ */
+void message_show_choices(void);
 bool message_verbose(void);
 bool message_is_shown(enum message_event event);
 bool message_is_json(void);
+/* Whether messages go neither to a terminal nor to a log, as under cron. */
+bool message_is_mailed(void);
 /* Whether EVENT is an error or a warning that deserves a mail. */
 bool message_is_problem(enum message_event event);
 /*

@@ -11,6 +11,7 @@
 #include "cmd/print.h"
 #include "cmd/query.h"
 #include "doctor/doctor.h"
+#include "lock/backend.h"
 #include "options/options.h"
 #include "options/show.h"
 #include "redis/session/session.h"
@@ -125,6 +126,19 @@ found_at_fallback(void *arg, const struct doctor_finding *f)
 	found(arg, &renamed);
 }
 
+static void
+report_drawback(struct printing *p, const struct lock_backend *backend)
+{
+	const struct lock_request want = {
+		.name = p->query.name_count > 0 ? p->query.names[0] : "",
+		.endless = options_lease(p->o)->endless };
+	const char *text =
+	    backend->drawback != NULL ? backend->drawback(backend, &want) : NULL;
+
+	if (text != NULL)
+		found_warning(p, text, "");
+}
+
 /* C is the server, or the fallback. */
 static void
 examine(struct printing *p, const struct connection *c)
@@ -166,6 +180,7 @@ examine_all(struct printing *p)
 		.search = q->caller->search };
 
 	options_warnings(p->o, found_warning, p);
+	report_drawback(p, q->server->backend);
 	examine(p, q->server);
 	if (fallback->url != NULL)
 		examine(p, fallback);

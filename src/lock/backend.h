@@ -125,6 +125,9 @@ struct lock_backend {
 	void (*publish)(struct lock *);
 	/* What its user should know before he has it, or NULL.  May be NULL. */
 	const char *(*warning)(const struct lock *);
+	/* The drawback of what WANT has chosen, or NULL.  May be NULL. */
+	const char *(*drawback)(
+	    const struct lock_backend *, const struct lock_request *want);
 	/* What operators can do (operator.h); NULL: nothing. */
 	const struct lock_operator *operator;
 };

@@ -222,7 +222,7 @@ options_access_read(
 		insecure |= urls[i].use.insecure;
 	}
 	if (insecure && (id == OPTION_URL || !by_option))
-		message_error(o->operands.name,
+		message_say(MESSAGE_CHOICE, o->operands.name,
 		    "%s: anyone on the network path can read and change the "
 		    "traffic to the server",
 		    by_option ? "--insecure" : "ssl_cert_reqs=none");

@@ -273,6 +273,7 @@ options_check_doctor(struct options *o)
 {
 	if (check_request(o) == -1 || check_operands(o) == -1)
 		return -1;
+	message_show_choices();
 	return read_server(o);
 }
 

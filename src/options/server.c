@@ -96,7 +96,7 @@ hide_password(const struct options *o, enum options_id id)
 	for (int i = 0; v->all != NULL && i < v->count; i++)
 		options_urls_hide((char *)(uintptr_t)v->all[i]);
 	title_publish();
-	message_error(o->operands.name,
+	message_say(MESSAGE_CHOICE, o->operands.name,
 	    "the password in %s can be read by every user of this machine "
 	    "(ps): use --password-file or NETFLOCK_URL",
 	    options_table_name(id));

@@ -358,6 +358,9 @@ say_warning(const struct lock *lock)
 
 	if (text != NULL)
 		message_say(MESSAGE_WARNING, lock->want.name, "%s", text);
+	if (lock->backend->drawback != NULL &&
+	    (text = lock->backend->drawback(lock->backend, &lock->want)) != NULL)
+		message_say(MESSAGE_CHOICE, lock->want.name, "%s", text);
 }
 
 /*

@@ -105,7 +105,7 @@ replies() {
 @test "a library's lock is proved, and its kind decides which outage a job survives" {
 	doctor --protocol redis-py --ttl none
 	assert_status 0
-	assert_checks reach tls login server role latency clock memory clients eviction persistence snapshots outage run flock
+	assert_checks settings reach tls login server role latency clock memory clients eviction persistence snapshots outage run flock
 	assert_output_line 'ok +run: a lock of redis-py was acquired and released'
 	assert_output_line 'ok +outage: a job survives any outage \(--ttl none\)'
 	doctor --protocol portalocker

@@ -229,12 +229,12 @@ mounted() {
 	assert_silent
 }
 
-@test "a password in the command line works, with a warning each time but with -q" {
+@test "a password in the command line works, with a warning at -v" {
 	local url=redis://ops:$ENCODED@127.0.0.1:$SERVER_PORT
-	try -u "$url" "$lock" -- true
+	try -v -u "$url" "$lock" -- true
 	assert_status 0
-	assert_said_only seen-password where=--url
-	try -q -u "$url" "$lock" -- true
+	assert_said seen-password where=--url
+	try -u "$url" "$lock" -- true
 	assert_status 0
 	assert_silent
 	try status --url="$url" --json

@@ -336,18 +336,15 @@ listens() { (: <"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
 	fails 64 bad-value option=--sni kind="host name" value=192.0.2.2 -- "${CA[@]}" --sni 192.0.2.2 "$lock"
 }
 
-@test "--insecure trusts everybody, and says so each time" {
+@test "--insecure trusts everybody, and says so with -v" {
 	local cert
 	for cert in unknown expired elsewhere self; do
 		server_shows "$cert"
 		try --insecure "$lock" -- echo ran
 		assert_status 0
-		assert_output ran
-		assert_said_only about-lock trouble=@insecure
+		assert_silent_but ran
 	done
-	try -q --insecure "$lock" -- echo ran
-	assert_silent_but ran
-	try status --insecure
+	try status -v --insecure
 	assert_status 0
 	assert_said_only insecure
 }

@@ -57,7 +57,7 @@ refute_secret() { [[ $output$stderr != *hunter* ]] || fail "the password is in: 
 	local url="$SERVER_TCP/1?username=app&password=hunter2"
 	try --url "$url" "$lock" -- sh -c 'read -r _ _ _ front _ </proc/$PPID/stat; tr "\0" " " </proc/$front/cmdline'
 	assert_status 0
-	assert_said_only seen-password where=--url
+	assert_equal "$stderr" '' stderr
 	assert_output_matches 'password=\*{7} '
 	refute_secret
 	assert_equal "$(NETFLOCK_URL=$url setting url)" "$SERVER_TCP/1?username=app&password=*** environment NETFLOCK_URL"

@@ -61,6 +61,11 @@ message_verbose(void)
 	return false;
 }
 
+void
+message_show_choices(void)
+{
+}
+
 /* The entry points of the forms use these, but are not called. */
 #define UNUSED(result, declaration) \
 	result declaration { abort(); }
@@ -71,6 +76,7 @@ UNUSED(bool, message_plain(void))
 UNUSED(bool, message_blocked(void))
 UNUSED(bool, message_in_foreground(void))
 UNUSED(bool, message_is_json(void))
+UNUSED(bool, message_is_mailed(void))
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wunused-parameter"
 UNUSED(bool, message_is_problem(enum message_event event))

@@ -302,7 +302,7 @@ load peers
 # like: test_token_lock_name
 @test "redilock: a name with a colon is warned about, since Python never gives such a lock back" {
 	like redilock
-	try $AS "a:$lock" -- true
+	try -v $AS "a:$lock" -- true
 	assert_status 0
 	assert_said colon lock="a:$lock"
 }

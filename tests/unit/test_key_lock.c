@@ -838,15 +838,15 @@ a_lock_that_may_stay_behind_has_a_warning(void **state)
 	struct lock l = { .backend = &lock_redilock, .want.name = "ab" };
 
 	(void)state;
-	assert_null(l.backend->warning(&l));
+	assert_null(l.backend->drawback(l.backend, &l.want));
 	l.want.name = "a:b";
-	assert_string_equal(l.backend->warning(&l),
+	assert_string_equal(l.backend->drawback(l.backend, &l.want),
 	    "python-redilock cannot unlock a name with a colon: Python "
 	    "programs keep this lock until its lease ends");
 	l.backend = &lock_redis_py;
-	assert_null(l.backend->warning(&l));
+	assert_null(l.backend->drawback(l.backend, &l.want));
 	l.want.endless = true;
-	assert_string_equal(l.backend->warning(&l),
+	assert_string_equal(l.backend->drawback(l.backend, &l.want),
 	    "with --ttl none this lock stays if its host dies, until 'netflock "
 	    "reset'");
 }

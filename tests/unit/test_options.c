@@ -1054,7 +1054,7 @@ a_password_in_the_command_line_is_warned_of_and_overwritten(void **state)
 {
 	(void)state;
 	assert_int_equal(
-	    PARSE("-u", "redis://me:s%40same@h:7/1", "n", "c"), 0);
+	    PARSE("-u", "redis://me:s%40same@h:7/1", "-v", "n", "c"), 0);
 	assert_string_equal(job.server.url->login.password, "s@same");
 	assert_string_equal(given[2], "redis://me:********@h:7/1");
 	assert_string_equal(printed(),
@@ -1509,7 +1509,7 @@ tls_goes_with_the_url(void **state)
 	assert_string_equal(job.server.url->use.cert, "b");
 	assert_string_equal(job.server.url->use.key, "c");
 	assert_string_equal(job.server.url->use.sni, "db-1.example");
-	assert_int_equal(PARSE("-u", "rediss://h", "--insecure", "n", "c"), 0);
+	assert_int_equal(PARSE("-vu", "rediss://h", "--insecure", "n", "c"), 0);
 	assert_true(job.server.url->use.insecure);
 	assert_non_null(strstr(printed(), "netflock: n: --insecure: "));
 }

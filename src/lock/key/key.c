@@ -417,16 +417,16 @@ key_abandon(struct lock *lock)
 }
 
 static const char *
-key_warning(const struct lock *lock)
+key_drawback(
+    const struct lock_backend *backend, const struct lock_request *want)
 {
-	const struct key_kind *kind = lock->backend->kind;
+	const struct key_kind *kind = backend->kind;
 
-	if (lock->want.endless)
+	if (want->endless)
 		return "with --ttl none this lock stays if its host dies, "
 		       "until "
 		       "'netflock reset'";
-	return strchr(lock->want.name, ':') != NULL ? kind->colon_warning
-						    : NULL;
+	return strchr(want->name, ':') != NULL ? kind->colon_warning : NULL;
 }
 
 #define KEY_BACKEND(protocol, dialect, abilities)                             \
@@ -438,7 +438,7 @@ key_warning(const struct lock *lock)
 		.size = sizeof(struct key_lock), .open = key_open,            \
 		.close = key_close, .start = key_start, .begin = key_begin,   \
 		.step = key_step, .watch = key_watch, .abandon = key_abandon, \
-		.warning = key_warning, .operator = &key_operator             \
+		.drawback = key_drawback, .operator = &key_operator           \
 	}
 
 const struct lock_backend lock_redis_py = KEY_BACKEND(

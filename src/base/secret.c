@@ -177,6 +177,12 @@ secret_read_config(
 }
 
 const char *
+secret_config_fault(int fd)
+{
+	return judge(fd, CONFIG).fault;
+}
+
+const char *
 secret_exposure(int fd, bool *can_chmod)
 {
 	struct verdict v = judge(fd, CONFIG_WITH_SECRET);

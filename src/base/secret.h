@@ -38,6 +38,8 @@ ssize_t secret_read(const char *what, const char *path, char *dst, size_t size,
  */
 ssize_t secret_read_config(
     int fd, const char *path, char *dst, size_t size, struct failure *f);
+/* Why that would refuse the file FD ("belongs to another user"), or NULL. */
+const char *secret_config_fault(int fd);
 /*
  * Why that configuration file must not contain a password ("is open to
  * others"), or NULL.  *CAN_CHMOD is whether the user can change its mode.

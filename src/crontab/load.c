@@ -51,9 +51,24 @@ read_open(int fd, bool again, struct text *text, struct failure *f)
 	return text->failed ? failure_set(f, STATUS_OS, "out of memory") : 0;
 }
 
-static int
-read_file(const struct crontab_call *call, struct text *text, struct failure *f)
+/* A pass accepts such a file, since a deployment often owns it. */
+static void
+note_access(const struct load *l, int fd)
 {
+	struct stat st;
+	const char *fault;
+
+	if (l->notes != NULL && geteuid() == 0 && fstat(fd, &st) == 0 &&
+	    S_ISREG(st.st_mode) && (fault = secret_config_fault(fd)) != NULL)
+		text_format(l->notes,
+		    "Note: the file %s, who can thus run commands as root.\n",
+		    fault);
+}
+
+static int
+read_file(const struct load *l, struct text *text, struct failure *f)
+{
+	const struct crontab_call *call = l->call;
 	int fd = open(call->path,
 	    O_RDONLY | O_CLOEXEC | O_NOCTTY | (call->loop ? O_NONBLOCK : 0));
 	int result;
@@ -61,6 +76,7 @@ read_file(const struct crontab_call *call, struct text *text, struct failure *f)
 	if (fd == -1)
 		return failure_set(f, STATUS_CONFIG, "cannot open it: %m");
 	result = read_open(fd, call->loop, text, f);
+	note_access(l, fd);
 	close(fd);
 	return result;
 }
@@ -232,7 +248,7 @@ load_crontab(struct load *l, struct crontab *c)
 	struct text text = { 0 };
 
 	*c = (struct crontab){ 0 };
-	if (read_file(call, &text, &f) == 0)
+	if (read_file(l, &text, &f) == 0)
 		parse(
 		    c, (struct span){ text_string(&text), text.len }, host, &f);
 	settings_close(x.pool);

@@ -33,6 +33,21 @@ shop/many  @daily (starts once)
 	assert_matches "${lines[*]:0:4}" 'starts once.* exclusive'
 }
 
+@test "--dry-run notes if another user can edit the crontab of root, and a pass stays silent" {
+	needs_root
+	local row owner group mode note
+	crontab "$(entry job @daily)"
+	for row in 0:0:644: '1234:0:644:belongs to another user' '0:1234:664:can be written by others' 0:1234:640:; do
+		IFS=: read -r owner group mode note <<<"$row"
+		chown "$owner:$group" "$FILE"
+		chmod "$mode" "$FILE"
+		pass --dry-run
+		assert_equal "$status:$(sed '1,/^$/d' <<<"$output" | xargs)" \
+			"0:${note:+Note: the file $note, who can thus run commands as root.}" "$row"
+		quiet_pass
+	done
+}
+
 @test "--dry-run fits 80 columns, and hides nothing" {
 	local name command
 	name=$(printf 'n%069d=' 0)

@@ -50,7 +50,6 @@ dispatch_begin_steps(struct dispatch *d)
 {
 	d->failure = d->client->failure;
 	d->unanswered.count = 0;
-	d->loses_due_time = false;
 }
 
 static void
@@ -166,7 +165,6 @@ dispatch_step(
 		break;
 	case PLANNER_UNANSWERED:
 		add_to_group(&d->unanswered, j->job);
-		d->loses_due_time |= step.last_chance;
 		break;
 	case PLANNER_BLOCKED:
 		blocked = describe_start(d, j, step);
@@ -245,8 +243,9 @@ dispatch_needs_retry(const struct dispatch *d)
 	    deadline_now() < d->retry_until &&
 	    time_for_retries_ms(d->client->call, d->client->minute) > 0;
 
-	return d->loses_due_time && d->failure.status == STATUS_UNAVAILABLE &&
-	       has_time && !seen_failed(d->handled);
+	return d->unanswered.count > 0 &&
+	       d->failure.status == STATUS_UNAVAILABLE && has_time &&
+	       !seen_failed(d->handled);
 }
 
 void

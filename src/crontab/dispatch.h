@@ -33,7 +33,6 @@ struct dispatch {
 	/* Of the latest attempt: */
 	struct failure failure;
 	struct dispatch_group unanswered;
-	bool loses_due_time; /* of one of those jobs */
 };
 
 /* CLOCK has just been read. */

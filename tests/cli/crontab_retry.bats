@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=crontab limit=400
-# --crontab: a pass keeps trying while a due time would be lost (rules.md: a short outage).
+# --crontab: a pass keeps trying while a job may be due (rules.md: a short outage).
 # These tests need the default timeouts.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
 load common
@@ -38,10 +38,10 @@ refuse() {
 
 # Within its timeouts, a pass makes at most 19 requests, and a run 11.
 @test "a pass that outlasts an outage starts all that is due, and is silent" {
-	each_minute "$(entry nightly "$NIGHTLY")"
+	crontab "$(entry nightly "$NIGHTLY")" "$(entry hourly '15 * * * *')"
 	refuse roster 1 20
 	assert_silent_end
-	assert_noted {job,nightly}' 02 03:15'
+	assert_noted {hourly,nightly}' 02 03:15'
 }
 
 @test "a run outlasts an outage that has cost the reply to its claim" {
@@ -140,13 +140,14 @@ refuse() {
 }
 
 # bats test_tags=long
-@test "a pass makes one attempt on a terminal, or if the next pass can make up for it" {
+@test "a pass makes one attempt on a terminal, or if no job is due" {
 	each_minute
 	NETFLOCK_URL=unix://$PWD/link pty -- "$NETFLOCK" -v --crontab "$FILE" shop
 	assert_status 69
 	echo "$output" >log
-	crontab "$(entry job "$NIGHTLY")"
+	crontab "$(entry job '0 3 * * *')"
 	offline -v
-	assert_gave_up
+	finish
+	assert_status 0
 	run ! grep 'still trying' log "$ERR"
 }

@@ -202,10 +202,8 @@ static const struct step_case {
 	{ { .state = ROSTER_FAILED_HERE, .retries = true }, PLANNER_YIELD,
 	    ZONES },
 	/* Without a server. */
-	{ { .state = ROSTER_UNKNOWN }, PLANNER_UNANSWERED, LAST_CHANCE },
-	{ { .state = ROSTER_UNKNOWN, .hourly = true }, PLANNER_UNANSWERED, 0 },
-	{ { .no_duty = true, .transfer_failed = true }, PLANNER_UNANSWERED,
-	    LAST_CHANCE },
+	{ { .state = ROSTER_UNKNOWN }, PLANNER_UNANSWERED, 0 },
+	{ { .no_duty = true, .transfer_failed = true }, PLANNER_UNANSWERED, 0 },
 	{ { .no_duty = true, .transfer_failed = true, .late = true },
 	    PLANNER_NOTHING, 0 },
 	{ { .state = ROSTER_UNKNOWN, .outage = DUE_WAITS }, PLANNER_START,

@@ -188,13 +188,6 @@ start_step(const struct planner *p, const struct planner_job *j,
 		.checks_zones = true };
 }
 
-static struct planner_step
-unanswered_step(const struct planner *p, const struct planner_job *j)
-{
-	return (struct planner_step){ .action = PLANNER_UNANSWERED,
-		.last_chance = is_last_pass(p, j) };
-}
-
 /* The job is another host's, or waits for its counterpart. */
 static struct planner_step
 step_without_duty(const struct planner *p, const struct planner_job *j)
@@ -202,7 +195,7 @@ step_without_duty(const struct planner *p, const struct planner_job *j)
 	bool blocked = j->blocked && !p->paused;
 
 	if (j->transfer_failed && due_is_timely(&j->due))
-		return unanswered_step(p, j);
+		return (struct planner_step){ .action = PLANNER_UNANSWERED };
 	return (struct planner_step){ .action = blocked ? PLANNER_BLOCKED
 							: PLANNER_NOTHING,
 		.last_chance = blocked && is_last_pass(p, j),
@@ -222,7 +215,7 @@ planner_step(const struct planner *p, const struct planner_job *j)
 	case DUE_YIELD:
 		return start_step(p, j, PLANNER_YIELD);
 	case DUE_UNASKED:
-		return unanswered_step(p, j);
+		return (struct planner_step){ .action = PLANNER_UNANSWERED };
 	default:
 		return (struct planner_step){ .action = PLANNER_NOTHING };
 	}

@@ -105,6 +105,7 @@ struct lock_run {
 	int tolerated_status; /* the command's, if "status" is 0 in its place */
 	bool shut_down;	 /* it has failed because a shutdown stopped it */
 	bool lost;	 /* nothing is kept for --min-hold */
+	bool ended_in_lease; /* rules.md: a late result */
 	const char *output; /* its tail, for --keep-output; or NULL */
 	size_t output_len;
 };

@@ -63,6 +63,8 @@ assert_ends_well() {
 	disconnect
 	wait_for_line "$log" 'cannot renew the lock: .*; still trying, and the command continues'
 	printf '\n\n' 1<>gate
+	wait_until holders_are 0
+	connect
 	finish
 	assert_equal "$status:$(cat "$OUT" "$ERR" mails)" 0: 'status and output'
 	finish "$verbose"

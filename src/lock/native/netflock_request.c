@@ -176,6 +176,9 @@ add_end(struct netflock *n)
 	else if (known)
 		len = snprintf(w->note, sizeof(w->note), "r%d - %" PRId64,
 		    run->status, run->waited_ms) + 1;
+	if (known && run->ended_in_lease && deadline_now() >= n->lock.lease_end)
+		len += snprintf(w->note + len, sizeof(w->note) - (size_t)len,
+		    "l") + 1;
 	netflock_add_word(w, w->note, (size_t)len);
 	add(w, cools ? "1" : "0");
 	if (netflock_records_success(n))

@@ -13,16 +13,19 @@
 #define TIME_SIZE 24
 #define END_SIZE 40
 
-/* A warning about an advisory lease must not cause a mail. */
+/* A crontab's run must cause no mail that nobody needs to act on. */
 static enum message_event
-demote(enum message_event event)
+demote(const struct plan_policy *policy, enum message_event event)
 {
-	bool is_logged = message_is_shown(MESSAGE_STARTED);
+	bool hides_outage = policy->advisory
+				? !message_is_shown(MESSAGE_STARTED)
+				: policy->hides_outage;
 
 	if (event == MESSAGE_OUTAGE || event == MESSAGE_RECOVERED ||
 	    event == MESSAGE_RESTORED)
-		return is_logged ? event : MESSAGE_NOTE;
-	return event == MESSAGE_WARNING ? MESSAGE_NOTE : event;
+		return hides_outage ? MESSAGE_NOTE : event;
+	return event == MESSAGE_WARNING && policy->advisory ? MESSAGE_NOTE
+							    : event;
 }
 
 void
@@ -31,8 +34,7 @@ notice_say(struct loop *l, enum message_event event, const char *format, ...)
 	char text[NOTICE_SIZE];
 	va_list args;
 
-	if (l->plan.policy->advisory)
-		event = demote(event);
+	event = demote(l->plan.policy, event);
 	va_start(args, format);
 	vsnprintf(text, sizeof(text), format, args);
 	va_end(args);

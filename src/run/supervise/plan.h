@@ -43,6 +43,8 @@ struct plan_policy {
 	bool advisory;		 /* rules.md: an advisory lease */
 	bool wait_all, kill_all; /* see interrupt.h */
 	bool tolerant;		 /* rules.md: a tolerated status */
+	bool reports_late;	 /* rules.md: a late result */
+	bool hides_outage; /* that the job survives, as cron would mail it */
 	bool init; /* the call is process 1, so nothing can outlive it */
 };
 

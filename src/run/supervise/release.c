@@ -10,21 +10,32 @@
 #define FAILOVER_TIME (60000 * DEADLINE_MS)
 
 /*
- * A release that is lost in a failover or a reshard would stall the queue for a
- * lease, or let a job that succeeded run again.  So it is retried beyond its
- * deadline, until a signal comes or the front dies.
+ * Until when a release is retried beyond its deadline, or 0.  If it is lost in
+ * a failover or a reshard, it stalls the queue for a lease, or lets a job that
+ * succeeded run again.
  */
+static int64_t
+persist_until(const struct plan *p, const struct lock *lock)
+{
+	int64_t until = p->ended + FAILOVER_TIME;
+
+	if (p->policy->reports_late && p->shutdown_at == DEADLINE_NEVER)
+		return until;
+	if (plan_verdict(p).once || lock_may_move(lock))
+		return deadline_min(until, lock->lease_end);
+	return 0;
+}
+
+/* A signal or the death of the front ends the attempts. */
 static enum result
 persist(struct loop *l, const struct lock_run *run, struct lock_outcome *out)
 {
 	struct lock *lock = l->job.lock;
-	int64_t until =
-	    deadline_min(lock->lease_end, l->plan.ended + FAILOVER_TIME);
+	int64_t until = persist_until(&l->plan, lock);
 	struct lock_outcome first = *out;
 	enum result result;
 
 	if (out->unreplicated || l->plan.lock != PLAN_HELD || l->plan.front ||
-	    !(plan_verdict(&l->plan).once || lock_may_move(lock)) ||
 	    (l->channel == -1 && !l->plan.detached) ||
 	    until - deadline_now() < lock->want.terms.io)
 		return RESULT_RETRY;
@@ -102,6 +113,10 @@ describe_run(struct loop *l, struct lock_run *run)
 		run->tolerated_status = verdict.tolerated ? verdict.status : 0;
 		run->shut_down = p->shut_down && !run->lost && run->status > 0;
 		run->ran_ms = verdict.ran_ms > 0 ? verdict.ran_ms : 0;
+		run->ended_in_lease =
+		    p->policy->reports_late && !p->policy->advisory &&
+		    !run->lost &&
+		    p->ended < deadline_cell_end(&l->job.page->lease);
 	} else if (p->policy->foreground) {
 		notice_failure(l, &f);
 		f.status = verdict.status;

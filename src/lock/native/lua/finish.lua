@@ -4,12 +4,14 @@
 --
 --   holders       by the index of each lock that has the lease: its record
 --   forgotten     by the index of each lock that has lost the lease, and has had no later holder: true
+--   superseded    by the index of each lock that has had a holder since the lease expired: true
+--                 (rules.md: a late result)
 --   lost          the index of the first lock that had another holder
 --   repeated      an earlier request has released it (rules.md: a lost reply)
 --   reset         a lock was reset
 --   failed_start  the command could not be started
 --   moving        only the locks and an existing summary can be written (rules.md: a moving slot)
---   request       the client's request; needed only if `forgotten`, `lost` or `failed_start` is set
+--   request       the client's request; needed only if `forgotten`, `superseded`, `lost` or `failed_start` is set
 
 local end_lease = require('end_lease')
 local record = require('record')
@@ -45,6 +47,8 @@ local function end_leases(locks, run, found, tail)
       local granted = not tail.advisory and math.floor(run.fence / 1000)
       local missed = counts and not summary.count_run(KEYS[1], tail, run.ends, tail.status, granted)
       if missed and holder then require('store').write(require('outcomes').mark_uncounted(holder)) end
+    elseif found.superseded[i] then
+      require('outcomes').store_superseded(locks[i], run, found.request)
     end
   end
 end

@@ -33,6 +33,15 @@ function outcomes.store_lost(key, run, request)
   require('history').archive(key, unreleased, request.keep_history)
 end
 
+-- RUN was taken for vanished when LOCK passed on.  It must not seem to have ended after a later run.
+function outcomes.store_superseded(lock, run, request)
+  local ended = {state = run.state, fence = run.fence, ends = math.min(run.ends, math.floor(lock.fence / 1000)),
+    tail = run.tail}
+  summary.count_run(lock.key, run.tail, ended.ends, run.tail.status)
+  if request.limit ~= 1 then return require('advisory').release(lock, request, ended) end
+  require('history').archive(lock.key, ended, request.keep_history)
+end
+
 -- RUN could not start its command (rules.md: a failed start).  Returns false if an earlier request
 -- has recorded that.
 function outcomes.store_failed_start(run, request)

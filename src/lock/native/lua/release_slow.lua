@@ -11,7 +11,7 @@ local settings = require('settings')
 local tails = require('tails')
 
 -- Add to FOUND what LOCK, the Ith one, says about the lease (see finish.lua).  Returns false if
--- another client has held LOCK meanwhile.
+-- another client may have held LOCK during the run.
 local function examine(ctx, lock, i, found)
   local request = found.request
   local own, fence = holders.find(lock, request.id), tonumber(request.fence)
@@ -25,8 +25,9 @@ local function examine(ctx, lock, i, found)
     -- A server that went back may have the client in a queue.
     found.queued = true
     if redis.call('GET', lock.key .. ':freed:' .. request.id) ~= '' then
-      found.forgotten[i] = require('forgotten').has_held(ctx, lock, request, own)
-      return found.forgotten[i]
+      found.superseded[i] = found.late and not own and tonumber(lock.fence) > fence
+      found.forgotten[i] = not found.superseded[i] and require('forgotten').has_held(ctx, lock, request, own)
+      return found.forgotten[i] or found.superseded[i]
     end
     found.repeated = true
   end
@@ -35,8 +36,9 @@ end
 
 return function(locks, run)
   local ctx, request = context.new(), requests.of_holder(run.tail, run.fence)
-  local found = {request = request, holders = {}, forgotten = {}, queued = tonumber(run.fence) == 0,
-    failed_start = run.state ~= record.ENDED and tails.append(run.tail, run.note).status}
+  local reported = tails.append(run.tail, run.note)
+  local found = {request = request, holders = {}, forgotten = {}, superseded = {}, late = reported.late,
+    queued = tonumber(run.fence) == 0, failed_start = run.state ~= record.ENDED and reported.status}
   -- A failed start may have sent no acquire, which would have stored its settings.
   run.tail = settings.apply(run.tail, found.failed_start)
   for i, lock in ipairs(locks) do

@@ -24,6 +24,7 @@
 --   status         the exit status, with the ms that the run `ran` and `waited`; all are strings
 --   tolerated      the real exit status, if `status` is '0' in its place
 --   shut_down      the run has failed because a shutdown stopped it
+--   late           the run ended within its lease, but its release was sent after that
 --   uncounted      the release could not write the summary
 --   skipped        why the client has given up without a run
 --
@@ -51,6 +52,7 @@ local function decode_notes(tail, at)
     elseif letter == 'w' then tail.survivors = value
     elseif letter == 't' then tail.requested_ttl = tonumber(value)
     elseif letter == 'b' then tail.reset_by = value
+    elseif letter == 'l' then tail.late = true
     elseif letter == 'u' then tail.uncounted = true
     elseif letter == 's' then tail.skipped = value
     end

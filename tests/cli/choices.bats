@@ -45,5 +45,5 @@ assert_choice() {
 	try "${nowhere[@]}" --if-unreachable run job true
 	assert_matches "$status:$stderr" '^0:netflock: job: .*WITHOUT THE LOCK'
 	try "${nowhere[@]}" --fallback "file://$BATS_TEST_TMPDIR" job true
-	assert_matches "$status:$stderr" '^0:netflock: job: .*file:'
+	assert_matches "$status:$stderr" '^0:netflock: job: .*falling back'
 }

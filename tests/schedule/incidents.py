@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
 # suite: tier=full area=crontab,releases early limit=600 plain-only namespaces
-"""Single incidents of month.py, in which this build satisfies oracle.py and 1.4.0 does not.  Prints TAP.
+"""Single incidents of month.py, in which this build satisfies oracle.py and an older release does not.  Prints TAP.
 
 usage: incidents.py [--verbose] [PART OF A NAME]     (as root, or through tests/run)
 """
@@ -24,10 +24,10 @@ at = Day("2025-01-15")
 
 
 class Incident(Month):
-    """The host ACTIVE begins with the crontab.  A subclass has a title, and the kinds of fault that 1.4.0 shows."""
+    """The host ACTIVE begins with the crontab.  A subclass has a title, and the kinds of fault that OLD shows."""
 
     jobs = {"tick": "0-8 12 * * *", "orders": "0-8 12 * * *"}
-    skews, as_cron = ((0, 0, 0),), True
+    skews, as_cron, old = ((0, 0, 0),), True, "1.4.0"
 
     def __init__(self, program, active):
         self.program, self.active = program, active
@@ -61,11 +61,26 @@ class BrokenHost(Incident):
 
 
 class BrokenJob(Incident):
-    title, old_faults = "a host that fails one job hands over", {"missing hand-over"}
-    as_cron = False
+    title, old, old_faults = "a host that fails one job keeps the crontab", "1.5.0", {"false hand-over"}
 
     def plan_incidents(self, window):
-        self.add_failure(window, self.active, ["tick"])
+        self.add_failure(window, self.active, ["orders"])
+
+
+class Supplier(Incident):
+    title, old, old_faults = "a supplier that is down for every host moves nothing", "1.5.0", {"false hand-over"}
+    jobs, as_cron = dict.fromkeys(("tick", "orders", "poll", "import"), "0-8 12 * * *"), False
+
+    def plan_incidents(self, window):
+        self.add_failure(range(at("12:01"), at("12:06")), self.names, ["orders", "poll", "import"])
+
+
+class NightlyOutage(Incident):
+    title, old, old_faults = "an outage of 30 s at a rare due time is silent", "1.5.0", {"false complaint"}
+    jobs = {"orders": "0 12 * * *"}
+
+    def plan_incidents(self, window):
+        self.add_outage(range(at("12:00"), at("12:00") + 30))
 
 
 class PileUp(Incident):
@@ -87,9 +102,9 @@ def main(words):
         for active, form in FORMS.items():
             faults = play(kind, NETFLOCK, active)
             tap.check(not faults, f"{kind.title}, with {form} on the active host", faults)
-        faults = play(kind, RELEASES["1.4.0"], "a")
+        faults = play(kind, RELEASES[kind.old], "a")
         tap.check({fault.split(":")[0] for fault in faults} == kind.old_faults,
-                  f"the control: 1.4.0 fails that with {' and '.join(sorted(kind.old_faults))}", faults)
+                  f"the control: {kind.old} fails that with {' and '.join(sorted(kind.old_faults))}", faults)
     return tap.finish()
 
 

@@ -5,8 +5,9 @@
 
 usage: mixed.py [--long] [--verbose] [FLEET]... [SEED]...     (as root, or through tests/run)
 
-FLEET is a key of FLEETS, and the default is all of them.  Older releases need not outlast a short outage or hand over,
-but they excuse nothing else.  Without --long, which no tier uses, each fleet has only one or two days.
+FLEET is a key of FLEETS, and the default is all of them.  Older releases need not outlast a short outage, and hand
+over by their own rules, but they excuse nothing else.
+Without --long, which no tier uses, each fleet has only one or two days.
 """
 
 import dataclasses
@@ -67,7 +68,6 @@ class MixedMonth(Month):
         if fleet.versions != (CURRENT,):
             self.hang_chance = 0  # a change of version kills the host's runs
             self.oracle.outages = self.outages
-            self.oracle.expects_hand_over = False
 
     def operator_program(self):
         return PROGRAMS[self.rng.choice(self.modern)]
@@ -97,6 +97,9 @@ class MixedMonth(Month):
         if LEGACY in allowed:
             targets[self.rng.choice(self.names)] = LEGACY
         self.has_legacy = LEGACY in (*self.installed.values(), *targets.values())
+        for host in self.names if self.has_legacy else ():  # LEGACY starts all jobs, and is no successor
+            self.oracle.takeovers[host].append(window)
+            self.oracle.defects[host].append(window)
         for host, version in targets.items():
             self.plan(self.rng.choice(window[:-3 * MINUTE]), self.install_version, host, version)
 

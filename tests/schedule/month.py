@@ -5,8 +5,9 @@
 
 usage: month.py [--long] [--verbose] [SEED]...     (as root, or through tests/run)
 
-Deployments rewrite all lines, and some are rolled back.  There are pauses, deaths, long and short outages, failing
-and hanging jobs, and 30 s of skew.  Hosts switch to and from --as-cron.  They make passes only around due times.
+Deployments rewrite all lines, and some are rolled back.  There are pauses, deaths, long and short outages, broken
+hosts, a supplier that is down for every host, hanging jobs, and 30 s of skew.  Hosts switch to and from --as-cron.
+They make passes only around due times.
 Without --long, only the days of two clock changes are simulated.  --verbose prints what happens to standard error.
 """
 
@@ -38,11 +39,12 @@ JOBS = {"poll": "0-8/2 12,18 * * *", "import": "1 12,18 * * *", "report": "3,7 1
 NAMED = ("report", "orders")
 FAIL, HANG = "exit 3\n", 'echo >>"$SLEEPSHIM_HANGING"; exec flock -s /run/gate true\n'  # how a job may end
 CRONTAB_NAMES = ("shop", "shop/*")
-DEFAULT_SEED = "6"  # even its short run has each kind of incident
+DEFAULT_SEED = "9"  # even its short run has each kind of incident
 SKEWS = ((0, 0, 0), (0, 1, 3), (0, 0, SKEW), (-SKEW, 0, 0), (-SKEW // 2, 0, SKEW // 2))
 # The server's clock runs on during a step, so checks and pauses keep away from each other and from the minute's end.
 CHECK_SECOND, PAUSE_SECOND = 35, 10
 LAST_ATTEMPT_SECOND = 53
+TAKEOVER_LEAD = 3  # of a clock; with the 2 s by which passes differ, that outlasts the active host's head start
 OUTAGE_MESSAGE = re.compile("cannot connect|connection|no reply|answers again|exit pass .*: 69$")
 END_MESSAGE = re.compile("ended after .* with status 3")
 FAILURE_MESSAGE = re.compile("with status 3|exit pass .*: 1$")
@@ -231,6 +233,8 @@ class Month(Simulation):
 
     def add_outage(self, period):
         self.outages.append(period)
+        for periods in self.oracle.takeovers.values():
+            periods.append(period)
         self.plan(period.start, self.stop_server)
         self.plan(period.stop, self.server.start)
 
@@ -258,9 +262,10 @@ class Month(Simulation):
             begin = minute + self.rng.choice((self.rng.randint(0, 5), -self.rng.randrange(seconds)))
             self.add_outage(range(begin, begin + seconds))
 
-    def plan_failure(self, window):
-        """All hosts fail one job."""
-        self.add_failure(self.draw_period(window), self.names, [self.rng.choice(list(JOBS))])
+    def plan_supplier(self, window):
+        """It is down for every host, so the jobs that need it fail, and the others succeed."""
+        others = self.rng.sample([job for job in JOBS if job != "orders"], self.rng.choice((0, 1, 3)))
+        self.add_failure(self.draw_period(window), self.names, ["orders", *others])
 
     def plan_broken_host(self, window):
         """The host of the latest start fails all jobs, or one."""
@@ -291,7 +296,7 @@ class Month(Simulation):
         if self.rng.random() < self.hang_chance:
             return [self.plan_hang]
         chances = {self.plan_death: 0.5, self.rng.choice((self.plan_outage, self.plan_short_outages)): 0.6,
-                   self.rng.choice((self.plan_failure, self.plan_broken_host)): 0.4}
+                   self.rng.choice((self.plan_supplier, self.plan_broken_host)): 0.4}
         return [plan for plan, chance in chances.items() if self.rng.random() < chance]
 
     def plan_incidents(self, window):
@@ -306,8 +311,8 @@ class Month(Simulation):
         """rules.md: a short outage.  CLOCK is a reading of HOST within the minute of a pass."""
         minute = clock - clock % MINUTE
         last_attempt = minute + LAST_ATTEMPT_SECOND - self.hosts[host].host.skew
-        is_urgent = any(minute in job.dues and minute + MINUTE in job.dues for job in self.oracle.jobs.values())
-        return is_urgent and not overlaps(self.outages, last_attempt, last_attempt)
+        is_due = any(minute - GRACE < due <= minute for job in self.oracle.jobs.values() for due in job.dues)
+        return is_due and not overlaps(self.outages, last_attempt, last_attempt)
 
     def is_explained(self, complaint):
         text = str(complaint)
@@ -325,7 +330,8 @@ class Month(Simulation):
         machine, ending = self.hosts[event.host], self.endings[event.host].get(event.job)
         start = Start(self.now, event.value, event.host, status=3 if ending == FAIL else 0,
                       plain=self.is_plain(event.job, event.host), end=math.inf if ending == HANG else self.now,
-                      quiet=isinstance(machine, Passes) and not machine.host.as_cron)
+                      quiet=isinstance(machine, Passes) and not machine.host.as_cron,
+                      minute=event.clock // MINUTE, judged=machine.host.program == self.program)
         if start.status and start.plain:
             table = self.netflock("status", "shop", program=self.program).stdout
             start.shown = bool(re.search(rf"^shop/\S*{event.job}.* exit 3 +{event.host} ", table, re.MULTILINE))
@@ -356,21 +362,28 @@ class Month(Simulation):
                 self.record_complaint(event)
 
     def skip_to(self, when):
-        """The clocks have drifted meanwhile."""
+        """The clocks have drifted meanwhile.  All hosts resume with the same minute, so none seems to miss a pass."""
         while any(machine.in_pass for machine in self.machines):
             self.step(min(machine.wakes for machine in self.machines))
         self.now = when
         skews = list(itertools.islice(itertools.cycle(self.rng.choice(self.skews)), len(self.names)))
         for machine, skew in zip(self.machines, self.rng.sample(skews, len(self.names))):
             machine.host = dataclasses.replace(machine.host, skew=skew)
-            self.revive(machine.host.name)
+            machine.clock = when
+            machine.clock = machine.next_pass()
             self.log(machine.host, type(machine).__name__)
+
+    def note_slow_clocks(self, period):
+        for name, machine in self.hosts.items():
+            if any(other.host.skew - machine.host.skew >= TAKEOVER_LEAD for other in self.machines):
+                self.oracle.takeovers[name].append(period)
 
     def play(self):
         """Return the faults."""
         self.run(self.begin + 2 * MINUTE)  # the server can watch only a crontab that has reached it
         for window in windows(due for job in self.oracle.jobs.values() for due in job.dues):
             self.skip_to(window.start - MINUTE)
+            self.note_slow_clocks(range(self.now, window.stop + MINUTE + SKEW))
             self.agenda = []
             self.plan_incidents(window)
             for when in window[CHECK_SECOND::MINUTE]:

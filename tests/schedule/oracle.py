@@ -8,12 +8,15 @@ netflock does not report two kinds of loss if a later due time starts within the
   - "without a host": no host completed a pass while the due time could start.
   - "quiet overrun": the previous run still held the lock, under a pass from cron without --as-cron.
 
+A host whose runs only fail must pass the jobs on, and one with successes must keep them.
+
 The oracle knows nothing of rosters, active hosts or versions of the file: a deployment excuses nothing.
 Times are true seconds since 1970, and a period is a range of them.
 """
 
 import collections
 import dataclasses
+import itertools
 import math
 
 from model import MINUTE, utc
@@ -22,7 +25,7 @@ GRACE = 5 * MINUTE
 SKEW = 30  # the most by which two clocks differ
 PASS_SECONDS = MINUTE  # the longest wait of a standby
 PILE_MAX = 60  # runs that may hang without an alarm
-FAILURES_MAX = 3  # of one job in a row, after which its host hands over
+FAILURES_MAX = 3  # since the last minute with a success, after which a host hands over
 
 Check = collections.namedtuple("Check", "time status alarms")  # ALARMS: the sorted names of the unhealthy jobs
 
@@ -41,6 +44,8 @@ class Start:
     quiet: bool = False  # its host does not report an overrun
     end: float = 0  # math.inf while it hangs
     shown: bool = False  # the table had its tolerated status
+    minute: int = 0  # by the clock of its host
+    judged: bool = True  # its host has the program under test
 
     @property
     def failed(self):
@@ -90,10 +95,10 @@ class Oracle:
         self.jobs = {name: JobRecord(times) for name, times in dues.items()}
         self.downtimes = {host: [] for host in hosts}
         self.defects = {host: [] for host in hosts}  # the periods in which a job fails there
+        self.takeovers = {host: [] for host in hosts}  # the other periods in which it may lose the jobs to another
         self.outages = []  # only those that may cost a due time
         self.passes = set()  # the minutes for which some host has completed one
         self.checks = []
-        self.expects_hand_over = True
 
     def could_start(self, job, due):
         """Whether some host had an undisturbed pass in time."""
@@ -159,17 +164,31 @@ class Oracle:
                     yield f"missing warning: {name} has piled up at {utc(start.time)}"
         yield from (f"false warning: {name} at {utc(when)}" for when in warnings)
 
+    def is_undisturbed(self, host, begin, end):
+        return not overlaps(self.outages + self.downtimes[host] + self.takeovers[host], begin, end)
+
     def has_sound_host(self, begin, end):
         return any(not overlaps(self.outages + self.downtimes[host] + self.defects[host], begin, end)
                    for host in self.downtimes)
 
-    def host_faults(self, name, job):
+    def host_faults(self):
         """rules.md: a failing host hands over"""
-        for index, last in enumerate(job.starts[FAILURES_MAX:]):
-            series = job.starts[index:index + FAILURES_MAX + 1]
-            stuck = all(start.failed and start.host == last.host for start in series)
-            if stuck and self.expects_hand_over and self.has_sound_host(series[0].time, last.time):
-                yield f"missing hand-over: {name} fails again on {last.host} at {utc(last.time)}"
+        starts = sorted((start for job in self.jobs.values() for start in job.starts), key=lambda start: start.time)
+        host, success, failures = None, None, []  # the last success of the host in its turn, and what failed since
+        for (next_host, _), group in itertools.groupby(starts, lambda start: (start.host, start.minute)):
+            group = list(group)
+            now, is_failing = group[0].time, len(failures) >= FAILURES_MAX
+            if next_host == host and is_failing and self.has_sound_host(failures[-FAILURES_MAX].time, now):
+                yield f"missing hand-over: {host} has failed {len(failures)} runs, and starts another at {utc(now)}"
+            if next_host != host and success and not is_failing and self.is_undisturbed(host, success.time, now):
+                yield f"false hand-over: {host} has a success at {utc(success.time)}, but {next_host} starts the next"
+            is_judged = all(start.judged for start in group)
+            if next_host != host or not is_judged:
+                host, success, failures = next_host, None, []
+            if is_judged and any(start.status == 0 for start in group):
+                success, failures = group[0], []
+            elif is_judged:
+                failures += [start for start in group if start.failed]
 
     def alarm_faults(self):
         """Of a series of checks with the same fault, only the first is reported."""
@@ -186,9 +205,9 @@ class Oracle:
 
     def faults(self):
         """Each begins with its kind and a colon."""
-        judges = (self.start_faults, self.work_faults, self.pile_faults, self.host_faults)
+        judges = (self.start_faults, self.work_faults, self.pile_faults)
         return [*(fault for judge in judges for name, job in self.jobs.items() for fault in judge(name, job)),
-                *self.alarm_faults()]
+                *self.host_faults(), *self.alarm_faults()]
 
     def summary(self):
         starts = [start for job in self.jobs.values() for start in job.starts]

@@ -3,8 +3,9 @@
 # suite: tier=full area=crontab early limit=600 plain-only namespaces long='--seed $SEED'
 """Three hosts run one crontab in real time, and their server is away for 14 to 45 s around each minute.  Prints TAP.
 
-No due time may be lost or start twice, and the passes must be silent.  netflock has its default settings.
-Four such fleets run side by side, and one with 1.4.0 as a control.  Run it as root, or through tests/run.
+No due time may be lost or start twice, each run must be recorded as a success, and the passes must be silent.  netflock
+has its default settings.  Six such fleets run side by side, two of them with nothing but hourly lines.  Fleets with
+1.4.0 and 1.5.0 are the controls.  Run it as root, or through tests/run.
 """
 
 import argparse
@@ -14,6 +15,7 @@ import contextlib
 import ctypes
 import dataclasses
 import itertools
+import json
 import os
 import pathlib
 import random
@@ -27,7 +29,7 @@ import time
 sys.dont_write_bytecode = True
 sys.path.insert(1, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 from fleet import crontab  # noqa: E402
-from hosts import BUILD, CRON_VARIABLES, CRONTAB, LOOP_NOTE, NETFLOCK, RELEASES, Host, System  # noqa: E402
+from hosts import BUILD, CRON_VARIABLES, CRONTAB, FILES, LOOP_NOTE, NETFLOCK, RELEASES, Host, System  # noqa: E402
 from model import MINUTE, Entry, utc  # noqa: E402
 from runner.launcher import Connection  # noqa: E402
 from runner.tap import Tap  # noqa: E402
@@ -35,15 +37,16 @@ from tools.topology import Servers, url  # noqa: E402
 
 JOBS = {"tick": "* * * * *", "queue": "* * * * *", "orders": "* * * * *", "limited": "* * * * *",
         "even": "*/2 * * * *", "odd": "1-59/2 * * * *", "report": "*/5 * * * *"}
-OPTIONS = {"orders": "", "limited": "-T 30s", "odd": ""}
+OPTIONS = {"orders": "", "limited": "-T 30s", "odd": "", "hourly": ""}
+RUN_SECONDS = 4  # a run lasts until its first renewal has failed, and ends within its lease
 SHORTEST, LONGEST = 14, 45  # seconds of an outage
 # At least, between two outages, so that no pass meets both.  A standby needs 2 s to reconnect and waits 5 s for the
 # active host.  If another standby then takes over first, its next request comes 5 s later.
 RECOVERY_SECONDS = 13
 PASS_SCRIPTS, PASS_SECONDS = 20, 3  # an outage within a pass begins by either limit
 CLONE_NEWNET = 0x40000000
-# An outage that begins during a run keeps it from renewing its lock and from storing its result.
-HOLDER_MESSAGE = re.compile(r"netflock: shop/\S+: .*cannot (renew|release) the lock")
+# A loop logs an outage that its run survives.
+OUTAGE_LOG = re.compile(r"netflock: shop/\S+: (cannot renew the lock|the lock is renewed again)")
 
 
 def sleep_until(when):
@@ -85,16 +88,19 @@ class Outage:
     kind: object
     seconds: int
     lead: float = 0  # it begins so many seconds before the minute,
-    scripts: int = 0  # or when the passes have called so many scripts
+    scripts: int = 0  # or when the passes have called so many scripts,
+    in_run: bool = False  # or when a job has started
 
 
 def draw_outages(rng):
-    """Each round has every kind both before a pass and within one."""
-    cases = list(itertools.product((killed, frozen, unreachable), (False, True)))
+    """Each round has every kind before a pass, within one, and within a run."""
+    cases = list(itertools.product((killed, frozen, unreachable), ("before", "pass", "run")))
     while True:
-        for kind, in_pass in rng.sample(cases, len(cases)):
+        for kind, moment in rng.sample(cases, len(cases)):
             seconds = rng.choice((LONGEST, rng.randint(SHORTEST, LONGEST), rng.randint(SHORTEST, LONGEST)))
-            if in_pass:
+            if moment == "run":
+                yield Outage(kind, seconds, in_run=True)
+            elif moment == "pass":
                 yield Outage(kind, seconds, scripts=rng.randint(1, PASS_SCRIPTS))
             else:
                 yield Outage(kind, seconds, lead=rng.uniform(0, rng.choice((1, seconds / 2))))
@@ -119,14 +125,20 @@ class RealHost(System):
 class Soak(contextlib.ExitStack):
     """FORMS has "cron" or "loop" for each host.  The first host makes a pass at once, and so becomes active."""
 
-    def __init__(self, forms, as_cron, program=NETFLOCK):
+    def __init__(self, forms, as_cron, hourly=False, program=NETFLOCK):
         super().__init__()
-        self.forms, self.as_cron, self.program = forms, as_cron, program
-        self.server, self.hosts = None, []
-        self.minutes, self.starts, self.complaints, self.notes = [], [], [], []
+        self.forms, self.as_cron, self.hourly, self.program = forms, as_cron, hourly, program
+        self.server, self.hosts, self.jobs = None, [], {}
+        self.minutes, self.starts, self.complaints, self.notes, self.failures = [], [], [], [], []
 
     def __str__(self):
-        return ", ".join(self.forms) + " with --as-cron" * self.as_cron
+        return ", ".join(self.forms) + " with --as-cron" * self.as_cron + ", hourly" * self.hourly
+
+    def choose_jobs(self):
+        """One hourly line is due in the first minute.  A fleet that has only such lines needs one for each minute."""
+        hourly = [f"{time.gmtime(minute).tm_min} * * * *" for minute in self.minutes[:60]]
+        others = {f"hourly{number}": times for number, times in enumerate(hourly[1:])} if self.hourly else JOBS
+        self.jobs = {"hourly": hourly[0], **others}
 
     def boot(self):
         isolate_network()
@@ -135,7 +147,8 @@ class Soak(contextlib.ExitStack):
         for name, form in zip("abc", self.forms):
             host = RealHost(Host(name, as_cron=self.as_cron, program=self.program), directory, "UTC")
             host.settings["NETFLOCK_URL"] = url(self.server)
-            host.write(CRONTAB, crontab(JOBS, OPTIONS))
+            host.write(CRONTAB, crontab(self.jobs, {job: words for job, words in OPTIONS.items() if job in self.jobs}))
+            host.write("etc/start", f"{FILES['etc/start']}sleep {RUN_SECONDS}\n")
             self.callback(host.kill)
             self.hosts.append(host)
             if host is self.hosts[0]:
@@ -151,17 +164,25 @@ class Soak(contextlib.ExitStack):
                     count -= '] "EVAL' in monitor.read()
                     monitor.socket.settimeout(max(0.001, minute + PASS_SECONDS - time.time()))
 
-    def collect_events(self, outage):
+    def await_start(self, minute):
+        while time.time() < minute + PASS_SECONDS and not any(start.value == minute for start in self.starts):
+            time.sleep(0.01)
+            self.collect_events()
+
+    def collect_events(self):
         for event in (event for host in self.hosts for event in host.new_events()):
             if event.kind == "start":
                 self.starts.append(event)
-            elif outage.scripts and HOLDER_MESSAGE.match(str(event.value)):
+            elif self.forms["abc".index(event.host)] == "loop" and OUTAGE_LOG.match(str(event.value)):
                 self.notes.append(event)
             elif event.is_complaint() and not LOOP_NOTE.match(str(event.value)):
                 self.complaints.append(event)
 
     def play_minute(self, minute, outage):
-        if outage.scripts:
+        if outage.in_run:
+            sleep_until(minute)
+            self.await_start(minute)
+        elif outage.scripts:
             self.await_scripts(outage.scripts, minute)
         else:
             sleep_until(minute - outage.lead)
@@ -170,23 +191,30 @@ class Soak(contextlib.ExitStack):
             began = time.time()
             sleep_until(asked + outage.seconds)
         self.notes.append(f"{utc(minute)}: {outage.kind.__name__} from second {began - minute:.3f} "
-                          f"to {time.time() - minute:.1f}" + f", after script {outage.scripts}" * bool(outage.scripts))
+                          f"to {time.time() - minute:.1f}" + f", after script {outage.scripts}" * bool(outage.scripts)
+                          + ", after a start" * outage.in_run)
         sleep_until(asked + outage.seconds + RECOVERY_SECONDS)
-        self.collect_events(outage)
+
+    def collect_failures(self):
+        result = subprocess.run([self.program, "history", "--failed", "--json", "--config", os.devnull, "shop/*"],
+                                env={"NETFLOCK_URL": url(self.server)}, capture_output=True, check=False)
+        self.failures = [f"{run['name']} has the status {run['status']}" for run in json.loads(result.stdout)]
 
     def play(self, outages):
         with self:
-            self.boot()
-            first = int(time.time() + RECOVERY_SECONDS) // MINUTE * MINUTE + MINUTE
+            first = int(time.time() + RUN_SECONDS + RECOVERY_SECONDS) // MINUTE * MINUTE + MINUTE
             self.minutes = range(first, first + len(outages) * MINUTE, MINUTE)
+            self.choose_jobs()
+            self.boot()
             sleep_until(time.time() + RECOVERY_SECONDS - 1)
             for minute, outage in zip(self.minutes, outages):
                 self.play_minute(minute, outage)
             sleep_until(self.minutes.stop + RECOVERY_SECONDS)  # this pass may make up for the rarer jobs
-            self.collect_events(outages[-1])
+            self.collect_events()
+            self.collect_failures()
 
     def dues(self):
-        return [(job, minute) for minute in self.minutes for job, times in JOBS.items()
+        return [(job, minute) for minute in self.minutes for job, times in self.jobs.items()
                 if Entry(times).has(time.gmtime(minute))]
 
     def lost(self):
@@ -210,18 +238,24 @@ def main():
     outages = draw_outages(random.Random(options.seed))
     mixes = (("cron", "loop", "cron"), ("loop", "cron", "loop"))
     fleets = [Soak(forms, as_cron) for forms in mixes for as_cron in (True, False)]
-    control = Soak(mixes[0], True, RELEASES["1.4.0"])
+    fleets += [Soak(forms, as_cron=True, hourly=True) for forms in mixes]
+    control = Soak(mixes[0], True, program=RELEASES["1.4.0"])
+    hourly_control = Soak(mixes[0], True, hourly=True, program=RELEASES["1.5.0"])
     plans = [list(itertools.islice(outages, options.minutes)) for _ in fleets]
     plans.append([Outage(killed, LONGEST, lead=1), *plans[0][1:]])
+    plans.append([Outage(killed, LONGEST, in_run=True), Outage(killed, SHORTEST, lead=1)])
     with concurrent.futures.ThreadPoolExecutor(len(plans)) as pool:
-        list(pool.map(Soak.play, [*fleets, control], plans))
+        list(pool.map(Soak.play, [*fleets, control, hourly_control], plans))
     for fleet in fleets:
         tap.check(not fleet.lost(), f"{fleet}: no due time is lost", fleet.lost())
         tap.check(not fleet.repeated(), f"{fleet}: none starts twice", fleet.repeated())
+        tap.check(not fleet.failures, f"{fleet}: each run is recorded as a success", fleet.failures)
         tap.check(not fleet.complaints, f"{fleet}: the passes are silent", fleet.complaints)
         tap.note(*fleet.notes, fleet.summary())
     tap.check(control.starts and control.lost() and control.complaints, "the control: 1.4.0 loses due times")
     tap.note(control.summary())
+    tap.check(hourly_control.failures and hourly_control.complaints,
+              "the control: 1.5.0 loses a result, and complains of an outage that costs nothing")
     return tap.finish()
 
 

@@ -16,14 +16,17 @@ disconnect() {
 job_with() { # OPTIONS
 	crontab "$(entry job '* * * * *' "$1" '[ -z "$GATED" ] || '"$BLOCK"'; exit ${END:-0}')"
 }
-# end_in_outage [OPTION]...: a pass in the background, whose job ends while it has no server.
-end_in_outage() {
+# begin_outage [OPTION]...: a pass in the background, which loses its server once the job runs.
+begin_outage() {
 	terms 1500
 	connect
 	GATED=1 background "$NETFLOCK" -u "unix://$SERVER_DIR/link" --crontab "$FILE" $TERMS "$@" shop
 	LATE=$PID LOG=$ERR
 	wait_for_line "$STARTS" .
 	disconnect
+}
+end_in_outage() {
+	begin_outage "$@"
 	open_gate
 }
 is_free() { pause 100; ! netflock status -q "$1"; }
@@ -116,14 +119,23 @@ assert_history() { # ARGUMENTS STATUSES
 	grep 'did not hold it throughout' "$LOG"
 }
 
-@test "a loop's shutdown does not wait for the report" {
-	job_with ''
-	end_in_outage --loop
-	await_expiry
-	kill "$LATE"
-	finish "$LATE"
-	assert_status 0
-	grep 'cannot release the lock' "$LOG"
+@test "a shutdown does not wait for the report, whether it begins before or after the end of the run" {
+	local moment
+	job_with '--stop-timeout 1m'
+	for moment in 20:before 21:after; do
+		: >"$STARTS"
+		clock "03:${moment%:*}"
+		begin_outage --loop
+		if [ "${moment#*:}" = after ]; then
+			open_gate
+			await_expiry
+		fi
+		kill "$LATE"
+		wait_for_line "$LOG" 'shutting down'
+		printf '\n' 1<>gate
+		wait_until process_gone "$LATE"
+		grep 'cannot release the lock' "$LOG"
+	done
 }
 
 @test "only a log shows an outage that a run survives" {

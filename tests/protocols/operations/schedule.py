@@ -167,3 +167,23 @@ def _(w):
         equal(acquire(b, schedule(60000, 0))[0], 'held')
     release(b, schedule(60000, 0), 3)
     equal(w.do('GET', KEY).split()[:3], ['120000', '2', '3'])
+
+
+@test('schedule: a late result keeps its status after a later holder, but not after a reset or without its note')
+def _(w):
+    for limit, note, event, word, status in (
+            (1, 'l\0', 'holder', 'ok', '0'), (0, 'l\0', 'holder', 'ok', '0'), (1, 'l\0', '', 'ok', '0'),
+            (1, '', 'holder', 'lost', '76'), (1, 'l\0', 'reset', 'lost', '76')):
+        w.do('FLUSHALL')
+        run, other = w.party('run', limit=limit, keep=20), w.party('other', keep=20)
+        acquire(run, schedule(60000))
+        if event == 'reset':
+            w.reset('run')
+        w.pass_ms(TTL)
+        if event == 'holder':
+            other.held()
+        for _repeat in range(2):
+            reply = run.call('release', run.tail(), run.fence, 'e', 'r0 0 0\0' + note, 0, '', '', schedule(60000))
+            equal((limit, event, reply[0], w.do('GET', KEY).split()[2]), (limit, event, word, status))
+        equal([record.id for record in w.history() if record.state == 'ended'], ['run'] * (word == 'ok'))
+        equal(w.holders(), [('other', 'held')] * (event == 'holder'))

@@ -24,6 +24,7 @@ from model import MINUTE, utc
 GRACE = 5 * MINUTE
 SKEW = 30  # the most by which two clocks differ
 PASS_SECONDS = MINUTE  # the longest wait of a standby
+LIFE = 5 * MINUTE  # for which a dead host may have seemed to be up at the last hand-over
 PILE_MAX = 60  # runs that may hang without an alarm
 FAILURES_MAX = 3  # since the last minute with a success, after which a host hands over
 
@@ -167,7 +168,10 @@ class Oracle:
     def is_undisturbed(self, host, begin, end):
         return not overlaps(self.outages + self.downtimes[host] + self.takeovers[host], begin, end)
 
-    def has_sound_host(self, begin, end):
+    def has_successor(self, begin, end):
+        """A host that has just died may be named in vain."""
+        if any(end - LIFE <= period.start <= end for periods in self.downtimes.values() for period in periods):
+            return False
         return any(not overlaps(self.outages + self.downtimes[host] + self.defects[host], begin, end)
                    for host in self.downtimes)
 
@@ -178,7 +182,7 @@ class Oracle:
         for (next_host, _), group in itertools.groupby(starts, lambda start: (start.host, start.minute)):
             group = list(group)
             now, is_failing = group[0].time, len(failures) >= FAILURES_MAX
-            if next_host == host and is_failing and self.has_sound_host(failures[-FAILURES_MAX].time, now):
+            if next_host == host and is_failing and self.has_successor(failures[-FAILURES_MAX].time, now):
                 yield f"missing hand-over: {host} has failed {len(failures)} runs, and starts another at {utc(now)}"
             if next_host != host and success and not is_failing and self.is_undisturbed(host, success.time, now):
                 yield f"false hand-over: {host} has a success at {utc(success.time)}, but {next_host} starts the next"

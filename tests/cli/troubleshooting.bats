@@ -156,7 +156,7 @@ shows() { [[ $(netflock status nightly) =~ $1 ]]; }
 	$R <<<"${cure%% &&*}"
 	cured "${login[@]}" nightly true
 	typed 'netflock doctor nightly'
-	explains 0 --password-file -u "unix://jobs:secret@$SERVER_DIR/s" nightly true
+	explains 0 --password-file -v -u "unix://jobs:secret@$SERVER_DIR/s" nightly true
 }
 
 @test "the server has other data, or is full" {

@@ -1,6 +1,25 @@
 # SPDX-License-Identifier: MIT
 """The deliberate changes since the release that calls.bats names."""
 
+import re
+
+NAMED_RESULT = re.compile(r"(#roster' 'report' .* '[-+=]\d+) .*'$")
+CHOICE = re.compile("can be read by every user of this machine|anyone on the network path|"
+                    "this lock stays if its host dies|cannot unlock a name with a colon")
+
+
+def without_choices(result):
+    """The warnings about a standing choice need a terminal, and doctor has a finding for two of them."""
+    return dict(result, **{aspect: [line for line in result[aspect] if not CHOICE.search(line)]
+                           for aspect in ("stdout", "stderr", "syslog")})
+
+
+def says_less(case, old, new):
+    """A pass reports a result without the name of its job, and a call does not warn of a standing choice."""
+    requests = [NAMED_RESULT.sub(r"\1'", line) for line in old["requests"]]
+    return without_choices(dict(old, requests=requests)) == without_choices(new)
+
+
 # Each entry is a function (case, old, new) that returns whether its change explains all differences between two
 # results. A result maps each aspect, such as "stderr", to its lines.
-CORRECTIONS = []
+CORRECTIONS = [says_less]

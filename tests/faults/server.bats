@@ -405,7 +405,7 @@ all_listen() { [ "$($R PUBSUB CHANNELS 'netflock:*' | wc -l)" = 4 ]; }
 	release_holder
 }
 
-# In the next two tests the front has to kill a keeper that is late, and must report the loss in its place.
+# In the next two tests the front has to preempt a keeper that is late, and must report the loss in its place.
 @test "the server stops while the command's exec hangs: 76, and it says that the lock was lost" {
 	local shell
 	shell=$(realpath "$(type -P sh)")
@@ -416,8 +416,8 @@ all_listen() { [ "$($R PUBSUB CHANNELS 'netflock:*' | wc -l)" = 4 ]; }
 	finish
 	assert_status 76
 	assert_equal "$(<"$OUT")" "" stdout
-	# strace keeps the killed process from ending, so the line may go on.
-	assert_matches "$(<"$ERR")" "$(sentence lost-killed why=@overdue)"
+	# strace keeps the killed process from ending, so more lines may follow.
+	assert_matches "$(<"$ERR")" "$(sentence lost why=@overdue what=command)"
 }
 
 @test "flock's keeper stalls before it can report a reset: 76, and it says why the lock was lost" {
@@ -435,9 +435,9 @@ all_listen() { [ "$($R PUBSUB CHANNELS 'netflock:*' | wc -l)" = 4 ]; }
 	tracer=$!
 	wait_until is_traced "$(the_keeper)"
 	netflock reset -q --now "$lock"
-	wait_for_line "$ERR" 'was killed'
+	wait_for_line "$ERR" 'lock lost'
 	kill "$tracer" 2>/dev/null || :
 	finish
 	assert_status 76
-	BEGINS='flock: ' assert_said_in "$ERR" lost-killed why=@was-reset-by
+	BEGINS='flock: ' assert_said_in "$ERR" lost-reported why=@was-reset-by
 }

@@ -239,7 +239,7 @@ preempt(struct front *front)
 	l->failure = &page->failure;
 	examine_job(l);
 	if (foreground)
-	command_inherit(l->job.work, front->keeper, page->sentry.pid);
+		command_inherit(l->job.work, front->keeper, page->sentry.pid);
 }
 
 static void

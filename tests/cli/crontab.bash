@@ -9,7 +9,7 @@ setup_file() { clock_setup_file; }
 setup() {
 	schedule_setup
 	cd "$BATS_TEST_TMPDIR" || return
-	FILE=shop.cron
+	FILE=shop.cron LINK=$PWD/link
 	mkfifo gate
 	# "./note WORD" records a start with its due time.
 	printf '#!/bin/sh\ndate -ud "@$NETFLOCK_DUE" "+$1 %%d %%R" >>"$STARTS"\n' >note
@@ -30,6 +30,13 @@ quiet_pass() {
 # A job runs "$BLOCK" until open_gate.
 BLOCK='read -r _ <gate'
 open_gate() { timeout "$PATIENCE" tee gate <<<""; }
+# A pass with the URL unix://$LINK reaches the server only between these two calls.
+connect() { ln -sf "$SERVER_DIR/s" "$LINK"; }
+disconnect() {
+	rm "$LINK"
+	$R CLIENT KILL TYPE normal
+	$R CLIENT KILL TYPE pubsub
+}
 
 names() { netflock --crontab "$FILE" --dry-run shop | grep -o '^shop/[^ ]*'; }
 watched() { job 'select(.schedule) | .name' '*' | sed 's|shop/||' | sort | xargs; }

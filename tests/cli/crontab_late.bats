@@ -6,12 +6,6 @@
 load common
 load crontab
 
-connect() { ln -sf s "$SERVER_DIR/link"; }
-disconnect() {
-	rm "$SERVER_DIR/link"
-	$R CLIENT KILL TYPE normal
-	$R CLIENT KILL TYPE pubsub
-}
 # With $GATED, a run waits for the gate.  It exits with the status in $END.
 job_with() { # OPTIONS
 	crontab "$(entry job '* * * * *' "$1" '[ -z "$GATED" ] || '"$BLOCK"'; exit ${END:-0}')"
@@ -20,7 +14,7 @@ job_with() { # OPTIONS
 begin_outage() {
 	terms 1500
 	connect
-	GATED=1 background "$NETFLOCK" -u "unix://$SERVER_DIR/link" --crontab "$FILE" $TERMS "$@" shop
+	GATED=1 background "$NETFLOCK" -u "unix://$LINK" --crontab "$FILE" $TERMS "$@" shop
 	LATE=$PID LOG=$ERR
 	wait_for_line "$STARTS" .
 	disconnect
@@ -144,7 +138,7 @@ assert_history() { # ARGUMENTS STATUSES
 	terms 6000
 	connect
 	for options in '' -v '--log json'; do
-		GATED=1 background "$NETFLOCK" -u "unix://$SERVER_DIR/link" --crontab "$FILE" $TERMS $options shop$((n++))
+		GATED=1 background "$NETFLOCK" -u "unix://$LINK" --crontab "$FILE" $TERMS $options shop$((n++))
 		pids+=("$PID") logs+=("$ERR")
 	done
 	wait_until eval '[ "$(wc -l <"$STARTS")" = 3 ]'

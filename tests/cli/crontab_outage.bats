@@ -13,15 +13,9 @@ plain() { # [COMMAND]
 	: >mails
 	PATH=$PWD:$PATH
 	crontab "* * * * * ${1:-exec 9<>gate; ./note run; read -r _ <&9}"
-	lock=$(names) LINK=$SERVER_DIR/link
+	lock=$(names)
 	terms 1500
 	connect
-}
-connect() { ln -sf s "$LINK"; }
-disconnect() {
-	rm "$LINK"
-	$R CLIENT KILL TYPE normal
-	$R CLIENT KILL TYPE pubsub
 }
 starts() { wc -l <"$STARTS"; }
 starts_exceed() { [ "$(starts)" -gt "$1" ]; }

@@ -16,8 +16,7 @@ teardown() {
 
 each_minute() { crontab "$(entry job '* * * * *')" "$@"; }
 # offline [OPTION]...: a pass in the background, which has no server until "connect".
-offline() { NETFLOCK_URL=unix://$PWD/link background "$NETFLOCK" --crontab "$FILE" "$@" shop; }
-connect() { ln -s "${NETFLOCK_URL#unix://}" link; }
+offline() { NETFLOCK_URL=unix://$LINK background "$NETFLOCK" --crontab "$FILE" "$@" shop; }
 await_retry() { wait_for_line "$ERR" '^netflock: shop: .*; still trying'; }
 assert_silent_end() {
 	finish
@@ -132,7 +131,7 @@ refuse() {
 @test "a connect timeout from any source limits a pass" {
 	each_minute
 	echo 'connect-timeout = 50ms' >conf
-	for option in --connect-timeout=50ms --config=conf "--url=unix://$PWD/link?socket_connect_timeout=0.05"; do
+	for option in --connect-timeout=50ms --config=conf "--url=unix://$LINK?socket_connect_timeout=0.05"; do
 		offline -v "$option"
 		assert_gave_up
 		run ! grep 'still trying' "$ERR"
@@ -142,7 +141,7 @@ refuse() {
 # bats test_tags=long
 @test "a pass makes one attempt on a terminal, or if no job is due" {
 	each_minute
-	NETFLOCK_URL=unix://$PWD/link pty -- "$NETFLOCK" -v --crontab "$FILE" shop
+	NETFLOCK_URL=unix://$LINK pty -- "$NETFLOCK" -v --crontab "$FILE" shop
 	assert_status 69
 	echo "$output" >log
 	crontab "$(entry job '0 3 * * *')"

@@ -9,7 +9,7 @@ LIFE_MS = 210000
 HOSTS = ('0 web1', '1 web1', '0 web2', '0 web3')
 # The jobs that each version of the file lists.
 NAMES = {'a.0': 'kept\nold\n', 'a.1': 'kept\nold\n', 'b.0': 'kept\nnew\n', 'c.0?': 'kept\n', 'd.0': ''}
-# Three failures in a row call for a hand-over.
+# Three failures call for a hand-over.
 RESULTS = ('+0', '-0', '=0', '+0-1', '-0-1', '-0-0-0')
 FIELDS = ('state', 'hosts', 'members', 'watched', 'catalog', 'pause', 'names:a.0', 'settled:a.0', 'variables',
           'draining', 'guesses')

@@ -28,6 +28,7 @@
  *     urls.c         lists of URLs as text, and the passwords in them
  *     inherit.c      what a URL keeps of the file whose url it replaces
  *     access.c       the user, the password, TLS
+ *     repeat.c       the options that a suggested call repeats
  *     job.c          the job
  *     show.c         what --help and doctor --show-config print
  *
@@ -90,6 +91,12 @@ struct options_file {
 	struct options_replaced *replaced; /* see inherit.c; or NULL */
 };
 
+/* The options of the command line that lead to the locks, as text. */
+struct options_repeated {
+	struct text server, fallback;
+	struct text lock; /* --protocol and --prefix */
+};
+
 /* Each step fills its own part. */
 struct options {
 	struct options_call call;
@@ -131,6 +138,7 @@ struct options {
 
 	/* The connections, and what they point to. */
 	struct connection server, fallback;
+	struct options_repeated repeated;
 	struct url *servers, *fallback_url;
 	int server_room, server_count;
 	struct password password, sentinel_password; /* of their files */
@@ -401,6 +409,12 @@ int options_access_read(struct options *o,
  */
 bool options_access_url_wins(
     const struct options *o, enum options_id url, enum options_id id);
+
+/* options/repeat.c --------------------------------------------------- */
+
+/* Sets o->repeated. */
+void options_repeat_gather(struct options *o);
+void options_repeat_free(struct options_repeated *r);
 
 /* options/ignored.c -------------------------------------------------- */
 

@@ -178,6 +178,7 @@ options_free(struct options *o)
 	if (o->urls.data != NULL)
 		explicit_bzero(o->urls.data, o->urls.size);
 	text_free(&o->urls);
+	options_repeat_free(&o->repeated);
 	options_urls_free(o->servers, o->server_room);
 	free(o->servers);
 	options_urls_free(o->fallback_url, o->fallback_url != NULL);

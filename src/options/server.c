@@ -304,6 +304,14 @@ read_fallback(struct options *o)
 	return 0;
 }
 
+static void
+point_to_repeated(struct options *o, const struct options_repeated *r)
+{
+	o->server.server_options = r->server.data;
+	o->fallback.server_options = r->fallback.data;
+	o->server.lock_options = o->fallback.lock_options = r->lock.data;
+}
+
 int
 options_server_read(struct options *o)
 {
@@ -311,9 +319,12 @@ options_server_read(struct options *o)
 		o->url = options_text(o, OPTION_URL);
 	if (o->url == NULL)
 		o->url = URL_DEFAULT;
-	if (read_server(o) == -1)
+	options_repeat_gather(o);
+	if (read_server(o) == -1 ||
+	    (options_given(o, OPTION_FALLBACK) && read_fallback(o) == -1))
 		return -1;
-	return options_given(o, OPTION_FALLBACK) ? read_fallback(o) : 0;
+	point_to_repeated(o, &o->repeated);
+	return 0;
 }
 
 void
@@ -329,4 +340,5 @@ options_server_adopt(struct options *job, const struct options *all)
 	if (options_given(job, OPTION_FALLBACK))
 		job->fallback = connection_of(job, fallback->backend,
 		    fallback->url, fallback->connect_ms);
+	point_to_repeated(job, &all->repeated);
 }

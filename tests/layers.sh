@@ -41,7 +41,7 @@ rules() {
 	echo 'run/supervise/loop|redis/session/transport ; shutdown ; the end of a link'
 	echo 'base/task ; pthread_(create|join|detach|timedjoin_np|cancel|mutex.*|cond.*) ; pthreads'
 	echo 'base/timed_read|run/supervise/renewal|run/supervise/printer|run/descriptor/holders|lock/file/file_wait|redis/url/resolve|run/workload/relay ; task_thread ; threads'
-	echo 'base/task|run/workload/command|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/supervise/renewal|run/stand_in|run/background|run/workload/launch|run/descriptor/local|run/workload/relay|crontab/jobs/room|crontab/jobs/children|crontab/mail/sendmail ; task_fork|fork|vfork|_Fork|clone|posix_spawn.* ; processes'
+	echo 'base/ampersand|base/task|run/workload/command|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/supervise/renewal|run/stand_in|run/background|run/workload/launch|run/descriptor/local|run/workload/relay|crontab/jobs/room|crontab/jobs/children|crontab/mail/sendmail ; task_fork|fork|vfork|_Fork|clone|posix_spawn.* ; processes'
 	echo 'redis/url/resolve|run/workload/descriptors|run/workload/scheduling|run/workload/script|run/workload/signals|base/proc|run/workload/workload|run/workload/observer|run/workload/init|run/verdict/streams ; syscall ; system calls by their number'
 	echo 'run/workload/command ; exec[lv].* ; exec'
 	echo 'run/workload/command|run/workload/workload|run/verdict/tree|redis/url/resolve|run/supervise/front|run/supervise/sentry|run/supervise/renewal|run/stand_in|run/job_run|run/workload/signals|run/workload/terminal|run/descriptor/local|run/descriptor/witness|lock/file/file_operator|crontab/jobs/children|crontab/mail/sendmail ; kill|sigqueue|killpg|pidfd_send_signal|tgkill ; signals to others'

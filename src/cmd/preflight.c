@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/ampersand.h"
 #include "cmd/probe.h"
 #include "options/hint.h"
 #include "run/job.h"
@@ -47,6 +48,20 @@ preflight_prepare(
 	if (job_open(job, spec, f) == -1 || find_command(job, f) == -1)
 		return -1;
 	return job_make_lock(job, f);
+}
+
+const char *
+preflight_hazard(const struct job *job)
+{
+	const struct job_spec *spec = job->spec;
+	char *const *argv = job->command.argv;
+	bool is_script = job->command.path != NULL && argv[1] != NULL &&
+			 strcmp(argv[1], "-c") == 0 && argv[2] != NULL;
+
+	/* The first keeps the lock, and the second excludes nobody. */
+	if (!is_script || spec->policy.wait_all || spec->lock.advisory)
+		return NULL;
+	return ampersand_warning(job->command.path, argv[2]);
 }
 
 void

@@ -127,7 +127,7 @@ refuse(const struct options_form *forms, const char *word)
 	const char *near = options_hint_command(forms, word);
 	char option[32] = "--";
 
-	if (near == NULL && options_hint_on_terminal() &&
+	if (near == NULL &&
 	    options_hint_any_option(word, option + 2, sizeof(option) - 2))
 		near = option;
 	if (near != NULL)
@@ -166,13 +166,12 @@ print_option(const struct options_form *forms, const struct options_form *c,
 	    row->group == OPTIONS_CONNECTION ? "netflock.conf" : c->help.manual);
 }
 
-/* The option that WORD asks about on a terminal, or OPTIONS_ROWS. */
+/* The option that WORD asks about, or OPTIONS_ROWS. */
 static enum options_id
 find_option(const struct options_form *forms, const char *word)
 {
 	if (word == NULL || strcmp(word, OPTIONS_HELP_ALL) == 0 ||
-	    options_form_of_word(forms, word) != NULL ||
-	    !options_hint_on_terminal())
+	    options_form_of_word(forms, word) != NULL)
 		return OPTIONS_ROWS;
 	return options_table_spelled(word);
 }

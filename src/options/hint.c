@@ -195,8 +195,7 @@ options_hint_any_option(const char *word, char *dst, size_t size)
 bool
 options_hint_explains_options(const struct options *o)
 {
-	return o->form == options_form_of_word(o->call.forms, "help") &&
-	       options_hint_on_terminal();
+	return o->form == options_form_of_word(o->call.forms, "help");
 }
 
 static bool

@@ -79,6 +79,7 @@ measure(const struct table *t, struct layout *l, size_t column)
 		wanted = n > wanted ? n : wanted;
 		shown = shown || (n > 0 && strcmp(c->text.data, "-") != 0);
 	}
+	shown = shown && (t->on_terminal || !t->columns[column].terminal_only);
 	l->widths[column] = l->wanted[column] = shown ? wanted : 0;
 }
 
@@ -111,34 +112,43 @@ first_turn(const struct table *t, const struct table_column *c)
 	return c->trims > yield_turn(t, c) ? c->trims : yield_turn(t, c);
 }
 
-/* A column that exceeds its cap drops its first optional part, and is cut. */
+static void
+drop_parts(struct table *t, struct layout *l, size_t column, size_t part)
+{
+	for (size_t row = 0; row < t->used; row++)
+		drop_part(&t->rows[row][column], part);
+	measure(t, l, column);
+}
+
+/* A column that exceeds its cap drops optional parts, and is then cut. */
 static void
 apply_cap(struct table *t, struct layout *l, size_t column)
 {
 	size_t cap = t->columns[column].cap;
 
-	if (!t->on_terminal || cap == 0 || l->widths[column] <= cap ||
-	    total(t, l) <= t->width)
+	if (!t->on_terminal || cap == 0)
 		return;
-	for (size_t row = 0; row < t->used; row++)
-		drop_part(&t->rows[row][column], 0);
-	measure(t, l, column);
-	if (l->widths[column] > cap)
-		l->widths[column] = cap;
+	for (size_t part = 0;
+	     l->widths[column] > cap && total(t, l) > t->width; part++) {
+		if (part < TABLE_PARTS)
+			drop_parts(t, l, column, part);
+		else
+			l->widths[column] = cap;
+	}
 }
 
 /* Those whose TURN it is drop optional parts until the line fits. */
 static void
 trim(struct table *t, struct layout *l, int turn)
 {
-	for (size_t part = 0; part < TABLE_PARTS; part++) {
+	size_t parts = t->on_terminal ? TABLE_PARTS : TABLE_PARTS - 1;
+
+	for (size_t part = 0; part < parts; part++) {
 		for (size_t i = 0; i < t->count && total(t, l) > t->width;
 		     i++) {
 			if (first_turn(t, &t->columns[i]) != turn)
 				continue;
-			for (size_t row = 0; row < t->used; row++)
-				drop_part(&t->rows[row][i], part);
-			measure(t, l, i);
+			drop_parts(t, l, i, part);
 			apply_cap(t, l, i);
 		}
 	}
@@ -219,6 +229,9 @@ lay_out(struct table *t, struct layout *l)
 	}
 	if (total(t, l) > t->width)
 		l->gap = 1;
+	for (size_t i = 0; i < t->count && total(t, l) > t->width; i++)
+		if (t->on_terminal && t->columns[i].expendable)
+			l->widths[i] = 0;
 	for (size_t i = 0; i < t->count; i++)
 		apply_cap(t, l, i);
 	for (int turn = turns; turn > 0 && total(t, l) > t->width; turn--) {

@@ -28,13 +28,15 @@ struct table_column {
 	int trims;    /* its turn to drop optional parts, if before "yields" */
 
 	/* These count only on a terminal. */
+	bool terminal_only;
+	bool expendable; /* it is left out before anything else happens */
 	size_t cap; /* it is cut to this before others make room; 0: it is not */
 	bool essential; /* it is not left out of lines of 80 columns or more */
 	int terminal_yields; /* in place of "yields", unless it is 0 */
 };
 
 #define TABLE_COLUMNS 12
-#define TABLE_PARTS 2
+#define TABLE_PARTS 3 /* the last one counts only on a terminal */
 
 /* Bytes of a cell's text. */
 struct table_part {

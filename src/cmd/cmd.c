@@ -29,6 +29,19 @@ cmd_fail(const char *name, const struct failure *f)
 	return f->status;
 }
 
+const char *
+cmd_advise_match(char dst[static ADVICE_SIZE], const struct connection *server,
+    const char *glob)
+{
+	struct text words = { 0 };
+
+	text_put(&words, "reset-all --match");
+	advice_add_word(&words, glob, "GLOB");
+	advice_command(dst, server, text_string(&words), NULL);
+	text_free(&words);
+	return dst;
+}
+
 bool
 cmd_equal(struct snapshot_text text, const char *string)
 {
@@ -90,11 +103,21 @@ cmd_refuse_key(const char *name, struct snapshot_text key,
 }
 
 void
+cmd_count_skipped(size_t counts[static OPERATOR_SKIPS], const char *name,
+    enum operator_skip why)
+{
+	counts[why]++;
+	if (why == OPERATOR_SKIP_TOKEN)
+		message_note(name, "skipped: it has a chosen token, or data");
+}
+
+void
 cmd_warn_skipped(const size_t counts[static OPERATOR_SKIPS])
 {
 	static const char *const reasons[] = {
 		[OPERATOR_SKIP_TOKEN] = ("with a chosen token or data (use the "
-					 "exact name for such a lock)"),
+					 "exact name for such a lock; -v lists "
+					 "the names)"),
 		[OPERATOR_SKIP_DATA] = "with data",
 		[OPERATOR_SKIP_NAME] = "with a name that no lock can have",
 	};

@@ -11,6 +11,7 @@
 #include <stddef.h>
 
 #include "base/status.h"
+#include "lock/advice.h"
 #include "lock/operator.h"
 #include "lock/snapshot.h"
 
@@ -81,8 +82,14 @@ int cmd_refuse_key(const char *name, struct snapshot_text key,
 char *cmd_by(char *dst, size_t size, const struct caller *caller);
 /* The same for the lock NAME, which is held anonymously (lock/snapshot.h). */
 int cmd_refuse_untold(const char *name);
+/* A walk has skipped the key of NAME: count it, and name it with -v. */
+void cmd_count_skipped(size_t counts[static OPERATOR_SKIPS], const char *name,
+    enum operator_skip why);
 /* Warn of the keys that a walk skipped, if any; COUNTS is by reason. */
 void cmd_warn_skipped(const size_t counts[static OPERATOR_SKIPS]);
+/* The call that resets the locks of SERVER that match GLOB.  Returns DST. */
+const char *cmd_advise_match(char dst[static ADVICE_SIZE],
+    const struct connection *server, const char *glob);
 /* Whether TEXT, which a server sent, is STRING. */
 bool cmd_equal(struct snapshot_text text, const char *string);
 /* Whether NAME is short enough for a lock, and BACKEND accepts it. */

@@ -47,6 +47,7 @@ struct list {
 	size_t matches; /* runs that passed the filters, shown or not */
 	int64_t cut;	/* up to when runs that would pass are missing; or -1 */
 	size_t older;	/* failures that only --failed shows */
+	struct suggest unknown;
 	bool no_memory;
 	bool has_runs; /* the NAME has some, whatever the filter */
 };
@@ -119,6 +120,9 @@ add_runs(void *arg, const char *name, struct snapshot_runs *runs)
 	size_t len = strlen(name);
 	struct source *s = NULL;
 
+	if (runs->count > 0 && l->name == NULL)
+		suggest_see_name(&l->unknown, name,
+		    runs->runs[0].end == SNAPSHOT_RUNNING);
 	if (cmd_matches(l->glob, name, len)) {
 		s = malloc(sizeof(*s) + len + 1);
 		l->no_memory = s == NULL;
@@ -163,11 +167,13 @@ static const struct table_column columns[] = {
 	    .middle = true,
 	    .trims = 5,
 	    .yields = 3,
+	    .terminal_yields = 2,
 	    .stays = true,
 	    .cap = PRINT_WHO_CAP },
 	{ .title = "WAITED", .right = true, .yields = 8 },
 	{ .title = "RAN", .right = true, .yields = 4, .stays_from = 80 },
 	{ .title = "STATUS" },
+	PRINT_REASON_COLUMN,
 	{ .title = "COMMAND", .least = 7, .yields = 7 },
 	{ .title = "RESET BY",
 	    .least = 8,
@@ -206,6 +212,7 @@ put_row(struct table_cell *cell, const struct row *r, bool named)
 	if (snapshot_run_failed(run) || run->reset)
 		cell->colour = "31";
 	print_end(&cell++->text, run);
+	print_text(&cell++->text, run->owner.reason);
 	print_text(&cell++->text, run->owner.command);
 	PRINT(&cell->text, run->by, run->why.len > 0 ? ": " : "", run->why);
 }
@@ -396,22 +403,23 @@ cmd_history(const struct options *o)
 		.filter = { .failed = options_flag(o, OPTION_FAILED),
 			.since_ms = options_number(o, OPTION_SINCE) },
 		.output = options_flag(o, OPTION_OUTPUT),
+		.unknown = suggest_begin(&query),
 		.name = query.name_count > 0 ? query.names[0] : NULL };
-	struct suggest unknown = { .wants_runs = true };
 	struct operator server;
 	int status;
 
 	cmd_ignore_write_signals();
 	status = query_open(&server, &query);
 	server.outputs = l.output;
+	l.unknown.wants_runs = true;
 	if (status == STATUS_OK)
 		status = (l.name != NULL ? gather : gather_all)(&l, &server);
 	if (status == STATUS_OK && !l.output)
 		status = show(&l);
 	if (status == STATUS_OK && query.name_count > 0 && !l.has_runs &&
 	    l.crontab_glob.len == 0)
-		suggest_note(&unknown, query.names[0]);
-	suggest_finish(&unknown, &server, &query);
+		suggest_note(&l.unknown, query.names[0]);
+	suggest_finish(&l.unknown, &server);
 	operator_close(&server);
 	text_free(&l.crontab_glob);
 	while (l.count > 0)

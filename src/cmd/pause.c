@@ -178,7 +178,10 @@ cmd_pause(const struct options *o)
 		.why = options_reason(o) };
 	struct operator server;
 	struct pausing p = { .request = request,
-		.jobs = { .server = &server, .wanted = may_be_scheduled } };
+		.unknown = suggest_begin(&query),
+		.jobs = { .server = &server,
+		    .wanted = may_be_scheduled,
+		    .unknown = &p.unknown } };
 	int status;
 
 	cmd_ignore_write_signals();
@@ -187,7 +190,7 @@ cmd_pause(const struct options *o)
 		status = selection_find(&p.jobs, &query);
 	if (status == STATUS_OK)
 		status = pause_all(&p, query.quiet);
-	suggest_finish(&p.unknown, &server, &query);
+	suggest_finish(&p.unknown, &server);
 	selection_free(&p.jobs);
 	operator_close(&server);
 	return status;

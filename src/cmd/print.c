@@ -95,6 +95,7 @@ print_who_cell(struct table_cell *cell, const struct snapshot_owner *who)
 	size_t at;
 
 	PRINT(&cell->text, who->user, "@");
+	cell->optional[2] = (struct table_part){ 0, cell->text.len };
 	print_host_cell(cell, who->host);
 	at = cell->text.len;
 	PRINT(&cell->text, ":", who->pid);

@@ -7,8 +7,8 @@
 #include "base/deadline.h"
 #include "base/failure.h"
 #include "base/token.h"
+#include "cmd/candidates.h"
 #include "cmd/lookup.h"
-#include "crontab/parse/name.h"
 #include "lock/backend.h"
 #include "lock/operator.h"
 #include "lock/roster.h"
@@ -176,60 +176,59 @@ probe_is_job_of(const struct job_spec *spec, const char *crontab)
 	return is_job;
 }
 
-/* The search for CRONTAB/JOB, of which only JOB is known. */
-struct job_search {
-	const char *job;
-	char full_name[LIMIT_NAME + 1]; /* the first in alphabetical order */
-};
-
 static bool
-match_job(void *search, const struct snapshot *lock)
+add_scheduled(void *candidates, const struct snapshot *lock)
 {
-	struct job_search *s = search;
-	const char *slash = strrchr(lock->name, '/');
-	bool matches =
-	    slash != NULL && (strcmp(slash + 1, s->job) == 0 ||
-				 span_is(name_without_hash(slash + 1), s->job));
-
-	if (lock->schedule.known && matches &&
-	    (s->full_name[0] == '\0' || strcmp(lock->name, s->full_name) < 0))
-		snprintf(s->full_name, sizeof(s->full_name), "%s", lock->name);
+	if (lock->schedule.known)
+		candidates_add(candidates, lock->name, false);
 	return true;
 }
 
-static void
-search_job(struct operator* server, struct job_search *s)
+/* Search for CRONTAB/NAME.  A NAME with a slash is complete, or is a path. */
+static enum presence
+search_job(struct operator* server, const char *name,
+    char found[static LIMIT_NAME + 1])
 {
-	struct operator_walk walk = { .found = match_job, .arg = s };
+	struct candidates c = { .typed = name, .only = CANDIDATES_SAME_END };
+	struct operator_walk walk = { .found = add_scheduled, .arg = &c };
 	struct failure ignored;
 	struct lookup lookup;
+	enum result result;
 
+	if (strchr(name, '/') != NULL)
+		return ABSENT;
 	if (!lookup_begin(&lookup, server))
-		return;
-	(void)operator_list(server, &walk, &ignored);
+		return UNKNOWN;
+	result = operator_list(server, &walk, &ignored);
 	lookup_end(&lookup);
+	if (c.count == 0)
+		return result == RESULT_OK ? ABSENT : UNKNOWN;
+	memcpy(found, c.first[0].name, sizeof(c.first[0].name));
+	return PRESENT;
 }
 
 enum probe_scheduled
 probe_find_scheduled(const struct job_spec *spec, const char *name,
     char found[static LIMIT_NAME + 1])
 {
-	struct job_search search = { .job = name };
 	struct roster roster = { .name = name };
-	enum probe_scheduled exact = PROBE_NOTHING;
 	struct operator server;
+	enum presence presence;
+	bool is_crontab = false;
 
 	if ((spec->server.backend->can & LOCK_HAS_MEMORY) == 0)
 		return PROBE_NOTHING;
-	if (find_schedule(spec, name, &server) == PRESENT)
-		exact = PROBE_JOB;
-	else if (server.answered && find_roster(&server, &roster) == PRESENT)
-		exact = PROBE_CRONTAB;
-	else if (server.answered)
-		search_job(&server, &search);
-	snprintf(found, LIMIT_NAME + 1, "%s",
-	    exact != PROBE_NOTHING ? name : search.full_name);
+	snprintf(found, LIMIT_NAME + 1, "%s", name);
+	presence = find_schedule(spec, name, &server);
+	if (presence == ABSENT) {
+		presence = find_roster(&server, &roster);
+		is_crontab = presence == PRESENT;
+	}
+	if (presence == ABSENT)
+		presence = search_job(&server, name, found);
 	operator_close(&server);
 	roster_free(&roster);
-	return search.full_name[0] != '\0' ? PROBE_JOB : exact;
+	if (presence == PRESENT)
+		return is_crontab ? PROBE_CRONTAB : PROBE_JOB;
+	return presence == ABSENT ? PROBE_NOTHING : PROBE_INCOMPLETE;
 }

@@ -29,7 +29,12 @@ bool probe_is_unscheduled(const struct job_spec *spec, struct roster *roster);
  */
 bool probe_is_job_of(const struct job_spec *spec, const char *crontab);
 
-enum probe_scheduled { PROBE_NOTHING, PROBE_JOB, PROBE_CRONTAB };
+enum probe_scheduled {
+	PROBE_NOTHING,
+	PROBE_JOB,
+	PROBE_CRONTAB,
+	PROBE_INCOMPLETE /* a request failed, or the time ran out */
+};
 /*
  * Whether NAME is a scheduled job, a crontab, or a crontab's job without the
  * name of the crontab, and perhaps without its hash.  FOUND gets its full name.

@@ -14,6 +14,7 @@ query_of(const struct options *o)
 	const struct options_operands *operands = options_operands(o);
 
 	return (struct query){ .server = options_server(o),
+		.prefix = options_text(o, OPTION_PREFIX),
 		.names = operands->names,
 		.name_count = operands->name_count,
 		.globs = options_form(o)->globs,

@@ -17,6 +17,7 @@ struct options;
 
 struct query {
 	const struct connection *server;
+	const char *prefix; /* of the default protocol, even with another one */
 	const char *const *names;
 	size_t name_count;
 	bool globs;	   /* a name that no lock has may be a pattern */

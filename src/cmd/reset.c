@@ -28,6 +28,21 @@ struct reset {
 	struct suggest unknown;
 };
 
+static void
+say_not_held(const struct query *q, const struct snapshot *lock)
+{
+	char call[ADVICE_SIZE];
+
+	if (lock->hold_ms > 0)
+		message_error(lock->name, "was not held: the server forgot the "
+		    "holder, and is waiting for it to renew");
+	else if (cmd_is_glob(lock->name))
+		message_error(lock->name, "was not held; for a pattern, use %s",
+		    cmd_advise_match(call, q->server, lock->name));
+	else
+		message_error(lock->name, "was not held");
+}
+
 /* Returns the exit status for this name; F has it, too, if the server failed. */
 static int
 reset_name(struct reset *reset, const char *name, struct failure *f)
@@ -64,14 +79,7 @@ reset_name(struct reset *reset, const char *name, struct failure *f)
 			    r->terms.waiters ? " or waited for" : "",
 			    r->query->token);
 		else if (r->gone == 0)
-			message_error(name, "was not held%s",
-			    lock.hold_ms > 0
-				? ": the server forgot the holder, and is "
-				  "waiting for it to renew"
-			    : cmd_is_glob(name)
-				? "; for a pattern, use netflock reset-all "
-				  "--match"
-				: "");
+			say_not_held(r->query, &lock);
 	}
 	snapshot_free(&lock);
 	return status;
@@ -132,12 +140,14 @@ cmd_reset(const struct options *o)
 	const struct query query = query_of(o);
 	struct reset reset = { .retire = options_flag(o, OPTION_RETIRE),
 		.names = query.names, .name_count = query.name_count,
+		.unknown = suggest_begin(&query),
 		.revoke = { .query = &query, .terms = revoke_terms(o),
 			.chosen = query.token != NULL ? has_token : NULL,
 			.arg = (char *)(uintptr_t)query.token } };
 	struct revoke *r = &reset.revoke;
 	struct failure f = { .status = 0 };
-	struct selection jobs = { .server = &r->server, .wanted = is_job };
+	struct selection jobs = { .server = &r->server, .wanted = is_job,
+		.unknown = &reset.unknown };
 	int status, waited;
 
 	cmd_ignore_write_signals();
@@ -156,7 +166,7 @@ cmd_reset(const struct options *o)
 	/* After the wait, since the stopped run would be recorded again. */
 	if (status == STATUS_OK && reset.retire)
 		status = each_name(&reset, retire_name, &f);
-	suggest_finish(&reset.unknown, &r->server, &query);
+	suggest_finish(&reset.unknown, &r->server);
 	selection_free(&jobs);
 	revoke_end(r);
 	return status;

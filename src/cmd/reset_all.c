@@ -139,7 +139,10 @@ count_skipped(void *arg, const char *name, size_t len, enum operator_skip why)
 {
 	struct sweep *s = arg;
 
-	s->skipped[why] += cmd_matches(s->query->match, name, len);
+	if (!cmd_matches(s->query->match, name, len))
+		return;
+	hide_progress(s);
+	cmd_count_skipped(s->skipped, name, why);
 }
 
 /* The second walk; a dry run only prints. */

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/deadline.h"
 #include "base/duration.h"
@@ -20,7 +21,7 @@
 
 #define RETIRE_WAIT_MS 60000
 #define WAITERS_AT_A_TIME 500
-#define ADVICE_SIZE (LIMIT_SURVIVORS + 48)
+#define KEPT_SIZE (LIMIT_SURVIVORS + 48)
 #define FIRST_PAUSE (10 * DEADLINE_MS)
 #define LAST_PAUSE (500 * DEADLINE_MS)
 
@@ -107,6 +108,8 @@ put_dry(struct text *out, const struct snapshot *lock,
 	if (h->state != SNAPSHOT_COOLING && h->held_ms >= 0)
 		PRINT(out, " for ", AS_DURATION(h->held_ms));
 	put_command(out, h);
+	if (h->owner.reason.len > 0 && isatty(STDOUT_FILENO))
+		PRINT(out, ": ", h->owner.reason);
 	text_put(out, "\n");
 }
 
@@ -332,7 +335,7 @@ struct loser {
 /* *HOLDS: whether it still has the lock.  ADVICE: for whom, or "". */
 static enum result
 ask(struct operator *server, const struct loser *who, bool *holds,
-    char advice[static ADVICE_SIZE], struct failure *f)
+    char advice[static KEPT_SIZE], struct failure *f)
 {
 	struct snapshot lock;
 	enum result result;
@@ -351,7 +354,7 @@ ask(struct operator *server, const struct loser *who, bool *holds,
 			continue;
 		*holds = true;
 		if (h->survivors.len > 0)
-			snprintf(advice, ADVICE_SIZE, ", for %.*s%s",
+			snprintf(advice, KEPT_SIZE, ", for %.*s%s",
 			    (int)h->survivors.len, h->survivors.data,
 			    h->endless ? "" : "; --now frees it at once");
 	}
@@ -366,7 +369,7 @@ wait_for(struct revoke *r, const struct loser *who, int64_t until)
 	struct backoff backoff = backoff_start(FIRST_PAUSE, LAST_PAUSE);
 	struct failure f;
 	enum result result;
-	char waited[24], advice[ADVICE_SIZE];
+	char waited[24], advice[KEPT_SIZE];
 	int64_t now;
 	bool holds;
 

@@ -20,6 +20,7 @@
 struct run {
 	const struct options_typed *typed;
 	struct job job;
+	const char *hazard;	    /* to be said if the command starts */
 	struct failure failure;	    /* why the command was not started */
 	struct front_result result; /* or else how it has ended */
 	struct report report;
@@ -48,11 +49,13 @@ prepare(struct run *run, const struct job_spec *spec)
 	if (report_open(&run->report, job, f) == -1)
 		ready = false;
 	if ((ready || f->status == STATUS_NOTFOUND) &&
-	    guess_refuses(job, run->typed, f)) {
+	    guess_refuses(job, run->typed, ready, f)) {
 		report_refused(&run->report, f);
 		return false;
 	}
-	if (!ready) {
+	if (ready) {
+		run->hazard = preflight_hazard(job);
+	} else {
 		explain(run, f);
 		report_refused(&run->report, f);
 		preflight_record_failure(job, run->typed, f);
@@ -106,6 +109,9 @@ cmd_run_job(const struct job_spec *spec, const struct options_typed *typed)
 
 	run.typed = typed;
 	if (prepare(&run, spec) && acquire(&run)) {
+		if (run.hazard != NULL)
+			message_say(MESSAGE_HAZARD, spec->lock.name, "%s",
+			    run.hazard);
 		/* A keeper runs the command while renewing, then releases. */
 		job_run(&run.job, &run.result);
 		say_outcome(&run);

@@ -12,6 +12,7 @@
 #include "cmd/cmd.h"
 #include "cmd/query.h"
 #include "cmd/status/view.h"
+#include "cmd/suggest.h"
 #include "cmd/target.h"
 #include "lock/roster.h"
 
@@ -48,6 +49,7 @@ found(void *arg, const struct snapshot *lock)
 {
 	struct selection *s = arg;
 
+	suggest_see(s->unknown, lock);
 	if (cmd_matches(s->pattern, lock->name, lock->name_len) &&
 	    is_wanted(s, lock)) {
 		s->matched = true;

@@ -17,12 +17,14 @@ struct operator;
 struct query;
 struct roster;
 struct seen;
+struct suggest;
 struct view;
 
 struct selection {
 	/* Filled by the caller. */
 	struct operator* server;
 	bool (*wanted)(const struct view *v); /* the kind of job */
+	struct suggest *unknown;	      /* is shown what a walk finds */
 
 	/*
 	 * Each name once, in the order of the operands.  The matches of a

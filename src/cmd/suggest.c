@@ -11,6 +11,7 @@
 #include "cmd/candidates.h"
 #include "cmd/cmd.h"
 #include "cmd/lookup.h"
+#include "cmd/protocols.h"
 #include "cmd/query.h"
 #include "cmd/status/crontabs.h"
 #include "cmd/status/view.h"
@@ -21,16 +22,33 @@
 #define MATCH_MAX 64 /* bytes of a name that narrow a walk */
 
 struct search {
+	struct suggest *request;
 	const struct lookup *lookup;
 	struct candidates candidates;
 	bool is_job; /* the typed name itself */
 };
 
+struct suggest
+suggest_begin(const struct query *q)
+{
+	bool is_read =
+	    !q->json && message_plain() && options_hint_on_terminal();
+
+	return (struct suggest){ .query = is_read ? q : NULL };
+}
+
 void
 suggest_note(struct suggest *s, const char *name)
 {
-	if (s != NULL)
+	if (s != NULL && s->query != NULL)
 		text_add(&s->names, name, strlen(name) + 1);
+}
+
+void
+suggest_see_name(struct suggest *s, const char *name, bool in_use)
+{
+	if (s != NULL && s->query != NULL)
+		text_format(&s->locks, "%c%s%c", in_use ? '+' : '-', name, 0);
 }
 
 /* The name that a descriptor of PATH has.  The file may be on another host. */
@@ -115,39 +133,61 @@ search_crontab(struct search *s)
 	roster_free(&roster);
 }
 
+void
+suggest_see(struct suggest *s, const struct snapshot *lock)
+{
+	struct view v = view_of(lock);
+	char crontab[LIMIT_NAME + 1];
+
+	if (is_lock(&v)) {
+		suggest_see_name(
+		    s, lock->name, snapshot_state(lock) != SNAPSHOT_FREE);
+	} else if (target_may_be_roster(lock)) {
+		snprintf(crontab, sizeof(crontab), "%.*s",
+		    (int)lock->name_len - 1, lock->name);
+		suggest_see_name(s, crontab, false);
+	}
+}
+
 static bool
 found(void *search, const struct snapshot *lock)
 {
 	struct search *s = search;
-	struct view v = view_of(lock);
-	char crontab[LIMIT_NAME + 1];
 
-	if (target_may_be_roster(lock) && !is_lock(&v)) {
-		snprintf(crontab, sizeof(crontab), "%.*s",
-		    (int)lock->name_len - 1, lock->name);
-		candidates_add(&s->candidates, crontab, false);
-	} else {
-		add_candidate(s, &v);
-	}
+	suggest_see(s->request, lock);
 	return lookup_has_time(s->lookup);
 }
 
 /* Where any key may be a lock, only those with the last part are read. */
 static void
-search_all(struct search *s)
+walk_all(struct search *s)
 {
-	char match[MATCH_MAX + sizeof("**")];
+	const char *typed = s->candidates.typed;
+	char match[MATCH_MAX + sizeof("**")] = "*";
 	struct operator_walk walk = {
 		.exact = true, .match = match, .found = found, .arg = s
 	};
 	struct failure ignored;
 	struct span last;
 
-	span_before_last(
-	    span_trim_end(span_of(s->candidates.typed), "/"), '/', &last);
-	snprintf(match, sizeof(match), "*%.*s*",
-	    last.len < MATCH_MAX ? (int)last.len : MATCH_MAX, last.at);
+	span_before_last(span_trim_end(span_of(typed), "/"), '/', &last);
+	if (s->request->names.len == strlen(typed) + 1)
+		snprintf(match, sizeof(match), "*%.*s*",
+		    last.len < MATCH_MAX ? (int)last.len : MATCH_MAX, last.at);
 	(void)operator_list(s->lookup->server, &walk, &ignored);
+}
+
+static void
+search_all(struct search *s)
+{
+	const struct text *locks = &s->request->locks;
+
+	if (!s->lookup->server->walked)
+		walk_all(s);
+	for (size_t at = 0; at < locks->len && !locks->failed;
+	     at += strlen(locks->data + at) + 1)
+		candidates_add(&s->candidates, locks->data + at + 1,
+		    locks->data[at] == '+');
 }
 
 /* The walk comes last: it needs permission to SCAN, and can take long. */
@@ -174,15 +214,17 @@ records_no_runs(const struct search *s)
 }
 
 static void
-answer(const struct suggest *request, const struct lookup *lookup,
-    const char *name)
+answer(struct suggest *request, const struct lookup *lookup, const char *name)
 {
 	char path[PATH_MAX];
-	struct search s = { .lookup = lookup,
+	struct search s = { .request = request,
+		.lookup = lookup,
 		.candidates = {
 		    .typed = name, .resolved = resolve(name, path) } };
 	struct text meant = { 0 };
 
+	if (protocols_suggest(lookup->server, request->query, name) > 0)
+		return;
 	gather(&s);
 	candidates_describe(&s.candidates, &meant);
 	if (meant.len > 0 && !meant.failed)
@@ -196,18 +238,17 @@ answer(const struct suggest *request, const struct lookup *lookup,
 }
 
 void
-suggest_finish(
-    struct suggest *s, struct operator* server, const struct query *q)
+suggest_finish(struct suggest *s, struct operator* server)
 {
 	const struct text *names = &s->names;
 	struct lookup lookup;
 
-	if (names->len > 0 && !names->failed && !q->json && message_plain() &&
-	    options_hint_on_terminal() && lookup_begin(&lookup, server)) {
+	if (names->len > 0 && !names->failed && lookup_begin(&lookup, server)) {
 		for (size_t at = 0; at < names->len && lookup_has_time(&lookup);
 		     at += strlen(names->data + at) + 1)
 			answer(s, &lookup, names->data + at);
 		lookup_end(&lookup);
 	}
 	text_free(&s->names);
+	text_free(&s->locks);
 }

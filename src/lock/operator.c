@@ -229,6 +229,7 @@ operator_list(struct operator *a, struct operator_walk *walk, struct failure *f)
 	enum result result = RESULT_OK;
 
 	memcpy(walk->cursor, "0", sizeof("0"));
+	a->walked = true;
 	walk->done = false;
 	walk->nodes = NULL;
 	walk->node = 0;

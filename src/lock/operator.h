@@ -49,6 +49,7 @@ struct operator {
 	void *state; /* private to the backend */
 	int interrupt_fd;
 	bool answered; /* the server has given a usable answer */
+	bool walked;   /* operator_list() was called */
 	/* The nodes that operator_enlist() leaves out (unreachable.h). */
 	struct text unreachable;
 	struct failure node_failure; /* of the last of them */

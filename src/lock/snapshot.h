@@ -186,6 +186,7 @@ struct snapshot {
 	bool exists;			       /* there is more than a queue */
 	int64_t now_ms;			       /* the server's clock */
 	int64_t waiting, fence;
+	bool hides_waiters; /* the server does not know those that poll */
 	int64_t hold_ms; /* grants are held back for so long, or -1 */
 	struct snapshot_holder *holders; /* those longest there first */
 	size_t holder_count;		/* of those here ... */

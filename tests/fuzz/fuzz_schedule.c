@@ -15,6 +15,7 @@
 #include "cmd/status/status.h"
 #include "cmd/status/view.h"
 #include "fuzz.h"
+#include "lock/connection.h"
 #include "lock/native/claim.h"
 #include "lock/native/record.h"
 
@@ -138,7 +139,7 @@ check_hostile(struct snapshot_text text, int64_t now)
 	json_close(&json, '{');
 	REQUIRE(fuzz_is_json(out.data, out.len));
 	text_empty(&out);
-	status_lock_details(&out, &view, false);
+	status_lock_details(&out, &(struct connection){ 0 }, &view, false);
 	REQUIRE(fuzz_is_printable(out.data, out.len, true));
 	text_free(&out);
 	snapshot_free(&in);

@@ -9,6 +9,7 @@
 #include "cmd/status/status.h"
 #include "cmd/status/view.h"
 #include "fuzz.h"
+#include "lock/connection.h"
 #include "lock/native/netflock_snapshot.h"
 #include "lock/snapshot.h"
 #include "redis/session/reply.h"
@@ -58,7 +59,7 @@ show(const struct snapshot *in, bool colour, size_t width)
 	REQUIRE(fuzz_is_json(out.data, out.len));
 	REQUIRE(fuzz_is_printable(out.data, out.len, false));
 	text_empty(&out);
-	status_lock_details(&out, &view, false);
+	status_lock_details(&out, &(struct connection){ 0 }, &view, false);
 	REQUIRE(fuzz_is_printable(out.data, out.len, true));
 	text_empty(&out);
 	REQUIRE(status_lock_row(&table, &view) == 0);
@@ -67,7 +68,7 @@ show(const struct snapshot *in, bool colour, size_t width)
 	/* A header and one row: no line end came in from outside. */
 	REQUIRE(memchr(out.data, '\n', out.len) != NULL);
 	text_empty(&out);
-	status_lock_details(&out, &view, colour);
+	status_lock_details(&out, &(struct connection){ 0 }, &view, colour);
 	REQUIRE(!out.failed && fuzz_is_utf8(out.data, out.len));
 	text_free(&out);
 }

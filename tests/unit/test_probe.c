@@ -386,7 +386,7 @@ describe_guess(struct text *out)
 	bool refused;
 
 	open_job();
-	refused = guess_refuses(&job, &typed, &f);
+	refused = guess_refuses(&job, &typed, true, &f);
 	text_put(out, text_string(&requests));
 	if (refused)
 		ADD_WORD(out, "%d", f.status);
@@ -414,18 +414,30 @@ static const struct call guesses[] = {
 	    .said = HELD("version", "--version") },
 	{ .line = "resetall busy",
 	    .result = "get(busy) 64",
-	    .said = HELD("resetall", "reset-all") },
+	    .said = HELD("resetall", "reset-all --match busy") },
 	{ .terminal = true,
 	    .line = "rerun busy",
 	    .result = "get(busy) 64",
-	    .said = HELD("rerun", "--rerun busy") },
+	    .said = HELD("rerun", "--schedule CRON --rerun busy COMMAND") },
+	{ .line = "start busy",
+	    .result = "get(busy) 64",
+	    .said = HELD("start", "run busy COMMAND") },
+	{ .line = "--protocol=redis-py extend busy",
+	    .result = "get(busy) 64",
+	    .said = HELD("extend", "renew --protocol redis-py busy TOKEN") },
 	{ .line = "--with=other --with=busy stop busy" },
 	{ .line = "stop stop" },
 	{ .line = "stop ''" },
 	{ .line = "--protocol=portalocker stop 'a b'" },
 	{ .line = "job busy" },
 	{ .line = "stop nightly", .result = "get(nightly)" },
-	{ .terminal = true, .line = "stop down", .result = "get(down)" },
+	{ .line = "stop down", .result = "get(down)" },
+	{ .terminal = true,
+	    .line = "stop down",
+	    .result = "get(down) 64",
+	    .said = "stop: not a subcommand, and the search for a job 'down' "
+		    "is incomplete (did you mean 'netflock reset down'?); to "
+		    "run it under this name, add run: netflock run stop down" },
 	{ .terminal = true,
 	    .line = "NETFLOCK_CHAIN=t stop nightly",
 	    .result = "get(nightly)" },
@@ -467,12 +479,17 @@ static const struct call guesses[] = {
 	    .result = ALL("dump-0123456789") " 64",
 	    .said = SCHEDULED(
 		"show", "a/b/dump-0123456789", "status a/b/dump-0123456789") },
+	{ .terminal = true,
+	    .line = "stop bin/nightly",
+	    .result = TWICE("bin/nightly") " roster(bin/nightly)" },
+	{ .terminal = true, .line = "stop blog", .result = ALL("blog") },
+	{ .terminal = true, .line = "stop nighlty", .result = ALL("nighlty") },
 	{ .terminal = true, .line = "stop script", .result = ALL("script") },
 	{ .terminal = true, .line = "stop back", .result = ALL("back") },
 };
 
 static void
-a_guess_is_refused_only_on_evidence_from_the_server(void **state)
+a_guess_is_refused_on_evidence_or_on_a_terminal_in_doubt(void **state)
 {
 	(void)state;
 	CHECK_CALLS(guesses, describe_guess);
@@ -495,15 +512,15 @@ static void
 describe_suggestions(struct text *out)
 {
 	const struct query q = query_of(parsed);
-	struct suggest s = { .wants_runs = strcmp(options_form(parsed)->name,
-					       "history") == 0 };
+	struct suggest s = suggest_begin(&q);
 	struct operator server;
 
+	s.wants_runs = strcmp(options_form(parsed)->name, "history") == 0;
 	open_server(&server);
 	suggest_note(NULL, "ignored");
 	for (size_t i = 0; i < q.name_count; i++)
 		suggest_note(&s, q.names[i]);
-	suggest_finish(&s, &server, &q);
+	suggest_finish(&s, &server);
 	assert_int_equal(server.interrupt_fd, -1);
 	assert_null(s.names.data);
 	operator_close(&server);
@@ -523,7 +540,7 @@ static const struct call suggestions[] = {
 	{ .terminal = true, .line = "status" },
 	{ .terminal = true,
 	    .line = "status nighlty bsuy",
-	    .result = SEARCH("nighlty") " " SEARCH("bsuy"),
+	    .result = "get(nighlty) jobs(nighlty) walk(*) get(bsuy) jobs(bsuy)",
 	    .said = "nighlty: did you mean 'nightly'?\nbsuy: did you "
 		    "mean 'busy' (in use)?" },
 	{ .terminal = true,
@@ -725,7 +742,7 @@ main(void)
 		cmocka_unit_test(
 		    the_search_for_a_job_ends_if_the_server_does_not_answer),
 		cmocka_unit_test(
-		    a_guess_is_refused_only_on_evidence_from_the_server),
+		    a_guess_is_refused_on_evidence_or_on_a_terminal_in_doubt),
 		cmocka_unit_test(
 		    a_suggestion_comes_from_the_cheapest_lookup_that_finds_a_lock),
 		cmocka_unit_test(

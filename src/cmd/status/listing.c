@@ -133,7 +133,8 @@ add_details(struct listing *l, const struct view *v)
 {
 	struct text *out = begin_item(l, v);
 
-	status_lock_details(out, v, print_colour(l->query->caller));
+	status_lock_details(
+	    out, l->query->server, v, print_colour(l->query->caller));
 	if ((l->query->server->backend->can & LOCK_HAS_MEMORY) != 0 &&
 	    view_is_unknown(v))
 		text_put(out, "  unknown  the server has never seen this name, "
@@ -168,7 +169,7 @@ static void
 add_line(struct listing *l, const struct view *v, bool named)
 {
 	(void)named;
-	l->scope->line(begin_item(l, v), v);
+	l->scope->line(begin_item(l, v), l->query->server, v);
 }
 
 /* ------------------------------------------------------------------ */
@@ -348,7 +349,7 @@ listing_add_overview(struct listing *l, const struct overview *overview)
 	struct text lines = { 0 };
 
 	listing_write_rows(l);
-	overview_describe(overview, l->shown == 0, &lines);
+	overview_describe(overview, l->query->server, l->shown == 0, &lines);
 	if (lines.len > 0)
 		text_put(next_item(l), lines.data);
 	text_free(&lines);

@@ -9,18 +9,19 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-struct operator;
+struct connection;
 struct text;
+struct view;
 
+/* Begin with zeros.  These jobs are those that fail "status --check". */
 struct overview {
-	size_t jobs, failed, overdue;
-	bool timed_out; /* there may be more */
+	size_t failed, overdue;
+	bool has_jobs; /* even if they are sound */
 };
 
-/* Any failure leaves the counts as they are by then (cmd/lookup.h). */
-struct overview overview_gather(struct operator* server);
+void overview_count(struct overview *o, const struct view *v);
 /* Append whole lines, or nothing.  IS_IDLE: no lock is in use. */
-void overview_describe(
-    const struct overview *o, bool is_idle, struct text *out);
+void overview_describe(const struct overview *o,
+    const struct connection *server, bool is_idle, struct text *out);
 
 #endif

@@ -9,6 +9,7 @@
 
 #include <stdbool.h>
 
+struct connection;
 struct json;
 struct status_mode;
 struct table;
@@ -24,7 +25,8 @@ struct scope {
 
 	/* A check shows only the jobs that fail it, each in one line. */
 	bool (*fails)(const struct view *v, const struct status_mode *mode);
-	void (*line)(struct text *out, const struct view *v);
+	void (*line)(struct text *out, const struct connection *server,
+	    const struct view *v);
 
 	/* The others show a table, or EMPTY on a terminal. */
 	const struct table *table;

@@ -34,7 +34,7 @@ list_once(struct operator *server, const struct query *q,
     const struct status_mode *mode)
 {
 	struct failure f = { .status = STATUS_INTERNAL };
-	struct suggest unknown = { 0 };
+	struct suggest unknown = suggest_begin(q);
 	struct listing l = { .query = q, .mode = mode,
 		.unknown = mode->names_only || mode->prometheus ? NULL : &unknown,
 		.width = print_width(q->caller) };
@@ -44,7 +44,7 @@ list_once(struct operator *server, const struct query *q,
 		l.status = cmd_fail(NULL, &f);
 	else
 		cmd_warn_skipped(skipped);
-	suggest_finish(&unknown, server, q);
+	suggest_finish(&unknown, server);
 	text_free(&l.out);
 	if (l.status > STATUS_OK)
 		return l.status;

@@ -6,7 +6,7 @@
  *     status_watch.c  --watch: again and again, on one screen
  *     status_list.c   asks the server for the names and patterns
  *     crontabs.c      asks it for a crontab and its jobs
- *     overview.c      asks it how many jobs have failed
+ *     overview.c      counts the jobs that have failed
  *     listing.c       writes what it finds, as text, names, JSON or metrics
  *     scope.c         which locks or jobs are listed, and which fail a check
  *     metrics.c       all of them, for Prometheus
@@ -31,6 +31,7 @@
 #include "base/text.h"
 #include "lock/operator.h"
 
+struct connection;
 struct failure;
 struct fleet;
 struct listing;
@@ -63,8 +64,8 @@ int status_lock_row(struct table *t, const struct view *v);
 /* A new row with its first two cells, the name and the state; or NULL. */
 struct table_cell *status_lock_begin_row(
     struct table *t, const struct snapshot *lock);
-void status_lock_details(
-    struct text *out, const struct view *v, bool in_colour);
+void status_lock_details(struct text *out, const struct connection *server,
+    const struct view *v, bool in_colour);
 /* Into an object that is open. */
 void status_lock_json(struct json *j, const struct view *v);
 
@@ -75,8 +76,10 @@ void status_job_json(struct json *j, const struct view *v);
 /* Whether its row says "exit N" (rules.md: a tolerated status). */
 bool status_job_is_tolerated(const struct view *v);
 /* One line about a job that fails --check, or --max-age. */
-void status_job_unhealthy(struct text *out, const struct view *v);
-void status_job_stale(struct text *out, const struct view *v);
+void status_job_unhealthy(
+    struct text *out, const struct connection *server, const struct view *v);
+void status_job_stale(
+    struct text *out, const struct connection *server, const struct view *v);
 
 /* One crontab, without its jobs.  HOSTS is a copy of the empty table. */
 extern const struct table status_crontab_table;

@@ -7,6 +7,7 @@
 #include "cmd/status/health.h"
 #include "cmd/status/status.h"
 #include "cmd/status/view.h"
+#include "lock/advice.h"
 
 enum column {
 	NAME,
@@ -249,10 +250,12 @@ put_summary(struct text *out, const struct view *v, bool has_status)
 }
 
 void
-status_job_unhealthy(struct text *out, const struct view *v)
+status_job_unhealthy(
+    struct text *out, const struct connection *server, const struct view *v)
 {
 	bool has_status = v->health == VIEW_FAILED && v->lock->piled_up == 0 &&
 			  v->status == view_last_failure(v);
+	char call[ADVICE_SIZE];
 
 	PRINT(out, AS_NAME(v->lock), ": ");
 	if (v->health != VIEW_UNSCHEDULED)
@@ -266,15 +269,18 @@ status_job_unhealthy(struct text *out, const struct view *v)
 	}
 	/* A mistyped line leaves a job that has only failed to start. */
 	if (v->overdue && v->failed && v->lock->schedule.last.count == 0)
-		text_put(out, "; if it is no job, use netflock reset --retire");
+		PRINT(out, "; if it is no job, use ",
+		    AS_TEXT(advice_command(
+			call, server, "reset --retire", v->lock->name)));
 	text_put(out, "\n");
 }
 
 void
-status_job_stale(struct text *out, const struct view *v)
+status_job_stale(
+    struct text *out, const struct connection *server, const struct view *v)
 {
 	if (v->health == VIEW_BROKEN) {
-		status_job_unhealthy(out, v);
+		status_job_unhealthy(out, server, v);
 		return;
 	}
 	PRINT(out, AS_NAME(v->lock), ": ");

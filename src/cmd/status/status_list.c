@@ -35,7 +35,9 @@ struct status_list {
 	struct status_glob *globs; /* room for all names */
 	size_t glob_count;
 	struct seen *named; /* jobs that were listed by their exact names */
-	size_t matched;	    /* locks that the walk selected */
+	bool for_hints;	    /* a walk reads the jobs, which the table omits */
+	struct overview overview;
+	size_t matched; /* locks that the walk selected */
 	size_t *skipped;
 	struct text crontabs; /* names that the walk found, each with a NUL */
 	size_t crontab_jobs;  /* those found of the last named crontab */
@@ -75,7 +77,8 @@ skipped(void *arg, const char *name, size_t len, enum operator_skip why)
 {
 	struct status_list *l = arg;
 
-	l->skipped[why] += is_wanted(l, name, len, false);
+	if (is_wanted(l, name, len, false))
+		cmd_count_skipped(l->skipped, name, why);
 }
 
 static void
@@ -121,6 +124,8 @@ found(void *arg, const struct snapshot *lock)
 	struct status_list *l = arg;
 	struct view v = view_of(lock);
 
+	suggest_see(l->out->unknown, lock);
+	overview_count(&l->overview, &v);
 	if (listing_monitors_crontabs(l->out) && target_may_be_roster(lock) &&
 	    is_crontab_wanted(l, lock))
 		target_add_crontab(&l->crontabs, lock);
@@ -130,6 +135,8 @@ found(void *arg, const struct snapshot *lock)
 	l->matched += cmd_matches(l->query->match, lock->name, lock->name_len);
 	if (!seen_has(l->named, lock->name, lock->name_len))
 		listing_add(l->out, &v, false);
+	if (l->for_hints)
+		seen_add(l->named, lock->name, lock->name_len);
 	return l->out->status == -1;
 }
 
@@ -139,7 +146,7 @@ list_matches(struct status_list *l, const char *match, struct failure *f)
 {
 	struct operator_walk walk = {
 		.waiters = listing_needs_waiters(l->out) ? WAITERS_MAX : 0,
-		.exact = l->of_jobs,
+		.exact = l->of_jobs || l->for_hints,
 		.match = match,
 		.found = found,
 		.skipped = l->skipped != NULL ? skipped : NULL,
@@ -147,8 +154,15 @@ list_matches(struct status_list *l, const char *match, struct failure *f)
 	};
 	enum result result;
 
-	l->server->summaries = l->of_jobs;
+	l->server->summaries = walk.exact;
 	result = operator_list(l->server, &walk, f);
+	/* The user may be allowed to list locks, but not to read their runs. */
+	if (result == RESULT_FAILED && f->status == STATUS_REFUSED &&
+	    l->for_hints) {
+		l->server->summaries = false;
+		result = operator_list(l->server, &walk, f);
+		l->overview = (struct overview){ 0 };
+	}
 	return result == RESULT_OK ? monitor_noted_crontabs(l, f) : result;
 }
 
@@ -347,6 +361,10 @@ status_list_print(struct operator* server, struct listing *out,
 	enum result result = RESULT_OK;
 
 	listing_begin(out);
+	l.for_hints =
+	    !l.of_jobs &&
+	    (listing_wants_overview(out) ||
+		(out->unknown != NULL && out->unknown->query != NULL));
 	if (l.globs == NULL || l.named == NULL)
 		out->out.failed = true; /* listing_end() says so */
 	else if (q->name_count > 0)
@@ -358,11 +376,8 @@ status_list_print(struct operator* server, struct listing *out,
 		listing_no_match(out, q->match);
 	if (result == RESULT_OK && q->match != NULL && l.matched == 0)
 		suggest_note(out->unknown, q->match);
-	if (result == RESULT_OK && listing_wants_overview(out)) {
-		struct overview overview = overview_gather(server);
-
-		listing_add_overview(out, &overview);
-	}
+	if (result == RESULT_OK && listing_wants_overview(out))
+		listing_add_overview(out, &l.overview);
 	listing_end(out, result == RESULT_OK);
 	text_free(&l.crontabs);
 	seen_free(l.named);

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
 
-#include "base/message.h"
 #include "base/table.h"
 #include "cmd/print.h"
 #include "cmd/state.h"
 #include "cmd/status/health.h"
 #include "cmd/status/status.h"
 #include "cmd/status/view.h"
+#include "lock/advice.h"
 
 enum column {
 	NAME,
@@ -17,6 +17,7 @@ enum column {
 	LEASE,
 	WAITERS,
 	FENCE,
+	REASON,
 	COMMAND,
 	COLUMNS
 };
@@ -34,7 +35,11 @@ static const struct table_column columns[COLUMNS] = {
 	[HELD_FOR] = { .title = "HELD FOR", .right = true, .yields = 4 },
 	[LEASE] = { .title = "LEASE", .right = true, .yields = 6 },
 	[WAITERS] = { .title = "WAITERS", .right = true, .yields = 3 },
-	[FENCE] = { .title = "FENCE", .right = true, .yields = 8 },
+	[FENCE] = { .title = "FENCE",
+	    .right = true,
+	    .yields = 8,
+	    .expendable = true },
+	[REASON] = PRINT_REASON_COLUMN,
 	[COMMAND] = { .title = "COMMAND", .least = 7, .yields = 7 },
 };
 
@@ -72,6 +77,7 @@ fill_holder(struct table_cell *row, const struct snapshot *lock,
 	print_text(&row[HELD_FOR].text, AS_DURATION(h->held_ms));
 	if (h->fence >= 0)
 		text_format(&row[FENCE].text, "%" PRId64, h->fence);
+	print_text(&row[REASON].text, h->owner.reason);
 	print_text(&row[COMMAND].text, h->owner.command);
 }
 
@@ -102,7 +108,10 @@ status_lock_row(struct table *t, const struct view *v)
 		print_text(&row[COMMAND].text, lock->bad_type);
 		return 0;
 	}
-	text_format(&row[WAITERS].text, "%" PRId64, lock->waiting);
+	if (lock->hides_waiters)
+		text_put(&row[WAITERS].text, "?");
+	else
+		text_format(&row[WAITERS].text, "%" PRId64, lock->waiting);
 	if (h != NULL)
 		fill_holder(row, lock, h);
 	else if (lock->hold_ms > 0)
@@ -165,15 +174,21 @@ has_survivors(const struct snapshot_holder *h)
 }
 
 static void
-put_survivors(struct text *out, const struct snapshot_holder *h)
+put_survivors(struct text *out, const struct connection *server,
+    const struct snapshot *lock, const struct snapshot_holder *h)
 {
-	const char *advice = h->endless ? "'netflock reset' stops them"
-					: MESSAGE_HOW_TO_FREE;
+	bool is_reset = h->state == SNAPSHOT_REVOKED;
+	char call[ADVICE_SIZE];
 
-	if (h->state == SNAPSHOT_REVOKED)
-		advice = "end them, or use 'netflock reset --now'";
+	advice_command(
+	    call, server, is_reset ? "reset --now" : "reset", lock->name);
 	put_line(out, "kept for", h->survivors);
-	put_line(out, "to free", AS_TEXT(advice));
+	text_put(out, INDENT "to free  ");
+	if (is_reset)
+		PRINT(out, "end them, or use '", AS_TEXT(call), "'\n");
+	else
+		PRINT(out, "'", AS_TEXT(call), "' stops them",
+		    h->endless ? "\n" : ", and with --now frees it at once\n");
 }
 
 /* The rest of the line that says how long H has had the lock. */
@@ -205,8 +220,8 @@ put_lease(struct text *out, const struct snapshot *lock,
 }
 
 static void
-put_holder(struct text *out, const struct snapshot *lock,
-    const struct snapshot_holder *h)
+put_holder(struct text *out, const struct connection *server,
+    const struct snapshot *lock, const struct snapshot_holder *h)
 {
 	bool leased = !h->endless; /* else a process has it, and no lease */
 
@@ -220,7 +235,7 @@ put_holder(struct text *out, const struct snapshot *lock,
 	put_line(out, "command", h->owner.command);
 	put_line(out, "reason", h->owner.reason);
 	if (has_survivors(h))
-		put_survivors(out, h);
+		put_survivors(out, server, lock, h);
 	if (leased && print_others(out, INDENT "with     ", lock, &h->names))
 		text_put(out, "\n");
 	put_line(out, "token", h->token);
@@ -288,8 +303,8 @@ put_servers(struct text *out, const struct snapshot *lock)
 }
 
 void
-status_lock_details(
-    struct text *out, const struct view *v, bool in_colour)
+status_lock_details(struct text *out, const struct connection *server,
+    const struct view *v, bool in_colour)
 {
 	const struct snapshot *lock = v->lock;
 	const char *colour = in_colour ? colours[snapshot_state(lock)] : NULL;
@@ -310,7 +325,7 @@ status_lock_details(
 		if (lock->holders[i].kind == SNAPSHOT_PROGRAM)
 			put_program(out, &lock->holders[i]);
 		else
-			put_holder(out, lock, &lock->holders[i]);
+			put_holder(out, server, lock, &lock->holders[i]);
 	}
 	if (lock->holder_total > (int64_t)lock->holder_count)
 		text_format(out, INDENT "and %" PRId64 " more\n",

@@ -75,6 +75,7 @@ describe(const struct operator *a, const char *name,
 	char key[KEY_SIZE];
 
 	snapshot_begin(in, name);
+	in->hides_waiters = true;
 	if (reply->verdict == KEY_TAKEN)
 		add_holder(a, reply, in);
 	if (reply->verdict == KEY_WRONG_TYPE) {

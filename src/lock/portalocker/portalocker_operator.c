@@ -208,6 +208,7 @@ inspect(struct operator *a, const char *name, int waiters, struct snapshot *in,
 	}
 	snprintf(mute, sizeof(mute), "%" PRId64 " without an answer",
 	    i.count - i.answered);
+	in->hides_waiters = true;
 	in->incomplete = result == RESULT_TIMEOUT;
 	if (in->incomplete && a->token == NULL)
 		add_unknown(in, ID_MUTE, mute);

@@ -8,6 +8,7 @@ stop() { kill $!; wait; exit 143; }
 trap stop TERM INT HUP QUIT USR1
 # WINCH stops httpd, but with a terminal it only reports a new window size.
 [ -t 1 ] || trap stop WINCH
-netflock -w 30m migrate -- ./manage.py migrate &
+# For a long job, raise --ttl: it sets the outage of the lock server that the job survives.
+netflock -w 30m --if-unreachable wait migrate -- ./manage.py migrate &
 wait $! || exit
 exec "$@"

@@ -8,6 +8,7 @@ data:
   shop.cron: |
     # netflock: orders
     */10 * * * * sync-orders
+    # For a long job, raise --ttl: it sets the outage of the lock server that the job survives.
     # netflock: --attempts 3 backup
     15 3 * * * backup --full
 ---

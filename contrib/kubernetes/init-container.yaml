@@ -29,7 +29,8 @@ spec:
           securityContext:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
-          command: ["netflock", "-w", "30m", "migrate", "--"]
+          # For a long job, raise --ttl: it sets the outage of the lock server that the job survives.
+          command: ["netflock", "-w", "30m", "--if-unreachable", "wait", "migrate", "--"]
           args: ["./manage.py", "migrate"]
           env:
             - name: NETFLOCK_URL

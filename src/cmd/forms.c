@@ -41,8 +41,10 @@ const struct options_form forms[] = {
 		.example =
 		    "# From cron on many hosts: one runs the backup, the "
 		    "others skip it.\n"
-		    "netflock --schedule '15 3 * * *' nightly "
-		    "-c 'find /srv | backup --full'",
+		    "# For a long job, raise --ttl: it sets the outage that "
+		    "the job survives.\n"
+		    "netflock --schedule @daily --if-unreachable wait nightly "
+		    "-c 'backup --full'",
 		.manual = "netflock",
 		.main_options = OPTIONS_LIST(OPTION_URL, OPTION_NONBLOCK,
 		    OPTION_WAIT, OPTION_CONFLICT, OPTION_SCHEDULE,

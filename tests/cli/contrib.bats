@@ -38,7 +38,6 @@ command_in() { line_in "$1" | cut -d' ' -f6-; }
 	assert_ran 'backup --full' report
 }
 
-setting() { contrib "systemd/$1" | sed -n "s/^$2=//p"; }
 # start_unit HOST UNIT: only the unit names the server. Messages stay out of the system log.
 start_unit() { NETFLOCK_URL='' start "$1" "$(setting "$2" Environment) exec $(setting "$2" ExecStart | sed 's/ --syslog//')"; }
 unit_ends() { start_unit a "$1" && ends a "$2"; }
@@ -270,11 +269,6 @@ assert_time_to_stop() {
 	[ "$deadline" -ge $((2 * 60 * minutes)) ] || fail "$deadline s, for a wait of $minutes min and a migration"
 }
 
-# The command and the arguments of the first container in a manifest.
-pod_command() {
-	contrib "kubernetes/$1" | sed -nE '/,$/N; s/^ *(command|args): //p' |
-		jq -rs '.[0] + .[1] | map(if test(" ") then @sh else . end) | join(" ")'
-}
 # Each pod has its own host name.
 start_pod() {
 	local variable

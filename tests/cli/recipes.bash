@@ -27,6 +27,12 @@ setup() {
 shown() { README=$PAGE readme_example "$1"; }
 block() { here "$(shown "$1" | grep -v '^# before: ' | sed -n "${2:-}p")"; }
 contrib() { here "$(<"$HERE/contrib/$1")"; }
+setting() { contrib "systemd/$1" | sed -n "s/^$2=//p"; }
+# The command and the arguments of the first container in a manifest.
+pod_command() {
+	contrib "kubernetes/$1" | sed -nE '/,$/N; s/^ *(command|args): //p' |
+		jq -rs '.[0] + .[1] | map(if test(" ") then @sh else . end) | join(" ")'
+}
 unnamed_commands() {
 	awk '/^<!-- example: / { named = 1; next } /^[^ \t]/ { named = 0 } /^(    |\t)/ && !named || /```|~~~|`netflock /' "$PAGE"
 }

@@ -311,7 +311,7 @@ migrating() {
 
 @test "migrate: it goes wrong without the lock, -w, && or exec, and with -n -E 0" {
 	local text short
-	text=$(block migrate)
+	text=$(block migrate | sed 's/ --if-unreachable wait//') # which -w 0 and -n reject
 	short=${text/-w 30m/-w 0}
 	migrating "$text"
 	start for_ever "${text/-w 30m/}"
@@ -340,7 +340,7 @@ migrating() {
 	rm "$STUBS/migrated"
 	start b "${text/ -w / --once-per 1d -w }"
 	ends b 75
-	NETFLOCK_URL=unix:///nonexistent start b "${text/ -w / --connect-timeout 100ms -w }"
+	NETFLOCK_URL=unix:///nonexistent start b "${text/-w 30m/--connect-timeout 100ms -w 200ms}"
 	ends b 69
 	assert_ran 'manage.py migrate' 'work a' serve
 }

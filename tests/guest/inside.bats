@@ -8,7 +8,7 @@ load common
 start_recipe() {
 	local text
 	text=$(block "inside-$1")
-	text=${text/netflock nightly/netflock ${2:-} nightly}
+	text=${text/ nightly / ${2:-} nightly }
 	case $1 in
 	docker-exec)
 		sh -c "${text%$'\n'*} sleep 1000"

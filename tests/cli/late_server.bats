@@ -24,6 +24,7 @@ UNATTENDED=(
 	'from_recipes deploy-newest'
 	'from_recipes gpu'
 	'from_recipes licences'
+	'from_recipes cronlock'
 	'from_recipes consul'
 	'from_client inside-docker-run'
 	'from_client inside-docker-exec'
@@ -42,7 +43,7 @@ UNATTENDED=(
 BY_HAND=(start first-lock status operate health retire pause-lock flock-divert flock-doctor)
 NO_CALL=(crontab-file flock-paths daily.timer nightly.timer)
 REPEATED=(crontab crontab-container crontab.service crontab.yaml leader.service prometheus flock-path)
-MAY_SKIP=(descriptor flock-after flock-file run-one cronlock)
+MAY_SKIP=(descriptor flock-after run-one)
 
 without_times() { tail -n 1 | sed -E 's/^[0-9*]+ ([^ ]+ ){4}(root )?//'; }
 from_help() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')"; }

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # suite: tier=full area=docs
 # The commands of "Moving to netflock" in docs/recipes.md do what the page says.
-# For flock, the old command passes the same test.
+# For flock, the old command passes the same test. Debian lacks the other tools; see docs/internals/testing.md.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
 load common
 load clock
@@ -107,42 +107,110 @@ in_own_system() {
 	done
 }
 
-@test "flock: before and after, a background process keeps the lock, and busy is status 1" {
-	local text
-	slow work
-	stub sync 'echo $$ >pid; ./work &'
-	for text in "$FLOCK" "$(block flock-after)" "$(block flock-file)"; do
-		start a "$(private "$text")"
-		runs a
-		wait_until process_gone "$(<"$STUBS/pid")"
-		start b "$(private "$text")"
-		ends b 1
-		assert_equal "$(cat "$OUT" "$ERR")" ""
-		completes a
-		flock "$BATS_TEST_TMPDIR/sync" true # the background process has ended
+# Each row has the status of a skip, and a line that acts as flock. run-one calls flock, and solo passes on a socket.
+like_flock() {
+	mapfile -t ROWS < <(private "$(printf '%s\n' "1 $FLOCK" "1 $(block flock-after)" "1 $(block run-one 1)" "0 $(block run-one 3)")")
+}
+# A step of a stub that starts ./work as gpg starts its agent: in a new session, and without inherited descriptors.
+START_DAEMON='python3 -c "import subprocess; subprocess.Popen([\"./work\"], start_new_session=True)"'
+
+@test "flock, run-one, solo: a skip is silent and has the old status, and a run has the command's" {
+	local row
+	like_flock
+	for row in "${ROWS[@]}"; do
+		excludes "${row#* }" "${row#* }" "${row%% *}"
+		assert_equal "$(cat "$OUT" "$ERR")" "" "$row: output"
+		start a "${row#* }"
+		completes a 3
 	done
-	assert_ran sync work sync work sync work
 }
 
-@test "flock returns while a daemon lives, and --wait-all does not" {
+@test "flock, run-one, solo: the call returns, and a background process keeps the lock until it ends" {
+	local row
+	like_flock
 	slow work
-	stub sync 'echo $$ >pid; setsid ./work </dev/null >/dev/null 2>&1 &'
-	start a "$(private "$FLOCK")"
+	stub sync '[ "$HOST" != a ] || ./work &'
+	for row in "${ROWS[@]}"; do
+		: >"$NOTES"
+		start a "${row#* }"
+		runs a
+		ends a 0
+		start b "${row#* }"
+		ends b "${row%% *}"
+		assert_ran sync work
+		let_go a
+		wait_until no_process_left
+		start b "${row#* }"
+		ends b 0
+		assert_ran sync work sync
+		wait_until no_process_left
+	done
+}
+
+@test "no line waits for a daemon that closes its descriptors, or lets it keep the lock" {
+	local row
+	like_flock
+	slow work
+	stub sync '[ "$HOST" != a ] || '"$START_DAEMON"
+	stub mail-report
+	for row in "${ROWS[@]#* }" "$(private "$(block run-one 2)")" "$(block cronlock | sed s/40s/1ms/)" "$(block consul | sed 's/slots 2/slots 1/')"; do
+		: >"$NOTES"
+		start a "$row"
+		runs a
+		ends a 0
+		start b "$row"
+		ends b 0
+		assert_equal "$(grep -cx sync "$NOTES")" 2 "$row: runs"
+		let_go a
+		wait_until no_process_left
+	done
+}
+
+@test "no line hides an error of the server" {
+	local row
+	echo 'connect-timeout = 100ms' >"$STUBS/conf"
+	stub sync
+	while read -r row; do
+		NETFLOCK_CONFIG=$STUBS/conf NETFLOCK_URL=unix://$BATS_TEST_TMPDIR/none as_shell "$(private "$row")"
+		assert_status 69
+		assert_stderr_matches 'cannot connect'
+	done < <(block flock-after && block run-one && block cronlock | sed s/50s/100ms/ && block consul | sed s/10m/200ms/)
+	assert_notes ''
+}
+
+@test "flock: with connect-timeout in netflock.conf, the line waits for the server" {
+	echo 'connect-timeout = 1m' >"$STUBS/conf"
+	stub sync
+	server_kill
+	NETFLOCK_CONFIG=$STUBS/conf start a "$(private "$(block flock-after)")"
+	try "$lock" true # takes the default timeout
+	server_restart
+	assert_status 69
+	ends a 0
+	assert_ran sync
+}
+
+@test "flock: the line is kept out by another host, and by flock on this one" {
+	hold "$(realpath "$BATS_TEST_TMPDIR")/sync"
+	as_shell "$(private "$(block flock-after)")"
+	assert_status 1
+	assert_silent
+	release_holder
+	excludes "$FLOCK" "$(block flock-after)" 1
+	excludes "$(block flock-after)" "$FLOCK" 1
+}
+
+@test "flock: with only the word replaced, a skip has a message and status 75, and a background process has no lock" {
+	local text=${FLOCK/flock/netflock}
+	excludes "$text" "$text" 75
+	grep -q busy "$ERR"
+	slow work
+	stub sync './work &'
+	start a "$(private "$text")"
 	runs a
 	ends a 0
+	assert_free "$BATS_TEST_TMPDIR/sync"
 	let_go a
-	flock "$BATS_TEST_TMPDIR/sync" true
-	start b "$(block flock-after)"
-	runs b
-	wait_until process_gone "$(<"$STUBS/pid")"
-	netflock status -q sync
-	kill -0 "${HOSTS[b]}"
-	completes b
-}
-
-@test "flock: it and netflock exclude each other on the same file" {
-	excludes "$FLOCK" "$(block flock-file)" 1
-	excludes "$(block flock-file)" "$FLOCK" 1
 }
 
 @test "flock 9: before and after, only the first step is locked, and the second one always runs" {
@@ -156,38 +224,65 @@ in_own_system() {
 	excludes "$after" "$FLOCK" 1
 }
 
-@test "run-one: a second run is refused, or it replaces the first" {
-	excludes "$(block run-one 1)" "$(block run-one 1)" 1
-	start a "$(block run-one 1)"
+@test "run-this-one: a second run ends the first with SIGTERM, and also its background process" {
+	local text
+	text=$(private "$(block run-one 2)")
+	slow sync
+	start a "$text"
 	runs a
-	start b "$(block run-one 2)"
-	completes b
-	ends a 76
+	start b "$text"
+	ends a 143
+	completes b 3
+	stub sync '[ "$HOST" != a ] || { sleep 1000 & echo $! >pid; }'
+	start a "$text"
+	ends a 0
+	start b "$text"
+	ends b 0
+	process_gone "$(<"$STUBS/pid")" || fail "the background process lives"
 }
 
-@test "solo: a second run is skipped silently, except on another host" {
-	excludes "$(block run-one 3)" "$(block run-one 3)" 0
-	assert_equal "$(cat "$OUT" "$ERR")" ""
+@test "run-this-one: a job that ignores SIGTERM is killed" {
+	local text
+	text=$(private "$(block run-one 2)")
+	stub sync '[ "$HOST" = b ] || { trap "" TERM; echo $$ >pid; exec sleep 1000; }'
+	start a "${text/--replace/& -k 200ms}"
+	wait_until test -s "$STUBS/pid"
+	start b "$text"
+	ends b 0
+	process_gone "$(<"$STUBS/pid")" || fail "the job lives"
+	finish "${HOSTS[a]}"
+}
+
+@test "solo: another host runs the job too" {
 	stub uname 'echo "$HOST"'
-	start a "$(block run-one 3)"
+	slow sync
+	start a "$(private "$(block run-one 3)")"
 	runs a
-	start b "$(block run-one 3)"
+	start b "$(private "$(block run-one 3)")"
 	completes b
 	completes a
 }
 
-@test "cronlock: a second run has status 200, also for a while after the first" {
-	excludes "$(block cronlock)" "$(block cronlock)" 200
-	stub sync
+@test "cronlock: a second run is skipped silently until the grace has ended, and -E 200 prints a message" {
+	excludes "$(block cronlock)" "$(block cronlock)" 0
+	assert_equal "$(cat "$OUT" "$ERR")" ""
+	stub sync 'exit 3'
 	at 0 10 0
+	as_shell "$(block cronlock)"
+	assert_status 3
+	at 0 10 0 20
 	as_shell "$(block cronlock)"
 	assert_status 0
-	at 0 10 0
-	as_shell "$(block cronlock)"
+	assert_silent
+	as_shell "$(block cronlock | sed 's/-E 0/-E 200/')"
 	assert_status 200
+	assert_stderr_matches busy
+	at 0 10 1
+	as_shell "$(block cronlock)"
+	assert_status 3
 }
 
-@test "consul lock: two run in a shell, the third waits, and input and status are passed on" {
+@test "consul lock: two run in a shell, the third waits or gives up with status 1, and input and status are passed on" {
 	local host
 	slow sync
 	stub mail-report 'echo "$NETFLOCK_HELD $(cat)"'
@@ -195,6 +290,9 @@ in_own_system() {
 		start "$host" "$(block consul)"
 		runs "$host"
 	done
+	as_shell "$(block consul | sed s/10m/200ms/)"
+	assert_status 1
+	assert_stderr_matches 'gave up'
 	start c "echo input | $(block consul)"
 	wait_for_waiters 1 service/sync
 	completes a 3

@@ -50,7 +50,7 @@ from_help() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')"; 
 from_readme() { here "$(readme_example "$1")" | without_times; }
 from_manual() { manual_example "$1"; }
 from_recipes() { block "$@" | without_times; }
-from_client() { block "$1" | grep -o 'netflock -.*'; }
+from_client() { block "$1" | grep -o 'netflock .*'; }
 from_cron_d() { contrib cron.d/netflock | grep " $1 -c " | without_times; }
 from_unit() { setting "$1" ExecStart; }
 from_script() { echo "'$HERE/contrib/$1' ./serve"; }

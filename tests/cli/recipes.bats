@@ -81,6 +81,14 @@ assert_mail() { assert_equal "$(<"$MAIL_FILE")" "$1" mail; }
 	assert_ran dump
 }
 
+@test "shell syntax: -c runs /bin/sh, in which >log 2>&1 keeps the lock, the output and the status" {
+	stub backup 'netflock status -q nightly && echo held >&2; exit 3'
+	as_shell "SHELL=/bin/bash netflock nightly -c 'echo \$0; backup $(grep -o '>log 2>&1' "$PAGE")'"
+	assert_status 3
+	assert_output_matches '^(/bin/)?sh$'
+	assert_equal "$(<"$STUBS/log")" held
+}
+
 @test "same minute: a job is overdue after its removal, until it is retired" {
 	use_calendar
 	use_crontab "$(block same-minute)"

@@ -138,3 +138,10 @@ states() { awk '{ print $1, $2, ($2 == "slots" ? $3 " " $5 : "") }'; }
 	finish "$HOLDER"
 	assert_status 76
 }
+
+@test "operate: the lock of a Python library is shown with --protocol" {
+	$R SET job 0cc175b9c0f1b6a831c399e269772661 PX 60000
+	as_shell "$(grep -o 'netflock status --protocol [^`]*' "$README")"
+	assert_status 0
+	assert_output_matches '^job: held'
+}

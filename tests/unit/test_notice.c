@@ -811,7 +811,8 @@ processes_that_keep_the_lock_are_named_with_the_remedy(void **state)
 	check_transcript("sudo",
 	    "error: 1 process of the script cannot be killed (owned by "
 	    "another user: stop them as that user; next time, put sudo "
-	    "before netflock)");
+	    "before netflock, provided that /etc/netflock.conf has the URL "
+	    "and, for the flock link, that sudo's PATH finds the link)");
 }
 
 #define HIDDEN(who)                                                            \

@@ -725,7 +725,9 @@ a_process_of_another_user_is_reported_once_if_a_loss_would_stop_it(void **state)
 		assert_string_equal(m.text,
 		    "a process of the job belongs to another user and cannot "
 		    "be killed, so it would run on if the lease were lost; put "
-		    "sudo before netflock");
+		    "sudo before netflock, provided that /etc/netflock.conf "
+		    "has the URL and, for the flock link, that sudo's PATH "
+		    "finds the link");
 	}
 }
 

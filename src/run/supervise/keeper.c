@@ -293,8 +293,7 @@ survey(struct keeper *k)
 	k->unkillable = true;
 	notice_say(l, MESSAGE_WARNING,
 	    "a process of the %s belongs to another user and cannot be killed, "
-	    "so it would run on if the lease were lost; put sudo before "
-	    "netflock",
+	    "so it would run on if the lease were lost; " SURVIVORS_USE_SUDO,
 	    l->job.work->kind->noun);
 }
 

@@ -284,7 +284,7 @@ say_unkillable(struct loop *l, int count)
 	const char *const fates[] = { [PLAN_UNNEEDED] = "",
 		[PLAN_KEPT] = "; the lock is kept until they have ended",
 		[PLAN_DROPPED] = "; the lock cannot be kept for them: " };
-	char what[160];
+	char what[320];
 
 	if (w->unseen)
 		snprintf(what, sizeof(what),
@@ -300,7 +300,7 @@ say_unkillable(struct loop *l, int count)
 		    "%d process%s of the %s cannot be killed (%s)", count, many,
 		    w->kind->noun,
 		    w->denied > 0 ? "owned by another user: stop them as that "
-				    "user; next time, put sudo before netflock"
+				    "user; next time, " SURVIVORS_USE_SUDO
 				  : "blocked in the kernel: check for a failed "
 				    "disk or NFS mount");
 	notice_say(l, MESSAGE_ERROR, "%s%s%.300s", what, fates[l->plan.keeping],

@@ -8,6 +8,11 @@
 
 #include "run/supervise/loop.h"
 
+/* sudo resets the environment, so that the call could take another lock. */
+#define SURVIVORS_USE_SUDO                                                    \
+	"put sudo before netflock, provided that /etc/netflock.conf has the " \
+	"URL and, for the flock link, that sudo's PATH finds the link"
+
 /* Carry out those PLAN_SAY_* of EVENT that name processes. */
 void survivors_say(struct loop *l, const struct plan_event *event);
 /* Name the work that keeps the lock after the main process has ended. */

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -22,7 +23,7 @@ enum content { SECRET, CONFIG, CONFIG_WITH_SECRET };
 struct verdict {
 	const char *fault;
 	const char *instead; /* advice for a mode that chmod cannot change */
-	const char *chmod;
+	const char *mode;    /* for chmod */
 };
 
 /* The permissions that the file has and must not have. */
@@ -92,7 +93,7 @@ advise(const struct stat *st, enum content content, mode_t excess,
 				: "ask root to give it the job's group and "
 				  "mode 640";
 	else
-		v.chmod = content == CONFIG ? "chmod go-w" : "chmod 600";
+		v.mode = content == CONFIG ? "go-w" : "600";
 	return v;
 }
 
@@ -143,6 +144,21 @@ read_all(int fd, char *dst, size_t size)
 	return (ssize_t)len;
 }
 
+const char *
+secret_chmod(
+    char dst[static SECRET_CHMOD_SIZE], const char *mode, const char *path)
+{
+	char word[QUOTE_SIZE];
+	/* In the user's shell, /dev/stdin and the like are other files. */
+	bool is_per_process = strncmp(path, "/dev/", strlen("/dev/")) == 0 ||
+			  strncmp(path, "/proc/", strlen("/proc/")) == 0;
+
+	snprintf(dst, SECRET_CHMOD_SIZE, "chmod %s %s%s", mode,
+	    path[0] == '-' ? "-- " : "",
+	    is_per_process ? "FILE" : quote_word(word, path, "FILE"));
+	return dst;
+}
+
 /* An open file, and how messages call it. */
 struct source {
 	int fd;
@@ -154,7 +170,10 @@ static ssize_t
 read_source(struct source file, char *dst, size_t size, struct failure *f)
 {
 	struct verdict v = judge(file.fd, file.content);
-	const char *advice = v.chmod != NULL ? v.chmod : v.instead;
+	char chmod_call[SECRET_CHMOD_SIZE];
+	const char *advice = v.mode != NULL
+				 ? secret_chmod(chmod_call, v.mode, file.path)
+				 : v.instead;
 	ssize_t len;
 
 	if (v.fault != NULL)
@@ -187,7 +206,7 @@ secret_exposure(int fd, bool *can_chmod)
 {
 	struct verdict v = judge(fd, CONFIG_WITH_SECRET);
 
-	*can_chmod = v.chmod != NULL;
+	*can_chmod = v.mode != NULL;
 	return v.fault;
 }
 

@@ -19,6 +19,10 @@
 #include <stddef.h>
 #include <sys/types.h>
 
+#include "base/quote.h"
+
+#define SECRET_CHMOD_SIZE (QUOTE_SIZE + sizeof("chmod go-w -- "))
+
 struct failure;
 
 /* Whether FD is a regular file on such a mount. */
@@ -45,6 +49,9 @@ const char *secret_config_fault(int fd);
  * others"), or NULL.  *CAN_CHMOD is whether the user can change its mode.
  */
 const char *secret_exposure(int fd, bool *can_chmod);
+/* "chmod 600 PATH" for the MODE "600", as advice.  Returns DST. */
+const char *secret_chmod(
+    char dst[static SECRET_CHMOD_SIZE], const char *mode, const char *path);
 
 /*
  * The password in the file PATH, without a byte order mark and one line end

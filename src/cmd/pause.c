@@ -13,10 +13,12 @@
 #include "cmd/status/view.h"
 #include "cmd/suggest.h"
 #include "cmd/target.h"
+#include "lock/advice.h"
 #include "lock/roster.h"
 #include "options/options.h"
 
 struct pausing {
+	const struct connection *connection;
 	struct selection jobs;
 	size_t selected; /* the jobs after these come from rosters */
 	struct operator_pause request;
@@ -113,6 +115,7 @@ pause_name(struct pausing *p, size_t index)
 	struct operator_pause request = p->request;
 	struct failure f = { .status = STATUS_INTERNAL };
 	bool answered, is_crontab = false;
+	char call[ADVICE_SIZE];
 
 	request.name = name;
 	answered = operator_pause(p->jobs.server, &request, &f) == RESULT_OK;
@@ -130,8 +133,8 @@ pause_name(struct pausing *p, size_t index)
 		return pause_crontab(p, name);
 	if (!answered)
 		return cmd_fail(name, &f);
-	message_error(name, "no scheduled job matches (netflock status "
-			    "--all lists the jobs)");
+	message_error(name, "no scheduled job matches ('%s' lists the jobs)",
+	    advice_command(call, p->connection, "status --all", NULL));
 	suggest_note(&p->unknown, name);
 	return CMD_NO;
 }
@@ -177,7 +180,8 @@ cmd_pause(const struct options *o)
 		.by = cmd_by(by, sizeof(by), query.caller),
 		.why = options_reason(o) };
 	struct operator server;
-	struct pausing p = { .request = request,
+	struct pausing p = { .connection = query.server,
+		.request = request,
 		.unknown = suggest_begin(&query),
 		.jobs = { .server = &server,
 		    .wanted = may_be_scheduled,

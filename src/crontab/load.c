@@ -26,20 +26,21 @@ struct context {
 };
 
 static int
-read_open(int fd, bool again, struct text *text, struct failure *f)
+read_open(int fd, const struct crontab_call *call, struct text *text,
+    struct failure *f)
 {
-	char buffer[4096];
+	char buffer[4096], chmod_call[SECRET_CHMOD_SIZE];
 	struct stat st;
 	ssize_t n = 0;
 
 	if (fstat(fd, &st) == -1)
 		return failure_set(f, STATUS_CONFIG, "cannot examine it: %m");
-	if (!S_ISREG(st.st_mode) && (again || !S_ISFIFO(st.st_mode)))
+	if (!S_ISREG(st.st_mode) && (call->loop || !S_ISFIFO(st.st_mode)))
 		return failure_set(f, STATUS_CONFIG, "not a regular file");
 	if ((st.st_mode & S_IWOTH) != 0 && !secret_is_read_only(fd))
 		return failure_set(f, STATUS_CONFIG,
-		    "everybody may write to it, and so run commands (chmod "
-		    "o-w)");
+		    "everybody may write to it, and so run commands (%s)",
+		    secret_chmod(chmod_call, "o-w", call->path));
 	while (text->len <= FILE_MAX && !text->failed &&
 	       (n = read(fd, buffer, sizeof(buffer))) > 0)
 		text_add(text, buffer, (size_t)n);
@@ -75,7 +76,7 @@ read_file(const struct load *l, struct text *text, struct failure *f)
 
 	if (fd == -1)
 		return failure_set(f, STATUS_CONFIG, "cannot open it: %m");
-	result = read_open(fd, call->loop, text, f);
+	result = read_open(fd, call, text, f);
 	note_access(l, fd);
 	close(fd);
 	return result;

@@ -2,38 +2,15 @@
 #include "lock/advice.h"
 
 #include <stdio.h>
-#include <string.h>
 
+#include "base/quote.h"
 #include "base/text.h"
 #include "lock/connection.h"
-
-#define PLAIN                                                  \
-	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ" \
-	"0123456789%+,-./:@_"
-
-/* NULL if there is none.  Double quotes undo the escape of a backslash. */
-static const char *
-quote_for(const char *word)
-{
-	struct text shown = { 0 };
-	bool is_printable;
-
-	text_escape(&shown, word, strlen(word));
-	is_printable = strstr(text_string(&shown), "\\x") == NULL;
-	text_free(&shown);
-	if (!is_printable)
-		return NULL;
-	if (word[0] != '\0' && word[strspn(word, PLAIN)] == '\0')
-		return "";
-	if (strpbrk(word, "\"$`!") == NULL)
-		return "\"";
-	return strpbrk(word, "'\\") == NULL ? "'" : NULL;
-}
 
 void
 advice_add_word(struct text *out, const char *word, const char *placeholder)
 {
-	const char *quote = quote_for(word);
+	const char *quote = quote_mark(word);
 
 	if (quote != NULL)
 		text_format(out, " %s%s%s", quote, word, quote);

@@ -35,6 +35,7 @@
 #include "lock/snapshot.h"
 #include "redis/session/session.h"
 
+struct connection;
 struct lock_backend;
 struct pollfd;
 struct schedule;
@@ -48,6 +49,7 @@ struct lock_request {
 	const char *const *with; /* further names: all or none */
 	size_t with_count;	 /* LOCK_NAMES_MAX - 1 at most */
 	const char *prefix;
+	const struct connection *server; /* for advice.h; may be NULL */
 	const char *chain;	/* marks of our ancestors, "" for none */
 	const char *token;	/* the caller's choice; NULL: random */
 	bool handback;		/* a script's: it may be given back by token */

@@ -38,6 +38,7 @@ check_secret(const struct options_file *file, enum options_id id, int fd,
     struct failure *f)
 {
 	const struct options_value *url = &file->values[id];
+	char chmod_call[SECRET_CHMOD_SIZE];
 	const char *exposed;
 	bool can_chmod;
 
@@ -50,7 +51,7 @@ check_secret(const struct options_file *file, enum options_id id, int fd,
 	    "%.200s:%u: this line contains a password, but the file %s: %s",
 	    file->path, url->line, exposed,
 	    can_chmod && !is_system_file(file, fd)
-		? "chmod 600"
+		? secret_chmod(chmod_call, "600", file->path)
 		: "move the password to a password-file");
 }
 

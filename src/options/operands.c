@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 /* The operands of each shape (form.h), and whether they will do. */
+#include <stdio.h>
 #include <string.h>
 
+#include "base/quote.h"
 #include "lock/backend.h"
 #include "options/hint.h"
 #include "options/inner.h"
@@ -57,6 +59,19 @@ read_holder(struct options *o)
 }
 
 static int
+refuse_pattern(struct options *o, const char *name)
+{
+	char pattern[QUOTE_SIZE + 1], word[QUOTE_SIZE];
+
+	snprintf(pattern, sizeof(pattern), "%s%s", name,
+	    strpbrk(name, "*?[") != NULL ? "" : "*");
+	return options_refuse(o,
+	    "'%s' takes a pattern only with --match: netflock %s --match %s; "
+	    "for one lock: netflock reset NAME",
+	    o->form->name, o->form->name, quote_word(word, pattern, "PATTERN"));
+}
+
+static int
 check_names(struct options *o)
 {
 	const struct options_operands *operands = &o->operands;
@@ -71,11 +86,7 @@ check_names(struct options *o)
 		return options_usage_command(o);
 	if (operands->name_count > 0 && form->most == 0 &&
 	    options_table_has(form->options, OPTION_MATCH))
-		return options_refuse(o,
-		    "'%s' takes a pattern only with --match: netflock %s "
-		    "--match '%.60s%s'; for one lock: netflock reset NAME",
-		    form->name, form->name, operands->names[0],
-		    strpbrk(operands->names[0], "*?[") != NULL ? "" : "*");
+		return refuse_pattern(o, operands->names[0]);
 	if (operands->name_count > form->most)
 		return options_refuse(o,
 		    "'%s' does not take '%.60s'; to run a command under the "

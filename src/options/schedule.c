@@ -7,6 +7,7 @@
 
 #include "base/deadline.h"
 #include "base/message.h"
+#include "base/quote.h"
 #include "options/inner.h"
 
 /* Find the zone, and take its prefix off TEXT if there is one. */
@@ -79,12 +80,13 @@ check_unscheduled(struct options *o)
 {
 	static const enum options_id dependents[] = { OPTION_RERUN,
 		OPTION_ATTEMPTS, OPTION_GRACE };
+	char job[QUOTE_SIZE];
 
 	if (lacks_crontab(o))
 		return options_refuse(o,
 		    "--rerun needs the options of the crontab's pass, as in: "
-		    "netflock --crontab FILE --as-cron --rerun %.200s",
-		    o->call.argv[o->at]);
+		    "netflock --crontab FILE --as-cron --rerun %s",
+		    quote_word(job, o->call.argv[o->at], "NAME/JOB"));
 	for (size_t i = 0; i < sizeof(dependents) / sizeof(*dependents); i++)
 		if (options_given_here(o, dependents[i]))
 			return options_refuse(o,

@@ -309,7 +309,10 @@ point_to_repeated(struct options *o, const struct options_repeated *r)
 {
 	o->server.server_options = r->server.data;
 	o->fallback.server_options = r->fallback.data;
-	o->server.lock_options = o->fallback.lock_options = r->lock.data;
+	o->server.lock_options = r->lock.data;
+	/* --url file: would refuse them. */
+	if (o->fallback.backend != &lock_file)
+		o->fallback.lock_options = r->lock.data;
 }
 
 int

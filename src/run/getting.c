@@ -12,6 +12,7 @@
 #include "base/ancestry.h"
 #include "base/duration.h"
 #include "base/message.h"
+#include "lock/advice.h"
 #include "lock/backend.h"
 #include "redis/url/url.h"
 #include "run/job.h"
@@ -23,12 +24,15 @@
 
 /* How often we say that we wait, where no line can be kept up to date. */
 #define REPEAT_TIME (60000 * DEADLINE_MS)
+/* The room for describe(), which must not cut a suggested call. */
+#define RIVAL_SIZE (1200 + ADVICE_SIZE)
 
 /* "held by ops@db3 pid 4711 for 3m12s (pg_dump)", and the like. */
 static void
-describe_holder(char *dst, size_t size, const struct lock_holder *r)
+describe_holder(char *dst, size_t size, const struct lock_holder *r,
+    const struct connection *server)
 {
-	char who[256], held[24], left[24];
+	char who[256], held[24], left[24], call[ADVICE_SIZE];
 	int64_t age = (deadline_now() - r->learned) / DEADLINE_MS;
 	const char *what = r->owner.reason[0] != '\0' ? r->owner.reason
 						      : r->owner.command;
@@ -42,10 +46,13 @@ describe_holder(char *dst, size_t size, const struct lock_holder *r)
 		snprintf(dst, size, "the server forgot who held it: free in %s",
 		    left);
 	/* Some kinds of lock tell no more than that there is one. */
+	else if (!r->known && r->token[0] != '\0' && r->ends_ms < 0)
+		snprintf(dst, size, "held by token %s, which never expires (if "
+		    "its program is gone, use '%s')", r->token,
+		    advice_command(call, server, "reset", r->name));
 	else if (!r->known && r->token[0] != '\0')
-		snprintf(dst, size, r->ends_ms < 0 ? "held by token %s, which "
-		    "never expires (if its program is gone: netflock reset)"
-		    : "held by token %s, its lease ends in %s", r->token, left);
+		snprintf(dst, size, "held by token %s, its lease ends in %s",
+		    r->token, left);
 	else if (!r->known)
 		snprintf(dst, size, r->state != SNAPSHOT_FREE
 		    ? "held by an unknown process" : "no holder");
@@ -56,8 +63,8 @@ describe_holder(char *dst, size_t size, const struct lock_holder *r)
 		snprintf(dst, size, "just granted to %s (%s)", who, what);
 	else if (r->state == SNAPSHOT_REVOKED)
 		snprintf(dst, size, "reset, but still held by %s (%s)%s%s; "
-		    "'netflock reset --now' frees it", who, what, kept,
-		    r->survivors);
+		    "'%s' frees it", who, what, kept, r->survivors,
+		    advice_command(call, server, "reset --now", r->name));
 	else
 		snprintf(dst, size, "held by %s for %s (%s)%s%s", who, held,
 		    what, kept, r->survivors);
@@ -68,25 +75,27 @@ describe_holder(char *dst, size_t size, const struct lock_holder *r)
  * held by ..."
  */
 static const char *
-describe(char *dst, size_t size, const struct lock_holder *r, const char *name)
+describe(char dst[static RIVAL_SIZE], const struct lock_holder *r,
+    const struct job *job)
 {
-	char which[208] = "", holder[896], more[32] = "", ahead[32] = "";
+	char which[208] = "", more[32] = "", ahead[32] = "";
+	char holder[896 + ADVICE_SIZE];
 
 	if (r->local)
 		return "its file is locked by another process on this host";
 	if (r->data)
 		return MESSAGE_HOLDS_DATA;
-	if (r->name != name)
+	if (r->name != job->lock->want.name)
 		snprintf(which, sizeof(which), "'%.200s'%s ", r->name,
 		    r->state == SNAPSHOT_FORGOTTEN		? ":"
 		    : r->known || r->state != SNAPSHOT_FREE ? " is"
 							    : " has");
-	describe_holder(holder, sizeof(holder), r);
+	describe_holder(holder, sizeof(holder), r, job->server);
 	if (r->known && r->also > 0)
 		snprintf(more, sizeof(more), " and %" PRId64 " more", r->also);
 	if (r->ahead > 0)
 		snprintf(ahead, sizeof(ahead), ", %" PRId64 " ahead", r->ahead);
-	snprintf(dst, size, "%s%s%s%s", which, holder, more, ahead);
+	snprintf(dst, RIVAL_SIZE, "%s%s%s%s", which, holder, more, ahead);
 	return dst;
 }
 
@@ -144,10 +153,10 @@ say_outage(void *arg, const struct failure *f)
  * so it has whole seconds.
  */
 static bool
-draw(const struct lock *lock, struct lock_holder r)
+draw(const struct job *job, struct lock_holder r)
 {
 	int64_t age = (deadline_now() - r.learned) / DEADLINE_MS;
-	char who[960], ahead[40] = "", text[1600];
+	char who[RIVAL_SIZE], ahead[40] = "", text[RIVAL_SIZE + 640];
 
 	if (r.ahead > 0)
 		snprintf(ahead, sizeof(ahead), ", %" PRId64 " ahead", r.ahead);
@@ -156,7 +165,7 @@ draw(const struct lock *lock, struct lock_holder r)
 	if (r.ends_ms > age)
 		r.ends_ms -= (r.ends_ms - age) % 1000;
 	snprintf(text, sizeof(text), "waiting%s: %s; lock '%s'", ahead,
-	    describe(who, sizeof(who), &r, lock->want.name), lock->want.name);
+	    describe(who, &r, job), job->lock->want.name);
 	return message_live(text);
 }
 
@@ -185,16 +194,16 @@ say_waiting(void *arg, const struct lock_holder *holder)
 	const struct lock *lock = job->lock;
 	const struct caller *caller = &job->spec->caller;
 	struct message_facts facts = job_facts(job, -1);
-	char rival[960], text[1000];
+	char rival[RIVAL_SIZE], text[RIVAL_SIZE + 40];
 	/* A script's wait is not left silent by timeout(1)'s process group. */
 	bool drawn = watched(job) && !caller->dumb &&
 	    (job->command.argv != NULL || message_in_foreground()) &&
-	    draw(lock, *holder);
+	    draw(job, *holder);
 
 	if (!is_news(talk, holder))
 		return true;
 	snprintf(text, sizeof(text), "waiting: %s",
-	    describe(rival, sizeof(rival), holder, lock->want.name));
+	    describe(rival, holder, job));
 	notify_status(caller->notify, text);
 	if (watched(job) && !drawn)
 		message_tell(MESSAGE_WAITING, lock->want.name, &facts, "%s",
@@ -262,7 +271,7 @@ say_given_up(const struct job *job, enum result result, int status)
 {
 	const struct lock_request *want = &job->spec->lock;
 	const struct lock_holder *h = &job->outcome.holder;
-	char buffer[960], wait[24], text[1100];
+	char buffer[RIVAL_SIZE], wait[24], text[RIVAL_SIZE + 140];
 	const char *rival;
 	bool skip = is_scheduled_skip(job->spec, result);
 	/* On a terminal, silence and status 0 would look like a success. */
@@ -274,7 +283,7 @@ say_given_up(const struct job *job, enum result result, int status)
 		return;
 	if (job->spec->waiting.silent && result == RESULT_BUSY)
 		return;
-	rival = describe(buffer, sizeof(buffer), h, job->lock->want.name);
+	rival = describe(buffer, h, job);
 	if (result == RESULT_NEEDLESS && want->schedule != NULL)
 		snprintf(text, sizeof(text), "%s: %s",
 		    skip ? "skipped" : "busy", job->outcome.failure.text);

@@ -122,6 +122,7 @@ job_make_lock(struct job *job, struct failure *f)
 
 	request.backend = job->server->backend;
 	request.prefix = job->server->prefix;
+	request.server = job->server;
 	request.limit = limit(request.backend, request.limit);
 	request.owner = &job->owner;
 	request.chain = job->waiting_chain != NULL ? job->waiting_chain

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "lock/advice.h"
 #include "lock/backend.h"
 #include "run/environment.h"
 #include "run/job.h"
@@ -102,6 +103,8 @@ must_find_again(const struct job *job)
 static int
 supervise(struct job *job, struct front_result *result)
 {
+	const char *name = job->lock->want.name;
+	char reset[ADVICE_SIZE], reset_now[ADVICE_SIZE];
 	struct loop_job supervised = { .lock = job->lock,
 		.waited_ms = job->waited_ms,
 		.work = &job->work,
@@ -110,6 +113,9 @@ supervise(struct job *job, struct front_result *result)
 		.signals = &job->signals,
 		.link = job->link,
 		.attended = job->attended,
+		.reset_call = advice_command(reset, job->server, "reset", name),
+		.reset_now_call =
+		    advice_command(reset_now, job->server, "reset --now", name),
 		.log = log_event,
 		.arg = job };
 

@@ -49,6 +49,22 @@ warning_pass() { # EFFECT
 	assert_noted 'mailer 0'{3,4}' 03:15'
 }
 
+@test "--resume ends an inherited pause, and --rerun starts a job that has inherited a claim" {
+	deploy mailer
+	quiet_pass
+	deploy dump
+	warning_pass '\((--[a-z]+) starts it\)'
+	netflock --crontab "$FILE" "${BASH_REMATCH[1]}" "$NEW"
+	netflock --pause 2d "$NEW"
+	clock 03:40
+	deploy report
+	warning_pass '\((--[a-z]+) ends it\)'
+	netflock "${BASH_REMATCH[1]}" "$NEW"
+	clock 03 03:15
+	quiet_pass
+	assert_noted 'mailer 02 03:15' 'dump 02 03:15' 'report 03 03:15'
+}
+
 # bats test_tags=long
 @test "an inherited claim is reported only if it is for this minute" {
 	deploy mailer

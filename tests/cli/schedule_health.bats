@@ -213,7 +213,7 @@ assert_health() {
 		$R "$damage" "$(claim_key)" garbage
 		fire "$NIGHTLY"
 		assert_status 78
-		assert_stderr_matches 'reset --retire removes it'
+		assert_stderr_matches "'netflock reset --retire $lock' removes it"
 		assert_free
 		assert_health broken
 		assert_equal "$(metric failed)" 1

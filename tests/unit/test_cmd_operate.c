@@ -442,7 +442,7 @@ static const struct call sweeps[] = {
 };
 
 #define PAUSE(name) "pause " name " 3600000 signed\ninspect " name " no-runs\n"
-#define NO_JOB(name) "netflock: " name ": no scheduled job matches (netflock status --all lists the jobs)\n"
+#define NO_JOB(name) "netflock: " name ": no scheduled job matches ('netflock status --all' lists the jobs)\n"
 
 static const struct call pauses[] = {
 	{ .name = "a pause names the holders that still run",

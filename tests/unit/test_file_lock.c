@@ -312,7 +312,8 @@ a_path_as_a_name_and_a_network_file_system_have_warnings(void **state)
 		assert_false(file_wait_is_remote("none"));
 	}
 	assert_string_equal(lock_file.warning(lock),
-	    "its file is on a network file system: see 'netflock doctor'");
+	    "its file is on a network file system, which all hosts must mount "
+	    "with locking");
 	message_level(MESSAGE_NORMAL);
 	assert_null(lock_file.warning(lock));
 	lock->want.name = "/run/a";

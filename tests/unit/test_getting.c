@@ -275,7 +275,7 @@ static const struct {
 	    .text = "kept by --min-hold for 7.5s more after " WHO " (dump)" },
 	{ .holder = { ANN, SEEN(REVOKED), .survivors = "8 (sh)" },
 	    .text = "reset, but still held by " WHO
-		    " (dump), kept for 8 (sh); 'netflock reset --now' "
+		    " (dump), kept for 8 (sh); 'netflock reset --now job' "
 		    "frees it" },
 	{ .holder = { SEEN(FORGOTTEN) },
 	    .text = "the server forgot who held it: free in 7.5s" },
@@ -285,7 +285,7 @@ static const struct {
 	    .text = "held by token t, its lease ends in 0s" },
 	{ .holder = { .token = "t", .ends_ms = -1 },
 	    .text = "held by token t, which never expires (if its "
-		    "program is gone: netflock reset)" },
+		    "program is gone, use 'netflock reset job')" },
 	{ .holder = { SEEN(HELD), .also = 2 },
 	    .text = "held by an unknown process" },
 	{ .holder = { .ahead = 2 }, .text = "no holder, 2 ahead" },

@@ -847,8 +847,8 @@ a_lock_that_may_stay_behind_has_a_warning(void **state)
 	assert_null(l.backend->drawback(l.backend, &l.want));
 	l.want.endless = true;
 	assert_string_equal(l.backend->drawback(l.backend, &l.want),
-	    "with --ttl none this lock stays if its host dies, until 'netflock "
-	    "reset'");
+	    "with --ttl none this lock stays if its host dies, until it is "
+	    "reset");
 }
 
 /* ------------------------------------------------------------------ */

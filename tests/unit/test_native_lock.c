@@ -3,6 +3,7 @@
 /* What a holder or a waiter sends, and what it makes of each answer. */
 #include "native/sessions.h"
 
+#include "lock/connection.h"
 #include "lock/native/migrate.h"
 #include "lock/native/netflock.h"
 
@@ -328,10 +329,10 @@ static const struct {
 	    "another name or --prefix)" },
 	{ RENEWAL, .reply = "[foreign k string]", VERSION },
 	{ RENEWAL, .reply = "[foreign k]", VERSION },
-	{ TRY, .reply = "[foreign a}:freed:#schedule set]",
+	{ { .server = &(const struct connection){ .lock_options = " --prefix p" } },
+	    TRY, .reply = "[foreign a}:freed:#schedule set]",
 	    "FAILED 78: the stored schedule 'a}:freed:#schedule' cannot be "
-	    "read "
-	    "(netflock reset --retire removes it)" },
+	    "read ('netflock reset --retire --prefix p a' removes it)" },
 
 	{ { SCHEDULED }, TRY, .reply = "[ahead -600000]",
 	    "FAILED 64: " DUE "11m ahead of the server's clock: correct the "
@@ -360,7 +361,7 @@ static const struct {
 	    "143" },
 	{ { SCHEDULED }, TRY, .reply = "[held '1' 0 'x\t' '']",
 	    "OK; this host has claimed the due time for 'x', not for 'job'; to "
-	    "run both in turn, give one of them another NAME and --with 'a', "
+	    "run both in turn, give one of them another NAME and --with a, "
 	    "and "
 	    "give both -w 1h" },
 	{ { SCHEDULED }, TRY,

@@ -119,7 +119,11 @@ prepare(const struct row *row)
 	t.lock = (struct lock){ .backend = &t.backend, .want.name = "job" };
 	t.work.kind = t.policy.foreground ? &command : &script;
 	t.loop = (struct loop){ .role = &role,
-		.job = { .page = &t.page, .lock = &t.lock, .work = &t.work },
+		.job = { .page = &t.page,
+		    .lock = &t.lock,
+		    .work = &t.work,
+		    .reset_call = "RESET",
+		    .reset_now_call = "RESET NOW" },
 		.plan = row->plan,
 		.failure = &t.page.failure,
 		.actions.todo = row->todo,
@@ -290,7 +294,7 @@ an_outage_says_what_becomes_of_the_lock(void **state)
 	t.lock.want.endless = true;
 	notice_renewal(&t.loop, MESSAGE_OUTAGE, "down");
 	check_transcript("endless",
-	    "outage: " CANNOT_RENEW "it stays until 'netflock reset'");
+	    "outage: " CANNOT_RENEW "it stays until 'RESET'");
 	notice_renewal(prepare(&advisory), MESSAGE_OUTAGE, "down");
 	check_transcript(
 	    "advisory", "note: " CANNOT_RENEW "and the command continues");
@@ -747,7 +751,7 @@ say_two(struct loop *l)
 #define KEEPING                                            \
 	" was interrupted; keeping the lock for " TWO_TEXT \
 	", which may still be at work; to free it, "
-#define END_THEM "end them, or 'netflock reset --now' leaves them running"
+#define END_THEM "end them, or 'RESET NOW' leaves them running"
 #define STUCK (PLAN_SAY_SURVIVORS | PLAN_SAY_STUCK)
 #define IN_KERNEL                                                            \
 	"error: 2 processes of the script cannot be killed (blocked in the " \
@@ -761,13 +765,14 @@ processes_that_keep_the_lock_are_named_with_the_remedy(void **state)
 		    .policy = { COMMAND },
 		    .plan = { INTERRUPTED },
 		    .todo = PLAN_SAY_DOUBTFUL,
-		    .expected =
-			"left over: the command" KEEPING MESSAGE_HOW_TO_FREE },
+		    .expected = "left over: the command" KEEPING
+				"'RESET' stops them, and with --now frees it "
+				"at once" },
 		{ .name = "a file lock",
 		    .plan = { INTERRUPTED },
 		    .todo = PLAN_SAY_DOUBTFUL,
 		    .expected = "left over: the script" KEEPING
-				"'netflock reset' stops them" },
+				"'RESET' stops them" },
 		{ .name = "--on-lost warn",
 		    .policy = { SCRIPT, .warn_only = true },
 		    .plan = { INTERRUPTED },
@@ -818,7 +823,7 @@ processes_that_keep_the_lock_are_named_with_the_remedy(void **state)
 #define HIDDEN(who)                                                            \
 	"left over: cannot stop " who                                          \
 	", which has the descriptor and keeps the lock: end it, or let other " \
-	"hosts in with 'netflock reset --now'"
+	"hosts in with 'RESET NOW'"
 #define UNSEEN                                                                \
 	"error: cannot find all processes in /proc: processes of the script " \
 	"may survive"

@@ -706,12 +706,12 @@ static const struct call operand_errors[] = {
 	{ .line = "reset-all a",
 	    .status = 64,
 	    .said = "'reset-all' takes a pattern only with --match: "
-		    "netflock reset-all --match 'a*'; for one lock: "
+		    "netflock reset-all --match \"a*\"; for one lock: "
 		    "netflock reset NAME" },
 	{ .line = "reset-all a? b",
 	    .status = 64,
 	    .said = "'reset-all' takes a pattern only with --match: "
-		    "netflock reset-all --match 'a?'; for one lock: "
+		    "netflock reset-all --match \"a?\"; for one lock: "
 		    "netflock reset NAME" },
 	{ .line = "held",
 	    .status = 64,

@@ -183,8 +183,8 @@ check_access(const struct access *a)
 	bool can_chmod;
 
 	if (a->owner == USER) {
-		for_secret = ": chmod 600";
-		for_config = ": chmod go-w";
+		for_secret = ": chmod 600 f";
+		for_config = ": chmod go-w f";
 	} else if (a->owner == 0) {
 		for_secret =
 		    ": ask root to give it the job's group and mode 640";
@@ -249,7 +249,7 @@ add_acl(void)
 static void
 a_private_group_may_use_a_configuration_but_no_secret(void **state)
 {
-	const char *writable = "configuration 'f' " WRITABLE ": chmod go-w";
+	const char *writable = "configuration 'f' " WRITABLE ": chmod go-w f";
 	bool can_chmod;
 
 	(void)state;
@@ -260,7 +260,7 @@ a_private_group_may_use_a_configuration_but_no_secret(void **state)
 	assert_string_equal(refusal_of("f", true), "");
 	assert_string_equal(exposure(&can_chmod), "");
 	assert_string_equal(
-	    refusal_of("f", false), "key 'f' " TO_OTHERS ": chmod 600");
+	    refusal_of("f", false), "key 'f' " TO_OTHERS ": chmod 600 f");
 	assert_int_equal(chmod("f", 0662), 0);
 	assert_string_equal(refusal_of("f", true), writable);
 	if (add_acl())

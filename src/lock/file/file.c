@@ -224,7 +224,8 @@ file_warning(const struct lock *lock)
 		return "this NAME is a path, but that file is not the one "
 		       "that is locked: put the directory into --url";
 	return message_verbose() && file_wait_is_remote(p->directory)
-	    ? "its file is on a network file system: see 'netflock doctor'"
+	    ? "its file is on a network file system, which all hosts must "
+	      "mount with locking"
 	    : NULL;
 }
 

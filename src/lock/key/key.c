@@ -424,8 +424,7 @@ key_drawback(
 
 	if (want->endless)
 		return "with --ttl none this lock stays if its host dies, "
-		       "until "
-		       "'netflock reset'";
+		       "until it is reset";
 	return strchr(want->name, ':') != NULL ? kind->colon_warning : NULL;
 }
 

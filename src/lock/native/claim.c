@@ -7,6 +7,7 @@
 
 #include "base/duration.h"
 #include "base/limits.h"
+#include "base/quote.h"
 #include "base/status.h"
 #include "lock/lock.h"
 #include "lock/native/pauses.h"
@@ -195,7 +196,7 @@ static void
 compare_programs(const struct lock_request *want, struct span claimed,
     struct failure *warning)
 {
-	char list[PROGRAMS_SIZE];
+	char list[PROGRAMS_SIZE], name[QUOTE_SIZE];
 	struct span own = span_of(list_programs(list, want));
 	struct span ours = programs_missing(own, claimed);
 	struct span theirs = programs_missing(claimed, own);
@@ -204,9 +205,10 @@ compare_programs(const struct lock_request *want, struct span claimed,
 		return;
 	failure_set(warning, STATUS_CONFIG,
 	    "this host has claimed the due time for '%.*s', not for '%.*s'; to "
-	    "run both in turn, give one of them another NAME and --with '%s', "
+	    "run both in turn, give one of them another NAME and --with %s, "
 	    "and give both -w 1h",
-	    SPAN_ARGS(theirs), SPAN_ARGS(ours), want->name);
+	    SPAN_ARGS(theirs), SPAN_ARGS(ours),
+	    quote_word(name, want->name, "THIS_NAME"));
 }
 
 void

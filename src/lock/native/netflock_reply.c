@@ -5,6 +5,7 @@
 
 #include "base/failure.h"
 #include "base/status.h"
+#include "lock/advice.h"
 #include "lock/native/netflock.h"
 #include "lock/native/parts.h"
 #include "lock/native/record.h"
@@ -139,17 +140,24 @@ take_place(struct netflock *n, const struct reply *r,
 	return take_busy(n, r, QUEUED_KNEW, n->position - 1, out);
 }
 
+static bool
+is_schedule(const char *key)
+{
+	const char *brace = strrchr(key, '}');
+
+	return brace != NULL &&
+	    strcmp(brace + 1, parts[PARTS_SCHEDULE].suffix) == 0;
+}
+
 enum result
 netflock_foreign(const struct reply *r, struct failure *f)
 {
 	const char *key = reply_text(reply_at(r, 1));
 	const char *type = reply_text(reply_at(r, 2));
-	const char *brace = strrchr(key, '}');
 
-	if (brace != NULL &&
-	    strcmp(brace + 1, parts[PARTS_SCHEDULE].suffix) == 0)
-		failure_set(f, STATUS_CONFIG, "the stored schedule '%s' cannot "
-		    "be read (netflock reset --retire removes it)", key);
+	if (is_schedule(key))
+		failure_set(f, STATUS_CONFIG,
+		    "the stored schedule '%s' cannot be read", key);
 	else if (strcmp(type, "string") == 0 || *type == '\0')
 		failure_set(f, STATUS_CONFIG, "'%s' is a lock of another "
 		    "version of netflock, or not a lock: use the same version "
@@ -323,12 +331,26 @@ answer_release(struct netflock *n, const struct reply *r,
 	return has_more(r) ? RESULT_PENDING : RESULT_OK;
 }
 
+static enum result
+answer_foreign(const struct lock_request *want, const struct reply *r,
+    struct failure *f)
+{
+	enum result result = netflock_foreign(r, f);
+	char call[ADVICE_SIZE];
+
+	if (want->server != NULL && is_schedule(reply_text(reply_at(r, 1))))
+		failure_set(f, f->status, "%s ('%s' removes it)", f->text,
+		    advice_command(
+			call, want->server, "reset --retire", want->name));
+	return result;
+}
+
 enum result
 netflock_answer(struct netflock *n, const struct reply *r,
     struct lock_outcome *out)
 {
 	if (strcmp(reply_word(r), "foreign") == 0)
-		return netflock_foreign(r, &out->failure);
+		return answer_foreign(&n->lock.want, r, &out->failure);
 	switch (n->call.operation) {
 	case LOCK_RENEW:
 		return netflock_confirms(n) ? answer_acquire(n, r, out)

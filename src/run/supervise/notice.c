@@ -5,13 +5,14 @@
 #include <stdio.h>
 
 #include "base/duration.h"
+#include "lock/advice.h"
 #include "lock/lock.h"
 #include "run/workload/workload.h"
 
 #define OVERDUE "it could not be renewed in time"
 #define RAN_LONGER "the command ran longer than %s"
 #define TIME_SIZE 24
-#define END_SIZE 40
+#define END_SIZE (ADVICE_SIZE + 20)
 
 /* A crontab's run must cause no mail that nobody needs to act on. */
 static enum message_event
@@ -61,9 +62,11 @@ describe_end(const struct loop *l, char text[static END_SIZE])
 	if (l->plan.policy->advisory && l->plan.stage < PLAN_STOPPING)
 		return "and the command continues";
 	if (l->job.lock->want.endless)
-		return "it stays until 'netflock reset'";
-	snprintf(text, END_SIZE, "it expires in %s",
-	    format_time(left, end - deadline_now()));
+		snprintf(text, END_SIZE, "it stays until '%s'",
+		    l->job.reset_call);
+	else
+		snprintf(text, END_SIZE, "it expires in %s",
+		    format_time(left, end - deadline_now()));
 	return text;
 }
 

@@ -50,7 +50,7 @@ struct page {
 /* A packet to the front.  One to the keeper is an int: a signal, or PAGE_*. */
 struct page_message {
 	char event; /* enum message_event */
-	char text[700];
+	char text[1023]; /* no suggested call is cut */
 };
 #define PAGE_SUSPEND (-3) /* see terminal_suspend() */
 #define PAGE_SHUTDOWN (-2)

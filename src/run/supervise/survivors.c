@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "lock/advice.h"
 #include "lock/backend.h"
 #include "run/supervise/notice.h"
 #include "run/supervise/renewal.h"
@@ -314,8 +315,8 @@ say_hidden(struct loop *l)
 
 	snprintf(text, sizeof(text),
 	    "cannot stop %s, which has the descriptor and keeps the lock: end "
-	    "it, or let other hosts in with 'netflock reset --now'",
-	    describe_survivors(l, list));
+	    "it, or let other hosts in with '%s'",
+	    describe_survivors(l, list), l->job.reset_now_call);
 	say_or_log(l, MESSAGE_LEFT_OVER, text);
 }
 
@@ -331,18 +332,26 @@ say_doubtful(struct loop *l, const char *action, const char *advice)
 	say_or_log(l, MESSAGE_LEFT_OVER, text);
 }
 
-static const char *
-how_to_free(const struct loop *l)
+static void
+say_kept(struct loop *l)
 {
 #define MAY_WORK "which may still be at work; to free it, "
+	char advice[ADVICE_SIZE + 100];
+
 	if (!l->plan.policy->losable)
-		return MAY_WORK "'netflock reset' stops them";
+		snprintf(advice, sizeof(advice), MAY_WORK "'%s' stops them",
+		    l->job.reset_call);
 	/* There, a reset deletes the key, and looks like any other loss. */
-	if ((l->job.lock->backend->can & LOCK_HAS_OWNERS) == 0 ||
-	    l->plan.policy->warn_only)
-		return MAY_WORK "end them, or 'netflock reset --now' leaves "
-				"them running";
-	return MAY_WORK MESSAGE_HOW_TO_FREE;
+	else if ((l->job.lock->backend->can & LOCK_HAS_OWNERS) == 0 ||
+		 l->plan.policy->warn_only)
+		snprintf(advice, sizeof(advice),
+		    MAY_WORK "end them, or '%s' leaves them running",
+		    l->job.reset_now_call);
+	else
+		snprintf(advice, sizeof(advice),
+		    MAY_WORK "'%s' stops them, and with --now frees it at once",
+		    l->job.reset_call);
+	say_doubtful(l, "keeping the lock for", advice);
 }
 
 void
@@ -354,7 +363,7 @@ survivors_say(struct loop *l, const struct plan_event *event)
 		survivors_say_waiting(l);
 	if (todo & PLAN_SAY_DOUBTFUL) {
 		survivors_publish(l);
-		say_doubtful(l, "keeping the lock for", how_to_free(l));
+		say_kept(l);
 	}
 	if (todo & PLAN_SAY_ABANDONED)
 		say_doubtful(l,

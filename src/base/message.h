@@ -69,8 +69,6 @@ enum message_event {
 
 /* What ends a run before its command was started says so, in cron's mail. */
 #define MESSAGE_NOT_RUN "; the command was not run"
-#define MESSAGE_HOW_TO_FREE \
-	"'netflock reset' stops them, and 'reset --now' frees it at once"
 #define MESSAGE_HOLDS_DATA \
 	"its key holds data, not a lock (choose another name)"
 

@@ -124,7 +124,7 @@ drop_parts(struct table *t, struct layout *l, size_t column, size_t part)
 static void
 apply_cap(struct table *t, struct layout *l, size_t column)
 {
-	size_t cap = t->columns[column].cap;
+	size_t cap = t->columns[column].cap, cut = t->columns[column].cut;
 
 	if (!t->on_terminal || cap == 0)
 		return;
@@ -133,7 +133,7 @@ apply_cap(struct table *t, struct layout *l, size_t column)
 		if (part < TABLE_PARTS)
 			drop_parts(t, l, column, part);
 		else
-			l->widths[column] = cap;
+			l->widths[column] = cut > 0 ? cut : cap;
 	}
 }
 
@@ -141,9 +141,7 @@ apply_cap(struct table *t, struct layout *l, size_t column)
 static void
 trim(struct table *t, struct layout *l, int turn)
 {
-	size_t parts = t->on_terminal ? TABLE_PARTS : TABLE_PARTS - 1;
-
-	for (size_t part = 0; part < parts; part++) {
+	for (size_t part = 0; part < TABLE_PARTS - 1; part++) {
 		for (size_t i = 0; i < t->count && total(t, l) > t->width;
 		     i++) {
 			if (first_turn(t, &t->columns[i]) != turn)

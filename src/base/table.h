@@ -31,12 +31,13 @@ struct table_column {
 	bool terminal_only;
 	bool expendable; /* it is left out before anything else happens */
 	size_t cap; /* it is cut to this before others make room; 0: it is not */
+	size_t cut; /* or to this, unless dropping its parts is enough */
 	bool essential; /* it is not left out of lines of 80 columns or more */
 	int terminal_yields; /* in place of "yields", unless it is 0 */
 };
 
 #define TABLE_COLUMNS 12
-#define TABLE_PARTS 3 /* the last one counts only on a terminal */
+#define TABLE_PARTS 3 /* the last one is dropped only for a cap */
 
 /* Bytes of a cell's text. */
 struct table_part {

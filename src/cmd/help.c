@@ -128,7 +128,8 @@ refuse(const struct options_form *forms, const char *word)
 	char option[32] = "--";
 
 	if (near == NULL &&
-	    options_hint_any_option(word, option + 2, sizeof(option) - 2))
+	    options_hint_topic(word, option + 2, sizeof(option) - 2) &&
+	    options_form_of_option(forms, options_table_spelled(option)))
 		near = option;
 	if (near != NULL)
 		message_always(NULL,

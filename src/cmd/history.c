@@ -169,7 +169,7 @@ static const struct table_column columns[] = {
 	    .yields = 3,
 	    .terminal_yields = 2,
 	    .stays = true,
-	    .cap = PRINT_WHO_CAP },
+	    PRINT_WHO_CAP },
 	{ .title = "WAITED", .right = true, .yields = 8 },
 	{ .title = "RAN", .right = true, .yields = 4, .stays_from = 80 },
 	{ .title = "STATUS" },

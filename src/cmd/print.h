@@ -63,7 +63,7 @@ void print_reset_by(struct text *out, const struct snapshot_holder *h);
 void print_host_cell(struct table_cell *cell, struct snapshot_text host);
 /* "ops@db3:4711".  A narrow table drops the domain, the pid, and the user. */
 void print_who_cell(struct table_cell *cell, const struct snapshot_owner *who);
-#define PRINT_WHO_CAP 24 /* of a column of such cells */
+#define PRINT_WHO_CAP .cap = 24, .cut = 16 /* of a column of such cells */
 /* The struct table_column of --reason: it outlasts the command. */
 #define PRINT_REASON_COLUMN                                            \
 	{ .title = "REASON", .least = 10, .yields = 4, .sparse = true, \

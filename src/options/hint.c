@@ -100,7 +100,7 @@ static const char *const synonyms[OPTIONS_ROWS] = {
 	[OPTION_RESUME] = "unpause,un-pause,no-pause",
 };
 
-/* What redis-cli and the Python libraries call it; for a terminal only. */
+/* What redis-cli and the Python libraries call it; for a terminal, and help. */
 static const char *const foreign_names[OPTIONS_ROWS] = {
 	[OPTION_URL] = "host,hostname,port,p,db,socket",
 	[OPTION_TTL] = "expire,expires,expiry",
@@ -114,10 +114,8 @@ options_hint_foreign(const char *word, const enum options_id *among)
 
 	while (id < OPTIONS_ROWS && !is_listed(foreign_names[id], word))
 		id++;
-	if (id == OPTIONS_ROWS || !options_table_has(among, id) ||
-	    !options_hint_on_terminal())
-		return OPTIONS_ROWS;
-	return id;
+	return id < OPTIONS_ROWS && options_table_has(among, id) ? id
+								 : OPTIONS_ROWS;
 }
 
 /* Whether NEGATED is PLAIN after a negating prefix, as in "unpause". */
@@ -152,7 +150,7 @@ options_hint_option(const char *word, const enum options_id *among,
 	int distance, best = len < 5 ? 2 : 3;
 	enum options_id foreign = options_hint_foreign(word, among);
 
-	if (foreign != OPTIONS_ROWS) {
+	if (foreign != OPTIONS_ROWS && options_hint_on_terminal()) {
 		snprintf(dst, size, "%s", options_table_name(foreign) + 2);
 		return dst;
 	}
@@ -190,6 +188,17 @@ const char *
 options_hint_any_option(const char *word, char *dst, size_t size)
 {
 	return options_hint_option(word, NULL, true, dst, size);
+}
+
+const char *
+options_hint_topic(const char *word, char *dst, size_t size)
+{
+	enum options_id foreign = options_hint_foreign(word, NULL);
+
+	if (foreign == OPTIONS_ROWS)
+		return options_hint_any_option(word, dst, size);
+	snprintf(dst, size, "%s", options_table_name(foreign) + 2);
+	return dst;
 }
 
 bool

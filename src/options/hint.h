@@ -54,6 +54,8 @@ const char *options_hint_command(
 const char *options_hint_guess(const struct options_typed *run);
 /* The long name, in DST, of the option that WORD may stand for; or NULL. */
 const char *options_hint_any_option(const char *word, char *dst, size_t size);
+/* The same for a topic of the help, where no terminal is needed. */
+const char *options_hint_topic(const char *word, char *dst, size_t size);
 /* Whether "-h" is followed by what redis-cli would take for a host. */
 bool options_hint_names_host(const struct options *o);
 /* Whether the NAME of RUN may be the first word of its command. */

@@ -432,7 +432,7 @@ void options_ignored_note(
  */
 const char *options_hint_option(const char *word, const enum options_id *among,
     bool drastic, char *dst, size_t size);
-/* Whether O is "netflock help" on a terminal, where "--ttl" is a topic. */
+/* Whether O is "netflock help", where "--ttl" is a topic. */
 bool options_hint_explains_options(const struct options *o);
 /* The option AMONG these that other clients call WORD; or OPTIONS_ROWS. */
 enum options_id options_hint_foreign(

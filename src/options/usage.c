@@ -2,6 +2,7 @@
 /* The messages for words that do not belong on a command line. */
 #include <stdio.h>
 
+#include "options/hint.h"
 #include "options/inner.h"
 
 #define WORD_SIZE 32
@@ -18,10 +19,11 @@ int
 options_usage_unknown(struct options *o, const char *option, int len)
 {
 	/* "netflock help --expire" asks about any option. */
-	bool is_any = o->word == NULL || options_hint_explains_options(o);
-	const enum options_id *among = is_any ? NULL : o->form->options;
+	bool is_topic = options_hint_explains_options(o);
+	const enum options_id *among =
+	    o->word != NULL ? o->form->options : NULL;
 	char name[WORD_SIZE], near[WORD_SIZE];
-	bool is_long = option[1] == '-';
+	bool is_long = option[1] == '-', is_clear;
 
 	snprintf(name, sizeof(name), "%.*s", len - 1 - is_long,
 	    option + 1 + is_long);
@@ -31,9 +33,12 @@ options_usage_unknown(struct options *o, const char *option, int len)
 		    "unknown option '--%s' (did you mean 'netflock %s'?)", name,
 		    name);
 	/* A letter before a subcommand could be anything. */
-	if ((is_long || o->word != NULL ||
-		options_hint_foreign(name, among) != OPTIONS_ROWS) &&
-	    options_hint_option(name, among, true, near, sizeof(near)))
+	is_clear = is_long || o->word != NULL ||
+		   (options_hint_on_terminal() &&
+		       options_hint_foreign(name, among) != OPTIONS_ROWS);
+	if (is_topic ? options_hint_topic(name, near, sizeof(near)) != NULL
+		     : is_clear && options_hint_option(name, among, true, near,
+				       sizeof(near)) != NULL)
 		return options_refuse(o,
 		    "unknown option '%.*s' (did you mean '--%s'?)", len, option,
 		    near);

@@ -30,7 +30,7 @@ end_survivor() {
 		wait_until is_named
 		assert_kept
 		try status "$lock"
-		assert_output_matches "to free  'netflock reset' stops them, and 'reset --now'"
+		assert_output_matches "to free  'netflock reset $lock' stops them, and with --now"
 		assert_equal "$(netflock status --json "$lock" | jq -r '.. | .kept_for? // empty')" "$SURVIVOR (sleep)"
 		end_survivor
 		try history --output "$lock"

@@ -12,7 +12,7 @@ plain_status() { by_hand status --io-timeout 1m "$@"; }
 heading() { head -n 1 <<<"$output" | tr -s ' '; }
 assert_fits() { assert_between "$(wc -L <<<"$output")" 1 80 columns; }
 
-@test "plain status counts the jobs that have failed or are overdue, but not the paused ones" {
+@test "plain status counts the jobs that have failed or are overdue, as --check does" {
 	local name
 	for name in failed paused; do run -3 netflock --schedule @yearly $name -c 'exit 3'; done
 	netflock --pause 1w paused
@@ -20,11 +20,14 @@ assert_fits() { assert_between "$(wc -L <<<"$output")" 1 80 columns; }
 	assert_status 0
 	assert_lines 'no locks in use' "1 job has failed; see 'netflock status --all'"
 	run -1 netflock unscheduled false
+	run -3 netflock --schedule @yearly other -c 'exit 3'
 	netflock --schedule "$NIGHTLY" late true
 	clock 03 04:00
 	hold "$lock"
 	plain_status
 	assert_output_matches $'^NAME [^\n]*\n[^\n]* held [^\n]*\n\n'"2 jobs have failed, and 1 job is overdue; see 'netflock status --all'$"
+	try status --check
+	assert_equal "$(cut -d ' ' -f 1,2 <<<"$output" | sort | xargs)" 'failed: failed late: overdue: other: failed'
 	release_holder
 }
 
@@ -88,11 +91,60 @@ assert_fits() { assert_between "$(wc -L <<<"$output")" 1 80 columns; }
 		for command in status "history ${host:0:3}"; do
 			by_hand $command
 			assert_fits
-			assert_output_line ".*[^ ]*:[0-9]+ .* sh -c : backup.*"
+			assert_output_line ".*[ @]${host:0:3}[^ ]*(:[0-9]+|cluster) .* sh -c : backup.*"
 		done
 		WIDTH=200 by_hand status
 		assert_output_matches "@$host:"
 		open_gate
 		finish
+	done
+}
+
+@test "at 80 columns, hosts with similar names differ, also beside a longer one" {
+	local host command hosts=(ip-10-20-130-244 ip-10-20-131-244 ip-172-131-130-244 ip-172-132-130-244) pids=()
+	hold_on() {
+		LOGNAME=deploy background "$WITH_HOSTNAME" "$1" "$NETFLOCK" "billing-export-nightly-$2" sleep 600
+		pids+=("$!")
+		wait_until netflock status -q "billing-export-nightly-$2"
+	}
+	for host in "${hosts[@]}"; do hold_on "$host.ec2.internal" ${#pids[@]}; done
+	by_hand status
+	assert_fits
+	for host in "${hosts[@]}"; do assert_output_line "billing.*[ @]$host .*"; done
+	hold_on billing-worker-7d9f8c6b5-x2x9z-in-some-cluster 4
+	netflock reset -q --now billing-export-nightly-{0..4}
+	wait "${pids[@]}" || true
+	for command in history 'status --all'; do
+		by_hand $command
+		assert_fits
+		assert_line_count "$(grep -oE '[ @](ip|bil)[^ ]*(44|er) ' <<<"$output" | sort -u)" 5 "the hosts of: $output"
+	done
+}
+
+@test "a terminal gets the reason in place of the fence, and a script gets the table without it" {
+	local command
+	hold "$lock" --reason 'disk swap'
+	by_hand status
+	assert_fits
+	assert_equal "$(heading)" 'NAME STATE HOLDER HELD FOR LEASE WAITERS REASON COMMAND'
+	for command in status 'reset-all --dry-run' "history $lock"; do
+		by_hand $command
+		assert_output_matches 'disk swap'
+		try $command
+		[[ $output != *'disk swap'* ]] || fail "$command has changed" "$output"
+	done
+	release_holder
+}
+
+@test "where the server does not know the waiters, the table has no number, and JSON keeps its value" {
+	local protocol
+	for protocol in redis-py python-redis-lock redilock portalocker; do
+		hold "$lock" --protocol $protocol
+		try status --protocol $protocol --match "$lock"
+		assert_output_line "$lock +held .* \? .*"
+		[[ $output != *' 0 '* ]] || fail "a number for $protocol" "$output"
+		try status --json --protocol $protocol "$lock"
+		assert_equal "$(jq -c '[.. | .waiting? | numbers]' <<<"$output")" '[0]'
+		release_holder
 	done
 }

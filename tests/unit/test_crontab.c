@@ -858,7 +858,7 @@ static const struct note_case {
 	    .notes =
 		"1" TEST_FAILS "2" TEST_FAILS "3" TEST_FAILS "4" TEST_FAILS },
 	{ .text = "@daily a || test b\n@daily a & test b\n@daily test \"a;b\" "
-		  "`c;d`\n@daily test a &>log",
+		  "`c;d`\n@daily test a 2>&1",
 	    .notes =
 		"1" TEST_FAILS "2" TEST_FAILS "3" TEST_FAILS "4" TEST_FAILS },
 	{ .text = "@daily test a && b && c\n@daily test '\"' && b\n@daily test "

@@ -310,7 +310,8 @@ skipped_keys_are_counted_by_reason(void **state)
 	cmd_warn_skipped(counts);
 	assert_said(MESSAGE_WARNING,
 	    "netflock: skipped 7 matching keys: 1 with a chosen token or data "
-	    "(use the exact name for such a lock), 2 with data, 4 with a name "
+	    "(use the exact name for such a lock; -v lists the "
+	    "names), 2 with data, 4 with a name "
 	    "that no lock can have");
 }
 

@@ -185,7 +185,7 @@ describe_page(struct text *out)
 #define FAILURES "64 69 70 71 77 78 | Example: "
 #define RUN_HEAD "Usage: or: or: or: or: | Run The With With | "
 #define RUN_TAIL                                                            \
-	"Exit 64 69 70 71 75 76 77 78 124 126 127 | Example: # netflock | " \
+	"Exit 64 69 70 71 75 76 77 78 124 126 127 | Example: # # netflock | " \
 	"man netflock"
 #define SHOWN_REQUEST                                                        \
 	"Acquiring the lock: -n --if-waiting --replace -E -x -s --slots "    \
@@ -260,8 +260,8 @@ static const struct call pages[] = {
 		"--failed --since --output " SHOWN_CLIENT
 		"Exit status: 0 " FAILURES "netflock | man netflock-status" },
 	{ .line = "help help", .result = HELP_PAGE },
-	{ .terminal = true, .line = "help --help", .result = HELP_PAGE },
-	{ .terminal = true, .line = "help -h", .result = HELP_PAGE },
+	{ .line = "help --help", .result = HELP_PAGE },
+	{ .line = "help -h", .result = HELP_PAGE },
 };
 
 static void
@@ -272,36 +272,28 @@ each_page_has_its_groups_options_and_statuses_in_order(void **state)
 }
 
 static void
-on_a_terminal_an_option_is_explained_once_for_each_meaning(void **state)
+an_option_is_explained_once_for_each_meaning(void **state)
 {
 	static const struct call calls[] = {
-		{ .terminal = true,
-		    .line = "help -w",
+		{ .line = "help -w",
 		    .result = "In run: -w In reset: -w In reset-all: -w In "
 			      "acquire: -w | DUR | man netflock" },
-		{ .terminal = true,
-		    .line = "help -e",
+		{ .line = "help -e",
 		    .result = "In run|acquire: -x | man netflock" },
-		{ .terminal = true,
-		    .line = "help slots",
+		{ .line = "help slots",
 		    .result = "In run|acquire: --slots | man netflock" },
-		{ .terminal = true,
-		    .line = "help json",
+		{ .line = "help json",
 		    .result = "In status|doctor|history: --json | man "
 			      "netflock-status" },
-		{ .terminal = true,
-		    .line = "help --add",
+		{ .line = "help --add",
 		    .result = "In renew: --add | DUR | man netflock-scripts" },
-		{ .terminal = true,
-		    .line = "help pid",
+		{ .line = "help pid",
 		    .result = "In acquire: --pid | Example: token | man "
 			      "netflock-scripts" },
-		{ .terminal = true,
-		    .line = "help schedule",
+		{ .line = "help schedule",
 		    .result = "In run: --schedule | CRON netflock | Example: # "
-			      "netflock | man netflock" },
-		{ .terminal = true,
-		    .line = "help -u",
+			      "# netflock | man netflock" },
+		{ .line = "help -u",
 		    .result = "In "
 			      "run|status|reset|reset-all|acquire|renew|"
 			      "release|held|doctor|history: -u | The "
@@ -323,50 +315,40 @@ an_unknown_topic_is_refused_with_the_nearest_one(void **state)
 		{ .line = "help -q stauts",
 		    .result = "status 64",
 		    .said = UNKNOWN "'stauts' (did you mean 'status'?)" },
-		{ .terminal = true,
-		    .line = "help list",
+		{ .line = "help list",
 		    .result = "status 64",
 		    .said = UNKNOWN "'list' (did you mean 'status'?)" },
-		{ .terminal = true,
-		    .line = "help jiter",
-		    .result = "status 64",
-		    .said = UNKNOWN "'jiter' (did you mean '--jitter'?)" },
-		{ .terminal = true,
-		    .line = "help expire",
-		    .result = "status 64",
-		    .said = UNKNOWN "'expire' (did you mean '--ttl'?)" },
 		{ .line = "help jiter",
 		    .result = "status 64",
-		    .said = UNKNOWN "'jiter'" },
-		{ .terminal = true,
-		    .line = "help zzz",
+		    .said = UNKNOWN "'jiter' (did you mean '--jitter'?)" },
+		{ .line = "help expire",
 		    .result = "status 64",
-		    .said = UNKNOWN "'zzz'" },
+		    .said = UNKNOWN "'expire' (did you mean '--ttl'?)" },
 		{ .line = "help flock-paths",
 		    .result = "status 64",
 		    .said = UNKNOWN "'flock-paths'" },
-		{ .terminal = true,
-		    .line = "help --jiter",
+		{ .line = "help zzz",
+		    .result = "status 64",
+		    .said = UNKNOWN "'zzz'" },
+		{ .line = "help --jiter",
 		    .status = 64,
 		    .said =
 			"unknown option '--jiter' (did you mean '--jitter'?)" },
-		{ .line = "help --jiter",
+		{ .line = "help --expire",
 		    .status = 64,
-		    .said = "unknown option '--jiter'" },
-		{ .terminal = true,
-		    .line = "help -z",
+		    .said =
+			"unknown option '--expire' (did you mean '--ttl'?)" },
+		{ .line = "help -z",
 		    .status = 64,
 		    .said = "unknown option '-z'" },
-		{ .terminal = true,
-		    .line = "help --dump-option",
+		{ .line = "help --dump-option",
 		    .status = 64,
 		    .said = "unknown option '--dump-option'" },
 		{ .line = "help --jitter=1",
 		    .status = 64,
 		    .said = "'help' takes no option '--jitter', see netflock "
 			    "help help" },
-		{ .terminal = true,
-		    .line = "help --now x",
+		{ .line = "help --now x",
 		    .status = 64,
 		    .said = "'help' takes no option '--now', see netflock help "
 			    "help" },
@@ -821,7 +803,7 @@ main(void)
 		cmocka_unit_test(
 		    each_page_has_its_groups_options_and_statuses_in_order),
 		cmocka_unit_test(
-		    on_a_terminal_an_option_is_explained_once_for_each_meaning),
+		    an_option_is_explained_once_for_each_meaning),
 		cmocka_unit_test(
 		    an_unknown_topic_is_refused_with_the_nearest_one),
 		cmocka_unit_test(on_a_terminal_h_before_a_host_is_explained),

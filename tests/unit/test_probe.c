@@ -356,13 +356,15 @@ static void
 describe_search(struct text *out)
 {
 	char found[LIMIT_NAME + 1];
+	enum probe_scheduled scheduled;
 
 	open_job();
-	assert_int_equal(
-	    probe_find_scheduled(&spec, spec.lock.name, found), PROBE_NOTHING);
+	scheduled = probe_find_scheduled(&spec, spec.lock.name, found);
 	assert_int_equal(connections, 0);
 	assert_int_equal(last_interrupt_fd, -1);
 	text_put(out, text_string(&requests));
+	if (scheduled != PROBE_NOTHING)
+		text_put(out, scheduled == PROBE_INCOMPLETE ? " ?" : " found");
 }
 
 static void
@@ -370,7 +372,7 @@ the_search_for_a_job_ends_if_the_server_does_not_answer(void **state)
 {
 	static const struct call calls[] = {
 		{ .line = "none c", .result = "get(none) roster(none) walk()" },
-		{ .line = "down c", .result = "get(down)" },
+		{ .line = "down c", .result = "get(down) ?" },
 	};
 
 	(void)state;

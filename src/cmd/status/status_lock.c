@@ -31,7 +31,7 @@ static const struct table_column columns[COLUMNS] = {
 	    .trims = 5,
 	    .yields = 2,
 	    .stays = true,
-	    .cap = PRINT_WHO_CAP },
+	    PRINT_WHO_CAP },
 	[HELD_FOR] = { .title = "HELD FOR", .right = true, .yields = 4 },
 	[LEASE] = { .title = "LEASE", .right = true, .yields = 6 },
 	[WAITERS] = { .title = "WAITERS", .right = true, .yields = 3 },

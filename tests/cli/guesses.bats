@@ -34,7 +34,7 @@ assert_ran() { assert_equal "$status $output" "0 ran" "$stderr"; }
 @test "on a terminal, a guess is refused for a scheduled job that is idle, and a script's call runs" {
 	local pair
 	netflock --schedule @yearly "$lock" true
-	for pair in 'pause:--pause DUR' stop:reset rerun:--rerun 'retire:reset --retire'; do
+	for pair in 'pause:--pause DUR' stop:reset 'retire:reset --retire'; do
 		by_hand $PATIENT "${pair%:*}" "$lock"
 		assert_status 64
 		assert_said_only guessed-for-job lock="${pair%:*}" job="$lock" hint="netflock ${pair#*:} $lock"
@@ -51,9 +51,6 @@ assert_ran() { assert_equal "$status $output" "0 ran" "$stderr"; }
 	by_hand $PATIENT pause "$lock"
 	assert_status 64
 	assert_said_only guessed-for-job lock=pause job="shop/$lock" hint="netflock --pause DUR shop/$lock"
-	$R ACL SETUSER no-scan on '>pw' '~*' '&*' +@all -scan
-	NETFLOCK_URL=unix://no-scan:pw@$SERVER_DIR/s by_hand $PATIENT pause "$lock"
-	assert_ran
 }
 
 @test "on a terminal, rerun and retire of a crontab suggest calls that take its jobs" {

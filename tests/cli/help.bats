@@ -44,7 +44,7 @@ example_of() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')";
 	assert_output_matches 'next: .*: paused '
 }
 
-@test "on a terminal, help explains just the option that it is given, however that is written" {
+@test "help explains just the option that it is given, however that is written" {
 	local expected word
 	by_hand help ttl
 	assert_status 0
@@ -100,11 +100,14 @@ example_of() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')";
 	assert_equal "$status:$output:$stderr" "0:$(netflock help status):"
 }
 
-@test "without a terminal, help with the name of an option shows a subcommand that takes it" {
-	assert_equal "$(netflock help schedule)" "$(netflock help run)"
-	assert_equal "$(netflock help retire)" "$(netflock help reset)"
-	try help no-such-topic
-	assert_status 64
+@test "help gives the same answer in a pipe as on a terminal" {
+	local word expected
+	for word in ttl --schedule -w retire json expire --expire jiter --jiter stauts no-such-topic; do
+		by_hand help $word
+		expected="$status $output"
+		try help $word
+		assert_equal "$status $output$stderr" "$expected" "help $word"
+	done
 }
 
 @test "a lock may be called 'all'" {

@@ -166,7 +166,7 @@ START_DAEMON='python3 -c "import subprocess; subprocess.Popen([\"./work\"], star
 	done
 }
 
-@test "no line hides an error of the server" {
+@test "only the line for cronlock hides an error of the server" {
 	local row
 	echo 'connect-timeout = 100ms' >"$STUBS/conf"
 	stub sync
@@ -174,7 +174,9 @@ START_DAEMON='python3 -c "import subprocess; subprocess.Popen([\"./work\"], star
 		NETFLOCK_CONFIG=$STUBS/conf NETFLOCK_URL=unix://$BATS_TEST_TMPDIR/none as_shell "$(private "$row")"
 		assert_status 69
 		assert_stderr_matches 'cannot connect'
-	done < <(block flock-after && block run-one && block cronlock | sed s/50s/100ms/ && block consul | sed s/10m/200ms/)
+	done < <(block flock-after && block run-one && block consul | sed s/10m/200ms/)
+	NETFLOCK_URL=unix://$BATS_TEST_TMPDIR/none as_shell "$(block cronlock | sed s/50s/100ms/)"
+	assert_equal "$status:$stderr" 69:
 	assert_notes ''
 }
 
@@ -263,8 +265,8 @@ START_DAEMON='python3 -c "import subprocess; subprocess.Popen([\"./work\"], star
 	completes a
 }
 
-@test "cronlock: a second run is skipped silently until the grace has ended, and -E 200 prints a message" {
-	excludes "$(block cronlock)" "$(block cronlock)" 0
+@test "cronlock: a second run is skipped silently with status 200 until the grace has ended" {
+	excludes "$(block cronlock)" "$(block cronlock)" 200
 	assert_equal "$(cat "$OUT" "$ERR")" ""
 	stub sync 'exit 3'
 	at 0 10 0
@@ -272,11 +274,8 @@ START_DAEMON='python3 -c "import subprocess; subprocess.Popen([\"./work\"], star
 	assert_status 3
 	at 0 10 0 20
 	as_shell "$(block cronlock)"
-	assert_status 0
-	assert_silent
-	as_shell "$(block cronlock | sed 's/-E 0/-E 200/')"
 	assert_status 200
-	assert_stderr_matches busy
+	assert_silent
 	at 0 10 1
 	as_shell "$(block cronlock)"
 	assert_status 3

@@ -250,3 +250,15 @@ assert_health() {
 	at '2026-03-03 04:00'
 	assert_equal "$(netflock status --check | grep -e --retire | cut -d: -f1)" echo
 }
+
+@test "the call that --check suggests for a mistyped line ends its alarm" {
+	try --schedule "$NIGHTLY" "$lock" no-such-program
+	assert_status 127
+	at '2026-03-03 05:00'
+	try status --check
+	[[ $output =~ 'if it is no job, use netflock '(.*) ]] || fail "$output"
+	# shellcheck disable=SC2086
+	netflock ${BASH_REMATCH[1]}
+	try status --all --names
+	assert_silent
+}

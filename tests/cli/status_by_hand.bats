@@ -144,7 +144,7 @@ assert_fits() { assert_between "$(wc -L <<<"$output")" 1 80 columns; }
 		assert_output_line "$lock +held .* \? .*"
 		[[ $output != *' 0 '* ]] || fail "a number for $protocol" "$output"
 		try status --json --protocol $protocol "$lock"
-		assert_equal "$(jq -c '[.. | .waiting? | numbers]' <<<"$output")" '[0]'
+		assert_equal "$(jq -c '[.. | .waiters? | numbers]' <<<"$output")" '[0]'
 		release_holder
 	done
 }

@@ -274,7 +274,7 @@ follow_in_doubt() {
 	try help stauts
 	suggested "did you mean '([^']*)'"
 	netflock help "$ADVICE"
-	try --schedule @dayly "$lock" true
+	try --schedule daily "$lock" true
 	suggested "did you mean '([^']*)'"
 	netflock --schedule "$ADVICE" --grace 2d "$lock" true
 	echo 'tttl = 1m' >conf

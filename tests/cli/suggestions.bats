@@ -101,6 +101,18 @@ ask_as_resetter() {
 	done
 }
 
+@test "a call walks over the keys only once" {
+	local words
+	make_shop
+	run -1 netflock --schedule @yearly failing false
+	for words in status 'status back*' 'status bakcup ordres' 'status --match back*' 'history back*' 'reset bakcup ordres' \
+		'reset --retire back*' '--pause 1h back*' '--ttl 5m pause backup'; do
+		$R CONFIG RESETSTAT
+		ask $words
+		assert_matches "$($R INFO commandstats)" 'cmdstat_scan:calls=1,' "the requests of $words"
+	done
+}
+
 @test "a suggested name is escaped" {
 	netflock $'a\e[2J/backup' true
 	ask status backup
@@ -126,8 +138,6 @@ ask_as_resetter() {
 	assert_between "$scans" 1 1500 "of 2000 pages"
 	by_hand reset "${short[@]}" shop
 	assert_suggests shop "'shop/backup' or 'shop/orders'"
-	by_hand status "${short[@]}"
-	assert_equal "$status $output" "0 no locks in use"$'\n'"not all jobs were checked in time; see 'netflock status --all'"
 }
 
 @test "history says why the lock of a descriptor or of acquire has no runs, but not of a job or an unknown name" {

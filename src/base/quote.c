@@ -35,9 +35,8 @@ quote_word(
 {
 	const char *quote = quote_mark(word);
 
-	if (quote == NULL ||
-	    snprintf(dst, QUOTE_SIZE, "%s%s%s", quote, word, quote) >=
-		QUOTE_SIZE)
+	if (quote == NULL || snprintf(dst, QUOTE_SIZE, "%s%s%s", quote, word,
+				 quote) >= QUOTE_SIZE)
 		return placeholder;
 	return dst;
 }

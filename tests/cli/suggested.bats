@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=operator,docs
 # What a message suggests works as printed.  tests/advice.txt maps each piece of advice to its test.
-# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086  # the helpers set variables; inner shells expand their words
+# shellcheck disable=SC2153,SC2154,SC2030,SC2031,SC2016,SC2034,SC2086  # the helpers set variables; inner shells expand their words
 load common
 load by_hand
 load process

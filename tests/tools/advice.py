@@ -47,7 +47,8 @@ def test_exists(folder, test):
 def findings(sources, table):
     rows = [line.split(" | ") for line in table.read_text().splitlines() if line and line[0] != "#"]
     files = {str(path.relative_to(sources)): path for path in sorted(sources.rglob("*.[ch]"))}
-    found = [f"{name}: {piece}" for name, path in files.items() if name not in IGNORED for piece in pieces(path.read_text())]
+    found = [f"{name}: {piece}" for name, path in files.items() if name not in IGNORED
+             for piece in pieces(path.read_text())]
     for piece in found:
         if not any(words.strip() in piece for words, _ in rows):
             yield f"not in the list: {piece}"

@@ -329,7 +329,8 @@ static const struct {
 	    "another name or --prefix)" },
 	{ RENEWAL, .reply = "[foreign k string]", VERSION },
 	{ RENEWAL, .reply = "[foreign k]", VERSION },
-	{ { .server = &(const struct connection){ .lock_options = " --prefix p" } },
+	{ { .server =
+		  &(const struct connection){ .lock_options = " --prefix p" } },
 	    TRY, .reply = "[foreign a}:freed:#schedule set]",
 	    "FAILED 78: the stored schedule 'a}:freed:#schedule' cannot be "
 	    "read ('netflock reset --retire --prefix p a' removes it)" },

@@ -293,8 +293,8 @@ an_outage_says_what_becomes_of_the_lock(void **state)
 	check_transcript("expired", "outage: " CANNOT_RENEW "it expires in 0s");
 	t.lock.want.endless = true;
 	notice_renewal(&t.loop, MESSAGE_OUTAGE, "down");
-	check_transcript("endless",
-	    "outage: " CANNOT_RENEW "it stays until 'RESET'");
+	check_transcript(
+	    "endless", "outage: " CANNOT_RENEW "it stays until 'RESET'");
 	notice_renewal(prepare(&advisory), MESSAGE_OUTAGE, "down");
 	check_transcript(
 	    "advisory", "note: " CANNOT_RENEW "and the command continues");
@@ -771,8 +771,8 @@ processes_that_keep_the_lock_are_named_with_the_remedy(void **state)
 		{ .name = "a file lock",
 		    .plan = { INTERRUPTED },
 		    .todo = PLAN_SAY_DOUBTFUL,
-		    .expected = "left over: the script" KEEPING
-				"'RESET' stops them" },
+		    .expected =
+			"left over: the script" KEEPING "'RESET' stops them" },
 		{ .name = "--on-lost warn",
 		    .policy = { SCRIPT, .warn_only = true },
 		    .plan = { INTERRUPTED },

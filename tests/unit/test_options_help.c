@@ -184,7 +184,7 @@ describe_page(struct text *out)
 #define SERVER " | DUR The netflock.conf | "
 #define FAILURES "64 69 70 71 77 78 | Example: "
 #define RUN_HEAD "Usage: or: or: or: or: | Run The With With | "
-#define RUN_TAIL                                                            \
+#define RUN_TAIL                                                              \
 	"Exit 64 69 70 71 75 76 77 78 124 126 127 | Example: # # netflock | " \
 	"man netflock"
 #define SHOWN_REQUEST                                                        \
@@ -802,8 +802,7 @@ main(void)
 		    a_file_may_set_all_but_what_belongs_to_a_single_call),
 		cmocka_unit_test(
 		    each_page_has_its_groups_options_and_statuses_in_order),
-		cmocka_unit_test(
-		    an_option_is_explained_once_for_each_meaning),
+		cmocka_unit_test(an_option_is_explained_once_for_each_meaning),
 		cmocka_unit_test(
 		    an_unknown_topic_is_refused_with_the_nearest_one),
 		cmocka_unit_test(on_a_terminal_h_before_a_host_is_explained),

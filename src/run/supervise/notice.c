@@ -62,8 +62,8 @@ describe_end(const struct loop *l, char text[static END_SIZE])
 	if (l->plan.policy->advisory && l->plan.stage < PLAN_STOPPING)
 		return "and the command continues";
 	if (l->job.lock->want.endless)
-		snprintf(text, END_SIZE, "it stays until '%s'",
-		    l->job.reset_call);
+		snprintf(
+		    text, END_SIZE, "it stays until '%s'", l->job.reset_call);
 	else
 		snprintf(text, END_SIZE, "it expires in %s",
 		    format_time(left, end - deadline_now()));

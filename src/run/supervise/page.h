@@ -49,7 +49,7 @@ struct page {
 
 /* A packet to the front.  One to the keeper is an int: a signal, or PAGE_*. */
 struct page_message {
-	char event; /* enum message_event */
+	char event;	 /* enum message_event */
 	char text[1023]; /* no suggested call is cut */
 };
 #define PAGE_SUSPEND (-3) /* see terminal_suspend() */

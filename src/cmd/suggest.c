@@ -45,6 +45,13 @@ suggest_note(struct suggest *s, const char *name)
 }
 
 void
+suggest_note_free(struct suggest *s, const char *name)
+{
+	if (s != NULL && s->query != NULL)
+		text_add(&s->free_names, name, strlen(name) + 1);
+}
+
+void
 suggest_see_name(struct suggest *s, const char *name, bool in_use)
 {
 	if (s != NULL && s->query != NULL)
@@ -237,18 +244,36 @@ answer(struct suggest *request, const struct lookup *lookup, const char *name)
 	text_free(&meant);
 }
 
+static void
+answer_free(
+    struct suggest *request, const struct lookup *lookup, const char *name)
+{
+	(void)protocols_suggest(lookup->server, request->query, name);
+}
+
+static void
+answer_each(struct suggest *s, const struct lookup *lookup,
+    const struct text *names,
+    void (*give)(struct suggest *, const struct lookup *, const char *))
+{
+	for (size_t at = 0;
+	     at < names->len && !names->failed && lookup_has_time(lookup);
+	     at += strlen(names->data + at) + 1)
+		give(s, lookup, names->data + at);
+}
+
 void
 suggest_finish(struct suggest *s, struct operator* server)
 {
-	const struct text *names = &s->names;
 	struct lookup lookup;
 
-	if (names->len > 0 && !names->failed && lookup_begin(&lookup, server)) {
-		for (size_t at = 0; at < names->len && lookup_has_time(&lookup);
-		     at += strlen(names->data + at) + 1)
-			answer(s, &lookup, names->data + at);
+	if (s->names.len + s->free_names.len > 0 &&
+	    lookup_begin(&lookup, server)) {
+		answer_each(s, &lookup, &s->free_names, answer_free);
+		answer_each(s, &lookup, &s->names, answer);
 		lookup_end(&lookup);
 	}
+	text_free(&s->free_names);
 	text_free(&s->names);
 	text_free(&s->locks);
 }

@@ -27,15 +27,18 @@ struct suggest {
 
 	const struct query *query; /* NULL: nobody gets an answer */
 	struct text names;	   /* each ends with a NUL */
+	struct text free_names;	   /* the same */
 	struct text locks; /* the same, each after '+' if in use or '-' */
 };
 
 struct suggest suggest_begin(const struct query *q);
-/* In these three, S may be NULL. */
+/* In these four, S may be NULL. */
 void suggest_see(struct suggest *s, const struct snapshot *lock);
 void suggest_see_name(struct suggest *s, const char *name, bool in_use);
 /* NAME may be a pattern. */
 void suggest_note(struct suggest *s, const char *name);
+/* NAME is a known lock, but free: only other protocols are looked at. */
+void suggest_note_free(struct suggest *s, const char *name);
 /* Print the answers, and free S.  SERVER is changed as by lookup_begin(). */
 void suggest_finish(struct suggest *s, struct operator* server);
 

@@ -18,8 +18,7 @@ struct connection {
 	int64_t io_ms;	     /* for one request; -1: the user has not set it */
 	int replicas;	     /* that must confirm a lock ... */
 	int64_t replicas_ms; /* ... within this time */
-	/* What a suggested call repeats (advice.h), as " --url URL"; or NULL.
-	 */
+	/* What a suggested call repeats (advice.h): " --url URL", or NULL. */
 	const char *server_options, *lock_options;
 };
 

@@ -41,6 +41,13 @@ assert_leads_to() {
 	done
 }
 
+@test "a run under the wrong protocol does not hide the library's lock" {
+	$R SET "lock:$lock" $UUID
+	netflock "$lock" true
+	ask status "$lock"
+	assert_leads_to "$lock"
+}
+
 @test "a key that was copied with its prefix leads to its lock" {
 	local protocol
 	$R SET lock:import Zk3vQ8mB1xTn5cWy7RaL0pDe

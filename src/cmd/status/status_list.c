@@ -255,6 +255,9 @@ list_literal(struct status_list *l, const struct view *v, struct failure *f)
 	} else if (result != RESULT_INTERRUPTED) {
 		if (view_is_unknown(v))
 			suggest_note(l->out->unknown, v->lock->name);
+		else if (!l->of_jobs &&
+			 snapshot_state(v->lock) == SNAPSHOT_FREE)
+			suggest_note_free(l->out->unknown, v->lock->name);
 		add_named(l, v);
 		result = RESULT_OK;
 	}

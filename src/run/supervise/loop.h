@@ -31,8 +31,7 @@ struct loop_job {
 	struct signals *signals;
 	int link;      /* in the background (workload/script.h); else -1 */
 	bool attended; /* stderr is the caller's until the link closes */
-	/* Calls for messages (advice.h), made before the job must be stopped.
-	 */
+	/* Calls for messages (advice.h), made before any stop is due. */
 	const char *reset_call, *reset_now_call;
 	/* Called in the front.  "started" may be NULL. */
 	void (*log)(void *arg, enum message_event event, const char *text);

@@ -111,7 +111,7 @@ the_main_process_is_noted_while_it_runs(void **state)
 	*main_process = (struct proctab_process){ .traits.pid = MAIN };
 	job->state = TREE_GONE;
 	job_notes_update(&notes, &snapshot);
-	assert_int_equal(notes.job.handled, 7);
+	assert_int_equal(notes.job.handled, 3);
 	assert_int_equal(notes.group, 7);
 	assert_int_equal(notes.output, 8);
 	assert_true(notes.knows_handled && notes.job.phase.killing);
@@ -153,6 +153,11 @@ a_signal_counts_unless_the_job_would_have_died_of_it(void **state)
 		    .state = TREE_SEEN,
 		    .signalled = 5,
 		    .stopped = 3,
+		    .expected = 5 },
+		{ .name = "blocked",
+		    .main.blocked = TERM,
+		    .state = TREE_SEEN,
+		    .signalled = 5,
 		    .expected = 5 },
 		{ .name = "hidden handlers",
 		    .main.opaque = true,

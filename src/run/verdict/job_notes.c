@@ -29,7 +29,9 @@ note_main(struct job_notes *n, const struct proctab_process *p)
 {
 	const struct traits *t = &p->traits;
 
-	n->job.handled = t->caught | t->ignored | t->blocked;
+	/* A blocked signal shows no handler: shells block them to fork. */
+	n->job.handled = t->caught | t->ignored;
+	n->survivable = n->job.handled | t->blocked;
 	n->knows_handled = !t->opaque;
 	n->main_is_nohup = p->nohup;
 	n->main_is_timeout = traits_is_timeout(t);
@@ -56,7 +58,7 @@ note_signals(struct job_notes *n, const struct proctab_job *job)
 	/* If a fatal signal has not ended it, netflock alone has got that. */
 	bool unaffected =
 	    n->job.running && n->knows_handled &&
-	    (job->received & INTERRUPT_SIGNALS & n->job.handled) == 0;
+	    (job->received & INTERRUPT_SIGNALS & n->survivable) == 0;
 
 	if (n->job.running && n->stopped == 0)
 		n->stopped = job->stopped;

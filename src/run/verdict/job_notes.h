@@ -29,8 +29,9 @@ struct job_notes {
 	pid_t group;	 /* that gets the caller's signals; 0: not known */
 	uint64_t output; /* the id of that stream */
 	bool main_is_nohup, main_is_timeout;
-	bool knows_handled; /* job.handled was read */
-	int64_t signalled;  /* when a stop signal came; 0: not known */
+	bool knows_handled;  /* job.handled was read */
+	uint64_t survivable; /* those signals, and the blocked ones */
+	int64_t signalled;   /* when a stop signal came; 0: not known */
 	int64_t stopped; /* when netflock sent one to the running job; or 0 */
 	struct moment ending, end; /* see enum triage_birth */
 	/* The other processes: */

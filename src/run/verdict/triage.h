@@ -49,7 +49,7 @@ struct triage_job {
 	bool running;		/* its main process ... */
 	bool unknown;		/* ... when that could last be read */
 	int wstatus;		/* of that process; -1: not known */
-	uint64_t handled;	/* SIGNAL_BITs that do not end it at once */
+	uint64_t handled;	/* SIGNAL_BITs that it catches or ignores */
 	uint64_t group_signals; /* those that may have reached its steps */
 	bool unwatched;		/* those are a guess from its status */
 	bool step_traps;	/* a step handles TERM */

@@ -281,6 +281,12 @@ static const struct {
 	"sh           bash trap",
 	"-- exit-143",
 	"step         setsid &                                  DOUBT" } },
+{ "a shell that blocks signals for its fork has run no trap", {
+	"-- signalled",
+	"sh           dash forking",
+	"  step       setsid new                                DOUBT",
+	"-- terminated",
+	"step                                                   DOUBT" } },
 { "a step from the tick of the job's end is not younger than that", {
 	"--",
 	"sh           dash",

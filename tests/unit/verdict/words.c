@@ -57,6 +57,8 @@ describe_program(struct proctab_process *p, const char *word)
 	if (IS("dash") || IS("bash")) {
 		t->caught |= BIT(CHLD) | BIT(INT);
 		p->bash_or_zsh = IS("bash");
+	} else if (IS("forking")) {
+		t->blocked = BIT(INT) | BIT(TERM);
 	} else if (IS("trap")) {
 		t->caught |= BIT(TERM);
 	} else if (IS("server")) {

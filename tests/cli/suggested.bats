@@ -452,21 +452,21 @@ follow_in_doubt() {
 			mount -t overlay -o "lowerdir=$directory,upperdir=layers$directory,workdir=layers$directory.work" own "$directory"
 		done
 		install -D "$1" /usr/local/bin/netflock
-		install -d -m 777 /usr/work /usr/link
+		install -d -m 777 /usr/job /usr/link
 		ln -s ../local/bin/netflock /usr/link/flock
 		echo 'nobody ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/test
 		user() { PATH=/usr/link:$PATH setpriv --reuid 65534 --regid 65534 --clear-groups "$@"; }
-		cd /usr/work
+		cd /usr/job
 		user sh -c 'netflock job sudo sh -c "until [ -s said ]; do sleep 0.05; done" 2>said'
 		cat said >&2
 
 		echo "url = $NETFLOCK_URL" >"$(grep -o '/etc/[a-z.]*' said)"
 		echo 'Defaults secure_path=/usr/link:/usr/local/bin:/usr/bin:/bin' >>/etc/sudoers.d/test
-		user sudo netflock -n /usr/work/held true 2>/dev/null || echo $?
-		user sudo flock -n /usr/work/held true || echo $?
+		user sudo netflock -n /usr/job/held true 2>/dev/null || echo $?
+		user sudo flock -n /usr/job/held true || echo $?
 		user sudo netflock -q -T 100ms job sleep 600 || echo $?
 	END
-	hold /usr/work/held
+	hold /usr/job/held
 	run --separate-stderr unshare --mount env -u NETFLOCK_CONFIG "NETFLOCK_URL=$SERVER_TCP" PATH=/usr/local/bin:/usr/bin:/bin \
 		sh -e system "$NETFLOCK" 3>&- 4>&-
 	release_holder

@@ -4,6 +4,7 @@
 # shellcheck disable=SC2154,SC2086,SC2016  # the helpers set variables; $AS is a list of words
 load contract
 load ../cli/by_hand
+load ../cli/suggested
 
 # The program $lock, which prints "ran".  The long timeout keeps the check from giving up on a slow machine.
 make_job() {
@@ -18,9 +19,11 @@ make_job() {
 	hold "$lock" $AS
 	try $PATIENT stop "$lock"
 	assert_equal "$status $output" "64 "
-	assert_said_only guessed-verb lock=stop job="$lock" hint="netflock reset $lock"
-	release_holder
-	assert_status 0
+	assert_said_only guessed-verb lock=stop job="$lock" hint~"netflock reset .*$lock"
+	follow "did you mean $CALL\?"
+	finish "$HOLDER"
+	assert_status 76
+	wait_until eval '! netflock status $AS -q "$lock"'
 	try $PATIENT stop "$lock"
 	assert_equal "$status $output" "0 ran"
 }

@@ -4,9 +4,9 @@
 ACTIVE, DISPATCHED = 1, 3  # a line of the roster's state, and a word of its first line
 
 
-def without(outcome, *fields):
-    """The data of OUTCOME without these FIELDS of a roster."""
-    return {name: key._replace(value={field: text for field, text in key.value.items() if field not in fields})
+def without_members(outcome):
+    """The data of OUTCOME without the hosts of a roster, and without its expiry, which only a change renews."""
+    return {name: {field: text for field, text in key.value.items() if field != 'members'}
             if name.endswith('#roster') else key for name, key in outcome.data.items()}
 
 
@@ -18,7 +18,7 @@ def counts_by_minute(request, old, new):
     others_are_same = (old.reply[:4], old.reply[6:], old.messages) == (new.reply[:4], new.reply[6:], new.messages)
     own = [line.split() for line in new.reply[5].splitlines() if line.endswith(' ' + words[1])]
     has_no_failure = not own or own[0][3] == '0'
-    return others_are_same and has_no_failure and without(old, 'members') == without(new, 'members')
+    return others_are_same and has_no_failure and without_members(old) == without_members(new)
 
 
 def awaits_pass(request, old, new):

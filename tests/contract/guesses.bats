@@ -22,7 +22,7 @@ make_job() {
 	assert_said_only guessed-verb lock=stop job="$lock" hint~"netflock reset .*$lock"
 	follow "did you mean $CALL\?"
 	finish "$HOLDER"
-	assert_status 76
+	if can flock; then assert_status 143; else assert_status 76; fi
 	wait_until eval '! netflock status $AS -q "$lock"'
 	try $PATIENT stop "$lock"
 	assert_equal "$status $output" "0 ran"

@@ -119,7 +119,9 @@ endif
 preprocess = -std=c11 -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -DNETFLOCK_VERSION='"$(VERSION)"' \
 	$(if $(openssl),-DNETFLOCK_TLS='"$(tls)"') $(if $(linked),-DNETFLOCK_TLS_LINKED) $(if $(static),-DNETFLOCK_STATIC) \
 	$(pkg_cflags)
-compile = $(CC) $(preprocess) $(warnings) $(CPPFLAGS) $(CFLAGS) $(harden) -fPIE -pthread -ffile-prefix-map=$(here)=. -MMD -MP
+# Nothing unwinds the stack of the static program, which has no symbols either.
+compile = $(CC) $(preprocess) $(warnings) $(CPPFLAGS) $(CFLAGS) $(harden) -fPIE -pthread -ffile-prefix-map=$(here)=. -MMD -MP \
+	$(if $(static),-fno-asynchronous-unwind-tables)
 # To be put anywhere in memory costs a static program with OpenSSL in it a fifth more time at each start.
 link    = $(CC) $(CFLAGS) $(harden) -pthread $(if $(static),-static -no-pie -s -Wl$(comma)--gc-sections,-pie) -Wl,-z,relro,-z,now,-z,noexecstack,-z,separate-code \
 	-Wl,-O1,--hash-style=gnu,--as-needed $(LDFLAGS)

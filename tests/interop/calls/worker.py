@@ -9,6 +9,7 @@ import sys
 import time
 
 import sandbox
+from draft import Case
 from generator import generate
 from normalise import normalise
 from runner import Runner
@@ -18,6 +19,8 @@ def main():
     old, new, seed, *indexes = sys.argv[1:]
     sandbox.set_up()
     runner = Runner(old)
+    # A call whose login is refused cannot load a script, and OLD has loaded its own when it populated the server.
+    runner.run(new, Case("run", argv=["netflock", "--url", "unix:///run/test/a", "job", "/run/test/bin/probe"]))
     for index in range(*map(int, indexes)):
         case, began = generate(seed, index), time.monotonic()
         results = [normalise(case, runner.run(program, case)) for program in (old, new)]

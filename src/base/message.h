@@ -69,6 +69,8 @@ enum message_event {
 
 /* What ends a run before its command was started says so, in cron's mail. */
 #define MESSAGE_NOT_RUN "; the command was not run"
+/* After "'netflock reset NAME' stops them". */
+#define MESSAGE_OR_NOW ", and with --now frees it at once"
 #define MESSAGE_HOLDS_DATA \
 	"its key holds data, not a lock (choose another name)"
 

@@ -37,24 +37,30 @@ suggest_begin(const struct query *q)
 	return (struct suggest){ .query = is_read ? q : NULL };
 }
 
+static bool
+is_answered(const struct suggest *s)
+{
+	return s != NULL && s->query != NULL;
+}
+
 void
 suggest_note(struct suggest *s, const char *name)
 {
-	if (s != NULL && s->query != NULL)
+	if (is_answered(s))
 		text_add(&s->names, name, strlen(name) + 1);
 }
 
 void
 suggest_note_free(struct suggest *s, const char *name)
 {
-	if (s != NULL && s->query != NULL)
+	if (is_answered(s))
 		text_add(&s->free_names, name, strlen(name) + 1);
 }
 
 void
 suggest_see_name(struct suggest *s, const char *name, bool in_use)
 {
-	if (s != NULL && s->query != NULL)
+	if (is_answered(s))
 		text_format(&s->locks, "%c%s%c", in_use ? '+' : '-', name, 0);
 }
 
@@ -143,9 +149,12 @@ search_crontab(struct search *s)
 void
 suggest_see(struct suggest *s, const struct snapshot *lock)
 {
-	struct view v = view_of(lock);
 	char crontab[LIMIT_NAME + 1];
+	struct view v;
 
+	if (!is_answered(s))
+		return;
+	v = view_of(lock);
 	if (is_lock(&v)) {
 		suggest_see_name(
 		    s, lock->name, snapshot_state(lock) != SNAPSHOT_FREE);

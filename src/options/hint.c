@@ -129,7 +129,8 @@ negates(struct span negated, struct span plain)
 		return false;
 	snprintf(prefix, negated.len - plain.len + 1, "%s", negated.at);
 	return is_listed("un,no,in", prefix) &&
-	       strncasecmp(negated.at + strlen(prefix), plain.at, plain.len) == 0;
+	       strncasecmp(negated.at + strlen(prefix), plain.at, plain.len) ==
+		   0;
 }
 
 /* The opposite of an option is only two letters away, but is never meant. */
@@ -141,6 +142,13 @@ distance_to(struct span word, struct span option)
 	return slips(word.at, word.len, option.at, option.len);
 }
 
+static const char *
+put_long_name(enum options_id id, char *dst, size_t size)
+{
+	snprintf(dst, size, "%s", options_table_name(id) + 2);
+	return dst;
+}
+
 const char *
 options_hint_option(const char *word, const enum options_id *among,
     bool drastic, char *dst, size_t size)
@@ -150,10 +158,8 @@ options_hint_option(const char *word, const enum options_id *among,
 	int distance, best = len < 5 ? 2 : 3;
 	enum options_id foreign = options_hint_foreign(word, among);
 
-	if (foreign != OPTIONS_ROWS && options_hint_on_terminal()) {
-		snprintf(dst, size, "%s", options_table_name(foreign) + 2);
-		return dst;
-	}
+	if (foreign != OPTIONS_ROWS && options_hint_on_terminal())
+		return put_long_name(foreign, dst, size);
 	dst[0] = '\0';
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
 		if (options_table[id].help == NULL ||
@@ -195,10 +201,9 @@ options_hint_topic(const char *word, char *dst, size_t size)
 {
 	enum options_id foreign = options_hint_foreign(word, NULL);
 
-	if (foreign == OPTIONS_ROWS)
-		return options_hint_any_option(word, dst, size);
-	snprintf(dst, size, "%s", options_table_name(foreign) + 2);
-	return dst;
+	return foreign != OPTIONS_ROWS
+		   ? put_long_name(foreign, dst, size)
+		   : options_hint_any_option(word, dst, size);
 }
 
 bool
@@ -339,8 +344,9 @@ is_shell_word(const char *word)
 bool
 options_hint_lacks_name(const struct options_typed *run)
 {
-	return !run->separated && (is_command(run->name, run->search) ||
-	    is_shell_word(run->name) || strchr(run->name, '=') != NULL);
+	return !run->separated &&
+	       (is_command(run->name, run->search) ||
+		   is_shell_word(run->name) || strchr(run->name, '=') != NULL);
 }
 
 const char *

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <inttypes.h>
 
+#include "base/message.h"
 #include "base/table.h"
 #include "cmd/print.h"
 #include "cmd/state.h"
@@ -188,7 +189,7 @@ put_survivors(struct text *out, const struct connection *server,
 		PRINT(out, "end them, or use '", AS_TEXT(call), "'\n");
 	else
 		PRINT(out, "'", AS_TEXT(call), "' stops them",
-		    h->endless ? "\n" : ", and with --now frees it at once\n");
+		    h->endless ? "\n" : MESSAGE_OR_NOW "\n");
 }
 
 /* The rest of the line that says how long H has had the lock. */

@@ -349,7 +349,7 @@ say_kept(struct loop *l)
 		    l->job.reset_now_call);
 	else
 		snprintf(advice, sizeof(advice),
-		    MAY_WORK "'%s' stops them, and with --now frees it at once",
+		    MAY_WORK "'%s' stops them" MESSAGE_OR_NOW,
 		    l->job.reset_call);
 	say_doubtful(l, "keeping the lock for", advice);
 }

@@ -4,6 +4,7 @@
 # Keys that a cluster has in different slots.
 # shellcheck disable=SC2154
 load common
+load by_hand
 load fake
 
 setup_file() {
@@ -23,6 +24,12 @@ slots_served() { [ "$($R GET x)" = "" ]; }
 	assert_status 78
 	assert_said_only slots lock="$lock.a"
 	assert_free "$lock.a"
+}
+
+@test "status finds the lock of another protocol, although the keys that it reads are in different slots" {
+	$R SET "lock:$lock" 0cc175b9c0f1b6a831c399e269772661
+	by_hand status --io-timeout 1m "$lock"
+	assert_said other-protocol protocol=python-redis-lock
 }
 
 @test "names that begin with a common tag are in one slot" {

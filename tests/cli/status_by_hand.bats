@@ -101,9 +101,9 @@ assert_fits() { assert_between "$(wc -L <<<"$output")" 1 80 columns; }
 }
 
 @test "at 80 columns, hosts with similar names differ, also beside a longer one" {
-	local host command hosts=(ip-10-20-130-244 ip-10-20-131-244 ip-172-131-130-244 ip-172-132-130-244) pids=()
+	local host command pid hosts=(ip-10-20-130-244 ip-10-20-131-244 ip-172-131-130-244 ip-172-132-130-244) pids=()
 	hold_on() {
-		LOGNAME=deploy background "$WITH_HOSTNAME" "$1" "$NETFLOCK" "billing-export-nightly-$2" sleep 600
+		background "$WITH_HOSTNAME" "$1" "$NETFLOCK" "billing-export-nightly-$2" sleep 600
 		pids+=("$!")
 		wait_until netflock status -q "billing-export-nightly-$2"
 	}
@@ -113,7 +113,10 @@ assert_fits() { assert_between "$(wc -L <<<"$output")" 1 80 columns; }
 	for host in "${hosts[@]}"; do assert_output_line "billing.*[ @]$host .*"; done
 	hold_on billing-worker-7d9f8c6b5-x2x9z-in-some-cluster 4
 	netflock reset -q --now billing-export-nightly-{0..4}
-	wait "${pids[@]}" || true
+	for pid in "${pids[@]}"; do
+		finish "$pid"
+		assert_status 76
+	done
 	for command in history 'status --all'; do
 		by_hand $command
 		assert_fits

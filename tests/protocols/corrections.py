@@ -10,6 +10,10 @@ def without_members(outcome):
             if name.endswith('#roster') else key for name, key in outcome.data.items()}
 
 
+def expires_no_later(old, new):
+    return all(key.life <= old.data[name].life for name, key in new.data.items() if name.endswith('#roster'))
+
+
 def counts_by_minute(request, old, new):
     """No failure counts in a minute with a success, and only a host with failures is shown all the others."""
     operation, _, words = request
@@ -18,7 +22,8 @@ def counts_by_minute(request, old, new):
     others_are_same = (old.reply[:4], old.reply[6:], old.messages) == (new.reply[:4], new.reply[6:], new.messages)
     own = [line.split() for line in new.reply[5].splitlines() if line.endswith(' ' + words[1])]
     has_no_failure = not own or own[0][3] == '0'
-    return others_are_same and has_no_failure and without_members(old) == without_members(new)
+    return (others_are_same and has_no_failure and without_members(old) == without_members(new) and
+            expires_no_later(old, new))
 
 
 def awaits_pass(request, old, new):

@@ -861,6 +861,8 @@ static const struct note_case {
 		  "`c;d`\n@daily test a 2>&1",
 	    .notes =
 		"1" TEST_FAILS "2" TEST_FAILS "3" TEST_FAILS "4" TEST_FAILS },
+	{ .text = "SHELL=/bin/bash\n@daily test a &>log",
+	    .notes = "2" TEST_FAILS },
 	{ .text = "@daily test a && b && c\n@daily test '\"' && b\n@daily test "
 		  "$(a; (b); c)",
 	    .notes = "1" TEST_FAILS "2" TEST_FAILS "3" TEST_FAILS },

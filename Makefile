@@ -98,6 +98,8 @@ accepts     = $(shell printf 'int main(void){return 0;}' | \
 	$(CC) -Werror $(1) -x c -c -o /dev/null - 2>/dev/null && echo '$(1)')
 # Not every compiler or processor has these.
 probed     := $(foreach f,-fstack-clash-protection -fcf-protection=full -ftrivial-auto-var-init=zero,$(call accepts,$f))
+# The unit tests link the objects without link-time optimisation, which needs their machine code.
+fat        := $(if $(findstring -flto,$(CC) $(CFLAGS)),$(call accepts,-ffat-lto-objects))
 endif
 
 warnings := -Wall -Wextra -Wformat=2 -Wconversion -Wshadow -Wvla -Wstrict-prototypes -Wmissing-prototypes \
@@ -120,10 +122,10 @@ preprocess = -std=c11 -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -DNETFLOCK_VERSION='"
 	$(if $(openssl),-DNETFLOCK_TLS='"$(tls)"') $(if $(linked),-DNETFLOCK_TLS_LINKED) $(if $(static),-DNETFLOCK_STATIC) \
 	$(pkg_cflags)
 # Nothing unwinds the stack of the static program, which has no symbols either.
-compile = $(CC) $(preprocess) $(warnings) $(CPPFLAGS) $(CFLAGS) $(harden) -fPIE -pthread -ffile-prefix-map=$(here)=. -MMD -MP \
+compile = $(CC) $(preprocess) $(warnings) $(CPPFLAGS) $(CFLAGS) $(fat) $(harden) -fPIE -pthread -ffile-prefix-map=$(here)=. -MMD -MP \
 	$(if $(static),-fno-asynchronous-unwind-tables)
 # To be put anywhere in memory costs a static program with OpenSSL in it a fifth more time at each start.
-link    = $(CC) $(CFLAGS) $(harden) -pthread $(if $(static),-static -no-pie -s -Wl$(comma)--gc-sections,-pie) -Wl,-z,relro,-z,now,-z,noexecstack,-z,separate-code \
+link    = $(CC) $(CFLAGS) $(fat) $(harden) -pthread $(if $(static),-static -no-pie -s -Wl$(comma)--gc-sections,-pie) -Wl,-z,relro,-z,now,-z,noexecstack,-z,separate-code \
 	-Wl,-O1,--hash-style=gnu,--as-needed $(LDFLAGS)
 
 # --- the program ------------------------------------------------------------------------------------------------
@@ -159,7 +161,7 @@ demo: $B/netflock
 # The files of this commit, release 1.0.0, are exempt.
 LINT_BASE := 02ab648
 lint:
-	@LINT_BASE=$(LINT_BASE) COMPILE='$(CC) -O2 $(warnings) $(harden)' bash tests/lint.sh $(preprocess) $(CPPFLAGS) -Isrc
+	@LINT_BASE=$(LINT_BASE) COMPILE='$(CC) -O2 $(warnings) $(harden)' bash tests/lint.sh $(preprocess) $(CPPFLAGS) -iquote tests/unit -Isrc
 
 # --- packages ---------------------------------------------------------------------------------------------------
 released = $(or $(shell sed -n 's/^$(hash)$(hash) $(VERSION) (\([0-9-]*\))$$/\1/p' CHANGES.md),$(error CHANGES.md has no date for $(VERSION)))

@@ -18,7 +18,8 @@ ln -s /usr/include/openssl/*.h "/usr/include/$(cc -print-multiarch)"/openssl/*.h
 
 # With the warnings that the program is built with.
 mapfile -t options < <(grep -oE -- ' -W[a-z][^ ]*' "$build/flags" | grep -v -- -Wl, | tr -d ' ' | sort -u)
-options+=(-O0 -std=c11 -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 '-DNETFLOCK_VERSION="test"' '-DNETFLOCK_TLS="3"' -Isrc -isystem tests/tools -isystem "$tmp/include")
+options+=(-O0 -std=c11 -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 '-DNETFLOCK_VERSION="test"' '-DNETFLOCK_TLS="3"' -iquote tests/unit -Isrc
+	-isystem tests/tools -isystem "$tmp/include")
 
 # with_library NAME: that unit test, as this machine has built it, calls hiredis or argtable2, or loads OpenSSL.
 with_library() { [ "$1" = test_tls ] || nm -Du "$build/unit/$1" | grep -qE ' (redis[A-Z]|freeReplyObject|sds|arg_)'; }
@@ -45,7 +46,7 @@ build() {
 	for source in tests/unit/test_*.c; do
 		name=$(basename "$source" .c)
 		with_library "$name" && continue
-		compile "$source" "$@" -o "$dir/$name" "$source" "$dir/all.a" -pthread >"$dir/$name.said" 2>&1 &&
+		compile "$source" "$@" -o "$dir/$name" "$source" "$dir/all.a" -pthread -Wl,-z,muldefs >"$dir/$name.said" 2>&1 &&
 			"$dir/$name" >>"$dir/$name.said" 2>&1 && continue
 		echo "$name:"
 		tail -n 5 "$dir/$name.said"

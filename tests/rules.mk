@@ -11,9 +11,12 @@ FUZZ_CC      ?= $(firstword $(shell command -v clang clang-19 clang-18 clang-17 
 # What ends in "shim" is preloaded into a server.
 tools := $(patsubst %shim,%shim.so,$(patsubst tests/tools/%.c,build/tools/%,$(wildcard tests/tools/*.c)))
 
+# A function of a unit test replaces the library's function of that name, because the first definition wins.  gcc's link-time
+# optimisation would bypass it.
+unit_flags = -iquote tests/unit -Isrc -pie -Wl,-z,muldefs $(LDFLAGS) $(if $(fat),-fno-lto)
 # Only the simulation of the plan runs long enough to repay optimisation.  Fortified functions need at least -Og.
 $B/unit/%: tests/unit/%.c $B/libnetflock.a | $B/unit
-	$(compile) $(if $(filter test_plan,$*),,-Og) -Isrc -o $@ $< -pie $B/libnetflock.a $(LDFLAGS) $(pkg_libs) -lcmocka
+	$(compile) $(if $(filter test_plan,$*),,-Og) $(unit_flags) -o $@ $< $B/libnetflock.a $(pkg_libs) -lcmocka
 $B/targets/%: tests/fuzz/fuzz_%.c tests/fuzz/fuzz.c tests/fuzz/fuzz.h tests/fuzz/replay.c $B/libnetflock.a | $B/targets
 	$(compile) -Isrc -MF $@.d -o $@ $< tests/fuzz/fuzz.c $(driver) -pie $B/libnetflock.a $(LDFLAGS) $(pkg_libs)
 $B/faulty-netflock: tests/sanitizers/fault.c $B/obj/main.o $B/libnetflock.a
@@ -117,8 +120,8 @@ drill: $(if $(NETFLOCK),,$B/netflock) build/tools/clockshim.so
 	@PATH="/usr/bin:$$PATH" NETFLOCK='$(or $(NETFLOCK),$B/netflock)' tests/drill/drill.py \
 		$(if $(ROUNDS),--rounds $(ROUNDS)) $(if $(PARALLEL),--parallel $(PARALLEL)) $(T)
 mutants: ci-programs
-	@COMPILE=$(call quote,$(filter-out -MMD -MP,$(compile))) LINK='$(link)' LIBS='$(pkg_libs)' NETFLOCK_BUILD=$(here)/$B \
-		PATH="/usr/bin:/usr/sbin:$$PATH" python3 -B tests/mutants/mutants.py $(T)
+	@COMPILE=$(call quote,$(filter-out -MMD -MP,$(compile))) LINK='$(link)' LIBS='$(pkg_libs)' UNIT_FLAGS='$(unit_flags)' \
+		NETFLOCK_BUILD=$(here)/$B PATH="/usr/bin:/usr/sbin:$$PATH" python3 -B tests/mutants/mutants.py $(T)
 # Peers that are not installed: Debian's etcd-server would start a daemon.  If a fetch fails, the benchmark omits that peer and the
 # test that needs it fails.
 build/node:

@@ -11,7 +11,7 @@ The tests named with it must pass with the program as it is and fail with the mu
 more fails, too.  The wounds to the scripts are in tests/protocols/variants.py.
 The second walk of the tree (design.md: two empty walks) has no mutant: what it would leave behind fills the process table.
 
-environment: COMPILE, LINK, LIBS as the Makefile has them; NETFLOCK_BUILD: where obj/ is.
+environment: COMPILE, LINK, LIBS, UNIT_FLAGS as the Makefile has them; NETFLOCK_BUILD: where obj/ is.
 """
 
 import argparse
@@ -117,11 +117,11 @@ class Program:
         command([*shlex.split(os.environ["LINK"]), "-o", self.netflock, *self.objects.values(), *shlex.split(os.environ["LIBS"])])
 
     def unit(self, name):
-        """Linked with an archive, as in the Makefile, so that the test's stand-ins replace whole modules."""
+        """Linked with an archive, as in the Makefile, so that the test's stand-ins take precedence."""
         out = os.path.join(self.directory, name)
         command(["ar", "qcs", f"{out}.a", *(path for entry, path in self.objects.items() if entry != "main.o")])
-        command([*shlex.split(os.environ["COMPILE"]), "-w", "-Isrc", "-o", out, f"tests/unit/{name}.c", "-pie", f"{out}.a",
-                 *shlex.split(os.environ["LIBS"]), "-lcmocka"])
+        command([*shlex.split(os.environ["COMPILE"]), "-w", *shlex.split(os.environ["UNIT_FLAGS"]), "-o", out,
+                 f"tests/unit/{name}.c", f"{out}.a", *shlex.split(os.environ["LIBS"]), "-lcmocka"])
         return out
 
 

@@ -9,10 +9,10 @@
 #include <stdio.h>
 
 #include "run/child.h"
-#include "run/clock.h"
 #include "run/supervise/loop.h"
 #include "run/workload/clients.h"
 #include "run/workload/workload.h"
+#include "support/clock.h"
 
 #define NOW MS(100000)
 #define STEP 12

@@ -13,7 +13,7 @@
 #include "crontab/parse/user.h"
 
 #include "crontab/output.h"
-#include "scratch_directory.h"
+#include "support/scratch_directory.h"
 
 #define COUNT(array) (sizeof(array) / sizeof(*(array)))
 #define LIST(...) ((const char *const[]){ __VA_ARGS__, NULL })

@@ -14,14 +14,14 @@
 #include "base/kernel.h"
 #include "base/proc.h"
 #include "base/token.h"
-#include "needs.h"
 #include "run/child.h"
-#include "run/clock.h"
 #include "run/supervise/page.h"
 #include "run/supervise/ping.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/observer.h"
 #include "run/workload/signals.h"
+#include "support/clock.h"
+#include "support/needs.h"
 
 /* All real processes have started after EARLY, and before LATE. */
 #define EARLY MS(1100)

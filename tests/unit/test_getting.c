@@ -15,12 +15,12 @@
 #include "base/schedule.h"
 #include "lock/backend.h"
 #include "redis/url/url.h"
-#include "run/clock.h"
 #include "run/job.h"
 #include "run/notify.h"
 #include "run/outage.h"
 #include "run/supervise/ping.h"
 #include "run/transcript.h"
+#include "support/clock.h"
 
 #define NOW MS(100000)
 #define TAKES MS(1500) /* each lock_acquire() */

@@ -15,7 +15,6 @@
 #include <unistd.h>
 
 #include "lock/backend.h"
-#include "run/clock.h"
 #include "run/environment.h"
 #include "run/notify.h"
 #include "run/report.h"
@@ -24,6 +23,7 @@
 #include "run/supervise/ping.h"
 #include "run/testing.h"
 #include "run/workload/relay.h"
+#include "support/clock.h"
 
 #define NOW MS(100000)
 #define RELAY 77

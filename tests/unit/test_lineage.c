@@ -11,7 +11,7 @@
 #include <cmocka.h>
 
 #include "base/deadline.h"
-#include "subject.h"
+#include "support/subject.h"
 
 static struct tree tree;
 static size_t reported;

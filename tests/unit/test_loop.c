@@ -11,7 +11,6 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-#include "run/clock.h"
 #include "run/supervise/notice.h"
 #include "run/supervise/release.h"
 #include "run/supervise/renewal.h"
@@ -20,6 +19,7 @@
 #include "run/workload/script.h"
 #include "run/workload/signals.h"
 #include "run/workload/workload.h"
+#include "support/clock.h"
 
 #define NOW MS(100000)
 #define STEPS 8

@@ -15,7 +15,7 @@
 
 #include "base/deadline.h"
 #include "run/descriptor/witness.h"
-#include "subject.h"
+#include "support/subject.h"
 
 #define LAST_TAG ((1U << MARKER_TAG_BITS) - 1)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)

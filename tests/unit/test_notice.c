@@ -12,12 +12,12 @@
 #include "base/syslog.h"
 #include "lock/backend.h"
 #include "run/child.h"
-#include "run/clock.h"
 #include "run/supervise/renewal.h"
 #include "run/supervise/survivors.h"
 #include "run/transcript.h"
 #include "run/workload/clients.h"
 #include "run/workload/workload.h"
+#include "support/clock.h"
 
 #define SCRIPT .locked = true, .losable = true
 #define COMMAND .foreground = true, SCRIPT

@@ -24,7 +24,7 @@
 
 #include "base/kernel.h"
 #include "base/task.h"
-#include "needs.h"
+#include "support/needs.h"
 
 static void
 a_name_that_looks_like_fields_is_skipped(void **state)

@@ -15,7 +15,7 @@
 #include "base/signal_names.h"
 #include "run/verdict/family.h"
 #include "run/verdict/sample.h"
-#include "subject.h"
+#include "support/subject.h"
 
 #define BIT(name) SIGNAL_BIT(SIG##name)
 

@@ -4,10 +4,10 @@
 #include "run/supervise/release.h"
 
 #include "lock/backend.h"
-#include "run/clock.h"
 #include "run/session.h"
 #include "run/transcript.h"
 #include "run/workload/relay.h"
+#include "support/clock.h"
 
 #define TIME_LEFT (60000 * DEADLINE_MS)
 

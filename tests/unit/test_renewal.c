@@ -18,9 +18,9 @@
 
 #include "base/task.h"
 #include "lock/backend.h"
-#include "run/clock.h"
 #include "run/session.h"
 #include "run/transcript.h"
+#include "support/clock.h"
 
 #define AT(ms) MS(100000 + (ms))
 #define IO_MS 2000

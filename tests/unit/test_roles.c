@@ -9,13 +9,13 @@
 #include <sys/socket.h>
 
 #include "lock/backend.h"
-#include "run/clock.h"
 #include "run/neighbours.h"
 #include "run/session.h"
 #include "run/supervise/front.h"
 #include "run/supervise/keeper.h"
 #include "run/supervise/printer.h"
 #include "run/transcript.h"
+#include "support/clock.h"
 
 #define NOW MS(100000)
 #define WARM (NOW + PLAN_WARM_UP)

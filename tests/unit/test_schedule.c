@@ -16,7 +16,7 @@
 #include <cmocka.h>
 
 #include "base/failure.h"
-#include "scratch_directory.h"
+#include "support/scratch_directory.h"
 
 #define COUNT(array) (sizeof(array) / sizeof(*(array)))
 #define BERLIN "CET-1CEST,M3.5.0,M10.5.0/3"

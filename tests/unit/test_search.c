@@ -14,8 +14,8 @@
 
 #include "base/interpreter.h"
 #include "base/patterns.h"
-#include "needs.h"
-#include "scratch_directory.h"
+#include "support/needs.h"
+#include "support/scratch_directory.h"
 
 /* A script that begins with LINE needs PATH (NULL: none), then PROGRAM. */
 static void

@@ -21,8 +21,8 @@
 #include "base/limits.h"
 #include "base/password.h"
 #include "base/status.h"
-#include "needs.h"
-#include "scratch_directory.h"
+#include "support/needs.h"
+#include "support/scratch_directory.h"
 
 #define BOM "\xef\xbb\xbf"
 

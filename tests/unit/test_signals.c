@@ -24,7 +24,7 @@
 #include "base/task.h"
 #include "run/workload/init.h"
 #include "run/workload/signals.h"
-#include "needs.h"
+#include "support/needs.h"
 
 /* What a child sees that has taken its signals: its wait status. */
 static int

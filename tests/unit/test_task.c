@@ -32,7 +32,7 @@
 #include "base/privacy.h"
 #include "base/proc.h"
 #include "base/title.h"
-#include "needs.h"
+#include "support/needs.h"
 
 static char **own_argv;
 static bool poses_as_first; /* process of a PID namespace */

@@ -16,9 +16,7 @@
 
 #include "base/kernel.h"
 #include "lock/backend.h"
-#include "needs.h"
 #include "run/child.h"
-#include "run/clock.h"
 #include "run/session.h"
 #include "run/transcript.h"
 #include "run/workload/clients.h"
@@ -31,6 +29,8 @@
 #include "run/workload/script.h"
 #include "run/workload/signals.h"
 #include "run/workload/survey.h"
+#include "support/clock.h"
+#include "support/needs.h"
 
 #define NOW MS(100000)
 

@@ -13,8 +13,8 @@
 
 struct CMUnitTest {
 	const char *name;
-	void (*test)(void **);
-	int (*setup)(void **), (*teardown)(void **);
+	void (*test_func)(void **);
+	int (*setup_func)(void **), (*teardown_func)(void **);
 };
 
 #define cmocka_unit_test(f) { #f, f, NULL, NULL }
@@ -22,11 +22,12 @@ struct CMUnitTest {
 #define cmocka_unit_test_setup_teardown(f, s, t) { #f, f, s, t }
 #define cmocka_set_message_output(format) ((void)0)
 #define cmocka_run_group_tests(tests, setup, teardown) \
-	cmocka_run(tests, sizeof(tests) / sizeof(*tests), setup, teardown)
+	_cmocka_run_group_tests(                       \
+	    #tests, tests, sizeof(tests) / sizeof(*tests), setup, teardown)
 
 static inline int
-cmocka_run(const struct CMUnitTest *tests, size_t count, int (*setup)(void **),
-    int (*teardown)(void **))
+_cmocka_run_group_tests(const char *name, const struct CMUnitTest *tests,
+    size_t count, int (*setup)(void **), int (*teardown)(void **))
 {
 	void *group = NULL, *state;
 
@@ -34,11 +35,13 @@ cmocka_run(const struct CMUnitTest *tests, size_t count, int (*setup)(void **),
 		return 1;
 	for (size_t i = 0; i < count; i++) {
 		state = group;
-		fprintf(stderr, "%s\n", tests[i].name);
-		if (tests[i].setup != NULL && tests[i].setup(&state) != 0)
+		fprintf(stderr, "%s: %s\n", name, tests[i].name);
+		if (tests[i].setup_func != NULL &&
+		    tests[i].setup_func(&state) != 0)
 			return 1;
-		tests[i].test(&state);
-		if (tests[i].teardown != NULL && tests[i].teardown(&state) != 0)
+		tests[i].test_func(&state);
+		if (tests[i].teardown_func != NULL &&
+		    tests[i].teardown_func(&state) != 0)
 			return 1;
 	}
 	return teardown != NULL && teardown(&group) != 0;

@@ -2,21 +2,17 @@
 /* suite: tier=quick area=base sanitized limit=60 */
 #include "base/abbreviate.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/utf8.h"
 
 #define ELLIPSIS "\xe2\x80\xa6"
 #define SUN "\xe6\x97\xa5"
 #define ROOT "\xe6\x9c\xac"
-#define COUNT 24
+#define NAMES 24
 
 static void
 check_pair(const char *a, const char *b, size_t width, const char *want)
@@ -33,19 +29,15 @@ check_pair(const char *a, const char *b, size_t width, const char *want)
 	text_free(&y);
 }
 
-static void
-the_middle_is_cut_if_the_ends_differ(void **state)
+TEST(the_middle_is_cut_if_the_ends_differ)
 {
-	(void)state;
 	check_pair("eu-1/billing/export", "eu-2/billing/export", 11,
 	    "eu-1/" ELLIPSIS "xport eu-2/" ELLIPSIS "xport");
 	check_pair("billing/export", "short", 5, "bi" ELLIPSIS "rt short");
 }
 
-static void
-a_difference_in_the_middle_is_kept(void **state)
+TEST(a_difference_in_the_middle_is_kept)
 {
-	(void)state;
 	check_pair("production/eu-1/billing/export",
 	    "production/eu-2/billing/export", 20,
 	    "produc" ELLIPSIS "u-1/bi" ELLIPSIS "export "
@@ -56,28 +48,26 @@ a_difference_in_the_middle_is_kept(void **state)
 static void
 check_many(const char *filler, const char *a, const char *b, size_t width)
 {
-	struct text names[COUNT] = { 0 };
-	struct text *texts[COUNT];
+	struct text names[NAMES] = { 0 };
+	struct text *texts[NAMES];
 
-	for (size_t i = 0; i < COUNT; i++) {
+	for (size_t i = 0; i < NAMES; i++) {
 		texts[i] = &names[i];
 		text_format(texts[i], "%s%zu%s%s%s", filler, i / 2, filler,
 		    i % 2 == 0 ? a : b, filler);
 	}
-	assert_int_equal(abbreviate_middles(texts, COUNT, width), 0);
-	for (size_t i = 0; i < COUNT; i++) {
+	assert_int_equal(abbreviate_middles(texts, NAMES, width), 0);
+	for (size_t i = 0; i < NAMES; i++) {
 		assert_true(utf8_columns(names[i].data, names[i].len) <= width);
 		for (size_t j = 0; j < i && width >= 14; j++)
 			assert_true(strcmp(names[i].data, names[j].data) != 0);
 	}
-	for (size_t i = 0; i < COUNT; i++)
+	for (size_t i = 0; i < NAMES; i++)
 		text_free(&names[i]);
 }
 
-static void
-names_with_several_differences_fit_and_differ(void **state)
+TEST(names_with_several_differences_fit_and_differ)
 {
-	(void)state;
 	for (size_t width = 1; width < 70; width++) {
 		check_many("/production/billing/", "a", "b", width);
 		check_many(
@@ -96,10 +86,8 @@ check_end(const char *whole, size_t width, const char *want)
 	text_free(&text);
 }
 
-static void
-the_end_is_cut_only_if_the_text_is_too_wide(void **state)
+TEST(the_end_is_cut_only_if_the_text_is_too_wide)
 {
-	(void)state;
 	check_end("abcdef", 6, "abcdef");
 	check_end("abcdef", 5, "abcd" ELLIPSIS);
 	check_end("abcdef", 1, ELLIPSIS);
@@ -118,10 +106,8 @@ check_twins(const char *whole, size_t width, const char *want)
 	check_pair(whole, whole, width, both);
 }
 
-static void
-head_and_tail_share_the_width(void **state)
+TEST(head_and_tail_share_the_width)
 {
-	(void)state;
 	check_twins("stuvwxyz", 8, "stuvwxyz");
 	check_twins("stuvwxyz", 7, "stu" ELLIPSIS "xyz");
 	check_twins("stuvwxyz", 6, "st" ELLIPSIS "xyz");
@@ -131,30 +117,24 @@ head_and_tail_share_the_width(void **state)
 	check_twins(SUN ROOT SUN ROOT, 7, SUN ELLIPSIS SUN ROOT);
 }
 
-static void
-a_difference_needs_four_columns(void **state)
+TEST(a_difference_needs_four_columns)
 {
-	(void)state;
 	check_pair("zzzXzzz", "zzzYzzz", 3, "z" ELLIPSIS "z z" ELLIPSIS "z");
 	check_pair("zzzXzzz", "zzzYzzz", 4,
 	    ELLIPSIS "X" ELLIPSIS "z " ELLIPSIS "Y" ELLIPSIS "z");
 }
 
-static void
-a_difference_inside_a_character_keeps_all_of_it(void **state)
+TEST(a_difference_inside_a_character_keeps_all_of_it)
 {
-	(void)state;
 	check_pair("zzzzzz" SUN "zzzzzz", "zzzzzz" ROOT "zzzzzz", 6,
 	    "z" ELLIPSIS SUN ELLIPSIS "z z" ELLIPSIS ROOT ELLIPSIS "z");
 }
 
-static void
-six_distant_differences_are_kept(void **state)
+TEST(six_distant_differences_are_kept)
 {
 	struct text names[64] = { 0 };
 	struct text *texts[64];
 
-	(void)state;
 	for (int i = 0; i < 64; i++) {
 		texts[i] = &names[i];
 		for (int place = 0; place < 6; place++)
@@ -171,20 +151,4 @@ six_distant_differences_are_kept(void **state)
 		text_free(&names[i]);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(the_middle_is_cut_if_the_ends_differ),
-		cmocka_unit_test(a_difference_in_the_middle_is_kept),
-		cmocka_unit_test(names_with_several_differences_fit_and_differ),
-		cmocka_unit_test(the_end_is_cut_only_if_the_text_is_too_wide),
-		cmocka_unit_test(head_and_tail_share_the_width),
-		cmocka_unit_test(a_difference_needs_four_columns),
-		cmocka_unit_test(
-		    a_difference_inside_a_character_keeps_all_of_it),
-		cmocka_unit_test(six_distant_differences_are_kept),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

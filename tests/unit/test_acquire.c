@@ -90,11 +90,11 @@ scripted_begin(struct lock *l, const struct lock_call *c)
 
 	note(names[c->operation]);
 	text_format(&trace, "+%" PRId64 "%s%s",
-	    (c->deadline - fake.now) / DEADLINE_MS, c->skip != NULL ? ":" : "",
+	    (c->deadline - clock_now) / DEADLINE_MS, c->skip != NULL ? ":" : "",
 	    c->skip != NULL ? c->skip : "");
 	assert_true(trace.len < 2000);
 	call = *c;
-	began = fake.now;
+	began = clock_now;
 	fake.event_at = DEADLINE_NEVER;
 	if (c->operation == LOCK_LEAVE)
 		step_ends = l->interrupt_fd == -1 ? began : began + DEADLINE_MS;
@@ -109,7 +109,7 @@ scripted_step(struct lock *l, struct lock_outcome *o)
 {
 	const struct step *s = next_step;
 
-	if (fake.now < step_ends)
+	if (clock_now < step_ends)
 		return RESULT_PENDING;
 	step_ends = DEADLINE_NEVER;
 	o->connected = o->subscribed = true;
@@ -176,7 +176,7 @@ struct failover
 failover_estimate(struct session *s, int64_t deadline)
 {
 	assert_ptr_equal(s, lock->session);
-	assert_true(deadline > fake.now);
+	assert_true(deadline > clock_now);
 	note("estimate");
 	return (struct failover){ .outage_ms = scene->failover_ms };
 }
@@ -192,7 +192,7 @@ proxy_diagnose(const struct session_settings *settings, int64_t deadline,
     int interrupt_fd, struct failure *f)
 {
 	assert_ptr_equal(settings->url, fake.urls);
-	assert_true(deadline > fake.now);
+	assert_true(deadline > clock_now);
 	assert_int_equal(interrupt_fd, INTERRUPT_FD);
 	note("diagnose");
 	if (scene->proxy)
@@ -290,11 +290,10 @@ acquire(const struct scene *s)
 
 /* Define the test NAME, which plays each scene of a table. */
 #define SCENES(name, play, ...)                                       \
-	static void name(void **state)                                \
+	TEST(name)                                                    \
 	{                                                             \
 		static const struct scene scenes[] = { __VA_ARGS__ }; \
                                                                       \
-		(void)state;                                          \
 		for (size_t i = 0; i < COUNT(scenes); i++)            \
 			play(&scenes[i]);                             \
 	}
@@ -737,8 +736,7 @@ SCENES(the_caller_is_consulted_while_it_waits, acquire,
 	.trace = "try@0+5000 busy@0 queue@0+2000 queue@100+2000 still-busy@100 "
 		 "queue@105+2000 queue@110+2000" })
 
-static void
-the_outcome_is_the_sum_of_all_answers(void **state)
+TEST(the_outcome_is_the_sum_of_all_answers)
 {
 	static const struct scene waits = { .name = "waits",
 		.steps = { STEP(BUSY, .reached = true, .disagreement = "zone"),
@@ -761,7 +759,6 @@ the_outcome_is_the_sum_of_all_answers(void **state)
 		.result = RESULT_INTERRUPTED,
 		.trace = "try@0+5000 leave@0+300" };
 
-	(void)state;
 	acquire(&waits);
 	assert_true(out.reached && out.nested && out.answered && out.retried);
 	assert_string_equal(out.disagreement, "zone");
@@ -777,14 +774,12 @@ the_outcome_is_the_sum_of_all_answers(void **state)
 	assert_false(out.answered);
 }
 
-static void
-a_lock_that_came_too_late_is_sought_under_a_new_token(void **state)
+TEST(a_lock_that_came_too_late_is_sought_under_a_new_token)
 {
 	static const struct scene late = { .name = "late",
 		.steps = { STEP(OK, .takes_ms = 30000), LAST(OK) } };
 	const struct lock_patience patience = { .wait_until = DEADLINE_NEVER };
 
-	(void)state;
 	set_up(&late);
 	assert_string_equal(fake_number_tokens(lock->token), "#1");
 	assert_int_equal(lock_acquire(lock, &patience, &out), RESULT_OK);
@@ -858,13 +853,11 @@ SCENES(a_release_is_retried_until_its_deadline, release,
 	.result = RESULT_OK,
 	.trace = "release@0+2000 release@20+2000 release@60+2000" })
 
-static void
-a_second_release_is_a_loss_only_if_the_backend_remembers_releases(void **state)
+TEST(a_second_release_is_a_loss_only_if_the_backend_remembers_releases)
 {
 	static const struct scene gone = { .name = "gone",
 		.steps = { LAST(LOST) } };
 
-	(void)state;
 	set_up(&gone);
 	assert_int_equal(
 	    lock_release_again(lock, NULL, AT(100), &out), RESULT_OK);
@@ -876,14 +869,12 @@ a_second_release_is_a_loss_only_if_the_backend_remembers_releases(void **state)
 	assert_null(out.warning);
 }
 
-static void
-each_call_begins_its_operation(void **state)
+TEST(each_call_begins_its_operation)
 {
 	static const struct scene s = { .name = "calls",
 		.steps = { LAST(OK, .unsettled = true) } };
 	const struct lock_run failed = { .status = 127 };
 
-	(void)state;
 	set_up(&s);
 	assert_null(lock->settings.client_name);
 	for (int stopping = 0; stopping < 2; stopping++) {
@@ -913,12 +904,10 @@ each_call_begins_its_operation(void **state)
 	assert_string_equal(lock->survivors, "7 (sleep)");
 }
 
-static void
-a_sleep_reports_what_ended_it(void **state)
+TEST(a_sleep_reports_what_ended_it)
 {
 	static const struct scene s = { .name = "sleep", .signal_ms = 50 };
 
-	(void)state;
 	set_up(&s);
 	step_ends = AT(10);
 	assert_int_equal(lock_sleep(lock, AT(10), true), LOCK_SLEPT);
@@ -933,8 +922,7 @@ a_sleep_reports_what_ended_it(void **state)
 	assert_int_equal(lock_sleep(lock, AT(60), false), LOCK_SIGNALLED);
 }
 
-static void
-polls_are_spread_by_a_quarter_around_their_interval(void **state)
+TEST(polls_are_spread_by_a_quarter_around_their_interval)
 {
 	static const struct {
 		int64_t poll_ms, least, most;
@@ -944,12 +932,11 @@ polls_are_spread_by_a_quarter_around_their_interval(void **state)
 		{ .poll_ms = 400, .least = 300, .most = 500 },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct lock l = { .want.poll_ms = rows[i].poll_ms };
 		int64_t least = INT64_MAX, most = -1;
 
-		for (fake.now = 0; fake.now < 1000; fake.now++) {
+		for (clock_now = 0; clock_now < 1000; clock_now++) {
 			int64_t ms = lock_poll_ms(&l, 100);
 
 			least = ms < least ? ms : least;
@@ -963,14 +950,12 @@ polls_are_spread_by_a_quarter_around_their_interval(void **state)
 /* ------------------------------------------------------------------ */
 /* Ancestors, and no lock */
 
-static void
-a_token_that_others_may_choose_is_marked_with_its_lock(void **state)
+TEST(a_token_that_others_may_choose_is_marked_with_its_lock)
 {
 	const struct lock_backend any = { .can = LOCK_HAS_ANY_TOKEN };
 	struct lock l = { .backend = &any, .want.name = "a", .token = "bc" };
 	char mark[LOCK_MARK], other[LOCK_MARK];
 
-	(void)state;
 	assert_string_equal(lock_mark(&l, mark), "bc");
 	l.want.token = "bc";
 	l.backend = &lock_none;
@@ -993,13 +978,11 @@ a_token_that_others_may_choose_is_marked_with_its_lock(void **state)
 	assert_ptr_equal(lock_mark(&l, other), other);
 }
 
-static void
-a_deadlock_names_the_holder_and_a_further_lock(void **state)
+TEST(a_deadlock_names_the_holder_and_a_further_lock)
 {
 	const struct lock l = { .want.name = "job" };
 	struct lock_outcome o = { .holder.name = l.want.name };
 
-	(void)state;
 	assert_int_equal(lock_refuse_ancestor(&l, &o), RESULT_FAILED);
 	assert_true(o.nested);
 	assert_failure(&o.failure, "64: held by the command that runs this "
@@ -1013,14 +996,12 @@ a_deadlock_names_the_holder_and_a_further_lock(void **state)
 	    "would wait for itself");
 }
 
-static void
-no_lock_is_always_held_and_never_expires(void **state)
+TEST(no_lock_is_always_held_and_never_expires)
 {
 	const struct lock_patience patience = { .wait_until = DEADLINE_NEVER };
 	struct pollfd fds[LOCK_WATCH_MAX];
 	int64_t wake_at = 0;
 
-	(void)state;
 	fresh(&lock_none, 1);
 	fake.may_move = fake.unsettled = want.default_ttl = true;
 	open_lock();
@@ -1034,12 +1015,10 @@ no_lock_is_always_held_and_never_expires(void **state)
 	assert_false(lock_may_move(lock));
 }
 
-static void
-a_success_must_be_recorded_for_a_schedule_and_for_once_per(void **state)
+TEST(a_success_must_be_recorded_for_a_schedule_and_for_once_per)
 {
 	struct lock l = { .want.once_ms = 0 };
 
-	(void)state;
 	assert_false(lock_needs_success(&l));
 	l.want.once_ms = 1;
 	assert_true(lock_needs_success(&l));
@@ -1047,35 +1026,4 @@ a_success_must_be_recorded_for_a_schedule_and_for_once_per(void **state)
 	assert_true(lock_needs_success(&l));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		TEST(the_first_answer_may_end_the_call),
-		TEST(a_call_that_waits_only_alone_yields_to_earlier_waiters),
-		TEST(a_wait_ends_on_time_and_with_a_recent_answer),
-		TEST(a_waiter_asks_again_when_it_has_reason_to),
-		TEST(a_grant_counts_only_once_it_is_confirmed),
-		TEST(a_signal_ends_the_call_and_leaves_the_queue),
-		TEST(a_lock_is_accepted_only_with_time_to_run_a_command),
-		TEST(an_unreachable_server_is_retried_within_the_budget),
-		TEST(an_outage_is_reported_after_a_second_and_so_is_its_end),
-		TEST(a_proxy_is_tested_after_two_closed_connections_in_a_row),
-		TEST(the_caller_is_consulted_while_it_waits),
-		TEST(the_outcome_is_the_sum_of_all_answers),
-		TEST(a_lock_that_came_too_late_is_sought_under_a_new_token),
-		TEST(a_release_is_retried_until_its_deadline),
-		TEST(
-		    a_second_release_is_a_loss_only_if_the_backend_remembers_releases),
-		TEST(each_call_begins_its_operation),
-		TEST(a_sleep_reports_what_ended_it),
-		TEST(polls_are_spread_by_a_quarter_around_their_interval),
-		TEST(a_token_that_others_may_choose_is_marked_with_its_lock),
-		TEST(a_deadlock_names_the_holder_and_a_further_lock),
-		TEST(no_lock_is_always_held_and_never_expires),
-		TEST(
-		    a_success_must_be_recorded_for_a_schedule_and_for_once_per),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS(.after_each = close_fixture)

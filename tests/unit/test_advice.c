@@ -2,12 +2,9 @@
 /* suite: tier=quick area=operator sanitized limit=60 */
 #include "lock/advice.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "lock/connection.h"
 
@@ -31,37 +28,24 @@ static const struct {
 	    .call = "netflock reset --url redis://db --prefix app job" },
 };
 
-static void
-a_call_is_quoted_for_a_shell(void **state)
+TEST(a_call_is_quoted_for_a_shell)
 {
 	char call[ADVICE_SIZE];
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
 		assert_string_equal(advice_command(call, &cases[i].server,
 					"reset", cases[i].name),
 		    cases[i].call);
 }
 
-static void
-a_long_name_is_not_cut(void **state)
+TEST(a_long_name_is_not_cut)
 {
 	const struct connection server = { .lock_options = " --prefix app" };
 	char call[ADVICE_SIZE], name[ADVICE_SIZE] = "";
 
-	(void)state;
 	memset(name, 'x', sizeof(name) - 1);
 	assert_string_equal(advice_command(call, &server, "reset", name),
 	    "netflock reset OPTION... NAME");
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_call_is_quoted_for_a_shell),
-		cmocka_unit_test(a_long_name_is_not_cut),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -3,11 +3,7 @@
 /* What the plan does when an advisory lease has long expired. */
 #include "run/supervise/page.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-
-#include <cmocka.h>
+#include "support/test.h"
 
 #define SECOND (1000 * DEADLINE_MS)
 #define LATE (3600 * SECOND)
@@ -80,21 +76,11 @@ behaves_as(const struct row *row, bool advisory)
 }
 
 /* With any other lease, the job is killed at once. */
-static void
-the_end_of_an_advisory_lease_changes_nothing(void **state)
+TEST(the_end_of_an_advisory_lease_changes_nothing)
 {
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
 		if (!behaves_as(&rows[i], true) || behaves_as(&rows[i], false))
 			fail_msg("%s", rows[i].name);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(the_end_of_an_advisory_lease_changes_nothing),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

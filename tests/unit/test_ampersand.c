@@ -2,12 +2,7 @@
 /* suite: tier=quick area=base sanitized limit=60 */
 #include "base/ampersand.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
+#include "support/test.h"
 
 static const struct {
 	const char *script;
@@ -40,10 +35,8 @@ static const struct {
 	{ .script = "((((((((((((((((((((((((((((((((((((((((job" },
 };
 
-static void
-only_an_operator_is_found(void **state)
+TEST(only_an_operator_is_found)
 {
-	(void)state;
 	for (size_t i = 0; i < sizeof(scripts) / sizeof(*scripts); i++) {
 		const char *found = ampersand_find(scripts[i].script);
 
@@ -54,12 +47,4 @@ only_an_operator_is_found(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(only_an_operator_is_found),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -4,14 +4,10 @@
  * The defects of argtable2 that options/arguments.c works around.  If a test
  * fails with a later version, that workaround may no longer be needed.
  */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 
+#include "support/test.h"
 #include <argtable2.h>
-#include <cmocka.h>
 
 static struct arg_lit *shared, *exclusive;
 static struct arg_str *wait_time, *operands;
@@ -51,70 +47,56 @@ parse(const char *const *words)
 
 #define PARSE(...) parse((const char *[]){ "netflock", __VA_ARGS__, NULL })
 
-static void
-it_takes_the_options_of_the_users_command(void **state)
+TEST(it_takes_the_options_of_the_users_command)
 {
-	(void)state;
 	assert_int_equal(PARSE("backup", "ls", "-s"), 0);
 	assert_int_equal(shared->count, 1);
 	assert_int_equal(operands->count, 2);
 }
 
-static void
-it_accepts_abbreviations(void **state)
+TEST(it_accepts_abbreviations)
 {
-	(void)state;
 	assert_int_equal(PARSE("--sha"), 0);
 	assert_int_equal(shared->count, 1);
 }
 
-static void
-its_types_do_not_tell_which_option_came_last(void **state)
+TEST(its_types_do_not_tell_which_option_came_last)
 {
-	(void)state;
 	assert_int_equal(PARSE("-sx"), 0);
 	assert_true(shared->count == 1 && exclusive->count == 1);
 	assert_int_equal(PARSE("-xs"), 0);
 	assert_true(shared->count == 1 && exclusive->count == 1);
 }
 
-static void
-its_types_count_anew_in_each_call(void **state)
+TEST(its_types_count_anew_in_each_call)
 {
-	(void)state;
 	assert_int_equal(PARSE("-s"), 0);
 	assert_int_equal(PARSE("-x"), 0);
 	assert_int_equal(shared->count, 0);
 }
 
-static void
-its_error_records_are_aligned_only_in_even_numbers(void **state)
+TEST(its_error_records_are_aligned_only_in_even_numbers)
 {
 	struct arg_end *odd = arg_end(1);
 
-	(void)state;
 	assert_int_equal((uintptr_t)end->parent % sizeof(void *), 0);
 	assert_int_equal((uintptr_t)odd->parent % sizeof(void *),
 	    sizeof(int) % sizeof(void *));
 	free(odd);
 }
 
-static void
-it_reports_an_empty_value_only_for_a_long_option(void **state)
+TEST(it_reports_an_empty_value_only_for_a_long_option)
 {
-	(void)state;
 	assert_int_equal(PARSE("--wait", ""), 1);
 	assert_int_equal(end->error[0], ARG_EMISSARG);
 	assert_int_equal(PARSE("-w", ""), 0);
 	assert_int_equal(wait_time->count, 1);
 }
 
-static void
-the_code_of_an_error_is_ambiguous(void **state)
+TEST(the_code_of_an_error_is_ambiguous)
 {
 	const char letter[] = { '-', ARG_EMALLOC, '\0' };
 
-	(void)state;
 	assert_int_equal(PARSE(letter), 1);
 	assert_int_equal(end->error[0], ARG_EMALLOC);
 	/* A value for a flag gives the index of that flag ... */
@@ -125,20 +107,4 @@ the_code_of_an_error_is_ambiguous(void **state)
 	assert_int_equal(end->error[0], ARG_ELONGOPT);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(it_takes_the_options_of_the_users_command),
-		cmocka_unit_test(it_accepts_abbreviations),
-		cmocka_unit_test(its_types_do_not_tell_which_option_came_last),
-		cmocka_unit_test(its_types_count_anew_in_each_call),
-		cmocka_unit_test(
-		    its_error_records_are_aligned_only_in_even_numbers),
-		cmocka_unit_test(
-		    it_reports_an_empty_value_only_for_a_long_option),
-		cmocka_unit_test(the_code_of_an_error_is_ambiguous),
-	};
-
-	return cmocka_run_group_tests(tests, set_up, tear_down);
-}
+RUN_TESTS(.before_all = set_up, .after_all = tear_down)

@@ -3,14 +3,10 @@
 /* The gap in the body of a mail. */
 #include "crontab/mail/body.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #define LIMIT 400
 
@@ -33,12 +29,10 @@ check_excerpt(const struct text *kept, const struct text *all, size_t width)
 	assert_true(width > LIMIT || head % width == 0);
 }
 
-static void
-beginning_gap_and_end_add_up_to_the_output(void **state)
+TEST(beginning_gap_and_end_add_up_to_the_output)
 {
 	static const size_t widths[] = { 1, 7, 20, 100000 };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(widths) / sizeof(*widths); i++) {
 		struct body b = { 0 };
 		struct text all = { 0 };
@@ -57,8 +51,7 @@ beginning_gap_and_end_add_up_to_the_output(void **state)
 	}
 }
 
-static void
-a_body_is_split_after_a_line_unless_that_halves_it(void **state)
+TEST(a_body_is_split_after_a_line_unless_that_halves_it)
 {
 	static const struct {
 		const char *text;
@@ -73,7 +66,6 @@ a_body_is_split_after_a_line_unless_that_halves_it(void **state)
 		{ .text = "abcd", .limit = 8, .split = 4 },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
 		struct body b = { 0 };
 
@@ -83,12 +75,10 @@ a_body_is_split_after_a_line_unless_that_halves_it(void **state)
 	}
 }
 
-static void
-an_eighth_is_kept_of_the_beginning_and_each_mail_has_its_own_gap(void **state)
+TEST(an_eighth_is_kept_of_the_beginning_and_each_mail_has_its_own_gap)
 {
 	struct body b = { 0 };
 
-	(void)state;
 	for (int mail = 0; mail < 2; mail++) {
 		text_pad(&b.text, 1000);
 		body_shorten(&b, 64); /* which leaves no room for the gap */
@@ -103,16 +93,4 @@ an_eighth_is_kept_of_the_beginning_and_each_mail_has_its_own_gap(void **state)
 	text_free(&b.text);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(beginning_gap_and_end_add_up_to_the_output),
-		cmocka_unit_test(
-		    a_body_is_split_after_a_line_unless_that_halves_it),
-		cmocka_unit_test(
-		    an_eighth_is_kept_of_the_beginning_and_each_mail_has_its_own_gap),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -2,11 +2,7 @@
 /* suite: tier=quick area=operator sanitized limit=60 */
 #include "cmd/candidates.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/text.h"
 
@@ -104,10 +100,8 @@ static const struct {
 	{ .typed = "shop/*", .idle = { "shop/backup" }, .meant = "" },
 };
 
-static void
-only_the_closest_locks_are_suggested(void **state)
+TEST(only_the_closest_locks_are_suggested)
 {
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
 		struct candidates c = { .typed = cases[i].typed,
 			.resolved = cases[i].resolved,
@@ -124,12 +118,4 @@ only_the_closest_locks_are_suggested(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(only_the_closest_locks_are_suggested),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

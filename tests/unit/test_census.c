@@ -160,12 +160,10 @@ sample(void)
 	return &snapshot.job;
 }
 
-static void
-a_job_begins_with_what_the_keeper_has_inherited(void **state)
+TEST(a_job_begins_with_what_the_keeper_has_inherited)
 {
 	const struct job_notes *n = &t.census.notes;
 
-	(void)state;
 	signal(SIGHUP, SIG_IGN);
 	begin(&command);
 	assert_true(n->main_is_nohup && n->job.running && !n->job.unwatched &&
@@ -180,12 +178,10 @@ a_job_begins_with_what_the_keeper_has_inherited(void **state)
 		    n->job.descriptor && n->locked.ticks == 7);
 }
 
-static void
-a_sample_has_the_state_of_the_main_process(void **state)
+TEST(a_sample_has_the_state_of_the_main_process)
 {
 	const struct proctab_job *job;
 
-	(void)state;
 	begin(&command);
 	job = sample();
 	assert_true(
@@ -213,13 +209,11 @@ a_sample_has_the_state_of_the_main_process(void **state)
 	assert_true(sample()->late);
 }
 
-static void
-a_sample_has_the_signals_and_the_phase(void **state)
+TEST(a_sample_has_the_signals_and_the_phase)
 {
 	const struct triage_phase *phase = &snapshot.job.phase;
 	struct plan *plan = &t.loop.plan;
 
-	(void)state;
 	begin(&command);
 	t.page.received = SIGNAL_BIT(SIGINT) | SIGNAL_BIT(SIGTERM);
 	t.page.forwarded = SIGNAL_BIT(SIGTERM);
@@ -259,8 +253,7 @@ judge(struct tree_process step, size_t count)
 	return t.work.judge(t.work.judge_arg, &tree, 1);
 }
 
-static void
-reading_processes_does_not_delay_a_stop(void **state)
+TEST(reading_processes_does_not_delay_a_stop)
 {
 	static const struct {
 		const char *name;
@@ -296,7 +289,6 @@ reading_processes_does_not_delay_a_stop(void **state)
 		    .judged = true },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		begin(&command);
 		if (rows[i].kill_at != 0)
@@ -314,10 +306,8 @@ reading_processes_does_not_delay_a_stop(void **state)
 	}
 }
 
-static void
-a_large_job_takes_several_snapshots(void **state)
+TEST(a_large_job_takes_several_snapshots)
 {
-	(void)state;
 	begin(&command);
 	t.need = VERDICT_FAMILY;
 	t.loop.plan.ended_normally = true;
@@ -328,8 +318,7 @@ a_large_job_takes_several_snapshots(void **state)
 		    t.census.reader.finds_leaders);
 }
 
-static void
-work_that_could_be_lost_from_sight_is_tagged(void **state)
+TEST(work_that_could_be_lost_from_sight_is_tagged)
 {
 	static const struct {
 		const char *name;
@@ -351,7 +340,6 @@ work_that_could_be_lost_from_sight_is_tagged(void **state)
 		    .incomplete = true },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		begin(&script);
 		t.census.notes.has_workers = rows[i].has_workers;
@@ -364,13 +352,11 @@ work_that_could_be_lost_from_sight_is_tagged(void **state)
 	}
 }
 
-static void
-a_client_is_forgotten_only_by_an_undisturbed_survey(void **state)
+TEST(a_client_is_forgotten_only_by_an_undisturbed_survey)
 {
 	const unsigned ssh = clients_named("ssh"),
 		       both = ssh | clients_named("docker");
 
-	(void)state;
 	begin(&command);
 	sample();
 	judge((struct tree_process){ .notes = { .seen = true,
@@ -396,10 +382,8 @@ a_client_is_forgotten_only_by_an_undisturbed_survey(void **state)
 	assert_int_equal(t.page.clients, both);
 }
 
-static void
-the_tasks_of_workers_count_from_3_s_before_the_last_survey(void **state)
+TEST(the_tasks_of_workers_count_from_3_s_before_the_last_survey)
 {
-	(void)state;
 	for (int i = 0; i < 3; i++) {
 		begin(&script);
 		t.census.notes.surveyed = NOW;
@@ -411,10 +395,8 @@ the_tasks_of_workers_count_from_3_s_before_the_last_survey(void **state)
 	}
 }
 
-static void
-a_command_is_identified_once_and_only_while_it_runs(void **state)
+TEST(a_command_is_identified_once_and_only_while_it_runs)
 {
-	(void)state;
 	begin(&command);
 	t.work.ended = true; /* its pid may be another's */
 	assert_int_equal(sample()->main, 0);
@@ -432,24 +414,4 @@ a_command_is_identified_once_and_only_while_it_runs(void **state)
 	assert_int_equal(sample()->state, TREE_GONE);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    a_job_begins_with_what_the_keeper_has_inherited),
-		cmocka_unit_test(a_sample_has_the_state_of_the_main_process),
-		cmocka_unit_test(a_sample_has_the_signals_and_the_phase),
-		cmocka_unit_test(reading_processes_does_not_delay_a_stop),
-		cmocka_unit_test(a_large_job_takes_several_snapshots),
-		cmocka_unit_test(work_that_could_be_lost_from_sight_is_tagged),
-		cmocka_unit_test(
-		    a_client_is_forgotten_only_by_an_undisturbed_survey),
-		cmocka_unit_test(
-		    the_tasks_of_workers_count_from_3_s_before_the_last_survey),
-		cmocka_unit_test(
-		    a_command_is_identified_once_and_only_while_it_runs),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

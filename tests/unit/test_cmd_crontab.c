@@ -86,7 +86,8 @@ handover_wait(struct passes *all, int64_t until)
 	else if (!all->client.call->loop || c->ended_by != 0)
 		text_put(&c->results, --busy_waits == 0 ? "+0 a\n" : "");
 	else if (current->wakes_ms[waits] != 0)
-		simulation.wall_ms = current->wakes_ms[waits++];
+		clock_booted_ms =
+		    MINUTE + current->wakes_ms[waits++] - STARTED_MS;
 	else
 		c->ended_by = SIGTERM;
 }
@@ -356,15 +357,13 @@ check(const char *title, const char *expected, const char *said)
 	close_shop();
 }
 
-static void
-a_call_makes_a_pass_a_loop_or_a_rerun(void **state)
+TEST(a_call_makes_a_pass_a_loop_or_a_rerun)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(invocations); i++) {
 		const struct invocation *row = current = &invocations[i];
 		int status;
 
-		simulation.wall_ms = row->wall_ms;
+		simulation_reset(row->wall_ms);
 		waits = 0;
 		report = (struct report){ .status = row->run_status };
 		open_with_operand(
@@ -415,10 +414,8 @@ static const struct ending {
 	    .status = 1 },
 };
 
-static void
-a_pass_gets_a_status_of_netflock_but_never_that_of_a_command(void **state)
+TEST(a_pass_gets_a_status_of_netflock_but_never_that_of_a_command)
 {
-	(void)state;
 	for (const struct ending *e = endings; e < endings + COUNT(endings);
 	     e++) {
 		struct start s = {
@@ -466,11 +463,9 @@ static const struct listing {
 		    "    mode:    shared (runs may overlap)\n" AT_MIDNIGHT },
 };
 
-static void
-a_dry_run_folds_its_lines_at_80_columns(void **state)
+TEST(a_dry_run_folds_its_lines_at_80_columns)
 {
-	(void)state;
-	simulation.wall_ms = 0;
+	simulation_reset(0);
 	for (size_t i = 0; i < COUNT(listings); i++) {
 		int list = open("list", O_RDWR | O_CREAT | O_TRUNC, 0600);
 		int real_stdout = dup(STDOUT_FILENO), status;
@@ -490,15 +485,4 @@ a_dry_run_folds_its_lines_at_80_columns(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_call_makes_a_pass_a_loop_or_a_rerun),
-		cmocka_unit_test(
-		    a_pass_gets_a_status_of_netflock_but_never_that_of_a_command),
-		cmocka_unit_test(a_dry_run_folds_its_lines_at_80_columns),
-	};
-
-	return cmocka_run_group_tests(tests, scratch_enter, scratch_leave);
-}
+RUN_TESTS(.before_all = scratch_enter, .after_all = scratch_leave)

@@ -551,33 +551,26 @@ static const struct call_layout run_layouts[] = {
 };
 /* clang-format on */
 
-static void
-history_shows_runs_and_their_output(void **state)
+TEST(history_shows_runs_and_their_output)
 {
-	(void)state;
 	check(histories);
 	check(outputs);
 	check_layouts(&wide_run, run_layouts);
 }
 
-static void
-resets_take_locks_away(void **state)
+TEST(resets_take_locks_away)
 {
-	(void)state;
 	check(resets);
 	check(waits);
 	check(sweeps);
 }
 
-static void
-jobs_are_paused_and_resumed(void **state)
+TEST(jobs_are_paused_and_resumed)
 {
-	(void)state;
 	check(pauses);
 }
 
-static void
-a_crontab_has_no_job_whose_name_is_longer_than_512_bytes(void **state)
+TEST(a_crontab_has_no_job_whose_name_is_longer_than_512_bytes)
 {
 	char jobs[2][512], requests[600];
 	const struct roster roster = {
@@ -588,7 +581,6 @@ a_crontab_has_no_job_whose_name_is_longer_than_512_bytes(void **state)
 	    .crontabs = { &roster },
 	    .requests = requests } };
 
-	(void)state;
 	snprintf(jobs[0], sizeof(jobs[0]), "%0507d", 1);
 	snprintf(jobs[1], sizeof(jobs[1]), "%0508d", 2);
 	snprintf(requests, sizeof(requests),
@@ -596,16 +588,4 @@ a_crontab_has_no_job_whose_name_is_longer_than_512_bytes(void **state)
 	check(calls);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(history_shows_runs_and_their_output),
-		cmocka_unit_test(resets_take_locks_away),
-		cmocka_unit_test(jobs_are_paused_and_resumed),
-		cmocka_unit_test(
-		    a_crontab_has_no_job_whose_name_is_longer_than_512_bytes),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

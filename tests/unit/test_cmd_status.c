@@ -885,38 +885,30 @@ static const struct call alignments[] = {
 };
 /* clang-format on */
 
-static void
-status_shows_locks(void **state)
+TEST(status_shows_locks)
 {
-	(void)state;
 	check(lock_tables);
 	check(lock_details);
 	check(lock_json);
 	check(lock_operands);
 }
 
-static void
-status_shows_and_checks_jobs(void **state)
+TEST(status_shows_and_checks_jobs)
 {
-	(void)state;
 	check(job_tables);
 	check(job_checks);
 	check(overviews);
 	check(metrics);
 }
 
-static void
-status_shows_and_checks_crontabs(void **state)
+TEST(status_shows_and_checks_crontabs)
 {
-	(void)state;
 	check(crontab_details);
 	check(crontab_checks);
 }
 
-static void
-a_narrow_table_drops_the_least_important_first(void **state)
+TEST(a_narrow_table_drops_the_least_important_first)
 {
-	(void)state;
 	check(alignments);
 	check_layouts(&wide_lock, lock_layouts);
 	check_layouts(&wide_job, job_layouts);
@@ -924,24 +916,9 @@ a_narrow_table_drops_the_least_important_first(void **state)
 	check_layouts(&wide_host, host_layouts);
 }
 
-static void
-status_watches(void **state)
+TEST(status_watches)
 {
-	(void)state;
 	check(watches);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(status_shows_locks),
-		cmocka_unit_test(status_shows_and_checks_jobs),
-		cmocka_unit_test(status_shows_and_checks_crontabs),
-		cmocka_unit_test(
-		    a_narrow_table_drops_the_least_important_first),
-		cmocka_unit_test(status_watches),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -156,38 +156,19 @@ static const struct scene releases[] = {
 };
 /* clang-format on */
 
-static void
-held_succeeds_only_while_the_lease_of_the_token_lasts(void **state)
+TEST(held_succeeds_only_while_the_lease_of_the_token_lasts)
 {
-	(void)state;
 	check(questions, COUNT(questions));
 }
 
-static void
-renew_extends_only_the_attempt_that_it_has_seen(void **state)
+TEST(renew_extends_only_the_attempt_that_it_has_seen)
 {
-	(void)state;
 	check(renewals, COUNT(renewals));
 }
 
-static void
-release_frees_the_lock_of_a_script_and_resets_that_of_a_command(void **state)
+TEST(release_frees_the_lock_of_a_script_and_resets_that_of_a_command)
 {
-	(void)state;
 	check(releases, COUNT(releases));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    held_succeeds_only_while_the_lease_of_the_token_lasts),
-		cmocka_unit_test(
-		    renew_extends_only_the_attempt_that_it_has_seen),
-		cmocka_unit_test(
-		    release_frees_the_lock_of_a_script_and_resets_that_of_a_command),
-	};
-
-	return cmocka_run_group_tests(tests, calls_set_up, calls_tear_down);
-}
+RUN_TESTS(.before_all = calls_set_up, .after_all = calls_tear_down)

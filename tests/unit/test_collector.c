@@ -101,7 +101,7 @@ static void
 begin(const char *extra, const char *mailto)
 {
 	*trace = (struct trace){ 0 };
-	simulation = (struct simulation){ 0 };
+	simulation_reset(0);
 	mail_fails = source.only_failure = false;
 	scratch_write("sendmail", 0700, "#!/bin/sh\n");
 	open_shop(extra);
@@ -362,7 +362,7 @@ play(int timeout_ms)
 	trace->now_ms =
 	    has_step ? next_step->at_ms : trace->now_ms + timeout_ms;
 	if (has_step) {
-		simulation.elapsed_ms = trace->now_ms;
+		set_elapsed_ms(trace->now_ms);
 		take_step(next_step++);
 	}
 	return has_step;
@@ -392,10 +392,8 @@ collect(const struct run *r)
 				   .stops = &stops });
 }
 
-static void
-output_is_passed_on_when_it_is_complete_or_has_waited_enough(void **state)
+TEST(output_is_passed_on_when_it_is_complete_or_has_waited_enough)
 {
-	(void)state;
 	for (const struct run *r = runs; r < runs + COUNT(runs); r++) {
 		int wstatus = -1;
 		pid_t pid;
@@ -435,12 +433,10 @@ flood(struct spool *s, size_t count)
 		spool_add(s, line, sizeof(line));
 }
 
-static void
-a_full_mail_is_sent_at_once_and_ends_with_a_line(void **state)
+TEST(a_full_mail_is_sent_at_once_and_ends_with_a_line)
 {
 	struct spool s = new_spool();
 
-	(void)state;
 	begin(NULL, NULL);
 	flood(&s, BODY_MAX / 1000);
 	note("full", span_of(""));
@@ -453,12 +449,10 @@ a_full_mail_is_sent_at_once_and_ends_with_a_line(void **state)
 	    "full() mail(8000000 bytes) mail(7999001 bytes) mail(1001 bytes)");
 }
 
-static void
-a_fourth_mail_goes_to_the_log(void **state)
+TEST(a_fourth_mail_goes_to_the_log)
 {
 	struct spool s = new_spool();
 
-	(void)state;
 	begin(NULL, NULL);
 	s.reserved = 2;
 	for (const char *text = "abcd"; *text != '\0'; text++) {
@@ -471,12 +465,10 @@ a_fourth_mail_goes_to_the_log(void **state)
 	    "follows here: this run has sent its three mails|shop/a: d|)");
 }
 
-static void
-after_the_first_mail_a_message_follows_the_output(void **state)
+TEST(after_the_first_mail_a_message_follows_the_output)
 {
 	struct spool s = new_spool();
 
-	(void)state;
 	begin(NULL, NULL);
 	for (int i = 0; i < 2; i++) {
 		spool_add_message(&s, "late");
@@ -490,12 +482,10 @@ after_the_first_mail_a_message_follows_the_output(void **state)
 			"follows here: no queue|shop/a: failed|)");
 }
 
-static void
-without_a_sendmail_a_pass_logs_messages_among_the_output(void **state)
+TEST(without_a_sendmail_a_pass_logs_messages_among_the_output)
 {
 	struct spool s = new_spool();
 
-	(void)state;
 	begin(NULL, NULL);
 	s.routed = s.route.logs = true;
 	spool_add(&s, "a", 1);
@@ -542,10 +532,8 @@ static const struct diversion {
 	    .trace = "log@200(netflock: text|) packet@200(\2)" },
 };
 
-static void
-a_front_puts_its_problems_into_the_mail_and_prints_the_rest(void **state)
+TEST(a_front_puts_its_problems_into_the_mail_and_prints_the_rest)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(diversions); i++) {
 		const struct diversion *row = &diversions[i];
 		struct collector_shared shared = { 0 };
@@ -561,7 +549,7 @@ a_front_puts_its_problems_into_the_mail_and_prints_the_rest(void **state)
 		o.channel = front[1];
 		output_attach(&all, &o);
 		message_say(row->event, NULL, "text");
-		trace->now_ms = simulation.elapsed_ms;
+		trace->now_ms = elapsed_ms();
 		output_close(&o);
 		while ((n = recv(front[0], packet, sizeof(packet), 0)) > 0)
 			note("packet", (struct span){ packet, (size_t)n });
@@ -605,10 +593,8 @@ static const struct holding {
 	{ .options = NULL },
 };
 
-static void
-a_pass_holds_its_problems_only_if_cron_would_mail_them(void **state)
+TEST(a_pass_holds_its_problems_only_if_cron_would_mail_them)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(holdings); i++) {
 		const struct holding *row = &holdings[i];
 		int fd = open("log", O_WRONLY | O_CREAT, 0600);
@@ -647,22 +633,20 @@ count_channels(void)
 	return count;
 }
 
-static void
-held_messages_are_mailed_five_seconds_after_the_first(void **state)
+TEST(held_messages_are_mailed_five_seconds_after_the_first)
 {
 	int64_t mail_at, found[4];
 	int leaked;
 
-	(void)state;
 	begin("--as-cron", NULL);
 	open_outputs();
 	found[0] = output_mail_held(&outputs);
 	mail_at = deadline_after_ms(5000);
 	message_error(NULL, "one");
-	simulation.elapsed_ms = 4999;
+	set_elapsed_ms(4999);
 	message_error(NULL, "two");
 	found[1] = output_mail_held(&outputs);
-	simulation.elapsed_ms = 5000;
+	set_elapsed_ms(5000);
 	leaked = -count_channels();
 	found[2] = output_mail_held(&outputs);
 	leaked += count_channels();
@@ -676,8 +660,7 @@ held_messages_are_mailed_five_seconds_after_the_first(void **state)
 	assert_int_equal(leaked, 0);
 }
 
-static void
-a_shutdown_waits_for_mails_within_the_limit_of_docker(void **state)
+TEST(a_shutdown_waits_for_mails_within_the_limit_of_docker)
 {
 	static const struct {
 		int64_t stopped_ms; /* so long ago; -1: a signal is pending */
@@ -690,7 +673,6 @@ a_shutdown_waits_for_mails_within_the_limit_of_docker(void **state)
 		{ .stopped_ms = 9250, .until_ms = 14250 },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct children c = { 0 };
 		int64_t until;
@@ -704,7 +686,7 @@ a_shutdown_waits_for_mails_within_the_limit_of_docker(void **state)
 			receive_signal(SIGTERM);
 		} else {
 			output_stop(&outputs);
-			simulation.elapsed_ms = rows[i].stopped_ms;
+			set_elapsed_ms(rows[i].stopped_ms);
 		}
 		c.outputs = outputs;
 		children_finish(&c);
@@ -714,19 +696,17 @@ a_shutdown_waits_for_mails_within_the_limit_of_docker(void **state)
 		close_outputs();
 		end("a shutdown", "told()");
 		assert_int_equal(outputs.shared->until, until);
-		assert_int_equal(simulation.elapsed_ms, rows[i].until_ms + 500);
+		assert_int_equal(elapsed_ms(), rows[i].until_ms + 500);
 		assert_int_equal(
 		    c.ended_by, rows[i].stopped_ms == -1 ? SIGTERM : 0);
 	}
 }
 
-static void
-many_messages_do_not_wait_for_the_end_of_the_output(void **state)
+TEST(many_messages_do_not_wait_for_the_end_of_the_output)
 {
 	struct spool s = new_spool();
 	size_t waiting[2];
 
-	(void)state;
 	begin(NULL, NULL);
 	s.sent = 1;
 	for (int i = 0; i < 65536 / 8; i++)
@@ -758,13 +738,11 @@ note_writes(struct spool *s, const struct text *text)
 	close(ends[0]);
 }
 
-static void
-a_write_to_the_log_has_whole_lines_and_is_atomic(void **state)
+TEST(a_write_to_the_log_has_whole_lines_and_is_atomic)
 {
 	struct spool s = new_spool();
 	struct text lines = { 0 };
 
-	(void)state;
 	begin("--loop", "");
 	/* With "shop/a: ", a line has 64 bytes. */
 	for (int i = 0; i < 2 * PIPE_BUF / 64 + 4; i++)
@@ -775,14 +753,12 @@ a_write_to_the_log_has_whole_lines_and_is_atomic(void **state)
 	end("the log", "write(4096 bytes) write(4096 bytes) write(256 bytes)");
 }
 
-static void
-a_line_that_fills_its_buffer_does_not_wait_for_its_end(void **state)
+TEST(a_line_that_fills_its_buffer_does_not_wait_for_its_end)
 {
 	struct spool s = new_spool();
 	struct text line = { 0 };
 	size_t waiting[2];
 
-	(void)state;
 	begin("--loop", "");
 	text_pad(&line, MESSAGE_LINE - 1);
 	spool_add(&s, line.data, line.len);
@@ -797,8 +773,7 @@ a_line_that_fills_its_buffer_does_not_wait_for_its_end(void **state)
 	assert_in_range(waiting[1], 0, MESSAGE_LINE / 2);
 }
 
-static void
-held_output_loses_its_middle_only_if_the_mails_cannot_carry_it(void **state)
+TEST(held_output_loses_its_middle_only_if_the_mails_cannot_carry_it)
 {
 	/* With a gap, 1,000 and 6,999 lines stand around the line about it. */
 	static const struct {
@@ -817,7 +792,6 @@ held_output_loses_its_middle_only_if_the_mails_cannot_carry_it(void **state)
 		    .trace = "mail(7999033 bytes)" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct spool s = new_spool();
 
@@ -830,12 +804,10 @@ held_output_loses_its_middle_only_if_the_mails_cannot_carry_it(void **state)
 	}
 }
 
-static void
-a_message_after_the_last_mail_is_logged(void **state)
+TEST(a_message_after_the_last_mail_is_logged)
 {
 	struct spool s = new_spool();
 
-	(void)state;
 	begin(NULL, NULL);
 	s.sent = 3;
 	spool_finish(&s);
@@ -846,12 +818,10 @@ a_message_after_the_last_mail_is_logged(void **state)
 	    "three mails|shop/a: failed|)");
 }
 
-static void
-output_that_has_a_bad_recipient_is_logged(void **state)
+TEST(output_that_has_a_bad_recipient_is_logged)
 {
 	struct spool s = new_spool();
 
-	(void)state;
 	begin(NULL, "|prog");
 	spool_add(&s, "a", 1);
 	spool_finish(&s);
@@ -859,42 +829,14 @@ output_that_has_a_bad_recipient_is_logged(void **state)
 		       "not an address|shop/a: a|)");
 }
 
-int
-main(void)
+static int
+set_up(void **state)
 {
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    output_is_passed_on_when_it_is_complete_or_has_waited_enough),
-		cmocka_unit_test(
-		    a_full_mail_is_sent_at_once_and_ends_with_a_line),
-		cmocka_unit_test(a_fourth_mail_goes_to_the_log),
-		cmocka_unit_test(
-		    after_the_first_mail_a_message_follows_the_output),
-		cmocka_unit_test(
-		    without_a_sendmail_a_pass_logs_messages_among_the_output),
-		cmocka_unit_test(
-		    a_front_puts_its_problems_into_the_mail_and_prints_the_rest),
-		cmocka_unit_test(
-		    a_pass_holds_its_problems_only_if_cron_would_mail_them),
-		cmocka_unit_test(
-		    held_messages_are_mailed_five_seconds_after_the_first),
-		cmocka_unit_test(
-		    a_shutdown_waits_for_mails_within_the_limit_of_docker),
-		cmocka_unit_test(
-		    many_messages_do_not_wait_for_the_end_of_the_output),
-		cmocka_unit_test(
-		    a_write_to_the_log_has_whole_lines_and_is_atomic),
-		cmocka_unit_test(
-		    a_line_that_fills_its_buffer_does_not_wait_for_its_end),
-		cmocka_unit_test(
-		    held_output_loses_its_middle_only_if_the_mails_cannot_carry_it),
-		cmocka_unit_test(a_message_after_the_last_mail_is_logged),
-		cmocka_unit_test(output_that_has_a_bad_recipient_is_logged),
-	};
-
 	trace = task_share(sizeof(*trace));
 	real_stdout = fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 3);
 	real_stderr = fcntl(STDERR_FILENO, F_DUPFD_CLOEXEC, 3);
 	signal(SIGTERM, SIG_DFL);
-	return cmocka_run_group_tests(tests, scratch_enter, scratch_leave);
+	return scratch_enter(state);
 }
+
+RUN_TESTS(.before_all = set_up, .after_all = scratch_leave)

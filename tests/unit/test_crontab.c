@@ -3,16 +3,12 @@
 /* The parts of src/crontab without I/O. */
 #include "crontab/parse/crontab.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/failure.h"
 #include "crontab/parse/line.h"
@@ -21,7 +17,6 @@
 #include "crontab/plan/host.h"
 #include "crontab/plan/rerun.h"
 
-#define COUNT(array) (sizeof(array) / sizeof(*(array)))
 #define BOM "\xef\xbb\xbf"
 #define MINUTE INT64_C(60000)
 #define HOUR (60 * MINUTE)
@@ -216,10 +211,8 @@ static const char *const pinned_names[][2] = {
 	{ "python3 -c 'login(\"hunter2\")'", "python3-ad3a1f1fad" },
 };
 
-static void
-generated_names_never_change(void **state)
+TEST(generated_names_never_change)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(pinned_names); i++)
 		assert_string_equal(
 		    name_of(pinned_names[i][0]), pinned_names[i][1]);
@@ -239,8 +232,7 @@ has_reference_name(const char *text)
 	return strcmp(last_job(text)->name, result.data) == 0;
 }
 
-static void
-a_name_survives_edits_that_leave_the_job_alone(void **state)
+TEST(a_name_survives_edits_that_leave_the_job_alone)
 {
 	static const char *const texts[] = {
 		"A=1\nB=2\n@hourly job x 'y z'",
@@ -252,14 +244,12 @@ a_name_survives_edits_that_leave_the_job_alone(void **state)
 		"A=1\nB=2\n# netflock: -a3\n@daily caller job x 'y z'",
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(texts); i++)
 		if (!has_reference_name(texts[i]))
 			fail_msg("%s", texts[i]);
 }
 
-static void
-another_command_input_or_variable_gives_another_name(void **state)
+TEST(another_command_input_or_variable_gives_another_name)
 {
 	static const char *const texts[] = {
 		"A=1\nB=2\n0 3 * * * job w 'y z'",
@@ -270,7 +260,6 @@ another_command_input_or_variable_gives_another_name(void **state)
 		"A=1\n0 3 * * * job x 'y z'",
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(texts); i++)
 		if (has_reference_name(texts[i]))
 			fail_msg("%s", texts[i]);
@@ -278,8 +267,7 @@ another_command_input_or_variable_gives_another_name(void **state)
 	    name_hash_command("a\\  b", "") != name_hash_command("a\\ b", ""));
 }
 
-static void
-a_name_never_contains_an_argument(void **state)
+TEST(a_name_never_contains_an_argument)
 {
 	static const char *const commands[] = {
 		"perl -e'print 1' hunter2",
@@ -289,16 +277,13 @@ a_name_never_contains_an_argument(void **state)
 		"/opt/env=prod/job hunter2",
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(commands); i++)
 		if (strstr(name_of(commands[i]), "hunter2") != NULL)
 			fail_msg("%s: %s", commands[i], c.jobs[0]->name);
 }
 
-static void
-a_secret_variable_does_not_hide_the_program(void **state)
+TEST(a_secret_variable_does_not_hide_the_program)
 {
-	(void)state;
 	assert_string_equal(
 	    name_of("PGPASSWORD=hunter2 psql -c vacuum"), "psql-8852c146ad");
 }
@@ -306,8 +291,7 @@ a_secret_variable_does_not_hide_the_program(void **state)
 /* ------------------------------------------------------------------ */
 /* Lines and variables. */
 
-static void
-a_value_is_read_as_by_cron(void **state)
+TEST(a_value_is_read_as_by_cron)
 {
 	static const char *const rows[][2] = {
 		{ "A=", "" },
@@ -320,7 +304,6 @@ a_value_is_read_as_by_cron(void **state)
 		{ "A=it's", "it's" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		parse(rows[i][0]);
 		assert_non_null(variables_get(&c.variables, "A"));
@@ -342,10 +325,8 @@ environment_of(const struct crontab_job *job)
 	return text_string(&result);
 }
 
-static void
-a_job_has_the_variables_above_it(void **state)
+TEST(a_job_has_the_variables_above_it)
 {
-	(void)state;
 	parse("A=1\n@daily job\nAB=2\nA=3\nSHELL=zsh\n@daily job\nA=4\n");
 	assert_int_equal(c.count, 2);
 	assert_string_equal(environment_of(c.jobs[0]), "A=1;SHELL=/bin/sh;");
@@ -354,10 +335,8 @@ a_job_has_the_variables_above_it(void **state)
 	assert_string_equal(c.jobs[1]->shell, "zsh");
 }
 
-static void
-cron_tz_applies_to_the_lines_after_it(void **state)
+TEST(cron_tz_applies_to_the_lines_after_it)
 {
-	(void)state;
 	parse("TZ=EST5\n@daily a\nCRON_TZ=JST-9\n@daily b\n"
 	      "CRON_TZ=Mars\n@daily c\nCRON_TZ=\n@daily d\n");
 	assert_string_equal(text_string(&errors), "5: unknown zone\n");
@@ -369,8 +348,7 @@ cron_tz_applies_to_the_lines_after_it(void **state)
 	assert_string_equal(c.jobs[2]->command, "d");
 }
 
-static void
-a_command_ends_at_the_first_unescaped_percent_sign(void **state)
+TEST(a_command_ends_at_the_first_unescaped_percent_sign)
 {
 	static const char *const rows[][3] = {
 		{ "* * * * * 7z a; A=1 b # c", "7z a; A=1 b # c", "" },
@@ -383,7 +361,6 @@ a_command_ends_at_the_first_unescaped_percent_sign(void **state)
 		{ "@daily a '%b'", "a '", "b'\n" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		const struct crontab_job *job = last_job(rows[i][0]);
 
@@ -392,13 +369,11 @@ a_command_ends_at_the_first_unescaped_percent_sign(void **state)
 	}
 }
 
-static void
-the_times_of_a_short_line_fit_their_buffer(void **state)
+TEST(the_times_of_a_short_line_fit_their_buffer)
 {
 	struct span line = span_of("*");
 	char times[] = "..guard";
 
-	(void)state;
 	assert_int_equal(line_take_times(&line, times, &failure), -1);
 	assert_string_equal(times + sizeof("*"), "guard");
 }
@@ -406,13 +381,11 @@ the_times_of_a_short_line_fit_their_buffer(void **state)
 /* ------------------------------------------------------------------ */
 /* Jobs, errors and limits. */
 
-static void
-a_comment_gives_only_the_next_job_its_name_and_options(void **state)
+TEST(a_comment_gives_only_the_next_job_its_name_and_options)
 {
 	const struct crontab_job *job = last_job(
 	    "#netflock :\t-a3 backup \n@daily a\n# netflock runs\n@daily b\n");
 
-	(void)state;
 	assert_false(job->named);
 	assert_int_equal(job->settings->terms.attempts, 1);
 	job = c.jobs[0];
@@ -424,8 +397,7 @@ a_comment_gives_only_the_next_job_its_name_and_options(void **state)
 	assert_int_equal(job->settings->terms.attempts, 3);
 }
 
-static void
-a_comment_belongs_to_the_next_job_even_if_that_is_disabled(void **state)
+TEST(a_comment_belongs_to_the_next_job_even_if_that_is_disabled)
 {
 	static const struct {
 		const char *between;
@@ -500,7 +472,6 @@ a_comment_belongs_to_the_next_job_even_if_that_is_disabled(void **state)
 		{ .between = "# 61 3 * * a", .taken = true, .noted = true },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		const struct crontab_job *job;
 
@@ -515,8 +486,7 @@ a_comment_belongs_to_the_next_job_even_if_that_is_disabled(void **state)
 	}
 }
 
-static void
-as_cron_makes_jobs_plain_and_lines_local(void **state)
+TEST(as_cron_makes_jobs_plain_and_lines_local)
 {
 	static const struct {
 		const char *text;
@@ -533,7 +503,6 @@ as_cron_makes_jobs_plain_and_lines_local(void **state)
 		{ .text = "@daily root a", .local = true, .absent = true },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		const struct crontab_job *job;
 
@@ -550,8 +519,7 @@ as_cron_makes_jobs_plain_and_lines_local(void **state)
 	}
 }
 
-static void
-the_quiet_flag_is_not_part_of_the_command(void **state)
+TEST(the_quiet_flag_is_not_part_of_the_command)
 {
 	static const char *const rows[][2] = {
 		{ "-n a -n", "a -n" },
@@ -562,7 +530,6 @@ the_quiet_flag_is_not_part_of_the_command(void **state)
 		{ "-n", "-n" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		(void)name_of(rows[i][0]);
 		assert_string_equal(c.jobs[0]->command, rows[i][1]);
@@ -571,10 +538,8 @@ the_quiet_flag_is_not_part_of_the_command(void **state)
 	}
 }
 
-static void
-a_job_lists_its_lines_that_are_ever_due(void **state)
+TEST(a_job_lists_its_lines_that_are_ever_due)
 {
-	(void)state;
 	parse("@daily a\n@reboot a\n@daily a\n0 0 31 2 * a\n61 * * * * a\n1  2 "
 	      "* * * a");
 	text_empty(&result);
@@ -584,8 +549,7 @@ a_job_lists_its_lines_that_are_ever_due(void **state)
 	assert_string_equal(result.data, "6:1 2 * * *;3:@daily;1:@daily;");
 }
 
-static void
-only_what_differs_from_cron_gets_a_note(void **state)
+TEST(only_what_differs_from_cron_gets_a_note)
 {
 	static const struct {
 		const char *text;
@@ -604,7 +568,6 @@ only_what_differs_from_cron_gets_a_note(void **state)
 		{ "@daily cd test && echo '| grep'", false },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		parse(rows[i].text);
 		if ((notes.len > 0) != rows[i].differs)
@@ -612,8 +575,7 @@ only_what_differs_from_cron_gets_a_note(void **state)
 	}
 }
 
-static void
-as_cron_ignores_in_the_times_what_cron_ignores(void **state)
+TEST(as_cron_ignores_in_the_times_what_cron_ignores)
 {
 	static const char *const rows[][2] = {
 		{ "0 22-2,0,1-3/2 * * * a", "0 0,1-3/2 * * *" },
@@ -625,7 +587,6 @@ as_cron_ignores_in_the_times_what_cron_ignores(void **state)
 		{ "* * * * ./a b", "" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		host.as_cron = true;
 		parse(rows[i][0]);
@@ -638,14 +599,12 @@ as_cron_ignores_in_the_times_what_cron_ignores(void **state)
 	}
 }
 
-static void
-lines_with_one_command_are_one_job(void **state)
+TEST(lines_with_one_command_are_one_job)
 {
 	const struct crontab_job *job =
 	    last_job("0 3 * * 1-5 job\n# netflock: -a3 -s\n0 3 * * 1 job\n"
 		     "0  3\t* * 1 job\n0 0 31 2 * job\n@daily job\n");
 
-	(void)state;
 	assert_int_equal(c.count, 1);
 	assert_string_equal(
 	    job->schedule.data, "0 3 * * 1-5; 0 3 * * 1; @daily");
@@ -686,10 +645,8 @@ static const struct {
 	    "4: this is the job of line 2", true, 1 },
 };
 
-static void
-a_bad_line_is_reported_and_the_others_run(void **state)
+TEST(a_bad_line_is_reported_and_the_others_run)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(bad_lines); i++) {
 		size_t runnable = 0;
 
@@ -709,8 +666,7 @@ a_bad_line_is_reported_and_the_others_run(void **state)
 	assert_begins(text_string(&errors), "1: this '# netflock:'");
 }
 
-static void
-a_surprise_gets_a_note_and_is_no_error(void **state)
+TEST(a_surprise_gets_a_note_and_is_no_error)
 {
 	static const char *const rows[][2] = {
 		{ "MAILTO=ops", "1: MAILTO" },
@@ -722,7 +678,6 @@ a_surprise_gets_a_note_and_is_no_error(void **state)
 		{ "# netflock: x\n#@daily job", "1: this '# netflock:'" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		parse(rows[i][0]);
 		assert_int_equal(c.errors, 0);
@@ -734,12 +689,10 @@ a_surprise_gets_a_note_and_is_no_error(void **state)
 	assert_string_equal(text_string(&notes), "");
 }
 
-static void
-a_nul_spoils_its_line_and_utf16_the_file(void **state)
+TEST(a_nul_spoils_its_line_and_utf16_the_file)
 {
 	static const char nul[] = "@daily a\0b\n@daily c";
 
-	(void)state;
 	assert_int_equal(parse_bytes(nul, sizeof(nul) - 1), 0);
 	assert_begins(text_string(&errors), "1: this line has a NUL");
 	assert_int_equal(c.count, 1);
@@ -747,10 +700,8 @@ a_nul_spoils_its_line_and_utf16_the_file(void **state)
 	assert_int_equal(failure.status, STATUS_CONFIG);
 }
 
-static void
-a_file_may_have_10000_jobs(void **state)
+TEST(a_file_may_have_10000_jobs)
 {
-	(void)state;
 	for (int i = 0; i < 10000; i++)
 		text_format(&file, "@daily job %d\n", i);
 	text_put(&file, "@hourly job 0\n");
@@ -761,10 +712,8 @@ a_file_may_have_10000_jobs(void **state)
 	assert_int_equal(failure.status, STATUS_CONFIG);
 }
 
-static void
-lines_names_and_schedules_have_limits(void **state)
+TEST(lines_names_and_schedules_have_limits)
 {
-	(void)state;
 	text_put(&file, "@daily job");
 	text_pad(&file, CRONTAB_LINE_MAX - file.len);
 	last_job(file.data);
@@ -873,10 +822,8 @@ static const struct note_case {
 	    .notes = "1" SCHEDULER "2" SCHEDULER "3" SCHEDULER },
 };
 
-static void
-each_note_has_its_line_and_its_text(void **state)
+TEST(each_note_has_its_line_and_its_text)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(note_cases); i++) {
 		const struct note_case *row = &note_cases[i];
 		const char *expected = row->notes != NULL ? row->notes : "";
@@ -979,10 +926,8 @@ static const struct error_case {
 	    .has_bad_line = true },
 };
 
-static void
-an_error_says_whether_a_job_may_be_missing(void **state)
+TEST(an_error_says_whether_a_job_may_be_missing)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(error_cases); i++) {
 		const struct error_case *row = &error_cases[i];
 
@@ -1001,12 +946,10 @@ an_error_says_whether_a_job_may_be_missing(void **state)
 	assert_true(c.incomplete);
 }
 
-static void
-an_unreadable_line_takes_its_comment_with_it(void **state)
+TEST(an_unreadable_line_takes_its_comment_with_it)
 {
 	static const char nul[] = "# netflock: x\n@daily a\0\n@daily b";
 
-	(void)state;
 	assert_int_equal(parse_bytes(nul, sizeof(nul) - 1), 0);
 	assert_true(c.incomplete && c.bad_job_line == 2 && !c.jobs[0]->named);
 	text_put(&file, "# netflock: x\n@daily a");
@@ -1016,13 +959,11 @@ an_unreadable_line_takes_its_comment_with_it(void **state)
 	assert_true(c.incomplete && c.bad_job_line == 2 && !c.jobs[0]->named);
 }
 
-static void
-release_1_3_ignores_a_comment_that_is_not_directly_before_its_job(void **state)
+TEST(release_1_3_ignores_a_comment_that_is_not_directly_before_its_job)
 {
 	static const char distant[] =
 	    "# netflock: -a3 x\n\n@daily a\n# netflock: y\n@daily b";
 
-	(void)state;
 	parse("# netflock: x\n@daily a\n# netflock: -a3\n\n@daily b");
 	assert_false(c.has_distant_name);
 	parse(distant);
@@ -1046,8 +987,7 @@ hourly_at(int64_t now, uint64_t seed)
 	return due_find(&s, &defaults.terms, due_clock(now, 2000), seed);
 }
 
-static void
-a_job_is_due_from_its_minute_to_the_end_of_its_grace(void **state)
+TEST(a_job_is_due_from_its_minute_to_the_end_of_its_grace)
 {
 	static const struct {
 		int64_t now, time;
@@ -1061,7 +1001,6 @@ a_job_is_due_from_its_minute_to_the_end_of_its_grace(void **state)
 		{ 5 * MINUTE + 1, 0, DUE_LATE },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct due d = hourly_at(MIDNIGHT + rows[i].now, 0);
 
@@ -1090,13 +1029,11 @@ jittered_start(uint64_t seed)
 	return start;
 }
 
-static void
-jitter_spreads_starts_and_ends_before_the_next_due_time(void **state)
+TEST(jitter_spreads_starts_and_ends_before_the_next_due_time)
 {
 	static const int64_t rows[][2] = { { 30000, 30000 },
 		{ 10 * MINUTE, 10 * MINUTE }, { 5 * HOUR, HOUR } };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		int early = 0;
 
@@ -1111,8 +1048,7 @@ jitter_spreads_starts_and_ends_before_the_next_due_time(void **state)
 	}
 }
 
-static void
-the_server_is_asked_only_about_what_may_start(void **state)
+TEST(the_server_is_asked_only_about_what_may_start)
 {
 	/* One digit for each phase: early, first, grace, late. */
 	static const struct {
@@ -1125,7 +1061,6 @@ the_server_is_asked_only_about_what_may_start(void **state)
 		{ MIDNIGHT, MIDNIGHT + 1, 3, "1110" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct due d = { .terms = &defaults.terms,
 			.time = rows[i].time };
@@ -1141,8 +1076,7 @@ the_server_is_asked_only_about_what_may_start(void **state)
 	}
 }
 
-static void
-the_answer_and_the_phase_decide_what_starts(void **state)
+TEST(the_answer_and_the_phase_decide_what_starts)
 {
 	/* One letter for each phase: Start, Yield or Unasked. */
 	static const struct {
@@ -1162,7 +1096,6 @@ the_answer_and_the_phase_decide_what_starts(void **state)
 		{ ROSTER_DONE, DUE_FAILS, "----" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct due d = { .terms = &defaults.terms, .time = MIDNIGHT };
 		struct due_fleet fleet = { 0 };
@@ -1177,8 +1110,7 @@ the_answer_and_the_phase_decide_what_starts(void **state)
 	}
 }
 
-static void
-a_standby_starts_only_retries_leftovers_and_jobs_with_jitter(void **state)
+TEST(a_standby_starts_only_retries_leftovers_and_jobs_with_jitter)
 {
 	static const struct {
 		const char *unclaimed, *failed;
@@ -1196,7 +1128,6 @@ a_standby_starts_only_retries_leftovers_and_jobs_with_jitter(void **state)
 		    { .progress = { .dispatched = true, .leftovers = true } } },
 	};
 
-	(void)state;
 	defaults.terms.attempts = 2;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		const struct due_fleet *fleet = &rows[i].fleet;
@@ -1242,8 +1173,7 @@ compare_with_catalog(const char *text, bool active)
 	return text_string(&result);
 }
 
-static void
-the_catalog_decides_who_starts_a_job_and_what_it_continues(void **state)
+TEST(the_catalog_decides_who_starts_a_job_and_what_it_continues)
 {
 	/* For each job: Own, Backup, or the index of the job that it continues.
 	 */
@@ -1266,7 +1196,6 @@ the_catalog_decides_who_starts_a_job_and_what_it_continues(void **state)
 		{ "@daily a", "@reboot a\n@daily b", "-O", "-O" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		text_empty(&file);
 		compare_with_catalog(rows[i].old, true);
@@ -1286,12 +1215,10 @@ is_unsettled(const struct due *d, enum roster_state state)
 	return progress.retry_from == d->time;
 }
 
-static void
-a_due_time_is_unsettled_while_a_retry_may_follow(void **state)
+TEST(a_due_time_is_unsettled_while_a_retry_may_follow)
 {
 	struct due d = { &defaults.terms, MIDNIGHT, 0, DUE_GRACE };
 
-	(void)state;
 	for (enum roster_state s = 0; s < ROSTER_STATES; s++) {
 		defaults.terms.attempts = 1;
 		assert_false(is_unsettled(&d, s));
@@ -1303,8 +1230,7 @@ a_due_time_is_unsettled_while_a_retry_may_follow(void **state)
 	assert_false(is_unsettled(&d, ROSTER_PAUSED));
 }
 
-static void
-a_due_time_keeps_the_progress_back_until_it_is_settled(void **state)
+TEST(a_due_time_keeps_the_progress_back_until_it_is_settled)
 {
 	/* One letter for each phase: it needs a Start, or is also a Leftover.
 	 */
@@ -1325,7 +1251,6 @@ a_due_time_keeps_the_progress_back_until_it_is_settled(void **state)
 	struct due d = { .terms = &defaults.terms, .time = MIDNIGHT };
 	struct roster_progress p;
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		for (d.phase = DUE_EARLY; d.phase <= DUE_LATE; d.phase++) {
 			char mark = rows[i].marks[d.phase];
@@ -1352,8 +1277,7 @@ a_due_time_keeps_the_progress_back_until_it_is_settled(void **state)
 	    p.retries && p.leftovers && p.start_from == 1 && p.retry_from == 1);
 }
 
-static void
-a_standby_cares_only_for_due_times_that_are_still_open(void **state)
+TEST(a_standby_cares_only_for_due_times_that_are_still_open)
 {
 	/* One digit for each phase. */
 	static const struct {
@@ -1378,7 +1302,6 @@ a_standby_cares_only_for_due_times_that_are_still_open(void **state)
 		    .asks = "0000" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		const struct roster r = { .in_sync = rows[i].in_sync,
 			.progress = { .start_from = rows[i].start_from,
@@ -1397,8 +1320,7 @@ a_standby_cares_only_for_due_times_that_are_still_open(void **state)
 	}
 }
 
-static void
-only_the_owner_starts_a_job_that_is_paused_or_needs_no_server(void **state)
+TEST(only_the_owner_starts_a_job_that_is_paused_or_needs_no_server)
 {
 	const struct due d = {
 		.terms = &defaults.terms, .time = MIDNIGHT, .phase = DUE_FIRST
@@ -1406,7 +1328,6 @@ only_the_owner_starts_a_job_that_is_paused_or_needs_no_server(void **state)
 	const struct due_fleet fleet = { .progress = { .dispatched = true,
 					     .leftovers = true } };
 
-	(void)state;
 	defaults.terms.outage = DUE_WAITS;
 	assert_int_equal(
 	    due_decide(&d, DUE_BACKUP, &fleet, ROSTER_UNKNOWN), DUE_UNASKED);
@@ -1418,12 +1339,10 @@ only_the_owner_starts_a_job_that_is_paused_or_needs_no_server(void **state)
 	    due_decide(&d, DUE_OWN, &fleet, ROSTER_FAILED_HERE), DUE_NOTHING);
 }
 
-static void
-what_is_left_of_the_jitter_differs_between_due_times(void **state)
+TEST(what_is_left_of_the_jitter_differs_between_due_times)
 {
 	int64_t delay_ms;
 
-	(void)state;
 	defaults.terms.jitter_ms = 50000;
 	delay_ms = hourly_at(MIDNIGHT, 1).delay_ms;
 	assert_int_equal(hourly_at(MIDNIGHT + delay_ms - 1, 1).delay_ms, 1);
@@ -1505,10 +1424,8 @@ static const struct {
 	    .listing = "a;a;a;" },
 };
 
-static void
-the_catalog_follows_the_files_of_both_roles(void **state)
+TEST(the_catalog_follows_the_files_of_both_roles)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(catalog_steps); i++) {
 		if (catalog_steps[i].anew)
 			text_empty(&file);
@@ -1520,13 +1437,11 @@ the_catalog_follows_the_files_of_both_roles(void **state)
 	}
 }
 
-static void
-a_standby_replaces_an_extra_job_that_no_host_lists(void **state)
+TEST(a_standby_replaces_an_extra_job_that_no_host_lists)
 {
 	struct catalog_facts facts = { .file = &c };
 	struct catalog catalog;
 
-	(void)state;
 	text_put(&file, "0 0\n0 0 0 0 0 0 \n"); /* these are no entries */
 	catalog_add(&file, "old", "0 0 * * *");
 	facts.stored = file.data;
@@ -1563,8 +1478,7 @@ version_of(char dst[static ROSTER_VERSION], const char *text)
 	return memcpy(dst, self.version, ROSTER_VERSION);
 }
 
-static void
-the_version_changes_with_what_the_server_stores(void **state)
+TEST(the_version_changes_with_what_the_server_stores)
 {
 	static const char *const others[] = {
 		"@daily a",
@@ -1576,7 +1490,6 @@ the_version_changes_with_what_the_server_stores(void **state)
 	};
 	char one[ROSTER_VERSION], other[ROSTER_VERSION];
 
-	(void)state;
 	version_of(one, "@daily a\n@daily b");
 	assert_string_equal(version_of(other, "#\n@daily\tb\n@daily a\n"), one);
 	for (size_t i = 0; i < COUNT(others); i++) {
@@ -1589,13 +1502,11 @@ the_version_changes_with_what_the_server_stores(void **state)
 	    version_of(other, "CRON_TZ=JST-9\n# netflock: x\n@daily a"));
 }
 
-static void
-the_zone_of_the_host_changes_only_the_end_of_the_version(void **state)
+TEST(the_zone_of_the_host_changes_only_the_end_of_the_version)
 {
 	char plain[ROSTER_VERSION], zoned[ROSTER_VERSION];
 	char other[ROSTER_VERSION];
 
-	(void)state;
 	version_of(plain, "@daily a");
 	version_of(zoned, "CRON_TZ=EST5\n@daily a");
 	assert_int_equal(zone_find(&local, "JST-9", NULL), 0);
@@ -1604,10 +1515,8 @@ the_zone_of_the_host_changes_only_the_end_of_the_version(void **state)
 	assert_string_equal(version_of(other, "CRON_TZ=EST5\n@daily a"), zoned);
 }
 
-static void
-a_broken_job_is_listed_and_one_that_is_never_due_is_not(void **state)
+TEST(a_broken_job_is_listed_and_one_that_is_never_due_is_not)
 {
-	(void)state;
 	parse("# netflock: good\n@daily a\n# netflock: off\n0 0 31 2 * a\n"
 	      "# netflock: broken\n61 * * * * a\n");
 	text_empty(&result);
@@ -1615,13 +1524,11 @@ a_broken_job_is_listed_and_one_that_is_never_due_is_not(void **state)
 	assert_string_equal(result.data, "good\nbroken\n");
 }
 
-static void
-the_shortest_grace_limits_the_life_of_a_listing(void **state)
+TEST(the_shortest_grace_limits_the_life_of_a_listing)
 {
 	static const int rows[][2] = { { 0, 90000 }, { 2, 90000 },
 		{ 3, 150000 }, { 4, 210000 }, { 60, 210000 } };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		defaults.terms.grace_ms = rows[i][0] * MINUTE;
 		parse("@daily a\n# netflock: -g90\n@daily b");
@@ -1642,8 +1549,7 @@ describe(const char *text, const char *path)
 
 #define X "# netflock: x\n"
 
-static void
-hosts_agree_if_their_commands_and_times_do(void **state)
+TEST(hosts_agree_if_their_commands_and_times_do)
 {
 	static const struct {
 		const char *one, *other;
@@ -1683,7 +1589,6 @@ hosts_agree_if_their_commands_and_times_do(void **state)
 		{ .one = "@daily a", .other = "CRON_TZ=UTC0\n@daily a" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		const struct roster_host one = describe(rows[i].one, "file");
 		const struct roster_host other =
@@ -1697,14 +1602,12 @@ hosts_agree_if_their_commands_and_times_do(void **state)
 	}
 }
 
-static void
-a_host_is_known_by_its_name_and_the_path_of_its_file(void **state)
+TEST(a_host_is_known_by_its_name_and_the_path_of_its_file)
 {
 	const struct roster_host one = describe("@daily a\n\nbad", "one");
 	const struct roster_host other = describe("@daily a", "other");
 	char name[128] = "";
 
-	(void)state;
 	assert_int_equal(gethostname(name, sizeof(name) - 1), 0);
 	assert_string_equal(one.id + strlen("01234567 "), name);
 	assert_string_not_equal(one.id, other.id);
@@ -1717,8 +1620,7 @@ a_host_is_known_by_its_name_and_the_path_of_its_file(void **state)
 	assert_int_equal(describe("@daily a", "other").content, other.content);
 }
 
-static void
-another_zone_matters_only_on_a_live_host_with_the_same_jobs(void **state)
+TEST(another_zone_matters_only_on_a_live_host_with_the_same_jobs)
 {
 	struct roster_host hosts[] = { { .version = "a.2" },
 		{ .version = "b.2", .up = true },
@@ -1726,7 +1628,6 @@ another_zone_matters_only_on_a_live_host_with_the_same_jobs(void **state)
 		{ .version = "a.2", .up = true } };
 	struct roster r = { .hosts = hosts, .host_count = 3 };
 
-	(void)state;
 	assert_null(host_find_other_zone(&r, &hosts[2]));
 	r.host_count = 4;
 	assert_ptr_equal(host_find_other_zone(&r, &hosts[2]), &hosts[3]);
@@ -1737,12 +1638,10 @@ another_zone_matters_only_on_a_live_host_with_the_same_jobs(void **state)
 	    &hosts[3]);
 }
 
-static void
-a_rerun_means_the_job_with_the_longest_name(void **state)
+TEST(a_rerun_means_the_job_with_the_longest_name)
 {
 	char name[LIMIT_NAME + 1];
 
-	(void)state;
 	parse("# netflock: db/dump\n@daily a\n# netflock: dump\n@daily b");
 	assert_ptr_equal(rerun_find(&c, "eu/shop/db/dump", name), c.jobs[0]);
 	assert_string_equal(name, "eu/shop");
@@ -1753,12 +1652,10 @@ a_rerun_means_the_job_with_the_longest_name(void **state)
 	assert_null(rerun_find(&c, "shop/db", name));
 }
 
-static void
-mail_variables_count_for_a_name_only_if_it_is_taken(void **state)
+TEST(mail_variables_count_for_a_name_only_if_it_is_taken)
 {
 	char plain[NAME_SIZE];
 
-	(void)state;
 	snprintf(plain, sizeof(plain), "%s", name_of("job"));
 	last_job("MAILTO=a\nMAILFROM=b\n@daily job\nMAILFROM=c\n@daily job\n"
 		 "@hourly job\nMAILTO=d\n@daily job");
@@ -1767,10 +1664,8 @@ mail_variables_count_for_a_name_only_if_it_is_taken(void **state)
 	assert_string_equal(c.jobs[1]->schedule.data, "@daily; @hourly");
 }
 
-static void
-the_schedules_of_a_job_may_have_exactly_1000_bytes(void **state)
+TEST(the_schedules_of_a_job_may_have_exactly_1000_bytes)
 {
-	(void)state;
 	host.wants_notes = false;
 	for (int i = 0; i < 76; i++)
 		text_format(&file, "%02d %02d * * * job\n", i % 60, i / 60);
@@ -1782,35 +1677,29 @@ the_schedules_of_a_job_may_have_exactly_1000_bytes(void **state)
 	assert_int_equal(c.jobs[0]->schedule.len, 1000);
 }
 
-static void
-a_carriage_return_after_the_times_is_not_stored(void **state)
+TEST(a_carriage_return_after_the_times_is_not_stored)
 {
-	(void)state;
 	assert_string_equal(
 	    last_job("@daily\r job\n")->schedule.data, "@daily");
 }
 
-static void
-the_user_of_the_passes_is_that_of_the_active_host_or_the_first(void **state)
+TEST(the_user_of_the_passes_is_that_of_the_active_host_or_the_first)
 {
 	struct roster_host hosts[] = { { .user = "ann" }, { .user = "bob" },
 		{ .user = "eve" } };
 	const struct roster r = { .hosts = hosts, .host_count = COUNT(hosts) };
 	const struct roster_host self = { .user = "me", .uid = 7 };
 
-	(void)state;
 	assert_string_equal(rerun_other_user(&r, &self), "ann");
 	hosts[1].active = true;
 	assert_string_equal(rerun_other_user(&r, &self), "bob");
 }
 
-static void
-the_counterpart_of_a_postponed_job_stays_with_the_active_host(void **state)
+TEST(the_counterpart_of_a_postponed_job_stays_with_the_active_host)
 {
 	struct catalog_facts facts = { .file = &c, .active = true };
 	struct catalog catalog;
 
-	(void)state;
 	catalog_add(&file, "old", "0 0 * * *");
 	facts.stored = file.data;
 	parse("@daily new\n@hourly other");
@@ -1822,74 +1711,4 @@ the_counterpart_of_a_postponed_job_stays_with_the_active_host(void **state)
 	catalog_free(&catalog);
 }
 
-#define TEST(name) cmocka_unit_test_setup(name, set_up)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		TEST(generated_names_never_change),
-		TEST(a_name_survives_edits_that_leave_the_job_alone),
-		TEST(another_command_input_or_variable_gives_another_name),
-		TEST(a_name_never_contains_an_argument),
-		TEST(a_secret_variable_does_not_hide_the_program),
-		TEST(a_value_is_read_as_by_cron),
-		TEST(a_job_has_the_variables_above_it),
-		TEST(cron_tz_applies_to_the_lines_after_it),
-		TEST(a_command_ends_at_the_first_unescaped_percent_sign),
-		TEST(the_times_of_a_short_line_fit_their_buffer),
-		TEST(a_comment_gives_only_the_next_job_its_name_and_options),
-		TEST(
-		    a_comment_belongs_to_the_next_job_even_if_that_is_disabled),
-		TEST(as_cron_makes_jobs_plain_and_lines_local),
-		TEST(the_quiet_flag_is_not_part_of_the_command),
-		TEST(a_job_lists_its_lines_that_are_ever_due),
-		TEST(only_what_differs_from_cron_gets_a_note),
-		TEST(as_cron_ignores_in_the_times_what_cron_ignores),
-		TEST(lines_with_one_command_are_one_job),
-		TEST(a_bad_line_is_reported_and_the_others_run),
-		TEST(a_surprise_gets_a_note_and_is_no_error),
-		TEST(a_nul_spoils_its_line_and_utf16_the_file),
-		TEST(a_file_may_have_10000_jobs),
-		TEST(lines_names_and_schedules_have_limits),
-		TEST(a_job_is_due_from_its_minute_to_the_end_of_its_grace),
-		TEST(jitter_spreads_starts_and_ends_before_the_next_due_time),
-		TEST(the_server_is_asked_only_about_what_may_start),
-		TEST(the_answer_and_the_phase_decide_what_starts),
-		TEST(
-		    a_standby_starts_only_retries_leftovers_and_jobs_with_jitter),
-		TEST(
-		    the_catalog_decides_who_starts_a_job_and_what_it_continues),
-		TEST(a_due_time_is_unsettled_while_a_retry_may_follow),
-		TEST(the_version_changes_with_what_the_server_stores),
-		TEST(the_zone_of_the_host_changes_only_the_end_of_the_version),
-		TEST(a_broken_job_is_listed_and_one_that_is_never_due_is_not),
-		TEST(the_shortest_grace_limits_the_life_of_a_listing),
-		TEST(each_note_has_its_line_and_its_text),
-		TEST(an_error_says_whether_a_job_may_be_missing),
-		TEST(an_unreadable_line_takes_its_comment_with_it),
-		TEST(
-		    release_1_3_ignores_a_comment_that_is_not_directly_before_its_job),
-		TEST(a_due_time_keeps_the_progress_back_until_it_is_settled),
-		TEST(a_standby_cares_only_for_due_times_that_are_still_open),
-		TEST(
-		    only_the_owner_starts_a_job_that_is_paused_or_needs_no_server),
-		TEST(what_is_left_of_the_jitter_differs_between_due_times),
-		TEST(the_catalog_follows_the_files_of_both_roles),
-		TEST(a_standby_replaces_an_extra_job_that_no_host_lists),
-		TEST(hosts_agree_if_their_commands_and_times_do),
-		TEST(a_host_is_known_by_its_name_and_the_path_of_its_file),
-		TEST(
-		    another_zone_matters_only_on_a_live_host_with_the_same_jobs),
-		TEST(a_rerun_means_the_job_with_the_longest_name),
-		TEST(mail_variables_count_for_a_name_only_if_it_is_taken),
-		TEST(the_schedules_of_a_job_may_have_exactly_1000_bytes),
-		TEST(a_carriage_return_after_the_times_is_not_stored),
-		TEST(
-		    the_user_of_the_passes_is_that_of_the_active_host_or_the_first),
-		TEST(
-		    the_counterpart_of_a_postponed_job_stays_with_the_active_host),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, tear_down);
-}
+RUN_TESTS(.after_all = tear_down, .before_each = set_up)

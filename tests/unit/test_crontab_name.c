@@ -1,19 +1,14 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=crontab sanitized limit=60 */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/text.h"
 #include "cmd/target.h"
 #include "crontab/plan/rerun.h"
 #include "lock/snapshot.h"
 
-static void
-a_pattern_covers_a_crontab_if_it_matches_every_possible_job(void **state)
+TEST(a_pattern_covers_a_crontab_if_it_matches_every_possible_job)
 {
 	static const char *const whole[] = { "*", "sh*", "shop/*", "*/*",
 		"s[gh]op/**", "shop/?*", "shop/*?", "*o*" };
@@ -21,7 +16,6 @@ a_pattern_covers_a_crontab_if_it_matches_every_possible_job(void **state)
 		"shop/??*", "shop/x*", "*x", "*x*", "shop/[!a]*", "shop/\\*",
 		"shop/*/*", "shops*" };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(whole) / sizeof(*whole); i++)
 		assert_true(target_covers(whole[i], "shop/"));
 	for (size_t i = 0; i < sizeof(partial) / sizeof(*partial); i++)
@@ -29,13 +23,11 @@ a_pattern_covers_a_crontab_if_it_matches_every_possible_job(void **state)
 	assert_false(target_covers("*", "shop"));
 }
 
-static void
-a_name_and_a_slash_may_be_the_roster_of_that_crontab(void **state)
+TEST(a_name_and_a_slash_may_be_the_roster_of_that_crontab)
 {
 	struct snapshot lock;
 	struct text names = { 0 };
 
-	(void)state;
 	snapshot_begin(&lock, "/");
 	assert_false(target_may_be_roster(&lock));
 	snapshot_begin(&lock, "a/b");
@@ -52,8 +44,7 @@ a_name_and_a_slash_may_be_the_roster_of_that_crontab(void **state)
 	text_free(&names);
 }
 
-static void
-a_user_is_the_same_by_id_or_by_name(void **state)
+TEST(a_user_is_the_same_by_id_or_by_name)
 {
 	const struct roster_host self = { .uid = 1, .user = "ann" };
 	const struct roster_host bob = { .uid = 2, .user = "bob", .up = true };
@@ -72,7 +63,6 @@ a_user_is_the_same_by_id_or_by_name(void **state)
 		    "root" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
 		const struct roster r = { .hosts = rows[i].hosts,
 			.host_count = 2 };
@@ -83,16 +73,4 @@ a_user_is_the_same_by_id_or_by_name(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    a_pattern_covers_a_crontab_if_it_matches_every_possible_job),
-		cmocka_unit_test(
-		    a_name_and_a_slash_may_be_the_roster_of_that_crontab),
-		cmocka_unit_test(a_user_is_the_same_by_id_or_by_name),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

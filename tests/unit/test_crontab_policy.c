@@ -3,12 +3,7 @@
 /* How the run of a crontab's job differs from a call with --schedule. */
 #include "crontab/parse/policy.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "run/job_spec.h"
 
@@ -46,10 +41,8 @@ static const struct row {
 	    .expected.advisory = true },
 };
 
-static void
-as_cron_overrides_the_configuration_but_not_the_command_line(void **state)
+TEST(as_cron_overrides_the_configuration_but_not_the_command_line)
 {
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
 		const struct row *row = &rows[i];
 		const struct job_spec given = { .policy.warn_only = true,
@@ -68,15 +61,13 @@ as_cron_overrides_the_configuration_but_not_the_command_line(void **state)
 	}
 }
 
-static void
-a_run_does_not_repeat_what_its_pass_has_done(void **state)
+TEST(a_run_does_not_repeat_what_its_pass_has_done)
 {
 	const struct job_spec given = { .waiting = { .jitter_ms = 1000,
 					    .skip_status = 75 },
 		.caller.closed_fds = 07 };
 	struct job_spec spec = policy_apply(given, (struct policy_facts){ 0 });
 
-	(void)state;
 	assert_int_equal(spec.waiting.jitter_ms, 0);
 	assert_int_equal(spec.caller.closed_fds, 06);
 	assert_true(spec.lock.keeps_definition);
@@ -84,14 +75,4 @@ a_run_does_not_repeat_what_its_pass_has_done(void **state)
 	assert_int_equal(spec.waiting.skip_status, 0);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    as_cron_overrides_the_configuration_but_not_the_command_line),
-		cmocka_unit_test(a_run_does_not_repeat_what_its_pass_has_done),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -3,14 +3,10 @@
 /* The resolved options of a crontab's jobs. */
 #include "crontab/parse/settings.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/failure.h"
 #include "cmd/forms.h"
@@ -61,10 +57,8 @@ job(const char *comment)
 	return settings_of_job(pool, c->settings, c->name, false);
 }
 
-static void
-jobs_with_the_same_options_share_their_settings(void **state)
+TEST(jobs_with_the_same_options_share_their_settings)
 {
-	(void)state;
 	assert_ptr_equal(job("a"), settings_default(pool));
 	assert_ptr_equal(job("a -T 1h"), job("-T  '1h' b # remark"));
 	assert_ptr_not_equal(job("a -s -x"), job("a -x -s"));
@@ -72,26 +66,22 @@ jobs_with_the_same_options_share_their_settings(void **state)
 	assert_ptr_not_equal(job("--reason 'a -s'"), job("--reason a -s"));
 }
 
-static void
-only_plain_jobs_start_copies(void **state)
+TEST(only_plain_jobs_start_copies)
 {
 	const struct settings *s = settings_default(pool);
 	const struct settings *plain = settings_of_job(pool, s, "a", true);
 
-	(void)state;
 	assert_ptr_equal(plain, settings_of_job(pool, s, "b", true));
 	assert_true(plain->overlaps && plain->starts_copies);
 	assert_false(s->overlaps || s->starts_copies);
 	assert_true(job("-s")->overlaps && !job("-s")->starts_copies);
 }
 
-static void
-a_job_does_not_ask_twice_for_its_own_lock(void **state)
+TEST(a_job_does_not_ask_twice_for_its_own_lock)
 {
 	const struct settings *a = job("a --with shop/a --with db");
 	const struct settings *b = job("b --with shop/a --with db");
 
-	(void)state;
 	assert_int_equal(a->spec.lock.with_count, 1);
 	assert_string_equal(a->spec.lock.with[0], "db");
 	assert_string_equal(a->text, "--with shop/a --with db");
@@ -106,21 +96,17 @@ a_job_does_not_ask_twice_for_its_own_lock(void **state)
 	assert_string_equal(a->spec.lock.with[1], "y");
 }
 
-static void
-settings_have_their_own_strings(void **state)
+TEST(settings_have_their_own_strings)
 {
 	const struct settings *s = job("--reason one --report /one");
 
-	(void)state;
 	(void)job("--reason two --report /two");
 	assert_string_equal(s->spec.reason, "one");
 	assert_string_equal(s->spec.report, "/one");
 }
 
-static void
-a_bad_comment_fails_each_time(void **state)
+TEST(a_bad_comment_fails_each_time)
 {
-	(void)state;
 	for (int i = 0; i < 2; i++) {
 		failure.status = STATUS_OK;
 		assert_null(settings_of_comment(pool, "a b", &failure));
@@ -128,12 +114,10 @@ a_bad_comment_fails_each_time(void **state)
 	}
 }
 
-static void
-the_pass_gets_the_terms_of_each_job(void **state)
+TEST(the_pass_gets_the_terms_of_each_job)
 {
 	const struct settings *s = job("--grace 2m --jitter 3s --attempts 4");
 
-	(void)state;
 	assert_int_equal(s->terms.grace_ms, 120000);
 	assert_int_equal(job("--jitter 3s")->terms.grace_ms, 303000);
 	assert_int_equal(s->terms.jitter_ms, 3000);
@@ -162,8 +146,7 @@ static const struct line_case {
 	    .unclaimed = true },
 };
 
-static void
-the_command_line_limits_the_overlap_of_a_plain_job(void **state)
+TEST(the_command_line_limits_the_overlap_of_a_plain_job)
 {
 	static char words[][32] = { "netflock", "--crontab=FILE", "", "shop" };
 	static char *argv[] = { words[0], words[1], words[2], words[3], NULL };
@@ -171,7 +154,6 @@ the_command_line_limits_the_overlap_of_a_plain_job(void **state)
 		.forms = forms, .form = forms, .argc = 4, .argv = argv
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(line_cases) / sizeof(*line_cases); i++) {
 		const struct line_case *row = &line_cases[i];
 		const struct settings *s;
@@ -196,20 +178,4 @@ the_command_line_limits_the_overlap_of_a_plain_job(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    jobs_with_the_same_options_share_their_settings),
-		cmocka_unit_test(only_plain_jobs_start_copies),
-		cmocka_unit_test(a_job_does_not_ask_twice_for_its_own_lock),
-		cmocka_unit_test(settings_have_their_own_strings),
-		cmocka_unit_test(a_bad_comment_fails_each_time),
-		cmocka_unit_test(the_pass_gets_the_terms_of_each_job),
-		cmocka_unit_test(
-		    the_command_line_limits_the_overlap_of_a_plain_job),
-	};
-
-	return cmocka_run_group_tests(tests, set_up, tear_down);
-}
+RUN_TESTS(.before_all = set_up, .after_all = tear_down)

@@ -15,7 +15,6 @@
 #include "crontab/output.h"
 #include "support/scratch_directory.h"
 
-#define COUNT(array) (sizeof(array) / sizeof(*(array)))
 #define LIST(...) ((const char *const[]){ __VA_ARGS__, NULL })
 
 static void
@@ -43,10 +42,8 @@ is_directive_for_a(struct span line)
 	return comment_is_directive(line, &options) && span_is(options, "-s a");
 }
 
-static void
-a_directive_has_one_hash_sign_the_keyword_and_a_colon(void **state)
+TEST(a_directive_has_one_hash_sign_the_keyword_and_a_colon)
 {
-	(void)state;
 	assert_all(is_directive_for_a, true,
 	    LIST("#netflock:-s a", "#\tNetFlock\t: -s a \t"));
 	assert_all(is_directive_for_a, false,
@@ -54,10 +51,8 @@ a_directive_has_one_hash_sign_the_keyword_and_a_colon(void **state)
 		"## netflock: -s a", "# netflocks: -s a"));
 }
 
-static void
-a_disabled_job_has_four_to_seven_fields_and_a_command(void **state)
+TEST(a_disabled_job_has_four_to_seven_fields_and_a_command)
 {
-	(void)state;
 	assert_all(comment_is_disabled_job, true,
 	    LIST("# 1 2 3 4 a", "#1 2 3 4 5 6 7 8", "# @REBOOT a",
 		"# @every 5m", "#\xc2\xa0@daily a", "# 1 2 3 feb a",
@@ -90,12 +85,10 @@ is_command(struct span word)
 	return comment_is_labelled_job(span_of(text));
 }
 
-static void
-only_a_label_switches_a_job_off(void **state)
+TEST(only_a_label_switches_a_job_off)
 {
 	char label[256] = "";
 
-	(void)state;
 	assert_all(switches_job_off, true,
 	    LIST("broken", "Deprecated:", "fixme", "hold", "inactive",
 		"obsolete", "off", "paused", "removed", "skipped", "stopped",
@@ -134,10 +127,8 @@ resembles_directive(struct span remark)
 	return comment_resembles_directive(remark, &options);
 }
 
-static void
-a_near_miss_differs_in_two_adjacent_letters_at_most(void **state)
+TEST(a_near_miss_differs_in_two_adjacent_letters_at_most)
 {
-	(void)state;
 	assert_all(resembles_directive_for_a, true,
 	    LIST("# etflock: -s a", "# netflck: -s a", "# net-flock: -s a",
 		"# net_flock -s a", "# NETFLCOK= -s a", "# xxtflock, -s a",
@@ -149,8 +140,7 @@ a_near_miss_differs_in_two_adjacent_letters_at_most(void **state)
 		"# netflock.d a", "# --- a", "# - a", "#"));
 }
 
-static void
-a_doubtful_name_gets_its_advice(void **state)
+TEST(a_doubtful_name_gets_its_advice)
 {
 	static const char
 	    typography[] =
@@ -185,7 +175,6 @@ a_doubtful_name_gets_its_advice(void **state)
 		      "a/shop/b", "/a", "sharedx", "") },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		for (const char *const *name = rows[i].names; *name != NULL;
 		     name++) {
@@ -206,8 +195,7 @@ a_doubtful_name_gets_its_advice(void **state)
 	"the value of A begins with a quote, so the line must end with the " \
 	"closing quote"
 
-static void
-an_assignment_is_told_from_a_job(void **state)
+TEST(an_assignment_is_told_from_a_job)
 {
 	static const struct {
 		const char *line, *name, *value, *error;
@@ -231,7 +219,6 @@ an_assignment_is_told_from_a_job(void **state)
 		{ .line = "A B=1" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct failure f = { 0 };
 		struct span name, value;
@@ -248,20 +235,17 @@ an_assignment_is_told_from_a_job(void **state)
 	}
 }
 
-static void
-the_expansions_of_a_command_are_found_in_order(void **state)
+TEST(the_expansions_of_a_command_are_found_in_order)
 {
 	struct span command = span_of("a $A_1/b ${B:-x}$$C $");
 
-	(void)state;
 	for (const char *const *name = LIST("A_1", "B", "", "C", "");
 	     *name != NULL; name++)
 		assert_span("a name", line_take_expansion(&command), *name);
 	assert_int_equal(command.len, 0);
 }
 
-static void
-the_times_end_before_the_command(void **state)
+TEST(the_times_end_before_the_command)
 {
 	static const struct {
 		const char *line, *times, *command, *error;
@@ -290,7 +274,6 @@ the_times_end_before_the_command(void **state)
 			     "or the year)" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct span line = span_of(rows[i].line);
 		struct failure f = { 0 };
@@ -306,8 +289,7 @@ the_times_end_before_the_command(void **state)
 	}
 }
 
-static void
-the_input_ends_with_a_newline_unless_only_backslashes_follow_one(void **state)
+TEST(the_input_ends_with_a_newline_unless_only_backslashes_follow_one)
 {
 	static const struct {
 		const char *text, *input;
@@ -319,7 +301,6 @@ the_input_ends_with_a_newline_unless_only_backslashes_follow_one(void **state)
 		{ .text = "a%%", .input = "\n" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		char text[16];
 
@@ -330,8 +311,7 @@ the_input_ends_with_a_newline_unless_only_backslashes_follow_one(void **state)
 	}
 }
 
-static void
-only_what_cron_ignores_is_removed_from_the_times(void **state)
+TEST(only_what_cron_ignores_is_removed_from_the_times)
 {
 	static const struct {
 		const char *times, *repaired;
@@ -348,7 +328,6 @@ only_what_cron_ignores_is_removed_from_the_times(void **state)
 		{ .times = "1. 24 * * *" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		const char *repaired = rows[i].repaired;
 		char times[64];
@@ -366,10 +345,8 @@ has_hash(struct span name)
 	return !span_equal(name_without_hash(name.at), name);
 }
 
-static void
-a_generated_name_ends_with_ten_hexadecimal_digits(void **state)
+TEST(a_generated_name_ends_with_ten_hexadecimal_digits)
 {
-	(void)state;
 	assert_span("the program", name_without_hash("a-b-0123456789"), "a-b");
 	assert_all(has_hash, true, LIST("a-abcdef0189"));
 	assert_all(has_hash, false,
@@ -472,8 +449,7 @@ check_field(const struct field_case *row, bool thorough)
 	user_free(&u);
 }
 
-static void
-the_first_two_words_decide_whether_a_line_has_a_user(void **state)
+TEST(the_first_two_words_decide_whether_a_line_has_a_user)
 {
 	struct span
 	    words = span_of(
@@ -482,7 +458,6 @@ the_first_two_words_decide_whether_a_line_has_a_user(void **state)
 		"for while until case exit trap read unset wait ! { [["),
 	    word;
 
-	(void)state;
 	scratch_write("git", 0700, "#!/bin/sh\n");
 	scratch_write("tool", 0700, "#!/bin/sh\n");
 	for (size_t i = 0; i < COUNT(field_cases); i++) {
@@ -526,8 +501,7 @@ fgetpwent(FILE *stream)
 	return NULL;
 }
 
-static void
-the_login_is_the_caller_only_if_the_system_has_no_name_for_it(void **state)
+TEST(the_login_is_the_caller_only_if_the_system_has_no_name_for_it)
 {
 	static const struct {
 		uid_t uid;
@@ -542,7 +516,6 @@ the_login_is_the_caller_only_if_the_system_has_no_name_for_it(void **state)
 		{ .uid = 9, .name = "unset", .own = "" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct users u = { .login = rows[i].login };
 		char name[64] = "unset";
@@ -568,33 +541,4 @@ the_login_is_the_caller_only_if_the_system_has_no_name_for_it(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    a_directive_has_one_hash_sign_the_keyword_and_a_colon),
-		cmocka_unit_test(
-		    a_disabled_job_has_four_to_seven_fields_and_a_command),
-		cmocka_unit_test(only_a_label_switches_a_job_off),
-		cmocka_unit_test(
-		    a_near_miss_differs_in_two_adjacent_letters_at_most),
-		cmocka_unit_test(a_doubtful_name_gets_its_advice),
-		cmocka_unit_test(an_assignment_is_told_from_a_job),
-		cmocka_unit_test(
-		    the_expansions_of_a_command_are_found_in_order),
-		cmocka_unit_test(the_times_end_before_the_command),
-		cmocka_unit_test(
-		    the_input_ends_with_a_newline_unless_only_backslashes_follow_one),
-		cmocka_unit_test(
-		    only_what_cron_ignores_is_removed_from_the_times),
-		cmocka_unit_test(
-		    a_generated_name_ends_with_ten_hexadecimal_digits),
-		cmocka_unit_test(
-		    the_first_two_words_decide_whether_a_line_has_a_user),
-		cmocka_unit_test(
-		    the_login_is_the_caller_only_if_the_system_has_no_name_for_it),
-	};
-
-	return cmocka_run_group_tests(tests, scratch_enter, scratch_leave);
-}
+RUN_TESTS(.before_all = scratch_enter, .after_all = scratch_leave)

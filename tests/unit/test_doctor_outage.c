@@ -2,11 +2,9 @@
 /* suite: tier=quick area=connection sanitized limit=60 */
 #include "doctor/outage.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #define SURVIVES "a job survives an outage of 21s (lease 30s)"
 #define TAKES ", and a failover takes up to "
@@ -62,10 +60,8 @@ check_row(const struct row *row)
 	assert_int_equal(finding.level, warns ? DOCTOR_WARNING : DOCTOR_OK);
 }
 
-static void
-a_failover_that_endangers_jobs_is_a_warning(void **state)
+TEST(a_failover_that_endangers_jobs_is_a_warning)
 {
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
 		check_row(&rows[i]);
 }
@@ -85,26 +81,22 @@ outage_finding(struct doctor_facts facts, int64_t ttl_ms, int64_t kill_after_ms,
 	return finding;
 }
 
-static void
-the_default_lease_grows_to_cover_a_failover(void **state)
+TEST(the_default_lease_grows_to_cover_a_failover)
 {
 	const struct doctor_facts facts = { .default_ttl = true };
 	struct doctor_finding f = outage_finding(facts, 30000, -1, 35000);
 
-	(void)state;
 	assert_string_equal(f.text,
 	    "a job survives an outage of 35s (lease 44s)" TAKES
 	    "35s (timeout 9)");
 	assert_int_equal(f.level, DOCTOR_OK);
 }
 
-static void
-the_advised_ttl_is_the_shortest_that_survives_the_failover(void **state)
+TEST(the_advised_ttl_is_the_shortest_that_survives_the_failover)
 {
 	const struct doctor_facts facts = { 0 };
 	struct doctor_finding f = outage_finding(facts, 30000, -1, 21398);
 
-	(void)state;
 	assert_int_equal(f.level, DOCTOR_OK);
 	f = outage_finding(facts, 30000, -1, 21399);
 	assert_non_null(strstr(f.advice, " --ttl 31s,"));
@@ -116,13 +108,11 @@ the_advised_ttl_is_the_shortest_that_survives_the_failover(void **state)
 	assert_non_null(strstr(f.advice, " --ttl 36s,"));
 }
 
-static void
-an_outage_below_two_seconds_keeps_its_fraction(void **state)
+TEST(an_outage_below_two_seconds_keeps_its_fraction)
 {
 	const struct doctor_facts facts = { 0 };
 	struct doctor_finding f = outage_finding(facts, 3000, -1, 0);
 
-	(void)state;
 	assert_string_equal(
 	    f.text, "a job survives an outage of 1.418s (lease 3s)");
 	f = outage_finding(facts, 6000, -1, 0);
@@ -148,10 +138,8 @@ check_replicas(int64_t connected, enum doctor_level level, const char *text)
 
 #define REQUIRES "--wait-replicas requires 1; "
 
-static void
-one_replica_more_than_is_required_must_be_connected(void **state)
+TEST(one_replica_more_than_is_required_must_be_connected)
 {
-	(void)state;
 	check_replicas(2, DOCTOR_OK, REQUIRES "2 connected");
 	check_replicas(1, DOCTOR_WARNING, REQUIRES "1 connected");
 	check_replicas(0, DOCTOR_WARNING, REQUIRES "0 connected");
@@ -159,19 +147,4 @@ one_replica_more_than_is_required_must_be_connected(void **state)
 	    REQUIRES "the number of replicas is unknown (INFO)");
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_failover_that_endangers_jobs_is_a_warning),
-		cmocka_unit_test(the_default_lease_grows_to_cover_a_failover),
-		cmocka_unit_test(
-		    the_advised_ttl_is_the_shortest_that_survives_the_failover),
-		cmocka_unit_test(
-		    an_outage_below_two_seconds_keeps_its_fraction),
-		cmocka_unit_test(
-		    one_replica_more_than_is_required_must_be_connected),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

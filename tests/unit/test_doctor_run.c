@@ -71,7 +71,7 @@ stub_begin(struct lock *lock, const struct lock_call *call)
 	stub.operation = call->operation;
 	text_format(&stub.calls, "%s%s %d", stub.calls.len > 0 ? ", " : "",
 	    operations[call->operation],
-	    (int)((call->deadline - network.now) / DEADLINE_MS));
+	    (int)((call->deadline - clock_now) / DEADLINE_MS));
 	assert_false(call->stopping);
 	if (call->operation == LOCK_TRY)
 		snprintf(stub.name, sizeof(stub.name), "%s", lock->want.name);
@@ -84,7 +84,7 @@ stub_step(struct lock *lock, struct lock_outcome *out)
 {
 	enum result result = stub.trial.results[stub.operation];
 
-	lock->lease_end = network.now + lock->want.terms.ttl;
+	lock->lease_end = clock_now + lock->want.terms.ttl;
 	out->reached = !stub.trial.unreachable;
 	if (result == RESULT_FAILED)
 		failure_set(&out->failure, STATUS_UNAVAILABLE, "cannot %s",
@@ -187,19 +187,18 @@ examine_all(const struct examination *rows, size_t count)
 
 		prepare(e->url);
 		network_add(e->rules);
-		began = network.now;
+		began = clock_now;
 		doctor_run(&doctor);
 		assert_finding(e->check, e->finding);
 		if (e->checks != NULL)
 			assert_string_equal(checks(), e->checks);
-		assert_int_equal((network.now - began) / DEADLINE_MS, e->ms);
+		assert_int_equal((clock_now - began) / DEADLINE_MS, e->ms);
 	}
 }
 
 #define EXAMINATION_TEST(name, table)             \
-	static void name(void **state)            \
+	TEST(name)                                \
 	{                                         \
-		(void)state;                      \
 		examine_all(table, COUNT(table)); \
 	}
 
@@ -267,14 +266,12 @@ static const struct examination connections[] = {
 };
 EXAMINATION_TEST(the_findings_say_how_far_the_connection_came, connections)
 
-static void
-without_a_master_the_sentinels_or_their_password_are_blamed(void **state)
+TEST(without_a_master_the_sentinels_or_their_password_are_blamed)
 {
 	static const struct rule answers[] = { { .to = CONNECT,
 						   .error = ECONNREFUSED },
 		REPLY("SENTINEL", "-NOAUTH x") };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(answers); i++) {
 		prepare("redis+sentinel://" FIRST "," SECOND "/main");
 		settings.finder = &discovery;
@@ -381,10 +378,8 @@ EXAMINATION_TEST(facts_come_from_hello_config_and_info, sources)
 	}
 #define FAR_OFF "[2000 0]"
 
-static void
-the_fastest_of_seven_replies_reads_the_clock(void **state)
+TEST(the_fastest_of_seven_replies_reads_the_clock)
 {
-	(void)state;
 	prepare(NULL);
 	/* Our clock starts at 1000 s.  The third reply arrives 13 ms later. */
 	RULES(TIME(9, FAR_OFF), TIME(2, "-ERR no"), TIME(2, "[1000 111999]"),
@@ -400,8 +395,7 @@ the_fastest_of_seven_replies_reads_the_clock(void **state)
 
 #define NO_SUCH_SETTING "-ERR Unknown option or number of arguments"
 
-static void
-config_set_is_tried_only_if_a_setting_should_change(void **state)
+TEST(config_set_is_tried_only_if_a_setting_should_change)
 {
 	static const struct {
 		struct rule change;
@@ -427,7 +421,6 @@ config_set_is_tried_only_if_a_setting_should_change(void **state)
 		    .asked = true },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		bool advised = false;
 
@@ -493,10 +486,8 @@ static const struct trial trials[] = {
 	    .finding = "problem: cannot try" },
 };
 
-static void
-the_proof_acquires_releases_and_deletes_a_lock_of_its_own(void **state)
+TEST(the_proof_acquires_releases_and_deletes_a_lock_of_its_own)
 {
-	(void)state;
 	for (const struct trial *t = trials; t < trials + COUNT(trials); t++) {
 		const char *below = t->name != NULL ? "a}:" : "doctor}:";
 		char deletion[120];
@@ -530,11 +521,8 @@ prepare_refusal(const char *url, const char *error)
 	    REPLY("EVAL", ":1"));
 }
 
-static void
-a_failed_proof_is_explained_by_a_missing_permission_or_its_own_error(
-    void **state)
+TEST(a_failed_proof_is_explained_by_a_missing_permission_or_its_own_error)
 {
-	(void)state;
 	prepare_refusal(NULL, "-ERR odd");
 	doctor_run(&doctor);
 	assert_finding("run", "problem: " SERVER "says: ERR odd");
@@ -550,8 +538,7 @@ a_failed_proof_is_explained_by_a_missing_permission_or_its_own_error(
 	assert_finding("status", "warning: the server has no time; ...");
 }
 
-static void
-a_refusal_after_a_dropped_login_is_blamed_on_the_password(void **state)
+TEST(a_refusal_after_a_dropped_login_is_blamed_on_the_password)
 {
 	static const struct {
 		const char *url, *error, *auth;
@@ -577,7 +564,6 @@ a_refusal_after_a_dropped_login_is_blamed_on_the_password(void **state)
 		    .auth = "AUTH" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		prepare_refusal(rows[i].url, rows[i].error);
 		client.url.login.optional = strcmp(rows[i].auth, "AUTH me") == 0
@@ -604,12 +590,10 @@ statfs(const char *path, struct statfs *fs)
 	return 0;
 }
 
-static void
-a_directory_on_a_network_file_system_is_a_warning(void **state)
+TEST(a_directory_on_a_network_file_system_is_a_warning)
 {
 	char text[PATH_MAX + 100];
 
-	(void)state;
 	snprintf(text, sizeof(text), "file:%s", scratch_path);
 	prepare(text);
 	settings.name = "a";
@@ -620,31 +604,7 @@ a_directory_on_a_network_file_system_is_a_warning(void **state)
 	    "only if ...",
 	    scratch_path);
 	assert_finding("reach", text);
-	client_close();
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		CLIENT_TEST(the_findings_say_how_far_the_connection_came),
-		CLIENT_TEST(
-		    a_lost_server_ends_the_examination_but_a_proxy_does_not),
-		CLIENT_TEST(
-		    without_a_master_the_sentinels_or_their_password_are_blamed),
-		CLIENT_TEST(facts_come_from_hello_config_and_info),
-		CLIENT_TEST(the_fastest_of_seven_replies_reads_the_clock),
-		CLIENT_TEST(
-		    config_set_is_tried_only_if_a_setting_should_change),
-		CLIENT_TEST(
-		    the_proof_acquires_releases_and_deletes_a_lock_of_its_own),
-		CLIENT_TEST(
-		    a_failed_proof_is_explained_by_a_missing_permission_or_its_own_error),
-		CLIENT_TEST(
-		    a_refusal_after_a_dropped_login_is_blamed_on_the_password),
-		in_scratch_directory(
-		    a_directory_on_a_network_file_system_is_a_warning),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS(.before_all = scratch_enter, .after_all = scratch_leave,
+    .before_each = client_set_up, .after_each = client_tear_down)

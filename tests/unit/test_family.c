@@ -3,13 +3,10 @@
 /* The facts about a child, its parent and its siblings in a snapshot. */
 #include "run/verdict/family.h"
 
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/signal_names.h"
 
@@ -17,7 +14,6 @@
 #define PIPE(number) ((struct proctab_stream){ PROCTAB_PIPE, (number) })
 #define LOG(number) ((struct proctab_stream){ PROCTAB_FILE, (number) })
 #define HIDDEN ((struct proctab_stream){ .kind = PROCTAB_HIDDEN })
-#define TEST(name) cmocka_unit_test_setup(name, set_up)
 
 static struct proctab snapshot;
 static struct proctab_process *const shell = snapshot.processes;
@@ -59,13 +55,11 @@ gather(const struct proctab_process *child)
 	return family_gather(&snapshot, PARENT, child->traits.pid, &facts);
 }
 
-static void
-the_youngest_pipeline_ends_at_the_first_child_that_is_not_piped(void **state)
+TEST(the_youngest_pipeline_ends_at_the_first_child_that_is_not_piped)
 {
 	struct proctab_process *service = start(shell), *dump = start(shell);
 	struct proctab_process *gzip = start(shell);
 
-	(void)state;
 	assert_int_equal(family_stages(&snapshot, shell), 1);
 	dump->out = gzip->in = LOG(3);
 	assert_int_equal(family_stages(&snapshot, shell), 1);
@@ -84,12 +78,10 @@ the_youngest_pipeline_ends_at_the_first_child_that_is_not_piped(void **state)
 	assert_int_equal(family_stages(&snapshot, shell), 1);
 }
 
-static void
-a_log_filter_is_no_older_child_but_an_unknown_one_is(void **state)
+TEST(a_log_filter_is_no_older_child_but_an_unknown_one_is)
 {
 	struct proctab_process *tee = start(shell);
 
-	(void)state;
 	start(shell);
 	assert_int_equal(family_older_child(&snapshot, shell), tee->traits.pid);
 	tee->filter = true;
@@ -98,8 +90,7 @@ a_log_filter_is_no_older_child_but_an_unknown_one_is(void **state)
 	assert_int_equal(family_older_child(&snapshot, shell), tee->traits.pid);
 }
 
-static void
-the_output_of_a_child_is_compared_with_that_of_its_parent(void **state)
+TEST(the_output_of_a_child_is_compared_with_that_of_its_parent)
 {
 	static const struct {
 		struct proctab_stream own, parent;
@@ -126,7 +117,6 @@ the_output_of_a_child_is_compared_with_that_of_its_parent(void **state)
 	};
 	struct proctab_process *child = start(shell);
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
 		child->out = rows[i].own;
 		shell->out = rows[i].parent;
@@ -140,12 +130,10 @@ the_output_of_a_child_is_compared_with_that_of_its_parent(void **state)
 	}
 }
 
-static void
-the_facts_of_both_are_passed_on(void **state)
+TEST(the_facts_of_both_are_passed_on)
 {
 	struct proctab_process *child = start(shell);
 
-	(void)state;
 	shell->awaited = child->traits.pid;
 	shell->bash_or_zsh = child->nohup = child->closed_lock = true;
 	child->input = TRAITS_NULL;
@@ -167,8 +155,7 @@ the_facts_of_both_are_passed_on(void **state)
 	assert_true(gather(child) && facts.unlisted);
 }
 
-static void
-a_family_with_an_unread_member_is_unknown(void **state)
+TEST(a_family_with_an_unread_member_is_unknown)
 {
 	struct proctab_process *child = start(shell), *step = start(shell);
 	bool *const spoilers[] = { &shell->listed, &shell->changed,
@@ -176,7 +163,6 @@ a_family_with_an_unread_member_is_unknown(void **state)
 		&child->traits.exiting, &step->compared,
 		&step->traits.exiting };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(spoilers) / sizeof(*spoilers); i++) {
 		assert_true(gather(child));
 		*spoilers[i] = !*spoilers[i];
@@ -186,13 +172,11 @@ a_family_with_an_unread_member_is_unknown(void **state)
 	}
 }
 
-static void
-so_is_one_whose_pipeline_may_begin_with_an_unread_stage(void **state)
+TEST(so_is_one_whose_pipeline_may_begin_with_an_unread_stage)
 {
 	struct proctab_process *child = start(shell), *writer = start(shell);
 	struct proctab_process *reader = start(shell);
 
-	(void)state;
 	writer->out = HIDDEN;
 	reader->in = LOG(3);
 	assert_true(gather(child));
@@ -206,12 +190,10 @@ so_is_one_whose_pipeline_may_begin_with_an_unread_stage(void **state)
 	assert_true(gather(child));
 }
 
-static void
-the_program_is_found_below_subshells_and_timeout(void **state)
+TEST(the_program_is_found_below_subshells_and_timeout)
 {
 	struct proctab_process *child = start(shell), *p = start(shell);
 
-	(void)state;
 	strcpy(p->traits.name, "timeout");
 	for (int depth = 1; depth <= FAMILY_WRAPPERS_MAX; depth++) {
 		assert_false(gather(child)); /* between two commands */
@@ -227,12 +209,10 @@ the_program_is_found_below_subshells_and_timeout(void **state)
 	assert_int_equal(facts.program.pid, p->traits.pid);
 }
 
-static void
-a_subshell_is_the_program_only_while_it_sleeps_by_itself(void **state)
+TEST(a_subshell_is_the_program_only_while_it_sleeps_by_itself)
 {
 	struct proctab_process *child = start(shell), *subshell = start(shell);
 
-	(void)state;
 	subshell->traits.forked = true;
 	subshell->sleep = PROC_AWAITS_PIPE;
 	assert_true(gather(child));
@@ -245,13 +225,11 @@ a_subshell_is_the_program_only_while_it_sleeps_by_itself(void **state)
 	assert_false(gather(child));
 }
 
-static void
-a_server_handles_four_signals_and_has_one_thread(void **state)
+TEST(a_server_handles_four_signals_and_has_one_thread)
 {
 	static const int controls[] = { SIGHUP, SIGQUIT, SIGUSR1, SIGCHLD };
 	struct traits t = { .caught = 0 };
 
-	(void)state;
 	for (size_t i = 0; i < 4; i++) {
 		t.caught = ~SIGNAL_BIT(controls[i]);
 		assert_false(traits_is_server(&t));
@@ -263,21 +241,4 @@ a_server_handles_four_signals_and_has_one_thread(void **state)
 	assert_false(traits_is_server(&t));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		TEST(
-		    the_youngest_pipeline_ends_at_the_first_child_that_is_not_piped),
-		TEST(a_log_filter_is_no_older_child_but_an_unknown_one_is),
-		TEST(the_output_of_a_child_is_compared_with_that_of_its_parent),
-		TEST(the_facts_of_both_are_passed_on),
-		TEST(a_family_with_an_unread_member_is_unknown),
-		TEST(so_is_one_whose_pipeline_may_begin_with_an_unread_stage),
-		TEST(the_program_is_found_below_subshells_and_timeout),
-		TEST(a_subshell_is_the_program_only_while_it_sleeps_by_itself),
-		TEST(a_server_handles_four_signals_and_has_one_thread),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS(.before_each = set_up)

@@ -4,16 +4,12 @@
 #include "run/fdlock.h"
 
 #include <fcntl.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
-#include <time.h>
 #include <unistd.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/failure.h"
 #include "base/proc.h"
@@ -21,8 +17,8 @@
 #include "lock/file/file_wait.h"
 #include "run/descriptor/local.h"
 #include "run/job.h"
+#include "support/wait.h"
 
-#define COUNT(rows) (sizeof(rows) / sizeof(*(rows)))
 #define FOR_EVER (-1)
 #define LONGEST_PAUSE_MS 21
 #define FCNTL (-1) /* in place of an operation of flock(2) */
@@ -53,20 +49,10 @@ struct scene {
 
 static struct {
 	const struct scene *scene;
-	int64_t elapsed;
 	FILE *file;
 	int other, keeper; /* descriptors, or -1 */
 	struct text story;
 } world;
-
-int
-clock_gettime(clockid_t clock, struct timespec *now)
-{
-	(void)clock;
-	now->tv_sec = 1000 + world.elapsed / (1000 * DEADLINE_MS);
-	now->tv_nsec = world.elapsed % (1000 * DEADLINE_MS);
-	return 0;
-}
 
 static void
 end(int *fd)
@@ -76,28 +62,18 @@ end(int *fd)
 	*fd = -1;
 }
 
-static void
-pass(int64_t time)
+/* Only sleeps reach it. */
+static int
+wait_check(struct wait *w)
 {
 	const struct scene *s = world.scene;
-	int64_t ms = (world.elapsed += time) / DEADLINE_MS;
 
-	assert_in_range(ms, 0, 60000);
-	if (s->other_ends_ms != 0 && ms >= s->other_ends_ms)
+	assert_int_equal(w->count, 0);
+	assert_in_range(elapsed_ms(), 0, 60000);
+	if (s->other_ends_ms != 0 && elapsed_ms() >= s->other_ends_ms)
 		end(&world.other);
-	if (s->keeper_ends_ms != 0 && ms >= s->keeper_ends_ms)
+	if (s->keeper_ends_ms != 0 && elapsed_ms() >= s->keeper_ends_ms)
 		end(&world.keeper);
-}
-
-/* Only sleeps reach it.  <poll.h> would declare that FDS is written. */
-int poll(void *fds, unsigned long count, int ms);
-
-int
-poll(void *fds, unsigned long count, int ms)
-{
-	(void)fds;
-	assert_int_equal(count, 0);
-	pass(ms * DEADLINE_MS);
 	return 0;
 }
 
@@ -107,7 +83,7 @@ signals_sleep(struct signals *s, int fd, int64_t until)
 	(void)s;
 	assert_int_equal(fd, -1);
 	if (world.scene->signal == 0)
-		pass(until - deadline_now());
+		poll(NULL, 0, deadline_poll_ms(until, deadline_now()));
 	return world.scene->signal;
 }
 
@@ -117,7 +93,7 @@ local_wait(int fd, int operation, int64_t until, struct signals *signals)
 	(void)signals;
 	text_put(&world.story, "wait ");
 	while (deadline_now() < until && flock(fd, operation | LOCK_NB) == -1)
-		pass(100 * DEADLINE_MS);
+		poll(NULL, 0, 100);
 	return world.scene->signal;
 }
 
@@ -208,7 +184,7 @@ set_up(const struct scene *s)
 	int fd;
 
 	world.scene = s;
-	world.elapsed = 0;
+	set_elapsed_ms(0);
 	world.file = tmpfile();
 	world.other = open_file();
 	world.keeper = -1;
@@ -265,7 +241,7 @@ check(const struct scene *scenes, size_t count, enum result act(struct job *))
 			spec.lock.name = s->lock;
 		result = act(&job);
 		describe(&job);
-		late_ms = world.elapsed / DEADLINE_MS - s->took_ms;
+		late_ms = elapsed_ms() - s->took_ms;
 		if (result != s->result || job.ended_by != s->signal ||
 		    strcmp(text_string(&world.story), s->story) != 0 ||
 		    late_ms < 0 || late_ms > LONGEST_PAUSE_MS)
@@ -370,24 +346,18 @@ static const struct scene unlocks[] = {
 };
 /* clang-format on */
 
-static void
-the_answer_of_the_server_decides_what_stays_locked(void **state)
+TEST(the_answer_of_the_server_decides_what_stays_locked)
 {
-	(void)state;
 	check(answers, COUNT(answers), acquire);
 }
 
-static void
-another_program_is_awaited_without_the_lock_on_the_server(void **state)
+TEST(another_program_is_awaited_without_the_lock_on_the_server)
 {
-	(void)state;
 	check(conflicts, COUNT(conflicts), acquire);
 }
 
-static void
-a_second_call_repeats_or_converts_the_lock(void **state)
+TEST(a_second_call_repeats_or_converts_the_lock)
 {
-	(void)state;
 	check(conversions, COUNT(conversions), acquire);
 }
 
@@ -402,10 +372,8 @@ fall_back(struct job *job)
 	return fdlock_fall_back(job, NULL);
 }
 
-static void
-without_a_server_only_the_file_is_locked(void **state)
+TEST(without_a_server_only_the_file_is_locked)
 {
-	(void)state;
 	check(fallbacks, COUNT(fallbacks), fall_back);
 }
 
@@ -416,26 +384,9 @@ unlock(struct job *job)
 	return RESULT_OK;
 }
 
-static void
-an_unlock_waits_at_most_five_seconds_for_the_keeper(void **state)
+TEST(an_unlock_waits_at_most_five_seconds_for_the_keeper)
 {
-	(void)state;
 	check(unlocks, COUNT(unlocks), unlock);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    the_answer_of_the_server_decides_what_stays_locked),
-		cmocka_unit_test(
-		    another_program_is_awaited_without_the_lock_on_the_server),
-		cmocka_unit_test(a_second_call_repeats_or_converts_the_lock),
-		cmocka_unit_test(without_a_server_only_the_file_is_locked),
-		cmocka_unit_test(
-		    an_unlock_waits_at_most_five_seconds_for_the_keeper),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

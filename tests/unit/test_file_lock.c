@@ -40,11 +40,9 @@ is_free(const char *path, int how)
 static void
 wait_until_readable(int fd)
 {
-	const struct timespec patience = { .tv_sec = 30 };
 	struct pollfd event = { .fd = fd, .events = POLLIN };
 
-	/* Unlike poll(2) here, this waits in real time. */
-	assert_int_equal(ppoll(&event, 1, &patience, NULL), 1);
+	assert_int_equal(wait_really(&event, 1, 30000), 1);
 }
 
 /* Fill "found" with the processes of the lock NAME, and return how many. */
@@ -94,8 +92,7 @@ sign(pid_t pid, const char *strings)
 /* ------------------------------------------------------------------ */
 /* Locking files */
 
-static void
-a_file_is_created_and_locked_for_reading_if_that_is_possible(void **state)
+TEST(a_file_is_created_and_locked_for_reading_if_that_is_possible)
 {
 	static const struct {
 		int error, mode; /* -1: it fails */
@@ -109,7 +106,6 @@ a_file_is_created_and_locked_for_reading_if_that_is_possible(void **state)
 	struct stat st;
 	int fd;
 
-	(void)state;
 	set_up("job");
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		host.flock_error = rows[i].error;
@@ -136,14 +132,12 @@ a_file_is_created_and_locked_for_reading_if_that_is_possible(void **state)
 	assert_true(!is_free("d/new", LOCK_EX) && errno == EACCES);
 }
 
-static void
-both_files_of_a_name_are_locked_or_neither(void **state)
+TEST(both_files_of_a_name_are_locked_or_neither)
 {
 	struct file_names names;
 	struct file_locks locks;
 	int copy;
 
-	(void)state;
 	set_up("50%");
 	file_name_all(&names, "d", "50%");
 	for (int i = 0; i < 2; i++) {
@@ -175,14 +169,12 @@ both_files_of_a_name_are_locked_or_neither(void **state)
 	file_wait_unlock(&locks);
 }
 
-static void
-a_waiter_gets_the_lock_when_either_file_is_released(void **state)
+TEST(a_waiter_gets_the_lock_when_either_file_is_released)
 {
 	static const char *const files[] = { "d/50%25", "d/50%" };
 	struct pollfd fds[LOCK_WATCH_MAX];
 	int64_t wake_at;
 
-	(void)state;
 	for (int i = 0; i < 2; i++) {
 		int other;
 
@@ -239,10 +231,8 @@ wait_for_job(bool damage)
 	wait_until_readable(fds[0].fd);
 }
 
-static void
-a_waiter_that_gives_up_or_fails_keeps_nothing(void **state)
+TEST(a_waiter_that_gives_up_or_fails_keeps_nothing)
 {
-	(void)state;
 	wait_for_job(false);
 	assert_run(LOCK_LEAVE, RESULT_OK);
 	assert_true(is_free(JOB, LOCK_EX));
@@ -259,8 +249,7 @@ a_waiter_that_gives_up_or_fails_keeps_nothing(void **state)
 	assert_false(out.reached);
 }
 
-static void
-an_error_has_the_status_of_its_cause(void **state)
+TEST(an_error_has_the_status_of_its_cause)
 {
 	static const struct {
 		int error, status;
@@ -274,7 +263,6 @@ an_error_has_the_status_of_its_cause(void **state)
 		{ .error = ENAMETOOLONG, .status = STATUS_CONFIG } };
 	char text[128];
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		assert_int_equal(
 		    file_name_refuse("read", "f", rows[i].error, &why),
@@ -285,8 +273,7 @@ an_error_has_the_status_of_its_cause(void **state)
 	}
 }
 
-static void
-a_path_as_a_name_and_a_network_file_system_have_warnings(void **state)
+TEST(a_path_as_a_name_and_a_network_file_system_have_warnings)
 {
 	static const struct {
 		uint32_t type;
@@ -300,7 +287,6 @@ a_path_as_a_name_and_a_network_file_system_have_warnings(void **state)
 		{ .type = 0x00c36400, .remote = true }, /* Ceph */
 	};
 
-	(void)state;
 	set_up("a/b");
 	open_lock();
 	message_level(MESSAGE_VERBOSE);
@@ -325,8 +311,7 @@ a_path_as_a_name_and_a_network_file_system_have_warnings(void **state)
 /* ------------------------------------------------------------------ */
 /* Finding holders */
 
-static void
-a_holder_writes_beside_the_file_who_it_is(void **state)
+TEST(a_holder_writes_beside_the_file_who_it_is)
 {
 	static const struct owner ann = { .user = "ann",
 		.host = "web1",
@@ -334,7 +319,6 @@ a_holder_writes_beside_the_file_who_it_is(void **state)
 		.reason = "why" };
 	char name[PROC_NAME_SIZE];
 
-	(void)state;
 	for (int limit = 0; limit <= 1; limit++) {
 		set_up("job");
 		add(getpid(), NULL, WRITES);
@@ -368,14 +352,12 @@ a_holder_writes_beside_the_file_who_it_is(void **state)
 	}
 }
 
-static void
-the_longest_signature_is_not_cut(void **state)
+TEST(the_longest_signature_is_not_cut)
 {
 	static struct owner owner;
 	static char token[TOKEN_ROOM];
 	char survivors[LIMIT_SURVIVORS] = "";
 
-	(void)state;
 	set_up("job");
 	add(getpid(), NULL, WRITES);
 	memset(owner.user, 'u', sizeof(owner.user) - 1);
@@ -395,10 +377,8 @@ the_longest_signature_is_not_cut(void **state)
 	assert_string_equal(found->survivors, survivors);
 }
 
-static void
-the_list_of_locks_names_each_holder_and_waiter_of_the_file_once(void **state)
+TEST(the_list_of_locks_names_each_holder_and_waiter_of_the_file_once)
 {
-	(void)state;
 	set_up("job");
 	for (int i = 0; i < 300; i++)
 		host_add_lock(WRITES, 1, "d/other");
@@ -429,13 +409,11 @@ the_list_of_locks_names_each_holder_and_waiter_of_the_file_once(void **state)
 	assert_true(find("50%") == 1 && found->ours);
 }
 
-static void
-the_device_in_the_list_of_locks_is_that_of_the_mount(void **state)
+TEST(the_device_in_the_list_of_locks_is_that_of_the_mount)
 {
 	struct stat st;
 	int next_fd;
 
-	(void)state;
 	set_up("job");
 	add(ANN, NULL, WRITES);
 	assert_int_equal(stat(JOB, &st), 0);
@@ -458,8 +436,7 @@ the_device_in_the_list_of_locks_is_that_of_the_mount(void **state)
 	assert_true(find("job") == 1 && found->pid == BOB);
 }
 
-static void
-a_keeper_holds_the_lock_of_a_call_that_has_returned(void **state)
+TEST(a_keeper_holds_the_lock_of_a_call_that_has_returned)
 {
 	static const struct {
 		struct host_process keeper;
@@ -476,7 +453,6 @@ a_keeper_holds_the_lock_of_a_call_that_has_returned(void **state)
 	};
 	struct operator_removal r = { .name = "job", .id = "5000001" };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		bool keeps = rows[i].keeps;
 
@@ -513,8 +489,7 @@ set_up_gvisor(const char *signature, struct host_process opener)
 	sign(ANN, signature);
 }
 
-static void
-in_gvisor_the_processes_that_have_the_file_open_stand_in(void **state)
+TEST(in_gvisor_the_processes_that_have_the_file_open_stand_in)
 {
 	static const struct {
 		struct host_process opener;
@@ -544,7 +519,6 @@ in_gvisor_the_processes_that_have_the_file_open_stand_in(void **state)
 		{ .opener = { .pid = EVE, .hidden = true } },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		set_up_gvisor(rows[i].shared ? SIGNATURE("a", "~~0~0")
 					     : SIGNATURE("a", "~~5000002~1"),
@@ -564,12 +538,10 @@ in_gvisor_the_processes_that_have_the_file_open_stand_in(void **state)
 	assert_int_equal(list(NULL), RESULT_FAILED);
 }
 
-static void
-a_busy_lock_names_its_first_holder_or_the_one_that_runs_us(void **state)
+TEST(a_busy_lock_names_its_first_holder_or_the_one_that_runs_us)
 {
 	int other;
 
-	(void)state;
 	set_up("job");
 	other = file_wait_lock(JOB, LOCK_SH);
 	open_lock();
@@ -602,12 +574,10 @@ a_busy_lock_names_its_first_holder_or_the_one_that_runs_us(void **state)
 /* ------------------------------------------------------------------ */
 /* Operators */
 
-static void
-status_shows_holders_waiters_and_the_file(void **state)
+TEST(status_shows_holders_waiters_and_the_file)
 {
 	struct snapshot in;
 
-	(void)state;
 	set_up("job");
 	open_operator();
 	assert_string_equal(inspect(), "file d/job");
@@ -642,10 +612,8 @@ status_shows_holders_waiters_and_the_file(void **state)
 	snapshot_free(&in);
 }
 
-static void
-a_lock_that_cannot_be_examined_is_not_called_free(void **state)
+TEST(a_lock_that_cannot_be_examined_is_not_called_free)
 {
-	(void)state;
 	set_up("job");
 	open_operator();
 	assert_int_equal(chmod("d", 0), 0);
@@ -657,10 +625,8 @@ a_lock_that_cannot_be_examined_is_not_called_free(void **state)
 	assert_failure(&why, "78: cannot read 'd': there is no such directory");
 }
 
-static void
-a_search_lists_each_held_lock_once_until_it_is_told_to_stop(void **state)
+TEST(a_search_lists_each_held_lock_once_until_it_is_told_to_stop)
 {
-	(void)state;
 	set_up("job");
 	open_operator();
 	host_append("d/free", "%s", "");
@@ -675,8 +641,7 @@ a_search_lists_each_held_lock_once_until_it_is_told_to_stop(void **state)
 	assert_string_equal(strstr(text_string(&visited), "stop"), "stop ");
 }
 
-static void
-a_reset_signals_only_the_netflock_that_it_names(void **state)
+TEST(a_reset_signals_only_the_netflock_that_it_names)
 {
 	static const struct {
 		const char *id, *failure;
@@ -704,7 +669,6 @@ a_reset_signals_only_the_netflock_that_it_names(void **state)
 			       "which is not netflock: stop it yourself" },
 	};
 
-	(void)state;
 	set_up("job");
 	add(ANN, NULL, READS);
 	add(BOB, "flock", READS);
@@ -732,32 +696,5 @@ a_reset_signals_only_the_netflock_that_it_names(void **state)
 	    host.signal == SIGTERM && host.signal_value == SIGNAL_RESET_VALUE);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		TEST(
-		    a_file_is_created_and_locked_for_reading_if_that_is_possible),
-		TEST(both_files_of_a_name_are_locked_or_neither),
-		TEST(a_waiter_gets_the_lock_when_either_file_is_released),
-		TEST(a_waiter_that_gives_up_or_fails_keeps_nothing),
-		TEST(an_error_has_the_status_of_its_cause),
-		TEST(a_path_as_a_name_and_a_network_file_system_have_warnings),
-		TEST(a_holder_writes_beside_the_file_who_it_is),
-		TEST(the_longest_signature_is_not_cut),
-		TEST(
-		    the_list_of_locks_names_each_holder_and_waiter_of_the_file_once),
-		TEST(the_device_in_the_list_of_locks_is_that_of_the_mount),
-		TEST(a_keeper_holds_the_lock_of_a_call_that_has_returned),
-		TEST(in_gvisor_the_processes_that_have_the_file_open_stand_in),
-		TEST(
-		    a_busy_lock_names_its_first_holder_or_the_one_that_runs_us),
-		TEST(status_shows_holders_waiters_and_the_file),
-		TEST(a_lock_that_cannot_be_examined_is_not_called_free),
-		TEST(
-		    a_search_lists_each_held_lock_once_until_it_is_told_to_stop),
-		TEST(a_reset_signals_only_the_netflock_that_it_names),
-	};
-
-	return cmocka_run_group_tests(tests, host_begin, host_end);
-}
+RUN_TESTS(.before_all = host_begin, .after_all = host_end,
+    .after_each = close_fixture)

@@ -2,15 +2,9 @@
 /* suite: tier=quick area=backends sanitized limit=60 */
 #include "lock/file/file_openers.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
+#include "support/test.h"
 
-#include <cmocka.h>
-
-static void
-an_opener_is_a_holder_unless_it_cannot_be_one(void **state)
+TEST(an_opener_is_a_holder_unless_it_cannot_be_one)
 {
 	static const struct {
 		struct file_openers_facts opener;
@@ -24,18 +18,9 @@ an_opener_is_a_holder_unless_it_cannot_be_one(void **state)
 		{ { .excluded = true, .is_netflock = true }, .waits = true },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
 		assert_int_equal(
 		    file_openers_is_waiter(&rows[i].opener), rows[i].waits);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(an_opener_is_a_holder_unless_it_cannot_be_one),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -2,12 +2,9 @@
 /* suite: tier=quick area=crontab,operator sanitized limit=60 */
 #include "cmd/status/fleet.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #define NOW INT64_C(1800000000000)
 #define HOUR 3600000
@@ -65,10 +62,8 @@ static const struct {
 	    .differs_since = NOW - HOUR },
 };
 
-static void
-only_hosts_that_are_up_break_a_crontab(void **state)
+TEST(only_hosts_that_are_up_break_a_crontab)
 {
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
 		struct roster_host hosts[3];
 		const struct roster roster = { .now = NOW,
@@ -82,8 +77,7 @@ only_hosts_that_are_up_break_a_crontab(void **state)
 	}
 }
 
-static void
-variables_are_compared_only_for_the_same_lines(void **state)
+TEST(variables_are_compared_only_for_the_same_lines)
 {
 	static const struct {
 		struct roster_host other;
@@ -101,7 +95,6 @@ variables_are_compared_only_for_the_same_lines(void **state)
 		{ .other = { .variables = 2 } },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(pairs) / sizeof(*pairs); i++) {
 		struct roster_host hosts[] = { pairs[i].other,
 			UP(.version = "a.0", .variables = 1), pairs[i].other };
@@ -120,8 +113,7 @@ variables_are_compared_only_for_the_same_lines(void **state)
 	}
 }
 
-static void
-a_clock_is_off_from_90_seconds_on(void **state)
+TEST(a_clock_is_off_from_90_seconds_on)
 {
 	static const struct {
 		struct roster_host host;
@@ -136,21 +128,9 @@ a_clock_is_off_from_90_seconds_on(void **state)
 		{ .host = { .clock = HOUR } },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(clocks) / sizeof(*clocks); i++)
 		assert_int_equal(
 		    fleet_clock_minutes(&clocks[i].host), clocks[i].minutes);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(only_hosts_that_are_up_break_a_crontab),
-		cmocka_unit_test(
-		    variables_are_compared_only_for_the_same_lines),
-		cmocka_unit_test(a_clock_is_off_from_90_seconds_on),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

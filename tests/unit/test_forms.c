@@ -3,16 +3,12 @@
 /* The table of forms, the job that each makes, and what they share (cmd.h). */
 #include "cmd/forms.h"
 
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/failure.h"
 #include "base/message.h"
@@ -61,8 +57,7 @@ parse(const char *line)
 	assert_int_equal(options_parse(&o, &call), 0);
 }
 
-static void
-the_words_choose_the_form(void **state)
+TEST(the_words_choose_the_form)
 {
 	static const struct {
 		const char *line, *form;
@@ -86,17 +81,14 @@ the_words_choose_the_form(void **state)
 		{ "netflock --version 0", "help" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
 		parse(cases[i].line);
 		assert_string_equal(options_form(o)->name, cases[i].form);
 	}
 }
 
-static void
-every_option_belongs_to_a_form(void **state)
+TEST(every_option_belongs_to_a_form)
 {
-	(void)state;
 	for (enum options_id id = 0; id < OPTIONS_ROWS; id++) {
 		const struct options_form *form = forms;
 
@@ -108,8 +100,7 @@ every_option_belongs_to_a_form(void **state)
 	}
 }
 
-static void
-a_schedule_changes_the_defaults(void **state)
+TEST(a_schedule_changes_the_defaults)
 {
 	static const struct {
 		const char *options;
@@ -142,7 +133,6 @@ a_schedule_changes_the_defaults(void **state)
 	struct job_spec job;
 	char line[100];
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
 		snprintf(line, sizeof(line), "netflock %s job true",
 		    cases[i].options);
@@ -157,12 +147,10 @@ a_schedule_changes_the_defaults(void **state)
 	}
 }
 
-static void
-only_a_script_without_a_pid_has_a_lease_that_nobody_renews(void **state)
+TEST(only_a_script_without_a_pid_has_a_lease_that_nobody_renews)
 {
 	struct job_spec job;
 
-	(void)state;
 	parse("netflock acquire job");
 	job = options_job_of_script(o);
 	assert_true(job.lock.handback);
@@ -177,13 +165,11 @@ only_a_script_without_a_pid_has_a_lease_that_nobody_renews(void **state)
 	assert_true(job.lock.renewed && !job.lock.handback);
 }
 
-static void
-a_comment_changes_its_own_job_and_no_other(void **state)
+TEST(a_comment_changes_its_own_job_and_no_other)
 {
 	struct options *commented;
 	struct job_spec job, all;
 
-	(void)state;
 	parse("netflock --crontab=f -t1m -T1h --with=shop/a --fallback=/other "
 	      "shop");
 	commented = options_of_comment(o, "a -t2m --with db", NULL);
@@ -202,15 +188,13 @@ a_comment_changes_its_own_job_and_no_other(void **state)
 	options_free(commented);
 }
 
-static void
-a_name_is_surely_a_pattern_unless_it_looks_like_a_subscript(void **state)
+TEST(a_name_is_surely_a_pattern_unless_it_looks_like_a_subscript)
 {
 	static const char *const sure[] = { "*", "a?b", "[ab]c", "a/[bc]",
 		"a:[bc]", "a.[bc]", "a_[bc]", "a-[bc]d", "a[1-3]b" };
 	static const char *const doubtful[] = { "cache[eu]", "a[", "[a",
 		"a[1-23]" };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(sure) / sizeof(*sure); i++)
 		assert_true(
 		    cmd_is_glob(sure[i]) && cmd_is_surely_glob(sure[i]));
@@ -221,12 +205,10 @@ a_name_is_surely_a_pattern_unless_it_looks_like_a_subscript(void **state)
 	assert_false(cmd_is_glob("a]{b}\\"));
 }
 
-static void
-names_and_tokens_are_compared_as_a_whole(void **state)
+TEST(names_and_tokens_are_compared_as_a_whole)
 {
 	const struct snapshot_text token = { .data = "abc", .len = 2 };
 
-	(void)state;
 	assert_true(cmd_matches(NULL, "a\0b", 3));
 	assert_true(cmd_matches("*b", ".a/b", 4));
 	assert_false(cmd_matches("a", "a\0b", 3));
@@ -237,12 +219,10 @@ names_and_tokens_are_compared_as_a_whole(void **state)
 	assert_false(cmd_equal(token, "a"));
 }
 
-static void
-a_name_fits_if_it_is_short_enough_and_its_protocol_takes_it(void **state)
+TEST(a_name_fits_if_it_is_short_enough_and_its_protocol_takes_it)
 {
 	char name[514] = "";
 
-	(void)state;
 	memset(name, 'x', sizeof(name) - 1);
 	assert_false(cmd_name_fits(&lock_netflock, name));
 	assert_true(cmd_name_fits(&lock_netflock, name + 1));
@@ -270,14 +250,12 @@ assert_said(enum message_event event, const char *line)
 	assert_int_equal(said_as, event);
 }
 
-static void
-a_refusal_names_its_lock_and_has_its_own_status(void **state)
+TEST(a_refusal_names_its_lock_and_has_its_own_status)
 {
 	const struct snapshot_text key = { .data = "keys", .len = 3 };
 	const struct snapshot_text type = { .data = "lists", .len = 4 };
 	const struct failure f = { .status = 77, .text = "100%s" };
 
-	(void)state;
 	message_divert(take_message, NULL);
 	assert_int_equal(cmd_fail("a", &f), 77);
 	assert_said(MESSAGE_ERROR, "netflock: a: 100%s");
@@ -290,12 +268,10 @@ a_refusal_names_its_lock_and_has_its_own_status(void **state)
 	    "could not set the file's extended attribute");
 }
 
-static void
-skipped_keys_are_counted_by_reason(void **state)
+TEST(skipped_keys_are_counted_by_reason)
 {
 	size_t counts[OPERATOR_SKIPS] = { 0 };
 
-	(void)state;
 	message_divert(take_message, NULL);
 	said[0] = '\0';
 	cmd_warn_skipped(counts);
@@ -315,23 +291,19 @@ skipped_keys_are_counted_by_reason(void **state)
 	    "that no lock can have");
 }
 
-static void
-an_operator_signs_with_login_and_host(void **state)
+TEST(an_operator_signs_with_login_and_host)
 {
 	const struct caller caller = { .login = "ann" };
 	char by[400], expected[400];
 	struct owner me;
 
-	(void)state;
 	owner_self(&me, "ann", NULL, NULL);
 	snprintf(expected, sizeof(expected), "%s@%s", me.user, me.host);
 	assert_string_equal(cmd_by(by, sizeof(by), &caller), expected);
 }
 
-static void
-a_failed_write_does_not_kill_a_subcommand(void **state)
+TEST(a_failed_write_does_not_kill_a_subcommand)
 {
-	(void)state;
 	signal(SIGPIPE, SIG_DFL);
 	signal(SIGXFSZ, SIG_DFL);
 	cmd_ignore_write_signals();
@@ -339,27 +311,4 @@ a_failed_write_does_not_kill_a_subcommand(void **state)
 	assert_true(signal(SIGXFSZ, SIG_DFL) == SIG_IGN);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(the_words_choose_the_form),
-		cmocka_unit_test(every_option_belongs_to_a_form),
-		cmocka_unit_test(a_schedule_changes_the_defaults),
-		cmocka_unit_test(
-		    only_a_script_without_a_pid_has_a_lease_that_nobody_renews),
-		cmocka_unit_test(a_comment_changes_its_own_job_and_no_other),
-		cmocka_unit_test(
-		    a_name_is_surely_a_pattern_unless_it_looks_like_a_subscript),
-		cmocka_unit_test(names_and_tokens_are_compared_as_a_whole),
-		cmocka_unit_test(
-		    a_name_fits_if_it_is_short_enough_and_its_protocol_takes_it),
-		cmocka_unit_test(
-		    a_refusal_names_its_lock_and_has_its_own_status),
-		cmocka_unit_test(skipped_keys_are_counted_by_reason),
-		cmocka_unit_test(an_operator_signs_with_login_and_host),
-		cmocka_unit_test(a_failed_write_does_not_kill_a_subcommand),
-	};
-
-	return cmocka_run_group_tests(tests, set_up, tear_down);
-}
+RUN_TESTS(.before_all = set_up, .after_all = tear_down)

@@ -62,8 +62,7 @@ next(pid_t command)
 	return number;
 }
 
-static void
-only_a_stop_signal_waits_for_the_sentry(void **state)
+TEST(only_a_stop_signal_waits_for_the_sentry)
 {
 	static const struct {
 		const char *name;
@@ -84,7 +83,6 @@ only_a_stop_signal_waits_for_the_sentry(void **state)
 		{ .name = "a dead sentry", .number = SIGTERM, .sentry = -1 },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		begin(LATE);
 		sentry.pid = rows[i].sentry;
@@ -98,10 +96,8 @@ only_a_stop_signal_waits_for_the_sentry(void **state)
 	}
 }
 
-static void
-signals_keep_their_order_and_the_queue_never_overflows(void **state)
+TEST(signals_keep_their_order_and_the_queue_never_overflows)
 {
-	(void)state;
 	begin(LATE);
 	forward_add(&queue, SIGTERM, true);
 	forward_add(&queue, SIGHUP, true);
@@ -117,14 +113,12 @@ signals_keep_their_order_and_the_queue_never_overflows(void **state)
 		assert_int_equal(next(getpid()), SIGTERM);
 }
 
-static void
-of_the_front_and_the_keeper_only_one_forwards_each_signal(void **state)
+TEST(of_the_front_and_the_keeper_only_one_forwards_each_signal)
 {
 	struct forward front = {
 		.sentry = &sentry, .unclaimed = unclaimed, .delay = MS(150)
 	};
 
-	(void)state;
 	begin(LATE);
 	unclaimed[SIGUSR1] = 3;
 	for (int i = 0; i < 3; i++) {
@@ -156,12 +150,10 @@ lead_group(void)
 	setpgid(0, 0);
 }
 
-static void
-a_signal_that_the_group_has_got_is_dropped_once(void **state)
+TEST(a_signal_that_the_group_has_got_is_dropped_once)
 {
 	pid_t outsider = child_start(lead_group);
 
-	(void)state;
 	begin(LATE);
 	assert_int_equal(term_to_group(MS(1000) - 1, getpid()), 0);
 	forward_add(&queue, SIGTERM, false);
@@ -190,12 +182,10 @@ target_keeper(int number, pid_t sender)
 	    &(struct signals_event){ .number = number, .sender = sender });
 }
 
-static void
-a_signal_that_also_hit_the_keeper_is_forwarded(void **state)
+TEST(a_signal_that_also_hit_the_keeper_is_forwarded)
 {
 	pid_t other = child_start(NULL), systemd = child_start(be_systemd);
 
-	(void)state;
 	begin(LATE);
 	target_keeper(SIGUSR1, other);
 	target_keeper(SIGTERM, systemd);
@@ -242,12 +232,10 @@ term_to_all(int64_t now, pid_t command)
 	return term_to_group(0, command);
 }
 
-static void
-a_command_that_seems_to_run_its_trap_gets_the_signal_5_s_later(void **state)
+TEST(a_command_that_seems_to_run_its_trap_gets_the_signal_5_s_later)
 {
 	pid_t trapping, other;
 
-	(void)state;
 	NEEDS_KERNEL(
 	    proc_exists("self/wchan") && proc_lists_children(), "wchan");
 	trapping = start_waiting_command(SIGTERM);
@@ -272,13 +260,11 @@ block_signals(int how)
 	sigprocmask(how, &all, NULL);
 }
 
-static void
-the_sentry_records_the_stop_signals_of_kill(void **state)
+TEST(the_sentry_records_the_stop_signals_of_kill)
 {
 	struct sentry *s = task_share(sizeof(*s));
 	pid_t pid;
 
-	(void)state;
 	clock_now = LATE;
 	sentry_start_if_wanted(s);
 	assert_int_equal(s->pid, 0);
@@ -307,10 +293,8 @@ the_sentry_records_the_stop_signals_of_kill(void **state)
 	assert_int_equal(s->pid, -1);
 }
 
-static void
-a_sentry_that_has_died_early_stands_for_kill(void **state)
+TEST(a_sentry_that_has_died_early_stands_for_kill)
 {
-	(void)state;
 	begin(LATE);
 	sentry.received = SIGNAL_BIT(SIGINT) | SIGNAL_BIT(SIGUSR1);
 	assert_int_equal(sentry_script_signals(&sentry), SIGNAL_BIT(SIGKILL));
@@ -341,13 +325,11 @@ start_script(struct sentry *s, void (*prepare)(void))
 	return script.pid;
 }
 
-static void
-the_sentry_of_a_script_joins_its_group_and_ends_with_it(void **state)
+TEST(the_sentry_of_a_script_joins_its_group_and_ends_with_it)
 {
 	struct sentry *s = task_share(sizeof(*s));
 	pid_t script;
 
-	(void)state;
 	child_end(start_script(s, lead_session));
 	assert_int_equal(s->pid, 0);
 	NEEDS_KERNEL(observer_has_pidfds(), "pidfd");
@@ -365,13 +347,11 @@ the_sentry_of_a_script_joins_its_group_and_ends_with_it(void **state)
 	    sentry_script_signals(s), SIGNAL_BIT(SIGHUP) | SIGNAL_BIT(SIGTERM));
 }
 
-static void
-the_page_has_the_latest_plan_and_all_signals(void **state)
+TEST(the_page_has_the_latest_plan_and_all_signals)
 {
 	static const struct plan_policy policy;
 	struct page *page = page_new(&policy, LATE);
 
-	(void)state;
 	assert_int_equal(page_plan(page).stage, PLAN_STARTING);
 	for (int i = 1; i <= 3; i++) {
 		page_publish(page, &(struct plan){ .survivors = i });
@@ -452,15 +432,13 @@ pinged(unsigned live, struct ping ping, bool answered)
 	return *set;
 }
 
-static void
-keepers_are_pinged_in_turn_up_to_a_gap(void **state)
+TEST(keepers_are_pinged_in_turn_up_to_a_gap)
 {
 	struct ping ping = {
 		.gap = 2, .until = DEADLINE_NEVER, .interrupt_fd = -1
 	};
 	int ends[2], index;
 
-	(void)state;
 	assert_int_equal(pinged(0x55, ping, true), 0x55);
 	assert_int_equal(pinged(0x13, ping, true), 0x03);
 	assert_int_equal(pinged(0x08, ping, true), 0);
@@ -482,12 +460,10 @@ keepers_are_pinged_in_turn_up_to_a_gap(void **state)
 	assert_true(ping_answer(ping_listen("a test without a ping", &index)));
 }
 
-static void
-a_signal_is_not_postponed_behind_a_later_one(void **state)
+TEST(a_signal_is_not_postponed_behind_a_later_one)
 {
 	pid_t command;
 
-	(void)state;
 	NEEDS_KERNEL(
 	    proc_exists("self/wchan") && proc_lists_children(), "wchan");
 	command = start_waiting_command(SIGTERM);
@@ -501,10 +477,8 @@ a_signal_is_not_postponed_behind_a_later_one(void **state)
 	child_end(command);
 }
 
-static void
-forwarding_does_not_count_as_a_signal_to_the_group(void **state)
+TEST(forwarding_does_not_count_as_a_signal_to_the_group)
 {
-	(void)state;
 	begin(LATE);
 	sentry.received = SIGNAL_BIT(SIGHUP);
 	forward_add(&queue, SIGUSR1, false);
@@ -515,31 +489,4 @@ forwarding_does_not_count_as_a_signal_to_the_group(void **state)
 	assert_int_equal(sentry.received, 0);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(only_a_stop_signal_waits_for_the_sentry),
-		cmocka_unit_test(
-		    of_the_front_and_the_keeper_only_one_forwards_each_signal),
-		cmocka_unit_test(
-		    signals_keep_their_order_and_the_queue_never_overflows),
-		cmocka_unit_test(
-		    a_signal_that_the_group_has_got_is_dropped_once),
-		cmocka_unit_test(
-		    a_signal_that_also_hit_the_keeper_is_forwarded),
-		cmocka_unit_test(
-		    a_command_that_seems_to_run_its_trap_gets_the_signal_5_s_later),
-		cmocka_unit_test(the_sentry_records_the_stop_signals_of_kill),
-		cmocka_unit_test(a_sentry_that_has_died_early_stands_for_kill),
-		cmocka_unit_test(
-		    the_sentry_of_a_script_joins_its_group_and_ends_with_it),
-		cmocka_unit_test(the_page_has_the_latest_plan_and_all_signals),
-		cmocka_unit_test(keepers_are_pinged_in_turn_up_to_a_gap),
-		cmocka_unit_test(a_signal_is_not_postponed_behind_a_later_one),
-		cmocka_unit_test(
-		    forwarding_does_not_count_as_a_signal_to_the_group),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

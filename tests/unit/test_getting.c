@@ -302,12 +302,10 @@ static const struct {
 	    .text = "'db': the server forgot who held it: free in 7.5s" },
 };
 
-static void
-a_busy_lock_is_described_as_far_as_it_is_known(void **state)
+TEST(a_busy_lock_is_described_as_far_as_it_is_known)
 {
 	char expected[256];
 
-	(void)state;
 	t.spec.waiting.nonblock = true;
 	t.results[0] = RESULT_BUSY;
 	for (size_t i = 0; i < COUNT(rivals); i++) {
@@ -432,8 +430,7 @@ static const struct refusal {
 	    .said = "busy: busy: why" NOT_RUN },
 };
 
-static void
-each_way_of_giving_up_has_its_status_and_message(void **state)
+TEST(each_way_of_giving_up_has_its_status_and_message)
 {
 	for (const struct refusal *r = refusals; r < refusals + COUNT(refusals);
 	     r++) {
@@ -466,10 +463,8 @@ each_way_of_giving_up_has_its_status_and_message(void **state)
 	}
 }
 
-static void
-a_refusal_says_once_that_the_command_was_not_run(void **state)
+TEST(a_refusal_says_once_that_the_command_was_not_run)
 {
-	(void)state;
 	open_job();
 	assert_int_equal(
 	    getting_refuse(&t.job, &(struct failure){ 78, "why" }, " (do)"),
@@ -485,10 +480,8 @@ a_refusal_says_once_that_the_command_was_not_run(void **state)
 
 #define LOCKED "acquired: locked after 1.5s, fence 0"
 
-static void
-an_acquired_lock_is_reported_with_its_warnings(void **state)
+TEST(an_acquired_lock_is_reported_with_its_warnings)
 {
-	(void)state;
 	t.outcomes[0].disagreement = "other schedule";
 	t.real_time = true;
 	assert_int_equal(acquire(), RESULT_OK);
@@ -543,8 +536,7 @@ static const struct {
 	    .connect_ms = 5000 },
 };
 
-static void
-the_options_decide_how_long_the_call_waits(void **state)
+TEST(the_options_decide_how_long_the_call_waits)
 {
 	for (size_t i = 0; i < COUNT(waits); i++) {
 		const struct job_waiting *how = &waits[i].how;
@@ -593,10 +585,8 @@ fail_with(struct lock_outcome outcome)
 	};
 }
 
-static void
-the_fallback_gets_the_rest_of_the_wait(void **state)
+TEST(the_fallback_gets_the_rest_of_the_wait)
 {
-	(void)state;
 	fail_with((struct lock_outcome)UNREACHABLE);
 	t.spec.waiting.wait_ms = 3000;
 	assert_int_equal(acquire(), RESULT_OK);
@@ -608,15 +598,13 @@ the_fallback_gets_the_rest_of_the_wait(void **state)
 	assert_int_equal(t.patience.connect_ns, MS(4000));
 }
 
-static void
-a_server_that_refuses_is_not_unreachable(void **state)
+TEST(a_server_that_refuses_is_not_unreachable)
 {
 	static const struct lock_outcome outcomes[] = {
 		{ .failure.status = STATUS_UNAVAILABLE, .reached = true },
 		{ .failure.status = STATUS_CONFIG }
 	};
 
-	(void)state;
 	t.spec.waiting.if_unreachable = UNREACHABLE_RUN;
 	for (size_t i = 0; i < COUNT(outcomes); i++) {
 		fail_with(outcomes[i]);
@@ -636,10 +624,8 @@ a_server_that_refuses_is_not_unreachable(void **state)
 	check_transcript("reached before", NULL);
 }
 
-static void
-the_command_runs_without_a_lock_only_if_both_are_unreachable(void **state)
+TEST(the_command_runs_without_a_lock_only_if_both_are_unreachable)
 {
-	(void)state;
 	fail_with((struct lock_outcome)UNREACHABLE);
 	t.results[1] = RESULT_FAILED;
 	t.outcomes[1] = (struct lock_outcome)UNREACHABLE;
@@ -669,10 +655,8 @@ get_signal(const struct lock_patience *patience)
 	waitpid(child, NULL, 0);
 }
 
-static void
-a_signal_ends_the_wait_even_together_with_the_grant(void **state)
+TEST(a_signal_ends_the_wait_even_together_with_the_grant)
 {
-	(void)state;
 	t.meanwhile = get_signal;
 	t.outcomes[0].failure.status = STATUS_UNAVAILABLE;
 	for (int granted = 0; granted < 2; granted++) {
@@ -686,10 +670,8 @@ a_signal_ends_the_wait_even_together_with_the_grant(void **state)
 	}
 }
 
-static void
-the_jitter_can_reach_its_limit_and_ends_with_a_signal(void **state)
+TEST(the_jitter_can_reach_its_limit_and_ends_with_a_signal)
 {
-	(void)state;
 	t.spec.waiting.jitter_ms = 1000;
 	open_job();
 	get_signal(NULL);
@@ -709,13 +691,11 @@ leave_a_child(const struct lock_patience *patience)
 	assert_int_equal(waitpid(-1, NULL, 0), -1);
 }
 
-static void
-the_children_of_others_are_reaped_only_during_the_wait(void **state)
+TEST(the_children_of_others_are_reaped_only_during_the_wait)
 {
 	siginfo_t info;
 	pid_t child = fork();
 
-	(void)state;
 	if (child == 0)
 		_exit(0);
 	assert_int_equal(
@@ -725,10 +705,8 @@ the_children_of_others_are_reaped_only_during_the_wait(void **state)
 	assert_true(signal(SIGCHLD, SIG_DFL) == SIG_DFL);
 }
 
-static void
-an_ancestor_that_holds_the_lock_is_asked_about_once_more(void **state)
+TEST(an_ancestor_that_holds_the_lock_is_asked_about_once_more)
 {
-	(void)state;
 	t.results[0] = t.results[1] = RESULT_FAILED;
 	t.outcomes[0].nested = t.outcomes[1].nested = true;
 	assert_int_equal(acquire(), RESULT_FAILED);
@@ -772,10 +750,8 @@ wait_for_minutes(const struct lock_patience *p)
 	    "by ann@web pid 8 for 5.25s (dump), 2 ahead");
 }
 
-static void
-verbose_names_the_holder_each_minute_and_when_it_changes(void **state)
+TEST(verbose_names_the_holder_each_minute_and_when_it_changes)
 {
-	(void)state;
 	t.verbose = true;
 	t.meanwhile = wait_for_minutes;
 	acquire();
@@ -850,8 +826,7 @@ wait_before_audience(const struct lock_patience *p)
 				     : NULL);
 }
 
-static void
-a_wait_is_shown_only_to_those_who_look_on(void **state)
+TEST(a_wait_is_shown_only_to_those_who_look_on)
 {
 	for (audience = audiences; audience < audiences + COUNT(audiences);
 	     audience++) {
@@ -893,12 +868,10 @@ schedule_job(int64_t due_ms)
 	open_job();
 }
 
-static void
-an_outage_ends_a_scheduled_wait_at_the_next_due_time(void **state)
+TEST(an_outage_ends_a_scheduled_wait_at_the_next_due_time)
 {
 	struct outage outage = OUTAGE_INIT;
 
-	(void)state;
 	schedule_job(0);
 	assert_true(outlasts(&outage, MS(10000) - 1));
 	assert_false(outlasts(&outage, MS(10000)));
@@ -906,13 +879,11 @@ an_outage_ends_a_scheduled_wait_at_the_next_due_time(void **state)
 	assert_string_equal(t.failure.text, "down; the next due time has come");
 }
 
-static void
-one_call_for_a_due_time_outlasts_a_long_outage(void **state)
+TEST(one_call_for_a_due_time_outlasts_a_long_outage)
 {
 	struct outage outage = OUTAGE_INIT;
 	int fd;
 
-	(void)state;
 	schedule_job(60000);
 	t.index = 1;
 	assert_true(outlasts(&outage, MS(50000) - 1));
@@ -937,12 +908,10 @@ warn(const struct lock *lock)
 	return lock == t.job.lock ? "careful" : NULL;
 }
 
-static void
-a_warning_of_the_backend_precedes_the_wait(void **state)
+TEST(a_warning_of_the_backend_precedes_the_wait)
 {
 	static struct lock_backend wary;
 
-	(void)state;
 	wary = backend;
 	wary.warning = warn;
 	t.spec.server.backend = &wary;
@@ -950,10 +919,8 @@ a_warning_of_the_backend_precedes_the_wait(void **state)
 	check_transcript("a warning", "warning: careful\n" LOCKED);
 }
 
-static void
-only_a_failure_leads_to_the_fallback_and_only_if_there_is_one(void **state)
+TEST(only_a_failure_leads_to_the_fallback_and_only_if_there_is_one)
 {
-	(void)state;
 	fail_with((struct lock_outcome)UNREACHABLE);
 	t.results[0] = RESULT_BUSY;
 	assert_int_equal(acquire(), RESULT_BUSY);
@@ -981,66 +948,11 @@ draw_later(const struct lock_patience *p)
 	assert_non_null(strstr(t.drawn, " for 6s ("));
 }
 
-static void
-the_live_line_counts_whole_seconds(void **state)
+TEST(the_live_line_counts_whole_seconds)
 {
-	(void)state;
 	t.terminal = true;
 	t.meanwhile = draw_later;
 	acquire();
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup(
-		    a_busy_lock_is_described_as_far_as_it_is_known, set_up),
-		cmocka_unit_test_setup(
-		    each_way_of_giving_up_has_its_status_and_message, set_up),
-		cmocka_unit_test_setup(
-		    a_refusal_says_once_that_the_command_was_not_run, set_up),
-		cmocka_unit_test_setup(
-		    an_acquired_lock_is_reported_with_its_warnings, set_up),
-		cmocka_unit_test_setup(
-		    the_options_decide_how_long_the_call_waits, set_up),
-		cmocka_unit_test_setup(
-		    the_fallback_gets_the_rest_of_the_wait, set_up),
-		cmocka_unit_test_setup(
-		    a_server_that_refuses_is_not_unreachable, set_up),
-		cmocka_unit_test_setup(
-		    the_command_runs_without_a_lock_only_if_both_are_unreachable,
-		    set_up),
-		cmocka_unit_test_setup(
-		    a_signal_ends_the_wait_even_together_with_the_grant,
-		    set_up),
-		cmocka_unit_test_setup(
-		    the_jitter_can_reach_its_limit_and_ends_with_a_signal,
-		    set_up),
-		cmocka_unit_test_setup(
-		    the_children_of_others_are_reaped_only_during_the_wait,
-		    set_up),
-		cmocka_unit_test_setup(
-		    an_ancestor_that_holds_the_lock_is_asked_about_once_more,
-		    set_up),
-		cmocka_unit_test_setup(
-		    verbose_names_the_holder_each_minute_and_when_it_changes,
-		    set_up),
-		cmocka_unit_test_setup(
-		    a_wait_is_shown_only_to_those_who_look_on, set_up),
-		cmocka_unit_test_setup(
-		    an_outage_ends_a_scheduled_wait_at_the_next_due_time,
-		    set_up),
-		cmocka_unit_test_setup(
-		    one_call_for_a_due_time_outlasts_a_long_outage, set_up),
-		cmocka_unit_test_setup(
-		    a_warning_of_the_backend_precedes_the_wait, set_up),
-		cmocka_unit_test_setup(
-		    only_a_failure_leads_to_the_fallback_and_only_if_there_is_one,
-		    set_up),
-		cmocka_unit_test_setup(
-		    the_live_line_counts_whole_seconds, set_up),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS(.before_each = set_up)

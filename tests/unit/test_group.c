@@ -2,13 +2,9 @@
 /* suite: tier=quick area=base sanitized limit=60 */
 #include "base/group.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <unistd.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #define ANN "ann:x:1000:1000::/:/bin/sh\n"
 #define ROOT "root:x:0:0::/:/bin/sh\n"
@@ -36,28 +32,22 @@ is_private(const char *passwd, const char *group)
 	return result;
 }
 
-static void
-the_primary_group_with_the_name_of_its_only_member_is_private(void **state)
+TEST(the_primary_group_with_the_name_of_its_only_member_is_private)
 {
-	(void)state;
 	assert_true(is_private(ROOT ANN, "root:x:0:\nann:x:1000:\n"));
 	assert_true(is_private(ANN ROOT, "ann:x:1000:ann\nusers:x:100:bob\n"));
 }
 
-static void
-a_group_with_another_member_is_shared(void **state)
+TEST(a_group_with_another_member_is_shared)
 {
-	(void)state;
 	assert_false(is_private(ANN, "ann:x:1000:ann,bob\n"));
 	assert_false(is_private(ANN, "ann:x:1000:\nalias:x:1000:bob\n"));
 	assert_false(
 	    is_private(ANN "bob:x:1001:1000::/:/bin/sh\n", "ann:x:1000:\n"));
 }
 
-static void
-a_group_that_is_not_known_as_the_users_own_is_shared(void **state)
+TEST(a_group_that_is_not_known_as_the_users_own_is_shared)
 {
-	(void)state;
 	assert_false(is_private(ANN, "users:x:1000:\n"));
 	assert_false(is_private(ANN, "root:x:0:\n"));
 	assert_false(is_private(ROOT, "ann:x:1000:\n"));
@@ -65,39 +55,33 @@ a_group_that_is_not_known_as_the_users_own_is_shared(void **state)
 	    is_private("ann:x:1000:100::/:/bin/sh\n", "ann:x:1000:\n"));
 }
 
-static void
-other_names_of_the_user_or_the_group_add_no_member(void **state)
+TEST(other_names_of_the_user_or_the_group_add_no_member)
 {
 	const char *alias = ANN "anne:x:1000:1000::/:/bin/sh\n";
 
-	(void)state;
 	assert_true(is_private(alias, "ann:x:1000:\n"));
 	assert_false(is_private(alias, "anne:x:1000:\n"));
 	assert_true(is_private(ANN, "ann:x:1000:\nalias:x:1000:ann\n"));
 	assert_true(is_private(ANN, "alias:x:1000:\nann:x:1000:\n"));
 }
 
-static void
-the_group_need_not_have_the_number_of_its_user(void **state)
+TEST(the_group_need_not_have_the_number_of_its_user)
 {
 	FILE *users = file_with("ann:x:1000:2000::/:/bin/sh\n");
 	FILE *groups = file_with("bob:x:1000:bob\nann:x:2000:\n");
 
-	(void)state;
 	assert_true(group_is_private_in(users, groups, 1000, 2000));
 	(void)fclose(users);
 	(void)fclose(groups);
 }
 
-static void
-the_files_of_this_host_decide_for_the_effective_user(void **state)
+TEST(the_files_of_this_host_decide_for_the_effective_user)
 {
 	FILE *users = fopen("/etc/passwd", "r");
 	FILE *groups = fopen("/etc/group", "r");
 	bool want = users != NULL && groups != NULL &&
 		    group_is_private_in(users, groups, geteuid(), getegid());
 
-	(void)state;
 	if (users != NULL)
 		(void)fclose(users);
 	if (groups != NULL)
@@ -106,22 +90,4 @@ the_files_of_this_host_decide_for_the_effective_user(void **state)
 	assert_false(group_is_private((gid_t)-3));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    the_primary_group_with_the_name_of_its_only_member_is_private),
-		cmocka_unit_test(a_group_with_another_member_is_shared),
-		cmocka_unit_test(
-		    a_group_that_is_not_known_as_the_users_own_is_shared),
-		cmocka_unit_test(
-		    other_names_of_the_user_or_the_group_add_no_member),
-		cmocka_unit_test(
-		    the_group_need_not_have_the_number_of_its_user),
-		cmocka_unit_test(
-		    the_files_of_this_host_decide_for_the_effective_user),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

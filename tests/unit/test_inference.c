@@ -2,19 +2,15 @@
 /* suite: tier=quick area=supervisor sanitized limit=60 */
 #include "run/verdict/inference.h"
 
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stddef.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/signal_names.h"
 
 #define BIT(name) SIGNAL_BIT(SIG##name)
 
-static void
-a_signal_counts_if_it_can_stop_the_script(void **state)
+TEST(a_signal_counts_if_it_can_stop_the_script)
 {
 	static const struct {
 		const char *name;
@@ -41,15 +37,13 @@ a_signal_counts_if_it_can_stop_the_script(void **state)
 		    false },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
 		if (inference_can_stop(&rows[i].script, rows[i].signals) !=
 		    rows[i].expected)
 			fail_msg("%s", rows[i].name);
 }
 
-static void
-a_surviving_step_counts_unless_a_sibling_may_have_been_awaited(void **state)
+TEST(a_surviving_step_counts_unless_a_sibling_may_have_been_awaited)
 {
 	static const struct {
 		const char *name;
@@ -78,15 +72,13 @@ a_surviving_step_counts_unless_a_sibling_may_have_been_awaited(void **state)
 		    false },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
 		if (inference_has_live_step(rows[i].children, 2) !=
 		    rows[i].expected)
 			fail_msg("%s", rows[i].name);
 }
 
-static void
-a_new_orphan_counts_without_a_sign_of_the_background(void **state)
+TEST(a_new_orphan_counts_without_a_sign_of_the_background)
 {
 	static const struct traits script = { .pid = 1 };
 	static const struct {
@@ -139,23 +131,10 @@ a_new_orphan_counts_without_a_sign_of_the_background(void **state)
 		{ "a new daemon", { .traits.forked = true }, false },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
 		if (inference_is_foreground(&script, &rows[i].orphan) !=
 		    rows[i].expected)
 			fail_msg("%s", rows[i].name);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_signal_counts_if_it_can_stop_the_script),
-		cmocka_unit_test(
-		    a_surviving_step_counts_unless_a_sibling_may_have_been_awaited),
-		cmocka_unit_test(
-		    a_new_orphan_counts_without_a_sign_of_the_background),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -170,12 +170,10 @@ hold(void)
 	return &t.job;
 }
 
-static void
-the_command_gets_what_the_spec_says(void **state)
+TEST(the_command_gets_what_the_spec_says)
 {
 	const struct command *c = &t.job.command;
 
-	(void)state;
 	t.spec.caller.closed_fds = 5;
 	t.spec.caller.notify = "manager";
 	t.spec.program.own_session = true;
@@ -194,14 +192,12 @@ the_command_gets_what_the_spec_says(void **state)
 	assert_string_equal(t.job.notify, "manager");
 }
 
-static void
-the_lock_is_made_for_the_server_in_use(void **state)
+TEST(the_lock_is_made_for_the_server_in_use)
 {
 	static const char *const with[] = { "db" };
 	const struct lock *lock;
 	char client[32];
 
-	(void)state;
 	t.spec.lock.with = with;
 	t.spec.lock.with_count = 1;
 	t.spec.lock.default_ttl = t.spec.lock.keeps_definition = true;
@@ -227,8 +223,7 @@ the_lock_is_made_for_the_server_in_use(void **state)
 	assert_false(lock->settings.detects_cluster);
 }
 
-static void
-a_contact_takes_no_longer_than_the_wait(void **state)
+TEST(a_contact_takes_no_longer_than_the_wait)
 {
 	static const struct {
 		int64_t wait_ms, contact_ms;
@@ -237,7 +232,6 @@ a_contact_takes_no_longer_than_the_wait(void **state)
 		{ .wait_ms = 1, .contact_ms = 1 },
 		{ .wait_ms = 5001, .contact_ms = 5000 } };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++)
 		assert_int_equal(
 		    job_contact_ms(&(struct job_budget){
@@ -257,10 +251,8 @@ check_facts(const char *row, struct message_facts expected)
 	CHECK(row, facts.status, expected.status);
 }
 
-static void
-messages_have_the_facts_that_are_known_by_then(void **state)
+TEST(messages_have_the_facts_that_are_known_by_then)
 {
-	(void)state;
 	hold()->outcome.holder.known = true;
 	check_facts("held",
 	    (struct message_facts){
@@ -277,13 +269,11 @@ messages_have_the_facts_that_are_known_by_then(void **state)
 			  .waited_ms = -1, .held_ms = -1, .fence = -1 });
 }
 
-static void
-the_policy_follows_the_lock_that_was_acquired(void **state)
+TEST(the_policy_follows_the_lock_that_was_acquired)
 {
 	const struct plan_policy *p = &t.job.policy;
 	const struct page *page;
 
-	(void)state;
 	assert_int_equal(job_share(hold()), 0);
 	assert_true(p->locked && p->losable && !p->advisory && !p->once);
 	assert_int_equal(p->terms.ttl, MS(30000));
@@ -333,8 +323,7 @@ logged(enum message_event event)
 	return line;
 }
 
-static void
-the_supervisor_gets_the_job(void **state)
+TEST(the_supervisor_gets_the_job)
 {
 	static const struct {
 		enum message_event event;
@@ -346,7 +335,6 @@ the_supervisor_gets_the_job(void **state)
 	const struct loop_job *s = &t.supervised;
 	char facts[64];
 
-	(void)state;
 	t.spec.program.keep_output = 10;
 	hold();
 	run();
@@ -368,8 +356,7 @@ the_supervisor_gets_the_job(void **state)
 	assert_true(s->command->envp == NULL && t.stand_ins == 1);
 }
 
-static void
-only_a_job_that_was_not_stopped_waits_for_a_slow_reader(void **state)
+TEST(only_a_job_that_was_not_stopped_waits_for_a_slow_reader)
 {
 	static const struct {
 		const char *name;
@@ -399,7 +386,6 @@ only_a_job_that_was_not_stopped_waits_for_a_slow_reader(void **state)
 		    .until = NOW + MS(1000) },
 	};
 
-	(void)state;
 	t.spec.program.keep_output = 1;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		t.verdict = rows[i].verdict;
@@ -429,10 +415,8 @@ check_not_started(int status, const char *what, int error)
 	t.run.status = 0;
 }
 
-static void
-a_failed_start_is_recorded_with_the_release(void **state)
+TEST(a_failed_start_is_recorded_with_the_release)
 {
-	(void)state;
 	t.spec.program.keep_output = 200;
 	t.fork_error = EAGAIN;
 	hold();
@@ -447,12 +431,10 @@ a_failed_start_is_recorded_with_the_release(void **state)
 	assert_null(t.release.run);
 }
 
-static void
-the_command_is_looked_for_again_only_after_a_wait(void **state)
+TEST(the_command_is_looked_for_again_only_after_a_wait)
 {
 	char **gone = WORDS("/dev/null/gone");
 
-	(void)state;
 	t.spec.program.keep_output = 200;
 	for (int wait = 0; wait < 3; wait++) {
 		t.spec.waiting.jitter_ms = wait == 2;
@@ -496,15 +478,13 @@ environment(char **theirs)
 	"NETFLOCK_SLOT=2 NETFLOCK_TTL_MS=30000 NETFLOCK_WAITED_MS=2000 " \
 	"NETFLOCK_HELD=1 NETFLOCK_FALLBACK=0 NETFLOCK_CHAIN=token "
 
-static void
-the_environment_describes_this_lock_and_no_other(void **state)
+TEST(the_environment_describes_this_lock_and_no_other)
 {
 	char **stale = WORDS("NETFLOCK_NAME=x", "NETFLOCK_TOKEN=x",
 	    "NETFLOCK_FENCE=x", "NETFLOCK_SLOT=x", "NETFLOCK_TTL_MS=x",
 	    "NETFLOCK_WAITED_MS=x", "NETFLOCK_HELD=x", "NETFLOCK_FALLBACK=x",
 	    "NETFLOCK_CHAIN=x", "NETFLOCK_DUE=x", "NETFLOCK_NAMES=y");
 
-	(void)state;
 	hold();
 	assert_string_equal(environment(NULL), OURS);
 	assert_string_equal(environment(stale), "NETFLOCK_NAMES=y " OURS);
@@ -525,12 +505,10 @@ the_environment_describes_this_lock_and_no_other(void **state)
 	assert_null(strstr(environment(NULL), "SLOT"));
 }
 
-static void
-the_variables_of_a_job_replace_those_of_the_same_name(void **state)
+TEST(the_variables_of_a_job_replace_those_of_the_same_name)
 {
 	char **variables = WORDS("AB=new", "NETFLOCK_HELD=0", "REDIS_URL=own");
 
-	(void)state;
 	t.spec.program.variables = variables;
 	t.spec.program.scrub = true;
 	snprintf(hold()->owner.pid, sizeof(t.job.owner.pid), "12");
@@ -584,8 +562,7 @@ static const char refused[] =
     "'held_ms':null,'ran_ms':null,'renewals':null,'holder':{'user':'ann',"
     "'host':'web','pid':8,'command':'dump','reason':'why'}}";
 
-static void
-a_report_has_each_fact_under_its_key(void **state)
+TEST(a_report_has_each_fact_under_its_key)
 {
 	static const struct owner ann = { .user = "ann",
 		.host = "web",
@@ -603,7 +580,6 @@ a_report_has_each_fact_under_its_key(void **state)
 	char directory[] = "/tmp/netflock.XXXXXX", path[64];
 	struct report r;
 
-	(void)state;
 	assert_non_null(mkdtemp(directory));
 	snprintf(path, sizeof(path), "%s/report", directory);
 	t.spec.report = path;
@@ -635,8 +611,7 @@ a_report_has_each_fact_under_its_key(void **state)
 	assert_int_equal(rmdir(directory), 0);
 }
 
-static void
-only_failures_that_nobody_has_reported_are_left_to_the_caller(void **state)
+TEST(only_failures_that_nobody_has_reported_are_left_to_the_caller)
 {
 	static const bool reported[] = { [PLAN_ENDED] = true,
 		[PLAN_TIMED_OUT] = true,
@@ -644,7 +619,6 @@ only_failures_that_nobody_has_reported_are_left_to_the_caller(void **state)
 		[PLAN_FAILED] = false };
 	struct report r = { .job = &t.job };
 
-	(void)state;
 	for (enum plan_outcome o = 0; o < COUNT(reported); o++) {
 		const struct front_result result = {
 			.verdict = { .outcome = o,
@@ -660,14 +634,12 @@ only_failures_that_nobody_has_reported_are_left_to_the_caller(void **state)
 	assert_string_equal(r.outcome, "skipped");
 }
 
-static void
-the_service_manager_can_have_the_longest_address(void **state)
+TEST(the_service_manager_can_have_the_longest_address)
 {
 	struct sockaddr_un address = { .sun_family = AF_UNIX };
 	char path[sizeof(address.sun_path) + 2] = "@", got[32] = "";
 	int fd = socket(AF_UNIX, SOCK_DGRAM, 0);
 
-	(void)state;
 	assert_int_equal(token_random(path + 1), 0);
 	while (strlen(path) < sizeof(address.sun_path))
 		path[strlen(path)] = 'x';
@@ -687,8 +659,7 @@ the_service_manager_can_have_the_longest_address(void **state)
 	close(fd);
 }
 
-static void
-each_refusal_has_its_outcome(void **state)
+TEST(each_refusal_has_its_outcome)
 {
 	static const struct {
 		int status;
@@ -699,7 +670,6 @@ each_refusal_has_its_outcome(void **state)
 		{ .status = STATUS_CONFIG, .outcome = "failed" } };
 	struct report r = { .job = &t.job };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		static struct failure f;
 
@@ -718,13 +688,11 @@ each_refusal_has_its_outcome(void **state)
 	assert_int_equal(r.signal, SIGHUP);
 }
 
-static void
-a_request_names_the_ancestors_that_wait_and_its_owner(void **state)
+TEST(a_request_names_the_ancestors_that_wait_and_its_owner)
 {
 	static char waiting[] = "inner";
 	struct job *job;
 
-	(void)state;
 	t.spec.caller.chain = "outer,inner";
 	t.spec.reason = "why";
 	t.spec.lock.keeps_definition = true;
@@ -755,10 +723,8 @@ ping_keepers(const struct ping *ping)
 	t.ping = *ping;
 }
 
-static void
-a_ping_looks_further_for_a_lock_that_outlives_its_call(void **state)
+TEST(a_ping_looks_further_for_a_lock_that_outlives_its_call)
 {
-	(void)state;
 	job_ping(hold());
 	assert_string_equal(t.ping.name, "job");
 	assert_true(t.ping.first == 0 && t.ping.gap == 8);
@@ -775,14 +741,12 @@ count_start(void *count)
 	++*(int *)count;
 }
 
-static void
-the_start_is_reported_to_a_callback_or_through_the_stand_in(void **state)
+TEST(the_start_is_reported_to_a_callback_or_through_the_stand_in)
 {
 	const struct timespec no_wait = { 0, 0 };
 	sigset_t ready;
 	int count = 0;
 
-	(void)state;
 	sigemptyset(&ready);
 	sigaddset(&ready, STAND_IN_READY);
 	t.spec.program.started = count_start;
@@ -798,10 +762,8 @@ the_start_is_reported_to_a_callback_or_through_the_stand_in(void **state)
 	assert_int_equal(sigtimedwait(&ready, NULL, &no_wait), STAND_IN_READY);
 }
 
-static void
-secrets_and_the_variables_of_other_processes_stay_by_default(void **state)
+TEST(secrets_and_the_variables_of_other_processes_stay_by_default)
 {
-	(void)state;
 	snprintf(hold()->owner.pid, sizeof(t.job.owner.pid), "12");
 	assert_string_equal(environment(WORDS("A=12", "NETFLOCK_URL=x",
 				"LISTEN_PID=1", "LISTEN_PIDFDID=5")),
@@ -811,54 +773,4 @@ secrets_and_the_variables_of_other_processes_stay_by_default(void **state)
 	    "SYSTEMD_EXEC_PID= LISTEN_PID= " OURS);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup(
-		    the_command_gets_what_the_spec_says, set_up),
-		cmocka_unit_test_setup(
-		    the_lock_is_made_for_the_server_in_use, set_up),
-		cmocka_unit_test_setup(
-		    a_contact_takes_no_longer_than_the_wait, set_up),
-		cmocka_unit_test_setup(
-		    messages_have_the_facts_that_are_known_by_then, set_up),
-		cmocka_unit_test_setup(
-		    the_policy_follows_the_lock_that_was_acquired, set_up),
-		cmocka_unit_test_setup(the_supervisor_gets_the_job, set_up),
-		cmocka_unit_test_setup(
-		    only_a_job_that_was_not_stopped_waits_for_a_slow_reader,
-		    set_up),
-		cmocka_unit_test_setup(
-		    a_failed_start_is_recorded_with_the_release, set_up),
-		cmocka_unit_test_setup(
-		    the_command_is_looked_for_again_only_after_a_wait, set_up),
-		cmocka_unit_test_setup(
-		    the_environment_describes_this_lock_and_no_other, set_up),
-		cmocka_unit_test_setup(
-		    the_variables_of_a_job_replace_those_of_the_same_name,
-		    set_up),
-		cmocka_unit_test_setup(
-		    a_report_has_each_fact_under_its_key, set_up),
-		cmocka_unit_test_setup(
-		    only_failures_that_nobody_has_reported_are_left_to_the_caller,
-		    set_up),
-		cmocka_unit_test_setup(
-		    the_service_manager_can_have_the_longest_address, set_up),
-		cmocka_unit_test_setup(each_refusal_has_its_outcome, set_up),
-		cmocka_unit_test_setup(
-		    a_request_names_the_ancestors_that_wait_and_its_owner,
-		    set_up),
-		cmocka_unit_test_setup(
-		    a_ping_looks_further_for_a_lock_that_outlives_its_call,
-		    set_up),
-		cmocka_unit_test_setup(
-		    the_start_is_reported_to_a_callback_or_through_the_stand_in,
-		    set_up),
-		cmocka_unit_test_setup(
-		    secrets_and_the_variables_of_other_processes_stay_by_default,
-		    set_up),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS(.before_each = set_up)

@@ -3,14 +3,11 @@
 /* What surveys note about a job, and when a process counts as born. */
 #include "run/verdict/job_notes.h"
 
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <string.h>
 #include <unistd.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/deadline.h"
 #include "run/verdict/interrupt.h"
@@ -20,7 +17,6 @@
 #define MAIN 100
 #define SESSION 50
 #define TERM SIGNAL_BIT(SIGTERM)
-#define TEST(name) cmocka_unit_test_setup(name, set_up)
 
 static struct job_notes notes;
 static struct proctab snapshot;
@@ -50,12 +46,10 @@ ticks(int64_t ms)
 
 #define PROCESS(...) (&(struct tree_process){ __VA_ARGS__ })
 
-static void
-pids_order_the_processes_of_one_tick(void **state)
+TEST(pids_order_the_processes_of_one_tick)
 {
 	const struct moment m = moment_at(NOW, 5000);
 
-	(void)state;
 	assert_int_equal(m.ticks, ticks(100000));
 	assert_true(
 	    moment_precedes(m, PROCESS(.pid = 4999, .started = m.ticks + 1)));
@@ -73,12 +67,10 @@ pids_order_the_processes_of_one_tick(void **state)
 	assert_true(moment_precedes(m, PROCESS(.pid = 1, .started = 0)));
 }
 
-static void
-a_ring_keeps_the_last_distinct_values(void **state)
+TEST(a_ring_keeps_the_last_distinct_values)
 {
 	struct job_notes_ring *ring = &notes.stacks;
 
-	(void)state;
 	for (int64_t value = 0; value <= JOB_NOTES_RING; value++) {
 		job_notes_ring_add(ring, value);
 		job_notes_ring_add(ring, value);
@@ -93,10 +85,8 @@ a_ring_keeps_the_last_distinct_values(void **state)
 	assert_false(job_notes_ring_has(ring, JOB_NOTES_RING + 1));
 }
 
-static void
-the_main_process_is_noted_while_it_runs(void **state)
+TEST(the_main_process_is_noted_while_it_runs)
 {
-	(void)state;
 	*main_process = (struct proctab_process){ .traits = { .pid = MAIN,
 						      .group = 7,
 						      .caught = 1,
@@ -119,10 +109,8 @@ the_main_process_is_noted_while_it_runs(void **state)
 	assert_true(job_notes_ring_has(&notes.stacks, 99));
 }
 
-static void
-the_first_known_status_stays(void **state)
+TEST(the_first_known_status_stays)
 {
-	(void)state;
 	job->wstatus = SIGINT;
 	job_notes_update(&notes, &snapshot);
 	assert_int_equal(notes.job.wstatus, -1);
@@ -139,8 +127,7 @@ the_first_known_status_stays(void **state)
 	assert_false(notes.job.running || notes.job.unknown);
 }
 
-static void
-a_signal_counts_unless_the_job_would_have_died_of_it(void **state)
+TEST(a_signal_counts_unless_the_job_would_have_died_of_it)
 {
 	static const struct {
 		const char *name;
@@ -200,10 +187,8 @@ a_signal_counts_unless_the_job_would_have_died_of_it(void **state)
 	}
 }
 
-static void
-without_a_sentry_the_status_stands_for_the_signals(void **state)
+TEST(without_a_sentry_the_status_stands_for_the_signals)
 {
-	(void)state;
 	job->group = 7;
 	job->to_group = TERM;
 	job_notes_update(&notes, &snapshot);
@@ -220,10 +205,8 @@ without_a_sentry_the_status_stands_for_the_signals(void **state)
 	assert_int_equal(notes.job.group_signals, INTERRUPT_SIGNALS);
 }
 
-static void
-a_survey_starts_afresh_and_counts_when_confirmed(void **state)
+TEST(a_survey_starts_afresh_and_counts_when_confirmed)
 {
-	(void)state;
 	notes.step_traps = notes.lacks_stack = true;
 	notes.nohup.ticks = 1;
 	job_notes_ring_add(&notes.sessions, 7);
@@ -241,8 +224,7 @@ a_survey_starts_afresh_and_counts_when_confirmed(void **state)
 	assert_int_equal(notes.complete, NOW);
 }
 
-static void
-the_survey_of_a_disturbed_job_does_not_count(void **state)
+TEST(the_survey_of_a_disturbed_job_does_not_count)
 {
 	static const struct proctab_job disturbed[] = {
 		{ .state = TREE_GONE },
@@ -269,10 +251,8 @@ birth_at(int64_t ms)
 	    &notes, PROCESS(.pid = 200, .started = ticks(ms)));
 }
 
-static void
-a_handler_can_run_50_ms_before_a_signal_is_noticed(void **state)
+TEST(a_handler_can_run_50_ms_before_a_signal_is_noticed)
 {
-	(void)state;
 	assert_int_equal(birth_at(100000), TRIAGE_EARLIER);
 	job->stopped = NOW;
 	job_notes_update(&notes, &snapshot);
@@ -281,10 +261,8 @@ a_handler_can_run_50_ms_before_a_signal_is_noticed(void **state)
 	assert_int_equal(birth_at(0), TRIAGE_BEFORE_SIGNAL); /* hidden */
 }
 
-static void
-or_50_ms_before_the_end_of_the_job(void **state)
+TEST(or_50_ms_before_the_end_of_the_job)
 {
-	(void)state;
 	assert_true(job_notes_begin(&notes, &snapshot));
 	assert_true(job_notes_confirm(&notes, &snapshot, true));
 	job->now += SECOND;
@@ -297,8 +275,7 @@ or_50_ms_before_the_end_of_the_job(void **state)
 	assert_int_equal(birth_at(0), TRIAGE_EARLIER);
 }
 
-static void
-an_end_that_woke_nobody_may_date_from_the_last_survey(void **state)
+TEST(an_end_that_woke_nobody_may_date_from_the_last_survey)
 {
 	for (int surveyed = 0; surveyed <= 1; surveyed++) {
 		set_up(state);
@@ -315,10 +292,8 @@ an_end_that_woke_nobody_may_date_from_the_last_survey(void **state)
 #define HAS_LEFT(...) \
 	job_notes_has_left_session(&notes, PROCESS(.pid = 200, __VA_ARGS__))
 
-static void
-only_a_new_session_without_a_terminal_has_left_the_job(void **state)
+TEST(only_a_new_session_without_a_terminal_has_left_the_job)
 {
-	(void)state;
 	job_notes_update(&notes, &snapshot);
 	job_notes_ring_add(&notes.sessions, 150);
 	job_notes_ring_add(&notes.sessions, 200);
@@ -333,23 +308,4 @@ only_a_new_session_without_a_terminal_has_left_the_job(void **state)
 	assert_false(HAS_LEFT(.session = 200));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		TEST(pids_order_the_processes_of_one_tick),
-		TEST(a_ring_keeps_the_last_distinct_values),
-		TEST(the_main_process_is_noted_while_it_runs),
-		TEST(the_first_known_status_stays),
-		TEST(a_signal_counts_unless_the_job_would_have_died_of_it),
-		TEST(without_a_sentry_the_status_stands_for_the_signals),
-		TEST(a_survey_starts_afresh_and_counts_when_confirmed),
-		TEST(the_survey_of_a_disturbed_job_does_not_count),
-		TEST(a_handler_can_run_50_ms_before_a_signal_is_noticed),
-		TEST(or_50_ms_before_the_end_of_the_job),
-		TEST(an_end_that_woke_nobody_may_date_from_the_last_survey),
-		TEST(only_a_new_session_without_a_terminal_has_left_the_job),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS(.before_each = set_up)

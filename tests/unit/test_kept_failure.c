@@ -1,13 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=supervisor,operator sanitized limit=60 */
 /* Both ends of "a failure shows at once" in rules.md. */
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <stdio.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "lock/native/summary.h"
 #include "run/supervise/plan.h"
@@ -15,8 +12,7 @@
 #define EXITED(status) ((status) << 8)
 #define RETURNED .ran = true, .detached = true
 
-static void
-a_keeper_reports_only_a_settled_failure(void **state)
+TEST(a_keeper_reports_only_a_settled_failure)
 {
 	static const struct {
 		struct plan plan;
@@ -33,7 +29,6 @@ a_keeper_reports_only_a_settled_failure(void **state)
 		{ { .ran = true, .wstatus = SIGTERM }, .reported = false },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
 		struct plan_policy policy = { .tolerant = rows[i].tolerant };
 		struct plan plan = rows[i].plan;
@@ -63,8 +58,7 @@ summary_of(char state, int ends, const char *notes)
 	return lock.summary;
 }
 
-static void
-a_reported_failure_counts_while_the_lease_lasts(void **state)
+TEST(a_reported_failure_counts_while_the_lease_lasts)
 {
 	static const struct {
 		char state;
@@ -83,7 +77,6 @@ a_reported_failure_counts_while_the_lease_lasts(void **state)
 		{ 'e', 4000, "f143 500|r76 3000 0", { 4000, 76 } },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
 		struct snapshot_summary s =
 		    summary_of(rows[i].state, rows[i].ends, rows[i].notes);
@@ -95,14 +88,4 @@ a_reported_failure_counts_while_the_lease_lasts(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_keeper_reports_only_a_settled_failure),
-		cmocka_unit_test(
-		    a_reported_failure_counts_while_the_lease_lasts),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

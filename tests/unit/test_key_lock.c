@@ -51,8 +51,7 @@ is_data(const struct key_kind *kind, const char *value)
 	    kind, "job", &(struct snapshot_text){ value, strlen(value) });
 }
 
-static void
-numbers_and_json_are_data_and_other_texts_are_tokens(void **state)
+TEST(numbers_and_json_are_data_and_other_texts_are_tokens)
 {
 	static const char *const data[] = { "", "0", "-1.5e+3", "1E9", " 12 ",
 		"{}", " {\"a\": 1} ", "[1]", "\"a\"", "true", "false", "null" };
@@ -63,7 +62,6 @@ numbers_and_json_are_data_and_other_texts_are_tokens(void **state)
 	static const char *const binary[] = { "a\x1f", "a\x7f", "\xff", "a\xc3",
 		"\xc3\xa9\x01" };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(data); i++) {
 		assert_true(is_data(&key_kind_redis_py, data[i]));
 		assert_true(is_data(&key_kind_python_redis_lock, data[i]));
@@ -78,19 +76,16 @@ numbers_and_json_are_data_and_other_texts_are_tokens(void **state)
 	}
 }
 
-static void
-a_value_is_data_once_it_is_longer_than_any_token(void **state)
+TEST(a_value_is_data_once_it_is_longer_than_any_token)
 {
 	char value[TOKEN_ROOM + 1] = "";
 
-	(void)state;
 	memset(value, 'x', TOKEN_ROOM);
 	assert_true(is_data(&key_kind_redis_py, value));
 	assert_false(is_data(&key_kind_redis_py, value + 1));
 }
 
-static void
-only_what_a_library_generates_is_its_token(void **state)
+TEST(only_what_a_library_generates_is_its_token)
 {
 	static const struct {
 		const char *value;
@@ -108,7 +103,6 @@ only_what_a_library_generates_is_its_token(void **state)
 		{ .value = "_LOCK:job-" HEX },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		const struct snapshot_text value = { rows[i].value,
 			strlen(rows[i].value) };
@@ -125,8 +119,7 @@ only_what_a_library_generates_is_its_token(void **state)
 /* ------------------------------------------------------------------ */
 /* Acquiring, renewing and releasing */
 
-static void
-each_dialect_sends_its_keys_and_its_token(void **state)
+TEST(each_dialect_sends_its_keys_and_its_token)
 {
 	static const struct {
 		const struct lock_backend *backend;
@@ -153,7 +146,6 @@ each_dialect_sends_its_keys_and_its_token(void **state)
 			    "lock:job lock-signal:job) #1 1000 '' ''" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		bool endless = rows[i].endless;
 
@@ -175,12 +167,10 @@ each_dialect_sends_its_keys_and_its_token(void **state)
 	}
 }
 
-static void
-replicas_are_asked_for_a_lease_and_only_an_acquisition_yields(void **state)
+TEST(replicas_are_asked_for_a_lease_and_only_an_acquisition_yields)
 {
 	const struct session_request *q;
 
-	(void)state;
 	set_up(&lock_python_redis_lock);
 	hold();
 	assert_int_equal(lock->fence, -1);
@@ -196,8 +186,7 @@ replicas_are_asked_for_a_lease_and_only_an_acquisition_yields(void **state)
 	assert_true(!q->lasting && !q->acquires);
 }
 
-static void
-a_reply_that_is_no_success_is_explained(void **state)
+TEST(a_reply_that_is_no_success_is_explained)
 {
 	static const char taken[] = "76: another client holds it now";
 	static const char gone[] =
@@ -218,7 +207,6 @@ a_reply_that_is_no_success_is_explained(void **state)
 		{ .call = LOCK_TRY, .reply = "[cluster]", .failure = invalid },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		bool lost = rows[i].failure != invalid;
 
@@ -238,12 +226,10 @@ a_reply_that_is_no_success_is_explained(void **state)
 				     "this protocol (choose another name)");
 }
 
-static void
-a_busy_lock_names_its_holder_unless_that_is_data(void **state)
+TEST(a_busy_lock_names_its_holder_unless_that_is_data)
 {
 	char reply[800] = "[busy|:5|";
 
-	(void)state;
 	find_busy(&lock_redis_py, "[busy|:500|web1]");
 	assert_string_equal(out.holder.name, "job");
 	assert_string_equal(out.holder.token, "web1");
@@ -267,8 +253,7 @@ a_busy_lock_names_its_holder_unless_that_is_data(void **state)
 	assert_true(out.nested);
 }
 
-static void
-a_key_that_was_set_in_spite_of_a_failure_is_deleted_if_it_is_ours(void **state)
+TEST(a_key_that_was_set_in_spite_of_a_failure_is_deleted_if_it_is_ours)
 {
 	static const struct {
 		const char *token, *reply;
@@ -285,7 +270,6 @@ a_key_that_was_set_in_spite_of_a_failure_is_deleted_if_it_is_ours(void **state)
 		    .undone = true },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		set_up(&lock_redis_py);
 		ON("key_acquire", .reply = rows[i].reply, .why = "denied",
@@ -310,8 +294,7 @@ a_key_that_was_set_in_spite_of_a_failure_is_deleted_if_it_is_ours(void **state)
 	assert_run(LOCK_TRY, RESULT_OK);
 }
 
-static void
-keys_in_different_slots_get_the_advice_of_a_tag(void **state)
+TEST(keys_in_different_slots_get_the_advice_of_a_tag)
 {
 	static const struct {
 		const char *name, *why, *failure;
@@ -335,7 +318,6 @@ keys_in_different_slots_get_the_advice_of_a_tag(void **state)
 		    .failure = "78: other" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		fresh(&lock_python_redis_lock, 1);
 		ON("key_", .result = RESULT_FAILED, .why = rows[i].why,
@@ -347,10 +329,8 @@ keys_in_different_slots_get_the_advice_of_a_tag(void **state)
 	}
 }
 
-static void
-an_importing_node_without_the_key_is_no_proof_of_a_loss(void **state)
+TEST(an_importing_node_without_the_key_is_no_proof_of_a_loss)
 {
-	(void)state;
 	set_up(&lock_redis_py);
 	fake.asking = true;
 	hold();
@@ -368,8 +348,7 @@ an_importing_node_without_the_key_is_no_proof_of_a_loss(void **state)
 	assert_commands("key_renew key_renew");
 }
 
-static void
-a_client_that_gives_up_deletes_only_a_key_that_may_be_its_own(void **state)
+TEST(a_client_that_gives_up_deletes_only_a_key_that_may_be_its_own)
 {
 	static const struct {
 		const char *token, *reply, *sent;
@@ -391,7 +370,6 @@ a_client_that_gives_up_deletes_only_a_key_that_may_be_its_own(void **state)
 		    .sent = "key_release" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		set_up(&lock_redis_py);
 		ON("key_acquire", .reply = rows[i].reply,
@@ -409,10 +387,8 @@ a_client_that_gives_up_deletes_only_a_key_that_may_be_its_own(void **state)
 	}
 }
 
-static void
-a_chosen_token_releases_only_a_lock_that_is_certainly_held(void **state)
+TEST(a_chosen_token_releases_only_a_lock_that_is_certainly_held)
 {
-	(void)state;
 	set_up(&lock_redis_py);
 	want.token = "web1";
 	hold();
@@ -444,18 +420,15 @@ a_chosen_token_releases_only_a_lock_that_is_certainly_held(void **state)
 /* ------------------------------------------------------------------ */
 /* Waiting */
 
-static void
-a_waiter_asks_just_after_the_lease_of_the_holder(void **state)
+TEST(a_waiter_asks_just_after_the_lease_of_the_holder)
 {
-	(void)state;
 	assert_int_equal(key_wait_delay(100, -1), 100);
 	assert_int_equal(key_wait_delay(100, 0), 1);
 	assert_int_equal(key_wait_delay(100, 98), 99);
 	assert_int_equal(key_wait_delay(100, 100), 100);
 }
 
-static void
-a_notified_waiter_yields_to_pollers_only_early_in_its_wait(void **state)
+TEST(a_notified_waiter_yields_to_pollers_only_early_in_its_wait)
 {
 	static const struct {
 		const char *token; /* the sum of its bytes decides */
@@ -473,7 +446,6 @@ a_notified_waiter_yields_to_pollers_only_early_in_its_wait(void **state)
 		{ .token = "cd", .until_ms = 900 },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct key_reply holder = { .len = 2 };
 		struct key_wait w = { .poll_ms = 100,
@@ -491,10 +463,8 @@ a_notified_waiter_yields_to_pollers_only_early_in_its_wait(void **state)
 	}
 }
 
-static void
-a_waiter_has_the_key_tracked_and_asks_when_it_changes(void **state)
+TEST(a_waiter_has_the_key_tracked_and_asks_when_it_changes)
 {
-	(void)state;
 	find_busy(&lock_redilock, "[busy|:60000|d]");
 	ON("CLIENT ID", .reply = ":7", .delay_ms = 1);
 	ON("CLIENT TRACKING", .reply = "OK", .delay_ms = 2);
@@ -523,10 +493,8 @@ a_waiter_has_the_key_tracked_and_asks_when_it_changes(void **state)
 	assert_int_equal(out.ask_again, 0);
 }
 
-static void
-a_waiter_notices_the_end_of_either_connection(void **state)
+TEST(a_waiter_notices_the_end_of_either_connection)
 {
-	(void)state;
 	for (int i = REQUESTS; i <= NOTIFICATIONS; i++) {
 		find_busy(&lock_redis_py, "[busy|:-1|a]");
 		assert_run(LOCK_QUEUE, RESULT_WAITING);
@@ -539,7 +507,7 @@ a_waiter_notices_the_end_of_either_connection(void **state)
 		assert_int_equal(out.connected, i != REQUESTS);
 		assert_run(LOCK_QUEUE, RESULT_WAITING);
 		assert_commands(TRACKS " key_acquire " TRACKS " key_acquire");
-		fake.sessions[REQUESTS].ends_at = fake.now;
+		fake.sessions[REQUESTS].ends_at = clock_now;
 		assert_run(LOCK_QUEUE, RESULT_WAITING);
 		assert_commands(TRACKS " key_acquire");
 	}
@@ -553,7 +521,7 @@ count_attempts_to_track(void)
 
 	for (int i = 0; i < 5; i++) {
 		assert_run(LOCK_QUEUE, RESULT_WAITING);
-		assert_in_range(out.ask_again - fake.now, 75 * DEADLINE_MS,
+		assert_in_range(out.ask_again - clock_now, 75 * DEADLINE_MS,
 		    125 * DEADLINE_MS);
 		assert_false(fake.sessions[NOTIFICATIONS].open);
 		count += strstr(fake_sent(), "CLIENT ID") != NULL;
@@ -562,8 +530,7 @@ count_attempts_to_track(void)
 	return count;
 }
 
-static void
-a_waiter_without_notifications_polls_and_accepts_a_refusal(void **state)
+TEST(a_waiter_without_notifications_polls_and_accepts_a_refusal)
 {
 	static const struct {
 		struct fake_rule rule;
@@ -585,7 +552,6 @@ a_waiter_without_notifications_polls_and_accepts_a_refusal(void **state)
 		    .attempts = 3 },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		find_busy(&lock_redis_py, "[busy|:-1|a]");
 		fake_on(&rows[i].rule);
@@ -606,10 +572,8 @@ a_waiter_without_notifications_polls_and_accepts_a_refusal(void **state)
 	assert_int_equal(count_attempts_to_track(), 3);
 }
 
-static void
-a_waiter_of_python_redis_lock_blocks_on_the_signal(void **state)
+TEST(a_waiter_of_python_redis_lock_blocks_on_the_signal)
 {
-	(void)state;
 	find_busy(&lock_python_redis_lock, "[busy|:999|d]");
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
 	assert_commands("CLIENT key_acquire BLPOP");
@@ -646,14 +610,11 @@ a_waiter_of_python_redis_lock_blocks_on_the_signal(void **state)
 	}
 }
 
-static void
-a_forbidden_blpop_is_replaced_by_polling_and_a_broken_one_is_repeated(
-    void **state)
+TEST(a_forbidden_blpop_is_replaced_by_polling_and_a_broken_one_is_repeated)
 {
 	static const enum result results[] = { RESULT_REFUSED, RESULT_FAILED,
 		RESULT_BROKEN };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(results); i++) {
 		bool denied = results[i] != RESULT_BROKEN;
 
@@ -675,10 +636,8 @@ a_forbidden_blpop_is_replaced_by_polling_and_a_broken_one_is_repeated(
 /* ------------------------------------------------------------------ */
 /* Holding */
 
-static void
-a_holder_checks_a_key_that_was_touched_and_writes_nothing(void **state)
+TEST(a_holder_checks_a_key_that_was_touched_and_writes_nothing)
 {
-	(void)state;
 	set_up(&lock_python_redis_lock);
 	hold();
 	assert_run(LOCK_LISTEN, RESULT_OK);
@@ -696,10 +655,8 @@ a_holder_checks_a_key_that_was_touched_and_writes_nothing(void **state)
 	assert_failure(&out.failure, "69: its lease was shortened");
 }
 
-static void
-a_holder_reports_a_lost_connection_before_it_makes_another(void **state)
+TEST(a_holder_reports_a_lost_connection_before_it_makes_another)
 {
-	(void)state;
 	for (int i = REQUESTS; i <= RELEASES; i++) {
 		set_up(&lock_redis_py);
 		want.handback = true;
@@ -726,8 +683,7 @@ a_holder_reports_a_lost_connection_before_it_makes_another(void **state)
 	assert_run(LOCK_LISTEN, RESULT_OK);
 }
 
-static void
-a_keeper_tells_the_release_by_its_script_from_a_loss(void **state)
+TEST(a_keeper_tells_the_release_by_its_script_from_a_loss)
 {
 	static const struct {
 		const char *message;
@@ -750,7 +706,6 @@ a_keeper_tells_the_release_by_its_script_from_a_loss(void **state)
 		{ .message = "returned 0", .call = LOCK_LISTEN, .asks = true },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		char channel[sizeof("lock:job:") + TOKEN_ROOM];
 
@@ -774,11 +729,8 @@ a_keeper_tells_the_release_by_its_script_from_a_loss(void **state)
 	}
 }
 
-static void
-a_keeper_with_a_chosen_token_confirms_its_lock_on_a_new_subscription(
-    void **state)
+TEST(a_keeper_with_a_chosen_token_confirms_its_lock_on_a_new_subscription)
 {
-	(void)state;
 	set_up(&lock_redis_py);
 	want.handback = true;
 	want.token = "web1";
@@ -818,10 +770,8 @@ a_keeper_with_a_chosen_token_confirms_its_lock_on_a_new_subscription(
 	assert_commands("key_acquire");
 }
 
-static void
-a_new_attempt_forgets_the_release_of_the_last_one(void **state)
+TEST(a_new_attempt_forgets_the_release_of_the_last_one)
 {
-	(void)state;
 	set_up(&lock_redis_py);
 	want.handback = true;
 	hold();
@@ -832,12 +782,10 @@ a_new_attempt_forgets_the_release_of_the_last_one(void **state)
 	assert_run(LOCK_RENEW, RESULT_OK);
 }
 
-static void
-a_lock_that_may_stay_behind_has_a_warning(void **state)
+TEST(a_lock_that_may_stay_behind_has_a_warning)
 {
 	struct lock l = { .backend = &lock_redilock, .want.name = "ab" };
 
-	(void)state;
 	assert_null(l.backend->drawback(l.backend, &l.want));
 	l.want.name = "a:b";
 	assert_string_equal(l.backend->drawback(l.backend, &l.want),
@@ -854,8 +802,7 @@ a_lock_that_may_stay_behind_has_a_warning(void **state)
 /* ------------------------------------------------------------------ */
 /* Operators */
 
-static void
-status_shows_a_token_and_data_only_to_whoever_names_it(void **state)
+TEST(status_shows_a_token_and_data_only_to_whoever_names_it)
 {
 	static const struct {
 		const char *reply, *token, *text;
@@ -881,7 +828,6 @@ status_shows_a_token_and_data_only_to_whoever_names_it(void **state)
 		{ .reply = "[ok]", .text = "69: 's1' sent an invalid reply" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		fresh(&lock_redis_py, 1);
 		ON("key_inspect", .reply = rows[i].reply, .delay_ms = 1);
@@ -903,13 +849,10 @@ status_shows_a_token_and_data_only_to_whoever_names_it(void **state)
 	assert_string_equal(inspect(), "interrupted");
 }
 
-static void
-a_reset_names_the_holder_by_its_id_and_a_release_notifies_its_keeper(
-    void **state)
+TEST(a_reset_names_the_holder_by_its_id_and_a_release_notifies_its_keeper)
 {
 	struct operator_removal r = { .name = "job", .token = "a", .id = "i" };
 
-	(void)state;
 	set_up(&lock_redis_py);
 	open_operator();
 	assert_int_equal(key_operator.reset(&admin, &r, &why), RESULT_OK);
@@ -924,14 +867,12 @@ a_reset_names_the_holder_by_its_id_and_a_release_notifies_its_keeper(
 	assert_int_equal(key_operator.reset(&admin, &r, &why), RESULT_REFUSED);
 }
 
-static void
-an_extension_asks_for_at_least_a_millisecond(void **state)
+TEST(an_extension_asks_for_at_least_a_millisecond)
 {
 	struct operator_extension e = {
 		.name = "job", .token = "a", .lease_ms = 5000
 	};
 
-	(void)state;
 	set_up(&lock_redis_py);
 	open_operator();
 	assert_int_equal(key_operator.extend(&admin, &e, &why), RESULT_OK);
@@ -949,12 +890,10 @@ an_extension_asks_for_at_least_a_millisecond(void **state)
 	assert_int_equal(key_operator.extend(&admin, &e, &why), RESULT_BROKEN);
 }
 
-static void
-a_search_reports_each_key_once_as_a_lock_or_with_a_reason(void **state)
+TEST(a_search_reports_each_key_once_as_a_lock_or_with_a_reason)
 {
 	char page[1200];
 
-	(void)state;
 	fresh(&lock_redis_py, 1);
 	open_operator();
 	ON("key_inspect", .reply = "[busy|:5|" HEX "]", .delay_ms = 1500);
@@ -982,8 +921,7 @@ a_search_reports_each_key_once_as_a_lock_or_with_a_reason(void **state)
 			     "lock: give names or --match");
 }
 
-static void
-a_search_leaves_brackets_and_backslashes_to_the_caller(void **state)
+TEST(a_search_leaves_brackets_and_backslashes_to_the_caller)
 {
 	static const struct {
 		const char *match, *scan;
@@ -995,7 +933,6 @@ a_search_leaves_brackets_and_backslashes_to_the_caller(void **state)
 		{ .match = "a\\bc", .scan = "SCAN 0 MATCH lock:a* COUNT 1000" },
 	};
 
-	(void)state;
 	fresh(&lock_python_redis_lock, 1);
 	open_operator();
 	ON("SCAN", .reply = "[0|[lock-other|lock:a]]");
@@ -1007,51 +944,4 @@ a_search_leaves_brackets_and_backslashes_to_the_caller(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		TEST(numbers_and_json_are_data_and_other_texts_are_tokens),
-		TEST(a_value_is_data_once_it_is_longer_than_any_token),
-		TEST(only_what_a_library_generates_is_its_token),
-		TEST(each_dialect_sends_its_keys_and_its_token),
-		TEST(
-		    replicas_are_asked_for_a_lease_and_only_an_acquisition_yields),
-		TEST(a_reply_that_is_no_success_is_explained),
-		TEST(a_busy_lock_names_its_holder_unless_that_is_data),
-		TEST(
-		    a_key_that_was_set_in_spite_of_a_failure_is_deleted_if_it_is_ours),
-		TEST(keys_in_different_slots_get_the_advice_of_a_tag),
-		TEST(an_importing_node_without_the_key_is_no_proof_of_a_loss),
-		TEST(
-		    a_client_that_gives_up_deletes_only_a_key_that_may_be_its_own),
-		TEST(
-		    a_chosen_token_releases_only_a_lock_that_is_certainly_held),
-		TEST(a_waiter_asks_just_after_the_lease_of_the_holder),
-		TEST(
-		    a_notified_waiter_yields_to_pollers_only_early_in_its_wait),
-		TEST(a_waiter_has_the_key_tracked_and_asks_when_it_changes),
-		TEST(a_waiter_notices_the_end_of_either_connection),
-		TEST(
-		    a_waiter_without_notifications_polls_and_accepts_a_refusal),
-		TEST(a_waiter_of_python_redis_lock_blocks_on_the_signal),
-		TEST(
-		    a_forbidden_blpop_is_replaced_by_polling_and_a_broken_one_is_repeated),
-		TEST(a_holder_checks_a_key_that_was_touched_and_writes_nothing),
-		TEST(
-		    a_holder_reports_a_lost_connection_before_it_makes_another),
-		TEST(a_keeper_tells_the_release_by_its_script_from_a_loss),
-		TEST(
-		    a_keeper_with_a_chosen_token_confirms_its_lock_on_a_new_subscription),
-		TEST(a_new_attempt_forgets_the_release_of_the_last_one),
-		TEST(a_lock_that_may_stay_behind_has_a_warning),
-		TEST(status_shows_a_token_and_data_only_to_whoever_names_it),
-		TEST(
-		    a_reset_names_the_holder_by_its_id_and_a_release_notifies_its_keeper),
-		TEST(an_extension_asks_for_at_least_a_millisecond),
-		TEST(a_search_reports_each_key_once_as_a_lock_or_with_a_reason),
-		TEST(a_search_leaves_brackets_and_backslashes_to_the_caller),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS(.after_each = close_fixture)

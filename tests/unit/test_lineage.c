@@ -3,12 +3,9 @@
 /* Finding the real descendants and orphans of a process. */
 #include "run/verdict/lineage.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <sys/resource.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/deadline.h"
 #include "support/subject.h"
@@ -54,12 +51,10 @@ identify(pid_t pid)
 	return p;
 }
 
-static void
-a_process_lives_until_it_is_a_zombie_or_its_pid_is_reused(void **state)
+TEST(a_process_lives_until_it_is_a_zombie_or_its_pid_is_reused)
 {
 	struct tree_process p = identify(subject_start(detach)), earlier = p;
 
-	(void)state;
 	assert_true(
 	    p.parent == getpid() && p.session == p.pid && p.home == p.pid);
 	assert_int_equal(p.started, proc_stat(p.pid, PROC_START_TICKS));
@@ -75,13 +70,11 @@ a_process_lives_until_it_is_a_zombie_or_its_pid_is_reused(void **state)
 	subject_end(p.pid);
 }
 
-static void
-a_walk_reports_each_descendant_once_and_forgets_the_dead(void **state)
+TEST(a_walk_reports_each_descendant_once_and_forgets_the_dead)
 {
 	pid_t parent = subject_start(fork_a_daemon), child = child_of(parent);
 	pid_t spared = subject_start(NULL);
 
-	(void)state;
 	assert_true(tree_begin(&tree, getpid()));
 	assert_int_equal(tree.leader, getpid());
 	tree.known->home = 7;
@@ -118,13 +111,11 @@ tag_of(pid_t pid)
 	return limit.rlim_cur;
 }
 
-static void
-a_tag_names_its_root_and_replaces_another_only_on_demand(void **state)
+TEST(a_tag_names_its_root_and_replaces_another_only_on_demand)
 {
 	struct tree_process root = identify(subject_start(lineage_leave));
 	struct lineage first, same, later;
 
-	(void)state;
 	assert_true(lineage_can_tag());
 	lineage_begin(&first, &root);
 	lineage_begin(&same, &root);
@@ -152,14 +143,12 @@ start_orphan(const struct lineage *l, void (*body)(void))
 	return identify(pid);
 }
 
-static void
-an_orphan_has_the_tag_and_is_younger_than_the_lock(void **state)
+TEST(an_orphan_has_the_tag_and_is_younger_than_the_lock)
 {
 	struct tree_process root = identify(subject_start(NULL)), orphan, child,
 			    stranger;
 	struct lineage l;
 
-	(void)state;
 	lineage_begin(&l, &root);
 	l.began = (struct moment){ 0, 0 };
 	orphan = start_orphan(&l, fork_a_daemon);
@@ -193,13 +182,11 @@ home_of(const struct lineage *l, const struct tree_process *daemon)
 						: 0;
 }
 
-static void
-a_daemon_is_a_step_only_if_it_is_younger_than_a_complete_walk(void **state)
+TEST(a_daemon_is_a_step_only_if_it_is_younger_than_a_complete_walk)
 {
 	struct tree_process root = identify(subject_start(NULL)), daemon;
 	struct lineage l;
 
-	(void)state;
 	root.session = 7;
 	lineage_begin(&l, &root);
 	l.began = (struct moment){ 0, 0 };
@@ -223,14 +210,12 @@ lead_group(void)
 	setpgid(0, 0);
 }
 
-static void
-the_group_of_the_root_counts_except_for_its_pipeline(void **state)
+TEST(the_group_of_the_root_counts_except_for_its_pipeline)
 {
 	struct tree_process root = identify(subject_start(lead_group));
 	struct tree_process member = identify(subject_start(NULL));
 	struct lineage l;
 
-	(void)state;
 	lineage_begin(&l, &root);
 	l.began = (struct moment){ 0, 0 };
 	assert_int_equal(setpgid(member.pid, root.pid), 0);
@@ -243,23 +228,4 @@ the_group_of_the_root_counts_except_for_its_pipeline(void **state)
 	subject_end(root.pid);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    a_process_lives_until_it_is_a_zombie_or_its_pid_is_reused),
-		cmocka_unit_test(
-		    a_walk_reports_each_descendant_once_and_forgets_the_dead),
-		cmocka_unit_test(
-		    a_tag_names_its_root_and_replaces_another_only_on_demand),
-		cmocka_unit_test(
-		    an_orphan_has_the_tag_and_is_younger_than_the_lock),
-		cmocka_unit_test(
-		    a_daemon_is_a_step_only_if_it_is_younger_than_a_complete_walk),
-		cmocka_unit_test(
-		    the_group_of_the_root_counts_except_for_its_pipeline),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -3,14 +3,11 @@
 #include "redis/url/localhost.h"
 
 #include <netdb.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "redis/url/resolve.h"
 
@@ -59,20 +56,16 @@ finds(const char *contents, const char *expected)
 	text_free(&found);
 }
 
-static void
-localhost_has_the_loopback_addresses_that_the_file_gives_it(void **state)
+TEST(localhost_has_the_loopback_addresses_that_the_file_gives_it)
 {
-	(void)state;
 	finds("127.0.0.1\tlocalhost\n::1 ip6-localhost\n", "127.0.0.1");
 	finds("\n  ::1 LocalHost# a comment\n#127.0.0.1 localhost\n", "::1");
 	finds(
 	    "127.0.0.1 localhost \r\n192.0.2.1 db # localhost\n", "127.0.0.1");
 }
 
-static void
-anything_else_is_left_to_the_resolver(void **state)
+TEST(anything_else_is_left_to_the_resolver)
 {
-	(void)state;
 	finds("", "");
 	finds("localhost\n127.0.0.1 localhost.localdomain\n", "");
 	finds("127.0.0.1 localhost\n192.0.2.1 localhost\n", "");
@@ -80,10 +73,8 @@ anything_else_is_left_to_the_resolver(void **state)
 	finds(NULL, "");
 }
 
-static void
-two_addresses_are_ordered_only_with_the_default_settings(void **state)
+TEST(two_addresses_are_ordered_only_with_the_default_settings)
 {
-	(void)state;
 	finds(BOTH, "");
 	put("host.conf", "multi off\n");
 	finds(BOTH, "");
@@ -117,16 +108,4 @@ remove_etc(void **state)
 	return rmdir(etc);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    localhost_has_the_loopback_addresses_that_the_file_gives_it),
-		cmocka_unit_test(anything_else_is_left_to_the_resolver),
-		cmocka_unit_test(
-		    two_addresses_are_ordered_only_with_the_default_settings),
-	};
-
-	return cmocka_run_group_tests(tests, make_etc, remove_etc);
-}
+RUN_TESTS(.before_all = make_etc, .after_all = remove_etc)

@@ -19,7 +19,7 @@
 #include "run/workload/script.h"
 #include "run/workload/signals.h"
 #include "run/workload/workload.h"
-#include "support/clock.h"
+#include "support/wait.h"
 
 #define NOW MS(100000)
 #define STEPS 8
@@ -73,13 +73,13 @@ plan_step(struct plan *p, const struct plan_event *event, int64_t now)
 	return t.actions[t.steps++];
 }
 
-int
-poll(struct pollfd *fds, nfds_t count, int timeout)
+static int
+wait_check(struct wait *w)
 {
 	memcpy(t.fds, t.loop.fds, sizeof(t.fds));
-	called("poll", timeout);
+	called("poll", w->timeout_ms);
 	t.loop.fds[LOOP_RENEWAL].revents = t.news_count > 0 ? POLLIN : 0;
-	t.loop.fds[count - 1].revents = t.signalled ? POLLIN : 0;
+	t.loop.fds[w->count - 1].revents = t.signalled ? POLLIN : 0;
 	return 1;
 }
 
@@ -290,14 +290,12 @@ feed(void)
 	    (struct plan_event){ .kind = PLAN_ON_SIGNAL, .number = SIGHUP });
 }
 
-static void
-each_step_sees_the_lease_and_only_the_keeper_publishes(void **state)
+TEST(each_step_sees_the_lease_and_only_the_keeper_publishes)
 {
 	const struct deadline_cell *lease = &t.page.lease;
 	const struct plan_event *e = &t.events[0];
 	struct deadline_terms terms;
 
-	(void)state;
 	deadline_terms(&terms, 30000, -1, -1);
 	for (int front = 0; front < 2; front++) {
 		reset();
@@ -322,8 +320,7 @@ each_step_sees_the_lease_and_only_the_keeper_publishes(void **state)
 	}
 }
 
-static void
-each_action_is_carried_out_and_messages_precede_signals(void **state)
+TEST(each_action_is_carried_out_and_messages_precede_signals)
 {
 	static const struct {
 		unsigned todo;
@@ -338,7 +335,6 @@ each_action_is_carried_out_and_messages_precede_signals(void **state)
 		    .calls = "say, lost, terminate 2" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		reset();
 		t.loop.plan.kill_at = NOW + 5;
@@ -349,8 +345,7 @@ each_action_is_carried_out_and_messages_precede_signals(void **state)
 	assert_int_equal(t.until, NOW + 5);
 }
 
-static void
-the_workload_follows_the_stage_of_the_plan(void **state)
+TEST(the_workload_follows_the_stage_of_the_plan)
 {
 	static const struct {
 		const char *name;
@@ -375,7 +370,6 @@ the_workload_follows_the_stage_of_the_plan(void **state)
 		{ .name = "releasing", .plan.stage = PLAN_RELEASING },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		const struct plan *p = &rows[i].plan;
 		const char *row = rows[i].name;
@@ -391,12 +385,10 @@ the_workload_follows_the_stage_of_the_plan(void **state)
 	}
 }
 
-static void
-the_result_of_a_request_is_the_next_event(void **state)
+TEST(the_result_of_a_request_is_the_next_event)
 {
 	const struct plan_event *e = t.events;
 
-	(void)state;
 	for (int denied = 2; denied <= 3; denied++) {
 		reset();
 		t.actions[0].request = PLAN_KILL;
@@ -433,12 +425,10 @@ settles_as_confirmed(void)
 	return t.events[1].kind == PLAN_ON_CONFIRMED;
 }
 
-static void
-an_offer_is_cancelled_only_if_nothing_can_rely_on_the_lock(void **state)
+TEST(an_offer_is_cancelled_only_if_nothing_can_rely_on_the_lock)
 {
 	int ends[2];
 
-	(void)state;
 	for (int executing = 0; executing < 2; executing++) {
 		reset();
 		t.told = !executing;
@@ -469,10 +459,8 @@ run(enum plan_renewal renew, int last)
 	assert_int_equal(t.steps, last);
 }
 
-static void
-the_loop_waits_for_the_earliest_deadline(void **state)
+TEST(the_loop_waits_for_the_earliest_deadline)
 {
-	(void)state;
 	reset();
 	run(PLAN_RENEW_OFF, 3);
 	check_text("no renewal", t.calls, "poll 30, receive after step 2");
@@ -500,8 +488,7 @@ the_loop_waits_for_the_earliest_deadline(void **state)
 	    "publish, confirm, tend, poll 10, receive after step 2");
 }
 
-static void
-news_of_the_renewal_go_to_the_plan_or_to_the_user(void **state)
+TEST(news_of_the_renewal_go_to_the_plan_or_to_the_user)
 {
 #define WAIT "new, publish, tend, poll 30, receive after step 2"
 	static const struct {
@@ -532,7 +519,6 @@ news_of_the_renewal_go_to_the_plan_or_to_the_user(void **state)
 		    .why = "news" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		reset();
 		t.loop.plan.keeping = rows[i].keeping;
@@ -550,22 +536,4 @@ news_of_the_renewal_go_to_the_plan_or_to_the_user(void **state)
 	assert_int_equal(t.events[3].lock, PLAN_RESET);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    each_step_sees_the_lease_and_only_the_keeper_publishes),
-		cmocka_unit_test(
-		    each_action_is_carried_out_and_messages_precede_signals),
-		cmocka_unit_test(the_workload_follows_the_stage_of_the_plan),
-		cmocka_unit_test(the_result_of_a_request_is_the_next_event),
-		cmocka_unit_test(
-		    an_offer_is_cancelled_only_if_nothing_can_rely_on_the_lock),
-		cmocka_unit_test(the_loop_waits_for_the_earliest_deadline),
-		cmocka_unit_test(
-		    news_of_the_renewal_go_to_the_plan_or_to_the_user),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

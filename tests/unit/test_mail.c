@@ -31,7 +31,7 @@ set_up(void **state)
 	(void)state;
 	empty_environment();
 	setenv("MAILTO_OTHER", "nobody", 1);
-	simulation = (struct simulation){ 0 };
+	simulation_reset(0);
 	call.defaults.caller.search = scratch_path;
 	scratch_write("sendmail", 0700, "#!/bin/sh\n");
 	return 0;
@@ -86,8 +86,7 @@ assert_header(const char *line)
 		fail_msg("no '%s' in '%s'", line, found.data);
 }
 
-static void
-commas_and_blanks_separate_recipients(void **state)
+TEST(commas_and_blanks_separate_recipients)
 {
 	static const struct {
 		const char *to, *arguments;
@@ -104,7 +103,6 @@ commas_and_blanks_separate_recipients(void **state)
 		":include:list", "\"-t\"", "\\/file", "<|prog>", "< -t>",
 		"a\x7f", "a\x1f" };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		set("MAILTO", rows[i].to);
 		assert_int_equal(prepare("work"), 0);
@@ -120,8 +118,7 @@ commas_and_blanks_separate_recipients(void **state)
 	}
 }
 
-static void
-only_a_bare_address_becomes_the_envelope_sender(void **state)
+TEST(only_a_bare_address_becomes_the_envelope_sender)
 {
 	static const struct {
 		const char *from, *header, *arguments;
@@ -140,7 +137,6 @@ only_a_bare_address_becomes_the_envelope_sender(void **state)
 		    .arguments = "[ops]" },
 	};
 
-	(void)state;
 	setenv("MAILER", "other", 1);
 	setenv("MAILTO", "ops", 1);
 	setenv("MAILFROM", "caller", 1);
@@ -152,12 +148,10 @@ only_a_bare_address_becomes_the_envelope_sender(void **state)
 	}
 }
 
-static void
-variables_choose_the_type_and_are_listed_if_they_fit(void **state)
+TEST(variables_choose_the_type_and_are_listed_if_they_fit)
 {
 	char value[962] = "";
 
-	(void)state;
 	set("MAILTO", "ops");
 	set("CONTENT_TYPE", "");
 	set("CONTENT_TRANSFER_ENCODING", "base64");
@@ -176,8 +170,7 @@ variables_choose_the_type_and_are_listed_if_they_fit(void **state)
 #define X10 "xxxxxxxxxx"
 #define X44 X10 X10 X10 X10 "xxxx"
 
-static void
-a_subject_is_encoded_only_where_it_must_be(void **state)
+TEST(a_subject_is_encoded_only_where_it_must_be)
 {
 	static const struct {
 		const char *command, *subject;
@@ -196,17 +189,14 @@ a_subject_is_encoded_only_where_it_must_be(void **state)
 			       "x?=\n =?UTF-8?Q?=F0=9F=98=80?=\n" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		assert_int_equal(prepare(rows[i].command), 0);
 		assert_header(rows[i].subject);
 	}
 }
 
-static void
-sendmail_gets_the_environment_of_the_job_without_the_password(void **state)
+TEST(sendmail_gets_the_environment_of_the_job_without_the_password)
 {
-	(void)state;
 	setenv("A", "caller", 1);
 	setenv("REDISCLI_AUTH", "secret", 1);
 	assert_int_equal(prepare("work"), 0);
@@ -218,10 +208,8 @@ sendmail_gets_the_environment_of_the_job_without_the_password(void **state)
 	assert_string_equal(join(mail.envp), "[A=job][MAILTO_OTHER=nobody]");
 }
 
-static void
-the_path_of_the_caller_comes_before_that_of_the_job(void **state)
+TEST(the_path_of_the_caller_comes_before_that_of_the_job)
 {
-	(void)state;
 	assert_int_equal(mkdir("bin", 0700), 0);
 	scratch_write("bin/sendmail", 0700, "#!/bin/sh\n");
 	set("PATH", "bin");
@@ -257,8 +245,7 @@ send_to(const char *script, size_t size, int64_t until)
 	    &mail, (struct span){ found.data, size }, &limit, &failure);
 }
 
-static void
-a_mail_is_sent_only_if_sendmail_reads_it_and_succeeds(void **state)
+TEST(a_mail_is_sent_only_if_sendmail_reads_it_and_succeeds)
 {
 	static const struct {
 		const char *script, *failure;
@@ -283,7 +270,6 @@ a_mail_is_sent_only_if_sendmail_reads_it_and_succeeds(void **state)
 	};
 	sigset_t term;
 
-	(void)state;
 	sigemptyset(&term);
 	sigaddset(&term, SIGTERM);
 	signal(SIGTERM, SIG_DFL);
@@ -299,26 +285,24 @@ a_mail_is_sent_only_if_sendmail_reads_it_and_succeeds(void **state)
 	sigprocmask(SIG_UNBLOCK, &term, NULL);
 }
 
-static void
-a_sendmail_that_hangs_is_killed(void **state)
+TEST(a_sendmail_that_hangs_is_killed)
 {
 	static const struct {
 		int64_t until_ms, killed_ms;
 	} rows[] = { { .until_ms = -1, .killed_ms = 30000 },
 		{ .until_ms = 5000, .killed_ms = 5000 } };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		int wstatus = 0;
 
-		simulation.elapsed_ms = 0;
+		set_elapsed_ms(0);
 		assert_int_equal(send_to("exec sleep 600", 1,
 				     deadline_after_ms(rows[i].until_ms)),
 		    -1);
 		assert_string_equal(
 		    failure.text, "sendmail did not finish in time");
-		assert_in_range(simulation.elapsed_ms, rows[i].killed_ms,
-		    rows[i].killed_ms + 100);
+		assert_in_range(
+		    elapsed_ms(), rows[i].killed_ms, rows[i].killed_ms + 100);
 		assert_true(wait(&wstatus) > 0 && WTERMSIG(wstatus) == SIGKILL);
 	}
 }
@@ -331,10 +315,8 @@ stat(const char *restrict path, struct stat *restrict st)
 	    strcmp(path, "/bin/busybox") == 0 ? "busybox" : path, st, 0);
 }
 
-static void
-the_sendmail_of_busybox_is_passed_over(void **state)
+TEST(the_sendmail_of_busybox_is_passed_over)
 {
-	(void)state;
 	assert_int_equal(mkdir("alpine", 0700), 0);
 	scratch_write("busybox", 0700, "#!/bin/sh\n");
 	assert_int_equal(symlink("../busybox", "alpine/sendmail"), 0);
@@ -344,12 +326,10 @@ the_sendmail_of_busybox_is_passed_over(void **state)
 	assert_string_equal(mail.program, "./sendmail");
 }
 
-static void
-a_sendmail_that_cannot_be_run_is_named(void **state)
+TEST(a_sendmail_that_cannot_be_run_is_named)
 {
 	const _Atomic int64_t never = DEADLINE_NEVER;
 
-	(void)state;
 	call.defaults.caller.search = ".";
 	assert_int_equal(prepare("work"), 0);
 	unlink("sendmail");
@@ -366,17 +346,15 @@ static bool
 reads_late(int timeout_ms)
 {
 	(void)timeout_ms;
-	if (simulation.elapsed_ms == 0) {
-		simulation.elapsed_ms = 20000;
+	if (elapsed_ms() == 0) {
+		set_elapsed_ms(20000);
 		assert_int_equal(write(gate, "\n", 1), 1);
 	}
 	return access("has-read", F_OK) == -1;
 }
 
-static void
-a_sendmail_has_its_time_anew_whenever_it_reads(void **state)
+TEST(a_sendmail_has_its_time_anew_whenever_it_reads)
 {
-	(void)state;
 	assert_int_equal(mkfifo("gate", 0600), 0);
 	gate = open("gate", O_RDWR | O_CLOEXEC);
 	simulation.expects_event = reads_late;
@@ -384,30 +362,10 @@ a_sendmail_has_its_time_anew_whenever_it_reads(void **state)
 				 ": >has-read; exec sleep 600",
 			     2400000, DEADLINE_NEVER),
 	    -1);
-	assert_in_range(simulation.elapsed_ms, 50000, 50100);
+	assert_in_range(elapsed_ms(), 50000, 50100);
 	assert_true(wait(NULL) > 0);
 	close(gate);
 }
 
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		TEST(commas_and_blanks_separate_recipients),
-		TEST(only_a_bare_address_becomes_the_envelope_sender),
-		TEST(variables_choose_the_type_and_are_listed_if_they_fit),
-		TEST(a_subject_is_encoded_only_where_it_must_be),
-		TEST(
-		    sendmail_gets_the_environment_of_the_job_without_the_password),
-		TEST(the_path_of_the_caller_comes_before_that_of_the_job),
-		TEST(a_mail_is_sent_only_if_sendmail_reads_it_and_succeeds),
-		TEST(a_sendmail_that_hangs_is_killed),
-		TEST(the_sendmail_of_busybox_is_passed_over),
-		TEST(a_sendmail_that_cannot_be_run_is_named),
-		TEST(a_sendmail_has_its_time_anew_whenever_it_reads),
-	};
-
-	return cmocka_run_group_tests(tests, scratch_enter, scratch_leave);
-}
+RUN_TESTS(.before_all = scratch_enter, .after_all = scratch_leave,
+    .before_each = set_up, .after_each = tear_down)

@@ -5,20 +5,16 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <stdio.h>
 #include <sys/file.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/deadline.h"
 #include "run/descriptor/witness.h"
 #include "support/subject.h"
 
 #define LAST_TAG ((1U << MARKER_TAG_BITS) - 1)
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 static FILE *file;
 
@@ -63,12 +59,10 @@ place(int fd, uint32_t tag)
 	return m;
 }
 
-static void
-a_marker_lasts_until_the_last_copy_is_closed(void **state)
+TEST(a_marker_lasts_until_the_last_copy_is_closed)
 {
 	static const int modes[] = { O_RDONLY, O_WRONLY, O_RDWR };
 
-	(void)state;
 	for (size_t i = 0; i < 3; i++) {
 		pid_t stranger = subject_start(NULL), holder;
 		struct marker m = place(open_file(modes[i]), LAST_TAG);
@@ -83,14 +77,12 @@ a_marker_lasts_until_the_last_copy_is_closed(void **state)
 	}
 }
 
-static void
-a_later_call_finds_the_state_of_its_own_description(void **state)
+TEST(a_later_call_finds_the_state_of_its_own_description)
 {
 	struct marker first = place(open_file(O_RDWR), 5), found;
 	struct marker later = choose(first.fd, 6);
 	struct marker unrelated = choose(open_file(O_RDWR), 5);
 
-	(void)state;
 	assert_int_equal(marker_find(&first, &found), MARKER_STALE);
 	assert_int_equal(marker_find(&later, &found), MARKER_PENDING);
 	for (enum marker_state s = MARKER_HELD; s <= MARKER_LOST; s++) {
@@ -106,10 +98,8 @@ a_later_call_finds_the_state_of_its_own_description(void **state)
 	assert_false(marker_exists(&found));
 }
 
-static void
-the_most_advanced_of_several_markers_is_found(void **state)
+TEST(the_most_advanced_of_several_markers_is_found)
 {
-	(void)state;
 	for (uint32_t held = 0; held < 3; held++) {
 		int fd = open_file(O_RDONLY);
 		struct marker all[] = { place(fd, 1), place(fd, 0),
@@ -132,13 +122,11 @@ lock_whole_file(short type)
 	return fd;
 }
 
-static void
-an_fcntl_lock_is_in_the_way_and_nothing_is_left(void **state)
+TEST(an_fcntl_lock_is_in_the_way_and_nothing_is_left)
 {
 	static const short types[] = { F_RDLCK, F_WRLCK };
 	struct marker m = choose(open_file(O_RDWR), 1), found;
 
-	(void)state;
 	for (size_t i = 0; i < 2; i++) {
 		int other = lock_whole_file(types[i]);
 
@@ -152,13 +140,11 @@ an_fcntl_lock_is_in_the_way_and_nothing_is_left(void **state)
 	close(lock_whole_file(F_WRLCK));
 }
 
-static void
-a_notification_wakes_the_watcher(void **state)
+TEST(a_notification_wakes_the_watcher)
 {
 	struct marker m = place(open_file(O_RDWR), 1);
 	struct pollfd watch = { .fd = marker_watch(&m), .events = POLLIN };
 
-	(void)state;
 	assert_int_equal(poll(&watch, 1, 0), 0);
 	marker_notify(&m);
 	assert_int_equal(poll(&watch, 1, 0), 1);
@@ -187,13 +173,11 @@ defer(struct deferral *d)
 	assert_true(tree_identify(subject_start(NULL), &d->command));
 }
 
-static void
-the_marker_is_deferred_while_a_command_or_its_daemon_is_seen(void **state)
+TEST(the_marker_is_deferred_while_a_command_or_its_daemon_is_seen)
 {
 	struct deferral d;
 	pid_t daemon;
 
-	(void)state;
 	defer(&d);
 	daemon = subject_start(NULL);
 	close(d.marker.fd);
@@ -212,13 +196,11 @@ the_marker_is_deferred_while_a_command_or_its_daemon_is_seen(void **state)
 }
 
 /* The supervisor's own copy stands for a process that /proc does not show. */
-static void
-without_a_witness_the_marker_takes_over(void **state)
+TEST(without_a_witness_the_marker_takes_over)
 {
 	struct deferral d;
 	struct marker later, found;
 
-	(void)state;
 	defer(&d);
 	subject_end(d.command.pid);
 	assert_true(witness_update(&d.witness, &d.facts));
@@ -230,14 +212,12 @@ without_a_witness_the_marker_takes_over(void **state)
 	assert_false(witness_update(&d.witness, &d.facts));
 }
 
-static void
-under_an_fcntl_lock_the_whole_host_is_searched(void **state)
+TEST(under_an_fcntl_lock_the_whole_host_is_searched)
 {
 	struct deferral d;
 	pid_t older;
 	int other = lock_whole_file(F_WRLCK);
 
-	(void)state;
 	defer(&d);
 	older = d.command.pid;
 	close(d.marker.fd);
@@ -259,15 +239,13 @@ request_marker(void)
 	_exit(0);
 }
 
-static void
-a_later_call_waits_until_its_request_is_answered(void **state)
+TEST(a_later_call_waits_until_its_request_is_answered)
 {
 	struct deferral d;
 	struct marker later, found;
 	pid_t caller;
 	int wstatus;
 
-	(void)state;
 	defer(&d);
 	d.facts.state = MARKER_LOST;
 	requested_fd = d.marker.fd;
@@ -280,34 +258,14 @@ a_later_call_waits_until_its_request_is_answered(void **state)
 	subject_end(d.command.pid);
 }
 
-static void
-a_request_that_nobody_answers_is_withdrawn(void **state)
+TEST(a_request_that_nobody_answers_is_withdrawn)
 {
 	struct deferral d;
 
-	(void)state;
 	defer(&d);
 	witness_request_marker(d.marker.fd, deadline_now());
 	assert_true(witness_update(&d.witness, &d.facts) && d.witness.deferred);
 	subject_end(d.command.pid);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		TEST(a_marker_lasts_until_the_last_copy_is_closed),
-		TEST(a_later_call_finds_the_state_of_its_own_description),
-		TEST(the_most_advanced_of_several_markers_is_found),
-		TEST(an_fcntl_lock_is_in_the_way_and_nothing_is_left),
-		TEST(a_notification_wakes_the_watcher),
-		TEST(
-		    the_marker_is_deferred_while_a_command_or_its_daemon_is_seen),
-		TEST(without_a_witness_the_marker_takes_over),
-		TEST(under_an_fcntl_lock_the_whole_host_is_searched),
-		TEST(a_later_call_waits_until_its_request_is_answered),
-		TEST(a_request_that_nobody_answers_is_withdrawn),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS(.before_each = set_up, .after_each = tear_down)

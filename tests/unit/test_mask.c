@@ -2,19 +2,13 @@
 /* suite: tier=quick area=base sanitized limit=60 */
 #include "base/mask.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/span.h"
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 /*
  * In LINE, '~' separates the arguments, and '<' and '>' enclose what must be
@@ -49,10 +43,8 @@ check(const char *line)
 	}
 }
 
-static void
-passwords_in_urls_are_masked(void **state)
+TEST(passwords_in_urls_are_masked)
 {
-	(void)state;
 	check("pg_dump~postgres://app:<pw>@db/shop~-v");
 	check("x~redis://:<pw>@db:6379/0");
 	check("x~redis://<pw>@db:6379/0");
@@ -68,10 +60,8 @@ passwords_in_urls_are_masked(void **state)
 	check("moving to postgres://app:<pw>@db, ask ann@example.org");
 }
 
-static void
-values_of_secret_names_are_masked(void **state)
+TEST(values_of_secret_names_are_masked)
 {
-	(void)state;
 	check("x~--password=<two words; 'more>~db");
 	check("x~--password~<two words>~db");
 	check("x~--password~<-dash>~db");
@@ -90,10 +80,8 @@ values_of_secret_names_are_masked(void **state)
 	check("curl~-d~{\"password\": <\"a, b\">,\"user\":\"app\"}");
 }
 
-static void
-a_value_in_a_shell_command_ends_where_the_shell_ends_it(void **state)
+TEST(a_value_in_a_shell_command_ends_where_the_shell_ends_it)
 {
-	(void)state;
 	check("sh~-c~PGPASSWORD=<pw> psql shop");
 	check("bash~-ec~export A_TOKEN=<\"a b\">; B_TOKEN=<'c'\\''d e'>&&job");
 	check("sh~-c~job --password <a\\ b>|gzip");
@@ -108,10 +96,8 @@ a_value_in_a_shell_command_ends_where_the_shell_ends_it(void **state)
 	check("wget~-c~--password=<a;b c>~url");
 }
 
-static void
-password_options_of_known_programs_are_masked(void **state)
+TEST(password_options_of_known_programs_are_masked)
 {
-	(void)state;
 	check("/usr/bin/mysqldump~-uroot~-p<a b>~shop");
 	check("mysql~-e~a; b~-p<!pw>");
 	check("sh~-c~mariadb -p<'a b'> shop; cp -pr a b");
@@ -123,10 +109,8 @@ password_options_of_known_programs_are_masked(void **state)
 	check("docker~login~-u~app~-p~<pw>");
 }
 
-static void
-other_arguments_are_left_alone(void **state)
+TEST(other_arguments_are_left_alone)
 {
-	(void)state;
 	check("");
 	check("x~--password-file~/etc/pw~--password-file=/etc/pw");
 	check("env~PGPASSFILE=/a~DB_PASSWORD_FILE=/b~PWD=/c~job");
@@ -143,15 +127,13 @@ other_arguments_are_left_alone(void **state)
 }
 
 /* Under a sanitizer this finds reads outside of the text. */
-static void
-any_text_gives_a_string_that_fits(void **state)
+TEST(any_text_gives_a_string_that_fits)
 {
 	static const char *const pieces[] = { "", " ", "'", "\"", "\\", "=",
 		":", "://", "@", "?", ";", "(", "-", "-c", "-p", "-u",
 		"--token", "mysql", "curl", "redis", "x", "\n", "\xff" };
 	uint32_t random = 1;
 
-	(void)state;
 	for (int round = 0; round < 20000; round++) {
 		char line[128], got[40], *text;
 		size_t len = 0;
@@ -188,10 +170,8 @@ check_each(const char *before, const char *words, const char *after)
 	}
 }
 
-static void
-every_known_program_has_its_password_option_masked(void **state)
+TEST(every_known_program_has_its_password_option_masked)
 {
-	(void)state;
 	check_each("", "mysql mysqladmin mariadb-dump xtrabackup 7z 7za",
 	    "~-p<pw>~-p~db");
 	check_each("", "redis-cli valkey-cli redis-benchmark", "~-a~<pw>~-p~1");
@@ -210,10 +190,8 @@ every_known_program_has_its_password_option_masked(void **state)
 	check_each("find~mysql~", "-print -print0 -prune -path -perm", "~x");
 }
 
-static void
-an_option_counts_only_as_its_program_reads_it(void **state)
+TEST(an_option_counts_only_as_its_program_reads_it)
 {
-	(void)state;
 	check("redis-cli~-na~x~-a<pw>");
 	check("curl~--menu~a:b~-sv~a:b~-sr~a:b~--username~a:b");
 	check("sh~-c~curl -u app http://h:80");
@@ -222,10 +200,8 @@ an_option_counts_only_as_its_program_reads_it(void **state)
 	check("mysql~zip~-p<a>~-P~<b>");
 }
 
-static void
-every_secret_name_is_masked_unless_a_part_makes_it_harmless(void **state)
+TEST(every_secret_name_is_masked_unless_a_part_makes_it_harmless)
 {
-	(void)state;
 	check_each("x~--",
 	    "passphrase credentials bearer authorization cookie apikey "
 	    "access-key account-key private-key encryption-key license-key "
@@ -246,12 +222,10 @@ every_secret_name_is_masked_unless_a_part_makes_it_harmless(void **state)
 	check_each("x~", "_KEY a_key MONKEY A_KEYS", "=a");
 }
 
-static void
-only_the_end_of_a_very_long_name_is_examined(void **state)
+TEST(only_the_end_of_a_very_long_name_is_examined)
 {
 	char line[200];
 
-	(void)state;
 	snprintf(line, sizeof(line), "x~%0100dtoken=<pw>", 0);
 	check(line);
 	snprintf(line, sizeof(line), "x~token%059d=<pw>", 0);
@@ -260,10 +234,8 @@ only_the_end_of_a_very_long_name_is_examined(void **state)
 	check(line);
 }
 
-static void
-a_port_or_a_short_user_is_not_taken_for_a_password(void **state)
+TEST(a_port_or_a_short_user_is_not_taken_for_a_password)
 {
-	(void)state;
 	check_each("x~http://h:", "80/ 65535/ 80? 80, 80' 80\"", "a@b");
 	check("x~http://h:80 a@b");
 	check_each("x~http://u:<", "8/ 123456/ 80x/", "a>@b");
@@ -277,10 +249,8 @@ a_port_or_a_short_user_is_not_taken_for_a_password(void **state)
 	check("sh~-c~x db://h:port a@b 'db://h:port a@b'");
 }
 
-static void
-each_form_of_a_value_ends_at_its_own_delimiter(void **state)
+TEST(each_form_of_a_value_ends_at_its_own_delimiter)
 {
-	(void)state;
 	check("x~token=<a&b,c;d>");
 	check("x~a b {'token': <1>, 'n': 2}");
 	check("x~a token= b");
@@ -293,10 +263,8 @@ each_form_of_a_value_ends_at_its_own_delimiter(void **state)
 	check("x~--token~<-ab>~--token~-a~--token~<->");
 }
 
-static void
-only_the_operand_of_a_short_option_c_is_a_shell_command(void **state)
+TEST(only_the_operand_of_a_short_option_c_is_a_shell_command)
 {
-	(void)state;
 	check("x~-xc~token=<a> b");
 	check("x~--exec~token=<a b>");
 	check("x~-cx~token=<a b>");
@@ -306,8 +274,7 @@ only_the_operand_of_a_short_option_c_is_a_shell_command(void **state)
 	check("x~'a~token=<b'c>");
 }
 
-static void
-a_script_is_masked_with_the_tables_that_are_given(void **state)
+TEST(a_script_is_masked_with_the_tables_that_are_given)
 {
 	static const struct mask_program program = { .names = "job",
 		.options = "-k" };
@@ -322,25 +289,20 @@ a_script_is_masked_with_the_tables_that_are_given(void **state)
 	const char *script = "pin=1 token=2 job -k 3; ls -k 4";
 	char got[64];
 
-	(void)state;
 	assert_string_equal(mask_script(got, sizeof(got), script),
 	    "pin=1 token=*** job -k 3; ls -k 4");
 	assert_string_equal(mask_script_with(&tables, got, sizeof(got), script),
 	    "pin=*** token=2 job -k ***; ls -k 4");
 }
 
-static void
-only_a_capital_after_a_small_letter_begins_a_word(void **state)
+TEST(only_a_capital_after_a_small_letter_begins_a_word)
 {
-	(void)state;
 	check("x~--privateKEY=<pw>");
 	check("x~--PASSWord=<pw>");
 }
 
-static void
-what_precedes_a_secret_does_not_change_its_extent(void **state)
+TEST(what_precedes_a_secret_does_not_change_its_extent)
 {
-	(void)state;
 	check("sh~-c~x password =  <pw> y");
 	check("x~PASSWORD is no header");
 	check("curl~-u~me~--password=<pw>");
@@ -351,36 +313,4 @@ what_precedes_a_secret_does_not_change_its_extent(void **state)
 	check("sh~-c~x \"it's\" --password=<pw>;y");
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(passwords_in_urls_are_masked),
-		cmocka_unit_test(values_of_secret_names_are_masked),
-		cmocka_unit_test(
-		    a_value_in_a_shell_command_ends_where_the_shell_ends_it),
-		cmocka_unit_test(password_options_of_known_programs_are_masked),
-		cmocka_unit_test(other_arguments_are_left_alone),
-		cmocka_unit_test(any_text_gives_a_string_that_fits),
-		cmocka_unit_test(
-		    every_known_program_has_its_password_option_masked),
-		cmocka_unit_test(an_option_counts_only_as_its_program_reads_it),
-		cmocka_unit_test(
-		    every_secret_name_is_masked_unless_a_part_makes_it_harmless),
-		cmocka_unit_test(only_the_end_of_a_very_long_name_is_examined),
-		cmocka_unit_test(
-		    a_port_or_a_short_user_is_not_taken_for_a_password),
-		cmocka_unit_test(
-		    each_form_of_a_value_ends_at_its_own_delimiter),
-		cmocka_unit_test(
-		    only_the_operand_of_a_short_option_c_is_a_shell_command),
-		cmocka_unit_test(
-		    a_script_is_masked_with_the_tables_that_are_given),
-		cmocka_unit_test(
-		    only_a_capital_after_a_small_letter_begins_a_word),
-		cmocka_unit_test(
-		    what_precedes_a_secret_does_not_change_its_extent),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

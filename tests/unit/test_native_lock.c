@@ -83,7 +83,7 @@ proceed(void)
 static HELPER enum result
 make_call(struct lock_call call)
 {
-	call.deadline = server.now + 3000 * MS;
+	call.deadline = clock_now + 3000 * MS;
 	out = (struct lock_outcome){ .server_left_ms = -1 };
 	lock_netflock.begin(&n->lock, &call);
 	return proceed();
@@ -132,7 +132,7 @@ assert_watches(const char *expected)
 	for (int i = 0; i < count; i++)
 		print("%d ", fds[i].fd);
 	print("in " NUMBER,
-	    wake_at == DEADLINE_NEVER ? -1 : (wake_at - server.now) / MS);
+	    wake_at == DEADLINE_NEVER ? -1 : (wake_at - clock_now) / MS);
 	assert_printed(expected, "what is watched");
 }
 
@@ -180,10 +180,8 @@ static const struct {
 	    "30000 0 0 0 0 1 |c" CLIENT "j0 8|x|v|d0|k8|" },
 };
 
-static void
-the_tail_describes_the_request_and_its_client(void **state)
+TEST(the_tail_describes_the_request_and_its_client)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(tails); i++) {
 		open_lock(&tails[i].want);
 		assert_string_equal(lock_netflock.mark(&n->lock), n->id);
@@ -255,20 +253,18 @@ static const struct {
 	    RELEASE("7 n '' 1") },
 };
 
-static void
-each_request_has_the_documented_arguments(void **state)
+TEST(each_request_has_the_documented_arguments)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(requests); i++) {
 		open_lock(&requests[i].want);
 		n->lock.fence = 7;
 		n->lock.slot = 2;
 		n->knew[0] = 'K';
 		n->requests->open = n->messages->open = true;
-		server.now += 40 * MS;
+		clock_now += 40 * MS;
 		exchange(requests[i].request, "FAILED");
 		assert_int_equal(make_call(requests[i].call), RESULT_FAILED);
-		assert_int_equal(n->requests->deadline, server.now + 3000 * MS);
+		assert_int_equal(n->requests->deadline, clock_now + 3000 * MS);
 	}
 }
 
@@ -431,10 +427,8 @@ answer(struct lock_call call, const char *notation)
 	return result;
 }
 
-static void
-each_reply_has_its_result_and_its_explanation(void **state)
+TEST(each_reply_has_its_result_and_its_explanation)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(replies); i++) {
 		open_lock(&replies[i].want);
 		snprintf(n->id, sizeof(n->id), "me");
@@ -460,11 +454,10 @@ print_holder(const struct lock_holder *h)
 		print(" %s %s,%s,%s,%s,%s,%s", h->token, o->user, o->host,
 		    o->pid, o->command, o->reason, h->survivors);
 	print_flag(h->scheduled, "scheduled");
-	assert_int_equal(h->learned, server.now);
+	assert_int_equal(h->learned, clock_now);
 }
 
-static void
-a_refusal_describes_the_holder(void **state)
+TEST(a_refusal_describes_the_holder)
 {
 	static const struct {
 		const char *reply, *expected;
@@ -486,7 +479,6 @@ a_refusal_describes_the_holder(void **state)
 		{ "[done x 9]", "NEEDLESS a free 0+-9 ahead=0 also=0" },
 	};
 
-	(void)state;
 	open_lock(&(struct lock_request){ WITH_B, .once_ms = 1 });
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		print_outcome(answer((struct lock_call){ 0 }, rows[i].reply));
@@ -495,16 +487,14 @@ a_refusal_describes_the_holder(void **state)
 	}
 }
 
-static void
-a_lease_counts_from_before_its_request(void **state)
+TEST(a_lease_counts_from_before_its_request)
 {
-	int64_t sent = server.now;
+	int64_t sent = clock_now;
 
-	(void)state;
 	open_lock(NULL);
 	ask(LOCK_TRY, ACQUIRE(""), "PENDING", RESULT_PENDING);
 	assert_watches("0 in 3000");
-	server.now += 100 * MS;
+	clock_now += 100 * MS;
 	n->requests->answer = HELD;
 	assert_int_equal(proceed(), RESULT_OK);
 	assert_int_equal(n->lock.lease_end, sent + LEASE);
@@ -512,7 +502,7 @@ a_lease_counts_from_before_its_request(void **state)
 	assert_true(out.connected && out.reached && !out.subscribed);
 
 	ask(LOCK_RENEW, RENEW("7000 -"), "PENDING", RESULT_PENDING);
-	server.now += 100 * MS;
+	clock_now += 100 * MS;
 	n->requests->answer = "[ok 50 0]";
 	assert_int_equal(proceed(), RESULT_OK);
 	assert_int_equal(n->lock.lease_end, sent + 100 * MS + LEASE);
@@ -529,8 +519,7 @@ a_lease_counts_from_before_its_request(void **state)
 /* ------------------------------------------------------------------ */
 /* Waiting, and messages */
 
-static void
-a_waiter_asks_again_when_the_server_or_a_message_says(void **state)
+TEST(a_waiter_asks_again_when_the_server_or_a_message_says)
 {
 	static const struct {
 		const char *reply, *messages;
@@ -556,21 +545,18 @@ a_waiter_asks_again_when_the_server_or_a_message_says(void **state)
 		    .ms = 9001 },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		wait_in_queue(&(struct lock_request){ .rerun = rows[i].rerun },
 		    rows[i].reply);
 		n->messages->messages = rows[i].messages;
 		expect(LOCK_HEAR, RESULT_WAITING);
-		assert_int_equal(out.ask_again, server.now + rows[i].ms * MS);
+		assert_int_equal(out.ask_again, clock_now + rows[i].ms * MS);
 		assert_int_equal(out.first_in_queue, rows[i].is_first);
 	}
 }
 
-static void
-a_grant_is_confirmed_by_asking_with_the_same_number(void **state)
+TEST(a_grant_is_confirmed_by_asking_with_the_same_number)
 {
-	(void)state;
 	open_lock(&(struct lock_request){ WITH_B });
 	assert_ptr_equal(n->requests->sharer, n->messages);
 	assert_ptr_equal(n->lock.session, n->requests);
@@ -594,10 +580,8 @@ a_grant_is_confirmed_by_asking_with_the_same_number(void **state)
 	ask(LOCK_RENEW, RENEW("7000 -"), "[ok 1 0]", RESULT_OK);
 }
 
-static void
-a_waiter_without_a_subscription_still_queues_or_asks_at_once(void **state)
+TEST(a_waiter_without_a_subscription_still_queues_or_asks_at_once)
 {
-	(void)state;
 	open_lock(NULL);
 	exchange(SUBSCRIBE, "PENDING");
 	expect(LOCK_QUEUE, RESULT_PENDING);
@@ -607,7 +591,7 @@ a_waiter_without_a_subscription_still_queues_or_asks_at_once(void **state)
 	n->messages->open = false;
 	n->requests->answer = QUEUED(1, 9000);
 	assert_int_equal(proceed(), RESULT_WAITING);
-	assert_int_equal(out.ask_again, server.now + 9001 * MS);
+	assert_int_equal(out.ask_again, clock_now + 9001 * MS);
 	assert_watches("0 in -1");
 	expect(LOCK_HEAR, RESULT_WAITING);
 	ask(LOCK_TRY, NULL, HELD, RESULT_OK);
@@ -623,11 +607,10 @@ a_waiter_without_a_subscription_still_queues_or_asks_at_once(void **state)
 	n->messages->open = false;
 	n->requests->answer = QUEUED(1, 9000);
 	assert_int_equal(proceed(), RESULT_WAITING);
-	assert_int_equal(out.ask_again, server.now);
+	assert_int_equal(out.ask_again, clock_now);
 }
 
-static void
-a_holder_stops_at_the_first_message_about_a_loss(void **state)
+TEST(a_holder_stops_at_the_first_message_about_a_loss)
 {
 	static const struct {
 		const char *messages, *expected;
@@ -646,7 +629,6 @@ a_holder_stops_at_the_first_message_about_a_loss(void **state)
 	};
 	const struct lock_call listen = { .operation = LOCK_LISTEN };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		hold(&(struct lock_request){ .handback = rows[i].is_script });
 		ask(LOCK_LISTEN, SUBSCRIBE, "OK", RESULT_OK);
@@ -673,12 +655,10 @@ a_holder_stops_at_the_first_message_about_a_loss(void **state)
 /* ------------------------------------------------------------------ */
 /* Failures */
 
-static void
-an_unanswered_attempt_is_withdrawn_and_named_by_the_next(void **state)
+TEST(an_unanswered_attempt_is_withdrawn_and_named_by_the_next)
 {
 	char first[TOKEN_SIZE];
 
-	(void)state;
 	wait_in_queue(&(struct lock_request){ .token = "t" }, QUEUED(1, 5));
 	memcpy(first, n->id, sizeof(first));
 	ask(LOCK_QUEUE, NULL, "TIMEOUT", RESULT_TIMEOUT);
@@ -688,7 +668,7 @@ an_unanswered_attempt_is_withdrawn_and_named_by_the_next(void **state)
 	exchange(SUBSCRIBE, "OK");
 	exchange(ACQUIRE(" 9 K '' '' '' '' ID,"), "TIMEOUT");
 	assert_int_equal(proceed(), RESULT_TIMEOUT);
-	assert_int_equal(n->requests->deadline, server.now + 3000 * MS);
+	assert_int_equal(n->requests->deadline, clock_now + 3000 * MS);
 	assert_string_not_equal(n->id, first);
 	assert_memory_equal(n->abandoned, first, TOKEN_SIZE - 1);
 	exchange("goodbye: " LEAVE, "OK");
@@ -703,8 +683,7 @@ an_unanswered_attempt_is_withdrawn_and_named_by_the_next(void **state)
 	assert_true(netflock_confirms(n));
 }
 
-static void
-leaving_connects_only_if_the_server_may_have_something(void **state)
+TEST(leaving_connects_only_if_the_server_may_have_something)
 {
 	static const struct {
 		const char *answer, *request;
@@ -718,7 +697,6 @@ leaving_connects_only_if_the_server_may_have_something(void **state)
 		{ "PENDING", .request = "goodbye: " LEAVE },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		open_lock(NULL);
 		exchange(NULL, rows[i].answer);
@@ -736,10 +714,8 @@ leaving_connects_only_if_the_server_may_have_something(void **state)
 	ask(LOCK_LEAVE, LEAVE, "[ok 0 0]", RESULT_OK);
 }
 
-static void
-unfinished_work_on_the_server_is_continued(void **state)
+TEST(unfinished_work_on_the_server_is_continued)
 {
-	(void)state;
 	open_lock(NULL);
 	exchange(ACQUIRE(""), "[more]");
 	ask(LOCK_TRY, ACQUIRE(""), HELD, RESULT_OK);
@@ -751,10 +727,8 @@ unfinished_work_on_the_server_is_continued(void **state)
 	    RESULT_OK);
 }
 
-static void
-a_grant_to_a_refused_login_is_undone_but_never_a_held_lock(void **state)
+TEST(a_grant_to_a_refused_login_is_undone_but_never_a_held_lock)
 {
-	(void)state;
 	open_lock(NULL);
 	exchange(ACQUIRE(""), "REFUSED login" HELD);
 	ask(LOCK_TRY, "undo: " LEAVE, "BROKEN later", RESULT_REFUSED);
@@ -772,8 +746,7 @@ a_grant_to_a_refused_login_is_undone_but_never_a_held_lock(void **state)
 	assert_false(out.unreplicated);
 }
 
-static void
-an_error_of_a_cluster_says_what_to_do(void **state)
+TEST(an_error_of_a_cluster_says_what_to_do)
 {
 	static const struct {
 		const char *name, *answer, *expected;
@@ -790,7 +763,6 @@ an_error_of_a_cluster_says_what_to_do(void **state)
 		{ "}a", "RETRY LOADING", "RETRY 69: LOADING" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		open_lock(&(struct lock_request){ .name = rows[i].name });
 		exchange(NULL, rows[i].answer);
@@ -799,14 +771,12 @@ an_error_of_a_cluster_says_what_to_do(void **state)
 	}
 }
 
-static void
-only_a_hash_in_the_main_key_is_migrated(void **state)
+TEST(only_a_hash_in_the_main_key_is_migrated)
 {
 	static const char *const others[] = { "[foreign p:{a}:queue hash]",
 		"[foreign p hash]", "[foreign p:{a} set]", "[odd p:{a} hash]",
 		"[migrated]" };
 
-	(void)state;
 	open_lock(NULL);
 	for (size_t i = 0; i < COUNT(others); i++)
 		ask(LOCK_TRY, ACQUIRE(""), others[i], RESULT_FAILED);
@@ -822,10 +792,8 @@ only_a_hash_in_the_main_key_is_migrated(void **state)
 #define MOVING "RETRY TRYAGAIN later"
 #define PART(key, words) "2 renew(p:" key ") TAIL 7000 " words " 1 +lasting"
 
-static void
-a_lease_in_a_moving_slot_is_renewed_key_by_key(void **state)
+TEST(a_lease_in_a_moving_slot_is_renewed_key_by_key)
 {
-	(void)state;
 	hold(&(struct lock_request){ WITH_B, .limit = 3, SCHEDULED });
 	exchange(NULL, MOVING);
 	exchange(PART("{a}", "2 '' ''"), "[ok 9 0]");
@@ -867,21 +835,19 @@ probe_after_silence(const struct lock_request *want, const char *answer)
 	n->requests->open = false;
 	assert_watches("0 in 3000");
 	n->requests->open = true;
-	server.now += 1999 * MS;
+	clock_now += 1999 * MS;
 	assert_int_equal(proceed(), RESULT_PENDING);
 	assert_watches("0 in 1");
-	server.now += MS;
+	clock_now += MS;
 	exchange("2 TIME", answer);
 	return proceed();
 }
 
-static void
-a_silent_claim_is_given_up_if_a_new_connection_answers(void **state)
+TEST(a_silent_claim_is_given_up_if_a_new_connection_answers)
 {
 	const struct lock_request scheduled = { SCHEDULED };
 	const struct lock_request cooling = { .min_hold_ms = 1 };
 
-	(void)state;
 	assert_int_equal(
 	    probe_after_silence(&scheduled, "[1 0]"), RESULT_TIMEOUT);
 	assert_false(n->parts->open);
@@ -904,37 +870,4 @@ a_silent_claim_is_given_up_if_a_new_connection_answers(void **state)
 	assert_watches("0 in 3000");
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(the_tail_describes_the_request_and_its_client),
-		cmocka_unit_test(each_request_has_the_documented_arguments),
-		cmocka_unit_test(each_reply_has_its_result_and_its_explanation),
-		cmocka_unit_test(a_refusal_describes_the_holder),
-		cmocka_unit_test(a_lease_counts_from_before_its_request),
-		cmocka_unit_test(
-		    a_waiter_asks_again_when_the_server_or_a_message_says),
-		cmocka_unit_test(
-		    a_grant_is_confirmed_by_asking_with_the_same_number),
-		cmocka_unit_test(
-		    a_waiter_without_a_subscription_still_queues_or_asks_at_once),
-		cmocka_unit_test(
-		    a_holder_stops_at_the_first_message_about_a_loss),
-		cmocka_unit_test(
-		    an_unanswered_attempt_is_withdrawn_and_named_by_the_next),
-		cmocka_unit_test(
-		    leaving_connects_only_if_the_server_may_have_something),
-		cmocka_unit_test(unfinished_work_on_the_server_is_continued),
-		cmocka_unit_test(
-		    a_grant_to_a_refused_login_is_undone_but_never_a_held_lock),
-		cmocka_unit_test(an_error_of_a_cluster_says_what_to_do),
-		cmocka_unit_test(only_a_hash_in_the_main_key_is_migrated),
-		cmocka_unit_test(
-		    a_lease_in_a_moving_slot_is_renewed_key_by_key),
-		cmocka_unit_test(
-		    a_silent_claim_is_given_up_if_a_new_connection_answers),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, close_lock);
-}
+RUN_TESTS(.after_all = close_lock)

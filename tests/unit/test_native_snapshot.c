@@ -87,8 +87,7 @@ describe_fields(const char *text)
 	print_client(&r.owner, &r.names);
 }
 
-static void
-a_record_has_the_documented_fields_or_is_refused(void **state)
+TEST(a_record_has_the_documented_fields_or_is_refused)
 {
 	static const struct row rows[] = {
 		{ "2 h 11 12 13 4 id 14 15 16 17 18 1 tok|s|u|h|7|c|why|",
@@ -117,7 +116,6 @@ a_record_has_the_documented_fields_or_is_refused(void **state)
 	char text[400];
 	struct record r;
 
-	(void)state;
 	check(rows, COUNT(rows), describe_fields);
 	for (int len = 255; len <= 257; len++) {
 		snprintf(text, sizeof(text), NOBODY "|c|%*s|web1|", len, "");
@@ -153,8 +151,7 @@ describe_notes(const char *notes)
 	print_text("text", r.output);
 }
 
-static void
-each_note_sets_only_its_own_fields(void **state)
+TEST(each_note_sets_only_its_own_fields)
 {
 	static const struct row rows[] = {
 		{ "", "" },
@@ -176,7 +173,6 @@ each_note_sets_only_its_own_fields(void **state)
 		{ "d6|oa|x|", " due=6 output text=a|x|" },
 	};
 
-	(void)state;
 	check(rows, COUNT(rows), describe_notes);
 }
 
@@ -193,8 +189,7 @@ describe_state(const char *text)
 	print_flag(!record_is_of_job(&r, "job"), "other");
 }
 
-static void
-a_lease_is_over_at_its_end_or_its_release(void **state)
+TEST(a_lease_is_over_at_its_end_or_its_release)
 {
 	static const struct row rows[] = {
 		{ RECORD(h, 1, 5001, 1, "f1 0|"), "held begun failed" },
@@ -208,7 +203,6 @@ a_lease_is_over_at_its_end_or_its_release(void **state)
 		    "held begun" },
 	};
 
-	(void)state;
 	check(rows, COUNT(rows), describe_state);
 }
 
@@ -220,14 +214,12 @@ describe_reset(const char *by)
 	print("%s", record_reset_by(text, sizeof(text), text_of(by)));
 }
 
-static void
-a_reset_is_named_by_its_author_and_reason(void **state)
+TEST(a_reset_is_named_by_its_author_and_reason)
 {
 	static const struct row rows[] = { { "", "" }, { "\nwhy", "" },
 		{ "e", " by e" }, { "eve\n", " by eve" },
 		{ "eve\nw", " by eve (w)" } };
 
-	(void)state;
 	check(rows, COUNT(rows), describe_reset);
 }
 
@@ -243,8 +235,7 @@ describe_part(const char *key)
 		    parts[id].content != NULL ? parts[id].content : "lock");
 }
 
-static void
-each_documented_key_is_known_with_its_type(void **state)
+TEST(each_documented_key_is_known_with_its_type)
 {
 	static const struct row rows[] = {
 		{ "p:{a}", "string lock" },
@@ -266,7 +257,6 @@ each_documented_key_is_known_with_its_type(void **state)
 		{ "p:{a", "foreign" },
 	};
 
-	(void)state;
 	check(rows, COUNT(rows), describe_part);
 }
 
@@ -306,8 +296,7 @@ describe_summary(const char *text)
 	print_flag(!is_sound, "damaged");
 }
 
-static void
-a_summary_has_three_events_and_a_host(void **state)
+TEST(a_summary_has_three_events_and_a_host)
 {
 	static const struct row rows[] = {
 		{ "1 2 3 0 4 5.0 6 7 8 9 - busy h 1",
@@ -324,7 +313,6 @@ a_summary_has_three_events_and_a_host(void **state)
 		{ "1 2 3 0 4 5 6 7", " damaged" },
 	};
 
-	(void)state;
 	check(rows, COUNT(rows), describe_summary);
 }
 
@@ -345,8 +333,7 @@ describe_completed(const char *input)
 
 #define FIRST(...) ";" RECORD(__VA_ARGS__)
 
-static void
-a_record_stands_in_for_a_missing_summary(void **state)
+TEST(a_record_stands_in_for_a_missing_summary)
 {
 	static const struct row rows[] = {
 		{ FIRST(e, 1, 2000, 1, "r0 9 0|"),
@@ -385,15 +372,13 @@ a_record_stands_in_for_a_missing_summary(void **state)
 		{ FIRST(p, 1, 2000, 0, "d0|k-|"), "" },
 	};
 
-	(void)state;
 	check(rows, COUNT(rows), describe_completed);
 }
 
 #define AFTER_SUCCESS(...) "2 3000 1 0 4 2000 2 1 0 0 - - h" FIRST(__VA_ARGS__)
 #define AFTER_FAILURE(...) "2 2000 1 0 4 3000 2 1 0 0 - - h" FIRST(__VA_ARGS__)
 
-static void
-a_record_corrects_only_what_the_summary_lacks(void **state)
+TEST(a_record_corrects_only_what_the_summary_lacks)
 {
 	static const struct row rows[] = {
 		{ AFTER_SUCCESS(e, 1, 3001, 1, "r0 9 0|"),
@@ -414,7 +399,6 @@ a_record_corrects_only_what_the_summary_lacks(void **state)
 		    "@web1 ok 2 2000 1 0 failed 4 3000 2 1" },
 	};
 
-	(void)state;
 	check(rows, COUNT(rows), describe_completed);
 }
 
@@ -455,8 +439,7 @@ describe_claims(const char *text)
 	snapshot_free(&in);
 }
 
-static void
-a_schedule_has_two_claims_and_a_definition(void **state)
+TEST(a_schedule_has_two_claims_and_a_definition)
 {
 	static const struct row rows[] = {
 		{ "9 2 0 7 a/5 8 1 - 6 b/stopped 0 UTC0 UTC @daily\nh\n4.0 3 2",
@@ -476,7 +459,6 @@ a_schedule_has_two_claims_and_a_definition(void **state)
 		{ "9 1 0 7 a 8 1 0 6 b 1 UTC0 UTC @never\nh", " known" },
 	};
 
-	(void)state;
 	check(rows, COUNT(rows), describe_claims);
 }
 
@@ -503,8 +485,7 @@ describe_next_due(const char *input)
 
 #define PAUSES CLAIMS(1, 0) ";"
 
-static void
-the_next_due_time_is_neither_claimed_nor_paused(void **state)
+TEST(the_next_due_time_is_neither_claimed_nor_paused)
 {
 	static const struct row rows[] = {
 		{ CLAIMS(1, 0), "660000" },
@@ -536,7 +517,6 @@ the_next_due_time_is_neither_claimed_nor_paused(void **state)
 		{ PAUSES "1 2 3", "660000 pause" },
 	};
 
-	(void)state;
 	check(rows, COUNT(rows), describe_next_due);
 }
 
@@ -565,8 +545,7 @@ describe_corrected(const char *input)
 #define FAILED(limit) QUOTED(e, 2, 2000, limit, "d60|r1 0 0|")
 #define BY_HAND(limit, notes) QUOTED(e, 3, 5000, limit, notes "r0 9 0|")
 
-static void
-the_records_correct_what_older_scripts_have_counted(void **state)
+TEST(the_records_correct_what_older_scripts_have_counted)
 {
 	static const struct row rows[] = {
 		{ "[0" NOT_STARTED(3000, 60) "[]]", "-1 -1" },
@@ -607,7 +586,6 @@ the_records_correct_what_older_scripts_have_counted(void **state)
 		    "3000 127" },
 	};
 
-	(void)state;
 	check(rows, COUNT(rows), describe_corrected);
 }
 
@@ -674,8 +652,7 @@ describe_lock(const char *reply)
 	snapshot_free(&in);
 }
 
-static void
-a_lock_shows_its_holders_and_waiters(void **state)
+TEST(a_lock_shows_its_holders_and_waiters)
 {
 	static const struct row rows[] = {
 		{ "[ok]", "" },
@@ -722,7 +699,6 @@ a_lock_shows_its_holders_and_waiters(void **state)
 		    "-1 0/0 absent piled up=61 pause" },
 	};
 
-	(void)state;
 	check(rows, COUNT(rows), describe_lock);
 }
 
@@ -742,8 +718,7 @@ describe_job(const char *reply)
 #define BAD(granted, ends) QUOTED(e, granted, ends, 1, "r1 9 0|")
 #define KEPT(runs) "'' '' [" runs "]"
 
-static void
-the_last_run_began_and_ended_after_all_others(void **state)
+TEST(the_last_run_began_and_ended_after_all_others)
 {
 	static const struct row rows[] = {
 		{ INSPECTED(OK(2, 20), BAD(3, 30), ""),
@@ -768,7 +743,6 @@ the_last_run_began_and_ended_after_all_others(void **state)
 		    "3 @web2 failed 1 2000 0 1* readers" },
 	};
 
-	(void)state;
 	check(rows, COUNT(rows), describe_job);
 }
 
@@ -789,8 +763,7 @@ describe_text(const char *reply)
 	snapshot_free(&in);
 }
 
-static void
-the_main_key_suffices_unless_the_lock_has_sharers(void **state)
+TEST(the_main_key_suffices_unless_the_lock_has_sharers)
 {
 	static const struct row rows[] = {
 		{ "nil", "-1 0/3 absent" },
@@ -801,7 +774,6 @@ the_main_key_suffices_unless_the_lock_has_sharers(void **state)
 		{ OK(1, 20), "1000 0/3 complete" },
 	};
 
-	(void)state;
 	check(rows, COUNT(rows), describe_text);
 }
 
@@ -816,8 +788,7 @@ describe_found(const char *notation)
 	reply_free(reply);
 }
 
-static void
-only_a_running_holder_is_found_by_its_fence(void **state)
+TEST(only_a_running_holder_is_found_by_its_fence)
 {
 	static const struct row rows[] = {
 		{ INSPECTED(QUOTED(h, 2, 5001, 1, ""), "", ""), "id2" },
@@ -831,7 +802,6 @@ only_a_running_holder_is_found_by_its_fence(void **state)
 		    "id2" },
 	};
 
-	(void)state;
 	check(rows, COUNT(rows), describe_found);
 }
 
@@ -879,8 +849,7 @@ describe_runs(const char *reply)
 	" '2 " #state " 1000 20 0 - x 9 1 0 " #keep " 0 1 " CLIENT notes "' "
 #define RUNS(records) INSPECTED("''", records, "")
 
-static void
-the_history_shows_each_run_once_and_how_it_ended(void **state)
+TEST(the_history_shows_each_run_once_and_how_it_ended)
 {
 	static const struct row rows[] = {
 		{ "[ok]", "" },
@@ -924,7 +893,6 @@ the_history_shows_each_run_once_and_how_it_ended(void **state)
 		    "-1 -1; web1 1-20 vanished status=-1 ran=-1 reset by=e" },
 	};
 
-	(void)state;
 	check(rows, COUNT(rows), describe_runs);
 }
 
@@ -944,8 +912,7 @@ describe_gaps(const char *reply)
 #define COUNTED(successes, failures, kept) \
 	"'" successes " 9 0 " failures " 9 1 0 0 - - h' '' [" kept "]"
 
-static void
-the_history_says_up_to_when_runs_are_missing(void **state)
+TEST(the_history_says_up_to_when_runs_are_missing)
 {
 	static const struct row rows[] = {
 		{ INSPECTED(
@@ -982,37 +949,7 @@ the_history_says_up_to_when_runs_are_missing(void **state)
 		    "-1 -1" },
 	};
 
-	(void)state;
 	check(rows, COUNT(rows), describe_gaps);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    a_record_has_the_documented_fields_or_is_refused),
-		cmocka_unit_test(each_note_sets_only_its_own_fields),
-		cmocka_unit_test(a_lease_is_over_at_its_end_or_its_release),
-		cmocka_unit_test(a_reset_is_named_by_its_author_and_reason),
-		cmocka_unit_test(each_documented_key_is_known_with_its_type),
-		cmocka_unit_test(a_summary_has_three_events_and_a_host),
-		cmocka_unit_test(a_record_stands_in_for_a_missing_summary),
-		cmocka_unit_test(a_record_corrects_only_what_the_summary_lacks),
-		cmocka_unit_test(a_schedule_has_two_claims_and_a_definition),
-		cmocka_unit_test(
-		    the_next_due_time_is_neither_claimed_nor_paused),
-		cmocka_unit_test(
-		    the_records_correct_what_older_scripts_have_counted),
-		cmocka_unit_test(a_lock_shows_its_holders_and_waiters),
-		cmocka_unit_test(the_last_run_began_and_ended_after_all_others),
-		cmocka_unit_test(
-		    the_main_key_suffices_unless_the_lock_has_sharers),
-		cmocka_unit_test(only_a_running_holder_is_found_by_its_fence),
-		cmocka_unit_test(
-		    the_history_shows_each_run_once_and_how_it_ended),
-		cmocka_unit_test(the_history_says_up_to_when_runs_are_missing),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

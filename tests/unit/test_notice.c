@@ -154,8 +154,7 @@ static const struct row command = { .policy = { COMMAND } };
 static const struct row advisory = { .policy = { COMMAND, .advisory = true },
 	.plan.stage = PLAN_RUNNING };
 
-static void
-each_action_has_its_message(void **state)
+TEST(each_action_has_its_message)
 {
 	static const struct row rows[] = {
 		{ .name = "nothing" },
@@ -206,14 +205,11 @@ each_action_has_its_message(void **state)
 		    .todo = PLAN_SAY_SLOW },
 	};
 
-	(void)state;
 	check_rows(rows, COUNT(rows), notice_actions);
 }
 
-static void
-a_loss_is_recorded_with_its_reason(void **state)
+TEST(a_loss_is_recorded_with_its_reason)
 {
-	(void)state;
 	notice_record_loss(prepare(&command));
 	assert_int_equal(t.page.failure.status, STATUS_LOST);
 	assert_string_equal(t.page.failure.text, OVERDUE);
@@ -221,10 +217,8 @@ a_loss_is_recorded_with_its_reason(void **state)
 	assert_string_equal(t.page.failure.text, "lock lost: it was reset");
 }
 
-static void
-only_a_delivered_reason_for_a_stop_counts_as_said(void **state)
+TEST(only_a_delivered_reason_for_a_stop_counts_as_said)
 {
-	(void)state;
 	for (enum message_event event = 0; event < MESSAGE_EVENTS; event++) {
 		bool is_reason =
 		    event == MESSAGE_LOST || event == MESSAGE_RESET ||
@@ -246,8 +240,7 @@ only_a_delivered_reason_for_a_stop_counts_as_said(void **state)
 	transcript[0] = '\0';
 }
 
-static void
-trouble_with_an_advisory_lease_causes_no_mail(void **state)
+TEST(trouble_with_an_advisory_lease_causes_no_mail)
 {
 	static const struct {
 		enum message_event event;
@@ -270,7 +263,6 @@ trouble_with_an_advisory_lease_causes_no_mail(void **state)
 		    .service = "reset: x" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		notice_say(prepare(&advisory), rows[i].event, "x");
 		check_transcript("from cron", rows[i].normal);
@@ -280,11 +272,9 @@ trouble_with_an_advisory_lease_causes_no_mail(void **state)
 	}
 }
 
-static void
-an_outage_says_what_becomes_of_the_lock(void **state)
+TEST(an_outage_says_what_becomes_of_the_lock)
 {
 #define CANNOT_RENEW "cannot renew the lock: down; still trying, "
-	(void)state;
 	notice_renewal(prepare(&command), MESSAGE_OUTAGE, "down");
 	check_transcript(
 	    "a lease", "outage: " CANNOT_RENEW "it expires in 12s");
@@ -306,14 +296,12 @@ an_outage_says_what_becomes_of_the_lock(void **state)
 	check_transcript("other news", "recovered: up");
 }
 
-static void
-a_lease_that_is_too_short_for_the_job_is_reported_once(void **state)
+TEST(a_lease_that_is_too_short_for_the_job_is_reported_once)
 {
 	char expected[256];
 	int64_t ttl_ms;
 	char said[24];
 
-	(void)state;
 	prepare(&(struct row){ .policy = { COMMAND }, .todo = PLAN_SAY_SLOW });
 	t.page.lease.stopping = MS(600000);
 	ttl_ms = deadline_cell_needs_ttl_ms(&t.page.lease);
@@ -337,8 +325,7 @@ a_lease_that_is_too_short_for_the_job_is_reported_once(void **state)
 	transcript[0] = '\0';
 }
 
-static void
-a_failed_release_says_whether_the_run_counts(void **state)
+TEST(a_failed_release_says_whether_the_run_counts)
 {
 #define CANNOT_RELEASE \
 	"warning: cannot release the lock: down; it expires in 12s"
@@ -347,7 +334,6 @@ a_failed_release_says_whether_the_run_counts(void **state)
 	"may not count "
 	static const struct schedule schedule;
 
-	(void)state;
 	prepare(&(struct row){ .plan.ran = true, .why = "down" });
 	notice_unreleased(&t.loop, false);
 	check_transcript("a plain run", CANNOT_RELEASE);
@@ -429,12 +415,10 @@ static const struct row failures[] = {
 		       "the lock is left to expire" },
 };
 
-static void
-the_front_describes_what_went_wrong(void **state)
+TEST(the_front_describes_what_went_wrong)
 {
 	struct failure f;
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(failures); i++) {
 		prepare(&failures[i])->failure = &t.failure;
 		notice_failure(&t.loop, &f);
@@ -543,22 +527,18 @@ static const struct row causes[] = {
 			"is set" STOPPED },
 };
 
-static void
-stopped_processes_are_named_with_the_cause(void **state)
+TEST(stopped_processes_are_named_with_the_cause)
 {
-	(void)state;
 	check_rows(causes, COUNT(causes), stop_two);
 }
 
 static const struct row interrupted = { .policy = { COMMAND },
 	.plan = { INTERRUPTED, .wstatus = SIGTERM } };
 
-static void
-a_long_list_of_processes_takes_several_lines(void **state)
+TEST(a_long_list_of_processes_takes_several_lines)
 {
 	const char *at = transcript;
 
-	(void)state;
 	prepare(&interrupted);
 	while (t.record.count < WORKLOAD_STOPPED_MAX)
 		record("fifteen-letters");
@@ -576,10 +556,8 @@ a_long_list_of_processes_takes_several_lines(void **state)
 	transcript[0] = '\0';
 }
 
-static void
-a_keeper_without_a_front_logs_only_after_the_work(void **state)
+TEST(a_keeper_without_a_front_logs_only_after_the_work)
 {
-	(void)state;
 	for (int lingering = 0; lingering < 2; lingering++) {
 		prepare(&interrupted);
 		t.front_gone = true;
@@ -607,8 +585,7 @@ spare_one(struct loop *l)
 	"left running without the lock, since the command did not seem to " \
 	"wait for "
 
-static void
-a_presumed_daemon_is_named_once(void **state)
+TEST(a_presumed_daemon_is_named_once)
 {
 	static const struct row rows[] = {
 		{ .name = "a failure",
@@ -632,7 +609,6 @@ a_presumed_daemon_is_named_once(void **state)
 		    .plan.stage = PLAN_STOPPING },
 	};
 
-	(void)state;
 	check_rows(rows, COUNT(rows), spare_one);
 	prepare(&interrupted);
 	t.work.presumed = (struct workload_group)TWO;
@@ -657,8 +633,7 @@ end_after_survey_of_ssh(struct loop *l)
 	", and next time run netflock there"
 #define SSH CLIENT("ssh", "on the other host")
 
-static void
-a_client_that_a_survey_saw_is_named_only_after_an_interruption(void **state)
+TEST(a_client_that_a_survey_saw_is_named_only_after_an_interruption)
 {
 	static const struct row rows[] = {
 		{ .name = "a signal",
@@ -698,7 +673,6 @@ a_client_that_a_survey_saw_is_named_only_after_an_interruption(void **state)
 		    .plan = { .stage = PLAN_DONE, .wstatus = SIGTERM } },
 	};
 
-	(void)state;
 	check_rows(rows, COUNT(rows), end_after_survey_of_ssh);
 	prepare(&rows[4]);
 	t.page.received = SIGNAL_BIT(SIGINT);
@@ -706,8 +680,7 @@ a_client_that_a_survey_saw_is_named_only_after_an_interruption(void **state)
 	check_transcript("a trap", "warning: " SSH);
 }
 
-static void
-each_stopped_client_is_named_with_its_place(void **state)
+TEST(each_stopped_client_is_named_with_its_place)
 {
 	static const struct row timeout = { .policy = { COMMAND },
 		.plan = { .stage = PLAN_DONE, .cause = PLAN_TIMEOUT } };
@@ -725,7 +698,6 @@ each_stopped_client_is_named_with_its_place(void **state)
 	};
 	char expected[256];
 
-	(void)state;
 	prepare(&timeout);
 	for (size_t i = 0; i < COUNT(clients); i++) {
 		if (i % 2 == 0)
@@ -757,8 +729,7 @@ say_two(struct loop *l)
 	"error: 2 processes of the script cannot be killed (blocked in the " \
 	"kernel: check for a failed disk or NFS mount)"
 
-static void
-processes_that_keep_the_lock_are_named_with_the_remedy(void **state)
+TEST(processes_that_keep_the_lock_are_named_with_the_remedy)
 {
 	static const struct row rows[] = {
 		{ .name = "in doubt",
@@ -802,7 +773,6 @@ processes_that_keep_the_lock_are_named_with_the_remedy(void **state)
 		{ .name = "nothing" },
 	};
 
-	(void)state;
 	check_rows(rows, COUNT(rows), say_two);
 	prepare(&rows[0]);
 	t.backend.can = LOCK_HAS_SURVIVORS;
@@ -829,10 +799,8 @@ processes_that_keep_the_lock_are_named_with_the_remedy(void **state)
 	"may survive"
 #define KEPT "; the lock is kept until they have ended"
 
-static void
-a_hidden_holder_of_a_descriptor_is_reported_as_such(void **state)
+TEST(a_hidden_holder_of_a_descriptor_is_reported_as_such)
 {
-	(void)state;
 	prepare(&(struct row){
 	    .plan = { .stage = PLAN_OUTLASTING, .keeping = PLAN_KEPT },
 	    .todo = STUCK });
@@ -859,8 +827,7 @@ a_hidden_holder_of_a_descriptor_is_reported_as_such(void **state)
 	check_transcript("all are visible", IN_KERNEL KEPT);
 }
 
-static void
-the_server_learns_which_processes_keep_the_lock(void **state)
+TEST(the_server_learns_which_processes_keep_the_lock)
 {
 	static const struct {
 		struct row row;
@@ -897,7 +864,6 @@ the_server_learns_which_processes_keep_the_lock(void **state)
 		      .plan = { .stage = PLAN_RELEASING, .doubtful = true } } },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		prepare(&rows[i].row)->outlived = rows[i].outlived;
 		t.work.counted = (struct workload_group)ONE;
@@ -909,8 +875,7 @@ the_server_learns_which_processes_keep_the_lock(void **state)
 	}
 }
 
-static void
-the_server_learns_of_a_failure_before_the_release(void **state)
+TEST(the_server_learns_of_a_failure_before_the_release)
 {
 	static const struct row failed = { .plan = { .stage = PLAN_LINGERING,
 					       .ran = true,
@@ -919,7 +884,6 @@ the_server_learns_of_a_failure_before_the_release(void **state)
 					       .started = MS(100),
 					       .ended = MS(350) } };
 
-	(void)state;
 	survivors_publish(prepare(&failed));
 	assert_int_equal(t.failed.status, 3);
 	assert_int_equal(t.failed.ran_ms, 250);
@@ -929,12 +893,10 @@ the_server_learns_of_a_failure_before_the_release(void **state)
 	assert_int_equal(t.failed.status, 0);
 }
 
-static void
-a_list_for_the_server_is_cut_between_processes(void **state)
+TEST(a_list_for_the_server_is_cut_between_processes)
 {
 	char last[64];
 
-	(void)state;
 	prepare(&(struct row){ .plan.stage = PLAN_OUTLASTING });
 	prctl(PR_SET_NAME, "fifteen-letters");
 	while (t.work.counted.count < WORKLOAD_GROUP_MAX)
@@ -946,39 +908,4 @@ a_list_for_the_server_is_cut_between_processes(void **state)
 	assert_string_equal(t.named + strlen(t.named) - strlen(last), last);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(each_action_has_its_message),
-		cmocka_unit_test(a_loss_is_recorded_with_its_reason),
-		cmocka_unit_test(
-		    only_a_delivered_reason_for_a_stop_counts_as_said),
-		cmocka_unit_test(trouble_with_an_advisory_lease_causes_no_mail),
-		cmocka_unit_test(an_outage_says_what_becomes_of_the_lock),
-		cmocka_unit_test(
-		    a_lease_that_is_too_short_for_the_job_is_reported_once),
-		cmocka_unit_test(a_failed_release_says_whether_the_run_counts),
-		cmocka_unit_test(the_front_describes_what_went_wrong),
-		cmocka_unit_test(stopped_processes_are_named_with_the_cause),
-		cmocka_unit_test(a_long_list_of_processes_takes_several_lines),
-		cmocka_unit_test(
-		    a_keeper_without_a_front_logs_only_after_the_work),
-		cmocka_unit_test(a_presumed_daemon_is_named_once),
-		cmocka_unit_test(
-		    a_client_that_a_survey_saw_is_named_only_after_an_interruption),
-		cmocka_unit_test(each_stopped_client_is_named_with_its_place),
-		cmocka_unit_test(
-		    processes_that_keep_the_lock_are_named_with_the_remedy),
-		cmocka_unit_test(
-		    a_hidden_holder_of_a_descriptor_is_reported_as_such),
-		cmocka_unit_test(
-		    the_server_learns_which_processes_keep_the_lock),
-		cmocka_unit_test(
-		    the_server_learns_of_a_failure_before_the_release),
-		cmocka_unit_test(
-		    a_list_for_the_server_is_cut_between_processes),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

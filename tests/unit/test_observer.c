@@ -24,8 +24,7 @@ uname(struct utsname *system)
 	return result;
 }
 
-static void
-a_zombies_status_stays_known_after_it_is_reaped(void **state)
+TEST(a_zombies_status_stays_known_after_it_is_reaped)
 {
 	struct tree_process process;
 	struct observer o;
@@ -34,7 +33,6 @@ a_zombies_status_stays_known_after_it_is_reaped(void **state)
 	int expected = kernel_is_gvisor() ? -1 : SIGKILL;
 	pid_t pid = fork();
 
-	(void)state;
 	if (pid == 0)
 		_exit(pause());
 	assert_true(pid > 0);
@@ -59,14 +57,12 @@ observe_child(struct observer *o)
 	return process.pid;
 }
 
-static void
-a_pidfd_is_trusted_from_linux_6_15_on(void **state)
+TEST(a_pidfd_is_trusted_from_linux_6_15_on)
 {
 	struct observer o;
 	pid_t pid = observe_child(&o);
 	bool has_status;
 
-	(void)state;
 	release = "6.9.0";
 	assert_false(observer_pidfd_has_status(&o));
 	release = "6.14.11";
@@ -84,13 +80,11 @@ a_pidfd_is_trusted_from_linux_6_15_on(void **state)
 	close(o.pidfd);
 }
 
-static void
-the_status_of_another_process_with_that_pid_does_not_count(void **state)
+TEST(the_status_of_another_process_with_that_pid_does_not_count)
 {
 	struct observer o;
 	pid_t pid = observe_child(&o);
 
-	(void)state;
 	descriptors_close(&o.pidfd);
 	o.process.started += o.process.started != 0;
 	kill(pid, SIGKILL);
@@ -101,12 +95,10 @@ the_status_of_another_process_with_that_pid_does_not_count(void **state)
 	child_end(pid);
 }
 
-static void
-a_job_without_a_main_process_has_no_status_to_miss(void **state)
+TEST(a_job_without_a_main_process_has_no_status_to_miss)
 {
 	struct observer o = { .pidfd = -1 };
 
-	(void)state;
 	observer_subscribe(&o);
 	assert_int_equal(o.source, OBSERVER_UNDECIDED);
 	assert_false(observer_may_miss_status(&o));
@@ -116,15 +108,13 @@ a_job_without_a_main_process_has_no_status_to_miss(void **state)
 /* The words of the kernel's exit event; the status is the last that is read. */
 enum { WHAT = 9, PID = 13, STATUS = 15, EVENT_WORDS };
 
-static void
-the_status_of_a_reaped_process_comes_from_its_exit_event(void **state)
+TEST(the_status_of_a_reaped_process_comes_from_its_exit_event)
 {
 	static const uint32_t event[EVENT_WORDS] = {
 		[WHAT] = 0x80000000, [PID] = NOBODY, [STATUS] = EXITED(3)
 	};
 	static const size_t sizes[] = { sizeof(event), sizeof(event) - 1, 0 };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(sizes); i++) {
 		struct observer o = { .process.pid = NOBODY,
 			.pidfd = -1,
@@ -152,20 +142,4 @@ the_status_of_a_reaped_process_comes_from_its_exit_event(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    a_zombies_status_stays_known_after_it_is_reaped),
-		cmocka_unit_test(a_pidfd_is_trusted_from_linux_6_15_on),
-		cmocka_unit_test(
-		    the_status_of_another_process_with_that_pid_does_not_count),
-		cmocka_unit_test(
-		    a_job_without_a_main_process_has_no_status_to_miss),
-		cmocka_unit_test(
-		    the_status_of_a_reaped_process_comes_from_its_exit_event),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

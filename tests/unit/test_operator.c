@@ -3,15 +3,12 @@
 /* How an operator retries, and how a walk ends.  The backend is a script. */
 #include "lock/operator.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/seen.h"
 #include "cmd/query.h"
@@ -195,10 +192,8 @@ look(void)
 	return operator_inspect(&server, "a", 0, NULL, &failure);
 }
 
-static void
-an_operator_has_the_settings_of_its_query(void **state)
+TEST(an_operator_has_the_settings_of_its_query)
 {
-	(void)state;
 	assert_ptr_equal(server.url, &url);
 	assert_string_equal(server.prefix, "p");
 	assert_int_equal(server.signal_ms, 9);
@@ -220,12 +215,10 @@ assert_patience(int64_t began, int64_t patience)
 	assert_int_equal(requests[asked - 1].deadline, server.until);
 }
 
-static void
-the_first_answer_adds_the_io_timeout_to_later_calls(void **state)
+TEST(the_first_answer_adds_the_io_timeout_to_later_calls)
 {
 	int64_t began;
 
-	(void)state;
 	open_server(HOUR_MS, HOUR_MS / 2);
 	SCRIPT({ .result = RESULT_FAILED });
 	assert_int_equal(look(), RESULT_FAILED);
@@ -239,10 +232,8 @@ the_first_answer_adds_the_io_timeout_to_later_calls(void **state)
 	assert_patience(began, HOUR + HOUR / 2);
 }
 
-static void
-passing_failures_are_retried_after_growing_delays(void **state)
+TEST(passing_failures_are_retried_after_growing_delays)
 {
-	(void)state;
 	SCRIPT({ .result = RESULT_BROKEN }, { .result = RESULT_TIMEOUT },
 	    { .result = RESULT_REFUSED });
 	assert_int_equal(look(), RESULT_FAILED);
@@ -253,10 +244,8 @@ passing_failures_are_retried_after_growing_delays(void **state)
 	assert_int_equal(server.backoff.limit, 500 * DEADLINE_MS);
 }
 
-static void
-no_retry_begins_that_would_come_too_late(void **state)
+TEST(no_retry_begins_that_would_come_too_late)
 {
-	(void)state;
 	open_server(LOCK_RETRY_FIRST / DEADLINE_MS, -1);
 	SCRIPT({ .result = RESULT_RETRY });
 	assert_int_equal(look(), RESULT_FAILED);
@@ -265,12 +254,10 @@ no_retry_begins_that_would_come_too_late(void **state)
 	assert_int_equal(look(), RESULT_INTERRUPTED);
 }
 
-static void
-a_signal_ends_the_wait_for_a_retry(void **state)
+TEST(a_signal_ends_the_wait_for_a_retry)
 {
 	int ends[2];
 
-	(void)state;
 	assert_int_equal(pipe(ends), 0);
 	operator_interrupt(&server, ends[0]);
 	assert_true(operator_sleep(&server, NULL, 0));
@@ -283,12 +270,10 @@ a_signal_ends_the_wait_for_a_retry(void **state)
 	close(ends[0]);
 }
 
-static void
-every_kind_of_request_is_retried(void **state)
+TEST(every_kind_of_request_is_retried)
 {
 	struct operator_extension extension = { 0 };
 
-	(void)state;
 	SCRIPT({ .result = RESULT_RETRY }, { .result = RESULT_OK },
 	    { .result = RESULT_RETRY }, { .result = RESULT_REFUSED });
 	assert_int_equal(
@@ -303,15 +288,13 @@ every_kind_of_request_is_retried(void **state)
 	assert_false(extension.ours);
 }
 
-static void
-a_lock_without_an_end_needs_no_extension(void **state)
+TEST(a_lock_without_an_end_needs_no_extension)
 {
 	static const struct lock_operator none;
 	const struct lock_backend endless = { .operator= & none };
 	struct operator a = { .backend = &endless };
 	struct operator_extension extension = { 0 };
 
-	(void)state;
 	assert_int_equal(operator_extend(&a, &extension, &failure), RESULT_OK);
 	assert_true(extension.ours);
 }
@@ -325,10 +308,8 @@ holders_reset(void)
 	return removal.count;
 }
 
-static void
-a_reset_whose_reply_was_lost_counts_as_done(void **state)
+TEST(a_reset_whose_reply_was_lost_counts_as_done)
 {
-	(void)state;
 	SCRIPT({ .count = 0 });
 	assert_int_equal(holders_reset(), 0);
 	SCRIPT({ .result = RESULT_BROKEN }, { .count = 0 });
@@ -339,10 +320,8 @@ a_reset_whose_reply_was_lost_counts_as_done(void **state)
 	assert_int_equal(holders_reset(), 0);
 }
 
-static void
-a_node_is_left_out_only_after_a_call_has_given_up_on_it(void **state)
+TEST(a_node_is_left_out_only_after_a_call_has_given_up_on_it)
 {
-	(void)state;
 	SCRIPT({ .result = RESULT_BROKEN, .loses_node = true },
 	    { .result = RESULT_OK, .loses_node = true });
 	assert_int_equal(operator_enlist(&server, NULL, &failure), RESULT_OK);
@@ -357,8 +336,7 @@ a_node_is_left_out_only_after_a_call_has_given_up_on_it(void **state)
 	assert_int_equal(server.unreachable.len, 1);
 }
 
-static void
-a_walk_starts_its_node_over_after_a_lost_page(void **state)
+TEST(a_walk_starts_its_node_over_after_a_lost_page)
 {
 	struct operator_walk walk = { .cursor = "9",
 		.node = 2,
@@ -367,7 +345,6 @@ a_walk_starts_its_node_over_after_a_lost_page(void **state)
 		.give_up_at = 1,
 		.done = true };
 
-	(void)state;
 	SCRIPT({ .result = RESULT_OK }, { .result = RESULT_TIMEOUT },
 	    { .result = RESULT_OK }, { .is_last = true });
 	assert_int_equal(operator_list(&server, &walk, &failure), RESULT_OK);
@@ -391,10 +368,8 @@ walk_with(struct step step)
 	return operator_list(&server, &walk, &failure);
 }
 
-static void
-a_walk_gives_up_unless_it_makes_progress(void **state)
+TEST(a_walk_gives_up_unless_it_makes_progress)
 {
-	(void)state;
 	assert_int_equal(walk_with((struct step){ .key = "a" }), RESULT_FAILED);
 	assert_int_equal(asked, 4);
 	assert_int_equal(walk_with((struct step){ .key = "b" }), RESULT_OK);
@@ -420,13 +395,11 @@ advance(struct operator_walk *walk, const char *cursor)
 	return result;
 }
 
-static void
-a_walk_ends_with_the_last_page_of_the_last_node(void **state)
+TEST(a_walk_ends_with_the_last_page_of_the_last_node)
 {
 	struct nodes nodes = { .count = 2 };
 	struct operator_walk walk = { .cursor = "0", .nodes = &nodes };
 
-	(void)state;
 	assert_int_equal(advance(&walk, "0123456789"), RESULT_OK);
 	assert_string_equal(walk.cursor, "0123456789");
 	assert_int_equal(walk.node, 0);
@@ -437,14 +410,12 @@ a_walk_ends_with_the_last_page_of_the_last_node(void **state)
 	assert_true(walk.done);
 }
 
-static void
-a_cursor_that_is_no_number_or_stands_still_is_refused(void **state)
+TEST(a_cursor_that_is_no_number_or_stands_still_is_refused)
 {
 	static const char *const cursors[] = { "17", "1x", "-1" };
 	struct nodes nodes = { .count = 1 };
 	struct operator_walk walk = { .cursor = "17", .nodes = &nodes };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cursors) / sizeof(*cursors); i++) {
 		assert_int_equal(advance(&walk, cursors[i]), RESULT_FAILED);
 		assert_int_equal(failure.status, STATUS_UNAVAILABLE);
@@ -453,12 +424,10 @@ a_cursor_that_is_no_number_or_stands_still_is_refused(void **state)
 	}
 }
 
-static void
-a_walk_makes_at_most_eight_passes(void **state)
+TEST(a_walk_makes_at_most_eight_passes)
 {
 	struct nodes nodes = { .count = 1 };
 
-	(void)state;
 	for (int moves = 7; moves <= 8; moves++) {
 		struct operator_walk walk = { .nodes = &nodes,
 			.reshard.epoch = moves };
@@ -476,27 +445,4 @@ a_walk_makes_at_most_eight_passes(void **state)
 	assert_non_null(strstr(failure.text, "slots keep moving"));
 }
 
-#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		TEST(an_operator_has_the_settings_of_its_query),
-		TEST(the_first_answer_adds_the_io_timeout_to_later_calls),
-		TEST(passing_failures_are_retried_after_growing_delays),
-		TEST(no_retry_begins_that_would_come_too_late),
-		TEST(a_signal_ends_the_wait_for_a_retry),
-		TEST(every_kind_of_request_is_retried),
-		TEST(a_lock_without_an_end_needs_no_extension),
-		TEST(a_reset_whose_reply_was_lost_counts_as_done),
-		TEST(a_node_is_left_out_only_after_a_call_has_given_up_on_it),
-		TEST(a_walk_starts_its_node_over_after_a_lost_page),
-		TEST(a_walk_gives_up_unless_it_makes_progress),
-		TEST(a_walk_ends_with_the_last_page_of_the_last_node),
-		TEST(a_cursor_that_is_no_number_or_stands_still_is_refused),
-		TEST(a_walk_makes_at_most_eight_passes),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS(.before_each = set_up, .after_each = tear_down)

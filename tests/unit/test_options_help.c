@@ -37,8 +37,7 @@ add_options(struct text *out, const enum options_id *list, bool in_file)
 	}
 }
 
-static void
-each_form_takes_the_options_of_its_page_of_the_manual(void **state)
+TEST(each_form_takes_the_options_of_its_page_of_the_manual)
 {
 	static const struct {
 		const char *form, *options;
@@ -79,7 +78,6 @@ each_form_takes_the_options_of_its_page_of_the_manual(void **state)
 		{ .form = "help", .options = MESSAGES " dump-options" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct text options = { 0 };
 
@@ -91,12 +89,10 @@ each_form_takes_the_options_of_its_page_of_the_manual(void **state)
 	assert_null(forms[COUNT(rows)].name);
 }
 
-static void
-a_file_may_set_all_but_what_belongs_to_a_single_call(void **state)
+TEST(a_file_may_set_all_but_what_belongs_to_a_single_call)
 {
 	struct text keys = { 0 };
 
-	(void)state;
 	add_options(&keys, NULL, true);
 	assert_string_equal(keys.data,
 	    "nonblock if-waiting conflict-exit-code exclusive shared slots "
@@ -264,15 +260,12 @@ static const struct call pages[] = {
 	{ .line = "help -h", .result = HELP_PAGE },
 };
 
-static void
-each_page_has_its_groups_options_and_statuses_in_order(void **state)
+TEST(each_page_has_its_groups_options_and_statuses_in_order)
 {
-	(void)state;
 	CHECK_CALLS(pages, describe_page);
 }
 
-static void
-an_option_is_explained_once_for_each_meaning(void **state)
+TEST(an_option_is_explained_once_for_each_meaning)
 {
 	static const struct call calls[] = {
 		{ .line = "help -w",
@@ -300,7 +293,6 @@ an_option_is_explained_once_for_each_meaning(void **state)
 			      "netflock.conf | man netflock.conf" },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, describe_page);
 }
 
@@ -308,8 +300,7 @@ an_option_is_explained_once_for_each_meaning(void **state)
 #define H_IS_HELP \
 	"-h prints this help; to name a server, use --url redis://HOST:PORT"
 
-static void
-an_unknown_topic_is_refused_with_the_nearest_one(void **state)
+TEST(an_unknown_topic_is_refused_with_the_nearest_one)
 {
 	static const struct call calls[] = {
 		{ .line = "help -q stauts",
@@ -354,7 +345,6 @@ an_unknown_topic_is_refused_with_the_nearest_one(void **state)
 			    "help" },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, describe_page);
 }
 
@@ -368,8 +358,7 @@ describe_nothing_of_page(struct text *out)
 	assert_int_equal(status, 0);
 }
 
-static void
-on_a_terminal_h_before_a_host_is_explained(void **state)
+TEST(on_a_terminal_h_before_a_host_is_explained)
 {
 	static const struct call calls[] = {
 		{ .terminal = true, .line = "-h db1", .said = H_IS_HELP },
@@ -385,7 +374,6 @@ on_a_terminal_h_before_a_host_is_explained(void **state)
 		{ .terminal = true, .line = "--version a -h db1" },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, describe_nothing_of_page);
 }
 
@@ -476,22 +464,18 @@ static const struct {
 		    "locks away\ncommand\tacquire\t1\t" },
 };
 
-static void
-a_page_has_whole_lines_with_defaults_for_its_subcommand(void **state)
+TEST(a_page_has_whole_lines_with_defaults_for_its_subcommand)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(excerpts); i++)
 		assert_has(page_of(excerpts[i].line), excerpts[i].text);
 	assert_null(strstr(page_of("--dump-options"), "no-fork"));
 	assert_string_equal(page_of("--dump-options -V"), version_text);
 }
 
-static void
-help_all_adds_for_each_subcommand_the_groups_that_run_lacks(void **state)
+TEST(help_all_adds_for_each_subcommand_the_groups_that_run_lacks)
 {
 	struct text outline = { 0 };
 
-	(void)state;
 	add_outline(&outline, page_of("help all"));
 	assert_has(text_string(&outline), SHOWN_MESSAGES
 	    " | The | netflock Show --json --watch --interval --names --all "
@@ -505,10 +489,8 @@ help_all_adds_for_each_subcommand_the_groups_that_run_lacks(void **state)
 	text_free(&outline);
 }
 
-static void
-a_terminal_is_both_standard_output_and_error(void **state)
+TEST(a_terminal_is_both_standard_output_and_error)
 {
-	(void)state;
 	for (int streams = 0; streams < 4; streams++) {
 		call_terminals[STDOUT_FILENO] = (streams & 1) != 0;
 		call_terminals[STDERR_FILENO] = (streams & 2) != 0;
@@ -550,9 +532,7 @@ hint_command(const char *word)
 	return options_hint_command(forms, word);
 }
 
-static void
-slips_abbreviations_and_the_words_of_other_programs_lead_to_a_subcommand(
-    void **state)
+TEST(slips_abbreviations_and_the_words_of_other_programs_lead_to_a_subcommand)
 {
 	static const struct meaning rows[] = {
 		{ .words = "Status tatus statuss xtatus tsatus statsu sta STAT",
@@ -581,7 +561,6 @@ slips_abbreviations_and_the_words_of_other_programs_lead_to_a_subcommand(
 			   "lists flock" },
 	};
 
-	(void)state;
 	check_meanings(rows, COUNT(rows), hint_command);
 }
 
@@ -593,8 +572,7 @@ hint_option(const char *word)
 	return options_hint_any_option(word, near, sizeof(near));
 }
 
-static void
-an_option_is_suggested_if_it_is_near_but_never_its_opposite(void **state)
+TEST(an_option_is_suggested_if_it_is_near_but_never_its_opposite)
 {
 	static const struct meaning rows[] = {
 		/* Two slips from five letters on, and one before. */
@@ -624,12 +602,10 @@ an_option_is_suggested_if_it_is_near_but_never_its_opposite(void **state)
 		{ .words = "noww", .meant = "now" },
 	};
 
-	(void)state;
 	check_meanings(rows, COUNT(rows), hint_option);
 }
 
-static void
-a_name_is_mistyped_by_one_slip_that_is_not_at_a_digit(void **state)
+TEST(a_name_is_mistyped_by_one_slip_that_is_not_at_a_digit)
 {
 	static const struct {
 		const char *typed, *name;
@@ -657,7 +633,6 @@ a_name_is_mistyped_by_one_slip_that_is_not_at_a_digit(void **state)
 		{ .typed = "shop", .name = "shop1" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		if (options_hint_is_mistyped(rows[i].typed, rows[i].name) !=
 		    rows[i].mistyped)
@@ -677,8 +652,7 @@ describe_guess(struct text *out)
 		ADD_WORD(out, "lacks a name");
 }
 
-static void
-only_a_word_and_one_name_may_be_a_guessed_subcommand(void **state)
+TEST(only_a_word_and_one_name_may_be_a_guessed_subcommand)
 {
 	static const struct call calls[] = {
 		{ .line = "-n stop job", .result = "reset" },
@@ -702,7 +676,6 @@ only_a_word_and_one_name_may_be_a_guessed_subcommand(void **state)
 		{ .line = "cdx job" },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, describe_guess);
 }
 
@@ -722,8 +695,7 @@ describe_hints(struct text *out)
 	" (if '" name "' is the COMMAND, the NAME of the lock is missing: " \
 	"netflock NAME " name " ...)"
 
-static void
-a_command_that_cannot_start_gets_the_likeliest_explanation(void **state)
+TEST(a_command_that_cannot_start_gets_the_likeliest_explanation)
 {
 	static const struct call calls[] = {
 		{ .line = "job c", .result = "126 127" },
@@ -748,7 +720,6 @@ a_command_that_cannot_start_gets_the_likeliest_explanation(void **state)
 			"mean 'netflock reset' or 'netflock release'?)" },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, describe_hints);
 }
 
@@ -765,8 +736,7 @@ hint_shell(const char *word)
 	return options_hint(&typed, 127, hint);
 }
 
-static void
-the_words_and_signs_of_a_shell_are_recognized(void **state)
+TEST(the_words_and_signs_of_a_shell_are_recognized)
 {
 	static const struct meaning rows[] = {
 		{ .words =
@@ -778,7 +748,6 @@ the_words_and_signs_of_a_shell_are_recognized(void **state)
 		{ .words = "CD sour sources a-b" },
 	};
 
-	(void)state;
 	check_meanings(rows, COUNT(rows), hint_shell);
 }
 
@@ -792,37 +761,4 @@ set_up(void **state)
 	return chmod("bin/tool", 0700) == -1 || symlink("tool", "bin/ls") == -1;
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    each_form_takes_the_options_of_its_page_of_the_manual),
-		cmocka_unit_test(
-		    a_file_may_set_all_but_what_belongs_to_a_single_call),
-		cmocka_unit_test(
-		    each_page_has_its_groups_options_and_statuses_in_order),
-		cmocka_unit_test(an_option_is_explained_once_for_each_meaning),
-		cmocka_unit_test(
-		    an_unknown_topic_is_refused_with_the_nearest_one),
-		cmocka_unit_test(on_a_terminal_h_before_a_host_is_explained),
-		cmocka_unit_test(
-		    a_page_has_whole_lines_with_defaults_for_its_subcommand),
-		cmocka_unit_test(
-		    help_all_adds_for_each_subcommand_the_groups_that_run_lacks),
-		cmocka_unit_test(a_terminal_is_both_standard_output_and_error),
-		cmocka_unit_test(
-		    slips_abbreviations_and_the_words_of_other_programs_lead_to_a_subcommand),
-		cmocka_unit_test(
-		    an_option_is_suggested_if_it_is_near_but_never_its_opposite),
-		cmocka_unit_test(
-		    a_name_is_mistyped_by_one_slip_that_is_not_at_a_digit),
-		cmocka_unit_test(
-		    only_a_word_and_one_name_may_be_a_guessed_subcommand),
-		cmocka_unit_test(
-		    a_command_that_cannot_start_gets_the_likeliest_explanation),
-		cmocka_unit_test(the_words_and_signs_of_a_shell_are_recognized),
-	};
-
-	return cmocka_run_group_tests(tests, set_up, calls_tear_down);
-}
+RUN_TESTS(.before_all = set_up, .after_all = calls_tear_down)

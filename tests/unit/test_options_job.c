@@ -256,10 +256,8 @@ static const struct call run_options[] = {
 		      "expects_busy=1 jitter_ms=1000 skip_status=0" },
 };
 
-static void
-each_option_of_a_run_changes_only_its_own_members(void **state)
+TEST(each_option_of_a_run_changes_only_its_own_members)
 {
-	(void)state;
 	compare_with("a c", "");
 	CHECK_CALLS(run_options, describe_job);
 }
@@ -323,16 +321,13 @@ static const struct call displacements[] = {
 	{ .config = "shared = no\nscrub-env = no", .line = "a c" },
 };
 
-static void
-the_command_line_displaces_what_contradicts_it_in_a_file(void **state)
+TEST(the_command_line_displaces_what_contradicts_it_in_a_file)
 {
-	(void)state;
 	compare_with("a c", "");
 	CHECK_CALLS(displacements, describe_job);
 }
 
-static void
-a_script_outlives_the_call_only_with_a_pid(void **state)
+TEST(a_script_outlives_the_call_only_with_a_pid)
 {
 	static const struct call calls[] = {
 		{ .line = "acquire --pid=2147483647 a",
@@ -350,14 +345,12 @@ a_script_outlives_the_call_only_with_a_pid(void **state)
 		    .line = "acquire a" },
 	};
 
-	(void)state;
 	compare_with("acquire a", "argv=0 renewed=0 handback=1 default_ttl=0 "
 				  "summary_ms=-1 foreground=0");
 	CHECK_CALLS(calls, describe_job);
 }
 
-static void
-a_descriptor_is_locked_under_its_path_or_the_given_name(void **state)
+TEST(a_descriptor_is_locked_under_its_path_or_the_given_name)
 {
 	static const struct call calls[] = {
 		{ .line = "--name=a 20", .result = "name=a named=1" },
@@ -410,7 +403,6 @@ a_descriptor_is_locked_under_its_path_or_the_given_name(void **state)
 		    .said = "descriptor 200" NOT_OPEN },
 	};
 
-	(void)state;
 	compare_with("20", "name=~/shared argv=0 summary_ms=-1 full_attempt=1 "
 			   "foreground=0 outlives_call=1");
 	CHECK_CALLS(calls, describe_job);
@@ -432,8 +424,7 @@ name_of_other(void)
 	return options_operands(parsed)->name;
 }
 
-static void
-a_named_pipe_cannot_be_locked(void **state)
+TEST(a_named_pipe_cannot_be_locked)
 {
 	static const struct call calls[] = {
 		{ .line = "25",
@@ -441,16 +432,13 @@ a_named_pipe_cannot_be_locked(void **state)
 		    .said = "cannot lock descriptor 25: it is a pipe" NO_FILE },
 	};
 
-	(void)state;
 	assert_int_equal(mkfifo("fifo", 0600), 0);
 	assert_int_equal(open_as("fifo", O_RDWR, FD_OTHER), 0);
 	CHECK_CALLS(calls, NULL);
 }
 
-static void
-a_deleted_file_keeps_its_name(void **state)
+TEST(a_deleted_file_keeps_its_name)
 {
-	(void)state;
 	assert_int_equal(open_as("gone", O_RDONLY, FD_OTHER), 0);
 	assert_int_equal(unlink("gone"), 0);
 	assert_false(differs("unlinked", name_of_other(), "~/gone"));
@@ -458,13 +446,11 @@ a_deleted_file_keeps_its_name(void **state)
 	assert_false(differs("so named", name_of_other(), "~/x (deleted)"));
 }
 
-static void
-a_path_of_more_than_512_bytes_ends_in_its_hash(void **state)
+TEST(a_path_of_more_than_512_bytes_ends_in_its_hash)
 {
 	char path[PATH_MAX + 600], expected[PATH_MAX + 600];
 	int len = snprintf(path, sizeof(path), "%s", call_directory);
 
-	(void)state;
 	while (len < 300) {
 		len += snprintf(path + len, 102, "/%0100d", 0);
 		assert_int_equal(mkdir(path, 0700), 0);
@@ -479,8 +465,7 @@ a_path_of_more_than_512_bytes_ends_in_its_hash(void **state)
 	assert_string_equal(name_of_other(), expected);
 }
 
-static void
-a_standard_descriptor_that_the_caller_closed_is_not_open(void **state)
+TEST(a_standard_descriptor_that_the_caller_closed_is_not_open)
 {
 	static char program[] = "netflock", zero[] = "0";
 	char *argv[] = { program, zero, NULL };
@@ -488,7 +473,6 @@ a_standard_descriptor_that_the_caller_closed_is_not_open(void **state)
 		.forms = forms, .form = forms, .argc = 2, .argv = argv
 	};
 
-	(void)state;
 	assert_int_equal(dup2(FD_FILE, STDIN_FILENO), STDIN_FILENO);
 	call_reset_environment(NULL);
 	for (call.closed_fds = 0; call.closed_fds < 8; call.closed_fds++) {
@@ -508,8 +492,7 @@ a_standard_descriptor_that_the_caller_closed_is_not_open(void **state)
 #define NO_STOP "stop_timeout=0 shutdown_grace=0"
 #define LOCAL "name=0 " NO_LEASE " " NO_STOP
 
-static void
-the_link_takes_the_options_of_flock(void **state)
+TEST(the_link_takes_the_options_of_flock)
 {
 	static const struct call calls[] = {
 		{ .line = "flock -s 20", .result = "limit=0" },
@@ -565,13 +548,11 @@ the_link_takes_the_options_of_flock(void **state)
 		    .result = "default_ttl=0 stop_signal=2" },
 	};
 
-	(void)state;
 	compare_with("flock 20", FLOCK_JOB);
 	CHECK_CALLS(calls, describe_job);
 }
 
-static void
-the_link_uses_no_server_for_an_unlock_or_a_local_path(void **state)
+TEST(the_link_uses_no_server_for_an_unlock_or_a_local_path)
 {
 	static const struct call calls[] = {
 		{ .line = "flock -u 20",
@@ -630,7 +611,6 @@ the_link_uses_no_server_for_an_unlock_or_a_local_path(void **state)
 		    .said = "200: Bad file descriptor" },
 	};
 
-	(void)state;
 	compare_with("flock 20", FLOCK_JOB);
 	CHECK_CALLS(calls, describe_job);
 }
@@ -724,10 +704,8 @@ static const struct call flock_errors[] = {
 	    .said = "'flock' is not possible with --url file:" },
 };
 
-static void
-the_link_refuses_what_flock_refuses(void **state)
+TEST(the_link_refuses_what_flock_refuses)
 {
-	(void)state;
 	CHECK_CALLS(flock_errors, NULL);
 }
 
@@ -742,8 +720,7 @@ describe_request(struct text *out)
 		ADD_WORD(out, "wrapped");
 }
 
-static void
-the_link_notices_help_version_and_its_own_wrapper(void **state)
+TEST(the_link_notices_help_version_and_its_own_wrapper)
 {
 	static const struct call calls[] = {
 		{ .config = "frob = 1",
@@ -755,20 +732,16 @@ the_link_notices_help_version_and_its_own_wrapper(void **state)
 		{ .line = "NETFLOCK_WRAPPED=1 flock 20", .result = "wrapped" },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, describe_request);
 }
 
-static void
-the_link_creates_its_file_for_all_users_and_lets_the_command_inherit_it(
-    void **state)
+TEST(the_link_creates_its_file_for_all_users_and_lets_the_command_inherit_it)
 {
 	struct rlimit limit, none = { 0 };
 	struct failure f;
 	struct stat st;
 	int fd;
 
-	(void)state;
 	umask(0);
 	fd = options_flock_open("created", &f);
 	umask(077);
@@ -812,8 +785,7 @@ describe_commented_job(struct text *out)
 	options_free(commented);
 }
 
-static void
-a_comment_overrides_the_options_of_its_crontab(void **state)
+TEST(a_comment_overrides_the_options_of_its_crontab)
 {
 	static const struct call calls[] = {
 		{ .line = "COMMENT= --crontab=f -T2 --fallback=/b a",
@@ -867,7 +839,6 @@ a_comment_overrides_the_options_of_its_crontab(void **state)
 		    .said = "status 64: a quote is not closed" },
 	};
 
-	(void)state;
 	compare_with(
 	    "--crontab=f a", "argv=0 nonblock=1 skip_status=0 foreground=0");
 	CHECK_CALLS(calls, describe_commented_job);
@@ -890,8 +861,7 @@ describe_comment(struct text *out)
 	options_free(job);
 }
 
-static void
-a_comment_is_split_as_by_a_shell_and_listed_as_it_was_written(void **state)
+TEST(a_comment_is_split_as_by_a_shell_and_listed_as_it_was_written)
 {
 	static const struct call calls[] = {
 		{ .line = "'COMMENT= \t-T 1h\tx  -s # -n' --crontab=f a",
@@ -909,7 +879,6 @@ a_comment_is_split_as_by_a_shell_and_listed_as_it_was_written(void **state)
 		    .result = "--max-runtime 1 | --max-runtime=1\n" },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, describe_comment);
 }
 
@@ -926,36 +895,4 @@ set_up(void **state)
 	       dup2(eventfd(0, 0), FD_EVENT) == -1;
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    each_option_of_a_run_changes_only_its_own_members),
-		cmocka_unit_test(
-		    the_command_line_displaces_what_contradicts_it_in_a_file),
-		cmocka_unit_test(a_script_outlives_the_call_only_with_a_pid),
-		cmocka_unit_test(
-		    a_descriptor_is_locked_under_its_path_or_the_given_name),
-		cmocka_unit_test(a_named_pipe_cannot_be_locked),
-		cmocka_unit_test(a_deleted_file_keeps_its_name),
-		cmocka_unit_test(
-		    a_path_of_more_than_512_bytes_ends_in_its_hash),
-		cmocka_unit_test(
-		    a_standard_descriptor_that_the_caller_closed_is_not_open),
-		cmocka_unit_test(the_link_takes_the_options_of_flock),
-		cmocka_unit_test(
-		    the_link_uses_no_server_for_an_unlock_or_a_local_path),
-		cmocka_unit_test(the_link_refuses_what_flock_refuses),
-		cmocka_unit_test(
-		    the_link_notices_help_version_and_its_own_wrapper),
-		cmocka_unit_test(
-		    the_link_creates_its_file_for_all_users_and_lets_the_command_inherit_it),
-		cmocka_unit_test(
-		    a_comment_overrides_the_options_of_its_crontab),
-		cmocka_unit_test(
-		    a_comment_is_split_as_by_a_shell_and_listed_as_it_was_written),
-	};
-
-	return cmocka_run_group_tests(tests, set_up, calls_tear_down);
-}
+RUN_TESTS(.before_all = set_up, .after_all = calls_tear_down)

@@ -148,10 +148,8 @@ static const struct call contradictions[] = {
 	    .said = "--slots 2 and --shared" EXCLUDE },
 };
 
-static void
-options_that_contradict_each_other_are_refused(void **state)
+TEST(options_that_contradict_each_other_are_refused)
 {
-	(void)state;
 	CHECK_CALLS(contradictions, NULL);
 }
 
@@ -252,15 +250,12 @@ static const struct call abilities[] = {
 	{ .config = "protocol = redilock\nprefix = p", .line = "a c" },
 };
 
-static void
-a_kind_of_lock_refuses_what_it_cannot_do(void **state)
+TEST(a_kind_of_lock_refuses_what_it_cannot_do)
 {
-	(void)state;
 	CHECK_CALLS(abilities, NULL);
 }
 
-static void
-a_directory_and_a_quorum_have_their_own_kind_of_lock(void **state)
+TEST(a_directory_and_a_quorum_have_their_own_kind_of_lock)
 {
 	static const struct call calls[] = {
 		{ .line = "-u file:/d -s a c" },
@@ -309,12 +304,10 @@ a_directory_and_a_quorum_have_their_own_kind_of_lock(void **state)
 		    .said = "conf:2: --prefix" WITH "--url " SEVERAL NOT_RUN },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, NULL);
 }
 
-static void
-a_fallback_must_offer_all_that_the_run_needs_except_its_records(void **state)
+TEST(a_fallback_must_offer_all_that_the_run_needs_except_its_records)
 {
 	static const struct call calls[] = {
 		{ .line = "--fallback=file:/d --keep-history=1 "
@@ -329,12 +322,10 @@ a_fallback_must_offer_all_that_the_run_needs_except_its_records(void **state)
 		{ .config = "fallback = file:/d", .line = "--once-per=1h a c" },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, NULL);
 }
 
-static void
-the_lease_must_leave_time_for_replicas_and_requests(void **state)
+TEST(the_lease_must_leave_time_for_replicas_and_requests)
 {
 	static const struct call calls[] = {
 		{ .line = "--wait-replicas=1:1s a c" },
@@ -380,12 +371,10 @@ the_lease_must_leave_time_for_replicas_and_requests(void **state)
 			    "works is 2s" },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, NULL);
 }
 
-static void
-a_script_is_refused_what_would_leave_it_unprotected(void **state)
+TEST(a_script_is_refused_what_would_leave_it_unprotected)
 {
 	static const struct call calls[] = {
 		{ .line = "acquire -k1 a",
@@ -421,19 +410,16 @@ a_script_is_refused_what_would_leave_it_unprotected(void **state)
 			"--on-lost warn, or start the container with --init" },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, NULL);
 }
 
-static void
-netflock_cannot_be_the_script_that_it_watches(void **state)
+TEST(netflock_cannot_be_the_script_that_it_watches)
 {
 	char line[60], said[100];
 	const struct call calls[] = {
 		{ .line = line, .status = 64, .said = said }
 	};
 
-	(void)state;
 	snprintf(line, sizeof(line), "acquire --pid=%d a", (int)getpid());
 	snprintf(said, sizeof(said),
 	    "--pid %d is netflock itself: give the script's process ID",
@@ -441,8 +427,7 @@ netflock_cannot_be_the_script_that_it_watches(void **state)
 	CHECK_CALLS(calls, NULL);
 }
 
-static void
-status_history_and_reset_refuse_what_has_no_meaning(void **state)
+TEST(status_history_and_reset_refuse_what_has_no_meaning)
 {
 	static const struct call calls[] = {
 		{ .line = "status -q a" },
@@ -501,7 +486,6 @@ status_history_and_reset_refuse_what_has_no_meaning(void **state)
 		{ .line = "reset --protocol=portalocker -w1 a" },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, NULL);
 }
 
@@ -558,10 +542,8 @@ static const struct call schedule_rules[] = {
 	    .said = "--schedule: a part of '@daily;0 0 30 2 *'" NEVER_DUE },
 };
 
-static void
-the_options_of_a_schedule_or_a_crontab_need_one(void **state)
+TEST(the_options_of_a_schedule_or_a_crontab_need_one)
 {
-	(void)state;
 	CHECK_CALLS(schedule_rules, NULL);
 }
 
@@ -571,8 +553,7 @@ describe_zone(struct text *out)
 	text_put(out, options_zone(parsed)->name);
 }
 
-static void
-the_time_zone_is_the_first_word_of_the_schedule_or_else_tz(void **state)
+TEST(the_time_zone_is_the_first_word_of_the_schedule_or_else_tz)
 {
 	static const struct call calls[] = {
 		{ .line = "TZ=AAA3 --schedule=@daily a c", .result = "AAA3" },
@@ -604,18 +585,15 @@ the_time_zone_is_the_first_word_of_the_schedule_or_else_tz(void **state)
 			    "word: it applies to all schedules of the job" },
 	};
 
-	(void)state;
 	write_file("Mine", "TZif\nUTC0\n");
 	CHECK_CALLS(calls, describe_zone);
 }
 
-static void
-a_call_is_for_the_latest_due_time_with_two_seconds_of_tolerance(void **state)
+TEST(a_call_is_for_the_latest_due_time_with_two_seconds_of_tolerance)
 {
 	const int64_t minute = 60000;
 	int64_t before = deadline_wall_us() / 1000 + 2000, after;
 
-	(void)state;
 	PARSE(.line = "--schedule '* * * * *' a c");
 	after = deadline_wall_us() / 1000 + 2000;
 	assert_in_range(options_job_of_command(parsed).lock.due_ms,
@@ -640,8 +618,7 @@ describe_operands(struct text *out)
 		ADD_WORD(out, "separated");
 }
 
-static void
-each_form_takes_its_own_operands(void **state)
+TEST(each_form_takes_its_own_operands)
 {
 	static const struct call calls[] = {
 		{ .line = "--token=t a - x",
@@ -674,7 +651,6 @@ each_form_takes_its_own_operands(void **state)
 		{ .line = "status -h all", .result = "[status]" },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, describe_operands);
 }
 
@@ -756,15 +732,12 @@ static const struct call operand_errors[] = {
 	    .said = "--with b: this lock is named twice" },
 };
 
-static void
-too_few_or_too_many_operands_are_refused(void **state)
+TEST(too_few_or_too_many_operands_are_refused)
 {
-	(void)state;
 	CHECK_CALLS(operand_errors, NULL);
 }
 
-static void
-an_option_of_another_form_is_refused(void **state)
+TEST(an_option_of_another_form_is_refused)
 {
 	static const struct call calls[] = {
 		{ .line = "-T1 0",
@@ -813,12 +786,10 @@ an_option_of_another_form_is_refused(void **state)
 		{ .line = "doctor -u db1", .status = 64, .said = FLOCK_U },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, NULL);
 }
 
-static void
-a_token_may_be_as_long_as_its_kind_of_lock_allows(void **state)
+TEST(a_token_may_be_as_long_as_its_kind_of_lock_allows)
 {
 	static const struct {
 		const char *protocol;
@@ -835,7 +806,6 @@ a_token_may_be_as_long_as_its_kind_of_lock_allows(void **state)
 		{ .line = line, .status = 64, .said = said }
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		snprintf(line, sizeof(line), "--protocol=%s --token=%0*d a c",
 		    rows[i].protocol, rows[i].most, 0);
@@ -849,8 +819,7 @@ a_token_may_be_as_long_as_its_kind_of_lock_allows(void **state)
 	}
 }
 
-static void
-only_a_relative_path_of_an_existing_file_is_warned_of(void **state)
+TEST(only_a_relative_path_of_an_existing_file_is_warned_of)
 {
 	static const struct call calls[] = {
 		{ .line = "./file c", .said = "./file" RELATIVE },
@@ -862,13 +831,11 @@ only_a_relative_path_of_an_existing_file_is_warned_of(void **state)
 		{ .line = "status ./file" },
 	};
 
-	(void)state;
 	write_file("file", "");
 	CHECK_CALLS(calls, NULL);
 }
 
-static void
-a_damaged_chain_is_refused_even_in_a_dry_run(void **state)
+TEST(a_damaged_chain_is_refused_even_in_a_dry_run)
 {
 	static const struct call calls[] = {
 		{ .line = "NETFLOCK_CHAIN=a;b status",
@@ -883,43 +850,7 @@ a_damaged_chain_is_refused_even_in_a_dry_run(void **state)
 		{ .line = "NETFLOCK_URL=nonsense --crontab=f --dry-run a" },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, NULL);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    options_that_contradict_each_other_are_refused),
-		cmocka_unit_test(a_kind_of_lock_refuses_what_it_cannot_do),
-		cmocka_unit_test(
-		    a_directory_and_a_quorum_have_their_own_kind_of_lock),
-		cmocka_unit_test(
-		    a_fallback_must_offer_all_that_the_run_needs_except_its_records),
-		cmocka_unit_test(
-		    the_lease_must_leave_time_for_replicas_and_requests),
-		cmocka_unit_test(
-		    a_script_is_refused_what_would_leave_it_unprotected),
-		cmocka_unit_test(netflock_cannot_be_the_script_that_it_watches),
-		cmocka_unit_test(
-		    status_history_and_reset_refuse_what_has_no_meaning),
-		cmocka_unit_test(
-		    the_options_of_a_schedule_or_a_crontab_need_one),
-		cmocka_unit_test(
-		    the_time_zone_is_the_first_word_of_the_schedule_or_else_tz),
-		cmocka_unit_test(
-		    a_call_is_for_the_latest_due_time_with_two_seconds_of_tolerance),
-		cmocka_unit_test(each_form_takes_its_own_operands),
-		cmocka_unit_test(too_few_or_too_many_operands_are_refused),
-		cmocka_unit_test(an_option_of_another_form_is_refused),
-		cmocka_unit_test(
-		    a_token_may_be_as_long_as_its_kind_of_lock_allows),
-		cmocka_unit_test(
-		    only_a_relative_path_of_an_existing_file_is_warned_of),
-		cmocka_unit_test(a_damaged_chain_is_refused_even_in_a_dry_run),
-	};
-
-	return cmocka_run_group_tests(tests, calls_set_up, calls_tear_down);
-}
+RUN_TESTS(.before_all = calls_set_up, .after_all = calls_tear_down)

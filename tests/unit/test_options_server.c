@@ -153,10 +153,8 @@ static const struct call sources[] = {
 	    .result = "[h:6379] password=x" },
 };
 
-static void
-the_servers_are_checked_and_their_source_is_named(void **state)
+TEST(the_servers_are_checked_and_their_source_is_named)
 {
-	(void)state;
 	CHECK_CALLS(sources, describe_access);
 }
 
@@ -241,16 +239,12 @@ static const struct call timeouts[] = {
 	    .result = "file: 'netflock' connect=5000 io=-1 request=0" },
 };
 
-static void
-the_timeouts_of_a_url_apply_unless_a_source_as_strong_has_the_option(
-    void **state)
+TEST(the_timeouts_of_a_url_apply_unless_a_source_as_strong_has_the_option)
 {
-	(void)state;
 	CHECK_CALLS(timeouts, describe_connections);
 }
 
-static void
-a_password_comes_from_the_url_or_a_file_or_the_environment(void **state)
+TEST(a_password_comes_from_the_url_or_a_file_or_the_environment)
 {
 	static const struct call calls[] = {
 		{ .line = "REDISCLI_AUTH=env -u redis://u@h --password-file=pw "
@@ -286,17 +280,14 @@ a_password_comes_from_the_url_or_a_file_or_the_environment(void **state)
 			    "such file or directory" },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, describe_access);
 }
 
-static void
-the_servers_of_a_quorum_share_a_password_that_a_pipe_gives_once(void **state)
+TEST(the_servers_of_a_quorum_share_a_password_that_a_pipe_gives_once)
 {
 	char line[100];
 	int ends[2];
 
-	(void)state;
 	assert_int_equal(pipe(ends), 0);
 	assert_int_equal(write(ends[1], "x\n", 2), 2);
 	close(ends[1]);
@@ -312,8 +303,7 @@ the_servers_of_a_quorum_share_a_password_that_a_pipe_gives_once(void **state)
 #define PATHS "-u rediss://h?ssl_ca_path=d --cert=c --key=/k --password-file=pw"
 #define ANCHORED "[h:6379] file=~/pw:one capath=~/d cert=~/c key=/k"
 
-static void
-paths_become_absolute_for_a_keeper_in_the_background(void **state)
+TEST(paths_become_absolute_for_a_keeper_in_the_background)
 {
 	static const struct call calls[] = {
 		{ .line = PATHS " acquire a",
@@ -325,7 +315,6 @@ paths_become_absolute_for_a_keeper_in_the_background(void **state)
 		    .result = "[h:6379] cacert=~/a cert=/c key=~/k" },
 	};
 
-	(void)state;
 	assert_non_null(freopen("pw", "r", stdin));
 	CHECK_CALLS(calls, describe_access);
 }
@@ -333,9 +322,7 @@ paths_become_absolute_for_a_keeper_in_the_background(void **state)
 #define TLS_QUERY \
 	"rediss://h?ssl_ca_certs=a&ssl_ca_path=d&ssl_ca_data=p&ssl_certfile=c"
 
-static void
-the_tls_parameters_of_a_url_apply_unless_a_source_as_strong_has_the_option(
-    void **state)
+TEST(the_tls_parameters_of_a_url_apply_unless_a_source_as_strong_has_the_option)
 {
 	static const struct call calls[] = {
 		{ .line = "-u " TLS_QUERY " status",
@@ -391,12 +378,10 @@ the_tls_parameters_of_a_url_apply_unless_a_source_as_strong_has_the_option(
 		    .said = "ssl_keyfile in the URL needs ssl_certfile" },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, describe_access);
 }
 
-static void
-a_connection_without_verification_is_warned_of_once(void **state)
+TEST(a_connection_without_verification_is_warned_of_once)
 {
 	static const struct call calls[] = {
 		{ .line = "-u rediss://h?ssl_cert_reqs=none a c",
@@ -421,12 +406,10 @@ a_connection_without_verification_is_warned_of_once(void **state)
 		    .said = "a: ssl_cert_reqs=none" EXPOSED },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, describe_access);
 }
 
-static void
-a_url_inherits_the_login_of_the_same_server(void **state)
+TEST(a_url_inherits_the_login_of_the_same_server)
 {
 	static const struct call calls[] = {
 		{ .config = "url = /a\n" LOGIN,
@@ -483,12 +466,10 @@ a_url_inherits_the_login_of_the_same_server(void **state)
 			      "insecure ca_hint=insecure" OVERRIDDEN },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, describe_access);
 }
 
-static void
-a_login_that_is_not_inherited_leaves_a_hint(void **state)
+TEST(a_login_that_is_not_inherited_leaves_a_hint)
 {
 	static const struct call calls[] = {
 		{ .config = "url = /a",
@@ -541,12 +522,10 @@ a_login_that_is_not_inherited_leaves_a_hint(void **state)
 			      "login" UNUSABLE },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, describe_access);
 }
 
-static void
-a_url_inherits_the_tls_settings_of_the_same_server(void **state)
+TEST(a_url_inherits_the_tls_settings_of_the_same_server)
 {
 	static const struct call calls[] = {
 		{ .config =
@@ -611,12 +590,10 @@ a_url_inherits_the_tls_settings_of_the_same_server(void **state)
 		    .result = "[h:6379] ca_hint=the CA" UNUSABLE },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, describe_access);
 }
 
-static void
-a_run_warns_of_a_setting_whose_loss_can_let_it_run_twice(void **state)
+TEST(a_run_warns_of_a_setting_whose_loss_can_let_it_run_twice)
 {
 	static const struct call calls[] = {
 		{ .config = "min-hold = 1m\nonce-per = 1h",
@@ -656,7 +633,6 @@ a_run_warns_of_a_setting_whose_loss_can_let_it_run_twice(void **state)
 		{ .config = "url = /a", .line = "REDIS_URL=/b doctor" },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, NULL);
 }
 
@@ -747,21 +723,16 @@ static const struct call settings[] = {
 		"\nurl=/a" HERE "conf:2: fallback is " UNFIT OWN_FILE "\n" },
 };
 
-static void
-doctor_is_told_the_source_of_each_setting_and_why_it_is_ignored(void **state)
+TEST(doctor_is_told_the_source_of_each_setting_and_why_it_is_ignored)
 {
-	(void)state;
 	CHECK_CALLS(settings, describe_settings);
 }
 
-static void
-a_default_is_not_shown_as_in_effect_beside_an_option_that_displaces_it(
-    void **state)
+TEST(a_default_is_not_shown_as_in_effect_beside_an_option_that_displaces_it)
 {
 	struct options_setting s;
 	struct text shown = { 0 };
 
-	(void)state;
 	PARSE(.config = "shared = yes\nnonblock = yes", .line = "doctor");
 	for (size_t i = 0; options_setting(parsed, i, &s); i++)
 		ADD_WORD(&shown, "%s=%s", s.key, s.value);
@@ -798,13 +769,11 @@ reload(const struct options *current, const char *config)
 	return next;
 }
 
-static void
-a_loop_takes_a_changed_file_only_if_it_is_valid_and_names_a_server(void **state)
+TEST(a_loop_takes_a_changed_file_only_if_it_is_valid_and_names_a_server)
 {
 	struct options *next;
 	struct failure f;
 
-	(void)state;
 	PARSE(.config = "url = /a", .line = "--crontab=f --loop shop");
 	assert_true(message_is_shown(MESSAGE_STARTED));
 	assert_false(message_verbose());
@@ -832,13 +801,10 @@ a_loop_takes_a_changed_file_only_if_it_is_valid_and_names_a_server(void **state)
 	options_free(reload(parsed, "ttl = 1m"));
 }
 
-static void
-a_reload_keeps_the_password_of_the_command_line_without_a_new_warning(
-    void **state)
+TEST(a_reload_keeps_the_password_of_the_command_line_without_a_new_warning)
 {
 	struct options *next, *last;
 
-	(void)state;
 	PARSE(.config = "",
 	    .line = "-u redis://:secret@h --crontab=f --loop shop");
 	assert_string_equal(options_call(parsed)->argv[2], "redis://:******@h");
@@ -852,13 +818,11 @@ a_reload_keeps_the_password_of_the_command_line_without_a_new_warning(
 	options_free(last);
 }
 
-static void
-a_reload_reads_a_password_file_only_if_its_path_has_changed(void **state)
+TEST(a_reload_reads_a_password_file_only_if_its_path_has_changed)
 {
 #define SENTINELS "url = redis+sentinel://h/m\nsentinel-password-file = ~/old\n"
 	struct options *next;
 
-	(void)state;
 	write_file("old", "old");
 	PARSE(.config = SENTINELS "password-file = ~/pw",
 	    .line = "--crontab=f --loop shop");
@@ -871,12 +835,10 @@ a_reload_reads_a_password_file_only_if_its_path_has_changed(void **state)
 	options_free(next);
 }
 
-static void
-a_configuration_from_a_descriptor_is_read_only_once(void **state)
+TEST(a_configuration_from_a_descriptor_is_read_only_once)
 {
 	struct failure f = { .status = 1 };
 
-	(void)state;
 	write_file("conf", "ttl = 1m");
 	assert_non_null(freopen("conf", "r", stdin));
 	PARSE(.line = "--config=/proc/self/fd/0 --crontab=f --loop shop");
@@ -898,8 +860,7 @@ describe_caller(struct text *out)
 		ADD_WORD(out, "json");
 }
 
-static void
-the_environment_describes_the_terminal_and_the_service_manager(void **state)
+TEST(the_environment_describes_the_terminal_and_the_service_manager)
 {
 	static const struct call calls[] = {
 		{ .line = "status", .result = "0 dumb" },
@@ -918,7 +879,6 @@ the_environment_describes_the_terminal_and_the_service_manager(void **state)
 		    .result = "0 dumb" },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, describe_caller);
 }
 
@@ -933,45 +893,4 @@ set_up(void **state)
 	return 0;
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    the_servers_are_checked_and_their_source_is_named),
-		cmocka_unit_test(
-		    the_timeouts_of_a_url_apply_unless_a_source_as_strong_has_the_option),
-		cmocka_unit_test(
-		    a_password_comes_from_the_url_or_a_file_or_the_environment),
-		cmocka_unit_test(
-		    the_servers_of_a_quorum_share_a_password_that_a_pipe_gives_once),
-		cmocka_unit_test(
-		    paths_become_absolute_for_a_keeper_in_the_background),
-		cmocka_unit_test(
-		    the_tls_parameters_of_a_url_apply_unless_a_source_as_strong_has_the_option),
-		cmocka_unit_test(
-		    a_connection_without_verification_is_warned_of_once),
-		cmocka_unit_test(a_url_inherits_the_login_of_the_same_server),
-		cmocka_unit_test(a_login_that_is_not_inherited_leaves_a_hint),
-		cmocka_unit_test(
-		    a_url_inherits_the_tls_settings_of_the_same_server),
-		cmocka_unit_test(
-		    a_run_warns_of_a_setting_whose_loss_can_let_it_run_twice),
-		cmocka_unit_test(
-		    doctor_is_told_the_source_of_each_setting_and_why_it_is_ignored),
-		cmocka_unit_test(
-		    a_default_is_not_shown_as_in_effect_beside_an_option_that_displaces_it),
-		cmocka_unit_test(
-		    a_loop_takes_a_changed_file_only_if_it_is_valid_and_names_a_server),
-		cmocka_unit_test(
-		    a_reload_keeps_the_password_of_the_command_line_without_a_new_warning),
-		cmocka_unit_test(
-		    a_reload_reads_a_password_file_only_if_its_path_has_changed),
-		cmocka_unit_test(
-		    a_configuration_from_a_descriptor_is_read_only_once),
-		cmocka_unit_test(
-		    the_environment_describes_the_terminal_and_the_service_manager),
-	};
-
-	return cmocka_run_group_tests(tests, set_up, calls_tear_down);
-}
+RUN_TESTS(.before_all = set_up, .after_all = calls_tear_down)

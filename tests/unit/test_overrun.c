@@ -2,18 +2,13 @@
 /* suite: tier=quick area=crontab sanitized limit=60 */
 #include "crontab/jobs/overrun.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "crontab/plan/due.h"
 
 #define LOST .blocked = true, .last_chance = true
 
-static void
-only_an_unintended_loss_is_reported(void **state)
+TEST(only_an_unintended_loss_is_reported)
 {
 	static const struct {
 		struct overrun_facts facts;
@@ -27,14 +22,12 @@ only_an_unintended_loss_is_reported(void **state)
 		{ { .last_chance = true, .as_cron = true }, false },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
 		assert_int_equal(
 		    overrun_is_reported(&rows[i].facts), rows[i].reported);
 }
 
-static void
-a_due_time_expires_with_its_grace_or_at_the_next_one(void **state)
+TEST(a_due_time_expires_with_its_grace_or_at_the_next_one)
 {
 	static const struct {
 		const char *times;
@@ -54,7 +47,6 @@ a_due_time_expires_with_its_grace_or_at_the_next_one(void **state)
 	const int64_t midnight = DUE_MINUTE * 1440 * 20000;
 	struct schedule s;
 
-	(void)state;
 	assert_int_equal(zone_find(&s.zone, "UTC", NULL), 0);
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
 		struct due_terms terms = { .grace_ms = 5 * DUE_MINUTE,
@@ -69,14 +61,4 @@ a_due_time_expires_with_its_grace_or_at_the_next_one(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(only_an_unintended_loss_is_reported),
-		cmocka_unit_test(
-		    a_due_time_expires_with_its_grace_or_at_the_next_one),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -3,12 +3,7 @@
 /* Which counterparts deserve a warning. */
 #include "crontab/plan/pairing.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <cmocka.h>
+#include "support/test.h"
 
 #define HOUR INT64_C(3600000)
 #define MOVED .transfer = PAIRING_TRANSFERRED
@@ -59,10 +54,8 @@ static const struct row {
 	    .facts = { .is_due = true, .crontab_paused_until = HOUR } },
 };
 
-static void
-only_another_program_that_prevents_a_start_counts(void **state)
+TEST(only_another_program_that_prevents_a_start_counts)
 {
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
 		struct pairing_facts f = rows[i].facts;
 
@@ -76,13 +69,4 @@ only_another_program_that_prevents_a_start_counts(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    only_another_program_that_prevents_a_start_counts),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -8,12 +8,8 @@
  *   oracle                     the rules, which see only the world
  *   move, search               what can happen, and in which orders
  */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 /* Every unit test is built from a single source file. */
 /* NOLINTBEGIN(bugprone-suspicious-include) */
@@ -98,17 +94,13 @@ simulate_command(struct plan_policy policy)
 	simulate(policy);
 }
 
-static void
-a_command_is_supervised_in_every_order_of_events(void **state)
+TEST(a_command_is_supervised_in_every_order_of_events)
 {
-	(void)state;
 	simulate_command((struct plan_policy){ .once = false });
 }
 
-static void
-so_is_one_with_a_time_limit(void **state)
+TEST(so_is_one_with_a_time_limit)
 {
-	(void)state;
 	simulate_command((struct plan_policy){
 	    .max_runtime = WORLD_SECOND / 2, .stop_timeout = BEYOND_LEASE });
 	simulate_command((struct plan_policy){ .max_runtime = BEYOND_LEASE,
@@ -116,53 +108,41 @@ so_is_one_with_a_time_limit(void **state)
 	    .once = true });
 }
 
-static void
-so_is_one_whose_children_are_awaited(void **state)
+TEST(so_is_one_whose_children_are_awaited)
 {
-	(void)state;
 	simulate_command((struct plan_policy){ .wait_all = true });
 	simulate_command((struct plan_policy){
 	    .wait_all = true, .max_runtime = 2 * WORLD_SECOND });
 }
 
-static void
-so_is_one_whose_children_are_stopped(void **state)
+TEST(so_is_one_whose_children_are_stopped)
 {
-	(void)state;
 	simulate_command((struct plan_policy){
 	    .kill_all = true, .max_runtime = 2 * WORLD_SECOND });
 }
 
-static void
-so_is_one_with_a_file_lock_or_without_a_lock(void **state)
+TEST(so_is_one_with_a_file_lock_or_without_a_lock)
 {
-	(void)state;
 	simulate((struct plan_policy){
 	    .foreground = true, .locked = true, .max_runtime = BEYOND_LEASE });
 	simulate((struct plan_policy){
 	    .foreground = true, .max_runtime = BEYOND_LEASE });
 }
 
-static void
-so_is_one_whose_call_is_process_1(void **state)
+TEST(so_is_one_whose_call_is_process_1)
 {
-	(void)state;
 	simulate_command((struct plan_policy){ .init = true });
 }
 
-static void
-so_is_a_script(void **state)
+TEST(so_is_a_script)
 {
-	(void)state;
 	simulate_script((struct plan_policy){ .once = false });
 	simulate_script((struct plan_policy){
 	    .max_runtime = 2 * WORLD_SECOND, .stop_timeout = BEYOND_LEASE });
 }
 
-static void
-so_is_a_job_that_may_outlive_a_loss(void **state)
+TEST(so_is_a_job_that_may_outlive_a_loss)
 {
-	(void)state;
 	simulate_script((struct plan_policy){ .warn_only = true });
 	simulate_command((struct plan_policy){ .warn_only = true });
 	simulate_command((struct plan_policy){
@@ -170,8 +150,7 @@ so_is_a_job_that_may_outlive_a_loss(void **state)
 }
 
 /* A keeper can die after it has published a loss, and before it acts on it. */
-static void
-a_replacement_repeats_the_reaction_to_a_loss(void **state)
+TEST(a_replacement_repeats_the_reaction_to_a_loss)
 {
 	static const struct {
 		enum plan_stage stage;
@@ -193,7 +172,6 @@ a_replacement_repeats_the_reaction_to_a_loss(void **state)
 					.kill_at = 3 * WORLD_SECOND,
 					.end = 4 * WORLD_SECOND } };
 
-	(void)state;
 	deadline_terms(&policy.terms, TTL_MS, -1, -1);
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
 		struct plan plan = plan_new(&policy, false);
@@ -213,31 +191,11 @@ a_replacement_repeats_the_reaction_to_a_loss(void **state)
 	}
 }
 
-static void
-those_tests_have_fed_every_kind_of_event(void **state)
+TEST(those_tests_have_fed_every_kind_of_event)
 {
-	(void)state;
 	for (enum plan_event_kind kind = 0; kind < PLAN_EVENT_KINDS; kind++)
 		if (!simulation_has_fed(kind))
 			fail_msg("no event of kind %d was fed", kind);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    a_command_is_supervised_in_every_order_of_events),
-		cmocka_unit_test(so_is_one_with_a_time_limit),
-		cmocka_unit_test(so_is_one_whose_children_are_awaited),
-		cmocka_unit_test(so_is_one_whose_children_are_stopped),
-		cmocka_unit_test(so_is_one_with_a_file_lock_or_without_a_lock),
-		cmocka_unit_test(so_is_one_whose_call_is_process_1),
-		cmocka_unit_test(so_is_a_script),
-		cmocka_unit_test(so_is_a_job_that_may_outlive_a_loss),
-		cmocka_unit_test(a_replacement_repeats_the_reaction_to_a_loss),
-		cmocka_unit_test(those_tests_have_fed_every_kind_of_event),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -1025,10 +1025,8 @@ play(const struct row *rows, size_t count)
 	}
 }
 
-static void
-the_keeper_takes_each_step_when_it_is_due(void **state)
+TEST(the_keeper_takes_each_step_when_it_is_due)
 {
-	(void)state;
 	play(starts, COUNT(starts));
 	play(ends, COUNT(ends));
 	play(doubts, COUNT(doubts));
@@ -1037,16 +1035,13 @@ the_keeper_takes_each_step_when_it_is_due(void **state)
 	play(releases, COUNT(releases));
 }
 
-static void
-the_front_takes_over_when_that_is_due(void **state)
+TEST(the_front_takes_over_when_that_is_due)
 {
-	(void)state;
 	play(watches, COUNT(watches));
 	play(takeovers, COUNT(takeovers));
 }
 
-static void
-a_new_keeper_is_not_blamed_for_its_predecessor(void **state)
+TEST(a_new_keeper_is_not_blamed_for_its_predecessor)
 {
 	const struct plan_policy policy = { SCRIPT };
 	const struct plan_event forked = { .kind = PLAN_ON_KEEPER_FORKED,
@@ -1054,7 +1049,6 @@ a_new_keeper_is_not_blamed_for_its_predecessor(void **state)
 		.lease = lease };
 	struct plan plan = plan_new(&policy, true);
 
-	(void)state;
 	plan.stage = PLAN_REPLACING;
 	plan.cause = PLAN_KEEPER_STOPPED;
 	plan.keeper_stops = 2;
@@ -1064,8 +1058,7 @@ a_new_keeper_is_not_blamed_for_its_predecessor(void **state)
 	assert_int_equal(plan.keeper_stops, 0);
 }
 
-static void
-a_script_that_never_got_its_token_has_not_run(void **state)
+TEST(a_script_that_never_got_its_token_has_not_run)
 {
 	const struct plan_policy policy = { SCRIPT };
 	const struct plan_event cancelled = { .kind = PLAN_ON_CANCELLED,
@@ -1075,13 +1068,11 @@ a_script_that_never_got_its_token_has_not_run(void **state)
 		.cause = PLAN_KEEPER_DIED,
 		.ran = true };
 
-	(void)state;
 	plan_step(&plan, &cancelled, MS(1000));
 	assert_int_equal(plan_verdict(&plan).outcome, PLAN_NOT_STARTED);
 }
 
-static void
-a_signal_goes_to_all_only_while_wait_all_waits(void **state)
+TEST(a_signal_goes_to_all_only_while_wait_all_waits)
 {
 	const struct plan_event signal = { .kind = PLAN_ON_SIGNAL,
 		.lease = lease };
@@ -1098,7 +1089,6 @@ a_signal_goes_to_all_only_while_wait_all_waits(void **state)
 		    [PLAN_STOPPING] = PLAN_SIGNAL_MAIN },
 	};
 
-	(void)state;
 	for (int all = 0; all < 2; all++) {
 		const struct plan_policy policy = { COMMAND,
 			.wait_all = all == 1 };
@@ -1222,10 +1212,8 @@ static const struct {
 		.run_status = -1 } },
 };
 
-static void
-the_verdict_tells_what_has_happened(void **state)
+TEST(the_verdict_tells_what_has_happened)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(verdicts); i++) {
 		const char *name = verdicts[i].name;
 		const struct plan_verdict *want = &verdicts[i].verdict;
@@ -1247,19 +1235,4 @@ the_verdict_tells_what_has_happened(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(the_keeper_takes_each_step_when_it_is_due),
-		cmocka_unit_test(the_front_takes_over_when_that_is_due),
-		cmocka_unit_test(
-		    a_new_keeper_is_not_blamed_for_its_predecessor),
-		cmocka_unit_test(a_script_that_never_got_its_token_has_not_run),
-		cmocka_unit_test(
-		    a_signal_goes_to_all_only_while_wait_all_waits),
-		cmocka_unit_test(the_verdict_tells_what_has_happened),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -4,15 +4,10 @@
 #include "crontab/plan/planner.h"
 #include "crontab/plan/retry.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "crontab/parse/settings.h"
 
-#define COUNT(array) (sizeof(array) / sizeof(*(array)))
 #define NOW (1000 * DUE_MINUTE)
 
 /* The zeros mean the active host, and the first pass for the due time. */
@@ -96,10 +91,8 @@ static const struct duty_case {
 	    .needs_catalog = true },
 };
 
-static void
-the_catalog_is_needed_only_if_the_roster_leaves_the_duties_open(void **state)
+TEST(the_catalog_is_needed_only_if_the_roster_leaves_the_duties_open)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(duty_cases); i++) {
 		const struct duty_case *row = &duty_cases[i];
 		struct planner p = arrange(&row->facts);
@@ -141,10 +134,8 @@ static const struct request_case {
 	    .action = ROSTER_KEEP },
 };
 
-static void
-a_host_defines_only_its_own_jobs(void **state)
+TEST(a_host_defines_only_its_own_jobs)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(request_cases); i++) {
 		const struct request_case *row = &request_cases[i];
 		const struct planner p = arrange(&row->facts);
@@ -169,10 +160,8 @@ static const struct edit_case {
 	{ .seconds = 120 },
 };
 
-static void
-an_edit_is_late_only_if_it_outlasts_a_minute_with_work(void **state)
+TEST(an_edit_is_late_only_if_it_outlasts_a_minute_with_work)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(edit_cases); i++) {
 		const struct edit_case *row = &edit_cases[i];
 		const struct planner p = arrange(&row->facts);
@@ -243,10 +232,8 @@ static const struct step_case {
 	    0 },
 };
 
-static void
-each_answer_becomes_a_step(void **state)
+TEST(each_answer_becomes_a_step)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(step_cases); i++) {
 		const struct step_case *row = &step_cases[i];
 		const struct planner p = arrange(&row->facts);
@@ -294,10 +281,8 @@ static const struct progress_case {
 	    .leftovers = true },
 };
 
-static void
-the_standbys_learn_what_is_left(void **state)
+TEST(the_standbys_learn_what_is_left)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(progress_cases); i++) {
 		const struct progress_case *row = &progress_cases[i];
 		const struct planner p = arrange(&row->facts);
@@ -311,8 +296,7 @@ the_standbys_learn_what_is_left(void **state)
 	}
 }
 
-static void
-an_unattended_pass_retries_until_shortly_before_the_next(void **state)
+TEST(an_unattended_pass_retries_until_shortly_before_the_next)
 {
 	static const struct {
 		struct retry_facts facts;
@@ -328,20 +312,17 @@ an_unattended_pass_retries_until_shortly_before_the_next(void **state)
 		{ { .sets_timeout = true, .loop = true }, 0 },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++)
 		assert_int_equal(
 		    retry_window_ms(&rows[i].facts), rows[i].window_ms);
 }
 
-static void
-a_request_has_the_terms_of_its_job(void **state)
+TEST(a_request_has_the_terms_of_its_job)
 {
 	const struct planner p =
 	    arrange(&(struct facts){ .retries = true, .defines = true });
 	struct roster_job q;
 
-	(void)state;
 	planned.due.time = NOW - DUE_MINUTE;
 	q = planner_request(&p, &planned);
 	assert_string_equal(q.name, "job");
@@ -355,15 +336,13 @@ a_request_has_the_terms_of_its_job(void **state)
 	assert_int_equal(planner_request(&p, &planned).state, ROSTER_DONE);
 }
 
-static void
-only_progress_in_this_minute_counts_as_dispatched(void **state)
+TEST(only_progress_in_this_minute_counts_as_dispatched)
 {
 	struct planner p = arrange(&(struct facts){ 0 });
 	struct roster r = { .minute = NOW,
 		.pause.current = true,
 		.progress = { .dispatched = true, .retry_from = 7 } };
 
-	(void)state;
 	planner_set_role(&p, ROLE_STANDBY, &r);
 	assert_true(
 	    p.role == ROLE_STANDBY && p.paused && p.fleet.progress.dispatched);
@@ -398,8 +377,7 @@ static const struct visit_case {
 	    .retryable_ago = 4 },
 };
 
-static void
-a_visit_has_the_latest_due_times_of_all_jobs(void **state)
+TEST(a_visit_has_the_latest_due_times_of_all_jobs)
 {
 	static struct settings settings[3];
 	static struct crontab_job jobs[3];
@@ -408,7 +386,6 @@ a_visit_has_the_latest_due_times_of_all_jobs(void **state)
 	struct planner_job plans[3];
 	struct planner p = { .file = &three, .jobs = plans, .minute = NOW };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(visit_cases); i++) {
 		const struct visit_case *row = &visit_cases[i];
 		struct roster_request q;
@@ -452,38 +429,20 @@ delay_of(const char *host, const char *name)
 	return planned.due.delay_ms;
 }
 
-static void
-the_jitter_depends_on_the_host_and_the_job(void **state)
+TEST(the_jitter_depends_on_the_host_and_the_job)
 {
 	int64_t delay_ms = delay_of("one", "a");
 
-	(void)state;
 	assert_int_equal(delay_of("one", "a"), delay_ms);
 	assert_int_not_equal(delay_of("two", "a"), delay_ms);
 	assert_int_not_equal(delay_of("one", "b"), delay_ms);
 }
 
-int
-main(void)
+static int
+find_utc(void **state)
 {
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    an_unattended_pass_retries_until_shortly_before_the_next),
-		cmocka_unit_test(
-		    the_catalog_is_needed_only_if_the_roster_leaves_the_duties_open),
-		cmocka_unit_test(a_host_defines_only_its_own_jobs),
-		cmocka_unit_test(
-		    an_edit_is_late_only_if_it_outlasts_a_minute_with_work),
-		cmocka_unit_test(each_answer_becomes_a_step),
-		cmocka_unit_test(the_standbys_learn_what_is_left),
-		cmocka_unit_test(a_request_has_the_terms_of_its_job),
-		cmocka_unit_test(
-		    only_progress_in_this_minute_counts_as_dispatched),
-		cmocka_unit_test(a_visit_has_the_latest_due_times_of_all_jobs),
-		cmocka_unit_test(the_jitter_depends_on_the_host_and_the_job),
-	};
-
-	if (zone_find(&zone, "UTC", NULL) == -1)
-		return 1;
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	(void)state;
+	return zone_find(&zone, "UTC", NULL);
 }
+
+RUN_TESTS(.before_all = find_utc)

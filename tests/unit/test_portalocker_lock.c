@@ -50,7 +50,7 @@ serve(const struct session_request *q, struct fake_rule *rule)
 
 	if (q->script != &script_portalocker_look || rule->result != RESULT_OK)
 		return;
-	for (; fake.now >= AT(peers.from_ms) && peers.answers[n] != NULL; n++)
+	for (; clock_now >= AT(peers.from_ms) && peers.answers[n] != NULL; n++)
 		if (portalocker_read_ping(q->argv[1], q->argv[0], &ping) &&
 		    peers.answers[n][0] != '\0')
 			fake_publish(
@@ -82,25 +82,21 @@ hold(void)
 /* ------------------------------------------------------------------ */
 /* Acquiring */
 
-static void
-a_name_is_printable_ascii_without_spaces(void **state)
+TEST(a_name_is_printable_ascii_without_spaces)
 {
 	static const char *const unfit[] = { "a b", "a\n", "a\x7f",
 		"\xc3\xa9" };
 
-	(void)state;
 	assert_null(lock_portalocker.unfit("!a/b~"));
 	for (size_t i = 0; i < COUNT(unfit); i++)
 		assert_string_equal(lock_portalocker.unfit(unfit[i]),
 		    "names must be ASCII, without spaces");
 }
 
-static void
-a_free_lock_is_taken_by_subscribing_and_looking_again(void **state)
+TEST(a_free_lock_is_taken_by_subscribing_and_looking_again)
 {
 	const struct session *seat = &fake.sessions[SECOND_SEAT];
 
-	(void)state;
 	set_up(NULL);
 	ON(LOOK, .delay_ms = 1);
 	open_lock();
@@ -174,10 +170,8 @@ static const struct contest {
 	    .result = RESULT_BUSY },
 };
 
-static void
-another_subscriber_keeps_us_out_until_it_is_known_to_yield(void **state)
+TEST(another_subscriber_keeps_us_out_until_it_is_known_to_yield)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(contests); i++) {
 		const struct contest *c = &contests[i];
 		enum result result;
@@ -199,10 +193,8 @@ another_subscriber_keeps_us_out_until_it_is_known_to_yield(void **state)
 	}
 }
 
-static void
-answers_get_longer_on_a_slow_network_and_late_ones_do_not_count(void **state)
+TEST(answers_get_longer_on_a_slow_network_and_late_ones_do_not_count)
 {
-	(void)state;
 	set_up(MUTE);
 	ON(LOOK, .delay_ms = 10);
 	open_lock();
@@ -234,10 +226,8 @@ answers_get_longer_on_a_slow_network_and_late_ones_do_not_count(void **state)
 	    "69: the subscription did not receive its test message");
 }
 
-static void
-a_waiter_learns_of_the_holder_and_is_told_when_the_lock_is_free(void **state)
+TEST(a_waiter_learns_of_the_holder_and_is_told_when_the_lock_is_free)
 {
-	(void)state;
 	set_up(HOLDER);
 	open_lock();
 	advance_to(1000);
@@ -260,7 +250,7 @@ a_waiter_learns_of_the_holder_and_is_told_when_the_lock_is_free(void **state)
 	assert_in_range(out.ask_again, AT(1080), AT(1130));
 	peers.answers[1] = "free";
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
-	assert_int_equal(out.ask_again, fake.now);
+	assert_int_equal(out.ask_again, clock_now);
 
 	lock->want.chain = "z";
 	assert_run(LOCK_QUEUE, RESULT_FAILED);
@@ -285,12 +275,10 @@ our_answer(enum lock_operation operation)
 	return a;
 }
 
-static void
-a_holder_answers_a_ping_on_each_subscription(void **state)
+TEST(a_holder_answers_a_ping_on_each_subscription)
 {
 	struct portalocker_answer a;
 
-	(void)state;
 	set_up(NULL);
 	want.replace_at = AT(-5);
 	hold();
@@ -317,12 +305,10 @@ a_holder_answers_a_ping_on_each_subscription(void **state)
 	assert_true(a.script && a.replace_ms == -1);
 }
 
-static void
-a_writer_waits_as_pending_and_claims_the_lock_before_it_takes_it(void **state)
+TEST(a_writer_waits_as_pending_and_claims_the_lock_before_it_takes_it)
 {
 	struct portalocker_answer a;
 
-	(void)state;
 	set_up(READER);
 	open_lock();
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
@@ -356,13 +342,11 @@ a_writer_waits_as_pending_and_claims_the_lock_before_it_takes_it(void **state)
 	assert_int_equal(elapsed_ms(), 5000);
 }
 
-static void
-a_contender_claims_only_an_exclusive_lock(void **state)
+TEST(a_contender_claims_only_an_exclusive_lock)
 {
 	const struct lock_call call = { .operation = LOCK_TRY,
 		.deadline = AT(IO_MS) };
 
-	(void)state;
 	for (int limit = 0; limit <= 1; limit++) {
 		struct portalocker_answer a;
 
@@ -377,7 +361,7 @@ a_contender_claims_only_an_exclusive_lock(void **state)
 		a = our_answer(LOCK_HEAR);
 		assert_true(a.elected == limit && a.claims == limit);
 		assert_int_equal(a.held_ms, 5);
-		fake.sessions[FIRST_SEAT].ends_at = fake.now;
+		fake.sessions[FIRST_SEAT].ends_at = clock_now;
 		assert_run(LOCK_HEAR, RESULT_RETRY);
 		assert_true(fake_subscribers("job") == 0 && !out.subscribed);
 	}
@@ -386,10 +370,8 @@ a_contender_claims_only_an_exclusive_lock(void **state)
 /* ------------------------------------------------------------------ */
 /* Holding and releasing */
 
-static void
-a_renewal_needs_its_ping_back_and_comes_before_answers(void **state)
+TEST(a_renewal_needs_its_ping_back_and_comes_before_answers)
 {
-	(void)state;
 	set_up(NULL);
 	hold();
 	advance_to(100);
@@ -422,8 +404,7 @@ a_renewal_needs_its_ping_back_and_comes_before_answers(void **state)
 	}
 }
 
-static void
-a_holder_obeys_orders_that_name_its_token(void **state)
+TEST(a_holder_obeys_orders_that_name_its_token)
 {
 	static const struct {
 		const char *order, *failure;
@@ -445,7 +426,6 @@ a_holder_obeys_orders_that_name_its_token(void **state)
 		    .failure = "76: it was released" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		bool released = rows[i].loss == LOCK_LOSS_RELEASED;
 
@@ -465,16 +445,14 @@ a_holder_obeys_orders_that_name_its_token(void **state)
 		    released ? "job-op free" : "\"revoked\":true"));
 		assert_int_equal(lock_renew(lock, AT(900), true, &out),
 		    released ? RESULT_LOST : RESULT_OK);
-		fake.sessions[FIRST_SEAT].ends_at = fake.now;
+		fake.sessions[FIRST_SEAT].ends_at = clock_now;
 		assert_run(LOCK_RELEASE, RESULT_LOST);
 		assert_int_equal(out.loss, rows[i].loss);
 	}
 }
 
-static void
-a_release_notifies_the_longest_waiter_unless_one_must_poll(void **state)
+TEST(a_release_notifies_the_longest_waiter_unless_one_must_poll)
 {
-	(void)state;
 	for (int python = 0; python < 2; python++) {
 		set_up(NULL);
 		hold();
@@ -504,10 +482,8 @@ a_release_notifies_the_longest_waiter_unless_one_must_poll(void **state)
 	assert_run(LOCK_RENEW, RESULT_LOST);
 }
 
-static void
-a_process_that_left_the_lock_to_another_keeps_its_subscriptions(void **state)
+TEST(a_process_that_left_the_lock_to_another_keeps_its_subscriptions)
 {
-	(void)state;
 	set_up(NULL);
 	hold();
 	lock_abandon(lock);
@@ -548,8 +524,7 @@ fail_over(int64_t promoted_at)
 	fake.promoted_at = promoted_at;
 }
 
-static void
-a_holder_follows_a_new_master_if_it_is_in_time_and_alone(void **state)
+TEST(a_holder_follows_a_new_master_if_it_is_in_time_and_alone)
 {
 	static const char late[] = "76: the master changed, and the "
 				   "subscription could not follow in time";
@@ -585,7 +560,6 @@ a_holder_follows_a_new_master_if_it_is_in_time_and_alone(void **state)
 		    .takes_ms = 500 },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		const char *failure = rows[i].failure;
 		int seats = failure != NULL ? 0 : rows[i].shared ? 1 : 2;
@@ -611,10 +585,8 @@ a_holder_follows_a_new_master_if_it_is_in_time_and_alone(void **state)
 	}
 }
 
-static void
-a_holder_follows_one_failover_after_another(void **state)
+TEST(a_holder_follows_one_failover_after_another)
 {
-	(void)state;
 	set_up(NULL);
 	hold();
 	/* New subscriptions are this process's own, so it can read them. */
@@ -622,7 +594,7 @@ a_holder_follows_one_failover_after_another(void **state)
 	lock_abandon(lock);
 	for (int ms = 4000; ms <= 8000; ms += 4000) {
 		advance_to(ms);
-		fail_over(fake.now);
+		fail_over(clock_now);
 		peers.answers[0] =
 		    SAYS("m", "exclusive", ",\"host\":\"web1\",\"pid\":42");
 		assert_run(LOCK_RENEW, RESULT_OK);
@@ -634,15 +606,13 @@ a_holder_follows_one_failover_after_another(void **state)
 	}
 	assert_true(our_answer(LOCK_LISTEN).guard);
 	assert_true(fake.sessions[FIRST_SEAT].hung_up);
-	fake.sessions[FIRST_SEAT].ends_at = fake.now;
+	fake.sessions[FIRST_SEAT].ends_at = clock_now;
 	assert_run(LOCK_LISTEN, RESULT_LOST);
 	assert_int_equal(fake_subscribers("old"), 0);
 }
 
-static void
-nobody_takes_a_lock_on_a_new_master_before_its_holder_could_follow(void **state)
+TEST(nobody_takes_a_lock_on_a_new_master_before_its_holder_could_follow)
 {
-	(void)state;
 	set_up(NULL);
 	fail_over(AT(0));
 	want.terms.io = 2599 * DEADLINE_MS;
@@ -668,7 +638,7 @@ nobody_takes_a_lock_on_a_new_master_before_its_holder_could_follow(void **state)
 	set_up(READER);
 	open_lock();
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
-	fail_over(fake.now);
+	fail_over(clock_now);
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
 	assert_true(
 	    fake_subscribers("job") == 2 && fake_subscribers("old") == 0);
@@ -682,8 +652,7 @@ nobody_takes_a_lock_on_a_new_master_before_its_holder_could_follow(void **state)
 
 #define BOB_SHOWN "user=bob held=7 lease=8 ttl=9 limit=1"
 
-static void
-status_shows_what_each_subscriber_answers(void **state)
+TEST(status_shows_what_each_subscriber_answers)
 {
 	static const struct {
 		const char *peer, *second, *text;
@@ -716,7 +685,6 @@ status_shows_what_each_subscriber_answers(void **state)
 			    "token=z limit=1; incomplete" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		set_up(rows[i].peer);
 		peers.answers[1] = rows[i].second;
@@ -728,10 +696,8 @@ status_shows_what_each_subscriber_answers(void **state)
 	    LOOK "(job) " PING("#1", ",\"number\":1"));
 }
 
-static void
-status_reports_a_failure_as_such(void **state)
+TEST(status_reports_a_failure_as_such)
 {
-	(void)state;
 	set_up(MUTE);
 	open_operator();
 	admin.token = "z";
@@ -748,8 +714,7 @@ status_reports_a_failure_as_such(void **state)
 	assert_string_equal(inspect(), "interrupted");
 }
 
-static void
-the_age_of_a_replace_becomes_an_instant_of_our_clock(void **state)
+TEST(the_age_of_a_replace_becomes_an_instant_of_our_clock)
 {
 	static const struct {
 		const char *peer;
@@ -764,7 +729,6 @@ the_age_of_a_replace_becomes_an_instant_of_our_clock(void **state)
 		    .replace_at = 1 },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct snapshot in;
 
@@ -793,12 +757,10 @@ static const char clients[] = "id=1 addr=a\n"
 			      "id=15 name=-lock db=0\n"
 			      "id=16 name=netflock/z/job";
 
-static void
-a_search_finds_locks_by_the_names_of_their_connections(void **state)
+TEST(a_search_finds_locks_by_the_names_of_their_connections)
 {
 	static const char *const present[] = { HOLDER, PENDING };
 
-	(void)state;
 	for (size_t i = 0; i <= COUNT(present); i++) {
 		set_up(i < COUNT(present) ? present[i] : NULL);
 		peers.delay_ms = 300;
@@ -821,14 +783,12 @@ a_search_finds_locks_by_the_names_of_their_connections(void **state)
 	assert_string_equal(text_string(&visited), "");
 }
 
-static void
-the_longest_name_and_token_fit_into_the_name_of_a_connection(void **state)
+TEST(the_longest_name_and_token_fit_into_the_name_of_a_connection)
 {
 	static char name[LIMIT_NAME + 1], token[TOKEN_MAX + 1];
 	char line[1100], id[200];
 	struct operator_removal r = { .name = name, .id = id, .now = true };
 
-	(void)state;
 	set_up(NULL);
 	want.name = memset(name, 'n', LIMIT_NAME);
 	want.token = memset(token, 't', TOKEN_MAX);
@@ -845,8 +805,7 @@ the_longest_name_and_token_fit_into_the_name_of_a_connection(void **state)
 
 #define KILL(id) "; CLIENT KILL ID " #id
 
-static void
-a_reset_ends_only_the_connections_of_its_holder(void **state)
+TEST(a_reset_ends_only_the_connections_of_its_holder)
 {
 	static const struct {
 		const char *id, *sent;
@@ -872,7 +831,6 @@ a_reset_ends_only_the_connections_of_its_holder(void **state)
 	};
 	struct operator_removal r;
 
-	(void)state;
 	set_up(NULL);
 	ON("CLIENT LIST", .reply = clients);
 	ON("CLIENT KILL", .reply = ":1");
@@ -894,8 +852,7 @@ a_reset_ends_only_the_connections_of_its_holder(void **state)
 	assert_int_equal(operator_reset(&admin, &r, &why), RESULT_FAILED);
 }
 
-static void
-a_netflock_is_told_of_a_reset_and_its_release_is_awaited(void **state)
+TEST(a_netflock_is_told_of_a_reset_and_its_release_is_awaited)
 {
 	static const struct {
 		const char *peer, *by, *why, *ping;
@@ -913,7 +870,6 @@ a_netflock_is_told_of_a_reset_and_its_release_is_awaited(void **state)
 		{ .peer = HOLDER, .release = true, .ms = 400, .ping = "" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct operator_removal r = { .name = "job",
 			.id = "netflock/z",
@@ -934,41 +890,4 @@ a_netflock_is_told_of_a_reset_and_its_release_is_awaited(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		TEST(a_name_is_printable_ascii_without_spaces),
-		TEST(a_free_lock_is_taken_by_subscribing_and_looking_again),
-		TEST(
-		    another_subscriber_keeps_us_out_until_it_is_known_to_yield),
-		TEST(
-		    answers_get_longer_on_a_slow_network_and_late_ones_do_not_count),
-		TEST(
-		    a_waiter_learns_of_the_holder_and_is_told_when_the_lock_is_free),
-		TEST(a_holder_answers_a_ping_on_each_subscription),
-		TEST(
-		    a_writer_waits_as_pending_and_claims_the_lock_before_it_takes_it),
-		TEST(a_contender_claims_only_an_exclusive_lock),
-		TEST(a_renewal_needs_its_ping_back_and_comes_before_answers),
-		TEST(a_holder_obeys_orders_that_name_its_token),
-		TEST(
-		    a_release_notifies_the_longest_waiter_unless_one_must_poll),
-		TEST(
-		    a_process_that_left_the_lock_to_another_keeps_its_subscriptions),
-		TEST(a_holder_follows_a_new_master_if_it_is_in_time_and_alone),
-		TEST(a_holder_follows_one_failover_after_another),
-		TEST(
-		    nobody_takes_a_lock_on_a_new_master_before_its_holder_could_follow),
-		TEST(status_shows_what_each_subscriber_answers),
-		TEST(status_reports_a_failure_as_such),
-		TEST(the_age_of_a_replace_becomes_an_instant_of_our_clock),
-		TEST(a_search_finds_locks_by_the_names_of_their_connections),
-		TEST(
-		    the_longest_name_and_token_fit_into_the_name_of_a_connection),
-		TEST(a_reset_ends_only_the_connections_of_its_holder),
-		TEST(a_netflock_is_told_of_a_reset_and_its_release_is_awaited),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS(.after_each = close_fixture)

@@ -223,8 +223,7 @@ describe_lock(struct text *out)
 	assert_int_equal(connections, 0);
 }
 
-static void
-a_lock_is_busy_unless_an_ancestor_holds_it_or_it_is_data(void **state)
+TEST(a_lock_is_busy_unless_an_ancestor_holds_it_or_it_is_data)
 {
 	static const struct call calls[] = {
 		{ .line = "a busy", .result = "busy" },
@@ -239,7 +238,6 @@ a_lock_is_busy_unless_an_ancestor_holds_it_or_it_is_data(void **state)
 		{ .line = "a down", .result = "failed" },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, describe_lock);
 }
 
@@ -261,8 +259,7 @@ describe_budget(struct text *out)
 	    (long long)job.budget.wait_ms);
 }
 
-static void
-a_probe_gets_a_quarter_of_the_time_and_a_failure_is_deducted(void **state)
+TEST(a_probe_gets_a_quarter_of_the_time_and_a_failure_is_deducted)
 {
 	static const struct call calls[] = {
 		{ .line = "busy c",
@@ -281,17 +278,13 @@ a_probe_gets_a_quarter_of_the_time_and_a_failure_is_deducted(void **state)
 		    .result = "connect=5 io=5 left=35,15" },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, describe_budget);
 }
 
-static void
-a_quick_failure_costs_only_its_own_time_and_a_signal_can_end_a_probe(
-    void **state)
+TEST(a_quick_failure_costs_only_its_own_time_and_a_signal_can_end_a_probe)
 {
 	int64_t began = deadline_now();
 
-	(void)state;
 	PARSE(.line = "--connect-timeout=1h down c");
 	open_job();
 	job.signals.fd = STDERR_FILENO;
@@ -325,8 +318,7 @@ describe_schedule(struct text *out)
 
 #define QUARTER " connect=1250 io=1250"
 
-static void
-a_name_is_unscheduled_or_a_job_only_if_the_server_says_so(void **state)
+TEST(a_name_is_unscheduled_or_a_job_only_if_the_server_says_so)
 {
 	static const struct call calls[] = {
 		{ .line = "nightly shop",
@@ -348,7 +340,6 @@ a_name_is_unscheduled_or_a_job_only_if_the_server_says_so(void **state)
 			      "connect=500 io=500" },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, describe_schedule);
 }
 
@@ -367,15 +358,13 @@ describe_search(struct text *out)
 		text_put(out, scheduled == PROBE_INCOMPLETE ? " ?" : " found");
 }
 
-static void
-the_search_for_a_job_ends_if_the_server_does_not_answer(void **state)
+TEST(the_search_for_a_job_ends_if_the_server_does_not_answer)
 {
 	static const struct call calls[] = {
 		{ .line = "none c", .result = "get(none) roster(none) walk()" },
 		{ .line = "down c", .result = "get(down) ?" },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, describe_search);
 }
 
@@ -490,10 +479,8 @@ static const struct call guesses[] = {
 	{ .terminal = true, .line = "stop back", .result = ALL("back") },
 };
 
-static void
-a_guess_is_refused_on_evidence_or_on_a_terminal_in_doubt(void **state)
+TEST(a_guess_is_refused_on_evidence_or_on_a_terminal_in_doubt)
 {
-	(void)state;
 	CHECK_CALLS(guesses, describe_guess);
 }
 
@@ -607,22 +594,18 @@ static const struct call suggestions[] = {
 	    .result = SEARCH("unknown") },
 };
 
-static void
-a_suggestion_comes_from_the_cheapest_lookup_that_finds_a_lock(void **state)
+TEST(a_suggestion_comes_from_the_cheapest_lookup_that_finds_a_lock)
 {
-	(void)state;
 	CHECK_CALLS(suggestions, describe_suggestions);
 }
 
-static void
-a_suggestion_asks_for_no_name_that_cannot_be_a_lock(void **state)
+TEST(a_suggestion_asks_for_no_name_that_cannot_be_a_lock)
 {
 	char line[600], expected[700];
 	struct call calls[] = {
 		{ .terminal = true, .line = line, .result = expected }
 	};
 
-	(void)state;
 	snprintf(line, sizeof(line), "status %0512d", 0);
 	snprintf(expected, sizeof(expected), "get(%0512d) walk(*%064d*)", 0, 0);
 	CHECK_CALLS(calls, describe_suggestions);
@@ -633,12 +616,10 @@ a_suggestion_asks_for_no_name_that_cannot_be_a_lock(void **state)
 	CHECK_CALLS(calls, describe_suggestions);
 }
 
-static void
-all_suggestions_share_one_time_limit(void **state)
+TEST(all_suggestions_share_one_time_limit)
 {
 	struct text log = { 0 };
 
-	(void)state;
 	PARSE(.terminal = true,
 	    .line =
 		"status --connect-timeout=10ms --io-timeout=10ms slow nighlty");
@@ -647,15 +628,12 @@ all_suggestions_share_one_time_limit(void **state)
 	text_free(&log);
 }
 
-static void
-a_lookup_reads_summaries_of_all_clients_until_its_timer_interrupts_it(
-    void **state)
+TEST(a_lookup_reads_summaries_of_all_clients_until_its_timer_interrupts_it)
 {
 	struct pollfd timer = { .events = POLLIN };
 	struct operator server;
 	struct lookup lookup;
 
-	(void)state;
 	PARSE(.line = "status");
 	open_server(&server);
 	server.token = "t";
@@ -703,9 +681,7 @@ describe_crontab(struct text *out)
 	operator_close(&server);
 }
 
-static void
-a_crontab_that_may_not_be_read_counts_as_absent_but_an_outage_does_not(
-    void **state)
+TEST(a_crontab_that_may_not_be_read_counts_as_absent_but_an_outage_does_not)
 {
 	static const struct call calls[] = {
 		{ .line = "status shop",
@@ -718,7 +694,6 @@ a_crontab_that_may_not_be_read_counts_as_absent_but_an_outage_does_not(
 		    .result = "failed found=0 status=69 instead=0" },
 	};
 
-	(void)state;
 	CHECK_CALLS(calls, describe_crontab);
 }
 
@@ -729,32 +704,4 @@ set_up(void **state)
 	return calls_set_up(state) != 0 || symlink("/dev", "link") == -1;
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    a_lock_is_busy_unless_an_ancestor_holds_it_or_it_is_data),
-		cmocka_unit_test(
-		    a_probe_gets_a_quarter_of_the_time_and_a_failure_is_deducted),
-		cmocka_unit_test(
-		    a_quick_failure_costs_only_its_own_time_and_a_signal_can_end_a_probe),
-		cmocka_unit_test(
-		    a_name_is_unscheduled_or_a_job_only_if_the_server_says_so),
-		cmocka_unit_test(
-		    the_search_for_a_job_ends_if_the_server_does_not_answer),
-		cmocka_unit_test(
-		    a_guess_is_refused_on_evidence_or_on_a_terminal_in_doubt),
-		cmocka_unit_test(
-		    a_suggestion_comes_from_the_cheapest_lookup_that_finds_a_lock),
-		cmocka_unit_test(
-		    a_suggestion_asks_for_no_name_that_cannot_be_a_lock),
-		cmocka_unit_test(all_suggestions_share_one_time_limit),
-		cmocka_unit_test(
-		    a_lookup_reads_summaries_of_all_clients_until_its_timer_interrupts_it),
-		cmocka_unit_test(
-		    a_crontab_that_may_not_be_read_counts_as_absent_but_an_outage_does_not),
-	};
-
-	return cmocka_run_group_tests(tests, set_up, calls_tear_down);
-}
+RUN_TESTS(.before_all = set_up, .after_all = calls_tear_down)

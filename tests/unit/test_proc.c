@@ -5,9 +5,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,18 +18,16 @@
 #include <time.h>
 #include <unistd.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/kernel.h"
 #include "base/task.h"
 #include "support/needs.h"
 
-static void
-a_name_that_looks_like_fields_is_skipped(void **state)
+TEST(a_name_that_looks_like_fields_is_skipped)
 {
 	int64_t stat[PROC_FIELDS];
 
-	(void)state;
 	prctl(PR_SET_NAME, "a) Z 1 (2) 3");
 	assert_int_equal(proc_stat_all(getpid(), stat), 0);
 	assert_int_equal(stat[PROC_STATE], 'R');
@@ -39,14 +35,12 @@ a_name_that_looks_like_fields_is_skipped(void **state)
 	assert_int_equal(stat[PROC_SESSION], getsid(0));
 }
 
-static void
-a_zombie_has_an_exit_code_until_it_is_reaped(void **state)
+TEST(a_zombie_has_an_exit_code_until_it_is_reaped)
 {
 	int64_t stat[PROC_FIELDS];
 	siginfo_t info;
 	pid_t pid = fork();
 
-	(void)state;
 	if (pid == 0)
 		_exit(3);
 	assert_int_equal(waitid(P_PID, (id_t)pid, &info, WEXITED | WNOWAIT), 0);
@@ -59,23 +53,19 @@ a_zombie_has_an_exit_code_until_it_is_reaped(void **state)
 	assert_int_equal(errno, ENOENT);
 }
 
-static void
-a_file_of_several_pages_is_read_until_the_buffer_is_full(void **state)
+TEST(a_file_of_several_pages_is_read_until_the_buffer_is_full)
 {
 	static char text[10000];
 
-	(void)state;
 	assert_int_equal(
 	    proc_read("self/smaps", text, sizeof(text)), sizeof(text) - 1);
 	assert_int_equal(strlen(text), sizeof(text) - 1);
 }
 
-static void
-a_missing_file_leaves_an_empty_string(void **state)
+TEST(a_missing_file_leaves_an_empty_string)
 {
 	char text[8] = "stale";
 
-	(void)state;
 	assert_int_equal(proc_read("self/missing", text, sizeof(text)), -1);
 	assert_string_equal(text, "");
 }
@@ -94,17 +84,14 @@ assert_listed_from(pid_t first)
 	assert_int_equal(pid, getpid());
 }
 
-static void
-a_listing_can_begin_at_the_low_pids_of_a_container(void **state)
+TEST(a_listing_can_begin_at_the_low_pids_of_a_container)
 {
-	(void)state;
 	for (pid_t first = 1; first < 300 && first < getpid(); first++)
 		assert_listed_from(first);
 	assert_listed_from(getpid());
 }
 
-static void
-only_a_wait_for_a_child_counts_as_one(void **state)
+TEST(only_a_wait_for_a_child_counts_as_one)
 {
 	static const struct {
 		const char *wchan;
@@ -124,7 +111,6 @@ only_a_wait_for_a_child_counts_as_one(void **state)
 		{ "do_epoll_wait", PROC_AWAITS_OTHER },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++)
 		if (proc_sleep_in(cases[i].wchan) != cases[i].sleep)
 			fail_msg("%s", cases[i].wchan);
@@ -132,13 +118,11 @@ only_a_wait_for_a_child_counts_as_one(void **state)
 
 #define NO_PID INT32_MAX
 
-static void
-a_process_has_its_name_and_its_user(void **state)
+TEST(a_process_has_its_name_and_its_user)
 {
 	char name[PROC_NAME_SIZE], in_stat[PROC_NAME_SIZE];
 	int64_t stat[PROC_FIELDS];
 
-	(void)state;
 	prctl(PR_SET_NAME, "(fifteen) bytes");
 	proc_name(getpid(), name);
 	assert_string_equal(name, "(fifteen) bytes");
@@ -148,14 +132,12 @@ a_process_has_its_name_and_its_user(void **state)
 	assert_int_equal(proc_user(getpid()), getuid());
 }
 
-static void
-nothing_is_known_of_a_process_that_does_not_exist(void **state)
+TEST(nothing_is_known_of_a_process_that_does_not_exist)
 {
 	char text[PROC_NAME_SIZE] = "stale";
 	struct proc_listing fds;
 	pid_t child;
 
-	(void)state;
 	proc_name(NO_PID, text);
 	assert_string_equal(text, "");
 	assert_int_equal(proc_stat(NO_PID, PROC_PARENT), -1);
@@ -172,14 +154,12 @@ nothing_is_known_of_a_process_that_does_not_exist(void **state)
 	assert_false(proc_list(&fds, PROC_PATH("%d/fd", NO_PID)));
 }
 
-static void
-a_link_is_truncated_and_an_error_leaves_an_empty_string(void **state)
+TEST(a_link_is_truncated_and_an_error_leaves_an_empty_string)
 {
 	int fd = open("/dev/null", O_RDONLY);
 	char text[8] = "stale";
 	struct proc_listing file;
 
-	(void)state;
 	assert_int_equal(proc_link("self/missing", text, sizeof(text)), -1);
 	assert_string_equal(text, "");
 	assert_int_equal(
@@ -195,13 +175,11 @@ a_link_is_truncated_and_an_error_leaves_an_empty_string(void **state)
 	close(fd);
 }
 
-static void
-a_long_listing_has_each_number_once(void **state)
+TEST(a_long_listing_has_each_number_once)
 {
 	struct proc_listing fds;
 	int count = 0, fd;
 
-	(void)state;
 	for (fd = 100; fd < 500; fd++)
 		assert_int_equal(dup2(STDERR_FILENO, fd), fd);
 	assert_true(proc_list(&fds, "self/fd"));
@@ -213,14 +191,12 @@ a_long_listing_has_each_number_once(void **state)
 		close(fd);
 }
 
-static void
-a_descriptor_is_known_by_its_pipe_or_by_its_fdinfo(void **state)
+TEST(a_descriptor_is_known_by_its_pipe_or_by_its_fdinfo)
 {
 	FILE *file = tmpfile();
 	struct stat st;
 	int ends[2];
 
-	(void)state;
 	assert_int_equal(pipe(ends), 0);
 	assert_int_equal(fstat(ends[0], &st), 0);
 	assert_int_equal(proc_pipe(getpid(), ends[1]), st.st_ino);
@@ -236,13 +212,11 @@ a_descriptor_is_known_by_its_pipe_or_by_its_fdinfo(void **state)
 	close(ends[1]);
 }
 
-static void
-a_blocked_signal_is_pending_for_the_process(void **state)
+TEST(a_blocked_signal_is_pending_for_the_process)
 {
 	uint64_t bit = UINT64_C(1) << (SIGWINCH - 1);
 	sigset_t set;
 
-	(void)state;
 	sigemptyset(&set);
 	sigaddset(&set, SIGWINCH);
 	sigprocmask(SIG_BLOCK, &set, NULL);
@@ -260,13 +234,11 @@ ask_if_thread(void *answer)
 	return NULL;
 }
 
-static void
-only_a_thread_other_than_the_main_one_is_a_thread(void **state)
+TEST(only_a_thread_other_than_the_main_one_is_a_thread)
 {
 	pthread_t thread;
 	bool answer = false;
 
-	(void)state;
 	assert_int_equal(
 	    pthread_create(&thread, NULL, ask_if_thread, &answer), 0);
 	assert_int_equal(pthread_join(thread, NULL), 0);
@@ -274,13 +246,11 @@ only_a_thread_other_than_the_main_one_is_a_thread(void **state)
 	assert_false(proc_is_thread(getpid()));
 }
 
-static void
-parents_and_their_parents_are_ancestors(void **state)
+TEST(parents_and_their_parents_are_ancestors)
 {
 	pid_t self = getpid(), parent = getppid(), child = fork();
 	int wstatus;
 
-	(void)state;
 	if (child == 0)
 		_exit(!proc_is_ancestor(self) || proc_is_ancestor(getpid()) ||
 		      (parent > 0 && !proc_is_ancestor(parent)));
@@ -289,13 +259,11 @@ parents_and_their_parents_are_ancestors(void **state)
 	assert_false(proc_is_ancestor(0));
 }
 
-static void
-the_kernel_says_which_namespace_this_is_and_what_it_lists(void **state)
+TEST(the_kernel_says_which_namespace_this_is_and_what_it_lists)
 {
 	const ino_t first_namespace = 0xeffffffc; /* PROC_PID_INIT_INO */
 	struct stat st;
 
-	(void)state;
 	assert_int_equal(
 	    proc_in_container(), stat("/proc/self/ns/pid", &st) == -1 ||
 				     st.st_ino != first_namespace);
@@ -304,12 +272,10 @@ the_kernel_says_which_namespace_this_is_and_what_it_lists(void **state)
 		0);
 }
 
-static void
-only_zeros_for_the_terminal_and_its_group_are_opaque(void **state)
+TEST(only_zeros_for_the_terminal_and_its_group_are_opaque)
 {
 	int64_t fields[PROC_FIELDS] = { 0 };
 
-	(void)state;
 	assert_true(proc_is_opaque(fields));
 	fields[PROC_FOREGROUND] = -1;
 	assert_false(proc_is_opaque(fields));
@@ -398,10 +364,8 @@ check_shell(bool captured)
 	close(end);
 }
 
-static void
-a_shell_awaits_the_stages_of_its_latest_pipeline(void **state)
+TEST(a_shell_awaits_the_stages_of_its_latest_pipeline)
 {
-	(void)state;
 	NEEDS_KERNEL(
 	    proc_exists("self/wchan") && proc_lists_children(), "wchan");
 	check_shell(false);
@@ -430,10 +394,8 @@ is_gvisor(struct utsname kernel)
 	return result;
 }
 
-static void
-gvisor_is_known_by_its_build_date_or_its_release(void **state)
+TEST(gvisor_is_known_by_its_build_date_or_its_release)
 {
-	(void)state;
 	assert_true(is_gvisor((struct utsname){ .release = "4.4.0",
 	    .version = "#1 SMP Sun Jan 10 15:06:54 PST 2016" }));
 	assert_true(
@@ -453,53 +415,14 @@ last_number_of_loadavg(void)
 	return strtol(strrchr(text, ' '), NULL, 10);
 }
 
-static void
-the_newest_pid_is_the_last_number_of_the_load_average(void **state)
+TEST(the_newest_pid_is_the_last_number_of_the_load_average)
 {
 	long before = last_number_of_loadavg(), newest = proc_newest();
 	long after = last_number_of_loadavg();
 
-	(void)state;
 	/* Unless the pids have wrapped around. */
 	if (before <= after)
 		assert_true(before <= newest && newest <= after);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_name_that_looks_like_fields_is_skipped),
-		cmocka_unit_test(a_zombie_has_an_exit_code_until_it_is_reaped),
-		cmocka_unit_test(
-		    a_file_of_several_pages_is_read_until_the_buffer_is_full),
-		cmocka_unit_test(a_missing_file_leaves_an_empty_string),
-		cmocka_unit_test(
-		    a_listing_can_begin_at_the_low_pids_of_a_container),
-		cmocka_unit_test(only_a_wait_for_a_child_counts_as_one),
-		cmocka_unit_test(a_process_has_its_name_and_its_user),
-		cmocka_unit_test(
-		    nothing_is_known_of_a_process_that_does_not_exist),
-		cmocka_unit_test(
-		    a_link_is_truncated_and_an_error_leaves_an_empty_string),
-		cmocka_unit_test(a_long_listing_has_each_number_once),
-		cmocka_unit_test(
-		    a_descriptor_is_known_by_its_pipe_or_by_its_fdinfo),
-		cmocka_unit_test(a_blocked_signal_is_pending_for_the_process),
-		cmocka_unit_test(
-		    only_a_thread_other_than_the_main_one_is_a_thread),
-		cmocka_unit_test(parents_and_their_parents_are_ancestors),
-		cmocka_unit_test(
-		    the_kernel_says_which_namespace_this_is_and_what_it_lists),
-		cmocka_unit_test(
-		    only_zeros_for_the_terminal_and_its_group_are_opaque),
-		cmocka_unit_test(
-		    a_shell_awaits_the_stages_of_its_latest_pipeline),
-		cmocka_unit_test(
-		    gvisor_is_known_by_its_build_date_or_its_release),
-		cmocka_unit_test(
-		    the_newest_pid_is_the_last_number_of_the_load_average),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -2,16 +2,10 @@
 /* suite: tier=quick area=base sanitized limit=60 */
 #include "base/programs.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 
-#include <cmocka.h>
-
-#define COUNT(array) (sizeof(array) / sizeof(*(array)))
+#include "support/test.h"
 
 static const char *
 of_script(const char *text)
@@ -24,8 +18,7 @@ of_script(const char *text)
 	    list, (char *[]){ shell, option, script, NULL }, text);
 }
 
-static void
-programs_are_found_and_arguments_are_not(void **state)
+TEST(programs_are_found_and_arguments_are_not)
 {
 	static const char *const rows[][2] = {
 		{ "backup 2026-03-02", "backup\t" },
@@ -54,23 +47,19 @@ programs_are_found_and_arguments_are_not(void **state)
 		{ "job \\", "job\t" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++)
 		assert_string_equal(of_script(rows[i][0]), rows[i][1]);
 }
 
-static void
-a_program_that_does_not_fit_is_left_out(void **state)
+TEST(a_program_that_does_not_fit_is_left_out)
 {
 	char text[3000];
 
-	(void)state;
 	snprintf(text, sizeof(text), "a; x%02000d; b", 0);
 	assert_string_equal(of_script(text), "a\tb\t");
 }
 
-static void
-another_path_to_a_program_is_the_same_program(void **state)
+TEST(another_path_to_a_program_is_the_same_program)
 {
 	static const char *const rows[][3] = {
 		{ "./dump\t", "/srv/dump\t", "" },
@@ -83,7 +72,6 @@ another_path_to_a_program_is_the_same_program(void **state)
 		{ "", "dump\t", "" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++)
 		if (!span_is(programs_missing(
 				 span_of(rows[i][0]), span_of(rows[i][1])),
@@ -112,10 +100,8 @@ check_each(
 	}
 }
 
-static void
-every_wrapper_is_passed_over_with_its_options(void **state)
+TEST(every_wrapper_is_passed_over_with_its_options)
 {
-	(void)state;
 	check_each(
 	    "", "sh bash dash ash ksh zsh runuser", " -c 'a; b'", "a\tb\t");
 	check_each("", "chronic cronic exec command nohup setsid time ionice",
@@ -134,10 +120,8 @@ every_wrapper_is_passed_over_with_its_options(void **state)
 	check("python -m a x; php -f b x", "a\tb\t");
 }
 
-static void
-an_attached_value_does_not_take_the_next_word(void **state)
+TEST(an_attached_value_does_not_take_the_next_word)
 {
-	(void)state;
 	check("nice -n5 a x", "a\t");
 	check("sudo --user=x a y", "a\t");
 	check("sudo -Eu x a y", "a\t");
@@ -146,10 +130,8 @@ an_attached_value_does_not_take_the_next_word(void **state)
 	check("php --file=a x", "");
 }
 
-static void
-keywords_and_builtins_are_no_programs(void **state)
+TEST(keywords_and_builtins_are_no_programs)
 {
-	(void)state;
 	check_each("", "if then elif else while until do ! {", " a b", "a\t");
 	check_each("",
 	    "cd . source export set unset umask ulimit trap test [ [[ echo "
@@ -159,10 +141,8 @@ keywords_and_builtins_are_no_programs(void **state)
 	check("-x a", "");
 }
 
-static void
-a_script_is_split_as_the_shell_splits_it(void **state)
+TEST(a_script_is_split_as_the_shell_splits_it)
 {
-	(void)state;
 	check("a\nb&c|d;e", "a\tb\tc\td\te\t");
 	check("\ta\tx # b\nc", "a\tc\t");
 	check("<in a; 2>&1 b; >| out c; d>out", "a\tb\tc\td\t");
@@ -175,8 +155,7 @@ a_script_is_split_as_the_shell_splits_it(void **state)
 	check("sh -c 'sh -c \"sh -c a\"'", "");
 }
 
-static void
-only_what_the_masked_command_shows_is_listed(void **state)
+TEST(only_what_the_masked_command_shows_is_listed)
 {
 	char list[PROGRAMS_SIZE], echo[] = "echo", word[] = "word";
 	char *argv[] = { echo, word, NULL };
@@ -186,19 +165,16 @@ only_what_the_masked_command_shows_is_listed(void **state)
 		.keywords = "",
 		.builtins = "" };
 
-	(void)state;
 	assert_string_equal(programs_list(list, argv, "echo word"), "echo\t");
 	assert_string_equal(programs_list(list, argv, "*** word"), "");
 	assert_string_equal(
 	    programs_list_with(&tables, list, argv, "echo word"), "word\t");
 }
 
-static void
-the_list_is_filled_to_its_last_byte(void **state)
+TEST(the_list_is_filled_to_its_last_byte)
 {
 	char text[300];
 
-	(void)state;
 	snprintf(text, sizeof(text), "a; x%0251d", 0);
 	assert_int_equal(strlen(of_script(text)), PROGRAMS_SIZE - 1);
 	snprintf(text, sizeof(text), "a; x%0252d", 0);
@@ -215,10 +191,8 @@ is_same(const char *a, const char *b)
 	return found;
 }
 
-static void
-only_directories_with_several_digits_are_versions(void **state)
+TEST(only_directories_with_several_digits_are_versions)
 {
-	(void)state;
 	assert_true(is_same("./job\t", "/srv/job\t"));
 	assert_true(is_same("/v0.9/job\t", "/v9.0/job\t"));
 	assert_false(is_same("/r41/job\t", "/current/job\t"));
@@ -229,22 +203,4 @@ only_directories_with_several_digits_are_versions(void **state)
 	assert_true(is_same("a\tb\tc\t", "c\tb\ta\t"));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(programs_are_found_and_arguments_are_not),
-		cmocka_unit_test(a_program_that_does_not_fit_is_left_out),
-		cmocka_unit_test(another_path_to_a_program_is_the_same_program),
-		cmocka_unit_test(every_wrapper_is_passed_over_with_its_options),
-		cmocka_unit_test(an_attached_value_does_not_take_the_next_word),
-		cmocka_unit_test(keywords_and_builtins_are_no_programs),
-		cmocka_unit_test(a_script_is_split_as_the_shell_splits_it),
-		cmocka_unit_test(only_what_the_masked_command_shows_is_listed),
-		cmocka_unit_test(the_list_is_filled_to_its_last_byte),
-		cmocka_unit_test(
-		    only_directories_with_several_digits_are_versions),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -86,7 +86,7 @@ attempt(const char *votes, enum result result)
 	(void)fake_commands();
 	/* The times of a waiter count from here. */
 	if (result == RESULT_BUSY)
-		fake.now = AT(0);
+		clock_now = AT(0);
 }
 
 static int
@@ -209,10 +209,8 @@ static const struct round attempts[] = {
 	    .failure = CLUSTER_NODE },
 };
 
-static void
-a_majority_decides_an_attempt_and_a_failed_one_is_undone(void **state)
+TEST(a_majority_decides_an_attempt_and_a_failed_one_is_undone)
 {
-	(void)state;
 	for (const struct round *r = attempts; r < attempts + COUNT(attempts);
 	     r++) {
 		bool unavailable =
@@ -239,11 +237,8 @@ a_majority_decides_an_attempt_and_a_failed_one_is_undone(void **state)
 	    out.failure.status == STATUS_USAGE && !out.holder.unavailable);
 }
 
-static void
-a_vote_needs_an_uptime_above_the_ttl_and_each_attempt_has_a_new_token(
-    void **state)
+TEST(a_vote_needs_an_uptime_above_the_ttl_and_each_attempt_has_a_new_token)
 {
-	(void)state;
 	attempt("aaa", RESULT_BUSY);
 	assert_true(
 	    fake.sessions[2].settings.no_redirects && lock->fence == -1);
@@ -266,10 +261,8 @@ a_vote_needs_an_uptime_above_the_ttl_and_each_attempt_has_a_new_token(
 	    "key_acquire(job) web1 30000 '' 31");
 }
 
-static void
-a_split_vote_is_retried_after_a_pause_while_there_is_time(void **state)
+TEST(a_split_vote_is_retried_after_a_pause_while_there_is_time)
 {
-	(void)state;
 	set_up("key_acquire", "yab");
 	ON("key_acquire", .server = 3, .reply = "[busy|:5|b]", .delay_ms = 1);
 	open_lock();
@@ -293,8 +286,7 @@ a_split_vote_is_retried_after_a_pause_while_there_is_time(void **state)
 	assert_int_equal(count_attempts(), 3);
 }
 
-static void
-the_requests_after_an_attempt_are_awaited_briefly(void **state)
+TEST(the_requests_after_an_attempt_are_awaited_briefly)
 {
 	static const struct round rounds[] = {
 		{ .votes = "yaa", .result = RESULT_BUSY, .ms = 10 + 20 + 5 },
@@ -305,7 +297,6 @@ the_requests_after_an_attempt_are_awaited_briefly(void **state)
 		    .failure = CLUSTER_NODE },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rounds); i++) {
 		set_up("key_acquire", rounds[i].votes);
 		fake.rules[fake.rule_count - 1].delay_ms = 10;
@@ -322,18 +313,15 @@ the_requests_after_an_attempt_are_awaited_briefly(void **state)
 	assert_int_equal(elapsed_ms(), 50);
 }
 
-static void
-a_refusal_that_leaves_nothing_to_release_is_reported_at_once(void **state)
+TEST(a_refusal_that_leaves_nothing_to_release_is_reported_at_once)
 {
-	(void)state;
 	attempt("www", RESULT_FAILED);
 	assert_in_range(elapsed_ms(), 0, 5);
 	attempt("ccc", RESULT_FAILED);
 	assert_in_range(elapsed_ms(), 0, 5);
 }
 
-static void
-one_server_has_one_vote_and_a_cluster_node_has_none(void **state)
+TEST(one_server_has_one_vote_and_a_cluster_node_has_none)
 {
 	static const struct {
 		const char *first, *third;
@@ -355,7 +343,6 @@ one_server_has_one_vote_and_a_cluster_node_has_none(void **state)
 		"s3: ASK 1 a:1", "s3: CLUSTERDOWN x",
 		"s3: not allowed in cluster mode" };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(ids); i++) {
 		set_up("key_acquire", "yyy");
 		ON("key_acquire", .server = 1, .reply = ids[i].first);
@@ -376,10 +363,8 @@ one_server_has_one_vote_and_a_cluster_node_has_none(void **state)
 	}
 }
 
-static void
-the_servers_are_reached_if_a_majority_of_them_is(void **state)
+TEST(the_servers_are_reached_if_a_majority_of_them_is)
 {
-	(void)state;
 	set_up("key_", "ydd");
 	open_lock();
 	assert_run(LOCK_TRY, RESULT_RETRY);
@@ -398,8 +383,7 @@ the_servers_are_reached_if_a_majority_of_them_is(void **state)
 /* ------------------------------------------------------------------ */
 /* Holding */
 
-static void
-a_renewal_needs_a_majority_which_alone_restores_a_key(void **state)
+TEST(a_renewal_needs_a_majority_which_alone_restores_a_key)
 {
 	static const struct round rounds[] = {
 		{ .votes = "yyh", .commands = "key_renew:123" },
@@ -428,7 +412,6 @@ a_renewal_needs_a_majority_which_alone_restores_a_key(void **state)
 			       "s3 is slow" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rounds); i++) {
 		struct round r = rounds[i];
 
@@ -446,8 +429,7 @@ a_renewal_needs_a_majority_which_alone_restores_a_key(void **state)
 	}
 }
 
-static void
-a_release_goes_to_all_servers_and_waits_briefly_for_the_last(void **state)
+TEST(a_release_goes_to_all_servers_and_waits_briefly_for_the_last)
 {
 	static const struct round rounds[] = {
 		{ .votes = "yyg", .commands = "key_release:123" },
@@ -459,7 +441,6 @@ a_release_goes_to_all_servers_and_waits_briefly_for_the_last(void **state)
 		    .failure = FORGOTTEN },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rounds); i++) {
 		attempt("yyy", RESULT_OK);
 		vote("key_release", rounds[i].votes);
@@ -477,10 +458,8 @@ a_release_goes_to_all_servers_and_waits_briefly_for_the_last(void **state)
 	assert_int_equal(elapsed_ms(), 6);
 }
 
-static void
-a_chosen_token_is_released_only_while_the_lock_is_held(void **state)
+TEST(a_chosen_token_is_released_only_while_the_lock_is_held)
 {
-	(void)state;
 	set_up("key_renew", "ggy");
 	want.token = "web1";
 	open_lock();
@@ -497,8 +476,7 @@ a_chosen_token_is_released_only_while_the_lock_is_held(void **state)
 	assert_commands("key_acquire:123");
 }
 
-static void
-a_server_that_has_not_granted_the_lock_is_asked_for_one_timeout(void **state)
+TEST(a_server_that_has_not_granted_the_lock_is_asked_for_one_timeout)
 {
 	static const struct {
 		int64_t at_ms;
@@ -511,7 +489,6 @@ a_server_that_has_not_granted_the_lock_is_asked_for_one_timeout(void **state)
 		{ .at_ms = IO_MS + 50, .commands = "key_renew:123" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		attempt("yyh", RESULT_OK);
 		advance_to(rows[i].at_ms);
@@ -532,13 +509,11 @@ a_server_that_has_not_granted_the_lock_is_asked_for_one_timeout(void **state)
 	assert_commands("key_renew:123");
 }
 
-static void
-a_renewal_cancels_an_acquisition_whose_deadline_is_far(void **state)
+TEST(a_renewal_cancels_an_acquisition_whose_deadline_is_far)
 {
 	const struct lock_call call = { .operation = LOCK_TRY,
 		.deadline = AT(9000) };
 
-	(void)state;
 	set_up("key_acquire", "yyh");
 	open_lock();
 	assert_int_equal(lock_do(lock, &call, &out), RESULT_OK);
@@ -560,8 +535,7 @@ warning_at(int64_t ms)
 	return out.warning != NULL ? out.warning : "";
 }
 
-static void
-a_holder_warns_once_of_a_server_that_is_not_just_restarting(void **state)
+TEST(a_holder_warns_once_of_a_server_that_is_not_just_restarting)
 {
 	static const char down[] = "1 of 3 servers does not answer: s3 is down";
 	static const struct {
@@ -569,7 +543,6 @@ a_holder_warns_once_of_a_server_that_is_not_just_restarting(void **state)
 	} rows[] = { { .ttl_ms = 9000, .quiet_ms = 3000 },
 		{ .ttl_ms = 60000, .quiet_ms = 10000 } };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		attempt("yyy", RESULT_OK);
 		deadline_terms(&lock->want.terms, rows[i].ttl_ms, -1, -1);
@@ -591,10 +564,8 @@ a_holder_warns_once_of_a_server_that_is_not_just_restarting(void **state)
 	    warning_at(500), "1 of 3 servers does not answer: no");
 }
 
-static void
-a_holder_probes_a_restarted_server_and_then_renews_at_once(void **state)
+TEST(a_holder_probes_a_restarted_server_and_then_renews_at_once)
 {
-	(void)state;
 	attempt("yyy", RESULT_OK);
 	assert_run(LOCK_LISTEN, RESULT_OK);
 	fake.sessions[2].ends_at = AT(500);
@@ -621,8 +592,7 @@ a_holder_probes_a_restarted_server_and_then_renews_at_once(void **state)
 	assert_int_equal(next_event(9900), 9900);
 }
 
-static void
-a_missing_server_is_probed_less_often_as_time_passes(void **state)
+TEST(a_missing_server_is_probed_less_often_as_time_passes)
 {
 	/* It is AT(0). */
 	static const struct {
@@ -654,7 +624,6 @@ a_missing_server_is_probed_less_often_as_time_passes(void **state)
 	};
 	struct quorum_node n = { .client.session = &fake.sessions[0] };
 
-	(void)state;
 	attempt("yyy", RESULT_OK);
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		n.repair = rows[i].before;
@@ -696,8 +665,7 @@ wait_with_notifications(void)
 	assert_in_range(out.ask_again, AT(375), AT(625));
 }
 
-static void
-a_waiter_inspects_until_no_majority_names_a_holder(void **state)
+TEST(a_waiter_inspects_until_no_majority_names_a_holder)
 {
 	static const struct round rounds[] = {
 		{ .votes = "aah",
@@ -720,7 +688,6 @@ a_waiter_inspects_until_no_majority_names_a_holder(void **state)
 		    .commands = "key_inspect:123 key_acquire:12" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rounds); i++) {
 		wait_with_notifications();
 		vote("key_inspect", rounds[i].votes);
@@ -735,10 +702,8 @@ a_waiter_inspects_until_no_majority_names_a_holder(void **state)
 	}
 }
 
-static void
-a_waiter_is_woken_by_a_notification_or_the_end_of_a_connection(void **state)
+TEST(a_waiter_is_woken_by_a_notification_or_the_end_of_a_connection)
 {
-	(void)state;
 	wait_with_notifications();
 	assert_run(LOCK_HEAR, RESULT_WAITING);
 	assert_in_range(out.ask_again, AT(375), AT(625));
@@ -769,10 +734,8 @@ a_waiter_is_woken_by_a_notification_or_the_end_of_a_connection(void **state)
 	assert_int_equal(out.ask_again, AT(100));
 }
 
-static void
-notifications_come_from_a_server_that_knows_the_holder(void **state)
+TEST(notifications_come_from_a_server_that_knows_the_holder)
 {
-	(void)state;
 	wait_with_notifications();
 	vote("key_inspect", "aba");
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
@@ -790,8 +753,7 @@ notifications_come_from_a_server_that_knows_the_holder(void **state)
 	assert_int_equal(fake_last("key_inspect")->at, AT(3));
 }
 
-static void
-a_refusal_of_notifications_counts_for_all_servers(void **state)
+TEST(a_refusal_of_notifications_counts_for_all_servers)
 {
 	static const struct {
 		const char *reply;
@@ -799,7 +761,6 @@ a_refusal_of_notifications_counts_for_all_servers(void **state)
 	} rows[] = { { .reply = "-NOPERM", .attempts = 1 },
 		{ .reply = "-redirect to does not exist", .attempts = 3 } };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		attempt("aaa", RESULT_BUSY);
 		vote("key_inspect", "eee");
@@ -815,10 +776,8 @@ a_refusal_of_notifications_counts_for_all_servers(void **state)
 	}
 }
 
-static void
-a_waiter_for_young_servers_asks_for_their_votes_when_they_count(void **state)
+TEST(a_waiter_for_young_servers_asks_for_their_votes_when_they_count)
 {
-	(void)state;
 	attempt("aaa", RESULT_BUSY);
 	vote("key_inspect", "ggg");
 	vote("key_acquire", "nnn");
@@ -826,7 +785,7 @@ a_waiter_for_young_servers_asks_for_their_votes_when_they_count(void **state)
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
 	assert_int_equal(out.ask_again, AT(2001));
 	(void)fake_commands();
-	fake.now = AT(0);
+	clock_now = AT(0);
 	lock->want.poll_ms = -1;
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
 	assert_commands("key_acquire:123");
@@ -842,8 +801,7 @@ a_waiter_for_young_servers_asks_for_their_votes_when_they_count(void **state)
 #define S2 "s2 token=a lease=2000; "
 #define DATA " problem=the key holds data"
 
-static void
-status_shows_the_lease_of_a_majority_and_what_each_server_has(void **state)
+TEST(status_shows_the_lease_of_a_majority_and_what_each_server_has)
 {
 	static const struct {
 		const char *votes, *text;
@@ -879,7 +837,6 @@ status_shows_the_lease_of_a_majority_and_what_each_server_has(void **state)
 		{ .votes = "ggc", .text = CLUSTER_NODE },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		set_up("key_inspect", rows[i].votes);
 		open_operator();
@@ -899,8 +856,7 @@ status_shows_the_lease_of_a_majority_and_what_each_server_has(void **state)
 	assert_string_equal(inspect(), "interrupted");
 }
 
-static void
-a_reset_counts_on_any_server_and_an_extension_only_on_a_majority(void **state)
+TEST(a_reset_counts_on_any_server_and_an_extension_only_on_a_majority)
 {
 	static const struct {
 		const char *votes;
@@ -915,7 +871,6 @@ a_reset_counts_on_any_server_and_an_extension_only_on_a_majority(void **state)
 	struct operator_removal r = { .name = "job", .id = "A" };
 	struct operator_extension e = { .name = "job", .token = "a" };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		set_up("key_", rows[i].votes);
 		open_operator();
@@ -956,8 +911,7 @@ set_up_search(const char *votes)
 	open_operator();
 }
 
-static void
-a_search_joins_the_keys_of_all_servers_that_answer(void **state)
+TEST(a_search_joins_the_keys_of_all_servers_that_answer)
 {
 	static const struct {
 		const char *votes, *found;
@@ -968,7 +922,6 @@ a_search_joins_the_keys_of_all_servers_that_answer(void **state)
 		{ .votes = "rrg", .found = "a a1 a2 a3 " },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		set_up_search(rows[i].votes);
 		assert_int_equal(list("*"), RESULT_OK);
@@ -985,10 +938,8 @@ a_search_joins_the_keys_of_all_servers_that_answer(void **state)
 			     "give names or --match");
 }
 
-static void
-a_search_ends_when_it_is_told_to_or_cannot_read_a_lock(void **state)
+TEST(a_search_ends_when_it_is_told_to_or_cannot_read_a_lock)
 {
-	(void)state;
 	set_up_search("ggg");
 	ON("SCAN 0", .reply = "[5|[stop]]");
 	assert_int_equal(list("*"), RESULT_OK);
@@ -1009,45 +960,4 @@ a_search_ends_when_it_is_told_to_or_cannot_read_a_lock(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		TEST(a_majority_decides_an_attempt_and_a_failed_one_is_undone),
-		TEST(
-		    a_vote_needs_an_uptime_above_the_ttl_and_each_attempt_has_a_new_token),
-		TEST(a_split_vote_is_retried_after_a_pause_while_there_is_time),
-		TEST(the_requests_after_an_attempt_are_awaited_briefly),
-		TEST(
-		    a_refusal_that_leaves_nothing_to_release_is_reported_at_once),
-		TEST(one_server_has_one_vote_and_a_cluster_node_has_none),
-		TEST(the_servers_are_reached_if_a_majority_of_them_is),
-		TEST(a_renewal_needs_a_majority_which_alone_restores_a_key),
-		TEST(
-		    a_release_goes_to_all_servers_and_waits_briefly_for_the_last),
-		TEST(a_chosen_token_is_released_only_while_the_lock_is_held),
-		TEST(
-		    a_server_that_has_not_granted_the_lock_is_asked_for_one_timeout),
-		TEST(a_renewal_cancels_an_acquisition_whose_deadline_is_far),
-		TEST(
-		    a_holder_warns_once_of_a_server_that_is_not_just_restarting),
-		TEST(
-		    a_holder_probes_a_restarted_server_and_then_renews_at_once),
-		TEST(a_missing_server_is_probed_less_often_as_time_passes),
-		TEST(a_waiter_inspects_until_no_majority_names_a_holder),
-		TEST(
-		    a_waiter_is_woken_by_a_notification_or_the_end_of_a_connection),
-		TEST(notifications_come_from_a_server_that_knows_the_holder),
-		TEST(a_refusal_of_notifications_counts_for_all_servers),
-		TEST(
-		    a_waiter_for_young_servers_asks_for_their_votes_when_they_count),
-		TEST(
-		    status_shows_the_lease_of_a_majority_and_what_each_server_has),
-		TEST(
-		    a_reset_counts_on_any_server_and_an_extension_only_on_a_majority),
-		TEST(a_search_joins_the_keys_of_all_servers_that_answer),
-		TEST(a_search_ends_when_it_is_told_to_or_cannot_read_a_lock),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS(.after_each = close_fixture)

@@ -5,12 +5,9 @@
 
 #include <fcntl.h>
 #include <pthread.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <sys/prctl.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/signal_names.h"
 #include "run/verdict/family.h"
@@ -43,14 +40,12 @@ detach(void)
 	pthread_sigmask(SIG_SETMASK, &blocked, NULL);
 }
 
-static void
-the_traits_of_a_process_are_read_until_it_is_a_zombie(void **state)
+TEST(the_traits_of_a_process_are_read_until_it_is_a_zombie)
 {
 	const uint64_t three = BIT(HUP) | BIT(USR1) | BIT(USR2);
 	pid_t pid = subject_start(detach);
 	struct traits t, own;
 
-	(void)state;
 	assert_true(traits_read(pid, &t));
 	assert_true(traits_read(getpid(), &own));
 	assert_true(t.pid == pid && t.group == pid && t.session == pid);
@@ -79,15 +74,13 @@ redirect(void)
 	close(STDERR_FILENO);
 }
 
-static void
-each_kind_of_stream_is_recognized(void **state)
+TEST(each_kind_of_stream_is_recognized)
 {
 	const struct proctab *s = reader_begin();
 	int file = open("/dev/zero", O_RDONLY);
 	struct proctab_stream ours;
 	pid_t pid;
 
-	(void)state;
 	assert_int_equal(pipe(ends), 0);
 	pid = subject_start(redirect);
 	reader_add(pid);
@@ -132,12 +125,10 @@ compare(int fd, int input)
 	return s->processes->job_input;
 }
 
-static void
-two_openings_of_dev_null_are_told_apart(void **state)
+TEST(two_openings_of_dev_null_are_told_apart)
 {
 	int zero = open("/dev/zero", O_RDONLY), input;
 
-	(void)state;
 	dup2(zero, STDIN_FILENO);
 	assert_int_equal(streams_keep_input(), -1);
 	dup2(open("/dev/null", O_RDONLY), STDIN_FILENO);
@@ -154,13 +145,11 @@ two_openings_of_dev_null_are_told_apart(void **state)
 	assert_int_equal(compare(-1, input), TRAITS_OTHER);
 }
 
-static void
-a_hidden_input_is_unknown_and_a_closed_one_is_another(void **state)
+TEST(a_hidden_input_is_unknown_and_a_closed_one_is_another)
 {
 	struct proctab_process p = { .in = { PROCTAB_PIPE, 5 } };
 	struct streams_reference other = { .stream = p.in };
 
-	(void)state;
 	assert_int_equal(streams_compare(&p, other), TRAITS_INHERITED);
 	other.stream = (struct proctab_stream){ .kind = PROCTAB_HIDDEN };
 	assert_int_equal(streams_compare(&p, other), TRAITS_UNKNOWN);
@@ -188,12 +177,10 @@ is_captured(pid_t child)
 	return proctab_find(s, child)->captured;
 }
 
-static void
-a_child_is_captured_while_its_parent_has_the_reading_end(void **state)
+TEST(a_child_is_captured_while_its_parent_has_the_reading_end)
 {
 	void (*const bodies[])(void) = { redirect, redirect_errors };
 
-	(void)state;
 	for (size_t i = 0; i < 2; i++) {
 		pid_t pid;
 
@@ -225,10 +212,8 @@ has_nohup(const char *variable)
 	return s->processes->nohup;
 }
 
-static void
-nohup_shows_in_the_variable_that_a_shell_leaves(void **state)
+TEST(nohup_shows_in_the_variable_that_a_shell_leaves)
 {
-	(void)state;
 	assert_true(has_nohup("_=/usr/bin/nohup"));
 	assert_false(has_nohup("_=/usr/bin/nohup2"));
 	assert_false(has_nohup("_=/nohup/env"));
@@ -261,8 +246,7 @@ is_parent(void *parent, pid_t pid)
 	return pid == *(pid_t *)parent;
 }
 
-static void
-a_parent_shows_its_children_and_which_of_them_it_awaits(void **state)
+TEST(a_parent_shows_its_children_and_which_of_them_it_awaits)
 {
 	pid_t parent = await_waiting(subject_fork(await_the_older_of_two));
 	pid_t children[2];
@@ -272,7 +256,6 @@ a_parent_shows_its_children_and_which_of_them_it_awaits(void **state)
 	const struct proctab *s = reader_begin();
 	const struct proctab_process *p, *older, *younger;
 
-	(void)state;
 	assert_int_equal(proc_children(parent, children, 2), 2);
 	subject_settle(children[0]);
 	reader_add_family(&r, parent, subject_settle(children[1]));
@@ -359,14 +342,12 @@ begin_sample(pid_t pid)
 	return &s;
 }
 
-static void
-a_script_was_interrupted_if_its_last_step_outlives_it(void **state)
+TEST(a_script_was_interrupted_if_its_last_step_outlives_it)
 {
 	pid_t script = await_waiting(subject_fork(run_step));
 	pid_t step = only_child(script);
 	struct sample *s = begin_sample(script);
 
-	(void)state;
 	sample_take(s);
 	assert_int_equal(s->last.count, 1);
 	assert_int_equal(s->last.processes[0].pid, step);
@@ -425,10 +406,8 @@ check_steps(void (*body)(void), bool background)
 	subject_end(script);
 }
 
-static void
-the_steps_of_a_step_are_sampled_with_their_waiter(void **state)
+TEST(the_steps_of_a_step_are_sampled_with_their_waiter)
 {
-	(void)state;
 	(void)signal(SIGINT, SIG_DFL);
 	check_steps(run_step, false);
 	check_steps(run_step_in_background, true);
@@ -441,14 +420,12 @@ capture_a_step(void)
 		subject_fork(write_output);
 }
 
-static void
-a_captured_child_is_a_step_if_it_is_younger_than_the_lock(void **state)
+TEST(a_captured_child_is_a_step_if_it_is_younger_than_the_lock)
 {
 	pid_t script = subject_start(capture_a_step);
 	pid_t child = only_child(script);
 	struct sample *s = begin_sample(script);
 
-	(void)state;
 	lineage.began = (struct moment){ 0 };
 	sample_take(s);
 	assert_true(sampled(s, child)->step);
@@ -494,8 +471,7 @@ shows_interruption(const struct orphans *o)
 	return WEXITSTATUS(wstatus) != 0;
 }
 
-static void
-a_new_orphan_in_the_foreground_of_a_shell_shows_an_interruption(void **state)
+TEST(a_new_orphan_in_the_foreground_of_a_shell_shows_an_interruption)
 {
 	static const struct orphans rows[] = {
 		{ .script = act_as_shell,
@@ -517,7 +493,6 @@ a_new_orphan_in_the_foreground_of_a_shell_shows_an_interruption(void **state)
 		    .other = write_errors },
 	};
 
-	(void)state;
 	(void)signal(SIGINT, SIG_DFL);
 	(void)signal(SIGCHLD, SIG_DFL);
 	assert_int_equal(pipe(ends), 0);
@@ -526,31 +501,4 @@ a_new_orphan_in_the_foreground_of_a_shell_shows_an_interruption(void **state)
 			fail_msg("row %zu", i);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    the_traits_of_a_process_are_read_until_it_is_a_zombie),
-		cmocka_unit_test(each_kind_of_stream_is_recognized),
-		cmocka_unit_test(two_openings_of_dev_null_are_told_apart),
-		cmocka_unit_test(
-		    a_hidden_input_is_unknown_and_a_closed_one_is_another),
-		cmocka_unit_test(
-		    a_child_is_captured_while_its_parent_has_the_reading_end),
-		cmocka_unit_test(
-		    nohup_shows_in_the_variable_that_a_shell_leaves),
-		cmocka_unit_test(
-		    a_parent_shows_its_children_and_which_of_them_it_awaits),
-		cmocka_unit_test(
-		    a_script_was_interrupted_if_its_last_step_outlives_it),
-		cmocka_unit_test(
-		    the_steps_of_a_step_are_sampled_with_their_waiter),
-		cmocka_unit_test(
-		    a_captured_child_is_a_step_if_it_is_younger_than_the_lock),
-		cmocka_unit_test(
-		    a_new_orphan_in_the_foreground_of_a_shell_shows_an_interruption),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -42,13 +42,11 @@ step(struct lock *lock, struct lock_outcome *out)
 	return row->unreplicated ? RESULT_RETRY : RESULT_TIMEOUT;
 }
 
-static void
-an_unreplicated_release_is_retried_only_with_a_whole_timeout(void **state)
+TEST(an_unreplicated_release_is_retried_only_with_a_whole_timeout)
 {
 	static const struct lock_backend backend = { .begin = begin,
 		.step = step };
 
-	(void)state;
 	for (row = rows; row < rows + sizeof(rows) / sizeof(rows[0]); row++) {
 		struct lock lock = { .backend = &backend,
 			.want.terms.io = row->io_timeout,
@@ -336,10 +334,8 @@ static const struct ending endings[] = {
 	    .attempts = 1 },
 };
 
-static void
-a_job_persists_in_its_release_only_where_that_matters(void **state)
+TEST(a_job_persists_in_its_release_only_where_that_matters)
 {
-	(void)state;
 	for (const struct ending *e = endings; e < endings + COUNT(endings);
 	     e++) {
 		CHECK(e->name, end(e), e->found);
@@ -357,8 +353,7 @@ a_job_persists_in_its_release_only_where_that_matters(void **state)
 
 #define TAIL .ran_ms = 250, .output = "tail"
 
-static void
-the_release_records_how_the_run_has_ended(void **state)
+TEST(the_release_records_how_the_run_has_ended)
 {
 	static const struct ending runs[] = {
 		{ .name = "a failure",
@@ -388,7 +383,6 @@ the_release_records_how_the_run_has_ended(void **state)
 			.output = "netflock: cannot fork\n" } },
 	};
 
-	(void)state;
 	for (const struct ending *e = runs; e < runs + COUNT(runs); e++) {
 		end(e);
 		CHECK(e->name, t.run.status, e->run.status);
@@ -404,14 +398,12 @@ the_release_records_how_the_run_has_ended(void **state)
 	assert_null(t.call.run);
 }
 
-static void
-a_failed_start_keeps_the_end_of_its_message(void **state)
+TEST(a_failed_start_keeps_the_end_of_its_message)
 {
 	const struct failure f = { .status = 127, .text = "not found" };
 	char line[RELEASE_LINE];
 	struct lock_run run = release_failed_start(&f, line, 6);
 
-	(void)state;
 	assert_int_equal(run.output_len, 6);
 	assert_string_equal(run.output, "found\n");
 	assert_string_equal(release_failed_start(&f, line, 1).output, "\n");
@@ -430,12 +422,10 @@ relay_tail(int relay, char dst[static LIMIT_OUTPUT], struct lock_run *run,
 	return relay == FULL_DISK;
 }
 
-static void
-the_output_is_collected_once_and_only_after_a_run(void **state)
+TEST(the_output_is_collected_once_and_only_after_a_run)
 {
 	struct loop l = { .job.relay = FULL_DISK, .actions.until = NOW + 1 };
 
-	(void)state;
 	assert_false(release_collect(&l));
 	assert_null(l.output);
 	l.plan.ran = true;
@@ -448,19 +438,4 @@ the_output_is_collected_once_and_only_after_a_run(void **state)
 	assert_true(l.output_len == 1 && l.output[0] == 'x');
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    an_unreplicated_release_is_retried_only_with_a_whole_timeout),
-		cmocka_unit_test(
-		    a_job_persists_in_its_release_only_where_that_matters),
-		cmocka_unit_test(the_release_records_how_the_run_has_ended),
-		cmocka_unit_test(a_failed_start_keeps_the_end_of_its_message),
-		cmocka_unit_test(
-		    the_output_is_collected_once_and_only_after_a_run),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

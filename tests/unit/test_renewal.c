@@ -263,8 +263,7 @@ play(const struct row *rows, size_t count)
 	}
 #define RECOVERED "outage: why\nrecovered: the lock is renewed again"
 
-static void
-a_lease_is_renewed_at_each_interval(void **state)
+TEST(a_lease_is_renewed_at_each_interval)
 {
 	static const struct row rows[] = {
 		{ .name = "counted from the request",
@@ -292,15 +291,13 @@ a_lease_is_renewed_at_each_interval(void **state)
 		    .requests = FIRST },
 	};
 
-	(void)state;
 	play(rows, COUNT(rows));
 	play(rows, 1);
 	assert_int_equal(deadline_cell_end(&t.lease), AT(6075 + END_MS));
 	assert_int_equal(t.lease.extended, 3);
 }
 
-static void
-a_failed_renewal_is_repeated_with_growing_pauses(void **state)
+TEST(a_failed_renewal_is_repeated_with_growing_pauses)
 {
 	static const struct row rows[] = {
 		{ .name = "single failures are not reported",
@@ -342,7 +339,6 @@ a_failed_renewal_is_repeated_with_growing_pauses(void **state)
 		    .requests = FIRST ", renew 125" },
 	};
 
-	(void)state;
 	play(rows, COUNT(rows));
 }
 
@@ -412,15 +408,12 @@ static const struct row losses[] = {
 	    .news = "note: loss reset (why)" },
 };
 
-static void
-a_loss_is_reported_once_and_by_its_kind(void **state)
+TEST(a_loss_is_reported_once_and_by_its_kind)
 {
-	(void)state;
 	play(losses, COUNT(losses));
 }
 
-static void
-a_subscription_is_kept_up_without_delaying_a_renewal(void **state)
+TEST(a_subscription_is_kept_up_without_delaying_a_renewal)
 {
 	static const struct row rows[] = {
 		{ .name = "refused",
@@ -460,14 +453,12 @@ a_subscription_is_kept_up_without_delaying_a_renewal(void **state)
 		    .requests = "listen 75" },
 	};
 
-	(void)state;
 	play(rows, COUNT(rows));
 }
 
 #define KEPT "note: keeping held ()"
 
-static void
-survivors_keep_the_lock_until_its_lease_ends(void **state)
+TEST(survivors_keep_the_lock_until_its_lease_ends)
 {
 	static const struct row rows[] = {
 		{ .name = "after TERM was due",
@@ -505,7 +496,6 @@ survivors_keep_the_lock_until_its_lease_ends(void **state)
 		    .requests = "renew! 75" },
 	};
 
-	(void)state;
 	play(rows, COUNT(rows));
 }
 
@@ -520,10 +510,8 @@ is_cancelled(enum plan_renewal mode)
 	return t.renewals == 0;
 }
 
-static void
-a_change_of_mode_restarts_the_thread(void **state)
+TEST(a_change_of_mode_restarts_the_thread)
 {
-	(void)state;
 	assert_false(renewal_is_running(NULL));
 	prepare(&waiting);
 	assert_int_equal(
@@ -543,10 +531,8 @@ a_change_of_mode_restarts_the_thread(void **state)
 	check("restarted", "listen 75, renew! 125", KEPT);
 }
 
-static void
-news_for_the_server_cause_one_renewal_at_once(void **state)
+TEST(news_for_the_server_cause_one_renewal_at_once)
 {
-	(void)state;
 	prepare(&waiting);
 	renewal_tend(t.renewal, PLAN_RENEW_HOLD);
 	renewal_name_survivors(t.renewal, "", true);
@@ -587,13 +573,11 @@ tend_at(int ms, enum plan_renewal mode)
 	return (renewal_tend(t.renewal, mode) - AT(0)) / MS(1);
 }
 
-static void
-without_a_thread_there_is_one_attempt_for_each_lease(void **state)
+TEST(without_a_thread_there_is_one_attempt_for_each_lease)
 {
 	const int last = TERM_MS - 2 * IO_MS;
 	char warning[128];
 
-	(void)state;
 	snprintf(warning, sizeof(warning),
 	    "warning: cannot start the renewal: %s; still trying",
 	    strerror(EAGAIN));
@@ -628,10 +612,8 @@ fork(void)
 	return t.thread_error == 0 ? 1000 : -1;
 }
 
-static void
-a_deputy_is_a_process_that_leaves_the_lock_to_the_front(void **state)
+TEST(a_deputy_is_a_process_that_leaves_the_lock_to_the_front)
 {
-	(void)state;
 	prepare(&waiting);
 	t.thread_error = EAGAIN;
 	assert_int_equal(tend_at(75, PLAN_RENEW_DEPUTY), 825);
@@ -643,14 +625,12 @@ a_deputy_is_a_process_that_leaves_the_lock_to_the_front(void **state)
 	assert_false(renewal_is_running(t.renewal));
 }
 
-static void
-a_renewal_without_descriptors_is_a_failure_of_the_system(void **state)
+TEST(a_renewal_without_descriptors_is_a_failure_of_the_system)
 {
 	struct failure f = { .status = 0 };
 	struct rlimit files, few;
 	int lowest = dup(STDERR_FILENO);
 
-	(void)state;
 	close(lowest);
 	getrlimit(RLIMIT_NOFILE, &files);
 	for (rlim_t spare = 0; spare < 2; spare++) {
@@ -664,26 +644,4 @@ a_renewal_without_descriptors_is_a_failure_of_the_system(void **state)
 	assert_non_null(strstr(f.text, "cannot prepare the renewal: "));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_lease_is_renewed_at_each_interval),
-		cmocka_unit_test(
-		    a_failed_renewal_is_repeated_with_growing_pauses),
-		cmocka_unit_test(a_loss_is_reported_once_and_by_its_kind),
-		cmocka_unit_test(
-		    a_subscription_is_kept_up_without_delaying_a_renewal),
-		cmocka_unit_test(survivors_keep_the_lock_until_its_lease_ends),
-		cmocka_unit_test(a_change_of_mode_restarts_the_thread),
-		cmocka_unit_test(news_for_the_server_cause_one_renewal_at_once),
-		cmocka_unit_test(
-		    without_a_thread_there_is_one_attempt_for_each_lease),
-		cmocka_unit_test(
-		    a_deputy_is_a_process_that_leaves_the_lock_to_the_front),
-		cmocka_unit_test(
-		    a_renewal_without_descriptors_is_a_failure_of_the_system),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -153,8 +153,7 @@ play(const struct row *rows, size_t count)
 
 #define ALONE .limit = 1, .holders = { { HOLDER(1, HELD, 1) } }
 
-static void
-no_more_holders_are_stopped_than_necessary(void **state)
+TEST(no_more_holders_are_stopped_than_necessary)
 {
 	static const struct row rows[] = {
 		{ .name = "a free lock", .limit = 1 },
@@ -203,7 +202,6 @@ no_more_holders_are_stopped_than_necessary(void **state)
 		    .stopped = "job:1 db:1 disk:1 " },
 	};
 
-	(void)state;
 	play(rows, COUNT(rows));
 }
 
@@ -214,8 +212,7 @@ no_more_holders_are_stopped_than_necessary(void **state)
 	.id = TEXT("1"), .token = TEXT("token"), .state = SNAPSHOT_HELD, \
 	.kind = SNAPSHOT_PROGRAM, .limit = 1
 
-static void
-nobody_is_stopped_if_another_program_is_in_the_way(void **state)
+TEST(nobody_is_stopped_if_another_program_is_in_the_way)
 {
 	static const struct row rows[] = {
 		{ .name = "flock(1)",
@@ -256,7 +253,6 @@ nobody_is_stopped_if_another_program_is_in_the_way(void **state)
 		    .stopped = "job:2 " },
 	};
 
-	(void)state;
 	play(rows, COUNT(rows));
 }
 
@@ -322,17 +318,14 @@ static const struct row successions[] = {
 	    REPLACED(3) },
 };
 
-static void
-the_newest_call_replaces_the_others(void **state)
+TEST(the_newest_call_replaces_the_others)
 {
-	(void)state;
 	play(successions, COUNT(successions));
 }
 
 #define SCHEDULED .limit = 1, .scheduled = true
 
-static void
-a_run_for_the_same_due_time_is_not_replaced(void **state)
+TEST(a_run_for_the_same_due_time_is_not_replaced)
 {
 	static const struct row rows[] = {
 		{ .name = "the same due time",
@@ -365,15 +358,13 @@ a_run_for_the_same_due_time_is_not_replaced(void **state)
 			    .names.list = TEXT("p:{job}\0p:{db}") } } },
 	};
 
-	(void)state;
 	play(rows, COUNT(rows));
 }
 
 #define FAILS(n) \
 	.error = (n), .result = RESULT_FAILED, .status = (n), .text = "why"
 
-static void
-only_a_waiter_outlasts_an_outage(void **state)
+TEST(only_a_waiter_outlasts_an_outage)
 {
 	static const struct row rows[] = {
 		{ .name = "the first look",
@@ -404,16 +395,13 @@ only_a_waiter_outlasts_an_outage(void **state)
 		    FAILS(STATUS_REFUSED) },
 	};
 
-	(void)state;
 	play(rows, COUNT(rows));
 }
 
-static void
-the_holder_learns_who_replaces_it_and_why(void **state)
+TEST(the_holder_learns_who_replaces_it_and_why)
 {
 	struct failure f;
 
-	(void)state;
 	message_level(MESSAGE_VERBOSE);
 	message_divert(transcript_take, NULL);
 	play(
@@ -426,18 +414,4 @@ the_holder_learns_who_replaces_it_and_why(void **state)
 	assert_string_equal(t.why, "deploy");
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(no_more_holders_are_stopped_than_necessary),
-		cmocka_unit_test(
-		    nobody_is_stopped_if_another_program_is_in_the_way),
-		cmocka_unit_test(the_newest_call_replaces_the_others),
-		cmocka_unit_test(a_run_for_the_same_due_time_is_not_replaced),
-		cmocka_unit_test(only_a_waiter_outlasts_an_outage),
-		cmocka_unit_test(the_holder_learns_who_replaces_it_and_why),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -1,14 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=protocol sanitized limit=60 */
 /* The bytes of a request, and the copies of them that are left in memory. */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "support/test.h"
+
 #include <hiredis/hiredis.h>
 
 #include "redis/session/session_inner.h"
@@ -48,18 +45,15 @@ check(const struct session_request *q, bool whole_script, const char *bytes,
 #define CHECK(q, whole_script, bytes) \
 	check(q, whole_script, bytes, sizeof(bytes) - 1)
 
-static void
-a_password_is_sent_and_then_wiped(void **state)
+TEST(a_password_is_sent_and_then_wiped)
 {
 	const struct session_request q = { .argc = 2,
 		.argv = (const char *[]){ "AUTH", "%s ame" } };
 
-	(void)state;
 	CHECK(&q, false, "*2\r\n$4\r\nAUTH\r\n$6\r\n%s ame\r\n");
 }
 
-static void
-the_arguments_of_a_script_may_have_any_bytes(void **state)
+TEST(the_arguments_of_a_script_may_have_any_bytes)
 {
 	const struct script script = { .source = "return 1", .sha1 = "e0e1" };
 	const struct session_request q = { .script = &script,
@@ -68,7 +62,6 @@ the_arguments_of_a_script_may_have_any_bytes(void **state)
 		.argv = (const char *[]){ "k\0\r\n", "" },
 		.lens = (const size_t[]){ 4, 0 } };
 
-	(void)state;
 	CHECK(&q, false,
 	    "*5\r\n$7\r\nEVALSHA\r\n$4\r\ne0e1\r\n$1\r\n1\r\n"
 	    "$4\r\nk\0\r\n\r\n$0\r\n\r\n");
@@ -77,13 +70,4 @@ the_arguments_of_a_script_may_have_any_bytes(void **state)
 	    "$4\r\nk\0\r\n\r\n$0\r\n\r\n");
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_password_is_sent_and_then_wiped),
-		cmocka_unit_test(the_arguments_of_a_script_may_have_any_bytes),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -169,10 +169,8 @@ act(unsigned todo, enum plan_request request)
 	return reply;
 }
 
-static void
-a_keeper_adopts_a_script_only_in_time_unless_it_is_a_replacement(void **state)
+TEST(a_keeper_adopts_a_script_only_in_time_unless_it_is_a_replacement)
 {
-	(void)state;
 	for (int replaces = 0; replaces < 2; replaces++) {
 		prepare(script);
 		t.page.lease.end = NOW;
@@ -199,10 +197,8 @@ say(enum message_event event)
 	return said;
 }
 
-static void
-a_message_goes_to_the_front_or_to_the_log_of_a_container(void **state)
+TEST(a_message_goes_to_the_front_or_to_the_log_of_a_container)
 {
-	(void)state;
 	message_divert(transcript_take, NULL);
 	keeper_in(PLAN_LINGERING, command)->detached = true;
 	assert_false(say(MESSAGE_LOST));
@@ -222,8 +218,7 @@ a_message_goes_to_the_front_or_to_the_log_of_a_container(void **state)
 	assert_int_equal(t.page.sent, 2);
 }
 
-static void
-the_front_stops_and_continues_with_the_command(void **state)
+TEST(the_front_stops_and_continues_with_the_command)
 {
 	static const struct {
 		const char *name, *calls;
@@ -249,7 +244,6 @@ the_front_stops_and_continues_with_the_command(void **state)
 		{ .name = "after the end", .ended = true, .control = SIGTTOU },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		keeper_in(PLAN_DRAINING, command);
 		t.page.command.control = SIGTTOU;
@@ -264,12 +258,10 @@ the_front_stops_and_continues_with_the_command(void **state)
 	}
 }
 
-static void
-the_end_of_the_main_process_comes_with_all_its_facts(void **state)
+TEST(the_end_of_the_main_process_comes_with_all_its_facts)
 {
 	struct plan_event e;
 
-	(void)state;
 	keeper_in(PLAN_RUNNING, script);
 	t.ends = t.work.empty = t.work.abandoned = true;
 	t.work.doubtful.count = 1;
@@ -306,8 +298,7 @@ the_end_of_the_main_process_comes_with_all_its_facts(void **state)
 	}
 }
 
-static void
-each_packet_of_the_front_becomes_its_event(void **state)
+TEST(each_packet_of_the_front_becomes_its_event)
 {
 	static const struct {
 		const char *name, *calls;
@@ -345,7 +336,6 @@ each_packet_of_the_front_becomes_its_event(void **state)
 		    .calls = "LOSS" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		keeper_in(rows[i].stage, command);
 		for (int number = 0; number < NSIG; number++)
@@ -370,13 +360,11 @@ each_packet_of_the_front_becomes_its_event(void **state)
 	}
 }
 
-static void
-a_script_gets_the_offer_once_and_settles_it(void **state)
+TEST(a_script_gets_the_offer_once_and_settles_it)
 {
 	static const char *const events[] = { NULL, "CANCELLED", "CONFIRMED" };
 	struct failure f;
 
-	(void)state;
 	for (int told = -1; told <= 1; told++) {
 		keeper_in(PLAN_OFFERED, script);
 		t.loop->job.link = t.channel[0];
@@ -469,10 +457,8 @@ static const struct {
 	    .until = DEADLINE_NEVER },
 };
 
-static void
-the_keeper_waits_for_what_its_stage_needs(void **state)
+TEST(the_keeper_waits_for_what_its_stage_needs)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(waits); i++) {
 		const char *row = waits[i].name;
 		struct plan *plan = keeper_in(PLAN_STARTING,
@@ -511,10 +497,8 @@ survey(const char *row, const char *expected)
 
 #define SURVEY "sample, rehearse, confirm"
 
-static void
-a_survey_draws_each_conclusion_once(void **state)
+TEST(a_survey_draws_each_conclusion_once)
 {
-	(void)state;
 	keeper_in(PLAN_RUNNING, command);
 	survey("a command", SURVEY);
 	given.has_traps = true;
@@ -612,10 +596,8 @@ receive_signals(void)
 	assert_int_equal(t.page.sync, PAGE_SYNC_DONE);
 }
 
-static void
-the_front_forwards_what_the_command_has_not_got(void **state)
+TEST(the_front_forwards_what_the_command_has_not_got)
 {
-	(void)state;
 	prepare(command);
 	given.early = SIGNAL_BIT(SIGINT);
 	run_front(receive_signals);
@@ -669,10 +651,8 @@ attend_flock(void)
 	send_message("last");
 }
 
-static void
-the_front_prints_the_messages_of_the_keeper(void **state)
+TEST(the_front_prints_the_messages_of_the_keeper)
 {
-	(void)state;
 	prepare(script);
 	t.job.link = EVENTS;
 	t.job.attended = true;
@@ -689,10 +669,8 @@ time_out(void)
 	t.page.lease.extended = 4;
 }
 
-static void
-the_front_reports_a_timeout_that_the_keeper_could_not(void **state)
+TEST(the_front_reports_a_timeout_that_the_keeper_could_not)
 {
-	(void)state;
 	for (int said = 0; said < 2; said++) {
 		prepare(
 		    (struct plan_policy){ COMMAND, .max_runtime = MS(2000) });
@@ -703,12 +681,10 @@ the_front_reports_a_timeout_that_the_keeper_could_not(void **state)
 	}
 }
 
-static void
-a_process_of_another_user_is_reported_once_if_a_loss_would_stop_it(void **state)
+TEST(a_process_of_another_user_is_reported_once_if_a_loss_would_stop_it)
 {
 	struct page_message m;
 
-	(void)state;
 	for (int i = 0; i < 4; i++) {
 		keeper_in(PLAN_RUNNING, command);
 		t.work.denied = i != 1;
@@ -731,22 +707,18 @@ a_process_of_another_user_is_reported_once_if_a_loss_would_stop_it(void **state)
 	}
 }
 
-static void
-the_keeper_wakes_the_front_for_a_sync(void **state)
+TEST(the_keeper_wakes_the_front_for_a_sync)
 {
-	(void)state;
 	keeper_in(PLAN_SYNCING, command);
 	act(PLAN_SYNC, PLAN_NO_REQUEST);
 	check_calls("a sync", "tell CHLD");
 	assert_int_equal(t.page.sync, PAGE_SYNC_REQUESTED);
 }
 
-static void
-a_start_is_announced_only_to_a_caller_that_wants_it(void **state)
+TEST(a_start_is_announced_only_to_a_caller_that_wants_it)
 {
 	struct page_message m;
 
-	(void)state;
 	keeper_in(PLAN_RUNNING, command);
 	act(PLAN_ANNOUNCE, PLAN_NO_REQUEST);
 	assert_int_equal(t.page.sent, 0);
@@ -758,10 +730,8 @@ a_start_is_announced_only_to_a_caller_that_wants_it(void **state)
 	assert_string_equal(m.text, "started as process 12");
 }
 
-static void
-the_keeper_reaps_after_each_wait_until_it_kills(void **state)
+TEST(the_keeper_reaps_after_each_wait_until_it_kills)
 {
-	(void)state;
 	for (int kills = 0; kills < 2; kills++) {
 		keeper_in(kills == 1 ? PLAN_KILLING : PLAN_STOPPING, command);
 		receive(LOOP_TIMER, 0);
@@ -769,35 +739,4 @@ the_keeper_reaps_after_each_wait_until_it_kills(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    a_keeper_adopts_a_script_only_in_time_unless_it_is_a_replacement),
-		cmocka_unit_test(
-		    a_message_goes_to_the_front_or_to_the_log_of_a_container),
-		cmocka_unit_test(
-		    the_front_stops_and_continues_with_the_command),
-		cmocka_unit_test(
-		    the_end_of_the_main_process_comes_with_all_its_facts),
-		cmocka_unit_test(each_packet_of_the_front_becomes_its_event),
-		cmocka_unit_test(a_script_gets_the_offer_once_and_settles_it),
-		cmocka_unit_test(the_keeper_waits_for_what_its_stage_needs),
-		cmocka_unit_test(a_survey_draws_each_conclusion_once),
-		cmocka_unit_test(
-		    the_front_forwards_what_the_command_has_not_got),
-		cmocka_unit_test(the_front_prints_the_messages_of_the_keeper),
-		cmocka_unit_test(
-		    the_front_reports_a_timeout_that_the_keeper_could_not),
-		cmocka_unit_test(
-		    a_process_of_another_user_is_reported_once_if_a_loss_would_stop_it),
-		cmocka_unit_test(the_keeper_wakes_the_front_for_a_sync),
-		cmocka_unit_test(
-		    a_start_is_announced_only_to_a_caller_that_wants_it),
-		cmocka_unit_test(
-		    the_keeper_reaps_after_each_wait_until_it_kills),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -3,14 +3,12 @@
 #include "crontab/jobs/room.h"
 
 #include <errno.h>
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/proc.h"
 
@@ -52,8 +50,7 @@ fork(void)
 	return ++host.forks;
 }
 
-static void
-room_is_kept_for_the_new_job_and_those_that_grow(void **state)
+TEST(room_is_kept_for_the_new_job_and_those_that_grow)
 {
 	static const struct {
 		size_t jobs, growing, reserve;
@@ -64,23 +61,19 @@ room_is_kept_for_the_new_job_and_those_that_grow(void **state)
 		{ .jobs = 50, .growing = 3, .reserve = 40 },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
 		assert_int_equal(room_reserve(rows[i].jobs, rows[i].growing),
 		    rows[i].reserve);
 }
 
-static void
-a_pass_gives_up_before_the_next_one(void **state)
+TEST(a_pass_gives_up_before_the_next_one)
 {
-	(void)state;
 	assert_int_equal(room_patience_ms(-2000), 42000);
 	assert_int_equal(room_patience_ms(38000), 2000);
 	assert_int_equal(room_patience_ms(55000), 1000);
 }
 
-static void
-the_limit_of_each_ancestor_of_the_cgroup_counts(void **state)
+TEST(the_limit_of_each_ancestor_of_the_cgroup_counts)
 {
 	static const struct {
 		const char *groups, *limited;
@@ -101,7 +94,6 @@ the_limit_of_each_ancestor_of_the_cgroup_counts(void **state)
 		{ .groups = "", .limited = V2 },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
 		host = (struct host){ .groups = rows[i].groups,
 			.limited = rows[i].limited };
@@ -113,12 +105,10 @@ the_limit_of_each_ancestor_of_the_cgroup_counts(void **state)
 	}
 }
 
-static void
-the_reserve_is_taken_off_the_limit_only_during_the_fork(void **state)
+TEST(the_reserve_is_taken_off_the_limit_only_during_the_fork)
 {
 	struct rlimit usual, limit;
 
-	(void)state;
 	host = (struct host){ .groups = "", .limited = V2 };
 	getrlimit(RLIMIT_NPROC, &usual);
 	limit = (struct rlimit){ .rlim_cur = 30, .rlim_max = usual.rlim_max };
@@ -132,18 +122,4 @@ the_reserve_is_taken_off_the_limit_only_during_the_fork(void **state)
 	assert_int_equal(limit.rlim_cur, 30);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    room_is_kept_for_the_new_job_and_those_that_grow),
-		cmocka_unit_test(a_pass_gives_up_before_the_next_one),
-		cmocka_unit_test(
-		    the_limit_of_each_ancestor_of_the_cgroup_counts),
-		cmocka_unit_test(
-		    the_reserve_is_taken_off_the_limit_only_during_the_fork),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

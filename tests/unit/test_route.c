@@ -2,15 +2,9 @@
 /* suite: tier=quick area=crontab sanitized limit=60 */
 #include "crontab/mail/route.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
+#include "support/test.h"
 
-#include <cmocka.h>
-
-static void
-a_loop_logs_unless_a_recipient_gets_the_mail(void **state)
+TEST(a_loop_logs_unless_a_recipient_gets_the_mail)
 {
 	const struct route discarded = { 0 };
 	const struct route logged = { .logs = true };
@@ -42,7 +36,6 @@ a_loop_logs_unless_a_recipient_gets_the_mail(void **state)
 		    mailed },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
 		struct route route = route_choose(&rows[i].facts);
 
@@ -51,12 +44,4 @@ a_loop_logs_unless_a_recipient_gets_the_mail(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_loop_logs_unless_a_recipient_gets_the_mail),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

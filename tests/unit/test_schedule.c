@@ -3,22 +3,17 @@
 /* Zones are POSIX rules here, so that these tests need no tzdata. */
 #include "base/schedule.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <time.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/failure.h"
 #include "support/scratch_directory.h"
 
-#define COUNT(array) (sizeof(array) / sizeof(*(array)))
 #define BERLIN "CET-1CEST,M3.5.0,M10.5.0/3"
 #define HAVANA "CST5CDT,M3.2.0/0,M11.1.0/1"
 #define LORD_HOWE "<+1030>-10:30<+11>-11,M10.1.0,M4.1.0"
@@ -78,8 +73,7 @@ check(const char *zone, const struct row *rows, size_t count)
 	}
 }
 
-static void
-lists_ranges_steps_and_nicknames_name_due_times(void **state)
+TEST(lists_ranges_steps_and_nicknames_name_due_times)
 {
 	static const struct row rows[] = {
 		{ "* * * * *", "2025-01-15 03:15", "2025-01-15 03:15",
@@ -100,12 +94,10 @@ lists_ranges_steps_and_nicknames_name_due_times(void **state)
 		    "2025-01-19 00:00" },
 	};
 
-	(void)state;
 	check("UTC0", rows, COUNT(rows));
 }
 
-static void
-several_expressions_are_due_when_any_is(void **state)
+TEST(several_expressions_are_due_when_any_is)
 {
 	static const struct row rows[] = {
 		{ "0 12 * * *; 30 17 * * *", "2025-01-15 12:30",
@@ -118,12 +110,10 @@ several_expressions_are_due_when_any_is(void **state)
 		    "2025-01-16 00:00" },
 	};
 
-	(void)state;
 	check("UTC0", rows, COUNT(rows));
 }
 
-static void
-one_day_field_is_enough_unless_one_begins_with_a_star(void **state)
+TEST(one_day_field_is_enough_unless_one_begins_with_a_star)
 {
 	static const struct row rows[] = {
 		{ "0 0 13 * fri", "2025-01-11 00:00", "2025-01-10 00:00",
@@ -140,12 +130,10 @@ one_day_field_is_enough_unless_one_begins_with_a_star(void **state)
 		    "2025-02-03 00:00" },
 	};
 
-	(void)state;
 	check("UTC0", rows, COUNT(rows));
 }
 
-static void
-rare_days_are_found_and_impossible_ones_are_not(void **state)
+TEST(rare_days_are_found_and_impossible_ones_are_not)
 {
 	static const struct row rows[] = {
 		{ "0 0 31 * *", "2025-02-15 00:00", "2025-01-31 00:00",
@@ -164,14 +152,12 @@ rare_days_are_found_and_impossible_ones_are_not(void **state)
 		{ "@yearly", "2038-01-02 00:00", "2038-01-01 00:00", "never" },
 	};
 
-	(void)state;
 	check("UTC0", rows, COUNT(rows));
 	check("UTC0", sizeof(time_t) > 4 ? wide : narrow, 1);
 }
 
 /* At 01:00 UTC, the clock goes from 02:00 to 03:00. */
-static void
-a_skipped_hour_is_made_up_for_only_by_fixed_time_jobs(void **state)
+TEST(a_skipped_hour_is_made_up_for_only_by_fixed_time_jobs)
 {
 	static const struct row rows[] = {
 		{ "30 2 * * *", "2025-03-30 00:59", "2025-03-29 01:30",
@@ -188,13 +174,11 @@ a_skipped_hour_is_made_up_for_only_by_fixed_time_jobs(void **state)
 		    "2025-03-31 00:00" },
 	};
 
-	(void)state;
 	check(BERLIN, rows, COUNT(rows));
 }
 
 /* At 01:00 UTC, the clock goes from 03:00 to 02:00. */
-static void
-a_repeated_hour_counts_twice_only_for_wildcard_jobs(void **state)
+TEST(a_repeated_hour_counts_twice_only_for_wildcard_jobs)
 {
 	static const struct row rows[] = {
 		{ "30 2 * * *", "2025-10-26 01:30", "2025-10-26 00:30",
@@ -209,12 +193,10 @@ a_repeated_hour_counts_twice_only_for_wildcard_jobs(void **state)
 		    "2025-10-26 02:00" },
 	};
 
-	(void)state;
 	check(BERLIN, rows, COUNT(rows));
 }
 
-static void
-clocks_also_change_at_midnight_and_by_other_amounts(void **state)
+TEST(clocks_also_change_at_midnight_and_by_other_amounts)
 {
 	static const struct row havana[] = {
 		{ "@daily", "2025-03-09 05:00", "2025-03-09 05:00",
@@ -236,7 +218,6 @@ clocks_also_change_at_midnight_and_by_other_amounts(void **state)
 		    "2025-10-27 02:30" },
 	};
 
-	(void)state;
 	check(HAVANA, havana, COUNT(havana));
 	check(LORD_HOWE, lord_howe, COUNT(lord_howe));
 	check(THREE_HOURS, three_hours, COUNT(three_hours));
@@ -258,10 +239,8 @@ check_from_each_day(const char *zone, const char *text, const char *due)
 	}
 }
 
-static void
-skipping_months_misses_neither_end_of_a_month(void **state)
+TEST(skipping_months_misses_neither_end_of_a_month)
 {
-	(void)state;
 	for (int month = 1; month <= 12; month++) {
 		char text[32], due[32];
 
@@ -275,8 +254,7 @@ skipping_months_misses_neither_end_of_a_month(void **state)
 	check_from_each_day("UTC0", "59 23 31 12 *", "2024-12-31 23:59");
 }
 
-static void
-skipping_days_allows_for_clock_changes_on_the_way(void **state)
+TEST(skipping_days_allows_for_clock_changes_on_the_way)
 {
 	static const char *const rows[][3] = {
 		{ BERLIN, "0 0 1 7 *", "2025-06-30 22:00" },
@@ -297,15 +275,13 @@ skipping_days_allows_for_clock_changes_on_the_way(void **state)
 	static const struct row skipped = { "0 12 30 12 *", "2011-07-15 00:00",
 		"never", "never" };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++)
 		check_from_each_day(rows[i][0], rows[i][1], rows[i][2]);
 	check(ST_JOHNS_2010, &returned, 1);
 	check(DATE_LINE, &skipped, 1);
 }
 
-static void
-schedules_are_the_same_if_they_mean_the_same(void **state)
+TEST(schedules_are_the_same_if_they_mean_the_same)
 {
 	static const struct {
 		const char *one, *other;
@@ -331,7 +307,6 @@ schedules_are_the_same_if_they_mean_the_same(void **state)
 		{ "0 0 * * 1", "0 0 1-31 * 1", false },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(pairs); i++) {
 		struct schedule one = parse(pairs[i].one, "UTC0");
 		struct schedule other = parse(pairs[i].other, "UTC0");
@@ -341,8 +316,7 @@ schedules_are_the_same_if_they_mean_the_same(void **state)
 	}
 }
 
-static void
-a_bad_schedule_is_refused_with_its_cause(void **state)
+TEST(a_bad_schedule_is_refused_with_its_cause)
 {
 	static const char *const rows[][2] = {
 		{ "", "0 fields" },
@@ -376,7 +350,6 @@ a_bad_schedule_is_refused_with_its_cause(void **state)
 		{ "* 22-2 * * *", "the lower end of a range first" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(rows); i++) {
 		struct failure f = { 0 };
 		struct schedule s;
@@ -388,14 +361,12 @@ a_bad_schedule_is_refused_with_its_cause(void **state)
 	}
 }
 
-static void
-an_unknown_zone_is_not_taken_for_utc(void **state)
+TEST(an_unknown_zone_is_not_taken_for_utc)
 {
 	static const char *const unknown[] = { "Europe/Nowhere", "Berlin",
 		"../zoneinfo/UTC", "/dev/null", "CET-1 CEST", "CET-1CEST,M3" };
 	struct zone z;
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(unknown); i++)
 		if (zone_find(&z, unknown[i], NULL) != -1)
 			fail_msg("'%s'\n", unknown[i]);
@@ -403,12 +374,10 @@ an_unknown_zone_is_not_taken_for_utc(void **state)
 	assert_string_equal(z.rule, "UTC0");
 }
 
-static void
-a_zone_that_only_another_host_knows_follows_its_rule(void **state)
+TEST(a_zone_that_only_another_host_knows_follows_its_rule)
 {
 	struct schedule s = parse("15 3 * * *", "UTC0");
 
-	(void)state;
 	assert_int_equal(zone_find_remote(&s.zone, "Far/Away", BERLIN), 0);
 	assert_string_equal(s.zone.name, "Far/Away");
 	assert_int_equal(schedule_next(&s, ms_of("2025-07-01 00:00")),
@@ -416,13 +385,11 @@ a_zone_that_only_another_host_knows_follows_its_rule(void **state)
 	assert_int_equal(zone_find_remote(&s.zone, "Far/Away", "-"), -1);
 }
 
-static void
-the_process_keeps_its_own_zone(void **state)
+TEST(the_process_keeps_its_own_zone)
 {
 	struct schedule s = parse("15 3 * * *", BERLIN);
 	char text[SCHEDULE_TIME];
 
-	(void)state;
 	assert_int_equal(setenv("TZ", "EST5", 1), 0);
 	assert_string_equal(
 	    schedule_time(text, schedule_latest(&s, INT64_C(1736942400000))),
@@ -440,10 +407,8 @@ check_same(const char *a, const char *b, bool same)
 		fail_msg("'%s', '%s'\n", a, b);
 }
 
-static void
-the_hash_depends_on_the_meaning_alone(void **state)
+TEST(the_hash_depends_on_the_meaning_alone)
 {
-	(void)state;
 	check_same("@YEARLY", "0 0 1 1 *", true);
 	check_same("@daily; @hourly", "@hourly; @daily", true);
 	check_same("@daily; @hourly; 0 0 * * *", "@hourly; @daily", true);
@@ -475,10 +440,8 @@ has_days(const char *text)
 	return schedule_has_days(&s);
 }
 
-static void
-the_calendar_has_the_rarest_day_but_no_31_april(void **state)
+TEST(the_calendar_has_the_rarest_day_but_no_31_april)
 {
-	(void)state;
 	assert_true(has_days("* * * * *"));
 	assert_true(has_days("0 0 29 2 */7"));
 	assert_true(has_days("0 0 31 4 mon"));
@@ -499,10 +462,8 @@ check_refusal(const char *text, const char *want)
 #define TEN "xxxxxxxxxx"
 #define FIFTY_NINE TEN TEN TEN TEN TEN "xxxxxxxxx"
 
-static void
-a_refusal_quotes_sixty_bytes_and_says_what_to_use(void **state)
+TEST(a_refusal_quotes_sixty_bytes_and_says_what_to_use)
 {
-	(void)state;
 	check_refusal("1" FIFTY_NINE "y * * * *",
 	    "invalid minute '1" FIFTY_NINE "' (use 0 to 59)");
 	check_refusal("@" FIFTY_NINE "y",
@@ -522,16 +483,13 @@ a_refusal_quotes_sixty_bytes_and_says_what_to_use(void **state)
 	    "* * * *\r*", "it has several lines (separate schedules with ';')");
 }
 
-static void
-a_schedule_keeps_its_text_without_the_blanks_around_it(void **state)
+TEST(a_schedule_keeps_its_text_without_the_blanks_around_it)
 {
-	(void)state;
 	assert_true(span_is(parse("\n @daily ; @hourly \r\n", "UTC0").text,
 	    "@daily ; @hourly"));
 }
 
-static void
-a_schedule_without_a_past_or_a_future_in_one_part_keeps_the_other(void **state)
+TEST(a_schedule_without_a_past_or_a_future_in_one_part_keeps_the_other)
 {
 	static const struct row rows[] = {
 		{ .text = "0 0 30 2 *; @daily",
@@ -552,7 +510,6 @@ a_schedule_without_a_past_or_a_future_in_one_part_keeps_the_other(void **state)
 		    .next = "2025-02-15 00:00" },
 	};
 
-	(void)state;
 	check("UTC0", rows, COUNT(rows));
 }
 
@@ -576,12 +533,10 @@ check_zone_file(const char *file, const char *name, const char *rule)
 	check_zone(path, name, rule);
 }
 
-static void
-a_zone_file_gives_its_name_and_the_rule_in_its_last_line(void **state)
+TEST(a_zone_file_gives_its_name_and_the_rule_in_its_last_line)
 {
 	char text[300];
 
-	(void)state;
 	snprintf(text, sizeof(text), "TZif%200s\n" BERLIN "\n", "");
 	assert_int_equal(mkdir("zoneinfo", 0700), 0);
 	assert_int_equal(mkdir("zoneinfo/Far", 0700), 0);
@@ -599,13 +554,11 @@ a_zone_file_gives_its_name_and_the_rule_in_its_last_line(void **state)
 	check_zone_file("Copy", "EST5", "EST5");
 }
 
-static void
-only_a_zone_file_below_the_directory_is_a_zone(void **state)
+TEST(only_a_zone_file_below_the_directory_is_a_zone)
 {
 	char setting[PATH_MAX + 16];
 	struct zone z;
 
-	(void)state;
 	assert_int_equal(mkdir("sub", 0700), 0);
 	scratch_write("Zone", 0600, "TZif\nEST5\n");
 	scratch_write("Text", 0600, "TZix\nEST5\n");
@@ -619,13 +572,11 @@ only_a_zone_file_below_the_directory_is_a_zone(void **state)
 	assert_string_equal(z.setting, setting);
 }
 
-static void
-a_rule_is_its_own_name_and_an_empty_zone_is_utc(void **state)
+TEST(a_rule_is_its_own_name_and_an_empty_zone_is_utc)
 {
 	char rule[ZONE_TEXT + 1];
 	struct zone z;
 
-	(void)state;
 	check_zone("", "UTC", "UTC0");
 	check_zone(":", "UTC", "UTC0");
 	check_zone(LORD_HOWE, LORD_HOWE, LORD_HOWE);
@@ -637,13 +588,11 @@ a_rule_is_its_own_name_and_an_empty_zone_is_utc(void **state)
 	assert_int_equal(zone_find(&z, rule, NULL), -1);
 }
 
-static void
-the_rule_of_another_host_overrides_the_zone_file_of_this_one(void **state)
+TEST(the_rule_of_another_host_overrides_the_zone_file_of_this_one)
 {
 	struct zone z;
 	char **environment;
 
-	(void)state;
 	assert_int_equal(zone_find_remote(&z, "UTC", "EST5"), 0);
 	assert_string_equal(z.name, "UTC");
 	assert_string_equal(z.rule, "EST5");
@@ -657,8 +606,7 @@ the_rule_of_another_host_overrides_the_zone_file_of_this_one(void **state)
 		assert_string_equal(z.setting, "TZ=:/usr/share/zoneinfo/UTC");
 }
 
-static void
-utc_needs_no_zone_file_but_an_unreadable_system_zone_is_unknown(void **state)
+TEST(utc_needs_no_zone_file_but_an_unreadable_system_zone_is_unknown)
 {
 	static const struct {
 		const char *tz;
@@ -671,7 +619,6 @@ utc_needs_no_zone_file_but_an_unreadable_system_zone_is_unknown(void **state)
 	};
 	struct rlimit usual, none;
 
-	(void)state;
 	assert_int_equal(getrlimit(RLIMIT_NOFILE, &usual), 0);
 	none = (struct rlimit){ .rlim_max = usual.rlim_max };
 	for (size_t i = 0; i < COUNT(rows); i++) {
@@ -692,52 +639,4 @@ utc_needs_no_zone_file_but_an_unreadable_system_zone_is_unknown(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    lists_ranges_steps_and_nicknames_name_due_times),
-		cmocka_unit_test(several_expressions_are_due_when_any_is),
-		cmocka_unit_test(
-		    one_day_field_is_enough_unless_one_begins_with_a_star),
-		cmocka_unit_test(
-		    rare_days_are_found_and_impossible_ones_are_not),
-		cmocka_unit_test(
-		    a_skipped_hour_is_made_up_for_only_by_fixed_time_jobs),
-		cmocka_unit_test(
-		    a_repeated_hour_counts_twice_only_for_wildcard_jobs),
-		cmocka_unit_test(
-		    clocks_also_change_at_midnight_and_by_other_amounts),
-		cmocka_unit_test(skipping_months_misses_neither_end_of_a_month),
-		cmocka_unit_test(
-		    skipping_days_allows_for_clock_changes_on_the_way),
-		cmocka_unit_test(schedules_are_the_same_if_they_mean_the_same),
-		cmocka_unit_test(a_bad_schedule_is_refused_with_its_cause),
-		cmocka_unit_test(an_unknown_zone_is_not_taken_for_utc),
-		cmocka_unit_test(
-		    a_zone_that_only_another_host_knows_follows_its_rule),
-		cmocka_unit_test(the_process_keeps_its_own_zone),
-		cmocka_unit_test(the_hash_depends_on_the_meaning_alone),
-		cmocka_unit_test(
-		    the_calendar_has_the_rarest_day_but_no_31_april),
-		cmocka_unit_test(
-		    a_refusal_quotes_sixty_bytes_and_says_what_to_use),
-		cmocka_unit_test(
-		    a_schedule_keeps_its_text_without_the_blanks_around_it),
-		cmocka_unit_test(
-		    a_schedule_without_a_past_or_a_future_in_one_part_keeps_the_other),
-		in_scratch_directory(
-		    a_zone_file_gives_its_name_and_the_rule_in_its_last_line),
-		in_scratch_directory(
-		    only_a_zone_file_below_the_directory_is_a_zone),
-		in_scratch_directory(
-		    a_rule_is_its_own_name_and_an_empty_zone_is_utc),
-		cmocka_unit_test(
-		    the_rule_of_another_host_overrides_the_zone_file_of_this_one),
-		cmocka_unit_test(
-		    utc_needs_no_zone_file_but_an_unreadable_system_zone_is_unknown),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS(.before_each = scratch_enter, .after_each = scratch_leave)

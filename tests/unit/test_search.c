@@ -5,12 +5,8 @@
 
 #include <errno.h>
 #include <link.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/interpreter.h"
 #include "base/patterns.h"
@@ -41,13 +37,11 @@ check_env(const char *rest, const char *program)
 	check_script(line, "/usr/bin/env", program);
 }
 
-static void
-the_first_word_of_a_script_is_its_interpreter(void **state)
+TEST(the_first_word_of_a_script_is_its_interpreter)
 {
 	struct interpreter found;
 	char line[400];
 
-	(void)state;
 	check_script("#! \t/bin/x\t-e\ny", "/bin/x", "");
 	check_script("#!x\r\n", "x\r", "");
 	check_script("#!/bin/env x", "/bin/env", "x");
@@ -62,13 +56,11 @@ the_first_word_of_a_script_is_its_interpreter(void **state)
 	check_script(line, NULL, NULL);
 }
 
-static void
-the_program_of_env_is_named_only_if_it_is_certain(void **state)
+TEST(the_program_of_env_is_named_only_if_it_is_certain)
 {
 	const int room = INTERPRETER_SIZE - (int)strlen("#!/usr/bin/env\n");
 	char rest[300];
 
-	(void)state;
 	check_env("", "");
 	check_env(" \t x \t ", "x");
 	check_env(" x -e", "x -e");
@@ -128,13 +120,11 @@ needs_loader(const struct program *p, size_t len)
 	return true;
 }
 
-static void
-only_a_whole_dynamic_program_for_this_machine_names_its_loader(void **state)
+TEST(only_a_whole_dynamic_program_for_this_machine_names_its_loader)
 {
 	const struct program dynamic = dynamic_program();
 	struct program p = dynamic;
 
-	(void)state;
 	assert_true(needs_loader(&p, sizeof(p)));
 	assert_false(needs_loader(&p, offsetof(struct program, loader) + 4));
 	assert_false(needs_loader(&p, offsetof(struct program, loader)));
@@ -189,10 +179,8 @@ write_jobs(void)
 	scratch_write("other/job", 0700, "#!plain/job");
 }
 
-static void
-the_first_program_in_the_path_that_can_start_is_found(void **state)
+TEST(the_first_program_in_the_path_that_can_start_is_found)
 {
-	(void)state;
 	write_jobs();
 	scratch_write("job", 0700, "exit");
 	check_found("job", "none:plain:folder:broken:good:.", "good/job");
@@ -205,10 +193,8 @@ the_first_program_in_the_path_that_can_start_is_found(void **state)
 	check_failure("", "good", ENOENT, "");
 }
 
-static void
-a_failed_search_reports_the_most_telling_error(void **state)
+TEST(a_failed_search_reports_the_most_telling_error)
 {
-	(void)state;
 	write_jobs();
 	check_failure("job", "none:good/job", ENOENT, "");
 	check_failure("job", "none:plain:none", EACCES, "");
@@ -219,13 +205,11 @@ a_failed_search_reports_the_most_telling_error(void **state)
 	check_failure("good/job/x", "", ENOTDIR, "");
 }
 
-static void
-interpreters_are_followed_as_deep_as_the_kernel_follows_them(void **state)
+TEST(interpreters_are_followed_as_deep_as_the_kernel_follows_them)
 {
 	const struct program dynamic = dynamic_program();
 	char name[16], line[16];
 
-	(void)state;
 	scratch_write_bytes("0", 0700, &dynamic, sizeof(dynamic));
 	for (int depth = 1; depth <= 6; depth++) {
 		snprintf(name, sizeof(name), "%d", depth);
@@ -238,10 +222,8 @@ interpreters_are_followed_as_deep_as_the_kernel_follows_them(void **state)
 	check_found("./5", "", "./5");
 }
 
-static void
-the_program_of_env_is_searched_in_the_same_path(void **state)
+TEST(the_program_of_env_is_searched_in_the_same_path)
 {
-	(void)state;
 	NEEDS(access("/usr/bin/env", X_OK) == 0, "no /usr/bin/env");
 	write_jobs();
 	scratch_write("script", 0700, "#!/usr/bin/env job");
@@ -252,10 +234,8 @@ the_program_of_env_is_searched_in_the_same_path(void **state)
 	check_found("./loop", "", "./loop");
 }
 
-static void
-every_pattern_must_be_able_to_match_an_absolute_path(void **state)
+TEST(every_pattern_must_be_able_to_match_an_absolute_path)
 {
-	(void)state;
 	assert_true(patterns_are_valid("/a"));
 	assert_true(patterns_are_valid(" *.lock, /a:/b\t/c,"));
 	assert_true(patterns_are_valid("/a\\ b /c,d /e:f /g\\"));
@@ -265,10 +245,8 @@ every_pattern_must_be_able_to_match_an_absolute_path(void **state)
 	assert_false(patterns_are_valid("/a, b"));
 }
 
-static void
-a_path_matches_if_any_pattern_of_the_list_does(void **state)
+TEST(a_path_matches_if_any_pattern_of_the_list_does)
 {
-	(void)state;
 	assert_true(patterns_match("/no/a,/no/b:/no/c", "/no/a"));
 	assert_true(patterns_match("/no/a,/no/b:/no/c", "/no/c"));
 	assert_true(patterns_match("/no/a, /no/b", "/no/a"));
@@ -314,10 +292,8 @@ write_links(void)
 	assert_int_equal(symlink("loop", "loop"), 0);
 }
 
-static void
-a_path_is_resolved_to_the_file_that_open_would_create(void **state)
+TEST(a_path_is_resolved_to_the_file_that_open_would_create)
 {
-	(void)state;
 	write_links();
 	check_resolved("link", HERE("real"));
 	check_resolved("new", HERE("new"));
@@ -333,10 +309,8 @@ a_path_is_resolved_to_the_file_that_open_would_create(void **state)
 	check_resolved("loop", HERE("loop"));
 }
 
-static void
-links_that_a_pattern_names_are_resolved(void **state)
+TEST(links_that_a_pattern_names_are_resolved)
 {
-	(void)state;
 	write_links();
 	assert_true(patterns_match("/no /no/* */real/a", HERE("real/a")));
 	/* The name of the directory must be usable as a pattern. */
@@ -351,32 +325,4 @@ links_that_a_pattern_names_are_resolved(void **state)
 	assert_false(patterns_match(HERE("link/"), HERE("really/a")));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		in_scratch_directory(
-		    the_first_word_of_a_script_is_its_interpreter),
-		in_scratch_directory(
-		    the_program_of_env_is_named_only_if_it_is_certain),
-		in_scratch_directory(
-		    only_a_whole_dynamic_program_for_this_machine_names_its_loader),
-		in_scratch_directory(
-		    the_first_program_in_the_path_that_can_start_is_found),
-		in_scratch_directory(
-		    a_failed_search_reports_the_most_telling_error),
-		in_scratch_directory(
-		    interpreters_are_followed_as_deep_as_the_kernel_follows_them),
-		in_scratch_directory(
-		    the_program_of_env_is_searched_in_the_same_path),
-		cmocka_unit_test(
-		    every_pattern_must_be_able_to_match_an_absolute_path),
-		cmocka_unit_test(
-		    a_path_matches_if_any_pattern_of_the_list_does),
-		in_scratch_directory(
-		    a_path_is_resolved_to_the_file_that_open_would_create),
-		in_scratch_directory(links_that_a_pattern_names_are_resolved),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS(.before_each = scratch_enter, .after_each = scratch_leave)

@@ -2,11 +2,7 @@
 /* suite: tier=quick area=connection sanitized limit=60 */
 #include "base/secret.h"
 
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/statvfs.h>
@@ -14,7 +10,7 @@
 #include <sys/xattr.h>
 #include <unistd.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/failure.h"
 #include "base/group.h"
@@ -51,8 +47,7 @@ assert_refused(const char *bytes, size_t len, const char *fault)
 	assert_non_null(strstr(why.text, fault));
 }
 
-static void
-only_a_byte_order_mark_and_one_line_end_are_removed(void **state)
+TEST(only_a_byte_order_mark_and_one_line_end_are_removed)
 {
 	static const char *const rows[][2] = {
 		{ "pw", "pw" },
@@ -69,7 +64,6 @@ only_a_byte_order_mark_and_one_line_end_are_removed(void **state)
 		{ "a\rb\r", "a\rb\r" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
 		char *password = read_password(rows[i][0], strlen(rows[i][0]));
 
@@ -79,25 +73,21 @@ only_a_byte_order_mark_and_one_line_end_are_removed(void **state)
 	}
 }
 
-static void
-a_file_without_a_usable_password_is_refused_with_the_cause(void **state)
+TEST(a_file_without_a_usable_password_is_refused_with_the_cause)
 {
-	(void)state;
 	assert_refused(BOM "\r\n", 5, "is empty");
 	assert_refused("\xff\xfep\0w\0\r\0\n\0", 10, "is in UTF-16");
 	assert_refused("\0p\0w", 4, "is in UTF-16");
 	assert_refused("a\0bcd", 5, "contains a NUL byte");
 }
 
-static void
-the_limit_does_not_count_the_byte_order_mark_and_the_line_end(void **state)
+TEST(the_limit_does_not_count_the_byte_order_mark_and_the_line_end)
 {
 	static char bytes[LIMIT_PASSWORD + 10];
 	char *password;
 	int len =
 	    snprintf(bytes, sizeof(bytes), BOM "%*s\r\n", LIMIT_PASSWORD, "");
 
-	(void)state;
 	password = read_password(bytes, (size_t)len);
 	assert_non_null(password);
 	assert_int_equal(strlen(password), LIMIT_PASSWORD);
@@ -204,13 +194,11 @@ check_access(const struct access *a)
 }
 
 /* Root acts as USER.  Any other user checks the rows for his own files. */
-static void
-a_file_must_have_the_right_owner_and_be_closed_to_others(void **state)
+TEST(a_file_must_have_the_right_owner_and_be_closed_to_others)
 {
 	const uid_t uid = geteuid();
 	const gid_t gid = getegid();
 
-	(void)state;
 	assert_int_equal(chmod(".", 0711), 0);
 	for (size_t i = 0; i < sizeof(accesses) / sizeof(*accesses); i++) {
 		const struct access *a = &accesses[i];
@@ -246,13 +234,11 @@ add_acl(void)
 		   0) == 0;
 }
 
-static void
-a_private_group_may_use_a_configuration_but_no_secret(void **state)
+TEST(a_private_group_may_use_a_configuration_but_no_secret)
 {
 	const char *writable = "configuration 'f' " WRITABLE ": chmod go-w f";
 	bool can_chmod;
 
-	(void)state;
 	scratch_write("f", 0660, "pw");
 	NEEDS_PRIVILEGE(chown("f", geteuid(), getegid()) == 0 &&
 			    group_is_private(getegid()),
@@ -267,12 +253,10 @@ a_private_group_may_use_a_configuration_but_no_secret(void **state)
 		assert_string_equal(refusal_of("f", true), writable);
 }
 
-static void
-only_a_regular_file_or_a_closed_pipe_is_read(void **state)
+TEST(only_a_regular_file_or_a_closed_pipe_is_read)
 {
 	int fd;
 
-	(void)state;
 	assert_string_equal(refusal_of("none", false),
 	    "cannot open the key 'none': No such file or directory");
 	assert_string_equal(refusal_of(".", false), "key '.' is a directory");
@@ -293,12 +277,10 @@ only_a_regular_file_or_a_closed_pipe_is_read(void **state)
 	close(fd);
 }
 
-static void
-a_cr_belongs_to_a_password_of_several_lines(void **state)
+TEST(a_cr_belongs_to_a_password_of_several_lines)
 {
 	char *password = read_password("a\nb\r", 4);
 
-	(void)state;
 	assert_string_equal(password, "a\nb\r");
 	secret_free(password);
 	assert_refused(BOM, 3, "is empty");
@@ -323,12 +305,10 @@ rotate(struct password *p, const char *text)
 }
 
 /* The texts differ in length, because an inode and a time may recur. */
-static void
-a_rotated_password_keeps_the_last_one_that_was_accepted(void **state)
+TEST(a_rotated_password_keeps_the_last_one_that_was_accepted)
 {
 	struct password p = { 0 }, copy;
 
-	(void)state;
 	assert_int_equal(password_open(&p, "f", &why), -1);
 	scratch_write("f", 0600, "a");
 	assert_int_equal(password_open(&p, "f", &why), 0);
@@ -355,14 +335,12 @@ a_rotated_password_keeps_the_last_one_that_was_accepted(void **state)
 	password_close(&copy);
 }
 
-static void
-a_password_from_a_descriptor_is_read_only_once(void **state)
+TEST(a_password_from_a_descriptor_is_read_only_once)
 {
 	struct password p = { 0 };
 	char path[32];
 	int fd;
 
-	(void)state;
 	scratch_write("f", 0600, "a");
 	fd = open("f", O_WRONLY | O_APPEND);
 	snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
@@ -375,14 +353,12 @@ a_password_from_a_descriptor_is_read_only_once(void **state)
 	close(fd);
 }
 
-static void
-pipes_and_descriptors_are_streams_and_have_no_stamp(void **state)
+TEST(pipes_and_descriptors_are_streams_and_have_no_stamp)
 {
 	static const char *const streams[] = { "pipe", "/dev/fd/99",
 		"/dev/stdin", "/proc/self/fd/99" };
 	struct stamp stamp = { 0 };
 
-	(void)state;
 	assert_int_equal(mkfifo("pipe", 0600), 0);
 	scratch_write("f", 0600, "a");
 	for (size_t i = 0; i < sizeof(streams) / sizeof(*streams); i++) {
@@ -396,15 +372,13 @@ pipes_and_descriptors_are_streams_and_have_no_stamp(void **state)
 	assert_false(stamp_refresh(&stamp, "."));
 }
 
-static void
-a_stamp_has_the_identity_the_size_and_the_time_of_the_last_change(void **state)
+TEST(a_stamp_has_the_identity_the_size_and_the_time_of_the_last_change)
 {
 	const struct timespec long_ago[2] = { { .tv_sec = 1 },
 		{ .tv_sec = 1 } };
 	struct stamp stamp = { 0 };
 	struct stat st;
 
-	(void)state;
 	scratch_write("f", 0600, "abc");
 	assert_int_equal(utimensat(AT_FDCWD, "f", long_ago, 0), 0);
 	assert_int_equal(symlink("f", "link"), 0);
@@ -429,14 +403,12 @@ finish_writing(int number)
 	close(slow_pipe[1]);
 }
 
-static void
-a_pipe_fills_the_buffer_in_spite_of_a_signal(void **state)
+TEST(a_pipe_fills_the_buffer_in_spite_of_a_signal)
 {
 	const struct sigaction action = { .sa_handler = finish_writing };
 	const struct itimerval soon = { .it_value.tv_usec = 10000 };
 	char text[16];
 
-	(void)state;
 	assert_int_equal(pipe(slow_pipe), 0);
 	assert_int_equal(write(slow_pipe[1], "the ", 4), 4);
 	assert_int_equal(sigaction(SIGALRM, &action, NULL), 0);
@@ -467,12 +439,10 @@ statvfs(const char *restrict path, struct statvfs *restrict mount)
 
 #define AT_SOURCE ": it is read-only here, so change the mode at its source"
 
-static void
-a_read_only_mount_other_than_the_root_excuses_a_mode(void **state)
+TEST(a_read_only_mount_other_than_the_root_excuses_a_mode)
 {
 	struct stat root, here;
 
-	(void)state;
 	assert_int_equal(stat("/", &root), 0);
 	mount_flags = ST_RDONLY;
 	scratch_write("f", 0666, "pw");
@@ -492,35 +462,4 @@ a_read_only_mount_other_than_the_root_excuses_a_mode(void **state)
 	mount_flags = root_flags = 0;
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    only_a_byte_order_mark_and_one_line_end_are_removed),
-		cmocka_unit_test(
-		    a_file_without_a_usable_password_is_refused_with_the_cause),
-		cmocka_unit_test(
-		    the_limit_does_not_count_the_byte_order_mark_and_the_line_end),
-		in_scratch_directory(
-		    a_file_must_have_the_right_owner_and_be_closed_to_others),
-		in_scratch_directory(
-		    a_private_group_may_use_a_configuration_but_no_secret),
-		in_scratch_directory(
-		    only_a_regular_file_or_a_closed_pipe_is_read),
-		cmocka_unit_test(a_cr_belongs_to_a_password_of_several_lines),
-		in_scratch_directory(
-		    a_rotated_password_keeps_the_last_one_that_was_accepted),
-		in_scratch_directory(
-		    a_password_from_a_descriptor_is_read_only_once),
-		in_scratch_directory(
-		    pipes_and_descriptors_are_streams_and_have_no_stamp),
-		in_scratch_directory(
-		    a_stamp_has_the_identity_the_size_and_the_time_of_the_last_change),
-		cmocka_unit_test(a_pipe_fills_the_buffer_in_spite_of_a_signal),
-		in_scratch_directory(
-		    a_read_only_mount_other_than_the_root_excuses_a_mode),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS(.before_each = scratch_enter, .after_each = scratch_leave)

@@ -127,8 +127,7 @@ static const struct step greetings[] = {
 TABLE_TEST(
     the_first_request_carries_the_login_the_database_and_the_name, greetings)
 
-static void
-a_session_keeps_its_name_and_only_the_owner_detects_a_cluster(void **state)
+TEST(a_session_keeps_its_name_and_only_the_owner_detects_a_cluster)
 {
 	char name[] = "first";
 	struct session *s =
@@ -136,7 +135,6 @@ a_session_keeps_its_name_and_only_the_owner_detects_a_cluster(void **state)
 				  .detects_cluster = true });
 	struct session *other = session_another(s);
 
-	(void)state;
 	name[0] = 'w';
 	RULES({ .to = "HELLO", .reply = "[mode cluster]" });
 	STEP(other, .reply = "OK",
@@ -212,10 +210,8 @@ static const struct step optional_users[] = {
 	{ .rules = { ERROR("AUTH secret", CROWDED), NOAUTH }, SAYS_CROWDED },
 };
 
-static void
-an_inherited_login_fails_only_if_the_default_user_does_too(void **state)
+TEST(an_inherited_login_fails_only_if_the_default_user_does_too)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(optional_logins); i++) {
 		(void)client_open(AS_USER, &optional_logins[i].settings);
 		client.url.login.optional = URL_OPTIONAL_ALL;
@@ -223,10 +219,8 @@ an_inherited_login_fails_only_if_the_default_user_does_too(void **state)
 	}
 }
 
-static void
-an_inherited_user_may_fail_if_the_password_works_alone(void **state)
+TEST(an_inherited_user_may_fail_if_the_password_works_alone)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(optional_users); i++) {
 		(void)client_open(AS_USER, NULL);
 		client.url.login.optional = URL_OPTIONAL_USER;
@@ -238,12 +232,10 @@ an_inherited_user_may_fail_if_the_password_works_alone(void **state)
 	    .requests = "<7001>, AUTH secret, PING");
 }
 
-static void
-the_effective_login_lacks_what_was_refused_on_this_connection(void **state)
+TEST(the_effective_login_lacks_what_was_refused_on_this_connection)
 {
 	struct session *s = client_open(AS_USER, NULL);
 
-	(void)state;
 	client.url.login.optional = URL_OPTIONAL_USER;
 	STEP(s, .rules = { WRONGPASS("AUTH me") }, .reply = "OK");
 	assert_null(session_effective_login(s).user);
@@ -296,12 +288,10 @@ open_with_file(const char *password)
 	return s;
 }
 
-static void
-an_open_connection_offers_a_new_password_until_it_is_accepted(void **state)
+TEST(an_open_connection_offers_a_new_password_until_it_is_accepted)
 {
 	struct session *s = open_with_file("old");
 
-	(void)state;
 	STEP(s, .reply = "OK", .requests = "<7001>, AUTH old, PING");
 	STEP(s, .reply = "OK", .requests = "PING");
 	write_password("newer");
@@ -325,12 +315,10 @@ an_open_connection_offers_a_new_password_until_it_is_accepted(void **state)
 	    .requests = "<7001>, AUTH the-newest, TIME");
 }
 
-static void
-a_new_connection_falls_back_on_the_previous_password(void **state)
+TEST(a_new_connection_falls_back_on_the_previous_password)
 {
 	struct session *s = open_with_file("old");
 
-	(void)state;
 	STEP(s, .reply = "OK");
 	write_password("newer");
 	for (int i = 0; i < 2; i++) {
@@ -372,12 +360,10 @@ a_new_connection_falls_back_on_the_previous_password(void **state)
 	    .requests = "<7001>, AUTH newer, PING");
 }
 
-static void
-a_password_that_worked_is_refused_for_good_after_five_seconds(void **state)
+TEST(a_password_that_worked_is_refused_for_good_after_five_seconds)
 {
 	struct session *s = open_with_file("old");
 
-	(void)state;
 	for (int i = 0; i < 2; i++) {
 		STEP(s, .rules = { { .to = "", .reply = "+OK" } },
 		    .reply = "OK");
@@ -391,12 +377,10 @@ a_password_that_worked_is_refused_for_good_after_five_seconds(void **state)
 	}
 }
 
-static void
-a_password_that_never_worked_or_cannot_change_is_refused_at_once(void **state)
+TEST(a_password_that_never_worked_or_cannot_change_is_refused_at_once)
 {
 	struct session *s = open_with_file("old");
 
-	(void)state;
 	STEP(s, .rules = { WRONGPASS("AUTH"), NOAUTH }, REFUSED,
 	    .failure = WRONG_PASSWORD, .requests = "<7001>, AUTH old, PING");
 	s = open_with_file("old");
@@ -407,12 +391,10 @@ a_password_that_never_worked_or_cannot_change_is_refused_at_once(void **state)
 	    .failure = WRONG_PASSWORD);
 }
 
-static void
-an_inherited_login_counts_again_when_its_new_password_works(void **state)
+TEST(an_inherited_login_counts_again_when_its_new_password_works)
 {
 	struct session *s = open_with_file("old");
 
-	(void)state;
 	client.url.login.optional = URL_OPTIONAL_ALL;
 	STEP(s, .rules = { WRONGPASS("AUTH old") }, .reply = "OK");
 	assert_null(session_effective_login(s).file);
@@ -423,14 +405,12 @@ an_inherited_login_counts_again_when_its_new_password_works(void **state)
 	assert_null(memmem(s->out.data, s->out.size, "newer", 5));
 }
 
-static void
-a_file_that_changes_during_the_login_is_tried_again(void **state)
+TEST(a_file_that_changes_during_the_login_is_tried_again)
 {
 	struct session *s = open_with_file("old");
 	struct session_request q = client_request(&(struct step){ 0 });
 	struct reply *reply;
 
-	(void)state;
 	RULES(WRONGPASS("AUTH old"), NOAUTH_ONCE);
 	session_begin(s, &q);
 	assert_int_equal(session_step(s, &reply, NULL), RESULT_PENDING);
@@ -510,10 +490,8 @@ static const struct {
 		"redis-cli ACL SETUSER default alldbs && redis-cli ACL SAVE)" },
 };
 
-static void
-a_missing_permission_comes_with_the_command_that_grants_it(void **state)
+TEST(a_missing_permission_comes_with_the_command_that_grants_it)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(denials); i++) {
 		char expected[400];
 
@@ -525,8 +503,7 @@ a_missing_permission_comes_with_the_command_that_grants_it(void **state)
 	}
 }
 
-static void
-too_many_locks_for_one_line_are_granted_together(void **state)
+TEST(too_many_locks_for_one_line_are_granted_together)
 {
 	static char name[138], other[138];
 	const char *const with[] = { other };
@@ -534,7 +511,6 @@ too_many_locks_for_one_line_are_granted_together(void **state)
 		.prefix = "p", .name = name, .with = with, .with_count = 1
 	};
 
-	(void)state;
 	/* The command then has 320 bytes, and 321 with one more in the name. */
 	memset(name, 'n', 136);
 	memset(other, 'n', 137);
@@ -554,8 +530,7 @@ too_many_locks_for_one_line_are_granted_together(void **state)
 #define IN_SCRIPT "ERR The user executing the script can't run this command"
 #define AT_LINE(number) IN_SCRIPT " script: 6b, on @user_script:" number "."
 
-static void
-a_refused_command_is_looked_up_in_its_line_of_the_script(void **state)
+TEST(a_refused_command_is_looked_up_in_its_line_of_the_script)
 {
 	static const struct script script = {
 		.source = "redis.call('HGETALL', k)\nlocal x\nx = "
@@ -577,7 +552,6 @@ a_refused_command_is_looked_up_in_its_line_of_the_script(void **state)
 	};
 	struct session *s = client_open(NULL, NULL);
 
-	(void)state;
 	assert_string_equal(
 	    message(AT_LINE("1"), TOPIC_REQUEST), SERVER "refused: " IN_SCRIPT);
 	session_begin(s, &(struct session_request){ .script = &script });
@@ -631,12 +605,10 @@ static const struct step refusals[] = {
 };
 TABLE_TEST(a_command_that_nobody_may_use_comes_with_a_way_around, refusals)
 
-static void
-a_refusal_is_recognized_in_its_message(void **state)
+TEST(a_refusal_is_recognized_in_its_message)
 {
 	struct failure f;
 
-	(void)state;
 	for (enum refusal what = REFUSAL_TIME; what <= REFUSAL_SETNAME;
 	     what++) {
 		refusal_describe(&f, STATUS_REFUSED, "db1", what, "no");
@@ -647,8 +619,7 @@ a_refusal_is_recognized_in_its_message(void **state)
 #define LIKELY(cause) \
 	SERVER "refused: WRONGPASS x (likely cause: the password " cause ")"
 
-static void
-white_space_in_a_wrong_password_is_pointed_out(void **state)
+TEST(white_space_in_a_wrong_password_is_pointed_out)
 {
 	static const char *const cases[][2] = {
 		{ "pw\n", LIKELY("ends with an extra line break") },
@@ -663,7 +634,6 @@ white_space_in_a_wrong_password_is_pointed_out(void **state)
 	};
 	char expected[200];
 
-	(void)state;
 	(void)client_open(NULL, NULL);
 	for (size_t i = 0; i < COUNT(cases); i++) {
 		client.url.login.password = cases[i][0];
@@ -682,10 +652,8 @@ white_space_in_a_wrong_password_is_pointed_out(void **state)
 	" (the Sentinels' password: --sentinel-password-file, or " \
 	"sentinel_password in the URL)"
 
-static void
-a_refusal_names_the_password_that_is_meant_and_the_hint(void **state)
+TEST(a_refusal_names_the_password_that_is_meant_and_the_hint)
 {
-	(void)state;
 	(void)client_open(NULL, NULL);
 	client.url.sentinel = true;
 	assert_string_equal(message("WRONGPASS x", TOPIC_AUTH),
@@ -699,12 +667,10 @@ a_refusal_names_the_password_that_is_meant_and_the_hint(void **state)
 	    message("ERR x.", TOPIC_REQUEST), SERVER "says: ERR x");
 }
 
-static void
-a_quoted_error_has_no_secret_and_ends_with_a_whole_word(void **state)
+TEST(a_quoted_error_has_no_secret_and_ends_with_a_whole_word)
 {
 	char error[300], expected[300];
 
-	(void)state;
 	(void)client_open("redis://:0123456789abcdef@" FIRST, NULL);
 	assert_string_equal(
 	    message("ERR 0123456789abcdef! 0123456789ab 0123456789a",
@@ -760,48 +726,5 @@ remove_file(void **state)
 	return unlink(path);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		CLIENT_TEST(
-		    the_first_request_carries_the_login_the_database_and_the_name),
-		CLIENT_TEST(
-		    a_session_keeps_its_name_and_only_the_owner_detects_a_cluster),
-		CLIENT_TEST(
-		    an_inherited_login_fails_only_if_the_default_user_does_too),
-		CLIENT_TEST(
-		    an_inherited_user_may_fail_if_the_password_works_alone),
-		CLIENT_TEST(
-		    the_effective_login_lacks_what_was_refused_on_this_connection),
-		CLIENT_TEST(
-		    an_open_connection_offers_a_new_password_until_it_is_accepted),
-		CLIENT_TEST(
-		    a_new_connection_falls_back_on_the_previous_password),
-		CLIENT_TEST(
-		    a_password_that_worked_is_refused_for_good_after_five_seconds),
-		CLIENT_TEST(
-		    a_password_that_never_worked_or_cannot_change_is_refused_at_once),
-		CLIENT_TEST(
-		    an_inherited_login_counts_again_when_its_new_password_works),
-		CLIENT_TEST(
-		    a_file_that_changes_during_the_login_is_tried_again),
-		CLIENT_TEST(
-		    a_missing_permission_comes_with_the_command_that_grants_it),
-		CLIENT_TEST(too_many_locks_for_one_line_are_granted_together),
-		CLIENT_TEST(
-		    a_refused_command_is_looked_up_in_its_line_of_the_script),
-		CLIENT_TEST(
-		    a_command_that_nobody_may_use_comes_with_a_way_around),
-		CLIENT_TEST(a_refusal_is_recognized_in_its_message),
-		CLIENT_TEST(white_space_in_a_wrong_password_is_pointed_out),
-		CLIENT_TEST(
-		    a_refusal_names_the_password_that_is_meant_and_the_hint),
-		CLIENT_TEST(
-		    a_quoted_error_has_no_secret_and_ends_with_a_whole_word),
-		CLIENT_TEST(
-		    what_is_no_reply_is_quoted_up_to_the_end_of_its_line),
-	};
-
-	return cmocka_run_group_tests(tests, make_file, remove_file);
-}
+RUN_TESTS(.before_all = make_file, .after_all = remove_file,
+    .before_each = client_set_up, .after_each = client_tear_down)

@@ -185,13 +185,11 @@ static const struct step replicas[] = {
 };
 TABLE_TEST(replicas_must_confirm_what_a_lasting_request_got, replicas)
 
-static void
-a_reply_may_be_as_long_as_the_cap(void **state)
+TEST(a_reply_may_be_as_long_as_the_cap)
 {
 	static char line[SESSION_CAP];
 	struct session *s = client_open(NULL, NULL);
 
-	(void)state;
 	memset(line, 'x', sizeof(line) - 2);
 	line[0] = '+';
 	/* The later ones begin in the middle of the buffer. */
@@ -204,14 +202,12 @@ a_reply_may_be_as_long_as_the_cap(void **state)
 	STEP(s, BREAKS, .failure = "'" FIRST "': reply exceeds 2 KiB");
 }
 
-static void
-a_long_request_is_sent_in_parts(void **state)
+TEST(a_long_request_is_sent_in_parts)
 {
 	static char word[1 << 20];
 	struct reply *reply;
 	struct session *s = client_open(NULL, NULL);
 
-	(void)state;
 	memset(word, 'x', sizeof(word) - 1);
 	STEP(s, .request = { WORDS("SET", word, "end") }, .reply = "OK",
 	    .requests = "<7001>, SET ... end");
@@ -222,7 +218,7 @@ a_long_request_is_sent_in_parts(void **state)
 	assert_int_equal(session_step(s, &reply, NULL), RESULT_PENDING);
 	STEP(s, .reply = "OK", .requests = "<7001>, PING");
 	session_begin(s, &(struct session_request){
-			     WORDS("SET", word), .deadline = network.now });
+			     WORDS("SET", word), .deadline = clock_now });
 	assert_int_equal(session_step(s, &reply, NULL), RESULT_TIMEOUT);
 	assert_int_equal(network_connections(7001), 0);
 	session_begin(s, &(struct session_request){ WORDS("PING") });
@@ -231,12 +227,10 @@ a_long_request_is_sent_in_parts(void **state)
 	    session_watch(s, &(struct pollfd){ 0 }), DEADLINE_NEVER);
 }
 
-static void
-a_long_reply_may_begin_in_the_same_read_as_another(void **state)
+TEST(a_long_reply_may_begin_in_the_same_read_as_another)
 {
 	static char line[10000] = "+";
 
-	(void)state;
 	for (size_t i = 1; i < sizeof(line) - 1; i++)
 		line[i] = (char)('a' + i % 23);
 	STEP(client_open("redis://" FIRST "/1", NULL),
@@ -276,12 +270,10 @@ recv(int fd, void *bytes, size_t size, int flags)
 	return recvfrom(fd, bytes, size, flags, NULL, NULL);
 }
 
-static void
-short_and_interrupted_calls_lose_no_byte(void **state)
+TEST(short_and_interrupted_calls_lose_no_byte)
 {
 	struct session *s = client_open(NULL, NULL);
 
-	(void)state;
 	stutters = true;
 	STEP(s, .request = { WORDS("SET", "key", "value") }, .reply = "OK",
 	    .requests = "<7001>, SET key value");
@@ -292,10 +284,8 @@ short_and_interrupted_calls_lose_no_byte(void **state)
 /* ------------------------------------------------------------------ */
 /* Connecting */
 
-static void
-a_handshake_has_the_time_that_connecting_has_left(void **state)
+TEST(a_handshake_has_the_time_that_connecting_has_left)
 {
-	(void)state;
 #ifdef NETFLOCK_TLS
 	STEP(client_open("rediss://" FIRST "?ssl_cert_reqs=none", NULL),
 	    .rules = { { .to = CONNECT, .delay_ms = 300 } }, BREAKS, .ms = 2000,
@@ -362,12 +352,10 @@ static const struct step connections[] = {
 };
 TABLE_TEST(a_failure_to_connect_names_its_cause, connections)
 
-static void
-a_lack_of_local_resources_is_not_an_outage(void **state)
+TEST(a_lack_of_local_resources_is_not_an_outage)
 {
 	static const int errors[] = { EMFILE, ENFILE, ENOMEM, ENOBUFS };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(errors); i++) {
 		struct session *s = client_open(NULL, NULL);
 		struct session_request q = client_request(&(struct step){ 0 });
@@ -379,8 +367,7 @@ a_lack_of_local_resources_is_not_an_outage(void **state)
 	}
 }
 
-static void
-a_socket_that_cannot_be_made_is_a_local_failure(void **state)
+TEST(a_socket_that_cannot_be_made_is_a_local_failure)
 {
 	struct session *s = client_open(NULL, NULL);
 	struct session_request q = client_request(&(struct step){ 0 });
@@ -388,7 +375,6 @@ a_socket_that_cannot_be_made_is_a_local_failure(void **state)
 	struct failure f;
 	enum result r;
 
-	(void)state;
 	assert_int_equal(getrlimit(RLIMIT_NOFILE, &limit), 0);
 	(void)setrlimit(
 	    RLIMIT_NOFILE, &(struct rlimit){ .rlim_max = limit.rlim_max });
@@ -398,14 +384,12 @@ a_socket_that_cannot_be_made_is_a_local_failure(void **state)
 	assert_int_equal(f.status, STATUS_OS);
 }
 
-static void
-each_address_gets_its_share_of_the_time(void **state)
+TEST(each_address_gets_its_share_of_the_time)
 {
 	struct session *s = client_open(NULL, NULL);
 	struct resolve_list *list = &s->where->addresses;
 	const struct transport *t = session_transport(s);
 
-	(void)state;
 	for (list->count = 0; list->count < 4; list->count++)
 		list->at[list->count] = (struct resolve_address){
 			.len = sizeof(struct sockaddr_in),
@@ -509,8 +493,7 @@ static const struct step redirects[] = {
 };
 TABLE_TEST(a_redirect_is_followed_five_times_at_most, redirects)
 
-static void
-only_a_whole_redirect_is_parsed(void **state)
+TEST(only_a_whole_redirect_is_parsed)
 {
 	static const char *const invalid[] = { "", "MOVED", "MOVED 1 host",
 		"MOVED a:1 host", "MOVED: 1 h:1", "ASKING 1 h:1",
@@ -518,7 +501,6 @@ only_a_whole_redirect_is_parsed(void **state)
 	struct cluster_target to;
 	char text[300];
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(invalid); i++)
 		assert_false(cluster_parse_redirect(invalid[i], &to));
 	assert_true(cluster_parse_redirect("ASK 7 fe80::1:7000", &to));
@@ -539,13 +521,11 @@ only_a_whole_redirect_is_parsed(void **state)
 	assert_false(cluster_is_moving(SAYS "CLUSTERDOWN The cluster is down"));
 }
 
-static void
-a_session_stays_where_it_was_sent_until_that_fails(void **state)
+TEST(a_session_stays_where_it_was_sent_until_that_fails)
 {
 	struct session *s = client_open(NULL, NULL);
 	unsigned id = session_server_id(s);
 
-	(void)state;
 	STEP(s, .reply = "OK");
 	assert_false(session_in_cluster(s));
 	assert_false(session_may_move(s));
@@ -575,13 +555,11 @@ a_session_stays_where_it_was_sent_until_that_fails(void **state)
 	STEP(s, .reply = "OK", .server = SECOND);
 }
 
-static void
-a_timeout_of_a_session_that_shares_ends_a_redirect(void **state)
+TEST(a_timeout_of_a_session_that_shares_ends_a_redirect)
 {
 	struct session *s = client_open(NULL, NULL),
 		       *other = session_another(s);
 
-	(void)state;
 	STEP(s,
 	    .rules = { { .to = "PING",
 			   .reply = "-ASK 1 " SECOND,
@@ -597,12 +575,10 @@ a_timeout_of_a_session_that_shares_ends_a_redirect(void **state)
 	session_free(other);
 }
 
-static void
-a_route_is_checked_with_the_first_request(void **state)
+TEST(a_route_is_checked_with_the_first_request)
 {
 	struct session *s = client_open(NULL, NULL);
 
-	(void)state;
 	session_route(s, "");
 	STEP(s, .reply = "OK", .requests = "<7001>, PING");
 	session_route(s = client_open(NULL, NULL), "key");
@@ -668,8 +644,7 @@ static const struct step restarts[] = {
 };
 TABLE_TEST(a_server_with_keys_but_no_script_may_have_restarted, restarts)
 
-static void
-a_request_yields_after_the_server_was_seen_down(void **state)
+TEST(a_request_yields_after_the_server_was_seen_down)
 {
 	static const struct {
 		struct rule rule;
@@ -697,7 +672,6 @@ a_request_yields_after_the_server_was_seen_down(void **state)
 		{ .rule = { .to = "EVALSHA", .once = true } },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(failures); i++) {
 		struct session *s = client_open(
 		    NULL, &(struct session_settings){ .client_name = "n" });
@@ -715,15 +689,13 @@ a_request_yields_after_the_server_was_seen_down(void **state)
 	}
 }
 
-static void
-a_renewal_does_not_yield_but_starts_the_yield(void **state)
+TEST(a_renewal_does_not_yield_but_starts_the_yield)
 {
 	struct session *s = client_open(NULL, NULL);
 	struct session_request q;
 	struct reply *reply;
 	struct pollfd fd;
 
-	(void)state;
 	STEP(s, .reply = "OK");
 	session_close(s);
 	STEP(s, .rules = { { .to = "PING", .closes = true, .once = true } },
@@ -756,12 +728,10 @@ a_renewal_does_not_yield_but_starts_the_yield(void **state)
 	.request = { .kind = SESSION_SUBSCRIBE, WORDS("c") }, \
 	.rules = { { .to = "SUBSCRIBE", .reply = "[subscribe c :1]" } }
 
-static void
-a_goodbye_follows_a_request_without_a_reply(void **state)
+TEST(a_goodbye_follows_a_request_without_a_reply)
 {
 	struct session *s = client_open(NULL, NULL);
 
-	(void)state;
 	STEP(s, GOODBYE, .requests = "");
 	STEP(s, UNDO, NOT_CONNECTED);
 	STEP(s, .reply = "OK");
@@ -785,8 +755,7 @@ a_goodbye_follows_a_request_without_a_reply(void **state)
 	assert_int_equal(network_connections(7001), 0);
 }
 
-static void
-a_request_can_be_expired_or_interrupted(void **state)
+TEST(a_request_can_be_expired_or_interrupted)
 {
 	struct session *s = client_open(NULL, NULL);
 	struct session_request q = client_request(&(struct step){ 0 });
@@ -795,15 +764,14 @@ a_request_can_be_expired_or_interrupted(void **state)
 	struct pollfd fd;
 	int signals[2];
 
-	(void)state;
 	RULES({ .to = "PING", .once = true });
 	session_begin(s, &q);
 	assert_int_equal(session_step(s, &reply, &f), RESULT_PENDING);
 	assert_int_equal(session_watch(s, &fd), q.deadline);
 	assert_true(session_check(s));
-	network.now += 15 * DEADLINE_MS / 2;
+	clock_now += 15 * DEADLINE_MS / 2;
 	session_expire(s);
-	assert_int_equal(session_watch(s, &fd), network.now);
+	assert_int_equal(session_watch(s, &fd), clock_now);
 	network_pass(100);
 	session_expire(s);
 	assert_int_equal(session_step(s, &reply, &f), RESULT_TIMEOUT);
@@ -891,12 +859,10 @@ static const struct {
 	    .requests = BATCH_OF(REST ", <7002>, EVALSHA sha 1 c 3") },
 };
 
-static void
-a_batch_takes_two_round_trips_and_ends_at_a_failure(void **state)
+TEST(a_batch_takes_two_round_trips_and_ends_at_a_failure)
 {
 	static const char *const words[] = { "a", "1", "b", "2", "c", "3" };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(batches); i++) {
 		struct session *s = client_open(NULL, NULL);
 		struct text all = { 0 };
@@ -918,7 +884,7 @@ a_batch_takes_two_round_trips_and_ends_at_a_failure(void **state)
 		assert_string_equal(text_string(&all), batches[i].replies);
 		assert_string_equal(
 		    network_requests(ANY_SERVER), batches[i].requests);
-		assert_int_equal(network.now, ends);
+		assert_int_equal(clock_now, ends);
 		assert_int_equal(session_is_open(s),
 		    batches[i].count > 0 && batches[i].failure == NULL);
 		if (batches[i].failure != NULL)
@@ -930,14 +896,12 @@ a_batch_takes_two_round_trips_and_ends_at_a_failure(void **state)
 /* ------------------------------------------------------------------ */
 /* Sharing a server */
 
-static void
-only_the_owners_loss_closes_the_sessions_that_share(void **state)
+TEST(only_the_owners_loss_closes_the_sessions_that_share)
 {
 	struct session *s = client_open(NULL, NULL);
 	struct session *other = session_another(s), *kept = session_another(s);
 	unsigned id = session_server_id(s);
 
-	(void)state;
 	session_keep(kept);
 	assert_false(session_answered(other));
 	STEP(s, .reply = "OK");
@@ -985,8 +949,7 @@ publish(const char *message, int count)
 	text_free(&reply);
 }
 
-static void
-messages_are_handled_a_hundred_at_a_time(void **state)
+TEST(messages_are_handled_a_hundred_at_a_time)
 {
 	static const char *const channels[] = { "c", "d" };
 	static char longest[SUBSCRIPTION_MESSAGE + 1];
@@ -994,7 +957,6 @@ messages_are_handled_a_hundred_at_a_time(void **state)
 	struct text all = { 0 };
 	struct pollfd fd;
 
-	(void)state;
 	RULES({ .to = "SUBSCRIBE c d", .reply = "[subscribe c :1]" });
 	assert_int_equal(subscription_receive(s, NULL, NULL), -1);
 	subscription_begin(s, channels, 2, deadline_after_ms(70));
@@ -1025,14 +987,12 @@ messages_are_handled_a_hundred_at_a_time(void **state)
 	text_free(&all);
 }
 
-static void
-a_subscription_ends_with_anything_but_a_message(void **state)
+TEST(a_subscription_ends_with_anything_but_a_message)
 {
 	static const char *const others[] = { "[message c]", "[message c a b]",
 		"[unsubscribe c :0]", "+OK", "!?" };
 	struct session *s = client_open(NULL, NULL);
 
-	(void)state;
 	STEP(s, .request = { .kind = SESSION_SUBSCRIBE },
 	    .rules = { { .to = "SUBSCRIBE", .closes = true } }, BREAKS,
 	    .failure = CLOSED TLS_HINT);
@@ -1106,14 +1066,12 @@ static const struct {
 	    .requests = "" },
 };
 
-static void
-a_proxy_is_blamed_only_if_it_closes_twice_after_a_ping(void **state)
+TEST(a_proxy_is_blamed_only_if_it_closes_twice_after_a_ping)
 {
 	const struct session_settings settings = {
 		.url = &client.url, .client_name = "n", .detects_cluster = true
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(proxies); i++) {
 		bool blamed = proxies[i].diagnosis != NULL;
 		struct failure f;
@@ -1132,64 +1090,22 @@ a_proxy_is_blamed_only_if_it_closes_twice_after_a_ping(void **state)
 		assert_int_equal(
 		    f.status, blamed ? STATUS_UNAVAILABLE : STATUS_LOST);
 		assert_int_equal(refusal_of(&f), proxies[i].refusal);
-		assert_true(network.now <= deadline);
+		assert_true(clock_now <= deadline);
 	}
 }
 
-static void
-a_signal_ends_the_test_of_a_proxy(void **state)
+TEST(a_signal_ends_the_test_of_a_proxy)
 {
 	struct session *s = client_open(NULL, NULL);
 	struct failure f = { .text = CLOSED };
 	int readable = open("/dev/null", O_RDONLY);
-	int64_t began = network.now;
+	int64_t began = clock_now;
 
-	(void)state;
 	RULES({ .to = "PING" });
 	assert_false(
 	    proxy_diagnose(&s->settings, deadline_after_ms(100), readable, &f));
-	assert_int_equal(network.now, began);
+	assert_int_equal(clock_now, began);
 	(void)close(readable);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		CLIENT_TEST(
-		    a_request_ends_with_its_reply_an_error_or_its_deadline),
-		CLIENT_TEST(a_script_is_sent_whole_only_if_the_server_lacks_it),
-		CLIENT_TEST(replicas_must_confirm_what_a_lasting_request_got),
-		CLIENT_TEST(a_reply_may_be_as_long_as_the_cap),
-		CLIENT_TEST(a_long_request_is_sent_in_parts),
-		CLIENT_TEST(a_long_reply_may_begin_in_the_same_read_as_another),
-		CLIENT_TEST(short_and_interrupted_calls_lose_no_byte),
-		CLIENT_TEST(a_handshake_has_the_time_that_connecting_has_left),
-		CLIENT_TEST(a_failure_to_connect_names_its_cause),
-		CLIENT_TEST(a_lack_of_local_resources_is_not_an_outage),
-		CLIENT_TEST(a_socket_that_cannot_be_made_is_a_local_failure),
-		CLIENT_TEST(each_address_gets_its_share_of_the_time),
-		CLIENT_TEST(a_redirect_is_followed_five_times_at_most),
-		CLIENT_TEST(only_a_whole_redirect_is_parsed),
-		CLIENT_TEST(a_session_stays_where_it_was_sent_until_that_fails),
-		CLIENT_TEST(a_timeout_of_a_session_that_shares_ends_a_redirect),
-		CLIENT_TEST(a_route_is_checked_with_the_first_request),
-		CLIENT_TEST(
-		    a_server_with_keys_but_no_script_may_have_restarted),
-		CLIENT_TEST(a_request_yields_after_the_server_was_seen_down),
-		CLIENT_TEST(a_renewal_does_not_yield_but_starts_the_yield),
-		CLIENT_TEST(a_goodbye_follows_a_request_without_a_reply),
-		CLIENT_TEST(a_request_can_be_expired_or_interrupted),
-		CLIENT_TEST(
-		    a_batch_takes_two_round_trips_and_ends_at_a_failure),
-		CLIENT_TEST(
-		    only_the_owners_loss_closes_the_sessions_that_share),
-		CLIENT_TEST(messages_are_handled_a_hundred_at_a_time),
-		CLIENT_TEST(a_subscription_ends_with_anything_but_a_message),
-		CLIENT_TEST(
-		    a_proxy_is_blamed_only_if_it_closes_twice_after_a_ping),
-		CLIENT_TEST(a_signal_ends_the_test_of_a_proxy),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS(.before_each = client_set_up, .after_each = client_tear_down)

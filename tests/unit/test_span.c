@@ -3,15 +3,11 @@
 /* Views of texts, growing texts, their lines, and the names of signals. */
 #include "base/span.h"
 
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/lines.h"
 #include "base/signal_names.h"
@@ -34,12 +30,10 @@ but_last(const char *text)
 	return (struct span){ .at = text, .len = strlen(text) - 1 };
 }
 
-static void
-a_span_is_split_at_the_first_or_the_last_separator(void **state)
+TEST(a_span_is_split_at_the_first_or_the_last_separator)
 {
 	struct span rest;
 
-	(void)state;
 	assert_span(span_from(span_of("abc"), 2), "c");
 	assert_span(span_from(span_of("abc"), 4), "");
 	assert_span(span_until(span_of("a=b;c"), ";=", &rest), "a");
@@ -54,12 +48,10 @@ a_span_is_split_at_the_first_or_the_last_separator(void **state)
 	assert_span(rest, "ab");
 }
 
-static void
-a_span_is_trimmed_and_taken_word_by_word(void **state)
+TEST(a_span_is_trimmed_and_taken_word_by_word)
 {
 	struct span list = span_of(" a\tbc\r\nd ");
 
-	(void)state;
 	assert_span(span_trim_start(span_of("-+a-b+-"), "+-"), "a-b+-");
 	assert_span(span_trim_end(span_of("-+a-b+-"), "+-"), "-+a-b");
 	assert_span(span_trim(span_of("-+a-b+-"), "+-"), "a-b");
@@ -71,10 +63,8 @@ a_span_is_trimmed_and_taken_word_by_word(void **state)
 	assert_span(span_take_word(&list), "");
 }
 
-static void
-spans_are_compared_as_a_whole(void **state)
+TEST(spans_are_compared_as_a_whole)
 {
-	(void)state;
 	assert_true(span_is(but_last("abc"), "ab"));
 	assert_false(span_is(span_of("abc"), "ab"));
 	assert_false(span_is(but_last("abc"), "abc"));
@@ -89,10 +79,8 @@ spans_are_compared_as_a_whole(void **state)
 	assert_false(span_only(span_of("a+"), "-"));
 }
 
-static void
-only_a_whole_word_is_listed(void **state)
+TEST(only_a_whole_word_is_listed)
 {
-	(void)state;
 	assert_true(span_is_listed("ab cd", span_of("ab")));
 	assert_true(span_is_listed("xab abx ab", but_last("abc")));
 	assert_true(span_is_listed("aa a", span_of("a")));
@@ -101,12 +89,10 @@ only_a_whole_word_is_listed(void **state)
 	assert_false(span_is_listed("ab  cd", span_of("")));
 }
 
-static void
-a_prefix_or_suffix_is_removed_in_any_letter_case(void **state)
+TEST(a_prefix_or_suffix_is_removed_in_any_letter_case)
 {
 	struct span s = span_of("AbcdE");
 
-	(void)state;
 	assert_false(span_strip_prefix(&s, "ac"));
 	assert_false(span_strip_suffix(&s, "ce"));
 	assert_true(span_strip_prefix(&s, "aB"));
@@ -126,12 +112,10 @@ assert_text(const struct text *t, const char *want)
 	assert_true(t->data == NULL || t->size > t->len);
 }
 
-static void
-a_text_of_any_length_is_whole_and_terminated(void **state)
+TEST(a_text_of_any_length_is_whole_and_terminated)
 {
 	char want[600];
 
-	(void)state;
 	for (int len = 1; len < 530; len++) {
 		struct text formatted = { 0 }, put = { 0 }, padded = { 0 };
 
@@ -150,12 +134,10 @@ a_text_of_any_length_is_whole_and_terminated(void **state)
 	}
 }
 
-static void
-a_text_is_edited_in_place(void **state)
+TEST(a_text_is_edited_in_place)
 {
 	struct text t = { 0 };
 
-	(void)state;
 	text_empty(&t);
 	text_remove(&t, 0, 0);
 	assert_text(&t, "");
@@ -181,10 +163,8 @@ a_text_is_edited_in_place(void **state)
 }
 
 /* The test vectors of FNV-1a. */
-static void
-the_hash_of_a_text_is_fnv_1a_and_can_be_continued(void **state)
+TEST(the_hash_of_a_text_is_fnv_1a_and_can_be_continued)
 {
-	(void)state;
 	assert_true(
 	    text_hash(TEXT_HASH, "a", 1) == UINT64_C(0xaf63dc4c8601ec8c));
 	assert_true(text_hash(text_hash(TEXT_HASH, "foo", 3), "bar", 3) ==
@@ -192,12 +172,10 @@ the_hash_of_a_text_is_fnv_1a_and_can_be_continued(void **state)
 	assert_true(text_hash(0, "\xff", 1) == 0xff * UINT64_C(0x100000001b3));
 }
 
-static void
-lines_replace_the_earlier_ones_and_none_is_empty(void **state)
+TEST(lines_replace_the_earlier_ones_and_none_is_empty)
 {
 	struct lines l = { 0 };
 
-	(void)state;
 	assert_int_equal(lines_split(&l, but_last("a\nb c\nde")), 0);
 	assert_int_equal(l.count, 3);
 	assert_string_equal(l.all[0], "a");
@@ -218,8 +196,7 @@ lines_replace_the_earlier_ones_and_none_is_empty(void **state)
 		.name = #word, .number = SIG##word \
 	}
 
-static void
-every_signal_is_known_by_its_name(void **state)
+TEST(every_signal_is_known_by_its_name)
 {
 	static const struct {
 		const char *name;
@@ -233,19 +210,16 @@ every_signal_is_known_by_its_name(void **state)
 		SIGNAL(VTALRM), SIGNAL(PROF), SIGNAL(WINCH), SIGNAL(IO),
 		SIGNAL(PWR), SIGNAL(SYS) };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(all) / sizeof(*all); i++) {
 		assert_int_equal(signal_number(all[i].name), all[i].number);
 		assert_string_equal(signal_name(all[i].number), all[i].name);
 	}
 }
 
-static void
-a_signal_may_have_a_prefix_or_be_a_number(void **state)
+TEST(a_signal_may_have_a_prefix_or_be_a_number)
 {
 	char number[16];
 
-	(void)state;
 	assert_int_equal(signal_number("SIGTERM"), SIGTERM);
 	assert_int_equal(signal_number("sigterm"), SIGTERM);
 	assert_int_equal(signal_number("1"), 1);
@@ -260,26 +234,4 @@ a_signal_may_have_a_prefix_or_be_a_number(void **state)
 	assert_int_equal(signal_number(number), -1);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    a_span_is_split_at_the_first_or_the_last_separator),
-		cmocka_unit_test(a_span_is_trimmed_and_taken_word_by_word),
-		cmocka_unit_test(spans_are_compared_as_a_whole),
-		cmocka_unit_test(only_a_whole_word_is_listed),
-		cmocka_unit_test(
-		    a_prefix_or_suffix_is_removed_in_any_letter_case),
-		cmocka_unit_test(a_text_of_any_length_is_whole_and_terminated),
-		cmocka_unit_test(a_text_is_edited_in_place),
-		cmocka_unit_test(
-		    the_hash_of_a_text_is_fnv_1a_and_can_be_continued),
-		cmocka_unit_test(
-		    lines_replace_the_earlier_ones_and_none_is_empty),
-		cmocka_unit_test(every_signal_is_known_by_its_name),
-		cmocka_unit_test(a_signal_may_have_a_prefix_or_be_a_number),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

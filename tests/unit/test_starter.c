@@ -2,12 +2,9 @@
 /* suite: tier=quick area=supervisor sanitized limit=60 */
 #include "run/verdict/starter.h"
 
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stddef.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/signal_names.h"
 
@@ -322,10 +319,8 @@ static const struct {
 		    .input = TRAITS_NULL_READ } } },
 };
 
-static void
-one_observation_shows_what_the_parent_does(void **state)
+TEST(one_observation_shows_what_the_parent_does)
 {
-	(void)state;
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
 		struct starter_notes notes = { 0 };
 		enum starter_state got = starter_decide(&rows[i].facts, &notes);
@@ -335,8 +330,7 @@ one_observation_shows_what_the_parent_does(void **state)
 	}
 }
 
-static void
-a_second_sleep_is_a_poll_until_other_work_has_lasted(void **state)
+TEST(a_second_sleep_is_a_poll_until_other_work_has_lasted)
 {
 	static const struct {
 		struct starter_program program;
@@ -356,7 +350,6 @@ a_second_sleep_is_a_poll_until_other_work_has_lasted(void **state)
 		.sibling = { PLAIN } };
 	struct starter_notes notes = { 0 };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(steps) / sizeof(*steps); i++) {
 		f.program = steps[i].program;
 		assert_int_equal(starter_decide(&f, &notes), steps[i].expected);
@@ -364,8 +357,7 @@ a_second_sleep_is_a_poll_until_other_work_has_lasted(void **state)
 }
 
 /* The step may belong to a trap, so triage.h must not forget that wait. */
-static void
-a_later_step_does_not_undo_a_wait_at_once(void **state)
+TEST(a_later_step_does_not_undo_a_wait_at_once)
 {
 	struct starter_facts f = { IN_WAIT,
 		.child = { DISOWNED, .redirected = true },
@@ -373,7 +365,6 @@ a_later_step_does_not_undo_a_wait_at_once(void **state)
 		    .traits.name = "b" } };
 	struct starter_notes notes = { 0 };
 
-	(void)state;
 	assert_int_equal(starter_decide(&f, &notes), STARTER_WAITS_FOR_SOME);
 	f.sibling = (struct starter_process){ PLAIN };
 	assert_int_equal(starter_decide(&f, &notes), STARTER_DISOWNS);
@@ -381,10 +372,8 @@ a_later_step_does_not_undo_a_wait_at_once(void **state)
 
 #define BLOCKED(...) starter_is_blocked(&(struct starter_facts){ __VA_ARGS__ })
 
-static void
-only_a_sole_or_foreground_child_blocks_its_parent(void **state)
+TEST(only_a_sole_or_foreground_child_blocks_its_parent)
 {
-	(void)state;
 	assert_true(BLOCKED(IN_WAIT, .child = { NOHUP }, .youngest = true));
 	assert_true(BLOCKED(IN_WAIT, .child = { PLAIN }, .youngest = true,
 	    .sibling = { NOHUP }));
@@ -397,12 +386,10 @@ only_a_sole_or_foreground_child_blocks_its_parent(void **state)
 	    .youngest = true, .sibling = { NOHUP }));
 }
 
-static void
-where_waits_are_hidden_an_attached_youngest_child_blocks(void **state)
+TEST(where_waits_are_hidden_an_attached_youngest_child_blocks)
 {
 	const struct traits asleep = { .opaque = true, .asleep = true };
 
-	(void)state;
 	assert_true(BLOCKED(.parent.traits = asleep, .child = { PLAIN },
 	    .youngest = true));
 	assert_false(BLOCKED(.parent.traits = asleep, .child = { PLAIN }));
@@ -414,10 +401,8 @@ where_waits_are_hidden_an_attached_youngest_child_blocks(void **state)
 
 #define FACTS(...) (&(struct starter_facts){ __VA_ARGS__ })
 
-static void
-a_parent_may_be_blocked_while_it_waits_for_its_youngest(void **state)
+TEST(a_parent_may_be_blocked_while_it_waits_for_its_youngest)
 {
-	(void)state;
 	assert_true(starter_may_be_blocked(FACTS(IN_WAIT, .youngest = true)));
 	assert_false(starter_may_be_blocked(FACTS(IN_WAIT)));
 	assert_true(starter_may_be_blocked(FACTS(.sleep = PROC_AWAITS_PIPE,
@@ -428,10 +413,8 @@ a_parent_may_be_blocked_while_it_waits_for_its_youngest(void **state)
 	    FACTS(IN_READ, .youngest = true, .child.hidden = true)));
 }
 
-static void
-a_launcher_need_not_read_its_daemon_to_the_end(void **state)
+TEST(a_launcher_need_not_read_its_daemon_to_the_end)
 {
-	(void)state;
 	assert_true(starter_reads_to_end(
 	    FACTS(IN_READ, .child = { SETSID, .captured = true })));
 	assert_true(
@@ -441,10 +424,8 @@ a_launcher_need_not_read_its_daemon_to_the_end(void **state)
 	assert_false(starter_reads_to_end(FACTS(IN_READ, .child = { PLAIN })));
 }
 
-static void
-each_hidden_fact_can_hide_a_wait(void **state)
+TEST(each_hidden_fact_can_hide_a_wait)
 {
-	(void)state;
 	assert_true(starter_is_visible(FACTS(IN_WAIT)));
 	assert_true(starter_is_visible(FACTS(.sleep = PROC_AWAITS_UNKNOWN)));
 	assert_true(starter_is_visible(
@@ -458,15 +439,13 @@ each_hidden_fact_can_hide_a_wait(void **state)
 	assert_false(starter_is_visible(FACTS(IN_WAITPID(-1))));
 }
 
-static void
-programs_that_watch_are_no_other_work(void **state)
+TEST(programs_that_watch_are_no_other_work)
 {
 	static const struct starter_program watchers[] = { { .name = "less" },
 		{ .name = "watch" }, { .name = "journalctl" },
 		{ .name = "inotifywait" }, { .name = "pidwait" },
 		{ .name = "pwait" }, { .name = "waitpid" } };
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(watchers) / sizeof(*watchers); i++) {
 		struct starter_facts f = { IN_WAIT, .child = { NOHUP },
 			.sibling = { PLAIN }, .program = watchers[i] };
@@ -487,10 +466,8 @@ is_noted_as_disowned(const struct starter_facts *f)
 
 #define NOTED(...) is_noted_as_disowned(FACTS(IN_WAIT, __VA_ARGS__))
 
-static void
-a_closed_lock_is_noted_unless_the_shell_may_wait(void **state)
+TEST(a_closed_lock_is_noted_unless_the_shell_may_wait)
 {
-	(void)state;
 	assert_true(NOTED(.child = { DISOWNED },
 	    .sibling = { PLAIN, .closed_lock = true }));
 	assert_true(NOTED(.child = { DISOWNED },
@@ -507,27 +484,4 @@ a_closed_lock_is_noted_unless_the_shell_may_wait(void **state)
 	    .sibling = { PLAIN, .closed_lock = true }));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(one_observation_shows_what_the_parent_does),
-		cmocka_unit_test(
-		    a_second_sleep_is_a_poll_until_other_work_has_lasted),
-		cmocka_unit_test(a_later_step_does_not_undo_a_wait_at_once),
-		cmocka_unit_test(
-		    only_a_sole_or_foreground_child_blocks_its_parent),
-		cmocka_unit_test(
-		    where_waits_are_hidden_an_attached_youngest_child_blocks),
-		cmocka_unit_test(
-		    a_parent_may_be_blocked_while_it_waits_for_its_youngest),
-		cmocka_unit_test(
-		    a_launcher_need_not_read_its_daemon_to_the_end),
-		cmocka_unit_test(each_hidden_fact_can_hide_a_wait),
-		cmocka_unit_test(programs_that_watch_are_no_other_work),
-		cmocka_unit_test(
-		    a_closed_lock_is_noted_unless_the_shell_may_wait),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

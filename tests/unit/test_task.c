@@ -7,12 +7,8 @@
 #include <fcntl.h>
 #include <pthread.h>
 #include <sched.h>
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
 #include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -25,7 +21,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/ancestry.h"
 #include "base/kernel.h"
@@ -82,14 +78,12 @@ in_child(void (*run)(const void *), const void *arg)
 	return status_of(child);
 }
 
-static void
-the_last_message_of_a_child_arrives_although_it_left_one_unread(void **state)
+TEST(the_last_message_of_a_child_arrives_although_it_left_one_unread)
 {
 	char text[8] = "";
 	int end;
 	pid_t child = task_fork(SOCK_SEQPACKET, &end);
 
-	(void)state;
 	if (child == 0)
 		_exit(recv(end, text, 1, MSG_PEEK) != 1 ||
 		      write(end, "last", 4) != 4);
@@ -101,14 +95,12 @@ the_last_message_of_a_child_arrives_although_it_left_one_unread(void **state)
 	close(end);
 }
 
-static void
-a_child_notices_that_its_parent_has_closed_its_end(void **state)
+TEST(a_child_notices_that_its_parent_has_closed_its_end)
 {
 	char byte;
 	int end;
 	pid_t child = task_fork(SOCK_STREAM, &end);
 
-	(void)state;
 	if (child == 0) {
 		alarm(20);
 		_exit(task_receive(end, &byte, 1) != 0);
@@ -134,12 +126,10 @@ die_with_outsider(const void *parent)
 	die_with(parent);
 }
 
-static void
-a_child_dies_with_its_parent_even_if_that_has_died_already(void **state)
+TEST(a_child_dies_with_its_parent_even_if_that_has_died_already)
 {
 	pid_t parent = getpid(), gone = INT32_MAX;
 
-	(void)state;
 	assert_int_equal(in_child(die_with, &parent), 0);
 	assert_int_equal(report->number, SIGKILL);
 	assert_int_equal(in_child(die_with, &gone), 128 + SIGKILL);
@@ -167,10 +157,8 @@ fork_with_handler(const void *arg)
 		_exit(waitpid(child, NULL, 0) != report->other);
 }
 
-static void
-a_fork_handler_runs_in_the_child_only(void **state)
+TEST(a_fork_handler_runs_in_the_child_only)
 {
-	(void)state;
 	assert_int_equal(in_child(fork_with_handler, NULL), 0);
 	assert_int_equal(report->number, 1);
 }
@@ -217,11 +205,8 @@ count_in_two_threads(const void *arg)
 		_exit(1);
 }
 
-static void
-threads_are_detached_have_their_own_stack_size_and_exclude_each_other(
-    void **state)
+TEST(threads_are_detached_have_their_own_stack_size_and_exclude_each_other)
 {
-	(void)state;
 	assert_int_equal(in_child(count_in_two_threads, NULL), 0);
 	assert_int_equal(report->number, 2 * ROUNDS);
 }
@@ -241,11 +226,8 @@ configure_privacy(const void *scrub)
 	_exit(memcmp(&before, &after, sizeof(before)) != 0);
 }
 
-static void
-a_process_other_than_the_first_is_undumpable_and_keeps_its_core_limit(
-    void **state)
+TEST(a_process_other_than_the_first_is_undumpable_and_keeps_its_core_limit)
 {
-	(void)state;
 	for (int i = 0; i < 2; i++) {
 		assert_int_equal(in_child(configure_privacy, &(bool){ i }), 0);
 #if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
@@ -298,13 +280,11 @@ configure_first_process(const void *limit)
 #define HIDDEN "1"
 #endif
 
-static void
-the_first_process_is_dumpable_without_a_core_until_it_scrubs(void **state)
+TEST(the_first_process_is_dumpable_without_a_core_until_it_scrubs)
 {
 	const struct rlimit none = { 0 };
 	const struct rlimit some = { .rlim_cur = 7, .rlim_max = 9 };
 
-	(void)state;
 	assert_int_equal(in_child(configure_first_process, &none), 0);
 	assert_string_equal(
 	    report->text, "1:0 " HIDDEN ":0 " HIDDEN ":0 1:0 1:0 ");
@@ -333,10 +313,8 @@ publish_a_change(const void *arg)
 	title_publish();
 }
 
-static void
-a_changed_argument_is_shown_once_it_is_published(void **state)
+TEST(a_changed_argument_is_shown_once_it_is_published)
 {
-	(void)state;
 	assert_int_equal(in_child(publish_a_change, NULL), 0);
 	assert_int_equal(report->other, 0);
 	assert_memory_equal(report->text, "Nf\0p*\0end", 10);
@@ -358,8 +336,7 @@ show_keeper(const void *arg)
 	title_set_keeper(title->command);
 }
 
-static void
-a_keeper_hides_the_job_and_never_cuts_the_pid_of_its_command(void **state)
+TEST(a_keeper_hides_the_job_and_never_cuts_the_pid_of_its_command)
 {
 	static const struct title titles[] = {
 		{ .room = 40, .command = 0, .shown = "lock-keeper" },
@@ -370,7 +347,6 @@ a_keeper_hides_the_job_and_never_cuts_the_pid_of_its_command(void **state)
 		{ .room = 5, .command = 4711, .shown = "xxxx" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(titles) / sizeof(*titles); i++) {
 		char want[sizeof(report->text)] = "";
 
@@ -401,8 +377,7 @@ read_own_title(const void *arg)
 	report->other = title_is_sentry(getpid());
 }
 
-static void
-each_helper_is_known_by_its_title(void **state)
+TEST(each_helper_is_known_by_its_title)
 {
 	static const struct helper helpers[] = {
 		{ .command = 1, .name = "lock-keeper" },
@@ -419,7 +394,6 @@ each_helper_is_known_by_its_title(void **state)
 		    .name = "crontab-job" },
 	};
 
-	(void)state;
 	for (const struct helper *h = helpers;
 	     h < helpers + sizeof(helpers) / sizeof(*helpers); h++) {
 		assert_int_equal(in_child(read_own_title, h), 0);
@@ -571,9 +545,7 @@ check_descent(const struct descent *d)
 	assert_int_equal(report->other, strstr(d->waiting, nearest) == NULL);
 }
 
-static void
-a_job_does_not_wait_for_an_orphan_or_a_session_unless_it_captures_it(
-    void **state)
+TEST(a_job_does_not_wait_for_an_orphan_or_a_session_unless_it_captures_it)
 {
 	static const struct descent descents[] = {
 		{ .jobs = { { .is = COMMAND } }, .waiting = "outer" },
@@ -604,33 +576,28 @@ a_job_does_not_wait_for_an_orphan_or_a_session_unless_it_captures_it(
 		    .waiting = "outer" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < sizeof(descents) / sizeof(*descents); i++)
 		check_descent(&descents[i]);
 }
 
-static void
-a_job_waits_for_a_session_whose_parent_waits_for_it(void **state)
+TEST(a_job_waits_for_a_session_whose_parent_waits_for_it)
 {
 	const struct descent awaited = { .jobs = { { .is = AWAITED_SESSION } },
 		.waiting = "outer" };
 	const struct descent elder = { .jobs = { { .is = ELDER_SESSION } },
 		.waiting = "" };
 
-	(void)state;
 	NEEDS_KERNEL(
 	    proc_exists("self/wchan") && proc_lists_children(), "wchan");
 	check_descent(&awaited);
 	check_descent(&elder);
 }
 
-static void
-a_job_waits_for_a_session_with_a_terminal(void **state)
+TEST(a_job_waits_for_a_session_with_a_terminal)
 {
 	const struct descent relayed = { .jobs = { { .is = TERMINAL_SESSION } },
 		.waiting = "outer" };
 
-	(void)state;
 	NEEDS_KERNEL(!kernel_is_gvisor(), "the terminal of a process");
 	check_descent(&relayed);
 }
@@ -638,33 +605,7 @@ a_job_waits_for_a_session_with_a_terminal(void **state)
 int
 main(int argc, char **argv)
 {
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    the_last_message_of_a_child_arrives_although_it_left_one_unread),
-		cmocka_unit_test(
-		    a_child_notices_that_its_parent_has_closed_its_end),
-		cmocka_unit_test(
-		    a_child_dies_with_its_parent_even_if_that_has_died_already),
-		cmocka_unit_test(a_fork_handler_runs_in_the_child_only),
-		cmocka_unit_test(
-		    threads_are_detached_have_their_own_stack_size_and_exclude_each_other),
-		cmocka_unit_test(
-		    a_process_other_than_the_first_is_undumpable_and_keeps_its_core_limit),
-		cmocka_unit_test(
-		    the_first_process_is_dumpable_without_a_core_until_it_scrubs),
-		cmocka_unit_test(
-		    a_changed_argument_is_shown_once_it_is_published),
-		cmocka_unit_test(
-		    a_keeper_hides_the_job_and_never_cuts_the_pid_of_its_command),
-		cmocka_unit_test(each_helper_is_known_by_its_title),
-		cmocka_unit_test(
-		    a_job_does_not_wait_for_an_orphan_or_a_session_unless_it_captures_it),
-		cmocka_unit_test(
-		    a_job_waits_for_a_session_whose_parent_waits_for_it),
-		cmocka_unit_test(a_job_waits_for_a_session_with_a_terminal),
-	};
-
 	(void)argc;
 	own_argv = argv;
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return test_run_all((struct test_hooks){ .file = __FILE__ });
 }

@@ -17,15 +17,12 @@ main(void)
 #include <fcntl.h>
 #include <ftw.h>
 #include <netdb.h>
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/deadline.h"
 #include "base/failure.h"
@@ -33,7 +30,6 @@ main(void)
 #include "redis/session/transport.h"
 #include "redis/tls/pem_cache.h"
 
-#define COUNT(array) (sizeof(array) / sizeof(*(array)))
 #define LIST(...) ((X509 *const[]){ __VA_ARGS__, NULL })
 
 static char directory[] = "/tmp/netflock-tls.XXXXXX";
@@ -312,10 +308,8 @@ static const struct {
 	    .failure = IS_FOR(NODE ":7000", "'db', not for '::1'" NAME_HINT) },
 };
 
-static void
-a_certificate_must_be_for_the_server_or_for_a_name_in_the_url(void **state)
+TEST(a_certificate_must_be_for_the_server_or_for_a_name_in_the_url)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(names); i++) {
 		serve(LIST(CERTIFICATE(.issuer = ca,
 		    .subject = names[i].subject, .names = names[i].names)));
@@ -339,8 +333,7 @@ a_certificate_must_be_for_the_server_or_for_a_name_in_the_url(void **state)
 	"certificate was issued by an unknown CA (--cacert names one)"
 #define EXPIRED "certificate has expired (or this host's clock is wrong)"
 
-static void
-each_fault_of_a_chain_has_its_message(void **state)
+TEST(each_fault_of_a_chain_has_its_message)
 {
 	X509 *expired = CERTIFICATE(.subject = "expired", .is_ca = true,
 	    .issuer = ca, .until = LONG_AGO);
@@ -380,7 +373,6 @@ each_fault_of_a_chain_has_its_message(void **state)
 					"certificate signature failure") },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(cases); i++) {
 		serve(cases[i].chain);
 		go_to("rediss://db", NULL);
@@ -417,15 +409,13 @@ trust(X509 *const *bundle, X509 *hashed, X509 *const *in_its_file)
 	url.use.passphrase = unique;
 }
 
-static void
-the_systems_directory_counts_only_for_what_its_bundle_lacks(void **state)
+TEST(the_systems_directory_counts_only_for_what_its_bundle_lacks)
 {
 	X509 *expired =
 	    CERTIFICATE(.subject = "ca", .is_ca = true, .until = LONG_AGO);
 	X509 *rekeyed = CERTIFICATE(.subject = "ca", .is_ca = true, .key = 1,
 	    .issuers_key = 1);
 
-	(void)state;
 	serve(LIST(good));
 	trust(LIST(stranger, ca), stranger, LIST(stranger));
 	check("", NULL);
@@ -452,8 +442,7 @@ the_systems_directory_counts_only_for_what_its_bundle_lacks(void **state)
 	check("", NULL);
 }
 
-static void
-a_missing_file_of_the_host_is_sought_where_red_hat_has_it(void **state)
+TEST(a_missing_file_of_the_host_is_sought_where_red_hat_has_it)
 {
 	static const char *const files[][2] = {
 		{ "/etc/ssl/openssl.cnf", "/etc/pki/tls/openssl.cnf" },
@@ -462,7 +451,6 @@ a_missing_file_of_the_host_is_sought_where_red_hat_has_it(void **state)
 		{ "missing", "missing" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(files); i++)
 		assert_string_equal(tls_host_file(files[i][0]),
 		    files[i][access(files[i][0], F_OK) == -1]);
@@ -498,8 +486,7 @@ count_in_bundle(const char *text, const X509 *x)
 	return count;
 }
 
-static void
-a_subject_is_found_whatever_its_string_type_case_and_spaces(void **state)
+TEST(a_subject_is_found_whatever_its_string_type_case_and_spaces)
 {
 	X509 *const equal[] = {
 		CERTIFICATE(.subject = "A b1"),
@@ -519,7 +506,6 @@ a_subject_is_found_whatever_its_string_type_case_and_spaces(void **state)
 	X509 *with_unit = CERTIFICATE(.subject = "A b1", .unit = "x");
 	struct text pem = { 0 };
 
-	(void)state;
 	certificate_put(&pem, CERTIFICATE(.subject = "b a1"));
 	certificate_put(&pem, CERTIFICATE(.subject = "a b1   ", .unit = "X"));
 	for (size_t i = 0; i < COUNT(equal); i++) {
@@ -554,8 +540,7 @@ count_after_edit(const char *old, const char *new)
 	return count;
 }
 
-static void
-a_bundle_with_anything_unusual_is_left_to_openssl(void **state)
+TEST(a_bundle_with_anything_unusual_is_left_to_openssl)
 {
 	static const struct {
 		const char *old, *new;
@@ -580,7 +565,6 @@ a_bundle_with_anything_unusual_is_left_to_openssl(void **state)
 	};
 	char comment[256];
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(edits); i++)
 		if (count_after_edit(edits[i].old, edits[i].new) !=
 		    edits[i].count)
@@ -618,14 +602,12 @@ next_element(const unsigned char *der, int at, bool enter)
 	return (int)(contents - der + (enter ? 0 : len));
 }
 
-static void
-a_block_must_be_exactly_one_certificate(void **state)
+TEST(a_block_must_be_exactly_one_certificate)
 {
 	unsigned char der[2048] = { 0 };
 	X509 *x = CERTIFICATE(FOR_DB, .is_ca = true, .issuer = intermediate);
 	int len = certificate_der(x, der), tags[11] = { 0 };
 
-	(void)state;
 	assert_int_equal(count_in_der(der, len, x), 1);
 	for (int extra = 1; extra <= 3; extra++) {
 		assert_int_equal(count_in_der(der, len + extra, x), -1);
@@ -650,13 +632,11 @@ a_block_must_be_exactly_one_certificate(void **state)
 	assert_int_equal(count_in_der(der, len + 2, x), -1);
 }
 
-static void
-a_certificate_may_end_with_any_padding(void **state)
+TEST(a_certificate_may_end_with_any_padding)
 {
 	unsigned char der[2048];
 	int seen = 0;
 
-	(void)state;
 	/* A signature has a random length. */
 	for (int i = 1; i < 60 && seen != 7; i++) {
 		X509 *x = CERTIFICATE(.subject = "xyz",
@@ -719,12 +699,10 @@ static const struct {
 		       "such version" },
 };
 
-static void
-a_file_or_parameter_that_cannot_be_used_is_named(void **state)
+TEST(a_file_or_parameter_that_cannot_be_used_is_named)
 {
 	struct text pem = { 0 };
 
-	(void)state;
 	certificate_put(&pem, ca);
 	text_put(&pem, PEM_BEGIN "\nAAAA\n-----END X-----\n");
 	write_text("damaged", pem.data);
@@ -744,8 +722,7 @@ a_file_or_parameter_that_cannot_be_used_is_named(void **state)
 	text_free(&pem);
 }
 
-static void
-each_distinct_setting_has_a_context_of_its_own(void **state)
+TEST(each_distinct_setting_has_a_context_of_its_own)
 {
 	static const struct url_tls uses[] = {
 		{ .cacert = "ca" },
@@ -763,7 +740,6 @@ each_distinct_setting_has_a_context_of_its_own(void **state)
 	};
 	const SSL_CTX *contexts[COUNT(uses)];
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(uses); i++) {
 		assert_non_null(contexts[i] = tls_context(&uses[i], NULL));
 		for (size_t j = 0; j < i; j++)
@@ -783,10 +759,8 @@ each_distinct_setting_has_a_context_of_its_own(void **state)
 	    SSL_OP_NO_RENEGOTIATION);
 }
 
-static void
-a_changed_file_counts_at_once_unless_it_cannot_be_used(void **state)
+TEST(a_changed_file_counts_at_once_unless_it_cannot_be_used)
 {
-	(void)state;
 	serve(LIST(good));
 	go_to("rediss://db", NULL);
 	url.use.cacert = "rotated";
@@ -806,15 +780,13 @@ a_changed_file_counts_at_once_unless_it_cannot_be_used(void **state)
 	check(DISTRUST("its " UNKNOWN_CA), NULL);
 }
 
-static void
-a_pipe_is_read_once_and_a_secret_is_always_checked(void **state)
+TEST(a_pipe_is_read_once_and_a_secret_is_always_checked)
 {
 	const struct pem_cache_file *file;
 	unsigned serial;
 	char path[32];
 	int ends[2];
 
-	(void)state;
 	assert_int_equal(pipe(ends), 0);
 	assert_int_equal(write(ends[1], "a\nb", 3), 3);
 	(void)close(ends[1]);
@@ -861,12 +833,10 @@ client_is_accepted(void)
 	return accepted;
 }
 
-static void
-the_clients_chain_comes_from_its_file_or_from_the_system(void **state)
+TEST(the_clients_chain_comes_from_its_file_or_from_the_system)
 {
 	X509 *client = CERTIFICATE(.subject = "client", .issuer = intermediate);
 
-	(void)state;
 	go_to("rediss://db", NULL);
 	url.use.cert = "client";
 	url.use.key = "key";
@@ -906,8 +876,7 @@ answer_with(const char *bytes, size_t len)
 	return r;
 }
 
-static void
-only_an_alert_about_the_client_is_a_refusal(void **state)
+TEST(only_an_alert_about_the_client_is_a_refusal)
 {
 	static const struct {
 		char alert;
@@ -923,7 +892,6 @@ only_an_alert_about_the_client_is_a_refusal(void **state)
 		{ .alert = SSL_AD_CERTIFICATE_REQUIRED, .refusal = true },
 	};
 
-	(void)state;
 	go_to("rediss://db", NULL);
 	for (size_t i = 0; i < COUNT(cases); i++) {
 		const char record[] = { 0x15, 3, 3, 0, 2, 2, cases[i].alert };
@@ -950,15 +918,13 @@ only_an_alert_about_the_client_is_a_refusal(void **state)
 #define NO_TLS "no TLS with 'db:6379': "
 #define PORT_HINT " (is it a TLS port?)"
 
-static void
-a_server_that_never_answered_may_not_speak_tls(void **state)
+TEST(a_server_that_never_answered_may_not_speak_tls)
 {
 	struct link link = LINK;
 	struct pollfd fd;
 	short want;
 	int ends[2];
 
-	(void)state;
 	go_to("rediss://db", NULL);
 	assert_int_equal(answer_with("", 0), RESULT_BROKEN);
 	assert_string_equal(
@@ -1011,12 +977,10 @@ reconnect(struct link *link)
 	assert_false(openssl.SSL_session_reused(link->server));
 }
 
-static void
-a_session_is_resumed_once_beside_the_connection_that_verified_it(void **state)
+TEST(a_session_is_resumed_once_beside_the_connection_that_verified_it)
 {
 	struct link first = LINK, second = LINK;
 
-	(void)state;
 	serve(LIST(good));
 	go_to("rediss://db", NULL);
 	url.use.cacert = "resumed";
@@ -1049,8 +1013,7 @@ a_session_is_resumed_once_beside_the_connection_that_verified_it(void **state)
 	disconnect(&first);
 }
 
-static void
-a_connection_tells_what_to_wait_for(void **state)
+TEST(a_connection_tells_what_to_wait_for)
 {
 	static char bytes[1 << 22];
 	struct link link = LINK;
@@ -1059,7 +1022,6 @@ a_connection_tells_what_to_wait_for(void **state)
 	size_t len, sent;
 	int n;
 
-	(void)state;
 	serve(LIST(good));
 	go_to("rediss://db", NULL);
 	assert_int_equal(shake_hands(&link), RESULT_OK);
@@ -1136,41 +1098,5 @@ tear_down(void **state)
 	return nftw(directory, remove_entry, 4, FTW_DEPTH | FTW_PHYS);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    a_certificate_must_be_for_the_server_or_for_a_name_in_the_url),
-		cmocka_unit_test(each_fault_of_a_chain_has_its_message),
-		cmocka_unit_test(
-		    the_systems_directory_counts_only_for_what_its_bundle_lacks),
-		cmocka_unit_test(
-		    a_missing_file_of_the_host_is_sought_where_red_hat_has_it),
-		cmocka_unit_test(
-		    a_subject_is_found_whatever_its_string_type_case_and_spaces),
-		cmocka_unit_test(
-		    a_bundle_with_anything_unusual_is_left_to_openssl),
-		cmocka_unit_test(a_block_must_be_exactly_one_certificate),
-		cmocka_unit_test(a_certificate_may_end_with_any_padding),
-		cmocka_unit_test(
-		    a_file_or_parameter_that_cannot_be_used_is_named),
-		cmocka_unit_test(
-		    each_distinct_setting_has_a_context_of_its_own),
-		cmocka_unit_test(
-		    a_changed_file_counts_at_once_unless_it_cannot_be_used),
-		cmocka_unit_test(
-		    a_pipe_is_read_once_and_a_secret_is_always_checked),
-		cmocka_unit_test(
-		    the_clients_chain_comes_from_its_file_or_from_the_system),
-		cmocka_unit_test(only_an_alert_about_the_client_is_a_refusal),
-		cmocka_unit_test(
-		    a_server_that_never_answered_may_not_speak_tls),
-		cmocka_unit_test(
-		    a_session_is_resumed_once_beside_the_connection_that_verified_it),
-		cmocka_unit_test(a_connection_tells_what_to_wait_for),
-	};
-
-	return cmocka_run_group_tests(tests, set_up, tear_down);
-}
+RUN_TESTS(.before_all = set_up, .after_all = tear_down)
 #endif

@@ -162,13 +162,11 @@ static const struct step lists[] = {
 };
 TABLE_TEST(of_several_servers_exactly_one_must_be_the_master, lists)
 
-static void
-the_master_is_sought_again_only_after_a_failure(void **state)
+TEST(the_master_is_sought_again_only_after_a_failure)
 {
 	struct session *s = client_open("redis://" TWO, &finding);
 	unsigned id;
 
-	(void)state;
 	session_abandon(s);
 	assert_true(session_may_move(s));
 	assert_false(session_has_sentinels(s));
@@ -198,12 +196,10 @@ the_master_is_sought_again_only_after_a_failure(void **state)
 	assert_int_not_equal(session_server_id(s), id);
 }
 
-static void
-servers_that_were_compared_are_asked_afresh_next_time(void **state)
+TEST(servers_that_were_compared_are_asked_afresh_next_time)
 {
 	struct session *s = client_open("redis://" TWO, &finding);
 
-	(void)state;
 	STEP(s, .rules = { DOWN(0) }, BREAKS,
 	    .failure = NO_MASTER(TWO) "cannot connect to '" FIRST
 				      "': connection refused");
@@ -217,12 +213,10 @@ servers_that_were_compared_are_asked_afresh_next_time(void **state)
 		       "': '" FIRST "' and '" SECOND "'");
 }
 
-static void
-a_master_that_was_demoted_is_not_tried_again(void **state)
+TEST(a_master_that_was_demoted_is_not_tried_again)
 {
 	struct session *s = client_open("redis://" TWO, &finding);
 
-	(void)state;
 	STEP(s, .rules = { MASTER(7001), REPLICAS }, FINDS(FIRST));
 	session_close(s);
 	STEP(s, .rules = { MASTER(7002), REPLICAS }, RETRIES, .reply = "OK",
@@ -230,12 +224,10 @@ a_master_that_was_demoted_is_not_tried_again(void **state)
 	STEP(s, FINDS(SECOND));
 }
 
-static void
-a_node_that_led_nowhere_is_not_the_first_choice_again(void **state)
+TEST(a_node_that_led_nowhere_is_not_the_first_choice_again)
 {
 	struct session *s = client_open("redis://" TWO, &finding);
 
-	(void)state;
 	STEP(s, .rules = { NODES }, FINDS(FIRST));
 	network_push((struct rule){ .closes = true });
 	STEP(s, FINDS(FIRST));
@@ -416,12 +408,10 @@ open_through(const char *url)
 	return s;
 }
 
-static void
-a_script_needs_a_recent_confirmation_and_a_later_one(void **state)
+TEST(a_script_needs_a_recent_confirmation_and_a_later_one)
 {
 	struct session *s = open_through(SENTINELS(FIRST));
 
-	(void)state;
 	assert_true(session_has_sentinels(s));
 	network_pass(100);
 	STEP(s, .request = { SCRIPT }, .reply = "OK",
@@ -456,8 +446,7 @@ discard_reply(void *count, size_t i, struct reply *reply)
 	reply_free(reply);
 }
 
-static void
-a_batch_is_confirmed_after_its_first_and_its_last_script(void **state)
+TEST(a_batch_is_confirmed_after_its_first_and_its_last_script)
 {
 	static const char *const words[] = { "a", "b", "c" };
 	struct session *s = open_through(SENTINELS(FIRST));
@@ -465,20 +454,17 @@ a_batch_is_confirmed_after_its_first_and_its_last_script(void **state)
 	const struct session_batch batch = { SCRIPT, .argc = 1, .argv = words,
 		.count = 3, .each = discard_reply, .arg = &count };
 
-	(void)state;
 	assert_int_equal(
 	    session_many(s, &batch, deadline_after_ms(100), NULL), RESULT_OK);
 	assert_int_equal(count, 3);
 	assert_string_equal(network_requests(7001), ASK_MASTER ", " ASK_MASTER);
 }
 
-static void
-the_master_stays_while_no_sentinel_answers(void **state)
+TEST(the_master_stays_while_no_sentinel_answers)
 {
 	struct session *s = open_through(SENTINELS(TWO));
 	unsigned id = session_server_id(s);
 
-	(void)state;
 	/* They are waited for once, and then not for a second. */
 	STEP(s, .request = { SCRIPT }, .rules = { { .to = "SENTINEL" } },
 	    .timeout_ms = 4000, FINDS(OLD), .ms = 1000);
@@ -508,12 +494,10 @@ the_master_stays_while_no_sentinel_answers(void **state)
 		       "/m': '" OLD "' and '" NEW "'");
 }
 
-static void
-a_short_silence_of_the_sentinels_proves_nothing(void **state)
+TEST(a_short_silence_of_the_sentinels_proves_nothing)
 {
 	struct session *s = open_through(SENTINELS(FIRST));
 
-	(void)state;
 	STEP(s, .request = { SCRIPT }, .rules = { { .to = "SENTINEL" } },
 	    .timeout_ms = 18, BREAKS, .ms = 9,
 	    .failure = NO_MASTER(FIRST "/m") "no server answers in time");
@@ -523,12 +507,10 @@ a_short_silence_of_the_sentinels_proves_nothing(void **state)
 	STEP(s, .request = { SCRIPT }, FINDS(OLD));
 }
 
-static void
-a_late_answer_confirms_nothing(void **state)
+TEST(a_late_answer_confirms_nothing)
 {
 	struct session *s = open_through(SENTINELS(FIRST));
 
-	(void)state;
 	STEP(s, .request = { SCRIPT },
 	    .rules = { { .to = ASK_MASTER,
 			   .reply = VIEW("7101", "1", ""),
@@ -542,12 +524,10 @@ a_late_answer_confirms_nothing(void **state)
 		ASK_MASTER ", <7102>, HELLO 2, " BY_SHA ", " ASK_MASTER);
 }
 
-static void
-a_sentinel_is_asked_anew_after_it_was_abandoned(void **state)
+TEST(a_sentinel_is_asked_anew_after_it_was_abandoned)
 {
 	struct session *s = client_open(SENTINELS(THREE), &finding);
 
-	(void)state;
 	STEP(s,
 	    .rules = { { .port = 7001, .to = "SENTINEL", .once = true },
 		{ .port = 7002,
@@ -564,13 +544,11 @@ a_sentinel_is_asked_anew_after_it_was_abandoned(void **state)
 	    .requests = "<7001>, " ASK_MASTER ", " ASK_MASTER);
 }
 
-static void
-an_interrupt_during_a_confirmation_leaves_the_connection_open(void **state)
+TEST(an_interrupt_during_a_confirmation_leaves_the_connection_open)
 {
 	struct session *s = open_through(SENTINELS(FIRST));
 	int readable = open("/dev/null", O_RDONLY);
 
-	(void)state;
 	session_interrupt(s, readable);
 	STEP(s, .request = { SCRIPT },
 	    .rules = { { .to = ASK_MASTER,
@@ -588,12 +566,10 @@ an_interrupt_during_a_confirmation_leaves_the_connection_open(void **state)
 	(void)close(readable);
 }
 
-static void
-an_earlier_epoch_counts_only_after_the_master_has_failed(void **state)
+TEST(an_earlier_epoch_counts_only_after_the_master_has_failed)
 {
 	struct session *s = open_through(SENTINELS(FIRST));
 
-	(void)state;
 	STEP(s, .request = { SCRIPT }, .rules = { NAMES(0, "7102", "0") },
 	    FINDS(OLD));
 	network_push((struct rule){ .port = 7101, .closes = true });
@@ -609,14 +585,12 @@ an_earlier_epoch_counts_only_after_the_master_has_failed(void **state)
 	    FINDS(NEW));
 }
 
-static void
-a_failover_is_polled_every_50_ms_but_a_new_request_asks_at_once(void **state)
+TEST(a_failover_is_polled_every_50_ms_but_a_new_request_asks_at_once)
 {
 	struct session *s = client_open(SENTINELS(FIRST), &finding);
 	struct session_request q = client_request(&(struct step){ 0 });
 	struct reply *reply;
 
-	(void)state;
 	RULES(REPORTS(0, PROMOTING));
 	session_begin(s, &q);
 	for (int i = 0; i < 5; i++) {
@@ -627,24 +601,20 @@ a_failover_is_polled_every_50_ms_but_a_new_request_asks_at_once(void **state)
 	STEP(s, .rules = { ALL_NAME_OLD }, FINDS(OLD));
 }
 
-static void
-a_promotion_that_was_adopted_is_not_waited_for_again(void **state)
+TEST(a_promotion_that_was_adopted_is_not_waited_for_again)
 {
 	struct session *s = client_open(SENTINELS(FIRST), &finding);
 
-	(void)state;
 	STEP(s, .rules = { REPORTS(0, PROMOTED("reconf_slaves")), NEW_ADDRESS },
 	    FINDS(NEW));
 	STEP(s, .request = { SCRIPT },
 	    .rules = { { .to = "SENTINEL", .closes = true } }, FINDS(NEW));
 }
 
-static void
-only_a_holder_goes_on_when_a_promotion_stalls_for_ten_seconds(void **state)
+TEST(only_a_holder_goes_on_when_a_promotion_stalls_for_ten_seconds)
 {
 	struct session *s = open_through(SENTINELS(FIRST));
 
-	(void)state;
 	network_pass(101);
 	STEP(s, .request = { SCRIPT }, .rules = { REPORTS(0, PROMOTING) },
 	    .timeout_ms = 12000, .result = RESULT_RETRY, .ms = 11900,
@@ -662,19 +632,17 @@ only_a_holder_goes_on_when_a_promotion_stalls_for_ten_seconds(void **state)
 #define AGED(number, epoch, ms) \
 	REPORTS(number, VIEW("7101", epoch, "role-reported-time " ms))
 
-static void
-the_earliest_estimate_of_the_latest_promotion_counts(void **state)
+TEST(the_earliest_estimate_of_the_latest_promotion_counts)
 {
 	struct session *s = client_open(SENTINELS(THREE), &finding);
 	int64_t promoted;
 
-	(void)state;
 	STEP(s, .rules = { AGED(0, "0", "500") }, FINDS(OLD));
 	assert_int_equal(session_promoted_at(s), 0);
 	STEP(s, .request = { SCRIPT },
 	    .rules = { AGED(7002, "1", "7000"), AGED(0, "1", "5000") },
 	    FINDS(OLD));
-	promoted = network.now - 7000 * DEADLINE_MS;
+	promoted = clock_now - 7000 * DEADLINE_MS;
 	assert_int_equal(session_promoted_at(s), promoted);
 	network_pass(1000);
 	STEP(s, .request = { SCRIPT }, .rules = { AGED(0, "1", "10") },
@@ -682,7 +650,7 @@ the_earliest_estimate_of_the_latest_promotion_counts(void **state)
 	assert_int_equal(session_promoted_at(s), promoted);
 	STEP(s, .request = { SCRIPT }, .rules = { AGED(7001, "2", "1") },
 	    FINDS(OLD));
-	assert_int_equal(session_promoted_at(s), network.now - DEADLINE_MS);
+	assert_int_equal(session_promoted_at(s), clock_now - DEADLINE_MS);
 	/* During a failover the age is that of the old master. */
 	STEP(s, .request = { SCRIPT },
 	    .rules = { REPORTS(0, VIEW("7101", "3",
@@ -690,14 +658,14 @@ the_earliest_estimate_of_the_latest_promotion_counts(void **state)
 				      "role-reported-time 900")),
 		{ .to = ASK_ADDRESS, .reply = "[127.0.0.1 7101]" } },
 	    FINDS(OLD));
-	assert_int_equal(session_promoted_at(s), network.now);
+	assert_int_equal(session_promoted_at(s), clock_now);
 	STEP(s, .request = { SCRIPT }, .rules = { NAMES(0, "7101", "4") },
 	    FINDS(OLD));
-	assert_int_equal(session_promoted_at(s), network.now);
+	assert_int_equal(session_promoted_at(s), clock_now);
 	STEP(s, .request = { SCRIPT },
 	    .rules = { AGED(0, "5", "99999999999999") }, FINDS(OLD));
 	assert_int_equal(
-	    session_promoted_at(s), network.now - INT32_MAX * DEADLINE_MS);
+	    session_promoted_at(s), clock_now - INT32_MAX * DEADLINE_MS);
 }
 
 /* ------------------------------------------------------------------ */
@@ -739,10 +707,8 @@ static const struct {
 	{ .first = { AMONG(TWO), .rules = { MASTER(7001), REPLICAS } } },
 };
 
-static void
-the_outage_of_a_failover_follows_from_the_servers_settings(void **state)
+TEST(the_outage_of_a_failover_follows_from_the_servers_settings)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(failovers); i++) {
 		const struct failover *expected = &failovers[i].expected;
 		struct step first = failovers[i].first;
@@ -797,8 +763,7 @@ find_nodes(const char *slots)
 	return nodes;
 }
 
-static void
-each_master_is_visited_once(void **state)
+TEST(each_master_is_visited_once)
 {
 	struct nodes *nodes =
 	    find_nodes("[[:0 :1 ['' :7001 a] [replica :7009 r]] [:2 :3 "
@@ -807,7 +772,6 @@ each_master_is_visited_once(void **state)
 	struct session *s = client.session;
 	struct failure f;
 
-	(void)state;
 	assert_string_equal(
 	    network_requests(7001), "<7001>, HELLO 2, CLUSTER SLOTS");
 	assert_string_equal(
@@ -838,15 +802,13 @@ each_master_is_visited_once(void **state)
 	nodes_free(nodes);
 }
 
-static void
-a_server_outside_a_cluster_is_the_only_node(void **state)
+TEST(a_server_outside_a_cluster_is_the_only_node)
 {
 	struct session *s = client_open(NULL, NULL);
 	struct reshard reshard = { 0 };
 	struct nodes *nodes = NULL;
 	struct failure f;
 
-	(void)state;
 	RULES({ .to = "HELLO", .reply = "-ERR unknown command" });
 	assert_int_equal(
 	    reshard_observe(&reshard, s, deadline_after_ms(100), &nodes, &f),
@@ -863,8 +825,7 @@ a_server_outside_a_cluster_is_the_only_node(void **state)
 	assert_string_equal(f.text, "'" FIRST "' refused: DENIED x");
 }
 
-static void
-the_digest_of_the_slots_has_bounds_and_owners_but_no_addresses(void **state)
+TEST(the_digest_of_the_slots_has_bounds_and_owners_but_no_addresses)
 {
 	static const struct {
 		const char *slots;
@@ -880,7 +841,6 @@ the_digest_of_the_slots_has_bounds_and_owners_but_no_addresses(void **state)
 	};
 	struct nodes *first = find_nodes(cases[0].slots);
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(cases); i++) {
 		struct nodes *nodes = find_nodes(cases[i].slots);
 
@@ -947,10 +907,8 @@ static const struct {
 	    .masters = FIRST " " SECOND },
 };
 
-static void
-a_scan_takes_one_pass_more_than_a_key_can_have_moved(void **state)
+TEST(a_scan_takes_one_pass_more_than_a_key_can_have_moved)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(reshards); i++) {
 		struct session *s = client_open(NULL, NULL);
 		struct reshard reshard = { 0 };
@@ -974,8 +932,7 @@ a_scan_takes_one_pass_more_than_a_key_can_have_moved(void **state)
 	}
 }
 
-static void
-migrations_are_read_before_the_slots_except_at_first(void **state)
+TEST(migrations_are_read_before_the_slots_except_at_first)
 {
 	static const struct {
 		struct rule rule;
@@ -1004,7 +961,6 @@ migrations_are_read_before_the_slots_except_at_first(void **state)
 	struct reshard reshard = { 0 };
 	struct nodes *nodes = NULL;
 
-	(void)state;
 	RULES(NODES, ONE_RANGE);
 	for (size_t i = 0; i < COUNT(rounds); i++) {
 		RULES(rounds[i].rule);
@@ -1016,8 +972,7 @@ migrations_are_read_before_the_slots_except_at_first(void **state)
 	nodes_free(nodes);
 }
 
-static void
-a_redirect_to_a_node_that_failed_is_recognized(void **state)
+TEST(a_redirect_to_a_node_that_failed_is_recognized)
 {
 	static const struct {
 		const char *reply;
@@ -1035,7 +990,6 @@ a_redirect_to_a_node_that_failed_is_recognized(void **state)
 	struct redisReader *reader = NULL;
 	struct text nodes = { 0 };
 
-	(void)state;
 	assert_true(unreachable_add(&nodes, s));
 	assert_false(unreachable_add(&nodes, s));
 	STEP(s,
@@ -1059,8 +1013,7 @@ a_redirect_to_a_node_that_failed_is_recognized(void **state)
 /* ------------------------------------------------------------------ */
 /* The settings of a lock's sessions */
 
-static void
-a_connection_gives_its_settings_to_a_session(void **state)
+TEST(a_connection_gives_its_settings_to_a_session)
 {
 	static const struct lock_backend clustered = { .can = LOCK_HAS_NODES };
 	static const struct lock_backend single = {
@@ -1078,7 +1031,6 @@ a_connection_gives_its_settings_to_a_session(void **state)
 	struct url elsewhere;
 	char text[100];
 
-	(void)state;
 	assert_ptr_equal(settings.url, c.url);
 	assert_ptr_equal(settings.finder, &discovery);
 	assert_string_equal(settings.client_name, "netflock");
@@ -1105,51 +1057,4 @@ a_connection_gives_its_settings_to_a_session(void **state)
 	assert_false(connection_is_same(&c, &other));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		CLIENT_TEST(of_several_servers_exactly_one_must_be_the_master),
-		CLIENT_TEST(the_master_is_sought_again_only_after_a_failure),
-		CLIENT_TEST(
-		    servers_that_were_compared_are_asked_afresh_next_time),
-		CLIENT_TEST(a_master_that_was_demoted_is_not_tried_again),
-		CLIENT_TEST(
-		    a_node_that_led_nowhere_is_not_the_first_choice_again),
-		CLIENT_TEST(the_sentinels_of_the_latest_epoch_elect_the_master),
-		CLIENT_TEST(
-		    a_script_needs_a_recent_confirmation_and_a_later_one),
-		CLIENT_TEST(
-		    a_batch_is_confirmed_after_its_first_and_its_last_script),
-		CLIENT_TEST(the_master_stays_while_no_sentinel_answers),
-		CLIENT_TEST(a_short_silence_of_the_sentinels_proves_nothing),
-		CLIENT_TEST(a_late_answer_confirms_nothing),
-		CLIENT_TEST(a_sentinel_is_asked_anew_after_it_was_abandoned),
-		CLIENT_TEST(
-		    an_interrupt_during_a_confirmation_leaves_the_connection_open),
-		CLIENT_TEST(
-		    an_earlier_epoch_counts_only_after_the_master_has_failed),
-		CLIENT_TEST(
-		    a_failover_is_polled_every_50_ms_but_a_new_request_asks_at_once),
-		CLIENT_TEST(
-		    a_promotion_that_was_adopted_is_not_waited_for_again),
-		CLIENT_TEST(
-		    only_a_holder_goes_on_when_a_promotion_stalls_for_ten_seconds),
-		CLIENT_TEST(
-		    the_earliest_estimate_of_the_latest_promotion_counts),
-		CLIENT_TEST(
-		    the_outage_of_a_failover_follows_from_the_servers_settings),
-		CLIENT_TEST(each_master_is_visited_once),
-		CLIENT_TEST(a_server_outside_a_cluster_is_the_only_node),
-		CLIENT_TEST(
-		    the_digest_of_the_slots_has_bounds_and_owners_but_no_addresses),
-		CLIENT_TEST(
-		    a_scan_takes_one_pass_more_than_a_key_can_have_moved),
-		CLIENT_TEST(
-		    migrations_are_read_before_the_slots_except_at_first),
-		CLIENT_TEST(a_redirect_to_a_node_that_failed_is_recognized),
-		CLIENT_TEST(a_connection_gives_its_settings_to_a_session),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS(.before_each = client_set_up, .after_each = client_tear_down)

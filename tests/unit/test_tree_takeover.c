@@ -3,15 +3,12 @@
 /* A tree in shared memory outlives the keeper that was walking it. */
 #include "run/verdict/tree.h"
 
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <sys/time.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/task.h"
 
@@ -33,14 +30,12 @@ walk_until_killed(struct tree *t, suseconds_t us)
 	waitpid(walker, NULL, 0);
 }
 
-static void
-a_known_process_stays_known_whenever_the_walker_dies(void **state)
+TEST(a_known_process_stays_known_whenever_the_walker_dies)
 {
 	struct tree *t = task_share(sizeof(*t));
 	struct tree_process known;
 	pid_t parent = getpid(), child = fork();
 
-	(void)state;
 	if (child == 0) {
 		task_die_with(parent);
 		pause();
@@ -57,11 +52,4 @@ a_known_process_stays_known_whenever_the_walker_dies(void **state)
 	waitpid(child, NULL, 0);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = { cmocka_unit_test(
-	    a_known_process_stays_known_whenever_the_walker_dies) };
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

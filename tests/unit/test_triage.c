@@ -2,12 +2,9 @@
 /* suite: tier=quick area=supervisor sanitized limit=60 */
 #include "run/verdict/triage.h"
 
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stddef.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/signal_names.h"
 
@@ -65,8 +62,7 @@ assert_verdicts(enum triage_verdict expected, const struct row *rows)
 	}
 }
 
-static void
-what_has_not_detached_or_is_awaited_is_work(void **state)
+TEST(what_has_not_detached_or_is_awaited_is_work)
 {
 	static const struct row rows[] = {
 		{ "a plain orphan", &killed, { ORPHAN, .tie = TRIAGE_LEFT } },
@@ -99,12 +95,10 @@ what_has_not_detached_or_is_awaited_is_work(void **state)
 		{ NULL },
 	};
 
-	(void)state;
 	assert_verdicts(TRIAGE_WORK, rows);
 }
 
-static void
-what_may_be_a_step_or_a_service_is_in_doubt(void **state)
+TEST(what_may_be_a_step_or_a_service_is_in_doubt)
 {
 	static const struct row rows[] = {
 		{ "nohup, then sleep", &running,
@@ -190,12 +184,10 @@ what_may_be_a_step_or_a_service_is_in_doubt(void **state)
 		{ NULL },
 	};
 
-	(void)state;
 	assert_verdicts(TRIAGE_DOUBTFUL, rows);
 }
 
-static void
-what_only_seems_left_behind_is_named(void **state)
+TEST(what_only_seems_left_behind_is_named)
 {
 	static const struct row rows[] = {
 		{ "nohup, then other work", &running,
@@ -230,12 +222,10 @@ what_only_seems_left_behind_is_named(void **state)
 		{ NULL },
 	};
 
-	(void)state;
 	assert_verdicts(TRIAGE_PRESUMED_DAEMON, rows);
 }
 
-static void
-daemons_and_older_processes_are_spared(void **state)
+TEST(daemons_and_older_processes_are_spared)
 {
 	static const struct row rows[] = {
 		{ "older than the lock", &killed, { .older = true } },
@@ -271,7 +261,6 @@ daemons_and_older_processes_are_spared(void **state)
 		{ NULL },
 	};
 
-	(void)state;
 	assert_verdicts(TRIAGE_DAEMON, rows);
 }
 
@@ -370,10 +359,8 @@ static const struct tie_case {
 	    { .running = true }, { .tie = TRIAGE_INHERITED } },
 };
 
-static void
-the_tie_to_the_starter_changes_only_with_evidence(void **state)
+TEST(the_tie_to_the_starter_changes_only_with_evidence)
 {
-	(void)state;
 	for (size_t i = 0; i < sizeof(ties) / sizeof(*ties); i++) {
 		enum triage_tie tie =
 		    triage_tie(&ties[i].job, &ties[i].process);
@@ -383,12 +370,10 @@ the_tie_to_the_starter_changes_only_with_evidence(void **state)
 	}
 }
 
-static void
-only_a_status_of_timeout_cuts_its_orphans_off(void **state)
+TEST(only_a_status_of_timeout_cuts_its_orphans_off)
 {
 	const struct triage_process p = { ORPHAN, .under_timeout = true };
 
-	(void)state;
 	for (int status = 0; status < 256; status++) {
 		const struct triage_job job = { .wstatus = status << 8,
 			.phase.ended_normally = true };
@@ -402,12 +387,10 @@ only_a_status_of_timeout_cuts_its_orphans_off(void **state)
 
 #define PROCESS(...) (&(struct triage_process){ __VA_ARGS__ })
 
-static void
-a_trap_of_the_parent_makes_a_cleanup(void **state)
+TEST(a_trap_of_the_parent_makes_a_cleanup)
 {
 	struct triage_job job = { .group_signals = TERM };
 
-	(void)state;
 	assert_true(triage_is_cleanup(&job, PROCESS(.parent_traps = TERM)));
 	assert_false(triage_is_cleanup(
 	    &job, PROCESS(.parent_traps = SIGNAL_BIT(SIGHUP))));
@@ -418,10 +401,8 @@ a_trap_of_the_parent_makes_a_cleanup(void **state)
 	    &job, PROCESS(.parent_traps = TERM, .birth = TRIAGE_IN_HANDLER)));
 }
 
-static void
-a_step_was_awaited_or_is_a_worker(void **state)
+TEST(a_step_was_awaited_or_is_a_worker)
 {
-	(void)state;
 	assert_true(triage_is_step(PROCESS(.tie = TRIAGE_AWAITED)));
 	assert_true(triage_is_step(PROCESS(.tie = TRIAGE_CONTESTED)));
 	assert_true(
@@ -438,20 +419,4 @@ a_step_was_awaited_or_is_a_worker(void **state)
 	    PROCESS(ORPHAN, SESSION, .worker = true)));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(what_has_not_detached_or_is_awaited_is_work),
-		cmocka_unit_test(what_may_be_a_step_or_a_service_is_in_doubt),
-		cmocka_unit_test(what_only_seems_left_behind_is_named),
-		cmocka_unit_test(daemons_and_older_processes_are_spared),
-		cmocka_unit_test(
-		    the_tie_to_the_starter_changes_only_with_evidence),
-		cmocka_unit_test(only_a_status_of_timeout_cuts_its_orphans_off),
-		cmocka_unit_test(a_trap_of_the_parent_makes_a_cleanup),
-		cmocka_unit_test(a_step_was_awaited_or_is_a_worker),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -1,12 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=supervisor sanitized limit=60 */
 /* The verdicts on processes, replayed from the scenes in verdict/scenes.h. */
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "verdict/scenes.h"
 /* Every unit test is built from a single source file. */
@@ -16,7 +12,6 @@
 #include "verdict/words.c"
 /* NOLINTEND(bugprone-suspicious-include) */
 
-#define COUNT(array) (sizeof(array) / sizeof(*(array)))
 #define ANY(...)                                        \
 	((const char *[]){ __VA_ARGS__ }[damage_random( \
 	    COUNT(((const char *[]){ __VA_ARGS__ })))])
@@ -35,10 +30,8 @@ assert_expected(const char *scene, int number, const struct replay_process *p)
 		    p->node.outside);
 }
 
-static void
-each_scene_has_its_verdicts(void **state)
+TEST(each_scene_has_its_verdicts)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(scenes); i++) {
 		struct replay r = replay_begin(scenes[i].lines);
 
@@ -92,18 +85,14 @@ assert_damage_spares_no_work(const char *const *scene, int rounds)
 	}
 }
 
-static void
-an_unknown_fact_spares_no_work_in_any_scene(void **state)
+TEST(an_unknown_fact_spares_no_work_in_any_scene)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(scenes); i++)
 		assert_damage_spares_no_work(scenes[i].lines, 2000);
 }
 
-static void
-nor_in_a_random_family(void **state)
+TEST(nor_in_a_random_family)
 {
-	(void)state;
 	for (int i = 0; i < 5000; i++) {
 		char parent[64], child[96], sibling[64];
 		const char *scene[] = { ANY("--", "-- descriptor"),
@@ -127,14 +116,4 @@ nor_in_a_random_family(void **state)
 	}
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(each_scene_has_its_verdicts),
-		cmocka_unit_test(an_unknown_fact_spares_no_work_in_any_scene),
-		cmocka_unit_test(nor_in_a_random_family),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

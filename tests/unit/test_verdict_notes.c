@@ -4,13 +4,10 @@
  */
 #include "run/verdict/verdict.h"
 
-#include <setjmp.h>
 #include <signal.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/deadline.h"
 #include "run/verdict/interrupt.h"
@@ -22,7 +19,6 @@
 #define SESSION 50
 #define OUTPUT ((struct proctab_stream){ PROCTAB_PIPE, 1 })
 #define TERM SIGNAL_BIT(SIGTERM)
-#define TEST(name) cmocka_unit_test_setup(name, set_up)
 
 struct process {
 	struct tree_process *node;
@@ -118,13 +114,11 @@ need(struct process p)
 	return verdict_needs(&job, &tree, p.node);
 }
 
-static void
-only_what_can_change_a_verdict_is_read(void **state)
+TEST(only_what_can_change_a_verdict_is_read)
 {
 	struct process step = start(&shell), daemon = start_detached(NULL);
 	struct process worker = start(&daemon);
 
-	(void)state;
 	assert_int_equal(need(step), VERDICT_FAMILY);
 	assert_int_equal(need(daemon), VERDICT_PROCESS);
 	survey();
@@ -137,10 +131,8 @@ only_what_can_change_a_verdict_is_read(void **state)
 	assert_int_equal(need(step), VERDICT_PROCESS);
 }
 
-static void
-in_a_large_job_only_new_sessions_are_read(void **state)
+TEST(in_a_large_job_only_new_sessions_are_read)
 {
-	(void)state;
 	survey();
 	tree.count = 511;
 	assert_int_equal(need(start(NULL)), VERDICT_PROCESS);
@@ -148,13 +140,11 @@ in_a_large_job_only_new_sessions_are_read(void **state)
 	assert_int_equal(need(start_detached(NULL)), VERDICT_PROCESS);
 }
 
-static void
-an_orphan_inherits_the_verdict_on_its_session_leader(void **state)
+TEST(an_orphan_inherits_the_verdict_on_its_session_leader)
 {
 	struct process daemon = start_detached(NULL);
 	struct process member = in_session(start(NULL), daemon.node->pid);
 
-	(void)state;
 	survey();
 	assert_int_equal(member.notes->ancestor, TRIAGE_DAEMON);
 	assert_int_equal(daemon.notes->ancestor, TRIAGE_WORK);
@@ -165,14 +155,12 @@ an_orphan_inherits_the_verdict_on_its_session_leader(void **state)
 	assert_int_equal(member.notes->ancestor, TRIAGE_WORK);
 }
 
-static void
-only_a_loss_reaches_the_step_of_a_daemon_that_is_a_holder(void **state)
+TEST(only_a_loss_reaches_the_step_of_a_daemon_that_is_a_holder)
 {
 	struct process holder = start_detached(NULL),
 		       step = start_detached(&holder);
 	struct process helper = in_session(start(&holder), holder.node->pid);
 
-	(void)state;
 	holder.node->home = holder.node->pid;
 	survey();
 	assert_int_equal(step.notes->ancestor, TRIAGE_DAEMON);
@@ -185,13 +173,11 @@ only_a_loss_reaches_the_step_of_a_daemon_that_is_a_holder(void **state)
 	assert_int_equal(step.notes->ancestor, TRIAGE_DAEMON);
 }
 
-static void
-a_nested_keeper_is_work_and_has_started_only_its_command(void **state)
+TEST(a_nested_keeper_is_work_and_has_started_only_its_command)
 {
 	struct process keeper = start_detached(NULL), command = start(&keeper);
 	struct process adopted = start(&keeper);
 
-	(void)state;
 	keeper.facts->keeper = true;
 	keeper.facts->command = command.node->pid;
 	survey();
@@ -203,13 +189,11 @@ a_nested_keeper_is_work_and_has_started_only_its_command(void **state)
 	assert_int_equal(keeper.notes->verdict, TRIAGE_DOUBTFUL);
 }
 
-static void
-the_leader_and_a_signalled_process_are_work_even_if_detached(void **state)
+TEST(the_leader_and_a_signalled_process_are_work_even_if_detached)
 {
 	struct process leader = start_detached(NULL),
 		       stopped = start_detached(NULL);
 
-	(void)state;
 	tree.leader = leader.node->pid;
 	stopped.node->signalled = true;
 	survey();
@@ -217,12 +201,10 @@ the_leader_and_a_signalled_process_are_work_even_if_detached(void **state)
 	assert_int_equal(stopped.notes->verdict, TRIAGE_WORK);
 }
 
-static void
-traps_are_remembered_within_the_group_of_the_job(void **state)
+TEST(traps_are_remembered_within_the_group_of_the_job)
 {
 	struct process step = start(&shell), cleanup = start(&step);
 
-	(void)state;
 	survey();
 	assert_false(job.has_traps || job.step_traps || job.job.step_traps);
 	step.facts->traits.caught = TERM;
@@ -241,10 +223,8 @@ traps_are_remembered_within_the_group_of_the_job(void **state)
 	assert_true(job.has_traps);
 }
 
-static void
-the_handlers_of_a_daemon_or_of_an_orphan_are_no_traps_of_a_step(void **state)
+TEST(the_handlers_of_a_daemon_or_of_an_orphan_are_no_traps_of_a_step)
 {
-	(void)state;
 	start_detached(NULL).facts->traits.caught = TERM;
 	survey();
 	assert_false(job.has_traps);
@@ -254,12 +234,10 @@ the_handlers_of_a_daemon_or_of_an_orphan_are_no_traps_of_a_step(void **state)
 	assert_false(job.step_traps);
 }
 
-static void
-nohup_counts_unless_it_is_inherited(void **state)
+TEST(nohup_counts_unless_it_is_inherited)
 {
 	struct process step = start(&shell), child = start(&step);
 
-	(void)state;
 	step.facts->nohup = child.facts->nohup = true;
 	survey();
 	assert_true(step.notes->nohup);
@@ -269,13 +247,11 @@ nohup_counts_unless_it_is_inherited(void **state)
 	assert_false(step.notes->nohup);
 }
 
-static void
-a_timeout_is_noted_for_its_descendants(void **state)
+TEST(a_timeout_is_noted_for_its_descendants)
 {
 	struct process timeout = start(&shell), script = start(&timeout);
 	struct process service = start(&script), step = start(&script);
 
-	(void)state;
 	script.facts->traits.caught = SIGNAL_BIT(SIGCHLD);
 	survey();
 	assert_false(job.has_timeout);
@@ -294,12 +270,10 @@ a_timeout_is_noted_for_its_descendants(void **state)
 	assert_true(timeout.notes->under_timeout);
 }
 
-static void
-a_new_group_without_a_leader_is_a_trace_of_timeout(void **state)
+TEST(a_new_group_without_a_leader_is_a_trace_of_timeout)
 {
 	struct process seen = start(NULL), cut_off, led, plain;
 
-	(void)state;
 	seen.facts->leaderless = true;
 	seen.facts->traits.group = 7;
 	survey();
@@ -317,14 +291,12 @@ a_new_group_without_a_leader_is_a_trace_of_timeout(void **state)
 	assert_false(plain.notes->under_timeout || plain.notes->timed_step);
 }
 
-static void
-a_worker_is_a_fork_of_a_step_or_writes_to_its_pipe(void **state)
+TEST(a_worker_is_a_fork_of_a_step_or_writes_to_its_pipe)
 {
 	struct process step = start(&shell), worker = start_detached(&step);
 	struct process task = in_session(start(NULL), 7);
 	struct process daemon = start_detached(NULL), plain = start(NULL);
 
-	(void)state;
 	task.facts->out.id = daemon.facts->out.id = plain.facts->out.id = 2;
 	survey();
 	assert_true(task.notes->worker);
@@ -345,13 +317,11 @@ a_worker_is_a_fork_of_a_step_or_writes_to_its_pipe(void **state)
 	assert_false(task.notes->worker);
 }
 
-static void
-any_forked_orphan_may_be_the_worker_of_an_unread_step(void **state)
+TEST(any_forked_orphan_may_be_the_worker_of_an_unread_step)
 {
 	struct process step = start(&shell), orphan = start_detached(NULL);
 	struct process child = start(&shell);
 
-	(void)state;
 	orphan.facts->traits.forked = child.facts->traits.forked = true;
 	survey();
 	assert_false(orphan.notes->worker || job.lacks_stack);
@@ -369,12 +339,10 @@ any_forked_orphan_may_be_the_worker_of_an_unread_step(void **state)
 	assert_false(step.notes->young);
 }
 
-static void
-an_orphan_is_missed_if_it_is_older_than_a_complete_survey(void **state)
+TEST(an_orphan_is_missed_if_it_is_older_than_a_complete_survey)
 {
 	struct process old = start(NULL), recent = start(NULL);
 
-	(void)state;
 	job.complete = NOW - SECOND / 2;
 	recent.node->started = moment_at(job.complete, 0).ticks;
 	survey();
@@ -384,12 +352,10 @@ an_orphan_is_missed_if_it_is_older_than_a_complete_survey(void **state)
 	assert_false(old.notes->missed);
 }
 
-static void
-a_family_stays_unread_until_a_survey_sees_it(void **state)
+TEST(a_family_stays_unread_until_a_survey_sees_it)
 {
 	struct process child = start(&shell);
 
-	(void)state;
 	shell.facts->changed = true;
 	survey();
 	assert_true(child.notes->unread);
@@ -402,12 +368,10 @@ a_family_stays_unread_until_a_survey_sees_it(void **state)
 	assert_false(child.notes->unread);
 }
 
-static void
-a_child_shares_the_output_once_it_can_have_opened_a_log(void **state)
+TEST(a_child_shares_the_output_once_it_can_have_opened_a_log)
 {
 	struct process child = start(&shell), orphan = start(NULL);
 
-	(void)state;
 	shell.facts->sleep = PROC_AWAITS_OTHER;
 	child.facts->traits.asleep = false;
 	survey();
@@ -419,14 +383,12 @@ a_child_shares_the_output_once_it_can_have_opened_a_log(void **state)
 	assert_true(orphan.notes->shares_output);
 }
 
-static void
-outside_is_a_spared_process_in_another_session(void **state)
+TEST(outside_is_a_spared_process_in_another_session)
 {
 	struct process daemon = start_detached(NULL),
 		       step = start_detached(&shell);
 	struct process terminal = start_detached(&daemon);
 
-	(void)state;
 	terminal.node->terminal = true;
 	assert_false(verdict_is_outside(&tree, step.node));
 	survey();
@@ -441,15 +403,13 @@ outside_is_a_spared_process_in_another_session(void **state)
 	assert_false(verdict_is_outside(&tree, daemon.node));
 }
 
-static void
-only_daemons_that_are_orphans_are_forgotten(void **state)
+TEST(only_daemons_that_are_orphans_are_forgotten)
 {
 	struct process daemon = start_detached(NULL),
 		       service = start_detached(&shell);
 	struct process child = start(&daemon), orphan = start(NULL);
 	struct tree_process kept[] = { *service.node, *orphan.node };
 
-	(void)state;
 	daemon.node->parent = orphan.node->parent = 1;
 	daemon.node->outside = service.node->outside = child.node->outside =
 	    true;
@@ -459,14 +419,12 @@ only_daemons_that_are_orphans_are_forgotten(void **state)
 	assert_ptr_equal(tree_find(&tree, &kept[1]), &tree.known[3]);
 }
 
-static void
-the_notes_have_the_signs_of_a_daemon(void **state)
+TEST(the_notes_have_the_signs_of_a_daemon)
 {
 	struct process plain = start_detached(NULL), member = start(NULL);
 	struct process server = start_detached(NULL);
 	struct process hidden = start_detached(NULL);
 
-	(void)state;
 	server.facts->traits.caught = SIGNAL_BIT(SIGHUP) | SIGNAL_BIT(SIGQUIT) |
 				      SIGNAL_BIT(SIGUSR1) | SIGNAL_BIT(SIGCHLD);
 	server.facts->traits.forked = true;
@@ -484,24 +442,20 @@ the_notes_have_the_signs_of_a_daemon(void **state)
 	assert_false(plain.notes->essential);
 }
 
-static void
-without_a_known_group_every_trap_counts(void **state)
+TEST(without_a_known_group_every_trap_counts)
 {
 	struct process step = start(&shell);
 
-	(void)state;
 	snapshot.job.group = 0;
 	step.facts->traits.caught = TERM;
 	survey();
 	assert_int_equal(step.notes->traps, TERM);
 }
 
-static void
-the_session_of_a_step_is_remembered_but_not_that_of_a_daemon(void **state)
+TEST(the_session_of_a_step_is_remembered_but_not_that_of_a_daemon)
 {
 	struct process daemon = start_detached(NULL);
 
-	(void)state;
 	survey();
 	assert_false(job_notes_ring_has(&job.sessions, daemon.node->pid));
 	tree.leader = start_detached(&shell).node->pid;
@@ -509,35 +463,4 @@ the_session_of_a_step_is_remembered_but_not_that_of_a_daemon(void **state)
 	assert_true(job_notes_ring_has(&job.sessions, tree.leader));
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		TEST(only_what_can_change_a_verdict_is_read),
-		TEST(in_a_large_job_only_new_sessions_are_read),
-		TEST(an_orphan_inherits_the_verdict_on_its_session_leader),
-		TEST(only_a_loss_reaches_the_step_of_a_daemon_that_is_a_holder),
-		TEST(a_nested_keeper_is_work_and_has_started_only_its_command),
-		TEST(
-		    the_leader_and_a_signalled_process_are_work_even_if_detached),
-		TEST(traps_are_remembered_within_the_group_of_the_job),
-		TEST(
-		    the_handlers_of_a_daemon_or_of_an_orphan_are_no_traps_of_a_step),
-		TEST(nohup_counts_unless_it_is_inherited),
-		TEST(a_timeout_is_noted_for_its_descendants),
-		TEST(a_new_group_without_a_leader_is_a_trace_of_timeout),
-		TEST(a_worker_is_a_fork_of_a_step_or_writes_to_its_pipe),
-		TEST(any_forked_orphan_may_be_the_worker_of_an_unread_step),
-		TEST(an_orphan_is_missed_if_it_is_older_than_a_complete_survey),
-		TEST(a_family_stays_unread_until_a_survey_sees_it),
-		TEST(a_child_shares_the_output_once_it_can_have_opened_a_log),
-		TEST(outside_is_a_spared_process_in_another_session),
-		TEST(only_daemons_that_are_orphans_are_forgotten),
-		TEST(the_notes_have_the_signs_of_a_daemon),
-		TEST(without_a_known_group_every_trap_counts),
-		TEST(
-		    the_session_of_a_step_is_remembered_but_not_that_of_a_daemon),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS(.before_each = set_up)

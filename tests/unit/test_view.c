@@ -3,12 +3,9 @@
 /* What follows from a snapshot: the state of its lock, and its job's health. */
 #include "cmd/status/view.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <stdio.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/deadline.h"
 #include "base/owner.h"
@@ -17,8 +14,6 @@
 #include "cmd/state.h"
 #include "redis/url/url.h"
 #include "subcommands/snapshots.h"
-
-#define COUNT(array) (sizeof(array) / sizeof(*(array)))
 
 /* clang-format off */
 #define BROKEN_HOLDER HOLDER("0", .state = SNAPSHOT_BROKEN)
@@ -152,10 +147,8 @@ static const struct {
 };
 /* clang-format on */
 
-static void
-a_lock_has_the_state_of_its_holders(void **state)
+TEST(a_lock_has_the_state_of_its_holders)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(states); i++) {
 		struct snapshot lock;
 		char text[PRINT_ROOM];
@@ -172,10 +165,8 @@ a_lock_has_the_state_of_its_holders(void **state)
 	}
 }
 
-static void
-the_attempt_that_finished_last_decides(void **state)
+TEST(the_attempt_that_finished_last_decides)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(deciding); i++) {
 		struct snapshot lock;
 
@@ -186,10 +177,8 @@ the_attempt_that_finished_last_decides(void **state)
 	}
 }
 
-static void
-a_job_has_the_gravest_health_that_applies(void **state)
+TEST(a_job_has_the_gravest_health_that_applies)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(verdicts); i++) {
 		struct snapshot lock;
 		struct view v;
@@ -207,10 +196,8 @@ a_job_has_the_gravest_health_that_applies(void **state)
 	}
 }
 
-static void
-a_success_is_recent_within_the_age_on_either_side(void **state)
+TEST(a_success_is_recent_within_the_age_on_either_side)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(ages); i++) {
 		struct snapshot lock;
 		struct view v;
@@ -223,10 +210,8 @@ a_success_is_recent_within_the_age_on_either_side(void **state)
 	}
 }
 
-static void
-the_newest_failure_counts(void **state)
+TEST(the_newest_failure_counts)
 {
-	(void)state;
 	for (size_t i = 0; i < COUNT(last_runs); i++) {
 		struct snapshot lock;
 		struct view v;
@@ -241,12 +226,10 @@ the_newest_failure_counts(void **state)
 	}
 }
 
-static void
-a_new_snapshot_is_a_free_lock_at_the_time_of_this_host(void **state)
+TEST(a_new_snapshot_is_a_free_lock_at_the_time_of_this_host)
 {
 	struct snapshot lock;
 
-	(void)state;
 	snapshot_begin(&lock, "abc");
 	assert_int_equal(lock.name_len, 3);
 	assert_in_range(lock.now_ms, deadline_wall_us() / 1000 - HOUR,
@@ -268,8 +251,7 @@ a_new_snapshot_is_a_free_lock_at_the_time_of_this_host(void **state)
 	assert_int_equal(lock.bad_key.len, 3);
 }
 
-static void
-a_snapshot_keeps_copies_of_what_is_added(void **state)
+TEST(a_snapshot_keeps_copies_of_what_is_added)
 {
 	struct owner owner = { .user = "u",
 		.host = "h",
@@ -279,7 +261,6 @@ a_snapshot_keeps_copies_of_what_is_added(void **state)
 	struct snapshot_waiter waiter = snapshot_new_waiter;
 	struct snapshot lock;
 
-	(void)state;
 	snapshot_begin(&lock, "a");
 	waiter.owner = snapshot_owner(&lock, &owner);
 	memset(&owner, 0, sizeof(owner));
@@ -313,8 +294,7 @@ assert_text(struct text *text, const char *expected)
 	text_free(text);
 }
 
-static void
-the_other_names_of_a_request_are_listed_and_counted(void **state)
+TEST(the_other_names_of_a_request_are_listed_and_counted)
 {
 	static const struct {
 		struct snapshot_names names;
@@ -330,7 +310,6 @@ the_other_names_of_a_request_are_listed_and_counted(void **state)
 	};
 	const struct snapshot lock = { .name = "a" };
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(lists); i++) {
 		struct text out = { 0 };
 
@@ -341,13 +320,11 @@ the_other_names_of_a_request_are_listed_and_counted(void **state)
 	}
 }
 
-static void
-a_process_is_unknown_only_without_a_host_and_a_pid(void **state)
+TEST(a_process_is_unknown_only_without_a_host_and_a_pid)
 {
 	struct snapshot_owner who = { 0 };
 	struct text out = { 0 };
 
-	(void)state;
 	snapshots_owner(&who);
 	who.pid.len = 0;
 	print_who(&out, &who);
@@ -360,8 +337,7 @@ a_process_is_unknown_only_without_a_host_and_a_pid(void **state)
 	assert_text(&out, "ops@ pid 4");
 }
 
-static void
-a_host_name_may_lose_its_domain_but_an_address_is_whole(void **state)
+TEST(a_host_name_may_lose_its_domain_but_an_address_is_whole)
 {
 	static const struct {
 		const char *host, *domain;
@@ -373,7 +349,6 @@ a_host_name_may_lose_its_domain_but_an_address_is_whole(void **state)
 		{ .host = "::ffff:1.2.3.4", .domain = "" },
 	};
 
-	(void)state;
 	for (size_t i = 0; i < COUNT(hosts); i++) {
 		struct snapshot_owner who = { 0 };
 		struct table_cell cell = { 0 };
@@ -391,15 +366,13 @@ a_host_name_may_lose_its_domain_but_an_address_is_whole(void **state)
 	}
 }
 
-static void
-the_further_servers_of_a_quorum_are_counted(void **state)
+TEST(the_further_servers_of_a_quorum_are_counted)
 {
 	static const struct url third = { .endpoint = "db3" },
 				second = { .endpoint = "db2", .next = &third },
 				first = { .endpoint = "db1", .next = &second };
 	struct text out = { 0 };
 
-	(void)state;
 	print_server(&out, &first);
 	assert_text(&out, "db1 and 2 more");
 	print_server(&out, &second);
@@ -408,27 +381,4 @@ the_further_servers_of_a_quorum_are_counted(void **state)
 	assert_text(&out, "db3");
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_lock_has_the_state_of_its_holders),
-		cmocka_unit_test(the_attempt_that_finished_last_decides),
-		cmocka_unit_test(a_job_has_the_gravest_health_that_applies),
-		cmocka_unit_test(
-		    a_success_is_recent_within_the_age_on_either_side),
-		cmocka_unit_test(the_newest_failure_counts),
-		cmocka_unit_test(
-		    a_new_snapshot_is_a_free_lock_at_the_time_of_this_host),
-		cmocka_unit_test(a_snapshot_keeps_copies_of_what_is_added),
-		cmocka_unit_test(
-		    the_other_names_of_a_request_are_listed_and_counted),
-		cmocka_unit_test(
-		    a_process_is_unknown_only_without_a_host_and_a_pid),
-		cmocka_unit_test(
-		    a_host_name_may_lose_its_domain_but_an_address_is_whole),
-		cmocka_unit_test(the_further_servers_of_a_quorum_are_counted),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -97,10 +97,8 @@ check_failure(int status, const char *what, int error)
 	assert_int_equal(t.failure.status, status);
 }
 
-static void
-a_command_starts_only_before_term_is_due(void **state)
+TEST(a_command_starts_only_before_term_is_due)
 {
-	(void)state;
 	clock_now = deadline_cell_term_at(&t.lease);
 	assert_int_equal(start(), -1);
 	assert_int_equal(t.failure.status, STATUS_UNAVAILABLE);
@@ -119,13 +117,11 @@ a_command_starts_only_before_term_is_due(void **state)
 	}
 }
 
-static void
-a_lack_of_resources_is_not_blamed_on_the_command(void **state)
+TEST(a_lack_of_resources_is_not_blamed_on_the_command)
 {
 	struct rlimit files, none;
 	int result;
 
-	(void)state;
 	getrlimit(RLIMIT_NOFILE, &files);
 	none = (struct rlimit){ 0, files.rlim_max };
 	setrlimit(RLIMIT_NOFILE, &none);
@@ -138,10 +134,8 @@ a_lack_of_resources_is_not_blamed_on_the_command(void **state)
 	check_failure(STATUS_OS, "cannot start '/bin/sh'", ENOMEM);
 }
 
-static void
-a_command_does_not_start_in_the_wrong_directory(void **state)
+TEST(a_command_does_not_start_in_the_wrong_directory)
 {
-	(void)state;
 	t.command.directory = "/bin/sh";
 	assert_int_equal(start(), -1);
 	t.command.path = NULL;
@@ -149,10 +143,8 @@ a_command_does_not_start_in_the_wrong_directory(void **state)
 	check_failure(STATUS_NOEXEC, "cannot run in HOME '/bin/sh'", ENOTDIR);
 }
 
-static void
-a_fork_is_repeated_only_at_a_limit_and_before_the_renewal(void **state)
+TEST(a_fork_is_repeated_only_at_a_limit_and_before_the_renewal)
 {
-	(void)state;
 	assert_false(command_retries_fork(&t.command, &t.lease, EAGAIN));
 	t.command.retries_fork = true;
 	assert_false(command_retries_fork(&t.command, &t.lease, ENOMEM));
@@ -172,14 +164,12 @@ signal_and_reap(int number, int event)
 	command_kind.reap(&t.work);
 }
 
-static void
-a_command_is_followed_through_its_stops_to_its_end(void **state)
+TEST(a_command_is_followed_through_its_stops_to_its_end)
 {
 	struct workload *w = &t.work;
 	pid_t other = child_start(NULL);
 	int wstatus;
 
-	(void)state;
 	w->pid = child_start(NULL);
 	w->record = &t.record;
 	signal_and_reap(SIGSTOP, WSTOPPED);
@@ -213,8 +203,7 @@ judge(void *arg, struct tree *tree, size_t first)
 	return tree->count;
 }
 
-static void
-a_stop_spares_what_the_judge_says(void **state)
+TEST(a_stop_spares_what_the_judge_says)
 {
 	static const struct {
 		const char *name;
@@ -270,13 +259,11 @@ be_ssh(void)
 	prctl(PR_SET_NAME, "ssh");
 }
 
-static void
-a_list_names_processes_without_recording_them_as_stopped(void **state)
+TEST(a_list_names_processes_without_recording_them_as_stopped)
 {
 	static struct workload_stopped list = { .count = 5, .logged = 5 };
 	struct workload *w = &t.work;
 
-	(void)state;
 	w->pid = child_start(be_ssh);
 	w->record = &t.record;
 	workload_list(w, &list, NOW);
@@ -297,12 +284,10 @@ a_list_names_processes_without_recording_them_as_stopped(void **state)
 	assert_int_equal(t.record.count, WORKLOAD_STOPPED_MAX);
 }
 
-static void
-a_group_has_each_process_once_and_no_more_than_fit(void **state)
+TEST(a_group_has_each_process_once_and_no_more_than_fit)
 {
 	struct workload_group g = { 0 };
 
-	(void)state;
 	for (pid_t pid = 1; pid <= WORKLOAD_GROUP_MAX + 1; pid++) {
 		workload_group_add(&g, pid);
 		workload_group_add(&g, 1);
@@ -323,13 +308,10 @@ find_nothing(const struct workload *w)
 static const struct workload_kind without_proc = { .adopted = true,
 	.tree = find_nothing };
 
-static void
-without_proc_the_command_is_signalled_and_counts_until_it_is_reaped(
-    void **state)
+TEST(without_proc_the_command_is_signalled_and_counts_until_it_is_reaped)
 {
 	int wstatus;
 
-	(void)state;
 	t.work.kind = &without_proc;
 	t.work.pid = child_start(NULL);
 	assert_int_equal(workload_signal_all(&t.work, SIGUSR1), 1);
@@ -341,8 +323,7 @@ without_proc_the_command_is_signalled_and_counts_until_it_is_reaped(
 	assert_int_equal(workload_signal_all(&t.work, 0), 0);
 }
 
-static void
-surveys_get_rarer_with_age_and_cost_and_denser_before_term(void **state)
+TEST(surveys_get_rarer_with_age_and_cost_and_denser_before_term)
 {
 	static const struct {
 		const char *name;
@@ -401,15 +382,13 @@ find_slowly(const struct workload *w)
 	return command_kind.tree(w);
 }
 
-static void
-the_measured_stop_time_leaves_out_the_judge(void **state)
+TEST(the_measured_stop_time_leaves_out_the_judge)
 {
 	const struct workload_kind slow = { .adopted = true,
 		.tree = find_slowly };
 	struct deadline_cell expected = t.lease;
 	struct survey s = { .began = NOW, .at = NOW };
 
-	(void)state;
 	t.work = (struct workload){ .kind = &slow,
 		.known = t.work.known,
 		.pid = child_start(NULL),
@@ -430,12 +409,10 @@ the_measured_stop_time_leaves_out_the_judge(void **state)
 	child_end(t.work.pid);
 }
 
-static void
-the_report_of_flock_is_pending_while_it_lives(void **state)
+TEST(the_report_of_flock_is_pending_while_it_lives)
 {
 	struct workload *w = &t.work;
 
-	(void)state;
 	assert_int_equal(workload_report(w), WORKLOAD_REPORT_NOT_DUE);
 	assert_true(tree_identify(child_start(NULL), &w->waiter));
 	assert_int_equal(workload_report(w), WORKLOAD_REPORT_PENDING);
@@ -445,12 +422,10 @@ the_report_of_flock_is_pending_while_it_lives(void **state)
 	assert_int_equal(workload_report(w), WORKLOAD_REPORT_NOT_DUE);
 }
 
-static void
-a_reported_status_counts_only_for_the_main_process(void **state)
+TEST(a_reported_status_counts_only_for_the_main_process)
 {
 	static struct tree known = { .leader = NOBODY };
 
-	(void)state;
 	t.work = (struct workload){
 		.kind = &script_kind, .known = &known, .wstatus = EXITED(3)
 	};
@@ -459,12 +434,10 @@ a_reported_status_counts_only_for_the_main_process(void **state)
 	assert_int_equal(workload_main_status(&t.work), EXITED(3));
 }
 
-static void
-whether_a_script_has_its_token_can_be_asked_again(void **state)
+TEST(whether_a_script_has_its_token_can_be_asked_again)
 {
 	int ends[2];
 
-	(void)state;
 	for (int told = 0; told < 2; told++) {
 		assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, ends), 0);
 		assert_int_equal(script_told(ends[0]), -1);
@@ -483,8 +456,7 @@ ready(void *error)
 	return *(int *)error;
 }
 
-static void
-flock_starts_its_command_only_when_it_is_ready(void **state)
+TEST(flock_starts_its_command_only_when_it_is_ready)
 {
 	int error = EPIPE;
 	struct launch l = { .command = &t.command,
@@ -492,7 +464,6 @@ flock_starts_its_command_only_when_it_is_ready(void **state)
 		.ready = ready,
 		.arg = &error };
 
-	(void)state;
 	assert_int_equal(launch_start(&l), EPIPE);
 	assert_int_equal(waitpid(-1, NULL, WNOHANG), -1);
 	error = 0;
@@ -503,8 +474,7 @@ flock_starts_its_command_only_when_it_is_ready(void **state)
 	assert_non_null(strstr(transcript, "cannot watch process"));
 }
 
-static void
-flock_without_a_fork_exits_if_exec_fails(void **state)
+TEST(flock_without_a_fork_exits_if_exec_fails)
 {
 	static char missing[] = "/dev/null/missing";
 	int error = 0, wstatus;
@@ -515,7 +485,6 @@ flock_without_a_fork_exits_if_exec_fails(void **state)
 		.arg = &error };
 	pid_t pid = fork();
 
-	(void)state;
 	if (pid == 0) {
 		message_divert(transcript_take, NULL);
 		t.command.path = missing;
@@ -536,14 +505,12 @@ open_among(const int *fds, size_t count)
 	return set;
 }
 
-static void
-descriptors_are_closed_by_their_owner(void **state)
+TEST(descriptors_are_closed_by_their_owner)
 {
 	/* The second and third are netflock's; 400 follows a long gap. */
 	static const int fds[] = { 3, 60, 120, 121, 400, STDERR_FILENO };
 	static const int expected[] = { 0x26, 0x22 };
 
-	(void)state;
 	for (size_t own = 0; own < COUNT(expected); own++) {
 		pid_t pid = fork();
 		int wstatus;
@@ -575,8 +542,7 @@ large_text(void)
 	return text;
 }
 
-static void
-a_write_is_completed_on_a_descriptor_that_does_not_block(void **state)
+TEST(a_write_is_completed_on_a_descriptor_that_does_not_block)
 {
 	static char got[LARGE + 1];
 	const char *text = large_text();
@@ -585,7 +551,6 @@ a_write_is_completed_on_a_descriptor_that_does_not_block(void **state)
 	ssize_t n;
 	pid_t pid;
 
-	(void)state;
 	assert_int_equal(pipe(ends), 0);
 	fcntl(ends[1], F_SETFL, O_NONBLOCK);
 	pid = fork();
@@ -613,14 +578,12 @@ check_tail(int relay, const char *expected)
 	assert_memory_equal(run.output, expected, run.output_len);
 }
 
-static void
-the_relay_passes_everything_on_and_keeps_the_last_bytes(void **state)
+TEST(the_relay_passes_everything_on_and_keeps_the_last_bytes)
 {
 	static const char text[] = "abcdefghijklmnopq";
 	static const size_t lengths[] = { 4, 5, 6, 10, 17 };
 	struct lock lock = { .backend = &lock_none };
 
-	(void)state;
 	prctl(PR_SET_CHILD_SUBREAPER, 1); /* to await its end */
 	t.signals.fd = -1;
 	for (size_t i = 0; i < COUNT(lengths); i++) {
@@ -645,10 +608,8 @@ the_relay_passes_everything_on_and_keeps_the_last_bytes(void **state)
 	}
 }
 
-static void
-the_timer_slack_of_the_caller_is_only_the_commands(void **state)
+TEST(the_timer_slack_of_the_caller_is_only_the_commands)
 {
-	(void)state;
 	/* gVisor has none, and neither has a real-time process. */
 	NEEDS_KERNEL(prctl(PR_SET_TIMERSLACK, 50001) == 0 &&
 			 prctl(PR_GET_TIMERSLACK) == 50001,
@@ -734,13 +695,11 @@ check_tail_now(int relay, const char *expected)
 	assert_string_equal(reply + 1, expected);
 }
 
-static void
-the_relay_keeps_the_streams_apart_and_outlives_netflock(void **state)
+TEST(the_relay_keeps_the_streams_apart_and_outlives_netflock)
 {
 	struct relayed r = relay_to_pipes(8);
 	char byte;
 
-	(void)state;
 	check_tail_now(r.relay, "");
 	descriptors_write(r.streams[0], "out", 3);
 	check_read(r.readers[0], "out", 3);
@@ -779,12 +738,10 @@ unblock_stdout(const struct relayed *r)
 	check_read(r->readers[0], "blocked", 7);
 }
 
-static void
-output_behind_a_slow_reader_is_recorded_once_and_in_order(void **state)
+TEST(output_behind_a_slow_reader_is_recorded_once_and_in_order)
 {
 	struct relayed r = relay_to_pipes(8);
 
-	(void)state;
 	block_stdout(&r);
 	for (int i = 0; i < 2; i++) {
 		descriptors_write(r.streams[0], i == 0 ? "12" : "34", 2);
@@ -797,13 +754,11 @@ output_behind_a_slow_reader_is_recorded_once_and_in_order(void **state)
 	end_relay(&r);
 }
 
-static void
-the_relay_finishes_only_when_a_slow_reader_has_everything(void **state)
+TEST(the_relay_finishes_only_when_a_slow_reader_has_everything)
 {
 	struct relayed r = relay_to_pipes(8);
 	struct pollfd done = { r.relay, POLLIN, 0 };
 
-	(void)state;
 	block_stdout(&r);
 	relay_finish(r.relay, &t.signals, NOW);
 	assert_int_equal(poll(&done, 1, 10), 0);
@@ -812,15 +767,13 @@ the_relay_finishes_only_when_a_slow_reader_has_everything(void **state)
 	end_relay(&r);
 }
 
-static void
-a_relay_that_does_not_answer_in_time_leaves_the_run_as_it_is(void **state)
+TEST(a_relay_that_does_not_answer_in_time_leaves_the_run_as_it_is)
 {
 	static char tail[LIMIT_OUTPUT];
 	struct lock_run run = { .output = "old", .output_len = 3 };
 	int64_t request;
 	int ends[2];
 
-	(void)state;
 	t.signals.fd = -1;
 	assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET, 0, ends), 0);
 	assert_false(relay_tail(-1, tail, &run, DEADLINE_NEVER));
@@ -845,8 +798,7 @@ a_relay_that_does_not_answer_in_time_leaves_the_run_as_it_is(void **state)
 	close(ends[0]);
 }
 
-static void
-a_command_gets_its_streams_and_its_own_pid(void **state)
+TEST(a_command_gets_its_streams_and_its_own_pid)
 {
 	static char script[] = "echo $A $B $C; pwd >&2; true 3<&0 || exit 4";
 	char a[3 + COMMAND_PID_SIZE] = "A=9999999999", c[] = "C=7",
@@ -854,7 +806,6 @@ a_command_gets_its_streams_and_its_own_pid(void **state)
 	char *envp[] = { a, b, c, NULL };
 	int out[2], err[2], wstatus;
 
-	(void)state;
 	assert_int_equal(pipe(out), 0);
 	assert_int_equal(pipe(err), 0);
 	t.argv[2] = script;
@@ -876,14 +827,12 @@ a_command_gets_its_streams_and_its_own_pid(void **state)
 	close(err[0]);
 }
 
-static void
-a_signal_of_the_terminal_before_the_start_reaches_the_command(void **state)
+TEST(a_signal_of_the_terminal_before_the_start_reaches_the_command)
 {
 	sigset_t set, mask;
 	void (*before)(int) = signal(SIGINT, SIG_DFL);
 	int wstatus, number;
 
-	(void)state;
 	sigemptyset(&set);
 	sigaddset(&set, SIGINT);
 	sigprocmask(SIG_BLOCK, &set, &mask);
@@ -897,13 +846,11 @@ a_signal_of_the_terminal_before_the_start_reaches_the_command(void **state)
 	assert_false(t.state.executing);
 }
 
-static void
-a_stopped_process_is_continued_unless_kill_is_due(void **state)
+TEST(a_stopped_process_is_continued_unless_kill_is_due)
 {
 	struct workload *w = &t.work;
 	siginfo_t info = { .si_pid = 0 };
 
-	(void)state;
 	w->pid = child_start(NULL);
 	signal_and_reap(SIGSTOP, WSTOPPED);
 	workload_terminate(w, SIGURG, NOW);
@@ -915,12 +862,10 @@ a_stopped_process_is_continued_unless_kill_is_due(void **state)
 	assert_true(w->wstatus == SIGUSR1 && w->search_until == 0);
 }
 
-static void
-a_command_that_leaves_only_daemons_has_ended_for_a_judged_stop(void **state)
+TEST(a_command_that_leaves_only_daemons_has_ended_for_a_judged_stop)
 {
 	struct workload *w = &t.work;
 
-	(void)state;
 	w->pid = child_start(NULL);
 	w->judge = judge;
 	t.spared = child_start(NULL);
@@ -943,13 +888,11 @@ count_stop(struct workload *w)
 	t.stops++;
 }
 
-static void
-a_stop_without_a_judge_is_prepared_once(void **state)
+TEST(a_stop_without_a_judge_is_prepared_once)
 {
 	const struct workload_kind kind = { .adopted = true,
 		.before_stop = count_stop };
 
-	(void)state;
 	for (int sparing = 0; sparing < 2; sparing++) {
 		t.work = (struct workload){ .kind = &kind };
 		workload_begin_stop(&t.work, sparing == 1);
@@ -990,10 +933,8 @@ watch_script(void)
 	return true;
 }
 
-static void
-a_script_is_frozen_before_it_is_killed(void **state)
+TEST(a_script_is_frozen_before_it_is_killed)
 {
-	(void)state;
 	for (int late = 0; late < 2; late++) {
 		int wstatus;
 
@@ -1016,13 +957,11 @@ a_script_is_frozen_before_it_is_killed(void **state)
 	}
 }
 
-static void
-a_stop_signal_limits_the_search_and_continues_flock(void **state)
+TEST(a_stop_signal_limits_the_search_and_continues_flock)
 {
 	static struct workload_stopped list;
 	struct workload *w = &t.work;
 
-	(void)state;
 	NEEDS_KERNEL(watch_script(), "pidfd");
 	workload_list(w, &list, NOW + 7);
 	assert_true(list.count == 1 && list.all[0].pid == w->pid);
@@ -1039,8 +978,7 @@ a_stop_signal_limits_the_search_and_continues_flock(void **state)
 	close(w->pidfd);
 }
 
-static void
-only_a_process_that_a_judged_stop_signals_is_marked(void **state)
+TEST(only_a_process_that_a_judged_stop_signals_is_marked)
 {
 	static const struct {
 		const char *name;
@@ -1066,7 +1004,6 @@ only_a_process_that_a_judged_stop_signals_is_marked(void **state)
 	struct tree_process *p = &tree.known[1];
 	struct workload *w = &t.work;
 
-	(void)state;
 	w->judge = judge_slowly; /* it is not asked again */
 	w->stopping = true;
 	for (size_t i = 0; i < COUNT(rows); i++) {
@@ -1091,8 +1028,7 @@ count_found(void *count, const struct tree_process *p)
 	*(int *)count += p->pid == t.spared;
 }
 
-static void
-orphans_are_sought_in_a_stop_and_without_a_limit_for_kill(void **state)
+TEST(orphans_are_sought_in_a_stop_and_without_a_limit_for_kill)
 {
 	static const struct {
 		const char *name;
@@ -1122,7 +1058,6 @@ orphans_are_sought_in_a_stop_and_without_a_limit_for_kill(void **state)
 	struct workload *w = &t.work;
 	pid_t root;
 
-	(void)state;
 	NEEDS_KERNEL(!kernel_is_gvisor(), "the start of a process");
 	root = child_start(NULL);
 	assert_true(tree_begin(&known, root));
@@ -1147,13 +1082,11 @@ orphans_are_sought_in_a_stop_and_without_a_limit_for_kill(void **state)
 	child_end(root);
 }
 
-static void
-any_user_can_open_an_outlet_and_no_command_inherits_it(void **state)
+TEST(any_user_can_open_an_outlet_and_no_command_inherits_it)
 {
 	struct stat st;
 	int ends[2];
 
-	(void)state;
 	assert_int_equal(outlet_open(ends, "job"), 0);
 	assert_int_equal(fstat(ends[1], &st), 0);
 	assert_int_equal(st.st_mode & 0777, 0666);
@@ -1176,14 +1109,12 @@ reject_writers(void)
 	outlet_reject_writers(outlet_handle);
 }
 
-static void
-a_writer_does_not_wait_for_a_closed_outlet(void **state)
+TEST(a_writer_does_not_wait_for_a_closed_outlet)
 {
 	char directory[] = "/tmp/netflock.XXXXXX", path[40];
 	int in, out;
 	pid_t pid;
 
-	(void)state;
 	NEEDS_KERNEL(!kernel_is_gvisor(), "FIFOs in a shared /tmp");
 	assert_non_null(mkdtemp(directory));
 	snprintf(path, sizeof(path), "%s/fifo", directory);
@@ -1201,121 +1132,20 @@ a_writer_does_not_wait_for_a_closed_outlet(void **state)
 	close(outlet_handle);
 }
 
-static void
-a_script_that_cannot_be_watched_is_a_usage_error(void **state)
+TEST(a_script_that_cannot_be_watched_is_a_usage_error)
 {
-	(void)state;
 	NEEDS_KERNEL(observer_has_pidfds(), "pidfd");
 	assert_int_equal(script_find(&t.work, NOBODY, false, &t.failure), -1);
 	assert_int_equal(t.failure.status, STATUS_USAGE);
 	assert_string_equal(t.failure.text, "--pid 5000001: no such process");
 }
 
-static void
-a_command_reports_its_own_status(void **state)
+TEST(a_command_reports_its_own_status)
 {
-	(void)state;
 	t.work.wstatus = EXITED(3);
 	assert_int_equal(workload_main_status(&t.work), EXITED(3));
 	t.work.wstatus = -1;
 	assert_int_equal(workload_main_status(&t.work), -1);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup(
-		    a_command_starts_only_before_term_is_due, set_up),
-		cmocka_unit_test_setup(
-		    a_lack_of_resources_is_not_blamed_on_the_command, set_up),
-		cmocka_unit_test_setup(
-		    a_command_does_not_start_in_the_wrong_directory, set_up),
-		cmocka_unit_test_setup(
-		    a_fork_is_repeated_only_at_a_limit_and_before_the_renewal,
-		    set_up),
-		cmocka_unit_test_setup(
-		    a_command_is_followed_through_its_stops_to_its_end, set_up),
-		cmocka_unit_test_setup(
-		    a_stop_spares_what_the_judge_says, set_up),
-		cmocka_unit_test_setup(
-		    a_list_names_processes_without_recording_them_as_stopped,
-		    set_up),
-		cmocka_unit_test_setup(
-		    a_group_has_each_process_once_and_no_more_than_fit, set_up),
-		cmocka_unit_test_setup(
-		    without_proc_the_command_is_signalled_and_counts_until_it_is_reaped,
-		    set_up),
-		cmocka_unit_test_setup(
-		    surveys_get_rarer_with_age_and_cost_and_denser_before_term,
-		    set_up),
-		cmocka_unit_test_setup(
-		    the_measured_stop_time_leaves_out_the_judge, set_up),
-		cmocka_unit_test_setup(
-		    the_report_of_flock_is_pending_while_it_lives, set_up),
-		cmocka_unit_test_setup(
-		    a_reported_status_counts_only_for_the_main_process, set_up),
-		cmocka_unit_test_setup(
-		    whether_a_script_has_its_token_can_be_asked_again, set_up),
-		cmocka_unit_test_setup(
-		    flock_starts_its_command_only_when_it_is_ready, set_up),
-		cmocka_unit_test_setup(
-		    flock_without_a_fork_exits_if_exec_fails, set_up),
-		cmocka_unit_test_setup(
-		    descriptors_are_closed_by_their_owner, set_up),
-		cmocka_unit_test_setup(
-		    a_write_is_completed_on_a_descriptor_that_does_not_block,
-		    set_up),
-		cmocka_unit_test_setup(
-		    the_relay_passes_everything_on_and_keeps_the_last_bytes,
-		    set_up),
-		cmocka_unit_test_setup(
-		    the_timer_slack_of_the_caller_is_only_the_commands, set_up),
-		cmocka_unit_test_setup(
-		    the_relay_keeps_the_streams_apart_and_outlives_netflock,
-		    set_up),
-		cmocka_unit_test_setup(
-		    the_relay_finishes_only_when_a_slow_reader_has_everything,
-		    set_up),
-		cmocka_unit_test_setup(
-		    a_relay_that_does_not_answer_in_time_leaves_the_run_as_it_is,
-		    set_up),
-		cmocka_unit_test_setup(
-		    a_command_gets_its_streams_and_its_own_pid, set_up),
-		cmocka_unit_test_setup(
-		    a_signal_of_the_terminal_before_the_start_reaches_the_command,
-		    set_up),
-		cmocka_unit_test_setup(
-		    a_stopped_process_is_continued_unless_kill_is_due, set_up),
-		cmocka_unit_test_setup(
-		    a_command_that_leaves_only_daemons_has_ended_for_a_judged_stop,
-		    set_up),
-		cmocka_unit_test_setup(
-		    a_stop_without_a_judge_is_prepared_once, set_up),
-		cmocka_unit_test_setup(
-		    a_script_is_frozen_before_it_is_killed, set_up),
-		cmocka_unit_test_setup(
-		    a_stop_signal_limits_the_search_and_continues_flock,
-		    set_up),
-		cmocka_unit_test_setup(
-		    only_a_process_that_a_judged_stop_signals_is_marked,
-		    set_up),
-		cmocka_unit_test_setup(
-		    orphans_are_sought_in_a_stop_and_without_a_limit_for_kill,
-		    set_up),
-		cmocka_unit_test_setup(
-		    any_user_can_open_an_outlet_and_no_command_inherits_it,
-		    set_up),
-		cmocka_unit_test_setup(
-		    a_writer_does_not_wait_for_a_closed_outlet, set_up),
-		cmocka_unit_test_setup(
-		    a_script_that_cannot_be_watched_is_a_usage_error, set_up),
-		cmocka_unit_test_setup(
-		    a_command_reports_its_own_status, set_up),
-		cmocka_unit_test_setup(
-		    output_behind_a_slow_reader_is_recorded_once_and_in_order,
-		    set_up),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS(.before_each = set_up)

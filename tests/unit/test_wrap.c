@@ -2,13 +2,9 @@
 /* suite: tier=quick area=base sanitized limit=60 */
 #include "base/wrap.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 static void
 check(const char *text, size_t width, const char *want)
@@ -22,46 +18,36 @@ check(const char *text, size_t width, const char *want)
 	text_free(&out);
 }
 
-static void
-a_line_that_fits_is_unchanged(void **state)
+TEST(a_line_that_fits_is_unchanged)
 {
-	(void)state;
 	check("ok  a:  b ", 10, "ok  a:  b \n");
 	check("ok  redis-cli ACL SAVE", SIZE_MAX, "ok  redis-cli ACL SAVE\n");
 }
 
-static void
-lines_break_between_words_with_a_hanging_indent(void **state)
+TEST(lines_break_between_words_with_a_hanging_indent)
 {
-	(void)state;
 	check("ok  it's one and it's two", 12,
 	    "ok  it's one\n    and it's\n    two\n");
 }
 
-static void
-a_path_is_never_broken(void **state)
+TEST(a_path_is_never_broken)
 {
-	(void)state;
 	check("ok  /var/lock/netflock is", 12,
 	    "ok  /var/lock/netflock\n    is\n");
 	check("ok  in '/my old locks': no", 12,
 	    "ok  in\n    '/my old locks':\n    no\n");
 }
 
-static void
-a_shell_command_is_continued_with_backslashes(void **state)
+TEST(a_shell_command_is_continued_with_backslashes)
 {
-	(void)state;
 	check("ok  redis-cli ACL SETUSER jobs +get", 18,
 	    "ok  redis-cli \\\n    ACL SETUSER \\\n    jobs +get\n");
 	check("ok  (redis-cli ACL SAVE) and more", 16,
 	    "ok  (redis-cli \\\n    ACL SAVE)\n    and more\n");
 }
 
-static void
-a_line_breaks_as_soon_as_it_exceeds_the_width(void **state)
+TEST(a_line_breaks_as_soon_as_it_exceeds_the_width)
 {
-	(void)state;
 	check("ok  one two", 11, "ok  one two\n");
 	check("ok  one two", 10, "ok  one\n    two\n");
 	check("ok  one  two", 11, "ok  one\n    two\n");
@@ -73,18 +59,14 @@ a_line_breaks_as_soon_as_it_exceeds_the_width(void **state)
 	check("", 7, "\n");
 }
 
-static void
-only_a_closed_quote_keeps_words_together(void **state)
+TEST(only_a_closed_quote_keeps_words_together)
 {
-	(void)state;
 	check("ok  x ('a b') y", 8, "ok  x\n    ('a b')\n    y\n");
 	check("ok  'one two", 8, "ok  'one\n    two\n");
 }
 
-static void
-the_backslash_counts_and_ends_with_the_command(void **state)
+TEST(the_backslash_counts_and_ends_with_the_command)
 {
-	(void)state;
 	check("ok  redis-cli ACL SAVE", 19, "ok  redis-cli ACL \\\n    SAVE\n");
 	check("ok  redis-cli ACL SAVE", 18, "ok  redis-cli \\\n    ACL SAVE\n");
 	check(
@@ -92,12 +74,10 @@ the_backslash_counts_and_ends_with_the_command(void **state)
 	check("ok  redis-client is", 16, "ok  redis-client\n    is\n");
 }
 
-static void
-a_line_that_was_not_complete_fails_the_output(void **state)
+TEST(a_line_that_was_not_complete_fails_the_output)
 {
 	struct text line = { .failed = true }, out = { 0 };
 
-	(void)state;
 	wrap_line(&out, &line, 80, 4);
 	assert_true(out.failed);
 	line.failed = false;
@@ -106,21 +86,4 @@ a_line_that_was_not_complete_fails_the_output(void **state)
 	text_free(&out);
 }
 
-int
-main(void)
-{
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_line_that_fits_is_unchanged),
-		cmocka_unit_test(
-		    lines_break_between_words_with_a_hanging_indent),
-		cmocka_unit_test(a_path_is_never_broken),
-		cmocka_unit_test(a_shell_command_is_continued_with_backslashes),
-		cmocka_unit_test(a_line_breaks_as_soon_as_it_exceeds_the_width),
-		cmocka_unit_test(only_a_closed_quote_keeps_words_together),
-		cmocka_unit_test(
-		    the_backslash_counts_and_ends_with_the_command),
-		cmocka_unit_test(a_line_that_was_not_complete_fails_the_output),
-	};
-
-	return cmocka_run_group_tests(tests, NULL, NULL);
-}
+RUN_TESTS()

@@ -3,14 +3,10 @@
 #ifndef TEST_OUTPUT_H
 #define TEST_OUTPUT_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
 #include <unistd.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/message.h"
 #include "base/text.h"

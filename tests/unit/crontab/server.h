@@ -85,9 +85,9 @@ take_event(void)
 	if (event == ANSWER)
 		event = server.later;
 	server.count++;
-	if (simulation.elapsed_ms != server.logged_ms)
-		text_format(&requests, "@%" PRId64, simulation.elapsed_ms);
-	server.logged_ms = simulation.elapsed_ms;
+	if (elapsed_ms() != server.logged_ms)
+		text_format(&requests, "@%" PRId64, elapsed_ms());
+	server.logged_ms = elapsed_ms();
 	if ((event & (TERM | INTERRUPT)) != 0)
 		receive_signal(SIGTERM);
 	if ((event & DISPATCH) != 0) {
@@ -96,8 +96,8 @@ take_event(void)
 		server.progress.dispatched = true;
 	}
 	server.revisions += (event & REVISE) != 0;
-	simulation.elapsed_ms += (event & SLOW) != 0 ? server.slow_ms : 0;
-	simulation.wall_ms += (event & STEP) != 0 ? server.slow_ms : 0;
+	clock_now += (event & SLOW) != 0 ? server.slow_ms * DEADLINE_MS : 0;
+	clock_booted_ms += (event & STEP) != 0 ? server.slow_ms : 0;
 	return event;
 }
 
@@ -216,8 +216,8 @@ answer_roster(struct operator* a, const struct roster_request *q,
 	assert_string_equal(r->name, "shop");
 	assert_int_equal(q->minute, MINUTE);
 	if (q->operation == ROSTER_VISIT)
-		assert_int_equal(q->self->clock,
-		    MINUTE + simulation.wall_ms + simulation.elapsed_ms);
+		assert_int_equal(
+		    q->self->clock, clock_booted_ms + clock_now / DEADLINE_MS);
 	log_roster_request(q);
 	event = take_event();
 	if (result_of(event, f) != RESULT_OK)
@@ -227,7 +227,7 @@ answer_roster(struct operator* a, const struct roster_request *q,
 		server.active = SELF;
 	fill_hosts(r, q->self);
 	fill_lists(r, q->operation);
-	r->now = MINUTE + simulation.wall_ms + simulation.elapsed_ms;
+	r->now = clock_booted_ms + clock_now / DEADLINE_MS;
 	r->revision = (event & FORGET) != 0 ? 0 : 1 + server.revisions;
 	r->minute = server.active == SELF ? MINUTE : server.claimed;
 	r->updated = server.updated;

@@ -15,9 +15,9 @@
 #include "options/job.h"
 #include "options/options.h"
 
-#include "../empty_environment.h"
-#include "../scratch_directory.h"
 #include "output.h"
+#include "support/empty_environment.h"
+#include "support/scratch_directory.h"
 
 /* The lines of a named job that is due each minute. */
 #define JOB(comment) "# netflock: " comment "\n* * * * * work\n"

@@ -1,57 +1,48 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * A simulated clock and terminal, for the one source file of a test program.
- * The clock stands still, except that a poll(2) for which nothing is ready
- * advances it by its timeout.  So a test can check long waits exactly, and
- * they take no time.  A forked child has a clock of its own.
+ * Real descriptors and processes in simulated time, and a simulated terminal,
+ * for the one source file of a test program.
  */
 #ifndef TEST_SIMULATION_H
 #define TEST_SIMULATION_H
 
-#include <poll.h>
 #include <stdbool.h>
-#include <stdint.h>
-#include <time.h>
-#include <unistd.h>
+
+#include "support/wait.h"
 
 #define MINUTE INT64_C(1772421300000) /* 2026-03-02 03:15 UTC */
-#define COUNT(array) (sizeof(array) / sizeof(*(array)))
 
 static struct simulation {
-	int64_t elapsed_ms;
-	int64_t wall_ms; /* after MINUTE, when no time had elapsed */
 	bool on_terminal;
 	/* Whether a real event will end this wait, so that no time passes. */
 	bool (*expects_event)(int timeout_ms);
 } simulation;
 
-int
-clock_gettime(clockid_t id, struct timespec *t)
+/* Start again, with the wall clock at WALL_MS after MINUTE. */
+static inline void
+simulation_reset(int64_t wall_ms)
 {
-	int64_t ms =
-	    simulation.elapsed_ms +
-	    (id == CLOCK_REALTIME ? MINUTE + simulation.wall_ms : 1000000);
-
-	t->tv_sec = (time_t)(ms / 1000);
-	t->tv_nsec = (long)(ms % 1000 * 1000000);
-	return 0;
+	simulation = (struct simulation){ 0 };
+	set_elapsed_ms(0);
+	clock_booted_ms = MINUTE + wall_ms - STARTED_MS;
 }
 
-int
-poll(struct pollfd *fds, nfds_t count, int timeout_ms)
+static int
+wait_check(struct wait *w)
 {
-	const struct timespec none = { 0 }, moment = { .tv_nsec = 2000000 };
-	int ready = ppoll(fds, count, &none, NULL);
+	int ready;
 
-	if (ready != 0 || timeout_ms == 0)
+	if (w->timeout_ms > 0 && clock_now >= w->until)
+		return 0;
+	ready = wait_really(w->fds, w->count, 0);
+	if (ready != 0 || w->timeout_ms == 0)
 		return ready;
 	if (simulation.expects_event != NULL &&
-	    simulation.expects_event(timeout_ms))
-		return ppoll(fds, count, &moment, NULL);
-	if (timeout_ms == -1)
-		return ppoll(fds, count, NULL, NULL);
-	simulation.elapsed_ms += timeout_ms;
-	return 0;
+	    simulation.expects_event(w->timeout_ms)) {
+		w->until = clock_now;
+		return wait_really(w->fds, w->count, 2);
+	}
+	return w->timeout_ms == -1 ? wait_really(w->fds, w->count, -1) : 0;
 }
 
 int

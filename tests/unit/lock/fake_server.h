@@ -9,23 +9,19 @@
 #ifndef FAKE_SERVER_H
 #define FAKE_SERVER_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/deadline.h"
 #include "base/failure.h"
 #include "redis/session/session.h"
 #include "redis/url/url.h"
+#include "support/clock.h"
 
-#define COUNT(array) (sizeof(array) / sizeof(*(array)))
 /* The instant MS after the beginning of a test. */
-#define AT(ms) ((1000000 + (int64_t)(ms)) * DEADLINE_MS)
+#define AT(ms) ((STARTED_MS + (int64_t)(ms)) * DEADLINE_MS)
 #define HANGS (-1) /* as a delay */
 #define MESSAGE_SIZE 2048
 
@@ -75,10 +71,10 @@ struct fake_request {
 };
 
 struct fake {
-	int64_t now;
 	int64_t interrupt_at, event_at; /* see fake_session.h */
 	int64_t hang_up_ms;		/* until a server has seen a hang-up */
-	int polls;
+	int64_t polled_at;
+	int polls; /* at that instant */
 	/* What all sessions report: */
 	bool unsettled, sentinels, may_move, asking;
 	unsigned server_id;
@@ -109,7 +105,6 @@ const char *fake_number_tokens(const char *text);
 /* The requests since the last call of either, in full or by their names. */
 const char *fake_sent(void);
 const char *fake_commands(void);
-int64_t elapsed_ms(void);
 void advance_to(int64_t ms);
 
 /* "CLIENT ID; goodbye key_release(job) #1 0 '' ''" */
@@ -121,7 +116,7 @@ void
 fake_reset(int servers)
 {
 	memset(&fake, 0, sizeof(fake));
-	fake.now = AT(0);
+	clock_now = AT(0);
 	fake.interrupt_at = fake.event_at = DEADLINE_NEVER;
 	for (int i = 0; i < servers; i++) {
 		snprintf(fake.urls[i].endpoint, sizeof(fake.urls[i].endpoint),
@@ -178,7 +173,7 @@ fake_receive(struct session *s, const struct session_request *q)
 
 	assert_true(fake.request_count < (int)COUNT(fake.requests));
 	*logged = (struct fake_request){
-		.session = s, .request = *q, .at = fake.now
+		.session = s, .request = *q, .at = clock_now
 	};
 	fake_describe(logged->text, q);
 	for (int i = 0; i < fake.rule_count && rule.times == 0; i++) {
@@ -199,7 +194,7 @@ fake_receive(struct session *s, const struct session_request *q)
 static bool
 fake_listens(const struct session *s, const char *channel)
 {
-	return s->open && fake.now < s->ends_at &&
+	return s->open && clock_now < s->ends_at &&
 	       strcmp(s->channel, channel) == 0;
 }
 
@@ -315,17 +310,11 @@ fake_commands(void)
 	return all;
 }
 
-int64_t
-elapsed_ms(void)
-{
-	return (fake.now - AT(0)) / DEADLINE_MS;
-}
-
 void
 advance_to(int64_t ms)
 {
-	assert_true(AT(ms) >= fake.now);
-	fake.now = AT(ms);
+	assert_true(AT(ms) >= clock_now);
+	clock_now = AT(ms);
 }
 
 #endif

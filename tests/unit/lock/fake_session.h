@@ -1,23 +1,15 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * Replacements for session.c, the clock and poll(2), which the linker prefers
- * to the real ones.  Sessions talk to fake_server.h, and time passes only in
- * poll(2).  A wait that nothing would end fails the test, and so does spinning.
- * A program includes this once.
+ * Replacements for session.c.  Sessions talk to fake_server.h, and time passes
+ * only in a wait.  Spinning fails the test.  A program includes this once.
  */
 #ifndef FAKE_SESSION_H
 #define FAKE_SESSION_H
 
-#include <poll.h>
-#include <time.h>
-
-/* An alias, since glibc may declare that poll(2) only writes to its array. */
-int fake_poll(struct pollfd *fds, nfds_t count, int timeout_ms);
-int poll(struct pollfd *, nfds_t, int) __attribute__((alias("fake_poll")));
-
 #include "fake_server.h"
 
 #include "fake_reply.h"
+#include "support/wait.h"
 
 /* These are readable from fake.interrupt_at and fake.event_at on. */
 #define INTERRUPT_FD 998
@@ -26,15 +18,6 @@ int poll(struct pollfd *, nfds_t, int) __attribute__((alias("fake_poll")));
 
 /* ------------------------------------------------------------------ */
 /* Time */
-
-int
-clock_gettime(clockid_t clock, struct timespec *t)
-{
-	(void)clock;
-	t->tv_sec = (time_t)(fake.now / 1000000000);
-	t->tv_nsec = (long)(fake.now % 1000000000);
-	return 0;
-}
 
 static int64_t
 fake_ready_at(const struct pollfd *fd)
@@ -55,24 +38,21 @@ fake_ready_at(const struct pollfd *fd)
 	return at;
 }
 
-int
-fake_poll(struct pollfd *fds, nfds_t count, int timeout_ms)
+static int
+wait_check(struct wait *w)
 {
-	int64_t until = deadline_after_ms(timeout_ms);
 	int ready = 0;
 
-	for (nfds_t i = 0; i < count; i++)
-		until = deadline_min(until, fake_ready_at(&fds[i]));
-	assert_true(until != DEADLINE_NEVER);
-	fake.polls = until > fake.now ? 0 : fake.polls + 1;
+	fake.polls = clock_now > fake.polled_at ? 0 : fake.polls + 1;
+	fake.polled_at = clock_now;
 	assert_true(fake.polls < 1000);
-	assert_true(until < AT(24 * 3600000));
-	if (until > fake.now)
-		fake.now = until;
-	for (nfds_t i = 0; i < count; i++) {
-		fds[i].revents =
-		    fake_ready_at(&fds[i]) <= fake.now ? POLLIN : 0;
-		ready += fds[i].revents != 0;
+	assert_true(clock_now < AT(24 * 3600000));
+	for (nfds_t i = 0; i < w->count; i++) {
+		int64_t at = fake_ready_at(&w->fds[i]);
+
+		w->next_event = deadline_min(w->next_event, at);
+		w->fds[i].revents = at <= clock_now ? POLLIN : 0;
+		ready += at <= clock_now;
 	}
 	return ready;
 }
@@ -142,7 +122,7 @@ bool
 session_check(struct session *s)
 {
 	if (s->open && !s->pending && s->channel[0] == '\0' &&
-	    fake.now >= s->ends_at)
+	    clock_now >= s->ends_at)
 		fake_drop(s);
 	return s->open;
 }
@@ -198,7 +178,7 @@ fake_unblock(void)
 	for (int i = 0; i < fake.session_count; i++)
 		if (fake.sessions[i].pending &&
 		    strcmp(fake.sessions[i].rule.request, "BLPOP") == 0)
-			fake.sessions[i].reply_at = fake.now;
+			fake.sessions[i].reply_at = clock_now;
 }
 
 void
@@ -243,14 +223,14 @@ enum result
 session_step(struct session *s, struct reply **reply, struct failure *f)
 {
 	const char *text = s->rule.reply;
-	bool arrived = s->pending && fake.now >= s->reply_at;
-	bool ended = !s->pending || fake.now >= s->ends_at;
+	bool arrived = s->pending && clock_now >= s->reply_at;
+	bool ended = !s->pending || clock_now >= s->ends_at;
 
 	*reply = NULL;
 	/* As on a real connection, the first step only sends a script. */
 	if (s->steps++ == 0 && s->request.script != NULL)
 		return RESULT_PENDING;
-	if (!arrived && !ended && fake.now < s->request.deadline)
+	if (!arrived && !ended && clock_now < s->request.deadline)
 		return RESULT_PENDING;
 	s->pending = false;
 	if (s->request.kind == SESSION_GOODBYE) {
@@ -296,13 +276,13 @@ session_message(struct session *s, char *text, size_t size)
 {
 	if (s->channel[0] == '\0')
 		return -1;
-	if (s->message_count > 0 && fake.now >= s->messages[0].at) {
+	if (s->message_count > 0 && clock_now >= s->messages[0].at) {
 		snprintf(text, size, "%s", s->messages[0].text);
 		memmove(s->messages, s->messages + 1,
 		    (size_t)--s->message_count * sizeof(*s->messages));
 		return 1;
 	}
-	if (fake.now < s->ends_at)
+	if (clock_now < s->ends_at)
 		return 0;
 	session_close(s);
 	return -1;

@@ -17,7 +17,6 @@
 #include "fake_session.h"
 #include "snapshot_text.h"
 
-#define TEST(f) cmocka_unit_test_setup_teardown(f, NULL, close_fixture)
 #define IO_MS 2000
 #define LEASE_MS 29698 /* the ttl less the drift */
 
@@ -102,7 +101,7 @@ run(enum lock_operation operation)
 {
 	const struct lock_call call = { .operation = operation,
 		.deadline =
-		    fake.now + (operation == LOCK_HEAR ? 0 : want.terms.io) };
+		    clock_now + (operation == LOCK_HEAR ? 0 : want.terms.io) };
 
 	return lock_do(lock, &call, &out);
 }

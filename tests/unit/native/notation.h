@@ -10,18 +10,14 @@
 #define NOTATION_H
 
 #include <inttypes.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <stdio.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "lock/snapshot.h"
 #include "redis/session/reply.h"
 
-#define COUNT(a) (sizeof(a) / sizeof(*(a)))
 #define NUMBER "%" PRId64
 /* The arguments for "%.*s". */
 #define TEXT(t) (int)(t).len, (t).data

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
  * A scripted server, and a clock that stands still.  These definitions take the
- * place of session.h's and libc's in the program that includes them.
+ * place of session.h's in the program that includes them.
  *
  * Steps of use: exchange() for each request that is to be sent; call the code;
  * assert_all_sent().
@@ -18,13 +18,13 @@
 
 #include <poll.h>
 #include <stdlib.h>
-#include <time.h>
 
 #include "notation.h"
 
 #include "base/deadline.h"
 #include "base/failure.h"
 #include "redis/session/session.h"
+#include "support/clock.h"
 
 #define MS DEADLINE_MS
 
@@ -40,7 +40,6 @@ struct session {
 };
 
 struct server {
-	int64_t now;
 	int sessions;
 	bool in_cluster;
 	int stops;	/* calls of session_stop_asking() */
@@ -59,7 +58,7 @@ HELPER void exchange(const char *request, const char *answer);
 HELPER void assert_all_sent(void);
 void server_reset(void);
 
-struct server server = { .now = 1000000 * MS };
+struct server server;
 const char *const results[] = { [RESULT_OK] = "OK",
 	[RESULT_PENDING] = "PENDING",
 	[RESULT_RETRY] = "RETRY",
@@ -75,15 +74,6 @@ const char *const results[] = { [RESULT_OK] = "OK",
 	[RESULT_SENT_HOME] = "SENT_HOME",
 	[RESULT_NEEDLESS] = "NEEDLESS",
 	[RESULT_LOST] = "LOST" };
-
-int
-clock_gettime(clockid_t clock, struct timespec *time)
-{
-	(void)clock;
-	time->tv_sec = (time_t)(server.now / (1000 * MS));
-	time->tv_nsec = (long)(server.now % (1000 * MS));
-	return 0;
-}
 
 void
 server_reset(void)
@@ -186,7 +176,7 @@ session_step(struct session *s, struct reply **reply, struct failure *f)
 		}
 	}
 	*reply = notation != NULL ? reply_of(notation) : NULL;
-	if (result == RESULT_PENDING && server.now < s->deadline)
+	if (result == RESULT_PENDING && clock_now < s->deadline)
 		return result;
 	if (result == RESULT_PENDING)
 		result = RESULT_TIMEOUT;
@@ -281,7 +271,7 @@ session_close(struct session *s)
 void
 session_expire(struct session *s)
 {
-	s->deadline = server.now;
+	s->deadline = clock_now;
 }
 
 void

@@ -12,24 +12,19 @@
 
 #include <ftw.h>
 #include <limits.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/message.h"
 #include "base/text.h"
 #include "cmd/forms.h"
 #include "options/options.h"
 
-#define COUNT(rows) (sizeof(rows) / sizeof(*(rows)))
 #define NOT_RUN MESSAGE_NOT_RUN
 #define CALL_WORDS 40
 

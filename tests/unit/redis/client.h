@@ -127,7 +127,7 @@ client_check(struct session *s, const struct step *step, int number)
 	const struct session_request q = client_request(step);
 	struct text actual = { 0 }, expected = { 0 };
 	struct failure f = { .status = -1 };
-	int64_t began = network.now;
+	int64_t began = clock_now;
 	struct step seen = { 0 };
 	struct reply *reply;
 
@@ -140,7 +140,7 @@ client_check(struct session *s, const struct step *step, int number)
 						    : reply_text(reply);
 	seen.ms = step->ms == ANY_TIME
 		      ? ANY_TIME
-		      : (int)((network.now - began) / DEADLINE_MS);
+		      : (int)((clock_now - began) / DEADLINE_MS);
 	seen.closed = !session_is_open(s);
 	seen.server = step->server != NULL ? session_endpoint(s) : NULL;
 	seen.requests = network_requests(step->at != 0 ? step->at : ANY_SERVER);
@@ -158,9 +158,8 @@ client_check(struct session *s, const struct step *step, int number)
 
 /* Define the test NAME, which takes each step of TABLE on a new session. */
 #define TABLE_TEST(name, table)                                                \
-	static void name(void **state)                                         \
+	TEST(name)                                                             \
 	{                                                                      \
-		(void)state;                                                   \
 		for (size_t i = 0; i < COUNT(table); i++)                      \
 			client_check(                                          \
 			    client_open((table)[i].url, &(table)[i].settings), \
@@ -194,8 +193,5 @@ client_tear_down(void **state)
 	network_reset();
 	return client_count_descriptors() == client.descriptors ? 0 : -1;
 }
-
-#define CLIENT_TEST(test) \
-	cmocka_unit_test_setup_teardown(test, client_set_up, client_tear_down)
 
 #endif

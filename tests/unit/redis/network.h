@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * Simulated servers and a simulated clock.  This file replaces connect(2),
- * poll(2), getaddrinfo(3) and clock_gettime(2): a connection is a socket pair,
- * the servers run while the client polls, and time passes only when nothing is
- * ready.  So no packet leaves the process, and all durations are exact.
+ * Simulated servers.  This file replaces connect(2) and getaddrinfo(3): a
+ * connection is a socket pair, and the servers run while the client waits in
+ * simulated time.  So no packet leaves the process, and durations are exact.
  *
  * A server is named by its port, or 0 for a unix socket.  It answers by the
  * first rule that matches, or else with +OK.  Replies are written as:
@@ -20,24 +19,18 @@
 #include <errno.h>
 #include <netdb.h>
 #include <netinet/in.h>
-#include <poll.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <time.h>
 #include <unistd.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/deadline.h"
 #include "base/text.h"
 #include "redis/session/reply.h"
+#include "support/wait.h"
 
-#define COUNT(array) (sizeof(array) / sizeof(*(array)))
 #define ANY_SERVER (-1)
 #define CONNECT "<connect>"	     /* as the request of a rule */
 #define FOR_EVER 1000000000	     /* as a delay */
@@ -62,7 +55,6 @@ struct link {
 };
 
 static struct {
-	int64_t now;
 	int polls;
 	struct rule rules[64]; /* the last one goes first */
 	struct link links[256];
@@ -153,7 +145,7 @@ static inline void
 network_reply(struct link *link, struct rule rule)
 {
 	if (rule.delay_ms > 0)
-		link->due = network.now + rule.delay_ms * DEADLINE_MS;
+		link->due = clock_now + rule.delay_ms * DEADLINE_MS;
 	if (rule.reply != NULL)
 		network_encode(&link->out, rule.reply);
 	link->closing = rule.closes;
@@ -203,8 +195,8 @@ network_serve_link(struct link *link)
 	char bytes[16384];
 	ssize_t n;
 
-	if (link->connecting && network.now < link->due) {
-		(void)ppoll(&end, 1, &(struct timespec){ 0 }, NULL);
+	if (link->connecting && clock_now < link->due) {
+		(void)wait_really(&end, 1, 0);
 		if ((end.revents & POLLHUP) != 0)
 			network_close(link);
 		return;
@@ -216,12 +208,12 @@ network_serve_link(struct link *link)
 		n = 0;
 	while (network_answer(link))
 		;
-	if (network.now >= link->due && link->out.len > 0) {
+	if (clock_now >= link->due && link->out.len > 0) {
 		(void)send(
 		    link->fd, link->out.data, link->out.len, MSG_NOSIGNAL);
 		text_empty(&link->out);
 	}
-	if (n == 0 || (link->closing && network.now >= link->due))
+	if (n == 0 || (link->closing && clock_now >= link->due))
 		network_close(link);
 }
 
@@ -236,7 +228,7 @@ network_serve(void)
 
 		if (link->fd != -1)
 			network_serve_link(link);
-		if (link->fd != -1 && link->due > network.now)
+		if (link->fd != -1 && link->due > clock_now)
 			next = deadline_min(next, link->due);
 	}
 	return next;
@@ -292,7 +284,8 @@ network_reset(void)
 		network_close(&network.links[--network.link_count]);
 	network.rule_count = 0;
 	network.polls = 0;
-	network.now = 1000000 * DEADLINE_MS;
+	set_elapsed_ms(0);
+	clock_booted_ms = 0;
 }
 
 /* Replace FD by a connection to PORT. */
@@ -368,7 +361,7 @@ connect(int fd, const struct sockaddr *address, socklen_t len)
 	struct rule rule;
 
 	if (link != NULL) {
-		link->connecting = network.now < link->due;
+		link->connecting = clock_now < link->due;
 		errno = EALREADY;
 		return link->connecting ? -1 : 0;
 	}
@@ -383,45 +376,28 @@ connect(int fd, const struct sockaddr *address, socklen_t len)
 	if (rule.delay_ms == 0)
 		return 0;
 	link->connecting = true;
-	link->due = network.now + rule.delay_ms * DEADLINE_MS;
+	link->due = clock_now + rule.delay_ms * DEADLINE_MS;
 	while (write(fd, filler, sizeof(filler)) > 0)
 		;
 	errno = EINPROGRESS;
 	return -1;
 }
 
-int
-poll(struct pollfd *fds, nfds_t count, int ms)
+static int
+wait_check(struct wait *w)
 {
-	int64_t until = network.now + ms * DEADLINE_MS;
-
-	assert_true(ms >= 0);
+	assert_true(w->timeout_ms >= 0);
 	if (++network.polls > 5000)
 		fail_msg("the client polls without waiting");
-	for (;;) {
-		int64_t next = network_serve();
-		int ready = ppoll(fds, count, &(struct timespec){ 0 }, NULL);
-
-		if (ready != 0 || network.now >= until)
-			return ready;
-		network.now = deadline_min(next, until);
-	}
+	w->next_event = network_serve();
+	return wait_really(w->fds, w->count, 0);
 }
 
 static inline void
 network_pass(int ms)
 {
-	network.now += ms * DEADLINE_MS;
+	clock_now += ms * DEADLINE_MS;
 	(void)network_serve();
-}
-
-int
-clock_gettime(clockid_t clock, struct timespec *now)
-{
-	(void)clock;
-	now->tv_sec = (time_t)(network.now / 1000000000);
-	now->tv_nsec = (long)(network.now % 1000000000);
-	return 0;
 }
 
 #endif

@@ -3,18 +3,13 @@
 #ifndef RUN_TESTING_H
 #define RUN_TESTING_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <string.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "base/deadline.h"
 
 #define MS(n) (DEADLINE_MS * (n))
-#define COUNT(array) (sizeof(array) / sizeof(*(array)))
 /* The wait status of a process that has exited with STATUS. */
 #define EXITED(status) ((status) << 8)
 

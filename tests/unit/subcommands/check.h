@@ -8,15 +8,12 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <termios.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 #include "cmd/forms.h"
 #include "options/form.h"

@@ -2,12 +2,9 @@
 #ifndef EMPTY_ENVIRONMENT_H
 #define EMPTY_ENVIRONMENT_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
 #include <stdlib.h>
 
-#include <cmocka.h>
+#include "support/test.h"
 
 /* cmocka reads its format, which tests/run sets to TAP, for each result. */
 static inline void

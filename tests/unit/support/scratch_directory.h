@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /*
- * An empty working directory for a test that needs files.  List the test with
- * in_scratch_directory(), or give its group scratch_enter and scratch_leave.
+ * An empty working directory for tests that need files.  scratch_enter and
+ * scratch_leave are hooks for RUN_TESTS().
  */
 #ifndef SCRATCH_DIRECTORY_H
 #define SCRATCH_DIRECTORY_H
@@ -9,20 +9,13 @@
 #include <fcntl.h>
 #include <ftw.h>
 #include <limits.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <cmocka.h>
-
-#define in_scratch_directory(test) \
-	cmocka_unit_test_setup_teardown(test, scratch_enter, scratch_leave)
+#include "support/test.h"
 
 static char scratch_path[PATH_MAX]; /* canonical */
 

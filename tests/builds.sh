@@ -4,6 +4,7 @@
 # Another libc (musl: Alpine) and a processor of 32 bits: everything compiles there without a warning, and what needs neither
 # hiredis nor argtable2 passes its unit tests.  Prints TAP.
 set -u
+shopt -s globstar
 cd "$(dirname "$0")/.." || exit 1
 export LC_ALL=C
 build=${NETFLOCK_BUILD:-build}
@@ -43,7 +44,7 @@ build() {
 	done >"$dir/said" 2>&1
 	rm -f "$dir/src.main.o"
 	ar rcs "$dir/all.a" "$dir"/*.o
-	for source in tests/unit/test_*.c; do
+	for source in tests/unit/**/test_*.c; do
 		name=$(basename "$source" .c)
 		with_library "$name" && continue
 		compile "$source" "$@" -o "$dir/$name" "$source" "$dir/all.a" -pthread -Wl,-z,muldefs >"$dir/$name.said" 2>&1 &&

@@ -91,7 +91,7 @@ lint() {
 	check_together c clang-format --dry-run --Werror
 	check_together c clang-tidy
 	check_together c cppcheck --quiet --language=c --std=c11 --enable=warning,portability,performance --inline-suppr \
-		--error-exitcode=1 --suppress=ctuuninitvar --suppress=ctunullpointer -Isrc
+		--error-exitcode=1 --suppress=ctuuninitvar --suppress=ctunullpointer -Isrc -Itests/unit
 	check_together lua luacheck --no-color
 	check_together python flake8
 }

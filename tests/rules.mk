@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: MIT
 # How the suite, the fuzz targets and the benchmark are built and run; part of the Makefile.
+unit_sources := $(wildcard tests/unit/test_*.c tests/unit/*/test_*.c tests/unit/*/*/test_*.c)
+vpath test_%.c $(sort $(dir $(unit_sources)))
 # $(call units_with,WORD): the unit tests whose header has that word.
-units_with = $(patsubst tests/unit/%.c,$B/unit/%,$(shell grep -ls '^/\* suite:.* $1' tests/unit/test_*.c))
+units_with = $(patsubst %.c,$B/unit/%,$(notdir $(shell grep -l '^/\* suite:.* $1' /dev/null $(unit_sources))))
 units := $(call units_with,tier=)
 # The same targets with libFuzzer, or with the corpus instead of a fuzzer.
 fuzzers := $(patsubst tests/fuzz/fuzz_%.c,$B/targets/%,$(wildcard tests/fuzz/fuzz_*.c))
@@ -15,7 +17,7 @@ tools := $(patsubst %shim,%shim.so,$(patsubst tests/tools/%.c,build/tools/%,$(wi
 # optimisation would bypass it.
 unit_flags = -iquote tests/unit -Isrc -pie -Wl,-z,muldefs $(LDFLAGS) $(if $(fat),-fno-lto)
 # Only the simulation of the plan runs long enough to repay optimisation.  Fortified functions need at least -Og.
-$B/unit/%: tests/unit/%.c $B/libnetflock.a | $B/unit
+$B/unit/%: %.c $B/libnetflock.a | $B/unit
 	$(compile) $(if $(filter test_plan,$*),,-Og) $(unit_flags) -o $@ $< $B/libnetflock.a $(pkg_libs) -lcmocka
 $B/targets/%: tests/fuzz/fuzz_%.c tests/fuzz/fuzz.c tests/fuzz/fuzz.h tests/fuzz/replay.c $B/libnetflock.a | $B/targets
 	$(compile) -Isrc -MF $@.d -o $@ $< tests/fuzz/fuzz.c $(driver) -pie $B/libnetflock.a $(LDFLAGS) $(pkg_libs)

@@ -85,7 +85,7 @@ jobs() {
 	case $1 in
 	redis-6.0.*)
 		echo unit/test_session protocols/ faults/chaos faults/hostile faults/sweep
-		grep -LE "server_tcp|channels|'&" tests/{cli,faults,interop}/*.bats | sed 's/^tests.//; s/.bats$//'
+		grep -rLE --include='*.bats' "server_tcp|channels|'&" tests/{cli,faults,interop} | sed -E 's,^tests/([a-z]+/)(.*/)?,\1,; s/.bats$//'
 		;;
 	*) echo unit/test_session protocols/ faults/ interop/ cli/ ;;
 	esac

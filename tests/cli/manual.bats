@@ -20,7 +20,7 @@ PAGES=("$MAN"/*.[1-8])
 	for name in $names; do
 		[ -n "$(manual_example "$name")" ] || fail "$name: empty"
 		# "rule" and "grant" run the ACL commands.
-		grep -qE "^[^#]*\b(manual_example|rule|grant) $name([ )]|$)" "$TESTS"/*/*.bats || fail "$name: no test"
+		grep -rqE --include='*.bats' "^[^#]*\b(manual_example|rule|grant) $name([ )]|$)" "$TESTS" || fail "$name: no test"
 	done
 }
 

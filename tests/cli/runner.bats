@@ -54,7 +54,7 @@ assert_runs() { # OPTION TEST...
 	while IFS=: read -r options expected; do
 		# shellcheck disable=SC2086  # a list of words
 		runner --list $options
-		assert_equal "$status $(sort <<<"$output" | xargs)" "0$expected" "$options"
+		assert_equal "$status $(xargs <<<"$output")" "0$expected" "$options"
 	done <<-END
 		: a b/new b/old
 		--quick: a
@@ -85,6 +85,17 @@ assert_runs() { # OPTION TEST...
 		assert_status 1
 		assert_output_matches '^tests/cli/b.bats: .*header.py$'
 	done
+}
+
+@test "a job is named without its folder, and a name that is taken fails every tier" {
+	mkdir tests/cli/{base,build}
+	program cli/base/a 'tier=quick area=base' 'echo ok 1'
+	runner --list
+	assert_output cli/a
+	program cli/build/a 'tier=full area=build'
+	runner --quick
+	assert_status 1
+	assert_output_line 'tests/cli/build/a.sh: another job is also named cli/a'
 }
 
 @test "a skip on the line before a result counts for that result alone" {

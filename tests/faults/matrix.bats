@@ -10,7 +10,7 @@
 	while IFS= read -r reference; do
 		file=${reference%%: *} name=${reference#*: }
 		count=$((count + 1))
-		grep '^@test "' "$file.bats" | grep -qF -e "$name" || { echo "no such test: $reference"; bad=1; }
+		grep -rh --include="${file#*/}.bats" '^@test "' "${file%/*}" | grep -qF -e "$name" || { echo "no such test: $reference"; bad=1; }
 	done < <(grep -oE '`(cli|contract|faults|interop)/[a-z-]+: [^`]*`' faults/README.md | tr -d '`')
 	[ "$count" -gt 100 ]
 	[ "$bad" = 0 ]

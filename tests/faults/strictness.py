@@ -121,7 +121,7 @@ def check_assertions(tap):
     sample = "f() {\n\t[ -e a ] && [ -e b ]\n\t! grep a b\n\ta && b || fail\n\ta && b\n}\n"
     found = list(unchecked_statements(sample))
     tap.check(found == ["[ -e a ] && [ -e b ]", "! grep a b"], "an assertion that cannot fail is detected", found)
-    found = [f"{file.name}: {line}" for pattern in ("*/*.bats", "*/*.bash") for file in TESTS.glob(pattern)
+    found = [f"{file.name}: {line}" for pattern in ("*.bats", "*.bash") for file in TESTS.rglob(pattern)
              for line in unchecked_statements(file.read_text(encoding="utf-8"))]
     tap.check(not found, 'no test has "a && b" or "! a" as a statement: split it, or add "|| fail"', found)
 

@@ -94,6 +94,14 @@ def command(words, cwd=ROOT):
         raise Failure(said[-2000:])
 
 
+def source_of(name):
+    """The path of the test file GROUP/FILE, which may be in a folder of that group."""
+    group, _, file = name.partition("/")
+    for path in glob.glob(f"tests/{group}/**/{file}", root_dir=ROOT, recursive=True):
+        return path
+    raise Failure(f"there is no test file {name}")
+
+
 class Program:
     """The netflock of one mutant, or the one that was built (no FILE)."""
 
@@ -121,7 +129,7 @@ class Program:
         out = os.path.join(self.directory, name)
         command(["ar", "qcs", f"{out}.a", *(path for entry, path in self.objects.items() if entry != "main.o")])
         command([*shlex.split(os.environ["COMPILE"]), "-w", *shlex.split(os.environ["UNIT_FLAGS"]), "-o", out,
-                 f"tests/unit/{name}.c", f"{out}.a", *shlex.split(os.environ["LIBS"]), "-lcmocka"])
+                 source_of(f"unit/{name}.c"), f"{out}.a", *shlex.split(os.environ["LIBS"]), "-lcmocka"])
         return out
 
 
@@ -217,9 +225,9 @@ def bats(kind):
     """(file, protocol) of "cli/reset", "interop/protocols/redis-py" or "contract/loss/quorum"."""
     if kind.startswith("contract/"):
         file, _, backend = kind.rpartition("/")
-        return f"tests/{file}.bats", backend
+        return source_of(f"{file}.bats"), backend
     file, _, protocol = kind.partition("/protocols/")
-    return f"tests/{file}{'/protocols' if protocol else ''}.bats", protocol
+    return source_of(f"{file}{'/protocols' if protocol else ''}.bats"), protocol
 
 
 def misplaced(mutants):

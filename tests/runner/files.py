@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Finds the test files.  Each is one entry of the suite, or one for each word of its "for each"."""
 
+import collections
 import dataclasses
 import re
 import runpy
@@ -46,9 +47,15 @@ def read_mutant_titles():
     return titles
 
 
+def name_of(path):
+    """The folders within a group are no part of a job's name."""
+    group = path.relative_to(TESTS).parent.parts[:1]
+    return "/".join([*group, path.stem.removeprefix("fuzz_")])
+
+
 def entries_of(path, text, titles):
     head = header.parse(text)
-    name = head.name or str(path.relative_to(TESTS).with_suffix("")).replace("/fuzz_", "/")
+    name = head.name or name_of(path)
     if name == "contract":
         table = path.with_name("backends.txt").read_text(encoding="utf-8")
         head.variable, head.words = "BACKEND", re.findall(r"^[a-z][a-z-]*", table, re.MULTILINE)
@@ -64,9 +71,9 @@ def entries_of(path, text, titles):
 
 
 def find_entries():
-    """Return the entries, and a message for each file whose header is missing or wrong."""
+    """Return the entries, and a message for each file whose header is missing or wrong, or whose name is taken."""
     entries, errors, titles = [], [], read_mutant_titles()
-    for path in sorted([*TESTS.glob("*"), *TESTS.glob("*/*")]):
+    for path in sorted({*TESTS.glob("*"), *TESTS.glob("*/*"), *TESTS.glob("cli/*/*"), *TESTS.glob("unit/**/*")}):
         if not path.is_file() or path.suffix not in (".bats", ".c", ".py", ".sh", ""):
             continue
         text = path.read_text(encoding="utf-8", errors="replace")
@@ -74,4 +81,6 @@ def find_entries():
             entries += entries_of(path, text, titles) if is_test(path, text) else []
         except ValueError as error:
             errors.append(f"{path.relative_to(ROOT)}: {error}; see tests/runner/header.py")
+    counts = collections.Counter(entry.name for entry in entries)
+    errors += [f"{entry.path.relative_to(ROOT)}: another job is also named {entry.name}" for entry in entries if counts[entry.name] > 1]
     return entries, errors

@@ -9,7 +9,7 @@
     short='WORDS'     the arguments of a program, in which $SEED is the seed; a repeated key appends
     long='WORDS'      its arguments in the tier full
     limit=SECONDS     its time limit on an idle machine (default: 300)
-    name=NAME         the name of its job, if that is not its path without the extension
+    name=NAME         the name of its job, if that is not GROUP/FILE without the extension
 
     sanitized         CI also runs it under ASan and UBSan
     asan-only         it needs VARIANT=asan

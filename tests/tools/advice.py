@@ -40,8 +40,9 @@ def pieces(source):
 
 def test_exists(folder, test):
     name, _, title = test.partition(": ")
-    file = folder / f"{name}.bats"
-    return file.exists() and any(line.startswith("@test") and title in line for line in file.read_text().splitlines())
+    group, _, stem = name.partition("/")
+    return any(line.startswith("@test") and title in line
+               for file in folder.glob(f"{group}/**/{stem}.bats") for line in file.read_text().splitlines())
 
 
 def findings(sources, table):

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # How the suite, the fuzz targets and the benchmark are built and run; part of the Makefile.
-unit_sources := $(wildcard tests/unit/test_*.c tests/unit/*/test_*.c tests/unit/*/*/test_*.c)
+unit_sources := $(wildcard tests/unit/*/test_*.c tests/unit/*/*/test_*.c)
 vpath test_%.c $(sort $(dir $(unit_sources)))
 # $(call units_with,WORD): the unit tests whose header has that word.
 units_with = $(patsubst %.c,$B/unit/%,$(notdir $(shell grep -l '^/\* suite:.* $1' /dev/null $(unit_sources))))

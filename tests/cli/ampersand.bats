@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=options,crontab
-# bash's "&>" in a command for /bin/sh.  unit/test_ampersand.c has which text counts as that operator.
+# bash's "&>" in a command for /bin/sh.  unit/base/test_ampersand.c has which text counts as that operator.
 # shellcheck disable=SC2154,SC2016,SC2086
 load common
 

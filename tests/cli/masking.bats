@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=ci area=base
-# The passwords in a command are neither stored nor shown.  unit/test_mask.c has the forms that are recognized.
+# The passwords in a command are neither stored nor shown.  unit/base/test_mask.c has the forms that are recognized.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016
 load common
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: MIT
 # suite: tier=full area=operator
-# What a terminal is told about a name that leads to no lock.  unit/test_candidates.c has which names are related.
+# What a terminal is told about a name that leads to no lock.  unit/cmd/test_candidates.c has which names are related.
 # shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2086
 load common
 load by_hand

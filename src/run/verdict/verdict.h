@@ -33,7 +33,7 @@
  *
  * interrupt.h says whether the job was interrupted at all, and inference.h does
  * so without an exit status.  All functions here are pure, and
- * tests/unit/test_verdict.c replays snapshots through them.
+ * tests/unit/run/verdict/test_verdict.c replays snapshots through them.
  */
 #ifndef VERDICT_H
 #define VERDICT_H

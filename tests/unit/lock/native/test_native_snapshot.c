@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=protocol,operator,schedule sanitized limit=60 */
 /* What a client reads from the stored data of a lock (protocol.md). */
-#include "native/notation.h"
+#include "notation.h"
 
 #include "lock/native/claim.h"
 #include "lock/native/legacy.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=protocol,operator,crontab sanitized limit=60 */
 /* What operators and the passes of a crontab send, and what they conclude. */
-#include "native/sessions.h"
+#include "sessions.h"
 
 #include "lock/native/netflock.h"
 #include "lock/operator.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=operator,schedule limit=120 */
 /* netflock history, reset, reset-all, --pause and --resume. */
-#include "subcommands/check.h"
-#include "subcommands/fixtures.h"
+#include "check.h"
+#include "fixtures.h"
 
 /* clang-format off */
 #define RUN_HEADER "BEGAN (UTC) WHO WAITED RAN STATUS COMMAND\n"

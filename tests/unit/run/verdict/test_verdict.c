@@ -4,12 +4,12 @@
 
 #include "support/test.h"
 
-#include "verdict/scenes.h"
+#include "scenes.h"
 /* Every unit test is built from a single source file. */
 /* NOLINTBEGIN(bugprone-suspicious-include) */
-#include "verdict/damage.c"
-#include "verdict/replay.c"
-#include "verdict/words.c"
+#include "damage.c"
+#include "replay.c"
+#include "words.c"
 /* NOLINTEND(bugprone-suspicious-include) */
 
 #define ANY(...)                                        \

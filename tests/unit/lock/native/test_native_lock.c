@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=protocol,schedule sanitized limit=60 */
 /* What a holder or a waiter sends, and what it makes of each answer. */
-#include "native/sessions.h"
+#include "sessions.h"
 
 #include "lock/connection.h"
 #include "lock/native/migrate.h"

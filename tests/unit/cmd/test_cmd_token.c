@@ -8,7 +8,7 @@
 #include "lock/operator.h"
 #include "options/call.h"
 #include "options/form.h"
-#include "subcommands/snapshots.h"
+#include "snapshots.h"
 
 struct scene {
 	const char *line;

@@ -13,7 +13,7 @@
 #include "cmd/print.h"
 #include "cmd/state.h"
 #include "redis/url/url.h"
-#include "subcommands/snapshots.h"
+#include "snapshots.h"
 
 /* clang-format off */
 #define BROKEN_HOLDER HOLDER("0", .state = SNAPSHOT_BROKEN)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 /* suite: tier=quick area=operator,crontab,schedule limit=120 */
 /* netflock status: locks, jobs, crontabs, checks, metrics and --watch. */
-#include "subcommands/check.h"
-#include "subcommands/fixtures.h"
+#include "check.h"
+#include "fixtures.h"
 
 /* clang-format off */
 #define IN "           "

@@ -270,7 +270,7 @@ check_finds "a long function is found" "$(long_functions "$tmp/long.c")"
 check "every file states its licence" "$(without_licence)"
 # Among a test's children is bats' own watch over its limit.
 waits() { grep -nE '^[[:space:]]*wait$' "$@" /dev/null; }
-check "every wait of a test says for whom" "$(waits tests/*/*.bats)"
+check "every wait of a test says for whom" "$(waits tests/*/*.bats tests/cli/*/*.bats)"
 printf '\twait\n' >"$tmp/wait.bats"
 check_finds "a wait for everybody is found" "$(waits "$tmp/wait.bats")"
 # A merge keeps both of two lines.

@@ -76,8 +76,8 @@ the_program_and_its_manual_install() {
 # This uses bats itself, because tests/run would make the user root in a user namespace.
 the_examples_run_with_the_installed_program() {
 	local bats='NETFLOCK=$(command -v netflock) bats --tap'
-	as_user "$bats tests/cli/readme.bats"
-	as_user "$bats -f README tests/cli/recipes.bats" | tee /tmp/output
+	as_user "$bats tests/cli/docs/readme.bats"
+	as_user "$bats -f README tests/cli/docs/recipes.bats" | tee /tmp/output
 	grep '^ok 1 ' /tmp/output
 }
 

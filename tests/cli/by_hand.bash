@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2034  # bats sets output; the assertions read stderr
-# A call that a person types:   load common; load by_hand
+# A call that a person types:   load ../common; load ../by_hand
 
 # by_hand ARG...: as "try", on a terminal of $WIDTH or 80 columns.  Both $output and $stderr are all that it shows.
 by_hand() {

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2034,SC2154,SC2119,SC2120,SC2015  # bats sets status, output, stderr; files call with options
-# What every bats file begins with:   load common   (tests/faults: load ../cli/common)
+# What every bats file begins with:   load ../common   (tests/faults: load ../cli/common)
 #
 # It gives the file a private server ($NETFLOCK_URL; "$R GET x" is redis-cli on it) and every test a lock name of its own
 # ($lock), and fails a test that leaves a process, a connection or a sanitizer's report behind.  A file that

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2016,SC2034
-# The crontab "shop", under the clocks of schedule.bash:   load common; load crontab
-load ../cli/clock
-load ../cli/health
-load ../cli/schedule
+# The crontab "shop", under the clocks of schedule.bash:   load ../common; load ../crontab
+load "$TESTS/cli/clock"
+load "$TESTS/cli/health"
+load "$TESTS/cli/schedule"
 
 setup_file() { clock_setup_file; }
 setup() {

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2034
-# A server that answers by the rules of tests/tools/fakeredis.py, and else as the file's own:   load common; load fake
+# A server that answers by the rules of tests/tools/fakeredis.py, and else as the file's own:   load ../common; load ../fake
 
 # fake RULE...: $FAKE is its URL; the one before it ends.  fake_ends, at the latest in teardown.
 fake() {

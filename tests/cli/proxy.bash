@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2034
-# A proxy in front of the file's server, which loses or delays what it is told to:   load common; load proxy
+# A proxy in front of the file's server, which loses or delays what it is told to:   load ../common; load ../proxy
 
 # proxy RULE...: $PROXY is its URL, $ASKED its log of requests; proxy_end, at the latest in teardown.
 proxy() {

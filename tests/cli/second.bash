@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2034
-# Another server than the file's own, for one test:   load common; load second
+# Another server than the file's own, for one test:   load ../common; load ../second
 
 # second_server [OPTION]...: $S is its URL, $RS redis-cli on it, $SECOND its pid; second_end, at the latest in teardown.
 second_server() {

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2034
-# Several servers, each with a name:   load common; load several
+# Several servers, each with a name:   load ../common; load ../several
 #
 #   node NAME [OPTION]...     start one, on TCP, too: "address NAME"; "on NAME COMMAND..." is redis-cli there
 #   sentinel NAME MASTER [LINE]...     start a Sentinel that watches the node MASTER, which it calls "db"

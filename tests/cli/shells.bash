@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 # shellcheck shell=bash disable=SC2154,SC2016,SC2153
-# The completions in the real shells, at a terminal (fish: by "complete -C"):   load common; load shells
+# The completions in the real shells, at a terminal (fish: by "complete -C"):   load ../common; load ../shells
 #
 #   complete_all SHELL TEXT...   the same for many in one session; "offered N" sets $output and $line for the Nth
 #   offers TEXT WORD...; completes TEXT LINE; in_every_shell   fails if a shell offers other words than these, or (bash, zsh) makes

@@ -2,7 +2,7 @@
 /*
  * What identifies a job, and the name of one that has none.  Servers store
  * these names, and hosts with different releases must agree on them.  So they
- * use the tables of frozen.h, and tests/cli/names_frozen.txt pins the results.
+ * use the tables of frozen.h, and the test cli/names_frozen pins the results.
  */
 #ifndef CRONTAB_NAME_H
 #define CRONTAB_NAME_H

@@ -1,0 +1,173 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=full area=connection
+# Managed services, proxies and servers that imitate Redis (docs/guarantees.md), emulated in front of a real server.
+# shellcheck disable=SC2154,SC2016
+load ../common
+load ../fake
+
+setup() {
+	common_setup
+	$R FLUSHALL >/dev/null
+	$R SCRIPT FLUSH >/dev/null
+}
+teardown() {
+	fake_ends
+	server_set maxmemory 0 maxmemory-policy noeviction
+	common_teardown
+}
+
+# assert_finding CHECK LEVEL MESSAGE [WORD=VALUE]...: doctor has printed this line.
+assert_finding() {
+	local text
+	text=$(BEGINS='' sentence "${@:3}")
+	sed -nE "s/^$2 +$1: //p" <<<"$output" | grep -qxE -e "$text" || fail "no $2 of $1 matches '$text':" "$output"
+}
+# assert_refused MESSAGE [OPTION]...: run and doctor give this reason.
+assert_refused() {
+	try -u "$FAKE" "${@:2}" "$lock" -- true
+	assert_status 69
+	assert_said_only lock-not-run trouble=@"$1"
+	try doctor -u "$FAKE" "${@:2}"
+	assert_status 1
+	assert_finding '(run|server)' problem "$1"
+}
+# assert_hands_over [OPTION]...: a waiter gets the lock after its holder.
+assert_hands_over() {
+	hold "$lock" -u "$FAKE" "$@"
+	background "$NETFLOCK" -v -u "$FAKE" "$@" "$lock" -- true
+	local waiter=$PID
+	wait_for_line "$ERR" waiting
+	release_holder
+	assert_status 0
+	finish "$waiter"
+	assert_status 0
+}
+# info LINE...: a rule that answers INFO with these lines.
+info() {
+	local text
+	printf -v text '%s\r\n' "$@"
+	printf 'info => reply $%d\\r\\n%s\\r\\n' "${#text}" "$(printf '%s\\r\\n' "$@")"
+}
+
+@test "Dragonfly: every script that is sent allows undeclared keys in its first line" {
+	local protocol log=$BATS_TEST_TMPDIR/requests
+	fake --log "$log"
+	for protocol in netflock redis-py python-redis-lock portalocker; do
+		hold "$lock" -u "$FAKE" --protocol $protocol
+		try status -u "$FAKE" --protocol $protocol "$lock"
+		assert_status 0
+		release_holder
+		assert_status 0
+		try doctor -u "$FAKE" --protocol $protocol
+		assert_status 0
+	done
+	try reset -u "$FAKE" "$lock"
+	assert_between "$(grep -c '^[0-9]* EVAL --!df flags=allow-undeclared-keys\\n' "$log")" 10 100 scripts
+	# The test for the permission +eval is no script: the server rejects its arguments.
+	assert_equal "$(grep '^[0-9]* EVAL ' "$log" | grep -vE 'EVAL (--!df flags=allow-undeclared-keys\\n|return none$)')" ""
+}
+
+@test "TIME is refused in scripts: run and doctor name it, and redis-py works" {
+	local call
+	# The errors of a forbidden command, an unknown one, and a wrong call, which stands for any other text.
+	for call in "'SAVE'" "'NOTIME'" "'TIME','x'"; do
+		fake "eval => rewrite 'TIME' $call"
+		assert_refused refuses-time
+		assert_finding status warning has-no-command command=time
+	done
+	assert_hands_over --protocol redis-py
+}
+
+@test "TIME is refused outside scripts only: doctor finds that run works" {
+	local refusal
+	for refusal in "reply -ERR unknown command 'time'" close; do
+		fake "time => $refusal"
+		try doctor -u "$FAKE"
+		assert_status 0
+		assert_finding run ok has-all-rights
+	done
+}
+
+@test "SUBSCRIBE is refused: a waiter and doctor name it, and -n and redis-py work" {
+	local refusal
+	for refusal in "reply -unsupported command 'subscribe'" 'reply -ERR not offered here' close; do
+		fake "subscribe => $refusal"
+		hold "$lock" -u "$FAKE" -n
+		assert_refused refuses-subscribe
+		release_holder
+		assert_status 0
+		assert_refused refuses-subscribe --protocol portalocker
+		assert_hands_over --protocol redis-py
+	done
+}
+
+@test "a proxy closes the connection at CLIENT SETNAME: run and doctor name it, and the command does not run" {
+	local protocol
+	fake 'client|hello|select => close'
+	for protocol in netflock redis-py portalocker; do
+		assert_refused refuses-setname --protocol $protocol
+	done
+	try -u "$FAKE?db=2" "$lock" -- echo ran
+	assert_status 69
+	assert_said_only lock-not-run trouble=@refuses-setname
+	assert_output ""
+}
+
+@test "such a proxy counts as unreachable, so that --fallback applies" {
+	fake 'client|hello|select => close'
+	try -u "$FAKE" --fallback "$NETFLOCK_URL" "$lock" -- echo ran
+	assert_status 0
+	assert_output ran
+	assert_stderr_matches 'refuses CLIENT SETNAME.*falling back'
+}
+
+@test "connections that are closed for a while are retried, and no command is blamed" {
+	fake 'client#1 => close' 'client#1 => close' 'client#1 => close'
+	try -u "$FAKE" "$lock" -- true
+	assert_status 0
+	fake '.* => close'
+	try -u "$FAKE" --connect-timeout "$(lasting 200)ms" "$lock" -- true
+	assert_status 69
+	assert_said_only lock-not-run trouble=@closed
+}
+
+@test "doctor does not advise CONFIG SET where it is blocked" {
+	local rule
+	server_set maxmemory 1gb maxmemory-policy volatile-lru
+	for rule in "config => reply -ERR unknown command 'CONFIG'" 'config => reply -NOPERM no' 'config => close' \
+		'config set => reply -ERR not offered here'; do
+		fake "$rule"
+		try doctor -u "$FAKE"
+		assert_finding eviction problem evicts-managed policy=volatile-lru
+		[[ $output != *CONFIG\ [SR]* ]] || fail "$rule:" "$output"
+	done
+}
+
+@test "doctor knows Kvrocks, Dragonfly, KeyDB and Garnet by their own names" {
+	fake "$(info redis_version:4.0.0 kvrocks_version:2.14.0)" 'config => reply *0'
+	try doctor -u "$FAKE"
+	assert_status 0
+	assert_finding server warning server-of-another-kind finding=@server-is kind=kvrocks version=2.14.0
+	assert_equal "$(grep ^unknown <<<"$output" | grep -v clients:)" ""
+	fake "$(info redis_version:7.4.0 dragonfly_version:df-v1.30.0)"
+	try doctor -u "$FAKE"
+	assert_finding server warning server-of-another-kind finding=@server-is kind=dragonfly version=df-v1.30.0
+	fake "$(info redis_version:6.3.4 mvcc_depth:0)"
+	try doctor -u "$FAKE"
+	assert_finding server warning server-of-another-kind finding=@server-is kind=keydb version=6.3.4
+	assert_finding role ok master
+	fake "$(info garnet_version:1.0.80 redis_version:7.4.3)"
+	try doctor -u "$FAKE"
+	assert_finding server warning server-not-atomic finding=@server-is kind=garnet version=1.0.80
+}
+
+@test "doctor warns about KeyDB with active replication" {
+	local rule
+	for rule in "$(info role:active-replica)" 'config get active-replica => reply *2\r\n+active-replica\r\n+yes'; do
+		fake "$rule"
+		try doctor -u "$FAKE"
+		assert_status 0
+		assert_finding role warning active-replica
+	done
+}

@@ -1,0 +1,449 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=full area=connection
+# No server, not a server, or one that refuses: the right status, one clear line, nothing run, nothing left behind.
+# shellcheck disable=SC2086,SC2154,SC2030,SC2031,SC2016,SC2046,SC2314,SC2251,SC2034
+load ../common
+load ../second
+
+setup_file() {
+	common_setup_file
+	server_tcp
+}
+teardown() {
+	second_end
+	[ -z "${LISTENER:-}" ] || kill "$LISTENER"
+	common_teardown
+}
+
+# fails STATUS MESSAGE [WORD=VALUE]... -- ARG...: the command does not run, and this is all that is said.
+fails() {
+	take_message "${@:2}"
+	try "${ARGS[@]}" -- echo ran
+	assert_status "$1"
+	assert_output ""
+	assert_said_only "${MESSAGE[@]}"
+}
+
+# listen COMMAND...: what answers on a free port of 127.0.0.1 ($PORT), for each connection.
+listen() {
+	background python3 -c '
+import socket, subprocess, sys
+s = socket.socket()
+s.bind(("127.0.0.1", 0))
+s.listen(8)
+print(s.getsockname()[1], flush=True)
+while True:
+    c, _ = s.accept()
+    subprocess.call(sys.argv[1:], stdin=c, stdout=c, stderr=subprocess.DEVNULL)
+    c.close()
+' "$@"
+	LISTENER=$PID
+	wait_for_line "$OUT" '[0-9]'
+	PORT=$(cat "$OUT")
+}
+
+@test "nothing listens there" {
+	local port
+	port=$(free_port)
+	fails 69 unreachable server~"'127.0.0.1:$port': [Cc]onnection refused" -- \
+		--connect-timeout 200ms -u "redis://127.0.0.1:$port" "$lock"
+}
+
+# "/" cannot be executed: nothing is locked on a server that this machine may have.
+without_url() { env -u NETFLOCK_URL "$NETFLOCK" "$@" "$lock" / 3>&- 4>&-; }
+
+@test "nobody named a server: one line says which one it is, and that other hosts do not share it" {
+	local conf=$BATS_TEST_TMPDIR/netflock.conf
+	run --separate-stderr without_url
+	assert_status 126
+	assert_said no-server
+	assert_stderr_lines 2
+	run --separate-stderr without_url -q
+	assert_said no-server
+	(umask 077 && echo 'url = redis://127.0.0.1:6379' >"$conf")
+	for how in "-u redis://127.0.0.1:6379" "--config $conf"; do
+		run --separate-stderr without_url $how
+		assert_status 126
+		refute_said no-server
+	done
+	REDIS_URL=redis://127.0.0.1:6379 run --separate-stderr without_url
+	refute_said no-server
+	NETFLOCK_URL=redis://127.0.0.1:6379 try "$lock" /
+	refute_said no-server
+}
+
+@test "who looks at locks is told as well which server that is; doctor says it in its own way" {
+	unset NETFLOCK_URL
+	try status --connect-timeout 100ms "$lock"
+	assert_said no-server-to-look-at
+	try status -q --connect-timeout 100ms "$lock"
+	assert_said_only no-server-to-look-at
+	try doctor --connect-timeout 100ms
+	assert_equal "$stderr" ""
+}
+
+@test "a netflock below --scrub-env, or --url, is told that the outer one may use another server" {
+	try --scrub-env "$lock" -- "$NETFLOCK" "$lock.b" /
+	assert_status 126
+	assert_said no-server-nested lock="$lock.b"
+	try "$lock" -- "$NETFLOCK" "$lock.b" /
+	assert_status 126
+	refute_said no-server-nested lock="$lock.b"
+}
+
+@test "there is no such socket" {
+	fails 69 unreachable server~"'/nonexistent/s': no such file.*" -- --connect-timeout 200ms -u unix:///nonexistent/s "$lock"
+}
+
+@test "the socket may not be used" {
+	needs_root
+	chmod 711 "$BATS_RUN_TMPDIR" "$BATS_FILE_TMPDIR" 2>/dev/null || :
+	run --separate-stderr setpriv --reuid 65534 --clear-groups "$NETFLOCK" --connect-timeout 200ms "$lock" -- echo ran
+	assert_status 69
+	assert_said_only unreachable 'server~.*: permission denied'
+}
+
+@test "a name that does not resolve: within the connect timeout" {
+	local began
+	began=$(now)
+	fails 69 unreachable server~"'no-such-host\.invalid.*" -- --connect-timeout 500ms -u redis://no-such-host.invalid "$lock"
+	assert_took $(($(now) - began)) 0 $((500 + $(stretch 500))) ms
+}
+
+@test "--connect-timeout is the total, retries included" {
+	local began
+	began=$(now)
+	fails 69 unreachable -- --connect-timeout 700ms -u unix:///nonexistent/s "$lock"
+	assert_took $(($(now) - began)) 600 $((700 + $(stretch 200))) ms
+}
+
+@test "a server that accepts and never answers: within the connect timeout" {
+	local began
+	server_stop
+	began=$(now)
+	fails 69 lock-not-run trouble=@no-reply time=400ms -- --connect-timeout 400ms "$lock"
+	assert_took $(($(now) - began)) 400 $((400 + $(stretch 200))) ms
+	server_cont
+	wait_until lock_is_free
+}
+
+@test "TCP by number, by name and by IPv6" {
+	local host
+	# In capitals, the name goes to the resolver.
+	for host in 127.0.0.1 localhost LOCALHOST; do
+		try -u "redis://$host:$SERVER_PORT" "$lock" -- true
+		assert_status 0
+		assert_silent
+	done
+	$R CONFIG SET bind "127.0.0.1 ::1" >/dev/null
+	try -u "redis://[::1]:$SERVER_PORT" "$lock" -- true
+	assert_status 0
+	assert_silent
+	assert_free
+}
+
+@test "the database in the URL is used, and is another world" {
+	hold "$lock" -u "$NETFLOCK_URL?db=3"
+	try -n -u "$NETFLOCK_URL?db=3" "$lock" -- true
+	assert_status 75
+	try -n "$lock" -- true
+	assert_status 0
+	assert_equal "$($R -n 3 EXISTS "netflock:{$lock}")" 1
+	try -n -u "$SERVER_TCP/3" "$lock" -- true
+	assert_status 75
+	release_holder
+}
+
+@test "a database that does not exist" {
+	fails 78 no-database number=99 -- -u "$SERVER_TCP/99" "$lock"
+	assert_equal "$($R EXISTS "netflock:{$lock}")" 1 "the lock's own hash, which the undone attempt left"
+	assert_free
+}
+
+@test "a password where none is needed" {
+	NETFLOCK_URL="redis://:secret-word@127.0.0.1:$SERVER_PORT" \
+		fails 77 lock-not-run trouble=@refuses 'why~.* without any password .*' -- "$lock"
+	[[ $stderr != *secret-word* ]]
+	assert_free
+}
+
+@test "a refused password with stray white space is told to have it" {
+	local file=$BATS_TEST_TMPDIR/password text fault
+	$R ACL SETUSER typed on '>word' '>spaced ' '~*' '&*' +@all >/dev/null
+	while IFS='|' read -r text fault; do
+		(umask 077 && printf '%b' "$text" >"$file")
+		fails 77 lock-not-run trouble=@stray-space error=@refuses-user 'why~WRONGPASS .*' fault="in '$file' $fault" -- \
+			--user typed --password-file "$file" "$lock" </dev/null
+		[[ $stderr != *' word'* ]]
+	done <<-'EOF'
+		word \n|ends with a space or tab
+		word\t\r\n|ends with a space or tab
+		word\n\n|ends with an extra line break
+		word\r\n\r\n|ends with an extra line break
+		\x20word\n|begins with a space or tab
+		word\nlogin: typed\n|has several lines
+	EOF
+	REDISCLI_AUTH=$'word\r' fails 77 lock-not-run trouble=@stray-space error=@refuses-user fault='ends with an extra line break' -- \
+		--user typed "$lock"
+	echo 'spaced ' >"$file"
+	netflock --user typed --password-file "$file" "$lock" -- true
+	$R ACL DELUSER typed >/dev/null
+}
+
+@test "a wrong password, none, and a user that does not exist" {
+	$R CONFIG SET requirepass right-word >/dev/null
+	NETFLOCK_URL="redis://:wrong-word@127.0.0.1:$SERVER_PORT" \
+		fails 77 lock-not-run trouble=@wrong-password error=@refuses 'why~WRONGPASS .*' -- "$lock"
+	[[ $stderr != *wrong-word* ]]
+	fails 77 lock-not-run trouble=@wrong-password error=@refuses 'why~NOAUTH .*' -- -u "$SERVER_TCP" "$lock"
+	NETFLOCK_URL="redis://nobody:right-word@127.0.0.1:$SERVER_PORT" \
+		fails 77 lock-not-run trouble=@wrong-password error=@refuses-user user=nobody 'why~WRONGPASS .*' -- "$lock"
+	[[ $stderr != *right-word* ]]
+	try -u "redis://:right-word@127.0.0.1:$SERVER_PORT" "$lock" -- true
+	assert_status 0
+	REDISCLI_AUTH=right-word try "$lock" -- true
+	assert_status 0
+	REDISCLI_AUTH=right-word $R CONFIG SET requirepass "" >/dev/null
+	assert_free
+}
+
+@test "a user that may not do what a lock needs is told what, and leaves nothing behind" {
+	acl() { REDISCLI_AUTH='' $R ACL SETUSER ops reset on '>pw' '~netflock:*' resetchannels '&netflock:*' +@all "$@" >/dev/null; }
+	export REDISCLI_AUTH=pw
+	acl
+	try --user ops "$lock" -- true
+	assert_status 0
+	acl -eval -evalsha
+	fails 77 lacks user=ops what=EVALSHA rule='+eval +evalsha' -- --user ops "$lock"
+	acl -get
+	fails 77 lacks user=ops what=GET rule=+get -- --user ops "$lock"
+	acl -set
+	fails 77 lacks user=ops what=SET rule=+set -- --user ops "$lock"
+	acl resetkeys '~other:*'
+	fails 77 lacks user=ops what=@keys-of-lock rule="'~netflock:{$lock}*'" -- --user ops "$lock"
+	REDISCLI_AUTH='' hold "$lock"
+	acl -subscribe
+	fails 77 lacks user=ops what=SUBSCRIBE rule=+subscribe -- --user ops "$lock"
+	acl resetchannels '&other:*'
+	fails 77 lacks user=ops what=@channels-of-lock rule="'&netflock:{$lock}*'" -- --user ops "$lock"
+	assert_equal "$(REDISCLI_AUTH='' $R EXISTS "netflock:{$lock}:queue")" 0 "a queue"
+	release_holder
+	unset REDISCLI_AUTH
+	$R ACL DELUSER ops >/dev/null
+	assert_free
+}
+
+@test "a replica" {
+	second_server --replicaof 127.0.0.1 "$(free_port)" --replica-serve-stale-data yes
+	fails 69 read-only -- --connect-timeout 300ms -u "$S" "$lock"
+	second_end
+}
+
+@test "a server that is loading its data: netflock waits for it as long as for a connection" {
+	needs_setting loading-process-events-interval-bytes
+	second_server --save "''"
+	$RS DEBUG POPULATE 3000 x 100 >/dev/null
+	$RS SAVE >/dev/null
+	kill -KILL "$SECOND"
+	echo "start --key-load-delay 500 --loading-process-events-interval-bytes 1024" >"$BATS_TEST_TMPDIR/second/control"
+	wait_until second_loads
+	fails 69 loading -- --connect-timeout 200ms -u "$S" "$lock"
+	try --connect-timeout 30s -u "$S" "$lock" -- echo ran
+	assert_status 0
+	assert_output ran
+	assert_equal "$stderr" ""
+	second_end
+}
+second_loads() { [[ $($RS PING 2>&1) == *LOADING* ]]; }
+
+@test "a full server refuses a new lock, but not the renewal, release and hand-over of the ones it has" {
+	second_server
+	terms 1500 100
+	hold "$lock" -u "$S" $TERMS
+	background "$NETFLOCK" -u "$S" "$lock" -- echo next
+	wait_until second_waits
+	$RS CONFIG SET maxmemory 1 >/dev/null
+	fails 69 full lock="other.$lock" -- --connect-timeout 300ms -u "$S" "other.$lock"
+	release_holder
+	assert_status 0
+	assert_equal "$(holder_stderr)" ""
+	finish
+	assert_status 0
+	assert_equal "$(cat "$OUT")" next
+	second_end
+}
+second_waits() { [ "$($RS ZCARD "netflock:{$lock}:queue")" = 1 ]; }
+
+@test "a server that cannot save" {
+	second_server --save 1000000 1000000 --stop-writes-on-bgsave-error yes
+	$RS SET x y >/dev/null
+	# It writes to a temporary file, which it cannot rename to this.
+	mkdir -p "$BATS_TEST_TMPDIR/second/dump.rdb/full"
+	$RS BGSAVE >/dev/null
+	wait_until second_misconf
+	fails 69 cannot-save kind~'Redis|Valkey|Redict' unable~"it's currently unable to persist to|it is currently not able to persist on" -- \
+		--connect-timeout 300ms -u "$S" "$lock"
+	second_end
+}
+second_misconf() { [[ $($RS SET x y) == *MISCONF* ]]; }
+
+@test "a server without the replicas that it wants" {
+	needs_min_replicas
+	$R CONFIG SET min-replicas-to-write 1 >/dev/null
+	fails 69 no-replicas -- --connect-timeout 100ms "$lock"
+	$R CONFIG SET min-replicas-to-write 0 >/dev/null
+}
+
+@test "a server whose EVAL or EVALSHA is renamed: one line names it, without the script" {
+	local command
+	for command in EVAL EVALSHA; do
+		second_server --rename-command "$command" hidden
+		fails 69 absent command="$command" -- -u "$S" "$lock"
+		second_end
+	done
+}
+
+@test "a Sentinel is named, and what to do" {
+	printf 'port 0\nunixsocket %s\n' "$BATS_TEST_TMPDIR/s" >"$BATS_TEST_TMPDIR/sentinel.conf"
+	background "$TESTS/tools/redis-server.sh" "$BATS_TEST_TMPDIR/sentinel.conf" --sentinel
+	S=unix://$BATS_TEST_TMPDIR/s RS="redis-cli -s $BATS_TEST_TMPDIR/s"
+	wait_until second_answers
+	fails 78 sentinel -- -u "$S" "$lock"
+	try status -u "$S"
+	assert_status 78
+	assert_said_only sentinel-seen
+	kill "$PID"
+	finish
+}
+
+@test "too many clients" {
+	second_server --maxclients 1
+	background python3 -c 'import socket, sys, time
+s = socket.socket(socket.AF_UNIX); s.connect(sys.argv[1]); print("in", flush=True); s.send(b"PING\r\n"); s.recv(99); time.sleep(60)' "${S#unix://}"
+	wait_for_line "$OUT" in
+	local client=$PID
+	fails 69 many-clients -- --connect-timeout 300ms -u "$S" "$lock"
+	kill "$client"
+	finish "$client"
+	second_end
+}
+
+@test "a server busy with somebody's script" {
+	second_server --lua-time-limit 50
+	# shellcheck disable=SC2086
+	background $RS EVAL 'while true do end' 0
+	local script=$PID
+	wait_until second_busy
+	fails 69 busy-server -- --connect-timeout 300ms -u "$S" "$lock"
+	$RS SCRIPT KILL >/dev/null
+	finish "$script"
+	second_end
+}
+second_busy() { [[ $($RS PING 2>&1) == *BUSY* ]]; }
+
+@test "a key of another type is not a lock: 78, and it is left alone" {
+	$R RPUSH "netflock:{$lock}" mine >/dev/null
+	fails 78 no-lock key="netflock:{$lock}" type=list -- "$lock"
+	assert_equal "$($R LRANGE "netflock:{$lock}" 0 -1)" mine
+	$R DEL "netflock:{$lock}" >/dev/null
+}
+
+@test "a part of a lock is of another type: 78, and nobody has the lock" {
+	local part
+	for part in queue waiters leases holders; do
+		$R FLUSHALL >/dev/null
+		$R SET "netflock:{$lock}:$part" x >/dev/null
+		try -n --shared "$lock" -- echo ran
+		assert_status 78
+		assert_output ""
+		assert_said_only other-version key="netflock:{$lock}:$part"
+		assert_equal "$($R KEYS '*')" "netflock:{$lock}:$part"
+	done
+}
+
+@test "a lock of another version of netflock: 78, one sentence, and it is left alone" {
+	local text
+	$R HSET "netflock:{$lock}" born 1 fence 2 >/dev/null
+	fails 78 no-lock key="netflock:{$lock}" type=hash -- "$lock"
+	assert_equal "$($R HGET "netflock:{$lock}" born)" 1
+	for text in mine '3 h 17 later'; do
+		$R SET "netflock:{$lock}" "$text" >/dev/null
+		fails 78 other-version key="netflock:{$lock}" -- "$lock"
+		assert_equal "$($R GET "netflock:{$lock}")" "$text"
+	done
+	$R DEL "netflock:{$lock}" >/dev/null
+}
+
+@test "a web server is not a Redis server" {
+	listen sh -c "printf 'HTTP/1.1 400 Bad Request\r\n\r\n'; sleep 0.1"
+	fails 69 lock-not-run trouble=@not-redis server="127.0.0.1:$PORT" text="HTTP/1.1 400 Bad Request" -- \
+		--connect-timeout 300ms -u "redis://127.0.0.1:$PORT" "$lock"
+}
+
+@test "an ssh server is not a Redis server" {
+	listen sh -c "printf 'SSH-2.0-OpenSSH_9.2p1\r\n'; sleep 0.1"
+	fails 69 lock-not-run trouble=@not-redis 'text~SSH-2\.0.*' -- --connect-timeout 300ms -u "redis://127.0.0.1:$PORT" "$lock"
+}
+
+@test "garbage is quoted without its control characters" {
+	listen sh -c "printf '\033[31m\007\001bad\r\n'; sleep 0.1"
+	fails 69 lock-not-run trouble=@not-redis -- --connect-timeout 300ms -u "redis://127.0.0.1:$PORT" "$lock"
+	! grep -q $'[\001-\010\013-\037]' <<<"$stderr"
+}
+
+@test "a server that hangs up at once" {
+	listen true
+	fails 69 lock-not-run trouble=@is-it-tls trouble=@closed -- --connect-timeout 300ms -u "redis://127.0.0.1:$PORT" "$lock"
+}
+
+@test "whether it is a TLS port is asked only where nobody ever answered" {
+	listen true
+	fails 69 lock-not-run trouble=@is-it-tls trouble=@closed -- --connect-timeout 300ms -u "redis://127.0.0.1:$PORT" "$lock"
+	background /usr/bin/env python3 "$TESTS/tools/fakeredis.py" 127.0.0.1:0 --forward "$SERVER_DIR/s" 'connect#2+ => close'
+	wait_for_line "$OUT" ':[0-9]'
+	local fake=$PID
+	terms 2000 200 200
+	hold "$lock" $TERMS -u "redis://$(cat "$OUT")"
+	$R CLIENT KILL TYPE normal >/dev/null
+	finish "$HOLDER"
+	assert_status 76
+	assert_holder_said not-renewed trouble=@closed
+	[[ $(holder_stderr) != *TLS* ]] || fail "$(holder_stderr)"
+	kill "$fake"
+	finish "$fake"
+}
+
+@test "an endless reply costs neither time nor memory" {
+	local began limit
+	listen sh -c 'yes "+aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa" | tr -d "\n"'
+	began=$(now)
+	# Sanitizers want more than anybody has.
+	limit=300000
+	[ -z "${VARIANT:-}" ] || limit=unlimited
+	run --separate-stderr bash -c "ulimit -v $limit"'; exec "$@"' - "$NETFLOCK" --connect-timeout 400ms -u "redis://127.0.0.1:$PORT" "$lock" -- echo ran
+	assert_status 69
+	assert_output ""
+	assert_stderr_lines 1
+	assert_took $(($(now) - began)) 0 $((400 + $(stretch 1000))) ms
+}
+
+@test "a reply that trickles in does not stretch the time" {
+	local began
+	listen sh -c 'while printf "*"; do sleep 0.05; done'
+	began=$(now)
+	fails 69 lock-not-run trouble=@no-reply -- --connect-timeout 400ms -u "redis://127.0.0.1:$PORT" "$lock"
+	assert_took $(($(now) - began)) 0 $((400 + $(stretch 300))) ms
+}
+
+@test "a reply that announces more than it may have" {
+	local ms
+	ms=$(lasting 300)
+	listen sh -c 'head -c 1 >/dev/null; printf "*2147483647\r\n"; exec cat >/dev/null'
+	fails 69 lock-not-run trouble=@reply-too-long -- --connect-timeout "${ms}ms" -u "redis://127.0.0.1:$PORT" "$lock"
+}
+
+@test "an answer that no script of ours gives" {
+	listen sh -c 'head -c 1 >/dev/null; printf "+OK\r\n*1\r\n\$5\r\nhello\r\n"; sleep 0.3'
+	fails 69 unknown-answer text=hello -- -t 30s --connect-timeout 300ms -u "redis://127.0.0.1:$PORT" "$lock"
+}

@@ -1,0 +1,235 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=ci area=connection
+# The server refuses the login that a URL inherits from a configuration file.
+# shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086
+load ../common
+load ../fake
+load ../several
+
+setup_file() {
+	common_setup_file
+	server_tcp
+	$R ACL SETUSER admin on '>admin' '~*' '&*' +@all
+	export R="$R --user admin --pass admin --no-auth-warning"
+}
+setup() {
+	common_setup
+	cd "$BATS_TEST_TMPDIR" || return
+	umask 077
+	echo stale >pw
+	set_user default nopass
+	set_user app '>secret'
+	address=127.0.0.1:$SERVER_PORT
+	export NETFLOCK_CONFIG=$PWD/conf
+	inherit "$SERVER_TCP"
+}
+teardown() {
+	fake_ends
+	nodes_end
+	common_teardown
+}
+
+set_user() { $R ACL SETUSER "$1" reset on '~*' '&*' +@all "${@:2}"; }
+configure() { printf '%s\n' "url = $1" "${@:2}" >conf; }
+# inherit URL [LINE]...: NETFLOCK_URL repeats the url of a file that has a login.
+inherit() {
+	configure "$@" 'user = app' "password-file = $PWD/pw"
+	export NETFLOCK_URL=$1
+}
+runs() {
+	try "$@" "$lock" echo ran
+	assert_equal "$status:$output:$stderr" 0:ran: "status, stdout and stderr ($*)"
+}
+is_refused() {
+	try "$@" "$lock" echo ran
+	assert_status 77
+	assert_output ''
+	assert_stderr_matches WRONGPASS
+}
+renews_as() { $R CLIENT LIST TYPE normal | grep -qE " cmd=eval(sha)? .*user=$1 "; }
+
+@test "the URL works silently, wherever it and the refused login come from" {
+	runs
+	runs --url "$SERVER_TCP/1"
+	NETFLOCK_URL='' REDIS_URL=$SERVER_TCP runs
+	for url in "redis://app:stale@$address" "redis://:stale@$address" "redis://gone@$address" "$SERVER_TCP?password=x"; do
+		configure "$url"
+		runs
+	done
+	configure "$SERVER_TCP" "password-file = $PWD/pw"
+	runs
+	assert_equal "$(netflock history --json "$lock" | jq length)" 7 'runs in database 0'
+}
+
+@test "the url of the user's file works if the login of the system's file is refused" {
+	needs_glibc
+	echo "url = $SERVER_TCP" >netflock.conf
+	$R ACL LOG RESET
+	NETFLOCK_URL='' NETFLOCK_CONFIG='' XDG_CONFIG_HOME=$PWD LD_PRELOAD=$TOOLS/etcshim.so ETCSHIM=$PWD/conf \
+		ASAN_OPTIONS+=:verify_asan_link_order=0 runs
+	assert_matches "$($R ACL LOG)" app
+}
+
+@test "my own password works if only the file's user is refused" {
+	configure "redis://app:secret@$address"
+	export NETFLOCK_URL=redis://:secret@$address
+	set_user default '>other'
+	runs
+	set_user app off
+	is_refused
+	set_user default '>secret'
+	runs
+	set_user default nopass
+	is_refused
+}
+
+@test "a wrong login that I give for the URL fails, although the server needs none" {
+	NETFLOCK_URL='' is_refused
+	is_refused --user app
+	is_refused --user app --password-file pw
+	REDISCLI_AUTH=stale is_refused --user app
+	NETFLOCK_URL=redis://app@$address is_refused
+	configure "redis://app:stale@$address"
+	NETFLOCK_URL=redis://app:stale@$address is_refused
+	printf '%s\n' 'user = app' "password-file = $PWD/pw" >conf
+	is_refused
+}
+
+@test "if the default user is refused too, the error is that of the file's login" {
+	for rule in '>other' off 'nopass -@all' 'nopass resetkeys'; do
+		set_user default $rule
+		is_refused
+		assert_said_only lock-not-run trouble=@refuses-user user=app why=@wrong-password
+		is_refused --url "$SERVER_TCP/1"
+		try status "$lock"
+		assert_status 77
+		assert_stderr_matches WRONGPASS
+		try doctor
+		assert_status 1
+		assert_output_matches "refused user 'app': WRONGPASS"
+	done
+}
+
+@test "a server that hangs up after the refusal does not count as unreachable" {
+	fake 'auth => reply -WRONGPASS no; close'
+	inherit "$FAKE"
+	is_refused --if-unreachable run
+}
+
+@test "a missing database is still an error" {
+	try --url "$SERVER_TCP/99" "$lock" echo ran
+	assert_status 78
+	assert_stderr_matches 'has no database 99'
+}
+
+@test "every subcommand works, and so do nested calls and crontabs" {
+	printf '# netflock: job\n* * * * * touch started\n' >shop.cron
+	ln -s "$NETFLOCK" flock
+	token=$(netflock acquire job)
+	set_user default nopass -@dangerous
+	for args in {held,renew,release}" job $token" 'acquire job' status history 'reset -q --now job' 'reset-all -q --force' \
+		'--crontab shop.cron shop' '-q --pause 1h shop/job' '-q --resume shop/job' doctor; do
+		try $args
+		assert_equal "$status:$stderr" 0: "$args"
+	done
+	assert_output_matches "user 'default', without a password"
+	[ -e started ]
+	runs outer -- "$NETFLOCK"
+	assert_equal "$(./flock file echo ran 2>&1)" ran
+}
+
+@test "a holder excludes others and passes the lock on, whatever the protocol" {
+	for protocol in netflock redis-py python-redis-lock redilock portalocker; do
+		hold "$lock" --protocol $protocol
+		background "$NETFLOCK" --protocol $protocol "$lock" true
+		try --protocol $protocol -w 100ms "$lock" true
+		assert_status 75
+		release_holder
+		assert_equal "$status:$(holder_stderr)" 0: $protocol
+		finish
+		assert_equal "$status:$(<"$ERR")" 0: $protocol
+	done
+}
+
+@test "a holder tries the file's login on each new connection" {
+	terms 3000
+	hold "$lock" $TERMS
+	set_user app '>stale'
+	$R CLIENT KILL USER default
+	wait_until renews_as app
+	$R ACL DELUSER app
+	wait_until renews_as default
+	release_holder
+	assert_status 0
+	assert_free
+}
+
+@test "a holder still falls back to its previous password if the default user may do nothing" {
+	terms 3000
+	set_user default nopass -@all
+	echo secret >pw
+	hold "$lock" $TERMS
+	echo premature >pw
+	$R CLIENT KILL USER app
+	wait_until renews_as app
+	release_holder
+	assert_status 0
+}
+
+@test "Sentinels and the hosts of a list each decide for themselves" {
+	node a
+	sentinel x a
+	inherit "redis+sentinel://$(address x)/db" "sentinel-password-file = $PWD/pw"
+	runs
+	try --sentinel-password-file pw "$lock" true
+	assert_status 77
+	node b --replicaof "$(host a)" "$(port a)"
+	inherit "redis://$(addresses b a)"
+	runs
+}
+
+@test "a quorum works if one server needs the login and the others refuse it" {
+	export CLOCKSHIM=$PWD/clock
+	echo 0 >clock
+	for name in a b c; do SERVER_PRELOAD=$TOOLS/clockshim.so node $name; done
+	echo 3600000 >clock # a server that has just started has no vote
+	on a ACL SETUSER app on '>stale' '~*' '&*' +@all
+	on a ACL SETUSER default off
+	inherit "redis://$(address a) redis://$(address b) redis://$(address c)"
+	runs
+}
+
+# bats test_tags=long
+@test "a cluster redirects a client whose login it refuses" {
+	in_cluster
+	inherit "redis://$(address a)"
+	lock=$(lock_of b)
+	runs
+	assert_equal "$(netflock status --all --names 2>&1)" "$lock"
+}
+
+@test "a password file that netflock rejects is ignored, and named if the server needs it" {
+	: >pw
+	runs
+	echo secret >pw
+	chmod 644 pw
+	runs
+	set_user default off
+	try "$lock" true
+	assert_status 77
+	assert_stderr_matches 'is ignored, because .* is open to others'
+	NETFLOCK_URL='' try "$lock" true
+	assert_status 78
+	configure "redis://app:secret@$address" "password-file = $PWD/pw"
+	runs
+}
+
+@test "an inherited password may come from a pipe" {
+	set_user default off
+	rm pw
+	mkfifo pw
+	background sh -c 'echo secret >pw'
+	runs
+	finish
+}

@@ -1,0 +1,163 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=ci area=connection
+# A URL with several hosts: which of them is the master, and what its replicas know.
+# shellcheck disable=SC2154,SC2034
+load ../common
+load ../several
+
+setup_file() {
+	common_setup_file
+	node a --repl-diskless-sync-delay 0
+	node b --repl-diskless-sync-delay 0 --replicaof 127.0.0.1 "$(port a)"
+	wait_until replica_follows
+	sentinel x a
+}
+teardown_file() {
+	nodes_end
+	common_teardown_file
+}
+replica_follows() { on b INFO replication | grep -q master_link_status:up; }
+runs() {
+	try "$@" "$lock" -- echo ran
+	assert_status 0
+	assert_output ran
+	assert_stderr ""
+	assert_matches "$(on a KEYS "netflock:{$lock}*")" "$lock" "what the master remembers of it"
+	on a FLUSHALL >/dev/null
+}
+# fails STATUS MESSAGE [WORD=VALUE]... -- ARG...: one line, nothing run
+fails() {
+	take_message "${@:2}"
+	try --connect-timeout "$(stretch 300)ms" "${ARGS[@]}" "$lock" -- echo ran
+	assert_status "$1"
+	assert_output ""
+	assert_said_only "${MESSAGE[@]}"
+}
+
+@test "the master is found among several hosts, whatever its place, and although some are away" {
+	local nobody=127.0.0.1:1
+	runs -u "redis://$(addresses a b)"
+	runs -u "redis://$(addresses b a)"
+	runs -u "redis://$nobody,$(addresses b a),$nobody/"
+	fails 69 no-master why=@is-replica server="$(address b)" -- -u "redis://$nobody,$(address b)"
+	fails 69 no-master why=@refused server="$nobody" -- -u "redis://$nobody,$nobody"
+	fails 69 no-master why=@is-sentinel server="$(address x)" -- -u "redis://$nobody,$(address x)"
+}
+
+@test "as long as one of the hosts answers, there is a server: no run without the lock" {
+	fails 69 no-master why=@is-replica server="$(address b)" -- --if-unreachable run -u "redis://$(address b),127.0.0.1:1"
+	try --if-unreachable run -u "redis://127.0.0.1:1,127.0.0.1:1" "$lock" -- echo ran
+	assert_status 0
+	assert_output ran
+}
+
+@test "one master with two addresses is one; two masters are none" {
+	local port
+	port=$(port a)
+	runs -u "redis://127.0.0.1:$port,localhost:$port"
+	node c
+	fails 69 two-masters one="$(address a)" other="$(address c)" -- -u "redis://$(addresses a c)"
+}
+
+@test "Sentinels are asked for the master by its name" {
+	local sentinel
+	sentinel=redis+sentinel://$(address x)
+	runs -u "$sentinel/db"
+	fails 78 no-master why=@unknown-master server="$(address x)" name=web -- -u "$sentinel/web"
+	try doctor -u "$sentinel/web"
+	assert_status 1
+	assert_output_matches "^problem +reach: [^;]* knows no master called 'web' \(see its 'sentinel monitor' line\); the URL is from: command line"$'\n'
+	fails 78 no-master why=@no-sentinel server="$(address a)" -- -u "redis+sentinel://$(address a)/db"
+}
+
+@test "Sentinels may have a user and a password of their own" {
+	local sentinel
+	sentinel=redis+sentinel://$(address x)
+	[[ $(on x ACL WHOAMI) != "ERR unknown command"* ]] || skip "not on this server: its Sentinels have no users"
+	on x ACL SETUSER me on '>p&w' +@all >/dev/null
+	on x ACL SETUSER default off >/dev/null
+	on x CLIENT KILL USER default >/dev/null
+	fails 77 no-master why~'.*refused.*' -- -u "$sentinel/db"
+	try doctor -u "$sentinel/db"
+	assert_status 1
+	assert_output_matches "^problem +login: "
+	NETFLOCK_URL="$sentinel/db?sentinel_username=me&sentinel_password=p%26w" runs
+}
+
+@test "a Sentinel that is behind the times sends us to a replica: it is not asked for anything" {
+	local port
+	port=$(free_port)
+	background python3 "$TESTS/tools/fakeredis.py" "127.0.0.1:$port" \
+		"sentinel => reply *2\r\n\$9\r\n127.0.0.1\r\n\$5\r\n$(port b)"
+	wait_for_line "$OUT" :
+	fails 69 no-master-now server="$(address b)" -- -u "redis+sentinel://127.0.0.1:$port/db"
+	try status --connect-timeout "$(stretch 300)ms" -u "redis+sentinel://127.0.0.1:$port/db"
+	kill "$PID"
+	assert_status 69
+}
+
+@test "--wait-replicas: held if so many replicas know of it; else nothing is held" {
+	runs -u "redis://$(address a)" --wait-replicas 1
+	runs -u "redis://$(address a)" --wait-replicas 1:500ms
+	fails 69 few-replicas have=1 of=2 -- -u "redis://$(address a)" --wait-replicas 2:50ms
+	runs -u "redis://$(address a)" -n
+	NETFLOCK_URL=redis://$(address a)
+	hold "$lock"
+	# Busy is busy, whatever the replicas know.
+	try -n --wait-replicas 2 "$lock" true
+	assert_status 75
+	release_holder
+	try acquire "$lock"
+	assert_status 0
+	try renew --wait-replicas 2:50ms --connect-timeout "$(stretch 300)ms" "$lock" "$output"
+	assert_status 69
+	fails 64 replicas-too-long -- -u "redis://$(address a)" --wait-replicas 1:3s
+	fails 64 needs-replicas -- --protocol portalocker --wait-replicas 1
+}
+
+@test "--wait-replicas: doctor warns if every replica is required" {
+	try doctor -u "redis://$(address a)" --wait-replicas 1
+	assert_status 0
+	assert_output_matches "warning +replicas: --wait-replicas requires 1; 1 connected; [^;]*running jobs are stopped"
+	try doctor -u "redis://$(address a)"
+	[[ $output != *replicas:* ]] || fail "$output"
+}
+
+@test "--wait-replicas: the release that records a --once-per success waits for them, and other releases do not" {
+	NETFLOCK_URL=redis://$(address a)
+	runs
+	on a CONFIG RESETSTAT >/dev/null
+	runs --wait-replicas 1 -t 10m
+	runs --wait-replicas 1 -t 10m --once-per 1d
+	assert_matches "$(on a INFO commandstats)" 'cmdstat_wait:calls=3,'
+}
+
+@test "--wait-replicas: a success that only the master has recorded is reported as that" {
+	NETFLOCK_URL=redis://$(address a)
+	# WAIT gets half of the I/O timeout.  The other half must outlast the 100 ms by which the server's timer may be late.
+	terms 6000 200 600
+	# shellcheck disable=SC2086  # a list of words
+	hold "$lock" $TERMS --wait-replicas 1 --once-per 1d
+	kill -STOP "$(node_pid b)"
+	release_holder
+	kill -CONT "$(node_pid b)"
+	assert_status 0
+	assert_matches "$(holder_stderr)" "the lock is released, but only 0 of 1 replicas"
+	try -n --once-per 1d "$lock" -- echo ran
+	assert_status 75
+}
+
+@test "with several hosts a waiter asks every 2 s, since a replaced master would not notify it" {
+	local began
+	NETFLOCK_URL=redis://$(addresses a b)
+	netflock acquire -t 10m "$lock" >/dev/null
+	background "$NETFLOCK" "$lock" -- true
+	wait_until waiting_at a 1
+	began=$(now)
+	on a DEL "netflock:{$lock}:queue" "netflock:{$lock}:waiters" >/dev/null
+	wait_until waiting_at a 1
+	assert_took $(($(now) - began)) 0 $((2000 + $(stretch 1000))) "ms until it asked again"
+	kill "$PID"
+	finish
+}

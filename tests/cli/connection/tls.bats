@@ -1,0 +1,604 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=full area=connection
+# rediss://: a real server with real certificates, good ones and bad ones.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2046,SC2314,SC2251,SC2034,SC2086
+load ../common
+load ../process
+load ../certificates
+load ../several
+load ../examples
+
+# What is said of the certificate "elsewhere", with host=...
+FOR_DB2=(not-trusted whose=its fault=@for-another names="'db2.example', '192.0.2.2'")
+
+setup_file() {
+	export CERTS=$BATS_FILE_TMPDIR/certs
+	mkdir "$CERTS"
+	certificates_all
+	tls_setup_file
+	server_tcp
+	export PLAIN=$NETFLOCK_URL NETFLOCK_URL=rediss://localhost:$TLS_PORT
+}
+teardown() {
+	[ -z "${OTHER:-}" ] || kill "$OTHER" 2>/dev/null || :
+	nodes_end
+	common_teardown
+}
+setup() {
+	common_setup
+	CA=(--cacert "$CERTS/ca.pem")
+	server_shows good
+	$R CONFIG SET tls-auth-clients no >/dev/null
+}
+
+# fails STATUS MESSAGE [WORD=VALUE]... -- ARG...: the command does not run, and this one line says why.
+fails() {
+	take_message "${@:2}"
+	try "${ARGS[@]}" -- echo ran
+	assert_status "$1"
+	assert_output ""
+	[ "$1" = 64 ] || MESSAGE=(lock-not-run trouble=@"${MESSAGE[0]}" "${MESSAGE[@]:1}")
+	assert_said_only "${MESSAGE[@]}"
+}
+# The same, and at once: to try again would not help.
+fails_at_once() {
+	local began
+	began=$(now)
+	fails "$@" --connect-timeout 20s "$lock"
+	assert_took $(($(now) - began)) 0 $((2000 + $(stretch 3000))) ms
+}
+clients_are() { [ "$($R CLIENT LIST | grep -c '^id=.* addr=127.0.0.1\|^id=.* addr=\[::1\]')" = "$1" ]; }
+
+# ------------------------------------------------------------------------------------------------------- what works
+
+@test "a command runs under a lock of a server that is trusted" {
+	try "${CA[@]}" "$lock" -- sh -c 'echo "$NETFLOCK_NAME"; exit 7'
+	assert_status 7
+	assert_output "$lock"
+	assert_equal "$stderr" ""
+	assert_free
+}
+
+@test "the manual's example runs its command" {
+	examples_setup
+	stub backup
+	as_shell "$(README=$HERE/docs/security.md readme_example tls | sed "s|db1|localhost:$TLS_PORT|; s|/etc/ssl/redis-ca.pem|$CERTS/ca.pem|")"
+	assert_status 0
+	assert_silent
+	assert_notes backup
+}
+
+@test "valkey:// and valkeys:// lead to the same locks as redis:// and rediss://" {
+	local url urls=("valkey://localhost:$SERVER_PORT" "valkeys://localhost:$TLS_PORT")
+	hold "$lock" "${CA[@]}"
+	for url in "${urls[@]}"; do
+		SSL_CERT_FILE=$CERTS/ca.pem try -n -u "$url" "$lock" -- echo ran
+		assert_status 75
+	done
+	release_holder
+	for url in "${urls[@]}"; do
+		SSL_CERT_FILE=$CERTS/ca.pem try -n -u "$url" "$lock" -- echo ran
+		assert_status 0
+		assert_output ran
+	done
+}
+
+@test "the system's CAs are trusted without --cacert" {
+	SSL_CERT_FILE=$CERTS/ca.pem try "$lock" -- echo ran
+	assert_status 0
+	assert_output ran
+	fails_at_once 77 not-trusted server="localhost:$TLS_PORT" --
+}
+
+@test "TLS 1.2 is enough, TLS 1.1 is not" {
+	$R CONFIG SET tls-protocols TLSv1.2 >/dev/null
+	try "${CA[@]}" "$lock" -- echo ran
+	assert_status 0
+	assert_output ran
+	# Where the system's policy lets a server speak it at all.
+	if $R CONFIG SET tls-protocols TLSv1.1 | grep -q OK; then
+		fails 69 no-tls server="localhost:$TLS_PORT" -- "${CA[@]}" --connect-timeout "$(lasting 300)ms" "$lock"
+	fi
+	$R CONFIG SET tls-protocols "TLSv1.2 TLSv1.3" >/dev/null
+}
+
+@test "an address needs a certificate for that address" {
+	try "${CA[@]}" -u "rediss://127.0.0.1:$TLS_PORT" "$lock" -- echo ran
+	assert_status 0
+	assert_output ran
+	server_shows elsewhere
+	fails 77 "${FOR_DB2[@]}" host=127.0.0.1 -- "${CA[@]}" -u "rediss://127.0.0.1:$TLS_PORT" "$lock"
+}
+
+@test "an IPv6 address needs one, too" {
+	$R CONFIG SET bind "127.0.0.1 ::1" >/dev/null
+	try "${CA[@]}" -u "rediss://[::1]:$TLS_PORT" "$lock" -- echo ran
+	assert_status 0
+	assert_output ran
+}
+
+@test "a waiter is told over TLS, and the lock is handed over at once" {
+	hold "$lock" "${CA[@]}"
+	background "$NETFLOCK" "${CA[@]}" "$lock" -- echo next
+	wait_for_waiters 1
+	release_holder
+	assert_status 0
+	finish
+	assert_status 0
+	assert_equal "$(cat "$OUT")" next
+	assert_equal "$(cat "$ERR")" ""
+	assert_free
+}
+
+@test "waiters over TLS are served in order" {
+	local i pids=()
+	hold "$lock" "${CA[@]}"
+	for i in 1 2 3 4; do
+		background "$NETFLOCK" "${CA[@]}" "$lock" -- sh -c "echo $i >>'$BATS_TEST_TMPDIR/order'"
+		pids+=("$PID")
+		wait_for_waiters "$i"
+	done
+	release_holder
+	wait_until order_is_whole
+	wait "${pids[@]}"
+	assert_equal "$(xargs <"$BATS_TEST_TMPDIR/order")" "1 2 3 4"
+	assert_free
+}
+order_is_whole() { [ "$(grep -c '' "$BATS_TEST_TMPDIR/order" 2>/dev/null)" = 4 ]; }
+
+@test "the lock is renewed, and again when the connection was cut" {
+	local i
+	terms 1500 100 500
+	hold "$lock" "${CA[@]}" $TERMS
+	for i in 1 2 3; do
+		$R CLIENT KILL TYPE normal >/dev/null
+		$R CLIENT KILL TYPE pubsub >/dev/null
+		wait_for_scripts 1
+	done
+	release_holder "$HOLDER" 5
+	assert_status 5
+	assert_equal "$(holder_stderr)" ""
+	assert_free
+}
+
+@test "the lock is renewed when the files are gone" {
+	cp "$CERTS/ca.pem" "$BATS_TEST_TMPDIR/ca.pem"
+	terms 1500 100 500
+	hold "$lock" --cacert "$BATS_TEST_TMPDIR/ca.pem" $TERMS
+	rm "$BATS_TEST_TMPDIR/ca.pem"
+	$R CLIENT KILL TYPE normal >/dev/null
+	$R CLIENT KILL TYPE pubsub >/dev/null
+	for _ in 1 2 3 4; do wait_for_renewal; done # a lease
+	try reset "${CA[@]}" "$lock"
+	assert_status 0
+	finish "$HOLDER"
+	assert_status 76
+}
+
+@test "a server that is not to be trusted any more when the connection is made anew: the lock is lost, in time" {
+	terms 1500 100 500
+	hold "$lock" "${CA[@]}" $TERMS
+	server_shows unknown
+	$R CLIENT KILL TYPE normal >/dev/null
+	$R CLIENT KILL TYPE pubsub >/dev/null
+	finish "$HOLDER"
+	assert_status 76
+	assert_holder_said not-renewed trouble=@not-trusted whose=its fault=@unknown-ca
+	server_shows good
+	$R DEL "netflock:{$lock}" >/dev/null
+}
+
+@test "a reset is heard over TLS" {
+	hold "$lock" "${CA[@]}"
+	wait_until clients_are 2
+	try reset "${CA[@]}" "$lock"
+	assert_status 0
+	assert_output_matches "taken from"
+	finish "$HOLDER"
+	assert_status 76
+	assert_holder_said lost-by-reset
+	assert_free
+}
+
+@test "status, status --json and reset-all work over TLS" {
+	hold "$lock" "${CA[@]}"
+	try status "${CA[@]}" "$lock"
+	assert_status 0
+	assert_output_matches "$lock: held"
+	try status "${CA[@]}" --json
+	assert_status 0
+	assert_output_matches "\"$lock\""
+	try reset-all "${CA[@]}" --force --match "$lock"
+	assert_status 0
+	finish "$HOLDER"
+	assert_status 76
+	assert_free
+}
+
+@test "replies larger than a TLS record" {
+	local i
+	for i in $(seq 300); do
+		echo "EVAL \"redis.call('SET', KEYS[1], 1)\" 1 netflock:{$lock.$i.$(printf 'x%.0s' $(seq 150))}"
+	done | $R >/dev/null
+	try status --names "${CA[@]}"
+	assert_status 0
+	try reset-all "${CA[@]}" --force --dry-run
+	assert_status 0
+	$R FLUSHALL >/dev/null
+}
+
+@test "a password goes through TLS" {
+	$R CONFIG SET requirepass right-word >/dev/null
+	try "${CA[@]}" -u "rediss://:right-word@localhost:$TLS_PORT" "$lock" -- echo ran
+	REDISCLI_AUTH=right-word $R CONFIG SET requirepass "" >/dev/null
+	assert_status 0
+	assert_output ran
+}
+
+@test "the URL may come from NETFLOCK_URL, REDIS_URL and --url" {
+	local url=$NETFLOCK_URL
+	try "${CA[@]}" "$lock" -- echo ran
+	assert_output ran
+	unset NETFLOCK_URL
+	REDIS_URL=$url try "${CA[@]}" "$lock" -- echo ran
+	assert_output ran
+	try "${CA[@]}" --url "$url" "$lock" -- echo ran
+	assert_output ran
+}
+
+@test "a killed front, a killed keeper: the lock is free at once" {
+	hold "$lock" "${CA[@]}"
+	kill -KILL "$HOLDER"
+	finish "$HOLDER"
+	wait_until lock_is_free
+	hold "$lock" "${CA[@]}"
+	kill -KILL "$(pgrep -P "$HOLDER" | head -n 1)"
+	finish "$HOLDER"
+	assert_status 70
+	assert_free
+}
+
+@test "a Sentinel and its master may both speak TLS only, and whoever is not trusted is not asked" {
+	local port
+	tls_node m good
+	tls_sentinel s m good "sentinel monitor plain 127.0.0.1 $SERVER_PORT 2"
+	port=$(port s)
+	NETFLOCK_URL=rediss+sentinel://localhost:$port/db
+	try "${CA[@]}" "$lock" -- echo ran
+	assert_equal "$status $output $stderr" "0 ran "
+	assert_equal "$(on m EXISTS "netflock:{$lock}")" 1 "keys that the master remembers it by"
+	try "${CA[@]}" -u "redis+sentinel://localhost:$port/plain?sentinel_tls=yes" "$lock" -- echo ran
+	assert_equal "$status $output $stderr" "0 ran "
+	try --cacert "$CERTS/stranger.pem" "$lock" -- echo ran
+	assert_equal "$status $output" "77 "
+	assert_said_only no-master url="localhost:$port/db" why=@not-trusted server="localhost:$port" fault~'.* an unknown CA .*'
+}
+
+# ----------------------------------------------------------------------------------------------- who is not trusted
+
+@test "a certificate of an unknown CA" {
+	server_shows unknown
+	fails_at_once 77 not-trusted server="localhost:$TLS_PORT" whose=its fault=@unknown-ca -- "${CA[@]}"
+}
+
+@test "a certificate that has expired, and one that is not valid yet" {
+	server_shows expired
+	fails_at_once 77 not-trusted whose=its fault=@expired -- "${CA[@]}"
+	server_shows early
+	fails_at_once 77 not-trusted whose=its fault=@not-valid-yet -- "${CA[@]}"
+}
+
+@test "a certificate for another host" {
+	server_shows elsewhere
+	fails_at_once 77 "${FOR_DB2[@]}" host=localhost -- "${CA[@]}"
+}
+
+@test "a self-signed certificate, unless it is the one that is trusted" {
+	server_shows self
+	fails_at_once 77 not-trusted whose=its fault=@self-signed -- "${CA[@]}"
+	try --cacert "$CERTS/self.pem" "$lock" -- echo ran
+	assert_status 0
+	assert_output ran
+}
+
+@test "a certificate that is not one for servers" {
+	server_shows purpose
+	fails_at_once 77 not-trusted whose=its fault=@not-for-servers -- "${CA[@]}"
+}
+
+@test "a certificate with a weak key" {
+	local port
+	port=$(free_port)
+	background openssl s_server -quiet -cipher DEFAULT@SECLEVEL=0 -cert "$CERTS/weak.pem" -key "$CERTS/weak.key" -accept "127.0.0.1:$port"
+	OTHER=$PID
+	wait_until listens "$port"
+	fails_at_once 77 not-trusted whose=its fault=@does-not-pass why~'.*key too.*' -- "${CA[@]}" -u "rediss://127.0.0.1:$port"
+}
+listens() { (: <"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
+
+@test "status and reset trust nobody else" {
+	server_shows unknown
+	try status "${CA[@]}"
+	assert_status 77
+	assert_said_only not-trusted whose=its fault=@unknown-ca
+	try reset "${CA[@]}" "$lock"
+	assert_status 77
+	assert_said_only about-lock trouble=@not-trusted whose=its fault=@unknown-ca
+}
+
+@test "--sni names the server, and its certificate must be for that name" {
+	server_shows elsewhere
+	try "${CA[@]}" --sni db2.example "$lock" -- echo ran
+	assert_status 0
+	assert_output ran
+	fails 77 "${FOR_DB2[@]}" host=db3.example -- "${CA[@]}" --sni db3.example "$lock"
+	fails 64 bad-value option=--sni kind="host name" value=192.0.2.2 -- "${CA[@]}" --sni 192.0.2.2 "$lock"
+}
+
+@test "--insecure trusts everybody, and says so with -v" {
+	local cert
+	for cert in unknown expired elsewhere self; do
+		server_shows "$cert"
+		try --insecure "$lock" -- echo ran
+		assert_status 0
+		assert_silent_but ran
+	done
+	try status -v --insecure
+	assert_status 0
+	assert_said_only insecure
+}
+assert_silent_but() { assert_output "$1" && assert_equal "$stderr" "" stderr; }
+
+# -------------------------------------------------------------------------------------------------- who we are
+
+@test "a server that wants a client's certificate" {
+	local i
+	$R CONFIG SET tls-auth-clients yes >/dev/null
+	# TLS 1.3 tells so after the handshake, perhaps together with a reset of the connection.
+	for i in 1 2 3 4 5; do
+		fails_at_once 77 wants-ours -- "${CA[@]}"
+	done
+	try "${CA[@]}" --cert "$CERTS/client.pem" --key "$CERTS/client.key" "$lock" -- echo ran
+	assert_status 0
+	assert_output ran
+	assert_equal "$stderr" ""
+	fails_at_once 77 refuses-ours why~'.*unknown ca' -- "${CA[@]}" --cert "$CERTS/unknown.pem" --key "$CERTS/unknown.key"
+	fails_at_once 77 refuses-ours why~'.*expired' -- "${CA[@]}" --cert "$CERTS/expired.pem" --key "$CERTS/expired.key"
+	try status "${CA[@]}"
+	assert_status 77
+	assert_stderr_lines 1
+}
+
+@test "one file for the certificate and its key may change while it is read" {
+	local both=$BATS_TEST_TMPDIR/both.pem
+	$R CONFIG SET tls-auth-clients yes >/dev/null
+	(umask 077 && cat "$CERTS/client.pem" "$CERTS/client.key" >"$both")
+	background python3 -c $'import os, sys\nwhile True: os.utime(sys.argv[1])' "$both"
+	OTHER=$PID
+	for _ in {1..20}; do
+		try "${CA[@]}" --cert "$both" --key "$both" "$lock" -- echo ran
+		assert_equal "$status $output $stderr" "0 ran "
+	done
+	kill "$OTHER"
+	finish "$OTHER"
+}
+
+@test "the same over TLS 1.2" {
+	server_set tls-protocols TLSv1.2 tls-auth-clients yes
+	try "${CA[@]}" --connect-timeout 300ms "$lock" -- echo ran
+	assert_stderr_lines 1
+	[ "$status" = 69 ] || [ "$status" = 77 ]
+	try "${CA[@]}" --cert "$CERTS/client.pem" --key "$CERTS/client.key" "$lock" -- echo ran
+	$R CONFIG SET tls-protocols "TLSv1.2 TLSv1.3" >/dev/null
+	assert_status 0
+	assert_output ran
+}
+
+@test "a key that others can read is refused" {
+	local key=(kind="key file" file="$BATS_TEST_TMPDIR/key")
+	cp "$CERTS/client.key" "$BATS_TEST_TMPDIR/key"
+	chmod 640 "$BATS_TEST_TMPDIR/key"
+	[ "$(id -u)" = 0 ] || fails_at_once 78 unfit "${key[@]}" fault=@open-to-group -- \
+		"${CA[@]}" --cert "$CERTS/client.pem" --key "$BATS_TEST_TMPDIR/key"
+	chmod 604 "$BATS_TEST_TMPDIR/key"
+	fails_at_once 78 unfit "${key[@]}" fault=@open-to-others -- "${CA[@]}" --cert "$CERTS/client.pem" --key "$BATS_TEST_TMPDIR/key"
+	assert_equal "$($R EXISTS "netflock:{$lock}")" 0
+}
+
+@test "files that are not there, or not what they should be" {
+	local none=$BATS_TEST_TMPDIR/none client=(--cert "$CERTS/client.pem" --key)
+	fails_at_once 78 unusable kind="CA certificate" file="$none" -- --cacert "$none"
+	fails_at_once 78 unusable kind="CA certificate" file=/dev/null -- --cacert /dev/null
+	fails_at_once 78 unusable kind=certificate file="$none" -- --cert "$none" --key "$CERTS/client.key"
+	fails_at_once 78 cannot-open kind="key file" file="$none" why="No such file or directory" -- "${client[@]}" "$none"
+	fails_at_once 78 unusable kind=key file="$CERTS/good.key" why="key values mismatch" -- "${client[@]}" "$CERTS/good.key"
+	fails_at_once 78 unusable kind=key file="$CERTS/locked.key" why=@has-passphrase -- "${client[@]}" "$CERTS/locked.key"
+	fails_at_once 78 unfit kind="key file" file="$BATS_TEST_TMPDIR" fault=@directory -- "${client[@]}" "$BATS_TEST_TMPDIR"
+	assert_equal "$($R EXISTS "netflock:{$lock}")" 0
+}
+
+@test "a bad file is found before anybody is asked" {
+	local none=$BATS_TEST_TMPDIR/none
+	fails 78 unusable kind="CA certificate" file="$none" -- --cacert "$none" -u "rediss://127.0.0.1:$(free_port)" "$lock"
+}
+
+@test "--cert and --key need each other" {
+	fails 64 cert-and-key -- --cert "$CERTS/client.pem" "$lock"
+	fails 64 cert-and-key -- --key "$CERTS/client.key" "$lock"
+}
+
+@test "options of TLS are refused when the URL has none: nobody shall think he is safe" {
+	local option
+	for option in "--cacert x" "--cert x" "--key x" "--sni x" --insecure; do
+		# shellcheck disable=SC2086  # option and value
+		fails 64 needs-tls option="${option% x}" -- -u "$SERVER_TCP" $option "$lock"
+	done
+	try status -u "$PLAIN" --insecure
+	assert_status 64
+}
+
+# ------------------------------------------------------------------------------------------------- wrong ports, no luck
+
+@test "a plain port that is spoken to with TLS" {
+	local began
+	began=$(now)
+	fails 69 is-it-tls trouble=@no-tls server="127.0.0.1:$SERVER_PORT" -- "${CA[@]}" --connect-timeout 500ms \
+		-u "rediss://127.0.0.1:$SERVER_PORT" "$lock"
+	assert_took $(($(now) - began)) 400 $((500 + $(stretch 300))) ms
+}
+
+@test "a TLS port that is spoken to in plain" {
+	fails 69 is-it-tls trouble~"'127\.0\.0\.1:$TLS_PORT' .*" -- --connect-timeout 300ms -u "redis://127.0.0.1:$TLS_PORT" "$lock"
+}
+
+@test "something else that answers to a TLS greeting" {
+	background python3 -c '
+import socket
+s = socket.socket(); s.bind(("127.0.0.1", 0)); s.listen(8)
+print(s.getsockname()[1], flush=True)
+while True:
+    c, _ = s.accept(); c.recv(1); c.sendall(b"HTTP/1.1 400 Bad Request\r\n\r\n"); c.close()'
+	OTHER=$PID
+	wait_for_line "$OUT" '[0-9]'
+	fails 69 is-it-tls trouble=@no-tls -- "${CA[@]}" --connect-timeout 300ms -u "rediss://127.0.0.1:$(cat "$OUT")" "$lock"
+}
+
+@test "a server that is stopped in the handshake: within the connect timeout, or at a signal" {
+	needs_ptrace
+	local began ms
+	ms=$(lasting 400)
+	server_stop
+	began=$(now)
+	fails 69 is-it-tls trouble=@no-tls why=@handshake-late -- "${CA[@]}" --connect-timeout "${ms}ms" "$lock"
+	assert_took $(($(now) - began)) "$ms" $((ms + $(stretch 300))) ms
+	background "$NETFLOCK" "${CA[@]}" --connect-timeout 60s "$lock" -- echo ran
+	wait_until connected "$PID"
+	kill -TERM "$PID"
+	finish
+	server_cont
+	assert_status 143
+}
+
+connected() { readlink /proc/"$1"/fd/* | grep -q socket; }
+
+@test "a server stopped while the lock is held: as without TLS" {
+	terms 1500 100 500
+	hold "$lock" "${CA[@]}" $TERMS
+	server_stop
+	finish "$HOLDER"
+	server_cont
+	assert_status 76
+	try "${CA[@]}" "$lock" -- true
+	assert_status 0
+	assert_free
+}
+
+@test "a client that goes away while the server writes: no SIGPIPE" {
+	try status "${CA[@]}" --connect-timeout 5s "$lock"
+	assert_status 0
+	terms 1500 100 500
+	hold "$lock" "${CA[@]}" $TERMS
+	$R CLIENT KILL TYPE normal >/dev/null
+	release_holder
+	assert_status 0
+	assert_free
+}
+
+# ------------------------------------------------------------------------------------------------------- loading
+
+assert_linked() { assert_matches "$(readelf -dW "$NETFLOCK")" 'NEEDED.*libssl\.so\.3.*libcrypto\.so\.3'; }
+
+@test "OpenSSL is loaded for rediss:// only" {
+	needs_ptrace
+	local maps
+	# Except after "make WITH_TLS=link".
+	if grep -qsx 'WITH_TLS := link' "${NETFLOCK%/*}/given"; then
+		assert_linked
+		return
+	fi
+	hold "$lock" -u "$PLAIN"
+	maps=$(cat "/proc/$HOLDER/maps")
+	release_holder
+	[[ $maps != *libssl* && $maps != *libcrypto* ]]
+	ldd "$NETFLOCK" >"$BATS_TEST_TMPDIR/ldd" 2>&1 || skip
+	! grep -E 'libssl|libcrypto' "$BATS_TEST_TMPDIR/ldd"
+}
+
+@test "--version says that there is TLS" {
+	try --version
+	assert_answered with-tls version~'[34], loaded on demand|[34], linked|[34]\.[0-9.]+, built in'
+}
+
+@test "an ELF note tells packaging tools what is loaded" {
+	local object=$BATS_TEST_TMPDIR/note.o note=$BATS_TEST_TMPDIR/note
+	cc -O2 -I"$HERE/src" -c -o "$object" "$HERE/src/redis/tls/tls_dynamic.c"
+	run --separate-stderr readelf -nW "$object"
+	assert_matches "$output" 'FDO .*(0x407c0c0a|DLOPEN_METADATA)'
+	assert_equal "$stderr" ""
+	objcopy --dump-section .note.dlopen="$note" "$object"
+	assert_equal "$(tail -c +17 "$note" | tr -d '\0' | jq -c 'map(.soname)')" '[["libcrypto.so.3"],["libssl.so.3"]]'
+}
+
+# build_with VALUE: from here on, the test runs a netflock that is built with WITH_TLS=VALUE.
+build_with() {
+	local b=$BATS_TEST_TMPDIR/b
+	mkdir -p "$b/obj"
+	# The macro NETFLOCK_TLS and its relatives are the only difference in the flags, so most objects can be reused.
+	if [ -d "$HERE/build/obj" ]; then
+		cp -r "$HERE/build/obj" "$b"
+		grep -rlF --include='*.d' -e "$(cd "$HERE" && grep -rl NETFLOCK_TLS src)" "$b/obj" | sed 's/d$/o/' | xargs -d '\n' rm -f
+	fi
+	make -s -C "$HERE" -o "$b/flags" VARIANT= B="$b" WITH_TLS="$1" CFLAGS=-O0 "$b/netflock" >"$BATS_TEST_TMPDIR/log" 2>&1 || fail "$(cat "$BATS_TEST_TMPDIR/log")"
+	NETFLOCK=$b/netflock
+}
+
+# bats test_tags=long
+@test "a build that links OpenSSL says so, and speaks TLS" {
+	build_with link
+	assert_linked
+	try --version
+	assert_answered with-tls version='3, linked'
+	try "${CA[@]}" "$lock" -- echo ran
+	assert_status 0
+	assert_output ran
+	try "$lock" -- echo ran
+	assert_status 77
+}
+
+# bats test_tags=long
+@test "a build without TLS says so, and refuses rediss:// with 78" {
+	build_with ''
+	try --version
+	assert_answered without-tls
+	fails_at_once 78 built-without --
+	try -u "$PLAIN" "$lock" -- echo ran
+	assert_status 0
+	try status
+	assert_status 78
+	assert_stderr_lines 1
+}
+
+@test "a small stack suffices for TLS and the key of a client" {
+	[ -z "${VARIANT:-}" ] || skip "a sanitizer needs more room than that"
+	run --separate-stderr bash -c 'ulimit -s 64 && exec "$@"' - "$NETFLOCK" "${CA[@]}" --cert "$CERTS/client.pem" --key "$CERTS/client.key" \
+		"$lock" -- echo ran 3>&- 4>&-
+	assert_status 0
+	assert_output ran
+}
+
+@test "a lock of portalocker is a connection: over TLS, too, another process goes on with it if its keeper is killed" {
+	local as=("${CA[@]}" --protocol portalocker)
+	terms 2400
+	background sleep 1000
+	netflock acquire "${as[@]}" $TERMS --pid "$PID" "$lock"
+	kill -KILL "$(the_keeper)"
+	sleep "$((TTL + 200))e-3"
+	try "${as[@]}" -n "$lock" -- true
+	assert_status 75
+	is_running "$PID" || fail "the script was stopped"
+	kill "$PID"
+	finish
+	try "${as[@]}" -w 5 "$lock" -- true
+	assert_status 0
+}

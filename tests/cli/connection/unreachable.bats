@@ -1,0 +1,221 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=ci area=connection
+# --if-unreachable: no server answers before the command starts.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
+load ../common
+load ../process
+load ../fake
+
+teardown() {
+	fake_ends
+	$R CONFIG SET min-replicas-to-write 0 >/dev/null
+	common_teardown
+}
+
+nowhere() { try -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 200ms "$@"; }
+
+@test "by default, and with fail, it is 69 and the command does not run" {
+	nowhere "$lock" -- echo ran
+	assert_status 69
+	nowhere --if-unreachable fail "$lock" -- echo ran
+	assert_status 69
+	assert_equal "$output" ""
+}
+
+@test "with run the command runs without the lock, one line says so, and its status comes back" {
+	nowhere --if-unreachable run "$lock" -- sh -c 'echo out; exit 5'
+	assert_status 5
+	assert_output out
+	assert_stderr_lines 1
+	assert_said without-lock
+	# It is no usage error, but whoever runs it must know.
+	nowhere -q --if-unreachable run "$lock" -- true
+	assert_status 0
+	assert_stderr_lines 1
+}
+
+@test "what it runs without the lock knows that" {
+	NETFLOCK_FENCE=7 NETFLOCK_TOKEN=x nowhere --if-unreachable run "$lock" -- sh -c 'echo "$NETFLOCK_HELD $NETFLOCK_NAME ${NETFLOCK_FENCE-none} ${NETFLOCK_TOKEN-none}"'
+	assert_output "0 $lock none none"
+}
+
+@test "without the lock --max-runtime, --kill-after and --kill-all hold as ever" {
+	local began
+	began=$(now)
+	nowhere --if-unreachable run -T 100ms -k 100ms "$lock" -- sh -c 'trap "" TERM; while :; do sleep 0.02; done'
+	assert_status 124
+	assert_took $(($(now) - began)) 400 $((400 + $(stretch 2000))) ms
+	nowhere --if-unreachable run --kill-all "$lock" -- sh -c 'sleep 1000 & echo $!'
+	assert_status 0
+	wait_until process_gone "$output"
+}
+
+@test "without the lock a signal reaches the command, and netflock dies of what ends it" {
+	background "$NETFLOCK" -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 100ms --if-unreachable run "$lock" -- \
+		sh -c 'echo up; exec sleep 1000'
+	wait_for_line "$OUT" up
+	kill -TERM "$PID"
+	finish
+	assert_status 143
+}
+
+@test "without the lock the death of one process of ours kills the command, too" {
+	background "$NETFLOCK" -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 100ms --if-unreachable run "$lock" -- \
+		sh -c 'sleep 1000 & echo up; wait'
+	wait_for_line "$OUT" up
+	local tree
+	tree=$(process_tree "$PID")
+	# The second one is the keeper.
+	kill -KILL "$(sed -n 2p <<<"$tree")"
+	finish
+	assert_status 70
+	assert_said_in "$ERR" keeper-killed
+	# shellcheck disable=SC2086  # a list of words
+	wait_until processes_gone $tree
+	background "$NETFLOCK" -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 100ms --if-unreachable run "$lock" -- \
+		sh -c 'sleep 1000 & echo up; wait'
+	wait_for_line "$OUT" up
+	tree=$(process_tree "$PID")
+	kill -KILL "$PID"
+	finish
+	# shellcheck disable=SC2086
+	wait_until processes_gone $tree
+}
+
+@test "a server that comes after all is not asked any more" {
+	background "$NETFLOCK" -u "unix://$SERVER_DIR/later" --connect-timeout 100ms --if-unreachable run "$lock" -- \
+		sh -c 'echo up; until [ -e "$0" ]; do sleep 0.02; done' "$BATS_TEST_TMPDIR/go"
+	wait_for_line "$OUT" up
+	ln -s s "$SERVER_DIR/later"
+	hold "$lock"
+	: >"$BATS_TEST_TMPDIR/go"
+	finish
+	assert_status 0
+	assert_equal "$(lock_text | grep -cx "$HOLDER")" 1 "who has it"
+	release_holder
+	rm "$SERVER_DIR/later"
+}
+
+@test "with wait it waits for the server, within -w" {
+	local began
+	began=$(now)
+	nowhere --if-unreachable wait -w 700ms "$lock" -- true
+	assert_status 69
+	assert_took $(($(now) - began)) 700 $((700 + $(stretch 800))) ms
+	assert_stderr_lines 1
+	background "$NETFLOCK" -v -u "unix://$SERVER_DIR/soon" --connect-timeout 100ms --if-unreachable wait "$lock" -- echo ran
+	wait_for_line "$ERR" "$(sentence outage)"
+	ln -s s "$SERVER_DIR/soon"
+	finish
+	assert_status 0
+	assert_equal "$(cat "$OUT")" ran
+	rm "$SERVER_DIR/soon"
+}
+
+@test "wait waits for a server that hangs as well, whose connections each have their time" {
+	server_stop
+	background "$NETFLOCK" -v --connect-timeout 200ms --if-unreachable wait "$lock" -- echo ran
+	wait_for_line "$ERR" "$(sentence outage)"
+	server_cont
+	finish
+	assert_status 0
+	assert_free
+}
+
+@test "with run, an acquire that the hanging server still executes leaves no lock behind" {
+	server_stop
+	try --connect-timeout 200ms --if-unreachable run "$lock" -- true
+	assert_status 0
+	server_cont
+	server_answers
+	wait_until assert_free
+}
+
+@test "a busy lock, a refusal and a bad URL are no servers that cannot be reached" {
+	hold "$lock"
+	try --if-unreachable run -n "$lock" -- echo ran
+	assert_status 75
+	release_holder
+	$R CONFIG SET requirepass secret >/dev/null
+	try --if-unreachable run "$lock" -- echo ran
+	assert_status 77
+	redis-cli -s "$SERVER_DIR/s" -a secret --no-auth-warning CONFIG SET requirepass '' >/dev/null
+	try --if-unreachable run -u redis://[ "$lock" -- echo ran
+	assert_status 78
+	$R SET "netflock:{$lock}" x >/dev/null
+	try --if-unreachable run "$lock" -- echo ran
+	assert_status 78
+	assert_equal "$output" ""
+}
+
+@test "a server that answers, but cannot take a lock now, is reached: the command does not run without the lock" {
+	local answer answers=("LOADING Redis is loading the dataset in memory" "NOREPLICAS Not enough good replicas to write."
+		"MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk."
+		"READONLY You can't write against a read only replica." "MASTERDOWN Link with MASTER is down." "OOM command not allowed"
+		"CLUSTERDOWN The cluster is down" "MOVED 1 192.0.2.1:6379" "BUSY Redis is busy running a script." "ERR max number of clients reached")
+	for answer in "${answers[@]}"; do
+		fake "evalsha => reply -$answer"
+		try -u "$FAKE" --connect-timeout 100ms --if-unreachable run "$lock" -- echo ran
+		fake_ends
+		assert_status 69
+		assert_equal "$output" "" "what ran at '$answer'"
+		assert_stderr_lines 1
+	done
+	# Nor is what is no Redis server at all: the address is wrong.
+	fake 'connect => reply HTTP/1.1 400 Bad Request'
+	try -u "$FAKE" --connect-timeout 100ms --if-unreachable run "$lock" -- echo ran
+	fake_ends
+	assert_status 69
+	assert_output ""
+}
+
+@test "who only accepts and hangs up, as a proxy without its server, has not answered" {
+	fake 'connect => close'
+	try -u "$FAKE" --connect-timeout 100ms --if-unreachable run "$lock" -- echo ran
+	fake_ends
+	assert_status 0
+	assert_output ran
+}
+
+@test "the last attempt has too little time for an answer: what the server said before is the reason" {
+	fake 'evalsha#1 => reply -NOREPLICAS Not enough good replicas to write.' 'evalsha => delay 600000; close'
+	try -u "$FAKE" -t 1h --io-timeout 2m --connect-timeout "$(lasting 700)ms" "$lock" -- echo ran
+	fake_ends
+	assert_status 69
+	assert_said_only no-replicas
+}
+
+@test "with wait it waits for a server that cannot take a lock yet, too" {
+	needs_min_replicas
+	$R CONFIG SET min-replicas-to-write 1 >/dev/null
+	background "$NETFLOCK" -v --connect-timeout 100ms --if-unreachable wait "$lock" -- echo ran
+	wait_for_line "$ERR" "$(sentence outage 'trouble~.*NOREPLICAS.*')"
+	$R CONFIG SET min-replicas-to-write 0 >/dev/null
+	finish
+	assert_status 0
+	assert_equal "$(cat "$OUT")" ran
+}
+
+@test "a server that goes away once it has answered is none that was never there" {
+	hold "$lock"
+	background "$NETFLOCK" --connect-timeout 200ms --if-unreachable run -w "$(lasting 1500)ms" "$lock" -- echo ran
+	wait_for_waiters 1
+	server_stop
+	finish
+	assert_status 69
+	assert_equal "$(cat "$OUT")" ""
+	server_cont
+	release_holder
+}
+
+@test "what makes no sense is refused" {
+	try -n --if-unreachable wait "$lock" -- true
+	assert_status 64
+	assert_said_only exclude one=--nonblock other="--if-unreachable wait"
+	try -w 0 --if-unreachable wait "$lock" -- true
+	assert_said_only exclude one="--wait 0" other="--if-unreachable wait"
+	try --if-unreachable maybe "$lock" -- true
+	assert_status 64
+	assert_said_only bad-value option=--if-unreachable kind=action value=maybe values="fail, wait or run"
+}

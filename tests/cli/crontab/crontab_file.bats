@@ -1,0 +1,205 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=quick area=crontab
+# --crontab: the file, the names and options of its jobs, --dry-run and --rerun.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
+load ../common
+load ../crontab
+
+@test "the whole line runs in the shell under the lock, with netflock's directory and streams" {
+	crontab '# netflock: job' "* * * * * pwd && cd / && '$NETFLOCK' status --names | tr a-z A-Z; echo \$0 \$SHELL >&2 # remark"
+	SHELL=/bin/false pass
+	assert_status 0
+	assert_output "$PWD"$'\nSHOP/JOB'
+	assert_stderr '/bin/sh /bin/sh'
+}
+
+@test "a job has the variables above it, and they do not configure netflock" {
+	crontab 'A = " one two"' 'B=old' "B='\$HOME'" 'EMPTY=' 'SHELL=/bin/bash' 'TZ=Asia/Tokyo' 'NETFLOCK_URL=unix:///nowhere' \
+		'NETFLOCK_NAME=forged' '# netflock: --scrub-env job' \
+		'15 3 * * * echo "$A|$B|$C|${EMPTY-unset}|$BASH|$NETFLOCK_URL|$NETFLOCK_NAME"' 'C=later'
+	A=outer C=outer pass
+	assert_output ' one two|$HOME|outer||/bin/bash|unix:///nowhere|shop/job'
+}
+
+@test "a percent sign begins the input, and a job never reads that of netflock" {
+	crontab '* * * * * echo 5\% >a; cat >>a%one%two \% three' '* * * * * cat >b' "* * * * * wc -c >c%$(printf '%060000d' 0)"
+	quiet_pass <<<outer
+	assert_equal "$(cat a b c)" $'5%\none\ntwo % three\n60001'
+}
+
+@test "CRON_TZ applies to the lines after it" {
+	crontab "$(entry before '15 12 * * *')" CRON_TZ=Asia/Tokyo "$(entry tokyo '15 12 * * *')" "$(entry early '15 3 * * *')" \
+		CRON_TZ=Nowhere "$(entry lost '* * * * *')" CRON_TZ= "$(entry local '15 3 * * *')"
+	pass
+	assert_status 78
+	assert_stderr_line "netflock: shop.cron:8: unknown time zone 'Nowhere'.*"
+	assert_noted {tokyo,local}' 02 03:15'
+}
+
+@test "a name survives other times, other jobs and other editors, and has no secret" {
+	local name
+	crontab A=1 '@daily PGPASSWORD=hunter2 nice /bin/pg_dump hunter2 >out'
+	name=$(names)
+	assert_matches "$name" '^shop/pg_dump-[0-9a-f]{10}$'
+	printf '\xef\xbb\xbfA\t= "1"\r\nMAILTO=ops\r\n@hourly other\r\n\t1\t2 * * *\tPGPASSWORD=hunter2\tnice /bin/pg_dump hunter2 >out ' >"$FILE"
+	assert_equal "$(TZ=Asia/Tokyo names | tail -n 1)" "$name"
+}
+
+@test "lines with the same command are one job, unless their variables or inputs differ" {
+	crontab A=1 '15 3 * * * ./note $A' '15,16 * * * * ./note $A' A=2 '15 3 * * * ./note $A' '15 3 * * * ./note $A%input' \
+		A=1 '17 3 * * * ./note $A' MAILTO=ops '@yearly ./note $A'
+	assert_equal "$(names | wc -l)" 4
+	for minute in 15 16 17; do
+		clock "03:$minute"
+		quiet_pass
+	done
+	assert_noted '1 02 03:1'{5,6,7} '2 02 03:15'{,}
+}
+
+@test "a comment goes before the command line, and that before the configuration" {
+	printf 'ttl = 50s\nreason = file\nonce-per = 1h\nslots = 2\n' >conf
+	show="'$NETFLOCK' status --json \$NETFLOCK_NAME | jq -r '.[0].holders[0].reason' >\${NETFLOCK_NAME#*/}; ./note \$NETFLOCK_TTL_MS"
+	crontab "# netflock: -x --ttl 40s --reason 'my own' own # remark" "* * * * * $show" '#netflock:plain' "* * * * * $show"
+	quiet_pass --config conf --reason line
+	assert_equal "$(cat own plain)" $'my own\nline'
+	assert_noted {4,5}'0000 02 03:15'
+}
+
+@test "a job that is commented out takes its comment with it" {
+	crontab '# netflock: off' '#* * * * * old' '* * * * * ./note other'
+	quiet_pass
+	assert_matches "$(watched)" '^note-[0-9a-f]+$'
+}
+
+@test "a bad line gets its place and cause, and the other lines run" {
+	bad() { # CAUSE LINE...
+		crontab "${@:2}" "$(entry good '* * * * *')"
+		$R FLUSHALL
+		: >"$STARTS"
+		clock 03:15
+		pass -q
+		assert_status 78
+		assert_stderr_lines 1
+		assert_stderr_matches "^netflock: shop.cron:$1"
+		[[ $stderr != *hunter2* ]]
+		assert_noted 'good 02 03:15'
+	}
+	bad '1: invalid minute' '60 * * * * ./note bad'
+	bad '1: invalid day of week' '* * * * ./note hunter2'
+	bad '1: the command or' '* * * * *'
+	bad '1: @reboot' '@reboot ./note bad'
+	bad '1: .*seconds' '* * * * * * ./note bad'
+	bad '1: .*seconds' '0 0 12 * * MON-FRI ./note bad'
+	bad "1: .*';'" '* * * * *;@daily ./note bad'
+	bad "1: 'nobody' is another user" '* * * * * nobody true; ./note bad'
+	bad "1: 'no-such-user' is another user" '* * * * * no-such-user cd /; ./note bad'
+	bad '1: expected' 'export PASSWORD=hunter2'
+	bad '1: .*quote' 'PASSWORD="hunter2'
+	bad "1: unknown option '--atempts'" "$(entry bad '* * * * *' '--atempts 2')"
+	bad '1: --max-runtime' "$(entry bad '* * * * *' '-T soon')"
+	bad '1: --url is not possible' "$(entry bad '* * * * *' '--url unix:///hunter2')"
+	bad '1: .*one name' "$(entry bad '* * * * *' two)"
+	bad "2: 'no-such-user' is another user" "@yearly $(id -un) true" '* * * * * no-such-user ./note bad'
+	bad '1: .*no-break space' $'*\xc2\xa0* * * * ./note bad'
+	bad '4: .*taken by line 2' "$(entry twice @yearly)" "$(entry twice '* * * * *' '' other)"
+	bad '4: .*other options' "$(entry twice @yearly '-T 1h')" "$(entry twice '* * * * *' '-T 2h')"
+}
+
+@test "a job does not run without a variable whose assignment is bad" {
+	crontab 'DIR="/srv" # scratch' 'export B=b' '* * * * * ./note $DIR/' '* * * * * ./note x${B}' '* * * * * ./note other$DIRS' \
+		B=repaired '* * * * * ./note $B'
+	pass
+	assert_stderr_line 'netflock: shop.cron:3: this job needs DIR, .*'
+	assert_noted {other,repaired}' 02 03:15'
+}
+
+@test "the caller's user field is accepted, and a program may have the name of a user" {
+	ln -s note nobody
+	ln -s note "$(id -un)"
+	crontab "PATH=$PWD:$PATH" '* * * * * nobody true' "* * * * * $(id -un) /bin/true" "* * * * * $(id -un) $(id -un) twice" \
+		"* * * * * $(id -un) ./note field" '0 0 31 2 * ./note never'
+	quiet_pass
+	assert_noted {true,/bin/true,twice,field}' 02 03:15'
+}
+
+@test "a file that is unsafe, too large or missing is refused as a whole" {
+	refused() {
+		pass "${@:2}"
+		assert_status 78
+		assert_stderr_lines 1
+		assert_stderr_matches "^netflock: $FILE: .*$1"
+		assert_equal "$($R DBSIZE)" 0
+	}
+	refused 'No such file'
+	refused 'No such file' --loop
+	FILE=. refused 'regular file'
+	seq -f '@yearly true %g' 10000 >"$FILE"
+	assert_equal "$(names | wc -l)" 10000
+	echo '* * * * * true' >>"$FILE"
+	refused '10,000 jobs'
+	printf '* * * * * true\n#%01048560d' 0 >"$FILE"
+	chmod 664 "$FILE"
+	assert_equal "$(wc -c <"$FILE") $(names | wc -l)" '1048576 1'
+	echo >>"$FILE"
+	refused '1 MiB'
+	echo '* * * * * true' | iconv -t UTF-16 >"$FILE"
+	refused UTF-16
+	crontab '* * * * * true'
+	chmod 666 "$FILE"
+	refused 'chmod o-w'
+}
+
+@test "--dry-run lists the jobs and its notes, and needs no server" {
+	crontab MAILTO=ops '# netflock: dump' '@daily mysqldump -phunter2 db' '* * * * * ./note $(date +%F)' '@daily deployer \mv a b'
+	NETFLOCK_URL=unix://$PWD/none pass --dry-run
+	assert_status 0
+	assert_stderr ''
+	assert_matches "${lines[*]:0:3}" '^shop/dump +@daily +command: mysqldump -p\*\*\* db +next: +2026-03-03 00:00 UTC$'
+	assert_output_line 'Note on line 1: MAILTO .*'
+	assert_output_line 'Note on line 4: an unescaped % .*'
+	assert_output_line ' +command: deployer \\mv a b'
+	assert_output_line "Note on line 5: 'deployer' is taken for a program.*"
+	assert_output_line 'Note: editing the command .* changes its name.'
+	crontab '# netflock: day' '@daily date +\%F' '@reboot true'
+	pass --dry-run
+	assert_equal "$status ${#lines[@]} $($R DBSIZE)" '78 3 0'
+	assert_noted
+}
+
+@test "--rerun runs one job now with its options, returns its status and clears its alarm" {
+	crontab "$(entry db/backup '15 3 * * *' '--keep-output 1k' 'echo said; exit ${EXIT:-0}')" "$(entry backup '* 9 * * *')"
+	EXIT=3 pass
+	clock 09:00
+	EXIT=4 try --crontab "$FILE" --rerun shop/db/backup
+	assert_equal "$status:$stderr" 4:
+	assert_alarms db/backup
+	assert_matches "$(netflock history --output shop/db/backup)" said
+	netflock --crontab "$FILE" --rerun shop/db/backup
+	assert_alarms
+	assert_noted 'db/backup 02 03:15'{,,}
+	try --crontab "$FILE" --rerun shpo/backup
+	assert_said_only unlisted-job job=shpo/backup
+	for name in shop/typo backup shop; do
+		try --crontab "$FILE" --rerun $name
+		assert_status 64
+		assert_said_only no-crontab-job job=$name
+	done
+}
+
+@test "a wrong command line gives 64 and one line, and nothing is stored" {
+	local words
+	crontab '* * * * * true'
+	for words in '' 'shop true' 'shop -c true' 'shop -- true' '--schedule @daily shop' '--once-per 1h shop' '--report r shop' \
+		'--loop --rerun shop/a' '--pause 1h shop' '--token t shop' '--protocol redis-py shop' "--url file:$PWD shop" '--crontab b shop'; do
+		# shellcheck disable=SC2086  # a list of words
+		try --crontab "$FILE" $words
+		assert_equal "$status" 64 "$words"
+		assert_stderr_lines 1
+	done
+	for words in --loop --dry-run; do
+		try $words shop true
+		assert_equal "$status $stderr" "64 netflock: $words needs --crontab FILE"
+	done
+	assert_equal "$($R DBSIZE)" 0
+}

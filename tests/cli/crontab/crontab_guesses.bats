@@ -1,0 +1,101 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=ci area=crontab
+# --crontab: the warning about counterparts with different programs.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
+load ../common
+load ../crontab
+
+# deploy PROGRAM [MORE]: the file has one job, which replaces the job $OLD.
+deploy() {
+	ln -sf note "$1"
+	crontab "15-30 3 * * * ./$1 $1; ${2:-}"
+	OLD=${NEW:-}
+	NEW=$(names)
+}
+warning_pass() { # EFFECT
+	pass
+	assert_status 0
+	assert_said_only taken-for job="$NEW" counterpart="$OLD"
+	assert_stderr_matches "$1"
+}
+
+@test "an inherited pause is reported once, and only for another program" {
+	deploy mailer
+	quiet_pass
+	netflock --pause 2d "$NEW"
+	clock 03:40
+	deploy mailer true
+	quiet_pass
+	deploy dump
+	warning_pass pause
+	quiet_pass
+}
+
+@test "a standby reports once that it leaves out a due job" {
+	deploy mailer
+	mv "$FILE" active.cron
+	deploy dump
+	round() {
+		clock "$@"
+		FILE=active.cron on_host active
+	}
+	round 03:40
+	quiet_pass
+	round 03 03:15
+	warning_pass 'another host'
+	round 04 03:15
+	quiet_pass
+	assert_noted 'mailer 0'{3,4}' 03:15'
+}
+
+@test "--resume ends an inherited pause, and --rerun starts a job that has inherited a claim" {
+	deploy mailer
+	quiet_pass
+	deploy dump
+	warning_pass '\((--[a-z]+) starts it\)'
+	netflock --crontab "$FILE" "${BASH_REMATCH[1]}" "$NEW"
+	netflock --pause 2d "$NEW"
+	clock 03:40
+	deploy report
+	warning_pass '\((--[a-z]+) ends it\)'
+	netflock "${BASH_REMATCH[1]}" "$NEW"
+	clock 03 03:15
+	quiet_pass
+	assert_noted 'mailer 02 03:15' 'dump 02 03:15' 'report 03 03:15'
+}
+
+# bats test_tags=long
+@test "an inherited claim is reported only if it is for this minute" {
+	deploy mailer
+	quiet_pass
+	deploy dump
+	warning_pass skips
+	clock 03:16
+	deploy report
+	quiet_pass
+	assert_noted 'mailer 02 03:15' 'report 02 03:16'
+}
+
+# bats test_tags=long
+@test "the wait for a running counterpart is reported once" {
+	deploy mailer "$BLOCK"
+	background netflock --crontab "$FILE" --ttl 1h shop
+	wait_for_line "$STARTS" mailer
+	deploy dump
+	clock 03:16
+	warning_pass ended
+	clock 03:17
+	quiet_pass
+	open_gate
+	finish
+}
+
+# bats test_tags=long
+@test "the pause of the whole crontab is not reported" {
+	deploy mailer
+	quiet_pass
+	netflock --pause 2d shop
+	deploy dump
+	quiet_pass
+}

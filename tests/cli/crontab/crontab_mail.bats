@@ -1,0 +1,352 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=quick area=crontab
+# The output of jobs under --as-cron: mails, and the log.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119,SC2120
+load ../common
+load ../crontab
+
+# By default, each mail becomes a file in inbox/, whose first line has the arguments.
+STORE='{ printf "[%s]" "$@"; echo; cat; } >new.$$ && mv new.$$ inbox/'
+use_sendmail() {
+	unset MAILTO MAILFROM
+	mkdir -p bin inbox
+	printf '#!/bin/sh\n%s\n' "${1:-$STORE}" >bin/sendmail
+	chmod +x bin/sendmail
+	PATH=$PWD/bin:$PATH
+}
+# Sets $NO_SENDMAIL, which runs its arguments where every sendmail of the machine is hidden.
+needs_no_sendmail() {
+	NO_SENDMAIL=(env)
+	PATH=$PATH:/usr/sbin type -P sendmail >/dev/null || return 0
+	needs_namespaces
+	NO_SENDMAIL=(unshare --mount bash -c
+		'for file in $(PATH=$PATH:/usr/sbin type -aP sendmail); do mount --bind /dev/null "$file" || exit; done; exec "$@"' -)
+}
+AS_CRON=(--crontab shop.cron --as-cron)
+named() { printf '# netflock: %s\n* * * * * %s\n' "$1" "$2"; }
+has_mails() { [ "$(find inbox -type f | wc -l)" = "$1" ]; }
+bodies() { find inbox -type f -exec sed -s '1,/^$/d' {} +; }
+mail_with() { grep -rlx -e "$1" inbox | xargs cat; }
+recipients_of() { mail_with "$1" | sed -n '1s/.*-oem]//p'; }
+
+@test "a job's output is one mail as from cron, handed over before the pass exits" {
+	use_sendmail "sleep 0.2; $STORE"
+	crontab "$(named job 'echo a; echo . >/dev/stderr; printf b # --password=secret')" '* * * * * true'
+	HOME=/ USER=me PATH=$PWD/bin:/usr/bin:/bin PASSWORD=secret quiet_pass --as-cron
+	assert_equal "$(cat inbox/*)" "[-FCronDaemon][-i][-B8BITMIME][-oem][$(id -un)]
+From: root (Cron Daemon)
+To: $(id -un)
+Subject: Cron <$(id -un)@${HOSTNAME%%.*}> shop/job - echo a; echo . >/dev/stderr; printf b # --password=***
+MIME-Version: 1.0
+Content-Type: text/plain; charset=UTF-8
+Content-Transfer-Encoding: 8bit
+Auto-Submitted: auto-generated
+X-Cron-Env: <SHELL=/bin/sh>
+X-Cron-Env: <HOME=/>
+X-Cron-Env: <PATH=$PWD/bin:/usr/bin:/bin>
+X-Cron-Env: <USER=me>
+X-Cron-Env: <LOGNAME=$(id -un)>
+
+a
+.
+b"
+	try --crontab "$FILE" --as-cron --rerun shop/job
+	assert_equal "$output" $'a\nb'
+	has_mails 1
+}
+
+@test "the line's MAILTO comes before the caller's, and an empty one sends nothing" {
+	use_sendmail
+	crontab '* * * * * echo first' 'MAILTO=a@x, b' MAILFROM=c@x CONTENT_TYPE=text/html '* * * * * echo second' 'MAILTO=""' '* * * * * echo third'
+	MAILTO=caller quiet_pass --as-cron
+	has_mails 2
+	assert_equal "$(recipients_of first) $(recipients_of second)" '[caller] [-f][c@x][a@x][b]'
+	assert_equal "$(mail_with second | grep -cxE 'From: c@x|To: a@x, b|Content-Type: text/html')" 3
+	rm inbox/*
+	clock 03:16:00
+	MAILTO='' quiet_pass --as-cron
+	assert_equal "$(bodies)" second
+}
+
+@test "what is no address does not reach sendmail, and the output is printed" {
+	local to n=0
+	use_sendmail
+	crontab "$(named job 'echo text')"
+	for to in -oQ 'a, -t' $'a\nBcc:b' '"|true"' "$PWD/file"; do
+		MAILTO=$to try --crontab "$FILE" --as-cron "shop$((++n))"
+		assert_said not-mailed
+		assert_equal "$output" "shop$n/job: text"
+	done
+	has_mails 0
+}
+
+@test "a header is ASCII text, and cannot begin another" {
+	local word=größenänderungsübersichtsprüfung
+	use_sendmail
+	crontab "$(named job "echo a # $word"$'\rBcc: b')"
+	HOME=/$word USER=$'a>\nBcc: b' MAILFROM=$'a\nBcc: b' CONTENT_TYPE=$'text/plain\nBcc: b' quiet_pass --as-cron
+	LC_ALL=C run -1 grep -E '^Bcc|[^ -~]' inbox/*
+	run -0 python3 -X utf8 -c 'import email.policy, sys
+print(email.message_from_file(sys.stdin, policy=email.policy.default)["Subject"])' < <(sed 1d inbox/*)
+	assert_equal "${output#*> }" "shop/job - echo a # $word Bcc: b"
+}
+
+@test "with cronie's -n, only a command that fails is mailed" {
+	use_sendmail
+	crontab '* * * * * -n echo good' '* * * * * -n echo bad; exit 1'
+	pass --as-cron
+	has_mails 1
+	assert_equal "$output:$(bodies | head -n 1)" :bad
+}
+
+@test "a failure goes into its job's mail only, also with --keep-output" {
+	use_sendmail
+	crontab "$(named '--keep-output 1k job' 'printf text; exit 3')" "$(named '-T 0.1 slow' 'exec sleep 600')" SHELL=/missing '* * * * * true'
+	pass --as-cron
+	assert_equal "$status:$output:$stderr" 1::
+	has_mails 3
+	mail_with text >mail
+	assert_said_in mail job-failed job=shop/job status=3
+	assert_equal "$(netflock history --output shop/job)" text
+}
+
+@test "if a job's netflock is killed, the pass fails, and the mail has the output that -n had withheld" {
+	use_sendmail
+	crontab "$(named job "-n echo text; ps -o ppid= \$PPID >front; $BLOCK")"
+	background "$NETFLOCK" "${AS_CRON[@]}" shop
+	wait_for_line front '[0-9]'
+	kill -KILL $(($(<front)))
+	finish
+	assert_status 1
+	assert_equal "$(<"$ERR")" 'netflock: shop/job: its netflock was killed by SIGKILL'
+	wait_until has_mails 1
+	assert_equal "$(bodies | grep -cxE "text|netflock: this job's netflock was killed")" 2
+}
+
+@test "a loop also logs the failure, and its other events send no mail" {
+	use_sendmail
+	crontab "$(named bad 'exit 3')" "$(named good true)"
+	background "$NETFLOCK" "${AS_CRON[@]}" --loop -v shop
+	wait_for_line "$ERR" 'good: ended'
+	wait_until file_said "$ERR" job-failed
+	kill "$PID"
+	finish
+	assert_equal "$(bodies)" "$(grep 'failed with' "$ERR")"
+}
+
+start_loop() { background "$NETFLOCK" "${AS_CRON[@]}" --loop "$@"; }
+have_ended() { [ "$(grep -c 'ended after' "$ERR")" = "$1" ]; }
+stop_loop_after() { # RUNS
+	wait_until have_ended "$1"
+	kill "$PID"
+	finish
+	assert_status 0
+}
+
+@test "without MAILTO, a loop logs a line while its job runs, and mails it too" {
+	local options n=0
+	use_sendmail
+	for options in '' '--keep-output 1k'; do
+		rm -f inbox/*
+		crontab "$(named "$options job" "echo first; printf sec >&2; $BLOCK; printf ond; exit 3")"
+		start_loop "shop$((++n))"
+		wait_for_line "$OUT" first
+		has_mails 0
+		open_gate
+		stop_loop_after 1
+		assert_equal "$(<"$OUT")" "$(printf "shop$n/job: %s\n" first second)"
+		has_mails 1
+		assert_equal "$(bodies)" "$(echo first && echo second && grep 'failed with' "$ERR")"
+	done
+	assert_equal "$(netflock history --output shop2/job)" $'first\nsecond'
+}
+
+@test "only a recipient in MAILTO, of the file or else of the caller, keeps output from a loop's log" {
+	use_sendmail
+	crontab '* * * * * echo caller' MAILTO=ops '* * * * * echo named' 'MAILTO=""' '* * * * * echo empty'
+	logged_and_mailed() { echo "$(cut -d ' ' -f 2 "$OUT" | sort | xargs):$(bodies | sort | xargs)"; }
+	MAILTO=ops start_loop shop1
+	stop_loop_after 3
+	assert_equal "$(logged_and_mailed)" 'empty:caller named'
+	rm inbox/*
+	MAILTO='' start_loop shop2
+	stop_loop_after 3
+	assert_equal "$(logged_and_mailed)" 'caller empty:named'
+}
+
+@test "a loop logs what -n does not mail, and a last line whose pipe stays open" {
+	use_sendmail
+	crontab "$(named job "-n printf text; $BLOCK &")"
+	start_loop shop
+	wait_for_line "$OUT" 'shop/job: text'
+	open_gate
+	stop_loop_after 1
+	has_mails 0
+}
+
+@test "if sendmail fails, a loop logs no line twice, even of more than one mail" {
+	local count
+	use_sendmail 'exit 75'
+	for count in 2 9000; do
+		crontab "$(named a "seq -f '\%0999g' $count")" MAILTO=ops "$(named b "seq -f '\%0999g' $count")"
+		start_loop "shop$count"
+		stop_loop_after 2
+		cmp <(sort -s -k 1,1 "$OUT") <(seq -f "shop$count/a: %0999g" $count; seq -f "shop$count/b: %0999g" $count)
+		assert_said_in "$ERR" only-logged job="shop$count/a"
+		assert_said_in "$ERR" not-mailed job="shop$count/b"
+	done
+}
+
+@test "without a sendmail, a loop logs despite a recipient, and its own message once" {
+	needs_no_sendmail
+	crontab MAILTO=ops "$(named job 'echo text; exit 3')"
+	background "${NO_SENDMAIL[@]}" "$NETFLOCK" "${AS_CRON[@]}" --loop shop
+	stop_loop_after 1
+	assert_equal "$(<"$OUT"):$(grep -c 'failed with' "$ERR")" 'shop/job: text:1'
+}
+
+@test "a background process holds neither the pass nor its pipe, and its output joins the mail" {
+	use_sendmail
+	crontab "* * * * * echo early; ($BLOCK; echo late) &"
+	run -0 "$NETFLOCK" "${AS_CRON[@]}" shop
+	has_mails 0
+	open_gate
+	wait_until has_mails 1
+	assert_equal "$output:$(bodies)" $':early\nlate'
+}
+
+@test "no mail waits for a resident process: that of a job, of a failure, or of the pass" {
+	use_sendmail
+	crontab '* * * * * echo alert' "* * * * * echo closed; exec >/dev/null 2>&1; $BLOCK" \
+		"$(named job "setsid -f sh -c '$BLOCK'; exit 3")" '61 * * * * true'
+	background sh -c '"$@" 2>&1 | cat' - "$NETFLOCK" "${AS_CRON[@]}" shop
+	wait_until has_mails 4
+	bodies | grep 'shop.cron:5: '
+	open_gate
+	finish
+	assert_equal "$(<"$OUT")" ''
+}
+
+@test "a short pass leaves its own messages to cron" {
+	use_sendmail
+	crontab '* * * * * true' '61 * * * * true'
+	run "$NETFLOCK" "${AS_CRON[@]}" shop
+	grep 'shop.cron:2: ' <<<"$output"
+	has_mails 0
+}
+
+@test "if sendmail fails or does not read the mail, the output is printed" {
+	local script n=0
+	crontab "$(named job 'seq 2')"
+	for script in 'sleep 0.1' 'kill $$' 'cat >/dev/null; echo no queue; exit 75'; do
+		use_sendmail "$script"
+		try --crontab "$FILE" --as-cron -q "shop$((++n))"
+		assert_equal "$status:$output" "0:$(seq -f "shop$n/job: %g" 2)"
+	done
+	assert_said not-mailed cause='sendmail failed with status 75: no queue'
+}
+
+@test "as process 1, a loop stops without losing output, despite a daemon and a sendmail that hangs" {
+	not_in_gvisor 'a nested PID namespace that ends with its process 1'
+	needs_namespaces
+	use_sendmail 'sleep 600'
+	crontab MAILTO=ops "$(named job 'printf last; setsid -f sleep 600')"
+	background unshare --pid --kill-child --mount-proc "$NETFLOCK" "${AS_CRON[@]}" --loop shop
+	wait_for_line "$ERR" ended
+	kill "$(pgrep -P "$PID")"
+	finish
+	assert_equal "$status:$(<"$OUT")" '0:shop/job: last'
+	assert_said_in "$ERR" not-mailed cause='sendmail did not finish in time'
+}
+
+@test "much output becomes several mails, and -n keeps its beginning and its end" {
+	use_sendmail
+	crontab '* * * * * head -c 17000000 /dev/zero'
+	quiet_pass --as-cron
+	has_mails 3
+	assert_equal "$(bodies | tr -d '\n' | wc -c)" 17000000
+	rm inbox/*
+	crontab '* * * * * -n seq 2500000; exit 1'
+	clock 03:16:00
+	pass --as-cron
+	has_mails 1
+	assert_equal "$(grep -cE 'bytes are omitted$|^1$|^2500000$' inbox/*)" 3
+}
+
+FLOOD='yes flooding | head -n 3000000'
+# The bytes of the flood in the input, and those that it declares omitted.
+flooded() { awk '/flooding$/ { n += 9 } /bytes are omitted$/ { n += $(NF - 3) } END { print n }'; }
+
+@test "a flood is mailed with its beginning, its end, its failure and the size of its gap" {
+	use_sendmail
+	crontab "$(named job "echo first; $FLOOD; echo last; exit 3")"
+	pass --as-cron
+	has_mails 2
+	assert_equal "$(cat inbox/* | grep -cxE 'first|last|.*failed with.*'):$(cat inbox/* | flooded)" 3:27000000
+}
+
+# bats test_tags=long
+@test "after a flood, the failure does not wait for a background process, whose end is in the third mail" {
+	use_sendmail
+	crontab "$(named job "$FLOOD; setsid -f sh -c '$BLOCK; $FLOOD; echo last'; exit 3")"
+	run -1 "$NETFLOCK" "${AS_CRON[@]}" shop
+	wait_until has_mails 2
+	grep -q 'failed with' inbox/*
+	open_gate
+	wait_until grep -rqx last inbox
+	has_mails 3
+	assert_equal "$(cat inbox/* | flooded)" 54000000
+}
+
+# bats test_tags=long
+@test "a message in the midst of a flood is not omitted" {
+	use_sendmail
+	crontab "$(named job "$FLOOD; setsid -f sh -c '$FLOOD; $FLOOD; echo last'; exit 3")"
+	pass --as-cron
+	wait_until grep -rqx last inbox
+	assert_equal "$(cat inbox/* | grep -c 'failed with')" 1
+}
+
+# bats test_tags=long
+@test "if sendmail fails after the first mail of a flood, the rest is printed with its gap" {
+	use_sendmail "mkdir once && $STORE"
+	crontab "$(named job "$FLOOD; exit 3")"
+	background "$NETFLOCK" "${AS_CRON[@]}" shop
+	finish
+	assert_equal "$(cat inbox/* "$OUT" | flooded):$(grep -c 'failed with' "$OUT")" 27000000:1
+}
+
+@test "without a sendmail, whole lines are printed at once with their job's name" {
+	needs_no_sendmail
+	crontab 'MAILTO=""' "$(named a '-n seq 20000')" "$(named b "seq 20000 >&2; $BLOCK")"
+	background "${NO_SENDMAIL[@]}" sh -c '"$@" | cat' - "$NETFLOCK" "${AS_CRON[@]}" -q shop
+	wait_for_line "$OUT" 'b: 20000'
+	open_gate
+	finish
+	cmp <(sort -s -k 1,1 "$OUT") <(seq -f 'shop/a: %g' 20000; seq -f 'shop/b: %g' 20000)
+}
+
+@test "a pass prints a failure once, even if a sendmail is installed during the run" {
+	needs_no_sendmail
+	use_sendmail
+	mv bin/sendmail .
+	crontab "$(named job "echo text; $BLOCK; exit 3")"
+	for action in true 'mv sendmail bin'; do
+		background "${NO_SENDMAIL[@]}" "$NETFLOCK" "${AS_CRON[@]}" "shop-${action%% *}"
+		wait_for_line "$OUT" text
+		$action
+		open_gate
+		finish
+		assert_equal "$(cat "$OUT" "$ERR" | grep -c 'failed with')" 1 "$action"
+	done
+}
+
+@test "with --log json, any output becomes valid events" {
+	needs_no_sendmail
+	printf '€"\1%.0s' {1..5000} >long
+	crontab "$(named long 'cat long')" "$(named binary 'head -c 50000 "$PROGRAM"')"
+	PROGRAM=$NETFLOCK "${NO_SENDMAIL[@]}" "$NETFLOCK" "${AS_CRON[@]}" --log json shop 2>log
+	jq -Rj 'fromjson | select(.event == "output" and .name == "shop/long") | .message' log | cmp - long
+	assert_equal "$(jq -r .name log | sort -u | xargs)" 'shop/binary shop/long'
+}

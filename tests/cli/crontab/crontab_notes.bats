@@ -1,0 +1,182 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=ci area=crontab
+# --crontab: the list of --dry-run, the notes, and which job a comment belongs to.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
+load ../common
+load ../crontab
+
+# assert_notes 'LINE...' [OPTION]...: a dry run succeeds, and has notes on exactly these lines.
+assert_notes() {
+	pass --dry-run "${@:2}"
+	assert_equal "$status:$stderr:$(sed -n 's/^Note on line \([0-9]*\):.*/\1/p' <<<"$output" | xargs)" "0::$1" "$(cat "$FILE")"
+}
+
+@test "--dry-run shows the options in effect, the mode, and how often a line starts" {
+	crontab '@daily work'{,,} "# netflock: -T 2h --with db --reason 'a b' one" '@daily -n dump' \
+		'# netflock: -s many' '@daily a' '# netflock: many' '@daily a'
+	pass --dry-run --as-cron --max-runtime 1h
+	assert_equal "$(sed '/next:/d; /^$/,$d; s/work-[0-9a-f]*/work/' <<<"$output")" "shop/work  @daily (starts 3 times)
+    command: work
+    options: --max-runtime 1h
+    mode:    plain (as under cron, so runs may overlap)
+shop/one  @daily
+    command: dump
+    options: --reason 'a b' -T 2h --with db
+    mode:    exclusive (one run at a time)
+    mail:    only after a failure (-n)
+shop/many  @daily (starts once)
+    command: a
+    options: -s --max-runtime 1h
+    mode:    shared (runs may overlap)"
+	pass --dry-run --as-cron -x
+	assert_matches "${lines[*]:0:4}" 'starts once.* exclusive'
+}
+
+@test "--dry-run notes if another user can edit the crontab of root, and a pass stays silent" {
+	needs_root
+	local row owner group mode note
+	crontab "$(entry job @daily)"
+	for row in 0:0:644: '1234:0:644:belongs to another user' '0:1234:664:can be written by others' 0:1234:640:; do
+		IFS=: read -r owner group mode note <<<"$row"
+		chown "$owner:$group" "$FILE"
+		chmod "$mode" "$FILE"
+		pass --dry-run
+		assert_equal "$status:$(sed '1,/^$/d' <<<"$output" | xargs)" \
+			"0:${note:+Note: the file $note, who can thus run commands as root.}" "$row"
+		quiet_pass
+	done
+}
+
+@test "--dry-run fits 80 columns, and hides nothing" {
+	local name command
+	name=$(printf 'n%069d=' 0)
+	command="echo '$(seq -s ' ' 60)' /$(printf '%0200d' 0) $(printf '日本%.0s' {1..50})"
+	crontab HOME=/ "# netflock: $name" "$(seq -s, 0 59) * * * * $command" '@daily true'
+	assert_notes '1 2'
+	assert_equal "$(LC_ALL=C.UTF-8 wc -L <<<"$output")" 80
+	assert_output_line "shop/$name +"
+	[[ ${output//[$' \n']/} = *"${command// /}"* ]]
+}
+
+@test "a near miss of the comment gets a note" {
+	local text
+	for text in '# netflock -T 1h a' '## netflock: a' '# netflok: a' '# Netflcok: a' '# netflock; a' $'#\xc2\xa0netflock: a' \
+		'# --attempts 3' '@daily x # netflock: -T 1h' $'# netflock: a\xc2\xa0' $'# netflock: \xe2\x80\x93s' \
+		'# netflock: '{'-T 2 hours','-T 1h 30m','--keep-output 4 KB','-s 3',attempts=3,shared,shop/a,'a,'}; do
+		crontab "$text" '@daily true'
+		assert_notes 1
+	done
+}
+
+@test "ordinary remarks and good names get no note" {
+	local text
+	for text in '# netflock runs these jobs' '# netflock' '# netflock --crontab /etc/shop.cron shop' '# netflock.conf' \
+		'# network: eth0' '# netflow: export' '# -- backups' '# - backups' '@daily x # daily' $'# # netflock: a\n# @daily x' \
+		'# netflock: '{,hours,'-T 2h hours','--attempts 3 backup',größe,db:dump,shopping/a,2fa,'a # b=c'}; do
+		crontab "$text" '@daily true'
+		assert_notes ''
+	done
+}
+
+@test "the notes on what differs from cron point to --as-cron, and go away with it" {
+	crontab MAILTO=a MAILFROM=b HOME=/ '@daily true'{,} '@daily -n true' '@daily true | grep -v x' '* * * * * ./artisan schedule:run'
+	assert_notes '1 2 3 5 6 7 8'
+	assert_equal "$(grep -c -e --as-cron <<<"$output")" 7
+	assert_notes '1 2 3 5 6 7' -s
+	assert_notes '' --as-cron
+	crontab '# netflock: -s' '* * * * * ./artisan schedule:run'
+	assert_notes ''
+}
+
+@test "with --as-cron, local lines are only notes" {
+	crontab '@reboot true' '@daily nobody true'
+	assert_notes '1 2' --as-cron
+}
+
+@test "a program with the name of a user gets a note if a command follows" {
+	ln -s note nobody
+	crontab "PATH=$PWD:$PATH" '@daily nobody '{/opt/job,true,an-argument,'-n 5'} '@daily note true'
+	assert_notes '2 3'
+}
+
+@test "-n may follow the caller's user field, unless that is a program" {
+	ln -s note "$(id -un)"
+	crontab '* * * * * -n cd . && ./note a' "* * * * * $(id -un) -n ./note b" "PATH=$PWD:$PATH" "* * * * * $(id -un) -n c"
+	quiet_pass
+	assert_noted {a,b,-n}' 02 03:15'
+}
+
+@test "two comments are an error, and the job runs only if the second one names it" {
+	crontab '# netflock: job' '# netflock: -T 1h' '* * * * * ./note job'
+	pass
+	assert_status 78
+	assert_said_only second-comment
+	assert_noted
+	crontab '# netflock: deleted' '' "$(entry job '* * * * *')"
+	pass
+	assert_status 78
+	assert_equal "$(watched)" job
+	assert_noted 'job 02 03:15'
+}
+
+@test "a loop logs the notes once, and a single pass does not" {
+	crontab MAILTO=ops "$(entry job '* * * * *')"
+	quiet_pass
+	clock 03:16
+	background "$NETFLOCK" --crontab "$FILE" --loop --log json shop
+	wait_for_line "$ERR" '"ended"'
+	clock 03:17
+	kill -WINCH "$PID"
+	wait_for_line "$STARTS" 03:17
+	kill "$PID"
+	finish
+	assert_equal "$(jq -r .message "$ERR" | grep -c '^shop.cron:1: note: MAILTO')" 1
+}
+
+@test "the notes on TZ and LOGNAME stay with --as-cron" {
+	crontab TZ=UTC LOGNAME=ann '@daily work'
+	assert_notes '1 2'
+	assert_notes '1 2' --as-cron
+}
+
+@test "--dry-run shows all times of a job, its zone, and that it is never due" {
+	local words
+	words=$(printf './wd %.0s' {1..13})
+	crontab '# netflock: a' $'0 4 * * * ./tab\tbell\a ' '# netflock: a' $'@hourly ./tab\tbell\a ' \
+		'# netflock: off' "0 0 31 2 * ${words}ab ${words}abc" CRON_TZ=Asia/Tokyo '# netflock: b' '@daily -n work'
+	pass --dry-run
+	assert_output "shop/a  0 4 * * *; @hourly
+    command: ./tab bell\\x07
+    next:    2026-03-02 04:00 UTC
+shop/off  -
+    command: ${words}ab
+             ${words% }
+             abc
+    next:    never
+shop/b  @daily (Asia/Tokyo)
+    command: work
+    next:    2026-03-02 15:00 UTC
+
+Note on line 4: an earlier line has this command at the same time, and it starts
+    only once, unlike under cron: use --as-cron, and remove the job's comment.
+Note on line 6: this line is never due.
+Note on line 9: -n has no effect here: netflock sends mail only with --as-cron."
+}
+
+@test "--dry-run says if there are no jobs or unnamed ones, and fails if it cannot list them" {
+	local advice="Note: editing the command or the variables of an unnamed job changes its name.
+To name a job, put '# netflock: NAME' on the line before it."
+	pass --dry-run
+	assert_equal "$status:$output" 78:
+	crontab '@reboot work'
+	pass --dry-run
+	assert_equal "$status:$output" '78:shop.cron has no jobs'
+	crontab '@daily work' '# netflock: named' '@daily work'
+	pass --dry-run
+	assert_equal "${output#*$'\n\n'}" "$advice"
+	pass --dry-run --as-cron
+	assert_equal "${output#*$'\n\n'}" "$advice"$'\nIts runs then no longer overlap, and its failures raise an alarm.'
+	run ! sh -c '"$@" >/dev/full' - "$NETFLOCK" --crontab "$FILE" --dry-run shop
+	assert_output_matches 'No space left'
+}

@@ -1,0 +1,228 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=ci area=crontab,releases
+# Which runs of a crontab count as failed: exit statuses with --as-cron, and attempts that a shutdown stops.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
+load ../common
+load ../crontab
+load ../process
+
+RELEASED=$BATS_TEST_DIRNAME/../../../build/released
+CHECKING_RELEASE=0f13ed68
+
+# plain COMMAND: the only job, whose name is $lock.
+plain() {
+	crontab 'MAILTO=""' "* * * * * $1"
+	lock=$(names)
+}
+statuses() { netflock history --json "$@" | jq '.[].status' | sort -n | xargs; }
+has_failed() { [ "$(job .failures)" = 1 ]; }
+has_starts() { [ "$(wc -l <"$STARTS")" = "$1" ]; }
+# start_on HOST [OPTION]...: $PID is a pass that has started one job.
+start_on() {
+	local before
+	before=$(wc -l <"$STARTS")
+	background "$WITH_HOSTNAME" "$1" \
+		"$NETFLOCK" --crontab "$FILE" --ttl 9h "${@:2}" shop
+	wait_until has_starts $((before + 1))
+}
+stop() {
+	kill "$PID"
+	finish
+}
+assert_check() { # STATUS, also for $CHECKING_RELEASE
+	run "-$1" netflock status --check "$lock"
+	run "-$1" "$RELEASED/$CHECKING_RELEASE/build/netflock" status --check "$lock"
+}
+
+check_plain_status() {
+	for limit in -s -x; do
+		$R FLUSHALL
+		plain 'exit 3'
+		quiet_pass --as-cron --attempts 2 $limit
+		quiet_pass --as-cron --attempts 2 $limit
+		assert_job 'success 3 1 0 0'
+		assert_equal "$(statuses shop):$(statuses --failed shop)" 3:
+		assert_check 0
+	done
+	netflock status --max-age 1h "$lock"
+	netflock status --all | grep 'exit 3'
+	netflock status "$lock" | grep 'status 3'
+	netflock status --prometheus | grep '^netflock_last_status.* 0$'
+	run -3 netflock --crontab "$FILE" --as-cron --rerun "$lock"
+	assert_check 0
+	clock 03:30
+	assert_equal "$(job .health)" overdue
+}
+@test "the status of a plain line is shown, but is no failure and is not retried" { check_plain_status; }
+# bats test_tags=long
+@test "1.3.0 raises no alarm for the status of a plain line" { CHECKING_RELEASE=714850b5 check_plain_status; }
+# bats test_tags=long
+@test "1.4.0 raises no alarm for the status of a plain line" { CHECKING_RELEASE=2378856f check_plain_status; }
+
+@test "a plain line fails only if it could not be run or was killed, and any other line as before" {
+	crontab 'MAILTO=""' '* * * * * exit '{1,75,76,124,125,126,127,128,129,192,255} '* * * * * kill -9 $$' \
+		"$(entry named '* * * * *' '' 'exit 2')"
+	pass --as-cron
+	assert_status 1
+	assert_equal "$(statuses --failed shop)" '2 126 127 129 137 192'
+	assert_equal "$(job 'select(.health == "ok") | .status' 'shop/*' | sort -n | xargs)" '1 75 76 124 125 128 255'
+}
+
+@test "a plain line that netflock stops has failed, whatever its status" {
+	plain "trap 'exit 1' TERM; ./note job; $BLOCK"
+	pass --as-cron --max-runtime 100ms
+	assert_job 'failure 124 0 1 0'
+	clock 03:16
+	start_on "$HOSTNAME" --as-cron
+	netflock reset "$lock"
+	finish
+	assert_job 'failure 76 0 2 0'
+	clock 03:17
+	start_on "$HOSTNAME" --as-cron --stop-timeout 100ms
+	stop
+	assert_job 'failure 1 0 3 0'
+}
+
+check_tolerated_status() { # STATUSES COMMIT...
+	local release old
+	plain 'exit 3'
+	for release in "${@:2}"; do
+		old=$RELEASED/$release/build/netflock
+		$R FLUSHALL
+		quiet_pass --as-cron -x
+		"$old" "$lock" -- true
+		netflock "$lock" -- true
+		assert_equal "$("$old" history --json "$lock" | jq '.[].status' | xargs)" "$1"
+		assert_job 'success 0 3 0 0'
+	done
+}
+@test "1.5.0 counts a tolerated status as one success" { check_tolerated_status '0 0 3' 0f13ed68; }
+# bats test_tags=long
+@test "1.4.0 counts a tolerated status as one success" { check_tolerated_status '0 0 3' 2378856f; }
+# bats test_tags=long
+@test "every release before 1.4.0 reads a tolerated status as one success" {
+	check_tolerated_status '0 0 0' 02ab648 a37e884 490fd1d 714850b5
+}
+
+check_overlapping_runs() {
+	plain 'test -e resident || exit 1; echo $$ >>"$STARTS"; exec sleep 1000'
+	on_host a --as-cron
+	touch resident
+	passes=()
+	for minute in 16 17 18; do
+		clock 03:$minute
+		start_on a --as-cron --stop-timeout 100ms
+		passes+=("$PID")
+		assert_check 0
+	done
+	kill -KILL "$(head -1 "$STARTS")"
+	finish "${passes[0]}"
+	assert_check 1
+	rm resident
+	clock 03:19
+	on_host a --as-cron
+	assert_check 0
+	for PID in "${passes[@]:1}"; do stop; done
+}
+@test "overlapping runs raise an alarm only when one is killed" { check_overlapping_runs; }
+# bats test_tags=long
+@test "1.3.0 raises the same alarms for overlapping runs" { CHECKING_RELEASE=714850b5 check_overlapping_runs; }
+# bats test_tags=long
+@test "1.4.0 raises the same alarms for overlapping runs" { CHECKING_RELEASE=2378856f check_overlapping_runs; }
+
+@test "a run has not vanished because the server lists only 500 others" {
+	plain "./note job; $BLOCK"
+	netflock "$lock" -- true # a run has ended since the others began, so they are no pile
+	start_on a --as-cron
+	$R EVAL "local id, ends = unpack(redis.call('ZRANGE', KEYS[1], 0, 0, 'WITHSCORES'))
+		for i = 1, 500 do
+			redis.call('ZADD', KEYS[1], ends - i, i)
+			redis.call('HSET', KEYS[2], i, (redis.call('HGET', KEYS[2], id):gsub('^2 h %d+', '2 h ' .. i)))
+		end" 2 "netflock:{$lock}:"{leases,holders}
+	assert_equal "$(job '.holder_count, .health')" '501 ok'
+	open_gate
+	finish
+}
+
+check_killed_copy() {
+	plain 'echo $NETFLOCK_FENCE $$ >>"$STARTS"; exec sleep 1000'
+	crontab "$(cat "$FILE" "$FILE")"
+	background "$NETFLOCK" --crontab "$FILE" --as-cron --stop-timeout 100ms shop
+	wait_until has_starts 2
+	assert_check 0
+	kill -KILL "$(sort -n "$STARTS" | sed -n '2s/.* //p')"
+	wait_until has_failed
+	assert_equal "$(statuses --failed shop)" 137
+	assert_check 1
+	stop
+}
+@test "the death of a repeated line's copy is a failure of the job" { check_killed_copy; }
+# bats test_tags=long
+@test "1.3.0 raises an alarm for a killed copy of a repeated line" { CHECKING_RELEASE=714850b5 check_killed_copy; }
+# bats test_tags=long
+@test "1.4.0 raises an alarm for a killed copy of a repeated line" { CHECKING_RELEASE=2378856f check_killed_copy; }
+
+check_shutdowns() {
+	crontab "$(entry job '15 3 * * *' '--attempts 2 --stop-timeout 100ms' "test -e broken || $BLOCK; false")"
+	lock=shop/job
+	for hour in 3 4 5; do
+		clock 0$hour:15
+		start_on host$hour --loop
+		stop
+		assert_check 1
+	done
+	touch broken
+	clock 06:00
+	run -1 on_host a
+	clock 07:00
+	run -1 on_host b
+	clock 08:00
+	run -0 on_host c
+	has_starts 5
+}
+@test "shutdowns use up no attempt, but failures do" { check_shutdowns; }
+# bats test_tags=long
+@test "1.3.0 raises an alarm for an attempt that a shutdown has stopped" { CHECKING_RELEASE=714850b5 check_shutdowns; }
+# bats test_tags=long
+@test "1.4.0 raises an alarm for an attempt that a shutdown has stopped" { CHECKING_RELEASE=2378856f check_shutdowns; }
+
+@test "a standby repeats a last attempt that is stopped long after the grace" {
+	crontab "$(entry job '15 3 * * *' '--attempts 2 --stop-timeout 100ms' \
+		"case \$(hostname) in a) false ;; b) trap '' TERM; $BLOCK ;; esac")"
+	run -1 on_host a
+	clock 04:00
+	start_on b --kill-after 100ms
+	clock 05:00
+	on_host a
+	stop
+	clock 06:00
+	on_host c
+	assert_noted 'job 02 03:15'{,,}
+	assert_job 'success 0 1 2 0' shop/job
+}
+
+@test "a stopped run is not repeated if it was the single attempt, or has ended with 0" {
+	crontab "$(entry single '15 3 * * *' '' "$BLOCK")" '# netflock: --attempts 2 clean' \
+		"15 3 * * * trap 'exit 0' TERM; ./note clean; $BLOCK"
+	background "$NETFLOCK" --crontab "$FILE" --loop --stop-timeout 100ms shop
+	wait_until has_starts 2
+	stop
+	on_host other
+	lock=shop/single fire "$NIGHTLY"
+	has_starts 2
+	assert_alarms single
+}
+
+@test "a job that fails by itself during a shutdown uses up its attempt" {
+	crontab "$(entry job '15 3 * * *' '--attempts 2 --stop-timeout 1h' "[ \$(hostname) != a ] || $BLOCK; false")"
+	start_on a --loop
+	kill "$PID"
+	wait_until file_said "$ERR" shutting-down
+	open_gate
+	finish
+	run -1 on_host b
+	clock 04:00
+	run -0 on_host c
+	has_starts 2
+}

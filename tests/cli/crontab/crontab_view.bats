@@ -1,0 +1,172 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=ci area=crontab,operator,releases
+# What the status of a crontab tells people without raising an alarm.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2119
+load ../common
+load ../crontab
+
+WITHOUT_VARIABLES=$BATS_TEST_DIRNAME/../../../build/released/2378856f/build/netflock
+
+on_terminal() { run env TERM=dumb COLUMNS=200 python3 "$TESTS/tools/pty.py" -- "$NETFLOCK" "$@"; }
+remarks() { netflock status shop | sed -n 's/^  //p' | tr -s ' '; }
+states() { fleet '.jobs | map(.state) | sort[]'; }
+has_starts() { [ "$(wc -l <"$STARTS")" = "$1" ]; }
+# start_run N [OPTION]...: a pass at 03:1N makes the Nth start, which lasts until end_run N.
+start_run() {
+	clock "03:1$1"
+	mkfifo "gate$1"
+	background env GATE="gate$1" "$NETFLOCK" --crontab "$FILE" --as-cron --ttl 9h "${@:2}" shop
+	PASSES[$1]=$PID
+	wait_until has_starts "$1"
+}
+end_run() {
+	timeout "$PATIENCE" tee "gate$1" <<<""
+	finish "${PASSES[$1]}"
+}
+LONG_LINE='* * * * * ./note run; read -r _ <$GATE'
+assert_no_alarm() {
+	try status --check shop
+	assert_equal "$status:$output:$stderr" 0::
+}
+
+@test "a tolerated status reads as exit N, with advice that raises the alarm" {
+	clock 03:15
+	crontab '* * * * * exit $CODE'
+	CODE=0 quiet_pass --as-cron
+	try status shop
+	[[ $output == *' success '* && $output != *alarm* ]] || fail "$output"
+	clock 03:16
+	CODE=2 quiet_pass --as-cron
+	try status shop
+	assert_output_line 'shop/.* free +exit 2 .* ok .*'
+	assert_output_line ".*'# netflock: NAME'.*"
+	netflock status "$(names)" | grep 'exit 2 raises no alarm'
+	netflock history shop | grep ' 2 '
+	assert_no_alarm
+	clock 03:17
+	crontab 'MAILTO=""' '# netflock: job' '* * * * * exit $CODE'
+	CODE=2 pass --as-cron
+	assert_alarms job
+	try status shop
+	[[ $output == *' failure 2 '* && $output != *alarm* ]] || fail "$output"
+}
+
+@test "a tolerated status is still shown after a deployment, and without a history" {
+	local option release
+	for option in -s -x --keep-history=0; do
+		$R FLUSHALL
+		for release in 1 2 3; do
+			crontab "RELEASE=$release" "$NIGHTLY exit 2"
+			quiet_pass --as-cron $option
+			netflock status shop | grep "^$(names) .* exit 2 "
+		done
+		assert_no_alarm
+		netflock status --max-age 1h shop
+		netflock status --prometheus shop | grep '^netflock_last_status.* 0$'
+	done
+}
+
+@test "only a terminal shows a plain job as running, and only without a real sharer" {
+	crontab "$LONG_LINE"
+	start_run 1
+	on_terminal status shop
+	assert_output_line 'shop/[^ ]* +running  .*'
+	start_run 2
+	on_terminal status
+	assert_output_line 'shop/[^ ]* +running 2 .*'
+	netflock status shop | grep ' shared 2 '
+	hold "$(names)" -s
+	on_terminal status shop
+	assert_output_line 'shop/[^ ]* +shared 3 .*'
+	release_holder
+	end_run 1
+	end_run 2
+}
+
+@test "runs under old names are shown until they end, and raise no alarm" {
+	crontab RELEASE=1 "$LONG_LINE"
+	start_run 1
+	crontab '# netflock: named' "$LONG_LINE; true"
+	start_run 2
+	crontab "$(entry other '12 3 * * *')"
+	quiet_pass
+	assert_equal "$(states)" 'free held shared'
+	assert_equal "$(netflock status --all --names shop | wc -l)" 3
+	assert_no_alarm
+	netflock status --max-age 1h shop
+	assert_equal "$(netflock status --prometheus shop | grep -c '^netflock_holders')" 1
+	end_run 2
+	assert_equal "$(states)" 'free shared'
+	crontab
+	quiet_pass
+	assert_equal "$(states)" shared
+	assert_equal "$($R HGET 'netflock:{shop/}:freed:#roster' draining | grep -c .)" 1
+	end_run 1
+	assert_equal "$(states)" ''
+}
+
+# bats test_tags=long
+@test "after a rollback, each running job is shown once" {
+	local run
+	for run in 1 2 3; do
+		crontab "RELEASE=$((run % 2))" "$LONG_LINE"
+		start_run $run --keep-summary 0
+	done
+	assert_equal "$(fleet '.jobs[].holder_count')" '2 1'
+	for run in 1 2 3; do end_run $run; done
+	assert_equal "$(states)" free
+}
+
+@test "status says that hosts differ in a variable, or that none is left" {
+	clock 03:15
+	crontab TOKEN=one "$(entry a @monthly)" TOKEN=
+	on_host web1
+	on_host web2 --grace 2h
+	assert_equal "$(remarks)" 'files agree'
+	crontab TOKEN=two "$(entry a @monthly)" TOKEN=
+	on_host web2
+	assert_equal "$(remarks)" 'files web1 and web2 differ in a variable'
+	assert_no_alarm
+	clock 03:30
+	assert_equal "$(remarks)" 'hosts no host is left to start the jobs'
+	assert_no_alarm
+}
+
+# bats test_tags=long
+@test "many equal hosts do not hide the variable of another" {
+	local host
+	clock 03:15
+	crontab A=1 "$(entry a @monthly)"
+	on_host odd
+	crontab "$(entry a @monthly)"
+	for host in web{10..29}; do on_host "$host"; done
+	assert_equal "$(remarks)" 'files odd and web22 differ in a variable'
+}
+
+# bats test_tags=long
+@test "after a downgrade, only the job names show a host's variables" {
+	clock 03:15
+	crontab A=1 '@monthly true'
+	on_host web1
+	on_host web2
+	crontab A=2 '@monthly true'
+	write_clock_wrapper released "$WITHOUT_VARIABLES" "$HOST_CLOCK"
+	NETFLOCK=$PWD/released on_host web2
+	assert_equal "$(remarks)" "files web1 and web2 differ in a variable, or in a job's name or options"
+	on_host web1
+	assert_equal "$(remarks)" 'files agree'
+}
+
+@test "status names the hosts whose clocks are minutes off" {
+	local host
+	crontab "$(entry a @monthly)"
+	for host in near=03:15:30 fast=03:30 slow=03:13; do
+		clock 03:15
+		host_at "2026-03-02 ${host#*=}"
+		on_host "${host%=*}"
+	done
+	assert_equal "$(remarks)" "$(printf '%s\n' 'files agree' \
+		'clock fast is 15 minutes ahead of the server' 'clock slow is 2 minutes behind the server')"
+	assert_no_alarm
+}

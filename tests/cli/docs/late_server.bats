@@ -1,0 +1,115 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=ci area=docs
+# The examples that run unattended do their work even if the server is down when the call begins.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
+load ../common
+load ../clock
+load ../examples
+load ../recipes
+
+# Each row has a function that prints an example as a shell command, and the arguments of that function.
+UNATTENDED=(
+	'from_help run'
+	'from_readme cron-line'
+	'from_manual report'
+	'from_manual descriptor'
+	'from_recipes same-minute'
+	'from_recipes pipefail'
+	'from_recipes once-a-day'
+	'from_recipes migrate'
+	'from_recipes schema 1'
+	'from_recipes schema 2'
+	'from_recipes deploy'
+	'from_recipes deploy-newest'
+	'from_recipes gpu'
+	'from_recipes licences'
+	'from_recipes cronlock'
+	'from_recipes consul'
+	'from_client inside-docker-run'
+	'from_client inside-docker-exec'
+	'from_client inside-ssh'
+	'from_client inside-systemctl'
+	'from_client inside-systemd-run'
+	'from_cron_d nightly'
+	'from_cron_d daily'
+	'from_unit nightly.service'
+	'from_unit daily.service'
+	'from_script entrypoint.sh'
+	'pod_command cronjob.yaml'
+	'pod_command init-container.yaml'
+)
+# The other examples, by the reason why they need not wait.
+BY_HAND=(start first-lock status operate health retire pause-lock flock-divert flock-doctor)
+NO_CALL=(crontab-file flock-paths daily.timer nightly.timer)
+REPEATED=(crontab crontab-container crontab.service crontab.yaml leader.service prometheus flock-path)
+MAY_SKIP=(descriptor flock-after run-one)
+
+without_times() { tail -n 1 | sed -E 's/^[0-9*]+ ([^ ]+ ){4}(root )?//'; }
+from_help() { here "$(netflock help "$1" | sed -n '/^Example:/,/^$/s/^  //p')"; }
+from_readme() { here "$(readme_example "$1")" | without_times; }
+from_manual() { manual_example "$1"; }
+from_recipes() { block "$@" | without_times; }
+from_client() { block "$1" | grep -o 'netflock .*'; }
+from_cron_d() { contrib cron.d/netflock | grep " $1 -c " | without_times; }
+from_unit() { setting "$1" ExecStart; }
+from_script() { echo "'$HERE/contrib/$1' ./serve"; }
+
+# start_examples SETTING ROW...: start them without a server. Each has this line in its netflock.conf, and its own locks.
+start_examples() {
+	local name row text conf
+	for name in backup report dump make-report sync-files manage.py import-orders deploy train solver sync; do
+		stub "$name" 'echo "$HOST" >>worked'
+	done
+	for name in serve mail mail-report; do stub "$name"; done
+	: >"$STUBS/worked"
+	server_kill
+	for row in "${@:2}"; do
+		conf=$BATS_TEST_TMPDIR/${#HOSTS[@]}.conf
+		printf '%s\n' "prefix = row${#HOSTS[@]}" "$1" >"$conf"
+		text=$($row)
+		NETFLOCK_CONFIG=$conf start "$row" "${text//\/run\/lock/$BATS_TEST_TMPDIR}"
+	done
+}
+# gives_up OPTION...: a call with these options loses its work.
+gives_up() {
+	try "$@" "$lock" true
+	assert_status 69
+}
+# assert_work_done ROW...: when the server is back, each does its work once, and succeeds.
+assert_work_done() {
+	local row failed=
+	server_restart
+	for row; do
+		finish "${HOSTS[$row]}"
+		[ "$status" = 0 ] || failed+="$row: $status; "
+	done
+	assert_equal "$failed" '' statuses
+	assert_equal "$(sort "$STUBS/worked")" "$(printf '%s\n' "$@" | sort)" "examples that did their work"
+}
+
+@test "each example of the README, the recipes and contrib is in the table, or has a reason not to wait" {
+	local known=("${UNATTENDED[@]}" "${BY_HAND[@]}" "${NO_CALL[@]}" "${REPEATED[@]}" "${MAY_SKIP[@]}") names
+	names=$(sed -n 's/^<!-- example: \(.*\) -->$/\1/p' "$README" "$PAGE" && basename -a "$HERE"/contrib/{systemd,kubernetes}/*)
+	assert_equal "$(grep -vxFf <(tr ' ' '\n' <<<"${known[*]}") <<<"$names")" '' "examples that are not listed"
+}
+
+@test "the unattended examples wait for a server that starts late, and -w alone does not" {
+	local ms
+	ms=$(stretch 200)
+	start_examples "connect-timeout = ${ms}ms" "${UNATTENDED[@]}"
+	gives_up --connect-timeout $((3 * ms))ms -w 1h
+	assert_work_done "${UNATTENDED[@]}"
+}
+
+# bats test_tags=long
+@test "with default settings, they and the README's crontab outlast an outage of 10 seconds" {
+	use_calendar
+	at 1 3 15
+	readme_example crontab-file | sed "s|/srv/shared|$STUBS|" >"$STUBS/shop.cron"
+	stub reindex
+	start_examples '' "${UNATTENDED[@]}" 'from_readme crontab'
+	gives_up -w 1h
+	gives_up --schedule @daily
+	assert_work_done "${UNATTENDED[@]}" 'from_readme crontab'
+}

@@ -1,0 +1,196 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=full area=operator,options
+# Guessed subcommands, and patterns where a name is literal.  contract/guesses.bats has what holds for every backend.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2086
+load ../common
+load ../by_hand
+
+# The program $lock prints "ran".  The long timeout keeps the check from giving up on a slow machine.
+setup() {
+	common_setup
+	printf '#!/bin/sh\necho ran\n' >"$BATS_TEST_TMPDIR/$lock"
+	chmod +x "$BATS_TEST_TMPDIR/$lock"
+	PATH=$BATS_TEST_TMPDIR:$PATH
+	PATIENT='--connect-timeout 2m'
+}
+
+assert_ran() { assert_equal "$status $output" "0 ran" "$stderr"; }
+
+@test "each guess is refused with the subcommand that was meant, even with -q" {
+	local pair
+	hold "$lock"
+	for pair in unlock:reset kill:reset Cancel:reset show:status stauts:status logs:history hist:history 'pause:--pause DUR'; do
+		try -q $PATIENT "${pair%:*}" "$lock"
+		assert_equal "$status $output" "64 "
+		assert_said_only guessed-verb lock="${pair%:*}" job="$lock" hint="netflock ${pair#*:} $lock"
+	done
+	rm "$BATS_TEST_TMPDIR/$lock"
+	try $PATIENT stop "$lock"
+	assert_status 64
+	release_holder
+}
+
+@test "on a terminal, a guess is refused for a scheduled job that is idle, and a script's call runs" {
+	local pair
+	netflock --schedule @yearly "$lock" true
+	for pair in 'pause:--pause DUR' stop:reset 'retire:reset --retire'; do
+		by_hand $PATIENT "${pair%:*}" "$lock"
+		assert_status 64
+		assert_said_only guessed-for-job lock="${pair%:*}" job="$lock" hint="netflock ${pair#*:} $lock"
+		try $PATIENT "${pair%:*}" "$lock"
+		assert_ran
+	done
+}
+
+@test "on a terminal, a guess is refused for a crontab, and for its job without the crontab's name" {
+	printf '# netflock: %s\n0 0 29 2 * true\n' "$lock" >"$BATS_TEST_TMPDIR/crontab"
+	netflock --crontab "$BATS_TEST_TMPDIR/crontab" shop
+	by_hand $PATIENT pause shop
+	assert_said_only guessed-for-job lock=pause job=shop hint='netflock --pause DUR shop'
+	by_hand $PATIENT pause "$lock"
+	assert_status 64
+	assert_said_only guessed-for-job lock=pause job="shop/$lock" hint="netflock --pause DUR shop/$lock"
+}
+
+@test "on a terminal, rerun and retire of a crontab suggest calls that take its jobs" {
+	printf '# netflock: %s\n0 0 29 2 * true\n' backup orders >"$BATS_TEST_TMPDIR/crontab"
+	netflock --crontab "$BATS_TEST_TMPDIR/crontab" "$lock"
+	by_hand $PATIENT rerun "$lock"
+	assert_status 64
+	assert_said_only guessed-for-job lock=rerun job="$lock" hint="netflock --crontab FILE --rerun $lock/JOB"
+	netflock --crontab "$BATS_TEST_TMPDIR/crontab" --rerun "$lock/backup"
+	by_hand $PATIENT retire "$lock"
+	assert_status 64
+	assert_said_only guessed-for-job lock=retire job="$lock" hint="netflock reset --retire \"$lock/*\""
+	try reset --retire "$lock/*"
+	assert_equal "$status $output" "0 $lock/backup: retired"$'\n'"$lock/orders: retired"
+}
+
+@test "on a terminal, a pause is refused with a duration too, but other arguments make it a command" {
+	netflock --schedule @yearly "$lock" true
+	by_hand $PATIENT pause "$lock" 2h
+	assert_status 64
+	assert_said_only guessed-for-job lock=pause job="$lock" hint="netflock --pause DUR $lock"
+	by_hand $PATIENT pause "$lock" --full
+	assert_ran
+	hold "$lock"
+	try $PATIENT pause "$lock" 2h
+	assert_ran
+	release_holder
+}
+
+@test "on a terminal, a guess is refused for the program of an unnamed job" {
+	local job
+	echo "0 0 29 2 * $lock --full" >"$BATS_TEST_TMPDIR/crontab"
+	netflock --crontab "$BATS_TEST_TMPDIR/crontab" blog
+	job=$(netflock status --all --names 'blog/*')
+	by_hand $PATIENT pause "$lock"
+	assert_status 64
+	assert_said_only guessed-for-job lock=pause job="$job" hint="netflock --pause DUR $job"
+}
+
+@test "on a terminal, the command runs for an unscheduled job, after --, with --schedule, and within a job" {
+	local words
+	netflock "$lock" true
+	by_hand $PATIENT pause "$lock"
+	assert_ran
+	netflock --schedule @yearly "$lock" true
+	for words in "pause -- $lock" "--schedule @yearly check $lock" "outer -- $NETFLOCK $PATIENT log $lock"; do
+		by_hand $PATIENT $words
+		assert_ran
+	done
+}
+
+@test "rerun and retire are guesses only on a terminal, even while the job's lock is held" {
+	local word
+	hold "$lock"
+	for word in rerun retire; do
+		by_hand $PATIENT $word "$lock"
+		assert_said_only guessed-verb lock=$word job="$lock"
+		try $PATIENT $word "$lock"
+		assert_ran
+	done
+	release_holder
+}
+
+@test "the report tells of a refused guess" {
+	hold "$lock"
+	try $PATIENT --report "$BATS_TEST_TMPDIR/report" stop "$lock"
+	assert_status 64
+	run python3 -c 'import json, sys; r = json.load(open(sys.argv[1]))
+print(r["name"], r["outcome"], r["exit_status"], r["locked"], r["started"], r["command"], r["message"][:16])' \
+		"$BATS_TEST_TMPDIR/report"
+	assert_output "stop failed 64 False None $lock not a subcommand"
+	release_holder
+}
+
+@test "with run, --, -c, an argument or an ordinary name the command runs although its lock is held" {
+	local words
+	hold "$lock"
+	for words in "run stop $lock" "stop -- $lock" "-- stop $lock" "stop -c $lock" "stop $lock now" "nightly $lock"; do
+		try $words
+		assert_ran
+	done
+	release_holder
+}
+
+@test "a run that asks for the job's lock itself is not a guess" {
+	hold "$lock"
+	try -n --with "$lock" stop "$lock"
+	assert_status 75
+	release_holder
+	cp "$BATS_TEST_TMPDIR/$lock" "$BATS_TEST_TMPDIR/cancel"
+	hold cancel
+	try -n cancel cancel
+	assert_status 75
+	release_holder
+}
+
+@test "a user who may not look at the job's lock runs the command as before" {
+	hold "$lock"
+	$R ACL SETUSER narrow on '>pw' '~netflock:{stop}*' '&*' +@all
+	NETFLOCK_URL=unix://narrow:pw@$SERVER_DIR/s try stop "$lock"
+	assert_ran
+	assert_stderr ""
+	release_holder
+}
+
+@test "without a server a guess takes no longer than another run, and --fallback and --if-unreachable work" {
+	local began limit down="-u unix://$BATS_TEST_TMPDIR/none"
+	try $down --connect-timeout 100ms --fallback "file:$BATS_TEST_TMPDIR" stop "$lock"
+	assert_ran
+	try $down --connect-timeout 100ms --if-unreachable run stop "$lock"
+	assert_ran
+	server_stop
+	limit=$(lasting 1000)
+	began=$(now)
+	try --connect-timeout "${limit}ms" stop "$lock"
+	assert_took $(($(now) - began)) $((limit * 9 / 10)) $((limit + $(stretch 700)))
+	assert_status 69
+}
+
+@test "the hint for unlock names reset and release" {
+	run -127 --separate-stderr netflock unlock no-such-command
+	assert_said_only cannot-run-word lock=unlock word="reset' or 'netflock release"
+}
+
+@test "acquire warns that a pattern is a literal name, and acquires it" {
+	local name
+	for name in "$lock/*" "$lock?" "$lock/[ab]" "${lock}[1-3]"; do
+		try acquire --ttl 1m --token pause "$name"
+		assert_equal "$status $output" "0 pause"
+		assert_said_only literal-name lock="$name"
+		netflock release "$name" pause
+	done
+	try acquire --ttl 1m --with "$lock/*" "$lock"
+	assert_status 0
+	assert_said_only literal-name lock="$lock/*"
+}
+
+@test "acquire does not warn with -q, or of a name like cache[eu]" {
+	try acquire -q --ttl 1m "$lock/*"
+	assert_equal "$status $stderr" "0 "
+	try acquire --ttl 1m "${lock}[eu]"
+	assert_equal "$status $stderr" "0 "
+}

@@ -1,0 +1,111 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=ci area=operator,backends
+# A stuck lock of a Python library is found by someone who does not know its protocol, or its exact name.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2086
+load ../common
+load ../by_hand
+load ../suggested
+
+UUID=0cc175b9c0f1b6a831c399e269772661
+
+setup() {
+	common_setup
+	$R FLUSHALL >/dev/null
+}
+
+# The long timeout keeps the lookup from giving up on a slow machine.
+ask() { by_hand --io-timeout 1m "$@"; }
+calls() { $R INFO commandstats | sed -nE "s/^cmdstat_$1:calls=([0-9]+).*/\1/p"; }
+# assert_leads_to NAME: the call that was suggested shows that lock.
+assert_leads_to() {
+	follow "is in use; see $CALL"
+	assert_equal "${output%%$'\n'*}" "$1: held" "of $ADVICE"
+}
+
+@test "status and reset lead from each protocol to the lock of another, and leave it alone" {
+	local held asked command token
+	for held in netflock redis-py python-redis-lock redilock; do
+		token=$(netflock acquire --protocol $held --ttl 1h "$lock")
+		for asked in netflock python-redis-lock portalocker; do
+			[ $asked != $held ] || continue
+			for command in 0:status 1:reset; do
+				ask ${command#*:} --protocol $asked "$lock"
+				assert_status "${command%:*}"
+				assert_said other-protocol protocol=$held
+				assert_leads_to "$lock"
+			done
+		done
+		netflock release --protocol $held "$lock" "$token"
+		$R FLUSHALL
+	done
+}
+
+@test "a run under the wrong protocol does not hide the library's lock" {
+	$R SET "lock:$lock" $UUID
+	netflock "$lock" true
+	ask status "$lock"
+	assert_leads_to "$lock"
+}
+
+@test "a key that was copied with its prefix leads to its lock" {
+	local protocol
+	$R SET lock:import Zk3vQ8mB1xTn5cWy7RaL0pDe
+	for protocol in netflock python-redis-lock; do
+		ask status --protocol $protocol lock:import
+		assert_leads_to import
+	done
+	netflock acquire --ttl 1h job
+	ask reset 'netflock:{job}'
+	assert_leads_to job
+}
+
+@test "the call repeats the server's options, and quotes the name" {
+	use_options --prefix app
+	$R SET "$lock" $UUID
+	ask status "${AT[@]}" "$lock"
+	assert_leads_to "$lock"
+}
+
+@test "that takes one request and no scan, and a script causes neither" {
+	$R SET "$lock" $UUID
+	$R CONFIG RESETSTAT
+	try status "$lock"
+	assert_stderr ''
+	assert_equal "$(calls mget)" ''
+	ask status "$lock"
+	assert_said other-protocol protocol=redis-py
+	assert_equal "$(calls mget):$(calls scan)" 1:
+}
+
+@test "an application's data and a released lock are not called locks in use" {
+	$R SET "$lock" '{"user": 7}'
+	$R RPUSH "lock:$lock" item
+	ask status "$lock"
+	refute_said other-protocol
+	netflock job true
+	ask reset --protocol redis-py job
+	refute_said other-protocol
+}
+
+@test "a key that the user may not read hides no other key" {
+	$R SET "lock:$lock" $UUID
+	$R ACL SETUSER narrow on '>pw' '~netflock:*' '~lock:*' '&*' +@all
+	NETFLOCK_URL=unix://narrow:pw@$SERVER_DIR/s ask status "$lock"
+	assert_status 0
+	assert_said other-protocol protocol=python-redis-lock
+}
+
+@test "-v lists the names that a search skips, and these reach the locks" {
+	local command name='celery-task-lock-5f3a9c01'
+	$R SET $name 3f2b8c1e-9a47-4d05-b6e3-5c8f0a1d7e92
+	for command in 'status --match celery*' 'reset-all --dry-run --match celery*'; do
+		try $command --protocol redis-py
+		assert_stderr_matches '^[^'$'\n'']*-v lists the names\)$'
+		try $command --protocol redis-py -v
+		assert_said skipped-key lock=$name
+	done
+	try reset --protocol redis-py $name
+	assert_status 0
+	assert_equal "$($R EXISTS $name)" 0
+}

@@ -1,0 +1,341 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=full area=operator
+# status --prometheus, the alert rules in contrib/prometheus, and the recipe for the textfile collector.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
+load ../common
+load ../clock
+load ../examples
+load ../recipes
+
+promtool() {
+	[ -x "$HERE/build/promtool" ] || fail "promtool is missing: 'sh bootstrap.sh suite' fetches it" || return
+	TMPDIR=$BATS_TEST_TMPDIR "$HERE/build/promtool" "$@" 3>&- 4>&-
+}
+
+# scrape [ARG]...: $METRICS is the output and $SAMPLES its samples.  promtool has no remark, and no series is repeated.
+scrape() {
+	METRICS=$BATS_TEST_TMPDIR/metrics
+	netflock status --prometheus "$@" >"$METRICS" 2>"$METRICS.err"
+	assert_equal "$(<"$METRICS.err")" "" stderr
+	run promtool check metrics <"$METRICS"
+	assert_status 0
+	assert_output ""
+	SAMPLES=$(sed '/^#/d' "$METRICS")
+	# promtool does not look for these.
+	assert_equal "$(sed '/^#/d; s/ [^ ]*$//' "$METRICS" | LC_ALL=C sort | LC_ALL=C uniq -d)" "" "repeated series"
+}
+
+# assert_samples LAST_SUCCESS STATUS DURATION SUCCESSES FAILURES SKIPS HOLDERS WAITERS HELD [RUNNING]: those of $lock,
+# and no others.  "-" stands for a sample that is absent.
+assert_samples() {
+	local name expected=()
+	set -- "$@" -
+	for name in last_success_timestamp_seconds last_status last_duration_seconds \
+		runs_total,result=\"{success,failure,skipped}\" holders waiters {held,running}_seconds; do
+		[ "$1" = - ] || expected+=("netflock_${name%%,*}{lock=\"$lock\"${name#"${name%%,*}"}} $1")
+		shift
+	done
+	assert_equal "$SAMPLES" "$(printf '%s\n' "${expected[@]}")" samples
+}
+
+# The label sets of all exported locks.
+assert_locks() {
+	assert_equal "$(sed -n 's/^netflock_holders{\(.*\)} [0-9]*$/\1/p' "$METRICS" | LC_ALL=C sort)" \
+		"$(printf '%s\n' "$@" | LC_ALL=C sort)" locks
+}
+
+seconds() { if [ "$1" = 0 ]; then echo 0; else printf '%d.%03d\n' $(($1 / 1000)) $(($1 % 1000)); fi; }
+# A word of the stored summary (protocol.md), in seconds.
+stored() { seconds "$($R GET "netflock:{$lock}:freed:#summary" | cut -d' ' -f"$1")"; }
+success_at() { stored 2; }
+success_took() { stored 3; }
+failure_took() { stored 7; }
+server_ms() { $R TIME | { read -r s && read -r us && echo $((s * 1000 + us / 1000)); }; }
+# assert_seconds VALUE MIN_MS MAX_MS
+assert_seconds() { assert_between $((10#${1/./})) "$2" "$3" "$1 s in ms"; }
+# The time held, which goes on while the test looks.
+held() { sed -n 's/^netflock_held_seconds{.*} //p' "$METRICS"; }
+
+@test "an empty server gives the name and type of each metric, and no sample" {
+	scrape
+	assert_equal "$SAMPLES" ""
+	assert_equal "$(sed -n 's/^# TYPE netflock_//p' "$METRICS")" "$(printf '%s\n' \
+		{last_success_timestamp_seconds,last_status,last_duration_seconds}' gauge' 'runs_total counter' \
+		{holders,waiters,held_seconds,running_seconds}' gauge')"
+}
+
+@test "a job that never ran is exported if it is named, so that it can be stale" {
+	scrape "$lock" 'none/*'
+	assert_samples 0 - - 0 0 0 0 0 0
+}
+
+@test "a success sets the timestamp, and later failures leave it alone" {
+	local before after at
+	before=$(server_ms)
+	netflock "$lock" true
+	netflock "$lock" sleep 0.05
+	after=$(server_ms) at=$(success_at)
+	scrape
+	assert_samples "$at" 0 "$(success_took)" 2 0 0 0 0 0
+	assert_seconds "$at" $((before + 50)) "$after"
+	assert_seconds "$(success_took)" 50 $((after - before + 1))
+	step 60000
+	try "$lock" false
+	try "$lock" sh -c 'exit 3'
+	scrape
+	assert_samples "$at" 3 "$(failure_took)" 2 2 0 0 0 0
+}
+
+@test "times are seconds with three decimals, and large counts are whole numbers" {
+	$R SET "netflock:{$lock}:freed:#summary" '12345678901 1700000000005 90061020 0 7 1600000000000 1 255 9 1 - busy host'
+	scrape "$lock"
+	assert_samples 1700000000.005 0 90061.020 12345678901 7 9 0 0 0
+}
+
+@test "a job that has only failed has the timestamp 0" {
+	try "$lock" sh -c 'exit 255'
+	scrape
+	assert_samples 0 255 "$(failure_took)" 0 1 0 0 0 0
+}
+
+@test "a holder that vanished is a failure with status -1 and no duration, and is counted once" {
+	slow job
+	start a "exec netflock -t 1h $lock job"
+	runs a
+	power_off a
+	step 7200000
+	scrape
+	assert_samples 0 -1 - 0 1 0 0 0 0
+	netflock "$lock" true
+	scrape
+	assert_samples "$(success_at)" 0 "$(success_took)" 1 1 0 0 0 0
+}
+
+@test "a script's lock is no job, and a job that was only skipped has no last run" {
+	local token before
+	before=$(server_ms)
+	token=$(netflock acquire -t 1d "$lock")
+	step 3600000
+	scrape
+	assert_samples - - - - - - 1 0 "$(held)"
+	assert_seconds "$(held)" 3600000 $(($(server_ms) - before))
+	netflock -n -E 0 "$lock" true
+	netflock -n -E 0 "$lock" true
+	netflock release "$lock" "$token"
+	scrape
+	assert_samples 0 - - 0 0 2 0 0 0
+}
+
+@test "a held lock has one holder, its waiters and the time held" {
+	local before first
+	before=$(server_ms)
+	hold "$lock" -t 1d
+	step 3600000
+	background netflock "$lock" true
+	first=$PID
+	background netflock "$lock" true
+	wait_for_waiters 2
+	scrape
+	assert_samples 0 - - 0 0 0 1 2 "$(held)" "$(held)"
+	assert_seconds "$(held)" 3600000 $(($(server_ms) - before))
+	release_holder
+	finish "$first"
+	finish
+	scrape
+	assert_samples "$(success_at)" 0 "$(success_took)" 3 0 0 0 0 0
+}
+
+@test "a shared lock counts each holder, and has the time of the oldest" {
+	local before first
+	before=$(server_ms)
+	hold "$lock" -s -t 1d
+	first=$HOLDER
+	step 3600000
+	hold "$lock" -s -t 1d
+	scrape
+	assert_samples 0 - - 0 0 0 2 0 "$(held)"
+	assert_seconds "$(held)" 3600000 $(($(server_ms) - before))
+	release_holder "$first"
+	scrape
+	assert_samples "$(success_at)" 0 "$(success_took)" 1 0 0 1 0 "$(held)"
+	assert_seconds "$(held)" 0 $(($(server_ms) - before - 3600000))
+	release_holder
+}
+
+@test "a lock that only --min-hold keeps has no holder and no time held" {
+	netflock --min-hold 1d "$lock" true
+	step 3600000
+	netflock -n -E 0 "$lock" true
+	scrape
+	assert_samples "$(success_at)" 0 "$(success_took)" 1 0 1 0 0 0
+}
+
+@test "awkward names are valid labels, and no two of them share a series" {
+	local name long names
+	printf -v long '%512s' ''
+	names=('say "hi"' 'a\b' "end\\" $'two\nlines' 'two\nlines' $'cr\rx' $'tab\tx' '{a}' 'a",b="c"} 1' '# HELP x' 'größe/日本'
+		$'bad\xff' 'bad\xff' $'bad\\xff\xfe' $'bad\xff\\xfe' $'bad\xff\xfe' $'\xed\xa0\x80' $'\xc0\xaf' "${long// /\"}" "${long// /$'\xff'}")
+	for name in "${names[@]}"; do netflock run -- "$name" true; done
+	scrape
+	assert_locks 'lock="say \"hi\""' 'lock="a\\b"' 'lock="end\\"' 'lock="two\nlines"' 'lock="two\\nlines"' \
+		$'lock="cr\rx"' $'lock="tab\tx"' 'lock="{a}"' 'lock="a\",b=\"c\"} 1"' 'lock="# HELP x"' 'lock="größe/日本"' \
+		'lock="bad\\xff",escaped="true"' 'lock="bad\\xff"' 'lock="bad\\\\xff\\xfe",escaped="true"' \
+		'lock="bad\\xff\\\\xfe",escaped="true"' 'lock="bad\\xff\\xfe",escaped="true"' \
+		'lock="\\xed\\xa0\\x80",escaped="true"' 'lock="\\xc0\\xaf",escaped="true"' \
+		"lock=\"${long// /'\"'}\"" "lock=\"${long// /'\\xff'}\",escaped=\"true\""
+	mv "$METRICS" "$METRICS.all"
+	scrape -- "${names[@]}"
+	cmp "$METRICS" "$METRICS.all"
+}
+
+@test "a lock that is named twice or matched twice is exported once" {
+	local name
+	for name in prod/a prod/b test/a other; do netflock "$name" true; done
+	scrape prod/a prod/a new new 'prod/*' 'prod/*' '*/a' --match 'prod/?'
+	assert_locks 'lock="'{prod/a,prod/b,test/a,new}'"'
+}
+
+@test "when the server is down, the status is 69 and nothing is printed" {
+	try status --prometheus --connect-timeout 100ms --url "unix://$BATS_TEST_TMPDIR/down"
+	assert_status 69
+	assert_output ""
+	assert_stderr_matches 'cannot connect'
+	try status --prometheus --connect-timeout 100ms --url "unix://$BATS_TEST_TMPDIR/down" "$lock" 'prod/*'
+	assert_status 69
+	assert_output ""
+}
+
+@test "the alert rules pass their test cases, and use only metrics that netflock prints" {
+	local name rules=$HERE/contrib/prometheus
+	run promtool test rules "$rules/alerts_test.yml"
+	assert_status 0
+	netflock --schedule @daily "$lock" true
+	netflock --crontab <(echo) shop
+	hold "$lock"
+	scrape
+	release_holder
+	run grep -ohE '\bnetflock_\w+' "$rules"/*
+	assert_status 0
+	for name in "${lines[@]}"; do
+		grep -qE "^$name\{(lock|crontab)=" "$METRICS" || fail "$name: netflock does not print it"
+	done
+}
+
+# assert_alerts ALERT MINUTES [LOCK SUMMARY]...: these fire if Prometheus reads $METRICS for that long.
+# promtool's clock starts at 0, so the due times are counted from now.
+assert_alerts() {
+	local file=$BATS_TEST_TMPDIR/alerts_test.json
+	jq -Rn --arg rules "$HERE/contrib/prometheus/alerts.yml" --arg alert "$1" --arg minutes "$2" --argjson now "$(server_ms)" '
+		def sample: capture("^(?<series>.*) (?<value>.*)$")
+			| ((.value | tonumber) - (if .series | test("next_due") then $now / 1000 else 0 end)) as $value
+			| {series, values: "\($value)x\($minutes)"};
+		def alerts: range(0; length; 2) as $i
+			| {exp_labels: {lock: .[$i], severity: "warning"}, exp_annotations: {summary: .[$i + 1]}};
+		{rule_files: [$rules], tests: [{interval: "1m", input_series: [inputs | sample],
+			alert_rule_test: [{alertname: $alert, eval_time: "\($minutes)m", exp_alerts: [$ARGS.positional | alerts]}]}]}
+		' --args "${@:3}" <<<"$SAMPLES" >"$file"
+	promtool test rules "$file"
+}
+
+@test "netflock's own output raises the alerts for overdue and failing jobs, and none for a lock that was used once" {
+	local name
+	use_calendar
+	in_place env netflock --schedule @hourly late true
+	at 0 1 6
+	in_place env netflock --schedule @hourly hourly true
+	for name in failed repaired; do run -3 in_place env netflock --schedule @daily "$name" sh -c 'exit 3'; done
+	in_place env netflock --schedule @daily spoiled true
+	for name in repaired once-good unscheduled; do netflock "$name" true; done
+	for name in spoiled once-bad unscheduled; do try "$name" false; done
+	scrape
+	assert_alerts NetflockJobOverdue 5 late 'late is overdue'
+	assert_alerts NetflockJobOverdue 80 late 'late is overdue' hourly 'hourly is overdue'
+	assert_alerts NetflockJobFailing 15 failed 'The last run of failed failed with status 3' \
+		unscheduled 'The last run of unscheduled failed with status 1'
+}
+
+@test "a leader that runs again raises no alert, but no other holder hides a failure" {
+	local name pid expected=() failing=(down shared slots maintenance further cooling)
+	for _ in 1 2; do
+		hold leader --kill-all
+		kill "$HOLDER"
+		wait "$HOLDER" || assert_equal $? 143
+		for name in "${failing[@]}"; do try "$name" false; done
+	done
+	try --schedule @yearly scheduled false
+	try --min-hold 1h cooling false
+	netflock acquire -t 1h maintenance
+	hold leader --with further
+	hold shared -s
+	hold slots --slots 2
+	hold scheduled --schedule @yearly --rerun
+	scrape
+	for pid in "${!HOLD_FILES[@]}"; do process_gone "$pid" || release_holder "$pid"; done
+	for name in "${failing[@]}" scheduled; do expected+=("$name" "The last run of $name failed with status 1"); done
+	assert_alerts NetflockJobFailing 15 "${expected[@]}"
+}
+
+@test "the lock of leader.service raises no alert, however long it is held" {
+	hold "$(sed -n 's/^ExecStart=.* \([^ ]*\) -- .*/\1/p' "$HERE/contrib/systemd/leader.service")" -t 1d
+	step $((7 * 3600000))
+	scrape
+	release_holder
+	assert_data_alerts 0+60x30 ''
+}
+
+# assert_data_alerts FILE_TIMES ALERT: only ALERT, or none, fires after 30 minutes of $SAMPLES in a file with these times.
+assert_data_alerts() {
+	local file=$BATS_TEST_TMPDIR/alerts_test.json
+	jq -Rn --arg rules "$HERE/contrib/prometheus/alerts.yml" --arg times "$1" --arg alert "$2" '
+		(if $times | test("stale") then "x9 stale" else "x30" end) as $span
+		| {rule_files: [$rules], tests: [{interval: "1m",
+			input_series: [(inputs | capture("^(?<series>.*) (?<values>.*)$") | .values += $span),
+				{series: "node_textfile_mtime_seconds{file=\"netflock.prom\"}", values: $times}],
+			promql_expr_test: [{expr: "count by (alertname) (ALERTS{alertstate=\"firing\"})", eval_time: "30m",
+				exp_samples: [$alert | select(. != "") | {labels: "{alertname=\"\(.)\"}", value: 1}]}]}]}
+		' <<<"$SAMPLES" >"$file"
+	promtool test rules "$file"
+}
+
+@test "a failing job's alert gives way to another when the server is down or flushed, or the exporter is down" {
+	netflock "$lock" true
+	scrape
+	assert_data_alerts 0+60x30 ''
+	try "$lock" /no/such
+	scrape
+	assert_data_alerts 0+60x30 NetflockJobFailing
+	assert_data_alerts 0x30 NetflockDataOld
+	assert_data_alerts '0+60x9 stale' NetflockDataOld
+	$R FLUSHALL
+	scrape
+	assert_data_alerts 0+60x30 NetflockNoJobs
+}
+
+@test "the recipe replaces the collector's file at once, and keeps the old one when the server is down" {
+	local text dir=$BATS_TEST_TMPDIR/collector
+	mkdir "$dir"
+	echo old >"$dir/netflock.prom"
+	ln "$dir/netflock.prom" "$dir.old"
+	text=$(block prometheus)
+	text=${text//'/var/lib/prometheus/node-exporter'/$dir}
+	assert_matches "$text" "$dir" "the example 'prometheus' in docs/recipes.md"
+	netflock "$lock" true
+	scrape
+	as_cron "$text"
+	assert_status 0
+	assert_silent
+	cmp "$dir/netflock.prom" "$METRICS"
+	assert_equal "$(<"$dir.old")" old "what a reader of the old file sees"
+	text=${text/ --prometheus / --prometheus --connect-timeout 100ms }
+	as_cron "${text/"$NETFLOCK_URL"/unix://$BATS_TEST_TMPDIR/down}"
+	assert_status 69
+	assert_equal "$(cat "$dir"/*.prom)" "$(<"$METRICS")" "what the collector reads"
+}
+
+@test "the metrics of a paused job are valid, whatever its reason" {
+	netflock --schedule @yearly "$lock" true
+	netflock --pause 1h --reason $'"a"\n\\ \xff' "$lock"
+	scrape
+	assert_equal "$(grep -c '^netflock_paused' <<<"$SAMPLES")" 2
+}

@@ -1,0 +1,163 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=ci area=operator,docs
+# What status, reset, acquire and a guessed subcommand suggest works as printed (tests/advice.txt).
+# shellcheck disable=SC2153,SC2154,SC2030,SC2031,SC2016,SC2034,SC2086  # the helpers set variables; inner shells expand their words
+load ../common
+load ../by_hand
+load ../process
+load ../suggested
+
+MONTHLY=(--schedule @monthly --grace 32d)
+
+setup() {
+	common_setup
+	$R FLUSHALL >/dev/null
+	cd "$BATS_TEST_TMPDIR" || return
+	printf '#!/bin/sh\ntouch "%s/ran"\n' "$PWD" >backup
+	chmod +x backup
+	PATH=$PWD:$PATH
+}
+
+# guess WORD...: it is refused on a terminal, and nothing has run.
+guess() {
+	by_hand --connect-timeout 2m "${AT[@]}" "$@"
+	assert_status 64
+	[ ! -e ran ]
+}
+MEANT="did you mean $CALL\?"
+
+@test "the call that is suggested for a guessed subcommand acts on the job" {
+	use_options --prefix app
+	netflock "${AT[@]}" "${MONTHLY[@]}" backup true
+	guess show backup
+	follow "$MEANT"
+	assert_output_matches '^backup: free.*@monthly'
+	guess logs backup
+	follow "$MEANT"
+	assert_output_matches ' 0 +true$'
+	guess pause backup
+	follow "$MEANT" DUR=1h
+	guess resume backup
+	follow "$MEANT"
+	assert_output_matches '^backup: resumed'
+	guess rerun backup
+	follow "$MEANT" CRON=@monthly COMMAND=backup
+	rm ran
+	guess start backup
+	follow "$MEANT" COMMAND=backup
+	rm ran
+	guess retire backup
+	follow "$MEANT"
+	assert_output 'backup: retired'
+}
+
+@test "the call that is suggested for a guessed subcommand acts on the lock, or on the jobs of a crontab" {
+	local word token
+	use_options --prefix app
+	printf '%s\n' '# netflock: job' '0 0 29 2 * backup' >file
+	netflock "${AT[@]}" --crontab file backup
+	for word in stop resetall; do
+		hold backup/job "${AT[@]}"
+		guess $word backup
+		follow "$MEANT" '--match=--force --match'
+		finish "$HOLDER"
+		assert_status 76
+	done
+	guess rerun backup
+	follow "$MEANT" FILE=file JOB=job
+	rm ran
+	token=$(netflock acquire "${AT[@]}" backup)
+	guess extend backup
+	follow "$MEANT" TOKEN="$token"
+	guess relase backup
+	follow "$MEANT" TOKEN="$token"
+	assert_obtainable backup
+}
+
+@test "a guess is refused if the search is incomplete, and the call with run starts the command" {
+	$R ACL SETUSER no-scan on '>pw' '~*' '&*' +@all -scan
+	export NETFLOCK_URL=unix://no-scan:pw@$SERVER_DIR/s
+	AT=(--prefix app)
+	guess pause backup
+	assert_said_only guessed-in-doubt lock=pause job=backup
+	follow 'add run: (.*)'
+	rm ran
+	try pause backup
+	assert_silent
+	rm ran
+}
+
+@test "status leads to the jobs that have failed, and to the idle ones" {
+	use_options --prefix app
+	netflock "${AT[@]}" "${MONTHLY[@]}" backup true
+	by_hand status "${AT[@]}"
+	follow "$CALL lists the idle"
+	assert_output_line 'backup .* ok .*'
+	run -1 netflock "${AT[@]}" "${MONTHLY[@]}" report false
+	by_hand status "${AT[@]}"
+	follow "see $CALL"
+	assert_output_line 'report .* failed .*'
+}
+
+@test "the name that is offered for a mistyped one leads to the lock" {
+	hold shop/backup
+	by_hand reset --io-timeout 1m backup
+	suggested "did you mean '([^']*)'"
+	netflock reset "$ADVICE"
+	finish "$HOLDER"
+	assert_status 76
+}
+
+@test "the reset-all that is suggested for a pattern resets the locks" {
+	use_options --prefix app
+	hold shop/backup "${AT[@]}"
+	try reset "${AT[@]}" 'shop/*'
+	suggested 'for a pattern, use (.*)'
+	local call=$ADVICE
+	paste_line "$call"
+	suggested 'use (--[a-z]+), or (--[a-z-]+) to see'
+	local options=("${BASH_REMATCH[@]:1}")
+	paste_line "$call ${options[1]}"
+	assert_output_matches '^shop/backup: held.*would reset 1'
+	paste_line "$call ${options[0]}"
+	finish "$HOLDER"
+	assert_status 76
+}
+
+@test "the calls that status and reset give for survivors free the lock" {
+	use_options --prefix app
+	leave_in_doubt "$NETFLOCK" "${AT[@]}" "${LEASE[@]}" "$lock"
+	try status "${AT[@]}" "$lock"
+	stderr=$output
+	follow "$CALL stops them"
+	wait_until process_gone "$SURVIVOR"
+	wait_until no_keeper
+	# These survivors ignore the stop signal.
+	leave_in_doubt "$NETFLOCK" "${AT[@]}" "${LEASE[@]}" --signal HUP --stop-timeout 1h "$lock"
+	try reset "${AT[@]}" -w 10ms "$lock"
+	assert_stderr_matches '; --now frees it at once'
+	try status "${AT[@]}" "$lock"
+	stderr=$output
+	follow "end them, or use $CALL"
+	assert_obtainable
+	kill "$SURVIVOR" || :
+	wait_until no_keeper
+}
+
+@test "acquire says on a terminal when the lock ends, unless it has --ttl or --pid" {
+	local option
+	by_hand acquire "$lock.plain"
+	assert_status 0
+	assert_said ends-unrenewed lock="$lock.plain" time=30s
+	background sleep 600
+	for option in '--ttl 1h' "--pid $PID"; do
+		by_hand acquire $option "$lock$option"
+		assert_status 0
+		[[ $output != *netflock:* ]] || fail "$output"
+	done
+	kill "$PID"
+	wait_until no_keeper
+	try acquire "$lock"
+	assert_stderr ''
+}

@@ -1,0 +1,180 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=ci area=protocol,connection,releases
+# for each PRODUCT: garnet dragonfly
+# The program on Dragonfly and Garnet, as tools/lua54.py emulates them with a real Lua 5.4.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016
+load ../common
+
+OLD=$HERE/build/released/2378856f/build/netflock
+
+setup() {
+	common_setup
+	$R FLUSHALL >/dev/null
+	emulate "${PRODUCT:-dragonfly}"
+}
+teardown() {
+	stop_emulator
+	common_teardown
+}
+
+emulate() {
+	local socket=$BATS_TEST_TMPDIR/emulated
+	rm -f "$socket"
+	background python3 "$TESTS/tools/lua54.py" "$1" "$socket" "$SERVER_DIR/s"
+	EMULATOR=$PID
+	wait_until test -S "$socket"
+	export NETFLOCK_URL=unix://$socket
+}
+stop_emulator() {
+	kill "$EMULATOR"
+	wait "$EMULATOR" || :
+}
+quietly() {
+	try "$@"
+	assert_status 0
+	assert_stderr ''
+}
+shown() { netflock status --json "$lock" | jq -r ".[0] | $1"; }
+has_fraction() { $R "$@" | grep -aqE '[0-9]{13}\.0'; }
+lists_nothing() { [ "$(netflock status --json | jq length)" = 0 ]; }
+# stuck [OPTION]...: 1.4.0 has run a job and could not release its lock.  Garnet refuses its default --keep-summary.
+stuck() {
+	run "$OLD" --keep-summary 1d "$@" "$lock" true
+	has_fraction GET "netflock:{$lock}"
+	run -78 "$OLD" reset --now "$lock"
+}
+
+@test "runs are released, and appear in the history and the summary" {
+	quietly -n "$lock" true
+	try -n "$lock" sh -c 'exit 3'
+	assert_status 3
+	assert_equal "$(netflock history --json "$lock" | jq '.[].status' | sort | xargs)" '0 3'
+	netflock status --all | grep -E "^$lock .* 3 "
+	quietly -n --slots 2 "$lock" true
+	quietly status --max-age 1h "$lock"
+	run ! has_fraction GET "netflock:{$lock}"
+	assert_between "$($R TTL "netflock:{$lock}:freed:#summary")" $((39 * 86400)) $((40 * 86400)) 'the life of the summary'
+}
+
+@test "each protocol excludes a second job, and hands the lock to a waiter" {
+	local protocol waiter
+	for protocol in netflock redis-py python-redis-lock portalocker; do
+		hold "$lock" --protocol $protocol
+		try -n -E 9 --protocol $protocol "$lock" true
+		assert_status 9
+		quietly status --protocol $protocol "$lock"
+		background "$NETFLOCK" -v --protocol $protocol "$lock" true
+		waiter=$PID
+		wait_for_line "$ERR" waiting
+		release_holder
+		assert_status 0
+		finish "$waiter"
+		assert_status 0
+		quietly doctor --protocol $protocol
+	done
+}
+
+@test "status shows how long a waiter has waited, and a reset stops the holder" {
+	hold "$lock"
+	background "$NETFLOCK" "$lock" true
+	wait_for_waiters 1
+	assert_between "$(shown '.queue[0].waiting_ms')" 0 600000 'the wait'
+	netflock reset "$lock"
+	finish "$PID"
+	assert_status 0
+	finish "$HOLDER"
+	assert_status 76
+}
+
+@test "status and doctor know the server's time" {
+	netflock acquire --ttl 1100ms "$lock"
+	wait_until lists_nothing
+	netflock acquire --ttl 1h "$lock"
+	run ! lists_nothing
+	netflock doctor | grep -E '^ok +clock'
+}
+
+@test "a crontab starts its job, and can be paused" {
+	local file=$BATS_TEST_TMPDIR/crontab
+	echo "* * * * * touch '$file.ran'" >"$file"
+	quietly --crontab "$file" shop
+	# If the minute ended during that pass, the job was defined after its due time.
+	quietly --crontab "$file" shop
+	rm "$file.ran"
+	quietly status --check shop
+	netflock --pause 1h shop
+	netflock status shop | grep -i paused
+}
+
+@test "a key of another type, or a damaged time, gives 78" {
+	local numbers
+	$R RPUSH "netflock:{$lock}" x
+	run -78 netflock -n "$lock" true
+	for numbers in '1 9999999999999.5 0' '1 9999999999999. 0' '1.0 9999999999999 0'; do
+		$R SET "netflock:{$lock}" "2 h $numbers - id 1 1 0 - 0 1 "
+		run -78 netflock -n "$lock" true
+		run -78 netflock reset --now "$lock"
+		assert_equal "$(shown .state)" broken
+		netflock status | grep -E "$lock +broken"
+	done
+}
+
+# bats test_tags=long
+@test "a lock that 1.4.0 could not release is held until a reset" {
+	local reset
+	for reset in "reset --now $lock" 'reset-all --now --force'; do
+		stuck --ttl 1h --min-hold 2h
+		run -9 netflock -n -E 9 "$lock" true
+		assert_equal "$(shown .state)" held
+		netflock status | grep -F "$lock"
+		# shellcheck disable=SC2086  # a list of words
+		netflock $reset
+		quietly -n "$lock" true
+	done
+}
+
+# bats test_tags=long
+@test "a lock that 1.4.0 could not release is free after its lease" {
+	terms 1200
+	# shellcheck disable=SC2086  # a list of words
+	stuck $TERMS
+	quietly -w "$PATIENCE" "$lock" true
+	quietly status --max-age 1h "$lock"
+	assert_equal "$(netflock history --json "$lock" | jq length)" 2
+}
+
+# bats test_tags=long
+@test "a shared lock that 1.4.0 has released keeps its summary" {
+	stop_emulator
+	emulate dragonfly # on Garnet, 1.4.0 stores no summary
+	"$OLD" -s "$lock" true
+	has_fraction GET "netflock:{$lock}:freed:#summary"
+	assert_matches "$(shown .state)" 'forgotten|free'
+	quietly status --max-age 1h "$lock"
+}
+
+# bats test_tags=long
+@test "a job that runs under 1.4.0 keeps its lock" {
+	local mode
+	for mode in -x -s; do
+		NETFLOCK=$OLD hold "$lock$mode" --keep-summary 1d --ttl 1h $mode
+		run -9 netflock -n -E 9 "$lock$mode" true
+		assert_equal "$(lock=$lock$mode shown '.holders | length')" 1
+		release_holder
+	done
+}
+
+# bats test_tags=long
+@test "a crontab that 1.4.0 has run is usable" {
+	local file=$BATS_TEST_TMPDIR/crontab
+	echo '0 0 29 2 * true' >"$file"
+	run "$OLD" --crontab "$file" shop
+	has_fraction HGET 'netflock:{shop/}:freed:#roster' members
+	"$OLD" --pause 1h shop
+	quietly --crontab "$file" shop
+	netflock status shop | grep -E '^shop/true.* paused'
+	netflock --resume shop
+	quietly status --check shop
+	run ! has_fraction HGETALL 'netflock:{shop/}:freed:#roster'
+}

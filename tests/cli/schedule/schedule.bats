@@ -1,0 +1,517 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=ci area=schedule
+# --schedule: one start for each due time.  schedule_health.bats has the checks.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
+load ../common
+load ../clock
+load ../health
+load ../proxy
+load ../schedule
+
+setup_file() { clock_setup_file; }
+setup() { schedule_setup; }
+teardown() {
+	proxy_end
+	common_teardown
+}
+
+@test "each due time starts once, however late or early a host calls" {
+	for time in '03-02 03:15' '03-02 03:22' '03-03 03:14:20' '03-03 03:15:40' '03-03 23:59'; do
+		at "2026-$time"
+		fire "$NIGHTLY"
+		assert_status 0
+		assert_silent
+	done
+	assert_starts '2026-03-02 03:15' '2026-03-03 03:15'
+	assert_job 'success 0 2 0 3'
+	assert_free
+}
+
+@test "the due time follows the caller's clock, and an older one never starts" {
+	host_at '2026-03-02 03:16:05'
+	fire '* * * * *'
+	host_at '2026-03-02 03:15:05'
+	fire '* * * * *'
+	assert_skipped claimed
+	fire '* * * * *' -v
+	assert_said_only due-passed 'due=2026-03-02 03:15 UTC' 'later=2026-03-02 03:16 UTC'
+	assert_starts '2026-03-02 03:16'
+}
+
+@test "a call up to two seconds early has the coming due time" {
+	host_at '2026-03-02 03:14:58'
+	fire "$NIGHTLY"
+	assert_starts '2026-03-02 03:15'
+}
+
+@test "the clock is read before the jitter and the wait" {
+	hold "$lock"
+	background "$NETFLOCK" -v --schedule '* * * * *' --jitter 1s -w 1m "$lock" -c 'echo $NETFLOCK_DUE'
+	wait_for_line "$ERR" sleeping
+	host_at '2026-03-02 03:19'
+	wait_for_waiters 1
+	release_holder
+	finish
+	assert_equal "$(cat "$OUT")" "$(epoch '2026-03-02 03:15')"
+}
+
+@test "of twenty simultaneous callers one starts, whether they wait, share or skip" {
+	local pids pid options
+	for options in -x '-w 1m' -s '--slots 3 --attempts 5' '--with other'; do
+		pids=()
+		for _ in {1..20}; do
+			# shellcheck disable=SC2086
+			background "$NETFLOCK" --schedule "$NIGHTLY" $options "$lock$options" -c 'echo "$NETFLOCK_NAME" >>"$STARTS"'
+			pids+=("$PID")
+		done
+		for pid in "${pids[@]}"; do
+			finish "$pid"
+			assert_status 0
+		done
+	done
+	assert_starts "$lock"{-x,'-w 1m',-s,'--slots 3 --attempts 5','--with other'}
+}
+
+@test "-E changes the status of a skip, and -v explains it" {
+	fire "$NIGHTLY"
+	fire "$NIGHTLY" -E 9 --report "$BATS_TEST_TMPDIR/report"
+	assert_status 9
+	assert_silent
+	assert_equal "$(jq -r '"\(.outcome) \(.exit_status) \(.due)"' "$BATS_TEST_TMPDIR/report")" 'skipped 9 2026-03-02T03:15:00.000Z'
+	fire "$NIGHTLY" -v
+	assert_status 0
+	assert_said_only due-claimed 'due=2026-03-02 03:15 UTC' result=succeeded
+}
+
+@test "a busy lock is a skip that claims nothing, and the next call catches up once" {
+	fire "$NIGHTLY"
+	at '2026-03-05 09:00'
+	hold "$lock"
+	fire "$NIGHTLY"
+	assert_skipped busy
+	fire "$NIGHTLY" --if-unreachable wait
+	assert_skipped busy
+	assert_equal "$(job .skips)" 2
+	fire "$NIGHTLY" -w 100ms
+	assert_status 75
+	assert_said_only gave-up
+	release_holder
+	fire "$NIGHTLY"
+	fire "$NIGHTLY"
+	assert_starts '2026-03-02 03:15' '2026-03-05 03:15'
+}
+
+@test "a busy first call does not shut out an earlier due time" {
+	hold "$lock"
+	host_at '2026-03-02 03:17'
+	fire '* * * * *'
+	release_holder
+	host_at '2026-03-02 03:15:10'
+	fire '* * * * *'
+	assert_starts '2026-03-02 03:15'
+}
+
+@test "a command that cannot be started claims nothing, and the earlier claim stays" {
+	looping_script "$BATS_TEST_TMPDIR/bad"
+	fire "$NIGHTLY"
+	at '2026-03-03 03:15'
+	for command in /no/such/command "$BATS_TEST_TMPDIR/bad"; do
+		run netflock --schedule "$NIGHTLY" --min-hold 1h "$lock" -- "$command"
+		assert_between "$status" 126 127
+	done
+	host_at '2026-03-02 03:15'
+	fire "$NIGHTLY"
+	assert_skipped claimed
+	host_at '2026-03-03 03:15'
+	fire "$NIGHTLY"
+	assert_starts '2026-03-02 03:15' '2026-03-03 03:15'
+}
+
+@test "a command that ran keeps its claim, even if it exits with 127" {
+	run -127 netflock --schedule "$NIGHTLY" "$lock" -c 'true; exit 127'
+	fire "$NIGHTLY" -v
+	assert_said_only due-failed attempt=1 attempts=1 status=127
+	assert_starts
+}
+
+@test "--attempts allows N starts, until one succeeds" {
+	for _ in 1 2 3; do EXIT=3 fire "$NIGHTLY" --attempts 2; done
+	assert_skipped claimed
+	at '2026-03-03 03:15'
+	for EXIT in 3 0 0; do fire "$NIGHTLY" --attempts 5; done
+	assert_skipped claimed
+	assert_starts '2026-03-02 03:15'{,} '2026-03-03 03:15'{,}
+}
+
+@test "a run that vanished, was reset or timed out is a failed attempt" {
+	hold "$lock" --schedule "$NIGHTLY" --attempts 4
+	kill_holder
+	fire "$NIGHTLY" --attempts 4
+	assert_skipped busy
+	at '2026-03-02 03:17'
+	hold "$lock" --schedule "$NIGHTLY" --attempts 4
+	netflock reset "$lock"
+	finish "$HOLDER"
+	try --schedule "$NIGHTLY" --attempts 4 -T 100ms "$lock" -c 'trap "exit 0" TERM; while :; do sleep 0.02; done'
+	assert_status 124
+	EXIT=1 fire "$NIGHTLY" --attempts 4
+	fire "$NIGHTLY" --attempts 4
+	assert_starts '2026-03-02 03:15'
+}
+
+@test "--min-hold spaces the attempts" {
+	EXIT=1 fire "$NIGHTLY" --attempts 3 --min-hold 10m
+	at '2026-03-02 03:24'
+	fire "$NIGHTLY" --attempts 3 --min-hold 10m
+	assert_skipped min-hold
+	at '2026-03-02 03:27'
+	fire "$NIGHTLY" --attempts 3 --min-hold 10m
+	assert_starts '2026-03-02 03:15'{,}
+}
+
+@test "a waiter takes the next attempt after a failure, and skips after a success" {
+	local pids=() pid
+	hold "$lock" --schedule "$NIGHTLY" --attempts 9
+	for _ in 1 2 3; do
+		background "$NETFLOCK" --schedule "$NIGHTLY" --attempts 9 -w 1m "$lock" -c 'echo retry >>"$STARTS"'
+		pids+=("$PID")
+	done
+	wait_for_waiters 3
+	release_holder "$HOLDER" 1
+	for pid in "${pids[@]}"; do
+		finish "$pid"
+		assert_status 0
+	done
+	assert_starts retry
+	assert_free
+}
+
+@test "with slots, two due times overlap, but two attempts of one do not" {
+	hold "$lock" --schedule '* * * * *' --slots 2 --attempts 2 --ttl 1h
+	fire '* * * * *' --slots 2 --attempts 2
+	assert_skipped claimed
+	at '2026-03-02 03:16'
+	fire '* * * * *' --slots 2 --attempts 2
+	release_holder "$HOLDER" 1
+	fire '* * * * *' --slots 2 --attempts 2
+	assert_starts '2026-03-02 03:16'
+}
+
+@test "--replace stops the run of an earlier due time, and not that of its own" {
+	hold "$lock" --schedule '* * * * *' --replace --ttl 1h
+	fire '* * * * *' --replace
+	assert_skipped claimed
+	at '2026-03-02 03:16'
+	fire '* * * * *' --replace
+	finish "$HOLDER"
+	assert_status 76
+	assert_starts '2026-03-02 03:16'
+}
+
+@test "--replace spares the run of its due time that another host has started meanwhile" {
+	local late
+	hold "$lock"
+	proxy "acquire:1:hold=$BATS_TEST_TMPDIR/go"
+	background "$NETFLOCK" -u "$PROXY" --connect-timeout 1m --schedule "$NIGHTLY" --replace "$lock" -c 'echo late >>"$STARTS"'
+	late=$PID
+	wait_until claim_exists
+	release_holder
+	hold "$lock" --schedule "$NIGHTLY" --replace
+	touch "$BATS_TEST_TMPDIR/go"
+	finish "$late"
+	assert_status 0
+	assert_equal "$(job .state)" held
+	release_holder
+	assert_status 0
+	assert_starts
+}
+
+@test "a job that calls itself fails, instead of skipping its work" {
+	try --schedule "$NIGHTLY" "$lock" -- "$NETFLOCK" --schedule "$NIGHTLY" "$lock" -- echo inner
+	assert_status 64
+	assert_stderr_matches 'would wait for itself'
+}
+
+@test "a run without --schedule claims nothing, changes nothing, and has no due time" {
+	fire "$NIGHTLY"
+	at '2026-03-03 03:15'
+	stored=$($R GET "$(claim_key)")
+	NETFLOCK_DUE=1 try "$lock" -c 'echo "${NETFLOCK_DUE-unset}"'
+	assert_output unset
+	assert_equal "$($R GET "$(claim_key)")" "$stored"
+	fire "$NIGHTLY"
+	assert_starts '2026-03-02 03:15' '2026-03-03 03:15'
+	assert_equal "$(netflock history --json "$lock" | jq -c 'map(.due)')" '["2026-03-03T03:15:00.000Z",null,"2026-03-02T03:15:00.000Z"]'
+	try history "$lock"
+	assert_output_line 'BEGAN \(UTC\) +DUE \(UTC\) +WHO .*'
+	assert_output_line '2026-03-02 03:1.:.. +2026-03-02 03:15:00 .*'
+}
+
+@test "the claim outlives a year, reset, reset-all and a short summary" {
+	hold "$lock" --schedule @yearly --keep-summary 0 --keep-history 0
+	netflock reset --now "$lock"
+	finish "$HOLDER"
+	netflock reset-all --force
+	at '2026-12-31 23:50'
+	fire @yearly
+	assert_skipped claimed
+	at '2027-01-01 00:00'
+	fire @yearly
+	assert_starts '2027-01-01 00:00'
+	at '2027-12-01 00:00'
+	assert_job 'success 0 1 0 1'
+}
+
+@test "the release restores a claim that the server has lost" {
+	hold "$lock" --schedule "$NIGHTLY" --attempts 2
+	$R FLUSHALL
+	release_holder
+	assert_status 0
+	fire "$NIGHTLY" --attempts 2
+	assert_skipped claimed
+	assert_starts
+}
+
+@test "a renewal restores it, too, so a free slot does not start the due time again" {
+	hold "$lock" --schedule "$NIGHTLY" --slots 2 --ttl 3s
+	$R FLUSHALL
+	wait_until claim_exists
+	fire "$NIGHTLY" --slots 2
+	assert_skipped claimed
+	release_holder
+	assert_status 0
+}
+
+@test "a broken connection neither loses the due time nor uses up an attempt" {
+	proxy acquire:1:cut
+	EXIT=1 fire "$NIGHTLY" -u "$PROXY" --attempts 2
+	assert_equal "$status $(asked acquire)" '1 2'
+	fire "$NIGHTLY" --attempts 2
+	assert_starts '2026-03-02 03:15'{,}
+}
+
+@test "a claim whose connection goes silent is made again on a new one, and runs once" {
+	local options
+	for options in '--schedule @daily' '--schedule @daily -w 1m' '-n --min-hold 1h'; do
+		$R FLUSHALL
+		proxy acquire:1:lose release:1:refuse
+		# shellcheck disable=SC2086
+		try -u "$PROXY" --connect-timeout "$(stretch 1200)ms" $options "$lock" -- echo ran
+		assert_equal "$status $output $(asked acquire)" '0 ran 2' "$options"
+		assert_job 'success 0 1 0 0'
+		proxy_end
+		finish "$PROXY_PID"
+		rm -f "${PROXY#unix://}" "$ASKED"
+	done
+}
+
+@test "a server that is slow on every connection gets the whole connect timeout" {
+	local timeout delay
+	timeout=$(stretch 2000)
+	delay=$((timeout * 4 / 5)) # the second connection opens at two thirds
+	proxy "acquire:1+:delay=$delay" "time:1+:delay=$delay"
+	fire "$NIGHTLY" -u "$PROXY" --connect-timeout "${timeout}ms" --ttl 5m
+	assert_equal "$status $(asked acquire) $(asked time)" '0 1 1'
+}
+
+@test "a caller that never gets its reply leaves the due time to another host" {
+	proxy acquire:1+:lose
+	fire "$NIGHTLY" -u "$PROXY" --connect-timeout 1s
+	assert_status 69
+	wait_until assert_free
+	fire "$NIGHTLY"
+	assert_starts '2026-03-02 03:15'
+}
+
+@test "a success is not repeated if its release is refused for a while" {
+	proxy release:{1..8}:say=-LOADING
+	fire "$NIGHTLY" -u "$PROXY" --attempts 2 --io-timeout 200ms
+	assert_status 0
+	assert_silent
+	at '2026-03-02 04:00'
+	fire "$NIGHTLY" --attempts 2
+	assert_starts '2026-03-02 03:15'
+}
+
+@test "an abandoned attempt whose release is lost does not keep its own client out" {
+	local options
+	for options in '--schedule @daily' '-n --min-hold 1h'; do
+		# The first reply comes too late for the lease, by the client's clock.  By the server's, it goes on.
+		proxy "acquire:1:hold=$BATS_TEST_TMPDIR/go" release:1:refuse
+		# shellcheck disable=SC2086
+		background "$NETFLOCK" -u "$PROXY" --ttl 1100ms --connect-timeout 20s $options "$lock" -- echo ran
+		wait_until asked_at_least acquire 1
+		sleep 1.1
+		at '2026-03-02 03:15'
+		touch "$BATS_TEST_TMPDIR/go"
+		finish
+		assert_status 0
+		assert_equal "$(cat "$OUT") $(asked 'release refuse')" 'ran 1'
+		proxy_end
+		finish "$PROXY_PID"
+		rm -f "${PROXY#unix://}" "$BATS_TEST_TMPDIR/go" "$ASKED"
+	done
+}
+
+@test "a due time over ten minutes ahead of the server is an error, and stores nothing" {
+	host_at '2026-03-02 03:27'
+	fire '* * * * *' -E 0
+	assert_status 64
+	assert_said_only due-ahead 'due=2026-03-02 03:27 UTC'
+	assert_equal "$($R DBSIZE)" 0
+	host_at '2026-03-02 03:24'
+	fire '* * * * *'
+	assert_starts '2026-03-02 03:24'
+}
+
+@test "after all clocks are corrected, a claim from the far future does not block the job" {
+	fire '* * * * *'
+	at '2026-03-02 02:15'
+	fire '* * * * *'
+	assert_skipped claimed
+	assert_equal "$(job .health)" broken
+	at '2026-03-01 03:15'
+	fire '* * * * *'
+	fire '* * * * *'
+	assert_starts '2026-03-02 03:15' '2026-03-01 03:15'
+}
+
+@test "the zone is the prefix's, or else the caller's, and the command keeps its own" {
+	TZ=Asia/Tokyo fire "$NIGHTLY"
+	TZ=Asia/Tokyo lock=a fire "CRON_TZ=America/New_York $NIGHTLY"
+	lock=b fire "  TZ=<+0545>-5:45	$NIGHTLY "
+	TZ=:/usr/share/zoneinfo/Europe/Berlin lock=c fire "$NIGHTLY"
+	assert_starts '2026-03-01 18:15' '2026-03-01 08:15' '2026-03-01 21:30' '2026-03-02 02:15'
+	assert_equal "$(job .zone '*' | sort | xargs)" '<+0545>-5:45 America/New_York Asia/Tokyo Europe/Berlin'
+	TZ=Asia/Tokyo try --schedule 'TZ=UTC @daily' d -c 'echo "$TZ $STARTS"'
+	assert_output "Asia/Tokyo $STARTS"
+}
+
+@test "a fixed time is due once in a repeated hour, and at the end of a skipped one" {
+	for time in '03-29 00:59' '03-29 01:00' '03-29 01:30' '10-25 00:30' '10-25 01:30'; do
+		at "2026-$time"
+		TZ=Europe/Berlin fire '30 2 * * *'
+	done
+	assert_starts '2026-03-28 01:30' '2026-03-29 01:00' '2026-10-25 00:30'
+}
+
+@test "a changed schedule takes effect at once, and hosts that disagree are warned" {
+	fire "$NIGHTLY"
+	at '2026-03-02 05:00'
+	fire '0 5 * * *' -q
+	assert_status 0
+	assert_said_only schedule-differs 'new=0 5 * * *' "old=$NIGHTLY" "host=$(hostname)"
+	assert_starts '2026-03-02 03:15' '2026-03-02 05:00'
+	TZ=Asia/Tokyo fire '0 5 * * *'
+	assert_said_only schedule-differs zone=Asia/Tokyo other=UTC
+	assert_equal "$(job '.schedule, .zone')" '0 5 * * * Asia/Tokyo'
+}
+
+@test "another spelling of a schedule or zone is no disagreement" {
+	fire @weekly
+	for spelling in '0 0 * * SUN' '00 0  * jan-dec 7' 'TZ=Etc/UTC 0 0 * * 0'; do
+		fire "$spelling" --grace 1h
+		assert_skipped claimed
+	done
+}
+
+@test "a job with several schedules starts for each, and is overdue if the calls for one stop" {
+	local both='TZ=Asia/Tokyo 0 12 * * *; 30 17 * * *'
+	for time in '02 03:00' '02 03:30' '02 08:30' '03 03:00'; do
+		at "2026-03-$time"
+		fire "$both"
+		assert_silent
+	done
+	assert_starts '2026-03-02 03:00' '2026-03-02 08:30' '2026-03-03 03:00'
+	assert_equal "$(job '.health, .next_due, .schedule')" 'ok 2026-03-03T08:30:00.000Z 0 12 * * *; 30 17 * * *'
+	at '2026-03-03 08:36'
+	assert_equal "$(job .health)" overdue
+}
+
+@test "a repeated --schedule uses the last, and warns" {
+	fire @daily --schedule '0/5 * * * ?'
+	assert_status 0
+	assert_said_only schedule-repeated 'schedule=0/5 * * * ?'
+	assert_starts '2026-03-02 03:15'
+}
+
+@test "a second program under the same name is warned, whether the first has ended or still runs" {
+	for option in -x -s; do
+		$R FLUSHALL
+		netflock --schedule "$NIGHTLY" $option "$lock" -c 'cd / && nice uname | cat'
+		netflock "$lock" true
+		try --schedule "$NIGHTLY" $option -q "$lock" -c 'cd / && nice id | cat'
+		assert_status 0
+		assert_said_only other-program first=uname second=id
+	done
+	at '2026-03-03 03:15'
+	try --schedule "$NIGHTLY" --attempts 2 "$lock" -- env -u NETFLOCK_CHAIN "$NETFLOCK" --schedule "$NIGHTLY" --attempts 2 "$lock" id
+	assert_said_only other-program second=id
+	assert_equal "$(job .last_skip.reason)" busy
+}
+
+@test "a password that is mistaken for a program is not stored with the claim" {
+	run netflock --schedule "$NIGHTLY" "$lock" -c 'id; true || python3 --token SECRET job.py'
+	run $R GET "$(claim_key)"
+	assert_equal "${lines[-1]}" $'id\t'
+}
+
+@test "other arguments, another host, another due time, a retry and a rerun are not warned" {
+	quiet() {
+		try --schedule "$NIGHTLY" "$@"
+		assert_stderr ''
+	}
+	quiet "$lock" -- touch "$BATS_TEST_TMPDIR/monday"
+	quiet "$lock" -c '/usr/bin/touch tuesday && uname'
+	run --separate-stderr "$WITH_HOSTNAME" other "$NETFLOCK" --schedule "$NIGHTLY" "$lock" id
+	assert_skipped claimed
+	at '2026-03-03 03:15'
+	quiet "$lock" false
+	quiet --attempts 2 "$lock" true
+	quiet --rerun "$lock" id
+	quiet "$lock" true
+	assert_job 'success 0 3 1 3'
+}
+
+@test "bad input gives 64 and its cause in one line, before anything is locked" {
+	refused() {
+		try "${@:2}" "$lock" -- touch "$BATS_TEST_TMPDIR/wrong"
+		assert_status 64
+		assert_stderr_lines 1
+		assert_stderr_matches "$1"
+	}
+	refused "invalid minute '60'" --schedule '60 * * * *'
+	refused "invalid day of week 'fri-mon'.*lower end" --schedule '0 0 * * fri-mon'
+	refused "invalid hour '\*/0'.*step" --schedule '0 */0 * * *'
+	refused '6 fields' --schedule '0 0 0 * * *'
+	refused 'several lines' --schedule $'0 0\n* * *'
+	refused "'@reboot' names no due time" --schedule @reboot
+	refused "did you mean '@daily'" --schedule daily
+	refused 'a part of .* is never due' --schedule '@daily; 0 0 30 feb *'
+	refused 'give the time zone once' --schedule '@daily; CRON_TZ=UTC @hourly'
+	refused 'never due' --schedule '0 0 30 feb *'
+	refused "unknown time zone 'Europe/Berlim'" --schedule 'CRON_TZ=Europe/Berlim @daily'
+	refused "unknown time zone 'Europe'" --schedule 'TZ=Europe @daily'
+	refused 'time zone is empty' --schedule 'TZ= @daily'
+	TZ=Nowhere refused "unknown time zone 'Nowhere' in .TZ" --schedule @daily
+	refused '--schedule and --once-per exclude' --schedule @daily --once-per 1d
+	refused '--attempts and --replace exclude' --schedule @daily --attempts 2 --replace
+	refused '--attempts: out-of-range' --schedule @daily --attempts 0
+	refused '--attempts needs --schedule' --attempts 2
+	refused '--grace needs --schedule' --grace 1m
+	for backend in --protocol={redis-py,python-redis-lock,redilock,portalocker} --{url,fallback}="file:$BATS_TEST_TMPDIR"; do
+		refused '--schedule is not possible with' --schedule @daily "$backend"
+	done
+	assert_equal "$($R DBSIZE)" 0
+	[ ! -e "$BATS_TEST_TMPDIR/wrong" ]
+}
+
+@test "a file's attempts and grace are defaults, and its once-per gives way" {
+	export NETFLOCK_CONFIG=$BATS_TEST_TMPDIR/conf
+	printf '%s\n' 'attempts = 2' 'grace = 1h' 'once-per = 1w' >"$NETFLOCK_CONFIG"
+	netflock "$lock" true
+	for EXIT in 1 0 0; do fire "$NIGHTLY"; done
+	assert_starts '2026-03-02 03:15'{,}
+	assert_equal "$(job .grace_ms)" 3600000
+}

@@ -1,0 +1,264 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=ci area=schedule,operator
+# Watching scheduled jobs: status --check, --all and --prometheus, and reset --retire.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034
+load ../common
+load ../clock
+load ../health
+load ../schedule
+
+setup_file() { clock_setup_file; }
+setup() { schedule_setup; }
+
+metric() { netflock status --prometheus | sed -n "s/^netflock_$1{lock=\"$lock\"} //p"; }
+# By name and in a walk, which read the server in different ways.
+assert_health() {
+	local operand
+	for operand in "$lock" --match="$lock"; do
+		assert_equal "$(job .health "$operand")" "$1" "health with $operand"
+		try status --check --names "$operand"
+		if [ "$1" = ok ]; then
+			assert_status 0
+			assert_silent
+		else
+			assert_status 1
+			assert_output "$lock"
+		fi
+	done
+}
+
+@test "a job is overdue when its next due time is more than the grace ago" {
+	fire "$NIGHTLY"
+	at '2026-03-03 03:19'
+	assert_health ok
+	assert_equal "$(metric overdue)" 0
+	at '2026-03-03 03:20:01'
+	assert_health overdue
+	assert_equal "$(metric overdue) $(metric failed)" '1 0'
+	try status --check
+	assert_lines "$lock: overdue: due at 2026-03-03 03:15 UTC, AGE ago; last success AGE ago"
+	fire "$NIGHTLY"
+	assert_health ok
+}
+
+@test "one check watches a minutely and a monthly job, and ignores locks without a schedule" {
+	lock=minutely fire '* * * * *'
+	lock=monthly fire @monthly
+	run netflock by-hand false
+	try status --check
+	assert_status 0
+	assert_silent
+	at '2026-03-31 23:00'
+	try status --check --names
+	assert_output minutely
+	try status --check 'mo*'
+	assert_status 0
+	at '2026-04-01 00:06'
+	assert_equal "$(netflock status --check --json | jq -r '.[].name' | sort | xargs)" 'minutely monthly'
+	try status --check -q
+	assert_status 1
+	assert_silent
+}
+
+@test "the default grace includes the jitter, and a given one is exact" {
+	fire "$NIGHTLY" --jitter 20ms
+	assert_equal "$(job .grace_ms)" 300020
+	fire "$NIGHTLY" --jitter 20ms --grace 2h
+	assert_equal "$(job .grace_ms) $(metric grace_seconds)" '7200000 7200.000'
+	at '2026-03-03 05:10'
+	assert_health ok
+}
+
+@test "a hung run is overdue at the next due time" {
+	hold "$lock" --schedule '*/5 * * * *' --ttl 1d
+	assert_health ok
+	at '2026-03-02 03:26'
+	fire '*/5 * * * *'
+	assert_health overdue
+	release_holder
+}
+
+@test "a job that has never got its lock becomes overdue" {
+	hold "$lock" --ttl 1d
+	fire "$NIGHTLY" --keep-summary 0
+	assert_health ok
+	at '2026-03-02 03:21'
+	assert_health overdue
+	assert_equal "$(job '.last_due, .next_due')" 'null 2026-03-02T03:15:00.000Z'
+	release_holder
+}
+
+@test "a failed attempt is listed until a later run succeeds, also one by hand" {
+	netflock "$lock" true
+	EXIT=3 fire "$NIGHTLY"
+	fire "$NIGHTLY"
+	assert_health failed
+	assert_equal "$(metric failed)" 1
+	try status --check
+	assert_lines "$lock: failed with status 3; last success AGE ago; last run AGE ago on $(uname -n); skipped AGE ago (claimed)"
+	hold "$lock" --schedule "$NIGHTLY" --attempts 2
+	assert_health failed
+	release_holder "$HOLDER" 4
+	assert_health failed
+	netflock "$lock" true
+	assert_health ok
+	run netflock "$lock" false
+	assert_health ok
+}
+
+@test "a repair by hand lasts for the whole period" {
+	EXIT=1 fire @yearly
+	netflock "$lock" true
+	at '2026-12-31 23:00'
+	assert_health ok
+}
+
+@test "a job whose runs overlap, and fail after two later ones have begun, has failed" {
+	local holders=() minute
+	for minute in 15 16 17; do
+		at "2026-03-02 03:$minute"
+		hold "$lock" --schedule '* * * * *' --slots 3 --ttl 1h
+		holders+=("$HOLDER")
+	done
+	assert_health ok
+	release_holder "${holders[0]}" 1
+	assert_health failed
+	release_holder "${holders[1]}"
+	assert_health ok
+	release_holder "${holders[2]}"
+}
+
+@test "a vanished attempt is a failure once its lease is over, even without a summary" {
+	hold "$lock" --schedule "$NIGHTLY" --keep-summary 0 --min-hold 1h
+	kill_holder
+	assert_health ok
+	at '2026-03-02 03:17'
+	assert_health failed
+	try status --check
+	assert_output_matches "^$lock: failed: its last attempt vanished; "
+}
+
+@test "an unknown name, a job without a schedule, and no scheduled job at all give 1" {
+	netflock by-hand true
+	try status --check
+	assert_status 1
+	assert_lines 'no scheduled job matches'
+	fire "$NIGHTLY"
+	try status --check "$lock" by-hand typo 'by*'
+	assert_status 1
+	assert_lines 'by-hand: it has no schedule; last success AGE ago' 'typo: unknown job' 'by*: no scheduled job matches'
+}
+
+@test "--all, its JSON and --prometheus show the schedule in its own zone, on any host" {
+	netflock by-hand true
+	fire 'CRON_TZ=Asia/Tokyo 0 12 * * mon-fri'
+	export TZ=America/New_York
+	try status --all
+	assert_lines 'NAME STATE LAST RESULT HOST RAN LAST SUCCESS LAST SKIP HEALTH NEXT DUE SCHEDULE' \
+		"by-hand free success $(hostname) AGE AGE ago - - - -" \
+		"$lock free success $(hostname) AGE AGE ago - ok in AGE 0 12 * * mon-fri (Asia/Tokyo)"
+	assert_equal "$(job '.schedule, .zone, .last_due, .next_due')" \
+		'0 12 * * mon-fri Asia/Tokyo 2026-03-02T03:00:00.000Z 2026-03-03T03:00:00.000Z'
+	assert_equal "$(metric next_due_timestamp_seconds)" "$(epoch '2026-03-03 03:00').000"
+	try status --prometheus
+	assert_output_line "netflock_schedule_info\{lock=\"$lock\",schedule=\"0 12 \* \* mon-fri\",zone=\"Asia/Tokyo\"\} 1"
+	assert_equal "$(grep -cE '^netflock_(overdue|failed)' <<<"$output")" 2
+}
+
+@test "a host that lacks the job's zone file still knows when it is due" {
+	mkdir "$BATS_TEST_TMPDIR/zones"
+	cp /usr/share/zoneinfo/Europe/Berlin "$BATS_TEST_TMPDIR/zones/Private"
+	at '2026-03-28 12:00'
+	TZDIR=$BATS_TEST_TMPDIR/zones TZ=Private fire '0 12 * * *'
+	assert_equal "$(job '.zone, .last_due, .next_due')" 'Private 2026-03-28T11:00:00.000Z 2026-03-29T10:00:00.000Z'
+}
+
+@test "an overdue job stays listed for years, until it is retired" {
+	fire "$NIGHTLY"
+	at '2029-01-01 00:00'
+	assert_equal "$($R KEYS '*' | sort | xargs)" "netflock:{$lock} $(claim_key) $(summary_key)"
+	try reset "$lock"
+	assert_status 1
+	assert_health overdue
+	try reset --retire "$lock"
+	assert_status 0
+	assert_output "$lock: retired"
+	try status --all --names
+	assert_silent
+	try reset --retire "$lock"
+	assert_status 1
+	assert_said_only no-such-job
+}
+
+@test "--retire stops and forgets a job, but keeps its fence, and its claim for a while" {
+	netflock other true
+	hold "$lock" --schedule "$NIGHTLY"
+	fence=$(lock_fence)
+	try reset --retire "$lock" other
+	assert_status 0
+	finish "$HOLDER"
+	assert_status 76
+	try status --all --names
+	assert_silent
+	assert_equal "$(netflock history --json | jq length) $(lock_fence)" "0 $fence"
+	assert_between "$($R TTL "$(claim_key)")" $((399 * 86400)) $((400 * 86400))
+	fire "$NIGHTLY"
+	assert_skipped claimed
+	assert_equal "$(job .schedule) $($R TTL "$(claim_key)")" "$NIGHTLY -1"
+}
+
+@test "a damaged claim starts nothing, fails the check, and can be retired" {
+	for damage in SET LPUSH; do
+		$R "$damage" "$(claim_key)" garbage
+		fire "$NIGHTLY"
+		assert_status 78
+		assert_stderr_matches "'netflock reset --retire $lock' removes it"
+		assert_free
+		assert_health broken
+		assert_equal "$(metric failed)" 1
+		netflock reset --retire "$lock"
+	done
+	assert_starts
+	fire "$NIGHTLY"
+	assert_health ok
+}
+
+@test "options that do not go with --check or --retire are refused" {
+	for option in --watch --prometheus --max-age=1h --protocol=redis-py; do
+		try status --check "$option"
+		assert_status 64
+		assert_stderr_matches '--check'
+	done
+	for option in --token=abc --now --protocol=redis-py; do
+		try reset --retire "$option" "$lock"
+		assert_status 64
+		assert_stderr_matches '--retire'
+	done
+}
+
+@test "a call that forgot its NAME leaves no scheduled job, but a known job of that name fails" {
+	run -127 netflock --schedule "$NIGHTLY" -- echo no-such-word
+	run -126 netflock --schedule "$NIGHTLY" cd /
+	run -126 netflock --schedule "$NIGHTLY" /bin/sh /etc/passwd
+	assert_equal "$($R KEYS '*#schedule')" ''
+	netflock --schedule "$NIGHTLY" sync true
+	at '2026-03-03 03:15'
+	run -127 netflock --schedule "$NIGHTLY" sync no-such-word
+	run -127 netflock --schedule "$NIGHTLY" echo -- no-such-word
+	assert_equal "$(job '.health, .schedule' sync) $(job .health echo)" "failed $NIGHTLY failed"
+	at '2026-03-03 04:00'
+	assert_equal "$(netflock status --check | grep -e --retire | cut -d: -f1)" echo
+}
+
+@test "the call that --check suggests for a mistyped line ends its alarm" {
+	try --schedule "$NIGHTLY" "$lock" no-such-program
+	assert_status 127
+	at '2026-03-03 05:00'
+	try status --check
+	[[ $output =~ 'if it is no job, use netflock '(.*) ]] || fail "$output"
+	# shellcheck disable=SC2086
+	netflock ${BASH_REMATCH[1]}
+	try status --all --names
+	assert_silent
+}

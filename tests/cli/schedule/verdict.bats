@@ -1,0 +1,229 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=full area=schedule,operator
+# Which run decides the health of a scheduled job, and that every output of status has the same verdict.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086  # lists of options
+load ../common
+load ../clock
+load ../health
+load ../schedule
+
+setup_file() { clock_setup_file; }
+setup() { schedule_setup; }
+
+# By name and in a walk, which read the server in different ways.
+assert_verdict() {
+	local operand alarms
+	case $1 in
+	ok) alarms='0 0' ;;
+	overdue) alarms='1 0' ;;
+	*) alarms='0 1' ;;
+	esac
+	try status "$lock"
+	assert_output_line "(  health   |$lock: )$1([ :].*)?"
+	assert_equal "$(netflock status --json "$lock" | "$TESTS/tools/status_schema.py" 0.health)" "$1" "the lock's JSON"
+	for operand in "$lock" --match="$lock"; do
+		assert_equal "$(job .health "$operand")" "$1" "JSON of $operand"
+		try status --all "$operand"
+		assert_output_line "$lock .* $1( .*)?"
+		assert_equal "$(netflock status --prometheus "$operand" | sed -nE 's/^netflock_(overdue|failed)\{.* //p' | xargs)" "$alarms"
+		try status --check "$operand"
+		if [ "$1" = ok ]; then
+			assert_status 0
+			assert_silent
+		else
+			assert_status 1
+			assert_output_matches "^$lock: $1"
+		fi
+	done
+}
+assert_health() { assert_equal "$(job .health) $(job .health '*')" "$1 $1" "${2:-health}"; }
+# attempt MINUTE OPTION...: start a minutely job at that minute, as $HOLDER.
+attempt() {
+	at "2026-03-02 03:$1"
+	hold "$lock" --schedule '* * * * *' --grace 1d --ttl 1h "${@:2}"
+}
+missing() { try --schedule "$@" "$lock" -- "$BATS_TEST_TMPDIR/missing"; }
+
+@test "status NAME shows the health, the schedule and the next due time, if there is a schedule" {
+	netflock "$lock" true
+	assert_equal "$(netflock status "$lock" | grep -cE '^  (health|schedule|next due)')" 0
+	fire "TZ=Europe/Berlin 15 4 * * *"
+	assert_verdict ok
+	try status "$lock"
+	assert_equal "$(timeless | head -n 4)" "$lock: free
+ health ok
+ schedule 15 4 * * * (Europe/Berlin)
+ next due 2026-03-03 03:15 UTC, in AGE"
+	at '2026-03-05 00:00'
+	assert_verdict overdue
+}
+
+@test "a damaged key is broken in every output, among many other keys" {
+	local damage
+	for damage in 'SET ' 'SADD ' SADD\ :{queue,waiters,leases,holders,history} 'SADD :freed:#failures' \
+		{SET,SADD}\ :freed:#{summary,schedule}; do
+		echo "$damage"
+		$R FLUSHALL
+		$R EVAL 'for i = 1, 5000 do redis.call("SET", i, "") end' 0
+		fire "$NIGHTLY"
+		$R DEL "netflock:{$lock}${damage#* }"
+		$R "${damage% *}" "netflock:{$lock}${damage#* }" junk
+		assert_verdict broken
+		try status --max-age 1h
+		assert_status 1
+		assert_output_matches "^$lock: broken: "
+	done
+}
+
+@test "the list of locks has one with a damaged part, but not one whose job's data is damaged" {
+	$R SET 'netflock:{a}:leases' junk
+	$R SET 'netflock:{b}:history' junk
+	try status --names
+	assert_output a
+}
+
+@test "a damaged history does not hide the holder, and --retire removes it" {
+	hold "$lock" --schedule "$NIGHTLY"
+	$R SET "netflock:{$lock}:history" junk
+	try status "$lock"
+	assert_output_line '  health   broken: its stored history cannot be read'
+	assert_output_line '  holder .*'
+	release_holder
+	netflock reset --retire "$lock"
+	fire "$NIGHTLY"
+	assert_health ok
+}
+
+@test "a reader does not clear a writer's failure, nor undo its repair, whatever the history keeps" {
+	local keep reader
+	for keep in 0 2 20; do
+		$R FLUSHALL
+		EXIT=3 fire "$NIGHTLY" --keep-history $keep
+		for reader in -s '--slots 2' -s; do netflock $reader "$lock" true; done
+		assert_verdict failed
+		assert_job 'failure 3 0 1 0'
+		netflock "$lock" true
+		for reader in true true false; do try -s "$lock" $reader; done
+		assert_health ok
+	done
+	assert_equal "$(netflock history --json "$lock" | jq length)" 8
+}
+
+@test "nor does a reader that waited for the writer, and renews its lease" {
+	hold "$lock" --schedule "$NIGHTLY"
+	background "$NETFLOCK" -s "$lock" -c '"$NETFLOCK" renew -t 1h "$NETFLOCK_NAME" "$NETFLOCK_TOKEN"'
+	wait_for_waiters 1
+	local reader=$PID
+	release_holder "$HOLDER" 3
+	finish "$reader"
+	assert_status 0
+	assert_health failed
+}
+
+@test "a job that shares its lock is repaired by its own command line without --schedule" {
+	EXIT=3 fire "$NIGHTLY" --slots 2
+	netflock -s "$lock" true
+	assert_health failed
+	netflock --slots 2 "$lock" true
+	assert_health ok
+	at '2026-03-03 03:15'
+	EXIT=3 fire "$NIGHTLY" -s
+	assert_health failed
+	netflock -s "$lock" true
+	assert_health ok
+}
+
+@test "a shared run counts for a job that has no schedule" {
+	try "$lock" false
+	netflock -s "$lock" true
+	assert_job 'success 0 1 1 0'
+}
+
+@test "of overlapping attempts, the last to finish decides" {
+	local options first second
+	for options in '--slots 3' '-s --keep-history 0 --keep-summary 0' '--slots 3 --min-hold 1h'; do
+		$R FLUSHALL
+		attempt 15 $options
+		first=$HOLDER
+		attempt 16 $options
+		second=$HOLDER
+		attempt 17 $options
+		release_holder "$HOLDER" 3
+		assert_health failed "$options"
+		release_holder "$second"
+		assert_health ok "$options"
+		release_holder "$first" 4
+		assert_verdict failed
+		assert_output_matches ': failed with status 4'
+		fire '* * * * *' --grace 2d $options
+		assert_health failed "after a change of the grace, with $options"
+	done
+}
+
+@test "an earlier attempt that fails after a later one has succeeded is repaired by a run by hand" {
+	local first
+	attempt 15 --slots 2
+	first=$HOLDER
+	attempt 16 --slots 2
+	release_holder
+	release_holder "$first" 4
+	assert_health failed
+	netflock --slots 2 "$lock" true
+	assert_health ok
+	try --slots 2 "$lock" false
+	assert_health ok
+}
+
+@test "an earlier attempt that vanishes last fails the job, until the next attempt" {
+	attempt 15 --slots 2 --keep-history 0
+	kill_holder
+	attempt 16 --slots 2
+	release_holder
+	assert_health ok
+	at '2026-03-02 04:30'
+	assert_health failed
+	netflock -s "$lock" true # removes its record
+	assert_health failed
+	fire '* * * * *' --grace 1d --slots 2
+	assert_health ok
+}
+
+@test "a missing command fails the job only if the call would have run it" {
+	fire "$NIGHTLY" --attempts 7
+	missing "$NIGHTLY" --attempts 7
+	assert_status 127
+	assert_verdict ok
+	assert_equal "$(netflock history --json "$lock" | jq -c 'map(.status)')" '[127,0]'
+	at '2026-03-03 03:15'
+	missing "$NIGHTLY" --attempts 7
+	assert_verdict failed
+	host_at '2026-03-03 03:14'
+	missing "$NIGHTLY" --attempts 7
+	assert_health failed "after a call for the earlier due time"
+}
+
+@test "an attempt that ends after another host's failed start decides" {
+	hold "$lock" --schedule "$NIGHTLY" --attempts 2 --keep-summary 0 --ttl 2d
+	missing "$NIGHTLY" --attempts 2 --keep-summary 0
+	assert_health ok "while its attempt runs"
+	at '2026-03-03 03:15'
+	missing "$NIGHTLY" --attempts 2 --keep-summary 0
+	assert_health failed
+	release_holder
+	assert_health ok
+}
+
+@test "a yearly job keeps its runs, its failures, its output and its --keep-history" {
+	local year
+	for year in 2026 2027 2028 2029; do
+		at "$year-06-01"
+		try --schedule @yearly --keep-history 3 --keep-output 1k "$lock" -c "echo $year; [ $year != 2026 ]"
+	done
+	at 2029-12-01
+	netflock "$lock" true
+	at 2029-12-31
+	assert_equal "$(netflock history -q --json "$lock" | jq -c 'map(.due[:4])')" '[null,"2029","2028"]'
+	assert_equal "$(netflock history --failed --json "$lock" | jq -c 'map(.due[:4])')" '["2026"]'
+	assert_equal "$(netflock history -q --output "$lock")" 2026
+}

@@ -1,0 +1,152 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=ci area=supervisor
+# A lock that is kept for a process in doubt.  cli/bystanders has which processes those are, and contract/doubt the backends.
+# shellcheck disable=SC2154,SC2016,SC2086,SC2030,SC2031,SC2034  # the helpers set variables; inner shells expand their words
+load ../common
+load ../process
+load ../syslog
+
+setup() {
+	common_setup
+	cd "$BATS_TEST_TMPDIR" || return
+}
+
+assert_kept() {
+	try -n "${1:-$lock}" true
+	assert_status 75
+	assert_stderr_matches "kept for.* $SURVIVOR \(sleep\)"
+}
+is_named() { netflock status "${1:-$lock}" | grep -q "kept for.* $SURVIVOR "; }
+end_survivor() {
+	is_asleep "$SURVIVOR"
+	kill "$SURVIVOR"
+	wait_until no_keeper
+}
+
+@test "status names the process and the remedies, and the run is recorded with its output when it has ended" {
+	for mode in -x -s; do
+		leave_in_doubt "$NETFLOCK" $mode --keep-output 1k "$lock"
+		wait_until is_named
+		assert_kept
+		try status "$lock"
+		assert_output_matches "to free  'netflock reset $lock' stops them, and with --now"
+		assert_equal "$(netflock status --json "$lock" | jq -r '.. | .kept_for? // empty')" "$SURVIVOR (sleep)"
+		end_survivor
+		try history --output "$lock"
+		assert_output_matches "$SURVIVOR"
+		try history "$lock"
+		assert_output_matches " 143"
+	done
+}
+
+@test "the keeper leaves no pipe of the caller open" {
+	mkfifo pipe
+	background cat pipe
+	local reader=$PID
+	leave_in_doubt sh -c 'exec "$@" 2>pipe 5>pipe' sh "$NETFLOCK" "$lock"
+	wait_until process_gone "$reader"
+	end_survivor
+}
+
+@test "the system log has what happens after the call has returned or was killed" {
+	logger_start
+	local logging=("ASAN_OPTIONS=$ASAN_OPTIONS:verify_asan_link_order=0" "LD_PRELOAD=$TOOLS/logshim.so" "$NETFLOCK")
+	SIGNAL=KILL leave_in_doubt "${logging[@]}" "$lock"
+	wait_for_line "$LOG" "netflock was killed; keeping the lock for $SURVIVOR "
+	netflock reset -q "$lock"
+	wait_for_line "$LOG" "was reset.*; stopped $SURVIVOR "
+	wait_until no_keeper
+	terms 1200
+	for way in "netflock reset -q --now $lock" server_stop; do
+		leave_in_doubt "${logging[@]}" $TERMS "$lock"
+		$way
+		wait_for_line "$LOG" "$(BEGINS='' sentence abandoned processes="$SURVIVOR (sleep)")"
+		wait_until no_keeper
+		end_survivor
+	done
+	server_cont
+	logger_end
+}
+
+@test "--max-runtime ends with the call, but stops all of a job that still runs" {
+	local limit
+	limit=$(lasting 3000)ms
+	leave_in_doubt "$NETFLOCK" --max-runtime "$limit" "$lock"
+	assert_status 143
+	# This call also waits out the limit of the first.
+	try --max-runtime "$limit" "$lock.2" -c "$DOUBTFUL_JOB"
+	assert_status 124
+	process_gone "$output"
+	assert_free "$lock.2"
+	assert_kept
+	end_survivor
+}
+
+@test "both locks of a nested job are kept" {
+	leave_in_doubt "$NETFLOCK" "$lock" sh -c '"$@"; true' sh "$NETFLOCK" "$lock.2"
+	for name in "$lock" "$lock.2"; do
+		wait_until is_named "$name"
+		assert_kept "$name"
+	done
+	end_survivor
+	assert_free
+	assert_free "$lock.2"
+}
+
+@test "a script's lock is still kept after its keeper was replaced" {
+	leave_in_doubt sh -c '"$NETFLOCK" acquire --pid $$ "$0" >/dev/null && exec "$@"' "$lock"
+	wait_until is_named
+	assert_kept
+	local keeper
+	keeper=$(the_keeper)
+	kill -KILL "$keeper"
+	wait_until eval '[[ $(the_keeper) != @(|$keeper) ]]'
+	wait_for_survey
+	wait_until is_named
+	netflock reset -q -w "$PATIENCE" "$lock"
+	process_gone "$SURVIVOR"
+	wait_until no_keeper
+}
+
+SELF_KILLING='setsid sleep 600 & timeout 1 tail -f /dev/null; kill -KILL $$'
+
+@test "as process 1, netflock stops the process and releases the lock, because nothing outlives it" {
+	needs_namespaces
+	run unshare --pid --fork --mount-proc "$NETFLOCK" "$lock" -c "$SELF_KILLING"
+	assert_status 137
+	assert_output_matches 'stopped [0-9]+ .sleep'
+	assert_free
+}
+
+@test "in a container, status and reset find the lock of a file after the call has returned" {
+	needs_namespaces
+	run unshare --pid --fork --mount-proc sh -c 'export NETFLOCK_URL=file:$PWD
+		"$NETFLOCK" name -c "$0"; "$NETFLOCK" status name && "$NETFLOCK" reset name && "$NETFLOCK" -w 60 name true' \
+		"$SELF_KILLING"
+	assert_status 0
+	assert_output_matches 'kept for [0-9]+ .sleep'
+}
+
+@test "a process that is spared because its shell went on is named, and a plain daemon is not" {
+	DOUBTFUL_JOB='setsid -f sh -c "echo \$\$ >daemon; exec sleep 600"; nohup sleep 600 >log 2>&1 & echo $!; cat fifo'
+	mkfifo fifo
+	leave_in_doubt "$NETFLOCK" "$lock"
+	assert_said_in "$ERR" presumed processes="$SURVIVOR (sleep)"
+	assert_free
+	kill "$(<daemon)"
+	end_survivor
+}
+
+@test "a job that succeeds despite a timeout keeps the lock for its step, and prints nothing" {
+	background "$NETFLOCK" "$lock" -c 'timeout 600 sh -c "(trap \"\" TERM; exec sleep 600) & echo \$!; wait"; true'
+	wait_for_line "$OUT" .
+	SURVIVOR=$(<"$OUT")
+	wait_for_survey
+	kill -ALRM "$(named timeout)"
+	finish
+	assert_equal "$status $(<"$ERR")" "0 "
+	wait_until is_named
+	kill -KILL "$SURVIVOR"
+	wait_until no_keeper
+}

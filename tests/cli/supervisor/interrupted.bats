@@ -1,0 +1,522 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=full area=supervisor
+# Which jobs count as interrupted, and which of their processes are stopped.  faults/interruptions.py checks for overlaps.
+# shellcheck disable=SC2154,SC2016,SC2030,SC2031,SC2086  # the helpers set variables; inner shells expand their words
+load ../common
+load ../process
+
+setup() {
+	common_setup
+	cd "$BATS_TEST_TMPDIR" || return
+	export lock
+	mkfifo go
+	# Start a worker and a daemon, then wait for a line on the fifo.
+	BODY='exec 8<>go; sleep 600 & echo $! >worker; setsid sleep 600 & echo $! >daemon; echo $$ >shell; read -r line <&8; eval "$line"'
+}
+
+runs_sleep() { [ "$(cat "/proc/$(cat "$1")/comm")" = sleep ]; }
+start() {
+	rm -f worker daemon shell
+	background env --default-signal "$@"
+	wait_until test -s shell
+	wait_until runs_sleep worker
+	wait_until runs_sleep daemon
+	wait_for_survey
+}
+start_script() { start "$@" sh -c '"$NETFLOCK" acquire '"${TERMS-}"' --pid $$ "$lock" >/dev/null || exit; '"${TRAP-}$BODY"; }
+continue_with() { echo "$1" 1<>go; }
+
+# assert_survivors [worker] [daemon]: exactly these run when the lock is free.  They are ended afterwards.
+assert_survivors() {
+	local name left=()
+	wait_until assert_free
+	for name in worker daemon; do
+		process_gone "$(<$name)" && continue
+		left+=("$name")
+		kill "$(<$name)"
+	done
+	assert_equal "${left[*]}" "$*" "${CASE-}: survivors"
+}
+
+# ------------------------------------------------------------------------------------------------------------- commands
+
+@test "a command that dies of any signal, from anyone, leaves only daemons, and its status is kept" {
+	for CASE in KILL TERM PIPE USR1; do
+		start "$NETFLOCK" -v "$lock" -c "$BODY"
+		kill "-$CASE" "$(<shell)"
+		finish
+		assert_status $((128 + $(kill -l "$CASE")))
+		assert_said_in "$ERR" stopped-rest what=command why='was interrupted' processes="$(<worker) (sleep)"
+		assert_survivors daemon
+	done
+}
+
+@test "a step is not taken for a daemon where getsid is refused" {
+	start "$TOOLS/refuse" EPERM getsid -- "$NETFLOCK" "$lock" -c "$BODY"
+	kill -KILL "$(<shell)"
+	finish
+	assert_survivors daemon
+}
+
+@test "--max-runtime stops daemons too" {
+	start "$NETFLOCK" --max-runtime "$(stretch 2000)ms" "$lock" -c "$BODY"
+	finish
+	assert_status 124
+	assert_survivors
+}
+
+@test "a command that exits after TERM, INT or QUIT, or fails after HUP, leaves only daemons" {
+	local signal code survivors
+	while read -r signal code survivors; do
+		CASE="$signal $code"
+		start "$NETFLOCK" "$lock" -c "trap 'exit $code' $signal; $BODY"
+		kill "-$signal" "$PID"
+		finish
+		assert_status "$code"
+		if [ "$survivors" = daemon ]; then
+			assert_said_in "$ERR" stopped-rest processes="$(<worker) (sleep)"
+		else
+			assert_equal "$(<"$ERR")" "" stderr
+		fi
+		assert_survivors $survivors
+	done <<-'EOF'
+		TERM 0 daemon
+		TERM 3 daemon
+		INT 0 daemon
+		QUIT 0 daemon
+		HUP 1 daemon
+		HUP 0 worker daemon
+		USR1 1 worker daemon
+	EOF
+}
+
+@test "a command that ends undisturbed leaves its processes, even with a status like that of a signal" {
+	for CASE in 0 1 143; do
+		start "$NETFLOCK" "$lock" -c "$BODY"
+		continue_with "exit $CASE"
+		finish
+		assert_status "$CASE"
+		assert_survivors worker daemon
+	done
+}
+
+@test "a daemon that the signal handler starts has time to leave the session" {
+	start "$NETFLOCK" "$lock" -c "trap 'kill \$!; setsid sleep 600 & echo \$! >daemon; exit 0' TERM; $BODY"
+	kill "$PID"
+	finish
+	assert_status 0
+	assert_survivors daemon
+}
+
+@test "the workers of a command that has its own session are no daemons" {
+	start "$NETFLOCK" "$lock" setsid sh -c "trap 'exit 0' TERM; $BODY"
+	kill "$PID"
+	finish
+	assert_status 0
+	assert_survivors daemon
+}
+
+@test "a worker in a session with a terminal, as under sudo, is no daemon" {
+	background "$NETFLOCK" -k 200ms "$lock" -c 'trap "exit 0" TERM; python3 -c "import pty, sys; pty.spawn(sys.argv[1:])" "$TOOLS/worker" ignore progress & wait'
+	wait_until test -s progress
+	tree=$(process_tree "$PID")
+	kill "$PID"
+	finish
+	assert_status 0
+	processes_gone $tree
+}
+
+@test "the rest gets --signal and the whole of --stop-timeout, while the lease is renewed" {
+	terms 1200
+	background "$NETFLOCK" $TERMS --signal USR2 --stop-timeout 10m "$lock" -c \
+		'sh -c "exec 8<>go; trap \"echo told >told; read -r _ <&8; exit\" USR2; echo $$ >shell; sleep 600 & wait"; true'
+	wait_until test -s shell
+	kill -KILL "$(<shell)"
+	wait_for_line told told
+	for _ in 1 2 3 4; do wait_for_renewal; done
+	continue_with exit
+	finish
+	assert_status 137
+	assert_free
+}
+
+@test "a command is interrupted even if the front reads the signal only after its end" {
+	needs_ptrace
+	local tracer
+	ASAN_OPTIONS+=:detect_leaks=0 # which does not work under ptrace
+	start setsid "$NETFLOCK" -k 200ms "$lock" -c "trap 'exit 0' TERM; (trap '' TERM; exec sleep 600) & ${BODY/sleep 600 &/}"
+	strace -qq -o /dev/null -p "$PID" -e trace=read -e "inject=read:delay_enter=$(lasting 300)000:when=1" 3>&- 4>&- &
+	tracer=$!
+	wait_until is_traced "$PID"
+	kill -TERM -- "-$PID"
+	wait_until process_gone "$(<shell)"
+	finish
+	wait "$tracer" || :
+	assert_status 0
+	assert_survivors daemon
+}
+
+@test "--wait-all waits for the rest of a command that somebody else has killed" {
+	terms 1200
+	start "$NETFLOCK" $TERMS --wait-all "$lock" -c "$BODY"
+	kill -KILL "$(<shell)"
+	for _ in 1 2; do wait_for_renewal; done
+	kill "$(<worker)"
+	wait_for_renewal
+	kill "$(<daemon)"
+	finish
+	assert_status 137
+	assert_said_in "$ERR" awaiting-rest why='has ended, and --wait-all is set' processes="$(<worker) (sleep), $(<daemon) (sleep)"
+	assert_free
+}
+
+# bats test_tags=long
+@test "none of a thousand parallel steps in their own sessions is taken for a daemon" {
+	background "$NETFLOCK" "$lock" -c 'for _ in $(seq 1000); do setsid sleep 600 & echo $! >>steps; done; echo up; wait'
+	wait_for_line "$OUT" up
+	wait_for_survey
+	kill "$PID"
+	finish
+	assert_status 143
+	assert_equal "$(ps -o pid= -p "$(paste -sd, steps)")" "" survivors
+}
+
+@test "kill -9 of netflock leaves daemons, unless --kill-all or --wait-all makes them part of the job" {
+	local survivors
+	while read -r CASE survivors; do
+		start "$NETFLOCK" "$CASE" "$lock" -c "$BODY"
+		kill -KILL "$PID"
+		finish
+		assert_survivors $survivors
+		wait_until no_keeper
+	done <<<$'-x daemon\n--kill-all\n--wait-all'
+}
+
+@test "--kill-all and a reset stop daemons, too" {
+	start "$NETFLOCK" --kill-all "$lock" -c "$BODY"
+	continue_with 'exit 1'
+	finish
+	assert_said_in "$ERR" stopped-rest why='has ended, and --kill-all is set' processes="$(<worker) (sleep), $(<daemon) (sleep)"
+	assert_survivors
+	start "$NETFLOCK" "$lock" -c "$BODY"
+	netflock reset "$lock"
+	finish
+	assert_survivors
+}
+
+@test "a successful run with --wait-all or --kill-all is silent without -v" {
+	ln -s "$(command -v perl)" ssh # a client, which would get its own warning
+	for CASE in --wait-all --kill-all; do
+		try "$CASE" "$lock" -c './ssh -e "open F, q(>go); close F; sleep 1" & cat go'
+		assert_equal "$status $output$stderr" "0 " "$CASE"
+		start "$NETFLOCK" -v "$CASE" "$lock" -c "$BODY"
+		continue_with exit
+		wait_for_line "$ERR" "and $CASE is set; .*$(<worker) "
+		[ "$CASE" = --kill-all ] || kill "$(<worker)" "$(<daemon)"
+		finish
+		assert_status 0
+	done
+}
+
+@test "the keeper does not show the job's command line" {
+	start "$NETFLOCK" "$lock" -c "$BODY"
+	assert_equal "$(ps -o args= -p "$(the_keeper)")" "lock-keeper $(<shell)"
+	assert_matches "$(ps -ww -o args= -p "$PID")" "$lock -c exec"
+	kill "$PID"
+	finish
+	assert_survivors daemon
+	start_script
+	assert_equal "$(ps -o args= -p "$(the_keeper)")" lock-keeper
+	continue_with exit
+	finish
+	assert_survivors worker daemon
+}
+
+# -------------------------------------------------------------------------------------------------------------- scripts
+
+@test "a script that ends undisturbed releases the lock, and leaves its processes" {
+	for CASE in 0 1; do
+		start_script
+		continue_with "exit $CASE"
+		finish
+		assert_status "$CASE"
+		assert_survivors worker daemon
+	done
+}
+
+# The script's parent does not reap it, so that every kernel shows its status.
+UNREAPED=(sh -c '"$@" & exec sleep 600' sh)
+
+@test "a script that reports a signal with its status keeps the lock until only daemons are left" {
+	terms 1200
+	TRAP='trap "exit 143" TERM; ' start_script "${UNREAPED[@]}"
+	kill "$(<shell)"
+	for _ in 1 2 3; do wait_for_renewal; done
+	kill "$(<worker)"
+	assert_survivors daemon
+	kill "$PID"
+}
+
+@test "a killed script leaves no step behind, even a step that the keeper has never seen" {
+	background "${UNREAPED[@]}" sh -c 'exec 8<>go; "$NETFLOCK" acquire --pid $$ "$lock" || exit; : >locked; read -r _ <&8; '"$BODY"
+	wait_for_file locked
+	unseen start_steps_and_die
+	wait_until process_gone "$(<worker)"
+	try -n "$lock" true # the process in its own session may be a step
+	assert_status 75
+	kill "$(<daemon)"
+	assert_survivors
+	kill "$PID"
+}
+start_steps_and_die() {
+	continue_with start
+	wait_until test -s shell
+	wait_until runs_sleep daemon
+	kill -KILL "$(<shell)"
+	wait_until process_gone "$(<shell)"
+}
+
+@test "a killed script leaves an earlier daemon alone, and the orphans of its caller" {
+	terms 1200
+	background "${UNREAPED[@]}" sh -c '"$NETFLOCK" acquire '"$TERMS"' --pid $$ "$lock" || exit
+		(setsid sleep 600 & echo $! >daemon); echo $$ >shell; sleep 600'
+	wait_until test -s shell
+	for _ in 1 2 3; do wait_for_renewal; done
+	(sleep 600 3>&- 4>&- & echo $! >worker)
+	kill -KILL "$(<shell)"
+	assert_survivors worker daemon
+	kill "$PID"
+}
+
+@test "a killed script leaves what is older than the lock, with its later children" {
+	for CASE in '"$NETFLOCK" acquire --pid $$ "$lock"' 'exec 9>file; "$NETFLOCK" --name "$lock" 9'; do
+		rm -f worker daemon
+		# The log filter starts a child when it reads "locked".
+		background "${UNREAPED[@]}" bash -c 'exec > >(grep -q locked; sleep 600 & echo $! >daemon; wait)
+			'"$CASE"' || exit; echo $$ >shell; echo locked; sleep 600 9>&- & echo $! >worker; wait'
+		wait_until runs_sleep worker
+		wait_until runs_sleep daemon
+		wait_for_survey
+		kill -HUP "$(<shell)"
+		assert_survivors daemon
+		kill "$PID"
+		wait_until no_keeper
+	done
+}
+
+@test "a killed script does not leave the subshell that has asked for the lock" {
+	background "${UNREAPED[@]}" sh -c 'echo $$ >shell
+		(sleep 0.02; "$NETFLOCK" acquire --pid $$ "$lock" || exit; sleep 600 & echo $! >worker; wait) | cat'
+	wait_until runs_sleep worker
+	kill -KILL "$(<shell)"
+	wait_until assert_free
+	process_gone "$(<worker)"
+	kill "$PID"
+}
+
+@test "after status 130 or 143, a descriptor's lock is kept for a step, but not for a service that has closed it" {
+	terms 1200
+	for CASE in 130 143; do
+		rm -f worker daemon
+		background "${UNREAPED[@]}" sh -c 'exec 9>file; "$NETFLOCK" '"$TERMS"' --name "$lock" 9 || exit; echo $$ >shell
+			trap "exit $0" TERM; (nohup env --default-signal=HUP sleep 600 9>&- & echo $! >daemon)
+			sleep 600 9>&- & echo $! >worker; wait' "$CASE"
+		wait_until runs_sleep worker
+		wait_for_survey
+		kill "$(<shell)"
+		for _ in 1 2 3; do wait_for_renewal; done
+		kill "$(<worker)"
+		assert_survivors daemon
+		kill "$PID"
+		wait_until no_keeper
+	done
+}
+
+@test "a killed script's step is stopped even if it closes the descriptor only afterwards" {
+	background "${UNREAPED[@]}" sh -c 'exec 8<>go 9>file; "$NETFLOCK" --name "$lock" 9 || exit; echo $$ >shell
+		(read -r _ <&8; exec sleep 600 9>&-) & echo $! >worker; wait'
+	wait_until test -s worker
+	wait_for_survey
+	kill -KILL "$(<shell)"
+	wait_until process_gone "$(<shell)"
+	continue_with close
+	wait_until assert_free
+	process_gone "$(<worker)"
+	kill "$PID"
+}
+
+@test "the link names what it stops before it exits" {
+	needs_ptrace
+	ln -s "$NETFLOCK" flock
+	lock=$(realpath .)/file
+	ASAN_OPTIONS+=:detect_leaks=0 # which does not work under ptrace
+	printf '%s\n' 'ttl = 5m' 'io-timeout = 20s' 'kill-after = 1m' >conf
+	NETFLOCK_CONFIG=$PWD/conf start ./flock -o file sh -c "${BODY/sleep 600/(trap \"\" TERM; exec sleep 600)}"
+	# The front prints the messages, and is slow to do so.
+	front=$(ps -o ppid= -p "$(the_keeper)")
+	strace -f -qq -o /dev/null -p $front -e trace=write -e inject=write:delay_enter=200000 3>&- 4>&- &
+	tracer=$!
+	wait_until is_traced $front
+	kill -KILL "$(<shell)"
+	finish
+	assert_status 137
+	assert_equal "$(<"$ERR")" "flock: $lock: the job was interrupted; stopped $(<worker) (sleep)
+flock: $lock: left running without the lock, since the job did not seem to wait for it: $(<daemon) (sleep)"
+	kill -KILL "$(<worker)"
+	wait "$tracer"
+	assert_survivors daemon
+}
+
+@test "the link names what it spares, although it is slow to report its command's end" {
+	ln -s "$NETFLOCK" flock
+	lock=$(realpath .)/file
+	start ./flock -o file sh -c "$BODY"
+	kill -STOP "$PID"
+	wait_until is_stopped "$PID"
+	kill -KILL "$(<shell)"
+	wait_until process_gone "$(<shell)"
+	wait_for_survey
+	kill -CONT "$PID"
+	finish
+	assert_status 137
+	assert_matches "$(<"$ERR")" "left running without the lock, .*: $(<daemon) \(sleep\)"
+	assert_survivors daemon
+}
+
+@test "a killed script leaves the next stage of its pipeline alone" {
+	# That stage starts later than the lock, and is in the script's process group.
+	echo '"$NETFLOCK" acquire --pid $$ "$lock" || exit; '"$BODY" >script
+	background python3 -c 'import subprocess
+script = subprocess.Popen(["sh", "script"], stdout=subprocess.PIPE, process_group=0)
+script.stdout.readline()
+stage = subprocess.Popen(["sleep", "600"], process_group=script.pid)
+print(stage.pid, flush=True)
+stage.wait()'
+	wait_for_line "$OUT" .
+	wait_until test -s shell
+	wait_until runs_sleep daemon
+	wait_for_survey
+	kill -KILL "$(<shell)"
+	wait_until assert_free
+	process_gone "$(<worker)"
+	kill "$(<"$OUT")"
+	finish
+	assert_status 0
+	kill "$(<daemon)"
+}
+
+@test "a step in its own session is stopped even if its parent died long before the script" {
+	terms 1200
+	background "${UNREAPED[@]}" sh -c '"$NETFLOCK" acquire '"$TERMS"' --pid $$ "$lock" || exit
+		echo $$ >shell; sh -c "echo \$\$ >parent; setsid sleep 600 & echo \$! >worker; wait"; sleep 600'
+	wait_until runs_sleep worker
+	for _ in 1 2 3; do wait_for_renewal; done
+	kill -KILL "$(<parent)"
+	for _ in 1 2 3; do wait_for_renewal; done
+	kill -KILL "$(<shell)"
+	wait_until assert_free
+	process_gone "$(<worker)"
+	kill "$PID"
+}
+
+@test "the link's command is interrupted if it exits after the signal that has ended flock" {
+	ln -s "$NETFLOCK" flock
+	lock=$(realpath .)/file
+	start setsid ./flock file sh -c "trap 'exit 1' TERM; ${BODY/sleep 600 &/(trap \"\" TERM; exec sleep 600) 3>\&- \&}"
+	kill "$(<daemon)"
+	kill -TERM -- "-$PID"
+	finish
+	assert_status 143
+	assert_survivors
+}
+
+@test "a script with two locks that is killed frees both without waiting for KILL" {
+	background "${UNREAPED[@]}" sh -c 'for name in "$lock" "$lock.2"; do "$NETFLOCK" acquire --stop-timeout 10m --pid $$ "$name" || exit; done
+		echo $$ >shell; sleep 600'
+	wait_until test -s shell
+	wait_until pgrep -x -P "$(<shell)" sleep
+	kill -KILL "$(<shell)"
+	wait_until assert_free
+	wait_until assert_free "$lock.2"
+	kill "$PID"
+}
+
+@test "a descriptor's script that ends undisturbed leaves the processes that have closed it" {
+	start sh -c 'exec 9>file; "$NETFLOCK" --name "$lock" 9 || exit; '"${BODY//600 /600 9>\&- }"
+	continue_with exit
+	finish
+	assert_survivors worker daemon
+}
+
+# ---------------------------------------------------------------------------------------------------- detached children
+
+# in_job SCRIPT [OPTION]...: SCRIPT runs under the lock, and starts ./child, which asks for it.
+in_job() {
+	printf '#!/bin/sh\n"$NETFLOCK" -w 60s "$lock" true; echo $? >result\n' >child
+	chmod +x child
+	rm -f result
+	background "$NETFLOCK" "${@:2}" "$lock" -c "exec 8<>go; $1"
+}
+assert_child_got() {
+	wait_until test -s result
+	assert_equal "$(<result)" "$1" "$CASE: status of the child"
+}
+
+@test "a detached child queues for the lock of its job" {
+	for CASE in '(./child &)' 'setsid ./child &' 'setsid -f ./child' '"$NETFLOCK" "$lock.2" -c "(./child &); sleep 1"'; do
+		in_job "$CASE"$'\nread -r _ <&8'
+		wait_for_waiters 1
+		continue_with exit
+		finish
+		assert_child_got 0
+	done
+}
+
+@test "so does a child whose parent exits while netflock examines it" {
+	cat >parent <<-'EOF'
+		strace -D -qq -o trace -e trace=getppid -e inject=getppid:delay_exit=400000:when=1 "$NETFLOCK" -w 60s "$lock" true &
+		until [ -s trace ]; do sleep 0.01; done
+	EOF
+	in_job $'sh ./parent\nread -r _ <&8'
+	wait_for_waiters 1
+	continue_with exit
+	finish
+	assert_status 0
+}
+
+@test "so does the child of a job that ends at once" {
+	for CASE in {1..10}; do
+		in_job './child &'
+		finish
+		assert_child_got 0
+	done
+}
+
+@test "a child that its job waits for is still refused" {
+	for CASE in './child; true' './child & wait' 'setsid -w ./child; true' 'setsid -w ./child | cat' '(./child &) | cat' \
+		'python3 -c "import subprocess; subprocess.run(\"./child\", start_new_session=True, capture_output=True)"' \
+		'python3 -c "import pty; pty.spawn(\"./child\")"' '"$NETFLOCK" --wait-all "$lock.2" -c "(./child &)"'; do
+		in_job "$CASE"
+		assert_child_got 64
+		finish
+	done
+	CASE=--wait-all
+	in_job '(./child &)' --wait-all
+	assert_child_got 64
+	finish
+}
+
+# Start times have ticks of 10 ms, so some of these steps start in the tick of the lock.
+@test "a killed script's first step is stopped even if pids have just wrapped around" {
+	needs_namespaces
+	cat >script <<-'END'
+		echo 30000 >/proc/sys/kernel/ns_last_pid
+		"$NETFLOCK" acquire --pid $$ "$lock" >/dev/null || exit
+		echo 300 >/proc/sys/kernel/ns_last_pid
+		sleep 600 & echo $! >go; kill -KILL $$
+	END
+	run unshare --pid --fork --kill-child --mount-proc sh -c 'for _ in 1 2 3 4 5; do
+		"$@" & read -r step <go; "$NETFLOCK" -w 60s "$lock" test ! -e "/proc/$step/exe" || exit; done' sh "${UNREAPED[@]}" sh script
+	assert_status 0
+}

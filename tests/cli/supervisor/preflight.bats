@@ -1,0 +1,109 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=ci area=supervisor,options
+# What a call does before it asks for its lock, and what it reports if it gets no further.
+# shellcheck disable=SC2154,SC2016,SC2030,SC2031
+load ../common
+
+setup() {
+	common_setup
+	cd "$BATS_TEST_TMPDIR" || return
+	printf '#!./shell\nexit 42\n' >job
+	chmod +x job
+	# These keep the probe and the record from giving up on a slow machine.
+	printf '%s\n' 'ttl = 10m' 'io-timeout = 1m' 'connect-timeout = 4m' >conf
+	export NETFLOCK_CONFIG=$PWD/conf
+}
+
+runs_of() { netflock history --json "$1" | jq -c 'map(.status)'; }
+
+@test "a call without its interpreter waits for the holder of any of its locks, unless it may not wait" {
+	local options
+	for options in "--with $lock.a --with $lock.b $lock.c" "--with $lock.a $lock.b"; do
+		rm -f shell
+		hold "$lock.b"
+		# shellcheck disable=SC2086  # a list of words
+		try -n $options ./job
+		assert_status 127
+		try --with "$lock.a" "$lock.c" ./job
+		assert_status 127
+		try "$lock.b" ./missing
+		assert_status 127
+		# shellcheck disable=SC2086
+		background "$NETFLOCK" $options ./job
+		wait_for_waiters 1 "$lock.b"
+		ln -s /bin/sh shell
+		release_holder
+		finish "$PID"
+		assert_status 42
+	done
+}
+
+@test "a call without its interpreter waits for an unreachable server only with --if-unreachable wait" {
+	try -u /nonexistent --if-unreachable wait -w 50ms "$lock" ./job
+	assert_status 69
+	try -u /nonexistent --if-unreachable run -w 50ms "$lock" ./job
+	assert_status 127
+	assert_said_only no-interpreter command=./job
+}
+
+@test "a failed start is recorded with its message, unless it looks like a mistyped subcommand" {
+	try --keep-output 1k "$lock" missing
+	assert_status 127
+	assert_equal "$(runs_of "$lock")" '[127]'
+	assert_equal "$(netflock history --output "$lock" 2>/dev/null)" "netflock: cannot run 'missing': No such file or directory"
+	try histroy missing
+	assert_said_only cannot-run-word lock=histroy command=missing word=history
+	assert_equal "$(runs_of histroy)" '[]'
+	try histroy ./missing
+	assert_equal "$(runs_of histroy)" '[127]'
+	try stauts .
+	assert_status 126
+	assert_stderr_matches 'a shell command needs -c'
+}
+
+@test "a failed start stores its schedule, unless the name looks like the first word of the command" {
+	try --schedule @yearly "$lock" missing
+	assert_status 127
+	try --schedule @yearly cd missing
+	assert_status 127
+	try status --check --names
+	assert_equal "$status $output" "1 $lock"
+}
+
+@test "a report that cannot be written keeps the command from starting, and one that is lost later is warned of" {
+	try --report none/report "$lock" echo ran
+	assert_equal "$status $output" '78 '
+	assert_said_only report-refused path=none/report
+	mkdir gone
+	try --report gone/report "$lock" rmdir gone
+	assert_status 0
+	assert_said_only report-lost path=gone/report
+	try --report report "$lock" missing
+	assert_equal "$(jq -c '[.outcome, .exit_status]' report)" '["not_started",127]'
+}
+
+@test "a refused command line has its status in the JSON log" {
+	try --config /dev/null --log json --ttl 1s "$lock" true
+	assert_status 64
+	assert_equal "$(jq -c '[.status, .waited_ms, .held_ms, .fence]' <<<"$stderr")" '[64,null,null,null]'
+}
+
+@test "a standard stream that the caller closed can be neither written nor locked" {
+	status=0
+	netflock --version >&- 2>said || status=$?
+	assert_status 71
+	assert_said_in said unwritable why='Bad file descriptor'
+	for call in '0 <&-' '1 >&-' '2 2>&-'; do
+		status=0
+		eval "netflock $call" 2>/dev/null || status=$?
+		assert_equal "$status" 64 "$call"
+	done
+}
+
+@test "the link signs its messages as flock" {
+	ln -s "$NETFLOCK" flock
+	NETFLOCK=./flock try
+	assert_status 64
+	assert_stderr 'flock: requires file descriptor, file or directory'
+}

@@ -1,0 +1,1141 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=ci area=supervisor
+# acquire, renew, release, held: a lock for a script that runs already, with and without a keeper in the background.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2086
+load ../common
+load ../process
+
+setup() {
+	common_setup
+	S=$BATS_TEST_TMPDIR/script
+	export S lock
+	NETFLOCK_RELEASED_MS=250 # 0.1 s, and what this shell needs to see it
+}
+
+# A script in the background, in $SHELL_ (sh): takes $lock as $ACQUIRE says, notes its token in $S.token, then does the body.
+script() {
+	printf '%s\n' 'token=$("$NETFLOCK" acquire '"$1"' --pid $$ "$lock") || exit' 'echo "$token" >"$S.new"; mv "$S.new" "$S.token"' "$2" >"$S.sh"
+	background "${SHELL_:-sh}" "$S.sh"
+	wait_until script_settled
+	TOKEN=$(cat "$S.token") || fail "no token: $(cat "$ERR")"
+}
+script_settled() { [ -e "$S.token" ] || process_gone "$PID"; }
+none_of_ours() { [ -z "$(ours)" ]; }
+only_ours_is() { [ "$(ours)" = "$1" ]; }
+is_held() { "$NETFLOCK" held -q "$lock" "$TOKEN" 3>&- 4>&-; }
+subscribed() { [ -n "$($R PUBSUB CHANNELS "netflock:{$lock}:*")" ]; }
+# Do "$@" with a netflock that has $S.c in front of the C library.
+shimmed() {
+	needs_glibc
+	cc -shared -fPIC -o "$S.so" "$S.c" -ldl
+	export PLAIN="$NETFLOCK"
+	printf '#!/bin/sh\nLD_PRELOAD=%s ASAN_OPTIONS=$ASAN_OPTIONS:verify_asan_link_order=0 exec "$PLAIN" "$@"\n' "$S.so" >"$S.netflock"
+	chmod +x "$S.netflock"
+	NETFLOCK=$S.netflock "$@"
+}
+# The script's body: stay until it is told to go.
+STAY='until [ -e "$S.go" ]; do sleep 0.02; done'
+let_go() { : >"$S.go"; }
+
+# -------------------------------------------------------------------------------------------------------- with a keeper
+
+@test "--pid: the lock is held while the script runs and free when it ends, in each shell" {
+	local shell
+	terms 1200
+	for shell in dash bash zsh; do
+		rm -f "$S".*
+		SHELL_=$shell script "$TERMS" "$STAY; exit 3"
+		wait_for_renewal
+		is_held || fail "$shell: not held"
+		try -n "$lock" -- true
+		assert_status 75
+		assert_said busy "holder~.* pid $PID for .* \($shell $S.sh\)"
+		let_go
+		finish
+		assert_status 3
+		wait_until assert_free
+		assert_equal "$(cat "$OUT" "$ERR")" "" "$shell"
+		wait_until none_of_ours
+	done
+}
+
+@test "the shell killed with -9: free within a tenth of a second, and the next one runs" {
+	local began victim
+	script '' "$STAY"
+	victim=$PID
+	background netflock "$lock" -- sh -c 'echo "$(($(date +%s%N) / 1000000))"'
+	wait_for_waiters 1
+	began=$(now)
+	kill -KILL "$victim"
+	finish
+	assert_status 0
+	assert_took $(($(cat "$OUT") - began)) 0 "$(stretch $NETFLOCK_RELEASED_MS)" ms
+	wait_until none_of_ours
+}
+
+@test "the keeper: none of the script's descriptors, a session of its own, no terminal, the root directory, no child of the script" {
+	local pid
+	mkfifo "$S.pipe"
+	# Whoever has the pipe's other end open keeps the reader waiting.
+	background sh -c 'cat <"$S.pipe"; : >"$S.eof"'
+	local reader=$PID
+	printf '%s\n' 'exec 7>"$S.pipe" 12>"$S.pipe"' 'token=$("$NETFLOCK" acquire --pid $$ "$lock" 2>"$S.pipe") || exit' 'exec 7>&- 12>&-' \
+		'cat /proc/$$/task/$$/children >"$S.children"' 'echo "$token" >"$S.token"' "$STAY" >"$S.sh"
+	background bash "$S.sh"
+	local script=$PID
+	wait_for_line "$S.token" .
+	TOKEN=$(cat "$S.token")
+	wait_for_file "$S.eof"
+	finish "$reader"
+	is_held || fail "not held"
+	assert_equal "$(tr -d ' ' <"$S.children" | wc -w)" 1 "children of the script: cat alone"
+	[ "$(ours | wc -l)" = 2 ] || fail "$(ours)"
+	for pid in $(ours); do
+		# Of a process that must not be dumped only root sees that.
+		if [ -r "/proc/$pid/fd" ] && ls "/proc/$pid/fd" >/dev/null 2>&1; then
+			assert_equal "$(readlink /proc/$pid/fd/* | grep -vxE '/dev/null|/proc|(socket|pipe):.*|anon_inode:.*')" "" "descriptors of $pid"
+			assert_equal "$(readlink /proc/$pid/fd/[012] | sort -u)" /dev/null "standard streams of $pid"
+			assert_equal "$(readlink /proc/$pid/cwd)" / "directory of $pid"
+		fi
+		assert_equal "$(sed 's/.*) //' /proc/$pid/stat | cut -d' ' -f4,5)" "$pid 0" "session and terminal of $pid"
+	done
+	let_go
+	finish "$script"
+	wait_until none_of_ours
+}
+
+@test "the keeper closes inherited descriptors of any number and keeps its own, also without close_range" {
+	local prefix count
+	mkfifo "$S.pipe"
+	for prefix in "" '"$TOOLS/refuse" ENOSYS close_range --'; do
+		# With 200 more, netflock's own descriptors are between inherited ones.
+		for count in 0 200; do
+			rm -f "$S.eof" "$S.token"
+			background sh -c 'cat <"$S.pipe"; : >"$S.eof"'
+			local reader=$PID
+			background bash -c 'token=$(exec 900>"$S.pipe"
+				for fd in $(seq 3 "$0"); do eval "exec $fd>&900"; done
+				'"$prefix"' "$NETFLOCK" acquire --pid $$ "$lock") || exit
+				echo "$token" >"$S.token"; exec sleep 1000' "$count"
+			wait_for_line "$S.token" .
+			TOKEN=$(<"$S.token")
+			wait_for_file "$S.eof"
+			is_held || fail "not held"
+			"$NETFLOCK" reset -q -w "$(stretch 5000)ms" "$lock"
+			finish "$PID"
+			assert_status 143
+			finish "$reader"
+			wait_until none_of_ours
+		done
+	done
+}
+
+@test "the terminal hangs up: a script that goes on keeps its lock" {
+	terms 1200
+	printf '%s\n' 'trap "" HUP' 'token=$("$NETFLOCK" acquire '"$TERMS"' --pid $$ "$lock") || exit' 'echo "$token" >"$S.token"; echo ready' "$STAY" \
+		'"$NETFLOCK" held "$lock" "$token" 2>/dev/null; echo $? >"$S.status"' >"$S.sh"
+	background python3 "$TESTS/tools/pty.py" expect:ready hangup -- sh "$S.sh"
+	wait_for_line "$S.token" .
+	TOKEN=$(cat "$S.token")
+	for _ in 1 2 3 4; do wait_for_renewal; done # a lease and more
+	let_go
+	finish
+	wait_for_file "$S.status"
+	assert_equal "$(cat "$S.status")" 0 held
+	wait_until assert_free
+}
+
+@test "deleted on the server and taken by another: the script gets TERM" {
+	terms 1500
+	script "$TERMS" "$STAY"
+	# Stopped, or they would restore it before anybody can take it.
+	local front keeper
+	front=$(the_front)
+	keeper=$(the_keeper)
+	kill -STOP "$front" "$keeper"
+	wait_until is_stopped "$keeper"
+	$R DEL "netflock:{$lock}"
+	try acquire "$lock" # -n would wait for the stopped keeper
+	assert_status 0
+	kill -CONT "$keeper" "$front"
+	finish
+	assert_status 143
+	wait_until none_of_ours
+}
+
+@test "deleted on the server: the keeper restores it, as for a command" {
+	terms 1200
+	script "$TERMS" "$STAY"
+	wait_until subscribed
+	wait_for_renewal
+	$R DEL "netflock:{$lock}"
+	wait_until held
+	wait_for_renewal
+	is_held || fail "not held"
+	let_go
+	finish
+	assert_status 0
+}
+
+@test "a reset: the script is told at once, by the signal that it wants, and the lock is free when it is dead" {
+	script '--signal USR1' 'trap "echo told; sleep 0.3; exit 5" USR1; '"$STAY"
+	wait_until subscribed
+	background netflock "$lock" -- sh -c 'grep -qs "^State:.[^ZX]" "/proc/$1/status" || echo alone' sh "$PID"
+	wait_for_waiters 1
+	local next=$PID out=$OUT
+	try reset "$lock"
+	assert_status 0
+	finish "$next"
+	assert_status 0
+	assert_equal "$(cat "$out")" alone
+	wait_until none_of_ours
+}
+
+# The script's body: a worker in the foreground that ignores TERM; bash does not run its trap meanwhile.
+WORK='trap "kill %1; exit 1" TERM; "$TOOLS/beat" -t "$S.beat"'
+# The next holder notes when it starts; $WORKER is over by then.
+next_one() {
+	background netflock "$lock" -- "$TOOLS/boottime"
+	NEXT=$PID NEXT_OUT=$OUT
+	wait_for_waiters 1
+}
+assert_worker_was_dead() {
+	finish "$NEXT"
+	assert_status 0
+	assert_between "$(last_beat "$S.beat")" 1 $(($(cat "$NEXT_OUT") / 1000000)) "last beat before the next one"
+}
+
+@test "a reset: what the script runs in the foreground is dead before the next one runs, whatever the shell" {
+	local shell
+	for shell in bash dash zsh; do
+		rm -f "$S".*
+		SHELL_=$shell script '-k 300ms' "$WORK"
+		wait_until beats "$S.beat"
+		wait_until subscribed
+		next_one
+		netflock reset -q "$lock"
+		assert_worker_was_dead
+		wait_until none_of_ours
+	done
+}
+
+@test "a reset: a script that dies of it leaves nobody behind who still has the lock" {
+	script '-k 500ms' '(trap "" TERM; exec "$TOOLS/beat" -t "$S.beat") & wait'
+	wait_until beats "$S.beat"
+	wait_until subscribed
+	next_one
+	netflock reset -q "$lock"
+	assert_worker_was_dead
+}
+
+@test "a reset: a command of it that goes on forking leaves nobody who still has the lock" {
+	# Who is an orphan stays, and is found by its name.
+	cat >"$S.c" <<-'END'
+		#include <signal.h>
+		#include <stdio.h>
+		#include <time.h>
+		#include <unistd.h>
+
+		int
+		main(int argc, char **argv)
+		{
+			const struct timespec moment = { 0, 300000000 };
+			time_t end = time(NULL) + 60;
+			pid_t parent = getpid();
+
+			signal(SIGTERM, SIG_IGN);
+			signal(SIGCHLD, SIG_IGN);
+			fclose(fopen(argv[argc - 1], "w"));
+			while (time(NULL) < end)
+				if (fork() == 0) {
+					nanosleep(&moment, NULL);
+					if (getppid() != parent)
+						sleep(60);
+					_exit(0);
+				}
+			return 0;
+		}
+	END
+	cc -o "$S.forks" "$S.c"
+	local n
+	for n in 1 2 3; do
+		rm -f "$S.token" "$S.up"
+		script '-k 100ms' '"$S.forks" "$S.up"'
+		wait_for_file "$S.up"
+		wait_until subscribed
+		netflock reset -q "$lock"
+		netflock "$lock" -- true
+		assert_equal "$(pgrep -f "^$S.forks")" "" "left"
+		finish
+	done
+}
+
+@test "a reset: a script to which orphans fall, and with them netflock's own processes, is stopped all the same" {
+	local code='import ctypes, os, subprocess
+ctypes.CDLL(None).prctl(36, 1, 0, 0, 0)
+print(subprocess.check_output([os.environ["NETFLOCK"], "acquire", "-k", "300ms", "--pid", str(os.getpid()), os.environ["lock"]], text=True), flush=True)
+subprocess.call([os.environ["TOOLS"] + "/beat", "-t", os.environ["S"] + ".beat"])'
+	background python3 -c "$code"
+	wait_until beats "$S.beat"
+	wait_until subscribed
+	assert_equal "$(sed 's/.*) . //; s/ .*//' "/proc/$(the_front)/stat")" "$PID" "the front's parent"
+	next_one
+	netflock reset -q "$lock"
+	assert_worker_was_dead
+	wait_until none_of_ours
+}
+
+@test "a reset: the script's foreground command is told as well, so its trap runs at once" {
+	local began
+	SHELL_=bash script '-k 5s' 'trap "exit 5" TERM; : >"$S.up"; sleep 600'
+	wait_for_file "$S.up"
+	wait_until subscribed
+	began=$(now)
+	netflock reset -q "$lock"
+	finish
+	assert_status 5
+	assert_took $(($(now) - began)) 0 "$(stretch 3000)" "ms: nobody waited for KILL"
+	wait_until assert_free
+}
+
+@test "the server is gone: all that the script has started is dead before the lease ends" {
+	terms 2000 500 100
+	script "$TERMS" '(setsid "$TOOLS/beat" -t "$S.beat") & wait'
+	wait_until beats "$S.beat"
+	server_stop_under_lease
+	finish
+	server_cont
+	netflock "$lock" -- true # the lease is over
+	assert_between "$(last_beat "$S.beat")" $((LEASE_END - TTL / 2)) $((LEASE_END + $(stall_ms))) "last beat"
+}
+
+@test "a script that ignores TERM is killed after the grace" {
+	local began
+	script '-k 300ms' 'trap "" TERM; '"$STAY"
+	wait_until subscribed
+	began=$(now)
+	netflock reset -q "$lock"
+	finish
+	assert_status 137
+	assert_between $(($(now) - began)) 300 "$(stretch 1200)" ms
+	wait_until assert_free
+}
+
+@test "the server is gone: TERM, then KILL before the lease ends" {
+	local command
+	terms 2000 500 100
+	script "$TERMS" 'trap ": >\"\$S.term\"" TERM; while :; do "$TOOLS/boottime" >"$S.beat.new"; mv "$S.beat.new" "$S.beat"; sleep 0.01; done'
+	server_stop_under_lease
+	finish
+	assert_status 137
+	server_cont
+	[ -e "$S.term" ] || fail "no TERM"
+	assert_between $(($(cat "$S.beat") / 1000000)) $((LEASE_END - TTL + TERM_AT - $(stretch 100))) $((LEASE_END + $(stall_ms))) "last beat"
+	wait_until none_of_ours
+	$R DEL "netflock:{$lock}"
+}
+
+@test "--on-lost warn: the script is left alone, held says so, and the keeper ends without giving the lock back" {
+	script '--on-lost warn' "$STAY"
+	wait_until subscribed
+	netflock reset -q "$lock"
+	wait_until none_of_ours
+	try held "$lock" "$TOKEN"
+	assert_status 1
+	assert_said_only reset-token lock="$lock" who="$(id -un)@$(hostname)"
+	held || fail "freed while the script runs"
+	process_gone "$PID" && fail "the script was ended"
+	let_go
+	finish
+	assert_status 0
+	# It is too late to be ours, but nobody runs under it any more.
+	try release "$lock" "$TOKEN"
+	assert_status 1
+	assert_free
+}
+
+@test "release by the script: free at once, the keeper ends, the script goes on" {
+	script '' '"$NETFLOCK" release "$lock" "$token"; echo $? >"$S.status"; '"$STAY"
+	wait_for_file "$S.status"
+	wait_until none_of_ours
+	assert_equal "$(cat "$S.status")" 0
+	assert_free
+	let_go
+	finish
+	assert_status 0
+}
+
+@test "release, and the keeper does not hear of it: it learns by its next renewal, and the script goes on" {
+	$R ACL SETUSER mute on nopass '~*' '&*' +@all -publish >/dev/null
+	terms 1200
+	script "$TERMS" "$STAY"
+	try release --user mute --password-file <(echo x) "$lock" "$TOKEN"
+	assert_status 0
+	assert_free
+	# Another one has it by then, under the same name even.
+	TOKEN2=$(netflock acquire --token "$TOKEN" "$lock")
+	wait_until none_of_ours
+	process_gone "$PID" && fail "the script was ended"
+	try held "$lock" "$TOKEN2"
+	assert_status 0
+	let_go
+	finish
+	assert_status 0
+	try release "$lock" "$TOKEN"
+	assert_status 0
+	$R ACL DELUSER mute >/dev/null
+}
+
+# The lock is kept for longer than a lease, until the script ends by itself.
+goes_on() {
+	for _ in 1 2 3 4; do wait_for_renewal; done
+	is_held || fail "not held"
+	let_go
+	finish
+	assert_status 0
+	wait_until assert_free
+}
+
+@test "a keeper killed with -9: another one goes on, the script does not notice; the same for the process that watches it" {
+	local keeper
+	terms 1200
+	script "$TERMS" "$STAY"
+	for _ in 1 2; do
+		keeper=$(the_keeper)
+		kill -KILL "$keeper"
+		wait_until another_keeper "$keeper"
+		wait_for_renewal
+	done
+	kill -KILL "$(the_front)"
+	goes_on
+}
+another_keeper() { [ -n "$(the_keeper)" ] && [ "$(the_keeper)" != "$1" ]; }
+
+@test "a keeper killed as it hears that the script has its token: another one goes on" {
+	# Its first read of one byte is its last.
+	cat >"$S.c" <<-'END'
+		#define _GNU_SOURCE
+		#include <dlfcn.h>
+		#include <fcntl.h>
+		#include <signal.h>
+		#include <stdlib.h>
+		#include <sys/socket.h>
+
+		ssize_t
+		recv(int fd, void *buf, size_t len, int flags)
+		{
+			ssize_t (*next)(int, void *, size_t, int) = (ssize_t (*)(int, void *, size_t, int))dlsym(RTLD_NEXT, "recv");
+			ssize_t n = next(fd, buf, len, flags);
+
+			if (len == 1 && n == 1 && open(getenv("KILLED"), O_CREAT | O_EXCL, 0600) != -1)
+				raise(SIGKILL);
+			return n;
+		}
+	END
+	export KILLED="$S.killed"
+	terms 1200
+	shimmed script "$TERMS" "$STAY"
+	wait_for_file "$KILLED"
+	goes_on
+}
+
+@test "a slow search of the host for orphans does not delay KILL, for --pid and for a descriptor" {
+	local form idle=()
+	# While the worker has its file locked, the search takes 100 ms for each process, and counts them.
+	cat >"$S.c" <<-'END'
+		#include <fcntl.h>
+		#include <stdlib.h>
+		#include <sys/file.h>
+		#include <sys/syscall.h>
+		#include <unistd.h>
+
+		pid_t
+		getpgid(pid_t pid)
+		{
+			int fd = open(getenv("EXAMINED"), O_WRONLY | O_APPEND);
+
+			if (flock(fd, LOCK_EX | LOCK_NB) == -1 && write(fd, "\n", 1) == 1)
+				usleep(100000);
+			close(fd);
+			return syscall(SYS_getpgid, pid);
+		}
+	END
+	export EXAMINED=$S.examined
+	for _ in $(seq 30); do
+		background sleep 1000
+		idle+=("$PID")
+	done
+	for form in 'acquire -k 500ms --pid $$ "$lock"' '-k 500ms --name "$lock" 9'; do
+		: >"$EXAMINED"
+		rm -f "$S.progress"
+		shimmed background sh -c 'exec 9>"$S.file"; "$NETFLOCK" '"$form"' >/dev/null || exit
+			flock "$EXAMINED" "$TOOLS/worker" ignore "$S.progress"; true'
+		wait_until test -s "$S.progress"
+		"$NETFLOCK" reset -q -w 1m "$lock"
+		finish "$PID"
+		assert_between "$(wc -l <"$EXAMINED")" 0 15 "processes examined before the worker was dead, with $form"
+		wait_until none_of_ours
+	done
+	kill "${idle[@]}"
+	for PID in "${idle[@]}"; do finish "$PID"; done
+}
+
+@test "a keeper that cannot read at first whether the script has its token goes on" {
+	cat >"$S.c" <<-'END'
+		#define _GNU_SOURCE
+		#include <dlfcn.h>
+		#include <errno.h>
+		#include <sys/socket.h>
+
+		ssize_t
+		recv(int fd, void *buf, size_t len, int flags)
+		{
+			static int refused;
+
+			if (len == 1 && refused++ < 3) {
+				errno = ENOMEM;
+				return -1;
+			}
+			return ((ssize_t (*)(int, void *, size_t, int))dlsym(RTLD_NEXT, "recv"))(fd, buf, len, flags);
+		}
+	END
+	terms 1200
+	shimmed script "$TERMS" "$STAY"
+	goes_on
+}
+
+# $S.c: nobody can fork while $CROWDED is there; $REFUSED: somebody tried.
+no_room() {
+	cat >"$S.c" <<-'END'
+		#define _GNU_SOURCE
+		#include <dlfcn.h>
+		#include <errno.h>
+		#include <fcntl.h>
+		#include <stdlib.h>
+		#include <unistd.h>
+
+		pid_t
+		fork(void)
+		{
+			if (access(getenv("CROWDED"), F_OK) != 0)
+				return ((pid_t (*)(void))dlsym(RTLD_NEXT, "fork"))();
+			close(open(getenv("REFUSED"), O_CREAT | O_WRONLY, 0600));
+			errno = EAGAIN;
+			return -1;
+		}
+	END
+	export CROWDED="$S.crowded" REFUSED="$S.refused"
+}
+
+@test "a keeper killed when there is no room for another one: there is time until the lease ends" {
+	local victim
+	no_room
+	terms 5000
+	shimmed script "$TERMS" "$STAY"
+	victim=$(the_keeper)
+	: >"$CROWDED"
+	kill -KILL "$victim"
+	wait_for_file "$REFUSED"
+	rm "$CROWDED"
+	wait_until another_keeper "$victim"
+	wait_for_renewal
+	let_go
+	finish
+	assert_status 0
+	wait_until assert_free
+}
+
+@test "a keeper killed, and no room for another one until the lease ends: all that the script runs is dead by then" {
+	local victim
+	no_room
+	terms 2000
+	shimmed script "$TERMS" '"$TOOLS/beat" -t "$S.beat"'
+	wait_until beats "$S.beat"
+	victim=$(the_keeper)
+	: >"$CROWDED"
+	kill -KILL "$victim"
+	LEASE_END=$(($("$TOOLS/boottime" "$(lease_end)") / 1000000)) # nobody renews it any more
+	finish
+	assert_status 137
+	netflock "$lock" -- true # the lease is over
+	assert_between "$(last_beat "$S.beat")" $((LEASE_END - TTL / 2)) $((LEASE_END + $(stall_ms))) "last beat"
+}
+
+@test "a keeper that is stopped is continued, or replaced: the lease does not run out" {
+	terms 1200
+	script "$TERMS" "$STAY"
+	for _ in 1 2; do
+		kill -STOP "$(the_keeper)"
+		wait_for_renewal
+	done
+	let_go
+	finish
+	assert_status 0
+	wait_until assert_free
+}
+
+@test "a keeper killed while it stops the script: another one goes on stopping it" {
+	local keeper
+	script '' 'trap ": >\"\$S.term\"" TERM; '"$STAY"
+	wait_until subscribed
+	keeper=$(the_keeper)
+	netflock reset -q "$lock"
+	wait_for_file "$S.term"
+	kill -KILL "$keeper"
+	finish
+	assert_status 137
+	wait_until assert_free
+	wait_until none_of_ours
+}
+
+@test "all of netflock killed at once: nobody signals the script, held says that the lease is over" {
+	terms 1200
+	script "$TERMS" "$STAY"
+	local both
+	both=$(ours)
+	kill -STOP $both
+	kill -KILL $both
+	wait_until is_not_held
+	process_gone "$PID" && fail "the script was ended"
+	try -n "$lock" -- true
+	assert_status 0
+	let_go
+	finish
+	assert_status 0
+}
+is_not_held() { ! is_held; }
+
+@test "--min-hold: kept after the script's end, and after its release" {
+	script '--min-hold 1h' "$STAY"
+	let_go
+	finish
+	wait_until none_of_ours
+	try -n "$lock" -- true
+	assert_status 75
+	assert_said_only busy-with rival=@kept-for 'time~59m.*'
+	netflock reset -q "$lock"
+	TOKEN=$(netflock acquire --min-hold 1h "$lock")
+	try release "$lock" "$TOKEN"
+	assert_status 0
+	try -n "$lock" -- true
+	assert_status 75
+	try held "$lock" "$TOKEN"
+	assert_status 1
+	assert_said_only returned-token
+	try release "$lock" "$TOKEN"
+	assert_status 1
+	try -n "$lock" -- true
+	assert_status 75 # it did not end that
+}
+
+@test "the script is gone before it has the lock: it is given back" {
+	hold "$lock"
+	printf '%s\n' '"$NETFLOCK" acquire --pid $$ "$lock" >/dev/null &' "$STAY" >"$S.sh"
+	background sh "$S.sh"
+	wait_for_waiters 1
+	let_go
+	finish
+	release_holder
+	wait_until none_of_ours
+	wait_until assert_free
+}
+
+@test "a token that cannot be written is worth nothing: 71, and the lock is given back" {
+	local pid
+	for pid in '' "--pid $$"; do
+		run --separate-stderr sh -c '"$NETFLOCK" acquire '"$pid"' "$lock" >/dev/full' 3>&- 4>&-
+		assert_status 71
+		assert_said_only token-unwritten why="No space left on device"
+		wait_until assert_free
+		run --separate-stderr sh -c '"$NETFLOCK" acquire '"$pid"' "$lock" >&-' 3>&- 4>&-
+		assert_status 71
+		wait_until assert_free
+	done
+	wait_until none_of_ours
+}
+
+@test "Ctrl-C before the token is printed ends acquire, and the lock is given back" {
+	local pid
+	mkfifo "$BATS_TEST_TMPDIR/pipe"
+	for pid in '' "--pid $$"; do
+		# A shell goes on if its child does not die of the signal.  The pipe is full: the token waits in front of it.
+		exec 7<>"$BATS_TEST_TMPDIR/pipe"
+		head -c 65536 /dev/zero >&7
+		background env --default-signal=INT sh -c 'exec "$NETFLOCK" acquire '"$pid"' "$0" >&7' "$lock"
+		wait_until held
+		kill -INT "$PID"
+		head -c 65536 <&7 >"$BATS_TEST_TMPDIR/zeros"
+		finish
+		exec 7>&-
+		assert_status 130
+		wait_until assert_free
+	done
+	wait_until none_of_ours
+}
+
+@test "Ctrl-C while the keeper takes its time to start ends acquire, and the lock is free" {
+	slow_start
+	background env --default-signal=INT "${SLOW[@]}" "$NETFLOCK" acquire --pid $$ "$lock"
+	wait_for_file "$SLOW_REACHED"
+	kill -INT "$PID"
+	finish
+	assert_status 130
+	assert_equal "$(cat "$OUT")" ""
+	wait_until assert_free
+	: >"$SLOW_GO"
+	wait_until none_of_ours
+}
+
+@test "a keeper that does not start, nor the one who watches it: acquire ends with the lease" {
+	local front
+	slow_start
+	terms 1500
+	background "${SLOW[@]}" "$NETFLOCK" acquire $TERMS --pid $$ "$lock"
+	wait_for_file "$SLOW_REACHED"
+	front=$(cut -d' ' -f4 "/proc/$(the_keeper)/stat")
+	kill -STOP "$front"
+	wait_until process_gone "$PID"
+	finish
+	assert_status 69
+	assert_equal "$(cat "$OUT")" ""
+	wait_until assert_free
+	: >"$SLOW_GO" # the keeper continues the front when it exits
+	wait_until none_of_ours
+}
+
+@test "a lock that is lost while the token is printed: 76, and the script is left alone" {
+	mkfifo "$BATS_TEST_TMPDIR/pipe"
+	exec 7<>"$BATS_TEST_TMPDIR/pipe"
+	head -c 65536 /dev/zero >&7
+	background sh -c 'exec "$NETFLOCK" acquire --pid "$1" "$0" >&7' "$lock" $$
+	wait_until held
+	netflock reset "$lock"
+	wait_until assert_free
+	wait_until only_ours_is "$PID"
+	head -c 65536 <&7 >"$BATS_TEST_TMPDIR/zeros"
+	exec 7>&-
+	finish
+	assert_status 76
+	stderr=$(cat "$ERR")
+	assert_said_only lost-printing
+}
+
+@test "the same while the processes that kept it are not gone yet" {
+	needs_ptrace
+	local front keeper tracer
+	ASAN_OPTIONS+=:detect_leaks=0 # which does not work under ptrace
+	mkfifo "$BATS_TEST_TMPDIR/pipe"
+	exec 7<>"$BATS_TEST_TMPDIR/pipe"
+	head -c 65536 /dev/zero >&7
+	background sh -c 'exec "$NETFLOCK" acquire --pid "$1" "$0" >&7' "$lock" $$
+	wait_until held
+	wait_until subscribed
+	keeper=$(the_keeper)
+	front=$(cut -d' ' -f4 "/proc/$keeper/stat")
+	# SIGSTOP would not hold it, since the keeper sends SIGCONT as it exits.
+	strace -qq -o /dev/null -p "$front" -e trace=exit_group -e inject=exit_group:delay_enter=600000000 3>&- 4>&- 7>&- &
+	tracer=$!
+	wait_until is_traced "$front"
+	netflock reset -q "$lock"
+	wait_until process_gone "$keeper"
+	head -c 65536 <&7 >"$BATS_TEST_TMPDIR/zeros"
+	exec 7>&-
+	finish
+	kill "$tracer"
+	wait "$tracer" || :
+	assert_status 76
+}
+
+@test "few descriptors: the keeper is started and the token printed, or it is 71 and the lock is given back" {
+	local most refused=0 kept=0
+	[ -z "${VARIANT:-}" ] || skip "a sanitizer needs more than that"
+	terms 1200
+	for most in 6 8 11 13 16 20; do
+		run --separate-stderr prlimit --nofile="$most:$most" "$NETFLOCK" acquire $TERMS --pid $$ "$lock" 3>&- 4>&-
+		if [ "$status" = 0 ]; then
+			kept=$((kept + 1))
+			netflock release "$lock" "$output"
+		else
+			refused=$((refused + 1))
+			assert_status 71
+			assert_output ""
+			assert_stderr_lines 1
+		fi
+		assert_free
+		wait_until none_of_ours
+	done
+	[ "$kept" -gt 0 ] && [ "$refused" -gt 0 ] || fail "$kept $refused"
+}
+
+# -------------------------------------------------------------------------------------------------------- without a keeper
+
+@test "acquire prints the token and nothing else, and the lease is all there is" {
+	terms 1100
+	try acquire -t "${TTL}ms" "$lock"
+	assert_status 0
+	assert_matches "$output" '^[0-9a-f]{32}$'
+	assert_equal "$stderr" ""
+	TOKEN=$output
+	none_of_ours || fail "$(ours)"
+	is_held || fail "not held"
+	wait_until is_not_held
+	try release "$lock" "$TOKEN"
+	assert_status 1
+	assert_said_only unknown-token
+	try renew "$lock" "$TOKEN"
+	assert_status 1
+}
+
+@test "busy: 75 and nothing on stdout; -w waits, in the queue" {
+	hold "$lock"
+	try acquire -n "$lock"
+	assert_status 75
+	assert_output ""
+	assert_said_only busy-for-script
+	try acquire -n -E 9 -q "$lock"
+	assert_status 9
+	assert_silent
+	background netflock acquire -w 20s --pid $$ "$lock"
+	wait_for_waiters 1
+	release_holder
+	finish
+	assert_status 0
+	try release "$lock" "$(cat "$OUT")"
+	assert_status 0
+	wait_until none_of_ours
+}
+
+@test "--fence: a number that grows, behind the token or from held" {
+	local first second
+	try acquire --fence "$lock"
+	assert_matches "$output" '^[0-9a-f]{32} [0-9]+$'
+	TOKEN=${output% *} first=${output#* }
+	try held --fence "$lock" "$TOKEN"
+	assert_status 0
+	assert_output "$first"
+	netflock release "$lock" "$TOKEN"
+	try acquire --fence "$lock"
+	second=${output#* }
+	[ "$second" -gt "$first" ] || fail "$first $second"
+	try held --fence "$lock" "$TOKEN"
+	assert_status 1
+	assert_output ""
+	try release "$lock" "${BATS_TEST_NAME:+$("$NETFLOCK" status --json "$lock" | grep -oE '"token":"[0-9a-f]+' | cut -d'"' -f4)}"
+	assert_status 0
+}
+
+@test "--token: two processes with one token exclude each other" {
+	terms 1500
+	try acquire -t "${TTL}ms" --token job.1 "$lock"
+	assert_output job.1
+	try acquire -n --token job.1 "$lock"
+	assert_status 75
+	background netflock acquire --token job.1 "$lock"
+	wait_for_waiters 1
+	finish # after the lease of the first
+	assert_status 0
+	assert_equal "$(cat "$OUT")" job.1
+	try release "$lock" job.1
+	assert_status 0
+	assert_free
+}
+
+@test "--token: what is said of another attempt with the same token does not concern us" {
+	local word
+	terms 1200
+	script "$TERMS --token job.1" "$STAY"
+	wait_until subscribed
+	for word in released revoked displaced; do
+		$R PUBLISH "netflock:{$lock}:job.1" "$word" >/dev/null
+		$R PUBLISH "netflock:{$lock}:job.1" "$word another" >/dev/null
+	done
+	wait_for_renewal
+	wait_for_renewal
+	is_held || fail "not held"
+	assert_equal "$(ours | wc -l)" 2 processes
+	let_go
+	finish
+	assert_status 0
+	wait_until none_of_ours
+}
+
+@test "renew: longer, never shorter; --add adds" {
+	left() { echo $(($(lease_end) - $(date +%s%3N))); }
+	TOKEN=$(netflock acquire -t 10s "$lock")
+	try renew "$lock" "$TOKEN" --ttl 1h
+	assert_status 0
+	assert_silent
+	assert_between "$(left)" 3590000 3600100 "ms left"
+	try renew --ttl 2s "$lock" "$TOKEN"
+	assert_status 0
+	assert_silent
+	assert_between "$(left)" 3590000 3600100 "ms left"
+	try renew "$lock" "$TOKEN" --add 30m
+	assert_status 0
+	assert_silent
+	assert_between "$(left)" 5390000 5400200 "ms left"
+	netflock release "$lock" "$TOKEN"
+	TOKEN=$(netflock acquire -t 20s "$lock")
+	local end
+	end=$(lease_end)
+	try renew "$lock" "$TOKEN"
+	assert_status 0
+	[ "$(lease_end)" -ge "$end" ] || fail "shortened"
+	assert_between "$(left)" $((20000 - $(stretch 1000))) 20100 "ms left: as long as it was made for"
+	netflock release "$lock" "$TOKEN"
+}
+
+@test "renew of a lock that a keeper has: it renews on, and does not make it shorter" {
+	terms 1200
+	script "$TERMS" "$STAY"
+	try renew "$lock" "$TOKEN" --ttl 1h
+	assert_status 0
+	local end
+	end=$(lease_end)
+	wait_until subscribed
+	wait_for_scripts 1 # a renewal
+	assert_equal "$(lease_end)" "$end" "end of the lease"
+	let_go
+	finish
+	wait_until assert_free
+}
+
+@test "--shared, --slots, --with: each holder by its token; of several names one is enough" {
+	local a b
+	a=$(netflock acquire -s "$lock")
+	b=$(netflock acquire -n -s --with "$lock.2" "$lock")
+	try acquire -n "$lock"
+	assert_status 75
+	try renew --ttl 1h "$lock.2" "$b"
+	assert_status 0
+	try acquire -n "$lock.2"
+	assert_status 75
+	try release "$lock" "$a"
+	assert_status 0
+	try held "$lock" "$a"
+	assert_status 1
+	try held "$lock" "$b"
+	assert_status 0
+	try release "$lock.2" "$b"
+	assert_status 0
+	assert_free
+	assert_free "$lock.2"
+	a=$(netflock acquire --slots 2 "$lock")
+	b=$(netflock acquire --slots 2 "$lock")
+	try acquire -n --slots 2 "$lock"
+	assert_status 75
+	netflock release "$lock" "$a"
+	netflock release "$lock" "$b"
+}
+
+@test "--with: lost in one name, the script is stopped, and all names are free" {
+	script "--with $lock.2" "$STAY"
+	wait_until subscribed
+	netflock reset -q "$lock.2"
+	finish
+	assert_status 143
+	wait_until assert_free
+	assert_free "$lock.2"
+}
+
+@test "held, renew, release: 1 for who never had it, for another's, and after a reset" {
+	local word
+	for word in held renew release; do
+		try $word "$lock" nobody
+		assert_status 1
+		assert_said_only unknown-token
+		try $word -q "$lock" nobody
+		assert_status 1
+		assert_silent
+	done
+	hold "$lock"
+	for word in held renew release; do
+		try $word "$lock" nobody
+		assert_status 1
+	done
+	"$NETFLOCK" status -q "$lock"
+	release_holder
+	TOKEN=$(netflock acquire "$lock")
+	netflock reset -q "$lock"
+	for word in held renew; do
+		try $word "$lock" "$TOKEN"
+		assert_status 1
+		assert_said_only reset-token lock="$lock" who="$(id -un)@$(hostname)"
+	done
+	try release "$lock" "$TOKEN"
+	assert_status 1
+	assert_free
+}
+
+@test "held, renew, release: a server that is not there is no 1, a key of another type is 78" {
+	local word
+	$R SET "netflock:{$lock}" x
+	for word in held renew release; do
+		try $word -u unix:///nonexistent/s --connect-timeout 100ms "$lock" x
+		assert_status 69
+		try $word "$lock" x
+		assert_status 78
+		assert_said_only other-type key="netflock:{$lock}" type=string kind=lock
+	done
+	$R DEL "netflock:{$lock}"
+}
+
+@test "a command's lock: held and renew work inside, a release from outside is a reset" {
+	try "$lock" -- sh -c '"$NETFLOCK" held "$NETFLOCK_NAME" "$NETFLOCK_TOKEN" && "$NETFLOCK" renew "$NETFLOCK_NAME" "$NETFLOCK_TOKEN" &&
+		[ "$("$NETFLOCK" held --fence "$NETFLOCK_NAME" "$NETFLOCK_TOKEN")" = "$NETFLOCK_FENCE" ]'
+	assert_status 0
+	hold "$lock"
+	TOKEN=$("$NETFLOCK" status --json "$lock" | grep -oE '"token":"[0-9a-f]+' | cut -d'"' -f4)
+	wait_until subscribed
+	try release "$lock" "$TOKEN"
+	assert_status 0
+	finish "$HOLDER"
+	assert_status 76
+	assert_holder_said lost why=@was-reset-by who="$(id -un)@$(hostname)" what=command
+}
+
+@test "nested: a script under its own lock would wait for itself; with its token in NETFLOCK_CHAIN so would what it starts" {
+	try "$lock" -- "$NETFLOCK" acquire "$lock"
+	assert_status 64
+	assert_said itself-script
+	TOKEN=$(netflock acquire "$lock")
+	NETFLOCK_CHAIN=$TOKEN try "$lock" -- true
+	assert_status 64
+	NETFLOCK_CHAIN=$TOKEN try held "$lock" another
+	assert_status 1
+	try -n "$lock" -- true
+	assert_status 75
+	netflock release "$lock" "$TOKEN"
+}
+
+@test "nested: with NETFLOCK_CHAIN it is busy, not waiting for itself, where a stranger may leave first" {
+	TOKEN=$(netflock acquire --slots 2 "$lock")
+	hold "$lock" --slots 2
+	NETFLOCK_CHAIN=$TOKEN try -n --slots 2 "$lock" -- true
+	assert_status 75
+	release_holder
+	netflock release "$lock" "$TOKEN"
+}
+
+@test "what is wrong is said in one line, with 64, before anybody is asked" {
+	export NETFLOCK_URL=unix:///nonexistent/s
+	# wrong MESSAGE [WORD=VALUE]... -- ARG...
+	wrong() {
+		take_message "$@"
+		try "${ARGS[@]}"
+		assert_status 64
+		assert_output ""
+		assert_said_only "${MESSAGE[@]}"
+	}
+	wrong no-name command=acquire -- acquire
+	wrong value-too-long option=--reason kind=text length=201 limit=200 -- acquire --reason "$(printf %0201d 0)" x
+	wrong value-too-long option=--with kind="name of a lock" length=513 limit=512 -- acquire --with "$(printf %0513d 0)" x
+	wrong too-many-words command=acquire word=backup -- acquire x backup
+	wrong unknown-option option=--full command=acquire -- acquire x backup --full
+	wrong no-token command=release -- release file
+	wrong bad-token command=release word=c -- release a b c
+	wrong bad-token command=release word=./a -- release a ./a
+	wrong empty-name -- held '' x
+	wrong out-of-range option=--pid kind=process value=0 range="above 0" -- acquire --pid 0 x
+	wrong first-process -- acquire --pid 1 x
+	wrong bad-value option=--pid kind=process value=-7 values=@process-form -- acquire --pid -7 x
+	wrong without-value option=--pid -- acquire --pid= x
+	wrong bad-value option=--pid kind=process value=12x values=@process-form -- acquire --pid 12x x
+	wrong needs-pid option=--kill-after -- acquire -k 1s x
+	wrong needs-pid option=--on-lost -- acquire --on-lost warn x
+	wrong like-success -- acquire -n -E 0 x
+	wrong exclude one=--ttl other=--add -- renew --ttl 3s --add 3s x y
+	wrong short-lease time=1s -- renew --ttl 1s x y
+	wrong out-of-range option=--add kind=duration value=0 range=@some-time -- renew --add 0 x y
+	wrong no-such-option command=held option=--pid -- held --pid 5 x y
+	wrong no-such-option command=acquire option=-T -- acquire -T 5 x
+	wrong bad-value option=--token kind=token value='a b' values=@token-form -- acquire --token 'a b' x
+	wrong no-process lock=x pid=4194305 -- acquire --pid 4194305 x
+	sleep 0 &
+	local gone=$!
+	wait "$gone"
+	wrong no-process lock=x pid="$gone" -- acquire --pid "$gone" x
+	run --separate-stderr sh -c 'exec "$NETFLOCK" acquire --pid $$ x' 3>&- 4>&-
+	assert_status 64
+	assert_said_only pid-of-ours
+}
+
+@test "--pid of what is a thread, or the kernel's, is refused" {
+	local thread
+	hold "$lock"
+	wait_until has_renewal_thread
+	thread=$(renewal_thread)
+	try acquire --pid "$thread" x
+	assert_status 64
+	assert_said_only thread-of-one lock=x pid="$thread"
+	release_holder
+	# A container shows no thread of the kernel: this shell looks like one.
+	export STAT=$$/stat STAT_SHOWN=$S.stat
+	echo "$$ (kthreadd) S 0 0 0 0 -1 2129984 0 0 0 0 0 0 0 0 20 0 1 0 19 0 0" >"$STAT_SHOWN"
+	cat >"$S.c" <<-'EOF'
+		#define _GNU_SOURCE
+		#include <fcntl.h>
+		#include <stdlib.h>
+		#include <string.h>
+		#include <sys/syscall.h>
+		#include <unistd.h>
+		int openat(int directory, const char *path, int flags, ...)
+		{
+			return (int)syscall(SYS_openat, directory, strcmp(path, getenv("STAT")) == 0 ? getenv("STAT_SHOWN") : path, flags, 0600);
+		}
+		int openat64(int directory, const char *path, int flags, ...) __attribute__((alias("openat")));
+	EOF
+	shimmed try acquire --pid $$ x
+	assert_status 64
+	assert_said_only thread-of-kernel lock=x pid=$$
+}
+renewal_thread() {
+	local keeper
+	keeper=$(keeper_of "$HOLDER")
+	for task in "/proc/$keeper/task/"*; do if [ "${task##*/}" != "$keeper" ]; then echo "${task##*/}"; fi; done
+}
+has_renewal_thread() { [ -n "$(renewal_thread)" ]; }
+
+@test "--pid of another user's process is refused, unless nobody is to signal it" {
+	needs_root
+	as_nobody() { run --separate-stderr setpriv --reuid 65534 --clear-groups env NETFLOCK_URL=unix:///nonexistent/s "$NETFLOCK" "$@" 3>&- 4>&-; }
+	as_nobody acquire --pid $$ x
+	assert_status 64
+	assert_said_only pid-of-another lock=x pid=$$
+	as_nobody acquire --pid $$ --on-lost warn x
+	assert_status 69
+}
+
+@test "--pid 1 --on-lost warn: a lock for a container's first process, which a reset leaves alone" {
+	needs_namespaces
+	# The first process is this shell; it waits for nobody but those it started.
+	run --separate-stderr unshare --pid --fork --mount-proc sh -c '
+		token=$("$NETFLOCK" acquire --pid $$ --on-lost warn "$lock") || exit
+		"$NETFLOCK" held "$lock" "$token" && "$NETFLOCK" reset -q "$lock" || exit
+		while "$NETFLOCK" held -q "$lock" "$token"; do sleep 0.02; done
+		echo "$$ goes on"' 3>&- 4>&-
+	assert_status 0
+	assert_output "1 goes on"
+	$R DEL "netflock:{$lock}"
+}
+
+@test "where the first process reaps nobody, each acquire --pid leaves one zombie" {
+	needs_namespaces
+	local code='import os, subprocess
+flock, lock = os.environ["NETFLOCK"], os.environ["lock"]
+def lives(name):
+    return subprocess.run(["pgrep", "-r", "S,R,D", "-x", name], stdout=subprocess.DEVNULL).returncode == 0
+script = subprocess.Popen(["sleep", "60"])
+for i in range(3):
+    token = subprocess.check_output([flock, "acquire", "--pid", str(script.pid), lock], text=True).strip()
+    subprocess.check_call([flock, "release", lock, token])
+while lives("netflock") or lives("lock-keeper"):
+    pass
+script.kill()
+script.wait()
+print(subprocess.run(["pgrep", "-c", "-r", "Z", "."], stdout=subprocess.PIPE, text=True).stdout, end="")'
+	run --separate-stderr unshare --pid --fork --mount-proc python3 -c "$code" 3>&- 4>&-
+	assert_status 0
+	assert_output 3
+}

@@ -1,0 +1,464 @@
+# SPDX-License-Identifier: MIT
+# suite: tier=ci area=supervisor
+# shellcheck shell=bash disable=SC2016,SC2030,SC2031,SC2034,SC2086,SC2154  # quotes for inner shells
+load ../common
+load ../process
+
+# How a python parent sees netflock end.
+REPORT='import signal, subprocess, sys
+for n in signal.SIGINT, signal.SIGQUIT: signal.signal(n, lambda *a: None)
+p = subprocess.Popen(sys.argv[1:])
+print("status", p.wait(), flush=True)'
+
+# What bash starts in the background ignores Ctrl-C.
+background_pty() { background env --default-signal=INT,QUIT python3 -S "$TESTS/tools/pty.py" "$@"; }
+
+SHELLS=("bash --norc --noediting -i" "zsh -f +Z -o nopromptsp -i" "dash -i")
+PLAIN=(env "PS1=> " ENV= TERM=dumb)
+in_shell() { pty "${@:2}" -- "${PLAIN[@]}" $1; } # SHELL STEP...
+
+# bats test_tags=long
+@test "Ctrl-C ends the command, and netflock dies of it as well" {
+	pty expect:ready 'send:\x03' 'expect:status -2' -- python3 -c "$REPORT" "$NETFLOCK" "$lock" -- sh -c 'echo ready; exec sleep 600'
+	assert_status 0
+	assert_free
+}
+
+# bats test_tags=long
+@test "Ctrl-\\ ends the command, and netflock dies of it as well, without a core" {
+	pty expect:ready 'send:\x1c' 'expect:status -3' -- python3 -c "$REPORT" "$NETFLOCK" "$lock" -- sh -c 'ulimit -c 0; echo ready; exec sleep 600'
+	assert_status 0
+	assert_free
+}
+
+@test "Ctrl-C reaches the command once" {
+	# A shell would take two that come close together for one.
+	cat >"$BATS_TEST_TMPDIR/count.c" <<-'EOF'
+		#include <signal.h>
+		#include <unistd.h>
+		static void caught(int n) { (void)n; if (write(1, "caught\n", 7) != 7) _exit(1); }
+		int main(void)
+		{
+			char c;
+			struct sigaction a = { .sa_handler = caught, .sa_flags = SA_RESTART };
+			sigaction(SIGINT, &a, 0);
+			sigaction(SIGQUIT, &a, 0);
+			if (write(1, "ready\n", 6) != 6 || read(0, &c, 1) != 1)
+				return 1;
+			return write(1, "end\n", 4) != 4;
+		}
+	EOF
+	cc -o "$BATS_TEST_TMPDIR/count" "$BATS_TEST_TMPDIR/count.c"
+	# Until netflock knows that the command has started, it passes a signal on so as not to lose it.
+	pty 'expect:(?s)ready.*started as|started as.*ready' 'send:\x03' expect:caught 'send:\x1c' expect:caught 'send:done\n' \
+		expect:end -- "$NETFLOCK" -v "$lock" -- "$BATS_TEST_TMPDIR/count"
+	assert_status 0
+	assert_equal "$(grep -c caught <<<"$output")" 2
+	assert_free
+}
+
+# bats test_tags=long
+@test "an interactive command reads the terminal" {
+	pty 'expect:what\?' 'send:answer\n' 'expect:it was answer' -- "$NETFLOCK" "$lock" -- sh -c 'printf "what?"; read x; echo "it was $x"; exit 3'
+	assert_status 3
+	pty 'expect:[$#] ' 'send:tty; exit 5\n' 'expect:/dev/pts' -- "$NETFLOCK" "$lock" -- bash --norc --noediting -i
+	assert_status 5
+}
+
+# bats test_tags=long
+@test "Ctrl-Z stops the job while the lock stays held and renewed, and fg goes on" {
+	terms 1200
+	# All in one line: what is typed right after "Stopped" may still be read by a command that is about to stop.
+	PS1='> ' background_pty 'expect:[$#>] ' \
+		"send:$NETFLOCK $TERMS $lock sh -c 'echo ready; read x; echo got \$x; exit 4'; until [ -e $BATS_TEST_TMPDIR/go ]; do sleep 0.05; done; fg; echo status \$?\n" \
+		'expect:^ready' 'send:\x1a' 'expect:Stopped.*\n' 'expect:sh -c' 'send:text\n' 'expect:^got text' 'expect:^status 4' 'send:exit 0\n' \
+		-- bash --norc --noediting -i
+	wait_for_line "$OUT" Stopped
+	local front
+	front=$(pgrep -f "^$NETFLOCK $TERMS $lock" | head -n 1)
+	wait_until is_stopped "$front"
+	for _ in 1 2 3 4 5 6 7; do wait_for_renewal; done # two leases and more
+	: >"$BATS_TEST_TMPDIR/go"
+	finish
+	[ "$status" = 0 ] || cat "$OUT" "$ERR" >&2
+	assert_status 0
+	assert_free
+}
+
+# bats test_tags=long
+@test "Ctrl-Z is ignored where nobody could continue the job, as without netflock" {
+	for prefix in "" "$NETFLOCK $lock"; do
+		# shellcheck disable=SC2086  # words
+		pty 'expect:ready' 'send:\x1a' 'expect:\^Z' 'send:text\n' 'expect:got text' -- $prefix sh -c 'echo ready; read x; echo "got $x"; exit 4'
+		assert_status 4
+	done
+	assert_free
+}
+
+# bats test_tags=long
+@test "a job in the background that sets, writes or reads the terminal is stopped, and fg lets it: in bash, zsh, dash, as without netflock" {
+	local shell prefix said=$BATS_TEST_TMPDIR/said
+	# Only what "jobs" says: a shell may tell of it by itself, too, as soon as it knows.
+	local await="until jobs >$said; grep -oE '(Stopped|suspended)( \([a-z ]+\))?' $said >>$said.all; do sleep 0.05; done; echo s''een\n"
+	for shell in "${SHELLS[@]}"; do
+		for prefix in "" "$NETFLOCK $lock "; do
+			in_shell "$shell" 'expect:^> ' 'send:stty tostop\n' 'expect:^> ' \
+				"send:${prefix}sh -c \"stty -echo; stty echo; echo e''nd 1\" &\n" 'expect:^> ' "send:$await" 'expect:^seen' 'send:fg\n' 'expect:^end 1' 'expect:^> ' \
+				"send:${prefix}sh -c \"echo e''nd 2\" &\n" 'expect:^> ' "send:$await" 'expect:^seen' 'send:fg\n' 'expect:^end 2' 'expect:^> ' \
+				"send:${prefix}sh -c \"read x; echo e''nd \\\\\$x\" &\n" 'expect:^> ' "send:$await" 'expect:^seen' 'send:fg\n' foreground:other 'send:3\n' 'expect:^end 3' \
+				'expect:^> ' 'send:exit 0\n'
+			assert_status 0
+			mv "$said.all" "$said.${prefix:+ours}"
+		done
+		assert_equal "$(cat "$said.ours")" "$(cat "$said.")" "what $shell says"
+	done
+	assert_free
+}
+
+@test "Ctrl-Z, jobs, fg, Ctrl-Z, bg, fg: in bash, zsh, dash, as without netflock" {
+	local shell prefix said=$BATS_TEST_TMPDIR/said
+	for shell in "${SHELLS[@]}"; do
+		for prefix in "" "$NETFLOCK $lock "; do
+			in_shell "$shell" 'expect:^> ' "send:${prefix}sh -c \"echo r''eady; read x; echo e''nd; exit 4\"\n" 'expect:^ready' \
+				'send:\x1a' 'expect:(Stopped|suspended).*\n' 'expect:^> ' 'send:jobs\n' 'expect:(Stopped|suspended).*\n' 'expect:^> ' \
+				'send:fg\n' foreground:other 'send:\x1a' 'expect:(Stopped|suspended).*\n' 'expect:^> ' \
+				"send:bg; until jobs >$said; grep 'tty input' $said || ! grep -E 'unning|continued' $said; do sleep 0.05; done; echo s''een\n" 'expect:^seen' \
+				'expect:^> ' 'send:fg\n' foreground:other 'send:text\n' 'expect:^end' 'expect:^> ' "send:echo s''tatus \$?\n" 'expect:^status 4' 'send:exit 0\n'
+			assert_status 0
+		done
+	done
+	assert_free
+}
+
+@test "Ctrl-Z stops the job when its command stops: not if that ignores it, not before it has tidied up" {
+	local file=$BATS_TEST_TMPDIR/job.py
+	cat >"$file" <<-'EOF'
+		import os, select, signal, sys, time
+		def tidy(*_):
+		    time.sleep(0.2)
+		    os.write(1, b"tidied\n") # the signal may come within a print
+		    signal.signal(signal.SIGTSTP, signal.SIG_DFL)
+		    os.kill(os.getpid(), signal.SIGTSTP)
+		signal.signal(signal.SIGTSTP, tidy if sys.argv[1] == "tidy" else signal.SIG_IGN)
+		while os.getsid(os.getppid()) != os.getppid():
+		    pass # the keeper does not know yet that we run
+		print("ready", flush=True)
+		while not select.select([0], [], [], 0.05)[0]:
+		    pass # a handler waits for the end of a call that the signal came right before
+		print("got", input(), flush=True)
+	EOF
+	in_shell "${SHELLS[0]}" 'expect:^> ' "send:$NETFLOCK $lock python3 $file ignore\n" 'expect:^ready' \
+		'send:\x1a' 'expect:\^Z' 'send:text\n' 'expect:^got text' 'expect:^> ' 'send:exit 0\n'
+	assert_status 0
+	in_shell "${SHELLS[0]}" 'expect:^> ' "send:$NETFLOCK $lock python3 $file tidy\n" 'expect:^ready' \
+		'send:\x1a' 'expect:tidied\n(.*\n)*.*Stopped' 'expect:^> ' 'send:fg\n' foreground:other 'send:text\n' 'expect:^got text' 'expect:^> ' 'send:exit 0\n'
+	assert_status 0
+	assert_free
+}
+
+# bats test_tags=long
+@test "a command that stops itself, or resets an ignored Ctrl-Z, stops the job" {
+	in_shell "${SHELLS[0]}" 'expect:^> ' "send:$NETFLOCK $lock sh -c 'kill -STOP \$\$; echo e\"\"nd'\n" 'expect:Stopped' 'expect:^> ' 'send:fg\n' 'expect:^end' \
+		'expect:^> ' "send:(trap '' TSTP; exec $NETFLOCK $lock env --default-signal=TSTP sh -c 'echo r\"\"eady; read x; echo got \$x')\n" 'expect:^ready' \
+		'send:\x1a' 'expect:Stopped' 'expect:^> ' 'send:fg\n' foreground:other 'send:text\n' 'expect:^got text' 'expect:^> ' 'send:exit 0\n'
+	assert_status 0
+	assert_free
+}
+
+# A job whose child has left the terminal, and is not stopped with it: by Ctrl-Z, or by STOP to the group if HOW is "STOP".
+stopped_job() { # HOW STATUS
+	local key='send:\x1a'
+	[ "$1" != STOP ] || key='expect:.{0}'
+	echo "rm -f beats; setsid $TOOLS/beat beats & until [ -s beats ]; do sleep 0.05; done; echo ready; read x" >"$BATS_TEST_TMPDIR/job"
+	cd "$BATS_TEST_TMPDIR" || return
+	# Until bash has reaped the job, its "wait" may still take it for stopped and return at once.
+	background_pty 'expect:^> ' "send:$NETFLOCK $lock sh job\n" 'expect:^ready' "$key" 'expect:Stopped' 'expect:^> ' \
+		'expect:netflock: .*command' "send:while kill -0 %1 2>/dev/null; do :; done; wait %1; echo s''tatus \$?\n" \
+		"expect:^status $2" 'expect:^> ' 'send:exit 0\n' -- "${PLAIN[@]}" ${SHELLS[0]}
+	wait_for_line "$OUT" '^ready'
+	TREE=$(process_tree "$(the_front)")
+	[ "$1" != STOP ] || kill -STOP -- "-$(the_front)"
+	wait_until is_stopped "$(the_front)"
+	wait_until at_prompt # its shell knows it, too
+}
+at_prompt() { [ "$(tail -n 1 "$OUT")" = "> " ]; }
+
+@test "a stopped job whose keeper is killed: all of it is dead, the lock free, and the shell is told" {
+	local how
+	for how in Ctrl-Z STOP; do
+		stopped_job "$how" 70
+		kill -KILL "$(the_keeper)"
+		wait_until processes_gone $TREE
+		finish
+		[ "$status" = 0 ] || cat "$OUT" "$ERR" >&2
+		assert_status 0
+		assert_free
+	done
+}
+
+# bats test_tags=long
+@test "a stopped job that loses its lock ends, and the shell is told" {
+	stopped_job Ctrl-Z 76
+	try reset "$lock"
+	wait_until processes_gone $TREE
+	finish
+	[ "$status" = 0 ] || cat "$OUT" "$ERR" >&2
+	assert_status 0
+	assert_free
+}
+
+# bats test_tags=long
+@test "warnings on a terminal with tostop, or stopped by Ctrl-S, do not cost the lock" {
+	# In the background of its shell, with tostop: a write would stop it.
+	terms 3000
+	background_pty 'expect:[$#] ' 'send:stty tostop\n' 'expect:[$#] ' \
+		"send:$NETFLOCK $TERMS $lock sh -c 'until [ -e $BATS_TEST_TMPDIR/go ]; do sleep 0.05; done; exit 0' & wait \$!; echo status \$?\n" \
+		'expect:cannot renew' 'send:\x13' "expect:.{0}" -- bash --norc --noediting -i
+	wait_until held
+	wait_for_renewal
+	server_stop
+	wait_for_line "$OUT" 'cannot renew'
+	server_cont
+	for _ in 1 2 3; do wait_for_renewal; done
+	: >"$BATS_TEST_TMPDIR/go"
+	wait_until assert_free
+	kill "$PID" 2>/dev/null || :
+	finish
+}
+
+# bats test_tags=long
+@test "Ctrl-S while it warns: the command is stopped in time, and the lock is kept if it may be" {
+	terms 3000 100 200
+	background_pty expect:ready 'send:\x13' "expect:renewed again" \
+		-- "$NETFLOCK" -v $TERMS "$lock" -- sh -c 'echo ready; until [ -e "$0" ]; do sleep 0.05; done' "$BATS_TEST_TMPDIR/go"
+	wait_for_line "$OUT" ready
+	wait_for_renewal
+	server_stop
+	sleep $((RENEWAL + IO_TIMEOUT))e-3 # for a renewal that fails, and nobody sees it
+	server_cont
+	for _ in 1 2 3; do wait_for_renewal; done
+	: >"$BATS_TEST_TMPDIR/go"
+	wait_until assert_free
+	kill "$PID" 2>/dev/null || :
+	finish
+}
+
+# bats test_tags=long
+@test "a new window size ends neither a wait nor a run, and reaches the command once" {
+	hold "$lock"
+	background_pty expect:waiting size:30x90 size:31x91 expect:ready size:32x92 expect:caught 'send:\x03' \
+		expect:bye -- "$NETFLOCK" "$lock" -- \
+		bash -c 'trap "echo caught" WINCH; trap "echo bye; exit 0" INT; echo ready; while :; do sleep 0.02; done'
+	wait_for_line "$OUT" waiting
+	wait_for_waiters 1
+	release_holder
+	finish
+	[ "$status" = 0 ] || cat "$OUT" "$ERR" >&2
+	assert_status 0
+	assert_equal "$(grep -c caught "$OUT")" 1
+}
+
+# bats test_tags=long
+@test "a wait that is continued in the background writes over nobody's line, and draws its own after fg" {
+	hold "$lock"
+	TERM=xterm background_pty 'expect:[$#] ' "send:$NETFLOCK $lock sh -c ': >$BATS_TEST_TMPDIR/ran'\n" expect:waiting 'send:\x1a' expect:Stopped \
+		'expect:[$#] ' 'send:fg\n' 'expect:\x1b\[Knetflock: waiting' 'send:\x1a' expect:Stopped 'expect:[$#] ' 'send:bg\n' 'expect:&\n' \
+		'expect:[$#] ' "send:until [ -e $BATS_TEST_TMPDIR/ran ]; do sleep 0.05; done; echo d\"\"one\n" 'expect:^done' 'send:exit 0\n' \
+		-- bash --norc --noediting -i
+	wait_for_line "$OUT" 'until \['
+	release_holder
+	finish
+	[ "$status" = 0 ] || cat "$OUT" "$ERR" >&2
+	assert_status 0
+	run ! grep -q $'\e\\[K' <(sed '1,/# bg$/d' "$OUT")
+}
+
+# bats test_tags=long
+@test "Ctrl-C while it waits leaves the queue at once, and it dies of it" {
+	local begin interrupted played
+	hold "$lock"
+	background_pty expect:waiting 'send:\x03' 'expect:status -2' -- \
+		python3 -c "$REPORT" "$NETFLOCK" "$lock" true
+	interrupted=$OUT
+	played=$PID
+	wait_for_waiters 1
+	background netflock "$lock" true
+	wait_for_line "$interrupted" 'status -2'
+	assert_equal "$($R ZCARD "netflock:{$lock}:queue")" 1 waiters
+	begin=$(now)
+	release_holder
+	finish
+	[ "$status" = 0 ] || cat "$OUT" "$ERR" >&2
+	assert_status 0
+	assert_took $(($(now) - begin)) 0 "$(stretch 300)"
+	finish "$played"
+	assert_free
+}
+
+@test "a hang-up of the terminal reaches the command of a netflock that leads the session" {
+	local file=$BATS_TEST_TMPDIR/got
+	pty expect:ready hangup -- "$NETFLOCK" "$lock" -- bash -c "trap 'echo HUP >$file; exit 6' HUP; echo ready; while :; do sleep 0.05; done"
+	assert_equal "$(cat "$file")" HUP
+	assert_status 6
+	assert_free
+}
+
+# bats test_tags=long
+@test "in a new pid namespace the command still reads its terminal" {
+	needs_namespaces
+	pty 'expect:what\?' 'send:answer\n' 'expect:it was answer' -- unshare --pid --fork --mount-proc \
+		"$NETFLOCK" "$lock" -- sh -c 'printf "what?"; read x; echo "it was $x"; exit 3'
+	assert_status 3
+}
+
+# Ctrl-C after these words of the slow start: netflock dies of it, and nothing is left.
+ends_by_ctrl_c() {
+	background_pty "$@" 'send:\x03' 'expect:status -2' -- \
+		python3 -c "$REPORT" "${SLOW[@]}" "$NETFLOCK" "$lock" -- sleep 600
+	wait_for_line "$OUT" '\^C'
+	: >"$SLOW_GO"
+	finish
+	[ "$status" = 0 ] || cat "$OUT" "$ERR" >&2
+	assert_status 0
+	assert_free
+}
+
+@test "Ctrl-C in the instant before the keeper is forked is not lost" {
+	slow_start fork
+	ends_by_ctrl_c expect:ready
+}
+
+@test "Ctrl-C in the instant between the last look and the command's start is not lost" {
+	slow_start sigpending
+	# Front and keeper have both looked.
+	ends_by_ctrl_c expect:ready expect:ready
+}
+
+# bats test_tags=long
+@test "Ctrl-C between the grant and the command's start is not lost" {
+	slow_start
+	ends_by_ctrl_c expect:ready
+}
+
+# bats test_tags=long
+@test "Ctrl-C between the grant and the command's start is not lost when the front is slow to see it" {
+	slow_start
+	local front keeper
+	background_pty expect:ready 'send:\x03' 'expect:status -2' -- \
+		python3 -c "$REPORT" "${SLOW[@]}" "$NETFLOCK" "$lock" -- sleep 600
+	wait_for_line "$OUT" ready
+	front=$(pgrep -f "^$NETFLOCK $lock" | head -n 1)
+	keeper=$(keeper_of "$front")
+	kill -STOP "$front"
+	wait_for_line "$OUT" '\^C'
+	: >"$SLOW_GO"
+	wait_until process_gone "$keeper" # which continues the front
+	finish
+	[ "$status" = 0 ] || cat "$OUT" "$ERR" >&2
+	assert_status 0
+	assert_free
+}
+
+# bats test_tags=long
+@test "a terminal that is closed between the grant and the command's start: the command does not run on without it" {
+	slow_start
+	background_pty expect:ready hangup -- sh -c '"$@"; :' sh "${SLOW[@]}" "$NETFLOCK" "$lock" -- sleep 600
+	finish
+	assert_status 129
+	: >"$SLOW_GO"
+	wait_until assert_free 2>/dev/null
+}
+
+# bats test_tags=long
+@test "Ctrl-Z as soon as the command runs: the job stops only if that does" {
+	slow_start read
+	pty 'expect:[$#] ' "send:${SLOW[*]} $NETFLOCK $lock env -u LD_PRELOAD sh -c 'trap \"\" TSTP; echo u\"\"p; read x; : >\$SLOW_GO; echo got \$x'\n" \
+		'expect:(?s)^(ready.*up|up.*ready)' 'send:\x1a' 'expect:\^Z' 'send:text\n' 'expect:^got text' 'expect:[$#] ' 'send:exit 0\n' -- bash --norc --noediting -i
+	assert_status 0
+	assert_free
+}
+
+# Whether the command of FRONT has ended, and the front knows: the keeper has reaped it, and goes on; both sleep, and no signal is pending.
+has_ended() {
+	local keeper
+	keeper=$(pgrep -P "$1") && ! pgrep -P "$keeper" -x sh >/dev/null && sleeps "$keeper" && sleeps "$1"
+}
+# sleeps PID [MASK]: no signal is pending either, or only the one with that hexadecimal MASK.
+sleeps() { grep -q '^State:.S' "/proc/$1/status" && grep -qE "^ShdPnd:.0*(${2:-0})?\$" "/proc/$1/status"; }
+# A Ctrl-Z from before the keeper had its own session stays pending there, since the keeper only blocks it.
+keeper_sleeps() { sleeps "$(the_keeper)" 80000; }
+
+@test "Ctrl-Z that the command ignored does not stop the job after its end, while the lock is given back or something is left" {
+	local left go=$BATS_TEST_TMPDIR/left
+	slow_start Ctrl-Z
+	echo "until [ -e $go ]; do sleep 0.05; done" >"$go.sh"
+	for left in "" "bash $go.sh & "; do
+		rm -f "$SLOW_GO" "$SLOW_REACHED" "$go"
+		background_pty 'expect:[$#] ' \
+			"send:${SLOW[*]} $NETFLOCK --wait-all $lock env -u LD_PRELOAD sh -c 'trap \"\" TSTP; echo u\"\"p; read x; ${left}kill -STOP $(server_pid)'; echo status=\$?\n" \
+			'expect:^up' 'send:\x1a' 'expect:ready' 'send:text\n' 'expect:^status=0' 'send:exit 0\n' -- bash --norc --noediting -i
+		wait_until is_stopped "$(server_pid)"
+		wait_until keeper_sleeps # the front hears of Ctrl-Z only now
+		: >"$SLOW_GO"
+		pause 300
+		: >"$go"
+		server_cont
+		finish
+		assert_status 0
+		assert_free
+	done
+}
+
+@test "Ctrl-Z after the command's end stops the job, while the lock is given back or something is left" {
+	local last front go=$BATS_TEST_TMPDIR/go
+	echo "until [ -e $go ]; do sleep 0.05; done" >"$go.left"
+	for last in "kill -STOP $(server_pid)" "bash $go.left &"; do
+		rm -f "$go" "$go.typed"
+		background_pty 'expect:[$#] ' "send:(until [ -e $go.typed ]; do sleep 0.05; done; echo r\"\"eady) &\n" \
+			"send:$NETFLOCK -t 2m --io-timeout 12s --wait-all $lock sh -c 'echo u\"\"p; read x; $last'; echo status=\$?\n" \
+			'expect:up\n' 'send:text\n' 'expect:ready\n' 'send:\x1a' 'expect:Stopped' 'expect:[$#] ' \
+			'send:fg; echo resumed=$?\n' 'expect:^resumed=0' 'send:exit 0\n' -- bash --norc --noediting -i
+		wait_for_line "$OUT" '^text'
+		front=$(the_front)
+		wait_until has_ended "$front"
+		: >"$go.typed"
+		# The keeper's exit continues the front, so it must not exit before fg: the shell would have no job left.
+		wait_for_line "$OUT" Stopped
+		wait_until is_running "$front"
+		: >"$go"
+		server_cont
+		finish
+		assert_status 0
+		assert_free
+	done
+}
+
+# bats test_tags=long
+@test "Ctrl-Z between the grant and the command's start, until the lease is over: fg does not start it" {
+	slow_start
+	terms 1200
+	background_pty 'expect:[$#] ' "send:${SLOW[*]} $NETFLOCK $TERMS $lock sh -c 'echo it runs'\n" \
+		expect:^ready 'send:\x1a' expect:Stopped 'expect:[$#] ' \
+		"send:: >$SLOW_GO; $NETFLOCK $lock sh -c 'echo other runs'; fg; echo status=\$?\n" \
+		'expect:(^|\x1b\[K)other runs' 'expect:^status=(69|76)' 'send:exit 0\n' \
+		-- bash --norc --noediting -i
+	finish
+	[ "$status" = 0 ] || cat "$OUT" "$ERR" >&2
+	assert_status 0
+	run ! grep -q '^it runs' "$OUT"
+	assert_free
+}
+
+# bats test_tags=long
+@test "Ctrl-Z between the grant and the command's start stops the job, and fg goes on" {
+	slow_start
+	background_pty 'expect:[$#] ' "send:${SLOW[*]} $NETFLOCK $lock sh -c 'echo it runs'\n" \
+		expect:^ready 'send:\x1a' expect:Stopped 'expect:[$#] ' 'send:fg\n' 'expect:^it runs' 'send:exit 0\n' \
+		-- bash --norc --noediting -i
+	wait_for_line "$OUT" Stopped
+	: >"$SLOW_GO"
+	finish
+	[ "$status" = 0 ] || cat "$OUT" "$ERR" >&2
+	assert_status 0
+	assert_free
+}

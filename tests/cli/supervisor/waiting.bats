@@ -1,0 +1,330 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: MIT
+# suite: tier=full area=supervisor early
+# Who waits on a terminal sees whom for, in one line that is kept up to date; and a signal ends the wait at once.
+# shellcheck disable=SC2154,SC2030,SC2031,SC2016,SC2034,SC2314
+load ../common
+load ../process
+
+setup() {
+	common_setup
+	export TERM=xterm
+}
+
+# What is left on the screen of what was written ($output): lines that were drawn over are gone.
+screen() {
+	python3 -c 'import re, sys
+for line in sys.stdin.buffer.read().decode().split("\n"):
+    shown, at = "", 0
+    for part in re.split(r"(\r|\x1b\[K)", line):
+        if part == "\r":
+            at = 0
+        elif part == "\x1b[K":
+            shown = shown[:at]
+        else:
+            shown = shown[:at] + part + shown[at + len(part):]
+            at += len(part)
+    print(shown)' <<<"$output"
+}
+# Each drawing of the line, without its escapes.
+drawn() { tr '\r' '\n' <<<"$output" | sed -n 's/^\x1b\[K\(netflock: waiting.*\)$/\1/p'; }
+
+@test "on a terminal a line says who has it and how many are ahead; it is drawn in place, each second" {
+	local began
+	hold "$lock" --reason dump
+	background "$NETFLOCK" "$lock" -- true
+	wait_for_waiters 1
+	began=$(now)
+	pty --size 24x120 "expect:waiting, 1 ahead: held by .* pid $HOLDER for [0-9]+s \(dump\); lock '$lock'" "expect:for ([2-9]|[0-9]{2})s \(dump\)" \
+		signal:TERM -- "$NETFLOCK" "$lock" -- true
+	assert_status 143
+	assert_equal "$(screen | grep -c waiting)" 0 "lines that are left"
+	assert_between "$(drawn | wc -l)" 2 $((($(now) - began) / 1000 + 1)) drawings
+	release_holder
+	finish
+}
+
+@test "the line follows the queue: whoever is head has nobody ahead" {
+	hold "$lock"
+	background "$NETFLOCK" "$lock" -- true
+	wait_for_waiters 1
+	local first=$PID
+	background python3 "$TESTS/tools/pty.py" "expect:waiting, 1 ahead: held" "expect:waiting: held" -- "$NETFLOCK" "$lock" -- true
+	wait_for_line "$OUT" '1 ahead'
+	local second=$PID
+	kill -TERM "$first"
+	finish "$first"
+	wait_for_line "$OUT" "waiting: held"
+	release_holder
+	finish "$second"
+	assert_status 0
+}
+
+@test "the line is gone before the command says anything" {
+	hold "$lock"
+	background python3 "$TESTS/tools/pty.py" 'expect:waiting: held' 'expect:ran' -- "$NETFLOCK" "$lock" -- echo ran
+	wait_for_line "$OUT" 'waiting: held'
+	release_holder
+	finish
+	assert_status 0
+	output=$(tr -d '\0' <"$OUT")
+	assert_equal "$(screen | tr -d ' ' | sed '/^$/d')" ran "the screen"
+}
+
+@test "the line is cut to the terminal's width, and follows it" {
+	hold "$lock" --reason "$(printf 'x%.0s' {1..150})"
+	pty --size 24x40 'expect:waiting: held' size:24x60 'expect:netflock: waiting.{42}' signal:TERM -- "$NETFLOCK" "$lock" -- true
+	assert_status 143
+	drawn >"$BATS_TEST_TMPDIR/drawn"
+	assert_equal "$(head -n 1 "$BATS_TEST_TMPDIR/drawn" | wc -L)" 39
+	assert_equal "$(tail -n 1 "$BATS_TEST_TMPDIR/drawn" | wc -L)" 59
+	release_holder
+}
+
+@test "who has it is seen on a terminal of 60 columns, too: he comes first" {
+	hold "$lock"
+	local who
+	who=$(lock_text | sed -n 3p)@$(uname -n)
+	pty --size 24x60 "expect:netflock: waiting: held by ${who:0:22}" signal:TERM -- "$NETFLOCK" "$lock" -- true
+	assert_status 143
+	release_holder
+}
+
+@test "no line with -q, --log json, or where nothing can be drawn" {
+	local SCREENS=() WAITERS=() pid term
+	hold "$lock"
+	# Side by side: each waits for as long as some lines would take.
+	wait_on_terminal -q
+	wait_on_terminal --log json
+	for term in dumb ''; do TERM=$term wait_on_terminal; done
+	# Elsewhere than on a terminal one line, with -v.
+	try -v -w 7s "$lock" -- true
+	assert_equal "$(grep -c 'waiting: ' <<<"$stderr")" 1
+	assert_equal "$(grep -c $'\x1b' <<<"$stderr")" 0
+	for pid in "${WAITERS[@]}"; do
+		finish "$pid"
+		assert_status 75
+	done
+	assert_equal "$(cat "${SCREENS[0]}")" ""
+	assert_equal "$(grep -c '"name":"'"$lock"'","message":"waiting: held by' "${SCREENS[1]}")" 1
+	assert_equal "$(grep -c 'waiting: ' "${SCREENS[2]}")" 1 "lines with TERM=dumb"
+	assert_equal "$(grep -c 'waiting: ' "${SCREENS[3]}")" 1 "lines without TERM"
+	assert_equal "$(cat "${SCREENS[@]}" | grep -c $'\x1b')" 0
+	release_holder
+}
+wait_on_terminal() {
+	background python3 "$TESTS/tools/pty.py" -- "$NETFLOCK" "$@" -w 7s "$lock" -- true
+	SCREENS+=("$OUT") WAITERS+=("$PID")
+}
+
+@test "the line costs the server nothing, and giving up erases it" {
+	local before after began took token
+	token=$(netflock acquire -t 1h "$lock") # nobody renews it
+	requests() { $R INFO commandstats | sed -n 's/^cmdstat_evalsha:calls=\([0-9]*\),.*/\1/p'; }
+	before=$(requests)
+	try -w "$(lasting 100)ms" "$lock" -- true
+	after=$(requests) began=$(now)
+	pty 'expect:waiting' 'expect:waiting' -- "$NETFLOCK" -w "$(lasting 2500)ms" "$lock" -- true
+	assert_status 75
+	assert_equal "$(screen | grep -c 'waiting: held')" 0
+	assert_equal "$(screen | grep -c 'gave up after ')" 1
+	# Who waits asks once in thirty seconds.
+	took=$(($(now) - began))
+	assert_between $(($(requests) - after)) 2 $((after - before + 1 + took / 30000)) requests
+	netflock release "$lock" "$token"
+}
+
+@test "in the background of its shell nothing is drawn, and it appears with fg" {
+	hold "$lock"
+	PS1='> ' background env python3 "$TESTS/tools/pty.py" 'expect:[$#>] ' "send:$NETFLOCK $lock true & sleep 1.5; echo no''thing\n" \
+		'expect:\nnothing' 'send:fg\n' "expect:waiting: held" -- bash --norc --noediting -i
+	wait_for_line "$OUT" 'waiting: held'
+	assert_equal "$(tr -d '\r' <"$OUT" | sed '/^nothing/q' | grep -c 'waiting: held')" 0
+	release_holder
+	kill "$PID" 2>/dev/null || :
+	finish
+}
+
+@test "an acquire on a terminal says what it waits for, also under timeout" {
+	netflock --min-hold 1h "$lock" true
+	pty 'expect:waiting: kept by --min-hold' -- bash -c 'timeout 100 "$@"; exit' - "$NETFLOCK" acquire -w "$(lasting 2000)ms" "$lock"
+	assert_status 75
+}
+
+@test "INT, TERM and HUP end a wait at once: the queue has been left, and netflock dies of it" {
+	local signal began
+	hold "$lock"
+	for signal in INT TERM HUP QUIT; do
+		background env --default-signal "$NETFLOCK" "$lock" -- true
+		wait_for_waiters 1
+		began=$(now)
+		kill -s "$signal" "$PID"
+		finish
+		assert_took $(($(now) - began)) 0 "$(stretch 500)" ms
+		assert_status $((128 + $(kill -l "$signal")))
+		assert_equal "$($R EXISTS "netflock:{$lock}:queue")" 0 "the queue"
+	done
+	release_holder
+}
+
+@test "a signal that is ignored, as after nohup, does not end the wait" {
+	hold "$lock"
+	background env --ignore-signal=HUP "$NETFLOCK" "$lock" -- echo ran
+	wait_for_waiters 1
+	kill -HUP "$PID"
+	release_holder
+	finish
+	assert_status 0
+	assert_equal "$(cat "$OUT")" ran
+}
+
+@test "Ctrl-C while it waits: the line is erased, the terminal is as it was, the others move up" {
+	hold "$lock"
+	background env --default-signal=INT,QUIT python3 "$TESTS/tools/pty.py" 'expect:[$#>] ' "send:stty -g\n" "send:$NETFLOCK $lock true\n" \
+		'expect:waiting: held' 'send:\x03' 'expect:[$#>] ' 'send:echo st""atus $?; stty -g\n' 'expect:status 130' 'send:exit 0\n' \
+		-- bash --norc --noediting -i
+	finish
+	assert_status 0
+	output=$(tr -d '\0' <"$OUT")
+	assert_equal "$(grep -aoE '^([0-9a-f]+:){20,}[0-9a-f]+' "$OUT" | sort -u | wc -l)" 1 "settings of the terminal"
+	assert_equal "$(screen | grep -c 'waiting: held')" 0
+	assert_equal "$($R EXISTS "netflock:{$lock}:queue")" 0 "the queue"
+	release_holder
+}
+
+@test "Ctrl-C during the jitter ends it at once" {
+	background env --default-signal=INT "$NETFLOCK" --jitter 300s "$lock" -- true
+	wait_until sleeping "$PID"
+	kill -INT "$PID"
+	finish
+	assert_status 130
+}
+sleeping() { grep -q poll "/proc/$1/wchan" || [ "$(state_of "$1")" = S ]; }
+
+@test "who waits tells of an outage, off a terminal, too: one line when it begins, one when it is over" {
+	hold "$lock" -t 300s
+	background "$NETFLOCK" "$lock" -- true
+	wait_for_waiters 1
+	$R SAVE >/dev/null
+	server_kill
+	wait_for_line "$ERR" "$(sentence outage)"
+	server_restart
+	wait_for_line "$ERR" "$(sentence outage-over)"
+	release_holder
+	finish
+	assert_status 0
+	stderr=$(cat "$ERR")
+	assert_stderr_lines 2
+}
+
+@test "a server that hangs, and one that refuses writes, are outages, too" {
+	hold "$lock" -t 300s
+	$R CONFIG SET maxmemory 1 >/dev/null
+	background "$NETFLOCK" "$lock" -- true
+	wait_for_line "$ERR" "$(sentence outage)"
+	$R CONFIG SET maxmemory 0 >/dev/null
+	wait_for_line "$ERR" "$(sentence outage-over)"
+	release_holder
+	finish
+	assert_status 0
+	server_stop
+	background "$NETFLOCK" --connect-timeout 200ms --if-unreachable wait "$lock" -- true
+	wait_for_line "$ERR" "$(sentence outage)"
+	server_cont
+	finish
+	assert_status 0
+	stderr=$(cat "$ERR")
+	assert_said outage-over
+	assert_stderr_lines 2
+}
+
+@test "what heals within a second is not spoken of, nor anything else that ends well, and -q says nothing" {
+	hold "$lock" -t 300s
+	background "$NETFLOCK" "$lock" -- true
+	wait_for_waiters 1
+	$R CLIENT KILL TYPE pubsub >/dev/null
+	$R CLIENT KILL TYPE normal SKIPME yes >/dev/null
+	wait_until subscribed
+	release_holder
+	finish
+	assert_status 0
+	assert_equal "$(cat "$ERR")" ""
+	background "$NETFLOCK" -q -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 100ms --if-unreachable wait -w "$(lasting 1500)ms" "$lock" -- true
+	finish
+	assert_status 69
+	assert_equal "$(cat "$ERR")" ""
+}
+# The waiter hears the server: not the holder, whose channel is the lock's.
+subscribed() { [ "$($R PUBSUB CHANNELS "netflock:{$lock}:*" | grep -c .)" -ge 2 ]; }
+
+@test "-v off a terminal tells of the waiting again when somebody else has the lock" {
+	export BOOTSHIM=$BATS_TEST_TMPDIR/ahead
+	echo 0 >"$BOOTSHIM"
+	hold "$lock"
+	local first=$HOLDER
+	background "$NETFLOCK" "$lock" -- sh -c ': >"$0.up"; until [ -e "$0" ]; do sleep 0.02; done' "$BATS_TEST_TMPDIR/go"
+	local second=$PID
+	wait_for_waiters 1
+	ASAN_OPTIONS="$ASAN_OPTIONS:verify_asan_link_order=0" LD_PRELOAD=$TOOLS/bootshim.so background "$NETFLOCK" -v "$lock" -- true
+	wait_for_line "$ERR" "$(sentence waiting holder~".* pid $first for .*")"
+	release_holder
+	wait_for_file "$BATS_TEST_TMPDIR/go.up"
+	clock_ahead 31000 # it asks again after half a minute
+	wait_for_line "$ERR" "$(sentence waiting holder~".* pid $second for .*")"
+	: >"$BATS_TEST_TMPDIR/go"
+	finish "$second"
+	finish
+	assert_status 0
+	assert_equal "$(grep -c 'waiting: ' "$ERR")" 2
+}
+
+@test "-v off a terminal tells of the waiting again after a minute, and not before" {
+	export BOOTSHIM=$BATS_TEST_TMPDIR/ahead
+	echo 0 >"$BOOTSHIM"
+	hold "$lock"
+	ASAN_OPTIONS="$ASAN_OPTIONS:verify_asan_link_order=0" LD_PRELOAD=$TOOLS/bootshim.so background "$NETFLOCK" -v "$lock" -- true
+	wait_for_line "$ERR" "$(sentence waiting)"
+	clock_ahead 61000
+	wait_until said_twice
+	release_holder
+	finish
+	assert_status 0
+	assert_equal "$(grep -c 'waiting: ' "$ERR")" 2
+}
+clock_ahead() {
+	echo "$1" >"$BOOTSHIM.new"
+	mv "$BOOTSHIM.new" "$BOOTSHIM"
+}
+said_twice() { [ "$(grep -c 'waiting: ' "$ERR")" = 2 ]; }
+
+@test "a run that ends before its command was started says that it was not run" {
+	hold "$lock"
+	try -n "$lock" -- true
+	assert_said_only busy
+	try -w "$(lasting 100)ms" "$lock" -- true
+	assert_said_only gave-up
+	try acquire -n "$lock"
+	assert_status 75
+	refute_said busy
+	release_holder
+	try -u "unix://$BATS_TEST_TMPDIR/nobody" --connect-timeout 100ms "$lock" -- true
+	assert_said_only unreachable
+}
+
+@test "who waits buries what others leave to him, as the first process of a container is asked to" {
+	hold "$lock"
+	# One is dead before netflock is there, one dies later.
+	background python3 -c 'import os, subprocess, sys
+subprocess.Popen(["sh", "-c", "until [ -e \"$0\" ]; do sleep 0.02; done", sys.argv[1]])
+dead = subprocess.Popen(["true"]) # by a name: what has none is reaped at once
+os.waitid(os.P_PID, dead.pid, os.WEXITED | os.WNOWAIT)
+os.execv(sys.argv[2], sys.argv[2:])' "$BATS_TEST_TMPDIR/go" "$NETFLOCK" "$lock" -- true
+	wait_for_waiters 1
+	: >"$BATS_TEST_TMPDIR/go"
+	wait_until childless "$PID"
+	release_holder
+	finish
+	assert_status 0
+}
+# Not even a zombie.
+childless() { [ -z "$(cat "/proc/$1/task/$1/children")" ]; }

@@ -47,6 +47,8 @@ FISHDIR    ?= $(DATADIR)/fish/vendor_completions.d
 INSTALL    ?= install
 PKG_CONFIG ?= pkg-config
 
+# With it, "cd FOLDER" in a recipe or a script can go elsewhere, and prints where.
+unexport CDPATH
 .SUFFIXES:
 .DELETE_ON_ERROR:
 .PHONY: all static suite check check-servers check-trixie fuzz install uninstall clean distclean lint asan tsan valgrind bench bench-plots demo drill mutants soak sweep help FORCE

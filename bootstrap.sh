@@ -3,6 +3,7 @@
 # Install what is missing, then run make.   usage: sh bootstrap.sh [TARGET]...     (all, demo, check, lint, ...)
 set -eu
 [ "$(uname -s)" = Linux ] || { echo "bootstrap.sh: netflock needs Linux, and this system is $(uname -s)" >&2; exit 1; }
+unset CDPATH
 cd "$(dirname "$0")"
 
 have() { command -v "$1" >/dev/null 2>&1; }

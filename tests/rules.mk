@@ -86,7 +86,8 @@ check-trixie:
 	@tests/releases.sh $(T)
 # For packagers.  test_session is left out: it uses the loopback interface and measures time.
 check-offline: $B/netflock $(filter-out %/test_session,$(call units_with,tier=quick))
-	@for unit in $(filter $(units),$^); do $$unit >$$unit.log 2>&1 || { cat $$unit.log; exit 1; }; echo "ok - $$unit"; done
+	@. tests/runner/environment.sh; \
+	for unit in $(filter $(units),$^); do $$unit >$$unit.log 2>&1 || { cat $$unit.log; exit 1; }; echo "ok - $$unit"; done
 	@sh tests/smoke.sh $B/netflock
 check-packages: dist
 	@$(MAKE) -s static last=/dev/null

@@ -6,6 +6,8 @@
 set -u
 # shellcheck source=tests/tools/tap.sh
 . "$(dirname "$0")/tools/tap.sh"
+# shellcheck source=tests/runner/environment.sh
+. "$(dirname "$0")/runner/environment.sh"
 netflock=$1
 tmp=$(mktemp -d) || exit
 trap 'rm -rf "$tmp"' EXIT

@@ -37,7 +37,12 @@ if [[ $HERE == *' '* ]]; then
 	HERE=$BATS_RUN_TMPDIR/tree
 fi
 umask 022 # the modes of files that tests write must not depend on the caller
-export LC_ALL=C.UTF-8 # for $EPOCHREALTIME's point
+# bats loads this file again for each test, which must keep what setup_file has exported.
+if [ "${ENVIRONMENT_OF_RUN:-}" != "$BATS_RUN_TMPDIR" ]; then
+	# shellcheck source=tests/runner/environment.sh
+	. "$HERE/tests/runner/environment.sh"
+	export ENVIRONMENT_OF_RUN=$BATS_RUN_TMPDIR
+fi
 export NETFLOCK=${NETFLOCK:-$HERE/build/netflock}
 export TOOLS=$HERE/build/tools
 export TESTS=$HERE/tests
@@ -66,7 +71,6 @@ common_setup_file() {
 	for name in "${!NETFLOCK_@}"; do
 		case $name in NETFLOCK_BUILD | NETFLOCK_TIME_FACTOR* | NETFLOCK_JOB) ;; *) unset "$name" ;; esac
 	done
-	unset REDIS_URL REDISCLI_AUTH NO_COLOR POSIXLY_CORRECT
 	export NETFLOCK_CONFIG=/dev/null # whatever this machine's netflock.conf says
 	# netflock takes the name of an ordinary user from the environment, and a container does not set it.
 	if [ "$UID" != 0 ] && name=$(id -un 2>/dev/null); then export LOGNAME=$name; fi

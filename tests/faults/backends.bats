@@ -4,6 +4,8 @@
 # A short round of chaos and of the sweep.  The native backend has the jobs faults/chaos and faults/sweep.
 # for each BACKEND: redis-py redilock python-redis-lock quorum portalocker file
 
+load ../runner/environment.sh
+
 BACKEND=${BACKEND:-redis-py}
 
 setup() {

@@ -4,6 +4,8 @@
 # README.md names a test for everything that can go wrong.
 # shellcheck disable=SC2016 # quotes of Markdown
 
+load ../runner/environment.sh
+
 @test "every test that README.md of the faults names is there" {
 	local reference file name bad=0 count=0
 	cd "$BATS_TEST_DIRNAME/.."

@@ -32,6 +32,7 @@ import time
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(1, os.path.join(HERE, "..", "runner"))
 import pace  # noqa: E402
+from environment import reset_environment  # noqa: E402
 from table import AND, MUTANTS  # noqa: E402
 from tap import Tap, is_excused, total  # noqa: E402
 
@@ -138,8 +139,6 @@ def run(words, program, directory, limit):
     mark = f"MUTANT={os.getpid()}.{time.time_ns()}"
     temporary = tempfile.mkdtemp(prefix="m", dir=directory)
     environment = dict(os.environ, NETFLOCK=program.netflock, TMPDIR=temporary, PATIENCE="8", PYTHONDONTWRITEBYTECODE="1")
-    for name in ("NETFLOCK_URL", "REDIS_URL", "REDISCLI_AUTH", "NETFLOCK_CHAIN", "MAKEFLAGS", "MAKELEVEL", "MFLAGS"):
-        environment.pop(name, None)
     environment.update([mark.split("="), ("NETFLOCK_CONFIG", "/dev/null")])
     with open(os.path.join(temporary, "log"), "w+", encoding="utf-8", errors="replace") as log:
         child = spawn(words, cwd=ROOT, env=environment, stdin=subprocess.DEVNULL, stdout=log, start_new_session=True)
@@ -338,6 +337,7 @@ def main():
     if options.misplaced:
         print("".join(line + "\n" for line in misplaced(MUTANTS)), end="")
         return 0
+    reset_environment()
     named = [m for m in MUTANTS if not options.words or any(word in m[0] for word in options.words)]
     chosen = of_areas(named, options.area) if options.area else named
     for number in (signal.SIGHUP, signal.SIGINT, signal.SIGQUIT):  # the tests send these, and nohup or "&" ignores them

@@ -36,6 +36,12 @@ assert_runs() { # OPTION TEST...
 	assert_equal "$(sort ran)" "$(printf '%s\n' "${@:2}" | sort)"
 }
 
+@test "a job has none of the user's language, time zone and shell" {
+	program probe 'tier=quick area=base' '[ "${LANGUAGE-}${BASH_ENV-}$TZ $SHELL" = "UTC /bin/sh" ] && echo ok 1'
+	run env -i PATH="$PATH" LANGUAGE=de BASH_ENV=/dev/null TZ=EAST-13 SHELL=/bin/false tests/run 3>&- 4>&-
+	assert_status 0
+}
+
 @test "the second tier adds its own files and the tests that mutants name, and repeats no quick test" {
 	bats_file quick
 	bats_file ci

@@ -15,6 +15,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "../tools/old_headers.h"
+
 static long long
 now_us(void)
 {
@@ -34,7 +36,7 @@ now_us(void)
 }
 
 int
-gettimeofday(struct timeval *restrict tv, void *restrict zone)
+gettimeofday(struct timeval *restrict tv, TIMEZONE *restrict zone)
 {
 	long long us = now_us();
 

@@ -11,6 +11,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "old_headers.h"
+
 static long long
 offset_ms(void)
 {
@@ -49,7 +51,7 @@ clock_gettime(clockid_t clock, struct timespec *t)
 }
 
 int
-gettimeofday(struct timeval *restrict tv, void *restrict zone)
+gettimeofday(struct timeval *restrict tv, TIMEZONE *restrict zone)
 {
 	struct timespec t;
 

@@ -11,6 +11,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "old_headers.h"
+
 #define TEXT_SIZE 32
 
 static const char *offset_ms = "0";
@@ -30,7 +32,7 @@ map_offset(void)
 }
 
 int
-gettimeofday(struct timeval *restrict tv, void *restrict tz)
+gettimeofday(struct timeval *restrict tv, TIMEZONE *restrict tz)
 {
 	struct timespec t;
 	long long us = strtoll(offset_ms, NULL, 10) * 1000;

@@ -14,6 +14,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "old_headers.h"
+
 static const int64_t *seconds;
 
 /* A mapping follows changes of the file, and needs no open descriptor. */
@@ -48,7 +50,7 @@ clock_gettime(clockid_t clock, struct timespec *now)
 }
 
 int
-gettimeofday(struct timeval *restrict now, void *restrict zone)
+gettimeofday(struct timeval *restrict now, TIMEZONE *restrict zone)
 {
 	(void)zone;
 	*now = (struct timeval){ .tv_sec = frozen_seconds() };

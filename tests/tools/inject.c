@@ -43,6 +43,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "old_headers.h"
+
 #define TASKS	64
 #define LOCK_FD 9
 /* A search of all of /proc, if traced to its end, would outlast the lease. */
@@ -257,11 +259,11 @@ end_call(struct task *t)
 static void
 see_call(struct task *t)
 {
-	struct __ptrace_syscall_info info = { .op = 0 };
+	struct syscall_info info = { .op = 0 };
 
 	ptrace(PTRACE_GET_SYSCALL_INFO, t->pid, (void *)sizeof(info), &info);
-	if (info.op == PTRACE_SYSCALL_INFO_ENTRY)
-		begin_call(t, (long)info.entry.nr);
+	if (info.op == SYSCALL_INFO_ENTRY)
+		begin_call(t, (long)info.number);
 	else
 		end_call(t);
 }

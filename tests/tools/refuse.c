@@ -17,6 +17,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "old_headers.h"
+
 static const struct call {
 	const char *name;
 	unsigned number;

@@ -16,6 +16,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "old_headers.h"
+
 static long
 now_ms(void)
 {

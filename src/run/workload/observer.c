@@ -4,11 +4,11 @@
 #include <errno.h>
 #include <string.h>
 #include <sys/ioctl.h>
-#include <sys/syscall.h>
 #include <sys/utsname.h>
 #include <unistd.h>
 
 #include "base/proc.h"
+#include "base/syscalls.h"
 #include "run/workload/descriptors.h"
 #include "run/workload/exits.h"
 

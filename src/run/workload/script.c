@@ -5,11 +5,11 @@
 #include <poll.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "base/failure.h"
 #include "base/proc.h"
+#include "base/syscalls.h"
 #include "base/task.h"
 #include "run/workload/platform.h"
 #include "run/workload/workload.h"

@@ -4,12 +4,12 @@
 #include <errno.h>
 #include <poll.h>
 #include <signal.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "base/deadline.h"
 #include "base/kernel.h"
 #include "base/proc.h"
+#include "base/syscalls.h"
 #include "run/workload/clients.h"
 #include "run/workload/command.h"
 #include "run/workload/init.h"

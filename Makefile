@@ -20,6 +20,9 @@ comma      := ,
 # One word for the shell.
 quote       = '$(subst ','\'',$1)'
 here       := $(call quote,$(CURDIR))
+# "make -n" runs each line that names $(MAKE).  A line that it must only print begins with $(recursive), and names $(make).
+recursive  := $(if $(findstring n,$(firstword -$(MAKEFLAGS))),,+)
+make        = $(MAKE)
 B          := build$(if $(VARIANT),/$(VARIANT))
 OPS        := acquire renew release reset pause roster enlist inspect migrate \
               key_acquire key_renew key_release key_inspect portalocker_look
@@ -53,22 +56,18 @@ unexport CDPATH
 .DELETE_ON_ERROR:
 .PHONY: all static suite check check-servers check-trixie fuzz install uninstall clean distclean lint asan tsan valgrind bench bench-plots demo drill mutants soak sweep help FORCE
 all: $B/netflock
-	@: $(file >$B/given,$(foreach v,$(given),$(if $(filter command environment override,$(firstword $(origin $v))),$(call keep,$v))))
+	@{ $(foreach v,$(given),$(if $(filter command environment override,$(firstword $(origin $v))),$(call keep,$v);)) :; } >$B/given
 	@echo '$(VARIANT)' >$(last)
 # One file for any Linux of its processor: with musl, and libraries of its own.
 static:
 	MAKEFLAGS= sh contrib/static.sh build/static
-	$(MAKE) VARIANT=static CC=musl-gcc PKG_CONFIG='env PKG_CONFIG_LIBDIR=build/static/lib/pkgconfig $(PKG_CONFIG)' all
+	$(recursive)$(make) VARIANT=static CC=musl-gcc PKG_CONFIG='env PKG_CONFIG_LIBDIR=build/static/lib/pkgconfig $(PKG_CONFIG)' all
 	$(call link_flock,build/static,build/static/libexec/netflock)
 	chmod -R u=rwx,go=rx build/static/netflock build/static/libexec # an image keeps these modes
 
 hash := \#
-define keep
-ifneq ($$(filter default undefined,$$(origin $1)),)
-$1 := $(subst $(hash),\$(hash),$(subst $$,$$$$,$($1)))
-endif
-
-endef
+keep = printf '%s\n' 'ifneq ($$(filter default undefined,$$(origin $1)),)' \
+	$(call quote,$1 := $(subst $(hash),\$(hash),$(subst $$,$$$$,$($1)))) endif
 
 # --- flags ------------------------------------------------------------------------------------------------------
 # Goals that compile nothing need neither libraries nor a compiler; so "install", after "make".

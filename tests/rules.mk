@@ -74,7 +74,7 @@ test: check
 check-sanitizers:
 	@$(MAKE) --no-print-directory VARIANT=asan CFLAGS='-Og -g1' check T='--sanitizers $(T)'
 check-all:
-	@MAKE='$(MAKE)' sh tests/all.sh $(AREA)
+	@$(recursive)MAKE='$(make)' sh tests/all.sh $(AREA)
 # The README's two commands and the contract, or with T the tests that it picks.
 # gVisor counts a wait for the host's processor as processor time, so contract/idle must not be crowded.
 check-gvisor: ci-programs build/runsc

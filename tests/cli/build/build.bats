@@ -143,6 +143,36 @@ assert_installs_what_was_built() {
 	assert_installs_what_was_built
 }
 
+@test "make -n prints the commands of each target and changes no file, in a fresh tree and in a built one" {
+	local goals state
+	goals=$(make_it help | sed -nE 's/^  ([a-z-]+)(, ([a-z]+))? .*/\1 \3/p')
+	assert_matches "$goals" 'static.*check-all.*tsan'
+	cp "$HERE/CHANGES.md" "$tree"
+	(cd "$HERE" && cp --parents tests/bench/*.[ch] tests/tools/*.[ch] tests/{sanitizers/fault,schedule/due}.c "$tree")
+	files() { find "$tree" -printf '%p %T@ %s\n' | sort; }
+	dry_runs() {
+		local goal
+		state=$(files)
+		for goal in $goals uninstall distclean 'static install'; do
+			# shellcheck disable=SC2086  # a list of words
+			run --separate-stderr make_it -n $goal PREFIX="$tree/root" FUZZ_CC=./cc
+			assert_equal "$status $stderr" '0 ' "make -n $goal"
+			assert_matches "$output" . "make -n $goal"
+			assert_equal "$(files)" "$state" "files after make -n $goal"
+		done
+	}
+	dry_runs
+	make_it CC=./cc
+	dry_runs
+}
+
+@test "make: a remembered value keeps its quotes, dollar signs and number signs" {
+	make_it CC=./cc "LDFLAGS=-Wl,-rpath,'\$\$ORIGIN/#a b'"
+	rm "$tree/build/netflock"
+	make_it build/netflock
+	assert_matches "$(built)" ' -Wl,-rpath,\$ORIGIN/#a b '
+}
+
 @test "make: an unknown value of WITH_TLS is refused" {
 	run make_it CC=./cc WITH_TLS=0
 	assert_status 2

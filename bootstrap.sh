@@ -16,9 +16,9 @@ server='redis-tools'
 # npm comes with nodejs where that is not Debian's, which then conflicts with Debian's npm.
 node='nodejs'
 have npm || node="$node npm"
-quick="$server bats jq gojq libcmocka-dev python3 python3-redis python3-portalocker mandoc procps strace tzdata zsh"
+quick="$server bats jq gojq libcmocka-dev python3 python3-redis python3-portalocker mandoc mount procps strace tzdata zsh"
 lint='git libcmocka-dev clang clang-format clang-tidy cppcheck shellcheck lua-check flake8 mypy'
-suite="$quick $lint openssl spin mount iproute2 nftables fish bash-completion musl-tools dpkg-dev sudo $node"
+suite="$quick $lint openssl spin iproute2 nftables fish bash-completion musl-tools dpkg-dev sudo $node"
 suite="$suite python3-croniter libfaketime bmake lua5.4"
 # gcc-multilib builds for 32 bits, and tcc speeds up the model checks.  Other architectures may lack them.
 if [ "$(dpkg --print-architecture 2>/dev/null)" = amd64 ]; then suite="$suite gcc-multilib tcc"; fi

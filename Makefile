@@ -78,7 +78,7 @@ built := yes
 install: static
 install: B := build/static
 endif
-ifneq ($(if $(built),,$(filter-out check-packages check-readme check-trixie clean deb dist distclean help static uninstall,$(or $(MAKECMDGOALS),all))),)
+ifneq ($(if $(built),,$(filter-out check-arm64 check-packages check-readme check-sid check-trixie clean deb dist distclean help static uninstall,$(or $(MAKECMDGOALS),all))),)
 ifneq ($(shell $(PKG_CONFIG) --exists $(PACKAGES) 2>/dev/null && echo ok),ok)
 $(error hiredis, argtable2 or pkg-config is missing: apt install pkg-config libhiredis-dev libargtable2-dev \
 	(or: sh bootstrap.sh, which does it))
@@ -166,7 +166,7 @@ lint:
 
 # --- packages ---------------------------------------------------------------------------------------------------
 released = $(or $(shell sed -n 's/^$(hash)$(hash) $(VERSION) (\([0-9-]*\))$$/\1/p' CHANGES.md),$(error CHANGES.md has no date for $(VERSION)))
-.PHONY: dist deb check-guest check-offline check-packages check-readme
+.PHONY: dist deb check-arm64 check-guest check-offline check-packages check-readme check-sid
 dist:
 	sh contrib/packages/dist.sh $(VERSION) $(released)
 deb: dist
@@ -233,13 +233,15 @@ help:
 # help:   check           the quick tests; "test" is the same
 # help:   check-all       all tests, sanitizers, mutants and lint, with a fresh seed
 # help:                   (AREA=crontab runs all of one area; see tests/run --help)
+# help:   check-arm64     the demo and the unit tests on arm64, in qemu (as root)
 # help:   check-gvisor    the demo, the quick tests and the contract in gVisor (as root)
 # help:   check-guest     under real systemd, Docker and Linux 6.1, in qemu (as root)
 # help:   check-offline   for packagers: needs no server, no network and no root
 # help:   check-packages  the .deb and the container in bare Debian 12 and 13 (as root)
 # help:   check-readme    a new user's commands in bare Debian 12 and 13 (as root)
 # help:   check-servers   the tests on each server of Debian's archive (SERVERS chooses)
-# help:   check-trixie    the tests on Debian 13 and sid (RELEASES chooses)
+# help:   check-sid       quick tests, warnings and static file in Debian sid (as root)
+# help:   check-trixie    all tests on Debian 13 and sid (RELEASES chooses)
 # help:   lint            the linters and -Werror, on the files added since 1.0.0
 # help:   asan, tsan      the tests with the address or the thread sanitizer
 # help:                   (asan includes UBSan; check-sanitizers is the part that CI runs)

@@ -31,7 +31,8 @@ if asked static; then packages="$packages musl-tools dpkg-dev"; fi
 if asked check-offline; then packages="$packages libcmocka-dev"; fi
 if asked deb; then packages="$packages build-essential debhelper libcmocka-dev"; fi
 if asked check-packages; then packages="$packages musl-tools dpkg-dev mmdebstrap mount"; fi
-if asked check-readme; then packages="$packages mmdebstrap mount"; fi
+if asked check-readme || asked check-sid; then packages="$packages mmdebstrap mount"; fi
+if asked check-arm64; then packages="$packages e2fsprogs qemu-system-arm"; fi
 if asked check-guest; then packages="$packages musl-tools dpkg-dev mmdebstrap mount e2fsprogs qemu-system-x86"; fi
 if asked bench; then packages="$packages $server openssl ca-certificates strace daemontools python3-redis python3-portalocker $node"; fi
 if asked check || asked test; then

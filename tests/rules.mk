@@ -61,9 +61,10 @@ build/lua build/tools $B/obj $B/unit $B/targets:
 # What each tier needs: "programs" for the quick tests, "ci-programs" for the second tier, and "suite" for all tests.
 # The largest release is built first, so that it is not alone at the end.
 release = $(patsubst %,build/released/%/build/netflock,$1)
-.PHONY: programs ci-programs test check-all check-gvisor check-sanitizers
+.PHONY: programs unit-programs ci-programs test check-all check-gvisor check-sanitizers
 programs: $B/netflock $(if $(filter --sanitizers,$(T)),$(call units_with,sanitized),$(call units_with,tier=quick) $(fuzzers)) $(tools) \
 	$(if $(filter asan,$(VARIANT)),$B/faulty-netflock)
+unit-programs: $(units)
 ci-programs: $(call release,0f13ed68 02ab648 a1bdf3a) programs $(units) $B/due-times build/promtool build/cron
 suite: ci-programs build/nginx build/node $(call release,2378856f 714850b5 490fd1d a37e884)
 selection := $(or $(T),$(if $(VARIANT),,--quick))
@@ -95,6 +96,10 @@ check-packages: dist
 	@bash tests/packages.sh $(VERSION)
 check-readme: dist
 	@bash tests/readme.sh $(VERSION)
+check-sid: dist
+	@bash tests/systems/sid.sh $(VERSION)
+check-arm64:
+	@bash tests/systems/arm64.sh $(T)
 check-guest: $B/netflock $(tools)
 	@$(MAKE) -s static last=/dev/null
 	@NETFLOCK=$B/netflock tests/guest/run $(T)

@@ -289,7 +289,7 @@ TEST(a_quick_failure_costs_only_its_own_time_and_a_signal_can_end_a_probe)
 	open_job();
 	job.signals.fd = STDERR_FILENO;
 	assert_int_equal(probe_lock(&job, "down"), RESULT_FAILED);
-	assert_in_range(job.budget.connect_ms,
+	assert_int_in_range(job.budget.connect_ms,
 	    HOUR_MS - (deadline_now() - began) / MS, HOUR_MS);
 	assert_int_equal(asking.interrupt_fd, STDERR_FILENO);
 }

@@ -232,7 +232,7 @@ TEST(a_new_snapshot_is_a_free_lock_at_the_time_of_this_host)
 
 	snapshot_begin(&lock, "abc");
 	assert_int_equal(lock.name_len, 3);
-	assert_in_range(lock.now_ms, deadline_wall_us() / 1000 - HOUR,
+	assert_int_in_range(lock.now_ms, deadline_wall_us() / 1000 - HOUR,
 	    deadline_wall_us() / 1000 + HOUR);
 	assert_int_equal(snapshot_state(&lock), SNAPSHOT_FREE);
 	assert_int_equal(lock.fence, -1);

@@ -770,7 +770,7 @@ TEST(a_line_that_fills_its_buffer_does_not_wait_for_its_end)
 	text_free(&line);
 	end("the log", NULL);
 	assert_int_equal(waiting[0], MESSAGE_LINE - 1);
-	assert_in_range(waiting[1], 0, MESSAGE_LINE / 2);
+	assert_int_in_range(waiting[1], 0, MESSAGE_LINE / 2);
 }
 
 TEST(held_output_loses_its_middle_only_if_the_mails_cannot_carry_it)

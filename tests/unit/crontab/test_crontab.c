@@ -1022,7 +1022,7 @@ jittered_start(uint64_t seed)
 		struct due d = hourly_at(MIDNIGHT + now, seed);
 
 		assert_int_equal(d.phase <= DUE_FIRST, start == -1);
-		assert_in_range(d.delay_ms, 0, MINUTE - 1);
+		assert_int_in_range(d.delay_ms, 0, MINUTE - 1);
 		if (d.phase == DUE_FIRST)
 			start = now + d.delay_ms;
 	}
@@ -1041,10 +1041,10 @@ TEST(jitter_spreads_starts_and_ends_before_the_next_due_time)
 		for (uint64_t seed = 0; seed < 40; seed++) {
 			int64_t start = jittered_start(seed);
 
-			assert_in_range(start, 0, rows[i][1] - 1);
+			assert_int_in_range(start, 0, rows[i][1] - 1);
 			early += start < rows[i][1] / 2;
 		}
-		assert_in_range(early, 10, 30);
+		assert_int_in_range(early, 10, 30);
 	}
 }
 
@@ -1594,7 +1594,7 @@ TEST(hosts_agree_if_their_commands_and_times_do)
 		const struct roster_host other =
 		    describe(rows[i].other, "file");
 
-		assert_in_range(one.variables, 1, 255);
+		assert_int_in_range(one.variables, 1, 255);
 		if ((one.content == other.content) != rows[i].same_content ||
 		    (one.variables == other.variables) !=
 			rows[i].same_variables)

@@ -301,7 +301,7 @@ TEST(a_sendmail_that_hangs_is_killed)
 		    -1);
 		assert_string_equal(
 		    failure.text, "sendmail did not finish in time");
-		assert_in_range(
+		assert_int_in_range(
 		    elapsed_ms(), rows[i].killed_ms, rows[i].killed_ms + 100);
 		assert_true(wait(&wstatus) > 0 && WTERMSIG(wstatus) == SIGKILL);
 	}
@@ -362,7 +362,7 @@ TEST(a_sendmail_has_its_time_anew_whenever_it_reads)
 				 ": >has-read; exec sleep 600",
 			     2400000, DEADLINE_NEVER),
 	    -1);
-	assert_in_range(elapsed_ms(), 50000, 50100);
+	assert_int_in_range(elapsed_ms(), 50000, 50100);
 	assert_true(wait(NULL) > 0);
 	close(gate);
 }

@@ -521,7 +521,7 @@ count_attempts_to_track(void)
 
 	for (int i = 0; i < 5; i++) {
 		assert_run(LOCK_QUEUE, RESULT_WAITING);
-		assert_in_range(out.ask_again - clock_now, 75 * DEADLINE_MS,
+		assert_int_in_range(out.ask_again - clock_now, 75 * DEADLINE_MS,
 		    125 * DEADLINE_MS);
 		assert_false(fake.sessions[NOTIFICATIONS].open);
 		count += strstr(fake_sent(), "CLIENT ID") != NULL;
@@ -629,7 +629,7 @@ TEST(a_forbidden_blpop_is_replaced_by_polling_and_a_broken_one_is_repeated)
 		assert_commands(
 		    denied ? "key_acquire" : "CLIENT key_acquire BLPOP");
 		if (denied)
-			assert_in_range(out.ask_again, AT(75), AT(125));
+			assert_int_in_range(out.ask_again, AT(75), AT(125));
 	}
 }
 

@@ -210,7 +210,7 @@ TEST(an_operator_has_the_settings_of_its_query)
 static void
 assert_patience(int64_t began, int64_t patience)
 {
-	assert_in_range(
+	assert_int_in_range(
 	    server.until, began + patience, requests[0].at + patience);
 	assert_int_equal(requests[asked - 1].deadline, server.until);
 }

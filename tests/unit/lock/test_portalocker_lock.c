@@ -239,7 +239,7 @@ TEST(a_waiter_learns_of_the_holder_and_is_told_when_the_lock_is_free)
 	assert_string_equal(out.holder.name, "job");
 	assert_string_equal(out.holder.owner.user, "bob");
 	assert_run(LOCK_HEAR, RESULT_WAITING);
-	assert_in_range(out.ask_again, AT(1075), AT(1125));
+	assert_int_in_range(out.ask_again, AT(1075), AT(1125));
 
 	fake_publish(fake.sessions[ANSWERS].channel, "free", 5);
 	assert_int_equal(next_event(9000), 1005);
@@ -247,7 +247,7 @@ TEST(a_waiter_learns_of_the_holder_and_is_told_when_the_lock_is_free)
 	assert_int_equal(out.ask_again, 0);
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
 	assert_commands(LOOK);
-	assert_in_range(out.ask_again, AT(1080), AT(1130));
+	assert_int_in_range(out.ask_again, AT(1080), AT(1130));
 	peers.answers[1] = "free";
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
 	assert_int_equal(out.ask_again, clock_now);

@@ -53,7 +53,7 @@ vote(const char *request, const char *votes)
 
 	for (int i = 0; votes[i] != '\0'; i++) {
 		struct fake_rule rule = voters[(int)votes[i]];
-		char *digit;
+		const char *digit;
 
 		rule.request = request;
 		rule.server = i + 1;
@@ -267,7 +267,7 @@ TEST(a_split_vote_is_retried_after_a_pause_while_there_is_time)
 	ON("key_acquire", .server = 3, .reply = "[busy|:5|b]", .delay_ms = 1);
 	open_lock();
 	assert_run(LOCK_TRY, RESULT_BUSY);
-	assert_in_range(elapsed_ms(), 12 + 1, 12 + 127 + 4 * 64);
+	assert_int_in_range(elapsed_ms(), 12 + 1, 12 + 127 + 4 * 64);
 	assert_run(LOCK_TRY, RESULT_BUSY);
 	assert_int_equal(count_attempts(), 2 * 12);
 
@@ -277,7 +277,7 @@ TEST(a_split_vote_is_retried_after_a_pause_while_there_is_time)
 	ON("key_acquire", .server = 3, .reply = "[ok]");
 	open_lock();
 	assert_run(LOCK_TRY, RESULT_OK);
-	assert_in_range(elapsed_ms(), 50 + 7, 50 + 7 + 1 + 2);
+	assert_int_in_range(elapsed_ms(), 50 + 7, 50 + 7 + 1 + 2);
 
 	set_up("key_acquire", "yab");
 	want.terms.io = 4 * DEADLINE_MS;
@@ -316,9 +316,9 @@ TEST(the_requests_after_an_attempt_are_awaited_briefly)
 TEST(a_refusal_that_leaves_nothing_to_release_is_reported_at_once)
 {
 	attempt("www", RESULT_FAILED);
-	assert_in_range(elapsed_ms(), 0, 5);
+	assert_int_in_range(elapsed_ms(), 0, 5);
 	attempt("ccc", RESULT_FAILED);
-	assert_in_range(elapsed_ms(), 0, 5);
+	assert_int_in_range(elapsed_ms(), 0, 5);
 }
 
 TEST(one_server_has_one_vote_and_a_cluster_node_has_none)
@@ -655,14 +655,14 @@ wait_with_notifications(void)
 	vote("key_inspect", "eee");
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
 	assert_commands("CLIENT:2 key_inspect:123");
-	assert_in_range(out.ask_again, AT(75), AT(125));
+	assert_int_in_range(out.ask_again, AT(75), AT(125));
 	assert_int_equal(next_event(50), 0);
 	assert_run(LOCK_HEAR, RESULT_WAITING);
 	assert_commands("SUBSCRIBE:2 CLIENT:2");
 	assert_int_equal(out.ask_again, 0);
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
 	assert_commands("key_inspect:123");
-	assert_in_range(out.ask_again, AT(375), AT(625));
+	assert_int_in_range(out.ask_again, AT(375), AT(625));
 }
 
 TEST(a_waiter_inspects_until_no_majority_names_a_holder)
@@ -706,7 +706,7 @@ TEST(a_waiter_is_woken_by_a_notification_or_the_end_of_a_connection)
 {
 	wait_with_notifications();
 	assert_run(LOCK_HEAR, RESULT_WAITING);
-	assert_in_range(out.ask_again, AT(375), AT(625));
+	assert_int_in_range(out.ask_again, AT(375), AT(625));
 	fake_publish("__redis__:invalidate", "job", 3000);
 	assert_int_equal(next_event(9000), 3000);
 	assert_run(LOCK_HEAR, RESULT_WAITING);
@@ -789,7 +789,7 @@ TEST(a_waiter_for_young_servers_asks_for_their_votes_when_they_count)
 	lock->want.poll_ms = -1;
 	assert_run(LOCK_QUEUE, RESULT_WAITING);
 	assert_commands("key_acquire:123");
-	assert_in_range(out.ask_again, AT(75), AT(125));
+	assert_int_in_range(out.ask_again, AT(75), AT(125));
 }
 
 /* ------------------------------------------------------------------ */

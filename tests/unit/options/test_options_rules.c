@@ -596,7 +596,7 @@ TEST(a_call_is_for_the_latest_due_time_with_two_seconds_of_tolerance)
 
 	PARSE(.line = "--schedule '* * * * *' a c");
 	after = deadline_wall_us() / 1000 + 2000;
-	assert_in_range(options_job_of_command(parsed).lock.due_ms,
+	assert_int_in_range(options_job_of_command(parsed).lock.due_ms,
 	    before - before % minute, after - after % minute);
 }
 

@@ -125,8 +125,9 @@ keys_without_a_prefix_are_granted_by_the_name_alone(void **state)
 	for (int len = 180; len < 200; len++) {
 		snprintf(name, sizeof(name), "%0*d\xf0\x9f\x94\x92yyyyyyyyyyyy",
 		    len, 0);
-		assert_in_range(strlen(grant_rule(rule, '~', "", name)),
-		    GRANT_RULE - 5, GRANT_RULE - 1);
+		size_t used = strlen(grant_rule(rule, '~', "", name));
+
+		assert_true(used >= GRANT_RULE - 5 && used < GRANT_RULE);
 	}
 }
 

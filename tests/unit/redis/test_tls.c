@@ -1041,7 +1041,7 @@ TEST(a_connection_tells_what_to_wait_for)
 	assert_int_equal(fd.events, POLLIN);
 	assert_int_equal(
 	    transport_send(t, bytes, sizeof(bytes), &len), RESULT_PENDING);
-	assert_in_range(len, 1, sizeof(bytes) - 1);
+	assert_true(len >= 1 && len < sizeof(bytes));
 	sent = len;
 	assert_int_equal(transport_watch(t, &fd), DEADLINE_NEVER);
 	assert_int_equal(fd.events, POLLOUT);

@@ -69,7 +69,7 @@ wait_check(struct wait *w)
 	const struct scene *s = world.scene;
 
 	assert_int_equal(w->count, 0);
-	assert_in_range(elapsed_ms(), 0, 60000);
+	assert_int_in_range(elapsed_ms(), 0, 60000);
 	if (s->other_ends_ms != 0 && elapsed_ms() >= s->other_ends_ms)
 		end(&world.other);
 	if (s->keeper_ends_ms != 0 && elapsed_ms() >= s->keeper_ends_ms)

@@ -23,6 +23,11 @@
 
 #include <cmocka.h>
 
+/* cmocka 2 deprecates the older name, which allows no negative bound. */
+#ifndef assert_int_in_range
+#define assert_int_in_range assert_in_range
+#endif
+
 #define COUNT(array) (sizeof(array) / sizeof(*(array)))
 
 /* cmocka's fixtures, which return 0 for success. */

@@ -421,7 +421,8 @@ settles_as_confirmed(void)
 {
 	t.actions[0].request = PLAN_SETTLE;
 	feed();
-	assert_in_range(t.events[1].kind, PLAN_ON_CONFIRMED, PLAN_ON_CANCELLED);
+	assert_int_in_range(
+	    t.events[1].kind, PLAN_ON_CONFIRMED, PLAN_ON_CANCELLED);
 	return t.events[1].kind == PLAN_ON_CONFIRMED;
 }
 

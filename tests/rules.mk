@@ -25,10 +25,11 @@ $B/faulty-netflock: tests/sanitizers/fault.c $B/obj/main.o $B/libnetflock.a
 	$(link) -Wl,--wrap=descriptors_null -o $@ $^ $(pkg_libs)
 $B/due-times: tests/schedule/due.c $B/libnetflock.a
 	$(compile) -Isrc -o $@ $< -pie $B/libnetflock.a $(LDFLAGS) $(pkg_libs)
+# glibc before 2.34 needs -pthread and -ldl.
 build/tools/%: tests/tools/%.c | build/tools
-	$(CC) -std=c11 -D_GNU_SOURCE -O2 $(warnings) -o $@ $<
+	$(CC) -std=c11 -D_GNU_SOURCE -O2 $(warnings) -pthread -o $@ $<
 build/tools/%.so: tests/tools/%.c | build/tools
-	$(CC) -std=c11 -D_GNU_SOURCE -O2 $(warnings) -shared -fPIC -o $@ $<
+	$(CC) -std=c11 -D_GNU_SOURCE -O2 $(warnings) -shared -fPIC -o $@ $< -ldl
 $(tools): tests/tools/old_headers.h src/base/syscalls.h
 build/bench: $(filter-out %/floor.c,$(wildcard tests/bench/*.c)) tests/bench/bench.h build/libnetflock.a | build/tools
 	$(CC) -std=c11 -D_GNU_SOURCE -D_FILE_OFFSET_BITS=64 -O2 $(warnings) -Isrc -o $@ $(filter %.c %.a,$^) $(LDFLAGS) $(pkg_libs)
